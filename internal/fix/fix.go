@@ -16,6 +16,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/deliverylint/deliverylint/internal/front/generated"
 	"github.com/deliverylint/deliverylint/internal/know/finding"
 	"github.com/deliverylint/deliverylint/internal/query/outboxes"
 )
@@ -86,7 +87,7 @@ func (p *Package) open(name string) (*File, error) {
 		return nil, errors.New("the file is preprocessed by cgo or has a //line directive")
 	case strings.Contains(filepath.ToSlash(name), "/vendor/"):
 		return nil, errors.New("the file is vendored")
-	case ast.IsGenerated(p.Files[i]):
+	case generated.ByOtherTool(p.Files[i]):
 		return nil, errors.New("the file is generated")
 	case slices.ContainsFunc(p.Files, importsC):
 		return nil, errors.New("the package uses cgo")

@@ -22,6 +22,7 @@ func ownModule(t *testing.T, hazard string) string {
 // TestOwnPublisher wires the service's own publisher, and runs the fixed program.
 func TestOwnPublisher(t *testing.T) {
 	tool, dir := build(t), ownModule(t, "")
+	install(t, dir, "own/typed.go")
 	wantAll(t, lint(tool, dir, "-plan", "./..."), "next: add one with `deliverylint scaffold outbox -wire`")
 	run(t, dir, nil, tool, "scaffold", "outbox", "-wire")
 	wantAll(t, run(t, dir, nil, tool, "-fix", "-unsafe-fixes", "./..."), "returns nil only once the broker has the message")
@@ -38,6 +39,21 @@ func TestOwnPublisher(t *testing.T) {
 	run(t, dir, env, "./service", "1", "1", "2")
 	s.expect(t, "events.placed=t\xff:1 events.placed=t\xff:2")
 	expectValue(t, db, "SELECT string_agg(id, ' ' ORDER BY id) FROM orders", "1 2")
+
+	s = newEventStream(t)
+	run(t, dir, []string{"DSN=" + dsn, "NATS_URL=" + s.url}, "./service")
+	s.expect(t, `events.any=:{"Count":255,"Gift":true,"Delta":-4611686018427387904} events.typed=:"\xff",`+
+		`[{255 true -4611686018427387904} {0 false 0}],[]int{},[]int(nil),0,map[[1 2]:0.1],[ ],2030-01-02T03:04:05.000000006+01:00`)
+	expectValue(t, db, "SELECT count(published_at) || ' ' || count(DISTINCT type) FROM outbox", "4 2")
+}
+
+// TestTypedEventsDeclined covers arguments that would not survive being stored.
+func TestTypedEventsDeclined(t *testing.T) {
+	tool, dir := build(t), ownModule(t, "")
+	install(t, dir, "own/typed.go", "// A hazard goes here.", "o.At = time.Now()", "json.Marshal(event)", "json.Marshal(fmt.Sprint(event))")
+	wantAll(t, run(t, dir, nil, tool, "scaffold", "outbox", "-wire", "-dry-run"), "can fix 1 of", "events.Placed changes o", "does more with it than json.Marshal")
+	install(t, dir, "own/typed.go", "Absent []int", "Absent []int\nhidden int")
+	wantAll(t, run(t, dir, nil, tool, "scaffold", "outbox", "-wire", "-dry-run"), "no interface, function or unexported field")
 }
 
 // TestOwnPublisherDeclined covers publishers that would behave differently in the relay.

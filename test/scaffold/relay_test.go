@@ -58,6 +58,12 @@ func expectValue(t *testing.T, db *sql.DB, query, want string) {
 	}
 }
 
+// failForMinutes changes the rows that have failed as if they had been retried for a long time.
+func failForMinutes(t *testing.T, db *sql.DB) {
+	_, err := db.Exec("UPDATE outbox SET attempts = 100, retry_at = created_at WHERE retry_at IS NOT NULL")
+	must(t, err)
+}
+
 // TestWiredRelay wires and fixes two commands that share a database and end in os.Exit.
 func TestWiredRelay(t *testing.T) {
 	tool, dir := build(t), module(t)
@@ -73,18 +79,20 @@ func TestWiredRelay(t *testing.T) {
 		return run(t, dir, []string{"DSN=" + dsn, "NATS_URL=" + s.url}, "bin/"+name, args...)
 	}
 
-	t.Run("refused messages are parked", func(t *testing.T) {
+	t.Run("bad messages", func(t *testing.T) {
 		s := newEventStream(t)
-		log := command(t, s, "orders", "events.a=1", "events.a=huge", "nostream.a=2", "events.b=3", "events.a=4")
-		s.expect(t, "events.a=1 events.b=3 events.a=4")
-		expectValue(t, db, "SELECT count(parked_at) || ' ' || sum(refusals) || ' ' || count(published_at) FROM outbox", "2 2 3")
-		if strings.Count(log, "parking a message") != 2 {
-			t.Errorf("want two parked messages in the log:\n%s", log)
+		command(t, s, "orders", "events.a=1", "events.a=huge", "nostream.a=2", "events.b=3", "events.a=4")
+		s.expect(t, "events.a=1 events.b=3")
+		expectValue(t, db, "SELECT count(parked_at) FROM outbox", "0")
+		failForMinutes(t, db)
+		if log := command(t, s, "orders"); strings.Count(log, "parking a message") != 1 {
+			t.Errorf("want one parked message in the log:\n%s", log)
 		}
+		s.expect(t, "events.a=1 events.b=3 events.a=4")
 	})
 	t.Run("rows of another program", func(t *testing.T) {
 		s := newEventStream(t)
-		_, err := db.Exec("DELETE FROM outbox WHERE parked_at IS NOT NULL; UPDATE outbox SET published_at = NULL")
+		_, err := db.Exec("DELETE FROM outbox WHERE published_at IS NULL; UPDATE outbox SET published_at = NULL")
 		must(t, err)
 		// Locking or updating a row changes these columns.
 		const versions = "SELECT string_agg(xmin || '/' || xmax, ' ') FROM (SELECT xmin, xmax FROM outbox UNION ALL SELECT xmin, xmax FROM outbox_relay) AS r"
@@ -112,38 +120,6 @@ func TestDefaultTopicIsStored(t *testing.T) {
 	if got := run(t, dir, []string{"DSN=" + dsn, "KAFKA_BROKERS=" + cluster.ListenAddrs()[0]}, "go", "run", "."); got != "charges" {
 		t.Errorf("the charge arrived in %s", got)
 	}
-}
-
-// TestRefusals checks that the wired AMQP and sarama clients park what their broker refuses and
-// send the rest, and that the relay does not wait for sarama's flush interval of an hour.
-func TestRefusals(t *testing.T) {
-	dir := t.TempDir()
-	requireAllClients(t, dir)
-	install(t, dir, "relayed/refusals.go")
-	generateWired(t, filepath.Join(dir, "outbox"), generator.Options{Spec: generator.Spec{DB: "postgres", Driver: "sql"}}, generator.AMQP, generator.Sarama)
-	db, dsn := shopDatabase(t, "postgres", servers.Postgres(t))
-	_, err := db.Exec(read(t, filepath.Join(dir, "outbox", "outbox.up.sql")))
-	must(t, err)
-	run(t, dir, nil, "go", "build", "-ldflags=-s -w", "-o", "service", ".")
-	outcomes := func(route string) string {
-		return `SELECT string_agg(CASE WHEN parked_at IS NOT NULL THEN 'parked' WHEN published_at IS NOT NULL THEN 'sent' ELSE 'waiting' END, ' ' ORDER BY position)
-			FROM outbox WHERE type = '` + route + "'"
-	}
-	t.Run("sarama", func(t *testing.T) {
-		cluster, err := kfake.NewCluster(kfake.NumBrokers(1), kfake.SeedTopics(1, "orders"))
-		must(t, err)
-		defer cluster.Close()
-		t.Log(run(t, dir, []string{"DSN=" + dsn}, "./service", "sarama", cluster.ListenAddrs()[0]))
-		expectValue(t, db, outcomes("sarama"), "sent parked sent")
-	})
-	t.Run("amqp", func(t *testing.T) {
-		node := servers.StartRabbitMQ(t, "max_message_size = 100000")
-		if node == nil {
-			t.Skip("no RabbitMQ")
-		}
-		t.Log(run(t, dir, []string{"DSN=" + dsn}, "./service", "amqp", node.URL))
-		expectValue(t, db, outcomes("amqp"), "parked parked sent") // returned, too large, healthy
-	})
 }
 
 // generateWired writes the package that -wire would write for some clients.

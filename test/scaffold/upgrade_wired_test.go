@@ -5,6 +5,7 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"regexp"
 	"strings"
 	"testing"
 
@@ -14,7 +15,7 @@ import (
 )
 
 // TestUpgradeFromV2 leaves rows waiting with the programs in testdata/v2, regenerates them,
-// and checks that the rows are delivered in order. Commit 2b3f980 wired and fixed those
+// and checks that the rows of each subject are delivered in order. Commit 2b3f980 wired and fixed those
 // programs, which were testdata/relayed/main.go.txt; do not edit them.
 func TestUpgradeFromV2(t *testing.T) {
 	tool := build(t)
@@ -42,9 +43,46 @@ func TestUpgradeFromV2(t *testing.T) {
 			_, err = db.Exec("UPDATE outbox SET retry_at = NULL") // in place of waiting for the retry
 			must(t, err)
 			run(t, dir, env, "./new", "events.a=3")
-			s.expect(t, "events.a=1 events.b=2 events.a=3")
+			failForMinutes(t, db)
+			run(t, dir, env, "./new")
+			s.expect(t, "events.b=2 events.a=1 events.a=3")
 			expectValue(t, db, "SELECT count(parked_at) FROM outbox", "1")
 		})
+	}
+}
+
+// TestUpgradeFromV3 regenerates the program in test/compat that commit a57e810a has wired, and
+// delivers the waiting, failed and parked rows that it has stored.
+func TestUpgradeFromV3(t *testing.T) {
+	const fixture = "../compat/testdata/v3/wired"
+	tool, dir, socket := build(t), t.TempDir(), redis(t)
+	if socket == "" {
+		t.Skip("Redis is not installed")
+	}
+	must(t, os.CopyFS(dir, os.DirFS(fixture)))
+	pinned := module(t)
+	run(t, pinned, nil, "go", "mod", "edit", "-module=example.org/wired", "-require=example.org/platform@v0.0.0", "-replace=example.org/platform=./platform")
+	run(t, pinned, nil, "cp", "go.mod", "go.sum", dir)
+	write(t, filepath.Join(dir, "driver.go"), "package main\n\nimport _ \"github.com/jackc/pgx/v5/stdlib\"\n")
+	run(t, dir, nil, tool, "scaffold", "outbox", "-wire", "-force")
+	run(t, dir, nil, "go", "build", "-ldflags=-s -w", "-o", "new", ".")
+
+	db, dsn := shopDatabase(t, "postgres", servers.Postgres(t))
+	_, err := db.Exec(read(t, fixture+"/migrations/0002_create_outbox.up.sql") + read(t, fixture+"/rows.sql") + "UPDATE outbox SET retry_at = created_at WHERE retry_at IS NOT NULL")
+	must(t, err)
+	s := newEventStream(t)
+	env := []string{"DSN=" + dsn, "NATS_URL=" + s.url, "REDIS_SOCKET=" + socket}
+	wantAll(t, run(t, dir, env, "./new", "redis:orders=r4", "bus:orders=b3"), "platform: orders \"t\\xff\" b1\nplatform: orders \"t\\xff\" b2\nplatform: orders \"t\\xff\" b3\n")
+	s.expect(t, "events.core=c1 events.core=c2")
+	expectValue(t, db, "SELECT count(*) - count(published_at) || ' ' || count(parked_at) FROM outbox", "2 2")
+
+	_, err = db.Exec("UPDATE outbox SET parked_at = NULL WHERE parked_at IS NOT NULL")
+	must(t, err)
+	run(t, dir, env, "./new")
+	s.expect(t, "events.core=c1 events.core=c2 events.stream=s1")
+	entries := run(t, dir, nil, "redis-cli", "-s", socket, "XRANGE", "orders", "-", "+")
+	if got := strings.Join(regexp.MustCompile(`r\d`).FindAllString(entries, -1), " "); got != "r2 r3 r4 r1" {
+		t.Errorf("Redis has %s, want the parked r1 last", got)
 	}
 }
 

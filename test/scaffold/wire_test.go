@@ -1,7 +1,9 @@
 package scaffold_test
 
 import (
+	"errors"
 	"flag"
+	"io/fs"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -11,6 +13,7 @@ import (
 	"testing"
 
 	"github.com/twmb/franz-go/pkg/kfake"
+	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"github.com/deliverylint/deliverylint/test/servers"
 )
@@ -18,7 +21,7 @@ import (
 var sdks = flag.Bool("sdks", false, "also run the wrapped Confluent, asynq, AWS and Pub/Sub clients, which take minutes to compile")
 
 // TestWiredClients wires a program that uses every client, which type-checks the result.
-// It then checks that a relayed message equals one that is sent directly.
+// It then runs testdata/wired/contract.go.txt for each client.
 func TestWiredClients(t *testing.T) {
 	tool, dir := build(t), t.TempDir()
 	must(t, os.CopyFS(dir, os.DirFS("testdata/wired")))
@@ -43,8 +46,18 @@ func TestWiredClients(t *testing.T) {
 	cluster, err := kfake.NewCluster(kfake.NumBrokers(1), kfake.SeedTopics(7, slices.Concat(names, large)...))
 	must(t, err)
 	defer cluster.Close()
-	env := []string{"DATABASE_URL=" + dsn, "KAFKA_BROKERS=" + cluster.ListenAddrs()[0], "NATS_URL=" + jetStream(t), "AMQP_URL=" + servers.RabbitMQ(t)}
-	env = append(env, "REDIS_SOCKET="+redis(t))
+	outage := filepath.Join(t.TempDir(), "outage")
+	cluster.ControlKey(int16(kmsg.Produce), func(kmsg.Request) (kmsg.Response, error, bool) {
+		cluster.KeepControl()
+		_, err := os.Stat(outage)
+		return nil, errors.New("hang up"), err == nil
+	})
+	var rabbit string
+	if node := servers.StartRabbitMQ(t, "max_message_size = 1000000"); node != nil {
+		rabbit = node.URL
+	}
+	env := []string{"DATABASE_URL=" + dsn, "KAFKA_BROKERS=" + cluster.ListenAddrs()[0], "NATS_URL=" + jetStream(t), "AMQP_URL=" + rabbit}
+	env = append(env, "REDIS_SOCKET="+redis(t), "OUTAGE="+outage)
 	if *sdks {
 		names = append(names, large...)
 	} else {
@@ -53,7 +66,9 @@ func TestWiredClients(t *testing.T) {
 			must(t, os.Remove(filepath.Join(dir, "outbox", "client_"+name+".go")))
 		}
 	}
-	install(t, dir, "wired/compare.go")
+	install(t, dir, "wired/contract.go")
+	settings := filepath.Join(dir, "outbox", "settings.go")
+	write(t, settings, strings.NewReplacer("time.Second", "200 * time.Millisecond", "time.Minute", "time.Hour", "250 *", "20 *").Replace(read(t, settings)))
 	run(t, dir, nil, "go", "build", "-ldflags=-s -w", "-o", "wired", ".")
 	for _, name := range names {
 		t.Run(name, func(t *testing.T) {
@@ -63,6 +78,7 @@ func TestWiredClients(t *testing.T) {
 			if (name == "redis" || name == "asynq") && slices.Contains(env, "REDIS_SOCKET=") {
 				t.Skip("Redis is not installed")
 			}
+			defer os.Remove(outage)
 			t.Log(run(t, dir, env, "./wired", name))
 		})
 	}
@@ -81,7 +97,7 @@ func redis(t *testing.T) string {
 		return ""
 	}
 	socket := filepath.Join(t.TempDir(), "redis")
-	cmd := exec.Command("redis-server", "--port", "0", "--unixsocket", socket, "--save", "")
+	cmd := exec.Command("redis-server", "--port", "0", "--unixsocket", socket, "--save", "", "--proto-max-bulk-len", "1mb")
 	must(t, cmd.Start())
 	t.Cleanup(func() { kill(t, cmd) })
 	return socket
@@ -91,7 +107,7 @@ func redis(t *testing.T) string {
 // occur in the command's output or in the wired source; one after "!" must not be in the source.
 func TestWiring(t *testing.T) {
 	tool := build(t)
-	for name, newline := range map[string]string{"pools": "\n", "shards": "\n", "settings": "\n", "injected": "\r\n", "exits": "\n", "manual": "\n"} {
+	for name, newline := range map[string]string{"pools": "\n", "shards": "\n", "settings": "\n", "injected": "\r\n", "exits": "\n", "manual": "\n", "narrow": "\n"} {
 		t.Run(name, func(t *testing.T) {
 			dir := module(t)
 			file := filepath.Join(dir, name, "main.go")
@@ -119,7 +135,7 @@ func TestWiring(t *testing.T) {
 // must fail, print each line of the file "want" and write nothing.
 func TestWiringDeclined(t *testing.T) {
 	tool := build(t)
-	for _, name := range []string{"refused", "topics", "guards", "lambda", "second"} {
+	for _, name := range []string{"refused", "topics", "databases", "guards", "lambda", "second"} {
 		t.Run(name, func(t *testing.T) {
 			dir, source := t.TempDir(), read(t, "testdata/wiring/"+name+"/main.go")
 			requireAllClients(t, dir)
@@ -141,6 +157,53 @@ func TestWiringDeclined(t *testing.T) {
 			}
 		})
 	}
+}
+
+// TestWiringIgnoresRelays overrules the outbox that the module seems to have.
+func TestWiringIgnoresRelays(t *testing.T) {
+	tool, dir := build(t), t.TempDir()
+	requireAllClients(t, dir)
+	write(t, filepath.Join(dir, "main.go"), read(t, "testdata/wiring/second/main.go"))
+	wantAll(t, run(t, dir, nil, tool, "scaffold", "outbox", "-wire", "-ignore-relays"), "main.go (edited)")
+}
+
+// TestRegeneration checks which files a second run replaces.
+func TestRegeneration(t *testing.T) {
+	tool, dir := build(t), module(t)
+	write(t, filepath.Join(dir, "main.go"), read(t, "testdata/wiring/pools/main.go"))
+	run(t, dir, nil, tool, "scaffold", "outbox", "-wire")
+	const edit = "\n// An edit.\n"
+	for _, name := range []string{"outbox/send.go", "outbox/start.go", "outbox/settings.go", "dbtx/dbtx.go"} {
+		text := read(t, filepath.Join(dir, name))
+		if name == "outbox/start.go" {
+			_, text, _ = strings.Cut(text, "DO NOT EDIT.\n\n")
+		}
+		write(t, filepath.Join(dir, name), text+edit)
+	}
+	expectEdited := func(want ...string) {
+		t.Helper()
+		files, _ := fs.Glob(os.DirFS(dir), "*/*.go")
+		got := slices.DeleteFunc(files, func(name string) bool { return !strings.HasSuffix(read(t, filepath.Join(dir, name)), edit) })
+		if !slices.Equal(got, want) {
+			t.Errorf("edits are left in %v, want %v", got, want)
+		}
+	}
+	wantAll(t, run(t, dir, nil, tool, "scaffold", "outbox", "-wire"), "start.go is not marked as generated")
+	expectEdited("outbox/settings.go", "outbox/start.go")
+	run(t, dir, nil, tool, "scaffold", "outbox", "-wire", "-force")
+	expectEdited("outbox/settings.go")
+}
+
+// TestOldGoLine runs the README's commands in a module whose go.mod omits indirect requirements.
+func TestOldGoLine(t *testing.T) {
+	tool, dir := build(t), t.TempDir()
+	must(t, os.CopyFS(dir, os.DirFS("testdata/oldgoline")))
+	write(t, filepath.Join(dir, "go.mod"), "module example.com/photos\n\ngo 1.16\n\nrequire (\n\tgithub.com/jackc/pgx/v4 v4.18.3\n\tgithub.com/rabbitmq/amqp091-go v1.16.0\n)\n")
+	run(t, dir, nil, "go", "mod", "tidy")
+	run(t, dir, nil, tool, "scaffold", "outbox", "-wire")
+	run(t, dir, nil, "go", "mod", "tidy")
+	wantAll(t, run(t, dir, nil, tool, "-fix", "-unsafe-fixes", "./..."), "1 finding fixed")
+	run(t, dir, nil, "go", "list", "-deps", "./...")
 }
 
 func TestWiringWritesNothing(t *testing.T) {

@@ -3,7 +3,6 @@ package engine
 import (
 	"errors"
 	"fmt"
-	"go/ast"
 	"go/token"
 	"go/types"
 	"path/filepath"
@@ -16,6 +15,7 @@ import (
 	"github.com/deliverylint/deliverylint/internal/check/explain"
 	"github.com/deliverylint/deliverylint/internal/check/facts"
 	"github.com/deliverylint/deliverylint/internal/front/callgraph"
+	"github.com/deliverylint/deliverylint/internal/front/generated"
 	"github.com/deliverylint/deliverylint/internal/front/libraries"
 	"github.com/deliverylint/deliverylint/internal/front/lower"
 	"github.com/deliverylint/deliverylint/internal/ir"
@@ -71,7 +71,7 @@ func buildPackage(pass *analysis.Pass, cat *catalog.Catalog, imported *facts.Fac
 		}
 	}()
 	for _, f := range pass.Files {
-		if ast.IsGenerated(f) {
+		if generated.ByOtherTool(f) {
 			unit.Generated[filepath.ToSlash(pass.Fset.Position(f.Package).Filename)] = true
 		}
 	}

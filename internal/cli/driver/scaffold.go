@@ -32,11 +32,12 @@ Flags that are detected from the module if omitted:
 
 Other flags:
   -wire                put the outbox behind your publisher and start its relay
+  -ignore-relays       wire although the module seems to have an outbox already
   -tags list           build tags for -wire
   -dir dir             package directory (default ./outbox or ./inbox), such as internal/outbox
   -tests               also generate the package's tests
   -dry-run             list the files, print the edits and write nothing
-  -force               replace existing files, as when upgrading
+  -force               also replace files that are not marked as generated
   -C dir               change to dir first
 
 pgx requires postgres; bun requires postgres or sqlite. The code for mysql is
@@ -51,10 +52,11 @@ tested on MariaDB.
   core NATS  Publish, PublishMsg           go-redis   XAdd
 
 For any other client it wraps the nearest method, such as your own publisher's,
-that takes only strings, bytes and numbers and returns only an error.
+that returns only an error and takes only data: strings, bytes, numbers, and
+types of yours whose fields are exported.
 
 It writes nothing and exits with 2 if it can wire no call, or if the module
-already has another outbox.
+already has another outbox. Run it again to upgrade the generated files.
 `, words(scaffold.DBs()), words(scaffold.Drivers()), words(scaffold.Brokers()), words(scaffold.MigrationTools()))
 }
 
@@ -63,6 +65,7 @@ type scaffoldOptions struct {
 	scaffold.Options
 	base, tags          string
 	force, dryRun, wire bool
+	ignoreRelays        bool
 	// defaultDir is set if -dir was not given.
 	defaultDir bool
 }
@@ -83,7 +86,12 @@ func (o *scaffoldOptions) plan(ctx context.Context, env Env) (*scaffold.Plan, er
 	if target, err := scaffold.Locate(o.Dir); o.wire || err == nil && o.Kind == "outbox" && target.IsWired() {
 		return o.planWired(ctx, env)
 	}
-	return scaffold.NewPlan(o.Options)
+	plan, err := scaffold.NewPlan(o.Options)
+	if err == nil && o.Kind == "inbox" && plan.HasCode() {
+		// The inbox does not depend on the module, so it is written even if that does not load.
+		_, _ = o.preview(ctx, plan, "missinginbox", "checkthenact")
+	}
+	return plan, err
 }
 
 func (o *scaffoldOptions) run(ctx context.Context, env Env) error {
@@ -151,6 +159,7 @@ func parseScaffold(env Env, args []string) (scaffoldOptions, error) {
 	set.StringVar((*string)(&o.Migrations), "migrations", "", "")
 	set.StringVar(&o.MigrationsDir, "migrations-dir", "", "")
 	set.BoolVar(&o.wire, "wire", false, "")
+	set.BoolVar(&o.ignoreRelays, "ignore-relays", false, "")
 	set.StringVar(&o.tags, "tags", "", "")
 	set.BoolVar(&o.Tests, "tests", false, "")
 	set.BoolVar(&o.force, "force", false, "")

@@ -8,6 +8,7 @@ import (
 	"go/token"
 	"path/filepath"
 	"slices"
+	"strings"
 
 	"github.com/deliverylint/deliverylint"
 	"github.com/deliverylint/deliverylint/internal/base/atomicfile"
@@ -27,8 +28,7 @@ func (o *scaffoldOptions) planWired(ctx context.Context, env Env) (*scaffold.Pla
 		return nil, err
 	}
 	in := wire.Input{Outbox: target, Driver: cmp.Or(o.Driver, target.ExistingDriver())}
-	cfg := runner.Config{Dir: target.Root, Patterns: []string{"./..."}, Tags: o.tags}
-	before, err := runner.Inspect(ctx, cfg, target.Root, func(m *runner.Module) {
+	before, err := runner.Inspect(ctx, o.moduleConfig(target), target.Root, func(m *runner.Module) {
 		in.Packages, in.Program = wire.Packages(m.Loaded, target), m.Program.Program
 		for _, relay := range m.Program.Recovery.OutboxRelays() {
 			in.Relays = append(in.Relays, relay.Func.Pos.Start())
@@ -41,6 +41,9 @@ func (o *scaffoldOptions) planWired(ctx context.Context, env Env) (*scaffold.Pla
 	})
 	if err != nil {
 		return nil, err
+	}
+	if o.ignoreRelays {
+		in.Relays = nil
 	}
 	var warnings []string
 	if len(before) > 0 {
@@ -70,14 +73,30 @@ func (o *scaffoldOptions) planWired(ctx context.Context, env Env) (*scaffold.Pla
 			return nil, err
 		}
 	}
-	return plan, checkWired(ctx, cfg, plan, before)
+	if len(plan.Files)+len(plan.Edits)+len(plan.Obsolete) == 0 {
+		return plan, nil
+	}
+	after, err := o.preview(ctx, plan, "publishoutsidetx")
+	for _, p := range after {
+		if !slices.ContainsFunc(before, func(old runner.Problem) bool { return old.File == p.File && old.Message == p.Message }) {
+			return nil, fmt.Errorf("nothing was written, because the wired code would not compile: %s", problemText(p))
+		}
+	}
+	return plan, err
 }
 
-// checkWired fails if plan adds to the errors of the module.
-func checkWired(ctx context.Context, cfg runner.Config, plan *scaffold.Plan, before []runner.Problem) error {
-	if len(plan.Edits)+len(plan.Obsolete) == 0 {
-		return nil
+func (o *scaffoldOptions) moduleConfig(target scaffold.Target) runner.Config {
+	return runner.Config{Dir: target.Root, Patterns: []string{"./..."}, Tags: o.tags}
+}
+
+// preview analyzes the module as plan would leave it, and returns its errors. It starts the notes
+// of plan with how many findings of the rules will have a fix.
+func (o *scaffoldOptions) preview(ctx context.Context, plan *scaffold.Plan, rules ...string) ([]runner.Problem, error) {
+	target, err := scaffold.Locate(o.Dir)
+	if err != nil {
+		return nil, err
 	}
+	cfg := o.moduleConfig(target)
 	cfg.Overlay = map[string][]byte{}
 	for _, name := range plan.Obsolete {
 		cfg.Overlay[name] = []byte("package " + filepath.Base(filepath.Dir(name)) + "\n")
@@ -88,13 +107,19 @@ func checkWired(ctx context.Context, cfg runner.Config, plan *scaffold.Plan, bef
 	for _, f := range plan.Edits {
 		cfg.Overlay[f.Name] = f.Data
 	}
-	after, err := runner.Inspect(ctx, cfg, cfg.Dir, func(*runner.Module) {})
-	for _, p := range after {
-		if !slices.ContainsFunc(before, func(old runner.Problem) bool { return old.File == p.File && old.Message == p.Message }) {
-			return fmt.Errorf("nothing was written, because the wired code would not compile: %s", problemText(p))
+	var fixable, total int
+	problems, err := runner.Inspect(ctx, cfg, cfg.Dir, func(m *runner.Module) {
+		some, all := m.CountFixable(cfg, rules)
+		fixable, total = fixable+some, total+all
+	})
+	if total > 0 {
+		note := fmt.Sprintf("With this %s, -fix -unsafe-fixes can fix %d of %d findings of %s.", o.Kind, fixable, total, strings.Join(rules, " and "))
+		if fixable < total {
+			note += " deliverylint -plan names the obstacles to the others."
 		}
+		plan.Notes = slices.Insert(plan.Notes, 0, note)
 	}
-	return err
+	return problems, err
 }
 
 func problemText(p runner.Problem) string {

@@ -138,6 +138,18 @@ func (m *Module) withRoutes(cfg Config, list []finding.Finding, changed *changes
 	return list
 }
 
+// CountFixable returns how many findings of the rules have a fix, and how many there are.
+func (m *Module) CountFixable(cfg Config, rules []string) (fixed, total int) {
+	list := slices.DeleteFunc(m.Analyze(nil).Findings, func(f finding.Finding) bool { return !slices.Contains(rules, f.Rule) })
+	suggestFixes(m.Loaded, m.Program, fixable(m.Loaded, m.Program, m.Settings, cfg.Overlay), list) // a generator that fails leaves no fix
+	for _, f := range list {
+		if len(f.Fixes) > 0 {
+			fixed++
+		}
+	}
+	return fixed, len(list)
+}
+
 // whyNotEditable explains why f is in none of the packages that [fixable] returns.
 func whyNotEditable(res *load.Result, f *finding.Finding) *finding.NoFix {
 	i := slices.IndexFunc(res.Packages, func(p *load.Package) bool { return p.Path == f.Package && p.ForTest == "" })

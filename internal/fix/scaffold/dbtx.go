@@ -16,27 +16,28 @@ func renderDBTx(s Spec) ([]File, error) {
 	return render(s, "dbtx.go", "dbtx_sql.go")
 }
 
-// addDBTx adds package dbtx beside the generated package, with the declarations that the
-// names need. The outbox and the inbox share it, so an existing copy is only extended.
+// addDBTx adds package dbtx beside the generated package. It is complete, so that no fix adds
+// an import to it. The outbox and the inbox share it, so a copy that cannot be replaced is only
+// extended by the declarations that the names need.
 func (p *Plan) addDBTx(names []string) error {
 	dir := filepath.Join(filepath.Dir(p.target.Dir), "dbtx")
 	files, err := renderDBTx(p.spec)
 	if err != nil {
 		return err
 	}
-	if _, err := os.Stat(filepath.Join(dir, files[1].Name)); err == nil {
-		if !generatedFor.MatchString(readText(filepath.Join(dir, files[0].Name))) {
-			return nil // an earlier release wrote the whole package, with other internals
-		}
-		return p.extend(dir, files, names)
-	}
-	if entries, _ := os.ReadDir(dir); len(entries) > 0 {
+	main := filepath.Join(dir, files[0].Name)
+	_, err = os.Stat(filepath.Join(dir, files[1].Name))
+	entries, _ := os.ReadDir(dir)
+	switch spec := generatedFor.FindStringSubmatch(readText(main)); {
+	case len(entries) == 0:
+	case err != nil:
 		return fmt.Errorf("%s holds another package, or one for another driver: choose another parent directory with -dir", dir)
-	}
-	if !p.complete {
-		if files, err = trim(files, names); err != nil {
-			return err
-		}
+	case spec == nil: // an earlier release wrote the whole package, with other internals
+		return nil
+	case !isMarked(main), !isMarked(filepath.Join(dir, files[1].Name)), p.complete:
+		return p.extend(dir, files, names)
+	case spec[1] != p.spec.DB, spec[2] != p.spec.Driver && spec[2] != "sql": // replacing it would remove functions
+		return p.extend(dir, files, names)
 	}
 	for _, f := range files {
 		p.Files = append(p.Files, File{Name: filepath.Join(dir, f.Name), Data: f.Data})

@@ -163,7 +163,7 @@ func entryPoints(all []Declaration) []string {
 	names := []string{"init"}
 	for _, d := range all {
 		name := d.names[0]
-		isFunc := strings.Contains(d.Text, "\nfunc "+name+"(")
+		isFunc := strings.Contains(d.Text, "\nfunc "+name+"(") || strings.Contains(d.Text, "\nfunc "+name+"[")
 		if isFunc && token.IsExported(name) && !onDemand.MatchString(name) {
 			names = append(names, name)
 		}

@@ -10,11 +10,19 @@ import (
 type Method struct {
 	// Title follows Wrap and Use in the names of the generated functions.
 	Title, Name string
-	// Params are the types of the parameters. Each satisfies [IsStorable].
+	// Params are the types of the parameters. Each satisfies [IsStorable], or is [Typed] or [Marshaled].
 	Params []string
 }
 
-const contextType = "context.Context"
+const (
+	// Typed stands for a type made of exported fields and plain data. The generated package
+	// cannot import it, so it becomes a type parameter.
+	Typed = "T"
+	// Marshaled stands for an empty interface whose value the method only passes to json.Marshal.
+	Marshaled = "any"
+
+	contextType = "context.Context"
+)
 
 var storable = []string{
 	contextType, "string", "[]byte", "bool", "int", "int32", "int64", "uint", "uint8", "uint16", "uint32", "uint64",
@@ -31,6 +39,10 @@ type argument struct {
 	// Field and FieldType declare the property that holds it, and Stored is the property's
 	// value. They are "" for a context, the topic and the payload.
 	Field, FieldType, Stored string
+	// Encode is the function that computes Stored, if that can fail.
+	Encode string
+	// IsTyped is set if Type is a type parameter.
+	IsTyped bool
 	// Restored is the expression that the relay passes.
 	Restored string
 }
@@ -53,6 +65,12 @@ func (m Method) Arguments() []argument {
 			a.Name, a.Restored = "topic", "m.Topic"
 		case i == payload:
 			a.Name, a.Restored = "payload", "m.Payload"
+		case typ == Typed:
+			a.Type, a.IsTyped, a.Encode = fmt.Sprint(Typed, i), true, "encodeValue"
+			a.Field, a.FieldType, a.Stored, a.Restored = field, "*value", fmt.Sprint("stored", i), a.Name
+		case typ == Marshaled:
+			a.Encode = "json.Marshal"
+			a.Field, a.FieldType, a.Stored, a.Restored = field, "[]byte", fmt.Sprint("stored", i), "json.RawMessage(p."+field+")"
 		case typ == "string": // JSON would replace bytes that are not UTF-8
 			a.Field, a.FieldType, a.Stored, a.Restored = field, "[]byte", "[]byte("+a.Name+")", "string(p."+field+")"
 		default:
@@ -66,8 +84,40 @@ func (m Method) Arguments() []argument {
 // Takes reports whether the method has a parameter of a type.
 func (m Method) Takes(typ string) bool { return slices.Contains(m.Params, typ) }
 
+// HasMarshaled reports whether a parameter is [Marshaled].
+func (m Method) HasMarshaled() bool { return m.Takes(Marshaled) }
+
+// HasEncoded reports whether a parameter is [Typed] or [Marshaled].
+func (m Method) HasEncoded() bool { return m.Takes(Typed) || m.Takes(Marshaled) }
+
+// Signature spells the parameters and the result.
+func (m Method) Signature() string {
+	var types []string
+	for _, a := range m.Arguments() {
+		types = append(types, a.Type)
+	}
+	return "(" + strings.Join(types, ", ") + ") error"
+}
+
 // Declaration spells the method as in an interface.
-func (m Method) Declaration() string { return m.Name + "(" + strings.Join(m.Params, ", ") + ") error" }
+func (m Method) Declaration() string { return m.Name + m.Signature() }
+
+// TypeArgs lists the type parameters in brackets, or is "" if there are none.
+func (m Method) TypeArgs() string {
+	var names []string
+	for _, a := range m.Arguments() {
+		if a.IsTyped {
+			names = append(names, a.Type)
+		}
+	}
+	if names == nil {
+		return ""
+	}
+	return "[" + strings.Join(names, ", ") + "]"
+}
+
+// TypeParams is like TypeArgs, for a declaration.
+func (m Method) TypeParams() string { return strings.Replace(m.TypeArgs(), "]", " any]", 1) }
 
 // Properties is the name of the type that holds the stored arguments.
 func (m Method) Properties() string { return strings.ToLower(m.Title[:1]) + m.Title[1:] + "Properties" }

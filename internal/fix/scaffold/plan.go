@@ -114,12 +114,15 @@ func NewPlan(o Options) (*Plan, error) {
 	p.Files = slices.DeleteFunc(p.Files, p.isUnneeded)
 	p.noteUpgrade()
 	p.constrainVersion()
+	p.markRuntime()
 	return p, nil
 }
 
 // isUnneeded reports whether the module has no use for f.
 func (p *Plan) isUnneeded(f File) bool {
 	switch name := filepath.Base(f.Name); {
+	case name == settingsFile:
+		return readText(f.Name) != ""
 	case readText(f.Name) != "": // it would go stale
 		return false
 	case strings.HasSuffix(name, "_test.go"):
@@ -146,6 +149,9 @@ func (p *Plan) constrainVersion() {
 }
 
 func (p *Plan) note(text string) { p.Notes = append(p.Notes, text) }
+
+// HasCode reports whether the module has Go code of its own that imports anything.
+func (p *Plan) HasCode() bool { return len(p.module.imports) > 0 }
 
 // NextSteps returns what the user has to do after the files are written.
 func (p *Plan) NextSteps() string {

@@ -1,4 +1,4 @@
-// Package scaffold writes an outbox or an inbox as code that its user owns: the
+// Package scaffold writes an outbox or an inbox into a module: the
 // migration, what stores and publishes messages or records deliveries, and tests.
 package scaffold
 

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"go/parser"
 	"go/token"
+	"go/version"
 	"io/fs"
 	"os"
 	"path/filepath"
@@ -52,6 +53,12 @@ func Locate(dir string) (Target, error) {
 		return t, fmt.Errorf("%q is no name for a package: name another folder with -dir", t.Package)
 	}
 	return t, t.checkNeighbours()
+}
+
+// InfersFromMethods reports whether the module's language version infers type arguments from
+// the methods of an argument.
+func (t Target) InfersFromMethods() bool {
+	return version.Compare("go"+t.modFile.Go.Version, "go1.21") >= 0
 }
 
 // moduleRoot is the folder at or above dir that has a go.mod.

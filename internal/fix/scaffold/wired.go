@@ -1,7 +1,6 @@
 package scaffold
 
 import (
-	"errors"
 	"path/filepath"
 	"regexp"
 	"slices"
@@ -55,6 +54,19 @@ func (c Client) AtLeast(version string) bool {
 	return c.Version == "" || semver.Compare(c.Version, version) >= 0
 }
 
+// sharedFiles returns the files that the template of c needs besides its own.
+func (c Client) sharedFiles() []string {
+	switch {
+	case c.Name == JetStream, c.Name == NATS, c.Name == CoreNATS:
+		return []string{"nats_message.go"}
+	case c.Method.Takes(Typed):
+		return []string{"methods.go", "value.go"}
+	case c.Name == Own:
+		return []string{"methods.go"}
+	}
+	return nil
+}
+
 // ExistingDriver returns the driver of the generated outbox in t, or "" if there is none.
 func (t Target) ExistingDriver() string {
 	p := &Plan{target: t, previous: generatedSource(t.Dir, "outbox")}
@@ -73,15 +85,19 @@ func renderWired(s Spec, clients []Client) ([]File, error) {
 	if err := s.Check(); err != nil {
 		return nil, err
 	}
-	names := []string{"message.go", "context.go", "routes.go", "start.go", "send.go", "rows.go", "outbox.up.sql", "outbox.down.sql", "outbox.upgrade.sql", "db_test.go", "routes_test.go"}
+	names := []string{"message.go", "context.go", settingsFile, "routes.go", "start.go", "send.go", "rows.go", "outbox.up.sql", "outbox.down.sql", "outbox.upgrade.sql", "db_test.go", "routes_test.go"}
 	if s.Enqueue {
 		names[0] = "outbox.go"
 	}
 	if s.Async {
 		names = append(names, "async.go", "async_test.go")
 	}
-	if slices.ContainsFunc(clients, func(c Client) bool { return c.Name == JetStream || c.Name == NATS }) {
-		names = append(names, "nats_message.go")
+	for _, c := range clients {
+		for _, name := range c.sharedFiles() {
+			if !slices.Contains(names, name) {
+				names = append(names, name)
+			}
+		}
 	}
 	files, err := render(s, names...)
 	if err != nil {
@@ -143,30 +159,6 @@ func (p *Plan) findObsolete() {
 			p.Obsolete = append(p.Obsolete, name)
 		}
 	}
-}
-
-// KeepExisting removes the files that exist from p, so that wiring can add to a package that
-// its owner has edited. It fails if that package has another relay, and there is something to add.
-func (p *Plan) KeepExisting() error {
-	const regenerate = "regenerate it with -force, then restore your own edits"
-	switch {
-	case p.previous == "":
-	case readText(filepath.Join(p.target.Dir, "rows.go")) != "":
-		own := slices.DeleteFunc(slices.Clone(p.Files), func(f File) bool { return filepath.Dir(f.Name) != p.target.Dir })
-		if err := p.extend(p.target.Dir, own, slices.DeleteFunc(slices.Clone(p.uses), func(name string) bool { return !onDemand.MatchString(name) })); err != nil {
-			return err
-		}
-		p.Files = slices.DeleteFunc(p.Files, func(f File) bool { return readText(f.Name) != "" })
-	case !p.target.IsWired():
-		return errors.New("nothing was written, because " + p.target.Dir + " already holds an outbox that is not wired: " + regenerate)
-	case len(p.Edits) > 0:
-		return errors.New("nothing was written, because " + p.target.Dir + " holds the relay of an earlier version: " + regenerate)
-	default:
-		p.Files = nil
-		p.note("Warning: " + p.target.Dir + " holds the relay of an earlier version, which one refused message can stop: " + regenerate + ".")
-	}
-	p.Obsolete = nil
-	return nil
 }
 
 // Client is the client whose file is being rendered.

@@ -11,7 +11,7 @@ import (
 	"github.com/deliverylint/deliverylint/internal/base/atomicfile"
 )
 
-// Existing returns the names of the files that already exist.
+// Existing returns the names of the files that already exist and are not marked as generated.
 func Existing(files []File) ([]string, error) {
 	var names []string
 	for _, f := range files {
@@ -22,7 +22,7 @@ func Existing(files []File) ([]string, error) {
 			return nil, err
 		case info.IsDir():
 			return nil, fmt.Errorf("%s is a folder", f.Name)
-		default:
+		case !isMarked(f.Name):
 			names = append(names, f.Name)
 		}
 	}
@@ -30,7 +30,7 @@ func Existing(files []File) ([]string, error) {
 }
 
 // Write writes all of the files and edits or none, and creates their directories. It replaces
-// existing files only with force. A symbolic link is replaced, not followed.
+// the user's files only with force. A symbolic link is replaced, not followed.
 func Write(files []File, force bool, edits ...atomicfile.File) error {
 	existing, err := Existing(files)
 	if err != nil {

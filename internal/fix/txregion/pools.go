@@ -10,6 +10,7 @@ import (
 	"golang.org/x/tools/go/types/typeutil"
 
 	"github.com/deliverylint/deliverylint/internal/fix"
+	"github.com/deliverylint/deliverylint/internal/front/generated"
 	"github.com/deliverylint/deliverylint/internal/front/ssax"
 	"github.com/deliverylint/deliverylint/internal/know/catalog"
 )
@@ -133,11 +134,11 @@ func (f *frame) statement(call *ast.CallExpr, fn *types.Func, info fix.Call) boo
 	if !ok {
 		return false
 	}
-	generated := fn != nil && f.isGenerated(fn)
-	if generated && f.generatedQuery(call, fn) {
+	isGenerated := fn != nil && f.isGenerated(fn)
+	if isGenerated && f.generatedQuery(call, fn) {
 		return true
 	}
-	isLibrary := info.Kind != "" || generated || fn != nil && !f.module.Declares(fn)
+	isLibrary := info.Kind != "" || isGenerated || fn != nil && !f.module.Declares(fn)
 	joined := false
 	for i, arg := range call.Args {
 		if params := sig.Params(); isLibrary || i < params.Len() && f.isEager(params.At(i).Type()) {
@@ -161,7 +162,7 @@ func (f *frame) statement(call *ast.CallExpr, fn *types.Func, info fix.Call) boo
 			f.enterAdapters(call, method, f.Info.TypeOf(sel.X))
 		}
 	}
-	if generated {
+	if isGenerated {
 		info.Effects = f.EffectsOf(call)
 	}
 	if joined {
@@ -173,12 +174,12 @@ func (f *frame) statement(call *ast.CallExpr, fn *types.Func, info fix.Call) boo
 
 func (f *frame) isGenerated(fn *types.Func) bool {
 	decl := f.module.FuncAt(f.Fset.Position(fn.Pos()))
-	return decl != nil && ast.IsGenerated(decl.Syntax)
+	return decl != nil && generated.ByOtherTool(decl.Syntax)
 }
 
 // generatedMethod returns the method that fn declares in a generated file, or nil.
 func generatedMethod(fn *fix.Func) *types.Func {
-	if decl, ok := fn.Node.(*ast.FuncDecl); ok && decl.Recv != nil && ast.IsGenerated(fn.Syntax) {
+	if decl, ok := fn.Node.(*ast.FuncDecl); ok && decl.Recv != nil && generated.ByOtherTool(fn.Syntax) {
 		return fn.Info.Defs[decl.Name].(*types.Func)
 	}
 	return nil

@@ -22,7 +22,7 @@ type address struct {
 
 // checkOneBroker fails if one program may connect the constructors to different brokers, or
 // call one of them with different arguments.
-func (p *planner) checkOneBroker(constructors []ast.Expr) error {
+func (p *planner) checkOneBroker(c *client, constructors []ast.Expr) error {
 	var list []address
 	for _, x := range constructors {
 		list = append(list, p.addresses(x, "", map[*types.Var]bool{})...)
@@ -31,17 +31,85 @@ func (p *planner) checkOneBroker(constructors []ast.Expr) error {
 		return fmt.Errorf("the client at %s is built with several addresses or options, so the relay could choose the wrong one", place(p.position(constructors[0])))
 	}
 	for _, x := range constructors {
-		call, ok := x.(*ast.CallExpr)
-		if !ok {
-			continue
+		var args []ast.Expr
+		if call, ok := x.(*ast.CallExpr); ok {
+			args = slices.Clip(call.Args)
 		}
-		for _, arg := range call.Args {
+		if !c.isKafka() { // any setting may select the destination, as a database number does
+			args = append(args, p.inputs(x, map[*types.Var]bool{})...)
+		}
+		for _, arg := range args {
 			if !fix.IsContext(p.typeOf(arg)) && differ(p.addresses(arg, "", map[*types.Var]bool{})) {
 				return fmt.Errorf("the client at %s is built with several values of %s, so the relay could choose the wrong one", place(p.position(x)), types.ExprString(arg))
 			}
 		}
 	}
 	return nil
+}
+
+// inputs returns the parameters and loop variables, or the fields of them, that x is computed from
+// within its function. Only they can make one run of x differ from another.
+func (m *module) inputs(x ast.Expr, seen map[*types.Var]bool) (list []ast.Expr) {
+	for id := range all[*ast.Ident](m.cursor(x)) {
+		v := m.variable(id)
+		switch {
+		case v == nil || v.IsField() || v.Kind() == types.PackageVar || seen[v]:
+		case v.Kind() != types.LocalVar || m.isLoopVariable(v, id):
+			list = append(list, m.withFields(id))
+		default:
+			seen[v] = true
+			for _, value := range m.valuesStoredIn(v, enclosing[ast.Decl](m.cursor(x))) {
+				list = append(list, m.inputs(value, seen)...)
+			}
+		}
+	}
+	return list
+}
+
+// isLoopVariable reports whether v is declared in the header of a loop around its use.
+func (m *module) isLoopVariable(v *types.Var, use ast.Expr) bool {
+	for at := range m.cursor(use).Enclosing((*ast.ForStmt)(nil), (*ast.RangeStmt)(nil)) {
+		if body, _ := at.LastChild(); at.Node().Pos() < v.Pos() && v.Pos() < body.Node().Pos() {
+			return true
+		}
+	}
+	return false
+}
+
+// sourcesOf returns the values of the variable v at its use. Those of a receiver are the
+// operands of the method's calls, unless they are just the receiver of another method.
+func (m *module) sourcesOf(v *types.Var, use ast.Expr) []value {
+	if v == nil || v.Kind() != types.RecvVar {
+		return m.assigned[v]
+	}
+	var list []value
+	for _, call := range m.callers[m.funcOf(use)] {
+		if method, ok := call.Fun.(*ast.SelectorExpr); ok && (m.variable(method.X) == nil || m.variable(method.X).Kind() != types.RecvVar) {
+			list = append(list, value{expr: method.X})
+		}
+	}
+	return list
+}
+
+// withFields returns the longest chain of field selections that starts with x.
+func (m *module) withFields(x ast.Expr) ast.Expr {
+	if sel, ok := m.parent(x).(*ast.SelectorExpr); ok && sel.X == x && m.variable(sel) != nil {
+		return m.withFields(sel)
+	}
+	return x
+}
+
+// valuesStoredIn returns what function assigns to its variable v, or to a part of v.
+func (m *module) valuesStoredIn(v *types.Var, function ast.Node) (list []ast.Expr) {
+	for _, from := range m.assigned[v] {
+		list = append(list, from.expr)
+	}
+	for assign := range all[*ast.AssignStmt](m.cursor(function)) {
+		if field, ok := assign.Lhs[0].(*ast.SelectorExpr); ok && fix.Root(field) != nil && m.variable(fix.Root(field)) == v {
+			list = append(list, assign.Rhs...)
+		}
+	}
+	return list
 }
 
 // differ reports whether one program has two of the addresses.
@@ -65,15 +133,15 @@ func (p *planner) addresses(x ast.Expr, field string, active map[*types.Var]bool
 	} else if ok && len(operands) > 0 {
 		return p.addresses(sel.X, strings.TrimSuffix(sel.Sel.Name+"."+field, "."), active)
 	}
-	if v := p.variable(x); v != nil && !active[v] && len(p.assigned[v]) > 0 && len(operands) == 0 {
+	v := p.variable(x)
+	if v != nil && len(operands) == 0 && p.isLoopVariable(v, x) {
+		return []address{{"first", here}, {"next", here}}
+	}
+	if values := p.sourcesOf(v, x); !active[v] && len(values) > 0 && len(operands) == 0 {
 		active[v] = true
 		defer delete(active, v)
-		values := p.assigned[v]
-		if _, loop := p.parent(values[0].expr).(*ast.RangeStmt); loop {
-			return []address{{"first", here}, {"next", here}}
-		}
 		var added []ast.Expr
-		if v.Kind() != types.ParamVar { // later assignments supply defaults, retry or add options
+		if v.Kind() != types.ParamVar && v.Kind() != types.RecvVar { // later assignments supply defaults, retry or add options
 			values, added = values[:1], p.appended(values[1:])
 		}
 		var list []address

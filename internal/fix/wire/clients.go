@@ -22,7 +22,7 @@ type client struct {
 	oldest string
 	// wrappers maps each publishing method to its wrapper. The signature of such a method
 	// mentions the type marker. If it mentions no type of the client, the method must be
-	// called on a value of the type receiver.
+	// called on a value of the type receiver, or on an interface that holds nothing else.
 	wrappers         map[string]string
 	marker, receiver string
 	// options lists the functions that may supply variadic options. Nil allows any.
@@ -50,6 +50,11 @@ const (
 	constructorFunc             // a function that calls the constructor
 )
 
+// isKafka reports whether c is a Kafka client, whose list of brokers alone says where a topic is.
+func (c *client) isKafka() bool {
+	return slices.Contains([]scaffold.ClientName{scaffold.Sarama, scaffold.KafkaGo, scaffold.Franz, scaffold.Confluent}, c.template)
+}
+
 const kafkaGoWriter = "github.com/segmentio/kafka-go.Writer"
 
 var saramaPaths = []string{"github.com/IBM/sarama", "github.com/Shopify/sarama"}
@@ -59,6 +64,7 @@ func names(pattern string) *regexp.Regexp { return regexp.MustCompile("^(" + pat
 const (
 	keyOrder = "consumers rely only on the order of records with one topic and key: others may change places, even within a partition or a transaction"
 	coreNATS = "a subscriber is connected when the relay sends: core NATS stores nothing, and confirms only that the server has received a message"
+	natsID   = "code that republishes a message with its headers removes Nats-Msg-Id, which the relay sets and by which a stream drops a repetition"
 	redisAck = "a crash or failover of Redis may lose an entry, which it confirms before it is on disk or on a replica"
 )
 
@@ -99,12 +105,12 @@ var clients = []*client{{
 	template: scaffold.JetStream, paths: []string{"github.com/nats-io/nats.go/jetstream"}, oldest: "v1.28.0",
 	wrappers: map[string]string{"Publish": "WrapJetStream", "PublishMsg": "WrapJetStreamMsg"}, marker: "PublishOpt",
 	options:     []string{"WithMsgID", "WithExpectStream", "WithRetryWait", "WithRetryAttempts"},
-	constructor: names("New|NewWith.*"), use: "UseJetStream",
+	constructor: names("New|NewWith.*"), use: "UseJetStream", caveat: natsID,
 }, {
 	template: scaffold.NATS, paths: []string{"github.com/nats-io/nats.go"},
 	wrappers: map[string]string{"Publish": "WrapNATS", "PublishMsg": "WrapNATSMsg"}, marker: "PubOpt",
 	options:     []string{"MsgId", "ExpectStream", "RetryWait", "RetryAttempts", "Context", "AckWait"},
-	constructor: names("JetStream"), use: "UseNATS",
+	constructor: names("JetStream"), use: "UseNATS", caveat: natsID,
 }, {
 	template: scaffold.CoreNATS, paths: []string{"github.com/nats-io/nats.go"}, oldest: "v1.11.0",
 	wrappers: map[string]string{"Publish": "WrapCoreNATS", "PublishMsg": "WrapCoreNATSMsg"}, receiver: "github.com/nats-io/nats.go.Conn",
@@ -136,14 +142,18 @@ var clients = []*client{{
 }}
 
 // clientOf returns the client whose publishing method call calls and its import path, or nil.
-func clientOf(info *types.Info, call *ast.CallExpr) (*client, string) {
+func (m *module) clientOf(call *ast.CallExpr) (*client, string) {
+	info := m.pkg(call).Info
 	method, ok := call.Fun.(*ast.SelectorExpr)
 	fn, _ := typeutil.Callee(info, call).(*types.Func)
 	if !ok || fn == nil || fn.Signature().Recv() == nil {
 		return nil, ""
 	}
 	for _, c := range clients {
-		if c.wrappers[method.Sel.Name] == "" || c.receiver != "" && c.receiver != typeName(fn.Signature().Recv().Type()) {
+		if c.wrappers[method.Sel.Name] == "" {
+			continue
+		}
+		if c.receiver != "" && c.receiver != typeName(fn.Signature().Recv().Type()) && !m.holdsOnly(c, method) {
 			continue
 		}
 		if path := c.pathIn(info.TypeOf(method)); path != "" {
@@ -151,6 +161,17 @@ func clientOf(info *types.Info, call *ast.CallExpr) (*client, string) {
 		}
 	}
 	return nil, ""
+}
+
+// holdsOnly reports whether method is that of an interface whose values all come from the
+// constructors of c.
+func (m *module) holdsOnly(c *client, method *ast.SelectorExpr) bool {
+	fn, ok := m.object(method).(*types.Func)
+	if !ok || !types.IsInterface(fn.Signature().Recv().Type()) {
+		return false
+	}
+	t := m.traceClient(c, method)
+	return len(t.constructors) > 0 && len(t.unknown) == 0
 }
 
 // pathIn returns the import path of the version of c that t mentions, or "".

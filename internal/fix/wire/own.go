@@ -15,15 +15,15 @@ import (
 )
 
 // This file wires a client that has no template. The outbox stores the arguments of the nearest
-// method call that takes only plain data, which is usually the service's own publisher:
+// method call whose arguments it can restore, which is usually the service's own publisher:
 //
 //	outbox.WrapBusPublish(ctx, route, s.bus).Publish(ctx, topic, payload)
 
 const ownCaveat = "the publisher is safe for concurrent use, returns nil only once the broker has the message, and sends the same message for the same arguments; " +
-	"the relay retries each of its errors without limit, which holds back the topic"
+	"the relay cannot add an ID to it"
 
 var errUnsupported = errors.New("it is not one of the client methods that `deliverylint scaffold -h` lists, " +
-	"and no method that leads to it takes only strings, bytes and numbers and returns only an error")
+	"and no method that leads to it returns only an error and takes only data that can be stored: no interface, function or unexported field")
 
 // ownClient returns the client that wraps the method of call, or nil if its arguments cannot be stored.
 func (m *module) ownClient(call *ast.CallExpr) *client {
@@ -33,7 +33,15 @@ func (m *module) ownClient(call *ast.CallExpr) *client {
 		return nil
 	}
 	holder := fix.NameOf(m.typeOf(sel.X)).Name()
-	return clientFor(strings.ToUpper(holder[:1])+holder[1:]+fn.Name(), fn.Name(), fn.Signature())
+	c := clientFor(strings.ToUpper(holder[:1])+holder[1:]+fn.Name(), fn.Name(), m.typeOf(sel).(*types.Signature))
+	switch {
+	case c == nil:
+	case c.method.HasEncoded() && !m.declares(fn): // a library may fill in or keep its argument
+		return nil
+	case c.method.Takes(scaffold.Typed) && !m.outbox.InfersFromMethods():
+		return nil
+	}
+	return c
 }
 
 // clientFor returns the client for a method, or nil if its arguments cannot be stored.
@@ -43,8 +51,8 @@ func clientFor(title, name string, sig *types.Signature) *client {
 	}
 	method := scaffold.Method{Title: title, Name: name}
 	for param := range sig.Params().Variables() {
-		typ := types.TypeString(param.Type(), nil)
-		if !scaffold.IsStorable(typ) {
+		typ := paramOf(param.Type())
+		if typ == "" {
 			return nil
 		}
 		method.Params = append(method.Params, typ)
@@ -73,9 +81,22 @@ func (p *planner) ownCalls(publish *ast.CallExpr, publishing map[*ast.CallExpr]b
 		return nil, nil
 	}
 	seen[publish] = true
-	if p.ownClient(publish) != nil && p.file(publish) != nil {
-		return []*ast.CallExpr{publish}, p.checkOnlySends(publish)
+	c := p.ownClient(publish)
+	if c == nil || p.file(publish) == nil {
+		return p.ownCallers(publish, publishing, seen)
 	}
+	if err := p.checkArguments(c, publish); err != nil {
+		// A method further up may take the event with its type.
+		if calls, above := p.ownCallers(publish, publishing, seen); above == nil {
+			return calls, nil
+		}
+		return nil, err
+	}
+	return []*ast.CallExpr{publish}, p.checkOnlySends(publish)
+}
+
+// ownCallers is like ownCalls, but starts at the callers of the function around publish.
+func (p *planner) ownCallers(publish *ast.CallExpr, publishing, seen map[*ast.CallExpr]bool) ([]*ast.CallExpr, error) {
 	var list []*ast.CallExpr
 	for _, caller := range p.callers[p.funcOf(publish)] {
 		if !publishing[caller] {

@@ -41,8 +41,12 @@ func (m *module) checkCall(c *client, call *ast.CallExpr) error {
 			return errors.New("the module relies on asynq to reject duplicate tasks, which a caller that only stores its task would not learn of")
 		}
 	case scaffold.Redis:
-		if receiver := m.typeOf(call.Fun.(*ast.SelectorExpr).X); !hasMethod(receiver, "Pipeline") || hasMethod(receiver, "Discard") || hasMethod(receiver, "Unwatch") {
-			return errors.New("only a client can be wrapped, not a pipeline, a transaction or an interface without Pipeline")
+		method := call.Fun.(*ast.SelectorExpr)
+		switch receiver := m.typeOf(method.X); {
+		case hasMethod(receiver, "Discard"), hasMethod(receiver, "Unwatch"):
+			return errors.New("only a client can be wrapped, not a pipeline or a transaction")
+		case !hasMethod(receiver, "Pipeline") && !m.holdsOnly(c, method):
+			return errors.New("only a client can be wrapped, and this interface may hold something else")
 		}
 	case scaffold.KafkaGo:
 		if sig.Results().Len() != 1 {

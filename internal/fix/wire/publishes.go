@@ -28,7 +28,23 @@ type route struct {
 	manual error
 }
 
+// isPublish reports whether c calls a broker client. An interface call reaches a promoted method,
+// such as XAdd of go-redis, through a wrapper that has no source.
 func (p *planner) isPublish(c ir.Call) bool {
+	if c.Func.Synthetic && c.Node.Pos.Line == 0 {
+		return false
+	}
+	for _, symbol := range p.prog.Calls.PossibleCallees(c.Func, c.Node) {
+		if f := p.prog.IR.Funcs[symbol]; f != nil && f.Synthetic {
+			if slices.ContainsFunc(callsOf(f), func(inner ir.Call) bool { return inner.Node.Pos.Line == 0 && p.hasPublishEffect(inner) }) {
+				return true
+			}
+		}
+	}
+	return p.hasPublishEffect(c)
+}
+
+func (p *planner) hasPublishEffect(c ir.Call) bool {
 	if entry := p.prog.Calls.Resolve(c.Node).Entry; entry != nil && entry.Kind == catalog.Publish {
 		return true
 	}
@@ -68,7 +84,7 @@ func (p *planner) wirePublishes() (wrapped []*ast.CallExpr) {
 			}
 		}
 	}
-	taken := map[string]bool{}
+	taken, registrations := map[string]bool{}, map[ast.Expr][]statement{}
 	for _, r := range routes {
 		if err := p.checkRoute(r, publishing); err != nil {
 			for _, call := range r.calls {
@@ -80,12 +96,13 @@ func (p *planner) wirePublishes() (wrapped []*ast.CallExpr) {
 		for _, call := range r.calls {
 			p.wrap(r.client, name, call)
 		}
-		p.register(r, name)
+		p.register(r, name, registrations)
 		if r.client.caveat != "" {
 			p.note(p.position(r.calls[0]), "the outbox assumes that "+r.client.caveat+".")
 		}
 		wrapped = append(wrapped, r.calls...)
 	}
+	p.addRegistrations(registrations)
 	return wrapped
 }
 
@@ -111,19 +128,34 @@ func (p *planner) newRoutes(n *ir.Node, call *ast.CallExpr, publishing map[*ast.
 	if call == nil || p.file(call) == nil {
 		return nil, errNotEditable
 	}
-	if c, path := clientOf(p.pkg(call).Info, call); c != nil {
-		if !p.outbox.Client(c.template, path).AtLeast(c.oldest) {
-			return nil, fmt.Errorf("it needs %s %s or later", path, c.oldest)
-		}
-		if err := joinReasons(p.checkSettings(c, n), p.checkCall(c, call)); err != nil {
+	c, path := p.clientOf(call)
+	if c == nil {
+		calls, err := p.ownCalls(call, publishing, map[*ast.CallExpr]bool{})
+		if err != nil {
 			return nil, err
 		}
+		return p.ownRoutes(n, calls)
+	}
+	if !p.outbox.Client(c.template, path).AtLeast(c.oldest) {
+		return nil, fmt.Errorf("it needs %s %s or later", path, c.oldest)
+	}
+	err := joinReasons(p.checkSettings(c, n), p.checkCall(c, call))
+	if err == nil {
 		return []*route{p.newRoute(c, path, call)}, nil
 	}
-	calls, err := p.ownCalls(call, publishing, map[*ast.CallExpr]bool{})
-	if err != nil {
-		return nil, err
+	// A publisher that itself waits for confirms can be called by the relay as it is.
+	if c.template == scaffold.AMQP && p.awaitsBroker(c, call, call) {
+		if calls, ownErr := p.ownCallers(call, publishing, map[*ast.CallExpr]bool{}); ownErr == nil {
+			if routes, ownErr := p.ownRoutes(n, calls); ownErr == nil {
+				return routes, nil
+			}
+		}
 	}
+	return nil, err
+}
+
+// ownRoutes returns the routes of the calls of the publishers around the client call n.
+func (p *planner) ownRoutes(n *ir.Node, calls []*ast.CallExpr) ([]*route, error) {
 	var routes []*route
 	for _, own := range calls {
 		c := p.ownClient(own)
@@ -173,7 +205,7 @@ func merge(routes []*route, r *route) []*route {
 // checkRoute returns an error if r must not be wired, and may set r.manual.
 func (p *planner) checkRoute(r *route, publishing map[*ast.CallExpr]bool) error {
 	constructors := p.sorted(r.constructors)
-	if err := joinReasons(p.checkNotLambda(r.calls), p.checkOneBroker(constructors)); err != nil {
+	if err := joinReasons(p.checkNotLambda(r.calls), p.checkOneBroker(r.client, constructors)); err != nil {
 		return err
 	}
 	for _, x := range constructors {
@@ -226,6 +258,9 @@ func (p *planner) routeName(r *route, taken map[string]bool) string {
 		if use := p.registration(r.client, x); use != nil {
 			return p.constant(use.Args[0])
 		}
+		if name := p.publisherRoute(r.client, x); name != "" && len(at) == 2 {
+			return name
+		}
 	}
 	for _, c := range slices.Concat(clients, p.wiredOwnClients()) {
 		for _, use := range p.outboxCalls(c.use) {
@@ -241,7 +276,25 @@ func (p *planner) routeName(r *route, taken map[string]bool) string {
 	}
 	name := unusedName(base, func(name string) bool { return taken[name] })
 	taken[name] = true
+	if r.client.template == scaffold.Own && len(at) == 2 {
+		p.publishers[at[0]] = name
+	}
 	return name
+}
+
+// publisherRoute returns the route of another method of the module's publisher that x builds, or "".
+// Sharing it keeps the calls of the two methods in order.
+func (p *planner) publisherRoute(c *client, x ast.Expr) string {
+	if c.template != scaffold.Own {
+		return ""
+	}
+	for _, other := range p.wiredOwnClients() {
+		// A row that an earlier version stored does not name its method, so its route must keep only one.
+		if use := p.registration(other, x); use != nil && other.method.HasEncoded() && p.constructs(other, x) {
+			return p.constant(use.Args[0])
+		}
+	}
+	return p.publishers[x]
 }
 
 // roleOf returns the name of the variable or field that receives the value x, or "".
@@ -312,8 +365,25 @@ func (p *planner) context(call *ast.CallExpr) string {
 	return p.importName(call, "context") + ".TODO()"
 }
 
-// register gives the relay the client of r, or tells the user to.
-func (p *planner) register(r *route, name string) {
+// A statement spells code that uses the variable which holds a constructor's result.
+type statement func(variable string) string
+
+// addRegistrations adds the statements after their constructors. A constructor can be followed
+// only once, because that may move it.
+func (p *planner) addRegistrations(registrations map[ast.Expr][]statement) {
+	for _, x := range p.inOrder(maps.Keys(registrations)) {
+		p.follow(x, "client", func(variable string) string {
+			var lines []string
+			for _, spell := range registrations[x] {
+				lines = append(lines, spell(variable))
+			}
+			return strings.Join(lines, "\n")
+		})
+	}
+}
+
+// register adds to registrations what gives the relay the client of r, or tells the user to.
+func (p *planner) register(r *route, name string, registrations map[ast.Expr][]statement) {
 	c := r.client
 	if r.manual != nil {
 		args := map[form]string{constructorArgs: "addrs, config", constructorFunc: "func() (*amqp.Connection, error) { return amqp.Dial(url) }"}[c.form]
@@ -329,7 +399,7 @@ func (p *planner) register(r *route, name string) {
 		if c.form == constructorArgs {
 			shared = p.shareArgs(x.(*ast.CallExpr), "brokers", "config")
 		}
-		p.follow(x, "client", func(variable string) string {
+		registrations[x] = append(registrations[x], func(variable string) string {
 			args := []string{fmt.Sprintf("%q", name)}
 			switch c.form {
 			case constructorArgs:

@@ -82,7 +82,7 @@ func (p *planner) startRelays(calls []ir.Call, publishes []*ast.CallExpr) {
 // only because they import its package for something else, and build no client for it.
 func (p *planner) programsThatPublish(call *ast.CallExpr) callgraph.BinarySet {
 	method := call.Fun.(*ast.SelectorExpr)
-	c, _ := clientOf(p.pkg(call).Info, call)
+	c, _ := p.clientOf(call)
 	if wrapper, ok := method.X.(*ast.CallExpr); ok && p.callee(wrapper) != nil && p.callee(wrapper).Pkg().Path() == p.outbox.ImportPath {
 		return p.programs(call).And(p.programsThatRegister(p.constant(wrapper.Args[1])))
 	}

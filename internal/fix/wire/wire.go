@@ -21,6 +21,7 @@ import (
 	"fmt"
 	"go/ast"
 	"go/token"
+	"iter"
 	"maps"
 	"path/filepath"
 	"slices"
@@ -78,6 +79,8 @@ type planner struct {
 	wrapped []*ast.CallExpr
 	// stoppers holds the functions that stop the relay when they end.
 	stoppers map[*ast.FuncDecl]bool
+	// publishers holds the new route of each constructor of the module's own publishers.
+	publishers map[ast.Expr]string
 }
 
 // NewPlan returns the changes for in. It writes nothing. It fails if the module has another
@@ -96,7 +99,7 @@ func Survey(in Input) (*Plan, error) {
 	if err := m.checkNoOtherOutbox(in.Relays); err != nil {
 		return nil, err
 	}
-	p := &planner{module: m, editor: newEditor(m), prog: in.Program, producers: producer.Find(in.Program), plan: Plan{Driver: in.Driver, Calls: map[token.Position]error{}}, stoppers: m.deferringStop()}
+	p := &planner{module: m, editor: newEditor(m), prog: in.Program, producers: producer.Find(in.Program), plan: Plan{Driver: in.Driver, Calls: map[token.Position]error{}}, stoppers: m.deferringStop(), publishers: map[ast.Expr]string{}}
 	for _, c := range clients {
 		if path := m.wiredPath(c); path != "" {
 			if err := p.addClient(c, path); err != nil {
@@ -154,7 +157,7 @@ func (m *module) checkNoOtherOutbox(relays []token.Position) error {
 	for _, relay := range relays {
 		if filepath.Dir(filepath.FromSlash(relay.Filename)) != m.outbox.Dir {
 			return fmt.Errorf("%s: nothing was written, because the module already has an outbox, whose relay is here: "+
-				"store the events in it or, if -wire generated it, name its directory with -dir", relay)
+				"store the events in it. If -wire generated it, name its directory with -dir. If this is no outbox, pass -ignore-relays", relay)
 		}
 	}
 	return nil
@@ -311,6 +314,8 @@ func (p *planner) funcsRunBy(c ir.Call) []string {
 }
 
 // sorted returns the expressions of a set in source order.
-func (m *module) sorted(set map[ast.Expr]bool) []ast.Expr {
-	return slices.SortedFunc(maps.Keys(set), func(a, b ast.Expr) int { return int(m.cursor(a).Index() - m.cursor(b).Index()) })
+func (m *module) sorted(set map[ast.Expr]bool) []ast.Expr { return m.inOrder(maps.Keys(set)) }
+
+func (m *module) inOrder(list iter.Seq[ast.Expr]) []ast.Expr {
+	return slices.SortedFunc(list, func(a, b ast.Expr) int { return int(m.cursor(a).Index() - m.cursor(b).Index()) })
 }

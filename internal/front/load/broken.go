@@ -7,6 +7,8 @@ import (
 	"go/types"
 	"slices"
 	"strings"
+
+	"github.com/deliverylint/deliverylint/internal/front/generated"
 )
 
 // checkBodies type-checks a package with its function bodies. If some have errors, it
@@ -125,7 +127,7 @@ func (l *loader) newPackage(n *node) *Package {
 		p.Module, p.ModuleDir = m.Path, m.Dir
 	}
 	for _, f := range n.files {
-		if ast.IsGenerated(f.syntax) {
+		if generated.ByOtherTool(f.syntax) {
 			p.Generated[f.tokens.Name()] = true
 		}
 	}

@@ -19,17 +19,20 @@ var (
 
 func init() { buses["sarama"], buses["kafkago"], buses["franz"] = saramaBus, kafkaGoBus, franzBus }
 
-func kafkaReceiver(topic string) func() string {
+func kafkaReceiver(topic string) func() (string, string) {
 	client, err := kgo.NewClient(kgo.SeedBrokers(os.Getenv("KAFKA_BROKERS")), kgo.ConsumeTopics(topic))
 	check(err)
-	return func() string {
+	return func() (_, id string) {
 		var fetches kgo.Fetches
 		for fetches.NumRecords() == 0 {
 			fetches = client.PollRecords(context.Background(), 1)
 			check(fetches.Err())
 		}
 		r := fetches.Records()[0]
-		return fmt.Sprintf("%s %d %q %q %q %v", r.Topic, r.Partition, r.Key, r.Headers, r.Value, r.Timestamp)
+		if last := len(r.Headers) - 1; r.Headers[last].Key == "outbox-id" {
+			id, r.Headers = string(r.Headers[last].Value), r.Headers[:last]
+		}
+		return fmt.Sprintf("%s %d %q %q %q %v", r.Topic, r.Partition, r.Key, r.Headers, r.Value, r.Timestamp), id
 	}
 }
 

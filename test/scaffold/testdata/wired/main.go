@@ -9,16 +9,17 @@ import (
 	_ "github.com/jackc/pgx/v5/stdlib"
 )
 
-// A bus publishes a message, and describes the next one that the broker has received.
+// A bus publishes a message, and returns the next one that the broker has received: a
+// description and, apart from that, its ID.
 type bus struct {
 	publish func(ctx context.Context, body string) error
-	receive func() string
+	receive func() (text, id string)
 }
 
 var (
 	buses = map[string]func(topic string) bus{}
-	// compare is set by a file that is added after wiring.
-	compare func(*sql.DB, bus)
+	// contract is set by a file that is added after wiring.
+	contract func(*sql.DB, bus)
 )
 
 func main() {
@@ -27,7 +28,7 @@ func main() {
 		panic(err)
 	}
 	defer db.Close()
-	compare(db, buses[os.Args[1]](os.Args[1]))
+	contract(db, buses[os.Args[1]](os.Args[1]))
 }
 
 func check(err error) {

@@ -20,29 +20,33 @@ func init() {
 }
 
 func amqpBus(string) bus {
-	conn, err := amqp.Dial(os.Getenv("AMQP_URL"))
+	conn, err := amqp.Dial(gatedURL(os.Getenv("AMQP_URL")))
 	check(err)
-	ch, err := conn.Channel()
+	out, err := conn.Channel()
+	check(err)
+	receiver, err := amqp.Dial(os.Getenv("AMQP_URL"))
+	check(err)
+	ch, err := receiver.Channel()
 	check(err)
 	queue, err := ch.QueueDeclare("", false, true, true, false, nil)
 	check(err)
-	check(ch.QueueBind(queue.Name, "", "amq.fanout", false, nil))
+	check(ch.QueueBind(queue.Name, "bound", "amq.direct", false, nil))
 	deliveries, err := ch.Consume(queue.Name, "", true, false, false, false, nil)
 	check(err)
 	return bus{func(ctx context.Context, body string) error {
-		return ch.PublishWithContext(ctx, "amq.fanout", "", false, false, amqp.Publishing{
+		return out.PublishWithContext(ctx, "amq.direct", destination("bound", body), true, false, amqp.Publishing{
 			Body: []byte(body), ContentType: "text/plain", Priority: 3, Timestamp: stamp,
 			Headers: amqp.Table{"n": int16(0), "nil": nil, "table": amqp.Table{"list": []any{binary, stamp, 1.5}}},
 		})
-	}, func() string {
+	}, func() (_, id string) {
 		d := <-deliveries
-		d.DeliveryTag, d.Acknowledger = 0, nil
-		return fmt.Sprintf("%s %T %#v", d.Body, d.Headers["n"], d)
+		id, d.MessageId, d.DeliveryTag, d.Acknowledger = d.MessageId, "", 0, nil
+		return fmt.Sprintf("%s %T %#v", d.Body, d.Headers["n"], d), id
 	}}
 }
 
 // natsStream subscribes to the subject itself, because the stream drops a repeated ID.
-func natsStream(subject string) (*nats.Conn, func() string) {
+func natsStream(subject string) (*nats.Conn, func() (string, string)) {
 	nc, err := nats.Connect(os.Getenv("NATS_URL"), nats.Timeout(time.Minute))
 	check(err)
 	js, err := nc.JetStream()
@@ -51,10 +55,14 @@ func natsStream(subject string) (*nats.Conn, func() string) {
 	check(err)
 	sub, err := nc.SubscribeSync(subject)
 	check(err)
-	return nc, func() string {
+	publisher, err := nats.Connect(gatedURL(os.Getenv("NATS_URL")), nats.Timeout(time.Minute), nats.MaxReconnects(-1), nats.ReconnectWait(50*time.Millisecond))
+	check(err)
+	return publisher, func() (string, string) {
 		m, err := sub.NextMsg(time.Minute)
 		check(err)
-		return fmt.Sprintf("%s %v %q", m.Subject, m.Header, m.Data)
+		id := m.Header.Get(nats.MsgIdHdr)
+		m.Header.Del(nats.MsgIdHdr)
+		return fmt.Sprintf("%s %v %q", m.Subject, m.Header, m.Data), id
 	}
 }
 
@@ -63,7 +71,7 @@ func jetStreamBus(subject string) bus {
 	js, err := jetstream.New(nc)
 	check(err)
 	return bus{func(ctx context.Context, body string) error {
-		msg := &nats.Msg{Subject: subject, Data: []byte(body), Header: nats.Header{"h": {"1", "2"}}}
+		msg := &nats.Msg{Subject: destination(subject, body), Data: []byte(body), Header: nats.Header{"h": {"1", "2"}}}
 		_, err := js.PublishMsg(ctx, msg, jetstream.WithMsgID(body), jetstream.WithExpectStream(subject), jetstream.WithRetryAttempts(2))
 		return err
 	}, receive}
@@ -74,7 +82,7 @@ func natsBus(subject string) bus {
 	js, err := nc.JetStream()
 	check(err)
 	return bus{func(ctx context.Context, body string) error {
-		_, err := js.Publish(subject, []byte(body), nats.ExpectStream(subject), nats.Context(ctx))
+		_, err := js.Publish(destination(subject, body), []byte(body), nats.ExpectStream(subject), nats.Context(ctx))
 		return err
 	}, receive}
 }
@@ -87,30 +95,41 @@ func coreNATSBus(subject string) bus {
 }
 
 func redisBus(stream string) bus {
-	client, last := redis.NewClient(&redis.Options{Network: "unix", Addr: os.Getenv("REDIS_SOCKET")}), "0"
+	client := redis.NewClient(&redis.Options{Addr: gated("unix", os.Getenv("REDIS_SOCKET"))})
+	reader, last := redis.NewClient(&redis.Options{Network: "unix", Addr: os.Getenv("REDIS_SOCKET")}), "0"
 	return bus{func(ctx context.Context, body string) error {
 		values := []any{"body", &body, "bytes", binary, "float", float32(0.1), "time", stamp, "pointer", &stamp, "bool", true, "wait", time.Second, "nil", nil}
 		return client.XAdd(ctx, &redis.XAddArgs{Stream: stream, MaxLen: 9, Values: values}).Err()
-	}, func() string {
-		streams, err := client.XRead(context.Background(), &redis.XReadArgs{Streams: []string{stream, last}, Count: 1}).Result()
+	}, func() (string, string) {
+		streams, err := reader.XRead(context.Background(), &redis.XReadArgs{Streams: []string{stream, last}, Count: 1}).Result()
 		check(err)
 		last = streams[0].Messages[0].ID
-		return fmt.Sprintf("%q", streams[0].Messages[0].Values)
+		return fmt.Sprintf("%q", streams[0].Messages[0].Values), ""
 	}}
 }
 
 func watermillBus(topic string) bus {
-	client := gochannel.NewGoChannel(gochannel.Config{}, nil)
+	channel := gochannel.NewGoChannel(gochannel.Config{BlockPublishUntilSubscriberAck: true}, nil)
+	client := withFaults(channel)
 	// The printed line goes here.
-	messages, err := client.Subscribe(context.Background(), topic)
+	messages, err := channel.Subscribe(context.Background(), topic)
 	check(err)
+	received := make(chan *message.Message, 100)
+	go func() {
+		for m := range messages {
+			received <- m
+			m.Ack()
+		}
+	}()
 	return bus{func(ctx context.Context, body string) error {
 		msg := message.NewMessage("id-1", []byte(body))
 		msg.Metadata.Set("h", "v")
-		return message.Publisher(client).Publish(topic, msg)
-	}, func() string {
-		m := <-messages
-		m.Ack()
-		return fmt.Sprintf("%s %v %q", m.UUID, m.Metadata, m.Payload)
+		return client.Publish(topic, msg)
+	}, func() (string, string) {
+		m := <-received
+		return fmt.Sprintf("%v %q", m.Metadata, m.Payload), m.UUID
 	}}
 }
+
+// withFaults is set by a file that is added after wiring.
+var withFaults func(message.Publisher) message.Publisher

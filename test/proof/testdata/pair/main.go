@@ -1,0 +1,73 @@
+// This program takes a payment and announces it, or credits the announced payments. Neither
+// side knows of a message ID.
+package main
+
+import (
+	"context"
+	"database/sql"
+	"log"
+	"os"
+	"time"
+
+	_ "github.com/jackc/pgx/v5/stdlib"
+	"github.com/nats-io/nats.go"
+	"github.com/nats-io/nats.go/jetstream"
+)
+
+type service struct {
+	db *sql.DB
+	js jetstream.JetStream
+}
+
+func (s *service) pay(ctx context.Context, account string) error {
+	if _, err := s.db.ExecContext(ctx, `INSERT INTO payments (account) VALUES ($1)`, account); err != nil {
+		return err
+	}
+	_, err := s.js.Publish(ctx, "orders.paid", []byte(account))
+	return err
+}
+
+func (s *service) credit(m jetstream.Msg) {
+	if _, err := s.db.ExecContext(context.Background(), `UPDATE accounts SET balance = balance + 100 WHERE id = $1`, string(m.Data())); err != nil {
+		log.Print(err)
+		m.NakWithDelay(time.Second)
+		return
+	}
+	m.Ack()
+}
+
+func (s *service) consume(ctx context.Context) error {
+	consumer, err := s.js.CreateOrUpdateConsumer(ctx, "EVENTS", jetstream.ConsumerConfig{Durable: "credits", FilterSubject: "orders.paid"})
+	if err != nil {
+		return err
+	}
+	if _, err := consumer.Consume(s.credit); err != nil {
+		return err
+	}
+	select {}
+}
+
+func main() {
+	db, err := sql.Open("pgx", os.Args[3])
+	if err != nil {
+		log.Fatal(err)
+	}
+	conn, err := nats.Connect(os.Args[2], nats.Timeout(time.Minute))
+	if err != nil {
+		log.Fatal(err)
+	}
+	js, err := jetstream.New(conn, jetstream.WithDefaultTimeout(time.Minute))
+	if err != nil {
+		log.Fatal(err)
+	}
+	s := &service{db, js}
+	switch os.Args[1] {
+	case "pay":
+		err = s.pay(context.Background(), "ann")
+	case "consume":
+		err = s.consume(context.Background())
+	}
+	if err != nil {
+		log.Fatal(err)
+	}
+}
