@@ -313,7 +313,11 @@ func (q *jobQueue) visitCall(at ir.Call, g *ir.Func, claimed bool) (found bool) 
 // addJobHandler adds fn. Its mode is unknown unless a job is known to be repeated.
 func (q *jobQueue) addJobHandler(fn string, rows []int, repeated bool) {
 	h := Handler{Discovery: ByJobTable, Broker: summary.JobTableBroker, Queue: q.table, Messages: rows}
-	if repeated {
+	switch {
+	case !repeated:
+	case q.updates[fn] && !q.writesOtherTable(q.prog.Funcs[fn]):
+		h.Ack = ir.AckExplicit // by its own update of the row, whatever it returns
+	default:
 		h.Ack = ir.AckReturn
 	}
 	q.addHandler(fn, h)

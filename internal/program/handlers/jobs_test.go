@@ -33,6 +33,18 @@ func Work() { for { j := next(); `+body+` } }`)
 	}
 }
 
+// A failed update of the row repeats the job, so the handler's result acknowledges nothing.
+func TestJobMarksItself(t *testing.T) {
+	p := enginetest.Build(t, creditFunc+`
+type Job struct{ ID string }
+func next() (j Job) { db.QueryRow("SELECT id FROM jobs WHERE status = 'pending'").Scan(&j.ID); return j }
+func run(j Job) error { credit(j.ID); db.Exec("DELETE FROM jobs WHERE id = $1", j.ID); return nil }
+func Work() { for { run(next()) } }`)
+	if h, _ := p.Handlers.Root("p.run"); h.Ack != "explicit" || !h.Settles(p.Call("p.run", "db.Exec").Node) {
+		t.Errorf("run is %+v, want an explicit acknowledgement by its DELETE", h)
+	}
+}
+
 // TestPolledTable checks which workers of a table are handlers. The name of a case is the function.
 func TestPolledTable(t *testing.T) {
 	const due = `

@@ -70,14 +70,14 @@ func (p *Set) isNamedWebhook(f *ir.Func, ownerManages bool) bool {
 
 // isPaymentCallback reports whether the name or a route of f suggests a payment, and matches callback.
 func (p *Set) isPaymentCallback(f *ir.Func, callback *heuristic.Rule) bool {
-	names := []string{baseName(f)}
+	names, context := []string{baseName(f)}, []string{baseName(f), ownerName(f)}
 	for _, r := range p.routes[f.Symbol] {
 		if slices.ContainsFunc(r.Methods, changesResource) {
 			return false
 		}
-		names = append(names, path.Base(r.Path))
+		names, context = append(names, path.Base(r.Path)), append(context, r.Path)
 	}
-	return callback.Find(names...).OK() && heuristic.PaymentName.Find(append(p.routes.names(f.Symbol), baseName(f), ownerName(f))...).OK()
+	return callback.Find(names...).OK() && heuristic.PaymentName.Find(context...).OK()
 }
 
 // takesReports reports whether f stores what is posted to a path such as /events, and answers
