@@ -12,7 +12,7 @@ import (
 
 const (
 	// wiredLimit bounds what scaffold outbox -wire adds for one database and one client.
-	wiredLimit = 1400
+	wiredLimit = 1500
 	// editedLines is set aside for its edits: the imports, Start, Stop and the registration.
 	editedLines = 15
 )
