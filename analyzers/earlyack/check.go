@@ -38,21 +38,20 @@ func exemption(s candidate) verdict.Reason {
 
 // localExemption tries the exemptions that do not depend on other candidates.
 func localExemption(s candidate) verdict.Reason {
-	if why := verdict.FirstCase(s, effectOfNextMessage, autoAckOption, triggerOnly); why.IsValid() {
+	if why := verdict.FirstCase(s, autoAckOption, triggerOnly); why.IsValid() {
 		return why
 	}
 	switch s.Category {
 	case autoAck:
-		return verdict.FirstCase(s, logAfterAck)
+		return verdict.Reason{}
 	case beforeEffect:
-		return verdict.FirstCase(s, logAfterAck, noOpImplementation, ackedByFlush, readOnlyGoroutine, idleGoroutine,
-			backgroundHelper, telemetryHandoff, handoffBesideWork, inProcessAlternative)
+		return verdict.FirstCase(s, ackedByFlush, readOnlyGoroutine, backgroundHelper, handoffBesideWork, inProcessAlternative)
 	case onFailure, givenUp:
 		return verdict.FirstCase(s,
 			// The step that failed is not the work of the message.
-			discardedError, acceptedRequest, failedLog, failedRecord, publishAfterWork, unusedRead, optionalHelper, droppedByCaller, terminalErrorRecord,
+			discardedError, acceptedRequest, failedLog, failedRecord, publishAfterWork, unusedRead, optionalHelper, droppedByCaller,
 			// The code may still cause a redelivery, in a way that the walk does not follow.
-			classifiedError, returnedUnlessCanceled, failureAsResult, retriedInPlace, requeuedElsewhere, refusedElsewhere, unconfirmedResponse,
+			classifiedError, failureAsResult, retriedInPlace, requeuedElsewhere, refusedElsewhere, unconfirmedResponse,
 			failureInBody, refusedCount,
 			// The message is given up on purpose.
 			rejectedToDeadLetter, explicitReject)

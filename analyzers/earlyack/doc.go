@@ -158,14 +158,14 @@
 //   - A webhook that answers a failure with the body "fail", or withholds the body
 //     "success". Payment gateways resend such requests whatever the status. The same holds for
 //     the body {"ok": false} of an endpoint that has no known provider and sends no error status.
-//   - Logs, telemetry and caches, judging by their names, unless storing a log is all
-//     that the handler does.
+//   - A failed log, and writes to tables of logs, telemetry and caches, judging by their
+//     names, unless storing a log is all that the handler does.
 //   - An explicit reject or term, except as given-up or after a failed dead letter.
 //   - An early acknowledgement selected by an option (if opts.AutoAck), unless the handler
 //     runs concurrently and its result is lost.
 //   - A failure in a job that does not use its message, such as an hourly task.
 //   - An acknowledgement by the code that flushes a buffer, or beside a goroutine that
-//     only reads, has no known effect, or that a helper starts in addition to the work and
+//     only reads, or that a helper starts in addition to the work and
 //     that adds to no stored amount.
 //   - Brokers without acknowledgements, such as core NATS, unless the handler calls Ack or Nak.
 //
@@ -174,7 +174,7 @@
 // The acknowledgement mode is known only if the consumer's options can be traced to
 // constants. Otherwise only explicit calls count, and their sites are unknown if an option
 // may select automatic acknowledgement. The command "deliverylint handlers" shows the mode
-// of each handler.
+// of each handler. GitHub does not resend a webhook by itself, so such a handler is never safe.
 //
 // An error that is sent on a channel is not followed, so the handler is unknown. So is
 // one that recovers from a panic and returns no error.

@@ -1,7 +1,6 @@
 package earlyack
 
 import (
-	"path"
 	"slices"
 	"strings"
 
@@ -9,7 +8,6 @@ import (
 	"github.com/deliverylint/deliverylint/internal/ir"
 	"github.com/deliverylint/deliverylint/internal/ir/cfg"
 	"github.com/deliverylint/deliverylint/internal/know/catalog"
-	"github.com/deliverylint/deliverylint/internal/know/heuristic"
 	"github.com/deliverylint/deliverylint/internal/program/summary"
 	"github.com/deliverylint/deliverylint/internal/query/paths"
 )
@@ -110,19 +108,6 @@ func removalFromList(s candidate) verdict.Reason {
 	return verdict.Reason{}
 }
 
-// effectOfNextMessage applies if one call both acknowledges and does the work, so that
-// the walk has paired two of its runs. That happens in a cycle that is not a natural loop:
-//
-//	if x { goto test }; again: saveAndAck(m); test: if y { goto again }
-//
-// It is sound, because an early ack within the call is a candidate of the callee.
-func effectOfNextMessage(s candidate) verdict.Reason {
-	if s.Category == beforeEffect && s.Second.Node() == s.First.Node() {
-		return verdict.AckAfterEffects.With("the effect belongs to the next message")
-	}
-	return verdict.Reason{}
-}
-
 // autoAckOption applies if an option selects the early ack:
 //
 //	if opts.AutoAck { m.Ack() }
@@ -162,7 +147,7 @@ func recordsProgress(s candidate) verdict.Reason {
 	if s.Category != beforeEffect || !s.AtFirst || s.Second.Effect == nil {
 		return verdict.Reason{}
 	}
-	return verdict.FirstCase(s, recordAfterAck, periodicWrite)
+	return verdict.FirstCase(s, recordAfterAck)
 }
 
 // recordAfterAck applies if the write after the ack only marks the message as processed:
@@ -174,41 +159,6 @@ func recordsProgress(s candidate) verdict.Reason {
 func recordAfterAck(s candidate) verdict.Reason {
 	if s.onlyMarksProcessed(s.Second) {
 		return verdict.RecordFailure.Reason()
-	}
-	return verdict.Reason{}
-}
-
-// periodicWrite applies if the write after the ack runs for one message in many:
-//
-//	save(order); m.Ack(); if n%100 == 0 { saveCursor(n) }
-//
-// It is likely a checkpoint, but could also flush data that was kept in memory.
-func periodicWrite(s candidate) verdict.Reason {
-	if slices.ContainsFunc(s.Second.Path, func(at paths.Frame) bool { return at.Node.Periodic }) {
-		return verdict.OptionalStep.With("the write runs once for many messages")
-	}
-	return verdict.Reason{}
-}
-
-// logAfterAck applies if the effect after the ack is named like a log or telemetry:
-//
-//	m.Ack(); LogEvent(m)
-//
-// A name makes the loss only likely to be acceptable.
-func logAfterAck(s candidate) verdict.Reason {
-	return s.loggingName(s.Second).Reason(verdict.TelemetryName)
-}
-
-// noOpImplementation applies if the message is queued by a type that is named like a
-// stand-in for tests or development:
-//
-//	func (q *InMemoryQueue) Handle(m Message) { q.ch <- m; m.Ack() }
-//
-// It rests on the name, so it is only likely.
-func noOpImplementation(s candidate) verdict.Reason {
-	f, kind := s.ReportedFrame().Func, s.First.Leaf().Kind
-	if (kind == ir.NodeSend || kind == ir.NodeBuffer) && summary.IsNoOpMethod(f) {
-		return verdict.OptionalStep.With(f.Name + " is named like an in-memory or no-op implementation")
 	}
 	return verdict.Reason{}
 }
@@ -246,26 +196,6 @@ func readOnlyGoroutine(s candidate) verdict.Reason {
 	const relevant = ir.Reads | durableKinds | ir.CallsParam | ir.AccessesDurableKeys
 	if n := s.First.Leaf(); n.Kind == ir.NodeGo && s.p.Summary.Reach(n.Static)&relevant == ir.Reads {
 		return verdict.OptionalStep.With("the goroutine only reads")
-	}
-	return verdict.Reason{}
-}
-
-// idleGoroutine applies if the handler has done its work, and starts a goroutine without a known effect:
-//
-//	if err := save(o); err != nil { return err }; go hub.Broadcast(o); return nil
-//
-// It is likely to pass the result to connected clients, or to log it.
-func idleGoroutine(s candidate) verdict.Reason {
-	spawn := s.First.Path[len(s.First.Path)-1]
-	if spawn.Node.Kind != ir.NodeGo || !s.hasCheckedWork(spawn, (*cfg.Graph).Before) {
-		return verdict.Reason{}
-	}
-	callees := s.pass.Callees(spawn.Node)
-	mayAct := func(f *ir.Func) bool {
-		return s.p.Summary.Reach(f.Symbol)&(durableKinds|ir.CallsParam|ir.AccessesDurableKeys) != 0 || s.unknownWrites.Within(f).IsValid()
-	}
-	if len(callees) > 0 && !slices.ContainsFunc(callees, mayAct) {
-		return verdict.OptionalStep.With("the goroutine has no known effect")
 	}
 	return verdict.Reason{}
 }
@@ -311,22 +241,6 @@ func sequentialAck(s candidate) verdict.Reason {
 
 // isHandoff reports whether w passes the message to a goroutine, channel or list.
 func isHandoff(w paths.Witness) bool { return w.Effect == nil }
-
-// telemetryHandoff applies if the package that takes the message is named like telemetry:
-//
-//	metrics.Track(m) // queues the event
-//
-// A name makes the loss only likely to be acceptable.
-func telemetryHandoff(s candidate) verdict.Reason {
-	if !isHandoff(s.First) {
-		return verdict.Reason{}
-	}
-	f := s.First.Path[len(s.First.Path)-1].Func
-	if takesMessage(s.p, f) {
-		return verdict.Reason{} // telemetry is then the work
-	}
-	return heuristic.TelemetryName.Find(path.Base(f.Package)).Reason(verdict.TelemetryName)
-}
 
 // handoffBesideWork applies if a helper starts a goroutine for a delivery that also has a
 // durable effect:

@@ -63,20 +63,12 @@ func TestExemptions(t *testing.T) {
 		"autoAckOption":  consume(`if opts.<<AutoAck~Fast>> { m.Ack(false) }; if save(id) != nil { return }`),
 		"triggerOnly":    `func Setup() { Subscribe(func(id string) error { if err := save(<<"all"~id>>); err != nil { println() }; return nil }) }`,
 		"recordAfterAck": consume(`handle(m)`) + `func handle(m amqp.Delivery) error { id := m.MessageId; if seen(id) { return nil }; if err := save(id); err != nil { return err }; m.Ack(false); return <<mark~ship>>(id) }`,
-		"periodicWrite":  consume(`if save(id)` + requeue + ack + `; if <<n%100 == 0~id != "">> { if ship(id) != nil { return } }`),
-		"logAfterAck":    consume(`if save(id)`+requeue+ack+`; if <<LogEvent~Announce>>(id) != nil { return }`) + `func <<LogEvent~Announce>>(id string) error { return ship(id) }`,
-		"noOpImplementation": `type <<InMemoryQueue~Queue>> struct{ ids chan string }
-			func (q *<<InMemoryQueue~Queue>>) Handle(id string) error { q.ids <- id; return nil }
-			func (q *<<InMemoryQueue~Queue>>) Work() { for id := range q.ids { save(id) } }
-			func Setup(q *<<InMemoryQueue~Queue>>) { Subscribe(q.Handle) }`,
 		"ackedByFlush": consume(`b.add(m)`) + `type batch struct{ ids []string }
 			var b = new(batch)
 			func (b *batch) add(m amqp.Delivery) { b.ids = append(b.ids, m.MessageId); b.settle(m) }
 			func (b *batch) settle(m amqp.Delivery) { <<for _, id := range b.ids { println(id) }~>>; m.Ack(false) }
 			func (b *batch) Flush() { for _, id := range b.ids { save(id) } }`,
 		"readOnlyGoroutine": consume(`go <<load~save>>(id)` + ack),
-		"idleGoroutine": `func Setup() { Subscribe(func(id string) error { if err := save(id); err != nil { return err }; go <<show~ship>>(id); return nil }) }
-			func show(id string) { println(id) }`,
 		"sequentialAck": `func Run() { go func() { in, _ := ch.Consume("in", "", false, false, false, false, nil)
 			for m := range in { <<go load(m.MessageId); if save(m.MessageId) == nil { m.Ack(true) }~go func() { if save(m.MessageId) == nil { m.Ack(true) } }()>> } }() }`,
 		"retriedInPlace": consume(`<<for~>> { if done, _ := attempt(id); done { m.Ack(false); break } }`) + `
@@ -121,18 +113,10 @@ func TestExemptions(t *testing.T) {
 		"unusedRead": consume(`if load(id) != nil { m.Ack(false); continue }; <<println()~if save(id)` + requeue + `>>` + ack),
 		"optionalHelper": consume(`if place(id)`+requeue+ack) + `func place(id string) error { <<if id == "" { if err := save(id); err != nil { return err } }~>>; remind(id); return nil }
 			func remind(id string) { if ship(id) != nil { println() } }`,
-		"terminalErrorRecord": consume(`handle(m)`) + `func handle(m amqp.Delivery) {
-				if err := load(m.MessageId); err <<== sql.ErrNoRows~== nil>> { if ship(m.MessageId) != nil { println() }; m.Ack(false); return } else if err != nil { return }
-				if save(m.MessageId) == nil { m.Ack(false) }
-			}`,
-		"returnedUnlessCanceled": consume(`if handle(ctx, id)`+requeue+ack) + `func done(ctx context.Context) bool { return ctx.Err() != nil }
-			func handle(ctx context.Context, id string) error { if err := save(id); err != nil && <<!~>>done(ctx) { return err }; return nil }`,
 		"failureAsResult":      consume(`if handle(id) == 1 { continue }`+ack) + `func handle(id string) int { if save(id) != nil { return <<1~0>> }; return 0 }`,
 		"requeuedElsewhere":    consume(`if save(id) != nil && n < 3 { <<m.Nack(false, true); continue~println()>> }` + ack),
 		"rejectedToDeadLetter": consume(`if save(id) != nil { <<m.Nack(false, false)~m.Ack(false)>>; continue }` + ack),
 		"explicitReject":       consume(`if save(id) != nil { <<Term(m)~m.Ack(false)>>; continue }` + ack),
-		"effectOfNextMessage": `func step(m amqp.Delivery) { <<if save(m.MessageId) == nil { m.Ack(false) }~m.Ack(false); if save(m.MessageId) != nil { println() }>> }
-			func Consume() { in, _ := ch.Consume("in", "", false, false, false, false, nil); for m := range in { if m.Body == nil { goto test }; again: step(m); test: if m.MessageId == "" { goto again } } }`,
 	} {
 		name = "earlyack." + name
 		enginetest.NearMiss(t, name, src, func(t *testing.T, src string) []string {

@@ -161,19 +161,6 @@ func droppedByCaller(s candidate) verdict.Reason {
 	return verdict.Reason{}
 }
 
-// terminalErrorRecord applies if the update that failed was to record a classified error:
-//
-//	if errors.Is(err, ErrDeclined) { if err := setFailed(id); err != nil { log.Print(err) } }
-//
-// A redelivery would likely meet the same error, but the status is still lost.
-func terminalErrorRecord(s candidate) verdict.Reason {
-	e, at := s.First.Effect, s.ReportedFrame()
-	if e != nil && e.Op == catalog.Update && s.checks.HandlesTerminalError(at.Func, at.Node) {
-		return verdict.OptionalStep.With("the write records a terminal error")
-	}
-	return verdict.Reason{}
-}
-
 // classifiedError applies if the function returns every error that it does not recognize:
 //
 //	if err := save(o); err != nil && !errors.Is(err, ErrDuplicate) { return err }
@@ -183,28 +170,6 @@ func classifiedError(s candidate) verdict.Reason {
 	at := s.ReportedFrame()
 	if cfg.PropagatesOtherErrors(at.Func, at.Node) && !cfg.PropagatesError(at.Func, at.Node) {
 		return verdict.ExpectedError.Reason()
-	}
-	return verdict.Reason{}
-}
-
-// returnedUnlessCanceled applies if the error is returned when a test of the context is negative:
-//
-//	if err != nil && !canceled(ctx) { return err }
-//
-// The other path is likely a shutdown, on which the ack fails too.
-func returnedUnlessCanceled(s candidate) verdict.Reason {
-	f, call := s.ReportedFrame().Func, s.ReportedFrame().Node
-	testsContext := func(n *ir.Node) bool {
-		takesOnlyContext := len(n.Args) == 1 && n.Args[0] != nil && n.Args[0].Type == "Context"
-		return takesOnlyContext && n.ID > call.ID
-	}
-	notCanceled := func(d cfg.Decision) bool {
-		return d.Outcome() == ir.No && slices.ContainsFunc(cfg.Sources(f, d.If.Key), testsContext)
-	}
-	if cfg.MayFollowError(f, call, func(n *ir.Node) bool {
-		return n.Kind == ir.NodeReturn && slices.Contains(cfg.Sources(f, n.Err.Key), call) && slices.ContainsFunc(cfg.NewGraph(f).Decisions(n), notCanceled)
-	}) {
-		return verdict.OptionalStep.With("the error is returned unless the context is done")
 	}
 	return verdict.Reason{}
 }

@@ -45,7 +45,7 @@ func (c *checker) reportLostSteps() {
 
 // stepExemption returns the reason why s is not reported, if there is one.
 func stepExemption(s step) verdict.Reason {
-	return verdict.FirstCase(s, loggingStep, queryStep, recordingStep, triggeredStep, preliminaryUpdate, supersededStep, recordOfCall, finalCleanup, refusedStep)
+	return verdict.FirstCase(s, loggingStep, recordingStep, triggeredStep, preliminaryUpdate, supersededStep, recordOfCall, finalCleanup, refusedStep)
 }
 
 // findSteps searches the code that runs between a delivery and its acknowledgement.
@@ -385,15 +385,6 @@ func loggingStep(s step) verdict.Reason {
 		return verdict.Reason{}
 	}
 	return s.loggingName(paths.Witness{Path: slices.Concat(s.callers, s.write.Path)}).Reason(verdict.TelemetryName)
-}
-
-// queryStep applies if the call that writes is named like a query, which may fill a cache or
-// create a default row.
-func queryStep(s step) verdict.Reason {
-	if s.isLookup() || len(s.write.Path) == 1 {
-		return verdict.Reason{}
-	}
-	return heuristic.QueryFunc.Find(s.write.Path[1].Func.Name).Reason(verdict.QueryName)
 }
 
 // recordingStep applies if the step only marks the message as processed.

@@ -95,8 +95,6 @@ type rule struct {
 	work *check.Search
 	// increments finds those that add to a stored amount.
 	increments *check.Search
-	// unknownWrites finds the calls that may write through code that was not analyzed.
-	unknownWrites *check.Search
 }
 
 func newRule(pass *check.Pass) rule {
@@ -113,7 +111,6 @@ func newRule(pass *check.Pass) rule {
 		autoAckReceives: early, skipped: map[*ir.Node]verdict.Reason{},
 		poolWorkers: guards.PoolWorkers(), soleWork: findSoleWork(pass),
 		work: pass.NewSearch(nil, requestedEffect), increments: pass.NewSearch(nil, requestedIncrement),
-		unknownWrites: pass.NewSearch(nil, pass.UnknownWrite),
 	}
 }
 

@@ -265,9 +265,6 @@ type Node struct {
 	ReturnsChan bool
 	// WaitsOnTimer reports whether the node sleeps or receives from a timer.
 	WaitsOnTimer bool
-	// Periodic reports whether the call runs only every so many iterations or after an
-	// interval.
-	Periodic bool
 	// ErrField reports whether a library's write returns its error in a field of its result,
 	// as in db.Create(x).Error.
 	ErrField bool

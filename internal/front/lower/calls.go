@@ -49,7 +49,6 @@ func (b *funcBuilder) call(i ssa.CallInstruction) *ir.Node {
 	n.Edit().HTTPMethod, n.Edit().PushBroker = b.requestMethod(c), pushBroker(c)
 	n.Edit().Annotations, n.UnderAutoAck = b.p.Annotations.ofCallee(n, c), b.syntax.autoAckCalls[i.Pos()]
 	n.Intercept = b.values.intercept(c)
-	n.Periodic = b.periodic[i.Block().Index]
 	if n.Entry = b.entries.of(c); n.Entry != nil {
 		n.Edit().Settings = b.settings(n.Entry, i)
 		n.SpecializeEntry()

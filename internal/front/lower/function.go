@@ -24,8 +24,6 @@ type funcBuilder struct {
 	queries  *queryReader
 	branches *branchBuilder
 
-	periodic []bool // by block
-
 	p   *Lowerer
 	out *ir.Func
 }
@@ -34,7 +32,7 @@ type funcBuilder struct {
 func (p *Lowerer) function(fn *ssa.Function) *ir.Func {
 	ssax.TruncateAtFatal(fn)
 	ix := newFuncIndex(&p.programIndex, fn, p.out.Limits)
-	b := &funcBuilder{funcIndex: ix, periodic: ssax.PeriodicBlocks(fn), p: p}
+	b := &funcBuilder{funcIndex: ix, p: p}
 	b.out = b.header()
 	b.out.ParentCanFail = classify.ParentCanFail(b.out, p.out.Funcs[b.out.Parent])
 	b.values = newValueBuilder(ix, p.Enqueue)

@@ -115,7 +115,7 @@ func f() { outer() }`)
 	}
 }
 
-func TestLoopsAndPeriodicBlocks(t *testing.T) {
+func TestLoopHeaders(t *testing.T) {
 	fn := build(t, "p", `
 func once(); func inner(); func tenth(); func full()
 func f(batch []int) {
@@ -131,9 +131,6 @@ func f(batch []int) {
 		block := calls[name].Block()
 		if got := len(loops[block]); got != depth {
 			t.Errorf("%s is in %d loops, want %d", name, got, depth)
-		}
-		if got := PeriodicBlocks(block.Parent())[block.Index]; got != (name == "tenth") {
-			t.Errorf("%s is periodic: %t", name, got)
 		}
 	}
 }

@@ -58,10 +58,3 @@ func ReceiverOfSymbol(symbol string) string {
 	}
 	return strings.TrimPrefix(t, "*")
 }
-
-// IsNoOpMethod reports whether the receiver of f is named like an in-memory or
-// no-op implementation.
-func IsNoOpMethod(f *ir.Func) bool {
-	t := ReceiverOfSymbol(f.Symbol)
-	return t != "" && heuristic.NoOpType.Matches(t)
-}

@@ -324,24 +324,6 @@ func (cs *Checks) effectFollows(f *ir.Func, node int) bool {
 	return false
 }
 
-// HandlesTerminalError reports whether n lies on the branch for a specific error of
-// a call whose success leads to further effects. Such an error, like a duplicate
-// key, ends the work deliberately.
-func (cs *Checks) HandlesTerminalError(f *ir.Func, n *ir.Node) bool {
-	for at := f.BlockOf(n); at >= 0 && len(f.Blocks[at].Preds) == 1; {
-		from := f.Blocks[at].Preds[0]
-		for _, a := range f.Blocks[from].CallTests() {
-			if a.Kind == ir.TestsErrorKind && len(f.Blocks[from].Succs) == 2 && f.Blocks[from].Succs[ir.Btoi(!a.OnTrue)] == at && cs.HasEffectAfter(f, f.Nodes[a.Node]) {
-				return true
-			}
-		}
-		if at = from; at == 0 {
-			break
-		}
-	}
-	return false
-}
-
 // HasEffectAfter reports whether an effect follows when n, or a method called on
 // its result, returns no error.
 func (cs *Checks) HasEffectAfter(f *ir.Func, n *ir.Node) bool {

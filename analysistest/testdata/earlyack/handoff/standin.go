@@ -7,40 +7,7 @@ import (
 	"github.com/ThreeDotsLabs/watermill/message"
 )
 
-// MemoryOutbox stands in for one in a database, where there is none.
-type MemoryOutbox struct {
-	boxes *Boxes
-	rows  map[string][]byte
-	due   chan []byte
-}
-
-// Add registers it.
-func (o *MemoryOutbox) Add(r *message.Router, sub message.Subscriber) {
-	r.AddNoPublisherHandler("memory", "boxes", sub, o.handle)
-}
-
-func (o *MemoryOutbox) handle(m *message.Message) error {
-	if err := o.boxes.db.QueryRowContext(m.Context(), `SELECT 1 FROM closed`).Scan(new(int)); err != nil {
-		return err
-	}
-	o.rows[m.UUID] = m.Payload
-	select {
-	case o.due <- m.Payload:
-	default:
-	}
-	return nil
-}
-
-// Work stores what comes, and what nobody was woken for.
-func (o *MemoryOutbox) Work(ctx context.Context) {
-	for body := range o.due {
-		if err := o.boxes.keep(ctx, body); err != nil {
-			slog.Error("keep", "err", err)
-		}
-	}
-}
-
-// Outbox stands in for nothing.
+// Outbox keeps its rows only in memory.
 type Outbox struct {
 	boxes *Boxes
 	rows  map[string][]byte

@@ -2,8 +2,6 @@ package jobs
 
 import (
 	"context"
-	"database/sql"
-	"errors"
 	"log/slog"
 
 	"github.com/hibiken/asynq"
@@ -41,24 +39,6 @@ func (m *Mail) Swept() func(context.Context, *asynq.Task) error {
 			slog.Error("sweep", "err", err)
 		}
 		return nil
-	}
-}
-
-// Orphaned marks what belongs to nobody any more: whether that works is no matter.
-func (m *Mail) Orphaned() func(context.Context, *asynq.Task) error {
-	return func(ctx context.Context, t *asynq.Task) error {
-		id := string(t.Payload())
-		var owner string
-		if err := m.pool.QueryRow(ctx, `SELECT owner FROM invoices WHERE id = $1`, id).Scan(&owner); err != nil {
-			if errors.Is(err, sql.ErrNoRows) {
-				if _, err := m.pool.Exec(ctx, `UPDATE invoices SET state = 'orphaned' WHERE id = $1`, id); err != nil {
-					slog.Error("mark", "err", err)
-				}
-				return nil
-			}
-			return err
-		}
-		return m.keep(ctx, owner)
 	}
 }
 

@@ -4,17 +4,7 @@ import (
 	"database/sql"
 
 	amqp "github.com/rabbitmq/amqp091-go"
-
-	"example.org/testdata/earlyack/handoff/telemetry"
 )
-
-// Tracks hands a message only to telemetry.
-func Tracks(t *telemetry.Tracker, in <-chan amqp.Delivery) {
-	for d := range in {
-		t.Track(d.Body)
-		_ = d.Ack(false)
-	}
-}
 
 // A query collects its arguments for one statement.
 type query struct {
