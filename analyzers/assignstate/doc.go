@@ -135,7 +135,8 @@
 //
 //   - A write guarded by a stored state, version, sequence or time, whether in the query,
 //     the handler, a caller or a method of the entity. A check in Go code without a lock
-//     has the verdict unknown, as has a version that is advanced in another table.
+//     has the verdict unknown, as has a version that is advanced in another table. A table of
+//     transitions is a guard; a check of the message's format, or one whose error is dropped, is not.
 //   - A column that only one ordered subscription sets, unless goroutines share its
 //     messages. A topic is ordered if it is declared so, or if the module publishes it to
 //     Kafka with keys. Without a visible publisher, the verdict for Kafka, Kinesis and

@@ -36,7 +36,7 @@ func (c *checker) walk(g *guard.Check, roots []string) *assessment {
 }
 
 // violations returns the first violation of each category, except that the last
-// late record is the one reported. It adds the doubts about the others to outcome.
+// late record and the worst effect of a site are the ones reported. It adds the doubts about the others to outcome.
 func (a *assessment) violations(outcome *verdict.Result) []violation {
 	var out []violation
 	for i := range a.candidates {
@@ -55,7 +55,7 @@ func (a *assessment) violations(outcome *verdict.Result) []violation {
 		v := violation{s, a.category(s), s.Category == stateBefore && a.isIntermediate(s.First)}
 		if at := slices.IndexFunc(out, func(o violation) bool { return o.category == v.category }); at < 0 {
 			out = append(out, v)
-		} else if v.category == recordOutside || out[at].Category == soleGuard {
+		} else if v.category == recordOutside || out[at].Category == soleGuard || a.isWorseAtSameSite(v, out[at]) {
 			out[at] = v
 		}
 	}
@@ -65,7 +65,18 @@ func (a *assessment) violations(outcome *verdict.Result) []violation {
 	if len(out) > 1 { // the transaction that closes the crash window also ends the race
 		out = slices.DeleteFunc(out, func(v violation) bool { return v.category == checkOutside })
 	}
+	// A site has one finding. A record between two writes repeats the first and may lose the second.
+	late := slices.IndexFunc(out, func(v violation) bool { return v.category == recordOutside })
+	early := slices.IndexFunc(out, func(v violation) bool { return v.category == markBefore })
+	if early >= 0 && early < late && a.isWorseAtSameSite(out[late], out[early]) {
+		out[early], out[late] = out[late], out[early]
+	}
 	return out
+}
+
+// isWorseAtSameSite reports whether v and other are reported at one call, and the effect of v does more harm.
+func (a *assessment) isWorseAtSameSite(v, other violation) bool {
+	return site(a.p, a.check, v.Candidate, v.category) == site(a.p, a.check, other.Candidate, other.category) && a.harmOf(v) > a.harmOf(other)
 }
 
 // isClaimed reports whether an inbox transaction closes the window of s. It must hold
@@ -151,21 +162,16 @@ func (a *assessment) mayResume() bool {
 	if (len(a.check.Claims) > 0 && len(a.check.Lookups) > 0) || a.guards.BranchesOnColumn(a.check.Func, isUpdated) {
 		return true
 	}
-	for at := range a.pass.Nodes() {
-		if at.Node.HasEffect(func(e *ir.Effect) bool {
-			x, ok := guard.TableAccess(at.Func, at.Node, e)
-			switch {
-			case !ok || !a.check.Uses(&x):
-				return false
-			case x.Op == ir.KeyGet: // it may select the unfinished records
-				return (e.Statement != nil && e.Statement.Partial) || slices.ContainsFunc(guard.ConditionColumns(e), isUpdated)
-			}
+	resumes := func(x guard.Access) bool {
+		if x.Op != ir.KeyGet {
 			return x.Op == ir.KeyDelete
-		}) {
-			return true
 		}
+		// A query may select the unfinished records.
+		return x.Effect.Statement != nil && x.Effect.Statement.Partial || slices.ContainsFunc(guard.ConditionColumns(x.Effect), isUpdated)
 	}
-	return false
+	return slices.ContainsFunc(slices.Concat(a.check.Lookups, a.check.Claims), func(own guard.Access) bool {
+		return !own.External && slices.ContainsFunc(own.Names, func(name string) bool { return slices.ContainsFunc(a.accessesByStore()[name], resumes) })
+	})
 }
 
 // isReleased reports whether the mark is deleted after a success too. A mark that only some

@@ -3,11 +3,13 @@ package checkthenact
 import (
 	"cmp"
 	"slices"
+	"sync"
 
 	"github.com/deliverylint/deliverylint/internal/base/verdict"
 	"github.com/deliverylint/deliverylint/internal/check"
 	"github.com/deliverylint/deliverylint/internal/check/engine"
 	"github.com/deliverylint/deliverylint/internal/ir"
+	"github.com/deliverylint/deliverylint/internal/know/finding"
 	"github.com/deliverylint/deliverylint/internal/query/guard"
 	"github.com/deliverylint/deliverylint/internal/query/paths"
 )
@@ -17,7 +19,8 @@ import (
 // message. It also reports claims that do not stop a duplicate.
 func Run(pass *check.Pass) {
 	p := pass.Prog
-	c := &checker{pass: pass, p: p, checks: guard.NewChecks(p.Program), guards: guard.NewFinder(p.Program), reported: map[*ir.Func]bool{}, excused: map[*ir.Node]bool{}}
+	c := &checker{pass: pass, p: p, checks: guard.NewChecks(p.Program), guards: guard.NewFinder(p.Program), reported: map[*ir.Func]*report{}, walked: map[*ir.Node]walkedCheck{}}
+	c.accessesByStore = sync.OnceValue(c.indexAccesses)
 	for _, symbol := range p.IR.Order {
 		f := p.IR.Funcs[symbol]
 		if f.Test || f.Synthetic || !p.IR.Own[f.Package] {
@@ -30,7 +33,10 @@ func Run(pass *check.Pass) {
 			}
 		}
 	}
-	c.checkRacyWrites()
+	c.checkGuardedWrites()
+	for _, r := range c.reports {
+		pass.Report(r.site, r.finding)
+	}
 	c.addRemainingSites()
 }
 
@@ -40,11 +46,37 @@ type checker struct {
 	checks *guard.Checks
 	guards *guard.Finder
 	// atomic holds the checks for which the walk found no candidate.
-	atomic []paths.Frame
-	// reported holds the functions with a check that has a finding.
-	reported map[*ir.Func]bool
-	// excused holds the checks that are not for duplicates, or may be atomic, according to the walk.
-	excused map[*ir.Node]bool
+	atomic []check.Site
+	// reports holds the findings, and reported the first for the checks of each function.
+	reports  []*report
+	reported map[*ir.Func]*report
+	// walked holds what the walk made of each check.
+	walked map[*ir.Node]walkedCheck
+	// accessesByStore lists the table accesses of the module under each of their names.
+	accessesByStore func() map[string][]guard.Access
+}
+
+// A report is a finding that later steps may still extend.
+type report struct {
+	site    check.Site
+	finding finding.Finding
+	// harm is that of the effect which the message cites. cite, if set, makes it cite the write
+	// that ends a chain instead, and reports whether the finding applies to that write.
+	harm guard.Harm
+	cite func(*paths.Chain, guard.Evidence) bool
+}
+
+// add records a finding about a check in f.
+func (c *checker) add(f *ir.Func, r *report) {
+	c.reports = append(c.reports, r)
+	c.reported[f] = cmp.Or(c.reported[f], r)
+}
+
+// A walkedCheck is the outcome of the walk behind a check.
+type walkedCheck struct {
+	verdict.Result
+	// excuse is a reason that also keeps a racy test from being reported.
+	excuse verdict.Reason
 }
 
 // isDuplicateCheck reports whether g may filter duplicate messages. It narrows g to the
@@ -76,15 +108,18 @@ func (c *checker) analyzeCheck(g *guard.Check) {
 			for _, v := range c.walk(g, roots).violations(&outcome) {
 				outcome.Add(verdict.Finding.Reason())
 				c.report(g, v)
-				c.reported[g.Func] = true
 			}
 		}
 	}
-	c.excused[g.Node] = slices.ContainsFunc(outcome.Reasons, func(why verdict.Reason) bool { return c.excusesRace(g, why) })
+	walked := walkedCheck{Result: outcome}
+	if i := slices.IndexFunc(outcome.Reasons, func(why verdict.Reason) bool { return c.excusesRace(g, why) }); i >= 0 {
+		walked.excuse = outcome.Reasons[i]
+	}
+	c.walked[g.Node] = walked
 	switch at := (paths.Frame{Func: g.Func, Node: g.Node}); {
 	case g.Tentative: // without a violation, it may be mere validation
 	case outcome.Verdict == verdict.Safe:
-		c.atomic = append(c.atomic, at)
+		c.atomic = append(c.atomic, check.Site{Kind: verdict.DuplicateCheck, At: at})
 	case outcome.Verdict == verdict.Unknown && c.handlesMessages(g):
 		for _, why := range outcome.Reasons {
 			c.pass.Add(check.Site{Kind: verdict.DuplicateCheck, At: at}, why)
@@ -153,10 +188,10 @@ func (c *checker) addRemainingSites() {
 	disregarded := pass.NewSearch(nil, func(at paths.Frame) verdict.Reason {
 		return cmp.Or(verdict.FirstCase(at, disregardedWrite), pass.UnknownWrite(at))
 	})
-	for _, at := range c.atomic {
-		if !pass.Covers(at.Node) {
+	for _, site := range c.atomic {
+		if at := site.At; len(site.Calls) > 0 || !pass.Covers(at.Node) {
 			why := cmp.Or(pass.LimitWithin(at.Func), pass.LimitBefore([]paths.Frame{at}), disregarded.Within(at.Func), verdict.AtomicCheck.Reason())
-			pass.Add(check.Site{Kind: verdict.DuplicateCheck, At: at}, why)
+			pass.Add(site, why)
 		}
 	}
 	// A claim is not recognized as a check if all that it guards is disregarded.

@@ -4,11 +4,8 @@ import (
 	"github.com/deliverylint/deliverylint/internal/base/verdict"
 	"github.com/deliverylint/deliverylint/internal/check"
 	"github.com/deliverylint/deliverylint/internal/ir"
-	"github.com/deliverylint/deliverylint/internal/ir/cfg"
 	"github.com/deliverylint/deliverylint/internal/know/catalog"
-	"github.com/deliverylint/deliverylint/internal/know/heuristic"
 	"github.com/deliverylint/deliverylint/internal/know/sqltext"
-	"github.com/deliverylint/deliverylint/internal/program/summary"
 	"github.com/deliverylint/deliverylint/internal/query/guard"
 	"github.com/deliverylint/deliverylint/internal/query/paths"
 )
@@ -24,21 +21,21 @@ const (
 // claimRule is the state machine for the claims of one function whose result is
 // ignored or whose conflict aborts the transaction.
 type claimRule struct {
-	f       *ir.Func
-	checks  *guard.Checks
+	f *ir.Func
+	*checker
 	claims  map[*ir.Node]bool
 	inserts map[*ir.Node]bool
 }
 
 // checkClaims reports the claims in f that do not stop a duplicate.
 func (c *checker) checkClaims(f *ir.Func) {
-	r := claimRule{f: f, checks: c.checks, claims: map[*ir.Node]bool{}, inserts: map[*ir.Node]bool{}}
+	r := claimRule{f: f, checker: c, claims: map[*ir.Node]bool{}, inserts: map[*ir.Node]bool{}}
 	for n := range f.All() {
 		if n.Kind != ir.NodeCall || len(n.Effects) != 1 {
 			continue
 		}
 		switch e := &n.Effects[0]; {
-		case c.isIgnoredClaim(f, n, e):
+		case c.checks.IsIgnoredClaim(f, n, e):
 			r.claims[n] = true
 		case n.Entry != nil && n.Entry.AbortsTxOnError() && e.Op == catalog.Insert && c.checks.TestsErrorKind(f, n):
 			r.inserts[n] = true
@@ -52,46 +49,6 @@ func (c *checker) checkClaims(f *ir.Func) {
 	}
 }
 
-// isIgnoredClaim reports whether e, the effect of n, claims the message and f never learns
-// whether it succeeded.
-func (c *checker) isIgnoredClaim(f *ir.Func, n *ir.Node, e *ir.Effect) bool {
-	if e.Kind != catalog.Write || !guard.IsClaimingInsert(e) || !n.ResultsIgnored {
-		return false
-	}
-	return c.isInboxInsert(f, n, e) && !readsAfter(f, n, e.Table)
-}
-
-// readsAfter reports whether f reads the table again after the claim.
-func readsAfter(f *ir.Func, claim *ir.Node, table string) bool {
-	reads := func(e *ir.Effect) bool { return e.Kind == catalog.Read && e.Table == table }
-	g := cfg.NewGraph(f)
-	return f.Any(func(n *ir.Node) bool { return n.HasEffect(reads) && g.Before(claim, n) })
-}
-
-// isInboxInsert reports whether e only records that a message was processed.
-func (c *checker) isInboxInsert(f *ir.Func, n *ir.Node, e *ir.Effect) bool {
-	switch {
-	case c.p.IR.Catalog.InboxTable(e.Table):
-		return true
-	case !guard.InsertsOnlyKeys(e):
-		return false
-	case heuristic.InboxTable.Matches(e.Table):
-		return true
-	case !c.p.Handlers.Reaches(f.Symbol) || !c.checks.CallUsesMessage(f, n):
-		return false
-	}
-	// Creating a row after other writes, or one that the function then updates, is not a claim.
-	g := cfg.NewGraph(f)
-	updatesRow := func(x *ir.Effect) bool { return x.Table == e.Table && x.Op == catalog.Update }
-	for m := range f.Calls() {
-		writesEarlier := m.Kind == ir.NodeCall && g.Before(m, n) && summary.CallReaches(c.p.Summary, m, ir.Writes)
-		if m != n && (writesEarlier || m.HasEffect(updatesRow)) {
-			return false
-		}
-	}
-	return true
-}
-
 // onApplied handles an effect that succeeded.
 func (r claimRule) onApplied(p *paths.Path, ev paths.Event) {
 	if ev.Tx >= 0 && p.Txs[ev.Tx].Has(txAborted) {
@@ -101,7 +58,9 @@ func (r claimRule) onApplied(p *paths.Path, ev paths.Event) {
 	switch {
 	case r.claims[ev.Node]:
 		p.Set(resultIgnored)
-	case e.Kind == catalog.Write && !e.IsAuxiliary() && isNonIdempotent(e), e.Kind == catalog.SideEffect:
+	case e.Kind == catalog.SideEffect, e.Kind == catalog.Write && !e.IsAuxiliary() && isNonIdempotent(e):
+		p.Pair(claimIgnored, -1, resultIgnored, true)
+	case e.Kind == catalog.Write && r.alwaysRepeats(ev): // such as a sum that Go code computes
 		p.Pair(claimIgnored, -1, resultIgnored, true)
 	}
 }

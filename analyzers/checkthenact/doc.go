@@ -154,7 +154,7 @@
 //     with its own unique key, an HTTP PUT, or a request with an idempotency key.
 //   - A check that only saves work, because the record is inserted in the transaction
 //     of the effect.
-//   - A check under a lock, or at an isolation level above read committed.
+//   - A check that reads after a lock, or at an isolation level above read committed.
 //   - A mark that acts as a lock: it is also deleted after success, or expires within
 //     15 minutes and is not the only protection of a non-idempotent write.
 //   - A status from which a redelivery resumes, or that a sweeper selects.

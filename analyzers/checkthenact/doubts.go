@@ -116,9 +116,9 @@ func (a *assessment) businessRow(s *paths.Candidate) verdict.Reason {
 	switch g := a.check; {
 	case a.isInbox(), g.ClaimsByMiss():
 		return verdict.Reason{}
-	case g.Continues, g.Form == ir.TestsSuccess && len(g.Claims) > 0: // nothing is written as a duplicate check
+	case g.Continues: // nothing is written as a duplicate check
 		return verdict.CheckPurpose.With(detail)
-	case !isDatabaseEffect(s.Second.Effect) && !a.awaitsResult(s): // such as a notification
+	case !isDatabaseEffect(s.Second.Effect) && (g.FailsOnConflict() || !a.awaitsResult(s)): // such as a notification
 		return verdict.CheckPurpose.With(detail)
 	}
 	return purposeIf(!isRequired(s.Second), detail)

@@ -9,6 +9,7 @@ import (
 	"github.com/deliverylint/deliverylint/internal/check"
 	"github.com/deliverylint/deliverylint/internal/check/engine"
 	"github.com/deliverylint/deliverylint/internal/ir"
+	"github.com/deliverylint/deliverylint/internal/ir/cfg"
 	"github.com/deliverylint/deliverylint/internal/know/catalog"
 	"github.com/deliverylint/deliverylint/internal/know/finding"
 	"github.com/deliverylint/deliverylint/internal/know/sqltext"
@@ -23,7 +24,8 @@ func (c *checker) report(g *guard.Check, v violation) {
 		return
 	}
 	f := at.Finding(Name, v.category)
-	f.Message, f.Flow = message(g, v.Candidate, v.category, at), steps(g, v.Candidate, v.category)
+	effect := effectOf(v.Candidate).ReportedFrame()
+	f.Message, f.Flow = message(g, v, at, effect), steps(g, v, effect.Node)
 	if !c.p.Handlers.Reaches(g.Func.Symbol) && g.Func.Message < 0 && !hasExternalClaim(g) {
 		f.Evidence = finding.ByName // only a name suggests that g filters messages
 	}
@@ -39,7 +41,38 @@ func (c *checker) report(g *guard.Check, v violation) {
 		}
 	}
 	calls := slices.Concat([]paths.Frame{{Func: g.Func, Node: g.Node}}, v.First.Path, v.Second.Path)
-	c.pass.Report(check.Site{Kind: verdict.DuplicateCheck, At: at, Calls: calls}, f)
+	r := &report{site: check.Site{Kind: verdict.DuplicateCheck, At: at, Calls: calls}, finding: f, harm: c.harmOf(v)}
+	r.cite = func(_ *paths.Chain, found guard.Evidence) bool {
+		ok := found.Test.Node == g.Node && v.alsoAffects(at, found.Guarded)
+		if ok {
+			r.finding.Message, r.finding.Flow = message(g, v, at, found.Guarded), steps(g, v, found.Guarded.Node)
+		}
+		return ok
+	}
+	c.add(g.Func, r)
+}
+
+// alsoAffects reports whether another effect lies on the same side of the mark or record at as that of v.
+func (v violation) alsoAffects(at, other paths.Frame) bool {
+	switch g := cfg.NewGraph(at.Func); {
+	case other.Func != at.Func:
+		return false
+	case v.category == markBefore:
+		return g.Before(at.Node, other.Node)
+	case v.category == recordOutside:
+		return g.Before(other.Node, at.Node)
+	}
+	return false
+}
+
+// harmOf returns the harm of repeating the effect of v.
+func (c *checker) harmOf(v violation) guard.Harm {
+	w := effectOf(v.Candidate)
+	if w.Effect == nil {
+		return guard.NoHarm
+	}
+	repeat, _ := c.p.Store.RepeatOf(w.Effect, c.guards.FromFrames(w.Path))
+	return guard.HarmOf(w.Effect, repeat, w.Path)
 }
 
 // site returns the call that the finding points at: the check, the mark or the late
@@ -78,10 +111,11 @@ func effectOf(s *paths.Candidate) paths.Witness {
 	return s.Second
 }
 
-func message(g *guard.Check, s *paths.Candidate, category string, at paths.Frame) string {
-	name := at.Node.Text
-	act := callAndLine(effectOf(s).ReportedFrame(), at)
-	switch category {
+const marksFirst = "%s marks the message before %s: a crash or failure in between loses it, since the redelivery is skipped"
+
+func message(g *guard.Check, s violation, at, effect paths.Frame) string {
+	name, act := at.Node.Text, callAndLine(effect, at)
+	switch s.category {
 	case checkOutside:
 		if s.Category == racyUpdate {
 			return fmt.Sprintf("%s does not lock the row until %s: two deliveries both pass and the second replaces the first", name, act)
@@ -93,7 +127,7 @@ func message(g *guard.Check, s *paths.Candidate, category string, at paths.Frame
 	case recordOutside:
 		return fmt.Sprintf("%s records the message after %s: a crash in between applies it twice", name, act)
 	case markBefore:
-		return fmt.Sprintf("%s marks the message before %s: a crash or failure in between loses it, since the redelivery is skipped", name, act)
+		return fmt.Sprintf(marksFirst, name, act)
 	}
 	if g.Lookups != nil && g.Lookups[0].Memory || g.Claims != nil && g.Claims[0].Memory {
 		return fmt.Sprintf("%s checks process memory before %s: after a restart, or in a second replica, the message is applied twice", name, act)
@@ -109,12 +143,11 @@ func callAndLine(l, from paths.Frame) string {
 	return fmt.Sprintf("%s (line %d)", l.Node.Text, l.Node.Pos.Line)
 }
 
-func steps(g *guard.Check, s *paths.Candidate, category string) []finding.Step {
+func steps(g *guard.Check, s violation, act *ir.Node) []finding.Step {
 	gate := finding.Step{Pos: g.Node.Pos.Start(), Message: g.Node.Text + " checks whether the message is new"}
-	act := effectOf(s).ReportedFrame().Node
 	step := finding.Step{Pos: act.Pos.Start(), Message: act.Text + " applies it"}
 	switch {
-	case category == checkOutside:
+	case s.category == checkOutside:
 		step.Crash, step.Message = true, act.Text+" applies it, as another delivery may have"
 		return []finding.Step{gate, step}
 	case s.Category == recordOutside:

@@ -1,6 +1,7 @@
 package checkthenact
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 
@@ -9,52 +10,139 @@ import (
 	"github.com/deliverylint/deliverylint/internal/ir"
 	"github.com/deliverylint/deliverylint/internal/know/catalog"
 	"github.com/deliverylint/deliverylint/internal/know/finding"
+	"github.com/deliverylint/deliverylint/internal/program/handlers"
 	"github.com/deliverylint/deliverylint/internal/program/store"
 	"github.com/deliverylint/deliverylint/internal/query/guard"
 	"github.com/deliverylint/deliverylint/internal/query/paths"
 )
 
 // This file works backwards from the writes that are not idempotent, as missinginbox does.
-// That rule leaves a write alone if a test skips a later duplicate, so this one must say
-// whether the test also stops a concurrent one.
+// That rule leaves a write alone, with the code unlocked-guard, if a guard stops a later duplicate
+// but may not be atomic. Each such write must be among the calls of a site of this rule.
 
-// checkRacyWrites reports the non-idempotent writes that only an unlocked test protects.
-func (c *checker) checkRacyWrites() {
+// checkGuardedWrites gives a verdict on the guards of the non-idempotent writes.
+func (c *checker) checkGuardedWrites() {
 	c.guards.EachWrite(func(f *ir.Func, n *ir.Node, e *ir.Effect) {
-		if e.Kind != catalog.Write {
-			return
-		}
 		for _, chain := range c.guards.To(f, n) {
-			if paths.Redelivered(&chain.Handler) {
-				c.checkRacyWrite(&chain, e)
+			if guard.MayBeRedelivered(&chain.Handler) {
+				c.checkGuardedWrite(&chain, e)
 			}
 		}
 	})
 }
 
-// checkRacyWrite checks one call chain.
-func (c *checker) checkRacyWrite(chain *paths.Chain, e *ir.Effect) {
+// checkGuardedWrite checks one call chain.
+func (c *checker) checkGuardedWrite(chain *paths.Chain, e *ir.Effect) {
 	es, _ := chain.Effects(e)
 	for i := range es {
-		if es[i].Op == catalog.Insert && c.reportRacyFlag(chain, &es[i]) {
+		e := &es[i]
+		if e.Kind == catalog.Write && e.Op == catalog.Insert && c.reportRacyFlag(chain, e) {
 			return
 		}
-		r, _ := c.p.Store.RepeatOf(&es[i], chain)
+		r, _ := c.p.Store.RepeatOf(e, chain)
 		switch {
 		case r == nil: // a second run changes nothing, or the write was not understood
 			continue
-		case es[i].Kind != catalog.Write: // the consumers of an outbox tolerate duplicates
+		case e.Kind == catalog.OutboxWrite && chain.Handler.Discovery != handlers.ByWebhook: // its consumers tolerate duplicates
 			continue
-		case r.Kind != store.RepeatAdd && guard.AuditLogName(chain.Path).OK(): // a log records every attempt
+		case r.Kind != store.RepeatAdd && r.Kind != store.RepeatKey && guard.AuditLogName(chain.Path).OK(): // a log records every attempt
 			continue
 		}
-		if r.AddsRow() && c.reportRacyInsert(chain, &es[i]) {
+		if r.AddsRow() && c.reportRacyInsert(chain, e) {
 			return
 		}
-		if c.reportRacyTest(chain) {
-			return
+		if found := c.guards.StrongestGuard(chain); found.Strength == guard.Racy || found.LacksAtomicity() {
+			c.settle(chain, found, guard.HarmOf(e, r, chain.Path))
 		}
 	}
+}
+
+// settle reports the guard of the write that ends chain, or says why not.
+func (c *checker) settle(chain *paths.Chain, found guard.Evidence, harm guard.Harm) {
+	site := check.Site{Kind: verdict.DuplicateCheck, At: found.Test, Calls: append([]paths.Frame{found.Test}, chain.Path...)}
+	if r := c.reportOn(site.Calls); r != nil { // the transaction that it asks for covers this write too
+		r.site.Calls = append(r.site.Calls, chain.Path...)
+		if r.cite != nil && harm > r.harm && r.cite(chain, found) {
+			r.harm = harm
+		}
+		return
+	}
+	why := c.doubtLostWrite(chain, found)
+	if found.Strength == guard.Racy {
+		why = c.doubtRace(chain, found)
+	}
+	switch {
+	case why.Code == verdict.AtomicCheck:
+		c.atomic = append(c.atomic, site)
+	case why.IsValid():
+		c.pass.Add(site, why)
+	default:
+		r := &report{site: site, finding: c.guardFinding(found, chain), harm: harm}
+		r.cite = func(worse *paths.Chain, other guard.Evidence) bool {
+			same := other.Test == found.Test && other.Strength == found.Strength
+			if same {
+				r.finding = c.guardFinding(other, worse)
+			}
+			return same
+		}
+		c.add(found.Test.Func, r)
+	}
+}
+
+// doubtRace returns a reason if two deliveries may be unable to both pass a Racy test and commit.
+func (c *checker) doubtRace(chain *paths.Chain, found guard.Evidence) verdict.Reason {
+	why := c.walked[found.Test.Node].excuse
+	if why.Code == verdict.AtomicCheck && c.guards.UnheededClaim(chain) != nil { // the conflict stops nothing
+		why = verdict.Reason{}
+	}
+	return cmp.Or(why, c.guards.RaceGuard(chain, found))
+}
+
+// guardFinding returns the finding for a Racy or Unlocked guard of the write that ends chain.
+func (c *checker) guardFinding(found guard.Evidence, chain *paths.Chain) finding.Finding {
+	if found.Strength == guard.Racy {
+		return c.racyTestFinding(found, chain)
+	}
+	return earlyClaimFinding(found, chain)
+}
+
+// reportOn returns a finding about a check in one of the functions that make the calls, or nil.
+func (c *checker) reportOn(calls []paths.Frame) *report {
+	for _, at := range calls {
+		if r := c.reported[at.Func]; r != nil {
+			return r
+		}
+	}
+	return nil
+}
+
+// doubtLostWrite returns a reason unless a crash between an Unlocked claim and the write is known
+// to lose the write. The walk misses such a write if a goroutine makes it, or the claim is deep
+// in a helper.
+func (c *checker) doubtLostWrite(chain *paths.Chain, found guard.Evidence) verdict.Reason {
+	switch walked := c.walked[found.Test.Node]; {
+	case len(walked.Reasons) > 0 && walked.Verdict == verdict.Unknown:
+		return walked.Reasons[0]
+	case found.CommitsFirst:
+		return purposeIf(c.mayTakeClaimBack(chain, found.Test), "the claim may be released or resumed")
+	case len(walked.Reasons) > 0 && walked.Verdict == verdict.Safe:
+		return verdict.AtomicCheck.Reason()
+	}
+	return verdict.CallerTransaction.With(found.Test.Node.Text)
+}
+
+// mayTakeClaimBack reports whether the call claim sets a key that may expire, or another call of
+// its function changes the claimed row again.
+func (c *checker) mayTakeClaimBack(chain *paths.Chain, claim paths.Frame) bool {
+	claims := slices.DeleteFunc(c.checks.Accesses(claim.Func, claim.Node), func(x guard.Access) bool { return x.Op == ir.KeyGet })
+	if len(claims) == 0 || !isSingleStore(claims) || claims[0].External {
+		return true
+	}
+	write := chain.Path[len(chain.Path)-1].Node
+	changesClaim := func(x guard.Access) bool { return x.Op != ir.KeyGet && x.Node != write && x.SameStore(&claims[0]) }
+	return claim.Func.Any(func(n *ir.Node) bool {
+		return n != claim.Node && slices.ContainsFunc(c.checks.Accesses(claim.Func, n), changesClaim)
+	})
 }
 
 // reportRacyInsert reports an insert that follows a lookup of its row but has no unique key.
@@ -62,8 +150,7 @@ func (c *checker) reportRacyInsert(chain *paths.Chain, e *ir.Effect) bool {
 	look, at, ok := c.guards.UnlockedLookup(chain, e)
 	if ok {
 		site := check.Site{Kind: verdict.DuplicateCheck, At: at, Calls: append([]paths.Frame{look}, chain.Path...)}
-		c.pass.Report(site, racyInsertFinding(look, at))
-		c.reported[at.Func] = true
+		c.add(at.Func, &report{site: site, finding: racyInsertFinding(look, at)})
 	}
 	return ok
 }
@@ -75,33 +162,26 @@ func (c *checker) reportRacyFlag(chain *paths.Chain, e *ir.Effect) bool {
 		f := look.Finding(Name, checkOutside)
 		f.Message = fmt.Sprintf("%s takes no lock before %s stores its answer: two deliveries both count as the first", look.Node.Text, callAndLine(at, look))
 		f.Flow = racyInsertFinding(look, at).Flow
-		c.pass.Report(check.Site{Kind: verdict.DuplicateCheck, At: look, Calls: append([]paths.Frame{look}, chain.Path...)}, f)
+		site := check.Site{Kind: verdict.DuplicateCheck, At: look, Calls: append([]paths.Frame{look}, chain.Path...)}
+		c.reports = append(c.reports, &report{site: site, finding: f})
 	}
 	return ok
 }
 
-// reportRacyTest reports a test of stored state that two deliveries can both pass. The
-// walk may already have found a worse fault of the same test.
-func (c *checker) reportRacyTest(chain *paths.Chain) bool {
-	if slices.ContainsFunc(chain.Path, func(at paths.Frame) bool { return c.reported[at.Func] }) {
-		return false
+func earlyClaimFinding(found guard.Evidence, chain *paths.Chain) finding.Finding {
+	claim, write := found.Test, chain.Site(len(chain.Path)-1)
+	f := claim.Finding(Name, markBefore)
+	f.Message = fmt.Sprintf(marksFirst, claim.Node.Text, callAndLine(write, claim))
+	f.Flow = []finding.Step{
+		{Pos: claim.Node.Pos.Start(), Message: claim.Node.Text + " marks it"},
+		{Pos: write.Node.Pos.Start(), Message: "a crash before " + write.Node.Text + " loses it: the redelivery is skipped", Crash: true},
 	}
-	found := c.guards.StrongestGuard(chain)
-	if found.Strength != guard.Racy || c.reported[found.Test.Func] || c.excused[found.Test.Node] {
-		return false
-	}
-	site := check.Site{Kind: verdict.DuplicateCheck, At: found.Test, Calls: append([]paths.Frame{found.Test}, chain.Path...)}
-	if why := verdict.FirstCase(chain, c.guards.EnclosingLock, c.guards.OptimisticLock, c.guards.CheckedWrite); why.IsValid() {
-		c.pass.Add(site, why)
-		return false
-	}
-	c.pass.Report(site, racyTestFinding(found, chain.Site(len(chain.Path)-1)))
-	c.reported[found.Test.Func] = true
-	return true
+	f.Check = &finding.DuplicateCheck{Effect: found.Guarded.Node.Pos.Start(), StoredEffect: true, MarksFirst: true, Record: finding.Status}
+	return f
 }
 
-func racyTestFinding(found guard.Evidence, write paths.Frame) finding.Finding {
-	test := found.Test
+func (c *checker) racyTestFinding(found guard.Evidence, chain *paths.Chain) finding.Finding {
+	test, write := found.Test, chain.Site(len(chain.Path)-1)
 	if !found.Pos.IsValid() { // the condition is a variable with several assignments
 		found.Pos = test.Node.Pos.Start()
 	}
@@ -110,6 +190,9 @@ func racyTestFinding(found guard.Evidence, write paths.Frame) finding.Finding {
 	f.Flow = []finding.Step{
 		{Pos: found.Pos, Message: "this test lets the message pass"},
 		{Pos: write.Node.Pos.Start(), Message: write.Node.Text + " applies it, as another delivery may have", Crash: true},
+	}
+	if n := c.guards.UnheededClaim(chain); n != nil {
+		f.Flow = slices.Insert(f.Flow, 1, finding.Step{Pos: n.Pos.Start(), Message: "the outcome of " + n.Text + " does not stop the second"})
 	}
 	f.Check = &finding.DuplicateCheck{Effect: found.Guarded.Node.Pos.Start(), StoredEffect: true, Record: finding.Status}
 	return f

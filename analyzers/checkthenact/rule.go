@@ -182,6 +182,9 @@ func (r *rule) onWrite(p *paths.Path, ev paths.Event, a *guard.Access) {
 	switch {
 	case a.External || a.Inserts() && r.check.Form != ir.TestsState:
 		bit = recorded
+	case r.check.FailsOnConflict() && !a.Inserts(): // no update frees the key
+		act(p, ev.Tx, r.repeats(ev))
+		return
 	case len(r.columns) == 0, mayAssign(a.Effect, r.columns):
 		bit = stateSet
 	default:
@@ -359,8 +362,8 @@ func (r *rule) repeats(ev paths.Event) bool {
 }
 
 // alwaysRepeats is like repeats but requires that the keys and operands are known.
-func (r *rule) alwaysRepeats(ev paths.Event) bool {
-	repeat, _ := r.p.Store.RepeatOf(ev.Effect, r.guards.FromFrames([]paths.Frame{{Func: ev.Func, Node: ev.Node}}))
+func (c *checker) alwaysRepeats(ev paths.Event) bool {
+	repeat, _ := c.p.Store.RepeatOf(ev.Effect, c.guards.FromFrames([]paths.Frame{{Func: ev.Func, Node: ev.Node}}))
 	return repeat != nil
 }
 

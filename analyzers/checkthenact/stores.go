@@ -71,3 +71,18 @@ func (c *checker) otherAccesses(g *guard.Check) []guard.Access {
 func (c *checker) hasAccess(g *guard.Check, ops ...ir.KeyOp) bool {
 	return slices.ContainsFunc(c.otherAccesses(g), func(a guard.Access) bool { return slices.Contains(ops, a.Op) })
 }
+
+// indexAccesses returns the table accesses of the module under each name of their store.
+func (c *checker) indexAccesses() map[string][]guard.Access {
+	index := map[string][]guard.Access{}
+	for at := range c.pass.Nodes() {
+		for i := range at.Node.Effects {
+			if x, ok := guard.TableAccess(at.Func, at.Node, &at.Node.Effects[i]); ok {
+				for _, name := range x.Names {
+					index[name] = append(index[name], x)
+				}
+			}
+		}
+	}
+	return index
+}

@@ -1,10 +1,13 @@
 package missinginbox
 
 import (
+	"slices"
+
 	"github.com/deliverylint/deliverylint/internal/base/verdict"
 	"github.com/deliverylint/deliverylint/internal/check"
 	"github.com/deliverylint/deliverylint/internal/ir"
 	"github.com/deliverylint/deliverylint/internal/program/store"
+	"github.com/deliverylint/deliverylint/internal/query/guard"
 	"github.com/deliverylint/deliverylint/internal/query/paths"
 )
 
@@ -18,6 +21,8 @@ type candidate struct {
 	harmless verdict.Reason
 	// incidental is a test that can skip the write but does not appear to detect a duplicate.
 	incidental verdict.Reason
+	// unheeded is a claim whose outcome does not stop a duplicate, or nil.
+	unheeded *ir.Node
 	// level is the index in the chain of the function that provides the statement.
 	level int
 	// retried reports whether a retry loop, rather than a redelivery, repeats the
@@ -33,6 +38,13 @@ func (s *candidate) category() string {
 		return unstableKey
 	}
 	return noDedupe
+}
+
+// outranks reports whether a finding about other should cite s instead. The category must stay
+// the same, because it is part of the fingerprint.
+func (s *candidate) outranks(other *candidate) bool {
+	harm := func(s *candidate) guard.Harm { return guard.HarmOf(s.repeated, s.repeat, s.chain.Path) }
+	return s.category() == other.category() && harm(s) > harm(other)
 }
 
 // site returns the call that the finding points at.
@@ -53,13 +65,15 @@ func (s *candidate) checkedSite() check.Site {
 // A group holds the outcome of the call chains to a write that share a site and a handler.
 //
 // A guarded chain may be the only feasible one, so it overrides an unguarded chain unless
-// every call of that chain has a single callee.
+// every call of that chain has a single callee from where the two part.
 type group struct {
 	site check.Site
 	// violation is the chain to report, if any.
 	violation *candidate
-	// guarded and unguarded report whether there is such a chain to a non-idempotent write.
-	guarded, unguarded bool
+	// guarded lists the guarded chains to a non-idempotent write, and unguarded reports whether
+	// there is another.
+	guarded   []*paths.Chain
+	unguarded bool
 }
 
 type groups []*group
@@ -78,18 +92,30 @@ func (gs *groups) of(s *candidate) *group {
 }
 
 // isSettled reports whether g has a violation that no guarded chain can override.
-func (g *group) isSettled() bool { return g.violation != nil && g.guarded }
+func (g *group) isSettled() bool { return g.violation != nil && len(g.guarded) > 0 }
 
-func (c *checker) addGuarded(g *group) {
-	g.guarded = true
-	if g.violation != nil && !c.guards.IsCertain(&g.violation.chain) {
+func (c *checker) addGuarded(g *group, s *candidate) {
+	g.guarded = append(g.guarded, &s.chain)
+	if g.violation != nil && c.mayBeOverridden(g, g.violation) {
 		g.violation = nil
 	}
 }
 
 func (c *checker) addUnguarded(g *group, s *candidate) {
 	g.unguarded = true
-	if g.violation == nil && (!g.guarded || c.guards.IsCertain(&s.chain)) {
+	if g.violation == nil && !c.mayBeOverridden(g, s) {
 		g.violation = s
 	}
+}
+
+// mayBeOverridden reports whether a guarded chain of g may run in place of the chain of s.
+func (c *checker) mayBeOverridden(g *group, s *candidate) bool {
+	path := s.chain.Path
+	return slices.ContainsFunc(g.guarded, func(other *paths.Chain) bool {
+		fork := 0 // the last function that both chains enter
+		for fork+1 < min(len(path), len(other.Path)) && path[fork] == other.Path[fork] && path[fork+1].Func == other.Path[fork+1].Func {
+			fork++
+		}
+		return !c.guards.IsCertain(&paths.Chain{Path: path[fork:]})
+	})
 }

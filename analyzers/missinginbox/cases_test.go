@@ -50,7 +50,8 @@ func TestCases(t *testing.T) {
 			type outer struct{ next step }
 			var steps = []step{outer{inner{}}, inner{}}
 			func (inner) do(id string) { put(id) }
-			func (o outer) do(id string) { <<dedupe(id)~>>; o.next.do(id) }
+			func (o outer) do(id string) { <<if isDuplicate(id) { return }~>>; o.next.do(id) }
+			var isDuplicate func(string) bool
 			func dedupe(string) {}
 			func put(id string) { ` + add + ` }`,
 	} {

@@ -36,12 +36,14 @@ func Run(pass *check.Pass) {
 			c.checkUnread(f)
 		}
 	}
+	c.reportViolations()
 }
 
 type checker struct {
 	pass           *check.Pass
 	guards         *guard.Finder
 	keyedJobWrites func() map[jobKind]*paths.Chain
+	violations     []*candidate
 }
 
 // checkWrite checks each call chain from a handler to the effect e of a call.
@@ -80,7 +82,7 @@ func (c *checker) checkChain(g *group, s *candidate, effects []ir.Effect) verdic
 		return c.preferProvenGuard(s, why)
 	}
 	if why := verdict.FirstCase(s, c.strongestGuard, c.unlockedLookup, c.lockedLookup, c.indirectGuard, c.commitsWithJob); why.IsValid() {
-		c.addGuarded(g)
+		c.addGuarded(g, s)
 		return why
 	}
 	c.addUnguarded(g, s)
@@ -104,11 +106,26 @@ func (c *checker) checkRetries(f *ir.Func) {
 	}
 }
 
-// report reports the violation s, unless it only adds to a log.
+// report keeps the violation s for reportViolations, unless it only adds to a log.
 func (c *checker) report(s *candidate) {
 	if why := verdict.FirstCase(s, auditLog); why.IsValid() {
 		c.pass.Add(s.checkedSite(), why)
 	} else {
-		c.pass.Report(s.checkedSite(), newFinding(s))
+		c.violations = append(c.violations, s)
+	}
+}
+
+// reportViolations gives each site one finding, about the worst write that it reaches.
+func (c *checker) reportViolations() {
+	worst := map[*ir.Node]*candidate{}
+	for _, s := range c.violations {
+		if at := s.site().Node; worst[at] == nil || s.outranks(worst[at]) {
+			worst[at] = s
+		}
+	}
+	for _, s := range c.violations {
+		cited := worst[s.site().Node]
+		cited.unheeded = c.guards.UnheededClaim(&cited.chain)
+		c.pass.Report(s.checkedSite(), newFinding(cited))
 	}
 }

@@ -21,9 +21,13 @@
 //	account.Balance += e.Cents
 //	return h.accounts.Save(ctx, account)
 //
-// Repeated money or stock is an error, unless a test may skip it; the rest are warnings. A
-// test is no guard unless the work behind it is known to change its outcome. Such a test needs
-// a lock, and checkthenact reports it if there is none. A primary key is taken to be new if
+// Repeated money or stock is an error, unless a test may skip it; the rest are warnings. If one
+// call makes several writes, the message cites the worst.
+//
+// A guard must lie on every path to the write, depend on the message's identity, read something
+// that the first delivery changed for good, and skip the write. A check for another kind of
+// message, a cap, a get-or-create helper, a map of messages in flight and a conflict that is only
+// logged are no guards. checkthenact examines whether a guard is atomic. A primary key is taken to be new if
 // some path generates it, and a unique pointer field that is never set conflicts with nothing.
 //
 // unstable-key: a unique key is generated again for each attempt, so a duplicate never
@@ -162,14 +166,12 @@
 //   - A write guarded by stored state that the handler itself changes. Other state, such
 //     as an expiry time, looks the same to a redelivery and is no guard. Neither is a
 //     test for a status that the handler never sets.
-//   - A write beside a claim or record. A claim does not count if its result is ignored,
-//     or if it follows a write outside a transaction. The verdict is safe only if the
-//     claim, or a check under a lock, is in the transaction of the write and on every
-//     path to it.
-//   - A write that depends on something that a second run finds changed: the row count of a
-//     state transition or delete, rows that its transaction consumes, a subquery on a table
-//     that the handler writes, or a branch around the addition to a field. The verdict is
-//     unknown.
+//   - A write that a lost claim skips or rolls back: an insert on a unique key, a state
+//     transition or a delete, also in a helper. The verdict is safe only if the claim, or a
+//     check after a lock, is in the transaction of the write and on every path to it.
+//   - A write that depends on something that a second run finds changed: rows that its
+//     transaction consumes, a subquery on a table that the handler writes, or a branch around
+//     the addition to a field. The verdict is unknown.
 //   - Inserts into logs and metrics tables, and counters of attempts or views, judging
 //     by their names. Any other increment is reported, whatever its table is called.
 //   - A counter that advances by 1 and returns its value for another write, as a sequence
@@ -187,8 +189,8 @@
 // the struct tags of gorm, bun and xorm, or the type of a DynamoDB item. In a document
 // store only _id is known, so inserts are not reported if the code creates a unique index.
 //
-// If one call chain to a write is guarded, another is reported only if each of its calls
-// has a single target. A value that cannot be traced produces no finding.
+// If one call chain to a write is guarded, another is reported only if each call after they
+// part has a single target. A value that cannot be traced produces no finding.
 //
 // A duplicate check that asks another service, tests the broker's redelivery flag, or filters
 // a list before the loop that writes is not recognized, so the write is reported.

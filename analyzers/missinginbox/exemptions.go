@@ -1,6 +1,7 @@
 package missinginbox
 
 import (
+	"cmp"
 	"slices"
 
 	"github.com/deliverylint/deliverylint/internal/base/verdict"
@@ -37,11 +38,7 @@ func noRepeatedChange(s *candidate) verdict.Reason { return s.harmless }
 // one whose acknowledgement mode comes from a configuration file. The write may be unsafe.
 func uncertainRedelivery(s *candidate) verdict.Reason {
 	switch h := &s.chain.Handler; {
-	case paths.Redelivered(h):
-		return verdict.Reason{}
-	case h.Discovery == handlers.ByWebhook: // a lost response repeats a request that was handed to a worker
-		return verdict.Reason{}
-	case h.Ack == "" && h.Broker == "kafka": // a crash replays the uncommitted messages in every mode
+	case guard.MayBeRedelivered(h):
 		return verdict.Reason{}
 	case h.Ack == "":
 		return h.UnknownMode(s.chain.Path[0].Func.Name)
@@ -60,10 +57,25 @@ func (c *checker) strongestGuard(s *candidate) verdict.Reason {
 	case found.Strength == guard.Incidental:
 		s.incidental = found.Reason
 		return verdict.Reason{}
-	case found.Strength < guard.Proven && found.IsSafe():
-		found.Code = verdict.UnlockedGuard
+	case !found.LacksAtomicity():
+		return found.Reason
 	}
-	return found.Reason
+	if found.Strength == guard.Racy {
+		if why := c.guards.RaceGuard(&s.chain, found); why.IsValid() {
+			return why
+		}
+	}
+	return leaveToCheckThenAct(s, found.Reason)
+}
+
+// leaveToCheckThenAct returns why with the code that promises a verdict of checkthenact on the write.
+// That rule does not examine logs or enqueues.
+func leaveToCheckThenAct(s *candidate, why verdict.Reason) verdict.Reason {
+	why.Code = verdict.UnlockedGuard
+	if s.jobWrite != nil {
+		why.Code = verdict.PossibleGuard
+	}
+	return cmp.Or(auditLog(s), why)
 }
 
 // unlockedLookup recognizes an insert that follows a lookup of its row. checkthenact reports
@@ -76,7 +88,7 @@ func (c *checker) unlockedLookup(s *candidate) verdict.Reason {
 	if !ok {
 		return verdict.Reason{}
 	}
-	return verdict.UnlockedGuard.With(look.Node.Text).At(look.Node.Pos.Start())
+	return leaveToCheckThenAct(s, verdict.UnlockedGuard.With(look.Node.Text).At(look.Node.Pos.Start()))
 }
 
 // lockedLookup recognizes an insert that follows a lookup of its row and a lock. Nothing shows
@@ -132,7 +144,7 @@ type statement struct {
 	e     *ir.Effect
 }
 
-// findRepeat records in s the first of the effects that a redelivery applies again. If
+// findRepeat records in s the worst of the effects that a redelivery applies again. If
 // there is none, it returns the weakest of the reasons.
 func (c *checker) findRepeat(s *candidate, effects []ir.Effect) verdict.Reason {
 	if len(effects) == 0 {
@@ -155,13 +167,18 @@ func (c *checker) findRepeat(s *candidate, effects []ir.Effect) verdict.Reason {
 				all.Add(why)
 				continue
 			}
-			s.repeat, s.repeated = repeat, w.e
-			return verdict.Reason{}
+			if other := (&candidate{chain: s.chain, repeat: repeat, repeated: w.e}); s.repeat == nil || other.outranks(s) {
+				s.repeat, s.repeated = repeat, w.e
+			}
+			continue
 		}
 		all.Add(why)
 		if why.Code == verdict.Idempotent {
 			all.Add(verdict.FirstCase(w, readModifyWrite))
 		}
+	}
+	if s.repeat != nil {
+		return verdict.Reason{}
 	}
 	return all.Reasons[0]
 }

@@ -20,6 +20,8 @@ func message(s *candidate) string {
 		return fmt.Sprintf("%s gives the job a new ID in every attempt, and %s detects duplicates by that ID: a retry applies the job twice", name, s.jobWrite.Path[0].Func.Name)
 	case r.Kind == store.RepeatKey:
 		return fmt.Sprintf("%s inserts by the key %s, which every attempt regenerates: it never collides, and a redelivery is applied twice", name, r.Column)
+	case r.Kind == store.RepeatInsert && s.incidental.IsValid(): // shorter, because a clause follows
+		return fmt.Sprintf("%s %s with no unique key from the message: a redelivery inserts it again", name, describeRepeat(r))
 	case r.Kind == store.RepeatInsert:
 		return fmt.Sprintf("%s %s with no unique key that comes from the message: a redelivery inserts it again", name, describeRepeat(r))
 	}
@@ -87,6 +89,9 @@ func steps(s *candidate) []finding.Step {
 		return out
 	}
 	add(first.Node, first.Func.Name+" handles a delivery")
+	if n := s.unheeded; n != nil {
+		add(n, "the outcome of "+n.Text+" does not stop a duplicate")
+	}
 	add(s.site().Node, s.site().Node.Text+" passes it on")
 	repeated := s.effect().Node.Text + " " + describeRepeat(s.repeat) + ": a redelivery applies it twice"
 	if s.jobWrite != nil {

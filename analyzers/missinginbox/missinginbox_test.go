@@ -19,3 +19,7 @@ func TestSameBytes(t *testing.T) { load(t).SameBytes(t, 10) }
 
 // TestFixes: what is offered builds, and the finding is gone.
 func TestFixes(t *testing.T) { load(t).Fixes(t) }
+
+func TestHandover(t *testing.T) { load(t).Handover(t) }
+
+func TestVerdictComments(t *testing.T) { load(t).Verdicts(t) }

@@ -91,8 +91,8 @@ func (b *branchBuilder) newBranch(found ir.Side, opaque bool, vs ...ssa.Value) *
 	out := &ir.Lineage{}
 	for _, v := range vs {
 		out.Add(b.deps.lineage(v).Flatten())
-		if l, ok := v.(*ssa.Lookup); ok { // such as a table of state transitions
-			out.Add(b.deps.lineage(l.Index).Flatten())
+		for _, key := range lookupKeys(v) { // such as the states in a table of transitions
+			out.Add(b.deps.lineage(key).Flatten())
 		}
 	}
 	out.Sources &^= ir.FromConst
@@ -100,6 +100,25 @@ func (b *branchBuilder) newBranch(found ir.Side, opaque bool, vs ...ssa.Value) *
 		return nil
 	}
 	return &ir.Predicate{From: out, Found: found, Opaque: opaque}
+}
+
+// lookupKeys returns the keys by which v, or an argument of the call v, is looked up in maps.
+func lookupKeys(v ssa.Value) (keys []ssa.Value) {
+	switch v := v.(type) {
+	case *ssa.Extract:
+		if l, ok := v.Tuple.(*ssa.Lookup); ok {
+			return lookupKeys(l)
+		}
+	case *ssa.Lookup:
+		return append(lookupKeys(v.X), v.Index)
+	case *ssa.Call:
+		for _, arg := range v.Call.Args {
+			if _, isCall := arg.(*ssa.Call); !isCall {
+				keys = append(keys, lookupKeys(arg)...)
+			}
+		}
+	}
+	return keys
 }
 
 func side(onTrue bool) ir.Side {

@@ -22,6 +22,9 @@ import (
 // calls and closures.
 func (d *lineageBuilder) addMutations(v ssa.Value, out *ir.Lineage) {
 	refs := v.Referrers()
+	if refs != nil && isHash(v.Type()) {
+		d.addHashed(v, out)
+	}
 	if refs != nil && isAny(v.Type()) && !isMutable(v) {
 		d.addDecoded(*refs, v, out)
 	}

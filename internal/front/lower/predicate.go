@@ -68,6 +68,7 @@ func parseComparison(v *ssa.BinOp) predicate {
 	case ssax.IsError(p.x.Type()):
 		p.kind = ir.TestsErrorKind
 	case p.k == nil:
+	case isDifference(p.x): // limit-used <= 0 compares two amounts
 	case ssax.IsBool(p.x.Type()):
 		return parsePredicate(p.x).holdsIf(p.onTrue != ssax.IsZero(p.k))
 	case ssax.IsZero(p.k) && p.op != token.LSS && p.op != token.GEQ:
@@ -76,6 +77,11 @@ func parseComparison(v *ssa.BinOp) predicate {
 		p.kind, p.onTrue = ir.TestsPresence, p.op == token.EQL || p.op == token.GEQ
 	}
 	return p
+}
+
+func isDifference(v ssa.Value) bool {
+	op, ok := v.(*ssa.BinOp)
+	return ok && op.Op == token.SUB
 }
 
 // holdsIf returns p for true and its negation for false.

@@ -100,6 +100,9 @@ func (ix *syntaxIndex) calleeText(pos token.Pos, c *ssa.CallCommon) string {
 	if fn := c.StaticCallee(); fn != nil {
 		return strings.TrimSuffix(fn.Name(), "$bound")
 	}
+	if b, ok := c.Value.(*ssa.Builtin); ok { // such as the len of a range loop
+		return b.Name()
+	}
 	return "func"
 }
 

@@ -57,18 +57,21 @@ func ReturnsNewError(f *ir.Func, block int) bool {
 func returnsNewError(n *ir.Node) bool { return n.Kind == ir.NodeReturn && n.Err.Const == ir.Yes }
 
 // MayReturnError reports whether n is a return statement of f whose error is not the
-// constant nil. In a function that defers calls, the operand is stored first.
+// constant nil.
 func MayReturnError(f *ir.Func, n *ir.Node) bool {
-	if n.Kind != ir.NodeReturn || f.ErrResult < 0 {
-		return false
-	}
+	return n.Kind == ir.NodeReturn && f.ErrResult >= 0 && ReturnedError(f, n).Const != ir.No
+}
+
+// ReturnedError returns the error operand of the return statement n. In a function that defers
+// calls, the operand is stored first.
+func ReturnedError(f *ir.Func, n *ir.Node) ir.OutcomeSource {
 	err := n.Err
 	for _, id := range f.Blocks[f.BlockOf(n)].Nodes {
 		if m := f.Nodes[id]; m != nil && m.Kind == ir.NodeStore && m.Key.IsTracked() && m.Key == n.Err.Key {
 			err = m.Err
 		}
 	}
-	return err.Const != ir.No
+	return err
 }
 
 // ContinuesAfterError reports whether both sides of the first nil test of the

@@ -122,8 +122,12 @@ func (g *Graph) RequiredSide(branch, to int) int {
 
 // SkipsIfEqual reports whether branch, an == or != test, bypasses block at when its operands are equal.
 func (g *Graph) SkipsIfEqual(branch *ir.Predicate, at int) bool {
-	block := slices.IndexFunc(g.Func.Blocks, func(b ir.Block) bool { return b.If == branch })
-	return (g.RequiredSide(block, at) == 1) == (branch.Op == "==")
+	return (g.RequiredSide(g.BlockOfBranch(branch), at) == 1) == (branch.Op == "==")
+}
+
+// BlockOfBranch returns the block that branch ends.
+func (g *Graph) BlockOfBranch(branch *ir.Predicate) int {
+	return slices.IndexFunc(g.Func.Blocks, func(b ir.Block) bool { return b.If == branch })
 }
 
 // SkippingBranch returns the first branch that satisfies match and bypasses block

@@ -134,6 +134,9 @@ func (r *reader) verb(i int) {
 		r.st.Verb = VerbSelect
 		r.setTarget(r.selects(i))
 		_, r.st.Selected = r.items(i)
+		for list, at := r.selectList(i), i; at < list.hi; at++ {
+			r.st.Sums = r.st.Sums || r.at(at).up == "SUM" && r.at(at+1).up == "("
+		}
 	case "INSERT", "REPLACE", "UPSERT":
 		r.insert(i)
 	case "UPDATE":

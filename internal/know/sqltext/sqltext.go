@@ -124,6 +124,8 @@ type Statement struct {
 	// Selected are the columns that a SELECT returns, by name; "" for one
 	// without a name.
 	Selected []string
+	// Sums reports whether one of them is computed with SUM.
+	Sums bool
 
 	Set []Column // what INSERT and UPDATE store
 	// Compared is what WHERE compares, ConflictCompared included; of the queries

@@ -82,12 +82,17 @@ func (fd *lockFinder) holdsLock(chain *paths.Chain) bool {
 // isLockedAbove is like holdsLock for the frames of the chain before the given level.
 func (fd *lockFinder) isLockedAbove(chain *paths.Chain, level int) bool {
 	for i, l := range chain.Path[:level] {
-		wraps := i+1 < len(chain.Path) && chain.Path[i+1].Func.Parent == l.Func.Symbol
-		if wraps && fd.takesLock(l.Func, l.Node) || fd.follows(l, fd.takesLock) {
+		if fd.locksAroundClosure(chain.Path[i:]) || fd.follows(l, fd.takesLock) {
 			return true
 		}
 	}
 	return false
+}
+
+// locksAroundClosure reports whether the first call of path takes a lock for the closure that comes
+// next, as WithLock does. A lock within the closure does not count: it may come too late.
+func (fd *lockFinder) locksAroundClosure(path []paths.Frame) bool {
+	return len(path) > 1 && path[1].Func.Parent == path[0].Func.Symbol && fd.takesLockBeside(path[0].Func, path[0].Node, path[1].Func)
 }
 
 // follows reports whether a call that satisfies match may precede the call at.

@@ -68,6 +68,12 @@ func (g *Check) ClaimsByMiss() bool {
 // Only the first delivery finds it.
 func (g *Check) ClaimsByDelete() bool { return len(g.Claims) == 1 && g.Claims[0].Op == ir.KeyDelete }
 
+// FailsOnConflict reports whether the call of g is a plain insert whose error, whatever it is,
+// ends the delivery.
+func (g *Check) FailsOnConflict() bool {
+	return g.Form == ir.TestsSuccess && len(g.Claims) == 1 && g.Claims[0].Inserts() && !IsClaimingInsert(g.Claims[0].Effect)
+}
+
 // In returns the duplicate checks in f, in block order.
 func (cs *Checks) In(f *ir.Func) []Check {
 	return slices.DeleteFunc(slices.Clone(cs.WithTentative(f)), func(g Check) bool { return g.Tentative })
@@ -83,6 +89,9 @@ func (cs *Checks) WithTentative(f *ir.Func) []Check {
 		b := &f.Blocks[i]
 		if len(b.Succs) != 2 || len(b.CallTests()) == 0 || slices.Contains(b.Loops, i) {
 			continue // a loop condition is not a check
+		}
+		if cs.prog.Handlers.Reaches(f.Symbol) && cs.isCap(f, b.If) {
+			continue
 		}
 		on := [2]branchOutcome{cs.outcomeOf(f, i, 0), cs.outcomeOf(f, i, 1)}
 		for _, test := range cs.storeTests(f, b) {
@@ -169,26 +178,6 @@ func (cs *Checks) findSkip(g *Check, test ir.CallTest, on [2]branchOutcome) bool
 	}
 	g.Skip = ir.Btoi(works[0])
 	return works[0] != works[1]
-}
-
-// skipsWinner reports whether f tests the claim n the wrong way round: it has further
-// effects only if n changed no row, and is not a helper that returns the outcome.
-func (cs *Checks) skipsWinner(f *ir.Func, n *ir.Node) bool {
-	if len(f.Results) > 1 || f.BoolResult >= 0 {
-		return false
-	}
-	for i := range f.Blocks {
-		for _, test := range f.Blocks[i].CallTests() {
-			if test.Node != n.ID || test.Kind != ir.TestsPresence || len(f.Blocks[i].Succs) != 2 {
-				continue
-			}
-			won, lost := cs.outcomeOf(f, i, ir.Btoi(!test.OnTrue)), cs.outcomeOf(f, i, ir.Btoi(test.OnTrue))
-			if lost.hasEffect && !won.hasEffect {
-				return true
-			}
-		}
-	}
-	return false
 }
 
 // CallUsesMessage reports whether a key or argument of n satisfies

@@ -70,25 +70,38 @@ func (c claimCall) declaredClaim() Evidence {
 	if !IsDeclaredDedupe(c.n) {
 		return Evidence{}
 	}
-	return proven(atCall(verdict.DeclaredGuard, c.n))
+	return proven(atCall(verdict.DeclaredGuard, c.n)).signalling(byItself)
 }
 
-// callNamedDedupe recognizes a call such as markProcessed(id), which is only likely to
-// be a claim. A call that merely queries tables is none, whatever its name: it guards
-// only what a branch on its result skips. Nor is a predicate on an error, such as
-// isDuplicateKey(err).
+// callNamedDedupe recognizes a call such as markProcessed(id), or one in a function such as
+// processOnce, if what it does cannot be read. It is only likely to be a claim.
 func (c claimCall) callNamedDedupe() Evidence {
-	why := heuristic.DedupeName.Find(c.n.Text, c.n.Static).Reason(verdict.DedupeName)
-	if !why.IsValid() || c.fd.onlyQueries(c.f, c.n) || classifiesError(c.n) {
+	names := []string{c.n.Text, c.n.Static}
+	if c.n.Entry == nil && !takesError(c.n) {
+		names = append(names, c.f.Name)
+	}
+	why := heuristic.DedupeName.Find(names...).Reason(verdict.DedupeName)
+	if !why.IsValid() || classifiesError(c.n) || !c.mayHideClaim() {
 		return Evidence{}
 	}
-	return suspected(why.At(c.n.Pos.Start()))
+	return suspected(why.At(c.n.Pos.Start())).signalling(byAnyResult)
 }
 
-// classifiesError reports whether n calls a predicate on an error.
-func classifiesError(n *ir.Node) bool {
-	return n.BoolResult && slices.ContainsFunc(n.Args, func(v *ir.Value) bool { return v != nil && v.Type == "error" })
+// mayHideClaim reports whether the call may record a message in a way that the other cases do
+// not see. A helper that only computes, or whose statements are all understood, does not.
+func (c claimCall) mayHideClaim() bool {
+	cs := c.fd.checks
+	accesses := cs.callAccesses(c.f, c.n)
+	if len(accesses) == 0 {
+		return !cs.effectFreeNode(c.f, c.n)
+	}
+	return accesses.has(func(x Access) bool {
+		return x.External || x.Op != ir.KeyGet && (x.Effect.Statement == nil || x.Effect.Statement.Partial || x.Effect.Table == "")
+	})
 }
+
+// classifiesError reports whether n calls a predicate on an error, such as isDuplicateKey(err).
+func classifiesError(n *ir.Node) bool { return n.BoolResult && takesError(n) }
 
 // claimingEffect applies the cases of claimFinder.claim to the effects of the call.
 func (c claimCall) claimingEffect() Evidence {
@@ -116,7 +129,7 @@ func (c claimCall) claimPassedToHelper() Evidence {
 			continue
 		}
 		if slices.ContainsFunc(classify.EffectsOfSQL(c.n, &ir.Effect{Data: ir.Operands{Params: c.n.SQLArgs()}}, v.Name), claims) {
-			return suspected(atCall(verdict.PossibleGuard, c.n))
+			return suspected(atCall(verdict.PossibleGuard, c.n)).signalling(byAnyResult)
 		}
 	}
 	return Evidence{}
@@ -135,26 +148,91 @@ func (c claimCall) claimInCallee() Evidence {
 	return Evidence{}
 }
 
-// findClaimIn returns the first claim among the calls of q.f.
+// findClaimIn returns the first claim among the calls of q.f whose outcome its callers can learn,
+// with the signal that they get.
 func (fd *claimFinder) findClaimIn(q claimQuery) Evidence {
 	return fd.claims.Visit(q, func() Evidence {
-		returnsRow := len(q.f.Results) > 1 && q.f.BoolResult < 0
 		for n := range q.f.Calls() {
 			if callsParameter(n) {
 				continue // it would include the closures of other callers
 			}
-			if returnsRow && fd.createsMissingRow(fd.graph(q.f), n, nil) {
-				continue // get or create
+			found := fd.findClaim(q, n)
+			if !found.IsValid() || isUnknownKey(found) && !cfg.MustCall(q.f, n) { // an optional insert is business data
+				continue
 			}
-			switch found := fd.findClaim(q, n); {
-			case !found.IsValid():
-			case isUnknownKey(found) && !cfg.MustCall(q.f, n): // an optional insert is business data
-			default:
+			if found.IsSafe() && found.Code != verdict.DeclaredGuard && fd.isOptional(q.f, n) {
+				found.Strength, found.Code = Suspected, verdict.PossibleGuard
+			}
+			if found.by = fd.signalToCallers(q.f, n, found.by); found.by != 0 && found.Strength >= q.least {
 				return found
 			}
 		}
 		return Evidence{}
 	})
+}
+
+// isOptional reports whether f succeeds without its claim n for some kinds of message or row.
+func (fd *claimFinder) isOptional(f *ir.Func, n *ir.Node) bool {
+	g := fd.graph(f)
+	selects := func(d cfg.Decision) bool {
+		test := d.DataTest()
+		if test == nil || testsLookupError(test) {
+			return false
+		}
+		from := fd.tracer.Of(f, test.From)
+		return from.Has(ir.FromStored) || from.Has(ir.FromMessage) && selectsKind(test)
+	}
+	return !cfg.MustCall(f, n) && slices.ContainsFunc(g.Decisions(n), selects) && !fd.createsMissingRow(g, n, nil)
+}
+
+// signalToCallers returns what f tells its callers when its claim n gives a signal.
+func (fd *claimFinder) signalToCallers(f *ir.Func, n *ir.Node, by signal) signal {
+	g := fd.graph(f)
+	returnsRow := len(f.Results) > 1+ir.Btoi(f.BoolResult >= 0)
+	switch {
+	case by&byItself != 0:
+		return by
+	case fd.isReleasedLock(f, n):
+		return 0
+	case returnsRow && f.BoolResult < 0 && fd.createsMissingRow(g, n, nil): // get or create
+		return 0
+	case returnsRow && fd.createsMissingRow(g, n, nil): // the same, with a flag for a new row
+		return byRow
+	}
+	passed := fd.checks.lostClaim(g, n, by).passedOn()
+	readsRow := func(x Access) bool {
+		return isLookup(x) && fd.checks.callAccesses(f, n).has(func(y Access) bool { return y.SameStore(&x) })
+	}
+	if passed&byValue != 0 && returnsRow && fd.checks.funcAccesses(f.Symbol).has(readsRow) { // create or get
+		return passed&^(byValue|byError) | byRow
+	}
+	return passed
+}
+
+// stoppingClaim returns a claim by n that may keep a duplicate from making the call at.
+func (fd *claimFinder) stoppingClaim(at paths.Frame, n *ir.Node, table string) Evidence {
+	found := fd.findClaim(claimQuery{at.Func, table, Suspected}, n)
+	if !found.IsValid() || found.by&byAbort == 0 && fd.reactionTo(n, found.by, at) == proceeds {
+		return Evidence{}
+	}
+	return found
+}
+
+// UnheededClaim returns a claim before the end of the chain whose outcome does not stop a
+// duplicate. It returns nil if there is none.
+func (fd *claimFinder) UnheededClaim(chain *paths.Chain) *ir.Node {
+	for _, at := range chain.Path {
+		for n := range at.Func.Calls() {
+			if !fd.graph(at.Func).Before(n, at.Node) {
+				continue
+			}
+			found := fd.findClaim(claimQuery{at.Func, "", Suspected}, n)
+			if found.IsValid() && fd.reactionTo(n, found.by, at) == proceeds {
+				return n
+			}
+		}
+	}
+	return nil
 }
 
 // A claimEffect is one effect of a call.
@@ -173,9 +251,8 @@ func (fd *claimFinder) claim(q claimQuery, n *ir.Node, e *ir.Effect) Evidence {
 	return firstAtLeast(q.least, c,
 		claimEffect.declaredInbox,
 		claimEffect.tableNamedInbox,
-		claimEffect.ignoredClaim,
-		claimEffect.claimingInsert,
 		claimEffect.deleteOfOwnRows,
+		claimEffect.countedWrite,
 		claimEffect.conditionalWrite,
 		claimEffect.conditionalPut,
 		claimEffect.uniqueInsert,
@@ -190,9 +267,11 @@ func (c claimEffect) dedupeFunction() Evidence {
 	case c.e.Kind != catalog.Dedupe:
 		return Evidence{}
 	case c.n.Entry != nil && c.n.Entry.Library == "":
-		return proven(verdict.DeclaredGuard.Reason())
+		return proven(verdict.DeclaredGuard.Reason()).signalling(byItself)
+	case c.n.KeyAccess != nil && c.fd.hasNoIdentity(c.f, c.n.KeyAccess.Key):
+		return Evidence{}
 	}
-	return provenIf(c.n.KeyAccess == nil, verdict.Claimed.Reason())
+	return provenIf(c.n.KeyAccess == nil, verdict.Claimed.Reason()).signalling(byAnyResult)
 }
 
 // jobCompletion recognizes a job that is completed in the transaction of its effect, as
@@ -201,7 +280,7 @@ func (c claimEffect) jobCompletion() Evidence {
 	if c.e.Kind != catalog.Ack || c.e.Class != catalog.Tx {
 		return Evidence{}
 	}
-	return suspected(verdict.PossibleGuard.With(c.n.Text))
+	return suspected(verdict.PossibleGuard.With(c.n.Text)).signalling(byItself)
 }
 
 // declaredInbox recognizes a write to a table that the settings list as an inbox. It is
@@ -210,7 +289,7 @@ func (c claimEffect) declaredInbox() Evidence {
 	if c.e.Op == catalog.Delete || !slices.ContainsFunc(c.e.TableNames(), c.fd.prog.IR.Catalog.InboxTable) {
 		return Evidence{}
 	}
-	return proven(verdict.DeclaredGuard.With(c.e.Table))
+	return proven(verdict.DeclaredGuard.With(c.e.Table)).signalling(byItself)
 }
 
 // tableNamedInbox recognizes a write to a table such as processed_events, which is only
@@ -219,34 +298,56 @@ func (c claimEffect) tableNamedInbox() Evidence {
 	if c.e.Op == catalog.Delete {
 		return Evidence{}
 	}
-	return suspected(heuristic.DedupeName.Find(c.e.Table).Reason(verdict.DedupeName))
+	by := byAnyResult
+	switch {
+	case IsClaimingInsert(c.e):
+		by = c.fd.checks.signalOf(c.f, c.n, c.e)
+	case c.e.Op == catalog.Insert && !handlesConflict(c.e):
+		by = conflictSignal(c.n)
+	}
+	return suspected(heuristic.DedupeName.Find(c.e.Table).Reason(verdict.DedupeName)).signalling(by)
 }
 
-// ignoredClaim recognizes an insert of nothing but keys whose row count is dropped:
+// countedWrite recognizes a write that affects a row only for the first delivery, and says so:
 //
-//	tx.Exec("INSERT INTO receipts (id) VALUES ($1) ON CONFLICT DO NOTHING", id)
+//	INSERT INTO receipts (id) VALUES ($1) ON CONFLICT DO NOTHING
+//	UPDATE orders SET status = 'paid' WHERE id = $1 AND status = 'open'
+//	DELETE FROM holds WHERE id = $1
 //
-// It stops nothing, but it is likely meant to, and checkthenact reports the mistake.
-func (c claimEffect) ignoredClaim() Evidence {
-	if !IsClaimingInsert(c.e) || !c.n.ResultsIgnored || c.isOnGuardedTable() || !InsertsOnlyKeys(c.e) {
+// It is only likely if the row that it inserts may get a new key in each attempt, or the state
+// that it requires was just loaded.
+func (c claimEffect) countedWrite() Evidence {
+	inserts := IsClaimingInsert(c.e)
+	switch {
+	case !inserts && !AppliesOnce(c.e), c.n.ResultsIgnored:
+		return Evidence{}
+	case c.fd.hasNoIdentity(c.f, OperandsOf(c.e)...):
 		return Evidence{}
 	}
-	return suspected(verdict.PossibleGuard.With(c.e.Table))
+	by := c.fd.checks.signalOf(c.f, c.n, c.e)
+	if !inserts && c.e.Statement == nil { // a library may return the row or a count, but does not fail
+		by = byValue
+	}
+	if inserts && c.neverConflicts() || !inserts && c.requiresLoadedValue() {
+		return suspected(verdict.PossibleGuard.With(c.e.Table)).signalling(by)
+	}
+	return proven(verdict.Claimed.With(c.e.Table)).signalling(by)
 }
 
-// claimingInsert recognizes an insert into another table whose row count is used:
-//
-//	res, _ := tx.Exec("INSERT INTO receipts (id) VALUES ($1) ON CONFLICT DO NOTHING", id)
-//	if n, _ := res.RowsAffected(); n == 0 { return nil }
-//
-// Only one delivery inserts the row. That proves nothing if the count is merely logged or
-// tested the wrong way round, or if each attempt has a new key.
-func (c claimEffect) claimingInsert() Evidence {
-	if !IsClaimingInsert(c.e) || c.n.ResultsIgnored || c.isOnGuardedTable() {
-		return Evidence{}
-	}
-	stopsDuplicate := !c.fd.onlyLogsResult(c.f, c.n) && !c.fd.checks.skipsWinner(c.f, c.n) && !c.fd.hasNoStableOperand(c.f, c.e)
-	return provenIf(stopsDuplicate, verdict.Claimed.With(c.e.Table))
+// neverConflicts reports whether a second run of the insert is known to add another row.
+func (c claimEffect) neverConflicts() bool {
+	repeat, _ := c.fd.prog.Store.RepeatOf(c.e, anyCaller{c.fd.tracer, c.f})
+	return repeat != nil && repeat.AddsRow()
+}
+
+// requiresLoadedValue reports whether the update compares a column that it assigns with stored
+// data. A redelivery loads the new value.
+func (c claimEffect) requiresLoadedValue() bool {
+	assigned, _ := c.e.Columns()
+	compared, operand := store.Conditions(c.e)
+	return slices.ContainsFunc(compared, func(test sqltext.Column) bool {
+		return slices.Contains(assigned, test.Name) && c.fd.tracer.Of(c.f, operand(test)).Has(ir.FromStored)
+	})
 }
 
 // deleteOfOwnRows recognizes a delete from the table of the guarded write:
@@ -258,7 +359,7 @@ func (c claimEffect) deleteOfOwnRows() Evidence {
 	if c.e.Op != catalog.Delete || !c.isOnGuardedTable() || IsClaimingInsert(c.e) {
 		return Evidence{}
 	}
-	return proven(verdict.Claimed.With(c.e.Table))
+	return proven(verdict.Claimed.With(c.e.Table)).signalling(byItself)
 }
 
 // conditionalWrite recognizes a write to another table by a function that has op
@@ -271,7 +372,7 @@ func (c claimEffect) conditionalWrite() Evidence {
 	if c.e.Statement != nil && !store.RejectsRepeat(c.e) {
 		return Evidence{}
 	}
-	return proven(verdict.Claimed.With(c.e.Table))
+	return proven(verdict.Claimed.With(c.e.Table)).signalling(byAnyResult)
 }
 
 // conditionalPut recognizes a DynamoDB put with the condition attribute_not_exists(id). It
@@ -280,7 +381,7 @@ func (c claimEffect) conditionalPut() Evidence {
 	if !store.IsConditionalPut(c.e, anyCaller{c.fd.tracer, c.f}) {
 		return Evidence{}
 	}
-	return graded(verdict.Claimed.With(c.e.Table), Unlocked)
+	return graded(verdict.Claimed.With(c.e.Table), Unlocked).signalling(byError)
 }
 
 // uniqueInsert recognizes a plain insert that fails for a duplicate:
@@ -295,9 +396,17 @@ func (c claimEffect) uniqueInsert() Evidence {
 	}
 	why := c.fd.prog.Store.UniqueViolation(c.e, anyCaller{c.fd.tracer, c.f})
 	if why.IsSafe() {
-		return proven(why)
+		return proven(why).signalling(conflictSignal(c.n))
 	}
-	return suspected(why)
+	return suspected(why).signalling(conflictSignal(c.n))
+}
+
+// conflictSignal returns the signal of the plain insert n.
+func conflictSignal(n *ir.Node) signal {
+	if n.Entry != nil && n.Entry.AbortsTxOnError() {
+		return byError | byAbort
+	}
+	return byError
 }
 
 // handlesConflict reports whether the insert e says what to do with an existing row, and so
@@ -314,16 +423,10 @@ func (c claimEffect) isOnGuardedTable() bool {
 // StopsDuplicate reports whether the write e of call n fails for a duplicate, or
 // reports that it changed nothing.
 func (fd *claimFinder) StopsDuplicate(f *ir.Func, n *ir.Node, e *ir.Effect) bool {
-	if fd.claim(claimQuery{f, "", Suspected}, n, e).IsSafe() {
+	if e.Op != catalog.Delete && fd.claim(claimQuery{f, "", Suspected}, n, e).IsSafe() {
 		return true
 	}
 	return store.IsStateTransition(e) && !n.ResultsIgnored
-}
-
-// onlyQueries reports whether n reads tables and accesses no other store.
-func (fd *claimFinder) onlyQueries(f *ir.Func, n *ir.Node) bool {
-	accesses := fd.checks.Accesses(f, n)
-	return len(accesses) > 0 && !slices.ContainsFunc(accesses, func(x Access) bool { return x.External || x.Op != ir.KeyGet })
 }
 
 // createsMissingRow reports whether n inserts a row only if a lookup finds none, while

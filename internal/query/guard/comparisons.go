@@ -130,13 +130,15 @@ func (q *orderingQuery) mayReadTable(r valueflow.Read) bool {
 }
 
 // testsState reports whether branch f tests the stored state or version. A
-// comparison with the value about to be stored does not count.
-func (q *orderingQuery) testsState(chain *paths.Chain, f *ir.Predicate) bool {
+// comparison with the value about to be stored does not count if equal values skip the write.
+// If unequal ones do, the stored state has selected the value, as in a table of transitions.
+func (q *orderingQuery) testsState(chain *paths.Chain, f *ir.Predicate, skipsIfEqual bool) bool {
 	chain = &paths.Chain{Handler: chain.Handler, Path: chain.Path, Tracer: q.finder.conditions}
 	from := chain.Sources(f.From)
 	if !from.Has(ir.FromStored) {
 		return f.ComparesTimes && from.Has(ir.FromMessage|ir.FromUnknown)
 	}
+	requiresEqual := (f.Op == "==" || f.Op == "!=") && len(f.Consts) == 0 && !skipsIfEqual
 	for _, r := range chain.Reads(f.From) {
 		set := q.assignmentTo(r.Field)
 		boundsMessage := f.Op != "" && isBound(f) && from.Has(ir.FromMessage)
@@ -144,6 +146,8 @@ func (q *orderingQuery) testsState(chain *paths.Chain, f *ir.Predicate) bool {
 		case r.Field == "" && boundsMessage && q.finder.footprintOf(q.chain.Path[0].Func).written[normalizeTable(r.Table)]:
 			return true // an aggregate, such as the greatest sequence number that was applied
 		case set != nil && isOmitted(r): // the field is always zero
+		case set != nil && requiresEqual: // such as next[stored] != wanted
+			return true
 		case set != nil && q.testsNewValue(chain, f, set): // it only filters duplicates
 		case !f.ComparesTimes && !q.isVersion(r.Field) && q.isUnrelated(r):
 		case q.isState(r.Field), q.isVersion(r.Field), f.ComparesTimes:
@@ -213,6 +217,9 @@ func (q *orderingQuery) testsNewValue(chain *paths.Chain, f *ir.Predicate, set *
 	if f.Op != "==" && f.Op != "!=" {
 		return false
 	}
+	if len(set.Consts) > 0 && slices.Equal(set.Consts, chain.Consts(f.From)) { // a parameter holds the constant
+		return true
+	}
 	return set.From.Has(ir.FromMessage) && chain.Sources(f.From).Has(ir.FromMessage) && !heuristic.VersionColumn.Matches(set.Name)
 }
 
@@ -270,7 +277,7 @@ func (q *orderingQuery) rejectsTransitionIn(g *ir.Func) bool {
 		return true
 	}
 	return g.Any(func(n *ir.Node) bool {
-		return n.Kind == ir.NodeCall && (n.ErrResult || catalog.IsStateMachine(n.Static)) && q.rejectsTransition(g, n)
+		return catalog.IsStateMachine(n.Static) || n.ErrResult && q.rejectsTransition(g, n) && q.finder.passesError(g, n)
 	})
 }
 
@@ -284,7 +291,8 @@ func callsParameter(n *ir.Node) bool {
 func (q *orderingQuery) testsStateIn(g *ir.Func, f *ir.Predicate) bool {
 	from := q.finder.conditions.Of(g, f.From)
 	if !from.Has(ir.FromStored) {
-		return f.ComparesTimes && from.Has(ir.FromMessage)
+		// Times that all come from the message or the clock only validate it.
+		return f.ComparesTimes && from.Has(ir.FromMessage|ir.FromUnknown)
 	}
 	for _, r := range q.finder.conditions.ReadsOf(g, f.From) {
 		if !f.ComparesTimes && !q.isVersion(r.Field) && q.isUnrelated(r) {

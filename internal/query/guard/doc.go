@@ -13,7 +13,8 @@
 //
 // [Finder] works on a call chain from a handler to a write. In each frame it
 // inspects the branches that can skip the next call and the other calls on the
-// same path, and then does the same for the middleware above the handler.
+// same path. It does the same in a helper that runs the write as its callback, and in the
+// middleware above the handler.
 //
 //   - A duplicate guard (duplicates.go) claims the delivery (claims.go) or tests
 //     stored state that the handler itself changes (storedstate.go). Other state
@@ -29,8 +30,9 @@
 //     competing writer (writers.go).
 //
 // Each kind of guard is a case: a small function that a search lists, and whose name
-// the effects command prints. To recognize a new kind, write a case, add it to the
-// list, and add a program and its near miss to cases_test.go.
+// the effects command prints. A case says only what a guard looks like. Whether it stops the
+// second delivery is one test for all of them (stops.go), which follows the outcome of a
+// claim through helpers to the branch that acts on it (outcome.go).
 //
 // [Finder.DuplicateGuards] yields all the [Evidence] that it finds, and the rule decides
 // which [Strength] is enough. A guard is proven only together with a transaction or
@@ -40,7 +42,8 @@
 // # Soundness
 //
 // Guards are over-approximated, which trades missed bugs for fewer false alarms.
-// A guard on one path, or in one implementation of an interface, counts for all.
-// Stores are matched by table and column, not by row. Some guards are recognized
-// by name alone. Searches follow callees and callers to any depth.
+// A guard that only the configuration, an error or an empty ID bypasses counts for all
+// paths, and one in an implementation of an interface for all implementations.
+// Stores are matched by table and column, not by row. A name counts only for
+// code that cannot be read. Searches follow callees and callers to any depth.
 package guard

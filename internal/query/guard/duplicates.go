@@ -19,8 +19,8 @@ import (
 
 // DuplicateGuards yields the guards that may keep a redelivery from repeating the last
 // call of the chain. It looks at the call itself, then at each function from the handler
-// down, and then at the middleware above the handler. A guard on one path, or in one
-// implementation of an interface, counts.
+// down, and then at the middleware above the handler. A guard in one implementation
+// of an interface counts.
 //
 // The search is lazy, so a rule can stop at the first guard that is strong enough.
 func (fd *Finder) DuplicateGuards(chain *paths.Chain) iter.Seq[Evidence] {
@@ -37,8 +37,8 @@ func (fd *Finder) DuplicateGuards(chain *paths.Chain) iter.Seq[Evidence] {
 		if !offer(yield, q, (*duplicateQuery).conditionChangedElsewhere, (*duplicateQuery).claimInStatement) {
 			return
 		}
-		for i := range chain.Path {
-			if !q.searchFrame(chain.Path[:i+1], yield) {
+		for path := range fd.guardedPaths(chain) {
+			if !q.searchFrame(path, yield) {
 				return
 			}
 		}
@@ -56,17 +56,16 @@ func (q *duplicateQuery) searchFrame(path []paths.Frame, yield func(Evidence) bo
 	at := q.frame(path)
 	if !offer(yield, at,
 		(*guardedCall).declaredWrapper,
-		(*guardedCall).functionNamedDedupe,
 		(*guardedCall).branchOnOwnChange,
 		(*guardedCall).branchOnStoredState,
 		(*guardedCall).checkForOwnRow,
 		(*guardedCall).checkThatSetsKey,
-		(*guardedCall).deleteOfToken,
 	) {
 		return false
 	}
 	for n := range at.Func.Calls() {
 		if at.mayBeGuardedBy(n) && !offer(yield, &otherCall{guardedCall: at, n: n},
+			(*otherCall).ignoredClaim,
 			(*otherCall).firstClaim,
 			(*otherCall).provenClaim,
 			(*otherCall).rejectingCall,
@@ -233,12 +232,6 @@ func (c *guardedCall) declaredWrapper() Evidence {
 	return proven(atCall(verdict.DeclaredGuard, c.Node))
 }
 
-// functionNamedDedupe recognizes a write in or below a function such as processOnce.
-// A name makes a guard only likely.
-func (c *guardedCall) functionNamedDedupe() Evidence {
-	return suspected(heuristic.DedupeName.Find(c.Func.Name).Reason(verdict.DedupeName).At(c.Func.Pos.Start()))
-}
-
 // branchOnOwnChange recognizes a branch on state that the handler is known to change:
 //
 //	if order.Status == "paid" { return nil }
@@ -246,15 +239,25 @@ func (c *guardedCall) functionNamedDedupe() Evidence {
 // It is sound if a lock precedes it; without one, two deliveries can both pass.
 func (c *guardedCall) branchOnOwnChange() Evidence {
 	detects := func(branch *ir.Predicate) bool {
-		return c.fd.mayDetectRepeat(c.upper, c.graph, c.block, c.changes, branch) && c.testsOwnChange(branch)
+		return c.fd.mayDetectRepeat(c.upper, c.graph, c.block, c.changes, branch) && c.testsOwnChange(branch) && c.stopsEvery(branch)
 	}
-	if branch := c.graph.SkippingBranch(c.block, func(b *ir.Predicate) bool { return c.isLockedAt(c.blockOf(b)) && detects(b) }); branch != nil {
+	if branch := c.graph.SkippingBranch(c.block, func(b *ir.Predicate) bool { return c.readsUnderLock(b) && detects(b) }); branch != nil {
 		return proven(c.atBranch(verdict.StoredStateCheck, branch))
 	}
 	if branch := c.graph.SkippingBranch(c.block, detects); branch != nil {
 		return c.tested(c.testedCall(branch), Racy, c.atBranch(verdict.StoredStateCheck, branch))
 	}
 	return Evidence{}
+}
+
+// stopsEvery reports whether branch, once it detects duplicates, does so for every message that
+// reaches the call.
+func (c *guardedCall) stopsEvery(branch *ir.Predicate) bool {
+	// A message that names no row is not covered by the state of one.
+	selects := func(test *ir.Predicate) bool {
+		return selectsKind(test) || test.Kind == ir.TestsPresence && branch.Kind == ir.TestsState
+	}
+	return !c.fd.checks.isCap(c.Func, branch) && !c.fd.isAvoidable(c.upper, c.graph.BlockOfBranch(branch), selects)
 }
 
 // testsOwnChange reports whether the work behind branch is known to change its outcome. A
@@ -272,7 +275,7 @@ func (c *guardedCall) testsOwnChange(branch *ir.Predicate) bool {
 		reads = slices.DeleteFunc(slices.Clone(reads), func(r valueflow.Read) bool { return r.Field == "" })
 	}
 	detects := func(t *footprint) bool { return t.detectsRepeat(reads) }
-	return detects(c.changes) && c.fd.changesAfter(c.upper.Path, c.blockOf(branch), detects)
+	return detects(c.changes) && c.fd.changesAfter(c.upper.Path, c.graph.BlockOfBranch(branch), detects)
 }
 
 // testsKeyStore reports whether branch tests a key in a store such as Redis, or in a map
@@ -301,28 +304,22 @@ func (c *guardedCall) branchOnStoredState() Evidence {
 	if branch == nil {
 		return Evidence{}
 	}
-	why, reads := c.atBranch(verdict.PossibleGuard, branch), c.upper.Reads(branch.From)
+	why := c.atBranch(verdict.PossibleGuard, branch)
 	switch {
+	case !c.stopsEvery(branch):
+		return c.tested(c.testedCall(branch), Incidental, why)
 	case c.testsKeyStore(branch):
 		return suspected(why)
 	case c.testsOwnChange(branch): // see branchOnOwnChange
 		return Evidence{}
-	case !c.isLockedAt(c.blockOf(branch)):
+	case !c.readsUnderLock(branch):
 		return c.tested(c.testedCall(branch), Incidental, why)
-	case !c.upper.Sources(branch.From).Has(ir.FromStored):
-		return suspected(why)
-	case len(reads) == 0 || slices.ContainsFunc(reads, c.changes.assigns):
-		return proven(c.atBranch(verdict.StoredStateCheck, branch))
 	}
 	return suspected(why)
 }
 
 func (c *guardedCall) atBranch(code verdict.Code, branch *ir.Predicate) verdict.Reason {
 	return code.With("in " + c.Func.Name).At(branch.Pos.Start())
-}
-
-func (c *guardedCall) blockOf(branch *ir.Predicate) int {
-	return slices.IndexFunc(c.Func.Blocks, func(b ir.Block) bool { return b.If == branch })
 }
 
 // testedCall returns a call whose result branch tests. If the value comes from elsewhere,
@@ -338,7 +335,21 @@ func (c *guardedCall) testedCall(branch *ir.Predicate) *ir.Node {
 
 // tested returns evidence for a test of the result of n.
 func (c *guardedCall) tested(n *ir.Node, s Strength, why verdict.Reason) Evidence {
-	return Evidence{why, s, paths.Frame{Func: c.Func, Node: n}, c.Frame}
+	return Evidence{Reason: why, Strength: s, Test: paths.Frame{Func: c.Func, Node: n}, Guarded: c.Frame}
+}
+
+// readsUnderLock reports whether a lock is taken before the last store access that branch tests.
+func (c *guardedCall) readsUnderLock(branch *ir.Predicate) bool {
+	var read *ir.Node
+	for _, test := range branch.Calls {
+		if n := c.Func.Nodes[test.Node]; len(c.fd.checks.callAccesses(c.Func, n)) > 0 && (read == nil || n.ID > read.ID) {
+			read = n
+		}
+	}
+	if read == nil {
+		return c.isLockedAt(c.graph.BlockOfBranch(branch))
+	}
+	return c.isLockedAt(c.graph.BlockOf(read))
 }
 
 // isLockedAt reports whether the write runs in a transaction, and a lock is taken before
@@ -362,18 +373,25 @@ func (c *guardedCall) isLockedAt(block int) bool {
 //
 // See isAtomicCheck for when it is sound.
 func (c *guardedCall) checkForOwnRow() Evidence {
-	check := c.fd.CheckBefore(c.Frame, func(check *Check) bool {
+	check := c.checkBefore(func(check *Check) bool {
 		testsValue := check.Form == ir.TestsState || check.Form == ir.TestsBool // see branchOnOwnChange
-		return !testsValue && slices.ContainsFunc(slices.Concat(check.Lookups, check.Claims), c.changes.writes)
+		return !testsValue && slices.ContainsFunc(slices.Concat(check.Lookups, check.Claims), c.changes.writes) && !c.hasNewKey(check)
 	})
 	if check == nil {
 		return Evidence{}
 	}
 	why := atCall(verdict.StoredStateCheck, check.Node)
-	if len(check.Claims) == 0 && !c.isLockedAt(check.Block) {
+	if len(check.Claims) == 0 && !c.isLockedAt(c.graph.BlockOf(check.Node)) {
 		return c.tested(check.Node, Racy, why)
 	}
-	return provenIf(c.isAtomicCheck(check), why)
+	return c.claimedBy(check.Node, c.isAtomicCheck(check), why)
+}
+
+// checkBefore returns a check that satisfies match and stops every duplicate before the call, or nil.
+func (c *guardedCall) checkBefore(match func(*Check) bool) *Check {
+	return c.fd.CheckBefore(c.Frame, func(check *Check) bool {
+		return match(check) && !c.fd.isAvoidable(c.upper, check.Block, selectsKind) && !c.fd.isReleasedLock(c.Func, check.Node)
+	})
 }
 
 // isAtomicCheck reports whether only one delivery can pass check and commit the write.
@@ -384,9 +402,20 @@ func (c *guardedCall) isAtomicCheck(check *Check) bool {
 	case c.locked(): // the other delivery waits
 		return true
 	}
-	// Without a lock, the check must claim a stable key in the transaction of the write.
-	hasStableKey := func(x Access) bool { return x.Effect == nil || !c.fd.hasNoStableOperand(x.Func, x.Effect) }
-	return c.atomic() && slices.ContainsFunc(check.Claims, hasStableKey) && c.fd.beginsBefore(c.upper, check.Node)
+	// Without a lock, the check must make a claim in the transaction of the write.
+	return c.atomic() && len(check.Claims) > 0 && c.fd.beginsBefore(c.upper, check.Node)
+}
+
+// hasNewKey reports whether all claims of check have another key in each attempt.
+func (c *guardedCall) hasNewKey(check *Check) bool {
+	isStable := func(x Access) bool {
+		if x.Effect == nil {
+			return true
+		}
+		neverConflicts := claimEffect{claimCall{claimQuery{f: x.Func}, c.fd.claimFinder, x.Node}, x.Effect}.neverConflicts()
+		return !neverConflicts && !c.fd.hasNoIdentity(x.Func, OperandsOf(x.Effect)...)
+	}
+	return len(check.Claims) > 0 && len(check.Lookups) == 0 && !slices.ContainsFunc(check.Claims, isStable)
 }
 
 // checkThatSetsKey recognizes a branch on a helper that looks a key up and then sets it:
@@ -395,32 +424,13 @@ func (c *guardedCall) isAtomicCheck(check *Check) bool {
 //
 // It is only likely, because the two steps are not atomic. checkthenact assesses it.
 func (c *guardedCall) checkThatSetsKey() Evidence {
-	check := c.fd.CheckBefore(c.Frame, func(check *Check) bool {
+	check := c.checkBefore(func(check *Check) bool {
 		return check.Keyed && len(check.Claims) > 0 && check.Claims[0].Op == ir.KeySet
 	})
 	if check == nil {
 		return Evidence{}
 	}
 	return suspected(atCall(verdict.PossibleGuard, check.Node))
-}
-
-// deleteOfToken recognizes a delete that must have affected a row:
-//
-//	res, _ := tx.Exec("DELETE FROM holds WHERE id = $1", id)
-//	if n, _ := res.RowsAffected(); n == 0 { return nil }
-//
-// Only one delivery removes the row, so it is sound in a transaction.
-func (c *guardedCall) deleteOfToken() Evidence {
-	deletes := func(e *ir.Effect) bool { return e.Op == catalog.Delete }
-	for i := range c.Func.Blocks {
-		for _, test := range c.Func.Blocks[i].CallTests() {
-			n := c.Func.Nodes[test.Node]
-			if n != nil && test.Kind == ir.TestsPresence && n.HasEffect(deletes) && c.graph.RequiredSide(i, c.block) == ir.Btoi(!test.OnTrue) {
-				return provenIf(c.atomic(), atCall(verdict.Claimed, n))
-			}
-		}
-	}
-	return Evidence{}
 }
 
 // bypasses reports whether some path reaches the call without an earlier guard.
@@ -446,6 +456,18 @@ type otherCall struct {
 	n *ir.Node
 }
 
+// ignoredClaim recognizes an earlier insert of nothing but keys whose row count is dropped:
+//
+//	tx.Exec("INSERT INTO receipts (id) VALUES ($1) ON CONFLICT DO NOTHING", id)
+//
+// It stops nothing, but it is meant to, and checkthenact reports the mistake there.
+func (c *otherCall) ignoredClaim() Evidence {
+	if len(c.n.Effects) != 1 || !c.graph.Before(c.n, c.Node) || !c.fd.checks.IsIgnoredClaim(c.Func, c.n, &c.n.Effects[0]) {
+		return Evidence{}
+	}
+	return suspected(verdict.PossibleGuard.With(c.n.Effects[0].Table).At(c.n.Pos.Start()))
+}
+
 // firstClaim recognizes the first claim in or below the call; claims.go has the cases.
 func (c *otherCall) firstClaim() Evidence {
 	return c.regrade(c.fd.findClaim(claimQuery{c.Func, c.table, Suspected}, c.n))
@@ -462,30 +484,51 @@ func (c *otherCall) provenClaim() Evidence {
 
 // regrade returns what a claim by the call is worth to the write.
 func (c *otherCall) regrade(claim Evidence) Evidence {
+	precedes := c.graph.Before(c.n, c.Node)
 	switch {
-	case !claim.IsValid(), claim.Code == verdict.DedupeName: // the name may mean a record after the work
+	case !claim.IsValid():
 		return claim
-	case c.autocommit && !c.graph.Before(c.n, c.Node): // a later claim only helps by a rollback
-		return Evidence{}
-	case c.autocommit && claim.Code == verdict.UniqueKey && dropsOutcome(c.n): // nobody sees the conflict
+	case c.autocommit && !precedes: // a later claim only helps by a rollback
 		return Evidence{}
 	case isUnknownKey(claim) && c.bypasses(c.n): // an optional insert is business data
 		return Evidence{}
-	case claim.Strength < Proven, claim.Code == verdict.DeclaredGuard:
+	case claim.Code == verdict.DeclaredGuard:
 		return claim
 	}
-	return provenIf(c.atomic() && !c.bypasses(c.n) && c.fd.beginsBefore(c.upper, c.n), claim.Reason)
+	r := c.fd.reactionTo(c.n, claim.by, c.Frame)
+	if claim.by&byAbort != 0 && !c.autocommit {
+		r = max(r, mayStop)
+	}
+	switch {
+	case r == proceeds:
+		return Evidence{}
+	case precedes && c.fd.isAvoidable(c.upper, c.graph.BlockOf(c.n), selectsKind):
+		return c.tested(c.n, Incidental, atCall(verdict.PossibleGuard, c.n))
+	case r == mayStop && claim.IsSafe():
+		claim.Code = verdict.PossibleGuard
+		return suspected(claim.Reason)
+	case claim.Strength < Unlocked:
+		return claim
+	}
+	isAtomic := claim.Strength == Proven && c.atomic() && !c.bypasses(c.n) && c.fd.beginsBefore(c.upper, c.n)
+	found := c.claimedBy(c.n, isAtomic, claim.Reason)
+	found.CommitsFirst = found.CommitsFirst && claim.by&byItself == 0
+	return found
+}
+
+// claimedBy returns evidence for a claim that the call n makes.
+func (c *guardedCall) claimedBy(n *ir.Node, isAtomic bool, why verdict.Reason) Evidence {
+	if isAtomic {
+		return proven(why)
+	}
+	found := c.tested(n, Unlocked, why)
+	found.CommitsFirst = c.autocommit
+	return found
 }
 
 // isUnknownKey reports whether claim is an insert that may or may not have a unique key.
 func isUnknownKey(claim Evidence) bool {
 	return claim.Code == verdict.SchemaUnresolved || claim.Code == verdict.ValueUnresolved
-}
-
-// dropsOutcome reports whether the caller uses neither the error nor another result of n.
-func dropsOutcome(n *ir.Node) bool {
-	hasResults := n.BoolResult || n.DataResult
-	return n.ErrIgnored && (n.ResultsIgnored || !hasResults)
 }
 
 // rejectingCall recognizes an earlier call that fails depending on state which the
@@ -501,11 +544,16 @@ func (c *otherCall) rejectingCall() Evidence {
 	if !c.graph.Before(c.n, c.Node) || !c.fd.mayReject(c.Func, c.n, c.changes) {
 		return Evidence{}
 	}
+	if c.fd.reactionTo(c.n, byAnyResult, c.Frame) == proceeds {
+		return Evidence{}
+	}
 	why := atCall(verdict.PossibleGuard, c.n)
 	rejects := func(t *footprint) bool { return c.fd.rejectsDuplicate(c.Func, c.n, t) }
 	changesWhatItTests := func(g *ir.Func) bool { return rejects(c.fd.footprintOf(g)) }
 	switch {
 	case !rejects(c.changes): // such as a failure for a missing row
+		return c.tested(c.n, Incidental, why)
+	case c.fd.isAvoidable(c.upper, c.graph.BlockOf(c.n), selectsKind):
 		return c.tested(c.n, Incidental, why)
 	case c.isLockedAt(c.graph.BlockOf(c.n)):
 		return suspected(why)

@@ -36,9 +36,23 @@ func (s Strength) String() string {
 type Evidence struct {
 	verdict.Reason
 	Strength Strength
-	// Test is the call whose result an Incidental or Racy guard tests, and Guarded the call
-	// of the same function that leads to the write.
+	// Test is the call whose result an Incidental, Racy or Unlocked guard tests, and Guarded the
+	// call of the same function that leads to the write.
 	Test, Guarded paths.Frame
+	// CommitsFirst reports whether an Unlocked claim is known to be durable before the write runs.
+	CommitsFirst bool
+	// by is how a claim tells of a duplicate.
+	by signal
+}
+
+// LacksAtomicity reports whether e stops a later duplicate, but is not known to be atomic with the
+// write. missinginbox leaves such a write to checkthenact.
+func (e Evidence) LacksAtomicity() bool { return e.Strength < Proven && e.IsSafe() }
+
+// signalling returns e with the given signal.
+func (e Evidence) signalling(by signal) Evidence {
+	e.by = by
+	return e
 }
 
 // graded returns evidence of the given strength, or none if why is no reason.

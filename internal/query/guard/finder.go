@@ -41,7 +41,6 @@ func NewFinder(p *model.Program) *Finder {
 		checks:     NewChecks(p),
 		graphs:     map[*ir.Func]*cfg.Graph{},
 	}
-	locks := &lockFinder{code: c}
 
 	partitions := &partitionFinder{code: c}
 	partitions.kafkaPublishes = sync.OnceValue(partitions.findKafkaPublishes)
@@ -56,9 +55,9 @@ func NewFinder(p *model.Program) *Finder {
 		branchFinder:    &branchFinder{code: c, ignoresPayload: map[string]bool{}},
 		claimFinder:     &claimFinder{code: c},
 		footprintFinder: &footprintFinder{code: c, footprints: map[string]*footprint{}},
-		lockFinder:      locks,
+		lockFinder:      &lockFinder{code: c},
 		partitionFinder: partitions,
-		stateFinder:     &stateFinder{code: c, locks: locks, rejections: map[string][][]valueflow.Read{}},
+		stateFinder:     &stateFinder{code: c, rejections: map[string][][]valueflow.Read{}},
 		writeFinder:     writes,
 	}
 }

@@ -262,11 +262,6 @@ func (t *footprint) addTotals(columns ...string) {
 	}
 }
 
-// assigns reports whether the handler is known to change what r reads.
-func (t *footprint) assigns(r valueflow.Read) bool {
-	return r.Field == "" || len(t.columns[heuristic.NormalizeColumn(r.Field)]) > 0 || t.written[normalizeTable(cmp.Or(r.Table, r.Entity))] && !strings.Contains(r.Field, ".")
-}
-
 // writes reports whether the handler writes a table that x accesses.
 func (t *footprint) writes(x Access) bool {
 	return t != nil && slices.ContainsFunc(x.Names, func(name string) bool { return t.written[normalizeTable(name)] })

@@ -74,10 +74,10 @@ func TestDuplicateGuard(t *testing.T) {
 		{"column that the handler sets", skipIf("status", `v == "paid"`), true, true},
 		{"column that the handler never sets", skipIf("region", `v == "eu"`), false, false},
 		{"row created if missing", `db.Exec("INSERT INTO carts (id, note) VALUES ($1, $2) ON CONFLICT DO NOTHING", id, value)`, false, false},
-		{"name only", `dedupe(id)`, true, false},
+		{"name only", `if dedupe(id) { return nil }`, true, false},
 	} {
 		t.Run(test.name, func(t *testing.T) {
-			c := newConsumer(t, test.prelude, credit, `func dedupe(string) {}`)
+			c := newConsumer(t, test.prelude, credit, `var dedupe func(string) bool`)
 			if got := c.finder.DuplicateGuard(c.chain); got.IsValid() != test.found || got.IsSafe() != test.safe {
 				t.Errorf("got %v, want found=%t safe=%t", got, test.found, test.safe)
 			}
@@ -146,7 +146,8 @@ func nest(depth int, body string) (decls string) {
 }
 
 func TestDeepClaim(t *testing.T) {
-	c := newConsumer(t, `step1(id)`, credit, nest(30, `step1(id);`+claim))
+	fails := strings.Replace(claim, "return nil", "return sql.ErrNoRows", 1)
+	c := newConsumer(t, `if err := step1(id); err != nil { return err }`, credit, nest(30, `step1(id);`+fails))
 	if !c.finder.DuplicateGuard(c.chain).IsValid() {
 		t.Error("a claim below recursive helpers was not found")
 	}

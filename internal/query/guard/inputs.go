@@ -7,7 +7,6 @@ import (
 
 	"github.com/deliverylint/deliverylint/internal/base/verdict"
 	"github.com/deliverylint/deliverylint/internal/ir"
-	"github.com/deliverylint/deliverylint/internal/ir/cfg"
 	"github.com/deliverylint/deliverylint/internal/ir/classify"
 	"github.com/deliverylint/deliverylint/internal/know/catalog"
 	"github.com/deliverylint/deliverylint/internal/know/heuristic"
@@ -143,10 +142,12 @@ func hasOtherOutcome(x Access) bool {
 	switch e := x.Effect; {
 	case !x.Node.DataResult:
 		return false
+	case AppliesOnce(e), IsClaimingInsert(e): // it is a claim; see countedWrite
+		return false
 	case e.Op == catalog.Upsert: // by a row count, or by returning whether it inserted
 		return e.Statement == nil || !e.Statement.Returning || isTested(x.Func, x.Node, ir.TestsBool)
 	default:
-		return e.Op == catalog.Delete || (e.Op == catalog.Update && store.MayChangeOwnCondition(e))
+		return e.Op == catalog.Update && store.MayChangeOwnCondition(e)
 	}
 }
 
@@ -177,7 +178,7 @@ func (fd *Finder) precondition(chain *paths.Chain, rollsBack bool, match func(Ac
 			}
 			alwaysBefore := g.Before(n, at.Node) && g.Dominates(g.BlockOf(n), g.BlockOf(at.Node))
 			inTime := alwaysBefore || (rollsBack && g.Before(at.Node, n))
-			if inTime && fd.checks.callAccesses(at.Func, n).has(isChecked) && affectsCaller(at.Func, n) {
+			if inTime && fd.checks.callAccesses(at.Func, n).has(isChecked) && fd.mayHeed(at, n, isChecked) {
 				return atCall(verdict.PossibleGuard, n)
 			}
 		}
@@ -185,22 +186,25 @@ func (fd *Finder) precondition(chain *paths.Chain, rollsBack bool, match func(Ac
 	return verdict.Reason{}
 }
 
-// affectsCaller reports whether the outcome of n may change what f does next.
-func affectsCaller(f *ir.Func, n *ir.Node) bool {
-	if n.Entry == nil {
-		if !n.ResultsIgnored && (n.DataResult || n.BoolResult) {
-			return true
+// mayHeed reports whether the outcome of an access below n that satisfies match may stop the call at.
+func (fd *Finder) mayHeed(at paths.Frame, n *ir.Node, match func(Access) bool) bool {
+	// Only a direct callee is examined for what it passes on.
+	passesOn := func(x Access) bool {
+		if !match(x) || x.Op == ir.KeyGet || !slices.Contains(fd.Callees(at.Func, n), x.Func) {
+			return match(x)
 		}
-		return n.ErrResult && !n.ErrIgnored && !cfg.ContinuesAfterError(f, n)
+		return fd.checks.lostClaim(fd.graph(x.Func), x.Node, resultSignal(x.Node)).passedOn() != 0
 	}
-	if !n.ErrResult || !n.DataResult {
-		return true
+	usesRows := n.Entry == nil && n.DataResult && at.Node.UsesResultOf(n)
+	return fd.checks.callAccesses(at.Func, n).has(passesOn) && (usesRows || fd.reactionTo(n, resultSignal(n), at) != proceeds)
+}
+
+// resultSignal returns how n may tell that it found no row. A row count of zero is no error.
+func resultSignal(n *ir.Node) signal {
+	if n.Entry != nil && n.ErrResult && n.DataResult {
+		return byValue
 	}
-	// A row count of zero is no error, so f or a helper must examine it.
-	examines := func(m *ir.Node) bool {
-		return m.ErrResult && m.Method == "" && m.UsesResultOf(n) && !m.IsCalledOnResult(n.ID)
-	}
-	return isTested(f, n, ir.TestsPresence, ir.TestsState, ir.TestsBool) || f.Any(examines)
+	return byAnyResult
 }
 
 // isTested reports whether a branch of f makes one of the given tests on a result of n.

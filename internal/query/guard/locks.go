@@ -75,7 +75,10 @@ func (fd *lockFinder) mayLock(f *ir.Func, n *ir.Node) bool {
 
 // takesLock reports whether n or its callees take a lock that excludes other
 // processes.
-func (fd *lockFinder) takesLock(f *ir.Func, n *ir.Node) bool {
+func (fd *lockFinder) takesLock(f *ir.Func, n *ir.Node) bool { return fd.takesLockBeside(f, n, nil) }
+
+// takesLockBeside is like takesLock, but disregards the locks of closure, which may be nil.
+func (fd *lockFinder) takesLockBeside(f *ir.Func, n *ir.Node, closure *ir.Func) bool {
 	if n.KeyAccess != nil && n.KeyAccess.Op == ir.KeySetIfAbsent && !n.KeyAccess.Memory {
 		return true
 	}
@@ -92,44 +95,14 @@ func (fd *lockFinder) takesLock(f *ir.Func, n *ir.Node) bool {
 	if n.Entry != nil {
 		return false
 	}
-	return slices.ContainsFunc(fd.Callees(f, n), func(g *ir.Func) bool { return fd.takesLockIn(g) })
+	return slices.ContainsFunc(fd.Callees(f, n), func(g *ir.Func) bool { return g != closure && fd.takesLockIn(g) })
 }
 
 func (fd *lockFinder) takesLockIn(g *ir.Func) bool {
 	return fd.locking.Visit(g, func() bool {
-		return g.Any(func(n *ir.Node) bool { return n.IsCall() && fd.takesLock(g, n) })
-	})
-}
-
-// isReleasedLock reports whether n only claims a key that f always deletes on return.
-// That excludes a concurrent delivery, but not a later one.
-func (fd *lockFinder) isReleasedLock(f *ir.Func, n *ir.Node) bool {
-	if n == nil {
-		return false
-	}
-	// A closure, or a helper that gets the error, may release only on failure.
-	mayKeepKey := func(g *ir.Func) bool {
-		return g.Parent != "" || slices.ContainsFunc(g.Params, func(q ir.Param) bool { return q.Type == "error" })
-	}
-	for release := range f.Calls() {
-		if release.Kind != ir.NodeDefer || !release.SharesOrigin(n) || slices.ContainsFunc(fd.Callees(f, release), mayKeepKey) {
-			continue
-		}
-		claims, deletes := fd.checks.Accesses(f, n), fd.checks.Accesses(f, release)
-		if len(claims) != 1 || len(deletes) != 1 || !claims[0].SameStore(&deletes[0]) {
-			continue
-		}
-		acquires := claims[0].External && claims[0].Op == ir.KeySetIfAbsent
-		if acquires && (deletes[0].Op == ir.KeyDelete || deletes[0].Op == ir.KeyScript) {
-			return true
-		}
-	}
-	return false
-}
-
-// testsReleasedLock reports whether branch tests a call that satisfies isReleasedLock.
-func (fd *lockFinder) testsReleasedLock(f *ir.Func, branch *ir.Predicate) bool {
-	return slices.ContainsFunc(f.Blocks, func(b ir.Block) bool {
-		return b.DataTest() == branch && slices.ContainsFunc(b.CallTests(), func(t ir.CallTest) bool { return fd.isReleasedLock(f, f.Nodes[t.Node]) })
+		return g.Any(func(n *ir.Node) bool {
+			// A callback is examined where it is passed. Here it would stand for those of all callers.
+			return n.IsCall() && !n.CallsParameter() && fd.takesLock(g, n)
+		})
 	})
 }

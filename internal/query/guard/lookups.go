@@ -18,15 +18,12 @@ import (
 // the chain would separate concurrent deliveries.
 func (fd *Finder) UnlockedLookup(chain *paths.Chain, e *ir.Effect) (look, insert paths.Frame, ok bool) {
 	for _, l := range chain.Path {
-		if heuristic.DedupeName.Matches(l.Func.Name) {
-			return paths.Frame{}, paths.Frame{}, false
-		}
 		g := fd.graph(l.Func)
 		for n := range l.Func.Calls() {
 			if n == l.Node || !g.OnSamePath(n, l.Node) {
 				continue
 			}
-			if fd.mayLock(l.Func, n) || fd.findClaim(claimQuery{l.Func, normalizeTable(e.Table), Suspected}, n).IsValid() {
+			if fd.mayLock(l.Func, n) || fd.stoppingClaim(l, n, normalizeTable(e.Table)).IsValid() {
 				return paths.Frame{}, paths.Frame{}, false
 			}
 			if g.Before(n, l.Node) && fd.looksUpRow(l.Func, n, e) && skipsIfFound(g, n, l.Node) {
@@ -57,11 +54,11 @@ func (fd *Finder) LockedLookup(chain *paths.Chain, e *ir.Effect) (look *ir.Node)
 }
 
 // looksUpRow reports whether n reads the table of e by a key from the message and
-// changes nothing.
+// changes nothing. A sum is about many rows.
 func (fd *code) looksUpRow(f *ir.Func, n *ir.Node, e *ir.Effect) bool {
 	reads := false
 	for _, t := range fd.checks.Accesses(f, n) {
-		if t.Op != ir.KeyGet {
+		if t.Op != ir.KeyGet || t.Effect != nil && t.Effect.Statement != nil && t.Effect.Statement.Sums {
 			return false
 		}
 		reads = reads || t.hasTableOf(e)

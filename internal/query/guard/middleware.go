@@ -1,6 +1,9 @@
 package guard
 
 import (
+	"iter"
+	"slices"
+
 	"github.com/deliverylint/deliverylint/internal/base/limit"
 	"github.com/deliverylint/deliverylint/internal/base/verdict"
 	"github.com/deliverylint/deliverylint/internal/ir"
@@ -56,10 +59,74 @@ func (q *duplicateQuery) guardsInMiddleware() []Evidence {
 			if !q.searchFrame([]paths.Frame{call}, untilProven) {
 				return all
 			}
+			if len(q.fd.checks.In(call.Func)) == 0 {
+				continue
+			}
+			outer := *q // middleware keeps its own record of the message
+			outer.changes = q.fd.footprintOf(call.Func)
+			if !outer.changes.isTruncated() && !outer.searchFrame([]paths.Frame{call}, untilProven) {
+				return all
+			}
 		}
 		if above.truncated.IsValid() {
 			all = append(all, suspected(above.truncated))
 		}
 		return all
 	})
+}
+
+// callbackPaths returns the ways in which the helper that at calls runs closure, which it is
+// given. A call chain omits those frames, but a guard may be among them:
+//
+//	once(id, func(tx *sql.Tx) error { return credit(tx) })
+func (fd *code) callbackPaths(at paths.Frame, closure *ir.Func) (found [][]paths.Frame) {
+	if closure.Parent != at.Func.Symbol || at.Node.Entry != nil {
+		return nil
+	}
+	// A helper may hand the closure on, or call it within one of its own.
+	passesFunc := func(v *ir.Value) bool { return v != nil && (v.Kind == ir.ValueClosure || v.Kind == ir.ValueParam) }
+	seen := map[*ir.Func]bool{closure: true}
+	var visit func(path []paths.Frame)
+	visit = func(path []paths.Frame) {
+		last := path[len(path)-1]
+		for _, g := range fd.Callees(last.Func, last.Node) {
+			if seen[g] || g.Parent == "" && !fd.prog.Summary.Reach(g.Symbol).Has(ir.CallsParam) && len(g.Closures) == 0 {
+				continue
+			}
+			seen[g] = true
+			for n := range g.Calls() {
+				next := append(slices.Clip(path), paths.Frame{Func: g, Node: n})
+				if n.CallsParameter() && slices.Contains(fd.Callees(g, n), closure) {
+					found = append(found, next[1:])
+				} else if !n.CallsParameter() && slices.ContainsFunc(n.Args, passesFunc) {
+					visit(next)
+				}
+			}
+		}
+	}
+	visit([]paths.Frame{at})
+	return found
+}
+
+// guardedPaths yields each prefix of the path of chain, and after it the paths through the
+// helper that runs the next function as a callback.
+func (fd *code) guardedPaths(chain *paths.Chain) iter.Seq[[]paths.Frame] {
+	return func(yield func([]paths.Frame) bool) {
+		for i, at := range chain.Path {
+			upper := slices.Clip(chain.Path[:i+1])
+			if !yield(upper) {
+				return
+			}
+			if i+1 == len(chain.Path) {
+				break
+			}
+			for _, inner := range fd.callbackPaths(at, chain.Path[i+1].Func) {
+				for j := range inner {
+					if !yield(append(upper, inner[:j+1]...)) {
+						return
+					}
+				}
+			}
+		}
+	}
 }

@@ -19,8 +19,8 @@ import (
 // OrderingGuard returns the first guard that may keep a late message from overwriting
 // newer state, or no reason. The reason is safe only if the guard is proven. The search
 // looks at the write, at each function from the handler down, at the code that computes
-// the values, and at the middleware above the handler. A guard on one path, or in one
-// implementation of an interface, counts.
+// the values, and at the middleware above the handler. A guard in one implementation
+// of an interface counts.
 func (fd *Finder) OrderingGuard(chain *paths.Chain, o *store.Overwrite, table string) verdict.Reason {
 	columns := table
 	for _, set := range o.Sets {
@@ -147,8 +147,8 @@ func (q *orderingQuery) declaredOrdering() verdict.Reason {
 
 // guardOnChain applies the cases of searchFrame to each function of the chain.
 func (q *orderingQuery) guardOnChain() verdict.Reason {
-	for i := range q.chain.Path {
-		if why := q.searchFrame(q.chain.Path[:i+1]); why.IsValid() {
+	for path := range q.finder.guardedPaths(q.chain) {
+		if why := q.searchFrame(path); why.IsValid() {
 			return why
 		}
 	}
@@ -201,9 +201,12 @@ func (q *orderingQuery) searchFrame(path []paths.Frame) verdict.Reason {
 // if the state is that of another table, which may or may not order this one.
 func (c *orderedCall) branchOnAge() verdict.Reason {
 	block := c.graph.BlockOf(c.Node)
-	branch := c.graph.SkippingBranch(block, func(f *ir.Predicate) bool {
-		return c.testsState(c.upper, f) && !c.testsKey(c.Func, f) && !c.skipsOnlyEqualVersion(c.upper, c.graph, block, f)
-	})
+	var branch *ir.Predicate
+	for _, d := range c.graph.Decisions(c.Node) {
+		if branch == nil && c.rejectsLateMessage(d, block) {
+			branch = d.If
+		}
+	}
 	code := verdict.UnlockedGuard
 	switch {
 	case branch == nil:
@@ -216,13 +219,48 @@ func (c *orderedCall) branchOnAge() verdict.Reason {
 	return code.With("in " + c.Func.Name).At(branch.Pos.Start())
 }
 
+// rejectsLateMessage reports whether d, a decision for the given block, tests the age of every
+// message that reaches it.
+func (c *orderedCall) rejectsLateMessage(d cfg.Decision, block int) bool {
+	f := d.DataTest()
+	switch {
+	case f == nil:
+		return false
+	case !cfg.MayBeFoundSide(f, 1-d.Side) && !(f.Opaque && f.Kind == ir.TestsBool): // a missing row, unlike a transition that a map lacks
+		return false
+	case !c.testsState(c.upper, f, c.graph.SkipsIfEqual(f, block)):
+		return false
+	case c.testsKey(c.Func, f), c.skipsOnlyEqualVersion(c.upper, c.graph, block, f): // these only filter duplicates
+		return false
+	}
+	return !c.finder.isAvoidable(c.upper, d.Index, func(test *ir.Predicate) bool { return selectsKind(test) && !c.maySelectState(test) })
+}
+
+// maySelectState reports whether test, a branch on the message, may be about the state that the
+// write stores. A guard for some of those states is a rule for transitions:
+//
+//	if e.Status == "sent" && stored.Status == "read" { return nil }
+func (q *orderingQuery) maySelectState(test *ir.Predicate) bool {
+	isOtherField := func(r ir.LineageRef) bool { return r.Field != "" && !q.isState(r.Field) }
+	return slices.ContainsFunc(q.o.Sets, func(set valueflow.Assignment) bool {
+		isCopied := set.From.Has(ir.FromMessage) && !slices.ContainsFunc(test.From.Refs, isOtherField)
+		return q.isState(set.Name) && (isCopied || len(set.Consts) > 1)
+	})
+}
+
+// stopsLateMessage reports whether the outcome of the earlier call n may skip the call.
+func (c *orderedCall) stopsLateMessage(n *ir.Node) bool {
+	usesResult := n.DataResult && c.Node.UsesResultOf(n)
+	return usesResult || c.finder.reactionTo(n, byAnyResult, c.Frame) != proceeds
+}
+
 // readFilteredByState recognizes an earlier call n that loads rows in a given state:
 //
 //	SELECT id FROM orders WHERE id = $1 AND status = 'open'
 //
 // The handler is likely to stop if that finds none.
 func (c *orderedCall) readFilteredByState(n *ir.Node) verdict.Reason {
-	if !c.readsByState(c.Func, n) {
+	if !c.readsByState(c.Func, n) || !c.stopsLateMessage(n) {
 		return verdict.Reason{}
 	}
 	return atCall(verdict.PossibleGuard, n)
@@ -232,10 +270,18 @@ func (c *orderedCall) readFilteredByState(n *ir.Node) verdict.Reason {
 // state, such as order.Ship() or the event of a state machine. It is only likely, because
 // the transitions that it allows are not examined.
 func (c *orderedCall) validatedTransition(n *ir.Node) verdict.Reason {
-	if !c.rejectsTransition(c.Func, n) {
+	if !c.rejectsTransition(c.Func, n) || !c.stopsLateMessage(n) && !c.assignsIn(n) {
 		return verdict.Reason{}
 	}
 	return atCall(verdict.PossibleGuard, n)
+}
+
+// assignsIn reports whether n may compute or assign a written field, which its failure then
+// leaves as it was.
+func (c *orderedCall) assignsIn(n *ir.Node) bool {
+	return catalog.IsStateMachine(n.Static) || slices.ContainsFunc(c.o.Sets, func(set valueflow.Assignment) bool {
+		return set.Func != nil && !paths.OnPath(c.chain.Path, set.Func)
+	})
 }
 
 // branchInSetter recognizes a test of the stored state in a function off the chain that
@@ -276,7 +322,8 @@ func (q *orderingQuery) branchAroundAssignments() (why verdict.Reason) {
 		var branch *ir.Predicate
 		if set.At != nil && paths.OnPath(q.chain.Path, set.Func) {
 			upper := q.chain.UpTo(set.Func)
-			branch = q.finder.graph(set.Func).SkippingBranch(set.At.Block, func(f *ir.Predicate) bool { return q.testsState(upper, f) })
+			g := q.finder.graph(set.Func)
+			branch = g.SkippingBranch(set.At.Block, func(f *ir.Predicate) bool { return q.testsState(upper, f, g.SkipsIfEqual(f, set.At.Block)) })
 		}
 		copiesMessage := set.From.Has(ir.FromMessage) && set.At != nil
 		if branch != nil {

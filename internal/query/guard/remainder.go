@@ -17,7 +17,10 @@ import (
 func (fd *footprintFinder) footprintAlong(path []paths.Frame) *footprint {
 	whole := fd.footprintOf(path[0].Func)
 	end := slices.IndexFunc(path, func(at paths.Frame) bool { return !fd.footprintOf(at.Func).isTruncated() })
-	if end <= 0 || slices.ContainsFunc(path[:end], fd.hasLargeNeighbor) {
+	if end == 0 {
+		return fd.withCallbacks(whole, path)
+	}
+	if end < 0 || slices.ContainsFunc(path[:end], fd.hasLargeNeighbor) {
 		return whole
 	}
 	return fd.partialFootprints.Get([3]paths.Frame{path[0], path[end-1], {Func: path[end].Func}}, func([3]paths.Frame) *footprint {
@@ -36,6 +39,24 @@ func (fd *footprintFinder) footprintAlong(path []paths.Frame) *footprint {
 		t.finish()
 		return t
 	})
+}
+
+// withCallbacks returns whole, the footprint of the first function of path, together with the
+// function on path that a helper calls through a parameter. A footprint omits those.
+func (fd *footprintFinder) withCallbacks(whole *footprint, path []paths.Frame) *footprint {
+	for i := len(path) - 2; i > 0; i-- {
+		if !callsParameter(path[i].Node) {
+			continue
+		}
+		return fd.partialFootprints.Get([3]paths.Frame{{Func: path[0].Func}, path[i], {Func: path[i+1].Func}}, func([3]paths.Frame) *footprint {
+			t := fd.newFootprint(path[0].Func)
+			t.add(path[0].Func)
+			t.add(path[i+1].Func)
+			t.finish()
+			return t
+		})
+	}
+	return whole
 }
 
 // hasLargeNeighbor reports whether another call on the path of at has a truncated footprint.

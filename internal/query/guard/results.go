@@ -7,7 +7,9 @@ import (
 	"github.com/deliverylint/deliverylint/internal/ir/cfg"
 	"github.com/deliverylint/deliverylint/internal/ir/classify"
 	"github.com/deliverylint/deliverylint/internal/know/catalog"
+	"github.com/deliverylint/deliverylint/internal/know/heuristic"
 	"github.com/deliverylint/deliverylint/internal/program/store"
+	"github.com/deliverylint/deliverylint/internal/program/summary"
 )
 
 // This file examines what a function does with the row count of a write that succeeds only once.
@@ -30,33 +32,42 @@ func FailsOnResult(f *ir.Func, n *ir.Node) bool {
 	})
 }
 
-// onlyLogsResult reports whether f branches on the results of n, but no such branch decides
-// a return, an outcome or a call with effects.
-func (fd *code) onlyLogsResult(f *ir.Func, n *ir.Node) bool {
-	g, tested := fd.graph(f), false
-	for i := range f.Blocks {
-		if !TestsResult(&f.Blocks[i], n) {
-			continue
-		}
-		tested = true
-		for at, b := range f.Blocks {
-			merges := len(b.Phis) > 0 && slices.ContainsFunc(b.Preds, func(pred int) bool { return pred == i || g.RequiredSide(i, pred) >= 0 })
-			if merges || g.RequiredSide(i, at) >= 0 && cfg.HasNode(f, at, func(m *ir.Node) bool {
-				return m.Kind != ir.NodeCall || len(m.Effects) > 0 || slices.ContainsFunc(fd.tracer.Callees(f, m), fd.prog.Summary.IsRelevant)
-			}) {
-				return false
-			}
-		}
+// IsIgnoredClaim reports whether e, the effect of n, claims the message and f never learns
+// whether it succeeded.
+func (cs *Checks) IsIgnoredClaim(f *ir.Func, n *ir.Node, e *ir.Effect) bool {
+	if e.Kind != catalog.Write || !IsClaimingInsert(e) || !n.ResultsIgnored {
+		return false
 	}
-	return tested && len(f.Results) == ir.Btoi(f.ErrResult >= 0)
+	return cs.isInboxInsert(f, n, e) && !readsAfter(f, n, e.Table)
 }
 
-// hasNoStableOperand reports whether all values of the write e in f are constant or differ
-// between attempts, and at least one differs.
-func (fd *code) hasNoStableOperand(f *ir.Func, e *ir.Effect) bool {
-	var from ir.Sources
-	for _, operand := range OperandsOf(e) {
-		from |= fd.tracer.Of(f, operand)
+// readsAfter reports whether f reads the table again after the claim.
+func readsAfter(f *ir.Func, claim *ir.Node, table string) bool {
+	reads := func(e *ir.Effect) bool { return e.Kind == catalog.Read && e.Table == table }
+	g := cfg.NewGraph(f)
+	return f.Any(func(n *ir.Node) bool { return n.HasEffect(reads) && g.Before(claim, n) })
+}
+
+// isInboxInsert reports whether e only records that a message was processed.
+func (cs *Checks) isInboxInsert(f *ir.Func, n *ir.Node, e *ir.Effect) bool {
+	switch {
+	case cs.prog.IR.Catalog.InboxTable(e.Table):
+		return true
+	case !InsertsOnlyKeys(e):
+		return false
+	case heuristic.InboxTable.Matches(e.Table):
+		return true
+	case !cs.prog.Handlers.Reaches(f.Symbol) || !cs.CallUsesMessage(f, n):
+		return false
 	}
-	return from&^ir.FromConst == ir.FromNondeterministic
+	// Creating a row after other writes, or one that the function then updates, is not a claim.
+	g := cfg.NewGraph(f)
+	updatesRow := func(x *ir.Effect) bool { return x.Table == e.Table && x.Op == catalog.Update }
+	for m := range f.Calls() {
+		writesEarlier := m.Kind == ir.NodeCall && g.Before(m, n) && summary.CallReaches(cs.prog.Summary, m, ir.Writes)
+		if m != n && (writesEarlier || m.HasEffect(updatesRow)) {
+			return false
+		}
+	}
+	return true
 }

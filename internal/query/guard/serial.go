@@ -1,6 +1,7 @@
 package guard
 
 import (
+	"cmp"
 	"slices"
 
 	"github.com/deliverylint/deliverylint/internal/base/verdict"
@@ -49,9 +50,9 @@ func (fd *Finder) EnclosingLock(chain *paths.Chain) verdict.Reason {
 			encloses := fd.graph(at.Func).Before(n, at.Node) || (n == at.Node && wraps)
 			switch {
 			case !encloses:
-			case heuristic.LockFunc.Matches(n.Text), fd.takesLock(at.Func, n):
+			case heuristic.LockFunc.Matches(n.Text), n == at.Node && fd.locksAroundClosure(chain.Path[i:]), n != at.Node && fd.takesLock(at.Func, n):
 				return atCall(verdict.PossibleGuard, n)
-			case n != at.Node && fd.findClaim(claimQuery{at.Func, "", Suspected}, n).IsSafe():
+			case n != at.Node && fd.stoppingClaim(at, n, "").IsSafe():
 				return atCall(verdict.PossibleGuard, n)
 			}
 		}
@@ -83,4 +84,15 @@ func (fd *Finder) OptimisticLock(chain *paths.Chain) verdict.Reason {
 func (fd *Finder) CheckedWrite(chain *paths.Chain) verdict.Reason {
 	rollsBack := chain.Path[len(chain.Path)-1].Node.HasEffect(func(e *ir.Effect) bool { return fd.mayRollBack(chain, e) })
 	return fd.precondition(chain, rollsBack, func(x Access) bool { return x.Op != ir.KeyGet && hasOtherOutcome(x) })
+}
+
+// RaceGuard returns a reason if something other than the Racy guard may stop the second of two
+// concurrent deliveries. A lock must precede the test, since it does not refresh what that has read.
+func (fd *Finder) RaceGuard(chain *paths.Chain, racy Evidence) verdict.Reason {
+	toTest := *chain
+	locksItself := fd.mayLock(racy.Test.Func, racy.Test.Node) && !fd.hasNoTransaction(chain)
+	if i := slices.Index(chain.Path, racy.Guarded); i >= 0 && !locksItself {
+		toTest.Path = append(slices.Clone(chain.Path[:i]), racy.Test)
+	}
+	return cmp.Or(verdict.FirstCase(&toTest, fd.EnclosingLock), verdict.FirstCase(chain, fd.OptimisticLock, fd.CheckedWrite))
 }

@@ -105,7 +105,18 @@ func (t storeTest) atomicClaim() (Check, bool) {
 	// claim fails for one, but the author may not have meant it to.
 	t.Tentative = true
 	isSoleTest := len(t.accesses) == 1 && !t.cs.TestsErrorKind(t.Func, t.Node)
-	return t.Check, isSoleTest && t.inHandler() && t.failsForDuplicate(&t.Claims[0])
+	return t.Check, isSoleTest && t.inHandler() && (t.failsForDuplicate(&t.Claims[0]) || t.failsForNoRow(&t.Claims[0]))
+}
+
+// failsForNoRow reports whether x is in a helper that turns a row count of zero into an error:
+//
+//	if n, _ := res.RowsAffected(); n != 1 { return errConflict }
+func (t storeTest) failsForNoRow(x *Access) bool {
+	if x.Effect == nil || x.Node == t.Node || !AppliesOnce(x.Effect) || !slices.Contains(t.cs.tracer.Callees(t.Func, t.Node), x.Func.Symbol) {
+		return false
+	}
+	claim := t.cs.lostClaim(cfg.NewGraph(x.Func), x.Node, byValue)
+	return claim.by != 0 && claim.avoids(claim.succeedsIn) == stops
 }
 
 // failsForDuplicate reports whether x is an insert that violates a unique key when it is repeated,

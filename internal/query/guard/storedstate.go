@@ -16,7 +16,6 @@ import (
 // A stateFinder answers how stored state decides a branch or an error.
 type stateFinder struct {
 	*code
-	locks      *lockFinder
 	rejecting  memo.Search[*ir.Func, bool]
 	rejections map[string][][]valueflow.Read
 }
@@ -34,7 +33,7 @@ func (fd *stateFinder) mayDetectRepeat(chain *paths.Chain, g *cfg.Graph, at int,
 	switch {
 	case !fd.consultsStore(g.Func, branch, from):
 		return false
-	case fd.locks.testsReleasedLock(g.Func, branch): // a later delivery gets the lock too
+	case fd.testsReleasedLock(g.Func, branch): // a later delivery gets the lock too
 		return false
 	case changes.stillPasses(g, at, branch, chain.Reads(branch.From)):
 		return false
@@ -111,7 +110,7 @@ func (fd *stateFinder) mayRejectIn(g *ir.Func, changes *footprint) bool {
 		}
 		return slices.ContainsFunc(fd.rejectionReads(g), func(reads []valueflow.Read) bool { return !changes.cannotDetectRepeat(reads, true) }) ||
 			g.Any(func(n *ir.Node) bool {
-				return n.Kind == ir.NodeCall && n.ErrResult && fd.mayReject(g, n, changes)
+				return n.ErrResult && fd.mayReject(g, n, changes) && fd.passesError(g, n)
 			})
 	})
 }
@@ -127,7 +126,7 @@ func (fd *stateFinder) rejectsDuplicate(f *ir.Func, n *ir.Node, changes *footpri
 				return !testsLookupError(b) && changes.detectsRepeat(fd.tracer.ReadsOf(g, b.From))
 			}
 			return failsOnBranch(g, testsChange) || g.Any(func(m *ir.Node) bool {
-				return m.Kind == ir.NodeCall && m.ErrResult && fd.rejectsDuplicate(g, m, changes)
+				return m.ErrResult && fd.rejectsDuplicate(g, m, changes) && fd.passesError(g, m)
 			})
 		})
 	})
@@ -170,8 +169,7 @@ func returnsConstructedError(g *ir.Func, block int) bool {
 	if call == nil || ret == nil || ret.Kind != ir.NodeReturn || call.Static == "" || call.Recv {
 		return false
 	}
-	isError := func(v *ir.Value) bool { return v != nil && v.Type == "error" }
-	return ret.Err.Key == call.ErrKey() && !slices.ContainsFunc(call.Args, isError)
+	return ret.Err.Key == call.ErrKey() && !takesError(call)
 }
 
 // failsOnBranch reports whether g creates an error on the found side of a branch

@@ -137,7 +137,7 @@ func (c *Consumer) stable(ctx context.Context, o Order) error {
 	if err := c.store.Pay(ctx, o, o.PaidAt); err != nil {
 		return err
 	}
-	if err := c.store.Log(ctx, o); err != nil {
+	if err := c.store.Log(ctx, o); err != nil { // want no-dedupe "payment_history"
 		return err
 	}
 	return c.store.Unknown(ctx, o)

@@ -1,0 +1,170 @@
+package guard
+
+import (
+	"reflect"
+	"slices"
+	"strconv"
+
+	"github.com/deliverylint/deliverylint/internal/ir"
+	"github.com/deliverylint/deliverylint/internal/ir/cfg"
+	"github.com/deliverylint/deliverylint/internal/program/valueflow"
+	"github.com/deliverylint/deliverylint/internal/query/paths"
+)
+
+// This file holds the test that whatever resembles a guard must pass. A guard stops the second
+// delivery only if
+//
+//  1. it lies on every path that a message takes to the write (isAvoidable),
+//  2. it depends on which message this is (isCap, hasNoIdentity),
+//  3. it reads something that the first delivery changed for good (isReleasedLock, and
+//     mayDetectRepeat for a column), and
+//  4. its outcome skips the write or rolls it back (reactionTo).
+//
+// The cases in duplicates.go, claims.go and ordering.go only say what a guard looks like.
+
+// isAvoidable reports whether the contents of a message can lead it past the given block to
+// the call at:
+//
+//	if e.Kind == "undo" { if undone(e.ID) { return nil } }
+//	adjust(e)
+//
+// Only the tests of the message that satisfy selects count, and none of the configuration or an error.
+func (fd *code) isAvoidable(upper *paths.Chain, block int, selects func(*ir.Predicate) bool) bool {
+	at := upper.Path[len(upper.Path)-1]
+	g := fd.graph(at.Func)
+	goal := g.BlockOf(at.Node)
+	if g.Dominates(block, goal) {
+		return false
+	}
+	for i := range at.Func.Blocks {
+		test, side := at.Func.Blocks[i].DataTest(), g.RequiredSide(i, block)
+		if test == nil || side < 0 || !selects(test) || !upper.Sources(test.From).IsOnlyMessage() {
+			continue
+		}
+		// The write may be behind the same test, and another case of a switch may lead to the guard.
+		repeated := func(d cfg.Decision) bool {
+			return d.Index != i && d.DataTest() != nil && reflect.DeepEqual(d.If.From, test.From) && !g.Dominates(d.Index, i)
+		}
+		if g.LeadsTo(i, 1-side, goal) && !slices.ContainsFunc(g.Decisions(at.Node), repeated) {
+			return true
+		}
+	}
+	return false
+}
+
+// selectsKind reports whether test may tell one kind of message from another. A test for an
+// empty value does not count, because it usually lets a message without an ID through.
+func selectsKind(test *ir.Predicate) bool {
+	switch test.Kind {
+	case ir.TestsState:
+		return len(test.Consts) > 0 && !isBound(test)
+	case ir.TestsBool: // a flag of the payload; one of the envelope, such as Redelivered, is no kind
+		return len(test.Calls) == 0 && !test.Opaque && !test.From.Sources.Has(ir.FromMessage)
+	}
+	return false
+}
+
+// isCap reports whether branch compares a total of many rows with a limit:
+//
+//	SELECT SUM(n) FROM grants WHERE member = $1
+//	if today >= 500 { return nil }
+//
+// Below the limit, a duplicate passes like any other message.
+func (cs *Checks) isCap(f *ir.Func, branch *ir.Predicate) bool {
+	if branch == nil || branch.From == nil || !branch.Is(ir.TestsState, ir.TestsBool) {
+		return false
+	}
+	reads := cs.tracer.ReadsOf(f, branch.From)
+	isSum := func(r valueflow.Read) bool { return r.Statement != nil && r.Statement.Sums && r.Field == "" }
+	isColumn := func(r valueflow.Read) bool { return r.Field != "" }
+	switch {
+	case slices.ContainsFunc(reads, isSum):
+		return branch.Op != "==" && branch.Op != "!="
+	case len(reads) == 0 || slices.ContainsFunc(reads, isColumn):
+		return false
+	case branch.Op == "" || !isBound(branch) || len(branch.Consts) != 1:
+		return false
+	}
+	limit, err := strconv.Atoi(branch.Consts[0])
+	return err == nil && limit > 2 // a count that includes this delivery is compared with 1 or 2
+}
+
+// hasNoIdentity reports whether all the values in f are constant or differ between attempts, so
+// that a key made of them cannot name the message.
+func (fd *code) hasNoIdentity(f *ir.Func, values ...*ir.Lineage) bool {
+	var from ir.Sources
+	for _, v := range values {
+		from |= fd.tracer.Of(f, v)
+	}
+	return from&^ir.FromConst == ir.FromNondeterministic
+}
+
+// isReleasedLock reports whether n only tests or sets a key that f always deletes when it is done.
+// That excludes a concurrent delivery, but not a later one.
+func (fd *code) isReleasedLock(f *ir.Func, n *ir.Node) bool {
+	taken := fd.checks.callAccesses(f, n)
+	if len(taken) == 0 || !taken[0].External {
+		return false
+	}
+	lock := &taken[0].Access
+	isElsewhere := func(x Access) bool { return !x.SameStore(lock) }
+	// A map has one purpose. One Redis holds both locks and records, which a lookup may be for.
+	if taken.has(isElsewhere) || !lock.Memory && (len(taken) > 1 || lock.Op != ir.KeySetIfAbsent) {
+		return false
+	}
+	for release := range f.Calls() {
+		accesses := fd.checks.callAccesses(f, release)
+		if release == n || len(accesses) != 1 || isElsewhere(accesses[0].Access) {
+			continue
+		}
+		deletes := accesses[0].Op == ir.KeyDelete || accesses[0].Op == ir.KeyScript
+		sameKey := release.SharesOrigin(n) || lock.Memory && release.Kind == ir.NodeDefer
+		if deletes && sameKey && fd.alwaysReleases(f, n, release, lock.Memory) {
+			return true
+		}
+	}
+	return false
+}
+
+// alwaysReleases reports whether the call release of f deletes the key of n after a success too.
+func (fd *code) alwaysReleases(f *ir.Func, n, release *ir.Node, inMemory bool) bool {
+	// A closure, or a helper that gets the error, may release only on failure.
+	mayKeepKey := func(g *ir.Func) bool {
+		seesError := g.Parent != "" || slices.ContainsFunc(g.Params, func(q ir.Param) bool { return q.Type == "error" })
+		return seesError && len(g.Blocks) > 1 && slices.ContainsFunc(g.Blocks, func(b ir.Block) bool { return b.If != nil })
+	}
+	switch g := fd.graph(f); {
+	case slices.ContainsFunc(fd.Callees(f, release), mayKeepKey):
+		return false
+	case release.Kind == ir.NodeDefer:
+		return true
+	case release.Kind == ir.NodeGo, !inMemory, !g.Before(n, release): // it may be meant to expire
+		return false
+	default:
+		isOptional := func(d cfg.Decision) bool {
+			follows := g.Follows(g.BlockOf(n), d.Index) && !TestsResult(d.Block, n)
+			return follows && (!d.If.TestsError() || d.Outcome() != ir.No)
+		}
+		return !slices.ContainsFunc(g.Decisions(release), isOptional)
+	}
+}
+
+// testsReleasedLock reports whether branch tests a call that satisfies isReleasedLock.
+func (fd *code) testsReleasedLock(f *ir.Func, branch *ir.Predicate) bool {
+	return slices.ContainsFunc(branch.Calls, func(t ir.CallTest) bool { return fd.isReleasedLock(f, f.Nodes[t.Node]) })
+}
+
+// reactionTo returns what the function of at does about its call when the call n has given the
+// signal: it skips the call if n comes first, and may roll it back otherwise.
+func (fd *code) reactionTo(n *ir.Node, by signal, at paths.Frame) reaction {
+	g := fd.graph(at.Func)
+	if g.Before(n, at.Node) {
+		return fd.checks.lostClaim(g, n, by).skips(at.Node)
+	}
+	return fd.checks.lostClaim(g, n, by).undoes()
+}
+
+// passesError reports whether f may fail because its call n does.
+func (fd *code) passesError(f *ir.Func, n *ir.Node) bool {
+	return n.Kind == ir.NodeCall && n.ErrResult && fd.checks.lostClaim(fd.graph(f), n, byError).passedOn() != 0
+}
