@@ -200,6 +200,8 @@ type Label struct {
 	Match heuristic.Match
 	// Reason is the explanation that a setting gives.
 	Reason string
+	// IsState reports whether the table holds state although its name suggests a log. Kind is then zero.
+	IsState bool
 }
 
 // NameLabel returns the label for m, or the zero Label if m is no match.

@@ -3,6 +3,7 @@ package heuristic
 import (
 	"path"
 	"path/filepath"
+	"slices"
 	"strings"
 	"unicode"
 )
@@ -99,6 +100,24 @@ func EntityName(name string) string {
 		return rest + "y"
 	}
 	return strings.TrimSuffix(s, "s")
+}
+
+// LogSubject returns the [EntityName] of the subject of an event type, if the subject is named like
+// a log: "flightlog" for FlightLogChanged. Otherwise it returns "". A program announces changes to
+// its state, not to its logs, so the word belongs to the domain.
+func LogSubject(eventType string) string {
+	if !strings.Contains(eventType, "Log") {
+		return ""
+	}
+	words := Words(Unqualified(eventType))
+	if len(words) > 0 && words[len(words)-1] == "event" {
+		words = words[:len(words)-1]
+	}
+	last := len(words) - 1
+	if last < 2 || !strings.HasSuffix(words[last], "ed") || !slices.Contains(words[:last], "log") {
+		return ""
+	}
+	return EntityName(strings.Join(words[:last], "_"))
 }
 
 // FieldMatchesColumn reports whether field appears to be stored in column, judging

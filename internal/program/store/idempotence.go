@@ -238,6 +238,9 @@ func StatementOf(e *ir.Effect) *sqltext.Statement {
 // bookkeepingName finds a name that suggests that e writes a log or metrics table,
 // which is meant to record every attempt.
 func bookkeepingName(e *ir.Effect) heuristic.Match {
+	if e.Auxiliary.IsState {
+		return heuristic.Match{}
+	}
 	return heuristic.AuxiliaryTable.Find(append([]string{e.Table}, e.Hints...)...)
 }
 

@@ -145,7 +145,7 @@ func AnyOverwrite(e *ir.Effect, a FieldResolver) *Overwrite {
 // record. A SQL table that replicates another service's rows is state even if it is
 // named like a cache.
 func auxiliaryData(e *ir.Effect) verdict.Reason {
-	if e.Op == catalog.Index {
+	if e.Auxiliary.IsState || e.Op == catalog.Index {
 		return verdict.Reason{}
 	}
 	if e.Auxiliary.Kind == ir.LabelAnnotated {

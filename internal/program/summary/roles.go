@@ -1,10 +1,12 @@
 package summary
 
 import (
+	"cmp"
 	"slices"
 
 	"github.com/deliverylint/deliverylint/internal/ir"
 	"github.com/deliverylint/deliverylint/internal/know/catalog"
+	"github.com/deliverylint/deliverylint/internal/know/heuristic"
 )
 
 // DeclaredTable returns the settings that give the table of e a role, or the zero Table.
@@ -18,10 +20,13 @@ func (p *Table) DeclaredTable(e *ir.Effect) catalog.Table {
 }
 
 // ApplyRole labels e according to the declared role of its table, which overrides
-// any label that names gave it.
+// any label that names gave it. So does an event type that is named after the table.
 func (p *Table) ApplyRole(e *ir.Effect) {
 	if e.Kind != catalog.Write && e.Kind != catalog.Read {
 		return
+	}
+	if e.Auxiliary.Kind == ir.LabelByName && p.isAnnounced(cmp.Or(e.Table, e.Auxiliary.Match.Name)) {
+		e.Auxiliary = ir.Label{IsState: true}
 	}
 	if slices.ContainsFunc(e.TableNames(), p.prog.Catalog.InboxTable) {
 		e.Auxiliary = ir.Label{Kind: ir.LabelAnnotated, Reason: "inbox.tables"}
@@ -32,4 +37,20 @@ func (p *Table) ApplyRole(e *ir.Effect) {
 	case catalog.RoleState, catalog.RoleCDC:
 		e.Auxiliary = ir.Label{}
 	}
+}
+
+// isAnnounced reports whether a table that is named like a log is the subject of an event type.
+func (p *Table) isAnnounced(table string) bool { return p.logSubjects[heuristic.EntityName(table)] }
+
+// findLogSubjects returns the [heuristic.LogSubject] of the types that functions take.
+func (p *Table) findLogSubjects() map[string]bool {
+	subjects := map[string]bool{}
+	for _, f := range p.prog.Funcs {
+		for _, param := range f.Params {
+			if subject := heuristic.LogSubject(param.Type); subject != "" && !f.Test {
+				subjects[subject] = true
+			}
+		}
+	}
+	return subjects
 }

@@ -27,6 +27,8 @@ type Table struct {
 
 	// jobs holds the words and families, such as "task" and "mail_task", of the job queue tables.
 	jobs map[string]bool
+	// logSubjects holds the entities that are named like a log but have events.
+	logSubjects map[string]bool
 }
 
 // Options configures [Compute].
@@ -63,6 +65,7 @@ func Compute(prog *ir.Program, linker *callgraph.Linker, opts Options) *Table {
 	p.applyAnnotations()
 	p.inferUnresolved()
 	p.inferExternalCalls()
+	p.logSubjects = p.findLogSubjects()
 	p.EachEffect(p.ApplyRole)
 	p.markJobTables()
 	linker.IndexCallers()

@@ -13,8 +13,16 @@ import (
 // This file infers the purpose of a call from the names on its call path. A
 // match can suppress a finding but never makes a site safe.
 
-// AuditLogName finds a name on the call path that suggests a log or audit entry.
+// AuditLogName finds a name on the call path that suggests a log or audit entry. There is
+// none if the word belongs to the domain, as in CreateFlightLog(e FlightLogChanged).
 func AuditLogName(path []paths.Frame) heuristic.Match {
+	isDomainEvent := func(p ir.Param) bool { return heuristic.LogSubject(p.Type) != "" }
+	writesState := func(e *ir.Effect) bool { return e.Auxiliary.IsState }
+	if slices.ContainsFunc(path, func(l paths.Frame) bool {
+		return slices.ContainsFunc(l.Func.Params, isDomainEvent) || l.Node.HasEffect(writesState)
+	}) {
+		return heuristic.Match{}
+	}
 	for _, l := range path {
 		if m := heuristic.LogName.Find(l.Func.Name, l.Node.Text, l.Node.Iface[strings.LastIndexByte(l.Node.Iface, '/')+1:]); m.OK() {
 			return m

@@ -251,3 +251,26 @@ func OnlySkipsTheSameState(_ context.Context, t *asynq.Task) error {
 }
 
 func Sail(id string) { db.Exec(`UPDATE barges SET status = 'sailing' WHERE id = $1`, id) }
+
+// A table that has events of its own holds state, although it is named like a log.
+
+type DiveLogChanged struct{ ID, Status string }
+
+func saveDiveLog(e DiveLogChanged) error {
+	_, err := db.Exec(`UPDATE dive_logs SET status = $2 WHERE id = $1`, e.ID, e.Status) // want unguarded
+	return err
+}
+
+func AnnouncedLog(_ context.Context, t *asynq.Task) error {
+	var e DiveLogChanged
+	if err := json.Unmarshal(t.Payload(), &e); err != nil {
+		return err
+	}
+	return saveDiveLog(e)
+}
+
+func PlainLog(_ context.Context, t *asynq.Task) error {
+	u := decode(t)
+	_, err := db.Exec(`UPDATE sync_logs SET status = $2 WHERE id = $1`, u.ID, u.Status)
+	return err
+}
