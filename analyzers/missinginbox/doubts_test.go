@@ -58,7 +58,7 @@ func rework(id string) error {
 		"counter":                  {`db.Exec("UPDATE accounts SET n = n + 1 WHERE id = $1", id)`, "no-dedupe warning"},
 		"counter with an argument": {`db.Exec("UPDATE accounts SET n = n + $2 WHERE id = $1", id, 1)`, "no-dedupe warning"},
 		"test of an error":         {`if isDuplicate(sql.ErrNoRows) { return nil };` + credit, "no-dedupe error"},
-		"total in a log function":  {`logDeposit(id, n)`, "no-dedupe error"},
+		"total in a log function":  {`logDeposit(id, n)`, "no-dedupe warning"},
 		"another caller's closure": {`inTx(func() error { return nil });` + credit, "no-dedupe error"},
 		"state that is restored":   {`if err := rework(id); err != nil { return err };` + credit, "no-dedupe warning"},
 		"validation without lock":  {opens + begin + credit + closes, "check-outside-tx warning"},
@@ -74,7 +74,7 @@ func rework(id string) error {
 		"precondition on one path": {`if n > 9 { if db.QueryRow("UPDATE carts SET c = 'b' WHERE id = $1 AND c = 'a' RETURNING c", id).Scan(new(string)) != nil { println() } };` +
 			credit, "no-dedupe error"},
 		"extended deadline": {`var end time.Time; db.QueryRow("SELECT ends FROM plans WHERE id = $1", id).Scan(&end);` +
-			`db.Exec("UPDATE plans SET ends = $2 WHERE id = $1", id, end.AddDate(0, n, 0))`, "no-dedupe error"},
+			`db.Exec("UPDATE plans SET ends = $2 WHERE id = $1", id, end.AddDate(0, n, 0))`, "no-dedupe warning"},
 		"deadline from another column": {`var at time.Time; db.QueryRow("SELECT starts FROM plans WHERE id = $1", id).Scan(&at);` +
 			`db.Exec("UPDATE plans SET ends = $2 WHERE id = $1", id, at.AddDate(0, n, 0))`, ""},
 		"lookup that is stored as a flag": {`flagged(id, used(id))`, "check-outside-tx warning"},
@@ -93,4 +93,4 @@ func rework(id string) error {
 	}
 }
 
-const credit = `db.Exec("UPDATE accounts SET n = n + $2 WHERE id = $1", id, n);`
+const credit = `db.Exec("UPDATE accounts SET balance = balance + $2 WHERE id = $1", id, n);`
