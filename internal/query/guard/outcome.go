@@ -357,8 +357,8 @@ func (c lostClaim) judgedByHelper(goal func(block int) bool) reaction {
 	}
 	isData := func(v *ir.Value) bool { return v != nil && v.Kind != ir.ValueConst && !isError(v) }
 	for m := range c.f.Calls() {
-		judges := m.ID > c.n.ID && m.Entry == nil && m.UsesResultOf(c.n) && len(c.cs.tracer.Callees(c.f, m)) > 0
-		getsOutcome := c.by&byError != 0 && takesError(m) || c.by&byValue != 0 && slices.ContainsFunc(m.Args, isData)
+		judges := m.ID > c.n.ID && m.Entry == nil && len(c.cs.tracer.Callees(c.f, m)) > 0
+		getsOutcome := c.by&byError != 0 && takesError(m) || c.by&byValue != 0 && m.UsesResultOf(c.n) && slices.ContainsFunc(m.Args, isData)
 		if judges && getsOutcome && len(c.cs.callAccesses(c.f, m)) == 0 && c.cs.isReadOnly(c.f, m) {
 			helper := c.cs.lostClaim(c.graph, m, byAnyResult)
 			if helper.loops = c.loops; helper.by != 0 && !helper.reaches(goal) {
