@@ -12,7 +12,8 @@
 //	services    the checkouts, those in which it changes a finding first and with a "*"
 //
 // Each module is lowered once, and only the rules run again. So the last columns omit what
-// a heuristic changes in the earlier stages. Two cases that answer at one site mask each other.
+// a heuristic changes in the earlier stages. Two cases that answer at one site mask each other,
+// and a case without which its rule panics counts as changing nothing.
 //
 // The result of each module is saved, so an interrupted run resumes. A module that fails
 // is named and left out. The go command may update go.mod and go.sum in the checkouts.

@@ -66,13 +66,24 @@ func measureRule(ctx context.Context, rule analyzers.Rule, p *engine.Result) res
 		if isHeuristic {
 			forget(p)
 		}
-		findings, _ := findingsWithout(name, rule, p)
-		r[name] = change{Hides: countMissing(findings, baseline), Causes: countMissing(baseline, findings)}
+		r[name] = changeWithout(name, rule, p, baseline)
 		if isHeuristic {
 			forget(p)
 		}
 	}
 	return r
+}
+
+// changeWithout compares the findings of a rule that lacks one case with the baseline. A later
+// case may rely on that one, and panic without it. Then no change is counted.
+func changeWithout(off string, rule analyzers.Rule, p *engine.Result, baseline map[token.Position]bool) change {
+	defer func() {
+		if recover() != nil {
+			forget(p)
+		}
+	}()
+	findings, _ := findingsWithout(off, rule, p)
+	return change{Hides: countMissing(findings, baseline), Causes: countMissing(baseline, findings)}
 }
 
 // forget drops what earlier runs of the rules have computed.

@@ -5,6 +5,8 @@ import (
 	"testing"
 
 	"github.com/deliverylint/deliverylint/analyzers"
+	"github.com/deliverylint/deliverylint/internal/base/verdict"
+	"github.com/deliverylint/deliverylint/internal/check"
 	"github.com/deliverylint/deliverylint/internal/check/enginetest"
 )
 
@@ -55,5 +57,17 @@ func TestTable(t *testing.T) {
 		"p.used\t2\t2\t1\tb* a\n"
 	if got != want {
 		t.Errorf("got\n%s\nwant\n%s", got, want)
+	}
+}
+
+func TestRuleThatNeedsACase(t *testing.T) {
+	needed := func(int) verdict.Reason { return verdict.Relay.Reason() }
+	rule := analyzers.Rule{Run: func(*check.Pass) {
+		if !verdict.FirstCase(0, needed).IsValid() {
+			panic("the case has not answered")
+		}
+	}}
+	if _, ok := measureRule(t.Context(), rule, enginetest.Build(t, "").Result)[verdict.CaseName(needed)]; !ok {
+		t.Error("the case is not recorded")
 	}
 }
