@@ -42,13 +42,26 @@ func (p *Table) ApplyRole(e *ir.Effect) {
 // isAnnounced reports whether a table that is named like a log is the subject of an event type.
 func (p *Table) isAnnounced(table string) bool { return p.logSubjects[heuristic.EntityName(table)] }
 
-// findLogSubjects returns the [heuristic.LogSubject] of the types that functions take.
+// findLogSubjects returns the [heuristic.LogSubject] of the types that functions take or pass on.
 func (p *Table) findLogSubjects() map[string]bool {
 	subjects := map[string]bool{}
+	add := func(typeName string) {
+		if subject := heuristic.LogSubject(typeName); subject != "" {
+			subjects[subject] = true
+		}
+	}
 	for _, f := range p.prog.Funcs {
+		if f.Test {
+			continue
+		}
 		for _, param := range f.Params {
-			if subject := heuristic.LogSubject(param.Type); subject != "" && !f.Test {
-				subjects[subject] = true
+			add(param.Type)
+		}
+		for n := range f.Calls() {
+			for _, arg := range n.Args {
+				if arg != nil {
+					add(arg.Type)
+				}
 			}
 		}
 	}
