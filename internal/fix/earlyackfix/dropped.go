@@ -103,15 +103,19 @@ func endsInError(results *types.Tuple) bool {
 }
 
 // isExcused reports whether a comment at the call or in its check, which may be nil, says that
-// the error does not matter.
+// the error does not matter. Any comment in the check counts, and a later one about retries.
 func isExcused(s *fix.Site, check *fix.Failure) bool {
 	first, last := s.Fset.Position(s.Call.Pos()).Line, s.Fset.Position(s.Call.End()).Line
-	if check != nil {
-		last = s.Fset.Position(check.If.End()).Line
-	}
 	return slices.ContainsFunc(s.Syntax.Comments, func(group *ast.CommentGroup) bool {
-		line := s.Fset.Position(group.End()).Line
-		return first-1 <= line && line <= last && heuristic.IgnoredErrorComment.Matches(group.Text())
+		switch line := s.Fset.Position(group.End()).Line; {
+		case line < first-1, group.Pos() > s.Body().End():
+			return false
+		case line <= last:
+			return heuristic.IgnoredErrorComment.Matches(group.Text()) || heuristic.RetryComment.Matches(group.Text())
+		case check != nil && fix.Encloses(check.If, group):
+			return true
+		}
+		return heuristic.RetryComment.Matches(group.Text())
 	})
 }
 

@@ -230,6 +230,9 @@ func (e failure) branch(cond ast.Expr, block ast.Node, body []ast.Stmt) outcome 
 	switch {
 	case e.excludes(cond) && (e.exits == nil || e.onlyReads || finalReturn(body) != nil):
 		return undecided
+	case types.ExprString(cond) == e.name+" != nil" && e.recordsFailure(block, body):
+		e.exits.recording = append(e.exits.recording, body[0])
+		return stops
 	case e.includes(cond) && e.fails(block, body):
 		return stops
 	case e.includes(cond) && !e.EffectsOf(block).Any(unitEffects) && !e.mayReturnNil(block) && !contains[*ast.BranchStmt](block):
@@ -320,6 +323,34 @@ func (e failure) fails(block ast.Node, list []ast.Stmt) bool {
 		return false // the earlier writes would vanish without an error
 	}
 	e.exits.failed = append(e.exits.failed, failed...)
+	return true
+}
+
+// recordsFailure reports whether an error branch of the region stores or announces the failure,
+// and does the same after a rollback of the unit:
+//
+//	if err := pay(ctx); err != nil {
+//		markFailed(ctx)
+//		return err
+//	}
+func (e failure) recordsFailure(block ast.Node, list []ast.Stmt) bool {
+	switch {
+	case e.exits == nil || len(e.literals) > 0 || !e.exits.leaves(list):
+		return false // only the region can end the unit
+	case !e.EffectsOf(block).Any(fix.WritesStore | fix.Publishes):
+		return false
+	case !e.alone, e.messages > 0:
+		return false // it may rely on earlier work, which the rollback would undo
+	case e.inTx, e.commits(block):
+		return false // it may use the code's own transaction
+	case e.mayReturnNil(block), !e.exits.tellsCaller(list):
+		return false // the caller would not learn that a part of the change is undone
+	}
+	for n := range ast.Preorder(block) {
+		if v := e.variable(n); v != nil && e.isHandleOfRegion(v) {
+			return false
+		}
+	}
 	return true
 }
 

@@ -18,6 +18,8 @@ type exits struct {
 	unit   string
 	// failed holds the statements that handle the error of a statement.
 	failed []ast.Node
+	// recording holds the first statements of the error branches that run after a rollback.
+	recording []ast.Stmt
 }
 
 func (x *exits) walkRegion() {
@@ -77,6 +79,11 @@ func (x *exits) captures(s ast.Stmt, jump token.Token) bool {
 
 // leave walks a list that leaves the region, and ends the unit in it.
 func (x *exits) leave(list []ast.Stmt) {
+	if slices.Contains(x.recording, list[0]) {
+		x.edits(list[0]).InsertBefore(list[0], x.unit+".Rollback()")
+		x.assume("the code at " + x.place(list[0]) + " needs nothing that the failed call has stored, and need not run if the commit fails")
+		return
+	}
 	if x.followsFailedStatement(list) {
 		x.failing = true
 	}

@@ -43,6 +43,13 @@ var IgnoredErrorComment = define(Rule{
 	examples: "Ignored best-effort", counterexamples: "TODO fatal",
 })
 
+// RetryComment recognizes a comment about whether a message is delivered again.
+var RetryComment = define(Rule{
+	ID: "retry-comment", Subject: Text, Label: "a comment about redeliveries",
+	match:    patterns{word("retry* retries resend* redeliver* always")},
+	examples: "retries Redelivery", counterexamples: "retrieve",
+})
+
 // GatewayAckFunc recognizes a function of a gateway's SDK that writes [GatewayAckBody].
 var GatewayAckFunc = define(Rule{
 	ID: "gateway-ack-func", Subject: Function, Label: "a call that confirms a gateway's notification",
