@@ -294,7 +294,8 @@ func regions(write, publish *fix.Site) [][]ast.Stmt {
 	}
 	out := [][]ast.Stmt{list[first : last+1]}
 	for i := first - 1; i >= 0 && !mainEffects(publish.File, list[i]).Any(fix.Publishes); i-- {
-		if mainEffects(publish.File, list[i]).Any(fix.WritesStore) {
+		// The use of a cache counts as a write, but gains nothing from the transaction.
+		if mainEffects(publish.File, list[i]).Any(fix.WritesStore) && publish.UsesDatabase(list[i], fix.WritesStore) {
 			out = append(out, list[i:last+1])
 		}
 	}
