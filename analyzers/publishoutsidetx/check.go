@@ -34,11 +34,9 @@ func exemption(s candidate) verdict.Reason {
 		// The row is not a message.
 		undrainedTable,
 		// The message does not describe this write.
-		unrelatedLaterWrite, logWrite, nonEvent, separateCommands, startupWrite, parallelTasks,
-		// The transaction has ended before the publish.
-		calleeTransaction,
+		unrelatedLaterWrite, logWrite, nonEvent, parallelTasks,
 		// The event is durable in another way.
-		outboxInLoop, storedWithOtherWrite, jobTableWrite, periodicResend,
+		outboxInLoop, periodicResend,
 		// The code appears to accept the loss.
 		optionalMessage,
 		// Other code makes up for it.
@@ -61,8 +59,8 @@ type checker struct {
 	cacheFills memo.Map[*ir.Func, bool]
 
 	// Searches that confirm a safe verdict.
-	reads, writes, inserts, callerTxs, unconfirmedOutboxes, begins *check.Search
-	hasRelay                                                       func(*ir.Effect) bool
+	reads, writes, inserts, callerTxs, unconfirmedOutboxes *check.Search
+	hasRelay                                               func(*ir.Effect) bool
 }
 
 // newChecker walks the program and assesses the candidates.
@@ -74,7 +72,6 @@ func newChecker(pass *check.Pass) *checker {
 	c.inserts = pass.NewSearch(nil, insertsRow)
 	c.callerTxs = pass.NewSearch(c.callerTransaction, nil)
 	c.unconfirmedOutboxes = pass.NewSearch(nil, c.unconfirmedOutbox)
-	c.begins = pass.NewSearch(nil, beginsTransaction)
 	c.forwarders = c.prog.Recovery.Forwarders()
 	c.walker, c.candidates = pass.WalkAll(rule{isSite: c.isSite, fillsCache: c.fillsCache, forwarders: c.forwarders})
 	c.restoreTransactions()

@@ -155,12 +155,14 @@
 //     The state that it selects must match the state written. If either is not
 //     resolved, or the poller publishes to other topics, the site is unknown.
 //   - A stored value sent on a channel that other code refills from the table.
-//   - A publish behind a nil test of a field that only unreachable code sets. The site is unknown.
+//   - A publish behind a nil test of a field that the module's programs never set, or the
+//     fallback for one that they always set. The site is unknown.
 //
 // These are assumed to be intended:
 //
 //   - A write that changes no business state, judging by its name: a log, audit entry,
-//     counter, cache, token or heartbeat.
+//     counter, cache, token or heartbeat. Likewise a helper that stores the result that
+//     it returns, and ignores a failure to do so.
 //   - A message that is named like telemetry, a cache invalidation or a dead letter.
 //   - A notification to a person that is optional or can be requested again.
 //   - A non-persistent message (Redis PUBLISH, core NATS) whose subscribers only
@@ -169,7 +171,7 @@
 //   - Writes by in-process listeners of the event, and writes made before a worker
 //     loop was started.
 //   - For before-write: a write that shares no data with the message, only marks it
-//     as sent, or has an error that is ignored or announced separately.
+//     as sent, or has an error that is ignored.
 //
 // # Limits
 //
@@ -178,7 +180,8 @@
 //
 // Pollers and relays are found only in the same module. A table counts as an outbox if
 // it is declared or named as one, or if a timer loop sends and marks its rows while other
-// code only inserts or deletes them. Fixes need the declaration or the name.
+// code only inserts or deletes them. Fixes need the declaration or the name. If a table has
+// only the name and nothing passes its rows on, an insert outside the transaction is unknown.
 //
 // A write in a goroutine that the function waits for is not paired with a later publish;
 // the site is unknown.

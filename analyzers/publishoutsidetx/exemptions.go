@@ -8,7 +8,6 @@ import (
 	"github.com/deliverylint/deliverylint/internal/base/limit"
 	"github.com/deliverylint/deliverylint/internal/base/verdict"
 	"github.com/deliverylint/deliverylint/internal/ir"
-	"github.com/deliverylint/deliverylint/internal/ir/cfg"
 	"github.com/deliverylint/deliverylint/internal/know/catalog"
 	"github.com/deliverylint/deliverylint/internal/know/heuristic"
 	"github.com/deliverylint/deliverylint/internal/program/summary"
@@ -132,44 +131,6 @@ func nonEvent(s candidate) verdict.Reason {
 	return s.unlessRequired(m.Reason(verdict.TelemetryName))
 }
 
-// separateCommands applies if main makes the two calls, and the one that publishes also writes:
-//
-//	if *serve { runServer() }; if *work { runWorker() }
-//
-// Each likely runs a part of the program with changes and events of its own.
-func separateCommands(s candidate) verdict.Reason {
-	write, publish := s.Other(), s.Site()
-	switch {
-	case s.Func.Name != "main", len(write.Path) < 2, len(publish.Path) < 2:
-	case publish.Node().UsesResultOf(write.Node()):
-	case s.prog.Summary.AnyReaches(s.prog.Calls.Resolve(publish.Node()).Symbols, ir.Writes):
-		return verdict.UnrelatedWrite.With("main runs separate parts of the program")
-	}
-	return verdict.Reason{}
-}
-
-// startupWrite applies if main calls a helper that writes, and then publishes in a loop:
-//
-//	app := initApp(); for m := range poll() { app.handle(m) }
-//
-// The write is likely to set up the database, and each iteration to have a subject of its own.
-func startupWrite(s candidate) verdict.Reason {
-	write, publish := s.Other(), s.Site()
-	isDeep := len(write.Path) > 1 && len(publish.Path) > 1
-	if s.Func.Name == "main" && isDeep && publish.Node().InLoop && !write.Node().InLoop && waitsInLoop(s.Func, publish.Node()) {
-		return verdict.UnrelatedWrite.With("the write runs once, before the main loop")
-	}
-	return verdict.Reason{}
-}
-
-// waitsInLoop reports whether a loop around n receives from a channel.
-func waitsInLoop(f *ir.Func, n *ir.Node) bool {
-	outermost := f.Blocks[f.BlockOf(n)].Loops[0]
-	return f.Any(func(m *ir.Node) bool {
-		return m.ReceivesFromChannel() && cfg.InLoop(f, f.BlockOf(m), outermost)
-	})
-}
-
 // parallelTasks applies if the two calls start goroutines of one group, and the one that
 // publishes also writes:
 //
@@ -183,44 +144,6 @@ func parallelTasks(s candidate) verdict.Reason {
 	}
 	if slices.ContainsFunc(s.pass.Callees(publish), func(f *ir.Func) bool { return s.prog.Summary.Reach(f.Symbol).Has(ir.Writes) }) {
 		return verdict.UnrelatedWrite.With("the calls run concurrently")
-	}
-	return verdict.Reason{}
-}
-
-// calleeTransaction applies if a transaction seems to outlast the call that began it, although
-// its function neither has a transaction nor ends one:
-//
-//	store(order); publish(order) // store runs its statements through a helper that begins and commits
-//
-// The walk has likely lost sight of the commit. If the write is committed, that is another candidate.
-func calleeTransaction(s candidate) verdict.Reason {
-	write := s.Other().Node()
-	if s.Category != insideTx || s.AtFirst || s.Func.Parent != "" || mayHoldTransaction(s.checker, s.Func) {
-		return verdict.Reason{}
-	}
-	if slices.ContainsFunc(s.pass.Callees(write), func(f *ir.Func) bool { return s.begins.Within(f).IsValid() }) {
-		return verdict.UnrelatedWrite.With(write.Text + " has transactions of its own")
-	}
-	return verdict.Reason{}
-}
-
-// mayHoldTransaction reports whether f passes a transaction to a call, or has a call that begins
-// or ends one and does no writes.
-func mayHoldTransaction(c *checker, f *ir.Func) bool {
-	isTx := func(v *ir.Value) bool { return v != nil && (v.Class == catalog.Tx || v.Class == catalog.Either) }
-	for n := range f.Calls() {
-		onlyTransacts := summary.CallReaches(c.prog.Summary, n, ir.Transacts) && !summary.CallReaches(c.prog.Summary, n, ir.Writes) &&
-			!summary.CallReaches(c.prog.Summary, n, ir.Reads)
-		if onlyTransacts || slices.ContainsFunc(n.Args, isTx) {
-			return true
-		}
-	}
-	return false
-}
-
-func beginsTransaction(at paths.Frame) verdict.Reason {
-	if at.Node.HasEffect(func(e *ir.Effect) bool { return e.Kind == catalog.Begin }) {
-		return verdict.CallerTransaction.Reason()
 	}
 	return verdict.Reason{}
 }
@@ -249,28 +172,6 @@ func outboxInLoop(s candidate) verdict.Reason {
 	return verdict.Reason{}
 }
 
-// storedWithOtherWrite applies if the callee that stores the event or job also writes:
-//
-//	touch(user); placeOrder(o) // placeOrder stores the order and its event
-//
-// The event likely describes that write, and their pair is judged in the callee.
-func storedWithOtherWrite(s candidate) verdict.Reason {
-	if s.Category != outsideTx && !isJob(s.Candidate) {
-		return verdict.Reason{}
-	}
-	site, from := s.Site(), s.Depth()+1
-	if f := s.ReportedFrame().Func; f.Parent != "" && !slices.ContainsFunc(s.Other().Path, func(at paths.Frame) bool { return at.Func == f }) {
-		from-- // a literal that a transaction runs
-	}
-	enqueues := site.Effect != nil && site.Effect.Broker != ""
-	for at, write := range s.siblingWrites(site.Path[from:]) {
-		if !enqueues || write.ID < at.Node.ID { // a job does not describe a later write
-			return verdict.UnrelatedWrite.With("the event is stored together with another write")
-		}
-	}
-	return verdict.Reason{}
-}
-
 // calleesOf returns the calls of w below the reported one.
 func calleesOf(w paths.Witness) []paths.Frame { return w.Path[w.Depth()+1:] }
 
@@ -285,18 +186,6 @@ func (c *checker) siblingWrites(path []paths.Frame) iter.Seq2[paths.Frame, *ir.N
 			}
 		}
 	}
-}
-
-// jobTableWrite applies if the write before a job is enqueued is to the job queue itself:
-//
-//	cancelJobs(order); enqueue(order)
-//
-// It is likely bookkeeping rather than the change that the job is for.
-func jobTableWrite(s candidate) verdict.Reason {
-	if e := s.Other().Effect; isJob(s.Candidate) && e != nil && s.prog.Summary.IsJobTable(e.Table) {
-		return verdict.UnrelatedWrite.With("the write is to the job queue " + e.Table)
-	}
-	return verdict.Reason{}
 }
 
 // periodicResend applies if a timer runs a function that reads, publishes and then writes:

@@ -81,8 +81,6 @@ func TestExemptions(t *testing.T) {
 		sendMark = `if send(id) == nil { db.Exec("UPDATE orders SET state = 'sent', sent_at = now() WHERE id = $1", id) }`
 		outbox   = "outbox: {tables: [events_out]}"
 		store    = `tx.Exec("INSERT INTO events_out (body) VALUES ($1)", id)`
-		addJob   = `func enqueue(id string) error { _, err := db.Exec("INSERT INTO jobs (body) VALUES ($1)", id); return err }
-			func Work() { var id string; db.QueryRow("SELECT id FROM jobs WHERE state = 'pending' FOR UPDATE SKIP LOCKED").Scan(&id); db.Exec("DELETE FROM jobs WHERE id = $1", id) }`
 	)
 	pay := do("save(id)", "send(id)")
 	named := func(name string) string {
@@ -102,27 +100,16 @@ func TestExemptions(t *testing.T) {
 		{own + "nonEvent", "<<~topics: {paid: {delivery: required, reason: r}}>>", named("PublishMetrics")},
 		{own + "outboxInLoop", outbox, do("place(id)", "send(id)") + `func place(id string) error {
 			tx, _ := db.Begin(); tx.Exec("DELETE FROM carts WHERE id = $1", id); <<for range id~if id != "">> { ` + store + ` }; return tx.Commit() }`},
-		{own + "storedWithOtherWrite", outbox, do("save(id)", "place(id)") + `func place(id string) error {
-			tx, _ := db.Begin(); <<if id != "" { tx.Exec("DELETE FROM carts WHERE id = $1", id) }~>>; ` + store + `; return tx.Commit() }`},
-		{own + "jobTableWrite", "", do(exec("UPDATE <<jobs~orders>> SET body = $1 WHERE id = $1"), "enqueue(id)") + addJob},
 		{own + "periodicResend", "", do(`db.QueryRow("SELECT id FROM parcels").Scan(&other)`, "send(id)", "ship(id)") + `func Loop(id string) { for range <<time.Tick(1)~id>> { Do(id, id) } }`},
 
-		{own + "concurrentWrite", "", `func Do(id string) error { send(id); <<go~_, err :=>> db.Exec("UPDATE parcels SET owner = $1 WHERE id = $1", id); return <<nil~err>> }`},
-		{own + "writeOfNextIteration", "", `func step(id string) error { <<if id == "" { return send(id) }~send(id)>>; return ship(id) }
-			func Do(id string) { <<if id == "a" { goto test }; again: step(id); test: if id == "b" { goto again }~step(id)>> }`},
 		{own + "storesReceipt", "", `func Do(id string) error { job, _ := Enqueue(id); println(job); return ship(<<job~id>>) }`},
 		{own + "calleeWroteFirst", "", do("reserve(id)", "ship(id)") + `func reserve(id string) error { <<if id == "" { save(id) }~>>; return send(id) }`},
 		{own + "cleanup", "", do("<<send~sendDeleted>>(id)", exec("DELETE FROM carts WHERE id = $1")) + `func sendDeleted(id string) error { return send(id) }`},
 		{own + "noSharedData", "", do("send(id)", "ship(<<other~id>>)")},
-		{own + "recordOfPublish", "", do("send(id)", exec("INSERT INTO parcels (id) VALUES ($1)<< ON CONFLICT DO NOTHING~>>"))},
 		{own + "uncheckedWrite", "", `func Do(id string) error { send(id); <<_ = ship(id); return nil~return ship(id)>> }`},
 		{own + "insertOfOtherValue", "", `func run(id string) string { return id + "!" }
 			func add(id string) error { _, err := db.Exec("INSERT INTO runs (id) VALUES ($1)", id); return err }` + do("send(id)", "add(<<run(id)~id>>)")},
-		{own + "failureAnnounced", "", `func Do(id string) error { send(id); if err := ship(id); err != nil { <<send("failed")~>>; return err }; return nil }`},
 
-		{own + "outboxForDisplay", outbox, do("save(id)", exec("INSERT INTO events_out (body) VALUES ($1)")) + `
-			func Show(out chan string) { Watch("scores", func(body string) { out <- body }) }
-			func Tell(id string) error { return <<Live("scores", id)~send(id)>> }`},
 		{own + "displayOnly", "", do("save(id)", `Live("scores", id)`) + `func Show(out chan string) { Watch("scores", func(body string) { out <- body; <<~ship(body)>> }) }`},
 		{own + "fireAndForget", "", `func tell(id string) error { return Live("scores", id) }
 			func Do(id string) <<~error>> { save(id); <<~return>> tell(id) }`},
@@ -133,7 +120,6 @@ func TestExemptions(t *testing.T) {
 			func Do(id string) <<~error>> { save(id); go detached(id); return <<~nil>> }`},
 		{own + "uncheckedNotification", "", `func SendSlackNotification(id string) error { return send(id) }
 			func Do(id string) error { save(id); <<_ = SendSlackNotification(id); return nil~return SendSlackNotification(id)>> }`},
-		{own + "resendableMail", "", named("sendVerificationEmail") + `func <<Resend~Preview>>(id string) error { return sendVerificationEmail(id) }`},
 		{own + "requestedMail", "", named("<<SendResetLink~SendReceipt>>")},
 
 		{own + "writtenByPoller", "", `func Do() error { Poll(""); return send("done") }` + poller("state = 'late'", `<<send(id); ~>>db.Exec("UPDATE orders SET state = 'sent' WHERE id = $1", id)`)},
@@ -153,20 +139,9 @@ func TestExemptions(t *testing.T) {
 		{own + "refilledChannel", "", `var queue = make(chan string)
 			func Forward() { for id := range queue { send(id) } }
 			func Do(id string) { if save(id) == nil { queue <- id } }` + poller("state = '<<paid~late>>'", "queue <- id")},
-		{own + "separateCommands", "", `func serve(id string) error { return save(id) }
-			func work(id string) error { <<if id == "" { return ship(id) }~>>; return send(id) }
-			func main() { if serve("a") == nil { work("b") } }`},
-		{own + "startupWrite", "", `func setUp() error { return save("") }
-			var ids chan string
-			func main() { if setUp() == nil { for id := range <<ids~map[string]int{}>> { send(id) } } }`},
 		{own + "parallelTasks", "", `func relay(id string) error { <<if id == "" { return ship(id) }~>>; return send(id) }
 			func Do(id string) { var g errgroup.Group; g.Go(func() error { return save(id) }); g.Go(func() error { return relay(id) }) }`},
 		{own + "logWrite", "", do("<<reportProgress~saveLessonProgress>>(id)", "send(id)") + "func <<reportProgress~saveLessonProgress>>(id string) error { return save(id) }"},
-		{own + "calleeTransaction", "", `type unit struct{ tx *sql.Tx }
-			var current = new(unit)
-			var finish func(*unit)
-			func store(id string) error { current.tx, _ = db.Begin(); _, err := current.tx.Exec("DELETE FROM carts WHERE id = $1", id); finish(current); return err }
-			func commit() error { return current.tx.Commit() }` + do("store(id)", "send(id)", "<<ship(id)~commit()>>")},
 		{own + "redelivered", "", consume("save", "<<m.Nack(false, true); continue~println()>>")},
 		{own + "deadLettered", "", consume("<<save~add>>", "m.Nack(false, false); continue") +
 			`func add(id string) error { _, err := db.Exec("INSERT INTO orders (id) VALUES ($1)", id); return err }`},

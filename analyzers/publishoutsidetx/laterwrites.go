@@ -2,7 +2,6 @@ package publishoutsidetx
 
 import (
 	"github.com/deliverylint/deliverylint/internal/base/verdict"
-	"github.com/deliverylint/deliverylint/internal/ir/classify"
 	"github.com/deliverylint/deliverylint/internal/know/catalog"
 	"github.com/deliverylint/deliverylint/internal/know/heuristic"
 	"github.com/deliverylint/deliverylint/internal/query/paths"
@@ -16,9 +15,7 @@ func unrelatedLaterWrite(s candidate) verdict.Reason {
 	if s.Category != beforeWrite {
 		return verdict.Reason{}
 	}
-	return verdict.FirstCase(s,
-		concurrentWrite, writeOfNextIteration, storesReceipt, calleeWroteFirst, cleanup, noSharedData,
-		recordOfPublish, uncheckedWrite, insertOfOtherValue, failureAnnounced)
+	return verdict.FirstCase(s, storesReceipt, calleeWroteFirst, cleanup, noSharedData, uncheckedWrite, insertOfOtherValue)
 }
 
 // unrelatedIf returns the reason of this file if cond holds.
@@ -27,21 +24,6 @@ func (s candidate) unrelatedIf(cond bool) verdict.Reason {
 		return verdict.UnrelatedWrite.With(s.Second.Node().Text)
 	}
 	return verdict.Reason{}
-}
-
-// concurrentWrite applies if either call runs in a goroutine, so that they have no order:
-//
-//	go publish(o); save(o)
-func concurrentWrite(s candidate) verdict.Reason {
-	return s.unrelatedIf(s.First.Async() || s.Second.Async())
-}
-
-// writeOfNextIteration applies if one call makes both, so that they belong to different runs.
-// That happens in a cycle that is not a natural loop:
-//
-//	if x { goto test }; again: publishOrSave(o); test: if y { goto again }
-func writeOfNextIteration(s candidate) verdict.Reason {
-	return s.unrelatedIf(s.First.Node() == s.Second.Node())
 }
 
 // storesReceipt applies if the write stores what the client library returned:
@@ -85,13 +67,6 @@ func noSharedData(s candidate) verdict.Reason {
 	return s.unrelatedIf(known && !publish.SharesOrigin(write) && !removesRows(s.Second))
 }
 
-// recordOfPublish applies if the write ignores duplicates, as a list of sent messages does:
-//
-//	publish(o); db.Exec("INSERT INTO sent ... ON CONFLICT DO NOTHING", o.ID)
-func recordOfPublish(s candidate) verdict.Reason {
-	return s.unrelatedIf(classify.IgnoresDuplicates(s.Second.Effect))
-}
-
 // uncheckedWrite applies if the function succeeds whether or not the write does:
 //
 //	publish(o); _ = touch(o)
@@ -111,11 +86,4 @@ func uncheckedWrite(s candidate) verdict.Reason {
 //	publish(o); insert(newRun(o))
 func insertOfOtherValue(s candidate) verdict.Reason {
 	return s.unrelatedIf(s.Second.Effect.Op == catalog.Insert && !s.First.Node().UsesArgOf(s.Second.Node()))
-}
-
-// failureAnnounced applies if a failure of the write has a message of its own:
-//
-//	publish(started); if err := save(o); err != nil { publish(failed); return err }
-func failureAnnounced(s candidate) verdict.Reason {
-	return s.unrelatedIf(s.walker.MayFailWith(s.Func.Symbol, writeFailed|failureReported))
 }

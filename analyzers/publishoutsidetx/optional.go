@@ -1,8 +1,6 @@
 package publishoutsidetx
 
 import (
-	"slices"
-
 	"github.com/deliverylint/deliverylint/internal/base/verdict"
 	"github.com/deliverylint/deliverylint/internal/ir"
 	"github.com/deliverylint/deliverylint/internal/ir/classify"
@@ -15,26 +13,15 @@ import (
 // This file holds the exemptions for messages whose loss the code appears to accept. Each
 // is only likely, and the setting "delivery: required" overrides it.
 
-const onlyDisplayed = "its subscribers only display it"
-
 func optionalMessage(s candidate) verdict.Reason {
 	if s.Category == outsideTx {
-		return s.unlessRequired(verdict.FirstCase(s, outboxForDisplay))
+		return verdict.Reason{}
 	}
 	why := verdict.FirstCase(s, displayOnly, fireAndForget)
 	if !why.IsValid() && mayLoseMessage(s.Candidate) {
-		why = verdict.FirstCase(s, uncheckedNotification, resendableMail, requestedMail)
+		why = verdict.FirstCase(s, uncheckedNotification, requestedMail)
 	}
 	return s.unlessRequired(why)
-}
-
-// outboxForDisplay applies to an outbox row in a module all of whose messages are
-// non-persistent and only displayed, such as live updates over Redis PUBLISH.
-func outboxForDisplay(s candidate) verdict.Reason {
-	if s.prog.Recovery.PublishesOnlyForDisplay() {
-		return verdict.BestEffort.With(onlyDisplayed)
-	}
-	return verdict.Reason{}
 }
 
 // displayOnly applies if the message is non-persistent, and its subscribers in the module
@@ -44,7 +31,7 @@ func outboxForDisplay(s candidate) verdict.Reason {
 func displayOnly(s candidate) verdict.Reason {
 	site := s.Site()
 	if e := site.Effect; e != nil && recovery.IsNonPersistent(e) && s.prog.Recovery.IsDisplayOnly(e.Broker, s.topics(site.Path)...) {
-		return verdict.BestEffort.With(onlyDisplayed)
+		return verdict.BestEffort.With("its subscribers only display it")
 	}
 	return verdict.Reason{}
 }
@@ -82,21 +69,6 @@ func uncheckedNotification(s candidate) verdict.Reason {
 	site := s.Site()
 	m := guard.NotificationName(site)
 	if m.OK() && (site.Dropped || guard.CannotReportError(site) || s.walker.MaySucceedWith(s.Func.Symbol, publishFailed, 0, false)) {
-		return m.Reason(verdict.NotificationName)
-	}
-	return verdict.Reason{}
-}
-
-// resendableMail applies if the message is named like a verification or invitation, and a
-// function named for resending shares its publisher:
-//
-//	save(user); sendVerificationEmail(user) // also called by ResendEmail
-func resendableMail(s candidate) verdict.Reason {
-	resends := func(symbol string) bool {
-		return heuristic.RequestedMail.Find(s.prog.IR.Funcs[symbol].Name).Word == "resend"
-	}
-	isShared := func(at paths.Frame) bool { return slices.ContainsFunc(s.prog.Calls.Callers(at.Func.Symbol), resends) }
-	if m := heuristic.AccountMail.Find(s.publishNames()...); m.OK() && slices.ContainsFunc(s.Site().Path[1:], isShared) {
 		return m.Reason(verdict.NotificationName)
 	}
 	return verdict.Reason{}

@@ -5,7 +5,6 @@ import (
 
 	"github.com/deliverylint/deliverylint/internal/base/verdict"
 	"github.com/deliverylint/deliverylint/internal/program/store"
-	"github.com/deliverylint/deliverylint/internal/program/summary"
 	"github.com/deliverylint/deliverylint/internal/query/paths"
 )
 
@@ -255,10 +254,4 @@ func recordPublish(p *paths.Path) {
 // own function rather than a caller's write.
 func followsExternalCall(category string, local paths.Bits) bool {
 	return (category == dualWrite || category == afterCommit) && local&calledExternal != 0 && local&(wrote|committed) == 0
-}
-
-// isJob reports whether the site of s inserts into a job table.
-func isJob(s *paths.Candidate) bool {
-	e := s.Site().Effect
-	return e != nil && e.Broker == summary.JobTableBroker
 }

@@ -23,8 +23,6 @@ const (
 	// reverse.
 	publishFailed
 	writeFailed
-	// failureReported means that a message was published about a failed write.
-	failureReported
 	// acked means that the message was acknowledged.
 	acked
 	// ackedAfterFailure means that it was acknowledged despite such a failure.
@@ -39,13 +37,12 @@ const (
 
 var redelivery = concern{
 	may:  inserted | triedInsert | failed | acked | ackedAfterFailure | republishFailed,
-	must: failureReported | republished,
+	must: republished,
 	names: map[paths.Bits]string{
 		inserted:          "an insert that a redelivery would repeat",
 		triedInsert:       "an insert that skips duplicates",
 		publishFailed:     "a publish that failed",
 		writeFailed:       "a write that failed",
-		failureReported:   "a message about a failed write",
 		acked:             "an ack",
 		ackedAfterFailure: "an ack after a failure",
 		republished:       "a republished delivery",
@@ -60,12 +57,7 @@ func trackRedelivery(p *paths.Path, ev paths.Event, role role) {
 		startDelivery(p, ev)
 	case stateChange, possibleMark, lockedRowMark, outboxMark, rowClaim, auxiliaryWrite, callerWrite:
 		recordInsert(p, ev, role)
-	case directPublish:
-		if p.OnErrorPath() && p.Local&writeFailed != 0 {
-			p.Set(failureReported)
-		}
-		recordCopy(p, ev)
-	case wakeUp, relayedPublish:
+	case directPublish, wakeUp, relayedPublish:
 		recordCopy(p, ev)
 	case failedWrite, otherFailure:
 		recordFailure(p, ev)
@@ -138,12 +130,4 @@ func recordAck(p *paths.Path) {
 		p.Set(ackedAfterFailure)
 	}
 	p.Set(acked)
-}
-
-// errorReported records that a message on an error path reports a failed write.
-func errorReported(local paths.Bits) paths.Bits {
-	if local&writeFailed != 0 {
-		return failureReported
-	}
-	return 0
 }

@@ -49,7 +49,6 @@ func (r rule) Options() paths.Options {
 		HookTx:        txWrote,
 		Private:       r.privateBits,
 		ErrorReport:   published | txPublished | announced, // a failure message announces no write
-		ErrorReported: errorReported,
 		Absorb:        followsExternalCall,
 		IsSite:        r.isSite,
 		AtCaller:      true,

@@ -118,10 +118,3 @@ var RemoteCommand = define(Rule{
 	examples:        "(*example.com/chat.BotAPI).Send (*example.com/blob.Client).PutObject",
 	counterexamples: "(*example.com/blob.Client).GetObject (*example.com/tree.Map).Insert",
 })
-
-// AccountMail recognizes a verification or invitation that is sent to a user.
-var AccountMail = define(Rule{
-	ID: "account-mail", Subject: Function, Label: "a verification or invitation",
-	match:    patterns{word("verif* confirm* activat* invit*").and(word("mail* email* sms code link"))},
-	examples: "sendVerificationEmail SendInviteLink", counterexamples: "ConfirmOrder SendDeactivationMail",
-})

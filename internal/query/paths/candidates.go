@@ -163,15 +163,6 @@ func (w *Walker) MaySucceedWith(symbol string, all, none Bits, plain bool) bool 
 	return false
 }
 
-// MayFailWith reports whether the root function symbol may return an error with
-// every bit of all set. Any return counts if it has no error result.
-func (w *Walker) MayFailWith(symbol string, all Bits) bool {
-	f := w.Prog.IR.Funcs[symbol]
-	return slices.ContainsFunc(w.roots[symbol], func(e ending) bool {
-		return e.local&all == all && (e.err == ir.Yes || f != nil && f.ErrResult < 0)
-	})
-}
-
 // MayReturnWith reports whether the root function symbol may return with any of the
 // given bits set.
 func (w *Walker) MayReturnWith(symbol string, bits Bits) bool {

@@ -69,10 +69,8 @@ type Options struct {
 	// bits set on one path of f, and always reports whether every successful
 	// path sets a LatestWitness bit.
 	Private func(f *ir.Func, local Bits, always bool) Bits
-	// ErrorReport bits are private to a callee that runs on an error path. If it
-	// sets one, the caller gets ErrorReported(caller's bits) instead.
-	ErrorReport   Bits
-	ErrorReported func(local Bits) Bits
+	// ErrorReport bits are private to a callee that runs on an error path.
+	ErrorReport Bits
 	// Absorb reports whether a function with the given bits accounts for a
 	// pending pair, which is then not passed on to its callers.
 	Absorb func(category string, local Bits) bool

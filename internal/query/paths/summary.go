@@ -328,9 +328,6 @@ func (w *Walker) applyExit(act *activation, s *State, n *ir.Node, t target, r *f
 	}
 	out.dropStaleWitnesses(w.opts.AllWitnesses)
 	out.Local |= e.state.Local &^ kept
-	if w.opts.ErrorReported != nil && s.onErrorPath() && e.state.Local&w.opts.ErrorReport != 0 {
-		out.Local |= w.opts.ErrorReported(s.Local)
-	}
 	if e.state.Local&^kept&w.opts.Durable != 0 {
 		out.failed = false
 	}

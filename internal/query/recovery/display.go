@@ -82,21 +82,6 @@ func (p *Index) isDisplayed(broker string, topic topicPattern) bool {
 	return shown || maybeShown && !othersKept
 }
 
-// PublishesOnlyForDisplay reports whether the module publishes, and every publish
-// is non-persistent and display-only.
-func (p *Index) PublishesOnlyForDisplay() bool { return p.displayOnly() }
-
-func (p *Index) findDisplayOnly() bool {
-	found, other := false, false
-	p.prog.Summary.EachEffect(func(e *ir.Effect) {
-		if e.Kind == catalog.Publish {
-			found = true
-			other = other || !IsNonPersistent(e) || !p.IsDisplayOnly(e.Broker)
-		}
-	})
-	return found && !other
-}
-
 // IsNonPersistent reports whether the broker discards the message when no
 // subscriber is connected, as core NATS does.
 func IsNonPersistent(e *ir.Effect) bool {

@@ -29,9 +29,8 @@ type Index struct {
 	// rows as a handler would.
 	swept map[string][]Query
 	// streams reports whether the module uses NATS streams, which retain messages.
-	streams     func() bool
-	displayOnly func() bool
-	pruners     func() possiblePruners
+	streams func() bool
+	pruners func() possiblePruners
 
 	producers     func() *producer.Index
 	brokerOptions func() map[string][]brokerOption // by broker
@@ -51,7 +50,6 @@ func Find(prog *model.Program) *Index {
 	p.brokerOptions = sync.OnceValue(p.findBrokerOptions)
 	p.subscriptions = sync.OnceValue(prog.Handlers.Subscriptions)
 	p.producers = sync.OnceValue(func() *producer.Index { return producer.Find(prog) })
-	p.displayOnly = sync.OnceValue(p.findDisplayOnly)
 	p.pruners = sync.OnceValue(p.findPruners)
 	p.findSweepers()
 	return p

@@ -43,36 +43,9 @@ func (d *Depot) Seen(ctx context.Context, s Scan) error {
 	return d.add(ctx, &Parcel{ID: s.Code, Weight: s.Weight})
 }
 
-// Count publishes once for each code: what it inserts is why the next call stops.
-func (d *Depot) Count(ctx context.Context, s Scan) error {
-	var n int
-	if err := d.db.QueryRow(ctx, `SELECT count(*) FROM counted WHERE code = $1`, s.Code).Scan(&n); err != nil || n > 0 {
-		return err
-	}
-	if err := d.tell(ctx, s); err != nil {
-		return err
-	}
-	_, err := d.db.Exec(ctx, `INSERT INTO counted (code) VALUES ($1) ON CONFLICT DO NOTHING`, s.Code)
-	return err
-}
-
 func (d *Depot) move(ctx context.Context, p *Parcel, to string) error {
 	_, err := d.db.Exec(ctx, `UPDATE parcels SET belt = $2 WHERE id = $1`, p.ID, to)
 	return err
-}
-
-// Move says that it begins, and if it comes to nothing says that too.
-func (d *Depot) Move(ctx context.Context, p *Parcel, to string) error {
-	if err := d.tell(ctx, map[string]string{"move-started": p.ID}); err != nil {
-		return err
-	}
-	if err := d.move(ctx, p, to); err != nil {
-		if err := d.tell(ctx, map[string]string{"move-failed": p.ID}); err != nil {
-			slog.ErrorContext(ctx, "tell", "err", err)
-		}
-		return err
-	}
-	return nil
 }
 
 // Shift says nothing of the failure.

@@ -35,15 +35,7 @@ func (d *Doors) ForgotPassword(ctx context.Context, who, key string) error {
 	return d.mail("reset", who)
 }
 
-// Register sends a link that ResendConfirmation sends again.
-func (d *Doors) Register(ctx context.Context, who, key string) error {
-	if _, err := d.db.ExecContext(ctx, "INSERT INTO doors (owner, key) VALUES ($1, $2)", who, key); err != nil {
-		return err
-	}
-	return d.sendConfirmationMail(who)
-}
-
-// ResendConfirmation is for who has lost it.
+// ResendConfirmation can be called again by a user who has lost the link.
 func (d *Doors) ResendConfirmation(ctx context.Context, who, key string) error {
 	if err := d.store(ctx, who, key); err != nil {
 		return err

@@ -120,15 +120,6 @@ func (w *Walls) Paint(ctx context.Context, id string) (uuid.UUID, error) {
 	return w.jobs.Add(ctx, "paint", x)
 }
 
-// Again clears the queue before it asks anew.
-func (j *Jobs) Again(ctx context.Context, kind string, v any) error {
-	if _, err := j.pool.Exec(ctx, "DELETE FROM jobs WHERE kind = $1", kind); err != nil {
-		return err
-	}
-	_, err := j.Add(ctx, kind, v)
-	return err
-}
-
 // Client runs what others write.
 type Client struct{ pool *pgxpool.Pool }
 

@@ -82,20 +82,6 @@ func (c *Crates) Both(ctx context.Context, id string) error {
 	return c.storeTwo(ctx, id, "sealed")
 }
 
-// Number takes a number first, and stores the row in front of its change.
-func (c *Crates) Number(ctx context.Context, id string) error {
-	if _, err := c.db.ExecContext(ctx, "UPDATE numbers SET next = next + 1"); err != nil {
-		return err
-	}
-	return c.inTx(ctx, func(tx *sql.Tx) error {
-		if _, err := tx.ExecContext(ctx, addEvent, id, "numbered", "{}"); err != nil {
-			return err
-		}
-		_, err := tx.ExecContext(ctx, setState, id, "numbered")
-		return err
-	})
-}
-
 func (c *Crates) inTx(ctx context.Context, fn func(tx *sql.Tx) error) error {
 	tx, err := c.db.BeginTx(ctx, nil)
 	if err != nil {
