@@ -50,9 +50,9 @@ func TestSafeNeedsEvidence(t *testing.T) {
 		{"publishoutsidetx", "duplicate is announced", exec("db", ship) + count + `if k == 0 { return ` + publish + ` }; ` + send, "", verdict.Safe},
 
 		{"missinginbox", "claim", begin + exec("tx", insert) + skip + take, "", verdict.Safe},
-		{"missinginbox", "logged claim", begin + exec("tx", insert) + log + take, "", verdict.Unknown},
+		{"missinginbox", "logged claim", begin + exec("tx", insert) + log + take, "", verdict.Unsafe},
 		{"missinginbox", "claim on one branch", begin + `if n > 5 { ` + exec("tx", insert) + skip + `}; ` + take, "", verdict.Unknown},
-		{"missinginbox", "claim of the time", begin + `res, err := tx.Exec(` + insert + `, time.Now())` + skip + take, "", verdict.Unknown},
+		{"missinginbox", "claim of the time", begin + `res, err := tx.Exec(` + insert + `, time.Now())` + skip + take, "", verdict.Unsafe},
 		{"missinginbox", "newer version", update(`n = n + 1, version = $1 WHERE version < $1`), "", verdict.Safe},
 		{"missinginbox", "equal version", update(`n = n + 1, version = $1 WHERE version <= $1`), "", verdict.Unsafe},
 		{"missinginbox", "state is left", update(`n = n + $1, state = 'paid' WHERE state = 'open'`), "", verdict.Safe},
