@@ -28,6 +28,8 @@ type label struct {
 	AltRules  []labelRule `json:"alt_rules"`
 	AlsoRules []labelRule `json:"also_rules"`
 	DupOf     string      `json:"dup_of"`
+	// Clear reports whether two independent labellings have the bug, one with high confidence.
+	Clear bool
 }
 
 // isBug is written as "bug" or "ok".

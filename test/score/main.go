@@ -37,14 +37,15 @@ func main() {
 func run(args []string, w io.Writer) error {
 	flags := flag.NewFlagSet("score", flag.ExitOnError)
 	var (
-		spec   = flags.String("build", ".", "the `build` to score: "+build.Forms)
-		labels = flags.String("labels", "test/corpus/labels", "`folder` of sites.jsonl and sites.scopes.jsonl")
-		extra  = flags.String("extra", "", "`file` of additional sites")
-		repos  = flags.String("repos", "", "`folder` of checkouts named owner+name; not needed for saved results")
-		only   = flags.String("only", "", "score only the repositories whose name contains `text`")
-		sample = flags.String("sample", "", "score only the scopes of the sample with this `name`")
-		list   = flags.Bool("list", false, "print each wrong or unlabelled finding and each missed bug")
-		save   = flags.String("save", "", "save the results in `folder` (default below bin/builds)")
+		spec      = flags.String("build", ".", "the `build` to score: "+build.Forms)
+		labels    = flags.String("labels", "test/corpus/labels", "`folder` of sites.jsonl and sites.scopes.jsonl")
+		extra     = flags.String("extra", "", "`file` of additional sites")
+		repos     = flags.String("repos", "", "`folder` of checkouts named owner+name; not needed for saved results")
+		only      = flags.String("only", "", "score only the repositories whose name contains `text`")
+		sample    = flags.String("sample", "", "score only the scopes of the sample with this `name`")
+		onlyClear = flags.Bool("clear", false, "score only the bugs that two labellings agree on")
+		list      = flags.Bool("list", false, "print each wrong or unlabelled finding and each missed bug")
+		save      = flags.String("save", "", "save the results in `folder` (default below bin/builds)")
 	)
 	if err := flags.Parse(args); err != nil {
 		return err
@@ -87,6 +88,9 @@ func run(args []string, w io.Writer) error {
 		inScope := func(e build.Note) bool { return e.File == "" || m.contains(m.rooted(e.Position).File) }
 		if i := slices.IndexFunc(r.Errors, inScope); i >= 0 {
 			fmt.Fprintf(w, "%s: scored despite load errors: %s: %.120q\n", target.Name(), r.Errors[i].Position, r.Errors[i].Message)
+		}
+		if *onlyClear {
+			m.labels = slices.DeleteFunc(m.labels, func(l label) bool { return bool(l.Bug) && !l.Clear })
 		}
 		s.add(m, r)
 	}
