@@ -5,6 +5,8 @@ import (
 	"context"
 	"database/sql"
 	"encoding/json"
+	"net/http"
+	"net/http/httptest"
 	"os/exec"
 	"path/filepath"
 	"slices"
@@ -20,19 +22,21 @@ import (
 	"github.com/deliverylint/deliverylint/test/servers"
 )
 
-// shopOutcome lists the flows that failed, the rows and the messages of one run.
-type shopOutcome struct{ failed, rows, messages string }
+// shopOutcome lists the flows that failed, the rows, the messages and the calls to a peer of one run.
+type shopOutcome struct{ failed, rows, messages, calls string }
 
 // TestCallSiteFixes runs a service before and after it is wired and fixed. Both must have
 // the same outcome, and the fixed one must store no change whose message it cannot store.
 func TestCallSiteFixes(t *testing.T) {
 	normal := shopOutcome{
-		rows:     "background canceled closure early hidden1 hidden2 inside legacy loop1 loop2 readback repository scope spawned twice1 twice2",
-		messages: "repository hidden legacy readback loop2 twice1 twice2 twice3 scope closure inside canceled spawned background",
+		failed:   "recorded",
+		calls:    "notified=1",
+		rows:     "background canceled closure early hidden1 hidden2 inside legacy loop1 loop2 notified readback recorded repository scope spawned twice1 twice2",
+		messages: "repository hidden legacy readback loop2 twice1 twice2 twice3 scope closure inside canceled notified spawned background",
 	}
 	withoutTable := shopOutcome{
-		failed: "repository hidden legacy readback twice scope closure inside canceled spawned background",
-		rows:   "early loop1",
+		failed: "repository hidden legacy readback twice scope closure inside canceled notified recorded spawned background",
+		rows:   "early loop1 recorded",
 	}
 	tool, postgres := build(t), servers.Postgres(t)
 	for _, c := range []struct {
@@ -58,6 +62,7 @@ func TestCallSiteFixes(t *testing.T) {
 
 			run(t, dir, nil, tool, "scaffold", "outbox", "-wire", "-db", c.db, "-driver", c.driver, "-dir", "outbox", "-tests")
 			run(t, dir, nil, tool, "-fix", "-unsafe-fixes", "./...")
+			wantAll(t, read(t, filepath.Join(dir, "shop", "shop.go")), "dbtx.AfterCommit(", "unit.Rollback()\n\t\ts.orders.Insert(ctx, \"recorded\")")
 			run(t, dir, nil, "go", "build", "-ldflags=-s -w", "-o", "service", ".")
 			if c.driver == "sql" {
 				run(t, dir, nil, "go", "test", "-vet=off", "./shop")
@@ -172,6 +177,24 @@ func shopDatabase(t *testing.T, kind, postgres string) (*sql.DB, string) {
 	return open(dsn, "CREATE TABLE orders (id varchar(20) PRIMARY KEY)"), dsn
 }
 
+// shopPeer starts a server that looks up the order in each request's path. The function stops
+// it and lists the calls as id=rows, so a call that came before the commit shows as id=0.
+func shopPeer(t *testing.T, db *sql.DB) (url string, calls func() string) {
+	var seen []string
+	peer := httptest.NewServer(http.HandlerFunc(func(_ http.ResponseWriter, r *http.Request) {
+		id, rows := strings.TrimPrefix(r.URL.Path, "/"), ""
+		if err := db.QueryRow("SELECT count(*) FROM orders WHERE id = '" + id + "'").Scan(&rows); err != nil {
+			t.Error(err)
+		}
+		seen = append(seen, id+"="+rows)
+	}))
+	t.Cleanup(peer.Close)
+	return peer.URL, func() string {
+		peer.Close()
+		return strings.Join(seen, " ")
+	}
+}
+
 // runShop runs all flows of the service in dir, and then deletes their rows.
 func runShop(t *testing.T, dir string, db *sql.DB, dsn string, want shopOutcome) {
 	t.Helper()
@@ -186,10 +209,11 @@ func runShop(t *testing.T, dir string, db *sql.DB, dsn string, want shopOutcome)
 	stream, err := js.CreateStream(ctx, jetstream.StreamConfig{Name: "orders"})
 	must(t, err)
 
+	peer, calls := shopPeer(t, db)
 	var log strings.Builder
-	flows := strings.Fields("repository hidden legacy readback early loop twice scope closure inside canceled spawned background")
+	flows := strings.Fields("repository hidden legacy readback early loop twice scope closure inside canceled notified recorded spawned background")
 	cmd := exec.CommandContext(ctx, filepath.Join(dir, "service"), flows...)
-	cmd.Env, cmd.Stderr = []string{"DSN=" + dsn, "NATS_URL=" + url}, &log
+	cmd.Env, cmd.Stderr = []string{"DSN=" + dsn, "NATS_URL=" + url, "PEER=" + peer}, &log
 	stdin, err := cmd.StdinPipe()
 	must(t, err)
 	stdout, err := cmd.StdoutPipe()
@@ -216,7 +240,7 @@ func runShop(t *testing.T, dir string, db *sql.DB, dsn string, want shopOutcome)
 		must(t, rows.Scan(&ids[len(ids)-1]))
 	}
 	slices.Sort(ids)
-	if got := (shopOutcome{strings.TrimSpace(failed), strings.Join(ids, " "), strings.Join(messages, " ")}); got != want || exit != nil {
+	if got := (shopOutcome{strings.TrimSpace(failed), strings.Join(ids, " "), strings.Join(messages, " "), calls()}); got != want || exit != nil {
 		t.Fatalf("got  %q\nwant %q\nexit: %v\n%.3000s", got, want, exit, &log)
 	}
 	_, err = db.Exec("DELETE FROM orders")
