@@ -1,6 +1,7 @@
 package ssax
 
 import (
+	"go/constant"
 	"go/token"
 	"go/types"
 	"slices"
@@ -105,7 +106,7 @@ func HasErrorField(t types.Type) bool {
 }
 
 // NormalSuccs returns the successors of block, omitting a branch that is taken only
-// after recovering from a panic.
+// after recovering from a panic, or that a constant condition rules out.
 func NormalSuccs(block *ssa.BasicBlock) []*ssa.BasicBlock {
 	if len(block.Succs) != 2 {
 		return block.Succs
@@ -113,6 +114,12 @@ func NormalSuccs(block *ssa.BasicBlock) []*ssa.BasicBlock {
 	branch, ok := block.Instrs[len(block.Instrs)-1].(*ssa.If)
 	if !ok {
 		return block.Succs
+	}
+	if holds, ok := constantCondition(branch.Cond); ok {
+		if holds {
+			return block.Succs[:1]
+		}
+		return block.Succs[1:]
 	}
 	x, ok := branch.Cond.(*ssa.BinOp)
 	if !ok || !IsNil(x.Y) {
@@ -125,6 +132,23 @@ func NormalSuccs(block *ssa.BasicBlock) []*ssa.BasicBlock {
 		return block.Succs[1:]
 	}
 	return block.Succs[:1]
+}
+
+// constantCondition returns the value of cond if it is a constant, or a case of a switch on one.
+func constantCondition(cond ssa.Value) (holds, ok bool) {
+	switch cond := cond.(type) {
+	case *ssa.Const:
+		if cond.Value != nil && cond.Value.Kind() == constant.Bool {
+			return constant.BoolVal(cond.Value), true
+		}
+	case *ssa.BinOp:
+		x, _ := cond.X.(*ssa.Const)
+		y, _ := cond.Y.(*ssa.Const)
+		if cond.Op == token.EQL && x != nil && y != nil && x.Value != nil && y.Value != nil && x.Value.Kind() == y.Value.Kind() {
+			return constant.Compare(x.Value, token.EQL, y.Value), true
+		}
+	}
+	return false, false
 }
 
 // NoReturn reports whether f terminates the program or goroutine, judging by its
