@@ -203,9 +203,7 @@ func retriedInPlace(s candidate) verdict.Reason {
 		testsResult := slices.Contains(b.Loops, head) && b.If != nil && b.If.Key == call.Node.BoolKey()
 		return testsResult && slices.ContainsFunc(b.Succs, func(to int) bool { return !cfg.InLoop(f, to, head) })
 	}
-	receivesInLoop := func(n *ir.Node) bool {
-		return (n.Delivery || n.HasEffect(func(e *ir.Effect) bool { return e.Kind == catalog.Receive })) && cfg.InLoop(f, f.BlockOf(n), head)
-	}
+	receivesInLoop := func(n *ir.Node) bool { return receivesMessage(n) && cfg.InLoop(f, f.BlockOf(n), head) }
 	if slices.ContainsFunc(f.Blocks, endsLoop) && !f.Any(receivesInLoop) {
 		return verdict.OptionalStep.With("a loop repeats the call until its result allows the acknowledgement")
 	}

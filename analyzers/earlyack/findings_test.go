@@ -47,6 +47,19 @@ func TestFindings(t *testing.T) {
 			Subscribe(func(id string) error { q <- id; return nil }) }` + worker},
 		{"channel of a loop", queued, `func Run() { q := make(chan string); go work(q); feed(q) }
 			func feed(q chan string) { in, _ := ch.Consume("in", "", <<true~false>>, false, false, false, nil); for m := range in { q <- m.MessageId } }` + worker},
+		{"worker started before the loop", queued, `func Run() { q := make(chan string, 8); go work(q)
+			in, _ := ch.Consume("in", "", false, false, false, false, nil)
+			for m := range in { <<~if ship(m.MessageId) != nil { m.Nack(false, true); continue };>> q <- m.MessageId; m.Ack(false) } }` + worker},
+		{"worker that acks", queued, `func Run() { q := make(chan amqp.Delivery, 8)
+			go func() { for m := range q { if save(m.MessageId) == nil { <<~m.Ack(false)>> } } }()
+			in, _ := ch.Consume("in", "", false, false, false, false, nil)
+			for m := range in { q <- m; <<m.Ack(false)~>> } }`},
+
+		{"constant condition", "runs before", `const eager = <<true~false>>` +
+			consume(`if eager { m.Ack(false) }; if save(id) != nil { m.Nack(false, true); continue }; if !eager { m.Ack(false) }`)},
+		{"switch on a constant", "runs before", `const mode = "<<first~last>>"` +
+			consume(`switch mode { case "first": m.Ack(false); if save(id) != nil { return }; default: if save(id) == nil { m.Ack(false) } }`)},
+
 		{"goroutines in a loop", running, `func Setup(done chan int) { Subscribe(func(id string) error {
 			for i := range id { go func() { save(id[i:]); done <- 1 }() }; <<~for range id { <-done };>> return nil }) }`},
 		{"goroutine with a row", running, `func Setup() { Subscribe(func(id string) error {

@@ -7,6 +7,7 @@ import (
 	"github.com/deliverylint/deliverylint/internal/check"
 	"github.com/deliverylint/deliverylint/internal/ir"
 	"github.com/deliverylint/deliverylint/internal/ir/cfg"
+	"github.com/deliverylint/deliverylint/internal/know/catalog"
 	"github.com/deliverylint/deliverylint/internal/know/finding"
 	"github.com/deliverylint/deliverylint/internal/know/heuristic"
 	"github.com/deliverylint/deliverylint/internal/program/summary"
@@ -53,19 +54,37 @@ func (c *checker) reportForwarders() {
 		switch {
 		case !slices.ContainsFunc(n.Channels(), feedsWork): // no reader does work
 		case c.hasCandidate[f]: // the handler is already assessed
-		case c.work.Within(f).IsValid(): // it does work of its own
+		case c.worksOnDelivery(at): // it does work of its own
 		case slices.ContainsFunc(n.Args, func(v *ir.Value) bool { return summary.ChannelKey(v) != "" }) && c.p.Summary.HasDurableReader(n):
 			// The walk follows this channel.
 		case !c.p.Handlers.Reaches(f.Symbol) && !acked[f], !c.passesMessage(f, n): // it sends no message
 		case c.declaredLoss(f).IsValid(): // the settings accept the loss
 		case waitsAfter(at), c.helperAwaitsReply(f, n): // it may wait for the reader
-		case acked[f], c.returnAcks(f), acksAfter(at):
+		case acked[f], c.returnAcks(f), ackAfter(at) != nil:
 			c.hasCandidate[f] = true
 			message := "the message is acked once it is in this channel, before its reader has handled it: a crash loses it"
 			remedy := "acknowledge the message only after the code that reads the channel has handled it"
 			c.pass.Report(check.Site{Kind: verdict.Ack, At: at}, handoffFinding(at, message, remedy))
 		}
 	}
+}
+
+// worksOnDelivery reports whether the function of at does work during the same delivery. If a loop
+// around at receives the messages, the code outside it is setup, such as the start of the workers.
+func (c *checker) worksOnDelivery(at paths.Frame) bool {
+	f := at.Func
+	for _, head := range f.Blocks[f.BlockOf(at.Node)].Loops {
+		inLoop := func(n *ir.Node) bool { return cfg.InLoop(f, f.BlockOf(n), head) }
+		if f.Any(func(n *ir.Node) bool { return receivesMessage(n) && inLoop(n) }) {
+			return f.Any(func(n *ir.Node) bool { return n.IsCall() && inLoop(n) && c.doesWork(paths.Frame{Func: f, Node: n}) })
+		}
+	}
+	return c.work.Within(f).IsValid()
+}
+
+// receivesMessage reports whether n takes a message from a library's channel or call.
+func receivesMessage(n *ir.Node) bool {
+	return n.Delivery || n.HasEffect(func(e *ir.Effect) bool { return e.Kind == catalog.Receive })
 }
 
 // channelsWithWork returns the channels that a function with a durable effect reads in a loop.
@@ -98,7 +117,7 @@ func (c *checker) ackedFuncs() map[*ir.Func]bool {
 			if n.Kind != ir.NodeCall || !n.CallsFuncValue() || !c.passesMessage(f, n) {
 				continue
 			}
-			if at := (paths.Frame{Func: f, Node: n}); !waitsAfter(at) && (c.returnAcks(f) || acksAfter(at)) {
+			if at := (paths.Frame{Func: f, Node: n}); !waitsAfter(at) && (c.returnAcks(f) || ackAfter(at) != nil) {
 				for _, callback := range c.possibleCallees(f, n) {
 					acked[callback] = true
 				}
@@ -108,16 +127,19 @@ func (c *checker) ackedFuncs() map[*ir.Func]bool {
 	return acked
 }
 
-// acksAfter reports whether an acknowledgement follows a node in its function. One in a branch
+// ackAfter returns an acknowledgement that follows a node in its function, or nil. One in a branch
 // after a send does not count: a select may take it for the messages that it drops.
-func acksAfter(at paths.Frame) bool {
+func ackAfter(at paths.Frame) *ir.Node {
 	graph := cfg.NewGraph(at.Func)
-	return at.Func.Any(func(n *ir.Node) bool {
+	for n := range at.Func.All() {
 		if !n.HasEffect(acks) || !graph.Before(at.Node, n) {
-			return false
+			continue
 		}
-		return at.Node.Kind != ir.NodeSend || graph.BlockOf(n) == graph.BlockOf(at.Node)
-	})
+		if at.Node.Kind != ir.NodeSend || graph.BlockOf(n) == graph.BlockOf(at.Node) {
+			return n
+		}
+	}
+	return nil
 }
 
 // waitsAfter reports whether the function of a node may go on to wait for another goroutine.
@@ -138,6 +160,9 @@ func handoffFinding(at paths.Frame, message, remedy string) finding.Finding {
 	f.Flow = []finding.Step{
 		{Pos: f.Pos, Message: "the message is handed off"},
 		{Pos: f.Pos, Message: "the message is acked: a crash loses it", Crash: true},
+	}
+	if ack := ackAfter(at); ack != nil && at.Node.Kind == ir.NodeSend {
+		f.Flow[1].Pos = ack.Pos.Start()
 	}
 	return f
 }
