@@ -43,6 +43,11 @@ func (c *checker) report(g *guard.Check, v violation) {
 	calls := slices.Concat([]paths.Frame{{Func: g.Func, Node: g.Node}}, v.First.Path, v.Second.Path)
 	r := &report{site: check.Site{Kind: verdict.DuplicateCheck, At: at, Calls: calls}, finding: f, harm: c.harmOf(v)}
 	r.cite = func(_ *paths.Chain, found guard.Evidence) bool {
+		if v.endsInCommit() && isTestOf(g, found) { // the message names the commit, so the trace adds the write
+			write := found.Guarded.Node
+			r.finding.Flow = slices.Insert(steps(g, v, effect.Node), 1, finding.Step{Pos: write.Pos.Start(), Message: write.Text + " makes the write that is repeated"})
+			return true
+		}
 		ok := found.Test.Node == g.Node && v.alsoAffects(at, found.Guarded)
 		if ok {
 			r.finding.Message, r.finding.Flow = message(g, v, at, found.Guarded), steps(g, v, found.Guarded.Node)
@@ -50,6 +55,18 @@ func (c *checker) report(g *guard.Check, v violation) {
 		return ok
 	}
 	c.add(g.Func, r)
+}
+
+// endsInCommit reports whether v is a race whose effect is the commit of a transaction.
+func (v violation) endsInCommit() bool {
+	e := effectOf(v.Candidate).Effect
+	return v.category == checkOutside && e != nil && e.Kind == catalog.Commit
+}
+
+// isTestOf reports whether found is the call or the branch of g.
+func isTestOf(g *guard.Check, found guard.Evidence) bool {
+	branch := g.Func.Blocks[g.Block].If
+	return found.Test.Node == g.Node || branch != nil && found.Pos.IsValid() && branch.Pos.Start() == found.Pos
 }
 
 // alsoAffects reports whether another effect lies on the same side of the mark or record at as that of v.

@@ -155,3 +155,13 @@ func TestOrderOfSteps(t *testing.T) {
 		})
 	}
 }
+
+// The message of a race in a transaction names the commit, and its trace names the write.
+func TestTraceOfRace(t *testing.T) {
+	body := strings.Join([]string{steps["begin"], steps["test"], steps["add"], steps["set"], steps["commit"]}, "\n")
+	p := enginetest.Build(t, consumer+"func apply(id, value string) error {"+body+"; return nil }")
+	found := checkthenact.Check(p.Result, nil)
+	if len(found) != 1 || len(found[0].Flow) != 3 || found[0].Flow[1].Message != "add makes the write that is repeated" {
+		t.Errorf("got %+v, want one finding whose trace passes through add", found)
+	}
+}
