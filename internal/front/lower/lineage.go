@@ -300,7 +300,7 @@ func (d *lineageBuilder) call(v *ssa.Call, result int) *ir.Lineage {
 	}
 	fn := c.StaticCallee()
 	if fn != nil {
-		if obj, ok := fn.Object().(*types.Func); ok && ssax.IsNondeterministic(obj) {
+		if obj, ok := fn.Object().(*types.Func); ok && (ssax.IsNondeterministic(obj) || ssax.IsSaltedDigest(c)) {
 			return &ir.Lineage{Sources: ir.FromNondeterministic}
 		}
 	}

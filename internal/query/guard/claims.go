@@ -328,7 +328,7 @@ func (c claimEffect) countedWrite() Evidence {
 	if !inserts && c.e.Statement == nil { // a library may return the row or a count, but does not fail
 		by = byValue
 	}
-	if inserts && c.neverConflicts() || !inserts && c.requiresLoadedValue() {
+	if inserts && (c.neverConflicts() || c.mayMissConflict()) || !inserts && c.requiresLoadedValue() {
 		return suspected(verdict.PossibleGuard.With(c.e.Table)).signalling(by)
 	}
 	return proven(verdict.Claimed.With(c.e.Table)).signalling(by)
@@ -338,6 +338,19 @@ func (c claimEffect) countedWrite() Evidence {
 func (c claimEffect) neverConflicts() bool {
 	repeat, _ := c.fd.prog.Store.RepeatOf(c.e, anyCaller{c.fd.tracer, c.f})
 	return repeat != nil && repeat.AddsRow()
+}
+
+// mayMissConflict reports whether the key of the insert may combine the message with a value
+// that differs between attempts, as id + "/" + now does.
+func (c claimEffect) mayMissConflict() bool {
+	isMixed := func(v *ir.Lineage) bool {
+		return c.fd.tracer.Of(c.f, v).Has(ir.FromMessage | ir.FromNondeterministic)
+	}
+	if !slices.ContainsFunc(c.e.Data.Params, isMixed) {
+		return false
+	}
+	_, why := c.fd.prog.Store.RepeatOf(c.e, anyCaller{c.fd.tracer, c.f})
+	return why.Code == verdict.ValueUnresolved
 }
 
 // requiresLoadedValue reports whether the update compares a column that it assigns with stored

@@ -380,6 +380,9 @@ func (c *guardedCall) checkForOwnRow() Evidence {
 	if check == nil {
 		return Evidence{}
 	}
+	if len(check.Lookups) == 0 && slices.ContainsFunc(check.Claims, c.mayMissConflict) {
+		return suspected(atCall(verdict.PossibleGuard, check.Node))
+	}
 	why := atCall(verdict.StoredStateCheck, check.Node)
 	if len(check.Claims) == 0 && !c.isLockedAt(c.graph.BlockOf(check.Node)) {
 		return c.tested(check.Node, Racy, why)
@@ -412,10 +415,18 @@ func (c *guardedCall) hasNewKey(check *Check) bool {
 		if x.Effect == nil {
 			return true
 		}
-		neverConflicts := claimEffect{claimCall{claimQuery{f: x.Func}, c.fd.claimFinder, x.Node}, x.Effect}.neverConflicts()
-		return !neverConflicts && !c.fd.hasNoIdentity(x.Func, OperandsOf(x.Effect)...)
+		return !c.effectOf(x).neverConflicts() && !c.fd.hasNoIdentity(x.Func, OperandsOf(x.Effect)...)
 	}
 	return len(check.Claims) > 0 && len(check.Lookups) == 0 && !slices.ContainsFunc(check.Claims, isStable)
+}
+
+// mayMissConflict reports whether claim is an insert that may have another key in each attempt.
+func (c *guardedCall) mayMissConflict(claim Access) bool {
+	return claim.Effect != nil && IsClaimingInsert(claim.Effect) && c.effectOf(claim).mayMissConflict()
+}
+
+func (c *guardedCall) effectOf(claim Access) claimEffect {
+	return claimEffect{claimCall{claimQuery{f: claim.Func}, c.fd.claimFinder, claim.Node}, claim.Effect}
 }
 
 // checkThatSetsKey recognizes a branch on a helper that looks a key up and then sets it:
