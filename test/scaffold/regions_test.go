@@ -4,6 +4,7 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"regexp"
 	"strings"
 	"testing"
 
@@ -35,6 +36,12 @@ func wantAll(t *testing.T, text string, parts ...string) {
 	}
 }
 
+// countWireAdvice counts the findings whose next step is to wire an outbox. It skips the steps
+// of plans, since a repair by hand needs the outbox too.
+func countWireAdvice(report string) int {
+	return len(regexp.MustCompile(`(?m)^\s*(next|to do): .*-wire`).FindAllString(report, -1))
+}
+
 // TestSqlcStore covers a store that embeds the generated queries.
 func TestSqlcStore(t *testing.T) {
 	tool := build(t)
@@ -56,7 +63,7 @@ func TestCallbackInTests(t *testing.T) {
 	must(t, os.CopyFS(dir, os.DirFS("testdata/regions/sqlc")))
 	write(t, filepath.Join(dir, "db", "store_test.go"), "package db\n\nvar _ = CreateOrderTxParams{}.AfterCreate\n")
 	out := lint(build(t), dir, "-plan", "-enable", "publishoutsidetx", "./...")
-	if wantAll(t, out, "would break the tests that use it", "uses SendBatch"); strings.Count(out, "-wire") != 1 {
+	if wantAll(t, out, "would break the tests that use it", "uses SendBatch"); countWireAdvice(out) != 1 {
 		t.Errorf("want -wire advised only for the finding that it repairs:\n%s", out)
 	}
 }
@@ -144,7 +151,7 @@ func TestDeclinedUnits(t *testing.T) {
 	must(t, os.CopyFS(dir, os.DirFS("testdata/regions/declined")))
 	out := lint(build(t), dir, "-plan", "-enable", "publishoutsidetx", "./...")
 	wantAll(t, out, "commits on an error path", "amqp.Dial", "connects inside the transaction")
-	if strings.Count(out, "no fix: ") != 3 || strings.Contains(out, "-wire") {
+	if strings.Count(out, "no fix: ") != 3 || countWireAdvice(out) != 0 {
 		t.Errorf("want three findings that wiring would not repair:\n%s", out)
 	}
 }
