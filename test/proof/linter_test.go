@@ -112,9 +112,18 @@ func findings(t *testing.T, tool, dir string) map[string][]string {
 // and nothing any more of what it has mended.
 func TestReported(t *testing.T) {
 	tool := tool(t)
-	before, after := findings(t, tool, copyServices(t)), findings(t, tool, fixed(t, tool))
+	dir := scaffolded(t, tool)
+	before, wired := findings(t, tool, copyServices(t)), findings(t, tool, dir)
+	output(t, dir, tool, "-fix", "-unsafe-fixes", "./...")
+	after := findings(t, tool, dir)
 	for _, st := range stories() {
 		want := append([]string{st.rule}, st.also...)
+		if st.needsRelay {
+			want = want[1:]
+			if !slices.Equal(wired[st.name], []string{st.rule}) {
+				t.Errorf("%s: with a relay, reported as %v, want %s", st.name, wired[st.name], st.rule)
+			}
+		}
 		slices.Sort(want)
 		got := slices.Sorted(slices.Values(before[st.name]))
 		if !slices.Equal(got, want) {

@@ -9,6 +9,8 @@ type story struct {
 	rule string
 	// also are categories that the same lines are reported under.
 	also []string
+	// needsRelay is set if rule is reported only once a relay makes the service's table an outbox.
+	needsRelay bool
 	// fix says what deliverylint writes to mend it; empty if it has nothing yet.
 	fix string
 	// jobs is set if what it publishes are jobs in the database.
@@ -44,7 +46,7 @@ func stories() []story {
 		{name: "insidetx", rule: "publishoutsidetx/inside-tx", fix: enqueue},
 		{name: "insidetxjob", jobs: true, rule: "publishoutsidetx/inside-tx", fix: "-fix: `InsertTx`"},
 		{name: "beforewrite", rule: "publishoutsidetx/before-write"},
-		{name: "outboxoutside", rule: "publishoutsidetx/outbox-outside-tx", also: []string{"outboxrelay/no-relay"}, fix: rebound},
+		{name: "outboxoutside", rule: "publishoutsidetx/outbox-outside-tx", also: []string{"outboxrelay/no-relay"}, needsRelay: true, fix: rebound},
 
 		{name: "checkoutside", rule: "checkthenact/check-outside-tx", takes: jetStream, message: credit, applied: credited, fix: claimed},
 		{name: "recordoutside", rule: "checkthenact/record-outside-tx", takes: jetStream, message: credit, applied: credited, fix: claimed},
