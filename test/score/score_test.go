@@ -49,6 +49,17 @@ func TestScore(t *testing.T) {
 	}
 }
 
+func TestClear(t *testing.T) {
+	setup(t)
+	var got strings.Builder
+	if err := run(strings.Fields("-labels . -build saved -only shop -clear"), &got); err != nil {
+		t.Fatal(err)
+	}
+	if want := "100.0% (21-100)"; !strings.Contains(got.String(), want) {
+		t.Errorf("the recall is not %s, for one bug of one:\n%s", want, &got)
+	}
+}
+
 func TestErrors(t *testing.T) {
 	setup(t)
 	for args, want := range map[string]string{

@@ -124,6 +124,9 @@ func (f *finder) unreadLibrary(s *verdict.Result, why verdict.Reason) *cause {
 		return nil
 	}
 	call, found := f.findCall(s, why, func(n *ir.Node) bool { return calleeOf(n) == symbol })
+	if found && call.Node.Subscription() != nil {
+		return nil // its handlers were found, and their unknown mode is a gap of its own
+	}
 	g := Gap{
 		Kind: Library, Subject: symbol.Package, Pos: s.Site, Message: "calls of SUBJECT were not understood at SITES: NAMES",
 		Advice: guessAdvice,
