@@ -3,6 +3,7 @@ package review
 import (
 	"fmt"
 	"path/filepath"
+	"slices"
 
 	"github.com/deliverylint/deliverylint/internal/base/verdict"
 	"github.com/deliverylint/deliverylint/internal/ir"
@@ -26,6 +27,8 @@ func (r *Run) decisionFor(s *subject) decision {
 	switch {
 	case s.isReported():
 		return d.forGroup(s.finding.Group, s)
+	case r.findingOnGuard(s) != nil: // one transaction repairs both
+		return d.forGroup(r.findingOnGuard(s).Group, s)
 	case d.concern == Optional:
 		d.detail = s.entry.Rule
 		return d
@@ -33,6 +36,19 @@ func (r *Run) decisionFor(s *subject) decision {
 		return r.forPublish(d, s)
 	}
 	return r.forDoubt(d, s)
+}
+
+// findingOnGuard returns the finding of checkthenact that covers the write at s, or nil.
+func (r *Run) findingOnGuard(s *subject) *finding.Finding {
+	if !s.reason(verdict.UnlockedGuard).IsValid() {
+		return nil
+	}
+	for i := range r.original {
+		if check := &r.original[i]; check.Rule == checkThenAct && check.Verdict == verdict.Unsafe && slices.Contains(check.Calls, s.Site) {
+			return r.findingAt(check)
+		}
+	}
+	return nil
 }
 
 // forGroup returns the decision about one group of the report.
