@@ -36,7 +36,7 @@ func TestSchema(t *testing.T) {
 			CREATE TABLE c (x String) ENGINE = MergeTree ORDER BY x`,
 			[]Table{
 				{Name: "a", Created: true, Keys: [][]string{{"x"}}, Columns: []string{"x"}},
-				{Name: "b", Created: true, Keys: [][]string{{"x", "y"}}, Columns: []string{"x", "y"}},
+				{Name: "b", Created: true, Keys: [][]string{{"x", "y"}}, Partitioned: true, Columns: []string{"x", "y"}},
 				{Name: "c", Created: true, Columns: []string{"x"}},
 			}},
 		{"broken", `CREATE TABLE (; CREATE UNIQUE INDEX; ALTER TABLE; CREATE TABLE z (a`, []Table{{Name: "z", Created: true}}},
