@@ -86,7 +86,12 @@ func (p *Set) takesReports(f *ir.Func) bool {
 	isReported := func(path string) bool {
 		return heuristic.ReportPath.Matches(path) && !p.routes.isListed(path) && !p.routes.isCollection(path)
 	}
-	return slices.ContainsFunc(p.routes.posts(f.Symbol), isReported) && p.summary.Reach(f.Symbol).Has(ir.Writes) && takesRequest(f) && !mayAnswerWithData(f)
+	// A sender can retry only if it learns of a failure. Without that, this is a client's telemetry.
+	awaitsWrite := func(n *ir.Node) bool {
+		writes := n.HasEffect(func(e *ir.Effect) bool { return e.Kind == catalog.Write }) || p.summary.AnyReaches(p.calls.PossibleCallees(f, n), ir.Writes)
+		return writes && (n.ErrResult || n.ErrField) && !n.ErrIgnored
+	}
+	return slices.ContainsFunc(p.routes.posts(f.Symbol), isReported) && f.Any(awaitsWrite) && takesRequest(f) && !mayAnswerWithData(f)
 }
 
 // mayAnswerWithData is like answersWithData, but also suspects any response that is given what

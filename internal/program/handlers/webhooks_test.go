@@ -45,6 +45,9 @@ func start() { http.Handle("<<POST~GET>> /webhook", receiver{}) }`,
 		"p.inURL": `
 func inURL(c webkit.Context) error { return credit("") }
 func start(r *webkit.Router) { r.Get("/stripe/<<notify~callback>>", inURL) }`,
+		"p.awaited": `
+func awaited(c webkit.Context) error { <<return credit(c.Body())~credit(c.Body()); return nil>> }
+func start(r *webkit.Router) { r.Post("/event", awaited) }`,
 		"p.reported": `
 func reported(c webkit.Context) error { return credit(c.Body()) }
 func list(c webkit.Context) error { return nil }
