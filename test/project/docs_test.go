@@ -204,13 +204,18 @@ func TestDocumentedRules(t *testing.T) {
 	}
 }
 
-// TestDocumentedFindings checks that each sample output of the README comes from the
-// tutorial, whose commands test/scaffold runs, or from the example service.
+// TestDocumentedFindings checks that each sample output of the README comes from a
+// run on the example service or on the services of the crash tests.
 func TestDocumentedFindings(t *testing.T) {
 	var example strings.Builder
 	env := driver.Env{Dir: ".", Stdout: &example, Stderr: &example, Now: time.Now}
-	if code := driver.Main(t.Context(), env, []string{"-C", "examples/shop", "-cache=off", "./..."}); code != 1 {
-		t.Fatalf("exit code %d:\n%s", code, &example)
+	for _, args := range []string{
+		"-C examples/shop -cache=off -fix -diff ./...",
+		"-C test/proof -cache=off ./services/aftercommit ./services/nodedupe ./services/checkoutside ./services/unguarded",
+	} {
+		if code := driver.Main(t.Context(), env, strings.Fields(args)); code != 1 {
+			t.Fatalf("%s: exit code %d:\n%s", args, code, &example)
+		}
 	}
 	texts := pages(t)
 	samples := codeBlock.FindAllStringSubmatch(texts["README.md"], -1)
@@ -218,8 +223,8 @@ func TestDocumentedFindings(t *testing.T) {
 		t.Error("README.md shows no finding")
 	}
 	for _, m := range samples {
-		if !strings.Contains(texts["docs/tutorial.md"], m[2]) && !strings.Contains(example.String(), m[2]) {
-			t.Errorf("neither the tutorial nor examples/shop prints this sample of README.md:\n%s", m[2])
+		if !strings.Contains(example.String(), m[2]) {
+			t.Errorf("no run prints this sample of README.md:\n%s", m[2])
 		}
 	}
 }
