@@ -39,16 +39,16 @@ func machineries(m *machinery.Server, s *Store) error {
 	if err := m.RegisterTask("one", s.machinery); err != nil {
 		return err
 	}
-	return m.RegisterTasks(map[string]interface{}{"two": s.machineryOf, "three": func(body string) error { // handler machinery return drop
+	return m.RegisterTasks(map[string]interface{}{"two": s.machineryOf, "three": func(body string) error { // handler machinery return skip
 		return s.put(context.Background(), []byte(body))
 	}})
 }
 
-func (s *Store) machinery(body string) error { // handler machinery return drop
+func (s *Store) machinery(body string) error { // handler machinery return skip
 	return s.put(context.Background(), []byte(body))
 }
 
-func (s *Store) machineryOf(body string) error { // handler machinery return drop
+func (s *Store) machineryOf(body string) error { // handler machinery return skip
 	return s.put(context.Background(), []byte(body))
 }
 
