@@ -24,6 +24,6 @@
   description: Reports only the findings that the commit adds, by comparing its results with those of HEAD.
   entry: deliverylint -compare HEAD
   language: golang
-  stages: [pre-commit, manual]
+  stages: [commit, manual] # before version 3.2, the name pre-commit makes the whole file invalid
   always_run: true
   pass_filenames: false
