@@ -95,10 +95,9 @@ func (f *finder) addMissingHandlers(sites []verdict.Result) {
 		return
 	}
 	var candidates, requesters []*ir.Func
-	storesData := false
+	storesData := f.storesData()
 	for fn := range f.ownFuncs() {
-		writes := f.prog.Summary.Reach(fn.Symbol).Has(ir.Writes)
-		storesData = storesData || writes
+		writes := storesData && f.prog.Summary.Reach(fn.Symbol).Has(ir.Writes)
 		switch {
 		case f.prog.Handlers.Reaches(fn.Symbol):
 			if fn.Any(sendsRequest) {
@@ -134,6 +133,15 @@ func (f *finder) addMissingHandlers(sites []verdict.Result) {
 			c.suggest(writeSetting(symbolOf(fn.Symbol), parameters(fn)), fn.Pos.Start())
 		}
 	}
+}
+
+// storesData reports whether the program writes to a database. A write that only the name of
+// an interface method suggests does not count.
+func (f *finder) storesData() bool {
+	isWrite := func(e *ir.Effect) bool { return e.Kind == catalog.Write && !e.ByName }
+	return slices.ContainsFunc(f.prog.IR.Order, func(symbol string) bool {
+		return f.prog.IR.Funcs[symbol].Any(func(n *ir.Node) bool { return n.HasEffect(isWrite) })
+	})
 }
 
 func sendsRequest(n *ir.Node) bool {
