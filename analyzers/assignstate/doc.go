@@ -133,52 +133,38 @@
 //
 // # Not reported
 //
-//   - A write guarded by a stored state, version, sequence or time, whether in the query,
-//     the handler, a caller or a method of the entity. A check in Go code without a lock
-//     has the verdict unknown, as has a version that is advanced in another table. A table of
-//     transitions is a guard; a check of the message's format, or one whose error is dropped, is not.
-//   - A column that only one ordered subscription sets, unless goroutines share its
-//     messages. A topic is ordered if it is declared so, or if the module publishes it to
-//     Kafka with keys. Without a visible publisher, the verdict for Kafka, Kinesis and
-//     Event Hubs is unknown.
-//   - Plain inserts, deletes, increments, and columns that are set only while empty.
-//   - A constant or flag that no other write contradicts, and the only final state.
-//   - Values that are computed from stored data, generated, or fetched from a service.
-//   - A row that the handler has just inserted and not yet announced, or goes on to delete.
-//   - A state that the outcome of the handler's own work, stored data or a stored deadline
-//     selects, and text that is appended to a column. The verdict is unknown.
-//   - Text of several words, which is meant for people.
+// A late message does harm only if it replaces a value that a newer one set. This handler
+// stores what the order's owner says now, whichever message arrives:
 //
-// These are skipped because of their names:
+//	order, err := client.Order(ctx, e.Order)
+//	if err != nil {
+//		return err
+//	}
+//	return repo.SetStatus(ctx, order.ID, order.Status)
 //
-//   - The creation of the row, and the data of milestones such as paid or shipped, unless
-//     they make an upsert as described above.
-//   - Columns for keys, versions, attempts, errors and checksums.
-//   - Logs, inboxes, outboxes, jobs and non-SQL caches. An update of a job
-//     table that copies message data and sets no state is reported, and so is a status
-//     that the message reports for a job or notification.
-//   - Columns that are meant to hold an arrival time, such as updated_at or last_seen.
+// So there is no finding in these cases:
+//
+//   - The message does not determine the value: it is fetched, generated, computed from
+//     stored data, or the outcome of the handler's own work.
+//   - Nothing competes with it: the write is an insert, a delete or an increment, or sets a
+//     constant that no other write contradicts.
+//   - A stored state, version or time guards the write, in the query or in Go code. Without
+//     a lock, the latter is unknown.
+//   - Messages arrive in order: one subscription sets the column, and its topic is declared
+//     as ordered or published to Kafka with keys.
+//   - Names suggest that the order does not matter: logs, jobs and caches, columns such as
+//     attempts or updated_at, and the data of events that occur once, such as paid.
 //
 // # Limits
 //
-// The code rarely shows whether messages can be reordered.
+// The code rarely shows whether messages can be reordered. A Kafka key is assumed to
+// identify the row.
 //
 // State, version and time columns are recognized by name unless they are declared. Any
 // condition on a state counts as a guard; the states that it allows are not verified.
 //
-// A guard protects only its own call chain. If other chains to the same statement are
-// guarded, the finding is at the unguarded call, or the verdict is unknown if that call has
-// several possible callees.
-//
 // Two programs of a module are assumed to share tables only if they link a common package
-// that opens or accesses a database.
+// that uses a database.
 //
-// A Kafka key is assumed to identify the row. Late deletes are never reported.
-//
-// A condition with < or > and a subquery on another table may be a guard; the site is unknown.
-//
-// An ent update is checked if one function builds and runs it. ent's upserts are not checked.
-//
-// A value that cannot be traced produces no finding. Triggers and stored procedures are
-// not seen.
+// Late deletes, ent's upserts, and values that cannot be traced produce no finding.
 package assignstate

@@ -150,34 +150,31 @@
 //
 // # Not reported
 //
-//   - A repeat of an idempotent effect, such as an update to absolute values, an insert
-//     with its own unique key, an HTTP PUT, or a request with an idempotency key.
-//   - A check that only saves work, because the record is inserted in the transaction
-//     of the effect.
-//   - A check that reads after a lock, or at an isolation level above read committed.
-//   - A mark that acts as a lock: it is also deleted after success, or expires within
-//     15 minutes and is not the only protection of a non-idempotent write.
-//   - A status from which a redelivery resumes, or that a sweeper selects.
-//   - Mail sent before its record, since mail cannot be sent exactly once, and an
-//     external call after a final status, which may be meant to run at most once.
-//   - A publish followed by its record in the database, as in a relay.
-//   - A lookup in a function that returns data and may be using a cache.
-//   - A handler that has no durable effect, or whose broker never redelivers.
-//   - Code that no handler reaches, unless it claims a Redis key, takes a delivery, or
-//     is named for deduplication.
+// A race does no harm if the effect is idempotent. This check only saves work:
+//
+//	if done, err := repo.Done(ctx, evt.ID); err != nil || done {
+//		return err
+//	}
+//	return repo.SetAddress(ctx, evt.Customer, evt.Address)
+//
+// Nor is there a finding in these cases:
+//
+//   - The database stops the second delivery: by a record in the transaction of the effect,
+//     a lock before the check, or an isolation level above read committed.
+//   - The mark does not last: it is deleted after success, expires within 15 minutes, or is
+//     a status from which a redelivery or a sweeper resumes.
+//   - The effect cannot happen exactly once, and the code has chosen: mail or a publish
+//     before its record, or an external call after a final status.
+//   - The lookup appears to be a cache, no handler reaches it, or the broker never
+//     redelivers.
 //
 // # Limits
 //
-// A record inserted in the transaction of the effect is assumed to have a unique key.
-// A lookup followed by an insert is reported only if all keys of the table are known.
+// A record inserted in the transaction of the effect is assumed to have a unique key. A
+// lookup followed by an insert is reported only if all keys of the table are known.
 //
-// A write to a business row counts as a record only if it inserts the row, sets the
-// tested column beside another change, or stores a result that the check tests for.
+// The isolation level is assumed to be read committed unless the Go code sets it. A handle
+// behind an interface may be a transaction, so a check through it may be unknown.
 //
-// The isolation level is assumed to be read committed unless the Go code sets it.
-//
-// A handle behind an interface may be a transaction. A check through it is unknown if
-// middleware makes it or a caller uses transactions.
-//
-// Redis scripts are not parsed; they are assumed to read, set and delete keys.
+// Redis scripts are assumed to read, set and delete keys.
 package checkthenact

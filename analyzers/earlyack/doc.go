@@ -138,70 +138,41 @@
 //
 // # Not reported
 //
-// These lose nothing:
+// An acknowledgement is right if no retry could help, or if the work has been handed on:
 //
-//   - Acknowledging a duplicate, or a message that cannot be decoded or has no handler.
-//   - Acknowledging after the message, a dead letter, a retry or a failure status was
-//     successfully stored or published.
-//   - Acknowledging after waiting for a worker, or in the worker itself if the broker
-//     acknowledges messages individually.
-//   - A failure that ends the process, and stopping because the context is done.
+//	if err := json.Unmarshal(msg.Data(), &order); err != nil {
+//		return msg.Ack() // it would fail again
+//	}
 //
-// These are assumed to be intended:
+// That covers duplicates, messages without a handler, and an acknowledgement after a dead
+// letter, a retry or a failure status was stored. A failure that ends the process loses
+// nothing either.
 //
-//   - An error that the code classifies, records in a variable or result, or may still
-//     answer with a redelivery. The conditions are not verified.
-//   - An ignored error, if a row count of zero is treated as a failure.
-//   - A failed step beside another effect that succeeds, if it is a publish, a call to
-//     another service or the record of one (but not an amount that is added), a status that a later write replaces, an update
-//     before the work, or a delete after it. Recording the message ID does not count as an effect.
-//   - A webhook that answers a failure with the body "fail", or withholds the body
-//     "success". Payment gateways resend such requests whatever the status. The same holds for
-//     the body {"ok": false} of an endpoint that has no known provider and sends no error status.
-//   - A failed log, and writes to tables of logs, telemetry and caches, judging by their
-//     names, unless storing a log is all that the handler does.
-//   - An explicit reject or term, except as given-up or after a failed dead letter.
-//   - An early acknowledgement selected by an option (if opts.AutoAck), unless the handler
-//     runs concurrently and its result is lost.
-//   - A failure in a job that does not use its message, such as an hourly task.
-//   - An acknowledgement by the code that flushes a buffer, or beside a goroutine that
-//     only reads, or that a helper starts in addition to the work and
-//     that adds to no stored amount.
-//   - Brokers without acknowledgements, such as core NATS, unless the handler calls Ack or Nak.
+// Other losses appear to be intended, and their sites are mostly unknown:
+//
+//   - The code classifies or records the error, or rejects the message explicitly.
+//   - The failed step is secondary to one that succeeds, as a notification is to a write.
+//   - The write is to a log, a cache or telemetry, judging by its name.
+//   - The job does not use its message, so its next run repeats the work.
+//   - An option selects the early acknowledgement, or the broker has none, as with core
+//     NATS.
+//   - A webhook reports the failure in its body, as payment gateways expect.
 //
 // # Limits
 //
 // The acknowledgement mode is known only if the consumer's options can be traced to
-// constants. Otherwise only explicit calls count, and their sites are unknown if an option
-// may select automatic acknowledgement. The command "deliverylint handlers" shows the mode
-// of each handler. GitHub does not resend a webhook by itself, so such a handler is never safe.
+// constants; "deliverylint handlers" shows it. GitHub does not resend a webhook by itself,
+// so such a handler is never safe.
 //
-// An error that is sent on a channel is not followed, so the handler is unknown. So is
-// one that recovers from a panic and returns no error.
-//
-// If one loop writes a batch and another acknowledges it, a failure is followed only within
-// their function, through local maps and slices that hold constants or errors. The
-// acknowledgement itself stays unknown.
-//
-// A failed read counts only if an effect depends on it. A publish whose error is never
-// tested is not reported, unless it is a retry or dead letter, or the handler checks no
-// other effect. Nor is such a write in a transaction, whose commit may fail instead.
-//
-// Pending Redis entries count as abandoned only if no code in the module can read them.
-//
-// Asynchronous producers other than kafka-go's, and its RequiredAcks option, are not
-// checked before an acknowledgement.
+// Errors are followed through results and local variables. A handler that sends its error
+// on a channel, recovers from a panic, or leaves the acknowledgement of a batch to another
+// loop is unknown. The conditions under which the code classifies an error are not
+// verified.
 //
 // A row inserted before the acknowledgement is assumed to hold the message and to be
 // processed later.
 //
-// Out-of-order commits of a worker pool are not seen if its package selects a channel for
-// each message. A handler's list of failed batch items is not checked.
-//
-// The category given-up applies only to queues that the module declares, and does not
-// see a broker policy outside the repository.
-//
-// Webhooks are recognized by a provider's library, a signature check, or their name or route.
-// A client outside the catalog has an effect only if its method is named like a command,
-// such as Send or Upload.
+// These are not checked: asynchronous producers other than kafka-go's, a handler's list of
+// failed batch items, and worker pools that select a channel for each message. The category
+// given-up sees only the queues that the module declares.
 package earlyack

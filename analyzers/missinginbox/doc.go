@@ -159,51 +159,38 @@
 //
 // # Not reported
 //
-//   - Absolute values, deletes, and appends that test membership.
-//   - An update whose condition excludes the updated row, as version < $1 does and
-//     version <= $1 does not.
-//   - An insert with a unique key from the message, whether or not the conflict is handled.
-//   - A write guarded by stored state that the handler itself changes. Other state, such
-//     as an expiry time, looks the same to a redelivery and is no guard. Neither is a
-//     test for a status that the handler never sets.
-//   - A write that a lost claim skips or rolls back: an insert on a unique key, a state
-//     transition or a delete, also in a helper. The verdict is safe only if the claim, or a
-//     check after a lock, is in the transaction of the write and on every path to it.
-//   - A write that depends on something that a second run finds changed: rows that its
-//     transaction consumes, a subquery on a table that the handler writes, or a branch around
-//     the addition to a field. The verdict is unknown.
-//   - Inserts into logs and metrics tables, and counters of attempts or views, judging
-//     by their names. Any other increment is reported, whatever its table is called.
-//   - A counter that advances by 1 and returns its value for another write, as a sequence
-//     does, and an insert after a lock and a lookup of its row. The verdict is unknown.
-//   - Outbox rows, unless a webhook stores them.
-//   - Consumers without redelivery: core NATS, Redis channels and AMQP with autoAck.
-//     Kafka is reported in every mode, because a crash replays the messages since
-//     the last commit. So is a handler that acknowledges even after a failure.
-//   - Login callbacks, which verify a token but are not webhooks.
-//   - A loop that retries only specific errors, which are assumed to store nothing.
+// A write needs no inbox if the second delivery changes nothing:
+//
+//	UPDATE orders SET status = 'paid', total = total + $2 WHERE id = $1 AND status = 'pending'
+//
+// The same holds for absolute values, deletes, and inserts with a unique key from the
+// message. A guard makes a write safe if it is a claim, or a check after a lock, in the
+// transaction of the write. checkthenact examines other guards.
+//
+// Nor is there a finding in these cases:
+//
+//   - The consumer gets no redelivery: core NATS, Redis channels and AMQP with autoAck.
+//     Kafka is reported in every mode, because a crash replays the messages since the last
+//     commit.
+//   - The write depends on data that the first delivery changed, such as rows that it
+//     consumed. The verdict is unknown.
+//   - Names suggest a log, a metric, or a counter of attempts or views.
+//   - The write draws a number from a sequence, or stores an outbox row outside a webhook.
+//   - A loop retries only specific errors, which are assumed to store nothing.
 //
 // # Limits
 //
 // An insert is reported only if the table's keys are known: from migrations, DDL strings,
-// the struct tags of gorm, bun and xorm, or the type of a DynamoDB item. In a document
-// store only _id is known, so inserts are not reported if the code creates a unique index.
+// an ORM's struct tags, or the type of a DynamoDB item. In a document store only _id is
+// known, so inserts are not reported if the code creates a unique index. A value that
+// cannot be traced produces no finding.
 //
-// If one call chain to a write is guarded, another is reported only if each call after they
-// part has a single target. A value that cannot be traced produces no finding.
+// A duplicate check that asks another service, tests the broker's redelivery flag, or
+// filters a list before the loop that writes is not recognized, so the write is reported.
+// So is DynamoDB's ADD to a set.
 //
-// A duplicate check that asks another service, tests the broker's redelivery flag, or filters
-// a list before the loop that writes is not recognized, so the write is reported.
+// Files, calls to other services and Redis keys that appear to be a cache are not checked.
 //
-// A DynamoDB update is read if its expression is a constant. ADD is reported even for a set,
-// which ignores a second addition.
-//
-// Files and calls to other services are not checked. Neither are Redis counters, which
-// mostly hold rate limits and metrics.
-//
-// An enqueue is checked for River, asynq and gocraft/work, if the job's handler is in the
-// module and stores the ID in a unique key of a database.
-//
-// In retry loops (including backoff.Retry and retry.Do), only inserts whose key is named
-// like an ID are checked. A message ID that a relay regenerates is not seen.
+// Job IDs are checked for River, asynq and gocraft/work. In retry loops, only inserts whose
+// key is named like an ID are.
 package missinginbox

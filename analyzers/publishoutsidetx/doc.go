@@ -126,68 +126,48 @@
 //
 // # Message handlers
 //
-// A handler may publish before or after its write if a failure causes a redelivery,
-// which repeats both. The publish is still reported if:
+// A handler may publish before or after its write if a failure causes a redelivery, which
+// repeats both:
 //
-//   - its error is dropped, or it runs in a goroutine;
-//   - the message is acknowledged before it or despite its failure, including by a
-//     later Kafka offset;
-//   - its failure is answered only by a reject or term. The site is unknown if an AMQP
-//     dead-letter exchange may keep the message;
-//   - the redelivery would stop early without publishing the message again: on a
-//     conflicting insert, on a check of state that the first delivery changed, or
-//     because a delete or state transition finds no row;
-//   - the broker drops failed messages, or the same program also runs the function
-//     outside a handler.
+//	if err := repo.SetPaid(ctx, e.Order); err != nil {
+//		return err
+//	}
+//	return events.Publish(ctx, OrderPaid{e.Order}) // a failure brings the message back
 //
-// Republishing the unchanged message before the acknowledgement counts as a redelivery,
-// if the function that holds the delivery calls the client library and checks the error.
+// The publish is reported if that may not happen: its error is dropped, the message is
+// already acknowledged, the broker drops failed messages, or the program also runs the
+// function outside a handler. It is also reported if the redelivery would stop before the
+// publish, for example at a duplicate check.
 //
 // The categories inside-tx and outbox-outside-tx apply in handlers as elsewhere.
 //
 // # Not reported
 //
-// These lose nothing:
+// A lost message does no harm if other code sends it again. That holds for a relay, a
+// publish that only wakes one, and a row that a poller or sweeper selects by the state just
+// written. If the two states cannot be compared, the site is unknown.
 //
-//   - A flow that only reads before it publishes.
-//   - A relay, and a publish that only wakes it after an outbox row was stored.
-//   - A write whose row a poller publishes again, or a sweeper processes on a timer.
-//     The state that it selects must match the state written. If either is not
-//     resolved, or the poller publishes to other topics, the site is unknown.
-//   - A stored value sent on a channel that other code refills from the table.
-//   - A publish behind a nil test of a field that the module's programs never set, or the
-//     fallback for one that they always set. The site is unknown.
+// These are assumed to be intended, and their sites are mostly unknown:
 //
-// These are assumed to be intended:
-//
-//   - A write that changes no business state, judging by its name: a log, audit entry,
-//     counter, cache, token or heartbeat. Likewise a helper that stores the result that
-//     it returns, and ignores a failure to do so.
-//   - A message that is named like telemetry, a cache invalidation or a dead letter.
-//   - A notification to a person that is optional or can be requested again.
-//   - A non-persistent message (Redis PUBLISH, core NATS) whose subscribers only
-//     display it, a Redis PUBLISH whose error is ignored, and a push to an expiring list.
-//   - A publish on the error path of another call, which usually announces the failure.
-//   - Writes by in-process listeners of the event, and writes made before a worker
-//     loop was started.
-//   - For before-write: a write that shares no data with the message, only marks it
-//     as sent, or has an error that is ignored.
+//   - The write changes no business state, judging by its name: a log, audit entry,
+//     counter, cache, token or heartbeat.
+//   - The message appears to be optional: telemetry, a cache invalidation, a dead letter,
+//     or a notification that can be requested again.
+//   - The broker does not persist the message, and its subscribers only display it.
+//   - The publish is on the error path of another call, and so usually announces the
+//     failure.
+//   - The message does not describe the write, such as one made before a worker loop
+//     started.
 //
 // # Limits
 //
-// If an interface has no implementation in the module, its effect is inferred from
-// its name. The finding then says "looks like".
+// If an interface has no implementation in the module, its effect is inferred from its
+// name. The finding then says "looks like".
 //
-// Pollers and relays are found only in the same module. A table counts as an outbox if
-// it is declared or named as one, or if a timer loop sends and marks its rows while other
-// code only inserts or deletes them. Fixes need the declaration or the name. If a table has
-// only the name and nothing passes its rows on, an insert outside the transaction is unknown.
+// Pollers and relays are found only in the same module. A table is an outbox if a relay
+// drains it or the settings declare it. If it only has the name of one, an insert outside
+// the transaction is unknown.
 //
 // A write in a goroutine that the function waits for is not paired with a later publish;
-// the site is unknown.
-//
-// An unresolved topic is assumed to match any subscriber.
-//
-// A handler's response to a failed publish is judged by its returned error and its
-// acknowledgements.
+// the site is unknown. An unresolved topic is assumed to match any subscriber.
 package publishoutsidetx
