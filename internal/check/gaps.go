@@ -122,7 +122,7 @@ func (p *Pass) Unread(n *ir.Node, rule *heuristic.Rule, code verdict.Code) verdi
 		return verdict.Reason{}
 	}
 	symbol, err := catalog.ParseSymbol(name)
-	if t := p.Prog.Calls.Resolve(n); err != nil || len(t.Symbols) > 0 || t.Entry != nil || p.Prog.IR.Own[symbol.Package] || isStandard(symbol.Package) {
+	if t := p.Prog.Calls.Resolve(n); err != nil || len(t.Symbols) > 0 || t.Entry != nil || p.Prog.IR.Own[symbol.Package] || catalog.HasStdlibForm(symbol.Package) {
 		return verdict.Reason{}
 	}
 	if code != verdict.UnreadPublish && p.Prog.IR.Catalog.HasPackage(symbol.Package) {
@@ -131,12 +131,6 @@ func (p *Pass) Unread(n *ir.Node, rule *heuristic.Rule, code verdict.Code) verdi
 	r := rule.Find(name).Reason(code)
 	r.Symbol = name
 	return r
-}
-
-// isStandard reports whether an import path has the form of the standard library's.
-func isStandard(path string) bool {
-	host, _, _ := strings.Cut(path, "/")
-	return !strings.Contains(host, ".")
 }
 
 // UnknownWrite returns a reason if a call may write without the analysis seeing it.

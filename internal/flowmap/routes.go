@@ -7,6 +7,7 @@ import (
 	"github.com/deliverylint/deliverylint/internal/base/verdict"
 	"github.com/deliverylint/deliverylint/internal/flowmap/pointsto"
 	"github.com/deliverylint/deliverylint/internal/ir"
+	"github.com/deliverylint/deliverylint/internal/know/catalog"
 	"github.com/deliverylint/deliverylint/internal/know/heuristic"
 	"github.com/deliverylint/deliverylint/internal/query/paths"
 )
@@ -229,5 +230,5 @@ func (m *module) isRemote(f *ir.Func, n *ir.Node) bool {
 	if params := common.Signature().Params(); params.Len() > 0 && types.TypeString(params.At(0).Type(), nil) == "context.Context" {
 		return pkg != "context"
 	}
-	return !isStandard(pkg) && !m.Program.IR.Catalog.HasPackage(pkg) && !heuristic.LocalLibraryFunc.Matches(name)
+	return !catalog.HasStdlibForm(pkg) && !m.Program.IR.Catalog.HasPackage(pkg) && !heuristic.LocalLibraryFunc.Matches(name)
 }

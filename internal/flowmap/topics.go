@@ -53,7 +53,7 @@ func (s *topicSearch) inCall(c *pointsto.Call) []pointsto.Text {
 	if c.Entry != nil && c.Node.Iface != "" { // it may be an interface of the program
 		pkg = c.Entry.Symbol.Package
 	}
-	if s.seen[c] || c.Entry == nil && pkg != "" && isStandard(pkg) || s.publishing && (name == "ConsumeTopics" || isSubscription(c)) || !s.publishing && name == "DefaultProduceTopic" {
+	if s.seen[c] || c.Entry == nil && pkg != "" && catalog.HasStdlibForm(pkg) || s.publishing && (name == "ConsumeTopics" || isSubscription(c)) || !s.publishing && name == "DefaultProduceTopic" {
 		return nil
 	}
 	s.seen[c] = true
@@ -113,11 +113,6 @@ func (s *topicSearch) inValue(v *pointsto.Set, pkg string) []pointsto.Text {
 func (s *topicSearch) names(v *pointsto.Set) []pointsto.Text {
 	indirect := s.inValue(v, "")
 	return append(slices.DeleteFunc(v.Texts(), func(t pointsto.Text) bool { return len(indirect) > 0 && t.Value == pointsto.Gap }), indirect...)
-}
-
-func isStandard(pkg string) bool {
-	host, _, _ := strings.Cut(pkg, "/")
-	return !strings.Contains(host, ".")
 }
 
 func holdsStrings(t types.Type) bool {

@@ -27,6 +27,12 @@ func WithoutTypeArgs(symbol string) string {
 	return b.String()
 }
 
+// DeclaredName returns the name of the function that contains a closure, or else name itself.
+func DeclaredName(name string) string {
+	name, _, _ = strings.Cut(name, "$")
+	return name
+}
+
 // RegisteredKey returns the location key of the handlers that a call node registers.
 func RegisteredKey(symbol string, node int) string { return "registered " + ParamKey(symbol, node) }
 

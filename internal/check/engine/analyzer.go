@@ -125,7 +125,7 @@ func isInterfaceMethod(f *types.Func) bool {
 // nothing of delivery beyond what the catalog does.
 func isStandard(pass *analysis.Pass) bool {
 	first, _, _ := strings.Cut(pass.Pkg.Path(), "/")
-	return moduleOf(pass) == "" && !strings.Contains(first, ".") && standardRoot(first)
+	return moduleOf(pass) == "" && catalog.HasStdlibForm(first) && standardRoot(first)
 }
 
 func standardRoot(name string) bool {

@@ -91,7 +91,7 @@ func Find(p *model.Program, sites []verdict.Result, whole bool) []Gap {
 	for _, c := range f.causes {
 		list = append(list, c.gap())
 	}
-	Sort(list)
+	Sort(list) // no two have the same kind and subject
 	return list
 }
 
@@ -102,9 +102,13 @@ func Sort(list []Gap) {
 	})
 }
 
+// A message words a gap from the names that it cites and from a phrase such as "2 sites".
+type message func(names, sites string) string
+
 // A cause is a gap whose sites are being collected.
 type cause struct {
 	Gap
+	message message
 	// names are the functions or tables that the message cites.
 	names []string
 	uses  map[string]int // by name and by symbol
@@ -139,6 +143,6 @@ func (c *cause) gap() Gap {
 	if len(c.Sites) == 1 {
 		sites = "1 site"
 	}
-	c.Message = strings.NewReplacer("NAMES", names, "SITES", sites, "SUBJECT", c.Subject).Replace(c.Message)
+	c.Message = c.message(names, sites)
 	return c.Gap
 }

@@ -78,9 +78,8 @@ func (f *finder) addWrappedClients() {
 			if !heuristic.LibrarySubscribe.Matches(spell(callee)) || !cfg.Reaches(receives, next, libraryCallees(fn, n)...) {
 				continue
 			}
-			c := f.cause(Gap{
-				Kind: Client, Subject: callee.Package, Pos: n.Pos.Start(), Advice: modeAdvice,
-				Message: "NAMES of SUBJECT receives messages, but no handler was found",
+			c := f.cause(Gap{Kind: Client, Subject: callee.Package, Pos: n.Pos.Start(), Advice: modeAdvice}, func(names, _ string) string {
+				return names + " of " + callee.Package + " receives messages, but no handler was found"
 			})
 			c.cite(shortName(callee))
 			c.suggest(receiveSetting(callee, n), n.Pos.Start())
@@ -115,8 +114,9 @@ func (f *finder) addMissingHandlers(sites []verdict.Result) {
 		}
 		f.cause(Gap{
 			Kind: NoHandlers, Pos: fn.Pos.Start(),
-			Message: "no handler that writes was found, so no write was checked for duplicates or order; these look like handlers: NAMES",
-			Advice:  "put `" + handlerComment + "` above each function that processes a message, job or webhook",
+			Advice: "put `" + handlerComment + "` above each function that processes a message, job or webhook",
+		}, func(names, _ string) string {
+			return "no handler that writes was found, so no write was checked for duplicates or order; these look like handlers: " + names
 		}).cite(explain.QualifiedTitle(f.prog, new(ir.Func), fn))
 	}
 	if storesData {
@@ -125,8 +125,9 @@ func (f *finder) addMissingHandlers(sites []verdict.Result) {
 	for _, fn := range requesters { // the store may be behind an HTTP API
 		c := f.cause(Gap{
 			Kind: Library, Subject: "net/http", Pos: fn.Pos.Start(),
-			Message: "no database was found, and the HTTP requests of the handlers are not checked as writes: NAMES",
-			Advice:  "if a request stores data, describe the function that sends it",
+			Advice: "if a request stores data, describe the function that sends it",
+		}, func(names, _ string) string {
+			return "no database was found, and the HTTP requests of the handlers are not checked as writes: " + names
 		})
 		c.cite(explain.Title(f.prog, fn))
 		if !f.isHandler(fn) {

@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/deliverylint/deliverylint/internal/ir"
+	"github.com/deliverylint/deliverylint/internal/ir/classify"
 	"github.com/deliverylint/deliverylint/internal/know/catalog"
 	"github.com/deliverylint/deliverylint/internal/know/heuristic"
 )
@@ -93,28 +94,17 @@ func parameters(f *ir.Func) []operand {
 	return list
 }
 
-// operation returns the kind of write that the name of a function states, or "".
-func operation(name string) catalog.Op {
-	switch {
-	case heuristic.UpsertVerb.Matches(name):
-		return catalog.Upsert
-	case heuristic.InsertVerb.Matches(name):
-		return catalog.Insert
-	case heuristic.UpdateVerb.Matches(name):
-		return catalog.Update
-	case heuristic.SaveVerb.Matches(name):
-		return catalog.Save
-	case heuristic.DeleteVerb.Matches(name):
-		return catalog.Delete
-	}
-	return ""
-}
-
 func writeSetting(s catalog.Symbol, operands []operand) Setting {
-	if heuristic.ReadVerb.Matches(s.Name) && operation(s.Name) == "" {
+	op := classify.OpByName(s.Name)
+	switch {
+	case op == "" && heuristic.ReadVerb.Matches(s.Name):
 		return Setting{Symbol: spell(s), Likely: "{kind: read}", Harmless: "{kind: read}"}
+	case op == "":
+		op = catalog.Save
+	case op == catalog.Increment: // not a value of the settings
+		op = catalog.Update
 	}
-	keys := []string{"kind: write", fmt.Sprint("op: ", cmp.Or(operation(s.Name), catalog.Save))}
+	keys := []string{"kind: write", fmt.Sprint("op: ", op)}
 	if i := slices.Index(operands, record); i >= 0 {
 		keys = append(keys, fmt.Sprint("entity: ", i))
 	}
@@ -124,7 +114,7 @@ func writeSetting(s catalog.Symbol, operands []operand) Setting {
 // changeSetting describes a function that may change something outside the process.
 func changeSetting(s catalog.Symbol, operands []operand) Setting {
 	switch {
-	case operation(s.Name) != "":
+	case classify.OpByName(s.Name) != "":
 		return writeSetting(s, operands)
 	case heuristic.LibraryPublish.Matches(spell(s)):
 		return Setting{Symbol: spell(s), Likely: "{kind: publish}", Harmless: ignored}

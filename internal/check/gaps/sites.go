@@ -4,11 +4,11 @@ import (
 	"cmp"
 	"go/token"
 	"slices"
-	"strings"
 
 	"github.com/deliverylint/deliverylint/internal/base/verdict"
 	"github.com/deliverylint/deliverylint/internal/check/explain"
 	"github.com/deliverylint/deliverylint/internal/ir"
+	"github.com/deliverylint/deliverylint/internal/ir/classify"
 	"github.com/deliverylint/deliverylint/internal/know/catalog"
 	"github.com/deliverylint/deliverylint/internal/program/model"
 )
@@ -19,11 +19,16 @@ type finder struct {
 	prog *model.Program
 	// calls holds the calls of the unknown sites. Those of a method chain share a position.
 	calls  map[token.Position][]ir.Call
-	causes []*cause
+	causes map[causeKey]*cause
+}
+
+type causeKey struct {
+	kind    Kind
+	subject string
 }
 
 func newFinder(p *model.Program, sites []verdict.Result) *finder {
-	f := &finder{prog: p, calls: map[token.Position][]ir.Call{}}
+	f := &finder{prog: p, calls: map[token.Position][]ir.Call{}, causes: map[causeKey]*cause{}}
 	for _, s := range sites {
 		if s.Verdict != verdict.Unknown {
 			continue
@@ -69,15 +74,12 @@ func (f *finder) findCall(s *verdict.Result, why verdict.Reason, which func(*ir.
 }
 
 // cause returns the cause with the kind and subject of g, which is g if there is none yet.
-// The message may refer to the SUBJECT, the cited NAMES and the number of SITES.
-func (f *finder) cause(g Gap) *cause {
-	for _, c := range f.causes {
-		if c.Kind == g.Kind && c.Subject == g.Subject {
-			return c
-		}
+func (f *finder) cause(g Gap, m message) *cause {
+	key := causeKey{g.Kind, g.Subject}
+	if f.causes[key] == nil {
+		f.causes[key] = &cause{Gap: g, message: m, uses: map[string]int{}}
 	}
-	f.causes = append(f.causes, &cause{Gap: g, uses: map[string]int{}})
-	return f.causes[len(f.causes)-1]
+	return f.causes[key]
 }
 
 // addSite adds s to the gap that why describes, if it describes one.
@@ -96,8 +98,10 @@ func (f *finder) addSite(s *verdict.Result, why verdict.Reason) {
 		c = f.unreadStatement(s, why)
 	case verdict.SchemaUnresolved:
 		c = f.cause(Gap{
-			Kind: Schema, Pos: s.Site, Message: "the unique keys of NAMES are not known, so a repeated insert is undecided at SITES",
+			Kind: Schema, Pos: s.Site,
 			Advice: "put the CREATE TABLE statements in a .sql file of the repository, such as migrations/schema.sql",
+		}, func(names, sites string) string {
+			return "the unique keys of " + names + " are not known, so a repeated insert is undecided at " + sites
 		})
 		c.cite(cmp.Or(why.Detail, "the table of "+s.Callee))
 	case verdict.ValueUnresolved:
@@ -105,8 +109,10 @@ func (f *finder) addSite(s *verdict.Result, why verdict.Reason) {
 			return // the other rules examine the same values
 		}
 		c = f.cause(Gap{
-			Kind: Value, Pos: s.Site, Message: "the keys or values of NAMES could not be traced to the message at SITES",
+			Kind: Value, Pos: s.Site,
 			Advice: "no setting describes a value; decide these sites with `deliverylint review`",
+		}, func(names, sites string) string {
+			return "the keys or values of " + names + " could not be traced to the message at " + sites
 		})
 		c.cite(s.Callee)
 	}
@@ -127,9 +133,9 @@ func (f *finder) unreadLibrary(s *verdict.Result, why verdict.Reason) *cause {
 	if found && call.Node.Subscription() != nil {
 		return nil // its handlers were found, and their unknown mode is a gap of its own
 	}
-	g := Gap{
-		Kind: Library, Subject: symbol.Package, Pos: s.Site, Message: "calls of SUBJECT were not understood at SITES: NAMES",
-		Advice: guessAdvice,
+	g := Gap{Kind: Library, Subject: symbol.Package, Pos: s.Site, Advice: guessAdvice}
+	m := func(names, sites string) string {
+		return "calls of " + symbol.Package + " were not understood at " + sites + ": " + names
 	}
 	if found {
 		g.Pos = call.Node.Pos.Start()
@@ -137,12 +143,15 @@ func (f *finder) unreadLibrary(s *verdict.Result, why verdict.Reason) *cause {
 	setting := changeSetting(symbol, arguments(call.Node))
 	switch why.Code {
 	case verdict.UnreadSubscribe:
-		g.Kind, g.Message, g.Advice = Client, "NAMES of SUBJECT appears to receive messages, but no handler was found", modeAdvice
+		g.Kind, g.Advice = Client, modeAdvice
+		m = func(names, _ string) string {
+			return names + " of " + symbol.Package + " appears to receive messages, but no handler was found"
+		}
 		setting = receiveSetting(symbol, call.Node)
 	case verdict.UnreadPublish:
 		setting.Likely = "{kind: publish}"
 	}
-	c := f.cause(g)
+	c := f.cause(g, m)
 	c.cite(shortName(symbol))
 	c.suggest(setting, g.Pos)
 	return c
@@ -150,32 +159,29 @@ func (f *finder) unreadLibrary(s *verdict.Result, why verdict.Reason) *cause {
 
 func (f *finder) clientWithoutHandler(s *verdict.Result, why verdict.Reason) *cause {
 	c := f.cause(Gap{
-		Kind: Client, Subject: why.Detail, Pos: s.Site, Message: "no handler was found for the messages of NAMES",
+		Kind: Client, Subject: why.Detail, Pos: s.Site,
 		Advice: "put `//deliverylint:handler` above each function that processes them",
+	}, func(names, _ string) string {
+		return "no handler was found for the messages of " + names
 	})
-	c.cite(s.Callee + " in " + declared(s.Function))
+	c.cite(s.Callee + " in " + ir.DeclaredName(s.Function))
 	return c
-}
-
-// declared returns the name of the function that contains a closure, or else name itself.
-func declared(name string) string {
-	name, _, _ = strings.Cut(name, "$")
-	return name
 }
 
 func (f *finder) unknownMode(s *verdict.Result, why verdict.Reason) *cause {
 	symbol, err := catalog.ParseSymbol(why.Symbol)
 	if err != nil { // the program calls the handler itself
 		c := f.cause(Gap{
-			Kind: AckMode, Pos: s.Site, Message: "it is not known whether the messages of NAMES are redelivered, which leaves SITES undecided",
+			Kind: AckMode, Pos: s.Site,
 			Advice: "put `" + handlerComment + "` above the handler, or `ack=auto on-error=drop` if nothing is redelivered",
+		}, func(names, sites string) string {
+			return "it is not known whether the messages of " + names + " are redelivered, which leaves " + sites + " undecided"
 		})
-		c.cite(declared(cmp.Or(why.Detail, s.Function)))
+		c.cite(ir.DeclaredName(cmp.Or(why.Detail, s.Function)))
 		return c
 	}
-	c := f.cause(Gap{
-		Kind: AckMode, Subject: why.Symbol, Pos: s.Site, Advice: modeAdvice,
-		Message: "it is not known whether NAMES redelivers a message, which leaves SITES undecided",
+	c := f.cause(Gap{Kind: AckMode, Subject: why.Symbol, Pos: s.Site, Advice: modeAdvice}, func(names, sites string) string {
+		return "it is not known whether " + names + " redelivers a message, which leaves " + sites + " undecided"
 	})
 	if len(c.Settings) == 0 {
 		c.cite(shortName(symbol))
@@ -202,16 +208,17 @@ func (f *finder) unknownCallee(s *verdict.Result, why verdict.Reason) *cause {
 	})
 	if !found || call.Node.Iface == "" {
 		c := f.cause(Gap{
-			Kind: Callee, Pos: s.Site, Message: "the target of NAMES was not found at SITES",
+			Kind: Callee, Pos: s.Site,
 			Advice: "put `//deliverylint:write`, `//deliverylint:publish` or `//deliverylint:notify` above the field or function",
+		}, func(names, sites string) string {
+			return "the target of " + names + " was not found at " + sites
 		})
 		c.cite(cmp.Or(why.Detail, s.Callee))
 		return c
 	}
-	c := f.cause(Gap{
-		Kind: Callee, Subject: ir.WithoutTypeArgs(call.Node.Iface), Pos: call.Node.Pos.Start(),
-		Message: "no implementation of SUBJECT was found, which leaves SITES undecided: NAMES",
-		Advice:  guessAdvice,
+	iface := ir.WithoutTypeArgs(call.Node.Iface)
+	c := f.cause(Gap{Kind: Callee, Subject: iface, Pos: call.Node.Pos.Start(), Advice: guessAdvice}, func(names, sites string) string {
+		return "no implementation of " + iface + " was found, which leaves " + sites + " undecided: " + names
 	})
 	c.cite(call.Node.Method)
 	c.suggest(changeSetting(calleeOf(call.Node), arguments(call.Node)), call.Node.Pos.Start())
@@ -229,8 +236,9 @@ func (f *finder) unreadStatement(s *verdict.Result, why verdict.Reason) *cause {
 	}
 	c := f.cause(Gap{
 		Kind: Statement, Subject: runner.Func.Package, Pos: runner.Node.Pos.Start(),
-		Message: "the statements that run through NAMES could not be read at SITES",
-		Advice:  "`op` is insert, upsert, update, save or delete, and `entity` the argument with the row",
+		Advice: "`op` is insert, upsert, update, save or delete, and `entity` the argument with the row",
+	}, func(names, sites string) string {
+		return "the statements that run through " + names + " could not be read at " + sites
 	})
 	c.cite(explain.Title(f.prog, f.prog.IR.Outermost(runner.Func)))
 	if op := f.operationOf(runner.Func, f.callsOf(s, why)); !f.isHandler(op) {
@@ -244,7 +252,7 @@ func (f *finder) unreadStatement(s *verdict.Result, why verdict.Reason) *cause {
 func (f *finder) operationOf(runner *ir.Func, calls []ir.Call) *ir.Func {
 	queue := []*ir.Func{runner}
 	for i := 0; i < len(queue); i++ {
-		if named := f.prog.IR.Outermost(queue[i]); operation(symbolOf(named.Symbol).Name) != "" {
+		if named := f.prog.IR.Outermost(queue[i]); classify.OpByName(symbolOf(named.Symbol).Name) != "" {
 			return named
 		}
 		for _, c := range calls {

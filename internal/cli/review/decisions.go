@@ -87,7 +87,7 @@ func (r *Run) forDoubt(d decision, s *subject) decision {
 	switch {
 	case guard.Pos.IsValid(): // one check may protect many writes
 		if calls := r.code().callsAt(guard.Pos); len(calls) > 0 {
-			d.subject = calls[0].Func.Package + "." + declared(calls[0].Func.Name)
+			d.subject = calls[0].Func.Package + "." + ir.DeclaredName(calls[0].Func.Name)
 		}
 		d.detail = fmt.Sprint(guard.Code, r.checkName(guard))
 	case mode.Symbol != "": // all handlers of a client get their messages in the same way
@@ -96,7 +96,7 @@ func (r *Run) forDoubt(d decision, s *subject) decision {
 		d.about, d.subject = ScopeTable, o.object
 	case len(s.Handlers) > 0 && !guard.IsValid():
 		if f := r.Program.IR.Funcs[s.Handlers[0]]; f != nil && !f.Synthetic {
-			d.about, d.subject = ScopeHandler, f.Package+"."+declared(f.Name)
+			d.about, d.subject = ScopeHandler, f.Package+"."+ir.DeclaredName(f.Name)
 		}
 	}
 	return d

@@ -167,12 +167,10 @@ var (
 	closureTitle  = regexp.MustCompile(`^func at line \d+ in .*`)
 )
 
-// declared returns the name of the declared function that contains the named function.
-func declared(name string) string { return closureSuffix.ReplaceAllString(name, "") }
-
 // keyOf returns the key of s, which has neither line numbers nor closure numbers.
 func keyOf(s *verdict.Result) answers.Key {
-	return answers.Key{Package: s.Package, Function: declared(s.Function), Rule: s.Rule, Call: declared(closureTitle.ReplaceAllString(s.Callee, "func"))}
+	call := closureSuffix.ReplaceAllString(closureTitle.ReplaceAllString(s.Callee, "func"), "")
+	return answers.Key{Package: s.Package, Function: ir.DeclaredName(s.Function), Rule: s.Rule, Call: call}
 }
 
 // describe returns the entry for s, without an index or an answer.
@@ -184,7 +182,7 @@ func (c *code) describe(s *verdict.Result, ops []operation) answers.Entry {
 	}
 	for _, symbol := range s.Handlers {
 		if f := c.IR.Funcs[symbol]; f != nil && !f.Synthetic {
-			e.Handlers = append(e.Handlers, declared(f.Name))
+			e.Handlers = append(e.Handlers, ir.DeclaredName(f.Name))
 		}
 	}
 	e.Effects, e.Handlers = names(e.Effects), names(e.Handlers)

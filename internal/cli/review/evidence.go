@@ -175,7 +175,7 @@ func (r *Run) otherWriters(o *operation) []Writer {
 				seen[n.Pos.Start()] = true
 				other := operation{object: e.Table}
 				describeWrite(&other, e)
-				if out = append(out, Writer{n.Pos.Start(), declared(f.Name), other.String()}); len(out) == maxWriters {
+				if out = append(out, Writer{n.Pos.Start(), ir.DeclaredName(f.Name), other.String()}); len(out) == maxWriters {
 					return out
 				}
 			}

@@ -426,7 +426,7 @@ func (p *Program) label(s *Set, t types.Type, key *Set) {
 func (p *Program) addRow(row *Object) {
 	t := structOf(row.Type)
 	for i := range t.NumFields() {
-		if f := fieldOf(t, i); isString(f.typ) && (heuristic.DestinationName.Matches(f.name) || heuristic.MessageTypeName.Matches(f.name)) {
+		if f := fieldOf(t, i); ssax.IsString(f.typ) && (heuristic.DestinationName.Matches(f.name) || heuristic.MessageTypeName.Matches(f.name)) {
 			p.label(p.newSet(row), t, p.member(row, f))
 		}
 	}

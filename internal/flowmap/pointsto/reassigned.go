@@ -7,6 +7,7 @@ import (
 
 	"golang.org/x/tools/go/ssa"
 
+	"github.com/deliverylint/deliverylint/internal/front/ssax"
 	"github.com/deliverylint/deliverylint/internal/ir"
 	"github.com/deliverylint/deliverylint/internal/program/summary"
 )
@@ -170,7 +171,7 @@ func (f *Frame) structAt(addr ssa.Value, at ssa.Instruction) *Set {
 	}
 	var current []*member
 	for i := range t.NumFields() {
-		if isString(t.Field(i).Type()) {
+		if ssax.IsString(t.Field(i).Type()) {
 			if s := f.stringAt(location{addr, i}, at); s != nil {
 				current = append(current, &member{fieldOf(t, i), s})
 			}

@@ -124,7 +124,7 @@ func (c *Call) evaluate(s *Set) bool {
 	case symbol == "os.Getenv", symbol == "os.LookupEnv", catalog.ReadsSettings(pkg) && strings.Contains(name, "String"):
 		c.Args[0].eachOrUnknown(func(key *Object) {
 			if key.Text().IsConst() {
-				p.addValues(s, deployment.Key{Path: []string{key.text.Value}}, "", !isString(c.common.Signature().Results().At(0).Type()))
+				p.addValues(s, deployment.Key{Path: []string{key.text.Value}}, "", !ssax.IsString(c.common.Signature().Results().At(0).Type()))
 			} else {
 				s.add(p.unknown)
 			}
@@ -143,7 +143,7 @@ func (c *Call) format(format string) *Set {
 	out := p.constant("")
 	for _, verb := range verbs {
 		arg := p.constant(Gap)
-		if i := verb.Operand; i < len(args) && strings.ContainsAny(verb.Text, "sv") && isString(ssax.Unbox(args[i]).Type()) {
+		if i := verb.Operand; i < len(args) && strings.ContainsAny(verb.Text, "sv") && ssax.IsString(ssax.Unbox(args[i]).Type()) {
 			arg = c.Frame.Value(ssax.Unbox(args[i]))
 		}
 		out = p.concat(p.concat(out, p.constant(verb.Before)), arg)
@@ -198,7 +198,7 @@ func (p *Program) addSetting(s *Set, parent *Object, sel selector) {
 		key.Path = append(key.Path, cmp.Or(name, sel.name))
 	}
 	list, isList := sel.typ.Underlying().(*types.Slice)
-	if isString(deref(sel.typ)) || isList && isString(list.Elem()) {
+	if ssax.IsString(deref(sel.typ)) || isList && ssax.IsString(list.Elem()) {
 		s.onDemand(func() {
 			p.addValues(s, key, cmp.Or(tag.Get("default"), tag.Get("envDefault"), tag.Get("env-default")), isList)
 		})
@@ -257,7 +257,7 @@ func (c *Call) scanRow() {
 	}
 	targets, _ := ssax.VariadicArgs(c.common.Args[len(c.common.Args)-1])
 	for _, target := range targets {
-		if addr := ssax.Unbox(target); isString(deref(addr.Type())) {
+		if addr := ssax.Unbox(target); ssax.IsString(deref(addr.Type())) {
 			c.Frame.Value(addr).each(func(o *Object) {
 				if o.kind == pointer {
 					o.inner.add(c.Frame.Program.unknown)

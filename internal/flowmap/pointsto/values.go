@@ -15,15 +15,10 @@ import (
 
 func isTracked(t types.Type) bool {
 	if _, basic := t.Underlying().(*types.Basic); basic {
-		return isString(t)
+		return ssax.IsString(t)
 	}
 	n, _ := t.(*types.Named)
 	return n == nil || n.Obj().Pkg() != nil && n.Obj().Pkg().Path() != "context" && n.Obj().Pkg().Path() != "time"
-}
-
-func isString(t types.Type) bool {
-	b, ok := t.Underlying().(*types.Basic)
-	return ok && b.Info()&types.IsString != 0
 }
 
 func isFunc(t types.Type) bool {
@@ -74,7 +69,7 @@ func (f *Frame) define(s *Set, v ssa.Value) {
 	case *ssa.ChangeType, *ssa.ChangeInterface, *ssa.Convert:
 		s.include(f.Value(*v.(ssa.Instruction).Operands(nil)[0]))
 	case *ssa.Slice:
-		if isString(v.Type()) {
+		if ssax.IsString(v.Type()) {
 			s.add(p.unknown)
 		} else {
 			s.include(f.Value(v.X))
@@ -132,7 +127,7 @@ func (f *Frame) load(s *Set, v *ssa.UnOp) {
 	}
 	var current *Set
 	switch {
-	case isString(v.Type()):
+	case ssax.IsString(v.Type()):
 		current = f.stringAt(locationOf(v.X), v)
 	case isInline(v.Type()):
 		current = f.structAt(v.X, v)
@@ -238,7 +233,7 @@ func (f *Frame) store(instr *ssa.Store) {
 			value.each(func(o *Object) { p.enterRoot(o.fn, o) })
 		}
 		_, local := field.X.(*ssa.Alloc)
-		initializes, overrides = local, !local && isString(t) && instr.Block().Index == 0
+		initializes, overrides = local, !local && ssax.IsString(t) && instr.Block().Index == 0
 	}
 	f.Value(instr.Addr).each(func(dst *Object) {
 		switch {
@@ -260,7 +255,7 @@ func (f *Frame) update(instr *ssa.MapUpdate) {
 	p, key, value := f.Program, f.Value(instr.Key), f.Value(instr.Value)
 	entry := &Object{kind: aggregate, members: []*member{{entryKey, key}, {entryValue, value}}}
 	f.Value(instr.Map).each(func(o *Object) { p.member(o, entries).add(entry) })
-	if isString(instr.Key.Type()) {
+	if ssax.IsString(instr.Key.Type()) {
 		p.label(value, instr.Value.Type(), key)
 	}
 }

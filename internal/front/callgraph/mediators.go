@@ -4,7 +4,6 @@ import (
 	"go/types"
 	"slices"
 
-	"github.com/deliverylint/deliverylint/internal/front/lower"
 	"github.com/deliverylint/deliverylint/internal/front/ssax"
 )
 
@@ -28,7 +27,7 @@ func (p *Linker) linkMediators() {
 			continue
 		}
 		params := sel.Obj().(*types.Func).Signature().Params()
-		if params.Len() != 2 || !lower.IsContext(params.At(0).Type()) {
+		if params.Len() != 2 || !ssax.IsContext(params.At(0).Type()) {
 			continue
 		}
 		request := types.TypeString(params.At(1).Type(), nil)

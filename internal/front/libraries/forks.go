@@ -124,20 +124,13 @@ func fits(e *catalog.Entry, sig *types.Signature) bool {
 	accepts := func(index int, suits func(types.Type) bool) bool {
 		return index < 0 || index < sig.Params().Len() && suits(sig.Params().At(index).Type())
 	}
-	isData := func(t types.Type) bool { return !isContext(t) }
+	isData := func(t types.Type) bool { return !ssax.IsContext(t) }
 	for _, index := range []int{e.Entity, e.Topic, e.Key, e.Payload, e.Text, e.Func} {
 		if !accepts(index, isData) {
 			return false
 		}
 	}
-	return accepts(e.SQL, func(t types.Type) bool { return isString(t) || isAny(t) }) && e.Handle.Arg < sig.Params().Len()
-}
-
-func isContext(t types.Type) bool { return ssax.QualifiedName(t) == "context.Context" }
-
-func isString(t types.Type) bool {
-	basic, ok := t.Underlying().(*types.Basic)
-	return ok && basic.Kind() == types.String
+	return accepts(e.SQL, func(t types.Type) bool { return ssax.IsString(t) || isAny(t) }) && e.Handle.Arg < sig.Params().Len()
 }
 
 // isAny reports whether t is the empty interface, or a slice of it.

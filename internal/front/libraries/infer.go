@@ -4,6 +4,7 @@ import (
 	"go/types"
 
 	"github.com/deliverylint/deliverylint/internal/front/ssax"
+	"github.com/deliverylint/deliverylint/internal/ir/classify"
 	"github.com/deliverylint/deliverylint/internal/know/catalog"
 	"github.com/deliverylint/deliverylint/internal/know/heuristic"
 )
@@ -52,25 +53,12 @@ func (a api) class() catalog.Class {
 	return ""
 }
 
-// writeOp returns the operation that the name of a method suggests, or "".
+// writeOp returns the operation on data that the name of a method suggests, or "".
 func writeOp(name string) catalog.Op {
-	switch {
-	case heuristic.SchemaMethod.Matches(name):
+	if heuristic.SchemaMethod.Matches(name) {
 		return ""
-	case heuristic.UpsertVerb.Matches(name):
-		return catalog.Upsert
-	case heuristic.InsertVerb.Matches(name):
-		return catalog.Insert
-	case heuristic.SaveVerb.Matches(name):
-		return catalog.Save
-	case heuristic.UpdateVerb.Matches(name):
-		return catalog.Update
-	case heuristic.IncrementVerb.Matches(name):
-		return catalog.Increment
-	case heuristic.DeleteVerb.Matches(name):
-		return catalog.Delete
 	}
-	return ""
+	return classify.OpByName(name)
 }
 
 // A method is a method or function whose entry is being inferred.
@@ -112,7 +100,7 @@ func (m *method) inferTransaction() bool {
 	case callback >= 0 && (heuristic.TxHelperFunc.Matches(name) || heuristic.TransactionType.Matches(name)):
 		run := m.sig.Params().At(callback).Type().Underlying().(*types.Signature)
 		m.Kind, m.Func = catalog.RunInTx, callback
-		m.TxParam, m.CtxParam = param(run, func(t types.Type) bool { return m.classOf(t) != "" }), param(run, isContext)
+		m.TxParam, m.CtxParam = param(run, func(t types.Type) bool { return m.classOf(t) != "" }), param(run, ssax.IsContext)
 	case heuristic.BeginMethod.Matches(name) && m.sig.Results().Len() == 1: // the session becomes the transaction
 		m.Kind, m.Result = catalog.Begin, catalog.NoArg
 	case heuristic.BeginMethod.Matches(name) && m.classOf(m.sig.Results().At(0).Type()) != "":
@@ -125,7 +113,7 @@ func (m *method) inferTransaction() bool {
 // Table("t").Insert(row).Run(session).
 func (m *method) inferLink() {
 	m.Kind = catalog.Bind
-	name, first := m.Symbol.Name, param(m.sig, func(t types.Type) bool { return isString(t) || isAny(t) })
+	name, first := m.Symbol.Name, param(m.sig, func(t types.Type) bool { return ssax.IsString(t) || isAny(t) })
 	switch op := writeOp(name); {
 	case heuristic.ConditionMethod.Matches(name) && first >= 0:
 		m.Clause, m.Text = "where", first
@@ -147,7 +135,7 @@ func (m *method) inferAccess() {
 	case statementParam(m.sig) >= 0 && (op != "" || heuristic.ExecuteVerb.Matches(name) || heuristic.ReadVerb.Matches(name)):
 		m.Kind, m.SQL = catalog.SQL, statementParam(m.sig)
 	case op == catalog.Increment:
-		m.Kind, m.Op, m.Key = catalog.Write, op, param(m.sig, isString)
+		m.Kind, m.Op, m.Key = catalog.Write, op, param(m.sig, ssax.IsString)
 	case op != "":
 		m.Kind, m.Op, m.Entity = catalog.Write, op, m.recordParam()
 		if op != catalog.Delete && heuristic.SearchLibrary.Matches(m.Symbol.Package) {

@@ -93,8 +93,7 @@ func (ix *Index) inFork(importPath string) bool {
 
 // isUnlisted reports whether a package is a third party's and has no catalog file.
 func (ix *Index) isUnlisted(importPath string) bool {
-	host, _, _ := strings.Cut(importPath, "/")
-	return strings.Contains(host, ".") && !ix.prog.Own[importPath] && !ix.Catalog.Lists(importPath)
+	return !catalog.HasStdlibForm(importPath) && !ix.prog.Own[importPath] && !ix.Catalog.Lists(importPath)
 }
 
 func (ix *Index) importsOf(importPath string) []string {

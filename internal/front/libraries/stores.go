@@ -117,7 +117,7 @@ func param(sig *types.Signature, is func(types.Type) bool) int {
 
 // statementParam returns the index of the string that is named like a statement, or [catalog.NoArg].
 func statementParam(sig *types.Signature) int {
-	if i := param(sig, isString); i >= 0 && heuristic.StatementParam.Matches(sig.Params().At(i).Name()) {
+	if i := param(sig, ssax.IsString); i >= 0 && heuristic.StatementParam.Matches(sig.Params().At(i).Name()) {
 		return i
 	}
 	return catalog.NoArg

@@ -32,7 +32,7 @@ func (ix *Index) MayChangeState(fn *types.Func) bool {
 	case param(sig, ssax.IsRequest) >= 0, sig.Recv() != nil && ssax.IsRequest(sig.Recv().Type()): // it serves a request
 		return false
 	}
-	return param(sig, isContext) >= 0 || param(sig, ix.holdsConnection) >= 0 || sig.Recv() != nil && ix.isClient(sig.Recv().Type())
+	return param(sig, ssax.IsContext) >= 0 || param(sig, ix.holdsConnection) >= 0 || sig.Recv() != nil && ix.isClient(sig.Recv().Type())
 }
 
 // isClient reports whether the methods of t may use a connection. An interface hides its

@@ -137,7 +137,7 @@ func (ev *textEvaluator) constantArgs(at defs.Value, c *ssa.CallCommon) (names [
 			elements := flatArgs(&join.Call)
 			arg = elements[len(elements)-1]
 		}
-		if isString(arg.Type()) {
+		if ssax.IsString(arg.Type()) {
 			if name, ok := ev.constant(at.With(arg)); ok {
 				names = append(names, name)
 			}

@@ -47,7 +47,7 @@ func (a *callTestFinder) test(p predicate) {
 // trace records the calls and map lookups that v is computed from.
 func (a *callTestFinder) trace(v ssa.Value, kind ir.TestKind, onTrue bool) {
 	defs.Slice(func(v ssa.Value) defs.Edges {
-		if a.seen[v] || v.Parent() == nil || IsContext(v.Type()) {
+		if a.seen[v] || v.Parent() == nil || ssax.IsContext(v.Type()) {
 			return 0
 		}
 		a.seen[v] = true

@@ -37,7 +37,7 @@ func (c command) words() []string {
 }
 
 func constString(v ssa.Value) (string, bool) {
-	if k, ok := ssax.Unbox(v).(*ssa.Const); ok && isString(k.Type()) {
+	if k, ok := ssax.Unbox(v).(*ssa.Const); ok && ssax.IsString(k.Type()) {
 		return ssax.ConstValue(k).Name, true
 	}
 	return "", false
@@ -58,7 +58,7 @@ func flatArgs(c *ssa.CallCommon) (flat []ssa.Value) {
 	for _, arg := range args {
 		if list, ok := ssax.VariadicArgs(arg); ok {
 			flat = append(flat, list...)
-		} else if !IsContext(arg.Type()) {
+		} else if !ssax.IsContext(arg.Type()) {
 			flat = append(flat, arg)
 		}
 	}
@@ -87,7 +87,7 @@ func (r *entryResolver) sentCommand(c *ssa.CallCommon) (command, bool) {
 
 // namedCommand returns the command whose name is the first string among args.
 func namedCommand(args []ssa.Value) (command, bool) {
-	i := slices.IndexFunc(args, func(arg ssa.Value) bool { return isString(ssax.Unbox(arg).Type()) })
+	i := slices.IndexFunc(args, func(arg ssa.Value) bool { return ssax.IsString(ssax.Unbox(arg).Type()) })
 	if i < 0 {
 		return command{}, false
 	}

@@ -131,11 +131,11 @@ func (q *queryReader) sqlEffects(base ir.Effect, n *ir.Node, c *ssa.CallCommon) 
 // driver may omit the context, so it falls back to the first string.
 func sqlArg(c *ssa.CallCommon, i int) ssa.Value {
 	v := argAt(c, i)
-	if !c.IsInvoke() || i < 0 || v != nil && isString(v.Type()) {
+	if !c.IsInvoke() || i < 0 || v != nil && ssax.IsString(v.Type()) {
 		return v
 	}
 	for _, a := range c.Args {
-		if isString(a.Type()) {
+		if ssax.IsString(a.Type()) {
 			return a
 		}
 	}

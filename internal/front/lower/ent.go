@@ -41,7 +41,7 @@ func (r *entryResolver) entMethod(m *types.Func) *catalog.Entry {
 		return r.driverMethod(catalog.EntDriver, name)
 	case name == "ExecContext" || name == "QueryContext":
 		return r.driverMethod(catalog.EntQuerier, name)
-	case params.Len() == 0 || !IsContext(params.At(0).Type()), entity == "" && role != generated.EntQuery && name != "Mutate":
+	case params.Len() == 0 || !ssax.IsContext(params.At(0).Type()), entity == "" && role != generated.EntQuery && name != "Mutate":
 		return nil
 	}
 	e := catalog.NewEntry(catalog.Symbol{Package: m.Pkg().Path(), Type: ssax.TypeName(recv.Type()), Name: m.Name()})
@@ -89,7 +89,7 @@ func entParent(v ssa.Value) ssa.Value {
 // entTable returns the table of an entity, which the package of its predicates declares.
 func entTable(client *types.Package, entity string) string {
 	for _, pkg := range client.Imports() {
-		if table, ok := pkg.Scope().Lookup("Table").(*types.Const); ok && strings.EqualFold(pkg.Name(), entity) && isString(types.Default(table.Type())) {
+		if table, ok := pkg.Scope().Lookup("Table").(*types.Const); ok && strings.EqualFold(pkg.Name(), entity) && ssax.IsString(types.Default(table.Type())) {
 			return strings.ToLower(constant.StringVal(table.Val()))
 		}
 	}

@@ -84,7 +84,7 @@ func (r *entryResolver) ofCallee(c *ssa.CallCommon) *catalog.Entry {
 // which mention no type of a driver.
 func scansIntoDest(sig *types.Signature) bool {
 	p := sig.Params()
-	return sig.Variadic() && p.Len() == 4 && IsContext(p.At(0).Type()) && types.IsInterface(p.At(1).Type()) && isString(p.At(2).Type()) &&
+	return sig.Variadic() && p.Len() == 4 && ssax.IsContext(p.At(0).Type()) && types.IsInterface(p.At(1).Type()) && ssax.IsString(p.At(2).Type()) &&
 		sig.Results().Len() == 1 && ssax.IsError(sig.Results().At(0).Type())
 }
 

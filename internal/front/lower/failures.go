@@ -124,7 +124,7 @@ func setsStatus(from *ssa.BasicBlock) bool {
 		case *ssa.Const:
 			ok = !ssax.IsZero(status)
 		case *ssa.Call:
-			ok = status.Block() == from && isString(status.Type())
+			ok = status.Block() == from && ssax.IsString(status.Type())
 		default:
 			return false
 		}

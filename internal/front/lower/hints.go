@@ -25,7 +25,7 @@ func (q *queryReader) hints(links []link) []string {
 			switch {
 			case l.entry.Inferred && j != l.entry.Entity: // a session or option
 			case l.entry.Clause == "set": // a column and its value do not name the table
-			case j == l.entry.Entity && isString(a.Type()):
+			case j == l.entry.Entity && ssax.IsString(a.Type()):
 				name, _ := q.constant(l.at.With(a))
 				add(name)
 			case j == l.entry.Entity:
@@ -55,7 +55,7 @@ func argHint(a ssa.Value, add func(string)) {
 			}
 			return
 		case *ssa.UnOp:
-			if !IsContext(x.Type()) {
+			if !ssax.IsContext(x.Type()) {
 				add(ssax.TypeName(x.Type()))
 			}
 			return
@@ -66,7 +66,7 @@ func argHint(a ssa.Value, add func(string)) {
 		}
 		break
 	}
-	if IsContext(a.Type()) {
+	if ssax.IsContext(a.Type()) {
 		return
 	}
 	add(ssax.TypeName(a.Type()))

@@ -71,7 +71,7 @@ func (b *funcBuilder) isHandle(v ssa.Value) bool {
 
 // isStatementText reports whether v is a string that parses as a query or a write.
 func (b *funcBuilder) isStatementText(v ssa.Value) bool {
-	if !isString(v.Type()) {
+	if !ssax.IsString(v.Type()) {
 		return false
 	}
 	text := b.sqlText(defs.Local(v))

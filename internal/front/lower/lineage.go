@@ -428,7 +428,7 @@ func isRemoteCall(c *ssa.CallCommon) bool {
 	if fn == nil || len(fn.Blocks) != 0 || !strings.Contains(ssax.PackageOf(fn), ".") || params.Len() == 0 || results.Len() < 2 || !ssax.IsError(results.At(results.Len()-1).Type()) {
 		return false
 	}
-	return fn.Signature.Recv() != nil && IsContext(params.At(0).Type()) || isLookupByID(fn.Name(), params.At(0).Type(), results.At(0).Type())
+	return fn.Signature.Recv() != nil && ssax.IsContext(params.At(0).Type()) || isLookupByID(fn.Name(), params.At(0).Type(), results.At(0).Type())
 }
 
 // isLookupByID reports whether a function's name and types suggest that it fetches

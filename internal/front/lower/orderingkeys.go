@@ -87,7 +87,7 @@ func (r *orderingReader) keyOf(message defs.Value, enclosing ...defs.Value) ir.O
 	for _, m := range contents.Members {
 		switch {
 		case slices.Contains(spec.Key, m.Field):
-			assigned = append(assigned, r.classify(m.Value, isString(m.Value.SSA.Type()) || r.mayBypass(m.Block, r.block)))
+			assigned = append(assigned, r.classify(m.Value, ssax.IsString(m.Value.SSA.Type()) || r.mayBypass(m.Block, r.block)))
 		case (m.Field == "" || m.Field == spec.Batch) && !slices.Contains(enclosing, m.Value):
 			batch = append(batch, r.keyOf(m.Value, append(enclosing, message)...))
 		case r.isAnyPartition(m, spec.Partition):
@@ -209,7 +209,7 @@ func keyParts(v ssa.Value) []ssa.Value {
 		return []ssa.Value{x.X}
 	case *ssa.Call:
 		// A call that takes a context looks something up.
-		if libraryCallee(x) != nil && !slices.ContainsFunc(x.Call.Args, func(a ssa.Value) bool { return IsContext(a.Type()) }) {
+		if libraryCallee(x) != nil && !slices.ContainsFunc(x.Call.Args, func(a ssa.Value) bool { return ssax.IsContext(a.Type()) }) {
 			return x.Call.Args
 		}
 	}

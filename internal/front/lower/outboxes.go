@@ -6,6 +6,7 @@ import (
 
 	"golang.org/x/tools/go/ssa"
 
+	"github.com/deliverylint/deliverylint/internal/front/ssax"
 	"github.com/deliverylint/deliverylint/internal/ir"
 	"github.com/deliverylint/deliverylint/internal/ir/classify"
 	"github.com/deliverylint/deliverylint/internal/know/catalog"
@@ -40,7 +41,7 @@ func (b *funcBuilder) inferHandle(n *ir.Node, sig *types.Signature) *ir.Value {
 	for _, is := range []func(t types.Type) bool{
 		func(t types.Type) bool { return b.types.Of(t) == catalog.Tx },
 		func(t types.Type) bool { return b.types.Of(t) == catalog.Either },
-		IsContext,
+		ssax.IsContext,
 	} {
 		if i := slices.IndexFunc(params, func(v *types.Var) bool { return is(v.Type()) }); i >= 0 {
 			return n.Arg(i)

@@ -56,7 +56,7 @@ func (p *Lowerer) indexStatements(fn *ssa.Function) {
 				continue
 			}
 			t := typeutil.Dereference(field.Type())
-			if isStatement(t) || isString(t) {
+			if isStatement(t) || ssax.IsString(t) {
 				p.indexTaggedField(field)
 			}
 			if !isStatement(t) {
@@ -108,7 +108,7 @@ func stringsBeside(addr ssa.Value, use ssa.Instruction) []ssa.Value {
 			}
 		}
 	}
-	return slices.DeleteFunc(siblings, func(v ssa.Value) bool { return !isString(v.Type()) })
+	return slices.DeleteFunc(siblings, func(v ssa.Value) bool { return !ssax.IsString(v.Type()) })
 }
 
 // namedQueries returns the named queries in the SQL files of the module that contains pos.

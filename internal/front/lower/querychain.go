@@ -351,7 +351,7 @@ func (q *queryReader) rawEffects(base ir.Effect, links []link) []ir.Effect {
 	if from := l.entry.SQL + 1; !catalog.IsPreparedStatement(e.Symbol.Type) {
 		base.Data.Params, base.Data.Whole = q.params(l, from)
 	} else { // a prepared statement takes its arguments on execution
-		if from = 0; argAt(c, 0) != nil && IsContext(argAt(c, 0).Type()) {
+		if from = 0; argAt(c, 0) != nil && ssax.IsContext(argAt(c, 0).Type()) {
 			from = 1
 		}
 		if params := c.Signature().Params(); e.Kind == catalog.Read && from+1 < params.Len() {

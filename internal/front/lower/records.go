@@ -133,7 +133,7 @@ func (b *funcBuilder) redisWrite(op catalog.Op, operands []ssa.Value) []ir.Effec
 	if op == catalog.Increment {
 		field, amount := "", &ir.Lineage{Sources: ir.FromConst}
 		for _, operand := range operands[1:] {
-			if isString(ssax.Unbox(operand).Type()) {
+			if ssax.IsString(ssax.Unbox(operand).Type()) {
 				field, _ = constString(operand)
 			} else {
 				amount = cmp.Or(b.deps.lineage(operand), amount)

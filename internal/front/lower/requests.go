@@ -64,7 +64,7 @@ func (ix *funcIndex) methodsOf(request ssa.Value) []string {
 			switch x := def.SSA.(type) {
 			case *ssa.Alloc, *ssa.Const:
 			case *ssa.Call: // NewRequest takes the method first; Clone and WithContext keep it
-				at := slices.IndexFunc(x.Call.Args, func(a ssa.Value) bool { return isString(a.Type()) || isHTTPRequest(a) })
+				at := slices.IndexFunc(x.Call.Args, func(a ssa.Value) bool { return ssax.IsString(a.Type()) || isHTTPRequest(a) })
 				if at < 0 {
 					return nil
 				}

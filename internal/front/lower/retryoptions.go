@@ -65,7 +65,7 @@ func fieldSymbol(owner ssa.Value, index int) catalog.Symbol {
 }
 
 func keySymbol(key ssa.Value) catalog.Symbol {
-	if c, ok := key.(*ssa.Const); ok && isString(c.Type()) {
+	if c, ok := key.(*ssa.Const); ok && ssax.IsString(c.Type()) {
 		return catalog.Symbol{Name: ssax.ConstValue(c).Name}
 	}
 	return catalog.Symbol{}

@@ -128,7 +128,7 @@ func (b *funcBuilder) readRouteArgs(route *ir.Route, c *ssa.CallCommon) {
 		switch listed, _ := ssax.VariadicArgs(arg); {
 		case constantText(arg) != "":
 			addRouteText(route, constantText(arg))
-		case isString(arg.Type()) && heuristic.RouteFunc.Matches(ssax.CalleeName(c)):
+		case ssax.IsString(arg.Type()) && heuristic.RouteFunc.Matches(ssax.CalleeName(c)):
 			addRouteText(route, b.knownText(defs.Local(arg)))
 		case len(listed) > 0:
 			for _, element := range listed {
@@ -177,7 +177,7 @@ func addMethod(route *ir.Route, name string) bool {
 // func(context.Context, *Input) (..., error). Otherwise it returns nil.
 func taggedRoute(fn *ssa.Function) *ir.Route {
 	params := fn.Signature.Params()
-	if params.Len() != 2 || !IsContext(params.At(0).Type()) {
+	if params.Len() != 2 || !ssax.IsContext(params.At(0).Type()) {
 		return nil
 	}
 	input, ok := typeutil.Dereference(params.At(1).Type()).Underlying().(*types.Struct)

@@ -88,7 +88,7 @@ func (r settingReader) set(name string, v defs.Value) {
 func lastOfList(v defs.Value) defs.Value {
 	if list, ok := v.SSA.(*ssa.Slice); ok {
 		if array, ok := list.X.(*ssa.Alloc); ok && array.Comment == "slicelit" {
-			if elements := ssax.ArrayElements(array); len(elements) > 0 && isString(elements[0].Type()) {
+			if elements := ssax.ArrayElements(array); len(elements) > 0 && ssax.IsString(elements[0].Type()) {
 				return v.With(elements[len(elements)-1])
 			}
 		}
@@ -127,7 +127,7 @@ func (r settingReader) read(v defs.Value) (elements []defs.Value) {
 				if r.types.Of(x.Type()) == catalog.Producer {
 					elements = append(elements, def.With(x.Call.Args[0])) // its configuration
 				}
-			} else if last := len(x.Call.Args) - 1; last > 0 && isString(x.Call.Args[last].Type()) {
+			} else if last := len(x.Call.Args) - 1; last > 0 && ssax.IsString(x.Call.Args[last].Type()) {
 				r.set(fn.Name(), def.With(x.Call.Args[last]))
 			} else {
 				r.values[fn.Name()] = ""
@@ -143,13 +143,13 @@ func (r settingReader) read(v defs.Value) (elements []defs.Value) {
 		case optional && m.Key.SSA != nil:
 			name, _ := r.constant(m.Key)
 			r.values[cmp.Or(name, ir.UnknownSettings)] = "?"
-		case optional && !isString(m.Value.SSA.Type()):
+		case optional && !ssax.IsString(m.Value.SSA.Type()):
 			complete = false
 		case m.Field != "":
 			r.set(m.Field, m.Value)
 		case m.Key.SSA != nil:
 			r.setKey(m.Key, m.Value)
-		case !isString(m.Value.SSA.Type()):
+		case !ssax.IsString(m.Value.SSA.Type()):
 			elements = append(elements, m.Value)
 		}
 	}
@@ -187,7 +187,7 @@ func (ix *funcIndex) topics(e *catalog.Entry, c *ssa.CallCommon) []ir.Text {
 	seen := map[defs.Value]bool{}
 	var add func(v defs.Value, isTopic bool)
 	add = func(v defs.Value, isTopic bool) {
-		if t := v.SSA.Type(); isTopic && isString(typeutil.Dereference(t)) {
+		if t := v.SSA.Type(); isTopic && ssax.IsString(typeutil.Dereference(t)) {
 			for _, text := range ix.texts(v) {
 				out = ir.AddText(out, text)
 			}
@@ -211,7 +211,7 @@ func (ix *funcIndex) topics(e *catalog.Entry, c *ssa.CallCommon) []ir.Text {
 	if topic := argAt(c, e.Topic); topic != nil {
 		add(defs.Local(topic), true)
 	}
-	if key := argAt(c, e.Key); e.Broker == "amqp" && len(out) == 1 && key != nil && isString(key.Type()) {
+	if key := argAt(c, e.Key); e.Broker == "amqp" && len(out) == 1 && key != nil && ssax.IsString(key.Type()) {
 		exchange := out[0].Concat(ir.ConstText("/"))
 		out = nil
 		for _, routingKey := range ix.texts(defs.Local(key)) {

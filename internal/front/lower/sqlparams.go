@@ -1,7 +1,6 @@
 package lower
 
 import (
-	"go/types"
 	"reflect"
 	"slices"
 	"strings"
@@ -33,7 +32,7 @@ func (ix *funcIndex) stringParam(v ssa.Value) *ir.Value {
 	}
 	switch x := v.(type) {
 	case *ssa.Parameter:
-		if isString(x.Type()) {
+		if ssax.IsString(x.Type()) {
 			return &ir.Value{Kind: ir.ValueParam, Index: ix.paramIndex(x), Type: classify.StringType}
 		}
 	case *ssa.FreeVar:
@@ -57,9 +56,9 @@ func (ix *funcIndex) preparedText() *ir.Value {
 		switch {
 		case ssax.TypeName(p.Type()) == "Stmt":
 			prepared = true
-		case isString(p.Type()) && text != nil:
+		case ssax.IsString(p.Type()) && text != nil:
 			return nil
-		case isString(p.Type()):
+		case ssax.IsString(p.Type()):
 			text = &ir.Value{Kind: ir.ValueParam, Index: i, Type: classify.StringType}
 		}
 	}
@@ -74,12 +73,7 @@ func isSoleStringParam(vs []ssa.Value) bool {
 		return false
 	}
 	p, ok := vs[0].(*ssa.Parameter)
-	return ok && isString(p.Type())
-}
-
-func isString(t types.Type) bool {
-	b, ok := t.Underlying().(*types.Basic)
-	return ok && b.Kind() == types.String
+	return ok && ssax.IsString(p.Type())
 }
 
 // recordTextArgs evaluates the string arguments of a call that may run analyzed
@@ -90,7 +84,7 @@ func (b *funcBuilder) recordTextArgs(n *ir.Node, c *ssa.CallCommon) {
 	}
 	first := len(n.Args) - len(c.Args)
 	for i, a := range c.Args {
-		if !isString(a.Type()) {
+		if !ssax.IsString(a.Type()) {
 			continue
 		}
 		if n.ArgTexts() == nil {

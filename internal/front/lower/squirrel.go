@@ -188,7 +188,7 @@ func (s *squirrelQuery) clause(text ssa.Value, args []ssa.Value) clausePart {
 // id}, or a list of conditions.
 func (s *squirrelQuery) condition(v ssa.Value, args []ssa.Value, enclosing ...ssa.Value) clausePart {
 	inner := stripConversions(v)
-	if isString(inner.Type()) {
+	if ssax.IsString(inner.Type()) {
 		return s.clause(v, args)
 	}
 	hole := clausePart{text: []sqltext.Part{sqltext.Hole()}}

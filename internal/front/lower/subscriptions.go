@@ -105,7 +105,7 @@ func takesData(t types.Type) (ok bool) {
 		if ssax.IsRequest(param.Type()) || ssax.IsError(param.Type()) {
 			return false
 		}
-		ok = ok || !IsContext(param.Type())
+		ok = ok || !ssax.IsContext(param.Type())
 	}
 	return ok
 }
@@ -142,8 +142,7 @@ func (p *Lowerer) isUnknownLibrary(pkg *types.Package) bool {
 	if pkg == nil || !p.out.Whole {
 		return false
 	}
-	host, _, _ := strings.Cut(pkg.Path(), "/")
-	return strings.Contains(host, ".") && !p.out.Own[pkg.Path()] && !p.Catalog.HasPackage(pkg.Path())
+	return !catalog.HasStdlibForm(pkg.Path()) && !p.out.Own[pkg.Path()] && !p.Catalog.HasPackage(pkg.Path())
 }
 
 // subscribesRemotely reports whether fn is named like a subscription and may reach the
@@ -154,7 +153,7 @@ func (p *Lowerer) subscribesRemotely(fn *types.Func) bool {
 
 func mayBlockOrFail(sig *types.Signature) bool {
 	params, results := sig.Params(), sig.Results()
-	return params.Len() > 0 && IsContext(params.At(0).Type()) || results.Len() > 0 && ssax.IsError(results.At(results.Len()-1).Type())
+	return params.Len() > 0 && ssax.IsContext(params.At(0).Type()) || results.Len() > 0 && ssax.IsError(results.At(results.Len()-1).Type())
 }
 
 // isUnknownQueue reports whether pkg is an unknown library that imports the client of a

@@ -49,7 +49,7 @@ func (ix *funcIndex) constant(v defs.Value) (string, bool) {
 
 // sqlText returns the statement or fragment v.
 func (ix *funcIndex) sqlText(v defs.Value) []sqltext.Part {
-	if !isString(ssax.Unbox(v.SSA).Type()) && !types.IsInterface(ssax.Unbox(v.SSA).Type()) {
+	if !ssax.IsString(ssax.Unbox(v.SSA).Type()) && !types.IsInterface(ssax.Unbox(v.SSA).Type()) {
 		return ir.UnknownText().SQL()
 	}
 	ev := textEvaluator{funcIndex: ix, sql: true, memo: map[defs.Value]ir.Text{}}
@@ -79,7 +79,7 @@ func (ev *textEvaluator) alternatives(r defs.Result) []ir.Text {
 		if out = ir.AddText(out, t); ev.limits.Exceeds(limit.TextAlternatives, len(out), ev.symbol) {
 			return []ir.Text{gap}
 		}
-		if c, ok := def.SSA.(*ssa.Const); ok && r.Zero && !isString(c.Type()) && !ssax.IsZero(c) {
+		if c, ok := def.SSA.(*ssa.Const); ok && r.Zero && !ssax.IsString(c.Type()) && !ssax.IsZero(c) {
 			r.Incomplete = true
 		}
 	}
@@ -129,7 +129,7 @@ func fullestVariant(texts []ir.Text) ir.Text {
 }
 
 func (ev *textEvaluator) definition(def defs.Value) ir.Text {
-	if c, ok := def.SSA.(*ssa.Const); ok && (!ev.sql || isString(c.Type())) {
+	if c, ok := def.SSA.(*ssa.Const); ok && (!ev.sql || ssax.IsString(c.Type())) {
 		return ir.ConstText(ssax.ConstValue(c).Name)
 	}
 	if t, ok := ev.memo[def]; ok {
@@ -142,7 +142,7 @@ func (ev *textEvaluator) definition(def defs.Value) ir.Text {
 	ev.memo[def] = t
 	switch x := def.SSA.(type) {
 	case *ssa.BinOp:
-		if x.Op == token.ADD && isString(x.Type()) {
+		if x.Op == token.ADD && ssax.IsString(x.Type()) {
 			t = ev.text(def.With(x.X)).Concat(ev.text(def.With(x.Y)))
 		}
 	case *ssa.UnOp:
@@ -225,7 +225,7 @@ func (ev *textEvaluator) format(at defs.Value, format, list ssa.Value) ir.Text {
 // hasStringMethod reports whether fmt prints a non-string type t by a method.
 func hasStringMethod(t types.Type) bool {
 	method, _, _ := types.LookupFieldOrMethod(t, false, nil, "String")
-	return method != nil && !isString(t)
+	return method != nil && !ssax.IsString(t)
 }
 
 // recordEmbeds records the variables in decl that have a //go:embed directive.

@@ -146,7 +146,7 @@ func (ti *typeInfo) isData(t types.Type) bool {
 }
 
 func (ti *typeInfo) computeData(t types.Type) bool {
-	if IsContext(t) || ssax.IsError(t) || ssax.IsBool(t) {
+	if ssax.IsContext(t) || ssax.IsError(t) || ssax.IsBool(t) {
 		return false
 	}
 	if c := ti.Of(t); c != "" && c != catalog.Message {
@@ -195,7 +195,7 @@ func (ti *typeInfo) isService(t types.Type) bool {
 // hasNoLineage reports whether t is a context, error, handle or function type, none
 // of which carries data.
 func (ti *typeInfo) hasNoLineage(t types.Type) bool {
-	if IsContext(t) || ssax.IsError(t) {
+	if ssax.IsContext(t) || ssax.IsError(t) {
 		return true
 	}
 	switch ti.Of(t) {

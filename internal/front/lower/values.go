@@ -3,12 +3,10 @@ package lower
 import (
 	"cmp"
 	"go/token"
-	"go/types"
 	"slices"
 	"strings"
 
 	"golang.org/x/tools/go/ssa"
-	"honnef.co/go/tools/go/types/typeutil"
 
 	"github.com/deliverylint/deliverylint/internal/base/limit"
 	"github.com/deliverylint/deliverylint/internal/front/defs"
@@ -129,7 +127,7 @@ func (b *valueBuilder) plain(v ssa.Value) *ir.Value {
 			return &ir.Value{Kind: ir.ValueCell, Index: b.cellIndex(v), Of: []*ir.Value{cmp.Or(b.stringParam(v), &ir.Value{})}, Type: key.typ}
 		}
 	}
-	if isString(v.Type()) {
+	if ssax.IsString(v.Type()) {
 		if p := b.stringParam(v); p != nil {
 			return p
 		}
@@ -264,7 +262,7 @@ func (b *valueBuilder) choice(vs []ssa.Value) *ir.Value {
 func (b *valueBuilder) callValue(v *ssa.Call) *ir.Value {
 	c := &v.Call
 	switch {
-	case c.IsInvoke() && c.Method.Name() == "Value" && IsContext(c.Value.Type()):
+	case c.IsInvoke() && c.Method.Name() == "Value" && ssax.IsContext(c.Value.Type()):
 		return &ir.Value{Kind: ir.ValueCtxValue, Of: []*ir.Value{b.of(c.Value)}}
 	case contextFunc(v) == "WithValue":
 		return &ir.Value{Kind: ir.ValueWithValue, Of: []*ir.Value{b.of(c.Args[0]), b.of(c.Args[2])}}
@@ -289,11 +287,6 @@ func parentContext(v ssa.Value) ssa.Value {
 		return call.Call.Args[0]
 	}
 	return nil
-}
-
-// IsContext reports whether t is context.Context.
-func IsContext(t types.Type) bool {
-	return typeutil.IsTypeWithName(t, "context.Context")
 }
 
 // structValue describes the struct a by the values stored in its fields.

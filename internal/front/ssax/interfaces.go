@@ -17,9 +17,8 @@ func IsStdInterface(t types.Type) bool {
 	if n.Obj().Pkg() == nil {
 		return true // error
 	}
-	path := n.Obj().Pkg().Path()
-	first, _, _ := strings.Cut(path, "/")
-	return !strings.Contains(first, ".") && isCommonStdRoot(first)
+	first, _, _ := strings.Cut(n.Obj().Pkg().Path(), "/")
+	return isCommonStdRoot(first)
 }
 
 func isCommonStdRoot(first string) bool {

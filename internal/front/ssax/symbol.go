@@ -48,6 +48,17 @@ func TypeName(t types.Type) string {
 	return ""
 }
 
+// IsString reports whether the underlying type of t is string.
+func IsString(t types.Type) bool {
+	b, ok := t.Underlying().(*types.Basic)
+	return ok && b.Info()&types.IsString != 0
+}
+
+// IsContext reports whether t is context.Context.
+func IsContext(t types.Type) bool {
+	return types.IsInterface(t) && QualifiedName(t) == "context.Context"
+}
+
 // ElementType returns the type behind the pointers, slices, arrays, maps and channels of t.
 // For a type that contains itself, it returns one of these containers.
 func ElementType(t types.Type) types.Type {

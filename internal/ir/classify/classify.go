@@ -136,6 +136,25 @@ func ByMethod(e *ir.Effect, method string, verb sqltext.Verb) bool {
 	return true
 }
 
+// OpByName returns the kind of write that the name of a function states, or "".
+func OpByName(name string) catalog.Op {
+	switch {
+	case heuristic.UpsertVerb.Matches(name):
+		return catalog.Upsert
+	case heuristic.InsertVerb.Matches(name):
+		return catalog.Insert
+	case heuristic.SaveVerb.Matches(name):
+		return catalog.Save
+	case heuristic.UpdateVerb.Matches(name):
+		return catalog.Update
+	case heuristic.IncrementVerb.Matches(name):
+		return catalog.Increment
+	case heuristic.DeleteVerb.Matches(name):
+		return catalog.Delete
+	}
+	return ""
+}
+
 // PublishKind refines the kind of a publish. A message addressed to a person is a
 // side effect. A non-persistent message from a function that cannot report failure
 // is a best-effort notification.

@@ -2,6 +2,12 @@ package catalog
 
 import "strings"
 
+// HasStdlibForm reports whether an import path has no host, like those of the standard library.
+func HasStdlibForm(importPath string) bool {
+	root, _, _ := strings.Cut(importPath, "/")
+	return !strings.Contains(root, ".")
+}
+
 // IsInertStdlib reports whether a package is one of the standard library's that has no
 // durable effects: it only computes values or logs.
 func IsInertStdlib(importPath string) bool {
