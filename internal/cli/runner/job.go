@@ -76,30 +76,50 @@ func (out *Result) outcomeOf(ctx context.Context, cfg Config, j job, set *settin
 	if err != nil {
 		return nil, err
 	}
-	key := cacheKey(cfg, j, set, graph)
-	cached := cache.Get[outcome](cfg.cache, key)
-	if cached != nil && !slices.ContainsFunc(cached.Accesses, cfg.reverted.IsStale) {
+	key := newCacheKey(cfg, j, set, graph)
+	cached := cache.Get[outcome](cfg.cache, key.exact)
+	if cached != nil && cached.isCurrent(cfg) {
 		timer.end("cached result")
 		cached.Stats.Phases = timer.phases
 		return cached, nil
+	}
+	// The key differs if a file was edited during the run.
+	isSettled := func() bool { return ctx.Err() == nil && key == newCacheKey(cfg, j, set, graph) }
+	if o := reuse(ctx, cfg, set, graph, key); o != nil && isSettled() {
+		cache.Put(cfg.cache, key.exact, o)
+		timer.end("reused result")
+		o.Stats.Phases = timer.phases
+		return o, nil
 	}
 	res, err := interruptible(ctx, cfg, func(cfg Config) (*load.Result, error) { return j.load(ctx, cfg, graph) })
 	if err != nil {
 		return nil, err
 	}
 	o, err := out.analyzeJob(ctx, cfg, j, set, res, timer)
-	if cached != nil && cfg.reverted != nil { // only migrations differ; keep the work tree's outcome
-		return o, err
-	}
-	// A stopped or crashed run may be incomplete, and the key differs if a file was edited during the run.
-	if err == nil && ctx.Err() == nil && !o.Crashed && key == cacheKey(cfg, j, set, graph) {
-		cache.Put(cfg.cache, key, o)
+	switch {
+	case err != nil, o.Crashed: // the outcome may be incomplete
+	case cached != nil && cfg.reverted != nil: // only migrations differ; keep the work tree's outcome
+	default:
+		if sources := graph.Snapshot(); isSettled() {
+			cache.Put(cfg.cache, key.exact, o)
+			recordFullRun(cfg, key, sources)
+		}
 	}
 	return o, err
 }
 
-// cacheKey describes the inputs of a job that are known before it runs.
-func cacheKey(cfg Config, j job, set *settings.Settings, graph load.Graph) string {
+// isCurrent reports whether the files that the analysis has read on its own are unchanged.
+func (o *outcome) isCurrent(cfg Config) bool {
+	return !slices.ContainsFunc(o.Accesses, cfg.reverted.IsStale)
+}
+
+// A cacheKey describes the inputs of a job that are known before it runs.
+type cacheKey struct {
+	exact  string
+	layout string // without the source text of the main packages
+}
+
+func newCacheKey(cfg Config, j job, set *settings.Settings, graph load.Graph) cacheKey {
 	// Any field of cfg counts unless it is cleared here. The environment and the overlay
 	// act through the graph, and the filters are applied to the cached outcome.
 	cfg.Env, cfg.Overlay, cfg.Patterns = nil, nil, nil
@@ -107,7 +127,9 @@ func cacheKey(cfg Config, j job, set *settings.Settings, graph load.Graph) strin
 	cfg.Progress, cfg.CacheDir, cfg.cache = nil, "", nil
 	settingsFile := cfg.SettingsPath(j.configDir())
 	cfg.Compare, cfg.reverted = "", nil
-	return fmt.Sprintf("%#v %#v %#v %q %x %x", cfg, j, cfg.RepoPaths(), settingsFile, set.Digest(), graph.Digest())
+	digest := graph.Digest()
+	layout := fmt.Sprintf("%#v %#v %#v %q %x %x", cfg, j, cfg.RepoPaths(), settingsFile, set.Digest(), digest.Layout)
+	return cacheKey{layout + digest.Sources, layout}
 }
 
 // testHookLoaded lets a test change the packages before they are lowered.

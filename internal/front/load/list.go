@@ -68,10 +68,15 @@ type node struct {
 	errors []Error
 }
 
-// list asks the go command for the package graph.
-func list(ctx context.Context, cfg Config) (*loader, error) {
+func newLoader(cfg Config) *loader {
 	l := &loader{cfg: cfg, byID: map[string]*node{}}
 	l.buffers.New = func() any { return new(bytes.Buffer) }
+	return l
+}
+
+// list asks the go command for the package graph.
+func list(ctx context.Context, cfg Config) (*loader, error) {
+	l := newLoader(cfg)
 	var err error
 	if l.env, err = readGoEnv(ctx, cfg); err != nil {
 		return nil, err
