@@ -1,8 +1,9 @@
 // Bench measures the CPU time and peak memory of deliverylint.
 //
 // Given module directories, it runs deliverylint and staticcheck on each: with an
-// empty cache, unchanged, and after editing one function. It works on a copy unless
-// -inplace is given. With -scale, it runs deliverylint on generated monorepos.
+// empty cache, unchanged, after adding a function that no finding depends on, and after
+// editing one that has a finding. It works on a copy unless -inplace is given.
+// With -scale, it runs deliverylint on generated monorepos.
 package main
 
 import (
@@ -67,11 +68,9 @@ func compare(dir, cache string) (err error) {
 	if err := warm.Run(); err != nil {
 		return fmt.Errorf("filling the build cache: %w", err)
 	}
-	var edit *editor
+	var add, edit *editor
 	defer func() {
-		if edit != nil {
-			err = errors.Join(err, edit.restore())
-		}
+		err = errors.Join(err, edit.restore(), add.restore())
 	}()
 	for _, scenario := range []struct {
 		name    string
@@ -79,6 +78,7 @@ func compare(dir, cache string) (err error) {
 	}{
 		{"cold", func() error { return os.RemoveAll(cache) }},
 		{"unchanged", func() error { return nil }},
+		{"added", func() error { return add.apply() }},
 		{"edited", func() error { return edit.apply() }},
 	} {
 		var ours, theirs []usage
@@ -99,7 +99,10 @@ func compare(dir, cache string) (err error) {
 				if edit, err = newEditor(dir, r); err != nil {
 					return err
 				}
-				fmt.Printf("  %d findings, %d load errors; the edit is in %s\n", len(r.Findings), len(r.Errors), filepath.Base(edit.file))
+				if add, err = newAdder(dir, r); err != nil {
+					return err
+				}
+				fmt.Printf("  %d findings, %d load errors; adding to %s, editing %s\n", len(r.Findings), len(r.Errors), add.file, edit.file)
 			}
 		}
 		a, b := median(ours), median(theirs)

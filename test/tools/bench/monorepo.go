@@ -5,8 +5,10 @@ import (
 	"fmt"
 	"io/fs"
 	"os"
+	"path"
 	"path/filepath"
 	"regexp"
+	"strconv"
 	"strings"
 )
 
@@ -16,7 +18,7 @@ var (
 )
 
 // generate replaces dir with one module of about the given number of Go lines. It
-// consists of copies of service, each with its own executable and tables.
+// consists of copies of service, each with its own executable, tables and main topic.
 func generate(dir string, service fs.FS, lines int) (copies int, err error) {
 	tree, copied := map[string]string{}, map[string]string{}
 	serviceLines := 0
@@ -47,6 +49,7 @@ func generate(dir string, service fs.FS, lines int) (copies int, err error) {
 		prefix := fmt.Sprintf("s%d", copies)
 		for name, text := range copied {
 			text = strings.ReplaceAll(text, module[1], module[1]+"/"+prefix)
+			text = strings.ReplaceAll(text, strconv.Quote(path.Base(module[1])), strconv.Quote(prefix)) // the topic
 			tree[prefix+"/"+name] = tableName.ReplaceAllString(text, "$1 "+prefix+"_$2")
 		}
 	}
