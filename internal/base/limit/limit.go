@@ -77,6 +77,7 @@ const (
 	// These trade precision for time and skip no code, so they are not recorded.
 	CopiedRefs
 	FlowInputs
+	RecursiveCalls
 	FieldSteps
 	NearbyFlows
 
@@ -185,12 +186,13 @@ var table = [count]struct {
 	IndirectCallees: {"indirect-callees", 80, NarrowsSearch, "functions that reach a location indirectly"},
 	FactoryDepth:    {"factory-depth", 3, NarrowsSearch, "nested function values that return a handler"},
 
-	TraceSteps:  {"trace-steps", 5000, NarrowsSearch, "calls visited to resolve a string or a helper's publishes"},
-	StoredFlows: {"stored-flows", 10000, NarrowsSearch, "dependences followed from one value to its reads, sums or generators"},
-	CopiedRefs:  {"copied-refs", 8, NarrowsSearch, "parameters and calls that a struct may be a copy of"},
-	FlowInputs:  {"flow-inputs", 64, NarrowsSearch, "fields of parameters that one value depends on"},
-	NearbyFlows: {"nearby-flows", 300, NarrowsSearch, "dependences tried first in the search for any sum"},
-	FieldSteps:  {"field-steps", 2000, NarrowsSearch, "references followed to the assignments of a struct"},
+	TraceSteps:     {"trace-steps", 5000, NarrowsSearch, "calls visited to resolve a string or a helper's publishes"},
+	StoredFlows:    {"stored-flows", 10000, NarrowsSearch, "dependences followed from one value to its reads, sums or generators"},
+	CopiedRefs:     {"copied-refs", 8, NarrowsSearch, "parameters and calls that a struct may be a copy of"},
+	FlowInputs:     {"flow-inputs", 64, NarrowsSearch, "fields of parameters that one value depends on"},
+	RecursiveCalls: {"recursive-calls", 8, NarrowsSearch, "recursive calls of a function through which the fields of a parameter are kept apart"},
+	NearbyFlows:    {"nearby-flows", 300, NarrowsSearch, "dependences tried first in the search for any sum"},
+	FieldSteps:     {"field-steps", 2000, NarrowsSearch, "references followed to the assignments of a struct"},
 
 	Endpoints: {"endpoints", 8, NarrowsSearch, "endpoints that share a signature check"},
 

@@ -143,7 +143,11 @@ func (a *Tracer) resolveInput(c *frame, in input) []framedLineage {
 		out = append(out, captured(&frame{f: parent}, in))
 	} else if in.ref.Kind == ir.RefParam && !a.graph.handlers.IsMessageParam(in.f, in.ref.Index) {
 		for _, call := range a.Callers(in.f) {
-			out = append(out, framedLineage{&frame{f: call.Func}, argumentOf(call.Node, in.ref)})
+			r := in.ref
+			if r.Field != "" && a.graph.descends(call, in) {
+				r.Field = ""
+			}
+			out = append(out, framedLineage{&frame{f: call.Func}, argumentOf(call.Node, r)})
 		}
 	}
 	return out

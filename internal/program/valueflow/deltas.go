@@ -31,7 +31,7 @@ func (a *Tracer) HasDeltaAt(path []ir.Call, o *ir.Lineage) bool {
 func (v *flow) addsToStored() bool { return v.hasDelta && v.sources.Has(ir.FromStored) }
 
 func (a *Tracer) deltasOf(v *flow, bound limit.Limit) []*ir.Delta {
-	var resolved, operands []*flow
+	var resolved []*flow
 	a.graph.visitNearest(bound, (*flow).addsToStored, func(part *flow) {
 		if part.hasDelta && part.reach == allCallers {
 			resolved = append(resolved, part)
@@ -39,9 +39,10 @@ func (a *Tracer) deltasOf(v *flow, bound limit.Limit) []*ir.Delta {
 	}, v)
 	var out []*ir.Delta
 	seen := map[*ir.Delta]bool{}
-	for _, part := range resolved {
+	operands := make([][]*flow, len(resolved))
+	for i, part := range resolved {
 		s := a.sums.Get(part, a.sumsIn)
-		operands = append(operands, s.operands...)
+		operands[i] = s.operands
 		for _, d := range s.ofStored {
 			if !seen[d] {
 				seen[d], out = true, append(out, d)
@@ -53,7 +54,7 @@ func (a *Tracer) deltasOf(v *flow, bound limit.Limit) []*ir.Delta {
 			read.column.mark = read.mark
 			out = append(out, read.column.indirect)
 		}
-	}, operands...)
+	}, slices.Concat(operands...)...)
 	return slices.Clip(out)
 }
 

@@ -3,6 +3,7 @@ package valueflow
 import (
 	"sync"
 
+	"github.com/deliverylint/deliverylint/internal/base/memo"
 	"github.com/deliverylint/deliverylint/internal/front/callgraph"
 	"github.com/deliverylint/deliverylint/internal/ir"
 )
@@ -13,6 +14,8 @@ type Graph struct {
 	*Resolver
 	summary  Effects
 	handlers Handlers
+	// treeWalks holds the results of treeWalkOf.
+	treeWalks memo.Map[*ir.Func, map[*ir.Node]bool]
 
 	mu        sync.Mutex // guards the following fields
 	frames    map[frame]*frame

@@ -93,3 +93,27 @@ func TestAnswersSurviveDropCaches(t *testing.T) {
 		p.Values.DropCaches()
 	}
 }
+
+// Every recursive call puts a name before the path of a field. With many calls, the paths must
+// not be combined.
+func TestFieldsInTreeWalk(t *testing.T) {
+	for _, children := range []int{2, limit.RecursiveCalls.Max() + 1} {
+		var fields, calls string
+		for i := range children {
+			fields += fmt.Sprintf("C%d *node; ", i)
+			calls += fmt.Sprintf("visit(n.C%d); ", i)
+		}
+		p := enginetest.Build(t, `
+type node struct { `+fields+`Name string }
+func sink(name string) { db.Exec("UPDATE orders SET name = $1", name) }
+func visit(n *node) { sink(n.Name); `+calls+`}
+func start(root *node) { visit(root) }
+`)
+		c := p.Call("p.visit", "sink")
+		tracer := valueflow.NewTracer(p.Values)
+		paths := tracer.TracedPaths(c.Func, c.Node.ArgLineage[0])
+		if want := children == 2; slices.Contains(paths, "C0.C1.Name") != want || !slices.Contains(paths, "Name") {
+			t.Errorf("%d children: traced %q, want combined paths: %v", children, paths, want)
+		}
+	}
+}
