@@ -18,6 +18,7 @@ type codeCache struct {
 	workers      memo.Map[*ir.Func, bool]
 	ignoresError memo.Map[*ir.Node, bool]
 	callees      memo.Map[callInTree, []target]
+	variants     memo.Map[callEdge, variant]
 	runs         memo.Map[Frame, []*ir.Func] // see Chains.Callees
 	statements   memo.Map[statementKey, []ir.Effect]
 	callers      memo.Map[*ir.Func, []Frame]

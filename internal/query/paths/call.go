@@ -167,10 +167,45 @@ func (w *Walker) enter(act *activation, s *State, n *ir.Node, t target) []*State
 	if n.Iface != "" && len(args) > 0 {
 		args[0] = receiverBehindInterface(args[0])
 	}
-	if known := n.Arguments(act.flags); known != nil {
-		t.excluded, t.flags = cfg.ExcludedEdges(t.f, known), forwardedFlags(t.f, known)
-	}
+	t.variant = w.variantOf(act, n, t.f)
 	return w.invoke(act, s, n, t, args)
+}
+
+// A variant is the part of a function that the constant arguments of a call leave.
+type variant struct {
+	// excluded lists the edges that the arguments rule out.
+	excluded []cfg.Edge
+	// flags holds the constant bools that the function receives and passes on, by parameter.
+	flags []ir.Argument
+	// digest identifies both.
+	digest digest
+}
+
+type callEdge struct {
+	call   *ir.Node
+	callee *ir.Func
+}
+
+// variantOf returns the variant of callee that the call n runs.
+func (w *Walker) variantOf(act *activation, n *ir.Node, callee *ir.Func) variant {
+	if act.flags != nil { // it depends on the context too
+		return newVariant(callee, n.Arguments(act.flags))
+	}
+	return w.cache.variants.Get(callEdge{n, callee}, func(callEdge) variant { return newVariant(callee, n.Arguments(nil)) })
+}
+
+func newVariant(f *ir.Func, known []ir.Argument) variant {
+	if known == nil {
+		return variant{}
+	}
+	v := variant{excluded: cfg.ExcludedEdges(f, known), flags: forwardedFlags(f, known)}
+	for _, e := range v.excluded {
+		v.digest = v.digest.int(e.Block).int(e.Side + 1)
+	}
+	for _, flag := range v.flags {
+		v.digest = v.digest.string(flag.Const)
+	}
+	return v
 }
 
 // forwardedFlags returns the constant bools among args that f passes on to its own callees, or

@@ -16,7 +16,7 @@ type activation struct {
 	async  bool
 	// excluded lists the edges that the arguments or the wiring rule out.
 	excluded []cfg.Edge
-	flags    []ir.Argument // see target.flags
+	flags    []ir.Argument // see variant.flags
 	// entryTxs counts the transactions that were open at entry.
 	entryTxs int
 	// tree is the internal tree that the root of the path is in.

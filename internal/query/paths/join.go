@@ -111,6 +111,7 @@ func (w *Walker) exitsForCallers(f *ir.Func, r *funcSummary) []exit {
 		key := e.state.key(joinable).add(uint64(e.results())).add(uint64(e.private))
 		if i, ok := index[key]; ok {
 			e.state.join(out[i].state, &w.opts)
+			w.pool.discard(out[i].state)
 			out[i] = e
 		} else {
 			index[key], out = len(out), append(out, e)

@@ -17,6 +17,11 @@ func (s *State) EarlierIterations() Bits {
 	return b
 }
 
+// hasEarlier reports whether an earlier iteration has set a bit.
+func (l *loop) hasEarlier() bool {
+	return l.earlier != 0 || slices.ContainsFunc(l.txs, func(t txLoop) bool { return t.earlier != 0 })
+}
+
 // trackTxs starts tracking transactions that were begun in the loop and are still
 // open.
 func (l *loop) trackTxs(txs []Tx) {
@@ -121,7 +126,7 @@ func (s *State) ownLoops() []loop {
 func (act *activation) widen(states []*State) {
 	joined := make([]*State, len(states))
 	for i, s := range states {
-		if len(s.loops) == 0 {
+		if len(s.loops) == 0 || !s.loops[len(s.loops)-1].hasEarlier() {
 			continue
 		}
 		first := s.clone()
@@ -129,9 +134,6 @@ func (act *activation) widen(states []*State) {
 		l.earlier = 0
 		for k := range l.txs {
 			l.txs[k].earlier = 0
-		}
-		if first.hasBitsOf(s) {
-			continue
 		}
 		if act.iterations == nil {
 			act.iterations = map[digest]*State{}

@@ -179,6 +179,8 @@ type exit struct {
 	// lifted caches the witnesses of state as seen from the call liftedTo.
 	lifted   witnesses
 	liftedTo *ir.Node
+	// imported holds the witnesses of the latest caller's state after this exit.
+	imported witnesses
 }
 
 func (e *exit) results() digest { return digest(0).int(int(e.err)).int(int(e.bool)).values(e.vals) }
@@ -233,8 +235,9 @@ func (w *Walker) exit(act *activation, s *State, n *ir.Node, r *funcSummary, see
 	switch i, grown := seen.add(s, e.results().flags(e.failed, e.expected), &w.opts); {
 	case !grown:
 		r.exits[i].state.witness.merge(s.witness, w.opts.AllWitnesses)
-		w.pool.release([]*State{s}, nil)
+		w.pool.discard(s)
 	case i < len(r.exits):
+		w.pool.discard(r.exits[i].state)
 		r.exits[i] = e
 	default:
 		r.exits = append(r.exits, e)
@@ -390,16 +393,24 @@ func (w *Walker) importWitnesses(out *State, act *activation, n *ir.Node, id, in
 		return
 	}
 	inner := e.witnessesAt(Frame{act.f, n})
-	list := append(make(witnesses, 0, len(out.witness)+len(inner)), out.witness...)
-	list = slices.DeleteFunc(list, func(old bitWitness) bool { return old.tx == id && old.bit&replaced != 0 })
+	list := slices.DeleteFunc(append(w.imported[:0], out.witness...), func(old bitWitness) bool { return old.tx == id && old.bit&replaced != 0 })
 	for _, x := range inner {
 		if x.tx == innerID && x.bit&replaced != 0 {
 			x.tx, replaced = id, replaced&^x.bit
 			list = append(list, x)
 		}
 	}
+	w.imported = list
 	list.merge(inner, merged)
-	out.witness = list
+	switch { // share a list if possible, since most of these states are merged away at once
+	case slices.Equal(list, inner):
+		out.witness = inner
+	case slices.Equal(list, e.imported):
+		out.witness = e.imported
+	default:
+		out.witness = slices.Clone(list)
+		e.imported = out.witness
+	}
 }
 
 // returnCells carries what a closure assigned to captured variables back.
@@ -422,6 +433,7 @@ func (w *Walker) privateBits(f *ir.Func, local Bits, r *funcSummary) Bits {
 
 // summarizeExits replaces the exits of r with the smaller forms that outlive its walk.
 func (w *Walker) summarizeExits(f *ir.Func, r *funcSummary) {
+	r.endings = make([]ending, 0, len(r.exits))
 	for _, e := range r.exits {
 		bits := e.state.Local
 		for _, t := range e.state.Txs {

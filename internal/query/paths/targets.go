@@ -5,7 +5,6 @@ import (
 	"strings"
 
 	"github.com/deliverylint/deliverylint/internal/ir"
-	"github.com/deliverylint/deliverylint/internal/ir/cfg"
 	"github.com/deliverylint/deliverylint/internal/know/catalog"
 	"github.com/deliverylint/deliverylint/internal/know/heuristic"
 	"github.com/deliverylint/deliverylint/internal/program/model"
@@ -21,10 +20,7 @@ type target struct {
 	cells []*ir.Value
 	// effect stands for a library method behind an interface of the module.
 	effect *ir.Effect
-	// excluded lists the edges of f that the arguments of the call rule out.
-	excluded []cfg.Edge
-	// flags holds the constant bools that f receives and passes on, by parameter.
-	flags []ir.Argument
+	variant
 }
 
 func (w *Walker) targets(act *activation, s *State, n *ir.Node) []target {

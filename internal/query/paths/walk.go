@@ -26,9 +26,12 @@ type Walker struct {
 	budget    budget
 	stack     valueStack
 	pool      statePool
-	// used and event are scratch space for block and emit.
-	used  []*State
-	event Path
+	// used, event and imported are scratch space for block, emit and importWitnesses.
+	used     []*State
+	event    Path
+	imported witnesses
+	// workspaces holds that of blocks, by the depth of the call.
+	workspaces []*workspace
 	// relevance caches the results of relevant.
 	relevance map[*ir.Func]bool
 	// watching reports whether a walk of Options.Watch is in progress.
@@ -142,17 +145,11 @@ func (w *Walker) walkRoot(f *ir.Func, free []value) {
 // walk runs a function for one entry state; bits in the state are inherited. It retains
 // neither entry nor params.
 func (w *Walker) walk(callee target, entry *State, params, free []value, root, async bool, tree string) *funcSummary {
-	t, f, variant := &w.summaries, callee.f, digest(0)
+	t, f, variant := &w.summaries, callee.f, callee.digest
 	if f == w.opts.Watch && w.watching {
 		// The rule follows one call of f. A nested call would multiply the states of that
 		// call by themselves, and shows nothing that the outer one does not.
 		return skipped(entry.clone())
-	}
-	for _, e := range callee.excluded {
-		variant = variant.int(e.Block).int(e.Side + 1)
-	}
-	for _, flag := range callee.flags {
-		variant = variant.string(flag.Const)
 	}
 	key := summaryKey{f, variant.values(params).values(free).flags(async, w.watching).string(tree)}
 	list := t.memo[key]
@@ -229,7 +226,7 @@ type blockQueue struct {
 	// states, one from the true side supplies the witnesses.
 	bySide  [2][]*State
 	visited bool
-	seen    stateSet // only where paths meet in a loop
+	seen    *stateSet // only where paths meet in a loop
 }
 
 func (q *blockQueue) isEmpty() bool { return len(q.bySide[0])+len(q.bySide[1]) == 0 }
@@ -245,7 +242,9 @@ func (w *Walker) blocks(act *activation, s *State) *funcSummary {
 	}
 	code := w.slice(f)
 	act.excluded = slices.Concat(act.excluded, w.Prog.Calls.UnwiredEdges(f))
-	queues, exits := make([]blockQueue, len(f.Blocks)), new(stateSet)
+	space := w.workspaceFor(f)
+	queues, exits := space.queues, &space.exitStates
+	r.exits = space.exits
 	queues[0].bySide[0] = []*State{w.pool.clone(s)}
 	isWaiting := func(block int) bool { return !queues[block].isEmpty() }
 	for i, steps := 0, 1; i >= 0 && !w.Limits.Exceeds(limit.FunctionSteps, steps, f.Symbol); steps++ {
@@ -254,9 +253,11 @@ func (w *Walker) blocks(act *activation, s *State) *funcSummary {
 		for side, to := range slices.Backward(f.Blocks[at].Succs) {
 			next := &queues[to].bySide[side]
 			for _, s := range states {
-				if s = w.edge(act, s, at, side); s != nil {
-					s.dropDead(code.blocks[to].In)
-					*next = append(*next, s)
+				if after := w.edge(act, s, at, side); after != nil {
+					after.dropDead(code.blocks[to].In)
+					*next = append(*next, after)
+				} else if side == 0 { // the last side
+					w.pool.discard(s)
 				}
 			}
 			if cfg.InnermostLoop(f, to) == at {
@@ -274,6 +275,7 @@ func (w *Walker) blocks(act *activation, s *State) *funcSummary {
 			i = slices.IndexFunc(code.order, isWaiting)
 		}
 	}
+	space.exits = r.exits
 	return r
 }
 
@@ -292,10 +294,15 @@ func (w *Walker) dequeue(act *activation, block int, q *blockQueue) []*State {
 	states = w.mergeWith(states, 0)
 	w.pool.release(w.used, states)
 	if cfg.InLoop(act.f, block, block) || q.visited && len(b.Preds) > 1 {
+		if q.seen == nil {
+			q.seen = new(stateSet)
+		}
 		fresh := states[:0]
 		for _, s := range states {
 			if _, grown := q.seen.add(s, 0, &w.opts); grown {
 				fresh = append(fresh, w.pool.clone(s))
+			} else {
+				w.pool.discard(s)
 			}
 		}
 		states = fresh
