@@ -5,6 +5,7 @@ import (
 	"slices"
 	"sync"
 
+	"github.com/deliverylint/deliverylint/internal/base/memo"
 	"github.com/deliverylint/deliverylint/internal/base/verdict"
 	"github.com/deliverylint/deliverylint/internal/check"
 	"github.com/deliverylint/deliverylint/internal/check/engine"
@@ -52,6 +53,8 @@ type checker struct {
 	reported map[*ir.Func]*report
 	// walked holds what the walk made of each check.
 	walked map[*ir.Node]walkedCheck
+	// repetitions holds the results of repeatOf.
+	repetitions memo.Map[effectAt, repetition]
 	// accessesByStore lists the table accesses of the module under each of their names.
 	accessesByStore func() map[string][]guard.Access
 }

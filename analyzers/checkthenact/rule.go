@@ -346,7 +346,7 @@ func (r *rule) afterCall(p *paths.Path, n *ir.Node) {
 
 // repeats reports whether a redelivery may apply the write of ev again.
 func (r *rule) repeats(ev paths.Event) bool {
-	repeat, why := r.p.Store.RepeatOf(ev.Effect, r.guards.FromFrames([]paths.Frame{{Func: ev.Func, Node: ev.Node}}))
+	repeat, why := r.repeatOf(ev)
 	if !why.IsSafe() {
 		r.unclassified = cmp.Or(r.unclassified, why)
 	}
@@ -363,8 +363,29 @@ func (r *rule) repeats(ev paths.Event) bool {
 
 // alwaysRepeats is like repeats but requires that the keys and operands are known.
 func (c *checker) alwaysRepeats(ev paths.Event) bool {
-	repeat, _ := c.p.Store.RepeatOf(ev.Effect, c.guards.FromFrames([]paths.Frame{{Func: ev.Func, Node: ev.Node}}))
+	repeat, _ := c.repeatOf(ev)
 	return repeat != nil
+}
+
+// An effectAt is an effect and the call that has it.
+type effectAt struct {
+	node   *ir.Node
+	effect *ir.Effect
+}
+
+// A repetition holds the results of [store.Model.RepeatOf].
+type repetition struct {
+	repeat *store.Repeat
+	why    verdict.Reason
+}
+
+// repeatOf says what a second run of the effect of ev does. The walks ask for each of their states.
+func (c *checker) repeatOf(ev paths.Event) (*store.Repeat, verdict.Reason) {
+	found := c.repetitions.Get(effectAt{ev.Node, ev.Effect}, func(effectAt) repetition {
+		repeat, why := c.p.Store.RepeatOf(ev.Effect, c.guards.FromFrames([]paths.Frame{{Func: ev.Func, Node: ev.Node}}))
+		return repetition{repeat, why}
+	})
+	return found.repeat, found.why
 }
 
 // alsoRecords reports whether the statement of ev also writes to the dedupe store.

@@ -60,12 +60,15 @@ func (d Decision) RequiresError() bool {
 // OnErrorPath reports whether one of the calls runs only after an error in its function.
 // An expected error, such as sql.ErrNoRows, does not count.
 func OnErrorPath(calls []ir.Call) bool {
-	return slices.ContainsFunc(calls, func(c ir.Call) bool {
-		required := slices.DeleteFunc(NewGraph(c.Func).Decisions(c.Node), func(d Decision) bool { return !d.RequiresError() })
-		testsKind := func(d Decision) bool { return d.If.SideWith(ir.No) < 0 }
-		return slices.ContainsFunc(required, func(d Decision) bool {
-			return !slices.ContainsFunc(required, func(other Decision) bool { return other.If.Key == d.If.Key && testsKind(other) })
-		})
+	return slices.ContainsFunc(calls, func(c ir.Call) bool { return NewGraph(c.Func).OnErrorPath(c.Node) })
+}
+
+// OnErrorPath is like the function [OnErrorPath], for one call.
+func (g *Graph) OnErrorPath(n *ir.Node) bool {
+	required := slices.DeleteFunc(g.Decisions(n), func(d Decision) bool { return !d.RequiresError() })
+	testsKind := func(d Decision) bool { return d.If.SideWith(ir.No) < 0 }
+	return slices.ContainsFunc(required, func(d Decision) bool {
+		return !slices.ContainsFunc(required, func(other Decision) bool { return other.If.Key == d.If.Key && testsKind(other) })
 	})
 }
 

@@ -151,7 +151,7 @@ func (cs *Checks) judgesArguments(f *ir.Func, n *ir.Node, kind ir.TestKind) bool
 // does not equal a constant.
 func (cs *Checks) rejectsState(f *ir.Func, n *ir.Node) bool {
 	g := cs.prog.IR.Funcs[n.Static]
-	return g != nil && failsOnBranch(g, func(b *ir.Predicate) bool {
+	return g != nil && failsOnBranch(cs.prog, g, func(b *ir.Predicate) bool {
 		return len(b.Consts) > 0 && !isBound(b) && cs.tracer.At([]ir.Call{{Func: f, Node: n}, {Func: g}}, b.From).Has(ir.FromStored)
 	})
 }

@@ -273,7 +273,7 @@ func (q *orderingQuery) rejectsTransition(f *ir.Func, n *ir.Node) bool {
 }
 
 func (q *orderingQuery) rejectsTransitionIn(g *ir.Func) bool {
-	if failsOnBranch(g, func(f *ir.Predicate) bool { return !testsLookupError(f) && q.testsStateIn(g, f) }) {
+	if failsOnBranch(q.finder.prog, g, func(f *ir.Predicate) bool { return !testsLookupError(f) && q.testsStateIn(g, f) }) {
 		return true
 	}
 	return g.Any(func(n *ir.Node) bool {

@@ -4,7 +4,6 @@ import (
 	"slices"
 
 	"github.com/deliverylint/deliverylint/internal/ir"
-	"github.com/deliverylint/deliverylint/internal/ir/cfg"
 	"github.com/deliverylint/deliverylint/internal/query/paths"
 )
 
@@ -80,7 +79,7 @@ func (fd *footprintFinder) changesAfter(path []paths.Frame, block int, changes f
 		if i < len(path)-1 {
 			from = g.BlockOf(at.Node)
 		}
-		here, failed := g.BlockOf(at.Node), cfg.OnErrorPath([]ir.Call{ir.Call(at)})
+		here, failed := g.BlockOf(at.Node), g.OnErrorPath(at.Node)
 		follows := func(to int) bool {
 			return to != from && g.Follows(from, to) && (g.Follows(to, here) || g.Follows(here, to))
 		}
@@ -91,7 +90,7 @@ func (fd *footprintFinder) changesAfter(path []paths.Frame, block int, changes f
 			case g.BlockOf(n) == from:
 				return i < len(path)-1 && n.ID > at.Node.ID
 			}
-			return follows(g.BlockOf(n)) && (failed || !cfg.OnErrorPath([]ir.Call{{Func: at.Func, Node: n}}))
+			return follows(g.BlockOf(n)) && (failed || !g.OnErrorPath(n))
 		}
 		if fd.partChanges(at.Func, followsCall, follows, changes) {
 			return true

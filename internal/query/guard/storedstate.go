@@ -7,6 +7,7 @@ import (
 	"github.com/deliverylint/deliverylint/internal/ir"
 	"github.com/deliverylint/deliverylint/internal/ir/cfg"
 	"github.com/deliverylint/deliverylint/internal/know/catalog"
+	"github.com/deliverylint/deliverylint/internal/program/model"
 	"github.com/deliverylint/deliverylint/internal/program/valueflow"
 	"github.com/deliverylint/deliverylint/internal/query/paths"
 )
@@ -125,7 +126,7 @@ func (fd *stateFinder) rejectsDuplicate(f *ir.Func, n *ir.Node, changes *footpri
 			testsChange := func(b *ir.Predicate) bool {
 				return !testsLookupError(b) && changes.detectsRepeat(fd.tracer.ReadsOf(g, b.From))
 			}
-			return failsOnBranch(g, testsChange) || g.Any(func(m *ir.Node) bool {
+			return failsOnBranch(fd.prog, g, testsChange) || g.Any(func(m *ir.Node) bool {
 				return m.ErrResult && fd.rejectsDuplicate(g, m, changes) && fd.passesError(g, m)
 			})
 		})
@@ -141,7 +142,7 @@ func testsLookupError(b *ir.Predicate) bool { return b.TestsError() || b.Kind ==
 func (fd *stateFinder) rejectionReads(g *ir.Func) [][]valueflow.Read {
 	got, ok := fd.rejections[g.Symbol]
 	if !ok {
-		failsOnBranch(g, func(f *ir.Predicate) bool {
+		failsOnBranch(fd.prog, g, func(f *ir.Predicate) bool {
 			if s := fd.tracer.Of(g, f.From); fd.consultsStore(g, f, s) && !isExpiryCheck(f, s) {
 				got = append(got, fd.tracer.ReadsOf(g, f.From))
 			}
@@ -174,7 +175,17 @@ func returnsConstructedError(g *ir.Func, block int) bool {
 
 // failsOnBranch reports whether g creates an error on the found side of a branch
 // that satisfies match.
-func failsOnBranch(g *ir.Func, match func(*ir.Predicate) bool) bool {
+func failsOnBranch(p *model.Program, g *ir.Func, match func(*ir.Predicate) bool) bool {
+	return slices.ContainsFunc(model.Shared[failingBranches](p).Get(g, findFailingBranches), match)
+}
+
+// failingBranches caches the results of findFailingBranches for all rules.
+type failingBranches struct {
+	memo.Map[*ir.Func, []*ir.Predicate]
+}
+
+// findFailingBranches returns the test of each found side on which g creates an error.
+func findFailingBranches(g *ir.Func) (tests []*ir.Predicate) {
 	hasEffects := func(n *ir.Node) bool { return len(n.Effects) > 0 }
 	isValidator := len(g.Results) == 1 && g.ErrResult == 0 && !g.Any(hasEffects)
 	fails := func(to, other int) bool {
@@ -192,10 +203,10 @@ func failsOnBranch(g *ir.Func, match func(*ir.Predicate) bool) bool {
 			continue
 		}
 		for side, to := range b.Succs {
-			if cfg.MayBeFoundSide(b.DataTest(), side) && fails(to, b.Succs[1-side]) && match(b.DataTest()) {
-				return true
+			if cfg.MayBeFoundSide(b.DataTest(), side) && fails(to, b.Succs[1-side]) {
+				tests = append(tests, b.DataTest())
 			}
 		}
 	}
-	return false
+	return tests
 }
