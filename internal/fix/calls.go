@@ -116,7 +116,7 @@ func (m *Module) findFunc(pos token.Position) *Func {
 		if err != nil {
 			file = &File{Package: p, Name: pos.Filename, Syntax: syntax, tokens: tokens}
 		}
-		for _, n := range file.pathTo(tokens.LineStart(pos.Line) + token.Pos(pos.Column-1)) {
+		for _, n := range file.PathTo(tokens.LineStart(pos.Line) + token.Pos(pos.Column-1)) {
 			switch n.(type) {
 			case *ast.FuncDecl, *ast.FuncLit:
 				return &Func{file, err, n}
@@ -140,7 +140,7 @@ func (m *Module) Assignments(v *types.Var) []Origin {
 
 // Enclosing returns the site of a node of the file.
 func (f *File) Enclosing(n ast.Node) *Site {
-	path := f.pathTo(n.Pos())
+	path := f.PathTo(n.Pos())
 	for len(path) > 1 && path[0] != n {
 		path = path[1:]
 	}

@@ -40,7 +40,7 @@ func (p *Package) At(pos token.Position) *Site {
 		return nil
 	}
 	at := f.tokens.Pos(offset)
-	around := f.pathTo(at)
+	around := f.PathTo(at)
 	var other *Site
 	for i := len(around) - 1; i >= 0; i-- {
 		if around[i].Pos() != at {
@@ -56,8 +56,8 @@ func (p *Package) At(pos token.Position) *Site {
 	return other
 }
 
-// pathTo returns the nodes that enclose a position, innermost first.
-func (f *File) pathTo(pos token.Pos) []ast.Node {
+// PathTo returns the nodes that enclose a position, innermost first.
+func (f *File) PathTo(pos token.Pos) []ast.Node {
 	// PathEnclosingInterval sorts all declarations of the file, so pass it only one.
 	one, decls := *f.Syntax, f.Syntax.Decls
 	i := sort.Search(len(decls), func(i int) bool { return decls[i].End() > pos })

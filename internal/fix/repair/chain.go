@@ -10,7 +10,6 @@ import (
 	"slices"
 	"strings"
 
-	"golang.org/x/tools/go/ast/astutil"
 	"golang.org/x/tools/go/types/typeutil"
 
 	"github.com/deliverylint/deliverylint/internal/fix"
@@ -88,8 +87,9 @@ func (p *planner) locate(pos, end token.Position) *fix.Site {
 			continue
 		}
 		at := tokens.LineStart(pos.Line) + token.Pos(max(pos.Column-1, 0))
-		path, _ := astutil.PathEnclosingInterval(syntax, at, at+1)
-		s := &fix.Site{File: cmp.Or(pkg.File(name), &fix.File{Package: pkg, Name: name, Syntax: syntax}), Around: path}
+		file := cmp.Or(pkg.File(name), &fix.File{Package: pkg, Name: name, Syntax: syntax})
+		path := file.PathTo(at)
+		s := &fix.Site{File: file, Around: path}
 		for i, n := range path {
 			if _, isStmt := n.(ast.Stmt); isStmt {
 				break

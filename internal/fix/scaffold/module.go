@@ -88,6 +88,9 @@ func (m *module) addImports(source string) {
 	// Migrations written in Go take a *sql.Tx whichever driver the service uses.
 	isMigration := slices.ContainsFunc(paths, func(p string) bool { return within(p, "github.com/pressly/goose") })
 	for _, path := range paths {
+		if m.imports[path] {
+			continue
+		}
 		if use := transactionUse[path]; use == nil || !isMigration && use.MatchString(source) {
 			m.imports[path] = true
 		}

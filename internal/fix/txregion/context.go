@@ -1,6 +1,7 @@
 package txregion
 
 import (
+	"bytes"
 	"fmt"
 	"go/ast"
 	"go/scanner"
@@ -242,6 +243,9 @@ func hasOneCaller(fn *fix.Func) bool {
 		text, err := os.ReadFile(filepath.Join(dir, entry.Name()))
 		if err != nil {
 			return false
+		}
+		if !bytes.Contains(text, []byte(decl.Name.Name)) { // much cheaper than scanning
+			continue
 		}
 		var s scanner.Scanner
 		s.Init(token.NewFileSet().AddFile("", -1, len(text)), text, nil, 0)
