@@ -27,7 +27,7 @@ import (
 // recordSubscription sets Details.Subscription and registers the handlers, if c passes
 // any to such a library.
 func (b *funcBuilder) recordSubscription(n *ir.Node, id int, c *ssa.CallCommon) {
-	callee := calledFunc(c)
+	callee := ssax.CalledFunc(c)
 	if callee == nil || !heuristic.RegisterFunc.Matches(callee.Name()) && !heuristic.SubscribeFunc.Matches(callee.Name()) {
 		return
 	}
@@ -54,15 +54,6 @@ func (b *funcBuilder) recordSubscription(n *ir.Node, id int, c *ssa.CallCommon) 
 		OfJobs:  onQueue && slices.ContainsFunc(handlers, func(v ssa.Value) bool { return isJobHandler(v.Type()) }),
 	}
 	b.p.observer.Register(ir.RegisteredKey(b.symbol, id), handlers...)
-}
-
-// calledFunc returns the declared function or interface method that c calls, or nil.
-func calledFunc(c *ssa.CallCommon) *types.Func {
-	if fn := c.StaticCallee(); fn != nil {
-		declared, _ := fn.Object().(*types.Func)
-		return declared
-	}
-	return c.Method
 }
 
 func librarySymbol(fn *types.Func) catalog.Symbol {
@@ -176,7 +167,7 @@ func (p *Lowerer) isUnknownQueue(pkg *types.Package) bool {
 //	msg, err := consumer.Fetch(ctx)
 //	messages := client.Subscribe(ctx, "orders")
 func (p *Lowerer) unknownReceive(c *ssa.CallCommon) *catalog.Entry {
-	callee := calledFunc(c)
+	callee := ssax.CalledFunc(c)
 	if callee == nil || callee.Signature().Results().Len() == 0 || !heuristic.ReceiveFunc.Matches(callee.Name()) || !p.isUnknownLibrary(callee.Pkg()) {
 		return nil
 	}

@@ -54,7 +54,7 @@ func IsNondeterministic(f *types.Func) bool {
 //
 // The result is as good as random, whatever else went into it.
 func IsSaltedDigest(c *ssa.CallCommon) bool {
-	f := calledFunc(c)
+	f := CalledFunc(c)
 	if f == nil {
 		return false
 	}
@@ -79,7 +79,7 @@ func alwaysVaries(v ssa.Value) bool {
 		elements, _ := VariadicArgs(v)
 		return slices.ContainsFunc(elements, alwaysVaries)
 	case *ssa.Call:
-		f := calledFunc(&v.Call)
+		f := CalledFunc(&v.Call)
 		return f != nil && (IsNondeterministic(f) || keepsArguments(f) && slices.ContainsFunc(v.Call.Args, alwaysVaries))
 	}
 	return false
@@ -94,14 +94,4 @@ func keepsArguments(f *types.Func) bool {
 		return true
 	}
 	return false
-}
-
-// calledFunc returns the declared function that c calls statically, or nil.
-func calledFunc(c *ssa.CallCommon) *types.Func {
-	if fn := c.StaticCallee(); fn != nil {
-		if f, ok := fn.Object().(*types.Func); ok && f.Pkg() != nil {
-			return f
-		}
-	}
-	return nil
 }

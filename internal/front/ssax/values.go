@@ -156,6 +156,19 @@ func LocationKey(addr ssa.Value) string {
 	return ""
 }
 
+// CalledFunc returns the declared function or interface method that c calls, or nil. It is also
+// nil for the Error method, which belongs to no package.
+func CalledFunc(c *ssa.CallCommon) *types.Func {
+	called := c.Method
+	if fn := c.StaticCallee(); fn != nil {
+		called, _ = fn.Object().(*types.Func)
+	}
+	if called == nil || called.Pkg() == nil {
+		return nil
+	}
+	return called
+}
+
 // CalleeName returns the name of the called function or method, or "".
 func CalleeName(c *ssa.CallCommon) string {
 	if c.IsInvoke() {
