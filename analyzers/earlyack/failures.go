@@ -222,8 +222,13 @@ func requeuedElsewhere(s candidate) verdict.Reason {
 	}
 	inFuncValue := func(at paths.Frame) bool { return at.Node.Dynamic != nil && mayRun(s.p, at, requeues) }
 	inHelper := func(at paths.Frame) bool { return settles(s.p, at.Func, requeues) }
-	switch failure, ack := s.First.ReportedFrame(), s.Second.Path; {
+	callsHelper := func(n *ir.Node) bool {
+		helper := s.p.IR.Funcs[n.Static]
+		return helper != nil && hasEffect(helper, acks) && hasEffect(helper, requeues)
+	}
+	switch failure, call, ack := s.First.ReportedFrame(), s.First.Path[0], s.Second.Path; {
 	case failure.Func == ack[0].Func && failure.MayFollowError(s.p.Program, requeues):
+	case call.Func == ack[0].Func && cfg.MayFollowError(call.Func, call.Node, callsHelper): // a helper decides between a retry and an ack
 	case slices.ContainsFunc(ack, inFuncValue): // a callback settles the message
 	case slices.ContainsFunc(ack[1:], inHelper): // the helper that acks can also requeue
 	default:

@@ -36,6 +36,9 @@ func TestFindings(t *testing.T) {
 			type orders struct{}
 			func (orders) handle(id string) error { return save(id) }
 			func Run() { teamqueue.<<Always~Careful>>(ch, orders{}.handle) }`},
+		{"foreign ack of a handler that cannot fail", "place may fail, and Always", `
+			func place(id string) error { err := save(id); println(err); return <<err~nil>> }
+			func Run() { teamqueue.Always(ch, func(id string) error { return place(id) }) }`},
 		{"foreign loop with a method", "save runs after Early", `
 			type orders struct{}
 			func (*orders) handle(id string) error { return save(id) }
@@ -92,6 +95,24 @@ func TestFindings(t *testing.T) {
 			func Run() { run(func(id string) error { if id == "" { return nil }; return load(id) }) }`},
 		{"success as a bool", "still acks", consume(`if handle(id) { m.Ack(false) } else { m.Nack(false, true) }`) + `
 			func handle(id string) bool { err := save(id); if err != nil { println() }; return <<true~err == nil>> }`},
+		{"failure in a field", "the handler returns no error", `type report struct{ problem, note string }
+			func run(id string) (*report, error) { return new(report), save(id) }
+			func Setup() { Subscribe(func(id string) error {
+				r, err := run(id); if err != nil { r.<<note~problem>> = err.Error() }
+				if r.problem != "" { return sql.ErrNoRows }
+				return nil }) }`},
+		{"failure in the result of a helper", "the handler returns no error", `type outcome struct{ ok bool }
+			func attempt(work func() outcome) outcome { return work() }
+			func Setup() { Subscribe(func(id string) error {
+				res := attempt(func() outcome { if save(id) != nil { return outcome{} }; return outcome{true} })
+				if !res.ok { <<println()~return sql.ErrNoRows>> }
+				return nil }) }`},
+		{"appended error", "may fail", `func Setup() { Subscribe(func(id string) error {
+			var errs error
+			if err := load(id); err != nil { errs = multierr.Append(errs, <<nil~err>>); if save(id) != nil { println() } }
+			return errs }) }`},
+		{"helper that retries", "still acks", consume(`if save(id) != nil && n < 9 { again(m, n); continue }; m.Ack(false)`) + `
+			func again(m amqp.Delivery, n int) { if n < 3 { <<~m.Nack(false, false);>> return }; m.Ack(false) }`},
 		{"retry after a timer", "still acks", consume(`for { if save(id) == nil { break }; <-time.Tick(1); <<break~>> }; m.Ack(true)`)},
 
 		{"STAN", "the handler returns no error", `func Run(c stan.Conn) {

@@ -20,7 +20,11 @@ func (c *checker) reportForeign(violations []paths.Candidate) {
 	done := map[*ir.Func]bool{}
 	for _, s := range violations {
 		for _, f := range c.handlersFedBy(&s) {
-			if work, ok := c.firstWork(f); ok && !done[f] && !c.guards.HandlerIgnoresPayload(f) && !c.declaredLoss(f).IsValid() {
+			switch work, ok := c.firstWork(f); {
+			case !ok, done[f]:
+			case c.guards.HandlerIgnoresPayload(f), c.declaredLoss(f).IsValid():
+			case s.Category == onFailure && !c.mayFail(work): // the loop never sees a failure of the work
+			default:
 				done[f], c.hasCandidate[f] = true, true
 				c.pass.Report(check.Site{Kind: verdict.Ack, At: work}, foreignFinding(&s, work))
 			}
@@ -95,6 +99,15 @@ func (c *checker) firstWork(f *ir.Func) (first paths.Frame, ok bool) {
 		}
 	}
 	return first, ok
+}
+
+// mayFail reports whether a call may return an error. One whose callees always return nil cannot.
+func (c *checker) mayFail(at paths.Frame) bool {
+	returnsError := func(f *ir.Func) bool {
+		return f.Any(func(n *ir.Node) bool { return cfg.MayReturnError(f, n) })
+	}
+	callee := c.p.IR.Funcs[at.Node.Static]
+	return callee == nil || returnsError(callee)
 }
 
 func foreignFinding(s *paths.Candidate, work paths.Frame) finding.Finding {

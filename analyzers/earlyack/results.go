@@ -13,7 +13,12 @@ import (
 // or an error return of a caller depends.
 func signalsFailure(s *paths.Candidate) bool {
 	depth := slices.Index(s.First.Path, s.ReportedFrame())
-	if depth <= 0 || !changesResult(s.First.Path[depth]) {
+	switch at := s.ReportedFrame(); {
+	case depth < 0:
+		return false
+	case at.Node.DataResult && !at.Node.ErrResult && len(at.Node.Effects) == 0:
+		depth++ // a helper can report the failure only as data
+	case !changesResult(at):
 		return false
 	}
 	ack := s.Second.Node()

@@ -74,7 +74,10 @@ type ConsumeResult int
 const (
 	ConsumeSuccess ConsumeResult = iota
 	ConsumeRetryLater
-)`,
+)
+type pushConsumer struct{}
+func NewPushConsumer() (*pushConsumer, error)
+func (*pushConsumer) Subscribe(topic string, selector any, handle func(body string) (ConsumeResult, error)) error`,
 
 	"github.com/apache/rocketmq-client-go/v2/primitive": `package primitive
 type MessageExt struct{ MsgId string }`,
@@ -161,7 +164,18 @@ func Provide(constructor any, options ...Option) error`,
 import "database/sql"
 type Job struct{ ID string }
 var DB *sql.DB
-func Register(kind string, run func(*Job) error)`,
+func Register(kind string, run func(*Job) error)
+func RegisterFunc(run any)
+type Call struct{ Request, Response any }
+type Loop[T, U any] struct{ Find func() (T, error); Run func(U) error }
+func (*Loop[T, U]) Setup() {}
+func New[T any](w interface{ Claim() (T, error); Process(id string) error }) {}
+type Record struct{ ID string }
+type Reader interface{ Fetch() ([]*Record, error); Ack(*Record) error }
+type Browser interface{ Fetch() ([]*Record, error); Ack(*Job) error }`,
+
+	"go.uber.org/multierr": `package multierr
+func Append(left, right error) error`,
 
 	// A fork of GORM, an ORM and a document store that no catalog file lists, and two other clients.
 	"example.com/fork/gorm": `package gorm

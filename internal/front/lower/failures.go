@@ -66,7 +66,7 @@ func (ix *funcIndex) recordsFailure(head *ssa.BasicBlock) bool {
 			continue
 		}
 		for _, i := range x.Instrs {
-			if addsElement(i) || storesNonLocal(i) || collectsError(i) || ix.countsFailure(i) {
+			if addsElement(i) || storesNonLocal(i) || setsTestedField(i) || collectsError(i) || ix.countsFailure(i) {
 				return true
 			}
 		}
@@ -133,6 +133,24 @@ func setsStatus(from *ssa.BasicBlock) bool {
 			return ok && parsePredicate(test).isEquality()
 		})
 	})
+}
+
+// setsTestedField reports whether i assigns a field that code after its branch compares, as in
+// res.Error = err.Error() and if res.Error != "" { ... }.
+func setsTestedField(i ssa.Instruction) bool {
+	store, ok := i.(*ssa.Store)
+	if !ok {
+		return false
+	}
+	set, ok := store.Addr.(*ssa.FieldAddr)
+	return ok && cfg.Reaches(func(b *ssa.BasicBlock) bool {
+		branch, ok := b.Instrs[len(b.Instrs)-1].(*ssa.If)
+		if !ok {
+			return false
+		}
+		name, record := ssax.LoadedField(parsePredicate(branch.Cond).x)
+		return record == set.X && name == ssax.FieldName(set.X.Type(), set.Field)
+	}, func(b *ssa.BasicBlock) []*ssa.BasicBlock { return b.Succs }, i.Block())
 }
 
 // storesNonLocal reports whether i stores a value other than a sum in memory that

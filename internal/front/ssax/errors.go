@@ -215,15 +215,15 @@ func dominatedByNilTest(block *ssa.BasicBlock, err ssa.Value, op token.Token) bo
 	return false
 }
 
-// joinsNonNilError reports whether c calls errors.Join with a sentinel or an error
-// known to be non-nil.
+// joinsNonNilError reports whether c calls a function such as errors.Join with a sentinel or
+// an error known to be non-nil.
 func joinsNonNilError(c *ssa.Call) bool {
-	fn := c.Call.StaticCallee()
-	if fn == nil || fn.Pkg == nil || fn.Pkg.Pkg.Path() != "errors" || fn.Name() != "Join" {
+	fn := CalledFunc(&c.Call)
+	if fn == nil || !catalog.JoinsErrors(fn.FullName()) {
 		return false
 	}
-	errs, _ := VariadicArgs(c.Call.Args[0])
-	return slices.ContainsFunc(errs, func(v ssa.Value) bool {
+	listed, _ := VariadicArgs(c.Call.Args[len(c.Call.Args)-1])
+	return slices.ContainsFunc(slices.Concat(c.Call.Args, listed), func(v ssa.Value) bool {
 		return LoadedGlobal(v) != nil || dominatedByNilTest(c.Block(), v, token.NEQ)
 	})
 }

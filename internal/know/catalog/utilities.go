@@ -79,6 +79,11 @@ func CreatesError(importPath, name string) bool {
 	return false
 }
 
+// JoinsErrors reports whether a function returns an error if any of its arguments is one.
+func JoinsErrors(fullName string) bool {
+	return oneOf(fullName, "errors.Join", "go.uber.org/multierr.Append", "go.uber.org/multierr.Combine")
+}
+
 // OnlyGeneratesCalls reports whether a dependency injection library generates code that
 // calls the functions passed to it, instead of calling them.
 func OnlyGeneratesCalls(importPath string) bool { return importPath == "github.com/google/wire" }
