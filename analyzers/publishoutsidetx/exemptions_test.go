@@ -157,6 +157,27 @@ func TestExemptions(t *testing.T) {
 	}
 }
 
+// A redelivery repairs nothing if the first delivery has deleted its input.
+func TestDeletedInput(t *testing.T) {
+	const settings = "functions: {p.Work: {kind: handler, broker: jobs, func: 0, ack: return, on-error: redeliver}}"
+	enginetest.NearMiss(t, "error-unfollowed", declarations+`
+var files, locks interface{ Get(id string) (string, error); Delete(id string) error }
+func Handle(id string) error {
+	body, err := files.Get(id)
+	if err != nil { return err }
+	if err := save(id); err != nil { return err }
+	defer func() { <<files~locks>>.Delete(id) }()
+	return ch.Publish("", "paid", false, false, amqp.Publishing{Body: []byte(body)})
+}
+func Setup() { Work(Handle) }
+func Work(handle func(string) error)`, func(t *testing.T, src string) (codes []string) {
+		for _, why := range newChecker(check.NewPass(Name, enginetest.BuildWith(t, settings, src).Result)).exemptions {
+			codes = append(codes, why.Code.String())
+		}
+		return codes
+	})
+}
+
 // mainAnswers is like answers for a program with a main function.
 func mainAnswers(t *testing.T, src string) (cases []string) {
 	for _, why := range newChecker(check.NewPass(Name, enginetest.Build(t, "package main;"+src).Result)).exemptions {

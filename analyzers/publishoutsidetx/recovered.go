@@ -3,11 +3,13 @@ package publishoutsidetx
 import (
 	"cmp"
 	"slices"
+	"strings"
 
 	"github.com/deliverylint/deliverylint/internal/base/verdict"
 	"github.com/deliverylint/deliverylint/internal/ir"
 	"github.com/deliverylint/deliverylint/internal/ir/cfg"
 	"github.com/deliverylint/deliverylint/internal/know/catalog"
+	"github.com/deliverylint/deliverylint/internal/know/heuristic"
 	"github.com/deliverylint/deliverylint/internal/program/handlers"
 	"github.com/deliverylint/deliverylint/internal/query/guard"
 	"github.com/deliverylint/deliverylint/internal/query/paths"
@@ -96,12 +98,44 @@ func refilledChannel(s candidate) verdict.Reason {
 //
 //	if err := upsert(o); err != nil { return err }; return publish(o) // in a handler
 //
-// It is sound, given the conditions of redeliveryRepeats.
+// It is sound, given the conditions of redeliveryRepeats, unless the handler destroys its input.
 func redelivered(s candidate) verdict.Reason {
-	if !s.rejectsOnFailure(s.Candidate) && s.redeliveryRepeats() {
-		return verdict.Redelivered.Reason()
+	if s.rejectsOnFailure(s.Candidate) || !s.redeliveryRepeats() {
+		return verdict.Reason{}
 	}
-	return verdict.Reason{}
+	if n := s.deferredDelete(); n != nil {
+		return verdict.ErrorUnfollowed.With(n.Text + " may delete what a redelivery needs").At(n.Pos.Start())
+	}
+	return verdict.Redelivered.Reason()
+}
+
+// deferredDelete returns a call that deletes from a source of the function of s even if the
+// publish fails, or nil:
+//
+//	f, err := files.Get(id); ...; defer files.Delete(id); return publish(f)
+func (s candidate) deferredDelete() *ir.Node {
+	deletesSource := func(del *ir.Node) bool {
+		source, method, ok := strings.Cut(del.Text, ".")
+		return ok && del.Recv && heuristic.DeleteVerb.Matches(method) && s.Func.Any(func(read *ir.Node) bool {
+			return read.DataResult && read.ErrResult && strings.HasPrefix(read.Text, source+".")
+		})
+	}
+	for n := range s.Func.Calls() {
+		if n.Kind != ir.NodeDefer || !cfg.NewGraph(s.Func).Before(n, s.Site().Node()) {
+			continue
+		}
+		if deletesSource(n) {
+			return n
+		}
+		if closure := s.prog.IR.Funcs[n.Static]; closure != nil && closure.Parent == s.Func.Symbol {
+			for m := range closure.Calls() {
+				if deletesSource(m) && closure.BlockOf(m) == 0 {
+					return m
+				}
+			}
+		}
+	}
+	return nil
 }
 
 // deadLettered applies if a failed publish rejects an AMQP delivery, and the module does not
