@@ -83,13 +83,15 @@ type Route struct {
 
 // A Subscription describes a call that passes handlers to a library outside the catalog.
 type Subscription struct {
-	// Func is the library function, as the settings name it.
+	// Func is the library function, as the settings name it, or "" if Polls is set.
 	Func string
 	// Methods lists the interface methods through which it calls handler objects.
 	Methods []string
 	// OfJobs reports whether the library has the form of a job queue: it uses a broker or
 	// database, and a handler takes a job and returns an error.
 	OfJobs bool
+	// Polls reports whether the library gets each task from a function that the program supplies.
+	Polls bool
 }
 
 // An ItemRoute holds what is known of the path from a call that has failed for an item of a batch

@@ -20,6 +20,7 @@ import (
 //	registry.Register("resize", func(ctx context.Context, j *queue.Job) error { ... })
 //	client.Subscribe(ctx, "orders", &orderHandler{})
 //	bus.NewConsumer(bus.Config{Handler: handle})
+//	(&loop.Job[Task]{Find: nextTask, Run: handle}).Start()
 //
 // An event bus in memory has the same shape, but redelivers nothing. The library must
 // therefore depend on a broker or a database, or its subscription must look like a remote call.
@@ -28,7 +29,10 @@ import (
 // any to such a library.
 func (b *funcBuilder) recordSubscription(n *ir.Node, id int, c *ssa.CallCommon) {
 	callee := ssax.CalledFunc(c)
-	if callee == nil || !heuristic.RegisterFunc.Matches(callee.Name()) && !heuristic.SubscribeFunc.Matches(callee.Name()) {
+	if callee == nil || !b.p.isUnknownLibrary(callee.Pkg()) || b.recordTaskLoop(n, id, c) {
+		return
+	}
+	if !heuristic.RegisterFunc.Matches(callee.Name()) && !heuristic.SubscribeFunc.Matches(callee.Name()) {
 		return
 	}
 	onQueue := b.p.isUnknownQueue(callee.Pkg())
@@ -54,6 +58,59 @@ func (b *funcBuilder) recordSubscription(n *ir.Node, id int, c *ssa.CallCommon) 
 		OfJobs:  onQueue && slices.ContainsFunc(handlers, func(v ssa.Value) bool { return isJobHandler(v.Type()) }),
 	}
 	b.p.observer.Register(ir.RegisteredKey(b.symbol, id), handlers...)
+}
+
+// recordTaskLoop is like recordSubscription for a library that is given one function to fetch a
+// task and one to process it: as fields of the receiver, or as methods of an argument. It reports
+// whether c is such a call.
+func (b *funcBuilder) recordTaskLoop(n *ir.Node, id int, c *ssa.CallCommon) bool {
+	recv, args := ssax.ReceiverAndArgs(c)
+	if job, ok := recv.(*ssa.Alloc); ok {
+		for _, run := range b.fieldStores[job] {
+			feeds := func(fetch fieldStore) bool { return passesTask(fetch.value.Type(), run.value.Type()) }
+			if slices.ContainsFunc(b.fieldStores[job], feeds) && heuristic.ProcessingVerb.Matches(run.name) {
+				n.Edit().Subscription = &ir.Subscription{Polls: true}
+				b.p.observer.Register(ir.RegisteredKey(b.symbol, id), stripConversions(run.value))
+				return true
+			}
+		}
+	}
+	for _, arg := range args {
+		run := handlerMethod(arg.Type())
+		if run == nil {
+			continue
+		}
+		for fetch := range arg.Type().Underlying().(*types.Interface).Methods() {
+			if passesTask(fetch.Type(), run.Type()) {
+				n.Edit().Subscription = &ir.Subscription{Polls: true, Methods: []string{b.p.RecordInterfaceCall(arg.Type(), run) + "." + run.Name()}}
+				return true
+			}
+		}
+	}
+	return false
+}
+
+// passesTask reports whether fetch and run are like func() (T, error) and func(T) error.
+func passesTask(fetch, run types.Type) bool {
+	from, _ := fetch.Underlying().(*types.Signature)
+	to, _ := run.Underlying().(*types.Signature)
+	if from == nil || to == nil || from.Results().Len() != 2 || !returnsOnlyError(to) {
+		return false
+	}
+	return hasParam(to, func(t types.Type) bool { return types.Identical(t, from.Results().At(0).Type()) })
+}
+
+func hasParam(sig *types.Signature, match func(types.Type) bool) bool {
+	for param := range sig.Params().Variables() {
+		if match(param.Type()) {
+			return true
+		}
+	}
+	return false
+}
+
+func returnsOnlyError(sig *types.Signature) bool {
+	return sig.Results().Len() == 1 && ssax.IsError(sig.Results().At(0).Type())
 }
 
 func librarySymbol(fn *types.Func) catalog.Symbol {
@@ -93,12 +150,24 @@ func takesData(t types.Type) (ok bool) {
 		}
 	}
 	for param := range sig.Params().Variables() {
-		if ssax.IsRequest(param.Type()) || ssax.IsError(param.Type()) {
+		switch t := param.Type(); {
+		case ssax.IsRequest(t), ssax.IsError(t):
 			return false
+		case hasMember(t, "Request") && hasMember(t, "Response"): // the context of an endpoint
+			return false
+		case ssax.IsContext(t):
+		case hasMember(t, "Exec") && hasMember(t, "Query"): // a database, which is all that a migration is given
+		default:
+			ok = true
 		}
-		ok = ok || !ssax.IsContext(param.Type())
 	}
 	return ok
+}
+
+// hasMember reports whether t has an exported field or method with the given name.
+func hasMember(t types.Type, name string) bool {
+	member, _, _ := types.LookupFieldOrMethod(t, true, nil, name)
+	return member != nil
 }
 
 // handlerMethod returns the method by which the interface t handles a message, or nil.
@@ -116,15 +185,8 @@ func handlerMethod(t types.Type) *types.Func {
 // isJobHandler reports whether t is a function that takes a message and returns an error.
 func isJobHandler(t types.Type) bool {
 	sig, ok := t.Underlying().(*types.Signature)
-	if !ok || sig.Results().Len() != 1 || !ssax.IsError(sig.Results().At(0).Type()) {
-		return false
-	}
-	for param := range sig.Params().Variables() {
-		if isBytes(param.Type()) || heuristic.JobType.Matches(ssax.TypeName(param.Type())) {
-			return true
-		}
-	}
-	return false
+	isJob := func(t types.Type) bool { return isBytes(t) || heuristic.JobType.Matches(ssax.TypeName(t)) }
+	return ok && returnsOnlyError(sig) && hasParam(sig, isJob)
 }
 
 // isUnknownLibrary reports whether pkg belongs to a dependency outside the catalog and the
@@ -177,7 +239,7 @@ func (p *Lowerer) unknownReceive(c *ssa.CallCommon) *catalog.Entry {
 		return nil
 	}
 	fromQueue := heuristic.JobType.Matches(message.Obj().Name()) && heuristic.SubscribeFunc.Matches(callee.Name()) && p.isUnknownQueue(callee.Pkg())
-	if !fromQueue && !isSettled(message) {
+	if !fromQueue && !isSettled(message) && !settlesFor(callee.Signature().Recv(), message) {
 		return nil
 	}
 	e := catalog.NewEntry(librarySymbol(callee))
@@ -199,6 +261,23 @@ func isSettled(t *types.Named) bool {
 	}
 	for m := range methods {
 		if heuristic.AckMethod.Matches(m.Name()) {
+			return true
+		}
+	}
+	return false
+}
+
+// settlesFor reports whether consumer, which may be nil, has a method that acknowledges a message:
+//
+//	consumer.Ack(ctx, msg)
+func settlesFor(consumer *types.Var, message *types.Named) bool {
+	if consumer == nil {
+		return false
+	}
+	isMessage := func(t types.Type) bool { return ssax.NamedOf(t) == message }
+	for sel := range types.NewMethodSet(consumer.Type()).Methods() {
+		m := sel.Obj().(*types.Func)
+		if heuristic.AckMethod.Matches(m.Name()) && hasParam(m.Signature(), isMessage) {
 			return true
 		}
 	}

@@ -35,6 +35,28 @@ func consume() {
 		"p.job": `
 func job(j *<<sqljobs~memjobs>>.Job) error { return credit(j.ID) }
 func start() { <<sqljobs~memjobs>>.Register("credit", job) }`,
+		"p.notMigration": `
+func notMigration(<<*sqljobs.Record~*sql.Tx>>) error { return credit("house") }
+func start() { sqljobs.RegisterFunc(notMigration) }`,
+		"p.notEndpoint": `
+func notEndpoint(*sqljobs.<<Record~Call>>) error { return credit("house") }
+func start() { sqljobs.RegisterFunc(notEndpoint) }`,
+		"p.process": `
+func find() (id <<string~int>>, err error) { return id, db.QueryRow("SELECT id FROM accounts").Scan(&id) }
+func process(id string) error { return credit(id) }
+func start() { (&sqljobs.Loop[<<string~int>>, string]{Find: find, Run: process}).Setup() }`,
+		"(p.worker).Process": `
+type worker struct{}
+func (worker) Claim() (id <<string~int>>, err error) { return id, db.QueryRow("SELECT id FROM accounts").Scan(&id) }
+func (worker) Process(id string) error { return credit(id) }
+func start() { sqljobs.New[<<string~int>>](worker{}) }`,
+		"p.fetching": `
+func fetching(r sqljobs.<<Reader~Browser>>) {
+	for { records, _ := r.Fetch(); for _, record := range records { credit(record.ID) } }
+}`,
+		"p.pushed": `
+func pushed(id string) (consumer.ConsumeResult, error) { return consumer.ConsumeSuccess, credit(id) }
+func start() { c, _ := consumer.NewPushConsumer(); c.Subscribe("orders", nil, <<pushed~nil>>) }`,
 		"p.subscribe$1": `
 func run(id string, handle func(string) error) error { return handle(id) }
 func subscribe(id string) error { return <<consume~run>>(id, func(id string) error { return credit(id) }) }

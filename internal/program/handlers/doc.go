@@ -6,7 +6,8 @@
 // Discovery runs in a fixed order, and the first method to find a function wins:
 // registration with a catalogued library, implementation of a library's handler
 // interface, a receive loop, a webhook endpoint, an annotation, a worker that
-// takes jobs from a table (jobs.go), and registration with an unknown library.
+// takes jobs from a table (jobs.go), and registration with an unknown library,
+// which includes a loop that is given one function to fetch tasks and one to process them.
 //
 // The ack mode starts as the catalog's default. The consumer is then traced to
 // its constructor, whose options may select another of the modes that the

@@ -63,8 +63,11 @@ type Handler struct {
 	// receiver of the delivery waits for it.
 	Awaited bool
 	// Messages holds the indices of the parameters that carry the delivery. Stored
-	// holds those annotated as read from a store.
+	// holds those that are read from a store.
 	Messages, Stored []int
+	// polled reports whether the program's own query supplies the parameters. They are
+	// current rows, which cannot arrive late as a message can.
+	polled bool
 	// Alone, Guarded and Ordered come from annotations. They state that only handlers
 	// call the function, that its callers guard it, and that messages arrive in order.
 	Alone, Guarded, Ordered bool
@@ -176,7 +179,7 @@ func (p *Set) addUnknownQueueHandlers() {
 }
 
 func (p *Set) addSubscribed(f *ir.Func, n *ir.Node, sub *ir.Subscription) {
-	h := Handler{Discovery: ByRegistration, ByName: true, From: f.Package, Subscriber: sub.Func}
+	h := Handler{Discovery: ByRegistration, ByName: true, From: f.Package, Subscriber: sub.Func, polled: sub.Polls}
 	if sub.OfJobs {
 		h.Ack, h.OnError = ir.AckReturn, ir.Redeliver
 	}
@@ -251,7 +254,9 @@ func (p *Set) completeHandler(symbol string, h *Handler) {
 		}
 	}
 	h.Cumulative = h.Cumulative || h.Ack == ir.AckOffset || h.Ack == ir.AckAuto && h.Broker == "kafka"
-	if len(h.Messages) == 0 {
+	if h.polled {
+		h.Stored = messageParams(f, h.Discovery)
+	} else if len(h.Messages) == 0 {
 		h.Messages = messageParams(f, h.Discovery)
 	}
 	p.refineOnError(f, h)

@@ -45,6 +45,16 @@ func Work() { for { run(next()) } }`)
 	}
 }
 
+func TestPolledTaskIsRow(t *testing.T) {
+	p := enginetest.Build(t, creditFunc+`
+func find() (id string, err error) { return id, db.QueryRow("SELECT id FROM accounts").Scan(&id) }
+func run(id string) error { return credit(id) }
+func start() { (&sqljobs.Loop[string, string]{Find: find, Run: run}).Setup() }`)
+	if run := p.Func("p.run"); p.Handlers.IsMessageParam(run, 0) || !p.Handlers.IsStoredParam(run, 0) {
+		t.Error("the task counts as a message, want a stored row")
+	}
+}
+
 // TestPolledTable checks which workers of a table are handlers. The name of a case is the function.
 func TestPolledTable(t *testing.T) {
 	const due = `

@@ -133,7 +133,7 @@ func (p *Set) Context(fn string) Context { return p.contexts[fn] }
 
 // IsStoredParam implements [valueflow.Handlers].
 func (p *Set) IsStoredParam(f *ir.Func, index int) bool {
-	return slices.Contains(p.declared[f.Symbol].Stored, index)
+	return slices.Contains(p.declared[f.Symbol].Stored, index) || slices.Contains(p.roots[f.Symbol].Stored, index)
 }
 
 // Values returns the value-flow graph, in which deliveries enter at the handlers of p.

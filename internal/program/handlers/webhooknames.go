@@ -84,7 +84,7 @@ func (p *Set) isPaymentCallback(f *ir.Func, callback *heuristic.Rule) bool {
 // with a status alone. Clients that can also list or change the events are using a resource.
 func (p *Set) takesReports(f *ir.Func) bool {
 	isReported := func(path string) bool {
-		return heuristic.ReportPath.Matches(path) && !p.routes.isListed(path) && !p.routes.isCollection(path)
+		return heuristic.ReportPath.Matches(withoutCallbackID(path)) && !p.routes.isListed(path) && !p.routes.isCollection(path)
 	}
 	// A sender can retry only if it learns of a failure. Without that, this is a client's telemetry.
 	awaitsWrite := func(n *ir.Node) bool {
@@ -92,6 +92,15 @@ func (p *Set) takesReports(f *ir.Func) bool {
 		return writes && (n.ErrResult || n.ErrField) && !n.ErrIgnored
 	}
 	return slices.ContainsFunc(p.routes.posts(f.Symbol), isReported) && f.Any(awaitsWrite) && takesRequest(f) && !mayAnswerWithData(f)
+}
+
+// withoutCallbackID removes the parameter from a path such as /callback/{token}. It identifies
+// the request that is answered, whereas that of /events/{id} identifies a resource.
+func withoutCallbackID(route string) string {
+	if dir, last := path.Split(route); addressesResource(last) && heuristic.CallbackName.Matches(path.Base(dir)) {
+		return path.Clean(dir)
+	}
+	return route
 }
 
 // mayAnswerWithData is like answersWithData, but also suspects any response that is given what

@@ -48,6 +48,9 @@ func start(r *webkit.Router) { r.Get("/stripe/<<notify~callback>>", inURL) }`,
 		"p.awaited": `
 func awaited(c webkit.Context) error { <<return credit(c.Body())~credit(c.Body()); return nil>> }
 func start(r *webkit.Router) { r.Post("/event", awaited) }`,
+		"p.answered": `
+func answered(c webkit.Context) error { return credit(c.Body()) }
+func start(r *webkit.Router) { r.Post("/enroll/<<callback~events>>/:token", answered) }`,
 		"p.reported": `
 func reported(c webkit.Context) error { return credit(c.Body()) }
 func list(c webkit.Context) error { return nil }

@@ -44,8 +44,7 @@ type Effects interface {
 type Handlers interface {
 	// IsMessageParam reports whether parameter index of f holds a delivery.
 	IsMessageParam(f *ir.Func, index int) bool
-	// IsStoredParam reports whether an annotation declares that parameter index
-	// of f was read from a store.
+	// IsStoredParam reports whether parameter index of f is known to be read from a store.
 	IsStoredParam(f *ir.Func, index int) bool
 	// Handles reports whether the call n in f may run while a delivery is being handled.
 	Handles(f *ir.Func, n *ir.Node) bool

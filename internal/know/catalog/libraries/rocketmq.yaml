@@ -14,9 +14,10 @@ functions:
   # A half message: consumers see it only once the listener says that the local
   # transaction committed, and the broker asks when nobody says.
   TransactionProducer.SendMessageInTransaction: {kind: ignore, only: [github.com/apache/rocketmq-client-go/v2]}
-  NewPushConsumer: {kind: consumer, only: [github.com/apache/rocketmq-client-go/v2]}
+  NewPushConsumer: {kind: consumer, only: [github.com/apache/rocketmq-client-go/v2, github.com/apache/rocketmq-client-go/v2/consumer]}
   NewPullConsumer: {kind: consumer, only: [github.com/apache/rocketmq-client-go/v2]}
   PushConsumer.Subscribe: {kind: handler, func: 2, topic: 0, ack: return, on-error: redeliver, only: [github.com/apache/rocketmq-client-go/v2]}
+  pushConsumer.Subscribe: {kind: handler, func: 2, topic: 0, ack: return, on-error: redeliver, only: [github.com/apache/rocketmq-client-go/v2/consumer]}
   PullConsumer.Pull: {kind: receive, ack: offset, on-error: skip, only: [github.com/apache/rocketmq-client-go/v2]}
   PullConsumer.PullFrom: {kind: receive, ack: offset, on-error: skip, only: [github.com/apache/rocketmq-client-go/v2]}
   PullConsumer.Poll: {kind: receive, ack: explicit, on-error: redeliver, only: [github.com/apache/rocketmq-client-go/v2]}
@@ -24,7 +25,7 @@ functions:
   PullConsumer.UpdateOffset: {kind: ack, only: [github.com/apache/rocketmq-client-go/v2]}
   PullConsumer.PersistOffset: {kind: ack, only: [github.com/apache/rocketmq-client-go/v2]}
 modes:
-  PushConsumer.Subscribe PullConsumer.Poll:
+  PushConsumer.Subscribe pushConsumer.Subscribe PullConsumer.Poll:
     - {doubt: untraced}
   # BroadCasting is 0 and Clustering is 1. Without AutoCommit, an orderly consumer has other results.
   NewPushConsumer:
