@@ -33,7 +33,7 @@ func Run(pass *check.Pass) {
 
 // exemption returns the reason why s is not reported, if there is one.
 func exemption(s candidate) verdict.Reason {
-	return verdict.FirstCase(s, removalFromList, compensatedFailure, checkpointAfterAck, localExemption)
+	return verdict.FirstCase(s, removalFromList, compensatedFailure, localExemption)
 }
 
 // localExemption tries the exemptions that do not depend on other candidates.
@@ -63,7 +63,7 @@ func (c *checker) reportCandidates(candidates []paths.Candidate) {
 	facts := collectFacts(candidates)
 	var violations, foreign []paths.Candidate
 	for _, s := range candidates {
-		if s.Category == compensated || isEffectBeforeAck(&s) {
+		if s.Category == compensated {
 			continue // it only contributes to facts
 		}
 		why, declared := exemption(candidate{&s, c.rule, facts}), verdict.FirstCase(s.Func, c.declaredLoss)

@@ -2,7 +2,6 @@ package earlyack
 
 import (
 	"slices"
-	"strings"
 
 	"github.com/deliverylint/deliverylint/internal/base/verdict"
 	"github.com/deliverylint/deliverylint/internal/ir"
@@ -28,20 +27,13 @@ type pathFacts struct {
 	// compensated holds the calls after whose failure another effect succeeds on
 	// some path. The call is then optional, or its failure is recorded.
 	compensated map[*ir.Node]bool
-	// afterEffect holds the acks that follow an effect on some path.
-	afterEffect map[*ir.Node]bool
 }
 
 func collectFacts(candidates []paths.Candidate) pathFacts {
-	facts := pathFacts{map[*ir.Node]bool{}, map[*ir.Node]bool{}}
+	facts := pathFacts{map[*ir.Node]bool{}}
 	for _, s := range candidates {
-		switch {
-		case s.Category == compensated:
-			if mayCompensate(&s) {
-				facts.compensated[s.ReportedFrame().Node] = true
-			}
-		case isEffectBeforeAck(&s):
-			facts.afterEffect[s.Second.Leaf()] = true
+		if s.Category == compensated && mayCompensate(&s) {
+			facts.compensated[s.ReportedFrame().Node] = true
 		}
 	}
 	return facts
@@ -61,17 +53,13 @@ func mayCompensate(s *paths.Candidate) bool {
 	return true
 }
 
-func isEffectBeforeAck(s *paths.Candidate) bool {
-	return strings.HasPrefix(s.Category, effectBeforeAck)
-}
-
 // rank prefers a candidate that would be reported, and an explicit ack or return
 // to a later offset commit or a return to a dispatcher.
 func (r rule) rank(c *paths.Candidate) int {
 	s := candidate{Candidate: c, rule: r}
 	acks := s.Second.Effect != nil && s.Second.Effect.Kind == catalog.Ack
 	switch {
-	case verdict.FirstCase(s, recordsProgress, localExemption).IsValid():
+	case localExemption(s).IsValid():
 		return 0
 	case s.Category == onFailure && !acks && s.Second.Node().Kind != ir.NodeReturn:
 		return 1
@@ -130,35 +118,6 @@ func autoAckOption(s candidate) verdict.Reason {
 func triggerOnly(s candidate) verdict.Reason {
 	if s.Second.Node().Kind == ir.NodeReturn && s.guards.HandlerIgnoresPayload(s.Second.Path[0].Func) {
 		return verdict.TriggerOnly.Reason()
-	}
-	return verdict.Reason{}
-}
-
-// checkpointAfterAck applies if work precedes the ack on some path, and the effect after
-// it only records progress.
-func checkpointAfterAck(s candidate) verdict.Reason {
-	if !s.facts.afterEffect[s.First.Leaf()] {
-		return verdict.Reason{}
-	}
-	return recordsProgress(s)
-}
-
-func recordsProgress(s candidate) verdict.Reason {
-	if s.Category != beforeEffect || !s.AtFirst || s.Second.Effect == nil {
-		return verdict.Reason{}
-	}
-	return verdict.FirstCase(s, recordAfterAck)
-}
-
-// recordAfterAck applies if the write after the ack only marks the message as processed:
-//
-//	if seen(id) { ... }; save(order); m.Ack(); markSeen(id)
-//
-// A crash loses the mark, not the work. That is likely harmless, since the broker has no
-// reason to redeliver.
-func recordAfterAck(s candidate) verdict.Reason {
-	if s.onlyMarksProcessed(s.Second) {
-		return verdict.RecordFailure.Reason()
 	}
 	return verdict.Reason{}
 }

@@ -42,7 +42,7 @@ func answers(t *testing.T, src string) []string {
 	facts := collectFacts(candidates)
 	var cases []string
 	for _, s := range candidates {
-		if s.Category != compensated && !isEffectBeforeAck(&s) {
+		if s.Category != compensated {
 			cases = append(cases, exemption(candidate{&s, c.rule, facts}).Case)
 		}
 	}
@@ -60,9 +60,8 @@ func TestExemptions(t *testing.T) {
 			if res, _ := db.Exec("UPDATE orders SET paid = true WHERE id = $1", id); res == nil { <<return sql.ErrNoRows~println()>> }; return nil }) }`,
 		"removalFromList": `func Drop(id string) error { Remove(id); return save(id) }
 			func Setup() { <<~Subscribe(Drop)>> }`,
-		"autoAckOption":  consume(`if opts.<<AutoAck~Fast>> { m.Ack(false) }; if save(id) != nil { return }`),
-		"triggerOnly":    `func Setup() { Subscribe(func(id string) error { if err := save(<<"all"~id>>); err != nil { println() }; return nil }) }`,
-		"recordAfterAck": consume(`handle(m)`) + `func handle(m amqp.Delivery) error { id := m.MessageId; if seen(id) { return nil }; if err := save(id); err != nil { return err }; m.Ack(false); return <<mark~ship>>(id) }`,
+		"autoAckOption": consume(`if opts.<<AutoAck~Fast>> { m.Ack(false) }; if save(id) != nil { return }`),
+		"triggerOnly":   `func Setup() { Subscribe(func(id string) error { if err := save(<<"all"~id>>); err != nil { println() }; return nil }) }`,
 		"ackedByFlush": consume(`b.add(m)`) + `type batch struct{ ids []string }
 			var b = new(batch)
 			func (b *batch) add(m amqp.Delivery) { b.ids = append(b.ids, m.MessageId); b.settle(m) }

@@ -1,7 +1,6 @@
 package earlyack
 
 import (
-	"fmt"
 	"slices"
 
 	"github.com/deliverylint/deliverylint/internal/base/verdict"
@@ -29,8 +28,6 @@ const (
 	outOfOrder   = category.OutOfOrder
 	// compensated is not reported. It records that an effect follows a failure.
 	compensated = "compensated"
-	// effectBeforeAck is not reported. It records that an effect precedes a given ack.
-	effectBeforeAck = "worked"
 )
 
 // The bits of a path, which covers one delivery.
@@ -269,7 +266,6 @@ func ack(p *paths.Path, ev paths.Event) {
 		p.Clear(swallowed)
 		return
 	}
-	p.Mark(fmt.Sprintf("%s at %s:%d", effectBeforeAck, ev.Node.Pos.File, ev.Node.Pos.Line), applied)
 	if covers == catalog.CoversEarlier || (covers == "" && ev.Effect.Broker == "kafka") {
 		p.Pair(outOfOrder, -1, pooled, false)
 		if ev.Async {
