@@ -161,19 +161,6 @@ func droppedByCaller(s candidate) verdict.Reason {
 	return verdict.Reason{}
 }
 
-// classifiedError applies if the function returns every error that it does not recognize:
-//
-//	if err := save(o); err != nil && !errors.Is(err, ErrDuplicate) { return err }
-//
-// The candidate is the path of the recognized error, on which another call failed later.
-func classifiedError(s candidate) verdict.Reason {
-	at := s.ReportedFrame()
-	if cfg.PropagatesOtherErrors(at.Func, at.Node) && !cfg.PropagatesError(at.Func, at.Node) {
-		return verdict.ExpectedError.Reason()
-	}
-	return verdict.Reason{}
-}
-
 // failureAsResult applies if a function answers the failure with a value that it does not
 // return on success, and a caller acts on that value:
 //
@@ -183,29 +170,6 @@ func classifiedError(s candidate) verdict.Reason {
 func failureAsResult(s candidate) verdict.Reason {
 	if signalsFailure(s.Candidate) {
 		return verdict.OptionalStep.With("the acknowledgement depends on a result that reports the failure")
-	}
-	return verdict.Reason{}
-}
-
-// retriedInPlace applies if a loop repeats a helper until its result says that the message is settled:
-//
-//	for { if done, _ := handle(m); done { commit(m); break } }
-//
-// The candidate pairs the failure of one attempt with a later one that is likely to have succeeded.
-func retriedInPlace(s candidate) verdict.Reason {
-	call := s.First.Path[0]
-	f := call.Func
-	if s.Second.Path[0].Func != f || !call.Node.BoolResult || !call.Node.InLoop {
-		return verdict.Reason{}
-	}
-	head := cfg.InnermostLoop(f, f.BlockOf(call.Node))
-	endsLoop := func(b ir.Block) bool {
-		testsResult := slices.Contains(b.Loops, head) && b.If != nil && b.If.Key == call.Node.BoolKey()
-		return testsResult && slices.ContainsFunc(b.Succs, func(to int) bool { return !cfg.InLoop(f, to, head) })
-	}
-	receivesInLoop := func(n *ir.Node) bool { return receivesMessage(n) && cfg.InLoop(f, f.BlockOf(n), head) }
-	if slices.ContainsFunc(f.Blocks, endsLoop) && !f.Any(receivesInLoop) {
-		return verdict.OptionalStep.With("a loop repeats the call until its result allows the acknowledgement")
 	}
 	return verdict.Reason{}
 }

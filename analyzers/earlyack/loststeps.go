@@ -45,7 +45,7 @@ func (c *checker) reportLostSteps() {
 
 // stepExemption returns the reason why s is not reported, if there is one.
 func stepExemption(s step) verdict.Reason {
-	return verdict.FirstCase(s, loggingStep, recordingStep, triggeredStep, preliminaryUpdate, supersededStep, recordOfCall, finalCleanup, refusedStep)
+	return verdict.FirstCase(s, loggingStep, triggeredStep, preliminaryUpdate, supersededStep, recordOfCall, finalCleanup, refusedStep)
 }
 
 // findSteps searches the code that runs between a delivery and its acknowledgement.
@@ -387,14 +387,6 @@ func loggingStep(s step) verdict.Reason {
 		return verdict.Reason{}
 	}
 	return s.loggingName(paths.Witness{Path: slices.Concat(s.callers, s.write.Path)}).Reason(verdict.TelemetryName)
-}
-
-// recordingStep applies if the step only marks the message as processed.
-func recordingStep(s step) verdict.Reason {
-	if s.onlyMarksProcessed(s.write) || heuristic.InboxTable.Matches(s.write.Effect.Table) {
-		return verdict.RecordFailure.Reason()
-	}
-	return verdict.Reason{}
 }
 
 // triggeredStep applies if the handler does not use its message, so that the next trigger

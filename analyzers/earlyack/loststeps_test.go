@@ -74,8 +74,6 @@ func TestStepExemptions(t *testing.T) {
 	for name, src := range map[string]string{
 		"loggingStep": afterWork(`if <<LogEvent~Reward>>(id) != nil { println() }`) + `
 			func <<LogEvent~Reward>>(id string) error { return credit(id) }`,
-		"recordingStep": afterWork(`if db.QueryRow("SELECT id FROM done WHERE id = $1", id).Scan(&id) == nil { return nil }; if err := ship(id); err != nil { return err }; if <<finish~credit>>(id) != nil { println() }`) + `
-			func finish(id string) error { _, err := db.Exec("INSERT INTO done (id) VALUES ($1)", id); return err }`,
 		"preliminaryUpdate": `func Setup() { Subscribe(func(id string) error { if <<ship~credit>>(id) != nil { println() }; return save(id) }) }`,
 		"triggeredStep":     `func Setup() { Subscribe(func(id string) error { u, err := find("all"); if err != nil { return err }; if credit(u.name<<~+id>>) != nil { println() }; return save("all") }) }`,
 		"supersededStep":    afterWork(`if ship(id) != nil { println() }; if err := <<ship~credit>>(id); err != nil { return err }`),
