@@ -17,7 +17,6 @@ type Index struct {
 	shareBinary   func(a, b *types.Package) bool
 	analyzed      map[*types.Package]bool
 	callers       memo.Map[*ssa.Function, []ssa.CallInstruction]
-	aliases       memo.Map[nestedField, []*ssa.FieldAddr]
 
 	fields    map[field][]*ssa.FieldAddr // the addresses that may be written through
 	zeroed    map[field]bool             // omitted from some literal

@@ -448,43 +448,14 @@ func (w *walk) variable(v Value, a *ssa.Alloc, p *path) {
 // aliasStores visits the stores to the first field of p that go through a pointer,
 // which may refer to any struct whose address has escaped.
 func (w *walk) aliasStores(p *path) {
-	key := nestedField{outer: p.field}
-	if p.rest != nil && w.index.owns(p.rest.field) {
-		key.inner = p.rest.field
-	}
-	for _, addr := range w.index.aliases.Get(key, w.index.findAliases) {
+	for _, addr := range w.index.fields[p.field] {
 		if w.isSpent() && !w.findsMembers {
 			break
 		}
-		w.stores(InAnyCall(addr), p.rest)
-	}
-}
-
-// A nestedField is the field inner of what outer holds, or all of that if inner is zero.
-type nestedField struct{ outer, inner field }
-
-// findAliases returns the addresses of f.outer through which f may be written. Generated code
-// has thousands that only lead to other fields, and asks about each of them.
-func (ix *Index) findAliases(f nestedField) []*ssa.FieldAddr {
-	return slices.DeleteFunc(slices.Clone(ix.fields[f.outer]), func(addr *ssa.FieldAddr) bool {
-		return isDirect(addr) || f.inner.v != nil && !ix.mayStoreIn(addr, f.inner)
-	})
-}
-
-// mayStoreIn reports whether [walk.stores] may find something for the owned field f of v.
-func (ix *Index) mayStoreIn(v ssa.Value, f field) bool {
-	return slices.ContainsFunc(ix.uses(v), func(use ssa.Instruction) bool {
-		switch use := use.(type) {
-		case *ssa.FieldAddr:
-			return fieldOf(use.X.Type(), use.Field) == f
-		case *ssa.UnOp, *ssa.ChangeType, *ssa.Slice:
-			alias := use.(ssa.Value)
-			return isReference(alias.Type()) && ix.mayStoreIn(alias, f)
-		case ssa.CallInstruction: // the index lists the stores of callees
-			return false
+		if !isDirect(addr) {
+			w.stores(InAnyCall(addr), p.rest)
 		}
-		return true
-	})
+	}
 }
 
 // isDirect reports whether addr is within a local variable or literal.
