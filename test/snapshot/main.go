@@ -17,7 +17,8 @@
 //	go run ./test/snapshot -survey -repos ~/checkouts
 //
 // The exit code is 0 if the builds agree, 1 if they differ, and 2 if a module
-// could not be compared or, in a survey, gave no complete report.
+// could not be compared or, in a survey, gave no complete report or has a write that
+// missinginbox leaves to checkthenact and that rule does not examine.
 package main
 
 import (

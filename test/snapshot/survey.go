@@ -31,6 +31,8 @@ type measurement struct {
 	census   census
 	// failure says why there is no complete report, or is empty.
 	failure string
+	// dropped lists the writes that fall between missinginbox and checkthenact.
+	dropped []build.Position
 }
 
 var (
@@ -59,6 +61,7 @@ func measure(r build.Result) measurement {
 		return m
 	}
 	m.findings, m.census = len(report.Findings), takeCensus(report)
+	m.dropped = droppedWrites(report)
 	for _, e := range report.Errors {
 		if crash.MatchString(e.Message) {
 			m.failure, _, _ = strings.Cut(e.Message, "\n")
@@ -70,6 +73,24 @@ func measure(r build.Result) measurement {
 		}
 	}
 	return m
+}
+
+// droppedWrites returns the writes that missinginbox leaves to checkthenact, with the code
+// unlocked-guard, and that are not among the calls of any site of that rule.
+func droppedWrites(report *build.Report) (dropped []build.Position) {
+	var examined []build.Position
+	for _, site := range report.Sites {
+		if site.Rule == "checkthenact" {
+			examined = append(examined, site.Calls...)
+		}
+	}
+	for _, site := range report.Sites {
+		isLeft := site.Rule == "missinginbox" && slices.Contains(site.Reasons, build.Reason{Code: "unlocked-guard"})
+		if isLeft && !slices.Contains(examined, site.Position) {
+			dropped = append(dropped, site.Position)
+		}
+	}
+	return dropped
 }
 
 // survey runs each build on each module and prints the measurements.
@@ -101,6 +122,9 @@ func survey(w io.Writer, specs []string, modules []build.Module) error {
 			m, sites := measure(r), 0
 			if m.failure != "" {
 				errs = append(errs, fmt.Errorf("%s with %s: %s", module.Name(), specs[i], m.failure))
+			}
+			for _, write := range m.dropped {
+				errs = append(errs, fmt.Errorf("%s with %s: %s: missinginbox leaves this write to checkthenact, which says nothing", module.Name(), specs[i], write))
 			}
 			if m.census.sight != "" {
 				for _, cause := range m.census.causes() {

@@ -33,6 +33,18 @@ func TestMeasure(t *testing.T) {
 	}
 }
 
+func TestDroppedWrites(t *testing.T) {
+	got := measure(build.Result{Output: `{"sites": [
+		{"rule": "missinginbox", "file": "a.go", "line": 1, "reasons": [{"code": "unlocked-guard"}]},
+		{"rule": "missinginbox", "file": "a.go", "line": 2, "reasons": [{"code": "possible-guard"}, {"code": "unlocked-guard"}]},
+		{"rule": "missinginbox", "file": "a.go", "line": 3, "reasons": [{"code": "possible-guard"}]},
+		{"rule": "assignstate", "file": "a.go", "line": 4, "reasons": [{"code": "unlocked-guard"}], "calls": [{"file": "a.go", "line": 2}]},
+		{"rule": "checkthenact", "file": "a.go", "line": 5, "calls": [{"file": "a.go", "line": 1}]}]}`}).dropped
+	if want := []build.Position{{File: "a.go", Line: 2}}; !reflect.DeepEqual(got, want) {
+		t.Errorf("got %v, want %v", got, want)
+	}
+}
+
 func TestCensus(t *testing.T) {
 	site := func(verdict build.Verdict, code string) build.Site {
 		return build.Site{Rule: "missinginbox", Verdict: verdict, Reasons: []build.Reason{{Code: code}}}
