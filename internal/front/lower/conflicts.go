@@ -70,7 +70,11 @@ func isConflictClause(v ssa.Value) bool {
 // expressions, as in Update("n", gorm.Expr("n + ?", 1)).
 func (q *queryReader) expressions(e *catalog.Entry, c *ssa.CallCommon) []ir.Clause {
 	var out []ir.Clause
-	if _, args := ssax.ReceiverAndArgs(c); e.Clause == "set" && len(args) > e.Text+1 {
+	_, args := ssax.ReceiverAndArgs(c)
+	if e.Clause == "set" && c.Signature().Variadic() { // as in GORM 1
+		args = flatArgs(c)
+	}
+	if e.Clause == "set" && len(args) > e.Text+1 {
 		out = q.expression("set", defs.Local(args[e.Text]), defs.Local(args[e.Text+1]))
 	}
 	if v := argAt(c, e.Entity); v != nil && e.Entity >= 0 {
