@@ -17,6 +17,7 @@ import (
 // Resolver traces the values that an effect uses to their sources.
 type Resolver interface {
 	Sources(o *ir.Lineage) ir.Sources
+	Reads(o *ir.Lineage) []valueflow.Read
 	Sums(o *ir.Lineage) []*ir.Delta
 	Consts(o *ir.Lineage) []string
 	Parts(o *ir.Lineage) ([]valueflow.Assignment, ir.Sources)

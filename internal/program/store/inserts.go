@@ -225,9 +225,26 @@ func stabilityOfColumn(e *ir.Effect, c sqltext.Column, a Resolver) keyStability 
 		if from == 0 {
 			return keyUnknown // a field that is never set may be null, which conflicts with nothing
 		}
+		if from.Has(ir.FromStored) && isNewRowID(e, a.Reads(e.LineageOf(c))) {
+			from = from&^ir.FromStored | ir.FromNondeterministic
+		}
 		return stabilityOfSources(from)
 	}
 	return keyUnknown
+}
+
+// isNewRowID reports whether the reads only return what the database has generated for a row that
+// another statement than e has just added, as INSERT ... RETURNING id does for a serial column.
+func isNewRowID(e *ir.Effect, reads []valueflow.Read) bool {
+	mayRepeat := func(r valueflow.Read) bool {
+		s := r.Statement
+		if s == nil || s == e.Statement || s.Verb != sqltext.VerbInsert || s.Partial || s.Conflict != sqltext.ConflictNone {
+			return true
+		}
+		mayBeID := func(column string) bool { return column == "" || heuristic.PrimaryKeyColumn.Matches(column) }
+		return !mayBeID(r.Field) || slices.ContainsFunc(s.Set, func(c sqltext.Column) bool { return mayBeID(c.Name) })
+	}
+	return len(reads) > 0 && !slices.ContainsFunc(reads, mayRepeat)
 }
 
 // carriesMessage reports whether an inserted value depends on the message or on

@@ -484,4 +484,6 @@ func (a anyCaller) Parts(o *ir.Lineage) ([]valueflow.Assignment, ir.Sources) {
 	return a.from.FieldsAt([]ir.Call{{Func: a.f}}, o)
 }
 
+func (a anyCaller) Reads(o *ir.Lineage) []valueflow.Read { return a.from.ReadsOf(a.f, o) }
+
 func (a anyCaller) Sums(*ir.Lineage) []*ir.Delta { return nil }
