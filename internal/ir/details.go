@@ -55,6 +55,8 @@ type Details struct {
 	Channels []ChannelUse
 	// FinalError is the kind of the [catalog.FinalError] that a NodeReturn returns, or "".
 	FinalError catalog.Kind
+	// Answer describes the bool or count that a NodeReturn returns, unless Node.Bool is constant.
+	Answer Answer
 	// RetryResult names the library constant with which a NodeReturn asks for a redelivery, or is "".
 	RetryResult string
 	// AcksPrefix reports whether an ack covers only the messages of a batch before the current one.
@@ -71,6 +73,13 @@ type Details struct {
 	// to a library outside the catalog. The functions are held under [RegisteredKey].
 	Route        *Route
 	Subscription *Subscription
+}
+
+// An Answer describes a result as if a branch tested it: a bool for true, and a count for not zero.
+type Answer struct {
+	// Const is the outcome of that test if the result is a constant.
+	Const Outcome
+	Calls []CallTest
 }
 
 // A Route holds the requests that an endpoint serves.
@@ -167,6 +176,7 @@ func (n *Node) Received() []*Value                 { return n.details().Received
 func (n *Node) Sent() []*Value                     { return n.details().Sent }
 func (n *Node) Consumed() []*Value                 { return n.details().Consumed }
 func (n *Node) RetryResult() string                { return n.details().RetryResult }
+func (n *Node) Answer() Answer                     { return n.details().Answer }
 func (n *Node) AcksPrefix() bool                   { return n.details().AcksPrefix }
 func (n *Node) FinalError() catalog.Kind           { return n.details().FinalError }
 func (n *Node) FailedItem() *ItemRoute             { return n.details().FailedItem }

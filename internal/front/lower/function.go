@@ -210,6 +210,9 @@ func (b *funcBuilder) returnNode(i *ssa.Return) *ir.Node {
 			n.Bool = b.outcomes.boolResult(v)
 		}
 	}
+	if n.Bool.Const == ir.Unknown {
+		n.Edit().Answer = b.branches.answer(i)
+	}
 	b.setSettlement(n, i)
 	return n
 }

@@ -2,6 +2,7 @@ package lower
 
 import (
 	"go/token"
+	"go/types"
 	"slices"
 
 	"golang.org/x/tools/go/ssa"
@@ -135,6 +136,30 @@ func (b *branchBuilder) predicate(block *ssa.BasicBlock, cond ssa.Value) *ir.Pre
 	}
 	return out
 }
+
+// answer describes the result of ret if that is one bool or count, besides any error. A bool
+// may also accompany other values.
+func (b *branchBuilder) answer(ret *ssa.Return) ir.Answer {
+	results := slices.DeleteFunc(slices.Clone(ret.Results), func(v ssa.Value) bool { return ssax.IsError(v.Type()) })
+	if len(results) > 1 {
+		results = slices.DeleteFunc(results, func(v ssa.Value) bool { return !ssax.IsBool(v.Type()) })
+	}
+	if len(results) != 1 || !ssax.IsBool(results[0].Type()) && !isCount(results[0].Type()) {
+		return ir.Answer{}
+	}
+	v := returnedValue(ret.Block(), results[0])
+	switch k, isConst := v.(*ssa.Const); {
+	case isConst && ssax.IsZero(k):
+		return ir.Answer{Const: ir.No}
+	case isConst:
+		return ir.Answer{Const: ir.Yes}
+	case ssax.IsBool(v.Type()):
+		return ir.Answer{Calls: b.callTests(parsePredicate(v))}
+	}
+	return ir.Answer{Calls: b.callTests(predicate{kind: ir.TestsPresence, x: v, onTrue: true})}
+}
+
+func isCount(t types.Type) bool { return t == types.Typ[types.Int] || t == types.Typ[types.Int64] }
 
 // selectedConsts returns the constants of the variables that hold one or another, depending
 // only on the branch that ends block.

@@ -377,7 +377,8 @@ func (c claimEffect) deleteOfOwnRows() Evidence {
 
 // conditionalWrite recognizes a write to another table by a function that has op
 // conditional in the catalog or the settings, such as a compare-and-swap. The condition
-// is assumed to fail for a duplicate, unless SQL text shows otherwise.
+// is assumed to fail for a duplicate, unless SQL text shows otherwise. A script whose
+// control flow was not read is only likely to be a claim.
 func (c claimEffect) conditionalWrite() Evidence {
 	if c.e.Op != catalog.Conditional || c.isOnGuardedTable() || IsClaimingInsert(c.e) {
 		return Evidence{}
@@ -385,7 +386,10 @@ func (c claimEffect) conditionalWrite() Evidence {
 	if c.e.Statement != nil && !store.RejectsRepeat(c.e) {
 		return Evidence{}
 	}
-	return proven(verdict.Claimed.With(c.e.Table)).signalling(byAnyResult)
+	if c.e.Inferred {
+		return suspected(verdict.PossibleGuard.With(c.e.Table)).signalling(byAnyResult)
+	}
+	return proven(verdict.Claimed.With(c.e.Table)).signalling(conditionalSignal(c.n, c.e))
 }
 
 // conditionalPut recognizes a DynamoDB put with the condition attribute_not_exists(id). It

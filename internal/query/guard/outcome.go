@@ -29,6 +29,10 @@ const (
 	byAbort
 	// byItself marks a guard that needs no test, such as a declared one.
 	byItself
+	// withFalse and withTrue add to byValue or byRow which answer a duplicate gets: false or a count
+	// of zero, or true. Without them, any test of the result is assumed to be the right way round.
+	withFalse
+	withTrue
 
 	// byAnyResult is the signal of a call whose results are not understood.
 	byAnyResult = byError | byValue
@@ -76,10 +80,51 @@ func (cs *Checks) signalOf(f *ir.Func, n *ir.Node, e *ir.Effect) signal {
 		return byError
 	case e.Statement != nil, cs.TestsErrorKind(f, n):
 		return byAnyResult
-	case e.Op == catalog.Conditional, setsOnlyOnInsert(e): // some libraries fail, and others count
+	case e.Op == catalog.Conditional:
+		return conditionalSignal(n, e)
+	case setsOnlyOnInsert(e): // some calls fail, and others count
 		return byAnyResult
 	}
 	return byValue
+}
+
+// conditionalSignal is signalOf for a function that has op conditional.
+func conditionalSignal(n *ir.Node, e *ir.Effect) signal {
+	switch {
+	case n.Entry == nil || n.Entry.Library == "": // the settings do not say
+		return byAnyResult
+	case n.BoolResult: // whether it was applied, as with ScanCAS
+		return byValue | withFalse
+	case !e.Autocommit: // an ORM's insert of a missing row, such as FirstOrCreate, succeeds either way
+		return byRow
+	}
+	return byAnyResult
+}
+
+// signalFrom returns the signal that the call n of f gets from x, a claim in or below it, or none
+// if that is not known. outer lists the functions that lead to f.
+func (cs *Checks) signalFrom(f *ir.Func, n *ir.Node, x *Access, outer ...*ir.Func) signal {
+	switch {
+	case x.Effect == nil || slices.Contains(outer, f):
+		return 0
+	case n == x.Node && x.Effect.Op == catalog.Insert && !IsClaimingInsert(x.Effect):
+		return conflictSignal(n)
+	case n == x.Node:
+		return cs.signalOf(f, n, x.Effect)
+	}
+	isClaim := func(y Access) bool { return y.Node == x.Node }
+	for _, symbol := range cs.tracer.Callees(f, n) {
+		if !cs.funcAccesses(symbol).has(isClaim) {
+			continue
+		}
+		g := cs.prog.IR.Funcs[symbol]
+		for m := range g.Calls() {
+			if cs.callAccesses(g, m).has(isClaim) {
+				return cs.lostClaim(cfg.NewGraph(g), m, cs.signalFrom(g, m, x, append(outer, f)...)).passedOn()
+			}
+		}
+	}
+	return 0
 }
 
 // skips returns whether a duplicate gets from the claim to the later call write.
@@ -130,12 +175,40 @@ func (c lostClaim) passedOn() signal {
 		out |= byError
 	}
 	if len(c.f.Results) > ir.Btoi(c.f.ErrResult >= 0) {
-		out |= cmp.Or(c.by&byRow, byValue)
+		out |= cmp.Or(c.by&byRow, byValue) | c.answer()
 	}
 	if c.setsFlag() {
 		out |= byState
 	}
 	return out
+}
+
+// answer returns withFalse or withTrue if every successful return gives a duplicate that answer.
+func (c lostClaim) answer() signal {
+	var answers signal
+	for _, block := range c.visited() {
+		for _, id := range c.f.Blocks[block].Nodes {
+			if n := c.f.Nodes[id]; n != nil && c.returnsSuccess(n) {
+				answers |= c.answerAt(n)
+			}
+		}
+	}
+	if answers == withFalse|withTrue {
+		return 0
+	}
+	return answers
+}
+
+// answerAt returns the answers that the return statement ret may give a duplicate.
+func (c lostClaim) answerAt(ret *ir.Node) signal {
+	side := c.sideOf(c.testAmong(ret.Answer().Calls))
+	switch constant := cmp.Or(ret.Bool.Const, ret.Answer().Const); {
+	case constant == ir.Yes, side == 0:
+		return withTrue
+	case constant == ir.No, side == 1:
+		return withFalse
+	}
+	return withFalse | withTrue
 }
 
 // setsFlag reports whether the function can hand its callers a bool other than by a result.
@@ -253,8 +326,10 @@ func (c lostClaim) sideAfter(pred, block int) int {
 }
 
 // side returns the side of b that a duplicate takes.
-func (c lostClaim) side(b *ir.Block) int {
-	test, ok := c.testIn(b)
+func (c lostClaim) side(b *ir.Block) int { return c.sideOf(c.testIn(b)) }
+
+// sideOf returns the side that a duplicate takes at a test of the claim. ok is false if there is none.
+func (c lostClaim) sideOf(test ir.CallTest, ok bool) int {
 	holds, fails := ir.Btoi(!test.OnTrue), ir.Btoi(test.OnTrue)
 	onlyError := c.by&(byValue|byRow) == 0
 	switch {
@@ -270,10 +345,23 @@ func (c lostClaim) side(b *ir.Block) int {
 		return anySide
 	case test.Kind == ir.TestsPresence && c.by&byError == 0 && len(c.n.Effects) > 0: // no row was affected
 		return fails
+	case c.by&withFalse != 0 && testsAnswer(c.n, test.Kind):
+		return fails
+	case c.by&withTrue != 0 && testsAnswer(c.n, test.Kind):
+		return holds
 	case test.Kind == ir.TestsState && c.by&byValue == 0: // the row is the same for both deliveries
 		return anySide
 	}
 	return oneSide
+}
+
+// testsAnswer reports whether a test of the given kind is about the bool that n returns or, if it
+// has none, about its count.
+func testsAnswer(n *ir.Node, kind ir.TestKind) bool {
+	if n.BoolResult {
+		return kind == ir.TestsBool
+	}
+	return kind == ir.TestsPresence
 }
 
 // testIn returns the test that b makes of the results of the claim, if any.
@@ -288,7 +376,12 @@ func (c lostClaim) testIn(b *ir.Block) (ir.CallTest, bool) {
 		}
 		return ir.CallTest{Kind: ir.TestsErrorKind, OnTrue: b.If.OnTrue}, true // also its code or text
 	}
-	for _, t := range b.CallTests() {
+	return c.testAmong(b.CallTests())
+}
+
+// testAmong returns the first of the tests that is about the claim, if any.
+func (c lostClaim) testAmong(tests []ir.CallTest) (ir.CallTest, bool) {
+	for _, t := range tests {
 		if t.Node == c.n.ID {
 			return t, true
 		}

@@ -137,9 +137,14 @@ func (t storeTest) failsForDuplicate(x *Access) bool {
 	return !looksUp && cs.prog.Store.UniqueViolation(e, anyCaller{cs.tracer, x.Func}).IsSafe()
 }
 
-// skipsLoser reports whether the work is skipped when another delivery holds the claim. The
-// meaning of a helper's boolean result is unknown, so either side qualifies.
+// skipsLoser reports whether the work is skipped when another delivery holds the claim. If the
+// meaning of a helper's boolean result is unknown, either side qualifies.
 func (t storeTest) skipsLoser() bool {
+	if len(t.accesses) == 1 && testsAnswer(t.Node, t.Form) {
+		if answer := t.cs.signalFrom(t.Func, t.Node, &t.accesses[0]) & (withFalse | withTrue); answer != 0 {
+			return t.skipsOnYes == (answer == withTrue)
+		}
+	}
 	switch t.Form {
 	case ir.TestsErrorKind:
 		return t.skipsOnYes || t.Claims[0].Op == ir.KeyScript

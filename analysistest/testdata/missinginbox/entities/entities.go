@@ -91,6 +91,10 @@ func (c *Consumer) handle(ctx context.Context, kind string, e Event) error {
 		return c.count(ctx, e)
 	case "raise":
 		return c.raise(ctx, e)
+	case "tagged":
+		return c.tagged(e)
+	case "first tagged":
+		return c.firstTagged(e)
 	case "replace":
 		return c.replace(ctx, e)
 	}
@@ -141,6 +145,27 @@ func (c *Consumer) replace(ctx context.Context, e Event) error {
 	return c.db.WithContext(ctx).Clauses(clause.OnConflict{
 		DoUpdates: clause.Assignments(map[string]any{"n": e.N, "text": gorm.Expr("lower(?)", e.Text)}),
 	}).Create(&Count{EventID: e.ID, Text: e.Text, N: e.N}).Error
+}
+
+// FirstOrCreate succeeds for a duplicate too.
+func (c *Consumer) tagged(e Event) error {
+	return c.db.Transaction(func(tx *gorm.DB) error {
+		if err := tx.Where("name = ?", e.Text).FirstOrCreate(&Tag{}).Error; err != nil {
+			return err
+		}
+		return tx.Model(&Count{}).Where("event_id = ?", e.ID).Update("n", gorm.Expr("n + 1")).Error // want no-dedupe "adds to"
+	})
+}
+
+// Only its row count tells.
+func (c *Consumer) firstTagged(e Event) error {
+	return c.db.Transaction(func(tx *gorm.DB) error {
+		res := tx.Where("name = ?", e.Text).FirstOrCreate(&Tag{})
+		if res.Error != nil || res.RowsAffected == 0 {
+			return res.Error
+		}
+		return tx.Model(&Count{}).Where("event_id = ?", e.ID).Update("n", gorm.Expr("n + 1")).Error
+	})
 }
 
 // Count is what is counted.
