@@ -84,6 +84,9 @@ func TestStrength(t *testing.T) {
 		{"locked check", begin + fmt.Sprintf(load, "FOR UPDATE"), guard.Proven},
 		{"check without a lock", begin + fmt.Sprintf(load, ""), guard.Racy},
 		{"lock after the check", begin + fmt.Sprintf(load, "") + `; db.QueryRow("SELECT 1 FROM orders WHERE id = $1 FOR UPDATE", id).Scan(new(int))`, guard.Racy},
+		{"delete in an earlier loop", begin + `for range []byte(id) { db.Exec("DELETE FROM orders WHERE id = $1", id) }`, guard.Proven},
+		{"key of a new row", begin + `var row int; db.QueryRow("INSERT INTO carts (note) VALUES ($1) RETURNING id", value).Scan(&row)
+			if _, err := db.Exec("INSERT INTO receipts (id) VALUES ($1)", row); err != nil { return err } --- --- ` + schema, 0},
 		{"inverted claim", begin + strings.Replace(claim, "n == 0", "n != 0", 1), 0},
 		{"test of an error", `if isDuplicate(sql.ErrNoRows) { return nil } --- --- func isDuplicate(err error) bool { return err != nil }`, 0},
 	} {
@@ -98,6 +101,27 @@ func TestStrength(t *testing.T) {
 		if got != test.want {
 			t.Errorf("%s: got %v, want %v", test.name, got, test.want)
 		}
+	}
+}
+
+// TestHelperAnswers checks that a helper's claim counts only if the caller tests it the right way round.
+func TestHelperAnswers(t *testing.T) {
+	const insert = `res, _ := db.Exec("INSERT INTO receipts (id) VALUES ($1) ON CONFLICT DO NOTHING", id); n, _ := res.RowsAffected();`
+	answered := func(t *testing.T, src string) (names []string) {
+		c := parse(t, src, credit)
+		if c.finder.DuplicateGuard(c.chain).IsSafe() || len(guard.NewChecks(c.Program.Program).In(c.Func("p.apply"))) > 0 {
+			return []string{"guard.claim"}
+		}
+		return nil
+	}
+	for _, helper := range []struct{ skipsIf, decl string }{
+		{`<<!~>>note(id)`, `bool {` + insert + `return n == 1 }`},
+		{`<<~!>>note(id)`, `bool {` + insert + `if n == 0 { return true }; return false }`},
+		{`<<!~>>note(id)`, `bool { defer println();` + insert + `if n > 0 { return true }; return false }`},
+		{`<<~!>>note(id)`, `bool { return !won(id) }; func won(id string) bool {` + insert + `return n > 0 }`},
+		{`note(id) <<==~!=>> 0`, `int64 {` + insert + `return n }`},
+	} {
+		enginetest.NearMiss(t, "guard.claim", `if `+helper.skipsIf+` { return nil } --- --- func note(id string) `+helper.decl, answered)
 	}
 }
 
@@ -123,6 +147,8 @@ func TestOrderingCases(t *testing.T) {
 	} {
 		enginetest.NearMiss(t, "guard."+name, src, answered)
 	}
+	enginetest.NearMiss(t, "guard.conditionOnAge", `--- INSERT INTO orders (id, n) VALUES ($1, $2)
+		ON CONFLICT (id) DO UPDATE SET n = EXCLUDED.n WHERE orders.n <<< ~!= >>EXCLUDED.n`, answered)
 }
 
 // TestEntityCases covers the guards within the assignments to an entity that is saved anyway.

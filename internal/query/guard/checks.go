@@ -95,6 +95,9 @@ func (cs *Checks) WithTentative(f *ir.Func) []Check {
 		}
 		on := [2]branchOutcome{cs.outcomeOf(f, i, 0), cs.outcomeOf(f, i, 1)}
 		for _, test := range cs.storeTests(f, b) {
+			if !cfg.NewGraph(f).Follows(f.BlockOf(f.Nodes[test.Node]), i) {
+				continue // the call only changes the tested variable afterwards
+			}
 			g := Check{Func: f, Node: f.Nodes[test.Node], Form: test.Kind, Block: i}
 			if !cs.findSkip(&g, test, on) {
 				continue

@@ -59,7 +59,11 @@ func (q *orderingQuery) rejectsStale(c sqltext.Column) bool {
 // that set assigns.
 func sameValue(chain *paths.Chain, o *store.Overwrite, c, set sqltext.Column) bool {
 	switch {
-	case c.From != set.From, c.Op != "<>" && c.Op != "is not":
+	case c.Op != "<>" && c.Op != "is not":
+		return false
+	case c.From == sqltext.FromExcluded: // n <> EXCLUDED.n in an upsert
+		return c.Ref == c.Name
+	case c.From != set.From:
 		return false
 	case c.From == sqltext.FromLiteral:
 		return c.Literal == set.Literal

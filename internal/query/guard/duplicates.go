@@ -274,6 +274,7 @@ func (c *guardedCall) testsOwnChange(branch *ir.Predicate) bool {
 	case branch.Found == ir.SideEither && branch.Op == "": // nothing shows which side has the row
 		reads = slices.DeleteFunc(slices.Clone(reads), func(r valueflow.Read) bool { return r.Field == "" })
 	}
+	reads = slices.DeleteFunc(slices.Clone(reads), c.changes.leavesDocument)
 	detects := func(t *footprint) bool { return t.detectsRepeat(reads) }
 	return detects(c.changes) && c.fd.changesAfter(c.upper.Path, c.graph.BlockOfBranch(branch), detects)
 }
@@ -451,7 +452,7 @@ func (c *guardedCall) bypasses(guard *ir.Node) bool {
 
 // mayBeGuardedBy reports whether the call n of the same function is worth examining.
 func (c *guardedCall) mayBeGuardedBy(n *ir.Node) bool {
-	if n == c.Node || !c.graph.OnSamePath(n, c.Node) && !c.followsInTx(n) {
+	if n == c.Node || !c.graph.OnSamePath(n, c.Node) && !c.followsInTx(n) && !c.clearsInLoop(n) {
 		return false
 	}
 	// A redelivery gets past both of these.
@@ -460,6 +461,15 @@ func (c *guardedCall) mayBeGuardedBy(n *ir.Node) bool {
 
 // followsInTx reports whether n may run after the write, or a loop around it, and roll it back.
 func (c *guardedCall) followsInTx(n *ir.Node) bool { return c.graph.Precedes(c.Node, n) && c.atomic() }
+
+// clearsInLoop reports whether n only deletes from the table of the write, in an earlier loop.
+func (c *guardedCall) clearsInLoop(n *ir.Node) bool {
+	if !n.InLoop || !c.graph.Precedes(n, c.Node) {
+		return false
+	}
+	accesses := c.fd.checks.callAccesses(c.Func, n)
+	return len(accesses) == 1 && accesses[0].Op == ir.KeyDelete && !accesses[0].External && normalizeTable(accesses[0].Effect.Table) == c.table
+}
 
 // An otherCall is a call n before or after a guardedCall, on the same path.
 type otherCall struct {
@@ -495,7 +505,7 @@ func (c *otherCall) provenClaim() Evidence {
 
 // regrade returns what a claim by the call is worth to the write.
 func (c *otherCall) regrade(claim Evidence) Evidence {
-	precedes := c.graph.Before(c.n, c.Node)
+	precedes := c.graph.Precedes(c.n, c.Node)
 	switch {
 	case !claim.IsValid():
 		return claim

@@ -2,6 +2,7 @@ package guard
 
 import (
 	"cmp"
+	"maps"
 	"slices"
 	"strings"
 
@@ -77,6 +78,16 @@ func (t *footprint) detectsRepeat(reads []valueflow.Read) bool {
 		tables := slices.DeleteFunc(slices.Clone(t.columns[heuristic.NormalizeColumn(r.Field)]), func(name string) bool { return isChildTable(name, r) })
 		return isInOneOf(r, tables) && !t.accumulates(r.Field)
 	})
+}
+
+// leavesDocument reports whether r is a nested field, and the handler writes neither its row nor
+// an associated one. An assignment to a field of that name is then about something else.
+func (t *footprint) leavesDocument(r valueflow.Read) bool {
+	if t == nil || !strings.Contains(r.Field, ".") {
+		return false
+	}
+	written := slices.Collect(maps.Keys(t.written))
+	return !isInOneOf(r, written) && !isInOneOf(valueflow.Read{Table: r.Table, Entity: r.Entity}, written)
 }
 
 // isChildTable reports whether a normalized table is named after that of r, as order_lines is

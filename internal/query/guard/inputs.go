@@ -122,14 +122,16 @@ func (w *repeatedWrite) changedJoinedTable() verdict.Reason {
 //	UPDATE stock SET n = n + hold.n
 //	UPDATE holds SET state = 'closed'
 //
-// A second run is likely to add nothing.
+// A second run is likely to add nothing. Nor does a row that refers to a new row of a table which the
+// handler clears, since it is likely to be deleted with its parent.
 func (w *repeatedWrite) changedOperand() verdict.Reason {
 	for _, operand := range OperandsOf(w.e) {
 		for _, r := range w.chain.Reads(operand) {
 			table := cmp.Or(r.Table, r.Entity)
 			own := sameEntity(table, w.e.Table)
 			replaced := !own && w.e.Op == catalog.Update && w.changes.replaces(r)
-			if (w.atomic || own) && (replaced || w.changes.consumes(table)) {
+			isNewParent := r.Statement != nil && r.Statement.Verb == sqltext.VerbInsert && w.e.Op == catalog.Insert
+			if (w.atomic || own || isNewParent) && (replaced || w.changes.consumes(table)) {
 				return verdict.PossibleGuard.With("the rows of " + table)
 			}
 		}
