@@ -47,6 +47,12 @@ func rateLimiter(g *guard.Check) verdict.Reason {
 	return heuristic.RateLimitName.Find(namesOf(g)...).Reason(verdict.RateLimitName)
 }
 
+// claimOfUnseenWork recognizes a claim such as SETNX behind which the walk has found no effect.
+// No transaction covers the claim, so a crash loses whatever it guards.
+func claimOfUnseenWork(g *guard.Check) verdict.Reason {
+	return purposeIf(hasExternalClaim(g), "no effect was found behind the claim")
+}
+
 // disregardedWrite returns a reason if a name keeps the walk from treating an update
 // as an effect. An insert into such a table is usually the record of the message.
 func disregardedWrite(at paths.Frame) verdict.Reason {
