@@ -70,6 +70,7 @@ func TestCases(t *testing.T) {
 		"writtenBack":           `var s string; db.QueryRow("SELECT <<c~d>> FROM t WHERE id = $1", id).Scan(&s); db.Exec("UPDATE t SET c = $2 WHERE id = $1", id, s)`,
 		"remoteValue":           `x = <<fetch("k")~v>>;` + set("status = $2") + remote,
 		"recordedRemoteState":   `if <<fetch(id)~v>> == "b" { ` + set("status = 'a'") + ` }` + remote,
+		"referenceInFetchedRow": `db.Exec("UPDATE t SET repo_id = $2, c = $3 WHERE id = $1", id, x, <<fetch(id)~time.Now()>>)` + remote,
 		"requiredOldValue":      `db.Exec("UPDATE t SET c = $2 WHERE id = $1 AND <<c~d>> = ''", id, x)`,
 		"untracedValue":         `var s string; db.QueryRow("SELECT d FROM u").Scan(&s); x = <<s~v>>;` + set("c = $2"),
 		"plainConstant":         set("c = 'a'") + "---" + set("c = '<<a~b>>'"),
@@ -91,6 +92,10 @@ func TestCases(t *testing.T) {
 		func orderUpdated(id, x string) { `+set("<<d~c>> = $2")+` }`, answered)
 	enginetest.NearMiss(t, "assignstate.noStateOverwritten", set("c = <<c~d>> || $2"), answered)
 	enginetest.NearMiss(t, "assignstate.noStateOverwritten", set("c = c || $2<<~::jsonb>>"), answered)
+	enginetest.NearMiss(t, "assignstate.deleteOfRecreatedRow", `db.Exec("DELETE FROM t WHERE id = $1", id)
+		db.Exec("INSERT INTO t (id, c) VALUES <<" + v + "~($1, $2)>>", id, x)`, answered)
+	// A column records the steps of a job whatever it is called.
+	enginetest.NearMiss(t, "assignstate.stepOfOneDelivery", set("c = 'a'")+set("<<c~d>> = 'b'")+"---"+set("c = 'b'"), answered)
 	// A step is no excuse beside a state that the message reports.
 	enginetest.NearMiss(t, "assignstate.stepOfOneDelivery", set("status = 'a', <<c~payment_status>> = $2")+set("status = 'b', <<c~payment_status>> = $2"), answered)
 }

@@ -95,6 +95,7 @@ func (r *rule) columnExemption(c *column) verdict.Reason {
 		writtenBack,
 		remoteValue,
 		requiredOldValue,
+		referenceInFetchedRow,
 		untracedValue,
 		r.plainConstant,
 		oneTimeEvent,
@@ -139,6 +140,16 @@ func remoteValue(c *column) verdict.Reason {
 		return verdict.Reason{}
 	}
 	return verdict.NoOverwrite.Reason()
+}
+
+// referenceInFetchedRow recognizes an ID from the message in a row that is otherwise filled from
+// the answer of another service. It is likely to say what was fetched, and never to change.
+func referenceInFetchedRow(c *column) verdict.Reason {
+	isFetched := func(set valueflow.Assignment) bool { return set.From.Has(ir.FromRemote) }
+	if c.state || !c.copied || !slices.ContainsFunc(c.o.Sets, isFetched) {
+		return verdict.Reason{}
+	}
+	return heuristic.ReferenceColumn.Find(c.set.Name).Reason(verdict.StableValueName)
 }
 
 // requiredOldValue recognizes a column that the write also compares:

@@ -15,7 +15,8 @@ import (
 // This file compares a constant with the values that other code stores in its column.
 
 // plainConstantExemption assesses a constant in a column that is not named like a state.
-// The column acts as one if another message stores a different constant.
+// The column acts as one if another message stores a different constant, unless this delivery does
+// so too, to record its own progress.
 func (r *rule) plainConstantExemption(s *candidate, set *valueflow.Assignment) verdict.Reason {
 	why := verdict.StableValueName.With(fmt.Sprintf("%q is not named like a state", set.Name))
 	if len(set.Consts) != 1 {
@@ -34,12 +35,11 @@ func (r *rule) plainConstantExemption(s *candidate, set *valueflow.Assignment) v
 		}
 		return cmp.Or(r.constantExemption(s, set), why)
 	}
-	if !heuristic.IsProse(set.Consts[0]) && slices.ContainsFunc(writes, func(w guard.ColumnWrite) bool {
-		return w.Chain != nil && w.Differs(set) && !guard.SameDelivery(w.Chain, &s.chain)
-	}) {
-		return verdict.Reason{}
+	byOtherValue := func(w guard.ColumnWrite) bool { return w.Chain != nil && w.Differs(set) }
+	if heuristic.IsProse(set.Consts[0]) || !slices.ContainsFunc(writes, byOtherValue) {
+		return why
 	}
-	return why
+	return verdict.FirstCase(&column{candidate: s, set: set}, r.stepOfOneDelivery)
 }
 
 // constantExemption returns a reason unless a state is set to a constant that the
@@ -83,7 +83,7 @@ func (r *rule) constantExemption(s *candidate, set *valueflow.Assignment) verdic
 		return supersedingName(value, others).Reason(verdict.StableValueName)
 	case variable && !heuristic.FinalState.Matches(value):
 		return verdict.Reason{}
-	case variable:
+	case variable, owner == "": // no other write can be matched with an unknown table
 		return verdict.ValueUnresolved.With("other writes of " + set.Name)
 	}
 	return verdict.OnlyValue.With(set.Name)

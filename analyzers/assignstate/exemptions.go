@@ -26,9 +26,14 @@ type statement struct {
 }
 
 // deleteOfRecreatedRow recognizes a delete from a table that another message fills. A late
-// delete may remove a newer row, but keys are rarely used again.
+// delete may remove a newer row, but keys are rarely used again. It also recognizes a delete
+// that may be half of a replacement.
 func (r *rule) deleteOfRecreatedRow(w *statement) verdict.Reason {
-	if w.e.Op != catalog.Delete || !r.guards.OtherMessageWrites(&w.chain, w.e.Table, catalog.Insert, catalog.Upsert, catalog.Save) {
+	if w.e.Op != catalog.Delete {
+		return verdict.Reason{}
+	}
+	isFilledByOthers := r.guards.OtherMessageWrites(&w.chain, w.e.Table, catalog.Insert, catalog.Upsert, catalog.Save)
+	if !isFilledByOthers && !r.guards.RefillsUnread(&w.chain, w.e.Table) {
 		return verdict.Reason{}
 	}
 	return cmp.Or(store.AuxiliaryReason(w.e), verdict.RecreatedRow.With(w.e.Table))
@@ -52,12 +57,16 @@ func (r *rule) triggeredWrite(w *statement) verdict.Reason {
 	return verdict.NoOverwrite.Reason()
 }
 
-// keyedByMessage recognizes a row that is selected by a column such as message_id. It is
-// likely that no other message competes for that row.
+// keyedByMessage recognizes a row that is selected by a column such as message_id, or by the
+// ID of the job. It is likely that no other message competes for that row.
 func keyedByMessage(w *statement) verdict.Reason {
 	for _, c := range w.o.Compared {
-		if m := heuristic.MessageIDColumn.Find(c.Name); m.OK() && c.Op == "=" {
+		switch m := heuristic.MessageIDColumn.Find(c.Name); {
+		case c.Op != "=":
+		case m.OK():
 			return m.Reason(verdict.StableValueName)
+		case w.chain.Sources(w.o.ComparedWith(c)).Has(ir.FromJobID):
+			return verdict.OwnProgress.With("the row is that of the job")
 		}
 	}
 	return verdict.Reason{}

@@ -3,6 +3,7 @@ package lower
 import (
 	"go/token"
 	"go/types"
+	"slices"
 	"strings"
 
 	"golang.org/x/tools/go/ssa"
@@ -418,7 +419,7 @@ func returnsResponse(c *ssa.CallCommon) bool {
 
 // isRemoteCall reports whether c appears to call another service: it takes gRPC
 // call options, or is a third-party function that returns a value and an error and
-// is either a method that takes a context or named like a lookup.
+// takes a context as a method, belongs to an HTTP client, or is named like a lookup.
 func isRemoteCall(c *ssa.CallCommon) bool {
 	params, results := c.Signature().Params(), c.Signature().Results()
 	if c.Signature().Variadic() && catalog.IsRPCOption(params.At(params.Len()-1).Type().String()) {
@@ -428,7 +429,17 @@ func isRemoteCall(c *ssa.CallCommon) bool {
 	if fn == nil || len(fn.Blocks) != 0 || !strings.Contains(ssax.PackageOf(fn), ".") || params.Len() == 0 || results.Len() < 2 || !ssax.IsError(results.At(results.Len()-1).Type()) {
 		return false
 	}
-	return fn.Signature.Recv() != nil && ssax.IsContext(params.At(0).Type()) || isLookupByID(fn.Name(), params.At(0).Type(), results.At(0).Type())
+	if recv := fn.Signature.Recv(); recv != nil && (ssax.IsContext(params.At(0).Type()) || holdsHTTPClient(recv.Type())) {
+		return true
+	}
+	return isLookupByID(fn.Name(), params.At(0).Type(), results.At(0).Type())
+}
+
+// holdsHTTPClient reports whether t is a struct with an *http.Client, as is the client of an API.
+func holdsHTTPClient(t types.Type) bool {
+	isClient := func(f *types.Var) bool { return ssax.QualifiedName(f.Type()) == "net/http.Client" }
+	s, ok := typeutil.Dereference(t).Underlying().(*types.Struct)
+	return ok && slices.ContainsFunc(slices.Collect(s.Fields()), isClient)
 }
 
 // isLookupByID reports whether a function's name and types suggest that it fetches

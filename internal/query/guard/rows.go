@@ -41,6 +41,14 @@ func (fd *writeFinder) OtherMessageWrites(chain *paths.Chain, table string, ops 
 	return slices.ContainsFunc(fd.rowWrites(chain, table, ops...), func(w rowWrite) bool { return !SameDelivery(w.chain, chain) })
 }
 
+// RefillsUnread reports whether the delivery of chain goes on to insert rows into table, and it is
+// not known whether they replace those that it has deleted.
+func (fd *writeFinder) RefillsUnread(chain *paths.Chain, table string) bool {
+	return slices.ContainsFunc(fd.rowWrites(chain, table, catalog.Insert), func(w rowWrite) bool {
+		return fd.precedes(chain, w.chain) >= 0 && fd.AsReplacement(w.chain, w.effect) == w.effect
+	})
+}
+
 // AsReplacement returns the equivalent upsert if e inserts rows under a key that the
 // delivery has just deleted. Otherwise it returns e.
 func (fd *writeFinder) AsReplacement(chain *paths.Chain, e *ir.Effect) *ir.Effect {

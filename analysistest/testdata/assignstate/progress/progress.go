@@ -41,6 +41,17 @@ func (r *Reports) Work(ctx context.Context, job *river.Job[ReportArgs]) error {
 	return err
 }
 
+// Exports keeps a row for each job, which no other job writes.
+type Exports struct {
+	river.WorkerDefaults[ReportArgs]
+	db *sql.DB
+}
+
+func (x *Exports) Work(ctx context.Context, job *river.Job[ReportArgs]) error {
+	_, err := x.db.ExecContext(ctx, "UPDATE exports SET period = $2 WHERE id = $1", job.ID, job.Args.Period)
+	return err
+}
+
 // Claims are decided by people elsewhere, and paid here.
 type Claims struct {
 	rows *ClaimRows
