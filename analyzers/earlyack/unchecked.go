@@ -183,8 +183,11 @@ func telemetryFunc(c call) verdict.Reason {
 // audit_log after the ack.
 func skippedEffect(c call) verdict.Reason { return c.skipped[c.Node] }
 
-// unknownWrite applies if the call may write through code that was not analyzed.
-func unknownWrite(c call) verdict.Reason { return c.pass.UnknownWrite(c.Frame) }
+// unknownWrite applies if the call may write, or change another service, through code that was
+// not analyzed.
+func unknownWrite(c call) verdict.Reason {
+	return cmp.Or(c.pass.UnknownWrite(c.Frame), c.pass.UnreadService(c.Node))
+}
 
 // unfollowedCall applies if a stored function may have a durable effect that the summary
 // of its caller lacks:

@@ -156,7 +156,7 @@ func (c *checker) findRepeat(s *candidate, effects []ir.Effect) verdict.Reason {
 	}
 	var all verdict.Result
 	for i := range effects {
-		w := statement{&s.chain, &effects[i]}
+		w := statement{&s.chain, c.pass.Prog.Store.Inline(&effects[i])}
 		if why := verdict.FirstCase(w, outboxEvent); why.IsValid() {
 			all.Add(why)
 			continue

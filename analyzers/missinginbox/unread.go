@@ -2,7 +2,6 @@ package missinginbox
 
 import (
 	"github.com/deliverylint/deliverylint/internal/base/verdict"
-	"github.com/deliverylint/deliverylint/internal/check"
 	"github.com/deliverylint/deliverylint/internal/ir"
 	"github.com/deliverylint/deliverylint/internal/query/paths"
 )
@@ -20,7 +19,7 @@ func (c *checker) checkUnread(f *ir.Func) {
 			s := &candidate{chain: chain, level: len(chain.Path) - 1}
 			why := library
 			if !why.IsValid() {
-				why = check.UnreadQuery(&chain)
+				why = c.pass.UnreadQuery(&chain)
 			}
 			if why.IsValid() && !verdict.FirstCase(s, neverRedelivered).IsValid() {
 				c.pass.Add(s.checkedSite(), why)

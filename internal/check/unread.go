@@ -8,16 +8,28 @@ import (
 	"github.com/deliverylint/deliverylint/internal/query/paths"
 )
 
-// UnreadLibrary returns a reason if n calls a library that reaches a database or the network,
+// UnreadLibrary returns a reason if n calls a library that may write to a store,
 // and nothing shows what the call does. The reason has the position and name of the callee.
 func (p *Pass) UnreadLibrary(n *ir.Node) verdict.Reason {
-	if n.Unread() == "" || hasMeaning(n) || len(n.Effects) > 0 {
-		return verdict.Reason{}
-	}
-	if callees := p.Prog.Calls.Resolve(n); len(callees.Symbols) > 0 || callees.Entry != nil {
+	if n.Unread() == "" || !p.isOpaque(n) {
 		return verdict.Reason{}
 	}
 	return libraryUnresolved(n, n.Unread())
+}
+
+// UnreadService returns a reason if n calls another service, and it is not known whether that
+// changes anything.
+func (p *Pass) UnreadService(n *ir.Node) verdict.Reason {
+	if !n.CallsService() || len(n.Effects) > 0 || !p.isOpaque(n) {
+		return verdict.Reason{}
+	}
+	return verdict.ActionUnresolved.With(n.Text).At(n.Pos.Start())
+}
+
+// isOpaque reports whether neither a description nor a body says what n does.
+func (p *Pass) isOpaque(n *ir.Node) bool {
+	callees := p.Prog.Calls.Resolve(n)
+	return !hasMeaning(n) && len(callees.Symbols) == 0 && callees.Entry == nil
 }
 
 func libraryUnresolved(n *ir.Node, callee string) verdict.Reason {
@@ -45,14 +57,20 @@ func (p *Pass) addLibraryWrite(s Site) {
 }
 
 // UnreadQuery returns a reason if a chain ends in a query whose text is unknown. Such a query
-// may write, as INSERT ... RETURNING does.
-func UnreadQuery(chain *paths.Chain) verdict.Reason {
+// may write, as INSERT ... RETURNING does. For a query that runs a known routine, it returns
+// the verdict on that.
+func (p *Pass) UnreadQuery(chain *paths.Chain) verdict.Reason {
 	n := chain.Path[len(chain.Path)-1].Node
 	for i := range n.Effects {
 		if !n.Effects[i].IsUnreadQuery() {
 			continue
 		}
 		resolved, _ := chain.Effects(&n.Effects[i])
+		if len(resolved) == 1 {
+			if why, known := p.Prog.Store.RoutineReason(&resolved[0], chain); known {
+				return why
+			}
+		}
 		if len(resolved) == 0 || slices.ContainsFunc(resolved, func(e ir.Effect) bool { return e.IsUnreadQuery() }) {
 			return verdict.SQLUnresolved.With(n.Text).At(n.Pos.Start())
 		}

@@ -110,6 +110,8 @@ func (o *Lineage) Column(name string) *Lineage {
 
 // Entity describes the table of a written struct, as derived from its type.
 type Entity struct {
+	// Table is the unqualified name that a tag or a TableName method gives the table, or "".
+	Table string
 	// Keys lists the primary and unique keys by field name.
 	Keys [][]string
 	// Primary is the primary key among them.

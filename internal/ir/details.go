@@ -66,9 +66,12 @@ type Details struct {
 	// NewJob is the kind of job that the call enqueues under a new ID. It is "" if the kind is
 	// unknown or the queue may reject a duplicate.
 	NewJob string
-	// Unread is the qualified name of the callee if that is in a library that reaches a database
-	// or the network, and its operation could not be inferred.
+	// Unread is the qualified name of the callee if that is in an unlisted library that may write
+	// to a store, and its operation could not be inferred.
 	Unread string
+	// CallsService reports whether the callee is in an unlisted client of another service, and may
+	// change something there.
+	CallsService bool
 	// Route and Subscription are set if the call registers an HTTP endpoint, or passes handlers
 	// to a library outside the catalog. The functions are held under [RegisteredKey].
 	Route        *Route
@@ -183,4 +186,5 @@ func (n *Node) FailedItem() *ItemRoute             { return n.details().FailedIt
 func (n *Node) NewJob() string                     { return n.details().NewJob }
 func (n *Node) Route() *Route                      { return n.details().Route }
 func (n *Node) Subscription() *Subscription        { return n.details().Subscription }
+func (n *Node) CallsService() bool                 { return n.details().CallsService }
 func (n *Node) Unread() string                     { return n.details().Unread }

@@ -39,6 +39,9 @@ func (*DB) Begin() (*Tx, error)
 func (*DB) Exec(query string, args ...any) (Result, error)
 func (*DB) Query(query string, args ...any) (*Rows, error)
 func (*DB) QueryRow(query string, args ...any) *Row
+type Stmt struct{}
+func (*DB) Prepare(query string) (*Stmt, error)
+func (*Stmt) Exec(args ...any) (Result, error)
 func (*Tx) Exec(query string, args ...any) (Result, error)
 func (*Tx) Query(query string, args ...any) (*Rows, error)
 func (*Tx) QueryRow(query string, args ...any) *Row

@@ -96,6 +96,7 @@ type PushConsumer interface {
 type Request struct{ Method string }
 type Header map[string][]string
 type ResponseWriter interface{ WriteHeader(status int) }
+type Client struct{}
 func (*Request) FormValue(key string) string
 type Handler interface{ ServeHTTP(ResponseWriter, *Request) }
 func Handle(pattern string, handler Handler)
@@ -234,6 +235,34 @@ import ("context"; "database/sql")
 type Fleet struct{ db *sql.DB }
 func (*Fleet) Dispatch(ctx context.Context, id string) error
 func (*Fleet) GetRoute(ctx context.Context, id string) error`,
+	"example.com/acme/remote": `package remote
+import ("context"; "net/http")
+type (
+	Chat    struct{ client *http.Client }
+	Shelf   struct{ client *http.Client }
+	Grid    struct{ client *http.Client }
+	Creator struct{ client *http.Client }
+	Index   struct{ client *http.Client }
+	Note    struct{ Text string }
+)
+func (*Chat) CreateNote(ctx context.Context, n Note) error
+func (*Chat) Members(ctx context.Context, room string) ([]string, error)
+func (*Shelf) Create(ctx context.Context, value map[string]any) error
+func (*Grid) AddEntity(ctx context.Context, data []byte) error
+func (*Grid) Merge(ctx context.Context, data []byte) error
+func (*Creator) WithProperties(object any) *Creator
+func (*Creator) Do(ctx context.Context) error
+func (*Index) Upsert(ctx context.Context, n Note) error`,
+	"github.com/jackc/pgx/v5": `package pgx
+type (
+	Conn       struct{}
+	Identifier []string
+	Source     interface{ Next() bool }
+)
+func CopyFromRows(rows [][]any) Source
+func (*Conn) CopyFrom(ctx any, table Identifier, columns []string, rows Source) (int64, error)`,
+	"github.com/lib/pq": `package pq
+func CopyIn(table string, columns ...string) string`,
 	"example.com/acme/tracing": `package tracing
 import ("context"; "database/sql")
 type Exporter struct{ db *sql.DB }

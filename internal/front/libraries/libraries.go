@@ -6,7 +6,8 @@
 //   - A store client has a handle with methods such as Insert and Find. It gets entries
 //     that are inferred from these names and signatures, and marked as such.
 //   - Of any other package that reaches the network or a SQL driver, the calls that may
-//     change something are unread.
+//     change something are unread. They are possible writes if the package shows a sign of
+//     a store, and otherwise calls of another service.
 //
 // A wrapper around a listed library is in none of these groups, because its source is analyzed.
 package libraries
@@ -42,6 +43,7 @@ type Index struct {
 	forks     map[string]string
 	stores    map[string]bool
 	connects  memo.Search[string, bool]
+	storing   memo.Search[string, bool]
 	connected memo.Search[types.Type, bool]
 }
 
@@ -75,20 +77,20 @@ func NewIndex(prog Program, cat *catalog.Catalog) *Index {
 // Describes reports whether the entries of a package stand for its source, which is then
 // not analyzed.
 func (ix *Index) Describes(importPath string) bool {
-	return !ix.prog.Own[importPath] && (ix.stores[importPath] || ix.inFork(importPath))
+	return !ix.prog.Own[importPath] && (ix.stores[importPath] || ix.forkedFrom(importPath) != "")
 }
 
 // IsStore reports whether a package is a store client with inferred entries.
 func (ix *Index) IsStore(importPath string) bool { return ix.stores[importPath] }
 
-// inFork reports whether a package is a fork, or is below one.
-func (ix *Index) inFork(importPath string) bool {
+// forkedFrom returns the listed original if a package is a fork or is below one, or else "".
+func (ix *Index) forkedFrom(importPath string) string {
 	for ; strings.Contains(importPath, "/"); importPath = path.Dir(importPath) {
-		if ix.forks[importPath] != "" {
-			return true
+		if listed := ix.forks[importPath]; listed != "" {
+			return listed
 		}
 	}
-	return false
+	return ""
 }
 
 // isUnlisted reports whether a package is a third party's and has no catalog file.

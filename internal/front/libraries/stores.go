@@ -29,15 +29,19 @@ func apisOf(pkg *types.Package) []api {
 		if !ok {
 			continue
 		}
-		methods := named.Methods()
-		if iface, ok := named.Underlying().(*types.Interface); ok {
-			methods = iface.Methods()
-		}
-		if exported := slices.DeleteFunc(slices.Collect(methods), func(m *types.Func) bool { return !m.Exported() }); len(exported) > 0 {
-			out = append(out, api{name, exported})
+		if a := apiOf(named); len(a.methods) > 0 {
+			out = append(out, a)
 		}
 	}
 	return out
+}
+
+func apiOf(named *types.Named) api {
+	methods := named.Methods()
+	if iface, ok := named.Underlying().(*types.Interface); ok {
+		methods = iface.Methods()
+	}
+	return api{named.Obj().Name(), slices.DeleteFunc(slices.Collect(methods), func(m *types.Func) bool { return !m.Exported() })}
 }
 
 func (a api) has(is func(*types.Func) bool) bool { return slices.ContainsFunc(a.methods, is) }
@@ -50,7 +54,7 @@ func (a api) hasMethod(name string) bool {
 // than by its source.
 func (ix *Index) isStore(pkg *types.Package) bool {
 	importPath := pkg.Path()
-	if ix.inFork(importPath) || !ix.reachesOut(importPath) {
+	if ix.forkedFrom(importPath) != "" || !ix.reachesOut(importPath) {
 		return false
 	}
 	apis := apisOf(pkg)

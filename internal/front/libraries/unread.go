@@ -27,6 +27,8 @@ func (ix *Index) MayChangeState(fn *types.Func) bool {
 		return false
 	case sig.Recv() != nil && heuristic.ReadRequest.Matches(ssax.TypeName(sig.Recv().Type())):
 		return false
+	case writeOp(fn.Name()) == "" && heuristic.ClientType.Matches(ssax.TypeName(sig.Results().At(0).Type())): // it returns another client
+		return false
 	case param(sig, isFunc) >= 0 && !ix.Describes(fn.Pkg().Path()): // a retry loop or worker pool, whose callback is analyzed
 		return false
 	case param(sig, ssax.IsRequest) >= 0, sig.Recv() != nil && ssax.IsRequest(sig.Recv().Type()): // it serves a request

@@ -79,20 +79,20 @@ func runsInEachIteration(block *ssa.BasicBlock) bool {
 
 // joined returns the result of strings.Join in SQL. The list is a literal, or has only one kind
 // of element, which then stands for all.
-func (ev *textEvaluator) joined(at defs.Value, list, separator ssa.Value) (out ir.Text) {
-	traced := ev.tracer.Trace(at.With(list))
+func (ev *textEvaluator) joined(list defs.Value, separator ir.Text) (out ir.Text) {
+	traced := ev.tracer.Trace(list)
 	if len(traced.Defs) == 1 && !traced.Incomplete {
 		if elements, ok := sliceLiteral(traced.Defs[0].SSA); ok && len(elements) > 0 {
 			for i, element := range elements {
 				if i > 0 {
-					out = out.Concat(ev.text(at.With(separator)))
+					out = out.Concat(separator)
 				}
 				out = out.Concat(ev.text(traced.Defs[0].With(element)))
 			}
 			return out
 		}
 	}
-	if contents := ev.tracer.Contents(at.With(list)); len(contents.Members) == 1 && !contents.Incomplete {
+	if contents := ev.tracer.Contents(list); len(contents.Members) == 1 && !contents.Incomplete {
 		return ev.text(contents.Members[0].Value)
 	}
 	return ir.UnknownText()

@@ -67,7 +67,7 @@ func (b *funcBuilder) call(i ssa.CallInstruction) *ir.Node {
 		n.Edit().Topics, n.Edit().NewJob = b.topics(n.Entry, c), b.newJobKind(n.Entry, c)
 		b.recordRegistration(n.Entry, b.ids[i], argAt(c, n.Entry.Func))
 	} else {
-		n.Edit().Unread = b.unreadCallee(c)
+		b.markUnread(n, c)
 		b.recordTextArgs(n, c)
 		n.Edit().ArgTypes = argTypes(n, c)
 		n.Edit().SQLArgs = b.sqlArgLineage(n, c)

@@ -54,6 +54,9 @@ func (b *funcBuilder) effects(n *ir.Node, c *ssa.CallCommon) []ir.Effect {
 			return raw
 		}
 	}
+	if e.CopiesRows() && argAt(c, e.Entity+2) != nil {
+		return b.queries.copyEffects(base, links[0])
+	}
 	if query := b.queries.squirrelInsert(links); query != nil {
 		return squirrelEffects(base, query, e.Symbol.Name)
 	}
@@ -104,7 +107,7 @@ func (q *queryReader) sqlEffects(base ir.Effect, n *ir.Node, c *ssa.CallCommon) 
 		statements = sqltext.Parse(q.sqlText(defs.Local(v))...)
 		base.SQLParam = cmp.Or(q.stringParam(v), q.builderParam(v))
 		q.bindNamedParams(&base.Data, statements, c)
-		if n.Entry.Inferred && len(statements) > 0 && !statements[0].AccessesRows() {
+		if n.Entry.Inferred && len(statements) > 0 && isForeignQuery(n.Entry, &statements[0]) {
 			statements = foreignQuery(q.knownText(defs.Local(v)))
 		}
 		if len(statements) == 1 && statements[0].Verb == sqltext.VerbUnknown && q.buildsSelect(v) {

@@ -1,6 +1,7 @@
 package lower
 
 import (
+	"cmp"
 	"go/types"
 	"reflect"
 	"slices"
@@ -21,6 +22,9 @@ func (q *queryReader) entityOf(links []link, op catalog.Op) *ir.Entity {
 	x, tag := entityArg(e, links[0].call), e.StructTag()
 	if m, ok := model(links); ok && x == nil && op == catalog.Insert { // NewInsert().Model(&x).Exec(ctx)
 		x = m.SSA
+	}
+	if e.Library == catalog.SQLBoilerModels && op == catalog.Insert {
+		x, _ = ssax.ReceiverAndArgs(links[0].call)
 	}
 	if x == nil {
 		return nil
@@ -45,6 +49,8 @@ func (q *queryReader) entityOf(links []link, op catalog.Op) *ir.Entity {
 	r := entityReader{tag: tagIn(t, e), out: &ir.Entity{}, named: map[string][]string{}}
 	r.read(t)
 	r.out.Declared = r.primary != nil
+	table := cmp.Or(r.table, q.tableNameOf(ssax.ElementType(ssax.Unbox(x).Type())))
+	r.out.Table = table[strings.LastIndexByte(table, '.')+1:]
 	if r.primary == nil && r.id != "" && (e.MapsByConvention() || e.TakesIDAsKey(r.id)) {
 		r.primary = []string{r.id}
 	}
@@ -59,6 +65,25 @@ func (q *queryReader) entityOf(links []link, op catalog.Op) *ir.Entity {
 		return nil
 	}
 	return r.out
+}
+
+// tableNameOf returns the constant that the TableName method of t returns, or "".
+func (q *queryReader) tableNameOf(t types.Type) string {
+	obj, _, _ := types.LookupFieldOrMethod(t, true, nil, catalog.TableNameMethod)
+	method, ok := obj.(*types.Func)
+	if !ok {
+		return ""
+	}
+	fn := q.fn.Prog.FuncValue(method)
+	if fn == nil || len(fn.Blocks) != 1 {
+		return ""
+	}
+	ret, ok := fn.Blocks[0].Instrs[len(fn.Blocks[0].Instrs)-1].(*ssa.Return)
+	if !ok || len(ret.Results) != 1 {
+		return ""
+	}
+	name, _ := q.constant(defs.InAnyCall(ret.Results[0]))
+	return name
 }
 
 // entityArg returns the entity that c is given, or nil. The only element of a variadic
@@ -122,6 +147,7 @@ func entityType(v ssa.Value) *types.Struct {
 type entityReader struct {
 	tag     string
 	out     *ir.Entity
+	table   string
 	primary []string
 	id      string // the field that is the primary key by convention, if any
 	named   map[string][]string
@@ -135,6 +161,7 @@ func (r *entityReader) read(t *types.Struct) {
 		if tag == "-" {
 			continue
 		}
+		r.table = cmp.Or(r.table, catalog.TableInTag(f.Name(), tag))
 		if s, ok := f.Type().Underlying().(*types.Struct); ok && (f.Embedded() || strings.Contains(tag, "embedded") || strings.Contains(tag, "inline")) {
 			r.read(s)
 			continue

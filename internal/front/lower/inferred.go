@@ -16,13 +16,17 @@ import (
 
 // This file lowers the calls of libraries that no catalog file describes; see package libraries.
 
-// unreadCallee computes Details.Unread for a call without an entry.
-func (b *funcBuilder) unreadCallee(c *ssa.CallCommon) string {
+// markUnread sets Details.Unread or Details.CallsService for a call without an entry.
+func (b *funcBuilder) markUnread(n *ir.Node, c *ssa.CallCommon) {
 	callee := b.unlistedCallee(c)
-	if sent, ok := b.entries.sentCommand(c); ok && sent.name != "" || callee == nil || !b.p.Libraries.MayChangeState(callee) {
-		return ""
+	switch sent, isCommand := b.entries.sentCommand(c); {
+	case isCommand && sent.name != "": // a known command of Redis
+	case callee == nil || !b.p.Libraries.MayChangeState(callee):
+	case b.p.Libraries.MayStoreData(callee):
+		n.Edit().Unread = callee.Origin().FullName()
+	default:
+		n.Edit().CallsService = true
 	}
-	return callee.Origin().FullName()
 }
 
 // unlistedCallee returns the callee of c if the user's code calls it, and it has no body and may
@@ -150,6 +154,13 @@ func (q *queryReader) buildsSelect(v ssa.Value) bool {
 		builder, _ := ssax.ReceiverAndArgs(&call.Call)
 		return builder == nil || !heuristic.SelectBuilder.Matches(ssax.TypeName(builder.Type()))
 	})
+}
+
+// isForeignQuery reports whether s, which is given to the inferred entry e, may be in a language
+// other than SQL. In some of these, CREATE makes a record.
+func isForeignQuery(e *catalog.Entry, s *sqltext.Statement) bool {
+	changesSchema := s.Verb == sqltext.VerbDDL && !e.Documents
+	return !s.AccessesRows() && !changesSchema
 }
 
 // foreignQuery returns the statement for a text that is not SQL, since a store may have a language

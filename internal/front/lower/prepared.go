@@ -135,10 +135,7 @@ func (q *queryReader) preparedSQL(v ssa.Value) []sqltext.Part {
 			texts = append(texts, text)
 		}
 	}
-	if _, wrapper := ssax.LoadedField(v); wrapper != nil && isStatement(wrapper.Type()) {
-		v = wrapper // sqlx embeds the statement of database/sql
-	}
-	statements := []defs.Value{defs.Local(v)}
+	statements := []defs.Value{defs.Local(outerStatement(v))}
 	for i := 0; i < len(statements); i++ {
 		traced := q.tracer.Trace(statements[i])
 		for _, text := range q.statements.paired[traced.Location] {
@@ -166,6 +163,33 @@ func (q *queryReader) preparedSQL(v ssa.Value) []sqltext.Part {
 		return nil
 	}
 	return texts[0]
+}
+
+// outerStatement returns the statement that embeds v, as that of sqlx does, or else v.
+func outerStatement(v ssa.Value) ssa.Value {
+	if _, outer := ssax.LoadedField(v); outer != nil && isStatement(outer.Type()) {
+		return outer
+	}
+	return v
+}
+
+// textBehindWrapper returns the SQL that is passed to the helper which returns the statement v,
+// or nil. Tracing would mix up the statements of a helper that caches them.
+func (q *queryReader) textBehindWrapper(v ssa.Value) []sqltext.Part {
+	v = outerStatement(v)
+	if result, ok := v.(*ssa.Extract); ok {
+		v = result.Tuple
+	}
+	call, ok := v.(*ssa.Call)
+	if !ok || q.entries.has(call) {
+		return nil
+	}
+	for _, arg := range call.Call.Args {
+		if text := q.sqlText(defs.Local(arg)); ssax.IsString(arg.Type()) && looksLikeSQL(text) {
+			return text
+		}
+	}
+	return nil
 }
 
 // unifyPreparedCalls gives the same effects to the alternatives of a helper that takes a query

@@ -330,14 +330,18 @@ func (q *queryReader) rawEffects(base ir.Effect, links []link) []ir.Effect {
 	e, c := links[0].entry, links[0].call
 	var statements []sqltext.Statement
 	l, ok := statementLink(links)
-	switch recv, _ := ssax.ReceiverAndArgs(c); {
+	recv, _ := ssax.ReceiverAndArgs(c)
+	isPrepared := recv != nil && catalog.IsPreparedStatement(e.Symbol.Type)
+	switch {
+	case isPrepared && q.textBehindWrapper(recv) != nil:
+		l, statements = links[0], sqltext.Parse(q.textBehindWrapper(recv)...)
 	case ok:
 		text := l.at.With(sqlArg(l.call, l.entry.SQL))
 		statements = sqltext.Parse(q.sqlText(text)...)
 		if text.In(q.fn) {
 			base.SQLParam = q.stringParam(text.SSA)
 		}
-	case recv != nil && catalog.IsPreparedStatement(e.Symbol.Type):
+	case isPrepared:
 		if text := q.preparedSQL(recv); text != nil {
 			l, statements = links[0], sqltext.Parse(text...)
 		}
@@ -348,7 +352,7 @@ func (q *queryReader) rawEffects(base ir.Effect, links []link) []ir.Effect {
 		}
 		statements = []sqltext.Statement{{Verb: sqltext.VerbUnknown}}
 	}
-	if from := l.entry.SQL + 1; !catalog.IsPreparedStatement(e.Symbol.Type) {
+	if from := l.entry.SQL + 1; !isPrepared {
 		base.Data.Params, base.Data.Whole = q.params(l, from)
 	} else { // a prepared statement takes its arguments on execution
 		if from = 0; argAt(c, 0) != nil && ssax.IsContext(argAt(c, 0).Type()) {

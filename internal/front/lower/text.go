@@ -18,6 +18,7 @@ import (
 	"github.com/deliverylint/deliverylint/internal/front/defs"
 	"github.com/deliverylint/deliverylint/internal/front/ssax"
 	"github.com/deliverylint/deliverylint/internal/ir"
+	"github.com/deliverylint/deliverylint/internal/know/catalog"
 	"github.com/deliverylint/deliverylint/internal/know/sqltext"
 )
 
@@ -180,7 +181,10 @@ func (ev *textEvaluator) call(at defs.Value, c *ssa.CallCommon) ir.Text {
 	case name == "(*strings.Builder).String" || name == "(*bytes.Buffer).String":
 		return ev.written(at, c.Args[0])
 	case name == "strings.Join" && ev.sql:
-		return ev.joined(at, c.Args[0], c.Args[1])
+		return ev.joined(at.With(c.Args[0]), ev.text(at.With(c.Args[1])))
+	case catalog.RendersCopy(name) && ev.sql:
+		last := len(c.Args) - 1
+		return ev.insertText(ev.text(at.With(c.Args[last-1])), at.With(c.Args[last]))
 	case name == "(embed.FS).ReadFile" || name == "io/fs.ReadFile":
 		file, known := ev.text(at.With(c.Args[1])).Const()
 		if fs := ev.tracer.Trace(at.With(c.Args[0])).Defs; known && len(fs) == 1 {

@@ -25,7 +25,7 @@ const OutboxMark catalog.Op = "outbox-mark"
 func Statement(e *ir.Effect, s *sqltext.Statement, method string) bool {
 	namedAsWrite := s.Routine && heuristic.WritingRoutine.Matches(s.RoutineName)
 	if s.Routine {
-		s = &sqltext.Statement{Verb: sqltext.VerbUnknown}
+		s = &sqltext.Statement{Verb: sqltext.VerbUnknown, Routine: true, RoutineName: s.RoutineName, Arguments: s.Arguments}
 	}
 	e.Statement, e.Table = s, s.Table
 	LabelByName(e, heuristic.AuxiliaryTable.Find(s.Table))

@@ -16,8 +16,22 @@ func (e *Entry) StructTag() string {
 		return e.Library
 	case "go-pg":
 		return "pg"
+	case SQLBoilerModels:
+		return "boil"
 	}
 	return ""
+}
+
+// TableNameMethod is the method by which a model names its table in most ORMs.
+const TableNameMethod = "TableName"
+
+// TableInTag returns the table that the tag of a field names, as in bun and go-pg, or "".
+func TableInTag(field, tag string) string {
+	if !oneOf(field, "BaseModel", "tableName") {
+		return ""
+	}
+	first, _, _ := strings.Cut(tag, ",")
+	return strings.TrimPrefix(first, "table:")
 }
 
 // MapsByConvention reports whether e belongs to no listed library, because it was inferred or
@@ -37,7 +51,7 @@ func (e *Entry) StructTags() []string {
 
 // TakesIDAsKey reports whether the library of e makes a field the primary key by its name.
 func (e *Entry) TakesIDAsKey(field string) bool {
-	return e.StructTag() == "gorm" && field == "ID" || e.Library == "go-pg" && strings.EqualFold(field, "ID")
+	return oneOf(e.StructTag(), "gorm", "boil") && field == "ID" || e.Library == "go-pg" && strings.EqualFold(field, "ID")
 }
 
 // GeneratesKey reports whether e stores each document under a new key.
@@ -57,6 +71,18 @@ func (e *Entry) TakesItemInRequest() bool {
 
 // TakesUpdateOperators reports whether the entity of e holds operators such as $set and $inc.
 func (e *Entry) TakesUpdateOperators() bool { return e.Library == "mongo-driver" && e.Op == Update }
+
+// CopiesRows reports whether e loads rows in bulk. Its entity is the table, and the columns and
+// the rows follow.
+func (e *Entry) CopiesRows() bool {
+	return e.Library == "pgx" && e.Symbol.Name == "CopyFrom" && e.Op == Insert
+}
+
+// RendersCopy reports whether the function returns a COPY statement for the table and the columns
+// that it is given last.
+func RendersCopy(symbol string) bool {
+	return oneOf(symbol, "github.com/lib/pq.CopyIn", "github.com/lib/pq.CopyInSchema")
+}
 
 // IsSerializable reports whether the transactions that e starts are always serializable.
 func (e *Entry) IsSerializable() bool { return e.Library == "crdb" }

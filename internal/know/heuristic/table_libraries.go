@@ -25,6 +25,37 @@ var StoreLibrary = define(Rule{
 	examples: "github.com/arangodb/go-driver example.com/client/orm", counterexamples: "example.com/platform",
 })
 
+// The signs that an unlisted library keeps the caller's data.
+var (
+	StoragePath = define(Rule{
+		ID: "storage-path", Subject: Package, Label: "a library that keeps data",
+		match:    patterns{word("db database datastore store storage sql kv table"), substring("db/ db- db. sql"), suffix("db")},
+		examples: "example.com/spicedb/client example.com/sdk/storage", counterexamples: "example.com/feedback example.com/restore",
+	})
+	StorageVerb = define(Rule{
+		ID: "storage-verb", Subject: Function, Label: "a call that stores data",
+		match:    patterns{firstWord("insert upsert write store save persist index ingest append mutate increment incr"), exact("Put Set")},
+		examples: "WriteRelationships Put", counterexamples: "CreateMessage SetTopic",
+	})
+	StoredUnit = define(Rule{
+		ID: "stored-unit", Subject: Text, Label: "the unit in which a store keeps data",
+		match:    patterns{word("document doc record row entity entities item point vector tuple")},
+		examples: "AddEntity RowsInsertCall", counterexamples: "CreateEndpoint Docker",
+	})
+	AddVerb = define(Rule{
+		ID: "add-verb", Subject: Function, Label: "a call that adds something",
+		match:    patterns{firstWord("add set batch bulk")},
+		examples: "AddEntity", counterexamples: "Address",
+	})
+)
+
+// CommandName recognizes a call that makes another service do something.
+var CommandName = define(Rule{
+	ID: "command-name", Subject: Function, Label: "a call that makes another service do something",
+	match:    patterns{anyWord("send post put upload create add update patch edit modify delete remove trigger")},
+	examples: "ChannelMessageSend VolumeCreate", counterexamples: "GuildMembers ContainerInspect",
+})
+
 const searchEngines = "elastic elasticsearch opensearch* meilisearch typesense algolia*"
 
 // SearchLibrary recognizes the client of a search index.
@@ -113,8 +144,8 @@ var (
 // ReadRequest recognizes a request that only reads, whichever method sends it.
 var ReadRequest = define(Rule{
 	ID: "read-request", Subject: Type, Label: "a request that only reads",
-	match:    patterns{anyWord("get list search").and(lastWord("call request req"))},
-	examples: "SpacesListCall GetUserRequest", counterexamples: "MessagesCreateCall ListService",
+	match:    patterns{anyWord("get list search").and(lastWord("call request req")), exact("Get Search Count")},
+	examples: "SpacesListCall GetUserRequest Search", counterexamples: "MessagesCreateCall ListService",
 })
 
 // HousekeepingVerb recognizes a library call that manages a connection or computes a value.

@@ -42,6 +42,7 @@ type Schema struct {
 	skipped []textfile.Skipped
 	// deferring holds the stems of the names in the statements that defer a constraint.
 	deferring map[string]bool
+	routines  func() map[string]*sqltext.Routine
 }
 
 // New returns the schema defined by the SQL files below roots and by the inline scripts.
@@ -64,6 +65,7 @@ func (s *Schema) load() {
 		all = append(all, []string{upSections(script)})
 	}
 	s.tables, s.deferring = sqltext.Schema(all...), map[string]bool{}
+	s.routines = sync.OnceValue(func() map[string]*sqltext.Routine { return sqltext.Routines(all...) })
 	for _, script := range slices.Concat(all...) {
 		for _, name := range sqltext.DeferringNames(script) {
 			s.deferring[heuristic.TableStem(name)] = true
@@ -101,6 +103,15 @@ func (s *Schema) Table(name string) *sqltext.Table {
 		return nil
 	}
 	return t
+}
+
+// Routine returns the named procedure or function if all its writes are known, and nil otherwise.
+func (s *Schema) Routine(name string) *sqltext.Routine {
+	s.load()
+	if len(s.skipped) > 0 {
+		return nil
+	}
+	return s.routines()[strings.ToLower(name)]
 }
 
 // Of returns the table in which an ORM stores an entity: order_lines for OrderLine.

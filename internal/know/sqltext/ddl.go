@@ -422,8 +422,10 @@ func (r *ddlReader) column(t *tableDef) {
 			r.setDefault(t, name)
 		case "AUTO_INCREMENT":
 			t.mysql = true
-		case "AS": // a key on a generated column constrains the columns it is computed from
-			t.open = t.open || !r.at("IDENTITY")
+		case "AS":
+			if !r.at("IDENTITY") {
+				t.computed = addNames(t.computed, name)
+			}
 		}
 		constraint = ""
 	}

@@ -79,9 +79,10 @@ func (t *text) statement(g int) Statement {
 	i := r.verbAt()
 	r.verb(i)
 	r.clauses()
-	if name, ok := r.callsRoutine(i); ok {
-		r.st.Routine, r.st.RoutineName = true, name
+	if end, ok := r.callsRoutine(i); ok {
+		r.st.Routine, r.st.RoutineName, r.st.Arguments = true, r.at(end-1).text, r.arguments(end)
 	}
+	r.st.Generates = r.st.Verb == VerbInsert && t.generates()
 	r.st.Limited = r.st.Verb == VerbDelete && r.limitsToOneRow()
 	if r.st.Verb != VerbDDL && r.st.Verb != VerbOther && r.st.Verb != VerbUnknown {
 		r.where()

@@ -6,21 +6,35 @@ import (
 )
 
 // callsRoutine reports whether the statement whose verb is at i only runs a stored procedure,
-// or a function that is not built in. It also returns the unqualified name as it is spelled.
-func (r *reader) callsRoutine(i int) (string, bool) {
+// or a function that is not built in. It also returns the index after the name.
+func (r *reader) callsRoutine(i int) (int, bool) {
 	if r.st.Verb == VerbCall {
 		_, _, end := r.qualified(i + 1)
-		return r.at(end - 1).text, r.st.Lock == LockNone
+		return end, r.st.Lock == LockNone
 	}
 	if r.st.Verb != VerbSelect || r.at(i).up != "SELECT" || len(r.st.Tables) > 0 {
-		return "", false
+		return 0, false
 	}
 	start := r.selectList(i).lo
 	if from, ok := r.from[r.parent[i]]; ok {
 		start = from + 1
 	}
 	_, name, end := r.qualified(start)
-	return r.at(end - 1).text, r.at(start).name() && !isReserved(r.at(start).up) && r.at(end).up == "(" && !r.group(end).empty() && !isBuiltin(name)
+	return end, r.at(start).name() && !isReserved(r.at(start).up) && r.at(end).up == "(" && !r.group(end).empty() && !isBuiltin(name)
+}
+
+// arguments returns the values in the parentheses at i. It returns nil if one is passed by name.
+func (r *reader) arguments(i int) (list []Column) {
+	if r.at(i).up != "(" {
+		return nil
+	}
+	for _, item := range r.commas(r.group(i)) {
+		if r.find(item, "=>", ":=") < item.hi {
+			return nil
+		}
+		list = append(list, r.value(item, ""))
+	}
+	return list
 }
 
 // builtins lists the functions with arguments that programs commonly select without a table.

@@ -37,7 +37,7 @@ type Table struct {
 // and returns the resulting tables by name. Tables of the same name are merged.
 func Schema(histories ...[]string) map[string]*Table {
 	merged := map[string]*Table{}
-	renames := map[*Table][]rename{}
+	renames, computed := map[*Table][]rename{}, map[*Table][]string{}
 	for _, scripts := range histories {
 		db := database{tables: map[string][]*tableDef{}, routines: map[string][]token{}}
 		for _, script := range scripts {
@@ -52,11 +52,14 @@ func Schema(histories ...[]string) map[string]*Table {
 				t := merged[name]
 				t.merge(def)
 				renames[t] = append(renames[t], def.renames...)
+				computed[t] = append(computed[t], def.computed...)
 			}
 		}
 	}
 	for t, list := range renames {
 		t.addRenamed(list)
+		// A key on a generated column constrains the columns that it is computed from.
+		t.Open = t.Open || slices.ContainsFunc(slices.Concat(t.Keys...), func(column string) bool { return slices.Contains(computed[t], column) })
 	}
 	return merged
 }
@@ -123,6 +126,7 @@ type tableDef struct {
 	mysql          bool
 	partitioned    bool
 	columns, fixed []string
+	computed       []string // the columns that are generated from others
 	types          map[string]string
 	keys           []uniqueKey
 	renames        []rename // of columns that this history did not define
@@ -289,7 +293,7 @@ func (t *tableDef) renameColumn(r rename) {
 	if !slices.Contains(t.columns, r.from) {
 		t.renames = append(t.renames, r)
 	}
-	t.columns, t.fixed = r.apply(t.columns), r.apply(t.fixed)
+	t.columns, t.fixed, t.computed = r.apply(t.columns), r.apply(t.fixed), r.apply(t.computed)
 	if typ, ok := t.types[r.from]; ok {
 		delete(t.types, r.from)
 		t.types[r.to] = typ

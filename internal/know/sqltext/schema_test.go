@@ -29,6 +29,8 @@ func TestSchema(t *testing.T) {
 			[]Table{{Name: "b", Created: true, Open: true}, {Name: "c", Created: true, Open: true}, {Name: "d", Created: true, Open: true}}},
 		{"generated", `CREATE TABLE g (id bigint GENERATED ALWAYS AS IDENTITY, h text GENERATED ALWAYS AS (md5(a)) STORED, a text, UNIQUE (h))`,
 			[]Table{{Name: "g", Created: true, Open: true, Keys: [][]string{{"h"}}, Columns: []string{"id", "h", "a"}}}},
+		{"generated without a key", `CREATE TABLE g (a text UNIQUE, h text GENERATED ALWAYS AS (md5(a)) STORED)`,
+			[]Table{{Name: "g", Created: true, Keys: [][]string{{"a"}}, Columns: []string{"a", "h"}}}},
 		{"function", "CREATE FUNCTION f() RETURNS trigger AS $$ BEGIN CREATE TABLE x (id int); END; $$ LANGUAGE plpgsql; CREATE TABLE y (id int)",
 			[]Table{{Name: "y", Created: true, Columns: []string{"id"}}}},
 		{"clickhouse", `CREATE TABLE a (x String) ENGINE = ReplacingMergeTree ORDER BY x;

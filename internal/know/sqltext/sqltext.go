@@ -88,6 +88,9 @@ type Column struct {
 	Ref string
 	// Successor reports whether a delta adds exactly 1.
 	Successor bool
+	// Settles reports whether an expression builds on no earlier assignment of itself: it reads
+	// no column, or merges keys into a JSON object.
+	Settles bool
 }
 
 // Conflict is what an insert does when the row is already there.
@@ -157,6 +160,10 @@ type Statement struct {
 	// function, whose effects are not visible.
 	Routine     bool
 	RoutineName string
+	// Arguments are the values that the routine is given.
+	Arguments []Column
+	// Generates reports whether the text draws a UUID, a random number or a sequence value.
+	Generates bool
 	// Stateful reports whether the text of the statement does more than read and write rows:
 	// it calls set_config, or holds a statement such as SET, SAVEPOINT or TRUNCATE.
 	Stateful bool

@@ -47,12 +47,44 @@ func (r *reader) value(s span, own string) Column {
 	if c.From == FromExpr && own != "" && r.appends(s, own) {
 		c.Ref = Appends
 	}
+	readsNoRow := len(l.cols) == 0 && !l.query && !l.gap
+	c.Settles = c.From == FromExpr && (readsNoRow || r.mergesObjects(s))
 	return c
+}
+
+// mergesObjects reports whether s applies || to a JSON object, as its default shows in
+// COALESCE(attributes, '{}'::jsonb) || $1, and to a value that reads no column.
+func (r *reader) mergesObjects(s span) bool {
+	op := r.find(s, "||")
+	if op == s.hi {
+		return false
+	}
+	if added := r.leaves(span{op + 1, s.hi}); len(added.cols) > 0 || added.query || added.gap {
+		return false
+	}
+	for i := s.lo; i < op; i++ {
+		if r.at(i).text == "{}" && r.is(i+1, "::", "JSONB") {
+			return true
+		}
+	}
+	return false
 }
 
 // IsRandom reports whether c calls a function that generates a UUID or a random number.
 func (c Column) IsRandom() bool {
-	return c.From == FromExpr && (strings.Contains(c.Ref, "uuid") || c.Ref == "random")
+	return c.From == FromExpr && isRandomFunc(c.Ref)
+}
+
+func isRandomFunc(name string) bool { return strings.Contains(name, "uuid") || name == "random" }
+
+// generates reports whether the text calls a function that gives a new value each time.
+func (t *text) generates() bool {
+	for i, tok := range t.toks {
+		if name := strings.ToLower(tok.up); t.at(i+1).up == "(" && (isRandomFunc(name) || name == "nextval") {
+			return true
+		}
+	}
+	return false
 }
 
 // FillsNull is the Ref of COALESCE(column, x), which sets the column only while it is null.

@@ -18,6 +18,6 @@
 //
 // A nil Repeat or Overwrite can mean that the statement, the schema or an operand
 // is unknown; it does not prove that the write is safe. The schema in the source
-// tree is assumed to be the deployed one. Triggers and stored procedures are not
-// modeled. Logs, counters and delivery records are recognized by name.
+// tree is assumed to be the deployed one. Triggers are not modeled, and stored
+// procedures only for repeats. Logs, counters and delivery records are recognized by name.
 package store

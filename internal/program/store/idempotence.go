@@ -84,6 +84,9 @@ func (p *Model) RepeatOf(e *ir.Effect, a Resolver) (*Repeat, verdict.Reason) {
 	if why := opaqueWrite(e); why.IsValid() {
 		return nil, why
 	}
+	if why, known := p.RoutineReason(e, a); known {
+		return nil, cmp.Or(why, verdict.Idempotent.Reason())
+	}
 	out, why := p.classifyRepeat(e, a)
 	if out == nil {
 		return nil, doubtInferred(e, why)
@@ -126,6 +129,8 @@ func (p *Model) classifyRepeat(e *ir.Effect, a Resolver) (*Repeat, verdict.Reaso
 			return nil, verdict.SQLUnresolved.Reason()
 		}
 		switch s.Verb {
+		case sqltext.VerbSelect: // each write in its WITH clause is an effect of its own
+			return nil, verdict.Idempotent.Reason()
 		case sqltext.VerbUpdate:
 			return updateRepeat(e, s, a)
 		case sqltext.VerbInsert:
@@ -302,7 +307,10 @@ func updateRepeat(e *ir.Effect, s *sqltext.Statement, a Resolver) (*Repeat, verd
 
 // isComputed reports whether the database may compute c from its old value.
 func isComputed(c sqltext.Column) bool {
-	return c.From == sqltext.FromDelta || c.From == sqltext.FromExpr && !c.SelectsOperand() || c.From == sqltext.FromUnknown
+	if c.From == sqltext.FromExpr {
+		return !c.SelectsOperand() && !c.Settles
+	}
+	return c.From == sqltext.FromDelta || c.From == sqltext.FromUnknown
 }
 
 // sumRepeat returns a Repeat if Go code computes the value of c from its old value.

@@ -187,6 +187,8 @@ func stabilityOfKey(e *ir.Effect, s *sqltext.Statement, t *sqltext.Table, key []
 		switch {
 		case slices.ContainsFunc(s.Set, func(c sqltext.Column) bool { return c.Name == "" }):
 			return keyUnknown, ""
+		case i >= 0 && s.Set[i].From == sqltext.FromColumnRef:
+			k = stabilityOfQuery(e, s, a)
 		case i >= 0:
 			k = stabilityOfColumn(e, s.Set[i], a)
 		case t != nil && slices.Contains(t.Fixed, name):
@@ -202,6 +204,15 @@ func stabilityOfKey(e *ir.Effect, s *sqltext.Statement, t *sqltext.Table, key []
 		}
 	}
 	return out, column
+}
+
+// stabilityOfQuery returns the stability of a column that an insert selects from a table or from
+// an array. It is known only if nothing in the statement is new for each attempt.
+func stabilityOfQuery(e *ir.Effect, s *sqltext.Statement, a Resolver) keyStability {
+	if s.Generates || s.Partial || stabilityOfSources(a.Sources(e.Data.Whole)) != keySame {
+		return keyUnknown
+	}
+	return keySame
 }
 
 func stabilityOfColumn(e *ir.Effect, c sqltext.Column, a Resolver) keyStability {
@@ -260,7 +271,7 @@ func (p *Model) entityInsertRepeat(e *ir.Effect, a Resolver) (*Repeat, verdict.R
 	if e.Data.Whole == nil || a.Sources(e.Data.Whole)&(ir.FromMessage|ir.FromStored) == 0 {
 		return nil, verdict.ValueUnresolved.With(e.Table)
 	}
-	t, found := p.Schema().Of(e.Table)
+	t, found := p.tableOf(e)
 	switch {
 	case e.Entity.Document && e.Inferred: // it may have indexes that no code shows
 		return nil, unlistedKeys(e, a)
@@ -293,6 +304,14 @@ func (p *Model) entityInsertRepeat(e *ir.Effect, a Resolver) (*Repeat, verdict.R
 	return &Repeat{Kind: RepeatInsert}, verdict.Reason{}
 }
 
+// tableOf is like [migration.Schema.Of] for the entity of e, which may declare its table.
+func (p *Model) tableOf(e *ir.Effect) (t *sqltext.Table, found bool) {
+	if t, found := p.Schema().Of(e.Table); found || e.Entity.Table == "" {
+		return t, found
+	}
+	return p.Schema().Of(e.Entity.Table)
+}
+
 // unlistedKeys returns the reason for an insert of an entity whose table may have more keys
 // than its type shows. Those would not prevent a conflict on a key that it does show.
 func unlistedKeys(e *ir.Effect, a Resolver) verdict.Reason {
@@ -319,7 +338,7 @@ func (p *Model) entityUpsertRepeat(e *ir.Effect, a Resolver) (*Repeat, verdict.R
 	if e.Data.Whole == nil || len(id) == 0 || stabilityOfEntityKey(e, id, a) != keyFresh || len(conditionKeys(e)) > 0 {
 		return nil, verdict.Idempotent.Reason()
 	}
-	if t, _ := p.Schema().Of(e.Table); entityKeyConflict(e, t, nil, a).IsValid() {
+	if t, _ := p.tableOf(e); entityKeyConflict(e, t, nil, a).IsValid() {
 		return nil, verdict.Idempotent.Reason()
 	}
 	r, why := p.entityInsertRepeat(e, a)
@@ -446,7 +465,7 @@ func (p *Model) UniqueViolation(e *ir.Effect, a Resolver) verdict.Reason {
 		}
 		suspected = p.indexesDocuments() && a.Sources(e.Data.Whole).Has(ir.FromMessage)
 	default:
-		t, _ := p.Schema().Of(e.Table)
+		t, _ := p.tableOf(e)
 		return entityKeyConflict(e, t, nil, a)
 	}
 	if suspected {

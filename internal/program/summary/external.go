@@ -24,17 +24,21 @@ func (p *Table) inferExternalCalls() {
 }
 
 func (p *Table) changesRemoteService(n *ir.Node) bool {
-	if !n.Recv || !n.ErrResult || n.Entry != nil || len(n.Effects)+len(n.Annotations()) > 0 || funcArg(n) != nil {
+	if !n.ErrResult || n.Entry != nil || len(n.Effects)+len(n.Annotations()) > 0 || funcArg(n) != nil {
 		return false
 	}
 	name := n.Static
 	if n.Iface != "" {
 		name = "(" + n.Iface + ")." + n.Method
 	}
-	if !heuristic.RemoteCommand.Matches(name) || !heuristic.MayPersist(name) {
+	isClientMethod := n.Recv && heuristic.RemoteCommand.Matches(name) && heuristic.MayPersist(name)
+	if !isClientMethod && !n.CallsService() {
 		return false
 	}
 	symbol, err := catalog.ParseSymbol(ir.WithoutTypeArgs(name))
+	if !isClientMethod && !heuristic.CommandName.Matches(symbol.Name) {
+		return false
+	}
 	callees := p.calls.Resolve(n)
 	return err == nil && len(callees.Symbols) == 0 && callees.Entry == nil && p.prog.Whole &&
 		!p.prog.Own[symbol.Package] && !p.prog.Catalog.HasPackage(symbol.Package)
