@@ -35,6 +35,7 @@ const (
 	GapStatement  = GapKind(gaps.Statement)  // statements could not be determined
 	GapSchema     = GapKind(gaps.Schema)     // the unique keys of tables are not known
 	GapValue      = GapKind(gaps.Value)      // keys or values could not be traced to the message
+	GapLimit      = GapKind(gaps.Limit)      // the analysis stopped at a limit
 )
 
 func newGap(g gaps.Gap) Gap {

@@ -30,9 +30,10 @@ const (
 	Statement  Kind = "statement"   // the statement of a call could not be determined
 	Schema     Kind = "schema"      // the unique keys of tables are not known
 	Value      Kind = "value"       // keys or values could not be traced to the message
+	Limit      Kind = "limit"       // the analysis stopped at a limit
 )
 
-var order = []Kind{NoHandlers, Client, AckMode, Library, Callee, Statement, Schema, Value}
+var order = []Kind{NoHandlers, Client, AckMode, Library, Callee, Statement, Schema, Value, Limit}
 
 // A Gap is one cause of missing verdicts.
 type Gap struct {

@@ -127,7 +127,7 @@ func (f *finder) addMissingHandlers(sites []verdict.Result) {
 			Kind: Library, Subject: "net/http", Pos: fn.Pos.Start(),
 			Advice: "if a request stores data, describe the function that sends it",
 		}, func(names, _ string) string {
-			return "no database was found, and the HTTP requests of the handlers are not checked as writes: " + names
+			return "no database was found, and the requests of the handlers are not checked as writes: " + names
 		})
 		c.cite(explain.Title(f.prog, fn))
 		if !f.isHandler(fn) {
@@ -146,7 +146,7 @@ func (f *finder) storesData() bool {
 }
 
 func sendsRequest(n *ir.Node) bool {
-	return n.Entry != nil && n.Entry.Kind == catalog.SideEffect && n.Entry.Action == catalog.ActionRequest
+	return n.CallsService() || n.Entry != nil && n.Entry.Kind == catalog.SideEffect && n.Entry.Action == catalog.ActionRequest
 }
 
 // isNamedLikeHandler reports whether fn processes something, and its name, type or package says

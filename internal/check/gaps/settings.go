@@ -18,6 +18,8 @@ const (
 	handlerComment = "//deliverylint:handler ack=return on-error=redeliver"
 	modeAdvice     = "check the mode against the client's documentation; it is `ack: auto, on-error: drop` if nothing is redelivered"
 	guessAdvice    = "these are guesses; use `kind: ignore` if nothing changes"
+	writeAdvice    = "these are guesses: `op` is insert, upsert, update, save or delete, `entity` is the argument with the row, and `kind: read` changes nothing"
+	reviewAdvice   = "decide these sites with `deliverylint review`"
 	ignored        = "{kind: ignore}"
 )
 
@@ -94,11 +96,15 @@ func parameters(f *ir.Func) []operand {
 	return list
 }
 
+func readSetting(s catalog.Symbol) Setting {
+	return Setting{Symbol: spell(s), Likely: "{kind: read}", Harmless: "{kind: read}"}
+}
+
 func writeSetting(s catalog.Symbol, operands []operand) Setting {
 	op := classify.OpByName(s.Name)
 	switch {
 	case op == "" && heuristic.ReadVerb.Matches(s.Name):
-		return Setting{Symbol: spell(s), Likely: "{kind: read}", Harmless: "{kind: read}"}
+		return readSetting(s)
 	case op == "":
 		op = catalog.Save
 	case op == catalog.Increment: // not a value of the settings
@@ -125,7 +131,12 @@ func changeSetting(s catalog.Symbol, operands []operand) Setting {
 // receiveSetting describes a function that subscribes or receives. Its call n may be nil.
 func receiveSetting(s catalog.Symbol, n *ir.Node) Setting {
 	entry, ack := "{kind: receive, ", "ack: explicit"
-	if i := slices.Index(arguments(n), callback); i >= 0 {
+	operands := arguments(n)
+	i := slices.Index(operands, callback)
+	if i < 0 && n != nil && n.Subscription() != nil {
+		i = len(operands) - 1 // the handler is in a variable or an interface
+	}
+	if i >= 0 {
 		entry, ack = fmt.Sprintf("{kind: handler, func: %d, ", i), "ack: return"
 	}
 	return Setting{Symbol: spell(s), Likely: entry + ack + ", on-error: redeliver}", Harmless: entry + "ack: auto, on-error: drop}"}

@@ -97,24 +97,11 @@ func (f *finder) addSite(s *verdict.Result, why verdict.Reason) {
 	case verdict.SQLUnresolved:
 		c = f.unreadStatement(s, why)
 	case verdict.SchemaUnresolved:
-		c = f.cause(Gap{
-			Kind: Schema, Pos: s.Site,
-			Advice: "put the CREATE TABLE statements in a .sql file of the repository, such as migrations/schema.sql",
-		}, func(names, sites string) string {
-			return "the unique keys of " + names + " are not known, so a repeated insert is undecided at " + sites
-		})
-		c.cite(cmp.Or(why.Detail, "the table of "+s.Callee))
+		c = f.unknownKeys(s, why)
 	case verdict.ValueUnresolved:
-		if s.Rule != DuplicatesRule {
-			return // the other rules examine the same values
-		}
-		c = f.cause(Gap{
-			Kind: Value, Pos: s.Site,
-			Advice: "no setting describes a value; decide these sites with `deliverylint review`",
-		}, func(names, sites string) string {
-			return "the keys or values of " + names + " could not be traced to the message at " + sites
-		})
-		c.cite(s.Callee)
+		c = f.untracedValue(s)
+	case verdict.LimitReached:
+		c = f.reachedLimit(s)
 	}
 	if c != nil && !slices.Contains(c.Sites, s.Site) {
 		c.Sites = append(c.Sites, s.Site)
@@ -123,6 +110,46 @@ func (f *finder) addSite(s *verdict.Result, why verdict.Reason) {
 
 // DuplicatesRule is the rule that has a site for each write of a handler.
 const DuplicatesRule = "missinginbox"
+
+func (f *finder) unknownKeys(s *verdict.Result, why verdict.Reason) *cause {
+	_, isDocument := f.findCall(s, why, func(n *ir.Node) bool {
+		return n.HasEffect(func(e *ir.Effect) bool { return e.Entity != nil && e.Entity.Document })
+	})
+	g := Gap{Kind: Schema, Pos: s.Site, Advice: "put the CREATE TABLE statements in a .sql file of the repository, such as migrations/schema.sql"}
+	switch {
+	case isDocument:
+		g.Subject, g.Advice = "documents", "no setting describes the indexes of a collection; "+reviewAdvice
+	case why.Detail == "": // no migration would match a table without a name
+		return f.unreadStatement(s, why)
+	}
+	c := f.cause(g, func(names, sites string) string {
+		return "the unique keys of " + names + " are not known, so a repeated insert is undecided at " + sites
+	})
+	c.cite(cmp.Or(why.Detail, "the collection of "+s.Callee))
+	return c
+}
+
+func (f *finder) untracedValue(s *verdict.Result) *cause {
+	if s.Rule != DuplicatesRule {
+		return nil // the other rules examine the same values
+	}
+	c := f.cause(Gap{Kind: Value, Pos: s.Site, Advice: "no setting describes a value; " + reviewAdvice}, func(names, sites string) string {
+		return "the keys or values of " + names + " could not be traced to the message at " + sites
+	})
+	c.cite(s.Callee)
+	return c
+}
+
+func (f *finder) reachedLimit(s *verdict.Result) *cause {
+	if s.Rule != DuplicatesRule {
+		return nil // the other rules examine the same code
+	}
+	c := f.cause(Gap{Kind: Limit, Pos: s.Site, Advice: "simplify the functions that `-unknown` names, or " + reviewAdvice}, func(names, sites string) string {
+		return "the analysis stopped at a limit on the way to " + names + " at " + sites
+	})
+	c.cite(s.Callee)
+	return c
+}
 
 func (f *finder) unreadLibrary(s *verdict.Result, why verdict.Reason) *cause {
 	symbol := symbolOf(why.Symbol)
@@ -140,8 +167,10 @@ func (f *finder) unreadLibrary(s *verdict.Result, why verdict.Reason) *cause {
 	if found {
 		g.Pos = call.Node.Pos.Start()
 	}
-	setting := changeSetting(symbol, arguments(call.Node))
+	setting := writeSetting(symbol, arguments(call.Node))
 	switch why.Code {
+	case verdict.LibraryUnresolved, verdict.UnreadWrite:
+		g.Advice = writeAdvice
 	case verdict.UnreadSubscribe:
 		g.Kind, g.Advice = Client, modeAdvice
 		m = func(names, _ string) string {
@@ -194,7 +223,7 @@ func (f *finder) unknownMode(s *verdict.Result, why verdict.Reason) *cause {
 func (f *finder) firstCallOf(callee catalog.Symbol) *ir.Node {
 	for _, symbol := range f.prog.IR.Order {
 		for n := range f.prog.IR.Funcs[symbol].Calls() {
-			if calleeOf(n) == callee {
+			if sub := n.Subscription(); calleeOf(n) == callee || sub != nil && symbolOf(sub.Func) == callee {
 				return n
 			}
 		}
@@ -234,15 +263,23 @@ func (f *finder) unreadStatement(s *verdict.Result, why verdict.Reason) *cause {
 	if !found {
 		return nil
 	}
+	if e := runner.Node.Entry; e != nil && e.Library == "" {
+		return f.untracedValue(s) // the settings describe the call already, but not its row
+	}
 	c := f.cause(Gap{
 		Kind: Statement, Subject: runner.Func.Package, Pos: runner.Node.Pos.Start(),
-		Advice: "`op` is insert, upsert, update, save or delete, and `entity` the argument with the row",
+		Advice: writeAdvice,
 	}, func(names, sites string) string {
 		return "the statements that run through " + names + " could not be read at " + sites
 	})
 	c.cite(explain.Title(f.prog, f.prog.IR.Outermost(runner.Func)))
-	if op := f.operationOf(runner.Func, f.callsOf(s, why)); !f.isHandler(op) {
-		c.suggest(writeSetting(symbolOf(op.Symbol), parameters(op)), op.Pos.Start())
+	op := f.operationOf(runner.Func, f.callsOf(s, why))
+	switch symbol := symbolOf(op.Symbol); {
+	case f.isHandler(op): // a setting would hide its body
+	case classify.OpByName(symbol.Name) == "" && !f.prog.Summary.Reach(op.Symbol).Has(ir.Writes): // it only runs queries
+		c.suggest(readSetting(symbol), op.Pos.Start())
+	default:
+		c.suggest(writeSetting(symbol, parameters(op)), op.Pos.Start())
 	}
 	return c
 }
