@@ -18,6 +18,7 @@ import (
 // TestRelayUnderFaults runs each publisher with unroutable and oversized rows while
 // the relay is killed and the broker is restarted.
 func TestRelayUnderFaults(t *testing.T) {
+	t.Parallel()
 	if testing.Short() {
 		t.Skip("restarts brokers")
 	}
@@ -64,7 +65,7 @@ func newFaultRelay(t *testing.T, tool, dsn, broker, address string) *crash {
 	t.Cleanup(func() { db.Close(context.Background()) })
 	c := &crash{relay: filepath.Join(dir, "relay"), db: db, env: []string{
 		"TEST_DATABASE_URL=" + dsn + "&search_path=" + schema, "BROKER=" + address,
-		fmt.Sprintf(`RELAY={"MaxAttempts": 2, "RetryDelay": %d, "Poll": %[1]d, "MaxBackoff": %d, "Hold": %[2]d, "Timeout": %d}`,
+		fmt.Sprintf(`RELAY={"MaxAttempts": 3, "RetryDelay": %d, "Poll": %[1]d, "ParkAfter": %[1]d, "MaxBackoff": %d, "Hold": %[2]d, "Timeout": %d}`,
 			20*time.Millisecond, time.Second, 2*time.Second),
 	}}
 	c.exec(t, fmt.Sprintf("DROP SCHEMA IF EXISTS %s CASCADE; CREATE SCHEMA %[1]s; SET search_path = %[1]s", schema))
@@ -101,18 +102,25 @@ func injectFaults(t *testing.T, c *crash, b broker) {
 		waves   = 7
 		pending = "SELECT count(*) FROM outbox WHERE type = 'healthy' AND published_at IS NULL"
 	)
+	awaitParked := func(n int) {
+		// Each poll repeats a healthy message, whose confirmation shows that the broker is up.
+		c.await(t, "WITH traffic AS ("+insertRows+`SELECT gen_random_uuid(), 'order', '0', 'healthy', '0 0' WHERE (`+pending+`) = 0)
+SELECT count(*) FROM outbox WHERE type = 'bad' AND published_at IS NULL AND parked_at IS NOT NULL`, n)
+		c.await(t, pending, 0)
+	}
 	// A whole batch of unroutable rows comes first.
 	c.exec(t, insertRows+fmt.Sprintf("SELECT gen_random_uuid(), 'unbound', i::text, 'bad', '' FROM generate_series(1, %d) AS i", batch))
 	c.addWave(t, 0)
 	relay := c.start(t, c.relay)
 	c.await(t, pending, 0)
+	awaitParked(batch + badPerWave)
 
 	// The broker stops under load, and stays down for more attempts than park a row.
 	c.addWave(t, 1)
 	time.Sleep(50 * time.Millisecond)
 	b.stop()
 	c.addWave(t, 2)
-	c.await(t, "SELECT least(count(*), 1) FROM outbox WHERE type = 'healthy' AND published_at IS NULL AND attempts > 2", 1)
+	c.await(t, "SELECT least(count(*), 1) FROM outbox WHERE type = 'healthy' AND published_at IS NULL AND attempts > 3", 1)
 	b.start()
 	c.await(t, pending, 0)
 
@@ -131,7 +139,7 @@ func injectFaults(t *testing.T, c *crash, b broker) {
 	c.await(t, pending, 0)
 
 	const bad = batch + waves*badPerWave
-	c.await(t, "SELECT count(*) FROM outbox WHERE type = 'bad' AND published_at IS NULL AND parked_at IS NOT NULL", bad)
+	awaitParked(bad)
 	payloads := b.payloads()
 	checkSequences(t, payloads, waves*perWave)
 	t.Logf("%d healthy rows became %d messages; %d bad rows are parked", keys*waves*perWave, len(payloads), bad)

@@ -65,7 +65,7 @@ const (
 	keyOrder = "consumers rely only on the order of records with one topic and key: others may change places, even within a partition or a transaction"
 	coreNATS = "a subscriber is connected when the relay sends: core NATS stores nothing, and confirms only that the server has received a message"
 	natsID   = "code that republishes a message with its headers removes Nats-Msg-Id, which the relay sets and by which a stream drops a repetition"
-	redisAck = "a crash or failover of Redis may lose an entry, which it confirms before it is on disk or on a replica"
+	redisAck = "consumers ignore the field outbox-id that the relay adds to an entry, and a crash or failover of Redis may lose an entry that it has confirmed"
 )
 
 // Caveat returns what the relay assumes about the messages of a generated wrapper, or "".

@@ -104,7 +104,10 @@ func redisBus(stream string) bus {
 		streams, err := reader.XRead(context.Background(), &redis.XReadArgs{Streams: []string{stream, last}, Count: 1}).Result()
 		check(err)
 		last = streams[0].Messages[0].ID
-		return fmt.Sprintf("%q", streams[0].Messages[0].Values), ""
+		fields := streams[0].Messages[0].Values
+		id, _ := fields["outbox-id"].(string)
+		delete(fields, "outbox-id")
+		return fmt.Sprintf("%q", fields), id
 	}}
 }
 
