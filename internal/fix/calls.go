@@ -54,6 +54,8 @@ const (
 	OrdinaryStatement StatementForm = iota
 	// A StatefulStatement controls the session, the transaction or the schema.
 	StatefulStatement
+	// An AdvisoryLock changes no setting, but is held until its session or transaction ends.
+	AdvisoryLock
 	// An UnknownStatement has no constant text, or runs a procedure.
 	UnknownStatement
 )

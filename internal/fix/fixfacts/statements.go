@@ -38,8 +38,10 @@ func formOf(e *ir.Effect) fix.StatementForm {
 		return fix.OrdinaryStatement
 	case s.Verb == sqltext.VerbUnknown:
 		return fix.UnknownStatement
-	case s.Stateful || s.Lock == sqltext.LockAdvisory:
+	case s.Stateful:
 		return fix.StatefulStatement
+	case s.Lock == sqltext.LockAdvisory:
+		return fix.AdvisoryLock
 	}
 	return fix.OrdinaryStatement
 }

@@ -235,12 +235,25 @@ func (e failure) branch(cond ast.Expr, block ast.Node, body []ast.Stmt) outcome 
 		return stops
 	case e.includes(cond) && e.fails(block, body):
 		return stops
-	case e.includes(cond) && !e.EffectsOf(block).Any(unitEffects) && !e.mayReturnNil(block) && !contains[*ast.BranchStmt](block):
+	case e.includes(cond) && e.keepsFailing(block):
 		return undecided // it logs or wraps the error
 	case !e.includes(cond) && e.fails(block, body):
 		return undecided // it maps some errors
+	case e.exits == nil && endsInError(e.Enclosing(block).Results()) && e.keepsFailing(block):
+		return undecided // a callee maps some errors after further tests, such as those of errors.As
 	}
 	return continues
+}
+
+// keepsFailing reports whether block neither uses the unit nor discards the error.
+func (e failure) keepsFailing(block ast.Node) bool {
+	for n := range ast.Preorder(block) {
+		assign, ok := n.(*ast.AssignStmt)
+		if ok && types.ExprString(assign.Lhs[len(assign.Lhs)-1]) == e.name && e.Info.Types[assign.Rhs[len(assign.Rhs)-1]].IsNil() {
+			return false
+		}
+	}
+	return !e.EffectsOf(block).Any(unitEffects) && !e.mayReturnNil(block) && !contains[*ast.BranchStmt](block)
 }
 
 // includes reports whether cond holds for every failure.

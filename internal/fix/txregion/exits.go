@@ -230,7 +230,8 @@ func (x *exits) checkedCommit(at ast.Stmt) string {
 		}
 	}
 	if model != nil {
-		return commit(x.Source(testedError(x.File, model.Cond)), x.Unindented(model.Body.List...))
+		err := x.Source(testedError(x.File, model.Cond))
+		return commit(err, x.Unindented(x.withoutOutcomes(model.Body.List, err)...))
 	}
 	if !endsInError(results) {
 		x.fail(at, "is in a function that has no way to report a failed commit")
@@ -241,6 +242,20 @@ func (x *exits) checkedCommit(at ast.Stmt) string {
 		values = append(values, zeroValue(x.edits(at), results.At(i).Type()))
 	}
 	return commit("err", "return "+strings.Join(append(values, "err"), ", "))
+}
+
+// withoutOutcomes returns the statements that handle the error err, without the branches for
+// errors that no commit returns, such as that of a missing row.
+func (x *exits) withoutOutcomes(handler []ast.Stmt, err string) []ast.Stmt {
+	e := failure{frame: x.frame, name: err, onlyReads: true}
+	kept := slices.DeleteFunc(slices.Clone(handler), func(s ast.Stmt) bool {
+		branch, ok := s.(*ast.IfStmt)
+		return ok && branch.Init == nil && branch.Else == nil && e.excludes(branch.Cond)
+	})
+	if len(kept) < 2 { // the rest may not report the error
+		return handler
+	}
+	return kept
 }
 
 // isReusable reports whether the body of check only reports its error, and

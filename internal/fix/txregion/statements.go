@@ -39,7 +39,7 @@ func (f *frame) checkStatements(call *ast.CallExpr, list []fix.Statement) {
 			continue
 		case s.Form == fix.UnknownStatement:
 			f.fail(call, "runs a procedure, or SQL whose text is not known there")
-		case s.Form == fix.StatefulStatement:
+		case s.Form == fix.StatefulStatement, s.Form == fix.AdvisoryLock:
 			f.fail(call, notOrdinary)
 		case s.Deferred:
 			f.fail(call, "writes to "+s.Table+", whose deferred constraint would now fail at a later commit")
@@ -160,7 +160,18 @@ func (f *frame) checkPlugins(handle types.Type) {
 			continue
 		}
 		for _, site := range f.module.CallsOf(method) {
+			if call, _ := site.Call(); len(call.Args) == 1 && isObserver(f.module.Origin(site.Pkg, call.Args[0])) {
+				continue
+			}
 			f.regionFrame(&fix.File{Package: site.Pkg}, site.Expr, "").fail(site.Expr, "installs a gorm plugin, which may move statements out of the transaction")
 		}
 	}
+}
+
+// observers holds the gorm plugins that only trace or measure statements.
+var observers = []string{"gorm.io/plugin/opentelemetry/tracing", "gorm.io/plugin/prometheus", "github.com/uptrace/opentelemetry-go-extra/otelgorm"}
+
+func isObserver(plugin fix.Origin) bool {
+	_, constructor := plugin.Call()
+	return constructor != nil && constructor.Pkg() != nil && slices.Contains(observers, constructor.Pkg().Path())
 }

@@ -556,7 +556,7 @@ func (f *frame) external(call *ast.CallExpr, fn *types.Func, info fix.Call) {
 		if f.begun && !f.inTx && info.Effects.Any(fix.CallsOut) {
 			f.assume("the transaction may hold its connection during " + f.label(call))
 		}
-	case f.connects(fn):
+	case Connects(f.Package, fn):
 		f.fail(call, "connects inside the transaction, so an outage of the broker would still fail the change")
 	case info.Responds || info.Effects.Any(fix.WritesStore|fix.CallsOut|fix.Settles):
 		f.fail(call, early)
@@ -568,9 +568,9 @@ func (f *frame) external(call *ast.CallExpr, fn *types.Func, info fix.Call) {
 
 var connectors = regexp.MustCompile(`^(Dial.*|Connect|New(Sync|Async)Producer)$`)
 
-// connects reports whether fn opens a connection with a known library.
-func (f *frame) connects(fn *types.Func) bool {
-	return fn != nil && fn.Pkg() != nil && connectors.MatchString(fn.Name()) && (fn.Pkg().Path() == "net" || f.Program.Catalog().HasPackage(fn.Pkg().Path()))
+// Connects reports whether fn opens a connection with a known library.
+func Connects(p *fix.Package, fn *types.Func) bool {
+	return fn != nil && fn.Pkg() != nil && connectors.MatchString(fn.Name()) && (fn.Pkg().Path() == "net" || p.Program.Catalog().HasPackage(fn.Pkg().Path()))
 }
 
 // delays reports whether call sleeps, other than between the attempts of a loop that ends

@@ -37,8 +37,8 @@ func (m *module) checkCall(c *client, call *ast.CallExpr) error {
 	case scaffold.Franz:
 		return m.checkRecordUse(c, call, function) // its results carry the errors
 	case scaffold.Asynq:
-		if m.mentions(c.paths, "TaskID", "Unique", "ErrTaskIDConflict", "ErrDuplicateTask") {
-			return errors.New("the module relies on asynq to reject duplicate tasks, which a caller that only stores its task would not learn of")
+		if m.mayBeUnique(c, call) {
+			return errors.New("the call relies on asynq to reject duplicate tasks, which a caller that only stores its task would not learn of")
 		}
 	case scaffold.Redis:
 		method := call.Fun.(*ast.SelectorExpr)
@@ -67,6 +67,28 @@ func (m *module) checkCall(c *client, call *ast.CallExpr) error {
 		return unknownResult(m.position(use))
 	}
 	return nil
+}
+
+// mayBeUnique reports whether the options of an asynq call, or of its task, may include TaskID or Unique.
+func (m *module) mayBeUnique(c *client, call *ast.CallExpr) bool {
+	t := m.newTrace(func(x ast.Expr) bool {
+		fn := m.callee(x)
+		return fn != nil && fn.Pkg().Path() == c.paths[0]
+	}, func(*ast.CallExpr) ast.Expr { return nil })
+	follow := func(call *ast.CallExpr) {
+		for _, arg := range call.Args {
+			if strings.Contains(types.TypeString(m.typeOf(arg), nil), c.paths[0]+".") {
+				t.expr(arg)
+			}
+		}
+	}
+	follow(call)
+	for _, taskOrOption := range m.sorted(t.constructors) {
+		follow(ast.Unparen(taskOrOption).(*ast.CallExpr))
+	}
+	unique := []string{"TaskID", "Unique"}
+	isUnique := func(x ast.Expr) bool { return slices.Contains(unique, m.callee(x).Name()) }
+	return slices.ContainsFunc(m.sorted(t.constructors), isUnique) || len(t.unknown) > 0 && m.mentions(c.paths, unique...)
 }
 
 func hasMethod(t types.Type, name string) bool {

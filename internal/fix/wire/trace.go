@@ -34,7 +34,7 @@ func (m *module) indexAssignments() {
 		case *ast.CallExpr:
 			for _, fn := range m.callees(n) {
 				m.callers[fn] = append(m.callers[fn], n)
-				m.assign(slices.Collect(fn.Signature().Params().Variables()), n.Args)
+				m.assignParams(fn.Signature(), n.Args)
 			}
 			for _, arg := range n.Args {
 				if fn, ok := m.object(arg).(*types.Func); ok && m.declares(fn) {
@@ -43,6 +43,36 @@ func (m *module) indexAssignments() {
 			}
 		}
 	}
+	m.assignCallbackParams()
+}
+
+// assignCallbackParams passes the arguments of each call of a variable to the literals that it
+// holds, as in withChannel(func(ch *amqp.Channel) error { ... }).
+func (m *module) assignCallbackParams() {
+	for call := range all[*ast.CallExpr](m.root) {
+		for _, v := range m.assigned[m.variable(call.Fun)] {
+			lit, _ := v.expr.(*ast.FuncLit)
+			if lit == nil {
+				continue
+			}
+			if sig, ok := m.typeOf(lit).(*types.Signature); ok {
+				m.assignParams(sig, call.Args)
+			}
+		}
+	}
+}
+
+func (m *module) assignParams(sig *types.Signature, args []ast.Expr) {
+	params := slices.Collect(sig.Params().Variables())
+	for sig.Variadic() && len(params) < len(args) {
+		params = append(params, params[len(params)-1])
+	}
+	if len(args) == 1 {
+		if _, isTuple := m.pkg(args[0]).Info.TypeOf(args[0]).(*types.Tuple); !isTuple {
+			params = params[:min(len(params), 1)] // the variadic parameter gets nothing
+		}
+	}
+	m.assign(params, args)
 }
 
 func (m *module) assign(to []*types.Var, from []ast.Expr) {
