@@ -36,7 +36,7 @@ func (p *planner) ackLast() {
 		p.gist = manualAck(first.last())
 		p.step(first[0].Pos, sentence(p.gist), "")
 		work := slices.Concat(secondCallers, untilError(second))
-		p.stepf(work[0].Pos, "Acknowledge each message once, after %s has succeeded. Acknowledge a message that cannot be decoded too.", work[0].Callee)
+		p.stepf(work[0].Pos, "Acknowledge each message once, after %s or its other work has succeeded. Also acknowledge a message that is skipped or cannot be decoded.", work[0].Callee)
 		p.redeliverOnFailure(work, work[0])
 	default:
 		p.gist = "acknowledge the message after its work has succeeded"

@@ -2,6 +2,7 @@ package repair
 
 import (
 	"go/ast"
+	"go/token"
 	"go/types"
 
 	"github.com/deliverylint/deliverylint/internal/fix"
@@ -44,6 +45,16 @@ func errorCheckOf(c call) *ast.IfStmt {
 		}
 	}
 	return nil
+}
+
+// followsFailure reports whether the call later runs only if c has failed.
+func followsFailure(later, c call) bool {
+	check := errorCheckOf(c)
+	if check == nil {
+		return false
+	}
+	test, ok := check.Cond.(*ast.BinaryExpr)
+	return ok && test.Op == token.NEQ && fix.Encloses(check.Body, later.site.Around[0])
 }
 
 // responds reports whether root sends an HTTP response.

@@ -76,6 +76,9 @@ func (p *planner) claimAround(c chain, level int) {
 		p.begin(d, first, "If the loop is over the parts of one message, begin before it and commit after it. If it receives messages, move its body into a function first.")
 		p.stepf(first.Pos, "As its first statement, claim the ID %s, under a consumer name that only this handler uses.%s", inbox, duplicate)
 		p.runInTx(c[level:])
+		if others := p.otherWrites(first, at); len(others) > 0 {
+			p.stepf(others[0].Pos, "Run %s in that transaction too, since a duplicate skips that code.", list(others))
+		}
 		p.stepf(at.Pos, "Commit after the last of these writes, before any response or acknowledgement. Have the message redelivered if the commit fails.")
 		p.keepOutsideCallees(c[level:])
 	}
@@ -95,6 +98,19 @@ func (p *planner) firstWrite(at call) call {
 	return at
 }
 
+// otherWrites returns the writes from first on, other than at, that can share a transaction with it.
+func (p *planner) otherWrites(first, at call) []call {
+	return p.callsBeside(at, func(c call) bool {
+		switch {
+		case !writesRows(c), leavesDatabase(c), precedes(c, first):
+			return false
+		case precedes(c, at):
+			return runsBefore(c, at)
+		}
+		return runsBefore(at, c) && !followsFailure(c, at) && len(p.callsBetween(at, c, leavesDatabase)) == 0
+	})
+}
+
 func leavesDatabase(c call) bool { return c.has(fix.Publishes) || callsOut(c) }
 
 // repeatLaterEffects adds the steps for the effects beside a claimed write that its transaction
@@ -107,7 +123,9 @@ func (p *planner) repeatLaterEffects(write chain) {
 		if before := p.callsBeside(at, func(c call) bool { return runsBefore(c, at) && c.has(fix.CallsOut) }); len(before) > 0 {
 			p.stepf(before[0].Pos, "Keep %s before the transaction. A duplicate repeats such a call, so send the ID as its idempotency key.", list(before))
 		}
-		later := p.callsBeside(at, func(c call) bool { return runsBefore(at, c) && (c.has(fix.CallsOut|fix.Publishes) || updatesCache(c)) })
+		later := p.callsBeside(at, func(c call) bool {
+			return runsBefore(at, c) && !followsFailure(c, at) && (c.has(fix.CallsOut|fix.Publishes) || updatesCache(c))
+		})
 		if len(later) > 0 {
 			p.stepf(later[0].Pos, "Keep %s after the commit, and run that code for a duplicate too, since the first delivery may have failed there. "+
 				"If it needs a value that the write returns, store the ID of the message in that row and read the value back. A write that must follow it needs a claim of its own, under another consumer name.", list(later))
@@ -161,7 +179,7 @@ func (p *planner) makeCheckAtomic() {
 	case !check.StoredEffect:
 		p.gist = "give the effect an idempotency key that comes from the message"
 		p.chooseID(all)
-		p.stepf(effect.last().Pos, "No transaction can cover %s. Send that ID as its idempotency key, so that the receiver ignores a repeat.", effect.last().Callee)
+		p.stepf(effect.last().Pos, "No transaction can cover %s. Send that ID as its idempotency key, so that the receiver ignores a repeat. If it takes no such key, a crash can still repeat the call.", effect.last().Callee)
 		p.stepf(p.f.Pos, "Record the message only after %s has succeeded.", effect[0].Callee)
 	case check.Record == finding.CacheEntry || d == nil:
 		p.claimAround(all, claimLevel(all, len(callers)))

@@ -35,7 +35,6 @@ func (p *planner) storeInOutbox() {
 // chooseOutbox adds the step that creates an outbox, if the module needs one. It returns a
 // function that adds the steps which store the message there.
 func (p *planner) chooseOutbox(d *driver, publish chain) (store func()) {
-	site := publish[0]
 	if p.f.Category == category.OutboxOutsideTx {
 		return func() { p.runInTx(publish) }
 	}
@@ -46,6 +45,17 @@ func (p *planner) chooseOutbox(d *driver, publish chain) (store func()) {
 		p.scaffold(finding.Outbox, p.f.WireCommand)
 		return func() { p.publishWithTx(publish) }
 	}
+	// A relay cannot call a function value, such as a callback, so the call inside it is replaced.
+	level := max(slices.IndexFunc(publish, func(c call) bool { return c.callee() != nil }), 0)
+	replace := p.chooseTable(d, publish[level])
+	return func() {
+		p.passDown(publish[:level+1], "the transaction")
+		replace()
+	}
+}
+
+// chooseTable is like chooseOutbox for a publish that a row must replace.
+func (p *planner) chooseTable(d *driver, site call) (store func()) {
 	if name, relay, ok := p.relayedOutbox(); ok {
 		return func() {
 			p.storeInstead(site, "with "+name+", the module's outbox. If that cannot take the transaction, add a variant that does.")
@@ -95,6 +105,7 @@ func isIntercepted(publish chain) bool {
 func (p *planner) publishWithTx(publish chain) {
 	p.stepf(publish[0].Pos, "Call %s before the commit, not in a goroutine, and return its error. The outbox stores the message instead of sending it if its wrapper (%s) "+
 		"gets the context that outbox.WithTx returns for the transaction. Pass that context down to there.", publish[0].Callee, publish.last().place())
+	p.keepConnectsOutside(publish)
 }
 
 // storeInstead adds the step that replaces the publish by a row. how ends its first sentence.
@@ -148,7 +159,7 @@ func (p *planner) shareTransaction(d *driver, write chain, site call, store func
 	case tx != nil && p.f.Category != category.DualWrite:
 		p.stepf(first.Pos, "Use the transaction %s for both %s and the message.", tx.Name(), first.Callee)
 	case p.f.Category == category.InsideTx:
-		p.stepf(leaf.Pos, "Use the open transaction of %s. Get it in the same way in %s, or pass it there.", leaf.Callee, site.in())
+		p.stepf(first.Pos, "Use the transaction in which %s runs. If %s does not have it, make the code that begins it pass it there.", first.Callee, site.in())
 	case p.f.Category == category.AfterCommit && takesLiteral(first):
 		p.stepf(first.Pos, "Move the code that builds and sends the message, up to %s, to the successful end of the callback of %s. It then runs in that transaction.", site.place(), first.Callee)
 	default:

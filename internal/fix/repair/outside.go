@@ -5,7 +5,10 @@ import (
 	"go/types"
 	"slices"
 
+	"golang.org/x/tools/go/types/typeutil"
+
 	"github.com/deliverylint/deliverylint/internal/fix"
+	"github.com/deliverylint/deliverylint/internal/fix/txregion"
 )
 
 // This file finds the calls that a transaction must not cover.
@@ -76,11 +79,57 @@ func (p *planner) keepOutsideCallees(write chain) {
 			continue
 		}
 		for _, c := range p.callsBeside(at, func(c call) bool { return updatesCache(c) || c.has(fix.CallsOut) }) {
-			when := "after the commit"
-			if runsBefore(c, at) {
-				when = "before the transaction begins"
+			const move = "Keep %s outside the transaction, which cannot undo it: take it out of %s, and call it %s."
+			switch {
+			case !runsBefore(c, at):
+				p.stepf(c.Pos, move, c.Callee, at.in(), "after the commit")
+			case !p.followsBegin(c): // otherwise it has always run in a transaction, and may rely on its statements
+				p.stepf(c.Pos, move, c.Callee, at.in(), "before the transaction begins")
 			}
-			p.stepf(c.Pos, "Keep %s outside the transaction, which cannot undo it: take it out of %s, and call it %s.", c.Callee, at.in(), when)
 		}
 	}
+}
+
+// followsBegin reports whether the function of c begins a transaction before it.
+func (p *planner) followsBegin(c call) bool {
+	return len(p.callsBeside(c, func(earlier call) bool { return onlyTransacts(earlier) && runsBefore(earlier, c) })) > 0
+}
+
+// onlyTransacts reports whether a call begins or ends a transaction, and runs no statement.
+func onlyTransacts(c call) bool {
+	return c.has(fix.Transacts) && !c.has(fix.ReadsStore|fix.WritesStore)
+}
+
+// keepConnectsOutside adds a step for each call beside a publish that connects to the broker.
+// A publish that only stores its message must succeed while the broker is down.
+func (p *planner) keepConnectsOutside(publish chain) {
+	for _, at := range publish {
+		isBefore := func(c call) bool {
+			return precedes(c, at) && !writesRows(c) && connects(c.site.File, c.site.Call, map[ast.Node]bool{})
+		}
+		for _, c := range p.callsBeside(at, isBefore) {
+			p.stepf(c.Pos, "%s connects to a server. If that is the broker, its outage would still fail the change: for a message that is stored, skip this call "+
+				"and every other test or use of the connection in %s. Only the relay needs the broker, so also connect once at startup.", c.Callee, at.in())
+		}
+	}
+}
+
+// connects reports whether root or one of its callees opens a connection.
+func connects(file *fix.File, root ast.Node, seen map[ast.Node]bool) bool {
+	seen[root] = true
+	for n := range ast.Preorder(root) {
+		syntax, ok := n.(*ast.CallExpr)
+		if !ok {
+			continue
+		}
+		if txregion.Connects(file.Package, typeutil.StaticCallee(file.Info, syntax)) {
+			return true
+		}
+		for _, pos := range file.Describe(syntax).Callees {
+			if callee := file.Module.FuncAt(pos); callee != nil && !seen[callee.Node] && connects(callee.File, callee.Node, seen) {
+				return true
+			}
+		}
+	}
+	return false
 }

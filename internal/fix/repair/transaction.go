@@ -32,13 +32,14 @@ func (p *planner) runInTx(c chain) {
 			return
 		}
 	}
+	c = untilTxHelper(c)
 	p.passDown(c, "the transaction")
 	leaf := c.last()
-	switch leaf.Kind {
-	case catalog.Commit:
+	switch {
+	case leaf.Kind == catalog.Commit, onlyTransacts(leaf) && !takesLiteral(leaf):
 		p.stepf(leaf.Pos, "Remove the transaction that %s commits, with its begin and rollback, and run its statements in the new one.", leaf.Callee)
 		return
-	case catalog.RunInTx:
+	case leaf.Kind == catalog.RunInTx, leaf.has(fix.Transacts) && takesLiteral(leaf):
 		p.stepf(leaf.Pos, "Replace %s by a direct call of its callback with the new transaction, so that it no longer commits.", leaf.Callee)
 		return
 	}
@@ -48,6 +49,18 @@ func (p *planner) runInTx(c chain) {
 		}
 	}
 	p.stepf(leaf.Pos, "Run %s in the transaction instead of on the pool, and likewise every other statement up to the commit. Return each error.", leaf.Callee)
+}
+
+// untilTxHelper returns a chain that ends in a commit up to the first helper that only commits,
+// or that runs a callback in a transaction. Other code shares such a helper, so it must stay as it is.
+func untilTxHelper(c chain) chain {
+	if kind := c.last().Kind; kind != catalog.Commit && kind != catalog.RunInTx {
+		return c
+	}
+	if i := slices.IndexFunc(c, func(at call) bool { return onlyTransacts(at) || takesLiteral(at) }); i >= 0 {
+		return c[:i+1]
+	}
+	return c
 }
 
 // openTx returns the variable at the call that holds a transaction, or nil.
