@@ -131,7 +131,7 @@ recipes:
 # schedules.
 SCHEDULES ?= 1000
 proof:
-	cd test/proof && $(GO) test -count=1 -timeout 120m -run TestProof -schedules $(SCHEDULES)
+	cd test/proof && $(GO) test -count=1 -timeout 120m -run TestProof -count-wrong -schedules $(SCHEDULES)
 
 # Regenerates the rule pages, the library list, the reason codes, the JSON Schema
 # and the help in the command reference.

@@ -8,10 +8,17 @@ import (
 	"path/filepath"
 	"slices"
 	"strings"
+	"sync"
 	"testing"
 )
 
 var update = flag.Bool("update", false, "write what deliverylint writes today")
+
+// shared holds what is built once for all tests.
+var shared struct {
+	dir                     string
+	tool, scaffolded, fixed sync.Once
+}
 
 // tool builds the command of the repository that this module lies in.
 func tool(t *testing.T) string {
@@ -19,8 +26,8 @@ func tool(t *testing.T) string {
 	if file := os.Getenv("DELIVERYLINT"); file != "" {
 		return file
 	}
-	file := filepath.Join(t.TempDir(), "deliverylint")
-	succeed(t, "../..", "go", "build", "-o", file, "./cmd/deliverylint")
+	file := filepath.Join(shared.dir, "deliverylint")
+	shared.tool.Do(func() { succeed(t, "../..", "go", "build", "-o", file, "./cmd/deliverylint") })
 	return file
 }
 
@@ -70,20 +77,26 @@ func copyServices(t *testing.T) string {
 	return dir
 }
 
-// scaffolded copies the services and generates their outbox and inbox.
+// scaffolded returns a copy of the services with their outbox and inbox. Do not change it.
 func scaffolded(t *testing.T, tool string) string {
 	t.Helper()
-	dir := copyServices(t)
-	succeed(t, dir, tool, "scaffold", "outbox", "-wire")
-	succeed(t, dir, tool, "scaffold", "inbox")
+	dir := filepath.Join(shared.dir, "scaffolded")
+	shared.scaffolded.Do(func() {
+		succeed(t, ".", "cp", "-R", copyServices(t), dir)
+		succeed(t, dir, tool, "scaffold", "outbox", "-wire")
+		succeed(t, dir, tool, "scaffold", "inbox")
+	})
 	return dir
 }
 
-// fixed takes a copy of the services through the three commands.
+// fixed returns a copy of the services after the three commands. Do not change it.
 func fixed(t *testing.T, tool string) string {
 	t.Helper()
-	dir := scaffolded(t, tool)
-	output(t, dir, tool, "-fix", "-unsafe-fixes", "./...")
+	dir := filepath.Join(shared.dir, "fixed")
+	shared.fixed.Do(func() {
+		succeed(t, ".", "cp", "-R", scaffolded(t, tool), dir)
+		output(t, dir, tool, "-fix", "-unsafe-fixes", "./...")
+	})
 	return dir
 }
 
@@ -111,11 +124,9 @@ func findings(t *testing.T, tool, dir string) map[string][]string {
 // TestReported: deliverylint reports each story under its category, and nothing else;
 // and nothing any more of what it has mended.
 func TestReported(t *testing.T) {
+	t.Parallel()
 	tool := tool(t)
-	dir := scaffolded(t, tool)
-	before, wired := findings(t, tool, copyServices(t)), findings(t, tool, dir)
-	output(t, dir, tool, "-fix", "-unsafe-fixes", "./...")
-	after := findings(t, tool, dir)
+	before, wired, after := findings(t, tool, copyServices(t)), findings(t, tool, scaffolded(t, tool)), findings(t, tool, fixed(t, tool))
 	for _, st := range stories() {
 		want := append([]string{st.rule}, st.also...)
 		if st.needsRelay {
@@ -144,6 +155,7 @@ func TestReported(t *testing.T) {
 
 // TestFixes compares the changes that -fix makes with those that were read.
 func TestFixes(t *testing.T) {
+	t.Parallel()
 	tool := tool(t)
 	compare(t, "testdata/wiring.diff", output(t, copyServices(t), tool, "scaffold", "outbox", "-wire", "-dry-run"))
 	compare(t, "testdata/fixes.diff", output(t, scaffolded(t, tool), tool, "-fix", "-unsafe-fixes", "-diff", "./..."))

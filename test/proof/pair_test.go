@@ -25,7 +25,7 @@ CREATE TRIGGER stall BEFORE UPDATE ON outbox FOR EACH ROW EXECUTE FUNCTION stall
 // each publish and before its mark, and sends again after the stream has forgotten the message.
 func TestProofPair(t *testing.T) {
 	t.Parallel()
-	postgres := servers.Postgres(t, "fsync=off")
+	postgres := servers.Postgres(t)
 	if postgres == "" {
 		t.Skip("no PostgreSQL")
 	}
@@ -34,7 +34,7 @@ func TestProofPair(t *testing.T) {
 	succeed(t, dir, tool, "scaffold", "outbox", "-wire")
 	succeed(t, dir, tool, "scaffold", "inbox")
 	succeed(t, dir, tool, "-fix", "-unsafe-fixes", "./...")
-	succeed(t, dir, "go", "build", "-ldflags=-s -w", "-o", program)
+	succeed(t, dir, "go", "build", "-o", program)
 
 	w := newRetryWorld(t)
 	config := w.stream.CachedInfo().Config

@@ -6,8 +6,10 @@
 package proof_test
 
 import (
+	"errors"
 	"flag"
 	"fmt"
+	"log"
 	"math/rand/v2"
 	"os"
 	"path/filepath"
@@ -24,11 +26,13 @@ import (
 
 var (
 	schedules = flag.Int("schedules", 25, "how many random schedules each mended service has to stand")
+	countAll  = flag.Bool("count-wrong", false, "count all wrong results of a service, rather than stop at the first")
 	seed      = flag.Uint64("seed", 1, "the first random schedule")
 )
 
-// workers share the schedules of a service; most of their time they wait.
-const workers = 4
+// workers returns how many worlds share the schedules of a service. Most of their time they
+// wait, but each needs a schema and a broker.
+func workers() int { return min(1+*schedules/100, 4) }
 
 // maxSlowdown bounds how far the timeouts are stretched for a machine that is too busy
 // to start a replica before a redelivery.
@@ -37,11 +41,14 @@ const maxSlowdown = 9
 // TestMain has more tests run at once than there are processors: they wait.
 func TestMain(m *testing.M) {
 	flag.Parse()
-	if err := flag.Set("test.parallel", "12"); err != nil {
-		fmt.Fprintln(os.Stderr, err)
-		os.Exit(1)
+	servers.SpeedUpBuilds()
+	var err error
+	shared.dir, err = os.MkdirTemp("", "proof")
+	if err := errors.Join(err, flag.Set("test.parallel", "12")); err != nil {
+		log.Fatal(err)
 	}
-	os.Exit(m.Run())
+	defer os.RemoveAll(shared.dir)
+	m.Run()
 }
 
 // lab has the servers and the two forms of the services.
@@ -53,8 +60,7 @@ type lab struct {
 
 func newLab(t *testing.T) *lab {
 	t.Helper()
-	// The database is not killed: that it writes nothing through is no loss.
-	l := &lab{postgres: servers.Postgres(t, "fsync=off", "max_connections=300"), amqp: servers.RabbitMQ(t)}
+	l := &lab{postgres: servers.Postgres(t, "max_connections=300"), amqp: servers.RabbitMQ(t)}
 	if l.postgres == "" {
 		t.Skip("no PostgreSQL")
 	}
@@ -121,11 +127,11 @@ func (l *lab) prove(t *testing.T, to *line) {
 		t.Errorf("mended: %v", after)
 		to.wrong.Add(int32(after.lost + after.doubled + after.misordered + after.untrue))
 	}
-	for i := range workers {
+	for i := range workers() {
 		t.Run(strconv.Itoa(i), func(t *testing.T) {
 			t.Parallel()
 			w := l.world(t, fmt.Sprintf("%s%d", st.name, i), st)
-			for n := i; n < *schedules; n += workers {
+			for n := i; n < *schedules; n += workers() {
 				if !w.random(t, st, l.fixed, *seed+uint64(n), to.pointsAfter) {
 					to.wrong.Add(1)
 				}
@@ -157,6 +163,9 @@ func (w *world) everywhere(t *testing.T, st *story, program string) (points, run
 		for at, q := range requests {
 			if f == cut && q.Kind == wire.Broker {
 				continue
+			}
+			if !*countAll && !sum.right() {
+				return
 			}
 			_, o := w.must(t, st, program, plan([]blow{{f, at}}))
 			sum.runs(o)

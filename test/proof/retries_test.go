@@ -28,7 +28,7 @@ const cancellation = `{"ID": "m1", "Charge": "ch_1"}`
 
 func TestProofRetries(t *testing.T) {
 	t.Parallel()
-	postgres := servers.Postgres(t, "fsync=off")
+	postgres := servers.Postgres(t)
 	if postgres == "" {
 		t.Skip("no PostgreSQL")
 	}

@@ -17,7 +17,7 @@ const (
 	patience = 30 * time.Second
 	// quiet is how long nothing is asked by a replica that has done what it can.
 	quiet = 40 * time.Millisecond
-	tick  = 3 * time.Millisecond
+	tick  = 8 * time.Millisecond
 )
 
 // run is one schedule of a service in a world.

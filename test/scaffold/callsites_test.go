@@ -3,6 +3,7 @@ package scaffold_test
 import (
 	"bufio"
 	"context"
+	"crypto/rand"
 	"database/sql"
 	"encoding/json"
 	"net/http"
@@ -28,6 +29,7 @@ type shopOutcome struct{ failed, rows, messages, calls string }
 // TestCallSiteFixes runs a service before and after it is wired and fixed. Both must have
 // the same outcome, and the fixed one must store no change whose message it cannot store.
 func TestCallSiteFixes(t *testing.T) {
+	t.Parallel()
 	normal := shopOutcome{
 		failed:   "recorded",
 		calls:    "notified=1",
@@ -55,15 +57,16 @@ func TestCallSiteFixes(t *testing.T) {
 		}},
 	} {
 		t.Run(c.name, func(t *testing.T) {
+			t.Parallel()
 			db, dsn := shopDatabase(t, c.db, postgres)
 			dir := shopModule(t, c.store, c.replace...)
-			run(t, dir, nil, "go", "build", "-ldflags=-s -w", "-o", "service", ".")
+			run(t, dir, nil, "go", "build", "-o", "service", ".")
 			runShop(t, dir, db, dsn, normal)
 
 			run(t, dir, nil, tool, "scaffold", "outbox", "-wire", "-db", c.db, "-driver", c.driver, "-dir", "outbox", "-tests")
 			run(t, dir, nil, tool, "-fix", "-unsafe-fixes", "./...")
 			wantAll(t, read(t, filepath.Join(dir, "shop", "shop.go")), "dbtx.AfterCommit(", "unit.Rollback()\n\t\ts.orders.Insert(ctx, \"recorded\")")
-			run(t, dir, nil, "go", "build", "-ldflags=-s -w", "-o", "service", ".")
+			run(t, dir, nil, "go", "build", "-o", "service", ".")
 			if c.driver == "sql" {
 				run(t, dir, nil, "go", "test", "-vet=off", "./shop")
 			}
@@ -146,16 +149,17 @@ func shopModule(t *testing.T, store string, replacements ...string) string {
 
 // shopDatabase creates a schema with the service's table.
 func shopDatabase(t *testing.T, kind, postgres string) (*sql.DB, string) {
-	driver, server, drop := "pgx", postgres, "DROP SCHEMA callsites CASCADE"
-	dsn := server + "?search_path=callsites"
+	schema := "shop_" + strings.ToLower(rand.Text())
+	driver, server, drop := "pgx", postgres, "DROP SCHEMA "+schema+" CASCADE"
+	dsn := server + "?search_path=" + schema
 	if strings.Contains(server, "?") {
-		dsn = server + "&search_path=callsites"
+		dsn = server + "&search_path=" + schema
 	}
 	if kind == "mysql" {
-		driver, server, drop = "mysql", servers.MariaDB(t), "DROP SCHEMA callsites"
+		driver, server, drop = "mysql", servers.MariaDB(t), "DROP SCHEMA "+schema
 		config, err := mysql.ParseDSN(server)
 		must(t, err)
-		config.DBName, config.MultiStatements = "callsites", true
+		config.DBName, config.MultiStatements = schema, true
 		dsn = config.FormatDSN()
 	}
 	if server == "" {
@@ -169,7 +173,7 @@ func shopDatabase(t *testing.T, kind, postgres string) (*sql.DB, string) {
 		must(t, err)
 		return db
 	}
-	admin := open(server, "CREATE SCHEMA callsites")
+	admin := open(server, "CREATE SCHEMA "+schema)
 	t.Cleanup(func() {
 		_, err := admin.Exec(drop)
 		must(t, err)

@@ -114,9 +114,9 @@ func newCrash(t *testing.T) *crash {
 	if dsn == "" {
 		t.Skip("no PostgreSQL")
 	}
-	tool, dir := build(t), module(t)
+	dir := module(t)
 	out, in := written{"outbox", "postgres", "pgx", "nats"}, written{"inbox", "postgres", "pgx", ""}
-	scaffold(t, tool, dir, out, in)
+	scaffold(t, dir, out, in)
 	c := &crash{relay: program(t, dir, "relay"), consumer: program(t, dir, "consumer")}
 	url := jetStream(t)
 	c.env = []string{"TEST_DATABASE_URL=" + dsn + "&search_path=crash", "NATS_URL=" + url}

@@ -29,17 +29,19 @@ var seed = flag.Uint64("seed", 1, "the seed of the programs that TestDifferentia
 // requests, the fixed program must then store, send and return what the original did, even if
 // it gets each message twice.
 func TestDifferential(t *testing.T) {
-	tool, postgres := build(t), servers.Postgres(t, "fsync=off")
+	t.Parallel()
+	tool, postgres := build(t), servers.Postgres(t)
 	for i, d := range dialects {
 		t.Run(d.driver, func(t *testing.T) {
+			t.Parallel()
 			db, dsn := shopDatabase(t, d.db, postgres)
 			flows := generateFlows(rand.New(rand.NewPCG(*seed, uint64(i))), d)
 			dir := flowModule(t, d, flows)
-			run(t, dir, nil, "go", "build", "-ldflags=-s -w", "-o", "before", ".")
+			run(t, dir, nil, "go", "build", "-o", "before", ".")
 			run(t, dir, nil, tool, "scaffold", "outbox", "-wire", "-db", d.db, "-driver", d.driver, "-dir", "outbox")
 			run(t, dir, nil, tool, "scaffold", "inbox", "-db", d.db, "-driver", d.driver, "-dir", "inbox")
 			_ = exec.Command(tool, "-C", dir, "-fix", "-unsafe-fixes", "./...").Run() // findings set the exit code
-			run(t, dir, nil, "go", "build", "-ldflags=-s -w", "-o", "after", ".")
+			run(t, dir, nil, "go", "build", "-o", "after", ".")
 
 			reasons := declined(t, tool, dir)
 			var names, duplicates []string

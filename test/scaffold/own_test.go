@@ -21,6 +21,7 @@ func ownModule(t *testing.T, hazard string) string {
 
 // TestOwnPublisher wires the service's own publisher, and runs the fixed program.
 func TestOwnPublisher(t *testing.T) {
+	t.Parallel()
 	tool, dir := build(t), ownModule(t, "")
 	install(t, dir, "own/typed.go")
 	wantAll(t, lint(tool, dir, "-plan", "./..."), "next: add one with `deliverylint scaffold outbox -wire`")
@@ -28,7 +29,7 @@ func TestOwnPublisher(t *testing.T) {
 	wantAll(t, run(t, dir, nil, tool, "-fix", "-unsafe-fixes", "./..."), "returns nil only once the broker has the message")
 	wantAll(t, run(t, dir, nil, tool, "scaffold", "outbox", "-wire"), "Nothing to change.")
 	run(t, dir, nil, tool, "scaffold", "outbox", "-wire", "-force")
-	run(t, dir, nil, "go", "build", "-ldflags=-s -w", "-o", "service", ".")
+	run(t, dir, nil, "go", "build", "-o", "service", ".")
 
 	db, dsn := shopDatabase(t, "postgres", servers.Postgres(t))
 	s := newEventStream(t)
@@ -49,6 +50,7 @@ func TestOwnPublisher(t *testing.T) {
 
 // TestTypedEventsDeclined covers arguments that would not survive being stored.
 func TestTypedEventsDeclined(t *testing.T) {
+	t.Parallel()
 	tool, dir := build(t), ownModule(t, "")
 	install(t, dir, "own/typed.go", "// A hazard goes here.", "o.At = time.Now()", "json.Marshal(event)", "json.Marshal(fmt.Sprint(event))")
 	wantAll(t, run(t, dir, nil, tool, "scaffold", "outbox", "-wire", "-dry-run"), "can fix 1 of", "events.Placed changes o", "does more with it than json.Marshal")
@@ -58,6 +60,7 @@ func TestTypedEventsDeclined(t *testing.T) {
 
 // TestOwnPublisherDeclined covers publishers that would behave differently in the relay.
 func TestOwnPublisherDeclined(t *testing.T) {
+	t.Parallel()
 	tool := build(t)
 	for hazard, reason := range map[string]string{
 		`tenant, _ = ctx.Value("tenant").(string)`: "may read a value of its context",

@@ -44,6 +44,7 @@ func countWireAdvice(report string) int {
 
 // TestSqlcStore covers a store that embeds the generated queries.
 func TestSqlcStore(t *testing.T) {
+	t.Parallel()
 	tool := build(t)
 	dir := regionModule(t, tool, "sqlc", "pgx")
 	out := lint(tool, dir, "-plan", "-fix", "-unsafe-fixes", "./...")
@@ -59,6 +60,7 @@ func TestSqlcStore(t *testing.T) {
 // TestCallbackInTests checks that a callback keeps its type if a test uses it, and that the
 // finding says so before anything is generated.
 func TestCallbackInTests(t *testing.T) {
+	t.Parallel()
 	dir := module(t)
 	must(t, os.CopyFS(dir, os.DirFS("testdata/regions/sqlc")))
 	write(t, filepath.Join(dir, "db", "store_test.go"), "package db\n\nvar _ = CreateOrderTxParams{}.AfterCreate\n")
@@ -70,6 +72,7 @@ func TestCallbackInTests(t *testing.T) {
 
 // TestHiddenPool checks that a duplicate skips the work of a handler that cannot name its pool.
 func TestHiddenPool(t *testing.T) {
+	t.Parallel()
 	tool := build(t)
 	prepare := func(old, new string) string {
 		dir := module(t)
@@ -94,12 +97,14 @@ func TestHiddenPool(t *testing.T) {
 // TestKafkaFixes checks that the producer's fix states which order the relay keeps, and that
 // the consumer's ID survives a second publish, and a topic that is created again.
 func TestKafkaFixes(t *testing.T) {
+	t.Parallel()
 	tool := build(t)
 	wantAll(t, lint(tool, regionModule(t, tool, "kafka", "sql"), "-fix", "-unsafe-fixes", "-diff", "./..."),
 		"others may change places, even within a partition or a transaction", "r.Topic, r.Partition, r.Offset, r.Timestamp.UnixNano()", `string(h.Key) == "outbox-id"`)
 }
 
 func TestGormPlugin(t *testing.T) {
+	t.Parallel()
 	tool := build(t)
 	out := lint(tool, regionModule(t, tool, "plugin", "gorm"), "-fix", "-unsafe-fixes", "-diff", "./...")
 	if strings.Count(out, "installs a gorm plugin") != 2 || strings.Contains(out, "+++") {
@@ -109,6 +114,7 @@ func TestGormPlugin(t *testing.T) {
 
 // TestUnsetMessageID covers a handler whose producer leaves MessageId empty.
 func TestUnsetMessageID(t *testing.T) {
+	t.Parallel()
 	tool := build(t)
 	dir := regionModule(t, tool, "unsetid", "sql")
 	name := filepath.Join(dir, "main.go")
@@ -130,6 +136,7 @@ func TestUnsetMessageID(t *testing.T) {
 
 // TestSQLiteUnit checks that a unit which reads first can write after another connection has tried to.
 func TestSQLiteUnit(t *testing.T) {
+	t.Parallel()
 	dir := module(t)
 	run(t, dir, nil, build(t), "scaffold", "inbox", "-db", "sqlite", "-driver", "sql", "-dir", "inbox")
 	install(t, filepath.Join(dir, "dbtx"), "regions/sqlite_test.go")
@@ -138,6 +145,7 @@ func TestSQLiteUnit(t *testing.T) {
 
 // TestReplacedDBTx checks that code which the previous release fixed builds with the current dbtx.
 func TestReplacedDBTx(t *testing.T) {
+	t.Parallel()
 	tool, dir := build(t), t.TempDir()
 	must(t, os.CopyFS(dir, os.DirFS("../compat/testdata/v2/wired")))
 	must(t, os.RemoveAll(filepath.Join(dir, "dbtx")))
@@ -147,6 +155,7 @@ func TestReplacedDBTx(t *testing.T) {
 
 // TestDeclinedUnits covers producers that a unit would break, or leave dependent on the broker.
 func TestDeclinedUnits(t *testing.T) {
+	t.Parallel()
 	dir := module(t)
 	must(t, os.CopyFS(dir, os.DirFS("testdata/regions/declined")))
 	out := lint(build(t), dir, "-plan", "-enable", "publishoutsidetx", "./...")

@@ -66,13 +66,14 @@ func failForMinutes(t *testing.T, db *sql.DB) {
 
 // TestWiredRelay wires and fixes two commands that share a database and end in os.Exit.
 func TestWiredRelay(t *testing.T) {
+	t.Parallel()
 	tool, dir := build(t), module(t)
 	db, dsn := shopDatabase(t, "postgres", servers.Postgres(t))
 	install(t, filepath.Join(dir, "orders"), "relayed/main.go")
 	install(t, filepath.Join(dir, "users"), "relayed/main.go")
 	run(t, dir, nil, tool, "scaffold", "outbox", "-wire")
 	run(t, dir, nil, tool, "-fix", "-unsafe-fixes", "./...")
-	run(t, dir, nil, "go", "build", "-ldflags=-s -w", "-o", "bin/", "./...")
+	run(t, dir, nil, "go", "build", "-o", "bin/", "./...")
 	_, err := db.Exec("ALTER TABLE orders DROP CONSTRAINT orders_pkey;" + read(t, filepath.Join(dir, "outbox", "outbox.up.sql")))
 	must(t, err)
 	command := func(t *testing.T, s eventStream, name string, args ...string) string {
@@ -108,6 +109,7 @@ func TestWiredRelay(t *testing.T) {
 
 // TestDefaultTopicIsStored checks that a record does not go to the topic of the client that relays it.
 func TestDefaultTopicIsStored(t *testing.T) {
+	t.Parallel()
 	dir := module(t)
 	db, dsn := shopDatabase(t, "postgres", servers.Postgres(t))
 	install(t, dir, "relayed/topics.go")
@@ -141,6 +143,7 @@ func generateWired(t *testing.T, dir string, o generator.Options, clients ...gen
 
 // TestWiredPackages checks the wired package of each database and driver, and runs its tests.
 func TestWiredPackages(t *testing.T) {
+	t.Parallel()
 	tool := build(t)
 	env := []string{"TEST_DATABASE_URL=" + servers.Postgres(t), "TEST_MYSQL_DSN=" + servers.MariaDB(t)}
 	for _, w := range combinations() {
@@ -148,6 +151,7 @@ func TestWiredPackages(t *testing.T) {
 			continue
 		}
 		t.Run(w.db+"-"+w.driver, func(t *testing.T) {
+			t.Parallel()
 			dir := module(t)
 			o := generator.Options{Spec: generator.Spec{DB: w.db, Driver: w.driver}, Tests: true}
 			o.Uses = []string{"WrapJetStream"}
@@ -156,7 +160,8 @@ func TestWiredPackages(t *testing.T) {
 				o.Parts, o.Complete = generator.Parts{Enqueue: true, Async: true}, true
 				generateWired(t, filepath.Join(dir, "most", "outbox"), o, generator.AMQP)
 			}
-			run(t, dir, env, "go", "test", "./...")
+			run(t, dir, nil, "go", "vet", "./...")
+			run(t, dir, env, "go", "test", "-vet=off", "./...")
 			if w.db == "sqlite" { // its lease is not recognized as a lock, and staticcheck is slow on its driver
 				run(t, dir, nil, tool, "./...")
 				return

@@ -6,6 +6,8 @@ import (
 	"regexp"
 	"strconv"
 	"testing"
+
+	generator "github.com/deliverylint/deliverylint/internal/fix/scaffold"
 )
 
 const staticcheck = "honnef.co/go/tools/cmd/staticcheck@v0.8.2"
@@ -39,21 +41,22 @@ func combinations() []written {
 	return all
 }
 
-func scaffold(t *testing.T, tool, module string, list ...written) {
+// scaffold writes packages with their tests. The command would also analyze the whole module for each inbox.
+func scaffold(t *testing.T, module string, list ...written) {
 	t.Helper()
 	for _, w := range list {
-		args := []string{"scaffold", w.kind, "-db", w.db, "-driver", w.driver, "-dir", w.dir(), "-tests"}
-		if w.broker != "" {
-			args = append(args, "-broker", w.broker)
-		}
-		run(t, module, nil, tool, args...)
+		spec := generator.Spec{Kind: w.kind, DB: w.db, Driver: w.driver, Broker: w.broker}
+		plan, err := generator.NewPlan(generator.Options{Spec: spec, Dir: filepath.Join(module, w.dir()), Tests: true})
+		must(t, err)
+		must(t, generator.Write(plan.Files, false, plan.Edits...))
 	}
 }
 
-// TestWritten checks what is written for each combination, and runs its tests.
+// TestWritten checks what is written for each combination, and runs its tests. It runs alone,
+// and leaves the libraries in the caches of the compiler and the linters for the parallel tests.
 func TestWritten(t *testing.T) {
 	tool, dir := build(t), module(t)
-	scaffold(t, tool, dir, combinations()...)
+	scaffold(t, dir, combinations()...)
 	t.Run("gofmt", func(t *testing.T) {
 		if out := run(t, dir, nil, "gofmt", "-l", "."); out != "" {
 			t.Error(out)
@@ -71,7 +74,7 @@ func TestWritten(t *testing.T) {
 	})
 	t.Run("tests", func(t *testing.T) {
 		install(t, filepath.Join(dir, "clients"), "clients_test.go")
-		t.Log(run(t, dir, services(t), "go", "test", "./..."))
+		t.Log(run(t, dir, services(t), "go", "test", "-vet=off", "./..."))
 	})
 }
 
@@ -89,13 +92,13 @@ func TestThroughput(t *testing.T) {
 	if !*measure {
 		t.Skip("make relay measures")
 	}
-	tool, dir, env := build(t), module(t), services(t)
+	dir, env := module(t), services(t, "fsync=on")
 	if env[0] == "TEST_DATABASE_URL=" {
 		t.Skip("no PostgreSQL")
 	}
 	for _, driver := range []string{"sql", "pgx"} {
 		w := written{"outbox", "postgres", driver, "nats"}
-		scaffold(t, tool, dir, w)
+		scaffold(t, dir, w)
 		out := run(t, dir, env, "go", "test", "./"+filepath.ToSlash(w.dir()), "-run", "^$", "-bench", "NATS", "-benchtime", "20000x")
 		m := rate.FindStringSubmatch(out)
 		if m == nil {

@@ -8,6 +8,8 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"runtime"
+	"strconv"
 	"strings"
 	"sync"
 	"testing"
@@ -106,8 +108,13 @@ var (
 	buildOnce sync.Once
 )
 
-// TestMain provides the directory of the command, which all tests share.
+// TestMain provides the directory of the command, which all tests share. Many tests wait for
+// servers, so by default more run at once than there are processors.
 func TestMain(m *testing.M) {
+	servers.SpeedUpBuilds()
+	if err := flag.Set("test.parallel", strconv.Itoa(2*runtime.GOMAXPROCS(0))); err != nil {
+		panic(err)
+	}
 	var err error
 	if binDir, err = os.MkdirTemp("", "scaffold"); err != nil {
 		panic(err)
@@ -131,10 +138,10 @@ func run(t *testing.T, dir string, env []string, program string, args ...string)
 
 // services are what the written tests need. JetStream and Kafka run in this
 // process, the others are started if they are installed.
-func services(t *testing.T) []string {
+func services(t *testing.T, postgresSettings ...string) []string {
 	t.Helper()
 	return []string{
-		"TEST_DATABASE_URL=" + servers.Postgres(t), "TEST_MYSQL_DSN=" + servers.MariaDB(t),
+		"TEST_DATABASE_URL=" + servers.Postgres(t, postgresSettings...), "TEST_MYSQL_DSN=" + servers.MariaDB(t),
 		"NATS_URL=" + sharedJetStream(t), "KAFKA_BROKERS=" + kafka(t), "AMQP_URL=" + servers.RabbitMQ(t),
 	}
 }

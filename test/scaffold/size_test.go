@@ -30,6 +30,7 @@ func countLines(t *testing.T, dir string) (lines int) {
 
 // TestWiredSize checks the generated packages of each database, driver and client.
 func TestWiredSize(t *testing.T) {
+	t.Parallel()
 	wrappers := map[generator.ClientName]string{
 		generator.Sarama: "WrapSarama", generator.KafkaGo: "WrapKafkaGo", generator.Franz: "WrapFranz", generator.Confluent: "WrapConfluent",
 		generator.AMQP: "WrapAMQPContext", generator.JetStream: "WrapJetStream", generator.NATS: "WrapNATS", generator.CoreNATS: "WrapCoreNATS",
@@ -55,6 +56,7 @@ func TestWiredSize(t *testing.T) {
 
 // TestRepairSize checks the command on a program, and that a fix leaves the runtime alone.
 func TestRepairSize(t *testing.T) {
+	t.Parallel()
 	tool, dir := build(t), module(t)
 	write(t, filepath.Join(dir, ".deliverylint.yml"), "")
 	must(t, os.CopyFS(dir, os.DirFS("testdata/regions/kafka")))

@@ -22,6 +22,7 @@ import (
 // TestTutorial runs the console blocks of docs/tutorial.md
 // and checks that the event reaches the broker unchanged.
 func TestTutorial(t *testing.T) {
+	t.Parallel()
 	dsn := servers.Postgres(t)
 	if dsn == "" {
 		t.Skip("PostgreSQL is not installed")

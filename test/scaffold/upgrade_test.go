@@ -15,6 +15,7 @@ import (
 // steps, and checks that no message is lost or repeated. Commit e1df510 generated those
 // packages; do not edit them.
 func TestUpgradeFromV1(t *testing.T) {
+	t.Parallel()
 	tool := build(t)
 	t.Run("postgres", func(t *testing.T) {
 		dsn := servers.Postgres(t)

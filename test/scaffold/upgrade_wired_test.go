@@ -18,9 +18,11 @@ import (
 // and checks that the rows of each subject are delivered in order. Commit 2b3f980 wired and fixed those
 // programs, which were testdata/relayed/main.go.txt; do not edit them.
 func TestUpgradeFromV2(t *testing.T) {
+	t.Parallel()
 	tool := build(t)
 	for _, kind := range []string{"postgres", "mysql", "sqlite"} {
 		t.Run(kind, func(t *testing.T) {
+			t.Parallel()
 			db, dsn := upgradeDatabase(t, kind)
 			dir := module(t)
 			must(t, os.CopyFS(dir, os.DirFS(filepath.Join("testdata", "v2", kind))))
@@ -31,7 +33,7 @@ func TestUpgradeFromV2(t *testing.T) {
 			env := []string{"DSN=" + dsn, "NATS_URL=" + s.url}
 
 			// The old program exits without stopping its relay, which could not get past the first message either.
-			run(t, dir, nil, "go", "build", "-ldflags=-s -w", "-o", "old", "./orders")
+			run(t, dir, nil, "go", "build", "-o", "old", "./orders")
 			run(t, dir, env, "./old", "events.a=huge", "events.a=1", "events.b=2")
 			s.expect(t, "")
 
@@ -39,7 +41,7 @@ func TestUpgradeFromV2(t *testing.T) {
 				t.Errorf("without -force: %v\n%s", err, out)
 			}
 			run(t, dir, nil, tool, "scaffold", "outbox", "-wire", "-force")
-			run(t, dir, nil, "go", "build", "-ldflags=-s -w", "-o", "new", "./orders")
+			run(t, dir, nil, "go", "build", "-o", "new", "./orders")
 			_, err = db.Exec("UPDATE outbox SET retry_at = NULL") // in place of waiting for the retry
 			must(t, err)
 			run(t, dir, env, "./new", "events.a=3")
@@ -54,6 +56,7 @@ func TestUpgradeFromV2(t *testing.T) {
 // TestUpgradeFromV3 regenerates the program in test/compat that commit a57e810a has wired, and
 // delivers the waiting, failed and parked rows that it has stored.
 func TestUpgradeFromV3(t *testing.T) {
+	t.Parallel()
 	const fixture = "../compat/testdata/v3/wired"
 	tool, dir, socket := build(t), t.TempDir(), redis(t)
 	if socket == "" {
@@ -65,7 +68,7 @@ func TestUpgradeFromV3(t *testing.T) {
 	run(t, pinned, nil, "cp", "go.mod", "go.sum", dir)
 	write(t, filepath.Join(dir, "driver.go"), "package main\n\nimport _ \"github.com/jackc/pgx/v5/stdlib\"\n")
 	run(t, dir, nil, tool, "scaffold", "outbox", "-wire", "-force")
-	run(t, dir, nil, "go", "build", "-ldflags=-s -w", "-o", "new", ".")
+	run(t, dir, nil, "go", "build", "-o", "new", ".")
 
 	db, dsn := shopDatabase(t, "postgres", servers.Postgres(t))
 	_, err := db.Exec(read(t, fixture+"/migrations/0002_create_outbox.up.sql") + read(t, fixture+"/rows.sql") + "UPDATE outbox SET retry_at = created_at WHERE retry_at IS NOT NULL")

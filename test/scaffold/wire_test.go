@@ -23,6 +23,7 @@ var sdks = flag.Bool("sdks", false, "also run the wrapped Confluent, asynq, AWS 
 // TestWiredClients wires a program that uses every client, which type-checks the result.
 // It then runs testdata/wired/contract.go.txt for each client.
 func TestWiredClients(t *testing.T) {
+	t.Parallel()
 	tool, dir := build(t), t.TempDir()
 	must(t, os.CopyFS(dir, os.DirFS("testdata/wired")))
 	requireAllClients(t, dir)
@@ -40,24 +41,12 @@ func TestWiredClients(t *testing.T) {
 	if dsn == "" {
 		t.Skip("PostgreSQL is not installed")
 	}
-	dsn = emptyDatabase(t, dsn)
-	run(t, dir, nil, "psql", dsn, "-f", "outbox/outbox.up.sql")
 	names, large := []string{"sarama", "kafkago", "franz", "amqp", "jetstream", "nats", "corenats", "redis", "watermill"}, []string{"confluent", "asynq", "sqs", "sns", "pubsub"}
-	cluster, err := kfake.NewCluster(kfake.NumBrokers(1), kfake.SeedTopics(7, slices.Concat(names, large)...))
-	must(t, err)
-	defer cluster.Close()
-	outage := filepath.Join(t.TempDir(), "outage")
-	cluster.ControlKey(int16(kmsg.Produce), func(kmsg.Request) (kmsg.Response, error, bool) {
-		cluster.KeepControl()
-		_, err := os.Stat(outage)
-		return nil, errors.New("hang up"), err == nil
-	})
 	var rabbit string
 	if node := servers.StartRabbitMQ(t, "max_message_size = 1000000"); node != nil {
 		rabbit = node.URL
 	}
-	env := []string{"DATABASE_URL=" + dsn, "KAFKA_BROKERS=" + cluster.ListenAddrs()[0], "NATS_URL=" + jetStream(t), "AMQP_URL=" + rabbit}
-	env = append(env, "REDIS_SOCKET="+redis(t), "OUTAGE="+outage)
+	env := []string{"NATS_URL=" + sharedJetStream(t), "AMQP_URL=" + rabbit, "REDIS_SOCKET=" + redis(t)}
 	if *sdks {
 		names = append(names, large...)
 	} else {
@@ -69,7 +58,7 @@ func TestWiredClients(t *testing.T) {
 	install(t, dir, "wired/contract.go")
 	settings := filepath.Join(dir, "outbox", "settings.go")
 	write(t, settings, strings.NewReplacer("time.Second", "200 * time.Millisecond", "time.Minute", "time.Hour", "250 *", "20 *").Replace(read(t, settings)))
-	run(t, dir, nil, "go", "build", "-ldflags=-s -w", "-o", "wired", ".")
+	run(t, dir, nil, "go", "build", "-o", "wired", ".")
 	for _, name := range names {
 		t.Run(name, func(t *testing.T) {
 			if name == "amqp" && slices.Contains(env, "AMQP_URL=") {
@@ -78,10 +67,28 @@ func TestWiredClients(t *testing.T) {
 			if (name == "redis" || name == "asynq") && slices.Contains(env, "REDIS_SOCKET=") {
 				t.Skip("Redis is not installed")
 			}
-			defer os.Remove(outage)
-			t.Log(run(t, dir, env, "./wired", name))
+			t.Parallel()
+			db, dsn := shopDatabase(t, "postgres", dsn)
+			_, err := db.Exec(read(t, filepath.Join(dir, "outbox", "outbox.up.sql")))
+			must(t, err)
+			outage := filepath.Join(t.TempDir(), "outage")
+			own := []string{"DATABASE_URL=" + dsn, "KAFKA_BROKERS=" + faultyKafka(t, name, outage), "OUTAGE=" + outage}
+			t.Log(run(t, dir, slices.Concat(env, own), "./wired", name))
 		})
 	}
+}
+
+// faultyKafka starts a cluster with one topic. It hangs up on producers while the file outage exists.
+func faultyKafka(t *testing.T, topic, outage string) string {
+	cluster, err := kfake.NewCluster(kfake.NumBrokers(1), kfake.SeedTopics(7, topic))
+	must(t, err)
+	t.Cleanup(cluster.Close)
+	cluster.ControlKey(int16(kmsg.Produce), func(kmsg.Request) (kmsg.Response, error, bool) {
+		cluster.KeepControl()
+		_, err := os.Stat(outage)
+		return nil, errors.New("hang up"), err == nil
+	})
+	return cluster.ListenAddrs()[0]
 }
 
 // requireAllClients makes dir a module that requires every client.
@@ -106,6 +113,7 @@ func redis(t *testing.T) string {
 // TestWiring wires the programs in testdata/wiring. Each line of a program's file "want" must
 // occur in the command's output or in the wired source; one after "!" must not be in the source.
 func TestWiring(t *testing.T) {
+	t.Parallel()
 	tool := build(t)
 	for name, newline := range map[string]string{"pools": "\n", "shards": "\n", "settings": "\n", "injected": "\r\n", "exits": "\n", "manual": "\n", "narrow": "\n"} {
 		t.Run(name, func(t *testing.T) {
@@ -134,6 +142,7 @@ func TestWiring(t *testing.T) {
 // TestWiringDeclined checks the programs in testdata/wiring that must not be wired. The command
 // must fail, print each line of the file "want" and write nothing.
 func TestWiringDeclined(t *testing.T) {
+	t.Parallel()
 	tool := build(t)
 	for _, name := range []string{"refused", "topics", "databases", "guards", "lambda", "second"} {
 		t.Run(name, func(t *testing.T) {
@@ -161,6 +170,7 @@ func TestWiringDeclined(t *testing.T) {
 
 // TestWiringIgnoresRelays overrules the outbox that the module seems to have.
 func TestWiringIgnoresRelays(t *testing.T) {
+	t.Parallel()
 	tool, dir := build(t), t.TempDir()
 	requireAllClients(t, dir)
 	write(t, filepath.Join(dir, "main.go"), read(t, "testdata/wiring/second/main.go"))
@@ -169,6 +179,7 @@ func TestWiringIgnoresRelays(t *testing.T) {
 
 // TestRegeneration checks which files a second run replaces.
 func TestRegeneration(t *testing.T) {
+	t.Parallel()
 	tool, dir := build(t), module(t)
 	write(t, filepath.Join(dir, "main.go"), read(t, "testdata/wiring/pools/main.go"))
 	run(t, dir, nil, tool, "scaffold", "outbox", "-wire")
@@ -196,6 +207,7 @@ func TestRegeneration(t *testing.T) {
 
 // TestOldGoLine runs the README's commands in a module whose go.mod omits indirect requirements.
 func TestOldGoLine(t *testing.T) {
+	t.Parallel()
 	tool, dir := build(t), t.TempDir()
 	must(t, os.CopyFS(dir, os.DirFS("testdata/oldgoline")))
 	write(t, filepath.Join(dir, "go.mod"), "module example.com/photos\n\ngo 1.16\n\nrequire (\n\tgithub.com/jackc/pgx/v4 v4.18.3\n\tgithub.com/rabbitmq/amqp091-go v1.16.0\n)\n")
@@ -207,6 +219,7 @@ func TestOldGoLine(t *testing.T) {
 }
 
 func TestWiringWritesNothing(t *testing.T) {
+	t.Parallel()
 	tool, dir := build(t), module(t)
 	source := read(t, "testdata/wiring/pools/main.go")
 	write(t, filepath.Join(dir, "main.go"), source)
@@ -229,6 +242,7 @@ func TestWiringWritesNothing(t *testing.T) {
 // TestWiringSharedPool wires two programs that open their pools with one function. Only one
 // publishes, and a second run must not start a relay for the other.
 func TestWiringSharedPool(t *testing.T) {
+	t.Parallel()
 	tool, dir := build(t), module(t)
 	for file, pkg := range map[string]string{"bus.go": "bus", "sql.go": "store"} {
 		install(t, filepath.Join(dir, pkg), "callsites/"+file, "func Open(dsn string) (*Store, error)",
@@ -257,6 +271,7 @@ func main() {
 // TestWiringHeldPool wires a program whose pool is opened by another module. The only pool that
 // the program opens itself is for migrations, and must not get the relay.
 func TestWiringHeldPool(t *testing.T) {
+	t.Parallel()
 	tool, dir := build(t), module(t)
 	install(t, dir, "held/main.go")
 	install(t, filepath.Join(dir, "bus"), "callsites/bus.go")

@@ -24,6 +24,7 @@ func MariaDB(t *testing.T) string {
 	// An empty folder does, with no tables of users.
 	as.run(t, nil, "mkdir", "-p", filepath.Join(data, "test"))
 	as.serve(t, port, nil, server, "--no-defaults", "--datadir="+data, "--skip-grant-tables", "--bind-address=127.0.0.1",
+		"--debug-no-sync", "--innodb-flush-log-at-trx-commit=0", "--innodb-log-file-size=16M", // no test restarts it
 		fmt.Sprintf("--port=%d", port), "--socket="+filepath.Join(dir, "socket"), "--pid-file="+filepath.Join(dir, "pid"))
 	return "root@tcp(" + address(port) + ")/test"
 }

@@ -8,8 +8,9 @@ import (
 	"testing"
 )
 
-// Postgres starts a server with settings ("fsync=off"), or takes the one of
+// Postgres starts a server with settings ("max_connections=300"), or takes the one of
 // TEST_DATABASE_URL. Without either it is empty, and the tests that need one say so.
+// No test restarts the server, so by default it does not sync to disk.
 func Postgres(t *testing.T, settings ...string) string {
 	t.Helper()
 	if dsn := os.Getenv("TEST_DATABASE_URL"); dsn != "" {
@@ -23,9 +24,10 @@ func Postgres(t *testing.T, settings ...string) string {
 		return missing(t, "PostgreSQL")
 	}
 	as, dir := newAccount(t, "postgres")
-	port, data := freePort(t), filepath.Join(dir, "data")
-	as.run(t, nil, filepath.Join(bin, "initdb"), "-D", data, "-A", "trust", "-U", "postgres")
-	options := fmt.Sprintf("-p %d -k %s -c listen_addresses=127.0.0.1", port, dir)
+	data := filepath.Join(dir, "data")
+	as.run(t, nil, filepath.Join(bin, "initdb"), "-D", data, "-A", "trust", "-U", "postgres", "--no-sync")
+	port := freePort(t) // as late as possible, since a parallel test may take it
+	options := fmt.Sprintf("-p %d -k %s -c listen_addresses=127.0.0.1 -c fsync=off -c jit=off", port, dir)
 	for _, s := range settings {
 		options += " -c " + s
 	}
