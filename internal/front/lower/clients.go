@@ -105,9 +105,10 @@ func isKept(v ssa.Value) bool {
 	})
 }
 
+// clientID identifies the client v by its position. IDs sort in source order, wherever the lines move.
 func (ix *funcIndex) clientID(v ssa.Value) string {
 	pos := ix.syntax.fset.Position(v.Pos())
-	return fmt.Sprintf("%s/%s:%d:%d", ssax.PackageOf(v.Parent()), filepath.Base(pos.Filename), pos.Line, pos.Column)
+	return fmt.Sprintf("%s/%s:%07d:%d", ssax.PackageOf(v.Parent()), filepath.Base(pos.Filename), pos.Line, pos.Column)
 }
 
 // settingRange returns the range of the literal, element, assignment or call at pos.
