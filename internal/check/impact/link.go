@@ -45,9 +45,10 @@ func stores(c finding.Consumer) bool {
 func Receivers(route finding.Route, all []finding.Consumer) []finding.Consumer {
 	found := map[match][]finding.Consumer{}
 	for _, c := range all {
-		m := reaches(route, c)
-		c.Possible = m == perhaps
-		found[m] = append(found[m], c)
+		if m := reaches(route, c); m != never {
+			c.Possible = m == perhaps
+			found[m] = append(found[m], c)
+		}
 	}
 	list := found[surely]
 	if len(list) == 0 {
@@ -57,11 +58,30 @@ func Receivers(route finding.Route, all []finding.Consumer) []finding.Consumer {
 	return list
 }
 
+// startsAlike reports whether two topics agree up to the first wildcard or unknown part. It
+// cheaply rules out most pairs, whose number grows quadratically with a monorepo.
+func startsAlike(a, b string) bool {
+	for i := range min(len(a), len(b)) {
+		if strings.ContainsAny(a[i:i+1], openParts) || strings.ContainsAny(b[i:i+1], openParts) {
+			break
+		}
+		if a[i] != b[i] {
+			return false
+		}
+	}
+	return true
+}
+
+// openParts holds the characters that begin a wildcard or an unknown part of a topic.
+const openParts = "*+>#{"
+
 func reaches(route finding.Route, c finding.Consumer) match {
 	best := never
 	for _, sent := range route.Topics {
 		for _, taken := range c.Topics {
-			best = max(best, matchTopic(sent, taken))
+			if startsAlike(sent, taken) {
+				best = max(best, matchTopic(sent, taken))
+			}
 		}
 	}
 	switch isOtherBroker := route.Broker != "" && c.Broker != "" && route.Broker != c.Broker; {

@@ -106,7 +106,7 @@ func (f *File) Excerpt(scope *Scope, nameOf func(importPath string) string) []by
 		switch {
 		case name == ".", importPath == "C": // their names are not known
 			return nil
-		case !isNew && (name == "_" || !used[name]):
+		case !isNew && (name == "_" || !used[name]): // the excerpt does not need it
 		case !IsBasic(importPath):
 			return nil
 		case isNew && (old[name] || !used[name] || name == "_"): // it is not just for the added functions
