@@ -11,9 +11,11 @@
 //	causes      the findings that disappear
 //	services    the checkouts, those in which it changes a finding first and with a "*"
 //
-// Each module is lowered once, and only the rules run again. So the last columns omit what
-// a heuristic changes in the earlier stages. Two cases that answer at one site mask each other,
-// and a case without which its rule panics counts as changing nothing.
+// Each module is lowered once, and only the rules run again. Two cases that answer at one site
+// mask each other, and a case without which its rule panics counts as changing nothing.
+//
+// Heuristics are switched off only with -heuristics, which takes about three times as long and
+// still omits what they change in the earlier stages. Without it their rows have a "-" for the findings.
 //
 // The result of each module is saved, so an interrupted run resumes. A module that fails
 // is named and left out. The go command may update go.mod and go.sum in the checkouts.
@@ -36,11 +38,12 @@ import (
 )
 
 var (
-	repos   = flag.String("repos", "", "the `folder` of the checkouts")
-	output  = flag.String("o", "test/corpus/witnesses.tsv", "write the table to `file`")
-	save    = flag.String("save", "", "reuse and save the results in `folder`, whichever build made them (default below bin/builds, for this build)")
-	timeout = flag.Duration("timeout", 20*time.Minute, "give up on a module after this `time`")
-	child   = flag.Bool("child", false, "print the result for the module in the current folder")
+	repos      = flag.String("repos", "", "the `folder` of the checkouts")
+	output     = flag.String("o", "test/corpus/witnesses.tsv", "write the table to `file`")
+	save       = flag.String("save", "", "reuse and save the results in `folder`, whichever build made them (default below bin/builds, for this build)")
+	timeout    = flag.Duration("timeout", 20*time.Minute, "give up on a module after this `time`")
+	heuristics = flag.Bool("heuristics", false, "switch off each name heuristic too")
+	child      = flag.Bool("child", false, "print the result for the module in the current folder")
 )
 
 func main() {
@@ -62,7 +65,7 @@ func printResult() error {
 	}
 	ctx, cancel := context.WithTimeout(context.Background(), *timeout)
 	defer cancel()
-	r, err := measureModule(ctx, dir)
+	r, err := measureModule(ctx, dir, *heuristics)
 	if err != nil {
 		return err
 	}
@@ -87,7 +90,7 @@ func writeTable() error {
 		if err != nil {
 			return err
 		}
-		*save = fmt.Sprintf("bin/builds/witnesses-%.8x", sha256.Sum256(binary))
+		*save = fmt.Sprintf("bin/builds/witnesses-%.8x-%t", sha256.Sum256(binary), *heuristics)
 	}
 	services := map[string]result{}
 	for _, m := range modules {
@@ -105,7 +108,7 @@ func writeTable() error {
 	if len(services) == 0 {
 		return errors.New("no module was analyzed")
 	}
-	return os.WriteFile(*output, []byte(table(names, services)), 0o666)
+	return os.WriteFile(*output, []byte(table(names, services, *heuristics)), 0o666)
 }
 
 // selectModules returns the modules below dir with the given names, or all if there are none.
@@ -137,7 +140,7 @@ func resultOf(self string, m build.Module) (result, error) {
 		return r, nil
 	}
 	var stderr bytes.Buffer
-	cmd := m.Command(self, "-child", "-timeout", timeout.String())
+	cmd := m.Command(self, "-child", "-timeout", timeout.String(), fmt.Sprint("-heuristics=", *heuristics))
 	cmd.Stderr = &stderr
 	data, err := cmd.Output()
 	if err != nil {

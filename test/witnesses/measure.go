@@ -28,7 +28,7 @@ func (r result) add(other result) {
 
 // measureModule loads and lowers the module in dir, and measures the rules on it.
 // Packages that do not compile are left out.
-func measureModule(ctx context.Context, dir string) (result, error) {
+func measureModule(ctx context.Context, dir string, heuristics bool) (result, error) {
 	var programs []*engine.Result
 	var err error
 	inEarlierStages := witness.Observe("", func() {
@@ -46,14 +46,15 @@ func measureModule(ctx context.Context, dir string) (result, error) {
 	}
 	for _, p := range programs {
 		for _, rule := range analyzers.All() {
-			r.add(measureRule(ctx, rule, p))
+			r.add(measureRule(ctx, rule, p, heuristics))
 		}
 	}
 	return r, ctx.Err()
 }
 
-// measureRule runs a rule, and then again without each case that has answered.
-func measureRule(ctx context.Context, rule analyzers.Rule, p *engine.Result) result {
+// measureRule runs a rule, and then again without each case that has answered, and
+// without each such heuristic if heuristics is set.
+func measureRule(ctx context.Context, rule analyzers.Rule, p *engine.Result, heuristics bool) result {
 	forget(p)
 	baseline, answered := findingsWithout("", rule, p)
 	r := result{}
@@ -61,18 +62,21 @@ func measureRule(ctx context.Context, rule analyzers.Rule, p *engine.Result) res
 		if ctx.Err() != nil {
 			break
 		}
-		// The results that rules share depend on heuristics, but not on cases.
-		isHeuristic := strings.HasPrefix(name, heuristic.NamePrefix)
-		if isHeuristic {
+		switch {
+		case !isHeuristic(name):
+			r[name] = changeWithout(name, rule, p, baseline)
+		case heuristics: // the results that rules share depend on heuristics, but not on cases
 			forget(p)
-		}
-		r[name] = changeWithout(name, rule, p, baseline)
-		if isHeuristic {
+			r[name] = changeWithout(name, rule, p, baseline)
 			forget(p)
+		default:
+			r[name] = change{}
 		}
 	}
 	return r
 }
+
+func isHeuristic(name string) bool { return strings.HasPrefix(name, heuristic.NamePrefix) }
 
 // changeWithout compares the findings of a rule that lacks one case with the baseline. A later
 // case may rely on that one, and panic without it. Then no change is counted.

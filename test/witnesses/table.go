@@ -66,8 +66,8 @@ func returnsReason(fn *types.Func) bool {
 	return field != nil
 }
 
-// table returns a row for each name.
-func table(names []string, services map[string]result) string {
+// table returns a row for each name. heuristics says whether those were switched off too.
+func table(names []string, services map[string]result, heuristics bool) string {
 	var b strings.Builder
 	order := slices.Sorted(maps.Keys(services))
 	fmt.Fprintf(&b, "# Written by make witnesses from %d services: %s\n", len(order), strings.Join(order, " "))
@@ -86,7 +86,11 @@ func table(names []string, services map[string]result) string {
 			}
 		}
 		all := append(changed, unchanged...)
-		fmt.Fprintf(&b, "%s\t%d\t%d\t%d\t%s\n", name, len(all), total.Hides, total.Causes, strings.Join(all, " "))
+		findings := fmt.Sprintf("%d\t%d", total.Hides, total.Causes)
+		if isHeuristic(name) && !heuristics {
+			findings = "-\t-"
+		}
+		fmt.Fprintf(&b, "%s\t%d\t%s\t%s\n", name, len(all), findings, strings.Join(all, " "))
 	}
 	return b.String()
 }

@@ -19,7 +19,7 @@ func Count(id string) error { save(id); return PublishMetrics(id) }
 func Pay(id string) error { save(id); return send(id) }`)
 	rules := analyzers.All()
 	rule := rules[slices.IndexFunc(rules, func(r analyzers.Rule) bool { return r.Name == "publishoutsidetx" })]
-	got := measureRule(t.Context(), rule, p.Result)
+	got := measureRule(t.Context(), rule, p.Result, true)
 	for _, name := range []string{"publishoutsidetx.nonEvent", "heuristic.telemetry-name"} {
 		if got[name] != (change{Hides: 1}) {
 			t.Errorf("%s: got %+v, want one hidden finding", name, got[name])
@@ -47,12 +47,13 @@ func TestDeclaredNames(t *testing.T) {
 }
 
 func TestTable(t *testing.T) {
-	got := table([]string{"p.idle", "p.used"}, map[string]result{
-		"a": {"p.used": {}, "p.deleted": {Hides: 1}},
+	got := table([]string{"heuristic.name", "p.idle", "p.used"}, map[string]result{
+		"a": {"heuristic.name": {}, "p.used": {}, "p.deleted": {Hides: 1}},
 		"b": {"p.used": {Hides: 2, Causes: 1}},
-	})
+	}, false)
 	const want = "# Written by make witnesses from 2 services: a b\n" +
 		"case\tanswers-in\thides\tcauses\tservices\n" +
+		"heuristic.name\t1\t-\t-\ta\n" +
 		"p.idle\t0\t0\t0\t\n" +
 		"p.used\t2\t2\t1\tb* a\n"
 	if got != want {
@@ -67,7 +68,7 @@ func TestRuleThatNeedsACase(t *testing.T) {
 			panic("the case has not answered")
 		}
 	}}
-	if _, ok := measureRule(t.Context(), rule, enginetest.Build(t, "").Result)[verdict.CaseName(needed)]; !ok {
+	if _, ok := measureRule(t.Context(), rule, enginetest.Build(t, "").Result, false)[verdict.CaseName(needed)]; !ok {
 		t.Error("the case is not recorded")
 	}
 }
