@@ -18,6 +18,7 @@ import (
 	"github.com/deliverylint/deliverylint/internal/ir/cfg"
 	"github.com/deliverylint/deliverylint/internal/know/catalog"
 	"github.com/deliverylint/deliverylint/internal/know/heuristic"
+	"github.com/deliverylint/deliverylint/internal/know/rulename"
 	"github.com/deliverylint/deliverylint/internal/program/handlers"
 )
 
@@ -125,7 +126,7 @@ func (m *module) addUnhandled(f *ir.Func, n *ir.Node, site *verdict.Result) {
 			if c.Node == n {
 				r := &route{Endpoint: m.endpoint(f, n.Pos, frame.Program.Dir), deadLetters: Fact{Summary: "unknown"}}
 				m.addSite(&r.evidence, site)
-				m.noteDisabled(&r.evidence, loss, earlyAck)
+				m.noteDisabled(&r.evidence, loss, rulename.EarlyAck)
 				m.consumers = append(m.consumers, &consumer{topics: topicsOf(c, brokerOf(c), false), whole: r})
 			}
 		}

@@ -6,23 +6,10 @@ import (
 	"strings"
 
 	"github.com/deliverylint/deliverylint/internal/base/verdict"
+	"github.com/deliverylint/deliverylint/internal/know/rulename"
 )
 
 // This file assigns the verdicts of the rules to the questions, and answers these.
-
-// The rules.
-const (
-	publishOutsideTx   = "publishoutsidetx"
-	publishUnconfirmed = "publishunconfirmed"
-	publishUnkeyed     = "publishunkeyed"
-	outboxRelay        = "outboxrelay"
-	earlyAck           = "earlyack"
-	missingInbox       = "missinginbox"
-	checkThenAct       = "checkthenact"
-	effectUnkeyed      = "effectunkeyed"
-	assignState        = "assignstate"
-	poisonRetry        = "poisonretry"
-)
 
 // An aspect is the part of a flow's description to which a reason belongs.
 type aspect uint8
@@ -42,9 +29,9 @@ type evidence [numAspects][]Reason
 
 var (
 	aspectByRule = map[string]aspect{
-		publishOutsideTx: loss, publishUnconfirmed: loss, outboxRelay: loss, earlyAck: loss,
-		missingInbox: duplicate, checkThenAct: duplicate, effectUnkeyed: duplicate,
-		assignState: overwrite, publishUnkeyed: transport, poisonRetry: retries,
+		rulename.PublishOutsideTx: loss, rulename.PublishUnconfirmed: loss, rulename.OutboxRelay: loss, rulename.EarlyAck: loss,
+		rulename.MissingInbox: duplicate, rulename.CheckThenAct: duplicate, rulename.EffectUnkeyed: duplicate,
+		rulename.AssignState: overwrite, rulename.PublishUnkeyed: transport, rulename.PoisonRetry: retries,
 	}
 	aspectByCategory = map[string]aspect{
 		"checkthenact/mark-before-effect":  loss,

@@ -10,6 +10,7 @@ import (
 	"github.com/deliverylint/deliverylint/internal/ir/cfg"
 	"github.com/deliverylint/deliverylint/internal/know/catalog"
 	"github.com/deliverylint/deliverylint/internal/know/heuristic"
+	"github.com/deliverylint/deliverylint/internal/know/rulename"
 	"github.com/deliverylint/deliverylint/internal/know/sqltext"
 )
 
@@ -99,7 +100,7 @@ func (m *module) addInferredRelay(name string, f *ir.Func) *table {
 		t = m.unknownOutbox(name)
 		m.tables = append(m.tables, t)
 	}
-	why := noVerdict.at(m.place(f.Pos.Start()), outboxRelay)
+	why := noVerdict.at(m.place(f.Pos.Start()), rulename.OutboxRelay)
 	t.add(loss, why)
 	if len(t.packages) == 0 {
 		t.Relay = &Fact{m.title(f), []Reason{why}}

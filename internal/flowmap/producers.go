@@ -13,6 +13,7 @@ import (
 	"github.com/deliverylint/deliverylint/internal/ir"
 	"github.com/deliverylint/deliverylint/internal/know/catalog"
 	"github.com/deliverylint/deliverylint/internal/know/heuristic"
+	"github.com/deliverylint/deliverylint/internal/know/rulename"
 )
 
 // A producer is a call path that publishes to one topic or writes to an outbox.
@@ -36,7 +37,7 @@ func (m *module) produces(f *ir.Func) bool {
 
 func (m *module) publishSite(n *ir.Node) *verdict.Result {
 	for _, r := range m.sitesAt[n.Pos.Start()] {
-		if r.Rule == publishOutsideTx && r.End == n.Pos.End() {
+		if r.Rule == rulename.PublishOutsideTx && r.End == n.Pos.End() {
 			return r
 		}
 	}
@@ -146,14 +147,14 @@ func (m *module) addPath(path []*pointsto.Call) {
 	p.Trace, p.types = m.steps(path[start:]), namedStrings(path[start:], heuristic.MessageTypeName)
 	m.addPathSites(&p.evidence, path)
 	if relayed == nil {
-		m.require(&p.evidence, loss, publishOutsideTx, p.Place)
+		m.require(&p.evidence, loss, rulename.PublishOutsideTx, p.Place)
 	}
 	if leaf.Node.Intercept != nil && len(find(p.evidence[loss], verdict.OutboxInTx)) > 0 {
 		p.outbox, p.intercepted = cmp.Or(m.outboxIn(leaf.Node.Intercept.Package), m.unknownOutbox("outbox")), true
 	}
 	if !stores {
-		m.require(&p.evidence, loss, publishUnconfirmed, p.Place)
-		m.noteDisabled(&p.evidence, transport, publishUnkeyed)
+		m.require(&p.evidence, loss, rulename.PublishUnconfirmed, p.Place)
+		m.noteDisabled(&p.evidence, transport, rulename.PublishUnkeyed)
 	}
 	var topics []topic
 	if isJobQueue := broker != "" && broker != "outbox"; !stores || isJobQueue {
@@ -190,7 +191,7 @@ func brokerOf(c *pointsto.Call) string {
 func (m *module) addPathSites(e *evidence, path []*pointsto.Call) {
 	for _, c := range path {
 		for _, site := range m.sitesAt[c.Node.Pos.Start()] {
-			if site.Rule == publishOutsideTx || site.Rule == publishUnconfirmed || site.Rule == publishUnkeyed {
+			if site.Rule == rulename.PublishOutsideTx || site.Rule == rulename.PublishUnconfirmed || site.Rule == rulename.PublishUnkeyed {
 				m.addSite(e, site)
 			}
 		}

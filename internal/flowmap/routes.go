@@ -9,6 +9,7 @@ import (
 	"github.com/deliverylint/deliverylint/internal/ir"
 	"github.com/deliverylint/deliverylint/internal/know/catalog"
 	"github.com/deliverylint/deliverylint/internal/know/heuristic"
+	"github.com/deliverylint/deliverylint/internal/know/rulename"
 	"github.com/deliverylint/deliverylint/internal/query/paths"
 )
 
@@ -162,7 +163,7 @@ func (w *routeWalk) addVerdicts(r *route) {
 			sites = append(sites, w.sitesAt[mode.Pos.Start()]...)
 		}
 	}
-	consumerRules := []string{earlyAck, missingInbox, checkThenAct, effectUnkeyed, assignState, poisonRetry}
+	consumerRules := []string{rulename.EarlyAck, rulename.MissingInbox, rulename.CheckThenAct, rulename.EffectUnkeyed, rulename.AssignState, rulename.PoisonRetry}
 	for _, site := range sites {
 		if slices.Contains(consumerRules, site.Rule) && w.applies(site) {
 			w.addSite(&r.evidence, site)
@@ -193,10 +194,10 @@ func (w *routeWalk) addGaps(r *route) {
 			continue
 		}
 		r.hasEffects = true
-		if !checkedBy(missingInbox, effectUnkeyed) {
+		if !checkedBy(rulename.MissingInbox, rulename.EffectUnkeyed) {
 			r.add(duplicate, cause.at(w.place(n.Pos.Start()), n.Text))
 		}
-		if !checkedBy(assignState) {
+		if !checkedBy(rulename.AssignState) {
 			r.add(overwrite, cause.at(w.place(n.Pos.Start()), n.Text))
 		}
 	}
@@ -206,11 +207,11 @@ func (w *routeWalk) addGaps(r *route) {
 	if len(find(r.evidence[duplicate], verdict.NotRedelivered)) > 0 {
 		r.add(duplicate, sentTwice.reason())
 	}
-	w.require(&r.evidence, loss, earlyAck, r.Place)
-	w.noteDisabled(&r.evidence, loss, checkThenAct, poisonRetry)
-	w.noteDisabled(&r.evidence, duplicate, missingInbox, checkThenAct, effectUnkeyed)
-	w.noteDisabled(&r.evidence, overwrite, assignState)
-	w.noteDisabled(&r.evidence, transport, poisonRetry)
+	w.require(&r.evidence, loss, rulename.EarlyAck, r.Place)
+	w.noteDisabled(&r.evidence, loss, rulename.CheckThenAct, rulename.PoisonRetry)
+	w.noteDisabled(&r.evidence, duplicate, rulename.MissingInbox, rulename.CheckThenAct, rulename.EffectUnkeyed)
+	w.noteDisabled(&r.evidence, overwrite, rulename.AssignState)
+	w.noteDisabled(&r.evidence, transport, rulename.PoisonRetry)
 }
 
 // isRemote reports whether n may be a request to another system that the catalog does not

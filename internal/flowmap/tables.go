@@ -7,6 +7,7 @@ import (
 
 	"github.com/deliverylint/deliverylint/internal/base/verdict"
 	"github.com/deliverylint/deliverylint/internal/flowmap/pointsto"
+	"github.com/deliverylint/deliverylint/internal/know/rulename"
 	"github.com/deliverylint/deliverylint/internal/query/recovery"
 )
 
@@ -62,7 +63,7 @@ func (m *module) addRelays(t *table, box recovery.Mailbox) {
 	summary := cmp.Or(strings.Join(slices.Compact(names), ", "), "declared")
 	t.Relay = new(m.fact(m.Program.Recovery.Draining(box), summary, slices.Concat(t.evidence[loss], t.evidence[locking])))
 	if len(box.Relays) > 0 {
-		m.require(&t.evidence, loss, outboxRelay, m.place(box.Relays[0].Func.Pos.Start()))
+		m.require(&t.evidence, loss, rulename.OutboxRelay, m.place(box.Relays[0].Func.Pos.Start()))
 	}
 }
 
@@ -70,7 +71,7 @@ func (m *module) addRelays(t *table, box recovery.Mailbox) {
 // known about the table as a whole, so only its violations are added.
 func (m *module) addTableSites(t *table, q recovery.Query) {
 	for _, site := range m.sitesVia[q.Path[0].Node.Pos.Start()] {
-		if site.Rule == outboxRelay && (site.Kind == verdict.RelayStep || site.Verdict == verdict.Unsafe || site.Reasons[0].Code == verdict.CategoryOff) {
+		if site.Rule == rulename.OutboxRelay && (site.Kind == verdict.RelayStep || site.Verdict == verdict.Unsafe || site.Reasons[0].Code == verdict.CategoryOff) {
 			m.addSite(&t.evidence, site)
 		}
 	}

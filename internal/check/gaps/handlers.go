@@ -10,6 +10,7 @@ import (
 	"github.com/deliverylint/deliverylint/internal/ir/cfg"
 	"github.com/deliverylint/deliverylint/internal/know/catalog"
 	"github.com/deliverylint/deliverylint/internal/know/heuristic"
+	"github.com/deliverylint/deliverylint/internal/know/rulename"
 	"github.com/deliverylint/deliverylint/internal/program/handlers"
 )
 
@@ -90,7 +91,7 @@ func (f *finder) addWrappedClients() {
 // addMissingHandlers adds a gap if no write of a handler was checked, although the module
 // appears to have such writes.
 func (f *finder) addMissingHandlers(sites []verdict.Result) {
-	if slices.ContainsFunc(sites, func(s verdict.Result) bool { return s.Rule == DuplicatesRule && s.Kind == verdict.Write }) {
+	if slices.ContainsFunc(sites, func(s verdict.Result) bool { return s.Rule == rulename.MissingInbox && s.Kind == verdict.Write }) {
 		return
 	}
 	var candidates, requesters []*ir.Func

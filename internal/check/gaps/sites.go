@@ -10,6 +10,7 @@ import (
 	"github.com/deliverylint/deliverylint/internal/ir"
 	"github.com/deliverylint/deliverylint/internal/ir/classify"
 	"github.com/deliverylint/deliverylint/internal/know/catalog"
+	"github.com/deliverylint/deliverylint/internal/know/rulename"
 	"github.com/deliverylint/deliverylint/internal/program/model"
 )
 
@@ -108,9 +109,6 @@ func (f *finder) addSite(s *verdict.Result, why verdict.Reason) {
 	}
 }
 
-// DuplicatesRule is the rule that has a site for each write of a handler.
-const DuplicatesRule = "missinginbox"
-
 func (f *finder) unknownKeys(s *verdict.Result, why verdict.Reason) *cause {
 	_, isDocument := f.findCall(s, why, func(n *ir.Node) bool {
 		return n.HasEffect(func(e *ir.Effect) bool { return e.Entity != nil && e.Entity.Document })
@@ -130,7 +128,7 @@ func (f *finder) unknownKeys(s *verdict.Result, why verdict.Reason) *cause {
 }
 
 func (f *finder) untracedValue(s *verdict.Result) *cause {
-	if s.Rule != DuplicatesRule {
+	if s.Rule != rulename.MissingInbox {
 		return nil // the other rules examine the same values
 	}
 	c := f.cause(Gap{Kind: Value, Pos: s.Site, Advice: "no setting describes a value; " + reviewAdvice}, func(names, sites string) string {
@@ -141,7 +139,7 @@ func (f *finder) untracedValue(s *verdict.Result) *cause {
 }
 
 func (f *finder) reachedLimit(s *verdict.Result) *cause {
-	if s.Rule != DuplicatesRule {
+	if s.Rule != rulename.MissingInbox {
 		return nil // the other rules examine the same code
 	}
 	c := f.cause(Gap{Kind: Limit, Pos: s.Site, Advice: "simplify the functions that `-unknown` names, or " + reviewAdvice}, func(names, sites string) string {

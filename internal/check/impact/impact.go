@@ -14,19 +14,11 @@ import (
 	"github.com/deliverylint/deliverylint/internal/ir"
 	"github.com/deliverylint/deliverylint/internal/know/catalog"
 	"github.com/deliverylint/deliverylint/internal/know/finding"
+	"github.com/deliverylint/deliverylint/internal/know/rulename"
 	"github.com/deliverylint/deliverylint/internal/program/handlers"
 	"github.com/deliverylint/deliverylint/internal/program/model"
 	"github.com/deliverylint/deliverylint/internal/program/valueflow"
 	"github.com/deliverylint/deliverylint/internal/query/paths"
-)
-
-// The rules whose findings have a group or a rank of their own kind.
-const (
-	publishOutsideTx = "publishoutsidetx"
-	earlyAck         = "earlyack"
-	missingInbox     = "missinginbox"
-	checkThenAct     = "checkthenact"
-	assignState      = "assignstate"
 )
 
 // A Site is the code of a finding.
@@ -54,14 +46,14 @@ func Assess(prog *engine.Result, f *finding.Finding, site Site) {
 	switch {
 	case f.Rank.Likely:
 		f.Tier = finding.Error
-	case f.Rule == missingInbox: // the rule proposes every repeated sum
+	case f.Rule == rulename.MissingInbox: // the rule proposes every repeated sum
 		f.Tier = finding.Warning
 	}
 }
 
 // route returns the destination of a producer's finding, or nil.
 func (s subject) route() *finding.Route {
-	if s.Rule == earlyAck || s.Rule == checkThenAct || s.Rule == missingInbox || len(s.Calls) == 0 {
+	if s.Rule == rulename.EarlyAck || s.Rule == rulename.CheckThenAct || s.Rule == rulename.MissingInbox || len(s.Calls) == 0 {
 		return nil
 	}
 	effects := s.prog.Recovery.EffectsOf(ir.Call(s.Calls[len(s.Calls)-1]))
@@ -95,7 +87,7 @@ func (s subject) redelivery() string {
 	for _, at := range append(slices.Clip(s.Calls), s.At) {
 		switch h, ok := s.prog.Handlers.HandlerFor(at.Func.Symbol); {
 		case !ok, s.Retried:
-		case s.Rule == earlyAck && paths.Redelivered(&h):
+		case s.Rule == rulename.EarlyAck && paths.Redelivered(&h):
 			return "never once it is acked; until then, " + Redelivery(&h)
 		default:
 			return Redelivery(&h)
@@ -138,11 +130,11 @@ func (s subject) group() finding.Group {
 		return by(finding.ByPublisher, s.Publisher, s.Rule)
 	case s.Topic != "":
 		return by(finding.ByTopic, s.Topic, s.Rule)
-	case s.Rule == earlyAck && s.Remedy != "": // the cause is in a library or a subscription
+	case s.Rule == rulename.EarlyAck && s.Remedy != "": // the cause is in a library or a subscription
 		return by(finding.ByRepair, s.Remedy, s.Name())
-	case s.Rule == earlyAck:
+	case s.Rule == rulename.EarlyAck:
 		return by(finding.ByHandler, s.declared(owner), s.Name())
-	case s.Rule == missingInbox, s.Rule == checkThenAct:
+	case s.Rule == rulename.MissingInbox, s.Rule == rulename.CheckThenAct:
 		return by(finding.ByHandler, s.declared(owner), s.Rule)
 	case s.Overwrite != nil && s.Overwrite.Table != "":
 		return by(finding.ByColumn, strings.TrimSuffix(s.Overwrite.Table+"."+strings.ToLower(s.Overwrite.Column), "."), s.Rule)

@@ -10,6 +10,7 @@ import (
 	"github.com/deliverylint/deliverylint/internal/know/category"
 	"github.com/deliverylint/deliverylint/internal/know/finding"
 	"github.com/deliverylint/deliverylint/internal/know/heuristic"
+	"github.com/deliverylint/deliverylint/internal/know/rulename"
 )
 
 // The weights of the evidence, in the unit of [finding.Rank.Score]. They follow a
@@ -73,7 +74,7 @@ func (s subject) harmfulKind(valuable bool) string {
 		return "any message of this client can be lost"
 	case s.Category == category.OnFailure && s.isWholeHandler():
 		return "the error of the whole handler is dropped"
-	case s.Rule == missingInbox && s.Tier == finding.Error && valuable:
+	case s.Rule == rulename.MissingInbox && s.Tier == finding.Error && valuable:
 		return "an amount is added twice"
 	}
 	return ""
@@ -87,7 +88,7 @@ func (s subject) weighCategory(r *finding.Rank) {
 		category.RecordOutsideTx, category.VolatileStore, category.UnstableKey:
 		r.Add(weakKindScore, "findings of this category are often accepted")
 	}
-	if s.Rule != assignState {
+	if s.Rule != rulename.AssignState {
 		return
 	}
 	r.Add(overwriteScore, "the next message often repairs an overwrite")

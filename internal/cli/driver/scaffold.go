@@ -13,6 +13,7 @@ import (
 	"time"
 
 	"github.com/deliverylint/deliverylint/internal/fix/scaffold"
+	"github.com/deliverylint/deliverylint/internal/know/rulename"
 )
 
 // scaffoldUsage prints the help text of scaffold.
@@ -89,7 +90,7 @@ func (o *scaffoldOptions) plan(ctx context.Context, env Env) (*scaffold.Plan, er
 	plan, err := scaffold.NewPlan(o.Options)
 	if err == nil && o.Kind == "inbox" && plan.HasCode() {
 		// The inbox does not depend on the module, so it is written even if that does not load.
-		_, _ = o.preview(ctx, plan, "missinginbox", "checkthenact")
+		_, _ = o.preview(ctx, plan, rulename.MissingInbox, rulename.CheckThenAct)
 	}
 	return plan, err
 }

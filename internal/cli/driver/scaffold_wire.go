@@ -15,6 +15,7 @@ import (
 	"github.com/deliverylint/deliverylint/internal/cli/runner"
 	"github.com/deliverylint/deliverylint/internal/fix/scaffold"
 	"github.com/deliverylint/deliverylint/internal/fix/wire"
+	"github.com/deliverylint/deliverylint/internal/know/rulename"
 )
 
 // planWired returns the package and the edits of scaffold outbox -wire. The module
@@ -34,7 +35,7 @@ func (o *scaffoldOptions) planWired(ctx context.Context, env Env) (*scaffold.Pla
 			in.Relays = append(in.Relays, relay.Func.Pos.Start())
 		}
 		for _, f := range m.Analyze(nil).Findings {
-			if f.Rule == "publishoutsidetx" {
+			if f.Rule == rulename.PublishOutsideTx {
 				in.Findings = append(in.Findings, f.Pos)
 			}
 		}
@@ -76,7 +77,7 @@ func (o *scaffoldOptions) planWired(ctx context.Context, env Env) (*scaffold.Pla
 	if len(plan.Files)+len(plan.Edits)+len(plan.Obsolete) == 0 {
 		return plan, nil
 	}
-	after, err := o.preview(ctx, plan, "publishoutsidetx")
+	after, err := o.preview(ctx, plan, rulename.PublishOutsideTx)
 	for _, p := range after {
 		if !slices.ContainsFunc(before, func(old runner.Problem) bool { return old.File == p.File && old.Message == p.Message }) {
 			return nil, fmt.Errorf("nothing was written, because the wired code would not compile: %s", problemText(p))

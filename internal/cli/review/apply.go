@@ -11,6 +11,7 @@ import (
 	"github.com/deliverylint/deliverylint/internal/check/impact"
 	"github.com/deliverylint/deliverylint/internal/cli/answers"
 	"github.com/deliverylint/deliverylint/internal/know/finding"
+	"github.com/deliverylint/deliverylint/internal/know/rulename"
 )
 
 // A Run holds the results of the rules for one program.
@@ -243,7 +244,7 @@ func (r *Run) newFinding(s *subject) *finding.Finding {
 		Pos: s.Site, End: s.End, Package: s.Package, Function: s.Function, Callee: s.entry.Call,
 		Message: s.failure(),
 		// An inbox needs only the write. The other fixes need the path that the rule did not find.
-		PlanOnly: s.Rule != missingInbox || s.Kind != verdict.Write,
+		PlanOnly: s.Rule != rulename.MissingInbox || s.Kind != verdict.Write,
 	}
 	if _, category, ok := strings.Cut(s.stored.Rule, "/"); ok {
 		f.Category = category

@@ -2,6 +2,7 @@ package review
 
 import (
 	"github.com/deliverylint/deliverylint/internal/know/category"
+	"github.com/deliverylint/deliverylint/internal/know/rulename"
 )
 
 // A Concern is the kind of failure that a question is about.
@@ -19,23 +20,13 @@ const (
 
 var concerns = []Concern{Duplicate, LostMessage, Order, LostPublish, Unread, Optional}
 
-// The rules that review treats specially.
-const (
-	missingInbox       = "missinginbox"
-	checkThenAct       = "checkthenact"
-	earlyAck           = "earlyack"
-	assignState        = "assignstate"
-	publishOutsideTx   = "publishoutsidetx"
-	publishUnconfirmed = "publishunconfirmed"
-)
-
 // defaultCategory holds the category in which a confirmed unknown site is reported.
 var defaultCategory = map[string]string{
-	missingInbox:     category.NoDedupe,
-	checkThenAct:     category.CheckOutsideTx,
-	earlyAck:         category.OnFailure,
-	assignState:      category.Unguarded,
-	publishOutsideTx: category.DualWrite,
+	rulename.MissingInbox:     category.NoDedupe,
+	rulename.CheckThenAct:     category.CheckOutsideTx,
+	rulename.EarlyAck:         category.OnFailure,
+	rulename.AssignState:      category.Unguarded,
+	rulename.PublishOutsideTx: category.DualWrite,
 }
 
 // isCoreRule reports whether the doubts of a rule can become questions.
@@ -43,13 +34,13 @@ func isCoreRule(rule string) bool { return defaultCategory[rule] != "" }
 
 func concernOf(rule string) Concern {
 	switch rule {
-	case missingInbox, checkThenAct:
+	case rulename.MissingInbox, rulename.CheckThenAct:
 		return Duplicate
-	case earlyAck:
+	case rulename.EarlyAck:
 		return LostMessage
-	case assignState:
+	case rulename.AssignState:
 		return Order
-	case publishOutsideTx, publishUnconfirmed:
+	case rulename.PublishOutsideTx, rulename.PublishUnconfirmed:
 		return LostPublish
 	}
 	return Optional

@@ -9,6 +9,7 @@ import (
 	"github.com/deliverylint/deliverylint/internal/ir"
 	"github.com/deliverylint/deliverylint/internal/know/catalog"
 	"github.com/deliverylint/deliverylint/internal/know/finding"
+	"github.com/deliverylint/deliverylint/internal/know/rulename"
 )
 
 // This file says which sites share a question.
@@ -44,7 +45,7 @@ func (r *Run) findingOnGuard(s *subject) *finding.Finding {
 		return nil
 	}
 	for i := range r.original {
-		if check := &r.original[i]; check.Rule == checkThenAct && check.Verdict == verdict.Unsafe && slices.Contains(check.Calls, s.Site) {
+		if check := &r.original[i]; check.Rule == rulename.CheckThenAct && check.Verdict == verdict.Unsafe && slices.Contains(check.Calls, s.Site) {
 			return r.findingAt(check)
 		}
 	}
@@ -83,7 +84,7 @@ func (r *Run) forPublish(d decision, s *subject) decision {
 // forDoubt returns the decision about an undecided site in a handler.
 func (r *Run) forDoubt(d decision, s *subject) decision {
 	o, guard, mode := s.mainOperation(), s.suspectedGuard(), s.reason(verdict.AckModeUnresolved)
-	dependsOnKeys := s.reason(verdict.SchemaUnresolved).IsValid() || s.Rule == missingInbox && s.reason(verdict.ValueUnresolved).IsValid()
+	dependsOnKeys := s.reason(verdict.SchemaUnresolved).IsValid() || s.Rule == rulename.MissingInbox && s.reason(verdict.ValueUnresolved).IsValid()
 	switch {
 	case guard.Pos.IsValid(): // one check may protect many writes
 		if calls := r.code().callsAt(guard.Pos); len(calls) > 0 {
@@ -136,7 +137,7 @@ func (r *Run) publisherOf(s *subject) string {
 	switch {
 	case err != nil:
 		return ""
-	case isSiteFunc && s.Rule == publishOutsideTx: // it also writes, so it is no mere publisher
+	case isSiteFunc && s.Rule == rulename.PublishOutsideTx: // it also writes, so it is no mere publisher
 		return ""
 	}
 	return symbol.String()

@@ -9,6 +9,7 @@ import (
 	"github.com/deliverylint/deliverylint/internal/check/explain"
 	"github.com/deliverylint/deliverylint/internal/ir"
 	"github.com/deliverylint/deliverylint/internal/know/catalog"
+	"github.com/deliverylint/deliverylint/internal/know/rulename"
 	"github.com/deliverylint/deliverylint/internal/program/handlers"
 	"github.com/deliverylint/deliverylint/internal/program/store"
 )
@@ -60,7 +61,7 @@ func (r *Run) marks(s *subject, number int, guards []operation) []mark {
 	for _, pos := range s.Calls[:min(len(s.Calls), maxShownCalls)] {
 		for _, call := range r.code().callsAt(pos) {
 			m := mark{pos: pos, end: call.Node.Pos.End()}
-			if call.Node.ErrResult && call.Node.ErrIgnored && s.Rule == earlyAck {
+			if call.Node.ErrResult && call.Node.ErrIgnored && s.Rule == rulename.EarlyAck {
 				m.note = "the error is dropped"
 			}
 			marks = append(marks, m)

@@ -11,6 +11,7 @@ import (
 	"github.com/deliverylint/deliverylint/internal/ir"
 	"github.com/deliverylint/deliverylint/internal/know/catalog"
 	"github.com/deliverylint/deliverylint/internal/know/finding"
+	"github.com/deliverylint/deliverylint/internal/know/rulename"
 )
 
 // Options select the questions of a run.
@@ -108,7 +109,7 @@ func (r *Run) listed(s *subject) Site {
 	switch o := s.mainOperation(); {
 	case concernOf(s.Rule) == LostPublish:
 		site.publisher, site.route = r.publisherOf(s), routeOf(s)
-	case o != nil && (s.Rule == missingInbox || s.Rule == assignState):
+	case o != nil && (s.Rule == rulename.MissingInbox || s.Rule == rulename.AssignState):
 		site.table = o.object
 	}
 	if s.finding == nil && !isAdded(&s.Result) {
@@ -166,7 +167,7 @@ func (r *Run) weight(s *subject) int {
 	switch {
 	case s.Verdict == verdict.Unsafe:
 		return weightReported
-	case concern == Optional || s.Rule == publishUnconfirmed:
+	case concern == Optional || s.Rule == rulename.PublishUnconfirmed:
 		return weightOptional
 	case concern == Duplicate && o != nil && len(o.adds) > 0:
 		return weightIncrement

@@ -11,6 +11,7 @@ import (
 	"github.com/deliverylint/deliverylint/internal/ir"
 	"github.com/deliverylint/deliverylint/internal/know/category"
 	"github.com/deliverylint/deliverylint/internal/know/finding"
+	"github.com/deliverylint/deliverylint/internal/know/rulename"
 	"github.com/deliverylint/deliverylint/internal/program/handlers"
 )
 
@@ -89,13 +90,13 @@ func (s *subject) failure() string {
 	}
 	does := s.Callee + " " + s.mainOperation().predicate()
 	switch s.Rule {
-	case missingInbox:
+	case rulename.MissingInbox:
 		return does + ": a redelivery applies it again"
-	case checkThenAct:
+	case rulename.CheckThenAct:
 		return s.Callee + " checks for a duplicate: two deliveries at once, or a crash before the record, apply the effect twice"
-	case assignState:
+	case rulename.AssignState:
 		return does + ": a late message overwrites a newer state"
-	case publishOutsideTx:
+	case rulename.PublishOutsideTx:
 		return does + " outside the transaction of a write: a crash in between keeps one without the other"
 	}
 	return s.lostMessage()
@@ -135,11 +136,11 @@ func (r *Run) doubt(s *subject) string {
 		return "Does " + r.describeCheck(guard) + " stop a late message?"
 	case concern == Order:
 		return "Does " + target(s, o) + " always end up with the right value?"
-	case s.Rule == checkThenAct:
+	case s.Rule == rulename.CheckThenAct:
 		return "Is it harmless if the duplicate check fails in this way?"
-	case s.Rule == missingInbox && s.reason(verdict.SchemaUnresolved, verdict.ValueUnresolved).IsValid():
+	case s.Rule == rulename.MissingInbox && s.reason(verdict.SchemaUnresolved, verdict.ValueUnresolved).IsValid():
 		return "Does a unique key of " + target(s, o) + " reject the second write?"
-	case s.Rule == missingInbox:
+	case s.Rule == rulename.MissingInbox:
 		return "Is it harmless if the handler runs twice for one message?"
 	}
 	return "Is that harmless here?"

@@ -19,6 +19,7 @@ import (
 	"github.com/deliverylint/deliverylint/internal/fix/repair"
 	"github.com/deliverylint/deliverylint/internal/front/load"
 	"github.com/deliverylint/deliverylint/internal/know/finding"
+	"github.com/deliverylint/deliverylint/internal/know/rulename"
 )
 
 // fixable returns the packages that fixes may edit: the well-typed, non-test targets
@@ -129,7 +130,7 @@ func suggestFixes(res *load.Result, program *engine.Result, pkgs []*fix.Package,
 // those fixes. If changed is not nil, it leaves out the findings in other code.
 func (m *Module) withRoutes(cfg Config, list []finding.Finding, changed *changes.Changes) []finding.Finding {
 	list = slices.DeleteFunc(slices.Clone(list), func(f finding.Finding) bool {
-		needsFacts := f.Rule == "missinginbox" || f.Rule == "checkthenact" || f.Rule == "assignstate"
+		needsFacts := f.Rule == rulename.MissingInbox || f.Rule == rulename.CheckThenAct || f.Rule == rulename.AssignState
 		return !needsFacts || !m.job.reportsOn(f.Pos.Filename) || changed != nil && !isNew(changed, &f)
 	})
 	if len(list) > 0 {

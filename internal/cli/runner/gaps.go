@@ -8,12 +8,13 @@ import (
 	"github.com/deliverylint/deliverylint/internal/check/gaps"
 	"github.com/deliverylint/deliverylint/internal/cli/changes"
 	"github.com/deliverylint/deliverylint/internal/cli/settings"
+	"github.com/deliverylint/deliverylint/internal/know/rulename"
 )
 
 // findGaps returns the gaps of j, given its sites that are reported. The absence of a site
 // means something only if the duplicates rule has finished on the whole module.
 func (a *Analysis) findGaps(j job, set *settings.Settings, program *engine.Result, sites []verdict.Result) []gaps.Gap {
-	whole := j.whole && j.changed == nil && set.Runs(gaps.DuplicatesRule+"/no-dedupe") && len(a.Errors)+len(a.Unfinished) == 0
+	whole := j.whole && j.changed == nil && set.Runs(rulename.MissingInbox+"/no-dedupe") && len(a.Errors)+len(a.Unfinished) == 0
 	return slices.DeleteFunc(gaps.Find(program.Program, sites, whole), func(g gaps.Gap) bool {
 		return len(g.Sites) == 0 && set.Excludes(g.Pos.Filename, ModuleRoot(j.configDir()))
 	})

@@ -10,6 +10,7 @@ import (
 	"github.com/deliverylint/deliverylint/internal/check/engine"
 	"github.com/deliverylint/deliverylint/internal/cli/changes"
 	"github.com/deliverylint/deliverylint/internal/ir"
+	"github.com/deliverylint/deliverylint/internal/know/rulename"
 	"github.com/deliverylint/deliverylint/internal/program/handlers"
 )
 
@@ -61,7 +62,7 @@ func (out *Result) finishVerdicts() {
 	slices.SortStableFunc(out.Sites, verdict.Compare)
 	out.Sites = slices.CompactFunc(out.Sites, func(a, b verdict.Result) bool { return verdict.Compare(a, b) == 0 })
 	for _, r := range out.Sites {
-		if r.Kind == verdict.Publish && r.Rule == "publishoutsidetx" { // other rules have sites at the same publishes
+		if r.Kind == verdict.Publish && r.Rule == rulename.PublishOutsideTx { // other rules have sites at the same publishes
 			out.Publishes++
 		}
 	}
