@@ -66,9 +66,7 @@ func newFinding(s *candidate) finding.Finding {
 		f.Message += ", unless an earlier test stops it"
 	}
 	// A repeated insert or count is often a harmless statistic, but a repeated amount is a wrong total.
-	if s.repeat.Kind == store.RepeatAdd && !s.repeat.Counts && !s.incidental.IsValid() {
-		f.Tier = finding.Error
-	}
+	f.AddsAmount = s.repeat.Kind == store.RepeatAdd && !s.repeat.Counts && !s.incidental.IsValid()
 	return f
 }
 

@@ -30,11 +30,14 @@ func Consumers(p *engine.Result) []finding.Consumer {
 			if f == nil || f.Synthetic || f.Test || !p.IR.Own[f.Package] || h.Discovery == handlers.ByWebhook {
 				continue
 			}
-			effects, dispatches := effectsOf(p, f)
+			effects, tables, dispatches := effectsOf(p, f)
 			if dispatches || slices.ContainsFunc(out, func(c finding.Consumer) bool { return c.Pos == f.Pos.Start() }) {
 				continue
 			}
 			c := finding.Consumer{Function: explain.Title(p.Program, f), Pos: f.Pos.Start(), Effects: effects}
+			if c.Stores = len(tables) > 0; c.Stores {
+				c.Effects = slices.Insert(effects, 0, "writes "+tableList(tables))
+			}
 			c.Broker, c.Topics = h.Broker, texts(p.Handlers.Topics(symbol))
 			if _, dispatched := p.Handlers.Dispatched(symbol); dispatched && len(c.Topics) > 1 {
 				if registered == nil {
@@ -79,8 +82,9 @@ func constantsBesideFuncs(p *engine.Result) map[string][]string {
 	return out
 }
 
-// effectsOf returns phrases for what the handler f does, and whether it passes its messages to other handlers.
-func effectsOf(p *engine.Result, f *ir.Func) (phrases []string, dispatches bool) {
+// effectsOf returns phrases for what the handler f does besides writing, the tables that it
+// writes, and whether it passes its messages to other handlers.
+func effectsOf(p *engine.Result, f *ir.Func) (phrases, tables []string, dispatches bool) {
 	callees := func(g *ir.Func) (list []*ir.Func) {
 		add := func(symbol string) {
 			if callee := p.IR.Funcs[symbol]; callee != nil && !callee.Test && p.Summary.Reach(symbol)&(work|ir.CallsParam) != 0 {
@@ -105,7 +109,6 @@ func effectsOf(p *engine.Result, f *ir.Func) (phrases []string, dispatches bool)
 		}
 		return list
 	}
-	var tables []string
 	for g := range cfg.Reachable(callees, f) {
 		for n := range g.Calls() {
 			for _, e := range p.Recovery.EffectsOf(ir.Call{Func: g, Node: n}) {
@@ -118,13 +121,8 @@ func effectsOf(p *engine.Result, f *ir.Func) (phrases []string, dispatches bool)
 		}
 	}
 	slices.Sort(phrases)
-	if len(tables) > 0 {
-		phrases = slices.Insert(phrases, 0, writes+tableList(tables))
-	}
-	return phrases, dispatches
+	return phrases, tables, dispatches
 }
-
-const writes = "writes "
 
 // describe returns a phrase for an effect other than a write, or "" if it does not outlast the handler.
 func describe(f *ir.Func, n *ir.Node, e *ir.Effect) string {

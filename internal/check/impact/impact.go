@@ -43,11 +43,8 @@ func Assess(prog *engine.Result, f *finding.Finding, site Site) {
 		f.Redelivery = s.redelivery()
 	}
 	f.Group, f.Rank = s.group(), s.rank()
-	switch {
-	case f.Rank.Likely:
+	if f.Rank.Likely {
 		f.Tier = finding.Error
-	case f.Rule == rulename.MissingInbox: // the rule proposes every repeated sum
-		f.Tier = finding.Warning
 	}
 }
 

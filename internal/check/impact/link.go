@@ -6,6 +6,8 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/deliverylint/deliverylint/internal/base/memo"
+	"github.com/deliverylint/deliverylint/internal/know/catalog"
 	"github.com/deliverylint/deliverylint/internal/know/finding"
 )
 
@@ -29,15 +31,11 @@ func Link(f *finding.Finding, all []finding.Consumer) {
 	}
 	f.Consumers = Receivers(*f.Route, all)
 	switch {
-	case slices.ContainsFunc(f.Consumers, func(c finding.Consumer) bool { return !c.Possible && stores(c) }):
+	case slices.ContainsFunc(f.Consumers, func(c finding.Consumer) bool { return !c.Possible && c.Stores }):
 		f.Rank.Add(storingConsumerScore, "a consumer stores the message")
 	case len(f.Consumers) == 0 && slices.ContainsFunc(all, func(c finding.Consumer) bool { return c.Broker == f.Route.Broker }):
 		f.Rank.Add(noConsumerScore, "the handlers of this broker take other topics")
 	}
-}
-
-func stores(c finding.Consumer) bool {
-	return len(c.Effects) > 0 && strings.HasPrefix(c.Effects[0], writes)
 }
 
 // Receivers returns the consumers that surely receive the messages of a route or, if there are
@@ -85,13 +83,13 @@ func reaches(route finding.Route, c finding.Consumer) match {
 		}
 	}
 	switch isOtherBroker := route.Broker != "" && c.Broker != "" && route.Broker != c.Broker; {
-	case route.Broker == "sns" && c.Broker == "sqs":
+	case catalog.Feeds(route.Broker, c.Broker):
 		return perhaps // the subscription is configured elsewhere
 	case isOtherBroker && best == surely:
 		return perhaps // a framework may wrap the same broker
 	case isOtherBroker:
 		return never
-	case best == never && routesByBinding(route):
+	case best == never && catalog.RoutesByBinding(route.Broker, route.Topics):
 		return perhaps
 	case c.Possible:
 		return min(best, perhaps)
@@ -99,28 +97,30 @@ func reaches(route finding.Route, c finding.Consumer) match {
 	return best
 }
 
-// routesByBinding reports whether consumers name a queue or subscription that is bound to the topic elsewhere.
-func routesByBinding(route finding.Route) bool {
-	hasExchange := slices.ContainsFunc(route.Topics, func(topic string) bool { return strings.Contains(topic, "/") })
-	return route.Broker == "amqp" && hasExchange || route.Broker == "pubsub" || route.Broker == "servicebus"
-}
-
 var (
 	gap = regexp.MustCompile(`\{[^{}]*\}`)
 	// wildcards translates those of a subscription, after regexp.QuoteMeta.
-	wildcards = strings.NewReplacer(`\*`, `[^.]+`, `\+`, `[^/]+`, ">", ".+", "#", ".*")
+	wildcards       = strings.NewReplacer(`\*`, `[^.]+`, `\+`, `[^/]+`, ">", ".+", "#", ".*")
+	wildcardsAsGaps = strings.NewReplacer("*", "{?}", ">", "{?}", "#", "{?}")
+	// patterns holds the results of compileTopic.
+	patterns memo.Map[string, *regexp.Regexp]
 )
+
+// compileTopic returns the pattern for the topic of a subscription, or nil if that is not valid UTF-8.
+func compileTopic(taken string) *regexp.Regexp {
+	pattern, _ := regexp.Compile("^" + wildcards.Replace(regexp.QuoteMeta(taken)) + "$")
+	return pattern
+}
 
 // matchTopic compares the topic of a publish with that of a subscription.
 func matchTopic(sent, taken string) match {
-	pattern, err := regexp.Compile("^" + wildcards.Replace(regexp.QuoteMeta(taken)) + "$")
-	if err == nil && pattern.MatchString(sent) && !strings.Contains(taken, "{?}") {
+	if pattern := patterns.Get(taken, compileTopic); pattern != nil && pattern.MatchString(sent) && !strings.Contains(taken, "{?}") {
 		return surely // any unknown parts come from the same variables
 	}
-	a, b := gap.Split(sent, -1), gap.Split(strings.NewReplacer("*", "{?}", ">", "{?}", "#", "{?}").Replace(taken), -1)
 	if !gap.MatchString(sent + taken) {
 		return never
 	}
+	a, b := gap.Split(sent, -1), gap.Split(wildcardsAsGaps.Replace(taken), -1)
 	// With unknown parts, only the texts before the first and after the last can tell topics apart.
 	starts := strings.HasPrefix(a[0], b[0]) || strings.HasPrefix(b[0], a[0])
 	ends := strings.HasSuffix(a[len(a)-1], b[len(b)-1]) || strings.HasSuffix(b[len(b)-1], a[len(a)-1])

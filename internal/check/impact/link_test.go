@@ -26,6 +26,8 @@ func TestReaches(t *testing.T) {
 		{"nats", "{?}.placed", "nats", "orders.>", perhaps},
 		{"amqp", "shop/placed", "amqp", "mailer", perhaps},
 		{"amqp", "billing", "amqp", "mailer", never},
+		{"pubsub", "orders", "pubsub", "mailer", perhaps},
+		{"sqs", "orders", "sns", "mailer", never},
 		{"sns", "orders", "sqs", "mailer", perhaps},
 	} {
 		c := finding.Consumer{Route: finding.Route{Broker: test.to, Topics: []string{test.taken}}}

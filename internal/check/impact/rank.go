@@ -74,7 +74,7 @@ func (s subject) harmfulKind(valuable bool) string {
 		return "any message of this client can be lost"
 	case s.Category == category.OnFailure && s.isWholeHandler():
 		return "the error of the whole handler is dropped"
-	case s.Rule == rulename.MissingInbox && s.Tier == finding.Error && valuable:
+	case s.AddsAmount && valuable:
 		return "an amount is added twice"
 	}
 	return ""

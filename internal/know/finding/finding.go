@@ -148,8 +148,10 @@ type Finding struct {
 	InHelper *Finding
 	// Repeats is the table.column that a second delivery changes again, or "".
 	Repeats string
-	Group   Group
-	Rank    Rank
+	// AddsAmount reports whether that delivery certainly adds an amount again, rather than a count or a row.
+	AddsAmount bool
+	Group      Group
+	Rank       Rank
 	// Route is where the message of a producer's finding goes, or nil. Consumers receive it there.
 	Route     *Route
 	Consumers []Consumer

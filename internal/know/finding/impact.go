@@ -91,6 +91,8 @@ type Consumer struct {
 	Pos      token.Position
 	// Effects are phrases such as "writes orders".
 	Effects []string
+	// Stores reports whether one of them is a write.
+	Stores bool
 	// Possible reports whether the handler may not receive the messages in question.
 	Possible bool
 }
