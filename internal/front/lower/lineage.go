@@ -301,7 +301,7 @@ func (d *lineageBuilder) call(v *ssa.Call, result int) *ir.Lineage {
 	}
 	fn := c.StaticCallee()
 	if fn != nil {
-		if obj, ok := fn.Object().(*types.Func); ok && (ssax.IsNondeterministic(obj) || ssax.IsSaltedDigest(c)) {
+		if obj, ok := fn.Object().(*types.Func); ok && ssax.IsNondeterministic(obj) {
 			return &ir.Lineage{Sources: ir.FromNondeterministic}
 		}
 	}

@@ -1,12 +1,8 @@
 package ssax
 
 import (
-	"go/token"
 	"go/types"
-	"slices"
 	"strings"
-
-	"golang.org/x/tools/go/ssa"
 
 	"github.com/deliverylint/deliverylint/internal/know/heuristic"
 )
@@ -46,52 +42,4 @@ func IsNondeterministic(f *types.Func) bool {
 		return name == "NewUUID" || name == "NewShortUUID" || name == "NewULID"
 	}
 	return heuristic.RandomFunc.Matches(name)
-}
-
-// IsSaltedDigest reports whether c hashes data that always contains a nondeterministic value:
-//
-//	sha256.Sum256([]byte(id + time.Now().String()))
-//
-// The result is as good as random, whatever else went into it.
-func IsSaltedDigest(c *ssa.CallCommon) bool {
-	f := CalledFunc(c)
-	if f == nil {
-		return false
-	}
-	switch f.Pkg().Path() {
-	case "crypto/md5", "crypto/sha1", "crypto/sha256", "crypto/sha3", "crypto/sha512":
-		return strings.HasPrefix(f.Name(), "Sum") && slices.ContainsFunc(c.Args, alwaysVaries)
-	case "github.com/google/uuid":
-		return (f.Name() == "NewSHA1" || f.Name() == "NewMD5") && slices.ContainsFunc(c.Args, alwaysVaries)
-	}
-	return false
-}
-
-// alwaysVaries reports whether v contains a nondeterministic value on every path. It does not
-// follow operations that may round one, such as the formatting of a time as a date.
-func alwaysVaries(v ssa.Value) bool {
-	switch v := Unbox(v).(type) {
-	case *ssa.Convert:
-		return alwaysVaries(v.X)
-	case *ssa.BinOp:
-		return v.Op == token.ADD && (alwaysVaries(v.X) || alwaysVaries(v.Y))
-	case *ssa.Slice:
-		elements, _ := VariadicArgs(v)
-		return slices.ContainsFunc(elements, alwaysVaries)
-	case *ssa.Call:
-		f := CalledFunc(&v.Call)
-		return f != nil && (IsNondeterministic(f) || keepsArguments(f) && slices.ContainsFunc(v.Call.Args, alwaysVaries))
-	}
-	return false
-}
-
-// keepsArguments reports whether f only converts or joins its receiver and arguments.
-func keepsArguments(f *types.Func) bool {
-	switch f.FullName() {
-	case "fmt.Sprint", "fmt.Sprintf", "fmt.Appendf", "strings.Join", "strconv.Itoa", "strconv.FormatInt",
-		"(time.Time).UTC", "(time.Time).String", "(time.Time).Unix", "(time.Time).UnixMilli",
-		"(time.Time).UnixMicro", "(time.Time).UnixNano", "(github.com/google/uuid.UUID).String":
-		return true
-	}
-	return false
 }
