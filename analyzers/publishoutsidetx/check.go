@@ -9,6 +9,7 @@ import (
 	"github.com/deliverylint/deliverylint/internal/check"
 	"github.com/deliverylint/deliverylint/internal/check/engine"
 	"github.com/deliverylint/deliverylint/internal/ir"
+	"github.com/deliverylint/deliverylint/internal/know/catalog"
 	"github.com/deliverylint/deliverylint/internal/know/finding"
 	"github.com/deliverylint/deliverylint/internal/query/paths"
 	"github.com/deliverylint/deliverylint/internal/query/recovery"
@@ -34,7 +35,9 @@ func exemption(s candidate) verdict.Reason {
 		// The row is not a message.
 		undrainedTable,
 		// The message does not describe this write.
-		unrelatedLaterWrite, logWrite, nonEvent, parallelTasks,
+		unrelatedLaterWrite, logWrite, nonEvent, startupWrite, parallelTasks,
+		// The transaction is not where the walk assumes.
+		calleeTransaction, jobInCallerTransaction,
 		// The event is durable in another way.
 		outboxInLoop, periodicResend,
 		// The code appears to accept the loss.
@@ -59,8 +62,8 @@ type checker struct {
 	cacheFills memo.Map[*ir.Func, bool]
 
 	// Searches that confirm a safe verdict.
-	reads, writes, inserts, callerTxs, unconfirmedOutboxes *check.Search
-	hasRelay                                               func(*ir.Effect) bool
+	reads, writes, inserts, callerTxs, unconfirmedOutboxes, begins *check.Search
+	hasRelay                                                       func(*ir.Effect) bool
 }
 
 // newChecker walks the program and assesses the candidates.
@@ -72,6 +75,7 @@ func newChecker(pass *check.Pass) *checker {
 	c.inserts = pass.NewSearch(nil, insertsRow)
 	c.callerTxs = pass.NewSearch(c.callerTransaction, nil)
 	c.unconfirmedOutboxes = pass.NewSearch(nil, c.unconfirmedOutbox)
+	c.begins = pass.NewSearch(nil, hasEffect(catalog.Begin))
 	c.forwarders = c.prog.Recovery.Forwarders()
 	c.walker, c.candidates = pass.WalkAll(rule{isSite: c.isSite, fillsCache: c.fillsCache, forwarders: c.forwarders})
 	c.restoreTransactions()

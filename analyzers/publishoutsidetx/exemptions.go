@@ -8,6 +8,7 @@ import (
 	"github.com/deliverylint/deliverylint/internal/base/limit"
 	"github.com/deliverylint/deliverylint/internal/base/verdict"
 	"github.com/deliverylint/deliverylint/internal/ir"
+	"github.com/deliverylint/deliverylint/internal/ir/cfg"
 	"github.com/deliverylint/deliverylint/internal/know/catalog"
 	"github.com/deliverylint/deliverylint/internal/know/heuristic"
 	"github.com/deliverylint/deliverylint/internal/program/summary"
@@ -16,7 +17,7 @@ import (
 )
 
 // This file holds the exemptions that the two calls and the settings show. check.go gives
-// their order. The others are in laterwrites.go, optional.go and recovered.go.
+// their order. The others are in laterwrites.go, transactions.go, optional.go and recovered.go.
 
 // A candidate is the subject of an exemption. Site is the publish and Other is the write.
 type candidate struct {
@@ -129,6 +130,28 @@ func nonEvent(s candidate) verdict.Reason {
 	site := s.Site()
 	m := cmp.Or(guard.AuditLogName(site.Path), guard.TelemetryName(site), guard.DeadLetterName(site))
 	return s.unlessRequired(m.Reason(verdict.TelemetryName))
+}
+
+// startupWrite applies if main calls a helper that writes, and then publishes in a loop:
+//
+//	app := initApp(); for m := range poll() { app.handle(m) }
+//
+// The write is likely to set up the database, and each iteration to have a subject of its own.
+func startupWrite(s candidate) verdict.Reason {
+	write, publish := s.Other(), s.Site()
+	isDeep := len(write.Path) > 1 && len(publish.Path) > 1
+	if s.Func.Name == "main" && isDeep && publish.Node().InLoop && !write.Node().InLoop && waitsInLoop(s.Func, publish.Node()) {
+		return verdict.UnrelatedWrite.With("the write runs once, before the main loop")
+	}
+	return verdict.Reason{}
+}
+
+// waitsInLoop reports whether a loop around n receives from a channel.
+func waitsInLoop(f *ir.Func, n *ir.Node) bool {
+	outermost := f.Blocks[f.BlockOf(n)].Loops[0]
+	return f.Any(func(m *ir.Node) bool {
+		return m.ReceivesFromChannel() && cfg.InLoop(f, f.BlockOf(m), outermost)
+	})
 }
 
 // parallelTasks applies if the two calls start goroutines of one group, and the one that

@@ -98,6 +98,20 @@ func TestExemptions(t *testing.T) {
 		{own + "capturedChange", "tables: {<<orders~parcels>>: {role: cdc, reason: r}}", pay},
 		{own + "logWrite", "<<~tables: {orders: {role: state, reason: r}}>>", do("LogAccess(id)", "send(id)") + "func LogAccess(id string) error { return save(id) }"},
 		{own + "nonEvent", "<<~topics: {paid: {delivery: required, reason: r}}>>", named("PublishMetrics")},
+		{own + "calleeTransaction", "", `type unit struct{ tx *sql.Tx }
+			var current = new(unit)
+			var finish func(*unit)
+			func store(id string) error { current.tx, _ = db.Begin(); _, err := current.tx.Exec("DELETE FROM carts WHERE id = $1", id); finish(current); return err }
+			func commit() error { return current.tx.Commit() }` + do("store(id)", "send(id)", "<<ship(id)~commit()>>")},
+		{own + "jobInCallerTransaction", "", `type handle interface { Exec(string, ...any) (sql.Result, error) }
+			type queries struct{ db handle }
+			var pooled = &queries{db}
+			func (q *queries) withTx(tx *sql.Tx) *queries { return &queries{tx} }
+			func (q *queries) add(id string) error { _, err := q.db.Exec("INSERT INTO repos (id) VALUES ($1)", id); return err }
+			func (q *queries) enqueue(id string) error { _, err := q.db.Exec("INSERT INTO jobs (body) VALUES ($1)", id); return err }
+			func Work() { var id string; db.QueryRow("SELECT id FROM jobs FOR UPDATE SKIP LOCKED").Scan(&id); db.Exec("DELETE FROM jobs WHERE id = $1", id) }
+			func Both(q *queries, id string) error { if id != "" { q.add(id) }; return q.enqueue(id) }
+			func Do(id string) error { save(id); <<tx, _ := db.Begin(); Both(pooled.withTx(tx), id); return tx.Commit()~return Both(pooled, id)>> }`},
 		{own + "outboxInLoop", outbox, do("place(id)", "send(id)") + `func place(id string) error {
 			tx, _ := db.Begin(); tx.Exec("DELETE FROM carts WHERE id = $1", id); <<for range id~if id != "">> { ` + store + ` }; return tx.Commit() }`},
 		{own + "periodicResend", "", do(`db.QueryRow("SELECT id FROM parcels").Scan(&other)`, "send(id)", "ship(id)") + `func Loop(id string) { for range <<time.Tick(1)~id>> { Do(id, id) } }`},
@@ -194,6 +208,14 @@ func list() {
 	for rows.Next() { var body string; rows.Scan(&body); <<println(body)~ch.Publish("", "posts", false, false, amqp.Publishing{Body: []byte(body)})>> }
 }
 func main() { if save("a") == nil { post("a") }; list() }`, mainAnswers)
+}
+
+func TestStartupWrite(t *testing.T) {
+	enginetest.NearMiss(t, "publishoutsidetx.startupWrite", declarations+`
+func send(id string) error { return ch.Publish("", "paid", false, false, amqp.Publishing{Body: []byte(id)}) }
+func setUp() error { return save("") }
+var ids chan string
+func main() { if setUp() == nil { for id := range <<ids~map[string]int{}>> { send(id) } } }`, mainAnswers)
 }
 
 func TestCacheFill(t *testing.T) {
