@@ -68,7 +68,10 @@ func withholdsFailure(site paths.Witness) bool {
 func uncheckedNotification(s candidate) verdict.Reason {
 	site := s.Site()
 	m := guard.NotificationName(site)
-	if m.OK() && (site.Dropped || guard.CannotReportError(site) || s.walker.MaySucceedWith(s.Func.Symbol, publishFailed, 0, false)) {
+	if !m.OK() || site.PropagatesError() { // an error that is hidden is then that of another publish
+		return verdict.Reason{}
+	}
+	if site.Dropped || guard.CannotReportError(site) || s.walker.MaySucceedWith(s.Func.Symbol, publishFailed, 0, false) {
 		return m.Reason(verdict.NotificationName)
 	}
 	return verdict.Reason{}
