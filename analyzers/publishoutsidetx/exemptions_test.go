@@ -138,7 +138,6 @@ func TestExemptions(t *testing.T) {
 			func Do(id string) error { save(id); if send("a") != nil { println() }; <<SendNotification(id); return nil~return SendNotification(id)>> }`},
 		{own + "requestedMail", "", named("<<SendResetLink~SendReceipt>>")},
 
-		{own + "writtenByPoller", "", `func Do() error { Poll(""); return send("done") }` + poller("state = 'late'", `<<send(id); ~>>db.Exec("UPDATE orders SET state = 'sent' WHERE id = $1", id)`)},
 		{own + "declaredPoller", "", "\n//deliverylint:polled table=<<orders~parcels>> a cron job resends them" + pay},
 		{"recovery.selectsWrittenState", "", pay + poller("state = '<<paid~late>>'", sendMark)},
 		{"recovery.selectsUnmarkedRow", "", do(exec("INSERT INTO orders (id, sent_at) VALUES ($1, <<NULL~now()>>)"), "send(id)") + poller("sent_at IS NULL", sendMark)},
@@ -152,9 +151,6 @@ func TestExemptions(t *testing.T) {
 			func sweep() { for _, o := range paid() { process(o) } }
 			func Loop() { for range time.Tick(1) { sweep() } }
 			func Consume() { in, _ := ch.Consume("paid", "", true, false, false, false, nil); for m := range in { process(Order{m.MessageId}) } }` + do("save(id)", "announce(Order{id})")},
-		{own + "refilledChannel", "", `var queue = make(chan string)
-			func Forward() { for id := range queue { send(id) } }
-			func Do(id string) { if save(id) == nil { queue <- id } }` + poller("state = '<<paid~late>>'", "queue <- id")},
 		{own + "parallelTasks", "", `func relay(id string) error { <<if id == "" { return ship(id) }~>>; return send(id) }
 			func Do(id string) { var g errgroup.Group; g.Go(func() error { return save(id) }); g.Go(func() error { return relay(id) }) }`},
 		{own + "logWrite", "", do("<<reportProgress~saveLessonProgress>>(id)", "send(id)") + "func <<reportProgress~saveLessonProgress>>(id string) error { return save(id) }"},

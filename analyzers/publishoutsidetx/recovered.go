@@ -21,24 +21,12 @@ import (
 func recovered(s candidate) verdict.Reason {
 	var polled verdict.Reason
 	if s.Other().Effect != nil && mayLoseMessage(s.Candidate) {
-		polled = verdict.FirstCase(s, writtenByPoller, declaredPoller, foundByPoller)
+		polled = verdict.FirstCase(s, declaredPoller, foundByPoller)
 	}
 	if polled.IsSafe() {
 		return polled
 	}
-	return cmp.Or(verdict.FirstCase(s, sweptRow, refilledChannel, redelivered, deadLettered), polled)
-}
-
-// writtenByPoller applies if the write is a poller's mark on its own table:
-//
-//	drainPending(); publish(done)
-//
-// It is sound, because the poller has already published what it marks.
-func writtenByPoller(s candidate) verdict.Reason {
-	if s.prog.Recovery.IsPollerWrite(s.Other()) {
-		return verdict.Polled.With(s.Other().Effect.Table)
-	}
-	return verdict.Reason{}
+	return cmp.Or(verdict.FirstCase(s, sweptRow, redelivered, deadLettered), polled)
 }
 
 // declaredPoller applies if a comment on the function says that the table is polled:
@@ -80,18 +68,6 @@ func sweptRow(s candidate) verdict.Reason {
 		}
 	}
 	return s.prog.Recovery.Sweeping(s.walker, s.Candidate, types)
-}
-
-// refilledChannel applies if the message goes to a channel that other code fills from the table:
-//
-//	for _, o := range pending() { s.queue <- o }
-//
-// It is sound under the same assumption as sweptRow.
-func refilledChannel(s candidate) verdict.Reason {
-	if !mayLoseMessage(s.Candidate) {
-		return verdict.Reason{}
-	}
-	return s.prog.Recovery.Refilling(s.walker, s.Other(), s.Site())
 }
 
 // redelivered applies if a failure causes a redelivery, which repeats the write and the publish:

@@ -159,12 +159,6 @@ func (s *Site) ReturnsError() bool {
 	return r != nil && r.Len() == 1 && IsError(r.At(0).Type()) && r.At(0).Name() == ""
 }
 
-// ReturnsBool reports whether the only result of the enclosing function is an unnamed bool.
-func (s *Site) ReturnsBool() bool {
-	r := s.Results()
-	return r != nil && r.Len() == 1 && types.Identical(r.At(0).Type(), types.Typ[types.Bool]) && r.At(0).Name() == ""
-}
-
 // Method returns the method that a call invokes and its selector, or nil for other calls.
 func (f *File) Method(call *ast.CallExpr) (*types.Func, *ast.SelectorExpr) {
 	sel, ok := ast.Unparen(call.Fun).(*ast.SelectorExpr)

@@ -101,13 +101,6 @@ var LeaderName = define(Rule{
 	examples: "e.IsLeader AcquireLease", counterexamples: "Release Leaderboard Selection",
 })
 
-// PruneFunc recognizes the removal of old rows.
-var PruneFunc = define(Rule{
-	ID: "prune-func", Subject: Function, Label: "the removal of old rows",
-	match:    patterns{word("prune* purge* cleanup clean retention vacuum janitor deleteold*")},
-	examples: "PruneTable", counterexamples: "RemoveProduct",
-})
-
 // EventLogTable recognizes a table of events.
 var EventLogTable = define(Rule{
 	ID: "event-log-table", Subject: Table, Label: "a log of events",

@@ -10,13 +10,11 @@
 //     code only appends to is then an outbox, whatever its name.
 //   - A poller reads many rows of a table, publishes each and then marks it.
 //
-// Two other patterns send nothing to a broker:
-//
-//   - A sweeper runs on a timer and passes rows to code that a handler also runs.
-//   - A refiller reads rows and sends them on an in-process channel.
+// A sweeper sends nothing to a broker: it runs on a timer and passes rows to code that a
+// handler also runs.
 //
 // A rule then asks whether one of them would find the row that a given write leaves:
-// see [Index.Polling], [Index.Sweeping] and [Index.Refilling]. The constants that the
+// see [Index.Polling] and [Index.Sweeping]. The constants that the
 // write assigns are compared with those in the query's condition. The answer is a reason,
 // whose code says how certain it is. The package also recognizes non-persistent messages
 // whose subscribers only display them, which need no recovery.
@@ -29,6 +27,6 @@
 //
 // Recovery is over-approximated within the analyzed code. Tables are matched by
 // name, and an unresolved topic is assumed to match. An unresolved condition makes the
-// answer unknown for a poller; that of a sweeper or refiller is assumed to select the row.
+// answer unknown for a poller; that of a sweeper is assumed to select the row.
 // Recovery in another module, or by change data capture, is not seen.
 package recovery

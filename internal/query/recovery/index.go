@@ -5,6 +5,7 @@ import (
 
 	"github.com/deliverylint/deliverylint/internal/base/memo"
 	"github.com/deliverylint/deliverylint/internal/ir"
+	"github.com/deliverylint/deliverylint/internal/know/heuristic"
 	"github.com/deliverylint/deliverylint/internal/program/model"
 	"github.com/deliverylint/deliverylint/internal/program/producer"
 )
@@ -16,7 +17,6 @@ type Index struct {
 
 	calleeLists memo.Map[*ir.Node, []*ir.Func] // see callees
 	rowPassers  memo.Map[ir.Call, bool]        // see passesRows
-	refillers   memo.Map[string, []Poller]     // see channelRefillers
 
 	graph    func() *graph
 	periodic func() map[string]bool // see IsPeriodic
@@ -30,7 +30,8 @@ type Index struct {
 	swept map[string][]Query
 	// streams reports whether the module uses NATS streams, which retain messages.
 	streams func() bool
-	pruners func() possiblePruners
+	// pruners holds what the files of the repository delete or let expire.
+	pruners func() *mentionIndex
 
 	producers     func() *producer.Index
 	brokerOptions func() map[string][]brokerOption // by broker
@@ -50,7 +51,9 @@ func Find(prog *model.Program) *Index {
 	p.brokerOptions = sync.OnceValue(p.findBrokerOptions)
 	p.subscriptions = sync.OnceValue(prog.Handlers.Subscriptions)
 	p.producers = sync.OnceValue(func() *producer.Index { return producer.Find(prog) })
-	p.pruners = sync.OnceValue(p.findPruners)
+	p.pruners = sync.OnceValue(func() *mentionIndex {
+		return newMentionIndex(prog.Store.Repository().Files(), heuristic.PruningTargets)
+	})
 	p.findSweepers()
 	return p
 }

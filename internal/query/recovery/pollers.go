@@ -322,14 +322,9 @@ func (p *Index) mayPublishTo(f *ir.Func, topics []ir.Text) bool {
 	})
 }
 
-// IsPollerWrite reports whether write is made by a called poller on the table that
-// it polls.
-func (p *Index) IsPollerWrite(write paths.Witness) bool {
-	return slices.ContainsFunc(write.Effect.TableNames(), func(t string) bool {
-		return slices.ContainsFunc(p.pollers().polled[t], func(p Poller) bool {
-			return slices.ContainsFunc(write.Path[1:], func(l paths.Frame) bool { return l.Func == p.Func })
-		})
-	})
+func mayReturnRow(w *paths.Walker, r Query, sets []valueflow.Assignment) bool {
+	found, _ := matchRow(w, r, sets)
+	return found
 }
 
 // matchRow reports whether r may return a row with the given assignments, and which

@@ -28,7 +28,7 @@ type mailbox struct {
 // unknown. It returns no reason if nothing in the repository deletes its rows.
 func (p *Index) Pruning(m Mailbox) verdict.Reason {
 	return verdict.FirstCase(mailbox{p, m},
-		deletedByProgram, declaredKept, doubtfulDelete, partialProgram, unnamedPruner, expiringDocuments, prunedInOtherFile)
+		deletedByProgram, declaredKept, doubtfulDelete, partialProgram, expiringDocuments, prunedInOtherFile)
 }
 
 // Draining explains how the rows of the outbox m are delivered, or why that is unknown.
@@ -80,14 +80,6 @@ func partialProgram(m mailbox) verdict.Reason {
 	return verdict.Reason{}
 }
 
-// unnamedPruner applies if a function such as PruneTable changes a table whose name is unknown.
-func unnamedPruner(m mailbox) verdict.Reason {
-	if name := m.pruners().unnamed; name != "" {
-		return verdict.PruneUncertain.With(name)
-	}
-	return verdict.Reason{}
-}
-
 // expiringDocuments applies to a document store, whose TTL index the code need not show.
 func expiringDocuments(m mailbox) verdict.Reason {
 	if len(m.StatementsOn(m.box.Table, Statement.usesDocuments)) > 0 {
@@ -99,26 +91,7 @@ func expiringDocuments(m mailbox) verdict.Reason {
 // prunedInOtherFile applies if a file, such as a cron job or a migration, deletes from or
 // partitions the table, or could not be read.
 func prunedInOtherFile(m mailbox) verdict.Reason {
-	return outsideProgram(cmp.Or(m.pruners().mentions.find(m.box.Table), m.prog.Store.Repository().Unread()))
-}
-
-// possiblePruners holds the code that may delete rows of any table.
-type possiblePruners struct {
-	// unnamed is a function whose name suggests pruning and whose table is unknown, or "".
-	unnamed string
-	// mentions holds what the files of the repository delete or let expire.
-	mentions *mentionIndex
-}
-
-func (p *Index) findPruners() possiblePruners {
-	out := possiblePruners{mentions: newMentionIndex(p.prog.Store.Repository().Files(), heuristic.PruningTargets)}
-	for _, s := range p.Statements() {
-		if name := s.Path[0].Func.Name; len(s.Table.stems) == 0 && s.Changes() && heuristic.PruneFunc.Matches(name) {
-			out.unnamed = name
-			break
-		}
-	}
-	return out
+	return outsideProgram(cmp.Or(m.pruners().find(m.box.Table), m.prog.Store.Repository().Unread()))
 }
 
 // liveRelay applies if reachable code reads, sends and marks the rows.

@@ -27,7 +27,6 @@ func TestUpkeepCases(t *testing.T) {
 		{"deletedByProgram", pruning, "", inbox + `func Drop(x string) { db.Exec("DELETE FROM inbox WHERE <<seen_at <~message_id =>> $1", x) }`},
 		{"doubtfulDelete", pruning, "", inbox + `func Drop(x string) { db.Exec("DELETE FROM <<inbox~carts>> WHERE message_id = $1", x) }`},
 		{"declaredKept", pruning, "tables: {<<inbox~carts>>: {role: log, reason: r}}", inbox},
-		{"unnamedPruner", pruning, "", inbox + `func <<PruneTable~RemoveProduct>>(table string) { db.Exec("DELETE FROM " + table) }`},
 		{"liveRelay", draining, "", outbox + `func Relay() {
 			rows, _ := db.Query("SELECT id, body FROM <<outbox~orders>>")
 			for rows.Next() {
