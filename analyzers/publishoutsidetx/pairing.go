@@ -44,6 +44,7 @@ const (
 
 	endOfPairing
 
+	// sent means that something was published.
 	sent = published | announced | publishedAside
 )
 
@@ -66,6 +67,13 @@ var pairing = concern{
 		txBypassed:     "a bypassing write through the pool",
 	},
 }
+
+// Arguments of [paths.Path.Pair].
+const (
+	noTx      = -1    // the bit belongs to the path
+	atThis    = false // the finding points at the current event
+	atEarlier = true  // it points at the event that set the bit
+)
 
 // trackPairs makes the transitions of the pairing.
 func trackPairs(p *paths.Path, ev paths.Event, role role) {
@@ -105,11 +113,11 @@ func trackPairs(p *paths.Path, ev paths.Event, role role) {
 // pairWrite records a write and pairs it with an earlier publish.
 func pairWrite(p *paths.Path, ev paths.Event) {
 	if ev.Tx >= 0 {
-		p.Pair(insideTx, ev.Tx, txPublished, true)
+		p.Pair(insideTx, ev.Tx, txPublished, atEarlier)
 	}
 	recordWrite(p, ev)
 	if p.Has(published) && !p.Has(relaying|claimed) {
-		p.Pair(beforeWrite, -1, published, true)
+		p.Pair(beforeWrite, noTx, published, atEarlier)
 	}
 }
 
@@ -166,12 +174,12 @@ func pairOutboxWrite(p *paths.Path, ev paths.Event) {
 	case ev.Tx == paths.InPool && ev.Certain:
 		for i := range p.Txs {
 			if p.Txs[i].Has(txWrote) {
-				p.Pair(outsideTx, i, txWrote, false)
+				p.Pair(outsideTx, i, txWrote, atThis)
 			}
 		}
-		p.Pair(outsideTx, -1, committed, false)
+		p.Pair(outsideTx, noTx, committed, atThis)
 		if !p.Has(committed) {
-			p.Pair(outsideTx, -1, wroteViaPool, false)
+			p.Pair(outsideTx, noTx, wroteViaPool, atThis)
 		}
 	}
 	if isEvent {
@@ -184,10 +192,10 @@ func pairInEmptyTx(p *paths.Path, tx int) {
 	if p.Txs[tx].Has(txWrote | txAttempted) {
 		return
 	}
-	p.Pair(outsideTx, tx, txBypassed, true)
-	p.Pair(outsideTx, -1, committed, false)
+	p.Pair(outsideTx, tx, txBypassed, atEarlier)
+	p.Pair(outsideTx, noTx, committed, atThis)
 	if !p.Has(committed) && !p.Txs[tx].Has(txBypassed) { // otherwise the bypassing write is reported
-		p.Pair(outsideTx, -1, wroteViaPool, false)
+		p.Pair(outsideTx, noTx, wroteViaPool, atThis)
 	}
 }
 
@@ -198,11 +206,11 @@ func pairJob(p *paths.Path, ev paths.Event) {
 	case ev.Tx == paths.InParam: // only a caller knows the transaction
 	case ev.Tx >= 0 && p.Txs[ev.Tx].Has(txWrote|txAttempted): // atomic with the change
 	case open >= 0:
-		p.Pair(insideTx, open, txWrote, false)
+		p.Pair(insideTx, open, txWrote, atThis)
 	case p.Has(committed):
-		p.Pair(afterCommit, -1, committed, false)
+		p.Pair(afterCommit, noTx, committed, atThis)
 	case p.Has(wrote):
-		p.Pair(dualWrite, -1, wrote, false)
+		p.Pair(dualWrite, noTx, wrote, atThis)
 	}
 }
 
@@ -221,7 +229,7 @@ func pairPublish(p *paths.Path) {
 		case tx.Has(txOutboxed):
 			p.Observe(verdict.OutboxWakeUp.Reason())
 		case tx.Has(txWrote):
-			p.Pair(insideTx, i, txWrote, false)
+			p.Pair(insideTx, i, txWrote, atThis)
 			inTx = true
 		case tx.Has(txLocked): // a relay, which goes on to mark the rows that it locked
 		case !p.OnErrorPath():
@@ -230,9 +238,9 @@ func pairPublish(p *paths.Path) {
 	}
 	switch {
 	case p.Has(committed):
-		p.Pair(afterCommit, -1, committed, false)
-	case p.Has(wrote) && !inTx:
-		p.Pair(dualWrite, -1, wrote, false)
+		p.Pair(afterCommit, noTx, committed, atThis)
+	case p.Has(wrote) && !inTx: // otherwise the publish is already reported, with its transaction
+		p.Pair(dualWrite, noTx, wrote, atThis)
 	}
 }
 

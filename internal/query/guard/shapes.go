@@ -20,7 +20,7 @@ type storeTest struct {
 	Check
 	accesses []Access
 	// skipsOnYes reports whether the tested property holds on the skipping side: the error is
-	// nil, the row is present, the result is true.
+	// nil or of the tested kind, the row is present, the result is true.
 	skipsOnYes bool
 }
 

@@ -264,19 +264,29 @@ func (w *Walker) blocks(act *activation, s *State) *funcSummary {
 				act.widen(*next)
 			}
 		}
-		for i++; i < len(code.order) && !isWaiting(code.order[i]); i++ {
-		}
-		for _, head := range slices.Backward(f.Blocks[at].Loops) {
-			if isWaiting(head) && (i == len(code.order) || !cfg.InLoop(f, code.order[i], head)) {
-				i = slices.Index(code.order, head)
-			}
-		}
-		if i == len(code.order) { // a goto may have led backwards
-			i = slices.IndexFunc(code.order, isWaiting)
-		}
+		i = nextBlock(f, code.order, i, isWaiting)
 	}
 	space.exits = r.exits
 	return r
+}
+
+// nextBlock returns the index in order of the block to visit after order[done], or -1 if no
+// block is waiting.
+func nextBlock(f *ir.Func, order []int, done int, isWaiting func(block int) bool) int {
+	next := done + 1
+	for next < len(order) && !isWaiting(order[next]) {
+		next++
+	}
+	// A loop whose head is waiting runs again before the walk leaves it.
+	for _, head := range slices.Backward(f.Blocks[order[done]].Loops) {
+		if isWaiting(head) && (next == len(order) || !cfg.InLoop(f, order[next], head)) {
+			next = slices.Index(order, head)
+		}
+	}
+	if next == len(order) { // a goto may have led backwards
+		return slices.IndexFunc(order, isWaiting)
+	}
+	return next
 }
 
 // dequeue removes the states that wait at a block and returns those that are new.
