@@ -17,6 +17,8 @@
 // Heuristics are switched off only with -heuristics, which takes about three times as long and
 // still omits what they change in the earlier stages. Without it their rows have a "-" for the findings.
 //
+// Gaps, fixes and the map do not run, so a heuristic that only they use answers nowhere.
+//
 // The result of each module is saved, so an interrupted run resumes. A module that fails
 // is named and left out. The go command may update go.mod and go.sum in the checkouts.
 package main
