@@ -134,7 +134,7 @@ func TestExemptions(t *testing.T) {
 			func Do(id string) <<~error>> { save(id); go detached(id); return <<~nil>> }`},
 		{own + "uncheckedNotification", "", `func SendSlackNotification(id string) error { return send(id) }
 			func Do(id string) error { save(id); <<_ = SendSlackNotification(id); return nil~return SendSlackNotification(id)>> }`},
-		{own + "uncheckedNotification", "", `func SendNotification(id string) error { return send(id) }
+		{own + "uncheckedNotification", "", `func SendNotification(id string) error { send(id); return nil }
 			func Do(id string) error { save(id); if send("a") != nil { println() }; <<SendNotification(id); return nil~return SendNotification(id)>> }`},
 		{own + "requestedMail", "", named("<<SendResetLink~SendReceipt>>")},
 
