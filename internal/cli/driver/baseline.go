@@ -54,6 +54,7 @@ func runBaseline(ctx context.Context, env Env, args []string) (int, error) {
 	if len(old.Entries) > 0 {
 		b.Baseline = b.file // its entries decide how file arguments are loaded
 	}
+	b.Repairs = runner.NoRepairs
 	out, err := runner.Analyze(ctx, b.Config)
 	if err != nil {
 		return exitFailed, err

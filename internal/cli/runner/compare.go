@@ -57,6 +57,7 @@ func analyzeRevisions(ctx context.Context, cfg Config, reverted textfile.Overlay
 // that the hook checked, the revision's results are already there.
 func analyzeRevision(ctx context.Context, cfg Config, reverted textfile.Overlay, list []job, cat *catalog.Catalog) *Result {
 	cfg.reverted, cfg.Overlay, cfg.KeepSources = reverted, map[string][]byte{}, false
+	cfg.Repairs = NoRepairs // its findings are only matched
 	for name, data := range reverted {
 		switch {
 		case data != nil:

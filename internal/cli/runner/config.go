@@ -45,6 +45,8 @@ type Config struct {
 
 	// CacheDir is the cache directory, or "" for none.
 	CacheDir string
+	// Repairs says what the caller uses of the findings' repairs. A cached result may have more.
+	Repairs Repairs
 	// KeepSources retains the syntax and types that [Result.PlanFixes] needs.
 	KeepSources bool
 	// Progress, if not nil, receives a description of the current work, and ""
@@ -59,6 +61,15 @@ type Config struct {
 	// reverted holds the files of the Compare revision while that is analyzed.
 	reverted textfile.Overlay
 }
+
+// Repairs selects what is computed to repair a finding. Each value includes the later ones.
+type Repairs uint8
+
+const (
+	FixesAndPlans Repairs = iota // with the next step, if there is no fix
+	OnlyFixes
+	NoRepairs
+)
 
 // A SettingsText holds settings that are not in a file, and the name that errors give them.
 type SettingsText struct{ Name, Text string }

@@ -88,9 +88,9 @@ func inboxes(res *load.Result, set *settings.Settings) []*types.Func {
 	return fix.Inboxes(main)
 }
 
-// suggestFixes gives each finding its fixes, or else the reason why it has none and a plan.
+// suggestFixes gives each finding its fixes, or else the reason why it has none and, if wanted, a plan.
 // A crash in doing so does not fail the run: the findings are still complete.
-func suggestFixes(res *load.Result, program *engine.Result, pkgs []*fix.Package, list []finding.Finding) (crashes []error) {
+func suggestFixes(res *load.Result, program *engine.Result, pkgs []*fix.Package, list []finding.Finding, want Repairs) (crashes []error) {
 	byFile, module := fix.ByFile(pkgs), new(fix.Module)
 	if len(pkgs) > 0 {
 		module = pkgs[0].Module
@@ -113,10 +113,12 @@ func suggestFixes(res *load.Result, program *engine.Result, pkgs []*fix.Package,
 			f.NoFix = &finding.NoFix{Reason: "the rule has no fixes", Next: fix.FollowPlan}
 		case p == nil:
 			f.NoFix = whyNotEditable(res, f)
+		case want == OnlyFixes:
+			err = p.Suggest(fixer, f)
 		default:
 			err = p.Suggest(dry.Wrap(fixer), f)
 		}
-		if len(f.Fixes) == 0 {
+		if len(f.Fixes) == 0 && want == FixesAndPlans {
 			err = errors.Join(err, repair.AddPlan(module, f, slices.Contains(rules[f.Rule].Optional, f.Category)))
 		}
 		if err != nil {
@@ -134,7 +136,7 @@ func (m *Module) withRoutes(cfg Config, list []finding.Finding, changed *changes
 		return !needsFacts || !m.job.reportsOn(f.Pos.Filename) || changed != nil && !isNew(changed, &f)
 	})
 	if len(list) > 0 {
-		suggestFixes(m.Loaded, m.Program, fixable(m.Loaded, m.Program, m.Settings, cfg.Overlay), list) // a generator that fails leaves no route
+		suggestFixes(m.Loaded, m.Program, fixable(m.Loaded, m.Program, m.Settings, cfg.Overlay), list, FixesAndPlans) // a generator that fails leaves no route
 	}
 	return list
 }
@@ -142,7 +144,7 @@ func (m *Module) withRoutes(cfg Config, list []finding.Finding, changed *changes
 // CountFixable returns how many findings of the rules have a fix, and how many there are.
 func (m *Module) CountFixable(cfg Config, rules []string) (fixed, total int) {
 	list := slices.DeleteFunc(m.Analyze(nil).Findings, func(f finding.Finding) bool { return !slices.Contains(rules, f.Rule) })
-	suggestFixes(m.Loaded, m.Program, fixable(m.Loaded, m.Program, m.Settings, cfg.Overlay), list) // a generator that fails leaves no fix
+	suggestFixes(m.Loaded, m.Program, fixable(m.Loaded, m.Program, m.Settings, cfg.Overlay), list, OnlyFixes) // a generator that fails leaves no fix
 	for _, f := range list {
 		if len(f.Fixes) > 0 {
 			fixed++

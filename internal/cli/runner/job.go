@@ -36,6 +36,8 @@ type outcome struct {
 	Accesses []textfile.Access
 	// Crashed reports whether a rule or the lowering of some code has panicked.
 	Crashed bool
+	// Repairs says what was computed for the findings, if there are any.
+	Repairs Repairs
 }
 
 // runJob adds the outcome of j to out.
@@ -108,8 +110,12 @@ func (out *Result) outcomeOf(ctx context.Context, cfg Config, j job, set *settin
 	return o, err
 }
 
-// isCurrent reports whether the files that the analysis has read on its own are unchanged.
+// isCurrent reports whether o has all that cfg asks for, and the files that the analysis has
+// read on its own are unchanged.
 func (o *outcome) isCurrent(cfg Config) bool {
+	if len(o.Findings) > 0 && o.Repairs > cfg.Repairs {
+		return false
+	}
 	return !slices.ContainsFunc(o.Accesses, cfg.reverted.IsStale)
 }
 
@@ -124,6 +130,7 @@ func newCacheKey(cfg Config, j job, set *settings.Settings, graph load.Graph) ca
 	// act through the graph, and the filters are applied to the cached outcome.
 	cfg.Env, cfg.Overlay, cfg.Patterns = nil, nil, nil
 	cfg.Baseline, cfg.NewFrom, cfg.ErrorsOnly = "", "", false
+	cfg.Repairs = FixesAndPlans // see isCurrent
 	cfg.Progress, cfg.CacheDir, cfg.cache = nil, "", nil
 	settingsFile := cfg.SettingsPath(j.configDir())
 	cfg.Compare, cfg.reverted = "", nil
@@ -177,6 +184,7 @@ func (out *Result) analyzeJob(ctx context.Context, cfg Config, j job, set *setti
 		Scope:    newScope(j, res, affected),
 		Stats:    size(res, program),
 		Crashed:  len(failed) > 0,
+		Repairs:  cfg.Repairs,
 	}
 	if affected != nil {
 		o.Packages = len(affected)
@@ -188,7 +196,7 @@ func (out *Result) analyzeJob(ctx context.Context, cfg Config, j job, set *setti
 	switch {
 	case len(a.Unfinished) > 0:
 		o.Problems = append(o.Problems, j.undecided(ctx, cfg, strings.Join(a.Unfinished, ", ")+" did not finish"))
-	case len(o.Findings) > 0:
+	case len(o.Findings) > 0 && cfg.Repairs != NoRepairs:
 		cfg.progress("looking for fixes")
 		program.DropCaches() // the fixes index the syntax instead
 		sources, err := o.addFixes(ctx, cfg, res, program, func() []*fix.Package { return fixable(res, program, set, cfg.Overlay) })
@@ -217,7 +225,7 @@ func (o *outcome) addFixes(ctx context.Context, cfg Config, res *load.Result, pr
 	var crashes []error
 	sources, err := interruptible(ctx, cfg, func(Config) ([]*fix.Package, error) {
 		sources := packages()
-		crashes = suggestFixes(res, program, sources, findings)
+		crashes = suggestFixes(res, program, sources, findings, cfg.Repairs)
 		return sources, nil
 	})
 	if err != nil {

@@ -182,8 +182,8 @@ func (m *Module) addTo(builder *flowmap.Builder, cfg Config) []load.Error {
 	}
 	cfg.progress("looking for fixes")
 	sources := fixable(m.Loaded, m.Program, m.Settings, cfg.Overlay)
-	suggestFixes(m.Loaded, m.Program, sources, in.Findings) // a generator that fails leaves its finding without a fix
-	suggestFixes(m.Loaded, m.Program, sources, in.OptIn)
+	suggestFixes(m.Loaded, m.Program, sources, in.Findings, FixesAndPlans) // a generator that fails leaves its finding without a fix
+	suggestFixes(m.Loaded, m.Program, sources, in.OptIn, FixesAndPlans)
 	cfg.progress("tracing topics")
 	if failure := ssax.Try(func() { builder.Add(in) }); failure != "" {
 		a.Errors = append(a.Errors, load.Error{Message: "mapping " + cfg.show(in.Dir) + " failed: " + failure})

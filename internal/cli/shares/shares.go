@@ -36,6 +36,7 @@ type Module struct {
 // Analyze analyzes the packages that cfg names, which must be below cfg.Dir.
 func Analyze(ctx context.Context, cfg runner.Config) (*Module, error) {
 	m := &Module{Findings: map[string][]finding.Finding{}, Packages: map[string]runner.Source{}, Sources: TakeSnapshot(cfg.Dir)}
+	cfg.Repairs = runner.OnlyFixes // a diagnostic has no place for a plan
 	res, err := runner.Analyze(ctx, cfg)
 	if err != nil {
 		return nil, err
