@@ -51,7 +51,7 @@ func localExemption(s candidate) verdict.Reason {
 			// The step that failed is not the work of the message.
 			discardedError, acceptedRequest, failedLog, failedRecord, publishAfterWork, unusedRead, optionalHelper, droppedByCaller,
 			// The code may still cause a redelivery, in a way that the walk does not follow.
-			failureAsResult, requeuedElsewhere, refusedElsewhere, unconfirmedResponse,
+			failureAsResult, retriedInPlace, requeuedElsewhere, refusedElsewhere, unconfirmedResponse,
 			failureInBody, refusedCount,
 			// The message is given up on purpose.
 			rejectedToDeadLetter, explicitReject)

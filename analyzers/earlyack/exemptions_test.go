@@ -70,6 +70,8 @@ func TestExemptions(t *testing.T) {
 		"readOnlyGoroutine": consume(`go <<load~save>>(id)` + ack),
 		"sequentialAck": `func Run() { go func() { in, _ := ch.Consume("in", "", false, false, false, false, nil)
 			for m := range in { <<go load(m.MessageId); if save(m.MessageId) == nil { m.Ack(true) }~go func() { if save(m.MessageId) == nil { m.Ack(true) } }()>> } }() }`,
+		"retriedInPlace": consume(`<<for~>> { if done, _ := attempt(id); done { m.Ack(false); break } }`) + `
+			func attempt(id string) (bool, error) { if id == "" { return true, nil }; if err := save(id); err != nil { return <<false~true>>, err }; return true, nil }`,
 		"backgroundHelper": consume(`if place(id)`+requeue+ack) + `func place(id string) error { warm(id); return <<check(id)~nil>> }
 			func check(id string) error { if id == "" { return save(id) }; return nil }
 			func warm(id string) { go ship(id) }`,

@@ -174,6 +174,29 @@ func failureAsResult(s candidate) verdict.Reason {
 	return verdict.Reason{}
 }
 
+// retriedInPlace applies if a loop repeats a helper until its result says that the message is settled:
+//
+//	for { if done, _ := handle(m); done { commit(m); break } }
+//
+// The candidate pairs the failure of one attempt with a later one that is likely to have succeeded.
+func retriedInPlace(s candidate) verdict.Reason {
+	call := s.First.Path[0]
+	f := call.Func
+	if s.Second.Path[0].Func != f || !call.Node.BoolResult || !call.Node.InLoop {
+		return verdict.Reason{}
+	}
+	head := cfg.InnermostLoop(f, f.BlockOf(call.Node))
+	endsLoop := func(b ir.Block) bool {
+		testsResult := slices.Contains(b.Loops, head) && b.If != nil && b.If.Key == call.Node.BoolKey()
+		return testsResult && slices.ContainsFunc(b.Succs, func(to int) bool { return !cfg.InLoop(f, to, head) })
+	}
+	receivesInLoop := func(n *ir.Node) bool { return receivesMessage(n) && cfg.InLoop(f, f.BlockOf(n), head) }
+	if slices.ContainsFunc(f.Blocks, endsLoop) && !f.Any(receivesInLoop) {
+		return verdict.OptionalStep.With("a loop repeats the call until its result allows the acknowledgement")
+	}
+	return verdict.Reason{}
+}
+
 // requeuedElsewhere applies if another path after the failure returns the message to the broker:
 //
 //	if err != nil && attempts < 3 { m.Nack(); return }; m.Ack()
