@@ -76,7 +76,7 @@ func run(args []string, w io.Writer) (differ bool, err error) {
 				specs = []string{*oldSpec, *newSpec}
 			}
 		})
-		return false, survey(w, specs, outermost(modules))
+		return false, survey(w, specs, *save, outermost(modules))
 	}
 	if *testdata {
 		modules = append(modules, build.Module{Checkout: "analysistest/testdata"}, build.Module{Checkout: "examples/shop"})

@@ -93,15 +93,20 @@ func droppedWrites(report *build.Report) (dropped []build.Position) {
 	return dropped
 }
 
-// survey runs each build on each module and prints the measurements.
-func survey(w io.Writer, specs []string, modules []build.Module) error {
+// survey runs each build on each module and prints the measurements. The results of the
+// last build go to saveDir, if that is set.
+func survey(w io.Writer, specs []string, saveDir string, modules []build.Module) error {
 	if len(modules) == 0 {
 		return errors.New("-survey needs -repos")
 	}
 	var builds []*build.Build
 	var unknown, causes []map[string]int
-	for _, spec := range specs {
-		b, err := build.Open(spec, "")
+	for i, spec := range specs {
+		dir := ""
+		if i == len(specs)-1 {
+			dir = saveDir
+		}
+		b, err := build.Open(spec, dir)
 		if err != nil {
 			return err
 		}
