@@ -419,7 +419,7 @@ func returnsResponse(c *ssa.CallCommon) bool {
 
 // isRemoteCall reports whether c appears to call another service: it takes gRPC
 // call options, or is a third-party function that returns a value and an error and
-// takes a context as a method, belongs to an HTTP client, or is named like a lookup.
+// is a method that takes a context, an HTTP client's method that takes an ID, or named like a lookup.
 func isRemoteCall(c *ssa.CallCommon) bool {
 	params, results := c.Signature().Params(), c.Signature().Results()
 	if c.Signature().Variadic() && catalog.IsRPCOption(params.At(params.Len()-1).Type().String()) {
@@ -429,7 +429,11 @@ func isRemoteCall(c *ssa.CallCommon) bool {
 	if fn == nil || len(fn.Blocks) != 0 || !strings.Contains(ssax.PackageOf(fn), ".") || params.Len() == 0 || results.Len() < 2 || !ssax.IsError(results.At(results.Len()-1).Type()) {
 		return false
 	}
-	if recv := fn.Signature.Recv(); recv != nil && (ssax.IsContext(params.At(0).Type()) || holdsHTTPClient(recv.Type())) {
+	switch recv, first := fn.Signature.Recv(), params.At(0); {
+	case recv == nil:
+	case ssax.IsContext(first.Type()):
+		return true
+	case holdsHTTPClient(recv.Type()) && heuristic.ReferenceColumn.Matches(first.Name()): // a client may also decode a webhook
 		return true
 	}
 	return isLookupByID(fn.Name(), params.At(0).Type(), results.At(0).Type())
