@@ -47,10 +47,10 @@ func rateLimiter(g *guard.Check) verdict.Reason {
 	return heuristic.RateLimitName.Find(namesOf(g)...).Reason(verdict.RateLimitName)
 }
 
-// claimOfUnseenWork recognizes a claim such as SETNX behind which the walk has found no effect.
+// claimOfUnseenWork recognizes a handler's claim, such as SETNX, behind which the walk has found no effect.
 // No transaction covers the claim, so a crash loses whatever it guards.
-func claimOfUnseenWork(g *guard.Check) verdict.Reason {
-	return purposeIf(hasExternalClaim(g), "no effect was found behind the claim")
+func (c *checker) claimOfUnseenWork(g *guard.Check) verdict.Reason {
+	return purposeIf(hasExternalClaim(g) && c.p.Handlers.Reaches(g.Func.Symbol), "no effect was found behind the claim")
 }
 
 // disregardedWrite returns a reason if a name keeps the walk from treating an update
