@@ -48,6 +48,8 @@ func (b *Bridge) Run(ctx context.Context) error {
 			b.orm.Exec("UPDATE fares_cache SET cents = cents + 10 WHERE plate = ?", plate) // want no-dedupe "adds to fares_cache"
 		case "fined":
 			b.rightClaim(ctx, string(m.Key), plate)
+		case "towed":
+			b.rightStampedClaim(ctx, string(m.Key), plate)
 		}
 	}
 }
@@ -58,5 +60,15 @@ func (b *Bridge) rightClaim(ctx context.Context, id, plate string) error {
 		return err
 	}
 	_, err = b.docs.Collection("drivers").UpdateOne(ctx, bson.M{"_id": plate}, bson.M{"$inc": bson.M{"owed": 50}})
+	return err
+}
+
+// Only the filter of this claim names the message.
+func (b *Bridge) rightStampedClaim(ctx context.Context, id, plate string) error {
+	res, err := b.docs.Collection("tows").UpdateOne(ctx, bson.M{"_id": id}, bson.M{"$setOnInsert": bson.M{"at": time.Now()}}, options.UpdateOne().SetUpsert(true))
+	if err != nil || res.UpsertedCount == 0 {
+		return err
+	}
+	_, err = b.docs.Collection("drivers").UpdateOne(ctx, bson.M{"_id": plate}, bson.M{"$inc": bson.M{"owed": 200}})
 	return err
 }
