@@ -110,13 +110,20 @@ func autoAckOption(s candidate) verdict.Reason {
 	return verdict.Reason{}
 }
 
-// triggerOnly applies if the handler that returns does not use its message:
+// triggerOnly applies if the handler that returns, or one that it wraps, does not use its message:
 //
 //	func hourly(ctx context.Context, _ *asynq.Task) error { expireCarts(ctx); return nil }
 //
 // The next trigger is likely to do the same work, but nothing shows that there is one.
 func triggerOnly(s candidate) verdict.Reason {
-	if s.Second.Node().Kind == ir.NodeReturn && s.guards.HandlerIgnoresPayload(s.Second.Path[0].Func) {
+	if s.Second.Node().Kind != ir.NodeReturn {
+		return verdict.Reason{}
+	}
+	inTrigger := func(at paths.Frame) bool {
+		_, isHandler := s.p.Handlers.HandlerFor(at.Func.Symbol)
+		return isHandler && s.guards.HandlerIgnoresPayload(at.Func)
+	}
+	if s.guards.HandlerIgnoresPayload(s.Second.Path[0].Func) || slices.ContainsFunc(s.First.Path, inTrigger) {
 		return verdict.TriggerOnly.Reason()
 	}
 	return verdict.Reason{}

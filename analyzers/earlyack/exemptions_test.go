@@ -2,6 +2,7 @@ package earlyack
 
 import (
 	"slices"
+	"strings"
 	"testing"
 
 	"github.com/deliverylint/deliverylint/internal/check"
@@ -62,6 +63,8 @@ func TestExemptions(t *testing.T) {
 			func Setup() { <<~Subscribe(Drop)>> }`,
 		"autoAckOption": consume(`if opts.<<AutoAck~Fast>> { m.Ack(false) }; if save(id) != nil { return }`),
 		"triggerOnly":   `func Setup() { Subscribe(func(id string) error { if err := save(<<"all"~id>>); err != nil { println() }; return nil }) }`,
+		"triggerOnly/wrapped": `func Setup() { Subscribe(job); Subscribe(func(id string) error { if id == "" { return nil }; return job(id) }) }
+			func job(id string) error { if err := save(<<"all"~id>>); err != nil { println() }; return nil }`,
 		"ackedByFlush": consume(`b.add(m)`) + `type batch struct{ ids []string }
 			var b = new(batch)
 			func (b *batch) add(m amqp.Delivery) { b.ids = append(b.ids, m.MessageId); b.settle(m) }
@@ -112,7 +115,7 @@ func TestExemptions(t *testing.T) {
 		"rejectedToDeadLetter": consume(`if save(id) != nil { <<m.Nack(false, false)~m.Ack(false)>>; continue }` + ack),
 		"explicitReject":       consume(`if save(id) != nil { <<Term(m)~m.Ack(false)>>; continue }` + ack),
 	} {
-		name = "earlyack." + name
+		name, _, _ = strings.Cut("earlyack."+name, "/") // a second program of one case has a suffix
 		enginetest.NearMiss(t, name, src, func(t *testing.T, src string) []string {
 			got := answers(t, src)
 			if !slices.Contains(got, name) && !slices.Contains(got, "") {
