@@ -139,6 +139,11 @@ func (p *Pass) UnknownWrite(at paths.Frame) verdict.Reason {
 	if n.HasEffect(func(e *ir.Effect) bool { return e.IsUnreadQuery() && e.SQLParam == nil }) {
 		return verdict.SQLUnresolved.With(n.Text)
 	}
+	if p.Prog.IR.Broken[n.Static] && !hasMeaning(n) {
+		why := verdict.CalleeUnresolved.With(n.Text + ", which has type errors")
+		why.Symbol = n.Static
+		return why
+	}
 	if !n.ErrResult {
 		return verdict.Reason{}
 	}

@@ -29,6 +29,8 @@ type Program struct {
 	Targets map[string]bool
 	// Own is the set of packages in the module under analysis.
 	Own map[string]bool
+	// Broken is the set of functions whose bodies were left out because of type errors.
+	Broken map[string]bool
 	// Generated is the set of generated files.
 	Generated map[string]bool
 	// Feeders maps a user-defined type that wraps a delivery to the functions
@@ -70,6 +72,7 @@ func NewProgram() *Program {
 		Funcs:     map[string]*Func{},
 		Targets:   map[string]bool{},
 		Own:       map[string]bool{},
+		Broken:    map[string]bool{},
 		Generated: map[string]bool{},
 		Feeders:   map[string][]string{},
 		Kept:      map[string][]StoredRef{},

@@ -230,6 +230,9 @@ func (f *finder) firstCallOf(callee catalog.Symbol) *ir.Node {
 }
 
 func (f *finder) unknownCallee(s *verdict.Result, why verdict.Reason) *cause {
+	if f.prog.IR.Broken[why.Symbol] {
+		return nil // the report has its errors, and no setting would help
+	}
 	call, found := f.findCall(s, why, func(n *ir.Node) bool {
 		return n.Static == "" && (n.Text == why.Detail || n.HasEffect(func(e *ir.Effect) bool { return e.ByName }))
 	})

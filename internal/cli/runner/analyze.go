@@ -165,7 +165,7 @@ func units(res *load.Result) []*engine.Unit {
 			continue
 		}
 		out = append(out, &engine.Unit{
-			Path: p.Path, Files: p.Files, Types: p.Types, Info: p.Info, Target: p.Target, Own: p.Main, Sibling: p.Sibling, Generated: p.Generated, Dropped: p.Dropped,
+			Path: p.Path, Files: p.Files, Types: p.Types, Info: p.Info, Target: p.Target, Own: p.Main, Sibling: p.Sibling, Generated: p.Generated, Dropped: p.Dropped, Broken: p.Broken,
 		})
 	}
 	return out

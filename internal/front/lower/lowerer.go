@@ -38,6 +38,8 @@ type Unit struct {
 	Generated map[string]bool
 	// Dropped is the set of identifiers used by code that the loader had to discard.
 	Dropped map[string]bool
+	// Broken holds the functions whose bodies it discarded.
+	Broken map[*ast.FuncDecl]bool
 }
 
 // A Lowerer translates SSA functions to the IR on demand: linking enqueues further
@@ -132,6 +134,7 @@ func New(fset *token.FileSet, units []*Unit, all map[string]*types.Package, cat 
 	}
 	for _, u := range units {
 		p.inUnit(u, p.indexSyntax)
+		p.inUnit(u, p.recordBroken)
 		if u.Target {
 			p.out.Targets[u.Path] = true
 		}
@@ -213,6 +216,15 @@ func (p *Lowerer) indexSyntax(u *Unit) {
 			p.syntax.add(n)
 			return true
 		})
+	}
+}
+
+// recordBroken adds the functions of u that have type errors to the program's Broken.
+func (p *Lowerer) recordBroken(u *Unit) {
+	for decl := range u.Broken {
+		if obj, ok := u.Info.Defs[decl.Name].(*types.Func); ok && p.SSA.FuncValue(obj) != nil {
+			p.out.Broken[ssax.FuncSymbol(p.SSA.FuncValue(obj))] = true
+		}
 	}
 }
 
