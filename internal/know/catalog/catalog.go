@@ -44,7 +44,7 @@ func (c *Catalog) With(file string, data []byte) (*Catalog, *Config, error) {
 	}
 	for i, e := range lib.functions {
 		if builtin, ok := c.lookup(e.Symbol); ok && builtin.Kind == e.Kind {
-			lib.functions[i].Modes = builtin.Modes // the options of a call still apply
+			lib.functions[i].inherit(builtin)
 		}
 	}
 	own := newBook()
@@ -62,6 +62,25 @@ func (c *Catalog) With(file string, data []byte) (*Catalog, *Config, error) {
 		Functions: slices.Concat(c.outbox.Functions, cfg.Outbox.Functions),
 	}
 	return &Catalog{shelf: c.shelf, own: own.over(c.own), outbox: names, inboxes: slices.Concat(c.inboxes, cfg.Inbox.Tables)}, cfg, nil
+}
+
+// inherit completes a user's entry from the built-in one that it overrides. The options of a call
+// still select a mode, but where they leave it unknown, e decides.
+func (e *Entry) inherit(builtin Entry) {
+	e.Broker = cmp.Or(e.Broker, builtin.Broker)
+	if e.Topic == NoArg {
+		e.Topic = builtin.Topic
+	}
+	e.Modes = slices.Clone(builtin.Modes)
+	for i := range e.Modes {
+		m := &e.Modes[i]
+		if m.Ack == Undetermined && e.Ack != "" {
+			m.Ack = e.Ack
+		}
+		if m.OnError == Undetermined && e.OnError != "" {
+			m.OnError = e.OnError
+		}
+	}
 }
 
 // outboxEntry is the meaning of a function that is named as one that stores events:

@@ -23,6 +23,29 @@ func TestModes(t *testing.T) {
 	}
 }
 
+func TestSettingsDecideAnUnknownMode(t *testing.T) {
+	builtin := mustRead(t, head+`functions:
+  A.Read: {kind: receive, topic: 0, broker: mqtt}
+modes:
+  Read:
+    - {when: ["#1=0"], ack: auto, on-error: drop}
+    - {ack: unknown, on-error: unknown}
+`)
+	c, _, err := builtin.With("settings", []byte("functions:\n  (example.org/x.A).Read: {kind: receive, ack: explicit, on-error: skip}\n"))
+	if err != nil {
+		t.Fatal(err)
+	}
+	symbol := Symbol{"example.org/x", "A", "Read"}
+	e, _ := c.Function(symbol)
+	want := []Mode{{When: []Condition{{OptionEquals, "#1", "0"}}, Ack: "auto", OnError: "drop"}, {Ack: "explicit", OnError: "skip"}}
+	if !reflect.DeepEqual(e.Modes, want) || e.Broker != "mqtt" || e.Topic != 0 {
+		t.Errorf("got %+v", e)
+	}
+	if e, _ := builtin.Function(symbol); e.Modes[1].Ack != Undetermined {
+		t.Errorf("the built-in modes became %+v", e.Modes)
+	}
+}
+
 func TestInvalidModes(t *testing.T) {
 	for text, want := range map[string]string{
 		"modes: {Write: [{ack: auto}]}":     "Write is not among the functions",
