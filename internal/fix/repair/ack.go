@@ -36,7 +36,8 @@ func (p *planner) ackLast() {
 		p.gist = manualAck(first.last())
 		p.step(first[0].Pos, sentence(p.gist), "")
 		work := slices.Concat(secondCallers, untilError(second))
-		p.stepf(work[0].Pos, "Acknowledge each message once, after %s or its other work has succeeded. Also acknowledge a message that is skipped or cannot be decoded.", work[0].Callee)
+		p.stepf(work[0].Pos, "Acknowledge each message once, after %s or its other work has succeeded; work that is only buffered has not. "+
+			"Also acknowledge a message that is skipped or cannot be decoded, or that the code has put back on a queue itself.", work[0].Callee)
 		p.redeliverOnFailure(work, work[0])
 	default:
 		p.gist = "acknowledge the message after its work has succeeded"
@@ -134,10 +135,12 @@ func (p *planner) redeliverOnFailure(c chain, ack call) {
 	case top == len(c)-1 || !p.reportsFailure(at):
 		p.stepf(at.Pos, "If %s fails, %s", at.Callee, p.redelivery(at).words())
 	}
+	p.stepf(c.last().Pos, "Before a failure leaves a function, do what follows today and must not be skipped, such as resetting a status or finishing a loop. "+
+		"If a caller would take the error for a failure of work that has succeeded, retry this step on its own instead.")
 	p.stepf(c.last().Pos, "An error that a retry cannot cure, such as a missing row or an invalid payload, may keep its current handling.")
 	for _, at := range c[top:] {
 		if ignored := p.callsBeside(at, isIgnoredEffect); len(ignored) > 0 {
-			p.stepf(at.declaration(), "%s also ignores the errors of %s. Handle them in the same way, unless the effect is optional.", at.in(), list(ignored))
+			p.stepf(at.declaration(), "%s also ignores the errors of %s. Handle them with the same care, unless the effect is optional.", at.in(), list(ignored))
 		}
 	}
 }

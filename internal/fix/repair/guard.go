@@ -29,7 +29,7 @@ func (p *planner) guardWrite() {
 	default:
 		p.guardVersion(all, o)
 	}
-	p.stepf(p.f.Pos, "A late message now changes nothing. Acknowledge it, also if the code counts the rows or gets a no-rows error, and skip what announces the change.")
+	p.stepf(p.f.Pos, "A late message now changes nothing. Acknowledge it, also if the code counts the rows or gets a no-rows error, and skip the calls that announce the change or act on it, even if they come first today.")
 }
 
 // ordersByState reports whether the states of the column should guard the write, rather than a
@@ -60,7 +60,7 @@ func (p *planner) guardState(c chain, o *finding.Overwrite) {
 		text = "Decide which states of " + o.Column + " may precede " + o.Values[0] + "."
 	}
 	if len(o.Known) > 1 {
-		text += " The module stores " + strings.Join(o.Known, ", ") + "."
+		text += " Among the module's states are " + strings.Join(o.Known, ", ") + "."
 	}
 	p.step(p.f.Pos, text+" Include every state that a lost or late message could leave there. If a state can recur, compare a version from the producer instead.", "")
 	p.addCondition(c, o, o.Column+" is one of those states")

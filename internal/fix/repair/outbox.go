@@ -187,7 +187,14 @@ func (p *planner) newTransaction(d *driver, write chain, site call, store func()
 	}
 	p.runInTx(write)
 	store()
-	p.stepf(last.Pos, "Commit right after this call, before any response or acknowledgement, and handle a failed commit like a failed write.")
+	isOtherMessage := func(c call) bool {
+		return c.has(fix.Publishes) && !writesRows(c) && runsBefore(first, c) && !followsFailure(c, first)
+	}
+	if others := p.callsBeside(site, isOtherMessage); len(others) > 0 {
+		p.stepf(others[0].Pos, "Store the message of %s in the same way, or send it after the commit. It must not go out while the transaction is open.", list(others))
+	}
+	p.stepf(last.Pos, "Commit on every path that keeps the write today, also on one that skips this call. "+
+		"Do so before any response or acknowledgement, and handle a failed commit like a failed write.")
 	p.keepOutside(first, last)
 	p.keepOutsideCallees(write)
 }

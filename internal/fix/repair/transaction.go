@@ -13,7 +13,7 @@ import (
 // begin adds the step that begins a transaction before a call. loop is the sentence for a
 // call in a loop.
 func (p *planner) begin(d *driver, at call, loop string) {
-	text := "Begin a transaction right before " + at.Callee + ", with " + d.begin + ". Roll it back on every path that does not commit."
+	text := "Begin a transaction right before " + at.Callee + ", with " + d.begin + ", or before its branch if the later steps can run without it. Roll it back on every path that does not commit."
 	if at.inLoop() {
 		text += " " + loop
 	}
