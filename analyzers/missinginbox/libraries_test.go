@@ -50,12 +50,7 @@ func TestUnlistedCode(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			src := schema + models + "func apply(id string, n int) error { " + test.body + " }" + receiver
-			pass := check.NewPass(missinginbox.Name, enginetest.Build(t, src).Result)
-			missinginbox.Run(pass)
-			var got verdict.Reason
-			if results := pass.Results(); len(results) > 0 {
-				got = results[0].Reasons[0]
-			}
+			got := firstReason(t, src)
 			if got.Code != test.want {
 				t.Errorf("got %q (%v), want %q", got.Code, got, test.want)
 			}
@@ -94,4 +89,14 @@ func apply(id string, n int) error { return count(id) }`+receiver)
 	if got := pass.Results(); len(got) != 1 || got[0].Function != "apply" || got[0].Verdict != verdict.Unsafe {
 		t.Errorf("got %+v, want one finding in apply", got)
 	}
+}
+
+// firstReason returns the first reason of the first site in src, or none if it has no site.
+func firstReason(t *testing.T, src string) verdict.Reason {
+	pass := check.NewPass(missinginbox.Name, enginetest.Build(t, src).Result)
+	missinginbox.Run(pass)
+	if results := pass.Results(); len(results) > 0 {
+		return results[0].Reasons[0]
+	}
+	return verdict.Reason{}
 }

@@ -3,10 +3,7 @@ package missinginbox_test
 import (
 	"testing"
 
-	"github.com/deliverylint/deliverylint/analyzers/missinginbox"
 	"github.com/deliverylint/deliverylint/internal/base/verdict"
-	"github.com/deliverylint/deliverylint/internal/check"
-	"github.com/deliverylint/deliverylint/internal/check/enginetest"
 )
 
 const routineSchema = "const schema = `" + `
@@ -66,12 +63,7 @@ func TestStatementForms(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			src := routineSchema + statementHelpers + "func apply(id string, n int) error { " + test.body + " }" + receiver
-			pass := check.NewPass(missinginbox.Name, enginetest.Build(t, src).Result)
-			missinginbox.Run(pass)
-			var got verdict.Reason
-			if results := pass.Results(); len(results) > 0 {
-				got = results[0].Reasons[0]
-			}
+			got := firstReason(t, src)
 			if got.Code != test.want {
 				t.Errorf("got %q (%v), want %q", got.Code, got, test.want)
 			}

@@ -128,23 +128,24 @@ func (f *finder) unknownKeys(s *verdict.Result, why verdict.Reason) *cause {
 }
 
 func (f *finder) untracedValue(s *verdict.Result) *cause {
-	if s.Rule != rulename.MissingInbox {
-		return nil // the other rules examine the same values
-	}
-	c := f.cause(Gap{Kind: Value, Pos: s.Site, Advice: "no setting describes a value; " + reviewAdvice}, func(names, sites string) string {
+	return f.undecidedWrite(s, Value, "no setting describes a value; "+reviewAdvice, func(names, sites string) string {
 		return "the keys or values of " + names + " could not be traced to the message at " + sites
 	})
-	c.cite(s.Callee)
-	return c
 }
 
 func (f *finder) reachedLimit(s *verdict.Result) *cause {
-	if s.Rule != rulename.MissingInbox {
-		return nil // the other rules examine the same code
-	}
-	c := f.cause(Gap{Kind: Limit, Pos: s.Site, Advice: "simplify the functions that `-unknown` names, or " + reviewAdvice}, func(names, sites string) string {
+	return f.undecidedWrite(s, Limit, "simplify the functions that `-unknown` names, or "+reviewAdvice, func(names, sites string) string {
 		return "the analysis stopped at a limit on the way to " + names + " at " + sites
 	})
+}
+
+// undecidedWrite returns the cause for a write that no setting can decide. It counts only the
+// sites of missinginbox, because the other rules examine the same writes.
+func (f *finder) undecidedWrite(s *verdict.Result, kind Kind, advice string, message func(names, sites string) string) *cause {
+	if s.Rule != rulename.MissingInbox {
+		return nil
+	}
+	c := f.cause(Gap{Kind: kind, Pos: s.Site, Advice: advice}, message)
 	c.cite(s.Callee)
 	return c
 }

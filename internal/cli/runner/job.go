@@ -80,7 +80,7 @@ func (out *Result) outcomeOf(ctx context.Context, cfg Config, j job, set *settin
 	}
 	key := newCacheKey(cfg, j, set, graph)
 	cached := cache.Get[outcome](cfg.cache, key.exact)
-	if cached != nil && cached.isCurrent(cfg) {
+	if cached != nil && cached.serves(cfg) {
 		timer.end("cached result")
 		cached.Stats.Phases = timer.phases
 		return cached, nil
@@ -110,9 +110,9 @@ func (out *Result) outcomeOf(ctx context.Context, cfg Config, j job, set *settin
 	return o, err
 }
 
-// isCurrent reports whether o has all that cfg asks for, and the files that the analysis has
+// serves reports whether o has all that cfg asks for, and the files that the analysis has
 // read on its own are unchanged.
-func (o *outcome) isCurrent(cfg Config) bool {
+func (o *outcome) serves(cfg Config) bool {
 	if len(o.Findings) > 0 && o.Repairs > cfg.Repairs {
 		return false
 	}
@@ -130,7 +130,7 @@ func newCacheKey(cfg Config, j job, set *settings.Settings, graph load.Graph) ca
 	// act through the graph, and the filters are applied to the cached outcome.
 	cfg.Env, cfg.Overlay, cfg.Patterns = nil, nil, nil
 	cfg.Baseline, cfg.NewFrom, cfg.ErrorsOnly = "", "", false
-	cfg.Repairs = FixesAndPlans // see isCurrent
+	cfg.Repairs = FixesAndPlans // outcome.serves compares it with that of the cached outcome
 	cfg.Progress, cfg.CacheDir, cfg.cache = nil, "", nil
 	settingsFile := cfg.SettingsPath(j.configDir())
 	cfg.Compare, cfg.reverted = "", nil

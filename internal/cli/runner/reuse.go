@@ -42,7 +42,7 @@ func reuse(ctx context.Context, cfg Config, set *settings.Settings, graph load.G
 		return nil
 	}
 	o := cache.Get[outcome](cfg.cache, last.Key)
-	if o == nil || !o.move(change) || !o.isCurrent(cfg) {
+	if o == nil || !o.move(change) || !o.serves(cfg) {
 		return nil
 	}
 	if change.Added != nil && !o.addFuncs(cfg, set, change) {

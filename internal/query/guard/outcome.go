@@ -29,8 +29,8 @@ const (
 	byAbort
 	// byItself marks a guard that needs no test, such as a declared one.
 	byItself
-	// withFalse and withTrue add to byValue or byRow which answer a duplicate gets: false or a count
-	// of zero, or true. Without them, any test of the result is assumed to be the right way round.
+	// withFalse and withTrue qualify byValue or byRow. With withFalse a duplicate gets false or a count
+	// of zero, and with withTrue it gets true. With neither, any test of the result is assumed to be correct.
 	withFalse
 	withTrue
 
