@@ -35,6 +35,7 @@ func TestCommand(t *testing.T) {
 	t.Run("v1", func(t *testing.T) { runScripts(t, "testdata/v1", service, vars) })
 	t.Run("v2", func(t *testing.T) { runScripts(t, "testdata/v2", "testdata/v2", vars) })
 	t.Run("v3", func(t *testing.T) { runScripts(t, "testdata/v3", "testdata/v3", vars) })
+	t.Run("v4", func(t *testing.T) { runScripts(t, "testdata/v4", "testdata/v4", vars) })
 }
 
 // runScripts runs each script of dir in a copy of the folder files.
@@ -71,6 +72,7 @@ func TestActionAndHooks(t *testing.T) {
 		"v1/action.yml": "action.yml", "v1/hooks.yml": ".pre-commit-hooks.yaml",
 		"v2/action.yml": "action.yml", "v2/hooks.yml": ".pre-commit-hooks.yaml",
 		"v3/action.yml": "action.yml", "v3/hooks.yml": ".pre-commit-hooks.yaml",
+		"v4/action.yml": "action.yml", "v4/hooks.yml": ".pre-commit-hooks.yaml",
 	} {
 		want, errWant := os.ReadFile(filepath.Join("testdata", fixture))
 		got, errGot := os.ReadFile(filepath.Join("../..", current))

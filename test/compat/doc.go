@@ -32,6 +32,10 @@
 // testdata/v3/wired is another service after scaffold outbox -wire and -fix
 // -unsafe-fixes. rows.sql holds rows that it stored, which test/scaffold delivers.
 //
+// The fixtures in testdata/v4 belong to commit a7e1b8de. Its answers include an
+// accepted finding and two bugs at positions. Its wired service also has an inbox,
+// and rows.sql holds typed events and an inbox row keyed by an outbox row's ID.
+//
 // action.yml and hooks.yml are the interfaces of a commit's GitHub action and
 // pre-commit hooks. The outbox and inbox tables need database servers and are
 // tested in test/scaffold.

@@ -58,17 +58,11 @@ func TestUpgradeFromV2(t *testing.T) {
 func TestUpgradeFromV3(t *testing.T) {
 	t.Parallel()
 	const fixture = "../compat/testdata/v3/wired"
-	tool, dir, socket := build(t), t.TempDir(), redis(t)
+	socket := redis(t)
 	if socket == "" {
 		t.Skip("Redis is not installed")
 	}
-	must(t, os.CopyFS(dir, os.DirFS(fixture)))
-	pinned := module(t)
-	run(t, pinned, nil, "go", "mod", "edit", "-module=example.org/wired", "-require=example.org/platform@v0.0.0", "-replace=example.org/platform=./platform")
-	run(t, pinned, nil, "cp", "go.mod", "go.sum", dir)
-	write(t, filepath.Join(dir, "driver.go"), "package main\n\nimport _ \"github.com/jackc/pgx/v5/stdlib\"\n")
-	run(t, dir, nil, tool, "scaffold", "outbox", "-wire", "-force")
-	run(t, dir, nil, "go", "build", "-o", "new", ".")
+	dir := regenerate(t, fixture, "-require=example.org/platform@v0.0.0", "-replace=example.org/platform=./platform")
 
 	db, dsn := shopDatabase(t, "postgres", servers.Postgres(t))
 	_, err := db.Exec(read(t, fixture+"/migrations/0002_create_outbox.up.sql") + read(t, fixture+"/rows.sql") + "UPDATE outbox SET retry_at = created_at WHERE retry_at IS NOT NULL")
@@ -87,6 +81,46 @@ func TestUpgradeFromV3(t *testing.T) {
 	if got := strings.Join(regexp.MustCompile(`r\d`).FindAllString(entries, -1), " "); got != "r2 r3 r4 r1" {
 		t.Errorf("Redis has %s, want the parked r1 last", got)
 	}
+}
+
+// TestUpgradeFromV4 regenerates the program that commit a7e1b8de has wired. Its typed events must
+// be delivered, and its inbox must recognize a message that the new relay sends again.
+func TestUpgradeFromV4(t *testing.T) {
+	t.Parallel()
+	const fixture = "../compat/testdata/v4/wired"
+	socket := redis(t)
+	if socket == "" {
+		t.Skip("Redis is not installed")
+	}
+	dir := regenerate(t, fixture)
+
+	db, dsn := shopDatabase(t, "postgres", servers.Postgres(t))
+	script := "DROP TABLE IF EXISTS orders, accounts;"
+	for _, name := range []string{"migrations/0001_orders.up", "migrations/0002_create_outbox.up", "migrations/0003_create_inbox.up", "rows"} {
+		script += read(t, filepath.Join(fixture, name+".sql"))
+	}
+	_, err := db.Exec(script + "UPDATE outbox SET retry_at = NULL, published_at = NULL; SELECT setval('outbox_position_seq', 100)")
+	must(t, err)
+	s := newEventStream(t)
+	run(t, dir, []string{"DSN=" + dsn, "NATS_URL=" + s.url, "REDIS_SOCKET=" + socket}, "./new", "pay=a", "credit=2")
+
+	s.expect(t, "events.paid=a events.paid=a")
+	expectValue(t, db, "SELECT balance FROM accounts", "2") // the stored credit and the new one
+	wantAll(t, run(t, dir, nil, "redis-cli", "-s", socket, "LRANGE", "booked", "0", "-1"),
+		"b1 2027-03-15T09:00:00+01:00 [4 5]\nb2 2027-03-15T09:00:00+01:00 [4 5]\n")
+}
+
+// regenerate wires a copy of a fixture again, builds it as ./new, and returns its directory.
+// The edits are flags of go mod edit.
+func regenerate(t *testing.T, fixture string, edits ...string) string {
+	dir, pinned := t.TempDir(), module(t)
+	must(t, os.CopyFS(dir, os.DirFS(fixture)))
+	run(t, pinned, nil, "go", append([]string{"mod", "edit", "-module=example.org/wired"}, edits...)...)
+	run(t, pinned, nil, "cp", "go.mod", "go.sum", dir)
+	write(t, filepath.Join(dir, "driver.go"), "package main\n\nimport _ \"github.com/jackc/pgx/v5/stdlib\"\n")
+	run(t, dir, nil, build(t), "scaffold", "outbox", "-wire", "-force")
+	run(t, dir, nil, "go", "build", "-o", "new", ".")
+	return dir
 }
 
 func upgradeDatabase(t *testing.T, kind string) (*sql.DB, string) {

@@ -1,0 +1,19 @@
+inputs:
+  working-directory:
+    default: .
+  packages:
+    default: ./...
+  new-from:
+    default: ""
+  baseline:
+    default: ""
+  args:
+    default: ""
+  sarif:
+    default: ""
+  fail:
+    default: "true"
+  cache:
+    default: "true"
+  summary:
+    default: "true"
