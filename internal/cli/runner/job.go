@@ -78,20 +78,12 @@ func (out *Result) outcomeOf(ctx context.Context, cfg Config, j job, set *settin
 	if err != nil {
 		return nil, err
 	}
-	key := newCacheKey(cfg, j, set, graph)
-	cached := cache.Get[outcome](cfg.cache, key.exact)
+	key := cacheKey(cfg, j, set, graph)
+	cached := cache.Get[outcome](cfg.cache, key)
 	if cached != nil && cached.serves(cfg) {
 		timer.end("cached result")
 		cached.Stats.Phases = timer.phases
 		return cached, nil
-	}
-	// The key differs if a file was edited during the run.
-	isSettled := func() bool { return ctx.Err() == nil && key == newCacheKey(cfg, j, set, graph) }
-	if o := reuse(ctx, cfg, set, graph, key); o != nil && isSettled() {
-		cache.Put(cfg.cache, key.exact, o)
-		timer.end("reused result")
-		o.Stats.Phases = timer.phases
-		return o, nil
 	}
 	res, err := interruptible(ctx, cfg, func(cfg Config) (*load.Result, error) { return j.load(ctx, cfg, graph) })
 	if err != nil {
@@ -99,13 +91,11 @@ func (out *Result) outcomeOf(ctx context.Context, cfg Config, j job, set *settin
 	}
 	o, err := out.analyzeJob(ctx, cfg, j, set, res, timer)
 	switch {
-	case err != nil, o.Crashed: // the outcome may be incomplete
+	case err != nil, ctx.Err() != nil, o.Crashed: // the outcome may be incomplete
 	case cached != nil && cfg.reverted != nil: // only migrations differ; keep the work tree's outcome
+	case key != cacheKey(cfg, j, set, graph): // a file was edited during the run
 	default:
-		if sources := graph.Snapshot(); isSettled() {
-			cache.Put(cfg.cache, key.exact, o)
-			recordFullRun(cfg, key, sources)
-		}
+		cache.Put(cfg.cache, key, o)
 	}
 	return o, err
 }
@@ -119,13 +109,8 @@ func (o *outcome) serves(cfg Config) bool {
 	return !slices.ContainsFunc(o.Accesses, cfg.reverted.IsStale)
 }
 
-// A cacheKey describes the inputs of a job that are known before it runs.
-type cacheKey struct {
-	exact  string
-	layout string // without the source text of the main packages
-}
-
-func newCacheKey(cfg Config, j job, set *settings.Settings, graph load.Graph) cacheKey {
+// cacheKey describes the inputs of a job that are known before it runs.
+func cacheKey(cfg Config, j job, set *settings.Settings, graph load.Graph) string {
 	// Any field of cfg counts unless it is cleared here. The environment and the overlay
 	// act through the graph, and the filters are applied to the cached outcome.
 	cfg.Env, cfg.Overlay, cfg.Patterns = nil, nil, nil
@@ -134,9 +119,7 @@ func newCacheKey(cfg Config, j job, set *settings.Settings, graph load.Graph) ca
 	cfg.Progress, cfg.CacheDir, cfg.cache = nil, "", nil
 	settingsFile := cfg.SettingsPath(j.configDir())
 	cfg.Compare, cfg.reverted = "", nil
-	digest := graph.Digest()
-	layout := fmt.Sprintf("%#v %#v %#v %q %x %x", cfg, j, cfg.RepoPaths(), settingsFile, set.Digest(), digest.Layout)
-	return cacheKey{layout + digest.Sources, layout}
+	return fmt.Sprintf("%#v %#v %#v %q %x %x", cfg, j, cfg.RepoPaths(), settingsFile, set.Digest(), graph.Digest())
 }
 
 // testHookLoaded lets a test change the packages before they are lowered.

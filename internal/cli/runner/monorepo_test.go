@@ -54,7 +54,7 @@ func isLive[T any](p weak.Pointer[T]) bool { return p.Value() != nil }
 func TestEditLoadsOnlyItsModule(t *testing.T) {
 	root, a := newMonorepo(t)
 	root.analyze(t, root.cache)
-	a.write(t, doubtful["constant"])
+	a.write(t, edit{"util/util.go", `"name"`, `"eman"`})
 	var loaded []string
 	runner.OnLoad(t, func(res *load.Result) { loaded = append(loaded, filepath.Base(res.Packages[0].ModuleDir)) })
 	got, _ := root.analyze(t, root.cache)

@@ -10,49 +10,30 @@ import (
 	"path/filepath"
 	"slices"
 	"strings"
-
-	"github.com/deliverylint/deliverylint/internal/front/edits"
 )
 
-// A Digest holds hashes of a graph and the current contents of its files.
-type Digest struct {
-	// Layout covers the toolchain, the platform, the import graph and the dependencies. It omits
-	// which main package imports a basic one, since an added function may need that.
-	Layout string
-	// Sources covers the files of the main packages. Build tags count through the files they select.
-	Sources string
-}
-
-// Digest returns the hashes of g.
-func (g Graph) Digest() Digest {
-	l, layout, sources := g.loader, sha256.New(), sha256.New()
-	fmt.Fprintf(layout, "%q\n", l.env)
-	goMods, basic := map[string]bool{}, map[string]bool{}
+// Digest returns a hash of the toolchain, the platform, the import graph and the current contents
+// of its files. Build tags count through the files they select.
+func (g Graph) Digest() string {
+	l, h := g.loader, sha256.New()
+	fmt.Fprintf(h, "%q\n", l.env)
+	goMods := map[string]bool{}
 	for _, n := range l.nodes {
 		p := n.meta
-		fmt.Fprintf(layout, "package %q %q %v %v %q\n", p.ID, p.Name, n.main, n.target, p.Errors)
+		fmt.Fprintf(h, "package %q %q %v %v %q\n", p.ID, p.Name, n.main, n.target, p.Errors)
 		for _, path := range slices.Sorted(maps.Keys(p.Imports)) {
-			if n.main && edits.IsBasic(path) {
-				basic[path] = true
-			} else {
-				fmt.Fprintln(layout, "import", path, p.Imports[path].ID)
-			}
+			fmt.Fprintln(h, "import", path, p.Imports[path].ID)
 		}
 		if m := p.Module; m != nil {
-			fmt.Fprintln(layout, "module", m.Path, m.Version, m.GoVersion, m.Dir)
+			fmt.Fprintln(h, "module", m.Path, m.Version, m.GoVersion, m.Dir)
 			if m.Main && !goMods[m.GoMod] {
 				goMods[m.GoMod] = true
-				l.hashFile(layout, m.GoMod)
+				l.hashFile(h, m.GoMod)
 			}
 		}
-		if n.main {
-			l.hashSources(sources, n)
-		} else {
-			l.hashSources(layout, n)
-		}
+		l.hashSources(h, n)
 	}
-	fmt.Fprintln(layout, basic) // all their declarations are loaded
-	return Digest{string(layout.Sum(nil)), string(sources.Sum(nil))}
+	return string(h.Sum(nil))
 }
 
 // hashSources writes a description of the files of n that changes when they do.
