@@ -36,7 +36,7 @@ MANUAL := ^TestTree$$|^TestRepositories$$|^TestThroughput$$|^TestLabelledFlows$$
 REPEATED := ^TestSameBytes$$
 
 # The packages that start goroutines or are called from several.
-CONCURRENT := . ./internal/base/atomicfile ./internal/base/cache ./internal/know/catalog ./internal/front/load ./internal/front/lower ./internal/cli/runner ./plugin
+CONCURRENT := . ./internal/base/atomicfile ./internal/base/cache ./internal/know/catalog ./internal/front/load ./internal/front/lower ./internal/run/runner ./plugin
 
 # $(call gotest,DIR,LOG) is go test in DIR. It lists the skipped tests with their
 # reasons, and writes the results and durations to bin/test/LOG.jsonl.
@@ -137,7 +137,7 @@ proof:
 # and the help in the command reference.
 docs:
 	$(GO) test ./internal/cli/docgen ./internal/base/verdict -update
-	$(GO) test ./internal/cli/settings -run Schema -update
+	$(GO) test ./internal/run/settings -run Schema -update
 	$(GO) test ./test/project -run CommandReference -update
 
 # The README and docs as plain HTML below site/: open site/index.html.

@@ -15,7 +15,7 @@ import (
 
 	"golang.org/x/tools/go/analysis"
 
-	"github.com/deliverylint/deliverylint/internal/cli/runner"
+	"github.com/deliverylint/deliverylint/internal/run/runner"
 )
 
 // Config specifies a run. The zero value analyzes ./... in the working directory

@@ -15,8 +15,8 @@ import (
 	"github.com/rogpeppe/go-internal/lockedfile"
 	"golang.org/x/mod/modfile"
 
-	"github.com/deliverylint/deliverylint/internal/cli/runner"
 	"github.com/deliverylint/deliverylint/internal/cli/shares"
+	"github.com/deliverylint/deliverylint/internal/run/runner"
 )
 
 // A ledger decides when the stamp must change.

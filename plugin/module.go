@@ -15,8 +15,8 @@ import (
 
 	"github.com/deliverylint/deliverylint/internal/base/cache"
 	"github.com/deliverylint/deliverylint/internal/cli/report"
-	"github.com/deliverylint/deliverylint/internal/cli/runner"
 	"github.com/deliverylint/deliverylint/internal/cli/shares"
+	"github.com/deliverylint/deliverylint/internal/run/runner"
 )
 
 // A moduleRun hands the findings of a whole module to the passes of one golangci-lint run.

@@ -10,8 +10,8 @@ import (
 	"github.com/deliverylint/deliverylint/internal/base/verdict"
 	"github.com/deliverylint/deliverylint/internal/check"
 	"github.com/deliverylint/deliverylint/internal/check/enginetest"
-	"github.com/deliverylint/deliverylint/internal/cli/baseline"
 	"github.com/deliverylint/deliverylint/internal/know/finding"
+	"github.com/deliverylint/deliverylint/internal/run/baseline"
 )
 
 func run(t *testing.T, settings, src string) *check.Pass {

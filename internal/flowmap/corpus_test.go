@@ -9,8 +9,8 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/deliverylint/deliverylint/internal/cli/runner"
 	"github.com/deliverylint/deliverylint/internal/flowmap"
+	"github.com/deliverylint/deliverylint/internal/run/runner"
 )
 
 var repos = flag.String("repos", "", "absolute `directory` with the checkouts for test/corpus/flows")

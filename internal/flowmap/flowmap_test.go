@@ -13,8 +13,8 @@ import (
 	"github.com/rogpeppe/go-internal/diff"
 	"golang.org/x/tools/txtar"
 
-	"github.com/deliverylint/deliverylint/internal/cli/runner"
 	"github.com/deliverylint/deliverylint/internal/flowmap"
+	"github.com/deliverylint/deliverylint/internal/run/runner"
 )
 
 // extract unpacks an archive and returns its comment. A go.mod without a module line gets the

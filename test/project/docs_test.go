@@ -19,8 +19,8 @@ import (
 
 	"github.com/deliverylint/deliverylint/analyzers"
 	"github.com/deliverylint/deliverylint/internal/cli/driver"
-	"github.com/deliverylint/deliverylint/internal/cli/settings"
 	"github.com/deliverylint/deliverylint/internal/know/catalog"
+	"github.com/deliverylint/deliverylint/internal/run/settings"
 )
 
 // pages returns the Markdown pages by file name.

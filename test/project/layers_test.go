@@ -16,19 +16,15 @@ import (
 const module = "github.com/deliverylint/deliverylint"
 
 // groups lists the folders in pipeline order. A package may import its own group
-// and earlier ones. The root package is the API between the runner and the
-// command, so it belongs to internal/cli.
+// and earlier ones.
 var groups = []string{
 	"internal/base", "internal/know", "internal/ir", "internal/front", "internal/program", "internal/query",
-	"internal/check", "internal/fix", "analyzers", "internal/flowmap", "internal/cli",
+	"internal/check", "internal/fix", "analyzers", "internal/flowmap", "internal/run", ".", "internal/cli",
 	"analysistest", "plugin", "cmd", "test",
 }
 
 // groupOf returns the index of the group of pkg, or -1.
 func groupOf(pkg string) int {
-	if pkg == "." {
-		pkg = "internal/cli"
-	}
 	return slices.IndexFunc(groups, func(group string) bool { return within(pkg, group) })
 }
 

@@ -9,9 +9,9 @@ import (
 	"github.com/deliverylint/deliverylint/internal/base/witness"
 	"github.com/deliverylint/deliverylint/internal/check"
 	"github.com/deliverylint/deliverylint/internal/check/engine"
-	"github.com/deliverylint/deliverylint/internal/cli/runner"
 	"github.com/deliverylint/deliverylint/internal/know/heuristic"
 	"github.com/deliverylint/deliverylint/internal/query/recovery"
+	"github.com/deliverylint/deliverylint/internal/run/runner"
 )
 
 // A result has an entry for each case that answers in a module or service.

@@ -9,8 +9,8 @@ import (
 	"io/fs"
 
 	"github.com/deliverylint/deliverylint/internal/base/atomicfile"
-	"github.com/deliverylint/deliverylint/internal/cli/baseline"
-	"github.com/deliverylint/deliverylint/internal/cli/runner"
+	"github.com/deliverylint/deliverylint/internal/run/baseline"
+	"github.com/deliverylint/deliverylint/internal/run/runner"
 )
 
 // baselineUsage prints the help text of baseline.

@@ -8,7 +8,7 @@ import (
 
 	"github.com/deliverylint/deliverylint/internal/base/cache"
 	"github.com/deliverylint/deliverylint/internal/cli/report"
-	"github.com/deliverylint/deliverylint/internal/cli/runner"
+	"github.com/deliverylint/deliverylint/internal/run/runner"
 )
 
 // cacheDir returns the cache directory for a value of -cache, or "" for no cache.

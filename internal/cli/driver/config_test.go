@@ -8,7 +8,7 @@ import (
 
 	"github.com/rogpeppe/go-internal/txtar"
 
-	"github.com/deliverylint/deliverylint/internal/cli/settings"
+	"github.com/deliverylint/deliverylint/internal/run/settings"
 )
 
 // tiny writes a module with something to name.

@@ -14,8 +14,8 @@ import (
 	"github.com/deliverylint/deliverylint/analyzers"
 	"github.com/deliverylint/deliverylint/internal/base/atomicfile"
 	"github.com/deliverylint/deliverylint/internal/cli/report"
-	"github.com/deliverylint/deliverylint/internal/cli/runner"
-	"github.com/deliverylint/deliverylint/internal/cli/settings"
+	"github.com/deliverylint/deliverylint/internal/run/runner"
+	"github.com/deliverylint/deliverylint/internal/run/settings"
 )
 
 // configUsage prints the help text of config.

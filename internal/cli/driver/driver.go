@@ -18,7 +18,7 @@ import (
 
 	"github.com/deliverylint/deliverylint/internal/base/spell"
 	"github.com/deliverylint/deliverylint/internal/cli/report"
-	"github.com/deliverylint/deliverylint/internal/cli/runner"
+	"github.com/deliverylint/deliverylint/internal/run/runner"
 )
 
 // The exit codes. A run that could not analyse everything still reports what it

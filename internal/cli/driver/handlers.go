@@ -12,7 +12,7 @@ import (
 
 	"github.com/deliverylint/deliverylint/internal/base/verdict"
 	"github.com/deliverylint/deliverylint/internal/check/explain"
-	"github.com/deliverylint/deliverylint/internal/cli/runner"
+	"github.com/deliverylint/deliverylint/internal/run/runner"
 )
 
 // handler is one row of the handlers command.

@@ -8,9 +8,9 @@ import (
 	"slices"
 
 	"github.com/deliverylint/deliverylint"
-	"github.com/deliverylint/deliverylint/internal/cli/baseline"
 	"github.com/deliverylint/deliverylint/internal/cli/report"
-	"github.com/deliverylint/deliverylint/internal/cli/runner"
+	"github.com/deliverylint/deliverylint/internal/run/baseline"
+	"github.com/deliverylint/deliverylint/internal/run/runner"
 )
 
 func runLint(ctx context.Context, env Env, args []string) (int, error) {

@@ -6,9 +6,9 @@ import (
 	"fmt"
 	"io"
 
-	"github.com/deliverylint/deliverylint/internal/cli/runner"
 	"github.com/deliverylint/deliverylint/internal/flowmap"
 	"github.com/deliverylint/deliverylint/internal/flowmap/mapreport"
+	"github.com/deliverylint/deliverylint/internal/run/runner"
 )
 
 const mapUsage = `Usage: deliverylint map [flags] [packages]

@@ -12,8 +12,8 @@ import (
 	"time"
 
 	"github.com/deliverylint/deliverylint/internal/base/spell"
-	"github.com/deliverylint/deliverylint/internal/cli/runner"
 	"github.com/deliverylint/deliverylint/internal/know/finding"
+	"github.com/deliverylint/deliverylint/internal/run/runner"
 )
 
 // options are the flags of a run.

@@ -13,12 +13,12 @@ import (
 
 	"golang.org/x/term"
 
-	"github.com/deliverylint/deliverylint/internal/cli/answers"
+	"github.com/deliverylint/deliverylint/internal/cli/dialog"
 	"github.com/deliverylint/deliverylint/internal/cli/report"
-	"github.com/deliverylint/deliverylint/internal/cli/review"
-	"github.com/deliverylint/deliverylint/internal/cli/review/dialog"
-	"github.com/deliverylint/deliverylint/internal/cli/review/reviewreport"
-	"github.com/deliverylint/deliverylint/internal/cli/runner"
+	"github.com/deliverylint/deliverylint/internal/cli/reviewreport"
+	"github.com/deliverylint/deliverylint/internal/run/answers"
+	"github.com/deliverylint/deliverylint/internal/run/review"
+	"github.com/deliverylint/deliverylint/internal/run/runner"
 )
 
 const reviewUsage = `Usage: deliverylint review [flags] [packages]

@@ -8,7 +8,7 @@ import (
 	"strings"
 
 	"github.com/deliverylint/deliverylint/internal/cli/report"
-	"github.com/deliverylint/deliverylint/internal/cli/review"
+	"github.com/deliverylint/deliverylint/internal/run/review"
 )
 
 // offerSettings shows the settings that would give findings a fix. On a terminal, it stores

@@ -9,7 +9,7 @@ import (
 	"time"
 
 	"github.com/deliverylint/deliverylint"
-	"github.com/deliverylint/deliverylint/internal/cli/runner"
+	"github.com/deliverylint/deliverylint/internal/run/runner"
 )
 
 func printStats(w io.Writer, s deliverylint.Stats, sites []deliverylint.Site) {

@@ -17,8 +17,8 @@ import (
 
 	"github.com/deliverylint/deliverylint/internal/base/relpath"
 	"github.com/deliverylint/deliverylint/internal/cli/report"
-	"github.com/deliverylint/deliverylint/internal/cli/runner"
 	"github.com/deliverylint/deliverylint/internal/cli/shares"
+	"github.com/deliverylint/deliverylint/internal/run/runner"
 )
 
 // isVet reports whether the caller is the go command. It asks for the version and

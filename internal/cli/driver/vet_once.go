@@ -13,9 +13,9 @@ import (
 
 	"github.com/rogpeppe/go-internal/lockedfile"
 
-	"github.com/deliverylint/deliverylint/internal/cli/runner"
 	"github.com/deliverylint/deliverylint/internal/cli/shares"
 	"github.com/deliverylint/deliverylint/internal/front/load"
+	"github.com/deliverylint/deliverylint/internal/run/runner"
 )
 
 var errReported = errors.New("another unit has reported that the analysis failed")

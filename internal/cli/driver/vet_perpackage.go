@@ -11,9 +11,9 @@ import (
 
 	"github.com/deliverylint/deliverylint/analyzers"
 	"github.com/deliverylint/deliverylint/internal/base/cache"
-	"github.com/deliverylint/deliverylint/internal/cli/runner"
-	"github.com/deliverylint/deliverylint/internal/cli/settings"
 	"github.com/deliverylint/deliverylint/internal/know/catalog"
+	"github.com/deliverylint/deliverylint/internal/run/runner"
+	"github.com/deliverylint/deliverylint/internal/run/settings"
 )
 
 // vetPackage analyzes a unit from its own source and the facts of its imports. It

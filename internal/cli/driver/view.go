@@ -6,10 +6,10 @@ import (
 	"path/filepath"
 
 	"github.com/deliverylint/deliverylint/internal/check/engine"
-	"github.com/deliverylint/deliverylint/internal/cli/runner"
-	"github.com/deliverylint/deliverylint/internal/cli/settings"
 	"github.com/deliverylint/deliverylint/internal/front/load"
 	"github.com/deliverylint/deliverylint/internal/ir"
+	"github.com/deliverylint/deliverylint/internal/run/runner"
+	"github.com/deliverylint/deliverylint/internal/run/settings"
 )
 
 // view is one module, loaded and linked, for the commands that show what is

@@ -15,9 +15,9 @@ import (
 	"slices"
 
 	"github.com/deliverylint/deliverylint/internal/cli/report"
-	"github.com/deliverylint/deliverylint/internal/cli/runner"
 	"github.com/deliverylint/deliverylint/internal/fix"
 	"github.com/deliverylint/deliverylint/internal/know/finding"
+	"github.com/deliverylint/deliverylint/internal/run/runner"
 )
 
 // A Module holds the findings of a module or workspace. It can be encoded with gob.

@@ -1,0 +1,286 @@
+package review
+
+import (
+	"cmp"
+	"slices"
+	"strings"
+
+	"github.com/deliverylint/deliverylint/internal/base/verdict"
+	"github.com/deliverylint/deliverylint/internal/check"
+	"github.com/deliverylint/deliverylint/internal/check/engine"
+	"github.com/deliverylint/deliverylint/internal/check/impact"
+	"github.com/deliverylint/deliverylint/internal/know/finding"
+	"github.com/deliverylint/deliverylint/internal/know/rulename"
+	"github.com/deliverylint/deliverylint/internal/run/answers"
+)
+
+// A Run holds the results of the rules for one program.
+type Run struct {
+	Program  *engine.Result
+	Sites    []verdict.Result
+	Findings []finding.Finding
+	// Optional are the findings of the categories that are off by default.
+	Optional []finding.Finding
+	Answers  []answers.Entry
+	// Partial reports whether the program is only a package and its imports. Its effects
+	// are then incomplete, so a difference from the stored ones does not show a change.
+	Partial bool
+
+	index *code
+	// byKey groups the indices of Sites, and subjects holds the groups described so far.
+	byKey    map[answers.Key][]int
+	subjects map[answers.Key][]*subject
+	original []verdict.Result
+}
+
+// A subject is a site as the rules left it, with its description and stored answer.
+type subject struct {
+	verdict.Result
+	// at is the index in Run.Sites.
+	at    int
+	entry answers.Entry
+	ops   []operation
+	// finding is the rule's own finding, reported or optional, or nil.
+	finding *finding.Finding
+	// stored is the answer that was given for the site, or nil. outdated reports whether
+	// the site has changed since.
+	stored   *answers.Entry
+	outdated bool
+}
+
+func (r *Run) code() *code {
+	if r.index == nil {
+		r.index = newCode(r.Program)
+	}
+	return r.index
+}
+
+// Apply updates Sites and Findings with the answers, and sets the triage of the unknown
+// sites. It must be called once, before the other methods.
+func (r *Run) Apply() {
+	r.original, r.byKey, r.subjects = slices.Clone(r.Sites), map[answers.Key][]int{}, map[answers.Key][]*subject{}
+	for i := range r.Sites {
+		s := &r.Sites[i]
+		r.byKey[keyOf(s)] = append(r.byKey[keyOf(s)], i)
+		if s.Verdict == verdict.Unknown {
+			s.Triage = r.triage(s)
+			r.original[i].Triage = s.Triage
+		}
+	}
+	r.Answers = withoutRepeats(r.Answers)
+	for _, e := range r.Answers {
+		// In a partial program, a bug may lack its site because the handler is in an importing package.
+		if e.Overrides == answers.NoSite || r.Partial && e.Answer == answers.Bug {
+			r.addSites(e.Key())
+		}
+	}
+	r.Sites = slices.Clone(r.original)
+	var answered []*subject
+	for i := range r.Answers {
+		if key := r.Answers[i].Key(); r.subjects[key] == nil {
+			answered = append(answered, r.subjectsOf(key)...)
+		}
+	}
+	for _, s := range answered {
+		switch {
+		case s.stored == nil: // only another site with this key has an answer
+		case s.Suppressed, s.isSettled(): // a comment or the code has settled it since
+		case s.stored.Answer == answers.Bug:
+			r.confirm(s) // even if outdated: only a repair or a new answer ends a known bug
+		case !s.outdated:
+			r.dismiss(s)
+		}
+	}
+	r.Sites = slices.DeleteFunc(r.Sites, func(s verdict.Result) bool { return isAdded(&s) })
+}
+
+// withoutRepeats returns one entry for each site. A merge may have left several that agree.
+func withoutRepeats(list []answers.Entry) []answers.Entry {
+	var out []answers.Entry
+	seen := map[answers.Key][]int{}
+	for _, e := range list {
+		if !slices.ContainsFunc(seen[e.Key()], func(i int) bool { return out[i].SameSite(&e) }) {
+			seen[e.Key()], out = append(seen[e.Key()], len(out)), append(out, e)
+		}
+	}
+	return out
+}
+
+// isSettled reports whether s is safe, and no answer says otherwise.
+func (s *subject) isSettled() bool {
+	return s.Verdict == verdict.Safe && (s.stored == nil || s.stored.Overrides != answers.SafeSite)
+}
+
+// subjectsOf describes the sites with the given key and finds their answers.
+func (r *Run) subjectsOf(key answers.Key) []*subject {
+	if list, ok := r.subjects[key]; ok {
+		return list
+	}
+	var list []*subject
+	for _, i := range r.byKey[key] {
+		s := &subject{Result: r.original[i], at: i}
+		s.ops = r.code().operations(r.code().pathsOf(&s.Result))
+		s.entry, s.finding = r.code().describe(&s.Result, s.ops), r.findingAt(&s.Result)
+		for _, earlier := range list {
+			if slices.Equal(earlier.entry.Effects, s.entry.Effects) {
+				s.entry.Index++
+			}
+		}
+		list = append(list, s)
+	}
+	r.subjects[key] = list
+	r.match(key, list)
+	return list
+}
+
+// match pairs the sites of one key with their answers. An answer whose site no longer
+// has the same effects goes to the first undecided site that resembles it.
+func (r *Run) match(key answers.Key, list []*subject) {
+	var moved []*answers.Entry
+	for i := range r.Answers {
+		e := &r.Answers[i]
+		if e.Key() != key {
+			continue
+		}
+		if at := slices.IndexFunc(list, func(s *subject) bool { return s.entry.SameSite(e) }); at >= 0 {
+			s := list[at]
+			s.stored, s.outdated = e, s.hasNewViolation(e)
+			if s.hasNewHandler(e) && !r.Partial {
+				s.outdated = true
+			}
+		} else {
+			moved = append(moved, e)
+		}
+	}
+	for _, e := range moved {
+		for _, s := range list {
+			if s.stored == nil && s.Verdict != verdict.Safe && overlap(s.entry.Effects, e.Effects) {
+				s.stored, s.outdated = e, s.hasNewViolation(e) || !r.Partial
+				break
+			}
+		}
+	}
+	for _, s := range list {
+		if s.stored != nil && s.isRepaired() && !r.Partial {
+			s.stored, s.outdated = nil, false
+		}
+		if s.stored != nil {
+			s.entry.Overrides = s.stored.Overrides
+		}
+	}
+}
+
+// isRepaired reports whether the rule no longer finds the violation that was confirmed.
+func (s *subject) isRepaired() bool {
+	return s.stored.Answer == answers.Bug && s.stored.Rule != s.Rule && violation(&s.Result) == ""
+}
+
+// hasNewViolation reports whether the rule now shows a violation that the user did not
+// accept in e, as after the removal of a guard.
+func (s *subject) hasNewViolation(e *answers.Entry) bool {
+	return e.Answer != answers.Bug && violation(&s.Result) != "" && s.entry.Rule != e.Rule
+}
+
+func (s *subject) hasNewHandler(e *answers.Entry) bool {
+	return slices.ContainsFunc(s.entry.Handlers, func(h string) bool { return !slices.Contains(e.Handlers, h) })
+}
+
+func isAt(f *finding.Finding, s *verdict.Result) bool { return f.Rule == s.Rule && f.Pos == s.Site }
+
+func (r *Run) findingAt(s *verdict.Result) *finding.Finding {
+	for _, list := range [][]finding.Finding{r.Findings, r.Optional} {
+		for _, f := range list {
+			if isAt(&f, s) {
+				return &f
+			}
+		}
+	}
+	return nil
+}
+
+// dismiss removes the finding of a site. One that is fine becomes safe; one that is accepted
+// keeps its verdict, and is suppressed.
+func (r *Run) dismiss(s *subject) {
+	site := &r.Sites[s.at]
+	switch {
+	case s.stored.Answer == answers.Fine:
+		site.Verdict, site.Category, site.Triage = verdict.Safe, "", verdict.Decided
+		site.Reasons = []verdict.Reason{verdict.AnsweredFine.With(s.stored.Reason)}
+	case s.stored.Overrides != "": // the user has shown that it is not safe
+		site.Verdict, site.Category, site.Triage, site.Suppressed = verdict.Unsafe, defaultCategory[s.Rule], verdict.Decided, true
+		site.Reasons = []verdict.Reason{verdict.AnsweredBug.With(s.stored.Reason)}
+	default:
+		site.Suppressed = true
+	}
+	r.Findings = slices.DeleteFunc(r.Findings, func(f finding.Finding) bool { return isAt(&f, site) })
+}
+
+// confirm makes a site a finding, unless it already is one.
+func (r *Run) confirm(s *subject) {
+	site := &r.Sites[s.at]
+	if i := slices.IndexFunc(r.Findings, func(f finding.Finding) bool { return isAt(&f, site) }); i >= 0 {
+		impact.Confirm(&r.Findings[i])
+		return
+	}
+	f := s.finding
+	if f == nil {
+		if !isCoreRule(s.Rule) {
+			return // only a violation of such a rule can be confirmed
+		}
+		f = r.newFinding(s)
+	}
+	confirmed := *f
+	confirmed.Message += " (confirmed in review" + prefixed(": ", s.stored.Reason) + ")"
+	impact.Confirm(&confirmed)
+	r.Findings = append(r.Findings, confirmed)
+	site.Verdict, site.Category, site.Triage = verdict.Unsafe, f.Category, verdict.Decided
+	site.Reasons = []verdict.Reason{verdict.AnsweredBug.With(confirmed.Message)}
+}
+
+// newFinding returns the finding for a site at which the rule found no violation.
+func (r *Run) newFinding(s *subject) *finding.Finding {
+	f := &finding.Finding{
+		Rule: s.Rule, Category: defaultCategory[s.Rule], Tier: finding.Warning, Evidence: finding.Declared,
+		Pos: s.Site, End: s.End, Package: s.Package, Function: s.Function, Callee: s.entry.Call,
+		Message: s.failure(),
+		// An inbox needs only the write. The other fixes need the path that the rule did not find.
+		PlanOnly: s.Rule != rulename.MissingInbox || s.Kind != verdict.Write,
+	}
+	if _, category, ok := strings.Cut(s.stored.Rule, "/"); ok {
+		f.Category = category
+	}
+	pass := check.NewPass(s.Rule, r.Program)
+	for _, o := range s.ops {
+		f.Chains = append(f.Chains, pass.Chains(check.Site{Calls: o.path.frames()})...)
+	}
+	last := s.Site
+	if o := s.mainOperation(); o != nil && s.Kind == verdict.Write && r.Program.IR.Own[o.path.last().Func.Package] {
+		last = o.path.last().Node.Pos.Start()
+		f.Flow = append(f.Flow, finding.Step{Pos: last, Message: o.path.last().Node.Text + " " + o.predicate()})
+	}
+	if len(f.Flow) == 0 || last != s.Site {
+		f.Flow = slices.Insert(f.Flow, 0, finding.Step{Pos: s.Site, Message: cmp.Or(s.stored.Reason, "confirmed in review")})
+	}
+	f.Flow[len(f.Flow)-1].Crash = true
+	return f
+}
+
+// prefixed returns text with a prefix, or "" if text is empty.
+func prefixed(prefix, text string) string {
+	if text == "" {
+		return ""
+	}
+	return prefix + text
+}
+
+// Obsolete returns the answers whose sites are gone or have become safe.
+func (r *Run) Obsolete() []*answers.Entry {
+	var out []*answers.Entry
+	for i := range r.Answers {
+		e := &r.Answers[i]
+		if !slices.ContainsFunc(r.subjectsOf(e.Key()), func(s *subject) bool { return s.stored == e && !s.isSettled() }) {
+			out = append(out, e)
+		}
+	}
+	return out
+}

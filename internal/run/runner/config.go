@@ -1,0 +1,173 @@
+package runner
+
+import (
+	"cmp"
+	"errors"
+	"fmt"
+	"io/fs"
+	"path/filepath"
+
+	"github.com/deliverylint/deliverylint/analyzers"
+	"github.com/deliverylint/deliverylint/internal/base/cache"
+	"github.com/deliverylint/deliverylint/internal/base/relpath"
+	"github.com/deliverylint/deliverylint/internal/base/textfile"
+	"github.com/deliverylint/deliverylint/internal/know/catalog"
+	"github.com/deliverylint/deliverylint/internal/run/settings"
+)
+
+// Config specifies what to analyze and which findings to keep.
+type Config struct {
+	// Dir is the absolute directory that patterns and file names are relative to.
+	Dir string
+	// Patterns name packages, or with Changed, files that have changed.
+	Patterns []string
+	Changed  bool
+	// AnalyzeTests passes the loaded tests to the analysis, which then takes them for ordinary code.
+	AnalyzeTests bool
+	// Tags, Tests, Env and Overlay are as in [load.Config].
+	Tags    string
+	Tests   bool
+	Env     []string
+	Overlay map[string][]byte
+	// All includes the functions that reach no known library.
+	All bool
+
+	// SettingsFile replaces each module's own file. Enable and Disable override both.
+	SettingsFile    string
+	Enable, Disable []string
+	// MoreSettings is read after the settings file.
+	MoreSettings SettingsText
+
+	// Baseline, NewFrom and ErrorsOnly are applied by [Result.Filter].
+	Baseline, NewFrom string
+	ErrorsOnly        bool
+	// Compare is a git revision. Only the modules that changed since then are analyzed,
+	// and Filter removes the findings that the revision has too.
+	Compare string
+
+	// CacheDir is the cache directory, or "" for none.
+	CacheDir string
+	// Repairs says what the caller uses of the findings' repairs. A cached result may have more.
+	Repairs Repairs
+	// KeepSources retains the syntax and types that [Result.PlanFixes] needs.
+	KeepSources bool
+	// Progress, if not nil, receives a description of the current work, and ""
+	// when a module is done.
+	Progress func(status string)
+
+	// filesAsPackage loads file arguments without the rest of their package.
+	filesAsPackage bool
+	// siblings holds the paths of the modules whose function bodies are always read.
+	siblings []string
+	cache    *cache.Cache
+	// reverted holds the files of the Compare revision while that is analyzed.
+	reverted textfile.Overlay
+}
+
+// Repairs selects what is computed to repair a finding. Each value includes the later ones.
+type Repairs uint8
+
+const (
+	FixesAndPlans Repairs = iota // with the next step, if there is no fix
+	OnlyFixes
+	NoRepairs
+)
+
+// A SettingsText holds settings that are not in a file, and the name that errors give them.
+type SettingsText struct{ Name, Text string }
+
+func (cfg Config) progress(status string) {
+	if cfg.Progress != nil {
+		cfg.Progress(status)
+	}
+}
+
+// Settings returns the settings that apply in cfg.Dir.
+func (cfg Config) Settings() (*settings.Settings, error) {
+	cat, err := builtinCatalog()
+	if err != nil {
+		return nil, err
+	}
+	return configure(cat, cfg, cfg.Dir)
+}
+
+func builtinCatalog() (*catalog.Catalog, error) {
+	cat, err := catalog.Builtin()
+	if err != nil {
+		return nil, fmt.Errorf("reading the library catalog: %w", err)
+	}
+	return cat, nil
+}
+
+// configure returns the settings of the module at dir with the overrides of cfg.
+func configure(cat *catalog.Catalog, cfg Config, dir string) (*settings.Settings, error) {
+	s := settings.New(cat, analyzers.All())
+	s.Overlay = cfg.reverted
+	if err := readFile(s, cfg, dir); err != nil {
+		return nil, err
+	}
+	if more := cfg.MoreSettings; more.Text != "" {
+		if err := s.ReadText([]byte(more.Text), more.Name); err != nil {
+			return nil, err
+		}
+	}
+	if err := s.ReadAnswers(dir, cfg.show); err != nil {
+		return nil, err
+	}
+	if err := s.Enable(cfg.Enable); err != nil {
+		return nil, fmt.Errorf("-enable: %w", err)
+	}
+	if err := s.Disable(cfg.Disable); err != nil {
+		return nil, fmt.Errorf("-disable: %w", err)
+	}
+	return s, nil
+}
+
+// readFile reads the settings file that applies in dir, if any.
+func readFile(s *settings.Settings, cfg Config, dir string) error {
+	file := cfg.SettingsPath(dir)
+	if file == "" {
+		return nil
+	}
+	err := s.ReadFile(file, cfg.show(file))
+	if errors.Is(err, fs.ErrNotExist) && cfg.SettingsFile != "" {
+		return fmt.Errorf("-config: no file %s", cfg.SettingsFile)
+	}
+	return err
+}
+
+// SettingsPath returns the settings file that applies in dir, or "".
+func (cfg Config) SettingsPath(dir string) string {
+	if cfg.SettingsFile == "" {
+		return settings.FindIn(cfg.reverted, dir)
+	}
+	return cfg.Abs(cfg.SettingsFile)
+}
+
+// ModuleRoot returns the root of the module that contains dir, or else dir.
+func ModuleRoot(dir string) string {
+	if r := root(dir, "go.mod"); r != "" {
+		return r
+	}
+	return dir
+}
+
+// Paths formats file names relative to cfg.Dir.
+func (cfg Config) Paths() relpath.Paths {
+	return relpath.Paths{Dir: cfg.Dir, Root: workspaceRoot(cfg.Dir)}
+}
+
+// RepoPaths formats file names relative to the repository root, or to cfg.Dir outside
+// a repository.
+func (cfg Config) RepoPaths() relpath.Paths {
+	root := settings.Nearest(cfg.Dir, ".git")
+	return relpath.Paths{Dir: cmp.Or(root, cfg.Dir), Root: cmp.Or(root, workspaceRoot(cfg.Dir))}
+}
+
+// Abs resolves a file name against cfg.Dir.
+func (cfg Config) Abs(name string) string {
+	if filepath.IsAbs(name) {
+		return name
+	}
+	return filepath.Join(cfg.Dir, name)
+}

@@ -1,0 +1,74 @@
+package runner
+
+import (
+	"slices"
+	"strings"
+
+	"github.com/deliverylint/deliverylint/internal/front/load"
+	"github.com/deliverylint/deliverylint/internal/know/finding"
+	"github.com/deliverylint/deliverylint/internal/run/baseline"
+	"github.com/deliverylint/deliverylint/internal/run/settings"
+)
+
+// coverage records which rules and packages one job reported on.
+type coverage struct {
+	settings *settings.Settings
+	scope
+}
+
+// A scope is the code that one job reported on.
+type scope struct {
+	// Packages are those that the patterns name.
+	Packages map[string]bool
+	// Modules are the modules that were read whole: a package of theirs that is not
+	// among Packages is gone.
+	Modules map[string]bool
+	// Roots are the root directories of the modules of Packages.
+	Roots map[string]bool
+}
+
+// newScope returns the scope of j. If affected is not nil, only those packages count.
+func newScope(j job, res *load.Result, affected map[string]bool) scope {
+	c := scope{map[string]bool{}, map[string]bool{}, map[string]bool{}}
+	for _, p := range res.Packages {
+		if !p.Target || j.files != nil || affected != nil && !affected[p.Path] {
+			continue
+		}
+		c.Packages[p.Path], c.Roots[p.ModuleDir] = true, true
+		if j.whole && affected == nil && p.Module != "" {
+			c.Modules[p.Module] = true
+		}
+	}
+	return c
+}
+
+// Covers reports whether the run would have produced the finding of e if it still
+// existed. After any problem, that is unknown.
+func (out *Result) Covers(e baseline.Entry) bool {
+	if len(out.Problems) > 0 {
+		return false
+	}
+	for _, c := range out.covered {
+		if c.settings.Runs(e.Rule) && c.read(e.Package) {
+			return true
+		}
+	}
+	return false
+}
+
+// reportsStale reports whether findings about stale baseline entries are enabled.
+func (out *Result) reportsStale() bool {
+	return slices.ContainsFunc(out.covered, func(c coverage) bool { return c.settings.Runs(finding.BaselineName) })
+}
+
+func (c coverage) read(pkg string) bool {
+	if c.Packages[pkg] {
+		return true
+	}
+	for module := range c.Modules {
+		if pkg == module || strings.HasPrefix(pkg, module+"/") {
+			return true
+		}
+	}
+	return false
+}

@@ -1,0 +1,77 @@
+package runner_test
+
+import (
+	"go/ast"
+	"go/constant"
+	"go/types"
+	"os"
+	"path/filepath"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/deliverylint/deliverylint/internal/cli/driver"
+	"github.com/deliverylint/deliverylint/internal/front/load"
+	"github.com/deliverylint/deliverylint/internal/run/runner"
+)
+
+const crashingSource = `package pay
+
+import "database/sql"
+
+func Purge(db *sql.DB) error {
+	count := func() { db.Exec("UPDATE totals SET n = 0") }
+	count()
+	_, err := db.Exec("crash")
+	return err
+}
+
+func Reset(db *sql.DB) error { return Purge(db) }
+`
+
+// spoilLiteral gives the literal "crash" a value on which lowering, but not the SSA builder, panics.
+func spoilLiteral(res *load.Result) {
+	for _, p := range res.Packages {
+		for x, tv := range p.Info.Types {
+			if lit, ok := x.(*ast.BasicLit); ok && lit.Value == `"crash"` {
+				tv.Type, tv.Value = types.Typ[types.String], spoiledValue{tv.Value}
+				p.Info.Types[x] = tv
+			}
+		}
+	}
+}
+
+type spoiledValue struct{ constant.Value }
+
+func TestPanicInLoweringSkipsOneFunction(t *testing.T) {
+	dir := t.TempDir()
+	if err := os.CopyFS(dir, os.DirFS("../../../testdata/pay")); err != nil {
+		t.Fatal(err)
+	}
+	if err := os.WriteFile(filepath.Join(dir, "purge.go"), []byte(crashingSource), 0o666); err != nil {
+		t.Fatal(err)
+	}
+	environ := append(os.Environ(), "DELIVERYLINT_CACHE="+t.TempDir())
+	lint := func() (code int, output string) {
+		var out strings.Builder
+		env := driver.Env{Dir: dir, Stdout: &out, Stderr: &out, Environ: environ, Now: time.Now}
+		return driver.Main(t.Context(), env, []string{"./..."}), out.String()
+	}
+
+	runner.OnLoad(t, spoilLiteral)
+	code, output := lint()
+	for _, want := range []string{"purge.go:5", "analysis failed: function Purge: ", "publishoutsidetx/"} {
+		if code != 2 || !strings.Contains(output, want) {
+			t.Errorf("want exit code 2 and %q, got %d and:\n%s", want, code, output)
+		}
+	}
+
+	// The incomplete result is not cached, but the next one is.
+	loads := 0
+	runner.OnLoad(t, func(*load.Result) { loads++ })
+	for range 2 {
+		if _, output := lint(); loads != 1 || strings.Contains(output, "analysis failed") {
+			t.Errorf("after %d loads:\n%s", loads, output)
+		}
+	}
+}

@@ -1,0 +1,137 @@
+package runner
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"go/token"
+	"io/fs"
+	"slices"
+
+	"github.com/deliverylint/deliverylint/internal/base/textfile"
+	"github.com/deliverylint/deliverylint/internal/base/yamlfile"
+	"github.com/deliverylint/deliverylint/internal/know/finding"
+	"github.com/deliverylint/deliverylint/internal/run/baseline"
+	"github.com/deliverylint/deliverylint/internal/run/changes"
+)
+
+// prepare reads the baseline and resolves the revision, so that mistakes in them are
+// reported before the analysis starts.
+func (out *Result) prepare(ctx context.Context, cfg Config) error {
+	if err := CheckDir(cfg.Dir); err != nil {
+		return err
+	}
+	if cfg.Baseline != "" {
+		known, err := cfg.ReadBaseline(cfg.Baseline)
+		if errors.Is(err, fs.ErrNotExist) {
+			return fmt.Errorf("-baseline: no file %s (deliverylint baseline -o %s writes it)", cfg.Baseline, cfg.Baseline)
+		}
+		if err != nil {
+			return err
+		}
+		out.baseline = known
+	}
+	if cfg.NewFrom != "" {
+		_, err := cfg.changes(ctx)
+		return err
+	}
+	return nil
+}
+
+// ReadBaseline reads the named baseline file.
+func (cfg Config) ReadBaseline(name string) (*baseline.File, error) {
+	data, err := textfile.Read(cfg.Abs(name), yamlfile.MaxSize)
+	if err != nil {
+		return nil, err
+	}
+	return baseline.Read(cfg.Paths().Show(cfg.Abs(name)), data)
+}
+
+func (cfg Config) changes(ctx context.Context) (*changes.Changes, error) {
+	c, err := changes.Since(ctx, cfg.Dir, cfg.Env, cfg.NewFrom)
+	if err != nil {
+		return nil, fmt.Errorf("-new-from %s: %w", cfg.NewFrom, err)
+	}
+	return c, nil
+}
+
+// Filter returns a copy of out without the findings that cfg excludes, and with
+// findings for stale baseline entries.
+func (out *Result) Filter(ctx context.Context, cfg Config) (*Result, error) {
+	filtered := *out
+	filtered.Findings = slices.Clone(out.Findings)
+	for _, old := range out.revisions {
+		if err := filtered.subtract(ctx, cfg, old); err != nil {
+			return nil, err
+		}
+	}
+	var stale []finding.Finding
+	if out.baseline != nil {
+		left, _ := out.baseline.Split(filtered.Findings)
+		filtered.Baselined = len(filtered.Findings) - len(left)
+		filtered.Findings = left
+		if out.reportsStale() {
+			_, met := out.baseline.Split(slices.Clone(out.Findings))
+			stale = out.stale(cfg, met)
+		}
+	}
+	if cfg.NewFrom != "" {
+		changed, err := cfg.changes(ctx)
+		if err != nil {
+			return nil, err
+		}
+		before := len(filtered.Findings)
+		filtered.Findings = slices.DeleteFunc(filtered.Findings, func(f finding.Finding) bool { return !isNew(changed, &f) })
+		filtered.Sites = suppressUnchanged(changed, out.Sites)
+		filtered.Gaps = changedGaps(changed, filtered.Gaps)
+		filtered.Unchanged += before - len(filtered.Findings)
+	}
+	filtered.Findings = append(filtered.Findings, stale...)
+	finding.Sort(filtered.Findings)
+	if cfg.ErrorsOnly {
+		filtered.Findings = slices.DeleteFunc(filtered.Findings, func(f finding.Finding) bool { return f.Tier != finding.Error })
+	}
+	return &filtered, nil
+}
+
+// isNew reports whether a step of f is on an added or changed line, or whether lines
+// were deleted between or next to its steps: the deleted code may have made it safe.
+func isNew(changed *changes.Changes, f *finding.Finding) bool {
+	site := changes.Place{From: f.Pos.Line, To: max(f.Pos.Line, f.End.Line)}
+	story := site
+	if changed.Added(f.Pos.Filename, site) {
+		return true
+	}
+	for _, s := range f.Flow {
+		if changed.Added(s.Pos.Filename, changes.Place{From: s.Pos.Line, To: s.Pos.Line}) {
+			return true
+		}
+		if s.Pos.Filename == f.Pos.Filename && s.Pos.Line > 0 {
+			story.From, story.To = min(story.From, s.Pos.Line), max(story.To, s.Pos.Line)
+		}
+	}
+	return changed.Removed(f.Pos.Filename, story)
+}
+
+// stale returns a finding for each baseline entry that no longer matches.
+func (out *Result) stale(cfg Config, met map[string]bool) []finding.Finding {
+	var list []finding.Finding
+	for _, e := range out.baseline.Stale(met, out.Covers) {
+		where := e.Function
+		if where == "" {
+			where = e.Package
+		}
+		f := finding.Finding{
+			Rule: finding.DirectiveRule, Category: finding.BaselineCategory, Tier: finding.Warning, Evidence: finding.Proven,
+			Pos:     token.Position{Filename: cfg.Abs(cfg.Baseline), Line: e.Line, Column: 1},
+			NoFix:   &finding.NoFix{Reason: "-fix does not edit the baseline", Next: "run `deliverylint baseline -prune`"},
+			Group:   finding.Group{Kind: finding.ByRepair, Subject: "prune the baseline", Problem: finding.BaselineName},
+			Package: e.Package, Function: e.Function, Callee: e.Fingerprint,
+			Message: fmt.Sprintf("%s has no %s any more: deliverylint baseline -prune takes this entry out", where, e.Rule),
+		}
+		out.covered[0].settings.Retier(&f)
+		list = append(list, f)
+	}
+	finding.Fingerprint(list)
+	return list
+}

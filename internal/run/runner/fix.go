@@ -1,0 +1,255 @@
+package runner
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"go/types"
+	"os"
+	"slices"
+	"strings"
+
+	"github.com/deliverylint/deliverylint/analyzers"
+	"github.com/deliverylint/deliverylint/internal/check/engine"
+	"github.com/deliverylint/deliverylint/internal/fix"
+	"github.com/deliverylint/deliverylint/internal/fix/dryrun"
+	"github.com/deliverylint/deliverylint/internal/fix/fixfacts"
+	"github.com/deliverylint/deliverylint/internal/fix/repair"
+	"github.com/deliverylint/deliverylint/internal/fix/txregion"
+	"github.com/deliverylint/deliverylint/internal/fix/wire"
+	"github.com/deliverylint/deliverylint/internal/front/load"
+	"github.com/deliverylint/deliverylint/internal/know/finding"
+	"github.com/deliverylint/deliverylint/internal/know/rulename"
+	"github.com/deliverylint/deliverylint/internal/run/changes"
+	"github.com/deliverylint/deliverylint/internal/run/settings"
+)
+
+// fixable returns the packages that fixes may edit: the well-typed, non-test targets
+// of the main module.
+func fixable(res *load.Result, program *engine.Result, set *settings.Settings, overlay map[string][]byte) []*fix.Package {
+	read := func(name string) ([]byte, error) {
+		if text, ok := overlay[name]; ok {
+			return text, nil
+		}
+		return os.ReadFile(name)
+	}
+	known := func(path string) *types.Package {
+		if res.Partial[path] {
+			return nil
+		}
+		return res.Types[path]
+	}
+	facts, inbox := fixfacts.Of(program), inboxes(res, set)
+	var out []*fix.Package
+	module := &fix.Module{Complete: true, Siblings: wire.Siblings(res)}
+	for _, p := range res.Packages {
+		if !p.Main || p.ForTest != "" {
+			continue
+		}
+		if p.Types == nil || p.Info == nil || len(p.Broken) > 0 {
+			module.Complete = false
+			continue
+		}
+		pkg := &fix.Package{Fset: res.Fset, Files: p.Files, Types: p.Types, Info: p.Info, Read: read, Known: known, Facts: facts, Inbox: inbox, Module: module}
+		module.Packages = append(module.Packages, pkg)
+		if p.Target {
+			out = append(out, pkg)
+		}
+	}
+	beside := fix.ByFile(out)
+	for _, p := range out {
+		p.Beside = beside
+	}
+	return out
+}
+
+// inboxes returns the inbox functions named in the settings, or else those declared in
+// the module.
+func inboxes(res *load.Result, set *settings.Settings) []*types.Func {
+	var out []*types.Func
+	if set.Config != nil {
+		for _, f := range set.Config.Inbox.Functions {
+			pkg := res.Types[f.Symbol.Package]
+			if pkg == nil || f.Symbol.Type != "" {
+				continue
+			}
+			if fn, ok := pkg.Scope().Lookup(f.Symbol.Name).(*types.Func); ok && fix.IsInbox(fn) {
+				out = append(out, fn)
+			}
+		}
+	}
+	if len(out) > 0 {
+		return out
+	}
+	var main []*types.Package
+	for _, p := range res.Packages {
+		if p.Main && p.ForTest == "" && p.Types != nil {
+			main = append(main, p.Types)
+		}
+	}
+	return fix.Inboxes(main)
+}
+
+// suggestFixes gives each finding its fixes, or else the reason why it has none and, if wanted, a plan.
+// A crash in doing so does not fail the run: the findings are still complete.
+func suggestFixes(res *load.Result, program *engine.Result, pkgs []*fix.Package, list []finding.Finding, want Repairs) (crashes []error) {
+	byFile, module := fix.ByFile(pkgs), new(fix.Module)
+	if len(pkgs) > 0 {
+		module = pkgs[0].Module
+	}
+	dry := dryrun.New(program, list)
+	rules := map[string]analyzers.Rule{}
+	for _, r := range analyzers.All() {
+		rules[r.Name] = r
+	}
+	for i := range list {
+		f := &list[i]
+		var err error
+		switch p, fixer := byFile(f.Pos.Filename), rules[f.Rule].Fix; {
+		case f.Rule == finding.DirectiveRule:
+			f.NoFix = &finding.NoFix{Reason: "-fix does not edit comments", Next: "correct or remove the comment"}
+			continue
+		case f.PlanOnly:
+			f.NoFix = &finding.NoFix{Reason: "the finding rests on an answer, so the path to edit is not known", Next: fix.FollowPlan}
+		case fixer == nil:
+			f.NoFix = &finding.NoFix{Reason: "the rule has no fixes", Next: fix.FollowPlan}
+		case p == nil:
+			f.NoFix = whyNotEditable(res, f)
+		case want == OnlyFixes:
+			err = p.Suggest(fixer, f)
+		default:
+			err = p.Suggest(dry.Wrap(fixer), f)
+		}
+		if len(f.Fixes) == 0 && want == FixesAndPlans {
+			err = errors.Join(err, repair.AddPlan(module, f, slices.Contains(rules[f.Rule].Optional, f.Category)))
+		}
+		if err != nil {
+			crashes = append(crashes, fmt.Errorf("%s: %w", f.Pos, err))
+		}
+	}
+	return crashes
+}
+
+// withRoutes returns the findings of list whose fixes may need a setting, after a search for
+// those fixes. If changed is not nil, it leaves out the findings in other code.
+func (m *Module) withRoutes(cfg Config, list []finding.Finding, changed *changes.Changes) []finding.Finding {
+	list = slices.DeleteFunc(slices.Clone(list), func(f finding.Finding) bool {
+		needsFacts := f.Rule == rulename.MissingInbox || f.Rule == rulename.CheckThenAct || f.Rule == rulename.AssignState
+		return !needsFacts || !m.job.reportsOn(f.Pos.Filename) || changed != nil && !isNew(changed, &f)
+	})
+	if len(list) > 0 {
+		suggestFixes(m.Loaded, m.Program, fixable(m.Loaded, m.Program, m.Settings, cfg.Overlay), list, FixesAndPlans) // a generator that fails leaves no route
+	}
+	return list
+}
+
+// CountFixable returns how many findings of the rules have a fix, and how many there are.
+func (m *Module) CountFixable(cfg Config, rules []string) (fixed, total int) {
+	list := slices.DeleteFunc(m.Analyze(nil).Findings, func(f finding.Finding) bool { return !slices.Contains(rules, f.Rule) })
+	suggestFixes(m.Loaded, m.Program, fixable(m.Loaded, m.Program, m.Settings, cfg.Overlay), list, OnlyFixes) // a generator that fails leaves no fix
+	for _, f := range list {
+		if len(f.Fixes) > 0 {
+			fixed++
+		}
+	}
+	return fixed, len(list)
+}
+
+// whyNotEditable explains why f is in none of the packages that [fixable] returns.
+func whyNotEditable(res *load.Result, f *finding.Finding) *finding.NoFix {
+	i := slices.IndexFunc(res.Packages, func(p *load.Package) bool { return p.Path == f.Package && p.ForTest == "" })
+	switch {
+	case i < 0, strings.HasSuffix(f.Pos.Filename, "_test.go"):
+		return &finding.NoFix{Reason: "test code is not edited", Next: fix.FollowPlan}
+	case !res.Packages[i].Main:
+		return &finding.NoFix{Reason: "package " + f.Package + " is not in the main module", Next: "run deliverylint in its module"}
+	case len(res.Packages[i].Broken) > 0:
+		return &finding.NoFix{Reason: "package " + f.Package + " does not compile", Next: "correct its errors and run again"}
+	case !res.Packages[i].Target:
+		return &finding.NoFix{Reason: "package " + f.Package + " is not among the packages to lint", Next: "add it to the command line"}
+	}
+	return &finding.NoFix{Reason: "the file is preprocessed by cgo or has a //line directive", Next: fix.FollowPlan}
+}
+
+// selectFixes returns a copy of list in which each finding has at most the one fix that
+// the run may apply. A safe fix is preferred.
+func selectFixes(list []finding.Finding, unsafe bool) []finding.Finding {
+	list = slices.Clone(list)
+	for i := range list {
+		fixes := list[i].FixesOf(finding.Safe)
+		if unsafe {
+			fixes = append(fixes, list[i].FixesOf(finding.Unsafe)...)
+		}
+		list[i].Fixes = fixes[:min(len(fixes), 1)]
+	}
+	return list
+}
+
+// rounds bounds how often PlanFixes retries without the fixes that failed.
+const rounds = 3
+
+// PlanFixes combines the fixes of list and analyzes the edited code. It drops a fix
+// that leaves its finding or causes a new one, and gives that finding of list a plan
+// instead. The returned result describes the edited code.
+func (out *Result) PlanFixes(ctx context.Context, cfg Config, list []finding.Finding, unsafe bool) (*fix.Plan, *Result, error) {
+	var failed []fix.Dropped
+	for range rounds {
+		plan := fix.NewPlan(out.sources, selectFixes(list, unsafe))
+		plan.Dropped = append(plan.Dropped, failed...)
+		if len(plan.Fixed) == 0 {
+			return plan, out.without(failed), nil
+		}
+		cfg.Overlay = plan.New
+		left, err := Analyze(ctx, cfg)
+		if err != nil {
+			return nil, nil, err
+		}
+		bad := fix.Unhelpful(plan.Fixed, out.Findings, left.Findings)
+		if len(bad) == 0 {
+			plan.Hidden = fix.Hidden(plan.Fixed, fix.Analysis{Findings: out.Findings, Sites: out.Sites}, fix.Analysis{Findings: left.Findings, Sites: left.Sites})
+			if plan.Extend(left.sources, txregion.MergeVariants(left.sources)) {
+				if left, err = Analyze(ctx, cfg); err != nil { // its lines have moved
+					return nil, nil, err
+				}
+			}
+			return plan, left.without(failed), errors.Join(addMigrations(plan), plan.UpdateMocks())
+		}
+		for i := range list {
+			if bad[list[i].Fingerprint] {
+				failed = append(failed, fix.Dropped{Finding: list[i], Why: unhelpful})
+				out.withdrawFixes(&list[i])
+			}
+		}
+	}
+	plan := fix.NewPlan(nil, nil)
+	plan.Dropped = failed
+	return plan, out.without(failed), nil
+}
+
+const unhelpful = "the rewritten code would still have a finding"
+
+// without returns a copy of out in which the findings whose fixes have failed have plans instead.
+func (out *Result) without(failed []fix.Dropped) *Result {
+	result := *out
+	result.Findings = slices.Clone(out.Findings)
+	for i, f := range result.Findings {
+		if slices.ContainsFunc(failed, func(d fix.Dropped) bool { return d.Finding.Fingerprint == f.Fingerprint }) {
+			out.withdrawFixes(&result.Findings[i])
+		}
+	}
+	return &result
+}
+
+// withdrawFixes replaces the fixes of a finding of out by a plan.
+func (out *Result) withdrawFixes(f *finding.Finding) {
+	if len(f.Fixes) == 0 {
+		return
+	}
+	f.Fixes, f.NoFix = nil, &finding.NoFix{Reason: unhelpful, Next: fix.FollowPlan}
+	module := new(fix.Module)
+	if p := fix.ByFile(out.sources)(f.Pos.Filename); p != nil {
+		module = p.Module
+	}
+	optional := slices.ContainsFunc(analyzers.All(), func(r analyzers.Rule) bool { return r.Name == f.Rule && slices.Contains(r.Optional, f.Category) })
+	_ = repair.AddPlan(module, f, optional) // a plan that fails leaves the reason
+}

@@ -1,0 +1,224 @@
+package runner
+
+import (
+	"context"
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/deliverylint/deliverylint/internal/base/cache"
+	"github.com/deliverylint/deliverylint/internal/base/textfile"
+	"github.com/deliverylint/deliverylint/internal/base/verdict"
+	"github.com/deliverylint/deliverylint/internal/check/engine"
+	"github.com/deliverylint/deliverylint/internal/check/gaps"
+	"github.com/deliverylint/deliverylint/internal/check/impact"
+	"github.com/deliverylint/deliverylint/internal/fix"
+	"github.com/deliverylint/deliverylint/internal/front/load"
+	"github.com/deliverylint/deliverylint/internal/know/finding"
+	"github.com/deliverylint/deliverylint/internal/run/settings"
+)
+
+// An outcome is the result of one job, in a form that can be cached.
+type outcome struct {
+	Findings           []finding.Finding
+	Problems           []Problem
+	Sites              []verdict.Result
+	Gaps               []gaps.Gap
+	Consumers          []finding.Consumer
+	Warnings           []string
+	Packages, Handlers int
+	UsesBroker         bool
+	Analyzed           []Source
+	Scope              scope
+	Stats              Stats
+	// Accesses are the inputs that were discovered during the analysis, and so
+	// cannot be part of the cache key.
+	Accesses []textfile.Access
+	// Crashed reports whether a rule or the lowering of some code has panicked.
+	Crashed bool
+	// Repairs says what was computed for the findings, if there are any.
+	Repairs Repairs
+}
+
+// runJob adds the outcome of j to out.
+func (out *Result) runJob(ctx context.Context, cfg Config, j job, set *settings.Settings) error {
+	defer cfg.progress("")
+	o, err := out.outcomeOf(ctx, cfg, j, set)
+	if err != nil {
+		return err
+	}
+	out.Findings = append(out.Findings, o.Findings...)
+	out.Problems = append(out.Problems, o.Problems...)
+	out.Sites = append(out.Sites, o.Sites...)
+	out.Gaps = append(out.Gaps, o.Gaps...)
+	out.consumers = append(out.consumers, o.Consumers...)
+	out.warn(settingsWarnings(cfg, j, set)...)
+	out.warn(o.Warnings...)
+	out.Packages += o.Packages
+	out.Analyzed = append(out.Analyzed, o.Analyzed...)
+	out.Handlers += o.Handlers
+	out.usesBroker = out.usesBroker || o.UsesBroker
+	out.covered = append(out.covered, coverage{set, o.Scope})
+	out.Stats.add(o.Stats)
+	return nil
+}
+
+// outcomeOf returns the cached outcome of j, or computes it.
+func (out *Result) outcomeOf(ctx context.Context, cfg Config, j job, set *settings.Settings) (*outcome, error) {
+	timer := startTimer()
+	// File arguments may be loaded outside the import graph that the key describes.
+	if cfg.cache == nil || cfg.KeepSources || j.files != nil {
+		res, err := interruptible(ctx, cfg, func(cfg Config) (*load.Result, error) { return loadPackages(ctx, cfg, j, set) })
+		if err != nil {
+			return nil, err
+		}
+		return out.analyzeJob(ctx, cfg, j, set, res, timer)
+	}
+	graph, err := listPackages(ctx, cfg, j, set)
+	if err != nil {
+		return nil, err
+	}
+	key := cacheKey(cfg, j, set, graph)
+	cached := cache.Get[outcome](cfg.cache, key)
+	if cached != nil && cached.serves(cfg) {
+		timer.end("cached result")
+		cached.Stats.Phases = timer.phases
+		return cached, nil
+	}
+	res, err := interruptible(ctx, cfg, func(cfg Config) (*load.Result, error) { return j.load(ctx, cfg, graph) })
+	if err != nil {
+		return nil, err
+	}
+	o, err := out.analyzeJob(ctx, cfg, j, set, res, timer)
+	switch {
+	case err != nil, ctx.Err() != nil, o.Crashed: // the outcome may be incomplete
+	case cached != nil && cfg.reverted != nil: // only migrations differ; keep the work tree's outcome
+	case key != cacheKey(cfg, j, set, graph): // a file was edited during the run
+	default:
+		cache.Put(cfg.cache, key, o)
+	}
+	return o, err
+}
+
+// serves reports whether o has all that cfg asks for, and the files that the analysis has
+// read on its own are unchanged.
+func (o *outcome) serves(cfg Config) bool {
+	if len(o.Findings) > 0 && o.Repairs > cfg.Repairs {
+		return false
+	}
+	return !slices.ContainsFunc(o.Accesses, cfg.reverted.IsStale)
+}
+
+// cacheKey describes the inputs of a job that are known before it runs.
+func cacheKey(cfg Config, j job, set *settings.Settings, graph load.Graph) string {
+	// Any field of cfg counts unless it is cleared here. The environment and the overlay
+	// act through the graph, and the filters are applied to the cached outcome.
+	cfg.Env, cfg.Overlay, cfg.Patterns = nil, nil, nil
+	cfg.Baseline, cfg.NewFrom, cfg.ErrorsOnly = "", "", false
+	cfg.Repairs = FixesAndPlans // outcome.serves compares it with that of the cached outcome
+	cfg.Progress, cfg.CacheDir, cfg.cache = nil, "", nil
+	settingsFile := cfg.SettingsPath(j.configDir())
+	cfg.Compare, cfg.reverted = "", nil
+	return fmt.Sprintf("%#v %#v %#v %q %x %x", cfg, j, cfg.RepoPaths(), settingsFile, set.Digest(), graph.Digest())
+}
+
+// testHookLoaded lets a test change the packages before they are lowered.
+var testHookLoaded = func(*load.Result) {}
+
+// analyzeJob analyzes the packages of j. If ctx is done while the rules run, the outcome
+// holds what the finished ones have decided, and a problem that names the others.
+func (out *Result) analyzeJob(ctx context.Context, cfg Config, j job, set *settings.Settings, res *load.Result, timer *phaseTimer) (*outcome, error) {
+	if err := set.Resolve(res.Types); err != nil {
+		return nil, err
+	}
+	timer.end("load")
+	testHookLoaded(res)
+	cfg.progress("building the call graph")
+	var failed []load.Error
+	program, err := interruptible(ctx, cfg, func(Config) (program *engine.Result, err error) {
+		if program, failed, err = buildProgram(cfg, res, set.Catalog); err == nil {
+			program.Lowerer.Release()
+		}
+		return program, err
+	})
+	if err != nil {
+		return nil, err
+	}
+	timer.end("lower")
+	if cfg.All {
+		program.Summary = program.Summary.WithAllRoots()
+	}
+	cfg.progress("running the rules")
+	a := runRules(ctx, program, set.Rules(), nil)
+	if len(a.Unfinished) > 0 && len(a.Unfinished) == len(set.Rules()) {
+		return nil, ctx.Err()
+	}
+	timer.end("rules")
+	failed = append(failed, a.Errors...)
+	a.suppress(set, j, res, failed)
+	a.applyAnswers(set, program)
+
+	affected := j.affected(res)
+	o := &outcome{
+		Findings: slices.DeleteFunc(onlyIn(affected, a.Findings), func(f finding.Finding) bool { return !j.reportsOn(f.Pos.Filename) }),
+		Warnings: inputWarnings(cfg, j, set, res, program),
+		Packages: targets(res),
+		Analyzed: sourcesOf(res),
+		Scope:    newScope(j, res, affected),
+		Stats:    size(res, program),
+		Crashed:  len(failed) > 0,
+		Repairs:  cfg.Repairs,
+	}
+	if affected != nil {
+		o.Packages = len(affected)
+	}
+	completeGroups(res, o.Findings)
+	o.Consumers = impact.Consumers(program)
+	o.addVerdicts(program, a.Sites, func(pkg, file string) bool { return (affected == nil || affected[pkg]) && j.reportsOn(file) })
+	o.Gaps = a.findGaps(j, set, program, o.Sites)
+	switch {
+	case len(a.Unfinished) > 0:
+		o.Problems = append(o.Problems, j.undecided(ctx, cfg, strings.Join(a.Unfinished, ", ")+" did not finish"))
+	case len(o.Findings) > 0 && cfg.Repairs != NoRepairs:
+		cfg.progress("looking for fixes")
+		program.DropCaches() // the fixes index the syntax instead
+		sources, err := o.addFixes(ctx, cfg, res, program, func() []*fix.Package { return fixable(res, program, set, cfg.Overlay) })
+		if err != nil {
+			o.Problems = append(o.Problems, j.undecided(ctx, cfg, "the search for fixes did not finish"))
+		}
+		if cfg.KeepSources {
+			out.sources = append(out.sources, sources...)
+		}
+	case cfg.KeepSources && cfg.Overlay != nil: // the fixes have left no finding
+		out.sources = append(out.sources, fixable(res, program, set, cfg.Overlay)...)
+	}
+	timer.end("fixes")
+	for _, e := range slices.Concat(res.Errors, failed) {
+		if !set.Excludes(e.Pos.Filename, j.moduleOf(res, e.Package)) && (affected == nil || e.Package == "" || affected[e.Package]) {
+			o.Problems = append(o.Problems, problem(e))
+		}
+	}
+	o.Stats.Limits, o.Stats.Phases = a.Limits, timer.phases
+	o.Accesses = program.IR.Files.Accesses()
+	return o, nil
+}
+
+// addFixes suggests fixes for the findings of o and returns the packages that they may
+// edit. It leaves o unchanged if ctx is done first.
+func (o *outcome) addFixes(ctx context.Context, cfg Config, res *load.Result, program *engine.Result, packages func() []*fix.Package) ([]*fix.Package, error) {
+	findings := slices.Clone(o.Findings)
+	var crashes []error
+	sources, err := interruptible(ctx, cfg, func(Config) ([]*fix.Package, error) {
+		sources := packages()
+		crashes = suggestFixes(res, program, sources, findings, cfg.Repairs)
+		return sources, nil
+	})
+	if err != nil {
+		return nil, err
+	}
+	o.Findings = findings
+	for _, crash := range crashes {
+		o.Warnings = append(o.Warnings, OneLine(crash))
+	}
+	return sources, nil
+}

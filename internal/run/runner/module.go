@@ -1,0 +1,200 @@
+package runner
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"path/filepath"
+	"slices"
+	"strings"
+
+	"github.com/deliverylint/deliverylint/internal/base/cache"
+	"github.com/deliverylint/deliverylint/internal/check/engine"
+	"github.com/deliverylint/deliverylint/internal/front/load"
+	"github.com/deliverylint/deliverylint/internal/ir"
+	"github.com/deliverylint/deliverylint/internal/know/catalog"
+	"github.com/deliverylint/deliverylint/internal/run/settings"
+)
+
+func loadConfig(cfg Config, j job, s *settings.Settings) load.Config {
+	return cfg.withSiblings(load.Config{
+		Dir: j.dir, Patterns: j.patterns, Whole: true, Tags: cfg.Tags, Tests: cfg.Tests, Env: cfg.Env, Overlay: cfg.Overlay,
+		Candidate: engine.MayNeedBodies(s.Catalog),
+		Bodies:    engine.NeedsBodies(s.Catalog),
+		BodiesKey: fmt.Sprint(s.Digest()),
+		Cache:     cfg.cache,
+		Progress:  func(done, total int) { cfg.progress(fmt.Sprintf("reading packages, %d of %d", done, total)) },
+	})
+}
+
+// loadPackages loads the packages of one module.
+func loadPackages(ctx context.Context, cfg Config, j job, s *settings.Settings) (*load.Result, error) {
+	if j.files != nil {
+		return j.loadFiles(ctx, loadConfig(cfg, j, s))
+	}
+	graph, err := listPackages(ctx, cfg, j, s)
+	if err != nil {
+		return nil, err
+	}
+	return j.load(ctx, cfg, graph)
+}
+
+func listPackages(ctx context.Context, cfg Config, j job, s *settings.Settings) (load.Graph, error) {
+	cfg.progress("listing packages")
+	return load.List(ctx, loadConfig(cfg, j, s))
+}
+
+func (j job) load(ctx context.Context, cfg Config, graph load.Graph) (*load.Result, error) {
+	cfg.progress("reading packages")
+	res, err := graph.Load(ctx)
+	if err == nil {
+		j.dropOtherModules(res)
+	}
+	return res, err
+}
+
+// targets counts the target packages. Test variants are not counted separately.
+func targets(res *load.Result) int {
+	paths := map[string]bool{}
+	for _, p := range res.Packages {
+		if p.Target {
+			paths[strings.TrimSuffix(p.Path, "_test")] = true
+		}
+	}
+	return len(paths)
+}
+
+// Inspect calls visit for each module that the patterns reach, without running the
+// rules. The patterns are relative to the directory at.
+func Inspect(ctx context.Context, cfg Config, at string, visit func(*Module)) ([]Problem, error) {
+	return interruptible(ctx, cfg, func(cfg Config) ([]Problem, error) { return inspect(ctx, cfg, at, visit) })
+}
+
+func inspect(ctx context.Context, cfg Config, at string, visit func(*Module)) ([]Problem, error) {
+	cfg.cache = cache.Open(cfg.CacheDir)
+	defer cfg.cache.Close()
+	if err := CheckDir(at); err != nil {
+		return nil, err
+	}
+	there := cfg
+	there.Dir = at
+	list, unread, err := jobs(ctx, there)
+	if err != nil {
+		return nil, err
+	}
+	cat, err := builtinCatalog()
+	if err != nil {
+		return nil, err
+	}
+	out := new(Result)
+	for _, e := range unread {
+		out.Problems = append(out.Problems, problem(e))
+	}
+	var failures []error
+	for _, j := range list {
+		m, errs, err := buildModule(ctx, cfg, j, cat)
+		if ctx.Err() != nil {
+			return nil, ctx.Err()
+		}
+		if err != nil {
+			failures = append(failures, err)
+			out.Problems = append(out.Problems, Problem{File: filepath.Join(j.dir, "go.mod"), Line: 1, Message: OneLine(err)})
+			continue
+		}
+		for _, e := range errs {
+			out.Problems = append(out.Problems, problem(e))
+		}
+		visit(m)
+	}
+	if len(failures) == len(list) {
+		return nil, failures[0]
+	}
+	out.finish()
+	return out.Problems, ctx.Err()
+}
+
+// A Module is a loaded and linked module or workspace.
+type Module struct {
+	Settings *settings.Settings
+	Loaded   *load.Result
+	Program  *engine.Result
+
+	job job
+}
+
+// Analyze runs the rules and applies ignore comments and settings, as the function
+// Analyze does. If traceAt is not nil, it selects positions to trace.
+func (m *Module) Analyze(traceAt func(ir.Position) bool) *Analysis {
+	a := runRules(context.Background(), m.Program, m.Settings.Rules(), traceAt)
+	a.suppress(m.Settings, m.job, m.Loaded, a.Errors)
+	a.applyAnswers(m.Settings, m.Program)
+	return a
+}
+
+func buildModule(ctx context.Context, cfg Config, j job, cat *catalog.Catalog) (*Module, []load.Error, error) {
+	set, err := configure(cat, cfg, j.configDir())
+	if err != nil {
+		return nil, nil, err
+	}
+	defer cfg.progress("")
+	res, err := loadPackages(ctx, cfg, j, set)
+	if err != nil {
+		return nil, nil, err
+	}
+	if err := set.Resolve(res.Types); err != nil {
+		return nil, nil, err
+	}
+	cfg.progress("building the call graph")
+	program, errs, err := buildProgram(cfg, res, set.Catalog)
+	if err != nil {
+		return nil, nil, err
+	}
+	return &Module{set, res, program, j}, slices.Concat(res.Errors, errs), nil
+}
+
+// CheckSettings validates the settings of each module that the patterns reach
+// against its code. It returns the valid files, with "" for a module that has
+// none, and notes about entries that are unused or cannot be verified.
+func CheckSettings(ctx context.Context, cfg Config) (files, notes []string, err error) {
+	list, _, err := jobs(ctx, cfg)
+	if err != nil {
+		return nil, nil, err
+	}
+	cat, err := builtinCatalog()
+	if err != nil {
+		return nil, nil, err
+	}
+	var errs []error
+	for _, j := range list {
+		file, more, err := checkSettings(ctx, cfg, cat, j)
+		notes, errs = append(notes, more...), append(errs, err)
+		if err == nil && !slices.Contains(files, file) {
+			files = append(files, file)
+		}
+	}
+	return files, notes, errors.Join(errs...)
+}
+
+func checkSettings(ctx context.Context, cfg Config, cat *catalog.Catalog, j job) (file string, notes []string, err error) {
+	s, err := configure(cat, cfg, j.configDir())
+	if err != nil {
+		return "", nil, err
+	}
+	notes = settingsWarnings(cfg, j, s)
+	if s.Config == nil {
+		return "", notes, nil
+	}
+	defer cfg.progress("")
+	res, err := loadPackages(ctx, cfg, j, s)
+	if err != nil {
+		return "", nil, err
+	}
+	if err := s.Resolve(res.Types); err != nil {
+		return "", nil, err
+	}
+	missing, unverified := unresolvedEntries(s, res, nil)
+	if len(missing) > 0 {
+		err = errors.New(strings.Join(missing, "\n"))
+	}
+	return s.Config.File, append(notes, unverified...), err
+}

@@ -1,0 +1,108 @@
+package runner
+
+import (
+	"context"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+
+	"golang.org/x/mod/modfile"
+
+	"github.com/deliverylint/deliverylint/internal/base/relpath"
+	"github.com/deliverylint/deliverylint/internal/front/load"
+	"github.com/deliverylint/deliverylint/internal/know/migration"
+	"github.com/deliverylint/deliverylint/internal/run/settings"
+)
+
+// affectedJobs returns the jobs whose results the changed files can affect. Without
+// patterns it considers nested modules too, since a commit may change any of them.
+func affectedJobs(ctx context.Context, cfg Config, changed []string) ([]job, []load.Error, error) {
+	top := cfg.RepoPaths().Root
+	changed = slices.DeleteFunc(changed, func(file string) bool { return kindOfInput(top, file) == notInput })
+	if len(changed) == 0 {
+		return nil, nil, nil
+	}
+	list, unread, err := jobs(ctx, cfg)
+	if err != nil {
+		return nil, nil, err
+	}
+	if len(cfg.Patterns) == 0 && !cfg.Changed {
+		list = append(list, nestedJobs(cfg, list)...)
+	}
+	return slices.DeleteFunc(list, func(j job) bool {
+		modules := j.localModules(cfg)
+		return !slices.ContainsFunc(changed, func(file string) bool { return j.reads(modules, file, kindOfInput(top, file)) })
+	}), unread, nil
+}
+
+// nestedJobs returns a job for each module below cfg.Dir that the jobs in list do not cover.
+func nestedJobs(cfg Config, list []job) []job {
+	var nested []job
+	for _, module := range load.ModulesBelow(cfg.Dir) {
+		covered := workFile(module, cfg.Env) != "" || slices.ContainsFunc(list, func(j job) bool { return j.dir == module })
+		if !covered {
+			nested = append(nested, job{dir: module, patterns: []string{everything}, whole: true})
+		}
+	}
+	return nested
+}
+
+// An inputKind says which modules a file can affect.
+type inputKind uint8
+
+const (
+	notInput     inputKind = iota
+	moduleInput            // its module, and those that use it
+	subtreeInput           // the modules at and below its directory
+	repoInput              // all, since migrations are searched in the whole repository
+)
+
+func kindOfInput(top, file string) inputKind {
+	name := filepath.Base(file)
+	dirs := strings.Split(strings.TrimPrefix(filepath.Dir(file), top), string(filepath.Separator))
+	switch {
+	case slices.Contains(dirs, "testdata"), strings.HasSuffix(name, "_test.go"):
+		return notInput
+	case filepath.Ext(name) == ".go", name == "go.mod", name == "go.sum":
+		return moduleInput
+	case name == "go.work", settings.IsFileName(name):
+		return subtreeInput
+	case migration.IsFileName(name):
+		return repoInput
+	}
+	return notInput
+}
+
+// reads reports whether a file is an input of j, which loads the given modules.
+func (j job) reads(modules []string, file string, kind inputKind) bool {
+	dir := filepath.Dir(file)
+	switch kind {
+	case moduleInput:
+		return slices.Contains(modules, ModuleRoot(dir))
+	case subtreeInput:
+		return relpath.Within(dir, ModuleRoot(j.configDir()))
+	}
+	return kind == repoInput
+}
+
+// localModules returns the roots of j's module, of its workspace's modules, and of the
+// directories that replace their requirements.
+func (j job) localModules(cfg Config) []string {
+	cfg.Dir = j.dir
+	main := append(workspaceModules(cfg), ModuleRoot(j.dir))
+	roots := slices.Clone(main)
+	for _, root := range main {
+		data, _ := os.ReadFile(filepath.Join(root, "go.mod")) // loading reports a bad file
+		file, err := modfile.Parse("go.mod", data, nil)
+		if err != nil {
+			continue
+		}
+		for _, r := range file.Replace {
+			if modfile.IsDirectoryPath(r.New.Path) {
+				roots = append(roots, Config{Dir: root}.Abs(filepath.FromSlash(r.New.Path)))
+			}
+		}
+	}
+	return roots
+}

@@ -1,0 +1,182 @@
+package runner
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"io/fs"
+	"path/filepath"
+	"slices"
+
+	"github.com/deliverylint/deliverylint/internal/base/textfile"
+	"github.com/deliverylint/deliverylint/internal/base/verdict"
+	"github.com/deliverylint/deliverylint/internal/base/yamlfile"
+	"github.com/deliverylint/deliverylint/internal/check/engine"
+	"github.com/deliverylint/deliverylint/internal/check/impact"
+	"github.com/deliverylint/deliverylint/internal/know/finding"
+	"github.com/deliverylint/deliverylint/internal/run/changes"
+	"github.com/deliverylint/deliverylint/internal/run/review"
+	"github.com/deliverylint/deliverylint/internal/run/settings"
+)
+
+// applyAnswers applies the stored answers to the suppressed results of a job.
+func (a *Analysis) applyAnswers(s *settings.Settings, program *engine.Result) {
+	run := &review.Run{Program: program, Sites: a.Sites, Findings: a.Findings, Optional: a.optional, Answers: s.Answers.Entries}
+	run.Apply()
+	a.review, a.Sites, a.Findings = run, run.Sites, nil
+	for _, f := range run.Findings {
+		if s.Selects(f.Name()) {
+			s.Retier(&f)
+			a.Findings = append(a.Findings, f)
+		}
+	}
+}
+
+// A Review holds the questions of all modules that the patterns reach.
+type Review struct {
+	// Questions are sorted, most consequential first.
+	Questions []review.Question
+	// Offers are the settings that would give findings a fix.
+	Offers []review.Offer
+	// Placed holds a question for each of the positions that Ask was given.
+	Placed   []review.Question
+	Warnings []string
+	// Prune deletes the Obsolete answers, whose sites are gone or safe. Only packages and
+	// rules that were analyzed without a problem count.
+	Prune    *review.Edits
+	Obsolete int
+	// Unread and Assumed count the unknown sites that are not asked about.
+	Unread, Assumed int
+	Problems        []Problem
+
+	positions []review.Position
+	consumers []finding.Consumer
+}
+
+// Ask returns the open questions, and with answered, the answered ones as well. With
+// cfg.NewFrom, it asks only about the sites that touch changed lines.
+func Ask(ctx context.Context, cfg Config, answered bool, positions ...review.Position) (*Review, error) {
+	var changed *changes.Changes
+	if cfg.NewFrom != "" {
+		var err error
+		if changed, err = cfg.changes(ctx); err != nil {
+			return nil, err
+		}
+	}
+	out := &Review{Prune: review.NewEdits(), Placed: make([]review.Question, len(positions)), positions: positions}
+	var errs []error
+	problems, err := Inspect(ctx, cfg, cfg.Dir, func(m *Module) { errs = append(errs, out.add(cfg, m, changed, answered)) })
+	if err != nil {
+		return nil, err
+	}
+	if out.Problems = append(problems, out.Problems...); len(out.Problems) > 0 {
+		out.Prune, out.Obsolete = review.NewEdits(), 0
+	}
+	for i := range out.Questions {
+		out.Questions[i].Link(out.consumers)
+	}
+	review.Sort(out.Questions)
+	for i, p := range positions {
+		if out.Placed[i].Sites == nil && errors.Join(errs...) == nil {
+			return nil, fmt.Errorf("%s:%d: the packages to review have no function in this file", cfg.show(p.File), p.Line)
+		}
+	}
+	return out, errors.Join(errs...)
+}
+
+func (out *Review) add(cfg Config, m *Module, changed *changes.Changes, answered bool) error {
+	files, err := m.answerFiles(cfg)
+	if err != nil {
+		return err
+	}
+	cfg.progress("running the rules")
+	defer cfg.progress("")
+	m.Settings.IncludeOptionalRules()
+	a := m.Analyze(nil)
+	for _, e := range a.Errors {
+		out.Problems = append(out.Problems, problem(e))
+	}
+	affected := m.job.affected(m.Loaded)
+	inScope := func(r *verdict.Result) bool {
+		return (affected == nil || affected[r.Package]) && m.job.reportsOn(r.Site.Filename)
+	}
+	isChanged := func(r *verdict.Result) bool { return changed == nil || isNew(changed, asFinding(r)) }
+	out.Offers = append(out.Offers, review.Offers(m.withRoutes(cfg, a.Findings, changed), files)...)
+	opts := review.Options{Answered: answered, InScope: inScope, Changed: isChanged, Source: review.NewSource(m.Loaded), Files: files}
+	asked := slices.DeleteFunc(slices.Clone(a.Sites), func(r verdict.Result) bool { return !inScope(&r) })
+	unread := a.findGaps(m.job, m.Settings, m.Program, asked)
+	if changed != nil {
+		unread = changedGaps(changed, unread)
+	}
+	out.Questions = append(out.Questions, review.WithGaps(a.review.Questions(opts), unread, files)...)
+	out.consumers = append(out.consumers, impact.Consumers(m.Program)...)
+	out.Warnings = append(out.Warnings, settingsWarnings(cfg, m.job, m.Settings)...)
+	for i, p := range out.positions {
+		switch q, err := a.review.QuestionAt(p, opts); {
+		case err != nil:
+			return fmt.Errorf("%s:%d: %w", cfg.show(p.File), p.Line, err)
+		case q != nil:
+			out.Placed[i] = *q
+		}
+	}
+	for i := range a.Sites {
+		switch r := &a.Sites[i]; {
+		case r.Suppressed || !inScope(r) || !isChanged(r):
+		case r.Triage == verdict.Unread:
+			out.Unread++
+		case r.Triage == verdict.Assumed:
+			out.Assumed++
+		}
+	}
+	covered := coverage{m.Settings, newScope(m.job, m.Loaded, affected)}
+	for _, e := range a.review.Obsolete() {
+		if covered.owns(e.Package) && m.Settings.Selects(e.Rule) {
+			out.Prune.Delete(files, e)
+			out.Obsolete++
+		}
+	}
+	return nil
+}
+
+// owns is like read, but leaves out a missing package that may be in a nested module.
+func (c coverage) owns(pkg string) bool {
+	if c.Packages[pkg] {
+		return true
+	}
+	nested := false
+	for root := range c.Roots {
+		nested = nested || slices.ContainsFunc(modulePaths(root), func(module string) bool {
+			return !c.Modules[module] && coverage{scope: scope{Modules: map[string]bool{module: true}}}.read(pkg)
+		})
+	}
+	return c.read(pkg) && !nested
+}
+
+// answerFiles returns the files in which the answers for m are stored.
+func (m *Module) answerFiles(cfg Config) (*review.Files, error) {
+	dir := m.job.configDir()
+	files := &review.Files{
+		Module: cfg.RepoPaths().Show(ModuleRoot(dir)), Answers: m.Settings.Answers, AnswersPath: settings.AnswersPath(dir),
+		SettingsPath: cmp.Or(cfg.SettingsPath(dir), filepath.Join(ModuleRoot(dir), settings.FileName)),
+	}
+	var err error
+	if files.Settings, err = textfile.Read(files.SettingsPath, yamlfile.MaxSize); errors.Is(err, fs.ErrNotExist) {
+		err = nil
+	}
+	return files, err
+}
+
+// asFinding returns a finding whose steps are the calls and the evidence of a site.
+func asFinding(r *verdict.Result) *finding.Finding {
+	f := &finding.Finding{Pos: r.Site, End: r.End}
+	for _, pos := range r.Calls {
+		f.Flow = append(f.Flow, finding.Step{Pos: pos})
+	}
+	for _, why := range r.Reasons {
+		if why.Pos.IsValid() {
+			f.Flow = append(f.Flow, finding.Step{Pos: why.Pos})
+		}
+	}
+	return f
+}

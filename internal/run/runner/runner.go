@@ -1,0 +1,196 @@
+// Package runner analyzes whole modules. It knows nothing of flags, terminals or
+// output formats, and writes no files outside the cache.
+//
+// [Analyze] turns the patterns into jobs, one for each module or workspace. For
+// each job it reads the settings, loads the packages, runs the rules, applies
+// ignore comments and suggests fixes. A job that fails becomes a problem in the
+// result and does not stop the others. [Result.Filter] then removes the findings
+// that the caller did not ask for, and [Result.PlanFixes] verifies a set of fixes
+// by analyzing the edited code.
+package runner
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"maps"
+	"path/filepath"
+	"regexp"
+	"slices"
+	"strings"
+
+	"github.com/deliverylint/deliverylint/internal/base/cache"
+	"github.com/deliverylint/deliverylint/internal/base/verdict"
+	"github.com/deliverylint/deliverylint/internal/check/gaps"
+	"github.com/deliverylint/deliverylint/internal/check/impact"
+	"github.com/deliverylint/deliverylint/internal/fix"
+	"github.com/deliverylint/deliverylint/internal/front/load"
+	"github.com/deliverylint/deliverylint/internal/know/catalog"
+	"github.com/deliverylint/deliverylint/internal/know/finding"
+	"github.com/deliverylint/deliverylint/internal/run/baseline"
+)
+
+// Result is the combined outcome of all jobs.
+type Result struct {
+	Findings []finding.Finding
+	Problems []Problem
+	// Sites holds the result of every rule at every site, sorted by position.
+	Sites []verdict.Result
+	// Gaps say what could not be read.
+	Gaps []gaps.Gap
+	// Publishes and Handlers are the numbers recognized in the target packages.
+	Publishes, Handlers int
+	// Warnings say why findings or fixes may be missing. They do not fail the run.
+	Warnings []string
+	// Packages is the number of packages reported on.
+	Packages int
+	// Analyzed lists the packages that the patterns name.
+	Analyzed []Source
+	Stats    Stats
+	// Baselined and Unchanged count the findings that Filter removed because of
+	// Config.Baseline, and of Config.NewFrom or Config.Compare.
+	Baselined, Unchanged int
+
+	baseline   *baseline.File
+	revisions  []revision         // of Config.Compare, if there is anything to compare
+	sources    []*fix.Package     // packages that fixes may edit
+	covered    []coverage         // one for each job
+	consumers  []finding.Consumer // of all jobs, since a message may go to another module
+	usesBroker bool               // whether any job publishes or handles messages
+}
+
+// A Problem describes code that could not be analyzed. File, Line and Column are
+// zero where they are unknown.
+type Problem struct {
+	File         string
+	Line, Column int
+	Message      string
+}
+
+// Analyze analyzes every module that the patterns reach. The result is not yet
+// filtered. If ctx comes from [WithTimeout] and expires after a rule has finished,
+// the result holds what was decided, and its problems name the rest.
+func Analyze(ctx context.Context, cfg Config) (*Result, error) {
+	cfg.cache = cache.Open(cfg.CacheDir)
+	defer cfg.cache.Close()
+	out := new(Result)
+	if err := out.prepare(ctx, cfg); err != nil {
+		return nil, err
+	}
+	cfg.filesAsPackage = hasFilePackage(out.baseline)
+	reverted, err := cfg.revert(ctx)
+	if err != nil {
+		return nil, err
+	}
+	var list []job
+	var unread []load.Error
+	if reverted == nil {
+		list, unread, err = jobs(ctx, cfg)
+	} else {
+		list, unread, err = affectedJobs(ctx, cfg, slices.Collect(maps.Keys(reverted)))
+	}
+	if err != nil {
+		return nil, err
+	}
+	cat, err := builtinCatalog()
+	if err != nil {
+		return nil, err
+	}
+	for _, e := range unread {
+		out.Problems = append(out.Problems, problem(e))
+	}
+	if err := out.run(ctx, cfg, list, cat); err != nil {
+		return nil, err
+	}
+	out.finish()
+	for i := range out.Gaps {
+		out.Gaps[i].NarrowReview(cfg.show)
+	}
+	if reverted != nil && len(out.Findings)+len(out.Problems) > 0 {
+		if out.revisions, err = analyzeRevisions(ctx, cfg, reverted, list, cat); err != nil {
+			return nil, err
+		}
+	}
+	return out, nil
+}
+
+// run runs the jobs in turn. It fails only if the settings are invalid or no job
+// succeeds. One of several modules may have no packages, such as a module of tools.
+func (out *Result) run(ctx context.Context, cfg Config, list []job, cat *catalog.Catalog) error {
+	var failures, empty []error
+	for _, j := range list {
+		set, err := configure(cat, cfg, j.configDir())
+		if err != nil {
+			return err
+		}
+		if err = ctx.Err(); err == nil {
+			err = out.runJob(ctx, cfg, j, set)
+		}
+		switch {
+		case err == nil:
+		case ctx.Err() != nil: // err may only say that a subprocess was killed
+			failures = append(failures, ctx.Err())
+			out.Problems = append(out.Problems, j.undecided(ctx, cfg, "no rule finished"))
+		case errors.Is(err, load.ErrNoPackages):
+			empty = append(empty, err)
+		default:
+			failures = append(failures, patternHint(cfg, err))
+			out.Problems = append(out.Problems, Problem{File: filepath.Join(j.dir, "go.mod"), Line: 1, Message: OneLine(err)})
+		}
+	}
+	if nested := out.nestedModules(cfg, list); nested != "" {
+		if len(empty) == len(list) {
+			return fmt.Errorf("%w; %s", empty[0], nested)
+		}
+		out.warn(nested)
+	}
+	if len(failures)+len(empty) == len(list) && len(list) > 0 {
+		return append(failures, empty...)[0]
+	}
+	if TimedOut(ctx) {
+		return nil
+	}
+	return ctx.Err()
+}
+
+// place matches the position prefix of a go command error, which is "-" if unknown.
+var place = regexp.MustCompile(`^(-|[^\s:]+:\d+(:\d+)?): `)
+
+func problem(e load.Error) Problem {
+	p := Problem{
+		File: e.Pos.Filename, Line: e.Pos.Line, Column: e.Pos.Column,
+		Message: place.ReplaceAllString(e.Message, ""),
+	}
+	if p.File == "" && e.Package != "" {
+		p.Message = e.Package + ": " + p.Message
+	}
+	return p
+}
+
+// finish sorts and deduplicates the results and assigns fingerprints.
+func (out *Result) finish() {
+	out.Findings = finding.Dedup(out.Findings)
+	finding.Fingerprint(out.Findings)
+	for i := range out.Findings {
+		impact.Link(&out.Findings[i], out.consumers)
+	}
+	out.finishVerdicts()
+	gaps.Sort(out.Gaps)
+	slices.SortFunc(out.Problems, func(a, b Problem) int {
+		return cmp.Or(cmp.Compare(a.File, b.File), cmp.Compare(a.Line, b.Line),
+			cmp.Compare(a.Column, b.Column), cmp.Compare(a.Message, b.Message))
+	})
+	out.Problems = slices.Compact(out.Problems)
+}
+
+// OneLine joins the lines of an error message.
+func OneLine(err error) string {
+	var lines []string
+	for _, line := range strings.Split(err.Error(), "\n") {
+		if line = strings.TrimSpace(line); line != "" {
+			lines = append(lines, line)
+		}
+	}
+	return strings.Join(lines, "; ")
+}

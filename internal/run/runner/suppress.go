@@ -1,0 +1,92 @@
+package runner
+
+import (
+	"go/token"
+	"slices"
+
+	"github.com/deliverylint/deliverylint/analyzers"
+	"github.com/deliverylint/deliverylint/internal/base/verdict"
+	"github.com/deliverylint/deliverylint/internal/front/load"
+	"github.com/deliverylint/deliverylint/internal/know/finding"
+	"github.com/deliverylint/deliverylint/internal/run/settings"
+)
+
+// suppress applies ignore comments and settings to the results of a job, and adds
+// findings for invalid comments. An unused comment is reported only if the whole
+// module was analyzed and its package has no errors.
+func (a *Analysis) suppress(s *settings.Settings, j job, res *load.Result, failed []load.Error) {
+	ignores := finding.NewIgnores(settings.Names(analyzers.All()))
+	files := map[string]*load.Package{}
+	for _, p := range res.Packages {
+		if !p.Target {
+			continue
+		}
+		ignores.Read(res.Fset, p.Path, p.Files)
+		for _, f := range p.Files {
+			files[res.Fset.Position(f.Package).Filename] = p
+		}
+	}
+	excluded := func(file string) bool { return files[file] != nil && s.Excludes(file, files[file].ModuleDir) }
+	a.Sites = slices.DeleteFunc(a.Sites, func(r verdict.Result) bool { return excluded(r.Site.Filename) })
+	inHelper := map[token.Position]*finding.Finding{}
+	for _, f := range a.Findings {
+		if f.InHelper != nil {
+			inHelper[f.Pos] = f.InHelper
+		}
+	}
+	for i := range a.Sites {
+		suppressSite(s, ignores, &a.Sites[i], inHelper[a.Sites[i].Site])
+	}
+	found := ignores.Filter(a.Findings)
+	broken := brokenPackages(slices.Concat(res.Errors, failed))
+	complete := j.whole && len(a.Errors) == 0 && len(a.Unfinished) == 0
+	found = append(found, ignores.Complaints(func(name, file string) bool {
+		p := files[file]
+		return complete && s.Whole(name) && p != nil && !broken[p.Path] && len(p.Broken) == 0
+	})...)
+	var kept []finding.Finding
+	for _, f := range found {
+		switch {
+		case excluded(f.Pos.Filename), f.InHelper != nil && excluded(f.InHelper.Pos.Filename):
+		case s.Runs(f.Name()):
+			s.Retier(&f)
+			kept = append(kept, f)
+		case s.Selects(f.Name()):
+			a.optional = append(a.optional, f)
+		}
+	}
+	a.Findings = kept
+}
+
+func brokenPackages(list []load.Error) map[string]bool {
+	broken := map[string]bool{}
+	for _, e := range list {
+		broken[e.Package] = true
+	}
+	return broken
+}
+
+// suppressSite marks r if a comment or setting hides it. A comment on an unknown site
+// counts as used, because that is how a reviewed site is accepted.
+func suppressSite(s *settings.Settings, ignores *finding.Ignores, r *verdict.Result, inHelper *finding.Finding) {
+	if r.Verdict == verdict.Safe || r.Suppressed {
+		return
+	}
+	f := finding.Finding{Rule: r.Rule, Category: r.Category, Pos: r.Site, End: r.End}
+	if inHelper != nil && inHelper.Rule == r.Rule {
+		f.InHelper = inHelper
+	}
+	r.Suppressed = len(ignores.Filter([]finding.Finding{f})) == 0
+	if r.Verdict != verdict.Unsafe || s.Runs(f.Name()) {
+		return
+	}
+	// An optional category is too imprecise to call a site unsafe unless it is enabled.
+	if slices.ContainsFunc(s.Rules(), func(rule analyzers.Rule) bool {
+		return rule.Name == r.Rule && slices.Contains(rule.Optional, r.Category)
+	}) {
+		r.Verdict, r.Category = verdict.Unknown, ""
+		r.Reasons = []verdict.Reason{{Code: verdict.CategoryOff, Detail: r.Reasons[0].Detail, Symbol: f.Name()}}
+	} else {
+		r.Suppressed = true
+	}
+}

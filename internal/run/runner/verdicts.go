@@ -1,0 +1,103 @@
+package runner
+
+import (
+	"fmt"
+	"iter"
+	"slices"
+
+	"github.com/deliverylint/deliverylint/internal/base/limit"
+	"github.com/deliverylint/deliverylint/internal/base/verdict"
+	"github.com/deliverylint/deliverylint/internal/check/engine"
+	"github.com/deliverylint/deliverylint/internal/ir"
+	"github.com/deliverylint/deliverylint/internal/know/rulename"
+	"github.com/deliverylint/deliverylint/internal/program/handlers"
+	"github.com/deliverylint/deliverylint/internal/run/changes"
+)
+
+// A Handler is a function of a target package that processes messages.
+type Handler struct {
+	handlers.Handler
+	Func *ir.Func
+	// Dispatched reports whether it gets its messages from another handler.
+	Dispatched bool
+}
+
+// Handlers returns the handlers of p in no particular order. The instances of a
+// generic function are listed separately.
+func Handlers(p *engine.Result) []Handler {
+	var list []Handler
+	for i, seq := range []iter.Seq2[string, handlers.Handler]{p.Handlers.AllRoots(), p.Handlers.AllDispatched(), p.Handlers.AllDelegates()} {
+		for symbol, h := range seq {
+			activity := h.Broker == "temporal" || h.Broker == "cadence" // retried, but takes no message
+			if f := p.IR.Funcs[symbol]; f != nil && !f.Synthetic && p.IR.Targets[f.Package] && !activity {
+				list = append(list, Handler{h, f, i > 0 && h.Receive == nil && h.Discovery != handlers.ByWebhook})
+			}
+		}
+	}
+	return list
+}
+
+// addVerdicts adds the sites and handlers of one job for which wanted holds.
+func (o *outcome) addVerdicts(p *engine.Result, sites []verdict.Result, wanted func(pkg, file string) bool) {
+	for _, r := range sites {
+		if wanted(r.Package, r.Site.Filename) {
+			o.Sites = append(o.Sites, r)
+		}
+	}
+	seen := map[ir.Position]bool{}
+	for _, h := range Handlers(p) {
+		if wanted(h.Func.Package, h.Func.Pos.File) {
+			seen[h.Func.Pos] = true
+		}
+	}
+	o.Handlers = len(seen)
+	o.UsesBroker = slices.ContainsFunc(p.IR.Order, func(symbol string) bool {
+		const messaging = ir.Publishes | ir.Receives | ir.WritesOutbox | ir.Notifies
+		return p.IR.Own[p.IR.Funcs[symbol].Package] && (p.Summary.Reach(symbol)&messaging != 0 || p.Handlers.Reaches(symbol))
+	})
+}
+
+// finishVerdicts sorts and counts the sites of all jobs and derives the warnings.
+func (out *Result) finishVerdicts() {
+	slices.SortStableFunc(out.Sites, verdict.Compare)
+	out.Sites = slices.CompactFunc(out.Sites, func(a, b verdict.Result) bool { return verdict.Compare(a, b) == 0 })
+	for _, r := range out.Sites {
+		if r.Kind == verdict.Publish && r.Rule == rulename.PublishOutsideTx { // other rules have sites at the same publishes
+			out.Publishes++
+		}
+	}
+	if !out.usesBroker && out.Packages > 0 {
+		if len(out.Problems) == 0 { // otherwise the client may be an import that failed
+			out.warn(noBrokerWarning(out.Sites))
+		}
+		return // the unchecked paths cannot involve a message either
+	}
+	for _, l := range limit.All() {
+		if where := Abbreviate(out.Stats.Reached(l)); where != "" && l.Impact() == limit.SkipsCode {
+			out.warn(fmt.Sprintf("analysis limit %s reached in %s; some paths were not checked", l, where))
+		}
+	}
+}
+
+func noBrokerWarning(sites []verdict.Result) string {
+	const text = "no message broker was recognized; "
+	for _, r := range sites {
+		if why := r.Reasons[0]; why.Code == verdict.UnreadPublish && !r.Suppressed {
+			return text + r.Callee + " looks like a publish: " + why.Advice(r.Rule)
+		}
+	}
+	return text + "if the code uses one, describe its client under `functions` in the settings"
+}
+
+// suppressUnchanged returns a copy of sites in which the unknown sites that touch no
+// changed line are suppressed.
+func suppressUnchanged(changed *changes.Changes, sites []verdict.Result) []verdict.Result {
+	sites = slices.Clone(sites)
+	for i, r := range sites {
+		if r.Verdict != verdict.Unknown {
+			continue
+		}
+		sites[i].Suppressed = r.Suppressed || !isNew(changed, asFinding(&r))
+	}
+	return sites
+}

@@ -1,0 +1,140 @@
+package runner
+
+import (
+	"fmt"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+
+	"golang.org/x/mod/modfile"
+
+	"github.com/deliverylint/deliverylint/internal/base/textfile"
+	"github.com/deliverylint/deliverylint/internal/check/engine"
+	"github.com/deliverylint/deliverylint/internal/front/load"
+	"github.com/deliverylint/deliverylint/internal/run/answers"
+	"github.com/deliverylint/deliverylint/internal/run/settings"
+)
+
+// This file detects input that a run does not use.
+
+func (out *Result) warn(warnings ...string) {
+	for _, w := range warnings {
+		if !slices.Contains(out.Warnings, w) {
+			out.Warnings = append(out.Warnings, w)
+		}
+	}
+}
+
+// show formats the name of a file anywhere in the repository relative to cfg.Dir.
+func (cfg Config) show(file string) string {
+	paths := cfg.RepoPaths()
+	paths.Dir = cfg.Dir
+	return paths.Show(file)
+}
+
+// inputWarnings describes the settings, files and migrations that had no effect on a job.
+func inputWarnings(cfg Config, j job, s *settings.Settings, res *load.Result, program *engine.Result) []string {
+	warnings, _ := unresolvedEntries(s, res, program.IR.Files)
+	for _, file := range j.unloadedFiles(res) {
+		warnings = append(warnings, cfg.show(file)+": not read: build constraints exclude it")
+	}
+	for _, table := range program.Store.UnknownTables() {
+		warnings = append(warnings, fmt.Sprintf("%s: no query, entity or migration has the table %q", table.Source, table.Name))
+	}
+	for _, topic := range s.Catalog.UnmatchedTopics(topicNames(res, program)) {
+		warnings = append(warnings, fmt.Sprintf("%s: no publish or handler has the topic %q", topic.Source, topic.Name))
+	}
+	for _, file := range program.Store.Schema().Skipped() {
+		warnings = append(warnings, fmt.Sprintf("%s: not read, so the unique keys of all tables are unknown: %s", cfg.show(file.Path), file.Reason))
+	}
+	return warnings
+}
+
+// settingsWarnings describes ignored settings files and unused path patterns.
+func settingsWarnings(cfg Config, j job, s *settings.Settings) []string {
+	var warnings []string
+	if cfg.SettingsFile == "" {
+		for _, file := range settings.Ignored(j.configDir()) {
+			warnings = append(warnings, fmt.Sprintf("%s: not read: settings belong in %s", cfg.show(file), settings.FileName))
+		}
+	}
+	for _, file := range settings.IgnoredAnswers(j.configDir()) {
+		warnings = append(warnings, fmt.Sprintf("%s: not read: answers belong in %s", cfg.show(file), answers.FileName))
+	}
+	for _, pattern := range s.UnusedExcludes(ModuleRoot(j.configDir())) {
+		warnings = append(warnings, fmt.Sprintf("%s: the pattern %q matches no file", pattern.Source, pattern.Name))
+	}
+	return warnings
+}
+
+// unresolvedEntries describes the settings entries whose package was not loaded:
+// those that name a missing package of a main module, and the others.
+func unresolvedEntries(s *settings.Settings, res *load.Result, files *textfile.Reader) (missing, unverified []string) {
+	for _, n := range s.Unread(res.Types) {
+		if module := lackingModule(res, files, n.Symbol.Package); module != "" {
+			missing = append(missing, fmt.Sprintf("%s: module %s has no package %s", n.Source, module, n.Symbol.Package))
+		} else {
+			unverified = append(unverified, fmt.Sprintf("%s: no code here imports %s: whether it has %s is not known", n.Source, n.Symbol.Package, n.Symbol.Name))
+		}
+	}
+	return missing, unverified
+}
+
+// lackingModule returns the main module that should contain the package with the
+// given import path but does not, or "".
+func lackingModule(res *load.Result, files *textfile.Reader, pkg string) string {
+	inside := func(module string) bool { return strings.HasPrefix(pkg+"/", module+"/") }
+	module, dir := "", ""
+	for _, p := range res.Packages {
+		if p.Main && inside(p.Module) && len(p.Module) > len(module) {
+			module, dir = p.Module, p.ModuleDir
+		}
+	}
+	if module == "" {
+		return ""
+	}
+	if len(files.Glob(filepath.Join(dir, pkg[len(module):]), "*.go")) > 0 {
+		return "" // excluded by build constraints, or in a nested module
+	}
+	data, _ := os.ReadFile(filepath.Join(dir, "go.mod"))
+	file, err := modfile.ParseLax("go.mod", data, nil)
+	if err != nil || slices.ContainsFunc(file.Require, func(r *modfile.Require) bool { return inside(r.Mod.Path) && len(r.Mod.Path) > len(module) }) {
+		return ""
+	}
+	return module
+}
+
+// nestedModules describes the modules below a pattern such as ./... that no job
+// has read, since the go command stops at module boundaries. It returns "" if there are none.
+func (out *Result) nestedModules(cfg Config, list []job) string {
+	if cfg.Changed || cfg.Compare != "" {
+		return ""
+	}
+	var trees, unread []string
+	for _, j := range list {
+		for _, pattern := range j.patterns {
+			if dir, ok := strings.CutSuffix(pattern, "/..."); ok && (isLocal(pattern) || filepath.IsAbs(pattern)) {
+				trees = append(trees, filepath.Clean(Config{Dir: j.dir}.Abs(dir)))
+			}
+		}
+	}
+	for _, tree := range trees {
+		for _, module := range load.ModulesBelow(tree) {
+			handled := func(c coverage) bool {
+				return c.Roots[module] || c.settings.Excludes(filepath.Join(module, "go.mod"), ModuleRoot(tree))
+			}
+			if name := cfg.show(module); !slices.Contains(trees, module) && !slices.ContainsFunc(out.covered, handled) && !slices.Contains(unread, name) {
+				unread = append(unread, name)
+			}
+		}
+	}
+	const advice = "run deliverylint there, or add to paths.exclude"
+	switch len(unread) {
+	case 0:
+		return ""
+	case 1:
+		return fmt.Sprintf("1 nested module not read: %s (%s)", unread[0], advice)
+	}
+	return fmt.Sprintf("%d nested modules not read: %s (%s)", len(unread), Abbreviate(unread), advice)
+}

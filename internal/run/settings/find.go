@@ -1,0 +1,71 @@
+package settings
+
+import (
+	"cmp"
+	"os"
+	"path/filepath"
+	"slices"
+
+	"github.com/deliverylint/deliverylint/internal/base/textfile"
+	"github.com/deliverylint/deliverylint/internal/run/answers"
+)
+
+// fileNames are the accepted names of the settings file, in order of precedence.
+var fileNames = []string{FileName, ".deliverylint.yaml"}
+
+// Find returns the settings file that applies in dir, or "". It searches from the
+// module root up to the root of the repository, or without one, of the workspace.
+func Find(dir string) string { return FindIn(nil, dir) }
+
+// FindIn is like [Find], under an overlay.
+func FindIn(overlay textfile.Overlay, dir string) string {
+	return cmp.Or(search(overlay, dir, fileNames)...)
+}
+
+// IsFileName reports whether files with this base name hold settings or answers.
+func IsFileName(name string) bool {
+	return name == answers.FileName || slices.Contains(fileNames, name)
+}
+
+// Ignored returns the files that look like the settings for dir but are not read.
+func Ignored(dir string) []string {
+	misnamed := []string{"deliverylint.yml", "deliverylint.yaml", ".deliverylint.json", ".deliverylint.toml"}
+	used := Find(dir)
+	return slices.DeleteFunc(search(nil, dir, slices.Concat(fileNames, misnamed)), func(file string) bool { return file == used })
+}
+
+// search returns the files with the given names in the first directory that has any.
+func search(overlay textfile.Overlay, dir string, names []string) []string {
+	from, top := searchRange(dir)
+	for at := from; ; at = filepath.Dir(at) {
+		var files []string
+		for _, name := range names {
+			if file := filepath.Join(at, name); overlay.IsFile(file) {
+				files = append(files, file)
+			}
+		}
+		if len(files) > 0 || at == top || at == filepath.Dir(at) {
+			return files
+		}
+	}
+}
+
+// searchRange returns the first and last directory in which the files for dir may be.
+func searchRange(dir string) (from, top string) {
+	from = cmp.Or(Nearest(dir, "go.mod"), dir)
+	return from, cmp.Or(Nearest(from, ".git"), Nearest(from, "go.work"), from)
+}
+
+// Nearest is the folder at or above dir that holds a name, "" if none does.
+func Nearest(dir, name string) string {
+	for {
+		if _, err := os.Stat(filepath.Join(dir, name)); err == nil {
+			return dir
+		}
+		parent := filepath.Dir(dir)
+		if parent == dir {
+			return ""
+		}
+		dir = parent
+	}
+}

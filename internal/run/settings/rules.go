@@ -1,0 +1,171 @@
+package settings
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/deliverylint/deliverylint/analyzers"
+	"github.com/deliverylint/deliverylint/internal/know/finding"
+	"github.com/deliverylint/deliverylint/internal/run/answers"
+)
+
+// Names are the words for rules that a user may write: each rule and each
+// category of it, sorted.
+func Names(rules []analyzers.Rule) []string {
+	names := []string{finding.DirectiveRule, finding.DirectiveName, finding.BaselineName}
+	for _, r := range rules {
+		names = append(names, r.Name)
+		for category := range r.Tier {
+			names = append(names, r.Name+"/"+category)
+		}
+	}
+	slices.Sort(names)
+	return names
+}
+
+// CheckName says that a word names no rule, and which names there are.
+func CheckName(rules []analyzers.Rule, name string) error {
+	names := Names(rules)
+	if slices.Contains(names, name) {
+		return nil
+	}
+	if full := Qualify(rules, name); full != name {
+		return fmt.Errorf("no rule %s (write %s)", name, full)
+	}
+	family := ruleOf(name)
+	var known []string
+	for _, n := range names {
+		if !strings.Contains(n, "/") || ruleOf(n) == family {
+			known = append(known, n)
+		}
+	}
+	return fmt.Errorf("no rule %s (known: %s)", name, strings.Join(known, ", "))
+}
+
+// Qualify returns rule/category for the bare name of a category, and any other name unchanged.
+func Qualify(rules []analyzers.Rule, name string) string {
+	for _, full := range Names(rules) {
+		if strings.HasSuffix(full, "/"+name) {
+			return full
+		}
+	}
+	return name
+}
+
+func (s *Settings) checkName(name string) error { return CheckName(s.all, name) }
+
+// wildcard follows the name of a rule to include its optional categories.
+const wildcard = "/*"
+
+// cutWildcard returns the rule of rule/* and true, or any other name and false.
+func cutWildcard(name string) (string, bool) {
+	if rule := ruleOf(name); name == rule+wildcard {
+		return rule, true
+	}
+	return name, false
+}
+
+// ruleOf is the rule of rule/category.
+func ruleOf(name string) string {
+	rule, _, _ := strings.Cut(name, "/")
+	return rule
+}
+
+// Runs reports whether findings of this name (rule/category) are wanted. The
+// more exact word wins: r off and r/c on leaves r/c on.
+func (s *Settings) Runs(name string) bool { return !s.optIn[name] && s.selected(name) }
+
+// isOptional reports whether every category of r is off by default.
+func isOptional(r analyzers.Rule) bool { return len(r.Optional) == len(r.Tier) }
+
+// selected is like Runs, but includes the optional categories that were not turned off.
+func (s *Settings) selected(name string) bool {
+	switch {
+	case s.off[name]:
+		return false
+	case s.only[name]:
+		return true
+	case s.off[ruleOf(name)]:
+		return false
+	}
+	return len(s.only) == 0 || s.only[ruleOf(name)]
+}
+
+// IncludeOptionalRules makes [Settings.Rules] include the rules that are wholly off by
+// default, unless they were turned off. They then give verdicts but no findings.
+func (s *Settings) IncludeOptionalRules() { s.optionalRules = true }
+
+// Rules returns the rules that give verdicts.
+func (s *Settings) Rules() []analyzers.Rule {
+	return slices.DeleteFunc(slices.Clone(s.all), func(r analyzers.Rule) bool { return !s.givesVerdicts(r) })
+}
+
+// givesVerdicts reports whether r must run.
+func (s *Settings) givesVerdicts(r analyzers.Rule) bool {
+	switch {
+	case hasCategory(r, s.Runs):
+		return true
+	case !isOptional(r), !hasCategory(r, s.selected): // the user turned it off
+		return false
+	case s.optionalRules: // the command shows verdicts
+		return true
+	}
+	return s.hasAnswers(r.Name) // an answer may make one of its sites a finding
+}
+
+// hasCategory reports whether the name of a category of r, as rule/category, satisfies match.
+func hasCategory(r analyzers.Rule, match func(name string) bool) bool {
+	for category := range r.Tier {
+		if match(r.Name + "/" + category) {
+			return true
+		}
+	}
+	return false
+}
+
+// Whole reports whether every category that a name stands for runs, apart from the
+// optional ones of a rule that gives verdicts. The linter's own name stands for every rule.
+// Only then is an ignore comment with that name known to be unused.
+func (s *Settings) Whole(name string) bool {
+	for _, r := range s.all {
+		for category := range r.Tier {
+			full := r.Name + "/" + category
+			standsFor := name == finding.DirectiveRule || name == r.Name || name == full
+			if standsFor && !s.Runs(full) && !s.mayBeOff(name, r, category) {
+				return false
+			}
+		}
+	}
+	return true
+}
+
+// mayBeOff reports whether name counts as whole even if a category of r does not run.
+func (s *Settings) mayBeOff(name string, r analyzers.Rule, category string) bool {
+	full := r.Name + "/" + category
+	switch {
+	case name == full: // the name asks for this very category
+		return false
+	case !slices.Contains(r.Optional, category): // the user turned it off
+		return false
+	case !isOptional(r): // the rule runs for its other categories
+		return true
+	case name == r.Name && !s.givesVerdicts(r): // the comment may accept a site that was not analyzed
+		return false
+	}
+	return s.selected(full) // it is off by default, and not by the user's choice
+}
+
+func (s *Settings) hasAnswers(rule string) bool {
+	return slices.ContainsFunc(s.Answers.Entries, func(e answers.Entry) bool { return ruleOf(e.Rule) == rule })
+}
+
+// Retier gives a finding the tier that the user's file wants.
+func (s *Settings) Retier(f *finding.Finding) {
+	if t, ok := s.tier[f.Rule]; ok {
+		f.Tier = t
+	}
+	if t, ok := s.tier[f.Name()]; ok {
+		f.Tier = t
+	}
+}

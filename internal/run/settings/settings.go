@@ -1,0 +1,170 @@
+// Package settings says what a run does: which rules run at which tier, which
+// paths are left out, and what the user's file adds to the catalog. Every front
+// door reads it here, so that each means the same.
+package settings
+
+import (
+	"cmp"
+	"crypto/sha256"
+	"fmt"
+	"os"
+	"path"
+	"path/filepath"
+
+	"github.com/deliverylint/deliverylint/analyzers"
+	"github.com/deliverylint/deliverylint/internal/base/textfile"
+	"github.com/deliverylint/deliverylint/internal/base/yamlfile"
+	"github.com/deliverylint/deliverylint/internal/know/catalog"
+	"github.com/deliverylint/deliverylint/internal/know/finding"
+	"github.com/deliverylint/deliverylint/internal/run/answers"
+)
+
+// FileName is the user's file; Find tells where it is looked for.
+const FileName = ".deliverylint.yml"
+
+// Settings are the rules, the catalog and the choices of one run.
+type Settings struct {
+	Catalog *catalog.Catalog
+	// Config is the user's file, nil if there is none.
+	Config *catalog.Config
+	// Answers are those of the review command. The file is empty if there are none.
+	Answers *answers.File
+	// Overlay replaces the files that are read after it is set.
+	Overlay textfile.Overlay
+
+	all     []analyzers.Rule
+	off     map[string]bool
+	only    map[string]bool
+	optIn   map[string]bool // optional categories that have not been turned on
+	tier    map[string]finding.Tier
+	exclude []pathPattern
+	// root is the folder of the user's file.
+	root string
+	// read is the text of all that was taken over.
+	read []byte
+	// optionalRules is set by IncludeOptionalRules.
+	optionalRules bool
+}
+
+// New are the settings without a file or flags: all rules run on the catalog as
+// it is, without their optional categories.
+func New(cat *catalog.Catalog, rules []analyzers.Rule) *Settings {
+	s := &Settings{
+		Catalog: cat, all: rules, Answers: &answers.File{Name: answers.FileName},
+		off: map[string]bool{}, only: map[string]bool{}, optIn: map[string]bool{}, tier: map[string]finding.Tier{},
+	}
+	for _, r := range rules {
+		for _, category := range r.Optional {
+			s.optIn[r.Name+"/"+category] = true
+		}
+	}
+	return s
+}
+
+// ReadFile takes over a user's file; shown is how errors name it.
+func (s *Settings) ReadFile(file, shown string) error {
+	data, err := s.Overlay.Read(file, yamlfile.MaxSize)
+	if err != nil {
+		return err
+	}
+	s.root = filepath.Dir(file)
+	return s.ReadText(data, shown)
+}
+
+// ReadText takes over settings from elsewhere, beside those that were read before.
+func (s *Settings) ReadText(text []byte, shown string) error {
+	cat, cfg, err := s.Catalog.With(shown, text)
+	if err != nil {
+		return err
+	}
+	s.Catalog, s.Config = cat, cfg
+	s.read = append(append(s.read, text...), 0)
+	return s.apply(cfg)
+}
+
+// Digest tells settings that come from different texts apart.
+func (s *Settings) Digest() [sha256.Size]byte { return sha256.Sum256(s.read) }
+
+// ReadModule reads the answers and settings of the module that the process runs in. If
+// file is not empty, it replaces the module's settings.
+func (s *Settings) ReadModule(file string) error {
+	dir, err := os.Getwd()
+	if err != nil {
+		return err
+	}
+	show := func(file string) string {
+		if rel, err := filepath.Rel(dir, file); err == nil {
+			return filepath.ToSlash(rel)
+		}
+		return file
+	}
+	if err := s.ReadAnswers(dir, show); err != nil {
+		return err
+	}
+	if file = cmp.Or(file, Find(dir)); file == "" {
+		return nil
+	}
+	return s.ReadFile(file, show(file))
+}
+
+func (s *Settings) apply(cfg *catalog.Config) error {
+	for _, r := range cfg.Rules {
+		name, all := cutWildcard(r.Rule)
+		if err := s.checkName(name); err != nil {
+			return fmt.Errorf("%s: %w", r.Source, err)
+		}
+		if r.Value == "off" {
+			s.off[name] = true
+		} else {
+			s.tier[name] = finding.Tier(r.Value)
+			s.turnOn(name, all)
+		}
+	}
+	for _, e := range cfg.Exclude {
+		if _, err := path.Match(e.Name, ""); err != nil {
+			return fmt.Errorf("%s: malformed path pattern %q (known: *, ? and [a-z] in a name, ** for any folders)", e.Source, e.Name)
+		}
+		s.exclude = append(s.exclude, newPathPattern(e))
+	}
+	return nil
+}
+
+// Enable runs nothing but the named rules and categories, the file's "off"
+// notwithstanding.
+func (s *Settings) Enable(names []string) error {
+	for _, name := range names {
+		name, all := cutWildcard(name)
+		if err := s.checkName(name); err != nil {
+			return err
+		}
+		s.only[name] = true
+		s.turnOn(name, all)
+	}
+	return nil
+}
+
+// turnOn turns on a rule or category. An optional category must be named, unless all
+// is set or its rule has no other kind.
+func (s *Settings) turnOn(name string, all bool) {
+	delete(s.off, name)
+	delete(s.optIn, name)
+	for _, r := range s.all {
+		if r.Name == name && (all || isOptional(r)) {
+			for _, category := range r.Optional {
+				delete(s.optIn, name+"/"+category)
+			}
+		}
+	}
+}
+
+// Disable leaves rules and categories out.
+func (s *Settings) Disable(names []string) error {
+	for _, name := range names {
+		name, _ := cutWildcard(name)
+		if err := s.checkName(name); err != nil {
+			return err
+		}
+		s.off[name] = true
+	}
+	return nil
+}
