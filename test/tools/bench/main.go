@@ -1,8 +1,8 @@
 // Bench measures the CPU time and peak memory of deliverylint.
 //
 // Given module directories, it runs deliverylint and staticcheck on each: with an
-// empty cache, unchanged, after adding a function that no finding depends on, and after
-// editing one that has a finding. It works on a copy unless -inplace is given.
+// empty cache, unchanged, and after an edit inside a function that has a finding.
+// It works on a copy unless -inplace is given.
 // With -scale, it runs deliverylint on generated monorepos.
 package main
 
@@ -68,9 +68,9 @@ func compare(dir, cache string) (err error) {
 	if err := warm.Run(); err != nil {
 		return fmt.Errorf("filling the build cache: %w", err)
 	}
-	var add, edit *editor
+	var edit *editor
 	defer func() {
-		err = errors.Join(err, edit.restore(), add.restore())
+		err = errors.Join(err, edit.restore())
 	}()
 	for _, scenario := range []struct {
 		name    string
@@ -78,7 +78,6 @@ func compare(dir, cache string) (err error) {
 	}{
 		{"cold", func() error { return os.RemoveAll(cache) }},
 		{"unchanged", func() error { return nil }},
-		{"added", func() error { return add.apply() }},
 		{"edited", func() error { return edit.apply() }},
 	} {
 		var ours, theirs []usage
@@ -99,10 +98,7 @@ func compare(dir, cache string) (err error) {
 				if edit, err = newEditor(dir, r); err != nil {
 					return err
 				}
-				if add, err = newAdder(dir, r); err != nil {
-					return err
-				}
-				fmt.Printf("  %d findings, %d load errors; adding to %s, editing %s\n", len(r.Findings), len(r.Errors), add.file, edit.file)
+				fmt.Printf("  %d findings, %d load errors; editing %s\n", len(r.Findings), len(r.Errors), edit.file)
 			}
 		}
 		a, b := median(ours), median(theirs)
