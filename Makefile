@@ -14,15 +14,22 @@ TREE ?= examples/shop
 # Keeps the tests out of the user's cache.
 export DELIVERYLINT_CACHE := $(CURDIR)/bin/cache
 
+# Debug information only slows the compiler and the linker here. With
+# -trimpath, the modules that tests create in temporary directories share the build cache.
+export GOFLAGS += -trimpath -gcflags=all=-dwarf=false -ldflags=-w
+
 # Where make services puts the servers that Debian lacks.
 export PATH := $(CURDIR)/bin/servers:$(PATH)
 
-.PHONY: all build test test-all test-slow test-modules services lint snapshot survey witnesses score demo bench bench-scale relay recipes proof docs site release clean
+.PHONY: all build compile test test-all test-slow test-modules services lint snapshot survey witnesses score demo bench bench-scale relay recipes proof docs site release clean
 
 all: build
 
 build:
 	$(GO) build -o bin/deliverylint ./cmd/deliverylint
+
+compile:
+	$(GO) build ./...
 
 # Lints a small order service that has each mistake once, wrong and right.
 # Findings are what it is for, so exit code 1 is the good one.
@@ -32,8 +39,12 @@ demo: build
 # Measurements that run only on request, with a flag or an environment variable.
 MANUAL := ^TestTree$$|^TestRepositories$$|^TestThroughput$$|^TestLabelledFlows$$
 
-# The determinism tests repeat each analysis, which is too slow for make test.
-REPEATED := ^TestSameBytes$$
+# Tests that repeat an analysis, run go vet or compile the linter again.
+SLOW := ^TestSlow
+
+# The compiler and the analyses are faster with fewer collections.
+build compile test test-slow test-modules lint: export GOGC ?= 400
+build compile test test-slow test-modules lint: export GOMEMLIMIT ?= 3GiB
 
 # The packages that start goroutines or are called from several.
 CONCURRENT := . ./internal/base/atomicfile ./internal/base/cache ./internal/know/catalog ./internal/front/load ./internal/front/lower ./internal/run/runner ./plugin
@@ -47,7 +58,7 @@ gotest = cd $(1) && $(GO) run $(GOTESTSUM) --format-hide-empty-pkg --jsonfile "$
 # cache does not see the files of the main module that they build.
 test:
 	@rm -rf bin/test
-	@$(call gotest,.,quick) -skip '$(MANUAL)|$(REPEATED)' ./...
+	@$(call gotest,.,quick) -skip '$(MANUAL)|$(SLOW)' ./...
 	@$(call gotest,test/compat,compat) -count=1 ./...
 	@echo "make test-all adds the tests with servers, other tools, repetition and the race detector."
 
@@ -61,8 +72,8 @@ test-all: services test test-slow
 BUSY := test/catalog test/golangci
 
 test-slow: services
-	@$(call gotest,.,repeated) -run '$(REPEATED)' ./...
-	@$(call gotest,.,race) -race -skip '$(MANUAL)' $(CONCURRENT)
+	@$(call gotest,.,slow) -run '$(SLOW)' ./...
+	@$(call gotest,.,race) -race -skip '$(MANUAL)|$(SLOW)' $(CONCURRENT)
 	@nice -n 19 $(MAKE) -s test-modules DIRS='$(BUSY)' >bin/test/busy.log 2>&1 & busy=$$!; status=0; \
 	$(MAKE) -s test-modules DIRS='$(filter-out test/compat $(BUSY),$(MODULES))' || status=1; \
 	wait $$busy || status=1; \

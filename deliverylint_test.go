@@ -31,7 +31,7 @@ func copyDir(t *testing.T, from string) string {
 	return dir
 }
 
-func TestRunFromAnotherModule(t *testing.T) {
+func TestSlowRunFromAnotherModule(t *testing.T) {
 	root, err := os.Getwd()
 	must(t, err)
 	dir := copyDir(t, "testdata/client")

@@ -27,6 +27,7 @@ import (
 	"io/fs"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 	"sync"
 	"testing"
@@ -50,6 +51,8 @@ type Cases struct {
 	wants   []want
 	// program is what was made of them, once findings were asked for.
 	program *engine.Result
+	// found holds the findings of the last analysis that succeeded, or is nil.
+	found []finding.Finding
 }
 
 // Once returns what loads the cases of a rule for its tests, when the first asks.
@@ -174,7 +177,21 @@ func (c *Cases) Findings() ([]finding.Finding, error) {
 	c.program = program
 	found := finding.Dedup(c.rule.Check(program, nil))
 	finding.Fingerprint(found)
+	if len(errs) == 0 {
+		c.found = slices.Clone(found)
+	}
 	return found, errors.Join(errs...)
+}
+
+// sharedFindings is like [Cases.Findings], but lets all tests share one analysis.
+func (c *Cases) sharedFindings(t *testing.T) []finding.Finding {
+	t.Helper()
+	if c.found == nil {
+		if _, err := c.Findings(); err != nil {
+			t.Fatal(err)
+		}
+	}
+	return slices.Clone(c.found)
 }
 
 // analyse is Findings as bytes, with file names as they are on this machine.

@@ -31,10 +31,7 @@ const golden = ".golden"
 // as the golden one beside it, everything type-checks, what was fixed is no longer
 // found, nothing is new, and there is nothing left to fix.
 func (c *Cases) Fixes(t *testing.T) {
-	before, err := c.Findings()
-	if err != nil {
-		t.Fatal(err)
-	}
+	before := c.sharedFindings(t)
 	pkgs := c.offer(t, before)
 	plan := fix.NewPlan(pkgs, before)
 	for _, d := range plan.Dropped {
@@ -42,15 +39,11 @@ func (c *Cases) Fixes(t *testing.T) {
 	}
 	c.compareGolden(t, plan)
 	c.compareApplicability(t, before)
-	c.compareCRLF(t, plan)
 	if len(plan.Fixed) == 0 {
 		t.Fatal("no fix is offered")
 	}
 	fixed := c.with(t, plan.New)
-	after, err := fixed.Findings()
-	if err != nil {
-		t.Fatal(err)
-	}
+	after := fixed.sharedFindings(t)
 	bad := fix.Unhelpful(plan.Fixed, before, after)
 	for _, f := range before {
 		if bad[f.Fingerprint] {
@@ -193,10 +186,11 @@ func (c *Cases) compareApplicability(t *testing.T, list []finding.Finding) {
 	}
 }
 
-// compareCRLF checks that files with CRLF line endings and a byte order mark get the
-// same fixes as in plan, and keep both.
-func (c *Cases) compareCRLF(t *testing.T, plan *fix.Plan) {
-	t.Helper()
+// FixesWithCRLF checks that files with CRLF line endings and a byte order mark get the
+// same fixes as others, and keep both.
+func (c *Cases) FixesWithCRLF(t *testing.T) {
+	before := c.sharedFindings(t)
+	plan := fix.NewPlan(c.offer(t, before), before)
 	encode := func(text []byte) []byte {
 		return append([]byte("\uFEFF"), bytes.ReplaceAll(text, []byte("\n"), []byte("\r\n"))...)
 	}
@@ -205,10 +199,7 @@ func (c *Cases) compareCRLF(t *testing.T, plan *fix.Plan) {
 		overlay[name] = encode(text)
 	}
 	encoded := c.with(t, overlay)
-	list, err := encoded.Findings()
-	if err != nil {
-		t.Fatal(err)
-	}
+	list := encoded.sharedFindings(t)
 	got := fix.NewPlan(encoded.offer(t, list), list).New
 	for name, text := range plan.New {
 		if want := encode(text); !bytes.Equal(got[name], want) {

@@ -11,9 +11,7 @@ import (
 // Handover checks that no write falls between two rules: each one that missinginbox leaves to
 // checkthenact, with the code unlocked-guard, is among the calls of a site of that rule.
 func (c *Cases) Handover(t *testing.T) {
-	if _, err := c.Findings(); err != nil {
-		t.Fatal(err)
-	}
+	c.sharedFindings(t)
 	results := func(name string) []verdict.Result {
 		rule, err := ruleNamed(name)
 		if err != nil {

@@ -23,10 +23,7 @@ type observed struct {
 // Run holds what the rule finds against the comments, each topic in a subtest
 // of its own.
 func (c *Cases) Run(t *testing.T) {
-	found, err := c.Findings()
-	if err != nil {
-		t.Fatal(err)
-	}
+	found := c.sharedFindings(t)
 	now := c.differences(found)
 	list := c.known(t, now)
 	for _, topic := range c.topics(list) {
@@ -119,10 +116,7 @@ func (c *Cases) runTopic(t *testing.T, topic string, now []observed, list known)
 
 // Wording holds every message to the rules that finding.Check has.
 func (c *Cases) Wording(t *testing.T) {
-	found, err := c.Findings()
-	if err != nil {
-		t.Fatal(err)
-	}
+	found := c.sharedFindings(t)
 	for _, f := range found {
 		if err := finding.Check(f.Message); err != nil {
 			t.Errorf("%s:%d: %v", c.rel(f.Pos.Filename), f.Pos.Line, err)

@@ -12,9 +12,7 @@ import (
 // Verdicts checks the comments of the form "// verdict CODE...", which list the reason
 // codes of the sites on their line.
 func (c *Cases) Verdicts(t *testing.T) {
-	if _, err := c.Findings(); err != nil {
-		t.Fatal(err)
-	}
+	c.sharedFindings(t)
 	pass := check.NewPass(c.rule.Name, c.program)
 	c.rule.Run(pass)
 	line := func(pos token.Position) string { return fmt.Sprintf("%s:%d", c.rel(pos.Filename), pos.Line) }

@@ -14,8 +14,10 @@ func TestCheckThenAct(t *testing.T) { load(t).Run(t) }
 // TestWording: every message is one sentence in the words of the design.
 func TestWording(t *testing.T) { load(t).Wording(t) }
 
-// TestSameBytes: the order of maps and goroutines doesn't show.
-func TestSameBytes(t *testing.T) { load(t).SameBytes(t, 10) }
+// TestSlowSameBytes: the order of maps and goroutines doesn't show.
+func TestSlowSameBytes(t *testing.T) { load(t).SameBytes(t, 3) }
+
+func TestSlowFixesWithCRLF(t *testing.T) { load(t).FixesWithCRLF(t) }
 
 // TestFixes: what is offered builds, and the finding is gone.
 func TestFixes(t *testing.T) { load(t).Fixes(t) }

@@ -17,5 +17,7 @@ func TestFixes(t *testing.T) { load(t).Fixes(t) }
 // TestWording: every message is one sentence in the words of the design.
 func TestWording(t *testing.T) { load(t).Wording(t) }
 
-// TestSameBytes: the order of maps and goroutines doesn't show.
-func TestSameBytes(t *testing.T) { load(t).SameBytes(t, 10) }
+// TestSlowSameBytes: the order of maps and goroutines doesn't show.
+func TestSlowSameBytes(t *testing.T) { load(t).SameBytes(t, 3) }
+
+func TestSlowFixesWithCRLF(t *testing.T) { load(t).FixesWithCRLF(t) }

@@ -15,6 +15,8 @@ func TestVerdicts(t *testing.T) { load(t).Verdicts(t) }
 
 func TestWording(t *testing.T) { load(t).Wording(t) }
 
-func TestDeterminism(t *testing.T) { load(t).SameBytes(t, 3) }
+func TestSlowSameBytes(t *testing.T) { load(t).SameBytes(t, 3) }
+
+func TestSlowFixesWithCRLF(t *testing.T) { load(t).FixesWithCRLF(t) }
 
 func TestFixes(t *testing.T) { load(t).Fixes(t) }

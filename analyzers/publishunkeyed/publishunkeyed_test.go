@@ -17,4 +17,6 @@ func TestFixes(t *testing.T) { load(t).Fixes(t) }
 
 func TestWording(t *testing.T) { load(t).Wording(t) }
 
-func TestSameBytes(t *testing.T) { load(t).SameBytes(t, 3) }
+func TestSlowSameBytes(t *testing.T) { load(t).SameBytes(t, 3) }
+
+func TestSlowFixesWithCRLF(t *testing.T) { load(t).FixesWithCRLF(t) }

@@ -4,6 +4,8 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"regexp"
+	"slices"
 	"strings"
 	"testing"
 
@@ -17,13 +19,30 @@ func TestMain(m *testing.M) {
 // TestScripts runs the command as a user would, in a folder that holds the
 // files of the script. The go command in it works offline on the caches of the
 // machine.
-func TestScripts(t *testing.T) {
+func TestScripts(t *testing.T) { runScripts(t, false) }
+
+// TestSlowScripts runs the scripts that call go vet, which compiles and analyzes
+// the standard library again for each build of the command.
+func TestSlowScripts(t *testing.T) { runScripts(t, true) }
+
+var callsVet = regexp.MustCompile(`(?m)^[^#\n]*\bgo vet `)
+
+func runScripts(t *testing.T, withVet bool) {
+	scripts, err := filepath.Glob("testdata/*.txtar")
+	if err != nil {
+		t.Fatal(err)
+	}
+	scripts = slices.DeleteFunc(scripts, func(name string) bool {
+		text, err := os.ReadFile(name)
+		return err == nil && callsVet.Match(text) != withVet // testscript reports the error
+	})
 	caches := goEnv(t, "GOCACHE", "GOMODCACHE", "GOTOOLCHAIN")
 	testscript.Run(t, testscript.Params{
-		Dir: "testdata",
+		Files: scripts,
 		Setup: func(env *testscript.Env) error {
 			env.Vars = append(env.Vars, caches...)
-			env.Setenv("GOFLAGS", "")
+			env.Setenv("GOFLAGS", "-trimpath -gcflags=all=-dwarf=false") // as in the Makefile, to share its build cache
+			env.Setenv("GOGC", os.Getenv("GOGC"))
 			env.Setenv("GOWORK", "")
 			env.Setenv("GOPROXY", "off")
 			env.Setenv("GOSUMDB", "off")

@@ -29,7 +29,7 @@ func TestCommand(t *testing.T) {
 	}
 	goCommand(t, "list", "-C", wired, "-deps", "./...")
 	vars := []string{"GOPROXY=off", "BIN=" + bin, "PATH=" + bin + string(filepath.ListSeparator) + os.Getenv("PATH")}
-	for _, name := range []string{"GOCACHE", "GOMODCACHE", "GOTOOLCHAIN", "CGO_ENABLED"} {
+	for _, name := range []string{"GOCACHE", "GOMODCACHE", "GOTOOLCHAIN", "CGO_ENABLED", "GOFLAGS"} {
 		vars = append(vars, name+"="+goCommand(t, "env", name))
 	}
 	t.Run("v1", func(t *testing.T) { runScripts(t, "testdata/v1", service, vars) })

@@ -66,7 +66,7 @@ func applyToggles(t *testing.T, dir string, on []bool) (args, env []string) {
 	return args, env
 }
 
-func TestCacheAfterRandomEdits(t *testing.T) {
+func TestSlowCacheAfterRandomEdits(t *testing.T) {
 	t.Parallel()
 	dir, cacheDir := t.TempDir(), t.TempDir()
 	on := make([]bool, len(toggles))

@@ -94,9 +94,9 @@ func All(p Payer, ids []string) error {
 }
 `
 
-// TestSameBytes runs a module ten times: the reports are the
+// TestSlowSameBytes runs a module ten times: the reports are the
 // same to the byte.
-func TestSameBytes(t *testing.T) {
+func TestSlowSameBytes(t *testing.T) {
 	dir := shop(t, 3)
 	for format, runs := range map[string]int{"json": 10, "text": 3} {
 		var first string

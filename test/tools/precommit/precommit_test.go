@@ -120,7 +120,7 @@ func newRepo(t *testing.T) *repo {
 		t.Fatal(err)
 	}
 	r := &repo{t: t, dir: t.TempDir()}
-	r.env = append(os.Environ(), "PRE_COMMIT_HOME="+filepath.Join(t.TempDir(), "hooks"), "GOMODCACHE="+strings.TrimSpace(string(cache)), "GOFLAGS=-buildvcs=false", "GOWORK=off",
+	r.env = append(os.Environ(), "PRE_COMMIT_HOME="+filepath.Join(t.TempDir(), "hooks"), "GOMODCACHE="+strings.TrimSpace(string(cache)), "GOFLAGS=-buildvcs=false "+os.Getenv("GOFLAGS"), "GOWORK=off",
 		"GIT_AUTHOR_NAME=test", "GIT_AUTHOR_EMAIL=test@example.com", "GIT_COMMITTER_NAME=test", "GIT_COMMITTER_EMAIL=test@example.com", "GIT_CONFIG_GLOBAL="+os.DevNull)
 	r.git("init", "-q")
 	return r
