@@ -25,7 +25,7 @@ func TestReaderWithOverlay(t *testing.T) {
 	if want := []string{"changed.sql overlay", "same.sql disk", "added.sql overlay"}; !slices.Equal(walked, want) {
 		t.Errorf("Walk visited %q, want %q", walked, want)
 	}
-	if got, want := r.Glob(dir, "*.sql"), []string{"changed.sql", "same.sql", "added.sql"}; !slices.Equal(got, want) {
+	if got, want := r.Glob(dir, "*.sql"), []string{"added.sql", "changed.sql", "same.sql"}; !slices.Equal(got, want) {
 		t.Errorf("Glob = %q, want %q", got, want)
 	}
 	if _, err := r.ReadFile(at("hidden.sql"), MiB); !os.IsNotExist(err) || !r.Exists(at("added.sql")) {

@@ -101,6 +101,7 @@ func (r *Reader) Glob(dir, pattern string) []string {
 			names = append(names, name)
 		}
 	}
+	slices.Sort(names)
 	r.record(Access{Op: opGlob, Path: dir, Pattern: pattern}, fmt.Appendf(nil, "%q", names))
 	return names
 }
@@ -123,11 +124,11 @@ var errNotRegular = errors.New("not a regular file")
 // node_modules and testdata directories. It returns what else it had to skip.
 // Files that exist only in the overlay come last.
 func (r *Reader) Walk(root string, search Search, visit func(path, text string)) []Skipped {
-	h := sha256.New()
+	digests := map[string][sha256.Size]byte{} // printed in sorted order, wherever the files come from
 	skipped := walk(root, search, r.overlay(), func(path, text string) {
-		fmt.Fprintf(h, "%s\x00%s\x00", path, text)
+		digests[path] = sha256.Sum256([]byte(text))
 		visit(path, text)
 	})
-	r.record(Access{Op: opWalk, Path: root, Search: search}, fmt.Append(h.Sum(nil), skipped))
+	r.record(Access{Op: opWalk, Path: root, Search: search}, fmt.Appendf(nil, "%x %v", digests, skipped))
 	return skipped
 }

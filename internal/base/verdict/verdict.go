@@ -141,6 +141,8 @@ type Result struct {
 	// Suppressed reports whether a comment, a setting or a generated-file
 	// marker hides an unsafe or unknown site. It does not change the verdict.
 	Suppressed bool
+	// Footprint is set by the runner, to find the site in another revision.
+	Footprint Footprint
 }
 
 // Add merges the evidence of one more path into r. It keeps the first reason of
