@@ -54,6 +54,15 @@ func start() { sqljobs.New[<<string~int>>](worker{}) }`,
 func fetching(r sqljobs.<<Reader~Browser>>) {
 	for { records, _ := r.Fetch(); for _, record := range records { credit(record.ID) } }
 }`,
+		"p.pulling": `
+var queues []<-chan amqp.Delivery
+func pull() (ids []string) {
+	for _, q := range queues {
+		if d := <-q; d.MessageId == "" { d.Nack(false, false) } else { ids = append(ids, d.MessageId) }
+	}
+	return ids
+}
+func pulling() { for { for _, id := range pull() { <<credit~println>>(id) } } }`,
 		"p.pushed": `
 func pushed(id string) (consumer.ConsumeResult, error) { return consumer.ConsumeSuccess, credit(id) }
 func start() { c, _ := consumer.NewPushConsumer(); c.Subscribe("orders", nil, <<pushed~nil>>) }`,

@@ -24,6 +24,7 @@ func (p *Set) findReceiveLoops() {
 		from, _, _ := p.findReceive(f)
 		_, known := p.roots[f.Symbol]
 		switch {
+		case from != nil && !known && p.isPullAdapter(f): // its caller is the handler
 		case from != nil:
 			loops = append(loops, f)
 		case known || !takesDeliveries(f) || f.Parent != "":
@@ -290,7 +291,7 @@ func (p *Set) wrappedReceive(f *ir.Func, outer ...*ir.Func) ir.Call {
 	for n := range f.All() {
 		switch {
 		case isLibraryReceive(n) && !n.ReturnsChan || n.Delivery:
-			if (!n.InLoop || onlyFetches) && p.dependsOnMessage(f, f.ResultLineage) {
+			if (!n.InLoop || onlyFetches || p.isPullAdapter(f)) && p.dependsOnMessage(f, f.ResultLineage) {
 				return ir.Call{Func: f, Node: n}
 			}
 		case onlyFetches && p.summary.Reach(f.Symbol).Has(ir.Receives) && n.Kind == ir.NodeCall && f.ResultLineage[0].DependsOnCall(n.ID):
@@ -304,6 +305,30 @@ func (p *Set) wrappedReceive(f *ir.Func, outer ...*ir.Func) ir.Call {
 	return ir.Call{}
 }
 
+// isPullAdapter reports whether f returns deliveries to a caller's loop, after rejecting those
+// that it cannot read:
+//
+//	for _, m := range batch {
+//		if it, err := decode(m); err != nil { m.Term() } else { items = append(items, it) }
+//	}
+//	return items
+func (p *Set) isPullAdapter(f *ir.Func) bool {
+	accepts := func(g *ir.Func) bool {
+		return g.Any(func(n *ir.Node) bool {
+			return n.HasEffect(func(e *ir.Effect) bool { return e.Kind == catalog.Ack && !e.Drops }) && !cfg.NewGraph(g).OnErrorPath(n)
+		})
+	}
+	switch {
+	case len(f.ResultLineage) == 0, returnsOnlyStatus(f):
+		return false
+	case p.summary.Reach(f.Symbol)&(ir.Writes|ir.WritesOutbox|ir.CallsExternal|ir.CallsParam) != 0: // a publish may be a dead letter
+		return false
+	case !p.findAcks(f).found, cfg.Reaches(accepts, p.ackingCallees, f):
+		return false
+	}
+	return p.dependsOnMessage(f, f.ResultLineage[:1]) && p.isCalledInLoop(f.Symbol)
+}
+
 // polledReceive returns the receive and the wrapper through which f fetches a
 // delivery, if f is called in a loop and does not return the delivery.
 func (p *Set) polledReceive(f *ir.Func) (*ir.Node, *ir.Func) {
@@ -312,12 +337,19 @@ func (p *Set) polledReceive(f *ir.Func) (*ir.Node, *ir.Func) {
 			continue
 		}
 		for _, s := range p.calls.Resolve(n).Symbols {
-			if m := p.wrappedReceive(p.prog.Funcs[s]); m.Node != nil && !p.dependsOnMessage(f, f.ResultLineage) && p.isCalledInLoop(f.Symbol) {
+			if m := p.wrappedReceive(p.prog.Funcs[s]); m.Node != nil && !p.returnsDelivery(f) && p.isCalledInLoop(f.Symbol) {
 				return m.Node, m.Func
 			}
 		}
 	}
 	return nil, nil
+}
+
+// returnsDelivery reports whether f may leave a delivery to its caller. If f writes and
+// acknowledges, its results only describe that work.
+func (p *Set) returnsDelivery(f *ir.Func) bool {
+	handles := p.summary.Reach(f.Symbol).Has(ir.Writes) && p.findAcks(f).found
+	return !handles && p.dependsOnMessage(f, f.ResultLineage)
 }
 
 // isCalledInLoop reports whether a function is called in a loop, directly or through
