@@ -21,7 +21,7 @@ export GOFLAGS += -trimpath -gcflags=all=-dwarf=false -ldflags=-w
 # Where make services puts the servers that Debian lacks.
 export PATH := $(CURDIR)/bin/servers:$(PATH)
 
-.PHONY: all build compile test test-all test-slow test-modules services lint snapshot survey witnesses score demo bench bench-scale relay recipes proof docs site release clean
+.PHONY: all build compile test test-all test-slow test-modules services lint snapshot survey mutate witnesses score demo bench bench-scale relay recipes proof docs site release clean
 
 all: build
 
@@ -111,6 +111,11 @@ survey:
 # the checkouts in REPOS. ARGS=-h lists the flags.
 witnesses:
 	$(GO) run ./test/witnesses -repos "$(REPOS)" $(ARGS)
+
+# Breaks and refactors copies of the checkouts in REPOS, and prints what went unreported and why.
+# ARGS=-h lists the flags.
+mutate:
+	$(GO) run ./test/mutate -new $(NEW) -repos "$(REPOS)" $(ARGS)
 
 # Precision and recall on labelled repositories: make score REPOS=path/to/checkouts
 LABELS ?= test/corpus/labels

@@ -85,7 +85,7 @@ func droppedWrites(report *build.Report) (dropped []build.Position) {
 		}
 	}
 	for _, site := range report.Sites {
-		isLeft := site.Rule == "missinginbox" && slices.Contains(site.Reasons, build.Reason{Code: "unlocked-guard"})
+		isLeft := site.Rule == "missinginbox" && slices.ContainsFunc(site.Reasons, func(r build.Reason) bool { return r.Code == "unlocked-guard" })
 		if isLeft && !slices.Contains(examined, site.Position) {
 			dropped = append(dropped, site.Position)
 		}

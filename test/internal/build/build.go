@@ -67,6 +67,9 @@ func Open(spec, saveDir string) (*Build, error) {
 // CanRun reports whether b has a binary rather than only saved results.
 func (b *Build) CanRun() bool { return b.binary != "" }
 
+// Binary returns the path of the command, or "" if b has only saved results.
+func (b *Build) Binary() string { return b.binary }
+
 // compileRevision compiles a revision of the current repository, unless it has
 // been compiled before, and returns the path of the binary.
 func compileRevision(rev string) (string, error) {

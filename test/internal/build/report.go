@@ -67,7 +67,10 @@ type Site struct {
 }
 
 // A Reason is a cause of a verdict.
-type Reason struct{ Code string }
+type Reason struct {
+	Position
+	Code string
+}
 
 // ParseReport decodes the output of [Lint].
 func ParseReport(output string) (*Report, error) {
