@@ -9,7 +9,8 @@ import (
 )
 
 var (
-	versionName = regexp.MustCompile(`(?i)version|revision|seq|timestamp|(updated|occurred|event|modified|observed)_?(at|time)`)
+	versionName = regexp.MustCompile(`(?i)version|revision|seq|timestamp|last_?(updated|modified)|(updated|occurred|event|modified|observed)_?(at|time)`)
+	seenName    = regexp.MustCompile(`(?i)^(is)?(exists|already\w*|processed|seen|dup\w*)$`)
 	stateTest   = regexp.MustCompile(`\.\w*(Status|State)(\(\))? [!=]= [^n]|Transition\w*\(|Is(Terminal|Final)\w*\(`)
 	reversed    = map[string]string{
 		"<": ">", "<=": ">=", ">": "<", ">=": "<=", "Before": "After", "After": "Before",
@@ -24,7 +25,11 @@ func (f *function) breakChecks() {
 	}
 	dedupes := f.duplicateChecks()
 	for _, check := range dedupes {
-		f.propose(duplicates, "claim-result-dropped", check, f.removeCheck(check))
+		// A later claim in the same transaction would still reject the duplicate.
+		claimsLater := f.effectsWhere(func(c *call) bool { return !c.effects().has(changes) && f.precedes(check, c) }).has(claims)
+		if f.atomicFor != duplicates || !claimsLater {
+			f.propose(duplicates, "claim-result-dropped", check, f.removeCheck(check))
+		}
 		f.propose(duplicates, "claim-check-reversed", check, f.span(check.Cond).replace(f.negate(check.Cond)))
 	}
 	for _, check := range f.earlyExits() {
@@ -36,6 +41,12 @@ func (f *function) breakChecks() {
 			f.propose(ordering, "version-check-reversed", check, op.replace(reversed[f.textAt(op)]))
 		} else if stateTest.MatchString(f.text(check.Cond)) {
 			f.propose(ordering, "state-check-removed", check, f.removeCheck(check))
+		}
+	}
+	for _, check := range find[*ast.IfStmt](f.body) { // if the message is newer, write
+		if op, ok := f.versionComparison(check.Cond); ok && f.effectsOf(check.Body).has(updates) && f.origins(check.Cond).has(reads) {
+			f.propose(ordering, "version-check-removed", check, f.span(check).replace(f.text(check.Body)))
+			f.propose(ordering, "version-check-reversed", check, op.replace(reversed[f.textAt(op)]))
 		}
 	}
 	f.ignoreRowCount()
@@ -52,7 +63,9 @@ func (f *function) earlyExits() []*ast.IfStmt {
 // duplicateChecks returns the early exits that test the result of a claim or lookup before a write.
 func (f *function) duplicateChecks() (checks []*ast.IfStmt) {
 	for _, check := range f.earlyExits() {
-		if f.origins(check.Cond).has(claims|looksUp) && f.effectsAfter(check).has(changes|storesEvent) {
+		origins := f.origins(check.Cond)
+		findsRow := origins.has(reads) && seenName.MatchString(f.text(check.Cond))
+		if (findsRow || origins.has(claims|looksUp)) && f.effectsAfter(check).has(changes|storesEvent) {
 			checks = append(checks, check)
 		}
 	}
@@ -99,6 +112,9 @@ func (f *function) removeCheck(check *ast.IfStmt) edit {
 func (f *function) negate(cond ast.Expr) string {
 	if not, ok := cond.(*ast.UnaryExpr); ok && not.Op == token.NOT {
 		return f.text(not.X)
+	}
+	if is[*ast.Ident](cond) {
+		return "!" + f.text(cond)
 	}
 	return "!(" + f.text(cond) + ")"
 }

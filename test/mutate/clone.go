@@ -77,7 +77,8 @@ func commitAll(dir string) error {
 	if _, err := git(dir, "add", "--all"); err != nil {
 		return err
 	}
-	_, err := git(dir, "-c", "user.name=mutate", "-c", "user.email=mutate@example.org", "commit", "--no-gpg-sign", "--allow-empty", "-m", "Prepare")
+	// Without --quiet, git reads the deleted blobs to print a summary.
+	_, err := git(dir, "-c", "user.name=mutate", "-c", "user.email=mutate@example.org", "commit", "--quiet", "--no-gpg-sign", "--allow-empty", "-m", "Prepare")
 	return err
 }
 

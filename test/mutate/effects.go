@@ -34,18 +34,18 @@ const (
 func (e effects) has(some effects) bool { return e&some != 0 }
 
 var (
-	brokerPackage = regexp.MustCompile(`kafka|sarama|franz-go|amqp|rabbitmq|nats|watermill|asynq|riverqueue|pubsub|pulsar|nsq|redis|/sqs|/sns|servicebus`)
+	brokerPackage = regexp.MustCompile(`kafka|sarama|franz-go|amqp|rabbitmq|nats|watermill|asynq|queue|pubsub|pulsar|nsq|redis|/sqs|/sns|servicebus`)
 	brokerMethods = map[effects]*regexp.Regexp{
 		publishes:   regexp.MustCompile(`^(Publish\w*|Produce(Sync)?|WriteMessages|SendMessage\w*|XAdd|Enqueue(Context)?)$`),
 		receives:    regexp.MustCompile(`^((Fetch|Read|Receive)Message|Poll(Fetches|Records)|XReadGroup|Fetch|Messages|Consume\w*)$`),
 		acks:        regexp.MustCompile(`^((Double|X)?Ack|AckSync|(Commit|Mark|Delete)Messages?|(Mark)?CommitRecords)$`),
 		nacks:       regexp.MustCompile(`^(Nack|Nak|NakWithDelay|Reject)$`),
-		storesEvent: regexp.MustCompile(`^Insert(Many)?Tx$`),
+		storesEvent: regexp.MustCompile(`^Insert(Many|ManyFast)?Tx$`),
 	}
 
 	storePackage = regexp.MustCompile(`^database/sql$|sqlx|jackc/pg|gorm|uptrace/bun|go-pg|mongo-driver`)
 	beginMethod  = regexp.MustCompile(`^((Must)?Begin\w*|(With)?Transaction|RunInTx|Tx)$`)
-	sqlMethod    = regexp.MustCompile(`^((Must|Named)?(Exec|Query)\w*|(Get|Select)(Context)?|Raw|Queue)$`)
+	sqlMethod    = regexp.MustCompile(`^((Must|Named)?(Exec|Query|Prepare)\w*|(Get|Select)(Context)?|Raw|Queue)$`)
 	sqlWrite     = regexp.MustCompile(`(?is)\b(?:INSERT\s+(?:OR\s+)?(?:IGNORE\s+)?INTO\s+([\w."%]+)|UPDATE\s+([\w."%]+)(?:\s+\w+){0,2}\s+SET\b|DELETE\s+FROM\s+([\w."%]+))`)
 	sqlRead      = regexp.MustCompile(`(?is)\bSELECT\b.*?\bFROM\s+([\w."%]+)`)
 	ormInsert    = regexp.MustCompile(`\.(Create(InBatches)?|FirstOrCreate|Insert(One|Many)?)$|(Create(Bulk)?|UpsertOne|InsertQuery)\.(Save|Exec)$`)
@@ -54,6 +54,7 @@ var (
 	ifAbsent     = regexp.MustCompile(`(?i)DO\s*NOTHING|INSERT\s+(OR\s+)?IGNORE`)
 	upsert       = regexp.MustCompile(`(?i)DO\s*UPDATE`)
 	outboxName   = regexp.MustCompile(`(?i)outbox`)
+	logName      = regexp.MustCompile(`(?i)audit(_?log)?s?\b`)
 	inboxName    = regexp.MustCompile(`(?i)inbox|idempoten|dedup|(processed|consumed|handled|webhook|stripe)_?(event|message|webhook)`)
 
 	contextType  = regexp.MustCompile(`^context\.Context$|mongo\.SessionContext$`)
@@ -96,6 +97,8 @@ func (c *call) libraryEffects() effects {
 		}
 	}
 	switch {
+	case !c.in.isOwn(fn) && fn.Name() == "Claim": // an inbox from another module
+		return claims
 	case !c.callsInto(storePackage) && !isOpaque:
 		return 0
 	case beginMethod.MatchString(fn.Name()):
@@ -138,10 +141,10 @@ func sqlEffects(sql string) effects {
 	return 0
 }
 
-// ormEffects takes the table from the names and types in the call, and from the caller's receiver.
+// ormEffects takes the table from the names and types in the call, and from the caller's package and receiver.
 func (c *call) ormEffects(method string) effects {
 	f := c.in
-	table := method + " " + f.text(c.Fun)
+	table := method + " " + f.pkg.Name + " " + f.text(c.Fun)
 	for _, arg := range c.Args {
 		table += " " + f.typeOf(arg).String()
 	}
@@ -166,6 +169,8 @@ func insertEffects(table, statement string) effects {
 		return storesEvent
 	case inboxName.MatchString(table):
 		return claims
+	case logName.MatchString(table):
+		return 0
 	case ifAbsent.MatchString(statement):
 		return claims | changes
 	case upsert.MatchString(statement):
@@ -208,23 +213,29 @@ func (p *program) effectsOf(n ast.Node) (e effects) {
 	return e
 }
 
-// effectsBetween returns the effects of the calls of f that begin in [start, end).
-func (f *function) effectsBetween(start, end token.Pos) (e effects) {
+// effectsWhere returns the effects of the calls of f that keep accepts.
+func (f *function) effectsWhere(keep func(*call) bool) (e effects) {
 	for _, c := range f.ownCalls {
-		if start <= c.Pos() && c.Pos() < end {
-			e |= c.effects()
+		if more := c.effects() &^ e; more != 0 && keep(c) {
+			e |= more
 		}
 	}
 	return e
 }
 
-func (f *function) effectsAfter(n ast.Node) effects { return f.effectsBetween(n.End(), f.body.End()) }
+func (f *function) effectsBefore(n ast.Node) effects {
+	return f.effectsWhere(func(c *call) bool { return f.precedes(c, n) })
+}
+
+func (f *function) effectsAfter(n ast.Node) effects {
+	return f.effectsWhere(func(c *call) bool { return f.precedes(n, c) })
+}
 
 func (p *program) propagateEffects() {
 	for grown := true; grown; {
 		grown = false
 		for _, f := range p.functions {
-			if e := f.effectsBetween(f.body.Pos(), f.body.End()); e != f.effects {
+			if e := f.effectsOf(f.body); e != f.effects {
 				f.effects, grown = e, true
 			}
 		}

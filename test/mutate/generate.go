@@ -5,6 +5,7 @@ import (
 	"crypto/sha256"
 	"fmt"
 	"go/ast"
+	"os"
 	"path"
 	"slices"
 
@@ -56,6 +57,9 @@ func (o *options) generate(s service, c clone, findings []build.Finding) ([]muta
 	p, err := loadProgram(c, o.cache)
 	if err != nil {
 		return nil, err
+	}
+	if errs := p.loaded.Errors; len(errs) > 0 {
+		fmt.Fprintf(os.Stderr, "mutate: %s: skipping the code that does not load: %s\n", s.name(), errs[0].Message)
 	}
 	p.applyOperators()
 	var breaking, atFinding, elsewhere []candidate

@@ -20,7 +20,7 @@ func (f *function) handoffs(work, record effects) (found []handoff) {
 			continue
 		}
 		for _, d := range steps[i+1:] {
-			if d.does(record) && !d.does(work|nacks) && !f.handlesError(d) && !failureName.MatchString(d.name()) {
+			if d.does(record) && !d.does(work|nacks) && f.precedes(w, d) && !f.handlesError(d) && !failureName.MatchString(d.name()) {
 				found = append(found, handoff{w, d})
 				break
 			}
@@ -48,6 +48,13 @@ func (f *function) handlesError(s step) bool {
 	})
 }
 
+// isBatched reports whether the record follows a loop around the work.
+func (h handoff) isBatched() bool {
+	return slices.ContainsFunc(find[*ast.RangeStmt](h.work.in.body), func(loop *ast.RangeStmt) bool {
+		return contains(loop, h.work.Pos()) && !contains(loop, h.done.Pos())
+	})
+}
+
 // reverse moves the record above the work.
 func (h handoff) reverse() []edit {
 	f := h.work.in
@@ -63,7 +70,7 @@ func (f *function) breakRelay() {
 	for _, h := range f.handoffs(publishes, marksEvent) {
 		_, hasTx := f.begin()
 		rollsBack := (hasTx || f.isTxBody() || f.takes(txType)) && h.work.returnedError() != nil
-		if !rollsBack {
+		if !rollsBack && !h.isBatched() {
 			f.propose(producer, "mark-first", h.work, h.reverse()...)
 		}
 	}
@@ -95,6 +102,9 @@ func (f *function) relayStarts() []*ast.GoStmt {
 // breakAck makes a consumer acknowledge work that is not done.
 func (f *function) breakAck() {
 	for _, h := range f.handoffs(changes, acks) {
+		if h.isBatched() {
+			continue
+		}
 		f.propose(ack, "ack-first", h.work, h.reverse()...)
 		if check := h.work.check; check != nil {
 			body := h.work.logError() + f.text(h.done) + "\n"

@@ -25,7 +25,7 @@ var families = []family{producer, duplicates, ordering, ack, refactor}
 var expectedRules = map[family]string{
 	producer:   "publishoutsidetx|outboxrelay|publishunconfirmed",
 	duplicates: "missinginbox|checkthenact",
-	ordering:   "assignstate|checkthenact",
+	ordering:   "assignstate|checkthenact|missinginbox", // a test of the state also stops duplicates
 	ack:        "earlyack",
 }
 

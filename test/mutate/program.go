@@ -192,7 +192,10 @@ func (p *program) link() {
 
 // resolve returns the function that e denotes, or the implementations of an interface method.
 func (p *program) resolve(e ast.Expr) []*function {
-	if lit, ok := e.(*ast.FuncLit); ok {
+	if values := p.values[p.objects[lastName(e)]]; len(values) == 1 {
+		e = values[0]
+	}
+	if lit, ok := e.(*ast.FuncLit); ok && p.literals[lit] != nil {
 		return []*function{p.literals[lit]}
 	}
 	fn, ok := p.objects[lastName(e)].(*types.Func)
@@ -217,13 +220,15 @@ func (f *function) implements(method *types.Func) bool {
 	return ok && types.Implements(types.NewPointer(deref(have.Type())), iface)
 }
 
-// callbacks returns the function values that a call of a variable may reach. It omits callbacks
-// that take no data and the bodies of transactions, which would link unrelated code.
+// callbacks returns the function values that a call of a variable may reach. Except in an inbox, it
+// omits callbacks that take no data and the bodies of transactions, which would link unrelated code.
 func (c *call) callbacks() []*function {
 	f := c.in
 	v, ok := f.objects[lastName(c.Fun)].(*types.Var)
 	takesData := slices.ContainsFunc(c.Args, func(arg ast.Expr) bool { return !isContext(f.typeOf(arg)) && !isTx(f.typeOf(arg)) })
-	if !ok || !takesData || txRunnerName.MatchString(f.decl.Name.Name) {
+	isInbox := slices.ContainsFunc(f.ownCalls, func(c *call) bool { return c.direct == claims })
+	isGeneral := !takesData || txRunnerName.MatchString(f.decl.Name.Name)
+	if !ok || isGeneral && !isInbox {
 		return nil
 	}
 	return filter(f.functions, func(g *function) bool { return g.isValue && types.Identical(g.signature, v.Type().Underlying()) })

@@ -52,7 +52,10 @@ func (f *function) isHandler() bool {
 	case f.passedTo != nil && f.passedTo.callsInto(brokerPackage):
 		return subscribeMethod.MatchString(f.passedTo.name())
 	}
-	return slices.ContainsFunc(f.ownCalls, func(c *call) bool { return c.direct.has(receives | acks) })
+	return slices.ContainsFunc(f.ownCalls, func(c *call) bool {
+		wrapsAck := c.effects()&^(nacks|publishes) == acks
+		return wrapsAck || c.direct.has(receives)
+	})
 }
 
 func (f *function) takes(typ *regexp.Regexp) bool {

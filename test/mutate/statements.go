@@ -151,7 +151,9 @@ func (f *function) removeLock(read *call) {
 // claim's conflict target, which the database would reject.
 func (f *function) dropUniqueKey(claim *call) {
 	insert := sqlWrite.FindStringSubmatch(claim.sql())
-	if insert == nil {
+	// Where an unlocked lookup decides, the key protects nothing.
+	onlyRecords := f.atomicFor == "" && slices.ContainsFunc(f.callers, func(g *function) bool { return g.effects.has(looksUp) })
+	if insert == nil || onlyRecords {
 		return
 	}
 	var edits []edit

@@ -49,6 +49,21 @@ func exit(b *ast.BlockStmt) ast.Stmt {
 	return nil
 }
 
+// precedes reports whether b is below a, and no branch around a excludes it.
+func (f *function) precedes(a, b ast.Node) bool {
+	return a.End() <= b.Pos() && !slices.ContainsFunc(find[ast.Stmt](f.body), func(stmt ast.Stmt) bool {
+		switch stmt := stmt.(type) {
+		case *ast.IfStmt:
+			leavesBody := contains(stmt.Body, a.Pos()) && !contains(stmt.Body, b.Pos())
+			return leavesBody && (exit(stmt.Body) != nil || contains(stmt, b.Pos()))
+		case *ast.SwitchStmt:
+			hasBoth := func(clause ast.Stmt) bool { return contains(clause, a.Pos()) && contains(clause, b.Pos()) }
+			return hasBoth(stmt.Body) && !slices.ContainsFunc(stmt.Body.List, hasBoth)
+		}
+		return false
+	})
+}
+
 // definition returns the last value that is assigned to id's variable above it, or nil.
 func (p *program) definition(id *ast.Ident) ast.Expr {
 	obj := p.objects[id]
@@ -83,8 +98,8 @@ func (f *function) steps() (steps []step) {
 		list := statementsOf(n)
 		for i, stmt := range list {
 			s := step{call: f.callOf(stmt), stmt: stmt, check: f.errorCheck(stmt)}
-			if is[*ast.AssignStmt](stmt) && i+1 < len(list) && f.callOf(list[i+1]) == nil {
-				s.check = f.errorCheck(list[i+1])
+			if is[*ast.AssignStmt](stmt) {
+				s.check = f.leadingCheck(list[i+1:])
 			}
 			if s.call != nil {
 				steps = append(steps, s)
@@ -93,6 +108,19 @@ func (f *function) steps() (steps []step) {
 	}
 	slices.SortFunc(steps, func(a, b step) int { return int(a.Pos() - b.Pos()) })
 	return steps
+}
+
+// leadingCheck returns the error check that list begins with, apart from calls such as cancel().
+func (f *function) leadingCheck(list []ast.Stmt) *ast.IfStmt {
+	for _, stmt := range list {
+		if f.callOf(stmt) == nil {
+			return f.errorCheck(stmt)
+		}
+		if !is[*ast.ExprStmt](stmt) || f.effectsOf(stmt) != 0 {
+			break
+		}
+	}
+	return nil
 }
 
 func statementsOf(n ast.Stmt) []ast.Stmt {
@@ -144,6 +172,12 @@ func (s step) extent() span {
 		return s.in.between(s.stmt.Pos(), s.check.End())
 	}
 	return s.in.span(s.stmt)
+}
+
+// hasResult reports whether s stores anything but an error.
+func (s step) hasResult() bool {
+	assign, ok := s.stmt.(*ast.AssignStmt)
+	return s.name() == "Scan" || ok && s.in.text(assign.Lhs[0]) != "_" && !isError(s.in.typeOf(assign.Lhs[0]))
 }
 
 // remove deletes s. If it is a return statement, that reports success instead.

@@ -15,7 +15,7 @@ func (f *function) breakTransaction() {
 		return
 	}
 	for _, s := range f.steps() {
-		if !s.does(writes) {
+		if !s.does(writes) || f.isUnpaired(s) {
 			continue
 		}
 		fam := f.atomicFor
@@ -39,6 +39,12 @@ func (f *function) breakTransaction() {
 			f.propose(producer, "outbox-error-dropped", s, f.span(s.check.Body).replace("{\n"+s.logError()+"}"))
 		}
 	}
+}
+
+// isUnpaired reports whether f writes its outbox row or claim only on paths without s.
+func (f *function) isUnpaired(s step) bool {
+	onPath := f.effectsBefore(s) | f.effectsOf(s.CallExpr) | f.effectsAfter(s)
+	return f.effects.has(storesEvent|claims) && !onPath.has(storesEvent|claims)
 }
 
 var postgresDriver = regexp.MustCompile(`jackc/pgx|lib/pq|pgdriver|go-pg`)
@@ -135,7 +141,7 @@ func (f *function) movePastCommit(fam family, s step, detach edit) {
 	if f.isTxBody() {
 		owner, ends = f.outer, filter(f.outer.steps(), func(c step) bool { return c.call == f.passedTo })
 	}
-	if len(ends) == 0 || !slices.Contains(f.body.List, s.stmt) {
+	if len(ends) == 0 || s.hasResult() || !slices.Contains(f.body.List, s.stmt) {
 		return
 	}
 	commit, call := ends[len(ends)-1], f.span(s)
@@ -161,9 +167,10 @@ func (f *function) separatesProtection(s step) bool {
 	if f.atomicFor == duplicates {
 		record = claims
 	}
-	before := f.effectsBetween(f.body.Pos(), s.stmt.Pos())
+	before := f.effectsBefore(s.stmt)
 	if s.does(changes) {
-		return before.has(record)
+		hasOwnEvent := record == storesEvent && (s.does(record) || f.effectsAfter(s).has(record))
+		return before.has(record) && !hasOwnEvent
 	}
 	return before.has(changes) && s.does(record)
 }
