@@ -58,17 +58,39 @@ func TestAdd(t *testing.T) {
 	}
 }
 
-// TestDocs checks the last section of the manual page against the table of codes.
-func TestDocs(t *testing.T) {
-	const page, heading = "../../../docs/verdicts.md", "\n## Reason codes\n\n"
-	var want strings.Builder
-	want.WriteString("| Code | Verdict | Basis | Meaning |\n|---|---|---|---|\n")
+// codeTable returns a titled table of the codes with a verdict and basis, or "" if there is none.
+func codeTable(v Verdict, b Basis) string {
+	var rows strings.Builder
 	for _, c := range Codes() {
+		if c.Verdict() != v || c.Basis() != b {
+			continue
+		}
 		name := c.String()
 		if c == LimitReached {
 			name += "/NAME"
 		}
-		fmt.Fprintf(&want, "| `%s` | %s | %s | %s |\n", name, c.Verdict(), c.Basis(), c.Description())
+		fmt.Fprintf(&rows, "| `%s` | %s |\n", name, c.Description())
+	}
+	if rows.Len() == 0 {
+		return ""
+	}
+	return fmt.Sprintf("\n### Verdict `%s`, basis `%s`\n\n| Code | Meaning |\n|---|---|\n%s", v, b, &rows)
+}
+
+// TestDocs checks the last section of the manual page against the table of codes.
+func TestDocs(t *testing.T) {
+	const page, heading = "../../../docs/verdicts.md", "\n## Reason codes\n"
+	var bases []Basis
+	for _, c := range Codes() {
+		if !slices.Contains(bases, c.Basis()) {
+			bases = append(bases, c.Basis())
+		}
+	}
+	var want strings.Builder
+	for _, v := range []Verdict{Unsafe, Unknown, Safe} {
+		for _, b := range bases {
+			want.WriteString(codeTable(v, b))
+		}
 	}
 	data, err := os.ReadFile(page)
 	if err != nil {

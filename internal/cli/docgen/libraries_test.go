@@ -21,7 +21,8 @@ const librariesIntro = "<!-- Generated from internal/know/catalog/libraries by `
 deliverylint recognizes calls into these libraries, directly or through wrappers and generated code such as sqlc's.
 A major version newer than those listed is assumed to behave like its predecessor, and a fork like its original. Other libraries are
 [judged by their API](limits.md#libraries-outside-the-catalog); to describe one, see
-[Adding a library](adding-a-library.md). The [generated outbox](scaffold.md#flags) supports a shorter list.
+[Adding a library](adding-a-library.md). The [generated outbox](scaffold.md#clients) supports a shorter list.
+[The catalog](../internal/know/catalog/libraries) has the packages and functions that are covered in each module.
 `
 
 // A section of docs/libraries.md lists the libraries that have one of its features
@@ -54,9 +55,9 @@ var sections = []section{
 	{title: "Other"},
 }
 
-// A library is one row of the page. Several catalog files can contribute to it.
+// A library is one row of the page: a module in all its major versions. Several catalog
+// files can contribute to it.
 type library struct {
-	name    string
 	modules []string
 	kinds   []catalog.Kind
 }
@@ -75,7 +76,6 @@ func readLibraries(t *testing.T) map[string]library {
 			t.Fatal(err)
 		}
 		var file struct {
-			Library           string
 			Modules, Packages []string
 			Functions         map[string]struct{ Kind catalog.Kind }
 			Handlers          []struct{ Method string }
@@ -86,15 +86,18 @@ func readLibraries(t *testing.T) map[string]library {
 		if len(file.Modules) == 0 { // the standard library
 			file.Modules = file.Packages
 		}
-		l := libraries[file.Library]
-		l.name, l.modules = file.Library, append(l.modules, file.Modules...)
+		var kinds []catalog.Kind
 		for _, f := range file.Functions {
-			l.kinds = append(l.kinds, f.Kind)
+			kinds = append(kinds, f.Kind)
 		}
 		if len(file.Handlers) > 0 {
-			l.kinds = append(l.kinds, catalog.Handler)
+			kinds = append(kinds, catalog.Handler)
 		}
-		libraries[l.name] = l
+		for _, path := range file.Modules {
+			base := trimVersion(path)
+			l := libraries[base]
+			libraries[base] = library{append(l.modules, path), append(l.kinds, kinds...)}
+		}
 	}
 	return libraries
 }
@@ -113,21 +116,25 @@ func (l library) row() (int, string) {
 	if len(names) == 0 {
 		names = []string{"helpers"}
 	}
-	return index, fmt.Sprintf("| %s | %s | %s |\n", l.name, strings.Join(names, ", "), joinModules(l.modules))
+	return index, fmt.Sprintf("| %s | %s |\n", joinVersions(l.modules), strings.Join(names, ", "))
 }
 
-// joinModules lists module paths, shortening further major versions to their suffix.
-func joinModules(paths []string) string {
+// trimVersion returns a module path without its major version suffix.
+func trimVersion(path string) string {
+	if base, ok := strings.CutSuffix(strings.TrimRight(path, "0123456789"), "/v"); ok {
+		return base
+	}
+	return path
+}
+
+// joinVersions lists the paths of one module, shortening all but the first to their suffix.
+func joinVersions(paths []string) string {
 	var list []string
-	previous := ""
-	for _, path := range slices.Compact(slices.Sorted(slices.Values(paths))) {
-		base, versioned := strings.CutSuffix(strings.TrimRight(path, "0123456789"), "/v")
-		if !versioned {
-			base = path
-		} else if base == previous {
-			path = strings.TrimPrefix(path, base)
+	for i, path := range slices.Compact(slices.Sorted(slices.Values(paths))) {
+		if i > 0 {
+			path = strings.TrimPrefix(path, trimVersion(path))
 		}
-		list, previous = append(list, "`"+path+"`"), base
+		list = append(list, "`"+path+"`")
 	}
 	return strings.Join(list, ", ")
 }
@@ -142,7 +149,7 @@ func TestLibrariesPageIsFresh(t *testing.T) {
 	page := bytes.NewBufferString(librariesIntro)
 	for i, s := range sections {
 		slices.Sort(rows[i])
-		fmt.Fprintf(page, "\n## %s\n\n| Library | Recognized | Modules |\n|---|---|---|\n%s", s.title, strings.Join(rows[i], ""))
+		fmt.Fprintf(page, "\n## %s\n\n| Module | Recognized |\n|---|---|\n%s", s.title, strings.Join(rows[i], ""))
 	}
 	compare(t, "../../../docs/libraries.md", page.Bytes())
 }
