@@ -1,6 +1,6 @@
 // Score measures the precision and recall of a build of deliverylint on labelled
 // repositories, and attributes each missed bug to a reason code. The method is
-// described in docs/accuracy.md. Run it from the root of the repository:
+// described in test/corpus/README.md. Run it from the root of the repository:
 //
 //	go run ./test/score -sample first-run -repos ~/checkouts -list
 //
