@@ -15,6 +15,8 @@ import (
 func newReport(r *runner.Result) Report {
 	return Report{
 		Findings: convert(r.Findings, newFinding),
+		Notes:    convert(r.Notes, newFinding),
+		Gone:     convert(r.Gone, newGone),
 		Sites:    convert(r.Sites, newSite),
 		Gaps:     convert(r.Gaps, newGap),
 		Errors:   convert(r.Problems, func(p runner.Problem) Error { return Error(p) }),

@@ -48,8 +48,8 @@ type Config struct {
 	Baseline string
 	// NewFrom omits findings that touch no line changed since this git revision.
 	NewFrom string
-	// Compare omits the findings that the code has at this git revision too. Modules
-	// without a relevant change since then are not analyzed.
+	// Compare omits the findings that the code has at this git revision too, even if they
+	// have moved, and fills [Report.Gone]. Modules without a relevant change are not analyzed.
 	Compare string
 	// ErrorsOnly omits findings of tier [TierWarning].
 	ErrorsOnly bool

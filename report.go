@@ -16,6 +16,10 @@ import (
 type Report struct {
 	// Findings are sorted by position.
 	Findings []Finding
+	// Notes are the changes since Config.Compare that deserve a look, but should not fail a build.
+	Notes []Finding
+	// Gone says what became of the findings that only Config.Compare has.
+	Gone []GoneFinding
 	// Sites holds the verdict of each rule on each site, sorted by position.
 	Sites []Site
 	// Gaps say what could not be read, once for each cause.

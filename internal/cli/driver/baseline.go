@@ -88,6 +88,7 @@ func (b *baselineRun) read() (*baseline.File, error) {
 }
 
 func (b *baselineRun) write(env Env, old *baseline.File, out *runner.Result) error {
+	old = out.FollowMoves(old)
 	_, met := old.Split(out.Findings)
 	gone := old.Stale(met, out.Covers)
 	next := old.Without(gone)

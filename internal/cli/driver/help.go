@@ -77,16 +77,15 @@ Rules:
   -config file      settings file (default: the nearest .deliverylint.yml)
 
 New findings only:
-  -new-from rev     report only findings that touch lines changed since a git
-                    revision; merge-base compares with the target branch
-  -compare rev      analyze a git revision too, and report only the findings that
-                    it lacks; skips modules without a relevant change
+  -compare rev      analyze a git revision too; report what the change breaks, and
+                    what became of old findings; merge-base is the target branch
+  -new-from rev     report only findings that touch lines changed since a revision
   -baseline file    hide the findings listed in file
 
 Verdicts:
   -unknown          list undecided sites by cause, and how to resolve them
   -sites            list every site with its verdict and reasons
-  -strict           exit with code 1 if a site is unknown
+  -strict           exit with code 1 if a site is unknown or a repair is not proven
 
 Fixes:
   -fix              apply the safe fixes and report the remaining findings

@@ -105,7 +105,7 @@ func exitCode(opts options, out *deliverylint.Report) int {
 	switch {
 	case len(out.Errors) > 0:
 		return exitFailed
-	case len(out.Findings) > 0, opts.strict && unresolved(out.Sites) > 0:
+	case len(out.Findings) > 0, opts.strict && unresolved(out.Sites)+countGone(out, deliverylint.GoneNotProven) > 0:
 		return exitFindings
 	}
 	return exitClean
@@ -132,6 +132,16 @@ func summary(out *deliverylint.Report) string {
 	if out.Unchanged > 0 {
 		text += fmt.Sprintf("; %d where nothing changed", out.Unchanged)
 	}
+	for _, status := range []deliverylint.GoneStatus{
+		deliverylint.GoneRepaired, deliverylint.GoneRemoved, deliverylint.GoneSuppressed, deliverylint.GoneNotProven,
+	} {
+		if n := countGone(out, status); n > 0 {
+			text += fmt.Sprintf("; %d %s", n, report.StatusText(status))
+		}
+	}
+	if n := len(out.Notes); n > 0 {
+		text += "; " + count(n, "note")
+	}
 	if n := len(out.Gaps); n > 0 {
 		text += fmt.Sprintf("; %s in what was read", count(n, "gap"))
 	}
@@ -139,6 +149,16 @@ func summary(out *deliverylint.Report) string {
 		text += fmt.Sprintf("; %s that kept code from being analyzed", count(n, "problem"))
 	}
 	return text
+}
+
+func countGone(out *deliverylint.Report, status deliverylint.GoneStatus) int {
+	n := 0
+	for _, g := range out.Gone {
+		if g.Status == status {
+			n++
+		}
+	}
+	return n
 }
 
 func count(n int, noun string) string {

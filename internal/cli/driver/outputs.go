@@ -115,7 +115,7 @@ func writeOutputs(env Env, opts options, out *deliverylint.Report) error {
 func reportOptions(env Env, opts options, o output) report.Options {
 	info, _ := debug.ReadBuildInfo()
 	options := report.Options{
-		Paths: opts.Paths(), Repo: opts.RepoPaths(), Version: release(info),
+		Paths: opts.Paths(), Repo: opts.RepoPaths(), Version: release(info), Compared: opts.Compare != "",
 		Color:   o.file == standard && env.color(),
 		Context: opts.context, ReadFile: os.ReadFile, Unknown: opts.unknown, Sites: opts.sites, Plans: opts.plan, Full: opts.full,
 	}

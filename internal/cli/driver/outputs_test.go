@@ -101,7 +101,7 @@ func TestBadOutputs(t *testing.T) {
 		t.Fatal(err)
 	}
 	for args, want := range map[string]string{
-		"-f xml":                         `unknown format "xml" (known: checkstyle, github, gitlab, json, junit, rdjson, sarif, text)`,
+		"-f xml":                         `unknown format "xml" (known: checkstyle, github, gitlab, json, junit, markdown, rdjson, sarif, text)`,
 		"-o xml=a":                       `unknown format "xml" (known: checkstyle,`,
 		"-o sarif":                       `invalid value "sarif" for flag -o: format=file is wanted, such as sarif=out.sarif or text=-`,
 		"-o =a":                          `invalid value "=a" for flag -o: format=file is wanted`,

@@ -15,6 +15,9 @@ import (
 // the others without a word, so they are not sent, and their number is told.
 const annotated = 10
 
+// notice is the level of an annotation that fails nothing.
+const notice deliverylint.Tier = "notice"
+
 // githubWriter writes the log of a GitHub Actions step: the stories, folded by
 // file, and a workflow command for each annotation.
 type githubWriter struct{ opts Options }
@@ -24,7 +27,7 @@ func (g githubWriter) Write(w io.Writer, r *deliverylint.Report) error {
 	if err := g.log(buf, r); err != nil {
 		return err
 	}
-	left := map[deliverylint.Tier]int{deliverylint.TierError: annotated, deliverylint.TierWarning: annotated}
+	left := map[deliverylint.Tier]int{deliverylint.TierError: annotated, deliverylint.TierWarning: annotated, notice: annotated - 1}
 	missing := 0
 	for _, a := range g.annotations(r) {
 		if left[a.level] == 0 {
@@ -57,6 +60,9 @@ func (g githubWriter) log(buf *bufio.Writer, r *deliverylint.Report) error {
 		fmt.Fprintf(buf, "::group::%s (%d)\n%s::endgroup::\n", escapeData(opts.Paths.Show(file)), to-from, harmless(text.String()))
 		from = to
 	}
+	var text strings.Builder
+	textWriter{opts}.writeRemarks(&text, remarks(r))
+	buf.WriteString(harmless(text.String()))
 	return nil
 }
 
@@ -100,6 +106,13 @@ func (g githubWriter) annotations(r *deliverylint.Report) []annotation {
 			level: deliverylint.TierError, file: g.opts.Repo.Show(p.File), line: p.Line, column: p.Column,
 			title: "not analyzed", message: p.Message,
 		})
+	}
+	for _, m := range remarks(r) {
+		if m.urgent {
+			others = append(others, annotation{
+				level: notice, file: g.opts.Repo.Show(m.pos.Filename), line: m.pos.Line, title: m.label + ": " + m.rule, message: m.message,
+			})
+		}
 	}
 	return append(list, others...)
 }

@@ -18,6 +18,9 @@ type jsonDocument struct {
 	Groups   []jsonGroup   `json:"groups"`
 	Gaps     []jsonGap     `json:"gaps"`
 	Errors   []jsonProblem `json:"errors"`
+	// Notes and Gone are present in a comparison.
+	Notes []jsonFinding `json:"notes,omitzero"`
+	Gone  []jsonGone    `json:"gone,omitzero"`
 	jsonVerdicts
 }
 
@@ -100,6 +103,15 @@ func (j jsonWriter) Write(w io.Writer, r *deliverylint.Report) error {
 	doc := jsonDocument{Version: jsonVersion, Findings: []jsonFinding{}, Groups: []jsonGroup{}, Gaps: j.gaps(r.Gaps), Errors: []jsonProblem{}, jsonVerdicts: j.verdicts(r)}
 	for i := range r.Findings {
 		doc.Findings = append(doc.Findings, j.finding(&r.Findings[i]))
+	}
+	if j.opts.Compared {
+		doc.Notes, doc.Gone = []jsonFinding{}, []jsonGone{}
+	}
+	for i := range r.Notes {
+		doc.Notes = append(doc.Notes, j.finding(&r.Notes[i]))
+	}
+	for _, g := range r.Gone {
+		doc.Gone = append(doc.Gone, j.gone(g))
 	}
 	for _, list := range r.Groups() {
 		first := &list[0]

@@ -34,6 +34,8 @@ type Options struct {
 	// Unknown lists the unknown sites by cause, and Sites lists all sites. Only the
 	// text and JSON formats support them.
 	Unknown, Sites bool
+	// Compared reports whether the run compared two revisions.
+	Compared bool
 	// Plans adds the repair plans to the text format.
 	Plans bool
 	// Full prints every finding of the text format in full, instead of one entry for each group.
@@ -79,6 +81,7 @@ func formats() map[string]func(Options) Writer {
 		"gitlab":     func(o Options) Writer { return gitlabWriter{o} },
 		"json":       func(o Options) Writer { return jsonWriter{o} },
 		"junit":      func(o Options) Writer { return junitWriter{o} },
+		"markdown":   func(o Options) Writer { return markdownWriter{o} },
 		"rdjson":     func(o Options) Writer { return rdjsonWriter{o} },
 		"sarif":      func(o Options) Writer { return newSarif(o) },
 		"text":       func(o Options) Writer { return textWriter{o} },

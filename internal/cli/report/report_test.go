@@ -151,7 +151,7 @@ func TestEmptyListsAreNotNull(t *testing.T) {
 
 func TestUnknownFormat(t *testing.T) {
 	_, err := New("xml", Options{})
-	if err == nil || err.Error() != `unknown format "xml" (known: checkstyle, github, gitlab, json, junit, rdjson, sarif, text)` {
+	if err == nil || err.Error() != `unknown format "xml" (known: checkstyle, github, gitlab, json, junit, markdown, rdjson, sarif, text)` {
 		t.Errorf("New: %v", err)
 	}
 }

@@ -22,6 +22,7 @@ func (t textWriter) Write(w io.Writer, r *deliverylint.Report) error {
 	} else {
 		t.writeEntries(buf, r.Groups())
 	}
+	t.writeRemarks(buf, remarks(r))
 	t.writeVerdicts(buf, r.Sites)
 	for i, p := range r.Errors {
 		if i == maxErrors && len(r.Errors) > maxErrors+1 && t.opts.Context >= 0 {

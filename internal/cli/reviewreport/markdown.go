@@ -24,12 +24,12 @@ func (p Printer) Markdown(w io.Writer, list []review.Question) error {
 	b.WriteString("## Delivery review\n\nThe code does not settle these questions. Answer them with `deliverylint review`, and commit the answers.\n\n")
 	for i := range list {
 		q := &list[i]
-		fmt.Fprintf(&b, "- [ ] %s: %s\n", span(p.place(q.Sites[0].Pos)), span(q.Failure+". "+q.Text))
+		fmt.Fprintf(&b, "- [ ] %s: %s\n", report.CodeSpan(p.place(q.Sites[0].Pos)), report.CodeSpan(q.Failure+". "+q.Text))
 		if b.Len() > maxMarkdown {
 			continue
 		}
 		text := p.Question(q, i+1, len(list))
-		fence := strings.Repeat("`", max(3, longestTicks(text)+1))
+		fence := strings.Repeat("`", max(3, report.LongestTicks(text)+1))
 		fmt.Fprintf(&b, "  <details><summary>Evidence for question %s</summary>\n\n", q.ID)
 		for line := range strings.Lines(fence + "text\n" + text + fence + "\n") {
 			b.WriteString("  " + line)
@@ -38,18 +38,4 @@ func (p Printer) Markdown(w io.Writer, list []review.Question) error {
 	}
 	_, err := fmt.Fprintln(w, b.String())
 	return err
-}
-
-// span returns a code span that text cannot end.
-func span(text string) string {
-	ticks := strings.Repeat("`", longestTicks(text)+1)
-	return ticks + " " + report.Printable(text) + " " + ticks
-}
-
-func longestTicks(text string) int {
-	longest := 0
-	for run := range strings.FieldsFuncSeq(text, func(r rune) bool { return r != '`' }) {
-		longest = max(longest, len(run))
-	}
-	return longest
 }

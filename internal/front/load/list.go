@@ -40,6 +40,8 @@ type loader struct {
 // goEnv is the part of `go env` that type-checking depends on.
 type goEnv struct {
 	GOARCH, GOOS, GOROOT, GOVERSION, GOMODCACHE string
+	// These select files and modules.
+	GOFLAGS, GOEXPERIMENT, CGO_ENABLED string
 }
 
 // node is a package in the graph of the go command.
@@ -105,23 +107,32 @@ func (cfg Config) environ() []string {
 }
 
 func (l *loader) packagesConfig(ctx context.Context) *packages.Config {
-	c := &packages.Config{
-		Mode:    metadata,
-		Context: ctx,
-		Dir:     l.cfg.Dir,
-		Env:     l.cfg.environ(),
-		Tests:   l.cfg.Tests,
-		Overlay: l.cfg.Overlay,
+	return &packages.Config{
+		Mode:       metadata,
+		Context:    ctx,
+		Dir:        l.cfg.Dir,
+		Env:        l.cfg.environ(),
+		Tests:      l.cfg.Tests,
+		Overlay:    l.cfg.Overlay,
+		BuildFlags: l.cfg.buildFlags(),
 	}
-	if l.cfg.Tags != "" {
-		c.BuildFlags = []string{"-tags=" + l.cfg.Tags}
+}
+
+func (cfg Config) buildFlags() []string {
+	var flags []string
+	if cfg.Tags != "" {
+		flags = append(flags, "-tags="+cfg.Tags)
 	}
-	return c
+	if cfg.modFile != "" {
+		flags = append(flags, "-mod=mod", "-modfile="+cfg.modFile)
+	}
+	return flags
 }
 
 func readGoEnv(ctx context.Context, cfg Config) (goEnv, error) {
 	var env goEnv
-	cmd := exec.CommandContext(ctx, "go", "env", "-json", "GOARCH", "GOOS", "GOROOT", "GOVERSION", "GOMODCACHE")
+	cmd := exec.CommandContext(ctx, "go", "env", "-json", "GOARCH", "GOOS", "GOROOT", "GOVERSION", "GOMODCACHE",
+		"GOFLAGS", "GOEXPERIMENT", "CGO_ENABLED")
 	cmd.Dir, cmd.Env = cfg.Dir, cfg.environ()
 	out, err := cmd.Output()
 	if err != nil {

@@ -47,6 +47,9 @@ type Config struct {
 	// Progress, if not nil, is called after each package that was type-checked,
 	// never concurrently.
 	Progress func(done, total int)
+
+	// modFile, if set, is a copy of go.mod that the go command may update.
+	modFile string
 }
 
 // Package is a package that was read with function bodies.

@@ -110,10 +110,7 @@ func moduleRoot(dir string) string {
 // listTargets returns the lines that go list prints in format for the patterns,
 // or nil if it fails.
 func (cfg Config) listTargets(ctx context.Context, format string) map[string]bool {
-	args := []string{"list", "-e", "-find", "-f", format}
-	if cfg.Tags != "" {
-		args = append(args, "-tags="+cfg.Tags)
-	}
+	args := append([]string{"list", "-e", "-find", "-f", format}, cfg.buildFlags()...)
 	cmd := exec.CommandContext(ctx, "go", append(append(args, "--"), cfg.patterns()...)...)
 	cmd.Dir, cmd.Env = cfg.Dir, cfg.environ()
 	out, err := cmd.Output()

@@ -47,6 +47,16 @@ func Fingerprint(list []Finding) {
 	}
 }
 
+// Matches reports whether one of the first n findings with this identity has the fingerprint.
+func (id Identity) Matches(fingerprint string, n int) bool {
+	for ordinal := range n {
+		if id.hash(ordinal) == fingerprint {
+			return true
+		}
+	}
+	return false
+}
+
 func (id Identity) hash(ordinal int) string {
 	h := sha256.New()
 	for _, part := range []string{id.rule, id.category, id.pkg, id.function, id.callee, strconv.Itoa(ordinal)} {

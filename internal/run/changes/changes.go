@@ -8,6 +8,8 @@ import "slices"
 type Changes struct {
 	// files are by absolute name.
 	files map[string]*file
+	// Untracked lists the files that git neither tracks nor ignores.
+	Untracked []string
 }
 
 // file is what changed in one file.
@@ -17,7 +19,11 @@ type file struct {
 	// added are the lines that are new or changed, removed where lines are gone or
 	// changed: Place.From is the line above, Place.To the one below.
 	added, removed []Place
+	edits          []edit
 }
+
+// An edit replaces gone lines with come others, from line start of the new file on.
+type edit struct{ start, gone, come int }
 
 // Place is a range of lines, both ends included.
 type Place struct{ From, To int }
@@ -50,4 +56,22 @@ func (c *Changes) Removed(name string, lines Place) bool {
 		return false
 	}
 	return slices.ContainsFunc(f.removed, func(p Place) bool { return p.meets(lines) })
+}
+
+// Renumber returns the present number of a line of the revision, or 0 if the line has changed.
+func (c *Changes) Renumber(name string, line int) int {
+	f := c.files[name]
+	if f == nil {
+		return line
+	}
+	for _, e := range f.edits {
+		switch {
+		case line < e.start:
+			return line
+		case line < e.start+e.gone:
+			return 0
+		}
+		line += e.come - e.gone
+	}
+	return line
 }

@@ -164,7 +164,7 @@ func TestSinceFails(t *testing.T) {
 	for rev, want := range map[string]string{
 		"nosuch":     "git knows no revision nosuch",
 		"--output=x": "--output=x is no revision",
-		"main...":    "HEAD and main have no commit in common here: is the clone shallow?",
+		"main...":    "HEAD and main have no commit in common",
 		"HEAD:a.go":  "git knows no revision HEAD:a.go",
 	} {
 		if _, err := Since(context.Background(), r.dir, r.environ, rev); err == nil || err.Error() != want {

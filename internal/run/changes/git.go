@@ -72,19 +72,24 @@ func Since(ctx context.Context, dir string, environ []string, rev string) (*Chan
 	if err != nil {
 		return nil, err
 	}
-	patch, err := g.run(ctx, "diff-index", "-p", "-M", "--unified=0", "--no-ext-diff", "--no-textconv", "--no-color",
-		"--ignore-submodules", "--src-prefix=a/", "--dst-prefix=b/", commit, "--", "*.go")
+	return g.since(ctx, commit, []string{"*.go"})
+}
+
+// since returns the changes to the files that the pathspecs select.
+func (g git) since(ctx context.Context, tree string, pathspecs []string) (*Changes, error) {
+	patch, err := g.run(ctx, append([]string{"diff-index", "-p", "-M", "--unified=0", "--no-ext-diff", "--no-textconv", "--no-color",
+		"--ignore-submodules", "--src-prefix=a/", "--dst-prefix=b/", tree, "--"}, pathspecs...)...)
 	if err != nil {
 		return nil, err
 	}
-	others, err := g.run(ctx, "ls-files", "--others", "--exclude-standard", "-z", "--", "*.go")
+	others, err := g.run(ctx, append([]string{"ls-files", "--others", "--exclude-standard", "-z", "--"}, pathspecs...)...)
 	if err != nil {
 		return nil, err
 	}
 	c := &Changes{files: map[string]*file{}}
 	for _, name := range strings.Split(string(others), "\x00") {
 		if name != "" {
-			c.files[filepath.Join(g.dir, filepath.FromSlash(name))] = &file{whole: true}
+			c.files[g.abs(name)], c.Untracked = &file{whole: true}, append(c.Untracked, g.abs(name))
 		}
 	}
 	return c, c.read(g.dir, string(patch))
@@ -99,21 +104,38 @@ func (g git) commit(ctx context.Context, rev string) (string, error) {
 	if rev == MergeBase {
 		forked = true
 		if branch = g.target(ctx); branch == "" {
-			return "", errors.New(`no branch to compare with is known here: name it, as in "-new-from origin/dev..."`)
+			return "", g.unlessShallow(ctx, "the target branch", errors.New(`no branch to compare with is known here: name it, as in "origin/dev..."`))
 		}
 	}
 	commit, err := g.word(ctx, "rev-parse", "--verify", "--quiet", branch+"^{commit}")
 	if err != nil {
-		return "", fmt.Errorf("git knows no revision %s", branch)
+		return "", g.unlessShallow(ctx, branch, fmt.Errorf("git knows no revision %s", branch))
 	}
 	if !forked {
 		return commit, nil
 	}
 	base, err := g.word(ctx, "merge-base", commit, "HEAD")
 	if err != nil {
-		return "", fmt.Errorf("HEAD and %s have no commit in common here: is the clone shallow?", branch)
+		return "", g.unlessShallow(ctx, "the merge base with "+branch, fmt.Errorf("HEAD and %s have %w", branch, ErrUnrelated))
 	}
 	return base, nil
+}
+
+// ErrUnrelated is wrapped by the error for two histories without a merge base.
+var ErrUnrelated = errors.New("no commit in common")
+
+// unlessShallow returns err or, in a shallow clone, an error that says how to get what is missing.
+func (g git) unlessShallow(ctx context.Context, missing string, err error) error {
+	if !g.isShallow(ctx) {
+		return err
+	}
+	return fmt.Errorf("the clone is shallow and lacks %s: run git fetch --unshallow origin '+refs/heads/*:refs/remotes/origin/*', "+
+		"or set fetch-depth: 0 on GitHub or GIT_DEPTH: 0 on GitLab", missing)
+}
+
+func (g git) isShallow(ctx context.Context) bool {
+	answer, _ := g.word(ctx, "rev-parse", "--is-shallow-repository")
+	return answer == "true"
 }
 
 // target is the branch that a change goes to: the one that the CI server names,
@@ -125,11 +147,18 @@ func (g git) target(ctx context.Context) string {
 			list = append(list, "refs/remotes/origin/"+value, "refs/heads/"+value)
 		}
 	}
+	if len(list) > 0 && g.isShallow(ctx) {
+		return g.firstKnown(ctx, list) // the clone's only branch may be the change itself
+	}
 	if head, err := g.word(ctx, "symbolic-ref", "--quiet", "refs/remotes/origin/HEAD"); err == nil {
 		list = append(list, head)
 	}
 	list = append(list, "refs/remotes/origin/main", "refs/remotes/origin/master", "refs/heads/main", "refs/heads/master")
-	for _, ref := range list {
+	return g.firstKnown(ctx, list)
+}
+
+func (g git) firstKnown(ctx context.Context, refs []string) string {
+	for _, ref := range refs {
 		if _, err := g.word(ctx, "rev-parse", "--verify", "--quiet", ref+"^{commit}"); err == nil {
 			return ref
 		}

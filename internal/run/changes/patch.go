@@ -65,12 +65,14 @@ func (f *file) hunk(line string) (int, error) {
 	switch {
 	case come == 0: // start is the line above
 		f.removed = append(f.removed, Place{start, start + 1})
+		start++
 	case gone > 0:
 		f.removed = append(f.removed, Place{start - 1, start + come})
 		fallthrough
 	default:
 		f.added = append(f.added, Place{start, start + come - 1})
 	}
+	f.edits = append(f.edits, edit{start, gone, come})
 	return gone + come, nil
 }
 

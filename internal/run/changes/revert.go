@@ -3,7 +3,6 @@ package changes
 import (
 	"bytes"
 	"context"
-	"fmt"
 	"os"
 	"path/filepath"
 	"strconv"
@@ -12,9 +11,18 @@ import (
 	"github.com/deliverylint/deliverylint/internal/base/textfile"
 )
 
-// Revert returns the overlay that takes the tracked files of the work tree around dir
-// back to a revision, which is written as for [Since]. Before the first commit, HEAD has no files.
-func Revert(ctx context.Context, dir string, environ []string, rev string) (textfile.Overlay, error) {
+// A Revision is a commit, described by how it differs from the work tree.
+type Revision struct {
+	// Files takes the tracked files of the work tree back to the revision.
+	Files textfile.Overlay
+	// Missing lists the changed files whose old contents the clone lacks. They count as unchanged.
+	Missing []string
+	// Lines are the lines that have changed since.
+	Lines *Changes
+}
+
+// Revert reads a revision, which is written as for [Since]. Before the first commit, HEAD has no files.
+func Revert(ctx context.Context, dir string, environ []string, rev string) (*Revision, error) {
 	g, err := atTop(ctx, dir, environ)
 	if err != nil {
 		return nil, err
@@ -30,29 +38,39 @@ func Revert(ctx context.Context, dir string, environ []string, rev string) (text
 	if err != nil {
 		return nil, err
 	}
-	overlay := textfile.Overlay{}
-	var names, objects []string
+	r := &Revision{Files: textfile.Overlay{}}
+	var names, objects, missing []string
 	// An entry is ":OLDMODE NEWMODE OLDOBJECT NEWOBJECT STATUS", followed by the name.
 	for entries := strings.Split(string(raw), "\x00"); len(entries) >= 2; entries = entries[2:] {
-		fields, name := strings.Fields(entries[0]), filepath.Join(g.dir, filepath.FromSlash(entries[1]))
-		switch fields[0] {
+		switch fields := strings.Fields(entries[0]); fields[0] {
 		case ":000000":
-			overlay[name] = nil
+			r.Files[g.abs(entries[1])] = nil
 		case ":100644", ":100755": // not a symbolic link
-			names, objects = append(names, name), append(objects, fields[2])
+			names, objects = append(names, entries[1]), append(objects, fields[2])
 		}
 	}
-	contents, err := g.blobs(ctx, objects)
-	if err != nil {
-		return nil, err
-	}
-	for i, name := range names {
-		// diff-index also lists the files that were only touched.
-		if now, err := os.ReadFile(name); err != nil || !bytes.Equal(now, contents[i]) {
-			overlay[name] = contents[i]
+	for i, old := range g.blobs(ctx, objects) {
+		file := g.abs(names[i])
+		switch now, err := os.ReadFile(file); {
+		case old == nil:
+			r.Missing, missing = append(r.Missing, file), append(missing, names[i])
+		case err != nil, !bytes.Equal(now, old): // diff-index also lists the files that were only touched
+			r.Files[file] = old
 		}
 	}
-	return overlay, nil
+	r.Lines, err = g.since(ctx, tree, append([]string{"*.go", "*.sql"}, excluding(missing)...))
+	return r, err
+}
+
+func (g git) abs(name string) string { return filepath.Join(g.dir, filepath.FromSlash(name)) }
+
+// excluding returns the pathspecs that leave out the named files.
+func excluding(names []string) []string {
+	var specs []string
+	for _, name := range names {
+		specs = append(specs, ":(exclude,literal)"+name)
+	}
+	return specs
 }
 
 // MergeHead is the revision that an unfinished merge adds to HEAD.
@@ -60,28 +78,27 @@ const MergeHead = "MERGE_HEAD"
 
 // IsMerging reports whether the work tree around dir has an unfinished merge.
 func IsMerging(ctx context.Context, dir string, environ []string) bool {
-	_, err := git{dir: dir, environ: environ}.commit(ctx, MergeHead)
+	_, err := git{dir: dir, environ: environ}.word(ctx, "rev-parse", "--verify", "--quiet", MergeHead)
 	return err == nil
 }
 
-// blobs returns the contents of the objects, none of which is nil.
-func (g git) blobs(ctx context.Context, objects []string) ([][]byte, error) {
+// blobs returns the contents of the objects, with nil for those that git cannot read.
+func (g git) blobs(ctx context.Context, objects []string) [][]byte {
 	if len(objects) == 0 {
-		return nil, nil
+		return nil
 	}
 	g.input = strings.Join(objects, "\n") + "\n"
 	out, err := g.run(ctx, "cat-file", "--batch=%(objectsize)")
-	if err != nil {
-		return nil, err
+	if half := len(objects) / 2; err != nil && half > 0 { // git stops at an object that a partial clone cannot fetch
+		return append(g.blobs(ctx, objects[:half]), g.blobs(ctx, objects[half:])...)
 	}
-	var contents [][]byte
-	for _, object := range objects {
-		header, rest, _ := bytes.Cut(out, []byte("\n"))
-		size, err := strconv.Atoi(string(header))
-		if err != nil || size >= len(rest) {
-			return nil, fmt.Errorf("git cannot read the object %s", object)
+	contents := make([][]byte, len(objects))
+	for i := range objects {
+		var header []byte // the size, or "OBJECT missing"
+		header, out, _ = bytes.Cut(out, []byte("\n"))
+		if size, err := strconv.Atoi(string(header)); err == nil && size < len(out) {
+			contents[i], out = out[:size:size], out[size+1:]
 		}
-		contents, out = append(contents, rest[:size:size]), rest[size+1:]
 	}
-	return contents, nil
+	return contents
 }

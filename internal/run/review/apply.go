@@ -31,6 +31,8 @@ type Run struct {
 	byKey    map[answers.Key][]int
 	subjects map[answers.Key][]*subject
 	original []verdict.Result
+	// placed holds the site of each answer that has one.
+	placed map[*answers.Entry]*subject
 }
 
 // A subject is a site as the rules left it, with its description and stored answer.
@@ -70,20 +72,19 @@ func (r *Run) Apply() {
 	r.Answers = withoutRepeats(r.Answers)
 	for _, e := range r.Answers {
 		// In a partial program, a bug may lack its site because the handler is in an importing package.
-		if e.Overrides == answers.NoSite || r.Partial && e.Answer == answers.Bug {
+		if e.Overrides == answers.NoSite || r.Partial && e.Answer == answers.Bug || r.isUnchecked(&e) {
 			r.addSites(e.Key())
 		}
 	}
 	r.Sites = slices.Clone(r.original)
-	var answered []*subject
+	r.placed = map[*answers.Entry]*subject{}
 	for i := range r.Answers {
-		if key := r.Answers[i].Key(); r.subjects[key] == nil {
-			answered = append(answered, r.subjectsOf(key)...)
+		e := &r.Answers[i]
+		if r.subjectsOf(e.Key()); r.placed[e] == nil {
+			r.placed[e] = r.follow(e)
 		}
-	}
-	for _, s := range answered {
-		switch {
-		case s.stored == nil: // only another site with this key has an answer
+		switch s := r.placed[e]; {
+		case s == nil: // the site is gone
 		case s.Suppressed, s.isSettled(): // a comment or the code has settled it since
 		case s.stored.Answer == answers.Bug:
 			r.confirm(s) // even if outdated: only a repair or a new answer ends a known bug
@@ -144,10 +145,7 @@ func (r *Run) match(key answers.Key, list []*subject) {
 		}
 		if at := slices.IndexFunc(list, func(s *subject) bool { return s.entry.SameSite(e) }); at >= 0 {
 			s := list[at]
-			s.stored, s.outdated = e, s.hasNewViolation(e)
-			if s.hasNewHandler(e) && !r.Partial {
-				s.outdated = true
-			}
+			s.stored, s.outdated = e, s.hasNewViolation(e) || r.hasNewHandler(s, e)
 		} else {
 			moved = append(moved, e)
 		}
@@ -161,28 +159,16 @@ func (r *Run) match(key answers.Key, list []*subject) {
 		}
 	}
 	for _, s := range list {
-		if s.stored != nil && s.isRepaired() && !r.Partial {
-			s.stored, s.outdated = nil, false
-		}
 		if s.stored != nil {
-			s.entry.Overrides = s.stored.Overrides
+			s.entry.Overrides, r.placed[s.stored] = s.stored.Overrides, s
 		}
 	}
-}
-
-// isRepaired reports whether the rule no longer finds the violation that was confirmed.
-func (s *subject) isRepaired() bool {
-	return s.stored.Answer == answers.Bug && s.stored.Rule != s.Rule && violation(&s.Result) == ""
 }
 
 // hasNewViolation reports whether the rule now shows a violation that the user did not
 // accept in e, as after the removal of a guard.
 func (s *subject) hasNewViolation(e *answers.Entry) bool {
 	return e.Answer != answers.Bug && violation(&s.Result) != "" && s.entry.Rule != e.Rule
-}
-
-func (s *subject) hasNewHandler(e *answers.Entry) bool {
-	return slices.ContainsFunc(s.entry.Handlers, func(h string) bool { return !slices.Contains(e.Handlers, h) })
 }
 
 func isAt(f *finding.Finding, s *verdict.Result) bool { return f.Rule == s.Rule && f.Pos == s.Site }
@@ -224,7 +210,7 @@ func (r *Run) confirm(s *subject) {
 	}
 	f := s.finding
 	if f == nil {
-		if !isCoreRule(s.Rule) {
+		if !isCoreRule(s.Rule) && s.stored.Rule == s.Rule {
 			return // only a violation of such a rule can be confirmed
 		}
 		f = r.newFinding(s)
@@ -245,6 +231,9 @@ func (r *Run) newFinding(s *subject) *finding.Finding {
 		Message: s.failure(),
 		// An inbox needs only the write. The other fixes need the path that the rule did not find.
 		PlanOnly: s.Rule != rulename.MissingInbox || s.Kind != verdict.Write,
+	}
+	if !isCoreRule(s.Rule) {
+		f.Message = s.Callee + " is not known to be repaired: " + s.Reasons[0].String()
 	}
 	if _, category, ok := strings.Cut(s.stored.Rule, "/"); ok {
 		f.Category = category
@@ -278,7 +267,7 @@ func (r *Run) Obsolete() []*answers.Entry {
 	var out []*answers.Entry
 	for i := range r.Answers {
 		e := &r.Answers[i]
-		if !slices.ContainsFunc(r.subjectsOf(e.Key()), func(s *subject) bool { return s.stored == e && !s.isSettled() }) {
+		if s := r.placed[e]; s == nil || s.isSettled() {
 			out = append(out, e)
 		}
 	}

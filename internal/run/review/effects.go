@@ -14,6 +14,7 @@ import (
 	"github.com/deliverylint/deliverylint/internal/program/store"
 	"github.com/deliverylint/deliverylint/internal/query/paths"
 	"github.com/deliverylint/deliverylint/internal/run/answers"
+	"github.com/deliverylint/deliverylint/internal/run/match"
 )
 
 // This file describes a site as the answers file stores it. The spelling is part of
@@ -204,11 +205,7 @@ func violation(s *verdict.Result) string {
 // overlap reports whether two lists of effects have an operation on the same object in
 // common, or one of them is too vague to tell.
 func overlap(a, b []string) bool {
-	subject := func(effect string) string {
-		text, _, _ := strings.Cut(effect, " (")
-		return text
-	}
 	return len(a) == 0 || len(b) == 0 || slices.ContainsFunc(a, func(x string) bool {
-		return slices.ContainsFunc(b, func(y string) bool { return subject(x) == subject(y) })
+		return slices.ContainsFunc(b, func(y string) bool { return match.Operation(x) == match.Operation(y) })
 	})
 }

@@ -45,9 +45,11 @@ func newScope(j job, res *load.Result, affected map[string]bool) scope {
 // Covers reports whether the run would have produced the finding of e if it still
 // existed. After any problem, that is unknown.
 func (out *Result) Covers(e baseline.Entry) bool {
-	if len(out.Problems) > 0 {
-		return false
-	}
+	return len(out.Problems) == 0 && out.reportsOn(e)
+}
+
+// reportsOn reports whether the run includes the rule and package of e.
+func (out *Result) reportsOn(e baseline.Entry) bool {
 	for _, c := range out.covered {
 		if c.settings.Runs(e.Rule) && c.read(e.Package) {
 			return true

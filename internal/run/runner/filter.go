@@ -60,20 +60,22 @@ func (cfg Config) changes(ctx context.Context) (*changes.Changes, error) {
 func (out *Result) Filter(ctx context.Context, cfg Config) (*Result, error) {
 	filtered := *out
 	filtered.Findings = slices.Clone(out.Findings)
-	for _, old := range out.revisions {
-		if err := filtered.subtract(ctx, cfg, old); err != nil {
-			return nil, err
-		}
+	if out.comparison != nil {
+		filtered.compare(cfg, out.comparison)
 	}
 	var stale []finding.Finding
 	if out.baseline != nil {
-		left, _ := out.baseline.Split(filtered.Findings)
+		known := out.FollowMoves(out.baseline)
+		if out.reportsStale() {
+			_, met := known.Split(out.Findings)
+			stale = out.stale(cfg, known.Stale(met, out.Covers))
+		}
+		if out.comparison != nil {
+			known = out.baseline // the comparison has better evidence of what has moved
+		}
+		left, _ := known.Split(filtered.Findings)
 		filtered.Baselined = len(filtered.Findings) - len(left)
 		filtered.Findings = left
-		if out.reportsStale() {
-			_, met := out.baseline.Split(slices.Clone(out.Findings))
-			stale = out.stale(cfg, met)
-		}
 	}
 	if cfg.NewFrom != "" {
 		changed, err := cfg.changes(ctx)
@@ -114,9 +116,9 @@ func isNew(changed *changes.Changes, f *finding.Finding) bool {
 }
 
 // stale returns a finding for each baseline entry that no longer matches.
-func (out *Result) stale(cfg Config, met map[string]bool) []finding.Finding {
+func (out *Result) stale(cfg Config, entries []baseline.Entry) []finding.Finding {
 	var list []finding.Finding
-	for _, e := range out.baseline.Stale(met, out.Covers) {
+	for _, e := range entries {
 		where := e.Function
 		if where == "" {
 			where = e.Package

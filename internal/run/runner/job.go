@@ -3,6 +3,7 @@ package runner
 import (
 	"context"
 	"fmt"
+	"maps"
 	"slices"
 	"strings"
 
@@ -15,6 +16,7 @@ import (
 	"github.com/deliverylint/deliverylint/internal/fix"
 	"github.com/deliverylint/deliverylint/internal/front/load"
 	"github.com/deliverylint/deliverylint/internal/know/finding"
+	"github.com/deliverylint/deliverylint/internal/run/match"
 	"github.com/deliverylint/deliverylint/internal/run/settings"
 )
 
@@ -29,6 +31,7 @@ type outcome struct {
 	Packages, Handlers int
 	UsesBroker         bool
 	Analyzed           []Source
+	Inventory          match.Inventory
 	Scope              scope
 	Stats              Stats
 	// Accesses are the inputs that were discovered during the analysis, and so
@@ -47,6 +50,15 @@ func (out *Result) runJob(ctx context.Context, cfg Config, j job, set *settings.
 	if err != nil {
 		return err
 	}
+	out.add(cfg, j, set, o)
+	return nil
+}
+
+func (out *Result) add(cfg Config, j job, set *settings.Settings, o *outcome) {
+	if out.inventory == nil {
+		out.inventory = match.Inventory{}
+	}
+	maps.Copy(out.inventory, o.Inventory)
 	out.Findings = append(out.Findings, o.Findings...)
 	out.Problems = append(out.Problems, o.Problems...)
 	out.Sites = append(out.Sites, o.Sites...)
@@ -60,7 +72,6 @@ func (out *Result) runJob(ctx context.Context, cfg Config, j job, set *settings.
 	out.usesBroker = out.usesBroker || o.UsesBroker
 	out.covered = append(out.covered, coverage{set, o.Scope})
 	out.Stats.add(o.Stats)
-	return nil
 }
 
 // outcomeOf returns the cached outcome of j, or computes it.
@@ -78,13 +89,14 @@ func (out *Result) outcomeOf(ctx context.Context, cfg Config, j job, set *settin
 	if err != nil {
 		return nil, err
 	}
-	key := cacheKey(cfg, j, set, graph)
+	key := cacheKey(cfg, j, set, graph.Digest())
 	cached := cache.Get[outcome](cfg.cache, key)
 	if cached != nil && cached.serves(cfg) {
 		timer.end("cached result")
 		cached.Stats.Phases = timer.phases
 		return cached, nil
 	}
+	byTree, tree := treeKey(ctx, cfg, j, set)
 	res, err := interruptible(ctx, cfg, func(cfg Config) (*load.Result, error) { return j.load(ctx, cfg, graph) })
 	if err != nil {
 		return nil, err
@@ -92,12 +104,18 @@ func (out *Result) outcomeOf(ctx context.Context, cfg Config, j job, set *settin
 	o, err := out.analyzeJob(ctx, cfg, j, set, res, timer)
 	switch {
 	case err != nil, ctx.Err() != nil, o.Crashed: // the outcome may be incomplete
+		return o, err
+	case key != cacheKey(cfg, j, set, graph.Digest()): // a file was edited during the run
+		return o, nil
 	case cached != nil && cfg.reverted != nil: // only migrations differ; keep the work tree's outcome
-	case key != cacheKey(cfg, j, set, graph): // a file was edited during the run
+		cache.Put(cfg.cache, asRevision+key, o)
 	default:
 		cache.Put(cfg.cache, key, o)
 	}
-	return o, err
+	if byTree != "" && tree.Covers(graph) {
+		cache.Put(cfg.cache, byTree, new(outcomeKey(key)))
+	}
+	return o, nil
 }
 
 // serves reports whether o has all that cfg asks for, and the files that the analysis has
@@ -110,16 +128,16 @@ func (o *outcome) serves(cfg Config) bool {
 }
 
 // cacheKey describes the inputs of a job that are known before it runs.
-func cacheKey(cfg Config, j job, set *settings.Settings, graph load.Graph) string {
+func cacheKey(cfg Config, j job, set *settings.Settings, digest string) string {
 	// Any field of cfg counts unless it is cleared here. The environment and the overlay
-	// act through the graph, and the filters are applied to the cached outcome.
+	// act through the digest of the code, and the filters are applied to the cached outcome.
 	cfg.Env, cfg.Overlay, cfg.Patterns = nil, nil, nil
 	cfg.Baseline, cfg.NewFrom, cfg.ErrorsOnly = "", "", false
 	cfg.Repairs = FixesAndPlans // outcome.serves compares it with that of the cached outcome
 	cfg.Progress, cfg.CacheDir, cfg.cache = nil, "", nil
 	settingsFile := cfg.SettingsPath(j.configDir())
 	cfg.Compare, cfg.reverted = "", nil
-	return fmt.Sprintf("%#v %#v %#v %q %x %x", cfg, j, cfg.RepoPaths(), settingsFile, set.Digest(), graph.Digest())
+	return fmt.Sprintf("%#v %#v %#v %q %x %x", cfg, j, cfg.RepoPaths(), settingsFile, set.Digest(), digest)
 }
 
 // testHookLoaded lets a test change the packages before they are lowered.
@@ -175,6 +193,8 @@ func (out *Result) analyzeJob(ctx context.Context, cfg Config, j job, set *setti
 	completeGroups(res, o.Findings)
 	o.Consumers = impact.Consumers(program)
 	o.addVerdicts(program, a.Sites, func(pkg, file string) bool { return (affected == nil || affected[pkg]) && j.reportsOn(file) })
+	a.review.SetFootprints(o.Sites)
+	o.Inventory = a.review.Inventory()
 	o.Gaps = a.findGaps(j, set, program, o.Sites)
 	switch {
 	case len(a.Unfinished) > 0:

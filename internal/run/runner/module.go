@@ -41,6 +41,9 @@ func loadPackages(ctx context.Context, cfg Config, j job, s *settings.Settings) 
 
 func listPackages(ctx context.Context, cfg Config, j job, s *settings.Settings) (load.Graph, error) {
 	cfg.progress("listing packages")
+	if cfg.Compare != "" { // errors that both sides share would leave their code unchecked
+		return load.ListUntidy(ctx, loadConfig(cfg, j, s))
+	}
 	return load.List(ctx, loadConfig(cfg, j, s))
 }
 

@@ -18,8 +18,13 @@ import (
 // affectedJobs returns the jobs whose results the changed files can affect. Without
 // patterns it considers nested modules too, since a commit may change any of them.
 func affectedJobs(ctx context.Context, cfg Config, changed []string) ([]job, []load.Error, error) {
-	top := cfg.RepoPaths().Root
-	changed = slices.DeleteFunc(changed, func(file string) bool { return kindOfInput(top, file) == notInput })
+	top, kinds, embedded := cfg.RepoPaths().Root, map[string]inputKind{}, embedIndex{}
+	for _, file := range changed {
+		if kinds[file] = kindOfInput(top, file); kinds[file] == notInput && embedded.embeds(file) {
+			kinds[file] = moduleInput
+		}
+	}
+	changed = slices.DeleteFunc(changed, func(file string) bool { return kinds[file] == notInput })
 	if len(changed) == 0 {
 		return nil, nil, nil
 	}
@@ -32,7 +37,7 @@ func affectedJobs(ctx context.Context, cfg Config, changed []string) ([]job, []l
 	}
 	return slices.DeleteFunc(list, func(j job) bool {
 		modules := j.localModules(cfg)
-		return !slices.ContainsFunc(changed, func(file string) bool { return j.reads(modules, file, kindOfInput(top, file)) })
+		return !slices.ContainsFunc(changed, func(file string) bool { return j.reads(modules, file, kinds[file]) })
 	}), unread, nil
 }
 

@@ -14,7 +14,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"maps"
 	"path/filepath"
 	"regexp"
 	"slices"
@@ -29,11 +28,15 @@ import (
 	"github.com/deliverylint/deliverylint/internal/know/catalog"
 	"github.com/deliverylint/deliverylint/internal/know/finding"
 	"github.com/deliverylint/deliverylint/internal/run/baseline"
+	"github.com/deliverylint/deliverylint/internal/run/match"
 )
 
 // Result is the combined outcome of all jobs.
 type Result struct {
 	Findings []finding.Finding
+	// Notes and Gone are set by Filter for Config.Compare. They do not fail the run.
+	Notes    []finding.Finding
+	Gone     []Gone
 	Problems []Problem
 	// Sites holds the result of every rule at every site, sorted by position.
 	Sites []verdict.Result
@@ -53,7 +56,8 @@ type Result struct {
 	Baselined, Unchanged int
 
 	baseline   *baseline.File
-	revisions  []revision         // of Config.Compare, if there is anything to compare
+	inventory  match.Inventory
+	comparison *comparison        // of Config.Compare, if there is anything to compare
 	sources    []*fix.Package     // packages that fixes may edit
 	covered    []coverage         // one for each job
 	consumers  []finding.Consumer // of all jobs, since a message may go to another module
@@ -79,17 +83,17 @@ func Analyze(ctx context.Context, cfg Config) (*Result, error) {
 		return nil, err
 	}
 	cfg.filesAsPackage = hasFilePackage(out.baseline)
-	reverted, err := cfg.revert(ctx)
-	if err != nil {
-		return nil, err
+	var base *revision
+	listJobs := jobs
+	if cfg.Compare != "" {
+		var err error
+		if base, err = readRevision(ctx, cfg, cfg.Compare); err != nil {
+			return nil, err
+		}
+		out.warnOfUntracked(cfg, base)
+		listJobs = base.affectedJobs
 	}
-	var list []job
-	var unread []load.Error
-	if reverted == nil {
-		list, unread, err = jobs(ctx, cfg)
-	} else {
-		list, unread, err = affectedJobs(ctx, cfg, slices.Collect(maps.Keys(reverted)))
-	}
+	list, unread, err := listJobs(ctx, cfg)
 	if err != nil {
 		return nil, err
 	}
@@ -100,6 +104,9 @@ func Analyze(ctx context.Context, cfg Config) (*Result, error) {
 	for _, e := range unread {
 		out.Problems = append(out.Problems, problem(e))
 	}
+	if base != nil {
+		base.readCache(ctx, cfg, list, cat)
+	}
 	if err := out.run(ctx, cfg, list, cat); err != nil {
 		return nil, err
 	}
@@ -107,9 +114,12 @@ func Analyze(ctx context.Context, cfg Config) (*Result, error) {
 	for i := range out.Gaps {
 		out.Gaps[i].NarrowReview(cfg.show)
 	}
-	if reverted != nil && len(out.Findings)+len(out.Problems) > 0 {
-		if out.revisions, err = analyzeRevisions(ctx, cfg, reverted, list, cat); err != nil {
+	if base != nil && len(list) > 0 {
+		if out.comparison, err = analyzeRevisions(ctx, cfg, base, list, cat); err != nil {
 			return nil, err
+		}
+		if TimedOut(ctx) {
+			out.Problems = append(out.Problems, Problem{Message: context.Cause(ctx).Error() + ": the comparison is incomplete"})
 		}
 	}
 	return out, nil

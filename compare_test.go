@@ -1,0 +1,205 @@
+package deliverylint_test
+
+import (
+	"os"
+	"os/exec"
+	"path/filepath"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/deliverylint/deliverylint"
+)
+
+// The parts of the programs below. @ stands for the name of the case, which is a package
+// with its own tables and topics.
+const (
+	header = `package @
+
+import (
+	"database/sql"
+
+	"github.com/nats-io/nats.go"
+)
+
+var (
+	db *sql.DB
+	js nats.JetStreamContext
+)
+`
+	insert  = "if _, err := db.Exec(`INSERT INTO @_rentals (id) VALUES ($1)`, id); err != nil { return err }\n"
+	publish = "if _, err := js.Publish(`@.opened`, []byte(id)); err != nil { return err }\n"
+	outbox  = "tx, err := db.Begin()\nif err != nil { return err }\ndefer tx.Rollback()\n" +
+		"if _, err := tx.Exec(`INSERT INTO @_rentals (id) VALUES ($1)`, id); err != nil { return err }\n" +
+		"if err := enqueue(tx, id); err != nil { return err }\n" +
+		"if err := tx.Commit(); err != nil { return err }\n"
+	enqueue = "//deliverylint:outbox\nfunc enqueue(tx *sql.Tx, id string) error {\n" +
+		"_, err := tx.Exec(`INSERT INTO @_outbox (id) VALUES ($1)`, id)\nreturn err\n}\n"
+	credit  = "if _, err := db.Exec(`UPDATE @_accounts SET balance = balance + 1 WHERE id = $1`, id); err != nil { return err }\n"
+	handler = "//deliverylint:handler ack=return on-error=redeliver\n"
+)
+
+func fn(name string, body ...string) string {
+	return "func " + name + "(id string) error {\n" + strings.Join(body, "") + "return nil\n}\n"
+}
+
+func call(name string) string { return "if err := " + name + "(id); err != nil { return err }\n" }
+
+func subscribe(callback string) string {
+	return "func Run() { js.Subscribe(`@.returned`, " + callback + ", nats.ManualAck()) }\n"
+}
+
+// settle returns the signature and body of a handler that runs onFailure if its write fails.
+func settle(onFailure string) string {
+	return "(m *nats.Msg) {\nif _, err := db.Exec(`DELETE FROM @_loans WHERE id = $1`, m.Data); err != nil {\n" + onFailure + "\nreturn\n}\nm.Ack()\n}"
+}
+
+func TestCompare(t *testing.T) {
+	var (
+		dualWrite = fn("Open", insert, publish)
+		shared    = fn("Open", call("open")) + fn("Renew", call("open")) + fn("open", insert, publish)
+		other     = strings.NewReplacer("rentals", "fines", "opened", "fined").Replace
+		lostAck   = subscribe("func" + settle("m.Ack()"))
+		repeated  = handler + fn("OnPaid", credit)
+		guarded   = strings.NewReplacer("+ 1", "+ 1, status = 'paid'", "$1", "$1 AND status = 'pending'").Replace(credit)
+	)
+	// want lists the functions with a new finding, and then the status of each one that is gone.
+	cases := []struct{ name, old, now, want string }{
+		{"rename", dualWrite, fn("Start", insert, publish), ""},
+		{"variable", dualWrite, fn("Open", insert, "bus := js\n", strings.Replace(publish, "js.", "bus.", 1)), ""},
+		{"extract", dualWrite, fn("Open", call("open")) + fn("open", insert, publish), ""},
+		{"halves", dualWrite, fn("Start", call("save"), call("send")) + fn("save", insert) + fn("send", publish), ""},
+		{"closure", dualWrite, fn("Open", "defer func() {}()\n", call("func(id string) error {\n"+insert+publish+"return nil }")), ""},
+		{"topic", dualWrite, fn("Open", insert, other(publish)), ""},
+		{"inline", shared, dualWrite + fn("Renew", insert, publish), ""},
+		{"share", dualWrite + fn("Renew", insert, publish), shared, ""},
+		{"named", lostAck, subscribe("onReturned") + "func onReturned" + settle("m.Ack()"), ""},
+		{"helper", repeated, handler + fn("HandlePaid", call("add")) + fn("add", credit), ""},
+		{"split", handler + fn("OnPaid", "if id == `` {\n", credit, "}\n"), handler + fn("OnPaid") + handler + fn("OnGift", credit), ""},
+
+		{"second", dualWrite, fn("Renew", insert, publish) + dualWrite, "Renew"},
+		{"twice", repeated, handler + fn("OnGift", credit) + handler + fn("OnPaid", call("add")) + fn("add", credit), "OnGift"},
+		{"unlike", dualWrite, other(fn("Fine", insert, publish)), "Fine removed"},
+		{"swap", repeated + handler + fn("OnGift", guarded), handler + fn("OnPaid", guarded) + handler + fn("OnGift", credit), "OnGift repaired"},
+		{"trade", dualWrite, fn("Open", outbox) + enqueue + fn("Renew", insert, publish), "Renew repaired"},
+
+		{"stored", dualWrite, fn("Open", outbox) + enqueue, "repaired"},
+		{"nak", lostAck, subscribe("func" + settle("m.Nak()")), "repaired"},
+		{"condition", repeated, handler + fn("HandlePaid", guarded), "repaired"},
+		{"feature", dualWrite + fn("Renew", insert, publish), dualWrite, "removed"},
+		{"consumer", lostAck, "", "removed"},
+		{"silent", dualWrite, fn("Open", insert), "removed"},
+		{"stateless", dualWrite, fn("Open", publish), "removed"},
+		{"comment", dualWrite, fn("Open", insert, "//deliverylint:ignore publishoutsidetx readers poll\n", publish), "suppressed"},
+		{"first", dualWrite, fn("Open", publish, insert), "not-proven"},
+		{"term", lostAck, subscribe("func" + settle("m.Term()")), "not-proven"},
+		{"unseen", repeated, fn("OnPaid", credit), "not-proven"},
+	}
+
+	dir := moduleWithLibraries(t)
+	for _, c := range cases {
+		writePackage(t, dir, c.name, c.old)
+	}
+	commitAll(t, dir)
+	for _, c := range cases {
+		writePackage(t, dir, c.name, c.now)
+	}
+	report, err := deliverylint.Run(t.Context(), deliverylint.Config{Dir: dir, Compare: "HEAD"})
+	if err != nil || len(report.Errors) > 0 {
+		t.Fatal(err, report.Errors)
+	}
+	got, unsafe := map[string][]string{}, map[string]bool{}
+	caseOf := func(file string) string { return filepath.Base(filepath.Dir(file)) }
+	for _, f := range report.Findings {
+		got[caseOf(f.Pos.Filename)] = append(got[caseOf(f.Pos.Filename)], f.Function)
+	}
+	for _, g := range report.Gone {
+		got[caseOf(g.Pos.Filename)] = append(got[caseOf(g.Pos.Filename)], string(g.Status))
+		if g.Reason == "" || (g.Obligation != "") != (g.Status == deliverylint.GoneNotProven) {
+			t.Errorf("wrong explanation: %+v", g)
+		}
+		t.Logf("%s: %s: %s", caseOf(g.Pos.Filename), g.Status, g.Reason)
+	}
+	for _, s := range report.Sites {
+		if s.Verdict == deliverylint.VerdictUnsafe {
+			unsafe[caseOf(s.Pos.Filename)] = true
+		}
+	}
+	for _, c := range cases {
+		if got := strings.Join(slices.Compact(got[c.name]), " "); got != c.want {
+			t.Errorf("%s: got %q, want %q", c.name, got, c.want)
+		}
+		if c.want == "" && !unsafe[c.name] {
+			t.Errorf("%s has no finding to match", c.name)
+		}
+	}
+}
+
+// moduleWithLibraries returns an empty module that requires the real client libraries.
+func moduleWithLibraries(t *testing.T) string {
+	dir := t.TempDir()
+	for _, name := range []string{"go.mod", "go.sum"} {
+		data, err := os.ReadFile(filepath.Join("analysistest", "testdata", name))
+		if err == nil {
+			err = os.WriteFile(filepath.Join(dir, name), data, 0o666)
+		}
+		if err != nil {
+			t.Fatal(err)
+		}
+	}
+	return dir
+}
+
+func writePackage(t *testing.T, dir, name, code string) {
+	err := os.MkdirAll(filepath.Join(dir, name), 0o777)
+	if err == nil {
+		err = os.WriteFile(filepath.Join(dir, name, "p.go"), []byte(strings.ReplaceAll(header+code, "@", name)), 0o666)
+	}
+	if err != nil {
+		t.Fatal(err)
+	}
+}
+
+func commitAll(t *testing.T, dir string) {
+	git(t, dir, "init -q", "add -A", "-c user.name=a -c user.email=a@example.com commit -qm edit")
+}
+
+func git(t *testing.T, dir string, commands ...string) {
+	if _, err := exec.LookPath("git"); err != nil {
+		t.Skip("git is not installed")
+	}
+	for _, args := range commands {
+		cmd := exec.Command("git", strings.Fields(args)...)
+		cmd.Dir, cmd.Env = dir, append(os.Environ(), "GIT_CONFIG_GLOBAL="+os.DevNull)
+		if out, err := cmd.CombinedOutput(); err != nil {
+			t.Fatalf("git %s: %v\n%s", args, err, out)
+		}
+	}
+}
+
+// TestCompareUsesCache checks that a revision is not even listed if a plain run, or the hook
+// before its commit, has analyzed its files.
+func TestCompareUsesCache(t *testing.T) {
+	listings := 0
+	cfg := deliverylint.Config{Dir: moduleWithLibraries(t), CacheDir: t.TempDir(), Progress: func(status string) {
+		if status == "listing packages" {
+			listings++
+		}
+	}}
+	writePackage(t, cfg.Dir, "p", "")
+	for i, edit := range []func(){
+		func() { writePackage(t, cfg.Dir, "p", handler+fn("OnOpened", insert)) },
+		func() { os.Rename(filepath.Join(cfg.Dir, "p"), filepath.Join(cfg.Dir, "q")) },
+		func() {
+			os.WriteFile(filepath.Join(cfg.Dir, "1.sql"), []byte("CREATE TABLE p_rentals (id text);"), 0o666)
+		},
+	} {
+		commitAll(t, cfg.Dir)
+		edit()
+		git(t, cfg.Dir, "add -A")
+		if report, err := deliverylint.Run(t.Context(), cfg); err != nil || report.Packages != 1 || listings != i+1 {
+			t.Fatalf("run %d: %v, %d packages, %d listings", i+1, err, report.Packages, listings)
+		}
+		cfg.Compare = "HEAD"
+	}
+}

@@ -1,0 +1,48 @@
+package deliverylint
+
+import (
+	"go/token"
+
+	"github.com/deliverylint/deliverylint/internal/run/match"
+	"github.com/deliverylint/deliverylint/internal/run/runner"
+)
+
+// A GoneFinding says what became of a finding that only the revision Config.Compare has.
+type GoneFinding struct {
+	// Rule, Category, Pos, Function, Message and Fingerprint are those of the [Finding] in that revision.
+	Rule, Category                 string
+	Pos                            token.Position
+	Function, Message, Fingerprint string
+
+	Status GoneStatus
+	// Reason is the evidence for the status. Site is its position in the present code, if it has one.
+	Reason string
+	Site   token.Position
+	// Obligation is what the code has yet to show. It is set only for [GoneNotProven].
+	Obligation string
+}
+
+// Name returns rule/category.
+func (g GoneFinding) Name() string { return g.Rule + "/" + g.Category }
+
+// A GoneStatus says why a finding is no longer reported.
+type GoneStatus string
+
+const (
+	GoneRepaired   GoneStatus = "repaired"   // the code shows that the operation is safe
+	GoneRemoved    GoneStatus = "removed"    // the operation was deleted
+	GoneSuppressed GoneStatus = "suppressed" // a comment, setting or answer hides it
+	GoneNotProven  GoneStatus = "not-proven" // the operation remains, and is not known to be safe
+)
+
+func newGone(g runner.Gone) GoneFinding {
+	f := g.Finding
+	out := GoneFinding{
+		Rule: f.Rule, Category: f.Category, Pos: f.Pos, Function: f.Function, Message: f.Message, Fingerprint: f.Fingerprint,
+		Status: GoneStatus(g.Status.String()), Reason: g.Evidence, Site: g.Pos,
+	}
+	if g.Status == match.NotProven {
+		out.Obligation = match.Obligation(f.Rule)
+	}
+	return out
+}

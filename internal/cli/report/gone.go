@@ -1,0 +1,77 @@
+package report
+
+import (
+	"fmt"
+	"go/token"
+	"io"
+	"strings"
+
+	"github.com/deliverylint/deliverylint"
+)
+
+// This file writes the parts of a comparison that do not fail it: notes, and the findings that are gone.
+
+// A remark is such a part in words.
+type remark struct {
+	pos                  token.Position
+	label, message, rule string
+	// steps are the places that explain it.
+	steps []deliverylint.Step
+	// urgent reports whether a reviewer should look at it.
+	urgent bool
+}
+
+func remarks(r *deliverylint.Report) []remark {
+	var list []remark
+	for _, f := range r.Notes {
+		list = append(list, remark{pos: f.Pos, label: "note", message: f.Message, rule: f.Name(), steps: f.Flow, urgent: true})
+	}
+	for _, g := range r.Gone {
+		m := remark{pos: g.Site, label: StatusText(g.Status), message: g.Reason, rule: g.Name(), urgent: g.Status == deliverylint.GoneNotProven}
+		m.steps = []deliverylint.Step{{Pos: g.Pos, Message: "was: " + g.Message}}
+		if !m.pos.IsValid() {
+			m.pos = g.Pos
+		}
+		if g.Obligation != "" {
+			m.message += "; a repair must show that " + g.Obligation
+		}
+		list = append(list, m)
+	}
+	return list
+}
+
+// StatusText returns a status as words.
+func StatusText(s deliverylint.GoneStatus) string { return strings.ReplaceAll(string(s), "-", " ") }
+
+// writeRemarks starts each line with its label, so that an editor does not take it for a finding.
+func (t textWriter) writeRemarks(w io.Writer, list []remark) {
+	for _, m := range list {
+		fmt.Fprintf(w, "%s: %s at %s: %s\n", t.paint().bold(m.label), m.rule, t.place(m.pos.Filename, m.pos.Line, 0), Printable(m.message))
+		if t.opts.Context < 0 {
+			continue
+		}
+		for _, s := range m.steps {
+			fmt.Fprintf(w, "    %s (%s)\n", Printable(s.Message), t.place(s.Pos.Filename, s.Pos.Line, 0))
+		}
+	}
+}
+
+type jsonGone struct {
+	Rule string `json:"rule"`
+	jsonLine
+	Function    string                  `json:"function"`
+	Message     string                  `json:"message"`
+	Fingerprint string                  `json:"fingerprint"`
+	Status      deliverylint.GoneStatus `json:"status"`
+	Reason      string                  `json:"reason"`
+	Site        jsonLine                `json:"site,omitzero"`
+	Obligation  string                  `json:"obligation,omitempty"`
+}
+
+func (j jsonWriter) gone(g deliverylint.GoneFinding) jsonGone {
+	line := func(pos token.Position) jsonLine { return jsonLine{j.opts.Paths.Show(pos.Filename), pos.Line} }
+	return jsonGone{
+		Rule: g.Name(), jsonLine: line(g.Pos), Function: g.Function, Message: g.Message, Fingerprint: g.Fingerprint,
+		Status: g.Status, Reason: g.Reason, Site: line(g.Site), Obligation: g.Obligation,
+	}
+}

@@ -1,0 +1,56 @@
+package match
+
+import (
+	"slices"
+	"strings"
+
+	"github.com/deliverylint/deliverylint/internal/ir"
+)
+
+// An Inventory has a key for each declared function of the user's, with the durable work that
+// it or its callees do. Both are named as in [verdict.Footprint].
+type Inventory map[string][]string
+
+// Has reports whether the function exists.
+func (inv Inventory) Has(function string) bool {
+	_, ok := inv[function]
+	return ok
+}
+
+func (inv Inventory) does(function string, work []string) bool {
+	return !slices.ContainsFunc(work, func(w string) bool { return !slices.Contains(inv[function], w) })
+}
+
+// Inventories are those of the two revisions.
+type Inventories struct{ Old, Now Inventory }
+
+// keepWork reports whether the flow of an old site still does all the work of that site.
+func (inv Inventories) keepWork(s *site) bool {
+	work := s.Footprint.Work
+	if inv.Old.does(s.function, work) && inv.Now.Has(s.function) && !inv.Now.does(s.function, work) {
+		return false
+	}
+	for _, entry := range s.Footprint.Entries {
+		entry = ir.DeclaredName(entry)
+		if inv.Now.Has(entry) {
+			// A dispatcher may reach some of the work in a way that the inventory does not follow.
+			known := slices.DeleteFunc(slices.Clone(work), func(w string) bool { return !slices.Contains(inv.Old[entry], w) })
+			if inv.Now.does(entry, known) {
+				return true
+			}
+			continue
+		}
+		for function := range inv.Now { // the entry point may have been renamed
+			if len(work) > 0 && !inv.Old.Has(function) && inv.Now.does(function, work) {
+				return true
+			}
+		}
+	}
+	return false
+}
+
+// writesFrom reports whether one of the entry points writes the tables that s does.
+func (inv Inventory) writesFrom(entries []string, s *site) bool {
+	writes := slices.DeleteFunc(slices.Clone(s.Footprint.Work), func(w string) bool { return !strings.HasPrefix(w, "write ") })
+	return len(writes) > 0 && slices.ContainsFunc(entries, func(entry string) bool { return inv.does(ir.DeclaredName(entry), writes) })
+}

@@ -1,0 +1,227 @@
+// Package match finds the sites of one revision in another, by what they do rather than by
+// their names and positions, and says what became of the findings that are gone.
+package match
+
+import (
+	"slices"
+	"strings"
+
+	"github.com/deliverylint/deliverylint/internal/base/verdict"
+	"github.com/deliverylint/deliverylint/internal/ir"
+)
+
+// A site is a result with its counterpart in the other revision.
+type site struct {
+	*verdict.Result
+	index int
+	// function is the qualified name of the declared function that contains the site.
+	function string
+	// operations are the effects without their columns, and objects the known tables and topics.
+	operations, objects []string
+	// unnamed reports whether an entry point of the site is a closure, or is missing from the other revision.
+	unnamed bool
+	// vacated reports whether its entry points do not make its writes there.
+	vacated bool
+	other   *site
+}
+
+// newSites describes the sites of the revision with the inventory own.
+func newSites(list []verdict.Result, own, other Inventory) []*site {
+	sites := make([]*site, len(list))
+	for i := range list {
+		r := &list[i]
+		s := &site{Result: r, index: i, function: Function(r.Package, r.Function)}
+		for _, effect := range r.Footprint.Effects {
+			s.operations = append(s.operations, Operation(effect))
+		}
+		s.operations, s.objects = slices.Compact(s.operations), Objects(r.Footprint.Effects)
+		entries := r.Footprint.Entries
+		s.unnamed = slices.ContainsFunc(entries, func(entry string) bool { return !other.Has(entry) })
+		s.vacated = own.writesFrom(entries, s) && !other.writesFrom(entries, s)
+		sites[i] = s
+	}
+	return sites
+}
+
+// Function returns the name that a footprint has for a function or one of its closures.
+func Function(pkg, name string) string { return pkg + "." + ir.DeclaredName(name) }
+
+// Operation returns an effect without its columns, such as "update accounts".
+func Operation(effect string) string {
+	text, _, _ := strings.Cut(effect, " (")
+	return text
+}
+
+// Objects returns the tables and topics that the effects name.
+func Objects(effects []string) []string {
+	var objects []string
+	for _, effect := range effects {
+		if _, object, ok := strings.Cut(Operation(effect), " "); ok {
+			objects = append(objects, object)
+		}
+	}
+	return objects
+}
+
+func (s *site) isFinding() bool { return s.Verdict == verdict.Unsafe && !s.Suppressed }
+
+// A test compares a site of the old revision with one of the new.
+type test func(old, now *site) bool
+
+// A round pairs the remaining sites of one group that pass all its tests.
+type round struct {
+	groupOf func(*site) group
+	tests   []test
+}
+
+type group struct{ rule, function string }
+
+func inFunction(s *site) group { return group{s.Rule, s.function} }
+func anywhere(s *site) group   { return group{rule: s.Rule} }
+
+// rounds go from the strongest evidence to the weakest. Each site is paired once, so the
+// second copy of a finding remains without a counterpart.
+var rounds = []round{
+	// The line is untouched.
+	{inFunction, []test{sameVerdict, sameCall, sameLine, sameOperations}},
+	// The function was edited, or a variable or callee renamed.
+	{inFunction, []test{sameVerdict, sameCall, sameEffects}},
+	{inFunction, []test{sameVerdict, sameEffects}},
+	// The call was broken in place, which the repair of a similar one must not excuse.
+	{inFunction, []test{wasSafe, sameCall, sameEffects, hasObjects}},
+	// The statement has other columns.
+	{inFunction, []test{sameVerdict, sameOperations}},
+	// The code was extracted, inlined or moved.
+	{anywhere, []test{sameVerdict, sameEffects, sameFlow}},
+	// Its entry point was renamed or moved.
+	{anywhere, []test{sameVerdict, sameEffects, bothUnnamed}},
+	{anywhere, []test{sameVerdict, sameOperations, sameFlow}},
+	{anywhere, []test{sameVerdict, sameOperations, bothUnnamed, sameCall}},
+	// The work has gone to another entry point, as when a handler is split.
+	{anywhere, []test{sameVerdict, sameEffects, bothVacated}},
+	// The verdict has changed.
+	{inFunction, []test{sameCall, sameOperations, hasObjects}},
+	// The site does more or less than it did, or its table or topic can no longer be read.
+	{anywhere, []test{sameVerdict, sameFlow, mayShareObject}},
+	// The table or topic was renamed.
+	{inFunction, []test{sameVerdict, sameCall}},
+	// Both the code and its verdict have changed.
+	{anywhere, []test{sameKind, sameFlow, sharesObject}},
+	{anywhere, []test{sameKind, sameOperations, hasObjects, bothUnnamed}},
+	{inFunction, []test{sameCall, mayShareObject}},
+}
+
+func sameVerdict(old, now *site) bool {
+	return old.Verdict == now.Verdict && old.Category == now.Category && old.Suppressed == now.Suppressed
+}
+
+func sameLine(old, now *site) bool {
+	return old.Site.Filename == now.Site.Filename && old.Site.Line == now.Site.Line
+}
+
+func sameEffects(old, now *site) bool {
+	return slices.Equal(old.Footprint.Effects, now.Footprint.Effects)
+}
+
+func sameCall(old, now *site) bool       { return old.Callee == now.Callee }
+func sameKind(old, now *site) bool       { return old.Kind == now.Kind }
+func sameOperations(old, now *site) bool { return slices.Equal(old.operations, now.operations) }
+func sharesObject(old, now *site) bool   { return intersect(old.objects, now.objects) }
+func bothUnnamed(old, now *site) bool    { return old.unnamed && now.unnamed }
+func bothVacated(old, now *site) bool    { return old.vacated && now.vacated }
+func wasSafe(old, _ *site) bool          { return old.Verdict == verdict.Safe }
+func hasObjects(old, _ *site) bool       { return len(old.objects) > 0 }
+
+func mayShareObject(old, now *site) bool {
+	return len(old.objects) == 0 || len(now.objects) == 0 || sharesObject(old, now)
+}
+
+// sameFlow reports whether the sites run for the same message or request.
+func sameFlow(old, now *site) bool {
+	extracted := slices.Contains(now.Footprint.Callers, old.function)
+	inlined := slices.Contains(old.Footprint.Callers, now.function)
+	return old.function == now.function || extracted || inlined || intersect(old.Footprint.Entries, now.Footprint.Entries)
+}
+
+func intersect(a, b []string) bool {
+	return slices.ContainsFunc(a, func(x string) bool { return slices.Contains(b, x) })
+}
+
+func (r round) pair(old, now []*site) {
+	free := map[group][]*site{}
+	for _, n := range now {
+		if n.other == nil {
+			free[r.groupOf(n)] = append(free[r.groupOf(n)], n)
+		}
+	}
+	for _, o := range old {
+		for _, n := range free[r.groupOf(o)] {
+			if o.other != nil {
+				break
+			}
+			if n.other == nil && !slices.ContainsFunc(r.tests, func(passes test) bool { return !passes(o, n) }) {
+				o.other, n.other = n, o
+			}
+		}
+	}
+}
+
+// A Pairing relates the sites of two revisions.
+type Pairing struct {
+	old, now []*site
+	inv      Inventories
+}
+
+// Pair pairs the sites of two revisions. Of several equal sites it prefers the one on the
+// same line, so the lines of old should be numbered as in the new revision.
+func Pair(old, now []verdict.Result, inv Inventories) Pairing {
+	p := Pairing{newSites(old, inv.Old, inv.Now), newSites(now, inv.Now, inv.Old), inv}
+	for _, r := range rounds {
+		r.pair(p.old, p.now)
+	}
+	joinShared(p.old, p.now)
+	joinShared(p.now, p.old)
+	return p
+}
+
+// joinShared pairs a finding in a shared helper with the findings that stand for it in the
+// other revision, where each caller has the code itself.
+func joinShared(helpers, callers []*site) {
+	for _, h := range helpers {
+		if !h.isFinding() || !h.persists() || h.function == h.other.function {
+			continue
+		}
+		covered := []string{h.other.function}
+		for _, c := range callers {
+			isCaller := slices.Contains(h.Footprint.Callers, c.function) && !slices.Contains(covered, c.function)
+			if !isCaller || c.persists() {
+				continue
+			}
+			if c.Rule == h.Rule && sameVerdict(h, c) && mayShareObject(h, c) {
+				c.other, covered = h, append(covered, c.function)
+			}
+		}
+	}
+}
+
+// persists reports whether s has the same verdict in the other revision.
+func (s *site) persists() bool { return s.other != nil && sameVerdict(s, s.other) }
+
+// Origin returns the index of the old site that is the new site i and has its verdict, or -1.
+func (p Pairing) Origin(i int) int {
+	if s := p.now[i]; s.persists() {
+		return s.other.index
+	}
+	return -1
+}
+
+// Sites returns for each old site the index of its counterpart in now, or -1.
+func Sites(old, now []verdict.Result, inv Inventories) []int {
+	indices := slices.Repeat([]int{-1}, len(old))
+	for i, s := range Pair(old, now, inv).old {
+		if s.other != nil {
+			indices[i] = s.other.index
+		}
+	}
+	return indices
+}

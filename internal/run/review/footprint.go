@@ -1,0 +1,151 @@
+package review
+
+import (
+	"slices"
+	"strings"
+
+	"github.com/deliverylint/deliverylint/internal/base/verdict"
+	"github.com/deliverylint/deliverylint/internal/check"
+	"github.com/deliverylint/deliverylint/internal/ir"
+	"github.com/deliverylint/deliverylint/internal/ir/cfg"
+	"github.com/deliverylint/deliverylint/internal/know/catalog"
+	"github.com/deliverylint/deliverylint/internal/query/paths"
+	"github.com/deliverylint/deliverylint/internal/run/match"
+)
+
+// This file describes sites and functions so that they can be found in another revision.
+
+// SetFootprints sets the footprint of each site.
+func (r *Run) SetFootprints(sites []verdict.Result) {
+	c, pass := r.code(), check.NewPass("", r.Program)
+	entries := map[*ir.Func][]string{}
+	for i := range sites {
+		s := &sites[i]
+		var effects, work []string
+		for _, p := range c.pathsOf(r.withBothHalves(*s)) {
+			work = append(work, workOf(p.last().Node)...)
+			for _, o := range c.operations([]path{p}) {
+				effects = append(effects, o.String())
+			}
+		}
+		s.Footprint = verdict.Footprint{Effects: names(effects), Work: names(work)}
+		if f := c.functionOf(s); f != nil {
+			if entries[f] == nil {
+				entries[f] = c.entriesOf(pass, f)
+			}
+			s.Footprint.Entries, s.Footprint.Callers = entries[f], c.callerNames(f)
+		}
+	}
+}
+
+// withBothHalves adds the calls of its finding to s, such as the write before a publish.
+func (r *Run) withBothHalves(s verdict.Result) *verdict.Result {
+	if violation(&s) == "" {
+		return &s
+	}
+	if f := r.findingAt(&s); f != nil {
+		s.Calls = slices.Clone(s.Calls)
+		for _, call := range slices.Concat(f.Chains...) {
+			if !slices.Contains(s.Calls, call.Pos) {
+				s.Calls = append(s.Calls, call.Pos)
+			}
+		}
+	}
+	return &s
+}
+
+// workOf names the durable effects of n. It traces no values, since it runs for every call.
+func workOf(n *ir.Node) []string {
+	var work []string
+	for i := range n.Effects {
+		switch e := &n.Effects[i]; {
+		case e.Kind == catalog.Publish:
+			work = append(work, string(verbPublish))
+		case e.Kind == catalog.SideEffect:
+			work = append(work, string(verbCall))
+		case e.Kind == catalog.OutboxWrite, paths.IsWrite(e):
+			work = append(work, strings.TrimSpace(string(verbWrite)+" "+e.Table))
+		}
+	}
+	return work
+}
+
+// callersOf returns the functions that call f or, for a closure, create it.
+func (c *code) callersOf(f *ir.Func) []*ir.Func {
+	var callers []*ir.Func
+	for _, call := range c.Calls.Edges().Callers[f] {
+		callers = append(callers, call.Func)
+	}
+	if parent := c.IR.Funcs[f.Parent]; parent != nil {
+		callers = append(callers, parent)
+	}
+	return callers
+}
+
+// sourceCallersOf is like callersOf, but looks through synthetic wrappers.
+func (c *code) sourceCallersOf(f *ir.Func) []*ir.Func {
+	throughWrapper := func(g *ir.Func) []*ir.Func {
+		if g.Synthetic {
+			return c.callersOf(g)
+		}
+		return nil
+	}
+	callers := slices.Collect(cfg.Reachable(throughWrapper, c.callersOf(f)...))
+	return slices.DeleteFunc(callers, func(g *ir.Func) bool { return g.Synthetic })
+}
+
+// callerNames names the callers of the declared function that contains f.
+func (c *code) callerNames(f *ir.Func) []string {
+	var list []string
+	for _, g := range c.sourceCallersOf(c.IR.Outermost(f)) {
+		list = append(list, match.Function(g.Package, g.Name))
+	}
+	return names(list)
+}
+
+// entriesOf names the nearest entry points that reach f.
+func (c *code) entriesOf(pass *check.Pass, f *ir.Func) []string {
+	upward := func(g *ir.Func) []*ir.Func {
+		if pass.IsEntry(g) {
+			return nil
+		}
+		return c.sourceCallersOf(g)
+	}
+	var list []string
+	for g := range cfg.Reachable(upward, f) {
+		switch name := match.Function(g.Package, g.Name); {
+		case len(upward(g)) > 0:
+		case g.Parent != "":
+			list = append(list, name+"$")
+		default:
+			list = append(list, name)
+		}
+	}
+	return names(list)
+}
+
+// Inventory returns the user's functions and their work.
+func (r *Run) Inventory() match.Inventory {
+	inv, doers := match.Inventory{}, map[string][]*ir.Func{}
+	for f := range r.Program.IR.All() {
+		if !f.Synthetic && r.Program.IR.Own[f.Package] {
+			inv[match.Function(f.Package, f.Name)] = nil
+		}
+		for n := range f.All() {
+			for _, work := range workOf(n) {
+				doers[work] = append(doers[work], f)
+			}
+		}
+	}
+	for work, funcs := range doers {
+		for f := range cfg.Reachable(r.code().callersOf, funcs...) {
+			if name := match.Function(f.Package, f.Name); inv.Has(name) {
+				inv[name] = append(inv[name], work)
+			}
+		}
+	}
+	for name, work := range inv {
+		inv[name] = names(work)
+	}
+	return inv
+}

@@ -1,0 +1,66 @@
+package runner
+
+import (
+	"slices"
+
+	"github.com/deliverylint/deliverylint/internal/base/verdict"
+	"github.com/deliverylint/deliverylint/internal/know/finding"
+	"github.com/deliverylint/deliverylint/internal/run/baseline"
+	"github.com/deliverylint/deliverylint/internal/run/match"
+)
+
+// FollowMoves returns a copy of a baseline in which the entries of refactored code have their
+// present functions and fingerprints.
+func (out *Result) FollowMoves(known *baseline.File) *baseline.File {
+	// An entry does not say what its code does, but its fingerprint shows the call.
+	hasSameCall := func(e baseline.Entry, f finding.Finding) bool {
+		f.Package, f.Function = e.Package, e.Function
+		return !out.inventory.Has(match.Function(e.Package, e.Function)) && f.Identity().Matches(e.Fingerprint, len(known.Entries))
+	}
+	isMoved := func(e baseline.Entry, f finding.Finding) bool { return e.Function == f.Function && hasSameCall(e, f) }
+	isRenamed := func(e baseline.Entry, f finding.Finding) bool { return e.Package == f.Package && hasSameCall(e, f) }
+
+	file := &baseline.File{Name: known.Name, Entries: slices.Clone(known.Entries)}
+	for _, fits := range []refactoring{isInSameFunction, out.isExtracted, isMoved, isRenamed} {
+		out.follow(file, fits)
+	}
+	return file
+}
+
+// A refactoring reports whether it can have turned the finding of e into f.
+type refactoring func(e baseline.Entry, f finding.Finding) bool
+
+// isInSameFunction holds if the call is spelled differently, or is in another closure.
+func isInSameFunction(e baseline.Entry, f finding.Finding) bool {
+	return match.Function(e.Package, e.Function) == match.Function(f.Package, f.Function)
+}
+
+func (out *Result) isExtracted(e baseline.Entry, f finding.Finding) bool {
+	i, ok := slices.BinarySearchFunc(out.Sites, verdict.Result{Rule: f.Rule, Site: f.Pos}, verdict.Compare)
+	return ok && slices.Contains(out.Sites[i].Footprint.Callers, match.Function(e.Package, e.Function))
+}
+
+// follow gives the stale entries of file to the unlisted findings that fit them. If more
+// findings than entries fit, one of them is a new copy, and none gets an entry.
+func (out *Result) follow(file *baseline.File, fits refactoring) {
+	left, met := file.Split(out.Findings)
+	stale := file.Stale(met, out.reportsOn)
+	for i, e := range stale {
+		var fitting []int
+		for at, f := range left {
+			if f.Name() == e.Rule && fits(e, f) {
+				fitting = append(fitting, at)
+			}
+		}
+		if len(fitting) == 0 {
+			continue
+		}
+		f := left[fitting[0]]
+		rivals := slices.DeleteFunc(slices.Clone(stale[i:]), func(other baseline.Entry) bool { return other.Rule != e.Rule || !fits(other, f) })
+		if len(fitting) <= len(rivals) {
+			entry := &file.Entries[slices.Index(file.Entries, e)]
+			entry.Package, entry.Function, entry.Fingerprint = f.Package, f.Function, f.Fingerprint
+			left = slices.Delete(left, fitting[0], fitting[0]+1)
+		}
+	}
+}

@@ -1,0 +1,175 @@
+package runner
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"maps"
+	"os"
+	"path/filepath"
+	"slices"
+
+	"golang.org/x/mod/modfile"
+
+	"github.com/deliverylint/deliverylint/internal/base/cache"
+	"github.com/deliverylint/deliverylint/internal/base/textfile"
+	"github.com/deliverylint/deliverylint/internal/front/load"
+	"github.com/deliverylint/deliverylint/internal/know/catalog"
+	"github.com/deliverylint/deliverylint/internal/run/changes"
+	"github.com/deliverylint/deliverylint/internal/run/settings"
+)
+
+// This file analyzes the revisions of Config.Compare. It reads them through an overlay
+// rather than a checkout, which would lack generated files and miss the cache.
+
+// A revision is a commit that the work tree is compared with, and its results.
+type revision struct {
+	name string
+	*changes.Revision
+	*Result
+	// pending are the jobs whose outcomes were not in the cache.
+	pending []job
+}
+
+func readRevision(ctx context.Context, cfg Config, name string) (*revision, error) {
+	r, err := changes.Revert(ctx, cfg.Dir, cfg.Env, name)
+	if err != nil {
+		return nil, fmt.Errorf("-compare %s: %w", name, err)
+	}
+	followMovedModules(r.Files)
+	return &revision{name: name, Revision: r, Result: new(Result)}, nil
+}
+
+// followMovedModules puts the old files of a module whose directory has moved into the new
+// one, where the go command can run.
+func followMovedModules(files textfile.Overlay) {
+	from, to := map[string]string{}, map[string]string{} // directories by module path
+	for _, name := range slices.Sorted(maps.Keys(files)) {
+		if filepath.Base(name) != "go.mod" {
+			continue
+		}
+		if data, err := os.ReadFile(name); err != nil {
+			from[modfile.ModulePath(files[name])] = filepath.Dir(name)
+		} else if files.Hides(name) {
+			to[modfile.ModulePath(data)] = filepath.Dir(name)
+		}
+	}
+	moved := textfile.Overlay{}
+	for _, module := range slices.Sorted(maps.Keys(to)) {
+		oldDir, ok := from[module]
+		if !ok && len(from) == 1 && len(to) == 1 { // its path has changed too
+			oldDir, ok = slices.Collect(maps.Values(from))[0], true
+		}
+		if !ok {
+			continue
+		}
+		for name, data := range files {
+			if rel, _ := filepath.Rel(oldDir, name); filepath.IsLocal(rel) && data != nil && !exists(name) {
+				moved[filepath.Join(to[module], rel)] = data
+				delete(files, name)
+			}
+		}
+	}
+	maps.Copy(files, moved)
+}
+
+func exists(file string) bool { return textfile.Overlay(nil).IsFile(file) }
+
+// affectedJobs returns the jobs whose results may differ from those of r.
+func (r *revision) affectedJobs(ctx context.Context, cfg Config) ([]job, []load.Error, error) {
+	for _, file := range r.Missing {
+		if !exists(file) {
+			continue // neither side has it
+		}
+		if list, _, _ := affectedJobs(ctx, cfg, []string{file}); len(list) > 0 {
+			return nil, nil, fmt.Errorf("-compare %s: the clone lacks the old contents of %s: run git fetch --refetch --no-filter", r.name, cfg.show(file))
+		}
+	}
+	return affectedJobs(ctx, cfg, slices.Collect(maps.Keys(r.Files)))
+}
+
+// config returns the configuration under which r is analyzed.
+func (r *revision) config(cfg Config) Config {
+	cfg.reverted, cfg.Overlay, cfg.KeepSources = r.Files, map[string][]byte{}, false
+	cfg.Repairs = NoRepairs // its findings are only matched
+	for name, data := range r.Files {
+		switch {
+		case data != nil:
+			cfg.Overlay[name] = data
+		case filepath.Ext(name) == ".go": // go/packages cannot hide a file
+			cfg.Overlay[name] = []byte("//go:build ignore\n\npackage absent\n")
+		}
+	}
+	return cfg
+}
+
+// readCache takes the outcomes that earlier runs have left for the files of r. It must precede
+// the analysis of the work tree, which replaces them if only a migration differs.
+func (r *revision) readCache(ctx context.Context, cfg Config, list []job, cat *catalog.Catalog) {
+	cfg = r.config(cfg)
+	for _, j := range list {
+		if r.Files.Hides(filepath.Join(ModuleRoot(j.dir), "go.mod")) {
+			continue // a new module
+		}
+		if set, err := configure(cat, cfg, j.configDir()); err == nil {
+			if o := cachedForTree(ctx, cfg, j, set); o != nil {
+				r.add(cfg, j, set, o)
+				continue
+			}
+		}
+		r.pending = append(r.pending, j)
+	}
+}
+
+// analyze runs the pending jobs.
+func (r *revision) analyze(ctx context.Context, cfg Config, cat *catalog.Catalog) {
+	cfg = r.config(cfg)
+	for _, j := range r.pending {
+		set, err := configure(cat, cfg, j.configDir())
+		if err == nil {
+			err = r.runJob(ctx, cfg, j, set)
+		}
+		if err != nil && !errors.Is(err, load.ErrNoPackages) {
+			r.Problems = append(r.Problems, Problem{File: filepath.Join(j.dir, "go.mod"), Line: 1, Message: OneLine(err)})
+		}
+	}
+	r.finish()
+}
+
+// An outcomeKey is the cache key of an outcome. It is stored under the key of the job's files,
+// so that a comparison finds the outcome without listing the packages a second time.
+type outcomeKey string
+
+// asRevision prefixes the key of an outcome that must outlast the work tree's of the same key.
+const asRevision = "revision "
+
+// treeKey returns the files of j and their cache key, or "" if they cannot be read.
+func treeKey(ctx context.Context, cfg Config, j job, set *settings.Settings) (string, load.Tree) {
+	if cfg.cache == nil || cfg.Overlay != nil && cfg.reverted == nil {
+		return "", load.Tree{}
+	}
+	roots := j.localModules(cfg)
+	if work := workFile(j.dir, cfg.Env); work != "" {
+		roots = append(roots, work)
+	}
+	tree, err := load.ReadTree(ctx, loadConfig(cfg, j, set), roots, cfg.reverted)
+	if err != nil {
+		return "", tree
+	}
+	return cacheKey(cfg, j, set, string(tree.Digest[:])), tree
+}
+
+// cachedForTree returns the cached outcome for the files of a revision, or nil.
+func cachedForTree(ctx context.Context, cfg Config, j job, set *settings.Settings) *outcome {
+	byTree, _ := treeKey(ctx, cfg, j, set)
+	key := cache.Get[outcomeKey](cfg.cache, byTree)
+	if key == nil {
+		return nil
+	}
+	for _, prefix := range []string{"", asRevision} {
+		if o := cache.Get[outcome](cfg.cache, prefix+string(*key)); o != nil && o.serves(cfg) {
+			return o
+		}
+	}
+	return nil
+}
