@@ -21,9 +21,12 @@
 # Once a commit is made, nothing differs from HEAD, so a later stage would always pass.
 - id: deliverylint-new
   name: deliverylint (new findings)
-  description: Reports only the findings that the commit adds, by comparing its results with those of HEAD.
+  description: Reports what the commit breaks and checks its repairs, by comparing its results with those of HEAD.
   entry: deliverylint -compare HEAD
   language: golang
-  stages: [commit, manual] # before version 3.2, the name pre-commit makes the whole file invalid
+  # Before version 3.2, the name pre-commit makes every hook of this file invalid, whatever
+  # its minimum_pre_commit_version. Without stages, a user's default_stages could turn the hook off.
+  stages: [commit, manual]
+  verbose: true # a repair that is not proven passes, but must be seen
   always_run: true
   pass_filenames: false

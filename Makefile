@@ -21,7 +21,7 @@ export GOFLAGS += -trimpath -gcflags=all=-dwarf=false -ldflags=-w
 # Where make services puts the servers that Debian lacks.
 export PATH := $(CURDIR)/bin/servers:$(PATH)
 
-.PHONY: all build compile test test-all test-slow test-modules services lint snapshot survey mutate witnesses score demo bench bench-scale relay recipes proof docs site release clean
+.PHONY: all build compile test test-all test-slow test-modules services lint snapshot survey mutate witnesses score demo bench bench-compare bench-scale relay recipes proof docs site release clean
 
 all: build
 
@@ -129,7 +129,11 @@ bench: build
 	GOBIN=$(abspath bin) $(GO) install $(STATICCHECK)
 	$(BENCH) -staticcheck $(abspath bin/staticcheck) $(abspath $(TREE))
 
-# The same figures on generated monorepos of 100,000 and 1,000,000 lines.
+# The cost of -compare HEAD in plain runs. TREE must be committed.
+bench-compare: build
+	$(BENCH) -compare $(abspath $(TREE))
+
+# CPU time and peak memory on generated monorepos of 100,000 and 1,000,000 lines.
 bench-scale: build
 	$(BENCH) -scale $(abspath examples/shop)
 

@@ -10,6 +10,9 @@ inputs:
   packages:
     description: The packages to lint, separated by spaces or newlines
     default: ./...
+  compare:
+    description: Report only what the change breaks since this revision, or since merge-base; needs a checkout with fetch-depth 0
+    default: ""
   new-from:
     description: Report only what touches lines changed since this revision, or since merge-base; needs a checkout with fetch-depth 0
     default: ""
@@ -29,7 +32,7 @@ inputs:
     description: Whether to keep deliverylint's cache between workflow runs, true or false
     default: "true"
   summary:
-    description: Whether to add the delivery map and, with new-from, the review checklist to the job summary, true or false
+    description: Whether to write a job summary, true or false; it has the result of compare, or else the delivery map and, with new-from, the review checklist
     default: "true"
 runs:
   using: composite
@@ -56,6 +59,7 @@ runs:
       env:
         DIR: ${{ inputs.working-directory }}
         PACKAGES: ${{ inputs.packages }}
+        COMPARE: ${{ inputs.compare }}
         NEW_FROM: ${{ inputs.new-from }}
         BASELINE: ${{ inputs.baseline }}
         ARGS: ${{ inputs.args }}
@@ -69,6 +73,9 @@ runs:
           *) echo "::error::the input fail must be true or false"; exit 2 ;;
         esac
         flags=(-C "$DIR" -o github=-)
+        comparison=$RUNNER_TEMP/deliverylint.md
+        rm -f "$comparison"
+        if [ -n "$COMPARE" ]; then flags+=(-compare "$COMPARE" -o "markdown=$comparison"); fi
         if [ -n "$NEW_FROM" ]; then flags+=(-new-from "$NEW_FROM"); fi
         if [ -n "$BASELINE" ]; then flags+=(-baseline "$BASELINE"); fi
         if [ -n "$SARIF" ]; then flags+=(-o "sarif=$SARIF"); fi
@@ -85,7 +92,10 @@ runs:
         code=0
         "$RUNNER_TEMP/deliverylint" "${flags[@]}" "${packages[@]}" || code=$?
         if [ "$code" -eq 1 ] && [ "$fail" = false ]; then code=0; fi
-        if [ -n "$GITHUB_STEP_SUMMARY" ] && [[ $SUMMARY != [Ff][Aa][Ll][Ss][Ee] ]]; then
+        if [ -z "$GITHUB_STEP_SUMMARY" ] || [[ $SUMMARY == [Ff][Aa][Ll][Ss][Ee] ]]; then exit "$code"; fi
+        if [ -n "$COMPARE" ]; then
+          if [ -f "$comparison" ]; then cat "$comparison" >> "$GITHUB_STEP_SUMMARY"; fi
+        else
           # The checklist and the map take only the flags that select code and rules. They never fail the step.
           shared='^--?(C|tags|config|enable|disable|cache|timeout)(=.*)?$'
           summary=(-f markdown -timeout 5m)

@@ -190,6 +190,20 @@ func TestActionSummaryKeepsExitCode(t *testing.T) {
 	}
 }
 
+func TestActionCompares(t *testing.T) {
+	a, temp := readAction(t), t.TempDir()
+	script := "#!/bin/sh\necho \"$5 $6\" > \"${8#markdown=}\"\nexit 1\n"
+	if err := os.WriteFile(filepath.Join(temp, "deliverylint"), []byte(script), 0o755); err != nil {
+		t.Fatal(err)
+	}
+	for _, summary := range []string{"true", "false"} { // the second run adds nothing
+		out, code := a.step(t, lintStep, temp, map[string]string{"compare": "merge-base", "summary": summary})
+		if got, _ := os.ReadFile(filepath.Join(temp, "summary")); code != 1 || string(got) != "-compare merge-base\n" {
+			t.Errorf("summary: %s: exit code %d, summary %q\n%s", summary, code, got, out)
+		}
+	}
+}
+
 func TestActionFailInput(t *testing.T) {
 	a, temp := readAction(t), t.TempDir()
 	if err := os.WriteFile(filepath.Join(temp, "deliverylint"), []byte("#!/bin/sh\nexit 1\n"), 0o755); err != nil {

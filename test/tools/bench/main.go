@@ -3,7 +3,8 @@
 // Given module directories, it runs deliverylint and staticcheck on each: with an
 // empty cache, unchanged, and after an edit inside a function that has a finding.
 // It works on a copy unless -inplace is given.
-// With -scale, it runs deliverylint on generated monorepos.
+// With -scale, it runs deliverylint on generated monorepos. With -compare, it measures
+// -compare HEAD beside a plain run, in git checkouts that it edits and restores.
 package main
 
 import (
@@ -21,6 +22,7 @@ var (
 	rounds       = flag.Int("n", 3, "the number of rounds; the one with the median CPU time counts")
 	inPlace      = flag.Bool("inplace", false, "edit and restore the module itself, which keeps its build cache entries and relative replacements")
 	scale        = flag.String("scale", "", "generate monorepos from the service in this `directory`")
+	revisions    = flag.Bool("compare", false, "measure -compare HEAD with that revision cached")
 	maxLines     = flag.Int("lines", 1_000_000, "with -scale: the size of the larger monorepo")
 )
 
@@ -44,6 +46,12 @@ func run() error {
 	cache := filepath.Join(tmp, "cache")
 	for i, tree := range flag.Args() {
 		fmt.Println(filepath.Base(tree))
+		if *revisions {
+			if err := measureComparison(tree, cache); err != nil {
+				return err
+			}
+			continue
+		}
 		dir := tree
 		if !*inPlace {
 			dir = filepath.Join(tmp, fmt.Sprint(i))

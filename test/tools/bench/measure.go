@@ -61,8 +61,9 @@ type report struct {
 }
 
 // lint runs deliverylint. Packages that do not load are listed in the report.
-func lint(dir, cache string) (u usage, r report, err error) {
-	u, out, err := measure(dir, "DELIVERYLINT_CACHE="+filepath.Join(cache, "deliverylint"), 2, *deliverylint, "-f=json", "./...")
+func lint(dir, cache string, flags ...string) (u usage, r report, err error) {
+	args := slices.Concat(flags, []string{"-f=json", "./..."})
+	u, out, err := measure(dir, "DELIVERYLINT_CACHE="+filepath.Join(cache, "deliverylint"), 2, *deliverylint, args...)
 	if err == nil {
 		err = json.Unmarshal(out, &r)
 	}

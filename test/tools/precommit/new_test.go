@@ -10,7 +10,7 @@ import (
 func newFindings(t *testing.T, r *repo) {
 	r.t = t
 	config := r.git("show", "HEAD:.pre-commit-config.yaml")
-	r.write(".pre-commit-config.yaml", strings.Replace(config, "id: deliverylint", "id: deliverylint-new, verbose: true", 1))
+	r.write(".pre-commit-config.yaml", strings.Replace(config, "id: deliverylint", "id: deliverylint-new", 1))
 	r.write("db/001_init.sql", "CREATE TABLE receipts (id serial PRIMARY KEY, payment text);\n")
 	r.write("db/002_unique.sql", "CREATE UNIQUE INDEX one_receipt ON receipts (payment);\n")
 	r.write("services/pay/receipts.go", receipts)
@@ -26,6 +26,14 @@ func newFindings(t *testing.T, r *repo) {
 		{"comment", func() {
 			r.write("services/pay/other/other.go", strings.Replace(wrong, "package pay", "// A comment.\npackage other", 1))
 		}, true, "no findings in 2 packages; 1 where nothing changed"},
+		{"refactoring", func() {
+			r.write("services/pay/other/other.go", strings.NewReplacer("package pay", "package other", "Pay(", "Settle(", "bus", "events").Replace(wrong))
+		}, true, "1 where nothing changed"},
+		{"repair", func() {
+			r.git("rm", "-q", "db/002_unique.sql")
+			r.commit(true, "-m", "break", "--no-verify")
+			r.git("checkout", "HEAD~", "--", "db/002_unique.sql")
+		}, true, "repaired: missinginbox/no-dedupe"},
 		{"publish", func() { r.write("services/pay/pay.go", wrong) }, false, "services/pay/pay.go:24"},
 		{"new migration", func() { r.write("db/003_drop.sql", "DROP INDEX one_receipt;\n") }, false, "missinginbox/no-dedupe"},
 		{"deleted migration", func() { r.git("rm", "-q", "db/002_unique.sql") }, false, "missinginbox/no-dedupe"},
