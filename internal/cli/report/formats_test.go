@@ -34,6 +34,10 @@ func TestNothingFound(t *testing.T) {
 			if !json.Valid([]byte(out)) || strings.Contains(out, "null") {
 				t.Errorf("%s: %s", format, out)
 			}
+		case "markdown":
+			if !strings.Contains(out, "0 reported") {
+				t.Errorf("%s: %s", format, out)
+			}
 		case "checkstyle", "junit":
 			if !strings.HasPrefix(out, "<?xml") {
 				t.Errorf("%s: %s", format, out)
