@@ -65,7 +65,8 @@ func (f *function) duplicateChecks() (checks []*ast.IfStmt) {
 	for _, check := range f.earlyExits() {
 		origins := f.origins(check.Cond)
 		findsRow := origins.has(reads) && seenName.MatchString(f.text(check.Cond))
-		if (findsRow || origins.has(claims|looksUp)) && f.effectsAfter(check).has(changes|storesEvent) {
+		asksInbox := origins.has(claims|looksUp) && !origins.has(updates)
+		if (findsRow || asksInbox) && f.effectsAfter(check).has(changes|storesEvent) {
 			checks = append(checks, check)
 		}
 	}

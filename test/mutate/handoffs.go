@@ -1,6 +1,7 @@
 package main
 
 import (
+	"bytes"
 	"go/ast"
 	"regexp"
 	"slices"
@@ -34,11 +35,24 @@ func (s step) divertsFailure() bool {
 	if s.check == nil { // the error may be tested in another form
 		return is[*ast.AssignStmt](s.stmt) && s.in.effectsAfter(s).has(nacks)
 	}
-	alwaysAcks := slices.ContainsFunc(s.check.Body.List, func(stmt ast.Stmt) bool {
+	dropsMessage := slices.ContainsFunc(s.check.Body.List, func(stmt ast.Stmt) bool {
 		c := s.in.callOf(stmt)
-		return c != nil && c.direct == acks
+		return c != nil && (c.direct == acks || c.rejectsForGood())
 	})
-	return !alwaysAcks && (exit(s.check.Body) != nil || s.check.Else != nil)
+	return !dropsMessage && (exit(s.check.Body) != nil || s.check.Else != nil)
+}
+
+// rejectsForGood reports whether c is a nack without requeue in a program that declares no dead-letter queue.
+func (c *call) rejectsForGood() bool {
+	if c.direct != nacks || len(c.Args) == 0 || c.in.text(c.Args[len(c.Args)-1]) != "false" {
+		return false
+	}
+	for _, source := range c.in.sources {
+		if bytes.Contains(source, []byte("x-dead-letter")) {
+			return false
+		}
+	}
+	return true
 }
 
 // handlesError reports whether s is in the body of an error check.

@@ -59,7 +59,7 @@ func (f *function) weakenCondition(write *call, link *ast.CallExpr) {
 			f.propose(ordering, "condition-reversed", write, op.replace(reversed[f.textAt(op)]))
 		}
 		for _, term := range guardTerms {
-			if m := term.FindStringSubmatchIndex(f.text(lit)); m != nil {
+			if m := term.FindStringSubmatchIndex(f.text(lit)); m != nil && !isInSubquery(f.text(lit)[:m[2]]) {
 				if edits := f.cutSQL(link, lit, m[2], m[3]); edits != nil {
 					f.propose(ordering, "condition-removed", write, edits...)
 				}
@@ -67,6 +67,9 @@ func (f *function) weakenCondition(write *call, link *ast.CallExpr) {
 		}
 	}
 }
+
+// isInSubquery reports whether the SQL after prefix may belong to a nested SELECT.
+func isInSubquery(prefix string) bool { return strings.Count(prefix, "(") > strings.Count(prefix, ")") }
 
 // cutSQL removes a range of the query lit, and the arguments of c that only it used.
 // It returns nil if the placeholders cannot be matched with the arguments.
@@ -151,9 +154,15 @@ func (f *function) removeLock(read *call) {
 // claim's conflict target, which the database would reject.
 func (f *function) dropUniqueKey(claim *call) {
 	insert := sqlWrite.FindStringSubmatch(claim.sql())
-	// Where an unlocked lookup decides, the key protects nothing.
 	onlyRecords := f.atomicFor == "" && slices.ContainsFunc(f.callers, func(g *function) bool { return g.effects.has(looksUp) })
-	if insert == nil || onlyRecords {
+	switch {
+	case insert == nil:
+		return
+	case onlyRecords: // an unlocked lookup decides
+		return
+	case upsert.MatchString(claim.sql()): // it is invalid without the key
+		return
+	case f.atomicFor == duplicates && f.effectsBefore(claim).has(claims): // another claim decides
 		return
 	}
 	var edits []edit

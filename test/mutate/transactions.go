@@ -15,7 +15,8 @@ func (f *function) breakTransaction() {
 		return
 	}
 	for _, s := range f.steps() {
-		if !s.does(writes) || f.isUnpaired(s) {
+		matters := s.does(changes|storesEvent) || s.does(claims) && f.atomicFor == duplicates
+		if !matters || f.isUnpaired(s) {
 			continue
 		}
 		fam := f.atomicFor
