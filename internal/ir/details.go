@@ -83,6 +83,8 @@ type Answer struct {
 	// Const is the outcome of that test if the result is a constant.
 	Const Outcome
 	Calls []CallTest
+	// Present is the database handle whose presence the result reports, or nil.
+	Present *Value
 }
 
 // A Route holds the requests that an endpoint serves.

@@ -79,6 +79,9 @@ type Func struct {
 	// StoresTx reports whether the function stores a transaction outside its local
 	// variables.
 	StoresTx bool
+	// Reassigns lists the stores that may put a handle in a field, global or captured variable
+	// after its construction.
+	Reassigns []Reassignment
 	// ParentCanFail reports whether the function is a closure that carries on the work of a
 	// function that can report failure, as its goroutine does.
 	ParentCanFail bool
@@ -96,6 +99,12 @@ type Func struct {
 	JobKind string
 	// Route is the route that a struct tag of the function's input declares, or nil.
 	Route *Route
+}
+
+// A Reassignment stores Value in the location with the given key; see [Value.LocationKey].
+type Reassignment struct {
+	Key   string
+	Value *Value
 }
 
 // Param is a parameter or a captured variable.

@@ -58,6 +58,11 @@ type Value struct {
 // UnitLibrary is the library name in the catalog entries of the generated package dbtx.
 const UnitLibrary = "dbtx"
 
+// AdmitsTx reports whether v has the type of a transaction, or one that also fits a pool.
+func (v *Value) AdmitsTx() bool {
+	return v != nil && (v.Class == catalog.Tx || v.Class == catalog.Either)
+}
+
 // IsElement reports whether v is an element of the container Of[0], or received from it.
 func (v *Value) IsElement() bool { return v.Kind == ValueField && (v.Name == "[]" || v.Name == "<-") }
 

@@ -59,7 +59,7 @@ func (b *funcBuilder) call(i ssa.CallInstruction) *ir.Node {
 	n.KeyAccess = b.keys.keyAccess(n, c)
 	if n.Entry != nil {
 		b.setEffects(n, c)
-		if v := i.Value(); v != nil && n.DataResult && n.HasEffect(func(e *ir.Effect) bool { return ir.KindOf(e) == ir.Writes }) {
+		if v := i.Value(); v != nil && n.DataResult && n.HasEffect(func(e *ir.Effect) bool { return e.Kind == catalog.Write || e.Kind == catalog.OutboxWrite }) {
 			n.ErrIgnored = n.ErrIgnored || skipsErrorField(v) && n.Entry.Handle.Arg == catalog.ReceiverArg
 			n.ErrField = !n.ErrResult && ssax.HasErrorField(v.Type())
 			n.ErrEscapes = n.ErrEscapes || n.ErrField && errorEscapes(v)

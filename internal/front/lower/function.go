@@ -66,6 +66,7 @@ func (b *funcBuilder) recordStores() {
 			if c := b.types.Of(s.Val.Type()); (c == catalog.Tx || c == catalog.Either) && allocOf(s.Addr) == nil {
 				b.out.StoresTx = true
 			}
+			b.recordReassignment(s)
 			b.recordStore(s.Addr, s.Val)
 		case *ssa.MapUpdate:
 			if load, ok := s.Map.(*ssa.UnOp); ok {

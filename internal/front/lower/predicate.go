@@ -154,7 +154,7 @@ func (b *branchBuilder) answer(ret *ssa.Return) ir.Answer {
 	case isConst:
 		return ir.Answer{Const: ir.Yes}
 	case ssax.IsBool(v.Type()):
-		return ir.Answer{Calls: b.callTests(parsePredicate(v))}
+		return ir.Answer{Calls: b.callTests(parsePredicate(v)), Present: b.outcomes.presentHandle(v)}
 	}
 	return ir.Answer{Calls: b.callTests(predicate{kind: ir.TestsPresence, x: v, onTrue: true})}
 }

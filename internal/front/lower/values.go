@@ -51,6 +51,9 @@ func (b *valueBuilder) sources(v ssa.Value) []ssa.Value {
 	if parent := cmp.Or(entParent(v), parentContext(v)); parent != nil {
 		return []ssa.Value{parent}
 	}
+	if b.isRebound(v) {
+		return nil
+	}
 	return defs.CopiedFrom(v)
 }
 
@@ -220,7 +223,7 @@ func (b *valueBuilder) closure(v *ssa.MakeClosure) *ir.Value {
 func (b *valueBuilder) field(x ssa.Value, index int) *ir.Value {
 	name := ssax.FieldName(x.Type(), index)
 	base := b.of(x)
-	if i := slices.Index(base.Names, name); i >= 0 {
+	if i := slices.Index(base.Names, name); i >= 0 && !mayReplaceHandle(x, base, i) {
 		return base.Of[i]
 	}
 	return &ir.Value{Kind: ir.ValueField, Name: name, Owner: ssax.QualifiedName(x.Type()), Of: []*ir.Value{base}}
@@ -263,7 +266,7 @@ func (b *valueBuilder) callValue(v *ssa.Call) *ir.Value {
 	c := &v.Call
 	switch {
 	case c.IsInvoke() && c.Method.Name() == "Value" && ssax.IsContext(c.Value.Type()):
-		return &ir.Value{Kind: ir.ValueCtxValue, Of: []*ir.Value{b.of(c.Value)}}
+		return &ir.Value{Kind: ir.ValueCtxValue, Class: b.types.lookupClass(v), Of: []*ir.Value{b.of(c.Value)}}
 	case contextFunc(v) == "WithValue":
 		return &ir.Value{Kind: ir.ValueWithValue, Of: []*ir.Value{b.of(c.Args[0]), b.of(c.Args[2])}}
 	}

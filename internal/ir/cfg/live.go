@@ -99,7 +99,7 @@ func (l *liveness) index(b *ir.Block) {
 	l.captured = l.captured.with(tested.without(isLocal)...)
 	for _, id := range b.Nodes {
 		n := l.f.Nodes[id]
-		operands := slices.Concat(n.Args, n.Results, n.Sent(), []*ir.Value{n.Dynamic})
+		operands := slices.Concat(n.Args, n.Results, n.Sent(), []*ir.Value{n.Dynamic, n.Answer().Present})
 		if n.Intercept != nil {
 			operands = append(operands, n.Intercept.Context)
 		}

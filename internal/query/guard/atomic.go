@@ -5,9 +5,7 @@ import (
 
 	"github.com/deliverylint/deliverylint/internal/base/verdict"
 	"github.com/deliverylint/deliverylint/internal/ir"
-	"github.com/deliverylint/deliverylint/internal/know/catalog"
 	"github.com/deliverylint/deliverylint/internal/know/directive"
-	"github.com/deliverylint/deliverylint/internal/program/summary"
 	"github.com/deliverylint/deliverylint/internal/query/paths"
 )
 
@@ -34,44 +32,21 @@ func IsDeclaredDedupe(n *ir.Node) bool {
 	return slices.ContainsFunc(n.Annotations(), func(d directive.Directive) bool { return d.Verb == directive.Dedupe && !d.Atomic })
 }
 
-// inTransaction reports whether the last call of the chain appears to run in a transaction.
+// inTransaction reports whether the last call of the chain is known to run in a transaction.
 func (fd *lockFinder) inTransaction(chain *paths.Chain) bool {
-	return fd.beginsBefore(chain, chain.Path[len(chain.Path)-1].Node)
+	return paths.TransactionsOf(fd.prog).Place(chain.Path) == paths.Inside
 }
 
-// hasNoTransaction reports whether neither the chain nor any caller begins a transaction.
+// hasNoTransaction reports whether no transaction can be open at the end of the chain.
 func (fd *lockFinder) hasNoTransaction(chain *paths.Chain) bool {
-	_, declared := fd.prog.Handlers.Declared(chain.Path[0].Func.Symbol) // its callers are out of sight
-	return !declared && !fd.inTransaction(chain) && !fd.transactional.Get(chain.Path[len(chain.Path)-1].Func, fd.MayRunInTransaction)
+	return !paths.TransactionsOf(fd.prog).MayBeOpen(chain.Path)
 }
 
-// beginsBefore reports whether a transaction is open at n, a call in the last function
-// of the chain: n uses one, or a function on the chain has begun one or runs in one.
+// beginsBefore reports whether n, a call in the last function of the chain, writes in a transaction.
 func (fd *lockFinder) beginsBefore(chain *paths.Chain, n *ir.Node) bool {
-	if n.HasEffect(isPooled) {
-		return false
-	}
-	for i, l := range chain.Path {
-		if i == len(chain.Path)-1 {
-			l.Node = n
-		} else if chain.Path[i+1].Func.Parent == l.Func.Symbol && summary.CallReaches(fd.prog.Summary, l.Node, ir.Transacts) {
-			return true
-		}
-		if slices.ContainsFunc(l.Node.Args, func(v *ir.Value) bool { return v != nil && v.Class == catalog.Tx }) || fd.follows(l, fd.begins) {
-			return true
-		}
-	}
-	return false
-}
-
-// begins reports whether n begins a transaction, itself or as a helper that returns one.
-func (fd *lockFinder) begins(f *ir.Func, n *ir.Node) bool {
-	isBegin := func(n *ir.Node) bool {
-		return n != nil && n.HasEffect(func(e *ir.Effect) bool { return e.Kind == catalog.Begin })
-	}
-	return isBegin(n) || n.DataResult && slices.ContainsFunc(fd.Callees(f, n), func(g *ir.Func) bool {
-		return fd.prog.Summary.Reach(g.Symbol)&(ir.Writes|ir.CallsParam) == 0 && g.Any(isBegin)
-	})
+	path := slices.Clone(chain.Path)
+	path[len(path)-1].Node = n
+	return paths.TransactionsOf(fd.prog).Place(path) == paths.Inside
 }
 
 // holdsLock reports whether a lock or an isolated transaction precedes the end of the chain.
@@ -102,25 +77,12 @@ func (fd *lockFinder) follows(at paths.Frame, match func(*ir.Func, *ir.Node) boo
 	})
 }
 
-// MayRunInTransaction reports whether the callers of f are unknown, or one of them
-// begins or ends a transaction.
+// MayRunInTransaction reports whether a transaction may be open when f is called.
 func (fd *lockFinder) MayRunInTransaction(f *ir.Func) bool {
-	transacts := func(n *ir.Node) bool {
-		return n != nil && n.HasEffect(func(e *ir.Effect) bool {
-			return e.Kind == catalog.Begin || e.Kind == catalog.Commit || e.Kind == catalog.RunInTx
-		})
-	}
-	for call := range fd.transitiveCallers(f, fd.allCallers) {
-		for n := range call.Func.All() {
-			if transacts(n) || n.Kind == ir.NodeDefer && summary.CallReaches(fd.prog.Summary, n, ir.Transacts) {
-				return true
-			}
-		}
-	}
-	return !fd.prog.Handlers.Reaches(f.Symbol)
+	return paths.TransactionsOf(fd.prog).MayBeOpen([]paths.Frame{{Func: f}})
 }
 
 // mayRollBack reports whether e, at the end of the chain, may run in a transaction.
 func (fd *lockFinder) mayRollBack(chain *paths.Chain, e *ir.Effect) bool {
-	return !isPooled(e) && !fd.hasNoTransaction(chain)
+	return !isPooled(e) && !fd.hasNoTransaction(chain) && paths.TransactionsOf(fd.prog).Place(chain.Path) != paths.Outside
 }

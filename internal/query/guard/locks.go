@@ -17,8 +17,7 @@ import (
 // A lockFinder answers which locks and transactions surround a call.
 type lockFinder struct {
 	*code
-	locking       memo.Search[*ir.Func, bool]
-	transactional memo.Map[*ir.Func, bool]
+	locking memo.Search[*ir.Func, bool]
 }
 
 // LocksRows reports whether fn, its closures or their callees contain a locking

@@ -6,6 +6,7 @@ import (
 	"github.com/deliverylint/deliverylint/internal/base/memo"
 	"github.com/deliverylint/deliverylint/internal/ir"
 	"github.com/deliverylint/deliverylint/internal/ir/cfg"
+	"github.com/deliverylint/deliverylint/internal/know/catalog"
 	"github.com/deliverylint/deliverylint/internal/know/heuristic"
 	"github.com/deliverylint/deliverylint/internal/program/valueflow"
 )
@@ -15,6 +16,8 @@ import (
 type codeCache struct {
 	slices       memo.Map[sliceKey, funcSlice]
 	poolFields   memo.Map[*ir.Value, bool]
+	choosers     memo.Map[*ir.Func, bool]
+	setters      setterIndex
 	workers      memo.Map[*ir.Func, bool]
 	ignoresError memo.Map[*ir.Node, bool]
 	callees      memo.Map[callInTree, []target]
@@ -45,6 +48,9 @@ func (w *Walker) slice(f *ir.Func) funcSlice {
 			observable[i] = n != nil && (key.watched || w.isObservable(n))
 		}
 		blocks := cfg.Liveness(f, func(n cfg.LiveNode) bool {
+			if n.Out.Has(n.BoolKey()) && w.anyCallee(n.Node, w.choosesHandle) {
+				return true
+			}
 			isUsed := n.Out.Has(cfg.ResultsKey(n.ID)) || !n.DataResult && n.Out.Has(n.ErrKey())
 			return observable[n.ID] || isUsed && len(w.Prog.Calls.Resolve(n.Node).Symbols) > 0
 		})
@@ -61,6 +67,8 @@ func (w *Walker) isObservable(n *ir.Node) bool {
 		return false
 	case n.Dynamic != nil:
 		return !n.IsBuiltin()
+	case w.anyCallee(n, w.setters().isSetter), catalog.RunsNextHTTPHandler(n.Static, n.Iface, n.Method):
+		return true
 	}
 	callees := w.Prog.Calls.Resolve(n)
 	if len(callees.Symbols) == 0 && callees.Entry == nil {
@@ -68,6 +76,13 @@ func (w *Walker) isObservable(n *ir.Node) bool {
 			heuristic.GoroutineCall.Matches(n.Text) || heuristic.CallbackRunner.Matches(n.Text)
 	}
 	return callees.Entry != nil || w.Prog.Summary.AnyReaches(callees.Symbols, ^ir.Kinds(0)) || slices.ContainsFunc(callees.Symbols, w.Prog.Summary.IsRelevant)
+}
+
+func (w *Walker) anyCallee(n *ir.Node, match func(*ir.Func) bool) bool {
+	return slices.ContainsFunc(w.Prog.Calls.Resolve(n).Symbols, func(symbol string) bool {
+		f := w.Prog.IR.Funcs[symbol]
+		return f != nil && match(f)
+	})
 }
 
 // ChainFor returns a chain for tracing values at the end of path.

@@ -115,6 +115,7 @@ func (w *Walker) call(act *activation, s *State, n *ir.Node) []*State {
 	}
 	targets := w.targets(act, s, n)
 	if len(targets) == 0 {
+		w.noteEscape(act, s, n)
 		if w.opts.Handoffs && len(n.ArgLineage) > 0 && IsHandlerCallback(w.Prog, act.f, n) {
 			return w.callback(act, s, n)
 		}
@@ -143,7 +144,7 @@ func (w *Walker) enter(act *activation, s *State, n *ir.Node, t target) []*State
 		return w.effect(act, w.pool.clone(s), n, t.effect)
 	}
 	if tx := w.interceptedTx(act, s, n); tx >= 0 { // the outbox stands in for the module's own publisher
-		return w.applyOutcomes(act, w.pool.clone(s), n, storedCall, tx, true)
+		return w.applyOutcomes(act, w.pool.clone(s), n, storedCall, tx, Inside)
 	}
 	args := w.stack.push(len(n.Args))
 	defer w.stack.pop(args)
@@ -151,13 +152,15 @@ func (w *Walker) enter(act *activation, s *State, n *ir.Node, t target) []*State
 		switch args[i] = w.eval(act, s, a); {
 		case args[i].known():
 		case losesTxType(a, t.f, i):
-			if len(s.Txs) == 0 { // as in txOf, a transaction whose Begin was not seen is an outer one
+			if len(s.Txs) == 0 { // as in locate, a transaction whose Begin was not seen is an outer one
 				s = w.pool.clone(s)
 				w.openTx(act, s, true)
 			}
 			args[i] = value{kind: txHandle, tx: s.Txs[len(s.Txs)-1].id}
 		default:
+			from := args[i].from
 			args[i] = typedArgument(n, t.f, i)
+			args[i].from = from
 		}
 	}
 	if n.Iface != "" && len(args) > 0 {
@@ -227,7 +230,7 @@ func receiverBehindInterface(a value) value {
 	case record, outboxPub, txHandle:
 		return a
 	}
-	return value{}
+	return value{from: a.from}
 }
 
 // losesTxType reports whether arg is a transaction that parameter i of callee declares as
@@ -251,23 +254,27 @@ func typedArgument(n *ir.Node, callee *ir.Func, i int) value {
 
 // invoke walks a callee with given arguments.
 func (w *Walker) invoke(act *activation, s *State, n *ir.Node, t target, args []value) []*State {
+	s = w.applySetter(s, n, t, args)
 	if !w.relevant(t.f) {
-		if w.isGetter(t.f, args) {
+		if w.isGetter(t.f, args) || w.knowsTxs(s) && w.choosesHandle(t.f) {
 			return w.walkGetter(act, s, n, t, args)
 		}
 		return w.evalReturns(s, n, t, args)
 	}
-	ids := map[int]int{}
-	entry := &State{Inherited: (s.Local | s.Inherited) &^ w.opts.NotInherited}
+	txs, ids := s.calleeTxs()
+	entry := &State{Txs: txs, Inherited: (s.Local | s.Inherited) &^ w.opts.NotInherited}
 	for i, tx := range s.Txs {
-		ids[tx.id] = i
-		entry.Txs = append(entry.Txs, Tx{id: i, Outer: tx.Outer, nested: s.txIndex(tx.nested-1) + 1, implicit: tx.implicit, Inherited: tx.Local | tx.Inherited})
+		txs[i].Inherited = tx.Local | tx.Inherited
 	}
 	for i, c := range t.cells {
 		bindCell(s, entry, c, i)
 	}
 	r := w.walkCall(act, t, entry, args, ids)
 	act.used |= r.used
+	act.run.addCall(s, n, r.run)
+	if r.losesTx && n.DataResult { // the result may hold it
+		act.losesTx, w.seesAllTxs = true, false
+	}
 	w.resolvePending(act, s, n, t, r)
 	w.liftObservations(act, s, n, t.f, r)
 	w.trace.lift(act, s, n, r)
@@ -285,7 +292,7 @@ func bindCell(s, entry *State, c *ir.Value, i int) {
 }
 
 func renameAll(in []value, ids map[int]int) []value {
-	if !slices.ContainsFunc(in, func(a value) bool { return a.kind == txHandle || a.holdsTx }) {
+	if !slices.ContainsFunc(in, value.hasTx) {
 		return in
 	}
 	out := make([]value, len(in))
@@ -314,7 +321,10 @@ func (w *Walker) bindParams(out []value, f *ir.Func, args []value, ids map[int]i
 			out[i] = value{}
 		}
 		if !out[i].known() && f.Params[i].Class == catalog.Pool {
-			out[i] = value{kind: pool}
+			out[i].kind = pool
+		}
+		if len(ids) == 0 && out[i].from == older { // that is implied, and omitting it lets more summaries be shared
+			out[i].from = traced
 		}
 	}
 }
@@ -362,7 +372,7 @@ func (w *Walker) runCallback(act *activation, s *State, n *ir.Node) []*State {
 				w.spawnWorker(act, s, n, t)
 				continue
 			}
-			for _, x := range w.invoke(act, s, n, t, make([]value, len(t.f.Params))) {
+			for _, x := range w.invokeCallback(act, s, n, t) {
 				// Drop failures that n cannot return; errgroup reports them from Wait.
 				if n.ErrResult || t.f.ErrResult < 0 || x.outcomeOf(n.ErrKey()) != ir.Yes {
 					out = append(out, x)
@@ -374,6 +384,14 @@ func (w *Walker) runCallback(act *activation, s *State, n *ir.Node) []*State {
 		}
 	}
 	return []*State{s}
+}
+
+// invokeCallback walks t as the callback of the library call n. If t has parameters, the library
+// may pass it a transaction that the walk has not seen.
+func (w *Walker) invokeCallback(act *activation, s *State, n *ir.Node, t target) []*State {
+	defer func(was bool) { w.seesAllTxs = was }(w.seesAllTxs)
+	w.seesAllTxs = w.seesAllTxs && len(t.f.Params) == 0
+	return w.invoke(act, s, n, t, make([]value, len(t.f.Params)))
 }
 
 // schedules reports whether n returns a job for f instead of running it, as a scheduler's Do

@@ -144,6 +144,12 @@ func (w *Walker) report(act *activation, category string, first, second Witness,
 	if w.opts.Categorize != nil && act.entryTxs == 0 {
 		s.Category = w.opts.Categorize(s)
 	}
+	if w.opts.Refine != nil {
+		var keep bool
+		if s, keep = w.opts.Refine(s); !keep {
+			return
+		}
+	}
 	if !atFirst {
 		act.markReported(s.Site())
 	}

@@ -33,11 +33,8 @@ func (d digest) flags(flags ...bool) digest {
 
 func (d digest) values(values []value) digest {
 	for i := range values {
-		if a := &values[i]; a.kind != unknown {
-			d = d.int(i<<16 | a.tx<<8 | int(a.kind)).add(uint64(a.digest))
-			if a.digest == 0 && a.name != "" {
-				d = d.string(a.name)
-			}
+		if a := &values[i]; a.isInformative() {
+			d = d.int(i<<24 | int(a.from)<<16 | a.tx<<8 | int(a.kind)).add(uint64(a.digest))
 		}
 	}
 	return d.add(0)

@@ -33,6 +33,14 @@
 // contains both events. Bits set in one loop iteration are hidden from the next
 // and restored after the loop.
 //
+// # Transactions
+//
+// A statement is [Inside] a transaction only if its handle derives from that Begin, through
+// arguments, contexts, structs, setters or functional options. It is [Outside] if its handle
+// is a pool, or older than the Begin. Otherwise it is [Undecided]. A rule gets the answer for
+// one path in Event.Place. [Transactions] gives it for a call path, in the contexts that the
+// entry points of the program provide.
+//
 // # Call chains
 //
 // [Chains] searches backwards from an effect to the handlers that reach it. Each
@@ -47,8 +55,8 @@
 // these assumptions:
 //
 //   - An unresolved call has no effect, but may run its function arguments.
-//   - A stored handle that could be a pool or a transaction is a pool. An unknown
-//     handle refers to the innermost open transaction.
+//   - If the rule disregards Event.Place: a stored handle that could be a pool or a
+//     transaction is a pool, and an unknown one is the innermost open transaction.
 //   - A goroutine inherits the state at its go statement and does not change the
 //     spawning path. Interleavings and panics are not modeled.
 //   - Joining states as the rule allows, or loop iterations, hides no candidate.

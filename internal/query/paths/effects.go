@@ -1,13 +1,10 @@
 package paths
 
 import (
-	"slices"
-
 	"github.com/deliverylint/deliverylint/internal/ir"
 	"github.com/deliverylint/deliverylint/internal/ir/classify"
 	"github.com/deliverylint/deliverylint/internal/know/catalog"
 	"github.com/deliverylint/deliverylint/internal/know/sqltext"
-	"github.com/deliverylint/deliverylint/internal/program/valueflow"
 )
 
 // effects interprets es in order.
@@ -55,7 +52,7 @@ func (w *Walker) effect(act *activation, s *State, n *ir.Node, e *ir.Effect) []*
 	case catalog.Bind, catalog.PublishChannel:
 		w.bind(act, s, n, e, func(h value) value { return h })
 		if e.Func != nil {
-			return w.callWithHandle(act, s, n, e)
+			return w.callWithHandle(act, s, n, e, w.eval(act, s, e.Handle))
 		}
 		return []*State{s}
 	case catalog.OutboxPublisher:
@@ -110,36 +107,23 @@ func (w *Walker) splitOnError(act *activation, s *State, n *ir.Node) []*State {
 func (w *Walker) dataEffect(act *activation, s *State, n *ir.Node, e *ir.Effect) []*State {
 	if e.Kind == catalog.Publish && len(n.Args) > 0 {
 		if tx := w.interceptedTx(act, s, n); tx >= 0 {
-			return w.applyOutcomes(act, s, n, outboxOf(e), tx, true)
+			return w.applyOutcomes(act, s, n, outboxOf(e), tx, Inside)
 		}
 		if v, ok := w.eval(act, s, n.Args[0]).outbox(); ok {
-			return w.applyOutcomes(act, s, n, outboxOf(e), w.locate(s, v.elems[0]), v.elems[0].kind == pool)
+			tx, place := s.locateHandle(v.elems[0])
+			return w.applyOutcomes(act, s, n, outboxOf(e), tx, place)
 		}
 	}
-	tx, certain := InPool, e.Autocommit
+	tx, place := InPool, placeIf(e.Autocommit, Outside)
 	switch e.Kind {
 	case catalog.Write, catalog.Read, catalog.OutboxWrite:
-		tx = w.txOf(act, s, e)
-		if unit := w.routedTx(act, s, n); unit >= 0 && tx < 0 {
-			tx = unit
-		}
-		h := w.eval(act, s, e.Handle).handle()
-		certain = certain || h.kind == pool && (h.name != assumedPool || w.alwaysHoldsPool(act.f, e.Handle))
+		tx, place = w.locateStatement(act, s, n, e)
 	case catalog.Ack: // a database queue may be acknowledged in a transaction
 		if h := w.eval(act, s, e.Handle).handle(); h.kind == txHandle || e.Class == catalog.Tx {
-			tx = w.txOf(act, s, e)
+			tx, place = w.locate(act, s, e)
 		}
 	}
-	return w.applyOutcomes(act, s, n, e, tx, certain)
-}
-
-// alwaysHoldsPool reports whether v is a field to which the module assigns only pools, although
-// its type also admits a transaction.
-func (w *Walker) alwaysHoldsPool(f *ir.Func, v *ir.Value) bool {
-	return w.Prog.IR.Whole && v.FieldKey() != "" && w.cache.poolFields.Get(v, func(v *ir.Value) bool {
-		stored := w.Prog.Values.DefinitionsIn(f, v, valueflow.Search{Everywhere: true})
-		return len(stored) > 0 && !slices.ContainsFunc(stored, func(d valueflow.Definition) bool { return d.Class != catalog.Pool })
-	})
+	return w.applyOutcomes(act, s, n, e, tx, place)
 }
 
 func outboxOf(e *ir.Effect) *ir.Effect {
@@ -148,28 +132,14 @@ func outboxOf(e *ir.Effect) *ir.Effect {
 	return &c
 }
 
-// locate returns the index of the transaction that handle a refers to, or InPool or
-// InParam.
-func (w *Walker) locate(s *State, a value) int {
-	switch i := s.txIndex(a.tx); {
-	case a.kind == txHandle && i >= 0:
-		return i
-	case a.kind == pool:
-		return InPool
-	case len(s.Txs) > 0:
-		return len(s.Txs) - 1
-	}
-	return InParam
-}
-
 // applyOutcomes notifies the rule of both the failure and the success of e and
 // returns the resulting states.
-func (w *Walker) applyOutcomes(act *activation, s *State, n *ir.Node, e *ir.Effect, tx int, certain bool) []*State {
+func (w *Walker) applyOutcomes(act *activation, s *State, n *ir.Node, e *ir.Effect, tx int, place Place) []*State {
 	states := w.splitOnError(act, s, n)
 	if len(states) > 1 {
-		w.emit(act, states[1], n, Event{Kind: Failed, Effect: e, Tx: tx})
+		w.emit(act, states[1], n, Event{Kind: Failed, Effect: e, Tx: tx, Place: place})
 	}
-	w.emit(act, states[0], n, Event{Kind: Applied, Effect: e, Tx: tx, Certain: certain})
+	w.emit(act, states[0], n, Event{Kind: Applied, Effect: e, Tx: tx, Place: place, Certain: place == Outside})
 	return states
 }
 
@@ -178,12 +148,8 @@ func (w *Walker) applyOutcomes(act *activation, s *State, n *ir.Node, e *ir.Effe
 func (w *Walker) begin(act *activation, s *State, n *ir.Node, e *ir.Effect) []*State {
 	states := w.splitOnError(act, s, n)
 	ok := states[0]
-	parent := 0
-	if h := w.eval(act, s, e.Handle).handle(); h.kind == txHandle && ok.txIndex(h.tx) >= 0 {
-		parent = h.tx + 1
-	}
-	i := w.openTx(act, ok, false)
-	ok.Txs[i].nested, ok.Txs[i].implicit = parent, e.Result < 0
+	i := w.beginTx(act, ok, n, e)
+	ok.Txs[i].implicit = e.Result < 0
 	if e.Result >= 0 {
 		vals := make([]value, e.Result+1)
 		vals[e.Result] = value{kind: txHandle, tx: ok.Txs[i].id}
@@ -201,7 +167,7 @@ func (w *Walker) begin(act *activation, s *State, n *ir.Node, e *ir.Effect) []*S
 // On a pool, that is the latest transaction if it has no handle of its own, as with
 // a BEGIN statement.
 func (w *Walker) endedTx(act *activation, s *State, e *ir.Effect) int {
-	i := w.txOf(act, s, e)
+	i, _ := w.locate(act, s, e)
 	if i == InPool && len(s.Txs) > 0 && s.Txs[len(s.Txs)-1].implicit {
 		return len(s.Txs) - 1
 	}
@@ -212,7 +178,7 @@ func (w *Walker) commit(act *activation, s *State, n *ir.Node, e *ir.Effect) []*
 	i := w.endedTx(act, s, e)
 	if i < 0 {
 		states := w.splitOnError(act, s, n)
-		if h := w.eval(act, s, e.Handle); h.kind == txHandle && h.name != ir.UnitLibrary {
+		if h := w.eval(act, s, e.Handle); h.kind == txHandle && h.from != ofUnit {
 			return states[len(states)-1:] // the transaction has ended, so this fails
 		}
 		return states
@@ -246,13 +212,15 @@ func (w *Walker) commitAt(act *activation, s *State, n *ir.Node, e *ir.Effect, i
 	w.emit(act, s, n, Event{Kind: Committed, Effect: e, Tx: i})
 }
 
-// callWithHandle calls the function argument of e with the handle of e.
-func (w *Walker) callWithHandle(act *activation, s *State, n *ir.Node, e *ir.Effect) []*State {
+// callWithHandle calls the function argument of e with the handle h.
+func (w *Walker) callWithHandle(act *activation, s *State, n *ir.Node, e *ir.Effect, h value) []*State {
 	ts := w.funcTargets(w.eval(act, s, e.Func))
 	if len(ts) == 0 {
 		ts = w.symbolTargets(w.Prog.Calls.DirectFuncs(e.Func, act.f.Symbol))
 	}
-	h := w.eval(act, s, e.Handle)
+	if e.TxParam < 0 && !h.hasTx() { // as in mongo.WithSession
+		h = value{kind: session}
+	}
 	var out []*State
 	for _, t := range ts {
 		if !w.relevant(t.f) {
@@ -278,7 +246,11 @@ func (w *Walker) callWithHandle(act *activation, s *State, n *ir.Node, e *ir.Eff
 func (w *Walker) bind(act *activation, s *State, n *ir.Node, e *ir.Effect, wrap func(value) value) {
 	h := w.eval(act, s, e.Handle)
 	if !h.known() && e.Kind == catalog.OutboxPublisher && e.Class == catalog.Tx {
-		h = value{kind: txHandle, tx: s.Txs[w.txOf(act, s, e)].id}
+		i, _ := w.locate(act, s, e)
+		h = value{kind: txHandle, tx: s.Txs[i].id}
+	}
+	if !n.Recv && e.Handle != nil && e.Handle.Type == "Session" && !h.hasTx() { // as in mongo.NewSessionContext
+		h = value{kind: session}
 	}
 	vals := make([]value, max(e.Result, 0)+1)
 	if h.known() {

@@ -44,6 +44,10 @@ type activation struct {
 	shapes []digest
 	// deriving holds the calls that the current derivedContext query has visited.
 	deriving []*ir.Node
+	// losesTx reports whether the walk has lost sight of a transaction that may still be open.
+	losesTx bool
+	// run is nil except in the walk of [Transactions].
+	run *run
 }
 
 type pendingKey struct {
@@ -106,6 +110,14 @@ func (w *Walker) eval(act *activation, s *State, v *ir.Value) value {
 	if v.Unit != nil {
 		return w.evalJoined(act, s, v)
 	}
+	return w.withAge(act, s, v, w.evalKind(act, s, v))
+}
+
+// evalKind is like eval, but does not determine the age of v itself.
+func (w *Walker) evalKind(act *activation, s *State, v *ir.Value) value {
+	if tx := w.keptTx(act, s, v); tx.known() {
+		return tx
+	}
 	switch v.Kind {
 	case ir.ValueParam:
 		if v.Index >= 0 && v.Index < len(act.params) {
@@ -142,10 +154,10 @@ func (w *Walker) eval(act *activation, s *State, v *ir.Value) value {
 	case ir.ValueCell:
 		return w.eval(act, s, v.Of[0])
 	case ir.ValueCtxValue:
-		if c := w.eval(act, s, v.Of[0]); c.kind == ctxOf {
+		if c := w.eval(act, s, v.Of[0]); c.isContext() {
 			return c.elems[0]
-		} else if !c.known() && v.Class == catalog.Tx && len(s.Txs) > 0 {
-			return value{kind: txHandle, tx: s.Txs[len(s.Txs)-1].id}
+		} else if !c.isInformative() && v.Class == catalog.Tx && len(s.Txs) > 0 {
+			return s.innermost()
 		}
 	case ir.ValueWithValue:
 		return w.evalWithValue(act, s, v)
@@ -157,7 +169,7 @@ func (w *Walker) eval(act *activation, s *State, v *ir.Value) value {
 func evalAll(list []*ir.Value, eval func(*ir.Value) value) []value {
 	var out []value
 	for i, v := range list {
-		if a := eval(v); a.known() {
+		if a := eval(v); a.isInformative() {
 			if out == nil {
 				out = make([]value, len(list))
 			}
@@ -167,10 +179,6 @@ func evalAll(list []*ir.Value, eval func(*ir.Value) value) []value {
 	return out
 }
 
-// assumedPool is the name of a pool value inferred only from being stored in a
-// field or variable.
-const assumedPool = "?"
-
 // orClass returns a if it is known, and otherwise the value implied by the type
 // class c. A stored handle that may be either a pool or a transaction is assumed to
 // be a pool, because transactions are rarely stored.
@@ -179,12 +187,12 @@ func orClass(a value, c catalog.Class, kept bool) value {
 		return a
 	}
 	if c == catalog.Pool {
-		return value{kind: pool}
+		a.kind = pool
 	}
 	if c == catalog.Either && kept {
-		return newValue(pool, assumedPool, nil, nil)
+		a.kind = assumedPool
 	}
-	return value{}
+	return a
 }
 
 func (w *Walker) evalField(act *activation, s *State, v *ir.Value) value {
@@ -203,7 +211,7 @@ func (w *Walker) evalField(act *activation, s *State, v *ir.Value) value {
 			return base.elems[i]
 		}
 	case txHandle: // type Txn struct{ *sql.Tx }
-		if v.Class == catalog.Tx || v.Class == catalog.Either || v.Name == "[]" || base.name == ir.UnitLibrary {
+		if v.Class == catalog.Tx || v.Class == catalog.Either || v.Name == "[]" || base.from == ofUnit {
 			return base
 		}
 	case outboxPub:
@@ -212,11 +220,11 @@ func (w *Walker) evalField(act *activation, s *State, v *ir.Value) value {
 		if v.Name == "[]" {
 			return base
 		}
-	case pool:
+	case pool, assumedPool:
 		if v.Class != catalog.Tx && v.Class != "" {
 			return base
 		}
-	case ctxOf:
+	case ctxOf, outboxCtx:
 		if v.Class != "" || v.Name == "Context" {
 			return base.elems[0]
 		}
@@ -227,7 +235,7 @@ func (w *Walker) evalField(act *activation, s *State, v *ir.Value) value {
 func (w *Walker) evalClosure(act *activation, s *State, v *ir.Value) value {
 	of := evalAll(v.Of, func(x *ir.Value) value {
 		a := w.eval(act, s, x)
-		if a.kind == pool && (a.name == assumedPool || len(s.Txs) == 0) {
+		if a.kind == assumedPool || a.kind == pool && len(s.Txs) == 0 {
 			return value{} // it bypasses no transaction, and omitting it lets more summaries be shared
 		}
 		return a
@@ -235,54 +243,13 @@ func (w *Walker) evalClosure(act *activation, s *State, v *ir.Value) value {
 	return w.bounded(act, newValue(closure, v.Name, nil, of))
 }
 
-func (w *Walker) evalChoice(act *activation, s *State, v *ir.Value) value {
-	best := value{}
-	var fns []value
-	open := false
-	for _, x := range v.Of {
-		if w.bindsNil(act, s, x) {
-			continue
-		}
-		a := w.eval(act, s, x)
-		mayBeTx := x.Kind == ir.ValueCtxValue || x.Kind == ir.ValueCall || x.Class == catalog.Tx
-		open = open || !a.known() && mayBeTx
-		if a.kind == closure {
-			fns = append(fns, a)
-		}
-		if moreSpecific(a, best) {
-			best = a
-		}
-	}
-	if best.kind == pool && open {
-		return value{} // the open transaction if there is one, else the pool
-	}
-	if best.kind == closure && len(fns) > 1 {
-		return newValue(oneOf, "", nil, fns)
-	}
-	return best
-}
-
-// bindsNil reports whether v is the result of a call such as tx.Stmt(stmt) on a nil handle.
-// That call would panic, so the path has not made it.
-func (w *Walker) bindsNil(act *activation, s *State, v *ir.Value) bool {
-	call := act.f.Node(v.Index)
-	if v.Kind != ir.ValueCall || call == nil {
-		return false
-	}
-	return call.HasEffect(func(e *ir.Effect) bool {
-		h := e.Handle.Unwrap()
-		return e.Kind == catalog.Bind && h != nil && h.Kind == ir.ValueParam && w.eval(act, s, h).kind == nilHandle
-	})
-}
-
 func (w *Walker) evalStruct(act *activation, s *State, v *ir.Value) value {
-	var names []string
-	var of []value
+	names, of := w.optionFields(act, v.Owner)
 	for i, n := range v.Names {
-		if a := w.eval(act, s, v.Of[i]); a.known() && a.kind != pool {
+		if a := w.eval(act, s, v.Of[i]); a.known() && !a.isPool() {
 			names = append(names, n)
 			of = append(of, a)
-		} else if a.kind == pool && len(v.Names) == 1 && v.Of[i].Class == catalog.Either {
+		} else if a.isPool() && len(v.Names)+len(of) == 1 && v.Of[i].Class == catalog.Either {
 			return a // a wrapper of one handle, such as sqlc's Queries
 		}
 	}
@@ -293,37 +260,4 @@ func (w *Walker) evalStruct(act *activation, s *State, v *ir.Value) value {
 		return of[0] // a decorated outbox publisher is still an outbox publisher
 	}
 	return w.bounded(act, newValue(record, v.Owner, names, of))
-}
-
-// txOf returns the index of the transaction in which e runs, or InPool or InParam.
-// A handle of transaction type whose Begin was not seen opens an outer transaction.
-func (w *Walker) txOf(act *activation, s *State, e *ir.Effect) int {
-	if e.Autocommit {
-		return InPool
-	}
-	a := w.eval(act, s, e.Handle)
-	if a.kind == nilHandle {
-		return InPool
-	}
-	a = a.handle()
-	switch a.kind {
-	case txHandle:
-		if i := s.txIndex(a.tx); i >= 0 {
-			return i
-		}
-		return InParam // a closed transaction: the statement fails
-	case pool:
-		if e.Class != catalog.Tx {
-			return InPool
-		}
-	case param:
-		return InParam
-	}
-	if len(s.Txs) > 0 {
-		return len(s.Txs) - 1
-	}
-	if e.Class == catalog.Tx {
-		return w.openTx(act, s, true)
-	}
-	return InPool
 }

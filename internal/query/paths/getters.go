@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"github.com/deliverylint/deliverylint/internal/ir"
+	"github.com/deliverylint/deliverylint/internal/ir/cfg"
 	"github.com/deliverylint/deliverylint/internal/know/catalog"
 )
 
@@ -24,10 +25,10 @@ func resolveHandleGetter(f *ir.Func, r *funcSummary) {
 			switch e.result(i).handle().kind {
 			case txHandle:
 				tx = true
-			case pool:
+			case pool, assumedPool:
 				pooled = true
 			case unknown:
-				open = true
+				open = open || e.result(i).from != older
 			}
 		}
 		if pooled && (tx || open) {
@@ -41,7 +42,7 @@ func resolveHandleGetter(f *ir.Func, r *funcSummary) {
 func discardPoolResults(r *funcSummary, i int, tx bool) {
 	kept := r.exits[:0:0]
 	for _, e := range r.exits {
-		if e.result(i).kind == pool {
+		if e.result(i).isPool() {
 			if tx {
 				continue
 			}
@@ -56,7 +57,7 @@ func discardPoolResults(r *funcSummary, i int, tx bool) {
 // evalReturns evaluates the results of a callee without effects, which may still
 // return a handle.
 func (w *Walker) evalReturns(s *State, n *ir.Node, t target, args []value) []*State {
-	inner := &activation{f: t.f, params: args, free: t.free}
+	inner := &activation{f: t.f, params: args, free: t.free, entryTxs: len(s.Txs)}
 	empty := &State{Txs: s.Txs}
 	vals := evalAll(t.f.Returns, func(v *ir.Value) value { return w.eval(inner, empty, v) })
 	s = w.pool.clone(s) // other callees of n start from s too
@@ -67,9 +68,8 @@ func (w *Walker) evalReturns(s *State, n *ir.Node, t target, args []value) []*St
 // isGetter reports whether f, which has no effects, must be walked because its results come
 // from other calls. Evaluating its return statements would not show them.
 func (w *Walker) isGetter(f *ir.Func, args []value) bool {
-	isTx := func(a value) bool { return a.kind == txHandle || a.holdsTx }
 	switch {
-	case slices.ContainsFunc(args, isTx) && slices.ContainsFunc(f.Returns, wrapsCall):
+	case slices.ContainsFunc(args, value.hasTx) && slices.ContainsFunc(f.Returns, wrapsCall):
 		// As in &Store{Queries: New(tx)}. Without a transaction it is an ordinary constructor,
 		// and walking all of those would only multiply the states.
 		return true
@@ -77,6 +77,37 @@ func (w *Walker) isGetter(f *ir.Func, args []value) bool {
 		return false
 	}
 	return slices.ContainsFunc(f.Returns, returnsCall) // as in q.WithTx(tx)
+}
+
+// testsHandle reports whether f tests or reports the presence of a transaction.
+func testsHandle(f *ir.Func) bool {
+	return slices.ContainsFunc(f.Blocks, func(b ir.Block) bool { return b.If != nil && b.If.Handle.AdmitsTx() }) ||
+		f.Any(func(n *ir.Node) bool { return n.Answer().Present != nil })
+}
+
+// choosesHandle reports whether the results of f depend on the presence of a transaction.
+func (w *Walker) choosesHandle(f *ir.Func) bool {
+	deciders := func(g *ir.Func) (out []*ir.Func) {
+		for n := range g.All() {
+			if call := g.CallOf(n.Bool.Key); call != nil && w.Prog.IR.Funcs[call.Static] != nil {
+				out = append(out, w.Prog.IR.Funcs[call.Static])
+			}
+		}
+		return out
+	}
+	return w.cache.choosers.Get(f, func(f *ir.Func) bool { return cfg.Reaches(testsHandle, deciders, f) })
+}
+
+// returnedBool returns the outcome of the bool that n returns.
+func (w *Walker) returnedBool(act *activation, s *State, n *ir.Node) ir.Outcome {
+	switch h := n.Answer().Present; {
+	case h == nil, s.source(n.Bool) != ir.Unknown:
+	case w.excludes(act, s, h, ir.No):
+		return ir.Yes
+	case w.excludes(act, s, h, ir.Yes):
+		return ir.No
+	}
+	return s.source(n.Bool)
 }
 
 // wrapsCall reports whether v contains a struct that holds the result of a call.
@@ -93,13 +124,12 @@ func returnsCall(v *ir.Value) bool {
 
 // walkGetter walks a function without effects for the values that it returns.
 func (w *Walker) walkGetter(act *activation, s *State, n *ir.Node, t target, args []value) []*State {
-	ids, back := map[int]int{}, map[int]int{}
-	entry := &State{}
-	for i, tx := range s.Txs {
-		ids[tx.id], back[i] = i, tx.id
-		entry.Txs = append(entry.Txs, Tx{id: i, Outer: tx.Outer})
+	txs, ids := s.calleeTxs()
+	back := map[int]int{}
+	for id, i := range ids {
+		back[i] = id
 	}
-	r := w.walkCall(act, t, entry, args, ids)
+	r := w.walkCall(act, t, &State{Txs: txs}, args, ids)
 	var out []*State
 	for _, e := range r.returns {
 		o := w.pool.clone(s)

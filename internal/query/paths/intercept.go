@@ -11,10 +11,10 @@ import (
 // calls find tx. Context keys are not tracked, but the outbox's must be told apart: it
 // does not see a transaction that the program stores under a key of its own.
 func outboxContext(handle, tx value) value {
-	return newValue(ctxOf, ir.OutboxContext, nil, []value{handle, tx})
+	return newValue(outboxCtx, "", nil, []value{handle, tx})
 }
 
-func (a value) isOutboxContext() bool { return a.kind == ctxOf && a.name == ir.OutboxContext }
+func (a value) isOutboxContext() bool { return a.kind == outboxCtx }
 
 // evalWithValue returns the context that v extends by one value.
 func (w *Walker) evalWithValue(act *activation, s *State, v *ir.Value) value {
@@ -25,6 +25,9 @@ func (w *Walker) evalWithValue(act *activation, s *State, v *ir.Value) value {
 	}
 	switch {
 	case h.kind != txHandle:
+		if parent.from == older { // x need not be
+			parent.from = traced
+		}
 		return parent
 	case v.Name == ir.OutboxContext:
 		return outboxContext(x, h)
@@ -34,28 +37,28 @@ func (w *Walker) evalWithValue(act *activation, s *State, v *ir.Value) value {
 	return newValue(ctxOf, "", nil, []value{x})
 }
 
-// derivedContext returns the outbox context that the call result v inherits, if any. A
-// library function that takes and returns a context, such as a tracer's Start, is assumed
-// to keep its values.
+// derivedContext returns the transaction that the call result v inherits from a context, if any.
+// A library function that takes and returns a context, such as a tracer's Start, is assumed
+// to keep its values. One that returns a handle instead is the getter of a transaction manager.
 func (w *Walker) derivedContext(act *activation, s *State, v *ir.Value) value {
-	if len(s.Txs) == 0 || v.Type != "Context" {
+	if len(s.Txs) == 0 || !isContext(v) && v.Class != catalog.Either {
 		return value{}
 	}
 	n := act.f.Node(v.Index)
-	if n == nil || len(w.Prog.Calls.Resolve(n).Symbols) > 0 || slices.Contains(act.deriving, n) {
+	if n == nil || n.Dynamic != nil || len(n.Effects)+len(w.Prog.Calls.Resolve(n).Symbols) > 0 || slices.Contains(act.deriving, n) {
 		return value{}
 	}
 	if act.deriving = append(act.deriving, n); len(act.deriving) == 1 {
 		defer func() { act.deriving = act.deriving[:0] }()
 	}
-	for _, arg := range n.Args {
-		if arg.Type == "Context" {
-			if c := w.eval(act, s, arg); c.isOutboxContext() {
-				return c
-			}
-		}
+	switch c := w.contextOf(act, s, n); {
+	case !c.hasTx() && c.kind != session:
+		return value{}
+	case isContext(v):
+		return c
+	default:
+		return c.handle()
 	}
-	return value{}
 }
 
 // storedCall is the effect of an intercepted call that has none of its own.

@@ -1,9 +1,10 @@
 package paths
 
 import (
+	"math/big"
+
 	"github.com/deliverylint/deliverylint/internal/base/verdict"
 	"github.com/deliverylint/deliverylint/internal/ir"
-	"math/big"
 )
 
 // Path is a rule's view of the current path. It is valid only during an event.
@@ -25,6 +26,9 @@ func (p *Path) Set(b Bits) {
 	p.dropStaleWitnesses(^Bits(0))
 	p.set(-1, b, p.now, p.w.latestAt(p.act.f, p.now.Node()))
 }
+
+// Regard makes e the effect in the witnesses of the current event.
+func (p *Path) Regard(e *ir.Effect) { p.now.Effect = e }
 
 // SetAt sets b on the path with the call at as its witness.
 func (p *Path) SetAt(b Bits, at Frame) {
@@ -77,25 +81,34 @@ func (p *Path) Pair(category string, tx int, bit Bits, atFirst bool) {
 		p.Note(verdict.ErrorPath.Reason())
 		return
 	}
-	p.pair(category, tx, bit, atFirst)
+	p.pair(pending{category: category, tx: tx, bit: bit, atFirst: atFirst})
 	p.traced(category, tx, bit, atFirst)
+}
+
+// Suspect is like Pair, for a pair that Options.Refine has yet to decide. It is not traced.
+func (p *Path) Suspect(category string, tx int, bit Bits, atFirst bool) {
+	if !p.onErrorPath() {
+		p.pair(pending{category: category, tx: tx, bit: bit, atFirst: atFirst})
+	}
+}
+
+// SuspectAlways is like Suspect, but also applies on error paths. The finding points at the witness.
+func (p *Path) SuspectAlways(category string, tx int, bit Bits) {
+	p.pair(pending{category: category, tx: tx, bit: bit, atFirst: true, always: true})
 }
 
 // Mark records an untraced candidate if bit is set. Rules use it to collect facts
 // that are not findings themselves.
-func (p *Path) Mark(category string, bit Bits) {
-	if !p.onErrorPath() {
-		p.pair(category, -1, bit, true)
-	}
-}
+func (p *Path) Mark(category string, bit Bits) { p.Suspect(category, -1, bit, true) }
 
-func (p *Path) pair(category string, tx int, bit Bits, atFirst bool) {
+func (p *Path) pair(x pending) {
 	switch {
-	case p.local(tx)&bit != 0:
-		first, _ := p.witnessOf(tx, bit)
-		p.w.report(p.act, category, first, p.now, atFirst, p.Local)
-	case p.act.inherits(p.State, tx, bit):
-		p.act.addPending(pending{category: category, tx: tx, bit: bit, atFirst: atFirst, second: p.now, bits: p.Local})
+	case p.local(x.tx)&x.bit != 0:
+		first, _ := p.witnessOf(x.tx, x.bit)
+		p.w.report(p.act, x.category, first, p.now, x.atFirst, p.Local)
+	case p.act.inherits(p.State, x.tx, x.bit):
+		x.second, x.bits = p.now, p.Local
+		p.act.addPending(x)
 	}
 }
 
@@ -105,6 +118,7 @@ type pending struct {
 	tx       int // index at entry, -1 for the path
 	bit      Bits
 	atFirst  bool
+	always   bool // it applies on error paths too
 	second   Witness
 	// lifted caches second as seen from its latest caller.
 	lifted Witness

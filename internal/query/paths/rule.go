@@ -77,6 +77,8 @@ type Options struct {
 	// Categorize, if set, returns the category of a pair that a function completes after it was
 	// entered outside any transaction.
 	Categorize func(Candidate) string
+	// Refine, if set, returns the candidate to record for a completed pair, or false for none.
+	Refine func(Candidate) (Candidate, bool)
 	// Rank orders the candidates of one site and category; the highest is kept.
 	Rank func(*Candidate) int
 
@@ -130,6 +132,8 @@ type Event struct {
 	// Tx is the index in State.Txs of the effect's transaction, or InPool or
 	// InParam. It is InPool for events without an effect.
 	Tx int
+	// Place says whether Tx is proven, for Applied and Failed. If it is Undecided, Tx is a guess.
+	Place Place
 	// Certain reports whether InPool follows from the handle itself, and not
 	// just from the absence of an open transaction.
 	Certain bool

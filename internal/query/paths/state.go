@@ -26,6 +26,16 @@ type Tx struct {
 	// implicit reports whether the transaction has no handle of its own, as with a
 	// BEGIN statement.
 	implicit bool
+	// onConn reports whether it was begun on a single connection, whose own statements join it.
+	onConn bool
+	// mayNest reports whether it was begun on a handle that may be another open transaction.
+	mayNest bool
+	// keptIn holds the fields to which a setter has assigned it, and mayBeKeptIn those to
+	// which one has assigned an unknown handle.
+	keptIn, mayBeKeptIn fieldSet
+	// begun identifies the calls from this function to the Begin. It is set only in the walk
+	// of [Transactions], and is 0 if a caller began the transaction.
+	begun digest
 }
 
 // Has reports whether any of the bits is set.
@@ -219,6 +229,23 @@ func (s *State) txIndex(id int) int {
 	return -1
 }
 
+// innermost returns the latest open transaction, as a guess for an unknown handle.
+func (s *State) innermost() value {
+	return value{kind: txHandle, from: guessed, tx: s.Txs[len(s.Txs)-1].id}
+}
+
+// calleeTxs returns the open transactions as a callee sees them, without their bits, and their new IDs.
+func (s *State) calleeTxs() ([]Tx, map[int]int) {
+	txs, ids := slices.Clone(s.Txs), map[int]int{}
+	for i := range txs {
+		t := &txs[i]
+		ids[t.id] = i
+		t.id, t.nested = i, s.txIndex(t.nested-1)+1
+		t.Local, t.Inherited, t.begun = 0, 0, 0
+	}
+	return txs, ids
+}
+
 // open adds a transaction and returns its index. The oldest is forgotten when
 // too many are open, which happens only on paths that leak them.
 func (s *State) open(outer bool) int {
@@ -289,7 +316,7 @@ func (s *State) val(node, result int) value {
 
 func (s *State) setVals(node int, of []value) {
 	s.vals = without(s.vals, func(v nodeVals) bool { return v.node == node })
-	if slices.ContainsFunc(of, value.known) {
+	if slices.ContainsFunc(of, value.isInformative) {
 		i, _ := slices.BinarySearchFunc(s.vals, node, func(v nodeVals, node int) int { return v.node - node })
 		s.vals = slices.Insert(slices.Clip(s.vals), i, nodeVals{node, of})
 	}
@@ -303,7 +330,8 @@ func (s *State) key(ignored Bits) digest {
 	d := digest(0).bits(s.Local&^ignored, s.Inherited&^ignored).add(s.defers).flags(s.failed, s.expected, s.appends)
 	d = d.int(len(s.Txs)<<16 | len(s.loops)<<8 | len(s.vals))
 	for _, t := range s.Txs {
-		d = d.int(t.id).int(t.nested).flags(t.Outer, t.implicit).bits(t.Local&^ignored, t.Inherited&^ignored)
+		d = d.int(t.id).int(t.nested).flags(t.Outer, t.implicit, t.onConn, t.mayNest).bits(t.Local&^ignored, t.Inherited&^ignored)
+		d = d.add(uint64(t.keptIn)<<32 | uint64(t.mayBeKeptIn)).add(uint64(t.begun))
 	}
 	for _, l := range s.loops {
 		d = d.int(l.head).bits(l.before&^ignored, l.earlier&^ignored).int(len(l.txs))

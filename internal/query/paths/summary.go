@@ -154,6 +154,8 @@ type funcSummary struct {
 	pendings     []pending
 	observations []Observation
 	used         Bits // see activation.used
+	losesTx      bool // see activation.losesTx
+	run          *run
 }
 
 // An ending is the part of an exit that rules can query after the walk.
@@ -224,7 +226,7 @@ func (w *Walker) exit(act *activation, s *State, n *ir.Node, r *funcSummary, see
 	if w.opts.Control {
 		w.emit(act, s, n, Event{Kind: Returned, Err: s.source(n.Err)})
 	}
-	e := exit{state: s, err: s.source(n.Err), bool: s.source(n.Bool), failed: s.failed, expected: s.expected}
+	e := exit{state: s, err: s.source(n.Err), bool: w.returnedBool(act, s, n), failed: s.failed, expected: s.expected}
 	e.state.failed, e.state.expected, e.state.appends = false, false, false
 	e.vals = evalAll(n.Results, func(v *ir.Value) value { return w.widenResult(act, w.eval(act, s, v)) })
 	e.state.vals, e.state.defers, e.state.loops = nil, 0, nil
@@ -257,6 +259,7 @@ func (w *Walker) closeLeaks(act *activation, e *exit) {
 		t := e.state.Txs[i]
 		if t.id >= act.entryTxs && !t.Outer && !kept[t.id] {
 			e.state.close(i)
+			act.losesTx = act.losesTx || e.err != ir.Yes && !e.failed
 		}
 	}
 }
@@ -270,7 +273,7 @@ func (w *Walker) resolvePending(act *activation, s *State, n *ir.Node, t target,
 			w.resolveEach(act, s, p)
 			continue
 		}
-		if s.onErrorPath() {
+		if s.onErrorPath() && !p.always {
 			continue
 		}
 		if n.Kind == ir.NodeGo && p.atFirst && !w.opts.Handoffs {
@@ -288,7 +291,7 @@ func (w *Walker) resolvePending(act *activation, s *State, n *ir.Node, t target,
 			first, _ := s.witnessOf(tx, p.bit)
 			w.report(act, p.category, first, r.secondAt(i, at), p.atFirst, p.bits|s.Local)
 		case act.inherits(s, tx, p.bit) && (w.opts.Absorb == nil || !w.opts.Absorb(p.category, s.Local)):
-			act.addPending(pending{category: p.category, tx: tx, bit: p.bit, atFirst: p.atFirst, second: r.secondAt(i, at), bits: p.bits | s.Local})
+			act.addPending(pending{category: p.category, tx: tx, bit: p.bit, atFirst: p.atFirst, always: p.always, second: r.secondAt(i, at), bits: p.bits | s.Local})
 		}
 	}
 }
@@ -345,6 +348,7 @@ func (w *Walker) applyExit(act *activation, s *State, n *ir.Node, t target, r *f
 		in := e.state.Txs[j]
 		lost := r.input.Txs[i].Inherited &^ in.Inherited
 		out.Txs[k].Local, out.Txs[k].Inherited = tx.Local&^lost|in.Local&^kept, tx.Inherited&^lost
+		out.Txs[k].keptIn, out.Txs[k].mayBeKeptIn = in.keptIn, in.mayBeKeptIn
 		back[i] = tx.id
 		w.importWitnesses(out, act, n, tx.id, i, e, tx.Local, kept)
 	}
@@ -353,7 +357,12 @@ func (w *Walker) applyExit(act *activation, s *State, n *ir.Node, t target, r *f
 			continue
 		}
 		k := w.openTx(act, out, in.Outer)
-		out.Txs[k].Local, out.Txs[k].implicit = in.Local, in.implicit
+		begun := in
+		begun.id, begun.nested = out.Txs[k].id, 0
+		if act.run != nil && !in.Outer {
+			begun.begun = in.begun.int(n.ID)
+		}
+		out.Txs[k] = begun
 		if parent, ok := back[in.nested-1]; ok {
 			out.Txs[k].nested = parent + 1
 		}

@@ -31,13 +31,14 @@ func (w *Walker) targets(act *activation, s *State, n *ir.Node) []target {
 				return []target{{f: f, free: a.elems, cells: n.Dynamic.Of}}
 			}
 		}
-		if t := w.funcTargets(w.eval(act, s, n.Dynamic)); len(t) > 0 {
-			return t
+		fn := w.eval(act, s, n.Dynamic)
+		if t := w.funcTargets(fn); len(t) > 0 {
+			return s.agedLike(fn, t)
 		}
 		if f := w.Prog.Calls.SoleFunc(n.Dynamic); f != nil && !w.isDispatch(f) {
-			return []target{{f: f}}
+			return s.agedLike(fn, []target{{f: f}})
 		}
-		return inTree(w.symbolTargets(w.Prog.Calls.DirectFuncs(n.Dynamic, act.f.Symbol)), act.tree)
+		return s.agedLike(fn, inTree(w.symbolTargets(w.Prog.Calls.DirectFuncs(n.Dynamic, act.f.Symbol)), act.tree))
 	}
 	out := w.cache.callees.Get(callInTree{Frame{act.f, n}, act.tree}, w.declaredTargets)
 	if n.Iface != "" && len(out) > 1 && len(n.Args) > 0 {

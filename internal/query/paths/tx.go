@@ -16,7 +16,13 @@ func (w *Walker) runInTx(act *activation, s *State, n *ir.Node, e *ir.Effect) []
 		return w.splitOnError(act, s, n)
 	}
 	if h := w.eval(act, s, e.Handle).handle(); h.kind == txHandle && s.txIndex(h.tx) >= 0 {
-		return w.callWithHandle(act, s, n, e) // joins the open transaction
+		return w.callWithHandle(act, s, n, e, h) // joins the open transaction
+	}
+	if ctx := w.contextOf(act, s, n); e.TxParam < 0 && ctx.hasTx() {
+		return w.callWithHandle(act, s, n, e, ctx) // a manager joins the transaction of its context
+	}
+	if len(s.Txs) == 0 && !isConn(e.Handle) {
+		ts = aged(ts)
 	}
 	failed := w.pool.clone(s)
 	failed.setOutcome(n.ErrKey(), ir.Yes)
@@ -24,37 +30,14 @@ func (w *Walker) runInTx(act *activation, s *State, n *ir.Node, e *ir.Effect) []
 	for _, t := range ts {
 		if e.Func.Kind == ir.ValueClosure {
 			t.cells = e.Func.Of
-			passesTxInContext := n.Entry != nil && e.CtxParam >= 0 && e.TxParam < 0
-			mayBeInTx := act.f.Parent != "" || len(s.Txs) > 0 // a closure may be another transaction's callback
-			if passesTxInContext && !mayBeInTx {
-				t.free = withOuterContexts(act, t)
-			}
 		}
 		out = append(out, w.inTx(act, w.pool.clone(s), n, e, t)...)
 	}
 	return w.mergeStates(out)
 }
 
-// withOuterContexts returns the captured values of a callback that receives its
-// transaction in a context. A context parameter that it captures does not carry the
-// transaction, so a statement that uses it runs on the pool.
-func withOuterContexts(act *activation, t target) []value {
-	free := make([]value, max(len(t.free), len(t.cells)))
-	copy(free, t.free)
-	for i, cell := range t.cells {
-		v := cell.Unwrap()
-		if v == nil || v.Kind != ir.ValueParam || v.Index >= len(act.params) || act.params[v.Index].known() {
-			continue
-		}
-		if q := act.f.Params[v.Index]; q.Type == "Context" && q.Class == "" {
-			free[i] = value{kind: pool}
-		}
-	}
-	return free
-}
-
 func (w *Walker) inTx(act *activation, s *State, n *ir.Node, e *ir.Effect, t target) []*State {
-	i := w.openTx(act, s, false)
+	i := w.beginTx(act, s, n, e)
 	id := s.Txs[i].id
 	h := value{kind: txHandle, tx: id}
 	args := make([]value, len(t.f.Params))
@@ -104,7 +87,7 @@ func (w *Walker) endTx(act *activation, s *State, n *ir.Node, e *ir.Effect, id i
 // afterCommit walks a hook as if the transaction had just committed.
 func (w *Walker) afterCommit(act *activation, s *State, n *ir.Node, e *ir.Effect) {
 	s = w.pool.clone(s)
-	i := w.txOf(act, s, e)
+	i, _ := w.locate(act, s, e)
 	if i >= 0 {
 		w.emit(act, s, n, Event{Kind: Committed, Effect: e, Tx: i})
 		s.close(i)
@@ -122,8 +105,29 @@ func (w *Walker) openTx(act *activation, s *State, outer bool) int {
 	return s.open(outer)
 }
 
-func beginsTx(f *ir.Func) bool {
-	return f.Any(func(n *ir.Node) bool {
-		return n.HasEffect(func(e *ir.Effect) bool { return e.Kind == catalog.Begin || e.Kind == catalog.RunInTx })
-	})
+// beginTx opens the transaction that the effect e of n begins, and returns its index.
+func (w *Walker) beginTx(act *activation, s *State, n *ir.Node, e *ir.Effect) int {
+	on := w.eval(act, s, e.Handle).handle()
+	isSavepoint := on.kind == txHandle && s.txIndex(on.tx) >= 0
+	i := w.openTx(act, s, false)
+	t := &s.Txs[i]
+	t.onConn, t.mayNest = isConn(e.Handle), i > 0 && on.kind != pool && !isSavepoint
+	if isSavepoint {
+		t.nested = on.tx + 1
+	}
+	for _, r := range act.f.Reassigns {
+		if r.Value.HoldsCall(n.ID) {
+			t.keptIn |= w.setters().bits[r.Key]
+		}
+	}
+	if act.run != nil {
+		t.begun = t.begun.int(n.ID)
+	}
+	return i
 }
+
+func isBegin(n *ir.Node) bool {
+	return n.HasEffect(func(e *ir.Effect) bool { return e.Kind == catalog.Begin || e.Kind == catalog.RunInTx })
+}
+
+func beginsTx(f *ir.Func) bool { return f.Any(isBegin) }

@@ -14,15 +14,19 @@ func (w *Walker) evalJoined(act *activation, s *State, v *ir.Value) value {
 	plain := *v
 	plain.Unit = nil
 	h := w.eval(act, s, &plain)
-	if ctx := w.eval(act, s, v.Unit); h.handle().kind != txHandle && unitOf(s, ctx) >= 0 {
+	switch ctx := w.eval(act, s, v.Unit); {
+	case h.hasTx():
+	case unitOf(s, ctx) >= 0:
 		return ctx.elems[1]
+	case h.from == older && !ctx.isInformative(): // the context may carry a unit
+		return orClass(value{}, v.Class, true)
 	}
 	return h
 }
 
 // unitOf returns the index of the open unit that ctx carries, or -1.
 func unitOf(s *State, ctx value) int {
-	if !ctx.isOutboxContext() || ctx.elems[1].kind != txHandle || ctx.elems[1].name != ir.UnitLibrary {
+	if !ctx.isOutboxContext() || ctx.elems[1].kind != txHandle || ctx.elems[1].from != ofUnit {
 		return -1
 	}
 	return s.txIndex(ctx.elems[1].tx)
@@ -31,7 +35,7 @@ func unitOf(s *State, ctx value) int {
 // unitContext returns the context that carries the unit tx. Other lookups find no
 // transaction in it.
 func unitContext(tx value) value {
-	tx.name = ir.UnitLibrary
+	tx.from = ofUnit
 	return outboxContext(value{}, tx)
 }
 

@@ -6,24 +6,39 @@ import "slices"
 type valueKind byte
 
 const (
-	unknown   valueKind = iota
-	pool                // writes outside any transaction
-	param               // a parameter of the root that may be either
-	txHandle            // an open transaction
-	closure             // a function with captured values
-	record              // a struct with known fields
-	ctxOf               // a context that carries a handle
-	outboxPub           // a publisher that writes through a handle
-	oneOf               // one of several functions
-	sqlText             // a SQL text that a function is given
-	nilHandle           // no handle: nil was given where one could be
+	unknown     valueKind = iota
+	pool                  // writes outside any transaction
+	assumedPool           // a stored handle whose type also admits a transaction
+	param                 // a parameter of the root that may be either
+	session               // a context that belongs to whichever transaction its session starts
+	txHandle              // an open transaction
+	closure               // a function with captured values
+	record                // a struct with known fields
+	ctxOf                 // a context that carries a handle
+	outboxCtx             // a context that also carries the transaction of a generated outbox
+	outboxPub             // a publisher that writes through a handle
+	oneOf                 // one of several functions
+	sqlText               // a SQL text that a function is given
+	nilHandle             // no handle: nil was given where one could be
+)
+
+// A provenance relates a value to the open transactions.
+type provenance byte
+
+const (
+	traced  provenance = iota // the kind says all that is known
+	older                     // the value existed before they began, and holds none of them
+	guessed                   // a txHandle that may also be another transaction or a pool
+	ofUnit                    // a txHandle that the generated package dbtx has begun
 )
 
 // value is the abstract value of an expression on one path. Only database handles,
 // functions, SQL text and the structs and contexts that hold them are tracked.
 type value struct {
-	kind  valueKind
-	tx    int
+	kind valueKind
+	from provenance
+	tx   int
+	// name is the function of a closure, the type of a record or the text of a sqlText.
 	name  string
 	names []string
 	elems []value
@@ -41,13 +56,23 @@ func newValue(k valueKind, name string, names []string, of []value) value {
 		a.digest = a.digest.string(field)
 	}
 	for _, x := range of {
-		a.holdsTx = a.holdsTx || x.holdsTx || x.kind == txHandle
+		a.holdsTx = a.holdsTx || x.hasTx()
 		a.depth = max(a.depth, x.depth+1)
 	}
 	return a
 }
 
 func (a value) known() bool { return a.kind != unknown }
+
+// isInformative reports whether the kind or the age of a is known.
+func (a value) isInformative() bool { return a.known() || a.from == older }
+
+func (a value) isPool() bool { return a.kind == pool || a.kind == assumedPool }
+
+func (a value) isContext() bool { return a.kind == ctxOf || a.kind == outboxCtx }
+
+// hasTx reports whether a is or contains a transaction.
+func (a value) hasTx() bool { return a.kind == txHandle || a.holdsTx }
 
 // rename maps transaction ids; one without a mapping becomes unknown.
 func (a value) rename(ids map[int]int) value {
@@ -72,9 +97,9 @@ func (a value) rename(ids map[int]int) value {
 // handle returns the most specific database handle that a is or contains.
 func (a value) handle() value {
 	switch a.kind {
-	case txHandle, pool, param:
+	case txHandle, pool, assumedPool, param, session:
 		return a
-	case record, ctxOf, outboxPub, oneOf:
+	case record, ctxOf, outboxCtx, outboxPub, oneOf:
 		best := value{}
 		for _, x := range a.elems {
 			if h := x.handle(); moreSpecific(h, best) {
@@ -96,11 +121,11 @@ func rank(a value) int {
 		return 6
 	case outboxPub:
 		return 5
-	case ctxOf, record:
+	case ctxOf, outboxCtx, record:
 		return 4
-	case closure, oneOf:
+	case closure, oneOf, session:
 		return 3
-	case pool:
+	case pool, assumedPool:
 		return 2
 	case param:
 		return 1
@@ -145,7 +170,7 @@ func (a value) trim(depth int) value {
 		switch a.kind {
 		case closure:
 			return newValue(closure, a.name, nil, nil)
-		case ctxOf, outboxPub:
+		case ctxOf, outboxCtx, outboxPub:
 			return a
 		}
 		return value{}

@@ -36,8 +36,15 @@ type Walker struct {
 	relevance map[*ir.Func]bool
 	// watching reports whether a walk of Options.Watch is in progress.
 	watching bool
-	cache    *codeCache
-	tracer   *valueflow.Tracer // created on first use
+	// seesAllTxs reports whether the path started where no transaction can be open, and has seen
+	// every Begin since. Only the walk of [Transactions] sets it.
+	seesAllTxs bool
+	// recorder is nil in other walks.
+	recorder *recorder
+	// derivedResults caches the results of returnsInputs.
+	derivedResults map[*ir.Value]bool
+	cache          *codeCache
+	tracer         *valueflow.Tracer // created on first use
 
 	candidates  candidateSet
 	reported    map[eachKey]*big.Int // the sites that reportEach has paired
@@ -51,18 +58,19 @@ type Walker struct {
 func NewWalker(p *model.Program, r Rule) *Walker {
 	opts := r.Options()
 	return &Walker{
-		Prog:        p,
-		rule:        r,
-		opts:        opts,
-		summaries:   summaryTable{memo: map[summaryKey]*summaryList{}, contexts: map[summaryKey]int{}, visited: map[*ir.Func]bool{}, buildsTrees: map[*ir.Func]bool{}},
-		budget:      budget{spent: map[summaryKey]*int{}},
-		cache:       model.Shared[codeCache](p),
-		candidates:  candidateSet{rank: opts.Rank, index: map[candidateKey]int{}},
-		reported:    map[eachKey]*big.Int{},
-		siteNumbers: map[*ir.Node]int{},
-		relevance:   map[*ir.Func]bool{},
-		roots:       map[string][]ending{},
-		observed:    observationSet{callers: map[*ir.Func]map[*ir.Func]bool{}},
+		Prog:           p,
+		rule:           r,
+		opts:           opts,
+		summaries:      summaryTable{memo: map[summaryKey]*summaryList{}, contexts: map[summaryKey]int{}, visited: map[*ir.Func]bool{}, buildsTrees: map[*ir.Func]bool{}},
+		budget:         budget{spent: map[summaryKey]*int{}},
+		cache:          model.Shared[codeCache](p),
+		candidates:     candidateSet{rank: opts.Rank, index: map[candidateKey]int{}},
+		reported:       map[eachKey]*big.Int{},
+		siteNumbers:    map[*ir.Node]int{},
+		relevance:      map[*ir.Func]bool{},
+		derivedResults: map[*ir.Value]bool{},
+		roots:          map[string][]ending{},
+		observed:       observationSet{callers: map[*ir.Func]map[*ir.Func]bool{}},
 	}
 }
 
@@ -151,7 +159,7 @@ func (w *Walker) walk(callee target, entry *State, params, free []value, root, a
 		// call by themselves, and shows nothing that the outer one does not.
 		return skipped(entry.clone())
 	}
-	key := summaryKey{f, variant.values(params).values(free).flags(async, w.watching).string(tree)}
+	key := summaryKey{f, variant.values(params).values(free).flags(async, w.watching, w.seesAllTxs).string(tree)}
 	list := t.memo[key]
 	if list == nil {
 		list = new(summaryList)
@@ -207,7 +215,10 @@ func (w *Walker) walk(callee target, entry *State, params, free []value, root, a
 			w.watching = true
 			defer func() { w.watching = false }()
 		}
+		seesAllTxs := w.seesAllTxs
+		act.run = w.recorder.start(f, e.value.run, !seesAllTxs || len(s.Txs) > 0)
 		r := w.blocks(act, s)
+		r.run, r.losesTx, w.seesAllTxs = act.run, act.losesTx, seesAllTxs
 		resolveHandleGetter(f, r)
 		w.summarizeExits(f, r)
 		r.pendings, r.observations, r.used = act.unresolved(), act.observations.forCallers, act.used
@@ -450,8 +461,8 @@ func isPresent(act *activation, s *State, v *ir.Value, h value) bool {
 		return true
 	case isTxLookup(v, h): // a function that would begin a transaction joins the open one
 		return v.Class == catalog.Tx && len(s.Txs) > 0 && beginsTx(act.f)
-	case v.Kind == ir.ValueParam && !act.root: // the caller has passed a pool
-		return h.kind == pool && h.name != assumedPool
+	case v.Kind == ir.ValueParam && !act.root && v.Index < len(act.params): // the caller has passed a pool
+		return act.params[v.Index].kind == pool
 	}
 	return false
 }

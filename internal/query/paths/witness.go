@@ -112,6 +112,12 @@ func mayBeClosure(v *ir.Value, literal string) bool {
 // ReportedFrame returns the call that a finding about w points at.
 func (w Witness) ReportedFrame() Frame { return w.Path[w.Depth()] }
 
+// ReportedAt returns w with the frame at the given depth as the one to report.
+func (w Witness) ReportedAt(depth int) Witness {
+	w.owner = len(w.Path) - depth
+	return w
+}
+
 // Leaf returns the library call at the end of the path, or nil.
 func (w Witness) Leaf() *ir.Node {
 	if len(w.Path) == 0 {
