@@ -55,6 +55,7 @@ func All() []Rule {
 			Tier: map[string]finding.Tier{
 				"after-commit": finding.Warning, "dual-write": finding.Warning, "inside-tx": finding.Warning,
 				"before-write": finding.Warning, "outbox-outside-tx": finding.Warning,
+				"outbox-uncommitted": finding.Warning, "outbox-error-ignored": finding.Warning,
 			},
 			Optional: []string{"before-write"},
 		},

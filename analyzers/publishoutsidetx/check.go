@@ -29,11 +29,12 @@ func Run(pass *check.Pass) {
 
 // exemption returns the reason why s is not reported, if there is one.
 func exemption(s candidate) verdict.Reason {
+	if isObligation(s.Candidate) { // whoever wrote an outbox wants it to work, so no guess excuses it
+		return verdict.FirstCase(s, declaredLoss, forwarderPair, undrainedTable, untracedHandle, startupWrite, parallelTasks)
+	}
 	return verdict.FirstCase(s,
 		// The settings, or the shape of a relay, settle it.
 		declaredLoss, forwarderPair, capturedChange,
-		// The row is not a message.
-		undrainedTable,
 		// The message does not describe this write.
 		unrelatedLaterWrite, logWrite, nonEvent, startupWrite, parallelTasks,
 		// The transaction is not where the walk assumes.
@@ -62,8 +63,8 @@ type checker struct {
 	cacheFills memo.Map[*ir.Func, bool]
 
 	// Searches that confirm a safe verdict.
-	reads, writes, inserts, callerTxs, unconfirmedOutboxes, begins, commits *check.Search
-	hasRelay                                                                func(*ir.Effect) bool
+	reads, writes, inserts, callerTxs, unconfirmedOutboxes, begins, commits, possibleCommits *check.Search
+	hasRelay                                                                                 func(*ir.Effect) bool
 }
 
 // newChecker walks the program and assesses the candidates.
@@ -77,8 +78,9 @@ func newChecker(pass *check.Pass) *checker {
 	c.unconfirmedOutboxes = pass.NewSearch(nil, c.unconfirmedOutbox)
 	c.begins = pass.NewSearch(nil, hasEffect(catalog.Begin))
 	c.commits = pass.NewSearch(nil, hasEffect(catalog.Commit))
+	c.possibleCommits = pass.NewSearch(nil, c.possibleCommit)
 	c.forwarders = c.prog.Recovery.Forwarders()
-	c.walker, c.candidates = pass.WalkAll(rule{isSite: c.isSite, fillsCache: c.fillsCache, categorize: c.categorize, forwarders: c.forwarders})
+	c.walker, c.candidates = pass.WalkAll(rule{isSite: c.isSite, fillsCache: c.fillsCache, categorize: c.categorize, refine: c.refine, forwarders: c.forwarders})
 	for i := range c.candidates {
 		c.exemptions = append(c.exemptions, exemption(candidate{&c.candidates[i], c}))
 	}
@@ -112,7 +114,7 @@ func (c *checker) reportCandidates() {
 func (c *checker) report(violations []paths.Candidate) {
 	inHelper := map[*ir.Node]*finding.Finding{}
 	// A call has one finding: that of the first category in this order.
-	for _, category := range []string{insideTx, outsideTx, afterCommit, dualWrite, beforeWrite} {
+	for _, category := range []string{insideTx, outsideTx, uncommitted, errorIgnored, afterCommit, dualWrite, beforeWrite} {
 		var found []finding.Finding
 		sites := map[token.Position]check.Site{}
 		for _, s := range violations {

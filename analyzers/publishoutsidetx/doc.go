@@ -45,12 +45,23 @@
 //	return repo.SetShipped(ctx, id)
 //
 // outbox-outside-tx: an outbox row or job is written outside the transaction of the
-// change.
+// change, before or after it: one of them uses the pool, the outer context or a second transaction.
 //
 //	if err := repo.With(tx).Save(ctx, order); err != nil {
 //		return err
 //	}
 //	return outbox.Add(ctx, db, event) // uses db instead of tx
+//
+// outbox-uncommitted: the transaction of an outbox row or job is never committed.
+//
+//	defer tx.Rollback()
+//	return outbox.Add(ctx, tx, event) // tx.Commit is missing
+//
+// outbox-error-ignored: the transaction commits although the row could not be stored. A failed
+// statement of pgx or go-pg is not reported, since PostgreSQL then aborts the transaction.
+//
+//	_ = outbox.Add(ctx, tx, event)
+//	return tx.Commit() // commits the change without its event
 //
 // # Correct code
 //
@@ -139,7 +150,7 @@
 // function outside a handler. It is also reported if the redelivery would stop before the
 // publish, for example at a duplicate check.
 //
-// The categories inside-tx and outbox-outside-tx apply in handlers as elsewhere.
+// The category inside-tx and those for an outbox apply in handlers as elsewhere.
 //
 // # Not reported
 //
@@ -160,6 +171,9 @@
 //     started.
 //
 // # Limits
+//
+// A transaction is followed through arguments, contexts, rebuilt repositories, setters and
+// functional options. If it travels in another way, such as a map, the site is unknown.
 //
 // If an interface has no implementation in the module, its effect is inferred from its
 // name. The finding then says "looks like".

@@ -94,10 +94,7 @@ func capturedChange(s candidate) verdict.Reason {
 //
 // A relay in another repository is not seen, so the user is asked.
 func undrainedTable(s candidate) verdict.Reason {
-	if s.Category != outsideTx {
-		return verdict.Reason{}
-	}
-	insert := s.Second // the site may be a write that bypasses the transaction
+	insert := rowOf(s.Candidate) // the site may be a write that bypasses the transaction
 	why := s.unconfirmedOutbox(insert.Path[len(insert.Path)-1])
 	if !why.IsValid() || s.prog.Recovery.MayBeDrained(insert) {
 		return verdict.Reason{}
@@ -112,7 +109,7 @@ func undrainedTable(s candidate) verdict.Reason {
 // A name makes it only likely that no state changes. A declared role of the table overrides it.
 func logWrite(s candidate) verdict.Reason {
 	write := s.Other()
-	if s.Category == outsideTx || (write.Effect != nil && s.prog.Summary.DeclaredTable(write.Effect).Role != "") {
+	if write.Effect != nil && s.prog.Summary.DeclaredTable(write.Effect).Role != "" {
 		return verdict.Reason{}
 	}
 	return guard.AuditLogName(write.Path).Reason(verdict.AuxiliaryName)
@@ -124,9 +121,6 @@ func logWrite(s candidate) verdict.Reason {
 //
 // A name makes it only likely that the message describes no change.
 func nonEvent(s candidate) verdict.Reason {
-	if s.Category == outsideTx {
-		return verdict.Reason{}
-	}
 	site := s.Site()
 	m := cmp.Or(guard.AuditLogName(site.Path), guard.TelemetryName(site), guard.DeadLetterName(site))
 	return s.unlessRequired(m.Reason(verdict.TelemetryName))

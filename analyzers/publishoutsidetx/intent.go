@@ -64,7 +64,7 @@ func (c *checker) allDeclared(path []paths.Frame, budget *int) bool {
 // one it is the outermost wrapper, which is the most specific.
 func (c *checker) destination(s *paths.Candidate) (publisher, topic string) {
 	site := s.Site()
-	if s.Category == outsideTx {
+	if isObligation(s) {
 		return "", ""
 	}
 	identifies := func(p ir.TextPart) bool {

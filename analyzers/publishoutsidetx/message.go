@@ -52,6 +52,10 @@ func sentence(s *paths.Candidate, helpers int) string {
 		return fmt.Sprintf("%s follows %s with no transaction: if it fails, the change is stored without its event", name, line)
 	case insideTx:
 		return fmt.Sprintf("%s runs in the open transaction of %s: the event is sent even after a rollback", name, line)
+	case uncommitted:
+		return fmt.Sprintf("%s runs in a transaction that is never committed: %s discards the change and its event", name, line)
+	case errorIgnored:
+		return fmt.Sprintf("%s can fail without stopping %s: the change is committed without its event", name, line)
 	case beforeWrite:
 		return fmt.Sprintf("%s runs before %s: if the write fails, the event describes a change that was never stored", name, line)
 	}
@@ -116,7 +120,7 @@ func describe(s *paths.Candidate, w paths.Witness, depth int, first bool) string
 		return text + " writes"
 	case s.Category == afterCommit || s.Category == dualWrite:
 		return text + " publishes: a crash before it loses the event"
-	case first && s.AtFirst:
+	case first && s.AtFirst && !isObligation(s):
 		return text + " publishes"
 	case s.Category == beforeWrite:
 		return text + " writes: if it fails, the event has already been sent"

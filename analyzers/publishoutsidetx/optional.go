@@ -15,9 +15,6 @@ import (
 // is only likely, and the setting "delivery: required" overrides it.
 
 func optionalMessage(s candidate) verdict.Reason {
-	if s.Category == outsideTx {
-		return verdict.Reason{}
-	}
 	why := verdict.FirstCase(s, displayOnly, fireAndForget)
 	if !why.IsValid() && mayLoseMessage(s.Candidate) {
 		why = verdict.FirstCase(s, uncheckedNotification, requestedMail)

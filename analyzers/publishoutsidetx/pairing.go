@@ -128,7 +128,7 @@ func recordWrite(p *paths.Path, ev paths.Event) {
 		p.SetTx(ev.Tx, txWrote)
 	case ev.Effect.Atomic: // the call is a transaction of its own
 		p.Set(committed)
-	case !ev.Certain: // the handle may belong to a caller's transaction
+	case ev.Place == paths.Undecided: // the handle may belong to a caller's transaction
 		p.Set(wrote)
 	default:
 		p.Set(wrote)
@@ -152,9 +152,11 @@ func recordCommit(p *paths.Path, tx *paths.Tx) {
 // observeOutboxWrite gives the reason that holds unless a candidate covers the insert.
 func observeOutboxWrite(p *paths.Path, ev paths.Event) {
 	switch {
-	case ev.Tx >= 0:
+	case ev.Place == paths.Inside:
 		p.Observe(verdict.OutboxInTx.Reason())
-	case ev.Tx == paths.InPool && ev.Certain:
+	case ev.Place == paths.Undecided && slices.ContainsFunc(p.Txs, func(tx paths.Tx) bool { return !tx.Outer }):
+		p.Observe(verdict.HandleUnresolved.With(ev.Node.Text))
+	case ev.Place == paths.Outside:
 		p.Observe(verdict.NoPriorWrite.Reason())
 	default:
 		p.Observe(verdict.CallerTransaction.Reason())
@@ -171,7 +173,7 @@ func pairOutboxWrite(p *paths.Path, ev paths.Event) {
 			p.SetTx(ev.Tx, txOutboxed)
 		}
 		pairInEmptyTx(p, ev.Tx)
-	case ev.Tx == paths.InPool && ev.Certain:
+	case ev.Place == paths.Outside:
 		for i := range p.Txs {
 			if p.Txs[i].Has(txWrote) {
 				p.Pair(outsideTx, i, txWrote, atThis)

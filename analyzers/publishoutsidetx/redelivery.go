@@ -32,6 +32,8 @@ const (
 	republished
 	republishFailed
 
+	endOfRedelivery
+
 	failed = publishFailed | writeFailed
 )
 

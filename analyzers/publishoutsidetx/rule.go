@@ -20,14 +20,18 @@ const (
 	insideTx    = category.InsideTx
 	beforeWrite = category.BeforeWrite
 	outsideTx   = category.OutboxOutsideTx
+
+	uncommitted  = category.OutboxUncommitted
+	errorIgnored = category.OutboxErrorIgnored
 )
 
-// rule is the state machine. It gives each event a role (roles.go), and passes it to three
-// concerns, each with its own file, bits and transitions: pairing, relays and redelivery.
+// rule is the state machine. It gives each event a role (roles.go), and passes it to four
+// concerns, each with its own file, bits and transitions: pairing, outbox, relays and redelivery.
 type rule struct {
 	isSite     func(paths.Frame) bool
 	fillsCache func(*ir.Func) bool
 	categorize func(paths.Candidate) string
+	refine     func(paths.Candidate) (paths.Candidate, bool)
 	forwarders *recovery.Forwarders
 }
 
@@ -52,11 +56,12 @@ func (r rule) Options() paths.Options {
 		ErrorReport:   published | txPublished | announced, // a failure message announces no write
 		Absorb:        followsExternalCall,
 		Categorize:    r.categorize,
+		Refine:        r.refine,
 		IsSite:        r.isSite,
 		AtCaller:      true,
 		Names:         map[paths.Bits]string{},
 	}
-	for _, c := range []concern{pairing, relays, redelivery} {
+	for _, c := range []concern{pairing, outbox, relays, redelivery} {
 		opts.NotInherited &^= c.inherited
 		opts.May |= c.may
 		opts.Must |= c.must
@@ -67,10 +72,12 @@ func (r rule) Options() paths.Options {
 
 // Handle implements [paths.Rule].
 func (r rule) Handle(p *paths.Path, ev paths.Event) {
-	if ev.Kind == paths.Applied && ev.Effect.Kind == catalog.Write && mayAccompanyChange(p, ev) {
+	if ev.Effect.Kind == catalog.Write && mayAccompanyChange(p, ev) {
 		ev.Effect = r.forwarders.AsOutboxWrite(ev.Effect)
+		p.Regard(ev.Effect)
 	}
 	role := roleOf(p, ev)
+	trackOutbox(p, ev, role)
 	trackPairs(p, ev, role)
 	trackRelay(p, ev, role)
 	trackRedelivery(p, ev, role)

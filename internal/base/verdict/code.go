@@ -51,6 +51,7 @@ const (
 	DeclaredCDC
 	Redelivered
 	CallerTransaction
+	HandleUnresolved
 	CallerUnresolved
 	OutboxName
 	UnrelatedWrite
@@ -205,6 +206,7 @@ var codes = [numCodes]struct {
 	DeclaredDelivery:  {"declared-delivery", Safe, Annotation, "the settings declare that the message is best-effort or repaired elsewhere", ""},
 	DeclaredCDC:       {"declared-cdc", Safe, Annotation, "the settings declare that change data capture publishes the write", ""},
 	Redelivered:       {"redelivered", Safe, Source, "a failure causes a redelivery, which repeats the publish", ""},
+	HandleUnresolved:  {"handle-unresolved", Unknown, Source, "a transaction is open, but it is not known whether the statement runs in it", "pass the transaction as an argument or in the context"},
 	CallerTransaction: {"caller-transaction", Unknown, Source, "the transaction comes from a caller that was not analyzed", "analyze the function together with a caller, or give its parameter a concrete transaction or pool type"},
 	CallerUnresolved:  {"caller-unresolved", Unknown, Source, "no caller of the publishing function was found", "add `//deliverylint:publish` to the function or field through which it is called, or " + review},
 	OutboxName:        {"outbox-name", Unknown, Name, "a table is named like an outbox, but no relay was found for it", "add `outbox: {tables: [SYMBOL]}` to the settings"},

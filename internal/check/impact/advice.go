@@ -23,6 +23,9 @@ var repairs = map[string]string{
 	category.BeforeWrite:     useOutbox,
 	category.OutboxOutsideTx: "write the outbox row in the transaction of the change",
 
+	category.OutboxUncommitted:  "commit the transaction",
+	category.OutboxErrorIgnored: "return the error, so that the transaction is rolled back",
+
 	category.BeforeEffect: "acknowledge the message only after its work has succeeded",
 	category.AutoAck:      "turn automatic acknowledgement off, and acknowledge after the work has succeeded",
 	category.OnFailure:    "after a failure, have the message redelivered or keep it in a dead-letter queue",

@@ -26,6 +26,12 @@ const (
 // function literal, or in a new transaction. Both steps add what they cannot prove to a
 // review, which decides whether the fix is safe, unsafe or declined.
 func Fix(p *fix.Package, f *finding.Finding) []finding.Fix {
+	switch f.Category {
+	case category.OutboxUncommitted:
+		return fix.Decline("the code does not show where the work is complete", "commit the transaction by hand")
+	case category.OutboxErrorIgnored:
+		return fix.Decline("the callers may not expect a failure", "return the error, so that the transaction is rolled back")
+	}
 	job, half := p.Site(f.Pos), otherHalf(p, f)
 	if job != nil && f.Category != category.OutboxOutsideTx {
 		hasRows := len(rowsOf(job)) > 0

@@ -11,6 +11,11 @@ import (
 // the write, rather than the transaction stretching to the publish, so that the code between
 // the two still runs after the commit.
 func (p *planner) storeInOutbox() {
+	if p.f.Category == category.OutboxUncommitted || p.f.Category == category.OutboxErrorIgnored {
+		p.gist = "commit the transaction if, and only if, the row was stored"
+		p.stepf(p.f.Pos, "Roll back if %s fails, and commit otherwise.", p.f.Callee)
+		return
+	}
 	p.gist = "store the message in an outbox, in the transaction of the write"
 	publish, write := p.chainAt(p.f.Pos), p.chainAt(p.flow(0))
 	if samePlace(p.flow(0), p.f.Pos) {

@@ -63,6 +63,9 @@ const (
 	InsideTx        = "inside-tx"
 	BeforeWrite     = "before-write"
 	OutboxOutsideTx = "outbox-outside-tx"
+
+	OutboxUncommitted  = "outbox-uncommitted"
+	OutboxErrorIgnored = "outbox-error-ignored"
 )
 
 // The categories of publishunconfirmed.

@@ -12,7 +12,7 @@ import (
 var unread = []verdict.Code{
 	verdict.LimitReached, verdict.NotVisited, verdict.EffectByName, verdict.UnreadPublish, verdict.UnreadWrite,
 	verdict.UnreadSubscribe, verdict.CalleeUnresolved, verdict.SQLUnresolved, verdict.NoHandler, verdict.NoCallChain,
-	verdict.CallerTransaction, verdict.CallerUnresolved, verdict.ProducerUnresolved, verdict.ErrorUnfollowed,
+	verdict.CallerTransaction, verdict.HandleUnresolved, verdict.CallerUnresolved, verdict.ProducerUnresolved, verdict.ErrorUnfollowed,
 	verdict.FaultElsewhere, verdict.OrderingKeyUnresolved, verdict.RelayUnresolved, verdict.NeedsModule,
 	verdict.ActionUnresolved, verdict.LibraryUnresolved,
 }

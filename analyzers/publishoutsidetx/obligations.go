@@ -1,0 +1,140 @@
+package publishoutsidetx
+
+import (
+	"cmp"
+	"slices"
+
+	"github.com/deliverylint/deliverylint/internal/base/verdict"
+	"github.com/deliverylint/deliverylint/internal/ir"
+	"github.com/deliverylint/deliverylint/internal/ir/cfg"
+	"github.com/deliverylint/deliverylint/internal/know/catalog"
+	"github.com/deliverylint/deliverylint/internal/query/paths"
+)
+
+// This file decides the obligations of an outbox: the row and the change share one transaction,
+// it commits, and a failure to store the row aborts it.
+
+// maybeApart is the category of a row and a change whose transactions have yet to be compared.
+// A candidate keeps it if that fails, and is then unknown.
+const maybeApart = "maybe-apart"
+
+// isObligation reports whether s is about an outbox row rather than a publish.
+func isObligation(s *paths.Candidate) bool {
+	return slices.Contains([]string{outsideTx, maybeApart, uncommitted, errorIgnored}, s.Category)
+}
+
+// refine decides a suspicion. It reports false if the obligation holds.
+func (c *checker) refine(s paths.Candidate) (paths.Candidate, bool) {
+	switch s.Category {
+	case outsideTx, maybeApart:
+		return c.compareTransactions(s)
+	case errorIgnored:
+		depth := c.droppingCall(s.First)
+		s.First = s.First.ReportedAt(depth)
+		return s, depth >= 0
+	case uncommitted:
+		for i, at := range s.First.Path {
+			if c.isSite(at) && (i == 0 || at.Func.Parent != "") {
+				s.First = s.First.ReportedAt(i)
+			}
+		}
+		return s, c.neverCommits(s.Func)
+	}
+	return s, true
+}
+
+// compareTransactions judges a row and a change by the callers of their function, which the walk
+// that paired them may not have seen.
+func (c *checker) compareTransactions(s paths.Candidate) (paths.Candidate, bool) {
+	txs := paths.TransactionsOf(c.prog.Program)
+	switch sharing := txs.Share(s.First.Path, s.Second.Path); {
+	case sharing == paths.Together, txs.IsRuledOut(s.First.Path), txs.IsRuledOut(s.Second.Path):
+		return s, false
+	case s.Category == outsideTx:
+	case isRow(s.First) && !announces(s.First, s.Second):
+		return s, false
+	case sharing == paths.Apart:
+		s.Category = outsideTx
+	default: // the unknown site is the row
+		s.AtFirst = isRow(s.First)
+	}
+	return s, true
+}
+
+// isRow reports whether w stores an outbox row.
+func isRow(w paths.Witness) bool { return w.Effect != nil && w.Effect.Kind == catalog.OutboxWrite }
+
+// rowOf returns the half of an obligation that stores the row.
+func rowOf(s *paths.Candidate) paths.Witness {
+	if isRow(s.First) {
+		return s.First
+	}
+	return s.Second
+}
+
+// announces reports whether a row may describe a later change: they are passed common data.
+func announces(row, change paths.Witness) bool {
+	a, b := row.Node(), change.Node()
+	return len(a.Origins) == 0 || len(b.Origins) == 0 || a.SharesOrigin(b)
+}
+
+// untracedHandle applies if the transactions of a row and a change could not be compared.
+func untracedHandle(s candidate) verdict.Reason {
+	if s.Category != maybeApart {
+		return verdict.Reason{}
+	}
+	change := s.Other().ReportedFrame().Node
+	return verdict.HandleUnresolved.With(change.Text).At(change.Pos.Start())
+}
+
+// droppingCall returns the depth of the call on the way to row whose failure its function
+// discards or only logs, or -1.
+func (c *checker) droppingCall(row paths.Witness) int {
+	// In PostgreSQL a failed statement aborts the transaction by itself. Other steps of a helper do not.
+	entry := cmp.Or(row.Leaf().Entry, c.prog.Calls.Resolve(row.Leaf()).Entry)
+	abortsItself := entry != nil && entry.AbortsTxOnError()
+	for i, at := range slices.Backward(row.Path) {
+		if dropsError(at) && !abortsItself {
+			return i
+		}
+		abortsItself = abortsItself && !at.Func.Any(func(n *ir.Node) bool { return n.ID < at.Node.ID && n.ErrEscapes && len(n.Effects) == 0 })
+	}
+	return -1
+}
+
+// dropsError reports whether a function carries on after any failure of the call.
+func dropsError(at paths.Frame) bool {
+	switch f, n := at.Func, at.Node; {
+	case n.Kind != ir.NodeCall:
+		return false
+	case n.ErrIgnored:
+		return true
+	case n.ErrEscapes, len(cfg.RetryBlocks(f, n)) > 0, cfg.PropagatesOtherErrors(f, n):
+		return false
+	default:
+		return cfg.ContinuesAfterError(f, n) || succeedsWithout(f, n)
+	}
+}
+
+// neverCommits reports whether f begins a transaction that it neither commits nor hands on.
+func (c *checker) neverCommits(f *ir.Func) bool {
+	keepsTx := func(n *ir.Node) bool {
+		holds := func(v *ir.Value) bool { return v.Type != "error" && v.HoldsCall(n.ID) }
+		return n.DataResult && c.begins.At(paths.Frame{Func: f, Node: n}).IsValid() && !slices.ContainsFunc(f.Returns, holds)
+	}
+	return !f.StoresTx && !c.possibleCommits.Within(f).IsValid() && f.Any(keepsTx)
+}
+
+// possibleCommit returns a reason if a call commits, or is out of sight and may do so.
+func (c *checker) possibleCommit(at paths.Frame) verdict.Reason {
+	isTx := func(v *ir.Value) bool { return v != nil && v.Class == catalog.Tx }
+	switch n := at.Node; {
+	case n.Method == "Commit": // behind an interface
+	case n.Entry != nil, len(c.pass.Callees(n)) > 0, n.CallsParameter():
+		return hasEffect(catalog.Commit)(at)
+	case n.Dynamic != nil && n.ErrResult: // such as the function that a helper returns with its transaction
+	case !slices.ContainsFunc(n.Args, isTx):
+		return verdict.Reason{}
+	}
+	return verdict.CalleeUnresolved.With(at.Node.Text)
+}

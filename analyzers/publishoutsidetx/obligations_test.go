@@ -1,0 +1,231 @@
+package publishoutsidetx_test
+
+import (
+	"cmp"
+	"fmt"
+	"maps"
+	"os"
+	"path"
+	"path/filepath"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/deliverylint/deliverylint/analyzers/publishoutsidetx"
+	"github.com/deliverylint/deliverylint/internal/check"
+	"github.com/deliverylint/deliverylint/internal/check/engine"
+	loader "github.com/deliverylint/deliverylint/internal/front/load"
+	"github.com/deliverylint/deliverylint/internal/know/catalog"
+)
+
+// A library declares the types Pool, Tx and Handle of a store, and gives its calls.
+type library struct {
+	decls                   string
+	begin, commit, rollback string // on s.pool and tx
+	change, row             string // on h; they set err
+}
+
+func sqlStore(pkg, pool, tx, begin string) library {
+	return library{
+		decls: `import "database/sql"; ` + pkg + `
+type (Pool = ` + pool + `; Tx = ` + tx + `; Handle interface{ ExecContext(context.Context, string, ...any) (sql.Result, error) })`,
+		begin: "tx, err := s.pool." + begin, commit: "tx.Commit()", rollback: "tx.Rollback()",
+		change: `_, err = h.ExecContext(ctx, "INSERT INTO orders (id) VALUES (?)", id)`,
+		row:    `_, err = h.ExecContext(ctx, "INSERT INTO outbox (id) VALUES (?)", id)`,
+	}
+}
+
+var stores = map[string]library{
+	"sql":  sqlStore("", "*sql.DB", "*sql.Tx", "Begin()"),
+	"sqlx": sqlStore(`import "github.com/jmoiron/sqlx"`, "*sqlx.DB", "*sqlx.Tx", "Beginx()"),
+	"pgx": {
+		decls: `import ("encoding/json"; "github.com/jackc/pgx/v5"; "github.com/jackc/pgx/v5/pgconn"; "github.com/jackc/pgx/v5/pgxpool")
+type (Pool = *pgxpool.Pool; Tx = pgx.Tx; Handle interface{ Exec(context.Context, string, ...any) (pgconn.CommandTag, error) })`,
+		begin: "tx, err := s.pool.Begin(ctx)", commit: "tx.Commit(ctx)", rollback: "tx.Rollback(ctx)",
+		change: `_, err = h.Exec(ctx, "INSERT INTO orders (id) VALUES ($1)", id)`,
+		row:    `body, err := json.Marshal(id); CHECK; _, err = h.Exec(ctx, "INSERT INTO outbox (body) VALUES ($1)", body)`,
+	},
+	"gorm": {
+		decls: `import "gorm.io/gorm"; type (Pool = *gorm.DB; Tx = *gorm.DB; Handle = *gorm.DB)`,
+		begin: "tx := s.pool.Begin(); err = tx.Error", commit: "tx.Commit().Error", rollback: "tx.Rollback()",
+		change: "err = h.WithContext(ctx).Create(&Order{id}).Error",
+		row:    "err = h.WithContext(ctx).Create(&Outbox{id}).Error",
+	},
+	"bun": {
+		decls: `import "github.com/uptrace/bun"; type (Pool = *bun.DB; Tx = bun.Tx; Handle = bun.IDB)`,
+		begin: "tx, err := s.pool.BeginTx(ctx, nil)", commit: "tx.Commit()", rollback: "tx.Rollback()",
+		change: "_, err = h.NewInsert().Model(&Order{id}).Exec(ctx)",
+		row:    "_, err = h.NewInsert().Model(&Outbox{id}).Exec(ctx)",
+	},
+}
+
+// A carrier is a way to pass a transaction to a repository. REPO stands for its type and field.
+type carrier struct {
+	decls, repo     string
+	inside, outside string // call Add with and without tx
+}
+
+var carriers = map[string]carrier{
+	"argument": {
+		repo:   "func (r *REPO) Add(ctx context.Context, id string, h Handle) (err error) { WRITE; return err }",
+		inside: "err = s.REPO.Add(ctx, id, tx)", outside: "err = s.REPO.Add(ctx, id, s.pool)",
+	},
+	"context": {
+		decls: `type key struct{}
+func from(ctx context.Context) (Tx, bool) { tx, ok := ctx.Value(key{}).(Tx); return tx, ok }`,
+		repo: `func (r *REPO) Add(ctx context.Context, id string) (err error) {
+	if h, ok := from(ctx); ok { WRITE; return err }
+	h := r.db; WRITE; return err
+}`,
+		inside: "err = s.REPO.Add(context.WithValue(ctx, key{}, tx), id)", outside: "err = s.REPO.Add(ctx, id)",
+	},
+	"getter": {
+		decls: `type key struct{}
+func conn(ctx context.Context, db Handle) Handle { if tx, ok := ctx.Value(key{}).(Tx); ok { return tx }; return db }`,
+		repo:   "func (r *REPO) Add(ctx context.Context, id string) (err error) { h := conn(ctx, r.db); WRITE; return err }",
+		inside: "err = s.REPO.Add(context.WithValue(ctx, key{}, tx), id)", outside: "err = s.REPO.Add(context.Background(), id)",
+	},
+	"rebuilt": { // as sqlc generates it
+		repo: `func (r *REPO) With(tx Tx) *REPO { return &REPO{db: tx} }
+func (r *REPO) Add(ctx context.Context, id string) (err error) { h := r.db; WRITE; return err }`,
+		inside: "err = s.REPO.With(tx).Add(ctx, id)", outside: "err = s.REPO.Add(ctx, id)",
+	},
+	"copied": {
+		repo: `func (r *REPO) With(tx Tx) *REPO { bound := *r; bound.db = tx; return &bound }
+func (r *REPO) Add(ctx context.Context, id string) (err error) { h := r.db; WRITE; return err }`,
+		inside: "err = s.REPO.With(tx).Add(ctx, id)", outside: "err = s.REPO.Add(ctx, id)",
+	},
+	"setter": {
+		repo: `func (r *REPO) Use(tx Tx) { r.tx = tx }
+func (r *REPO) conn() Handle { if r.tx != nil { return r.tx }; return r.db }
+func (r *REPO) Add(ctx context.Context, id string) (err error) { h := r.conn(); WRITE; return err }`,
+		inside: "s.REPO.Use(tx); err = s.REPO.Add(ctx, id)", outside: "err = s.REPO.Add(ctx, id)",
+	},
+	"option": {
+		decls: `type options struct{ db Handle }
+func with(tx Tx) func(*options) { return func(o *options) { o.db = tx } }`,
+		repo: `func (r *REPO) Add(ctx context.Context, id string, opts ...func(*options)) (err error) {
+	o := options{db: r.db}
+	for _, apply := range opts { apply(&o) }
+	h := o.db; WRITE; return err
+}`,
+		inside: "err = s.REPO.Add(ctx, id, with(tx))", outside: "err = s.REPO.Add(ctx, id)",
+	},
+}
+
+// MongoDB has one carrier, the context of a session.
+var (
+	mongoStore = library{
+		decls:  `import "go.mongodb.org/mongo-driver/v2/mongo"; type (Pool = *mongo.Database; Handle = Pool)`,
+		begin:  "tx, err := s.pool.Client().StartSession(); CHECK; err = tx.StartTransaction()",
+		commit: "tx.CommitTransaction(ctx)", rollback: "tx.EndSession(ctx)",
+		change: `_, err = h.Collection("orders").InsertOne(ctx, Order{id})`,
+		row:    `_, err = h.Collection("outbox").InsertOne(ctx, Outbox{id})`,
+	}
+	mongoSession = carrier{
+		repo:   "func (r *REPO) Add(ctx context.Context, id string) (err error) { h := r.db; WRITE; return err }",
+		inside: "err = s.REPO.Add(mongo.NewSessionContext(ctx, tx), id)", outside: "err = s.REPO.Add(ctx, id)",
+	}
+)
+
+// producers holds two correct producers, and the ways to break each obligation. A step in lower
+// case does not use the transaction.
+var producers = map[string]struct{ steps, want string }{
+	"Correct":          {"BEGIN; CHANGE; CHECK; ROW; CHECK; COMMIT", ""},
+	"CorrectRowFirst":  {"BEGIN; ROW; CHECK; CHANGE; CHECK; COMMIT", ""},
+	"RowAside":         {"BEGIN; CHANGE; CHECK; row; CHECK; COMMIT", "outbox-outside-tx"},
+	"RowAsideFirst":    {"BEGIN; row; CHECK; CHANGE; CHECK; COMMIT", "outbox-outside-tx"},
+	"ChangeAside":      {"BEGIN; change; CHECK; ROW; CHECK; COMMIT", "outbox-outside-tx"},
+	"ChangeAsideLast":  {"BEGIN; ROW; CHECK; change; CHECK; COMMIT", "outbox-outside-tx"},
+	"RowPastCommit":    {"BEGIN; CHANGE; CHECK; COMMIT; row; CHECK", "outbox-outside-tx"},
+	"ChangePastCommit": {"BEGIN; ROW; CHECK; COMMIT; change; CHECK", "outbox-outside-tx"},
+	"NoTransaction":    {"change; CHECK; row; CHECK", "outbox-outside-tx"},
+	"Second":           {"BEGIN; CHANGE; CHECK; { BEGIN; ROW; CHECK; COMMIT }; COMMIT", "outbox-outside-tx"},
+	"NoCommit":         {"BEGIN; CHANGE; CHECK; ROW; CHECK", "outbox-uncommitted"},
+	"ErrorDropped":     {"BEGIN; CHANGE; CHECK; ROW; COMMIT", "outbox-error-ignored"},
+	"ErrorLogged":      {"BEGIN; CHANGE; CHECK; ROW; if err != nil { println(err.Error()) }; COMMIT", "outbox-error-ignored"},
+}
+
+// program returns the source of a program that runs all producers.
+func program(s library, c carrier) string {
+	src := `package main; import "context"; ` + s.decls + "\n" + c.decls + `
+type (Order struct{ ID string }; Outbox struct{ ID string }; orders struct{ db, tx Handle }; events struct{ db, tx Handle })
+type service struct{ pool Pool; orders *orders; events *events }
+var pool Pool
+`
+	orders, events := strings.NewReplacer("REPO", "orders", "WRITE", s.change), strings.NewReplacer("REPO", "events", "WRITE", s.row)
+	src += orders.Replace(c.repo) + "\n" + events.Replace(c.repo) + "\n"
+	steps := strings.NewReplacer(
+		"BEGIN", s.begin+"; CHECK; defer "+s.rollback, "COMMIT", "err = "+s.commit+"; CHECK",
+		"CHANGE", orders.Replace(c.inside), "change", orders.Replace(c.outside),
+		"ROW", events.Replace(c.inside), "row", events.Replace(c.outside))
+	calls := ""
+	for _, name := range slices.Sorted(maps.Keys(producers)) {
+		src += fmt.Sprintf("func %s(ctx context.Context, s *service, id string) error { var err error; %s; return nil }\n", name, steps.Replace(producers[name].steps))
+		calls += fmt.Sprintf("go %s(context.Background(), s, %[1]q)\n", name)
+	}
+	src += "func main() { s := &service{pool, &orders{db: pool}, &events{db: pool}}\n" + calls + "}"
+	return strings.ReplaceAll(src, "CHECK", "if err != nil { return err }")
+}
+
+func TestOutboxObligations(t *testing.T) {
+	programs := map[string]string{"mongo": program(mongoStore, mongoSession)}
+	for storeName, s := range stores {
+		for carrierName, c := range carriers {
+			programs[storeName+"_"+carrierName] = program(s, c)
+		}
+	}
+	found, isSafe := map[string]string{}, map[string]bool{}
+	for _, r := range runPrograms(t, programs).Results() {
+		name, reason := path.Base(r.Package), r.Reasons[0].ID()
+		isSafe[name] = isSafe[name] || reason == "outbox-in-tx"
+		if key := name + "." + r.Function; reason != "outbox-in-tx" {
+			found[key] = cmp.Or(r.Category, found[key], reason)
+		}
+	}
+	for _, name := range slices.Sorted(maps.Keys(programs)) {
+		if !isSafe[name] {
+			t.Errorf("%s: no site is safe", name)
+		}
+		for fn, p := range producers {
+			if got := found[name+"."+fn]; got != p.want {
+				t.Errorf("%s.%s: got %q, want %q", name, fn, got, p.want)
+			}
+		}
+	}
+}
+
+// runPrograms analyzes main packages as one module, which requires the real libraries.
+func runPrograms(t *testing.T, programs map[string]string) *check.Pass {
+	must := func(err error) {
+		t.Helper()
+		if err != nil {
+			t.Fatal(err)
+		}
+	}
+	dir := t.TempDir()
+	for _, name := range []string{"go.mod", "go.sum"} {
+		data, err := os.ReadFile("../../analysistest/testdata/" + name)
+		must(err)
+		must(os.WriteFile(filepath.Join(dir, name), data, 0o666))
+	}
+	for name, src := range programs {
+		must(os.Mkdir(filepath.Join(dir, name), 0o777))
+		must(os.WriteFile(filepath.Join(dir, name, "main.go"), []byte(src), 0o666))
+	}
+	cat, err := catalog.Builtin()
+	must(err)
+	cat, _, err = cat.With("settings", []byte("outbox: {tables: [outbox]}"))
+	must(err)
+	res, err := loader.Load(t.Context(), loader.Config{
+		Dir: dir, Patterns: []string{"./..."}, Env: []string{"GOFLAGS=", "GOWORK=off"}, Bodies: engine.NeedsBodies(cat),
+	})
+	must(err)
+	prog, failures := engine.BuildIn(nil, res.Fset, engine.Units(res, false), res.Types, res.Imports, cat)
+	if len(res.Errors)+len(failures) > 0 {
+		t.Fatal(res.Errors, failures)
+	}
+	pass := check.NewPass(publishoutsidetx.Name, prog)
+	publishoutsidetx.Run(pass)
+	return pass
+}
