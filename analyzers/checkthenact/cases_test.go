@@ -60,7 +60,7 @@ func TestCases(t *testing.T) {
 		"repeatedMail":       `$has if err := <<sendEmail~call>>(id); err != nil { return err }; $put` + external,
 		"mixedStore":         `<<$testOther~$test>> $add $set`,
 		"checkedEffect":      `$has <<$test $set~>> $add $put`,
-		"hiddenTransaction":  `$has <<$begin~>> $add $put <<$commit~>> --- func with(tx *sql.Tx) *repo { return &repo{tx} }`,
+		"hiddenTransaction":  `$has <<$begin store = with(c);~>> $add $put <<$commit~>> --- func with(tx *sql.Tx) *repo { return &repo{tx} }`,
 		"passableState":      `$begin var s string; c.QueryRow("SELECT c3 FROM t3 WHERE id = $1 FOR UPDATE", id).Scan(&s); if s == "<<k3~k2>>" { return nil }; $set $commit add(db, id)`,
 		"idempotentEffect":   `$has if err := call(&request{<<IdempotencyKey~Note>>: id}); err != nil { return err }; $put --- type request struct{ IdempotencyKey, Note string }; func call(r *request) error { return nil }`,
 		"laterRecord":        `if get(id) { return nil }; set(id, "k1"); if err := sendEmail(id); err != nil { return err }; <<set(id, "k2")~>>` + keys,

@@ -58,7 +58,7 @@
 //	return outbox.Add(ctx, tx, event) // tx.Commit is missing
 //
 // outbox-error-ignored: the transaction commits although the row could not be stored. A failed
-// statement of pgx or go-pg is not reported, since PostgreSQL then aborts the transaction.
+// statement is not reported if it is written for PostgreSQL, which then aborts the transaction.
 //
 //	_ = outbox.Add(ctx, tx, event)
 //	return tx.Commit() // commits the change without its event

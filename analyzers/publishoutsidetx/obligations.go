@@ -3,6 +3,7 @@ package publishoutsidetx
 import (
 	"cmp"
 	"slices"
+	"strings"
 
 	"github.com/deliverylint/deliverylint/internal/base/verdict"
 	"github.com/deliverylint/deliverylint/internal/ir"
@@ -47,8 +48,12 @@ func (c *checker) refine(s paths.Candidate) (paths.Candidate, bool) {
 // that paired them may not have seen.
 func (c *checker) compareTransactions(s paths.Candidate) (paths.Candidate, bool) {
 	txs := paths.TransactionsOf(c.prog.Program)
-	switch sharing := txs.Share(s.First.Path, s.Second.Path); {
-	case sharing == paths.Together, txs.IsRuledOut(s.First.Path), txs.IsRuledOut(s.Second.Path):
+	first, second := txs.Feasible(s.First.Path), txs.Feasible(s.Second.Path)
+	isFeasible := len(first) == len(s.First.Path) && len(second) == len(s.Second.Path)
+	switch sharing := txs.Share(first, second); {
+	case sharing == paths.Together:
+		return s, false
+	case !isFeasible && (sharing != paths.Apart || slices.Equal(first, second)): // nor do other branches of the two calls part them
 		return s, false
 	case s.Category == outsideTx:
 	case isRow(s.First) && !announces(s.First, s.Second):
@@ -90,9 +95,11 @@ func untracedHandle(s candidate) verdict.Reason {
 // droppingCall returns the depth of the call on the way to row whose failure its function
 // discards or only logs, or -1.
 func (c *checker) droppingCall(row paths.Witness) int {
+	if row.Leaf().Intercept != nil { // a failure of the generated outbox fails its unit
+		return -1
+	}
 	// In PostgreSQL a failed statement aborts the transaction by itself. Other steps of a helper do not.
-	entry := cmp.Or(row.Leaf().Entry, c.prog.Calls.Resolve(row.Leaf()).Entry)
-	abortsItself := entry != nil && entry.AbortsTxOnError()
+	abortsItself := c.isPostgres(row.Leaf())
 	for i, at := range slices.Backward(row.Path) {
 		if dropsError(at) && !abortsItself {
 			return i
@@ -100,6 +107,13 @@ func (c *checker) droppingCall(row paths.Witness) int {
 		abortsItself = abortsItself && !at.Func.Any(func(n *ir.Node) bool { return n.ID < at.Node.ID && n.ErrEscapes && len(n.Effects) == 0 })
 	}
 	return -1
+}
+
+// isPostgres reports whether the driver or the placeholders of the statement n are those of PostgreSQL.
+func (c *checker) isPostgres(n *ir.Node) bool {
+	entry := cmp.Or(n.Entry, c.prog.Calls.Resolve(n).Entry)
+	return entry != nil && entry.AbortsTxOnError() ||
+		slices.ContainsFunc(n.Args, func(v *ir.Value) bool { return v != nil && strings.Contains(v.Name, "$1") })
 }
 
 // dropsError reports whether a function carries on after any failure of the call.
@@ -120,7 +134,7 @@ func dropsError(at paths.Frame) bool {
 func (c *checker) neverCommits(f *ir.Func) bool {
 	keepsTx := func(n *ir.Node) bool {
 		holds := func(v *ir.Value) bool { return v.Type != "error" && v.HoldsCall(n.ID) }
-		return n.DataResult && c.begins.At(paths.Frame{Func: f, Node: n}).IsValid() && !slices.ContainsFunc(f.Returns, holds)
+		return (n.DataResult || n.Entry != nil) && c.begins.At(paths.Frame{Func: f, Node: n}).IsValid() && !slices.ContainsFunc(f.Returns, holds)
 	}
 	return !f.StoresTx && !c.possibleCommits.Within(f).IsValid() && f.Any(keepsTx)
 }
@@ -130,7 +144,7 @@ func (c *checker) possibleCommit(at paths.Frame) verdict.Reason {
 	isTx := func(v *ir.Value) bool { return v != nil && v.Class == catalog.Tx }
 	switch n := at.Node; {
 	case n.Method == "Commit": // behind an interface
-	case n.Entry != nil, len(c.pass.Callees(n)) > 0, n.CallsParameter():
+	case n.Entry != nil, len(c.pass.Callees(n)) > 0, n.CallsParameter(), n.Static == "context.WithValue":
 		return hasEffect(catalog.Commit)(at)
 	case n.Dynamic != nil && n.ErrResult: // such as the function that a helper returns with its transaction
 	case !slices.ContainsFunc(n.Args, isTx):

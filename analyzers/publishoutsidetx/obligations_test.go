@@ -1,7 +1,6 @@
 package publishoutsidetx_test
 
 import (
-	"cmp"
 	"fmt"
 	"maps"
 	"os"
@@ -59,7 +58,7 @@ type (Pool = *pgxpool.Pool; Tx = pgx.Tx; Handle interface{ Exec(context.Context,
 	},
 }
 
-// A carrier is a way to pass a transaction to a repository. REPO stands for its type and field.
+// A carrier is a way to pass a transaction to a repository. REPO stands for its type.
 type carrier struct {
 	decls, repo     string
 	inside, outside string // call Add with and without tx
@@ -68,7 +67,7 @@ type carrier struct {
 var carriers = map[string]carrier{
 	"argument": {
 		repo:   "func (r *REPO) Add(ctx context.Context, id string, h Handle) (err error) { WRITE; return err }",
-		inside: "err = s.REPO.Add(ctx, id, tx)", outside: "err = s.REPO.Add(ctx, id, s.pool)",
+		inside: "err = s.allREPO.Add(ctx, id, tx)", outside: "err = s.allREPO.Add(ctx, id, s.pool)",
 	},
 	"context": {
 		decls: `type key struct{}
@@ -77,29 +76,29 @@ func from(ctx context.Context) (Tx, bool) { tx, ok := ctx.Value(key{}).(Tx); ret
 	if h, ok := from(ctx); ok { WRITE; return err }
 	h := r.db; WRITE; return err
 }`,
-		inside: "err = s.REPO.Add(context.WithValue(ctx, key{}, tx), id)", outside: "err = s.REPO.Add(ctx, id)",
+		inside: "err = s.allREPO.Add(context.WithValue(ctx, key{}, tx), id)", outside: "err = s.allREPO.Add(ctx, id)",
 	},
 	"getter": {
 		decls: `type key struct{}
 func conn(ctx context.Context, db Handle) Handle { if tx, ok := ctx.Value(key{}).(Tx); ok { return tx }; return db }`,
 		repo:   "func (r *REPO) Add(ctx context.Context, id string) (err error) { h := conn(ctx, r.db); WRITE; return err }",
-		inside: "err = s.REPO.Add(context.WithValue(ctx, key{}, tx), id)", outside: "err = s.REPO.Add(context.Background(), id)",
+		inside: "err = s.allREPO.Add(context.WithValue(ctx, key{}, tx), id)", outside: "err = s.allREPO.Add(context.Background(), id)",
 	},
 	"rebuilt": { // as sqlc generates it
 		repo: `func (r *REPO) With(tx Tx) *REPO { return &REPO{db: tx} }
 func (r *REPO) Add(ctx context.Context, id string) (err error) { h := r.db; WRITE; return err }`,
-		inside: "err = s.REPO.With(tx).Add(ctx, id)", outside: "err = s.REPO.Add(ctx, id)",
+		inside: "err = s.allREPO.With(tx).Add(ctx, id)", outside: "err = s.allREPO.Add(ctx, id)",
 	},
 	"copied": {
 		repo: `func (r *REPO) With(tx Tx) *REPO { bound := *r; bound.db = tx; return &bound }
 func (r *REPO) Add(ctx context.Context, id string) (err error) { h := r.db; WRITE; return err }`,
-		inside: "err = s.REPO.With(tx).Add(ctx, id)", outside: "err = s.REPO.Add(ctx, id)",
+		inside: "err = s.allREPO.With(tx).Add(ctx, id)", outside: "err = s.allREPO.Add(ctx, id)",
 	},
 	"setter": {
 		repo: `func (r *REPO) Use(tx Tx) { r.tx = tx }
 func (r *REPO) conn() Handle { if r.tx != nil { return r.tx }; return r.db }
 func (r *REPO) Add(ctx context.Context, id string) (err error) { h := r.conn(); WRITE; return err }`,
-		inside: "s.REPO.Use(tx); err = s.REPO.Add(ctx, id)", outside: "err = s.REPO.Add(ctx, id)",
+		inside: "s.allREPO.Use(tx); err = s.allREPO.Add(ctx, id)", outside: "err = s.allREPO.Add(ctx, id)",
 	},
 	"option": {
 		decls: `type options struct{ db Handle }
@@ -109,7 +108,7 @@ func with(tx Tx) func(*options) { return func(o *options) { o.db = tx } }`,
 	for _, apply := range opts { apply(&o) }
 	h := o.db; WRITE; return err
 }`,
-		inside: "err = s.REPO.Add(ctx, id, with(tx))", outside: "err = s.REPO.Add(ctx, id)",
+		inside: "err = s.allREPO.Add(ctx, id, with(tx))", outside: "err = s.allREPO.Add(ctx, id)",
 	},
 }
 
@@ -124,7 +123,7 @@ var (
 	}
 	mongoSession = carrier{
 		repo:   "func (r *REPO) Add(ctx context.Context, id string) (err error) { h := r.db; WRITE; return err }",
-		inside: "err = s.REPO.Add(mongo.NewSessionContext(ctx, tx), id)", outside: "err = s.REPO.Add(ctx, id)",
+		inside: "err = s.allREPO.Add(mongo.NewSessionContext(ctx, tx), id)", outside: "err = s.allREPO.Add(ctx, id)",
 	}
 )
 
@@ -146,11 +145,11 @@ var producers = map[string]struct{ steps, want string }{
 	"ErrorLogged":      {"BEGIN; CHANGE; CHECK; ROW; if err != nil { println(err.Error()) }; COMMIT", "outbox-error-ignored"},
 }
 
-// program returns the source of a program that runs all producers.
-func program(s library, c carrier) string {
+// program returns the source of a program that runs the correct producers, or else the broken ones.
+func program(s library, c carrier, correct bool) string {
 	src := `package main; import "context"; ` + s.decls + "\n" + c.decls + `
 type (Order struct{ ID string }; Outbox struct{ ID string }; orders struct{ db, tx Handle }; events struct{ db, tx Handle })
-type service struct{ pool Pool; orders *orders; events *events }
+type service struct{ pool Pool; allorders *orders; allevents *events }
 var pool Pool
 `
 	orders, events := strings.NewReplacer("REPO", "orders", "WRITE", s.change), strings.NewReplacer("REPO", "events", "WRITE", s.row)
@@ -161,6 +160,9 @@ var pool Pool
 		"ROW", events.Replace(c.inside), "row", events.Replace(c.outside))
 	calls := ""
 	for _, name := range slices.Sorted(maps.Keys(producers)) {
+		if correct != (producers[name].want == "") {
+			continue
+		}
 		src += fmt.Sprintf("func %s(ctx context.Context, s *service, id string) error { var err error; %s; return nil }\n", name, steps.Replace(producers[name].steps))
 		calls += fmt.Sprintf("go %s(context.Background(), s, %[1]q)\n", name)
 	}
@@ -169,26 +171,31 @@ var pool Pool
 }
 
 func TestOutboxObligations(t *testing.T) {
-	programs := map[string]string{"mongo": program(mongoStore, mongoSession)}
+	programs := map[string]string{}
+	add := func(name string, s library, c carrier) {
+		programs[name], programs[name+"_ok"] = program(s, c, false), program(s, c, true)
+	}
+	add("mongo", mongoStore, mongoSession)
 	for storeName, s := range stores {
 		for carrierName, c := range carriers {
-			programs[storeName+"_"+carrierName] = program(s, c)
+			add(storeName+"_"+carrierName, s, c)
 		}
 	}
-	found, isSafe := map[string]string{}, map[string]bool{}
+	categories, reasons := map[string]string{}, map[string][]string{}
 	for _, r := range runPrograms(t, programs).Results() {
-		name, reason := path.Base(r.Package), r.Reasons[0].ID()
-		isSafe[name] = isSafe[name] || reason == "outbox-in-tx"
-		if key := name + "." + r.Function; reason != "outbox-in-tx" {
-			found[key] = cmp.Or(r.Category, found[key], reason)
-		}
+		name := path.Base(r.Package)
+		reasons[name] = append(reasons[name], r.Reasons[0].ID())
+		categories[name+"."+r.Function] += r.Category
 	}
 	for _, name := range slices.Sorted(maps.Keys(programs)) {
-		if !isSafe[name] {
-			t.Errorf("%s: no site is safe", name)
+		if strings.HasSuffix(name, "_ok") {
+			if got := slices.Compact(reasons[name]); !slices.Equal(got, []string{"outbox-in-tx"}) {
+				t.Errorf("%s: got %v, want outbox-in-tx", name, got)
+			}
+			continue
 		}
 		for fn, p := range producers {
-			if got := found[name+"."+fn]; got != p.want {
+			if got := categories[name+"."+fn]; got != p.want {
 				t.Errorf("%s.%s: got %q, want %q", name, fn, got, p.want)
 			}
 		}

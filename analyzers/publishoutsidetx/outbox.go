@@ -63,7 +63,7 @@ func trackRow(p *paths.Path, ev paths.Event) {
 			return
 		}
 		p.Suspect(maybeApart, ev.Tx, txAside, atEarlier)
-		if p.Txs[ev.Tx].Has(txTouched | txAttempted | txAside) {
+		if ev.Place == paths.Inside && p.Txs[ev.Tx].Has(txTouched|txAttempted|txAside) {
 			return
 		}
 	}
@@ -74,7 +74,7 @@ func trackRow(p *paths.Path, ev paths.Event) {
 		p.Suspect(maybeApart, noTx, committed, atThis)
 	case p.Has(wrote):
 		p.Suspect(maybeApart, noTx, wrote, atThis)
-	case ev.Tx < 0 && !p.OnErrorPath():
+	case ev.Place != paths.Inside && !p.OnErrorPath():
 		p.Set(loneRow)
 	}
 }

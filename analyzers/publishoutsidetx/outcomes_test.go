@@ -42,7 +42,7 @@ func TestTransactionIdentity(t *testing.T) {
 		type Outbox struct{ h Execer }
 		var box = new(Outbox)
 		func Setup(tx *sql.Tx) { box.h = <<db~tx>> }
-		func Do(id string) error { if err := save(id); err != nil { return err }; _, err := box.h.`+store+`; return err }`, outcomes)
+		func Do(id string) error { box.h.Exec("DELETE FROM carts WHERE id = $1", id); _, err := box.h.`+store+`; return err }`, outcomes)
 }
 
 func TestSecondMessageAfterOutbox(t *testing.T) {

@@ -37,12 +37,13 @@ func (w *Walker) locate(act *activation, s *State, e *ir.Effect) (int, Place) {
 		return last, placeIf(last == 0, Inside)
 	case last >= 0 && s.Txs[last].onConn && mayBeConn(e.Handle):
 		return last, Undecided
-	case h.kind == pool, a.from == older:
+	case h.kind == pool, a.from == older && (isContext(e.Handle) || e.Handle.AdmitsTx()):
 		return InPool, Outside
 	case h.kind == assumedPool:
 		return InPool, placeIf(w.alwaysHoldsPool(act.f, e.Handle), Outside)
-	case last >= 0: // a function that is only declared to write has no handle to doubt
-		return last, placeIf(e.Handle == nil || e.Annotated, Inside)
+	case last >= 0:
+		isQueued := e.Statement != nil && e.Class == "" // in a batch, whose call to send it is located too
+		return last, placeIf(e.Handle == nil || e.Annotated || isQueued, Inside)
 	}
 	return InPool, Undecided
 }

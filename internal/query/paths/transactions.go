@@ -70,6 +70,9 @@ func (t *Transactions) Share(a, b []Frame) Sharing {
 	if len(a) == 0 || len(b) == 0 || a[0].Func != b[0].Func {
 		return MayShare
 	}
+	if slices.Equal(a, b) && a[len(a)-1].Node.HasEffect(IsWrite) { // one statement is atomic
+		return Together
+	}
 	runs := t.runs[a[0].Func]
 	for min(len(a), len(b)) > 1 && a[0] == b[0] && a[1].Func == b[1].Func {
 		runs = t.entered(runs, a[0].Node, a[1].Func)
@@ -125,19 +128,19 @@ func (t *Transactions) MayBeOpen(path []Frame) bool {
 	})
 }
 
-// IsRuledOut reports whether no caller lets the path be taken, as with the fallback to a pool in a
-// function that is always given a transaction.
-func (t *Transactions) IsRuledOut(path []Frame) bool {
+// Feasible returns the part of path that some caller lets run. It omits, for example, the fallback
+// to a pool in a function that is always given a transaction.
+func (t *Transactions) Feasible(path []Frame) []Frame {
 	runs := t.runs[path[0].Func]
 	for i, at := range path {
 		if len(runs) > 0 && !slices.ContainsFunc(runs, func(r *run) bool { return r.steps[at.Node] != nil }) {
-			return true
+			return path[:i]
 		}
 		if i+1 < len(path) {
 			runs = t.entered(runs, at.Node, path[i+1].Func)
 		}
 	}
-	return false
+	return path
 }
 
 func (t *Transactions) inAllContexts(path []Frame) (all placements) {
