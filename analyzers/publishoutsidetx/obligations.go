@@ -66,6 +66,11 @@ func (c *checker) compareTransactions(s paths.Candidate) (paths.Candidate, bool)
 	return s, true
 }
 
+// isUnusedFallback reports whether o stores a row on a branch that no caller takes.
+func (c *checker) isUnusedFallback(o paths.Observation) bool {
+	return isRow(o.Witness) && o.Reason.Code == verdict.NoPriorWrite && len(paths.TransactionsOf(c.prog.Program).Feasible(o.Path)) < len(o.Path)
+}
+
 // isRow reports whether w stores an outbox row.
 func isRow(w paths.Witness) bool { return w.Effect != nil && w.Effect.Kind == catalog.OutboxWrite }
 
@@ -77,8 +82,12 @@ func rowOf(s *paths.Candidate) paths.Witness {
 	return s.Second
 }
 
-// announces reports whether a row may describe a later change: they are passed common data.
+// announces reports whether a row may describe a later change: they are passed common data, and
+// the function waits for the change.
 func announces(row, change paths.Witness) bool {
+	if change.Async() {
+		return false
+	}
 	a, b := row.Node(), change.Node()
 	return len(a.Origins) == 0 || len(b.Origins) == 0 || a.SharesOrigin(b)
 }

@@ -63,7 +63,7 @@ func trackRow(p *paths.Path, ev paths.Event) {
 			return
 		}
 		p.Suspect(maybeApart, ev.Tx, txAside, atEarlier)
-		if ev.Place == paths.Inside && p.Txs[ev.Tx].Has(txTouched|txAttempted|txAside) {
+		if ev.Place == paths.Inside && p.Txs[ev.Tx].Has(txTouched|txAttempted|txAside|txBypassed) {
 			return
 		}
 	}
@@ -88,7 +88,7 @@ func trackChange(p *paths.Path, ev paths.Event) {
 	if ev.Tx >= 0 {
 		p.SetTx(ev.Tx, txTouched)
 	}
-	if ev.Async || p.OnErrorPath() { // it is meant to outlast the transaction
+	if p.OnErrorPath() { // it is meant to outlast the transaction
 		return
 	}
 	for i := range p.Txs {

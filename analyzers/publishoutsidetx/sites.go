@@ -39,7 +39,7 @@ func (c *checker) isWrapper(f *ir.Func) bool {
 func (c *checker) addObservedSites() {
 	type key struct{ site, leaf *ir.Node }
 	paired, hasOutbox := map[key]bool{}, map[key]bool{}
-	all := c.walker.Observations()
+	all := slices.DeleteFunc(c.walker.Observations(), c.isUnusedFallback)
 	for _, o := range all {
 		k := key{o.Node(), o.Leaf()}
 		paired[k] = c.pass.Covers(o.Node()) || c.pass.Covers(o.ReportedFrame().Node)

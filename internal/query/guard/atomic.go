@@ -37,9 +37,19 @@ func (fd *lockFinder) inTransaction(chain *paths.Chain) bool {
 	return paths.TransactionsOf(fd.prog).Place(chain.Path) == paths.Inside
 }
 
-// hasNoTransaction reports whether no transaction can be open at the end of the chain.
+// hasNoTransaction reports whether no transaction can be open at the end of the chain, or at an
+// earlier call in one of its functions.
 func (fd *lockFinder) hasNoTransaction(chain *paths.Chain) bool {
-	return !paths.TransactionsOf(fd.prog).MayBeOpen(chain.Path)
+	txs := paths.TransactionsOf(fd.prog)
+	for i, at := range chain.Path {
+		isOpenAt := func(f *ir.Func, n *ir.Node) bool {
+			return txs.MayBeOpen(append(slices.Clip(chain.Path[:i]), paths.Frame{Func: f, Node: n}))
+		}
+		if fd.follows(at, isOpenAt) {
+			return false
+		}
+	}
+	return !txs.MayBeOpen(chain.Path)
 }
 
 // beginsBefore reports whether n, a call in the last function of the chain, writes in a transaction.
@@ -84,5 +94,6 @@ func (fd *lockFinder) MayRunInTransaction(f *ir.Func) bool {
 
 // mayRollBack reports whether e, at the end of the chain, may run in a transaction.
 func (fd *lockFinder) mayRollBack(chain *paths.Chain, e *ir.Effect) bool {
-	return !isPooled(e) && !fd.hasNoTransaction(chain) && paths.TransactionsOf(fd.prog).Place(chain.Path) != paths.Outside
+	txs := paths.TransactionsOf(fd.prog)
+	return !isPooled(e) && txs.MayBeOpen(chain.Path) && txs.Place(chain.Path) != paths.Outside
 }
