@@ -10,6 +10,7 @@ import (
 	"github.com/deliverylint/deliverylint/internal/know/sqltext"
 	"github.com/deliverylint/deliverylint/internal/program/store"
 	"github.com/deliverylint/deliverylint/internal/program/valueflow"
+	"github.com/deliverylint/deliverylint/internal/query/guard"
 	"github.com/deliverylint/deliverylint/internal/query/paths"
 )
 
@@ -25,6 +26,8 @@ type candidate struct {
 	write *written
 	// entry is the call that only this chain makes, if others reach its site guarded.
 	entry *paths.Frame
+	// fault is the obligation that the guard of the write fails, if it has one.
+	fault *guard.OrderFault
 	// replaces reports whether the write is an insert that follows a delete of its key.
 	replaces bool
 	// optimistic reports whether the write has an optimistic lock.
@@ -43,6 +46,9 @@ type candidate struct {
 
 // atField reports whether the finding points at a field assignment.
 func (s *candidate) atField() bool { return s.field && !s.arrival }
+
+// lacksGuard reports whether a further guard would repair the write.
+func (s *candidate) lacksGuard() bool { return s.arrival || s.fault == nil }
 
 // call returns the call that the finding points at, unless atField holds.
 func (s *candidate) call() paths.Frame {

@@ -64,6 +64,10 @@ func (r *rule) checkWrite(write *written) {
 	arrivals := r.arrivals(found.columns)
 	for _, g := range found.sites {
 		for _, s := range g.unguarded {
+			if s.fault != nil && s.fault.Kind == guard.ComparesArrival && len(arrivals) > 0 {
+				r.pass.Add(s.site(), verdict.PossibleGuard.With(s.fault.Column+" is the time of arrival"))
+				continue // it is reported where the clock is read
+			}
 			if len(g.guarded) > 0 {
 				s.entry = r.unguardedEntry(s.chain.Path, g.guarded)
 			}
@@ -90,7 +94,7 @@ func (r *rule) checkStatement(found *overwrites, s *candidate, e *ir.Effect, dat
 	if w.o == nil {
 		why := verdict.FirstCase(w, r.deleteOfRecreatedRow, noStateOverwritten)
 		if why.Code == verdict.AuxiliaryName { // a guard is better evidence than the name
-			return r.preferSafeGuard(s, store.AnyOverwrite(w.e, data), why)
+			return r.overrule(found, s, store.AnyOverwrite(w.e, data), why)
 		}
 		return why
 	}
@@ -101,17 +105,18 @@ func (r *rule) checkStatement(found *overwrites, s *candidate, e *ir.Effect, dat
 
 	// Can a late message regress one of its columns?
 	if why := verdict.FirstCase(w, keyedByMessage, r.stampBeforeDelete, r.ownProgress); why.IsValid() {
-		return r.preferSafeGuard(s, w.o, why)
+		return r.overrule(found, s, w.o, why)
 	}
 	set, why := r.pickColumn(s, w.o)
 	if set == nil {
-		return r.preferSafeGuard(s, w.o, why)
+		return r.overrule(found, s, w.o, why)
 	}
 	s.setColumn(set, w.o)
 
-	// Is it guarded? Any guard is enough to withhold a finding.
+	// Is it guarded?
 	g := found.sites.of(s)
-	why = r.guards.OrderingGuard(&s.chain, w.o, s.table)
+	ordering := r.guards.OrderingGuard(&s.chain, w.o, s.table)
+	why, s.fault = ordering.Reason, ordering.Fault
 	if why.IsValid() {
 		g.guarded = append(g.guarded, s.chain)
 	} else {
@@ -121,7 +126,7 @@ func (r *rule) checkStatement(found *overwrites, s *candidate, e *ir.Effect, dat
 }
 
 func (r *rule) report(s *candidate) {
-	if f := r.pass.Report(s.site(), newFinding(s)); f != nil {
+	if f := r.pass.Report(s.site(), newFinding(s)); f != nil && s.lacksGuard() {
 		f.Overwrite = r.overwrite(s)
 	}
 }

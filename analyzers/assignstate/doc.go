@@ -23,6 +23,13 @@
 // its event recurs, or if another message updates the column. Unless the event occurs
 // only once, it is also reported if it stores a version or a consumer deletes rows.
 //
+// A guard that does not work is reported too, and the finding says why:
+//
+//   - Its comparison is reversed, or is with the clock.
+//   - It admits a state that the declared transitions forbid.
+//   - It is in Go and reads another row, or reads without a lock in a transaction. A version
+//     also needs the lock in a webhook or concurrent consumer.
+//
 // arrival-time: the time of delivery is stored where the time of the event is needed.
 // A late message then looks like the newest. It is reported if other code orders by the
 // column, or passes an event time to the same write. A comparison with the clock, as for
@@ -52,7 +59,7 @@
 //   - A comparison with the value about to be written (WHERE status <> $2), even a
 //     version.
 //   - A comparison with the value that was just loaded.
-//   - A check of the state of another table that the handler does not change.
+//   - A check of another state, which the handler does not change.
 //   - A check that the row exists, or that the message is valid or not a duplicate.
 //
 // # Fixes
@@ -148,8 +155,8 @@
 //     stored data, or the outcome of the handler's own work.
 //   - Nothing competes with it: the write is an insert, a delete or an increment, or sets a
 //     constant that no other write contradicts.
-//   - A stored state, version or time guards the write, in the query or in Go code. Without
-//     a lock, the latter is unknown.
+//   - A stored state, version or time guards the write, in the query or in Go code. The site
+//     is unknown if the comparison or the lock was not read.
 //   - Messages arrive in order: one subscription sets the column, and its topic is declared
 //     as ordered or published to Kafka with keys.
 //   - Names suggest that the order does not matter: logs, jobs and caches, columns such as
@@ -160,8 +167,8 @@
 // The code rarely shows whether messages can be reordered. A Kafka key is assumed to
 // identify the row.
 //
-// State, version and time columns are recognized by name unless they are declared. Any
-// condition on a state counts as a guard; the states that it allows are not verified.
+// State, version and time columns are recognized by name unless they are declared. The states
+// that a guard allows are verified only against declared ones. Any earlier lock counts as the row's.
 //
 // Two programs of a module are assumed to share tables only if they link a common package
 // that uses a database.

@@ -189,14 +189,34 @@ func (g *group) partlyGuarded(s *candidate) verdict.Reason {
 	return verdict.PossibleGuard.With("only some call chains are guarded")
 }
 
-// preferSafeGuard returns a safe guard of o, which may be nil, if why leaves a doubt, and
-// otherwise why.
-func (r *rule) preferSafeGuard(s *candidate, o *store.Overwrite, why verdict.Reason) verdict.Reason {
-	if why.IsSafe() || o == nil {
+// overrule weighs the exemption why against the guard of o, which may be nil. A guard shows that the
+// order matters, so it settles a doubt either way. If it is faulty, s is added to found.
+func (r *rule) overrule(found *overwrites, s *candidate, o *store.Overwrite, why verdict.Reason) verdict.Reason {
+	if o == nil {
 		return why
 	}
-	if found := r.guards.OrderingGuard(&s.chain, o, s.table); found.IsSafe() {
-		return found
+	ordering := r.guards.OrderingGuard(&s.chain, o, s.table)
+	switch {
+	case ordering.IsSafe() && !why.IsSafe():
+		return ordering.Reason
+	case ordering.Fault == nil, excuses(why, ordering.Fault):
+		return why
 	}
-	return why
+	isCompared := func(set valueflow.Assignment) bool { return store.SameColumn(set.Name, ordering.Fault.Column) }
+	s.fault = ordering.Fault
+	s.setColumn(&o.Sets[max(0, slices.IndexFunc(o.Sets, isCompared))], o)
+	g := found.sites.of(s)
+	g.unguarded = append(g.unguarded, s)
+	return verdict.Reason{}
+}
+
+// excuses reports whether the exemption why holds although the guard has a fault.
+func excuses(why verdict.Reason, fault *guard.OrderFault) bool {
+	switch fault.Kind {
+	case guard.RejectsNewer, guard.AdmitsLaterState: // it does harm even if messages arrive in order
+		return false
+	case guard.ComparesUnlocked, guard.ComparesOtherRow: // a test of a state may serve another purpose
+		return why.IsSafe() || !heuristic.VersionColumn.Matches(fault.Column)
+	}
+	return why.IsSafe()
 }

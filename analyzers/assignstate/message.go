@@ -9,6 +9,7 @@ import (
 
 	"github.com/deliverylint/deliverylint/internal/know/catalog"
 	"github.com/deliverylint/deliverylint/internal/know/finding"
+	"github.com/deliverylint/deliverylint/internal/query/guard"
 )
 
 // message describes s in one sentence.
@@ -19,10 +20,30 @@ func message(s *candidate) string {
 	if s.arrival {
 		return fmt.Sprintf("%s stores the time of arrival in %s, which is used for ordering: a late message counts as the newest", s.call().Node.Text, target(s))
 	}
+	if s.fault != nil {
+		return faultMessage(s)
+	}
 	if s.field {
 		return fmt.Sprintf("%s is set %s with no version or transition guard: a late message overwrites a newer state", target(s), source(s))
 	}
 	return fmt.Sprintf("%s sets %s %s with no version or transition guard: a late message overwrites a newer state", s.call().Node.Text, target(s), source(s))
+}
+
+// faultMessage names the obligation that the guard of s fails.
+func faultMessage(s *candidate) string {
+	const overwrites = "a late message overwrites a newer state"
+	subject, column := "the guard of "+target(s), s.fault.Column
+	switch s.fault.Kind {
+	case guard.RejectsNewer:
+		return fmt.Sprintf("%s compares %s the wrong way round: a late message is stored, and a newer one is not", subject, column)
+	case guard.ComparesArrival:
+		return fmt.Sprintf("%s compares %s with the time of arrival: %s", subject, column, overwrites)
+	case guard.ComparesOtherRow:
+		return fmt.Sprintf("%s reads %s from another row: %s", subject, column, overwrites)
+	case guard.ComparesUnlocked:
+		return fmt.Sprintf("%s reads %s without locking the row: a late message overwrites a concurrent change", subject, column)
+	}
+	return fmt.Sprintf("%s admits the state %s, against the declared transitions: %s", subject, s.fault.State, overwrites)
 }
 
 // target returns the name of the column or field.
@@ -90,13 +111,20 @@ func steps(s *candidate) []finding.Step {
 	}
 	first, last := s.chain.Path[0], s.chain.Path[len(s.chain.Path)-1]
 	add(first.Node.Pos.Start(), first.Func.Name+" handles a delivery")
+	if s.fault != nil && s.fault.Pos.IsValid() {
+		add(s.fault.Pos, "the guard compares "+s.fault.Column)
+	}
 	if s.atField() {
 		add(s.set.At.Pos.Start(), target(s)+" is set")
 	} else {
 		at := s.call()
 		add(at.Node.Pos.Start(), at.Node.Text+" passes it on")
 	}
-	add(last.Node.Pos.Start(), last.Node.Text+" stores it unconditionally")
+	stores := last.Node.Text + " stores it"
+	if s.lacksGuard() {
+		stores += " unconditionally"
+	}
+	add(last.Node.Pos.Start(), stores)
 	out[len(out)-1].Crash = true
 	return out
 }

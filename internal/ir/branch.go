@@ -13,6 +13,8 @@ type Predicate struct {
 	// a test for its presence.
 	Op     string
 	Consts []string
+	// Order is the inequality that holds on side 0, or nil.
+	Order *Order
 
 	// Key is the subject if that is an error or bool, and Handle if it is a handle.
 	Key    Key
@@ -46,6 +48,18 @@ type Predicate struct {
 	Excludes        []Key
 	CaseSide, Param int
 	Equals          *Argument
+}
+
+// An Order is an inequality between two variables, such as a < b, b >= a or a.Before(b).
+// It does not record whether they may be equal.
+type Order struct{ Less, Greater *Lineage }
+
+// HoldsIf returns o for true and its negation for false. It accepts nil.
+func (o *Order) HoldsIf(same bool) *Order {
+	if o == nil || same {
+		return o
+	}
+	return &Order{Less: o.Greater, Greater: o.Less}
 }
 
 // Is reports whether p tests one of the given properties.

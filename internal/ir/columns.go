@@ -81,11 +81,23 @@ type Clause struct {
 	Kind, Text string
 	Params     []*Lineage
 	// Keys lists the names in a structured condition: map keys, struct fields and the
-	// string constants of a document. Fixed lists those that it compares with constants.
-	Keys, Fixed []string
+	// string constants of a document.
+	Keys []string
+	// Tests lists the comparisons of a structured condition.
+	Tests []FieldTest
 	// Filter is the lineage of a condition itself, as opposed to that of its placeholders.
 	Filter *Lineage
 }
+
+// A FieldTest is a comparison in a structured condition, such as {seq: {$lt: n}}.
+type FieldTest struct {
+	// Op is spelled as in [sqltext.Column].
+	Field, Op string
+	Operand   *Lineage
+}
+
+// ConflictCondition is the kind of the clause that says when an upsert updates a row.
+const ConflictCondition = "conflict-condition"
 
 // LineageOf returns the lineage of the value that column c is set to or compared
 // with, or nil if unknown.

@@ -7,6 +7,7 @@ import (
 
 	"golang.org/x/tools/go/ssa"
 
+	"github.com/deliverylint/deliverylint/internal/base/limit"
 	"github.com/deliverylint/deliverylint/internal/front/defs"
 	"github.com/deliverylint/deliverylint/internal/front/ssax"
 	"github.com/deliverylint/deliverylint/internal/ir"
@@ -40,6 +41,9 @@ func (q *queryReader) conflictClause(clause defs.Value, v *ir.Operands) {
 		field, _, _ := strings.Cut(m.Field, ".")
 		updates = updates || field == "UpdateAll" || field == "DoUpdates"
 		conditional = conditional || field == "Where"
+		if field == "Where" {
+			v.Clauses = append(v.Clauses, ir.Clause{Kind: ir.ConflictCondition, Text: q.expressionText(m.Value, 0)})
+		}
 		if call, ok := m.Value.SSA.(*ssa.Call); ok && field == "DoUpdates" && len(call.Call.Args) == 1 {
 			v.Clauses = append(v.Clauses, q.expressionsIn(classify.ConflictUpdate, m.Value.With(call.Call.Args[0]))...)
 			switch ssax.CalleeName(&call.Call) {
@@ -53,6 +57,29 @@ func (q *queryReader) conflictClause(clause defs.Value, v *ir.Operands) {
 		}
 	}
 	v.OnConflict, v.Overwrites = true, updates && !conditional
+}
+
+// expressionText returns the SQL of the first GORM expression within v, or "".
+func (q *queryReader) expressionText(v defs.Value, depth int) string {
+	v.SSA = ssax.Unbox(v.SSA)
+	if call, ok := v.SSA.(*ssa.Call); ok {
+		if ssax.CalleeName(&call.Call) == "Expr" && len(call.Call.Args) > 0 {
+			return q.knownText(v.With(call.Call.Args[0]))
+		}
+		return "" // it may be a negation
+	}
+	if depth > limit.FieldDepth.Max() {
+		return ""
+	}
+	for _, m := range q.members(v) {
+		if m.Field == "SQL" {
+			return q.knownText(m.Value)
+		}
+		if text := q.expressionText(m.Value, depth+1); text != "" {
+			return text
+		}
+	}
+	return ""
 }
 
 func isConflictClause(v ssa.Value) bool {

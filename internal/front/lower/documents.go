@@ -94,19 +94,35 @@ func (q *queryReader) keysOf(v defs.Value) []string {
 	return slices.Compact(out)
 }
 
-// fixedKeys returns the fields that a structured condition compares with a constant or
-// with a list of values. Such a field holds a state rather than the key of the row.
-func (q *queryReader) fixedKeys(v defs.Value) (fields []string) {
-	if v.SSA = ssax.Unbox(v.SSA); !q.isDocument(v.SSA, 0) {
+// fieldTests returns the comparisons of a structured condition. As in SQL, those under $and and
+// $or look the same. Those under a negation are left out.
+func (q *queryReader) fieldTests(v defs.Value, depth int) (tests []ir.FieldTest) {
+	if v.SSA = ssax.Unbox(v.SSA); !q.isDocument(v.SSA, 0) || depth > limit.FieldDepth.Max() {
 		return nil
 	}
 	for _, m := range q.entriesOf(v) {
-		_, isConst := ssax.Unbox(m.Value.SSA).(*ssa.Const)
-		if names, _ := q.operators(m.Value); isConst || slices.Contains(names, "$in") {
-			fields = append(fields, q.knownText(m.Key))
+		switch field := q.knownText(m.Key); {
+		case field == "$and", field == "$or":
+			tests = append(tests, q.fieldTests(m.Value, depth+1)...)
+		case field != "" && !strings.HasPrefix(field, "$"):
+			tests = append(tests, q.testsOf(field, m.Value)...)
 		}
 	}
-	return fields
+	return tests
+}
+
+// testsOf returns the comparisons of a field with v, which is a value or a document of operators.
+func (q *queryReader) testsOf(field string, v defs.Value) (tests []ir.FieldTest) {
+	names, _ := q.operators(v)
+	if !slices.ContainsFunc(names, func(name string) bool { return strings.HasPrefix(name, "$") }) {
+		return []ir.FieldTest{{Field: field, Op: "=", Operand: q.lineage(v)}}
+	}
+	for _, m := range q.entriesOf(v) {
+		if op := catalog.ComparisonOperators[q.knownText(m.Key)]; op != "" {
+			tests = append(tests, ir.FieldTest{Field: field, Op: op, Operand: q.lineage(m.Value)})
+		}
+	}
+	return tests
 }
 
 // entriesOf returns the keys and values of a document, which is a map or a list of pairs.

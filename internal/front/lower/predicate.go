@@ -122,7 +122,7 @@ func (b *branchBuilder) predicate(block *ssa.BasicBlock, cond ssa.Value) *ir.Pre
 	if out == nil {
 		out = new(ir.Predicate)
 	} else {
-		out.Pos = b.syntax.position(conditionPos(cond))
+		out.Pos, out.Order = b.syntax.position(conditionPos(cond)), b.order(p)
 	}
 	b.outcomes.setSubject(out, p)
 	b.setCase(out, p)
@@ -154,7 +154,8 @@ func (b *branchBuilder) answer(ret *ssa.Return) ir.Answer {
 	case isConst:
 		return ir.Answer{Const: ir.Yes}
 	case ssax.IsBool(v.Type()):
-		return ir.Answer{Calls: b.callTests(parsePredicate(v)), Present: b.outcomes.presentHandle(v)}
+		p := parsePredicate(v)
+		return ir.Answer{Calls: b.callTests(p), Present: b.outcomes.presentHandle(v), Order: b.order(p)}
 	}
 	return ir.Answer{Calls: b.callTests(predicate{kind: ir.TestsPresence, x: v, onTrue: true})}
 }

@@ -137,7 +137,7 @@ func (q *queryReader) clause(l link, text defs.Value) []ir.Clause {
 		cl.Filter = q.lineage(text)
 	}
 	if cl.Text == "" {
-		cl.Keys, cl.Fixed = q.keysOf(text), q.fixedKeys(text)
+		cl.Keys, cl.Tests = q.keysOf(text), q.fieldTests(text, 0)
 	}
 	return []ir.Clause{cl}
 }

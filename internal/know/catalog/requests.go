@@ -31,3 +31,8 @@ const (
 	// MigrateFromTags makes gorm create tables from struct tags.
 	MigrateFromTags = "AutoMigrate"
 )
+
+// ComparisonOperators maps the comparison operators of MongoDB to those of SQL.
+var ComparisonOperators = map[string]string{
+	"$eq": "=", "$ne": "<>", "$lt": "<", "$lte": "<=", "$gt": ">", "$gte": ">=", "$in": "in", "$nin": "not in",
+}

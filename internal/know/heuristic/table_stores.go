@@ -103,6 +103,13 @@ var StateColumn = define(Rule{
 	examples: "order_status StatusID paid_at", counterexamples: "statement created_at",
 })
 
+// BoundaryColumn recognizes a column that may rightly keep the earlier of two values.
+var BoundaryColumn = define(Rule{
+	ID: "boundary-column", Subject: Column, Label: "a first occurrence or a deadline",
+	match:    patterns{inflected("first earliest oldest min lowest start create next due expire deadline")},
+	examples: "first_seq started_at", counterexamples: "version measured_at",
+})
+
 // VersionColumn recognizes a version, sequence number or time that orders updates.
 var VersionColumn = define(Rule{
 	ID: "version-column", Subject: Column, Label: "a version, sequence number or time that orders updates",

@@ -26,9 +26,9 @@ type FieldResolver interface {
 type Overwrite struct {
 	Sets []valueflow.Assignment
 	// Compared and Set are the columns in the statement's condition and assignments.
-	// Keys are the names in a non-SQL condition, and Fixed those compared with constants.
+	// Keys are the names in a non-SQL condition.
 	Compared, Set []sqltext.Column
-	Keys, Fixed   []string
+	Keys          []string
 	// Loaded reports whether an entity is read, modified and written back.
 	Loaded bool
 	// Upsert reports whether a missing row is inserted.
@@ -38,6 +38,9 @@ type Overwrite struct {
 	OrdersBySubquery bool
 	// lineage returns the operand that a column is compared with.
 	lineage func(c sqltext.Column) *ir.Lineage
+	// effect is the write, and resolver traces its operands.
+	effect   *ir.Effect
+	resolver FieldResolver
 }
 
 // ComparedWith returns the operand that column c is compared with.
@@ -132,11 +135,7 @@ func AnyOverwrite(e *ir.Effect, a FieldResolver) *Overwrite {
 	if out == nil || len(out.Sets) == 0 {
 		return nil
 	}
-	for _, c := range e.Data.Clauses {
-		if c.Kind == "where" {
-			out.Fixed = append(out.Fixed, c.Fixed...)
-		}
-	}
+	out.effect, out.resolver = e, a
 	return out
 }
 
@@ -180,6 +179,8 @@ func overwriteOf(e *ir.Effect, a FieldResolver) *Overwrite {
 		return indexOverwrite(e, a)
 	case e.Op == catalog.Update && len(e.Data.Operators) > 0:
 		return documentOverwrite(e, a)
+	case hasConflictCondition(e):
+		return entityOverwrite(e, a)
 	case e.Op == catalog.Upsert && e.Data.OnConflict && !e.Data.Overwrites:
 		return nil // a row that is there stays as it is
 	case e.Op == catalog.Save, e.Op == catalog.Update, e.Op == catalog.Upsert && !e.Data.FromArgs, (e.Op == catalog.Insert || e.Op == catalog.Conditional) && e.Data.Overwrites:

@@ -135,9 +135,7 @@ func TestOrderingCases(t *testing.T) {
 	}
 	for name, src := range map[string]string{
 		"ownRow":              `if _, err := db.Exec("INSERT INTO orders (id) VALUES ($1)", id); err <<!=~==>> nil { return err }`,
-		"conditionOnAge":      `--- ` + ship + ` AND status <<= 'paid'~<> $2>>`,
 		"orderingSubquery":    `--- ` + ship + ` AND NOT EXISTS (SELECT 1 FROM changes WHERE n <<>~=>> $2)`,
-		"branchOnAge":         load + `if v <<!= "paid"~== value>> { return nil }`,
 		"readFilteredByState": `if db.QueryRow("SELECT id FROM orders WHERE id = $1 AND <<status~region>> = 'a'", id).Scan(new(string)) != nil { return nil }`,
 		"validatedTransition": `if err := allow(id); err != nil { return err } --- ---
 			type refused struct{}; func (refused) Error() string { return "" }
@@ -147,8 +145,6 @@ func TestOrderingCases(t *testing.T) {
 	} {
 		enginetest.NearMiss(t, "guard."+name, src, answered)
 	}
-	enginetest.NearMiss(t, "guard.conditionOnAge", `--- INSERT INTO orders (id, n) VALUES ($1, $2)
-		ON CONFLICT (id) DO UPDATE SET n = EXCLUDED.n WHERE orders.n <<< ~!= >>EXCLUDED.n`, answered)
 }
 
 // TestEntityCases covers the guards within the assignments to an entity that is saved anyway.

@@ -1,6 +1,7 @@
 package guard
 
 import (
+	"cmp"
 	"slices"
 	"strings"
 
@@ -26,55 +27,6 @@ func (q *orderingQuery) testsNewValueIn(f *ir.Func, branch *ir.Predicate) bool {
 
 // This file decides whether a comparison tells an older message from a newer one.
 
-// rejectsStale reports whether comparing column c distinguishes an older message
-// from a newer one.
-func (q *orderingQuery) rejectsStale(c sqltext.Column) bool {
-	chain, o := q.chain, q.o
-	from := chain.Sources(o.ComparedWith(c))
-	at := columnIndex(o.Set, c.Name)
-	exceedsConstant := c.From == sqltext.FromLiteral && strings.HasPrefix(c.Op, ">")
-	// assignstate reports such a column itself, as a time of arrival.
-	column := heuristic.NormalizeColumn(c.Name)
-	storesArrival := at >= 0 && heuristic.DomainTimeColumn.Matches(column) && !heuristic.WriteTimeColumn.Matches(column)
-	switch {
-	case c.Name == "", o.IsKey(c, chain), c.Op == "is not" && c.From == sqltext.FromNull: // it only selects the row
-		return false
-	case from&^ir.FromConst == ir.FromNondeterministic && !storesArrival: // a late message passes a comparison with the clock
-		return false
-	case q.isVersion(c.Name) && (c.Op == "<>" || exceedsConstant): // an older message passes too
-		return false
-	case c.From == sqltext.FromDelta, c.From == sqltext.FromExpr && c.Param == 0: // the operand is not understood
-		return heuristic.StateColumn.Matches(c.Name) || q.isVersion(c.Name) || at >= 0
-	case q.isVersion(c.Name): // not an optimistic lock, for which a late message loads the current version
-		return c.From != sqltext.FromParam || from&ir.FromMessage != 0 || from&ir.FromStored == 0
-	case at >= 0: // status <> 'shipped' before status = 'shipped' only filters duplicates
-		return !sameValue(chain, o, c, o.Set[at])
-	case q.isState(c.Name):
-		return true
-	}
-	return c.Op == "<" || c.Op == ">" || c.Op == "<=" || c.Op == ">="
-}
-
-// sameValue reports whether c only requires the column to differ from the value
-// that set assigns.
-func sameValue(chain *paths.Chain, o *store.Overwrite, c, set sqltext.Column) bool {
-	switch {
-	case c.Op != "<>" && c.Op != "is not":
-		return false
-	case c.From == sqltext.FromExcluded: // n <> EXCLUDED.n in an upsert
-		return c.Ref == c.Name
-	case c.From != set.From:
-		return false
-	case c.From == sqltext.FromLiteral:
-		return c.Literal == set.Literal
-	case c.Param > 0 && c.Param == set.Param:
-		return true
-	}
-	// Two variables are assumed to be the same.
-	x, y := chain.Consts(o.ComparedWith(c)), chain.Consts(o.ComparedWith(set))
-	return len(x) <= 1 && slices.Equal(x, y)
-}
-
 func (q *orderingQuery) isVersion(column string) bool {
 	return catalog.SameName(q.declared.Version, column) || heuristic.VersionColumn.Matches(column)
 }
@@ -91,14 +43,6 @@ func (q *orderingQuery) skipsOnlyEqualVersion(chain *paths.Chain, g *cfg.Graph, 
 	}
 	reads := chain.Reads(branch.From)
 	return g.SkipsIfEqual(branch, at) && len(reads) == 1 && q.isVersion(reads[0].Field) && q.assignmentTo(reads[0].Field) != nil
-}
-
-// isSerialized reports whether no other message can change the row between a check and
-// the write, because of a lock, an optimistic lock or the order of a partition.
-func (q *orderingQuery) isSerialized() bool {
-	return q.finder.holdsLock(q.chain) || q.finder.DeliveryOrder(q.chain).IsSafe() || slices.ContainsFunc(q.o.Compared, func(c sqltext.Column) bool {
-		return columnIndex(q.o.Set, c.Name) >= 0
-	})
 }
 
 // isUnrelated reports whether r reads another table whose state cannot order the writes:
@@ -133,34 +77,66 @@ func (q *orderingQuery) mayReadTable(r valueflow.Read) bool {
 	return normalizeTable(r.Table) == q.table || r.Table == "" || q.table == ""
 }
 
-// testsState reports whether branch f tests the stored state or version. A
-// comparison with the value about to be stored does not count if equal values skip the write.
-// If unequal ones do, the stored state has selected the value, as in a table of transitions.
-func (q *orderingQuery) testsState(chain *paths.Chain, f *ir.Predicate, skipsIfEqual bool) bool {
+// ageReads returns the stored values by which branch f may tell a late message from a new one.
+// A zero Read stands for a value whose origin is unread.
+func (q *orderingQuery) ageReads(chain *paths.Chain, f *ir.Predicate, skipsIfEqual bool) []valueflow.Read {
 	chain = &paths.Chain{Handler: chain.Handler, Path: chain.Path, Tracer: q.finder.conditions}
-	from := chain.Sources(f.From)
-	if !from.Has(ir.FromStored) {
-		return f.ComparesTimes && from.Has(ir.FromMessage|ir.FromUnknown)
+	from, reads := chain.Sources(f.From), chain.Reads(f.From)
+	mayBeStored := from.Has(ir.FromStored) || f.ComparesTimes && from.Has(ir.FromMessage|ir.FromUnknown)
+	switch {
+	case !mayBeStored:
+		return nil
+	case len(reads) == 0:
+		return []valueflow.Read{{}}
 	}
-	requiresEqual := (f.Op == "==" || f.Op == "!=") && len(f.Consts) == 0 && !skipsIfEqual
-	for _, r := range chain.Reads(f.From) {
-		set := q.assignmentTo(r.Field)
-		boundsMessage := f.Op != "" && isBound(f) && from.Has(ir.FromMessage)
-		switch {
-		case r.Field == "" && boundsMessage && q.finder.footprintOf(q.chain.Path[0].Func).written[normalizeTable(r.Table)]:
-			return true // an aggregate, such as the greatest sequence number that was applied
-		case set != nil && isOmitted(r): // the field is always zero
-		case set != nil && requiresEqual: // such as next[stored] != wanted
-			return true
-		case set != nil && q.testsNewValue(chain, f, set): // it only filters duplicates
-		case !f.ComparesTimes && !q.isVersion(r.Field) && q.isUnrelated(r):
-		case q.isState(r.Field), q.isVersion(r.Field), f.ComparesTimes:
-			return true
-		case set != nil, r.Field == "" && q.mayReadTable(r) && !testsExistence(f, &r):
-			return true
+	return slices.DeleteFunc(slices.Clone(reads), func(r valueflow.Read) bool {
+		if r.Field == "" {
+			return !q.resultShowsAge(f, r, from)
 		}
+		if set := q.assignmentTo(r.Field); set != nil {
+			isNamesake := !f.ComparesTimes && !q.isVersion(r.Field) && q.isUnrelated(r)
+			return isNamesake || isOmitted(r) || q.onlyFiltersDuplicates(chain, f, set, skipsIfEqual)
+		}
+		return !q.otherFieldShowsAge(f, r, from)
+	})
+}
+
+// resultShowsAge reports whether branch f may learn the row's age from the whole result of a query.
+func (q *orderingQuery) resultShowsAge(f *ir.Predicate, r valueflow.Read, from ir.Sources) bool {
+	boundsMessage := f.Op != "" && isBound(f) && from.Has(ir.FromMessage)
+	if boundsMessage && q.finder.footprintOf(q.chain.Path[0].Func).written[normalizeTable(r.Table)] {
+		return true // an aggregate, such as the greatest sequence number that was applied
 	}
-	return len(chain.Reads(f.From)) == 0
+	return f.ComparesTimes || q.mayReadTable(r) && !testsExistence(f, &r)
+}
+
+// onlyFiltersDuplicates reports whether branch f compares a field with the value about to be stored in it.
+// If unequal values skip the write, the stored state has selected the value, as in next[stored] != wanted.
+func (q *orderingQuery) onlyFiltersDuplicates(chain *paths.Chain, f *ir.Predicate, set *valueflow.Assignment, skipsIfEqual bool) bool {
+	requiresEqual := (f.Op == "==" || f.Op == "!=") && len(f.Consts) == 0 && !skipsIfEqual
+	return !requiresEqual && q.testsNewValue(chain, f, set)
+}
+
+// otherFieldShowsAge reports whether branch f may learn the row's age from a field that the write leaves alone.
+func (q *orderingQuery) otherFieldShowsAge(f *ir.Predicate, r valueflow.Read, from ir.Sources) bool {
+	switch {
+	case q.isVersion(r.Field):
+		return true
+	case f.ComparesTimes:
+		return from&(ir.FromMessage|ir.FromUnknown) != 0 // a comparison with the clock tests a deadline
+	}
+	return q.isState(r.Field) && !q.isUnrelated(r) && !q.isOtherState(r)
+}
+
+// isOtherState reports whether r is a state that the handler leaves alone, while the write stores another
+// one that the message reports. Old and new messages then pass a test of r alike.
+func (q *orderingQuery) isOtherState(r valueflow.Read) bool {
+	isReported := func(set valueflow.Assignment) bool {
+		isAlias := r.Statement == nil && store.SameColumn(r.Field, set.Name) // the field Status for the column order_status
+		return q.isState(set.Name) && set.From.Has(ir.FromMessage) && !isAlias
+	}
+	isThisRow := maySameTable(cmp.Or(r.Table, r.Entity), q.tableName)
+	return isThisRow && slices.ContainsFunc(q.o.Sets, isReported) && !q.finder.footprintOf(q.chain.Path[0].Func).mayChange(r)
 }
 
 // isOmitted reports whether the query of r names all the columns that it returns, and the
@@ -298,16 +274,16 @@ func (q *orderingQuery) testsStateIn(g *ir.Func, f *ir.Predicate) bool {
 		// Times that all come from the message or the clock only validate it.
 		return f.ComparesTimes && from.Has(ir.FromMessage|ir.FromUnknown)
 	}
-	for _, r := range q.finder.conditions.ReadsOf(g, f.From) {
-		if !f.ComparesTimes && !q.isVersion(r.Field) && q.isUnrelated(r) {
-			continue
-		}
-		// A comparison of the old and new value of another column, such as an owner, shows no age.
-		set := q.assignmentTo(r.Field)
-		ordersValues := set != nil && (isBound(f) || len(f.Consts) > 0 || !set.From.Has(ir.FromMessage))
-		if q.isState(r.Field) || q.isVersion(r.Field) || ordersValues {
+	return slices.ContainsFunc(q.finder.conditions.ReadsOf(g, f.From), func(r valueflow.Read) bool {
+		switch set := q.assignmentTo(r.Field); {
+		case set == nil:
+			return q.otherFieldShowsAge(f, r, from)
+		case q.isVersion(r.Field):
 			return true
+		case q.isUnrelated(r):
+			return false
+		default: // a comparison of the old and new value of another column, such as an owner, shows no age
+			return q.isState(r.Field) || isBound(f) || len(f.Consts) > 0 || !set.From.Has(ir.FromMessage)
 		}
-	}
-	return false
+	})
 }

@@ -2,6 +2,7 @@ package guard
 
 import (
 	"cmp"
+	"go/token"
 	"slices"
 
 	"github.com/deliverylint/deliverylint/internal/base/memo"
@@ -16,38 +17,93 @@ import (
 	"github.com/deliverylint/deliverylint/internal/query/paths"
 )
 
-// OrderingGuard returns the first guard that may keep a late message from overwriting
-// newer state, or no reason. The reason is safe only if the guard is proven. The search
-// looks at the write, at each function from the handler down, at the code that computes
-// the values, and at the middleware above the handler. A guard in one implementation
-// of an interface counts.
-func (fd *Finder) OrderingGuard(chain *paths.Chain, o *store.Overwrite, table string) verdict.Reason {
+// An Ordering is what keeps a late message from overwriting newer state. A guard has these obligations:
+//
+//   - It compares the message's version or time, or the legal previous states, with this row.
+//   - It rejects the older one.
+//   - It is in the write, or uses a value read under the row's lock or by the key's only consumer.
+//
+// The reason is safe if all of them are shown, and unknown if one is unread. If one is shown to
+// fail, there is a fault instead. The zero value means that there is no guard.
+type Ordering struct {
+	verdict.Reason
+	Fault *OrderFault
+}
+
+// An OrderFault is an obligation that an ordering guard fails.
+type OrderFault struct {
+	Kind OrderFaultKind
+	// Column is the compared column, and State the value of it that AdmitsLaterState refers to.
+	Column, State string
+	// Pos is the position of the comparison, unless it is part of the write.
+	Pos token.Position
+}
+
+// An OrderFaultKind says how an ordering guard fails.
+type OrderFaultKind uint8
+
+// The ways to fail.
+const (
+	RejectsNewer     OrderFaultKind = iota // the comparison is reversed
+	ComparesArrival                        // the clock stands in for the event's time
+	ComparesOtherRow                       // the value is read under another key
+	ComparesUnlocked                       // the value may change before the write
+	AdmitsLaterState                       // the declared transitions forbid a state that passes
+)
+
+// OrderingGuard checks the guards of a write against late messages. The search looks at the write,
+// at each function from the handler down, at the code that computes the values, and at the
+// middleware above the handler. A guard in one implementation of an interface counts.
+func (fd *Finder) OrderingGuard(chain *paths.Chain, o *store.Overwrite, table string) Ordering {
 	columns := table
 	for _, set := range o.Sets {
 		columns += " " + set.Name
 	}
-	searches := fd.orderings.Get(columns, func(string) *orderingSearches { return new(orderingSearches) })
-	q := &orderingQuery{fd, chain, o, table, normalizeTable(table), fd.prog.IR.Catalog.Table(table), searches}
-	return verdict.FirstCase(q,
-		(*orderingQuery).ownRow,
-		(*orderingQuery).conditionOnAge,
+	q := &orderingQuery{
+		finder: fd, chain: chain, o: o, conditions: o.Conditions(),
+		tableName: table, table: normalizeTable(table), declared: fd.prog.IR.Catalog.Table(table),
+		orderingSearches: fd.orderings.Get(columns, func(string) *orderingSearches { return new(orderingSearches) }),
+	}
+	if why := verdict.FirstCase(q, (*orderingQuery).ownRow, (*orderingQuery).declaredOrdering); why.IsValid() {
+		return Ordering{Reason: why}
+	}
+	if found := decisive(slices.Concat(q.checkConditions(), q.checkBranches())); found != (Ordering{}) {
+		return found
+	}
+	// What remains are guards whose comparison is unread.
+	return Ordering{Reason: verdict.FirstCase(q,
 		(*orderingQuery).documentFilter,
 		(*orderingQuery).orderingSubquery,
-		(*orderingQuery).declaredOrdering,
 		(*orderingQuery).guardOnChain,
 		(*orderingQuery).branchInSetter,
 		(*orderingQuery).branchAroundAssignments,
 		(*orderingQuery).mergeWithOldValue,
 		(*orderingQuery).checkedWatermark,
-		(*orderingQuery).guardInMiddleware,
-	)
+	)}
+}
+
+// decisive returns the result that settles a write with several comparisons.
+func decisive(all []Ordering) Ordering {
+	for _, settles := range []func(Ordering) bool{
+		func(x Ordering) bool { return x.Fault != nil && x.Fault.Kind == RejectsNewer }, // no other guard lets the newer message in
+		Ordering.IsSafe,
+		func(x Ordering) bool { return x.Fault != nil && x.Fault.Kind == ComparesArrival }, // it also stores the wrong time
+		Ordering.IsValid, // an unread guard may make up for a faulty one
+		func(x Ordering) bool { return x.Fault != nil },
+	} {
+		if i := slices.IndexFunc(all, settles); i >= 0 {
+			return all[i]
+		}
+	}
+	return Ordering{}
 }
 
 // An orderingQuery is the search for an ordering guard of one write on one chain.
 type orderingQuery struct {
-	finder *Finder
-	chain  *paths.Chain
-	o      *store.Overwrite
+	finder     *Finder
+	chain      *paths.Chain
+	o          *store.Overwrite
+	conditions []store.Condition
 	// tableName is the table as written, and table its normalized form.
 	tableName, table string
 	declared         catalog.Table
@@ -75,53 +131,26 @@ func (q *orderingQuery) ownRow() verdict.Reason {
 	return verdict.OwnRow.Reason()
 }
 
-// conditionOnAge recognizes a condition on the row's version or previous state:
-//
-//	UPDATE orders SET status = 'shipped' WHERE id = $1 AND status = 'paid'
-//
-// It is sound if the write assigns the column, or the column is the declared version.
-// Otherwise it rests on the column's name.
-func (q *orderingQuery) conditionOnAge() verdict.Reason {
-	for _, c := range q.o.Compared {
-		if !q.rejectsStale(c) {
-			continue
-		}
-		if q.assignmentTo(c.Name) != nil || catalog.SameName(q.declared.Version, c.Name) {
-			return verdict.ConditionalWrite.With(c.Name)
-		}
-		return store.ConditionReason(q.o.Set, q.o.Compared)
-	}
-	return verdict.Reason{}
-}
-
-// documentFilter recognizes a condition that is not SQL, such as {status: "open"} or
-// {seq: {$lt: n}}. It is taken as sound if it tests a field that the write replaces or
-// makes a comparison, and is only likely if a field is named like a state or version.
+// documentFilter recognizes the parts of a condition that were not read as comparisons, such as
+// the fields of a struct or what is under $expr.
 func (q *orderingQuery) documentFilter() verdict.Reason {
+	if q.o.HasConditionText() {
+		return verdict.PossibleGuard.With("the condition of the write")
+	}
 	for _, key := range q.o.Keys {
-		if q.replacesFilteredField(key) {
-			return verdict.ConditionalWrite.With(key)
+		isRead := func(c store.Condition) bool {
+			return c.Name == key || c.Op == catalog.ComparisonOperators[key] || slices.Contains(c.Consts, key)
 		}
-		if m := cmp.Or(heuristic.StateColumn.Find(key), heuristic.VersionColumn.Find(key)); m.OK() {
+		switch m := cmp.Or(heuristic.StateColumn.Find(key), heuristic.VersionColumn.Find(key)); {
+		case slices.ContainsFunc(q.conditions, isRead):
+			continue
+		case m.OK():
 			return m.Reason(verdict.GuardName)
-		}
-		if key == store.RequestCondition || catalog.ExcludingOperators.Has(key) {
-			return verdict.ConditionalWrite.With(key)
+		case catalog.ExcludingOperators.Has(key):
+			return verdict.PossibleGuard.With(key)
 		}
 	}
 	return verdict.Reason{}
-}
-
-// replacesFilteredField reports whether the write assigns a field that its filter tests,
-// other than the key of the document.
-func (q *orderingQuery) replacesFilteredField(field string) bool {
-	return !heuristic.ReferenceColumn.Matches(field) && slices.ContainsFunc(q.o.Sets, func(set valueflow.Assignment) bool {
-		if set.Name == "" || heuristic.NormalizeColumn(set.Name) != heuristic.NormalizeColumn(field) {
-			return false
-		}
-		// A filter on a field that is copied from the message is the key of the document.
-		return !set.From.Has(ir.FromMessage) || slices.Contains(q.o.Fixed, field) || q.isState(field) || q.isVersion(field)
-	})
 }
 
 // orderingSubquery recognizes a condition that compares with another table:
@@ -145,25 +174,19 @@ func (q *orderingQuery) declaredOrdering() verdict.Reason {
 	return verdict.DeclaredGuard.Reason()
 }
 
-// guardOnChain applies the cases of searchFrame to each function of the chain.
+// guardOnChain recognizes an earlier call, on the chain or in middleware, that may stop a late message.
 func (q *orderingQuery) guardOnChain() verdict.Reason {
-	for path := range q.finder.guardedPaths(q.chain) {
-		if why := q.searchFrame(path); why.IsValid() {
-			return why
+	for _, c := range q.orderedCalls() {
+		for n := range c.Func.Calls() {
+			if n == c.Node || !c.graph.Before(n, c.Node) {
+				continue
+			}
+			if why := verdict.FirstCase(n, c.readFilteredByState, c.validatedTransition); why.IsValid() {
+				return why
+			}
 		}
 	}
-	return verdict.Reason{}
-}
-
-// guardInMiddleware applies the cases of searchFrame to the callers of the handler.
-func (q *orderingQuery) guardInMiddleware() verdict.Reason {
-	above := q.finder.middlewareOf(q.chain.Path[0].Func)
-	for _, call := range above.calls {
-		if why := q.searchFrame([]paths.Frame{call}); why.IsValid() {
-			return why
-		}
-	}
-	return above.truncated
+	return q.finder.middlewareOf(q.chain.Path[0].Func).truncated
 }
 
 // An orderedCall is a call that leads to the write, in a function that may guard it.
@@ -175,65 +198,19 @@ type orderedCall struct {
 	upper *paths.Chain
 }
 
-// searchFrame returns the first guard of the last call of path within its function.
-func (q *orderingQuery) searchFrame(path []paths.Frame) verdict.Reason {
-	at := path[len(path)-1]
-	c := &orderedCall{q, at, q.finder.graph(at.Func), &paths.Chain{Handler: q.chain.Handler, Path: path, Tracer: q.chain.Tracer}}
-	if why := verdict.FirstCase(c, (*orderedCall).branchOnAge); why.IsValid() {
-		return why
+// orderedCalls returns the calls of the chain, and then those of the middleware above it.
+func (q *orderingQuery) orderedCalls() (out []*orderedCall) {
+	add := func(path ...paths.Frame) {
+		at := path[len(path)-1]
+		out = append(out, &orderedCall{q, at, q.finder.graph(at.Func), &paths.Chain{Handler: q.chain.Handler, Path: path, Tracer: q.chain.Tracer}})
 	}
-	for n := range at.Func.Calls() {
-		if n == at.Node || !c.graph.Before(n, at.Node) {
-			continue
-		}
-		if why := verdict.FirstCase(n, c.readFilteredByState, c.validatedTransition); why.IsValid() {
-			return why
-		}
+	for path := range q.finder.guardedPaths(q.chain) {
+		add(path...)
 	}
-	return verdict.Reason{}
-}
-
-// branchOnAge recognizes a branch on the stored state, version or time:
-//
-//	if e.Version <= order.Version { return nil }
-//
-// It is sound if no other message can change the row before the write. It is only likely
-// if the state is that of another table, which may or may not order this one.
-func (c *orderedCall) branchOnAge() verdict.Reason {
-	block := c.graph.BlockOf(c.Node)
-	var branch *ir.Predicate
-	for _, d := range c.graph.Decisions(c.Node) {
-		if branch == nil && c.rejectsLateMessage(d, block) {
-			branch = d.If
-		}
+	for _, call := range q.finder.middlewareOf(q.chain.Path[0].Func).calls {
+		add(call)
 	}
-	code := verdict.UnlockedGuard
-	switch {
-	case branch == nil:
-		return verdict.Reason{}
-	case !slices.ContainsFunc(c.finder.conditions.ReadsAt(c.upper.Calls(), branch.From), c.mayReadTable):
-		code = verdict.PossibleGuard
-	case c.isSerialized():
-		code = verdict.StoredStateCheck
-	}
-	return code.With("in " + c.Func.Name).At(branch.Pos.Start())
-}
-
-// rejectsLateMessage reports whether d, a decision for the given block, tests the age of every
-// message that reaches it.
-func (c *orderedCall) rejectsLateMessage(d cfg.Decision, block int) bool {
-	f := d.DataTest()
-	switch {
-	case f == nil:
-		return false
-	case !cfg.MayBeFoundSide(f, 1-d.Side) && !(f.Opaque && f.Kind == ir.TestsBool): // a missing row, unlike a transition that a map lacks
-		return false
-	case !c.testsState(c.upper, f, c.graph.SkipsIfEqual(f, block)):
-		return false
-	case c.testsKey(c.Func, f), c.skipsOnlyEqualVersion(c.upper, c.graph, block, f): // these only filter duplicates
-		return false
-	}
-	return !c.finder.isAvoidable(c.upper, d.Index, func(test *ir.Predicate) bool { return selectsKind(test) && !c.maySelectState(test) })
+	return out
 }
 
 // maySelectState reports whether test, a branch on the message, may be about the state that the
@@ -273,7 +250,20 @@ func (c *orderedCall) validatedTransition(n *ir.Node) verdict.Reason {
 	if !c.rejectsTransition(c.Func, n) || !c.stopsLateMessage(n) && !c.assignsIn(n) {
 		return verdict.Reason{}
 	}
+	if c.seesOnlyMessage(n) { // a format check, whatever other callers pass to it
+		return verdict.Reason{}
+	}
 	return atCall(verdict.PossibleGuard, n)
+}
+
+// seesOnlyMessage reports whether the call n neither receives nor reads stored data.
+func (c *orderedCall) seesOnlyMessage(n *ir.Node) bool {
+	mayBeStored := func(arg *ir.Lineage) bool { return c.upper.Sources(arg)&(ir.FromStored|ir.FromUnknown) != 0 }
+	callee := c.finder.prog.IR.Funcs[n.Static]
+	if callee == nil || callee.Parent != "" { // a closure may capture it
+		return false
+	}
+	return len(c.finder.checks.callAccesses(c.Func, n)) == 0 && !slices.ContainsFunc(n.ArgLineage, mayBeStored)
 }
 
 // assignsIn reports whether n may compute or assign a written field, which its failure then
@@ -323,7 +313,7 @@ func (q *orderingQuery) branchAroundAssignments() (why verdict.Reason) {
 		if set.At != nil && paths.OnPath(q.chain.Path, set.Func) {
 			upper := q.chain.UpTo(set.Func)
 			g := q.finder.graph(set.Func)
-			branch = g.SkippingBranch(set.At.Block, func(f *ir.Predicate) bool { return q.testsState(upper, f, g.SkipsIfEqual(f, set.At.Block)) })
+			branch = g.SkippingBranch(set.At.Block, func(f *ir.Predicate) bool { return len(q.ageReads(upper, f, g.SkipsIfEqual(f, set.At.Block))) > 0 })
 		}
 		copiesMessage := set.From.Has(ir.FromMessage) && set.At != nil
 		if branch != nil {

@@ -1,0 +1,97 @@
+package store
+
+import (
+	"slices"
+	"strings"
+
+	"github.com/deliverylint/deliverylint/internal/ir"
+	"github.com/deliverylint/deliverylint/internal/know/catalog"
+	"github.com/deliverylint/deliverylint/internal/know/heuristic"
+	"github.com/deliverylint/deliverylint/internal/know/sqltext"
+)
+
+// A Condition is a comparison that a row must pass to be overwritten. It has the same form for
+// SQL, query builders, document filters and condition expressions.
+type Condition struct {
+	sqltext.Column
+	// Operand holds the sources of the value that the column is compared with, and Consts its
+	// possible values if it is constant.
+	Operand ir.Sources
+	Consts  []string
+}
+
+// Conditions returns the comparisons of the write, except those that only select its row.
+func (o *Overwrite) Conditions() (out []Condition) {
+	for _, c := range o.Compared {
+		if !o.IsKey(c, o.resolver) {
+			out = append(out, o.condition(c, o.ComparedWith(c)))
+		}
+	}
+	data := &o.effect.Data
+	for _, clause := range data.Clauses {
+		switch clause.Kind {
+		case "where":
+			for _, t := range clause.Tests {
+				out = append(out, o.condition(sqltext.Column{Name: t.Field, Op: t.Op, From: sqltext.FromParam}, t.Operand))
+			}
+		case ir.ConflictCondition:
+			out = append(out, o.parseConditions(clause.Text, nil)...)
+		}
+	}
+	if data.InRequest && slices.Contains(o.Keys, RequestCondition) {
+		for _, text := range o.resolver.Consts(data.Whole.Field(catalog.RequestCondition)) {
+			out = append(out, o.parseConditions(strings.ReplaceAll(text, "#", ""), data.Whole.Field(catalog.RequestValues))...)
+		}
+	}
+	return out
+}
+
+// HasConditionText reports whether the write has a condition apart from its statement or filter,
+// which Conditions may have read only in part.
+func (o *Overwrite) HasConditionText() bool {
+	return slices.Contains(o.Keys, RequestCondition) || hasConflictCondition(o.effect)
+}
+
+func hasConflictCondition(e *ir.Effect) bool {
+	return slices.ContainsFunc(e.Data.Clauses, func(c ir.Clause) bool { return c.Kind == ir.ConflictCondition })
+}
+
+// parseConditions reads a condition whose placeholders stand for parts of values.
+func (o *Overwrite) parseConditions(text string, values *ir.Lineage) (out []Condition) {
+	for _, c := range sqltext.ParseText("INSERT INTO t (id) VALUES (1) ON CONFLICT (id) DO UPDATE SET id = 1 WHERE " + text)[0].ConflictCompared {
+		out = append(out, o.condition(c, values.Column(":"+c.ParamName)))
+	}
+	return out
+}
+
+func (o *Overwrite) condition(c sqltext.Column, operand *ir.Lineage) Condition {
+	switch c.From {
+	case sqltext.FromLiteral:
+		return Condition{c, ir.FromConst, []string{c.Literal}}
+	case sqltext.FromExcluded:
+		return Condition{Column: c, Operand: o.Proposed(c.Ref)}
+	}
+	out := Condition{Column: c, Operand: o.resolver.Sources(operand)}
+	if out.Operand == ir.FromConst {
+		out.Consts = o.resolver.Consts(operand)
+	}
+	return out
+}
+
+// Proposed returns the sources of the value that the write has for a column, or 0 if it has none.
+func (o *Overwrite) Proposed(column string) ir.Sources {
+	isColumn := func(name string) bool { return heuristic.NormalizeColumn(name) == heuristic.NormalizeColumn(column) }
+	if s := o.effect.Statement; s != nil {
+		for _, c := range s.Set {
+			if isColumn(c.Name) {
+				return o.resolver.Sources(o.lineage(c))
+			}
+		}
+	}
+	for _, set := range o.Sets {
+		if set.Name == "" || isColumn(set.Name) { // an assignment without a name replaces the whole row
+			return set.From
+		}
+	}
+	return 0
+}

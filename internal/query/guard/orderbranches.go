@@ -1,0 +1,301 @@
+package guard
+
+import (
+	"cmp"
+	"go/token"
+	"reflect"
+	"slices"
+	"strings"
+
+	"github.com/deliverylint/deliverylint/internal/base/verdict"
+	"github.com/deliverylint/deliverylint/internal/ir"
+	"github.com/deliverylint/deliverylint/internal/ir/cfg"
+	"github.com/deliverylint/deliverylint/internal/know/heuristic"
+	"github.com/deliverylint/deliverylint/internal/know/sqltext"
+	"github.com/deliverylint/deliverylint/internal/program/handlers"
+	"github.com/deliverylint/deliverylint/internal/program/valueflow"
+	"github.com/deliverylint/deliverylint/internal/query/paths"
+)
+
+// This file checks the ordering guards that are written in Go:
+//
+//	if e.Version <= order.Version { return nil }
+
+// An inequality is a comparison of a stored value with another that a write requires.
+type inequality struct {
+	stored  valueflow.Read
+	operand ir.Sources
+	// ifLess reports whether the stored value must be the smaller one.
+	ifLess bool
+}
+
+// checkBranches checks the branches that decide whether the write runs.
+func (q *orderingQuery) checkBranches() (out []Ordering) {
+	for _, c := range q.orderedCalls() {
+		decisions := slices.DeleteFunc(c.graph.Decisions(c.Node), c.isForSomeMessages)
+		required := make([][]inequality, len(decisions))
+		for i, d := range decisions {
+			required[i] = q.inequalities(c.upper, d.If, d.Side)
+		}
+		for i, d := range decisions {
+			for _, x := range required[i] {
+				isUpperBound := func(y inequality) bool { return y.ifLess && y.stored.Field == x.stored.Field }
+				if x.ifLess || !slices.ContainsFunc(slices.Concat(required...), isUpperBound) {
+					out = append(out, c.checkRead(d, x.stored, q.checkInequality(x.stored.Field, x.operand, x.ifLess)))
+				}
+			}
+			for _, r := range c.testedAges(d) {
+				isChecked := func(x inequality) bool { return x.stored.Field == r.Field }
+				if !slices.ContainsFunc(slices.Concat(required...), isChecked) {
+					out = append(out, c.checkRead(d, r, c.checkTest(d, r)))
+				}
+			}
+		}
+	}
+	return out
+}
+
+// isForSomeMessages reports whether the kind of a message can lead it past d.
+func (c *orderedCall) isForSomeMessages(d cfg.Decision) bool {
+	return c.finder.isAvoidable(c.upper, d.Index, func(test *ir.Predicate) bool { return selectsKind(test) && !c.maySelectState(test) })
+}
+
+// inequalities returns those that hold on a side of test, a branch in the last function of chain.
+// If it tests the bool or error of a helper, they are those that lead to that result.
+func (q *orderingQuery) inequalities(chain *paths.Chain, test *ir.Predicate, side int) (out []inequality) {
+	if test == nil {
+		return nil
+	}
+	if test.Order != nil {
+		return q.orient(chain, test.Order.HoldsIf(side == 0))
+	}
+	f := chain.Path[len(chain.Path)-1].Func
+	for _, t := range test.Calls {
+		call, holds := f.Nodes[t.Node], t.OnTrue == (side == 0)
+		callees := q.finder.Callees(f, call)
+		if len(callees) != 1 || t.Kind != ir.TestsBool && (t.Kind != ir.TestsSuccess || !holds) {
+			continue
+		}
+		g := callees[0]
+		for ret := range g.All() {
+			if ret.Kind != ir.NodeReturn || !mayReturn(g, ret, t.Kind, holds) {
+				continue
+			}
+			inner := descend(chain, call, paths.Frame{Func: g, Node: ret})
+			if order := ret.Answer().Order; order != nil && t.Kind == ir.TestsBool {
+				out = append(out, q.orient(inner, order.HoldsIf(holds))...)
+			}
+			for _, d := range q.finder.graph(g).Decisions(ret) {
+				onOtherSide := func(n *ir.Node) bool {
+					return n.Kind == ir.NodeReturn && mayReturn(g, n, t.Kind, holds) && q.finder.graph(g).LeadsTo(d.Index, 1-d.Side, g.BlockOf(n))
+				}
+				if d.If != nil && d.If.Order != nil && !g.Any(onOtherSide) {
+					out = append(out, q.orient(inner, d.If.Order.HoldsIf(d.Side == 0))...)
+				}
+			}
+		}
+	}
+	return out
+}
+
+// mayReturn reports whether the return statement n of f may report success, or the given bool.
+func mayReturn(f *ir.Func, n *ir.Node, kind ir.TestKind, want bool) bool {
+	if kind == ir.TestsSuccess {
+		return cfg.ReturnedError(f, n).Const != ir.Yes
+	}
+	result := cmp.Or(n.Bool.Const, n.Answer().Const)
+	return result == ir.Unknown || (result == ir.Yes) == want
+}
+
+// descend returns chain with call in place of its last call, followed by the frames inner.
+func descend(chain *paths.Chain, call *ir.Node, inner ...paths.Frame) *paths.Chain {
+	path := slices.Concat(chain.Path, inner)
+	path[len(chain.Path)-1].Node = call
+	return &paths.Chain{Handler: chain.Handler, Path: path, Tracer: chain.Tracer}
+}
+
+// orient returns order as a comparison of a column that may show the row's age, if exactly one side is stored.
+func (q *orderingQuery) orient(chain *paths.Chain, order *ir.Order) (out []inequality) {
+	ifLess := chain.Sources(order.Less).Has(ir.FromStored)
+	order = order.HoldsIf(ifLess)
+	reads, operand := chain.Reads(order.Less), chain.Sources(order.Greater)
+	if operand.Has(ir.FromStored) || countColumns(reads) != 1 {
+		return nil
+	}
+	for _, r := range reads {
+		if q.mayReadTable(r) && !isOmitted(r) && (q.isVersion(r.Field) || q.assignmentTo(r.Field) != nil) {
+			out = append(out, inequality{r, operand, ifLess})
+		}
+	}
+	return out
+}
+
+// testedAges returns the stored values by which d may reject a late message.
+func (c *orderedCall) testedAges(d cfg.Decision) []valueflow.Read {
+	f, block := d.DataTest(), c.graph.BlockOf(c.Node)
+	switch {
+	case f == nil:
+		return nil
+	case !cfg.MayBeFoundSide(f, 1-d.Side) && !(f.Opaque && f.Kind == ir.TestsBool): // a missing row, unlike a transition that a map lacks
+		return nil
+	}
+	reads := c.ageReads(c.upper, f, c.graph.SkipsIfEqual(f, block))
+	if len(reads) == 0 || c.testsKey(c.Func, f) || c.skipsOnlyEqualVersion(c.upper, c.graph, block, f) { // these only filter duplicates
+		return nil
+	}
+	return reads
+}
+
+// checkTest checks a test of the stored value r other than an inequality that was read.
+func (c *orderedCall) checkTest(d cfg.Decision, r valueflow.Read) Ordering {
+	set, isEquality := c.assignmentTo(r.Field), d.If.Op == "==" || d.If.Op == "!="
+	switch {
+	case set == nil, d.If.ComparesTimes, d.If.Op != "" && !isEquality:
+		return unreadComparison(r.Field)
+	case c.isVersion(r.Field) && !(isEquality && c.upper.Sources(d.If.From).Has(ir.FromMessage)):
+		return unreadComparison(r.Field)
+	}
+	// Of s == "a" || s == "b", only the last test is a decision, so all branches before the call count.
+	var states stateTests
+	block := c.graph.BlockOf(c.Node)
+	for i := range c.Func.Blocks {
+		test := c.Func.Blocks[i].DataTest()
+		if test == nil || !reflect.DeepEqual(test.From.Refs, d.If.From.Refs) {
+			continue
+		}
+		equalSide := ir.Btoi(test.Op == "!=")
+		ifEqual, ifOther := c.graph.LeadsTo(i, equalSide, block), c.graph.LeadsTo(i, 1-equalSide, block)
+		if ifEqual != ifOther || ifEqual && !c.graph.SkipsIfEqual(d.If, block) {
+			states.add(test.Consts, !ifEqual)
+		}
+	}
+	return c.checkStates(set, states)
+}
+
+// checkRead adds the obligations of the read r to compared, the result for the comparison that d makes.
+func (c *orderedCall) checkRead(d cfg.Decision, r valueflow.Read, compared Ordering) Ordering {
+	pos := c.branchPos(d)
+	reason := func(code verdict.Code) Ordering { return Ordering{Reason: code.With("in " + c.Func.Name).At(pos)} }
+	fault := func(kind OrderFaultKind) Ordering {
+		return Ordering{Fault: &OrderFault{Kind: kind, Column: r.Field, Pos: pos}}
+	}
+	switch {
+	case compared == Ordering{}:
+		return compared
+	case !c.mayReadTable(r), r.Table == "" && !maySameTable(r.Entity, c.tableName), r == valueflow.Read{}: // another table may or may not order this one
+		return reason(verdict.PossibleGuard)
+	case compared.Fault != nil:
+		compared.Fault.Pos = pos
+		return compared
+	case c.readsOtherRow(r):
+		return fault(ComparesOtherRow)
+	case c.isSerialized(d) && compared.IsSafe():
+		return reason(verdict.StoredStateCheck)
+	case c.isSerialized(d):
+		return reason(verdict.PossibleGuard)
+	case compared.IsSafe() && c.isRacy(r):
+		return fault(ComparesUnlocked)
+	}
+	return reason(verdict.UnlockedGuard)
+}
+
+// branchPos returns the position of the condition of d, or of the call whose error it tests.
+func (c *orderedCall) branchPos(d cfg.Decision) token.Position {
+	if d.DataTest() == nil {
+		return c.Func.Nodes[d.If.Calls[0].Node].Pos.Start()
+	}
+	return d.If.Pos.Start()
+}
+
+// isSerialized reports whether no other message can change the row between the test d and
+// the write, because of an earlier lock, an optimistic lock or the order of a partition.
+func (c *orderedCall) isSerialized(d cfg.Decision) bool {
+	fd := c.finder
+	locksFirst := func(f *ir.Func, n *ir.Node) bool { return c.graph.Follows(f.BlockOf(n), d.Index) && fd.takesLock(f, n) }
+	if fd.isLockedAbove(c.upper, len(c.upper.Path)-1) || fd.follows(c.Frame, locksFirst) {
+		return true
+	}
+	isOptimistic := func(x sqltext.Column) bool {
+		return x.Op == "=" && c.assigns(x.Name) && (c.isVersion(x.Name) || c.isState(x.Name))
+	}
+	return slices.ContainsFunc(c.o.Compared, isOptimistic) || fd.DeliveryOrder(c.chain).IsSafe()
+}
+
+// isRacy reports whether another delivery is shown to be able to change r before the write.
+func (c *orderedCall) isRacy(r valueflow.Read) bool {
+	fd := c.finder
+	mayHoldLock := func(at *orderedCall) bool {
+		return heuristic.LockFunc.Matches(at.Node.Text) || fd.follows(at.Frame, fd.mayLock)
+	}
+	mayCompareAgain := func(x sqltext.Column) bool { return c.isVersion(x.Name) || c.isState(x.Name) }
+	switch {
+	case r.Table == "" && r.Entity == "", r.Statement != nil && r.Statement.Partial: // the read may hide a lock
+		return false
+	case r.Statement != nil && r.Statement.Writes: // UPDATE ... RETURNING locks the row
+		return false
+	case fd.DeliveryOrder(c.chain).IsValid(), fd.holdsLock(c.chain), slices.ContainsFunc(c.orderedCalls(), mayHoldLock):
+		return false
+	case slices.ContainsFunc(c.o.Compared, mayCompareAgain), c.documentFilter().IsValid(), c.checkedWatermark().IsValid():
+		return false
+	case fd.inTransaction(c.upper): // the code expects other writers; a document store aborts one of them
+		return len(c.o.Keys) == 0
+	}
+	isConcurrent := c.chain.Handler.Discovery == handlers.ByWebhook || crossesGoroutine(c.upper) || fd.runsConcurrently(c.chain.Path[0].Func)
+	return isConcurrent && c.advances(r.Field)
+}
+
+// readsOtherRow reports whether each query for r in the function selects its row by another parameter than
+// the write does.
+func (c *orderedCall) readsOtherRow(r valueflow.Read) bool {
+	level := slices.Index(c.chain.Path, c.Frame)
+	if r.Statement == nil || level < 0 {
+		return false
+	}
+	queries := c.queriesFor(r, nil, c.Func, map[*ir.Func]bool{})
+	return len(queries) > 0 && slices.ContainsFunc(c.o.Compared, func(key sqltext.Column) bool {
+		i := columnIndex(r.Statement.Compared, key.Name)
+		if i < 0 || key.Op != "=" {
+			return false
+		}
+		written := c.chain.Tracer.InputsAt(c.chain.Calls()[level:], c.o.ComparedWith(key))
+		return !slices.ContainsFunc(queries, func(path []ir.Call) bool {
+			operand := path[len(path)-1].Node.Effects[0].LineageOf(r.Statement.Compared[i])
+			return !areDistinct(written, c.chain.Tracer.InputsAt(path, operand))
+		})
+	})
+}
+
+// queriesFor returns the call paths from f to the statement of r, each appended to above. It has a path
+// for each call in the first function, and enters each function below that call once.
+func (c *orderedCall) queriesFor(r valueflow.Read, above []ir.Call, f *ir.Func, seen map[*ir.Func]bool) (out [][]ir.Call) {
+	isQuery := func(e *ir.Effect) bool { return e != nil && e.Statement == r.Statement }
+	for n := range f.Calls() {
+		if len(above) == 0 {
+			clear(seen)
+		}
+		path := append(slices.Clip(above), ir.Call{Func: f, Node: n})
+		if n.HasEffect(isQuery) {
+			out = append(out, path)
+		} else if c.finder.checks.callAccesses(f, n).has(func(x Access) bool { return isQuery(x.Effect) }) {
+			for _, g := range c.finder.Callees(f, n) {
+				if !seen[g] {
+					seen[g] = true
+					out = append(out, c.queriesFor(r, path, g, seen)...)
+				}
+			}
+		}
+	}
+	return out
+}
+
+// areDistinct reports whether x and y are different parameters, or different fields of one.
+func areDistinct(x, y valueflow.Inputs) bool {
+	if x.Rest|y.Rest != 0 || len(x.Params) != 1 || len(y.Params) != 1 {
+		return false
+	}
+	a, b := x.Params[0], y.Params[0]
+	if a.Index != b.Index {
+		return a.Field == "" && b.Field == "" // a caller may pass both an entity and its ID
+	}
+	return !strings.HasPrefix(a.Field, b.Field) && !strings.HasPrefix(b.Field, a.Field)
+}

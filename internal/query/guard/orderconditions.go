@@ -1,0 +1,209 @@
+package guard
+
+import (
+	"slices"
+	"strings"
+
+	"github.com/deliverylint/deliverylint/internal/base/verdict"
+	"github.com/deliverylint/deliverylint/internal/ir"
+	"github.com/deliverylint/deliverylint/internal/know/catalog"
+	"github.com/deliverylint/deliverylint/internal/know/heuristic"
+	"github.com/deliverylint/deliverylint/internal/know/sqltext"
+	"github.com/deliverylint/deliverylint/internal/program/store"
+	"github.com/deliverylint/deliverylint/internal/program/valueflow"
+)
+
+// This file checks what an ordering guard compares, and in which direction.
+
+// checkConditions checks the comparisons that are part of the write.
+func (q *orderingQuery) checkConditions() (out []Ordering) {
+	for _, c := range q.conditions {
+		out = append(out, q.checkCondition(c))
+	}
+	return out
+}
+
+func (q *orderingQuery) checkCondition(c store.Condition) Ordering {
+	mayOrder := q.assigns(c.Name) || q.isState(c.Name) || q.isVersion(c.Name)
+	switch {
+	case c.Name == "", c.Op == "is not" && c.From == sqltext.FromNull: // it only selects the row
+		return Ordering{}
+	case c.From == sqltext.FromNull && q.hasCondition(c.Name, "<", "<=", ">", ">="): // version IS NULL OR version < $2
+		return Ordering{}
+	case c.From == sqltext.FromDelta, c.From == sqltext.FromExpr && c.Param == 0: // the operand is not understood
+		if mayOrder {
+			return unreadComparison(c.Name)
+		}
+		return Ordering{}
+	case c.Op == "<", c.Op == "<=":
+		return q.checkInequality(c.Name, c.Operand, true)
+	case c.Op == ">", c.Op == ">=":
+		if q.hasCondition(c.Name, "<", "<=") { // a range, whose upper bound decides
+			return Ordering{}
+		}
+		return q.checkInequality(c.Name, c.Operand, false)
+	case !mayOrder, isClock(c.Operand), c.Operand&^ir.FromConst == ir.FromStored: // a late message has the current value too
+		return Ordering{}
+	case q.isVersion(c.Name):
+		return q.checkExpectedVersion(c)
+	}
+	return q.checkStateCondition(c)
+}
+
+// checkInequality checks a comparison of a stored column with an operand. ifLess reports whether
+// the write requires the column to be the smaller one.
+func (q *orderingQuery) checkInequality(column string, operand ir.Sources, ifLess bool) Ordering {
+	advances := q.advances(column)
+	switch {
+	case isClock(operand) && advances && ifLess && q.copiesMessage():
+		return Ordering{Fault: &OrderFault{Kind: ComparesArrival, Column: column}}
+	case isClock(operand): // a lease or a deadline
+		return Ordering{}
+	case q.isVersion(column) && operand != 0 && operand&^(ir.FromConst|ir.FromStored) == 0: // the message has no part in it
+		return Ordering{}
+	case operand == ir.FromConst && q.assignmentTo(column) != nil && ifLess: // a numbered state
+		return provenComparison(column)
+	case !operand.Has(ir.FromMessage), !q.assigns(column):
+		return unreadComparison(column)
+	case !ifLess && advances:
+		return Ordering{Fault: &OrderFault{Kind: RejectsNewer, Column: column}}
+	case !ifLess: // it may keep a minimum on purpose
+		return unreadComparison(column)
+	case (operand | q.o.Proposed(column)).Has(ir.FromNondeterministic):
+		return Ordering{Reason: verdict.PossibleGuard.With(column + " may be the time of arrival")}
+	}
+	return provenComparison(column)
+}
+
+// checkExpectedVersion checks a test of the version for equality.
+func (q *orderingQuery) checkExpectedVersion(c store.Condition) Ordering {
+	switch {
+	case c.Op == "<>", q.hasCondition(c.Name, "<", "<=", ">", ">="): // an older version differs too; a tie is no guard
+		return Ordering{}
+	case c.Operand.Has(ir.FromStored) && !c.Operand.Has(ir.FromMessage): // an optimistic lock
+		return Ordering{}
+	case q.assigns(c.Name) && (c.Operand.IsOnlyMessage() || c.Operand == ir.FromConst):
+		return provenComparison(c.Name)
+	}
+	return unreadComparison(c.Name)
+}
+
+// checkStateCondition checks a condition that admits or excludes previous values.
+func (q *orderingQuery) checkStateCondition(c store.Condition) Ordering {
+	set := q.assignmentTo(c.Name)
+	switch {
+	case set == nil && !q.assigns(c.Name) && q.isOtherState(valueflow.Read{Table: q.tableName, Field: c.Name}):
+		return Ordering{}
+	case set == nil:
+		return unreadComparison(c.Name)
+	case excludes(c) && isNewValue(c, set): // it only filters duplicates
+		return Ordering{}
+	case c.Op == "=" && c.Operand != ir.FromConst && !q.isState(c.Name) && len(q.o.Compared) == 0: // the key of a document
+		return Ordering{}
+	}
+	var states stateTests
+	for _, other := range q.conditions {
+		if other.Name == c.Name && other.From != sqltext.FromNull {
+			states.add(other.Consts, excludes(other))
+		}
+	}
+	return q.checkStates(set, states)
+}
+
+func excludes(c store.Condition) bool { return c.Op == "<>" || c.Op == "not in" || c.Op == "is not" }
+
+// isNewValue reports whether c compares with the value that set stores. Two variables are taken to be the same.
+func isNewValue(c store.Condition, set *valueflow.Assignment) bool {
+	if len(c.Consts) == 0 {
+		return c.Op != "not in" && (len(set.Consts) == 0 || c.From == sqltext.FromExcluded)
+	}
+	return slices.Equal(c.Consts, set.Consts) && (len(c.Consts) == 1 || c.Op == "<>")
+}
+
+// stateTests holds the values of a column that a guard names.
+type stateTests struct {
+	admitted, excluded []string
+	// unread reports whether it also compares the column with a variable.
+	unread bool
+}
+
+func (s *stateTests) add(values []string, excluded bool) {
+	s.unread = s.unread || len(values) == 0
+	if excluded {
+		s.excluded = append(s.excluded, values...)
+	} else {
+		s.admitted = append(s.admitted, values...)
+	}
+}
+
+// checkStates checks the previous states that a guard lets set replace. Without declared states,
+// those that it admits by name are taken to be legal.
+func (q *orderingQuery) checkStates(set *valueflow.Assignment, tests stateTests) Ordering {
+	declared := q.declared.Column(set.Name)
+	if !declared.HasStates() {
+		isOutcome := heuristic.FinalState.Find(tests.excluded...).OK() || heuristic.SuccessState.Find(tests.excluded...).OK()
+		if len(tests.admitted) == 0 && len(tests.excluded) > 0 && !isOutcome { // status <> 'pending' admits every later state
+			return Ordering{Reason: verdict.PossibleGuard.With("it excludes only " + strings.Join(tests.excluded, ", "))}
+		}
+		return provenComparison(set.Name)
+	}
+	protected := declared.Final
+	if len(set.Consts) == 1 {
+		protected = declared.Protected(set.Consts[0])
+	}
+	for _, state := range protected {
+		switch passes := len(tests.admitted) == 0 || slices.Contains(tests.admitted, state); {
+		case !passes, slices.Contains(tests.excluded, state):
+			continue
+		case tests.unread, len(set.Consts) != 1 && len(tests.admitted) > 0: // the new value may select among them
+			return unreadComparison(set.Name)
+		case len(tests.admitted)+len(tests.excluded) > 0:
+			return Ordering{Fault: &OrderFault{Kind: AdmitsLaterState, Column: set.Name, State: state}}
+		}
+	}
+	return provenComparison(set.Name)
+}
+
+func provenComparison(column string) Ordering {
+	return Ordering{Reason: verdict.ConditionalWrite.With(column)}
+}
+
+func unreadComparison(column string) Ordering {
+	return Ordering{Reason: store.ConditionReason(nil, []sqltext.Column{{Name: column}})}
+}
+
+func isClock(from ir.Sources) bool { return from&^ir.FromConst == ir.FromNondeterministic }
+
+func (q *orderingQuery) hasCondition(column string, ops ...string) bool {
+	return slices.ContainsFunc(q.conditions, func(c store.Condition) bool { return c.Name == column && slices.Contains(ops, c.Op) })
+}
+
+// assigns reports whether the write changes column, or the settings say that every message does.
+func (q *orderingQuery) assigns(column string) bool {
+	if q.assignmentTo(column) != nil || catalog.SameName(q.declared.Version, column) {
+		return true
+	}
+	if columnIndex(q.o.Set, column) >= 0 { // with an expression such as GREATEST
+		return !slices.ContainsFunc(q.o.Sets, func(set valueflow.Assignment) bool { return set.Name == column && set.Unchanged })
+	}
+	return q.o.Sets[0].Name == "" && q.isVersion(column) // the whole row is replaced
+}
+
+// advances reports whether the write stores in column a version or time that should only grow.
+func (q *orderingQuery) advances(column string) bool {
+	switch {
+	case catalog.SameName(q.declared.Version, column), q.declared.Column(column).Increasing:
+		return true
+	case !q.assigns(column), heuristic.BoundaryColumn.Matches(column):
+		return false
+	}
+	datesOtherColumns := len(q.o.Sets) > 1 && heuristic.DomainTimeColumn.Matches(heuristic.NormalizeColumn(column))
+	return q.isVersion(column) || datesOtherColumns
+}
+
+// copiesMessage reports whether the write stores data from the message, other than a key.
+func (q *orderingQuery) copiesMessage() bool {
+	return slices.ContainsFunc(q.o.Sets, func(set valueflow.Assignment) bool {
+		return set.From.Has(ir.FromMessage) && !heuristic.ReferenceColumn.Matches(set.Name)
+	})
+}
