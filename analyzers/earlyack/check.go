@@ -15,13 +15,15 @@ import (
 // The state machine in rule.go follows each delivery and yields candidates: an ack with
 // later work, or a failure with a later ack. A candidate is a finding unless an exemption
 // applies. foreign.go moves those in dependencies to the module's handlers, loststeps.go adds
-// the failures beside other work, lostretries.go those that the broker does not redeliver, and
+// the failures beside other work, lostwork.go the dropped errors that the walk does not follow,
+// lostretries.go the failures that the broker does not redeliver, and
 // handoffs.go and sockets.go the handoffs and writes that the walk does not see.
 // Every other acknowledgement is safe unless sites.go finds a doubt.
 func Run(pass *check.Pass) {
 	c, candidates := newChecker(pass)
 	c.reportCandidates(candidates)
 	c.reportLostSteps()
+	c.reportLostWork()
 	c.reportLostRetries()
 	c.reportForwarders()
 	c.reportFanOuts()
@@ -33,7 +35,7 @@ func Run(pass *check.Pass) {
 
 // exemption returns the reason why s is not reported, if there is one.
 func exemption(s candidate) verdict.Reason {
-	return verdict.FirstCase(s, removalFromList, compensatedFailure, localExemption)
+	return verdict.FirstCase(s, removalFromList, failureBetweenAttempts, compensatedFailure, localExemption)
 }
 
 // localExemption tries the exemptions that do not depend on other candidates.
@@ -93,6 +95,7 @@ func (c *checker) reportCandidates(candidates []paths.Candidate) {
 	}
 	for _, s := range paths.Innermost(violations, violations) {
 		c.pass.Report(check.CandidateSite(verdict.Ack, &s), c.newFinding(&s))
+		c.reported[s.ReportedFrame().Func] = true
 	}
 	c.reportForeign(foreign)
 }
@@ -102,11 +105,13 @@ type checker struct {
 	walker *paths.Walker
 	// hasCandidate holds the functions in which a candidate has become a site.
 	hasCandidate map[*ir.Func]bool
+	// reported holds the functions that have a finding.
+	reported map[*ir.Func]bool
 	// judged holds the calls of the candidates, except those that are excused only because the
 	// delivery has other work, or its endpoint can refuse it. loststeps.go takes a second look at these.
-	judged                       map[*ir.Node]bool
-	unchecked, hidden, keyWrites *check.Search
-	plainAcks                    func() map[*ir.Node]bool
+	judged                                map[*ir.Node]bool
+	unchecked, hidden, keyWrites, scripts *check.Search
+	plainAcks                             func() map[*ir.Node]bool
 }
 
 // newChecker walks the program and returns the candidates.
@@ -116,10 +121,11 @@ func newChecker(pass *check.Pass) (*checker, []paths.Candidate) {
 	if t := pass.Trace; t != nil {
 		t.Steps = slices.DeleteFunc(t.Steps, func(s paths.Step) bool { return !r.p.Handlers.Reaches(s.Path[0].Func.Symbol) })
 	}
-	c := &checker{rule: r, walker: w, hasCandidate: map[*ir.Func]bool{}, judged: map[*ir.Node]bool{}}
+	c := &checker{rule: r, walker: w, hasCandidate: map[*ir.Func]bool{}, reported: map[*ir.Func]bool{}, judged: map[*ir.Node]bool{}}
 	c.unchecked = pass.NewSearch(nil, c.uncheckedEffect)
 	c.hidden = pass.NewSearch(nil, c.hiddenEffect)
 	c.keyWrites = pass.NewSearch(nil, writesKey)
+	c.scripts = pass.NewSearch(nil, runsScript)
 	c.plainAcks = sync.OnceValue(c.findPlainAcks)
 	return c, candidates
 }

@@ -39,9 +39,9 @@
 // the message.
 //
 // A write is also reported if its error is only logged or ignored while the delivery's other
-// effects succeed, or if a failed lookup is taken for a missing row and skips it. So is a
-// commit whose error is ignored. A failed update changes no rows, so code that reads only the row
-// count takes it for a duplicate.
+// effects succeed, or if a failed lookup is taken for a missing row and skips it. The only
+// work of a handler, a begin and a commit are never optional. A failed update changes no rows,
+// so code that reads only the row count takes it for a duplicate.
 //
 // Some requests for a redelivery have no effect. Core NATS ignores a Nak. A Redis stream keeps
 // an entry that is not acknowledged, but a group that reads only with ">" and claims nothing

@@ -9,6 +9,7 @@ import (
 	"github.com/deliverylint/deliverylint/internal/ir"
 	"github.com/deliverylint/deliverylint/internal/ir/cfg"
 	"github.com/deliverylint/deliverylint/internal/know/catalog"
+	"github.com/deliverylint/deliverylint/internal/program/summary"
 	"github.com/deliverylint/deliverylint/internal/query/guard"
 	"github.com/deliverylint/deliverylint/internal/query/paths"
 )
@@ -195,6 +196,44 @@ func retriedInPlace(s candidate) verdict.Reason {
 		return verdict.OptionalStep.With("a loop repeats the call until its result allows the acknowledgement")
 	}
 	return verdict.Reason{}
+}
+
+// failureBetweenAttempts applies if a call answers a failure of the work, and its own failure
+// leads only to an error or to another attempt:
+//
+//	for { if work(m) == nil || deadLetter(m) == nil { return nil } }
+//
+// It is sound because that attempt is assessed on its own.
+func failureBetweenAttempts(s candidate) verdict.Reason {
+	at := s.ReportedFrame()
+	f := at.Func
+	isRetried := func(n *ir.Node) bool {
+		leadsToCall := func(block int) bool { return cfg.NewGraph(f).Dominates(block, f.BlockOf(at.Node)) }
+		return n != at.Node && n.ErrResult && slices.ContainsFunc(cfg.RetryBlocks(f, n), leadsToCall)
+	}
+	if !isFailureLoss(s.Candidate) || !at.Node.InLoop || !f.Any(isRetried) {
+		return verdict.Reason{}
+	}
+	endsDelivery := func(n *ir.Node) bool {
+		if n.Kind == ir.NodeReturn {
+			return f.ErrResult < 0 || cfg.ReturnedError(f, n).Const == ir.No
+		}
+		return n.Delivery || n.IsCall() && summary.CallReaches(s.p.Summary, n, ir.Receives)
+	}
+	afterFailure := func(i int) []int {
+		switch b := f.Blocks[i]; {
+		case cfg.HasNode(f, i, isRetried):
+			return nil
+		case b.If.TestsErrorOf(at.Node) && b.If.Is(ir.TestsSuccess):
+			return []int{b.Succs[b.If.SideWith(ir.Yes)]}
+		default:
+			return b.Succs
+		}
+	}
+	if cfg.Reaches(func(i int) bool { return cfg.HasNode(f, i, endsDelivery) }, afterFailure, f.BlockOf(at.Node)) {
+		return verdict.Reason{}
+	}
+	return verdict.AckAfterEffects.Reason()
 }
 
 // requeuedElsewhere applies if another path after the failure returns the message to the broker:

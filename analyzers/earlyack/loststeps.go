@@ -39,7 +39,7 @@ func (c *checker) reportLostSteps() {
 			continue // hiddenError leaves the handler unknown
 		}
 		c.pass.Report(check.Site{Kind: verdict.Ack, At: s.Frame, Calls: slices.Concat(s.callers, s.write.Path)}, s.finding())
-		c.hasCandidate[s.handler()] = true
+		c.hasCandidate[s.handler()], c.reported[s.Func] = true, true
 	}
 }
 
@@ -87,9 +87,6 @@ func (c *stepSearch) visit(f *ir.Func, callers []paths.Frame) {
 	for n := range f.Calls() {
 		at := paths.Frame{Func: f, Node: n}
 		reportable := !c.judged[n] && c.p.IR.Own[f.Package]
-		if write := c.lostCommit(at); reportable && write.Effect != nil {
-			c.steps = append(c.steps, step{c.checker, at, callers, write})
-		}
 		if !c.precedesAck(at) {
 			continue
 		}
@@ -193,19 +190,6 @@ func (c *checker) lostWrite(at paths.Frame) paths.Witness {
 		}
 	}
 	return paths.Witness{}
-}
-
-// lostCommit returns the effect of a commit that follows work and whose failure is not reported,
-// or a zero Witness.
-func (c *checker) lostCommit(at paths.Frame) paths.Witness {
-	f, n := at.Func, at.Node
-	if n.Kind != ir.NodeCall || len(n.Effects) == 0 || n.Effects[0].Kind != catalog.Commit || !n.ErrIgnored {
-		return paths.Witness{}
-	}
-	if onErrorPath(at) || !c.hasCheckedWork(at, (*cfg.Graph).Precedes) || !c.mayAckFrom(at, []int{f.BlockOf(n)}) {
-		return paths.Witness{}
-	}
-	return paths.Witness{Path: []paths.Frame{at}, Effect: &n.Effects[0]}
 }
 
 // looksUp reports whether n reads from a store, and can fail.
@@ -538,9 +522,6 @@ func (s step) finding() finding.Finding {
 	f.Message = fmt.Sprintf("%s may fail, and its error is %s: the message is acked and this write is lost", s.Node.Text, treatment)
 	if ack := s.ackOfFailedItem(s.Frame); ack != nil {
 		f.Message = fmt.Sprintf("%s may fail, and a later loop still acks that message (line %d): this write is lost", s.Node.Text, ack.Pos.Line)
-	}
-	if s.write.Effect.Kind == catalog.Commit {
-		f.Message = s.Node.Text + " may fail, and its error is ignored: the message is acked and the transaction's writes are lost"
 	}
 	if skipped := s.write.Node(); s.isLookup() {
 		f.Message = fmt.Sprintf("%s may fail, which looks like a missing row: %s (line %d) is skipped, and the message is acked", s.Node.Text, skipped.Text, skipped.Pos.Line)

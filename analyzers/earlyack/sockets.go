@@ -15,7 +15,8 @@ import (
 )
 
 // This file checks the consumers without an effect that the walk follows. A write to a socket
-// is not one, since beside other work it only notifies a client.
+// is not one, since beside other work it only notifies a client. Nor is a Redis script, which then
+// maintains a cache or lock.
 
 // reportSocketForwarders reports the acks that precede the only work of a consumer:
 //
@@ -27,7 +28,7 @@ func (c *checker) reportSocketForwarders() {
 			continue
 		}
 		for _, at := range append(c.takersOf(o.Path[0].Func), ir.Call(o.Path[0])) {
-			if write := c.soleSocketWrite(at); write != nil {
+			if write := c.soleWrite(at); write != nil {
 				f := ack.Finding(Name, beforeEffect)
 				f.Message = fmt.Sprintf("%s runs before %s (%s): a crash in between loses the message", ack.Node.Text, write.Text, check.Place(ack.Func, write.Pos))
 				f.Remedy = "ack each message after it is written"
@@ -42,19 +43,35 @@ func (c *checker) reportSocketForwarders() {
 	}
 }
 
-// soleSocketWrite returns a write of the message to a socket that follows a call, if their
-// function has no durable effect.
-func (c *checker) soleSocketWrite(at ir.Call) *ir.Node {
+// soleWrite returns a write of the message to a socket or through a script that follows a call,
+// if their function has no durable effect.
+func (c *checker) soleWrite(at ir.Call) *ir.Node {
 	f := at.Func
 	if c.p.Summary.Reach(f.Symbol)&(durableKinds|ir.CallsParam) != 0 || !c.p.IR.Own[f.Package] {
 		return nil
 	}
 	for n := range f.Calls() {
-		if catalog.SocketWrites.Has(cmp.Or(n.Static, n.Iface+"."+n.Method)) && c.passesMessage(f, n) && cfg.NewGraph(f).Precedes(at.Node, n) {
+		writes := catalog.SocketWrites.Has(cmp.Or(n.Static, n.Iface+"."+n.Method)) || c.isSoleScript(paths.Frame{Func: f, Node: n})
+		if writes && c.passesMessage(f, n) && cfg.NewGraph(f).Precedes(at.Node, n) {
 			return n
 		}
 	}
 	return nil
+}
+
+// isSoleScript reports whether a call runs a script, and its function has no other effect.
+// A script that releases a lock, for one, follows the claim of a key.
+func (c *checker) isSoleScript(at paths.Frame) bool {
+	reaches := func(n *ir.Node, search *check.Search) bool {
+		return slices.ContainsFunc(c.pass.Callees(n), func(g *ir.Func) bool { return search.Within(g).IsValid() })
+	}
+	isOtherWrite := func(n *ir.Node) bool {
+		return n != at.Node && n.IsCall() && (writesKey(paths.Frame{Func: at.Func, Node: n}).IsValid() || reaches(n, c.keyWrites))
+	}
+	if at.Node.Kind != ir.NodeCall || c.p.Summary.Reach(at.Func.Symbol)&(durableKinds|ir.CallsParam) != 0 {
+		return false
+	}
+	return (runsScript(at).IsValid() || reaches(at.Node, c.scripts)) && !at.Func.Any(isOtherWrite)
 }
 
 // takersOf returns the calls of f if it receives messages for its callers.

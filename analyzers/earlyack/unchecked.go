@@ -97,6 +97,14 @@ func writesKey(at paths.Frame) verdict.Reason {
 	if check.SetsDurableKey(at.Node) || claimsKey(at.Node) {
 		return verdict.OptionalStep.Reason()
 	}
+	return runsScript(at)
+}
+
+// runsScript returns a reason if a call runs a script in a key-value store.
+func runsScript(at paths.Frame) verdict.Reason {
+	if x := at.Node.KeyAccess; x != nil && x.Op == ir.KeyScript {
+		return verdict.OptionalStep.Reason()
+	}
 	return verdict.Reason{}
 }
 

@@ -78,7 +78,7 @@ func handle(ctx context.Context, id string) error { `
 		`defer func() { println(recover()) }(); return save(id)`: verdict.Unknown,
 		`defer func() { panic(recover()) }(); return save(id)`:   verdict.Safe,
 
-		`println(save(id))`:                                          verdict.Unknown,
+		`println(save(id))`:                                          verdict.Unsafe,
 		`if !try(id) { println(id) }`:                                verdict.Unknown,
 		`if !try(id) { return sql.ErrNoRows }`:                       verdict.Safe,
 		`background(func() { inner(id) })`:                           verdict.Unsafe,
