@@ -156,11 +156,11 @@ func referenceInFetchedRow(c *column) verdict.Reason {
 //
 //	UPDATE orders SET owner = $2 WHERE id = $1 AND owner = ''
 //
-// It is sound because the write replaces only that value. A state that is compared with
-// what was just loaded does not count, since a late message loads the current one.
+// It is sound because the write replaces only that value. A condition on a state is checked as
+// an ordering guard instead.
 func requiredOldValue(c *column) verdict.Reason {
 	for _, test := range c.o.Compared {
-		if test.Name == c.set.Name && test.Op == "=" && (!c.state || !c.o.IsKey(test, &c.chain)) {
+		if test.Name == c.set.Name && test.Op == "=" && !c.state {
 			return verdict.ConditionalWrite.With(c.set.Name)
 		}
 	}

@@ -49,7 +49,8 @@ func TestObligations(t *testing.T) {
 			{"'open'", "'used'", "state used"}, {"= 'open'", "<> 'used'", "state void"}, {"= 'open'", "NOT IN ('used', 'void')", "conditional-write"},
 		}},
 		{`db.Exec("UPDATE t SET status = $2 WHERE id = $1 AND status = 'open'", id, x)`, "conditional-write", []edit{
-			{"= 'open'", "<> 'open'", "possible-guard"}, {"AND status", "AND phase", unguarded},
+			{"= 'open'", "<> 'open'", "possible-guard"}, {"= 'open'", "<> 'pending'", unguarded},
+			{"'open'", "'cancelled'", "possible-guard"}, {"AND status", "AND phase", unguarded},
 		}},
 		{load + `if v <= old { return nil }` + store, "stored-state-check", ofRead(
 			edit{"<=", ">", reversed}, edit{"v <= old", "!(old < v)", "stored-state-check"}, edit{"<=", "==", unguarded},

@@ -65,9 +65,9 @@ func handle(ctx context.Context, id string) error { `
 	const remove = `if _, err := tx.Exec("DELETE FROM carts WHERE id = $1", id); err != nil { return err }`
 	for body, want := range map[string]verdict.Verdict{
 		`tx, err := db.Begin(); if err != nil { return err }; ` + remove + `; return tx.Commit()`:                                                          verdict.Safe,
-		`tx, err := db.Begin(); if err != nil { return nil }; ` + remove + `; return tx.Commit()`:                                                          verdict.Unknown,
-		`tx, err := db.Begin(); if err != nil { return err }; defer tx.Commit(); ` + remove:                                                                verdict.Unknown,
-		`tx, err := db.Begin(); if err != nil { return nil }; defer tx.Rollback(); ` + remove + `; return tx.Commit()`:                                     verdict.Unknown,
+		`tx, err := db.Begin(); if err != nil { return nil }; ` + remove + `; return tx.Commit()`:                                                          verdict.Unsafe,
+		`tx, err := db.Begin(); if err != nil { return err }; defer tx.Commit(); ` + remove:                                                                verdict.Unsafe,
+		`tx, err := db.Begin(); if err != nil { return nil }; defer tx.Rollback(); ` + remove + `; return tx.Commit()`:                                     verdict.Unsafe,
 		`tx, err := db.Begin(); if err != nil { return err }; defer tx.Rollback(); ` + remove + `; return tx.Commit()`:                                     verdict.Safe,
 		`var err error; for i := range id { err = save(id[i:]) }; return err`:                                                                              verdict.Unknown,
 		`var err error; for range 3 { if err = save(id); err == nil { break } }; return err`:                                                               verdict.Safe,

@@ -52,6 +52,11 @@ func (o *Overwrite) HasConditionText() bool {
 	return slices.Contains(o.Keys, RequestCondition) || hasConflictCondition(o.effect)
 }
 
+// RequiresAbsence reports whether the only condition of the write is that its item does not exist.
+func (o *Overwrite) RequiresAbsence() bool {
+	return IsConditionalPut(o.effect, o.resolver) && len(o.Conditions()) == 0
+}
+
 func hasConflictCondition(e *ir.Effect) bool {
 	return slices.ContainsFunc(e.Data.Clauses, func(c ir.Clause) bool { return c.Kind == ir.ConflictCondition })
 }

@@ -25,11 +25,14 @@ func (q *orderingQuery) checkConditions() (out []Ordering) {
 
 func (q *orderingQuery) checkCondition(c store.Condition) Ordering {
 	mayOrder := q.assigns(c.Name) || q.isState(c.Name) || q.isVersion(c.Name)
+	isUnset := c.Op == "is" && c.From == sqltext.FromNull
 	switch {
 	case c.Name == "", c.Op == "is not" && c.From == sqltext.FromNull: // it only selects the row
 		return Ordering{}
-	case c.From == sqltext.FromNull && q.hasCondition(c.Name, "<", "<=", ">", ">="): // version IS NULL OR version < $2
+	case isUnset && q.hasCondition(c.Name, "<", "<=", ">", ">=", "<>", "=", "in", "not in"): // version IS NULL OR version < $2
 		return Ordering{}
+	case isUnset && columnIndex(q.o.Set, c.Name) >= 0: // only the first message sets it
+		return provenComparison(c.Name)
 	case c.From == sqltext.FromDelta, c.From == sqltext.FromExpr && c.Param == 0: // the operand is not understood
 		if mayOrder {
 			return unreadComparison(c.Name)
@@ -136,16 +139,11 @@ func (s *stateTests) add(values []string, excluded bool) {
 	}
 }
 
-// checkStates checks the previous states that a guard lets set replace. Without declared states,
-// those that it admits by name are taken to be legal.
+// checkStates checks the previous states that a guard lets set replace.
 func (q *orderingQuery) checkStates(set *valueflow.Assignment, tests stateTests) Ordering {
 	declared := q.declared.Column(set.Name)
 	if !declared.HasStates() {
-		isOutcome := heuristic.FinalState.Find(tests.excluded...).OK() || heuristic.SuccessState.Find(tests.excluded...).OK()
-		if len(tests.admitted) == 0 && len(tests.excluded) > 0 && !isOutcome { // status <> 'pending' admits every later state
-			return Ordering{Reason: verdict.PossibleGuard.With("it excludes only " + strings.Join(tests.excluded, ", "))}
-		}
-		return provenComparison(set.Name)
+		return checkUndeclaredStates(set, tests)
 	}
 	protected := declared.Final
 	if len(set.Consts) == 1 {
@@ -162,6 +160,22 @@ func (q *orderingQuery) checkStates(set *valueflow.Assignment, tests stateTests)
 		}
 	}
 	return provenComparison(set.Name)
+}
+
+// checkUndeclaredStates takes the states that a guard names to be the legal ones, unless their
+// names suggest that it is the wrong way round.
+func checkUndeclaredStates(set *valueflow.Assignment, tests stateTests) Ordering {
+	isOpen := func(state string) bool { return state == "false" || !heuristic.FinalState.Matches(state) }
+	excludesOutcome := heuristic.FinalState.Find(tests.excluded...).OK() || heuristic.SuccessState.Find(tests.excluded...).OK()
+	switch {
+	case len(tests.admitted) > 0 && !slices.ContainsFunc(tests.admitted, isOpen) && !heuristic.ReversedState.Find(set.Consts...).OK():
+		return Ordering{Reason: verdict.PossibleGuard.With("it admits only " + strings.Join(tests.admitted, ", "))}
+	case len(tests.admitted) > 0, len(tests.excluded) == 0, excludesOutcome:
+		return provenComparison(set.Name)
+	case heuristic.WaitingState.Find(tests.excluded...).OK() && !tests.unread: // status <> 'pending' admits every later state
+		return Ordering{}
+	}
+	return Ordering{Reason: verdict.PossibleGuard.With("it excludes only " + strings.Join(tests.excluded, ", "))}
 }
 
 func provenComparison(column string) Ordering {

@@ -134,6 +134,9 @@ func (q *orderingQuery) ownRow() verdict.Reason {
 // documentFilter recognizes the parts of a condition that were not read as comparisons, such as
 // the fields of a struct or what is under $expr.
 func (q *orderingQuery) documentFilter() verdict.Reason {
+	if q.o.RequiresAbsence() {
+		return verdict.ConditionalWrite.With(store.RequestCondition)
+	}
 	if q.o.HasConditionText() {
 		return verdict.PossibleGuard.With("the condition of the write")
 	}
