@@ -37,7 +37,7 @@ func TestFindings(t *testing.T) {
 			func (orders) handle(id string) error { return save(id) }
 			func Run() { teamqueue.<<Always~Careful>>(ch, orders{}.handle) }`},
 		{"foreign ack of a handler that cannot fail", "place may fail, and Always", `
-			func place(id string) error { err := save(id); println(err); return <<err~nil>> }
+			func place(id string) error { <<return save(id)~if err := save(id); err != nil { panic(err) }; return nil>> }
 			func Run() { teamqueue.Always(ch, func(id string) error { return place(id) }) }`},
 		{"foreign loop with a method", "save runs after Early", `
 			type orders struct{}

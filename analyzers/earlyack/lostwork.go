@@ -18,12 +18,16 @@ import (
 // handler, and the begin and commit of its transactions. The walk follows only the errors that
 // the code tests, and takes any later effect for a fallback.
 
-// reportLostWork searches the handlers whose failure would cause a redelivery.
+// reportLostWork searches the handlers whose failure would cause a redelivery, now or once an
+// automatic acknowledgement is turned off.
 func (c *checker) reportLostWork() {
 	seen := map[*ir.Func]bool{}
 	for f := range c.p.IR.All() {
 		h, ok := c.p.Handlers.HandlerFor(f.Symbol)
-		if ok && c.canBeRedelivered(f, h) && !c.declaredLoss(f).IsValid() && !c.guards.HandlerIgnoresPayload(f) {
+		if !ok || c.declaredLoss(f).IsValid() || c.guards.HandlerIgnoresPayload(f) {
+			continue
+		}
+		if c.canBeRedelivered(f, h) || acksOnReceipt(h) {
 			c.findLostWork(f, nil, seen)
 		}
 	}
@@ -57,10 +61,13 @@ func (c *checker) lossAt(path []paths.Frame) string {
 	const transaction, work = "the transaction's writes are lost", "its work is lost"
 	at := path[len(path)-1]
 	commits := c.commitsWork(at) || len(path) > 1 && c.commitsWork(path[len(path)-2]) && c.onlyDoes(at, catalog.Commit)
+	h, _ := c.p.Handlers.HandlerFor(path[0].Func.Symbol)
 	switch {
 	case commits && c.neverTestsError(at):
 		return transaction
 	case c.reported[at.Func], !at.Node.ErrResult: // one finding is enough for a function that returns no errors
+		return ""
+	case acksOnReceipt(h) && c.onlyLogsError(at): // it can do no more, and the automatic ack is the finding
 		return ""
 	case commits && c.onlyLogsError(at):
 		return transaction

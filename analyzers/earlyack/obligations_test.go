@@ -18,7 +18,7 @@ func TestObligations(t *testing.T) {
 		call     = `return work_N(id)`
 		retry    = `for try := 0; ; try++ { if some_N(id) == nil { return nil }; if try < 5 { continue };`
 		consumer = `func Run_N() { in, _ := ch.Consume("q_N", "", false, false, false, false, nil); for m := range in { ` + settle + ` } };` +
-			`func some_N(id string) error { if id == "" { return nil }; return work_N(id) };` +
+			`func some_N(id string) error { if id == "" { return nil }; err := work_N(id); return err };` +
 			`func on_N(id string) error { ` + call + ` };`
 		begin  = `tx, err := db.Begin(); if err != nil { return err };`
 		write  = `if _, err := tx.Exec("DELETE FROM seats WHERE id = $1", id); err != nil { return err };`
@@ -39,7 +39,7 @@ func TestObligations(t *testing.T) {
 	}{
 		{"", "", verdict.Safe},
 		{call, `return explain(work_N(id))`, verdict.Safe},
-		{call, retry + `if park(id) == nil { return nil } }`, verdict.Safe},
+		{call, retry + `if park(id) == nil { return nil } }`, verdict.Unknown}, // nothing shows that park keeps the message
 		{call, retry + `if park(id) != nil { println() }; return nil }`, verdict.Unsafe},
 		// The ack follows the commit.
 		{settle, `m.Ack(false); println(on_N(m.MessageId))`, verdict.Unsafe},

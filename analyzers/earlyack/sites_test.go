@@ -45,7 +45,7 @@ func TestSiteCases(t *testing.T) {
 			again := map[int]bool{}
 			for i, m := range batch { if err := save(m.MessageId); err != nil { again[i] = false<<~; return>> } }
 			for i, m := range batch { if again[i] { m.Nack(false, true) } else { m.Ack(false) } } }`,
-		"hiddenError":   subscribe(`<<report(save(id)); ~>>return save(id)`) + `func report(...any)`,
+		"hiddenError":   subscribe(`if err := ship(id); err != nil { return err }; <<report(save(id)); return nil~return save(id)>>`) + `func report(...any)`,
 		"telemetryFunc": subscribe(`if err := save(id); err != nil { return err }; <<PublishMetrics~announce>>(id); return nil`) + `func <<PublishMetrics~announce>>(id string) { ship(id) }`,
 		"skippedEffect": consume(saveAndAck + `; if _, err := db.Exec("INSERT INTO <<audit_log~parcels>> (id) VALUES ($1)", id); err != nil { return }`),
 		"unknownWrite":  subscribe(`if err := save(id); err != nil { return err }; if <<store~load>>(id) != nil { println() }; return nil`) + `var store func(string) error`,

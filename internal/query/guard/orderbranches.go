@@ -237,7 +237,7 @@ func (c *orderedCall) isRacy(r valueflow.Read) bool {
 		return false
 	case slices.ContainsFunc(c.o.Compared, mayCompareAgain), c.documentFilter().IsValid(), c.checkedWatermark().IsValid():
 		return false
-	case fd.inTransaction(c.upper) && !fd.hasNoTransaction(c.upper): // the code expects other writers; a document store aborts one of them
+	case fd.inTransaction(c.upper): // the code expects other writers; a document store aborts one of them
 		return len(c.o.Keys) == 0
 	}
 	isConcurrent := c.chain.Handler.Discovery == handlers.ByWebhook || crossesGoroutine(c.upper) || fd.runsConcurrently(c.chain.Path[0].Func)

@@ -61,7 +61,7 @@ func (f *Fleet) handle(ctx context.Context, e VanChanged) error {
 	case "state":
 		return f.wrongLoaded(ctx, e)
 	case "newer":
-		return f.rightLoaded(ctx, e)
+		return f.wrongUnlocked(ctx, e)
 	case "full":
 		return f.wrongUpsert(ctx, e)
 	case "first":
@@ -103,7 +103,7 @@ func (f *Fleet) wrongLoaded(ctx context.Context, e VanChanged) error {
 	return err
 }
 
-func (f *Fleet) rightLoaded(ctx context.Context, e VanChanged) error {
+func (f *Fleet) wrongUnlocked(ctx context.Context, e VanChanged) error {
 	van, err := models.FindVan(ctx, f.db, e.ID)
 	if err != nil {
 		return err
@@ -111,7 +111,7 @@ func (f *Fleet) rightLoaded(ctx context.Context, e VanChanged) error {
 	if van.Seq >= e.Seq {
 		return nil
 	}
-	van.State, van.Seq = e.State, e.Seq
+	van.State, van.Seq = e.State, e.Seq // want unguarded "without locking"
 	_, err = van.Update(ctx, f.db, boil.Infer())
 	return err
 }

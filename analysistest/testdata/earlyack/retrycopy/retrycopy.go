@@ -53,7 +53,7 @@ func (w *Worker) Decodes(in <-chan amqp.Delivery) {
 }
 
 // Start passes a callback that cannot report a failure.
-func (w *Worker) Start() { w.each(func(body []byte) { println(w.keep(body)) }) }
+func (w *Worker) Start() { w.each(func(body []byte) { println(w.keep(body)) }) } // want on-failure "its work is lost"
 
 func (w *Worker) each(handle func([]byte)) {
 	in, _ := w.ch.Consume("notes", "", true, false, false, false, nil) // want auto-ack
