@@ -119,7 +119,7 @@ func All() []Rule {
 				"not-locked": finding.Warning, "mark-before-confirm": finding.Warning, "cursor-gap": finding.Warning,
 				"no-relay": finding.Warning, "no-prune": finding.Warning, "short-retention": finding.Warning,
 			},
-			Optional: []string{"not-locked", "mark-before-confirm", "cursor-gap", "no-relay", "no-prune", "short-retention"},
+			Optional: []string{"not-locked", "cursor-gap", "no-prune", "short-retention"},
 		},
 		{
 			Name: effectunkeyed.Name, Doc: effectunkeyed.Doc,

@@ -34,8 +34,10 @@ const (
 func Run(pass *check.Pass) {
 	c := &checker{pass: pass, index: pass.Prog.Recovery, guards: guard.NewFinder(pass.Prog.Program)}
 	c.election = sync.OnceValue(c.guards.ElectionLibrary)
-	for _, s := range c.index.Statements() {
-		c.checkCursor(s)
+	if !pass.SkipOptional {
+		for _, s := range c.index.Statements() {
+			c.checkCursor(s)
+		}
 	}
 	for _, r := range c.index.Relays() {
 		c.checkRelay(r)
@@ -43,7 +45,7 @@ func Run(pass *check.Pass) {
 	for _, m := range c.index.Mailboxes() {
 		if m.Table.IsOutbox {
 			c.checkOutbox(m)
-		} else {
+		} else if !pass.SkipOptional {
 			c.checkInbox(m)
 		}
 	}
@@ -82,12 +84,12 @@ func (c *checker) checkOutbox(m recovery.Mailbox) {
 			c.reportNoRelay(site, m)
 		}
 	}
-	if !draining.IsValid() {
+	if !draining.IsValid() || c.pass.SkipOptional {
 		return
 	}
 	var marks []recovery.Statement
 	for _, r := range m.Relays {
-		for _, mark := range c.newRelay(r).finalMarks() {
+		for _, mark := range c.index.StepsOf(r).FinalMarks() {
 			if sends := r.Sends(); len(sends) > 0 { // a call that also sends is a site of its own
 				mark.Path = mark.Path[max(recovery.Fork(sends[0], mark.Query), 0):]
 			}
@@ -104,12 +106,17 @@ func (c *checker) checkOutbox(m recovery.Mailbox) {
 
 func (c *checker) reportNoRelay(site check.Site, m recovery.Mailbox) {
 	why := "no code reads that table"
-	if len(m.Relays) > 0 {
+	if started := c.index.StartedRelays(m); len(started) > 0 {
+		why = "its relay " + c.pass.Prog.IR.Outermost(started[0].Func).Name + " selects rows in another state"
+	} else if len(m.Relays) > 0 {
 		why = "no program runs its relay " + c.pass.Prog.IR.Outermost(m.Relays[0].Func).Name
 	}
 	n := site.At.Node
-	c.pass.Warn(site, noRelay, fmt.Sprintf("%s stores an event in %s, but %s: the event is never published", n.Text, m.Table.Name, why),
+	f := c.pass.Warn(site, noRelay, fmt.Sprintf("%s stores an event in %s, but %s: the event is never published", n.Text, m.Table.Name, why),
 		check.Step(n, "stores the event"))
+	if f != nil {
+		f.OnRequest = len(m.Relays) == 0 // another repository may have the relay
+	}
 }
 
 func (c *checker) checkInbox(m recovery.Mailbox) {

@@ -7,7 +7,7 @@
 // A relay is a function that selects waiting rows, sends them and marks or deletes them.
 // Its table may have any name.
 //
-// All categories are off by default. To turn them on, add
+// The categories mark-before-confirm and no-relay are on by default. For the others, add
 // "outboxrelay: warning" under rules in the settings.
 //
 // # Categories
@@ -20,7 +20,7 @@
 //
 // mark-before-confirm: a row can leave the outbox although its publish has not succeeded.
 // It is marked first, claimed with no expiry, marked after an error, or marked while a
-// goroutine is still publishing it.
+// goroutine is still publishing it. A mark may come first if a failed publish rolls it back.
 //
 //	db.ExecContext(ctx, `UPDATE outbox SET status = 'sending' WHERE id = $1`, id) // never reset
 //	err := writer.WriteMessages(ctx, msg)
@@ -30,8 +30,9 @@
 //
 //	rows, err := db.QueryContext(ctx, `SELECT id, body FROM outbox WHERE id > $1 ORDER BY id`, r.last)
 //
-// no-relay: a program writes to an outbox that nothing in the repository reads, or whose
-// relay is never run.
+// no-relay: a program writes to an outbox whose relay no program starts, or selects rows in
+// another state. An outbox that nothing in the repository reads may have its relay elsewhere, so
+// it is reported only if the settings or -enable name this rule or category.
 //
 //	tx.ExecContext(ctx, `INSERT INTO outbox (body) VALUES ($1)`, body)
 //
@@ -78,6 +79,9 @@
 // the repository may read or prune the table. Tables of job libraries, and pagination within
 // one pass over a table, are not checked. A client that never confirms its publishes is
 // reported by publishunconfirmed.
+//
+// A mark after a failure is unknown if it may be deliberate: it follows a particular error, a last
+// attempt or a dead letter, or stores the outcome.
 //
 // # Limits
 //

@@ -59,6 +59,8 @@ type checker struct {
 	// withoutOutbox holds the publishes in helpers that a violation reaches after
 	// a write with no outbox row.
 	withoutOutbox map[*ir.Node]verdict.Reason
+	// brokenOutboxes finds the writes to an outbox whose relay fails an obligation.
+	brokenOutboxes *check.Search
 	// cacheFills holds the results of fillsCache.
 	cacheFills memo.Map[*ir.Func, bool]
 
@@ -71,6 +73,7 @@ type checker struct {
 func newChecker(pass *check.Pass) *checker {
 	c := &checker{pass: pass, prog: pass.Prog, hasRelay: pass.Prog.Recovery.HasRelay}
 	c.withoutOutbox = map[*ir.Node]verdict.Reason{}
+	c.brokenOutboxes = pass.NewSearch(nil, c.brokenOutbox)
 	c.reads = pass.NewSearch(nil, readsRows)
 	c.writes = pass.NewSearch(nil, c.possibleWrite)
 	c.inserts = pass.NewSearch(nil, insertsRow)

@@ -21,12 +21,16 @@ import (
 func recovered(s candidate) verdict.Reason {
 	var polled verdict.Reason
 	if s.Other().Effect != nil && mayLoseMessage(s.Candidate) {
-		polled = verdict.FirstCase(s, declaredPoller, foundByPoller)
+		polled = verdict.FirstCase(s, declaredPoller, laterRowPolled, foundByPoller)
 	}
 	if polled.IsSafe() {
 		return polled
 	}
-	return cmp.Or(verdict.FirstCase(s, sweptRow, redelivered, deadLettered), polled)
+	swept := verdict.FirstCase(s, sweptRow)
+	if swept.IsSafe() {
+		return swept
+	}
+	return cmp.Or(verdict.FirstCase(s, redelivered, deadLettered), swept, polled)
 }
 
 // declaredPoller applies if a comment on the function says that the table is polled:
@@ -50,12 +54,35 @@ func foundByPoller(s candidate) verdict.Reason {
 	return s.prog.Recovery.Polling(s.walker, s.Other(), s.topics(s.Site().Path)...)
 }
 
+// laterRowPolled applies if a poller sends the same message for a row that is written after the
+// change, or that commits with it:
+//
+//	charge(owner); insertFax(id, "queued"); publish("fax.requested", id)
+func laterRowPolled(s candidate) verdict.Reason {
+	topics := s.topics(s.Site().Path)
+	if len(topics) == 0 || slices.ContainsFunc(topics, func(t ir.Text) bool { _, known := t.Const(); return !known }) {
+		return verdict.Reason{}
+	}
+	graph, commits := cfg.NewGraph(s.Func), s.Other().Effect.Kind != catalog.Write
+	for q := range s.prog.Recovery.EffectsBefore(s.Candidate) {
+		switch call := q.Path[0].Node; {
+		case q.Effect.Kind != catalog.Write, q.Effect.Op == catalog.Delete:
+		case !commits && !graph.Before(s.Other().Node(), call):
+		case graph.Dominates(graph.BlockOf(call), graph.BlockOf(s.Site().Node())):
+			if why := s.prog.Recovery.Polling(s.walker, paths.Witness{Path: q.Frames(), Effect: q.Effect}, topics...); why.IsSafe() {
+				return why
+			}
+		}
+	}
+	return verdict.Reason{}
+}
+
 // sweptRow applies if a timer passes the written row to code that its handler also runs:
 //
 //	for range ticker.C { for _, o := range unshipped() { ship(o) } }
 //
-// The publisher must take that row as a parameter. It is sound if the sweeper's filter is
-// resolved; otherwise the filter is assumed to select the row.
+// The publisher must take that row as a parameter. The site is unknown unless the sweeper's
+// filter is resolved.
 func sweptRow(s candidate) verdict.Reason {
 	if !s.prog.Recovery.HasSweepers() || !mayLoseMessage(s.Candidate) {
 		return verdict.Reason{}

@@ -101,3 +101,23 @@ func setsData(e *ir.Effect) bool {
 		return c.From == sqltext.FromParam && !heuristic.MarkPublishedColumn.Matches(c.Name)
 	})
 }
+
+// brokenRelay applies to an outbox row, its wake-up and its publish if the relay fails an
+// obligation, which outboxrelay reports.
+func brokenRelay(o observation) verdict.Reason {
+	switch o.Reason.Code {
+	case verdict.OutboxInTx, verdict.Relay:
+		return o.prog.Recovery.BrokenRelay(o.Path)
+	case verdict.OutboxWakeUp:
+		return o.brokenOutboxes.Before(o.Path)
+	}
+	return verdict.Reason{}
+}
+
+// brokenOutbox returns a reason if a call writes to an outbox whose relay fails an obligation.
+func (c *checker) brokenOutbox(at paths.Frame) verdict.Reason {
+	if !at.Node.HasEffect(func(e *ir.Effect) bool { return ir.KindOf(e)&(ir.Writes|ir.WritesOutbox) != 0 }) {
+		return verdict.Reason{}
+	}
+	return c.prog.Recovery.BrokenRelay([]paths.Frame{at})
+}

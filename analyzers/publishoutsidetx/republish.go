@@ -32,7 +32,7 @@ func (c *checker) republishesDuplicates(s *paths.Candidate) bool {
 		return false
 	}
 	for n := range f.All() {
-		if c.publishes(n) && !(sendsSame(n, site) && checksError(f, n)) {
+		if c.publishes(n) && !((sendsSame(n, site) || c.resendsStored(n, site)) && checksError(f, n)) {
 			return false
 		}
 	}
@@ -88,6 +88,25 @@ func (c *checker) publishes(n *ir.Node) bool {
 func sendsSame(a, b *ir.Node) bool {
 	sameTexts := func(x, y []ir.Text) bool { return slices.EqualFunc(x, y, slices.Equal) }
 	return a.Text == b.Text && sameTexts(a.Topics(), b.Topics()) && slices.Equal(a.ArgTypes(), b.ArgTypes()) && slices.EqualFunc(a.ArgTexts(), b.ArgTexts(), sameTexts)
+}
+
+// resendsStored reports whether n calls a helper that only loads what the first delivery has
+// stored, and passes it to the publisher of site.
+func (c *checker) resendsStored(n, site *ir.Node) bool {
+	helper := c.prog.IR.Funcs[n.Static]
+	if helper == nil || c.prog.Summary.Reach(n.Static)&(ir.Reads|ir.Writes) != ir.Reads {
+		return false
+	}
+	agree := func(stored, sent []ir.Text) bool {
+		isConst := func(t ir.Text) bool { text, ok := t.Const(); return ok && text != "" } // a scanned variable starts empty
+		return !slices.ContainsFunc(stored, isConst) || slices.EqualFunc(stored, sent, slices.Equal)
+	}
+	return helper.Any(func(m *ir.Node) bool {
+		sameCallee := m.IsCall() && m.Static == site.Static && m.Iface == site.Iface && m.Method == site.Method
+		sameTexts := len(m.ArgTexts()) == 0 || slices.EqualFunc(m.ArgTexts(), site.ArgTexts(), agree)
+		sameMessage := sameTexts && agree(m.Topics(), site.Topics()) && slices.Equal(m.ArgTypes(), site.ArgTypes())
+		return sameCallee && sameMessage && checksError(helper, m) && cfg.MustCall(helper, m)
+	})
 }
 
 // detectsDuplicates reports whether an insert before the publish of s reveals an

@@ -68,7 +68,7 @@ func (c *checker) confirm(o paths.Observation) verdict.Reason {
 	if o.Effect.ByName {
 		return verdict.EffectByName.With(o.Leaf().Text).At(o.Leaf().Pos.Start())
 	}
-	if doubt := verdict.FirstCase(observation{o, c}, outboxOnlyByName, wakeUpWithoutOutbox, secondMessage, relayThatWrites, missedWrite, writeAfterPublish); doubt.IsValid() {
+	if doubt := verdict.FirstCase(observation{o, c}, outboxOnlyByName, brokenRelay, wakeUpWithoutOutbox, secondMessage, relayThatWrites, missedWrite, writeAfterPublish); doubt.IsValid() {
 		return cmp.Or(c.pass.LimitBefore(o.Path), doubt)
 	}
 	// The searches have no limits, so one in a caller cannot hide an earlier write.

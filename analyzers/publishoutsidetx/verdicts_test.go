@@ -84,7 +84,7 @@ func Loop() {
 	for range time.Tick(1) {
 		var id, body []byte
 		db.QueryRow("SELECT id, body FROM notes WHERE NOT gone").Scan(&id, &body)
-		send("q", body)
+		if send("q", body) != nil { continue }
 		db.Exec("UPDATE notes SET gone = true WHERE id = $1", id)
 	}
 }

@@ -23,6 +23,8 @@ type Pass struct {
 	Prog *engine.Result
 	// Trace, if not nil, records the steps of the walk made by WalkAll.
 	Trace *paths.Trace
+	// SkipOptional lets the rule omit the sites of the categories that are off by default.
+	SkipOptional bool
 	// Limits holds the limits that the rule itself reached. Those of the earlier
 	// stages are in Prog.IR.Limits.
 	Limits limit.Log

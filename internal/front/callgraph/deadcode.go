@@ -21,14 +21,21 @@ import (
 // IsUnreachable reports whether no binary of the module can run f. If found is set,
 // a library may call f by reflection, so a method is reachable whenever its type
 // is.
-func (p *Graph) IsUnreachable(f *ir.Func, found bool) bool {
+func (p *Graph) IsUnreachable(f *ir.Func, found bool) bool { return p.isAbsent(p.live, f, found) }
+
+// IsNeverCalled is like [Graph.IsUnreachable], but it is not enough for a method to implement an
+// interface. Its type must be converted to one, or reachable code must call such a method through one.
+func (p *Graph) IsNeverCalled(f *ir.Func) bool { return p.isAbsent(p.called, f, false) }
+
+// isAbsent reports whether f is missing from a set of live symbols.
+func (p *Graph) isAbsent(symbols func() map[string]bool, f *ir.Func, found bool) bool {
 	f = p.prog.Outermost(f)
 	symbol, _, _ := strings.Cut(f.Symbol, "$") // of a method's value, and of a package-level one's literal
 	name, _, _ := strings.Cut(symbol, "#")     // of several init functions
 	if !p.prog.Whole || strings.ContainsRune(symbol, '[') || name == f.Package+".init" || p.isLibraryPackage(f.Package) || len(f.Annotations) > 0 {
 		return false
 	}
-	live := p.live()
+	live := symbols()
 	if live == nil {
 		return false
 	}
@@ -64,6 +71,11 @@ type liveness struct {
 	// reflects reports whether reachable code may call any exported method by
 	// reflection.
 	reflects bool
+	// isConverted reports whether a type may be converted to an interface. The methods of other
+	// types wait in dormant until reachable code calls such a method through an interface.
+	isConverted func(*types.Named) bool
+	dormant     map[ssax.MethodKey][]*types.Func
+	dispatched  map[ssax.MethodKey]bool
 }
 
 // declaration is the syntax of a function or type with its type information.
@@ -74,12 +86,16 @@ type declaration struct {
 
 // findLive returns the symbols of the reachable functions and types, or nil if the
 // module has no entry point.
-func (p *Linker) findLive(all map[string]*types.Package) map[string]bool {
+func (p *Linker) findLive(all map[string]*types.Package, isConverted func(*types.Named) bool) map[string]bool {
 	l := &liveness{
 		decls:      map[types.Object]declaration{},
 		interfaces: map[ssax.MethodKey][]*types.Interface{},
 		isGeneric:  map[string]bool{},
 		live:       map[string]bool{},
+
+		isConverted: isConverted,
+		dormant:     map[ssax.MethodKey][]*types.Func{},
+		dispatched:  map[ssax.MethodKey]bool{},
 	}
 	l.addNamedInterfaces(all)
 	dropped := map[string]bool{} // by what could not be read
@@ -111,6 +127,11 @@ func (p *Linker) findLive(all map[string]*types.Package) map[string]bool {
 		l.propagate()
 	}
 	return l.live
+}
+
+// isConverted reports whether t or a pointer to it may be converted to an interface.
+func (p *Linker) isConverted(t *types.Named) bool {
+	return t.TypeParams() != nil || p.convertedTypes.At(t) != nil || p.convertedTypes.At(types.NewPointer(t)) != nil
 }
 
 // declare indexes d and marks it live if it is an entry point.
@@ -166,12 +187,24 @@ func (l *liveness) propagate() {
 // methods that may be called dynamically.
 func (l *liveness) visit(o types.Object) {
 	l.markUses(l.decls[o])
+	if m, ok := o.(*types.Func); ok && m.Signature().Recv() != nil && types.IsInterface(m.Signature().Recv().Type()) {
+		l.dispatched[methodKey(m)] = true
+		for _, method := range l.dormant[methodKey(m)] {
+			l.markLive(method)
+		}
+	}
 	if t, ok := o.(*types.TypeName); ok {
 		if n, ok := types.Unalias(t.Type()).(*types.Named); ok && n.Obj() == t {
 			var implemented memo.Map[*types.Interface, bool]
 			for _, m := range methodsOf(n) {
-				if l.reflects && m.Exported() || l.implements(n, m, &implemented) {
+				switch {
+				case l.reflects && m.Exported():
 					l.markLive(m)
+				case !l.implements(n, m, &implemented):
+				case l.dispatched[methodKey(m)] || l.isConverted(n):
+					l.markLive(m)
+				default:
+					l.dormant[methodKey(m)] = append(l.dormant[methodKey(m)], m)
 				}
 			}
 		}
@@ -224,6 +257,8 @@ func (l *liveness) markLive(o types.Object) {
 		l.work = append(l.work, o)
 	}
 }
+
+func methodKey(m *types.Func) ssax.MethodKey { return ssax.KeyOfMethod(m.Name(), m.Signature()) }
 
 func typeSymbol(t *types.TypeName) string { return t.Pkg().Path() + "." + t.Name() }
 

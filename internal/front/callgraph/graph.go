@@ -63,6 +63,8 @@ type Graph struct {
 
 	// live returns the functions and types reachable from an entry point.
 	live func() map[string]bool
+	// called is the subset for IsNeverCalled.
+	called func() map[string]bool
 }
 
 func newGraph(prog *ir.Program) *Graph {

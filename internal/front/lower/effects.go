@@ -76,7 +76,11 @@ func (b *funcBuilder) effects(n *ir.Node, c *ssa.CallCommon) []ir.Effect {
 			base.Table = ""
 		}
 		if base.Kind == catalog.Write && heuristic.OutboxTable.Find(base.Hints...).OK() {
-			base.Kind = catalog.OutboxWrite
+			if base.Op == catalog.Update || base.Op == catalog.Delete {
+				base.Op = classify.OutboxMark
+			} else {
+				base.Kind = catalog.OutboxWrite
+			}
 		}
 		labelHeartbeat(&base)
 	case catalog.Begin, catalog.RunInTx:

@@ -1,6 +1,7 @@
 package lower
 
 import (
+	"go/types"
 	"strings"
 
 	"golang.org/x/tools/go/ssa"
@@ -44,7 +45,38 @@ func (q *queryReader) hints(links []link) []string {
 			add(name)
 		}
 	}
+	if !heuristic.OutboxTable.Find(out...).OK() {
+		add(q.outboxHint(links))
+	}
 	return out
+}
+
+// outboxHint returns a name that shows a query to use an outbox although its entity has another
+// name: that of the entity's table, that of its package, as in outbox.Event, or that of its collection.
+func (q *queryReader) outboxHint(links []link) string {
+	var names []string
+	for _, l := range inCatalog(links) {
+		_, args := ssax.ReceiverAndArgs(l.call)
+		for j, a := range args {
+			t := ssax.NamedOf(ssax.Unbox(a).Type())
+			mayBeEntity := j == l.entry.Entity || l.entry.Kind == catalog.Read && j == 0
+			if !mayBeEntity || t == nil || !q.types.analyzed[t.Obj().Pkg()] || types.IsInterface(t) {
+				continue
+			}
+			names = append(names, q.tableNameOf(t))
+			if heuristic.RowType.Matches(t.Obj().Name()) {
+				names = append(names, t.Obj().Pkg().Name())
+			}
+		}
+	}
+	// The collection is not known here, so only the code around the call can name it.
+	if e := links[0].entry; len(links) == 1 && e != nil && e.Symbol.Type == "Collection" && q.fn.Pkg != nil {
+		names = append(names, q.fn.Pkg.Pkg.Name())
+		if recv := q.fn.Signature.Recv(); recv != nil {
+			names = append(names, ssax.TypeName(recv.Type()))
+		}
+	}
+	return heuristic.OutboxTable.Find(names...).Name
 }
 
 // isBuilderPart reports whether a, an argument of the builder method e, has a type of the same

@@ -146,6 +146,9 @@ type Finding struct {
 	Publisher, Topic string
 	// Store is the catalog library that writes the change, if known.
 	Store string
+	// OnRequest reports whether the finding is shown only if the user has turned on its category
+	// or rule by name.
+	OnRequest bool
 	// InHelper locates the same violation in the goroutine that the called helper
 	// starts, or is nil. A comment or baseline entry for it covers every caller.
 	InHelper *Finding

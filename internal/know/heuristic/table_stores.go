@@ -19,6 +19,14 @@ var AuxiliaryTable = define(Rule{
 	examples: "delivery_logs AuditEntry otel_spans", counterexamples: "orders product_catalog hotels motel_bookings patient_encounters audit_engagements quotas",
 })
 
+// RowType recognizes a type that its package names, as in outbox.Event.
+var RowType = define(Rule{
+	ID: "row-type", Subject: Type, Label: "a row of the table that its package is named after",
+	fold:     strings.ToLower,
+	match:    patterns{exact("event message record entry row model document")},
+	examples: "Event record", counterexamples: "ProcessedEvent",
+})
+
 // OutboxTable recognizes an outbox.
 var OutboxTable = define(Rule{
 	ID: "outbox-table", Subject: Table, Label: "an outbox",

@@ -211,7 +211,7 @@ func continuesOrStops(f *ir.Func, from, head int) (goes, stops bool) {
 		case b == head:
 		case blockAcks(f, b):
 			goes = true // the failed offset is committed
-		case cfg.HasNode(f, b, fails):
+		case cfg.HasNode(f, b, fails), exitsProgram(f, b):
 			stops = true
 		case slices.Contains(f.Blocks[b].Succs, head):
 			ends := cfg.EndsLoop(f, head, b)
@@ -219,6 +219,12 @@ func continuesOrStops(f *ir.Func, from, head int) (goes, stops bool) {
 		}
 	}
 	return goes, stops
+}
+
+// exitsProgram reports whether block ends in a call that does not return, such as log.Fatal.
+func exitsProgram(f *ir.Func, block int) bool {
+	returns := cfg.HasNode(f, block, func(n *ir.Node) bool { return n.Kind == ir.NodeReturn })
+	return len(f.Blocks[block].Succs) == 0 && !returns && cfg.HasNode(f, block, (*ir.Node).IsCall)
 }
 
 // isGracefulReturn reports whether n returns nil or the context's error.

@@ -19,6 +19,10 @@
 // whose code says how certain it is. The package also recognizes non-persistent messages
 // whose subscribers only display them, which need no recovery.
 //
+// Each must be started ([Index.IsStarted]), and mark a row only after a successful publish
+// ([Steps.Marking]). That check follows the error of the publish up through its wrappers, and on to
+// the mark, the list of rows to mark, or the commit of an earlier mark.
+//
 // [Index.Mailboxes] lists the outbox and inbox tables, and [Index.RetryPolicy] matches the
 // options that limit redelivery with a handler's subscription. Before either concludes
 // that something is absent, it searches the other files of the repository.
@@ -27,6 +31,6 @@
 //
 // Recovery is over-approximated within the analyzed code. Tables are matched by
 // name, and an unresolved topic is assumed to match. An unresolved condition makes the
-// answer unknown for a poller; that of a sweeper is assumed to select the row.
+// answer unknown.
 // Recovery in another module, or by change data capture, is not seen.
 package recovery

@@ -44,7 +44,7 @@ func (q Query) Frames() []paths.Frame {
 // filter that its callers supply.
 func (p *Index) queriesAt(path []ir.Call) []Query {
 	var out []Query
-	effects := path[len(path)-1].Node.Effects
+	effects := p.EffectsOf(path[len(path)-1])
 	if v, _ := ir.VariantOn(path); v != nil && len(effects) > 0 && effects[0].SQLParam == nil {
 		effects = v.Effects
 	}
@@ -79,7 +79,7 @@ func (p *Index) effectsAlong(f *ir.Func, nodes []*ir.Node, follow func(path []ir
 				if n == nil || !n.IsCall() {
 					continue
 				}
-				if len(n.Effects) == 0 && (entered[n] || len(p.callees(n)) == 0) {
+				if len(p.EffectsOf(ir.Call{Func: f, Node: n})) == 0 && (entered[n] || len(p.callees(n)) == 0) {
 					continue // it leads to nothing new
 				}
 				if path := append(slices.Clip(above), ir.Call{Func: f, Node: n}); follow(path) {

@@ -17,6 +17,7 @@ type Index struct {
 
 	calleeLists memo.Map[*ir.Node, []*ir.Func] // see callees
 	rowPassers  memo.Map[ir.Call, bool]        // see passesRows
+	faulty      memo.Map[*Relay, bool]         // see losesRows
 
 	graph    func() *graph
 	periodic func() map[string]bool // see IsPeriodic
@@ -25,6 +26,7 @@ type Index struct {
 	relays     func() []*Relay
 	forwarders func() *Forwarders
 	pollers    func() pollerIndex
+	mailboxes  func() []Mailbox
 	// swept maps a row type to the queries of the timer loops that process such
 	// rows as a handler would.
 	swept map[string][]Query
@@ -47,6 +49,7 @@ func Find(prog *model.Program) *Index {
 	p.relays = sync.OnceValue(p.selectRelays)
 	p.forwarders = sync.OnceValue(p.selectForwarders)
 	p.pollers = sync.OnceValue(p.selectPollers)
+	p.mailboxes = sync.OnceValue(p.findMailboxes)
 	p.streams = sync.OnceValue(p.usesJetStream)
 	p.brokerOptions = sync.OnceValue(p.findBrokerOptions)
 	p.subscriptions = sync.OnceValue(prog.Handlers.Subscriptions)

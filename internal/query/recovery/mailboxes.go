@@ -26,12 +26,15 @@ type Mailbox struct {
 
 // Mailboxes returns the outbox and inbox tables that the program writes with its own
 // statements. The tables of job libraries are not included.
-func (p *Index) Mailboxes() []Mailbox {
+func (p *Index) Mailboxes() []Mailbox { return p.mailboxes() }
+
+func (p *Index) findMailboxes() []Mailbox {
 	var out []Mailbox
 	add := func(t Table) *Mailbox {
-		i := slices.IndexFunc(out, func(m Mailbox) bool { return m.Table.Is(t) })
+		i := slices.IndexFunc(out, func(m Mailbox) bool { return p.isSameMailbox(m.Table, t) })
 		if i < 0 {
-			i, out = len(out), append(out, Mailbox{Table: t, Inserts: p.StatementsOn(t, isOwnInsert)})
+			inserts := p.StatementsOn(t, func(s Statement) bool { return isOwnInsert(s) && p.isSameMailbox(t, s.Table) })
+			i, out = len(out), append(out, Mailbox{Table: t, Inserts: inserts})
 		}
 		return &out[i]
 	}
@@ -48,6 +51,17 @@ func (p *Index) Mailboxes() []Mailbox {
 		}
 	}
 	return out
+}
+
+// isSameMailbox is like [Table.Is], but separates outboxes that are each filled and relayed under
+// a name of their own.
+func (p *Index) isSameMailbox(t, u Table) bool {
+	isComplete := func(t Table) bool {
+		hasName := func(other Table) bool { return stem(other.Name) == stem(t.Name) }
+		return slices.ContainsFunc(p.Relays(), func(r *Relay) bool { return hasName(r.Table) }) &&
+			len(p.StatementsOn(t, func(s Statement) bool { return s.Inserts() && hasName(s.Table) })) > 0
+	}
+	return t.Is(u) && (stem(t.Name) == stem(u.Name) || !isComplete(t) || !isComplete(u))
 }
 
 // isPrivateTo reports whether only r reads its table.

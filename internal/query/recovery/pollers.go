@@ -25,6 +25,8 @@ type Poller struct {
 	Func *ir.Func
 	// Reads are the queries that find the rows.
 	Reads []Query
+
+	relay *Relay
 }
 
 // pollerIndex holds the pollers of each table. Those in resent do not mark their rows.
@@ -40,7 +42,7 @@ type pollerIndex struct{ polled, resent map[string][]Poller }
 func (p *Index) selectPollers() pollerIndex {
 	index := pollerIndex{map[string][]Poller{}, map[string][]Poller{}}
 	for _, r := range p.candidates().values {
-		if r.publishes {
+		if r.publishes && p.IsStarted(r.Func) {
 			for _, head := range loopHeads(r.Func) {
 				p.addPoller(index, r, head)
 			}
@@ -76,7 +78,7 @@ func (p *Index) addPoller(index pollerIndex, r *Relay, head int) {
 		case p.IsPeriodic(r.Func.Symbol) && p.marks(r, callsAfterLoop(r.Func, inside[first], outside), t, found, completesRows): // the whole batch
 			list = index.polled
 		}
-		list[t] = append(list[t], Poller{r.Func, found})
+		list[t] = append(list[t], Poller{r.Func, found, r})
 	}
 }
 
@@ -129,8 +131,15 @@ func splitCallsByLoop(f *ir.Func, head int) (inside, before []*ir.Node) {
 // reaches returns a test for calls that have an effect of one of the kinds.
 func (p *Index) reaches(kinds ir.Kinds) func(*ir.Node) bool {
 	return func(n *ir.Node) bool {
-		return n != nil && n.IsCall() &&
-			(n.HasEffect(func(e *ir.Effect) bool { return ir.KindOf(e)&kinds != 0 }) || p.prog.Summary.AnyReaches(p.prog.Calls.Resolve(n).Symbols, kinds))
+		if n == nil || !n.IsCall() {
+			return false
+		}
+		callee := p.prog.Calls.Resolve(n)
+		isClient := n.Iface != "" && callee.Entry != nil && callee.Entry.Kind == catalog.Publish // behind an interface of the module
+		if isClient && len(n.Effects) == 0 && kinds.Has(ir.Publishes) {
+			return true
+		}
+		return n.HasEffect(func(e *ir.Effect) bool { return ir.KindOf(e)&kinds != 0 }) || p.prog.Summary.AnyReaches(callee.Symbols, kinds)
 	}
 }
 
@@ -245,7 +254,7 @@ func (x poll) recoversIf(selects func(Query) bool) verdict.Reason {
 	if !slices.ContainsFunc(x.Reads, selects) {
 		return verdict.Reason{}
 	}
-	return cmp.Or(verdict.FirstCase(x, publishesOtherTopics), verdict.Polled.With(x.write.Table))
+	return cmp.Or(verdict.FirstCase(x, publishesOtherTopics, marksUnsentRow), verdict.Polled.With(x.write.Table))
 }
 
 // publishesOtherTopics applies if the poller finds the row but sends a different message.
@@ -257,12 +266,24 @@ func publishesOtherTopics(x poll) verdict.Reason {
 	return verdict.PollerUnresolved.With(x.write.Table).At(x.Func.Pos.Start())
 }
 
+// marksUnsentRow applies if the poller can itself lose the message.
+func marksUnsentRow(x poll) verdict.Reason {
+	if !x.losesRows(x.relay) {
+		return verdict.Reason{}
+	}
+	return verdict.RelayUnresolved.With("the poller can mark a row that it has not published").At(x.Func.Pos.Start())
+}
+
 // unresolvedFilter applies if a filter does not rule out the row:
 //
 //	SELECT ... FROM orders WHERE state = $1
 //
-// Recovery is then only possible. A lookup by ID finds no forgotten row.
+// Recovery is then only possible. A lookup by ID finds no forgotten row, and nothing relates
+// the write to a poller that sends another message.
 func unresolvedFilter(x poll) verdict.Reason {
+	if !x.mayPublishTo(x.Func, x.topics) {
+		return verdict.Reason{}
+	}
 	for _, r := range slices.Backward(x.Reads) {
 		if mayReturnRow(x.walker, r, x.sets()) && (r.Effect.SkipLocked || !ComparesKey(Statement{Query: r})) {
 			return verdict.PollerUnresolved.With(x.write.Table).At(r.Leaf().Node.Pos.Start())
@@ -314,10 +335,12 @@ func (p *Index) mayPublishTo(f *ir.Func, topics []ir.Text) bool {
 	if len(topics) == 0 || slices.ContainsFunc(topics, isUnknown) {
 		return true
 	}
+	// A client behind an interface keeps the empty name of the default exchange.
+	route := func(t ir.Text) string { return strings.TrimPrefix(t.String(), "/") }
 	tracer := valueflow.NewTracer(p.prog.Values)
 	return slices.ContainsFunc(p.graph().pathsFrom(f, p.graph().publishes), func(q Query) bool {
 		return slices.ContainsFunc(model.Topics(tracer, q.Path), func(sent ir.Text) bool {
-			return isUnknown(sent) || slices.ContainsFunc(topics, func(t ir.Text) bool { return slices.Equal(t, sent) })
+			return isUnknown(sent) || slices.ContainsFunc(topics, func(t ir.Text) bool { return route(t) == route(sent) })
 		})
 	})
 }

@@ -57,9 +57,14 @@ func (p *Index) IsLinked(f *ir.Func) bool {
 	return p.prog.Calls.BinariesOf(f.Package) != callgraph.AllBinaries
 }
 
+// IsStarted reports whether a program may run f.
+func (p *Index) IsStarted(f *ir.Func) bool {
+	return !p.prog.Handlers.IsDeadCode(f) && (p.prog.Handlers.Reaches(f.Symbol) || !p.prog.Calls.IsNeverCalled(f))
+}
+
 func (p *Index) start(f *ir.Func) outboxes.Start {
 	switch {
-	case p.prog.Handlers.IsDeadCode(f):
+	case !p.IsStarted(f):
 		return outboxes.NeverStarted
 	case p.prog.IR.Whole && !p.IsLinked(f):
 		return outboxes.NotLinked

@@ -32,6 +32,8 @@ type Relay struct {
 	// Marks returns the updates and deletes of the table.
 	Marks func() []Statement
 
+	// handoff stands in for the send of an outbox relay that has none; see findHandoff.
+	handoff []Query
 	// publishes, sends and marks report whether Func has such a call. The last two are
 	// false if it only drives another relay.
 	publishes, sends, marks bool
@@ -171,7 +173,7 @@ func (p *Index) Relays() []*Relay { return p.relays() }
 func (p *Index) OutboxRelays() []*Relay {
 	return slices.DeleteFunc(slices.Clone(p.Relays()), func(r *Relay) bool {
 		isOwnQueue := r.Reads[0].Effect.SkipLocked && p.isPrivateTo(r)
-		return !r.Table.IsOutbox && !heuristic.EventLogTable.Matches(r.Table.Name) && !isOwnQueue
+		return !r.Table.holdsMessages() && !isOwnQueue
 	})
 }
 
@@ -193,12 +195,14 @@ func (p *Index) selectRelays() []*Relay {
 			continue
 		}
 		read := r.Reads[0].Path[0]
-		sends := slices.DeleteFunc(slices.Clone(r.Sends()), func(q Query) bool {
+		sends := slices.DeleteFunc(slices.Concat(r.Sends(), p.callbackSends(r.Func)), func(q Query) bool {
 			switch {
 			case r.publishes && q.Effect.Kind == catalog.SideEffect: // the publish delivers the row
 				return true
 			case !Precedes(r.Reads[0].Query, q):
 				return true
+			case r.Table.IsOutbox && takesResult(q.Path[0].Node, read.Node):
+				return false
 			}
 			return q.Path[0] != read && !usesRows(tracer, q.Path[0], r.Reads[0])
 		})
@@ -206,6 +210,7 @@ func (p *Index) selectRelays() []*Relay {
 		if len(sends) > 0 {
 			sending = append(sending, &r)
 		} else if p.processesRows(tracer, &r) {
+			r.handoff = p.findHandoff(&r)
 			others = append(others, &r)
 		}
 	}
@@ -213,6 +218,31 @@ func (p *Index) selectRelays() []*Relay {
 		return slices.ContainsFunc(sending, func(s *Relay) bool { return s.Table.Is(r.Table) })
 	})
 	return p.innermost(append(sending, others...))
+}
+
+// takesResult reports whether an argument of n derives from the result of call.
+func takesResult(n, call *ir.Node) bool {
+	return n.UsesResultOf(call) || slices.ContainsFunc(n.ArgLineage, func(arg *ir.Lineage) bool { return arg.DependsOnCall(call.ID) })
+}
+
+// callbackSends returns the publishes that f makes through a function that its caller supplies:
+//
+//	store.Drain(ctx, func(e Event) error { return producer.Publish(e) })
+func (p *Index) callbackSends(f *ir.Func) (sends []Query) {
+	for _, c := range f.CallSites() {
+		if !c.Node.CallsParameter() {
+			continue
+		}
+		for _, symbol := range p.prog.Calls.PossibleCallees(f, c.Node) {
+			if callback := p.prog.IR.Funcs[symbol]; callback != nil {
+				for _, q := range p.graph().pathsFrom(callback, p.graph().publishes) {
+					q.Path = slices.Concat([]ir.Call{c}, q.Path)
+					sends = append(sends, q)
+				}
+			}
+		}
+	}
+	return sends
 }
 
 // selectsRows reports whether s looks for rows to process, as opposed to counting them,
@@ -246,9 +276,8 @@ func startsService(path []ir.Call) bool {
 // outbox instead of claiming them for its caller. It sets r.Work.
 func (p *Index) processesRows(tracer *valueflow.Tracer, r *Relay) bool {
 	read := r.Reads[0]
-	holdsEvents := r.Table.IsOutbox || heuristic.EventLogTable.Matches(r.Table.Name)
 	isWorker := p.IsPeriodic(r.Func.Symbol) || read.Effect.Lock
-	if !holdsEvents || !isWorker {
+	if !r.Table.holdsMessages() || !isWorker {
 		return false
 	}
 	returnsData := slices.ContainsFunc(p.prog.IR.Outermost(r.Func).Results, func(name string) bool { return name != "" && types.Universe.Lookup(name) == nil })
@@ -265,6 +294,37 @@ func (p *Index) processesRows(tracer *valueflow.Tracer, r *Relay) bool {
 		}
 		return !returnsData && (mark.Node.InLoop || usesRows(tracer, mark, read))
 	})
+}
+
+// findHandoff returns the one call beside a mark of r that takes a row and can fail, if r drains
+// an outbox. It runs a handler of the same program, or a client that is not known.
+func (p *Index) findHandoff(r *Relay) (found []Query) {
+	if !r.Table.IsOutbox || r.Work.Node != nil {
+		return nil
+	}
+	seen := map[*ir.Node]bool{}
+	for _, s := range slices.Concat(r.Reads, r.Marks()) {
+		for _, c := range s.Path {
+			seen[c.Node] = true
+		}
+	}
+	for _, m := range r.Marks() {
+		for depth, at := range m.Path {
+			for n := range at.Func.Calls() {
+				switch {
+				case seen[n], n.Entry != nil, !n.ErrResult, n.DataResult:
+				case !takesContext(n), !n.SharesOrigin(at.Node), cfg.NewGraph(at.Func).OnErrorPath(n):
+				case n.Static == "" || p.reaches(ir.Writes|ir.CallsParam)(n):
+					path := append(slices.Clip(m.Path[:depth]), ir.Call{Func: at.Func, Node: n})
+					seen[n], found = true, append(found, Query{path, &ir.Effect{Kind: catalog.SideEffect}, n})
+				}
+			}
+		}
+	}
+	if len(found) != 1 {
+		return nil
+	}
+	return found
 }
 
 func takesContext(n *ir.Node) bool {

@@ -25,14 +25,16 @@ type Table struct {
 	// IsOutbox reports whether the table is declared as an outbox or named like one.
 	IsOutbox bool
 
-	exact bool     // Name comes from SQL text
-	stems []string // the names that may identify the table, normalized
-	owner string   // the type whose method runs the statement
+	exact     bool     // Name comes from SQL text
+	documents bool     // it is a collection of a document store
+	stems     []string // the names that may identify the table, normalized
+	owner     string   // the type whose method runs the statement
 }
 
 func tableOf(q Query) Table {
 	e, f := q.Effect, q.Leaf().Func
 	t := Table{Name: sqlTable(e), exact: sqlTable(e) != "", IsOutbox: classify.TargetsOutbox(e) || e.Op == classify.OutboxMark}
+	t.documents = q.Library != nil && q.Library.Entry != nil && q.Library.Entry.Symbol.Type == "Collection"
 	if f.Receiver() != "" {
 		t.owner = f.Package + "." + f.Receiver()
 	}
@@ -57,6 +59,8 @@ func (t Table) Is(u Table) bool {
 	switch {
 	case t.exact && u.exact:
 		return t.Name == u.Name
+	case t.IsOutbox && u.IsOutbox && (t.exact || u.exact):
+		return !t.documents && !u.documents
 	case t.IsOutbox && u.IsOutbox:
 		return true
 	case len(t.stems) == 0 && len(u.stems) == 0:
@@ -64,6 +68,9 @@ func (t Table) Is(u Table) bool {
 	}
 	return slices.ContainsFunc(t.stems, func(s string) bool { return slices.Contains(u.stems, s) })
 }
+
+// holdsMessages reports whether the rows of t are events, as opposed to business state.
+func (t Table) holdsMessages() bool { return t.IsOutbox || heuristic.EventLogTable.Matches(t.Name) }
 
 // A tableIndex finds values by their table, without comparing all tables.
 type tableIndex[V Statement | *Relay] struct {
@@ -183,7 +190,10 @@ func (s Statement) returnsRows() bool {
 	if e.Kind == catalog.Read || e.SkipLocked {
 		return true
 	}
-	return s.Changes() && e.Statement != nil && e.Statement.Returning
+	if entry := s.Library.Entry; e.Statement == nil { // as in FindOneAndUpdate
+		return s.Changes() && entry != nil && heuristic.SingleRowRead.Matches(entry.Symbol.Name)
+	}
+	return s.Changes() && e.Statement.Returning
 }
 
 // A graph holds the calls, statements and sends of a program.

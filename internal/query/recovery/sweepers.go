@@ -35,7 +35,7 @@ func (p *Index) findSweeperAt(f *ir.Func, head int) {
 			continue
 		}
 		reads := p.rowSources(f, []*ir.Node{n})
-		if len(reads) == 0 {
+		if len(reads) == 0 || !p.IsStarted(f) {
 			continue
 		}
 		for _, t := range passed {
@@ -124,12 +124,24 @@ func (p *Index) Sweeping(w *paths.Walker, s *paths.Candidate, types []string) ve
 	if e := s.Other().Effect; e == nil || e.Kind != catalog.Write { // a commit
 		writes = p.EffectsBefore(s)
 	}
+	var doubt verdict.Reason
 	for q := range writes {
-		if q.Effect.Kind == catalog.Write && q.Effect.Op != catalog.Delete && slices.ContainsFunc(reads, func(r Query) bool {
-			return len(commonTables(r, q)) > 0 && mayReturnRow(w, r, store.AssignedColumns(q.Effect, w.ChainFor(q.Frames())))
-		}) {
-			return verdict.Swept.Reason()
+		if q.Effect.Kind != catalog.Write || q.Effect.Op == catalog.Delete {
+			continue
+		}
+		for _, r := range reads {
+			if len(commonTables(r, q)) == 0 {
+				continue
+			}
+			sets := store.AssignedColumns(q.Effect, w.ChainFor(q.Frames()))
+			switch found, selected := matchRow(w, r, sets); {
+			case !found:
+			case len(selected) > 0, selectsUnmarked(r, q.Effect, sets):
+				return verdict.Swept.Reason()
+			default:
+				doubt = verdict.PollerUnresolved.With(q.Effect.Table).At(r.Leaf().Node.Pos.Start())
+			}
 		}
 	}
-	return verdict.Reason{}
+	return doubt
 }

@@ -4,10 +4,12 @@ import (
 	"cmp"
 	"regexp"
 	"slices"
+	"strconv"
 	"strings"
 
 	"github.com/deliverylint/deliverylint/internal/base/verdict"
 	"github.com/deliverylint/deliverylint/internal/ir"
+	"github.com/deliverylint/deliverylint/internal/ir/cfg"
 	"github.com/deliverylint/deliverylint/internal/know/catalog"
 	"github.com/deliverylint/deliverylint/internal/know/heuristic"
 	"github.com/deliverylint/deliverylint/internal/program/store"
@@ -94,14 +96,34 @@ func prunedInOtherFile(m mailbox) verdict.Reason {
 	return outsideProgram(cmp.Or(m.pruners().find(m.box.Table), m.prog.Store.Repository().Unread()))
 }
 
-// liveRelay applies if reachable code reads, sends and marks the rows.
+// StartedRelays returns the relays of m that may run. If a program fills the outbox, a relay
+// in a package that no program imports does not count.
+func (p *Index) StartedRelays(m Mailbox) []*Relay {
+	isFilled := slices.ContainsFunc(m.Inserts, func(s Statement) bool { return p.IsLinked(s.Leaf().Func) })
+	return slices.DeleteFunc(slices.Clone(m.Relays), func(r *Relay) bool {
+		return !p.IsStarted(r.Func) || isFilled && !p.IsLinked(r.Func)
+	})
+}
+
+// liveRelay applies if a relay is started, and may select the rows.
 func liveRelay(m mailbox) verdict.Reason {
-	for _, r := range m.box.Relays {
-		if !m.prog.Handlers.IsDeadCode(r.Func) {
+	started, publishes := m.StartedRelays(m.box), func(r *Relay) bool { return r.publishes }
+	if len(started) > 0 && slices.ContainsFunc(m.box.Relays, publishes) && !slices.ContainsFunc(started, publishes) {
+		return verdict.RelayUnresolved.With("another worker reads the table, but the relay that publishes is not started")
+	}
+	for _, r := range started {
+		if m.maySelect(r) {
 			return verdict.Relayed.With(r.Func.Name).At(r.Func.Pos.Start())
 		}
 	}
 	return verdict.Reason{}
+}
+
+// maySelect reports whether r may select some of the inserted rows.
+func (m mailbox) maySelect(r *Relay) bool {
+	steps := m.StepsOf(r)
+	claimsFirst := slices.ContainsFunc(steps.Claims, func(claim Statement) bool { return Precedes(claim.Query, r.Reads[0].Query) })
+	return claimsFirst || len(m.box.Inserts) == 0 || slices.ContainsFunc(m.box.Inserts, func(s Statement) bool { return !steps.skips(s) })
 }
 
 // declaredRole applies if the settings give the table a role, such as cdc.
@@ -116,27 +138,63 @@ func declaredRole(m mailbox) verdict.Reason {
 	}
 }
 
-// unrecognizedUse applies if no relay was found, but some code does more than insert.
+// unrecognizedUse applies if code that was not recognized as a relay may be one, or may pass rows
+// to one. Without any relay, that is all code that does more than insert.
 func unrecognizedUse(m mailbox) verdict.Reason {
-	uses := m.StatementsOn(m.box.Table, func(s Statement) bool { return !s.Inserts() })
-	if len(m.box.Relays) > 0 || len(uses) == 0 {
+	uses := m.StatementsOn(m.box.Table, func(s Statement) bool {
+		if len(m.box.Relays) == 0 {
+			return !s.Inserts()
+		}
+		return s.Changes() && !isUpkeep(s) && m.runsOutsideRelays(s)
+	})
+	if len(uses) == 0 {
 		return verdict.Reason{}
 	}
 	f := uses[0].Leaf().Func
 	return verdict.RelayUnresolved.With(f.Name + " uses the table").At(f.Pos.Start())
 }
 
+// runsOutsideRelays reports whether a main function reaches s other than through a relay or a request.
+func (m mailbox) runsOutsideRelays(s Statement) bool {
+	return cfg.Reaches(isMain, func(f *ir.Func) (callers []*ir.Func) {
+		isRelay := slices.ContainsFunc(m.Relays(), func(r *Relay) bool { return r.Func == f })
+		if isRelay || m.prog.Handlers.ServesRequest(f) {
+			return nil
+		}
+		for _, c := range m.graph().Callers[f] {
+			callers = append(callers, c.Func)
+		}
+		return callers
+	}, s.Leaf().Func)
+}
+
 // otherProgram applies if only a library fills the table, or if it is in a document store,
 // which has change streams.
 func otherProgram(m mailbox) verdict.Reason {
-	if slices.ContainsFunc(m.box.Inserts, func(s Statement) bool { return m.IsLinked(s.Leaf().Func) && !s.usesDocuments() }) {
+	mayBeStreamed := func(s Statement) bool { return s.usesDocuments() && len(m.box.Relays) == 0 }
+	if slices.ContainsFunc(m.box.Inserts, func(s Statement) bool { return m.IsLinked(s.Leaf().Func) && !mayBeStreamed(s) }) {
 		return verdict.Reason{}
 	}
 	return verdict.RelayUnresolved.With("another program may read the table")
 }
 
 // readInOtherFile applies if a file sets up change data capture or may read the table.
-func readInOtherFile(m mailbox) verdict.Reason { return m.mentionAsSource(len(m.box.Relays) == 0) }
+// If the module has a relay, only Go code that imports that relay or queries the table counts.
+func readInOtherFile(m mailbox) verdict.Reason {
+	if len(m.box.Relays) == 0 {
+		return m.mentionAsSource(true)
+	}
+	name, pkg := regexp.MustCompile(m.box.Table.pattern()), strconv.Quote(strings.ToLower(m.box.Relays[0].Func.Package))
+	return mentionedIn(m.prog.Store.Repository(), func(f store.File) bool {
+		switch {
+		case heuristic.CaptureText.Matches(f.Text):
+			return true
+		case !f.IsGo() || f.Analyzed:
+			return false
+		}
+		return strings.Contains(f.Text, pkg) || slices.ContainsFunc(heuristic.ReadTargets(f.Text), name.MatchString)
+	})
+}
 
 // mentionAsSource returns a reason if a file suggests that something reads the table. Queries
 // in Go and SQL files count only if anyQuery is set.

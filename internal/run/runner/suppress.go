@@ -29,13 +29,17 @@ func (a *Analysis) suppress(s *settings.Settings, j job, res *load.Result, faile
 	excluded := func(file string) bool { return files[file] != nil && s.Excludes(file, files[file].ModuleDir) }
 	a.Sites = slices.DeleteFunc(a.Sites, func(r verdict.Result) bool { return excluded(r.Site.Filename) })
 	inHelper := map[token.Position]*finding.Finding{}
+	onRequest := map[token.Position]string{} // the rule
 	for _, f := range a.Findings {
+		if f.OnRequest {
+			onRequest[f.Pos] = f.Rule
+		}
 		if f.InHelper != nil {
 			inHelper[f.Pos] = f.InHelper
 		}
 	}
-	for i := range a.Sites {
-		suppressSite(s, ignores, &a.Sites[i], inHelper[a.Sites[i].Site])
+	for i, site := range a.Sites {
+		suppressSite(s, ignores, &a.Sites[i], inHelper[site.Site], onRequest[site.Site] == site.Rule)
 	}
 	found := ignores.Filter(a.Findings)
 	broken := brokenPackages(slices.Concat(res.Errors, failed))
@@ -48,7 +52,7 @@ func (a *Analysis) suppress(s *settings.Settings, j job, res *load.Result, faile
 	for _, f := range found {
 		switch {
 		case excluded(f.Pos.Filename), f.InHelper != nil && excluded(f.InHelper.Pos.Filename):
-		case s.Runs(f.Name()):
+		case s.Reports(&f):
 			s.Retier(&f)
 			kept = append(kept, f)
 		case s.Selects(f.Name()):
@@ -68,20 +72,20 @@ func brokenPackages(list []load.Error) map[string]bool {
 
 // suppressSite marks r if a comment or setting hides it. A comment on an unknown site
 // counts as used, because that is how a reviewed site is accepted.
-func suppressSite(s *settings.Settings, ignores *finding.Ignores, r *verdict.Result, inHelper *finding.Finding) {
+func suppressSite(s *settings.Settings, ignores *finding.Ignores, r *verdict.Result, inHelper *finding.Finding, onRequest bool) {
 	if r.Verdict == verdict.Safe || r.Suppressed {
 		return
 	}
-	f := finding.Finding{Rule: r.Rule, Category: r.Category, Pos: r.Site, End: r.End}
+	f := finding.Finding{Rule: r.Rule, Category: r.Category, Pos: r.Site, End: r.End, OnRequest: onRequest}
 	if inHelper != nil && inHelper.Rule == r.Rule {
 		f.InHelper = inHelper
 	}
 	r.Suppressed = len(ignores.Filter([]finding.Finding{f})) == 0
-	if r.Verdict != verdict.Unsafe || s.Runs(f.Name()) {
+	if r.Verdict != verdict.Unsafe || s.Reports(&f) {
 		return
 	}
 	// An optional category is too imprecise to call a site unsafe unless it is enabled.
-	if slices.ContainsFunc(s.Rules(), func(rule analyzers.Rule) bool {
+	if onRequest || slices.ContainsFunc(s.Rules(), func(rule analyzers.Rule) bool {
 		return rule.Name == r.Rule && slices.Contains(rule.Optional, r.Category)
 	}) {
 		r.Verdict, r.Category = verdict.Unknown, ""

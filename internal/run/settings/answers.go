@@ -102,7 +102,7 @@ func (s *Settings) packageRun(program *engine.Result, pkg string) *review.Run {
 			rule.Run(pass)
 			run.Sites = append(run.Sites, pass.Results()...)
 			for _, f := range pass.Findings() {
-				if s.Runs(f.Name()) {
+				if s.Reports(&f) {
 					run.Findings = append(run.Findings, f)
 				} else {
 					run.Optional = append(run.Optional, f)

@@ -6,7 +6,9 @@ import (
 	"strings"
 
 	"github.com/deliverylint/deliverylint/analyzers"
+	"github.com/deliverylint/deliverylint/internal/check"
 	"github.com/deliverylint/deliverylint/internal/know/finding"
+	"github.com/deliverylint/deliverylint/internal/know/rulename"
 	"github.com/deliverylint/deliverylint/internal/run/answers"
 )
 
@@ -76,6 +78,12 @@ func ruleOf(name string) string {
 // more exact word wins: r off and r/c on leaves r/c on.
 func (s *Settings) Runs(name string) bool { return !s.optIn[name] && s.selected(name) }
 
+// Reports is like Runs, for one finding.
+func (s *Settings) Reports(f *finding.Finding) bool {
+	isNamed := func(name string) bool { return s.only[name] || s.tier[name] != "" }
+	return s.Runs(f.Name()) && (!f.OnRequest || isNamed(f.Name()) || isNamed(f.Rule))
+}
+
 // isOptional reports whether every category of r is off by default.
 func isOptional(r analyzers.Rule) bool { return len(r.Optional) == len(r.Tier) }
 
@@ -98,7 +106,16 @@ func (s *Settings) IncludeOptionalRules() { s.optionalRules = true }
 
 // Rules returns the rules that give verdicts.
 func (s *Settings) Rules() []analyzers.Rule {
-	return slices.DeleteFunc(slices.Clone(s.all), func(r analyzers.Rule) bool { return !s.givesVerdicts(r) })
+	rules := slices.DeleteFunc(slices.Clone(s.all), func(r analyzers.Rule) bool { return !s.givesVerdicts(r) })
+	for i, r := range rules {
+		if s.skipsOptional(r) {
+			rules[i].Run = func(pass *check.Pass) {
+				pass.SkipOptional = true
+				r.Run(pass)
+			}
+		}
+	}
+	return rules
 }
 
 // givesVerdicts reports whether r must run.
@@ -112,6 +129,15 @@ func (s *Settings) givesVerdicts(r analyzers.Rule) bool {
 		return true
 	}
 	return s.hasAnswers(r.Name) // an answer may make one of its sites a finding
+}
+
+// skipsOptional reports whether r gives no verdicts for its optional categories. Those of
+// outboxrelay have sites of their own, and are treated like a rule that is wholly off.
+func (s *Settings) skipsOptional(r analyzers.Rule) bool {
+	if r.Name != rulename.OutboxRelay || s.optionalRules || s.hasAnswers(r.Name) {
+		return false
+	}
+	return !slices.ContainsFunc(r.Optional, func(category string) bool { return s.Runs(r.Name + "/" + category) })
 }
 
 // hasCategory reports whether the name of a category of r, as rule/category, satisfies match.
@@ -147,6 +173,8 @@ func (s *Settings) mayBeOff(name string, r analyzers.Rule, category string) bool
 	case name == full: // the name asks for this very category
 		return false
 	case !slices.Contains(r.Optional, category): // the user turned it off
+		return false
+	case name == r.Name && s.skipsOptional(r): // the comment may accept a site that was skipped
 		return false
 	case !isOptional(r): // the rule runs for its other categories
 		return true

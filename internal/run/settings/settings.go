@@ -16,6 +16,7 @@ import (
 	"github.com/deliverylint/deliverylint/internal/base/yamlfile"
 	"github.com/deliverylint/deliverylint/internal/know/catalog"
 	"github.com/deliverylint/deliverylint/internal/know/finding"
+	"github.com/deliverylint/deliverylint/internal/know/rulename"
 	"github.com/deliverylint/deliverylint/internal/run/answers"
 )
 
@@ -144,12 +145,12 @@ func (s *Settings) Enable(names []string) error {
 }
 
 // turnOn turns on a rule or category. An optional category must be named, unless all
-// is set or its rule has no other kind.
+// is set or its rule has no other kind. Released settings select all of outboxrelay by its name.
 func (s *Settings) turnOn(name string, all bool) {
 	delete(s.off, name)
 	delete(s.optIn, name)
 	for _, r := range s.all {
-		if r.Name == name && (all || isOptional(r)) {
+		if r.Name == name && (all || isOptional(r) || name == rulename.OutboxRelay) {
 			for _, category := range r.Optional {
 				delete(s.optIn, name+"/"+category)
 			}

@@ -1,0 +1,227 @@
+package recovery
+
+import (
+	"cmp"
+	"slices"
+
+	"github.com/deliverylint/deliverylint/internal/base/verdict"
+	"github.com/deliverylint/deliverylint/internal/ir"
+	"github.com/deliverylint/deliverylint/internal/ir/cfg"
+	"github.com/deliverylint/deliverylint/internal/know/catalog"
+	"github.com/deliverylint/deliverylint/internal/know/heuristic"
+	"github.com/deliverylint/deliverylint/internal/program/producer"
+	"github.com/deliverylint/deliverylint/internal/program/valueflow"
+	"github.com/deliverylint/deliverylint/internal/query/paths"
+)
+
+// This file checks that a relay marks a row only after a successful publish, or rolls the mark back.
+
+// A Fault is a way in which a row leaves the outbox although it has not been published.
+type Fault uint8
+
+// The faults.
+const (
+	NoFault           Fault = iota
+	MarksFirst              // the row is taken for good before the publish
+	CommitsEarlyMark        // a mark before the publish is committed although the publish fails
+	MarksWhileSending       // the mark does not wait for the goroutine that publishes
+	MarksAfterFailure       // the mark follows a failed publish
+)
+
+// A Marking is the result of checking the marks of one send.
+type Marking struct {
+	// Fault is the fault of Mark, if any.
+	Fault Fault
+	Mark  Statement
+	// Reason is set if there is no fault.
+	Reason verdict.Reason
+}
+
+func unresolvedMarking(detail string) Marking {
+	return Marking{Reason: verdict.RelayUnresolved.With(detail)}
+}
+
+// Marking checks that a row cannot leave the outbox unless send has succeeded.
+func (s *Steps) Marking(send Query) Marking {
+	if intent := s.index.prog.PublishIntent(s.tracer, send.Path); intent.ToleratesLoss() {
+		return Marking{Reason: verdict.DeclaredDelivery.With(intent.Reason)}
+	}
+	var results []Marking
+	for _, claim := range s.Claims {
+		results = append(results, s.checkClaim(send, claim))
+	}
+	for _, mark := range s.completions(send) {
+		results = append(results, s.checkMark(send, mark))
+	}
+	var doubt verdict.Reason
+	for _, m := range results {
+		if m.Fault != NoFault {
+			return s.unlessOptional(send, m)
+		}
+		doubt = cmp.Or(doubt, m.Reason)
+	}
+	switch c := s.index.Confirmation(send.Library); {
+	case doubt.IsValid():
+		return Marking{Reason: doubt}
+	case len(s.completions(send)) == 0 && !slices.ContainsFunc(s.Claims, s.completes):
+		return unresolvedMarking("no update completes the row")
+	case slices.ContainsFunc(s.Updates, s.givesUp):
+		return unresolvedMarking("a row is set aside after its first failure")
+	case len(s.Sends()) == 0:
+		return unresolvedMarking("no publish was found")
+	case c.IsFault(), c == producer.Deferred, c == producer.Unsupported:
+		return unresolvedMarking(c.String())
+	}
+	return Marking{Reason: verdict.MarkAfterPublish.Reason()}
+}
+
+// unlessOptional returns fault, or a doubt if the row need not stand for the message of send.
+func (s *Steps) unlessOptional(send Query, fault Marking) Marking {
+	isRequired := func(other Query) bool {
+		accompanies := Precedes(other, send) || Precedes(send, other)
+		return accompanies && s.checkMark(other, fault.Mark).Fault == NoFault
+	}
+	switch {
+	case send.Effect.Kind == catalog.SideEffect && !s.Table.holdsMessages():
+		return unresolvedMarking("the rows are business state, for which the call may be optional")
+	case fault.Fault >= MarksWhileSending && slices.ContainsFunc(s.Deliveries(), isRequired):
+		return unresolvedMarking("one of several sends may be optional")
+	}
+	return fault
+}
+
+// completions returns the final marks that follow a successful send. If the outcome decides
+// about some of them, the others are only bookkeeping.
+func (s *Steps) completions(send Query) []Statement {
+	var decided, others []Statement
+	for _, mark := range s.FinalMarks() {
+		switch {
+		case !Precedes(send, mark.Query):
+		case s.completes(mark) && s.afterFailure(send, mark) == never:
+			decided = append(decided, mark)
+		default:
+			others = append(others, mark)
+		}
+	}
+	if len(decided) > 0 {
+		return decided
+	}
+	return others
+}
+
+// checkMark checks a mark that follows send. It returns the zero Marking if that is in order.
+func (s *Steps) checkMark(send Query, mark Statement) Marking {
+	if !Precedes(send, mark.Query) {
+		return Marking{}
+	}
+	if below := send.Path[Fork(send, mark.Query):]; isDetached(below) {
+		if !s.completes(mark) || s.runsJob(below[0]) {
+			return unresolvedMarking("the row is updated while it is being sent")
+		}
+		return Marking{Fault: MarksWhileSending, Mark: mark}
+	}
+	switch runs := s.afterFailure(send, mark); {
+	case runs == never:
+		return Marking{}
+	case runs == surely && s.completes(mark) && !s.mayRecordOutcome(send, mark):
+		return Marking{Fault: MarksAfterFailure, Mark: mark}
+	}
+	return unresolvedMarking("a failed send may not prevent the mark")
+}
+
+// checkClaim checks a write that precedes send. It returns the zero Marking if that is in order.
+func (s *Steps) checkClaim(send Query, claim Statement) Marking {
+	const early = "the row is updated before it is sent"
+	isLast := len(s.completions(send)) == 0
+	t := s.claimTransition(claim, isLast)
+	if t == Leased || t == StillSelected || s.isReclaimed(claim, isLast) {
+		return Marking{}
+	}
+	switch state := s.commitState(claim, send); {
+	case state == uncommitted && s.commitAfterFailure(send) == never:
+		return Marking{}
+	case t == Undetermined, state == unknownCommit:
+		return unresolvedMarking(early)
+	case state == uncommitted:
+		if s.commitAfterFailure(send) != surely || s.isUndone(claim) {
+			return unresolvedMarking(early)
+		}
+		return Marking{Fault: CommitsEarlyMark, Mark: claim}
+	case !s.index.prog.IR.Whole && len(s.Updates) > 0:
+		return Marking{Reason: verdict.NeedsModule.With("another package may release stale claims")}
+	}
+	return Marking{Fault: MarksFirst, Mark: claim}
+}
+
+// claimTransition returns the effect of claim on the selection of rows. isLast reports whether
+// no mark follows the send.
+func (s *Steps) claimTransition(claim Statement, isLast bool) Transition {
+	switch read := s.Reads[0]; {
+	case Precedes(claim.Query, read.Query):
+		return s.Transition(claim, claim)
+	case isLast && s.Table.IsOutbox && claim.Path[0] != read.Path[0] && s.completes(claim):
+		return Removed // were it a lease, the row would be sent forever
+	default:
+		return s.Transition(read, claim)
+	}
+}
+
+// isUndone reports whether an update after the send may overwrite what claim has set.
+func (s *Steps) isUndone(claim Statement) bool {
+	sets := s.assignments(claim)
+	return slices.ContainsFunc(s.Updates, func(m Statement) bool {
+		return slices.ContainsFunc(s.assignments(m), func(a valueflow.Assignment) bool {
+			return filtersOn(s.Reads[0], a.Name) && assigns(sets, a.Name)
+		})
+	})
+}
+
+// givesUp reports whether m takes a failed row out of the query without counting attempts.
+func (s *Steps) givesUp(m Statement) bool {
+	counts := slices.ContainsFunc(s.assignments(m), func(a valueflow.Assignment) bool { return heuristic.AttemptCounter.Matches(a.Name) }) ||
+		slices.ContainsFunc(m.Path, func(c ir.Call) bool { return s.index.AttemptTest(c.Func).IsValid() })
+	return cfg.OnErrorPath(m.Path) && !counts && s.Transition(s.Reads[0], m) == Removed
+}
+
+// losesRows reports whether a send of r has a fault.
+func (p *Index) losesRows(r *Relay) bool {
+	return p.faulty.Get(r, func(r *Relay) bool {
+		steps := p.StepsOf(r)
+		return slices.ContainsFunc(r.Deliveries(), func(send Query) bool { return steps.Marking(send).Fault != NoFault })
+	})
+}
+
+// BrokenRelay returns a reason if path stores a row in an outbox, or relays one, and the
+// relay fails an obligation.
+func (p *Index) BrokenRelay(path []paths.Frame) verdict.Reason {
+	for _, m := range p.Mailboxes() {
+		stores := slices.ContainsFunc(m.Inserts, func(s Statement) bool { return slices.Contains(path, paths.Frame(s.Leaf())) })
+		for _, r := range m.Relays {
+			at := r.Func.Pos.Start()
+			switch relays := paths.OnPath(path, r.Func); {
+			case (stores || relays) && p.IsStarted(r.Func) && p.losesRows(r):
+				return verdict.RelayUnresolved.With("the relay can mark a row that it has not published").At(at)
+			case stores && !verdict.FirstCase(mailbox{p, m}, liveRelay, declaredRole).IsSafe():
+				return verdict.RelayUnresolved.With("no relay that is started selects the row").At(at)
+			}
+		}
+	}
+	return verdict.Reason{}
+}
+
+// isDetached reports whether path starts a goroutine for which none of its callers waits.
+func isDetached(path []ir.Call) bool {
+	i := slices.IndexFunc(path, func(c ir.Call) bool { return c.Node.Kind == ir.NodeGo })
+	return i >= 0 && !slices.ContainsFunc(path[:i+1], waitsAfter)
+}
+
+// waitsAfter reports whether the function of c goes on to wait for a goroutine.
+func waitsAfter(c ir.Call) bool {
+	graph := cfg.NewGraph(c.Func)
+	waits := func(n *ir.Node) bool {
+		return n.ReceivesFromChannel() || heuristic.WaitCall.Matches(n.Text)
+	}
+	return c.Func.Any(func(n *ir.Node) bool {
+		return waits(n) && (n == c.Node || n.Kind == ir.NodeDefer || graph.Precedes(c.Node, n))
+	})
+}

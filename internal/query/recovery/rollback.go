@@ -1,0 +1,118 @@
+package recovery
+
+import (
+	"slices"
+	"strings"
+
+	"github.com/deliverylint/deliverylint/internal/ir"
+	"github.com/deliverylint/deliverylint/internal/ir/cfg"
+	"github.com/deliverylint/deliverylint/internal/know/catalog"
+	"github.com/deliverylint/deliverylint/internal/know/heuristic"
+	"github.com/deliverylint/deliverylint/internal/query/paths"
+)
+
+// This file decides whether a failed publish rolls back a mark that precedes it.
+
+// A commitState says whether a write is durable when a relay sends.
+type commitState uint8
+
+const (
+	unknownCommit commitState = iota
+	uncommitted
+	committed
+)
+
+// written is set on the transaction of the write, and on the path once the write is durable.
+const written paths.Bits = 1
+
+// A commitRule is a path rule that observes the state of one write at one send.
+type commitRule struct {
+	write Statement
+	send  Query
+	// pending and durable report the states that some path has at the send.
+	pending, durable bool
+	// mayJoin reports whether the handle of the write may be a transaction that the walk did not see.
+	mayJoin bool
+	// inTx and alone report whether some path runs the write in a transaction, and without one.
+	inTx, alone bool
+	// guessed reports whether that transaction is not proven.
+	guessed bool
+}
+
+func (*commitRule) Options() paths.Options { return paths.Options{} }
+
+func (r *commitRule) Handle(p *paths.Path, ev paths.Event) {
+	switch {
+	case ev.Kind == paths.Committed && p.Txs[ev.Tx].Has(written):
+		p.Set(written)
+	case ev.Kind != paths.Applied:
+	case r.write.RunsAt(ev) && ev.Tx >= 0:
+		p.SetTx(ev.Tx, written)
+		r.inTx, r.guessed = true, r.guessed || ev.Place != paths.Inside
+	case r.write.RunsAt(ev):
+		p.Set(written)
+		r.alone, r.mayJoin = true, r.mayJoin || ev.Place != paths.Outside
+	case ev.Node == r.send.Library:
+		r.pending = r.pending || slices.ContainsFunc(p.Txs, func(tx paths.Tx) bool { return tx.Has(written) })
+		r.durable = r.durable || p.Has(written)
+	}
+}
+
+// RunsAt reports whether ev, an event with an effect, is the statement s.
+func (s Statement) RunsAt(ev paths.Event) bool {
+	a, b := s.Effect.Statement, ev.Effect.Statement
+	return s.Library == ev.Node && (a == nil || b == nil || a.Verb == b.Verb && a.Table == b.Table)
+}
+
+func (s *Steps) commitState(write Statement, send Query) commitState {
+	rule := &commitRule{write: write, send: send}
+	for _, f := range []*ir.Func{s.index.prog.IR.Outermost(s.Func), s.Func} {
+		if !rule.pending && !rule.durable {
+			paths.NewWalker(s.index.prog, rule).WalkFunc(f.Symbol)
+		}
+	}
+	switch durable := rule.durable || rule.alone && !rule.inTx; { // the walk may not see the send
+	case durable && !rule.alone:
+		return committed
+	case rule.pending == durable, rule.guessed:
+		return unknownCommit
+	case rule.pending:
+		return uncommitted
+	case rule.mayJoin && slices.ContainsFunc(s.index.Callers(s.Func), MayBeginTransaction):
+		return unknownCommit
+	}
+	return committed
+}
+
+// commitAfterFailure returns the chance that the transaction around send commits although send fails.
+func (s *Steps) commitAfterFailure(send Query) chance {
+	for depth, at := range slices.Backward(send.Path) {
+		var chances []chance
+		for q := range s.index.effectsOf(at.Func, at.Func.Nodes...) {
+			if n := q.Path[0].Node; q.Effect.Kind == catalog.Commit && cfg.NewGraph(at.Func).Precedes(at.Node, n) {
+				chances = append(chances, s.failureAt(send, depth).runs(n))
+			}
+		}
+		if len(chances) > 0 {
+			return slices.Max(chances)
+		}
+		if depth > 0 && at.Func.Parent != "" && MayBeginTransaction(send.Path[depth-1]) {
+			return s.failureAt(send, depth).succeeds()
+		}
+	}
+	// A caller or a deferred call commits unless there is an error.
+	if s.Func.ErrResult < 0 {
+		return possibly
+	}
+	return s.failureAt(send, 0).succeeds()
+}
+
+// MayBeginTransaction reports whether c may run in a transaction of its function, or passes
+// a callback to a helper that may begin one.
+func MayBeginTransaction(c ir.Call) bool {
+	return heuristic.TxHelperFunc.Matches(c.Node.Text[strings.LastIndexByte(c.Node.Text, '.')+1:]) || c.Func.Any(func(n *ir.Node) bool {
+		return n.HasEffect(func(e *ir.Effect) bool {
+			return e.Kind == catalog.Begin || e.Kind == catalog.Commit || e.Kind == catalog.RunInTx
+		})
+	})
+}

@@ -1,0 +1,86 @@
+package recovery
+
+import (
+	"slices"
+
+	"github.com/deliverylint/deliverylint/internal/ir/cfg"
+	"github.com/deliverylint/deliverylint/internal/know/heuristic"
+	"github.com/deliverylint/deliverylint/internal/know/sqltext"
+	"github.com/deliverylint/deliverylint/internal/program/store"
+	"github.com/deliverylint/deliverylint/internal/program/valueflow"
+)
+
+// Steps orders the writes of a relay relative to its sends. It is not safe for concurrent use.
+type Steps struct {
+	*Relay
+	// Claims hide rows from the query before they are sent, and Updates follow a send.
+	Claims, Updates []Statement
+
+	index  *Index
+	tracer *valueflow.Tracer
+}
+
+// StepsOf returns the steps of r.
+func (p *Index) StepsOf(r *Relay) *Steps {
+	s := &Steps{Relay: r, index: p, tracer: valueflow.NewTracer(p.prog.Values)}
+	read, sends := r.Reads[0], r.Deliveries()
+	for _, m := range r.Marks() {
+		follows := slices.ContainsFunc(sends, func(send Query) bool { return Precedes(send, m.Query) })
+		leads := slices.ContainsFunc(sends, func(send Query) bool { return leadsTo(m.Query, send) })
+		switch {
+		case slices.ContainsFunc(r.Reads, m.Is):
+			s.Claims = append(s.Claims, m)
+		case Precedes(m.Query, read.Query):
+			// The update takes the rows, and the query finds them by their new owner.
+			if ComparesKey(read) || s.selectsByOwner(read, m) {
+				s.Claims = append(s.Claims, m)
+			}
+		case follows, len(sends) == 0 && m.Path[0] != read.Path[0]:
+			s.Updates = append(s.Updates, m)
+		case (leads || len(sends) == 0) && !cfg.OnErrorPath(m.Path) && s.Transition(read, m) != StillSelected:
+			s.Claims = append(s.Claims, m)
+		}
+	}
+	return s
+}
+
+// Deliveries returns the calls by which r passes on its rows. Dead letters do not count.
+func (r *Relay) Deliveries() []Query {
+	return slices.DeleteFunc(slices.Concat(r.Sends(), r.handoff), func(q Query) bool { return cfg.OnErrorPath(q.Path) })
+}
+
+// FinalMarks returns the updates that may complete a row, as opposed to recording a failure or
+// pruning other rows.
+func (s *Steps) FinalMarks() []Statement {
+	return slices.DeleteFunc(slices.Clone(s.Updates), func(m Statement) bool {
+		return s.Transition(s.Reads[0], m) == StillSelected || cfg.OnErrorPath(m.Path) || isUpkeep(m)
+	})
+}
+
+// isUpkeep reports whether the write m picks its rows by age or state, and not by their key.
+func isUpkeep(m Statement) bool {
+	columns, _ := store.Conditions(m.Effect)
+	mayBeKey := func(c sqltext.Column) bool {
+		isConstant := c.From == sqltext.FromLiteral || c.From == sqltext.FromNull
+		return heuristic.IdentifierColumn.Matches(c.Name) || !isConstant && !IsUpperBound(c)
+	}
+	return len(columns) > 0 && !slices.ContainsFunc(columns, mayBeKey)
+}
+
+// selectsByOwner reports whether read compares a column that claim sets to a variable.
+func (s *Steps) selectsByOwner(read, claim Statement) bool {
+	columns, _ := store.Conditions(read.Effect)
+	return slices.ContainsFunc(s.assignments(claim), func(set valueflow.Assignment) bool {
+		return len(set.Consts) == 0 && slices.ContainsFunc(columns, func(col sqltext.Column) bool { return col.Op == "=" && store.SameColumn(set.Name, col.Name) })
+	})
+}
+
+// leadsTo reports whether b can run after a for the same row.
+func leadsTo(a, b Query) bool {
+	if !Precedes(a, b) {
+		return false
+	}
+	i := Fork(a, b)
+	f, x, y := a.Path[i].Func, a.Path[i].Node, b.Path[i].Node
+	return cfg.NewGraph(f).Before(x, y) || x.InLoop && !cfg.InLoop(f, f.BlockOf(y), cfg.InnermostLoop(f, f.BlockOf(x)))
+}

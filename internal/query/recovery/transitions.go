@@ -1,0 +1,204 @@
+package recovery
+
+import (
+	"slices"
+	"strings"
+
+	"github.com/deliverylint/deliverylint/internal/ir"
+	"github.com/deliverylint/deliverylint/internal/know/catalog"
+	"github.com/deliverylint/deliverylint/internal/know/sqltext"
+	"github.com/deliverylint/deliverylint/internal/program/store"
+	"github.com/deliverylint/deliverylint/internal/program/valueflow"
+	"github.com/deliverylint/deliverylint/internal/query/paths"
+)
+
+// A Transition is the effect of an update on whether a query selects the row.
+type Transition uint8
+
+// The transitions.
+const (
+	StillSelected Transition = iota
+	Undetermined
+	Removed // the row is not selected again
+	Leased  // the row is selected again after some time
+)
+
+// Transition returns the effect of mark on the query read.
+func (s *Steps) Transition(read, mark Statement) Transition {
+	if mark.Deletes() {
+		return Removed
+	}
+	columns, operand := store.Conditions(read.Effect)
+	sets := s.assignments(mark)
+	if len(columns) == 0 || len(sets) == 0 {
+		return Undetermined
+	}
+	alternatives := [][]sqltext.Column{columns}
+	if sql := read.Effect.Statement; sql != nil && len(sql.Alternatives) > 0 {
+		alternatives = sql.Alternatives
+	}
+	result := StillSelected
+	for _, columns := range alternatives {
+		t := StillSelected
+		if len(columns) == 0 {
+			t = Undetermined
+		}
+		for _, set := range sets {
+			t = max(t, s.columnTransition(read, columns, operand, set))
+		}
+		if t == StillSelected {
+			return t
+		}
+		result = max(result, t)
+	}
+	return result
+}
+
+func (s *Steps) columnTransition(read Statement, columns []sqltext.Column, operand func(sqltext.Column) *ir.Lineage, set valueflow.Assignment) Transition {
+	t, wanted := StillSelected, []string(nil)
+	for _, col := range columns {
+		switch {
+		case !store.SameColumn(set.Name, col.Name):
+		case IsUpperBound(col) && !slices.Equal(set.Consts, []string{null}):
+			return Leased
+		case col.Op == "=" || col.Op == "in" || col.Op == "is":
+			t, wanted = max(t, Removed), append(wanted, s.constants(read, col, operand)...)
+		case col.Op == "<>" || col.Op == "not in":
+			t = max(t, Undetermined)
+			if len(set.Consts) == 1 && hasFold(s.constants(read, col, operand), set.Consts[0]) {
+				t = Removed
+			}
+		}
+	}
+	if len(set.Consts) > 0 && !slices.ContainsFunc(set.Consts, func(v string) bool { return !slices.Contains(wanted, strings.ToLower(v)) }) {
+		return StillSelected
+	}
+	return t
+}
+
+const null = "null"
+
+// constants returns the values, in lower case, that in compares or assigns to col.
+func (s *Steps) constants(in Statement, col sqltext.Column, operand func(sqltext.Column) *ir.Lineage) []string {
+	var values []string
+	switch tracer := s.tracer; {
+	case col.From == sqltext.FromNull:
+		values = []string{null}
+	case col.From == sqltext.FromLiteral:
+		values = []string{col.Literal}
+	case col.From == sqltext.FromParam && tracer.At(in.Path, operand(col)) == ir.FromConst:
+		values = slices.Clone(tracer.ConstsAt(in.Path, operand(col)))
+	}
+	for i := range values {
+		values[i] = strings.ToLower(values[i])
+	}
+	return values
+}
+
+// assignments returns the columns that mark sets.
+func (s *Steps) assignments(mark Statement) []valueflow.Assignment {
+	e := *mark.Effect
+	e.Op = catalog.Update
+	sql, operand := e.Statement, e.LineageOf
+	var out []valueflow.Assignment
+	if sql == nil {
+		sql, operand = e.BuilderStatement()
+		fields, _ := s.tracer.FieldsAt(mark.Path, e.Data.Whole)
+		out = slices.DeleteFunc(slices.Clone(fields), func(a valueflow.Assignment) bool { return a.Unchanged })
+	}
+	if sql != nil {
+		for _, col := range sql.Set {
+			if col.From != sqltext.FromColumnRef {
+				from := s.tracer.At(mark.Path, operand(col))
+				out = append(out, valueflow.Assignment{Name: col.Name, From: from, Consts: s.constants(mark, col, operand)})
+			}
+		}
+	}
+	return out
+}
+
+func assigns(sets []valueflow.Assignment, column string) bool {
+	return slices.ContainsFunc(sets, func(a valueflow.Assignment) bool { return store.SameColumn(a.Name, column) })
+}
+
+// filtersOn reports whether the condition of read mentions a column.
+func filtersOn(read Statement, column string) bool {
+	columns, _ := store.Conditions(read.Effect)
+	return slices.ContainsFunc(columns, func(c sqltext.Column) bool { return store.SameColumn(column, c.Name) }) ||
+		slices.ContainsFunc(filterWords(read), func(word string) bool { return store.SameColumn(column, word) })
+}
+
+// filterWords returns the names and string constants in a filter that is a document or map.
+func filterWords(read Statement) (words []string) {
+	for _, c := range read.Effect.Data.Clauses {
+		if c.Kind == "where" {
+			words = append(words, c.Keys...)
+		}
+	}
+	return words
+}
+
+// hides reports whether set gives a column a value that read does not ask for.
+func (s *Steps) hides(read Statement, set valueflow.Assignment) bool {
+	if columns, operand := store.Conditions(read.Effect); len(columns) > 0 {
+		return s.columnTransition(read, columns, operand, set) == Removed
+	}
+	return filtersOn(read, set.Name) && !slices.ContainsFunc(set.Consts, func(v string) bool { return hasFold(filterWords(read), v) })
+}
+
+// completes reports whether mark deletes the row, or changes a state by which the relay selects it.
+func (s *Steps) completes(mark Statement) bool {
+	return mark.Deletes() || slices.ContainsFunc(s.assignments(mark), func(a valueflow.Assignment) bool { return s.hides(s.Reads[0], a) })
+}
+
+// isReclaimed reports whether another statement may return to the rows that claim has
+// taken. isLast reports whether claim is also the final mark, whose rows any report may list.
+func (s *Steps) isReclaimed(claim Statement, isLast bool) bool {
+	return !claim.Deletes() && len(s.index.StatementsOn(s.Table, func(other Statement) bool {
+		switch {
+		case other.Is(claim), slices.ContainsFunc(s.Reads, other.Is): // the relay itself
+			return false
+		case !revisitsRows(other), !s.index.IsStarted(other.Leaf().Func):
+			return false
+		case isLast && !other.Changes() && !s.index.SendsRows(s.tracer, other): // it only looks at them
+			return false
+		}
+		return s.findsClaimed(other, claim)
+	})) > 0
+}
+
+// revisitsRows reports whether s lists or updates rows whose keys it does not know.
+func revisitsRows(s Statement) bool {
+	if s.Inserts() || s.Deletes() || ComparesKey(s) {
+		return false
+	}
+	return s.Changes() || s.Many
+}
+
+// findsClaimed reports whether other selects rows by the state that claim sets, or by their age
+// whatever that state is.
+func (s *Steps) findsClaimed(other, claim Statement) bool {
+	tested := slices.DeleteFunc(s.assignments(claim), func(a valueflow.Assignment) bool { return !filtersOn(other, a.Name) })
+	columns, operand := store.Conditions(other.Effect)
+	excludes := func(a valueflow.Assignment) bool {
+		isUnread := func(c sqltext.Column) bool {
+			return store.SameColumn(a.Name, c.Name) && len(s.constants(other, c, operand)) == 0
+		}
+		return s.hides(other, a) && isFixed(a) && !slices.ContainsFunc(columns, isUnread)
+	}
+	return (ComparesAge(other) || len(tested) > 0) && !slices.ContainsFunc(tested, excludes)
+}
+
+// skips reports whether the relay cannot select the row that insert adds, because it asks for
+// another constant.
+func (s *Steps) skips(insert Statement) bool {
+	w := paths.NewWalker(s.index.prog, &commitRule{}) // only resolves values
+	sets := store.AssignedColumns(insert.Effect, w.ChainFor(insert.Frames()))
+	sets = slices.DeleteFunc(slices.Clone(sets), func(a valueflow.Assignment) bool {
+		return slices.Contains(a.Consts, "") || slices.Contains(a.Consts, "0") // an ORM may replace it by a default
+	})
+	return !slices.ContainsFunc(s.Reads, func(read Statement) bool {
+		sql := read.Effect.Statement
+		return sql != nil && (sql.Partial || len(sql.Alternatives) > 0) || mayReturnRow(w, read.Query, sets)
+	})
+}
