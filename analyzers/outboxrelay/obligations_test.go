@@ -102,6 +102,7 @@ func TestMarksAfterPublish(t *testing.T) {
 		"wrapper logs":    {skipsFailure, "send", "logged"},
 		"flag unread":     {`for _, id := range pending() { if !sent(id) { return }; mark(id) }`, "return", "println()"},
 		"collects failed": {batch, "break", "println()"},
+		"batch hides":     {batch, "send", "logged"},
 		"collects first":  {batch, "if send(id) != nil { break }; ids = append(ids, id)", "ids = append(ids, id); if send(id) != nil { break }"},
 		"callback":        {`func(publish func(string) error) { for _, id := range pending() { if publish(id) != nil { continue }; mark(id) } }(send)`, "continue", "println()"},
 		"retries run out": {`for _, id := range pending() {

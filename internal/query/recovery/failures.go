@@ -284,7 +284,7 @@ func (s *Steps) mayRecordOutcome(send Query, mark Statement) bool {
 	switch {
 	case goal.UsesResultOf(f.Node) && !f.Node.InLoop:
 		return true // the result may list the rows that were sent
-	case mark.Deletes(), f.Node.ErrIgnored && !f.Node.BoolResult:
+	case mark.Deletes(), f.isHidden(), f.Node.ErrIgnored && !f.Node.BoolResult:
 		return false
 	}
 	return !slices.ContainsFunc(s.assignments(mark), func(a valueflow.Assignment) bool {
