@@ -101,6 +101,15 @@ func untracedHandle(s candidate) verdict.Reason {
 	return verdict.HandleUnresolved.With(change.Text).At(change.Pos.Start())
 }
 
+// repeatedJob applies if a redelivery repeats a change and the job that follows it. Nothing makes
+// up for the other obligations.
+func repeatedJob(s candidate) verdict.Reason {
+	if s.Category != outsideTx {
+		return verdict.Reason{}
+	}
+	return recovered(s)
+}
+
 // droppingCall returns the depth of the call on the way to row whose failure its function
 // discards or only logs, or -1.
 func (c *checker) droppingCall(row paths.Witness) int {
