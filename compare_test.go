@@ -84,6 +84,7 @@ func TestCompare(t *testing.T) {
 		{"trade", dualWrite, fn("Open", outbox) + enqueue + fn("Renew", insert, publish), "Renew repaired"},
 
 		{"stored", dualWrite, fn("Open", outbox) + enqueue, "repaired"},
+		{"joined", fn("Open", strings.Replace(outbox, "tx.Exec", "db.Exec", 1)) + enqueue, fn("Open", outbox) + enqueue, "repaired"},
 		{"nak", lostAck, subscribe("func" + settle("m.Nak()")), "repaired"},
 		{"condition", repeated, handler + fn("HandlePaid", guarded), "repaired"},
 		{"feature", dualWrite + fn("Renew", insert, publish), dualWrite, "removed"},

@@ -122,11 +122,21 @@ func (p Pairing) successors(old *site, remains bool) []*site {
 		}
 		return isChanged(old, now) && (now.other == nil || now.persists())
 	})
-	if len(replacements) == 0 && old.Kind == verdict.Ack && remains {
-		// The faulty ack was deleted, so the handler's other acks settle the message.
-		return p.near(old, old.Rule, func(old, now *site) bool { return sameKind(old, now) && now.Verdict != verdict.Unsafe })
+	if len(replacements) > 0 || !remains {
+		return replacements
 	}
-	return replacements
+	return p.near(old, old.Rule, takesOver)
+}
+
+// takesOver reports whether an unchanged site now covers the write at which old was reported.
+func takesOver(old, now *site) bool {
+	switch {
+	case old.Kind != now.Kind, now.Verdict == verdict.Unsafe:
+		return false
+	case old.Kind == verdict.Publish: // the write has joined the transaction of its event
+		return intersect(old.operations, now.operations)
+	}
+	return old.Kind == verdict.Ack // its failure no longer leads to an ack
 }
 
 // needsCheck reports whether a write may be repeated unless a duplicate check prevents it.

@@ -8,13 +8,19 @@ import (
 )
 
 // An Inventory has a key for each declared function of the user's, with the durable work that
-// it or its callees do. Both are named as in [verdict.Footprint].
+// it or its callees do. The closures of a function also share a key, if they do any.
+// All are named as in [verdict.Footprint].
 type Inventory map[string][]string
 
 // Has reports whether the function exists.
 func (inv Inventory) Has(function string) bool {
 	_, ok := inv[function]
 	return ok
+}
+
+// mayRename reports whether an entry point of another revision may have another name in this one.
+func (inv Inventory) mayRename(entry string) bool {
+	return !inv.Has(entry) || ir.DeclaredName(entry) != entry // closures have no name
 }
 
 func (inv Inventory) does(function string, work []string) bool {
@@ -31,16 +37,17 @@ func (inv Inventories) keepWork(s *site) bool {
 		return false
 	}
 	for _, entry := range s.Footprint.Entries {
-		entry = ir.DeclaredName(entry)
 		if inv.Now.Has(entry) {
 			// A dispatcher may reach some of the work in a way that the inventory does not follow.
 			known := slices.DeleteFunc(slices.Clone(work), func(w string) bool { return !slices.Contains(inv.Old[entry], w) })
 			if inv.Now.does(entry, known) {
 				return true
 			}
+		}
+		if !inv.Now.mayRename(entry) {
 			continue
 		}
-		for function := range inv.Now { // the entry point may have been renamed
+		for function := range inv.Now {
 			if len(work) > 0 && !inv.Old.Has(function) && inv.Now.does(function, work) {
 				return true
 			}
@@ -52,5 +59,5 @@ func (inv Inventories) keepWork(s *site) bool {
 // writesFrom reports whether one of the entry points writes the tables that s does.
 func (inv Inventory) writesFrom(entries []string, s *site) bool {
 	writes := slices.DeleteFunc(slices.Clone(s.Footprint.Work), func(w string) bool { return !strings.HasPrefix(w, "write ") })
-	return len(writes) > 0 && slices.ContainsFunc(entries, func(entry string) bool { return inv.does(ir.DeclaredName(entry), writes) })
+	return len(writes) > 0 && slices.ContainsFunc(entries, func(entry string) bool { return inv.does(entry, writes) })
 }

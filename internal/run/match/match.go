@@ -36,7 +36,7 @@ func newSites(list []verdict.Result, own, other Inventory) []*site {
 		}
 		s.operations, s.objects = slices.Compact(s.operations), Objects(r.Footprint.Effects)
 		entries := r.Footprint.Entries
-		s.unnamed = slices.ContainsFunc(entries, func(entry string) bool { return !other.Has(entry) })
+		s.unnamed = slices.ContainsFunc(entries, other.mayRename)
 		s.vacated = own.writesFrom(entries, s) && !other.writesFrom(entries, s)
 		sites[i] = s
 	}

@@ -113,15 +113,19 @@ func (c *code) entriesOf(pass *check.Pass, f *ir.Func) []string {
 	}
 	var list []string
 	for g := range cfg.Reachable(upward, f) {
-		switch name := match.Function(g.Package, g.Name); {
-		case len(upward(g)) > 0:
-		case g.Parent != "":
-			list = append(list, name+"$")
-		default:
-			list = append(list, name)
+		if len(upward(g)) == 0 {
+			list = append(list, entryName(g))
 		}
 	}
 	return names(list)
+}
+
+// entryName names f without the number of a closure, which any other closure may change.
+func entryName(f *ir.Func) string {
+	if f.Parent != "" {
+		return match.Function(f.Package, f.Name) + "$"
+	}
+	return match.Function(f.Package, f.Name)
 }
 
 // Inventory returns the user's functions and their work.
@@ -139,7 +143,7 @@ func (r *Run) Inventory() match.Inventory {
 	}
 	for work, funcs := range doers {
 		for f := range cfg.Reachable(r.code().callersOf, funcs...) {
-			if name := match.Function(f.Package, f.Name); inv.Has(name) {
+			if name := entryName(f); inv.Has(ir.DeclaredName(name)) {
 				inv[name] = append(inv[name], work)
 			}
 		}
