@@ -179,6 +179,10 @@ func runExplain(_ context.Context, env Env, args []string) (int, error) {
 	if err := settings.CheckName(analyzers.All(), full); err != nil {
 		return exitFailed, err
 	}
+	if finding.IsRemovedName(full) {
+		fmt.Fprint(env.Stdout, removedPage)
+		return exitClean, nil
+	}
 	if full == finding.BaselineName {
 		fmt.Fprint(env.Stdout, baselinePage)
 		return exitClean, nil

@@ -11,6 +11,17 @@ import (
 	"github.com/deliverylint/deliverylint/internal/know/finding"
 )
 
+const removedPage = `With -compare, the category removed reports a protection that the previous revision
+had: a shared transaction, an outbox row, a claim, a condition, a lock, a unique key,
+a test of an error or row count, or the order of a publish and its mark.
+
+Restore or replace it. If the removal is deliberate, put a comment above the statement:
+
+    //deliverylint:ignore checkthenact/removed only one worker runs
+
+In a migration, begin it with -- instead. Later runs do not report it as unused.
+`
+
 // ruleTable is what reports say of each category: its part of the rule's page.
 func ruleTable() []report.Rule {
 	var table []report.Rule
@@ -26,6 +37,12 @@ func ruleTable() []report.Rule {
 			}
 			table = append(table, row)
 		}
+	}
+	for _, name := range finding.RemovedNames() {
+		table = append(table, report.Rule{
+			Name: name, Tier: deliverylint.TierWarning, Summary: "The change removes a protection that the previous revision had.",
+			Text: removedPage, Markdown: removedPage,
+		})
 	}
 	return append(table, report.Rule{
 		Name: finding.DirectiveName, Tier: deliverylint.TierWarning, Summary: "A comment that is meant to silence a rule is wrong.",

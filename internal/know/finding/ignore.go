@@ -77,7 +77,7 @@ func (ig *Ignores) Complaints(sure func(name, file string) bool) []Finding {
 		}
 		var idle []string
 		for _, name := range d.names {
-			if !d.used[name] && sure(name, d.pos.Filename) {
+			if !d.used[name] && !IsRemovedName(name) && sure(name, d.pos.Filename) { // only one comparison sees a removal
 				idle = append(idle, name)
 			}
 		}

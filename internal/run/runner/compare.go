@@ -77,6 +77,7 @@ func (out *Result) compare(cfg Config, c *comparison) {
 	}
 	out.Unchanged += len(out.Findings) - len(added)
 	out.Findings = added
+	out.addRemovals(c)
 
 	out.Warnings = slices.Clone(out.Warnings)
 	if len(incomplete) > 0 {

@@ -13,6 +13,7 @@ import (
 	"github.com/deliverylint/deliverylint/internal/check/engine"
 	"github.com/deliverylint/deliverylint/internal/check/gaps"
 	"github.com/deliverylint/deliverylint/internal/check/impact"
+	"github.com/deliverylint/deliverylint/internal/check/protection"
 	"github.com/deliverylint/deliverylint/internal/fix"
 	"github.com/deliverylint/deliverylint/internal/front/load"
 	"github.com/deliverylint/deliverylint/internal/know/finding"
@@ -32,6 +33,7 @@ type outcome struct {
 	UsesBroker         bool
 	Analyzed           []Source
 	Inventory          match.Inventory
+	Flows              []protection.Flow
 	Scope              scope
 	Stats              Stats
 	// Accesses are the inputs that were discovered during the analysis, and so
@@ -62,6 +64,7 @@ func (out *Result) add(cfg Config, j job, set *settings.Settings, o *outcome) {
 	out.Findings = append(out.Findings, o.Findings...)
 	out.Problems = append(out.Problems, o.Problems...)
 	out.Sites = append(out.Sites, o.Sites...)
+	out.flows = append(out.flows, o.Flows...)
 	out.Gaps = append(out.Gaps, o.Gaps...)
 	out.consumers = append(out.consumers, o.Consumers...)
 	out.warn(settingsWarnings(cfg, j, set)...)
@@ -196,6 +199,7 @@ func (out *Result) analyzeJob(ctx context.Context, cfg Config, j job, set *setti
 	a.review.SetFootprints(o.Sites)
 	o.Inventory = a.review.Inventory()
 	o.Gaps = a.findGaps(j, set, program, o.Sites)
+	o.addFlows(ctx, program)
 	switch {
 	case len(a.Unfinished) > 0:
 		o.Problems = append(o.Problems, j.undecided(ctx, cfg, strings.Join(a.Unfinished, ", ")+" did not finish"))

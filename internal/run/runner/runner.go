@@ -23,6 +23,7 @@ import (
 	"github.com/deliverylint/deliverylint/internal/base/verdict"
 	"github.com/deliverylint/deliverylint/internal/check/gaps"
 	"github.com/deliverylint/deliverylint/internal/check/impact"
+	"github.com/deliverylint/deliverylint/internal/check/protection"
 	"github.com/deliverylint/deliverylint/internal/fix"
 	"github.com/deliverylint/deliverylint/internal/front/load"
 	"github.com/deliverylint/deliverylint/internal/know/catalog"
@@ -56,6 +57,7 @@ type Result struct {
 	Baselined, Unchanged int
 
 	baseline   *baseline.File
+	flows      []protection.Flow
 	inventory  match.Inventory
 	comparison *comparison        // of Config.Compare, if there is anything to compare
 	sources    []*fix.Package     // packages that fixes may edit

@@ -61,6 +61,7 @@ func (s *Settings) categories() []string {
 			names = append(names, r.Name+"/"+category)
 		}
 	}
+	names = append(names, finding.RemovedNames()...)
 	return append(names, finding.DirectiveName, finding.BaselineName)
 }
 
@@ -68,7 +69,7 @@ func (s *Settings) categories() []string {
 func (s *Settings) builtin(name string) finding.Tier {
 	rule, category, _ := strings.Cut(name, "/")
 	for _, r := range s.all {
-		if r.Name == rule {
+		if r.Name == rule && category != finding.RemovedCategory {
 			return r.Tier[category]
 		}
 	}

@@ -1,0 +1,131 @@
+package protection
+
+import "slices"
+
+// A Loss is a protection that the old revision had and the new one lacks.
+type Loss struct {
+	// Rule is the rule that guards against the same harm.
+	Rule string
+	// Before and After are clauses that describe the revisions, and Harm one for the consequence.
+	Before, After, Harm string
+	// Subject names the step that has lost the protection, and Path leads to it.
+	Subject string
+	Path    []Call
+	// Related holds other places at which the change may have been made, and Former such
+	// places of the old revision.
+	Related, Former []Call
+	// Table is set if the change is in the definition of that table.
+	Table string
+	// IsNote reports whether such a change is too often harmless to fail a build.
+	IsNote bool
+	// IsGeneral reports whether the loss leaves its cause or purpose open, so that any other
+	// report of the same edit says more.
+	IsGeneral bool
+}
+
+// Overwrites reports whether the harm is that newer state is overwritten.
+func (l Loss) Overwrites() bool { return l.Harm == harmOverwrites }
+
+// The consequences that several kinds of loss share.
+const (
+	harmLost       = "a crash or failure loses the event"
+	harmRepeated   = "a duplicate is applied again"
+	harmOverwrites = "a late or repeated change overwrites newer state"
+)
+
+// A comparison finds the losses of one flow.
+type comparison struct {
+	old, now *Flow
+	matching
+	losses []Loss
+}
+
+// Compare returns the protections of old that now lacks. A loss in shared code is listed for each flow.
+func Compare(old, now []Flow) []Loss {
+	losses := stoppedRelays(old, now)
+	for i, j := range matchFlows(old, now).forward {
+		if j < 0 || now[j].isPartOf(&old[i]) {
+			continue
+		}
+		c := &comparison{old: &old[i], now: &now[j], matching: matchSteps(&old[i], &now[j])}
+		for step := range c.old.Steps {
+			c.compareStep(&c.old.Steps[step], c.successor(step))
+		}
+		losses = append(losses, c.losses...)
+	}
+	return losses
+}
+
+func (c *comparison) compareStep(was, is *Step) {
+	c.compareLock(was, is)
+	if is == nil {
+		c.missingOutbox(was)
+		c.missingClaim(was)
+		return
+	}
+	c.compareTransaction(was, is)
+	c.compareConditions(was, is)
+	c.compareConflict(was, is)
+	c.compareInputs(was, is)
+	c.compareKeys(was, is)
+	c.compareGuards(was, is)
+	c.compareSequels(was, is)
+}
+
+// successor returns what became of an old step, or nil.
+func (c *comparison) successor(step int) *Step {
+	if c.forward[step] < 0 {
+		return nil
+	}
+	return &c.now.Steps[c.forward[step]]
+}
+
+func (c *comparison) report(at *Step, l Loss) {
+	l.Subject, l.Path = at.String(), c.now.callsOf(at)
+	c.losses = append(c.losses, l)
+}
+
+// gains reports whether a step satisfies has that is new, or did not before.
+func (c *comparison) gains(has func(*Step) bool) bool {
+	for j, i := range c.backward {
+		if has(&c.now.Steps[j]) && (i < 0 || !has(&c.old.Steps[i])) {
+			return true
+		}
+	}
+	return false
+}
+
+// remaining returns the successor of the first old step that has one and satisfies match, or nil.
+func (c *comparison) remaining(match func(*Step) bool) *Step {
+	for i := range c.old.Steps {
+		if is := c.successor(i); is != nil && match(&c.old.Steps[i]) {
+			return is
+		}
+	}
+	return nil
+}
+
+// gainsExclusion reports whether the flow has a new way to keep out a concurrent run.
+func (c *comparison) gainsExclusion() bool {
+	return c.now.Isolated && !c.old.Isolated || c.gains(func(s *Step) bool { return s.Locks })
+}
+
+// gainsClaim reports whether the flow has a new way to skip a duplicate.
+func (c *comparison) gainsClaim() bool {
+	return c.gains((*Step).isClaim) || c.gains((*Step).stopsDuplicate)
+}
+
+// gainsCondition reports whether a write compares a further state or version, or may do so.
+func gainsCondition(was, is *Step) bool {
+	return is.Opaque > was.Opaque || slices.ContainsFunc(is.Conditions, func(k Condition) bool { return !slices.Contains(was.Compared, normalize(k.Column)) })
+}
+
+// gainsGuard reports whether the code tests further stored data before a write.
+func gainsGuard(was, is *Step) bool {
+	return slices.ContainsFunc(is.Guards, func(g Guard) bool { return len(was.guardsLike(g)) == 0 })
+}
+
+// guardsLike returns the guards of s that test the same data as g.
+func (s *Step) guardsLike(g Guard) []Guard {
+	return slices.DeleteFunc(slices.Clone(s.Guards), func(h Guard) bool { return h.Column != g.Column })
+}

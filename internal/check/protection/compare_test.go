@@ -1,0 +1,167 @@
+package protection_test
+
+import (
+	"regexp"
+	"slices"
+	"strconv"
+	"strings"
+	"testing"
+
+	"github.com/deliverylint/deliverylint/internal/base/verdict"
+	"github.com/deliverylint/deliverylint/internal/check/enginetest"
+	"github.com/deliverylint/deliverylint/internal/check/protection"
+)
+
+// The fragments of the test programs. # stands for the number of the case, which keeps the
+// tables and functions of the cases apart.
+const (
+	check   = "; err != nil { return err }\n"
+	begin   = "tx, err := db.Begin(); if err != nil { return err }; defer tx.Rollback()\n"
+	pay     = `Exec("UPDATE accounts# SET total = total + 1 WHERE id = $1", id)`
+	event   = `Exec("INSERT INTO t#_outbox (body) VALUES ($1)", id)`
+	claim   = `Exec("INSERT INTO t#_inbox (event) VALUES ($1) ON CONFLICT DO NOTHING", id)`
+	send    = `ch.Publish("", "q", false, false, amqp.Publishing{})`
+	markRow = `if _, err := db.Exec("UPDATE t#_outbox SET sent = true WHERE id = $1", id)` + check
+	payInTx = "if _, err := tx." + pay + check
+	claimed = begin + "res, err := tx." + claim + "; if err != nil { return err }\nn, _ := res.RowsAffected(); _ = n\n"
+	load    = `var status string; var version int
+		if err := tx.QueryRow("SELECT status, version FROM orders# WHERE id = $1 FOR UPDATE", id).Scan(&status, &version)` + check
+	ship   = `if _, err := tx.Exec("UPDATE orders# SET status = 'shipped', version = $2 WHERE id = $1", id, v)` + check
+	commit = "return tx.Commit()"
+)
+
+func exec(query, args string) string {
+	return `_, err := db.Exec("` + query + `", ` + args + "); return err"
+}
+
+// In a body, <<a~b>> is a before the change and b after it. want is the rule and the new
+// state of the only loss, or "" for a harmless change.
+var changes = []struct{ name, want, body string }{
+	{"outbox on the pool", "publishoutsidetx: they commit separately", begin + payInTx + "if _, err := <<tx~db>>." + event + check + commit},
+	{"second transaction", "publishoutsidetx: they commit separately", begin + payInTx + "<<~tx.Commit(); tx, _ = db.Begin()>>\nif _, err := tx." + event + check + commit},
+	{"work on the pool", "checkthenact: they commit separately", claimed + "if n == 0 { return nil }\nif _, err := <<tx~db>>." + pay + check + commit},
+	{"ordinary writes split", "checkthenact: they commit separately (note)", begin + ship + "if _, err := <<tx~db>>." + pay + check + commit},
+	{"locking write replaced", "", `db.Exec("UPDATE jobs# SET note = $1", v); ` +
+		exec("UPDATE jobs# SET <<status = 'on' WHERE id = (SELECT id FROM jobs# FOR UPDATE)~status = 'on', owner = 1 WHERE id = $1 AND status = 'new'>>", "id")},
+	{"outbox gone", "publishoutsidetx: that event is not stored", begin + payInTx + "<<if _, err := tx." + event + check + "~>>" + commit},
+	{"outbox error logged", "publishoutsidetx: it does not", begin + payInTx + "if _, err := tx." + event + "; err != nil { <<return err~println()>> }\n" + commit},
+	{"outbox extracted", "", begin + payInTx + "if <<_, err := tx." + event + "~err := add#(tx, id)>>" + check + commit +
+		"<<~}\nfunc add#(tx *sql.Tx, id string) error { _, err := tx." + event + "; return err>>"},
+	{"feature deleted", "", begin + ship + "<<" + payInTx + "if _, err := tx." + event + check + "~>>" + commit},
+	{"exclusive writes", "", "<<" + begin + "~tx := db\n>>if v > 0 {" + payInTx + "} else {" + ship + "}\n<<" + commit + "~return nil>>"},
+
+	{"claim gone", "missinginbox: that claim is gone", "<<" + claimed + "if n == 0 { return nil }\n~" + begin + ">>" + payInTx + commit},
+	{"count ignored", "checkthenact: it runs", claimed + "if n == 0 { <<return nil~println()>> }\n" + payInTx + commit},
+	{"count reversed", "checkthenact: it runs", claimed + "if n <<==~!=>> 0 { return nil }\n" + payInTx + commit},
+	{"count respelled", "", claimed + "<<if n == 0 { return nil }\n" + payInTx + "~if n > 0 {" + payInTx + "}\n>>" + commit},
+	{"count judged by a helper", "", claimed + "if <<n == 0~none#(res)>> { return nil }\n" + payInTx + commit +
+		"}\nfunc none#(r sql.Result) bool { n, _ := r.RowsAffected(); return n == 0"},
+	{"answer of a helper ignored", "checkthenact: it runs", begin + "if <<ok~_>>, err := first#(tx, id); err != nil <<|| !ok~>> { return err }\n" + payInTx + commit +
+		"}\nfunc first#(tx *sql.Tx, id string) (bool, error) { res, err := tx." + claim + "; if err != nil { return false, err }; n, _ := res.RowsAffected(); return n == 1, nil"},
+	{"version conflict ignored", "checkthenact: its row count is discarded", `<<res~_>>, err := db.Exec("UPDATE orders# SET version = version + 1 WHERE id = $1 AND version = $2", id, v)
+		if err != nil { return err }
+		<<if n, _ := res.RowsAffected(); n == 0 { return sql.ErrNoRows }~>>
+		return nil`},
+
+	{"status condition", "checkthenact: it does not", exec("UPDATE orders# SET status = 'paid' WHERE id = $1<< AND status = 'new'~>>", "id")},
+	{"version reversed", "assignstate: it has version > ?", exec("UPDATE orders# SET version = $2 WHERE id = $1 AND <<version < $2~version > $2>>", "id, v")},
+	{"operands swapped", "", exec("UPDATE orders# SET version = $2 WHERE id = $1 AND <<version < $2~$2 > version>>", "id, v")},
+	{"condition replaced", "", exec("UPDATE orders# SET status = 'paid' WHERE id = $1 AND <<status = 'new'~version < $2>>", "id, v")},
+	{"tenant filter", "", exec("UPDATE orders# SET status = 'paid' WHERE id = $1<< AND tenant_id = $2~>>", "id, v")},
+	{"arrival time", "assignstate: it uses the time of arrival", exec("UPDATE orders# SET event_at = $2 WHERE id = $1 AND event_at < $2", "id, <<at~time.Now()>>")},
+	{"conflict clause", "missinginbox: it has none", exec("INSERT INTO orders# (id) VALUES ($1)<< ON CONFLICT DO NOTHING~>>", "id")},
+	{"generated key", "missinginbox: that value is generated", exec("INSERT INTO t#_inbox (event) VALUES ($1) ON CONFLICT (event) DO NOTHING", "<<id~time.Now()>>")},
+	{"key dropped", "missinginbox: the table lacks it", `db.Exec("CREATE TABLE t#_inbox (event text<< PRIMARY KEY~>>)"); _, err := db.` + claim + "; return err"},
+	{"key respelled", "", `db.Exec("CREATE TABLE t#_inbox (event text <<PRIMARY KEY~UNIQUE>>)"); _, err := db.` + claim + "; return err"},
+
+	{"lock", "checkthenact: the lock is not taken", begin + strings.Replace(load, "FOR UPDATE", "<<FOR UPDATE~>>", 1) + ship + commit},
+	{"lock replaced", "", begin + strings.Replace(load, "FOR UPDATE", "<<FOR UPDATE~>>", 1) + strings.Replace(ship, "= $1", "= $1<<~ AND version < $2>>", 1) + commit},
+	{"guard gone", "checkthenact: it does not", begin + load + `<<if status != "paid" { return nil }~>>;` + ship + commit},
+	{"guard reversed", "checkthenact: it is reversed", begin + load + `if status <<!=~==>> "paid" { return nil };` + ship + commit},
+	{"order reversed", "assignstate: it is reversed", begin + load + `if <<version >= v~v >= version>> { return nil };` + ship + commit},
+	{"order respelled", "", begin + load + `if <<version >= v~!(v > version)>> { return nil };` + ship + commit},
+	{"guard extracted", "", begin + load + `if <<status != "paid"~!paid#(status)>> { return nil };` + ship + commit + "}\n" + `func paid#(s string) bool { return s == "paid"`},
+	{"guard moved into SQL", "", begin + load + `<<if version >= v { return nil }~>>;` + strings.Replace(ship, "= $1", "= $1<<~ AND version < $2>>", 1) + commit},
+
+	{"mark first", "outboxrelay: it comes first", "<<~" + markRow + ">>if err := " + send + check + "<<" + markRow + "~>>return nil"},
+	{"mark after a failure", "outboxrelay: it does not", "for i := 0; i < v; i++ { if err := " + send + "; err != nil { <<continue~println()>> }\n" + markRow + "}; return nil"},
+	{"batch marked after a failure", "outboxrelay: it does not", "var sent []int; for i := 0; i < v; i++ { if err := " + send +
+		"; err != nil { <<continue~println()>> }; sent = append(sent, i) }\nif len(sent) > 0 {" + strings.Replace(markRow, "id)", "sent)", 1) + "}; return nil"},
+	{"lookup reversed", "missinginbox: it is reversed", begin + `var seen bool; if err := tx.QueryRow("SELECT true FROM t#_inbox WHERE event = $1", id).Scan(&seen)` + check +
+		"if <<~!>>seen { return nil }\n" + payInTx + commit},
+	{"failure in a flag", "", "<<if " + send + " != nil { return nil }~ok := true; if " + send + " != nil { ok = false }; if !ok { return nil }>>\n" + markRow + "return nil"},
+	{"ack after a failure", "earlyack: it does not", "var d amqp.Delivery; if _, err := db." + pay + "; err != nil { <<return err~println()>> }; return d.Ack(false)"},
+	{"dead letter", "", "var d amqp.Delivery; if _, err := db." + pay + "; err != nil { <<return err~if err := " + send + check + ">> }; return d.Ack(false)"},
+	{"settled by a helper", "", "var d amqp.Delivery; _, err := db." + pay + "\n<<~return settle#(d, err) }\nfunc settle#(d amqp.Delivery, err error) error {>>" +
+		"if err != nil { return d.Nack(false, true) }; return d.Ack(false)"},
+}
+
+var edit = regexp.MustCompile(`(?s)<<(.*?)~(.*?)>>`)
+
+// revision returns the flows of all cases, with the given side of each edit.
+func revision(t *testing.T, side, name string) []protection.Flow {
+	var src strings.Builder
+	for i, c := range changes {
+		text := "func " + name + "#(id string, v int, at time.Time) error {\n" + edit.ReplaceAllString(c.body, side) + "\n}\n"
+		src.WriteString(strings.ReplaceAll(text, "#", strconv.Itoa(i)))
+	}
+	return protection.Extract(t.Context(), enginetest.Build(t, src.String()).Result)
+}
+
+func TestCompare(t *testing.T) {
+	old := revision(t, "$1", "f")
+	got := map[string][]string{}
+	for _, l := range protection.Compare(old, revision(t, "$2", "f")) {
+		text := l.Rule + ": " + l.After
+		if l.IsNote {
+			text += " (note)"
+		}
+		got[l.Path[0].Function] = append(got[l.Path[0].Function], text)
+	}
+	for i, c := range changes {
+		if losses := strings.Join(slices.Compact(got["f"+strconv.Itoa(i)]), "; "); losses != c.want {
+			t.Errorf("%s: got %q, want %q", c.name, losses, c.want)
+		}
+	}
+	if losses := protection.Compare(old, revision(t, "$1", "renamed")); len(losses) > 0 {
+		t.Errorf("renaming every function loses %v", losses)
+	}
+	if losses := protection.Compare(old, revision(t, "$2", "renamed")); !slices.ContainsFunc(losses, func(l protection.Loss) bool { return l.Path[0].Function == "renamed0" }) {
+		t.Errorf("a rename hides the loss of %q", changes[0].name)
+	}
+}
+
+func TestStoppedRelay(t *testing.T) {
+	flows := func(main string) []protection.Flow {
+		src := "package main; func main() {" + main + "}\nfunc store(id string) { db." + event + "}\n" +
+			"func relay(id string) error { if err := " + send + check + markRow + "return nil }"
+		return protection.Extract(t.Context(), enginetest.Build(t, strings.ReplaceAll(src, "#", "")).Result)
+	}
+	old := flows(`go relay(""); store("")`)
+	for main, want := range map[string]int{`store("")`: 1, ``: 0, `store(""); go func() { relay("") }()`: 0} {
+		if got := protection.Compare(old, flows(main)); len(got) != want {
+			t.Errorf("with %q: got %v, want %d losses", main, got, want)
+		}
+	}
+}
+
+func TestUnproven(t *testing.T) {
+	for _, c := range []struct {
+		was, is    verdict.Code
+		triage     verdict.Triage
+		lost, note bool
+	}{
+		{verdict.Claimed, verdict.PossibleGuard, verdict.Question, true, false},
+		{verdict.Claimed, verdict.LimitReached, verdict.Unread, true, true},
+		{verdict.Claimed, verdict.UniqueKey, verdict.Decided, false, false},
+		{verdict.Claimed, verdict.Unreachable, verdict.Assumed, false, false},
+		{verdict.Idempotent, verdict.PossibleGuard, verdict.Question, false, false},
+	} {
+		was, is := verdict.Result{}, verdict.Result{Triage: c.triage}
+		was.Add(c.was.Reason())
+		is.Add(c.is.Reason())
+		if l, lost := protection.Unproven(&was, &is); lost != c.lost || l.IsNote != c.note {
+			t.Errorf("%v to %v: lost = %t, note = %t; want %t, %t", c.was, c.is, lost, l.IsNote, c.lost, c.note)
+		}
+	}
+}

@@ -1,0 +1,329 @@
+package protection
+
+import (
+	"cmp"
+	"context"
+	"slices"
+
+	"github.com/deliverylint/deliverylint/internal/base/limit"
+	"github.com/deliverylint/deliverylint/internal/base/memo"
+	"github.com/deliverylint/deliverylint/internal/check/engine"
+	"github.com/deliverylint/deliverylint/internal/ir"
+	"github.com/deliverylint/deliverylint/internal/ir/cfg"
+	"github.com/deliverylint/deliverylint/internal/know/catalog"
+	"github.com/deliverylint/deliverylint/internal/program/valueflow"
+	"github.com/deliverylint/deliverylint/internal/query/paths"
+)
+
+// An extractor holds what the flows of one program share.
+type extractor struct {
+	*engine.Result
+	values, tests *valueflow.Tracer
+	// inlined holds the functions that are part of some flow.
+	inlined   map[*ir.Func]bool
+	graphs    memo.Map[*ir.Func, *cfg.Graph]
+	decisions memo.Map[ir.Call, []cfg.Decision]
+	reactions memo.Map[stimulus, *reaction]
+}
+
+// Extract returns the flows of p. It stops early if ctx is done.
+func Extract(ctx context.Context, p *engine.Result) []Flow {
+	x := &extractor{
+		Result: p, values: valueflow.NewTracer(p.Values), tests: valueflow.NewConditionTracer(p.Values),
+		inlined: map[*ir.Func]bool{},
+	}
+	var flows []Flow
+	for _, f := range x.callersFirst() {
+		_, handles := p.Handlers.HandlerFor(f.Symbol)
+		switch {
+		case ctx.Err() != nil:
+			return nil
+		case f.Synthetic, !p.IR.Targets[f.Package]:
+		case handles, !x.inlined[f]:
+			if flow := x.flowOf(f); slices.ContainsFunc(flow.Steps, func(s Step) bool { return s.Role.isEffect() }) {
+				flows = append(flows, flow)
+			}
+		}
+	}
+	return flows
+}
+
+// callersFirst returns the functions that have effects, in reverse postorder of the call graph.
+func (x *extractor) callersFirst() []*ir.Func {
+	var order []*ir.Func
+	seen := map[*ir.Func]bool{}
+	var visit func(symbol string)
+	visit = func(symbol string) {
+		f := x.IR.Funcs[symbol]
+		if f == nil || seen[f] || !x.hasEffects(symbol) {
+			return
+		}
+		seen[f] = true
+		for n := range f.Calls() {
+			for _, callee := range slices.Concat(x.Calls.Resolve(n).Symbols, funcArguments(n)) {
+				visit(callee)
+			}
+		}
+		for _, c := range f.Closures {
+			visit(c.Symbol)
+		}
+		order = append(order, f)
+	}
+	for _, symbol := range slices.Backward(x.IR.Order) {
+		visit(symbol)
+	}
+	slices.Reverse(order)
+	return order
+}
+
+func (x *extractor) hasEffects(symbol string) bool {
+	return x.Summary.IsRelevant(symbol) || x.Summary.Reach(symbol)&^ir.AccessesKeys != 0
+}
+
+func (x *extractor) graph(f *ir.Func) *cfg.Graph { return x.graphs.Get(f, cfg.NewGraph) }
+
+func (x *extractor) decisionsOf(c ir.Call) []cfg.Decision {
+	return x.decisions.Get(c, func(c ir.Call) []cfg.Decision { return x.graph(c.Func).Decisions(c.Node) })
+}
+
+// funcArguments returns the functions that n passes to its callee.
+func funcArguments(n *ir.Node) (symbols []string) {
+	for _, arg := range n.Args {
+		if arg = arg.Unwrap(); arg.IsFunc() {
+			symbols = append(symbols, arg.Name)
+		}
+	}
+	return symbols
+}
+
+// An occurrence is a step with the code that it describes.
+type occurrence struct {
+	Step
+	path []ir.Call
+	// effect is nil unless the step is a statement. Its operands belong to the end of data.
+	effect *ir.Effect
+	data   []ir.Call
+}
+
+// A builder inlines the calls below one entry point.
+type builder struct {
+	*extractor
+	flow Flow
+	// steps become those of the flow. ends are the acks, commits and returns.
+	steps, ends []*occurrence
+	entered     []*ir.Func
+}
+
+// flowOf returns the flow that starts at entry. If that is too large it has no steps, and
+// the callees of entry start flows of their own.
+func (x *extractor) flowOf(entry *ir.Func) Flow {
+	b := &builder{extractor: x, flow: Flow{Entry: ir.DeclaredName(entry.Symbol)}}
+	if b.inline(nil, entry); b.isFull() {
+		return Flow{}
+	}
+	for _, f := range b.entered {
+		x.inlined[f] = true
+	}
+	switch h, handles := x.Handlers.HandlerFor(entry.Symbol); {
+	case entry.ErrResult < 0:
+	case handles && h.Receive == nil && h.Loop == nil, handles && h.Ack == ir.AckReturn, x.Handlers.IsDelegate(entry.Symbol):
+		b.add(nil, ack, "acknowledgement")
+	default:
+		b.add(nil, success, "successful return")
+	}
+	b.steps = slices.DeleteFunc(slices.Clone(b.steps), b.isUnusedFallback)
+	b.mergePromoted()
+	for _, o := range b.steps {
+		if o.effect != nil {
+			o.Statement = x.statementOf(o)
+		}
+	}
+	b.setTransactions()
+	b.setGuards()
+	index := map[ir.Call]int{}
+	for _, o := range b.steps {
+		b.setSequels(o)
+		for _, c := range o.path {
+			if _, ok := index[c]; !ok {
+				index[c] = len(b.flow.Calls)
+				b.flow.Calls = append(b.flow.Calls, x.place(c.Func, c.Node.Pos))
+			}
+			o.Path = append(o.Path, index[c])
+		}
+		b.flow.Steps = append(b.flow.Steps, o.Step)
+	}
+	return b.flow
+}
+
+func (x *extractor) place(f *ir.Func, pos ir.Position) Call {
+	return Call{f.Package, ir.DeclaredName(f.Name), pos, pos.Line > 0 && x.IR.Targets[f.Package] && !x.IR.Generated[pos.File]}
+}
+
+func (b *builder) isFull() bool { return len(b.entered)+len(b.steps) > limit.FlowSize.Max() }
+
+// inline adds the steps of f, which is called through callers.
+func (b *builder) inline(callers []ir.Call, f *ir.Func) {
+	if f == nil || len(f.Blocks) == 0 || b.isFull() || !b.hasEffects(f.Symbol) || isActive(callers, f) {
+		return
+	}
+	b.entered = append(b.entered, f)
+	for _, block := range cfg.Order(f) {
+		for _, id := range f.Blocks[block].Nodes {
+			if n := f.Nodes[id]; n != nil && n.IsCall() && !n.IsBuiltin() {
+				b.call(append(callers, ir.Call{Func: f, Node: n}))
+			}
+		}
+	}
+}
+
+// isActive reports whether a call of f through callers is recursive. A helper that runs a
+// callback may be entered again from that callback.
+func isActive(callers []ir.Call, f *ir.Func) bool {
+	return slices.ContainsFunc(callers, func(c ir.Call) bool { return c.Func == f && !c.Node.CallsParameter() })
+}
+
+func last(path []ir.Call) ir.Call { return path[len(path)-1] }
+
+// call adds the steps of the last call of path.
+func (b *builder) call(path []ir.Call) {
+	c := last(path)
+	effects := b.Recovery.EffectsOf(c)
+	callees := b.calleesAt(path)
+	for _, symbol := range callees {
+		b.inline(path, b.IR.Funcs[symbol])
+	}
+	if len(callees) == 0 && !b.registers(c) {
+		for _, symbol := range b.callbacksAt(path) {
+			b.inline(path, b.IR.Funcs[symbol])
+		}
+	}
+	for i := range effects {
+		b.addEffect(path, &effects[i])
+	}
+	switch n := c.Node; {
+	case n.KeyAccess != nil && !n.KeyAccess.Memory:
+		b.addKeyAccess(path)
+	case n.Response != ir.NoResponse && b.Handlers.RespondsToWebhook(c.Func):
+		b.addResponse(path)
+	case len(callees) > 0, len(effects) > 0, !n.ErrResult:
+	case n.Static == "" && n.Entry == nil, n.Unread() != "":
+		b.flow.Unread++
+		if paths.IsHandlerCallback(b.Program, c.Func, n) {
+			b.add(path, work, "handler call")
+		}
+	}
+}
+
+// calleesAt returns the analyzed functions that the last call of path runs. It omits those
+// that a dispatcher chooses among, which start their own flows.
+func (x *extractor) calleesAt(path []ir.Call) []string {
+	n := last(path).Node
+	callees := x.Calls.Resolve(n).Symbols
+	switch {
+	case len(n.Effects) > 0: // the catalog describes the callee
+		return nil
+	case n.Dynamic != nil && n.Static == "":
+		if callees = x.values.CalleesAt(path); len(callees) > 1 {
+			return nil
+		}
+	}
+	return slices.DeleteFunc(slices.Clone(callees), func(symbol string) bool {
+		f := x.IR.Funcs[symbol]
+		return f == nil || n.Static == "" && !paths.SameService(path[0].Func.Package, f.Package)
+	})
+}
+
+// callbacksAt returns the functions that the library call at the end of path is given.
+func (x *extractor) callbacksAt(path []ir.Call) []string {
+	n := last(path).Node
+	symbols := funcArguments(n)
+	for _, e := range n.Effects {
+		if e.Func == nil || len(symbols) > 0 {
+			continue
+		}
+		for _, d := range x.Values.Definitions(path, e.Func, valueflow.Search{}) {
+			if d.IsFunc() {
+				symbols = append(symbols, d.Name)
+			}
+		}
+	}
+	return symbols
+}
+
+// registers reports whether the library call c keeps its function arguments for later.
+func (x *extractor) registers(c ir.Call) bool {
+	return c.Node.Route() != nil || c.Node.Subscription() != nil || c.Node.Entry != nil && c.Node.Entry.Kind == catalog.Handler
+}
+
+// isUnusedFallback reports whether o is the copy that never runs of a statement that is written
+// once for a transaction and once for the pool.
+func (b *builder) isUnusedFallback(o *occurrence) bool {
+	isCopy := func(other *occurrence) bool {
+		return other != o && other.Verb == o.Verb && other.Target == o.Target && !b.precedes(o, other) && !b.precedes(other, o)
+	}
+	return o.effect != nil && o.Role.writes() && slices.ContainsFunc(b.steps, isCopy) &&
+		len(paths.TransactionsOf(b.Program).Feasible(framesOf(o.path))) < len(o.path)
+}
+
+// mergePromoted keeps one of the steps whose paths differ only in the wrappers of promoted methods.
+func (b *builder) mergePromoted() {
+	written := func(o *occurrence) []ir.Call {
+		return slices.DeleteFunc(slices.Clone(o.path), func(c ir.Call) bool { return c.Func.Synthetic })
+	}
+	var kept []*occurrence
+	for _, o := range b.steps {
+		i := slices.IndexFunc(kept, func(k *occurrence) bool {
+			return last(k.path) == last(o.path) && !slices.Equal(k.path, o.path) && k.String() == o.String() && slices.Equal(written(k), written(o))
+		})
+		if i < 0 {
+			kept = append(kept, o)
+		} else if paths.TransactionsOf(b.Program).Place(framesOf(kept[i].path)) == paths.Undecided {
+			kept[i] = o
+		}
+	}
+	b.steps = kept
+}
+
+// setTransactions sets the transaction and the partners of each write and lock.
+func (b *builder) setTransactions() {
+	numbers := map[paths.TxID]int{}
+	for i, o := range b.steps {
+		if o.Place = paths.Undecided; o.effect == nil || o.Role == read && !o.Locks {
+			continue
+		}
+		var id paths.TxID
+		if id, o.Place = paths.TransactionsOf(b.Program).Of(framesOf(o.path)); o.Place != paths.Inside {
+			continue
+		}
+		o.Tx = cmp.Or(numbers[id], len(numbers)+1)
+		numbers[id] = o.Tx
+		for j, earlier := range b.steps[:i] {
+			if earlier.Tx == o.Tx && b.precedes(earlier, o) {
+				o.Partners, earlier.Partners = append(o.Partners, j), append(earlier.Partners, i)
+			}
+		}
+	}
+}
+
+func framesOf(path []ir.Call) []paths.Frame {
+	frames := make([]paths.Frame, len(path))
+	for i, c := range path {
+		frames[i] = paths.Frame(c)
+	}
+	return frames
+}
+
+// fork returns the length of the common prefix of two paths, and whether they continue with
+// different calls of one function.
+func fork(a, b []ir.Call) (level int, ok bool) {
+	for level < min(len(a), len(b)) && a[level] == b[level] {
+		level++
+	}
+	return level, level < min(len(a), len(b)) && a[level].Func == b[level].Func
+}
+
+// precedes reports whether b may run after a.
+func (x *extractor) precedes(a, b *occurrence) bool {
+	level, ok := fork(a.path, b.path)
+	return ok && a.path[level].Node.Kind != ir.NodeDefer && x.graph(a.path[level].Func).Precedes(a.path[level].Node, b.path[level].Node)
+}

@@ -1,0 +1,143 @@
+package protection
+
+import (
+	"slices"
+
+	"github.com/deliverylint/deliverylint/internal/ir"
+	"github.com/deliverylint/deliverylint/internal/know/heuristic"
+	"github.com/deliverylint/deliverylint/internal/know/sqltext"
+	"github.com/deliverylint/deliverylint/internal/query/paths"
+)
+
+// A Flow holds the effects below one entry point. It can be stored in the cache.
+type Flow struct {
+	// Entry is the symbol of the declared function in which the flow starts.
+	Entry string
+	// Calls holds the calls that the paths of the steps refer to.
+	Calls []Call
+	// Steps are in execution order.
+	Steps []Step
+	// Unread counts the calls whose callee is not known, and which may hide steps.
+	Unread int
+	// Isolated reports whether a transaction may run above read committed.
+	Isolated bool
+}
+
+// A Call is a place in a declared function.
+type Call struct {
+	Package, Function string
+	Pos               ir.Position
+	// Editable reports whether the place is in hand-written code of a target package.
+	Editable bool
+}
+
+// A Role is the part that a step plays in delivery.
+type Role uint8
+
+// The roles. Those from ack on occur only in a [Sequel].
+const (
+	change  Role = iota // any other write
+	outbox              // stores an event or job
+	inbox               // records a message
+	mark                // updates or deletes a row that a relay sends
+	read                // reads rows, and may lock them
+	publish             // sends a message
+	work                // calls another service, a script or an unknown handler
+	reject              // asks for a redelivery
+
+	ack     // acknowledges the message, also by returning nil from a handler
+	commit  // commits a transaction
+	success // returns nil from an entry point that is no handler
+)
+
+func (r Role) writes() bool { return r <= mark }
+
+// isEffect reports whether a step with role r changes something outside the process.
+func (r Role) isEffect() bool { return r.writes() || r == publish || r == work }
+
+// A Step is one effect, as reached through one call path.
+type Step struct {
+	Role Role
+	// Verb is the operation, such as "update". Table is empty unless the code spells it out;
+	// Target then holds the entity or topic, if that is known.
+	Verb, Table, Target string
+	// Sets and Consts tell similar steps apart. They list the assigned columns, and the
+	// constant arguments on the path.
+	Sets, Consts []string
+	// Path holds indices in Flow.Calls, outermost first.
+	Path []int
+	// Handled reports whether a handler runs the step, and Auxiliary whether it writes a log or cache.
+	Handled, Auxiliary bool
+	// Dead reports whether no program of the module reaches the step.
+	Dead bool
+
+	// Place and Tx identify the transaction. Partners are the steps that may run in it with this one.
+	Place    paths.Place
+	Tx       int
+	Partners []int
+
+	Statement
+	// Guards are the tests of stored data that decide whether the step runs. Branches counts
+	// those and all other tests of data that do.
+	Guards   []Guard
+	Branches int
+
+	// Sequels say what depends on the step's outcome. Remedies are the steps that run only if it fails.
+	Sequels  []Sequel
+	Remedies []int
+	// NoRowFails reports whether changing no row leads to an error, and CountDropped whether
+	// the row count is discarded.
+	NoRowFails, CountDropped bool
+}
+
+// String returns a noun phrase such as "the update of orders".
+func (s *Step) String() string {
+	if s.Target == "" {
+		return "the " + s.Verb
+	}
+	switch s.Verb {
+	case verbInsert:
+		return "the insert into " + s.Target
+	case verbPublish:
+		return "the publish to " + s.Target
+	}
+	return "the " + s.Verb + " of " + s.Target
+}
+
+// The verbs that decisions depend on. The others are only compared and shown.
+const (
+	verbInsert  = "insert"
+	verbPublish = "publish"
+)
+
+// appliesOnce reports whether s is written to take no effect for a duplicate or late message.
+func (s *Step) appliesOnce() bool {
+	return s.Role == inbox || s.Role.writes() && (s.Conflict == sqltext.ConflictNothing || len(s.Conditions) > 0)
+}
+
+// isClaim reports whether the rest of the work depends on s being the first of its kind.
+func (s *Step) isClaim() bool {
+	return s.Role == inbox || s.Verb == verbInsert && s.stopsDuplicate()
+}
+
+// mayClaim reports whether s is a handler's insert that may fail for a duplicate, and so undo its transaction.
+func (s *Step) mayClaim() bool {
+	return s.Handled && !s.Auxiliary && s.Verb == verbInsert && s.Conflict == sqltext.ConflictNone
+}
+
+func (s *Step) stopsDuplicate() bool {
+	return slices.ContainsFunc(s.Sequels, func(q Sequel) bool { return q.Role.isEffect() && q.OnDuplicate == skipped })
+}
+
+// callsOf returns the path of s.
+func (f *Flow) callsOf(s *Step) []Call {
+	var calls []Call
+	for _, i := range s.Path {
+		calls = append(calls, f.Calls[i])
+	}
+	return calls
+}
+
+func sorted(list []string) []string { return slices.Compact(slices.Sorted(slices.Values(list))) }
+
+func sameTable(a, b string) bool { return heuristic.TableStem(a) == heuristic.TableStem(b) }

@@ -1,0 +1,97 @@
+package protection
+
+import (
+	"fmt"
+	"slices"
+
+	"github.com/deliverylint/deliverylint/internal/know/heuristic"
+	"github.com/deliverylint/deliverylint/internal/know/rulename"
+)
+
+// This file finds errors and row counts that no longer decide, and steps that have changed places.
+
+func (c *comparison) compareSequels(was, is *Step) {
+	for _, before := range was.Sequels {
+		i := slices.IndexFunc(is.Sequels, before.is)
+		if i < 0 {
+			continue
+		}
+		after := is.Sequels[i]
+		if before.OnDuplicate == skipped && after.OnDuplicate == runs {
+			c.ignoredDuplicate(is, after)
+		}
+		switch followed := before.OnFailure != unrelated && !before.Earlier; {
+		case before.OnFailure == skipped && after.OnFailure == runs:
+			c.ignoredFailure(is, after)
+		case followed && after.Earlier && after.OnFailure == unrelated:
+			c.swapped(is, after)
+		}
+	}
+	if was.NoRowFails && is.CountDropped && !c.gainsClaim() && !c.gainsExclusion() {
+		isVersion := func(k Condition) bool {
+			return heuristic.VersionColumn.Matches(k.Column) && !directionOf(k.Op).orders()
+		}
+		c.report(is, Loss{
+			Rule:   rulename.CheckThenAct,
+			Before: fmt.Sprintf("%s failed if it changed no row", is), After: "its row count is discarded",
+			Harm: "a rejected change counts as done", IsNote: !slices.ContainsFunc(is.Conditions, isVersion),
+		})
+	}
+}
+
+// ignoredDuplicate reports that next now runs although s took no effect.
+func (c *comparison) ignoredDuplicate(s *Step, next Sequel) {
+	commitsEarlierWork := next.Role == commit && len(s.Partners) > 0 &&
+		slices.ContainsFunc(s.Sequels, func(q Sequel) bool { return q.Earlier && q.Role == change })
+	if !next.Role.isEffect() && !commitsEarlierWork || c.gainsClaim() {
+		return
+	}
+	c.report(s, Loss{
+		Rule:   rulename.CheckThenAct,
+		Before: fmt.Sprintf("%s was skipped if %s took no effect", next.Name, s), After: "it runs",
+		Harm: harmRepeated, Related: []Call{next.At},
+	})
+}
+
+// ignoredFailure reports that next now runs although s failed.
+func (c *comparison) ignoredFailure(s *Step, next Sequel) {
+	if slices.ContainsFunc(s.Remedies, func(j int) bool { return c.backward[j] < 0 }) || c.gainsOutbox() { // such as a dead letter
+		return
+	}
+	l := Loss{Before: fmt.Sprintf("a failure of %s prevented %s", s, next.Name), After: "it does not", Related: []Call{next.At}}
+	switch {
+	case s.Role == outbox && next.Role >= ack:
+		l.Rule, l.Harm = rulename.PublishOutsideTx, "the change is kept without its event"
+	case next.Role == mark && !s.Role.writes():
+		l.Rule, l.Harm = rulename.OutboxRelay, "the event is marked but never sent"
+	case s.Role == inbox && next.Role.isEffect():
+		l.Rule, l.Harm = rulename.CheckThenAct, harmRepeated
+	case next.Role == ack:
+		l.Rule, l.Harm = rulename.EarlyAck, "the message is lost"
+		l.IsNote = s.Auxiliary || s.Role == inbox // the work itself is done
+	case next.Role == commit && len(s.Partners) > 0:
+		l.Rule, l.Harm, l.IsNote = rulename.CheckThenAct, "the rest commits without it", true
+	default:
+		return
+	}
+	c.report(s, l)
+}
+
+func (c *comparison) gainsOutbox() bool {
+	return c.gains(func(s *Step) bool { return s.Role == outbox })
+}
+
+// swapped reports that next now runs before s instead of after it.
+func (c *comparison) swapped(s *Step, next Sequel) {
+	l := Loss{Before: fmt.Sprintf("%s followed %s", next.Name, s), After: "it comes first", Harm: harmLost, Related: []Call{next.At}}
+	rollsBack := slices.ContainsFunc(s.Sequels, func(q Sequel) bool { return q.Role == commit && q.OnFailure == skipped })
+	switch {
+	case next.Role == mark && !s.Role.writes() && !rollsBack:
+		l.Rule = rulename.OutboxRelay
+	case next.Role == ack && !c.gainsOutbox():
+		l.Rule, l.IsNote = rulename.EarlyAck, s.Auxiliary
+	default:
+		return
+	}
+	c.report(s, l)
+}

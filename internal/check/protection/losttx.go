@@ -1,0 +1,186 @@
+package protection
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+
+	"github.com/deliverylint/deliverylint/internal/know/rulename"
+	"github.com/deliverylint/deliverylint/internal/query/paths"
+)
+
+// This file finds split transactions, and outbox rows, claims and locks that are gone.
+
+// compareTransaction reports a step that has left the transaction of its partners.
+func (c *comparison) compareTransaction(was, is *Step) {
+	for _, i := range was.Partners {
+		partner, other := &c.old.Steps[i], c.successor(i)
+		if other == nil || !hasLeft(is, other) || c.sharesWithLike(is, other) {
+			continue
+		}
+		l := Loss{
+			Rule:   rulename.CheckThenAct,
+			Before: fmt.Sprintf("%s shared a transaction with %s", is, other), After: "they commit separately",
+			Related: c.now.callsOf(other),
+		}
+		switch {
+		case was.Role == outbox && partner.Role == outbox && was.Target == partner.Target, was.Role == read && partner.Role == read:
+			continue
+		case was.Role == read, partner.Role == read:
+			if !covers(is, other) && !covers(other, is) || c.gains((*Step).appliesOnce) {
+				continue
+			}
+			l.Harm = "the lock does not cover the write"
+			if was.Role == mark || partner.Role == mark {
+				l.Rule = rulename.OutboxRelay
+			}
+		case was.Role == outbox, partner.Role == outbox:
+			l.Rule, l.Harm = rulename.PublishOutsideTx, "a crash in between separates the event from its change"
+		case was.isClaim(), partner.isClaim():
+			l.Harm = "a crash in between loses or repeats the work"
+		default:
+			l.Harm, l.IsNote = "a crash in between applies only one", !was.mayClaim() && !partner.mayClaim()
+			l.IsGeneral = true
+		}
+		if is.Role == change && is.Auxiliary && len(other.Partners) > 0 { // only a log has left
+			l.IsNote = true
+		}
+		if is.Place == paths.Undecided {
+			l.After, l.IsNote = "that is not proven", true
+		}
+		c.report(is, l)
+	}
+}
+
+// covers reports whether lock is on the table of write, or is an advisory lock beside a change.
+func covers(lock, write *Step) bool {
+	return lock.Locks && (sameTable(lock.Target, write.Target) || lock.Target == "" && write.Role == change)
+}
+
+// hasLeft reports whether s is not in the transaction of other, and is the one that moved.
+func hasLeft(s, other *Step) bool {
+	switch {
+	case other.Place == paths.Inside:
+		return s.Tx != other.Tx && len(s.Partners) <= len(other.Partners)
+	case other.Place == paths.Outside:
+		return s.Place == paths.Outside
+	}
+	return false
+}
+
+// sharesWithLike reports whether s shares its transaction with a step like other.
+func (c *comparison) sharesWithLike(s, other *Step) bool {
+	return slices.ContainsFunc(s.Partners, func(i int) bool { return c.now.Steps[i].String() == other.String() })
+}
+
+// mayHaveMoved reports whether a step that is missing may live on in another form, or in unread code.
+func (c *comparison) mayHaveMoved(was *Step) bool {
+	for j, i := range c.backward {
+		if s := &c.now.Steps[j]; i < 0 && (s.Role == was.Role || s.Role.writes() && (s.Verb == was.Verb || s.Table == "")) {
+			return true
+		}
+	}
+	return c.now.Unread > c.old.Unread
+}
+
+// missingOutbox reports an outbox row that is gone while its change remains.
+func (c *comparison) missingOutbox(was *Step) {
+	if was.Role != outbox || c.mayHaveMoved(was) {
+		return
+	}
+	var changed *Step
+	for _, i := range was.Partners {
+		if c.old.Steps[i].Role != change {
+			continue
+		}
+		if changed = c.successor(i); changed == nil { // the event may have gone with its change
+			return
+		}
+	}
+	if changed == nil || c.isMerged(was, changed) {
+		return
+	}
+	c.report(changed, Loss{
+		Rule:   rulename.PublishOutsideTx,
+		Before: fmt.Sprintf("%s was stored with %s", changed, was), After: "that event is not stored",
+		Harm: "consumers miss the change", Former: c.old.callsOf(was),
+	})
+}
+
+// isMerged reports whether another outbox write beside the step changed may now store the event of was.
+func (c *comparison) isMerged(was, changed *Step) bool {
+	return slices.ContainsFunc(changed.Partners, func(j int) bool {
+		if c.now.Steps[j].Role != outbox {
+			return false
+		}
+		before := c.old.Steps[c.backward[j]].Consts
+		return slices.Equal(before, was.Consts) || !slices.Equal(before, c.now.Steps[j].Consts)
+	})
+}
+
+// missingClaim reports a claim that is gone while the work that it guarded remains.
+func (c *comparison) missingClaim(was *Step) {
+	if !was.isClaim() || c.mayHaveMoved(was) || c.gainsClaim() || c.gainsExclusion() || c.gains((*Step).appliesOnce) {
+		return
+	}
+	guarded := c.remaining(func(s *Step) bool {
+		follows := slices.ContainsFunc(was.Sequels, func(q Sequel) bool { return q.Name == s.String() && (q.OnDuplicate == skipped || was.Handled) })
+		return s.Role.isEffect() && (follows || was.Tx > 0 && s.Tx == was.Tx)
+	})
+	isLike := func(s Step) bool { return s.String() == was.String() }
+	if guarded == nil || slices.ContainsFunc(c.now.Steps, isLike) && !c.losesPartner(was, guarded) {
+		return
+	}
+	c.report(guarded, Loss{
+		Rule:   rulename.MissingInbox,
+		Before: fmt.Sprintf("%s guarded %s", was, guarded), After: "that claim is gone",
+		Harm: harmRepeated, Former: c.old.callsOf(was),
+		IsNote: !was.Handled && was.Verb != verbInsert, // such a key may be a lock or a rate limit
+	})
+}
+
+// losesPartner reports whether was had a transaction, and that of s has no step like it.
+func (c *comparison) losesPartner(was, s *Step) bool {
+	return was.Tx > 0 && s.Place == paths.Inside && !c.sharesWithLike(s, was)
+}
+
+// compareLock reports a statement that no longer locks. is is nil if the statement is gone.
+func (c *comparison) compareLock(was, is *Step) {
+	switch {
+	case !was.Locks, is != nil && (is.Locks || is.Opaque > was.Opaque), c.gainsExclusion(), c.gainsClaim():
+		return
+	case is == nil && !c.gains(func(s *Step) bool { return s.String() == was.String() }) && was.Target != "": // nothing is read any more
+		return
+	case is == nil && (was.Role != read || was.Place != paths.Inside): // the lock has gone with the only statement that it covered
+		return
+	case is == nil && c.now.Unread > c.old.Unread:
+		return
+	}
+	var written *Step
+	for i := range c.old.Steps {
+		before, after := &c.old.Steps[i], c.successor(i)
+		switch {
+		case after == nil, !before.Role.writes(), before.Tx != was.Tx:
+		case was.Place == paths.Outside && before != was: // the lock ended with its statement
+		case gainsCondition(before, after):
+			return
+		case before == was && slices.ContainsFunc(after.Conditions, func(k Condition) bool { return after.sets(k.Column) && !slices.Contains(was.Conditions, k) }):
+			// A write that picked its row under a lock has become a compare-and-set.
+			return
+		case written == nil, after.Target == was.Target:
+			written = after
+		}
+	}
+	if written == nil || is == nil && slices.ContainsFunc(written.Partners, func(j int) bool { return c.now.Steps[j].Locks && c.now.Steps[j].Target == was.Target }) {
+		return
+	}
+	l := Loss{
+		Rule:   rulename.CheckThenAct,
+		Before: fmt.Sprintf("%s ran under a lock", written), After: "the lock is not taken",
+		Harm: "concurrent runs act on the same state", Former: c.old.callsOf(was),
+	}
+	if written.Role == mark {
+		l.Rule = rulename.OutboxRelay
+	}
+	c.report(cmp.Or(is, written), l)
+}

@@ -1,0 +1,123 @@
+package protection
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+)
+
+// A matching pairs the elements of two revisions by index. An element without a partner has -1.
+type matching struct{ forward, backward []int }
+
+func newMatching(old, now int) matching {
+	return matching{slices.Repeat([]int{-1}, old), slices.Repeat([]int{-1}, now)}
+}
+
+// pair matches the remaining elements that have equal keys, in order. Unless they are
+// interchangeable, it leaves those whose number has changed.
+func (m matching) pair(oldKey, newKey func(int) string, interchangeable bool) {
+	group := func(partners []int, key func(int) string) map[string][]int {
+		groups := map[string][]int{}
+		for i, partner := range partners {
+			if partner < 0 {
+				k := key(i)
+				groups[k] = append(groups[k], i)
+			}
+		}
+		return groups
+	}
+	candidates := group(m.backward, newKey)
+	for key, old := range group(m.forward, oldKey) {
+		if now := candidates[key]; interchangeable || len(old) == len(now) {
+			for i := range min(len(old), len(now)) {
+				m.forward[old[i]], m.backward[now[i]] = now[i], old[i]
+			}
+		}
+	}
+}
+
+// An aspect describes a part of a step, to compare it across revisions.
+type aspect func(f *Flow, s *Step) string
+
+func operation(_ *Flow, s *Step) string { return s.Verb + " " + s.Table }
+func target(_ *Flow, s *Step) string    { return s.Target }
+func columns(_ *Flow, s *Step) string   { return strings.Join(s.Sets, ",") }
+func constants(_ *Flow, s *Step) string { return strings.Join(s.Consts, ",") }
+
+func functions(f *Flow, s *Step) string {
+	var names []string
+	for _, i := range s.Path {
+		names = append(names, f.Calls[i].Function)
+	}
+	return strings.Join(slices.Compact(names), " ")
+}
+
+// protections describes all facts of s, so that intact steps match each other in any order.
+func protections(f *Flow, s *Step) string {
+	var facts []string
+	for _, i := range s.Partners {
+		facts = append(facts, f.Steps[i].String())
+	}
+	for _, g := range s.Guards {
+		facts = append(facts, fmt.Sprint(g.Column, g.Requires, g.Literal))
+	}
+	for _, q := range s.Sequels {
+		facts = append(facts, fmt.Sprint(q.Name, q.OnFailure, q.OnDuplicate, q.Earlier))
+	}
+	return fmt.Sprint(s.Statement, s.CountDropped, sorted(facts))
+}
+
+func (f *Flow) describe(step int, aspects ...aspect) string {
+	key := operation(f, &f.Steps[step])
+	for _, a := range aspects {
+		key += "\n" + a(f, &f.Steps[step])
+	}
+	return key
+}
+
+// matchSteps pairs the steps of two flows, the most similar ones first.
+func matchSteps(old, now *Flow) matching {
+	m := newMatching(len(old.Steps), len(now.Steps))
+	by := func(interchangeable bool, aspects ...aspect) {
+		m.pair(func(i int) string { return old.describe(i, aspects...) }, func(i int) string { return now.describe(i, aspects...) }, interchangeable)
+	}
+	by(true, target, columns, protections, constants, functions)
+	by(true, target, columns, protections)
+	by(false, target, columns, constants, functions)
+	by(false, target, columns, functions)
+	by(false, target, columns)
+	by(false, target, functions)
+	by(false, functions)
+	return m
+}
+
+// matchFlows pairs the flows of two revisions.
+func matchFlows(old, now []Flow) matching {
+	m := newMatching(len(old), len(now))
+	by := func(interchangeable bool, key func(*Flow) string) {
+		m.pair(func(i int) string { return key(&old[i]) }, func(i int) string { return key(&now[i]) }, interchangeable)
+	}
+	by(true, func(f *Flow) string { return f.Entry + f.summary(columns, protections) })
+	by(true, func(f *Flow) string { return f.summary(columns, protections) })
+	by(false, func(f *Flow) string { return f.Entry + f.summary(columns) })
+	by(false, func(f *Flow) string { return f.Entry })
+	by(false, func(f *Flow) string { return f.summary(columns, target) })
+	return m
+}
+
+// summary describes the steps of f, regardless of their order.
+func (f *Flow) summary(aspects ...aspect) string {
+	var steps []string
+	for i := range f.Steps {
+		steps = append(steps, f.describe(i, aspects...))
+	}
+	slices.Sort(steps)
+	return strings.Join(steps, "\n")
+}
+
+// isPartOf reports whether f starts in a function that g calls. It then lacks the protections
+// of its former callers, although it is no longer reached without them.
+func (f *Flow) isPartOf(g *Flow) bool {
+	entry := f.Calls[0]
+	return f.Entry != g.Entry && slices.ContainsFunc(g.Calls, func(c Call) bool { return c.Package == entry.Package && c.Function == entry.Function })
+}

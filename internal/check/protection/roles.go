@@ -1,0 +1,143 @@
+package protection
+
+import (
+	"cmp"
+	"slices"
+
+	"github.com/deliverylint/deliverylint/internal/ir"
+	"github.com/deliverylint/deliverylint/internal/ir/classify"
+	"github.com/deliverylint/deliverylint/internal/know/catalog"
+	"github.com/deliverylint/deliverylint/internal/know/heuristic"
+	"github.com/deliverylint/deliverylint/internal/know/sqltext"
+	"github.com/deliverylint/deliverylint/internal/program/store"
+	"github.com/deliverylint/deliverylint/internal/query/paths"
+	"github.com/deliverylint/deliverylint/internal/query/recovery"
+)
+
+// This file turns the effects of a call into steps.
+
+// add records a step at the end of path.
+func (b *builder) add(path []ir.Call, role Role, verb string) *occurrence {
+	o := &occurrence{Step: Step{Role: role, Verb: verb}, path: slices.Clone(path)}
+	if role >= ack {
+		b.ends = append(b.ends, o)
+		return o
+	}
+	for _, c := range path {
+		_, handles := b.Handlers.HandlerFor(c.Func.Symbol)
+		o.Handled = o.Handled || handles
+		for _, arg := range c.Node.Args {
+			if arg != nil && arg.Kind == ir.ValueConst {
+				o.Consts = append(o.Consts, arg.Name)
+			}
+		}
+	}
+	o.Consts, o.Dead = sorted(o.Consts), b.Handlers.IsDeadCode(path[0].Func)
+	b.steps = append(b.steps, o)
+	return o
+}
+
+func (b *builder) addEffect(path []ir.Call, e *ir.Effect) {
+	switch e.Kind {
+	case catalog.Begin:
+		b.flow.Isolated = b.flow.Isolated || e.Lock
+	case catalog.RunInTx, catalog.Commit:
+		b.flow.Isolated = b.flow.Isolated || e.Lock
+		b.add(path, commit, "commit")
+	case catalog.Ack:
+		b.add(path, ack, "acknowledgement")
+	case catalog.Nack, catalog.Requeue:
+		b.add(path, reject, "rejection")
+	case catalog.SideEffect:
+		b.add(path, work, "external call")
+	case catalog.Publish:
+		o := b.add(path, publish, verbPublish)
+		if topics := b.values.TextsAt(path, last(path).Node.Topics()); len(topics) == 1 {
+			o.Target, _ = topics[0].Const()
+		}
+	case catalog.Write, catalog.OutboxWrite, catalog.Read:
+		chain := paths.Chain{Path: framesOf(path), Tracer: b.values}
+		statements, _, data := chain.Statements(e)
+		if len(statements) == 0 || statements[0].IsUnreadQuery() {
+			b.flow.Unread++
+		}
+		for i := range statements {
+			if s := &statements[i]; paths.IsWrite(s) || s.Kind == catalog.Read {
+				b.addStatement(path, data.Calls(), s)
+			}
+		}
+	}
+}
+
+func (b *builder) addStatement(path, data []ir.Call, e *ir.Effect) {
+	o := b.add(path, change, verbOf(e))
+	o.effect, o.data, o.Auxiliary = e, data, e.IsAuxiliary()
+	o.Table, o.Target = e.Table, e.Table
+	if names := e.TableNames(); len(names) > 0 {
+		o.Target = names[0]
+	}
+	if s := store.StatementOf(e); s != nil {
+		for _, c := range s.Set {
+			o.Sets = append(o.Sets, c.Name+"="+c.Literal)
+		}
+	} else {
+		o.Sets, _ = e.Columns()
+	}
+	o.Sets = sorted(slices.Concat(o.Sets, e.Data.Assigned))
+	switch inserts := o.Verb == verbInsert; {
+	case e.Kind == catalog.Read:
+		o.Role = read
+	case e.Op == classify.OutboxMark:
+		o.Role = mark
+	case b.Recovery.Forwarders().AsOutboxWrite(e).Kind == catalog.OutboxWrite && e.Op != catalog.Update && e.Op != catalog.Delete:
+		o.Role = outbox
+	case inserts && b.isInbox(o.Target):
+		o.Role = inbox
+	case !inserts && (classify.TargetsOutbox(e) || b.isRelayed(path)):
+		o.Role = mark
+	}
+}
+
+// verbOf names the operation of e. A conflict clause or condition does not change it.
+func verbOf(e *ir.Effect) string {
+	switch {
+	case e.Kind == catalog.Read:
+		return "read"
+	case e.Statement != nil && e.Statement.AccessesRows():
+		return string(e.Statement.Verb)
+	case e.Op == classify.OutboxMark:
+		return "mark"
+	case e.Op == catalog.Upsert, e.Op == catalog.Conditional, e.Kind == catalog.OutboxWrite:
+		return verbInsert
+	}
+	return cmp.Or(string(e.Op), "write")
+}
+
+func (x *extractor) isInbox(table string) bool {
+	return x.IR.Catalog.InboxTable(table) || heuristic.InboxTable.Matches(table)
+}
+
+// isRelayed reports whether path leads through a relay to one of its marks.
+func (x *extractor) isRelayed(path []ir.Call) bool {
+	return slices.ContainsFunc(x.Recovery.Relays(), func(r *recovery.Relay) bool {
+		return isActive(path, r.Func) && slices.ContainsFunc(r.Marks(), func(s recovery.Statement) bool { return s.Leaf() == last(path) })
+	})
+}
+
+func (b *builder) addKeyAccess(path []ir.Call) {
+	switch access := last(path).Node.KeyAccess; access.Op {
+	case ir.KeySetIfAbsent:
+		o := b.add(path, inbox, "claim of a key")
+		o.Conflict, o.Inputs = sqltext.ConflictNothing, []Input{{"key", b.values.At(path, access.Key)}}
+	case ir.KeyScript:
+		b.add(path, work, "script")
+	}
+}
+
+func (b *builder) addResponse(path []ir.Call) {
+	if classify.IsSuccess(last(path).Node.Response) {
+		b.add(path, ack, "acknowledgement")
+	} else {
+		b.add(path, reject, "rejection")
+	}
+}

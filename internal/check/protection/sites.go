@@ -1,0 +1,47 @@
+package protection
+
+import (
+	"fmt"
+	"go/token"
+	"slices"
+
+	"github.com/deliverylint/deliverylint/internal/base/verdict"
+	"github.com/deliverylint/deliverylint/internal/ir"
+)
+
+// proofs holds the reason codes that rest on a protection, with the harm that each excludes.
+var proofs = map[verdict.Code]string{
+	verdict.OutboxInTx:       "the event may be lost",
+	verdict.MarkAfterPublish: "the event may be lost",
+	verdict.AckAfterEffects:  "the message may be lost",
+	verdict.UniqueKey:        "a duplicate may be applied again",
+	verdict.Claimed:          "a duplicate may be applied again",
+	verdict.ConditionalWrite: "a late or repeated message may be applied",
+}
+
+// Unproven returns the loss of a site that a protection made safe, and that is now unknown.
+func Unproven(was, is *verdict.Result) (Loss, bool) {
+	i := slices.IndexFunc(was.Reasons, func(r verdict.Reason) bool { return proofs[r.Code] != "" })
+	if i < 0 || is.Verdict != verdict.Unknown || is.Suppressed {
+		return Loss{}, false
+	}
+	switch is.Reasons[0].Code {
+	case verdict.Unreachable, verdict.UnlockedGuard: // the feature is gone, or checkthenact judges the new guard
+		return Loss{}, false
+	}
+	at := func(pos token.Position) Call {
+		return Call{is.Package, ir.DeclaredName(is.Function), ir.Position{File: pos.Filename, Line: pos.Line, Col: pos.Column}, pos.IsValid()}
+	}
+	proof, doubt := was.Reasons[i], is.Reasons[0]
+	l := Loss{
+		Rule: is.Rule, IsGeneral: true,
+		Before: fmt.Sprintf("%s was safe (%s)", is.Callee, proof.ID()), After: fmt.Sprintf("it is unknown (%s)", doubt.ID()),
+		Harm: proofs[proof.Code], Subject: is.Callee, Path: []Call{at(is.Site)}, Former: []Call{at(proof.Pos)},
+		// Unread code is a limit of the analysis, and an ack also becomes unknown when a handler gains an optional step.
+		IsNote: is.Triage == verdict.Unread || proof.Code == verdict.AckAfterEffects || len(is.Handlers) > len(was.Handlers),
+	}
+	for _, pos := range is.Calls {
+		l.Related = append(l.Related, at(pos))
+	}
+	return l, true
+}

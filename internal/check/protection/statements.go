@@ -1,0 +1,270 @@
+package protection
+
+import (
+	"cmp"
+	"slices"
+	"strings"
+
+	"github.com/deliverylint/deliverylint/internal/base/limit"
+	"github.com/deliverylint/deliverylint/internal/ir"
+	"github.com/deliverylint/deliverylint/internal/ir/cfg"
+	"github.com/deliverylint/deliverylint/internal/ir/classify"
+	"github.com/deliverylint/deliverylint/internal/know/catalog"
+	"github.com/deliverylint/deliverylint/internal/know/heuristic"
+	"github.com/deliverylint/deliverylint/internal/know/sqltext"
+	"github.com/deliverylint/deliverylint/internal/program/store"
+	"github.com/deliverylint/deliverylint/internal/program/valueflow"
+)
+
+// A Statement holds the protections that are part of a read or write.
+type Statement struct {
+	// Conditions are the comparisons of a state or version. Compared lists the normalized
+	// columns of those and of all other comparisons.
+	Conditions []Condition
+	Compared   []string
+	// Opaque counts the parts that were not understood, and may hold a condition.
+	Opaque   int
+	Conflict sqltext.Conflict
+	Locks    bool
+	// ExpectsError reports whether the code tests the kind of an insert's error.
+	ExpectsError bool
+	// Declared are the unique keys of the table, and Keys those on which a repeated insert
+	// conflicts, if KeysKnown is set.
+	Declared, Keys [][]string
+	KeysKnown      bool
+	// Inputs describes the values of the conditions, and those that identify an inserted row.
+	Inputs []Input
+}
+
+// A Condition compares a stored column with a value. Op and Literal are empty if they are not known.
+type Condition struct{ Column, Op, Literal string }
+
+// An Input holds the sources of the value for a column.
+type Input struct {
+	Column string
+	From   ir.Sources
+}
+
+func (c Condition) String() string {
+	if c.Op == "" {
+		return c.Column
+	}
+	return c.Column + " " + c.Op + " " + cmp.Or(c.Literal, "?")
+}
+
+// A direction is what a comparison requires of the stored value. Its negation is the opposite.
+type direction int8
+
+const (
+	equal   direction = 1
+	greater direction = 2
+)
+
+// directionOf returns the direction of an operator of SQL or Go, or 0.
+func directionOf(op string) direction {
+	switch op {
+	case "=", "==", "in", "is":
+		return equal
+	case "<>", "!=", "not in", "is not":
+		return -equal
+	case ">", ">=":
+		return greater
+	case "<", "<=":
+		return -greater
+	}
+	return 0
+}
+
+func (d direction) orders() bool { return d == greater || d == -greater }
+
+func normalize(column string) string { return heuristic.Normalize(heuristic.Unqualified(column)) }
+
+func isStateOrVersion(column string) bool {
+	return heuristic.StateColumn.Matches(column) || heuristic.VersionColumn.Matches(column)
+}
+
+// sets reports whether s assigns the column.
+func (s *Step) sets(column string) bool {
+	return slices.ContainsFunc(s.Sets, func(set string) bool {
+		name, _, _ := strings.Cut(set, "=")
+		return normalize(name) == normalize(column)
+	})
+}
+
+// isProtectedBy reports whether comparing the column guards s, rather than selecting its row.
+func (s *Step) isProtectedBy(column string) bool {
+	return isStateOrVersion(column) || s.sets(column) && !heuristic.IdentifierColumn.Matches(column)
+}
+
+func (x *extractor) statementOf(o *occurrence) Statement {
+	e := o.effect
+	s := Statement{Locks: e.Lock, Conflict: conflictOf(e)}
+	if text := e.Statement; text != nil {
+		s.Locks = s.Locks || text.Lock != sqltext.LockNone
+		s.Opaque = ir.Btoi(text.Partial) + len(text.Consulted)
+	}
+	if o.Role == read {
+		return s
+	}
+	x.addComparisons(&s, o)
+	for _, clause := range e.Data.Clauses {
+		if clause.Kind == "where" && clause.Text == "" {
+			x.addFilter(&s, o, clause)
+		}
+	}
+	if o.Verb == verbInsert {
+		x.addKeys(&s, o)
+		s.ExpectsError = slices.ContainsFunc(o.path[max(0, len(o.path)-limit.GuardHelpers.Max()):], testsForConflict)
+	}
+	return s
+}
+
+// testsForConflict reports whether the error of c is tested for a kind other than a missing row.
+func testsForConflict(c ir.Call) bool {
+	return slices.ContainsFunc(c.Func.Blocks, func(b ir.Block) bool {
+		p := b.If
+		if !p.Is(ir.TestsErrorKind, ir.TestsErrorCode, ir.TestsErrorText) || !slices.Contains(cfg.Sources(c.Func, p.Key), c.Node) {
+			return false
+		}
+		return p.Kind != ir.TestsErrorKind || p.From == nil || cfg.MayBeFoundSide(p, ir.Btoi(!p.OnTrue))
+	})
+}
+
+func conflictOf(e *ir.Effect) sqltext.Conflict {
+	switch {
+	case classify.IgnoresDuplicates(e):
+		return sqltext.ConflictNothing
+	case e.Statement != nil && e.Statement.Verb == sqltext.VerbInsert && len(e.Statement.Compared) > len(e.Statement.ConflictCompared):
+		return cmp.Or(e.Statement.Conflict, sqltext.ConflictNothing) // WHERE NOT EXISTS
+	case e.Statement != nil:
+		return e.Statement.Conflict
+	case e.Op == catalog.Conditional:
+		return sqltext.ConflictNothing
+	case e.Data.OnConflict, e.Op == catalog.Upsert:
+		return sqltext.ConflictUpdate
+	}
+	return sqltext.ConflictNone
+}
+
+// addComparisons adds the conditions that are written in SQL.
+func (x *extractor) addComparisons(s *Statement, o *occurrence) {
+	compared, lineage := store.Conditions(o.effect)
+	if text := o.effect.Statement; text != nil {
+		for _, c := range slices.Concat(text.Set, text.ConflictSet) {
+			switch c.Ref {
+			case "greatest": // keeps a newer value, as a condition would
+				c.Op = "<"
+				compared = append(slices.Clip(compared), c)
+			case "case", "if":
+				s.Opaque++
+			}
+		}
+	}
+	for _, clause := range o.effect.Data.Clauses {
+		if clause.Kind == ir.ConflictCondition {
+			upsert := sqltext.ParseText("INSERT INTO t (id) VALUES (1) ON CONFLICT (id) DO UPDATE SET id = 1 WHERE " + clause.Text)[0]
+			compared, lineage = slices.Concat(compared, upsert.ConflictCompared), o.effect.LineageOf
+			s.Opaque += ir.Btoi(len(upsert.ConflictCompared) == 0)
+		}
+	}
+	for _, c := range compared {
+		s.Compared = append(s.Compared, normalize(c.Name))
+		if c.From == sqltext.FromNull {
+			c.Literal = "null"
+		}
+		if !o.isProtectedBy(c.Name) && (c.Literal == "" || !o.sets(c.Name)) {
+			continue
+		}
+		if c.From == sqltext.FromParam {
+			c.Literal = x.literal(o, lineage(c))
+		}
+		s.Conditions = append(s.Conditions, Condition{c.Name, c.Op, c.Literal})
+		switch {
+		case !directionOf(c.Op).orders():
+		case c.From == sqltext.FromExcluded:
+			s.Inputs = append(s.Inputs, Input{c.Name, x.inserted(o, c.Ref)})
+		case c.From == sqltext.FromParam, c.From == sqltext.FromNow:
+			s.Inputs = append(s.Inputs, Input{c.Name, x.values.At(o.data, lineage(c))})
+		}
+	}
+}
+
+// addFilter adds the conditions of a document, map or struct.
+func (x *extractor) addFilter(s *Statement, o *occurrence, filter ir.Clause) {
+	s.Opaque += ir.Btoi(len(filter.Keys) == 0)
+	for _, key := range filter.Keys {
+		s.Compared = append(s.Compared, normalize(key))
+		if len(filter.Tests) == 0 && o.isProtectedBy(key) {
+			s.Conditions = append(s.Conditions, Condition{Column: key})
+		}
+	}
+	for _, t := range filter.Tests {
+		if !o.isProtectedBy(t.Field) {
+			continue
+		}
+		s.Conditions = append(s.Conditions, Condition{t.Field, t.Op, x.literal(o, t.Operand)})
+		if directionOf(t.Op).orders() {
+			s.Inputs = append(s.Inputs, Input{t.Field, x.values.At(o.data, t.Operand)})
+		}
+	}
+}
+
+// literal returns the constants that an operand of o may be, or "" if it is variable.
+func (x *extractor) literal(o *occurrence, operand *ir.Lineage) string {
+	if x.values.At(o.data, operand) != ir.FromConst {
+		return ""
+	}
+	return strings.Join(x.values.ConstsAt(o.data, operand), ",")
+}
+
+// inserted returns the sources of the value that o stores in a column, or 0 if it stores none.
+func (x *extractor) inserted(o *occurrence, column string) ir.Sources {
+	e := o.effect
+	if e.Statement == nil {
+		fields, _ := x.values.FieldsAt(o.data, e.Data.Whole)
+		if i := slices.IndexFunc(fields, func(a valueflow.Assignment) bool { return normalize(a.Name) == normalize(column) }); i >= 0 {
+			return cmp.Or(fields[i].From, ir.FromUnknown)
+		}
+		return 0
+	}
+	if i := slices.IndexFunc(e.Statement.Set, func(c sqltext.Column) bool { return c.Name == column }); i >= 0 {
+		return cmp.Or(x.values.At(o.data, e.LineageOf(e.Statement.Set[i])), ir.FromUnknown)
+	}
+	return 0
+}
+
+// addKeys adds the unique keys whose columns the insert o supplies.
+func (x *extractor) addKeys(s *Statement, o *occurrence) {
+	var keys [][]string
+	table := x.Store.Schema().Table(o.Table)
+	if table == nil && o.effect.Statement == nil {
+		table, _ = x.Store.Schema().Of(o.Target)
+	}
+	if table != nil {
+		keys, s.KeysKnown = table.Keys, true
+	} else if entity := o.effect.Entity; entity != nil && !entity.Document {
+		keys, s.KeysKnown = entity.Keys, true
+	}
+	for _, key := range keys {
+		s.Declared = append(s.Declared, sorted(key))
+	}
+	if text := o.effect.Statement; text != nil && len(text.ConflictColumns) > 0 {
+		named := sorted(text.ConflictColumns)
+		keys = slices.DeleteFunc(slices.Clone(keys), func(key []string) bool { return !slices.Equal(sorted(key), named) })
+		if !s.KeysKnown {
+			keys = [][]string{named}
+		}
+	}
+	for _, key := range keys {
+		repeats := true
+		for _, column := range key {
+			from := x.inserted(o, column)
+			s.Inputs = append(s.Inputs, Input{column, from})
+			hasDefault := table != nil && slices.Contains(table.Fixed, column)
+			repeats = repeats && (from != 0 || hasDefault) && from&^ir.FromConst != ir.FromNondeterministic
+		}
+		if repeats {
+			s.Keys = append(s.Keys, sorted(key))
+		}
+	}
+}

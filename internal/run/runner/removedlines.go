@@ -1,0 +1,171 @@
+package runner
+
+import (
+	"go/ast"
+	"go/parser"
+	"go/token"
+	"maps"
+	"math"
+	"path/filepath"
+	"regexp"
+	"slices"
+	"strings"
+
+	"github.com/deliverylint/deliverylint/internal/base/textfile"
+	"github.com/deliverylint/deliverylint/internal/check/protection"
+	"github.com/deliverylint/deliverylint/internal/ir"
+	"github.com/deliverylint/deliverylint/internal/know/finding"
+	"github.com/deliverylint/deliverylint/internal/know/migration"
+	"github.com/deliverylint/deliverylint/internal/run/changes"
+)
+
+// A diffReader finds the changed line that has removed a protection, and the comments that accept that.
+type diffReader struct {
+	*changes.Revision
+	texts   map[string][]string
+	ignores *finding.Ignores
+}
+
+func newDiffReader(r *changes.Revision) *diffReader {
+	return &diffReader{r, map[string][]string{}, finding.NewIgnores(nil)}
+}
+
+// read returns the lines of a file in the work tree, and takes in its comments.
+func (d *diffReader) read(file string) []string {
+	if lines, ok := d.texts[file]; ok {
+		return lines
+	}
+	data, err := textfile.Read(file, 16*textfile.MiB)
+	if err != nil { // the change has deleted it
+		return nil
+	}
+	d.texts[file] = strings.Split(strings.TrimSuffix(string(data), "\n"), "\n")
+	fset := token.NewFileSet()
+	if syntax, err := parser.ParseFile(fset, file, data, parser.ParseComments|parser.SkipObjectResolution); err == nil {
+		d.ignores.Read(fset, "", []*ast.File{syntax})
+	}
+	return d.texts[file]
+}
+
+// changedLines returns the lines of a file that are new, or follow deleted ones.
+func (d *diffReader) changedLines(file string) (lines []int) {
+	if _, changed := d.Files[file]; !changed {
+		return nil
+	}
+	for i := range d.read(file) {
+		above, here := changes.Place{From: i, To: i}, changes.Place{From: i + 1, To: i + 1}
+		followsGap := d.Lines.Removed(file, above) && d.Lines.Removed(file, here) && !d.Lines.Added(file, above)
+		if followsGap || d.Lines.Added(file, here) {
+			lines = append(lines, i+1)
+		}
+	}
+	return lines
+}
+
+// locate returns the changed line that is nearest to the code of l, or else that of its step.
+func (d *diffReader) locate(l protection.Loss) protection.Call {
+	places := slices.Concat(l.Related, l.Path, d.renumbered(l.Former))
+	slices.Reverse(places) // prefer what is gone, and then the innermost call
+	best := l.Path[0]
+	for _, c := range l.Path {
+		if c.Editable {
+			best = c
+		}
+	}
+	if at, ok := d.definition(best, l.Table); ok {
+		return at
+	}
+	least := math.MaxInt
+	for _, c := range places {
+		if !c.Editable {
+			continue
+		}
+		for _, line := range d.changedLines(c.Pos.File) {
+			if distance := max(0, c.Pos.Line-line, line-max(c.Pos.Line, c.Pos.EndLine)); distance < least {
+				best, least = c, distance
+				best.Pos.Line = line
+			}
+		}
+	}
+	return d.wholeLine(best, best.Pos.File, best.Pos.Line)
+}
+
+// renumbered returns the places of the revision at their present lines.
+func (d *diffReader) renumbered(former []protection.Call) (places []protection.Call) {
+	for _, c := range former {
+		above := c.Pos.Line
+		for above > 0 && d.Lines.Renumber(c.Pos.File, above) == 0 {
+			above--
+		}
+		c.Pos.Line, c.Pos.EndLine = d.Lines.Renumber(c.Pos.File, above)+min(1, c.Pos.Line-above), 0
+		places = append(places, c)
+	}
+	return places
+}
+
+// wholeLine returns c, moved to the text of a line.
+func (d *diffReader) wholeLine(c protection.Call, file string, line int) protection.Call {
+	if lines := d.read(file); line > 0 && line <= len(lines) {
+		text := strings.TrimRight(lines[line-1], " \t\r")
+		indent := len(text) - len(strings.TrimLeft(text, " \t"))
+		c.Pos = ir.Position{File: file, Line: line, Col: indent + 1, EndLine: line, EndCol: len(text) + 1}
+	}
+	return c
+}
+
+// definition returns c, moved to the changed line that most likely takes a key from the table.
+func (d *diffReader) definition(c protection.Call, table string) (at protection.Call, found bool) {
+	if table == "" {
+		return c, false
+	}
+	best := 0
+	for _, file := range slices.Sorted(maps.Keys(d.Files)) {
+		isMigration := migration.IsFileName(filepath.Base(file))
+		if !isMigration && filepath.Ext(file) != ".go" {
+			continue
+		}
+		lostKey := len(declaresKey.FindAll(d.Files[file], -1)) > len(declaresKey.FindAllString(strings.Join(d.read(file), "\n"), -1))
+		for _, line := range d.changedLines(file) {
+			lines := d.read(file)
+			drops := dropsKey.MatchString(lines[line-1])
+			score := ir.Btoi(isMigration) + ir.Btoi(drops || lostKey)
+			if score > 0 && statementMentions(lines[:line], table) {
+				score += 2
+			}
+			if score > best {
+				at, best = d.wholeLine(c, file, line), score
+			}
+		}
+	}
+	return at, best > 0
+}
+
+var (
+	declaresKey = regexp.MustCompile(`(?i)unique|primary.?key`)
+	dropsKey    = regexp.MustCompile(`(?i)\bdrop\s+(constraint|index|key|primary|column)\b`)
+)
+
+// statementMentions reports whether the statement on the last of the lines has named the table.
+func statementMentions(lines []string, table string) bool {
+	for i, line := range slices.Backward(lines) {
+		if i < len(lines)-1 && strings.HasSuffix(strings.TrimSpace(line), ";") {
+			break
+		}
+		if strings.Contains(strings.ToLower(line), table) {
+			return true
+		}
+	}
+	return false
+}
+
+// accepts reports whether a comment at the changed line or on the way to the step accepts r.
+func (d *diffReader) accepts(r removal) bool {
+	lines, line := d.read(r.at.Pos.File), r.at.Pos.Line
+	if line <= len(lines) && slices.ContainsFunc(lines[max(0, line-2):line], finding.AcceptsRemovalInSQL) {
+		return true
+	}
+	return slices.ContainsFunc(slices.Concat([]protection.Call{r.at}, r.Path, r.Related), func(c protection.Call) bool {
+		d.read(c.Pos.File)
+		return d.ignores.AcceptsRemoval(&finding.Finding{Pos: c.Pos.Start(), End: c.Pos.End()})
+	})
+}
