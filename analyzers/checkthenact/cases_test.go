@@ -67,7 +67,9 @@ func TestCases(t *testing.T) {
 		"markMayBeLock":      `<<~Dedupe(id)>> --- func Dedupe(id string) error { ` + strings.Join([]string{steps["begin"], steps["testLocked"], steps["set"], steps["commit"]}, "; ") + `; return add(db, id) }`,
 		"resumableInsert":    `$begin $testLocked <<if value == "" { $set return c.Commit() };~>> c.Exec("INSERT INTO t3 (id, c3) VALUES ($1, 'k2')", id); $commit add(db, id) --- func Scan() { db.Query("SELECT id FROM t3 WHERE c3 = 'k2'") }`,
 		"claimOfUnseenWork":  `if !setNX(id) { return nil }; <<go ~>>add(db, id) --- func setNX(key string) bool`,
-		"harmlessRace":       `$test <<$set~$setAndAdd>>`,
+		"stepAfterWork": `if !accept(id) { return nil }; <<_ =~return>> add(db, id) --- func accept(id string) bool { c, _ := db.Begin(); defer c.Commit()
+			r, _ := c.Exec("INSERT INTO t1 (c1) VALUES ($1) ON CONFLICT DO NOTHING", id); if n, _ := r.RowsAffected(); n == 0 { return false }; c.Exec("UPDATE t5 SET c = 1"); return true }`,
+		"harmlessRace": `$test <<$set~$setAndAdd>>`,
 	} {
 		enginetest.NearMiss(t, "checkthenact."+name, src, answered)
 	}

@@ -21,6 +21,7 @@ import (
 func Run(pass *check.Pass) {
 	p := pass.Prog
 	c := &checker{pass: pass, p: p, checks: guard.NewChecks(p.Program), guards: guard.NewFinder(p.Program), reported: map[*ir.Func]*report{}, walked: map[*ir.Node]walkedCheck{}}
+	c.unread = map[*ir.Func]verdict.Reason{}
 	c.accessesByStore = sync.OnceValue(c.indexAccesses)
 	for f := range p.IR.All() {
 		if f.Synthetic || !p.IR.Own[f.Package] {
@@ -34,6 +35,7 @@ func Run(pass *check.Pass) {
 		}
 	}
 	c.checkGuardedWrites()
+	c.checkObligations()
 	for _, r := range c.reports {
 		pass.Report(r.site, r.finding)
 	}
@@ -50,6 +52,8 @@ type checker struct {
 	// reports holds the findings, and reported the first for the checks of each function.
 	reports  []*report
 	reported map[*ir.Func]*report
+	// unread holds a reason for each function whose claim has an obligation that was not decided.
+	unread map[*ir.Func]verdict.Reason
 	// walked holds what the walk made of each check.
 	walked map[*ir.Node]walkedCheck
 	// repetitions holds the results of repeatOf.
@@ -167,7 +171,7 @@ func (a *assessment) doubt(s *paths.Candidate) (why verdict.Reason, ok bool) {
 // doubtPurpose applies the cases in which the check and record may not deduplicate the
 // effect of s outside its transaction.
 func (a *assessment) doubtPurpose(s *paths.Candidate) verdict.Reason {
-	return verdict.FirstCase(s, a.hiddenTransaction, a.recordOfOtherKey, a.cacheLookup, a.idempotentEffect, a.inFlightMap)
+	return verdict.FirstCase(s, a.hiddenTransaction, a.recordOfOtherKey, a.cacheLookup, a.idempotentEffect, a.inFlightMap, a.stepAfterWork)
 }
 
 // doubtMark applies the cases in which a crash after the record may not lose the effect.
@@ -195,7 +199,7 @@ func (c *checker) addRemainingSites() {
 	})
 	for _, site := range c.atomic {
 		if at := site.At; len(site.Calls) > 0 || !pass.Covers(at.Node) {
-			why := cmp.Or(pass.LimitWithin(at.Func), pass.LimitBefore([]paths.Frame{at}), disregarded.Within(at.Func), verdict.AtomicCheck.Reason())
+			why := cmp.Or(pass.LimitWithin(at.Func), pass.LimitBefore([]paths.Frame{at}), disregarded.Within(at.Func), c.unread[at.Func], verdict.AtomicCheck.Reason())
 			pass.Add(site, why)
 		}
 	}

@@ -9,6 +9,10 @@
 // a predicate or validation method. A record is a write that changes the result of that
 // lookup. A claim does both in one step, as an insert with a unique key does.
 //
+// A claim in a table has four obligations: its key is the same in each delivery, a unique key or
+// a condition admits only one, a duplicate skips the work, and the claim and the work share
+// a transaction. A finding names the one that fails, whatever the tables of the work are called.
+//
 // # Categories
 //
 // check-outside-tx: two concurrent deliveries both pass the check. It runs outside the
@@ -50,6 +54,8 @@
 // Before an increment or an insert without a unique key, any write that may stop the
 // redelivery is reported: the effect is either lost or repeated.
 //
+// So is a write that uses the pool while the transaction of its claim is open: a rollback repeats it.
+//
 // A status that makes the handler skip the row is also a mark, even if a method sets it:
 //
 //	if job.State != "pending" {
@@ -83,8 +89,9 @@
 //	}
 //	return credit(ctx, tx, evt) // also runs for a duplicate
 //
-// The category also covers ignoring a unique violation in a PostgreSQL transaction,
-// which is then aborted, and inserting after a lookup without a unique key:
+// The category also covers a reversed test, an inbox whose key is not unique or is new in each
+// delivery, ignoring a unique violation in a PostgreSQL transaction, which is then aborted, and
+// inserting after a lookup without a unique key:
 //
 //	found, err := disputes.Find(ctx, evt.Order)
 //	if err != nil || found != nil {

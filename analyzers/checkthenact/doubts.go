@@ -107,6 +107,16 @@ func (a *assessment) inFlightMap(*paths.Candidate) verdict.Reason {
 	return purposeIf(a.store.Memory && a.hasAccess(a.check, ir.KeyDelete), "the map appears to track messages in flight")
 }
 
+// stepAfterWork recognizes a call that commits its claim together with the work, followed by a step
+// whose error is dropped. That step would not be retried in any case.
+func (a *assessment) stepAfterWork(s *paths.Candidate) verdict.Reason {
+	g := a.check
+	isOtherWrite := func(x guard.Access) bool { return !x.External && x.Op != ir.KeyGet && !g.Uses(&x) }
+	doesWork := len(g.Claims) > 0 && slices.ContainsFunc(a.checks.Accesses(g.Func, g.Node), isOtherWrite)
+	step := callInCheckFunc(g, effectOf(s)).Node
+	return purposeIf(doesWork && step != nil && step.ErrIgnored, "the work is done with the claim, and the later step may be optional")
+}
+
 // laterRecord recognizes a key that is set both before and after the effect, as to
 // "running" and then "done". Only the second is likely to stop a redelivery.
 func (a *assessment) laterRecord(*paths.Candidate) verdict.Reason {
@@ -133,13 +143,16 @@ func (a *assessment) businessRow(s *paths.Candidate) verdict.Reason {
 // isRequired reports whether a failure of w ends the delivery: each function on its path returns
 // the error, except that an HTTP handler tests it and stops.
 func isRequired(w paths.Witness) bool {
-	if len(w.Path) < 2 || w.Path[0].Func.ErrResult >= 0 {
+	for len(w.Path) > 1 && w.Path[0].Node.Kind == ir.NodeCall && w.Path[0].Func.ErrResult < 0 && len(w.Path[1].Func.Results) == 0 {
+		w.Path = w.Path[1:] // the callee may send the response itself
+	}
+	if len(w.Path) == 0 || w.Path[0].Func.ErrResult >= 0 {
 		return w.PropagatesError()
 	}
 	f, n := w.Path[0].Func, w.Path[0].Node
 	stops := n.ErrResult && !n.ErrIgnored && !cfg.ContinuesAfterError(f, n)
 	answers := cfg.MayFollowError(f, n, func(m *ir.Node) bool { return m.Response != 0 && !classify.IsSuccess(m.Response) })
-	return stops && answers && paths.Witness{Path: w.Path[1:]}.PropagatesError()
+	return stops && answers && (len(w.Path) == 1 || paths.Witness{Path: w.Path[1:]}.PropagatesError())
 }
 
 // releasedMark recognizes a mark that is deleted after success too, or that a script

@@ -128,6 +128,10 @@ func effectOf(s *paths.Candidate) paths.Witness {
 	return s.Second
 }
 
+const reversedTest = "the test of %s is reversed: the first delivery skips %s, so the message is lost"
+
+const besideClaim = "%s claims the message in a transaction that %s does not use: after a rollback it is applied twice"
+
 const marksFirst = "%s marks the message before %s: a crash or failure in between loses it, since the redelivery is skipped"
 
 func message(g *guard.Check, s violation, at, effect paths.Frame) string {

@@ -45,7 +45,7 @@ func (c *checker) checkGuardedWrite(chain *paths.Chain, e *ir.Effect) {
 			continue
 		case e.Kind == catalog.OutboxWrite && chain.Handler.Discovery != handlers.ByWebhook: // its consumers tolerate duplicates
 			continue
-		case r.Kind != store.RepeatAdd && r.Kind != store.RepeatKey && guard.AuditLogName(chain.Path).OK(): // a log records every attempt
+		case r.Kind != store.RepeatAdd && r.Kind != store.RepeatKey && r.Despite == store.NoPrecaution && guard.AuditLogName(chain.Path).OK(): // a log records every attempt
 			continue
 		}
 		if r.AddsRow() && c.reportRacyInsert(chain, e) {
@@ -92,7 +92,7 @@ func (c *checker) settle(chain *paths.Chain, found guard.Evidence, harm guard.Ha
 // doubtRace returns a reason if two deliveries may be unable to both pass a Racy test and commit.
 func (c *checker) doubtRace(chain *paths.Chain, found guard.Evidence) verdict.Reason {
 	why := c.walked[found.Test.Node].excuse
-	if why.Code == verdict.AtomicCheck && c.guards.UnheededClaim(chain) != nil { // the conflict stops nothing
+	if _, broken := c.guards.BrokenClaim(chain); why.Code == verdict.AtomicCheck && (broken || c.guards.UnheededClaim(chain) != nil) { // the conflict stops nothing
 		why = verdict.Reason{}
 	}
 	return cmp.Or(why, c.guards.RaceGuard(chain, found))
@@ -102,6 +102,11 @@ func (c *checker) doubtRace(chain *paths.Chain, found guard.Evidence) verdict.Re
 func (c *checker) guardFinding(found guard.Evidence, chain *paths.Chain) finding.Finding {
 	if found.Strength == guard.Racy {
 		return c.racyTestFinding(found, chain)
+	}
+	for _, p := range c.guards.Protections(chain) {
+		if e := (claimedEffect{Protection: p, chain: chain}); p.At == found.Test && c.escapesClaim(e) {
+			return e.escapeReport().finding
+		}
 	}
 	return earlyClaimFinding(found, chain)
 }

@@ -23,6 +23,8 @@ type candidate struct {
 	incidental verdict.Reason
 	// unheeded is a claim whose outcome does not stop a duplicate, or nil.
 	unheeded *ir.Node
+	// defect says which obligation a claim before the write fails, or is "".
+	defect string
 	// level is the index in the chain of the function that provides the statement.
 	level int
 	// retried reports whether a retry loop, rather than a redelivery, repeats the

@@ -124,6 +124,9 @@ func (c *checker) reportViolations() {
 	for _, s := range c.violations {
 		cited := worst[s.site().Node]
 		cited.unheeded = c.guards.UnheededClaim(&cited.chain)
+		if p, ok := c.guards.BrokenClaim(&cited.chain); ok {
+			cited.unheeded, cited.defect = p.At.Node, p.Describe(p.Defect())
+		}
 		c.pass.Report(s.checkedSite(), newFinding(cited))
 	}
 }

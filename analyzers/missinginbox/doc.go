@@ -30,6 +30,8 @@
 // logged are no guards. checkthenact examines whether a guard is atomic. A primary key is taken to be new if
 // some path generates it, and a unique pointer field that is never set conflicts with nothing.
 //
+// ON CONFLICT and GORM's FirstOrCreate are reported if the table has no unique key for them.
+//
 // unstable-key: a unique key is generated again for each attempt, so a duplicate never
 // conflicts with it.
 //

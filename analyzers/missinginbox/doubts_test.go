@@ -16,6 +16,7 @@ func TestDoubtfulGuards(t *testing.T) {
 	const (
 		decls = `
 const schema = "CREATE TABLE entries (id text PRIMARY KEY, n int); CREATE TABLE charge_logs (ref text); CREATE TABLE notices (id text PRIMARY KEY, token text, again bool)"
+const payouts = "CREATE TABLE payouts (id serial PRIMARY KEY, ref text, wallet text)"
 type refused struct{}
 func (refused) Error() string { return "" }
 func open(id string) error {
@@ -79,8 +80,15 @@ func rework(id string) error {
 			`db.Exec("UPDATE plans SET ends = $2 WHERE id = $1", id, at.AddDate(0, n, 0))`, ""},
 		"lookup that is stored as a flag": {`flagged(id, used(id))`, "check-outside-tx warning"},
 		"flag under a lock":               {begin + `db.Exec("SELECT pg_advisory_xact_lock(1)"); flagged(id, used(id))`, ""},
-		"key from the message":            {insert, ""},
-		"key that may be new":             {`given := id; { var id any = given; if given == "" { id = time.Now() };` + insert + `}`, "no-dedupe warning"},
+		"value from a subquery":           {`db.Exec("INSERT INTO payouts (ref, wallet) VALUES ($1, (SELECT id FROM wallets WHERE address = $1))", id)`, "no-dedupe warning"},
+		"check of only the messages without a value": {begin + `if n == 0 { db.Exec("SELECT pg_advisory_xact_lock(1)"); var ok bool;` +
+			`db.QueryRow("SELECT EXISTS (SELECT 1 FROM payouts WHERE ref = $1)", id).Scan(&ok); if ok { return nil } }; db.Exec("INSERT INTO payouts (ref) VALUES ($1)", id)`, "no-dedupe warning"},
+		"rows that another event deletes": {`if n == 0 { db.Exec("DELETE FROM payouts WHERE ref = $1", id); return nil }; var w string;` +
+			`db.QueryRow("SELECT wallet FROM payouts WHERE ref = $1", id).Scan(&w); db.Exec("INSERT INTO payouts (ref, wallet) VALUES ($1, $2)", id, w)`, "no-dedupe warning"},
+		"condition whose row count is not read": {`var s string; db.QueryRow("SELECT c FROM orders WHERE id = $1", id).Scan(&s); if s != "open" { return nil };` +
+			begin + credit + `db.Exec("UPDATE orders SET c = 'closed' WHERE id = $1 AND c = 'open'", id)`, "check-outside-tx warning"},
+		"key from the message": {insert, ""},
+		"key that may be new":  {`given := id; { var id any = given; if given == "" { id = time.Now() };` + insert + `}`, "no-dedupe warning"},
 	} {
 		p := enginetest.Build(t, fmt.Sprintf("%s\n%s\nfunc apply(id string, n int) error { %s; return nil }", receiver, decls, strings.TrimSuffix(test.body, ";")))
 		var got []string

@@ -132,7 +132,7 @@ func partlyGuarded(g *group) verdict.Reason {
 // which is likely meant to record every attempt. A total stays wrong whoever adds to it,
 // and a key that defeats a unique index is a mistake anywhere.
 func auditLog(s *candidate) verdict.Reason {
-	if s.repeat.Kind == store.RepeatAdd || s.repeat.Kind == store.RepeatKey {
+	if s.repeat.Kind == store.RepeatAdd || s.repeat.Kind == store.RepeatKey || s.repeat.Despite != store.NoPrecaution {
 		return verdict.Reason{}
 	}
 	return guard.AuditLogName(s.chain.Path).Reason(verdict.AuxiliaryName)

@@ -20,6 +20,14 @@ func message(s *candidate) string {
 		return fmt.Sprintf("%s gives the job a new ID in every attempt, and %s detects duplicates by that ID: a retry applies the job twice", name, s.jobWrite.Path[0].Func.Name)
 	case r.Kind == store.RepeatKey:
 		return fmt.Sprintf("%s inserts by the key %s, which every attempt regenerates: it never collides, and a redelivery is applied twice", name, r.Column)
+	case r.Despite == store.ConflictTarget:
+		return fmt.Sprintf("%s expects a unique key on %s, which %s lacks: the database rejects the statement", name, r.Column, r.Table)
+	case r.Despite == store.ConflictClause:
+		return fmt.Sprintf("%s %s with no unique key to conflict with: a redelivery inserts it again", name, describeRepeat(r))
+	case r.Despite == store.OwnLookup:
+		return fmt.Sprintf("%s %s after a lookup, with no unique key: two concurrent deliveries both insert", name, describeRepeat(r))
+	case s.defect != "" && !s.incidental.IsValid():
+		return fmt.Sprintf("%s %s, and %s: a redelivery applies it twice", name, describeRepeat(r), s.defect)
 	case r.Kind == store.RepeatInsert && s.incidental.IsValid(): // shorter, because a clause follows
 		return fmt.Sprintf("%s %s with no unique key from the message: a redelivery inserts it again", name, describeRepeat(r))
 	case r.Kind == store.RepeatInsert:

@@ -24,7 +24,7 @@ func TestGuardVerdicts(t *testing.T) {
 		load  = `var s string; db.QueryRow("SELECT c FROM t WHERE id = $1", id).Scan(&s);`
 		set   = `db.Exec("UPDATE t SET c = 'b' WHERE id = $1", id);`
 		skip  = `if s == "b" { return nil };`
-		claim = `r, _ := db.Exec("INSERT INTO v (id) VALUES ($1) ON CONFLICT DO NOTHING", id); if k, _ := r.RowsAffected(); k == 0 { return nil };`
+		claim = `r, _ := db.Exec("INSERT INTO v (id) VALUES ($1) ON CONFLICT (id) DO NOTHING", id); if k, _ := r.RowsAffected(); k == 0 { return nil };`
 		add   = "UPDATE u SET n = n + $2 WHERE id = $1"
 
 		transition = "UPDATE t SET c = 'b' WHERE id = $1 AND c = 'a'"
@@ -40,6 +40,7 @@ func TestGuardVerdicts(t *testing.T) {
 		"check without a lock":                  {begin + load + skip + set, add, verdict.UnlockedGuard},
 		"lock without a transaction":            {locked + skip + set, add, verdict.UnlockedGuard},
 		"claim in the transaction":              {begin + claim, add, verdict.Claimed},
+		"claim in an unknown table":             {begin + strings.Replace(claim, "CONFLICT (id)", "CONFLICT", 1), add, verdict.SchemaUnresolved},
 		"claim before the transaction":          {claim + begin, add, verdict.UnlockedGuard},
 		"state that is never set":               {begin + locked + `if s == "z" { return nil };` + set, add, verdict.Finding},
 		"row exists":                            {`var ok bool; db.QueryRow("SELECT EXISTS (SELECT 1 FROM u WHERE id = $1)", id).Scan(&ok); if !ok { return nil }`, add, verdict.Finding},

@@ -43,10 +43,6 @@ func apply(id string) error { return run(text(), id) }`
 		not  string
 	}{
 		"table without a definition": {src: ignore + handler, want: []string{"no CREATE TABLE", "put it in a .sql file"}},
-		"table without a key": {
-			src:  "const schema = `CREATE TABLE notes (ref text)`" + ignore + handler,
-			want: []string{"has no unique key"}, not: "CREATE TABLE",
-		},
 		"copied table": {
 			src:  "const schema = `CREATE TABLE notes (LIKE drafts)`" + ignore + handler,
 			want: []string{"may have more unique keys"}, not: "CREATE TABLE",

@@ -146,16 +146,13 @@ func (f *finder) unknownKeys(s *verdict.Result, why verdict.Reason) *cause {
 	})
 	g := Gap{Kind: Schema, Pos: s.Site}
 	problem := "the table has no CREATE TABLE statement in the repository"
-	switch table, defined := f.prog.Store.Schema().Of(why.Detail); {
+	switch _, defined := f.prog.Store.Schema().Of(why.Detail); {
 	case isDocument:
 		g.Subject, problem, g.Advice = "documents", "the collection may have a unique index", "no setting describes one; "+reviewAdvice
 	case why.Detail == "": // no migration would match a table without a name
 		return f.unreadStatement(s, why)
 	case !defined:
 		g.Advice = "put it in a .sql file anywhere in the repository, such as migrations/schema.sql"
-	case table != nil && len(table.Keys) == 0:
-		g.Subject, problem = "no-key", "the table has no unique key in the SQL files, although the code may rely on one"
-		g.Advice = "add the key to a migration, or " + reviewAdvice
 	default: // as after CREATE TABLE ... LIKE, or beside a file that was too large
 		g.Subject, problem, g.Advice = "open", "the table may have more unique keys than the SQL files show", reviewAdvice
 	}

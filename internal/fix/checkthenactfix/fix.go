@@ -17,6 +17,9 @@ import (
 
 // Fix repairs the code's own claim if it can, and otherwise adds a claim in the inbox.
 func Fix(p *fix.Package, f *finding.Finding) []finding.Fix {
+	if f.Check != nil && f.Check.Record == finding.BrokenClaim {
+		return fix.Decline("the handler has a claim of its own, which needs the repair", f.Remedy)
+	}
 	if f.Category == category.ClaimIgnored {
 		return fixOwnClaim(p, f)
 	}

@@ -46,18 +46,29 @@ func (b *funcBuilder) keepsRecordsInRedis() bool {
 	if heuristic.TransientData.Find(b.recvName(), b.declaredName(), path.Base(b.out.Package)).OK() {
 		return false
 	}
-	return b.p.out.Own[b.out.Package] && (heuristic.RepositoryType.Matches(b.recvName()) || !b.p.hasOtherStore())
+	return b.p.out.Own[b.out.Package] && (heuristic.RepositoryType.Matches(b.recvName()) || !b.p.hasOtherStore() || b.isCommandWithoutStore())
+}
+
+// isCommandWithoutStore reports whether the function belongs to a program of one package that imports
+// no other database, whatever the other programs of the module use.
+func (b *funcBuilder) isCommandWithoutStore() bool {
+	if b.fn.Pkg == nil || b.fn.Pkg.Pkg.Name() != "main" || b.p.Libraries == nil {
+		return false
+	}
+	return !slices.ContainsFunc(b.fn.Pkg.Pkg.Imports(), func(pkg *types.Package) bool { return b.p.out.Own[pkg.Path()] || b.p.isOtherStore(pkg) })
+}
+
+// isOtherStore reports whether pkg is the client of a database other than Redis.
+func (p *Lowerer) isOtherStore(pkg *types.Package) bool {
+	return p.Libraries.IsStore(pkg.Path()) || slices.ContainsFunc(p.Catalog.EntriesOf(pkg.Path()), func(e catalog.Entry) bool {
+		return e.Broker != catalog.RedisBroker && (e.Kind == catalog.SQL || e.Kind == catalog.Write && e.Op != catalog.Index)
+	})
 }
 
 // findOtherStore reports whether the analyzed code may import a database other than Redis.
 func (p *Lowerer) findOtherStore() bool {
-	isStore := func(pkg *types.Package) bool {
-		return p.Libraries.IsStore(pkg.Path()) || slices.ContainsFunc(p.Catalog.EntriesOf(pkg.Path()), func(e catalog.Entry) bool {
-			return e.Broker != catalog.RedisBroker && (e.Kind == catalog.SQL || e.Kind == catalog.Write && e.Op != catalog.Index)
-		})
-	}
 	return p.Libraries == nil || slices.ContainsFunc(p.Units, func(u *Unit) bool {
-		return p.out.Own[u.Path] && slices.ContainsFunc(u.Types.Imports(), isStore)
+		return p.out.Own[u.Path] && slices.ContainsFunc(u.Types.Imports(), p.isOtherStore)
 	})
 }
 

@@ -90,6 +90,8 @@ const (
 	Status                       // a state that the handler or another message replaces
 	Outcome                      // a state in which the handler leaves the row
 	CacheEntry                   // a key in memory or in a key-value store
+	// BrokenClaim is a claim in a table that fails one of its obligations.
+	BrokenClaim
 )
 
 // An Option is a setting of a library and the value that a fix gives it.

@@ -44,7 +44,20 @@ type Repeat struct {
 	Table, Column string
 	// Counts reports whether the statement adds a constant, as in n = n + 1, rather than an amount.
 	Counts bool
+	// Despite is what an insert does about duplicates, in vain because it lacks a unique key.
+	Despite Precaution
 }
+
+// A Precaution is a part of an insert that needs a unique key to stop a duplicate.
+type Precaution uint8
+
+// The precautions.
+const (
+	NoPrecaution   Precaution = iota
+	ConflictClause            // ON CONFLICT DO NOTHING, or an equivalent
+	ConflictTarget            // the same with the columns of the key
+	OwnLookup                 // the query that FirstOrCreate makes first
+)
 
 // AddsRow reports whether the second run inserts another row.
 func (r *Repeat) AddsRow() bool { return r.Kind == RepeatInsert || r.Kind == RepeatKey }
@@ -94,11 +107,14 @@ func (p *Model) RepeatOf(e *ir.Effect, a Resolver) (*Repeat, verdict.Reason) {
 	if e.Auxiliary.Kind == ir.LabelAnnotated && out.Kind == RepeatInsert {
 		return nil, AuxiliaryReason(e)
 	}
+	out.Table = e.Table
+	if out.Despite != NoPrecaution { // its author wants no duplicates, whatever the table is called
+		return out, verdict.Reason{}
+	}
 	// A total that is maintained by increments stays wrong, whatever its table is called.
 	if m := bookkeepingName(e); m.OK() && out.Kind != RepeatKey && (out.Kind != RepeatAdd || heuristic.RateLimitName.Matches(e.Table)) {
 		return nil, m.Reason(verdict.AuxiliaryName)
 	}
-	out.Table = e.Table
 	return out, verdict.Reason{}
 }
 
@@ -166,6 +182,8 @@ func (p *Model) classifyRepeat(e *ir.Effect, a Resolver) (*Repeat, verdict.Reaso
 		return saveRepeat(e, a)
 	case e.Op == catalog.Delete || e.Op == catalog.Upsert || e.Op == catalog.Index || e.Data.OnConflict:
 		return nil, verdict.Idempotent.Reason()
+	case p.createsWithoutKey(e, a):
+		return &Repeat{Kind: RepeatInsert, Despite: OwnLookup}, verdict.Reason{}
 	case e.Op == catalog.Conditional:
 		return nil, verdict.ConditionalWrite.Reason()
 	case e.Op == catalog.Insert && e.Inferred:

@@ -272,7 +272,10 @@ func setsOnlyOnInsert(e *ir.Effect) bool {
 
 // InsertsOnlyKeys reports whether e inserts a row without business data: a single
 // value, or only IDs and timestamps.
-func InsertsOnlyKeys(e *ir.Effect) bool {
+func InsertsOnlyKeys(e *ir.Effect) bool { return heuristic.IsInboxRecord(insertedColumns(e)) }
+
+// insertedColumns returns the columns that the insert e fills, other than with the current time.
+func insertedColumns(e *ir.Effect) []string {
 	var columns []string
 	switch s := e.Statement; {
 	case s != nil && s.Verb == sqltext.VerbInsert && !s.Partial:
@@ -287,7 +290,7 @@ func InsertsOnlyKeys(e *ir.Effect) bool {
 		}
 		columns = slices.Compact(columns) // a tagged field is listed twice
 	}
-	return heuristic.IsInboxRecord(columns)
+	return columns
 }
 
 // Inserts reports whether t may add a row to a table.

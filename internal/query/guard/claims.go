@@ -25,6 +25,7 @@ import (
 type claimFinder struct {
 	*code
 	claims     memo.Search[claimQuery, Evidence]
+	claimIndex func() claimIndex
 	rowLookups memo.Map[*ir.Node, []*ir.Node] // by insert; see createsMissingRow
 }
 
@@ -299,11 +300,8 @@ func (c claimEffect) tableNamedInbox() Evidence {
 		return Evidence{}
 	}
 	by := byAnyResult
-	switch {
-	case IsClaimingInsert(c.e):
+	if IsClaimingInsert(c.e) || isPlainInsert(c.e) {
 		by = c.fd.checks.signalOf(c.f, c.n, c.e)
-	case c.e.Op == catalog.Insert && !handlesConflict(c.e):
-		by = conflictSignal(c.n)
 	}
 	return suspected(heuristic.DedupeName.Find(c.e.Table).Reason(verdict.DedupeName)).signalling(by)
 }
@@ -408,7 +406,7 @@ func (c claimEffect) conditionalPut() Evidence {
 // It is sound if the schema shows a unique key that the message determines, and only
 // likely if the keys of the table are unknown.
 func (c claimEffect) uniqueInsert() Evidence {
-	if c.e.Op != catalog.Insert || IsClaimingInsert(c.e) || handlesConflict(c.e) {
+	if !isPlainInsert(c.e) {
 		return Evidence{}
 	}
 	why := c.fd.prog.Store.UniqueViolation(c.e, anyCaller{c.fd.tracer, c.f})

@@ -64,12 +64,14 @@ func (q *duplicateQuery) searchFrame(path []paths.Frame, yield func(Evidence) bo
 		return false
 	}
 	for n := range at.Func.Calls() {
-		if at.mayBeGuardedBy(n) && !offer(yield, &otherCall{guardedCall: at, n: n},
-			(*otherCall).ignoredClaim,
-			(*otherCall).firstClaim,
-			(*otherCall).provenClaim,
-			(*otherCall).rejectingCall,
-		) {
+		if !at.mayBeGuardedBy(n) {
+			continue
+		}
+		other := &otherCall{guardedCall: at, n: n}
+		if !offer(yield, other, (*otherCall).ignoredClaim) {
+			return false
+		}
+		if !at.isBrokenClaim(n) && !offer(yield, other, (*otherCall).firstClaim, (*otherCall).provenClaim, (*otherCall).rejectingCall) {
 			return false
 		}
 	}
@@ -257,7 +259,10 @@ func (c *guardedCall) stopsEvery(branch *ir.Predicate) bool {
 	selects := func(test *ir.Predicate) bool {
 		return selectsKind(test) || test.Kind == ir.TestsPresence && branch.Kind == ir.TestsState
 	}
-	return !c.fd.checks.isCap(c.Func, branch) && !c.fd.isAvoidable(c.upper, c.graph.BlockOfBranch(branch), selects)
+	if c.fd.checks.isCap(c.Func, branch) || c.testsBrokenClaim(branch) {
+		return false
+	}
+	return !c.fd.isAvoidable(c.upper, c.graph.BlockOfBranch(branch), selects)
 }
 
 // testsOwnChange reports whether the work behind branch is known to change its outcome. A
@@ -302,7 +307,7 @@ func (c *guardedCall) testsKeyStore(branch *ir.Predicate) bool {
 // author thought of duplicates. Otherwise the branch is no evidence.
 func (c *guardedCall) branchOnStoredState() Evidence {
 	branch := c.fd.storedStateBranch(c.upper, c.graph, c.block, c.changes)
-	if branch == nil {
+	if branch == nil || c.testsBrokenClaim(branch) {
 		return Evidence{}
 	}
 	why := c.atBranch(verdict.PossibleGuard, branch)
@@ -363,12 +368,13 @@ func (c *guardedCall) isLockedAt(block int) bool {
 		if n.Kind != ir.NodeCall || n == c.Node {
 			return false
 		}
-		return c.graph.Dominates(c.graph.BlockOf(n), block) && c.fd.takesLock(c.Func, n)
+		toLock := append(slices.Clone(c.upper.Path[:len(c.upper.Path)-1]), paths.Frame{Func: c.Func, Node: n})
+		return c.graph.Dominates(c.graph.BlockOf(n), block) && c.fd.takesLock(c.Func, n) && !c.fd.locksOutsideTx(toLock)
 	}
 	return c.fd.isLockedAbove(c.upper, len(c.upper.Path)-1) || c.Func.Any(locksInTime)
 }
 
-// checkForOwnRow recognizes a lookup or claim of a row that the handler writes:
+// checkForOwnRow recognizes a lookup of a row that the handler writes:
 //
 //	if err := findReceipt(id); err == nil { return nil }
 //
@@ -376,13 +382,10 @@ func (c *guardedCall) isLockedAt(block int) bool {
 func (c *guardedCall) checkForOwnRow() Evidence {
 	check := c.checkBefore(func(check *Check) bool {
 		testsValue := check.Form == ir.TestsState || check.Form == ir.TestsBool // see branchOnOwnChange
-		return !testsValue && slices.ContainsFunc(slices.Concat(check.Lookups, check.Claims), c.changes.writes) && !c.hasNewKey(check)
+		return !testsValue && len(check.Lookups) > 0 && slices.ContainsFunc(slices.Concat(check.Lookups, check.Claims), c.changes.writes)
 	})
 	if check == nil {
 		return Evidence{}
-	}
-	if len(check.Lookups) == 0 && slices.ContainsFunc(check.Claims, c.mayMissConflict) {
-		return suspected(atCall(verdict.PossibleGuard, check.Node))
 	}
 	why := atCall(verdict.StoredStateCheck, check.Node)
 	if len(check.Claims) == 0 && !c.isLockedAt(c.graph.BlockOf(check.Node)) {
@@ -407,27 +410,15 @@ func (c *guardedCall) isAtomicCheck(check *Check) bool {
 		return true
 	}
 	// Without a lock, the check must make a claim in the transaction of the write.
-	return c.atomic() && len(check.Claims) > 0 && c.fd.beginsBefore(c.upper, check.Node)
+	return len(check.Claims) > 0 && c.commitsWith(check.Node)
 }
 
-// hasNewKey reports whether all claims of check have another key in each attempt.
-func (c *guardedCall) hasNewKey(check *Check) bool {
-	isStable := func(x Access) bool {
-		if x.Effect == nil {
-			return true
-		}
-		return !c.effectOf(x).neverConflicts() && !c.fd.hasNoIdentity(x.Func, x.Effect.Data.All()...)
+// commitsWith reports whether the claim that n makes is known to be in the transaction of the write.
+func (c *guardedCall) commitsWith(n *ir.Node) bool {
+	if p, ok := c.intactClaim(n); ok && startsChain(c.upper.Path, c.chain) {
+		return p.Sharing == paths.Together
 	}
-	return len(check.Claims) > 0 && len(check.Lookups) == 0 && !slices.ContainsFunc(check.Claims, isStable)
-}
-
-// mayMissConflict reports whether claim is an insert that may have another key in each attempt.
-func (c *guardedCall) mayMissConflict(claim Access) bool {
-	return claim.Effect != nil && IsClaimingInsert(claim.Effect) && c.effectOf(claim).mayMissConflict()
-}
-
-func (c *guardedCall) effectOf(claim Access) claimEffect {
-	return claimEffect{claimCall{claimQuery{f: claim.Func}, c.fd.claimFinder, claim.Node}, claim.Effect}
+	return c.atomic() && c.fd.beginsBefore(c.upper, n)
 }
 
 // checkThatSetsKey recognizes a branch on a helper that looks a key up and then sets it:
@@ -513,7 +504,12 @@ func (c *otherCall) regrade(claim Evidence) Evidence {
 		return Evidence{}
 	case isUnknownKey(claim) && c.bypasses(c.n): // an optional insert is business data
 		return Evidence{}
-	case claim.Code == verdict.DeclaredGuard:
+	}
+	p, inTable := c.intactClaim(c.n)
+	if claim.Code == verdict.DeclaredGuard {
+		if inTable && p.Sharing == paths.Apart {
+			return c.claimedBy(c.n, false, claim.Reason)
+		}
 		return claim
 	}
 	r := c.fd.reactionTo(c.n, claim.by, c.Frame)
@@ -531,7 +527,11 @@ func (c *otherCall) regrade(claim Evidence) Evidence {
 	case claim.Strength < Unlocked:
 		return claim
 	}
-	isAtomic := claim.Strength == Proven && c.atomic() && !c.bypasses(c.n) && c.fd.beginsBefore(c.upper, c.n)
+	isAtomic := claim.Strength == Proven && !c.bypasses(c.n) && c.commitsWith(c.n)
+	if isAtomic && inTable && IsClaimingInsert(p.Effect) && p.key() == store.KeyUnlisted {
+		claim.Code = verdict.SchemaUnresolved
+		return suspected(claim.Reason)
+	}
 	found := c.claimedBy(c.n, isAtomic, claim.Reason)
 	found.CommitsFirst = found.CommitsFirst && claim.by&byItself == 0
 	return found

@@ -50,10 +50,13 @@ func NewFinder(p *model.Program) *Finder {
 	writes.writes = sync.OnceValue(writes.indexWrites)
 	writes.storeUsers = sync.OnceValue(writes.findStoreUsers)
 
+	claims := &claimFinder{code: c}
+	claims.claimIndex = sync.OnceValue(claims.indexClaims)
+
 	return &Finder{
 		code:            c,
 		branchFinder:    &branchFinder{code: c, ignoresPayload: map[string]bool{}},
-		claimFinder:     &claimFinder{code: c},
+		claimFinder:     claims,
 		footprintFinder: &footprintFinder{code: c, footprints: map[string]*footprint{}},
 		lockFinder:      &lockFinder{code: c},
 		partitionFinder: partitions,

@@ -58,7 +58,7 @@ func skipIf(column, cond string) string {
 
 const (
 	credit = `UPDATE orders SET total = total + $2, status = 'paid' WHERE id = $1`
-	claim  = `res, _ := db.Exec("INSERT INTO receipts (id) VALUES ($1) ON CONFLICT DO NOTHING", id)
+	claim  = `res, _ := db.Exec("INSERT INTO receipts (id) VALUES ($1) ON CONFLICT (id) DO NOTHING", id)
 		if n, _ := res.RowsAffected(); n == 0 { return nil }`
 	lookup = `var v string; if db.QueryRow("SELECT id FROM orders WHERE id = $1", id).Scan(&v) == nil { return nil }`
 )

@@ -129,6 +129,10 @@ func (w *repeatedWrite) changedOperand() verdict.Reason {
 		for _, r := range w.chain.Reads(operand) {
 			table := cmp.Or(r.Table, r.Entity)
 			own := sameEntity(table, w.e.Table)
+			writesTable := func(t *footprint) bool { return t.written[normalizeTable(w.e.Table)] }
+			if own && w.e.Op == catalog.Insert && !w.fd.changesOnPath(w.chain.Path, writesTable) {
+				continue // only another kind of message consumes the rows
+			}
 			replaced := !own && w.e.Op == catalog.Update && w.changes.replaces(r)
 			isNewParent := r.Statement != nil && r.Statement.Verb == sqltext.VerbInsert && w.e.Op == catalog.Insert
 			if (w.atomic || own || isNewParent) && (replaced || w.changes.consumes(table)) {

@@ -12,6 +12,7 @@ import (
 	"github.com/deliverylint/deliverylint/internal/know/heuristic"
 	"github.com/deliverylint/deliverylint/internal/know/sqltext"
 	"github.com/deliverylint/deliverylint/internal/program/model"
+	"github.com/deliverylint/deliverylint/internal/query/paths"
 )
 
 // A lockFinder answers which locks and transactions surround a call.
@@ -104,4 +105,22 @@ func (fd *lockFinder) takesLockIn(g *ir.Func) bool {
 			return n.IsCall() && !n.CallsParameter() && fd.takesLock(g, n)
 		})
 	})
+}
+
+// locksOutsideTx reports whether the last call of path only locks a row outside any transaction.
+// Such a lock ends with its statement.
+func (fd *lockFinder) locksOutsideTx(path []paths.Frame) bool {
+	at := path[len(path)-1]
+	if at.Node.HasEffect(func(e *ir.Effect) bool { return e.Kind == catalog.Read && e.Table != "" }) {
+		return paths.TransactionsOf(fd.prog).Place(path) == paths.Outside
+	}
+	var locks []paths.Frame
+	for _, g := range fd.Callees(at.Func, at.Node) {
+		for n := range g.Calls() {
+			if fd.takesLock(g, n) {
+				locks = append(locks, paths.Frame{Func: g, Node: n})
+			}
+		}
+	}
+	return len(locks) == 1 && !paths.OnPath(path, locks[0].Func) && fd.locksOutsideTx(append(path, locks[0]))
 }

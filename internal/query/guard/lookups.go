@@ -45,7 +45,10 @@ func (fd *Finder) LockedLookup(chain *paths.Chain, e *ir.Effect) (look *ir.Node)
 				continue
 			}
 			locked = locked || fd.mayLock(l.Func, n)
-			if locked && fd.looksUpRow(l.Func, n, e) && skipsIfFound(g, n, l.Node) {
+			if !locked || !fd.looksUpRow(l.Func, n, e) {
+				continue
+			}
+			if skipsIfFound(g, n, l.Node) && !fd.isAvoidable(chain.UpTo(l.Func), g.BlockOf(n), selectsKind) {
 				look = n
 			}
 		}

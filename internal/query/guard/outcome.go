@@ -13,7 +13,7 @@ import (
 // return the outcome, to the branch that acts on it.
 
 // A signal is the set of ways in which a call tells a duplicate from the first delivery.
-type signal uint8
+type signal uint16
 
 const (
 	// byError means that the call fails for a duplicate, as an insert on a unique key does.
@@ -33,6 +33,8 @@ const (
 	// of zero, and with withTrue it gets true. With neither, any test of the result is assumed to be correct.
 	withFalse
 	withTrue
+	// withRow qualifies byValue for a query: a duplicate finds a row, however that is tested.
+	withRow
 
 	// byAnyResult is the signal of a call whose results are not understood.
 	byAnyResult = byError | byValue
@@ -74,6 +76,10 @@ func (cs *Checks) lostClaim(g *cfg.Graph, n *ir.Node, by signal) lostClaim {
 // signalOf returns how the write e of call n tells that it took no effect.
 func (cs *Checks) signalOf(f *ir.Func, n *ir.Node, e *ir.Effect) signal {
 	switch {
+	case e.Kind == catalog.Read:
+		return byValue | withRow
+	case isPlainInsert(e):
+		return conflictSignal(n)
 	case e.Statement != nil && !e.Statement.Returning:
 		return byValue
 	case e.Statement != nil && cs.TestsErrorKind(f, n): // scanning no row is an error
@@ -107,8 +113,6 @@ func (cs *Checks) signalFrom(f *ir.Func, n *ir.Node, x *Access, outer ...*ir.Fun
 	switch {
 	case x.Effect == nil || slices.Contains(outer, f):
 		return 0
-	case n == x.Node && x.Effect.Op == catalog.Insert && !IsClaimingInsert(x.Effect):
-		return conflictSignal(n)
 	case n == x.Node:
 		return cs.signalOf(f, n, x.Effect)
 	}
@@ -139,6 +143,13 @@ func (c lostClaim) skips(write *ir.Node) reaction {
 		return mayStop
 	}
 	return r
+}
+
+// isRequiredFor reports whether only a delivery that loses the claim gets to the call write.
+func (c lostClaim) isRequiredFor(write *ir.Node) bool {
+	return c.by&byError == 0 && slices.ContainsFunc(c.graph.Decisions(write), func(d cfg.Decision) bool {
+		return c.tells(d.Block) && c.side(d.Block) == d.Side
+	})
 }
 
 // undoes returns whether a duplicate rolls back what the transaction did before the claim.
@@ -335,6 +346,10 @@ func (c lostClaim) sideOf(test ir.CallTest, ok bool) int {
 	switch {
 	case !ok:
 		return anySide
+	case c.by&withRow != 0 && test.Kind == ir.TestsErrorKind: // the error for no row
+		return fails
+	case c.by&withRow != 0 && test.Kind != ir.TestsState:
+		return holds
 	case test.Kind == ir.TestsSuccess && c.by&byError == 0: // a duplicate is no error
 		return holds
 	case test.Kind == ir.TestsSuccess && onlyError:

@@ -38,7 +38,11 @@ func (fd *code) isAvoidable(upper *paths.Chain, block int, selects func(*ir.Pred
 	}
 	for i := range at.Func.Blocks {
 		test, side := at.Func.Blocks[i].DataTest(), g.RequiredSide(i, block)
-		if test == nil || side < 0 || !selects(test) || !upper.Sources(test.From).IsOnlyMessage() {
+		if test == nil || side < 0 {
+			continue
+		}
+		onlyIfEmpty := test.Kind == ir.TestsPresence && test.OnTrue != (side == 0) // as in e.Parent == 0
+		if !selects(test) && !onlyIfEmpty || !upper.Sources(test.From).IsOnlyMessage() {
 			continue
 		}
 		// The write may be behind the same test, and another case of a switch may lead to the guard.

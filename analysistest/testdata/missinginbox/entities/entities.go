@@ -36,7 +36,7 @@ type Doc struct {
 
 type Tag struct {
 	ID   uint
-	Name string
+	Name string `gorm:"uniqueIndex"`
 }
 
 type Consumer struct {

@@ -42,6 +42,6 @@ func DigestOfMessage(_ context.Context, t *asynq.Task) error {
 		if n, err := r.RowsAffected(); err != nil || n == 0 {
 			return err
 		}
-		return purses{tx}.credit(e) // verdict stored-state-check
+		return purses{tx}.credit(e) // verdict claimed
 	})
 }

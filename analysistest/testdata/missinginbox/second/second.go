@@ -268,7 +268,7 @@ func DeleteInHelper(_ context.Context, t *asynq.Task) error {
 		if n, err := take(tx, e.ID); err != nil || n == 0 {
 			return err
 		}
-		return purses{tx}.credit(e) // verdict stored-state-check
+		return purses{tx}.credit(e) // verdict claimed
 	})
 }
 

@@ -1,0 +1,293 @@
+package checkthenact
+
+import (
+	"fmt"
+	"slices"
+
+	"github.com/deliverylint/deliverylint/internal/base/verdict"
+	"github.com/deliverylint/deliverylint/internal/check"
+	"github.com/deliverylint/deliverylint/internal/ir"
+	"github.com/deliverylint/deliverylint/internal/ir/cfg"
+	"github.com/deliverylint/deliverylint/internal/know/catalog"
+	"github.com/deliverylint/deliverylint/internal/know/finding"
+	"github.com/deliverylint/deliverylint/internal/query/guard"
+	"github.com/deliverylint/deliverylint/internal/query/paths"
+)
+
+// This file reports the claims that fail an obligation. Whoever wrote a claim wants it to work, so
+// no name and no guess about optional work excuses it.
+
+// A claimedEffect is an effect of the delivery that makes a claim.
+type claimedEffect struct {
+	guard.Protection
+	chain  *paths.Chain
+	effect *ir.Effect
+}
+
+// A claimedWork is a claim with all those effects.
+type claimedWork struct {
+	*checker
+	claim   *guard.Claim
+	effects []claimedEffect
+}
+
+// checkObligations reports the first obligation that each claim fails.
+func (c *checker) checkObligations() {
+	if len(c.guards.Claims()) == 0 {
+		return
+	}
+	effects := c.claimedEffects()
+	for _, claim := range c.guards.Claims() {
+		if !guard.MayBeRedelivered(&claim.Chain.Handler) {
+			continue
+		}
+		w := claimedWork{c, claim, effects[claim]}
+		w.noteUnread()
+		for _, failure := range []func() *report{w.brokenKey, w.reversedLookup, w.brokenTest, w.splitTransaction} {
+			if r := failure(); r != nil {
+				if !w.isReported(r) && !w.isLeftToMissingInbox() {
+					c.add(r.site.At.Func, r)
+				}
+				break
+			}
+		}
+	}
+}
+
+// claimedEffects returns the effects of the delivery of each claim, other than those on its own
+// table and those that follow a failure.
+func (c *checker) claimedEffects() map[*guard.Claim][]claimedEffect {
+	all := map[*guard.Claim][]claimedEffect{}
+	for f, n := range c.p.IR.Calls() {
+		if len(n.Effects) == 0 || !n.HasEffect(isWork) || !c.p.Handlers.Handles(f, n) {
+			continue
+		}
+		first := slices.IndexFunc(n.Effects, func(e ir.Effect) bool { return isWork(&e) })
+		for _, chain := range c.guards.To(f, n) {
+			resolved, _ := chain.Effects(&n.Effects[first])
+			if len(resolved) == 0 || !isWork(&resolved[0]) || cfg.OnErrorPath(chain.Calls()) {
+				continue
+			}
+			for _, p := range c.guards.Protections(&chain) {
+				if e := &resolved[0]; e.Table == "" || e.Table != p.Effect.Table {
+					all[p.Claim] = append(all[p.Claim], claimedEffect{p, &chain, e})
+				}
+			}
+		}
+	}
+	return all
+}
+
+func isWork(e *ir.Effect) bool {
+	return paths.IsWrite(e) || e.Kind == catalog.Publish || e.Kind == catalog.SideEffect
+}
+
+// isReported reports whether another finding covers r. One about a caller does not cover a
+// transaction that is split further down.
+func (w claimedWork) isReported(r *report) bool {
+	path := w.claim.Chain.Path
+	if r.finding.Category == markBefore {
+		path = path[slices.Index(path, r.site.At):]
+	}
+	return w.reportOn(path) != nil
+}
+
+// noteUnread keeps the checks beside an inbox from being safe if it is not known whether a write
+// commits with the claim.
+func (w claimedWork) noteUnread() {
+	for _, e := range w.effects {
+		if w.claim.IsInbox && e.Precedes && e.Stops && paths.IsWrite(e.effect) && e.Sharing == paths.MayShare {
+			w.unread[e.At.Func] = verdict.CallerTransaction.With(e.Work.Node.Text)
+		}
+	}
+}
+
+// brokenKey reports an inbox in which two deliveries never conflict.
+func (w claimedWork) brokenKey() *report {
+	gates := func(e claimedEffect) bool { return e.Precedes && e.Stops }
+	if !w.claim.IsInbox && !(w.claim.IsDeliberate() && slices.ContainsFunc(w.effects, gates)) {
+		return nil
+	}
+	chain, defect := w.claim.Chain, w.claim.KeyDefect()
+	if defect == guard.NoDefect || w.guards.LockedLookup(chain, w.claim.Effect) != nil {
+		return nil
+	}
+	at := chain.Site(len(chain.Path) - 1)
+	if i := slices.IndexFunc(w.effects, gates); i >= 0 {
+		at = w.effects[i].At
+	}
+	f := at.Finding(Name, claimIgnored)
+	f.Message = fmt.Sprintf("%s claims the message, but %s: a duplicate is not recognized", at.Node.Text, w.claim.Describe(defect))
+	f.Flow = []finding.Step{{Pos: at.Node.Pos.Start(), Message: at.Node.Text + " does not conflict with the first delivery", Crash: true}}
+	f.Remedy = "take the key of the claim from the message, and give it a unique index"
+	return &report{site: check.Site{Kind: verdict.DuplicateCheck, At: at, Calls: chain.Path}, finding: f}
+}
+
+// reversedLookup reports a query of an inbox that skips the messages which are not in it.
+func (w claimedWork) reversedLookup() *report {
+	if !w.claim.IsInbox {
+		return nil
+	}
+	lookup, claim, ok := w.guards.ReversedLookup(w.claim)
+	if !ok {
+		return nil
+	}
+	record := claimedEffect{Protection: guard.Protection{Claim: w.claim, At: lookup, Work: claim}, chain: w.claim.Chain}
+	return record.report(claimIgnored, reversedTest, "runs only for a duplicate")
+}
+
+// brokenTest reports a claim that keeps a duplicate from none of its effects. If it stops some, the
+// others may be meant to run again.
+func (w claimedWork) brokenTest() *report {
+	isHeeded := func(e claimedEffect) bool { return e.Outcome == guard.NoDefect && e.isCovered() }
+	if !w.claim.IsDeliberate() || slices.ContainsFunc(w.effects, isHeeded) {
+		return nil
+	}
+	for _, e := range w.effects {
+		switch {
+		case !e.isCovered():
+		case e.Outcome == guard.Reversed && (w.claim.IsInbox || e.announcesClaim()):
+			return e.report(claimIgnored, reversedTest, "runs only for a duplicate")
+		case !w.claim.IsInbox && !e.announcesClaim(): // the condition may be for its own statement
+		case w.mayRepeat(e) && !w.guards.IsLookedUp(w.claim) && !w.hasOtherGuard(e):
+			return e.report(claimIgnored, "the outcome of %s does not keep a duplicate from %s: the message is applied twice", "applies it for a duplicate too")
+		}
+	}
+	return nil
+}
+
+// isCovered reports whether the outcome of the claim comes in time to skip e or roll it back.
+func (e claimedEffect) isCovered() bool { return e.Precedes || e.Sharing == paths.Together }
+
+// announcesClaim reports whether e stores an event in the transaction of the claim.
+func (e claimedEffect) announcesClaim() bool {
+	return e.effect.Kind == catalog.OutboxWrite && e.Sharing == paths.Together
+}
+
+// splitTransaction reports a claim that commits apart from a write which it guards.
+func (w claimedWork) splitTransaction() *report {
+	txs := paths.TransactionsOf(w.p.Program)
+	for _, e := range w.effects {
+		switch {
+		case e.Sharing != paths.Apart || !paths.IsWrite(e.effect) || e.effect.Autocommit || w.claim.KeyDefect() != guard.NoDefect:
+		case w.escapesClaim(e):
+			if w.repeatsAfterRollback(e) {
+				return e.escapeReport()
+			}
+		case !e.Precedes:
+			if w.repeatsAfterRollback(e) {
+				return e.report(recordOutside, "%s records the message outside the transaction of %s: a failure in between applies it twice", "commits before the claim does")
+			}
+		case e.Outcome != guard.NoDefect, !e.Stops && !w.claim.IsInbox: // a redelivery may make the write
+		case w.losesAfterClaim(txs, e):
+			return e.report(markBefore, marksFirst, "is lost after a crash: the redelivery is skipped")
+		}
+	}
+	return nil
+}
+
+// escapesClaim reports whether e commits on its own while the transaction of the claim is open.
+func (c *checker) escapesClaim(e claimedEffect) bool {
+	txs := paths.TransactionsOf(c.p.Program)
+	return e.Precedes && txs.Place(e.Chain.Path) == paths.Inside && isBesideTransaction(txs, e.chain)
+}
+
+func (e claimedEffect) escapeReport() *report {
+	return e.report(markBefore, besideClaim, "commits before the claim does")
+}
+
+// isBesideTransaction reports whether the statement that ends chain stays out of an open transaction.
+func isBesideTransaction(txs *paths.Transactions, chain *paths.Chain) bool {
+	return txs.Place(chain.Path) == paths.Outside && txs.MayBeOpen(chain.Path)
+}
+
+// repeatsAfterRollback reports whether only the claim keeps e, which commits first, from a second run.
+func (w claimedWork) repeatsAfterRollback(e claimedEffect) bool {
+	if w.claim.IsInbox && (e.Precedes || !w.commitsWithWork()) {
+		return w.mayRepeat(e) && !w.hasOtherGuard(e)
+	}
+	repeat, _ := w.p.Store.RepeatOf(e.effect, e.chain)
+	return repeat != nil && e.Precedes && e.Stops && !w.hasOtherGuard(e)
+}
+
+// losesAfterClaim reports whether e is lost for good if the delivery ends after the claim has committed.
+func (w claimedWork) losesAfterClaim(txs *paths.Transactions, e claimedEffect) bool {
+	switch {
+	case isBesideTransaction(txs, w.claim.Chain) && txs.Place(e.chain.Path) == paths.Inside: // it has the wrong handle
+		return w.claim.IsDeliberate()
+	case !w.claim.IsInbox, w.mayReopen(e):
+		return false
+	case w.commitsWithWork(): // a later step belongs to the work if its failure asks for a redelivery
+		return isRequired(paths.Witness{Path: e.chain.Path[max(slices.Index(e.chain.Path, e.Work), 0):]})
+	}
+	return true
+}
+
+// commitsWithWork reports whether the transaction of the claim may hold another write.
+func (w claimedWork) commitsWithWork() bool {
+	return slices.ContainsFunc(w.effects, func(e claimedEffect) bool { return paths.IsWrite(e.effect) && e.Sharing != paths.Apart })
+}
+
+// mayReopen reports whether the row of the claim has a state or a lease, or its function deletes it
+// again. The walk of the check decides whether a redelivery then gets through.
+func (w claimedWork) mayReopen(e claimedEffect) bool {
+	updates := func(x guard.Access) bool {
+		if s := x.Effect.Statement; s != nil && len(s.ConflictSet) > 0 {
+			return true
+		}
+		return x.Effect.Op == catalog.Update || x.Op == ir.KeySet
+	}
+	isUpdated := func(table string) bool { return slices.ContainsFunc(w.accessesByStore()[table], updates) }
+	return slices.ContainsFunc(w.claim.Effect.TableNames(), isUpdated) || w.mayTakeClaimBack(e.chain, e.At)
+}
+
+// mayRepeat reports whether a second run of e adds to the first, whatever its table is called.
+func (w claimedWork) mayRepeat(e claimedEffect) bool {
+	if !paths.IsWrite(e.effect) {
+		return e.effect.Kind == catalog.SideEffect && !isIdempotentRequest(paths.Witness{Path: e.chain.Path, Effect: e.effect})
+	}
+	repeat, why := w.p.Store.RepeatOf(e.effect, e.chain)
+	return repeat != nil || !why.IsSafe() && isNonIdempotent(e.effect)
+}
+
+// hasOtherGuard reports whether e can do without the claim. Only a proven guard replaces an inbox.
+func (w claimedWork) hasOtherGuard(e claimedEffect) bool {
+	for found := range w.guards.DuplicateGuards(e.chain) {
+		if found.Strength == guard.Proven || !w.claim.IsInbox && !e.Stops && found.Strength > guard.Incidental {
+			return true
+		}
+	}
+	return false
+}
+
+// isLeftToMissingInbox reports whether that rule reports the claim or one of its writes as unguarded.
+// Its message names the defect.
+func (w claimedWork) isLeftToMissingInbox() bool {
+	isUnguarded := func(e claimedEffect) bool {
+		if repeat, _ := w.p.Store.RepeatOf(e.effect, e.chain); repeat == nil || e.effect.Kind != catalog.Write {
+			return false
+		}
+		isExcused := guard.AuditLogName(e.chain.Path).OK() || w.guards.IndirectGuard(e.chain).IsValid()
+		return !isExcused && w.guards.StrongestGuard(e.chain).Strength <= guard.Incidental
+	}
+	return isUnguarded(claimedEffect{chain: w.claim.Chain, effect: w.claim.Effect}) || slices.ContainsFunc(w.effects, isUnguarded)
+}
+
+// report returns a finding at the claim. format takes the claim and the effect, and step says what
+// happens to the effect.
+func (e claimedEffect) report(category, format, step string) *report {
+	claim, work := e.At.Node, e.Work.Node
+	f := e.At.Finding(Name, category)
+	f.Message = fmt.Sprintf(format, claim.Text, callAndLine(e.Work, e.At))
+	f.Flow = []finding.Step{
+		{Pos: claim.Pos.Start(), Message: claim.Text + " decides whether the message is new"},
+		{Pos: work.Pos.Start(), Message: work.Text + " " + step, Crash: true},
+	}
+	f.Remedy = "run the claim and the write on the handle of one transaction"
+	if category == claimIgnored {
+		f.Remedy = "do the work only if this delivery is the first to claim the message"
+	}
+	f.Check = &finding.DuplicateCheck{Effect: work.Pos.Start(), StoredEffect: true, MarksFirst: category == markBefore, Record: finding.BrokenClaim}
+	calls := slices.Concat(e.Chain.Path, e.chain.Path)
+	return &report{site: check.Site{Kind: verdict.DuplicateCheck, At: e.At, Calls: calls}, finding: f}
+}

@@ -1,0 +1,210 @@
+package checkthenact_test
+
+import (
+	"fmt"
+	"os"
+	"path/filepath"
+	"regexp"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/deliverylint/deliverylint/analyzers/checkthenact"
+	"github.com/deliverylint/deliverylint/analyzers/missinginbox"
+	"github.com/deliverylint/deliverylint/internal/base/verdict"
+	"github.com/deliverylint/deliverylint/internal/check"
+	"github.com/deliverylint/deliverylint/internal/check/engine"
+	loader "github.com/deliverylint/deliverylint/internal/front/load"
+	"github.com/deliverylint/deliverylint/internal/know/catalog"
+)
+
+// In the programs below, <<name:a~b>> is b in the variant that breaks the named obligation, and a
+// in the others. A # stands for the number of the variant, so that each has its own tables.
+var breakPoint = regexp.MustCompile(`(?s)<<(\w+):(.*?)~(.*?)>>`)
+
+// wantedForBreak holds a pattern for the finding about each break.
+var wantedForBreak = map[string]string{
+	"key":       "new in each delivery|regenerates",
+	"unique":    "unique key",
+	"condition": "applie[sd]( it)? twice",
+	"lock":      "two deliveries both pass",
+	"lockPool":  "two deliveries both pass",
+	"untested":  "gets past|does not keep a duplicate|row count|both pass|no duplicate check",
+	"reversed":  "reversed",
+	"claimPool": "marks the message before",
+	"workPool":  "in a transaction that .* does not use",
+}
+
+const (
+	inboxDDL = `const schema = "CREATE TABLE processed_m#s (event_id text <<unique:PRIMARY KEY~NOT NULL>>); CREATE TABLE audit_log_# (body text)"
+`
+	claimKey   = `<<key:id~time.Now().String()>>`
+	claimSQL   = `"INSERT INTO processed_m#s (event_id) VALUES ($1) ON CONFLICT DO NOTHING", ` + claimKey
+	insertSQL  = `"INSERT INTO processed_m#s (event_id) VALUES ($1)", ` + claimKey
+	paySQL     = `"UPDATE orders_# SET status = 'paid' WHERE id = $1 <<condition:AND status = 'open'~>>", id`
+	creditSQL  = `"UPDATE cards_# SET cents = cents + 5 WHERE id = $1", id`
+	auditSQL   = `"INSERT INTO audit_log_# (body) VALUES ($1)", id`
+	orFail     = "; if err != nil { return err }\n"
+	skipIfNone = "if n <<reversed:==~!=>> 0 { <<untested:return nil~println()>> }\n"
+
+	sqlTx = `var db *sql.DB
+func apply(ctx context.Context, id string) error { tx, err := db.Begin()` + orFail + "defer tx.Rollback()\n"
+	sqlCount  = orFail + "n, _ := res.RowsAffected()\n" + skipIfNone
+	sqlCredit = `_, err = <<workPool:tx~db>>.Exec(` + creditSQL + `)` + orFail + `return tx.Commit() }`
+	pgxTx     = `var db *pgxpool.Pool
+func apply(ctx context.Context, id string) error { return pgx.BeginFunc(ctx, db, func(tx pgx.Tx) error {
+`
+	pgxCredit = `_, err = <<workPool:tx~db>>.Exec(ctx, ` + creditSQL + `); return err }) }`
+	gormTx    = `var db *gorm.DB
+type Card# struct{ ID, Status string; Cents int }
+type Order# struct{ ID, Status string }
+func apply(ctx context.Context, id string) error { return db.Transaction(func(tx *gorm.DB) error {
+`
+	gormInbox  = "type ProcessedG# struct{ ID uint; EventID string `gorm:\"<<unique:uniqueIndex~index>>\"` }\nfunc init() { db.AutoMigrate(&ProcessedG#{}) }\n"
+	gormCount  = "; if res.Error != nil { return res.Error }; n := res.RowsAffected\n" + skipIfNone
+	gormCredit = `return <<workPool:tx~db>>.Model(&Card#{}).Where("id = ?", id).Update("cents", gorm.Expr("cents + ?", 5)).Error }) }`
+)
+
+var protections = map[string]string{
+	"sql inbox":      inboxDDL + sqlTx + `res, err := <<claimPool:tx~db>>.Exec(` + claimSQL + `)` + sqlCount + sqlCredit,
+	"sql transition": sqlTx + `res, err := <<claimPool:tx~db>>.Exec(` + paySQL + `)` + sqlCount + sqlCredit,
+	"sql insert":     inboxDDL + sqlTx + `_, err = <<claimPool:tx~db>>.Exec(` + insertSQL + ")\nif err != nil { <<untested:return err~println()>> }\n" + sqlCredit,
+	"sql locked state": sqlTx + `var s string
+err = <<lockPool:tx~db>>.QueryRow("SELECT status FROM orders_# WHERE id = $1 <<lock:FOR UPDATE~>>", id).Scan(&s)` + orFail + `
+if s == "paid" { <<untested:return nil~println()>> }
+_, err = tx.Exec("UPDATE orders_# SET status = 'paid' WHERE id = $1", id)` + orFail + `_, err = tx.Exec(` + creditSQL + `)` + orFail + `return tx.Commit() }`,
+	"sql unique row": inboxDDL + `var db *sql.DB
+func apply(ctx context.Context, id string) error {
+_, err := db.Exec("INSERT INTO processed_m#s (event_id) VALUES ($1) ON CONFLICT (event_id) DO NOTHING", ` + claimKey + `); return err }`,
+	"sql conditional sum": `var db *sql.DB
+func apply(ctx context.Context, id string) error {
+_, err := db.Exec("UPDATE orders_# SET status = 'paid', cents = cents + 5 WHERE id = $1 <<condition:AND status = 'open'~>>", id); return err }`,
+	"sql lookup and insert": inboxDDL + `func has(tx *sql.Tx, id string) (ok bool, err error) {
+err = tx.QueryRow("SELECT EXISTS (SELECT 1 FROM processed_m#s WHERE event_id = $1)", id).Scan(&ok); return ok, err }
+` + sqlTx + `old, err := has(tx, id)` + orFail + `if <<reversed:~!>>old { return nil }
+_, err = <<claimPool:tx~db>>.Exec(` + insertSQL + `)` + orFail + `_, err = <<workPool:tx~db>>.Exec(` + auditSQL + `)` + orFail + `return tx.Commit() }`,
+	"sqlx helper and log": inboxDDL + `var db *sqlx.DB
+func first(q sqlx.Execer, id string) (bool, error) {
+res, err := q.Exec(` + claimSQL + `); if err != nil { return false, err }; n, _ := res.RowsAffected(); return n > 0, nil }
+func apply(ctx context.Context, id string) error { tx, err := db.Beginx()` + orFail + `defer tx.Rollback()
+ok, err := first(<<claimPool:tx~db>>, id)` + orFail + `if <<reversed:!~>>ok { <<untested:return nil~println()>> }
+_, err = <<workPool:tx~db>>.Exec(` + auditSQL + `)` + orFail + `return tx.Commit() }`,
+	"sql callback": inboxDDL + `var db *sql.DB
+func processOnce(id string, work func(*sql.Tx) error) error { tx, err := db.Begin()` + orFail + `defer tx.Rollback()
+res, err := <<claimPool:tx~db>>.Exec(` + claimSQL + `)` + sqlCount + `err = work(tx)` + orFail + `return tx.Commit() }
+func apply(ctx context.Context, id string) error {
+return processOnce(id, func(tx *sql.Tx) error { _, err := <<workPool:tx~db>>.Exec(` + creditSQL + `); return err }) }`,
+	"pgx inbox":       inboxDDL + pgxTx + `tag, err := <<claimPool:tx~db>>.Exec(ctx, ` + claimSQL + `)` + orFail + "n := tag.RowsAffected()\n" + skipIfNone + pgxCredit,
+	"pgx transition":  pgxTx + `tag, err := <<claimPool:tx~db>>.Exec(ctx, ` + paySQL + `)` + orFail + "n := tag.RowsAffected()\n" + skipIfNone + pgxCredit,
+	"gorm inbox":      gormInbox + gormTx + `res := <<claimPool:tx~db>>.Clauses(clause.OnConflict{DoNothing: true}).Create(&ProcessedG#{EventID: ` + claimKey + `})` + gormCount + gormCredit,
+	"gorm transition": gormTx + `res := <<claimPool:tx~db>>.Model(&Order#{}).Where("id = ? <<condition:AND status = 'open'~>>", id).Update("status", "paid")` + gormCount + gormCredit,
+	"gorm first or create": gormInbox + `var db *gorm.DB
+func apply(ctx context.Context, id string) error { row := ProcessedG#{EventID: id}; return db.Where(&row).FirstOrCreate(&row).Error }`,
+	"bun inbox": inboxDDL + `var db *bun.DB
+type ProcessedM# struct{ EventID string }
+func apply(ctx context.Context, id string) error { return db.RunInTx(ctx, nil, func(ctx context.Context, tx bun.Tx) error {
+res, err := <<claimPool:tx~db>>.NewInsert().Model(&ProcessedM#{EventID: ` + claimKey + `}).On("CONFLICT DO NOTHING").Exec(ctx)` + sqlCount + `
+_, err = <<workPool:tx~db>>.NewUpdate().Table("cards_#").Set("cents = cents + 5").Where("id = ?", id).Exec(ctx); return err }) }`,
+	"mongo insert": "var db *mongo.Database\ntype Processed struct{ EventID string `bson:\"_id\"` }" + `
+func apply(ctx context.Context, id string) error { session, err := db.Client().StartSession()` + orFail + `
+_, err = session.WithTransaction(ctx, func(tx context.Context) (any, error) {
+if _, err := db.Collection("processed_#").InsertOne(<<claimPool:tx~ctx>>, Processed{EventID: ` + claimKey + `}); err != nil { return nil, err }
+return db.Collection("cards_#").UpdateOne(<<workPool:tx~ctx>>, bson.M{"_id": id}, bson.M{"$inc": bson.M{"cents": 5}}) }); return err }`,
+}
+
+// TestObligations checks that each protection is safe, and is reported once any one obligation is broken.
+func TestObligations(t *testing.T) {
+	type variant struct{ protection, broken string }
+	variants, sources := map[string]variant{}, map[string]string{}
+	for name, src := range protections {
+		breaks := []string{""}
+		for _, m := range breakPoint.FindAllStringSubmatch(src, -1) {
+			breaks = append(breaks, m[1])
+		}
+		for _, broken := range breaks {
+			number := fmt.Sprintf("%03d", len(variants))
+			variants["v"+number] = variant{name, broken}
+			sources["v"+number] = strings.ReplaceAll(withBreak(src, broken), "#", number)
+		}
+	}
+	results := analyzeConsumers(t, sources)
+	for pkg, v := range variants {
+		var reasons []string
+		isSafe, isReported := len(results[pkg]) > 0, false
+		for _, r := range results[pkg] {
+			why := fmt.Sprint(r.Reasons)
+			reasons = append(reasons, r.Rule+why)
+			isSafe = isSafe && r.Verdict == verdict.Safe
+			isReported = isReported || r.Verdict == verdict.Unsafe && regexp.MustCompile(wantedForBreak[v.broken]).MatchString(why)
+		}
+		if v.broken == "" && !isSafe || v.broken != "" && !isReported {
+			t.Errorf("%s, broken %q: got %q", v.protection, v.broken, reasons)
+		}
+	}
+}
+
+func withBreak(src, broken string) string {
+	return breakPoint.ReplaceAllStringFunc(src, func(point string) string {
+		m := breakPoint.FindStringSubmatch(point)
+		if m[1] == broken {
+			return m[3]
+		}
+		return m[2]
+	})
+}
+
+// consumerFile returns a file with the declarations in src, and a consumer that calls their apply.
+func consumerFile(src string) string {
+	imports := `"context"; amqp "github.com/rabbitmq/amqp091-go"`
+	for _, path := range []string{
+		"time", "database/sql", "github.com/jmoiron/sqlx", "github.com/jackc/pgx/v5", "github.com/jackc/pgx/v5/pgxpool", "gorm.io/gorm",
+		"gorm.io/gorm/clause", "github.com/uptrace/bun", "go.mongodb.org/mongo-driver/v2/mongo", "go.mongodb.org/mongo-driver/v2/bson",
+	} {
+		if strings.Contains(src, filepath.Base(strings.TrimSuffix(path, "/v5"))+".") {
+			imports += fmt.Sprintf("; %q", path)
+		}
+	}
+	return "package p; import (" + imports + ")\n" + src + `
+func Run(ctx context.Context, ch *amqp.Channel) {
+	in, _ := ch.Consume("q", "", false, false, false, false, nil)
+	for m := range in { if apply(ctx, m.MessageId) == nil { m.Ack(false) } else { m.Nack(false, true) } }
+}`
+}
+
+// analyzeConsumers returns the results of both duplicate rules for each package. One module holds
+// them all, with the real client libraries.
+func analyzeConsumers(t *testing.T, sources map[string]string) map[string][]verdict.Result {
+	must := func(err error) {
+		t.Helper()
+		if err != nil {
+			t.Fatal(err)
+		}
+	}
+	dir := t.TempDir()
+	for _, name := range []string{"go.mod", "go.sum"} {
+		data, err := os.ReadFile(filepath.Join("..", "..", "analysistest", "testdata", name))
+		must(err)
+		must(os.WriteFile(filepath.Join(dir, name), data, 0o600))
+	}
+	for pkg, src := range sources {
+		must(os.Mkdir(filepath.Join(dir, pkg), 0o700))
+		must(os.WriteFile(filepath.Join(dir, pkg, "p.go"), []byte(consumerFile(src)), 0o600))
+	}
+	cat, err := catalog.Builtin()
+	must(err)
+	res, err := loader.Load(t.Context(), loader.Config{Dir: dir, Patterns: []string{"./..."}, Env: []string{"GOFLAGS=", "GOWORK=off"}, Bodies: engine.NeedsBodies(cat)})
+	must(err)
+	program, failures := engine.BuildIn(nil, res.Fset, engine.Units(res, false), res.Types, res.Imports, cat)
+	if len(res.Errors)+len(failures) > 0 {
+		t.Fatal(res.Errors, failures)
+	}
+	writes, checks := check.NewPass(missinginbox.Name, program), check.NewPass(checkthenact.Name, program)
+	missinginbox.Run(writes)
+	checkthenact.Run(checks)
+	results := map[string][]verdict.Result{}
+	for _, r := range slices.Concat(writes.Results(), checks.Results()) {
+		pkg := filepath.Base(r.Package)
+		results[pkg] = append(results[pkg], r)
+	}
+	return results
+}

@@ -1,0 +1,315 @@
+package guard
+
+import (
+	"fmt"
+	"regexp"
+	"slices"
+	"sync"
+
+	"github.com/deliverylint/deliverylint/internal/ir"
+	"github.com/deliverylint/deliverylint/internal/know/catalog"
+	"github.com/deliverylint/deliverylint/internal/know/heuristic"
+	"github.com/deliverylint/deliverylint/internal/program/store"
+	"github.com/deliverylint/deliverylint/internal/query/paths"
+)
+
+// This file verifies a claim in a table against its obligations:
+//
+//  1. the key is the same in each delivery,
+//  2. a unique key or a condition admits only one of them,
+//  3. the outcome is tested, so that the first delivery does the work and a duplicate does not, and
+//  4. the claim and the work share one transaction.
+
+// A Claim is an insert or a conditional update, on one call chain, that may take effect only for
+// the first delivery of a message.
+type Claim struct {
+	Chain  *paths.Chain
+	Effect *ir.Effect
+	// IsInbox reports whether the row has no other purpose than to record the message.
+	IsInbox bool
+	key     func() store.KeyState
+}
+
+// A Defect is the way in which a claim fails to stop a duplicate.
+type Defect uint8
+
+// The defects, in the order of the obligations.
+const (
+	NoDefect Defect = iota
+	UnstableKey
+	NoUniqueKey
+	Unheeded
+	Reversed
+)
+
+// Describe returns a clause that says what is wrong with c. It returns "" for NoDefect.
+func (c *Claim) Describe(d Defect) string {
+	table := tableOf(c.Effect)
+	switch d {
+	case UnstableKey:
+		return fmt.Sprintf("the key in %s is new in each delivery", table)
+	case NoUniqueKey:
+		return fmt.Sprintf("%s has no unique key for the message", table)
+	case Unheeded:
+		return fmt.Sprintf("a duplicate gets past the claim in %s", table)
+	case Reversed:
+		return fmt.Sprintf("the test of the claim in %s is reversed", table)
+	}
+	return ""
+}
+
+// KeyDefect returns the defect that c has whatever work follows it.
+func (c *Claim) KeyDefect() Defect {
+	switch c.key() {
+	case store.KeyUnstable:
+		return UnstableKey
+	case store.KeyAbsent:
+		return NoUniqueKey
+	}
+	return NoDefect
+}
+
+// IsDeliberate reports whether the statement shows that its author expects duplicates. A plain
+// insert of business data does not.
+func (c *Claim) IsDeliberate() bool { return c.IsInbox || !isPlainInsert(c.Effect) }
+
+func isPlainInsert(e *ir.Effect) bool {
+	return e.Op == catalog.Insert && !IsClaimingInsert(e) && !handlesConflict(e)
+}
+
+// A Protection is what a claim does for one effect of the same delivery.
+type Protection struct {
+	*Claim
+	// At and Work are the calls of one function that lead to the claim and to the effect.
+	At, Work paths.Frame
+	// Precedes reports whether the claim comes first.
+	Precedes bool
+	// Outcome is Unheeded, Reversed or NoDefect.
+	Outcome Defect
+	// Stops reports whether a delivery that loses the claim is known to skip or undo the effect.
+	Stops bool
+	// Sharing says whether the claim and the effect commit together.
+	Sharing paths.Sharing
+}
+
+// Defect returns the first reason why p does not stop a duplicate.
+func (p Protection) Defect() Defect {
+	if d := p.KeyDefect(); d != NoDefect {
+		return d
+	}
+	return p.Outcome
+}
+
+// A claimIndex holds the claims that handlers make.
+type claimIndex struct {
+	all    []*Claim
+	byCall map[*ir.Node][]*Claim // under each call of their chains
+}
+
+// Claims returns the claims that handlers make in tables.
+func (fd *claimFinder) Claims() []*Claim { return fd.claimIndex().all }
+
+func (fd *claimFinder) indexClaims() claimIndex {
+	index := claimIndex{byCall: map[*ir.Node][]*Claim{}}
+	fd.EachWrite(func(f *ir.Func, n *ir.Node, e *ir.Effect) {
+		if len(n.Effects) > 1 { // the outcome of a WITH query may be that of another part
+			return
+		}
+		for _, chain := range fd.To(f, n) {
+			if c := fd.newClaim(&chain, e); c != nil {
+				index.all = append(index.all, c)
+				for _, at := range chain.Path {
+					index.byCall[at.Node] = append(index.byCall[at.Node], c)
+				}
+			}
+		}
+	})
+	return index
+}
+
+// newClaim returns the claim that e makes at the end of chain, or nil.
+func (fd *claimFinder) newClaim(chain *paths.Chain, e *ir.Effect) *Claim {
+	effects, _, data := chain.Statements(e)
+	if len(effects) != 1 || AtomicClaim(chain.Path).IsValid() {
+		return nil
+	}
+	switch e = &effects[0]; {
+	case e.Kind != catalog.Write, e.ByName, e.Annotated, e.Inferred:
+		return nil
+	case isPlainInsert(e), IsClaimingInsert(e):
+		key := sync.OnceValue(func() store.KeyState { return fd.prog.Store.KeyOf(e, data) })
+		return &Claim{Chain: chain, Effect: e, IsInbox: fd.isInboxRow(e), key: key}
+	case store.IsStateTransition(e):
+		return &Claim{Chain: chain, Effect: e, key: func() store.KeyState { return store.KeyStable }}
+	}
+	return nil
+}
+
+// isInboxRow reports whether the insert e only records a message. A name needs support from the
+// columns, since users have inboxes too.
+func (fd *claimFinder) isInboxRow(e *ir.Effect) bool {
+	columns := insertedColumns(e)
+	namesMessage := slices.ContainsFunc(columns, heuristic.MessageIDColumn.Matches)
+	switch {
+	case slices.ContainsFunc(e.TableNames(), fd.prog.IR.Catalog.InboxTable):
+		return true
+	case heuristic.InboxTable.Matches(tableOf(e)):
+		return namesMessage || heuristic.IsInboxRecord(columns)
+	}
+	return IsClaimingInsert(e) && namesMessage && heuristic.IsInboxRecord(columns)
+}
+
+// Protections returns what each claim of the same delivery does for the effect that ends chain.
+func (fd *claimFinder) Protections(chain *paths.Chain) (all []Protection) {
+	add := func(upper []paths.Frame) {
+		for n := range upper[len(upper)-1].Func.Calls() {
+			all = append(all, fd.protectionsBy(n, upper, chain)...)
+		}
+	}
+	for upper := range fd.guardedPaths(chain) {
+		add(upper)
+	}
+	for _, call := range fd.middlewareOf(chain.Path[0].Func).calls {
+		add([]paths.Frame{call})
+	}
+	return all
+}
+
+// BrokenClaim returns a deliberate claim that lets a duplicate repeat the effect that ends chain.
+func (fd *claimFinder) BrokenClaim(chain *paths.Chain) (Protection, bool) {
+	for _, p := range fd.Protections(chain) {
+		if p.IsDeliberate() && p.Defect() != NoDefect && (p.Precedes || p.Sharing == paths.Together) {
+			return p, true
+		}
+	}
+	return Protection{}, false
+}
+
+// protectionsBy returns the protections by the claims in and below n, a call in the last function
+// of upper. That path leads to the effect of chain, or is a call in its middleware.
+func (fd *claimFinder) protectionsBy(n *ir.Node, upper []paths.Frame, chain *paths.Chain) (all []Protection) {
+	claims, work := fd.claimIndex().byCall[n], upper[len(upper)-1]
+	g := fd.graph(work.Func)
+	if len(claims) == 0 || n == work.Node || !g.Precedes(n, work.Node) && !g.Precedes(work.Node, n) {
+		return nil
+	}
+	for _, c := range claims {
+		p := Protection{Claim: c, At: paths.Frame{Func: work.Func, Node: n}, Work: work, Precedes: g.Precedes(n, work.Node), Sharing: paths.MayShare}
+		level := slices.Index(c.Chain.Path, p.At)
+		if startsChain(upper, chain) {
+			if !slices.Equal(c.Chain.Path[:level], upper[:len(upper)-1]) {
+				continue
+			}
+			txs := paths.TransactionsOf(fd.prog)
+			if p.Sharing = txs.Share(c.Chain.Path, chain.Path); p.Sharing == paths.MayShare {
+				// A chain may pass through an implementation that these calls never run.
+				p.Sharing = txs.Share(c.Chain.Path[:level+1], upper)
+			}
+		}
+		p.Outcome, p.Stops = fd.outcomeFor(p, fd.signalAt(c, level))
+		all = append(all, p)
+	}
+	return all
+}
+
+// startsChain reports whether upper begins in the handler of chain, rather than in its middleware.
+func startsChain(upper []paths.Frame, chain *paths.Chain) bool {
+	return len(chain.Path) > 0 && upper[0] == chain.Path[0]
+}
+
+// signalAt returns how the call at the given level of the chain of c tells of a duplicate.
+func (fd *claimFinder) signalAt(c *Claim, level int) signal {
+	leaf := c.Chain.Path[len(c.Chain.Path)-1]
+	by := fd.checks.signalOf(leaf.Func, leaf.Node, c.Effect)
+	for _, at := range slices.Backward(c.Chain.Path[level+1:]) {
+		by = fd.signalToCallers(at.Func, at.Node, by)
+	}
+	return by
+}
+
+// outcomeFor returns the Outcome and Stops of p, whose call gives the signal.
+func (fd *claimFinder) outcomeFor(p Protection, by signal) (Defect, bool) {
+	switch r := fd.reactionTo(p.At.Node, by, p.Work); {
+	case r != proceeds:
+		return NoDefect, r == stops
+	case by&byAbort != 0 && p.Sharing != paths.Apart:
+		return NoDefect, false
+	case fd.checks.lostClaim(fd.graph(p.At.Func), p.At.Node, by).isRequiredFor(p.Work.Node):
+		return Reversed, false
+	}
+	return Unheeded, false
+}
+
+// IsLookedUp reports whether a function on the chain of c branches on a query of its table, which
+// may stop a duplicate in place of the outcome.
+func (fd *claimFinder) IsLookedUp(c *Claim) bool {
+	readsTable := func(x Access) bool { return isLookup(x) && x.hasTableOf(c.Effect) }
+	for _, at := range c.Chain.Path {
+		for _, b := range at.Func.Blocks {
+			for _, test := range b.CallTests() {
+				n := at.Func.Nodes[test.Node]
+				if n != at.Node && fd.checks.callAccesses(at.Func, n).has(readsTable) && (test.Kind != ir.TestsSuccess || !n.BoolResult) {
+					return true
+				}
+			}
+		}
+	}
+	return false
+}
+
+// ReversedLookup finds a query of the table of c that lets a delivery make the claim only if it is
+// there already. It returns that call and the one that leads to the claim.
+func (fd *claimFinder) ReversedLookup(c *Claim) (lookup, claim paths.Frame, ok bool) {
+	for _, at := range c.Chain.Path {
+		for n := range at.Func.Calls() {
+			accesses := fd.checks.callAccesses(at.Func, n)
+			if len(accesses) != 1 || !accesses[0].hasTableOf(c.Effect) || !asksForRow(&accesses[0].Access) {
+				continue
+			}
+			by := fd.checks.signalFrom(at.Func, n, &accesses[0].Access) &^ byError
+			if fd.checks.lostClaim(fd.graph(at.Func), n, by).isRequiredFor(at.Node) {
+				return paths.Frame{Func: at.Func, Node: n}, at, true
+			}
+		}
+	}
+	return lookup, claim, false
+}
+
+// asksForRow reports whether x is a query whose result is true or not zero if it finds a row.
+func asksForRow(x *Access) bool {
+	mayNegate := func(v *ir.Value) bool { return v != nil && v.Kind == ir.ValueSQL && negation.MatchString(v.Name) }
+	return isLookup(*x) && !slices.ContainsFunc(x.Node.Args, mayNegate)
+}
+
+// negation matches the SQL that may turn the absence of a row into true.
+var negation = regexp.MustCompile(`(?i)\b(not|null|case)\b|=\s*0|<`)
+
+// isBrokenClaim reports whether n makes only claims that fail an obligation. Such a call is no guard,
+// whatever its name and however its result is tested.
+func (c *guardedCall) isBrokenClaim(n *ir.Node) bool {
+	claims := c.fd.protectionsBy(n, c.upper.Path, c.chain)
+	mayGuard := func(x Access) bool {
+		return !slices.ContainsFunc(claims, func(p Protection) bool { return p.Chain.Path[len(p.Chain.Path)-1].Node == x.Node })
+	}
+	isIntact := func(p Protection) bool { return p.Defect() == NoDefect }
+	return len(claims) > 0 && !slices.ContainsFunc(claims, isIntact) && !c.fd.checks.callAccesses(c.Func, n).has(mayGuard)
+}
+
+// testsBrokenClaim reports whether branch depends only on calls that satisfy isBrokenClaim.
+func (c *guardedCall) testsBrokenClaim(branch *ir.Predicate) bool {
+	mayGuard := func(t ir.CallTest) bool { return !c.isBrokenClaim(c.Func.Nodes[t.Node]) }
+	return len(branch.Calls) > 0 && !slices.ContainsFunc(branch.Calls, mayGuard)
+}
+
+// intactClaim returns the protection by n that shows the most obligations and has no defect.
+func (c *guardedCall) intactClaim(n *ir.Node) (best Protection, ok bool) {
+	shown := func(p Protection) int {
+		return ir.Btoi(p.Sharing == paths.Together) + ir.Btoi(p.key() != store.KeyUnlisted)
+	}
+	for _, p := range c.fd.protectionsBy(n, c.upper.Path, c.chain) {
+		if p.Defect() == NoDefect && (!ok || shown(p) > shown(best)) {
+			best, ok = p, true
+		}
+	}
+	return best, ok
+}
