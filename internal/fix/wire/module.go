@@ -30,6 +30,8 @@ type module struct {
 	// funcs holds the declared functions and methods by name.
 	funcs   map[string][]*types.Func
 	callers map[*types.Func][]*ast.CallExpr
+	// implementations caches the callees of each interface method.
+	implementations map[*types.Func][]*types.Func
 	// byPackage holds the calls by the import path of their callee.
 	byPackage map[string][]*ast.CallExpr
 	// byEnd holds each call under the position of its end, without an offset.
@@ -66,7 +68,7 @@ func newModule(packages []*fix.Package, outbox scaffold.Target) *module {
 	m := &module{
 		outbox: outbox, packages: map[*token.File]*fix.Package{}, funcs: map[string][]*types.Func{},
 		callers: map[*types.Func][]*ast.CallExpr{}, byEnd: map[token.Position]*ast.CallExpr{}, assigned: map[*types.Var][]value{},
-		byPackage: map[string][]*ast.CallExpr{},
+		byPackage: map[string][]*ast.CallExpr{}, implementations: map[*types.Func][]*types.Func{},
 	}
 	var files []*ast.File
 	for _, pkg := range packages {
@@ -218,10 +220,23 @@ func (m *module) callees(call *ast.CallExpr) []*types.Func {
 	if recv == nil || !types.IsInterface(recv.Type()) {
 		return []*types.Func{fn}
 	}
-	return slices.DeleteFunc(slices.Clone(m.funcs[fn.Name()]), func(method *types.Func) bool {
-		r := method.Signature().Recv()
-		return r == nil || !types.AssignableTo(r.Type(), recv.Type()) && !types.AssignableTo(types.NewPointer(r.Type()), recv.Type())
-	})
+	methods, ok := m.implementations[fn]
+	if !ok {
+		for _, method := range m.funcs[fn.Name()] {
+			// Comparing the signatures first is much faster than comparing method sets.
+			if types.Identical(method.Type(), fn.Type()) && receiverImplements(method, recv.Type()) {
+				methods = append(methods, method)
+			}
+		}
+		m.implementations[fn] = methods
+	}
+	return slices.Clone(methods)
+}
+
+// receiverImplements reports whether fn is a method of a type that implements iface, or whose pointer does.
+func receiverImplements(fn *types.Func, iface types.Type) bool {
+	r := fn.Signature().Recv()
+	return r != nil && (types.AssignableTo(r.Type(), iface) || types.AssignableTo(types.NewPointer(r.Type()), iface))
 }
 
 // outboxCalls returns the calls of a function of the outbox.
