@@ -53,19 +53,18 @@ func (s *topicSearch) inCall(c *pointsto.Call) []pointsto.Text {
 	if c.Entry != nil && c.Node.Iface != "" { // it may be an interface of the program
 		pkg = c.Entry.Symbol.Package
 	}
-	if s.seen[c] || c.Entry == nil && pkg != "" && catalog.HasStdlibForm(pkg) || s.publishing && (name == "ConsumeTopics" || isSubscription(c)) || !s.publishing && name == "DefaultProduceTopic" {
+	if s.seen[c] || !s.mayNameTopic(c, pkg, name) {
 		return nil
 	}
 	s.seen[c] = true
 	for i, arg := range c.Args {
-		param := c.Param(i)
-		if c.Entry != nil && i == c.Entry.Topic || holdsStrings(param.Type()) && (catalog.IsTopicParam(param.Name()) || catalog.TopicFirstFuncs.Has(name) && i < 2 && param.Type() == types.Typ[types.String]) {
+		if isTopicArg(c, name, i) {
 			if names := s.names(arg); len(names) > 0 {
 				return names
 			}
 		}
 	}
-	if name == "QueueDeclare" { // the broker chooses the name
+	if catalog.QueueNamers.Has(name) { // the broker chooses the name
 		return []pointsto.Text{{Value: anonymousQueue + c.Context()}}
 	}
 	var out []pointsto.Text
@@ -83,6 +82,30 @@ func (s *topicSearch) inCall(c *pointsto.Call) []pointsto.Text {
 		out = s.inValue(c.Receiver, pkg)
 	}
 	return out
+}
+
+// mayNameTopic reports whether c, a call of pkg.name, can name a topic for the side that s searches.
+func (s *topicSearch) mayNameTopic(c *pointsto.Call, pkg, name string) bool {
+	switch {
+	case c.Entry == nil && pkg != "" && catalog.HasStdlibForm(pkg): // it knows no broker
+		return false
+	case s.publishing: // one client may also consume other topics
+		return !catalog.ConsumedTopics.Has(name) && !isSubscription(c)
+	}
+	return !catalog.ProducedTopics.Has(name)
+}
+
+// isTopicArg reports whether argument i of c, a call of the named function, is a topic.
+func isTopicArg(c *pointsto.Call, name string, i int) bool {
+	switch param := c.Param(i); {
+	case c.Entry != nil && i == c.Entry.Topic:
+		return true
+	case catalog.IsTopicParam(param.Name()):
+		return holdsStrings(param.Type())
+	case catalog.TopicFirstFuncs.Has(name): // a context may come first
+		return i < 2 && param.Type() == types.Typ[types.String]
+	}
+	return false
 }
 
 // anonymousQueue starts the internal name of a queue that the program does not name.

@@ -31,6 +31,9 @@ const (
 	TopicHolders    List = "topic-holders"     // are the fields that are or contain a destination
 	TopicFirstFuncs List = "topic-first-funcs" // take a destination first, not counting a context
 	TopicAdders     List = "topic-adders"      // subscribe an existing consumer to more topics
+	ConsumedTopics  List = "consumed-topics"   // are the options that name what a client consumes
+	ProducedTopics  List = "produced-topics"   // are the options that name where a client publishes
+	QueueNamers     List = "queue-namers"      // let the broker name a queue that is declared without a name
 	RouteDeclarers  List = "route-declarers"   // are the calls, as written, that declare an exchange or binding
 	TaskSchedulers  List = "task-schedulers"   // make a job library publish periodically
 	GroupHandlers   List = "group-handlers"    // register one of several handlers that share a subscription

@@ -19,6 +19,9 @@ topic-holders: [Topic, Topics, GroupTopic, GroupTopics, TopicPartition, TopicArn
 topic-first-funcs: [Topic, Subscription, Subscriber, OpenTopic, OpenSubscription, OpenQueue, DefaultProduceTopic,
   QueueDeclare, QueueDeclarePassive]
 topic-adders: [Subscribe, SubscribeTopics, AddConsumeTopics]
+consumed-topics: [ConsumeTopics]
+produced-topics: [DefaultProduceTopic]
+queue-namers: [QueueDeclare]
 route-declarers: ["....QueueBind", "....ExchangeDeclare"]
 task-schedulers: ["(*github.com/hibiken/asynq.Scheduler).Register"]
 group-handlers: ["...cqrs.NewGroupEventHandler"]
