@@ -171,3 +171,11 @@ func (cfg Config) Abs(name string) string {
 	}
 	return filepath.Join(cfg.Dir, name)
 }
+
+// textOverlay returns the overlay under which migrations and embedded files are read.
+func (cfg Config) textOverlay() textfile.Overlay {
+	if cfg.reverted != nil { // unlike Overlay, it also hides files
+		return cfg.reverted
+	}
+	return cfg.Overlay
+}

@@ -199,6 +199,10 @@ func (out *Result) PlanFixes(ctx context.Context, cfg Config, list []finding.Fin
 		if len(plan.Fixed) == 0 {
 			return plan, out.without(failed), nil
 		}
+		// A conflict clause protects only together with the unique key that its fix adds.
+		if err := addMigrations(plan); err != nil {
+			return nil, nil, err
+		}
 		cfg.Overlay = plan.New
 		left, err := Analyze(ctx, cfg)
 		if err != nil {
@@ -212,7 +216,7 @@ func (out *Result) PlanFixes(ctx context.Context, cfg Config, list []finding.Fin
 					return nil, nil, err
 				}
 			}
-			return plan, left.without(failed), errors.Join(addMigrations(plan), plan.UpdateMocks())
+			return plan, left.without(failed), plan.UpdateMocks()
 		}
 		for i := range list {
 			if bad[list[i].Fingerprint] {

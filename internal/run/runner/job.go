@@ -127,7 +127,7 @@ func (o *outcome) serves(cfg Config) bool {
 	if len(o.Findings) > 0 && o.Repairs > cfg.Repairs {
 		return false
 	}
-	return !slices.ContainsFunc(o.Accesses, cfg.reverted.IsStale)
+	return !slices.ContainsFunc(o.Accesses, cfg.textOverlay().IsStale)
 }
 
 // cacheKey describes the inputs of a job that are known before it runs.
