@@ -162,10 +162,9 @@ var cargoes = []cargo{
 }
 
 // undecided lists the routes on which a cargo is lost, so that its site is unknown. A flag
-// that is assigned later may still be false, and a pool in a field may have been replaced.
+// that is assigned later may still be false.
 var undecided = map[string][]string{
 	"ack option": {"setter", "option", "output parameter"},
-	"handle":     {"generic type", "getter", "interface result"},
 }
 
 // TestRoutes checks that a bug is found, and its correct twin accepted, however the
