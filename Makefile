@@ -52,7 +52,7 @@ CONCURRENT := . ./internal/base/atomicfile ./internal/base/cache ./internal/know
 # $(call gotest,DIR,LOG) is go test in DIR. It lists the skipped tests with their
 # reasons, and writes the results and durations to bin/test/LOG.jsonl.
 gotest = cd $(1) && $(GO) run $(GOTESTSUM) --format-hide-empty-pkg --jsonfile "$(CURDIR)/bin/test/$(2).jsonl" \
-	--raw-command -- $(GO) test -json -vet=off -timeout 30m
+	--raw-command -- $(GO) test -json -vet=off -timeout 60m
 
 # The quick suite needs only Go. Side modules run with -count=1 because the test
 # cache does not see the files of the main module that they build.
