@@ -2,7 +2,6 @@ package catalog
 
 import (
 	"go/ast"
-	"go/importer"
 	"go/parser"
 	"go/token"
 	"go/types"
@@ -75,7 +74,11 @@ func checkSource(t *testing.T, text string) *types.Package {
 	if err != nil {
 		t.Fatal(err)
 	}
-	config := types.Config{Importer: importer.ForCompiler(fset, "source", nil), IgnoreFuncBodies: true}
+	std, err := loadTypes([]string{"context"})
+	if err != nil {
+		t.Fatal(err)
+	}
+	config := types.Config{Importer: packageMap(std), IgnoreFuncBodies: true}
 	pkg, err := config.Check("example.org/store", fset, []*ast.File{file}, nil)
 	if err != nil {
 		t.Fatal(err)
@@ -102,3 +105,8 @@ func readEntry(t *testing.T, entry string) catalog.Entry {
 	t.Fatalf("no entry in %q", entry)
 	return catalog.Entry{}
 }
+
+// A packageMap imports packages that are already loaded.
+type packageMap map[string]*types.Package
+
+func (m packageMap) Import(path string) (*types.Package, error) { return m[path], nil }
