@@ -30,6 +30,9 @@ func TestEveryCategory(t *testing.T) {
 		sections := heading.Split(string(text), -1)[1:]
 		for i, m := range heading.FindAllStringSubmatch(string(text), -1) {
 			rule := prefix + m[1]
+			if _, ok := outboxBreaks[rule]; ok {
+				continue // TestProofObligations shows it
+			}
 			if !slices.ContainsFunc(stories(), func(s story) bool { return s.rule == rule }) {
 				t.Errorf("%s has no story", rule)
 			}
