@@ -35,7 +35,7 @@ func (o *scaffoldOptions) planWired(ctx context.Context, env Env) (*scaffold.Pla
 			in.Relays = append(in.Relays, relay.Func.Pos.Start())
 		}
 		for _, f := range m.Analyze(nil).Findings {
-			if f.Rule == rulename.PublishOutsideTx {
+			if wire.StartsFrom(f) {
 				in.Findings = append(in.Findings, f.Pos)
 			}
 		}

@@ -15,6 +15,7 @@ import (
 
 	"github.com/deliverylint/deliverylint/internal/check/engine"
 	"github.com/deliverylint/deliverylint/internal/fix"
+	"github.com/deliverylint/deliverylint/internal/fix/wire"
 	"github.com/deliverylint/deliverylint/internal/know/finding"
 )
 
@@ -33,7 +34,7 @@ type Runner struct {
 func New(program *engine.Result, findings []finding.Finding) *Runner {
 	r := &Runner{program: program, supposed: map[string]supposition{}}
 	for _, f := range findings {
-		if f.Rule == "publishoutsidetx" {
+		if wire.StartsFrom(f) {
 			r.publishes, r.chains = append(r.publishes, f.Pos), append(r.chains, f.Chains...)
 		}
 	}

@@ -33,6 +33,9 @@ import (
 	"github.com/deliverylint/deliverylint/internal/fix/scaffold"
 	"github.com/deliverylint/deliverylint/internal/ir"
 	"github.com/deliverylint/deliverylint/internal/know/catalog"
+	"github.com/deliverylint/deliverylint/internal/know/category"
+	"github.com/deliverylint/deliverylint/internal/know/finding"
+	"github.com/deliverylint/deliverylint/internal/know/rulename"
 	"github.com/deliverylint/deliverylint/internal/program/model"
 	"github.com/deliverylint/deliverylint/internal/program/producer"
 )
@@ -179,6 +182,15 @@ func (m *module) checkNoOtherOutbox(relays []token.Position) error {
 		}
 	}
 	return nil
+}
+
+// StartsFrom reports whether the position of f belongs in [Input.Findings].
+func StartsFrom(f finding.Finding) bool {
+	switch f.Category {
+	case category.OutboxUncommitted, category.OutboxErrorIgnored: // the event already has its row
+		return false
+	}
+	return f.Rule == rulename.PublishOutsideTx
 }
 
 // A NothingWiredError reports that no publish of a module can be wired.
