@@ -116,8 +116,8 @@ func (a action) step(t *testing.T, i int, temp string, with map[string]string) (
 	return string(out), code
 }
 
-// TestActionLints builds the command and lints the example as a workflow would.
-func TestActionLints(t *testing.T) {
+// TestSlowActionLints builds the command and lints the example as a workflow would.
+func TestSlowActionLints(t *testing.T) {
 	a, temp := readAction(t), t.TempDir()
 	if out, code := a.step(t, buildStep, temp, nil); code != 0 {
 		t.Fatalf("building: %s", out)
