@@ -41,7 +41,7 @@ func runScripts(t *testing.T, withVet bool) {
 		Files: scripts,
 		Setup: func(env *testscript.Env) error {
 			env.Vars = append(env.Vars, caches...)
-			env.Setenv("GOFLAGS", "-trimpath -gcflags=all=-dwarf=false") // as in the Makefile, to share its build cache
+			env.Setenv("GOFLAGS", "") // with -trimpath, go vet replays the file names of an earlier script
 			env.Setenv("GOGC", os.Getenv("GOGC"))
 			env.Setenv("GOWORK", "")
 			env.Setenv("GOPROXY", "off")
