@@ -7,6 +7,7 @@ import (
 	"strconv"
 	"strings"
 
+	"github.com/deliverylint/deliverylint/internal/check"
 	"github.com/deliverylint/deliverylint/internal/know/catalog"
 	"github.com/deliverylint/deliverylint/internal/know/finding"
 	"github.com/deliverylint/deliverylint/internal/query/guard"
@@ -100,8 +101,7 @@ func isNumber(s string) bool {
 }
 
 func newFinding(s *candidate) finding.Finding {
-	f := s.site().At.Finding(Name, s.category())
-	f.Message, f.Flow = message(s), steps(s)
+	f := check.NewFinding(s.site().At, Name, s.category(), message(s), steps(s)...)
 	return f
 }
 

@@ -23,7 +23,7 @@ func (c *checker) report(g *guard.Check, v violation) {
 	if at.Node == nil {
 		return
 	}
-	f := at.Finding(Name, v.category)
+	f := check.NewFinding(at, Name, v.category, "")
 	effect := effectOf(v.Candidate).ReportedFrame()
 	f.Message, f.Flow = message(g, v, at, effect), steps(g, v, effect.Node)
 	if !c.p.Handlers.Reaches(g.Func.Symbol) && g.Func.Message < 0 && !hasExternalClaim(g) {
@@ -195,7 +195,7 @@ func claimFinding(s *paths.Candidate) finding.Finding {
 		text = fmt.Sprintf("%s fails on a duplicate, but %s continues in the transaction: Postgres has aborted it, so nothing is stored", n.Text, callAndLine(then, at))
 		last = then.Node.Text + " fails: the transaction is aborted"
 	}
-	f := at.Finding(Name, claimIgnored)
+	f := check.NewFinding(at, Name, claimIgnored, "")
 	f.Message = text
 	f.Flow = []finding.Step{
 		{Pos: n.Pos.Start(), Message: n.Text + " claims the message"},

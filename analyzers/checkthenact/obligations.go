@@ -65,7 +65,7 @@ func (c *checker) claimedEffects() map[*guard.Claim][]claimedEffect {
 		first := slices.IndexFunc(n.Effects, func(e ir.Effect) bool { return isWork(&e) })
 		for _, chain := range c.guards.To(f, n) {
 			resolved, _ := chain.Effects(&n.Effects[first])
-			if len(resolved) == 0 || !isWork(&resolved[0]) || cfg.OnErrorPath(chain.Calls()) {
+			if len(resolved) == 0 || !isWork(&resolved[0]) || cfg.OnErrorPath(chain.Path) {
 				continue
 			}
 			for _, p := range c.guards.Protections(&chain) {
@@ -116,7 +116,7 @@ func (w claimedWork) brokenKey() *report {
 	if i := slices.IndexFunc(w.effects, gates); i >= 0 {
 		at = w.effects[i].At
 	}
-	f := at.Finding(Name, claimIgnored)
+	f := check.NewFinding(at, Name, claimIgnored, "")
 	f.Message = fmt.Sprintf("%s claims the message, but %s: a duplicate is not recognized", at.Node.Text, w.claim.Describe(defect))
 	f.Flow = []finding.Step{{Pos: at.Node.Pos.Start(), Message: at.Node.Text + " does not conflict with the first delivery", Crash: true}}
 	f.Remedy = "take the key of the claim from the message, and give it a unique index"
@@ -280,7 +280,7 @@ func (w claimedWork) isLeftToMissingInbox() bool {
 // happens to the effect.
 func (e claimedEffect) report(category, format, step string) *report {
 	claim, work := e.At.Node, e.Work.Node
-	f := e.At.Finding(Name, category)
+	f := check.NewFinding(e.At, Name, category, "")
 	f.Message = fmt.Sprintf(format, claim.Text, callAndLine(e.Work, e.At))
 	f.Flow = []finding.Step{
 		{Pos: claim.Pos.Start(), Message: claim.Text + " decides whether the message is new"},

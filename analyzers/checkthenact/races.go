@@ -187,7 +187,7 @@ func (c *checker) reportRacyInsert(chain *paths.Chain, e *ir.Effect) bool {
 func (c *checker) reportRacyFlag(chain *paths.Chain, e *ir.Effect) bool {
 	look, at, ok := c.guards.FlaggingLookup(chain, e)
 	if ok {
-		f := look.Finding(Name, checkOutside)
+		f := check.NewFinding(look, Name, checkOutside, "")
 		f.Message = fmt.Sprintf("%s takes no lock before %s stores its answer: two deliveries both count as the first", look.Node.Text, callAndLine(at, look))
 		f.Flow = racyInsertFinding(look, at).Flow
 		site := check.Site{Kind: verdict.DuplicateCheck, At: look, Calls: append([]paths.Frame{look}, chain.Path...)}
@@ -198,7 +198,7 @@ func (c *checker) reportRacyFlag(chain *paths.Chain, e *ir.Effect) bool {
 
 func earlyClaimFinding(found guard.Evidence, chain *paths.Chain) finding.Finding {
 	claim, write := found.Test, chain.Site(len(chain.Path)-1)
-	f := claim.Finding(Name, markBefore)
+	f := check.NewFinding(claim, Name, markBefore, "")
 	f.Message = fmt.Sprintf(marksFirst, claim.Node.Text, callAndLine(write, claim))
 	f.Flow = []finding.Step{
 		{Pos: claim.Node.Pos.Start(), Message: claim.Node.Text + " marks it"},
@@ -213,7 +213,7 @@ func (c *checker) racyTestFinding(found guard.Evidence, chain *paths.Chain) find
 	if !found.Pos.IsValid() { // the condition is a variable with several assignments
 		found.Pos = test.Node.Pos.Start()
 	}
-	f := test.Finding(Name, checkOutside)
+	f := check.NewFinding(test, Name, checkOutside, "")
 	subject := fmt.Sprintf("the test at line %d", found.Pos.Line)
 	if found.InCallee {
 		subject = "the test in " + test.Node.Text
@@ -231,7 +231,7 @@ func (c *checker) racyTestFinding(found guard.Evidence, chain *paths.Chain) find
 }
 
 func racyInsertFinding(look, at paths.Frame) finding.Finding {
-	f := at.Finding(Name, claimIgnored)
+	f := check.NewFinding(at, Name, claimIgnored, "")
 	f.Message = fmt.Sprintf("%s follows %s with no unique key: two concurrent deliveries both insert", at.Node.Text, callAndLine(look, at))
 	f.Flow = []finding.Step{
 		{Pos: look.Node.Pos.Start(), Message: look.Node.Text + " finds nothing"},

@@ -288,7 +288,7 @@ func requeuedElsewhere(s candidate) verdict.Reason {
 	switch failure, call, ack := s.First.ReportedFrame(), s.First.Path[0], s.Second.Path; {
 	case s.settlesByFlag(ack[len(ack)-1]) && !cfg.MayFollowError(call.Func, call.Node, setsFlag):
 		return verdict.Reason{}
-	case failure.Func == ack[0].Func && failure.MayFollowError(s.p.Program, requeues):
+	case failure.Func == ack[0].Func && paths.MayFollowError(s.p.Program, failure, requeues):
 	case call.Func == ack[0].Func && cfg.MayFollowError(call.Func, call.Node, callsHelper): // a helper decides between a retry and an ack
 	case slices.ContainsFunc(ack, inFuncValue): // a callback settles the message
 	case slices.ContainsFunc(ack[1:], inHelper): // the helper that acks can also requeue

@@ -111,7 +111,7 @@ func (c *checker) mayFail(at paths.Frame) bool {
 }
 
 func foreignFinding(s *paths.Candidate, work paths.Frame) finding.Finding {
-	f, loop := work.Finding(Name, s.Category), s.ReportedFrame().Func
+	f, loop := check.NewFinding(work, Name, s.Category, ""), s.ReportedFrame().Func
 	consumer := fmt.Sprintf("%s of %s", loop.Name, loop.Package)
 	if s.Category == onFailure {
 		f.Message = fmt.Sprintf("%s may fail, and %s still acks: the message is lost", work.Node.Text, consumer)

@@ -155,7 +155,7 @@ func waits(n *ir.Node) bool {
 }
 
 func handoffFinding(at paths.Frame, message, remedy string) finding.Finding {
-	f := at.Finding(Name, beforeEffect)
+	f := check.NewFinding(at, Name, beforeEffect, "")
 	f.Message, f.Remedy = message, remedy
 	f.Flow = []finding.Step{
 		{Pos: f.Pos, Message: "the message is handed off"},

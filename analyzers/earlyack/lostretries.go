@@ -148,7 +148,7 @@ func failureAvoids(call paths.Frame, match func(*ir.Node) bool) bool {
 }
 
 func (r lostRetry) finding(at paths.Frame) finding.Finding {
-	f := at.Finding(Name, onFailure)
+	f := check.NewFinding(at, Name, onFailure, "")
 	f.Message, f.Remedy = at.Node.Text+" may fail, and "+r.cause+": the message is lost", r.remedy
 	f.Flow = []finding.Step{
 		{Pos: f.Pos, Message: at.Node.Text + " fails"},

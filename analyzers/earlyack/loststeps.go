@@ -326,7 +326,7 @@ func (s step) site() check.Site {
 }
 
 func (s step) report(message string) {
-	f, handler := s.Frame.Finding(Name, onFailure), s.handler()
+	f, handler := check.NewFinding(s.Frame, Name, onFailure, ""), s.handler()
 	f.Message = message
 	f.Flow = []finding.Step{
 		{Pos: handler.Pos.Start(), Message: handler.Name + " handles a delivery"},

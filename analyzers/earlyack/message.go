@@ -3,6 +3,7 @@ package earlyack
 import (
 	"fmt"
 
+	"github.com/deliverylint/deliverylint/internal/check"
 	"github.com/deliverylint/deliverylint/internal/ir"
 	"github.com/deliverylint/deliverylint/internal/ir/classify"
 	"github.com/deliverylint/deliverylint/internal/know/catalog"
@@ -11,8 +12,7 @@ import (
 )
 
 func (r rule) newFinding(s *paths.Candidate) finding.Finding {
-	f := s.ReportedFrame().Finding(Name, s.Category)
-	f.Message, f.Flow = r.message(s), steps(s)
+	f := check.NewFinding(s.ReportedFrame(), Name, s.Category, r.message(s), steps(s)...)
 	if e := s.First.Effect; e != nil && e.ByName {
 		f.Evidence = finding.ByName
 	}

@@ -246,7 +246,7 @@ func (r rule) onApplied(p *paths.Path, ev paths.Event) {
 // configured it to.
 func setAutoAcked(p *paths.Path, modeCall ir.Call) {
 	if modeCall.Node.Mode().ReportHere {
-		p.SetAt(autoAcked, paths.Frame(modeCall))
+		p.SetAt(autoAcked, modeCall)
 	} else {
 		p.Set(autoAcked)
 	}
@@ -462,7 +462,7 @@ func (r rule) onDequeued(p *paths.Path, f *ir.Func) {
 		p.Set(pooled)
 	}
 	if h, _ := r.p.Handlers.Root(f.Symbol); acksOnReceipt(h) && h.ModeCall.Node != nil && !p.Has(autoAcked) {
-		p.SetAt(autoAcked, paths.Frame(h.ModeCall))
+		p.SetAt(autoAcked, h.ModeCall)
 	}
 }
 
@@ -475,9 +475,8 @@ func (r rule) onSpawned(p *paths.Path, f *ir.Func, n *ir.Node, kinds ir.Kinds) {
 	if !takesMessage(r.p, f) && slices.ContainsFunc(r.pass.Callees(n), polls) {
 		return // it is given the consumer, and receives its own messages
 	}
-	takesWork := func(c ir.Call) bool { return r.passesWork(paths.Frame(c)) }
 	takesRow := kinds&(ir.Writes|ir.Publishes) != 0 && takesMessage(r.p, f) && r.tracer.OfArgs(f, n).Has(ir.FromStored)
-	if !r.passesMessage(f, n) && !takesRow && !slices.ContainsFunc(r.tracer.Callers(f), takesWork) {
+	if !r.passesMessage(f, n) && !takesRow && !slices.ContainsFunc(r.tracer.Callers(f), r.passesWork) {
 		return
 	}
 	if kinds&durableKinds == 0 && guard.UpdatesCache(r.p.Program, f, n) {

@@ -27,9 +27,9 @@ func (c *checker) reportSocketForwarders() {
 		if o.Effect == nil || !acks(o.Effect) || c.pass.Covers(o.Node()) || c.declaredLoss(ack.Func).IsValid() {
 			continue
 		}
-		for _, at := range append(c.takersOf(o.Path[0].Func), ir.Call(o.Path[0])) {
+		for _, at := range append(c.takersOf(o.Path[0].Func), o.Path[0]) {
 			if write := c.soleWrite(at); write != nil {
-				f := ack.Finding(Name, beforeEffect)
+				f := check.NewFinding(ack, Name, beforeEffect, "")
 				f.Message = fmt.Sprintf("%s runs before %s (%s): a crash in between loses the message", ack.Node.Text, write.Text, check.Place(ack.Func, write.Pos))
 				f.Remedy = "ack each message after it is written"
 				f.Flow = []finding.Step{

@@ -132,7 +132,7 @@ func (c call) hidesError() bool {
 		return true
 	case !n.ErrResult && !n.BoolResult: // it cannot fail
 		return false
-	case cfg.PropagatesError(f, n), c.MayFollowError(c.p.Program, rejects):
+	case cfg.PropagatesError(f, n), paths.MayFollowError(c.p.Program, c.Frame, rejects):
 		return false
 	case cfg.AlwaysFollowsError(f, n, sendsCopy): // the walk follows the failure of the dead letter
 		return false
@@ -165,7 +165,7 @@ func (c call) gatesAck() bool {
 	switch {
 	case n.Kind != ir.NodeCall:
 		return false
-	case !cfg.PropagatesError(f, n) && !c.MayFollowError(c.p.Program, requeues):
+	case !cfg.PropagatesError(f, n) && !paths.MayFollowError(c.p.Program, c.Frame, requeues):
 		return false // a failure causes no redelivery
 	case cfg.MayFollowError(f, n, mayAck):
 		return false

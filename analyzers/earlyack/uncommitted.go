@@ -32,7 +32,7 @@ func (s step) isUncommitted() bool {
 }
 
 func (s step) reportUncommitted() {
-	begin, f := s.commits.Pending(s.Frame), s.Frame.Finding(Name, beforeEffect)
+	begin, f := s.commits.Pending(s.Frame), check.NewFinding(s.Frame, Name, beforeEffect, "")
 	f.Message = fmt.Sprintf("%s runs in the transaction of %s (line %d), and no commit follows: the message is acked and lost", s.Node.Text, begin.Text, begin.Pos.Line)
 	f.Flow = []finding.Step{
 		check.Step(begin, "begins a transaction"),

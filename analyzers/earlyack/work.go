@@ -208,7 +208,7 @@ func republishes(w paths.Witness) bool {
 	return w.Effect != nil && w.Effect.Kind == catalog.Publish && !w.Effect.Transient && slices.ContainsFunc(w.Path, onErrorPath)
 }
 
-func onErrorPath(at paths.Frame) bool { return cfg.OnErrorPath([]ir.Call{ir.Call(at)}) }
+func onErrorPath(at paths.Frame) bool { return cfg.OnErrorPath([]ir.Call{at}) }
 
 // after reports whether some path runs a after b.
 func after(g *cfg.Graph, a, b *ir.Node) bool { return g.Before(b, a) }

@@ -109,7 +109,7 @@ func (x *call) classify(entry *catalog.Entry) verdict.Reason {
 	default:
 		return verdict.ActionUnresolved.With(x.leaf().Text)
 	}
-	if cfg.OnErrorPath(x.Calls()) {
+	if cfg.OnErrorPath(x.Path) {
 		return verdict.ErrorPath.Reason()
 	}
 	client := x.Path[x.level:]
@@ -218,7 +218,7 @@ func (x *call) reference(calls []string) verdict.Reason {
 // findKey returns the idempotency key of the call, or nil, and the calls that lead to the
 // function that sets it.
 func (x *call) findKey(entry *catalog.Entry) (*ir.RetryOption, []ir.Call) {
-	calls := x.Calls()
+	calls := x.Path
 	if n := x.leaf(); entry != nil && entry.Kind == catalog.SideEffect && entry.Key >= 0 {
 		return &ir.RetryOption{Name: "key", Value: n.ArgumentLineage(ir.LineageRef{Index: entry.Key + ir.Btoi(n.Recv)}), Pos: n.Pos}, calls
 	}

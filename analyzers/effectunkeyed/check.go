@@ -56,7 +56,7 @@ type checker struct {
 }
 
 func (c *checker) isExternal(at paths.Frame) bool {
-	return slices.ContainsFunc(c.prog.Recovery.EffectsOf(ir.Call(at)), func(e ir.Effect) bool { return e.Kind == catalog.SideEffect && !e.ByName }) || c.isGeneratedPost(at.Node)
+	return slices.ContainsFunc(c.prog.Recovery.EffectsOf(at), func(e ir.Effect) bool { return e.Kind == catalog.SideEffect && !e.ByName }) || c.isGeneratedPost(at.Node)
 }
 
 // isGeneratedPost reports whether n is a POST of an OpenAPI client whose source was not read.

@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"path/filepath"
 
+	"github.com/deliverylint/deliverylint/internal/check"
 	"github.com/deliverylint/deliverylint/internal/ir"
 	"github.com/deliverylint/deliverylint/internal/know/finding"
 	"github.com/deliverylint/deliverylint/internal/program/store"
@@ -62,7 +63,7 @@ func describeRepeat(r *store.Repeat) string {
 }
 
 func newFinding(s *candidate) finding.Finding {
-	f := s.site().Finding(Name, s.category())
+	f := check.NewFinding(s.site(), Name, s.category(), "")
 	f.Message, f.Flow, f.Retried = message(s), steps(s), s.retried
 	f.Repeats = s.repeat.Table + "." + s.repeat.Column
 	if s.jobWrite != nil {

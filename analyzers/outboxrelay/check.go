@@ -61,7 +61,7 @@ type checker struct {
 
 // siteOf returns the site of q: its call in the outermost function or in a closure of it.
 func siteOf(kind verdict.Kind, q recovery.Query) check.Site {
-	chain := paths.Chain{Path: q.Frames()}
+	chain := paths.Chain{Path: q.Path}
 	return check.Site{Kind: kind, At: chain.Path[chain.InnermostClosure(0)], Calls: chain.Path}
 }
 

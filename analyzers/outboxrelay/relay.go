@@ -35,7 +35,7 @@ func (c *checker) checkRelay(found *recovery.Relay) {
 		}
 		site := siteOf(verdict.RelayStep, recovery.Query{Path: []ir.Call{r.Work}})
 		for _, m := range r.Updates {
-			site.Calls = append(site.Calls, m.Frames()...)
+			site.Calls = append(site.Calls, m.Path...)
 		}
 		c.pass.Add(site, why)
 	}
@@ -144,7 +144,7 @@ func mayElectLeader(f store.File) bool {
 func (r *relay) checkSend(send recovery.Query) {
 	site := siteOf(verdict.RelayStep, send)
 	m := r.Marking(send)
-	isUncommitted := func(mark recovery.Statement) bool { return slices.ContainsFunc(mark.Frames(), r.commits.Missing) }
+	isUncommitted := func(mark recovery.Statement) bool { return slices.ContainsFunc(mark.Path, r.commits.Missing) }
 	if m.Reason.Code == verdict.MarkAfterPublish && slices.ContainsFunc(r.FinalMarks(), isUncommitted) {
 		m.Reason = verdict.RelayUnresolved.With("the mark may not be committed")
 	}

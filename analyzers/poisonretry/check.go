@@ -39,7 +39,7 @@ func Run(pass *check.Pass) {
 			case requeues(at):
 				c.eachChain(at, c.checkRequeue)
 			case !n.IsCall():
-			case slices.ContainsFunc(c.prog.Recovery.EffectsOf(ir.Call(at)), func(e ir.Effect) bool { return e.Kind == catalog.Publish }):
+			case slices.ContainsFunc(c.prog.Recovery.EffectsOf(at), func(e ir.Effect) bool { return e.Kind == catalog.Publish }):
 				c.eachChain(at, c.checkRepublish)
 			case len(cfg.RetryBlocks(f, n)) > 0 && !summary.CallReaches(c.prog.Summary, n, ir.Receives) && c.guards.From.OfArgs(f, n).Has(ir.FromMessage):
 				c.checkLoop(at)

@@ -23,7 +23,7 @@ func (c *checker) checkRepublish(chain *paths.Chain) {
 	if level < 0 {
 		return
 	}
-	t, names := c.triggerOf(chain), recovery.DestinationNames(chain.Tracer, chain.Calls())
+	t, names := c.triggerOf(chain), recovery.DestinationNames(chain.Tracer, chain.Path)
 	same := c.returnsToSource(chain, level)
 	if (!t.onFailure || t.level > level && len(t.causes) > 0) && !same || heuristic.ParkingTopic.Find(names...).OK() {
 		return // it forwards the message, or gives it up
@@ -76,7 +76,7 @@ func copyLevel(chain *paths.Chain) int {
 
 // returnsToSource reports whether the copy goes to the topic that the message came from.
 func (c *checker) returnsToSource(chain *paths.Chain, level int) bool {
-	topics := model.Topics(chain.Tracer, chain.Calls())
+	topics := model.Topics(chain.Tracer, chain.Path)
 	for _, t := range topics {
 		resolved := !slices.ContainsFunc(t, func(p ir.TextPart) bool { return p.Unknown && p.Location == "" })
 		if resolved && slices.ContainsFunc(c.prog.Handlers.Topics(chain.Path[level].Func.Symbol), func(u ir.Text) bool { return t.String() == u.String() }) {

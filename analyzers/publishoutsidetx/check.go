@@ -130,7 +130,7 @@ func (c *checker) report(violations []paths.Candidate) {
 				f.Flow = append(f.Flow, c.otherSteps(&s)...)
 				at := s.Site().Path[s.Site().GoroutineDepth()]
 				if inHelper[at.Node] == nil {
-					first := at.Finding(Name, category)
+					first := check.NewFinding(at, Name, category, "")
 					inHelper[at.Node] = &first
 				}
 				if at != s.ReportedFrame() {

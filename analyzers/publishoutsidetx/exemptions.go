@@ -230,7 +230,7 @@ func outboxInLoop(s candidate) verdict.Reason {
 //
 // The candidate is the path that skips only the insert. The two conditions are not compared.
 func firstAttempt(s candidate) verdict.Reason {
-	if row := s.prog.Recovery.StoredRowOf(ir.Call(s.Site().Path[0])); row != nil && mayLoseMessage(s.Candidate) {
+	if row := s.prog.Recovery.StoredRowOf(s.Site().Path[0]); row != nil && mayLoseMessage(s.Candidate) {
 		return verdict.UnrelatedWrite.With("the message appears to be the one that " + row.Text + " stores")
 	}
 	return verdict.Reason{}

@@ -17,12 +17,12 @@ import (
 // topics returns the topics of the publish at the end of path.
 func (c *checker) topics(path []paths.Frame) []ir.Text {
 	chain := c.walker.ChainFor(path)
-	return model.Topics(chain.Tracer, chain.Calls())
+	return model.Topics(chain.Tracer, chain.Path)
 }
 
 func (c *checker) intent(path []paths.Frame) catalog.Intent {
 	chain := c.walker.ChainFor(path)
-	return c.prog.PublishIntent(chain.Tracer, chain.Calls())
+	return c.prog.PublishIntent(chain.Tracer, chain.Path)
 }
 
 // declaredDelivery returns a reason if the settings accept the loss of the publish at

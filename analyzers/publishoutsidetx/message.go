@@ -6,6 +6,7 @@ import (
 	"path"
 	"strings"
 
+	"github.com/deliverylint/deliverylint/internal/check"
 	"github.com/deliverylint/deliverylint/internal/know/finding"
 	"github.com/deliverylint/deliverylint/internal/query/paths"
 )
@@ -90,8 +91,7 @@ func viaAtMost(most int, w paths.Witness, depth int) string {
 }
 
 func newFinding(s *paths.Candidate) finding.Finding {
-	f := s.ReportedFrame().Finding(Name, s.Category)
-	f.Message, f.Flow = message(s), steps(s)
+	f := check.NewFinding(s.ReportedFrame(), Name, s.Category, message(s), steps(s)...)
 	if byName(s) {
 		f.Evidence = finding.ByName
 	}

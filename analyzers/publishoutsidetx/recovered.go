@@ -82,7 +82,7 @@ func laterRowPolled(s candidate) verdict.Reason {
 		case q.Effect.Kind != catalog.Write, q.Effect.Op == catalog.Delete:
 		case !commits && !graph.Before(s.Other().Node(), call):
 		case graph.Dominates(graph.BlockOf(call), graph.BlockOf(s.Site().Node())):
-			if why := s.prog.Recovery.Polling(s.walker, paths.Witness{Path: q.Frames(), Effect: q.Effect}, topics...); why.IsSafe() {
+			if why := s.prog.Recovery.Polling(s.walker, paths.Witness{Path: q.Path, Effect: q.Effect}, topics...); why.IsSafe() {
 				return why
 			}
 		}
@@ -184,7 +184,7 @@ func (s candidate) deferredDelete() *ir.Node {
 // It is only likely that the message is kept and replayed.
 func deadLettered(s candidate) verdict.Reason {
 	rejectsAMQP := func(e *ir.Effect) bool { return e.Drops && e.Broker == "amqp" }
-	if !s.rejectsOnFailure(s.Candidate) || !s.Site().Path[0].MayFollowError(s.prog.Program, rejectsAMQP) {
+	if !s.rejectsOnFailure(s.Candidate) || !paths.MayFollowError(s.prog.Program, s.Site().Path[0], rejectsAMQP) {
 		return verdict.Reason{}
 	}
 	if s.redeliveryRepeats() && !s.prog.Store.LosesRejected() {
@@ -260,8 +260,8 @@ func (s candidate) hidesFailedPublish(f *ir.Func) bool {
 func (c *checker) rejectsOnFailure(s *paths.Candidate) bool {
 	requeues := func(e *ir.Effect) bool { return e.Kind == catalog.Requeue || (e.Kind == catalog.Nack && !e.Drops) }
 	at := s.Site().Path[0]
-	return mayLoseMessage(s) && !at.MayFollowError(c.prog.Program, requeues) &&
-		at.MayFollowError(c.prog.Program, func(e *ir.Effect) bool { return e.Drops })
+	return mayLoseMessage(s) && !paths.MayFollowError(c.prog.Program, at, requeues) &&
+		paths.MayFollowError(c.prog.Program, at, func(e *ir.Effect) bool { return e.Drops })
 }
 
 // alwaysPublishes reports whether every successful path of the function calls the

@@ -89,7 +89,7 @@ func (c *checker) checkPublish(p *producer.Publish) {
 		}
 	}
 	if len(faulty) > 0 {
-		leaf := []paths.Frame{paths.Frame(p.Call)}
+		leaf := []paths.Frame{p.Call}
 		c.pass.ReportShared(check.PublishSite(leaf), first.finding(leaf), faulty)
 	}
 }
@@ -104,7 +104,7 @@ func (c *checker) queuesForPublisher(at paths.Frame, index *producer.Index) bool
 // newRoute also returns the reason why the message need not be confirmed, if any.
 func (c *checker) newRoute(p *producer.Publish, path []paths.Frame) (route, verdict.Reason) {
 	chain := c.walker.ChainFor(path)
-	intent := c.prog.PublishIntent(chain.Tracer, chain.Calls())
+	intent := c.prog.PublishIntent(chain.Tracer, chain.Path)
 	r := route{p, path, intent.Delivery == catalog.Required}
 	switch {
 	case intent.ToleratesLoss():
@@ -114,7 +114,7 @@ func (c *checker) newRoute(p *producer.Publish, path []paths.Frame) (route, verd
 	case r.required:
 		return r, verdict.Reason{}
 	}
-	return r, check.NonEvent(path, model.Topics(chain.Tracer, chain.Calls()))
+	return r, check.NonEvent(path, model.Topics(chain.Tracer, chain.Path))
 }
 
 // faultOf returns the fault of the library call itself, or the zero fault.

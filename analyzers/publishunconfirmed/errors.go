@@ -201,7 +201,7 @@ func (c *checker) reactionIn(f *ir.Func, block int, failed bool) reaction {
 func (c *checker) dropsWhenFull(send ir.Call) bool {
 	f := send.Func
 	return f.BoolResult < 0 && !f.Any(func(n *ir.Node) bool {
-		return follows(paths.Frame(send), n) &&
+		return follows(send, n) &&
 			(isReturn(n) && n.Err.Const == ir.Yes || n.Kind == ir.NodeBuffer || n.WaitsOnTimer || c.effects(n) != 0)
 	})
 }

@@ -1,6 +1,7 @@
 package publishunconfirmed
 
 import (
+	"github.com/deliverylint/deliverylint/internal/check"
 	"github.com/deliverylint/deliverylint/internal/know/catalog"
 	"github.com/deliverylint/deliverylint/internal/know/category"
 	"github.com/deliverylint/deliverylint/internal/know/finding"
@@ -46,7 +47,7 @@ var callFaults = map[producer.Confirmation]fault{
 
 // finding describes the fault at the first call of a path to the library.
 func (ft fault) finding(path []paths.Frame) finding.Finding {
-	f, leaf := path[0].Finding(Name, ft.category), path[len(path)-1].Node
+	f, leaf := check.NewFinding(path[0], Name, ft.category, ""), path[len(path)-1].Node
 	f.Message = f.Callee + " " + ft.text
 	f.Flow = []finding.Step{{Pos: leaf.Pos.Start(), Message: leaf.Text + " fails to deliver the message", Crash: true}}
 	if len(path) > 1 {

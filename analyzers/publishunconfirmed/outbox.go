@@ -70,7 +70,7 @@ func (c *checker) stores(root *ir.Func, n *ir.Node) bool {
 func (c *checker) isRelayed(r route) bool {
 	for _, relay := range c.prog.Recovery.Relays() {
 		for _, send := range relay.Sends() {
-			if slices.Contains(send.Path, ir.Call(r.path[0])) {
+			if slices.Contains(send.Path, r.path[0]) {
 				return true
 			}
 		}

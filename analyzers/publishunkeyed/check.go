@@ -88,15 +88,14 @@ func (c *checker) addSite(p *producer.Publish, key producer.Key) {
 	all, _ := c.pass.PublishPaths(key.Path...)
 	s := &site{Site: check.PublishSite(all[0][len(all[0])-len(key.Path):]), publish: p, key: key}
 	for _, path := range all {
-		calls := (&paths.Chain{Path: path}).Calls()
-		topics := c.tracer.TextsAt(calls, key.Topics)
+		topics := c.tracer.TextsAt(path, key.Topics)
 		writes := c.announcedWrites(path)
 		for _, w := range writes {
 			if w.Table != "" && w.changesRow() {
 				c.changed[w.Table] = true
 			}
 		}
-		s.routes = append(s.routes, route{path, topics, c.prog.OrderIntent(calls, topics), writes})
+		s.routes = append(s.routes, route{path, topics, c.prog.OrderIntent(path, topics), writes})
 	}
 	c.sites = append(c.sites, s)
 }
@@ -185,7 +184,7 @@ func (c *checker) reportIfOrdered(s *site, r route, category, problem string) {
 }
 
 func (c *checker) report(s *site, r route, category, problem string, e evidence) {
-	f := s.At.Finding(Name, category)
+	f := check.NewFinding(s.At, Name, category, "")
 	f.Evidence, f.Message = e.basis, f.Callee+" "+problem+consequence
 	f.Flow = []finding.Step{e.Step, {Pos: f.Pos, Message: f.Callee + " " + problem}}
 	c.pass.ReportShared(s.Site, f, [][]paths.Frame{r.path})

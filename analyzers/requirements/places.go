@@ -82,8 +82,8 @@ func declarationOf(f *ir.Func) check.Site {
 }
 
 func (p place) finding(category, message string) finding.Finding {
-	f := p.At.Finding(Name, category)
-	f.Message, f.Evidence = message, finding.Declared
+	f := check.NewFinding(p.At, Name, category, message)
+	f.Evidence = finding.Declared
 	end := p.At
 	if len(p.Calls) > 0 && last(p.Calls) != p.At {
 		f.Flow, end = []finding.Step{check.Step(p.At.Node, "is called")}, last(p.Calls)

@@ -77,7 +77,7 @@ func b(n int) { a(n - 1) }
 			return verdict.Reason{}
 		})
 		search.Within(p.Func("p.a")) // visits b while a is unfinished
-		if got := search.Before([]paths.Frame{paths.Frame(p.Call("p.F", "site"))}).IsValid(); got != want {
+		if got := search.Before([]paths.Frame{p.Call("p.F", "site")}).IsValid(); got != want {
 			t.Errorf("%s: got %t, want %t", body, got, want)
 		}
 	}

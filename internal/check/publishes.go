@@ -17,14 +17,10 @@ import (
 
 // This file holds the call paths and reports that the rules about producers share.
 
-// PublishPaths extends path, which ends in a publish, through the callers of the
+// PublishPaths extends start, which ends in a publish, through the callers of the
 // functions that only wrap it. There is at least one result. If there are too many,
 // the reason says so.
-func (p *Pass) PublishPaths(path ...ir.Call) (all [][]paths.Frame, truncated verdict.Reason) {
-	var start []paths.Frame
-	for _, call := range path {
-		start = append(start, paths.Frame(call))
-	}
+func (p *Pass) PublishPaths(start ...ir.Call) (all [][]paths.Frame, truncated verdict.Reason) {
 	for queue := [][]paths.Frame{start}; len(queue) > 0; queue = queue[1:] {
 		path, f, before := queue[0], queue[0][0].Func, len(queue)
 		for _, caller := range p.Prog.Calls.Edges().Callers[f] {
@@ -37,7 +33,7 @@ func (p *Pass) PublishPaths(path ...ir.Call) (all [][]paths.Frame, truncated ver
 				p.Limits.Record(limit.PublishPaths, f.Symbol)
 				truncated = p.reached(limit.PublishPaths, start[0].Func)
 			default:
-				queue = append(queue, append([]paths.Frame{paths.Frame(caller)}, path...))
+				queue = append(queue, append([]paths.Frame{caller}, path...))
 			}
 		}
 		if len(queue) == before {
@@ -93,8 +89,7 @@ func (p *Pass) SettingSite(s producer.Setting) Site {
 // element of affected is a call path to one of them.
 func (p *Pass) ReportSetting(s producer.Setting, category, message string, affected [][]paths.Frame) {
 	site := p.SettingSite(s)
-	f := site.At.Finding(p.rule, category)
-	f.Message = message
+	f := NewFinding(site.At, p.rule, category, message)
 	f.Flow = []finding.Step{{Pos: f.Pos, Message: "the producer is configured here"}}
 	for _, path := range affected {
 		at := path[len(path)-1]

@@ -95,7 +95,7 @@ func (s *Search) Before(path []paths.Frame) verdict.Reason {
 		return r
 	}
 	return s.above.Visit(f, func() verdict.Reason {
-		return first(s.pass.Prog.Calls.Edges().Callers[f], func(c ir.Call) verdict.Reason { return s.Before([]paths.Frame{paths.Frame(c)}) })
+		return first(s.pass.Prog.Calls.Edges().Callers[f], func(c ir.Call) verdict.Reason { return s.Before([]paths.Frame{c}) })
 	})
 }
 
@@ -126,7 +126,7 @@ func (s *Search) nodes(f *ir.Func, nodes []*ir.Node) verdict.Reason {
 }
 
 // first returns the first valid reason for an element of list.
-func first[E *ir.Node | *ir.Func | ir.Call | paths.Frame](list []E, reason func(E) verdict.Reason) verdict.Reason {
+func first[E *ir.Node | *ir.Func | ir.Call](list []E, reason func(E) verdict.Reason) verdict.Reason {
 	for _, e := range list {
 		if r := reason(e); r.IsValid() {
 			return r

@@ -7,6 +7,7 @@ import (
 
 	"github.com/deliverylint/deliverylint/internal/ir"
 	"github.com/deliverylint/deliverylint/internal/know/finding"
+	"github.com/deliverylint/deliverylint/internal/query/paths"
 )
 
 // Step returns the step of a finding in which the call n does what predicate says.
@@ -14,11 +15,20 @@ func Step(n *ir.Node, predicate string) finding.Step {
 	return finding.Step{Pos: n.Pos.Start(), Message: cmp.Or(n.Text, "the handler") + " " + predicate}
 }
 
+// NewFinding returns a proven warning at a call. The rule may change either attribute.
+func NewFinding(at paths.Frame, rule, category, message string, flow ...finding.Step) finding.Finding {
+	return finding.Finding{
+		Rule: rule, Category: category, Tier: finding.Warning, Evidence: finding.Proven,
+		Pos: at.Node.Pos.Start(), End: at.Node.Pos.End(),
+		Package: at.Func.Package, Function: at.Func.Name, Callee: at.Node.Text,
+		Message: message, Flow: flow,
+	}
+}
+
 // Warn reports a warning at s. The failure occurs at the last of the steps; of
 // consecutive steps at one position, only the last is kept.
 func (p *Pass) Warn(s Site, category, message string, steps ...finding.Step) *finding.Finding {
-	f := s.At.Finding(p.rule, category)
-	f.Message = message
+	f := NewFinding(s.At, p.rule, category, message)
 	for i, step := range steps {
 		if step.Crash = i == len(steps)-1; step.Pos.IsValid() && (step.Crash || steps[i+1].Pos != step.Pos) {
 			f.Flow = append(f.Flow, step)

@@ -165,7 +165,7 @@ func describeOperand(way *paths.Chain, e *ir.Effect, c sqltext.Column) []directi
 // describeSources describes the sources of o in terms of the parameters of the
 // chain's first function.
 func describeSources(way *paths.Chain, o *ir.Lineage) []directive.Value {
-	made := way.Tracer.InputsAt(way.Calls(), o)
+	made := way.Tracer.InputsAt(way.Path, o)
 	var out []directive.Value
 	first := 1
 	if way.Path[0].Func.Method {

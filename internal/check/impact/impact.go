@@ -53,7 +53,7 @@ func (s subject) route() *finding.Route {
 	if s.Rule == rulename.EarlyAck || s.Rule == rulename.CheckThenAct || s.Rule == rulename.MissingInbox || len(s.Calls) == 0 {
 		return nil
 	}
-	effects := s.prog.Recovery.EffectsOf(ir.Call(s.Calls[len(s.Calls)-1]))
+	effects := s.prog.Recovery.EffectsOf(s.Calls[len(s.Calls)-1])
 	i := slices.IndexFunc(effects, func(e ir.Effect) bool { return e.Kind == catalog.Publish })
 	if i < 0 {
 		return nil
@@ -63,11 +63,7 @@ func (s subject) route() *finding.Route {
 		route.Topics = []string{s.Topic}
 		return route
 	}
-	var path []ir.Call
-	for _, at := range s.Calls {
-		path = append(path, ir.Call(at))
-	}
-	route.Topics = texts(model.Topics(valueflow.NewTracer(s.prog.Values), path))
+	route.Topics = texts(model.Topics(valueflow.NewTracer(s.prog.Values), s.Calls))
 	return route
 }
 

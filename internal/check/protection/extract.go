@@ -264,7 +264,7 @@ func (b *builder) isUnusedFallback(o *occurrence) bool {
 		return other != o && other.Verb == o.Verb && other.Target == o.Target && !b.precedes(o, other) && !b.precedes(other, o)
 	}
 	return o.effect != nil && o.Role.writes() && slices.ContainsFunc(b.steps, isCopy) &&
-		len(paths.TransactionsOf(b.Program).Feasible(framesOf(o.path))) < len(o.path)
+		len(paths.TransactionsOf(b.Program).Feasible(o.path)) < len(o.path)
 }
 
 // mergePromoted keeps one of the steps whose paths differ only in the wrappers of promoted methods.
@@ -279,7 +279,7 @@ func (b *builder) mergePromoted() {
 		})
 		if i < 0 {
 			kept = append(kept, o)
-		} else if paths.TransactionsOf(b.Program).Place(framesOf(kept[i].path)) == paths.Undecided {
+		} else if paths.TransactionsOf(b.Program).Place(kept[i].path) == paths.Undecided {
 			kept[i] = o
 		}
 	}
@@ -294,7 +294,7 @@ func (b *builder) setTransactions() {
 			continue
 		}
 		var id paths.TxID
-		if id, o.Place = paths.TransactionsOf(b.Program).Of(framesOf(o.path)); o.Place != paths.Inside {
+		if id, o.Place = paths.TransactionsOf(b.Program).Of(o.path); o.Place != paths.Inside {
 			continue
 		}
 		o.Tx = cmp.Or(numbers[id], len(numbers)+1)
@@ -305,14 +305,6 @@ func (b *builder) setTransactions() {
 			}
 		}
 	}
-}
-
-func framesOf(path []ir.Call) []paths.Frame {
-	frames := make([]paths.Frame, len(path))
-	for i, c := range path {
-		frames[i] = paths.Frame(c)
-	}
-	return frames
 }
 
 // fork returns the length of the common prefix of two paths, and whether they continue with

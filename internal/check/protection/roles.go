@@ -56,22 +56,23 @@ func (b *builder) addEffect(path []ir.Call, e *ir.Effect) {
 			o.Target, _ = topics[0].Const()
 		}
 	case catalog.Write, catalog.OutboxWrite, catalog.Read:
-		chain := paths.Chain{Path: framesOf(path), Tracer: b.values}
+		chain := paths.Chain{Path: path, Tracer: b.values}
 		statements, _, data := chain.Statements(e)
 		if len(statements) == 0 || statements[0].IsUnreadQuery() {
 			b.flow.Unread++
 		}
 		for i := range statements {
 			if s := &statements[i]; paths.IsWrite(s) || s.Kind == catalog.Read {
-				b.addStatement(path, data.Calls(), s)
+				b.addStatement(path, len(data.Path), s)
 			}
 		}
 	}
 }
 
-func (b *builder) addStatement(path, data []ir.Call, e *ir.Effect) {
+// addStatement adds the statement e, whose operands belong to the end of path[:depth].
+func (b *builder) addStatement(path []ir.Call, depth int, e *ir.Effect) {
 	o := b.add(path, change, verbOf(e))
-	o.effect, o.data, o.Auxiliary = e, data, e.IsAuxiliary()
+	o.effect, o.data, o.Auxiliary = e, o.path[:depth:depth], e.IsAuxiliary()
 	o.Table, o.Target = e.Table, e.Table
 	if names := e.TableNames(); len(names) > 0 {
 		o.Target = names[0]

@@ -2,6 +2,7 @@ package guard
 
 import (
 	"iter"
+	"slices"
 	"strings"
 
 	"github.com/deliverylint/deliverylint/internal/base/memo"
@@ -71,10 +72,7 @@ func (fd *code) allCallers(f *ir.Func) []paths.Frame {
 			}
 		}
 	}
-	for _, c := range append(fd.tracer.Callers(f), fd.tracer.NonHandlerCallers(f)...) {
-		out = append(out, paths.Frame(c))
-	}
-	return out
+	return slices.Concat(out, fd.tracer.Callers(f), fd.tracer.NonHandlerCallers(f))
 }
 
 // FromFrames returns the chain for path without a handler, so that any caller of

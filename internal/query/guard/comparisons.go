@@ -56,7 +56,7 @@ func (q *orderingQuery) skipsOnlyEqual(upper *paths.Chain, d cfg.Decision) bool 
 		if t.From == nil || testsLookupError(t.Predicate) || q.finder.Delegates(t) {
 			continue
 		}
-		path := t.PathFrom(upper.Calls())
+		path := t.PathFrom(upper.Path)
 		switch reads := q.asColumns(values.ReadsAt(path, t.From)); {
 		case len(reads) == 0:
 		case t.Side < 0, t.Op != [2]string{"!=", "=="}[t.Side], len(t.Consts) > 0, countColumns(reads) > 1:

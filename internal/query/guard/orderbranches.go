@@ -36,7 +36,7 @@ func (q *orderingQuery) checkBranches() (out []Ordering) {
 		decisions := slices.DeleteFunc(c.graph.Decisions(c.Node), c.isForSomeMessages)
 		required := make([][]inequality, len(decisions))
 		for i, d := range decisions {
-			required[i] = q.inequalities(c.upper.Calls(), d)
+			required[i] = q.inequalities(c.upper.Path, d)
 		}
 		for i, d := range decisions {
 			for _, x := range required[i] {
@@ -94,7 +94,7 @@ func (q *orderingQuery) checkAssignments() (out []Ordering) {
 			continue
 		}
 		for _, d := range q.finder.graph(set.Func).DecisionsAt(set.At.Block) {
-			for _, x := range q.inequalities(q.chain.UpTo(set.Func).Calls(), d) {
+			for _, x := range q.inequalities(q.chain.UpTo(set.Func).Path, d) {
 				if x.ifLess { // any other comparison is the second bound of a range
 					return nil
 				}
@@ -284,7 +284,7 @@ func (c *orderedCall) readsOtherRow(r valueflow.Read) bool {
 		if i < 0 || key.Op != "=" {
 			return false
 		}
-		written := c.chain.Tracer.InputsAt(c.chain.Calls()[level:], c.o.ComparedWith(key))
+		written := c.chain.Tracer.InputsAt(c.chain.Path[level:], c.o.ComparedWith(key))
 		return !slices.ContainsFunc(queries, func(path []ir.Call) bool {
 			operand := path[len(path)-1].Node.Effects[0].LineageOf(r.Statement.Compared[i])
 			return !areDistinct(written, c.chain.Tracer.InputsAt(path, operand))

@@ -59,13 +59,13 @@ func (q *orderingQuery) otherOperand(c store.Condition) string {
 			}
 		}
 	}
-	return q.otherField(c.Name, q.chain.Calls(), c.Value)
+	return q.otherField(c.Name, q.chain.Path, c.Value)
 }
 
 // otherField is like otherOperand for a value at the end of path. It looks for a function in which
 // that and the stored value are two fields of the decoded message.
 func (q *orderingQuery) otherField(column string, path []ir.Call, operand *ir.Lineage) string {
-	values, write := q.chain.Tracer, q.chain.Calls()
+	values, write := q.chain.Tracer, q.chain.Path
 	for level := 0; level < min(len(path), len(write)) && path[level].Func == write[level].Func; level++ {
 		compared, stored := values.InputsAt(path[level:], operand), values.InputsAt(write[level:], q.o.ValueOf(column))
 		stored.Rest &^= ir.FromStored // a loaded entity has held the old value too

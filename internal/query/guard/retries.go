@@ -20,11 +20,7 @@ type Retry struct {
 // RegeneratedKey returns the key column of the inserted row that each attempt
 // generates again, or "".
 func (r *Retry) RegeneratedKey() string {
-	calls := make([]ir.Call, 0, len(r.Path))
-	for _, l := range r.Path[1:] {
-		calls = append(calls, ir.Call(l))
-	}
-	return r.finder.prog.Store.RegeneratedKey(r.finder.tracer, calls, r.Effect)
+	return r.finder.prog.Store.RegeneratedKey(r.finder.tracer, r.Path[1:], r.Effect)
 }
 
 // DuplicateGuard describes the guard that makes a second attempt safe, or returns

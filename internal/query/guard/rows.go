@@ -222,7 +222,7 @@ func (fd *writeFinder) publishesBefore(l paths.Frame) bool {
 // generatesKey reports whether key is generated on the chain or returned by an
 // insert on it.
 func generatesKey(w *paths.Chain, key *ir.Lineage) bool {
-	from := w.Tracer.SourcesWithin(w.Calls(), key) &^ ir.FromConst
+	from := w.Tracer.SourcesWithin(w.Path, key) &^ ir.FromConst
 	if from == ir.FromNondeterministic {
 		return true
 	}

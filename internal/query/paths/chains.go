@@ -26,13 +26,13 @@ type Chain struct {
 
 // Sources returns the sources of o, a value in the last frame, in the context of
 // the chain.
-func (w *Chain) Sources(o *ir.Lineage) ir.Sources { return w.Tracer.At(w.Calls(), o) }
+func (w *Chain) Sources(o *ir.Lineage) ir.Sources { return w.Tracer.At(w.Path, o) }
 
 // Sums returns the read-modify-write sums that o is or contains.
-func (w *Chain) Sums(o *ir.Lineage) []*ir.Delta { return w.Tracer.DeltasAt(w.Calls(), o) }
+func (w *Chain) Sums(o *ir.Lineage) []*ir.Delta { return w.Tracer.DeltasAt(w.Path, o) }
 
 // HasSum reports whether Sums has a result.
-func (w *Chain) HasSum(o *ir.Lineage) bool { return w.Tracer.HasDeltaAt(w.Calls(), o) }
+func (w *Chain) HasSum(o *ir.Lineage) bool { return w.Tracer.HasDeltaAt(w.Path, o) }
 
 // UpTo returns the prefix of the chain that ends in f, or a chain of f alone if f
 // is not on it.
@@ -46,17 +46,17 @@ func (w *Chain) UpTo(f *ir.Func) *Chain {
 // Parts returns the individually assigned fields of struct o and the sources of the
 // remainder.
 func (w *Chain) Parts(o *ir.Lineage) ([]valueflow.Assignment, ir.Sources) {
-	return w.Tracer.FieldsAt(w.Calls(), o)
+	return w.Tracer.FieldsAt(w.Path, o)
 }
 
 // Consts returns the constants that o may equal.
-func (w *Chain) Consts(o *ir.Lineage) []string { return w.Tracer.ConstsAt(w.Calls(), o) }
+func (w *Chain) Consts(o *ir.Lineage) []string { return w.Tracer.ConstsAt(w.Path, o) }
 
 // Fresh returns the functions that generate a nondeterministic input of o.
-func (w *Chain) Fresh(o *ir.Lineage) []string { return w.Tracer.NondeterminismAt(w.Calls(), o) }
+func (w *Chain) Fresh(o *ir.Lineage) []string { return w.Tracer.NondeterminismAt(w.Path, o) }
 
 // Reads returns the store reads that o depends on.
-func (w *Chain) Reads(o *ir.Lineage) []valueflow.Read { return w.Tracer.ReadsAt(w.Calls(), o) }
+func (w *Chain) Reads(o *ir.Lineage) []valueflow.Read { return w.Tracer.ReadsAt(w.Path, o) }
 
 // Statements is like Effects but also binds the SQL parameters that a caller passes
 // along with the text. Those must be traced on the returned chain.
@@ -91,7 +91,7 @@ func (w *Chains) NonHandlerChains(chain *Chain, level int) iter.Seq[Chain] {
 				continue
 			}
 			for _, c := range w.cache.otherCallers.Get(f, w.From.NonHandlerCallers) {
-				if !OnPath(chain.Path[i:], c.Func) && !yield(Chain{chain.Handler, append([]Frame{Frame(c)}, chain.Path[i:]...), w.From}) {
+				if !OnPath(chain.Path[i:], c.Func) && !yield(Chain{chain.Handler, append([]Frame{c}, chain.Path[i:]...), w.From}) {
 					return
 				}
 			}
@@ -109,14 +109,14 @@ func (w *Chains) IsShared(chain *Chain, level int) bool {
 
 // sqlText returns the SQL text of e and the index of the frame that supplies it, or
 // -1 if unknown.
-func (w *Chain) sqlText(e *ir.Effect) (string, int) { return w.Tracer.Resolver().SQLText(w.Calls(), e) }
+func (w *Chain) sqlText(e *ir.Effect) (string, int) { return w.Tracer.Resolver().SQLText(w.Path, e) }
 
 // Effects resolves e in the context of the chain, since its SQL text may come from
 // a caller. It also returns the index of the function that contains the text.
 func (w *Chain) Effects(e *ir.Effect) ([]ir.Effect, int) {
 	last := len(w.Path) - 1
 	text, at := w.sqlText(e)
-	if v, level := ir.VariantOn(w.Calls()); v != nil && at < 0 {
+	if v, level := ir.VariantOn(w.Path); v != nil && at < 0 {
 		if columns, _ := e.Columns(); len(columns) > 0 || e.Statement == nil && (len(e.Data.Operators) > 0 || len(v.Effects) == 0 || len(v.Effects[0].Data.Operators) == 0) {
 			level = last // the caller only refines a write that the helper describes
 		}
@@ -155,17 +155,6 @@ func (w *Chain) enclosingFunc(i int) int {
 		i--
 	}
 	return i
-}
-
-// Calls returns the frames of the chain as calls.
-func (w *Chain) Calls() []ir.Call { return callsOf(w.Path) }
-
-func callsOf(path []Frame) []ir.Call {
-	out := make([]ir.Call, len(path))
-	for i, l := range path {
-		out[i] = ir.Call{Func: l.Func, Node: l.Node}
-	}
-	return out
 }
 
 // Chains finds the call chains from handlers to effects.
@@ -319,7 +308,7 @@ func (w *Chains) passesCallbacks(path []Frame) bool {
 		if next.Parent == frame.Func.Symbol {
 			break // the call may only pass the closure on, so its arguments are not those of next
 		}
-		if frame.Node.Dynamic != nil && frame.Node.Static == "" && !slices.Contains(w.From.CalleesAt(callsOf(path[:i+1])), next.Symbol) {
+		if frame.Node.Dynamic != nil && frame.Node.Static == "" && !slices.Contains(w.From.CalleesAt(path[:i+1]), next.Symbol) {
 			return false
 		}
 	}
@@ -359,7 +348,7 @@ func (w *Chains) handlerCallers(f *ir.Func) []Frame {
 	}
 	for _, c := range w.From.Callers(f) {
 		if w.Prog.Handlers.Handles(c.Func, c.Node) && !w.isCallbackRunner(c.Func, helpers) {
-			out = append(out, Frame(c))
+			out = append(out, c)
 		}
 	}
 	return out

@@ -11,7 +11,7 @@ import (
 // MayFollowError reports whether an effect matching which may run after the call
 // fails, either directly in the same function or in a deferred call. Later loop
 // iterations do not count.
-func (l Frame) MayFollowError(p *model.Program, which func(*ir.Effect) bool) bool {
+func MayFollowError(p *model.Program, l Frame, which func(*ir.Effect) bool) bool {
 	return cfg.MayFollowError(l.Func, l.Node, func(n *ir.Node) bool { return nodeHasEffect(p, l.Func, n, which) })
 }
 

@@ -4,24 +4,10 @@ import (
 	"slices"
 
 	"github.com/deliverylint/deliverylint/internal/ir"
-	"github.com/deliverylint/deliverylint/internal/know/finding"
 )
 
 // Frame is one call on a call path, with the function that contains it.
-type Frame struct {
-	Func *ir.Func
-	Node *ir.Node
-}
-
-// Finding returns a proven, error-tier finding at the call. The rule may lower
-// either attribute.
-func (l Frame) Finding(rule, category string) finding.Finding {
-	return finding.Finding{
-		Rule: rule, Category: category, Tier: finding.Warning, Evidence: finding.Proven,
-		Pos: l.Node.Pos.Start(), End: l.Node.Pos.End(),
-		Package: l.Func.Package, Function: l.Func.Name, Callee: l.Node.Text,
-	}
-}
+type Frame = ir.Call
 
 // Witness records where a bit was set, as the call path from the current function
 // to the library call.

@@ -31,15 +31,6 @@ func (q Query) Tables() []string {
 	return q.Effect.TableNames()
 }
 
-// Frames returns the path of q.
-func (q Query) Frames() []paths.Frame {
-	out := make([]paths.Frame, len(q.Path))
-	for i, c := range q.Path {
-		out[i] = paths.Frame(c)
-	}
-	return out
-}
-
 // queriesAt returns the effects of the last call of path, with any SQL text or
 // filter that its callers supply.
 func (p *Index) queriesAt(path []ir.Call) []Query {

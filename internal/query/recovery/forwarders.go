@@ -180,7 +180,7 @@ func capturesOf(c ir.Call) (captures []*ir.Lineage) {
 
 // storesData reports whether a write does more than set a flag, a time or a counter.
 func (ff *forwarderFilter) storesData(mark Query) bool {
-	o := store.AnyOverwrite(mark.Effect, &paths.Chain{Path: mark.Frames(), Tracer: ff.tracer})
+	o := store.AnyOverwrite(mark.Effect, &paths.Chain{Path: mark.Path, Tracer: ff.tracer})
 	return o != nil && slices.ContainsFunc(o.Sets, func(a valueflow.Assignment) bool { return isData(a.From) })
 }
 

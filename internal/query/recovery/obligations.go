@@ -207,7 +207,7 @@ func (p *Index) losesRows(r *Relay) bool {
 // relay fails an obligation.
 func (p *Index) BrokenRelay(path []paths.Frame) verdict.Reason {
 	for i, m := range p.Mailboxes() {
-		stores := slices.ContainsFunc(path, func(at paths.Frame) bool { return m.insertsAt[ir.Call(at)] })
+		stores := slices.ContainsFunc(path, func(at paths.Frame) bool { return m.insertsAt[at] })
 		isDrained := func(int) bool { return verdict.FirstCase(mailbox{p, m}, liveRelay, declaredRole).IsSafe() }
 		for _, r := range m.Relays {
 			at := r.Func.Pos.Start()

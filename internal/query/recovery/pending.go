@@ -13,7 +13,7 @@ import (
 // such a row stays selected until the publish has succeeded. The next scan then repeats the work. The
 // reason is not safe, since the code may skip the publish when it finds its earlier writes.
 func (p *Index) Repeating(path []paths.Frame) verdict.Reason {
-	first := ir.Call(path[0])
+	first := path[0]
 	above := p.soleCallers(first.Func)
 	for _, r := range p.candidates().values {
 		if !r.publishes || !r.marks || !slices.Contains(above, r.Func) {

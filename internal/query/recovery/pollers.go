@@ -353,7 +353,7 @@ func mayReturnRow(w *paths.Walker, r Query, sets []valueflow.Assignment) bool {
 // matchRow reports whether r may return a row with the given assignments, and which
 // of the assigned constants it selects.
 func matchRow(w *paths.Walker, r Query, sets []valueflow.Assignment) (found bool, in []string) {
-	way := w.ChainFor(r.Frames())
+	way := w.ChainFor(r.Path)
 	columns, of := store.Conditions(r.Effect)
 	for _, s := range sets {
 		var asked []string

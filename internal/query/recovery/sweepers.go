@@ -148,7 +148,7 @@ func (p *Index) Sweeping(w *paths.Walker, s *paths.Candidate, types []string) ve
 			if len(commonTables(r, q)) == 0 {
 				continue
 			}
-			sets := store.AssignedColumns(q.Effect, w.ChainFor(q.Frames()))
+			sets := store.AssignedColumns(q.Effect, w.ChainFor(q.Path))
 			switch found, selected := matchRow(w, r, sets); {
 			case !found:
 			case len(selected) > 0, selectsUnmarked(r, q.Effect, sets):

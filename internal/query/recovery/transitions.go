@@ -193,7 +193,7 @@ func (s *Steps) findsClaimed(other, claim Statement) bool {
 // another state.
 func (s *Steps) skips(insert Statement) bool {
 	w := paths.NewWalker(s.index.prog, &commitRule{}) // only resolves values
-	sets := store.AssignedColumns(insert.Effect, w.ChainFor(insert.Frames()))
+	sets := store.AssignedColumns(insert.Effect, w.ChainFor(insert.Path))
 	sets = slices.DeleteFunc(slices.Clone(sets), func(a valueflow.Assignment) bool {
 		return slices.Contains(a.Consts, "") || slices.Contains(a.Consts, "0") // an ORM may replace it by a default
 	})

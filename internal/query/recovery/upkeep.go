@@ -236,7 +236,7 @@ func (m mailbox) mentionAsSource(anyQuery bool) verdict.Reason {
 // MayBeDrained reports whether anything suggests that the rows which insert adds are passed
 // on. If not, its table is no outbox, whatever its name. Merely reading the rows is not enough.
 func (p *Index) MayBeDrained(insert paths.Witness) bool {
-	t := tableOf(Query{Path: []ir.Call{ir.Call(insert.Path[len(insert.Path)-1])}, Effect: insert.Effect})
+	t := tableOf(Query{Path: []ir.Call{insert.Path[len(insert.Path)-1]}, Effect: insert.Effect})
 	switch {
 	case slices.ContainsFunc(p.candidates().find(t), func(r *Relay) bool { return r.sends }):
 		return true

@@ -240,7 +240,7 @@ func (r *Run) newFinding(s *subject) *finding.Finding {
 	}
 	pass := check.NewPass(s.Rule, r.Program)
 	for _, o := range s.ops {
-		f.Chains = append(f.Chains, pass.Chains(check.Site{Calls: o.path.frames()})...)
+		f.Chains = append(f.Chains, pass.Chains(check.Site{Calls: o.path})...)
 	}
 	last := s.Site
 	if o := s.mainOperation(); o != nil && s.Kind == verdict.Write && r.Program.IR.Own[o.path.last().Func.Package] {

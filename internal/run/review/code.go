@@ -9,7 +9,6 @@ import (
 	"github.com/deliverylint/deliverylint/internal/check/engine"
 	"github.com/deliverylint/deliverylint/internal/ir"
 	"github.com/deliverylint/deliverylint/internal/program/valueflow"
-	"github.com/deliverylint/deliverylint/internal/query/paths"
 )
 
 // This file finds the calls of the program behind the positions of a site.
@@ -64,14 +63,6 @@ func (c *code) functionOf(s *verdict.Result) *ir.Func {
 type path []ir.Call
 
 func (p path) last() ir.Call { return p[len(p)-1] }
-
-func (p path) frames() []paths.Frame {
-	frames := make([]paths.Frame, len(p))
-	for i, call := range p {
-		frames[i] = paths.Frame(call)
-	}
-	return frames
-}
 
 // pathsOf returns a path to each call with effects that s is about.
 func (c *code) pathsOf(s *verdict.Result) []path {

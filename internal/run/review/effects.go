@@ -93,7 +93,7 @@ func (c *code) operations(list []path) []operation {
 
 // resolve returns e with the SQL text that the callers on p supply.
 func (c *code) resolve(p path, e *ir.Effect) []ir.Effect {
-	chain := paths.Chain{Path: p.frames(), Tracer: c.tracer}
+	chain := paths.Chain{Path: p, Tracer: c.tracer}
 	if resolved, _ := chain.Effects(e); len(resolved) > 0 {
 		return resolved
 	}
