@@ -1,6 +1,9 @@
 package paths
 
-import "hash/maphash"
+import (
+	"hash/maphash"
+	"math/bits"
+)
 
 // A digest identifies a state or value by a hash, as in the hash compaction of model
 // checkers. Digests are compared only within one function, where the limits keep
@@ -9,12 +12,10 @@ type digest uint64
 
 var stringSeed = maphash.MakeSeed()
 
-// add mixes x into d with the finalizer of SplitMix64.
+// add mixes x into d with a folded multiplication, as in wyhash.
 func (d digest) add(x uint64) digest {
-	d = (d + 0x9e3779b97f4a7c15) ^ digest(x)
-	d = (d ^ d>>30) * 0xbf58476d1ce4e5b9
-	d = (d ^ d>>27) * 0x94d049bb133111eb
-	return d ^ d>>31
+	hi, lo := bits.Mul64((uint64(d)+0x9e3779b97f4a7c15)^x, 0xbf58476d1ce4e5b9)
+	return digest(hi ^ lo)
 }
 
 func (d digest) int(x int) digest { return d.add(uint64(x)) }
@@ -32,12 +33,12 @@ func (d digest) flags(flags ...bool) digest {
 }
 
 func (d digest) values(values []value) digest {
-	for i := range values {
-		if a := &values[i]; a.isInformative() {
-			d = d.int(i<<24 | int(a.from)<<16 | a.tx<<8 | int(a.kind)).add(uint64(a.digest))
+	for i, a := range values {
+		if a.isInformative() {
+			d = d.int(i<<24 | int(a.from)<<16 | a.tx<<8 | int(a.kind)).add(uint64(a.digest()))
 		}
 	}
 	return d.add(0)
 }
 
-func (d digest) bits(a, b Bits) digest { return d.add(uint64(a)).add(uint64(b)) }
+func (d digest) bits(a, b Bits) digest { return d.add(uint64(a)<<32 | uint64(b)) }

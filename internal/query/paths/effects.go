@@ -68,8 +68,8 @@ func (w *Walker) parameterSQL(act *activation, s *State, n *ir.Node, e *ir.Effec
 	text := w.eval(act, s, e.SQLParam)
 	switch {
 	case text.kind == sqlText:
-		es := w.cache.statements.Get(statementKey{e, text.name}, func(statementKey) []ir.Effect {
-			es := classify.EffectsOfSQL(n, e, text.name)
+		es := w.cache.statements.Get(statementKey{e, text.name()}, func(statementKey) []ir.Effect {
+			es := classify.EffectsOfSQL(n, e, text.name())
 			for i := range es {
 				w.Prog.Summary.ApplyRole(&es[i])
 				w.Prog.Summary.ClassifyJobInsert(&es[i])
@@ -110,7 +110,7 @@ func (w *Walker) dataEffect(act *activation, s *State, n *ir.Node, e *ir.Effect)
 			return w.applyOutcomes(act, s, n, outboxOf(e), tx, Inside)
 		}
 		if v, ok := w.eval(act, s, n.Args[0]).outbox(); ok {
-			tx, place := s.locateHandle(v.elems[0])
+			tx, place := s.locateHandle(v.elems()[0])
 			return w.applyOutcomes(act, s, n, outboxOf(e), tx, place)
 		}
 	}

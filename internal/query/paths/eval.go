@@ -93,10 +93,10 @@ func (act *activation) unresolved() []pending {
 // that nests another of its kind comes from recursion, and is cut sooner.
 func (w *Walker) bounded(act *activation, a value) value {
 	bound := limit.PathValueDepth
-	if a.depth > limit.RecursiveValueDepth.Max() && a.nests(a.name) {
+	if a.depth() > limit.RecursiveValueDepth.Max() && a.nests(a.name()) {
 		bound = limit.RecursiveValueDepth
 	}
-	if w.Limits.Exceeds(bound, a.depth, act.f.Symbol) {
+	if w.Limits.Exceeds(bound, a.depth(), act.f.Symbol) {
 		return a.trim(bound.Max())
 	}
 	return a
@@ -155,7 +155,7 @@ func (w *Walker) evalKind(act *activation, s *State, v *ir.Value) value {
 		return w.eval(act, s, v.Of[0])
 	case ir.ValueCtxValue:
 		if c := w.eval(act, s, v.Of[0]); c.isContext() {
-			return c.elems[0]
+			return c.elems()[0]
 		} else if !c.isInformative() && v.Class == catalog.Tx && len(s.Txs) > 0 {
 			return s.innermost()
 		}
@@ -207,8 +207,8 @@ func (w *Walker) evalField(act *activation, s *State, v *ir.Value) value {
 		if v.Name == "[]" { // a slice is represented by its elements
 			return base
 		}
-		if i := slices.Index(base.names, v.Name); i >= 0 {
-			return base.elems[i]
+		if i := slices.Index(base.names(), v.Name); i >= 0 {
+			return base.elems()[i]
 		}
 	case txHandle: // type Txn struct{ *sql.Tx }
 		if v.Class == catalog.Tx || v.Class == catalog.Either || v.Name == "[]" || base.from == ofUnit {
@@ -226,7 +226,7 @@ func (w *Walker) evalField(act *activation, s *State, v *ir.Value) value {
 		}
 	case ctxOf, outboxCtx:
 		if v.Class != "" || v.Name == "Context" {
-			return base.elems[0]
+			return base.elems()[0]
 		}
 	}
 	return orClass(value{}, v.Class, true)

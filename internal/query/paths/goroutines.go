@@ -170,7 +170,7 @@ func changedStates(before *State, after []*State) []*State {
 
 // holdsFunc reports whether a is or contains a function.
 func (a value) holdsFunc() bool {
-	return a.kind == closure || a.kind == oneOf || a.kind == record && slices.ContainsFunc(a.elems, value.holdsFunc)
+	return a.kind == closure || a.kind == oneOf || a.kind == record && slices.ContainsFunc(a.elems(), value.holdsFunc)
 }
 
 // received returns the value that delegate sent on channel. It is stored after the
@@ -179,8 +179,8 @@ func (act *activation) received(channel *ir.Value) value {
 	if len(act.free) <= len(act.f.Free) {
 		return value{}
 	}
-	if got := act.free[len(act.f.Free)]; got.name == summary.ChannelKey(channel) {
-		return got.elems[0]
+	if got := act.free[len(act.f.Free)]; got.name() == summary.ChannelKey(channel) {
+		return got.elems()[0]
 	}
 	return value{}
 }

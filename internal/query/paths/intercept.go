@@ -32,7 +32,7 @@ func (w *Walker) evalWithValue(act *activation, s *State, v *ir.Value) value {
 	case v.Name == ir.OutboxContext:
 		return outboxContext(x, h)
 	case parent.isOutboxContext():
-		return outboxContext(x, parent.elems[1])
+		return outboxContext(x, parent.elems()[1])
 	}
 	return newValue(ctxOf, "", nil, []value{x})
 }
@@ -70,8 +70,8 @@ func (w *Walker) interceptedTx(act *activation, s *State, n *ir.Node) int {
 	if n.Intercept == nil {
 		return -1
 	}
-	if c := w.eval(act, s, n.Intercept.Context); c.isOutboxContext() && c.elems[1].kind == txHandle {
-		return s.txIndex(c.elems[1].tx)
+	if c := w.eval(act, s, n.Intercept.Context); c.isOutboxContext() && c.elems()[1].kind == txHandle {
+		return s.txIndex(c.elems()[1].tx)
 	}
 	return -1
 }

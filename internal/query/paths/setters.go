@@ -160,7 +160,7 @@ func isOption(f *ir.Func, r ir.Reassignment) bool {
 }
 
 // isTxOption reports whether a is one or more functions that have captured a transaction.
-func (a value) isTxOption() bool { return a.holdsTx && (a.kind == closure || a.kind == oneOf) }
+func (a value) isTxOption() bool { return a.holdsTx() && (a.kind == closure || a.kind == oneOf) }
 
 // optionFields returns the fields of a struct type that the options among the arguments set to a
 // transaction, and their values.

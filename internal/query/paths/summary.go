@@ -14,9 +14,9 @@ import (
 func specialization(d digest, values []value) digest {
 	for _, a := range values {
 		if a.kind == closure || a.kind == sqlText || a.kind == record {
-			d = d.string(a.name)
+			d = d.string(a.name())
 		}
-		d = specialization(d, a.elems)
+		d = specialization(d, a.elems())
 	}
 	return d
 }
@@ -211,11 +211,11 @@ func (e *exit) witnessesAt(call Frame) witnesses {
 // widenResult returns the result a, or an unknown value if its function returns nested
 // structs of many shapes. A recursive parser would otherwise have an exit for every tree.
 func (w *Walker) widenResult(act *activation, a value) value {
-	if a.kind != record || a.depth < 2 || a.holdsTx || a.handle().known() {
+	if a.kind != record || a.depth() < 2 || a.holdsTx() || a.handle().known() {
 		return a
 	}
-	if !w.summaries.buildsTrees[act.f] && !slices.Contains(act.shapes, a.digest) {
-		act.shapes = append(act.shapes, a.digest)
+	if !w.summaries.buildsTrees[act.f] && !slices.Contains(act.shapes, a.digest()) {
+		act.shapes = append(act.shapes, a.digest())
 		w.summaries.buildsTrees[act.f] = w.Limits.Exceeds(limit.ResultShapes, len(act.shapes), act.f.Symbol)
 	}
 	if w.summaries.buildsTrees[act.f] {

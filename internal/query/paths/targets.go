@@ -27,8 +27,8 @@ func (w *Walker) targets(act *activation, s *State, n *ir.Node) []target {
 	if n.Dynamic != nil {
 		if n.Dynamic.Kind == ir.ValueClosure {
 			a := w.eval(act, s, n.Dynamic)
-			if f := w.Prog.IR.Funcs[a.name]; f != nil {
-				return []target{{f: f, free: a.elems, cells: n.Dynamic.Of}}
+			if f := w.Prog.IR.Funcs[a.name()]; f != nil {
+				return []target{{f: f, free: a.elems(), cells: n.Dynamic.Of}}
 			}
 		}
 		fn := w.eval(act, s, n.Dynamic)
@@ -82,12 +82,12 @@ func (w *Walker) declaredTargets(call callInTree) []target {
 // filterByType keeps the methods of the receiver's concrete type, if it is known
 // and declares the method.
 func filterByType(ts []target, recv value) []target {
-	if recv.kind != record || recv.name == "" {
+	if recv.kind != record || recv.name() == "" {
 		return ts
 	}
 	var own []target
 	for _, t := range ts {
-		if t.f != nil && (strings.HasPrefix(t.f.Symbol, "(*"+recv.name+").") || strings.HasPrefix(t.f.Symbol, "("+recv.name+").")) {
+		if t.f != nil && (strings.HasPrefix(t.f.Symbol, "(*"+recv.name()+").") || strings.HasPrefix(t.f.Symbol, "("+recv.name()+").")) {
 			own = append(own, t)
 		}
 	}
@@ -229,12 +229,12 @@ func (w *Walker) reaches(t target, k ir.Kinds) bool {
 func (w *Walker) funcTargets(a value) []target {
 	switch a.kind {
 	case closure:
-		if f := w.Prog.IR.Funcs[a.name]; f != nil {
-			return []target{{f: f, free: a.elems}}
+		if f := w.Prog.IR.Funcs[a.name()]; f != nil {
+			return []target{{f: f, free: a.elems()}}
 		}
 	case oneOf:
 		var out []target
-		for _, x := range a.elems {
+		for _, x := range a.elems() {
 			out = append(out, w.funcTargets(x)...)
 		}
 		return out

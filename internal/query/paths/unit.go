@@ -17,7 +17,7 @@ func (w *Walker) evalJoined(act *activation, s *State, v *ir.Value) value {
 	switch ctx := w.eval(act, s, v.Unit); {
 	case h.hasTx():
 	case unitOf(s, ctx) >= 0:
-		return ctx.elems[1]
+		return ctx.elems()[1]
 	case h.from == older && !ctx.isInformative(): // the context may carry a unit
 		return orClass(value{}, v.Class, true)
 	}
@@ -26,10 +26,10 @@ func (w *Walker) evalJoined(act *activation, s *State, v *ir.Value) value {
 
 // unitOf returns the index of the open unit that ctx carries, or -1.
 func unitOf(s *State, ctx value) int {
-	if !ctx.isOutboxContext() || ctx.elems[1].kind != txHandle || ctx.elems[1].from != ofUnit {
+	if !ctx.isOutboxContext() || ctx.elems()[1].kind != txHandle || ctx.elems()[1].from != ofUnit {
 		return -1
 	}
-	return s.txIndex(ctx.elems[1].tx)
+	return s.txIndex(ctx.elems()[1].tx)
 }
 
 // unitContext returns the context that carries the unit tx. Other lookups find no

@@ -38,6 +38,12 @@ type value struct {
 	kind valueKind
 	from provenance
 	tx   int
+	// parts is nil for a simple value. The walk copies values all the time, so they are kept small.
+	parts *valueParts
+}
+
+// valueParts holds the contents of a named or composite value. It is immutable.
+type valueParts struct {
 	// name is the function of a closure, the type of a record or the text of a sqlText.
 	name  string
 	names []string
@@ -46,21 +52,37 @@ type value struct {
 	digest digest
 	// holdsTx reports whether a transaction occurs among the nested values.
 	holdsTx bool
-	depth   int
+	depth   int32
 }
 
 // newValue returns a named or composite value and computes its digest.
 func newValue(k valueKind, name string, names []string, of []value) value {
-	a := value{kind: k, name: name, names: names, elems: of, digest: digest(0).string(name).values(of)}
+	p := &valueParts{name: name, names: names, elems: of, digest: digest(0).string(name).values(of)}
 	for _, field := range names {
-		a.digest = a.digest.string(field)
+		p.digest = p.digest.string(field)
 	}
 	for _, x := range of {
-		a.holdsTx = a.holdsTx || x.hasTx()
-		a.depth = max(a.depth, x.depth+1)
+		p.holdsTx = p.holdsTx || x.hasTx()
+		p.depth = max(p.depth, x.contents().depth+1)
 	}
-	return a
+	return value{kind: k, parts: p}
 }
+
+var noParts valueParts
+
+func (a value) contents() *valueParts {
+	if a.parts == nil {
+		return &noParts
+	}
+	return a.parts
+}
+
+func (a value) name() string    { return a.contents().name }
+func (a value) names() []string { return a.contents().names }
+func (a value) elems() []value  { return a.contents().elems }
+func (a value) digest() digest  { return a.contents().digest }
+func (a value) holdsTx() bool   { return a.contents().holdsTx }
+func (a value) depth() int      { return int(a.contents().depth) }
 
 func (a value) known() bool { return a.kind != unknown }
 
@@ -72,7 +94,7 @@ func (a value) isPool() bool { return a.kind == pool || a.kind == assumedPool }
 func (a value) isContext() bool { return a.kind == ctxOf || a.kind == outboxCtx }
 
 // hasTx reports whether a is or contains a transaction.
-func (a value) hasTx() bool { return a.kind == txHandle || a.holdsTx }
+func (a value) hasTx() bool { return a.kind == txHandle || a.holdsTx() }
 
 // rename maps transaction ids; one without a mapping becomes unknown.
 func (a value) rename(ids renaming) value {
@@ -84,14 +106,14 @@ func (a value) rename(ids renaming) value {
 		a.tx = id
 		return a
 	}
-	if !a.holdsTx {
+	if !a.holdsTx() {
 		return a
 	}
-	of := make([]value, len(a.elems))
-	for i, x := range a.elems {
+	of := make([]value, len(a.elems()))
+	for i, x := range a.elems() {
 		of[i] = x.rename(ids)
 	}
-	return newValue(a.kind, a.name, a.names, of)
+	return newValue(a.kind, a.name(), a.names(), of)
 }
 
 // handle returns the most specific database handle that a is or contains.
@@ -101,7 +123,7 @@ func (a value) handle() value {
 		return a
 	case record, ctxOf, outboxCtx, outboxPub, oneOf:
 		best := value{}
-		for _, x := range a.elems {
+		for _, x := range a.elems() {
 			if h := x.handle(); moreSpecific(h, best) {
 				best = h
 			}
@@ -138,10 +160,10 @@ func (a value) collectTxs(out map[int]bool) {
 	if a.kind == txHandle {
 		out[a.tx] = true
 	}
-	if !a.holdsTx {
+	if !a.holdsTx() {
 		return
 	}
-	for _, x := range a.elems {
+	for _, x := range a.elems() {
 		x.collectTxs(out)
 	}
 }
@@ -152,7 +174,7 @@ func (a value) outbox() (value, bool) {
 	case outboxPub:
 		return a, true
 	case record:
-		for _, x := range a.elems {
+		for _, x := range a.elems() {
 			if o, ok := x.outbox(); ok {
 				return o, true
 			}
@@ -163,26 +185,26 @@ func (a value) outbox() (value, bool) {
 
 // trim returns a without the values nested more than depth levels deep.
 func (a value) trim(depth int) value {
-	if a.depth <= depth {
+	if a.depth() <= depth {
 		return a
 	}
 	if depth == 0 {
 		switch a.kind {
 		case closure:
-			return newValue(closure, a.name, nil, nil)
+			return newValue(closure, a.name(), nil, nil)
 		case ctxOf, outboxCtx, outboxPub:
 			return a
 		}
 		return value{}
 	}
-	of := make([]value, len(a.elems))
-	for i, x := range a.elems {
+	of := make([]value, len(a.elems()))
+	for i, x := range a.elems() {
 		of[i] = x.trim(depth - 1)
 	}
-	return newValue(a.kind, a.name, a.names, of)
+	return newValue(a.kind, a.name(), a.names(), of)
 }
 
 // nests reports whether a value with the given name occurs inside a.
 func (a value) nests(name string) bool {
-	return slices.ContainsFunc(a.elems, func(x value) bool { return x.name == name || x.nests(name) })
+	return slices.ContainsFunc(a.elems(), func(x value) bool { return x.name() == name || x.nests(name) })
 }
