@@ -33,7 +33,7 @@ func (w *Walker) node(act *activation, s *State, n *ir.Node) []*State {
 	case ir.NodeSend:
 		return w.send(act, s, n)
 	}
-	return []*State{s}
+	return w.lists.of(s)
 }
 
 func deferIndex(f *ir.Func, n *ir.Node) int {
@@ -51,7 +51,7 @@ func (w *Walker) runDefers(act *activation, s *State, run *ir.Node) []*State {
 	if ret := returnAfter(act.f, run); w.opts.ClassifyErrors && ret != nil && s.source(ret.Err) == ir.Yes && !s.failed {
 		s.failed, s.expected = true, false // the function is returning an error
 	}
-	states := []*State{s}
+	states := w.lists.of(s)
 	for id := len(act.f.Nodes) - 1; id >= 0; id-- {
 		n := act.f.Nodes[id]
 		if n == nil || n.Kind != ir.NodeDefer {
@@ -99,7 +99,7 @@ func (w *Walker) send(act *activation, s *State, n *ir.Node) []*State {
 		e := &ir.Effect{Kind: catalog.Publish, Confirm: "none"}
 		w.emit(act, s, n, Event{Kind: Applied, Effect: e, Tx: InPool, Place: Outside})
 	}
-	return []*State{s}
+	return w.lists.of(s)
 }
 
 // call interprets a call using its catalog effects, or else the summaries of its
@@ -111,7 +111,7 @@ func (w *Walker) call(act *activation, s *State, n *ir.Node) []*State {
 	case len(n.Effects) > 0:
 		return w.effects(act, s, n, n.Effects)
 	case n.Entry != nil:
-		return []*State{s}
+		return w.lists.of(s)
 	}
 	targets := w.targets(act, s, n)
 	if len(targets) == 0 {
@@ -127,7 +127,7 @@ func (w *Walker) call(act *activation, s *State, n *ir.Node) []*State {
 	var out []*State
 	for _, t := range targets {
 		if !w.isFallback(act, n, t) {
-			out = concat(out, w.enter(act, s, n, t))
+			out = w.lists.concat(out, w.enter(act, s, n, t))
 		}
 	}
 	if len(out) == 0 && n.Iface != "" && slices.ContainsFunc(targets, func(t target) bool { return t.f == act.f }) {
@@ -146,8 +146,8 @@ func (w *Walker) enter(act *activation, s *State, n *ir.Node, t target) []*State
 	if tx := w.interceptedTx(act, s, n); tx >= 0 { // the outbox stands in for the module's own publisher
 		return w.applyOutcomes(act, w.pool.clone(s), n, storedCall, tx, Inside)
 	}
+	defer w.stack.cut(len(w.stack))
 	args := w.stack.push(len(n.Args))
-	defer w.stack.pop(args)
 	for i, a := range n.Args {
 		switch args[i] = w.eval(act, s, a); {
 		case args[i].known():
@@ -263,10 +263,11 @@ func (w *Walker) invoke(act *activation, s *State, n *ir.Node, t target, args []
 		}
 		return w.evalReturns(s, n, t, args)
 	}
-	txs, ids := s.calleeTxs()
-	entry := &State{Txs: txs, Inherited: (s.Local | s.Inherited) &^ w.opts.NotInherited}
+	entry, ids := w.calleeEntry(s)
+	defer w.pool.discard(entry)
+	entry.Inherited = (s.Local | s.Inherited) &^ w.opts.NotInherited
 	for i, tx := range s.Txs {
-		txs[i].Inherited = tx.Local | tx.Inherited
+		entry.Txs[i].Inherited = tx.Local | tx.Inherited
 	}
 	for i, c := range t.cells {
 		bindCell(s, entry, c, i)
@@ -280,9 +281,9 @@ func (w *Walker) invoke(act *activation, s *State, n *ir.Node, t target, args []
 	w.resolvePending(act, s, n, t, r)
 	w.liftObservations(act, s, n, t.f, r)
 	w.trace.lift(act, s, n, r)
-	out := make([]*State, 0, len(r.returns))
+	out := w.lists.push(len(r.returns))
 	for i := range r.returns {
-		out = append(out, w.applyExit(act, s, n, t, r, &r.returns[i]))
+		out[i] = w.applyExit(act, s, n, t.cells, r, &r.returns[i])
 	}
 	return out
 }
@@ -307,8 +308,8 @@ func renameAll(in []value, ids renaming) []value {
 // walkCall returns the summary of a call of t in act. It renumbers the transactions in
 // args according to ids.
 func (w *Walker) walkCall(act *activation, t target, entry *State, args []value, ids renaming) *funcSummary {
+	defer w.stack.cut(len(w.stack))
 	params := w.stack.push(len(t.f.Params))
-	defer w.stack.pop(params)
 	w.bindParams(params, t.f, args, ids)
 	return w.walk(t, entry, params, renameAll(t.free, ids), false, act.async, narrowTree(act.tree, t.f.Package))
 }
@@ -344,7 +345,7 @@ func (w *Walker) unknownCall(act *activation, s *State, n *ir.Node) []*State {
 	case act.async && w.startsGoroutine(act, s, n): // the path has already left its caller
 		return w.runCallback(act, s, n)
 	}
-	return []*State{s}
+	return w.lists.of(s)
 }
 
 // handsOff reports whether the rule treats n, such as errgroup.Group.Go, as a go statement.
@@ -385,7 +386,7 @@ func (w *Walker) runCallback(act *activation, s *State, n *ir.Node) []*State {
 			return w.mergeStates(out)
 		}
 	}
-	return []*State{s}
+	return w.lists.of(s)
 }
 
 // invokeCallback walks t as the callback of the library call n. If t has parameters, the library

@@ -9,11 +9,11 @@ import (
 
 // effects interprets es in order.
 func (w *Walker) effects(act *activation, s *State, n *ir.Node, es []ir.Effect) []*State {
-	states := []*State{s}
+	states := w.lists.of(s)
 	for i := range es {
 		var next []*State
 		for _, s := range states {
-			next = concat(next, w.effect(act, s, n, &es[i]))
+			next = w.lists.concat(next, w.effect(act, s, n, &es[i]))
 		}
 		states = next
 		if i+1 < len(es) {
@@ -43,18 +43,18 @@ func (w *Walker) effect(act *activation, s *State, n *ir.Node, e *ir.Effect) []*
 		if key := n.ErrKey(); w.opts.ClassifyErrors && act.live.Has(key) {
 			s.setOutcome(key, ir.No) // "return tx.Rollback()" hides the original error
 		}
-		return []*State{s}
+		return w.lists.of(s)
 	case catalog.RunInTx:
 		return w.runInTx(act, s, n, e)
 	case catalog.AfterCommit:
 		w.afterCommit(act, s, n, e)
-		return []*State{s}
+		return w.lists.of(s)
 	case catalog.Bind, catalog.PublishChannel:
 		w.bind(act, s, n, e, func(h value) value { return h })
 		if e.Func != nil {
 			return w.callWithHandle(act, s, n, e, w.eval(act, s, e.Handle))
 		}
-		return []*State{s}
+		return w.lists.of(s)
 	case catalog.OutboxPublisher:
 		w.bind(act, s, n, e, func(h value) value { return newValue(outboxPub, "", nil, []value{h.handle()}) })
 		return w.splitOnError(act, s, n)
@@ -95,12 +95,12 @@ type statementKey struct {
 // its failure if the code tests the error.
 func (w *Walker) splitOnError(act *activation, s *State, n *ir.Node) []*State {
 	if !act.live.Has(n.ErrKey()) {
-		return []*State{s}
+		return w.lists.of(s)
 	}
 	failed := w.pool.clone(s)
 	failed.setOutcome(n.ErrKey(), ir.Yes)
 	s.setOutcome(n.ErrKey(), ir.No)
-	return []*State{s, failed}
+	return w.lists.of(s, failed)
 }
 
 // dataEffect interprets an effect that does not begin, end or bind a transaction.
@@ -238,7 +238,7 @@ func (w *Walker) callWithHandle(act *activation, s *State, n *ir.Node, e *ir.Eff
 		out = append(out, w.invoke(act, s, n, t, args)...)
 	}
 	if len(out) == 0 {
-		return []*State{s}
+		return w.lists.of(s)
 	}
 	return w.mergeStates(out)
 }

@@ -90,7 +90,7 @@ func (w *Walker) callWithEvents(act *activation, s *State, n *ir.Node) []*State 
 // keyAccess interprets an access to a map, cache or key-value store.
 func (w *Walker) keyAccess(act *activation, s *State, n *ir.Node) []*State {
 	if !w.opts.KeyAccesses || n.KeyAccess == nil {
-		return []*State{s}
+		return w.lists.of(s)
 	}
 	states := w.splitOnError(act, s, n)
 	w.emit(act, states[0], n, Event{Kind: KeyAccessed})
@@ -110,7 +110,7 @@ func (w *Walker) callback(act *activation, s *State, n *ir.Node) []*State {
 			}
 		}
 	}
-	states := []*State{s}
+	states := w.lists.of(s)
 	if n.ErrResult {
 		states = w.splitOnError(act, s, n)
 	}

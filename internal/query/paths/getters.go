@@ -63,7 +63,7 @@ func (w *Walker) evalReturns(s *State, n *ir.Node, t target, args []value) []*St
 	w.pool.discard(empty)
 	s = w.pool.clone(s) // other callees of n start from s too
 	s.setVals(n.ID, vals)
-	return []*State{s}
+	return w.lists.of(s)
 }
 
 // isGetter reports whether f, which has no effects, must be walked because its results come
@@ -125,12 +125,12 @@ func returnsCall(v *ir.Value) bool {
 
 // walkGetter walks a function without effects for the values that it returns.
 func (w *Walker) walkGetter(act *activation, s *State, n *ir.Node, t target, args []value) []*State {
-	txs, ids := s.calleeTxs()
+	entry, ids := w.calleeEntry(s)
 	var back renaming
 	for i, tx := range s.Txs {
 		back.set(i, tx.id)
 	}
-	r := w.walkCall(act, t, &State{Txs: txs}, args, ids)
+	r := w.walkCall(act, t, entry, args, ids)
 	var out []*State
 	for _, e := range r.returns {
 		o := w.pool.clone(s)

@@ -51,10 +51,11 @@ func (s *State) hasBitsOf(t *State) bool {
 // join merges old, which differs from s only in joinable bits, into s.
 func (s *State) join(old *State, opts *Options) {
 	join := func(a, b Bits) Bits { return a&b | (a|b)&opts.May }
-	witness := old.witness
-	witness.fill(s.witness, opts.May)
-	witness.merge(s.witness, opts.AllWitnesses)
-	s.Local, s.Inherited, s.witness = join(s.Local, old.Local), join(s.Inherited, old.Inherited), witness
+	own := append(make(witnesses, 0, 16), s.witness...)
+	overwrite(&s.witness, old.witness)
+	s.witness.fill(own, opts.May)
+	s.witness.merge(own, opts.AllWitnesses)
+	s.Local, s.Inherited = join(s.Local, old.Local), join(s.Inherited, old.Inherited)
 	for i, o := range old.Txs {
 		t := &s.Txs[i]
 		t.Local, t.Inherited = join(t.Local, o.Local), join(t.Inherited, o.Inherited)
@@ -81,7 +82,8 @@ func (w *Walker) mergeWith(states []*State, latest Bits) []*State {
 	if len(states) > limit.ExactStates.Max() {
 		shareResults(states)
 	}
-	set := stateSet{states[:0], make([]digest, 0, len(states))}
+	w.keys = slices.Grow(w.keys[:0], len(states))
+	set := stateSet{states[:0], w.keys}
 	for _, s := range states {
 		if i, grown := set.add(s, 0, &w.opts); !grown {
 			set.states[i].witness.mergeLatest(s.witness, latest&^w.opts.AllWitnesses)
@@ -111,13 +113,12 @@ func (w *Walker) exitsForCallers(f *ir.Func, r *funcSummary) []exit {
 		key := e.state.key(joinable).add(uint64(e.results())).add(uint64(e.private))
 		if i, ok := index[key]; ok {
 			e.state.join(out[i].state, &w.opts)
-			w.pool.discard(out[i].state)
 			out[i] = e
 		} else {
 			index[key], out = len(out), append(out, e)
 		}
 	}
-	return slices.Clone(out) // frees the others
+	return out
 }
 
 // shareResults copies the results of a call to the states that have none for it, unless

@@ -13,6 +13,7 @@ import (
 type lazyWitness struct {
 	call         Frame // the outermost call of the first member
 	inner, other *lazyWitness
+	outer        *lazyWitness    // the latest result of seenFrom
 	built        *Witness        // cache of get
 	reported     *ir.Node        // cache of site
 	members      *[]*lazyWitness // cache of all
@@ -67,7 +68,10 @@ func isSubset(a, b *big.Int) bool {
 
 // seenFrom returns the members of l, prefixed with a call of their function.
 func (l *lazyWitness) seenFrom(call Frame) *lazyWitness {
-	return &lazyWitness{call: call, inner: l, sites: l.sites}
+	if l.outer == nil || l.outer.call != call {
+		l.outer = &lazyWitness{call: call, inner: l, sites: l.sites}
+	}
+	return l.outer
 }
 
 // adopted returns one member of l for each site that is not in done, and adds these

@@ -74,7 +74,7 @@ func (s *State) exitLoops(f *ir.Func, to int) {
 					s.Txs[j].Local |= r.earlier
 				}
 			}
-			s.loops = append(s.loops[:i:i], s.loops[i+1:]...)
+			s.loops = slices.Delete(s.loops, i, i+1)
 		}
 	}
 }
@@ -90,7 +90,7 @@ func (s *State) advanceLoops(f *ir.Func, from, to int, perIteration Bits) {
 			for _, t := range s.Txs {
 				l.txs = append(l.txs, txLoop{id: t.id, before: t.Local})
 			}
-			s.loops = append(slices.Clip(s.loops), l)
+			s.loops = append(s.loops, l)
 		}
 	}
 	for i := range s.loops { // back edges
@@ -110,9 +110,8 @@ func (s *State) advanceLoops(f *ir.Func, from, to int, perIteration Bits) {
 	}
 }
 
-// ownLoops replaces s.loops by a copy that may be modified, and returns it.
+// ownLoops returns s.loops after copying their transactions, which may then be modified.
 func (s *State) ownLoops() []loop {
-	s.loops = slices.Clone(s.loops)
 	for i := range s.loops {
 		s.loops[i].txs = slices.Clone(s.loops[i].txs)
 	}
@@ -123,13 +122,13 @@ func (s *State) ownLoops() []loop {
 // differ only in the bits of earlier iterations. Such iterations can follow each
 // other, so the union of their bits is feasible. Without this, the body would be
 // walked for every subset of them.
-func (act *activation) widen(states []*State) {
+func (w *Walker) widen(act *activation, states []*State) {
 	joined := make([]*State, len(states))
 	for i, s := range states {
 		if len(s.loops) == 0 || !s.loops[len(s.loops)-1].hasEarlier() {
 			continue
 		}
-		first := s.clone()
+		first := w.pool.clone(s)
 		l := &first.ownLoops()[len(s.loops)-1]
 		l.earlier = 0
 		for k := range l.txs {

@@ -1,12 +1,20 @@
 package paths
 
-import "github.com/deliverylint/deliverylint/internal/ir"
+import (
+	"slices"
 
-// A workspace holds the lists that the walk of a function needs until it is summarized.
+	"github.com/deliverylint/deliverylint/internal/ir"
+)
+
+// A workspace holds the memory that the walk of a function needs until it is summarized.
 type workspace struct {
+	act        activation
+	pool       statePool
 	queues     []blockQueue
 	exits      []exit
 	exitStates stateSet
+	// states holds those before the current node, and next those after it.
+	states, next []*State
 }
 
 // workspaceFor returns an empty workspace for f. It reuses the memory of the previous
@@ -16,7 +24,13 @@ func (w *Walker) workspaceFor(f *ir.Func) *workspace {
 		w.workspaces = append(w.workspaces, new(workspace))
 	}
 	s := w.workspaces[w.summaries.depth]
-	s.queues = append(s.queues[:0], make([]blockQueue, len(f.Blocks))...)
+	s.queues = slices.Grow(s.queues[:0], len(f.Blocks))[:len(f.Blocks)]
+	for i := range s.queues {
+		q := &s.queues[i]
+		q.empty()
+		q.visited, q.seen = false, nil
+	}
+	s.pool.free, s.pool.taken = s.pool.free[:0], 0
 	s.exits = s.exits[:0]
 	s.exitStates = stateSet{s.exitStates.states[:0], s.exitStates.keys[:0]}
 	return s
@@ -26,22 +40,25 @@ func (w *Walker) workspaceFor(f *ir.Func) *workspace {
 // callee, and most of these are merged away at once, so allocating them would be much of
 // the cost of a walk.
 type statePool struct {
-	free []*State
+	// The current walk has used the first taken states of all, and has released those in free.
+	all, free []*State
+	taken     int
 	// sweep counts the calls of release. It marks the states that the latest one has seen.
 	sweep uint32
 }
 
-// clone is like [State.clone], but may reuse a released state.
+// clone is like [State.clone], but the copy is valid only until its function is summarized.
 func (p *statePool) clone(s *State) *State {
-	if len(p.free) == 0 {
-		return s.clone()
+	if last := len(p.free) - 1; last >= 0 {
+		c := p.free[last]
+		p.free = p.free[:last]
+		return c.assign(s)
 	}
-	c := p.free[len(p.free)-1]
-	p.free = p.free[:len(p.free)-1]
-	txs := append(c.Txs[:0], s.Txs...)
-	*c = *s
-	c.Txs = txs
-	return c
+	if p.taken == len(p.all) {
+		p.all = append(p.all, new(State))
+	}
+	p.taken++
+	return p.all[p.taken-1].assign(s)
 }
 
 // discard recycles s. Nothing else may refer to it.

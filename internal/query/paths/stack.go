@@ -1,15 +1,25 @@
 package paths
 
-// A valueStack holds the arguments of the calls in progress. Most calls find a summary
-// and return at once, so allocating their arguments would be much of the cost of a walk.
-type valueStack []value
+// A stack holds the short lists of the calls in progress. Most calls find a summary and
+// return at once, so allocating their arguments and results would be much of the cost of a walk.
+type stack[E value | *State] []E
 
-// push returns n unknown values, which are valid until the matching pop.
-func (s *valueStack) push(n int) []value {
+// push returns a list of n zero elements, which is valid until the stack is cut below it.
+func (s *stack[E]) push(n int) []E {
 	start := len(*s)
-	*s = append(*s, make([]value, n)...)
+	*s = append(*s, make([]E, n)...)
 	return (*s)[start : start+n : start+n]
 }
 
-// pop releases the result of the latest push.
-func (s *valueStack) pop(values []value) { *s = (*s)[:len(*s)-len(values)] }
+// of is like push, but copies the given elements.
+func (s *stack[E]) of(elems ...E) []E { return s.concat(nil, elems) }
+
+// concat is like push, but copies the elements of a and b.
+func (s *stack[E]) concat(a, b []E) []E {
+	start := len(*s)
+	*s = append(append(*s, a...), b...)
+	return (*s)[start:len(*s):len(*s)]
+}
+
+// cut releases the lists that were added since s had the given length.
+func (s *stack[E]) cut(length int) { *s = (*s)[:length] }

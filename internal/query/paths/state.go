@@ -62,8 +62,6 @@ func (o outcome) key() ir.Key { return ir.Key{Kind: o.kind, Bool: o.isBool, Inde
 
 // State is the abstract state of one path through a function. Local bits were set
 // in the function or its callees, and Inherited bits before it was entered.
-//
-// Copies of a state share all slices but Txs, so these are copied before a change.
 type State struct {
 	Local, Inherited Bits
 	Txs              []Tx
@@ -87,7 +85,7 @@ type State struct {
 type loop struct {
 	head            int
 	before, earlier Bits
-	txs             []txLoop
+	txs             []txLoop // shared by the copies of a state; see ownLoops
 }
 
 // txLoop is the loop state of one transaction.
@@ -119,25 +117,26 @@ func (act *activation) inherits(s *State, tx int, b Bits) bool {
 	return s.Inherited&b != 0
 }
 
-func (s *State) clone() *State {
-	c := *s
-	c.Txs = slices.Clone(s.Txs)
-	return &c
+func (s *State) clone() *State { return new(State).assign(s) }
+
+// assign makes s a copy of t, reusing its memory, and returns s.
+func (s *State) assign(t *State) *State {
+	s.Local, s.Inherited, s.defers = t.Local, t.Inherited, t.defers
+	s.failed, s.expected, s.appends = t.failed, t.expected, t.appends
+	overwrite(&s.Txs, t.Txs)
+	overwrite(&s.outcomes, t.outcomes)
+	overwrite(&s.vals, t.vals)
+	overwrite(&s.loops, t.loops)
+	overwrite(&s.witness, t.witness)
+	return s
 }
 
-// without is like [slices.DeleteFunc] but does not modify list.
-func without[S ~[]E, E outcome | nodeVals | bitWitness](list S, match func(E) bool) S {
-	i := slices.IndexFunc(list, match)
-	if i < 0 {
-		return list
+// overwrite replaces the elements of list. For so few, a loop is faster than copy.
+func overwrite[S ~[]E, E Tx | outcome | nodeVals | loop | bitWitness](list *S, elems S) {
+	*list = (*list)[:0]
+	for i := range elems {
+		*list = append(*list, elems[i])
 	}
-	kept := list[:i:i]
-	for _, x := range list[i+1:] {
-		if !match(x) {
-			kept = append(kept, x)
-		}
-	}
-	return kept
 }
 
 // set sets a bit of the path (tx -1) or of the transaction at an index.
@@ -243,16 +242,17 @@ func (s *State) innermost() value {
 	return value{kind: txHandle, from: guessed, tx: s.Txs[len(s.Txs)-1].id}
 }
 
-// calleeTxs returns the open transactions as a callee sees them, without their bits, and their new IDs.
-func (s *State) calleeTxs() (txs []Tx, ids renaming) {
-	txs = slices.Clone(s.Txs)
-	for i := range txs {
-		t := &txs[i]
+// calleeEntry returns a state with the transactions of s as a callee sees them, without their
+// bits, and their new IDs.
+func (w *Walker) calleeEntry(s *State) (entry *State, ids renaming) {
+	entry = w.pool.clone(&State{Txs: s.Txs})
+	for i := range entry.Txs {
+		t := &entry.Txs[i]
 		ids.set(t.id, i)
 		t.id, t.nested = i, s.txIndex(t.nested-1)+1
 		t.Local, t.Inherited, t.begun = 0, 0, 0
 	}
-	return txs, ids
+	return entry, ids
 }
 
 // open adds a transaction and returns its index. The oldest is forgotten when
@@ -277,14 +277,14 @@ func (s *State) forgetClosedTxs() {
 	for _, t := range s.Txs {
 		ids.set(t.id, t.id)
 	}
-	for _, v := range s.vals {
+	for _, v := range slices.Clone(s.vals) {
 		s.setVals(v.node, renameAll(v.of, ids))
 	}
 }
 
 func (s *State) close(tx int) {
 	id := s.Txs[tx].id
-	s.Txs = append(append([]Tx(nil), s.Txs[:tx]...), s.Txs[tx+1:]...)
+	s.Txs = slices.Delete(s.Txs, tx, tx+1)
 	s.witness.drop(func(k scopedBit) bool { return int(k.tx) == id })
 }
 
@@ -298,20 +298,20 @@ func (s *State) outcomeOf(k ir.Key) ir.Outcome {
 }
 
 func (s *State) setOutcome(k ir.Key, o ir.Outcome) {
-	if !k.IsTracked() || s.outcomeOf(k) == o {
-		return
-	}
-	s.outcomes = without(s.outcomes, func(x outcome) bool { return x.key() == k })
-	if o != ir.Unknown {
-		i, _ := s.findOutcome(k)
-		s.outcomes = slices.Insert(slices.Clip(s.outcomes), i, newOutcome(k, o))
+	switch i, found := s.findOutcome(k); {
+	case found && o == ir.Unknown:
+		s.outcomes = slices.Delete(s.outcomes, i, i+1)
+	case found:
+		s.outcomes[i].out = o
+	case o != ir.Unknown && k.IsTracked():
+		s.outcomes = slices.Insert(s.outcomes, i, newOutcome(k, o))
 	}
 }
 
 // dropDead drops the outcomes and call results that are not live.
 func (s *State) dropDead(live cfg.KeySet) {
-	s.outcomes = without(s.outcomes, func(o outcome) bool { return !live.Has(o.key()) })
-	s.vals = without(s.vals, func(v nodeVals) bool { return !live.Has(cfg.ResultsKey(v.node)) })
+	s.outcomes = slices.DeleteFunc(s.outcomes, func(o outcome) bool { return !live.Has(o.key()) })
+	s.vals = slices.DeleteFunc(s.vals, func(v nodeVals) bool { return !live.Has(cfg.ResultsKey(v.node)) })
 }
 
 func (s *State) val(node, result int) value {
@@ -324,10 +324,10 @@ func (s *State) val(node, result int) value {
 }
 
 func (s *State) setVals(node int, of []value) {
-	s.vals = without(s.vals, func(v nodeVals) bool { return v.node == node })
+	s.vals = slices.DeleteFunc(s.vals, func(v nodeVals) bool { return v.node == node })
 	if slices.ContainsFunc(of, value.isInformative) {
 		i, _ := slices.BinarySearchFunc(s.vals, node, func(v nodeVals, node int) int { return v.node - node })
-		s.vals = slices.Insert(slices.Clip(s.vals), i, nodeVals{node, of})
+		s.vals = slices.Insert(s.vals, i, nodeVals{node, of})
 	}
 }
 
@@ -362,7 +362,7 @@ func (s *State) key(ignored Bits) digest {
 // Comparisons are forgotten on back edges.
 func (s *State) assumeMatch(b *ir.Block, succ int) bool {
 	if slices.Contains(b.Loops, b.Succs[succ]) {
-		s.outcomes = without(s.outcomes, func(o outcome) bool { return o.kind == ir.KeyCase })
+		s.outcomes = slices.DeleteFunc(s.outcomes, func(o outcome) bool { return o.kind == ir.KeyCase })
 	}
 	if b.If == nil || len(b.If.Excludes) == 0 || succ != b.If.CaseSide {
 		return true
@@ -370,21 +370,10 @@ func (s *State) assumeMatch(b *ir.Block, succ int) bool {
 	if s.outcomeOf(b.If.Case) == ir.No {
 		return false
 	}
-	s.exclude(b.If.Excludes)
-	return true
-}
-
-// exclude sets the outcome of each key to No. It copies the outcomes only once, since a
-// switch may have hundreds of cases.
-func (s *State) exclude(keys []ir.Key) {
-	s.outcomes = append(make([]outcome, 0, len(s.outcomes)+len(keys)), s.outcomes...)
-	for _, k := range keys {
-		if i, found := s.findOutcome(k); found {
-			s.outcomes[i].out = ir.No
-		} else if k.IsTracked() {
-			s.outcomes = slices.Insert(s.outcomes, i, newOutcome(k, ir.No))
-		}
+	for _, k := range b.If.Excludes {
+		s.setOutcome(k, ir.No)
 	}
+	return true
 }
 
 // findOutcome returns the index at which k is or belongs in s.outcomes, and whether it is there.
@@ -409,7 +398,7 @@ func (s *State) source(src ir.OutcomeSource) ir.Outcome {
 // assignPhis performs the phi assignments of b, in parallel, for the edge from pred.
 func (s *State) assignPhis(b *ir.Block, pred int) {
 	edge := slices.Index(b.Preds, pred)
-	if edge < 0 {
+	if edge < 0 || len(b.Phis) == 0 {
 		return
 	}
 	outcomes := make([]ir.Outcome, len(b.Phis))

@@ -73,7 +73,7 @@ func (e *summaryEntry) recordExits(r *funcSummary) (grown bool) {
 		e.known = map[digest]bool{}
 	}
 	for _, x := range r.returns {
-		if key := x.state.key(0).add(uint64(x.results())); !e.known[key] {
+		if key := x.state().key(0).int(int(x.err)).int(int(x.bool)).values(x.vals); !e.known[key] {
 			e.known[key], grown = true, true
 		}
 	}
@@ -149,7 +149,7 @@ func (t *summaryTable) countWalk(recursive bool) {
 type funcSummary struct {
 	input   *State
 	exits   []exit // nil once the walk is complete
-	returns []exit // see exitsForCallers
+	returns []exitSummary
 	endings []ending
 	// skipsLatest reports whether a successful exit has none of the bits whose latest
 	// witness is kept.
@@ -180,11 +180,44 @@ type exit struct {
 	expected bool
 	// private holds the bits that the rule hides from callers.
 	private Bits
-	// lifted caches the witnesses of state as seen from the call liftedTo.
-	lifted   witnesses
-	liftedTo *ir.Node
-	// imported holds the witnesses of the latest caller's state after this exit.
-	imported witnesses
+}
+
+// An exitSummary is what callers see of an exit. It outlives the walk, unlike the exit's state.
+type exitSummary struct {
+	local, inherited, private Bits
+	err, bool                 ir.Outcome
+	witness                   witnesses
+	// Most exits of a function have the same details, and share them.
+	*exitDetails
+}
+
+type exitDetails struct {
+	txs   []Tx
+	cells []outcome // of the captured variables
+	vals  []value
+}
+
+// summarize returns the summaries of exits.
+func summarize(exits ...exit) []exitSummary {
+	out := make([]exitSummary, len(exits))
+	var details *exitDetails
+	var witness witnesses
+	for i, e := range exits {
+		s := e.state
+		if details == nil || !slices.Equal(details.txs, s.Txs) || !slices.Equal(details.cells, s.outcomes) || !slices.Equal(details.vals, e.vals) {
+			details = &exitDetails{slices.Clone(s.Txs), slices.Clone(s.outcomes), e.vals}
+		}
+		if !slices.Equal(witness, s.witness) {
+			witness = slices.Clone(s.witness)
+		}
+		out[i] = exitSummary{s.Local, s.Inherited, e.private, e.err, e.bool, witness, details}
+	}
+	return out
+}
+
+// state returns the state at e, which must not be modified.
+func (e *exitSummary) state() *State {
+	return &State{Local: e.local, Inherited: e.inherited, Txs: e.txs, outcomes: e.cells}
 }
 
 func (e *exit) results() digest { return digest(0).int(int(e.err)).int(int(e.bool)).values(e.vals) }
@@ -195,17 +228,6 @@ func (e *exit) result(i int) value {
 		return e.vals[i]
 	}
 	return value{}
-}
-
-// witnessesAt returns the witnesses of e, prefixed with a call of its function.
-func (e *exit) witnessesAt(call Frame) witnesses {
-	if e.liftedTo != call.Node {
-		e.lifted, e.liftedTo = slices.Clone(e.state.witness), call.Node
-		for i, x := range e.lifted {
-			e.lifted[i].lazyWitness = x.seenFrom(call)
-		}
-	}
-	return e.lifted
 }
 
 // widenResult returns the result a, or an unknown value if its function returns nested
@@ -232,10 +254,10 @@ func (w *Walker) exit(act *activation, s *State, n *ir.Node, r *funcSummary, see
 	e := exit{state: s, err: s.source(n.Err), bool: w.returnedBool(act, s, n), failed: s.failed, expected: s.expected}
 	e.state.failed, e.state.expected, e.state.appends = false, false, false
 	e.vals = evalAll(n.Results, func(v *ir.Value) value { return w.widenResult(act, w.eval(act, s, v)) })
-	e.state.vals, e.state.defers, e.state.loops = nil, 0, nil
+	s.vals, s.defers, s.loops = s.vals[:0], 0, s.loops[:0]
 	w.closeLeaks(act, &e)
 	// The function that created a closure reads its captured variables.
-	s.outcomes = without(s.outcomes, func(o outcome) bool { return o.kind != ir.KeyFree })
+	s.outcomes = slices.DeleteFunc(s.outcomes, func(o outcome) bool { return o.kind != ir.KeyFree })
 	switch i, grown := seen.add(s, e.results().flags(e.failed, e.expected), &w.opts); {
 	case !grown:
 		r.exits[i].state.witness.merge(s.witness, w.opts.AllWitnesses)
@@ -251,7 +273,7 @@ func (w *Walker) exit(act *activation, s *State, n *ir.Node, r *funcSummary, see
 // closeLeaks drops transactions that the function began but neither ended nor
 // returned. They indicate a path that was modeled imprecisely.
 func (w *Walker) closeLeaks(act *activation, e *exit) {
-	if act.f.StoresTx {
+	if act.f.StoresTx || len(e.state.Txs) == 0 {
 		return
 	}
 	kept := map[int]bool{}
@@ -323,39 +345,39 @@ func (w *Walker) resolveEach(act *activation, s *State, p pending) {
 }
 
 // applyExit returns the caller's state after exit e of the callee.
-func (w *Walker) applyExit(act *activation, s *State, n *ir.Node, t target, r *funcSummary, e *exit) *State {
+func (w *Walker) applyExit(act *activation, s *State, n *ir.Node, cells []*ir.Value, r *funcSummary, e *exitSummary) *State {
 	out := w.pool.clone(s)
 	kept := e.private
 	if s.onErrorPath() {
 		kept |= w.opts.ErrorReport
 	}
-	cleared := r.input.Inherited &^ e.state.Inherited
+	cleared := r.input.Inherited &^ e.inherited
 	out.Local, out.Inherited = s.Local&^cleared, s.Inherited&^cleared
 	if w.opts.ClassifyErrors && n.ErrIgnored && e.err == ir.Yes { // the failure is unhandled
 		out.failed, out.expected = true, false
 	}
 	out.dropStaleWitnesses(w.opts.AllWitnesses)
-	out.Local |= e.state.Local &^ kept
-	if e.state.Local&^kept&w.opts.Durable != 0 {
+	out.Local |= e.local &^ kept
+	if e.local&^kept&w.opts.Durable != 0 {
 		out.failed = false
 	}
 	w.importWitnesses(out, act, n, -1, -1, e, s.Local, kept)
 	var back renaming
 	for i, tx := range s.Txs {
-		j := e.state.txIndex(i)
+		j := e.state().txIndex(i)
 		k := out.txIndex(tx.id)
 		if j < 0 {
 			out.close(k)
 			continue
 		}
-		in := e.state.Txs[j]
+		in := e.txs[j]
 		lost := r.input.Txs[i].Inherited &^ in.Inherited
 		out.Txs[k].Local, out.Txs[k].Inherited = tx.Local&^lost|in.Local&^kept, tx.Inherited&^lost
 		out.Txs[k].keptIn, out.Txs[k].mayBeKeptIn = in.keptIn, in.mayBeKeptIn
 		back.set(i, tx.id)
 		w.importWitnesses(out, act, n, tx.id, i, e, tx.Local, kept)
 	}
-	for _, in := range e.state.Txs {
+	for _, in := range e.txs {
 		if in.id < len(s.Txs) {
 			continue
 		}
@@ -377,16 +399,16 @@ func (w *Walker) applyExit(act *activation, s *State, n *ir.Node, t target, r *f
 	}
 	out.setOutcome(n.ErrKey(), e.err)
 	out.setOutcome(n.BoolKey(), e.bool)
-	returnCells(out, t.cells, e.state)
+	returnCells(out, cells, e.state())
 	return out
 }
 
 // importWitnesses copies the callee's witnesses to out, except those of the bits in
 // kept. Bits that the caller already had keep their witness unless the rule asks
 // for the latest.
-func (w *Walker) importWitnesses(out *State, act *activation, n *ir.Node, id, innerID int, e *exit, had, kept Bits) {
+func (w *Walker) importWitnesses(out *State, act *activation, n *ir.Node, id, innerID int, e *exitSummary, had, kept Bits) {
 	var offered, merged Bits
-	for _, x := range e.state.witness {
+	for _, x := range e.witness {
 		if int(x.tx) == innerID {
 			offered |= x.bit &^ kept
 		}
@@ -400,27 +422,17 @@ func (w *Walker) importWitnesses(out *State, act *activation, n *ir.Node, id, in
 			replaced &^= old.bit
 		}
 	}
-	if replaced|merged == 0 {
-		return
+	if replaced != 0 {
+		out.witness.drop(func(k scopedBit) bool { return int(k.tx) == id && k.bit&replaced != 0 })
 	}
-	inner := e.witnessesAt(Frame{act.f, n})
-	list := slices.DeleteFunc(append(w.imported[:0], out.witness...), func(old bitWitness) bool { return int(old.tx) == id && old.bit&replaced != 0 })
-	for _, x := range inner {
-		if int(x.tx) == innerID && x.bit&replaced != 0 {
-			x.tx, replaced = int32(id), replaced&^x.bit
-			list = append(list, x)
+	for _, x := range e.witness {
+		switch k := (scopedBit{int32(id), x.bit}); {
+		case int(x.tx) != innerID:
+		case x.bit&replaced != 0:
+			out.witness = append(out.witness, bitWitness{k, x.seenFrom(Frame{Func: act.f, Node: n})})
+		case x.bit&merged != 0:
+			out.witness.put(k, out.witness.find(k).union(x.seenFrom(Frame{Func: act.f, Node: n})), merged)
 		}
-	}
-	w.imported = list
-	list.merge(inner, merged)
-	switch { // share a list if possible, since most of these states are merged away at once
-	case slices.Equal(list, inner):
-		out.witness = inner
-	case slices.Equal(list, e.imported):
-		out.witness = e.imported
-	default:
-		out.witness = slices.Clone(list)
-		e.imported = out.witness
 	}
 }
 
@@ -453,5 +465,5 @@ func (w *Walker) summarizeExits(f *ir.Func, r *funcSummary) {
 		r.skipsLatest = r.skipsLatest || e.err != ir.Yes && !e.failed && bits&w.opts.LatestWitness == 0
 		r.endings = append(r.endings, ending{e.state.Local, e.err, e.failed, e.expected})
 	}
-	r.returns, r.exits = w.exitsForCallers(f, r), nil
+	r.returns, r.exits = summarize(w.exitsForCallers(f, r)...), nil
 }

@@ -26,7 +26,7 @@ func (w *Walker) runInTx(act *activation, s *State, n *ir.Node, e *ir.Effect) []
 	}
 	failed := w.pool.clone(s)
 	failed.setOutcome(n.ErrKey(), ir.Yes)
-	out := []*State{failed}
+	out := w.lists.of(failed)
 	for _, t := range ts {
 		if e.Func.Kind == ir.ValueClosure {
 			t.cells = e.Func.Of
@@ -51,7 +51,7 @@ func (w *Walker) inTx(act *activation, s *State, n *ir.Node, e *ir.Effect, t tar
 	if w.relevant(t.f) {
 		exits = w.invoke(act, s, n, t, args)
 	} else {
-		exits = []*State{s}
+		exits = w.lists.of(s)
 	}
 	var out []*State
 	for _, x := range exits {
@@ -67,7 +67,7 @@ func (w *Walker) endTx(act *activation, s *State, n *ir.Node, e *ir.Effect, id i
 	s.setVals(n.ID, nil)
 	i := s.txIndex(id)
 	if i < 0 { // the function ended it itself
-		return []*State{s}
+		return w.lists.of(s)
 	}
 	var out []*State
 	if got := s.outcomeOf(key); got != ir.Yes {

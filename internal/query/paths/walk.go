@@ -24,14 +24,15 @@ type Walker struct {
 
 	summaries summaryTable
 	budget    budget
-	stack     valueStack
-	pool      statePool
-	// used, event, imported and callee are scratch space for block, emit, importWitnesses and evalReturns.
-	used     []*State
-	event    Path
-	imported witnesses
-	callee   activation
-	// workspaces holds that of blocks, by the depth of the call.
+	stack     stack[value]
+	lists     stack[*State]
+	pool      *statePool // that of the current workspace
+	// used, keys, event and callee are scratch space for block, mergeWith, emit and evalReturns.
+	used   []*State
+	keys   []digest
+	event  Path
+	callee activation
+	// workspaces is indexed by the depth of the call.
 	workspaces []*workspace
 	// relevance caches the results of relevant.
 	relevance map[*ir.Func]bool
@@ -93,7 +94,7 @@ func (w *Walker) WalkAll() []Candidate {
 		}
 	}
 	// The rule keeps w for its queries, which need none of this memory.
-	w.summaries.memo, w.pool, w.workspaces = map[summaryKey]*summaryList{}, statePool{}, nil
+	w.summaries.memo, w.workspaces = map[summaryKey]*summaryList{}, nil
 	return w.candidates.sorted()
 }
 
@@ -205,11 +206,15 @@ func (w *Walker) walk(callee target, entry *State, params, free []value, root, a
 			return skipped(s)
 		}
 		t.contexts[specialized]++
-		e = &summaryEntry{f: f, input: s, value: &funcSummary{}, index: -1}
+		e = &summaryEntry{f: f, input: s, value: noExits, index: -1}
 		list.entries = append(list.entries, e)
 	}
 	return t.solve(e, func() *funcSummary {
-		act := &activation{f: f, params: params, free: free, root: root, async: async, excluded: callee.excluded, flags: callee.flags, entryTxs: len(s.Txs), tree: tree}
+		space := w.workspaceFor(f)
+		defer func(outer *statePool) { w.pool = outer }(w.pool)
+		w.pool = &space.pool
+		act := &space.act
+		*act = activation{f: f, params: params, free: free, root: root, async: async, excluded: callee.excluded, flags: callee.flags, entryTxs: len(s.Txs), tree: tree}
 		act.spent = w.budget.account(specialized)
 		if w.trace != nil {
 			act.used = allBits // a step shows them all
@@ -220,7 +225,7 @@ func (w *Walker) walk(callee target, entry *State, params, free []value, root, a
 		}
 		seesAllTxs := w.seesAllTxs
 		act.run = w.recorder.start(act, e.value.run, !seesAllTxs || len(s.Txs) > 0)
-		r := w.blocks(act, s)
+		r := w.blocks(space, s)
 		r.run, r.losesTx, w.seesAllTxs = act.run, act.losesTx, seesAllTxs
 		resolveHandleGetter(f, r)
 		w.summarizeExits(f, r)
@@ -231,7 +236,12 @@ func (w *Walker) walk(callee target, entry *State, params, free []value, root, a
 }
 
 // skipped returns the summary of a call that is not walked: it returns with no effect.
-func skipped(s *State) *funcSummary { return &funcSummary{input: s, returns: []exit{{state: s}}} }
+func skipped(s *State) *funcSummary {
+	return &funcSummary{input: s, returns: summarize(exit{state: s})}
+}
+
+// noExits is the first approximation of a recursive function.
+var noExits = new(funcSummary)
 
 // A blockQueue holds the states that wait at a block.
 type blockQueue struct {
@@ -244,10 +254,13 @@ type blockQueue struct {
 
 func (q *blockQueue) isEmpty() bool { return len(q.bySide[0])+len(q.bySide[1]) == 0 }
 
+func (q *blockQueue) empty() { q.bySide[0], q.bySide[1] = q.bySide[0][:0], q.bySide[1][:0] }
+
 // blocks propagates s through the function's blocks until no new state appears. It
 // sweeps them in order and repeats each loop before leaving it, so that a block
 // usually sees all of its states at once.
-func (w *Walker) blocks(act *activation, s *State) *funcSummary {
+func (w *Walker) blocks(space *workspace, s *State) *funcSummary {
+	act := &space.act
 	f, r := act.f, &funcSummary{input: s}
 	if len(f.Blocks) == 0 {
 		r.exits = []exit{{state: s.clone()}}
@@ -255,17 +268,15 @@ func (w *Walker) blocks(act *activation, s *State) *funcSummary {
 	}
 	code := w.slice(f)
 	act.excluded = slices.Concat(act.excluded, w.Prog.Calls.UnwiredEdges(f))
-	space := w.workspaceFor(f)
-	queues, exits := space.queues, &space.exitStates
+	queues := space.queues
 	r.exits = space.exits
-	queues[0].bySide[0] = []*State{w.pool.clone(s)}
+	queues[0].bySide[0] = append(queues[0].bySide[0], w.pool.clone(s))
 	isWaiting := func(block int) bool { return !queues[block].isEmpty() }
 	for i, steps := 0, 1; i >= 0 && !w.Limits.Exceeds(limit.FunctionSteps, steps, f.Symbol); steps++ {
 		at := code.order[i]
-		states := w.block(act, w.dequeue(act, at, &queues[at]), code.blocks[at].Nodes, r, exits)
+		states := w.block(space, w.dequeue(space, at), code.blocks[at].Nodes, r)
 		for side, to := range slices.Backward(f.Blocks[at].Succs) {
 			next := &queues[to].bySide[side]
-			*next = slices.Grow(*next, len(states))
 			for _, s := range states {
 				if after := w.edge(act, s, at, side); after != nil {
 					after.dropDead(code.blocks[to].In)
@@ -275,7 +286,7 @@ func (w *Walker) blocks(act *activation, s *State) *funcSummary {
 				}
 			}
 			if cfg.InnermostLoop(f, to) == at {
-				act.widen(*next)
+				w.widen(act, *next)
 			}
 		}
 		i = nextBlock(f, code.order, i, isWaiting)
@@ -304,13 +315,12 @@ func nextBlock(f *ir.Func, order []int, done int, isWaiting func(block int) bool
 }
 
 // dequeue removes the states that wait at a block and returns those that are new.
-func (w *Walker) dequeue(act *activation, block int, q *blockQueue) []*State {
+func (w *Walker) dequeue(space *workspace, block int) []*State {
+	act, q := &space.act, &space.queues[block]
 	b := &act.f.Blocks[block]
-	states := q.bySide[1]
-	if len(q.bySide[0]) > 0 {
-		states = append(q.bySide[0], states...)
-	}
-	q.bySide = [2][]*State{}
+	space.states = append(append(space.states[:0], q.bySide[0]...), q.bySide[1]...)
+	states := space.states
+	q.empty()
 	for _, s := range states {
 		s.appends = w.opts.AllWitnesses != 0 && (s.appends || b.Appends)
 	}
@@ -344,20 +354,23 @@ func (w *Walker) truncate(act *activation, states []*State) []*State {
 }
 
 // block runs states through the nodes of a block and returns the states at its end.
-func (w *Walker) block(act *activation, states []*State, nodes []cfg.LiveNode, r *funcSummary, exits *stateSet) []*State {
+func (w *Walker) block(space *workspace, states []*State, nodes []cfg.LiveNode, r *funcSummary) []*State {
+	act, height := &space.act, len(w.lists)
 	for _, node := range nodes {
 		n := node.Node
 		act.live = node.Out
 		if n.Kind == ir.NodeReturn {
 			for _, s := range states {
-				w.exit(act, s, n, r, exits)
+				w.exit(act, s, n, r, &space.exitStates)
 			}
 			return nil
 		}
-		var next []*State
+		next := space.next[:0]
 		for _, s := range states {
-			next = concat(next, w.node(act, s, n))
+			next = append(next, w.node(act, s, n)...)
+			w.lists.cut(height)
 		}
+		space.states, space.next = next, space.states
 		for _, s := range next {
 			s.dropDead(act.live)
 		}
@@ -366,14 +379,6 @@ func (w *Walker) block(act *activation, states []*State, nodes []cfg.LiveNode, r
 		w.pool.release(w.used, states)
 	}
 	return states
-}
-
-// concat appends b to a, or returns b itself if there is nothing to append it to.
-func concat(a, b []*State) []*State {
-	if a == nil {
-		return b
-	}
-	return append(a, b...)
 }
 
 // edge returns the state after following the given side of block from, or nil if

@@ -146,14 +146,13 @@ func (ws witnesses) find(k scopedBit) *lazyWitness {
 func (ws *witnesses) put(k scopedBit, w *lazyWitness, latest Bits) {
 	for i := range *ws {
 		if (*ws)[i].scopedBit == k {
-			if k.bit&latest != 0 && (*ws)[i].lazyWitness != w {
-				*ws = slices.Clone(*ws)
+			if k.bit&latest != 0 {
 				(*ws)[i].lazyWitness = w
 			}
 			return
 		}
 	}
-	*ws = append(slices.Clip(*ws), bitWitness{k, w})
+	*ws = append(*ws, bitWitness{k, w})
 }
 
 // mergeLatest takes from other the witnesses of the bits in latest that come from
@@ -196,7 +195,7 @@ func (ws witnesses) all(bit Bits) []*lazyWitness {
 }
 
 func (ws *witnesses) drop(gone func(scopedBit) bool) {
-	*ws = without(*ws, func(x bitWitness) bool { return gone(x.scopedBit) })
+	*ws = slices.DeleteFunc(*ws, func(x bitWitness) bool { return gone(x.scopedBit) })
 }
 
 // syntheticPrefix returns the number of leading frames without a source position,
