@@ -4,6 +4,7 @@ import (
 	"go/token"
 	"iter"
 	"slices"
+	"sync/atomic"
 
 	"github.com/deliverylint/deliverylint/internal/know/catalog"
 	"github.com/deliverylint/deliverylint/internal/know/directive"
@@ -99,6 +100,9 @@ type Func struct {
 	JobKind string
 	// Route is the route that a struct tag of the function's input declares, or nil.
 	Route *Route
+
+	// Control is where package cfg keeps what it derives from Blocks. It is not part of a fact.
+	Control atomic.Value
 }
 
 // A Reassignment stores Value in the location with the given key; see [Value.LocationKey].

@@ -2,6 +2,7 @@ package facts
 
 import (
 	"reflect"
+	"sync/atomic"
 	"testing"
 
 	"github.com/deliverylint/deliverylint/internal/ir"
@@ -25,6 +26,8 @@ func filled(t *testing.T, v reflect.Value, depth int) {
 			Refs:   []ir.LineageRef{{Kind: ir.RefParam, Index: 1, Field: "ID"}, {Kind: ir.RefCall, Index: 4, Result: 2}},
 			Fields: []ir.FieldLineage{{Name: "Note", Of: &ir.Lineage{Sources: ir.FromStored}, At: 3}},
 		}))
+		return
+	case atomic.Value: // a cache, which the exporter clears
 		return
 	case ir.Position:
 		v.Set(reflect.ValueOf(ir.Position{File: "a.go", Line: 7}))

@@ -5,6 +5,7 @@ import (
 	"go/types"
 	"maps"
 	"slices"
+	"sync/atomic"
 
 	"github.com/deliverylint/deliverylint/internal/front/ssax"
 	"github.com/deliverylint/deliverylint/internal/ir"
@@ -99,6 +100,7 @@ func carriesHandle(v *ir.Value) bool {
 // need.
 func (x *exporter) trimmed(symbol string) *ir.Func {
 	f := *x.prog.Funcs[symbol]
+	f.Control = atomic.Value{}
 	f.Params, f.Free = withoutNames(f.Params), withoutNames(f.Free)
 	if !x.withBody[symbol] {
 		f.Blocks, f.Nodes = nil, nil

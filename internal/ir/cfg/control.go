@@ -20,27 +20,36 @@ type Decision struct {
 func (g *Graph) Decisions(n *ir.Node) []Decision { return g.DecisionsAt(g.BlockOf(n)) }
 
 // DecisionsAt is like Decisions for a block.
-func (g *Graph) DecisionsAt(block int) []Decision {
+func (g *Graph) DecisionsAt(block int) []Decision { return slices.Clone(g.sharedDecisions(block)) }
+
+// sharedDecisions is like DecisionsAt, but the result must not be modified.
+func (g *Graph) sharedDecisions(block int) []Decision {
+	if len(g.blocks) == 0 { // the function has no body
+		return nil
+	}
+	if known := g.blocks[block].decisions.Load(); known != nil {
+		return *known
+	}
 	var out []Decision
 	for i := range g.Func.Blocks {
 		if side := g.RequiredSide(i, block); side >= 0 {
 			out = append(out, Decision{&g.Func.Blocks[i], i, side, g.Dominates(i, block)})
 		}
 	}
+	g.blocks[block].decisions.Store(&out)
 	return out
 }
 
 // Dominates reports whether every path from the entry to block b passes block a.
 func (g *Graph) Dominates(a, b int) bool {
-	if g.bypasses == nil {
-		g.bypasses = make([]bitset, len(g.Func.Blocks))
+	bypasses := g.blocks[a].bypasses.Load()
+	if bypasses == nil {
+		bypasses = new(newBitset(len(g.blocks)))
+		bypasses.add(a)
+		g.addReachable(*bypasses, 0)
+		g.blocks[a].bypasses.Store(bypasses)
 	}
-	if g.bypasses[a] == nil {
-		g.bypasses[a] = newBitset(len(g.Func.Blocks))
-		g.bypasses[a].add(a)
-		g.addReachable(g.bypasses[a], 0)
-	}
-	return a == b || !g.bypasses[a].has(b)
+	return a == b || !bypasses.has(b)
 }
 
 // addReachable adds to seen the blocks that from reaches without passing one that seen has.
@@ -75,10 +84,10 @@ func OnErrorPath(calls []ir.Call) bool {
 
 // OnErrorPath is like the function [OnErrorPath], for one call.
 func (g *Graph) OnErrorPath(n *ir.Node) bool {
-	required := slices.DeleteFunc(g.Decisions(n), func(d Decision) bool { return !d.RequiresError() })
-	testsKind := func(d Decision) bool { return d.If.SideWith(ir.No) < 0 }
-	return slices.ContainsFunc(required, func(d Decision) bool {
-		return !slices.ContainsFunc(required, func(other Decision) bool { return other.If.Key == d.If.Key && testsKind(other) })
+	decisions := g.sharedDecisions(g.BlockOf(n))
+	testsKind := func(d Decision) bool { return d.RequiresError() && d.If.SideWith(ir.No) < 0 }
+	return slices.ContainsFunc(decisions, func(d Decision) bool {
+		return d.RequiresError() && !slices.ContainsFunc(decisions, func(other Decision) bool { return testsKind(other) && other.If.Key == d.If.Key })
 	})
 }
 

@@ -3,6 +3,7 @@ package cfg
 import (
 	"iter"
 	"slices"
+	"sync/atomic"
 
 	"github.com/deliverylint/deliverylint/internal/ir"
 )
@@ -43,23 +44,34 @@ func HasNode(f *ir.Func, block int, match func(*ir.Node) bool) bool {
 	return slices.ContainsFunc(f.Blocks[block].Nodes, func(id int) bool { return f.Nodes[id] != nil && match(f.Nodes[id]) })
 }
 
-// A Graph answers reachability queries within one iteration of a function's loops.
+// A Graph answers reachability queries within one iteration of a function's loops. It is safe
+// for concurrent use.
 type Graph struct {
-	Func      *ir.Func
-	blockOf   []int    // by node ID
-	ancestors []bitset // by block, each computed on first use
-	// bypasses[b] holds b and the blocks that the entry reaches without it. It is computed on first use.
-	bypasses []bitset
+	Func    *ir.Func
+	blockOf []int32 // by node ID
+	blocks  []blockFacts
 }
 
-// NewGraph returns the graph of f.
+// blockFacts holds what is known about one block. Each field is computed on first use.
+type blockFacts struct {
+	ancestors atomic.Pointer[bitset]
+	// bypasses holds the block itself and those that the entry reaches without it.
+	bypasses  atomic.Pointer[bitset]
+	decisions atomic.Pointer[[]Decision]
+}
+
+// NewGraph returns the graph of f, which all callers share. The blocks of f must not change afterwards.
 func NewGraph(f *ir.Func) *Graph {
-	g := &Graph{Func: f, blockOf: make([]int, len(f.Nodes))}
+	if g, ok := f.Control.Load().(*Graph); ok {
+		return g
+	}
+	g := &Graph{f, make([]int32, len(f.Nodes)), make([]blockFacts, len(f.Blocks))}
 	for i := range f.Blocks {
 		for _, id := range f.Blocks[i].Nodes {
-			g.blockOf[id] = i
+			g.blockOf[id] = int32(i)
 		}
 	}
+	f.Control.Store(g)
 	return g
 }
 
@@ -69,7 +81,7 @@ func (g *Graph) BlockOf(n *ir.Node) int {
 	if n == nil || n.ID >= len(g.blockOf) || g.Func.Nodes[n.ID] != n {
 		return 0
 	}
-	return g.blockOf[n.ID]
+	return int(g.blockOf[n.ID])
 }
 
 // reaches reports whether a possibly empty path without back edges connects two blocks.
@@ -77,14 +89,13 @@ func (g *Graph) reaches(from, to int) bool {
 	if from == to {
 		return true
 	}
-	if g.ancestors == nil {
-		g.ancestors = make([]bitset, len(g.Func.Blocks))
+	ancestors := g.blocks[to].ancestors.Load()
+	if ancestors == nil {
+		ancestors = new(newBitset(len(g.blocks)))
+		g.addAncestors(*ancestors, to)
+		g.blocks[to].ancestors.Store(ancestors)
 	}
-	if g.ancestors[to] == nil {
-		g.ancestors[to] = newBitset(len(g.Func.Blocks))
-		g.addAncestors(g.ancestors[to], to)
-	}
-	return g.ancestors[to].has(from)
+	return ancestors.has(from)
 }
 
 // addAncestors adds to set the blocks that lead to block without a back edge.
