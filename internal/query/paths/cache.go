@@ -21,7 +21,7 @@ type codeCache struct {
 	workers      memo.Map[*ir.Func, bool]
 	ignoresError memo.Map[*ir.Node, bool]
 	callees      memo.Map[callInTree, []target]
-	variants     memo.Map[callEdge, variant]
+	variants     memo.Map[callEdge, *variant]
 	runs         memo.Map[*ir.Func, [][]*ir.Func] // by node ID; see Chains.Callees
 	statements   memo.Map[statementKey, []ir.Effect]
 	callers      memo.Map[*ir.Func, []Frame]
@@ -31,8 +31,9 @@ type codeCache struct {
 
 // A funcSlice holds the parts of a function that a walk visits.
 type funcSlice struct {
-	blocks []cfg.LiveBlock
-	order  []int // see cfg.Order
+	blocks  []cfg.LiveBlock
+	order   []int // see cfg.Order
+	unwired []cfg.Edge
 }
 
 type sliceKey struct {
@@ -54,7 +55,7 @@ func (w *Walker) slice(f *ir.Func) funcSlice {
 			isUsed := n.Out.Has(cfg.ResultsKey(n.ID)) || !n.DataResult && n.Out.Has(n.ErrKey())
 			return observable[n.ID] || isUsed && len(w.Prog.Calls.Resolve(n.Node).Symbols) > 0
 		})
-		return funcSlice{blocks, cfg.Order(f)}
+		return funcSlice{blocks, cfg.Order(f), w.Prog.Calls.UnwiredEdges(f)}
 	})
 }
 

@@ -52,6 +52,9 @@ func (w *Walker) runDefers(act *activation, s *State, run *ir.Node) []*State {
 		s.failed, s.expected = true, false // the function is returning an error
 	}
 	states := w.lists.of(s)
+	if s.defers == 0 {
+		return states
+	}
 	for id := len(act.f.Nodes) - 1; id >= 0; id-- {
 		n := act.f.Nodes[id]
 		if n == nil || n.Kind != ir.NodeDefer {
@@ -166,7 +169,9 @@ func (w *Walker) enter(act *activation, s *State, n *ir.Node, t target) []*State
 	if n.Iface != "" && len(args) > 0 {
 		args[0] = receiverBehindInterface(args[0])
 	}
-	t.variant = w.variantOf(act, n, t.f)
+	if t.variant == nil || act.flags != nil {
+		t.variant = w.variantOf(act, n, t.f)
+	}
 	return w.invoke(act, s, n, t, args)
 }
 
@@ -180,6 +185,9 @@ type variant struct {
 	digest digest
 }
 
+// wholeFunc is the variant for a call without constant arguments.
+var wholeFunc = new(variant)
+
 type callEdge struct {
 	call   *ir.Node
 	callee *ir.Func
@@ -187,19 +195,19 @@ type callEdge struct {
 }
 
 // variantOf returns the variant of callee that the call n runs.
-func (w *Walker) variantOf(act *activation, n *ir.Node, callee *ir.Func) variant {
+func (w *Walker) variantOf(act *activation, n *ir.Node, callee *ir.Func) *variant {
 	edge := callEdge{call: n, callee: callee}
 	for _, flag := range act.flags {
 		edge.flags = edge.flags.string(flag.Const)
 	}
-	return w.cache.variants.Get(edge, func(callEdge) variant { return newVariant(callee, n.Arguments(act.flags)) })
+	return w.cache.variants.Get(edge, func(callEdge) *variant { return newVariant(callee, n.Arguments(act.flags)) })
 }
 
-func newVariant(f *ir.Func, known []ir.Argument) variant {
+func newVariant(f *ir.Func, known []ir.Argument) *variant {
 	if known == nil {
-		return variant{}
+		return wholeFunc
 	}
-	v := variant{excluded: cfg.ExcludedEdges(f, known), flags: forwardedFlags(f, known)}
+	v := &variant{excluded: cfg.ExcludedEdges(f, known), flags: forwardedFlags(f, known)}
 	for _, e := range v.excluded {
 		v.digest = v.digest.int(e.Block).int(e.Side + 1)
 	}

@@ -31,6 +31,10 @@ type activation struct {
 	done     map[*ir.Node]bool
 	pendSeen map[pendingKey]bool
 
+	// callees holds the declared targets of resolved, the latest call.
+	resolved *ir.Node
+	callees  []target
+
 	// used holds the inherited bits of the path that the walk has read or cleared.
 	used Bits
 

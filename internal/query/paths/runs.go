@@ -82,6 +82,9 @@ func (s *State) placementIn(i int) placement {
 
 // lift translates placements of the callee to the caller.
 func (c runCall) lift(inner placements) (out placements) {
+	if !slices.ContainsFunc(inner, func(p placement) bool { return p.tx != TxID{} }) {
+		return inner
+	}
 	for _, p := range inner {
 		switch {
 		case p.tx.begun != 0:

@@ -131,7 +131,8 @@ func (w *Walker) applySetter(s *State, n *ir.Node, t target, args []value) *Stat
 
 // keptTx returns the transaction that was assigned to the field or global v, if any.
 func (w *Walker) keptTx(act *activation, s *State, v *ir.Value) value {
-	if len(s.Txs) == 0 || !v.AdmitsTx() || v.Kind != ir.ValueField && v.Kind != ir.ValueGlobal {
+	isLocation := v.Kind == ir.ValueField || v.Kind == ir.ValueGlobal
+	if len(s.Txs) == 0 || !isLocation || !v.AdmitsTx() {
 		return value{}
 	}
 	key := v.LocationKey("")

@@ -20,7 +20,8 @@ type target struct {
 	cells []*ir.Value
 	// effect stands for a library method behind an interface of the module.
 	effect *ir.Effect
-	variant
+	// variant is nil if it has not been determined, and then the whole function runs.
+	variant *variant
 }
 
 func (w *Walker) targets(act *activation, s *State, n *ir.Node) []target {
@@ -40,7 +41,10 @@ func (w *Walker) targets(act *activation, s *State, n *ir.Node) []target {
 		}
 		return s.agedLike(fn, inTree(w.symbolTargets(w.Prog.Calls.DirectFuncs(n.Dynamic, act.f.Symbol)), act.tree))
 	}
-	out := w.cache.callees.Get(callInTree{Frame{act.f, n}, act.tree}, w.declaredTargets)
+	if act.resolved != n {
+		act.resolved, act.callees = n, w.cache.callees.Get(callInTree{Frame{act.f, n}, act.tree}, w.declaredTargets)
+	}
+	out := act.callees
 	if n.Iface != "" && len(out) > 1 && len(n.Args) > 0 {
 		recv := w.eval(act, s, n.Args[0])
 		out = filterByHandle(filterByType(out, recv), recv)
@@ -68,6 +72,9 @@ type callInTree struct {
 func (w *Walker) declaredTargets(call callInTree) []target {
 	r := w.Prog.Calls.Resolve(call.Node)
 	out := w.symbolTargets(r.Symbols)
+	for i := range out {
+		out[i].variant = newVariant(out[i].f, call.Node.Arguments(nil))
+	}
 	if call.Node.Iface == "" {
 		return out
 	}
@@ -134,10 +141,11 @@ func usesFieldHandle(f *ir.Func, c catalog.Class) bool {
 // internalTree returns the part of an import path before its last internal
 // directory, or "". It approximates the service that a package belongs to.
 func internalTree(pkg string) string {
-	if i := strings.LastIndex(pkg, "/internal/"); i >= 0 {
-		return pkg[:i]
+	const dir = "/internal/"
+	if !strings.Contains(pkg, dir) { // much faster than LastIndex
+		return ""
 	}
-	return ""
+	return pkg[:strings.LastIndex(pkg, dir)]
 }
 
 // narrowTree returns the internal tree of a path after it enters pkg. A path stays

@@ -89,8 +89,9 @@ func (t *Transactions) Share(a, b []Frame) Sharing {
 		a, b = a[1:], b[1:]
 	}
 	found := map[Sharing]bool{}
+	placeA, placeB := t.placements(a), t.placements(b)
 	for _, r := range runs {
-		if x, y := t.placements(r, a), t.placements(r, b); len(x) > 0 && len(y) > 0 {
+		if x, y := placeA(r), placeB(r); len(x) > 0 && len(y) > 0 {
 			found[compare(x, y)] = true
 		}
 	}
@@ -155,15 +156,16 @@ func (t *Transactions) Feasible(path []Frame) []Frame {
 
 func (t *Transactions) inAllContexts(path []Frame) (all placements) {
 	if len(path) > 0 {
+		place := t.placements(path)
 		for _, r := range t.runs[path[0].Func] {
-			all.add(t.placements(r, path)...)
+			all.add(place(r)...)
 		}
 	}
 	return all
 }
 
-// placements returns those of the statement at the end of path, which starts in r.
-func (t *Transactions) placements(r *run, path []Frame) placements {
+// placements returns a function that places the statement at the end of path, given a run of its first function.
+func (t *Transactions) placements(path []Frame) func(*run) placements {
 	type position struct {
 		run   *run
 		depth int
@@ -191,7 +193,7 @@ func (t *Transactions) placements(r *run, path []Frame) placements {
 		known[position{r, depth}] = out
 		return out
 	}
-	return from(r, 0)
+	return func(r *run) placements { return from(r, 0) }
 }
 
 // entered returns the runs of f that n leads to from runs.

@@ -1,6 +1,7 @@
 package paths
 
 import (
+	"cmp"
 	"math/big"
 	"slices"
 
@@ -157,13 +158,13 @@ func (w *Walker) walkRoot(f *ir.Func, free []value) {
 // walk runs a function for one entry state; bits in the state are inherited. It retains
 // neither entry nor params.
 func (w *Walker) walk(callee target, entry *State, params, free []value, root, async bool, tree string) *funcSummary {
-	t, f, variant := &w.summaries, callee.f, callee.digest
+	t, f, variant := &w.summaries, callee.f, cmp.Or(callee.variant, wholeFunc)
 	if f == w.opts.Watch && w.watching {
 		// The rule follows one call of f. A nested call would multiply the states of that
 		// call by themselves, and shows nothing that the outer one does not.
 		return skipped(entry.clone())
 	}
-	key := summaryKey{f, variant.values(params).values(free).flags(async, w.watching, w.seesAllTxs).string(tree)}
+	key := summaryKey{f, variant.digest.values(params).values(free).flags(async, w.watching, w.seesAllTxs).string(tree)}
 	list := t.memo[key]
 	if list == nil {
 		list = new(summaryList)
@@ -186,7 +187,7 @@ func (w *Walker) walk(callee target, entry *State, params, free []value, root, a
 	if e != nil && e.solved {
 		return e.value
 	}
-	specialized := summaryKey{f, specialization(specialization(variant, params), free)}
+	specialized := summaryKey{f, specialization(specialization(variant.digest, params), free)}
 	switch exhausted := w.budget.exhausted(specialized); {
 	case !t.visited[f]:
 		w.budget.enter(f)
@@ -214,7 +215,7 @@ func (w *Walker) walk(callee target, entry *State, params, free []value, root, a
 		defer func(outer *statePool) { w.pool = outer }(w.pool)
 		w.pool = &space.pool
 		act := &space.act
-		*act = activation{f: f, params: params, free: free, root: root, async: async, excluded: callee.excluded, flags: callee.flags, entryTxs: len(s.Txs), tree: tree}
+		*act = activation{f: f, params: params, free: free, root: root, async: async, excluded: variant.excluded, flags: variant.flags, entryTxs: len(s.Txs), tree: tree}
 		act.spent = w.budget.account(specialized)
 		if w.trace != nil {
 			act.used = allBits // a step shows them all
@@ -267,7 +268,7 @@ func (w *Walker) blocks(space *workspace, s *State) *funcSummary {
 		return r
 	}
 	code := w.slice(f)
-	act.excluded = slices.Concat(act.excluded, w.Prog.Calls.UnwiredEdges(f))
+	act.excluded = append(slices.Clip(act.excluded), code.unwired...)
 	queues := space.queues
 	r.exits = space.exits
 	queues[0].bySide[0] = append(queues[0].bySide[0], w.pool.clone(s))
