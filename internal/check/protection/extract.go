@@ -14,6 +14,7 @@ import (
 	"github.com/deliverylint/deliverylint/internal/program/valueflow"
 	"github.com/deliverylint/deliverylint/internal/query/guard"
 	"github.com/deliverylint/deliverylint/internal/query/paths"
+	"github.com/deliverylint/deliverylint/internal/query/recovery"
 )
 
 // An extractor holds what the flows of one program share.
@@ -23,6 +24,8 @@ type extractor struct {
 	guards        *guard.Finder
 	// inlined holds the functions that are part of some flow.
 	inlined   map[*ir.Func]bool
+	relays    map[*ir.Func][]*recovery.Relay
+	calls     memo.Map[*ir.Func, []ir.Call]
 	graphs    memo.Map[*ir.Func, *cfg.Graph]
 	decisions memo.Map[ir.Call, []cfg.Decision]
 	reactions memo.Map[stimulus, *reaction]
@@ -32,7 +35,10 @@ type extractor struct {
 func Extract(ctx context.Context, p *engine.Result) []Flow {
 	x := &extractor{
 		Result: p, values: valueflow.NewTracer(p.Values), tests: valueflow.NewConditionTracer(p.Values),
-		guards: guard.NewFinder(p.Program), inlined: map[*ir.Func]bool{},
+		guards: guard.NewFinder(p.Program), inlined: map[*ir.Func]bool{}, relays: map[*ir.Func][]*recovery.Relay{},
+	}
+	for _, r := range p.Recovery.Relays() {
+		x.relays[r.Func] = append(x.relays[r.Func], r)
 	}
 	var flows []Flow
 	for _, f := range x.callersFirst() {
@@ -107,6 +113,8 @@ type occurrence struct {
 	data   []ir.Call
 }
 
+func (o *occurrence) mayChange() bool { return o.effect == nil || o.effect.Kind != catalog.Read }
+
 // A builder inlines the calls below one entry point.
 type builder struct {
 	*extractor
@@ -125,6 +133,12 @@ func (x *extractor) flowOf(entry *ir.Func) Flow {
 	}
 	for _, f := range b.entered {
 		x.inlined[f] = true
+	}
+	if !slices.ContainsFunc(b.steps, (*occurrence).mayChange) {
+		return Flow{}
+	}
+	for _, o := range b.steps {
+		b.identify(o)
 	}
 	switch h, handles := x.Handlers.HandlerFor(entry.Symbol); {
 	case entry.ErrResult < 0:
@@ -169,12 +183,33 @@ func (b *builder) inline(callers []ir.Call, f *ir.Func) {
 		return
 	}
 	b.entered = append(b.entered, f)
+	for _, c := range b.calls.Get(f, b.relevantCalls) {
+		b.call(append(callers, c))
+	}
+}
+
+// relevantCalls returns the calls of f that may add to a flow, in execution order.
+func (x *extractor) relevantCalls(f *ir.Func) (calls []ir.Call) {
 	for _, block := range cfg.Order(f) {
 		for _, id := range f.Blocks[block].Nodes {
-			if n := f.Nodes[id]; n != nil && n.IsCall() && !n.IsBuiltin() {
-				b.call(append(callers, ir.Call{Func: f, Node: n}))
+			if c := (ir.Call{Func: f, Node: f.Nodes[id]}); x.isRelevant(c) {
+				calls = append(calls, c)
 			}
 		}
+	}
+	return calls
+}
+
+func (x *extractor) isRelevant(c ir.Call) bool {
+	switch n := c.Node; {
+	case n == nil, !n.IsCall(), n.IsBuiltin():
+		return false
+	case n.KeyAccess != nil, n.Response != ir.NoResponse, len(x.Recovery.EffectsOf(c)) > 0:
+		return true
+	case n.Unread() != "", n.Static == "" && (n.ErrResult || n.Dynamic != nil): // the callee may be unknown, or depend on the path
+		return true
+	default:
+		return slices.ContainsFunc(slices.Concat(x.Calls.Resolve(n).Symbols, funcArguments(n)), x.hasEffects)
 	}
 }
 
@@ -269,13 +304,12 @@ func (b *builder) isUnusedFallback(o *occurrence) bool {
 
 // mergePromoted keeps one of the steps whose paths differ only in the wrappers of promoted methods.
 func (b *builder) mergePromoted() {
-	written := func(o *occurrence) []ir.Call {
-		return slices.DeleteFunc(slices.Clone(o.path), func(c ir.Call) bool { return c.Func.Synthetic })
-	}
+	written := map[*occurrence][]ir.Call{}
 	var kept []*occurrence
 	for _, o := range b.steps {
+		written[o] = slices.DeleteFunc(slices.Clone(o.path), func(c ir.Call) bool { return c.Func.Synthetic })
 		i := slices.IndexFunc(kept, func(k *occurrence) bool {
-			return last(k.path) == last(o.path) && !slices.Equal(k.path, o.path) && k.String() == o.String() && slices.Equal(written(k), written(o))
+			return last(k.path) == last(o.path) && slices.Equal(written[k], written[o]) && !slices.Equal(k.path, o.path) && k.String() == o.String()
 		})
 		if i < 0 {
 			kept = append(kept, o)

@@ -21,19 +21,9 @@ func (b *builder) add(path []ir.Call, role Role, verb string) *occurrence {
 	o := &occurrence{Step: Step{Role: role, Verb: verb}, path: slices.Clone(path)}
 	if role >= ack {
 		b.ends = append(b.ends, o)
-		return o
+	} else {
+		b.steps = append(b.steps, o)
 	}
-	for _, c := range path {
-		_, handles := b.Handlers.HandlerFor(c.Func.Symbol)
-		o.Handled = o.Handled || handles
-		for _, arg := range c.Node.Args {
-			if arg != nil && arg.Kind == ir.ValueConst {
-				o.Consts = append(o.Consts, arg.Name)
-			}
-		}
-	}
-	o.Consts, o.Dead = sorted(o.Consts), b.Handlers.IsDeadCode(path[0].Func)
-	b.steps = append(b.steps, o)
 	return o
 }
 
@@ -51,10 +41,7 @@ func (b *builder) addEffect(path []ir.Call, e *ir.Effect) {
 	case catalog.SideEffect:
 		b.add(path, work, "external call")
 	case catalog.Publish:
-		o := b.add(path, publish, verbPublish)
-		if topics := b.values.TextsAt(path, last(path).Node.Topics()); len(topics) == 1 {
-			o.Target, _ = topics[0].Const()
-		}
+		b.add(path, publish, verbPublish)
 	case catalog.Write, catalog.OutboxWrite, catalog.Read:
 		chain := paths.Chain{Path: path, Tracer: b.values}
 		statements, _, data := chain.Statements(e)
@@ -63,17 +50,38 @@ func (b *builder) addEffect(path []ir.Call, e *ir.Effect) {
 		}
 		for i := range statements {
 			if s := &statements[i]; paths.IsWrite(s) || s.Kind == catalog.Read {
-				b.addStatement(path, len(data.Path), s)
+				o := b.add(path, change, verbOf(s))
+				o.effect, o.data = s, slices.Clip(o.path[:len(data.Path)])
 			}
 		}
 	}
 }
 
-// addStatement adds the statement e, whose operands belong to the end of path[:depth].
-func (b *builder) addStatement(path []ir.Call, depth int, e *ir.Effect) {
-	o := b.add(path, change, verbOf(e))
-	o.effect, o.data, o.Auxiliary = e, o.path[:depth:depth], e.IsAuxiliary()
-	o.Table, o.Target = e.Table, e.Table
+// identify sets what tells o from other steps. It waits until the flow is known not to be too large.
+func (b *builder) identify(o *occurrence) {
+	for _, c := range o.path {
+		_, handles := b.Handlers.HandlerFor(c.Func.Symbol)
+		o.Handled = o.Handled || handles
+		for _, arg := range c.Node.Args {
+			if arg != nil && arg.Kind == ir.ValueConst {
+				o.Consts = append(o.Consts, arg.Name)
+			}
+		}
+	}
+	o.Consts, o.Dead = sorted(o.Consts), b.Handlers.IsDeadCode(o.path[0].Func)
+	switch {
+	case o.effect != nil:
+		b.identifyStatement(o)
+	case o.Role == publish:
+		if topics := b.values.TextsAt(o.path, last(o.path).Node.Topics()); len(topics) == 1 {
+			o.Target, _ = topics[0].Const()
+		}
+	}
+}
+
+func (b *builder) identifyStatement(o *occurrence) {
+	e := o.effect
+	o.Table, o.Target, o.Auxiliary = e.Table, e.Table, e.IsAuxiliary()
 	if names := e.TableNames(); len(names) > 0 {
 		o.Target = names[0]
 	}
@@ -94,7 +102,7 @@ func (b *builder) addStatement(path []ir.Call, depth int, e *ir.Effect) {
 		o.Role = outbox
 	case inserts && b.isInbox(o.Target):
 		o.Role = inbox
-	case !inserts && (classify.TargetsOutbox(e) || b.isRelayed(path)):
+	case !inserts && (classify.TargetsOutbox(e) || b.isRelayed(o.path)):
 		o.Role = mark
 	}
 }
@@ -120,9 +128,10 @@ func (x *extractor) isInbox(table string) bool {
 
 // isRelayed reports whether path leads through a relay to one of its marks.
 func (x *extractor) isRelayed(path []ir.Call) bool {
-	return slices.ContainsFunc(x.Recovery.Relays(), func(r *recovery.Relay) bool {
+	marks := func(r *recovery.Relay) bool {
 		return isActive(path, r.Func) && slices.ContainsFunc(r.Marks(), func(s recovery.Statement) bool { return s.Leaf() == last(path) })
-	})
+	}
+	return slices.ContainsFunc(path, func(c ir.Call) bool { return slices.ContainsFunc(x.relays[c.Func], marks) })
 }
 
 func (b *builder) addKeyAccess(path []ir.Call) {
