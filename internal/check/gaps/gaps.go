@@ -165,8 +165,9 @@ type cause struct {
 	// hidesPublish reports whether one of the sites may be a publish that no rule has examined.
 	hidesPublish bool
 	// names are the functions or tables that the message cites.
-	names []string
-	uses  map[string]int // by name and by symbol
+	names   []string
+	uses    map[string]int // by name and by symbol
+	hasSite map[token.Position]bool
 }
 
 // cite counts one more use of a name.
@@ -237,7 +238,7 @@ func (f *finder) hidesMostWrites(c *cause) bool {
 	all, hidden := 0, 0
 	for _, s := range f.sites {
 		if s.Rule == rulename.MissingInbox {
-			all, hidden = all+1, hidden+ir.Btoi(s.Verdict == verdict.Unknown && slices.Contains(c.Sites, s.Site))
+			all, hidden = all+1, hidden+ir.Btoi(s.Verdict == verdict.Unknown && c.hasSite[s.Site])
 		}
 	}
 	return hidden > 0 && 2*hidden >= all

@@ -109,7 +109,7 @@ func (f *finder) findBelow(calls []ir.Call, which func(*ir.Node) bool) (ir.Call,
 func (f *finder) cause(g Gap, m message) *cause {
 	key := causeKey{g.Kind, g.Subject}
 	if f.causes[key] == nil {
-		f.causes[key] = &cause{Gap: g, message: m, uses: map[string]int{}}
+		f.causes[key] = &cause{Gap: g, message: m, uses: map[string]int{}, hasSite: map[token.Position]bool{}}
 	}
 	return f.causes[key]
 }
@@ -141,8 +141,8 @@ func (f *finder) addSite(s *verdict.Result, why verdict.Reason) {
 	c.hidesPublish = c.hidesPublish || why.Code == verdict.UnreadPublish
 	c.isGuess = why.Code == verdict.UnreadSubscribe
 	c.isAsked = c.isAsked || s.Triage != verdict.Unread
-	if !slices.Contains(c.Sites, s.Site) {
-		c.Sites = append(c.Sites, s.Site)
+	if !c.hasSite[s.Site] {
+		c.Sites, c.hasSite[s.Site] = append(c.Sites, s.Site), true
 	}
 	if !slices.Contains(c.Rules, s.Rule) {
 		c.Rules = append(c.Rules, s.Rule)

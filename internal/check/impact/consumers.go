@@ -3,9 +3,11 @@ package impact
 import (
 	"cmp"
 	"fmt"
+	"go/token"
 	"iter"
 	"slices"
 	"strings"
+	"sync"
 
 	"github.com/deliverylint/deliverylint/internal/check/engine"
 	"github.com/deliverylint/deliverylint/internal/check/explain"
@@ -23,7 +25,8 @@ import (
 // dispatcher is represented by the handlers that it calls.
 func Consumers(p *engine.Result) []finding.Consumer {
 	var out []finding.Consumer
-	var registered map[string][]string
+	listed := map[token.Position]bool{}
+	registered := sync.OnceValue(func() map[string][]string { return constantsBesideFuncs(p) })
 	for _, seq := range []iter.Seq2[string, handlers.Handler]{p.Handlers.AllRoots(), p.Handlers.AllDispatched(), p.Handlers.AllViewers()} {
 		for symbol, h := range seq {
 			f := p.IR.Funcs[symbol]
@@ -31,19 +34,17 @@ func Consumers(p *engine.Result) []finding.Consumer {
 				continue
 			}
 			effects, tables, dispatches := effectsOf(p, f)
-			if dispatches || slices.ContainsFunc(out, func(c finding.Consumer) bool { return c.Pos == f.Pos.Start() }) {
+			if dispatches || listed[f.Pos.Start()] {
 				continue
 			}
+			listed[f.Pos.Start()] = true
 			c := finding.Consumer{Function: explain.Title(p.Program, f), Pos: f.Pos.Start(), Effects: effects}
 			if c.Stores = len(tables) > 0; c.Stores {
 				c.Effects = slices.Insert(effects, 0, "writes "+tableList(tables))
 			}
 			c.Broker, c.Topics = h.Broker, texts(p.Handlers.Topics(symbol))
 			if _, dispatched := p.Handlers.Dispatched(symbol); dispatched && len(c.Topics) > 1 {
-				if registered == nil {
-					registered = constantsBesideFuncs(p)
-				}
-				narrow(&c, registered[symbol])
+				narrow(&c, registered()[symbol])
 			}
 			out = append(out, c)
 		}

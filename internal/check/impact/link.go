@@ -67,11 +67,8 @@ const NoUsefulConsumer = "not known; the handlers that may receive it have no ef
 // cheaply rules out most pairs, whose number grows quadratically with a monorepo.
 func startsAlike(a, b string) bool {
 	for i := range min(len(a), len(b)) {
-		if strings.ContainsAny(a[i:i+1], openParts) || strings.ContainsAny(b[i:i+1], openParts) {
-			break
-		}
 		if a[i] != b[i] {
-			return false
+			return strings.ContainsAny(a[:i+1], openParts) || strings.IndexByte(openParts, b[i]) >= 0
 		}
 	}
 	return true
@@ -90,7 +87,7 @@ func reaches(route finding.Route, c finding.Consumer) match {
 		}
 	}
 	switch isOtherBroker := route.Broker != "" && c.Broker != "" && route.Broker != c.Broker; {
-	case catalog.Feeds(route.Broker, c.Broker):
+	case isOtherBroker && catalog.Feeds(route.Broker, c.Broker):
 		return perhaps // the subscription is configured elsewhere
 	case isOtherBroker && best == surely:
 		return perhaps // a framework may wrap the same broker

@@ -40,6 +40,8 @@ type Schema struct {
 	mu      sync.Mutex
 	tables  map[string]*sqltext.Table // nil before the first lookup
 	skipped []textfile.Skipped
+	// byStem holds the sorted names of the tables under their stems.
+	byStem map[string][]string
 	// deferring holds the stems of the names in the statements that defer a constraint.
 	deferring map[string]bool
 	routines  func() map[string]*sqltext.Routine
@@ -65,6 +67,11 @@ func (s *Schema) load() {
 		all = append(all, []string{upSections(script)})
 	}
 	s.tables, s.deferring = sqltext.Schema(all...), map[string]bool{}
+	s.byStem = map[string][]string{}
+	for _, name := range slices.Sorted(maps.Keys(s.tables)) {
+		stem := heuristic.TableStem(name)
+		s.byStem[stem] = append(s.byStem[stem], name)
+	}
 	s.routines = sync.OnceValue(func() map[string]*sqltext.Routine { return sqltext.Routines(all...) })
 	for _, script := range slices.Concat(all...) {
 		for _, name := range sqltext.DeferringNames(script) {
@@ -118,11 +125,7 @@ func (s *Schema) Routine(name string) *sqltext.Routine {
 // If the table exists but its keys are unknown, the results are nil and true.
 func (s *Schema) Of(entity string) (t *sqltext.Table, found bool) {
 	s.load()
-	want := heuristic.TableStem(entity)
-	for _, name := range slices.Sorted(maps.Keys(s.tables)) {
-		if heuristic.TableStem(name) != want {
-			continue
-		}
+	for _, name := range s.byStem[heuristic.TableStem(entity)] {
 		if t, found = s.Table(name), true; t != nil {
 			break
 		}
