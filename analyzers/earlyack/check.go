@@ -102,10 +102,11 @@ type checker struct {
 	// reported holds the functions that have a finding.
 	reported map[*ir.Func]bool
 	// judged holds the calls of the candidates whose verdict is not provisional.
-	judged                                map[*ir.Node]bool
-	unchecked, hidden, keyWrites, scripts *check.Search
-	commits                               *check.Commits
-	plainAcks                             func() map[*ir.Node]bool
+	judged             map[*ir.Node]bool
+	unchecked, hidden  *check.Search
+	keyWrites, scripts *check.Probe
+	commits            *check.Commits
+	plainAcks          func() map[*ir.Node]bool
 }
 
 // newChecker walks the program and returns the candidates.
@@ -118,8 +119,8 @@ func newChecker(pass *check.Pass) (*checker, []paths.Candidate) {
 	c := &checker{rule: r, walker: w, hasCandidate: map[*ir.Func]bool{}, reported: map[*ir.Func]bool{}, judged: map[*ir.Node]bool{}}
 	c.unchecked = pass.NewSearch(nil, c.uncheckedEffect)
 	c.hidden = pass.NewSearch(nil, c.hiddenEffect)
-	c.keyWrites = pass.NewSearch(nil, writesKey)
-	c.scripts = pass.NewSearch(nil, runsScript)
+	c.keyWrites = pass.NewProbe(writesKey)
+	c.scripts = pass.NewProbe(runsScript)
 	c.commits = pass.NewCommits()
 	c.plainAcks = sync.OnceValue(c.findPlainAcks)
 	return c, candidates

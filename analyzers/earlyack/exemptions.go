@@ -135,7 +135,7 @@ func (r rule) isTrigger(f *ir.Func) bool {
 		return true
 	}
 	h, _ := r.p.Handlers.Root(f.Symbol)
-	if h.Ack != ir.AckReturn || h.Discovery == handlers.ByDirective || r.increments.Within(f).IsValid() {
+	if h.Ack != ir.AckReturn || h.Discovery == handlers.ByDirective || r.increments.Within(f) {
 		return false
 	}
 	usesMessage := func(n *ir.Node) bool {
@@ -206,7 +206,7 @@ func backgroundHelper(s candidate) verdict.Reason {
 // addsInBackground reports whether the goroutine of spawn adds to a stored amount. No later
 // message makes up for that, so it is not an optional step.
 func (r rule) addsInBackground(spawn paths.Witness) bool {
-	return slices.ContainsFunc(r.pass.Callees(spawn.Leaf()), func(f *ir.Func) bool { return r.increments.Within(f).IsValid() })
+	return r.increments.Below(spawn.Leaf())
 }
 
 // sequentialAck applies if no delivery starts the goroutine that acknowledges:

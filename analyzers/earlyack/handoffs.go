@@ -79,7 +79,7 @@ func (c *checker) worksOnDelivery(at paths.Frame) bool {
 			return f.Any(func(n *ir.Node) bool { return n.IsCall() && inLoop(n) && c.doesWork(paths.Frame{Func: f, Node: n}) })
 		}
 	}
-	return c.work.Within(f).IsValid()
+	return c.work.Within(f)
 }
 
 // receivesMessage reports whether n takes a message from a library's channel or call.
@@ -93,7 +93,7 @@ func (c *checker) channelsWithWork() map[ir.Position]bool {
 	worked := map[ir.Position]bool{}
 	for at := range c.pass.Nodes() {
 		for _, use := range at.Node.Channels() {
-			if !use.Sends && at.Node.InLoop && len(at.Node.Consumed()) > 0 && c.work.Within(at.Func).IsValid() {
+			if !use.Sends && at.Node.InLoop && len(at.Node.Consumed()) > 0 && c.work.Within(at.Func) {
 				worked[use.Made] = true
 			}
 		}

@@ -57,7 +57,7 @@ func (r rule) mayRefuse(n *ir.Node) bool {
 		return n.Response == ir.ResponseError || n.Response == ir.ResponseUnknown && len(r.pass.Callees(n)) == 0
 	}, func(n *ir.Node) (inner []*ir.Node) {
 		for _, f := range r.pass.Callees(n) {
-			if walked := r.work.Within(f).IsValid() && r.answersWebhook(f); n.Response == ir.ResponseUnknown && !walked {
+			if walked := r.work.Within(f) && r.answersWebhook(f); n.Response == ir.ResponseUnknown && !walked {
 				inner = append(inner, f.Nodes...)
 			}
 		}

@@ -91,9 +91,9 @@ type rule struct {
 	// soleWork holds the inserts that are named like logs but are all that their handlers do.
 	soleWork map[*ir.Node]bool
 	// work finds the effects that a message may request.
-	work *check.Search
+	work *check.Probe
 	// increments finds those that add to a stored amount.
-	increments *check.Search
+	increments *check.Probe
 }
 
 func newRule(pass *check.Pass) rule {
@@ -109,7 +109,7 @@ func newRule(pass *check.Pass) rule {
 		pass: pass, p: p, tracer: valueflow.NewTracer(p.Values), checks: guard.NewChecks(p.Program), guards: guards,
 		autoAckReceives: early, skipped: map[*ir.Node]verdict.Reason{},
 		poolWorkers: guards.PoolWorkers(), soleWork: findSoleWork(pass),
-		work: pass.NewSearch(nil, requestedEffect), increments: pass.NewSearch(nil, requestedIncrement),
+		work: pass.NewProbe(requestedEffect), increments: pass.NewProbe(requestedIncrement),
 	}
 }
 
@@ -546,7 +546,7 @@ func (r rule) passesWork(at paths.Frame) bool {
 		return false
 	}
 	helper, closure := callees[0], callees[1]
-	return !r.work.Within(helper).IsValid() && r.work.Within(closure).IsValid() && r.passesMessage(at.Func, at.Node)
+	return !r.work.Within(helper) && r.work.Within(closure) && r.passesMessage(at.Func, at.Node)
 }
 
 // onCommit makes the writes and the ack of a transaction durable.

@@ -62,16 +62,13 @@ func (c *checker) soleWrite(at ir.Call) *ir.Node {
 // isSoleScript reports whether a call runs a script, and its function has no other effect.
 // A script that releases a lock, for one, follows the claim of a key.
 func (c *checker) isSoleScript(at paths.Frame) bool {
-	reaches := func(n *ir.Node, search *check.Search) bool {
-		return slices.ContainsFunc(c.pass.Callees(n), func(g *ir.Func) bool { return search.Within(g).IsValid() })
-	}
 	isOtherWrite := func(n *ir.Node) bool {
-		return n != at.Node && n.IsCall() && (writesKey(paths.Frame{Func: at.Func, Node: n}).IsValid() || reaches(n, c.keyWrites))
+		return n != at.Node && n.IsCall() && c.keyWrites.At(paths.Frame{Func: at.Func, Node: n})
 	}
 	if at.Node.Kind != ir.NodeCall || c.p.Summary.Reach(at.Func.Symbol)&(durableKinds|ir.CallsParam) != 0 {
 		return false
 	}
-	return (runsScript(at).IsValid() || reaches(at.Node, c.scripts)) && !at.Func.Any(isOtherWrite)
+	return c.scripts.At(at) && !at.Func.Any(isOtherWrite)
 }
 
 // takersOf returns the calls of f if it receives messages for its callers.

@@ -81,7 +81,7 @@ func (c call) mayBeDurable() bool {
 		return ir.KindOf(e)&durableKinds != 0 && !store.AuxiliaryReason(e).IsSafe()
 	}
 	reachesDurable := func(g *ir.Func) bool {
-		return c.p.Summary.Reach(g.Symbol)&durableKinds != 0 || c.keyWrites.Within(g).IsValid()
+		return c.p.Summary.Reach(g.Symbol)&durableKinds != 0 || c.keyWrites.Within(g)
 	}
 	switch {
 	case check.SetsDurableKey(n), n.HasEffect(isDurable):
@@ -92,20 +92,14 @@ func (c call) mayBeDurable() bool {
 	return slices.ContainsFunc(c.pass.Callees(n), reachesDurable) || c.pass.WrapsWrite(c.Frame)
 }
 
-// writesKey returns a reason if a call sets or claims a key outside the process.
-func writesKey(at paths.Frame) verdict.Reason {
-	if check.SetsDurableKey(at.Node) || claimsKey(at.Node) {
-		return verdict.OptionalStep.Reason()
-	}
-	return runsScript(at)
+// writesKey reports whether a call may set or claim a key outside the process.
+func writesKey(at paths.Frame) bool {
+	return check.SetsDurableKey(at.Node) || claimsKey(at.Node) || runsScript(at)
 }
 
-// runsScript returns a reason if a call runs a script in a key-value store.
-func runsScript(at paths.Frame) verdict.Reason {
-	if x := at.Node.KeyAccess; x != nil && x.Op == ir.KeyScript {
-		return verdict.OptionalStep.Reason()
-	}
-	return verdict.Reason{}
+// runsScript reports whether a call runs a script in a key-value store.
+func runsScript(at paths.Frame) bool {
+	return at.Node.KeyAccess != nil && at.Node.KeyAccess.Op == ir.KeyScript
 }
 
 // collectsError reports whether the call returns the error of earlier work.

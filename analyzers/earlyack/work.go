@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"slices"
 
-	"github.com/deliverylint/deliverylint/internal/base/verdict"
 	"github.com/deliverylint/deliverylint/internal/check"
 	"github.com/deliverylint/deliverylint/internal/check/engine"
 	"github.com/deliverylint/deliverylint/internal/ir"
@@ -66,31 +65,20 @@ func (r rule) hasCheckedWork(at paths.Frame, related func(g *cfg.Graph, other, a
 
 // doesWork reports whether a call may do what a message requests.
 func (r rule) doesWork(at paths.Frame) bool {
-	switch {
-	case requestedEffect(at).IsValid():
-		return true
-	case at.Node.ErrResult && paths.IsHandlerCallback(r.p.Program, at.Func, at.Node):
-		return true
-	}
-	return slices.ContainsFunc(r.pass.Callees(at.Node), func(f *ir.Func) bool { return r.work.Within(f).IsValid() })
+	return r.work.At(at) || at.Node.ErrResult && paths.IsHandlerCallback(r.p.Program, at.Func, at.Node)
 }
 
-// requestedEffect returns a reason if a call has a durable effect other than a log or cache.
-func requestedEffect(at paths.Frame) verdict.Reason {
-	if at.Node.HTTPMethod() != "GET" && at.Node.HasEffect(func(e *ir.Effect) bool {
+// requestedEffect reports whether a call has a durable effect other than a log or cache.
+func requestedEffect(at paths.Frame) bool {
+	return at.Node.HTTPMethod() != "GET" && at.Node.HasEffect(func(e *ir.Effect) bool {
 		return ir.KindOf(e)&durableKinds != 0 && !classify.IsExpendable(e) && !recordsMessageID(e)
-	}) {
-		return verdict.OptionalStep.Reason()
-	}
-	return verdict.Reason{}
+	})
 }
 
 // requestedIncrement is like requestedEffect, for a write that adds to a column.
-func requestedIncrement(at paths.Frame) verdict.Reason {
-	if at.Node.HasEffect(func(e *ir.Effect) bool { return e.Kind == catalog.Write && len(store.IncrementedColumns(e)) > 0 }) {
-		return requestedEffect(at)
-	}
-	return verdict.Reason{}
+func requestedIncrement(at paths.Frame) bool {
+	adds := func(e *ir.Effect) bool { return e.Kind == catalog.Write && len(store.IncrementedColumns(e)) > 0 }
+	return at.Node.HasEffect(adds) && requestedEffect(at)
 }
 
 // takesMessage reports whether f or an enclosing function receives a message.
@@ -153,18 +141,15 @@ func findSoleWork(pass *check.Pass) map[*ir.Node]bool {
 	isLog := func(e *ir.Effect) bool {
 		return e.Kind == catalog.Write && e.Op == catalog.Insert && e.Auxiliary.Kind == ir.LabelByName && !heuristic.InboxTable.Matches(e.Table)
 	}
-	otherWork := pass.NewSearch(nil, func(at paths.Frame) verdict.Reason {
+	otherWork := pass.NewProbe(func(at paths.Frame) bool {
 		unresolvedNext := guard.CallsNext(at.Node) && len(pass.Callees(at.Node)) == 0
-		if unresolvedNext || at.Node.HasEffect(func(e *ir.Effect) bool { return ir.KindOf(e)&durableKinds != 0 && !isLog(e) }) {
-			return verdict.OptionalStep.Reason()
-		}
-		return verdict.Reason{}
+		return unresolvedNext || at.Node.HasEffect(func(e *ir.Effect) bool { return ir.KindOf(e)&durableKinds != 0 && !isLog(e) })
 	})
 	roots := map[bool][]*ir.Func{} // by whether they only log
 	for _, symbol := range pass.Prog.IR.Order {
 		if h, ok := pass.Prog.Handlers.HandlerFor(symbol); ok {
 			f := pass.Prog.IR.Funcs[symbol]
-			onlyLogs := h.Discovery != handlers.ByWebhook && !otherWork.Within(f).IsValid()
+			onlyLogs := h.Discovery != handlers.ByWebhook && !otherWork.Within(f)
 			roots[onlyLogs] = append(roots[onlyLogs], f)
 		}
 	}

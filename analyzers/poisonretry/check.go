@@ -29,7 +29,7 @@ const (
 
 // Run gives a verdict to every requeue, retry loop and republished message in a handler.
 func Run(pass *check.Pass) {
-	c := &checker{pass: pass, prog: pass.Prog, guards: guard.NewFinder(pass.Prog.Program), terminations: pass.NewSearch(nil, termination)}
+	c := &checker{pass: pass, prog: pass.Prog, guards: guard.NewFinder(pass.Prog.Program), terminations: pass.NewProbe(termination)}
 	for f := range c.prog.IR.All() {
 		if !c.prog.Handlers.Reaches(f.Symbol) && f.Message < 0 {
 			continue
@@ -53,7 +53,7 @@ type checker struct {
 	prog   *engine.Result
 	guards *guard.Finder
 	// terminations finds the calls that reject a message for good.
-	terminations *check.Search
+	terminations *check.Probe
 }
 
 // eachChain visits the chains from handlers to at, or at alone if there are none.

@@ -4,7 +4,7 @@ import (
 	"path"
 	"slices"
 
-	"github.com/deliverylint/deliverylint/internal/base/verdict"
+	"github.com/deliverylint/deliverylint/internal/check"
 	"github.com/deliverylint/deliverylint/internal/ir"
 	"github.com/deliverylint/deliverylint/internal/ir/cfg"
 	"github.com/deliverylint/deliverylint/internal/know/catalog"
@@ -111,17 +111,9 @@ func (c *checker) permanentFailure(t trigger) (failed *ir.Node, undecodable bool
 }
 
 // terminates reports whether n or its callees may end the redeliveries of a message.
-func (c *checker) terminates(n *ir.Node) bool {
-	return termination(paths.Frame{Node: n}).IsValid() ||
-		slices.ContainsFunc(c.pass.Callees(n), func(f *ir.Func) bool { return c.terminations.Within(f).IsValid() })
-}
+func (c *checker) terminates(n *ir.Node) bool { return c.terminations.At(paths.Frame{Node: n}) }
 
-func termination(at paths.Frame) verdict.Reason {
-	if at.Node.HasEffect(func(e *ir.Effect) bool { return e.Kind == catalog.Nack }) && !requeues(at) {
-		return verdict.Rejected.Reason()
-	}
-	return verdict.Reason{}
-}
+func termination(at paths.Frame) bool { return check.HasEffect(catalog.Nack)(at) && !requeues(at) }
 
 func (c *checker) decodesMessage(at paths.Frame) bool {
 	n := at.Node

@@ -67,13 +67,13 @@ type checker struct {
 	cacheFills memo.Map[*ir.Func, bool]
 
 	// Searches that confirm a safe verdict.
-	reads, writes, inserts, callerTxs, unconfirmedOutboxes, begins, commits *check.Search
-	hasRelay                                                                func(*ir.Effect) bool
+	reads, writes, inserts, callerTxs, unconfirmedOutboxes *check.Search
+	commits                                                *check.Probe
 }
 
 // newChecker walks the program and assesses the candidates.
 func newChecker(pass *check.Pass) *checker {
-	c := &checker{pass: pass, prog: pass.Prog, hasRelay: pass.Prog.Recovery.HasRelay}
+	c := &checker{pass: pass, prog: pass.Prog}
 	c.withoutOutbox = map[*ir.Node]verdict.Reason{}
 	c.brokenOutboxes = pass.NewSearch(nil, c.brokenOutbox)
 	c.reads = pass.NewSearch(nil, readsRows)
@@ -81,8 +81,7 @@ func newChecker(pass *check.Pass) *checker {
 	c.inserts = pass.NewSearch(nil, insertsRow)
 	c.callerTxs = pass.NewSearch(c.callerTransaction, nil)
 	c.unconfirmedOutboxes = pass.NewSearch(nil, c.unconfirmedOutbox)
-	c.begins = pass.NewSearch(nil, check.TxEffect(catalog.Begin))
-	c.commits = pass.NewSearch(nil, check.TxEffect(catalog.Commit))
+	c.commits = pass.NewProbe(check.HasEffect(catalog.Commit))
 	c.txEnds = pass.NewCommits()
 	c.forwarders = c.prog.Recovery.Forwarders()
 	c.walker, c.candidates = pass.WalkAll(rule{isSite: c.isSite, fillsCache: c.fillsCache, categorize: c.categorize, refine: c.refine, forwarders: c.forwarders})

@@ -102,8 +102,8 @@ func changeAfterCommit(o observation) verdict.Reason {
 		if f != row.Func {
 			return paths.UsesClosure(n, row.Func.Symbol)
 		}
-		isCallback := n == row.Node && check.TxEffect(catalog.RunInTx)(row).IsValid()
-		return isCallback || n.Kind == ir.NodeCall && o.commits.At(paths.Frame{Func: f, Node: n}).IsValid() && g.Precedes(row.Node, n)
+		isCallback := n == row.Node && check.HasEffect(catalog.RunInTx)(row)
+		return isCallback || n.Kind == ir.NodeCall && o.commits.At(paths.Frame{Func: f, Node: n}) && g.Precedes(row.Node, n)
 	}
 	for n := range f.Calls() {
 		reaches := func(kind ir.Kinds) bool { return summary.CallReaches(o.prog.Summary, n, kind) }
@@ -232,7 +232,7 @@ func (c *checker) possibleWrite(at paths.Frame) verdict.Reason {
 		case e.Kind == catalog.Read && e.SQLParam == nil && e.Statement != nil && e.Statement.Verb == sqltext.VerbUnknown:
 			return verdict.SQLUnresolved.With(n.Text)
 		case e.Kind != catalog.Write:
-		case e.Op == classify.OutboxMark && (e.Outbox || c.hasRelay(e)): // the work of a relay
+		case e.Op == classify.OutboxMark && (e.Outbox || c.prog.Recovery.HasRelay(e)): // the work of a relay
 		case store.AuxiliaryReason(e).IsSafe(): // the settings say that it holds no state
 		default:
 			return cmp.Or(store.AuxiliaryReason(e), verdict.UnrelatedWrite.With(n.Text))
@@ -289,7 +289,7 @@ func (c *checker) unconfirmedOutbox(at paths.Frame) verdict.Reason {
 		if e.Kind != catalog.OutboxWrite || declared || ofLibrary {
 			continue
 		}
-		if m := heuristic.OutboxTable.Find(append(e.TableNames(), at.Func.Symbol)...); m.OK() && !c.hasRelay(e) {
+		if m := heuristic.OutboxTable.Find(append(e.TableNames(), at.Func.Symbol)...); m.OK() && !c.prog.Recovery.HasRelay(e) {
 			why := m.Reason(verdict.OutboxName)
 			why.Symbol = cmp.Or(e.Table, "TABLE")
 			return why

@@ -17,7 +17,7 @@ import (
 func (c *checker) categorize(s paths.Candidate) string {
 	passesToHelper := func(n *ir.Node) bool {
 		callees := c.pass.Callees(n) // only the helper and this callback
-		return len(callees) == 2 && callees[1] == s.Func && c.commits.Within(callees[0]).IsValid()
+		return len(callees) == 2 && callees[1] == s.Func && c.commits.Within(callees[0])
 	}
 	parent := c.prog.IR.Funcs[s.Func.Parent]
 	if s.Category == dualWrite && s.Bits&wroteViaPool == 0 && parent != nil && parent.Any(passesToHelper) {
@@ -37,7 +37,7 @@ func calleeTransaction(s candidate) verdict.Reason {
 	if s.Category != insideTx || s.AtFirst || s.Func.Parent != "" || s.mayHoldTransaction(s.Func) {
 		return verdict.Reason{}
 	}
-	if slices.ContainsFunc(s.pass.Callees(write), func(f *ir.Func) bool { return s.begins.Within(f).IsValid() }) {
+	if s.txEnds.Begins.Below(write) {
 		return verdict.UnrelatedWrite.With(write.Text + " has transactions of its own")
 	}
 	return verdict.Reason{}
