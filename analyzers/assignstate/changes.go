@@ -89,10 +89,7 @@ func (r *rule) updatedByOtherMessage(s *candidate, set *valueflow.Assignment, ma
 
 // ordered returns the columns that some code orders by in the store of package home.
 func (r *rule) ordered(home string) guard.OrderColumns {
-	if r.compared[home] == nil {
-		r.compared[home] = r.guards.ComparedColumns(home)
-	}
-	return r.compared[home]
+	return r.compared.Get(home, r.guards.ComparedColumns)
 }
 
 // sharesStore returns a filter for the packages that use the store of package home.

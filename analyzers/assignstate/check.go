@@ -3,6 +3,7 @@ package assignstate
 import (
 	"sync"
 
+	"github.com/deliverylint/deliverylint/internal/base/memo"
 	"github.com/deliverylint/deliverylint/internal/base/verdict"
 	"github.com/deliverylint/deliverylint/internal/check"
 	"github.com/deliverylint/deliverylint/internal/check/engine"
@@ -29,7 +30,7 @@ const (
 // of the event matters.
 func Run(pass *check.Pass) {
 	w := guard.NewFinder(pass.Prog.Program)
-	r := &rule{pass: pass, p: pass.Prog, guards: w, values: sync.OnceValue(w.StoredValues), compared: map[string]guard.OrderColumns{}}
+	r := &rule{pass: pass, p: pass.Prog, guards: w, values: sync.OnceValue(w.StoredValues)}
 	w.VisitWrites(true, func(f *ir.Func, n *ir.Node, e *ir.Effect) {
 		if e.Kind != catalog.OutboxWrite || e.SQLParam != nil {
 			r.checkWrite(&written{e, pass.ChainsTo(w.Chains, paths.Frame{Func: f, Node: n}, e)})
@@ -43,7 +44,7 @@ type rule struct {
 	guards *guard.Finder
 	// values indexes the constants stored in each column on first use.
 	values   func() *store.StoredValues
-	compared map[string]guard.OrderColumns // cache of ordered
+	compared memo.Map[string, guard.OrderColumns] // cache of ordered
 }
 
 // checkWrite checks each call chain from a handler to a write.

@@ -1,6 +1,7 @@
 package assignstate
 
 import (
+	"cmp"
 	"fmt"
 	"go/token"
 	"slices"
@@ -8,6 +9,7 @@ import (
 	"strings"
 
 	"github.com/deliverylint/deliverylint/internal/check"
+	"github.com/deliverylint/deliverylint/internal/ir"
 	"github.com/deliverylint/deliverylint/internal/know/catalog"
 	"github.com/deliverylint/deliverylint/internal/know/finding"
 	"github.com/deliverylint/deliverylint/internal/query/guard"
@@ -62,16 +64,10 @@ func target(s *candidate) string {
 	if s.field {
 		owner, name = s.set.At.Owner, s.set.At.Field
 	}
-	switch {
-	case name == "":
-		name = owner
-	case owner != "":
-		name = owner + "." + name
-	}
 	if name == "" {
-		return "stored state"
+		return cmp.Or(owner, "stored state")
 	}
-	return name
+	return ir.JoinNonEmpty(owner, name, ".")
 }
 
 // source describes the origin of the value.

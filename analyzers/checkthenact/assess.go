@@ -234,7 +234,7 @@ func (a *assessment) entityIsRecord(s *paths.Candidate) bool {
 	if e := s.First.Effect; isDatabaseEffect(e) && e.Kind != catalog.OutboxWrite && a.mayBlockRedelivery(s.Second) {
 		return true
 	}
-	storesResult := slices.Contains(s.Second.Node().Origins, ir.Origin{Kind: ir.OriginCall, Index: s.First.Node().ID})
+	storesResult := s.Second.Node().UsesResultOf(s.First.Node())
 	if insertsRow(s.Second.Effect) {
 		return a.check.Form != ir.TestsState && !storesResult
 	}

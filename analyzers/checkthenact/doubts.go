@@ -255,10 +255,6 @@ func (a *assessment) mixedStore(s *paths.Candidate) verdict.Reason {
 // checkedEffect recognizes an effect with a duplicate check of its own, in another table.
 // The outer check is then likely to be a shortcut.
 func (a *assessment) checkedEffect(s *paths.Candidate) verdict.Reason {
-	effect := s.Second
-	if s.Category == recordOutside {
-		effect = s.First
-	}
 	isOwnCheck := func(g *guard.Check) bool {
 		if !g.Keyed || g.Uses(&a.store) {
 			return false
@@ -266,7 +262,7 @@ func (a *assessment) checkedEffect(s *paths.Candidate) verdict.Reason {
 		isRecorded := len(g.Claims)+len(a.otherAccesses(g)) > 0
 		return isRecorded && !slices.Concat(g.Lookups, g.Claims)[0].External
 	}
-	for _, at := range effect.Path {
+	for _, at := range effectOf(s).Path {
 		if other := a.guards.CheckBefore(at, isOwnCheck); other != nil {
 			return verdict.PossibleGuard.With(other.Node.Text)
 		}

@@ -2,7 +2,6 @@ package checkthenact
 
 import (
 	"fmt"
-	"path"
 	"slices"
 
 	"github.com/deliverylint/deliverylint/internal/base/verdict"
@@ -106,15 +105,11 @@ func site(p *engine.Result, g *guard.Check, s *paths.Candidate, category string)
 	if len(act.Path) < 2 || !act.Path[0].Node.CallsFuncValue() {
 		return at
 	}
-	owner := p.IR.Funcs[act.Path[1].Func.Parent]
-	if owner == nil {
-		return at
-	}
-	for n := range owner.Calls() {
-		for _, a := range n.Args {
-			if a != nil && a.Kind == ir.ValueClosure && a.Name == act.Path[1].Func.Symbol {
-				return paths.Frame{Func: owner, Node: n}
-			}
+	callback := act.Path[1].Func
+	isCallback := func(v *ir.Value) bool { return v != nil && v.Kind == ir.ValueClosure && v.Name == callback.Symbol }
+	for _, call := range p.IR.Funcs[callback.Parent].CallSites() {
+		if slices.ContainsFunc(call.Node.Args, isCallback) {
+			return call
 		}
 	}
 	return at
@@ -135,7 +130,7 @@ const besideClaim = "%s claims the message in a transaction that %s does not use
 const marksFirst = "%s marks the message before %s: a crash or failure in between loses it, since the redelivery is skipped"
 
 func message(g *guard.Check, s violation, at, effect paths.Frame) string {
-	name, act := at.Node.Text, callAndLine(effect, at)
+	name, act := at.Node.Text, check.Cite(effect.Node, at.Node)
 	switch s.category {
 	case checkOutside:
 		if s.Category == racyUpdate {
@@ -154,14 +149,6 @@ func message(g *guard.Check, s violation, at, effect paths.Frame) string {
 		return fmt.Sprintf("%s checks process memory before %s: after a restart, or in a second replica, the message is applied twice", name, act)
 	}
 	return fmt.Sprintf("%s checks a cache outside the database of %s: a crash before the cache is set applies the message twice", name, act)
-}
-
-// callAndLine formats a call with its position relative to from.
-func callAndLine(l, from paths.Frame) string {
-	if l.Node.Pos.File != from.Node.Pos.File {
-		return fmt.Sprintf("%s (%s:%d)", l.Node.Text, path.Base(l.Node.Pos.File), l.Node.Pos.Line)
-	}
-	return fmt.Sprintf("%s (line %d)", l.Node.Text, l.Node.Pos.Line)
 }
 
 func steps(g *guard.Check, s violation, act *ir.Node) []finding.Step {
@@ -189,10 +176,10 @@ func steps(g *guard.Check, s violation, act *ir.Node) []finding.Step {
 func claimFinding(s *paths.Candidate) finding.Finding {
 	at, then := s.First.ReportedFrame(), s.Second.ReportedFrame()
 	n := at.Node
-	text := fmt.Sprintf("%s succeeds for a duplicate too, and its row count is not checked before %s: the message is applied twice", n.Text, callAndLine(then, at))
+	text := fmt.Sprintf("%s succeeds for a duplicate too, and its row count is not checked before %s: the message is applied twice", n.Text, check.Cite(then.Node, at.Node))
 	last := then.Node.Text + " applies it for a duplicate too"
 	if s.Category != claimIgnored {
-		text = fmt.Sprintf("%s fails on a duplicate, but %s continues in the transaction: Postgres has aborted it, so nothing is stored", n.Text, callAndLine(then, at))
+		text = fmt.Sprintf("%s fails on a duplicate, but %s continues in the transaction: Postgres has aborted it, so nothing is stored", n.Text, check.Cite(then.Node, at.Node))
 		last = then.Node.Text + " fails: the transaction is aborted"
 	}
 	f := check.NewFinding(at, Name, claimIgnored, "")

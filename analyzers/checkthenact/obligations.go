@@ -281,7 +281,7 @@ func (w claimedWork) isLeftToMissingInbox() bool {
 func (e claimedEffect) report(category, format, step string) *report {
 	claim, work := e.At.Node, e.Work.Node
 	f := check.NewFinding(e.At, Name, category, "")
-	f.Message = fmt.Sprintf(format, claim.Text, callAndLine(e.Work, e.At))
+	f.Message = fmt.Sprintf(format, claim.Text, check.Cite(e.Work.Node, e.At.Node))
 	f.Flow = []finding.Step{
 		{Pos: claim.Pos.Start(), Message: claim.Text + " decides whether the message is new"},
 		{Pos: work.Pos.Start(), Message: work.Text + " " + step, Crash: true},

@@ -188,7 +188,7 @@ func (c *checker) reportRacyFlag(chain *paths.Chain, e *ir.Effect) bool {
 	look, at, ok := c.guards.FlaggingLookup(chain, e)
 	if ok {
 		f := check.NewFinding(look, Name, checkOutside, "")
-		f.Message = fmt.Sprintf("%s takes no lock before %s stores its answer: two deliveries both count as the first", look.Node.Text, callAndLine(at, look))
+		f.Message = fmt.Sprintf("%s takes no lock before %s stores its answer: two deliveries both count as the first", look.Node.Text, check.Cite(at.Node, look.Node))
 		f.Flow = racyInsertFinding(look, at).Flow
 		site := check.Site{Kind: verdict.DuplicateCheck, At: look, Calls: append([]paths.Frame{look}, chain.Path...)}
 		c.reports = append(c.reports, &report{site: site, finding: f})
@@ -199,7 +199,7 @@ func (c *checker) reportRacyFlag(chain *paths.Chain, e *ir.Effect) bool {
 func earlyClaimFinding(found guard.Evidence, chain *paths.Chain) finding.Finding {
 	claim, write := found.Test, chain.Site(len(chain.Path)-1)
 	f := check.NewFinding(claim, Name, markBefore, "")
-	f.Message = fmt.Sprintf(marksFirst, claim.Node.Text, callAndLine(write, claim))
+	f.Message = fmt.Sprintf(marksFirst, claim.Node.Text, check.Cite(write.Node, claim.Node))
 	f.Flow = []finding.Step{
 		{Pos: claim.Node.Pos.Start(), Message: claim.Node.Text + " marks it"},
 		{Pos: write.Node.Pos.Start(), Message: "a crash before " + write.Node.Text + " loses it: the redelivery is skipped", Crash: true},
@@ -218,7 +218,7 @@ func (c *checker) racyTestFinding(found guard.Evidence, chain *paths.Chain) find
 	if found.InCallee {
 		subject = "the test in " + test.Node.Text
 	}
-	f.Message = fmt.Sprintf("%s takes no lock before %s: two deliveries both pass and are applied twice", subject, callAndLine(write, test))
+	f.Message = fmt.Sprintf("%s takes no lock before %s: two deliveries both pass and are applied twice", subject, check.Cite(write.Node, test.Node))
 	f.Flow = []finding.Step{
 		{Pos: found.Pos, Message: "this test lets the message pass"},
 		{Pos: write.Node.Pos.Start(), Message: write.Node.Text + " applies it, as another delivery may have", Crash: true},
@@ -232,7 +232,7 @@ func (c *checker) racyTestFinding(found guard.Evidence, chain *paths.Chain) find
 
 func racyInsertFinding(look, at paths.Frame) finding.Finding {
 	f := check.NewFinding(at, Name, claimIgnored, "")
-	f.Message = fmt.Sprintf("%s follows %s with no unique key: two concurrent deliveries both insert", at.Node.Text, callAndLine(look, at))
+	f.Message = fmt.Sprintf("%s follows %s with no unique key: two concurrent deliveries both insert", at.Node.Text, check.Cite(look.Node, at.Node))
 	f.Flow = []finding.Step{
 		{Pos: look.Node.Pos.Start(), Message: look.Node.Text + " finds nothing"},
 		{Pos: at.Node.Pos.Start(), Message: at.Node.Text + " inserts, as another delivery may have", Crash: true},

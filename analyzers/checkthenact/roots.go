@@ -34,7 +34,7 @@ func (c *checker) roots(g *guard.Check) []string {
 	default:
 		return nil
 	}
-	if c.handlesMessages(g) && g.Func.Any(func(n *ir.Node) bool { return n.CallsFuncValue() }) {
+	if c.handlesMessages(g) && g.Func.Any((*ir.Node).CallsFuncValue) {
 		for _, up := range c.p.Calls.Callers(own) {
 			if !c.p.Handlers.Reaches(up) && !c.pass.Limits.Exceeds(limit.CheckRoots, len(out)+1, own) {
 				out = append(out, up)
@@ -48,10 +48,9 @@ func (c *checker) roots(g *guard.Check) []string {
 // callers stands in for its handler.
 func (c *checker) handlers(symbol string) []string {
 	var out []string
-	work, seen := []string{symbol}, map[string]bool{}
-	for len(work) > 0 {
+	seen := map[string]bool{}
+	for work := []string{symbol}; len(work) > 0; work = work[1:] {
 		s := work[0]
-		work = work[1:]
 		if seen[s] {
 			continue
 		}

@@ -22,17 +22,12 @@ func (c *checker) onlyLogsError(at paths.Frame) bool {
 	case f.ErrResult < 0 && capturesError(f), cfg.PropagatesError(f, n):
 		return false
 	}
-	var onFailure []int // the blocks in which f continues
-	for _, b := range f.Blocks {
-		if mayTestErrorOf(b.If, at) {
-			if !b.If.Is(ir.TestsSuccess) || b.If.RecordsFailure {
-				return false
-			}
-			onFailure = append(onFailure, b.Succs[b.If.SideWith(ir.Yes)])
-		}
+	heeds := func(b ir.Block) bool {
+		return (!b.If.Is(ir.TestsSuccess) || b.If.RecordsFailure) && mayTestErrorOf(b.If, at)
 	}
 	answers := func(m *ir.Node) bool { return c.mayAnswer(at, m) }
-	return len(onFailure) > 0 && !f.Any(answers) && c.mayAckFrom(at, onFailure)
+	onFailure := failureBlocks(at)
+	return len(onFailure) > 0 && !slices.ContainsFunc(f.Blocks, heeds) && !f.Any(answers) && c.mayAckFrom(at, onFailure)
 }
 
 // returnsNilOnFailure reports whether the test that follows a call leads straight to a return without an
@@ -137,9 +132,25 @@ func (c *checker) mayAckFrom(at paths.Frame, blocks []int) bool {
 	if !c.p.Summary.Reach(f.Symbol).Has(ir.Receives) {
 		return cfg.MayFollowError(f, at.Node, func(n *ir.Node) bool { return n.Kind == ir.NodeReturn && n.Err.Const != ir.Yes })
 	}
-	return cfg.Reaches(func(b int) bool {
-		return cfg.HasNode(f, b, func(n *ir.Node) bool { return n.HasEffect(acks) && !n.AcksPrefix() })
-	}, func(b int) []int { return inIteration(at, f.Blocks[b].Succs) }, inIteration(at, blocks)...)
+	return reachesInIteration(at, blocks, func(n *ir.Node) bool { return n.HasEffect(acks) && !n.AcksPrefix() })
+}
+
+// reachesInIteration reports whether one of the blocks leads to a matching node before the next
+// iteration of a loop around the call.
+func reachesInIteration(call paths.Frame, blocks []int, match func(*ir.Node) bool) bool {
+	matches := func(b int) bool { return cfg.HasNode(call.Func, b, match) }
+	next := func(b int) []int { return inIteration(call, call.Func.Blocks[b].Succs) }
+	return cfg.Reaches(matches, next, inIteration(call, blocks)...)
+}
+
+// failureBlocks returns the blocks in which a function continues when a nil test finds that the call has failed.
+func failureBlocks(call paths.Frame) (blocks []int) {
+	for _, b := range call.Func.Blocks {
+		if b.If.Is(ir.TestsSuccess) && mayTestErrorOf(b.If, call) {
+			blocks = append(blocks, b.Succs[b.If.SideWith(ir.Yes)])
+		}
+	}
+	return blocks
 }
 
 // inIteration returns the blocks that do not start another iteration of a loop around the call.

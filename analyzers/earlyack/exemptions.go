@@ -119,10 +119,7 @@ func triggerOnly(s candidate) verdict.Reason {
 	if s.Second.Node().Kind != ir.NodeReturn {
 		return verdict.Reason{}
 	}
-	inTrigger := func(at paths.Frame) bool {
-		_, isHandler := s.p.Handlers.HandlerFor(at.Func.Symbol)
-		return isHandler && s.isTrigger(at.Func)
-	}
+	inTrigger := func(at paths.Frame) bool { return s.p.IsHandler(at.Func) && s.isTrigger(at.Func) }
 	if s.isTrigger(s.Second.Path[0].Func) || slices.ContainsFunc(s.First.Path, inTrigger) {
 		return verdict.TriggerOnly.Reason()
 	}

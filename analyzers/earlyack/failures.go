@@ -378,8 +378,7 @@ func unconfirmedResponse(s candidate) verdict.Reason {
 func failureInBody(s candidate) verdict.Reason {
 	f := s.Second.Path[0].Func
 	h, _ := s.p.Handlers.Root(f.Symbol)
-	refuses := func(n *ir.Node) bool { return s.mayRefuse(n) }
-	if s.Second.Leaf().FailureBody() && h.Broker == "http" && !f.Any(refuses) {
+	if s.Second.Leaf().FailureBody() && h.Broker == "http" && !f.Any(s.mayRefuse) {
 		return verdict.OptionalStep.With("the body reports the failure")
 	}
 	return verdict.Reason{}

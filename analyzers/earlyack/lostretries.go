@@ -129,22 +129,8 @@ func (c *checker) leavesPending(call paths.Frame) bool {
 		return isAck(n) || n != call.Node && c.doesWork(other) && onErrorPath(other)
 	}
 	follows := func(n *ir.Node) bool { return isAck(n) && cfg.NewGraph(f).Before(call.Node, n) }
-	return f.Any(follows) && failureAvoids(call, keeps)
-}
-
-// failureAvoids reports whether the error of a call is tested, and a failure reaches no matching
-// node before the next iteration of a loop around the call.
-func failureAvoids(call paths.Frame, match func(*ir.Node) bool) bool {
-	f := call.Func
-	var onFailure []int
-	for _, b := range f.Blocks {
-		if b.If.Is(ir.TestsSuccess) && mayTestErrorOf(b.If, call) {
-			onFailure = append(onFailure, b.Succs[b.If.SideWith(ir.Yes)])
-		}
-	}
-	matches := func(b int) bool { return cfg.HasNode(f, b, match) }
-	next := func(b int) []int { return inIteration(call, f.Blocks[b].Succs) }
-	return len(onFailure) > 0 && !cfg.Reaches(matches, next, inIteration(call, onFailure)...)
+	onFailure := failureBlocks(call)
+	return f.Any(follows) && len(onFailure) > 0 && !reachesInIteration(call, onFailure, keeps)
 }
 
 func (r lostRetry) finding(at paths.Frame) finding.Finding {

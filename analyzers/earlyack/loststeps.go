@@ -115,7 +115,7 @@ func (c *stepSearch) visit(f *ir.Func, callers []paths.Frame) {
 			continue
 		}
 		for _, g := range c.pass.Callees(n) {
-			if _, isHandler := c.p.Handlers.HandlerFor(g.Symbol); !isHandler && paths.SameService(f.Package, g.Package) {
+			if !c.p.IsHandler(g) && paths.SameService(f.Package, g.Package) {
 				c.visit(g, path)
 			}
 		}

@@ -53,15 +53,16 @@ func (r rule) answersWebhook(f *ir.Func) bool {
 
 // mayRefuse reports whether n may send an error status that the walk has not seen.
 func (r rule) mayRefuse(n *ir.Node) bool {
+	isWalked := func(f *ir.Func) bool { return r.work.Within(f) && r.answersWebhook(f) }
 	return cfg.Reaches(func(n *ir.Node) bool {
 		return n.Response == ir.ResponseError || n.Response == ir.ResponseUnknown && len(r.pass.Callees(n)) == 0
 	}, func(n *ir.Node) (inner []*ir.Node) {
 		for _, f := range r.pass.Callees(n) {
-			if walked := r.work.Within(f) && r.answersWebhook(f); n.Response == ir.ResponseUnknown && !walked {
-				inner = append(inner, f.Nodes...)
+			if n.Response == ir.ResponseUnknown && !isWalked(f) {
+				inner = slices.AppendSeq(inner, f.All())
 			}
 		}
-		return slices.DeleteFunc(inner, func(n *ir.Node) bool { return n == nil })
+		return inner
 	}, n)
 }
 

@@ -84,7 +84,7 @@ func requestedIncrement(at paths.Frame) bool {
 // takesMessage reports whether f or an enclosing function receives a message.
 func takesMessage(p *engine.Result, f *ir.Func) bool {
 	for ; f != nil; f = p.IR.Funcs[f.Parent] {
-		if _, ok := p.Handlers.HandlerFor(f.Symbol); ok || f.Message >= 0 {
+		if p.IsHandler(f) || f.Message >= 0 {
 			return true
 		}
 	}
@@ -146,9 +146,8 @@ func findSoleWork(pass *check.Pass) map[*ir.Node]bool {
 		return unresolvedNext || at.Node.HasEffect(func(e *ir.Effect) bool { return ir.KindOf(e)&durableKinds != 0 && !isLog(e) })
 	})
 	roots := map[bool][]*ir.Func{} // by whether they only log
-	for _, symbol := range pass.Prog.IR.Order {
-		if h, ok := pass.Prog.Handlers.HandlerFor(symbol); ok {
-			f := pass.Prog.IR.Funcs[symbol]
+	for f := range pass.Prog.IR.All() {
+		if h, ok := pass.Prog.Handlers.HandlerFor(f.Symbol); ok {
 			onlyLogs := h.Discovery != handlers.ByWebhook && !otherWork.Within(f)
 			roots[onlyLogs] = append(roots[onlyLogs], f)
 		}
@@ -193,7 +192,7 @@ func republishes(w paths.Witness) bool {
 	return w.Effect != nil && w.Effect.Kind == catalog.Publish && !w.Effect.Transient && slices.ContainsFunc(w.Path, onErrorPath)
 }
 
-func onErrorPath(at paths.Frame) bool { return cfg.OnErrorPath([]ir.Call{at}) }
+func onErrorPath(at paths.Frame) bool { return cfg.NewGraph(at.Func).OnErrorPath(at.Node) }
 
 // after reports whether some path runs a after b.
 func after(g *cfg.Graph, a, b *ir.Node) bool { return g.Before(b, a) }

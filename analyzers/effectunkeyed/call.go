@@ -218,16 +218,15 @@ func (x *call) reference(calls []string) verdict.Reason {
 // findKey returns the idempotency key of the call, or nil, and the calls that lead to the
 // function that sets it.
 func (x *call) findKey(entry *catalog.Entry) (*ir.RetryOption, []ir.Call) {
-	calls := x.Path
 	if n := x.leaf(); entry != nil && entry.Kind == catalog.SideEffect && entry.Key >= 0 {
-		return &ir.RetryOption{Name: "key", Value: n.ArgumentLineage(ir.LineageRef{Index: entry.Key + ir.Btoi(n.Recv)}), Pos: n.Pos}, calls
+		return &ir.RetryOption{Name: "key", Value: n.ArgumentLineage(ir.LineageRef{Index: entry.Key + ir.Btoi(n.Recv)}), Pos: n.Pos}, x.Path
 	}
 	for i, l := range slices.Backward(x.Path) {
 		for _, key := range l.Func.RetryOptions {
 			if key.Purpose == catalog.IdempotencyKey && (i > x.level || belongsTo(key, l, x.callsOut)) {
 				// Outside the client, only a key in an argument of the site is certain to reach it.
 				key.ByName = key.ByName || i < x.level || i == x.level && !slices.Contains(key.CarriedBy, l.Node.ID)
-				return &key, calls[:i+1]
+				return &key, x.Path[:i+1]
 			}
 		}
 		g := cfg.NewGraph(l.Func)
@@ -238,7 +237,7 @@ func (x *call) findKey(entry *catalog.Entry) (*ir.RetryOption, []ir.Call) {
 			for _, helper := range x.helpers(l.Func, n) {
 				for _, key := range helper.RetryOptions {
 					if key.Purpose == catalog.IdempotencyKey {
-						return &key, append(calls[:i:i], ir.Call{Func: l.Func, Node: n}, ir.Call{Func: helper})
+						return &key, append(x.Path[:i:i], ir.Call{Func: l.Func, Node: n}, ir.Call{Func: helper})
 					}
 				}
 			}
@@ -282,7 +281,7 @@ func (x *call) writesAround() (before, after *ir.Node) {
 			}
 			if g.Before(n, l.Node) {
 				before = n
-			} else if g.Precedes(l.Node, n) && !cfg.OnErrorPath([]ir.Call{{Func: l.Func, Node: n}}) {
+			} else if g.Precedes(l.Node, n) && !g.OnErrorPath(n) {
 				after = cmp.Or(after, n)
 			}
 		}

@@ -44,8 +44,8 @@ func mayFailAfter(at paths.Frame) bool {
 	followsAbort := func(d cfg.Decision) bool {
 		return d.RequiresError() && slices.ContainsFunc(cfg.Sources(f, d.If.Key), aborts)
 	}
-	return slices.ContainsFunc(f.Nodes, func(n *ir.Node) bool {
-		if n == nil || !cfg.MayReturnError(f, n) || !g.Before(at.Node, n) {
+	return f.Any(func(n *ir.Node) bool {
+		if !cfg.MayReturnError(f, n) || !g.Before(at.Node, n) {
 			return false
 		}
 		return !slices.ContainsFunc(cfg.Sources(f, n.Err.Key), aborts) && !slices.ContainsFunc(g.Decisions(n), followsAbort)

@@ -1,6 +1,7 @@
 package missinginbox
 
 import (
+	"cmp"
 	"fmt"
 	"path/filepath"
 
@@ -39,14 +40,9 @@ func message(s *candidate) string {
 
 // describeRepeat returns a verb phrase for the write.
 func describeRepeat(r *store.Repeat) string {
-	to := r.Column
-	if to == "" {
-		to = r.Table
-	} else if r.Table != "" {
-		to = r.Table + "." + to
-	}
-	if to == "" {
-		to = "stored state"
+	to := cmp.Or(r.Table, "stored state")
+	if r.Column != "" {
+		to = ir.JoinNonEmpty(r.Table, r.Column, ".")
 	}
 	switch r.Kind {
 	case store.RepeatAppend:

@@ -3,11 +3,11 @@ package publishoutsidetx
 import (
 	"cmp"
 	"fmt"
-	"path"
 	"strings"
 
 	"github.com/deliverylint/deliverylint/internal/check"
 	"github.com/deliverylint/deliverylint/internal/know/finding"
+	"github.com/deliverylint/deliverylint/internal/know/heuristic"
 	"github.com/deliverylint/deliverylint/internal/query/paths"
 )
 
@@ -32,10 +32,7 @@ func message(s *paths.Candidate) string {
 func sentence(s *paths.Candidate, helpers int) string {
 	site, other := s.ReportedFrame(), s.Other()
 	at := other.ReportedFrame().Node
-	line := fmt.Sprintf("%s (line %d)", at.Text, at.Pos.Line)
-	if at.Pos.File != site.Node.Pos.File {
-		line = fmt.Sprintf("%s (%s:%d)", at.Text, path.Base(at.Pos.File), at.Pos.Line)
-	}
+	line := check.Cite(at, site.Node)
 	name := site.Node.Text + viaAtMost(helpers, s.Site(), s.Depth())
 	switch {
 	case s.Site().Effect != nil && s.Site().Effect.ByName && paths.IsWrite(s.Site().Effect):
@@ -47,7 +44,7 @@ func sentence(s *paths.Candidate, helpers int) string {
 	}
 	switch s.Category {
 	case afterCommit:
-		if at != other.Path[len(other.Path)-1].Node {
+		if at != other.Leaf() {
 			return fmt.Sprintf("%s runs after %s has committed: a crash in between loses the event", name, line)
 		}
 		return fmt.Sprintf("%s runs after %s: a crash in between loses the event", name, line)
@@ -76,9 +73,7 @@ func viaAtMost(most int, w paths.Witness, depth int) string {
 		if strings.ContainsRune(name, '$') {
 			continue
 		}
-		if i := strings.LastIndexByte(name, '.'); i >= 0 {
-			name = name[i+1:]
-		}
+		name = heuristic.Unqualified(name)
 		if !strings.HasSuffix(last, name) && len(names) < most {
 			names = append(names, name)
 			last = name
@@ -136,8 +131,7 @@ func byName(s *paths.Candidate) bool {
 
 // storeLibrary returns the catalog library that makes the change of s, or "".
 func (c *checker) storeLibrary(s *paths.Candidate) string {
-	path := s.Other().Path
-	write := path[len(path)-1].Node
+	write := s.Other().Leaf()
 	if entry := cmp.Or(write.Entry, c.prog.Calls.Resolve(write).Entry); entry != nil {
 		return entry.Library
 	}

@@ -83,8 +83,7 @@ func rowOf(s *paths.Candidate) paths.Witness {
 // announces reports whether a row may describe a later change: they are passed common data, and
 // the function waits for the change. A row that a helper stores only after a failure is a fallback.
 func announces(row, change paths.Witness) bool {
-	answersFailure := func(at paths.Frame) bool { return cfg.NewGraph(at.Func).OnErrorPath(at.Node) }
-	if change.Async() || slices.ContainsFunc(row.Path[1:], answersFailure) {
+	if change.Async() || cfg.OnErrorPath(row.Path[1:]) {
 		return false
 	}
 	a, b := row.Node(), change.Node()

@@ -14,7 +14,6 @@ import (
 	"github.com/deliverylint/deliverylint/internal/ir/classify"
 	"github.com/deliverylint/deliverylint/internal/know/catalog"
 	"github.com/deliverylint/deliverylint/internal/know/heuristic"
-	"github.com/deliverylint/deliverylint/internal/know/sqltext"
 	"github.com/deliverylint/deliverylint/internal/program/store"
 	"github.com/deliverylint/deliverylint/internal/program/summary"
 	"github.com/deliverylint/deliverylint/internal/query/paths"
@@ -229,7 +228,7 @@ func (c *checker) possibleWrite(at paths.Frame) verdict.Reason {
 	n := at.Node
 	for i := range n.Effects {
 		switch e := &n.Effects[i]; {
-		case e.Kind == catalog.Read && e.SQLParam == nil && e.Statement != nil && e.Statement.Verb == sqltext.VerbUnknown:
+		case e.IsUnreadQuery() && e.SQLParam == nil:
 			return verdict.SQLUnresolved.With(n.Text)
 		case e.Kind != catalog.Write:
 		case e.Op == classify.OutboxMark && (e.Outbox || c.prog.Recovery.HasRelay(e)): // the work of a relay

@@ -54,7 +54,7 @@ func (c *checker) announcedWrites(path []paths.Frame) []write {
 	at := path[0]
 	g := cfg.NewGraph(at.Func)
 	for n := range at.Func.All() {
-		if n.Kind != ir.NodeCall || !at.Node.UsesResultOf(n) && !at.Node.SharesOrigin(n) || !g.Before(n, at.Node) || mayBypass(g, n, at.Node) {
+		if n.Kind != ir.NodeCall || !at.Node.UsesResultOf(n) && !at.Node.SharesOrigin(n) || !g.Before(n, at.Node) || !g.Dominates(g.BlockOf(n), g.BlockOf(at.Node)) {
 			continue
 		}
 		for m := range cfg.Reachable(c.callsInWriters, n) {
@@ -68,26 +68,15 @@ func (c *checker) announcedWrites(path []paths.Frame) []write {
 	return out
 }
 
-// mayBypass reports whether target can be reached without running n.
-func mayBypass(g *cfg.Graph, n, target *ir.Node) bool {
-	skipped, goal := g.BlockOf(n), g.BlockOf(target)
-	return skipped != goal && cfg.Reaches(func(b int) bool { return b == goal }, func(b int) []int {
-		if b == skipped {
-			return nil
-		}
-		return g.Func.Blocks[b].Succs
-	}, 0)
-}
-
 // callsInWriters returns the nodes of those callees of n that may write.
 func (c *checker) callsInWriters(n *ir.Node) []*ir.Node {
 	var out []*ir.Node
 	for _, f := range c.pass.Callees(n) {
 		if c.prog.Summary.Reach(f.Symbol).Has(ir.Writes) {
-			out = append(out, f.Nodes...)
+			out = slices.AppendSeq(out, f.All())
 		}
 	}
-	return slices.DeleteFunc(out, func(n *ir.Node) bool { return n == nil })
+	return out
 }
 
 // independent returns a reason if names suggest messages that need no order.

@@ -26,7 +26,7 @@ func (p *Pass) Findings() []finding.Finding {
 		f, s := r.finding, r.site
 		f.Chains = p.Chains(s)
 		impact.Assess(p.Prog, &f, impact.Site{At: s.At, Calls: s.Calls, Related: s.Related})
-		calls := slices.Concat(s.Calls, s.Related, []paths.Frame{s.At})
+		calls := s.frames()
 		switch {
 		case f.Evidence == finding.ByName:
 		case p.restsOnPossibleCallee(calls):

@@ -155,13 +155,9 @@ func (p *Pass) UnknownWrite(at paths.Frame) verdict.Reason {
 func (p *Pass) CallbackMayWrite(f *ir.Func, n *ir.Node) bool {
 	writes := func(symbol string) bool { return p.Prog.Summary.Reach(symbol)&(ir.Writes|ir.WritesOutbox) != 0 }
 	return cfg.Reaches(writes, func(symbol string) (wrapped []string) {
-		g := p.Prog.IR.Funcs[symbol]
-		if g == nil {
-			return nil
-		}
-		for call := range g.Calls() {
-			if call.CallsFuncValue() {
-				wrapped = append(wrapped, p.Prog.Calls.PossibleCallees(g, call)...)
+		for _, call := range p.Prog.IR.Funcs[symbol].CallSites() {
+			if call.Node.CallsFuncValue() {
+				wrapped = append(wrapped, p.Prog.Calls.PossibleCallees(call.Func, call.Node)...)
 			}
 		}
 		return wrapped

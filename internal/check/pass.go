@@ -249,8 +249,7 @@ func (p *Pass) result(s Site) *verdict.Result {
 		}
 	}
 	for _, c := range calls {
-		_, ok := p.Prog.Handlers.HandlerFor(c.Func.Symbol)
-		if (ok || p.Prog.Handlers.IsDelegate(c.Func.Symbol)) && !slices.Contains(r.Handlers, c.Func.Symbol) {
+		if (p.Prog.IsHandler(c.Func) || p.Prog.Handlers.IsDelegate(c.Func.Symbol)) && !slices.Contains(r.Handlers, c.Func.Symbol) {
 			r.Handlers = append(r.Handlers, c.Func.Symbol)
 		}
 	}

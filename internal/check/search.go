@@ -17,30 +17,22 @@ func (p *Pass) Callees(n *ir.Node) []*ir.Func { return p.Prog.Calls.Edges().Call
 
 // HasCaller reports whether source code calls f or passes it to a call.
 func (p *Pass) HasCaller(f *ir.Func) bool {
-	return p.anyCaller(f, map[*ir.Func]bool{}, func(g *ir.Func) bool { return !g.Synthetic })
+	return cfg.Reaches(func(g *ir.Func) bool { return g != f && !g.Synthetic }, p.callers, f)
 }
 
 // handlerReaches reports whether a handler is among the transitive callers of f in
 // its own service.
 func (p *Pass) handlerReaches(f *ir.Func) bool {
-	return cfg.Reaches(func(g *ir.Func) bool {
-		_, ok := p.Prog.Handlers.HandlerFor(g.Symbol)
-		return ok
-	}, func(g *ir.Func) (callers []*ir.Func) {
-		for _, c := range p.Prog.Calls.Edges().Callers[g] {
-			if paths.SameService(f.Package, c.Func.Package) {
-				callers = append(callers, c.Func)
-			}
-		}
-		return callers
-	}, f)
+	isElsewhere := func(g *ir.Func) bool { return !paths.SameService(f.Package, g.Package) }
+	return cfg.Reaches(p.Prog.IsHandler, func(g *ir.Func) []*ir.Func { return slices.DeleteFunc(p.callers(g), isElsewhere) }, f)
 }
 
-func (p *Pass) anyCaller(f *ir.Func, seen map[*ir.Func]bool, match func(*ir.Func) bool) bool {
-	seen[f] = true
-	return slices.ContainsFunc(p.Prog.Calls.Edges().Callers[f], func(c ir.Call) bool {
-		return !seen[c.Func] && (match(c.Func) || p.anyCaller(c.Func, seen, match))
-	})
+// callers returns the functions that call f or pass it to a call.
+func (p *Pass) callers(f *ir.Func) (callers []*ir.Func) {
+	for _, c := range p.Prog.Calls.Edges().Callers[f] {
+		callers = append(callers, c.Func)
+	}
+	return callers
 }
 
 // IsEntry reports whether f starts a unit of work: it handles a message or a request,
@@ -50,8 +42,7 @@ func (p *Pass) IsEntry(f *ir.Func) bool {
 	if callers := p.Prog.Calls.Edges().Callers[f]; len(callers) > 0 && !p.Prog.IR.Generated[f.Pos.File] && !slices.ContainsFunc(callers, handwritten) {
 		return true
 	}
-	_, handler := p.Prog.Handlers.HandlerFor(f.Symbol)
-	return handler || f.Parent == "" && p.Prog.Handlers.ServesRequest(f) || slices.ContainsFunc(f.Params, func(q ir.Param) bool { return q.Request })
+	return p.Prog.IsHandler(f) || f.Parent == "" && p.Prog.Handlers.ServesRequest(f) || slices.ContainsFunc(f.Params, func(q ir.Param) bool { return q.Request })
 }
 
 // A Search finds a function or call with some property around a site. It follows

@@ -38,8 +38,13 @@ func (p *Pass) Warn(s Site, category, message string, steps ...finding.Step) *fi
 }
 
 // Place describes pos for a message about a call in f.
-func Place(f *ir.Func, pos ir.Position) string {
-	if pos.File == f.Pos.File {
+func Place(f *ir.Func, pos ir.Position) string { return placeFrom(f.Pos, pos) }
+
+// Cite names the call n and its place, for a message about the call from.
+func Cite(n, from *ir.Node) string { return n.Text + " (" + placeFrom(from.Pos, n.Pos) + ")" }
+
+func placeFrom(from, pos ir.Position) string {
+	if pos.File == from.File {
 		return fmt.Sprintf("line %d", pos.Line)
 	}
 	return fmt.Sprintf("%s:%d", filepath.Base(pos.File), pos.Line)

@@ -121,6 +121,12 @@ func newResult(p *model.Program) *Result {
 	return &Result{Program: p, Recovery: recovery.Find(p)}
 }
 
+// IsHandler reports whether f receives deliveries.
+func (p *Result) IsHandler(f *ir.Func) bool {
+	_, ok := p.Handlers.HandlerFor(f.Symbol)
+	return ok
+}
+
 // Err joins the failures of the packages whose analysis did not finish.
 func (p *Result) Err() error {
 	var errs []error

@@ -1,6 +1,7 @@
 package explain
 
 import (
+	"cmp"
 	"fmt"
 	"path"
 	"slices"
@@ -17,14 +18,10 @@ import (
 // Title returns the display name of f, such as (*Service).Pay. A closure is named
 // by its line and enclosing function.
 func Title(p *model.Program, f *ir.Func) string {
-	parent := p.IR.Funcs[f.Parent]
-	if parent == nil {
-		return strings.TrimSuffix(f.Name, "$bound")
+	if outer := p.IR.Outermost(f); outer != f {
+		return fmt.Sprintf("func at line %d in %s", f.Pos.Line, outer.Name)
 	}
-	for up := p.IR.Funcs[parent.Parent]; up != nil; up = p.IR.Funcs[up.Parent] {
-		parent = up
-	}
-	return fmt.Sprintf("func at line %d in %s", f.Pos.Line, parent.Name)
+	return strings.TrimSuffix(f.Name, "$bound")
 }
 
 // QualifiedTitle is like Title but adds the package name if it differs from that of
@@ -46,11 +43,7 @@ func QualifiedTitle(p *model.Program, from, f *ir.Func) string {
 
 // FormatValue describes where value v of f comes from.
 func FormatValue(f *ir.Func, v *ir.Value) string {
-	text := valueText(f, v, limit.PrintedValueNesting.Max())
-	if text == "" {
-		return "unknown"
-	}
-	return text
+	return cmp.Or(valueText(f, v, limit.PrintedValueNesting.Max()), "unknown")
 }
 
 func valueText(f *ir.Func, v *ir.Value, depth int) string {
@@ -83,18 +76,11 @@ func valueText(f *ir.Func, v *ir.Value, depth int) string {
 	case ir.ValueCell:
 		return valueText(f, v.Of[0], depth-1)
 	case ir.ValueCtxValue:
-		return "taken from " + textOr(valueText(f, v.Of[0], depth-1), "a context")
+		return "taken from " + cmp.Or(valueText(f, v.Of[0], depth-1), "a context")
 	case ir.ValueWithValue:
-		return "context with " + textOr(valueText(f, v.Of[1], depth-1), "a value")
+		return "context with " + cmp.Or(valueText(f, v.Of[1], depth-1), "a value")
 	}
 	return ""
-}
-
-func textOr(text, other string) string {
-	if text == "" {
-		return other
-	}
-	return text
 }
 
 func paramText(f *ir.Func, i int) string {
@@ -116,7 +102,7 @@ func resultText(f *ir.Func, i int) string {
 }
 
 func fieldText(f *ir.Func, v *ir.Value, depth int) string {
-	base := textOr(valueText(f, v.Of[0], depth-1), "...")
+	base := cmp.Or(valueText(f, v.Of[0], depth-1), "...")
 	switch v.Name {
 	case "[]":
 		return "element of " + base
@@ -273,7 +259,7 @@ func funcEffects(p *model.Program, symbol string, seen map[string]bool) ir.Kinds
 			switch {
 			case n.Kind == ir.NodeSend && p.Summary.ChannelPublishes(f, a):
 				k |= ir.Publishes
-			case a != nil && (a.Kind == ir.ValueFunc || a.Kind == ir.ValueClosure):
+			case a.IsFunc():
 				k |= funcEffects(p, a.Name, seen)
 			}
 		}

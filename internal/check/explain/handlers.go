@@ -69,9 +69,8 @@ func nearestHandler(p *model.Program, from *valueflow.Tracer, calls []ir.Call) (
 		work = append(work, c.Func.Symbol)
 	}
 	seen := map[string]bool{}
-	for len(work) > 0 {
+	for ; len(work) > 0; work = work[1:] {
 		s := work[0]
-		work = work[1:]
 		if seen[s] {
 			continue
 		}

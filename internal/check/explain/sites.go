@@ -230,8 +230,7 @@ func inferAnnotations(p *model.Program, from []string, entry *catalog.Entry, cal
 	default:
 		return say(directive.Mixed)
 	}
-	switch {
-	case all&^aside == 0 && all.Has(ir.Reads) && len(from) > 0 && slices.ContainsFunc(from, func(s string) bool { return returnsStoredData(p, s) }):
+	if all&^aside == 0 && all.Has(ir.Reads) && slices.ContainsFunc(from, func(s string) bool { return returnsStoredData(p, s) }) {
 		return say(directive.Read)
 	}
 	return nil
@@ -333,9 +332,6 @@ func isExternalCallback(p *model.Program, g *ir.Func) bool {
 	if h, ok := p.Handlers.Root(g.Symbol); ok && (h.Discovery != handlers.ByRegistration || h.From == g.Package) {
 		return false
 	}
-	root := g
-	for p.IR.Funcs[root.Parent] != nil {
-		root = p.IR.Funcs[root.Parent]
-	}
+	root := p.IR.Outermost(g)
 	return root != g && !p.Handlers.Reaches(root.Symbol)
 }

@@ -1,6 +1,7 @@
 package explain
 
 import (
+	"cmp"
 	"slices"
 	"strings"
 
@@ -140,13 +141,13 @@ func assignments(way *paths.Chain, e *ir.Effect, s *sqltext.Statement) (set []di
 	return set, add
 }
 
+// operators maps those of SQL that annotations spell differently.
+var operators = map[string]string{"in": "=", "is": "=", "not in": "<>", "is not": "<>", "like": "~", "not like": "<>"}
+
 func comparisons(way *paths.Chain, e *ir.Effect, s *sqltext.Statement) []directive.Column {
 	var out []directive.Column
 	for _, c := range s.Compared {
-		op := map[string]string{"in": "=", "is": "=", "not in": "<>", "is not": "<>", "like": "~", "not like": "<>"}[c.Op]
-		if op == "" {
-			op = c.Op
-		}
+		op := cmp.Or(operators[c.Op], c.Op)
 		if x := (directive.Column{Name: c.Name, Op: op, From: describeOperand(way, e, c)}); !slices.ContainsFunc(out, func(y directive.Column) bool { return x.String() == y.String() }) {
 			out = append(out, x)
 		}
@@ -167,10 +168,7 @@ func describeOperand(way *paths.Chain, e *ir.Effect, c sqltext.Column) []directi
 func describeSources(way *paths.Chain, o *ir.Lineage) []directive.Value {
 	made := way.Tracer.InputsAt(way.Path, o)
 	var out []directive.Value
-	first := 1
-	if way.Path[0].Func.Method {
-		first = 0
-	}
+	first := ir.Btoi(!way.Path[0].Func.Method)
 	for _, r := range made.Params {
 		if at := r.Index + first; at > 0 && at <= 32 && !strings.ContainsAny(r.Field, " +,'") {
 			out = append(out, directive.Value{Arg: at, Field: r.Field})

@@ -89,11 +89,7 @@ func (f *finder) findCall(s *verdict.Result, why verdict.Reason, which func(*ir.
 func (f *finder) findBelow(calls []ir.Call, which func(*ir.Node) bool) (ir.Call, bool) {
 	next := func(c ir.Call) (inner []ir.Call) {
 		for _, symbol := range f.prog.Calls.PossibleCallees(c.Func, c.Node) {
-			if fn := f.prog.IR.Funcs[symbol]; fn != nil {
-				for n := range fn.Calls() {
-					inner = append(inner, ir.Call{Func: fn, Node: n})
-				}
-			}
+			inner = append(inner, f.prog.IR.Funcs[symbol].CallSites()...)
 		}
 		return inner
 	}

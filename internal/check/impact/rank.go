@@ -105,7 +105,8 @@ func (s subject) weighCategory(r *finding.Rank) {
 // isWholeHandler reports whether the failing call does all that a handler does with its message.
 func (s subject) isWholeHandler() bool {
 	f, n := s.At.Func, s.At.Node
-	if !s.isHandler(f.Symbol) || len(n.Effects) > 0 { // a step in a helper, or a single statement
+	isHandler := s.prog.IsHandler(f) || s.prog.Handlers.IsDelegate(f.Symbol)
+	if !isHandler || len(n.Effects) > 0 { // a step in a helper, or a single statement
 		return false
 	}
 	if slices.ContainsFunc(s.prog.Calls.PossibleCallees(f, n), s.isDispatched) {
@@ -114,16 +115,11 @@ func (s subject) isWholeHandler() bool {
 	g := cfg.NewGraph(f)
 	for other := range f.Calls() {
 		isPart := other != n && other.InLoop == n.InLoop && s.doesWork(f, other) && g.OnSamePath(other, n)
-		if isPart && !cfg.OnErrorPath([]ir.Call{{Func: f, Node: other}}) {
+		if isPart && !g.OnErrorPath(other) {
 			return false
 		}
 	}
 	return true
-}
-
-func (s subject) isHandler(symbol string) bool {
-	_, ok := s.prog.Handlers.HandlerFor(symbol)
-	return ok || s.prog.Handlers.IsDelegate(symbol)
 }
 
 func (s subject) isDispatched(symbol string) bool {
@@ -136,7 +132,7 @@ const work = ir.Writes | ir.Publishes | ir.WritesOutbox | ir.CallsExternal
 
 func (s subject) doesWork(f *ir.Func, n *ir.Node) bool {
 	return n.HasEffect(func(e *ir.Effect) bool { return ir.KindOf(e)&work != 0 }) ||
-		slices.ContainsFunc(s.prog.Calls.PossibleCallees(f, n), func(symbol string) bool { return s.prog.Summary.Reach(symbol)&work != 0 })
+		s.prog.Summary.AnyReaches(s.prog.Calls.PossibleCallees(f, n), work)
 }
 
 // periodic says why the function of s appears to run again and again, or returns "".

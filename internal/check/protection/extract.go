@@ -42,12 +42,11 @@ func Extract(ctx context.Context, p *engine.Result) []Flow {
 	}
 	var flows []Flow
 	for _, f := range x.callersFirst() {
-		_, handles := p.Handlers.HandlerFor(f.Symbol)
 		switch {
 		case ctx.Err() != nil:
 			return nil
 		case f.Synthetic, !p.IR.Targets[f.Package]:
-		case handles, !x.inlined[f]:
+		case p.IsHandler(f), !x.inlined[f]:
 			if flow := x.flowOf(f); slices.ContainsFunc(flow.Steps, func(s Step) bool { return s.Role.isEffect() }) {
 				flows = append(flows, flow)
 			}

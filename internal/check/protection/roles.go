@@ -60,8 +60,7 @@ func (b *builder) addEffect(path []ir.Call, e *ir.Effect) {
 // identify sets what tells o from other steps. It waits until the flow is known not to be too large.
 func (b *builder) identify(o *occurrence) {
 	for _, c := range o.path {
-		_, handles := b.Handlers.HandlerFor(c.Func.Symbol)
-		o.Handled = o.Handled || handles
+		o.Handled = o.Handled || b.IsHandler(c.Func)
 		for _, arg := range c.Node.Args {
 			if arg != nil && arg.Kind == ir.ValueConst {
 				o.Consts = append(o.Consts, arg.Name)
