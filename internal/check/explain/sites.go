@@ -1,12 +1,15 @@
 package explain
 
 import (
+	"cmp"
 	"go/types"
 	"maps"
 	"slices"
 
+	"github.com/deliverylint/deliverylint/internal/base/memo"
 	"github.com/deliverylint/deliverylint/internal/front/ssax"
 	"github.com/deliverylint/deliverylint/internal/ir"
+	"github.com/deliverylint/deliverylint/internal/ir/cfg"
 	"github.com/deliverylint/deliverylint/internal/know/catalog"
 	"github.com/deliverylint/deliverylint/internal/know/directive"
 	"github.com/deliverylint/deliverylint/internal/program/handlers"
@@ -50,42 +53,84 @@ type Declarations struct {
 
 // Sites returns the members of decls, each with the annotations that would describe it.
 func Sites(decls Declarations, prog *model.Program) []Site {
-	p := &siteFinder{decls: decls, prog: prog, sites: slices.Clone(decls.Members)}
-	p.inferSites()
-	return p.sites
-}
-
-type siteFinder struct {
-	decls Declarations
-	prog  *model.Program
-	sites []Site
-}
-
-// inferSites infers the annotations of every site from the call graph.
-func (p *siteFinder) inferSites() {
-	targets, entries, nodes := p.siteTargets()
-	calls, delivered := p.methodCalls()
-	through := p.fieldPublishMethods(calls)
-	seen := p.importClosures()
-	for i := range p.sites {
-		s := &p.sites[i]
-		s.From, s.Delivered, s.Calls = targets[s.Key], delivered[s.Key], calls[s.Key]
+	sites, uses := slices.Clone(decls.Members), usesOf(decls, prog)
+	var imports memo.Map[string, map[string]bool]
+	for i := range sites {
+		s, u := &sites[i], uses[sites[i].Key]
+		s.From, s.Delivered, s.Calls = u.targets, u.delivered, u.calls
 		if len(s.From) == 0 {
-			s.From = p.prog.Calls.FuncsIn(s.Key)
+			s.From = prog.Calls.FuncsIn(s.Key)
 		}
-		if s.PublishMethods = through[s.Key]; len(s.PublishMethods) > 0 {
+		if s.PublishMethods = u.publishMethods; len(s.PublishMethods) > 0 {
 			s.Known, s.Inferred = true, []directive.Directive{{Verb: directive.Mixed, Handle: directive.Receiver}}
 			continue
 		}
-		s.Known = len(s.From) > 0 || entries[s.Key] != nil
+		s.Known = len(s.From) > 0 || u.entry != nil
 		if s.Known {
-			s.Inferred = inferAnnotations(p.prog, s.From, entries[s.Key], nodes[s.Key])
-			if visibleThroughImports(p.prog, targets[s.Key], s.Inferred, seen(s.Package)) {
+			s.Inferred = inferAnnotations(prog, s.From, u.entry, u.first)
+			if visibleThroughImports(prog, u.targets, s.Inferred, imports.Get(s.Package, decls.importsOf)) {
 				s.Inferred = nil
 			}
 		}
 	}
-	p.addHandlerSites()
+	return append(sites, handlerSites(prog)...)
+}
+
+// A use holds what the program does with an interface method or a field.
+type use struct {
+	// targets and entry are the implementations of a method, and first is one of its calls.
+	targets []string
+	entry   *catalog.Entry
+	first   *ir.Node
+	// The other fields are as in [Site].
+	delivered      bool
+	calls          []ir.Position
+	publishMethods []string
+}
+
+// usesOf returns the uses by the keys of their sites.
+func usesOf(decls Declarations, prog *model.Program) map[string]use {
+	uses := map[string]use{}
+	for _, name := range slices.Sorted(maps.Keys(decls.Ifaces)) {
+		method := ssax.FuncKey(decls.Ifaces[name].Method)
+		targets := slices.Concat(uses[method].targets, prog.Calls.Implementations(name))
+		slices.Sort(targets)
+		uses[method] = use{targets: slices.Compact(targets), entry: cmp.Or(prog.Calls.LibraryMethod(name), uses[method].entry)}
+	}
+	for f, n := range prog.IR.Nodes() {
+		m, ok := decls.Ifaces[n.Iface+"."+n.Method]
+		if !ok {
+			continue
+		}
+		method := ssax.FuncKey(m.Method)
+		u := uses[method]
+		u.first, u.calls = cmp.Or(u.first, n), append(u.calls, n.Pos)
+		u.delivered = u.delivered || prog.Handlers.Reaches(f.Symbol)
+		uses[method] = u
+
+		field, e := n.Args[0].FieldKey(), summary.EffectByName(n)
+		if n.Entry != nil || field == "" || e == nil || ir.KindOf(e) != ir.Publishes {
+			continue
+		}
+		u = uses[field]
+		u.calls = append(u.calls, n.Pos)
+		if !slices.Contains(u.publishMethods, method) {
+			u.publishMethods = append(u.publishMethods, method)
+		}
+		uses[field] = u
+	}
+	return uses
+}
+
+// importsOf returns the paths of a package and its transitive imports.
+func (d Declarations) importsOf(path string) map[string]bool {
+	below := map[string]bool{}
+	if root := d.Packages[path]; root != nil {
+		for pkg := range cfg.Reachable((*types.Package).Imports, root) {
+			below[pkg.Path()] = true
+		}
+	}
+	return below
 }
 
 // visibleThroughImports reports whether an implementation in one of the packages in
@@ -100,91 +145,6 @@ func visibleThroughImports(p *model.Program, from []string, wants []directive.Di
 		f := p.IR.Funcs[s]
 		return f != nil && below[f.Package] && p.Summary.Reach(s).Has(want)
 	})
-}
-
-// importClosures returns a memoized function that maps a package to itself and its
-// transitive imports.
-func (p *siteFinder) importClosures() func(path string) map[string]bool {
-	units, memo := p.decls.Packages, map[string]map[string]bool{}
-	return func(path string) map[string]bool {
-		if memo[path] != nil || units[path] == nil {
-			return memo[path]
-		}
-		out := map[string]bool{}
-		work := []*types.Package{units[path]}
-		for len(work) > 0 {
-			t := work[len(work)-1]
-			work = work[:len(work)-1]
-			if !out[t.Path()] {
-				out[t.Path()] = true
-				work = append(work, t.Imports()...)
-			}
-		}
-		memo[path] = out
-		return out
-	}
-}
-
-// methodCalls returns the call positions of each interface method and the set of
-// methods called during a delivery.
-func (p *siteFinder) methodCalls() (calls map[string][]ir.Position, delivered map[string]bool) {
-	calls, delivered = map[string][]ir.Position{}, map[string]bool{}
-	for f, n := range p.prog.IR.Nodes() {
-		if n.Iface == "" {
-			continue
-		}
-		if m, ok := p.decls.Ifaces[n.Iface+"."+n.Method]; ok {
-			key := ssax.FuncKey(m.Method)
-			calls[key] = append(calls[key], n.Pos)
-			delivered[key] = delivered[key] || p.prog.Handlers.Reaches(f.Symbol)
-		}
-	}
-	return calls, delivered
-}
-
-// fieldPublishMethods returns the publish-like methods called on each field and
-// adds their positions to calls.
-func (p *siteFinder) fieldPublishMethods(calls map[string][]ir.Position) map[string][]string {
-	out := map[string][]string{}
-	for _, n := range p.prog.IR.Nodes() {
-		if n.Iface == "" || n.Entry != nil {
-			continue
-		}
-		m, ok := p.decls.Ifaces[n.Iface+"."+n.Method]
-		field := n.Args[0].FieldKey()
-		if e := summary.EffectByName(n); !ok || field == "" || e == nil || ir.KindOf(e) != ir.Publishes {
-			continue
-		}
-		calls[field] = append(calls[field], n.Pos)
-		if key := ssax.FuncKey(m.Method); !slices.Contains(out[field], key) {
-			out[field] = append(out[field], key)
-		}
-	}
-	return out
-}
-
-// siteTargets returns the implementations, the catalog entry and one call of each
-// interface method.
-func (p *siteFinder) siteTargets() (targets map[string][]string, entries map[string]*catalog.Entry, nodes map[string]*ir.Node) {
-	targets, entries, nodes = map[string][]string{}, map[string]*catalog.Entry{}, map[string]*ir.Node{}
-	for _, key := range slices.Sorted(maps.Keys(p.decls.Ifaces)) {
-		site := ssax.FuncKey(p.decls.Ifaces[key].Method)
-		targets[site] = append(targets[site], p.prog.Calls.Implementations(key)...)
-		slices.Sort(targets[site])
-		targets[site] = slices.Compact(targets[site])
-		if e := p.prog.Calls.LibraryMethod(key); e != nil {
-			entries[site] = e
-		}
-	}
-	for _, n := range p.prog.IR.Nodes() {
-		if n.Iface == "" {
-			continue
-		}
-		if m, ok := p.decls.Ifaces[n.Iface+"."+n.Method]; ok && nodes[ssax.FuncKey(m.Method)] == nil {
-			nodes[ssax.FuncKey(m.Method)] = n
-		}
-	}
-	return targets, entries, nodes
 }
 
 // inferAnnotations returns the annotations that describe the given implementations.
@@ -288,26 +248,27 @@ func writeHandle(p *model.Program, f *ir.Func, callers ...*ir.Func) (param int, 
 	return 0, false
 }
 
-// addHandlerSites adds the functions that handle deliveries received in other
+// handlerSites returns the functions that handle deliveries received in other
 // packages.
-func (p *siteFinder) addHandlerSites() {
-	from := valueflow.NewTracer(p.prog.Values)
-	for _, symbol := range slices.Sorted(maps.Keys(p.prog.IR.Funcs)) {
-		f := p.prog.IR.Funcs[symbol]
-		if f.Parent != "" || f.Synthetic || !p.prog.IR.Own[f.Package] || f.Pos.Line == 0 {
+func handlerSites(p *model.Program) (sites []Site) {
+	from := valueflow.NewTracer(p.Values)
+	for _, symbol := range slices.Sorted(maps.Keys(p.IR.Funcs)) {
+		f := p.IR.Funcs[symbol]
+		if f.Parent != "" || f.Synthetic || !p.IR.Own[f.Package] || f.Pos.Line == 0 {
 			continue
 		}
 		s := Site{Key: symbol, Name: f.Name, Package: f.Package, Pos: f.Pos, Declared: f.Annotations}
-		if h, ok := registeredElsewhere(p.prog, f); ok {
+		if h, ok := registeredElsewhere(p, f); ok {
 			s.Inferred = []directive.Directive{{Verb: directive.Handler, Handle: directive.Receiver, Broker: h.Broker, Ack: h.Ack, OnError: h.OnError}}
-		} else if d, ok := entryAnnotation(p.prog, from, f); ok {
+		} else if d, ok := entryAnnotation(p, from, f); ok {
 			s.Inferred = []directive.Directive{d}
 		}
 		s.Known = len(s.Inferred) > 0
 		if s.Known || len(s.Declared) > 0 {
-			p.sites = append(p.sites, s)
+			sites = append(sites, s)
 		}
 	}
+	return sites
 }
 
 // registeredElsewhere returns the handler description of f if only another package
