@@ -31,7 +31,7 @@ const (
 func Run(pass *check.Pass) {
 	w := guard.NewFinder(pass.Prog.Program)
 	r := &rule{pass: pass, p: pass.Prog, guards: w, values: sync.OnceValue(w.StoredValues)}
-	w.VisitWrites(true, func(f *ir.Func, n *ir.Node, e *ir.Effect) {
+	w.EachWrite(func(f *ir.Func, n *ir.Node, e *ir.Effect) {
 		if e.Kind != catalog.OutboxWrite || e.SQLParam != nil {
 			r.checkWrite(&written{e, pass.ChainsTo(w.Chains, paths.Frame{Func: f, Node: n}, e)})
 		}

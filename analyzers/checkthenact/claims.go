@@ -6,7 +6,6 @@ import (
 	"github.com/deliverylint/deliverylint/internal/ir"
 	"github.com/deliverylint/deliverylint/internal/know/catalog"
 	"github.com/deliverylint/deliverylint/internal/know/sqltext"
-	"github.com/deliverylint/deliverylint/internal/query/guard"
 	"github.com/deliverylint/deliverylint/internal/query/paths"
 )
 
@@ -65,20 +64,6 @@ func (r claimRule) onApplied(p *paths.Path, ev paths.Event) {
 	}
 }
 
-// onFailed records a conflicting insert.
-func (r claimRule) onFailed(p *paths.Path, ev paths.Event) {
-	if ev.Tx >= 0 && r.inserts[ev.Node] && ev.Effect.Statement != nil && ev.Effect.Statement.Verb == sqltext.VerbInsert {
-		p.SetTx(ev.Tx, txAborted)
-	}
-}
-
-// afterCall treats a call of the next handler as an effect.
-func (r claimRule) afterCall(p *paths.Path, n *ir.Node) {
-	if guard.CallsNext(n) && !r.checks.HasEffectfulCallee(r.f, n) && !r.checks.IsEffectFreeCall(r.f, n) {
-		p.Pair(claimIgnored, -1, resultIgnored, true)
-	}
-}
-
 // Options implements [paths.Rule].
 func (r claimRule) Options() paths.Options {
 	return paths.Options{Watch: r.f}
@@ -90,8 +75,12 @@ func (r claimRule) Handle(p *paths.Path, ev paths.Event) {
 	case paths.Applied:
 		r.onApplied(p, ev)
 	case paths.Failed:
-		r.onFailed(p, ev)
+		if s := ev.Effect.Statement; ev.Tx >= 0 && r.inserts[ev.Node] && s != nil && s.Verb == sqltext.VerbInsert {
+			p.SetTx(ev.Tx, txAborted) // the insert has conflicted
+		}
 	case paths.AfterCall:
-		r.afterCall(p, ev.Node)
+		if r.callsUnseenHandler(r.f, ev.Node) {
+			p.Pair(claimIgnored, -1, resultIgnored, true)
+		}
 	}
 }

@@ -59,7 +59,7 @@ func (c *checker) checkObligations() {
 func (c *checker) claimedEffects() map[*guard.Claim][]claimedEffect {
 	all := map[*guard.Claim][]claimedEffect{}
 	for f, n := range c.p.IR.Calls() {
-		if len(n.Effects) == 0 || !n.HasEffect(isWork) || !c.p.Handlers.Handles(f, n) {
+		if !n.HasEffect(isWork) || !c.p.Handlers.Handles(f, n) {
 			continue
 		}
 		first := slices.IndexFunc(n.Effects, func(e ir.Effect) bool { return isWork(&e) })

@@ -331,7 +331,7 @@ func (r *rule) afterCall(p *paths.Path, n *ir.Node) {
 		if p.Has(recorded) && (guard.CallsNext(n) || r.checks.HasEffectfulCallee(f, n) || n.HasEffect(paths.IsWrite)) {
 			p.Set(attempted)
 		}
-		if guard.CallsNext(n) && !r.checks.HasEffectfulCallee(f, n) && !r.checks.IsEffectFreeCall(f, n) {
+		if r.callsUnseenHandler(f, n) {
 			act(p, paths.InPool, true)
 		}
 		return
@@ -344,6 +344,11 @@ func (r *rule) afterCall(p *paths.Path, n *ir.Node) {
 	}
 	p.Clear(checking | lookedUp | claimed)
 	p.Set(checked)
+}
+
+// callsUnseenHandler reports whether n calls the next handler, whose effects the walk does not see.
+func (c *checker) callsUnseenHandler(f *ir.Func, n *ir.Node) bool {
+	return guard.CallsNext(n) && !c.checks.HasEffectfulCallee(f, n) && !c.checks.IsEffectFreeCall(f, n)
 }
 
 // repeats reports whether a redelivery may apply the write of ev again.

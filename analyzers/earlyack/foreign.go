@@ -37,11 +37,9 @@ func (c *checker) reportForeign(violations []paths.Candidate) {
 func (c *checker) handlersFedBy(s *paths.Candidate) []*ir.Func {
 	var work paths.Witness
 	switch {
-	case s.Category == onFailure:
-		work = s.First
 	case s.Category == autoAck, s.Category == beforeEffect && s.AtFirst:
 		work = s.Second
-	case s.Category == beforeEffect:
+	case s.Category == onFailure, s.Category == beforeEffect:
 		work = s.First
 	default:
 		return nil

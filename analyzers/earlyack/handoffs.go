@@ -151,7 +151,7 @@ func waitsAfter(at paths.Frame) bool {
 
 // waits reports whether n may wait for a goroutine, as opposed to the next delivery.
 func waits(n *ir.Node) bool {
-	return n != nil && !n.Delivery && (n.ReceivesFromChannel() || heuristic.WaitCall.Matches(n.Text))
+	return !n.Delivery && (n.ReceivesFromChannel() || heuristic.WaitCall.Matches(n.Text))
 }
 
 func handoffFinding(at paths.Frame, message, remedy string) finding.Finding {

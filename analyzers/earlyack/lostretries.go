@@ -86,11 +86,11 @@ func (r rule) resultFuncs(f *ir.Func) []*ir.Func {
 // returnsIgnoredResult reports whether the handler f may return a constant that its consumer disregards.
 func (r rule) returnsIgnoredResult(f *ir.Func) bool {
 	h, _ := r.p.Handlers.Root(f.Symbol)
-	return h.NoRetry != nil && slices.ContainsFunc(r.resultFuncs(f), func(g *ir.Func) bool { return slices.ContainsFunc(g.Nodes, isIgnoredBy(h.NoRetry)) })
+	return h.NoRetry != nil && slices.ContainsFunc(r.resultFuncs(f), func(g *ir.Func) bool { return g.Any(isIgnoredBy(h.NoRetry)) })
 }
 
 func isIgnoredBy(consumer *catalog.NoRetry) func(*ir.Node) bool {
-	return func(n *ir.Node) bool { return n != nil && slices.Contains(consumer.Ignores, n.RetryResult()) }
+	return func(n *ir.Node) bool { return slices.Contains(consumer.Ignores, n.RetryResult()) }
 }
 
 func asksForRequeue(call paths.Frame) bool {

@@ -182,7 +182,7 @@ func (r rule) Handle(p *paths.Path, ev paths.Event) {
 		}
 		r.onCommit(p, ev.Tx)
 	case paths.RolledBack:
-		r.onRollback(p, ev.Tx)
+		p.Clear(applied) // it discards the effects of the delivery
 	case paths.Entered:
 		r.onEntered(p, ev.Func)
 	case paths.Returned:
@@ -563,9 +563,6 @@ func (r rule) onCommit(p *paths.Path, tx int) {
 	}
 }
 
-// onRollback discards the effects of the delivery.
-func (rule) onRollback(p *paths.Path, _ int) { p.Clear(applied) }
-
 // bitNames describes the bits in a trace.
 func (rule) bitNames() map[paths.Bits]string {
 	return map[paths.Bits]string{
@@ -605,8 +602,9 @@ func (r rule) onReturned(p *paths.Path, at paths.Frame, err ir.Outcome) {
 	if p.Local&failed != 0 && p.OnErrorPath() {
 		p.Adopt(failed, swallowed, r.isSignificant)
 	}
-	if err == ir.No || f.ErrResult < 0 {
-		p.ClearLocal(failed)
+	p.ClearLocal(failed)
+	if p.Local&(handedOff|swallowed) == 0 {
+		return
 	}
 	handles := r.returnAcks(f) || returnsAck(at.Node)
 	if handles && !p.Has(nacked|acked) {

@@ -83,7 +83,7 @@ func (c *checker) failureInEarlierLoop(ack paths.Frame) verdict.Reason {
 func staysInLoop(f *ir.Func, n *ir.Node, head int) bool {
 	return slices.ContainsFunc(f.Blocks, func(b ir.Block) bool {
 		side := b.If.SideWith(ir.Yes)
-		return b.If.TestsErrorOf(n) && side >= 0 && (b.Succs[side] == head || cfg.InLoop(f, b.Succs[side], head))
+		return b.If.TestsErrorOf(n) && side >= 0 && cfg.InLoop(f, b.Succs[side], head)
 	})
 }
 

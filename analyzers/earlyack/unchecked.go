@@ -150,7 +150,7 @@ func (c call) hidesError() bool {
 func (c call) gatesAck() bool {
 	f, n := c.Func, c.Node
 	mayAck := func(m *ir.Node) bool {
-		if m == nil || m == n || !m.IsCall() {
+		if m == n || !m.IsCall() {
 			return false
 		}
 		return m.HasEffect(acks) || c.p.Summary.AnyReaches(c.p.Calls.PossibleCallees(f, m), ir.Receives)

@@ -63,8 +63,8 @@ type checker struct {
 	brokenOutboxes *check.Search
 	// txEnds finds the transactions that are not committed.
 	txEnds *check.Commits
-	// cacheFills holds the results of fillsCache.
-	cacheFills memo.Map[*ir.Func, bool]
+	// keepsWrites holds whether a function is a dispatcher or fills a cache.
+	keepsWrites memo.Map[*ir.Func, bool]
 
 	// Searches that confirm a safe verdict.
 	reads, writes, inserts, callerTxs, unconfirmedOutboxes *check.Search
@@ -84,7 +84,7 @@ func newChecker(pass *check.Pass) *checker {
 	c.commits = pass.NewProbe(check.HasEffect(catalog.Commit))
 	c.txEnds = pass.NewCommits()
 	c.forwarders = c.prog.Recovery.Forwarders()
-	c.walker, c.candidates = pass.WalkAll(rule{isSite: c.isSite, fillsCache: c.fillsCache, categorize: c.categorize, refine: c.refine, forwarders: c.forwarders})
+	c.walker, c.candidates = pass.WalkAll(rule{c})
 	for i := range c.candidates {
 		c.exemptions = append(c.exemptions, exemption(candidate{&c.candidates[i], c}))
 	}

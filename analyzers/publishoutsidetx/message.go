@@ -33,7 +33,7 @@ func sentence(s *paths.Candidate, helpers int) string {
 	site, other := s.ReportedFrame(), s.Other()
 	at := other.ReportedFrame().Node
 	line := check.Cite(at, site.Node)
-	name := site.Node.Text + viaAtMost(helpers, s.Site(), s.Depth())
+	name := site.Node.Text + via(helpers, s.Site(), s.Depth())
 	switch {
 	case s.Site().Effect != nil && s.Site().Effect.ByName && paths.IsWrite(s.Site().Effect):
 		name += " looks like an outbox and"
@@ -62,10 +62,8 @@ func sentence(s *paths.Candidate, helpers int) string {
 	return fmt.Sprintf("%s is not in the transaction of %s: a crash in between loses the event", name, line)
 }
 
-// via names the functions between the site and the library's call.
-func via(w paths.Witness, depth int) string { return viaAtMost(maxVia, w, depth) }
-
-func viaAtMost(most int, w paths.Witness, depth int) string {
+// via names up to most of the functions between the site and the library's call.
+func via(most int, w paths.Witness, depth int) string {
 	var names []string
 	last := w.Path[depth].Node.Text
 	for _, l := range w.Path[depth+1:] {
@@ -109,7 +107,7 @@ func steps(s *paths.Candidate) []finding.Step {
 }
 
 func describe(s *paths.Candidate, w paths.Witness, depth int, first bool) string {
-	text := w.Path[depth].Node.Text + via(w, depth)
+	text := w.Path[depth].Node.Text + via(maxVia, w, depth)
 	switch {
 	case first && s.Category == afterCommit:
 		return text + " commits"

@@ -25,7 +25,7 @@ func (r rule) privateBits(f *ir.Func, local paths.Bits, always bool) paths.Bits 
 		return changes
 	case !always && queryName(f).OK(): // a getter that sometimes creates a default row
 		return changes
-	case isDispatcher(f), r.fillsCache(f):
+	case r.keepsWrites.Get(f, func(f *ir.Func) bool { return isDispatcher(f) || r.fillsCache(f) }):
 		return changes
 	}
 	return 0
@@ -71,11 +71,9 @@ func callsListener(n *ir.Node) bool {
 //
 //	text := translate(key); _ = cache.Set(key, text); return text
 func (c *checker) fillsCache(f *ir.Func) bool {
-	return c.cacheFills.Get(f, func(f *ir.Func) bool {
-		writes := func(n *ir.Node) bool { return n.IsCall() && summary.CallReaches(c.prog.Summary, n, ir.Writes) }
-		isFill := func(n *ir.Node) bool { return succeedsWithout(f, n) && storesResultByKey(f, n) }
-		return f.Any(writes) && !f.Any(func(n *ir.Node) bool { return writes(n) && !isFill(n) })
-	})
+	writes := func(n *ir.Node) bool { return n.IsCall() && summary.CallReaches(c.prog.Summary, n, ir.Writes) }
+	isFill := func(n *ir.Node) bool { return succeedsWithout(f, n) && storesResultByKey(f, n) }
+	return f.Any(writes) && !f.Any(func(n *ir.Node) bool { return writes(n) && !isFill(n) })
 }
 
 // succeedsWithout reports whether f discards the error of n, or only logs it.

@@ -73,7 +73,7 @@ func foundByPoller(s candidate) verdict.Reason {
 //	charge(owner); insertFax(id, "queued"); publish("fax.requested", id)
 func laterRowPolled(s candidate) verdict.Reason {
 	topics := s.topics(s.Site().Path)
-	if len(topics) == 0 || slices.ContainsFunc(topics, func(t ir.Text) bool { _, known := t.Const(); return !known }) {
+	if slices.ContainsFunc(topics, func(t ir.Text) bool { _, known := t.Const(); return !known }) {
 		return verdict.Reason{}
 	}
 	graph, commits := cfg.NewGraph(s.Func), s.Other().Effect.Kind != catalog.Write

@@ -3,11 +3,9 @@ package publishoutsidetx
 import (
 	"maps"
 
-	"github.com/deliverylint/deliverylint/internal/ir"
 	"github.com/deliverylint/deliverylint/internal/know/catalog"
 	"github.com/deliverylint/deliverylint/internal/know/category"
 	"github.com/deliverylint/deliverylint/internal/query/paths"
-	"github.com/deliverylint/deliverylint/internal/query/recovery"
 )
 
 // Name is the rule's name.
@@ -27,13 +25,7 @@ const (
 
 // rule is the state machine. It gives each event a role (roles.go), and passes it to four
 // concerns, each with its own file, bits and transitions: pairing, outbox, relays and redelivery.
-type rule struct {
-	isSite     func(paths.Frame) bool
-	fillsCache func(*ir.Func) bool
-	categorize func(paths.Candidate) string
-	refine     func(paths.Candidate) (paths.Candidate, bool)
-	forwarders *recovery.Forwarders
-}
+type rule struct{ *checker }
 
 // A concern describes the bits of one part of the state machine.
 type concern struct {

@@ -185,7 +185,12 @@ func mayBeFunc(v *ir.Value) bool {
 
 // header returns the linking information of the package.
 func (x *exporter) header() summaryHeader {
-	h := summaryHeader{Types: x.types(), Annotations: x.ownAnnotations(x.imports)}
+	h := summaryHeader{Types: x.types()}
+	for _, key := range slices.Sorted(maps.Keys(x.source.Annotations)) {
+		if x.imports.annotations[key] == nil {
+			h.Annotations = append(h.Annotations, summary.AnnotatedName{Key: key, Annotations: x.source.Annotations[key]})
+		}
+	}
 	for _, name := range x.converted {
 		isNamed := func(t methodSet) bool { return t.Name == name }
 		if (x.imports.known[name] || slices.ContainsFunc(h.Types, isNamed)) && !x.imports.live[name] {
@@ -258,16 +263,4 @@ func (x *exporter) iface(name string) *ifaceSet {
 		return set
 	}
 	return nil
-}
-
-// ownAnnotations returns the annotations declared by this package rather than
-// imported, sorted by key.
-func (p *Package) ownAnnotations(below *importIndex) []summary.AnnotatedName {
-	var out []summary.AnnotatedName
-	for _, key := range slices.Sorted(maps.Keys(p.source.Annotations)) {
-		if below.annotations[key] == nil {
-			out = append(out, summary.AnnotatedName{Key: key, Annotations: p.source.Annotations[key]})
-		}
-	}
-	return out
 }

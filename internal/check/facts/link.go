@@ -59,7 +59,6 @@ type Package struct {
 	// fields likewise exclude dependencies.
 	built     map[string]bool
 	funcs     map[string][]string
-	scanned   map[string]bool
 	linked    map[string]bool
 	worklist  []string
 	converted []string
@@ -74,8 +73,7 @@ func Import(source Source, linker *callgraph.Linker, imported *Fact, module stri
 	return &Package{
 		source: source, linker: linker, prog: source.IR, calls: linker.Graph(),
 		imports: tables, module: module,
-		live: map[string]bool{}, built: map[string]bool{},
-		scanned: map[string]bool{}, linked: map[string]bool{},
+		live: map[string]bool{}, built: map[string]bool{}, linked: map[string]bool{},
 	}
 }
 
@@ -95,10 +93,8 @@ func (l *Package) Link() {
 	l.sets = append(slices.Clone(l.ownSets), l.imports.types...)
 	maps.Copy(l.live, l.imports.live)
 	l.worklist = slices.Sorted(maps.Keys(l.prog.Funcs))
-	for len(l.worklist) > 0 {
-		s := l.worklist[0]
-		l.worklist = l.worklist[1:]
-		l.scanGraph(s)
+	for ; len(l.worklist) > 0; l.worklist = l.worklist[1:] {
+		l.scanGraph(l.worklist[0])
 	}
 }
 
@@ -192,10 +188,6 @@ func (l *Package) importFunc(symbol string) bool {
 // scanGraph imports the functions that a function calls or refers to.
 func (l *Package) scanGraph(symbol string) {
 	f := l.prog.Funcs[symbol]
-	if l.scanned[symbol] || f == nil {
-		return
-	}
-	l.scanned[symbol] = true
 	for n := range f.All() {
 		l.scanNode(f, n)
 	}
@@ -224,12 +216,8 @@ func (l *Package) scanValue(f *ir.Func, v *ir.Value) {
 	switch v.Kind {
 	case ir.ValueFunc, ir.ValueClosure:
 		l.importFunc(v.Name)
-	case ir.ValueGlobal:
-		l.importFuncsAt(v.Name)
-	case ir.ValueField:
-		l.importFuncsAt(v.Owner + "." + v.Name)
-	case ir.ValueParam:
-		l.importFuncsAt(ir.ParamKey(f.Symbol, v.Index))
+	case ir.ValueGlobal, ir.ValueField, ir.ValueParam:
+		l.importFuncsAt(v.LocationKey(f.Symbol))
 	}
 	for _, x := range v.Of {
 		l.scanValue(f, x)
@@ -265,12 +253,8 @@ func (l *Package) linkCall(n *ir.Node) {
 	if len(hashes) == 0 {
 		return
 	}
-	live, declared := l.implementers(hashes)
-	if len(live) == 0 {
-		live = declared
-	}
 	targets := map[string]bool{}
-	for _, t := range live {
+	for _, t := range l.implementers(hashes) {
 		m := t.method(method)
 		switch {
 		case m == nil:
@@ -332,16 +316,18 @@ func (l *Package) inModule(t types.Type) bool {
 	return l.module != "" && (path == l.module || strings.HasPrefix(path, l.module+"/"))
 }
 
-func (l *Package) implementers(hashes []uint64) (live, declared []*methodSet) {
+func (l *Package) implementers(hashes []uint64) []*methodSet {
+	var all, live []*methodSet
 	for _, t := range l.sets {
-		if !t.implements(hashes) {
-			continue
-		}
-		if l.live[t.Name] {
-			live = append(live, t)
-		} else {
-			declared = append(declared, t)
+		if t.implements(hashes) {
+			all = append(all, t)
+			if l.live[t.Name] {
+				live = append(live, t)
+			}
 		}
 	}
-	return live, declared
+	if len(live) == 0 {
+		return all
+	}
+	return live
 }

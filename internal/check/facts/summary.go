@@ -87,11 +87,8 @@ func pack(path string, h summaryHeader, funcs []*ir.Func) (*packageSummary, erro
 
 func deflate(raw []byte) []byte {
 	var buf bytes.Buffer
-	w, err := flate.NewWriter(&buf, flate.DefaultCompression)
-	if err != nil {
-		return nil
-	}
-	_, _ = w.Write(raw) // a buffer takes everything
+	w, _ := flate.NewWriter(&buf, flate.DefaultCompression) // the level is valid
+	_, _ = w.Write(raw)                                     // a buffer takes everything
 	_ = w.Close()
 	return buf.Bytes()
 }
