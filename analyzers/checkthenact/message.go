@@ -22,9 +22,8 @@ func (c *checker) report(g *guard.Check, v violation) {
 	if at.Node == nil {
 		return
 	}
-	f := check.NewFinding(at, Name, v.category, "")
 	effect := effectOf(v.Candidate).ReportedFrame()
-	f.Message, f.Flow = message(g, v, at, effect), steps(g, v, effect.Node)
+	f := check.NewFinding(at, Name, v.category, message(g, v, at, effect), steps(g, v, effect.Node)...)
 	if !c.p.Handlers.Reaches(g.Func.Symbol) && g.Func.Message < 0 && !hasExternalClaim(g) {
 		f.Evidence = finding.ByName // only a name suggests that g filters messages
 	}
@@ -44,7 +43,7 @@ func (c *checker) report(g *guard.Check, v violation) {
 	r.cite = func(_ *paths.Chain, found guard.Evidence) bool {
 		if v.endsInCommit() && isTestOf(g, found) { // the message names the commit, so the trace adds the write
 			write := found.Guarded.Node
-			r.finding.Flow = slices.Insert(steps(g, v, effect.Node), 1, finding.Step{Pos: write.Pos.Start(), Message: write.Text + " makes the write that is repeated"})
+			r.finding.Flow = slices.Insert(steps(g, v, effect.Node), 1, check.Step(write, "makes the write that is repeated"))
 			return true
 		}
 		ok := found.Test.Node == g.Node && v.alsoAffects(at, found.Guarded)
@@ -152,24 +151,30 @@ func message(g *guard.Check, s violation, at, effect paths.Frame) string {
 }
 
 func steps(g *guard.Check, s violation, act *ir.Node) []finding.Step {
-	gate := finding.Step{Pos: g.Node.Pos.Start(), Message: g.Node.Text + " checks whether the message is new"}
-	step := finding.Step{Pos: act.Pos.Start(), Message: act.Text + " applies it"}
+	gate := check.Step(g.Node, "checks whether the message is new")
 	switch {
 	case s.category == checkOutside:
-		step.Crash, step.Message = true, act.Text+" applies it, as another delivery may have"
-		return []finding.Step{gate, step}
+		return []finding.Step{gate, raceStep(act)}
 	case s.Category == recordOutside:
-		rec := s.Second.ReportedFrame().Node
-		last := finding.Step{Pos: rec.Pos.Start(), Message: rec.Text + " records it: a crash before it applies the message twice", Crash: true}
-		return []finding.Step{gate, step, last}
+		record := s.Second.ReportedFrame().Node
+		last := check.Crash(record.Pos, record.Text+" records it: a crash before it applies the message twice")
+		return []finding.Step{gate, check.Step(act, "applies it"), last}
 	}
 	mark := s.First.ReportedFrame().Node
-	first := finding.Step{Pos: mark.Pos.Start(), Message: mark.Text + " marks it"}
-	step.Crash, step.Message = true, "a crash before "+act.Text+" loses it: the redelivery is skipped"
 	if mark == g.Node {
-		return []finding.Step{first, step}
+		return lossSteps(mark, act)
 	}
-	return []finding.Step{gate, first, step}
+	return append([]finding.Step{gate}, lossSteps(mark, act)...)
+}
+
+// raceStep describes an effect that two deliveries both reach.
+func raceStep(act *ir.Node) finding.Step {
+	return check.Crash(act.Pos, act.Text+" applies it, as another delivery may have")
+}
+
+// lossSteps describes a mark that precedes its effect.
+func lossSteps(mark, act *ir.Node) []finding.Step {
+	return []finding.Step{check.Step(mark, "marks it"), check.Crash(act.Pos, "a crash before "+act.Text+" loses it: the redelivery is skipped")}
 }
 
 // claimFinding returns the finding for a candidate of claimRule.
@@ -182,13 +187,9 @@ func claimFinding(s *paths.Candidate) finding.Finding {
 		text = fmt.Sprintf("%s fails on a duplicate, but %s continues in the transaction: Postgres has aborted it, so nothing is stored", n.Text, check.Cite(then.Node, at.Node))
 		last = then.Node.Text + " fails: the transaction is aborted"
 	}
-	f := check.NewFinding(at, Name, claimIgnored, "")
-	f.Message = text
-	f.Flow = []finding.Step{
-		{Pos: n.Pos.Start(), Message: n.Text + " claims the message"},
-		{Pos: then.Node.Pos.Start(), Message: last, Crash: true},
-	}
-	return f
+	return check.NewFinding(at, Name, claimIgnored, text,
+		check.Step(n, "claims the message"),
+		check.Crash(then.Node.Pos, last))
 }
 
 // describeCheck returns what the fix for a violation of g needs to know.

@@ -116,9 +116,9 @@ func (w claimedWork) brokenKey() *report {
 	if i := slices.IndexFunc(w.effects, gates); i >= 0 {
 		at = w.effects[i].At
 	}
-	f := check.NewFinding(at, Name, claimIgnored, "")
-	f.Message = fmt.Sprintf("%s claims the message, but %s: a duplicate is not recognized", at.Node.Text, w.claim.Describe(defect))
-	f.Flow = []finding.Step{{Pos: at.Node.Pos.Start(), Message: at.Node.Text + " does not conflict with the first delivery", Crash: true}}
+	text := fmt.Sprintf("%s claims the message, but %s: a duplicate is not recognized", at.Node.Text, w.claim.Describe(defect))
+	f := check.NewFinding(at, Name, claimIgnored, text)
+	f.Flow = []finding.Step{check.Crash(at.Node.Pos, at.Node.Text+" does not conflict with the first delivery")}
 	f.Remedy = "take the key of the claim from the message, and give it a unique index"
 	if defect == guard.AlwaysSucceeds {
 		f.Remedy = "claim the message with ON CONFLICT DO NOTHING"
@@ -280,12 +280,10 @@ func (w claimedWork) isLeftToMissingInbox() bool {
 // happens to the effect.
 func (e claimedEffect) report(category, format, step string) *report {
 	claim, work := e.At.Node, e.Work.Node
-	f := check.NewFinding(e.At, Name, category, "")
-	f.Message = fmt.Sprintf(format, claim.Text, check.Cite(e.Work.Node, e.At.Node))
-	f.Flow = []finding.Step{
-		{Pos: claim.Pos.Start(), Message: claim.Text + " decides whether the message is new"},
-		{Pos: work.Pos.Start(), Message: work.Text + " " + step, Crash: true},
-	}
+	text := fmt.Sprintf(format, claim.Text, check.Cite(work, claim))
+	f := check.NewFinding(e.At, Name, category, text,
+		check.Step(claim, "decides whether the message is new"),
+		check.Crash(work.Pos, work.Text+" "+step))
 	f.Remedy = "run the claim and the write on the handle of one transaction"
 	if category == claimIgnored {
 		f.Remedy = "do the work only if this delivery is the first to claim the message"

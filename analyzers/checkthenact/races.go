@@ -187,9 +187,8 @@ func (c *checker) reportRacyInsert(chain *paths.Chain, e *ir.Effect) bool {
 func (c *checker) reportRacyFlag(chain *paths.Chain, e *ir.Effect) bool {
 	look, at, ok := c.guards.FlaggingLookup(chain, e)
 	if ok {
-		f := check.NewFinding(look, Name, checkOutside, "")
-		f.Message = fmt.Sprintf("%s takes no lock before %s stores its answer: two deliveries both count as the first", look.Node.Text, check.Cite(at.Node, look.Node))
-		f.Flow = racyInsertFinding(look, at).Flow
+		text := fmt.Sprintf("%s takes no lock before %s stores its answer: two deliveries both count as the first", look.Node.Text, check.Cite(at.Node, look.Node))
+		f := check.NewFinding(look, Name, checkOutside, text, racyInsertFinding(look, at).Flow...)
 		site := check.Site{Kind: verdict.DuplicateCheck, At: look, Calls: append([]paths.Frame{look}, chain.Path...)}
 		c.reports = append(c.reports, &report{site: site, finding: f})
 	}
@@ -198,12 +197,8 @@ func (c *checker) reportRacyFlag(chain *paths.Chain, e *ir.Effect) bool {
 
 func earlyClaimFinding(found guard.Evidence, chain *paths.Chain) finding.Finding {
 	claim, write := found.Test, chain.Site(len(chain.Path)-1)
-	f := check.NewFinding(claim, Name, markBefore, "")
-	f.Message = fmt.Sprintf(marksFirst, claim.Node.Text, check.Cite(write.Node, claim.Node))
-	f.Flow = []finding.Step{
-		{Pos: claim.Node.Pos.Start(), Message: claim.Node.Text + " marks it"},
-		{Pos: write.Node.Pos.Start(), Message: "a crash before " + write.Node.Text + " loses it: the redelivery is skipped", Crash: true},
-	}
+	text := fmt.Sprintf(marksFirst, claim.Node.Text, check.Cite(write.Node, claim.Node))
+	f := check.NewFinding(claim, Name, markBefore, text, lossSteps(claim.Node, write.Node)...)
 	f.Check = &finding.DuplicateCheck{Effect: found.Guarded.Node.Pos.Start(), StoredEffect: true, MarksFirst: true, Record: finding.Status}
 	return f
 }
@@ -213,16 +208,13 @@ func (c *checker) racyTestFinding(found guard.Evidence, chain *paths.Chain) find
 	if !found.Pos.IsValid() { // the condition is a variable with several assignments
 		found.Pos = test.Node.Pos.Start()
 	}
-	f := check.NewFinding(test, Name, checkOutside, "")
 	subject := fmt.Sprintf("the test at line %d", found.Pos.Line)
 	if found.InCallee {
 		subject = "the test in " + test.Node.Text
 	}
-	f.Message = fmt.Sprintf("%s takes no lock before %s: two deliveries both pass and are applied twice", subject, check.Cite(write.Node, test.Node))
-	f.Flow = []finding.Step{
-		{Pos: found.Pos, Message: "this test lets the message pass"},
-		{Pos: write.Node.Pos.Start(), Message: write.Node.Text + " applies it, as another delivery may have", Crash: true},
-	}
+	text := fmt.Sprintf("%s takes no lock before %s: two deliveries both pass and are applied twice", subject, check.Cite(write.Node, test.Node))
+	f := check.NewFinding(test, Name, checkOutside, text)
+	f.Flow = []finding.Step{{Pos: found.Pos, Message: "this test lets the message pass"}, raceStep(write.Node)}
 	if n := c.guards.UnheededClaim(chain); n != nil {
 		f.Flow = slices.Insert(f.Flow, 1, finding.Step{Pos: n.Pos.Start(), Message: "the outcome of " + n.Text + " does not stop the second"})
 	}
@@ -231,11 +223,8 @@ func (c *checker) racyTestFinding(found guard.Evidence, chain *paths.Chain) find
 }
 
 func racyInsertFinding(look, at paths.Frame) finding.Finding {
-	f := check.NewFinding(at, Name, claimIgnored, "")
-	f.Message = fmt.Sprintf("%s follows %s with no unique key: two concurrent deliveries both insert", at.Node.Text, check.Cite(look.Node, at.Node))
-	f.Flow = []finding.Step{
-		{Pos: look.Node.Pos.Start(), Message: look.Node.Text + " finds nothing"},
-		{Pos: at.Node.Pos.Start(), Message: at.Node.Text + " inserts, as another delivery may have", Crash: true},
-	}
-	return f
+	text := fmt.Sprintf("%s follows %s with no unique key: two concurrent deliveries both insert", at.Node.Text, check.Cite(look.Node, at.Node))
+	return check.NewFinding(at, Name, claimIgnored, text,
+		check.Step(look.Node, "finds nothing"),
+		check.Crash(at.Node.Pos, at.Node.Text+" inserts, as another delivery may have"))
 }

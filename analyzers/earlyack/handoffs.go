@@ -155,8 +155,8 @@ func waits(n *ir.Node) bool {
 }
 
 func handoffFinding(at paths.Frame, message, remedy string) finding.Finding {
-	f := check.NewFinding(at, Name, beforeEffect, "")
-	f.Message, f.Remedy = message, remedy
+	f := check.NewFinding(at, Name, beforeEffect, message)
+	f.Remedy = remedy
 	f.Flow = []finding.Step{
 		{Pos: f.Pos, Message: "the message is handed off"},
 		{Pos: f.Pos, Message: "the message is acked: a crash loses it", Crash: true},

@@ -134,11 +134,8 @@ func (c *checker) leavesPending(call paths.Frame) bool {
 }
 
 func (r lostRetry) finding(at paths.Frame) finding.Finding {
-	f := check.NewFinding(at, Name, onFailure, "")
-	f.Message, f.Remedy = at.Node.Text+" may fail, and "+r.cause+": the message is lost", r.remedy
-	f.Flow = []finding.Step{
-		{Pos: f.Pos, Message: at.Node.Text + " fails"},
-		{Pos: f.Pos, Message: "the message is not delivered again", Crash: true},
-	}
+	f := check.NewFinding(at, Name, onFailure, at.Node.Text+" may fail, and "+r.cause+": the message is lost",
+		check.Step(at.Node, "fails"), check.Crash(at.Node.Pos, "the message is not delivered again"))
+	f.Remedy = r.remedy
 	return f
 }

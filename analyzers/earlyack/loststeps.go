@@ -326,12 +326,12 @@ func (s step) site() check.Site {
 }
 
 func (s step) report(message string) {
-	f, handler := check.NewFinding(s.Frame, Name, onFailure, ""), s.handler()
-	f.Message = message
+	handler := s.handler()
+	f := check.NewFinding(s.Frame, Name, onFailure, message)
 	f.Flow = []finding.Step{
 		{Pos: handler.Pos.Start(), Message: handler.Name + " handles a delivery"},
-		{Pos: s.Node.Pos.Start(), Message: s.Node.Text + " fails"},
-		{Pos: handler.Pos.Start(), Message: "the message is acked without this write", Crash: true},
+		check.Step(s.Node, "fails"),
+		check.Crash(handler.Pos, "the message is acked without this write"),
 	}
 	s.pass.Report(s.site(), f)
 	s.hasCandidate[handler] = true

@@ -83,8 +83,8 @@ func callAndLine(s *paths.Candidate, w paths.Witness) string {
 
 // steps returns the two calls of s in execution order.
 func steps(s *paths.Candidate) []finding.Step {
-	first := finding.Step{Pos: s.ReportedFrame().Node.Pos.Start(), Message: s.ReportedFrame().Node.Text + " fails"}
-	last := finding.Step{Pos: s.Second.Node().Pos.Start(), Message: "the message is acked and lost", Crash: true}
+	first := check.Step(s.ReportedFrame().Node, "fails")
+	last := check.Crash(s.Second.Node().Pos, "the message is acked and lost")
 	switch s.Category {
 	case beforeEffect, autoAck:
 		first.Message, last.Message = earlyAckSteps(s)
@@ -93,7 +93,7 @@ func steps(s *paths.Candidate) []finding.Step {
 		}
 	case outOfOrder:
 		first = finding.Step{Pos: s.First.Node().Pos.Start(), Message: "a goroutine handles each message"}
-		last = finding.Step{Pos: s.ReportedFrame().Node.Pos.Start(), Message: "a crash loses earlier messages that are not done", Crash: true}
+		last = check.Crash(s.ReportedFrame().Node.Pos, "a crash loses earlier messages that are not done")
 	}
 	if last.Pos.Line == 0 { // the return of the wrapper behind a method value
 		last.Pos = first.Pos

@@ -29,13 +29,13 @@ func (c *checker) reportSocketForwarders() {
 		}
 		for _, at := range append(c.takersOf(o.Path[0].Func), o.Path[0]) {
 			if write := c.soleWrite(at); write != nil {
-				f := check.NewFinding(ack, Name, beforeEffect, "")
-				f.Message = fmt.Sprintf("%s runs before %s (%s): a crash in between loses the message", ack.Node.Text, write.Text, check.Place(ack.Func, write.Pos))
-				f.Remedy = "ack each message after it is written"
+				text := fmt.Sprintf("%s runs before %s (%s): a crash in between loses the message", ack.Node.Text, write.Text, check.Place(ack.Func, write.Pos))
+				f := check.NewFinding(ack, Name, beforeEffect, text)
 				f.Flow = []finding.Step{
 					{Pos: f.Pos, Message: ack.Node.Text + " acks"},
-					{Pos: write.Pos.Start(), Message: "a crash before " + write.Text + " loses the message", Crash: true},
+					check.Crash(write.Pos, "a crash before "+write.Text+" loses the message"),
 				}
+				f.Remedy = "ack each message after it is written"
 				c.pass.Report(check.Site{Kind: verdict.Ack, At: ack, Calls: o.Path}, f)
 				break
 			}

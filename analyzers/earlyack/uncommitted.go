@@ -9,7 +9,6 @@ import (
 	"github.com/deliverylint/deliverylint/internal/ir"
 	"github.com/deliverylint/deliverylint/internal/ir/cfg"
 	"github.com/deliverylint/deliverylint/internal/know/catalog"
-	"github.com/deliverylint/deliverylint/internal/know/finding"
 	"github.com/deliverylint/deliverylint/internal/program/summary"
 	"github.com/deliverylint/deliverylint/internal/query/paths"
 )
@@ -32,13 +31,12 @@ func (s step) isUncommitted() bool {
 }
 
 func (s step) reportUncommitted() {
-	begin, f := s.commits.Pending(s.Frame), check.NewFinding(s.Frame, Name, beforeEffect, "")
-	f.Message = fmt.Sprintf("%s runs in the transaction of %s (line %d), and no commit follows: the message is acked and lost", s.Node.Text, begin.Text, begin.Pos.Line)
-	f.Flow = []finding.Step{
+	begin := s.commits.Pending(s.Frame)
+	text := fmt.Sprintf("%s runs in the transaction of %s (line %d), and no commit follows: the message is acked and lost", s.Node.Text, begin.Text, begin.Pos.Line)
+	f := check.NewFinding(s.Frame, Name, beforeEffect, text,
 		check.Step(begin, "begins a transaction"),
 		check.Step(s.Node, "writes in it"),
-		{Pos: s.handler().Pos.Start(), Message: "the message is acked without this write", Crash: true},
-	}
+		check.Crash(s.handler().Pos, "the message is acked without this write"))
 	s.pass.Report(s.site(), f)
 	s.hasCandidate[s.handler()], s.reported[s.Func] = true, true
 }

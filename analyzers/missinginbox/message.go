@@ -59,8 +59,8 @@ func describeRepeat(r *store.Repeat) string {
 }
 
 func newFinding(s *candidate) finding.Finding {
-	f := check.NewFinding(s.site(), Name, s.category(), "")
-	f.Message, f.Flow, f.Retried = message(s), steps(s), s.retried
+	f := check.NewFinding(s.site(), Name, s.category(), message(s), steps(s)...)
+	f.Retried = s.retried
 	f.Repeats = s.repeat.Table + "." + s.repeat.Column
 	if s.jobWrite != nil {
 		f.Remedy = "make the job unique by its arguments, or let its handler take the key from them"

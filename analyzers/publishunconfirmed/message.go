@@ -47,9 +47,8 @@ var callFaults = map[producer.Confirmation]fault{
 
 // finding describes the fault at the first call of a path to the library.
 func (ft fault) finding(path []paths.Frame) finding.Finding {
-	f, leaf := check.NewFinding(path[0], Name, ft.category, ""), path[len(path)-1].Node
-	f.Message = f.Callee + " " + ft.text
-	f.Flow = []finding.Step{{Pos: leaf.Pos.Start(), Message: leaf.Text + " fails to deliver the message", Crash: true}}
+	at, leaf := path[0], path[len(path)-1].Node
+	f := check.NewFinding(at, Name, ft.category, at.Node.Text+" "+ft.text, check.Crash(leaf.Pos, leaf.Text+" fails to deliver the message"))
 	if len(path) > 1 {
 		f.Flow = append(f.Flow, finding.Step{Pos: f.Pos, Message: "the error goes no further than " + f.Function})
 	}

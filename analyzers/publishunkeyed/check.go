@@ -184,8 +184,8 @@ func (c *checker) reportIfOrdered(s *site, r route, category, problem string) {
 }
 
 func (c *checker) report(s *site, r route, category, problem string, e evidence) {
-	f := check.NewFinding(s.At, Name, category, "")
-	f.Evidence, f.Message = e.basis, f.Callee+" "+problem+consequence
-	f.Flow = []finding.Step{e.Step, {Pos: f.Pos, Message: f.Callee + " " + problem}}
+	step := finding.Step{Pos: s.At.Node.Pos.Start(), Message: s.At.Node.Text + " " + problem}
+	f := check.NewFinding(s.At, Name, category, step.Message+consequence, e.Step, step)
+	f.Evidence = e.basis
 	c.pass.ReportShared(s.Site, f, [][]paths.Frame{r.path})
 }

@@ -15,6 +15,11 @@ func Step(n *ir.Node, predicate string) finding.Step {
 	return finding.Step{Pos: n.Pos.Start(), Message: cmp.Or(n.Text, "the handler") + " " + predicate}
 }
 
+// Crash returns the step of a finding at which the harm is done.
+func Crash(pos ir.Position, message string) finding.Step {
+	return finding.Step{Pos: pos.Start(), Message: message, Crash: true}
+}
+
 // NewFinding returns a proven warning at a call. The rule may change either attribute.
 func NewFinding(at paths.Frame, rule, category, message string, flow ...finding.Step) finding.Finding {
 	return finding.Finding{
