@@ -12,6 +12,7 @@ import (
 	"github.com/deliverylint/deliverylint/internal/ir"
 	"github.com/deliverylint/deliverylint/internal/ir/cfg"
 	"github.com/deliverylint/deliverylint/internal/know/catalog"
+	"github.com/deliverylint/deliverylint/internal/know/category"
 	"github.com/deliverylint/deliverylint/internal/know/finding"
 	"github.com/deliverylint/deliverylint/internal/know/heuristic"
 	"github.com/deliverylint/deliverylint/internal/program/summary"
@@ -307,7 +308,7 @@ func (x *call) report(category, problem string, steps ...finding.Step) {
 }
 
 func (x *call) reportKey(key *ir.RetryOption, repetition string) {
-	x.warn(keyPerAttempt, fmt.Sprintf("%s %s with a new %s in each attempt (%s): a %s is not recognized",
+	x.warn(category.KeyPerAttempt, fmt.Sprintf("%s %s with a new %s in each attempt (%s): a %s is not recognized",
 		x.site.At.Node.Text, x.action, key.Name, check.Place(x.site.At.Func, key.Pos), repetition),
 		[]finding.Step{{Pos: key.Pos.Start(), Message: key.Name + " gets a new value"}})
 }

@@ -22,14 +22,6 @@ import (
 // Name is the rule's name.
 const Name = "effectunkeyed"
 
-// The categories.
-const (
-	noKey         = category.NoIdempotencyKey
-	keyPerAttempt = category.KeyPerAttempt
-	beforeRecord  = category.BeforeRecord
-	beforeCommit  = category.BeforeCommit
-)
-
 // Run gives a verdict to every external call that a handler or a transaction may repeat.
 func Run(pass *check.Pass) {
 	c := &checker{pass: pass, prog: pass.Prog, guards: guard.NewFinder(pass.Prog.Program), checks: guard.NewChecks(pass.Prog.Program)}
@@ -97,9 +89,9 @@ func (c *checker) checkHandler(chain *paths.Chain) {
 	case key != nil:
 		x.reportKey(key, "redelivery")
 	case guarded.IsValid():
-		x.report(beforeRecord, fmt.Sprintf("before %s records it (%s): a crash in between repeats it", after.Text, check.Place(x.site.At.Func, after.Pos)), handles)
+		x.report(category.BeforeRecord, fmt.Sprintf("before %s records it (%s): a crash in between repeats it", after.Text, check.Place(x.site.At.Func, after.Pos)), handles)
 	default:
-		x.report(noKey, "in handler "+c.prog.IR.Outermost(chain.Path[0].Func).Name+": a redelivery repeats it", handles)
+		x.report(category.NoIdempotencyKey, "in handler "+c.prog.IR.Outermost(chain.Path[0].Func).Name+": a redelivery repeats it", handles)
 	}
 }
 
@@ -158,7 +150,7 @@ func (inTransaction) Options() paths.Options {
 func (r inTransaction) Handle(p *paths.Path, ev paths.Event) {
 	switch {
 	case ev.Kind == paths.Committed && p.Txs[ev.Tx].Has(wrote):
-		p.Pair(beforeCommit, ev.Tx, called, true)
+		p.Pair(category.BeforeCommit, ev.Tx, called, true)
 	case ev.Kind != paths.Applied:
 	case paths.IsWrite(ev.Effect) && ev.Tx >= 0:
 		p.SetTx(ev.Tx, wrote)
@@ -205,6 +197,6 @@ func (c *checker) checkTransaction(s *paths.Candidate) {
 	case key != nil:
 		c.pass.Add(x.site, verdict.ValueUnresolved.With("a retry may or may not reuse "+key.Name))
 	default:
-		x.report(beforeCommit, fmt.Sprintf("before %s commits (%s): a retry after a rollback repeats it", commit.Text, check.Place(x.site.At.Func, commit.Pos)))
+		x.report(category.BeforeCommit, fmt.Sprintf("before %s commits (%s): a retry after a rollback repeats it", commit.Text, check.Place(x.site.At.Func, commit.Pos)))
 	}
 }

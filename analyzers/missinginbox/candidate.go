@@ -6,6 +6,7 @@ import (
 	"github.com/deliverylint/deliverylint/internal/base/verdict"
 	"github.com/deliverylint/deliverylint/internal/check"
 	"github.com/deliverylint/deliverylint/internal/ir"
+	"github.com/deliverylint/deliverylint/internal/know/category"
 	"github.com/deliverylint/deliverylint/internal/program/store"
 	"github.com/deliverylint/deliverylint/internal/query/guard"
 	"github.com/deliverylint/deliverylint/internal/query/paths"
@@ -39,9 +40,9 @@ type candidate struct {
 // category returns the category of the finding.
 func (s *candidate) category() string {
 	if s.repeat.Kind == store.RepeatKey {
-		return unstableKey
+		return category.UnstableKey
 	}
-	return noDedupe
+	return category.NoDedupe
 }
 
 // outranks reports whether a finding about other should cite s instead. The category must stay

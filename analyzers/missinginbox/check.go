@@ -6,7 +6,6 @@ import (
 	"github.com/deliverylint/deliverylint/internal/base/verdict"
 	"github.com/deliverylint/deliverylint/internal/check"
 	"github.com/deliverylint/deliverylint/internal/ir"
-	"github.com/deliverylint/deliverylint/internal/know/category"
 	"github.com/deliverylint/deliverylint/internal/program/store"
 	"github.com/deliverylint/deliverylint/internal/query/guard"
 	"github.com/deliverylint/deliverylint/internal/query/paths"
@@ -14,12 +13,6 @@ import (
 
 // Name is the rule's name.
 const Name = "missinginbox"
-
-// The categories.
-const (
-	noDedupe    = category.NoDedupe
-	unstableKey = category.UnstableKey
-)
 
 // Run gives a verdict to every write that a handler reaches. It reports a write if its
 // message can be delivered again, a second run changes the data again, and nothing

@@ -19,16 +19,6 @@ import (
 // Name is the rule's name.
 const Name = "outboxrelay"
 
-// The categories.
-const (
-	notLocked         = category.NotLocked
-	markBeforeConfirm = category.MarkBeforeConfirm
-	cursorGap         = category.CursorGap
-	noRelay           = category.NoRelay
-	noPrune           = category.NoPrune
-	shortRetention    = category.ShortRetention
-)
-
 // Run gives a verdict to the query and the publishes of every relay, to every query that
 // follows a cursor, and to every outbox and inbox table.
 func Run(pass *check.Pass) {
@@ -113,7 +103,7 @@ func (c *checker) reportNoRelay(site check.Site, m recovery.Mailbox) {
 		why = "no program runs its relay " + c.pass.Prog.IR.Outermost(m.Relays[0].Func).Name
 	}
 	n := site.At.Node
-	f := c.pass.Warn(site, noRelay, fmt.Sprintf("%s stores an event in %s, but %s: the event is never published", n.Text, m.Table.Name, why),
+	f := c.pass.Warn(site, category.NoRelay, fmt.Sprintf("%s stores an event in %s, but %s: the event is never published", n.Text, m.Table.Name, why),
 		check.Step(n, "stores the event"))
 	if f != nil {
 		f.OnRequest = len(m.Relays) == 0 // another repository may have the relay
@@ -145,7 +135,7 @@ func (c *checker) checkPruning(site check.Site, m recovery.Mailbox, marks []reco
 	if len(marks) > 0 {
 		steps = append(steps, check.Step(marks[0].Path[0].Node, "completes the row"), check.Step(marks[0].Leaf().Node, "updates the row and keeps it"))
 	}
-	c.pass.Warn(site, noPrune, fmt.Sprintf("%s leaves a row in %s for each message, and no code deletes old rows: the table grows without bound",
+	c.pass.Warn(site, category.NoPrune, fmt.Sprintf("%s leaves a row in %s for each message, and no code deletes old rows: the table grows without bound",
 		site.At.Node.Text, m.Table.Name), steps...)
 }
 
@@ -159,7 +149,7 @@ func (c *checker) checkRetention(site check.Site, m recovery.Mailbox, kept time.
 		case kept >= policy.Window:
 			c.pass.Add(site, verdict.RetentionCovers.With(policy.Window.String()).At(policy.WindowPos.Start()))
 		default:
-			c.pass.Warn(site, shortRetention, fmt.Sprintf("%s prunes %s after %v, but the broker keeps messages for %v (%s): a late redelivery is applied again",
+			c.pass.Warn(site, category.ShortRetention, fmt.Sprintf("%s prunes %s after %v, but the broker keeps messages for %v (%s): a late redelivery is applied again",
 				site.At.Node.Text, m.Table.Name, kept, policy.Window, check.Place(site.At.Func, policy.WindowPos)),
 				finding.Step{Pos: policy.WindowPos.Start(), Message: "the broker keeps the message for " + policy.Window.String()},
 				check.Step(site.At.Node, "deletes its record"))

@@ -10,6 +10,7 @@ import (
 	"github.com/deliverylint/deliverylint/internal/ir"
 	"github.com/deliverylint/deliverylint/internal/ir/cfg"
 	"github.com/deliverylint/deliverylint/internal/know/catalog"
+	"github.com/deliverylint/deliverylint/internal/know/category"
 	"github.com/deliverylint/deliverylint/internal/know/finding"
 	"github.com/deliverylint/deliverylint/internal/know/heuristic"
 	"github.com/deliverylint/deliverylint/internal/know/sqltext"
@@ -41,7 +42,7 @@ func (c *checker) checkCursor(s recovery.Statement) {
 		nearest := max(0, slices.IndexFunc(inserts, func(in recovery.Statement) bool { return in.Leaf().Func.Package == s.Leaf().Func.Package }))
 		steps = append(steps, check.Step(inserts[nearest].Leaf().Node, "takes a position before it commits"))
 	}
-	c.pass.Warn(site, cursorGap, fmt.Sprintf("%s reads %s from the last %s seen: a row that commits after a later one is skipped", site.At.Node.Text, s.Table.Name, columns[i].Name),
+	c.pass.Warn(site, category.CursorGap, fmt.Sprintf("%s reads %s from the last %s seen: a row that commits after a later one is skipped", site.At.Node.Text, s.Table.Name, columns[i].Name),
 		append(steps, check.Step(s.Leaf().Node, "has already passed that position"))...)
 }
 

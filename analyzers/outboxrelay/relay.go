@@ -9,6 +9,7 @@ import (
 	"github.com/deliverylint/deliverylint/internal/check"
 	"github.com/deliverylint/deliverylint/internal/ir"
 	"github.com/deliverylint/deliverylint/internal/know/catalog"
+	"github.com/deliverylint/deliverylint/internal/know/category"
 	"github.com/deliverylint/deliverylint/internal/know/finding"
 	"github.com/deliverylint/deliverylint/internal/know/heuristic"
 	"github.com/deliverylint/deliverylint/internal/know/sqltext"
@@ -77,7 +78,7 @@ func (r *relay) checkLock(read recovery.Statement) {
 	case t.holdsSends() && t.holds(r.Updates...) && !t.markOutside && !r.pass.Prog.Store.UsesOnlySQLite():
 		step, inTx = "selects the rows in the transaction that marks them, but does not lock them", true
 	}
-	f := r.pass.Warn(site, notLocked, site.At.Node.Text+" "+fmt.Sprintf(problem, r.Table.Name, at.Text, check.Place(site.At.Func, at.Pos))+": two instances deliver the same rows",
+	f := r.pass.Warn(site, category.NotLocked, site.At.Node.Text+" "+fmt.Sprintf(problem, r.Table.Name, at.Text, check.Place(site.At.Func, at.Pos))+": two instances deliver the same rows",
 		check.Step(read.Leaf().Node, step), check.Step(at, "runs in every instance that has selected them"))
 	if f != nil {
 		f.UnlockedInTx = inTx
@@ -155,7 +156,7 @@ func (r *relay) checkSend(send recovery.Query) {
 	at, write := site.At.Node, m.Mark.Leaf().Node
 	report := func(format string, steps ...finding.Step) {
 		n := m.Mark.Path[max(recovery.Fork(send, m.Mark.Query), 0)].Node
-		r.pass.Warn(site, markBeforeConfirm, fmt.Sprintf(format, at.Text, n.Text, check.Place(site.At.Func, n.Pos)), steps...)
+		r.pass.Warn(site, category.MarkBeforeConfirm, fmt.Sprintf(format, at.Text, n.Text, check.Place(site.At.Func, n.Pos)), steps...)
 	}
 	switch marking := check.Step(write, "marks the row as delivered"); m.Fault {
 	case recovery.MarksFirst:

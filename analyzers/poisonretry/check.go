@@ -20,13 +20,6 @@ import (
 // Name is the rule's name.
 const Name = "poisonretry"
 
-// The categories.
-const (
-	unbounded  = category.Unbounded
-	losesPlace = category.LosesPlace
-	notAtomic  = category.RepublishNotAtomic
-)
-
 // Run gives a verdict to every requeue, retry loop and republished message in a handler.
 func Run(pass *check.Pass) {
 	c := &checker{pass: pass, prog: pass.Prog, guards: guard.NewFinder(pass.Prog.Program), terminations: pass.NewProbe(termination)}
@@ -130,7 +123,7 @@ func (c *checker) checkBound(chain *paths.Chain, t trigger, limit verdict.Reason
 		if undecodable {
 			failure = "cannot decode the message"
 		}
-		f := c.pass.Warn(site, unbounded, fmt.Sprintf("%s %s the message whenever %s fails (%s), with no limit or dead letter: a bad message is retried forever",
+		f := c.pass.Warn(site, category.Unbounded, fmt.Sprintf("%s %s the message whenever %s fails (%s), with no limit or dead letter: a bad message is retried forever",
 			cmp.Or(at.Text, "return"), verb, failed.Text, check.Place(site.At.Func, failed.Pos)), check.Step(failed, failure), check.Step(at, verb+" the message"))
 		if f != nil {
 			f.Undecodable = undecodable
@@ -162,6 +155,6 @@ func (c *checker) checkLoop(at paths.Frame) {
 		c.pass.Add(site, verdict.ConditionalRetry.Reason())
 		return
 	}
-	c.pass.Warn(site, unbounded, at.Node.Text+" is repeated until it succeeds, with no limit or dead letter: a bad message blocks the consumer forever",
+	c.pass.Warn(site, category.Unbounded, at.Node.Text+" is repeated until it succeeds, with no limit or dead letter: a bad message blocks the consumer forever",
 		check.Step(at.Node, "fails in every iteration"))
 }

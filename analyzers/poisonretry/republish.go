@@ -9,6 +9,7 @@ import (
 	"github.com/deliverylint/deliverylint/internal/check"
 	"github.com/deliverylint/deliverylint/internal/ir"
 	"github.com/deliverylint/deliverylint/internal/know/catalog"
+	"github.com/deliverylint/deliverylint/internal/know/category"
 	"github.com/deliverylint/deliverylint/internal/know/heuristic"
 	"github.com/deliverylint/deliverylint/internal/program/handlers"
 	"github.com/deliverylint/deliverylint/internal/program/model"
@@ -38,17 +39,17 @@ func (c *checker) checkRepublish(chain *paths.Chain) {
 	s, root := c.settle(chain, at)
 	switch intent := c.prog.HandlerIntent(at.Func.Symbol); {
 	case (same || heuristic.RetryTopic.Find(names...).OK()) && (intent.Ordered || same && keepsKey(chain) && !intent.Unordered):
-		report(losesPlace, "to the tail of an ordered topic: later messages with its key overtake it")
+		report(category.LosesPlace, "to the tail of an ordered topic: later messages with its key overtake it")
 	case s.copied && s.before == nil && s.after == nil && root.Ack == ir.AckExplicit && !root.Cumulative && c.prog.Handlers.AcksIndividually(c.prog.IR.Funcs[root.Symbol]):
-		report(notAtomic, "and leaves the original unacknowledged: both are delivered again")
+		report(category.RepublishNotAtomic, "and leaves the original unacknowledged: both are delivered again")
 	case intent.ToleratesLoss():
 		c.pass.Add(site, verdict.DeclaredDelivery.With(intent.Reason))
 	case s.before != nil:
-		report(notAtomic, fmt.Sprintf("after %s (%s): a crash in between loses it", s.before.Text, check.Place(at.Func, s.before.Pos)))
+		report(category.RepublishNotAtomic, fmt.Sprintf("after %s (%s): a crash in between loses it", s.before.Text, check.Place(at.Func, s.before.Pos)))
 	case s.after == nil:
 		c.pass.Add(site, verdict.AckModeUnresolved.With(chain.Path[0].Func.Name))
 	case !s.confirmed && confirmation != producer.Confirmed && confirmation != producer.Deferred && confirmation != producer.StatusUnread:
-		report(notAtomic, fmt.Sprintf("with no confirmation before %s (%s): a broker failure loses or duplicates it", s.after.Text, check.Place(at.Func, s.after.Pos)))
+		report(category.RepublishNotAtomic, fmt.Sprintf("with no confirmation before %s (%s): a broker failure loses or duplicates it", s.after.Text, check.Place(at.Func, s.after.Pos)))
 	case !s.confirmed || confirmation != producer.Confirmed:
 		c.pass.Add(site, verdict.BrokerSettings.With(confirmation.String()))
 	default:

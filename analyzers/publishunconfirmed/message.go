@@ -9,40 +9,27 @@ import (
 	"github.com/deliverylint/deliverylint/internal/query/paths"
 )
 
-// The categories.
-const (
-	droppedError  = category.DroppedError
-	loggedError   = category.LoggedError
-	noAcks        = category.NoAcks
-	noConfirms    = category.NoConfirms
-	unreadResults = category.UnreadResults
-	unawaited     = category.Unawaited
-	noFlush       = category.NoFlush
-	partialBatch  = category.PartialBatch
-	bufferFull    = category.BufferFull
-)
-
 // A fault is a way in which a call loses messages. Its text follows the name of the callee.
 type fault struct{ category, text string }
 
 const unnoticed = ": a message that the broker does not store is lost without an error"
 
 var (
-	errorDropped    = fault{droppedError, "returns an error that is discarded: a failed publish loses the message"}
-	errorLogged     = fault{loggedError, "returns an error that is only logged: a failed publish loses the message"}
-	unflushed       = fault{noFlush, "only buffers the message, and its client is never flushed: an exit loses the message"}
-	skippedWhenFull = fault{bufferFull, "is in a select with a default case: the message is dropped whenever the producer is busy"}
+	errorDropped    = fault{category.DroppedError, "returns an error that is discarded: a failed publish loses the message"}
+	errorLogged     = fault{category.LoggedError, "returns an error that is only logged: a failed publish loses the message"}
+	unflushed       = fault{category.NoFlush, "only buffers the message, and its client is never flushed: an exit loses the message"}
+	skippedWhenFull = fault{category.BufferFull, "is in a select with a default case: the message is dropped whenever the producer is busy"}
 )
 
 var callFaults = map[producer.Confirmation]fault{
-	producer.Unsupported:    {noConfirms, "cannot confirm a required delivery" + unnoticed},
-	producer.ConfirmsOff:    {noConfirms, "uses a channel without publisher confirms" + unnoticed},
-	producer.ConfirmsUnread: {noConfirms, "uses a channel whose confirms are never read" + unnoticed},
-	producer.ResultsUnread:  {unreadResults, "is asynchronous and its results are never read" + unnoticed},
-	producer.Unawaited:      {unawaited, "returns a result that is never checked" + unnoticed},
-	producer.ReadEarly:      {unawaited, "may still be in flight when its error is read" + unnoticed},
-	producer.Detached:       {unawaited, "is awaited only in a background goroutine: the caller sees success even if the message is lost"},
-	producer.FailuresUnread: {partialBatch, "lists rejected entries in a result that is not checked: those messages are lost without an error"},
+	producer.Unsupported:    {category.NoConfirms, "cannot confirm a required delivery" + unnoticed},
+	producer.ConfirmsOff:    {category.NoConfirms, "uses a channel without publisher confirms" + unnoticed},
+	producer.ConfirmsUnread: {category.NoConfirms, "uses a channel whose confirms are never read" + unnoticed},
+	producer.ResultsUnread:  {category.UnreadResults, "is asynchronous and its results are never read" + unnoticed},
+	producer.Unawaited:      {category.Unawaited, "returns a result that is never checked" + unnoticed},
+	producer.ReadEarly:      {category.Unawaited, "may still be in flight when its error is read" + unnoticed},
+	producer.Detached:       {category.Unawaited, "is awaited only in a background goroutine: the caller sees success even if the message is lost"},
+	producer.FailuresUnread: {category.PartialBatch, "lists rejected entries in a result that is not checked: those messages are lost without an error"},
 }
 
 // finding describes the fault at the first call of a path to the library.
@@ -55,13 +42,14 @@ func (ft fault) finding(path []paths.Frame) finding.Finding {
 	return f
 }
 
-func describeSetting(s producer.Setting) (category, message string) {
+// describeSetting returns the name of the category and the message for s.
+func describeSetting(s producer.Setting) (name, message string) {
 	subject := s.String()
 	switch s.Rule.Trait {
 	case catalog.NoAcks:
-		return noAcks, subject + " waits for no acknowledgement" + unnoticed
+		return category.NoAcks, subject + " waits for no acknowledgement" + unnoticed
 	case catalog.NoConfirms:
-		return noConfirms, subject + " has no publisher confirms" + unnoticed
+		return category.NoConfirms, subject + " has no publisher confirms" + unnoticed
 	}
-	return unreadResults, subject + " discards delivery results" + unnoticed
+	return category.UnreadResults, subject + " discards delivery results" + unnoticed
 }

@@ -17,13 +17,6 @@ import (
 	"github.com/deliverylint/deliverylint/internal/query/paths"
 )
 
-// The categories.
-const (
-	noKey         = category.NoKey
-	perMessageKey = category.PerMessageKey
-	keyIgnored    = category.KeyIgnored
-)
-
 const (
 	newKey      = "uses a new key for every message"
 	consequence = ": events about one entity can be consumed out of order"
@@ -44,7 +37,7 @@ func Run(pass *check.Pass) {
 	for _, client := range index.Clients {
 		settings, _ := index.Settings(client, catalog.IgnoresKey)
 		if len(settings) > 0 && len(c.ignored[client]) > 0 {
-			pass.ReportSetting(settings[0], keyIgnored, settings[0].String()+" ignores message keys"+consequence, c.ignored[client])
+			pass.ReportSetting(settings[0], category.KeyIgnored, settings[0].String()+" ignores message keys"+consequence, c.ignored[client])
 		}
 	}
 }
@@ -108,9 +101,9 @@ func (c *checker) checkSite(s *site) {
 		}
 		switch s.key.Kind {
 		case ir.OrderingMissing:
-			c.reportIfOrdered(s, r, noKey, "sets no ordering key")
+			c.reportIfOrdered(s, r, category.NoKey, "sets no ordering key")
 		case ir.OrderingPerMessage:
-			c.reportIfOrdered(s, r, perMessageKey, newKey)
+			c.reportIfOrdered(s, r, category.PerMessageKey, newKey)
 		case ir.OrderingUnknown:
 			c.add(s, r, verdict.OrderingKeyUnresolved.Reason())
 		default:
@@ -145,7 +138,7 @@ func (r route) hasTopicSuffix(suffix string) bool {
 func (c *checker) checkKeyed(s *site, r route) {
 	if other := c.differentlyKeyed(s); other != nil {
 		step := finding.Step{Pos: other.At.Node.Pos.Start(), Message: "another event has the key " + keyPattern(other.key.Text)}
-		c.report(s, r, perMessageKey, "puts the kind of event in the key", evidence{step, finding.ByName})
+		c.report(s, r, category.PerMessageKey, "puts the kind of event in the key", evidence{step, finding.ByName})
 	}
 	settings, complete := s.publish.Settings(catalog.IgnoresKey)
 	generated := s.key.Kind == ir.OrderingGenerated
@@ -155,7 +148,7 @@ func (c *checker) checkKeyed(s *site, r route) {
 	switch optional := r.independent(); {
 	case generated && !r.inserts() && !optional.IsValid() && c.changesEntity(s, r) != (evidence{}):
 		// The entity exists already, so the new ID is that of the message.
-		c.report(s, r, perMessageKey, newKey, c.changesEntity(s, r))
+		c.report(s, r, category.PerMessageKey, newKey, c.changesEntity(s, r))
 	case identifiesMessage, generated && (len(settings) == 0 || !r.inserts()):
 		c.add(s, r, verdict.OrderingKeyUnresolved.With("the key may identify the message instead of its entity"))
 	case len(settings) > 0 && optional.IsValid():
