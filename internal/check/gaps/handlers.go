@@ -208,7 +208,7 @@ func (f *finder) addMissingHandlers() {
 		})
 		c.cite(explain.Title(f.prog, fn))
 		if !f.isHandler(fn) && !f.isDescribed(fn) {
-			c.suggest(changeSetting(symbolOf(fn.Symbol), parameters(fn)), fn.Pos.Start())
+			c.suggest(changeSetting(symbolOf(fn.Symbol), recordParameter(fn)), fn.Pos.Start())
 		}
 	}
 }

@@ -74,51 +74,33 @@ func shortName(s catalog.Symbol) string {
 	return cmp.Or(s.Type, catalog.Stem(s.Package)) + "." + s.Name
 }
 
-// An operand says what an argument or parameter may be to a function.
-type operand byte
-
-const (
-	other    operand = iota
-	record           // a row or document
-	callback         // a handler
-)
-
-// arguments describes the arguments of n, which may be nil, without the receiver.
-func arguments(n *ir.Node) []operand {
-	if n == nil {
+// arguments returns those of n, which may be nil, without the receiver.
+func arguments(n *ir.Node) []*ir.Value {
+	if n == nil || len(n.Args) == 0 {
 		return nil
 	}
-	var list []operand
-	for i, v := range n.Args {
-		switch {
-		case i == 0 && n.Recv:
-		case v != nil && v.IsFunc():
-			list = append(list, callback)
-		case v != nil && v.Kind == ir.ValueStruct:
-			list = append(list, record)
-		default:
-			list = append(list, other)
-		}
-	}
-	return list
+	return n.Args[ir.Btoi(n.Recv):]
 }
 
-// parameters describes the parameters of f, without the receiver.
-func parameters(f *ir.Func) []operand {
-	var list []operand
-	for i, p := range f.Params {
-		switch {
-		case i == 0 && f.Method:
-		case p.Record:
-			list = append(list, record)
-		default:
-			list = append(list, other)
-		}
-	}
-	return list
+// recordArgument returns the index among [arguments] of the only row or document, or -1.
+func recordArgument(n *ir.Node) int {
+	return onlyIndex(arguments(n), func(v *ir.Value) bool { return v != nil && v.Kind == ir.ValueStruct })
 }
 
-func writeSetting(s catalog.Symbol, operands []operand) Setting {
+// recordParameter is like recordArgument for the parameters of f.
+func recordParameter(f *ir.Func) int {
+	return onlyIndex(f.Params[min(ir.Btoi(f.Method), len(f.Params)):], func(p ir.Param) bool { return p.Record })
+}
+
+func onlyIndex[E any](list []E, match func(E) bool) int {
+	i := slices.IndexFunc(list, match)
+	if slices.ContainsFunc(list[i+1:], match) {
+		return -1
+	}
+	return i
+}
+
+func writeSetting(s catalog.Symbol, record int) Setting {
 	op := classify.OpByName(s.Name)
 	choices := []Choice{{statementFor(op), "it stores data"}}
 	switch {
@@ -130,8 +112,8 @@ func writeSetting(s catalog.Symbol, operands []operand) Setting {
 		op = catalog.Update
 	}
 	keys := []string{"kind: write", fmt.Sprint("op: ", op)}
-	if i := slices.Index(operands, record); i >= 0 && !slices.Contains(operands[i+1:], record) {
-		keys = append(keys, fmt.Sprint("entity: ", i))
+	if record >= 0 {
+		keys = append(keys, fmt.Sprint("entity: ", record))
 	}
 	return Setting{Symbol: spell(s), Likely: "{" + strings.Join(keys, ", ") + "}", Harmless: ignored, Choices: choices, Advice: writeAdvice}
 }
@@ -162,8 +144,8 @@ func namesAccess(s catalog.Symbol) bool {
 }
 
 // changeSetting describes a function that may change something outside the process.
-func changeSetting(s catalog.Symbol, operands []operand) Setting {
-	setting := writeSetting(s, operands)
+func changeSetting(s catalog.Symbol, record int) Setting {
+	setting := writeSetting(s, record)
 	switch {
 	case namesAccess(s):
 		return setting
@@ -181,7 +163,7 @@ func changeSetting(s catalog.Symbol, operands []operand) Setting {
 // receiveSetting describes a function that subscribes or receives. Its call n may be nil.
 func receiveSetting(s catalog.Symbol, n *ir.Node) Setting {
 	operands := arguments(n)
-	i := slices.Index(operands, callback)
+	i := slices.IndexFunc(operands, (*ir.Value).IsFunc)
 	switch {
 	case n == nil:
 	case n.Entry != nil && n.Entry.Kind == catalog.Handler:

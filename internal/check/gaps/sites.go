@@ -210,7 +210,7 @@ func (f *finder) unreadLibrary(s *verdict.Result, why verdict.Reason) *cause {
 	if found {
 		g.Pos = call.Node.Pos.Start()
 	}
-	setting := changeSetting(symbol, arguments(call.Node))
+	setting := changeSetting(symbol, recordArgument(call.Node))
 	switch {
 	case why.Code == verdict.UnreadPublish:
 		setting = publishSetting(symbol)
@@ -343,7 +343,7 @@ func (f *finder) unknownCallee(s *verdict.Result, why verdict.Reason) *cause {
 		return "no implementation of " + iface + " was found, which leaves " + sites + " undecided: " + names
 	})
 	c.cite(call.Node.Method)
-	c.suggest(changeSetting(calleeOf(call.Node), arguments(call.Node)), g.Pos)
+	c.suggest(changeSetting(calleeOf(call.Node), recordArgument(call.Node)), g.Pos)
 	return c
 }
 
@@ -380,7 +380,7 @@ func (f *finder) statementSetting(fn *ir.Func) Setting {
 	if f.isHandler(fn) || reach.Has(ir.Publishes) || takesStatement(fn) {
 		return Setting{}
 	}
-	setting := writeSetting(symbol, parameters(fn))
+	setting := writeSetting(symbol, recordParameter(fn))
 	if !namesAccess(symbol) && !reach.Has(ir.Writes) { // a query can write too
 		setting.Choices = append([]Choice{{reads, "it only reads"}}, setting.Choices...)
 	}
