@@ -57,10 +57,8 @@ func setGoal() {
 func growth(live uint64) uint64 {
 	const (
 		headroom = 128 << 20
-		// Up to this size the growth is proportional. Then it stays level, to save memory.
+		// Marking gets slower as the heap grows, so the part beyond this size may double.
 		largeHeap = 1 << 30
-		// Beyond this size marking would take most of the time.
-		hugeHeap = 1280 << 20
 	)
-	return headroom + min(live, largeHeap)*30/100 + (max(live, hugeHeap) - hugeHeap)
+	return max(headroom, live/2, live-min(live, largeHeap))
 }
