@@ -68,7 +68,7 @@ func (q *ageQuery) isOlder(v *ir.Value) bool {
 	case ir.ValueParam:
 		return q.isOlderInput(v, q.act.params)
 	case ir.ValueFree:
-		return !q.w.setters().isUntracked(v.LocationKey(q.act.f.Symbol)) && q.isOlderInput(v, q.act.free)
+		return q.isOlderInput(v, q.act.free) && !q.w.setters().isUntracked(v.LocationKey(q.act.f.Symbol))
 	case ir.ValueGlobal:
 		return !q.w.setters().isUntracked(v.Name) && !slices.ContainsFunc(q.s.Txs, Tx.adoptsHandles)
 	case ir.ValueField:
@@ -134,12 +134,12 @@ func (q *ageQuery) isOlderResult(v *ir.Value) bool {
 	if len(n.Effects) > 0 {
 		return n.Effects[0].Kind == catalog.Bind && q.isOlder(n.Effects[0].Handle)
 	}
-	callees := q.w.Prog.Calls.Resolve(n).Symbols
+	callees := q.w.resolve(n)
 	if len(callees) == 0 {
 		return q.isOlderLibraryResult(v, n)
 	}
-	for _, symbol := range callees {
-		if !q.w.returnsInputs(q.w.Prog.IR.Funcs[symbol], v.Result) {
+	for _, callee := range callees {
+		if !q.w.returnsInputs(callee, v.Result) {
 			return false
 		}
 	}

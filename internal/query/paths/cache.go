@@ -14,19 +14,21 @@ import (
 // A codeCache memoizes properties of the code that depend on neither a path nor a
 // rule. All walkers and chain searches of a program share one.
 type codeCache struct {
-	slices       memo.Map[sliceKey, funcSlice]
-	poolFields   memo.Map[*ir.Value, bool]
-	choosers     memo.Map[*ir.Func, bool]
-	setters      setterIndex
-	workers      memo.Map[*ir.Func, bool]
-	ignoresError memo.Map[*ir.Node, bool]
-	callees      memo.Map[callInTree, []target]
-	variants     memo.Map[callEdge, *variant]
-	runs         memo.Map[*ir.Func, [][]*ir.Func] // by node ID; see Chains.Callees
-	statements   memo.Map[statementKey, []ir.Effect]
-	callers      memo.Map[*ir.Func, []Frame]
-	otherCallers memo.Map[*ir.Func, []ir.Call] // those that no handler reaches
-	chains       memo.Map[Frame, chainSet]
+	slices          memo.Map[sliceKey, funcSlice]
+	poolFields      memo.Map[*ir.Value, bool]
+	choosers        memo.Map[*ir.Func, bool]
+	setters         setterIndex
+	workers         memo.Map[*ir.Func, bool]
+	publishingSends memo.Map[*ir.Node, bool]
+	resolved        memo.Map[*ir.Node, []*ir.Func]
+	ignoresError    memo.Map[*ir.Node, bool]
+	callees         memo.Map[callInTree, []target]
+	variants        memo.Map[callEdge, *variant]
+	runs            memo.Map[*ir.Func, [][]*ir.Func] // by node ID; see Chains.Callees
+	statements      memo.Map[statementKey, []ir.Effect]
+	callers         memo.Map[*ir.Func, []Frame]
+	otherCallers    memo.Map[*ir.Func, []ir.Call] // those that no handler reaches
+	chains          memo.Map[Frame, chainSet]
 }
 
 // A funcSlice holds the parts of a function that a walk visits.
@@ -77,6 +79,16 @@ func (w *Walker) isObservable(n *ir.Node) bool {
 			heuristic.GoroutineCall.Matches(n.Text) || heuristic.CallbackRunner.Matches(n.Text)
 	}
 	return callees.Entry != nil || w.Prog.Summary.AnyReaches(callees.Symbols, ^ir.Kinds(0)) || slices.ContainsFunc(callees.Symbols, w.Prog.Summary.IsRelevant)
+}
+
+// resolve returns the functions that n may call. One that the program lacks is nil.
+func (w *Walker) resolve(n *ir.Node) []*ir.Func {
+	return w.cache.resolved.Get(n, func(n *ir.Node) (callees []*ir.Func) {
+		for _, symbol := range w.Prog.Calls.Resolve(n).Symbols {
+			callees = append(callees, w.Prog.IR.Funcs[symbol])
+		}
+		return callees
+	})
 }
 
 func (w *Walker) anyCallee(n *ir.Node, match func(*ir.Func) bool) bool {

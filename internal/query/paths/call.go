@@ -98,7 +98,8 @@ func (w *Walker) send(act *activation, s *State, n *ir.Node) []*State {
 	if done := w.delegate(act, s, n); done != nil {
 		return done
 	}
-	if slices.ContainsFunc(n.Args, func(c *ir.Value) bool { return w.Prog.Summary.ChannelPublishes(act.f, c) }) {
+	publishes := func(channel *ir.Value) bool { return w.Prog.Summary.ChannelPublishes(act.f, channel) }
+	if w.cache.publishingSends.Get(n, func(n *ir.Node) bool { return slices.ContainsFunc(n.Args, publishes) }) {
 		e := &ir.Effect{Kind: catalog.Publish, Confirm: "none"}
 		w.emit(act, s, n, Event{Kind: Applied, Effect: e, Tx: InPool, Place: Outside})
 	}

@@ -10,7 +10,7 @@ import (
 // the probability of a collision negligible.
 type digest uint64
 
-var stringSeed = maphash.MakeSeed()
+var hashSeed = maphash.MakeSeed()
 
 // add mixes x into d with a folded multiplication, as in wyhash.
 func (d digest) add(x uint64) digest {
@@ -20,7 +20,7 @@ func (d digest) add(x uint64) digest {
 
 func (d digest) int(x int) digest { return d.add(uint64(x)) }
 
-func (d digest) string(s string) digest { return d.add(maphash.String(stringSeed, s)) }
+func (d digest) string(s string) digest { return d.add(maphash.String(hashSeed, s)) }
 
 func (d digest) flags(flags ...bool) digest {
 	var bits uint64

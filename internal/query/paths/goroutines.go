@@ -60,7 +60,7 @@ func (s *State) resetAll() {
 // callsWorker reports whether n calls a worker loop, whose effects are unrelated to
 // what preceded its start.
 func (w *Walker) callsWorker(n *ir.Node) bool {
-	return slices.ContainsFunc(w.Prog.Calls.Resolve(n).Symbols, func(c string) bool { return w.isWorker(w.Prog.IR.Funcs[c]) })
+	return slices.ContainsFunc(w.resolve(n), w.isWorker)
 }
 
 // passesWorker reports whether an argument of n is a worker loop.
@@ -76,9 +76,7 @@ func (w *Walker) isWorker(f *ir.Func) bool {
 	callees := func(g *ir.Func) (out []*ir.Func) {
 		for n := range g.Calls() {
 			if n.Kind != ir.NodeDefer && (g == f || g.Synthetic || !passesData(n)) {
-				for _, s := range w.Prog.Calls.Resolve(n).Symbols {
-					out = append(out, w.Prog.IR.Funcs[s])
-				}
+				out = append(out, w.resolve(n)...)
 			}
 		}
 		return out

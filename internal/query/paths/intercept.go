@@ -45,7 +45,7 @@ func (w *Walker) derivedContext(act *activation, s *State, v *ir.Value) value {
 		return value{}
 	}
 	n := act.f.Node(v.Index)
-	if n == nil || n.Dynamic != nil || len(n.Effects)+len(w.Prog.Calls.Resolve(n).Symbols) > 0 || slices.Contains(act.deriving, n) {
+	if n == nil || n.Dynamic != nil || len(n.Effects)+len(w.resolve(n)) > 0 || slices.Contains(act.deriving, n) {
 		return value{}
 	}
 	if act.deriving = append(act.deriving, n); len(act.deriving) == 1 {

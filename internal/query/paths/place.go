@@ -80,7 +80,7 @@ func (w *Walker) locateStatement(act *activation, s *State, n *ir.Node, e *ir.Ef
 	if unit := w.routedTx(act, s, n); unit >= 0 {
 		return unit, Inside
 	}
-	if n.Iface != "" && len(w.Prog.Calls.Resolve(n).Symbols) > 0 && w.contextOf(act, s, n).hasTx() {
+	if n.Iface != "" && len(w.resolve(n)) > 0 && w.contextOf(act, s, n).hasTx() {
 		return tx, Undecided // the module's own implementation may look in the context
 	}
 	return tx, place

@@ -200,7 +200,8 @@ func (w *Walker) noteEscape(act *activation, s *State, n *ir.Node) {
 }
 
 // recordRuns walks p from its entry points, and then from the functions that these do not reach.
-// If trustsHandlers is set, a library is assumed to call a handler outside any transaction.
+// If trustsHandlers is set, a library is assumed to call a handler outside any transaction. The
+// result is nil if the walk has relied on that and then finds that a transaction escapes.
 func recordRuns(p *model.Program, trustsHandlers bool) *recorder {
 	rec := &recorder{runs: map[*ir.Func][]*run{}, settled: map[*ir.Func]bool{}}
 	w := NewWalker(p, rec)
@@ -210,25 +211,34 @@ func recordRuns(p *model.Program, trustsHandlers bool) *recorder {
 		_, ok := p.Handlers.HandlerFor(f.Symbol)
 		return ok || p.Handlers.ServesRequest(f) || slices.ContainsFunc(f.Params, func(q ir.Param) bool { return q.Request })
 	}
+	order, hasTrusted := callersFirst(p), false
 	walk := func(selects func(*ir.Func) bool, seesAllTxs bool) {
-		for _, f := range callersFirst(p, selects) {
-			if _, isDeclared := p.Handlers.Declared(f.Symbol); !w.summaries.visited[f] { // its callers are out of sight
+		for _, f := range order {
+			if hasTrusted && rec.escapes {
+				return
+			}
+			if !w.summaries.visited[f] && selects(f) { // its callers are out of sight
+				_, isDeclared := p.Handlers.Declared(f.Symbol)
 				w.seesAllTxs = seesAllTxs && p.IR.Whole && !isDeclared
 				w.walkRoot(f, nil)
 			}
 		}
 	}
 	walk(isMain, true)
-	walk(isHandler, trustsHandlers)
+	hasTrusted = trustsHandlers && !rec.escapes
+	walk(isHandler, hasTrusted)
 	for f := range rec.runs {
 		rec.settled[f] = true
 	}
 	walk(func(f *ir.Func) bool { return !f.Synthetic }, false)
+	if hasTrusted && rec.escapes {
+		return nil
+	}
 	return rec
 }
 
-// callersFirst returns the selected functions that have effects, each after its callers.
-func callersFirst(p *model.Program, selects func(*ir.Func) bool) (order []*ir.Func) {
+// callersFirst returns the functions that have effects, each after its callers.
+func callersFirst(p *model.Program) (order []*ir.Func) {
 	seen := map[*ir.Func]bool{}
 	var visit func(f *ir.Func)
 	visit = func(f *ir.Func) {
@@ -240,7 +250,7 @@ func callersFirst(p *model.Program, selects func(*ir.Func) bool) (order []*ir.Fu
 		for _, c := range p.Calls.Edges().Callers[f] {
 			visit(c.Func)
 		}
-		if p.Summary.IsRelevant(f.Symbol) && selects(f) {
+		if p.Summary.IsRelevant(f.Symbol) {
 			order = append(order, f)
 		}
 	}

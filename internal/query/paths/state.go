@@ -16,13 +16,13 @@ const allBits = ^Bits(0)
 // Tx is a transaction that is open on a path. Local bits were set in this
 // function or its callees, Inherited ones before it was entered.
 type Tx struct {
-	id int
-	// Outer reports whether the transaction was begun by a caller of the root function.
-	Outer            bool
+	id               int
 	Local, Inherited Bits
 	// nested is the id of the transaction that this one is a savepoint of, plus
 	// one; 0 for none.
 	nested int
+	// Outer reports whether the transaction was begun by a caller of the root function.
+	Outer bool
 	// implicit reports whether the transaction has no handle of its own, as with a
 	// BEGIN statement.
 	implicit bool

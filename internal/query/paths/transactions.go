@@ -1,6 +1,7 @@
 package paths
 
 import (
+	"hash/maphash"
 	"slices"
 	"sync"
 
@@ -22,6 +23,12 @@ type Transactions struct {
 	roots       []*run
 	limits      *limit.Log
 	knownRoutes memo.Map[routeKey, [][]runCall]
+	knownPlaces memo.Map[pathKey, placements]
+}
+
+type pathKey struct {
+	start *run
+	calls digest
 }
 
 type routeKey struct {
@@ -50,7 +57,7 @@ func TransactionsOf(p *model.Program) *Transactions {
 	t := model.Shared[Transactions](p)
 	t.once.Do(func() {
 		rec := recordRuns(p, true)
-		if rec.escapes {
+		if rec == nil {
 			rec = recordRuns(p, false)
 		}
 		t.prog, t.runs, t.roots, t.limits = p, rec.runs, rec.roots, &rec.limits
@@ -185,15 +192,21 @@ func (t *Transactions) placements(path []Frame) func(*run) placements {
 		}
 		for _, route := range t.routes(at, path[depth+1].Func) {
 			inner := from(route[len(route)-1].callee, depth+1)
-			for _, call := range slices.Backward(route) {
-				inner = call.lift(inner)
+			for i := len(route) - 1; i >= 0; i-- {
+				inner = route[i].lift(inner)
 			}
 			out.add(inner...)
 		}
 		known[position{r, depth}] = out
 		return out
 	}
-	return func(r *run) placements { return from(r, 0) }
+	var calls digest
+	for _, at := range path {
+		calls = calls.add(maphash.Comparable(hashSeed, at))
+	}
+	return func(r *run) placements {
+		return t.knownPlaces.Get(pathKey{r, calls}, func(pathKey) placements { return from(r, 0) })
+	}
 }
 
 // entered returns the runs of f that n leads to from runs.

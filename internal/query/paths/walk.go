@@ -325,9 +325,11 @@ func (w *Walker) dequeue(space *workspace, block int) []*State {
 	for _, s := range states {
 		s.appends = w.opts.AllWitnesses != 0 && (s.appends || b.Appends)
 	}
-	w.used = append(w.used[:0], states...)
-	states = w.mergeWith(states, 0)
-	w.pool.release(w.used, states)
+	if len(states) > 1 {
+		w.used = append(w.used[:0], states...)
+		states = w.mergeWith(states, 0)
+		w.pool.release(w.used, states)
+	}
 	if cfg.InLoop(act.f, block, block) || q.visited && len(b.Preds) > 1 {
 		if q.seen == nil {
 			q.seen = new(stateSet)
