@@ -138,12 +138,7 @@ func (s *topicSearch) names(v *pointsto.Set) []pointsto.Text {
 	return append(slices.DeleteFunc(v.Texts(), func(t pointsto.Text) bool { return len(indirect) > 0 && t.Value == pointsto.Gap }), indirect...)
 }
 
-func holdsStrings(t types.Type) bool {
-	if list, ok := t.Underlying().(*types.Slice); ok {
-		t = list.Elem()
-	}
-	return t.Underlying() == types.Typ[types.String]
-}
+func holdsStrings(t types.Type) bool { return ssax.ItemType(t).Underlying() == types.Typ[types.String] }
 
 // topicsOf returns the topics of a publish or subscription. The result is never empty.
 func topicsOf(c *pointsto.Call, broker string, publishing bool) []topic {

@@ -188,7 +188,7 @@ func (c *Call) dispatch(fn *ssa.Function, via *Object, receiver *Set) {
 		c.callLibrary()
 	case receiver == nil:
 		c.enter(fn, via, nil, c.Args)
-	case structOf(fn.Params[0].Type()) == nil:
+	case ssax.StructOf(fn.Params[0].Type()) == nil:
 		c.enter(fn, via, nil, append([]*Set{receiver}, c.Args...))
 	default:
 		enter := func(o *Object) { c.enter(fn, via, o, append([]*Set{p.newSet(o)}, c.Args...)) }
@@ -285,11 +285,8 @@ func (c *Call) callLibrary() {
 	c.decodeSettings()
 	c.scanRow()
 	for i, arg := range c.Args {
-		t := c.Param(i).Type()
-		if list, ok := t.Underlying().(*types.Slice); ok {
-			t = list.Elem()
-		}
-		if isFunc(t) || types.IsInterface(t) {
+		t := ssax.ItemType(c.Param(i).Type())
+		if ssax.IsFunc(t) || types.IsInterface(t) {
 			c.escape(arg, t)
 		} else if _, isChan := t.Underlying().(*types.Chan); isChan {
 			arg.each(func(o *Object) { c.Frame.Program.member(o, selector{}).add(c.opaque) })
@@ -314,7 +311,7 @@ func (c *Call) escape(s *Set, t types.Type) {
 			c.callBack(o.fn, o, nil)
 		case o.kind == aggregate:
 			c.escape(p.member(o, selector{}), t)
-		case o.kind == boxed && isFunc(o.Type):
+		case o.kind == boxed && ssax.IsFunc(o.Type):
 			c.escape(o.inner, t)
 		case o.kind == boxed && iface != nil:
 			for method := range iface.Methods() {

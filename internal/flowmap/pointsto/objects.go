@@ -5,10 +5,10 @@ import (
 	"slices"
 
 	"golang.org/x/tools/go/ssa"
-	"honnef.co/go/tools/go/types/typeutil"
 
 	"github.com/deliverylint/deliverylint/internal/base/limit"
 	"github.com/deliverylint/deliverylint/internal/flowmap/deployment"
+	"github.com/deliverylint/deliverylint/internal/front/ssax"
 )
 
 type kind uint8
@@ -148,7 +148,7 @@ func (s *Set) Objects() []*Object {
 		case seen[o]:
 		case o.inner != nil:
 			queue = append(queue, o.inner.solved()...)
-		case o.kind == aggregate && structOf(o.Type) == nil:
+		case o.kind == aggregate && ssax.StructOf(o.Type) == nil:
 			queue = append(queue, s.program.member(o, selector{}).solved()...)
 		default:
 			out = append(out, o)
@@ -168,21 +168,13 @@ type Field struct {
 func (s *Set) Fields() []Field {
 	var out []Field
 	for _, o := range s.Objects() {
-		if t := structOf(o.Type); t != nil {
+		if t := ssax.StructOf(o.Type); t != nil {
 			for i := range t.NumFields() {
 				out = append(out, Field{t.Field(i), s.program.member(o, fieldOf(t, i))})
 			}
 		}
 	}
 	return out
-}
-
-func structOf(t types.Type) *types.Struct {
-	if t == nil {
-		return nil
-	}
-	s, _ := typeutil.Dereference(t).Underlying().(*types.Struct)
-	return s
 }
 
 // isInline reports whether a variable of type t and its address are the same object.

@@ -408,7 +408,7 @@ func (p *Program) label(s *Set, t types.Type, key *Set) {
 		s.each(func(o *Object) { p.labels[o] = append(p.labels[o], key) })
 	case *types.Slice:
 		s.each(func(o *Object) {
-			if isFunc(u.Elem()) || types.IsInterface(u.Elem()) {
+			if ssax.IsFunc(u.Elem()) || types.IsInterface(u.Elem()) {
 				p.label(p.member(o, selector{}), u.Elem(), key)
 			}
 		})
@@ -421,7 +421,7 @@ func (p *Program) label(s *Set, t types.Type, key *Set) {
 
 // addRow labels the functions in a struct literal with its topic or message type.
 func (p *Program) addRow(row *Object) {
-	t := structOf(row.Type)
+	t := ssax.StructOf(row.Type)
 	for i := range t.NumFields() {
 		if f := fieldOf(t, i); ssax.IsString(f.typ) && (heuristic.DestinationName.Matches(f.name) || heuristic.MessageTypeName.Matches(f.name)) {
 			p.label(p.newSet(row), t, p.member(row, f))

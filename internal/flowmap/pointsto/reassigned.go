@@ -46,7 +46,7 @@ func (f *Frame) stringAt(loc location, at ssa.Instruction) *Set {
 	}
 	return f.Program.lazySet(func(s *Set) {
 		for _, store := range stores {
-			if t := structOf(store.Val.Type()); t != nil { // it replaces the whole struct
+			if t := ssax.StructOf(store.Val.Type()); t != nil { // it replaces the whole struct
 				f.selectMember(s, store.Val, fieldOf(t, loc.field))
 			} else {
 				s.include(f.Value(store.Val))
@@ -165,7 +165,7 @@ func (f *Frame) operand(instr ssa.CallInstruction, v ssa.Value) *Set {
 // structAt returns views of the structs that addr points to, whose strings are those just
 // before the instruction at. It returns nil if the structs themselves are as precise.
 func (f *Frame) structAt(addr ssa.Value, at ssa.Instruction) *Set {
-	t, p := structOf(addr.Type()), f.Program
+	t, p := ssax.StructOf(addr.Type()), f.Program
 	if t == nil {
 		return nil
 	}

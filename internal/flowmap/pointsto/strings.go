@@ -90,7 +90,7 @@ func (p *Program) concat(x, y *Set) *Set {
 func (c *Call) evaluate(s *Set) bool {
 	p := s.program
 	pkg, name := c.Callee()
-	if t := c.common.Signature().Results().At(0).Type(); catalog.ReadsSettings(pkg) && structOf(t) != nil && p.module.declares(t) {
+	if t := c.common.Signature().Results().At(0).Type(); catalog.ReadsSettings(pkg) && ssax.StructOf(t) != nil && p.module.declares(t) {
 		s.add(&Object{kind: setting, Type: t}) // a generic decoder
 		return true
 	}
@@ -160,7 +160,7 @@ func (c *Call) decodeSettings() {
 	}
 	for _, arg := range c.Args {
 		arg.each(func(o *Object) {
-			if o.kind != boxed || structOf(typeutil.Dereference(o.Type)) == nil {
+			if o.kind != boxed || ssax.StructOf(typeutil.Dereference(o.Type)) == nil {
 				return
 			}
 			if !catalog.ReadsSettings(pkg) && (pkg != "encoding/json" || !heuristic.ConfigType.Matches(ssax.TypeName(typeutil.Dereference(o.Type)))) {

@@ -3,7 +3,6 @@ package pointsto
 import (
 	"go/token"
 	"go/types"
-	"slices"
 
 	"golang.org/x/tools/go/ssa"
 	"honnef.co/go/tools/go/types/typeutil"
@@ -19,11 +18,6 @@ func isTracked(t types.Type) bool {
 	}
 	n, _ := t.(*types.Named)
 	return n == nil || n.Obj().Pkg() != nil && n.Obj().Pkg().Path() != "context" && n.Obj().Pkg().Path() != "time"
-}
-
-func isFunc(t types.Type) bool {
-	_, ok := t.Underlying().(*types.Signature)
-	return ok
 }
 
 // Value returns the objects that v, a value of the function of f, may be.
@@ -55,7 +49,7 @@ func (f *Frame) define(s *Set, v ssa.Value) {
 	case *ssa.Alloc:
 		o := p.newVariable(typeutil.Dereference(v.Type()))
 		s.add(o)
-		if t := structOf(o.Type); t != nil && len(ssax.StoredValues(v)) == 0 && slices.ContainsFunc(slices.Collect(t.Fields()), func(f *types.Var) bool { return isFunc(f.Type()) }) {
+		if ssax.HasField(o.Type, ssax.IsFunc) && len(ssax.StoredValues(v)) == 0 {
 			p.addRow(o)
 		}
 	case *ssa.MakeMap, *ssa.MakeChan, *ssa.MakeSlice:
@@ -85,11 +79,11 @@ func (f *Frame) define(s *Set, v ssa.Value) {
 	case *ssa.UnOp:
 		f.load(s, v)
 	case *ssa.Field:
-		f.selectMember(s, v.X, fieldOf(structOf(v.X.Type()), v.Field))
+		f.selectMember(s, v.X, fieldOf(ssax.StructOf(v.X.Type()), v.Field))
 	case *ssa.Index:
 		f.selectMember(s, v.X, selector{})
 	case *ssa.FieldAddr:
-		f.address(s, v.X, fieldOf(structOf(v.X.Type()), v.Field))
+		f.address(s, v.X, fieldOf(ssax.StructOf(v.X.Type()), v.Field))
 	case *ssa.IndexAddr:
 		f.elementAddress(s, v)
 	case *ssa.Lookup:
@@ -164,7 +158,7 @@ func (f *Frame) address(s *Set, x ssa.Value, sel selector) {
 func (f *Frame) elementAddress(s *Set, v *ssa.IndexAddr) {
 	p, elem := f.Program, typeutil.Dereference(v.Type())
 	_, literal := v.X.(*ssa.Alloc)
-	if _, fixed := v.Index.(*ssa.Const); !literal || !fixed || structOf(elem) == nil || !isInline(elem) {
+	if _, fixed := v.Index.(*ssa.Const); !literal || !fixed || ssax.StructOf(elem) == nil || !isInline(elem) {
 		f.address(s, v.X, selector{typ: elem})
 		return
 	}
@@ -229,7 +223,7 @@ func (f *Frame) store(instr *ssa.Store) {
 	value := f.Value(instr.Val)
 	var initializes, overrides bool
 	if field, ok := instr.Addr.(*ssa.FieldAddr); ok {
-		if isFunc(t) && !p.module.declares(field.X.Type()) && p.module.prog.IR.Own[f.Func.Package] { // such as the Run field of a command
+		if ssax.IsFunc(t) && !p.module.declares(field.X.Type()) && p.module.prog.IR.Own[f.Func.Package] { // such as the Run field of a command
 			value.each(func(o *Object) { p.enterRoot(o.fn, o) })
 		}
 		_, local := field.X.(*ssa.Alloc)

@@ -138,7 +138,7 @@ func (p *Linker) scanEscape(v ssa.Value) {
 // as the receiver of that type's methods. A library's adapter has no body, so it is
 // recorded by package and method name.
 func (p *Linker) scanAdapter(v ssa.Value) {
-	if _, ok := v.Type().Underlying().(*types.Signature); !ok {
+	if !ssax.IsFunc(v.Type()) {
 		return
 	}
 	set := p.lowerer.SSA.MethodSets.MethodSet(v.Type())
@@ -166,8 +166,7 @@ func holdsFunc(t types.Type) bool {
 	if isContainer(t) {
 		t = ssax.ElementType(t)
 	}
-	_, ok := t.Underlying().(*types.Signature)
-	return ok
+	return ssax.IsFunc(t)
 }
 
 // isCallable reports whether the values of type t decide the callees of some
@@ -226,10 +225,4 @@ func (p *Linker) scanCall(c *ssa.CallCommon) {
 }
 
 // isContainer reports whether t is a slice or map, such as a list of options.
-func isContainer(t types.Type) bool {
-	switch t.Underlying().(type) {
-	case *types.Slice, *types.Map:
-		return true
-	}
-	return false
-}
+func isContainer(t types.Type) bool { return ssax.IsSlice(t) || ssax.IsMap(t) }

@@ -110,8 +110,8 @@ func (s *fieldScan) instruction(instr ssa.Instruction, operands []*ssa.Value) {
 
 // allocation records the fields that a new variable is given at once, and those that it is not.
 func (s *fieldScan) allocation(a *ssa.Alloc) {
-	t, ok := typeutil.Dereference(a.Type()).Underlying().(*types.Struct)
-	if !ok {
+	t := ssax.StructOf(a.Type())
+	if t == nil {
 		s.zero(typeutil.Dereference(a.Type()))
 		return
 	}

@@ -2,11 +2,9 @@ package defs
 
 import (
 	"go/token"
-	"go/types"
 	"slices"
 
 	"golang.org/x/tools/go/ssa"
-	"honnef.co/go/tools/go/types/typeutil"
 
 	"github.com/deliverylint/deliverylint/internal/front/ssax"
 )
@@ -76,7 +74,4 @@ func Assigned(a *ssa.Alloc) []ssa.Value {
 }
 
 // IsStruct reports whether the variable a is a struct.
-func IsStruct(a *ssa.Alloc) bool {
-	_, ok := typeutil.Dereference(a.Type()).Underlying().(*types.Struct)
-	return ok
-}
+func IsStruct(a *ssa.Alloc) bool { return ssax.StructOf(a.Type()) != nil }

@@ -163,11 +163,6 @@ func isScalar(t types.Type) bool {
 	return false
 }
 
-func isSlice(t types.Type) bool {
-	_, ok := t.Underlying().(*types.Slice)
-	return ok
-}
-
 func isReference(t types.Type) bool {
 	switch t.Underlying().(type) {
 	case *types.Pointer, *types.Map, *types.Slice:
@@ -177,8 +172,8 @@ func isReference(t types.Type) bool {
 }
 
 func (ix *Index) addOmittedFields(a *ssa.Alloc) {
-	s, ok := typeutil.Dereference(a.Type()).Underlying().(*types.Struct)
-	if !ok {
+	s := ssax.StructOf(a.Type())
+	if s == nil {
 		return
 	}
 	for i := range s.NumFields() {

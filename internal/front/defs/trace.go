@@ -246,7 +246,7 @@ func (w *walk) visit(v Value, p *path) {
 	case *ssa.MakeMap, *ssa.MakeSlice, *ssa.Const:
 		if p == nil || p == everyMember {
 			w.define(v, p)
-		} else if _, zero := x.(*ssa.Const); zero && !isSlice(x.Type()) { // a nil slice has no element to read
+		} else if _, zero := x.(*ssa.Const); zero && !ssax.IsSlice(x.Type()) { // a nil slice has no element to read
 			w.Zero = true
 		}
 	default:

@@ -107,7 +107,7 @@ func signatureOf(pkg *types.Package, s catalog.Symbol) *types.Signature {
 	obj := pkg.Scope().Lookup(s.Name)
 	if s.Type != "" {
 		obj = pkg.Scope().Lookup(s.Type)
-		if _, isFunc := obj.Type().Underlying().(*types.Signature); !isFunc || s.Name != "call" {
+		if !ssax.IsFunc(obj.Type()) || s.Name != "call" {
 			obj, _, _ = types.LookupFieldOrMethod(obj.Type(), true, pkg, s.Name)
 		}
 	}
@@ -135,14 +135,6 @@ func fits(e *catalog.Entry, sig *types.Signature) bool {
 
 // isAny reports whether t is the empty interface, or a slice of it.
 func isAny(t types.Type) bool {
-	if list, ok := t.Underlying().(*types.Slice); ok {
-		t = list.Elem()
-	}
-	iface, ok := t.Underlying().(*types.Interface)
+	iface, ok := ssax.ItemType(t).Underlying().(*types.Interface)
 	return ok && iface.Empty()
-}
-
-func isFunc(t types.Type) bool {
-	_, ok := t.Underlying().(*types.Signature)
-	return ok
 }

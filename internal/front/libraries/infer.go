@@ -42,7 +42,7 @@ func inferEntries(pkg *types.Package, relational bool) (entries []catalog.Entry,
 func (a api) class() catalog.Class {
 	mayWrite := func(m *types.Func) bool {
 		name := m.Name()
-		return canFail(m.Signature()) && (writeOp(name) != "" || heuristic.ExecuteVerb.Matches(name) || heuristic.BeginMethod.Matches(name))
+		return ssax.CanFail(m.Signature()) && (writeOp(name) != "" || heuristic.ExecuteVerb.Matches(name) || heuristic.BeginMethod.Matches(name))
 	}
 	switch {
 	case a.hasMethod("Commit") && heuristic.TransactionType.Matches(a.name):
@@ -81,18 +81,18 @@ func (m *method) infer() {
 	returnsHandle := m.sig.Results().Len() > 0 && m.classOf(m.sig.Results().At(0).Type()) != ""
 	switch {
 	case m.inferTransaction():
-	case returnsHandle && !canFail(m.sig):
+	case returnsHandle && !ssax.CanFail(m.sig):
 		m.inferLink()
-	case canFail(m.sig) && m.Handle.Arg != catalog.NoArg:
+	case ssax.CanFail(m.sig) && m.Handle.Arg != catalog.NoArg:
 		m.inferAccess()
 	}
 }
 
 // inferTransaction reports whether m begins, ends or runs a transaction.
 func (m *method) inferTransaction() bool {
-	name, callback := m.Symbol.Name, ssax.Param(m.sig, isFunc)
+	name, callback := m.Symbol.Name, ssax.Param(m.sig, ssax.IsFunc)
 	switch {
-	case m.owner.name == "" || !canFail(m.sig):
+	case m.owner.name == "" || !ssax.CanFail(m.sig):
 	case name == "Commit":
 		m.Kind = catalog.Commit
 	case name == "Rollback":
@@ -151,7 +151,7 @@ func (m *method) inferAccess() {
 // buildsQuery reports whether m adds a write, data or a condition to a query without running it.
 func buildsQuery(m *types.Func) bool {
 	name := m.Name()
-	return !canFail(m.Signature()) && (writeOp(name) != "" || heuristic.ModelMethod.Matches(name) || heuristic.ConditionMethod.Matches(name))
+	return !ssax.CanFail(m.Signature()) && (writeOp(name) != "" || heuristic.ModelMethod.Matches(name) || heuristic.ConditionMethod.Matches(name))
 }
 
 // recordParam returns the index of the parameter that holds the written data, or [catalog.NoArg].

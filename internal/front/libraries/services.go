@@ -51,7 +51,7 @@ func writesRecords(m *types.Func) bool {
 	if classify.OpByName(name) == "" && !heuristic.StorageVerb.Matches(name) && !heuristic.AddVerb.Matches(name) {
 		return false
 	}
-	return heuristic.StoredUnit.Matches(name) || canFail(m.Signature()) && ssax.Param(m.Signature(), isUntypedData) >= 0
+	return heuristic.StoredUnit.Matches(name) || ssax.CanFail(m.Signature()) && ssax.Param(m.Signature(), isUntypedData) >= 0
 }
 
 // addsPayload reports whether m is a step of a request builder that takes data without a type,

@@ -37,10 +37,7 @@ func apisOf(pkg *types.Package) []api {
 }
 
 func apiOf(named *types.Named) api {
-	methods := named.Methods()
-	if iface, ok := named.Underlying().(*types.Interface); ok {
-		methods = iface.Methods()
-	}
+	methods := ssax.Methods(named)
 	return api{named.Obj().Name(), slices.DeleteFunc(slices.Collect(methods), func(m *types.Func) bool { return !m.Exported() })}
 }
 
@@ -105,18 +102,12 @@ func (a api) mapsObjects() bool {
 
 // executes reports whether m runs a query that was built before.
 func executes(m *types.Func) bool {
-	return canFail(m.Signature()) && heuristic.ExecuteVerb.Matches(m.Name())
+	return ssax.CanFail(m.Signature()) && heuristic.ExecuteVerb.Matches(m.Name())
 }
 
 func (a api) readsAndWrites() bool {
-	return a.has(func(m *types.Func) bool { return canFail(m.Signature()) && writeOp(m.Name()) != "" }) &&
-		a.has(func(m *types.Func) bool { return canFail(m.Signature()) && heuristic.ReadVerb.Matches(m.Name()) })
-}
-
-// canFail reports whether the last result of sig is an error.
-func canFail(sig *types.Signature) bool {
-	n := sig.Results().Len()
-	return n > 0 && ssax.IsError(sig.Results().At(n-1).Type())
+	return a.has(func(m *types.Func) bool { return ssax.CanFail(m.Signature()) && writeOp(m.Name()) != "" }) &&
+		a.has(func(m *types.Func) bool { return ssax.CanFail(m.Signature()) && heuristic.ReadVerb.Matches(m.Name()) })
 }
 
 // statementParam returns the index of the string that is named like a statement, or [catalog.NoArg].

@@ -2,7 +2,6 @@ package libraries
 
 import (
 	"go/types"
-	"slices"
 
 	"github.com/deliverylint/deliverylint/internal/front/ssax"
 	"github.com/deliverylint/deliverylint/internal/know/catalog"
@@ -15,7 +14,7 @@ func (ix *Index) MayConnect(fn *types.Func) bool {
 	ix.mu.Lock()
 	defer ix.mu.Unlock()
 	return fn.Pkg() != nil && ix.isUnlisted(fn.Pkg().Path()) && ix.reachesOut(fn.Pkg().Path()) &&
-		canFail(fn.Signature()) && !heuristic.HousekeepingVerb.Matches(fn.Name())
+		ssax.CanFail(fn.Signature()) && !heuristic.HousekeepingVerb.Matches(fn.Name())
 }
 
 // MayChangeState reports whether fn, for which [Index.MayConnect] holds, may change something
@@ -33,7 +32,7 @@ func (ix *Index) MayChangeState(fn *types.Func) bool {
 		return false
 	case writeOp(fn.Name()) == "" && heuristic.ClientType.Matches(ssax.TypeName(sig.Results().At(0).Type())): // it returns another client
 		return false
-	case ssax.Param(sig, isFunc) >= 0 && !ix.Describes(fn.Pkg().Path()): // a retry loop or worker pool, whose callback is analyzed
+	case ssax.Param(sig, ssax.IsFunc) >= 0 && !ix.Describes(fn.Pkg().Path()): // a retry loop or worker pool, whose callback is analyzed
 		return false
 	case ssax.Param(sig, ssax.IsRequest) >= 0, sig.Recv() != nil && ssax.IsRequest(sig.Recv().Type()): // it serves a request
 		return false
@@ -64,7 +63,6 @@ func (ix *Index) holdsConnection(t types.Type) bool {
 				return false
 			}
 		}
-		fields, ok := t.Underlying().(*types.Struct)
-		return ok && slices.ContainsFunc(slices.Collect(fields.Fields()), func(f *types.Var) bool { return ix.holdsConnection(f.Type()) })
+		return ssax.HasField(t, ix.holdsConnection)
 	})
 }

@@ -202,7 +202,7 @@ func (ix *abstractIndex) findSupply() *supply {
 			case *ssa.MakeInterface, *ssa.ChangeInterface, *ssa.ChangeType:
 				add(firstOperand(i).Type())
 			case *ssa.Store:
-				if _, ok := i.Val.Type().Underlying().(*types.Signature); ok {
+				if ssax.IsFunc(i.Val.Type()) {
 					s.stored[ssax.LocationKey(i.Addr)] = append(s.stored[ssax.LocationKey(i.Addr)], i.Val)
 				}
 			case *ssa.Send:

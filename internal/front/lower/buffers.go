@@ -75,7 +75,7 @@ func (b *funcBuilder) recordBufferRead(instr ssa.Instruction) {
 	if !ok || u.Op != token.MUL {
 		return
 	}
-	if _, list := u.Type().Underlying().(*types.Slice); !list {
+	if !ssax.IsSlice(u.Type()) {
 		return
 	}
 	key := ssax.LocationKey(u.X)

@@ -172,13 +172,7 @@ func (r clientReader) arguments(call defs.Value) {
 	}
 }
 
-func isFuncList(t types.Type) bool {
-	list, ok := t.Underlying().(*types.Slice)
-	if ok {
-		_, ok = list.Elem().Underlying().(*types.Signature)
-	}
-	return ok
-}
+func isFuncList(t types.Type) bool { return ssax.IsSlice(t) && ssax.IsFunc(ssax.ItemType(t)) }
 
 // configuration reads a struct, a map or a list of functional options.
 func (r clientReader) configuration(v defs.Value) {
@@ -282,7 +276,7 @@ func (r clientReader) libraryName(v ssa.Value) string {
 			obj = fn.Object()
 		}
 	case *ssa.Alloc, *ssa.Const:
-		if _, ok := typeutil.Dereference(v.Type()).Underlying().(*types.Struct); ok {
+		if ssax.StructOf(v.Type()) != nil {
 			obj = pointeeName(v)
 		}
 	}

@@ -38,7 +38,7 @@ func (d *lineageBuilder) delta(v ssa.Value, pos token.Pos, parts ...ssa.Value) *
 				pending.others = append(pending.others, p)
 			}
 		}
-		if _, list := v.Type().Underlying().(*types.Slice); list {
+		if ssax.IsSlice(v.Type()) {
 			pending.others = nil // most appends only collect the rows of a query
 		}
 		if pending.base == nil && pending.others == nil {

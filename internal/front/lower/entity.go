@@ -36,7 +36,7 @@ func (q *queryReader) entityOf(links []link, op catalog.Op) *ir.Entity {
 		return q.entityFromKeyMethod(e.Library, x)
 	}
 	t := entityType(x)
-	if _, isMap := ssax.Unbox(x).Type().Underlying().(*types.Map); isMap && (e.Inferred || tag != "bson" && op == catalog.Insert) {
+	if ssax.IsMap(ssax.Unbox(x).Type()) && (e.Inferred || tag != "bson" && op == catalog.Insert) {
 		return &ir.Entity{Primary: []string{"id"}, Document: e.Documents} // its keys are the columns
 	}
 	generatesID := tag == "bson" && e.Op == catalog.Insert // unless the document has one

@@ -67,7 +67,7 @@ func (b *funcBuilder) recordStores() {
 	for instr := range ssax.Instrs[ssa.Instruction](b.fn) {
 		switch s := instr.(type) {
 		case *ssa.Store:
-			if c := b.types.Of(s.Val.Type()); (c == catalog.Tx || c == catalog.Either) && allocOf(s.Addr) == nil {
+			if b.types.admitsTx(s.Val.Type()) && allocOf(s.Addr) == nil {
 				b.out.StoresTx = true
 			}
 			b.recordReassignment(s)

@@ -1,7 +1,6 @@
 package lower
 
 import (
-	"go/types"
 	"strings"
 
 	"golang.org/x/tools/go/ssa"
@@ -28,7 +27,7 @@ func (q *queryReader) nestedChains(links []link) (chains [][]link) {
 		}
 		args, _ := ssax.VariadicArgs(l.arg(0).SSA)
 		for _, arg := range args {
-			if _, isFunc := arg.Type().Underlying().(*types.Signature); isFunc {
+			if ssax.IsFunc(arg.Type()) {
 				for _, def := range q.tracer.Trace(l.at.With(arg)).Defs {
 					chains = append(chains, q.returnedChains(def)...)
 				}

@@ -26,7 +26,7 @@ func (b *funcBuilder) recordRegistration(e *catalog.Entry, id int, v ssa.Value) 
 	if load, ok := v.(*ssa.UnOp); ok && allocOf(load.X) != nil && defs.IsStruct(allocOf(load.X)) {
 		v = load.X
 	}
-	if _, ok := typeutil.Dereference(v.Type()).Underlying().(*types.Struct); ok && e.Methods {
+	if ssax.StructOf(v.Type()) != nil && e.Methods {
 		for sel := range b.fn.Prog.MethodSets.MethodSet(v.Type()).Methods() {
 			if fn := b.fn.Prog.FuncValue(sel.Obj().(*types.Func)); fn != nil && sel.Obj().Exported() && len(fn.Blocks) > 0 {
 				b.enqueue(fn)

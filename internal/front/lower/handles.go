@@ -6,7 +6,6 @@ import (
 	"slices"
 
 	"golang.org/x/tools/go/ssa"
-	"honnef.co/go/tools/go/types/typeutil"
 
 	"github.com/deliverylint/deliverylint/internal/front/ssax"
 	"github.com/deliverylint/deliverylint/internal/ir"
@@ -22,14 +21,7 @@ func (ti *typeInfo) admitsTx(t types.Type) bool {
 
 // wrapsTx reports whether t admits a transaction, or is a struct with a field that does.
 func (ti *typeInfo) wrapsTx(t types.Type) bool {
-	if s, ok := typeutil.Dereference(t).Underlying().(*types.Struct); ok {
-		for f := range s.Fields() {
-			if ti.admitsTx(f.Type()) {
-				return true
-			}
-		}
-	}
-	return ti.admitsTx(t)
+	return ti.admitsTx(t) || ssax.HasField(t, ti.admitsTx)
 }
 
 // lookupClass returns the class of the transaction that a call of Context.Value looks for, or "".
@@ -54,7 +46,7 @@ func (b *funcBuilder) recordReassignment(s *ssa.Store) {
 		}
 	}
 	t := s.Val.Type()
-	if _, isFunc := t.Underlying().(*types.Signature); key != "" && !isFunc && b.types.MayHoldHandle(t) {
+	if key != "" && !ssax.IsFunc(t) && b.types.MayHoldHandle(t) {
 		b.out.Reassigns = append(b.out.Reassigns, ir.Reassignment{Key: key, Value: b.values.of(s.Val)})
 	}
 }

@@ -101,8 +101,7 @@ func (r *jobReader) operand(v defs.Value) {
 
 // arguments reads a kind that is the type of the job's arguments.
 func (r *jobReader) arguments(t types.Type) {
-	options, _, _ := types.LookupFieldOrMethod(t, true, nil, catalog.JobOptionsField)
-	r.mayBeUnique = r.mayBeUnique || options != nil
+	r.mayBeUnique = r.mayBeUnique || ssax.HasMember(t, catalog.JobOptionsField)
 	r.kinds = append(r.kinds, concreteName(typeutil.Dereference(t)))
 }
 

@@ -2,7 +2,6 @@ package lower
 
 import (
 	"go/token"
-	"go/types"
 
 	"golang.org/x/tools/go/ssa"
 	"honnef.co/go/tools/go/types/typeutil"
@@ -67,7 +66,7 @@ var syncMapOps = map[string]ir.KeyOp{
 // sharedMap returns the location key of a map held in a global or in a field of an
 // analyzed type, or "".
 func (ti *typeInfo) sharedMap(v ssa.Value) string {
-	if _, ok := v.Type().Underlying().(*types.Map); !ok {
+	if !ssax.IsMap(v.Type()) {
 		return ""
 	}
 	u, ok := v.(*ssa.UnOp)

@@ -3,7 +3,6 @@ package lower
 import (
 	"go/token"
 	"go/types"
-	"slices"
 	"strings"
 
 	"golang.org/x/tools/go/ssa"
@@ -100,7 +99,7 @@ func (d *lineageBuilder) of(v ssa.Value) *ir.Lineage {
 	}
 	out = withJobID(v, out)
 	var stored ir.Lineage
-	if _, isMap := v.Type().Underlying().(*types.Map); isMap && v.Referrers() != nil {
+	if ssax.IsMap(v.Type()) && v.Referrers() != nil {
 		stored = *d.insertions(v)
 	}
 	if d.addMutations(v, &stored); !stored.IsEmpty() {
@@ -415,7 +414,7 @@ func isRemoteCall(c *ssa.CallCommon) bool {
 	if fn != nil && ssax.PackageOf(fn) == "net" {
 		return catalog.NetworkProbes.Has(fn.Name())
 	}
-	if fn == nil || len(fn.Blocks) != 0 || !strings.Contains(ssax.PackageOf(fn), ".") || params.Len() == 0 || results.Len() < 2 || !ssax.IsError(results.At(results.Len()-1).Type()) {
+	if fn == nil || len(fn.Blocks) != 0 || !strings.Contains(ssax.PackageOf(fn), ".") || params.Len() == 0 || results.Len() < 2 || !ssax.CanFail(c.Signature()) {
 		return false
 	}
 	switch recv, first := fn.Signature.Recv(), params.At(0); {
@@ -430,9 +429,7 @@ func isRemoteCall(c *ssa.CallCommon) bool {
 
 // holdsHTTPClient reports whether t is a struct with an *http.Client, as is the client of an API.
 func holdsHTTPClient(t types.Type) bool {
-	isClient := func(f *types.Var) bool { return ssax.QualifiedName(f.Type()) == "net/http.Client" }
-	s, ok := typeutil.Dereference(t).Underlying().(*types.Struct)
-	return ok && slices.ContainsFunc(slices.Collect(s.Fields()), isClient)
+	return ssax.HasField(t, func(t types.Type) bool { return ssax.QualifiedName(t) == "net/http.Client" })
 }
 
 // isLookupByID reports whether a function's name and types suggest that it fetches

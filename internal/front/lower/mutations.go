@@ -51,7 +51,7 @@ func (d *lineageBuilder) addMutations(v ssa.Value, out *ir.Lineage) {
 		case ssa.CallInstruction:
 			if fillsRandomly(r) {
 				out.Sources |= ir.FromNondeterministic
-			} else if _, list := v.Type().Underlying().(*types.Slice); !list || hasBody(r) {
+			} else if !ssax.IsSlice(v.Type()) || hasBody(r) {
 				d.addCallMutations(r, v, out)
 			}
 		case *ssa.MakeInterface:

@@ -21,14 +21,13 @@ func (q *queryReader) bindNamedParams(v *ir.Operands, statements []sqltext.State
 		return
 	}
 	row, bound := ssax.Unbox(c.Args[len(c.Args)-1]), &ir.Lineage{}
-	_, isMap := row.Type().Underlying().(*types.Map)
 	for _, s := range statements {
 		for _, column := range slices.Concat(s.Set, s.Compared, s.ConflictSet) {
 			if column.ParamName == "" {
 				continue
 			}
 			field := fieldForPlaceholder(ssax.ElementType(row.Type()), column.ParamName)
-			if isMap {
+			if ssax.IsMap(row.Type()) {
 				field = column.ParamName
 			}
 			if field == "" {

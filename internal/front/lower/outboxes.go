@@ -2,7 +2,6 @@ package lower
 
 import (
 	"go/types"
-	"slices"
 
 	"golang.org/x/tools/go/ssa"
 
@@ -32,13 +31,12 @@ func (b *funcBuilder) applyOutboxSettings(n *ir.Node, c *ssa.CallCommon, list []
 // prefers a transaction, then a handle that may be one, then a context, then the
 // receiver.
 func (b *funcBuilder) inferHandle(n *ir.Node, sig *types.Signature) *ir.Value {
-	params := slices.Collect(sig.Params().Variables())
 	for _, is := range []func(t types.Type) bool{
 		func(t types.Type) bool { return b.types.Of(t) == catalog.Tx },
 		func(t types.Type) bool { return b.types.Of(t) == catalog.Either },
 		ssax.IsContext,
 	} {
-		if i := slices.IndexFunc(params, func(v *types.Var) bool { return is(v.Type()) }); i >= 0 {
+		if i := ssax.Param(sig, is); i >= 0 {
 			return n.Arg(i)
 		}
 	}

@@ -7,7 +7,6 @@ import (
 	"slices"
 
 	"golang.org/x/tools/go/ssa"
-	"honnef.co/go/tools/go/types/typeutil"
 
 	"github.com/deliverylint/deliverylint/internal/front/defs"
 	"github.com/deliverylint/deliverylint/internal/front/ssax"
@@ -154,8 +153,8 @@ func (b *outcomeBuilder) resultKey(v ssa.Value) (key ir.Key) {
 
 // isEmbeddedField reports whether x selects an embedded field.
 func isEmbeddedField(x *ssa.FieldAddr) bool {
-	st, ok := typeutil.Dereference(x.X.Type()).Underlying().(*types.Struct)
-	return ok && st.Field(x.Field).Embedded()
+	s := ssax.StructOf(x.X.Type())
+	return s != nil && s.Field(x.Field).Embedded()
 }
 
 // source returns the outcome of v as a constant or key.
@@ -263,18 +262,10 @@ func (b *outcomeBuilder) phi(i *ssa.Phi) ir.Phi {
 
 // isErrorCollection reports whether v is a slice or map of errors.
 func isErrorCollection(v ssa.Value) bool {
-	if v == nil {
+	if v == nil || !ssax.IsSlice(v.Type()) && !ssax.IsMap(v.Type()) {
 		return false
 	}
-	var of types.Type
-	switch u := v.Type().Underlying().(type) {
-	case *types.Slice:
-		of = u.Elem()
-	case *types.Map:
-		of = u.Elem()
-	default:
-		return false
-	}
+	of := v.Type().Underlying().(interface{ Elem() types.Type }).Elem()
 	n, ok := types.Unalias(of).(*types.Named)
 	return ssax.IsError(of) || ok && (heuristic.ErrorType.Matches(n.Obj().Name()) || ssax.HasErrorMethod(n))
 }

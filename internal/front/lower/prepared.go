@@ -68,7 +68,7 @@ func (p *Lowerer) indexStatements(fn *ssa.Function) {
 
 // indexTaggedField records the query that the tag of a field names, if any.
 func (p *Lowerer) indexTaggedField(field *ssa.FieldAddr) {
-	if owner, ok := typeutil.Dereference(field.X.Type()).Underlying().(*types.Struct); ok {
+	if owner := ssax.StructOf(field.X.Type()); owner != nil {
 		if name := reflect.StructTag(owner.Tag(field.Field)).Get(catalog.QueryTag); name != "" {
 			p.statements.named[ssax.LocationKey(field)] = p.namedQueries(owner.Field(field.Field).Pos())[name]
 		}

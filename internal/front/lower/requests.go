@@ -119,7 +119,7 @@ func containers(v ssa.Value) (out []ssa.Value) {
 		out = append(out, v)
 		if call, ok := v.(*ssa.Call); ok { // req.Header(), or a setter that returns its receiver
 			recv, _ := ssax.ReceiverAndArgs(&call.Call)
-			if _, isMap := v.Type().Underlying().(*types.Map); isMap || recv != nil && types.Identical(recv.Type(), v.Type()) {
+			if ssax.IsMap(v.Type()) || recv != nil && types.Identical(recv.Type(), v.Type()) {
 				return defs.Receivers
 			}
 		}

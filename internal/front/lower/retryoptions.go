@@ -47,7 +47,7 @@ func (b *funcBuilder) recordRetryOptions() {
 }
 
 func fieldSymbol(owner ssa.Value, index int) catalog.Symbol {
-	if s, ok := typeutil.Dereference(owner.Type()).Underlying().(*types.Struct); ok {
+	if s := ssax.StructOf(owner.Type()); s != nil {
 		return ssax.ObjectSymbol(s.Field(index))
 	}
 	return catalog.Symbol{}

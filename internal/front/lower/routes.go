@@ -52,7 +52,7 @@ func (b *funcBuilder) recordRoute(n *ir.Node, call ssa.CallInstruction) {
 
 // servingFunc returns the ServeHTTP method of the endpoint v if the module declares one, or else v.
 func (b *funcBuilder) servingFunc(v ssa.Value) ssa.Value {
-	if _, isStruct := typeutil.Dereference(v.Type()).Underlying().(*types.Struct); isStruct {
+	if ssax.StructOf(v.Type()) != nil {
 		if method := b.fn.Prog.MethodSets.MethodSet(v.Type()).Lookup(nil, "ServeHTTP"); method != nil {
 			if fn := b.fn.Prog.FuncValue(method.Obj().(*types.Func)); fn != nil {
 				return fn
@@ -66,8 +66,7 @@ func (b *funcBuilder) servingFunc(v ssa.Value) ssa.Value {
 // among its variadic arguments. The others are middleware. It returns nil if there is none.
 func servingArg(c *ssa.CallCommon) ssa.Value {
 	serves := func(v ssa.Value) bool {
-		_, isFunc := ssax.Unbox(v).Type().Underlying().(*types.Signature)
-		return isFunc || ssax.IsHTTPHandler(v.Type())
+		return ssax.IsFunc(ssax.Unbox(v).Type()) || ssax.IsHTTPHandler(v.Type())
 	}
 	_, args := ssax.ReceiverAndArgs(c)
 	if i := slices.IndexFunc(args, serves); i >= 0 {

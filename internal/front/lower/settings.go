@@ -163,8 +163,7 @@ func (r settingReader) read(v defs.Value) (elements []defs.Value) {
 func areOptionCalls(definitions []defs.Value) bool {
 	return len(definitions) > 0 && !slices.ContainsFunc(definitions, func(def defs.Value) bool {
 		_, isCall := def.SSA.(*ssa.Call)
-		_, isFunc := def.SSA.Type().Underlying().(*types.Signature)
-		return !isCall || !isFunc && !types.IsInterface(def.SSA.Type())
+		return !isCall || !ssax.IsFunc(def.SSA.Type()) && !types.IsInterface(def.SSA.Type())
 	})
 }
 

@@ -237,7 +237,7 @@ func (s *shape) lacksRowKey() bool {
 // inferAccess recognizes a read or write of a store. A write has operands only if its names say
 // what it does with them.
 func (s *shape) inferAccess() {
-	if !s.isStore() || heuristic.PublishMethod.Matches(s.name) || heuristic.InboxRole.Matches(s.name) || ssax.Param(s.sig, isSignature) >= 0 {
+	if !s.isStore() || heuristic.PublishMethod.Matches(s.name) || heuristic.InboxRole.Matches(s.name) || ssax.Param(s.sig, ssax.IsFunc) >= 0 {
 		return
 	}
 	entity, record := s.record()

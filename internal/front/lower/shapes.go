@@ -85,7 +85,7 @@ func (s *shape) inferWork() {
 // isCommand reports whether the call is given data, returns none, and appears to be part of the business.
 func (s *shape) isCommand() bool {
 	switch {
-	case len(s.data) == 0, s.returnsValue(), ssax.Param(s.sig, isSignature) >= 0, ssax.Param(s.sig, ssax.IsError) >= 0:
+	case len(s.data) == 0, s.returnsValue(), ssax.Param(s.sig, ssax.IsFunc) >= 0, ssax.Param(s.sig, ssax.IsError) >= 0:
 		return false
 	case s.ownerIs(heuristic.SupportRole, heuristic.CacheType), heuristic.SupportRole.Matches(s.name):
 		return false
@@ -186,7 +186,7 @@ func (s *shape) isTx(t types.Type) bool {
 func (s *shape) inferTransaction() {
 	recv := s.recv.Type()
 	ends := len(s.data) == 0 && (s.isTx(recv) || s.hasMethod(heuristic.BeginMethod))
-	switch callback := ssax.Param(s.sig, isSignature); {
+	switch callback := ssax.Param(s.sig, ssax.IsFunc); {
 	case s.name == "Commit" && ends:
 		s.Kind = catalog.Commit
 	case (s.name == "Rollback" || s.name == "Abort") && ends:
@@ -214,11 +214,6 @@ func (s *shape) inferTransaction() {
 // isPort reports whether t is one of the module's interfaces, other than an event.
 func (s *shape) isPort(t types.Type) bool {
 	return types.IsInterface(t) && s.p.abstract.isOwn(t) && !s.p.types.isEvent("", t)
-}
-
-func isSignature(t types.Type) bool {
-	_, ok := t.Underlying().(*types.Signature)
-	return ok
 }
 
 // inferStatement recognizes a method like Exec(query string, args ...any).

@@ -200,8 +200,7 @@ func (p *Lowerer) subscribesRemotely(fn *types.Func) bool {
 }
 
 func mayBlockOrFail(sig *types.Signature) bool {
-	params, results := sig.Params(), sig.Results()
-	return params.Len() > 0 && ssax.IsContext(params.At(0).Type()) || results.Len() > 0 && ssax.IsError(results.At(results.Len()-1).Type())
+	return ssax.Param(sig, ssax.IsContext) == 0 || ssax.CanFail(sig)
 }
 
 // isUnknownQueue reports whether pkg is an unknown library that imports the client of a

@@ -156,11 +156,7 @@ func (ti *typeInfo) computeData(t types.Type) bool {
 	case *types.Signature, *types.Chan:
 		return false
 	case *types.Struct:
-		for f := range u.Fields() {
-			if ti.isService(f.Type()) {
-				return false
-			}
-		}
+		return !ssax.HasField(u, ti.isService)
 	}
 	return true
 }
@@ -193,8 +189,7 @@ func (ti *typeInfo) hasNoLineage(t types.Type) bool {
 	case catalog.Pool, catalog.Tx, catalog.Either, catalog.Producer:
 		return true
 	}
-	_, ok := t.Underlying().(*types.Signature)
-	return ok
+	return ssax.IsFunc(t)
 }
 
 // mayBeStore reports whether a method of t may query a store rather than inspect

@@ -203,11 +203,7 @@ func (c *Classifier) computeMayHoldHandle(t types.Type) bool {
 	case interface{ Elem() types.Type }:
 		return c.reachesHandle(u.Elem())
 	case *types.Struct:
-		for f := range u.Fields() {
-			if c.reachesHandle(f.Type()) {
-				return true
-			}
-		}
+		return HasField(u, c.reachesHandle)
 	}
 	return false
 }

@@ -7,7 +7,6 @@ import (
 	"slices"
 
 	"golang.org/x/tools/go/ssa"
-	"honnef.co/go/tools/go/types/typeutil"
 
 	"github.com/deliverylint/deliverylint/internal/know/catalog"
 )
@@ -79,19 +78,7 @@ func removeSuccs(fn *ssa.Function, block *ssa.BasicBlock) {
 // HasErrorField reports whether t is a struct, or a pointer to one, with an error
 // field, or a slice of errors.
 func HasErrorField(t types.Type) bool {
-	if list, ok := t.Underlying().(*types.Slice); ok {
-		return IsError(list.Elem())
-	}
-	s, ok := typeutil.Dereference(t).Underlying().(*types.Struct)
-	if !ok {
-		return false
-	}
-	for f := range s.Fields() {
-		if IsError(f.Type()) {
-			return true
-		}
-	}
-	return false
+	return IsSlice(t) && IsError(ItemType(t)) || HasField(t, IsError)
 }
 
 // NormalSuccs returns the successors of block, omitting a branch that is taken only

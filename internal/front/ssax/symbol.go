@@ -9,6 +9,7 @@ import (
 
 	"golang.org/x/tools/go/ssa"
 	xtypeutil "golang.org/x/tools/go/types/typeutil"
+	"honnef.co/go/tools/go/types/typeutil"
 
 	"github.com/deliverylint/deliverylint/internal/know/catalog"
 )
@@ -53,6 +54,55 @@ func TypeName(t types.Type) string {
 func IsString(t types.Type) bool {
 	b, ok := t.Underlying().(*types.Basic)
 	return ok && b.Info()&types.IsString != 0
+}
+
+// IsFunc reports whether the underlying type of t is a function type.
+func IsFunc(t types.Type) bool { return hasUnderlying[*types.Signature](t) }
+
+// IsSlice reports whether the underlying type of t is a slice.
+func IsSlice(t types.Type) bool { return hasUnderlying[*types.Slice](t) }
+
+// IsMap reports whether the underlying type of t is a map.
+func IsMap(t types.Type) bool { return hasUnderlying[*types.Map](t) }
+
+func hasUnderlying[T types.Type](t types.Type) bool {
+	_, ok := t.Underlying().(T)
+	return ok
+}
+
+// StructOf returns the struct that t is or points to, or nil. t may be nil.
+func StructOf(t types.Type) *types.Struct {
+	if t == nil {
+		return nil
+	}
+	s, _ := typeutil.Dereference(t).Underlying().(*types.Struct)
+	return s
+}
+
+// HasField reports whether t is or points to a struct with a field whose type satisfies match.
+func HasField(t types.Type, match func(types.Type) bool) bool {
+	if s := StructOf(t); s != nil {
+		for f := range s.Fields() {
+			if match(f.Type()) {
+				return true
+			}
+		}
+	}
+	return false
+}
+
+// ItemType returns the element type of t if that is a slice, and otherwise t.
+func ItemType(t types.Type) types.Type {
+	if list, ok := t.Underlying().(*types.Slice); ok {
+		return list.Elem()
+	}
+	return t
+}
+
+// CanFail reports whether the last result of sig is an error.
+func CanFail(sig *types.Signature) bool {
+	n := sig.Results().Len()
+	return n > 0 && IsError(sig.Results().At(n-1).Type())
 }
 
 // Param returns the index of the first parameter whose type satisfies match, or [catalog.NoArg].
