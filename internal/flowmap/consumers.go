@@ -254,16 +254,9 @@ func callees(f *pointsto.Frame) []*pointsto.Frame {
 func receivedChannels(fn *ssa.Function) []ssa.Value {
 	var out []ssa.Value
 	for instr := range ssax.Instrs[ssa.Instruction](fn) {
-		switch instr := instr.(type) {
-		case *ssa.UnOp:
-			if instr.Op == token.ARROW {
-				out = append(out, instr.X)
-			}
-		case *ssa.Select:
-			for _, state := range instr.States {
-				if state.Dir == types.RecvOnly {
-					out = append(out, state.Chan)
-				}
+		for _, op := range ssax.ChanOps(instr) {
+			if op.Dir == types.RecvOnly {
+				out = append(out, op.Chan)
 			}
 		}
 	}

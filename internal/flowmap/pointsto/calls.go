@@ -100,10 +100,8 @@ func (f *Frame) run() {
 			f.store(instr)
 		case *ssa.MapUpdate:
 			f.update(instr)
-		case *ssa.Send:
-			f.send(instr.Chan, instr.X, instr.Pos(), instr)
-		case *ssa.Select:
-			for _, state := range instr.States {
+		case *ssa.Send, *ssa.Select:
+			for _, state := range ssax.ChanOps(instr) {
 				if state.Send != nil {
 					f.send(state.Chan, state.Send, state.Pos, instr)
 				}
@@ -238,7 +236,7 @@ func (c *Call) newCallee(fn *ssa.Function, via, receiver *Object, args []*Set) *
 
 func (f *Frame) returnTo(s *Set, index int) {
 	s.onDemand(func() {
-		for ret := range ssax.Instrs[*ssa.Return](f.SSA) {
+		for ret := range ssax.Returns(f.SSA) {
 			s.include(f.Value(ret.Results[index]))
 		}
 	})

@@ -75,7 +75,7 @@ func (f *Frame) writersOf(loc location) (writers []ssa.Instruction, ok bool) {
 		case *ssa.MakeInterface:
 			more, ok = f.writersOf(location{ref, wholeVariable})
 		case *ssa.MakeClosure: // it may run at any time, so it must only read
-			captured := ref.Fn.(*ssa.Function).FreeVars[slices.Index(ref.Bindings, loc.addr)]
+			captured := ssax.CapturedAs(ref, loc.addr)
 			more, ok = f.writersOf(location{captured, loc.field})
 			ok = ok && len(more) == 0
 		case *ssa.Call:

@@ -7,7 +7,6 @@ import (
 	"slices"
 	"strings"
 
-	"golang.org/x/tools/go/ssa"
 	"honnef.co/go/tools/go/types/typeutil"
 
 	"github.com/deliverylint/deliverylint/internal/base/limit"
@@ -228,17 +227,7 @@ func (m *Module) ConstMethod(o *Object, name string) string {
 	if o.Type == nil {
 		return ""
 	}
-	obj, _, _ := types.LookupFieldOrMethod(o.Type, true, nil, name)
-	method, ok := obj.(*types.Func)
-	if !ok {
-		return ""
-	}
-	if fn := m.lowerer.SSA.FuncValue(method); fn != nil && len(fn.Blocks) == 1 {
-		if ret, ok := fn.Blocks[0].Instrs[len(fn.Blocks[0].Instrs)-1].(*ssa.Return); ok && len(ret.Results) == 1 {
-			return ssax.ConstText(ret.Results[0])
-		}
-	}
-	return ""
+	return ssax.ConstText(ssax.SoleResult(ssax.DeclaredMethod(m.lowerer.SSA, o.Type, name)))
 }
 
 // scanRow makes the strings that c reads from a database row unknown, so that a default

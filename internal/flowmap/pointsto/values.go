@@ -61,7 +61,7 @@ func (f *Frame) define(s *Set, v ssa.Value) {
 	case *ssa.MakeInterface:
 		s.add(&Object{kind: boxed, Type: v.X.Type(), inner: f.Value(v.X)})
 	case *ssa.ChangeType, *ssa.ChangeInterface, *ssa.Convert:
-		s.include(f.Value(*v.(ssa.Instruction).Operands(nil)[0]))
+		s.include(f.Value(ssax.FirstOperand(v)))
 	case *ssa.Slice:
 		if ssax.IsString(v.Type()) {
 			s.add(p.unknown)

@@ -142,7 +142,7 @@ func (s *flowSearch) visit(v ssa.Value) {
 			s.values(v.X)
 		}
 	case *ssa.ChangeType, *ssa.ChangeInterface:
-		s.values(*v.(ssa.Instruction).Operands(nil)[0])
+		s.values(ssax.FirstOperand(v))
 	case *ssa.UnOp: // a load or receive
 		s.open = s.open || v.Op == token.ARROW
 		s.values(v.X)
@@ -164,13 +164,11 @@ func (s *flowSearch) visit(v ssa.Value) {
 		s.location(ir.FreeKey(ssax.FuncSymbol(v.Parent()), slices.Index(v.Parent().FreeVars, v)))
 	case *ssa.Alloc, *ssa.MakeMap, *ssa.MakeSlice:
 		s.contents(v)
-	case *ssa.Call:
-		s.result(v, 0)
-	case *ssa.Extract:
-		if call, ok := v.Tuple.(*ssa.Call); ok {
-			s.result(call, v.Index)
+	case *ssa.Call, *ssa.Extract:
+		if call, index := ssax.CallOf(v); call != nil {
+			s.result(call, index)
 		} else {
-			s.values(v.Tuple)
+			s.values(ssax.FirstOperand(v))
 		}
 	case *ssa.Lookup:
 		entries, known := namedEntries(v)
@@ -181,7 +179,7 @@ func (s *flowSearch) visit(v ssa.Value) {
 	case *ssa.Slice, *ssa.IndexAddr, *ssa.Index, *ssa.Next, *ssa.Range:
 		// The first operand is the container, which may be modified through an alias.
 		s.open = true
-		s.values(*v.(ssa.Instruction).Operands(nil)[0])
+		s.values(ssax.FirstOperand(v))
 	default:
 		s.open = true
 	}
@@ -222,7 +220,7 @@ func (s *flowSearch) contents(v ssa.Value) {
 		case *ssa.IndexAddr:
 			s.contents(use)
 		case *ssa.MakeClosure:
-			s.contents(use.Fn.(*ssa.Function).FreeVars[slices.Index(use.Bindings, v)])
+			s.contents(ssax.CapturedAs(use, v))
 		default:
 			s.open = true
 		}
@@ -243,8 +241,8 @@ func (s *flowSearch) result(call *ssa.Call, index int) {
 		callees = s.callees(&call.Call) // a factory or middleware
 	}
 	for _, fn := range callees {
-		for _, block := range fn.Blocks {
-			if ret, ok := block.Instrs[len(block.Instrs)-1].(*ssa.Return); ok && index < len(ret.Results) {
+		for ret := range ssax.Returns(fn) {
+			if index < len(ret.Results) {
 				s.values(ret.Results[index])
 			}
 		}

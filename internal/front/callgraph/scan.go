@@ -104,7 +104,7 @@ func (p *Linker) scanInjection(i *ssa.MakeInterface) {
 		return
 	}
 	p.flow.injected[fn] = true
-	for ret := range ssax.Instrs[*ssa.Return](fn) {
+	for ret := range ssax.Returns(fn) {
 		for _, v := range ret.Results {
 			p.flow.merge(providedKey(v.Type()), v)
 		}
@@ -181,8 +181,8 @@ func isCallable(t types.Type) bool {
 // scanInsertion records a function added to a map or channel that a field or
 // global holds.
 func (p *Linker) scanInsertion(container, v ssa.Value) {
-	if load, ok := container.(*ssa.UnOp); ok && holdsFunc(v.Type()) {
-		p.flow.merge(ssax.LocationKey(load.X), v)
+	if holdsFunc(v.Type()) {
+		p.flow.merge(ssax.LoadedLocation(container), v)
 	}
 }
 

@@ -91,10 +91,8 @@ func (s *fieldScan) instruction(instr ssa.Instruction, operands []*ssa.Value) {
 		}
 	case *ssa.Phi, *ssa.TypeAssert: // the IR takes the result for the field, but it may be nil
 		for _, v := range operands {
-			if load, ok := (*v).(*ssa.UnOp); ok {
-				if addr, ok := load.X.(*ssa.FieldAddr); ok {
-					s.optional[fieldOf(addr)] = true
-				}
+			if addr := ssax.LoadedAddr[*ssa.FieldAddr](*v); addr != nil {
+				s.optional[fieldOf(addr)] = true
 			}
 		}
 	}
@@ -164,7 +162,7 @@ func (s *fieldScan) zeroField(field *types.Var) {
 }
 
 func fieldOf(addr *ssa.FieldAddr) *types.Var {
-	return typeutil.Dereference(addr.X.Type()).Underlying().(*types.Struct).Field(addr.Field).Origin()
+	return ssax.StructOf(addr.X.Type()).Field(addr.Field).Origin()
 }
 
 // linkFields finds the fields that every value of their struct has set.

@@ -38,7 +38,7 @@ func CopyChains(sources func(ssa.Value) []ssa.Value, roots ...ssa.Value) [][]ssa
 func CopiedFrom(v ssa.Value) []ssa.Value {
 	switch v := v.(type) {
 	case *ssa.ChangeType, *ssa.Convert, *ssa.ChangeInterface, *ssa.MakeInterface, *ssa.TypeAssert, *ssa.Slice:
-		return []ssa.Value{*v.(ssa.Instruction).Operands(nil)[0]}
+		return []ssa.Value{ssax.FirstOperand(v)}
 	case *ssa.Phi:
 		return v.Edges
 	case *ssa.UnOp:

@@ -154,7 +154,7 @@ func (w *walk) callbackCalls(v Value, fn *ssa.Function) []callbackCall {
 				variable, ok := use.Addr.(*ssa.Alloc)
 				return use.Addr != v.SSA && (!ok || !to(v.With(variable)))
 			case *ssa.MakeClosure:
-				return !to(v.With(use.Fn.(*ssa.Function).FreeVars[slices.Index(use.Bindings, v.SSA)]))
+				return !to(v.With(ssax.CapturedAs(use, v.SSA)))
 			case ssa.CallInstruction:
 				if use.Common().Value == v.SSA {
 					calls = append(calls, callbackCall{use, v})

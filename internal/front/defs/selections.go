@@ -18,10 +18,9 @@ func Selection(v ssa.Value, rootName func(ssa.Value) string) string {
 			return root + path
 		}
 		switch x := v.(type) {
-		case *ssa.FieldAddr:
-			v, path = x.X, "."+ssax.FieldName(x.X.Type(), x.Field)+path
-		case *ssa.Field:
-			v, path = x.X, "."+ssax.FieldName(x.X.Type(), x.Field)+path
+		case *ssa.FieldAddr, *ssa.Field:
+			field, owner := ssax.SelectedField(x)
+			v, path = owner, "."+field+path
 		case *ssa.Call: // a getter
 			if operands := ssax.OperandsOf(&x.Call); len(operands) == 1 {
 				v, path = operands[0], "."+ssax.CalleeName(&x.Call)+"()"+path

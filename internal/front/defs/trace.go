@@ -207,7 +207,7 @@ func (w *walk) visit(v Value, p *path) {
 	case *ssa.MakeInterface:
 		w.visitIf(!w.findsTypes || p != nil, v, x.X, p)
 	case *ssa.ChangeType, *ssa.ChangeInterface, *ssa.Convert, *ssa.TypeAssert:
-		w.visit(v.With(*x.(ssa.Instruction).Operands(nil)[0]), p)
+		w.visit(v.With(ssax.FirstOperand(x)), p)
 	case *ssa.Phi:
 		for _, edge := range x.Edges {
 			w.visit(v.With(edge), p)
@@ -351,8 +351,8 @@ func (w *walk) result(v Value, call *ssa.Call, index int, p *path) {
 		return
 	}
 	for _, c := range callees {
-		for _, block := range c.fn.Blocks {
-			if ret, ok := block.Instrs[len(block.Instrs)-1].(*ssa.Return); ok && !isPlaceholder(ret, index) {
+		for ret := range ssax.Returns(c.fn) {
+			if !isPlaceholder(ret, index) {
 				w.visit(w.inCallee(v, call, c, ret.Results[index]), p)
 			}
 		}
@@ -545,7 +545,7 @@ func (w *walk) stores(v Value, p *path) {
 				w.Incomplete = true
 			}
 		case *ssa.MakeClosure:
-			w.stores(v.With(use.Fn.(*ssa.Function).FreeVars[slices.Index(use.Bindings, v.SSA)]), p)
+			w.stores(v.With(ssax.CapturedAs(use, v.SSA)), p)
 		case ssa.CallInstruction:
 			w.calleeStores(v, use, p)
 		}

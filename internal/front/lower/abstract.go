@@ -200,15 +200,13 @@ func (ix *abstractIndex) findSupply() *supply {
 		for instr := range ssax.Instrs[ssa.Instruction](fn) {
 			switch i := instr.(type) {
 			case *ssa.MakeInterface, *ssa.ChangeInterface, *ssa.ChangeType:
-				add(firstOperand(i).Type())
+				add(ssax.FirstOperand(i.(ssa.Value)).Type())
 			case *ssa.Store:
 				if ssax.IsFunc(i.Val.Type()) {
 					s.stored[ssax.LocationKey(i.Addr)] = append(s.stored[ssax.LocationKey(i.Addr)], i.Val)
 				}
-			case *ssa.Send:
-				s.sent = append(s.sent, ssax.NamedOf(i.X.Type()))
-			case *ssa.Select:
-				for _, state := range i.States {
+			case *ssa.Send, *ssa.Select:
+				for _, state := range ssax.ChanOps(i) {
 					if state.Send != nil {
 						s.sent = append(s.sent, ssax.NamedOf(state.Send.Type()))
 					}

@@ -79,12 +79,9 @@ func comparesFieldToConst(cond ssa.Value, f *ssa.FieldAddr) bool {
 	if !ok || x.Op != token.EQL {
 		return false
 	}
-	load, ok := cmp.Or(lenOperand(x.X), x.X).(*ssa.UnOp)
-	if _, known := x.Y.(*ssa.Const); !ok || !known {
-		return false
-	}
-	of, ok := load.X.(*ssa.FieldAddr)
-	return ok && of.Field == f.Field && of.X == f.X
+	of := ssax.LoadedAddr[*ssa.FieldAddr](cmp.Or(lenOperand(x.X), x.X))
+	_, known := x.Y.(*ssa.Const)
+	return known && of != nil && of.Field == f.Field && of.X == f.X
 }
 
 // initializesField reports whether i assigns to a struct or map that the function
@@ -94,11 +91,8 @@ func (d *lineageBuilder) initializesField(i ssa.Instruction) bool {
 	if !ok {
 		return true
 	}
-	f, ok := s.Addr.(*ssa.FieldAddr)
-	if !ok {
-		return false
-	}
-	a, ok := f.X.(*ssa.Alloc)
+	_, owner := ssax.SelectedField(s.Addr)
+	a, ok := owner.(*ssa.Alloc)
 	return ok && len(defs.Assigned(a)) == 0 && !d.isReadTarget(a) && !isScannedBefore(a, s.Pos())
 }
 
@@ -130,18 +124,15 @@ func sourceText(v ssa.Value) string {
 	for range limit.ExpressionSteps.Max() {
 		switch x := v.(type) {
 		case *ssa.Convert, *ssa.ChangeType, *ssa.MakeInterface:
-			v = firstOperand(x.(ssa.Instruction))
+			v = ssax.FirstOperand(x)
 		case *ssa.UnOp:
 			if x.Op != token.MUL {
 				return ""
 			}
 			v = x.X
-		case *ssa.FieldAddr:
-			name = "." + ssax.FieldName(x.X.Type(), x.Field) + name
-			v = x.X
-		case *ssa.Field:
-			name = "." + ssax.FieldName(x.X.Type(), x.Field) + name
-			v = x.X
+		case *ssa.FieldAddr, *ssa.Field:
+			field, owner := ssax.SelectedField(x)
+			v, name = owner, "."+field+name
 		case *ssa.Parameter, *ssa.FreeVar:
 			return x.Name() + name
 		case *ssa.Alloc:

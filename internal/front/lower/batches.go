@@ -2,7 +2,6 @@ package lower
 
 import (
 	"go/constant"
-	"go/token"
 	"slices"
 
 	"golang.org/x/tools/go/ssa"
@@ -240,13 +239,11 @@ func entryRead(v ssa.Value) (collection, key ssa.Value, isOK bool) {
 	if result, ok := v.(*ssa.Extract); ok {
 		v, isOK = result.Tuple, result.Index == 1
 	}
-	switch x := v.(type) {
-	case *ssa.Lookup:
-		return x.X, x.Index, isOK
-	case *ssa.UnOp:
-		if element, ok := x.X.(*ssa.IndexAddr); ok && x.Op == token.MUL {
-			return element.X, element.Index, false
-		}
+	if lookup, ok := v.(*ssa.Lookup); ok {
+		return lookup.X, lookup.Index, isOK
+	}
+	if element := ssax.LoadedAddr[*ssa.IndexAddr](v); element != nil {
+		return element.X, element.Index, false
 	}
 	return nil, nil, false
 }

@@ -147,22 +147,16 @@ func lenOperand(v ssa.Value) ssa.Value {
 // errorBranch describes a branch on the error of a lookup, which reveals whether
 // the item exists.
 func (b *branchBuilder) errorBranch(err ssa.Value, found ir.Side) *ir.Predicate {
-	if e, ok := err.(*ssa.Extract); ok {
-		if c, ok := e.Tuple.(*ssa.Call); ok && e.Index > 0 {
-			out := b.deps.call(c, 0).Flatten()
-			if out.IsEmpty() {
-				return nil
-			}
-			return &ir.Predicate{From: out, Found: found, Opaque: !hasBody(c)}
-		}
+	if f := ssax.LoadedAddr[*ssa.FieldAddr](err); f != nil { // tx.First(&x).Error
+		return b.newBranch(found, true, f.X)
 	}
-	if u, ok := err.(*ssa.UnOp); ok { // tx.First(&x).Error
-		if f, ok := u.X.(*ssa.FieldAddr); ok {
-			return b.newBranch(found, true, f.X)
-		}
-	}
-	if c, ok := err.(*ssa.Call); ok { // row.Scan(&x)
+	switch c, index := ssax.CallOf(err); {
+	case c == err: // row.Scan(&x)
 		return b.newBranch(found, true, ssax.OperandsOf(&c.Call)...)
+	case c != nil && index > 0: // item, err := find(id)
+		if item := b.deps.call(c, 0).Flatten(); !item.IsEmpty() {
+			return &ir.Predicate{From: item, Found: found, Opaque: !hasBody(c)}
+		}
 	}
 	return nil
 }

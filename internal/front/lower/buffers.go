@@ -72,13 +72,10 @@ func shortKey(key string) string { return key[strings.LastIndexAny(key, "./")+1:
 // are used.
 func (b *funcBuilder) recordBufferRead(instr ssa.Instruction) {
 	u, ok := instr.(*ssa.UnOp)
-	if !ok || u.Op != token.MUL {
+	if !ok || !ssax.IsSlice(u.Type()) {
 		return
 	}
-	if !ssax.IsSlice(u.Type()) {
-		return
-	}
-	key := ssax.LocationKey(u.X)
+	key := ssax.LoadedLocation(u)
 	if key == "" || slices.Contains(b.out.BuffersRead, key) || !slices.ContainsFunc(*u.Referrers(), usesElements) {
 		return
 	}

@@ -20,11 +20,8 @@ import (
 
 // builderParam returns the parameter from whose ToSql method the text v comes, or nil.
 func (ix *funcIndex) builderParam(v ssa.Value) *ir.Value {
-	if result, ok := v.(*ssa.Extract); ok {
-		v = result.Tuple
-	}
-	call, ok := v.(*ssa.Call)
-	if !ok || !catalog.SQLRenderers.Has(ssax.CalleeName(&call.Call)) {
+	call, _ := ssax.CallOf(v)
+	if call == nil || !catalog.SQLRenderers.Has(ssax.CalleeName(&call.Call)) {
 		return nil
 	}
 	recv, _ := ssax.ReceiverAndArgs(&call.Call)

@@ -64,7 +64,7 @@ func (a *callTestFinder) trace(v ssa.Value, kind ir.TestKind, onTrue bool) {
 			return edges
 		case *ssa.Field, *ssa.FieldAddr:
 			if kind == ir.TestsBool {
-				a.trace(firstOperand(v.(ssa.Instruction)), ir.TestsState, onTrue)
+				a.trace(ssax.FirstOperand(v), ir.TestsState, onTrue)
 			}
 		case *ssa.BinOp:
 			return defs.Operands

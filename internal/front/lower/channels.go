@@ -1,7 +1,6 @@
 package lower
 
 import (
-	"go/token"
 	"go/types"
 
 	"golang.org/x/tools/go/ssa"
@@ -90,33 +89,15 @@ func (b *funcBuilder) markReceive(n *ir.Node, t types.Type) {
 	}
 }
 
-// recordChannelOrigins records where the channels of each send and receive are made.
-func (b *funcBuilder) recordChannelOrigins() {
-	for instr := range ssax.Instrs[ssa.Instruction](b.fn) {
-		switch i := instr.(type) {
-		case *ssa.Send:
-			b.recordChannelOrigin(i, i.Chan, types.SendOnly)
-		case *ssa.UnOp:
-			if i.Op == token.ARROW {
-				b.recordChannelOrigin(i, i.X, types.RecvOnly)
-			}
-		case *ssa.Select:
-			for _, state := range i.States {
-				b.recordChannelOrigin(i, state.Chan, state.Dir)
-			}
-		}
-	}
-}
-
-func (b *funcBuilder) recordChannelOrigin(op ssa.Instruction, channel ssa.Value, dir types.ChanDir) {
-	id, lowered := b.ids[op]
-	if _, isCall := channel.(*ssa.Call); isCall || !lowered || b.out.Nodes[id] == nil {
+// recordChannelOrigins records where the channel of op, a send or receive of n, is made.
+func (b *funcBuilder) recordChannelOrigins(n *ir.Node, op *ssa.SelectState) {
+	if _, isCall := op.Chan.(*ssa.Call); isCall {
 		return // such as ctx.Done()
 	}
-	for _, def := range b.tracer.Trace(defs.InAnyCall(channel)).Defs {
+	for _, def := range b.tracer.Trace(defs.InAnyCall(op.Chan)).Defs {
 		if made, ok := def.SSA.(*ssa.MakeChan); ok {
-			d := b.out.Nodes[id].Edit()
-			d.Channels = append(d.Channels, ir.ChannelUse{Made: b.syntax.position(made.Pos()), Sends: dir == types.SendOnly})
+			d := n.Edit()
+			d.Channels = append(d.Channels, ir.ChannelUse{Made: b.syntax.position(made.Pos()), Sends: op.Dir == types.SendOnly})
 		}
 	}
 }

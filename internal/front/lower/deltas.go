@@ -65,12 +65,8 @@ func (d *lineageBuilder) resolveDeltas() {
 // isResetBefore reports whether the field that v loads is overwritten on every path
 // to the load, as in x.Fee = a; x.Fee += b.
 func isResetBefore(v ssa.Value) bool {
-	load, ok := v.(*ssa.UnOp)
-	if !ok {
-		return false
-	}
-	field, ok := load.X.(*ssa.FieldAddr)
-	if !ok {
+	field := ssax.LoadedAddr[*ssa.FieldAddr](v)
+	if field == nil {
 		return false
 	}
 	for same := range ssax.Uses[*ssa.FieldAddr](field.X) {
@@ -78,7 +74,7 @@ func isResetBefore(v ssa.Value) bool {
 			continue
 		}
 		for store := range ssax.Uses[*ssa.Store](same) {
-			if store.Addr != same || !alwaysPrecedes(store, load) {
+			if store.Addr != same || !alwaysPrecedes(store, v.(ssa.Instruction)) {
 				continue
 			}
 			switch store.Val.(type) {

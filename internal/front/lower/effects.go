@@ -171,13 +171,8 @@ func constantUpdate(c *ssa.CallCommon) bool {
 // passedParts computes Node.Passes.
 func (ix *funcIndex) passedParts(args ...ssa.Value) (parts ir.MessageParts) {
 	defs.Slice(func(v ssa.Value) defs.Edges {
-		var owner ssa.Value
-		var name string
+		name, owner := ssax.SelectedField(v)
 		switch v := v.(type) {
-		case *ssa.FieldAddr:
-			owner, name = v.X, ssax.FieldName(v.X.Type(), v.Field)
-		case *ssa.Field:
-			owner, name = v.X, ssax.FieldName(v.X.Type(), v.Field)
 		case *ssa.Call:
 			owner, _ = ssax.ReceiverAndArgs(&v.Call)
 			name = ssax.CalleeName(&v.Call)

@@ -191,7 +191,7 @@ func (r *entReader) variable(addr ssa.Value) {
 		case *ssa.Store:
 			r.builder(use.Val)
 		case *ssa.MakeClosure:
-			r.variable(use.Fn.(*ssa.Function).FreeVars[slices.Index(use.Bindings, addr)])
+			r.variable(ssax.CapturedAs(use, addr))
 		default:
 			r.s.Partial = true
 		}

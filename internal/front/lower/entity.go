@@ -68,21 +68,10 @@ func (q *queryReader) entityOf(links []link, op catalog.Op) *ir.Entity {
 }
 
 // tableNameOf returns the constant that the TableName method of t returns, or "".
-func (q *queryReader) tableNameOf(t types.Type) string {
-	obj, _, _ := types.LookupFieldOrMethod(t, true, nil, catalog.TableNameMethod)
-	method, ok := obj.(*types.Func)
-	if !ok {
-		return ""
+func (q *queryReader) tableNameOf(t types.Type) (name string) {
+	if result := ssax.SoleResult(ssax.DeclaredMethod(q.fn.Prog, t, catalog.TableNameMethod)); result != nil {
+		name, _ = q.constant(defs.InAnyCall(result))
 	}
-	fn := q.fn.Prog.FuncValue(method)
-	if fn == nil || len(fn.Blocks) != 1 {
-		return ""
-	}
-	ret, ok := fn.Blocks[0].Instrs[len(fn.Blocks[0].Instrs)-1].(*ssa.Return)
-	if !ok || len(ret.Results) != 1 {
-		return ""
-	}
-	name, _ := q.constant(defs.InAnyCall(ret.Results[0]))
 	return name
 }
 
@@ -250,15 +239,7 @@ func (q *queryReader) entityFromKeyMethod(library string, x ssa.Value) *ir.Entit
 	if !ok || method == "" {
 		return nil
 	}
-	sel := q.fn.Prog.MethodSets.MethodSet(m.X.Type()).Lookup(nil, method)
-	if sel == nil {
-		return nil
-	}
-	f, ok := sel.Obj().(*types.Func)
-	if !ok {
-		return nil
-	}
-	fields := keyFields(q.fn.Prog.FuncValue(f), key)
+	fields := keyFields(ssax.DeclaredMethod(q.fn.Prog, m.X.Type(), method), key)
 	if len(fields) == 0 {
 		return nil
 	}

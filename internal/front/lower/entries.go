@@ -134,10 +134,8 @@ func (r *entryResolver) ofFunc(fn *ssa.Function, c *ssa.CallCommon) *catalog.Ent
 	var static types.Type
 	if fn.Signature.Recv() != nil && len(c.Args) > 0 {
 		static = c.Args[0].Type()
-		if f, ok := c.Args[0].(*ssa.UnOp); ok { // promoted through an embedded pointer
-			if a, ok := f.X.(*ssa.FieldAddr); ok {
-				static = a.X.Type()
-			}
+		if a := ssax.LoadedAddr[*ssa.FieldAddr](c.Args[0]); a != nil { // promoted through an embedded pointer
+			static = a.X.Type()
 		} else if a, ok := c.Args[0].(*ssa.FieldAddr); ok {
 			static = a.X.Type()
 		}

@@ -43,14 +43,9 @@ func withClosures(fn *ssa.Function) []*ssa.Function {
 
 func (p *Lowerer) findEnvelopesIn(fn *ssa.Function) {
 	for instr := range ssax.Instrs[ssa.Instruction](fn) {
-		switch i := instr.(type) {
-		case *ssa.Send:
-			p.recordEnvelope(fn, i.X)
-		case *ssa.Select:
-			for _, s := range i.States {
-				if s.Dir == types.SendOnly {
-					p.recordEnvelope(fn, s.Send)
-				}
+		for _, op := range ssax.ChanOps(instr) {
+			if op.Dir == types.SendOnly {
+				p.recordEnvelope(fn, op.Send)
 			}
 		}
 	}

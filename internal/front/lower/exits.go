@@ -57,15 +57,13 @@ func (s exitSearch) exits(instr ssa.Instruction) bool {
 		})
 	}
 	values := []ssa.Value{c.Value}
-	if load, ok := c.Value.(*ssa.UnOp); ok && ssax.LocationKey(load.X) != "" {
-		values = s.supply().stored[ssax.LocationKey(load.X)]
+	if location := ssax.LoadedLocation(c.Value); location != "" {
+		values = s.supply().stored[location]
 	}
 	if len(values) == 0 {
 		return isNamedFatal(c)
 	}
-	return !slices.ContainsFunc(values, func(v ssa.Value) bool {
-		return s.mayReturn((&ssa.CallCommon{Value: v}).StaticCallee())
-	})
+	return !slices.ContainsFunc(values, func(v ssa.Value) bool { return s.mayReturn(ssax.FuncOf(v)) })
 }
 
 // mayReturn reports whether fn, which is nil if it is not known, has a path to a return.

@@ -49,7 +49,7 @@ func (ix *funcIndex) outlives(v ssa.Value, head int, seen map[ssa.Value]bool) bo
 	case *ssa.Const, *ssa.MakeSlice, *ssa.Extract:
 		return false
 	case *ssa.Slice, *ssa.ChangeType, *ssa.Convert, *ssa.UnOp, *ssa.Field, *ssa.FieldAddr, *ssa.IndexAddr:
-		return ix.outlives(firstOperand(x.(ssa.Instruction)), head, seen)
+		return ix.outlives(ssax.FirstOperand(x), head, seen)
 	}
 	return true
 }
@@ -87,8 +87,7 @@ func collectsError(i ssa.Instruction) bool {
 		return local && isError(i.X)
 	case *ssa.Call:
 		recv, args := ssax.ReceiverAndArgs(&i.Call)
-		_, local := recv.(*ssa.Alloc)
-		return local && hasBody(i) && slices.ContainsFunc(args, isError)
+		return allocOf(recv) != nil && hasBody(i) && slices.ContainsFunc(args, isError)
 	}
 	return false
 }
@@ -156,18 +155,11 @@ func storesNonLocal(i ssa.Instruction) bool {
 	if sum, ok := s.Val.(*ssa.BinOp); ok && (sum.Op == token.ADD || sum.Op == token.SUB) {
 		return false
 	}
-	for addr := s.Addr; ; {
-		switch x := addr.(type) {
-		case *ssa.FieldAddr:
-			addr = x.X
-		case *ssa.IndexAddr:
-			addr = x.X
-		case *ssa.Global, *ssa.FreeVar, *ssa.Parameter, *ssa.UnOp:
-			return true
-		default:
-			return false
-		}
+	switch baseOf(s.Addr).(type) {
+	case *ssa.Global, *ssa.FreeVar, *ssa.Parameter, *ssa.UnOp:
+		return true
 	}
+	return false
 }
 
 // countsFailure reports whether i increments a counter that every path tests
@@ -285,12 +277,9 @@ func (r *entryResolver) acksIn(at *ssa.BasicBlock) bool {
 // returnedValue returns the value that the block last stored in the result v.
 // Results are spilled to variables in functions that defer calls.
 func returnedValue(at *ssa.BasicBlock, v ssa.Value) ssa.Value {
-	load, ok := v.(*ssa.UnOp)
-	if !ok || load.Op != token.MUL {
-		return v
-	}
+	result := ssax.LoadedAddr[ssa.Value](v)
 	for _, i := range at.Instrs {
-		if s, ok := i.(*ssa.Store); ok && s.Addr == load.X {
+		if s, ok := i.(*ssa.Store); ok && s.Addr == result {
 			v = s.Val
 		}
 	}

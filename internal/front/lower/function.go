@@ -53,7 +53,6 @@ func (b *funcBuilder) build(parent *ir.Func) {
 	for _, block := range b.fn.Blocks {
 		b.block(block)
 	}
-	b.recordChannelOrigins()
 	b.joinReturns()
 	b.deps.recordOutflows()
 	b.recordRetryOptions()
@@ -71,11 +70,9 @@ func (b *funcBuilder) recordStores() {
 				b.out.StoresTx = true
 			}
 			b.recordReassignment(s)
-			b.recordStore(s.Addr, s.Val)
+			b.recordStore(ssax.LocationKey(s.Addr), s.Val)
 		case *ssa.MapUpdate:
-			if load, ok := s.Map.(*ssa.UnOp); ok {
-				b.recordStore(load.X, s.Value)
-			}
+			b.recordStore(ssax.LoadedLocation(s.Map), s.Value)
 		}
 	}
 }
@@ -164,6 +161,9 @@ func (b *funcBuilder) block(block *ssa.BasicBlock) {
 			id := b.ids[instr]
 			n := b.node(instr, ir.NodeKind(kind))
 			n.ID, n.Kind, n.InLoop = id, ir.NodeKind(kind), len(b.loops[block]) > 0
+			for _, op := range ssax.ChanOps(instr) {
+				b.recordChannelOrigins(n, op)
+			}
 			n.Compact()
 			b.out.Nodes[id] = n
 			out.Nodes = append(out.Nodes, id)

@@ -39,18 +39,13 @@ func (q *queryReader) nestedChains(links []link) (chains [][]link) {
 
 // returnedChains returns the chains that end in a result of the function or closure v.
 func (q *queryReader) returnedChains(v defs.Value) (chains [][]link) {
-	if closure, ok := v.SSA.(*ssa.MakeClosure); ok {
-		v.SSA = closure.Fn
-	}
-	fn, ok := v.SSA.(*ssa.Function)
-	if !ok {
+	fn := ssax.FuncOf(v.SSA)
+	if fn == nil || fn.Signature.Results().Len() != 1 {
 		return nil
 	}
-	for _, block := range fn.Blocks {
-		if ret, ok := block.Instrs[len(block.Instrs)-1].(*ssa.Return); ok && len(ret.Results) == 1 {
-			for _, def := range q.tracer.Trace(v.With(ret.Results[0])).Defs {
-				chains = append(chains, q.chainEndingIn(def))
-			}
+	for ret := range ssax.Returns(fn) {
+		for _, def := range q.tracer.Trace(v.With(ret.Results[0])).Defs {
+			chains = append(chains, q.chainEndingIn(def))
 		}
 	}
 	return chains
@@ -88,9 +83,8 @@ func columnList(args []ssa.Value) (names []string) {
 			list = []ssa.Value{arg}
 		}
 		for _, x := range list {
-			_, isConst := ssax.Unbox(x).(*ssa.Const)
-			name := columnName(ssax.Unbox(x))
-			if !isConst || name == "" || strings.ContainsAny(name, "*, ") {
+			name := ssax.ConstText(x)
+			if name == "" || strings.ContainsAny(name, "*, ") {
 				return nil
 			}
 			names = append(names, name)

@@ -23,8 +23,8 @@ func (b *funcBuilder) recordRegistration(e *catalog.Entry, id int, v ssa.Value) 
 	}
 	key := ir.RegisteredKey(b.out.Symbol, id)
 	v = stripConversions(v)
-	if load, ok := v.(*ssa.UnOp); ok && allocOf(load.X) != nil && defs.IsStruct(allocOf(load.X)) {
-		v = load.X
+	if a := variableOf(v); a != nil && defs.IsStruct(a) {
+		v = a
 	}
 	if ssax.StructOf(v.Type()) != nil && e.Methods {
 		for sel := range b.fn.Prog.MethodSets.MethodSet(v.Type()).Methods() {

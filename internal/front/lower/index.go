@@ -1,6 +1,7 @@
 package lower
 
 import (
+	"cmp"
 	"go/token"
 	"go/types"
 	"slices"
@@ -91,6 +92,18 @@ func baseAlloc(v ssa.Value) *ssa.Alloc {
 func allocOf(v ssa.Value) *ssa.Alloc {
 	a, _ := v.(*ssa.Alloc)
 	return a
+}
+
+// variableOf returns the local variable that v is or is loaded from, or nil.
+func variableOf(v ssa.Value) *ssa.Alloc { return cmp.Or(allocOf(v), ssax.LoadedAddr[*ssa.Alloc](v)) }
+
+// baseOf returns the value of which addr selects a field or element, at any depth, or else addr.
+func baseOf(addr ssa.Value) ssa.Value {
+	switch addr.(type) {
+	case *ssa.FieldAddr, *ssa.IndexAddr:
+		return baseOf(ssax.FirstOperand(addr))
+	}
+	return addr
 }
 
 func (ix *funcIndex) nodeKindOf(instr ssa.Instruction) int {

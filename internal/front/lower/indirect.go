@@ -16,12 +16,9 @@ import (
 // library function, such as json.Marshal or time.Now, to a call of that function.
 func (p *Lowerer) bindLibraryFuncs(fn *ssa.Function) {
 	for call := range ssax.Instrs[ssa.CallInstruction](fn) {
-		if call.Common().IsInvoke() {
-			continue
-		}
-		if load, ok := call.Common().Value.(*ssa.UnOp); ok && ssax.LocationKey(load.X) != "" {
-			if callee := p.soleLibraryFunc(load); callee != nil {
-				call.Common().Value = callee
+		if c := call.Common(); !c.IsInvoke() && ssax.LoadedLocation(c.Value) != "" {
+			if callee := p.soleLibraryFunc(c.Value); callee != nil {
+				c.Value = callee
 			}
 		}
 	}
@@ -55,8 +52,7 @@ func (b *funcBuilder) asReflectiveCall(n *ir.Node, id int, receiver ssa.Value) {
 			continue
 		}
 		for _, def := range b.tracer.Trace(reflection.With(call.Call.Args[0])).Defs {
-			switch def.SSA.(type) {
-			case *ssa.Function, *ssa.MakeClosure:
+			if ssax.FuncOf(def.SSA) != nil {
 				funcs = append(funcs, def.SSA)
 			}
 		}

@@ -66,7 +66,7 @@ func (w *wiring) unwrapCall(call ssa.CallInstruction) []ssa.Instruction {
 	switch client.(type) {
 	case *ssa.MakeInterface, *ssa.ChangeInterface, *ssa.ChangeType:
 		if conversion := client.(ssa.Instruction); len(*client.Referrers()) == 1 {
-			dead, client = append(dead, conversion), firstOperand(conversion)
+			dead, client = append(dead, conversion), ssax.FirstOperand(client)
 		}
 	}
 	if !retarget(call, client, client.Type(), ssax.FieldName(wrapper.Type(), field.Field)) {

@@ -69,14 +69,10 @@ func (ti *typeInfo) sharedMap(v ssa.Value) string {
 	if !ssax.IsMap(v.Type()) {
 		return ""
 	}
-	u, ok := v.(*ssa.UnOp)
-	if !ok || u.Op != token.MUL {
+	if a := ssax.LoadedAddr[*ssa.FieldAddr](v); a != nil && !ti.isAnalyzedType(a.X.Type()) {
 		return ""
 	}
-	if a, ok := u.X.(*ssa.FieldAddr); ok && !ti.isAnalyzedType(a.X.Type()) {
-		return ""
-	}
-	return ssax.LocationKey(u.X)
+	return ssax.LoadedLocation(v)
 }
 
 // mapNode lowers a lookup in or update of a shared map.

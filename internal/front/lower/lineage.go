@@ -123,13 +123,10 @@ func (d *lineageBuilder) compute(v ssa.Value) *ir.Lineage {
 		return &ir.Lineage{Refs: []ir.LineageRef{{Kind: ir.RefFree, Index: d.freeIndex(v)}}}
 	case *ssa.Global:
 		return d.globalLineage(v)
-	case *ssa.Call:
-		return d.call(v, 0)
-	case *ssa.Extract:
-		if c, ok := v.Tuple.(*ssa.Call); ok {
-			return d.call(c, v.Index)
+	case *ssa.Call, *ssa.Extract:
+		if call, index := ssax.CallOf(v); call != nil {
+			return d.call(call, index)
 		}
-		return d.of(v.Tuple)
 	case *ssa.Alloc:
 		return d.alloc(v)
 	case *ssa.Phi:
@@ -142,10 +139,9 @@ func (d *lineageBuilder) compute(v ssa.Value) *ir.Lineage {
 // from others.
 func (d *lineageBuilder) derived(v ssa.Value) *ir.Lineage {
 	switch v := v.(type) {
-	case *ssa.FieldAddr:
-		return d.of(v.X).Field(ssax.FieldName(v.X.Type(), v.Field))
-	case *ssa.Field:
-		return d.of(v.X).Field(ssax.FieldName(v.X.Type(), v.Field))
+	case *ssa.FieldAddr, *ssa.Field:
+		name, owner := ssax.SelectedField(v)
+		return d.of(owner).Field(name)
 	case *ssa.BinOp:
 		if o := d.arithmeticDelta(v); o != nil {
 			return o
@@ -173,10 +169,7 @@ func (d *lineageBuilder) derived(v ssa.Value) *ir.Lineage {
 	case *ssa.MakeClosure, *ssa.MakeChan, *ssa.MakeMap, *ssa.MakeSlice, *ssa.Builtin, *ssa.Function:
 		return nil
 	}
-	if i, ok := v.(ssa.Instruction); ok {
-		return d.of(firstOperand(i))
-	}
-	return nil
+	return d.of(ssax.FirstOperand(v))
 }
 
 func (d *lineageBuilder) union(vs []ssa.Value) *ir.Lineage {

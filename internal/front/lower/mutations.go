@@ -223,20 +223,12 @@ func (d *lineageBuilder) addSpilledMutations(s *ssa.Store, out *ir.Lineage) {
 // a call.
 func (d *lineageBuilder) addVariadicMutations(s *ssa.Store, out *ir.Lineage) {
 	x, ok := s.Addr.(*ssa.IndexAddr)
-	if !ok {
+	if !ok || allocOf(x.X) == nil {
 		return
 	}
-	list, ok := x.X.(*ssa.Alloc)
-	if !ok {
-		return
-	}
-	for _, r := range *list.Referrers() {
-		slice, ok := r.(*ssa.Slice)
-		if !ok {
-			continue
-		}
-		for _, r := range *slice.Referrers() {
-			if c, ok := r.(ssa.CallInstruction); ok && !d.addScannedColumn(c, x, out) && !d.addInterfaceScan(c, s.Val, out) {
+	for slice := range ssax.Uses[*ssa.Slice](x.X) {
+		for c := range ssax.Uses[ssa.CallInstruction](slice) {
+			if !d.addScannedColumn(c, x, out) && !d.addInterfaceScan(c, s.Val, out) {
 				d.addCallMutations(c, slice, out)
 			}
 		}
@@ -343,11 +335,8 @@ func (d *lineageBuilder) addScannedColumn(i ssa.CallInstruction, at *ssa.IndexAd
 		return false
 	}
 	recv, _ := ssax.ReceiverAndArgs(c)
-	if x, ok := recv.(*ssa.Extract); ok {
-		recv = x.Tuple
-	}
-	query, ok := recv.(*ssa.Call)
-	if !ok {
+	query, _ := ssax.CallOf(recv)
+	if query == nil {
 		return false
 	}
 	n, _ := constant.Int64Val(constant.ToInt(k.Value))
@@ -372,13 +361,9 @@ func (d *lineageBuilder) addInterfaceScan(i ssa.CallInstruction, into ssa.Value,
 	if !sig.Variadic() || sig.Params().Len() != 1 || !returnsOnlyError(sig) {
 		return false
 	}
-	into = ssax.Unbox(into)
-	name := ""
-	switch x := into.(type) {
-	case *ssa.FieldAddr:
-		name = ssax.FieldName(x.X.Type(), x.Field)
-	case *ssa.Alloc:
-		name = x.Comment
+	name, _ := ssax.SelectedField(ssax.Unbox(into))
+	if variable := allocOf(ssax.Unbox(into)); variable != nil {
+		name = variable.Comment
 	}
 	out.Sources |= ir.FromStored
 	for _, r := range d.of(c.Value).Flatten().Refs {

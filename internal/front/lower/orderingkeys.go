@@ -195,7 +195,7 @@ func isGenerator(v ssa.Value) bool { return ssax.IsNondeterministic(libraryCalle
 func keyParts(v ssa.Value) []ssa.Value {
 	switch x := v.(type) {
 	case *ssa.Convert, *ssa.ChangeType, *ssa.MakeInterface, *ssa.Extract:
-		return []ssa.Value{firstOperand(x.(ssa.Instruction))}
+		return []ssa.Value{ssax.FirstOperand(x)}
 	case *ssa.BinOp:
 		return []ssa.Value{x.X, x.Y}
 	case *ssa.Slice:

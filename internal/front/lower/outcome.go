@@ -26,19 +26,16 @@ type outcomeBuilder struct {
 // call.
 func (b *outcomeBuilder) key(v ssa.Value) ir.Key {
 	isBool := ssax.IsBool(v.Type())
+	if call, _ := ssax.CallOf(v); call != nil {
+		return b.callKey(call, isBool)
+	}
 	switch v := v.(type) {
-	case *ssa.Extract:
-		if c, ok := v.Tuple.(*ssa.Call); ok {
-			return b.callKey(c, isBool)
-		}
-	case *ssa.Call:
-		return b.callKey(v, isBool)
 	case *ssa.Phi:
 		return ir.Key{Kind: ir.KeyPhi, Index: b.phis[v], Bool: isBool}
 	case *ssa.Parameter:
 		return ir.Key{Kind: ir.KeyParam, Index: b.paramIndex(v), Bool: isBool}
 	case *ssa.MakeInterface, *ssa.ChangeInterface:
-		return b.key(firstOperand(v.(ssa.Instruction)))
+		return b.key(ssax.FirstOperand(v))
 	case *ssa.UnOp:
 		if v.Op == token.MUL {
 			if f, ok := v.X.(*ssa.FieldAddr); ok {
@@ -51,8 +48,6 @@ func (b *outcomeBuilder) key(v ssa.Value) ir.Key {
 	}
 	return ir.Key{}
 }
-
-func firstOperand(i ssa.Instruction) ssa.Value { return *i.Operands(nil)[0] }
 
 // addressKey returns the key of the variable at address x.
 func (b *outcomeBuilder) addressKey(x ssa.Value, isBool bool) ir.Key {

@@ -165,12 +165,8 @@ func outerStatement(v ssa.Value) ssa.Value {
 // textBehindWrapper returns the SQL that is passed to the helper which returns the statement v,
 // or nil. Tracing would mix up the statements of a helper that caches them.
 func (q *queryReader) textBehindWrapper(v ssa.Value) []sqltext.Part {
-	v = outerStatement(v)
-	if result, ok := v.(*ssa.Extract); ok {
-		v = result.Tuple
-	}
-	call, ok := v.(*ssa.Call)
-	if !ok || q.entries.has(call) {
+	call, _ := ssax.CallOf(outerStatement(v))
+	if call == nil || q.entries.has(call) {
 		return nil
 	}
 	for _, arg := range call.Call.Args {

@@ -107,10 +107,7 @@ func groupCall(router ssa.Value) *ssa.CallCommon {
 
 // callPassing returns the call that has the function literal as an argument, or nil.
 func callPassing(literal *ssa.Function) *ssa.CallCommon {
-	isLiteral := func(v ssa.Value) bool {
-		closure, ok := v.(*ssa.MakeClosure)
-		return v == literal || ok && closure.Fn == literal
-	}
+	isLiteral := func(v ssa.Value) bool { return ssax.FuncOf(v) == literal }
 	for call := range ssax.Instrs[*ssa.Call](literal.Parent()) {
 		if slices.ContainsFunc(call.Call.Args, isLiteral) {
 			return &call.Call
@@ -139,14 +136,9 @@ func (b *funcBuilder) readRouteArgs(route *ir.Route, c *ssa.CallCommon) {
 
 // readOperation adds the method and path in the struct literal v.
 func (b *funcBuilder) readOperation(route *ir.Route, v ssa.Value) {
-	if load, ok := v.(*ssa.UnOp); ok {
-		v = load.X
-	}
-	if literal, ok := v.(*ssa.Alloc); ok {
-		for _, f := range b.fieldStores[literal] {
-			if heuristic.RouteField.Matches(f.name) {
-				addRouteText(route, constantText(f.value))
-			}
+	for _, f := range b.fieldStores[variableOf(v)] {
+		if heuristic.RouteField.Matches(f.name) {
+			addRouteText(route, constantText(f.value))
 		}
 	}
 }

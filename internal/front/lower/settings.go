@@ -220,8 +220,7 @@ func (ix *funcIndex) topics(e *catalog.Entry, c *ssa.CallCommon) []ir.Text {
 // recordStore records library values, and containers of them, that are stored in fields
 // and globals. They connect a consumer's configuration to its receive loop, and show
 // whether a handle that may be a transaction is one.
-func (b *funcBuilder) recordStore(addr, value ssa.Value) {
-	key := ssax.LocationKey(addr)
+func (b *funcBuilder) recordStore(key string, value ssa.Value) {
 	isLibraryValue := b.types.isLibraryType(value.Type()) || b.types.isLibraryType(ssax.ElementType(value.Type()))
 	if key == "" || !isLibraryValue && b.types.Of(value.Type()) != catalog.Either {
 		return

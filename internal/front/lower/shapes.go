@@ -2,7 +2,6 @@ package lower
 
 import (
 	"cmp"
-	"go/token"
 	"go/types"
 	"slices"
 	"strings"
@@ -316,11 +315,10 @@ func (s *shape) paramName(i int) string {
 func (s *shape) bypassesTx() bool {
 	recv, fn := s.recv, s.fn
 	_, isParam := recv.(*ssa.Parameter)
-	load, isLoad := recv.(*ssa.UnOp)
 	switch {
 	case s.Handle.Arg != catalog.ReceiverArg, s.isTx(recv.Type()), ssax.Param(s.sig, ssax.IsContext) >= 0:
 		return false
-	case !isParam && !(isLoad && load.Op == token.MUL && isPreexisting(load.X)):
+	case !isParam && !isPreexisting(ssax.LoadedAddr[ssa.Value](recv)):
 		return false
 	}
 	for call := range ssax.Instrs[*ssa.Call](fn) {

@@ -59,7 +59,7 @@ func isBlank(fn *ssa.Function) bool {
 		case *ssa.Alloc, *ssa.MakeInterface, *ssa.ChangeInterface, *ssa.Convert, *ssa.Slice, *ssa.FieldAddr, *ssa.IndexAddr, *ssa.UnOp, *ssa.Panic:
 			return false
 		case *ssa.Store:
-			return !isLocal(i.Addr)
+			return allocOf(baseOf(i.Addr)) == nil
 		case *ssa.Call:
 			_, isCallback := i.Call.Value.(*ssa.Parameter)
 			return i.Call.IsInvoke() || !(isCallback && fn.Signature.Recv() != nil) && !catalog.OnlyPrints(calleeSymbol(&i.Call))
@@ -68,18 +68,6 @@ func isBlank(fn *ssa.Function) bool {
 		}
 		return true
 	})
-}
-
-// isLocal reports whether addr is in a variable that its function allocates.
-func isLocal(addr ssa.Value) bool {
-	switch v := addr.(type) {
-	case *ssa.FieldAddr:
-		return isLocal(v.X)
-	case *ssa.IndexAddr:
-		return isLocal(v.X)
-	}
-	_, ok := addr.(*ssa.Alloc)
-	return ok
 }
 
 // isMadeUp reports whether v is a constant, a composite literal or the address of one.

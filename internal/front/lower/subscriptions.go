@@ -125,11 +125,7 @@ func calleeSymbol(c *ssa.CallCommon) catalog.Symbol {
 // withOptionFields returns args with each struct literal replaced by its handler options.
 func withOptionFields(args []ssa.Value) (out []ssa.Value) {
 	for _, arg := range args {
-		v := arg
-		if load, ok := v.(*ssa.UnOp); ok {
-			v = load.X
-		}
-		if literal, ok := v.(*ssa.Alloc); ok && defs.IsStruct(literal) {
+		if literal := variableOf(arg); literal != nil && defs.IsStruct(literal) {
 			out = append(out, handlerOptions(literal)...)
 		} else {
 			out = append(out, arg)

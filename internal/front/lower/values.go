@@ -177,17 +177,15 @@ func (b *valueBuilder) translate(v ssa.Value) *ir.Value {
 		if v.Op == token.ARROW {
 			return b.element("<-", v.X)
 		}
-	case *ssa.FieldAddr:
-		return b.field(v.X, v.Field)
-	case *ssa.Field:
-		return b.field(v.X, v.Field)
+	case *ssa.FieldAddr, *ssa.Field:
+		return b.field(ssax.SelectedField(v))
 	case *ssa.Lookup:
 		if m, ok := v.X.(*ssa.MakeMap); ok {
 			return &ir.Value{Kind: ir.ValueField, Name: "[]", Of: []*ir.Value{b.choice(mapValues(m, v.Index))}}
 		}
 		return b.element("[]", v.X)
 	case *ssa.IndexAddr, *ssa.Index:
-		return b.element("[]", firstOperand(v.(ssa.Instruction)))
+		return b.element("[]", ssax.FirstOperand(v))
 	}
 	return &ir.Value{}
 }
@@ -220,8 +218,7 @@ func (b *valueBuilder) closure(v *ssa.MakeClosure) *ir.Value {
 }
 
 // field returns a field of x, or the value stored in it if x is a struct literal.
-func (b *valueBuilder) field(x ssa.Value, index int) *ir.Value {
-	name := ssax.FieldName(x.Type(), index)
+func (b *valueBuilder) field(name string, x ssa.Value) *ir.Value {
 	base := b.of(x)
 	if i := slices.Index(base.Names, name); i >= 0 && !mayReplaceHandle(x, base, i) {
 		return base.Of[i]
@@ -283,10 +280,8 @@ func contextFunc(v *ssa.Call) string {
 
 // parentContext returns the context from which v is derived without adding a value, or nil.
 func parentContext(v ssa.Value) ssa.Value {
-	if x, ok := v.(*ssa.Extract); ok && x.Index == 0 {
-		v = x.Tuple
-	}
-	if call, ok := v.(*ssa.Call); ok && strings.HasPrefix(contextFunc(call), "With") && contextFunc(call) != "WithValue" {
+	call, index := ssax.CallOf(v)
+	if call != nil && index == 0 && strings.HasPrefix(contextFunc(call), "With") && contextFunc(call) != "WithValue" {
 		return call.Call.Args[0]
 	}
 	return nil

@@ -57,6 +57,32 @@ func Cond(block *ssa.BasicBlock) ssa.Value {
 	return nil
 }
 
+// Returns yields the return statements of fn.
+func Returns(fn *ssa.Function) iter.Seq[*ssa.Return] {
+	return func(yield func(*ssa.Return) bool) {
+		for _, block := range fn.Blocks {
+			if ret, ok := block.Instrs[len(block.Instrs)-1].(*ssa.Return); ok && !yield(ret) {
+				return
+			}
+		}
+	}
+}
+
+// ChanOps returns the sends and receives of instr, as the cases of a select statement.
+func ChanOps(instr ssa.Instruction) []*ssa.SelectState {
+	switch i := instr.(type) {
+	case *ssa.Select:
+		return i.States
+	case *ssa.Send:
+		return []*ssa.SelectState{{Dir: types.SendOnly, Chan: i.Chan, Send: i.X, Pos: i.Pos()}}
+	case *ssa.UnOp:
+		if i.Op == token.ARROW {
+			return []*ssa.SelectState{{Dir: types.RecvOnly, Chan: i.X, Pos: i.Pos()}}
+		}
+	}
+	return nil
+}
+
 // Outermost returns the declared function that encloses fn, or fn itself.
 func Outermost(fn *ssa.Function) *ssa.Function {
 	for fn.Parent() != nil {

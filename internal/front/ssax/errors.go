@@ -94,7 +94,7 @@ func (a *Nilness) resultNilness(fn *ssa.Function) (errorNilness, int) {
 
 func (a *Nilness) joinReturns(fn *ssa.Function, param int) errorNilness {
 	passes, returns := false, false
-	for r := range Instrs[*ssa.Return](fn) {
+	for r := range Returns(fn) {
 		returns = true
 		switch v := r.Results[0]; {
 		case a.isConstructed(v):

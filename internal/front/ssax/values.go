@@ -114,35 +114,46 @@ func isOne(v ssa.Value) bool {
 	return ok && c.Value != nil && c.Value.ExactString() == "1"
 }
 
-// LoadedGlobal returns the global that v is loaded from, or nil.
-func LoadedGlobal(v ssa.Value) *ssa.Global {
+// LoadedAddr returns the address that v is loaded from, or nil if there is none of type T.
+func LoadedAddr[T ssa.Value](v ssa.Value) (addr T) {
 	if load, ok := v.(*ssa.UnOp); ok && load.Op == token.MUL {
-		g, _ := load.X.(*ssa.Global)
-		return g
+		addr, _ = load.X.(T)
 	}
-	return nil
+	return addr
 }
+
+// LoadedGlobal returns the global that v is loaded from, or nil.
+func LoadedGlobal(v ssa.Value) *ssa.Global { return LoadedAddr[*ssa.Global](v) }
+
+// LoadedLocation returns the [LocationKey] of the field or global that v is loaded from, or "".
+func LoadedLocation(v ssa.Value) string { return LocationKey(LoadedAddr[ssa.Value](v)) }
 
 // LoadedField returns the name of the field that v is loaded from and the struct
 // that holds it, or "" and nil.
 func LoadedField(v ssa.Value) (string, ssa.Value) {
-	for {
-		switch x := v.(type) {
-		case *ssa.Convert:
-			v = x.X
-			continue
-		case *ssa.ChangeType:
-			v = x.X
-			continue
-		case *ssa.UnOp:
-			if f, ok := x.X.(*ssa.FieldAddr); ok && x.Op == token.MUL {
-				return FieldName(f.X.Type(), f.Field), f.X
-			}
-		case *ssa.Field:
-			return FieldName(x.X.Type(), x.Field), x.X
-		}
-		return "", nil
+	switch x := v.(type) {
+	case *ssa.Convert:
+		return LoadedField(x.X)
+	case *ssa.ChangeType:
+		return LoadedField(x.X)
+	case *ssa.Field:
+		return SelectedField(x)
 	}
+	if addr := LoadedAddr[*ssa.FieldAddr](v); addr != nil {
+		return SelectedField(addr)
+	}
+	return "", nil
+}
+
+// SelectedField is like [LoadedField] if v is itself the selection of a field or of its address.
+func SelectedField(v ssa.Value) (string, ssa.Value) {
+	switch x := v.(type) {
+	case *ssa.FieldAddr:
+		return FieldName(x.X.Type(), x.Field), x.X
+	case *ssa.Field:
+		return FieldName(x.X.Type(), x.Field), x.X
+	}
+	return "", nil
 }
 
 // StoredValues returns the values that the function stores at addr.
@@ -203,4 +214,43 @@ func Unbox(v ssa.Value) ssa.Value {
 // IsZero reports whether c is the zero value of its type.
 func IsZero(c *ssa.Const) bool {
 	return c.Value == nil || slices.Contains([]string{`""`, "0", "false"}, c.Value.ExactString())
+}
+
+// FirstOperand returns the first operand of v, which must be an instruction.
+func FirstOperand(v ssa.Value) ssa.Value { return *v.(ssa.Instruction).Operands(nil)[0] }
+
+// CallOf returns the call of which v is a result, or nil, and the index of that result.
+func CallOf(v ssa.Value) (call *ssa.Call, index int) {
+	if result, ok := v.(*ssa.Extract); ok {
+		v, index = result.Tuple, result.Index
+	}
+	call, _ = v.(*ssa.Call)
+	return call, index
+}
+
+// FuncOf returns the function that v is or makes a closure of, or nil.
+func FuncOf(v ssa.Value) *ssa.Function { return (&ssa.CallCommon{Value: v}).StaticCallee() }
+
+// CapturedAs returns the variable by which closure refers to v, one of its bindings.
+func CapturedAs(closure *ssa.MakeClosure, v ssa.Value) *ssa.FreeVar {
+	return FuncOf(closure).FreeVars[slices.Index(closure.Bindings, v)]
+}
+
+// DeclaredMethod returns the exported method of t or *t with the given name, or nil.
+func DeclaredMethod(prog *ssa.Program, t types.Type, name string) *ssa.Function {
+	obj, _, _ := types.LookupFieldOrMethod(t, true, nil, name)
+	if method, ok := obj.(*types.Func); ok {
+		return prog.FuncValue(method)
+	}
+	return nil
+}
+
+// SoleResult returns the only result of a function without branches, or nil. fn may be nil.
+func SoleResult(fn *ssa.Function) ssa.Value {
+	if fn != nil && len(fn.Blocks) == 1 && fn.Signature.Results().Len() == 1 {
+		for ret := range Returns(fn) {
+			return ret.Results[0]
+		}
+	}
+	return nil
 }
