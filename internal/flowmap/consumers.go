@@ -179,7 +179,7 @@ func (c *consumer) narrow(top *pointsto.Frame) {
 	for up := range top.Caller.Stack() {
 		labels = append(labels, up.Frame.Labels()...)
 	}
-	if kept := slices.DeleteFunc(slices.Clone(c.topics), func(t topic) bool { return !slices.Contains(labels, t.name) }); len(kept) > 0 {
+	if kept := filter(c.topics, func(t topic) bool { return slices.Contains(labels, t.name) }); len(kept) > 0 {
 		c.topics = kept
 	}
 }

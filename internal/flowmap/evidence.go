@@ -143,12 +143,10 @@ func (g gap) at(place Place, detail string) Reason {
 func (g gap) reason() Reason { return g.at(Place{}, "") }
 
 func find(reasons []Reason, codes ...verdict.Code) []Reason {
-	return slices.DeleteFunc(slices.Clone(reasons), func(r Reason) bool { return !slices.Contains(codes, r.code) })
+	return filter(reasons, func(r Reason) bool { return slices.Contains(codes, r.code) })
 }
 
-func violations(reasons []Reason) []Reason {
-	return slices.DeleteFunc(slices.Clone(reasons), func(r Reason) bool { return !r.isViolation() })
-}
+func violations(reasons []Reason) []Reason { return filter(reasons, Reason.isViolation) }
 
 func newAnswer(lists ...[]Reason) Answer {
 	reasons := sorted(slices.Concat(lists...))

@@ -137,8 +137,9 @@ func (b *Builder) relaysOf(p *producer) []*producer {
 	return []*producer{placeholder}
 }
 
-func filter(list []*producer, keep func(*producer) bool) []*producer {
-	return slices.DeleteFunc(slices.Clone(list), func(p *producer) bool { return !keep(p) })
+// filter returns a new list of the items that satisfy keep.
+func filter[T any](list []T, keep func(T) bool) []T {
+	return slices.DeleteFunc(slices.Clone(list), func(item T) bool { return !keep(item) })
 }
 
 // connect adds the flows into one subscription of c, which receives the topics. It returns
@@ -193,7 +194,7 @@ func (l *linker) connect(c *consumer, topics []topic, producers []*producer, lin
 }
 
 func (c *consumer) routesFor(labels ...string) []*route {
-	return slices.DeleteFunc(slices.Clone(c.routes), func(r *route) bool { return !slices.Contains(labels, r.label) })
+	return filter(c.routes, func(r *route) bool { return slices.Contains(labels, r.label) })
 }
 
 func (c *consumer) subscribesTo(name string) bool {

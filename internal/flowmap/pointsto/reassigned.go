@@ -65,7 +65,7 @@ func (f *Frame) writersOf(loc location) (writers []ssa.Instruction, ok bool) {
 		var more []ssa.Instruction
 		ok := true
 		switch ref := ref.(type) {
-		case *ssa.UnOp, *ssa.DebugRef, *ssa.Return:
+		case *ssa.UnOp, *ssa.Return:
 		case *ssa.Store:
 			more, ok = []ssa.Instruction{ref}, ref.Addr == loc.addr
 		case *ssa.FieldAddr:

@@ -195,7 +195,7 @@ func namedEntries(lookup *ssa.Lookup) (entries []ssa.Value, known bool) {
 	}
 	for _, use := range *m.Referrers() {
 		switch use := use.(type) {
-		case *ssa.Lookup, *ssa.DebugRef:
+		case *ssa.Lookup:
 		case *ssa.MapUpdate:
 			if key, ok := use.Key.(*ssa.Const); !ok || key.String() == name.String() {
 				entries = append(entries, use.Value)
@@ -211,7 +211,7 @@ func namedEntries(lookup *ssa.Lookup) (entries []ssa.Value, known bool) {
 func (s *flowSearch) contents(v ssa.Value) {
 	for _, use := range *v.Referrers() {
 		switch use := use.(type) {
-		case *ssa.UnOp, *ssa.DebugRef:
+		case *ssa.UnOp:
 		case *ssa.Store:
 			s.open = s.open || use.Addr != v
 			s.values(use.Val)

@@ -86,8 +86,7 @@ func (p *Linker) interfaceOf(pkg, name string) (i *types.Interface, generic bool
 		}
 		if tn, ok := sp.Pkg.Scope().Lookup(name).(*types.TypeName); ok {
 			if i, ok := tn.Type().Underlying().(*types.Interface); ok && i.NumMethods() > 0 {
-				n, ok := tn.Type().(*types.Named)
-				if generic = ok && n.TypeParams().Len() > 0; generic {
+				if n, ok := tn.Type().(*types.Named); ok && n.TypeParams().Len() > 0 {
 					return nil, true
 				}
 				return i, false

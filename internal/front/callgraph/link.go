@@ -102,22 +102,15 @@ func (p *Linker) implementing(c candidates, named types.Type) []types.Type {
 }
 
 func (p *Linker) linkMethod(key string, m ssax.IfaceMethod, c candidates) {
-	_, ok := m.Typ.Underlying().(*types.Interface)
-	if !ok || ssax.IsStdInterface(m.Typ) {
+	if !types.IsInterface(m.Typ) || ssax.IsStdInterface(m.Typ) {
 		p.out.open[key] = true
 		return
 	}
 	if n := ssax.NamedOf(m.Typ); n != nil && n.Obj().Pkg() != nil && !p.lowerer.IsAnalyzed(n.Obj().Pkg()) {
 		p.out.open[key] = true // a library's interface has implementers there
 	}
-	var live, declared []types.Type
-	for _, t := range p.implementing(c, m.Typ) {
-		if c.Converted[t] {
-			live = append(live, t)
-		} else {
-			declared = append(declared, t)
-		}
-	}
+	declared := p.implementing(c, m.Typ)
+	live := slices.DeleteFunc(slices.Clone(declared), func(t types.Type) bool { return !c.Converted[t] })
 	if len(live) == 0 {
 		live = declared
 	}
@@ -153,9 +146,7 @@ func (p *Linker) linkTarget(key string, m *types.Func, t types.Type, targets map
 		targets[p.lowerer.Implementation(fn)] = true
 		return
 	}
-	if obj, ok := sel.Obj().(*types.Func); ok {
-		p.linkLibraryMethod(key, obj, t)
-	}
+	p.linkLibraryMethod(key, sel.Obj().(*types.Func), t)
 }
 
 // linkLibraryMethod records a method of t that has no body as an implementation.

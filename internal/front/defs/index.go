@@ -83,20 +83,18 @@ func NewIndex(funcs []*ssa.Function, analyzed map[*types.Package]bool, isLibrary
 			continue
 		}
 		seen[queue[0]] = true
-		for _, block := range queue[0].Blocks {
-			for _, instr := range block.Instrs {
-				ix.add(instr)
-				operands = instr.Operands(operands[:0])
-				for _, op := range operands {
-					switch v := (*op).(type) {
-					case *ssa.Global:
-						ix.globals[v] = append(ix.globals[v], instr)
-					case *ssa.Function:
-						queue = append(queue, v)
-						ix.escaped[v] = ix.escaped[v] || escapes(v, instr)
-						if v.Parent() != nil && len(v.FreeVars) == 0 {
-							ix.literalUses[v] = append(ix.literalUses[v], instr)
-						}
+		for instr := range ssax.Instrs[ssa.Instruction](queue[0]) {
+			ix.add(instr)
+			operands = instr.Operands(operands[:0])
+			for _, op := range operands {
+				switch v := (*op).(type) {
+				case *ssa.Global:
+					ix.globals[v] = append(ix.globals[v], instr)
+				case *ssa.Function:
+					queue = append(queue, v)
+					ix.escaped[v] = ix.escaped[v] || escapes(v, instr)
+					if v.Parent() != nil && len(v.FreeVars) == 0 {
+						ix.literalUses[v] = append(ix.literalUses[v], instr)
 					}
 				}
 			}

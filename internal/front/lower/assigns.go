@@ -41,15 +41,13 @@ func (d *lineageBuilder) recordAssign(i ssa.Instruction, owner, field string, va
 	if at, ok := d.assigns[i]; ok {
 		return at
 	}
-	pos := i.Pos()
-	if !pos.IsValid() {
-		pos = value.Pos()
+	x := ir.Assign{
+		Owner: owner, Field: field[strings.LastIndexByte(field, '.')+1:], Value: sourceText(value), Type: ssax.TypeName(value.Type()),
+		Initializes: d.initializesField(i), Conditional: isConditionalAssign(i), Block: i.Block().Index,
+		Pos: d.syntax.position(cmp.Or(i.Pos(), value.Pos())),
 	}
-	x := ir.Assign{Owner: owner, Field: field[strings.LastIndexByte(field, '.')+1:], Value: sourceText(value), Type: ssax.TypeName(value.Type()), Initializes: d.initializesField(i), Conditional: isConditionalAssign(i), Block: i.Block().Index, Pos: d.syntax.position(pos)}
 	if c, ok := value.(*ssa.Const); ok {
-		if o := constLineage(c); len(o.Consts) > 0 {
-			x.Const = o.Consts[0]
-		}
+		x.Const = cmp.Or(constLineage(c).Consts...)
 	}
 	d.out.Assigns = append(d.out.Assigns, x)
 	d.assigns[i] = len(d.out.Assigns)

@@ -14,19 +14,19 @@ import (
 
 // bufferedValues returns the values that i appends to a slice in a field or global,
 // as in b.items = append(b.items, x).
-func bufferedValues(i *ssa.Store) ([]ssa.Value, bool) {
+func bufferedValues(i *ssa.Store) []ssa.Value {
 	c, ok := i.Val.(*ssa.Call)
-	if !ok || ssax.LocationKey(i.Addr) == "" || ssax.BuiltinName(&c.Call) != "append" || len(c.Call.Args) != 2 {
-		return nil, false
+	if !ok || ssax.BuiltinName(&c.Call) != "append" || ssax.LocationKey(i.Addr) == "" {
+		return nil
 	}
 	if f, ok := i.Addr.(*ssa.FieldAddr); ok && allocOf(f.X) != nil {
-		return nil, false // a local struct
+		return nil // a local struct
 	}
 	if f, ok := i.Addr.(*ssa.FieldAddr); ok && isLoadedRecord(f.X, map[ssa.Value]bool{}) {
-		return nil, false // a copy that the function goes on to store or return
+		return nil // a copy that the function goes on to store or return
 	}
-	vs, known := ssax.VariadicArgs(c.Call.Args[1])
-	return vs, known && len(vs) > 0
+	vs, _ := ssax.VariadicArgs(c.Call.Args[1])
+	return vs
 }
 
 // isLoadedRecord reports whether v is, or is part of, the result of a call that can fail.
@@ -50,7 +50,7 @@ func isLoadedRecord(v ssa.Value, seen map[ssa.Value]bool) bool {
 }
 
 func (b *funcBuilder) bufferNode(i *ssa.Store) *ir.Node {
-	vs, _ := bufferedValues(i)
+	vs := bufferedValues(i)
 	key := ssax.LocationKey(i.Addr)
 	n := &ir.Node{Pos: b.syntax.position(i.Pos()), Text: shortKey(key), Args: []*ir.Value{{Kind: ir.ValueGlobal, Name: key}}, ArgLineage: b.deps.lineages(vs)}
 	if f, ok := i.Addr.(*ssa.FieldAddr); ok && b.isNonReceiverParam(f.X) {
@@ -88,7 +88,7 @@ func usesElements(i ssa.Instruction) bool {
 	switch i := i.(type) {
 	case *ssa.Call:
 		return !slices.Contains([]string{"append", "len", "cap"}, ssax.BuiltinName(&i.Call))
-	case *ssa.Slice, *ssa.DebugRef:
+	case *ssa.Slice:
 		return false
 	}
 	return true

@@ -17,16 +17,13 @@ func (b *funcBuilder) call(i ssa.CallInstruction) *ir.Node {
 	c := i.Common()
 	n := &ir.Node{Pos: b.syntax.position(i.Pos()), Text: b.syntax.calleeText(i.Pos(), c)}
 	b.setCallee(n, c)
-	if c.IsInvoke() {
-		n.Recv = true
-		n.Args = append(n.Args, b.values.of(c.Value))
-	}
-	for _, a := range c.Args {
+	operands := ssax.OperandsOf(c)
+	for _, a := range operands {
 		n.Args = append(n.Args, b.values.of(a))
 	}
-	n.Origins = b.originsOf(ssax.OperandsOf(c)...)
-	n.DirectOrigins = b.directOriginsOf(ssax.OperandsOf(c))
-	n.ArgLineage = b.deps.lineages(ssax.OperandsOf(c))
+	n.Origins = b.originsOf(operands...)
+	n.DirectOrigins = b.directOriginsOf(operands)
+	n.ArgLineage = b.deps.lineages(operands)
 	if n.MediatorRequest() != "" {
 		alignMediatorArgs(n)
 	}
@@ -108,6 +105,7 @@ func asFuncCall(n *ir.Node) {
 func (b *funcBuilder) setCallee(n *ir.Node, c *ssa.CallCommon) {
 	if c.IsInvoke() {
 		n.Iface, n.Method = b.recordInterfaceCall(c.Value.Type(), c.Method), c.Method.Name()
+		n.Recv = true
 		return
 	}
 	if fn := c.StaticCallee(); fn != nil {
@@ -167,15 +165,9 @@ func ignoresResults(i ssa.CallInstruction) bool {
 		})
 	}
 	t, ok := v.Type().(*types.Tuple)
-	if !ok || t.Len() < 2 {
-		return false
-	}
-	for _, r := range *v.Referrers() {
-		if e, ok := r.(*ssa.Extract); !ok || !ssax.IsError(e.Type()) && len(*e.Referrers()) > 0 {
-			return false
-		}
-	}
-	return true
+	return ok && t.Len() > 1 && !ssax.HasUse(v, func(e *ssa.Extract) bool {
+		return !ssax.IsError(e.Type()) && len(*e.Referrers()) > 0
+	})
 }
 
 // argAt returns the argument at a catalog index, which does not count the receiver,

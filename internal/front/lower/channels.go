@@ -80,7 +80,7 @@ func (b *funcBuilder) markReceive(n *ir.Node, t types.Type) {
 		n.Delivery = true
 		elem := t.Underlying().(*types.Chan).Elem()
 		n.Edit().Broker, _ = b.types.deliveryOf(elem)
-		if b.types.envelopeOf(elem) != nil {
+		if _, ok := b.types.envelopeBroker(elem); ok {
 			n.Edit().Envelope = types.TypeString(ssax.NamedOf(elem).Origin(), nil)
 		}
 	}

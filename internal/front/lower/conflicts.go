@@ -103,7 +103,7 @@ func (q *queryReader) expressions(e *catalog.Entry, c *ssa.CallCommon) []ir.Clau
 	if e.Clause == "set" && len(args) > e.Text+1 {
 		out = q.expression("set", defs.Local(args[e.Text]), defs.Local(args[e.Text+1]))
 	}
-	if v := argAt(c, e.Entity); v != nil && e.Entity >= 0 {
+	if v := argAt(c, e.Entity); v != nil {
 		out = append(out, q.expressionsIn("set", defs.Local(v))...)
 	}
 	return out

@@ -69,10 +69,7 @@ func isResetBefore(v ssa.Value) bool {
 	if field == nil {
 		return false
 	}
-	for same := range ssax.Uses[*ssa.FieldAddr](field.X) {
-		if same.Field != field.Field {
-			continue
-		}
+	for _, same := range sameAddresses(field) {
 		for store := range ssax.Uses[*ssa.Store](same) {
 			if store.Addr != same || !alwaysPrecedes(store, v.(ssa.Instruction)) {
 				continue

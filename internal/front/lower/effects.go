@@ -138,12 +138,7 @@ func sqlArg(c *ssa.CallCommon, i int) ssa.Value {
 	if !c.IsInvoke() || i < 0 || v != nil && ssax.IsString(v.Type()) {
 		return v
 	}
-	for _, a := range c.Args {
-		if ssax.IsString(a.Type()) {
-			return a
-		}
-	}
-	return v
+	return cmp.Or(argAt(c, ssax.Param(c.Signature(), ssax.IsString)), v)
 }
 
 // auxiliaryLabel returns the label that a call gets from the names around it or

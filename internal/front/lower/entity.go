@@ -216,7 +216,7 @@ func (r *entityReader) addUnique(name, field string) {
 		r.out.Keys = append(r.out.Keys, []string{field})
 		return
 	}
-	if !slices.Contains(r.order, name) {
+	if r.named[name] == nil {
 		r.order = append(r.order, name)
 	}
 	r.named[name] = append(r.named[name], field)

@@ -40,10 +40,6 @@ type staticCallee struct {
 	recv *types.Named
 }
 
-func newEntryResolver(cat *catalog.Catalog) *entryResolver {
-	return &entryResolver{cat: cat, byText: map[*ssa.CallCommon]*catalog.Entry{}}
-}
-
 // of returns the catalog entry of the callee, or nil. A user-defined interface
 // that mirrors a driver, such as DBTX, resolves to that driver.
 func (r *entryResolver) of(c *ssa.CallCommon) *catalog.Entry {
@@ -125,9 +121,6 @@ func (r *entryResolver) funcTypeEntry(t types.Type) *catalog.Entry {
 
 func (r *entryResolver) ofFunc(fn *ssa.Function, c *ssa.CallCommon) *catalog.Entry {
 	obj, _ := fn.Object().(*types.Func)
-	if obj == nil && fn.Origin() != nil {
-		obj, _ = fn.Origin().Object().(*types.Func)
-	}
 	if obj == nil {
 		return nil
 	}

@@ -16,10 +16,6 @@ import (
 // such as a task for a worker pool. A value received from a channel of this type
 // counts as a delivered message. Because the type decides, the analysis does not
 // need to know where the channel is created or stored.
-type envelope struct {
-	broker  string
-	senders []string // symbols of the functions that send the type
-}
 
 // findEnvelopes finds the structs that are built from messages and sent on
 // channels. It iterates because one envelope may wrap another.
@@ -63,8 +59,9 @@ func (p *Lowerer) recordEnvelope(fn *ssa.Function, v ssa.Value) {
 	if !isStruct && !(types.IsInterface(n) && holdsMessage) {
 		return
 	}
-	known := p.types.envelopes[n.Origin()]
-	if known != nil && slices.Contains(known.senders, ssax.FuncSymbol(fn)) {
+	key := types.TypeString(n.Origin(), nil)
+	_, known := p.types.envelopes[n.Origin()]
+	if known && slices.Contains(p.out.Feeders[key], ssax.FuncSymbol(fn)) {
 		return
 	}
 	if isStruct {
@@ -72,12 +69,9 @@ func (p *Lowerer) recordEnvelope(fn *ssa.Function, v ssa.Value) {
 			return
 		}
 	}
-	if known == nil {
-		known = &envelope{broker: broker}
-		p.types.envelopes[n.Origin()] = known
+	if !known {
+		p.types.envelopes[n.Origin()] = broker
 	}
-	known.senders = append(known.senders, ssax.FuncSymbol(fn))
-	key := types.TypeString(n.Origin(), nil)
 	p.out.Feeders[key] = append(p.out.Feeders[key], ssax.FuncSymbol(fn))
 }
 

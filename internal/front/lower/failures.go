@@ -7,6 +7,7 @@ import (
 	"golang.org/x/tools/go/ssa"
 
 	"github.com/deliverylint/deliverylint/internal/front/ssax"
+	"github.com/deliverylint/deliverylint/internal/ir"
 	"github.com/deliverylint/deliverylint/internal/ir/cfg"
 	"github.com/deliverylint/deliverylint/internal/know/catalog"
 )
@@ -179,8 +180,8 @@ func (ix *funcIndex) countsFailure(i ssa.Instruction) bool {
 		return returnsSuccess(at, counts)
 	}
 	next := func(at *ssa.BasicBlock) []*ssa.BasicBlock {
-		if succ := nonZeroSucc(at, counts); succ != nil {
-			return []*ssa.BasicBlock{succ}
+		if p := parsePredicate(ssax.Cond(at)); p.testsCounter(counts) {
+			return []*ssa.BasicBlock{at.Succs[ir.Btoi(!p.onTrue)]} // it is not zero
 		}
 		return at.Succs
 	}
@@ -189,59 +190,39 @@ func (ix *funcIndex) countsFailure(i ssa.Instruction) bool {
 
 // counterValues returns the values that hold a counter after the given increment.
 func counterValues(sum *ssa.BinOp) []ssa.Value {
-	out := []ssa.Value{sum}
-	for i := 0; i < len(out); i++ {
-		for _, r := range *out[i].Referrers() {
-			switch r := r.(type) {
-			case *ssa.Phi:
-				if !slices.Contains(out, ssa.Value(r)) {
-					out = append(out, r)
-				}
-			case *ssa.Store:
-				if cell, ok := r.Addr.(*ssa.Alloc); ok && r.Val == out[i] {
-					out = append(out, loadsOf(cell, out)...)
-				} else if field, ok := r.Addr.(*ssa.FieldAddr); ok {
-					for same := range ssax.Uses[*ssa.FieldAddr](field.X) {
-						if same.Field == field.Field {
-							out = append(out, loadsOf(same, out)...)
-						}
-					}
+	return slices.Collect(cfg.Reachable(func(count ssa.Value) (copies []ssa.Value) {
+		for phi := range ssax.Uses[*ssa.Phi](count) {
+			copies = append(copies, phi)
+		}
+		for store := range ssax.Uses[*ssa.Store](count) {
+			for _, addr := range sameAddresses(store.Addr) {
+				for load := range ssax.Uses[*ssa.UnOp](addr) {
+					copies = append(copies, load)
 				}
 			}
 		}
-	}
-	return out
+		return copies
+	}, ssa.Value(sum)))
 }
 
-// loadsOf returns the loads of cell that are not in known.
-func loadsOf(cell ssa.Value, known []ssa.Value) []ssa.Value {
-	var out []ssa.Value
-	for _, r := range *cell.Referrers() {
-		if load, ok := r.(*ssa.UnOp); ok && load.Op == token.MUL && !slices.Contains(known, ssa.Value(load)) {
-			out = append(out, load)
+// sameAddresses returns the values by which a function refers to the local variable or field at addr.
+func sameAddresses(addr ssa.Value) (same []ssa.Value) {
+	switch addr := addr.(type) {
+	case *ssa.Alloc:
+		return []ssa.Value{addr}
+	case *ssa.FieldAddr:
+		for other := range ssax.Uses[*ssa.FieldAddr](addr.X) {
+			if other.Field == addr.Field {
+				same = append(same, other)
+			}
 		}
 	}
-	return out
+	return same
 }
 
-// nonZeroSucc returns the successor taken if the counter is non-zero, or nil if the
-// block does not test that.
-func nonZeroSucc(at *ssa.BasicBlock, counts []ssa.Value) *ssa.BasicBlock {
-	switch nonZero, zero := comparesWithZero(ssax.Cond(at), counts); {
-	case nonZero:
-		return at.Succs[0]
-	case zero:
-		return at.Succs[1]
-	}
-	return nil
-}
-
-// comparesWithZero reports whether v is true exactly if the counter is non-zero, or
-// exactly if it is zero.
-func comparesWithZero(v ssa.Value, counts []ssa.Value) (nonZero, zero bool) {
-	p := parsePredicate(v)
-	ok := p.testsZero() && slices.Contains(counts, p.x)
-	return ok && p.onTrue, ok && !p.onTrue
+// testsCounter reports whether p compares a counter, which has the given values, with zero.
+func (p predicate) testsCounter(counts []ssa.Value) bool {
+	return p.testsZero() && slices.Contains(counts, p.x)
 }
 
 // returnsSuccess reports whether the block returns success regardless of the
@@ -253,7 +234,7 @@ func returnsSuccess(at *ssa.BasicBlock, counts []ssa.Value) bool {
 	}
 	for _, v := range r.Results {
 		v = returnedValue(at, v)
-		if nonZero, zero := comparesWithZero(v, counts); nonZero || zero {
+		if parsePredicate(v).testsCounter(counts) {
 			return false
 		}
 		if c, ok := v.(*ssa.Const); ssax.IsError(v.Type()) && !ssax.IsNil(v) || ok && ssax.IsBool(v.Type()) && c.Value.ExactString() == "false" {

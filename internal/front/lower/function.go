@@ -157,10 +157,10 @@ func (b *funcBuilder) block(block *ssa.BasicBlock) {
 		out.Appends = out.Appends || addsElement(instr) && b.accumulates(instr)
 		b.recordBufferRead(instr)
 		b.recordClient(instr)
-		if kind := b.nodeKindOf(instr); kind >= 0 {
+		if kind, ok := b.nodeKindOf(instr); ok {
 			id := b.ids[instr]
-			n := b.node(instr, ir.NodeKind(kind))
-			n.ID, n.Kind, n.InLoop = id, ir.NodeKind(kind), len(b.loops[block]) > 0
+			n := b.node(instr, kind)
+			n.ID, n.Kind, n.InLoop = id, kind, len(b.loops[block]) > 0
 			for _, op := range ssax.ChanOps(instr) {
 				b.recordChannelOrigins(n, op)
 			}

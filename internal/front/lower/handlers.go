@@ -91,15 +91,11 @@ func (ix *funcIndex) finalError(v ssa.Value) catalog.Kind {
 
 // wrappedErrors returns the operands that a call of errors.Join or fmt.Errorf may wrap.
 func wrappedErrors(c *ssa.CallCommon) (operands []ssa.Value) {
-	fn := c.StaticCallee()
-	if fn == nil {
-		return nil
-	}
-	switch ssax.PackageOf(fn) + "." + fn.Name() {
+	switch calleeSymbol(c).String() {
 	case "errors.Join":
 		operands, _ = ssax.VariadicArgs(c.Args[0])
 	case "fmt.Errorf":
-		if format, ok := c.Args[0].(*ssa.Const); ok && strings.Contains(format.Value.ExactString(), "%w") {
+		if strings.Contains(ssax.ConstText(c.Args[0]), "%w") {
 			operands, _ = ssax.VariadicArgs(c.Args[1])
 		}
 	}

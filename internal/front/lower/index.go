@@ -54,19 +54,17 @@ func newFuncIndex(prog *programIndex, fn *ssa.Function, limits *limit.Log) *func
 		loops:        ssax.LoopHeaders(fn),
 	}
 	ix.tracer = prog.defs.NewTracer(func() { limits.Record(limit.DefinitionSteps, ix.symbol) })
-	for _, block := range ix.fn.Blocks {
-		for _, instr := range block.Instrs {
-			switch i := instr.(type) {
-			case *ssa.Store:
-				ix.indexStore(i)
-			case *ssa.Phi:
-				ix.phis[i] = len(ix.phis)
-			case *ssa.Alloc:
-				ix.cellIndex(i)
-			}
-			if ix.nodeKindOf(instr) >= 0 {
-				ix.ids[instr] = len(ix.ids)
-			}
+	for instr := range ssax.Instrs[ssa.Instruction](fn) {
+		switch i := instr.(type) {
+		case *ssa.Store:
+			ix.indexStore(i)
+		case *ssa.Phi:
+			ix.phis[i] = len(ix.phis)
+		case *ssa.Alloc:
+			ix.cellIndex(i)
+		}
+		if _, ok := ix.nodeKindOf(instr); ok {
+			ix.ids[instr] = len(ix.ids)
 		}
 	}
 	return ix
@@ -106,41 +104,34 @@ func baseOf(addr ssa.Value) ssa.Value {
 	return addr
 }
 
-func (ix *funcIndex) nodeKindOf(instr ssa.Instruction) int {
+// nodeKindOf reports whether instr is lowered to a node, and of which kind.
+func (ix *funcIndex) nodeKindOf(instr ssa.Instruction) (ir.NodeKind, bool) {
 	switch i := instr.(type) {
 	case *ssa.Call:
-		return int(ir.NodeCall)
+		return ir.NodeCall, true
 	case *ssa.Go:
-		return int(ir.NodeGo)
+		return ir.NodeGo, true
 	case *ssa.Defer:
-		return int(ir.NodeDefer)
+		return ir.NodeDefer, true
 	case *ssa.RunDefers:
-		return int(ir.NodeRunDefers)
+		return ir.NodeRunDefers, true
 	case *ssa.Send, *ssa.Select:
-		return int(ir.NodeSend)
+		return ir.NodeSend, true
 	case *ssa.Return:
-		return int(ir.NodeReturn)
+		return ir.NodeReturn, true
 	case *ssa.UnOp:
-		if i.Op == token.ARROW {
-			return int(ir.NodeReceive)
-		}
+		return ir.NodeReceive, i.Op == token.ARROW
 	case *ssa.Store:
 		if isOutcomeType(i.Val.Type()) {
-			return int(ir.NodeStore)
+			return ir.NodeStore, true
 		}
-		if _, ok := bufferedValues(i); ok {
-			return int(ir.NodeBuffer)
-		}
+		return ir.NodeBuffer, len(bufferedValues(i)) > 0
 	case *ssa.Lookup:
-		if ix.types.sharedMap(i.X) != "" {
-			return int(ir.NodeMap)
-		}
+		return ir.NodeMap, ix.types.sharedMap(i.X) != ""
 	case *ssa.MapUpdate:
-		if ix.types.sharedMap(i.Map) != "" {
-			return int(ir.NodeMap)
-		}
+		return ir.NodeMap, ix.types.sharedMap(i.Map) != ""
 	}
-	return -1
+	return 0, false
 }
 
 func isOutcomeType(t types.Type) bool { return ssax.IsError(t) || ssax.IsBool(t) }

@@ -48,11 +48,8 @@ func (r *keyReader) syncMap(c *ssa.CallCommon) *ir.KeyAccess {
 		return nil
 	}
 	store := ssax.LocationKey(c.Args[0])
-	if store == "" {
-		return nil
-	}
 	op, known := syncMapOps[fn.Name()]
-	if !known {
+	if store == "" || !known {
 		return nil
 	}
 	return &ir.KeyAccess{Op: op, Store: store, Memory: true, Key: r.deps.lineage(c.Args[1])}

@@ -9,6 +9,7 @@ import (
 	"honnef.co/go/tools/go/types/typeutil"
 
 	"github.com/deliverylint/deliverylint/internal/base/limit"
+	"github.com/deliverylint/deliverylint/internal/base/memo"
 	"github.com/deliverylint/deliverylint/internal/front/defs"
 	"github.com/deliverylint/deliverylint/internal/front/ssax"
 	"github.com/deliverylint/deliverylint/internal/ir"
@@ -35,7 +36,7 @@ type lineageBuilder struct {
 	assigns       map[ssa.Instruction]int
 	pendingDeltas []pendingDelta
 
-	columns map[*ssa.Call][]string // cache of selectedColumns
+	columns memo.Map[*ssa.Call, []string] // cache of selectedColumns
 }
 
 func newLineageBuilder(ix *funcIndex, out *ir.Func) *lineageBuilder {
@@ -47,7 +48,6 @@ func newLineageBuilder(ix *funcIndex, out *ir.Func) *lineageBuilder {
 		closures:  map[*ssa.MakeClosure]int{},
 		deltas:    map[ssa.Value]int{},
 		assigns:   map[ssa.Instruction]int{},
-		columns:   map[*ssa.Call][]string{},
 	}
 }
 
@@ -146,7 +146,7 @@ func (d *lineageBuilder) derived(v ssa.Value) *ir.Lineage {
 		if o := d.arithmeticDelta(v); o != nil {
 			return o
 		}
-		return d.withComparedConsts(v, d.union([]ssa.Value{v.X, v.Y}).Flatten())
+		return withComparedConsts(v, d.union([]ssa.Value{v.X, v.Y}).Flatten())
 	case *ssa.UnOp:
 		if v.Op == token.ARROW && d.types.isMessageChan(v.X.Type()) {
 			return &ir.Lineage{Sources: ir.FromMessage}
@@ -156,9 +156,7 @@ func (d *lineageBuilder) derived(v ssa.Value) *ir.Lineage {
 		}
 		return d.of(v.X)
 	case *ssa.Next:
-		if r, ok := v.Iter.(*ssa.Range); ok {
-			return d.of(r.X)
-		}
+		return d.of(v.Iter.(*ssa.Range).X)
 	case *ssa.Lookup:
 		if ssax.LoadedGlobal(v.X) != nil { // a lookup table acts as a function of its key
 			return d.union([]ssa.Value{v.X, v.Index}).Flatten()
@@ -186,7 +184,7 @@ func (d *lineageBuilder) union(vs []ssa.Value) *ir.Lineage {
 
 // withComparedConsts returns o extended by the constant operands of an equality
 // test.
-func (d *lineageBuilder) withComparedConsts(v *ssa.BinOp, o *ir.Lineage) *ir.Lineage {
+func withComparedConsts(v *ssa.BinOp, o *ir.Lineage) *ir.Lineage {
 	if v.Op != token.EQL && v.Op != token.NEQ {
 		return o
 	}
@@ -273,7 +271,7 @@ func (d *lineageBuilder) call(v *ssa.Call, result int) *ir.Lineage {
 		case catalog.Receive, catalog.Verify:
 			return &ir.Lineage{Sources: ir.FromMessage}
 		}
-		return d.withRemote(e.Kind == catalog.SideEffect || returnsResponse(c), d.union(c.Args).Flatten())
+		return withRemote(e.Kind == catalog.SideEffect || returnsResponse(c), d.union(c.Args).Flatten())
 	}
 	if !c.IsInvoke() && ssax.IsNondeterministic(ssax.CalledFunc(c)) {
 		return &ir.Lineage{Sources: ir.FromNondeterministic}
@@ -282,15 +280,17 @@ func (d *lineageBuilder) call(v *ssa.Call, result int) *ir.Lineage {
 		if heuristic.MarshalFunc.Matches(ssax.CalleeName(c)) && len(c.Args) > 0 {
 			return d.union(c.Args) // serialization preserves the fields
 		}
-		return d.withRemote(isRemoteCall(c), d.union(c.Args).Flatten())
+		return withRemote(isRemoteCall(c), d.union(c.Args).Flatten())
 	}
-	return d.withRemote(isRemoteCall(c), &ir.Lineage{Refs: []ir.LineageRef{{Kind: ir.RefCall, Index: d.nodeID(v), Result: result}}})
+	return withRemote(isRemoteCall(c), &ir.Lineage{Refs: []ir.LineageRef{{Kind: ir.RefCall, Index: d.nodeID(v), Result: result}}})
 }
 
 // readBy returns the lineage of the data that a query reads.
 func (d *lineageBuilder) readBy(query ssa.CallInstruction) *ir.Lineage {
 	out := &ir.Lineage{Sources: ir.FromStored}
-	d.addRead(query, ir.FromStored, out)
+	if id, ok := d.ids[query]; ok {
+		out.AddRef(ir.LineageRef{Kind: ir.RefRead, Index: id})
+	}
 	return out
 }
 
@@ -380,7 +380,7 @@ func setLineage(list []*ir.Lineage, i int, o *ir.Lineage) []*ir.Lineage {
 }
 
 // withRemote returns o, extended by FromRemote if the flag is set.
-func (d *lineageBuilder) withRemote(remote bool, o *ir.Lineage) *ir.Lineage {
+func withRemote(remote bool, o *ir.Lineage) *ir.Lineage {
 	if !remote {
 		return o
 	}
@@ -430,11 +430,4 @@ func holdsHTTPClient(t types.Type) bool {
 func isLookupByID(name string, by, found types.Type) bool {
 	_, isPointer := found.(*types.Pointer)
 	return ssax.IsString(by) && isPointer && ssax.NamedOf(found) != nil && heuristic.LookupFunc.Matches(name)
-}
-
-// addRead adds a reference to call i if it reads from a store.
-func (d *lineageBuilder) addRead(i ssa.CallInstruction, bits ir.Sources, out *ir.Lineage) {
-	if id, ok := d.ids[i]; ok && bits.Has(ir.FromStored) {
-		out.AddRef(ir.LineageRef{Kind: ir.RefRead, Index: id})
-	}
 }

@@ -117,7 +117,7 @@ func New(fset *token.FileSet, units []*Unit, all map[string]*types.Package, cat 
 		Ifaces:      map[string]ssax.IfaceMethod{},
 		programIndex: programIndex{
 			syntax:  syntax,
-			entries: newEntryResolver(cat),
+			entries: &entryResolver{cat: cat, byText: map[*ssa.CallCommon]*catalog.Entry{}},
 			types:   newTypeInfo(cat, units),
 			inits:   globalInits{},
 		},
@@ -268,7 +268,7 @@ func (p *Lowerer) addInterfaceMethod(name string, t types.Type, m *types.Func) {
 func (p *Lowerer) AllDeclared() (fns []*ssa.Function) {
 	for _, u := range p.Units {
 		if pkg := p.SSA.Package(u.Types); pkg != nil {
-			for _, fn := range p.DeclaredIn(pkg) {
+			for _, fn := range p.declaredIn(pkg) {
 				fns = append(fns, withClosures(fn)...)
 			}
 		}
@@ -289,8 +289,8 @@ func (p *Lowerer) DeclaredTypes() (list []*types.Named) {
 	return list
 }
 
-// DeclaredIn returns the functions and methods that pkg declares, in source order.
-func (p *Lowerer) DeclaredIn(pkg *ssa.Package) []*ssa.Function {
+// declaredIn returns the functions and methods that pkg declares, in source order.
+func (p *Lowerer) declaredIn(pkg *ssa.Package) []*ssa.Function {
 	var fns []*ssa.Function
 	for _, m := range pkg.Members {
 		switch m := m.(type) {

@@ -1,7 +1,6 @@
 package lower
 
 import (
-	"go/constant"
 	"go/token"
 	"go/types"
 	"slices"
@@ -37,9 +36,7 @@ func (d *lineageBuilder) addMutations(v ssa.Value, out *ir.Lineage) {
 	for _, r := range *refs {
 		switch r := r.(type) {
 		case *ssa.FieldAddr:
-			if r.X == v {
-				d.addFieldMutations(r, ssax.FieldName(v.Type(), r.Field), out)
-			}
+			d.addFieldMutations(r, ssax.FieldName(v.Type(), r.Field), out)
 		case *ssa.IndexAddr:
 			for _, x := range ssax.StoredValues(r) {
 				out.Add(d.of(x).Flatten())
@@ -138,10 +135,7 @@ func isBytes(t types.Type) bool {
 // isMutable reports whether v is a pointer or slice, possibly converted to an
 // interface.
 func isMutable(v ssa.Value) bool {
-	if m, ok := v.(*ssa.MakeInterface); ok {
-		return isMutable(m.X)
-	}
-	switch v.Type().Underlying().(type) {
+	switch ssax.Unbox(v).Type().Underlying().(type) {
 	case *types.Pointer, *types.Slice:
 		return true
 	}
@@ -193,11 +187,8 @@ func fieldPath(outer *ssa.FieldAddr, name, inner string) string {
 // addClosureMutations adds the data that closure m stores in the captured variable
 // v.
 func (d *lineageBuilder) addClosureMutations(m *ssa.MakeClosure, v ssa.Value, out *ir.Lineage) {
-	fn := m.Fn.(*ssa.Function)
-	for i, x := range m.Bindings {
-		if x == v && i < len(fn.FreeVars) && mayBeMutated(fn.FreeVars[i]) {
-			out.AddRef(ir.LineageRef{Kind: ir.RefCapture, Index: d.closureIndex(m), Result: i})
-		}
+	if mayBeMutated(ssax.CapturedAs(m, v)) {
+		out.AddRef(ir.LineageRef{Kind: ir.RefCapture, Index: d.closureIndex(m), Result: slices.Index(m.Bindings, v)})
 	}
 }
 
@@ -256,13 +247,13 @@ func (d *lineageBuilder) addCallMutations(i ssa.CallInstruction, v ssa.Value, ou
 			out.Add(d.readBy(read))
 			return
 		}
-		if bits := classify.OutputSources(e); bits != 0 {
-			out.Sources |= bits
-			d.addRead(i, bits, out)
+		sources := classify.OutputSources(e)
+		if out.Sources |= sources; sources.Has(ir.FromStored) {
+			out.Add(d.readBy(i))
 		}
 		return
 	}
-	at := argumentIndex(c, v)
+	at := slices.Index(ssax.OperandsOf(c), v)
 	if at < 0 {
 		return
 	}
@@ -297,11 +288,8 @@ func (d *lineageBuilder) addEncoded(i ssa.CallInstruction, out *ir.Lineage) {
 // isPlaceholderArg reports whether v is bound to a SQL placeholder and is therefore
 // only read.
 func isPlaceholderArg(e *catalog.Entry, c *ssa.CallCommon, v ssa.Value) bool {
-	at := argumentIndex(c, v)
-	if c.IsInvoke() || c.Signature().Recv() != nil {
-		at--
-	}
-	return e.Kind == catalog.SQL && at > e.SQL
+	_, args := ssax.ReceiverAndArgs(c)
+	return e.Kind == catalog.SQL && slices.Index(args, v) > e.SQL
 }
 
 // isValidator reports whether fn belongs to a validation package, which takes
@@ -322,9 +310,6 @@ func isLibraryCall(c *ssa.CallCommon) bool {
 	return fn != nil && len(fn.Blocks) == 0
 }
 
-// argumentIndex returns the index of v in Node.Args, or -1.
-func argumentIndex(c *ssa.CallCommon, v ssa.Value) int { return slices.Index(ssax.OperandsOf(c), v) }
-
 // addScannedColumn adds the column that a Scan call stores through one argument. It
 // reports whether the column is known.
 func (d *lineageBuilder) addScannedColumn(i ssa.CallInstruction, at *ssa.IndexAddr, out *ir.Lineage) bool {
@@ -339,7 +324,7 @@ func (d *lineageBuilder) addScannedColumn(i ssa.CallInstruction, at *ssa.IndexAd
 	if query == nil {
 		return false
 	}
-	n, _ := constant.Int64Val(constant.ToInt(k.Value))
+	n := k.Int64()
 	columns := d.selectedColumns(query)
 	if int(n) >= len(columns) {
 		return false
@@ -377,12 +362,10 @@ func (d *lineageBuilder) addInterfaceScan(i ssa.CallInstruction, into ssa.Value,
 
 // selectedColumns returns the result columns of a query.
 func (d *lineageBuilder) selectedColumns(query *ssa.Call) []string {
-	columns, ok := d.columns[query]
-	if !ok {
+	return d.columns.Get(query, func(query *ssa.Call) []string {
 		if l, ok := statementLink(d.chain(&query.Call)); ok {
-			columns = sqltext.Parse(d.sqlText(l.at.With(sqlArg(l.call, l.entry.SQL)))...)[0].Selected
+			return sqltext.Parse(d.sqlText(l.at.With(sqlArg(l.call, l.entry.SQL)))...)[0].Selected
 		}
-		d.columns[query] = columns
-	}
-	return columns
+		return nil
+	})
 }

@@ -102,10 +102,8 @@ func (b *outcomeBuilder) wrappedKey(c *ssa.Call) ir.Key {
 		if ssax.IsError(a.Type()) {
 			return b.key(a)
 		}
-		if s, ok := a.(*ssa.Slice); ok { // errors.Join(err, err2)
-			if al, ok := s.X.(*ssa.Alloc); ok && len(defs.Assigned(al)) > 0 && ssax.IsError(defs.Assigned(al)[0].Type()) {
-				return b.key(defs.Assigned(al)[0])
-			}
+		if list, _ := sliceLiteral(a); len(list) > 0 && ssax.IsError(list[0].Type()) { // errors.Join(err, err2)
+			return b.key(list[0])
 		}
 	}
 	return ir.Key{}

@@ -66,7 +66,7 @@ func (q *queryReader) operands(links []link) ir.Operands {
 		v.Clauses = append(q.expressions(e, c), v.Clauses...)
 		q.conflictHandling(links, &v)
 		selectColumns(links, &v)
-		if x := argAt(c, e.Entity); e.Entity >= 0 && x != nil && e.TakesUpdateOperators() {
+		if x := argAt(c, e.Entity); x != nil && e.TakesUpdateOperators() {
 			isOperator := func(key string) bool { return strings.HasPrefix(key, "$") }
 			if keys, assigned := q.operators(defs.Local(x)); !e.Inferred || slices.ContainsFunc(keys, isOperator) {
 				v.Operators, v.Assigned, v.Whole = keys, assigned, q.withSetFields(v.Whole, defs.Local(x))
@@ -169,13 +169,7 @@ func columnNames(e *catalog.Entry, text ssa.Value) []string {
 	if !ok || e.Clause != "set" {
 		return nil
 	}
-	var out []string
-	for _, x := range list {
-		if name := columnName(x); name != "" && !strings.Contains(name, "=") {
-			out = append(out, name)
-		}
-	}
-	return out
+	return slices.DeleteFunc(knownColumns(list), func(name string) bool { return strings.Contains(name, "=") })
 }
 
 // A link is one call of a query-builder chain.

@@ -18,7 +18,7 @@ func (q *queryReader) indexOperands(links []link, v *ir.Operands) {
 	recv, args := ssax.ReceiverAndArgs(c)
 	doc := argAt(c, e.Entity)
 	switch {
-	case e.Entity >= 0 && doc != nil:
+	case doc != nil:
 		v.Whole, v.InRequest = q.deps.lineage(doc), strings.HasSuffix(ssax.TypeName(doc.Type()), "Req")
 	case recv != nil && strings.HasSuffix(ssax.TypeName(recv.Type()), "Request"):
 		v.Whole, v.InRequest = q.deps.lineage(recv), true

@@ -70,13 +70,17 @@ func whitelistColumns(v ssa.Value) []string {
 		return nil
 	}
 	elements, _ := ssax.VariadicArgs(call.Call.Args[0])
-	var out []string
-	for _, x := range elements {
+	return knownColumns(elements)
+}
+
+// knownColumns returns the results of columnName that are not empty.
+func knownColumns(list []ssa.Value) (names []string) {
+	for _, x := range list {
 		if name := columnName(x); name != "" {
-			out = append(out, name)
+			names = append(names, name)
 		}
 	}
-	return out
+	return names
 }
 
 // columnName returns the column that v names as a constant or as a field such as

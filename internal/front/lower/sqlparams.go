@@ -36,11 +36,11 @@ func (ix *funcIndex) stringParam(v ssa.Value) *ir.Value {
 			return &ir.Value{Kind: ir.ValueParam, Index: ix.paramIndex(x), Type: classify.StringType}
 		}
 	case *ssa.FreeVar:
-		if r := ix.tracer.Trace(defs.Local(x)); len(r.Defs) == 1 && isSoleStringParam([]ssa.Value{r.Defs[0].SSA}) {
+		if r := ix.tracer.Trace(defs.Local(x)); len(r.Defs) == 1 && isStringParam(r.Defs[0].SSA) {
 			return &ir.Value{Kind: ir.ValueFree, Index: ix.freeIndex(x), Type: classify.StringType}
 		}
 	case *ssa.Alloc:
-		if stores := ssax.StoredValues(x); isSoleStringParam(stores) {
+		if stores := ssax.StoredValues(x); len(stores) == 1 && isStringParam(stores[0]) {
 			return ix.stringParam(stores[0])
 		}
 	}
@@ -68,12 +68,9 @@ func (ix *funcIndex) preparedText() *ir.Value {
 	return text
 }
 
-func isSoleStringParam(vs []ssa.Value) bool {
-	if len(vs) != 1 {
-		return false
-	}
-	p, ok := vs[0].(*ssa.Parameter)
-	return ok && ssax.IsString(p.Type())
+func isStringParam(v ssa.Value) bool {
+	_, ok := v.(*ssa.Parameter)
+	return ok && ssax.IsString(v.Type())
 }
 
 // recordTextArgs evaluates the string arguments of a call that may run analyzed

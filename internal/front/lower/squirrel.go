@@ -158,16 +158,10 @@ func (s *squirrelQuery) names(v ssa.Value) []string {
 
 // sliceLiteral returns the elements of v and whether v is a slice literal or nil.
 func sliceLiteral(v ssa.Value) ([]ssa.Value, bool) {
-	s, ok := v.(*ssa.Slice)
-	if !ok {
-		c, none := v.(*ssa.Const)
-		return nil, none && c.Value == nil
+	if s, ok := v.(*ssa.Slice); ok && allocOf(s.X) != nil {
+		return ssax.ArrayElements(allocOf(s.X)), true
 	}
-	a, ok := s.X.(*ssa.Alloc)
-	if !ok {
-		return nil, false
-	}
-	return ssax.ArrayElements(a), true
+	return nil, ssax.IsNil(v)
 }
 
 // clause returns a SQL fragment with the values of its placeholders.
@@ -190,7 +184,6 @@ func (s *squirrelQuery) condition(v ssa.Value, args []ssa.Value, enclosing ...ss
 	if ssax.IsString(inner.Type()) {
 		return s.clause(v, args)
 	}
-	hole := clausePart{text: []sqltext.Part{sqltext.Hole()}}
 	op := catalog.SquirrelOperator(ssax.TypeName(inner.Type()))
 	if list, ok := sliceLiteral(inner); ok && op == "" && !slices.Contains(enclosing, inner) {
 		out := clausePart{}
@@ -201,20 +194,48 @@ func (s *squirrelQuery) condition(v ssa.Value, args []ssa.Value, enclosing ...ss
 	}
 	pairs := s.reader.mapEntries(s.at.With(v))
 	if len(pairs) == 0 || op == "" {
-		return hole
+		return unknownClause()
 	}
 	out := clausePart{}
 	for _, p := range pairs {
-		out = out.and(clausePart{[]sqltext.Part{sqltext.Text(s.reader.knownText(p.Key) + " " + op + " ?")}, []*ir.Lineage{s.reader.entryLineage(s.at.With(v), p)}})
+		out = out.and(sqlClause(s.reader.knownText(p.Key)+" "+op+" ?", s.reader.entryLineage(s.at.With(v), p)))
 	}
 	return out
 }
 
+// sqlClause returns a clause with a known text.
+func sqlClause(text string, params ...*ir.Lineage) clausePart {
+	return clausePart{[]sqltext.Part{sqltext.Text(text)}, params}
+}
+
+func unknownClause() clausePart { return clausePart{text: []sqltext.Part{sqltext.Hole()}} }
+
+// list appends the items to c: the first after start, and the others after separator.
+func (c *clausePart) list(start, separator string, items ...clausePart) {
+	for _, item := range items {
+		c.add(start, item)
+		start = separator
+	}
+}
+
+// add appends prefix and then x to c.
+func (c *clausePart) add(prefix string, x clausePart) {
+	c.write(prefix)
+	c.text, c.params = append(c.text, x.text...), append(c.params, x.params...)
+}
+
+func (c *clausePart) write(text string) {
+	if text != "" {
+		c.text = append(c.text, sqltext.Text(text))
+	}
+}
+
 func (c clausePart) and(x clausePart) clausePart {
 	if len(c.text) > 0 {
-		c.text = append(c.text, sqltext.Text(" AND "))
+		c.write(" AND ")
 	}
-	return clausePart{append(c.text, x.text...), append(c.params, x.params...)}
+	c.add("", x)
+	return c
 }
 
 func stripConversions(v ssa.Value) ssa.Value {
@@ -231,79 +252,40 @@ func stripConversions(v ssa.Value) ssa.Value {
 	}
 }
 
-// squirrelWriter renders a squirrelQuery as SQL.
-type squirrelWriter struct {
-	s      *squirrelQuery
-	parts  []sqltext.Part
-	params []*ir.Lineage
-}
-
 // statement returns the SQL text and the values of its placeholders.
 func (s *squirrelQuery) statement() ([]sqltext.Part, []*ir.Lineage) {
-	t := &squirrelWriter{s: s}
-	switch s.verb {
+	var out clausePart
+	switch table := (clausePart{text: s.table}); s.verb {
 	case "INSERT", "REPLACE":
-		t.insert()
+		out.add(s.verb+" INTO ", table)
+		if len(s.cols) > 0 && !slices.Contains(s.cols, "") {
+			out.write(" (" + strings.Join(s.cols, ", ") + ")")
+		}
+		out.write(" VALUES ")
+		for i, row := range s.values {
+			out.write([]string{"(", ", ("}[min(i, 1)])
+			out.list("", ", ", row...)
+			out.write(")")
+		}
 	case "UPDATE":
-		t.text("UPDATE ")
-		t.parts = append(t.parts, s.table...)
+		out.add("UPDATE ", table)
 		for i, v := range slices.Concat(s.values...) {
-			t.text([]string{" SET ", ", "}[min(i, 1)])
-			t.name(s.cols[i])
-			t.text(" = ")
-			t.clause(v)
+			column := sqlClause(s.cols[i])
+			if s.cols[i] == "" {
+				column = unknownClause()
+			}
+			out.add([]string{" SET ", ", "}[min(i, 1)], column)
+			out.add(" = ", v)
 		}
 	default:
-		t.text(s.verb + " " + strings.Join(s.cols, ", ") + " FROM ")
-		t.parts = append(t.parts, s.table...)
+		out.add(s.verb+" "+strings.Join(s.cols, ", ")+" FROM ", table)
 	}
-	for i, c := range s.where {
-		t.text([]string{" WHERE ", " AND "}[min(i, 1)])
-		t.clause(c)
-	}
-	for _, c := range s.suffixes {
-		t.text(" ")
-		t.clause(c)
-	}
+	out.list(" WHERE ", " AND ", s.where...)
+	out.list(" ", " ", s.suffixes...)
 	if s.partial {
-		t.text(" ")
-		t.parts = append(t.parts, sqltext.Hole())
+		out.add(" ", unknownClause())
 	}
-	return t.parts, t.params
-}
-
-func (t *squirrelWriter) insert() {
-	s := t.s
-	t.text(s.verb + " INTO ")
-	t.parts = append(t.parts, s.table...)
-	if len(s.cols) > 0 && !slices.Contains(s.cols, "") {
-		t.text(" (" + strings.Join(s.cols, ", ") + ")")
-	}
-	t.text(" VALUES ")
-	for i, row := range s.values {
-		t.text([]string{"(", ", ("}[min(i, 1)])
-		for j, v := range row {
-			if j > 0 {
-				t.text(", ")
-			}
-			t.clause(v)
-		}
-		t.text(")")
-	}
-}
-
-func (t *squirrelWriter) text(x string) { t.parts = append(t.parts, sqltext.Text(x)) }
-
-func (t *squirrelWriter) name(x string) {
-	if x == "" {
-		t.parts = append(t.parts, sqltext.Hole())
-		return
-	}
-	t.text(x)
-}
-
-func (t *squirrelWriter) clause(c clausePart) {
-	t.parts, t.params = append(t.parts, c.text...), append(t.params, c.params...)
+	return out.text, out.params
 }
 
 // value returns the text of an sq.Expr, or else a placeholder.
@@ -311,7 +293,7 @@ func (s *squirrelQuery) value(v ssa.Value) clausePart {
 	if x, ok := stripConversions(v).(*ssa.Call); ok && squirrelFunc(x) == "Expr" {
 		return s.clause(x.Call.Args[0], x.Call.Args[1:])
 	}
-	return clausePart{[]sqltext.Part{sqltext.Text("?")}, []*ir.Lineage{s.reader.lineage(s.at.With(v))}}
+	return sqlClause("?", s.reader.lineage(s.at.With(v)))
 }
 
 // squirrelInsert returns the query if a chain executes a squirrel insert builder

@@ -1,6 +1,7 @@
 package lower
 
 import (
+	"cmp"
 	"go/ast"
 	"go/token"
 	"path/filepath"
@@ -9,6 +10,7 @@ import (
 	"golang.org/x/tools/go/ssa"
 
 	"github.com/deliverylint/deliverylint/internal/base/textfile"
+	"github.com/deliverylint/deliverylint/internal/front/ssax"
 	"github.com/deliverylint/deliverylint/internal/ir"
 	"github.com/deliverylint/deliverylint/internal/know/heuristic"
 )
@@ -94,16 +96,8 @@ func (ix *syntaxIndex) calleeText(pos token.Pos, c *ssa.CallCommon) string {
 			return s
 		}
 	}
-	if c.IsInvoke() {
-		return c.Method.Name()
-	}
-	if fn := c.StaticCallee(); fn != nil {
-		return strings.TrimSuffix(fn.Name(), "$bound")
-	}
-	if b, ok := c.Value.(*ssa.Builtin); ok { // such as the len of a range loop
-		return b.Name()
-	}
-	return "func"
+	// The source lacks some calls, such as the len of a range loop.
+	return cmp.Or(strings.TrimSuffix(ssax.CalleeName(c), "$bound"), ssax.BuiltinName(c), "func")
 }
 
 // sendText describes the send statement at pos.

@@ -17,7 +17,7 @@ type typeInfo struct {
 	*ssax.Classifier
 	cat       *catalog.Catalog
 	analyzed  map[*types.Package]bool
-	envelopes map[*types.Named]*envelope
+	envelopes map[*types.Named]string // the broker of each
 	data      memo.Map[typeKey, bool] // cache of isData
 	// isUnknownMessage is [Lowerer.isUnknownMessage].
 	isUnknownMessage func(types.Type) bool
@@ -35,7 +35,7 @@ func newTypeInfo(cat *catalog.Catalog, units []*Unit) *typeInfo {
 		Classifier: ssax.NewClassifier(cat),
 		cat:        cat,
 		analyzed:   map[*types.Package]bool{},
-		envelopes:  map[*types.Named]*envelope{},
+		envelopes:  map[*types.Named]string{},
 	}
 	for _, u := range units {
 		ti.analyzed[u.Types] = true
@@ -75,18 +75,15 @@ func (ti *typeInfo) deliveryOf(t types.Type) (broker string, ok bool) {
 	if ti.Of(t) == catalog.Message {
 		return ti.brokerOf(t), true
 	}
-	if k := ti.envelopeOf(t); k != nil {
-		return k.broker, true
-	}
-	return "", false
+	return ti.envelopeBroker(t)
 }
 
-// envelopeOf returns the envelope that t is or points to, or nil.
-func (ti *typeInfo) envelopeOf(t types.Type) *envelope {
-	if n, ok := types.Unalias(typeutil.Dereference(t)).(*types.Named); ok {
-		return ti.envelopes[n.Origin()]
+// envelopeBroker reports whether t is or points to an envelope, and returns its broker.
+func (ti *typeInfo) envelopeBroker(t types.Type) (broker string, ok bool) {
+	if n, isNamed := types.Unalias(typeutil.Dereference(t)).(*types.Named); isNamed {
+		broker, ok = ti.envelopes[n.Origin()]
 	}
-	return nil
+	return broker, ok
 }
 
 // brokerOf returns the broker that the catalog lists for t, or "".

@@ -1,7 +1,6 @@
 package ssax
 
 import (
-	"go/constant"
 	"go/token"
 	"go/types"
 	"iter"
@@ -129,11 +128,7 @@ func IsContextDoneCase(cond ssa.Value) bool {
 	if !ok || !isConst || which.Value == nil {
 		return false
 	}
-	at, exact := constant.Int64Val(which.Value)
-	if !exact || at < 0 || int(at) >= len(sel.States) {
-		return false
-	}
-	state := sel.States[at]
+	state := sel.States[which.Int64()]
 	call, ok := state.Chan.(*ssa.Call)
 	return ok && state.Dir == types.RecvOnly && call.Call.IsInvoke() && call.Call.Method.FullName() == "(context.Context).Done"
 }

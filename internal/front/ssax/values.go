@@ -71,18 +71,12 @@ func OperandsOf(c *ssa.CallCommon) []ssa.Value {
 // VariadicArgs returns the elements of the variadic argument v and whether the call
 // lists them individually.
 func VariadicArgs(v ssa.Value) ([]ssa.Value, bool) {
-	if c, ok := v.(*ssa.Const); ok {
-		return nil, c.Value == nil // none
+	if s, ok := v.(*ssa.Slice); ok {
+		if a, ok := s.X.(*ssa.Alloc); ok && a.Comment == "varargs" {
+			return ArrayElements(a), true
+		}
 	}
-	s, ok := v.(*ssa.Slice)
-	if !ok {
-		return nil, false
-	}
-	a, ok := s.X.(*ssa.Alloc)
-	if !ok || a.Comment != "varargs" {
-		return nil, false
-	}
-	return ArrayElements(a), true
+	return nil, IsNil(v) // there are none
 }
 
 // ArrayElements returns the values stored in the elements of array a.
