@@ -68,7 +68,9 @@ type liveness struct {
 	// interface declares it.
 	isGeneric map[string]bool
 	work      []types.Object
-	live      map[string]bool
+	// marked holds the objects behind live. A local type has the symbol of its namesake in the package.
+	marked map[types.Object]bool
+	live   map[string]bool
 	// reflects reports whether reachable code may call any exported method by
 	// reflection.
 	reflects bool
@@ -92,6 +94,7 @@ func (p *Linker) findLive(all map[string]*types.Package, isConverted func(*types
 		decls:      map[types.Object]declaration{},
 		interfaces: map[ssax.MethodKey][]*types.Interface{},
 		isGeneric:  map[string]bool{},
+		marked:     map[types.Object]bool{},
 		live:       map[string]bool{},
 
 		isConverted: isConverted,
@@ -124,7 +127,7 @@ func (p *Linker) findLive(all map[string]*types.Package, isConverted func(*types
 	l.propagate()
 	if l.reflects {
 		for o := range l.decls {
-			if t, ok := o.(*types.TypeName); ok && l.live[typeSymbol(t)] {
+			if t, ok := o.(*types.TypeName); ok && l.marked[t] {
 				l.work = append(l.work, t)
 			}
 		}
@@ -251,29 +254,25 @@ func (l *liveness) markUses(d declaration) {
 }
 
 func (l *liveness) markLive(o types.Object) {
-	symbol := ""
 	switch x := o.(type) {
 	case *types.Func:
-		l.reflects = l.reflects || catalog.ReflectsOnMethods(ssax.ObjectSymbol(x).Package, x.Name())
-		x = x.Origin()
-		o, symbol = x, typeutil.FuncName(x)
-	case *types.TypeName:
-		if x.Pkg() == nil {
-			return
+		if x = x.Origin(); !l.marked[x] {
+			l.reflects = l.reflects || catalog.ReflectsOnMethods(ssax.ObjectSymbol(x).Package, x.Name())
+			l.add(x, typeutil.FuncName(x))
 		}
-		symbol = typeSymbol(x)
-	default:
-		return
-	}
-	if !l.live[symbol] {
-		l.live[symbol] = true
-		l.work = append(l.work, o)
+	case *types.TypeName:
+		if x.Pkg() != nil && !l.marked[x] {
+			l.add(x, x.Pkg().Path()+"."+x.Name())
+		}
 	}
 }
 
-func methodKey(m *types.Func) ssax.MethodKey { return ssax.KeyOfMethod(m.Name(), m.Signature()) }
+func (l *liveness) add(o types.Object, symbol string) {
+	l.marked[o], l.live[symbol] = true, true
+	l.work = append(l.work, o)
+}
 
-func typeSymbol(t *types.TypeName) string { return t.Pkg().Path() + "." + t.Name() }
+func methodKey(m *types.Func) ssax.MethodKey { return ssax.KeyOfMethod(m.Name(), m.Signature()) }
 
 // implements reports whether t implements an interface that declares the method. If
 // either is generic, the name is enough. known holds the answers for t so far.

@@ -107,3 +107,18 @@ func TestManyImplementationsAreKeptIfTheyHaveEffects(t *testing.T) {
 		}
 	}
 }
+
+func TestLocalTypeDoesNotHideItsNamesake(t *testing.T) {
+	const decls = `package main;
+type runner interface{ Run() }
+type job struct{}
+func (job) Run() {}
+func start() { runner(job{}).Run() }
+`
+	for body, want := range map[string]bool{"start()": false, "": true} {
+		p := enginetest.Build(t, decls+"func main() { type job int; _ = job(0); "+body+" }")
+		if got := p.Calls.IsUnreachable(p.Func("(p.job).Run"), false); got != want {
+			t.Errorf("with %q: IsUnreachable = %t, want %t", body, got, want)
+		}
+	}
+}
