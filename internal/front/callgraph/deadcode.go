@@ -8,10 +8,8 @@ import (
 	"slices"
 	"strings"
 
-	xtypeutil "golang.org/x/tools/go/types/typeutil"
 	"honnef.co/go/tools/go/types/typeutil"
 
-	"github.com/deliverylint/deliverylint/internal/base/memo"
 	"github.com/deliverylint/deliverylint/internal/front/lower"
 	"github.com/deliverylint/deliverylint/internal/front/ssax"
 	"github.com/deliverylint/deliverylint/internal/ir"
@@ -22,33 +20,41 @@ import (
 // IsUnreachable reports whether no binary of the module can run f. If found is set,
 // a library may call f by reflection, so a method is reachable whenever its type
 // is.
-func (p *Graph) IsUnreachable(f *ir.Func, found bool) bool { return p.isAbsent(p.live, f, found) }
+func (p *Graph) IsUnreachable(f *ir.Func, found bool) bool { return p.isBelow(implementing, f, found) }
 
 // IsNeverCalled is like [Graph.IsUnreachable], but it is not enough for a method to implement an
 // interface. Its type must be converted to one, or reachable code must call such a method through one.
-func (p *Graph) IsNeverCalled(f *ir.Func) bool { return p.isAbsent(p.called, f, false) }
+func (p *Graph) IsNeverCalled(f *ir.Func) bool { return p.isBelow(called, f, false) }
 
-// isAbsent reports whether f is missing from a set of live symbols.
-func (p *Graph) isAbsent(symbols func() map[string]bool, f *ir.Func, found bool) bool {
+// A usage says how a function or type is reached from the entry points.
+type usage uint8
+
+const (
+	implementing usage = iota + 1 // only through a method that implements an interface, but is not known to be called
+	called
+)
+
+// isBelow reports whether f is known to have less than the given usage.
+func (p *Graph) isBelow(least usage, f *ir.Func, found bool) bool {
 	f = p.prog.Outermost(f)
 	symbol, _, _ := strings.Cut(f.Symbol, "$") // of a method's value, and of a package-level one's literal
 	name, _, _ := strings.Cut(symbol, "#")     // of several init functions
 	if !p.prog.Whole || strings.ContainsRune(symbol, '[') || name == f.Package+".init" || p.isLibraryPackage(f.Package) || len(f.Annotations) > 0 {
 		return false
 	}
-	live := symbols()
+	live := p.live()
 	if live == nil {
 		return false
 	}
 	if recv, _, ok := strings.Cut(strings.TrimPrefix(symbol, "("), ")."); ok {
-		if !live[strings.TrimPrefix(recv, "*")] {
+		if live[strings.TrimPrefix(recv, "*")] < least {
 			return true
 		}
 		if found {
 			return false
 		}
 	}
-	return !live[symbol]
+	return live[symbol] < least
 }
 
 // isLibraryPackage reports whether other modules may import pkg and no binary of
@@ -61,16 +67,17 @@ func (p *Graph) isLibraryPackage(pkg string) bool {
 // transitively.
 type liveness struct {
 	decls map[types.Object]declaration
-	// interfaces holds each distinct interface under the name and signature of its methods.
+	// interfaces holds each distinct interface under the name and signature of one of its methods.
 	interfaces map[ssax.MethodKey][]*types.Interface
-	indexed    xtypeutil.Map
 	// isGeneric has the name of every interface method, and reports whether a generic
 	// interface declares it.
 	isGeneric map[string]bool
 	work      []types.Object
 	// marked holds the objects behind live. A local type has the symbol of its namesake in the package.
 	marked map[types.Object]bool
-	live   map[string]bool
+	live   map[string]usage
+	// usage is given to the objects that are marked next.
+	usage usage
 	// reflects reports whether reachable code may call any exported method by
 	// reflection.
 	reflects bool
@@ -87,17 +94,18 @@ type declaration struct {
 	info *types.Info
 }
 
-// findLive returns the symbols of the reachable functions and types, or nil if the
+// findLive returns the usage of the reachable functions and types by symbol, or nil if the
 // module has no entry point.
-func (p *Linker) findLive(all map[string]*types.Package, isConverted func(*types.Named) bool) map[string]bool {
+func (p *Linker) findLive(all map[string]*types.Package) map[string]usage {
 	l := &liveness{
 		decls:      map[types.Object]declaration{},
 		interfaces: map[ssax.MethodKey][]*types.Interface{},
 		isGeneric:  map[string]bool{},
 		marked:     map[types.Object]bool{},
-		live:       map[string]bool{},
+		live:       map[string]usage{},
+		usage:      called,
 
-		isConverted: isConverted,
+		isConverted: p.isConverted,
 		dormant:     map[ssax.MethodKey][]*types.Func{},
 		dispatched:  map[ssax.MethodKey]bool{},
 	}
@@ -125,14 +133,13 @@ func (p *Linker) findLive(all map[string]*types.Package, isConverted func(*types
 		return nil
 	}
 	l.propagate()
-	if l.reflects {
-		for o := range l.decls {
-			if t, ok := o.(*types.TypeName); ok && l.marked[t] {
-				l.work = append(l.work, t)
-			}
+	l.usage = implementing
+	for _, methods := range l.dormant {
+		for _, m := range methods {
+			l.markLive(m)
 		}
-		l.propagate()
 	}
+	l.propagate()
 	return l.live
 }
 
@@ -209,20 +216,23 @@ func (l *liveness) visit(o types.Object) {
 			l.markLive(method)
 		}
 	}
-	if t, ok := o.(*types.TypeName); ok {
-		if n, ok := types.Unalias(t.Type()).(*types.Named); ok && n.Obj() == t {
-			var implemented memo.Map[*types.Interface, bool]
-			for _, m := range methodsOf(n) {
-				switch {
-				case l.reflects && m.Exported():
-					l.markLive(m)
-				case !l.implements(n, m, &implemented):
-				case l.dispatched[methodKey(m)] || l.isConverted(n):
-					l.markLive(m)
-				default:
-					l.dormant[methodKey(m)] = append(l.dormant[methodKey(m)], m)
-				}
-			}
+	if n, ok := o.Type().(*types.Named); ok && n.Obj() == o {
+		l.visitMethods(n)
+	}
+}
+
+func (l *liveness) visitMethods(t *types.Named) {
+	methods := methodsOf(t)
+	required := l.requiredMethods(t, methods)
+	for _, m := range methods {
+		switch {
+		case l.reflects && m.Exported():
+			l.markLive(m)
+		case !required[m.Id()]:
+		case l.usage == implementing, l.dispatched[methodKey(m)], l.isConverted(t):
+			l.markLive(m)
+		default:
+			l.dormant[methodKey(m)] = append(l.dormant[methodKey(m)], m)
 		}
 	}
 }
@@ -257,7 +267,9 @@ func (l *liveness) markLive(o types.Object) {
 	switch x := o.(type) {
 	case *types.Func:
 		if x = x.Origin(); !l.marked[x] {
-			l.reflects = l.reflects || catalog.ReflectsOnMethods(ssax.ObjectSymbol(x).Package, x.Name())
+			if !l.reflects && catalog.ReflectsOnMethods(ssax.ObjectSymbol(x).Package, x.Name()) {
+				l.allowReflection()
+			}
 			l.add(x, typeutil.FuncName(x))
 		}
 	case *types.TypeName:
@@ -267,22 +279,44 @@ func (l *liveness) markLive(o types.Object) {
 	}
 }
 
+// allowReflection sets reflects, and visits the live types again.
+func (l *liveness) allowReflection() {
+	l.reflects = true
+	for o := range l.marked {
+		if _, ok := o.(*types.TypeName); ok {
+			l.work = append(l.work, o)
+		}
+	}
+}
+
 func (l *liveness) add(o types.Object, symbol string) {
-	l.marked[o], l.live[symbol] = true, true
+	l.marked[o], l.live[symbol] = true, max(l.live[symbol], l.usage)
 	l.work = append(l.work, o)
 }
 
 func methodKey(m *types.Func) ssax.MethodKey { return ssax.KeyOfMethod(m.Name(), m.Signature()) }
 
-// implements reports whether t implements an interface that declares the method. If
-// either is generic, the name is enough. known holds the answers for t so far.
-func (l *liveness) implements(t *types.Named, method *types.Func, known *memo.Map[*types.Interface, bool]) bool {
-	if generic, declared := l.isGeneric[method.Name()]; !declared || generic || t.TypeParams() != nil {
-		return declared
+// requiredMethods returns the IDs of the methods by which t implements an interface. If
+// either is generic, the name is enough.
+func (l *liveness) requiredMethods(t *types.Named, methods []*types.Func) map[string]bool {
+	required := map[string]bool{}
+	for _, m := range methods {
+		generic, declared := l.isGeneric[m.Name()]
+		if generic || declared && t.TypeParams() != nil {
+			required[m.Id()] = true
+		}
+		if !declared || t.TypeParams() != nil {
+			continue
+		}
+		for _, i := range l.interfaces[methodKey(m)] {
+			if types.Implements(types.NewPointer(t), i) {
+				for listed := range i.Methods() {
+					required[listed.Id()] = true
+				}
+			}
+		}
 	}
-	return slices.ContainsFunc(l.interfaces[ssax.KeyOfMethod(method.Name(), method.Signature())], func(i *types.Interface) bool {
-		return known.Get(i, func(i *types.Interface) bool { return types.Implements(types.NewPointer(t), i) })
-	})
+	return required
 }
 
 // addNamedInterfaces indexes the interfaces that the packages declare.
@@ -302,23 +336,31 @@ func (l *liveness) addNamedInterfaces(all map[string]*types.Package) {
 // addInterfaceLiterals indexes the interface types written out in f.
 func (l *liveness) addInterfaceLiterals(u *lower.Unit, f *ast.File) {
 	ast.Inspect(f, func(n ast.Node) bool {
-		if x, ok := n.(*ast.InterfaceType); ok && x.Methods.NumFields() > 0 {
+		if x, ok := n.(*ast.InterfaceType); ok {
 			l.addInterface(u.Info.TypeOf(x), false)
 		}
 		return true
 	})
 }
 
+// addInterface indexes t under its least common method, so that a type with a common one,
+// such as Close, is not compared with every interface.
 func (l *liveness) addInterface(t types.Type, generic bool) {
-	if i, ok := t.(*types.Interface); ok {
-		isNew := l.indexed.Set(i, true) == nil
-		for m := range i.Methods() {
-			l.isGeneric[m.Name()] = l.isGeneric[m.Name()] || generic
-			if isNew {
-				key := ssax.KeyOfMethod(m.Name(), m.Signature())
-				l.interfaces[key] = append(l.interfaces[key], i)
-			}
-		}
+	i, ok := t.(*types.Interface)
+	if !ok || i.NumMethods() == 0 {
+		return
+	}
+	var keys []ssax.MethodKey
+	for m := range i.Methods() {
+		l.isGeneric[m.Name()] = l.isGeneric[m.Name()] || generic
+		keys = append(keys, methodKey(m))
+	}
+	isListed := func(key ssax.MethodKey) bool {
+		return slices.ContainsFunc(l.interfaces[key], func(other *types.Interface) bool { return types.Identical(i, other) })
+	}
+	if !slices.ContainsFunc(keys, isListed) {
+		key := slices.MinFunc(keys, func(a, b ssax.MethodKey) int { return len(l.interfaces[a]) - len(l.interfaces[b]) })
+		l.interfaces[key] = append(l.interfaces[key], i)
 	}
 }
 

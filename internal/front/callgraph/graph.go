@@ -62,9 +62,7 @@ type Graph struct {
 	edgesOnce sync.Once
 
 	// live returns the functions and types reachable from an entry point.
-	live func() map[string]bool
-	// called is the subset for IsNeverCalled.
-	called func() map[string]bool
+	live func() map[string]usage
 }
 
 func newGraph(prog *ir.Program) *Graph {

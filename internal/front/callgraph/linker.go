@@ -93,8 +93,7 @@ func (p *Linker) LinkModule(all map[string]*types.Package) {
 	p.linkFields()
 	p.flow, p.ifaceArgs, p.calledValues, p.routes, p.concrete = nil, nil, nil, nil, candidates{}
 	p.wrapperCalls, p.factories, p.fields = nil, nil, nil
-	p.out.live = sync.OnceValue(func() map[string]bool { return p.findLive(all, func(*types.Named) bool { return true }) })
-	p.out.called = sync.OnceValue(func() map[string]bool { return p.findLive(all, p.isConverted) })
+	p.out.live = sync.OnceValue(func() map[string]usage { return p.findLive(all) })
 }
 
 // Finish fixes the set of functions and their order. No function may be added afterwards.
