@@ -85,8 +85,8 @@ func (s *slicer) follow(v ssa.Value, edges Edges) {
 	case *ssa.Index, *ssa.IndexAddr, *ssa.Lookup, *ssa.Next, *ssa.Range:
 		first = Elements
 	}
-	if instr, ok := v.(ssa.Instruction); ok {
-		for _, operand := range instr.Operands(nil) {
+	if instr, ok := v.(ssa.Instruction); ok && edges&(first|rest) != 0 {
+		for _, operand := range instr.Operands(make([]*ssa.Value, 0, 4)) {
 			if edges&first != 0 {
 				s.values(*operand)
 			}

@@ -20,6 +20,8 @@ type abstractIndex struct {
 	p          *Lowerer
 	supply     func() *supply
 	interfaces memo.Map[types.Type, bool]
+	// outlines and shapes hold the shapes of the calls before and after inference.
+	outlines, shapes memo.Map[*ssa.CallCommon, *shape]
 }
 
 // A supply lists what the analyzed code could put behind an interface or function value.

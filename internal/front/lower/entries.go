@@ -22,8 +22,8 @@ type entryResolver struct {
 	analyzed map[*types.Package]bool
 	// byText holds the entries of the calls that an unlisted library is given SQL in.
 	byText map[*ssa.CallCommon]*catalog.Entry
-	// clientMethods caches the entries of interface methods that mirror a client method.
-	clientMethods memo.Map[*types.Func, *catalog.Entry]
+	// invoked caches the entries of interface methods.
+	invoked memo.Map[ssax.IfaceMethod, *catalog.Entry]
 	// clients caches the producers of each package.
 	clients memo.Map[string, []*catalog.Client]
 	// static caches the entries of static callees.
@@ -63,19 +63,8 @@ func (r *entryResolver) of(c *ssa.CallCommon) *catalog.Entry {
 
 func (r *entryResolver) ofCallee(c *ssa.CallCommon) *catalog.Entry {
 	if c.IsInvoke() {
-		if e := r.lookup(ssax.CatalogSymbols(c.Method, c.Value.Type())); e != nil {
-			return e
-		}
-		if driver := ssax.DriverByResult(c.Signature()); driver != "" {
-			if e := r.driverMethod(driver, c.Method.Name()); e != nil || driver != "database/sql.DB" {
-				return e
-			}
-			return r.driverMethod("github.com/jmoiron/sqlx.DB", c.Method.Name()) // sqlx returns the types of database/sql
-		}
-		if scansIntoDest(c.Signature()) && strings.HasSuffix(c.Method.Name(), "Context") {
-			return r.driverMethod("github.com/jmoiron/sqlx.DB", c.Method.Name())
-		}
-		return cmp.Or(r.clientMethods.Get(c.Method, r.clientMethod), r.unknownReceive(c))
+		method := ssax.IfaceMethod{Typ: c.Value.Type(), Method: c.Method}
+		return r.invoked.Get(method, func(ssax.IfaceMethod) *catalog.Entry { return r.ofInterfaceCall(c) })
 	}
 	fn := c.StaticCallee()
 	if fn == nil {
@@ -85,6 +74,22 @@ func (r *entryResolver) ofCallee(c *ssa.CallCommon) *catalog.Entry {
 		return r.unitEntry(obj)
 	}
 	return r.ofFunc(fn, c)
+}
+
+func (r *entryResolver) ofInterfaceCall(c *ssa.CallCommon) *catalog.Entry {
+	if e := r.lookup(ssax.CatalogSymbols(c.Method, c.Value.Type())); e != nil {
+		return e
+	}
+	if driver := ssax.DriverByResult(c.Signature()); driver != "" {
+		if e := r.driverMethod(driver, c.Method.Name()); e != nil || driver != "database/sql.DB" {
+			return e
+		}
+		return r.driverMethod("github.com/jmoiron/sqlx.DB", c.Method.Name()) // sqlx returns the types of database/sql
+	}
+	if scansIntoDest(c.Signature()) && strings.HasSuffix(c.Method.Name(), "Context") {
+		return r.driverMethod("github.com/jmoiron/sqlx.DB", c.Method.Name())
+	}
+	return cmp.Or(r.clientMethod(c.Method), r.unknownReceive(c))
 }
 
 // scansIntoDest reports whether sig is that of sqlx's GetContext and SelectContext,

@@ -19,10 +19,10 @@ import (
 
 // findEnvelopes finds the structs that are built from messages and sent on
 // channels. It iterates because one envelope may wrap another.
-func (p *Lowerer) findEnvelopes(fns []*ssa.Function) {
+func (p *Lowerer) findEnvelopes() {
 	for known := -1; known < len(p.types.envelopes); {
 		known = len(p.types.envelopes)
-		for _, fn := range fns {
+		for _, fn := range p.declared {
 			p.inFunc(fn, p.findEnvelopesIn)
 		}
 	}

@@ -104,27 +104,27 @@ func wrappedErrors(c *ssa.CallCommon) (operands []ssa.Value) {
 
 // pushBroker returns the broker whose push request c decodes, or "".
 func pushBroker(c *ssa.CallCommon) string {
-	name := ssax.CalleeName(c)
-	if !heuristic.DecodeFunc.Matches(name) && !heuristic.BodyReader.Matches(name) && !slices.ContainsFunc(c.Args, func(v ssa.Value) bool { return ssax.IsRequest(v.Type()) }) {
-		return ""
-	}
 	_, args := ssax.ReceiverAndArgs(c)
 	for _, arg := range args {
 		ptr, ok := ssax.Unbox(arg).Type().Underlying().(*types.Pointer)
-		if !ok {
+		if !ok || ssax.StructOf(ptr) == nil || !mayDecodeRequest(c) {
 			continue
 		}
-		if s, ok := ptr.Elem().Underlying().(*types.Struct); ok {
-			var fields []string
-			for f := range s.Fields() {
-				fields = append(fields, f.Name())
-			}
-			if broker := catalog.BrokerOfEnvelope(ssax.QualifiedName(ptr), fields); broker != "" {
-				return broker
-			}
+		var fields []string
+		for f := range ssax.StructOf(ptr).Fields() {
+			fields = append(fields, f.Name())
+		}
+		if broker := catalog.BrokerOfEnvelope(ssax.QualifiedName(ptr), fields); broker != "" {
+			return broker
 		}
 	}
 	return ""
+}
+
+func mayDecodeRequest(c *ssa.CallCommon) bool {
+	name := ssax.CalleeName(c)
+	isRequest := func(v ssa.Value) bool { return ssax.IsRequest(v.Type()) }
+	return heuristic.DecodeFunc.Matches(name) || heuristic.BodyReader.Matches(name) || slices.ContainsFunc(c.Args, isRequest)
 }
 
 // A mediator passes a request to the handler registered for its type:

@@ -59,7 +59,7 @@ type Lowerer struct {
 
 	programIndex
 	abstract *abstractIndex
-	shapes   memo.Map[*ssa.CallCommon, *shape] // cache of shapeOf
+	declared []*ssa.Function
 	queue    []*ssa.Function
 	siblings map[string]bool // see Unit.Sibling
 	seen     map[*ssa.Function]bool
@@ -152,7 +152,7 @@ func New(fset *token.FileSet, units []*Unit, all map[string]*types.Package, cat 
 		p.siblings[u.Path] = u.Sibling
 		maps.Copy(p.out.Generated, u.Generated)
 	}
-	p.out.Sketch = p.isSketch()
+	p.declared, p.out.Sketch = p.findDeclared(), p.isSketch()
 	p.out.Failures = append(p.out.Failures, p.Annotations.failures...)
 	if p.out.Whole { // another package may set the ID
 		p.findUnsetIDs()
@@ -167,14 +167,13 @@ func (p *Lowerer) Program() *ir.Program { return p.out }
 // statically. The observer also sees functions enqueued after Run returns.
 func (p *Lowerer) Run(o Observer) {
 	p.observer = o
-	declared := p.AllDeclared()
-	for _, fn := range declared {
+	for _, fn := range p.declared {
 		if !p.out.Whole && p.InTest(fn.Pos()) { // per-package drivers supply the tests too
 			p.seen[fn] = true
 		}
 	}
-	p.findEnvelopes(declared)
-	for _, fn := range declared {
+	p.findEnvelopes()
+	for _, fn := range p.declared {
 		p.inits.collect(fn)
 		p.Enqueue(fn)
 	}
@@ -265,7 +264,9 @@ func (p *Lowerer) addInterfaceMethod(name string, t types.Type, m *types.Func) {
 }
 
 // AllDeclared returns the functions of the units with their function literals, in source order.
-func (p *Lowerer) AllDeclared() (fns []*ssa.Function) {
+func (p *Lowerer) AllDeclared() []*ssa.Function { return p.declared }
+
+func (p *Lowerer) findDeclared() (fns []*ssa.Function) {
 	for _, u := range p.Units {
 		if pkg := p.SSA.Package(u.Types); pkg != nil {
 			for _, fn := range p.declaredIn(pkg) {
@@ -340,7 +341,7 @@ func (p *Lowerer) InTest(pos token.Pos) bool { return p.syntax.inTest(pos) }
 // Release frees the SSA form and its indexes. Nothing can be lowered afterwards.
 func (p *Lowerer) Release() {
 	p.SSA, p.queue, p.seen, p.observer, p.Libraries = nil, nil, nil, nil, nil
-	p.abstract, p.shapes = nil, memo.Map[*ssa.CallCommon, *shape]{}
+	p.abstract, p.declared = nil, nil
 	*p.syntax = syntaxIndex{fset: p.syntax.fset}
 	p.programIndex = programIndex{syntax: p.syntax}
 }

@@ -333,9 +333,13 @@ func (q *queryReader) rawEffects(base ir.Effect, links []link) []ir.Effect {
 	l, ok := statementLink(links)
 	recv, _ := ssax.ReceiverAndArgs(c)
 	isPrepared := recv != nil && catalog.PreparedStatements.Has(e.Symbol.Type)
+	var wrapped []sqltext.Part
+	if isPrepared {
+		wrapped = q.textBehindWrapper(recv)
+	}
 	switch {
-	case isPrepared && q.textBehindWrapper(recv) != nil:
-		l, statements = links[0], sqltext.Parse(q.textBehindWrapper(recv)...)
+	case wrapped != nil:
+		l, statements = links[0], sqltext.Parse(wrapped...)
 	case ok:
 		text := l.at.With(sqlArg(l.call, l.entry.SQL))
 		statements = sqltext.Parse(q.sqlText(text)...)

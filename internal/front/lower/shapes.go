@@ -45,7 +45,7 @@ func (p *Lowerer) shapeOf(c *ssa.CallCommon) *shape {
 	if !p.abstract.has(c) {
 		return nil
 	}
-	return p.shapes.Get(c, func(c *ssa.CallCommon) *shape {
+	return p.abstract.shapes.Get(c, func(c *ssa.CallCommon) *shape {
 		s := p.newShape(c)
 		for _, infer := range []func(){
 			s.inferTransaction, s.inferStatement, s.inferDelivery, s.inferOutbox, s.inferInbox, s.inferSend, s.inferAccess, s.inferWork,
@@ -106,7 +106,12 @@ func (s *shape) hasSibling(match func(*shape) bool) bool {
 
 func (s *shape) isMethod() bool { return len(s.methods) > 0 }
 
+// newShape returns a shape of c that has no kind yet.
 func (p *Lowerer) newShape(c *ssa.CallCommon) *shape {
+	return new(*p.abstract.outlines.Get(c, p.outline))
+}
+
+func (p *Lowerer) outline(c *ssa.CallCommon) *shape {
 	recv, args := ssax.ReceiverAndArgs(c)
 	s := &shape{Entry: catalog.NewEntry(calleeSymbol(c)), p: p, recv: cmp.Or(recv, c.Value), args: args, sig: c.Signature()}
 	s.fn, s.name = cmp.Or(c.Value.Parent(), p.abstract.supply().stubCallers[c]), variableName(s.recv)

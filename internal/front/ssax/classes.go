@@ -33,10 +33,10 @@ func NewClassifier(cat *catalog.Catalog) *Classifier {
 
 // Of returns the class of t, or "" if it has none.
 func (c *Classifier) Of(t types.Type) catalog.Class {
-	if t == nil {
+	switch p := types.Unalias(t).(type) {
+	case nil, *types.Basic, *types.Slice, *types.Array, *types.Tuple:
 		return ""
-	}
-	if p, ok := types.Unalias(t).(*types.Pointer); ok {
+	case *types.Pointer:
 		return c.Of(p.Elem()) // not cached: SSA creates a pointer type for each address
 	}
 	return c.classes.Get(t, func(t types.Type) catalog.Class { return c.compute(t, map[types.Type]bool{}) })

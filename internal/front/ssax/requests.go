@@ -30,18 +30,19 @@ func embedsRequest(t types.Type, outer []*types.Named) bool {
 	if n == nil || n.Obj().Pkg() == nil {
 		return false
 	}
+	isWrapper := catalog.RequestWrappers.Has(n.Obj().Name())
 	if s, ok := n.Underlying().(*types.Struct); ok && !slices.Contains(outer, n.Origin()) {
 		for f := range s.Fields() {
 			if f.Embedded() && embedsRequest(f.Type(), append(outer, n.Origin())) {
 				return true
 			}
-			if catalog.RequestWrappers.Has(n.Obj().Name()) && canRespond(f.Type(), append(outer, n.Origin())) {
+			if isWrapper && canRespond(f.Type(), append(outer, n.Origin())) {
 				return true
 			}
 		}
 	}
 	return catalog.IsRequestType(n.Obj().Pkg().Path(), n.Obj().Name()) ||
-		catalog.RequestWrappers.Has(n.Obj().Name()) && exposes(n, "Request", true) && exposes(n, "ResponseWriter", true)
+		isWrapper && exposes(n, "Request", true) && exposes(n, "ResponseWriter", true)
 }
 
 // exposes reports whether a field or accessor of n has the named type of net/http. A web

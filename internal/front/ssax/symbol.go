@@ -123,7 +123,7 @@ func HasMember(t types.Type, name string) bool {
 
 // IsContext reports whether t is context.Context.
 func IsContext(t types.Type) bool {
-	return types.IsInterface(t) && QualifiedName(t) == "context.Context"
+	return types.IsInterface(t) && TypeSymbol(t) == catalog.Symbol{Package: "context", Name: "Context"}
 }
 
 // ElementType returns the type behind the pointers, slices, arrays, maps and channels of t.
