@@ -79,7 +79,7 @@ func (ix *abstractIndex) isPlaceholderAck(fn *ssa.Function) bool {
 			return false
 		}
 	}
-	return ix.isOwn(recv.Type()) && ssax.HasMember(recv.Type(), "Ack")
+	return ix.isOwn(recv.Type()) && ssax.HasMember(recv.Type(), heuristic.AckMembers...)
 }
 
 // isUndefined reports whether only other modules can supply the function v.

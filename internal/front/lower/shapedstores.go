@@ -85,7 +85,7 @@ func (s *shape) listsPending(m *types.Func) bool {
 		return false
 	}
 	row := ssax.ElementType(m.Signature().Results().At(0).Type())
-	return s.p.types.isEvent("", row) || ssax.HasMember(row, "Topic") || ssax.HasMember(row, "Payload")
+	return s.p.types.isEvent("", row) || ssax.HasMember(row, heuristic.StoredMessageMembers...)
 }
 
 // inferInbox recognizes a set of keys, by its name or because it can do nothing but test and add them.

@@ -183,7 +183,7 @@ func (s *shape) isTx(t types.Type) bool {
 	if !types.IsInterface(t) && !s.p.abstract.isStubType(t) {
 		return s.p.types.Of(t) == catalog.Tx
 	}
-	undoes := ssax.HasMember(t, "Rollback") || ssax.HasMember(t, "Abort")
+	undoes := ssax.HasMember(t, heuristic.RollbackMethods...)
 	return heuristic.TxRole.Matches(ssax.TypeName(t)) || ssax.HasMember(t, "Commit") && undoes && !ssax.HasMember(t, "Begin")
 }
 
@@ -193,7 +193,7 @@ func (s *shape) inferTransaction() {
 	switch callback := ssax.Param(s.sig, ssax.IsFunc); {
 	case s.name == "Commit" && ends:
 		s.Kind = catalog.Commit
-	case (s.name == "Rollback" || s.name == "Abort") && ends:
+	case slices.Contains(heuristic.RollbackMethods, s.name) && ends:
 		s.Kind = catalog.Rollback
 	case s.isTx(s.result()) && ssax.HasMember(s.result(), "Commit"):
 		s.Kind = catalog.Begin
@@ -231,33 +231,55 @@ func (s *shape) inferStatement() {
 
 // inferDelivery recognizes the calls that take a message from a broker and settle it.
 func (s *shape) inferDelivery() {
-	isSource := slices.ContainsFunc(s.methods, func(m *types.Func) bool { return s.receives(m.Name(), m.Signature()) })
-	settles := isSource || s.ownerIs(heuristic.BrokerRole) && !heuristic.DeleteVerb.Matches(s.name) || s.p.types.isEvent("", s.recv.Type()) && len(s.data) == 0
 	switch {
-	case s.ownerIs(heuristic.OutboxTable):
-	case heuristic.AckMethod.Matches(s.name), heuristic.SettleVerb.Matches(s.name) && settles:
+	case s.ownerIs(heuristic.OutboxTable): // outbox.Ack marks a row
+	case heuristic.AckMethod.Matches(s.name), heuristic.SettleVerb.Matches(s.name) && s.maySettle():
 		s.Kind = catalog.Ack
-	case heuristic.RejectMethod.Matches(s.name) && (s.hasMethod(heuristic.AckMethod) || settles || !s.isMethod()):
+	case s.rejects(), s.parks():
 		s.Kind = catalog.Requeue
-	case s.p.out.Sketch && len(s.data) > 0 && (heuristic.DeadLetterName.Matches(s.name) || s.ownerIs(heuristic.DeadLetterName)):
-		s.Kind = catalog.Requeue // the message is kept
 	case s.receives(s.name, s.sig):
 		s.Kind, s.Ack, s.OnError = catalog.Receive, "explicit", "redeliver"
 	}
 }
 
+// maySettle reports whether a general verb, such as Done, would refer to a delivery.
+func (s *shape) maySettle() bool {
+	onSource := slices.ContainsFunc(s.methods, func(m *types.Func) bool { return s.receives(m.Name(), m.Signature()) })
+	onBroker := s.ownerIs(heuristic.BrokerRole) && !heuristic.DeleteVerb.Matches(s.name)
+	onMessage := s.p.types.isEvent("", s.recv.Type()) && len(s.data) == 0
+	return onSource || onBroker || onMessage
+}
+
+// rejects reports whether the call returns a message to its broker.
+func (s *shape) rejects() bool {
+	return heuristic.RejectMethod.Matches(s.name) && (s.hasMethod(heuristic.AckMethod) || s.maySettle() || !s.isMethod())
+}
+
+// parks reports whether a call in a sketch keeps a message as a dead letter.
+func (s *shape) parks() bool {
+	isNamed := heuristic.DeadLetterName.Matches(s.name) || s.ownerIs(heuristic.DeadLetterName)
+	return s.p.out.Sketch && len(s.data) > 0 && isNamed
+}
+
 // receives reports whether the callee, or another method of its receiver, takes messages from a broker.
 func (s *shape) receives(name string, sig *types.Signature) bool {
-	if sig.Results().Len() == 0 || !heuristic.ReceiveFunc.Matches(name) && name != "Recv" {
+	isNamed := heuristic.ReceiveFunc.Matches(name) || slices.Contains(heuristic.StreamReaders, name)
+	if !isNamed || sig.Results().Len() == 0 {
 		return false
 	}
-	message := ssax.ElementType(sig.Results().At(0).Type())
-	isEvent := s.p.types.isEvent("", message)
-	if s.ownerIs(heuristic.BrokerRole) || s.hasMethod(heuristic.AckMethod) || ssax.HasMember(message, "Ack") {
-		return isEvent || s.p.out.Sketch && (recordName(message) != "" || isBytes(sig.Results().At(0).Type()))
+	result := sig.Results().At(0).Type()
+	message := ssax.ElementType(result)
+	isEvent, isRecord := s.p.types.isEvent("", message), recordName(message) != ""
+	isAcked := s.hasMethod(heuristic.AckMethod) || ssax.HasMember(message, heuristic.AckMembers...)
+	switch fromBroker := isAcked || s.ownerIs(heuristic.BrokerRole); {
+	case !s.p.out.Sketch: // a module with adapters needs both signs
+		return fromBroker && isEvent
+	case fromBroker:
+		return isEvent || isRecord || isBytes(result)
+	case s.isNamedStore(), s.hasMethod(heuristic.RelayMethod), ssax.Param(sig, ssax.IsString) >= 0: // a lookup
+		return false
 	}
-	isLookup := s.isNamedStore() || s.hasMethod(heuristic.RelayMethod) || ssax.Param(sig, ssax.IsString) >= 0
-	return s.p.out.Sketch && !isLookup && (isEvent || recordName(message) != "" && s.hasMethod(heuristic.SettleVerb))
+	return isEvent || isRecord && s.hasMethod(heuristic.SettleVerb)
 }
 
 func (s *shape) subscribes() bool {
@@ -288,21 +310,26 @@ func (s *shape) announces() bool {
 	last := ssax.Unbox(s.args[s.data[len(s.data)-1]]).Type()
 	isMessage := s.p.types.isEvent("", last) || isBytes(last)
 	constant, _ := ssax.StringConst(s.args[s.data[0]])
-	hasTopic := s.takesTopic() || heuristic.EventType.Matches(constant) && len(s.data) > 1 || ssax.HasMember(ssax.ElementType(last), "Topic")
+	namesEvent := heuristic.EventType.Matches(constant) && len(s.data) > 1 // Emit("order.paid", id)
+	hasTopic := s.takesTopic() || namesEvent || ssax.HasMember(ssax.ElementType(last), heuristic.TopicMembers...)
 	switch {
-	case s.isNamedStore(), s.Handle.Arg >= 0, s.ownerIs(heuristic.SupportRole, heuristic.MailName), heuristic.MailName.Matches(s.name):
+	case s.isNamedStore(), s.Handle.Arg >= 0: // it stores the message
+		return false
+	case s.ownerIs(heuristic.SupportRole, heuristic.MailName), heuristic.MailName.Matches(s.name): // no broker is involved
 		return false
 	case heuristic.PublishMethod.Matches(s.name):
 		onlySends := len(s.methods) == 1 || s.ownerIs(heuristic.BrokerRole, heuristic.PublisherInterface)
 		return isMessage || hasTopic || onlySends || s.name == "Publish"
 	case heuristic.SendVerb.Matches(s.name):
 		return isMessage || hasTopic || s.ownerIs(heuristic.BrokerRole)
-	case !s.isCommand(), heuristic.ReactionFunc.Matches(s.name):
+	case !s.isCommand(), heuristic.ReactionFunc.Matches(s.name): // it asks, or handles the message itself
 		return false
 	case heuristic.EventType.Matches(s.name) && s.ownerIs(heuristic.PublisherInterface): // events.OrderPaid(id)
 		return !heuristic.RecordVerb.Matches(s.name)
+	case s.ownerIs(heuristic.BrokerRole): // queue.Add(event)
+		return isMessage || hasTopic
 	}
-	return s.ownerIs(heuristic.BrokerRole) && (isMessage || hasTopic) || hasTopic && !heuristic.RecordVerb.Matches(s.name)
+	return hasTopic && !heuristic.RecordVerb.Matches(s.name)
 }
 
 // takesTopic reports whether the first argument is a topic, or an event that implies one.
@@ -370,7 +397,7 @@ func (ti *typeInfo) isEvent(name string, t types.Type) bool {
 	switch element.Underlying().(type) {
 	case *types.Struct:
 		isNamed := heuristic.EventType.Find(symbol.Name, catalog.Stem(symbol.Package)).OK() && ti.isData(element)
-		return isNamed || heuristic.EventVariable.Matches(name) || heuristic.JobType.Matches(symbol.Name) && ssax.HasMember(element, "Ack")
+		return isNamed || heuristic.EventVariable.Matches(name) || heuristic.JobType.Matches(symbol.Name) && ssax.HasMember(element, heuristic.AckMembers...)
 	case *types.Interface:
 		isStore := heuristic.CollectionRole.Matches(symbol.Name) || heuristic.InboxRole.Matches(symbol.Name)
 		return heuristic.EventType.Matches(symbol.Name) && !isStore

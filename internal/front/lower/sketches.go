@@ -15,11 +15,7 @@ import (
 
 // isSketch computes [ir.Program.Sketch].
 func (p *Lowerer) isSketch() bool {
-	mayBeAdapter := func(pkg *types.Package) bool {
-		path := pkg.Path()
-		isDriver := catalog.PostgresDrivers.Has(path) || catalog.OtherSQLDrivers.Has(path)
-		return !p.out.Own[path] && !catalog.HasStdlibForm(path) && !isDriver && catalog.Stem(path) != "uuid"
-	}
+	mayBeAdapter := func(pkg *types.Package) bool { return !p.out.Own[pkg.Path()] && catalog.MayBeAdapter(pkg.Path()) }
 	return p.out.Whole && !slices.ContainsFunc(p.Units, func(u *Unit) bool {
 		return p.out.Own[u.Path] && slices.ContainsFunc(u.Types.Imports(), mayBeAdapter)
 	})

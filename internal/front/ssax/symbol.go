@@ -115,10 +115,12 @@ func Param(sig *types.Signature, match func(types.Type) bool) int {
 	return catalog.NoArg
 }
 
-// HasMember reports whether t has an exported field or method with the given name.
-func HasMember(t types.Type, name string) bool {
-	member, _, _ := types.LookupFieldOrMethod(t, true, nil, name)
-	return member != nil
+// HasMember reports whether t has an exported field or method with one of the names.
+func HasMember(t types.Type, names ...string) bool {
+	return slices.ContainsFunc(names, func(name string) bool {
+		member, _, _ := types.LookupFieldOrMethod(t, true, nil, name)
+		return member != nil
+	})
 }
 
 // IsContext reports whether t is context.Context.

@@ -145,3 +145,16 @@ var (
 		examples: "GetForUpdate", counterexamples: "Get",
 	})
 )
+
+// The exact names of members that show the role of a type.
+var (
+	// RollbackMethods undo a transaction.
+	RollbackMethods = []string{"Rollback", "Abort"}
+	// StreamReaders take the next message, like a [ReceiveFunc].
+	StreamReaders = []string{"Recv"}
+	// AckMembers and TopicMembers belong to a message that is received or sent, and
+	// StoredMessageMembers to one in an outbox.
+	AckMembers           = []string{"Ack"}
+	TopicMembers         = []string{"Topic"}
+	StoredMessageMembers = []string{"Topic", "Payload"}
+)
