@@ -15,8 +15,6 @@ import (
 	"github.com/deliverylint/deliverylint"
 )
 
-const module = "github.com/deliverylint/deliverylint"
-
 func must(t *testing.T, err error) {
 	t.Helper()
 	if err != nil {
@@ -35,13 +33,10 @@ func TestSlowRunFromAnotherModule(t *testing.T) {
 	root, err := os.Getwd()
 	must(t, err)
 	dir := copyDir(t, "testdata/client")
-	for _, name := range []string{"go.mod", "go.sum"} {
-		data, err := os.ReadFile(name)
-		must(t, err)
-		must(t, os.WriteFile(filepath.Join(dir, name), data, 0o666))
-	}
-	t.Setenv("GOWORK", "off")
-	must(t, exec.Command("go", "-C", dir, "mod", "edit", "-module=example.com/client", "-require="+module+"@v0.0.0", "-replace="+module+"="+root).Run())
+	// A requirement would give the linter a version, and -trimpath would then compile it again.
+	t.Setenv("GOWORK", "")
+	must(t, exec.Command("go", "-C", dir, "mod", "init", "example.com/client").Run())
+	must(t, exec.Command("go", "-C", dir, "work", "init", ".", root).Run())
 	out, err := exec.Command("go", "-C", dir, "run", ".", filepath.Join(root, "testdata/pay")).CombinedOutput()
 	const want = "publishoutsidetx/dual-write true true\nbus.Put true true\nbus.Put true false\n[deliverylint earlyack] <nil>\n"
 	if err != nil || string(out) != want {

@@ -32,7 +32,7 @@ func loadTypes(paths []string) (map[string]*types.Package, error) {
 	cfg := &packages.Config{
 		Mode: packages.NeedName | packages.NeedFiles | packages.NeedImports | packages.NeedDeps,
 		// With cgo off, the files of a client that binds a C library would be left out.
-		Env: append(os.Environ(), "CGO_ENABLED=1"),
+		Env: append(os.Environ(), "CGO_ENABLED=1", "GOWORK=off"),
 	}
 	roots, err := packages.Load(cfg, paths...)
 	if err != nil {

@@ -17,6 +17,7 @@ import (
 func TestModes(t *testing.T) {
 	const dir = "./testdata/modes"
 	report, err := deliverylint.Run(t.Context(), deliverylint.Config{
+		Env:      []string{"GOWORK=off"},
 		Patterns: []string{dir}, Enable: []string{"earlyack", "missinginbox", "publishunconfirmed", "publishunconfirmed/unawaited"},
 	})
 	if err != nil || len(report.Errors) > 0 {

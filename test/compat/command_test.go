@@ -29,6 +29,7 @@ func TestCommand(t *testing.T) {
 	}
 	goCommand(t, "list", "-C", wired, "-deps", "./...")
 	vars := []string{"GOPROXY=off", "BIN=" + bin, "PATH=" + bin + string(filepath.ListSeparator) + os.Getenv("PATH")}
+	vars = append(vars, "GOGC="+os.Getenv("GOGC"))
 	for _, name := range []string{"GOCACHE", "GOMODCACHE", "GOTOOLCHAIN", "CGO_ENABLED", "GOFLAGS"} {
 		vars = append(vars, name+"="+goCommand(t, "env", name))
 	}

@@ -59,7 +59,7 @@ func newRunner(t *testing.T) *runner {
 	if err := os.CopyFS(r.dir, os.DirFS(example)); err != nil {
 		t.Fatal(err)
 	}
-	r.env = append(os.Environ(), "GOLANGCI_LINT_CACHE="+filepath.Join(bin, "cache"), "GOFLAGS=-mod=mod", "GOWORK=off", "GL_DEBUG=goanalysis/issues/cache")
+	r.env = append(os.Environ(), "GOLANGCI_LINT_CACHE="+filepath.Join(bin, "cache"), "GOFLAGS=-mod=mod "+os.Getenv("GOFLAGS"), "GOWORK=off", "GL_DEBUG=goanalysis/issues/cache")
 	return r
 }
 

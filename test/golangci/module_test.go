@@ -29,6 +29,7 @@ func (r *runner) layered(t *testing.T) *runner {
 	}
 	l := r.withEmptyCaches(t)
 	l.dir = t.TempDir()
+	l.env = append(l.env, "GOFLAGS=-mod=mod") // with -trimpath, go vet replays the file names of an earlier copy
 	if err := os.CopyFS(l.dir, files); err != nil {
 		t.Fatal(err)
 	}

@@ -119,6 +119,11 @@ func (a action) step(t *testing.T, i int, temp string, with map[string]string) (
 // TestSlowActionLints builds the command and lints the example as a workflow would.
 func TestSlowActionLints(t *testing.T) {
 	a, temp := readAction(t), t.TempDir()
+	env := a.Runs.Steps[buildStep].Env
+	if flags, ok := env["GOFLAGS"]; !ok || flags != "" {
+		t.Error("the build step does not clear the job's GOFLAGS")
+	}
+	delete(env, "GOFLAGS") // with the flags of this test, the packages are already compiled
 	if out, code := a.step(t, buildStep, temp, nil); code != 0 {
 		t.Fatalf("building: %s", out)
 	}
