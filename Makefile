@@ -21,7 +21,7 @@ export GOFLAGS += -trimpath -gcflags=all=-dwarf=false -ldflags=-w
 # Where make services puts the servers that Debian lacks.
 export PATH := $(CURDIR)/bin/servers:$(PATH)
 
-.PHONY: all build compile test test-all test-slow test-modules services lint snapshot survey mutate witnesses score demo bench bench-compare bench-scale relay recipes proof docs site release clean
+.PHONY: all build compile test test-all test-rest test-modules services lint snapshot survey mutate witnesses score demo bench bench-compare bench-scale relay recipes proof docs site release clean
 
 all: build
 
@@ -42,9 +42,12 @@ MANUAL := ^TestTree$$|^TestRepositories$$|^TestThroughput$$|^TestLabelledFlows$$
 # Tests that repeat an analysis, run go vet or compile the linter again.
 SLOW := ^TestSlow
 
+# For test-all they run with the quick suite, whose binaries and analyses they share.
+SKIP := $(MANUAL)$(if $(filter test-all,$(MAKECMDGOALS)),,|$(SLOW))
+
 # The compiler and the analyses are faster with fewer collections.
-build compile test test-slow test-modules lint: export GOGC ?= 400
-build compile test test-slow test-modules lint: export GOMEMLIMIT ?= 3GiB
+build compile test test-rest test-modules lint: export GOGC ?= 400
+build compile test test-rest test-modules lint: export GOMEMLIMIT ?= 3GiB
 
 # The packages that start goroutines or are called from several.
 CONCURRENT := . ./internal/base/atomicfile ./internal/base/cache ./internal/know/catalog ./internal/front/load ./internal/front/lower ./internal/run/runner ./plugin
@@ -58,12 +61,12 @@ gotest = cd $(1) && $(GO) run $(GOTESTSUM) --format-hide-empty-pkg --jsonfile "$
 # cache does not see the files of the main module that they build.
 test:
 	@rm -rf bin/test
-	@$(call gotest,.,quick) -skip '$(MANUAL)|$(SLOW)' ./...
+	@$(call gotest,.,quick) -skip '$(SKIP)' ./...
 	@$(call gotest,test/compat,compat) -count=1 ./...
 	@echo "make test-all adds the tests with servers, other tools, repetition and the race detector."
 
 # Every test. A missing server or tool and a skipped test are failures.
-test-all: services test test-slow
+test-all: services test test-rest
 	@if grep -h '"Action":"skip".*"Test":' bin/test/*.jsonl; then echo "FAIL: the tests above were skipped"; exit 1; fi
 
 .NOTPARALLEL:
@@ -71,8 +74,8 @@ test-all: services test test-slow
 # These modules only compute and have no deadlines, so they run while the others wait for servers.
 BUSY := test/catalog test/golangci
 
-test-slow: services
-	@$(call gotest,.,slow) -run '$(SLOW)' ./...
+# The race detector and the side modules.
+test-rest: services
 	@$(call gotest,.,race) -race -skip '$(MANUAL)|$(SLOW)' $(CONCURRENT)
 	@nice -n 19 $(MAKE) -s test-modules DIRS='$(BUSY)' >bin/test/busy.log 2>&1 & busy=$$!; status=0; \
 	$(MAKE) -s test-modules DIRS='$(filter-out test/compat $(BUSY),$(MODULES))' || status=1; \

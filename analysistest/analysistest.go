@@ -34,6 +34,7 @@ import (
 
 	"github.com/deliverylint/deliverylint/analyzers"
 	"github.com/deliverylint/deliverylint/internal/check/engine"
+	"github.com/deliverylint/deliverylint/internal/fix"
 	"github.com/deliverylint/deliverylint/internal/front/load"
 	"github.com/deliverylint/deliverylint/internal/know/catalog"
 	"github.com/deliverylint/deliverylint/internal/know/finding"
@@ -53,6 +54,11 @@ type Cases struct {
 	program *engine.Result
 	// found holds the findings of the last analysis that succeeded, or is nil.
 	found []finding.Finding
+	// encoded is found as JSON, taken before a test could change it.
+	encoded []byte
+	// offered and plan are the results of sharedPlan, or nil.
+	offered []finding.Finding
+	plan    *fix.Plan
 }
 
 // Once returns what loads the cases of a rule for its tests, when the first asks.
@@ -177,10 +183,12 @@ func (c *Cases) Findings() ([]finding.Finding, error) {
 	c.program = program
 	found := finding.Dedup(c.rule.Check(program, nil))
 	finding.Fingerprint(found)
-	if len(errs) == 0 {
-		c.found = slices.Clone(found)
+	if len(errs) > 0 {
+		return found, errors.Join(errs...)
 	}
-	return found, errors.Join(errs...)
+	encoded, err := json.MarshalIndent(found, "", "\t")
+	c.found, c.encoded = slices.Clone(found), encoded
+	return found, err
 }
 
 // sharedFindings is like [Cases.Findings], but lets all tests share one analysis.
@@ -192,15 +200,6 @@ func (c *Cases) sharedFindings(t *testing.T) []finding.Finding {
 		}
 	}
 	return slices.Clone(c.found)
-}
-
-// analyse is Findings as bytes, with file names as they are on this machine.
-func (c *Cases) analyse() ([]byte, error) {
-	found, err := c.Findings()
-	if err != nil {
-		return nil, err
-	}
-	return json.MarshalIndent(found, "", "\t")
 }
 
 // rel is a file's name within testdata, with forward slashes.

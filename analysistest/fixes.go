@@ -30,9 +30,7 @@ const golden = ".golden"
 // as the golden one beside it, everything type-checks, what was fixed is no longer
 // found, nothing is new, and there is nothing left to fix.
 func (c *Cases) Fixes(t *testing.T) {
-	before := c.sharedFindings(t)
-	pkgs := c.offer(t, before)
-	plan := fix.NewPlan(pkgs, before)
+	before, plan := c.sharedPlan(t)
 	for _, d := range plan.Dropped {
 		t.Errorf("%s:%d: the fix is left out: %s", c.rel(d.Finding.Pos.Filename), d.Finding.Pos.Line, d.Why)
 	}
@@ -56,6 +54,16 @@ func (c *Cases) Fixes(t *testing.T) {
 		}
 	}
 	t.Logf("%d of %d findings are fixed", len(plan.Fixed), len(before))
+}
+
+// sharedPlan returns the findings with their fixes, and the plan that applies them all.
+// They are computed once, so tests must not change them.
+func (c *Cases) sharedPlan(t *testing.T) ([]finding.Finding, *fix.Plan) {
+	if c.plan == nil {
+		c.offered = c.sharedFindings(t)
+		c.plan = fix.NewPlan(c.offer(t, c.offered), c.offered)
+	}
+	return c.offered, c.plan
 }
 
 // offer gives findings the fixes of the rule, and returns what they are made on.
@@ -179,8 +187,7 @@ func (c *Cases) compareApplicability(t *testing.T, list []finding.Finding) {
 // FixesWithCRLF checks that files with CRLF line endings and a byte order mark get the
 // same fixes as others, and keep both.
 func (c *Cases) FixesWithCRLF(t *testing.T) {
-	before := c.sharedFindings(t)
-	plan := fix.NewPlan(c.offer(t, before), before)
+	_, plan := c.sharedPlan(t)
 	encode := func(text []byte) []byte {
 		return append([]byte("\uFEFF"), bytes.ReplaceAll(text, []byte("\n"), []byte("\r\n"))...)
 	}

@@ -127,17 +127,14 @@ func (c *Cases) Wording(t *testing.T) {
 // SameBytes analyses the cases again and again, and fails where two times give
 // different bytes.
 func (c *Cases) SameBytes(t *testing.T, times int) {
-	first, err := c.analyse()
-	if err != nil {
-		t.Fatal(err)
-	}
+	c.sharedFindings(t)
+	first := c.encoded
 	for i := 1; i < times; i++ {
-		again, err := c.analyse()
-		if err != nil {
+		if _, err := c.Findings(); err != nil {
 			t.Fatal(err)
 		}
-		if !bytes.Equal(first, again) {
-			a, b := firstDifference(first, again)
+		if !bytes.Equal(first, c.encoded) {
+			a, b := firstDifference(first, c.encoded)
 			t.Fatalf("time %d differs from the first:\n%s\nwas\n%s", i+1, b, a)
 		}
 	}
