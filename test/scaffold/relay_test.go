@@ -163,7 +163,7 @@ func TestWiredPackages(t *testing.T) {
 			} else {
 				run(t, dir, nil, tool, "-strict", "./...")
 			}
-			run(t, dir, nil, "go", "run", staticcheck, "./...")
+			run(t, dir, nil, staticcheck(t), "./...")
 		})
 	}
 }

@@ -10,8 +10,6 @@ import (
 	generator "github.com/deliverylint/deliverylint/internal/fix/scaffold"
 )
 
-const staticcheck = "honnef.co/go/tools/cmd/staticcheck@v0.8.2"
-
 // written is something that deliverylint writes.
 type written struct{ kind, db, driver, broker string }
 
@@ -68,9 +66,9 @@ func TestWritten(t *testing.T) {
 		run(t, dir, nil, tool, "./...")
 	})
 	t.Run("staticcheck", func(t *testing.T) {
-		run(t, dir, nil, "go", "run", staticcheck, "./postgres/...", "./mysql/...")
+		run(t, dir, nil, staticcheck(t), "./postgres/...", "./mysql/...")
 		// It takes a minute to read a SQLite in Go, which the tests import.
-		run(t, dir, nil, "go", "run", staticcheck, "-tests=false", "./sqlite/...")
+		run(t, dir, nil, staticcheck(t), "-tests=false", "./sqlite/...")
 	})
 	t.Run("tests", func(t *testing.T) {
 		install(t, filepath.Join(dir, "clients"), "clients_test.go")

@@ -103,9 +103,19 @@ func build(t *testing.T) string {
 	return tool
 }
 
+// staticcheck builds the same binary as make lint. Only identical binaries share their
+// cached analysis of the libraries.
+func staticcheck(t *testing.T) string {
+	t.Helper()
+	staticcheckOnce.Do(func() {
+		run(t, ".", []string{"GOBIN=" + binDir}, "go", "install", "-ldflags=-w", "honnef.co/go/tools/cmd/staticcheck@v0.8.2")
+	})
+	return filepath.Join(binDir, "staticcheck")
+}
+
 var (
-	binDir    string
-	buildOnce sync.Once
+	binDir                     string
+	buildOnce, staticcheckOnce sync.Once
 )
 
 // TestMain provides the directory of the command, which all tests share. Many tests wait for

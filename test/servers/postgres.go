@@ -1,10 +1,12 @@
 package servers
 
 import (
+	"bytes"
 	"fmt"
 	"os"
 	"os/exec"
 	"path/filepath"
+	"sync"
 	"testing"
 )
 
@@ -25,7 +27,7 @@ func Postgres(t *testing.T, settings ...string) string {
 	}
 	as, dir := newAccount(t, "postgres")
 	data := filepath.Join(dir, "data")
-	as.run(t, nil, filepath.Join(bin, "initdb"), "-D", data, "-A", "trust", "-U", "postgres", "--no-sync")
+	initCluster(t, as, bin, data)
 	port := freePort(t) // as late as possible, since a parallel test may take it
 	options := fmt.Sprintf("-p %d -k %s -c listen_addresses=127.0.0.1 -c fsync=off -c jit=off", port, dir)
 	for _, s := range settings {
@@ -36,6 +38,34 @@ func Postgres(t *testing.T, settings ...string) string {
 		"-o", options)
 	t.Cleanup(func() { as.run(t, nil, ctl, "-D", data, "-m", "immediate", "-w", "stop") })
 	return fmt.Sprintf("postgres://postgres@127.0.0.1:%d/postgres?sslmode=disable", port)
+}
+
+// emptyCluster is a tar archive of what initdb wrote for the first server of this process.
+var emptyCluster struct {
+	sync.Mutex
+	archive []byte
+}
+
+// initCluster creates the data directory of a server. Unpacking a copy is faster than initdb.
+func initCluster(t *testing.T, as account, bin, data string) {
+	t.Helper()
+	emptyCluster.Lock()
+	defer emptyCluster.Unlock()
+	parent, name := filepath.Split(data)
+	if emptyCluster.archive == nil {
+		as.run(t, nil, filepath.Join(bin, "initdb"), "-D", data, "-A", "trust", "-U", "postgres", "--no-sync")
+		archive, err := exec.Command("tar", "-C", parent, "-cf", "-", name).Output()
+		if err != nil {
+			t.Fatalf("archiving %s: %v", data, err)
+		}
+		emptyCluster.archive = archive
+		return
+	}
+	unpack := exec.Command("tar", "-C", parent, "-xf", "-") // for root, tar restores the owner
+	unpack.Stdin = bytes.NewReader(emptyCluster.archive)
+	if out, err := unpack.CombinedOutput(); err != nil {
+		t.Fatalf("%s: %v\n%s", unpack, err, out)
+	}
 }
 
 func postgresBin() string {

@@ -28,9 +28,11 @@ func TestBrowser(t *testing.T) {
 	if err := write(root, out); err != nil {
 		t.Fatal(err)
 	}
+	widths := []int64{1280, 360}
 	for _, name := range slices.Sorted(maps.Keys(built(t))) {
 		if strings.HasSuffix(name, ".html") {
-			t.Run(name, func(t *testing.T) { open(t, ctx, out, name) })
+			t.Run(name, func(t *testing.T) { open(t, ctx, out, name, widths) })
+			slices.Reverse(widths) // the next page starts at the current size
 		}
 	}
 	t.Run("navigation", func(t *testing.T) { follow(t, ctx, out) })
@@ -41,6 +43,7 @@ func TestBrowser(t *testing.T) {
 type look struct {
 	Title, Heading, Font string
 	Entries              int
+	Window               int64
 	// Wide is by how much the page is wider than the window.
 	Wide float64
 }
@@ -50,15 +53,20 @@ const ask = `({
 	Heading: document.querySelector("main h1").textContent,
 	Font: getComputedStyle(document.querySelector("nav ul")).listStyleType,
 	Entries: document.querySelectorAll("nav a").length,
+	Window: innerWidth,
 	Wide: document.documentElement.scrollWidth - document.documentElement.clientWidth,
 })`
 
-func open(t *testing.T, ctx context.Context, out, name string) {
-	for _, width := range []int64{1280, 360} {
-		if err := chromedp.Do(ctx, chromedp.EmulateViewport(width, 800), chromedp.Navigate(address(out, name))); err != nil {
-			t.Fatalf("%d wide: %v", width, err)
+func open(t *testing.T, ctx context.Context, out, name string, widths []int64) {
+	if err := chromedp.Do(ctx, chromedp.Navigate(address(out, name))); err != nil {
+		t.Fatal(err)
+	}
+	for _, width := range widths {
+		var got look
+		err := chromedp.Do(ctx, chromedp.EmulateViewport(width, 800))
+		for err == nil && got.Window != width { // until the page has the new size
+			got, err = chromedp.Run(ctx, chromedp.Evaluate[look](ask))
 		}
-		got, err := chromedp.Run(ctx, chromedp.Evaluate[look](ask))
 		if err != nil {
 			t.Fatalf("%d wide: %v", width, err)
 		}
