@@ -113,7 +113,7 @@ func (c *checker) reportNoRelay(site check.Site, m recovery.Mailbox) {
 func (c *checker) checkInbox(m recovery.Mailbox) {
 	c.checkPruning(c.tableSite(m.Inserts[0]), m, c.index.StatementsOn(m.Table, recovery.Statement.Changes))
 	for _, s := range c.index.StatementsOn(m.Table, recovery.Statement.Deletes) {
-		if kept := c.index.Retention(c.guards.From, s); kept > 0 {
+		if kept := c.index.Retention(s); kept > 0 {
 			c.checkRetention(c.tableSite(s), m, kept)
 		}
 	}

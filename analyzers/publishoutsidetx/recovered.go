@@ -64,7 +64,7 @@ func foundByPoller(s candidate) verdict.Reason {
 	if s.Other().Effect.Op == catalog.Delete {
 		return verdict.Reason{}
 	}
-	return s.prog.Recovery.Polling(s.walker, s.Other(), s.topics(s.Site().Path)...)
+	return s.prog.Recovery.Polling(s.Other(), s.topics(s.Site().Path)...)
 }
 
 // laterRowPolled applies if a poller sends the same message for a row that is written after the
@@ -82,7 +82,7 @@ func laterRowPolled(s candidate) verdict.Reason {
 		case q.Effect.Kind != catalog.Write, q.Effect.Op == catalog.Delete:
 		case !commits && !graph.Before(s.Other().Node(), call):
 		case graph.Dominates(graph.BlockOf(call), graph.BlockOf(s.Site().Node())):
-			if why := s.prog.Recovery.Polling(s.walker, paths.Witness{Path: q.Path, Effect: q.Effect}, topics...); why.IsSafe() {
+			if why := s.prog.Recovery.Polling(paths.Witness{Path: q.Path, Effect: q.Effect}, topics...); why.IsSafe() {
 				return why
 			}
 		}
@@ -107,7 +107,7 @@ func sweptRow(s candidate) verdict.Reason {
 			types = append(types, q.Type)
 		}
 	}
-	return s.prog.Recovery.Sweeping(s.walker, s.Candidate, types)
+	return s.prog.Recovery.Sweeping(s.Candidate, types)
 }
 
 // redelivered applies if a failure causes a redelivery, which repeats the write and the publish:

@@ -110,7 +110,7 @@ func (c *checker) storedCopy(at paths.Frame) verdict.Reason {
 // known, there is no evidence for that.
 func (c *checker) isPolled(at paths.Frame, write *ir.Effect) bool {
 	path := []paths.Frame{at}
-	return c.prog.Recovery.Polling(c.walker, paths.Witness{Path: path, Effect: write}).IsValid() &&
+	return c.prog.Recovery.Polling(paths.Witness{Path: path, Effect: write}).IsValid() &&
 		(write.Statement != nil || len(store.AssignedColumns(write, c.walker.ChainFor(path))) > 0)
 }
 

@@ -11,11 +11,16 @@ import (
 // path, may be. Parameters are resolved along path, and over all callers above its
 // first function. Parts that cannot be resolved remain gaps.
 func (a *Tracer) TextsAt(path []ir.Call, texts []ir.Text) []ir.Text {
-	a.steps = 0
-	return a.bindTexts(framesOf(path), texts, nil)
+	return (&textWalk{Tracer: a}).bindTexts(framesOf(path), texts, nil)
 }
 
-func (a *Tracer) bindTexts(c *frame, texts []ir.Text, active []ir.TextPart) []ir.Text {
+// A textWalk answers one query of [Tracer.TextsAt].
+type textWalk struct {
+	*Tracer
+	steps int // counts the parameters that it has resolved
+}
+
+func (a *textWalk) bindTexts(c *frame, texts []ir.Text, active []ir.TextPart) []ir.Text {
 	var out []ir.Text
 	for _, t := range texts {
 		prefixes := []ir.Text{nil}
@@ -40,7 +45,7 @@ func (a *Tracer) bindTexts(c *frame, texts []ir.Text, active []ir.TextPart) []ir
 }
 
 // bindPart returns the arguments for a part that is a parameter, or else the part itself.
-func (a *Tracer) bindPart(c *frame, part ir.TextPart, active []ir.TextPart) []ir.Text {
+func (a *textWalk) bindPart(c *frame, part ir.TextPart, active []ir.TextPart) []ir.Text {
 	if part.Func == "" {
 		return []ir.Text{{part}}
 	}

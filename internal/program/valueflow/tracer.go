@@ -7,15 +7,13 @@ import (
 )
 
 // Tracer resolves lineages across function boundaries. Its answers do not depend on
-// earlier queries. It is not safe for concurrent use.
+// earlier queries. It is safe for concurrent use.
 type Tracer struct {
 	graph *Graph
 	*answers
 	// controlDeps reports whether a bool result also depends on the branch conditions
 	// of its function.
 	controlDeps bool
-	// steps counts the parameters that TextsAt has resolved.
-	steps int
 }
 
 // answers caches the results that, unlike summaries, depend on which handlers are

@@ -67,13 +67,12 @@ func appends(e *ir.Effect) bool { return e.Op == catalog.Insert || classify.Igno
 type forwarderFilter struct {
 	*Index
 	Forwarders
-	tracer *valueflow.Tracer
 	// own holds the calls that belong to a forwarder.
 	own map[*ir.Node]bool
 }
 
 func (p *Index) selectForwarders() *Forwarders {
-	ff := &forwarderFilter{p, Forwarders{outboxes: map[string]bool{}, members: map[*Relay]bool{}}, valueflow.NewTracer(p.prog.Values), map[*ir.Node]bool{}}
+	ff := &forwarderFilter{p, Forwarders{outboxes: map[string]bool{}, members: map[*Relay]bool{}}, map[*ir.Node]bool{}}
 	for _, r := range p.candidates().values {
 		for _, s := range r.Reads {
 			if r.sends && !p.reaches(sendKinds)(s.Path[0].Node) && ff.isScan(s.Query) && ff.isFirstStatement(s.Query) {
@@ -180,7 +179,7 @@ func capturesOf(c ir.Call) (captures []*ir.Lineage) {
 
 // storesData reports whether a write does more than set a flag, a time or a counter.
 func (ff *forwarderFilter) storesData(mark Query) bool {
-	o := store.AnyOverwrite(mark.Effect, &paths.Chain{Path: mark.Path, Tracer: ff.tracer})
+	o := store.AnyOverwrite(mark.Effect, ff.chain(mark.Path))
 	return o != nil && slices.ContainsFunc(o.Sets, func(a valueflow.Assignment) bool { return isData(a.From) })
 }
 

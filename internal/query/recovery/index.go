@@ -8,12 +8,15 @@ import (
 	"github.com/deliverylint/deliverylint/internal/know/heuristic"
 	"github.com/deliverylint/deliverylint/internal/program/model"
 	"github.com/deliverylint/deliverylint/internal/program/producer"
+	"github.com/deliverylint/deliverylint/internal/program/valueflow"
+	"github.com/deliverylint/deliverylint/internal/query/paths"
 )
 
 // An Index answers queries about the code that makes up for a lost or failed message.
 // Most parts are computed on first use. It is safe for concurrent use.
 type Index struct {
-	prog *model.Program
+	prog   *model.Program
+	tracer *valueflow.Tracer
 
 	calleeLists memo.Map[*ir.Node, []*ir.Func] // see callees
 	rowPassers  memo.Map[ir.Call, bool]        // see passesRows
@@ -43,7 +46,7 @@ type Index struct {
 
 // Find returns the index of prog.
 func Find(prog *model.Program) *Index {
-	p := &Index{prog: prog, swept: map[string][]Query{}}
+	p := &Index{prog: prog, tracer: valueflow.NewTracer(prog.Values), swept: map[string][]Query{}}
 	p.graph = sync.OnceValue(p.buildGraph)
 	p.periodic = sync.OnceValue(p.findPeriodic)
 	p.candidates = sync.OnceValue(p.findRelays)
@@ -61,6 +64,9 @@ func Find(prog *model.Program) *Index {
 	p.findSweepers()
 	return p
 }
+
+// chain returns a chain for tracing values at the end of path.
+func (p *Index) chain(path []ir.Call) *paths.Chain { return &paths.Chain{Path: path, Tracer: p.tracer} }
 
 // HasSweepers reports whether a timer loop reprocesses the rows of any table.
 func (p *Index) HasSweepers() bool { return len(p.swept) > 0 }

@@ -12,7 +12,6 @@ import (
 	"github.com/deliverylint/deliverylint/internal/know/heuristic"
 	"github.com/deliverylint/deliverylint/internal/know/sqltext"
 	"github.com/deliverylint/deliverylint/internal/program/store"
-	"github.com/deliverylint/deliverylint/internal/program/valueflow"
 	"github.com/deliverylint/deliverylint/internal/query/guard"
 )
 
@@ -173,7 +172,7 @@ func IsUpperBound(c sqltext.Column) bool {
 }
 
 // Retention returns the age at which the delete s removes rows, or 0 if it is not constant.
-func (p *Index) Retention(tracer *valueflow.Tracer, s Statement) time.Duration {
+func (p *Index) Retention(s Statement) time.Duration {
 	if !ComparesAge(s) {
 		return 0
 	}
@@ -192,10 +191,10 @@ func (p *Index) Retention(tracer *valueflow.Tracer, s Statement) time.Duration {
 				continue
 			}
 			age := n.ArgLineage[len(n.ArgLineage)-1]
-			if tracer.Of(c.Func, age) != ir.FromConst {
+			if p.tracer.Of(c.Func, age) != ir.FromConst {
 				return 0
 			}
-			ages = append(ages, tracer.ConstsAt([]ir.Call{c}, age)...)
+			ages = append(ages, p.tracer.ConstsAt([]ir.Call{c}, age)...)
 		}
 	}
 	if len(ages) != 1 {

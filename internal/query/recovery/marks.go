@@ -21,7 +21,7 @@ func (s *Steps) marksAllWaiting(mark Statement) bool {
 	switch {
 	case sql == nil, sql.Partial, mark.Effect.Annotated: // a condition may be hidden
 		return false
-	case data.Params == nil && s.tracer.At(mark.Path, data.Whole)&^ir.FromConst != 0: // it forwards a list of operands
+	case data.Params == nil && s.index.tracer.At(mark.Path, data.Whole)&^ir.FromConst != 0: // it forwards a list of operands
 		return false
 	case sql.Limited, len(sql.Tables) > 1, !s.completes(mark):
 		return false

@@ -45,7 +45,7 @@ func unresolvedMarking(detail string) Marking {
 
 // Marking checks that a row cannot leave the outbox unless send has succeeded.
 func (s *Steps) Marking(send Query) Marking {
-	if intent := s.index.prog.PublishIntent(s.tracer, send.Path); intent.ToleratesLoss() {
+	if intent := s.index.prog.PublishIntent(s.index.tracer, send.Path); intent.ToleratesLoss() {
 		return Marking{Reason: verdict.DeclaredDelivery.With(intent.Reason)}
 	}
 	var results []Marking

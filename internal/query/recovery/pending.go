@@ -44,7 +44,7 @@ func (s *Steps) staysSelected(send Query) bool {
 	switch {
 	case !read.Many, ComparesKey(read), servesRequest(read.Path): // it loads given rows
 		return false
-	case !Precedes(read.Query, send), isDetached(send.Path), !usesRows(s.tracer, send.Path[0], read):
+	case !Precedes(read.Query, send), isDetached(send.Path), !s.index.usesRows(send.Path[0], read):
 		return false
 	}
 	isCompleted := false

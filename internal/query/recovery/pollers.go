@@ -171,8 +171,7 @@ func completesRows(e *ir.Effect) bool { return marksRows(e) && !store.OnlyIncrem
 type poll struct {
 	*Index
 	Poller
-	walker *paths.Walker
-	write  *ir.Effect
+	write *ir.Effect
 	// sets returns what the write assigns.
 	sets func() []valueflow.Assignment
 	// topics are those of the lost message, if they are known.
@@ -181,11 +180,11 @@ type poll struct {
 
 // Polling returns a reason if a poller may find the row that write leaves. The reason is
 // safe only if the poller is known to select the row, and may publish to one of the topics.
-func (p *Index) Polling(w *paths.Walker, write paths.Witness, topics ...ir.Text) verdict.Reason {
+func (p *Index) Polling(write paths.Witness, topics ...ir.Text) verdict.Reason {
 	e := write.Effect
-	sets := sync.OnceValue(func() []valueflow.Assignment { return store.AssignedColumns(e, w.ChainFor(write.Path)) })
+	sets := sync.OnceValue(func() []valueflow.Assignment { return store.AssignedColumns(e, p.chain(write.Path)) })
 	ask := func(x Poller, cases ...verdict.Case[poll]) verdict.Reason {
-		return verdict.FirstCase(poll{p, x, w, e, sets, topics}, cases...)
+		return verdict.FirstCase(poll{p, x, e, sets, topics}, cases...)
 	}
 	var evidence []verdict.Reason // the last doubt is the most specific
 	for _, t := range e.TableNames() {
@@ -223,7 +222,7 @@ func (x Poller) readsOtherTable(write *ir.Effect) bool {
 // It is sound, because the row matches until the poller has published and marked it.
 func selectsWrittenState(x poll) verdict.Reason {
 	return x.recoversIf(func(r Query) bool {
-		_, selected := matchRow(x.walker, r, x.sets())
+		_, selected := x.matchRow(r, x.sets())
 		return len(selected) > 0
 	})
 }
@@ -235,7 +234,7 @@ func selectsWrittenState(x poll) verdict.Reason {
 // It is sound if the defaults of the table mean "not yet published".
 func selectsUnmarkedRow(x poll) verdict.Reason {
 	return x.recoversIf(func(r Query) bool {
-		return mayReturnRow(x.walker, r, x.sets()) && selectsUnmarked(r, x.write, x.sets())
+		return x.mayReturnRow(r, x.sets()) && selectsUnmarked(r, x.write, x.sets())
 	})
 }
 
@@ -244,7 +243,7 @@ func selectsUnmarkedRow(x poll) verdict.Reason {
 // that state; the name shows that only the consumer changes it.
 func resendsWaitingRow(x poll) verdict.Reason {
 	return x.recoversIf(func(r Query) bool {
-		_, selected := matchRow(x.walker, r, x.sets())
+		_, selected := x.matchRow(r, x.sets())
 		return slices.ContainsFunc(selected, heuristic.WaitingState.Matches)
 	})
 }
@@ -285,7 +284,7 @@ func unresolvedFilter(x poll) verdict.Reason {
 		return verdict.Reason{}
 	}
 	for _, r := range slices.Backward(x.Reads) {
-		if mayReturnRow(x.walker, r, x.sets()) && (r.Effect.SkipLocked || !ComparesKey(Statement{Query: r})) {
+		if x.mayReturnRow(r, x.sets()) && (r.Effect.SkipLocked || !ComparesKey(Statement{Query: r})) {
 			return verdict.PollerUnresolved.With(x.write.Table).At(r.Leaf().Node.Pos.Start())
 		}
 	}
@@ -337,23 +336,21 @@ func (p *Index) mayPublishTo(f *ir.Func, topics []ir.Text) bool {
 	}
 	// A client behind an interface keeps the empty name of the default exchange.
 	route := func(t ir.Text) string { return strings.TrimPrefix(t.String(), "/") }
-	tracer := valueflow.NewTracer(p.prog.Values)
 	return slices.ContainsFunc(p.graph().pathsFrom(f, p.graph().publishes), func(q Query) bool {
-		return slices.ContainsFunc(model.Topics(tracer, q.Path), func(sent ir.Text) bool {
+		return slices.ContainsFunc(model.Topics(p.tracer, q.Path), func(sent ir.Text) bool {
 			return isUnknown(sent) || slices.ContainsFunc(topics, func(t ir.Text) bool { return route(t) == route(sent) })
 		})
 	})
 }
 
-func mayReturnRow(w *paths.Walker, r Query, sets []valueflow.Assignment) bool {
-	found, _ := matchRow(w, r, sets)
+func (p *Index) mayReturnRow(r Query, sets []valueflow.Assignment) bool {
+	found, _ := p.matchRow(r, sets)
 	return found
 }
 
 // matchRow reports whether r may return a row with the given assignments, and which
 // of the assigned constants it selects.
-func matchRow(w *paths.Walker, r Query, sets []valueflow.Assignment) (found bool, in []string) {
-	way := w.ChainFor(r.Path)
+func (p *Index) matchRow(r Query, sets []valueflow.Assignment) (found bool, in []string) {
 	columns, of := store.Conditions(r.Effect)
 	for _, s := range sets {
 		var asked []string
@@ -362,7 +359,7 @@ func matchRow(w *paths.Walker, r Query, sets []valueflow.Assignment) (found bool
 			if !store.SameColumn(s.Name, c.Name) {
 				continue
 			}
-			values := comparedConstants(way, c, of)
+			values := p.comparedConstants(r, c, of)
 			switch {
 			case c.Op == "is" && c.From == sqltext.FromNull && s.From.Has(ir.FromNondeterministic):
 				return false, nil
@@ -385,14 +382,14 @@ func matchRow(w *paths.Walker, r Query, sets []valueflow.Assignment) (found bool
 	return true, in
 }
 
-// comparedConstants returns the constants that column c is compared with, or nil if
+// comparedConstants returns the constants that q compares column c with, or nil if
 // they are unknown.
-func comparedConstants(way *paths.Chain, c sqltext.Column, of func(sqltext.Column) *ir.Lineage) []string {
-	if c.From == sqltext.FromLiteral {
+func (p *Index) comparedConstants(q Query, c sqltext.Column, operand func(sqltext.Column) *ir.Lineage) []string {
+	switch {
+	case c.From == sqltext.FromLiteral:
 		return []string{c.Literal}
-	}
-	if o := of(c); c.From == sqltext.FromParam && way.Sources(o) == ir.FromConst {
-		return way.Consts(o)
+	case c.From == sqltext.FromParam && p.tracer.At(q.Path, operand(c)) == ir.FromConst:
+		return p.tracer.ConstsAt(q.Path, operand(c))
 	}
 	return nil
 }

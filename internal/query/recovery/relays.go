@@ -178,7 +178,7 @@ func (p *Index) OutboxRelays() []*Relay {
 }
 
 func (p *Index) selectRelays() []*Relay {
-	tracer, forwarders := valueflow.NewTracer(p.prog.Values), p.Forwarders()
+	forwarders := p.Forwarders()
 	var sending, others []*Relay
 	for _, candidate := range p.candidates().values {
 		if !candidate.marks {
@@ -204,12 +204,12 @@ func (p *Index) selectRelays() []*Relay {
 			case r.Table.IsOutbox && takesResult(q.Path[0].Node, read.Node):
 				return false
 			}
-			return q.Path[0] != read && !usesRows(tracer, q.Path[0], r.Reads[0])
+			return q.Path[0] != read && !p.usesRows(q.Path[0], r.Reads[0])
 		})
 		r.Sends = func() []Query { return sends }
 		if len(sends) > 0 {
 			sending = append(sending, &r)
-		} else if p.processesRows(tracer, &r) {
+		} else if p.processesRows(&r) {
 			r.handoff = p.findHandoff(&r)
 			others = append(others, &r)
 		}
@@ -274,7 +274,7 @@ func startsService(path []ir.Call) bool {
 
 // processesRows reports whether r, which has no visible send, works through the rows of an
 // outbox instead of claiming them for its caller. It sets r.Work.
-func (p *Index) processesRows(tracer *valueflow.Tracer, r *Relay) bool {
+func (p *Index) processesRows(r *Relay) bool {
 	read := r.Reads[0]
 	isWorker := p.IsPeriodic(r.Func.Symbol) || read.Effect.Lock
 	if !r.Table.holdsMessages() || !isWorker {
@@ -287,12 +287,12 @@ func (p *Index) processesRows(tracer *valueflow.Tracer, r *Relay) bool {
 			return false
 		}
 		for _, c := range r.Func.CallSites() {
-			if c != read.Path[0] && c != mark && mark.Node.UsesResultOf(c.Node) && takesContext(c.Node) && usesRows(tracer, c, read) {
+			if c != read.Path[0] && c != mark && mark.Node.UsesResultOf(c.Node) && takesContext(c.Node) && p.usesRows(c, read) {
 				r.Work = c
 				return true
 			}
 		}
-		return !returnsData && (mark.Node.InLoop || usesRows(tracer, mark, read))
+		return !returnsData && (mark.Node.InLoop || p.usesRows(mark, read))
 	})
 }
 
@@ -333,14 +333,14 @@ func takesContext(n *ir.Node) bool {
 
 // usesRows reports whether the call c may receive the rows of read, which starts in the
 // same function.
-func usesRows(tracer *valueflow.Tracer, c ir.Call, read Statement) bool {
-	if c.Node.InLoop && (c.Node.UsesResultOf(read.Path[0].Node) || tracer.OfArgs(c.Func, c.Node).Has(ir.FromStored)) {
+func (p *Index) usesRows(c ir.Call, read Statement) bool {
+	if c.Node.InLoop && (c.Node.UsesResultOf(read.Path[0].Node) || p.tracer.OfArgs(c.Func, c.Node).Has(ir.FromStored)) {
 		return true
 	}
 	args := slices.Clone(c.Node.ArgLineage[min(ir.Btoi(c.Node.Recv), len(c.Node.ArgLineage)):])
 	args = append(args, capturesOf(c)...)
 	return slices.ContainsFunc(args, func(arg *ir.Lineage) bool {
-		return slices.ContainsFunc(tracer.ReadsOf(c.Func, arg), func(r valueflow.Read) bool {
+		return slices.ContainsFunc(p.tracer.ReadsOf(c.Func, arg), func(r valueflow.Read) bool {
 			return r.Table == read.Effect.Table || r.Table == "" && c.Node.UsesResultOf(read.Path[0].Node)
 		})
 	})
@@ -374,11 +374,11 @@ func Precedes(a, b Query) bool {
 }
 
 // SendsRows reports whether some function publishes what the statement has read.
-func (p *Index) SendsRows(tracer *valueflow.Tracer, s Statement) bool {
+func (p *Index) SendsRows(s Statement) bool {
 	return slices.ContainsFunc(p.candidates().find(s.Table), func(r *Relay) bool {
 		i := slices.IndexFunc(r.Reads, func(read Statement) bool { return read.Is(s) })
 		return i >= 0 && r.sends && slices.ContainsFunc(r.Func.CallSites(), func(c ir.Call) bool {
-			return p.graph().publishes.leading[c.Node] && c != r.Reads[i].Path[0] && usesRows(tracer, c, r.Reads[i])
+			return p.graph().publishes.leading[c.Node] && c != r.Reads[i].Path[0] && p.usesRows(c, r.Reads[i])
 		})
 	})
 }

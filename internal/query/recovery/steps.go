@@ -10,19 +10,18 @@ import (
 	"github.com/deliverylint/deliverylint/internal/program/valueflow"
 )
 
-// Steps orders the writes of a relay relative to its sends. It is not safe for concurrent use.
+// Steps orders the writes of a relay relative to its sends. It is read-only.
 type Steps struct {
 	*Relay
 	// Claims hide rows from the query before they are sent, and Updates follow a send.
 	Claims, Updates []Statement
 
-	index  *Index
-	tracer *valueflow.Tracer
+	index *Index
 }
 
 // StepsOf returns the steps of r.
 func (p *Index) StepsOf(r *Relay) *Steps {
-	s := &Steps{Relay: r, index: p, tracer: valueflow.NewTracer(p.prog.Values)}
+	s := &Steps{Relay: r, index: p}
 	read, sends := r.Reads[0], r.Deliveries()
 	for _, m := range r.Marks() {
 		follows := slices.ContainsFunc(sends, func(send Query) bool { return Precedes(send, m.Query) })

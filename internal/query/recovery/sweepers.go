@@ -127,7 +127,7 @@ func cronJobs(f *ir.Func) (symbols []string) {
 
 // Sweeping returns a reason if the write of s leaves a row that a sweeper selects and
 // processes as one of the given types.
-func (p *Index) Sweeping(w *paths.Walker, s *paths.Candidate, types []string) verdict.Reason {
+func (p *Index) Sweeping(s *paths.Candidate, types []string) verdict.Reason {
 	var reads []Query
 	for _, t := range types {
 		reads = append(reads, p.swept[t]...)
@@ -148,8 +148,8 @@ func (p *Index) Sweeping(w *paths.Walker, s *paths.Candidate, types []string) ve
 			if len(commonTables(r, q)) == 0 {
 				continue
 			}
-			sets := store.AssignedColumns(q.Effect, w.ChainFor(q.Path))
-			switch found, selected := matchRow(w, r, sets); {
+			sets := store.AssignedColumns(q.Effect, p.chain(q.Path))
+			switch found, selected := p.matchRow(r, sets); {
 			case !found:
 			case len(selected) > 0, selectsUnmarked(r, q.Effect, sets):
 				return verdict.Swept.Reason()

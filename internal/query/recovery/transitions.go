@@ -9,7 +9,6 @@ import (
 	"github.com/deliverylint/deliverylint/internal/know/sqltext"
 	"github.com/deliverylint/deliverylint/internal/program/store"
 	"github.com/deliverylint/deliverylint/internal/program/valueflow"
-	"github.com/deliverylint/deliverylint/internal/query/paths"
 )
 
 // A Transition is the effect of an update on whether a query selects the row.
@@ -80,15 +79,10 @@ const null = "null"
 
 // constants returns the values, in lower case, that in compares or assigns to col.
 func (s *Steps) constants(in Statement, col sqltext.Column, operand func(sqltext.Column) *ir.Lineage) []string {
-	var values []string
-	switch tracer := s.tracer; {
-	case col.From == sqltext.FromNull:
-		values = []string{null}
-	case col.From == sqltext.FromLiteral:
-		values = []string{col.Literal}
-	case col.From == sqltext.FromParam && tracer.At(in.Path, operand(col)) == ir.FromConst:
-		values = slices.Clone(tracer.ConstsAt(in.Path, operand(col)))
+	if col.From == sqltext.FromNull {
+		return []string{null}
 	}
+	values := slices.Clone(s.index.comparedConstants(in.Query, col, operand))
 	for i := range values {
 		values[i] = strings.ToLower(values[i])
 	}
@@ -103,13 +97,13 @@ func (s *Steps) assignments(mark Statement) []valueflow.Assignment {
 	var out []valueflow.Assignment
 	if sql == nil {
 		sql, operand = e.BuilderStatement()
-		fields, _ := s.tracer.FieldsAt(mark.Path, e.Data.Whole)
+		fields, _ := s.index.tracer.FieldsAt(mark.Path, e.Data.Whole)
 		out = slices.DeleteFunc(slices.Clone(fields), func(a valueflow.Assignment) bool { return a.Unchanged })
 	}
 	if sql != nil {
 		for _, col := range sql.Set {
 			if col.From != sqltext.FromColumnRef {
-				from := s.tracer.At(mark.Path, operand(col))
+				from := s.index.tracer.At(mark.Path, operand(col))
 				out = append(out, valueflow.Assignment{Name: col.Name, From: from, Consts: s.constants(mark, col, operand)})
 			}
 		}
@@ -160,7 +154,7 @@ func (s *Steps) isReclaimed(claim Statement, isLast bool) bool {
 			return false
 		case !revisitsRows(other), !s.index.IsStarted(other.Leaf().Func):
 			return false
-		case isLast && !other.Changes() && !s.index.SendsRows(s.tracer, other): // it only looks at them
+		case isLast && !other.Changes() && !s.index.SendsRows(other): // it only looks at them
 			return false
 		}
 		return s.findsClaimed(other, claim)
@@ -192,13 +186,12 @@ func (s *Steps) findsClaimed(other, claim Statement) bool {
 // skips reports whether the relay cannot select the row that insert adds, because it asks for
 // another state.
 func (s *Steps) skips(insert Statement) bool {
-	w := paths.NewWalker(s.index.prog, &commitRule{}) // only resolves values
-	sets := store.AssignedColumns(insert.Effect, w.ChainFor(insert.Path))
+	sets := store.AssignedColumns(insert.Effect, s.index.chain(insert.Path))
 	sets = slices.DeleteFunc(slices.Clone(sets), func(a valueflow.Assignment) bool {
 		return slices.Contains(a.Consts, "") || slices.Contains(a.Consts, "0") // an ORM may replace it by a default
 	})
 	return !slices.ContainsFunc(s.Reads, func(read Statement) bool {
 		sql := read.Effect.Statement
-		return sql != nil && (sql.Partial || len(sql.Alternatives) > 0) || mayReturnRow(w, read.Query, sets) && !s.selectsOnlySent(read, sets)
+		return sql != nil && (sql.Partial || len(sql.Alternatives) > 0) || s.index.mayReturnRow(read.Query, sets) && !s.selectsOnlySent(read, sets)
 	})
 }
