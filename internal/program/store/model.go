@@ -13,6 +13,7 @@ import (
 type Model struct {
 	prog *ir.Program
 
+	moduleDirs func() []string
 	schema     func() *migration.Schema
 	queues     func() queueConfig
 	repository func() Repository
@@ -25,6 +26,7 @@ type Model struct {
 // NewModel returns the model of prog.
 func NewModel(prog *ir.Program) *Model {
 	p := &Model{prog: prog}
+	p.moduleDirs = sync.OnceValue(p.findModuleDirs)
 	p.schema = sync.OnceValue(p.readSchema)
 	p.repository = sync.OnceValue(p.readRepository)
 	p.queues = sync.OnceValue(p.readQueues)

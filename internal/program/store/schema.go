@@ -30,8 +30,8 @@ func (p *Model) moduleRoots() []string {
 	return slices.Sorted(maps.Keys(roots))
 }
 
-// moduleDirs are the folders of the modules that are linted.
-func (p *Model) moduleDirs() []string {
+// findModuleDirs returns the folders of the modules that are linted.
+func (p *Model) findModuleDirs() []string {
 	seen, dirs := map[string]bool{}, map[string]bool{}
 	for f := range p.prog.All() {
 		if !p.prog.Own[f.Package] || f.Pos.File == "" {

@@ -33,6 +33,13 @@ func TestSearchesGrowLinearly(t *testing.T) {
 	}{
 		{"unknown SQL below many callers", `exec(text); db.Exec(text); CALLEE()`, func(p *recovery.Index) { p.Statements() }},
 		{"loops over deep calls", `for range CALLEE() { db.Exec("DELETE FROM carts") }`, func(*recovery.Index) {}},
+		{"many relays of one outbox", `db.Query("SELECT id FROM outbox"); send(); db.Exec("DELETE FROM outbox")`, func(p *recovery.Index) {
+			for _, s := range p.Statements() {
+				if s.Table.IsOutbox && !p.HasRelay(s.Effect) {
+					t.Error("the outbox has no relay")
+				}
+			}
+		}},
 	} {
 		steps := func(n int) float64 {
 			prog := enginetest.Build(t, chain(n, test.body)).Program

@@ -4,11 +4,13 @@ import (
 	"sync"
 
 	"github.com/deliverylint/deliverylint/internal/base/memo"
+	"github.com/deliverylint/deliverylint/internal/base/verdict"
 	"github.com/deliverylint/deliverylint/internal/ir"
 	"github.com/deliverylint/deliverylint/internal/know/heuristic"
 	"github.com/deliverylint/deliverylint/internal/program/model"
 	"github.com/deliverylint/deliverylint/internal/program/producer"
 	"github.com/deliverylint/deliverylint/internal/program/valueflow"
+	"github.com/deliverylint/deliverylint/internal/query/outboxes"
 	"github.com/deliverylint/deliverylint/internal/query/paths"
 )
 
@@ -18,19 +20,23 @@ type Index struct {
 	prog   *model.Program
 	tracer *valueflow.Tracer
 
-	calleeLists memo.Map[*ir.Node, []*ir.Func] // see callees
-	rowPassers  memo.Map[ir.Call, bool]        // see passesRows
-	faulty      memo.Map[*Relay, bool]         // see losesRows
-	drained     memo.Map[int, bool]            // by index in Mailboxes; see BrokenRelay
+	calleeLists  memo.Map[*ir.Node, []*ir.Func]     // see callees
+	rowPassers   memo.Map[ir.Call, bool]            // see passesRows
+	faulty       memo.Map[*Relay, bool]             // see losesRows
+	steps        memo.Map[*Relay, *Steps]           // see StepsOf
+	drainerLists memo.Map[string, []*Relay]         // see drainers
+	described    memo.Map[string, []outboxes.Relay] // see describeRelays
+	brokenBoxes  memo.Map[*Mailbox, verdict.Reason] // see brokenMailbox
 
 	graph    func() *graph
 	periodic func() map[string]bool // see IsPeriodic
 	// relays, forwarders and pollers are selected from candidates.
-	candidates func() *tableIndex[*Relay]
-	relays     func() []*Relay
-	forwarders func() *Forwarders
-	pollers    func() pollerIndex
-	mailboxes  func() []Mailbox
+	candidates  func() *tableIndex[*Relay]
+	relays      func() []*Relay
+	forwarders  func() *Forwarders
+	pollers     func() pollerIndex
+	mailboxes   func() []Mailbox
+	mailboxUses func() map[ir.Call][]mailboxUse
 	// swept maps a row type to the queries of the timer loops that process such
 	// rows as a handler would.
 	swept map[string][]Query
@@ -54,6 +60,7 @@ func Find(prog *model.Program) *Index {
 	p.forwarders = sync.OnceValue(p.selectForwarders)
 	p.pollers = sync.OnceValue(p.selectPollers)
 	p.mailboxes = sync.OnceValue(p.findMailboxes)
+	p.mailboxUses = sync.OnceValue(p.findMailboxUses)
 	p.streams = sync.OnceValue(p.usesJetStream)
 	p.brokerOptions = sync.OnceValue(p.findBrokerOptions)
 	p.subscriptions = sync.OnceValue(prog.Handlers.Subscriptions)

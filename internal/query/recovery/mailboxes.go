@@ -21,8 +21,6 @@ type Mailbox struct {
 	Table   Table
 	Inserts []Statement
 	Relays  []*Relay
-
-	insertsAt map[ir.Call]bool // the leaves of Inserts
 }
 
 // Mailboxes returns the outbox and inbox tables that the program writes with its own
@@ -39,10 +37,7 @@ func (p *Index) findMailboxes() []Mailbox {
 		i := slices.IndexFunc(out, func(m Mailbox) bool { return isSame(m.Table, t) })
 		if i < 0 {
 			inserts := p.StatementsOn(t, func(s Statement) bool { return isOwnInsert(s) && isSame(t, s.Table) })
-			i, out = len(out), append(out, Mailbox{Table: t, Inserts: inserts, insertsAt: map[ir.Call]bool{}})
-			for _, s := range inserts {
-				out[i].insertsAt[s.Leaf()] = true
-			}
+			i, out = len(out), append(out, Mailbox{Table: t, Inserts: inserts})
 		}
 		return &out[i]
 	}

@@ -3,6 +3,7 @@ package recovery
 import (
 	"cmp"
 	"slices"
+	"sync"
 
 	"github.com/deliverylint/deliverylint/internal/base/verdict"
 	"github.com/deliverylint/deliverylint/internal/ir"
@@ -206,20 +207,58 @@ func (p *Index) losesRows(r *Relay) bool {
 // BrokenRelay returns a reason if path stores a row in an outbox, or relays one, and the
 // relay fails an obligation.
 func (p *Index) BrokenRelay(path []paths.Frame) verdict.Reason {
+	var uses []mailboxUse
+	for _, at := range path {
+		uses = slices.Concat(uses, p.mailboxUses()[at], p.mailboxUses()[ir.Call{Func: at.Func}])
+	}
+	slices.SortFunc(uses, func(a, b mailboxUse) int { return cmp.Or(a.box-b.box, a.relay-b.relay) })
+	var why verdict.Reason
+	for _, use := range uses {
+		if m := &p.Mailboxes()[use.box]; use.relay < 0 {
+			why = cmp.Or(why, p.brokenBoxes.Get(m, p.brokenMailbox))
+		} else {
+			why = cmp.Or(why, p.lossyRelay(m.Relays[use.relay]))
+		}
+	}
+	return why
+}
+
+// A mailboxUse holds the index of a mailbox, and that of one of its relays or -1 for an insert.
+type mailboxUse struct{ box, relay int }
+
+// findMailboxUses lists each insert under its call, and each relay under its function without a node.
+func (p *Index) findMailboxUses() map[ir.Call][]mailboxUse {
+	uses := map[ir.Call][]mailboxUse{}
 	for i, m := range p.Mailboxes() {
-		stores := slices.ContainsFunc(path, func(at paths.Frame) bool { return m.insertsAt[at] })
-		isDrained := func(int) bool { return verdict.FirstCase(mailbox{p, m}, liveRelay, declaredRole).IsSafe() }
-		for _, r := range m.Relays {
-			at := r.Func.Pos.Start()
-			switch relays := paths.OnPath(path, r.Func); {
-			case (stores || relays) && p.IsStarted(r.Func) && p.losesRows(r):
-				return verdict.RelayUnresolved.With("the relay can mark a row that it has not published").At(at)
-			case stores && !p.drained.Get(i, isDrained):
-				return verdict.RelayUnresolved.With("no relay that is started selects the row").At(at)
-			}
+		for _, s := range m.Inserts {
+			uses[s.Leaf()] = append(uses[s.Leaf()], mailboxUse{i, -1})
+		}
+		for j, r := range m.Relays {
+			uses[ir.Call{Func: r.Func}] = append(uses[ir.Call{Func: r.Func}], mailboxUse{i, j})
+		}
+	}
+	return uses
+}
+
+// brokenMailbox returns a reason if m has relays, but they may lose or overlook a row.
+func (p *Index) brokenMailbox(m *Mailbox) verdict.Reason {
+	isDrained := sync.OnceValue(func() bool { return verdict.FirstCase(mailbox{p, *m}, liveRelay, declaredRole).IsSafe() })
+	for _, r := range m.Relays {
+		if why := p.lossyRelay(r); why.IsValid() {
+			return why
+		}
+		if !isDrained() {
+			return verdict.RelayUnresolved.With("no relay that is started selects the row").At(r.Func.Pos.Start())
 		}
 	}
 	return verdict.Reason{}
+}
+
+func (p *Index) lossyRelay(r *Relay) verdict.Reason {
+	if !p.IsStarted(r.Func) || !p.losesRows(r) {
+		return verdict.Reason{}
+	}
+	return verdict.RelayUnresolved.With("the relay can mark a row that it has not published").At(r.Func.Pos.Start())
 }
 
 // isDetached reports whether path starts a goroutine for which none of its callers waits.

@@ -31,10 +31,15 @@ func (p *Index) describe(w *outboxes.Writer, f *ir.Func) {
 		w.Insert = token.Position{}
 	}
 	table := cmp.Or(tables...)
-	for _, r := range p.drainers(outboxNamed(table)) {
-		w.Relays = append(w.Relays, p.describeRelay(r))
-	}
+	w.Relays = p.described.Get(table, p.describeRelays)
 	w.Table = func() *sqltext.Table { return p.prog.Store.Schema().Table(table) }
+}
+
+func (p *Index) describeRelays(table string) (relays []outboxes.Relay) {
+	for _, r := range p.drainers(table) {
+		relays = append(relays, p.describeRelay(r))
+	}
+	return relays
 }
 
 func (p *Index) describeRelay(r *Relay) outboxes.Relay {

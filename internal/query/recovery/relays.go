@@ -26,6 +26,8 @@ type Relay struct {
 	// Sends returns the publishes and external calls. It is empty if the rows are
 	// processed in some other way.
 	Sends func() []Query
+	// Deliveries returns the calls by which the rows are passed on. Dead letters do not count.
+	Deliveries func() []Query
 	// Work is, if there are no sends, the call that takes the rows and whose result decides
 	// how they are marked. Its Node is nil if there is none.
 	Work ir.Call
@@ -107,7 +109,7 @@ func (p *Index) marksOf(t Table) targets {
 
 func (p *Index) newRelay(f *ir.Func, t Table, m targets) *Relay {
 	g := p.graph()
-	return &Relay{
+	r := &Relay{
 		Func: f, Table: t, publishes: g.publishes.in(f),
 		Sends: sync.OnceValue(func() []Query { return g.pathsFrom(f, g.sends) }),
 		Marks: sync.OnceValue(func() (marks []Statement) {
@@ -117,12 +119,17 @@ func (p *Index) newRelay(f *ir.Func, t Table, m targets) *Relay {
 			return marks
 		}),
 	}
+	r.Deliveries = sync.OnceValue(r.findDeliveries)
+	return r
 }
 
-// drainers returns the innermost functions that read t and mark its rows. It is the
-// selection for a table that is already taken to be an outbox, so it does not check
+// drainers returns the innermost functions that read and mark the rows of the table with the given
+// SQL name, which may be unknown. That table is already taken to be an outbox, so it does not check
 // that the rows reach the publish, as [Index.Relays] does.
-func (p *Index) drainers(t Table) []*Relay {
+func (p *Index) drainers(name string) []*Relay { return p.drainerLists.Get(name, p.findDrainers) }
+
+func (p *Index) findDrainers(name string) []*Relay {
+	t := outboxNamed(name)
 	marking := slices.DeleteFunc(p.candidates().find(t), func(r *Relay) bool { return !r.marks })
 	// The others may use another outbox.
 	named := preferred(marking, func(r *Relay) bool { return r.Table.Name == t.Name })
@@ -157,7 +164,7 @@ func (p *Index) innermost(relays []*Relay) []*Relay {
 func isMain(f *ir.Func) bool { return f.Symbol == f.Package+".main" }
 
 // HasRelay reports whether the program has a relay for the table of an outbox write.
-func (p *Index) HasRelay(e *ir.Effect) bool { return len(p.drainers(outboxNamed(sqlTable(e)))) > 0 }
+func (p *Index) HasRelay(e *ir.Effect) bool { return len(p.drainers(sqlTable(e))) > 0 }
 
 // outboxNamed returns the outbox table with the given SQL name, which may be unknown.
 func outboxNamed(name string) Table {
@@ -207,6 +214,7 @@ func (p *Index) selectRelays() []*Relay {
 			return q.Path[0] != read && !p.usesRows(q.Path[0], r.Reads[0])
 		})
 		r.Sends = func() []Query { return sends }
+		r.Deliveries = sync.OnceValue(r.findDeliveries)
 		if len(sends) > 0 {
 			sending = append(sending, &r)
 		} else if p.processesRows(&r) {

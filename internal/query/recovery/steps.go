@@ -20,7 +20,9 @@ type Steps struct {
 }
 
 // StepsOf returns the steps of r.
-func (p *Index) StepsOf(r *Relay) *Steps {
+func (p *Index) StepsOf(r *Relay) *Steps { return p.steps.Get(r, p.findSteps) }
+
+func (p *Index) findSteps(r *Relay) *Steps {
 	s := &Steps{Relay: r, index: p}
 	read, sends := r.Reads[0], r.Deliveries()
 	for _, m := range r.Marks() {
@@ -40,11 +42,11 @@ func (p *Index) StepsOf(r *Relay) *Steps {
 			s.Claims = append(s.Claims, m)
 		}
 	}
+	s.Claims, s.Updates = slices.Clip(s.Claims), slices.Clip(s.Updates)
 	return s
 }
 
-// Deliveries returns the calls by which r passes on its rows. Dead letters do not count.
-func (r *Relay) Deliveries() []Query {
+func (r *Relay) findDeliveries() []Query {
 	return slices.DeleteFunc(slices.Concat(r.Sends(), r.handoff), func(q Query) bool { return cfg.OnErrorPath(q.Path) })
 }
 
