@@ -80,6 +80,11 @@ func (cs *Checks) callAccesses(f *ir.Func, n *ir.Node) accessList {
 	if n == nil {
 		return nil
 	}
+	return cs.callMemo.Get(ir.Call{Func: f, Node: n}, func(ir.Call) accessList { return cs.findAccesses(f, n) })
+}
+
+// findAccesses computes callAccesses. Within funcAccesses, it lacks the accesses of recursive calls.
+func (cs *Checks) findAccesses(f *ir.Func, n *ir.Node) accessList {
 	if n.KeyAccess != nil {
 		return cs.share(KeyValueAccess(f, n))
 	}
@@ -115,12 +120,18 @@ func (cs *Checks) calleeAccesses(f *ir.Func, n *ir.Node) accessList {
 	if n.Iface == "" || len(callees) <= limit.Implementations.Max() {
 		return gatherAccesses(cs, callees, cs.funcAccesses)
 	}
-	method := n.Iface + "." + n.Method
-	if _, ok := cs.accessMemo[method]; !ok {
-		cs.accessMemo[method] = nil
-		cs.accessMemo[method] = gatherAccesses(cs, callees, cs.funcAccesses)
+	return cs.accessesOnce(n.Iface+"."+n.Method, func() accessList { return gatherAccesses(cs, callees, cs.funcAccesses) })
+}
+
+// accessesOnce returns the accesses of a function or interface method. It has none while find runs.
+func (cs *Checks) accessesOnce(symbol string, find func() accessList) accessList {
+	list, ok := cs.accessMemo[symbol]
+	if !ok {
+		cs.accessMemo[symbol] = nil
+		list = find()
+		cs.accessMemo[symbol] = list
 	}
-	return cs.accessMemo[method]
+	return list
 }
 
 // share interns t and returns it as a list of one element.
@@ -181,23 +192,18 @@ func (cs *Checks) libraryAccesses(f *ir.Func, n *ir.Node, e *catalog.Entry) acce
 // funcAccesses returns the store accesses of a function. Recursive calls contribute
 // none.
 func (cs *Checks) funcAccesses(symbol string) accessList {
-	if got, ok := cs.accessMemo[symbol]; ok {
-		return got
-	}
-	f := cs.prog.IR.Funcs[symbol]
-	if f == nil || cs.inProgress[symbol] {
-		return nil
-	}
-	cs.inProgress[symbol] = true
-	out := gatherAccesses(cs, f.Nodes, func(n *ir.Node) accessList {
-		if n == nil || !n.IsCall() && n.Kind != ir.NodeMap {
+	return cs.accessesOnce(symbol, func() accessList {
+		f := cs.prog.IR.Funcs[symbol]
+		if f == nil {
 			return nil
 		}
-		return cs.callAccesses(f, n)
+		return gatherAccesses(cs, f.Nodes, func(n *ir.Node) accessList {
+			if n == nil || !n.IsCall() && n.Kind != ir.NodeMap {
+				return nil
+			}
+			return cs.findAccesses(f, n)
+		})
 	})
-	delete(cs.inProgress, symbol)
-	cs.accessMemo[symbol] = out
-	return out
 }
 
 // KeyValueAccess returns the access that n makes to a map, cache or key-value

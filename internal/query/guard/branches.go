@@ -3,6 +3,7 @@ package guard
 import (
 	"slices"
 
+	"github.com/deliverylint/deliverylint/internal/base/memo"
 	"github.com/deliverylint/deliverylint/internal/ir"
 	"github.com/deliverylint/deliverylint/internal/ir/cfg"
 	"github.com/deliverylint/deliverylint/internal/know/catalog"
@@ -12,7 +13,7 @@ import (
 // A branchFinder answers which branches select a call chain, and on what they depend.
 type branchFinder struct {
 	*code
-	ignoresPayload map[string]bool
+	payloadUsers memo.Map[*ir.Func, bool]
 }
 
 // EventTypes returns the constants that the message must equal for the call at
@@ -241,13 +242,9 @@ func (fd *branchFinder) HandlerIgnoresPayload(f *ir.Func) bool {
 	if _, ok := fd.prog.Handlers.Declared(f.Symbol); ok {
 		return false // the annotation states that the message is used
 	}
-	if got, ok := fd.ignoresPayload[f.Symbol]; ok {
-		return got
-	}
-	fd.ignoresPayload[f.Symbol] = !f.Any(func(n *ir.Node) bool {
-		return fd.tracer.OfArgs(f, n).Has(ir.FromMessage)
-	}) && !slices.ContainsFunc(f.Blocks, func(b ir.Block) bool {
-		return b.DataTest() != nil && fd.tracer.Of(f, b.If.From).Has(ir.FromMessage)
+	return !fd.payloadUsers.Get(f, func(f *ir.Func) bool {
+		passes := func(n *ir.Node) bool { return fd.tracer.OfArgs(f, n).Has(ir.FromMessage) }
+		tests := func(b ir.Block) bool { return b.DataTest() != nil && fd.tracer.Of(f, b.If.From).Has(ir.FromMessage) }
+		return f.Any(passes) || slices.ContainsFunc(f.Blocks, tests)
 	})
-	return fd.ignoresPayload[f.Symbol]
 }

@@ -20,14 +20,14 @@ type Checks struct {
 	accessMemo map[string]accessList
 	shared     map[accessKey]accessList
 	merges     int // counts the calls of mergeAccesses
-	inProgress map[string]bool
+	callMemo   memo.Map[ir.Call, accessList]
 	effectful  memo.Search[*ir.Func, bool]
-	checkMemo  map[string][]Check
+	checkMemo  memo.Map[*ir.Func, []Check]
 }
 
 // NewChecks returns a duplicate check finder for p.
 func NewChecks(p *model.Program) *Checks {
-	return &Checks{prog: p, tracer: valueflow.NewTracer(p.Values), accessMemo: map[string]accessList{}, shared: map[accessKey]accessList{}, inProgress: map[string]bool{}, checkMemo: map[string][]Check{}}
+	return &Checks{prog: p, tracer: valueflow.NewTracer(p.Values), accessMemo: map[string]accessList{}, shared: map[accessKey]accessList{}}
 }
 
 // Check is a duplicate check: a call whose result selects a branch that returns
@@ -80,10 +80,9 @@ func (cs *Checks) In(f *ir.Func) []Check {
 }
 
 // WithTentative is like In but includes the tentative checks.
-func (cs *Checks) WithTentative(f *ir.Func) []Check {
-	if got, ok := cs.checkMemo[f.Symbol]; ok {
-		return got
-	}
+func (cs *Checks) WithTentative(f *ir.Func) []Check { return cs.checkMemo.Get(f, cs.findChecks) }
+
+func (cs *Checks) findChecks(f *ir.Func) []Check {
 	var out []Check
 	for i := range f.Blocks {
 		b := &f.Blocks[i]
@@ -108,7 +107,6 @@ func (cs *Checks) WithTentative(f *ir.Func) []Check {
 			}
 		}
 	}
-	cs.checkMemo[f.Symbol] = out
 	return out
 }
 

@@ -24,6 +24,7 @@ type code struct {
 	checks             *Checks
 	graphs             map[*ir.Func]*cfg.Graph
 	tests              memo.Map[cfg.Decision, []Test]
+	reactions          memo.Map[reactionQuery, reaction]
 	middleware         memo.Map[*ir.Func, middleware]
 }
 

@@ -55,12 +55,12 @@ func NewFinder(p *model.Program) *Finder {
 
 	return &Finder{
 		code:            c,
-		branchFinder:    &branchFinder{code: c, ignoresPayload: map[string]bool{}},
+		branchFinder:    &branchFinder{code: c},
 		claimFinder:     claims,
-		footprintFinder: &footprintFinder{code: c, footprints: map[string]*footprint{}},
+		footprintFinder: &footprintFinder{code: c},
 		lockFinder:      &lockFinder{code: c},
 		partitionFinder: partitions,
-		stateFinder:     &stateFinder{code: c, rejections: map[string][][]valueflow.Read{}},
+		stateFinder:     &stateFinder{code: c},
 		writeFinder:     writes,
 	}
 }

@@ -22,7 +22,7 @@ import (
 // A footprintFinder answers what a handler, or a part of one delivery, reads and writes.
 type footprintFinder struct {
 	*code
-	footprints        map[string]*footprint
+	footprints        memo.Map[*ir.Func, *footprint]
 	callFootprints    memo.Map[*ir.Node, *footprint]
 	partialFootprints memo.Map[[3]paths.Frame, *footprint] // see footprintAlong
 	statementSets     memo.Map[statement, []valueflow.Assignment]
@@ -30,22 +30,19 @@ type footprintFinder struct {
 
 // footprintOf returns the tables and columns that f and its callees read and write.
 func (fd *footprintFinder) footprintOf(f *ir.Func) *footprint {
-	if got, ok := fd.footprints[f.Symbol]; ok {
-		return got
-	}
-	t := fd.newFootprint(f)
-	t.add(f)
-	t.finish()
-	fd.footprints[f.Symbol] = t
-	return t
+	return fd.footprints.Get(f, func(f *ir.Func) *footprint { return fd.newFootprint(f).finish(f) })
 }
 
-// finish sets the fields that summarize what was added to t.
-func (t *footprint) finish() {
+// finish adds the given functions to t, sets the fields that summarize it, and returns it.
+func (t *footprint) finish(funcs ...*ir.Func) *footprint {
+	for _, f := range funcs {
+		t.add(f)
+	}
 	t.seen, t.readsOwnWrites = nil, t.unknown
 	for name := range t.written {
 		t.readsOwnWrites = t.readsOwnWrites || t.read[name]
 	}
+	return t
 }
 
 func (fd *footprintFinder) newFootprint(root *ir.Func) *footprint {

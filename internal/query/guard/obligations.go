@@ -6,6 +6,7 @@ import (
 	"slices"
 	"sync"
 
+	"github.com/deliverylint/deliverylint/internal/base/memo"
 	"github.com/deliverylint/deliverylint/internal/ir"
 	"github.com/deliverylint/deliverylint/internal/know/catalog"
 	"github.com/deliverylint/deliverylint/internal/know/heuristic"
@@ -29,6 +30,7 @@ type Claim struct {
 	// IsInbox reports whether the row has no other purpose than to record the message.
 	IsInbox bool
 	key     func() store.KeyState
+	signals memo.Map[int, signal] // see signalAt
 }
 
 // A Defect is the way in which a claim fails to stop a duplicate.
@@ -230,6 +232,10 @@ func (fd *claimFinder) protectionsBy(n *ir.Node, upper []paths.Frame, chain *pat
 	if len(claims) == 0 || n == work.Node || !g.Precedes(n, work.Node) && !g.Precedes(work.Node, n) {
 		return nil
 	}
+	// A chain may pass through an implementation that these calls never run.
+	ofCalls := sync.OnceValue(func() paths.Sharing {
+		return paths.TransactionsOf(fd.prog).Share(endingIn(fd.FromFrames(upper), n).Path, upper)
+	})
 	for _, c := range claims {
 		p := Protection{Claim: c, At: paths.Frame{Func: work.Func, Node: n}, Work: work, Precedes: g.Precedes(n, work.Node), Sharing: paths.MayShare}
 		level := slices.Index(c.Chain.Path, p.At)
@@ -237,13 +243,11 @@ func (fd *claimFinder) protectionsBy(n *ir.Node, upper []paths.Frame, chain *pat
 			if !slices.Equal(c.Chain.Path[:level], upper[:len(upper)-1]) {
 				continue
 			}
-			txs := paths.TransactionsOf(fd.prog)
-			if p.Sharing = txs.Share(c.Chain.Path, chain.Path); p.Sharing == paths.MayShare {
-				// A chain may pass through an implementation that these calls never run.
-				p.Sharing = txs.Share(c.Chain.Path[:level+1], upper)
+			if p.Sharing = paths.TransactionsOf(fd.prog).Share(c.Chain.Path, chain.Path); p.Sharing == paths.MayShare {
+				p.Sharing = ofCalls()
 			}
 		}
-		p.Outcome, p.Stops = fd.outcomeFor(p, fd.signalAt(c, level))
+		p.Outcome, p.Stops = fd.outcomeFor(p, c.signals.Get(level, func(int) signal { return fd.signalAt(c, level) }))
 		all = append(all, p)
 	}
 	return all

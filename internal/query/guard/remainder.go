@@ -34,9 +34,7 @@ func (fd *footprintFinder) footprintAlong(path []paths.Frame) *footprint {
 				}
 			}
 		}
-		t.add(path[end].Func)
-		t.finish()
-		return t
+		return t.finish(path[end].Func)
 	})
 }
 
@@ -48,11 +46,7 @@ func (fd *footprintFinder) withCallbacks(whole *footprint, path []paths.Frame) *
 			continue
 		}
 		return fd.partialFootprints.Get([3]paths.Frame{{Func: path[0].Func}, path[i], {Func: path[i+1].Func}}, func([3]paths.Frame) *footprint {
-			t := fd.newFootprint(path[0].Func)
-			t.add(path[0].Func)
-			t.add(path[i+1].Func)
-			t.finish()
-			return t
+			return fd.newFootprint(path[0].Func).finish(path[0].Func, path[i+1].Func)
 		})
 	}
 	return whole
@@ -137,7 +131,6 @@ func (fd *footprintFinder) footprintOfCall(f *ir.Func, n *ir.Node) *footprint {
 		t := fd.newFootprint(f)
 		t.seen[f] = true
 		t.addCall(f, n)
-		t.finish()
-		return t
+		return t.finish()
 	})
 }

@@ -161,11 +161,18 @@ func (fd *code) testsReleasedLock(f *ir.Func, branch *ir.Predicate) bool {
 // reactionTo returns what the function of at does about its call when the call n has given the
 // signal: it skips the call if n comes first, and may roll it back otherwise.
 func (fd *code) reactionTo(n *ir.Node, by signal, at paths.Frame) reaction {
-	g := fd.graph(at.Func)
-	if g.Before(n, at.Node) {
-		return fd.checks.lostClaim(g, n, by).skips(at.Node)
-	}
-	return fd.checks.lostClaim(g, n, by).undoes()
+	return fd.reactions.Get(reactionQuery{n, at.Node, by}, func(reactionQuery) reaction {
+		g := fd.graph(at.Func)
+		if g.Before(n, at.Node) {
+			return fd.checks.lostClaim(g, n, by).skips(at.Node)
+		}
+		return fd.checks.lostClaim(g, n, by).undoes()
+	})
+}
+
+type reactionQuery struct {
+	claim, work *ir.Node
+	by          signal
 }
 
 // passesError reports whether f may fail because its call n does.

@@ -18,7 +18,7 @@ import (
 type stateFinder struct {
 	*code
 	rejecting  memo.Search[*ir.Func, bool]
-	rejections map[string][][]valueflow.Read
+	rejections memo.Map[*ir.Func, [][]valueflow.Read]
 }
 
 // storedStateBranch returns a branch on stored state that skips block at when a
@@ -142,17 +142,14 @@ func testsLookupError(b *ir.Predicate) bool { return b.TestsError() || b.Kind ==
 // rejectionReads returns the store reads behind each branch on which g creates an
 // error.
 func (fd *stateFinder) rejectionReads(g *ir.Func) [][]valueflow.Read {
-	got, ok := fd.rejections[g.Symbol]
-	if !ok {
-		failsOnBranch(fd.prog, g, func(f *ir.Predicate) bool {
-			if s := fd.tracer.Of(g, f.From); fd.consultsStore(g, f, s) && !isExpiryCheck(f, s) {
-				got = append(got, fd.tracer.ReadsOf(g, f.From))
+	return fd.rejections.Get(g, func(g *ir.Func) (reads [][]valueflow.Read) {
+		for _, b := range model.Shared[failingBranches](fd.prog).Get(g, findFailingBranches) {
+			if from := fd.tracer.Of(g, b.From); fd.consultsStore(g, b, from) && !isExpiryCheck(b, from) {
+				reads = append(reads, fd.tracer.ReadsOf(g, b.From))
 			}
-			return false
-		})
-		fd.rejections[g.Symbol] = got
-	}
-	return got
+		}
+		return reads
+	})
 }
 
 // isExpiryCheck reports whether a compares a value with the clock, which does not
