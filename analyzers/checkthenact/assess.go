@@ -11,6 +11,7 @@ import (
 	"github.com/deliverylint/deliverylint/internal/ir"
 	"github.com/deliverylint/deliverylint/internal/ir/cfg"
 	"github.com/deliverylint/deliverylint/internal/know/catalog"
+	"github.com/deliverylint/deliverylint/internal/program/store"
 	"github.com/deliverylint/deliverylint/internal/query/guard"
 	"github.com/deliverylint/deliverylint/internal/query/paths"
 )
@@ -167,7 +168,7 @@ func (a *assessment) mayResume() bool {
 			return x.Op == ir.KeyDelete
 		}
 		// A query may select the unfinished records.
-		return x.Effect.Statement != nil && x.Effect.Statement.Partial || slices.ContainsFunc(guard.ConditionColumns(x.Effect), isUpdated)
+		return x.Effect.Statement != nil && x.Effect.Statement.Partial || slices.ContainsFunc(store.ConditionColumns(x.Effect), isUpdated)
 	}
 	return slices.ContainsFunc(slices.Concat(a.check.Lookups, a.check.Claims), func(own guard.Access) bool {
 		return !own.External && slices.ContainsFunc(own.Names, func(name string) bool { return slices.ContainsFunc(a.accessesByStore()[name], resumes) })

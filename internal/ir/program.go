@@ -155,6 +155,16 @@ func (p *Program) Select(match func(*Node) bool) (found []Call) {
 	return found
 }
 
+// Lookup returns those of the named functions that p has.
+func (p *Program) Lookup(symbols ...string) (funcs []*Func) {
+	for _, symbol := range symbols {
+		if f := p.Funcs[symbol]; f != nil {
+			funcs = append(funcs, f)
+		}
+	}
+	return funcs
+}
+
 // InPackage returns the part of p.Order that belongs to a package.
 func (p *Program) InPackage(path string) []string {
 	start := sort.Search(len(p.Order), func(i int) bool { return p.Funcs[p.Order[i]].Package >= path })

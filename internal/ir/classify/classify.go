@@ -354,9 +354,14 @@ func PossibleEffects(n *ir.Node) []ir.Effect {
 	for _, v := range n.Variants() {
 		effects = append(effects, v.Effects...)
 	}
+	return append(effects, PassedEffects(n)...)
+}
+
+// PassedEffects returns the effects that the SQL arguments of n have if they are executed.
+func PassedEffects(n *ir.Node) (effects []ir.Effect) {
 	for _, arg := range n.Args {
 		if arg != nil && arg.Kind == ir.ValueSQL {
-			effects = append(effects, EffectsOfSQL(n, &ir.Effect{}, arg.Name)...)
+			effects = append(effects, EffectsOfSQL(n, &ir.Effect{Data: ir.Operands{Params: n.SQLArgs()}}, arg.Name)...)
 		}
 	}
 	return effects

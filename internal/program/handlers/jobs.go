@@ -176,9 +176,7 @@ func (q *jobQueue) findWorkers() {
 // rowTakers returns the functions that get the rows of f, or enclose it.
 func (q *jobQueue) rowTakers(f *ir.Func) (out []*ir.Func) {
 	if q.returnsRow(f) {
-		for _, s := range q.calls.DirectCallers(f.Symbol) {
-			out = append(out, q.prog.Funcs[s])
-		}
+		out = q.prog.Lookup(q.calls.DirectCallers(f.Symbol)...)
 	}
 	for send := range f.All() {
 		if send.Kind != ir.NodeSend || !q.passesRow(f, send) {
@@ -219,19 +217,15 @@ func (q *jobQueue) handsOnClaimed(f *ir.Func) bool {
 // pollsInBackground reports whether f runs again and again outside requests and handlers: below a
 // loop that waits or never ends, or as the callback of a scheduler.
 func (q *jobQueue) pollsInBackground(f *ir.Func) bool {
-	inBackground := func(g *ir.Func) bool {
+	inForeground := func(g *ir.Func) bool {
 		_, isHandler := q.roots[g.Symbol]
-		return !isHandler && !takesRequest(g)
+		return isHandler || takesRequest(g)
 	}
-	callers := func(g *ir.Func) (out []*ir.Func) {
-		for _, s := range append(slices.Clip(q.calls.Callers(g.Symbol)), g.Parent) {
-			if caller := q.prog.Funcs[s]; caller != nil && inBackground(caller) {
-				out = append(out, caller)
-			}
-		}
-		return out
+	callers := func(g *ir.Func) []*ir.Func {
+		symbols := append(slices.Clip(q.calls.Callers(g.Symbol)), g.Parent)
+		return slices.DeleteFunc(q.prog.Lookup(symbols...), inForeground)
 	}
-	return inBackground(f) && cfg.Reaches(repeats, callers, f)
+	return !inForeground(f) && cfg.Reaches(repeats, callers, f)
 }
 
 // repeats reports whether f has a loop that waits or never ends, or schedules a function.

@@ -53,13 +53,7 @@ func takesDeliveries(f *ir.Func) bool {
 // ServesRequest reports whether f or an enclosing function responds to an HTTP or
 // gRPC request.
 func (p *Set) ServesRequest(f *ir.Func) bool {
-	for f != nil {
-		if classify.CanRespond(f) {
-			return true
-		}
-		f = p.prog.Funcs[f.Parent]
-	}
-	return false
+	return f != nil && (classify.CanRespond(f) || p.ServesRequest(p.prog.Funcs[f.Parent]))
 }
 
 // addAckingHandler adds f, which takes a delivery, if it acknowledges it or has
@@ -355,17 +349,11 @@ func (p *Set) returnsDelivery(f *ir.Func) bool {
 // isCalledInLoop reports whether a function is called in a loop, directly or through
 // its callers.
 func (p *Set) isCalledInLoop(symbol string) bool {
-	callers := func(callee string) []string {
-		return slices.DeleteFunc(slices.Clone(p.calls.Callers(callee)), func(c string) bool {
-			return p.prog.Funcs[c] == nil || c == callee
-		})
-	}
-	for callee := range cfg.Reachable(callers, symbol) {
-		for _, c := range callers(callee) {
-			for n := range p.prog.Funcs[c].Calls() {
-				if n.InLoop && p.calls.MayCall(p.prog.Funcs[c], n, callee) {
-					return true
-				}
+	for callee := range cfg.Reachable(p.calls.Callers, symbol) {
+		for _, f := range p.prog.Lookup(p.calls.Callers(callee)...) {
+			loops := func(n *ir.Node) bool { return n.IsCall() && n.InLoop && p.calls.MayCall(f, n, callee) }
+			if f.Symbol != callee && f.Any(loops) {
+				return true
 			}
 		}
 	}
@@ -376,12 +364,8 @@ func (p *Set) isCalledInLoop(symbol string) bool {
 // deliveries in the carrier type. If only the feeder acknowledges, the mode is
 // automatic.
 func (p *Set) inheritFromFeeder(h *Handler, carrier string, own bool) {
-	for _, s := range p.prog.Feeders[carrier] {
-		f := p.prog.Funcs[s]
-		x, known := p.roots[s]
-		if f == nil {
-			continue
-		}
+	for _, f := range p.prog.Lookup(p.prog.Feeders[carrier]...) {
+		x, known := p.roots[f.Symbol]
 		if from, in, _ := p.findReceive(f); !known && from != nil && from.Envelope() != carrier {
 			p.configureFromReceive(&x, from, in, false)
 		}

@@ -45,10 +45,8 @@ func (p *Set) mayTakeOverWork(f *ir.Func, n *ir.Node) bool {
 		return true
 	}
 	callees := func(symbol string) (out []string) {
-		if g := p.prog.Funcs[symbol]; g != nil {
-			for call := range g.Calls() {
-				out = append(out, p.runBy(g, call)...)
-			}
+		for _, c := range p.prog.Funcs[symbol].CallSites() {
+			out = append(out, p.runBy(c.Func, c.Node)...)
 		}
 		return out
 	}

@@ -136,11 +136,7 @@ func (p *Model) createsWithoutKey(e *ir.Effect, a Resolver) bool {
 	}
 	t, _ := p.tableOf(e)
 	keys := slices.Concat(entityKeys(e, t)...)
-	selected := conditionKeys(e)
-	compared, _ := Conditions(e)
-	for _, c := range compared {
-		selected = append(selected, c.Name)
-	}
+	selected := ConditionColumns(e)
 	return !slices.ContainsFunc(keys, func(field string) bool {
 		isSelected := slices.ContainsFunc(selected, func(name string) bool { return catalog.SameName(name, field) })
 		return isSelected || !heuristic.PrimaryKeyColumn.Matches(field) || a.Sources(e.Data.Whole.Field(field)).Has(ir.FromMessage)

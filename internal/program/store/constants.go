@@ -41,13 +41,9 @@ func CollectStoredValues(prog *ir.Program, a *valueflow.Tracer) *StoredValues {
 					out.update(a, f, e)
 				}
 			}
-			for _, v := range n.Args {
-				if v == nil || v.Kind != ir.ValueSQL || n.SQLArgs() == nil {
-					continue
-				}
-				es := classify.EffectsOfSQL(n, &ir.Effect{Data: ir.Operands{Params: n.SQLArgs()}}, v.Name)
-				for i := range es {
-					out.update(a, f, &es[i])
+			if n.SQLArgs() != nil {
+				for _, e := range classify.PassedEffects(n) {
+					out.update(a, f, &e)
 				}
 			}
 		}

@@ -17,7 +17,7 @@ func documentOverwrite(e *ir.Effect, a FieldResolver) *Overwrite {
 		return nil
 	}
 	from, consts := a.Sources(e.Data.Whole), a.Consts(e.Data.Whole)
-	out := &Overwrite{Keys: conditionKeys(e), lineage: e.LineageOf}
+	out := &Overwrite{Keys: ConditionKeys(e), lineage: e.LineageOf}
 	value := e.Data.Whole
 	if slices.Contains(value.FieldNames(), "$set") {
 		value = value.Field("$set")
@@ -59,7 +59,7 @@ func documentOverwrite(e *ir.Effect, a FieldResolver) *Overwrite {
 // entityOverwrite returns the overwrite performed by saving a struct or map, or
 // nil.
 func entityOverwrite(e *ir.Effect, a FieldResolver) *Overwrite {
-	keys := conditionKeys(e)
+	keys := ConditionKeys(e)
 	value := e.Data.Whole
 	if e.Data.InRequest && e.Op == catalog.Update {
 		return updateExpressionOverwrite(a, value)
@@ -165,7 +165,17 @@ func requestConditions(a FieldResolver, request *ir.Lineage) []string {
 	return out
 }
 
-func conditionKeys(e *ir.Effect) []string {
+// ConditionColumns returns the names in the condition of e.
+func ConditionColumns(e *ir.Effect) (names []string) {
+	compared, _ := Conditions(e)
+	for _, c := range compared {
+		names = append(names, c.Name)
+	}
+	return append(names, ConditionKeys(e)...)
+}
+
+// ConditionKeys returns the names and string constants in a filter of e that is a document or map.
+func ConditionKeys(e *ir.Effect) []string {
 	var out []string
 	for _, c := range e.Data.Clauses {
 		if c.Kind == "where" {

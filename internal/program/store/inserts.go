@@ -350,7 +350,7 @@ func (p *Model) entityUpsertRepeat(e *ir.Effect, a Resolver) (*Repeat, verdict.R
 	if e.Data.OnConflict && p.KeyOf(e, a) == KeyAbsent && stabilityOfEntityKey(e, id, a) != keyFresh {
 		return &Repeat{Kind: RepeatInsert, Despite: ConflictClause}, verdict.Reason{}
 	}
-	if e.Data.Whole == nil || len(id) == 0 || stabilityOfEntityKey(e, id, a) != keyFresh || len(conditionKeys(e)) > 0 {
+	if e.Data.Whole == nil || len(id) == 0 || stabilityOfEntityKey(e, id, a) != keyFresh || len(ConditionKeys(e)) > 0 {
 		return nil, verdict.Idempotent.Reason()
 	}
 	if t, _ := p.tableOf(e); entityKeyConflict(e, t, nil, a).IsValid() {

@@ -221,7 +221,7 @@ func builderUpsert(e *ir.Effect, a FieldResolver) *Overwrite {
 
 // statementOverwrite returns the overwrite performed by SQL statement s, or nil.
 func statementOverwrite(e *ir.Effect, s *sqltext.Statement, lineage func(sqltext.Column) *ir.Lineage, a FieldResolver) *Overwrite {
-	out := &Overwrite{Compared: s.Compared, Set: s.Set, Keys: conditionKeys(e), OrdersBySubquery: s.OrdersBySubquery, lineage: lineage}
+	out := &Overwrite{Compared: s.Compared, Set: s.Set, Keys: ConditionKeys(e), OrdersBySubquery: s.OrdersBySubquery, lineage: lineage}
 	switch {
 	case s.Verb == sqltext.VerbUpdate:
 	case s.Verb == sqltext.VerbInsert && s.Conflict == sqltext.ConflictUpdate:
@@ -390,7 +390,7 @@ func OnlyIncrements(e *ir.Effect) bool {
 // indexOverwrite describes a write to a search index, which replaces the document
 // with the same ID unless the request carries a version.
 func indexOverwrite(e *ir.Effect, a FieldResolver) *Overwrite {
-	doc, keys := e.Data.Whole, conditionKeys(e)
+	doc, keys := e.Data.Whole, ConditionKeys(e)
 	if e.Data.InRequest {
 		for _, name := range catalog.IndexRequestVersions {
 			if a.Sources(doc.Field(name))&^ir.FromConst != 0 {

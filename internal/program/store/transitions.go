@@ -112,7 +112,7 @@ func MayChangeOwnCondition(e *ir.Effect) bool {
 // changedFilterField returns a field that the filter of a document update tests and the
 // update changes, or "". A lower bound, as on a stock, does not count, nor does a key.
 func changedFilterField(e *ir.Effect) string {
-	keys, ops := conditionKeys(e), e.Data.Operators
+	keys, ops := ConditionKeys(e), e.Data.Operators
 	negated := slices.ContainsFunc(keys, catalog.NegatingOperators.Has)
 	appends := slices.Contains(ops, "$push") || slices.Contains(ops, "$addToSet")
 	for _, key := range keys {

@@ -139,7 +139,7 @@ func (p *Table) showWrites(symbols []string) (writes bool) {
 
 // applyUnconfirmedAnnotations gives annotated calls their declared effects if the
 // resolved callees have none of them. It reports whether there was such a call.
-func (p *Table) applyUnconfirmedAnnotations() (any bool) {
+func (p *Table) applyUnconfirmedAnnotations() (found bool) {
 	p.eachAnnotatedCall(func(n *ir.Node) {
 		t := p.calls.Resolve(n)
 		reach := ir.Kinds(0)
@@ -150,14 +150,11 @@ func (p *Table) applyUnconfirmedAnnotations() (any bool) {
 			reach |= ir.KindOf(&ir.Effect{Kind: t.Entry.Kind})
 		}
 		effects := p.annotatedEffects(n)
-		for i := range effects {
-			if ir.KindOf(&effects[i])&reach != 0 {
-				return
-			}
+		if !slices.ContainsFunc(effects, func(e ir.Effect) bool { return ir.KindOf(&e)&reach != 0 }) {
+			n.Effects, found = effects, true
 		}
-		n.Effects, any = effects, true
 	})
-	return any
+	return found
 }
 
 // eachAnnotatedCall visits the annotated calls that have no effects yet.

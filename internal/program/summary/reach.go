@@ -97,9 +97,6 @@ func (p *Table) runsDurableCallback(fn string) bool {
 }
 
 func (p *Table) nodeKinds(f *ir.Func, n *ir.Node) ir.Kinds {
-	if n == nil {
-		return 0
-	}
 	k := ir.Kinds(0)
 	for i := range n.Effects {
 		k |= ir.KindOf(&n.Effects[i])
@@ -120,7 +117,9 @@ func (p *Table) nodeKinds(f *ir.Func, n *ir.Node) ir.Kinds {
 		}
 	}
 	if len(t.Symbols) > 0 {
-		k |= sqlArgKinds(n)
+		for _, e := range classify.PassedEffects(n) {
+			k |= ir.KindOf(&e)
+		}
 	}
 	if t.Entry != nil && n.Entry == nil {
 		k |= ir.KindOf(&ir.Effect{Kind: t.Entry.Kind})
@@ -160,10 +159,8 @@ func (p *Table) propagate() {
 
 // CallReaches reports whether n or its callees have an effect of kind k.
 func CallReaches(p *Table, n *ir.Node, k ir.Kinds) bool {
-	for i := range n.Effects {
-		if ir.KindOf(&n.Effects[i]).Has(k) {
-			return true
-		}
+	if n.HasEffect(func(e *ir.Effect) bool { return ir.KindOf(e).Has(k) }) {
+		return true
 	}
 	return slices.ContainsFunc(p.calls.Resolve(n).Symbols, func(s string) bool { return p.reach[s].Has(k) })
 }
@@ -171,7 +168,5 @@ func CallReaches(p *Table, n *ir.Node, k ir.Kinds) bool {
 // WritesOutbox reports whether a function reaches an outbox write, or is the method
 // of an adapter type such as PublisherFunc that may wrap a function that does.
 func (p *Table) WritesOutbox(symbol string) bool {
-	return p.reach[symbol].Has(ir.WritesOutbox) || slices.ContainsFunc(p.calls.IndirectFuncsIn(ir.ParamKey(symbol, 0)), func(s string) bool {
-		return p.reach[s].Has(ir.WritesOutbox)
-	})
+	return p.reach[symbol].Has(ir.WritesOutbox) || p.AnyReaches(p.calls.IndirectFuncsIn(ir.ParamKey(symbol, 0)), ir.WritesOutbox)
 }

@@ -5,21 +5,6 @@ import (
 	"github.com/deliverylint/deliverylint/internal/ir/classify"
 )
 
-// sqlArgKinds returns the kinds of effect that the SQL arguments of n have if they
-// are executed.
-func sqlArgKinds(n *ir.Node) ir.Kinds {
-	k := ir.Kinds(0)
-	for _, a := range n.Args {
-		if a == nil || a.Kind != ir.ValueSQL {
-			continue
-		}
-		for _, e := range classify.EffectsOfSQL(n, &ir.Effect{}, a.Name) {
-			k |= ir.KindOf(&e)
-		}
-	}
-	return k
-}
-
 // findSQLParams finds the parameters that are executed as SQL, directly or by a
 // callee.
 func (p *Table) findSQLParams() {

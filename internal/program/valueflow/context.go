@@ -18,11 +18,6 @@ func (c *frame) find(symbol string) *frame {
 	return c
 }
 
-// nodeOf returns the call that r refers to, or nil if package facts omit it.
-func (c *frame) nodeOf(r ir.LineageRef) *ir.Node {
-	return c.f.Node(r.Index)
-}
-
 // Inputs describes a value in terms of the parameters of the first function of a
 // call chain, constants and other sources.
 type Inputs struct {
@@ -117,9 +112,7 @@ func (a *Tracer) resolveRef(c *frame, r ir.LineageRef) []framedLineage {
 	case ir.RefCall, ir.RefMutation:
 		return a.resolveCall(c, r)
 	case ir.RefCapture:
-		if x, ok := a.closureWrite(c, r); ok {
-			return []framedLineage{x}
-		}
+		return a.closureWrite(c, r)
 	}
 	return nil
 }
@@ -188,24 +181,21 @@ func captured(parent *frame, in input) framedLineage {
 	return framedLineage{parent, nil}
 }
 
-// closureWrite returns the data that a closure stores in a captured variable, and
-// whether the closure is known.
-func (a *Tracer) closureWrite(c *frame, r ir.LineageRef) (framedLineage, bool) {
-	if r.Index >= len(c.f.Closures) {
-		return framedLineage{}, false
+// closureWrite returns the data that a closure stores in a captured variable, if the closure is known.
+func (a *Tracer) closureWrite(c *frame, r ir.LineageRef) []framedLineage {
+	if r.Index < len(c.f.Closures) {
+		if g := a.graph.prog.Funcs[c.f.Closures[r.Index].Symbol]; g != nil {
+			return []framedLineage{{&frame{f: g, caller: c}, selectRef(g.FreeWrites, r)}}
+		}
 	}
-	g := a.graph.prog.Funcs[c.f.Closures[r.Index].Symbol]
-	if g == nil {
-		return framedLineage{}, false
-	}
-	return framedLineage{&frame{f: g, caller: c}, selectRef(g.FreeWrites, r)}, true
+	return nil
 }
 
 // resolveCall returns the lineage of a call's result or mutated argument in each
 // callee. If a callee selects among constants, the arguments are included. The
 // result is empty if no callee is known.
 func (a *Tracer) resolveCall(c *frame, r ir.LineageRef) []framedLineage {
-	n := c.nodeOf(r)
+	n := c.f.Node(r.Index)
 	if n == nil {
 		return nil
 	}

@@ -1,6 +1,7 @@
 package valueflow
 
 import (
+	"math"
 	"slices"
 	"strconv"
 	"strings"
@@ -55,15 +56,23 @@ func (a *Tracer) constsOf(c *frame, o *ir.Lineage) []string {
 }
 
 func (g *Graph) consts(v *flow) []string {
+	g.mu.Lock()
+	g.collect(math.MaxInt, func(*flow) bool { return true }, []*flow{v}, false)
 	var out []string
-	g.visitAll(func(part *flow) { out = append(out, part.consts...) }, v)
+	for _, part := range g.collected {
+		out = append(out, part.consts...)
+	}
+	g.mu.Unlock()
 	slices.Sort(out)
 	return slices.Compact(out)
 }
 
 // ReadsAt returns the reads that o depends on at the end of path.
 func (a *Tracer) ReadsAt(path []ir.Call, o *ir.Lineage) []Read {
-	return a.readsOf(framesOf(path), o)
+	return a.readLists.Get(a.trace(framesOf(path), o, allCallers), func(v *flow) (out []Read) {
+		a.graph.eachRead(limit.StoredFlows, func(read *markedRead) { out = append(out, read.Read) }, v)
+		return slices.Clip(out)
+	})
 }
 
 // ReadsOf returns the reads that o depends on in f, over all callers.
@@ -81,13 +90,6 @@ func (a *Tracer) generatorsOf(c *frame, o *ir.Lineage) []string {
 	return a.generatorLists.Get(a.trace(c, o, allCallers), func(v *flow) (out []string) {
 		hasGenerator := func(part *flow) bool { return part.hasGenerator }
 		a.graph.visitNearest(limit.StoredFlows, hasGenerator, func(part *flow) { out = append(out, part.generators...) }, v)
-		return slices.Clip(out)
-	})
-}
-
-func (a *Tracer) readsOf(c *frame, o *ir.Lineage) []Read {
-	return a.readLists.Get(a.trace(c, o, allCallers), func(v *flow) (out []Read) {
-		a.graph.eachRead(limit.StoredFlows, func(read *markedRead) { out = append(out, read.Read) }, v)
 		return slices.Clip(out)
 	})
 }

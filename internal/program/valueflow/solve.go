@@ -22,11 +22,11 @@ type flow struct {
 	// inputs holds the dependences that only a caller can resolve, sorted.
 	inputs []input
 	// parts holds the flows that this one includes, and leaves its own leaves. The
-	// leaves of parts are not copied; see [Graph.visitAll].
+	// leaves of parts are not copied; see [Graph.collect].
 	parts []part
 	leaves
 
-	mark      int // see Graph.visitAll
+	mark      int // see Graph.collect
 	*equation     // nil once the flow is final
 }
 
@@ -276,7 +276,7 @@ func (e *evaluation) ref(c *frame, in input) {
 	switch r := in.ref; r.Kind {
 	case ir.RefRead:
 		e.sources |= ir.FromStored
-		if n := c.nodeOf(r); n != nil {
+		if n := c.f.Node(r.Index); n != nil {
 			e.reads = append(e.reads, e.graph.internRead(readOf(n, r.Field)))
 		}
 	case ir.RefParam, ir.RefFree:
@@ -396,7 +396,7 @@ func (e *evaluation) definition(c *frame, r ir.LineageRef) {
 		e.delta, e.hasDelta = &c.f.Deltas[r.Index], true
 		e.lineage(c, e.delta.All)
 	case e.resolve(c, r):
-	case (r.Kind == ir.RefCall || r.Kind == ir.RefMutation) && c.nodeOf(r) != nil:
+	case (r.Kind == ir.RefCall || r.Kind == ir.RefMutation) && c.f.Node(r.Index) != nil:
 		e.unknownCall(c, r)
 	default:
 		e.sources = ir.FromUnknown
@@ -406,7 +406,7 @@ func (e *evaluation) definition(c *frame, r ir.LineageRef) {
 // unknownCall adds the output of a callee without a body, which may pass on any
 // other argument. Constant arguments count only if there are no others.
 func (e *evaluation) unknownCall(c *frame, r ir.LineageRef) {
-	n := c.nodeOf(r)
+	n := c.f.Node(r.Index)
 	if entry := e.graph.calls.Resolve(n).Entry; entry != nil && classify.OutputSources(entry) != 0 {
 		e.sources = classify.OutputSources(entry)
 		return

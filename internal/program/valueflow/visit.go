@@ -4,24 +4,6 @@ import "github.com/deliverylint/deliverylint/internal/base/limit"
 
 // This file traverses solved flows to find their leaves.
 
-// visitAll calls do for root and, transitively, for its parts.
-func (g *Graph) visitAll(do func(*flow), root *flow) {
-	g.mu.Lock()
-	defer g.mu.Unlock()
-	g.mark++
-	var visit func(*flow)
-	visit = func(v *flow) {
-		v.mark = g.mark
-		do(v)
-		for _, p := range v.parts {
-			if p.mark != g.mark {
-				visit(p.flow)
-			}
-		}
-	}
-	visit(root)
-}
-
 // visitNearest calls do for roots and, transitively, for the parts that satisfy want. If
 // there are too many, it takes those nearest to the roots. In a very large program most
 // values depend on most reads, and each query would cover the whole graph.

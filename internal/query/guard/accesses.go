@@ -317,7 +317,7 @@ func (t *Access) IsExclusive(columns []string) bool {
 	case e.Data.InRequest, e.Statement != nil && e.Statement.Partial: // it may have an unread condition
 		return true
 	}
-	names := ConditionColumns(e)
+	names := store.ConditionColumns(e)
 	if e.Entity != nil && slices.ContainsFunc(e.Entity.Columns, func(c ir.EntityColumn) bool { return heuristic.Normalize(c.Column) == "version" }) {
 		return true // the ORM may add an optimistic lock
 	}
@@ -326,21 +326,6 @@ func (t *Access) IsExclusive(columns []string) bool {
 		same := func(c string) bool { return store.SameColumn(c, name) }
 		return heuristic.VersionColumn.Matches(name) || slices.ContainsFunc(columns, same) || slices.ContainsFunc(assigned, same)
 	})
-}
-
-// ConditionColumns returns the names in the condition of e.
-func ConditionColumns(e *ir.Effect) []string {
-	var names []string
-	compared, _ := store.Conditions(e)
-	for _, c := range compared {
-		names = append(names, c.Name)
-	}
-	for _, c := range e.Data.Clauses {
-		if c.Kind == "where" {
-			names = append(names, c.Keys...)
-		}
-	}
-	return names
 }
 
 // IsIsolated reports whether a transaction that makes the read t and then updates

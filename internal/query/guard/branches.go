@@ -80,16 +80,11 @@ func SameTopic(a, b *paths.Chain) bool {
 // call that does more than read. A write there records the outcome of the handler's
 // own attempt.
 func (fd *branchFinder) RecordsFailure(chain *paths.Chain) bool {
-	for _, l := range chain.Path {
-		g := fd.graph(l.Func)
-		at := g.BlockOf(l.Node)
-		for c := range l.Func.Blocks {
-			if side := cfg.ErrorSide(g.Func, c); side >= 0 && g.RequiredSide(c, at) == side && fd.isWorkOutcome(l.Func, l.Func.Blocks[c].If.Key) {
-				return true
-			}
-		}
-	}
-	return false
+	return slices.ContainsFunc(chain.Path, func(l paths.Frame) bool {
+		return slices.ContainsFunc(fd.graph(l.Func).Decisions(l.Node), func(d cfg.Decision) bool {
+			return d.Side == cfg.ErrorSide(l.Func, d.Index) && fd.isWorkOutcome(l.Func, d.If.Key)
+		})
+	})
 }
 
 // RecordsOutcome reports whether the success or failure of a call on the chain that does more
@@ -152,20 +147,11 @@ func comparedSources(chain *paths.Chain, d cfg.Decision) ir.Sources {
 // service's response. The state written there is current however late the message
 // is.
 func (fd *branchFinder) BranchesOnRemoteState(chain *paths.Chain) bool {
-	for _, l := range chain.Path {
-		g, at := fd.graph(l.Func), chain.UpTo(l.Func)
-		n := g.BlockOf(l.Node)
-		for c := range l.Func.Blocks {
-			b := &l.Func.Blocks[c]
-			if b.DataTest() == nil || g.RequiredSide(c, n) < 0 {
-				continue
-			}
-			if at.Sources(b.If.From).Has(ir.FromRemote) && len(b.If.Consts) > 0 {
-				return true
-			}
-		}
-	}
-	return false
+	return slices.ContainsFunc(chain.Path, func(l paths.Frame) bool {
+		return slices.ContainsFunc(fd.graph(l.Func).Decisions(l.Node), func(d cfg.Decision) bool {
+			return d.DataTest() != nil && len(d.If.Consts) > 0 && chain.UpTo(l.Func).Sources(d.If.From).Has(ir.FromRemote)
+		})
+	})
 }
 
 // isWorkOutcome reports whether k may be the outcome of a call that does more than

@@ -241,14 +241,11 @@ type branchOutcome struct {
 func (cs *Checks) skippingSide(f *ir.Func, a ir.CallTest, on [2]branchOutcome) (onTrue, ok bool) {
 	leaves := [2]bool{on[0].skips && !on[0].hasEffect, on[1].skips && !on[1].hasEffect}
 	if leaves[0] != leaves[1] {
-		other := on[1]
-		if leaves[1] {
-			other = on[0]
-		}
+		other := on[ir.Btoi(leaves[0])]
 		return leaves[0], other.hasEffect || a.Kind == ir.TestsErrorKind && cs.effectFollows(f, a.Node)
 	}
 	if on[0].skips != on[1].skips && on[0].hasEffect && on[1].hasEffect {
-		return on[0].skips, cs.callAccesses(f, f.Nodes[a.Node]).has(func(t Access) bool { return t.Op == ir.KeySetIfAbsent || t.Op == ir.KeyScript })
+		return on[0].skips, cs.callAccesses(f, f.Nodes[a.Node]).has(isAtomicClaim)
 	}
 	return false, false
 }
@@ -291,15 +288,8 @@ func (cs *Checks) returnsError(f *ir.Func, ret *ir.Node, known map[ir.Key]ir.Out
 		return false
 	}
 	g := cs.prog.IR.Funcs[call.Static]
-	if g == nil || g.ErrResult < 0 {
-		return false
-	}
-	for n := range g.All() {
-		if n.Kind == ir.NodeReturn && n.Err.Const != ir.Yes {
-			return false
-		}
-	}
-	return true
+	maySucceed := func(n *ir.Node) bool { return n.Kind == ir.NodeReturn && n.Err.Const != ir.Yes }
+	return g != nil && g.ErrResult >= 0 && !g.Any(maySucceed)
 }
 
 // effectFollows reports whether an effect is reachable from a success branch of the
@@ -329,7 +319,5 @@ func (cs *Checks) HasEffectAfter(f *ir.Func, n *ir.Node) bool {
 
 // TestsErrorKind reports whether f tests the error of n for a specific kind.
 func (cs *Checks) TestsErrorKind(f *ir.Func, n *ir.Node) bool {
-	return slices.ContainsFunc(f.Blocks, func(b ir.Block) bool {
-		return slices.ContainsFunc(b.CallTests(), func(a ir.CallTest) bool { return a.Node == n.ID && a.Kind == ir.TestsErrorKind })
-	})
+	return isTested(f, n, ir.TestsErrorKind)
 }

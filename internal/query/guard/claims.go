@@ -142,13 +142,8 @@ func (c claimCall) claimPassedToHelper() Evidence {
 		return Evidence{}
 	}
 	claims := func(e ir.Effect) bool { return c.fd.claim(claimQuery{c.f, c.table, Suspected}, c.n, &e).IsSafe() }
-	for _, v := range c.n.Args {
-		if v == nil || v.Kind != ir.ValueSQL {
-			continue
-		}
-		if slices.ContainsFunc(classify.EffectsOfSQL(c.n, &ir.Effect{Data: ir.Operands{Params: c.n.SQLArgs()}}, v.Name), claims) {
-			return suspected(atCall(verdict.PossibleGuard, c.n)).signalling(byAnyResult)
-		}
+	if slices.ContainsFunc(classify.PassedEffects(c.n), claims) {
+		return suspected(atCall(verdict.PossibleGuard, c.n)).signalling(byAnyResult)
 	}
 	return Evidence{}
 }
@@ -344,7 +339,7 @@ func (c claimEffect) countedWrite() Evidence {
 	if !inserts && c.e.Statement == nil { // a library may return the row or a count, but does not fail
 		by = byValue
 	}
-	mayMatchAgain := !inserts && (c.requiresLoadedValue() || store.MayMatchAgain(c.e, anyCaller{c.fd.tracer, c.f}))
+	mayMatchAgain := !inserts && (c.requiresLoadedValue() || store.MayMatchAgain(c.e, anyCaller(c.fd.tracer, c.f)))
 	if mayMatchAgain || inserts && (c.neverConflicts() || c.mayMissConflict()) {
 		return suspected(verdict.PossibleGuard.With(c.e.Table)).signalling(by)
 	}
@@ -353,7 +348,7 @@ func (c claimEffect) countedWrite() Evidence {
 
 // neverConflicts reports whether a second run of the insert is known to add another row.
 func (c claimEffect) neverConflicts() bool {
-	repeat, _ := c.fd.prog.Store.RepeatOf(c.e, anyCaller{c.fd.tracer, c.f})
+	repeat, _ := c.fd.prog.Store.RepeatOf(c.e, anyCaller(c.fd.tracer, c.f))
 	return repeat != nil && repeat.AddsRow()
 }
 
@@ -366,7 +361,7 @@ func (c claimEffect) mayMissConflict() bool {
 	if !slices.ContainsFunc(c.e.Data.Params, isMixed) {
 		return false
 	}
-	_, why := c.fd.prog.Store.RepeatOf(c.e, anyCaller{c.fd.tracer, c.f})
+	_, why := c.fd.prog.Store.RepeatOf(c.e, anyCaller(c.fd.tracer, c.f))
 	return why.Code == verdict.ValueUnresolved
 }
 
@@ -412,7 +407,7 @@ func (c claimEffect) conditionalWrite() Evidence {
 // conditionalPut recognizes a DynamoDB put with the condition attribute_not_exists(id). It
 // fails for a duplicate, but is durable before the write that it guards.
 func (c claimEffect) conditionalPut() Evidence {
-	if !store.IsConditionalPut(c.e, anyCaller{c.fd.tracer, c.f}) {
+	if !store.IsConditionalPut(c.e, anyCaller(c.fd.tracer, c.f)) {
 		return Evidence{}
 	}
 	return graded(verdict.Claimed.With(c.e.Table), Unlocked).signalling(byError)
@@ -428,7 +423,7 @@ func (c claimEffect) uniqueInsert() Evidence {
 	if !isPlainInsert(c.e) {
 		return Evidence{}
 	}
-	why := c.fd.prog.Store.UniqueViolation(c.e, anyCaller{c.fd.tracer, c.f})
+	why := c.fd.prog.Store.UniqueViolation(c.e, anyCaller(c.fd.tracer, c.f))
 	if why.IsSafe() {
 		return proven(why).signalling(conflictSignal(c.n))
 	}
@@ -491,20 +486,11 @@ func (fd *claimFinder) lookupsThatSkip(g *cfg.Graph, n *ir.Node) (lookups []*ir.
 	return lookups
 }
 
-// anyCaller traces values of a function across all of its callers.
-type anyCaller struct {
-	from *valueflow.Tracer
-	f    *ir.Func
+// anyCaller returns a resolver for the values of f across all of its callers. It traces no sums.
+func anyCaller(tracer *valueflow.Tracer, f *ir.Func) store.Resolver {
+	return withoutSums{&paths.Chain{Path: []paths.Frame{{Func: f}}, Tracer: tracer}}
 }
 
-func (a anyCaller) Sources(o *ir.Lineage) ir.Sources { return a.from.Of(a.f, o) }
+type withoutSums struct{ store.Resolver }
 
-func (a anyCaller) Consts(o *ir.Lineage) []string { return a.from.ConstsAt([]ir.Call{{Func: a.f}}, o) }
-
-func (a anyCaller) Parts(o *ir.Lineage) ([]valueflow.Assignment, ir.Sources) {
-	return a.from.FieldsAt([]ir.Call{{Func: a.f}}, o)
-}
-
-func (a anyCaller) Reads(o *ir.Lineage) []valueflow.Read { return a.from.ReadsOf(a.f, o) }
-
-func (a anyCaller) Sums(*ir.Lineage) []*ir.Delta { return nil }
+func (withoutSums) Sums(*ir.Lineage) []*ir.Delta { return nil }

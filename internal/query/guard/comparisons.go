@@ -232,7 +232,7 @@ func (q *orderingQuery) testsNewValue(chain *paths.Chain, f *ir.Predicate, set *
 func (q *orderingQuery) readsByState(f *ir.Func, n *ir.Node) bool {
 	return !callsParameter(n) && q.finder.checks.callAccesses(f, n).has(func(x Access) bool {
 		readsTable := isLookup(x) && x.Effect != nil && q.mayReadTable(valueflow.Read{Table: x.Effect.Table})
-		return readsTable && slices.ContainsFunc(ConditionColumns(x.Effect), heuristic.StateColumn.Matches)
+		return readsTable && slices.ContainsFunc(store.ConditionColumns(x.Effect), heuristic.StateColumn.Matches)
 	})
 }
 

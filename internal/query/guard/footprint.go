@@ -10,6 +10,7 @@ import (
 	"github.com/deliverylint/deliverylint/internal/base/memo"
 	"github.com/deliverylint/deliverylint/internal/ir"
 	"github.com/deliverylint/deliverylint/internal/ir/cfg"
+	"github.com/deliverylint/deliverylint/internal/ir/classify"
 	"github.com/deliverylint/deliverylint/internal/know/catalog"
 	"github.com/deliverylint/deliverylint/internal/know/heuristic"
 	"github.com/deliverylint/deliverylint/internal/know/sqltext"
@@ -356,8 +357,8 @@ func (t *footprint) addLocals(f *ir.Func) {
 }
 
 func (t *footprint) addCall(f *ir.Func, n *ir.Node) {
-	if n.Entry != nil {
-		t.unknown = t.unknown || isKeyValueOp(n.Entry.Kind)
+	if n.Entry != nil && classify.KeyOpOf(n.Entry.Kind) != 0 { // such a store may also record a handler's progress
+		t.unknown = true
 	}
 	for i := range n.Effects {
 		t.effect(f, &n.Effects[i])
@@ -371,16 +372,6 @@ func (t *footprint) addCall(f *ir.Func, n *ir.Node) {
 	for _, g := range t.finder.Callees(f, n) {
 		t.add(g)
 	}
-}
-
-// isKeyValueOp reports whether k accesses a non-SQL store, which may also record a
-// handler's progress.
-func isKeyValueOp(k catalog.Kind) bool {
-	switch k {
-	case catalog.Dedupe, catalog.Recall, catalog.Remember, catalog.Forget, catalog.Script:
-		return true
-	}
-	return false
 }
 
 func (t *footprint) effect(f *ir.Func, e *ir.Effect) {

@@ -234,7 +234,7 @@ func (t *footprint) consumes(table string) bool {
 	return t.consumed.Get(table, func(table string) bool {
 		return slices.ContainsFunc(t.filtered, func(e *ir.Effect) bool {
 			return sameEntity(table, tableOf(e)) &&
-				(e.Op == catalog.Delete || slices.ContainsFunc(ConditionColumns(e), func(column string) bool {
+				(e.Op == catalog.Delete || slices.ContainsFunc(store.ConditionColumns(e), func(column string) bool {
 					return t.setsConstant(valueflow.Read{Table: table, Field: column})
 				}))
 		})
@@ -247,7 +247,7 @@ func (t *footprint) emptiesResult(e *ir.Effect) bool {
 	table := tableOf(e)
 	deletes := func(x *ir.Effect) bool { return x.Op == catalog.Delete && sameEntity(table, tableOf(x)) }
 	changes := func(column string) bool { return t.setsConstant(valueflow.Read{Table: table, Field: column}) }
-	return table != "" && (slices.ContainsFunc(t.filtered, deletes) || slices.ContainsFunc(ConditionColumns(e), changes))
+	return table != "" && (slices.ContainsFunc(t.filtered, deletes) || slices.ContainsFunc(store.ConditionColumns(e), changes))
 }
 
 // replaces reports whether the handler overwrites the column of r with a value of its own.

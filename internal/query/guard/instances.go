@@ -48,9 +48,7 @@ func (fd *lockFinder) InstanceLock(path, callers []ir.Call) verdict.Reason {
 // renewsLease reports whether n or its callee moves an expiry forward if it has passed,
 // and f branches on the result.
 func (fd *lockFinder) renewsLease(f *ir.Func, n *ir.Node) bool {
-	if !slices.ContainsFunc(f.Blocks, func(b ir.Block) bool {
-		return slices.ContainsFunc(b.CallTests(), func(t ir.CallTest) bool { return t.Node == n.ID && t.Kind != ir.TestsSuccess })
-	}) {
+	if !slices.ContainsFunc(f.Blocks, func(b ir.Block) bool { return TestsResult(&b, n) }) {
 		return false
 	}
 	nodes := []*ir.Node{n}

@@ -8,6 +8,7 @@ import (
 	"github.com/deliverylint/deliverylint/internal/ir/cfg"
 	"github.com/deliverylint/deliverylint/internal/know/catalog"
 	"github.com/deliverylint/deliverylint/internal/know/heuristic"
+	"github.com/deliverylint/deliverylint/internal/program/store"
 	"github.com/deliverylint/deliverylint/internal/query/paths"
 )
 
@@ -84,27 +85,17 @@ func (t *Access) hasTableOf(e *ir.Effect) bool {
 // skipsIfFound reports whether the call to is skipped when the lookup on finds a
 // record.
 func skipsIfFound(r *cfg.Graph, on, to *ir.Node) bool {
-	at := r.BlockOf(to)
-	for i := range r.Func.Blocks {
-		b := &r.Func.Blocks[i]
-		side := r.RequiredSide(i, at)
-		if side < 0 {
-			continue
-		}
-		onTrue := side == 0
-		if slices.ContainsFunc(b.CallTests(), func(a ir.CallTest) bool {
-			switch a.Kind {
+	return slices.ContainsFunc(r.Decisions(to), func(d cfg.Decision) bool {
+		return slices.ContainsFunc(d.CallTests(), func(t ir.CallTest) bool {
+			switch isRequired := t.OnTrue == (d.Side == 0); t.Kind {
 			case ir.TestsSuccess, ir.TestsPresence, ir.TestsBool:
-				return a.Node == on.ID && a.OnTrue != onTrue
+				return t.Node == on.ID && !isRequired
 			case ir.TestsErrorKind: // errors.Is(err, ErrNotFound)
-				return a.Node == on.ID && a.OnTrue == onTrue
+				return t.Node == on.ID && isRequired
 			}
 			return false
-		}) {
-			return true
-		}
-	}
-	return false
+		})
+	})
 }
 
 // FlaggingLookup finds a test for an earlier row whose answer the insert e stores, in place of
@@ -138,7 +129,7 @@ func (fd *Finder) lacksKeyFor(f *ir.Func, n *ir.Node, table string) bool {
 		if x.Effect == nil {
 			return true
 		}
-		tested := ConditionColumns(x.Effect)
+		tested := store.ConditionColumns(x.Effect)
 		isUntested := func(column string) bool {
 			return !slices.ContainsFunc(tested, func(name string) bool { return catalog.SameName(heuristic.Unqualified(name), column) })
 		}

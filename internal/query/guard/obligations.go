@@ -1,6 +1,7 @@
 package guard
 
 import (
+	"cmp"
 	"fmt"
 	"regexp"
 	"slices"
@@ -102,12 +103,7 @@ type Protection struct {
 }
 
 // Defect returns the first reason why p does not stop a duplicate.
-func (p Protection) Defect() Defect {
-	if d := p.KeyDefect(); d != NoDefect {
-		return d
-	}
-	return p.Outcome
-}
+func (p Protection) Defect() Defect { return cmp.Or(p.KeyDefect(), p.Outcome) }
 
 // A claimIndex holds the claims that handlers make.
 type claimIndex struct {

@@ -63,13 +63,7 @@ func isKafkaPublish(n *ir.Node) bool {
 
 // findBrokerCalls returns the calls that publish to Kafka or create a Watermill subscriber.
 func (fd *partitionFinder) findBrokerCalls() []ir.Call {
-	var out []ir.Call
-	for f, n := range fd.prog.IR.Nodes() {
-		if isKafkaPublish(n) || catalog.WatermillTransport(n.Static) != "" {
-			out = append(out, ir.Call{Func: f, Node: n})
-		}
-	}
-	return out
+	return fd.prog.IR.Select(func(n *ir.Node) bool { return isKafkaPublish(n) || catalog.WatermillTransport(n.Static) != "" })
 }
 
 func (fd *partitionFinder) sameProgram(f, g *ir.Func) bool {

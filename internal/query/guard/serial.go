@@ -8,6 +8,7 @@ import (
 	"github.com/deliverylint/deliverylint/internal/ir"
 	"github.com/deliverylint/deliverylint/internal/know/catalog"
 	"github.com/deliverylint/deliverylint/internal/know/heuristic"
+	"github.com/deliverylint/deliverylint/internal/program/store"
 	"github.com/deliverylint/deliverylint/internal/query/paths"
 )
 
@@ -68,7 +69,7 @@ func (fd *Finder) EnclosingLock(chain *paths.Chain) verdict.Reason {
 // That also protects the other writes of the handler.
 func (fd *Finder) OptimisticLock(chain *paths.Chain) verdict.Reason {
 	requiresVersion := func(e *ir.Effect) bool {
-		return paths.IsWrite(e) && e.Op != catalog.Insert && e.Op != catalog.Delete && slices.ContainsFunc(ConditionColumns(e), heuristic.VersionColumn.Matches)
+		return paths.IsWrite(e) && e.Op != catalog.Insert && e.Op != catalog.Delete && slices.ContainsFunc(store.ConditionColumns(e), heuristic.VersionColumn.Matches)
 	}
 	for _, at := range fd.footprintOf(chain.Path[0].Func).statements {
 		if at.Node.HasEffect(requiresVersion) {

@@ -134,7 +134,7 @@ func (t storeTest) failsForDuplicate(x *Access) bool {
 	}
 	// After a lookup, a duplicate does not reach the insert.
 	looksUp := cs.funcAccesses(t.Func.Symbol).has(func(y Access) bool { return isLookup(y) && y.SameStore(x) })
-	return !looksUp && cs.prog.Store.UniqueViolation(e, anyCaller{cs.tracer, x.Func}).IsSafe()
+	return !looksUp && cs.prog.Store.UniqueViolation(e, anyCaller(cs.tracer, x.Func)).IsSafe()
 }
 
 // skipsLoser reports whether the work is skipped when another delivery holds the claim. If the
@@ -211,11 +211,7 @@ func (cs *Checks) failsIfFound(g *Check) bool {
 	if g.Node.DataResult {
 		return false
 	}
-	for _, symbol := range cs.tracer.Callees(g.Func, g.Node) {
-		f := cs.prog.IR.Funcs[symbol]
-		if f == nil {
-			continue
-		}
+	for _, f := range cs.prog.IR.Lookup(cs.tracer.Callees(g.Func, g.Node)...) {
 		for _, b := range f.Blocks {
 			for _, t := range b.CallTests() {
 				testsExistence := t.Kind != ir.TestsErrorKind && t.Kind != ir.TestsState && len(cs.callAccesses(f, f.Nodes[t.Node])) > 0

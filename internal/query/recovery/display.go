@@ -127,13 +127,8 @@ func isCallOutsideCatalog(n *ir.Node) bool { return n.IsCall() && n.Entry == nil
 func (p *Index) calleesOutsideCatalog(f *ir.Func) []*ir.Func {
 	var out []*ir.Func
 	for n := range f.Calls() {
-		if !isCallOutsideCatalog(n) {
-			continue
-		}
-		for _, symbol := range p.prog.Calls.PossibleCallees(f, n) {
-			if g := p.prog.IR.Funcs[symbol]; g != nil {
-				out = append(out, g)
-			}
+		if isCallOutsideCatalog(n) {
+			out = append(out, p.prog.IR.Lookup(p.prog.Calls.PossibleCallees(f, n)...)...)
 		}
 	}
 	return out

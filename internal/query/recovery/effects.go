@@ -102,23 +102,17 @@ func (p *Index) findCallees(n *ir.Node) []*ir.Func {
 	if n == nil || !n.IsCall() || n.Entry != nil && n.Entry.Kind == catalog.Handler {
 		return nil
 	}
-	var out []*ir.Func
-	add := func(symbol string) {
-		if g := p.prog.IR.Funcs[symbol]; g != nil && p.prog.Summary.IsRelevant(symbol) {
-			out = append(out, g)
-		}
-	}
+	var symbols []string
 	if d := n.Dynamic; d == nil || d.Kind != ir.ValueParam && d.Kind != ir.ValueFree {
-		for _, symbol := range p.prog.Calls.Resolve(n).Symbols {
-			add(symbol)
-		}
+		symbols = slices.Clone(p.prog.Calls.Resolve(n).Symbols)
 	}
 	for _, arg := range n.Args {
 		if arg.IsFunc() {
-			add(arg.Name)
+			symbols = append(symbols, arg.Name)
 		}
 	}
-	return slices.Clip(out)
+	symbols = slices.DeleteFunc(symbols, func(s string) bool { return !p.prog.Summary.IsRelevant(s) })
+	return slices.Clip(p.prog.IR.Lookup(symbols...))
 }
 
 // EffectsBefore yields the effects that the function of s may have up to its first

@@ -193,11 +193,9 @@ func (ff *forwarderFilter) dropSharedTables() {
 		if ff.own[n] {
 			continue
 		}
-		effects := slices.Clone(n.Effects)
-		for _, arg := range n.Args {
-			if arg != nil && arg.Kind == ir.ValueSQL && n.Entry == nil {
-				effects = append(effects, classify.EffectsOfSQL(n, &ir.Effect{}, arg.Name)...)
-			}
+		effects := n.Effects
+		if n.Entry == nil {
+			effects = append(classify.PassedEffects(n), effects...)
 		}
 		for _, e := range effects {
 			if e.Kind == catalog.Read || e.Kind == catalog.Write && !appends(&e) && e.Op != catalog.Delete {

@@ -44,8 +44,7 @@ func (p *Index) describeRelays(table string) (relays []outboxes.Relay) {
 
 func (p *Index) describeRelay(r *Relay) outboxes.Relay {
 	calls := p.graph().below(r.Func)
-	name, _, _ := strings.Cut(r.Func.Name, "$")
-	relay := outboxes.Relay{Name: name, Start: p.start(r.Func), Brokers: p.brokers(calls)}
+	relay := outboxes.Relay{Name: ir.DeclaredName(r.Func.Name), Start: p.start(r.Func), Brokers: p.brokers(calls)}
 	for _, c := range calls {
 		if slices.ContainsFunc(r.Reads, func(s Statement) bool { return s.Library == c.Node }) {
 			relay.Reads = append(relay.Reads, c.Node.Pos.Start())

@@ -241,12 +241,10 @@ func (p *Index) callbackSends(f *ir.Func) (sends []Query) {
 		if !c.Node.CallsParameter() {
 			continue
 		}
-		for _, symbol := range p.prog.Calls.PossibleCallees(f, c.Node) {
-			if callback := p.prog.IR.Funcs[symbol]; callback != nil {
-				for _, q := range p.graph().pathsFrom(callback, p.graph().publishes) {
-					q.Path = slices.Concat([]ir.Call{c}, q.Path)
-					sends = append(sends, q)
-				}
+		for _, callback := range p.prog.IR.Lookup(p.prog.Calls.PossibleCallees(f, c.Node)...) {
+			for _, q := range p.graph().pathsFrom(callback, p.graph().publishes) {
+				q.Path = slices.Concat([]ir.Call{c}, q.Path)
+				sends = append(sends, q)
 			}
 		}
 	}

@@ -14,7 +14,6 @@ import (
 	"github.com/deliverylint/deliverylint/internal/know/catalog"
 	"github.com/deliverylint/deliverylint/internal/know/heuristic"
 	"github.com/deliverylint/deliverylint/internal/know/sqltext"
-	"github.com/deliverylint/deliverylint/internal/program/model"
 	"github.com/deliverylint/deliverylint/internal/program/summary"
 )
 
@@ -198,7 +197,6 @@ func (s Statement) returnsRows() bool {
 
 // A graph holds the calls, statements and sends of a program.
 type graph struct {
-	prog *model.Program
 	callgraph.Edges
 
 	statements tableIndex[Statement]
@@ -209,7 +207,7 @@ type graph struct {
 }
 
 func (p *Index) buildGraph() *graph {
-	g := &graph{prog: p.prog, Edges: p.prog.Calls.Edges()}
+	g := &graph{Edges: p.prog.Calls.Edges()}
 	calls := p.prog.IR.Select((*ir.Node).IsCall)
 	var publishes, external []Query
 	for _, c := range calls {

@@ -117,19 +117,7 @@ func assigns(sets []valueflow.Assignment, column string) bool {
 
 // filtersOn reports whether the condition of read mentions a column.
 func filtersOn(read Statement, column string) bool {
-	columns, _ := store.Conditions(read.Effect)
-	return slices.ContainsFunc(columns, func(c sqltext.Column) bool { return store.SameColumn(column, c.Name) }) ||
-		slices.ContainsFunc(filterWords(read), func(word string) bool { return store.SameColumn(column, word) })
-}
-
-// filterWords returns the names and string constants in a filter that is a document or map.
-func filterWords(read Statement) (words []string) {
-	for _, c := range read.Effect.Data.Clauses {
-		if c.Kind == "where" {
-			words = append(words, c.Keys...)
-		}
-	}
-	return words
+	return slices.ContainsFunc(store.ConditionColumns(read.Effect), func(name string) bool { return store.SameColumn(column, name) })
 }
 
 // hides reports whether set gives a column a value that read does not ask for.
@@ -137,7 +125,7 @@ func (s *Steps) hides(read Statement, set valueflow.Assignment) bool {
 	if columns, operand := store.Conditions(read.Effect); len(columns) > 0 {
 		return s.columnTransition(read, columns, operand, set) == Removed
 	}
-	return filtersOn(read, set.Name) && !slices.ContainsFunc(set.Consts, func(v string) bool { return hasFold(filterWords(read), v) })
+	return filtersOn(read, set.Name) && !slices.ContainsFunc(set.Consts, func(v string) bool { return hasFold(store.ConditionKeys(read.Effect), v) })
 }
 
 // completes reports whether mark deletes the row, or changes a state by which the relay selects it.
