@@ -14,6 +14,19 @@ type Call struct {
 	Node *Node
 }
 
+// Fork returns the index of the first call in which the paths a and b differ, or -1
+// if these calls are not in one function.
+func Fork(a, b []Call) int {
+	for i := range min(len(a), len(b)) {
+		if a[i].Func != b[i].Func {
+			break
+		} else if a[i] != b[i] {
+			return i
+		}
+	}
+	return -1
+}
+
 // Arg returns the argument at a catalog index, which does not count the receiver,
 // or nil.
 func (n *Node) Arg(i int) *Value {

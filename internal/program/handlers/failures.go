@@ -25,18 +25,18 @@ func (p *Set) acksOnFailure(f *ir.Func) bool {
 		return false
 	}
 	always := false
-	for i := range f.Blocks {
-		for _, id := range f.Blocks[i].Nodes {
-			n := f.Nodes[id]
-			if n == nil || n.Kind != ir.NodeCall || !n.ErrResult || !p.argsDependOnMessage(f, n) || !p.doesWork(f, n) {
-				continue
-			}
-			acks, known := acksAfterError(f, n, i)
-			if known && !acks {
-				return false
-			}
-			always = always || known
+	for n := range f.Calls() {
+		if n.Kind != ir.NodeCall || !n.ErrResult || !p.worksOnMessage(f, n) {
+			continue
 		}
+		at, failed := f.BlockOf(n), failureBlocks(f, n)
+		if len(failed) == 0 && n.ErrIgnored {
+			failed = []int{at}
+		}
+		if slices.ContainsFunc(failed, func(b int) bool { return mayExitUnacked(f, b, f.Blocks[at].Loops) }) {
+			return false
+		}
+		always = always || len(failed) > 0
 	}
 	return always
 }
@@ -80,23 +80,14 @@ func hasEffectKind(n *ir.Node, kind catalog.Kind) bool {
 	return slices.ContainsFunc(n.Effects, func(e ir.Effect) bool { return e.Kind == kind })
 }
 
-// acksAfterError reports whether every path after a failure of n acknowledges.
-// known is false if the error is neither tested nor discarded.
-func acksAfterError(f *ir.Func, n *ir.Node, at int) (acks, known bool) {
-	acks = true
-	for i := range f.Blocks {
-		c := f.Blocks[i].If
-		if !c.TestsErrorOf(n) {
-			continue
+// failureBlocks returns the blocks to which the tests of the error of n lead if it has failed.
+func failureBlocks(f *ir.Func, n *ir.Node) (blocks []int) {
+	for _, b := range f.Blocks {
+		if b.If.TestsErrorOf(n) {
+			blocks = append(blocks, b.Succs[b.If.SideWith(ir.Yes)])
 		}
-		known = true
-		succ := f.Blocks[i].Succs[c.SideWith(ir.Yes)]
-		acks = acks && !mayExitUnacked(f, succ, f.Blocks[at].Loops)
 	}
-	if !known && n.ErrIgnored {
-		return !mayExitUnacked(f, at, f.Blocks[at].Loops), true
-	}
-	return acks, known
+	return blocks
 }
 
 // mayExitUnacked reports whether a path from the given block reaches one of heads
@@ -126,17 +117,9 @@ func (p *Set) loopFailureBehavior(f *ir.Func, from *ir.Node) (on, stops bool) {
 	if at < 0 || len(f.Blocks[at].Loops) == 0 {
 		return false, false
 	}
-	loops := f.Blocks[at].Loops
-	for i := range f.Blocks {
-		head := innermostCommonLoop(loops, f.Blocks[i].Loops)
-		if head < 0 {
-			continue
-		}
-		for _, id := range f.Blocks[i].Nodes {
-			n := f.Nodes[id]
-			if n == nil || !n.IsCall() || !p.argsDependOnMessage(f, n) || !p.doesWork(f, n) {
-				continue
-			}
+	for n := range f.Calls() {
+		head := innermostCommonLoop(f.Blocks[at].Loops, f.Blocks[f.BlockOf(n)].Loops)
+		if head >= 0 && p.worksOnMessage(f, n) {
 			goes, ends := callFailureBehavior(f, n, head)
 			on, stops = on || goes, stops || ends
 		}
@@ -154,10 +137,9 @@ func innermostCommonLoop(a, b []int) int {
 	return -1
 }
 
-// argsDependOnMessage reports whether an argument of n depends on a message
-// received by f or its callees.
-func (p *Set) argsDependOnMessage(f *ir.Func, n *ir.Node) bool {
-	return HasMessageArg(n) || p.dependsOnMessage(f, n.ArgLineage)
+// worksOnMessage reports whether n processes a message received by f or its callees.
+func (p *Set) worksOnMessage(f *ir.Func, n *ir.Node) bool {
+	return (HasMessageArg(n) || p.dependsOnMessage(f, n.ArgLineage)) && p.doesWork(f, n)
 }
 
 func (p *Set) dependsOnMessage(f *ir.Func, values []*ir.Lineage) bool {
@@ -174,7 +156,7 @@ func (p *Set) doesWork(f *ir.Func, n *ir.Node) bool {
 	if n.Entry != nil || heuristic.ParseCall.Matches(n.Text) {
 		return false
 	}
-	return n.CallsFuncValue() || n.Iface != "" && heuristic.HandlerMethod.Matches(n.Method) || slices.ContainsFunc(p.calls.PossibleCallees(f, n), func(s string) bool { return p.summary.Reach(s)&(durable|ir.CallsParam) != 0 })
+	return n.CallsFuncValue() || n.Iface != "" && heuristic.HandlerMethod.Matches(n.Method) || p.summary.AnyReaches(p.calls.PossibleCallees(f, n), durable|ir.CallsParam)
 }
 
 // callFailureBehavior reports whether f may continue the loop, and whether it may
@@ -183,12 +165,8 @@ func callFailureBehavior(f *ir.Func, n *ir.Node, head int) (goes, stops bool) {
 	if n.Kind != ir.NodeCall || !n.ErrResult || n.ErrIgnored {
 		return !n.BoolResult, false
 	}
-	for i := range f.Blocks {
-		c := f.Blocks[i].If
-		if !c.TestsErrorOf(n) {
-			continue
-		}
-		g, s := continuesOrStops(f, f.Blocks[i].Succs[c.SideWith(ir.Yes)], head)
+	for _, failed := range failureBlocks(f, n) {
+		g, s := continuesOrStops(f, failed, head)
 		goes, stops = goes || g, stops || s
 	}
 	return goes, stops

@@ -181,15 +181,8 @@ func (p *Set) findReceive(f *ir.Func) (from *ir.Node, in *ir.Func, at *ir.Node) 
 			return n, f, n
 		}
 	}
-	for n := range f.All() {
-		if !n.InLoop || n.Kind != ir.NodeCall || n.Entry != nil {
-			continue
-		}
-		for _, s := range p.calls.Resolve(n).Symbols {
-			if m := p.wrappedReceive(p.prog.Funcs[s]); m.Node != nil {
-				return m.Node, m.Func, n
-			}
-		}
+	if m, call := p.fetchIn(f, func(n *ir.Node) bool { return n.InLoop }); call != nil {
+		return m.Node, m.Func, call
 	}
 	if n := streamReceive(f); n != nil {
 		return n, f, nil
@@ -197,8 +190,11 @@ func (p *Set) findReceive(f *ir.Func) (from *ir.Node, in *ir.Func, at *ir.Node) 
 	if n := singlePoll(f); n != nil {
 		return n, f, nil
 	}
-	from, in = p.polledReceive(f)
-	return from, in, nil
+	m, call := p.fetchIn(f, (*ir.Node).IsCall)
+	if call != nil && !p.returnsDelivery(f) && p.isCalledInLoop(f.Symbol) { // the loop is that of a caller
+		return m.Node, m.Func, nil
+	}
+	return nil, nil, nil
 }
 
 // IsBatchLoop reports whether the loop with the given head iterates over the
@@ -323,20 +319,20 @@ func (p *Set) isPullAdapter(f *ir.Func) bool {
 	return p.dependsOnMessage(f, f.ResultLineage[:1]) && p.isCalledInLoop(f.Symbol)
 }
 
-// polledReceive returns the receive and the wrapper through which f fetches a
-// delivery, if f is called in a loop and does not return the delivery.
-func (p *Set) polledReceive(f *ir.Func) (*ir.Node, *ir.Func) {
+// fetchIn returns the first call of f that satisfies match and fetches a delivery through a wrapper,
+// or nil, with the receive of that wrapper.
+func (p *Set) fetchIn(f *ir.Func, match func(*ir.Node) bool) (receive ir.Call, call *ir.Node) {
 	for n := range f.All() {
-		if n.Kind != ir.NodeCall || n.Entry != nil {
+		if n.Kind != ir.NodeCall || n.Entry != nil || !match(n) {
 			continue
 		}
 		for _, s := range p.calls.Resolve(n).Symbols {
-			if m := p.wrappedReceive(p.prog.Funcs[s]); m.Node != nil && !p.returnsDelivery(f) && p.isCalledInLoop(f.Symbol) {
-				return m.Node, m.Func
+			if m := p.wrappedReceive(p.prog.Funcs[s]); m.Node != nil {
+				return m, n
 			}
 		}
 	}
-	return nil, nil
+	return ir.Call{}, nil
 }
 
 // returnsDelivery reports whether f may leave a delivery to its caller. If f writes and

@@ -85,14 +85,8 @@ func (p *Set) addVerifyingWebhooks(check senderCheck) {
 	if _, handled := p.handlerAbove(check.in.Symbol); handled || check.call.Entry == nil || check.call.Entry.Kind != catalog.Verify {
 		return
 	}
-	callers := func(s string) []string {
-		if p.summary.Reach(s)&durable != 0 {
-			return nil
-		}
-		return p.calls.DirectCallers(s)
-	}
-	for s := range cfg.Reachable(callers, check.in.Symbol) {
-		if g := p.prog.Funcs[s]; p.summary.Reach(s)&durable != 0 && p.prog.Own[g.Package] {
+	for _, g := range p.nearestCallers(check.in, func(g *ir.Func) bool { return p.summary.Reach(g.Symbol)&durable != 0 }) {
+		if p.prog.Own[g.Package] {
 			p.addWebhook(g, check.broker, false)
 		}
 	}
@@ -101,17 +95,22 @@ func (p *Set) addVerifyingWebhooks(check senderCheck) {
 // addRPCWebhooks adds the service methods that run check and are named like webhooks. A
 // gateway passes them the HTTP request, and turns their error into a status.
 func (p *Set) addRPCWebhooks(check senderCheck) {
-	callers := func(s string) []string {
-		if isServiceMethod(p.prog.Funcs[s]) {
+	for _, g := range p.nearestCallers(check.in, isServiceMethod) {
+		if heuristic.CallbackName.Matches(baseName(g)) && !heuristic.ManagementEndpoint.Matches(baseName(g)) {
+			p.addHandler(g.Symbol, Handler{Discovery: ByWebhook, ByName: !check.provider, Broker: check.broker, Ack: ir.AckReturn, OnError: ir.Redeliver, Messages: []int{2}})
+		}
+	}
+}
+
+// nearestCallers returns the nearest functions among f and its callers that satisfy match.
+func (p *Set) nearestCallers(f *ir.Func, match func(*ir.Func) bool) []*ir.Func {
+	callers := func(g *ir.Func) []*ir.Func {
+		if match(g) {
 			return nil
 		}
-		return p.calls.DirectCallers(s)
+		return p.prog.Lookup(p.calls.DirectCallers(g.Symbol)...)
 	}
-	for s := range cfg.Reachable(callers, check.in.Symbol) {
-		if g := p.prog.Funcs[s]; isServiceMethod(g) && heuristic.CallbackName.Matches(baseName(g)) && !heuristic.ManagementEndpoint.Matches(baseName(g)) {
-			p.addHandler(s, Handler{Discovery: ByWebhook, ByName: !check.provider, Broker: check.broker, Ack: ir.AckReturn, OnError: ir.Redeliver, Messages: []int{2}})
-		}
-	}
+	return slices.DeleteFunc(slices.Collect(cfg.Reachable(callers, f)), func(g *ir.Func) bool { return !match(g) })
 }
 
 // isServiceMethod reports whether f has the signature of a method of a generated RPC server.

@@ -43,17 +43,9 @@ func (fd *branchFinder) EventTypes(chain *paths.Chain, level int) []string {
 // SameDelivery reports whether one delivery may reach the ends of both chains,
 // because they lie on one path or only the outcome of a call separates them.
 func SameDelivery(a, b *paths.Chain) bool {
-	for i := range min(len(a.Path), len(b.Path)) {
-		x, y := a.Path[i], b.Path[i]
-		switch {
-		case x.Func != y.Func:
-			return false
-		case x.Node != y.Node:
-			g := cfg.NewGraph(x.Func)
-			return g.OnSamePath(x.Node, y.Node) || separatedByError(g, g.BlockOf(x.Node), g.BlockOf(y.Node))
-		}
-	}
-	return true
+	return agreeAtFork(a, b, func(g *cfg.Graph, x, y *ir.Node) bool {
+		return g.OnSamePath(x, y) || separatedBy(g, x, y, func(c int) bool { return cfg.ErrorSide(g.Func, c) >= 0 })
+	})
 }
 
 // SameTopic reports whether both chains appear to handle one message stream. They
@@ -63,17 +55,18 @@ func SameTopic(a, b *paths.Chain) bool {
 	if x, y := a.Handler, b.Handler; catalog.GroupHandlers.Has(x.Subscriber) && x.Subscriber == y.Subscriber && x.From == y.From {
 		return true
 	}
-	for i := range min(len(a.Path), len(b.Path)) {
-		x, y := a.Path[i], b.Path[i]
-		if x.Func != y.Func {
-			return false
-		}
-		if x.Node != y.Node {
-			g := cfg.NewGraph(x.Func)
-			return !separatedBy(g, g.BlockOf(x.Node), g.BlockOf(y.Node), func(c int) bool { f := x.Func.Blocks[c].DataTest(); return f != nil && f.Topic })
-		}
+	return agreeAtFork(a, b, func(g *cfg.Graph, x, y *ir.Node) bool {
+		return !separatedBy(g, x, y, func(c int) bool { return g.Func.Blocks[c].DataTest() != nil && g.Func.Blocks[c].If.Topic })
+	})
+}
+
+// agreeAtFork reports whether two chains never part, or part at two calls of one function that agree.
+func agreeAtFork(a, b *paths.Chain, agree func(g *cfg.Graph, x, y *ir.Node) bool) bool {
+	if i := ir.Fork(a.Path, b.Path); i >= 0 {
+		return agree(cfg.NewGraph(a.Path[i].Func), a.Path[i].Node, b.Path[i].Node)
 	}
-	return true
+	n := min(len(a.Path), len(b.Path))
+	return slices.Equal(a.Path[:n], b.Path[:n])
 }
 
 // RecordsFailure reports whether the chain passes through the error branch of a
@@ -101,19 +94,14 @@ func (fd *branchFinder) RecordsOutcome(chain *paths.Chain, consts []string) bool
 // StoredDataSeparates reports whether a comparison of stored data, in which the message has no
 // part, decides which of the two chains one delivery follows.
 func (fd *branchFinder) StoredDataSeparates(a, b *paths.Chain) bool {
-	for i := range min(len(a.Path), len(b.Path)) {
-		x, y := a.Path[i], b.Path[i]
-		if x.Func != y.Func {
-			return false
-		}
-		if x.Node != y.Node {
-			g := fd.graph(x.Func)
-			return slices.ContainsFunc(g.Decisions(x.Node), func(d cfg.Decision) bool {
-				return g.RequiredSide(d.Index, g.BlockOf(y.Node)) == 1-d.Side && comparedSources(a.UpTo(x.Func), d) == ir.FromStored
-			})
-		}
+	i := ir.Fork(a.Path, b.Path)
+	if i < 0 {
+		return false
 	}
-	return false
+	g := fd.graph(a.Path[i].Func)
+	return slices.ContainsFunc(g.Decisions(a.Path[i].Node), func(d cfg.Decision) bool {
+		return g.RequiredSide(d.Index, g.BlockOf(b.Path[i].Node)) == 1-d.Side && comparedSources(a.UpTo(g.Func), d) == ir.FromStored
+	})
 }
 
 // FollowsDeadline reports whether the chain takes the way out of a comparison of stored data with
@@ -169,14 +157,10 @@ func (fd *branchFinder) isWorkOutcome(f *ir.Func, k ir.Key) bool {
 	return len(callees) == 0 || slices.ContainsFunc(callees, func(g *ir.Func) bool { return fd.prog.Summary.Reach(g.Symbol)&work != 0 })
 }
 
-// separatedByError reports whether an error check selects between blocks x and y.
-func separatedByError(r *cfg.Graph, x, y int) bool {
-	return separatedBy(r, x, y, func(c int) bool { return cfg.ErrorSide(r.Func, c) >= 0 })
-}
-
-// separatedBy reports whether a branch that satisfies match leads to x on one side
-// and to y only on the other.
-func separatedBy(r *cfg.Graph, x, y int, match func(block int) bool) bool {
+// separatedBy reports whether a branch that satisfies match leads to a on one side
+// and to b only on the other.
+func separatedBy(r *cfg.Graph, a, b *ir.Node, match func(block int) bool) bool {
+	x, y := r.BlockOf(a), r.BlockOf(b)
 	for c := range r.Func.Blocks {
 		if len(r.Func.Blocks[c].Succs) != 2 || !match(c) {
 			continue

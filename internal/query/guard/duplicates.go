@@ -39,7 +39,7 @@ func (fd *Finder) DuplicateGuards(chain *paths.Chain) iter.Seq[Evidence] {
 		if !offer(yield, q, (*duplicateQuery).conditionChangedElsewhere, (*duplicateQuery).claimInStatement) {
 			return
 		}
-		for path := range fd.guardedPaths(chain) {
+		for _, path := range fd.guardedPaths(chain) {
 			if !q.searchFrame(path, yield) {
 				return
 			}

@@ -1,7 +1,6 @@
 package guard
 
 import (
-	"iter"
 	"slices"
 
 	"github.com/deliverylint/deliverylint/internal/base/limit"
@@ -108,25 +107,25 @@ func (fd *code) callbackPaths(at paths.Frame, closure *ir.Func) (found [][]paths
 	return found
 }
 
-// guardedPaths yields each prefix of the path of chain, and after it the paths through the
+// guardedPaths returns each prefix of the path of chain, and after it the paths through the
 // helper that runs the next function as a callback.
-func (fd *code) guardedPaths(chain *paths.Chain) iter.Seq[[]paths.Frame] {
-	return func(yield func([]paths.Frame) bool) {
-		for i, at := range chain.Path {
-			upper := slices.Clip(chain.Path[:i+1])
-			if !yield(upper) {
-				return
-			}
-			if i+1 == len(chain.Path) {
-				break
-			}
-			for _, inner := range fd.callbackPaths(at, chain.Path[i+1].Func) {
-				for j := range inner {
-					if !yield(append(upper, inner[:j+1]...)) {
-						return
-					}
-				}
+func (fd *code) guardedPaths(chain *paths.Chain) (all [][]paths.Frame) {
+	for i, at := range chain.Path {
+		upper := slices.Clip(chain.Path[:i+1])
+		all = append(all, upper)
+		if i+1 == len(chain.Path) {
+			break
+		}
+		for _, inner := range fd.callbackPaths(at, chain.Path[i+1].Func) {
+			for j := range inner {
+				all = append(all, append(upper, inner[:j+1]...))
 			}
 		}
 	}
+	return all
+}
+
+// withMiddleware returns the guardedPaths of chain, and then a path for each call above its handler.
+func (fd *code) withMiddleware(chain *paths.Chain) [][]paths.Frame {
+	return slices.AppendSeq(fd.guardedPaths(chain), slices.Chunk(fd.middlewareOf(chain.Path[0].Func).calls, 1))
 }

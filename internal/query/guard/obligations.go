@@ -196,16 +196,10 @@ func (fd *claimFinder) isInboxRow(e *ir.Effect) bool {
 
 // Protections returns what each claim of the same delivery does for the effect that ends chain.
 func (fd *claimFinder) Protections(chain *paths.Chain) (all []Protection) {
-	add := func(upper []paths.Frame) {
+	for _, upper := range fd.withMiddleware(chain) {
 		for n := range upper[len(upper)-1].Func.Calls() {
 			all = append(all, fd.protectionsBy(n, upper, chain)...)
 		}
-	}
-	for upper := range fd.guardedPaths(chain) {
-		add(upper)
-	}
-	for _, call := range fd.middlewareOf(chain.Path[0].Func).calls {
-		add([]paths.Frame{call})
 	}
 	return all
 }

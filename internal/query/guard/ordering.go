@@ -220,15 +220,9 @@ type orderedCall struct {
 
 // orderedCalls returns the calls of the chain, and then those of the middleware above it.
 func (q *orderingQuery) orderedCalls() (out []*orderedCall) {
-	add := func(path ...paths.Frame) {
+	for _, path := range q.finder.withMiddleware(q.chain) {
 		at := path[len(path)-1]
 		out = append(out, &orderedCall{q, at, q.finder.graph(at.Func), &paths.Chain{Handler: q.chain.Handler, Path: path, Tracer: q.chain.Tracer}})
-	}
-	for path := range q.finder.guardedPaths(q.chain) {
-		add(path...)
-	}
-	for _, call := range q.finder.middlewareOf(q.chain.Path[0].Func).calls {
-		add(call)
 	}
 	return out
 }

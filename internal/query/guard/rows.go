@@ -184,14 +184,9 @@ func columnIndex(columns []sqltext.Column, name string) int {
 // precedes returns the index of the frame in which chain a makes an earlier call
 // than chain b, or -1 if one delivery cannot run them in that order.
 func (fd *writeFinder) precedes(a, b *paths.Chain) int {
-	for i := range min(len(a.Path), len(b.Path)) {
-		switch x, y := a.Path[i], b.Path[i]; {
-		case x == y:
-		case x.Func == y.Func && x.Node.Kind == ir.NodeCall && fd.graph(x.Func).Before(x.Node, y.Node):
-			return i
-		default:
-			return -1
-		}
+	i := ir.Fork(a.Path, b.Path)
+	if i >= 0 && a.Path[i].Node.Kind == ir.NodeCall && fd.graph(a.Path[i].Func).Before(a.Path[i].Node, b.Path[i].Node) {
+		return i
 	}
 	return -1
 }

@@ -17,13 +17,17 @@ import (
 func (p *Index) Outbox() outboxes.Outbox {
 	out := outboxes.Outbox{PublisherAt: p.publisherAt}
 	for f := range p.prog.IR.All() {
-		declared := p.prog.IR.OutboxFuncs[catalogSymbol(f)]
-		w, ok := p.outboxWriter(f)
-		if !ok {
-			w, ok = writerAt(f, declared)
+		if f.Parent != "" || f.Synthetic { // a fix cannot write a call of it
+			continue
+		}
+		typ, name := typeAndName(f)
+		declared := p.prog.IR.OutboxFuncs[catalog.Symbol{Package: f.Package, Type: strings.TrimPrefix(typ, "*"), Name: name}]
+		at, ok := p.writerHandle(f)
+		if !ok && declared != nil {
+			at, ok = declaredHandle(f, declared)
 		}
 		if ok {
-			w.Declared = declared != nil
+			w := outboxes.Writer{Package: f.Package, Type: typ, Name: name, Way: at.way, Tx: at.Param, Declared: declared != nil}
 			p.describe(&w, f)
 			out.Writers = append(out.Writers, w)
 		}
@@ -31,44 +35,27 @@ func (p *Index) Outbox() outboxes.Outbox {
 	return out
 }
 
-// catalogSymbol is how a user's file names a function.
-func catalogSymbol(f *ir.Func) catalog.Symbol {
-	typ, name := typeAndName(f)
-	return catalog.Symbol{Package: f.Package, Type: strings.TrimPrefix(typ, "*"), Name: name}
-}
-
-// writerAt is a function that the user's file says stores events, and what it is given
-// them through.
-func writerAt(f *ir.Func, e *catalog.Entry) (outboxes.Writer, bool) {
-	if e == nil || !isCallableByName(f) {
-		return outboxes.Writer{}, false
-	}
-	first := 0
-	if f.Method {
-		first = 1
-	}
-	typ, name := typeAndName(f)
-	w := outboxes.Writer{Package: f.Package, Type: typ, Name: name, Way: outboxes.ByReceiver, Tx: -1}
-	if e.Handle.Arg >= 0 {
-		w.Tx = e.Handle.Arg
-	} else if e.Handle.Arg == catalog.NoArg {
-		w.Tx = slices.IndexFunc(f.Params[first:], func(p ir.Param) bool { return p.Class == catalog.Tx })
-		if w.Tx < 0 {
-			w.Tx = slices.IndexFunc(f.Params[first:], func(p ir.Param) bool { return p.Class == catalog.Either })
+// declaredHandle is like writerHandle for a function that the settings declare as an outbox writer.
+func declaredHandle(f *ir.Func, e *catalog.Entry) (handleParam, bool) {
+	params, i := f.Params[ir.Btoi(f.Method):], e.Handle.Arg
+	if i == catalog.NoArg {
+		i = slices.IndexFunc(params, func(p ir.Param) bool { return p.Class == catalog.Tx })
+		if i < 0 {
+			i = slices.IndexFunc(params, func(p ir.Param) bool { return p.Class == catalog.Either })
 		}
-		if w.Tx < 0 {
-			w.Tx = slices.IndexFunc(f.Params[first:], func(p ir.Param) bool { return p.Type == "Context" })
+		if i < 0 {
+			i = slices.IndexFunc(params, func(p ir.Param) bool { return p.Type == "Context" })
 		}
 	}
 	switch {
-	case w.Tx >= len(f.Params)-first:
-		return outboxes.Writer{}, false
-	case w.Tx >= 0 && f.Params[first+w.Tx].Type == "Context":
-		w.Way = outboxes.ByContext
-	case w.Tx >= 0:
-		w.Way = outboxes.ByParam
+	case i >= len(params):
+		return handleParam{}, false
+	case i < 0:
+		return handleParam{outboxes.ByReceiver, -1}, true
+	case params[i].Type == "Context":
+		return handleParam{outboxes.ByContext, i}, true
 	}
-	return w, true
+	return handleParam{outboxes.ByParam, i}, true
 }
 
 // typeAndName are the type of a method, with a star where it is a pointer, and the

@@ -11,32 +11,18 @@ import (
 	"github.com/deliverylint/deliverylint/internal/query/outboxes"
 )
 
-// outboxWriter reads a function that stores rows of an outbox through one handle
-// that it is given, and does nothing else that lasts.
-func (p *Index) outboxWriter(f *ir.Func) (outboxes.Writer, bool) {
-	if !isCallableByName(f) || !p.prog.Summary.Reach(f.Symbol).Has(ir.WritesOutbox) || p.hasOtherEffects(f) {
-		return outboxes.Writer{}, false
-	}
-	typ, name := typeAndName(f)
-	if strings.ContainsAny(f.Name, "[$") {
-		return outboxes.Writer{}, false
+// writerHandle returns the one handle through which f stores the rows of an outbox, if it does
+// nothing else that lasts. The index does not count the receiver.
+func (p *Index) writerHandle(f *ir.Func) (handleParam, bool) {
+	if !p.prog.Summary.Reach(f.Symbol).Has(ir.WritesOutbox) || strings.ContainsAny(f.Name, "[$") || p.hasOtherEffects(f) {
+		return handleParam{}, false
 	}
 	at, ok := p.outboxHandle(f)
-	if !ok {
-		return outboxes.Writer{}, false
+	if at.Param -= ir.Btoi(f.Method); at.Param < 0 {
+		at.way = outboxes.ByReceiver
 	}
-	w := outboxes.Writer{Package: f.Package, Type: typ, Name: name, Way: at.way, Tx: at.Param}
-	if f.Method {
-		w.Tx--
-	}
-	if f.Method && at.Param == 0 {
-		w.Way = outboxes.ByReceiver
-	}
-	return w, true
+	return at, ok
 }
-
-// isCallableByName reports whether a fix can write a call of f.
-func isCallableByName(f *ir.Func) bool { return f.Parent == "" && !f.Synthetic }
 
 // hasOtherEffects reports whether f has a durable effect other than outbox writes.
 func (p *Index) hasOtherEffects(f *ir.Func) bool {

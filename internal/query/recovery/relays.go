@@ -352,18 +352,8 @@ func (p *Index) usesRows(c ir.Call, read Statement) bool {
 	})
 }
 
-// Fork returns the index of the first call in which the paths of a and b differ, or -1
-// if these calls are not in one function.
-func Fork(a, b Query) int {
-	for i := range min(len(a.Path), len(b.Path)) {
-		if x, y := a.Path[i], b.Path[i]; x.Func != y.Func {
-			break
-		} else if x != y {
-			return i
-		}
-	}
-	return -1
-}
+// Fork is [ir.Fork] for the paths of a and b.
+func Fork(a, b Query) int { return ir.Fork(a.Path, b.Path) }
 
 // Precedes reports whether a runs before b if both run in one iteration. Their paths
 // must start in the same function.
