@@ -26,15 +26,12 @@ const (
 // each binary. A handler does not inherit the context of its callers.
 func (p *Set) propagateContexts() {
 	callees := p.calleeMap()
-	in := map[string]map[Context]callgraph.BinarySet{}
+	in := map[Context]map[string]callgraph.BinarySet{RedeliveredOnError: {}, OtherContext: {}}
 	var work []string
 	set := func(s string, c Context, programs callgraph.BinarySet) {
 		programs = programs.And(p.calls.BinariesOf(p.prog.Funcs[s].Package))
-		if in[s] == nil {
-			in[s] = map[Context]callgraph.BinarySet{}
-		}
-		if all := in[s][c].Or(programs); all != in[s][c] {
-			in[s][c] = all
+		if all := in[c][s].Or(programs); all != in[c][s] {
+			in[c][s] = all
 			p.contexts[s] |= c
 			work = append(work, s)
 		}
@@ -52,14 +49,14 @@ func (p *Set) propagateContexts() {
 			switch _, isRoot := p.roots[c]; {
 			case isRoot:
 			case slices.Contains(startup, c):
-				set(c, OtherContext, in[s][RedeliveredOnError].Or(in[s][OtherContext]))
+				set(c, OtherContext, in[RedeliveredOnError][s].Or(in[OtherContext][s]))
 			default:
-				set(c, RedeliveredOnError, in[s][RedeliveredOnError])
-				set(c, OtherContext, in[s][OtherContext])
+				set(c, RedeliveredOnError, in[RedeliveredOnError][s])
+				set(c, OtherContext, in[OtherContext][s])
 			}
 		}
 		for _, c := range p.calleesWithDroppedError(s) {
-			set(c, OtherContext, in[s][RedeliveredOnError].Or(in[s][OtherContext]))
+			set(c, OtherContext, in[RedeliveredOnError][s].Or(in[OtherContext][s]))
 		}
 	}
 }

@@ -26,7 +26,7 @@ type Condition struct {
 // Conditions returns the comparisons of the write, except those that only select its row.
 func (o *Overwrite) Conditions() (out []Condition) {
 	for _, c := range o.Compared {
-		if !o.IsKey(c, o.resolver) {
+		if !o.isKey(c) {
 			out = append(out, o.condition(c, o.ComparedWith(c)))
 		}
 	}

@@ -34,10 +34,7 @@ func storedDeltas(e *ir.Effect, a Resolver) []*ir.Delta {
 			}
 		}
 	}
-	for _, field := range e.Data.Whole.FieldNames() {
-		add(field, e.Data.Whole.Field(field))
-	}
-	for _, field := range summedFields(e, a) {
+	for _, field := range append(e.Data.Whole.FieldNames(), summedFields(e, a)...) {
 		add(field, e.Data.Whole.Field(field))
 	}
 	for _, name := range e.Data.Operators {

@@ -72,13 +72,13 @@ func (o *Overwrite) copiesState() bool {
 	})
 }
 
-// IsKey reports whether the condition c only selects the row: it requires the value that
+// isKey reports whether the condition c only selects the row: it requires the value that
 // o stores in the column, or the one that was just loaded from it.
-func (o *Overwrite) IsKey(c sqltext.Column, a FieldResolver) bool {
+func (o *Overwrite) isKey(c sqltext.Column) bool {
 	if c.Op != "=" || c.From != sqltext.FromParam {
 		return false
 	}
-	return a.Sources(o.ComparedWith(c))&^ir.FromConst == ir.FromStored || c.Param > 0 && slices.ContainsFunc(o.Set, func(x sqltext.Column) bool { return x.Name == c.Name && x.Param == c.Param })
+	return o.resolver.Sources(o.ComparedWith(c))&^ir.FromConst == ir.FromStored || c.Param > 0 && slices.ContainsFunc(o.Set, func(x sqltext.Column) bool { return x.Name == c.Name && x.Param == c.Param })
 }
 
 // onlyCopiesData reports whether o copies values from the message and sets no state,

@@ -18,12 +18,7 @@ func coverage(e *ir.Effect, s *sqltext.Statement, t *sqltext.Table, key []string
 	}
 	out := keyMissing
 	for _, where := range predicates {
-		switch satisfies(e, s, where, a) {
-		case keySame:
-			return keySame
-		case keyUnknown:
-			out = keyUnknown
-		}
+		out = min(out, satisfies(e, s, where, a))
 	}
 	return out
 }

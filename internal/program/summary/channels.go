@@ -1,6 +1,7 @@
 package summary
 
 import (
+	"maps"
 	"slices"
 
 	"github.com/deliverylint/deliverylint/internal/ir"
@@ -52,15 +53,10 @@ func (p *Table) markChannels() {
 	clear(p.receivers)
 	for f := range p.prog.All() {
 		p.recordReaders(f)
-		if !p.reach[f.Symbol].Has(ir.Publishes) {
-			continue
-		}
-		for n := range f.All() {
-			for _, c := range n.Consumed() {
-				if k := ChannelKey(c); k != "" {
-					p.channels[k] = true
-				}
-			}
+	}
+	for k, receivers := range p.receivers {
+		if p.AnyReaches(receivers, ir.Publishes) {
+			p.channels[k] = true
 		}
 	}
 	p.dropTokenChannels()
@@ -69,36 +65,18 @@ func (p *Table) markChannels() {
 // dropTokenChannels unmarks the channels that act as a pool or lock rather than a
 // queue: apart from constructors, every sender also receives.
 func (p *Table) dropTokenChannels() {
-	takes, gives := map[string]map[string]bool{}, map[string]map[string]bool{}
-	note := func(to map[string]map[string]bool, c *ir.Value, f *ir.Func) {
-		if k := ChannelKey(c); k != "" && p.channels[k] {
-			if to[k] == nil {
-				to[k] = map[string]bool{}
-			}
-			to[k][p.prog.Outermost(f).Symbol] = true
-		}
-	}
+	givenBack, isQueue := map[string]bool{}, map[string]bool{}
 	for f, n := range p.prog.Nodes() {
-		for _, c := range n.Consumed() {
-			note(takes, c, f)
-		}
 		for i := range n.Sent() {
-			note(gives, n.Args[i], f)
-		}
-	}
-	for k := range p.channels {
-		back := 0
-		for s := range gives[k] {
-			if takes[k][s] {
-				back++
-			} else if f := p.prog.Funcs[s]; f.Method || !slices.ContainsFunc(f.Results, func(t string) bool { return t != "error" }) { // not a constructor
-				back = -len(gives[k])
+			k, sender := ChannelKey(n.Args[i]), p.prog.Outermost(f)
+			if slices.ContainsFunc(p.receivers[k], func(s string) bool { return p.prog.Outermost(p.prog.Funcs[s]) == sender }) {
+				givenBack[k] = true
+			} else if sender.Method || !slices.ContainsFunc(sender.Results, func(t string) bool { return t != "error" }) { // not a constructor
+				isQueue[k] = true
 			}
 		}
-		if back > 0 {
-			delete(p.channels, k)
-		}
 	}
+	maps.DeleteFunc(p.channels, func(k string, _ bool) bool { return givenBack[k] && !isQueue[k] })
 }
 
 // recordReaders records the channels and buffers that f reads.

@@ -28,13 +28,8 @@ func (p *Table) computeReach() {
 	p.propagate()
 	p.markChannels()
 	for f, n := range p.prog.Nodes() {
-		if n.Kind != ir.NodeSend {
-			continue
-		}
-		for _, c := range n.Args {
-			if p.ChannelPublishes(f, c) {
-				p.reach[f.Symbol] |= ir.Publishes
-			}
+		if n.Kind == ir.NodeSend && slices.ContainsFunc(n.Args, func(c *ir.Value) bool { return p.ChannelPublishes(f, c) }) {
+			p.reach[f.Symbol] |= ir.Publishes
 		}
 	}
 	p.propagate()
@@ -135,23 +130,12 @@ func (p *Table) nodeKinds(f *ir.Func, n *ir.Node) ir.Kinds {
 
 // propagate adds the kinds of callees to their callers until it reaches a fixpoint.
 func (p *Table) propagate() {
-	work := append([]string(nil), p.prog.Order...)
-	queued := map[string]bool{}
-	for _, s := range work {
-		queued[s] = true
-	}
-	for len(work) > 0 {
-		s := work[0]
-		work = work[1:]
-		queued[s] = false
-		k := p.reach[s] &^ ir.CallsParam
-		for _, c := range p.calls.Callers(s) {
-			if p.reach[c]|k != p.reach[c] {
-				p.reach[c] |= k
-				if !queued[c] {
-					queued[c] = true
-					work = append(work, c)
-				}
+	for work := slices.Clone(p.prog.Order); len(work) > 0; work = work[1:] {
+		k := p.reach[work[0]] &^ ir.CallsParam
+		for _, caller := range p.calls.Callers(work[0]) {
+			if !p.reach[caller].Has(k) {
+				p.reach[caller] |= k
+				work = append(work, caller)
 			}
 		}
 	}

@@ -2,65 +2,54 @@ package summary
 
 import (
 	"github.com/deliverylint/deliverylint/internal/ir"
+	"github.com/deliverylint/deliverylint/internal/ir/cfg"
 	"github.com/deliverylint/deliverylint/internal/ir/classify"
 )
 
 // findSQLParams finds the parameters that are executed as SQL, directly or by a
 // callee.
 func (p *Table) findSQLParams() {
-	for changed := true; changed; {
-		changed = false
-		for f, n := range p.prog.Calls() {
-			if p.propagateSQLParams(f, n) {
-				changed = true
+	var executed []parameter
+	suppliers := map[parameter][]parameter{}
+	for f, n := range p.prog.Calls() {
+		for i := range n.Effects {
+			if text := n.Effects[i].SQLParam; text != nil {
+				executed = append(executed, p.parametersOf(f, text)...)
+			}
+		}
+		for i, a := range n.Args {
+			if a == nil || a.Kind != ir.ValueParam && a.Kind != ir.ValueFree || a.Type != classify.StringType {
+				continue
+			}
+			for _, callee := range p.calls.Resolve(n).Symbols {
+				to := parameter{callee, i}
+				suppliers[to] = append(suppliers[to], p.parametersOf(f, a)...)
 			}
 		}
 	}
+	for q := range cfg.Reachable(func(q parameter) []parameter { return suppliers[q] }, executed...) {
+		if p.sqlParams[q.fn] == nil {
+			p.sqlParams[q.fn] = map[int]bool{}
+		}
+		p.sqlParams[q.fn][q.index] = true
+	}
 }
 
-func (p *Table) propagateSQLParams(f *ir.Func, n *ir.Node) (changed bool) {
-	for i := range n.Effects {
-		if t := n.Effects[i].SQLParam; t != nil {
-			changed = p.markSQLValue(f, t) || changed
-		}
-	}
-	for i, a := range n.Args {
-		if a == nil || a.Kind != ir.ValueParam && a.Kind != ir.ValueFree || a.Type != classify.StringType {
-			continue
-		}
-		for _, c := range p.calls.Resolve(n).Symbols {
-			if p.sqlParams[c][i] {
-				changed = p.markSQLValue(f, a) || changed
-			}
-		}
-	}
-	return changed
+type parameter struct {
+	fn    string
+	index int
 }
 
-// markSQLValue marks v as executed SQL and reports whether that is new. A captured
-// variable marks every parameter of the enclosing function.
-func (p *Table) markSQLValue(f *ir.Func, v *ir.Value) bool {
+// parametersOf returns the parameters that v, a value in f, may be. A captured variable may be
+// any parameter of the enclosing function.
+func (p *Table) parametersOf(f *ir.Func, v *ir.Value) (params []parameter) {
 	if v.Kind == ir.ValueParam {
-		return p.markSQLParam(f.Symbol, v.Index)
+		return []parameter{{f.Symbol, v.Index}}
 	}
-	outer := p.prog.Funcs[f.Parent]
-	if outer == nil {
-		return false
+	if outer := p.prog.Funcs[f.Parent]; outer != nil {
+		for i := range outer.Params {
+			params = append(params, parameter{outer.Symbol, i})
+		}
 	}
-	changed := false
-	for i := range outer.Params {
-		changed = p.markSQLParam(outer.Symbol, i) || changed
-	}
-	return changed
-}
-
-func (p *Table) markSQLParam(symbol string, i int) bool {
-	if p.sqlParams[symbol][i] {
-		return false
-	}
-	if p.sqlParams[symbol] == nil {
-		p.sqlParams[symbol] = map[int]bool{}
-	}
-	p.sqlParams[symbol][i] = true
-	return true
+	return params
 }
