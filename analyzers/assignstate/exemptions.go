@@ -49,7 +49,7 @@ func noStateOverwritten(w *statement) verdict.Reason { return w.noState }
 func (r *rule) triggeredWrite(w *statement) verdict.Reason {
 	mayInform := func(set valueflow.Assignment) bool { return set.From == ir.FromConst || set.From.Has(ir.FromUnknown) }
 	switch {
-	case !r.guards.IgnoresPayload(&w.chain):
+	case !r.guards.HandlerIgnoresPayload(w.chain.Path[0].Func):
 		return verdict.Reason{}
 	case slices.ContainsFunc(w.o.Sets, mayInform):
 		return verdict.TriggerOnly.With(w.chain.Path[0].Func.Name)

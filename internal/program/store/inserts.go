@@ -293,7 +293,10 @@ func (p *Model) entityInsertRepeat(e *ir.Effect, a Resolver) (*Repeat, verdict.R
 	case !found && !p.tagsDescribeTable(e):
 		return nil, unlistedKeys(e, a)
 	}
-	attempts := heuristic.AttemptColumn.Find(entityColumnNames(e.Entity)...)
+	var attempts heuristic.Match
+	for _, c := range e.Entity.Columns {
+		attempts = cmp.Or(attempts, heuristic.AttemptColumn.Find(c.Column))
+	}
 	if t != nil {
 		attempts = cmp.Or(attempts, heuristic.AttemptColumn.Find(t.Columns...))
 	}
@@ -416,15 +419,6 @@ func stabilityOfEntityKey(e *ir.Effect, key []string, a Resolver) keyStability {
 			e.Data.Many && isPrimary: // the fields of elements are not traced separately
 			out = keyUnknown
 		}
-	}
-	return out
-}
-
-// entityColumnNames returns the names of all columns of t.
-func entityColumnNames(t *ir.Entity) []string {
-	out := make([]string, len(t.Columns))
-	for i, c := range t.Columns {
-		out[i] = c.Column
 	}
 	return out
 }

@@ -20,7 +20,7 @@ func (p *Table) dropNoOpImpls(linker *callgraph.Linker) bool {
 		iface := key[:strings.LastIndexByte(key, '.')]
 		kept := slices.DeleteFunc(slices.Clone(symbols), func(s string) bool {
 			t := ReceiverOfSymbol(s)
-			return heuristic.NoOpType.Matches(t) && !does[iface][t] && len(does[iface]) > 0
+			return heuristic.NoOpType.Matches(t) && !slices.Contains(does[iface], t) && len(does[iface]) > 0
 		})
 		if len(kept) > 0 && len(kept) < len(symbols) {
 			linker.SetImplementations(key, kept)
@@ -32,18 +32,14 @@ func (p *Table) dropNoOpImpls(linker *callgraph.Linker) bool {
 
 // effectfulImpls returns for each interface the implementing types that have a
 // method with an effect.
-func (p *Table) effectfulImpls() map[string]map[string]bool {
-	does := map[string]map[string]bool{}
+func (p *Table) effectfulImpls() map[string][]string {
+	does := map[string][]string{}
 	for key, symbols := range p.calls.AllImplementations() {
 		iface := key[:strings.LastIndexByte(key, '.')]
 		for _, s := range symbols {
-			if p.reach[s]&^(ir.CallsParam|ir.AccessesKeys|ir.AccessesDurableKeys) == 0 {
-				continue
+			if p.reach[s]&^(ir.CallsParam|ir.AccessesKeys|ir.AccessesDurableKeys) != 0 {
+				does[iface] = append(does[iface], ReceiverOfSymbol(s))
 			}
-			if does[iface] == nil {
-				does[iface] = map[string]bool{}
-			}
-			does[iface][ReceiverOfSymbol(s)] = true
 		}
 	}
 	return does

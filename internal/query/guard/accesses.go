@@ -27,6 +27,8 @@ type Access struct {
 	Func   *ir.Func
 	Node   *ir.Node
 	Effect *ir.Effect
+
+	merge int // the latest call of mergeAccesses that has included it
 }
 
 // SameStore reports whether t and o access the same store.
@@ -50,20 +52,14 @@ func EffectsOf(n *ir.Node) []ir.Effect {
 func (cs *Checks) Accesses(f *ir.Func, n *ir.Node) []Access {
 	var out []Access
 	for _, x := range cs.callAccesses(f, n) {
-		out = append(out, x.Access)
+		out = append(out, *x)
 	}
 	return out
 }
 
 // An accessList holds distinct accesses. Callers share the lists of their callees, so a
-// list must not be modified.
-type accessList []*sharedAccess
-
-// A sharedAccess is an interned access: all lists that contain it point to the same value.
-type sharedAccess struct {
-	Access
-	merge int // the latest call of mergeAccesses that has included it
-}
+// list must not be modified. All lists that contain an access point to the same value.
+type accessList []*Access
 
 type accessKey struct {
 	node   *ir.Node
@@ -72,7 +68,7 @@ type accessKey struct {
 
 // has reports whether one of the accesses satisfies match.
 func (l accessList) has(match func(Access) bool) bool {
-	return slices.ContainsFunc(l, func(x *sharedAccess) bool { return match(x.Access) })
+	return slices.ContainsFunc(l, func(x *Access) bool { return match(*x) })
 }
 
 // callAccesses is like Accesses, but returns a shared list.
@@ -138,7 +134,7 @@ func (cs *Checks) accessesOnce(symbol string, find func() accessList) accessList
 func (cs *Checks) share(t Access) accessList {
 	key := accessKey{t.Node, t.Effect}
 	if cs.shared[key] == nil {
-		cs.shared[key] = accessList{{Access: t}}
+		cs.shared[key] = accessList{new(t)}
 	}
 	return cs.shared[key]
 }

@@ -199,15 +199,8 @@ func (fd *branchFinder) BranchesOn(chain *paths.Chain, f *ir.Func, of ir.Sources
 	})
 }
 
-// IgnoresPayload reports whether no argument or branch in the chain's handler
-// depends on the message. Such a handler is only a trigger, so delivery order is
-// irrelevant.
-func (fd *branchFinder) IgnoresPayload(chain *paths.Chain) bool {
-	return fd.HandlerIgnoresPayload(chain.Path[0].Func)
-}
-
 // HandlerIgnoresPayload reports whether no argument or branch in handler f depends
-// on the message.
+// on the message. Such a handler is only a trigger, so delivery order is irrelevant.
 func (fd *branchFinder) HandlerIgnoresPayload(f *ir.Func) bool {
 	if _, ok := fd.prog.Handlers.Declared(f.Symbol); ok {
 		return false // the annotation states that the message is used

@@ -290,7 +290,10 @@ func (c claimEffect) dedupeFunction() Evidence {
 	if returnsBool || isTested(c.f, c.n, ir.TestsBool) { // a call that answers with a bool does not also fail
 		by = byValue
 	}
-	return provenIf(c.n.KeyAccess == nil, verdict.Claimed.Reason()).signalling(by)
+	if c.n.KeyAccess != nil {
+		return graded(verdict.Claimed.Reason(), Unlocked).signalling(by)
+	}
+	return proven(verdict.Claimed.Reason()).signalling(by)
 }
 
 // jobCompletion recognizes a job that is completed in the transaction of its effect, as

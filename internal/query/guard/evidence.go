@@ -69,14 +69,6 @@ func suspected(why verdict.Reason) Evidence { return graded(why, Suspected) }
 
 func proven(why verdict.Reason) Evidence { return graded(why, Proven) }
 
-// provenIf returns Proven evidence if atomic is true, and Unlocked evidence otherwise.
-func provenIf(atomic bool, why verdict.Reason) Evidence {
-	if atomic {
-		return proven(why)
-	}
-	return graded(why, Unlocked)
-}
-
 // offer applies the cases to subject in order and yields what they find, with the name
 // of the case. It reports whether the consumer wants more.
 func offer[T any](yield func(Evidence) bool, subject T, cases ...func(T) Evidence) bool {

@@ -294,10 +294,10 @@ func (fd *claimFinder) ReversedLookup(c *Claim) (lookup, claim paths.Frame, ok b
 	for _, at := range c.Chain.Path {
 		for n := range at.Func.Calls() {
 			accesses := fd.checks.callAccesses(at.Func, n)
-			if len(accesses) != 1 || !accesses[0].hasTableOf(c.Effect) || !asksForRow(&accesses[0].Access) {
+			if len(accesses) != 1 || !accesses[0].hasTableOf(c.Effect) || !asksForRow(accesses[0]) {
 				continue
 			}
-			by := fd.checks.signalFrom(at.Func, n, &accesses[0].Access) &^ byError
+			by := fd.checks.signalFrom(at.Func, n, accesses[0]) &^ byError
 			if fd.checks.lostClaim(fd.graph(at.Func), n, by).isRequiredFor(at.Node) {
 				return paths.Frame{Func: at.Func, Node: n}, at, true
 			}

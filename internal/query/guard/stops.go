@@ -110,7 +110,7 @@ func (fd *code) isReleasedLock(f *ir.Func, n *ir.Node) bool {
 	if len(taken) == 0 || !taken[0].External {
 		return false
 	}
-	lock := &taken[0].Access
+	lock := taken[0]
 	isElsewhere := func(x Access) bool { return !x.SameStore(lock) }
 	// A map has one purpose. One Redis holds both locks and records, which a lookup may be for.
 	if taken.has(isElsewhere) || !lock.Memory && (len(taken) > 1 || lock.Op != ir.KeySetIfAbsent) {
@@ -118,7 +118,7 @@ func (fd *code) isReleasedLock(f *ir.Func, n *ir.Node) bool {
 	}
 	for release := range f.Calls() {
 		accesses := fd.checks.callAccesses(f, release)
-		if release == n || len(accesses) != 1 || isElsewhere(accesses[0].Access) {
+		if release == n || len(accesses) != 1 || isElsewhere(*accesses[0]) {
 			continue
 		}
 		deletes := accesses[0].Op == ir.KeyDelete || accesses[0].Op == ir.KeyScript

@@ -57,13 +57,10 @@ func (p *Index) addPoller(index pollerIndex, r *Relay, head int) {
 	if first < 0 || slices.ContainsFunc(inside, p.reaches(ir.Receives)) {
 		return
 	}
-	under := func(s Statement, calls []*ir.Node) bool {
-		return slices.Contains(calls, s.Path[0].Node)
-	}
 	reads := map[string][]Query{}
 	for _, s := range r.Reads {
-		readsBatch := s.Many && under(s, outside) && p.suppliesRows(s.Path[1:])
-		claimsNext := s.Effect.SkipLocked && under(s, inside) && runsOnce(s.Path[1:])
+		readsBatch := s.Many && slices.Contains(outside, s.Path[0].Node) && p.suppliesRows(s.Path[1:])
+		claimsNext := s.Effect.SkipLocked && slices.Contains(inside, s.Path[0].Node) && runsOnce(s.Path[1:])
 		if readsBatch || claimsNext {
 			for _, t := range s.Effect.TableNames() {
 				reads[t] = append(reads[t], s.Query)
@@ -95,7 +92,7 @@ func (p *Index) callsFromPublish(f *ir.Func, calls []*ir.Node) []*ir.Node {
 func callsAfterLoop(f *ir.Func, publish *ir.Node, outside []*ir.Node) []*ir.Node {
 	graph := cfg.NewGraph(f)
 	return slices.DeleteFunc(slices.Clone(outside), func(n *ir.Node) bool {
-		return !graph.Precedes(publish, n) || cfg.OnErrorPath([]ir.Call{{Func: f, Node: n}})
+		return !graph.Precedes(publish, n) || graph.OnErrorPath(n)
 	})
 }
 
