@@ -18,8 +18,8 @@ import (
 // and then marks or deletes the rows. It changes no other state. If the rest of the
 // program only appends to the table and prunes it, the table is an outbox.
 type Forwarders struct {
-	// pairs holds the calls that send and then mark, in the function that makes both.
-	pairs [][2]*ir.Node
+	// marksAfter maps each call that sends to the calls of its function that then mark.
+	marksAfter map[*ir.Node][]*ir.Node
 	// outboxes maps each outbox table to whether its rows go to a broker.
 	outboxes map[string]bool
 	members  map[*Relay]bool
@@ -37,10 +37,10 @@ const sendKinds = ir.Publishes | ir.CallsExternal
 
 // IsSendAndMark reports whether the publish and the write of s are those of a forwarder.
 func (fw *Forwarders) IsSendAndMark(s *paths.Candidate) bool {
-	passes := func(w paths.Witness, n *ir.Node) bool {
-		return slices.ContainsFunc(w.Path, func(at paths.Frame) bool { return at.Node == n })
-	}
-	return slices.ContainsFunc(fw.pairs, func(pair [2]*ir.Node) bool { return passes(s.Site(), pair[0]) && passes(s.Other(), pair[1]) })
+	return slices.ContainsFunc(s.Site().Path, func(send ir.Call) bool {
+		marks := fw.marksAfter[send.Node]
+		return slices.ContainsFunc(s.Other().Path, func(at ir.Call) bool { return slices.Contains(marks, at.Node) })
+	})
 }
 
 // AsOutboxWrite returns e as an outbox write if it inserts into an outbox, and
@@ -72,7 +72,7 @@ type forwarderFilter struct {
 }
 
 func (p *Index) selectForwarders() *Forwarders {
-	ff := &forwarderFilter{p, Forwarders{outboxes: map[string]bool{}, members: map[*Relay]bool{}}, map[*ir.Node]bool{}}
+	ff := &forwarderFilter{p, Forwarders{map[*ir.Node][]*ir.Node{}, map[string]bool{}, map[*Relay]bool{}}, map[*ir.Node]bool{}}
 	for _, r := range p.candidates().values {
 		for _, s := range r.Reads {
 			if r.sends && !p.reaches(sendKinds)(s.Path[0].Node) && ff.isScan(s.Query) && ff.isFirstStatement(s.Query) {
@@ -144,7 +144,8 @@ func (ff *forwarderFilter) follow(r *Relay, scan Query) {
 				continue
 			}
 			i := Fork(send, mark)
-			ff.pairs, ff.members[r] = append(ff.pairs, [2]*ir.Node{send.Path[i].Node, mark.Path[i].Node}), true
+			ff.marksAfter[send.Path[i].Node] = append(ff.marksAfter[send.Path[i].Node], mark.Path[i].Node)
+			ff.members[r] = true
 			for _, table := range commonTables(scan, mark) {
 				ff.outboxes[table] = ff.outboxes[table] || send.Effect.Kind != catalog.SideEffect
 			}
