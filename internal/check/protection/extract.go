@@ -26,8 +26,6 @@ type extractor struct {
 	inlined   map[*ir.Func]bool
 	relays    map[*ir.Func][]*recovery.Relay
 	calls     memo.Map[*ir.Func, []ir.Call]
-	graphs    memo.Map[*ir.Func, *cfg.Graph]
-	decisions memo.Map[ir.Call, []cfg.Decision]
 	reactions memo.Map[stimulus, *reaction]
 }
 
@@ -85,12 +83,6 @@ func (x *extractor) callersFirst() []*ir.Func {
 
 func (x *extractor) hasEffects(symbol string) bool {
 	return x.Summary.IsRelevant(symbol) || x.Summary.Reach(symbol)&^ir.AccessesKeys != 0
-}
-
-func (x *extractor) graph(f *ir.Func) *cfg.Graph { return x.graphs.Get(f, cfg.NewGraph) }
-
-func (x *extractor) decisionsOf(c ir.Call) []cfg.Decision {
-	return x.decisions.Get(c, func(c ir.Call) []cfg.Decision { return x.graph(c.Func).Decisions(c.Node) })
 }
 
 // funcArguments returns the functions that n passes to its callee.
@@ -295,7 +287,7 @@ func (x *extractor) registers(c ir.Call) bool {
 // once for a transaction and once for the pool.
 func (b *builder) isUnusedFallback(o *occurrence) bool {
 	isCopy := func(other *occurrence) bool {
-		return other != o && other.Verb == o.Verb && other.Target == o.Target && !b.precedes(o, other) && !b.precedes(other, o)
+		return other != o && other.Verb == o.Verb && other.Target == o.Target && !precedes(o, other) && !precedes(other, o)
 	}
 	return o.effect != nil && o.Role.writes() && slices.ContainsFunc(b.steps, isCopy) &&
 		len(paths.TransactionsOf(b.Program).Feasible(o.path)) < len(o.path)
@@ -333,7 +325,7 @@ func (b *builder) setTransactions() {
 		o.Tx = cmp.Or(numbers[id], len(numbers)+1)
 		numbers[id] = o.Tx
 		for j, earlier := range b.steps[:i] {
-			if earlier.Tx == o.Tx && b.precedes(earlier, o) {
+			if earlier.Tx == o.Tx && precedes(earlier, o) {
 				o.Partners, earlier.Partners = append(o.Partners, j), append(earlier.Partners, i)
 			}
 		}
@@ -350,7 +342,7 @@ func fork(a, b []ir.Call) (level int, ok bool) {
 }
 
 // precedes reports whether b may run after a.
-func (x *extractor) precedes(a, b *occurrence) bool {
+func precedes(a, b *occurrence) bool {
 	level, ok := fork(a.path, b.path)
-	return ok && a.path[level].Node.Kind != ir.NodeDefer && x.graph(a.path[level].Func).Precedes(a.path[level].Node, b.path[level].Node)
+	return ok && a.path[level].Node.Kind != ir.NodeDefer && cfg.NewGraph(a.path[level].Func).Precedes(a.path[level].Node, b.path[level].Node)
 }

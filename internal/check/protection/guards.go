@@ -83,8 +83,8 @@ func (b *builder) protects(g Guard, o *occurrence) bool {
 // state to pass to it.
 func (x *extractor) guardsAt(path []ir.Call) *guardSet {
 	c := last(path)
-	g := x.graph(c.Func)
-	decisions := slices.Clone(x.decisionsOf(c))
+	g := cfg.NewGraph(c.Func)
+	decisions := g.Decisions(c.Node)
 	for _, a := range c.Func.Assigns {
 		if changesState(a) && g.Follows(a.Block, g.BlockOf(c.Node)) {
 			decisions = append(decisions, g.DecisionsAt(a.Block)...)
@@ -154,7 +154,7 @@ func (x *extractor) guardsOf(path []ir.Call, t guard.Test) (guards []Guard) {
 			continue
 		}
 		x.describeTest(&g, path, t, r)
-		switch side := x.passingSide(t, g); {
+		switch side := passingSide(t, g); {
 		case side < 0, g.Column != "" && !x.singlesOut(path, t, r):
 			g.Requires = 0
 		case t.TestsError() && t.Outcome(side) == ir.Yes: // the lookup must have failed
@@ -207,8 +207,8 @@ func (x *extractor) describeTest(g *Guard, path []ir.Call, t guard.Test, r value
 
 // passingSide returns the side of t on which the work goes on, or -1. Where no error or bool shows it,
 // it is the side that changes the state, or that does not return at once from a test of the version.
-func (x *extractor) passingSide(t guard.Test, g Guard) int {
-	graph := x.graph(t.Func)
+func passingSide(t guard.Test, g Guard) int {
+	graph := cfg.NewGraph(t.Func)
 	block := graph.BlockOfBranch(t.Predicate)
 	if t.Side >= 0 || block < 0 {
 		return t.Side
@@ -232,7 +232,7 @@ func (x *extractor) assignedBefore(path []ir.Call) (fields []string) {
 	seen := map[*ir.Func]bool{}
 	var visit func(f *ir.Func, before *ir.Node)
 	visit = func(f *ir.Func, before *ir.Node) {
-		g := x.graph(f)
+		g := cfg.NewGraph(f)
 		for _, a := range f.Assigns {
 			if !a.Initializes && (before == nil || g.Follows(a.Block, g.BlockOf(before))) {
 				fields = append(fields, normalize(a.Field))

@@ -95,7 +95,7 @@ func (x *extractor) fateOf(o *occurrence, up ascent, next *occurrence) fate {
 		for _, s := range up[level+1] {
 			result = max(result, x.reactionAt(o, level, s).calls[next.path[level].Node])
 		}
-		if result == runs && slices.ContainsFunc(next.path[level+1:], x.dependsOnFlag) {
+		if result == runs && slices.ContainsFunc(next.path[level+1:], dependsOnFlag) {
 			result = mayRun
 		}
 	}
@@ -109,8 +109,8 @@ func (x *extractor) followsSuccess(o, next *occurrence) bool {
 }
 
 // dependsOnFlag reports whether an argument, which may tell of an outcome, decides whether c runs.
-func (x *extractor) dependsOnFlag(c ir.Call) bool {
-	return slices.ContainsFunc(x.decisionsOf(c), func(d cfg.Decision) bool {
+func dependsOnFlag(c ir.Call) bool {
+	return slices.ContainsFunc(cfg.NewGraph(c.Func).Decisions(c.Node), func(d cfg.Decision) bool {
 		return d.If != nil && (d.If.Equals != nil || d.If.Key.Kind == ir.KeyParam || d.If.Key.Kind == ir.KeyFree)
 	})
 }
@@ -162,7 +162,7 @@ func (b *builder) setSequels(o *occurrence) {
 }
 
 func (b *builder) addSequel(o, next *occurrence, failure, duplicate ascent) {
-	q := Sequel{Role: next.Role, OnFailure: b.fateOf(o, failure, next), OnDuplicate: b.fateOf(o, duplicate, next), Earlier: b.precedes(next, o)}
+	q := Sequel{Role: next.Role, OnFailure: b.fateOf(o, failure, next), OnDuplicate: b.fateOf(o, duplicate, next), Earlier: precedes(next, o)}
 	if q.OnFailure == unrelated && q.OnDuplicate == unrelated && !q.Earlier {
 		return
 	}
