@@ -76,11 +76,7 @@ func (f *File) usesDatabase(root ast.Node, effects Effects, seen map[ast.Node]bo
 		return false
 	}
 	seen[root] = true
-	for n := range ast.Preorder(root) {
-		call, ok := n.(*ast.CallExpr)
-		if !ok {
-			continue
-		}
+	for call := range All[*ast.CallExpr](root) {
 		info := f.Describe(call)
 		if info.Effects.Any(effects) && !info.KeyValue {
 			return true

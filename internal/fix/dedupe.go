@@ -64,24 +64,19 @@ func (p *Package) CallAt(pos token.Position) *Site {
 // SuccessfulReturns counts the returns in stmt whose error may be nil.
 func (s *Site) SuccessfulReturns(stmt ast.Stmt) int {
 	count, failures := 0, map[ast.Stmt]bool{}
-	ast.Inspect(stmt, func(n ast.Node) bool {
-		switch n := n.(type) {
-		case *ast.FuncLit:
-			return false
-		case *ast.IfStmt:
-			if name, ok := strings.CutSuffix(s.Source(n.Cond), " != nil"); ok {
-				for _, inner := range n.Body.List {
-					failures[inner] = s.Source(inner) == "return "+name
-				}
-			}
-		case *ast.ReturnStmt:
-			text := s.Source(n)
-			if !failures[n] && !strings.HasPrefix(text, "return fmt.Errorf(") && !strings.HasPrefix(text, "return errors.New(") {
-				count++
+	for check := range Own[*ast.IfStmt](stmt) {
+		if name, ok := strings.CutSuffix(s.Source(check.Cond), " != nil"); ok {
+			for _, inner := range check.Body.List {
+				failures[inner] = s.Source(inner) == "return "+name
 			}
 		}
-		return true
-	})
+	}
+	for ret := range Own[*ast.ReturnStmt](stmt) {
+		text := s.Source(ret)
+		if !failures[ret] && !strings.HasPrefix(text, "return fmt.Errorf(") && !strings.HasPrefix(text, "return errors.New(") {
+			count++
+		}
+	}
 	return count
 }
 
@@ -141,9 +136,8 @@ func (s *Site) isRetried() bool {
 	if !ok || list == nil || s.Call == nil || loop == s.Function() || s.Enclosing(list[i]).Around[2] != loop {
 		return false
 	}
-	for n := range ast.Preorder(s.Call) {
-		id, _ := n.(*ast.Ident)
-		if v, ok := s.Info.Uses[id].(*types.Var); ok && !v.IsField() && !IsContext(v.Type()) &&
+	for id, v := range s.VarsIn(s.Call) {
+		if !v.IsField() && !IsContext(v.Type()) &&
 			(s.Object(id.Name, loop.Pos()) != v || !s.Keeps([]ast.Stmt{loop.(ast.Stmt)}, id)) {
 			return false
 		}
@@ -168,12 +162,7 @@ func (s *Site) isRetried() bool {
 }
 
 func hasContinue(stmt ast.Stmt) bool {
-	for n := range ast.Preorder(stmt) {
-		if branch, ok := n.(*ast.BranchStmt); ok && branch.Tok == token.CONTINUE {
-			return true
-		}
-	}
-	return false
+	return Contains(stmt, func(branch *ast.BranchStmt) bool { return branch.Tok == token.CONTINUE })
 }
 
 // loopsOverMessages reports whether each iteration of the innermost loop has its own

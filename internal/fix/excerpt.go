@@ -41,11 +41,9 @@ func (f *File) validInExcerpt(edits []finding.Edit) bool {
 		}
 	}
 	pkg := types.NewPackage(f.Types.Path(), f.Types.Name())
-	for n := range ast.Preorder(syntax) {
-		if id, ok := n.(*ast.Ident); ok {
-			if obj := f.Types.Scope().Lookup(id.Name); obj != nil {
-				pkg.Scope().Insert(obj)
-			}
+	for id := range All[*ast.Ident](syntax) {
+		if obj := f.Types.Scope().Lookup(id.Name); obj != nil {
+			pkg.Scope().Insert(obj)
 		}
 	}
 	info := &types.Info{Uses: map[*ast.Ident]types.Object{}}
@@ -126,11 +124,9 @@ func (f *File) usesAllImports(excerpt *ast.File, info *types.Info, replaced []*a
 
 func countImportUses(info *types.Info, root ast.Node) map[string]int {
 	uses := map[string]int{}
-	for n := range ast.Preorder(root) {
-		if id, ok := n.(*ast.Ident); ok {
-			if _, ok := info.Uses[id].(*types.PkgName); ok {
-				uses[id.Name]++
-			}
+	for id := range All[*ast.Ident](root) {
+		if _, ok := info.Uses[id].(*types.PkgName); ok {
+			uses[id.Name]++
 		}
 	}
 	return uses

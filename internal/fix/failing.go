@@ -202,13 +202,7 @@ func (f *File) Sees(x ast.Expr, at token.Pos) bool {
 
 // UsedBehind reports whether n uses obj at or after a position.
 func (f *File) UsedBehind(n ast.Node, obj types.Object, at token.Pos) bool {
-	used := false
-	ast.Inspect(n, func(n ast.Node) bool {
-		id, ok := n.(*ast.Ident)
-		used = used || ok && id.Pos() >= at && f.Info.Uses[id] == obj
-		return !used
-	})
-	return used
+	return Contains(n, func(id *ast.Ident) bool { return id.Pos() >= at && f.Info.Uses[id] == obj })
 }
 
 // ContinuedLoop returns the loop whose next iteration starts when the statement list of the

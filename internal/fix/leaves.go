@@ -20,12 +20,6 @@ func (s *Site) SuccessReturn(entity *ast.Ident) (string, bool) {
 	case !ok || len(last.Results) != r.Len() || r.At(0).Name() != "" || !s.Info.Types[last.Results[r.Len()-1]].IsNil():
 		return "", false
 	}
-	constant := true
-	ast.Inspect(last, func(n ast.Node) bool {
-		id, ok := n.(*ast.Ident)
-		v, variable := s.Info.Uses[id].(*types.Var)
-		constant = constant && !(ok && variable && (entity == nil || types.Object(v) != s.Info.ObjectOf(entity)))
-		return constant
-	})
-	return s.Source(last), constant
+	isOther := func(v *types.Var) bool { return entity == nil || v != s.Info.ObjectOf(entity) }
+	return s.Source(last), !s.UsesVar(last, isOther)
 }

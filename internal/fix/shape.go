@@ -229,14 +229,7 @@ func (f *File) mayFail(x ast.Expr) bool {
 
 // MentionsError reports whether x contains an expression of type error.
 func (f *File) MentionsError(x ast.Expr) bool {
-	found := false
-	ast.Inspect(x, func(n ast.Node) bool {
-		if e, ok := n.(ast.Expr); ok && IsError(f.Info.TypeOf(e)) {
-			found = true
-		}
-		return !found
-	})
-	return found
+	return Contains(x, func(e ast.Expr) bool { return IsError(f.Info.TypeOf(e)) })
 }
 
 func (f *File) isChannel(x ast.Expr) bool {
@@ -278,41 +271,21 @@ func Root(x ast.Expr) *ast.Ident {
 
 // Mentions reports whether n contains an identifier with the given name.
 func Mentions(n ast.Node, name string) bool {
-	found := false
-	ast.Inspect(n, func(n ast.Node) bool {
-		id, ok := n.(*ast.Ident)
-		found = found || ok && id.Name == name
-		return !found
-	})
-	return found
+	return Contains(n, func(id *ast.Ident) bool { return id.Name == name })
 }
 
 // Keeps reports whether the statements leave id unchanged: none redeclares it, assigns to it
 // or takes its address.
 func (f *File) Keeps(list []ast.Stmt, id *ast.Ident) bool {
-	if id == nil {
+	return id != nil && !Contains(&ast.BlockStmt{List: list}, func(n ast.Node) bool {
+		switch n := n.(type) {
+		case *ast.AssignStmt:
+			return slices.ContainsFunc(n.Lhs, func(x ast.Expr) bool { return Root(x) != nil && Root(x).Name == id.Name })
+		case *ast.UnaryExpr:
+			return n.Op == token.AND && Root(n.X) != nil && f.Info.ObjectOf(Root(n.X)) == f.Info.ObjectOf(id)
+		case *ast.ValueSpec:
+			return slices.ContainsFunc(n.Names, func(name *ast.Ident) bool { return name.Name == id.Name })
+		}
 		return false
-	}
-	kept := true
-	obj := f.Info.ObjectOf(id)
-	for _, s := range list {
-		ast.Inspect(s, func(n ast.Node) bool {
-			switch n := n.(type) {
-			case *ast.AssignStmt:
-				for _, lhs := range n.Lhs {
-					r := Root(lhs)
-					kept = kept && (r == nil || r.Name != id.Name)
-				}
-			case *ast.UnaryExpr:
-				r := Root(n.X)
-				kept = kept && (n.Op != token.AND || r == nil || f.Info.ObjectOf(r) != obj)
-			case *ast.ValueSpec:
-				for _, name := range n.Names {
-					kept = kept && name.Name != id.Name
-				}
-			}
-			return kept
-		})
-	}
-	return kept
+	})
 }

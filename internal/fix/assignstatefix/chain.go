@@ -67,15 +67,10 @@ func hasCall(chain []link, name string) bool {
 
 // containsString reports whether x contains a string literal with the given value.
 func containsString(x ast.Expr, name string) bool {
-	found := false
-	ast.Inspect(x, func(n ast.Node) bool {
-		if lit, ok := n.(*ast.BasicLit); ok {
-			text, err := strconv.Unquote(lit.Value)
-			found = found || err == nil && text == name
-		}
-		return !found
+	return fix.Contains(x, func(lit *ast.BasicLit) bool {
+		text, err := strconv.Unquote(lit.Value)
+		return err == nil && text == name
 	})
-	return found
 }
 
 // insertCall inserts a method call before another in a chain, on its own line if that one is.

@@ -242,36 +242,29 @@ func addGormLock(e *fix.Edits, s *fix.Site, entity *ast.Ident) bool {
 	if !ok {
 		return false
 	}
-	found := false
-	ast.Inspect(lit.Body, func(n ast.Node) bool {
-		call, ok := n.(*ast.CallExpr)
-		if !ok || found || call.Pos() > s.Around[0].Pos() || !s.Is(call, "gorm.io/gorm", "DB", "First", "Take", "Last") || !takesAddress(s, call, entity) {
-			return !found
+	for call := range fix.All[*ast.CallExpr](lit.Body) {
+		if call.Pos() > s.Around[0].Pos() || !s.Is(call, "gorm.io/gorm", "DB", "First", "Take", "Last") || !takesAddress(s, call, entity) {
+			continue
+		}
+		if fix.Mentions(call, "Locking") {
+			return true // already locked
 		}
 		chain := chainOf(call)
-		if found = fix.Mentions(call, "Locking"); found {
-			return false // already locked
-		}
 		root, ok := chain[len(chain)-1].sel.X.(*ast.Ident)
 		if ok && !hasCall(chain, "Clauses") && isGormTxParam(s, lit, root) {
 			e.Behind(root, ".Clauses("+e.Import("gorm.io/gorm/clause")+`.Locking{Strength: "UPDATE"})`)
-			found = true
+			return true
 		}
-		return !found
-	})
-	return found
+	}
+	return false
 }
 
 // takesAddress reports whether the address of entity is an argument of the call.
 func takesAddress(s *fix.Site, call *ast.CallExpr, entity *ast.Ident) bool {
-	for _, a := range call.Args {
-		if at, ok := a.(*ast.UnaryExpr); ok && at.Op == token.AND {
-			if id, ok := at.X.(*ast.Ident); ok && s.Info.ObjectOf(id) == s.Info.ObjectOf(entity) {
-				return true
-			}
-		}
-	}
-	return false
+	return slices.ContainsFunc(call.Args, func(arg ast.Expr) bool {
+		at, ok := arg.(*ast.UnaryExpr)
+		return ok && at.Op == token.AND && s.Var(at.X) == s.Info.ObjectOf(entity)
+	})
 }
 
 // isGormTxParam reports whether root is the parameter of a callback of gorm's Transaction.

@@ -48,11 +48,7 @@ func requestsSerializable(call *ast.CallExpr) bool {
 // receives it uses it.
 func readsWithin(s *fix.Site, lit *ast.FuncLit) bool {
 	reads, all := false, true
-	ast.Inspect(lit.Body, func(n ast.Node) bool {
-		call, ok := n.(*ast.CallExpr)
-		if !ok {
-			return true
-		}
+	for call := range fix.All[*ast.CallExpr](lit.Body) {
 		for i, a := range call.Args {
 			id, ok := a.(*ast.Ident)
 			if !ok || !isParamOf(s, lit, id) || fix.IsContext(s.Info.TypeOf(id)) {
@@ -61,8 +57,7 @@ func readsWithin(s *fix.Site, lit *ast.FuncLit) bool {
 			decl := s.Decl(call)
 			reads, all = true, all && decl != nil && usesParam(s, decl, i)
 		}
-		return true
-	})
+	}
 	return reads && all
 }
 

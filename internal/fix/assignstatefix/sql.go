@@ -175,24 +175,17 @@ func keepGreater(site *fix.Site, column string) []finding.Fix {
 func argumentEnum(site *fix.Site, o *finding.Overwrite) []*types.Const {
 	var found []*types.Const
 	var of types.Type
-	several := false
-	ast.Inspect(site.Call, func(n ast.Node) bool {
-		x, ok := n.(ast.Expr)
-		if !ok {
-			return true
-		}
+	for x := range fix.All[ast.Expr](site.Call) {
 		t := site.Info.TypeOf(x)
 		if t == nil || of != nil && types.Identical(t, of) {
-			return true
+			continue
 		}
 		if list := enumConstants(site.Fset, t); list != nil && includesAll(list, o.Values) {
-			several = several || of != nil
+			if of != nil {
+				return nil
+			}
 			found, of = list, t
 		}
-		return true
-	})
-	if several {
-		return nil
 	}
 	return found
 }

@@ -201,11 +201,9 @@ func (s *sqlLiteral) replaceClock(column, value string) bool {
 
 // clockCall returns the call of time.Now in x, or nil.
 func clockCall(s *fix.Site, x ast.Expr) *ast.CallExpr {
-	for n := range ast.Preorder(x) {
-		if call, ok := n.(*ast.CallExpr); ok {
-			if fn, ok := typeutil.Callee(s.Info, call).(*types.Func); ok && fn.FullName() == "time.Now" {
-				return call
-			}
+	for call := range fix.All[*ast.CallExpr](x) {
+		if fn, ok := typeutil.Callee(s.Info, call).(*types.Func); ok && fn.FullName() == "time.Now" {
+			return call
 		}
 	}
 	return nil

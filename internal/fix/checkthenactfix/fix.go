@@ -173,21 +173,9 @@ func isTx(t types.Type) bool {
 
 // usedBefore reports whether tx is used before the claim, other than by a deferred rollback.
 func usedBefore(claim *fix.Site, tx *ast.Ident) bool {
-	obj, used := claim.Info.ObjectOf(tx), false
-	for _, s := range claim.Body().List {
-		if s.End() > claim.Call.Pos() {
-			break
-		}
-		if _, ends := s.(*ast.DeferStmt); ends {
-			continue
-		}
-		ast.Inspect(s, func(n ast.Node) bool {
-			id, ok := n.(*ast.Ident)
-			used = used || ok && claim.Info.Uses[id] == obj
-			return !used
-		})
-	}
-	return used
+	return slices.ContainsFunc(claim.Body().List, func(s ast.Stmt) bool {
+		return s.End() <= claim.Call.Pos() && !fix.Is[*ast.DeferStmt](s) && claim.UsedBehind(s, claim.Info.ObjectOf(tx), s.Pos())
+	})
 }
 
 // fixMark moves the claim to the start of the transaction.
@@ -262,8 +250,8 @@ func checkMove(claim *fix.Site, pool ast.Expr, ret *ast.ReturnStmt, run *ast.Fun
 		return nil, fix.Decline("the checks of the claim have effects that must stay outside the transaction", "")
 	}
 	samePool := false
-	for n := range ast.Preorder(runner) {
-		if x, ok := n.(ast.Expr); ok && !fix.Encloses(run, x) && claim.Info.Types[x].IsValue() && types.Identical(claim.Info.TypeOf(x), claim.Info.TypeOf(pool)) {
+	for x := range fix.All[ast.Expr](runner) {
+		if !fix.Encloses(run, x) && claim.Info.Types[x].IsValue() && types.Identical(claim.Info.TypeOf(x), claim.Info.TypeOf(pool)) {
 			if samePool = claim.Source(x) == claim.Source(pool); !samePool {
 				return nil, fix.Decline("the claim uses "+types.ExprString(pool)+" but the transaction uses "+types.ExprString(x), "keep the claims in the database of the effect")
 			}

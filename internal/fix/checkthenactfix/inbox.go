@@ -108,11 +108,7 @@ func permanentKey(s *fix.Site, d *finding.DuplicateCheck, steps []ast.Node) []as
 		return nil
 	}
 	var key []ast.Expr
-	for n := range ast.Preorder(check) {
-		call, ok := n.(*ast.CallExpr)
-		if !ok {
-			continue
-		}
+	for call := range fix.All[*ast.CallExpr](check) {
 		for _, arg := range call.Args {
 			address, _ := arg.(*ast.UnaryExpr)
 			if tv := s.Info.Types[arg]; tv.Value == nil && !fix.IsContext(tv.Type) && (address == nil || address.Op != token.AND || s.CalleeName(call) != "Scan") {
@@ -128,10 +124,8 @@ func permanentKey(s *fix.Site, d *finding.DuplicateCheck, steps []ast.Node) []as
 func alwaysRecords(s *fix.Site, check, record ast.Node) bool {
 	exits := 0
 	for _, stmt := range s.Body().List {
-		for n := range ast.Preorder(stmt) {
-			if _, nested := n.(*ast.BlockStmt); nested && (fix.Encloses(n, check) || fix.Encloses(n, record)) {
-				return false
-			}
+		if fix.Contains(stmt, func(b *ast.BlockStmt) bool { return fix.Encloses(b, check) || fix.Encloses(b, record) }) {
+			return false
 		}
 		if stmt.End() > check.Pos() && stmt.End() < record.Pos() {
 			exits += s.SuccessfulReturns(stmt)

@@ -165,8 +165,8 @@ func isUsedOnce(s *fix.Site, seen map[ast.Node]bool) bool {
 
 // onlyUse returns the only use of v, or nil unless that is in the function of s.
 func onlyUse(s *fix.Site, v *types.Var) *fix.Site {
-	for n := range ast.Preorder(s.Body()) {
-		if id, ok := n.(*ast.Ident); ok && s.Info.Uses[id] == v && s.Module.Uses(v) == 1 {
+	for id := range fix.All[*ast.Ident](s.Body()) {
+		if s.Info.Uses[id] == v && s.Module.Uses(v) == 1 {
 			return s.Enclosing(id)
 		}
 	}

@@ -66,12 +66,9 @@ func inCallerTransaction(s *fix.Site, seen map[ast.Node]bool) bool {
 // inOwnTransaction reports whether the function of s begins a transaction before n.
 // A call that also writes has ended its transaction when it returns.
 func inOwnTransaction(s *fix.Site, n ast.Node) bool {
-	for x := range ast.Preorder(s.Body()) {
-		if assign, ok := x.(*ast.AssignStmt); ok && x.End() <= n.Pos() && s.EffectsOf(assign) == fix.Transacts {
-			return true
-		}
-	}
-	return false
+	return fix.Contains(s.Body(), func(assign *ast.AssignStmt) bool {
+		return assign.End() <= n.Pos() && s.EffectsOf(assign) == fix.Transacts
+	})
 }
 
 func (c *doClaim) edit(change *fix.Change) ([]string, []finding.Fix) {
@@ -153,9 +150,8 @@ func (c *doClaim) interfaceCalls() []finding.MethodCall {
 	var calls []finding.MethodCall
 	s, work := c.site, slices.Clone(c.nodes)
 	for i := 0; i < len(work); i++ {
-		for n := range ast.Preorder(work[i]) {
-			call, ok := n.(*ast.CallExpr)
-			if !ok || len(call.Args) == 0 || !fix.IsContext(s.Info.TypeOf(call.Args[0])) {
+		for call := range fix.All[*ast.CallExpr](work[i]) {
+			if len(call.Args) == 0 || !fix.IsContext(s.Info.TypeOf(call.Args[0])) {
 				continue
 			}
 			if method, sel := s.Method(call); method != nil && types.IsInterface(s.Info.TypeOf(sel.X)) {
@@ -172,9 +168,8 @@ func (c *doClaim) interfaceCalls() []finding.MethodCall {
 // region that writes, with a number if the function has made such a call before.
 func (c *doClaim) label() string {
 	s, counts := c.site, map[string]int{}
-	for n := range ast.Preorder(s.Body()) {
-		call, ok := n.(*ast.CallExpr)
-		if !ok || !s.EffectsOf(call).Any(fix.WritesStore) {
+	for call := range fix.All[*ast.CallExpr](s.Body()) {
+		if !s.EffectsOf(call).Any(fix.WritesStore) {
 			continue
 		}
 		name := s.CalleeName(call)

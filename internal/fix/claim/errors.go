@@ -25,11 +25,7 @@ func (c *errorCheck) check(f *fix.File, n ast.Node) []finding.Fix {
 			return declined
 		}
 	}
-	for x := range ast.Preorder(n) {
-		call, ok := x.(*ast.CallExpr)
-		if !ok {
-			continue
-		}
+	for call := range fix.All[*ast.CallExpr](n) {
 		name, effects := f.CalleeName(call), f.EffectsOf(call)
 		if (effects.Any(fix.CallsOut|fix.Publishes) || endsProcess(name)) && slices.ContainsFunc(branches, func(b *ast.BlockStmt) bool { return fix.Encloses(b, call) }) {
 			return fix.Decline(name+" runs after an error, and would also run for a duplicate", "return the error, and handle it in the caller")
@@ -57,8 +53,8 @@ func endsProcess(callee string) bool {
 // errorBranches returns the bodies of the if statements in n that test an error.
 func errorBranches(f *fix.File, n ast.Node) []*ast.BlockStmt {
 	var out []*ast.BlockStmt
-	for x := range ast.Preorder(n) {
-		if check, ok := x.(*ast.IfStmt); ok && f.MentionsError(check.Cond) {
+	for check := range fix.All[*ast.IfStmt](n) {
+		if f.MentionsError(check.Cond) {
 			out = append(out, check.Body)
 		}
 	}
@@ -93,9 +89,8 @@ func (c *errorCheck) checkKeptWrites(f *fix.File, branch *ast.BlockStmt) []findi
 func (c *errorCheck) isRelease(f *fix.File, stmt ast.Stmt) bool {
 	for _, pos := range c.releases {
 		release := f.CallAt(pos)
-		for n := range ast.Preorder(stmt) {
-			call, ok := n.(*ast.CallExpr)
-			if ok && release != nil && (call == release.Call || slices.ContainsFunc(f.Describe(call).Callees, func(at token.Position) bool {
+		for call := range fix.All[*ast.CallExpr](stmt) {
+			if release != nil && (call == release.Call || slices.ContainsFunc(f.Describe(call).Callees, func(at token.Position) bool {
 				callee := f.Module.FuncAt(at)
 				return callee != nil && callee.Node == release.Function()
 			})) {

@@ -182,11 +182,9 @@ func mayBeOutgoing(s *fix.Site, v *types.Var) bool {
 
 // initializer returns the right side of the := that declares v, or nil.
 func initializer(s *fix.Site, v *types.Var) ast.Expr {
-	for n := range ast.Preorder(s.Around[len(s.Around)-2]) {
-		if assign, ok := n.(*ast.AssignStmt); ok {
-			if i := slices.IndexFunc(assign.Lhs, func(x ast.Expr) bool { return x.Pos() == v.Pos() }); i >= 0 {
-				return assign.Rhs[min(i, len(assign.Rhs)-1)]
-			}
+	for assign := range fix.All[*ast.AssignStmt](s.Around[len(s.Around)-2]) {
+		if i := slices.IndexFunc(assign.Lhs, func(x ast.Expr) bool { return x.Pos() == v.Pos() }); i >= 0 {
+			return assign.Rhs[min(i, len(assign.Rhs)-1)]
 		}
 	}
 	return nil
@@ -323,11 +321,9 @@ func consumerName(s *fix.Site, suffix string) string {
 		}
 	}
 	literals := 0
-	for n := range ast.Preorder(scope) {
-		if _, ok := n.(*ast.FuncLit); ok {
-			if literals++; n == s.Function() {
-				name += ".func" + strconv.Itoa(literals)
-			}
+	for lit := range fix.All[*ast.FuncLit](scope) {
+		if literals++; lit == s.Function() {
+			name += ".func" + strconv.Itoa(literals)
 		}
 	}
 	name += suffix
@@ -345,12 +341,7 @@ func consumerName(s *fix.Site, suffix string) string {
 }
 
 func hasLiteral(p *fix.Package, text string) bool {
-	for _, file := range p.Files {
-		for n := range ast.Preorder(file) {
-			if lit, ok := n.(*ast.BasicLit); ok && lit.Value == text {
-				return true
-			}
-		}
-	}
-	return false
+	return slices.ContainsFunc(p.Files, func(file *ast.File) bool {
+		return fix.Contains(file, func(lit *ast.BasicLit) bool { return lit.Value == text })
+	})
 }

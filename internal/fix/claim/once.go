@@ -116,10 +116,9 @@ func txOf(s *fix.Site, want types.Type) *types.Var {
 	var found *types.Var
 	var search func(n ast.Node, follow bool)
 	search = func(n ast.Node, follow bool) {
-		for n := range ast.Preorder(n) {
-			id, _ := n.(*ast.Ident)
-			switch v, ok := s.Info.Uses[id].(*types.Var); {
-			case !ok || v.IsField():
+		for id, v := range s.VarsIn(n) {
+			switch {
+			case v.IsField():
 			case types.Identical(v.Type(), want):
 				found = cmp.Or(found, v)
 			case follow && fix.Root(s.Call.Fun) == id && initializer(s, v) != nil:

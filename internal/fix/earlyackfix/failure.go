@@ -128,12 +128,7 @@ func collectsAcks(effect, ack *fix.Site, c *fix.Failure) bool {
 }
 
 func defersAck(s *fix.Site) bool {
-	for n := range ast.Preorder(s.Body()) {
-		if _, ok := n.(*ast.DeferStmt); ok && s.EffectsOf(n).Any(fix.Settles) {
-			return true
-		}
-	}
-	return false
+	return fix.Contains(s.Body(), func(d *ast.DeferStmt) bool { return s.EffectsOf(d).Any(fix.Settles) })
 }
 
 // recordsHandled reports whether the name of the effect suggests that it records finished

@@ -79,37 +79,30 @@ func returnsError(s *fix.Site, check *fix.Check) bool {
 		return false
 	}
 	errors := 0 // another one, such as asynq.SkipRetry, may end the retries
-	ast.Inspect(ret.Results[len(ret.Results)-1], func(n ast.Node) bool {
-		if id, ok := n.(*ast.Ident); ok && fix.IsError(s.Info.TypeOf(id)) {
+	for id := range fix.All[*ast.Ident](ret.Results[len(ret.Results)-1]) {
+		if fix.IsError(s.Info.TypeOf(id)) {
 			errors++
 		}
-		return true
-	})
+	}
 	return errors == 1 && fix.Mentions(ret, s.Source(check.If.Cond.(*ast.BinaryExpr).X))
 }
 
 // delaysRedelivery reports whether a block returns the message to the broker with a delay.
 func delaysRedelivery(s *fix.Site, block *ast.BlockStmt) bool {
-	for n := range ast.Preorder(block) {
-		if call, ok := n.(*ast.CallExpr); ok && s.Describe(call).Kind == catalog.Requeue && strings.HasSuffix(s.CalleeName(call), "WithDelay") {
-			return true
-		}
-	}
-	return false
+	return fix.Contains(block, func(call *ast.CallExpr) bool {
+		return s.Describe(call).Kind == catalog.Requeue && strings.HasSuffix(s.CalleeName(call), "WithDelay")
+	})
 }
 
 // answersFailure reports whether a block answers a request with a constant status of 500 or more.
 func answersFailure(s *fix.Site, block *ast.BlockStmt) bool {
-	for n := range ast.Preorder(block) {
-		call, ok := n.(*ast.CallExpr)
-		if ok && s.Describe(call).Responds && slices.ContainsFunc(call.Args, func(arg ast.Expr) bool {
-			status := s.Info.Types[arg].Value
-			return status != nil && status.Kind() == constant.Int && constant.Compare(status, token.GEQ, constant.MakeInt64(500))
-		}) {
-			return true
-		}
+	isServerError := func(arg ast.Expr) bool {
+		status := s.Info.Types[arg].Value
+		return status != nil && status.Kind() == constant.Int && constant.Compare(status, token.GEQ, constant.MakeInt64(500))
 	}
-	return false
+	return fix.Contains(block, func(call *ast.CallExpr) bool {
+		return s.Describe(call).Responds && slices.ContainsFunc(call.Args, isServerError)
+	})
 }
 
 // checkEarlierWork declines if the code that may run before s in its function must not run

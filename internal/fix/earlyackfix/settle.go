@@ -210,9 +210,8 @@ func hidesErrors(s *fix.Site) bool {
 		if callee == nil {
 			continue
 		}
-		for n := range ast.Preorder(callee.Node) {
-			check, ok := n.(*ast.IfStmt)
-			if !ok || !callee.MentionsError(check.Cond) || len(check.Body.List) == 0 {
+		for check := range fix.All[*ast.IfStmt](callee.Node) {
+			if !callee.MentionsError(check.Cond) || len(check.Body.List) == 0 {
 				continue
 			}
 			if _, returns := check.Body.List[len(check.Body.List)-1].(*ast.ReturnStmt); returns {

@@ -38,12 +38,9 @@ func fixTwice(ack *fix.Site) []finding.Fix {
 		r.Remove(s)
 	}
 	between := fix.Span{From: out[len(out)-1].End(), To: again.Pos()}
-	for n := range ast.Preorder(ack.Body()) {
-		switch n.(type) {
-		case *ast.ReturnStmt, *ast.BranchStmt:
-			if fix.Encloses(between, n) && !r.settleExit(ack.At(ack.Fset.Position(n.Pos())), ack) {
-				return fix.Decline("without the first ack, a failed message would stay unsettled or be requeued without delay", "")
-			}
+	for n := range fix.All[ast.Stmt](ack.Body()) {
+		if fix.IsExit(n) && fix.Encloses(between, n) && !r.settleExit(ack.At(ack.Fset.Position(n.Pos())), ack) {
+			return fix.Decline("without the first ack, a failed message would stay unsettled or be requeued without delay", "")
 		}
 	}
 	return r.offer("ack the message only when it is handled")
@@ -91,13 +88,8 @@ func onlyIn(ack *fix.Site, list, out []ast.Stmt) *ast.IfStmt {
 // repeated returns the same ack after s and after a channel receive, or nil.
 func repeated(ack *fix.Site, s ast.Stmt) (again *ast.CallExpr) {
 	waits := false
-	ast.Inspect(ack.Body(), func(n ast.Node) bool {
-		if n == nil || n.End() <= s.End() {
-			return false // it stands above
-		}
+	for n := range fix.Own[ast.Expr](ack.Body()) {
 		switch n := n.(type) {
-		case *ast.FuncLit:
-			return false
 		case *ast.UnaryExpr:
 			waits = waits || n.Pos() > s.End() && n.Op == token.ARROW
 		case *ast.CallExpr:
@@ -105,7 +97,6 @@ func repeated(ack *fix.Site, s ast.Stmt) (again *ast.CallExpr) {
 				again = n
 			}
 		}
-		return true
-	})
+	}
 	return again
 }

@@ -35,17 +35,15 @@ func fixAppend(effect *fix.Site) []finding.Fix {
 
 // relativeUpdates returns the assignments in lit that may compute a field from its old value.
 func relativeUpdates(s *fix.Site, lit *ast.FuncLit) (sums []*ast.AssignStmt) {
-	ast.Inspect(lit.Body, func(n ast.Node) bool {
-		assign, ok := n.(*ast.AssignStmt)
-		if !ok || len(assign.Lhs) != 1 || len(assign.Rhs) != 1 {
-			return true
+	for assign := range fix.All[*ast.AssignStmt](lit.Body) {
+		if len(assign.Lhs) != 1 || len(assign.Rhs) != 1 {
+			continue
 		}
 		to, ok := assign.Lhs[0].(*ast.SelectorExpr)
 		if ok && (assign.Tok != token.ASSIGN || strings.Contains(s.Source(assign.Rhs[0]), s.Source(to))) {
 			sums = append(sums, assign)
 		}
-		return true
-	})
+	}
 	return sums
 }
 

@@ -145,16 +145,12 @@ func (r *row) offer(kind string, half *fix.Site) []finding.Fix {
 // between a change and what follows it: the change itself may be one.
 func commitBetween(half, job *fix.Site) *fix.Site {
 	var found *fix.Site
-	ast.Inspect(job.Body(), func(n ast.Node) bool {
-		call, ok := n.(*ast.CallExpr)
-		if !ok || call.Pos() < half.Call.Pos() || call.Pos() > job.Call.Pos() {
-			return true
-		}
-		if sel, ok := call.Fun.(*ast.SelectorExpr); ok && sel.Sel.Name == "Commit" {
+	for call := range fix.All[*ast.CallExpr](job.Body()) {
+		isBetween := half.Call.Pos() <= call.Pos() && call.Pos() <= job.Call.Pos()
+		if sel, ok := call.Fun.(*ast.SelectorExpr); ok && isBetween && sel.Sel.Name == "Commit" {
 			found = job.Package.Site(job.Fset.Position(call.Pos()))
 		}
-		return true
-	})
+	}
 	return found
 }
 

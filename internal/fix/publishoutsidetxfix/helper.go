@@ -78,21 +78,14 @@ func helperRow(job *fix.Site, decl *ast.FuncDecl, inner *row, first bool) *row {
 // publishesIn are the rows that can take the place of the one call in a function that
 // rows can take the place of.
 func publishesIn(job *fix.Site, decl *ast.FuncDecl) (found []*row) {
-	several := false
-	ast.Inspect(decl.Body, func(n ast.Node) bool {
-		call, ok := n.(*ast.CallExpr)
-		if !ok {
-			return true
-		}
+	for call := range fix.All[*ast.CallExpr](decl.Body) {
 		if site := job.Package.Site(job.Fset.Position(call.Pos())); site != nil && site.Call == call {
 			rows := directRows(site)
-			several = several || len(rows) > 0 && len(found) > 0
+			if len(rows) > 0 && len(found) > 0 {
+				return nil
+			}
 			found = append(found, rows...)
 		}
-		return true
-	})
-	if several {
-		return nil
 	}
 	return found
 }

@@ -70,15 +70,10 @@ func (m *move) direct() bool { return &m.form.list[0] == &m.list[0] }
 // names are the variables of functions that statements mention.
 func (m *move) names(list []ast.Stmt) map[types.Object]bool {
 	out := map[types.Object]bool{}
-	for _, s := range list {
-		ast.Inspect(s, func(n ast.Node) bool {
-			if id, ok := n.(*ast.Ident); ok {
-				if v, ok := m.r.Info.Uses[id].(*types.Var); ok && !v.IsField() && v.Parent() != m.r.Types.Scope() {
-					out[v] = true
-				}
-			}
-			return true
-		})
+	for _, v := range m.r.VarsIn(&ast.BlockStmt{List: list}) {
+		if !v.IsField() && v.Parent() != m.r.Types.Scope() {
+			out[v] = true
+		}
 	}
 	return out
 }
@@ -86,24 +81,14 @@ func (m *move) names(list []ast.Stmt) map[types.Object]bool {
 // makes reports whether a statement gives a needed variable its value: errors aside,
 // which every call gives.
 func (m *move) makes(s ast.Stmt, need map[types.Object]bool) bool {
-	found := false
-	ast.Inspect(s, func(n ast.Node) bool {
-		switch n := n.(type) {
-		case *ast.AssignStmt:
-			for _, lhs := range n.Lhs {
-				if id := fix.Root(lhs); id != nil {
-					obj := m.r.Info.ObjectOf(id)
-					found = found || obj != nil && need[obj] && !fix.IsError(obj.Type())
-				}
-			}
-		case *ast.ValueSpec:
-			for _, id := range n.Names {
-				found = found || need[m.r.Info.Defs[id]]
-			}
-		}
-		return !found
-	})
-	return found
+	isNeeded := func(x ast.Expr) bool {
+		obj := m.r.Info.ObjectOf(fix.Root(x))
+		return need[obj] && !fix.IsError(obj.Type())
+	}
+	return fix.Contains(s, func(assign *ast.AssignStmt) bool { return slices.ContainsFunc(assign.Lhs, isNeeded) }) ||
+		fix.Contains(s, func(spec *ast.ValueSpec) bool {
+			return slices.ContainsFunc(spec.Names, func(id *ast.Ident) bool { return need[m.r.Info.Defs[id]] })
+		})
 }
 
 // apart reports whether the statements that move are independent of those that stay.
@@ -150,32 +135,20 @@ func (m *move) mayStay(s ast.Stmt, need map[types.Object]bool) bool {
 // alone reports whether the statement around the publish has no way out but that of
 // its failure.
 func (m *move) alone() bool {
-	out := true
-	ast.Inspect(m.list[m.top], func(n ast.Node) bool {
-		switch n := n.(type) {
+	return !fix.Contains(m.list[m.top], func(n ast.Node) bool {
+		switch n.(type) {
 		case *ast.FuncLit, *ast.GoStmt, *ast.DeferStmt, *ast.SelectStmt, *ast.SendStmt:
-			out = false
+			return true
 		case *ast.ReturnStmt, *ast.BranchStmt:
-			out = out && m.form.check != nil && m.form.check.End == n
+			return m.form.check == nil || m.form.check.End != n
 		}
-		return out
+		return false
 	})
-	return out
 }
 
 // leaves reports whether a statement may end the function, or a loop around it.
 func leaves(s ast.Stmt) bool {
-	found := false
-	ast.Inspect(s, func(n ast.Node) bool {
-		switch n.(type) {
-		case *ast.FuncLit:
-			return false
-		case *ast.ReturnStmt, *ast.BranchStmt:
-			found = true
-		}
-		return !found
-	})
-	return found
+	return slices.ContainsFunc(slices.Collect(fix.Own[ast.Stmt](s)), fix.IsExit)
 }
 
 // known reports whether every variable that what moves uses has its name at a place

@@ -92,11 +92,7 @@ func (at *place) context(r *row) string {
 
 // txOf is the one variable that a call names and that a parameter of a type takes.
 func txOf(s *fix.Site, want types.Type) *ast.Ident {
-	return oneOf(s, s.Call, func(n ast.Node) (id *ast.Ident, deeper bool) {
-		_, literal := n.(*ast.FuncLit)
-		id, _ = n.(*ast.Ident)
-		return id, !literal
-	}, func(v *types.Var) bool {
+	return oneOf(s, slices.Collect(fix.Own[*ast.Ident](s.Call)), func(v *types.Var) bool {
 		return !v.IsField() && !fix.IsContext(v.Type()) && !isPool(v.Type()) && types.AssignableTo(v.Type(), want)
 	})
 }
@@ -113,32 +109,28 @@ func isPool(t types.Type) bool {
 // ended is the one variable whose Commit the function calls, where a parameter of
 // a type takes it.
 func ended(s *fix.Site, want types.Type) *ast.Ident {
-	return oneOf(s, s.Body(), func(n ast.Node) (id *ast.Ident, deeper bool) {
-		if sel, ok := n.(*ast.SelectorExpr); ok && sel.Sel.Name == "Commit" {
-			id, _ = sel.X.(*ast.Ident)
-		}
-		return id, true
-	}, func(v *types.Var) bool { return types.AssignableTo(v.Type(), want) })
+	return oneOf(s, commitReceivers(s), func(v *types.Var) bool { return types.AssignableTo(v.Type(), want) })
 }
 
-// oneOf is the one variable that fits, of those that are named where pick says so; nil if
-// there is none, or another.
-func oneOf(s *fix.Site, in ast.Node, pick func(ast.Node) (id *ast.Ident, deeper bool), fits func(*types.Var) bool) *ast.Ident {
-	var found *ast.Ident
-	one := true
-	ast.Inspect(in, func(n ast.Node) bool {
-		id, deeper := pick(n)
-		if id == nil {
-			return deeper
+// commitReceivers returns each x of an x.Commit in the function of s.
+func commitReceivers(s *fix.Site) (names []*ast.Ident) {
+	for sel := range fix.All[*ast.SelectorExpr](s.Body()) {
+		if id, ok := sel.X.(*ast.Ident); ok && sel.Sel.Name == "Commit" {
+			names = append(names, id)
 		}
-		if v, ok := s.Info.Uses[id].(*types.Var); ok && fits(v) {
-			one = one && (found == nil || s.Info.Uses[found] == v)
+	}
+	return names
+}
+
+// oneOf returns one of names whose variable fits, or nil unless exactly one variable does.
+func oneOf(s *fix.Site, names []*ast.Ident, fits func(*types.Var) bool) (found *ast.Ident) {
+	for _, id := range names {
+		if v := s.Var(id); v != nil && fits(v) {
+			if found != nil && s.Var(found) != v {
+				return nil
+			}
 			found = id
 		}
-		return deeper
-	})
-	if !one {
-		return nil
 	}
 	return found
 }
@@ -146,20 +138,11 @@ func oneOf(s *fix.Site, in ast.Node, pick func(ast.Node) (id *ast.Ident, deeper 
 // seen reports whether a variable has its name at a place too, and is given its value
 // once.
 func seen(f *fix.File, body ast.Node, id *ast.Ident, pos token.Pos) bool {
-	obj := f.Info.Uses[id]
-	at := place{File: f, pos: pos}
-	if obj == nil || obj.Parent() == f.Types.Scope() || at.Object(id.Name, at.pos) != obj {
+	v := f.Var(id)
+	if v == nil || v.Parent() == f.Types.Scope() || f.Object(id.Name, pos) != v {
 		return false
 	}
-	once := true
-	ast.Inspect(body, func(n ast.Node) bool {
-		if assign, ok := n.(*ast.AssignStmt); ok {
-			for _, lhs := range assign.Lhs {
-				to, ok := lhs.(*ast.Ident)
-				once = once && !(ok && f.Info.Uses[to] == obj)
-			}
-		}
-		return once
+	return !fix.Contains(body, func(assign *ast.AssignStmt) bool {
+		return slices.ContainsFunc(assign.Lhs, func(x ast.Expr) bool { return f.Var(x) == v })
 	})
-	return once
 }

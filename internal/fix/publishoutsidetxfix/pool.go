@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"go/ast"
 	"go/types"
+	"slices"
 	"strings"
 
 	"github.com/deliverylint/deliverylint/internal/fix"
@@ -80,14 +81,9 @@ func (v *review) untilCommit(s *fix.Site, tx string) {
 // openTx is the one transaction that the function ends, if it is begun above the call and
 // committed only below it.
 func openTx(s *fix.Site, sel *ast.SelectorExpr) string {
-	below := true
-	tx := oneOf(s, s.Body(), func(n ast.Node) (id *ast.Ident, deeper bool) {
-		if end, ok := n.(*ast.SelectorExpr); ok && end.Sel.Name == "Commit" {
-			id, _ = end.X.(*ast.Ident)
-			below = below && (id == nil || id.Pos() > s.Call.End())
-		}
-		return id, true
-	}, func(v *types.Var) bool { return ssax.HasMember(v.Type(), "Rollback") && sameCall(s, v.Type(), sel) })
+	commits := commitReceivers(s)
+	below := !slices.ContainsFunc(commits, func(id *ast.Ident) bool { return id.Pos() <= s.Call.End() })
+	tx := oneOf(s, commits, func(v *types.Var) bool { return ssax.HasMember(v.Type(), "Rollback") && sameCall(s, v.Type(), sel) })
 	if tx == nil || !below || !seen(s.File, s.Body(), tx, s.Call.Pos()) || s.Info.Uses[tx].Pos() > s.Call.Pos() {
 		return ""
 	}

@@ -16,21 +16,19 @@ import (
 // quiet reports whether a statement, a call aside, does nothing that others could see
 // but log, and reads nothing that they write.
 func (r *row) quiet(s ast.Stmt, but *ast.CallExpr) bool {
-	ok := true
-	ast.Inspect(s, func(n ast.Node) bool {
+	return !fix.Contains(s, func(n ast.Node) bool {
 		switch n := n.(type) {
-		case *ast.FuncLit, *ast.GoStmt, *ast.DeferStmt, *ast.SendStmt, *ast.SelectStmt:
-			if g, is := n.(*ast.GoStmt); !is || g.Call != but {
-				ok = false
-			}
+		case *ast.FuncLit, *ast.DeferStmt, *ast.SendStmt, *ast.SelectStmt:
+			return true
+		case *ast.GoStmt:
+			return n.Call != but
 		case *ast.UnaryExpr:
-			ok = ok && n.Op != token.ARROW
+			return n.Op == token.ARROW
 		case *ast.CallExpr:
-			ok = ok && (n == but || r.quietCall(n))
+			return n != but && !r.quietCall(n)
 		}
-		return ok
+		return false
 	})
-	return ok
 }
 
 func (r *row) quietCall(call *ast.CallExpr) bool {
@@ -119,9 +117,8 @@ func (r *row) mayMutate(s ast.Stmt) bool {
 		_, basic := r.Info.TypeOf(x).Underlying().(*types.Basic)
 		return !basic
 	}
-	for n := range ast.Preorder(s) {
-		call, ok := n.(*ast.CallExpr)
-		if !ok || call == r.Call || r.isLog(call) {
+	for call := range fix.All[*ast.CallExpr](s) {
+		if call == r.Call || r.isLog(call) {
 			continue
 		}
 		fn, ok := typeutil.Callee(r.Info, call).(*types.Func)

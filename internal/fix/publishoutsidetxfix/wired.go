@@ -143,10 +143,8 @@ func spawningCall(publish, write *fix.Site) *fix.Site {
 // scope there, or nil.
 func txInScope(publish *fix.Site, txType types.Type) *types.Var {
 	var found *types.Var
-	for n := range ast.Preorder(publish.Body()) {
-		id, _ := n.(*ast.Ident)
-		v, ok := publish.Info.Uses[id].(*types.Var)
-		if !ok || v == found || !types.AssignableTo(v.Type(), txType) || publish.Object(v.Name(), publish.Call.Pos()) != v || !isAlwaysTx(publish.Package, v) {
+	for _, v := range publish.VarsIn(publish.Body()) {
+		if v == found || !types.AssignableTo(v.Type(), txType) || publish.Object(v.Name(), publish.Call.Pos()) != v || !isAlwaysTx(publish.Package, v) {
 			continue
 		}
 		if found != nil {
@@ -204,8 +202,8 @@ func mayBeNil(publish *fix.Site, tx *types.Var) bool {
 		if callee == nil {
 			continue
 		}
-		for n := range ast.Preorder(callee.Node) {
-			if ret, ok := n.(*ast.ReturnStmt); ok && len(ret.Results) == 1 && isNilLit(ret.Results[0]) && callee.Enclosing(ret).Function() == callee.Node {
+		for ret := range fix.All[*ast.ReturnStmt](callee.Node) {
+			if len(ret.Results) == 1 && isNilLit(ret.Results[0]) && callee.Enclosing(ret).Function() == callee.Node {
 				return true
 			}
 		}
@@ -217,7 +215,7 @@ func mayBeNil(publish *fix.Site, tx *types.Var) bool {
 // write follows the switch, only one case is reported at a time. Cases that leave the switch
 // early or handle an error may announce a rollback, and are left out.
 func alternatives(publish *fix.Site) (others []*fix.Site) {
-	i := slices.IndexFunc(publish.Around, func(n ast.Node) bool { _, ok := n.(*ast.CaseClause); return ok })
+	i := slices.IndexFunc(publish.Around, fix.Is[*ast.CaseClause])
 	if i < 0 || !fix.Encloses(publish.Body(), publish.Around[i]) {
 		return nil
 	}
@@ -319,10 +317,8 @@ func isInIfHeader(s ast.Stmt, pos token.Pos) bool {
 func transactionSpan(write *fix.Site) (from, to token.Pos) {
 	at := write.Around[0].Pos()
 	from, to = at, at
-	for n := range ast.Preorder(write.Body()) {
-		id, _ := n.(*ast.Ident)
-		v, ok := write.Info.Uses[id].(*types.Var)
-		if !ok || id.Pos() < at || v.Kind() != types.LocalVar || write.Calls.Class(v.Type()) == "" {
+	for id, v := range write.VarsIn(write.Body()) {
+		if id.Pos() < at || v.Kind() != types.LocalVar || write.Calls.Class(v.Type()) == "" {
 			continue
 		}
 		for _, value := range write.Module.Assignments(v) {

@@ -69,7 +69,7 @@ func (f *frame) carries(x ast.Expr, assumed []*types.Var) bool {
 	if call, ok := x.(*ast.CallExpr); ok {
 		return f.carries(f.contextArg(call), assumed) && !f.detaches(call)
 	}
-	v := f.variable(x)
+	v := f.Var(x)
 	return v != nil && f.varCarries(v, assumed)
 }
 
@@ -168,8 +168,8 @@ func existingVariant(fn *fix.Func) *fix.Func {
 	if forward, ok := forwarding(decl, "context"); !ok || fn.Source(decl.Body.List[0]) != forward {
 		return fn
 	}
-	for n := range ast.Preorder(decl.Body) {
-		if call, ok := n.(*ast.CallExpr); ok && fn.Decl(call) != nil {
+	for call := range fix.All[*ast.CallExpr](decl.Body) {
+		if fn.Decl(call) != nil {
 			return fn.Module.FuncAt(fn.Fset.Position(fn.Decl(call).Name.Pos()))
 		}
 	}

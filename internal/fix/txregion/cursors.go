@@ -60,7 +60,7 @@ func (f *frame) isFinished(v *types.Var, at ast.Node) (finished bool) {
 		block := slices.IndexFunc(f.Enclosing(n).Around[1:], func(outer ast.Node) bool { return fix.Statements(outer) != nil })
 		return n.End() <= at.Pos() && fix.Encloses(f.Enclosing(n).Around[block+1], at)
 	}
-	isV := func(x ast.Expr) bool { return f.variable(x) == v }
+	isV := func(x ast.Expr) bool { return f.Var(x) == v }
 	ast.Inspect(around[len(around)-2], func(n ast.Node) bool {
 		switch n := n.(type) {
 		case *ast.DeferStmt:
@@ -96,7 +96,7 @@ func (f *frame) checkCursor(call *ast.CallExpr) {
 
 // readsRow reports whether call scans the single row that a variable of the frame holds.
 func (f *frame) readsRow(call *ast.CallExpr) bool {
-	v := f.variable(receiver(call))
+	v := f.Var(receiver(call))
 	return v != nil && f.covers(v) && isCursor(v.Type()) && fix.NameOf(v.Type()).Name() == "Row" && f.mayFail(call)
 }
 
@@ -112,10 +112,5 @@ func isScan(fn *types.Func) bool {
 
 // breaks reports whether root has a break or goto statement.
 func breaks(root ast.Node) bool {
-	for n := range ast.Preorder(root) {
-		if jump, ok := n.(*ast.BranchStmt); ok && (jump.Tok == token.BREAK || jump.Tok == token.GOTO) {
-			return true
-		}
-	}
-	return false
+	return fix.Contains(root, func(jump *ast.BranchStmt) bool { return jump.Tok == token.BREAK || jump.Tok == token.GOTO })
 }

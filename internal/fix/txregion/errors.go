@@ -38,7 +38,7 @@ func (f *frame) checkFailure(call *ast.CallExpr, entry state, onlyReads bool) {
 func (e failure) ends(call *ast.CallExpr) bool {
 	around := e.Enclosing(call).Around
 	i := 0
-	for e.exits != nil || !e.isRegion || !fix.Encloses(around[i], e.extent) || !isExpr(around[i]) {
+	for e.exits != nil || !e.isRegion || !fix.Encloses(around[i], e.extent) || !fix.Is[ast.Expr](around[i]) {
 		if !e.forwards(around[i+1]) {
 			return e.endsIn(around[i].(ast.Expr), around[i+1:])
 		}
@@ -46,8 +46,6 @@ func (e failure) ends(call *ast.CallExpr) bool {
 	}
 	return true // the whole region is the call, and the caller returns its error
 }
-
-func isExpr(n ast.Node) bool { _, ok := n.(ast.Expr); return ok }
 
 // forwards reports whether n passes the outcome of its operand on, as in
 // wrap(db.QueryRow(q).Scan(&x)).
@@ -180,7 +178,7 @@ func (e failure) statement(s ast.Stmt) outcome {
 			return continues
 		}
 	}
-	if e.EffectsOf(s).Any(unitEffects) || e.mayReturnNil(s) || contains[*ast.BranchStmt](s) {
+	if e.EffectsOf(s).Any(unitEffects) || e.mayReturnNil(s) || fix.Contains(s, fix.Is[*ast.BranchStmt]) {
 		return continues
 	}
 	return undecided
@@ -245,13 +243,12 @@ func (e failure) branch(cond ast.Expr, block ast.Node, body []ast.Stmt) outcome 
 
 // keepsFailing reports whether block neither uses the unit nor discards the error.
 func (e failure) keepsFailing(block ast.Node) bool {
-	for n := range ast.Preorder(block) {
-		assign, ok := n.(*ast.AssignStmt)
-		if ok && types.ExprString(assign.Lhs[len(assign.Lhs)-1]) == e.name && e.Info.Types[assign.Rhs[len(assign.Rhs)-1]].IsNil() {
+	for assign := range fix.All[*ast.AssignStmt](block) {
+		if types.ExprString(assign.Lhs[len(assign.Lhs)-1]) == e.name && e.Info.Types[assign.Rhs[len(assign.Rhs)-1]].IsNil() {
 			return false
 		}
 	}
-	return !e.EffectsOf(block).Any(unitEffects) && !e.mayReturnNil(block) && !contains[*ast.BranchStmt](block)
+	return !e.EffectsOf(block).Any(unitEffects) && !e.mayReturnNil(block) && !fix.Contains(block, fix.Is[*ast.BranchStmt])
 }
 
 // includes reports whether cond holds for every failure.
@@ -299,7 +296,7 @@ func (e failure) isNoFailure(x, value ast.Expr) bool {
 	if sel, ok := value.(*ast.SelectorExpr); ok {
 		id = sel.Sel
 	}
-	switch v := e.variable(id); {
+	switch v := e.Var(id); {
 	case v == nil:
 		return e.Info.Types[value].IsNil()
 	case e.module.Declares(v): // the repository's own error for a missing row
@@ -357,21 +354,11 @@ func (e failure) recordsFailure(block ast.Node, list []ast.Stmt) bool {
 	case e.mayReturnNil(block), !e.exits.tellsCaller(list):
 		return false // the caller would not learn that a part of the change is undone
 	}
-	for n := range ast.Preorder(block) {
-		if v := e.variable(n); v != nil && e.isHandleOfRegion(v) {
-			return false
-		}
-	}
-	return true
+	return !e.UsesVar(block, e.isHandleOfRegion)
 }
 
 func (e failure) mentions(root ast.Node) bool {
-	for n := range ast.Preorder(root) {
-		if x, ok := n.(ast.Expr); ok && fix.Plain(x) && types.ExprString(x) == e.name {
-			return true
-		}
-	}
-	return false
+	return fix.Contains(root, func(x ast.Expr) bool { return fix.Plain(x) && types.ExprString(x) == e.name })
 }
 
 // isPassedOn reports whether the result x is made from the error, or is the value that holds it.
@@ -387,14 +374,12 @@ func (e failure) isNamedResult(ret *ast.ReturnStmt) bool {
 
 // mayReturnNil reports whether root has a return statement with nil as its error.
 func (f *frame) mayReturnNil(root ast.Node) (found bool) {
-	ast.Inspect(root, func(n ast.Node) bool {
-		if ret, ok := n.(*ast.ReturnStmt); ok && len(ret.Results) > 0 && fix.EndsInError(f.Enclosing(ret).Results()) {
+	for ret := range fix.Own[*ast.ReturnStmt](root) {
+		if len(ret.Results) > 0 && fix.EndsInError(f.Enclosing(ret).Results()) {
 			result := ret.Results[len(ret.Results)-1]
 			found = found || f.Info.Types[result].IsNil() || f.mayYieldNil(result)
 		}
-		_, isLiteral := n.(*ast.FuncLit)
-		return !isLiteral
-	})
+	}
 	return found
 }
 
@@ -408,23 +393,15 @@ func (f *frame) mayYieldNil(x ast.Expr) bool {
 	if fn == nil {
 		return false
 	}
-	if callee := f.module.FuncAt(f.Fset.Position(fn.Pos())); callee != nil {
-		for n := range ast.Preorder(callee.Node) {
-			if ret, ok := n.(*ast.ReturnStmt); ok && len(ret.Results) == 1 && callee.Info.Types[ret.Results[0]].IsNil() {
-				return true
-			}
-		}
-	}
-	return false
+	callee := f.module.FuncAt(f.Fset.Position(fn.Pos()))
+	return callee != nil && fix.Contains(callee.Node, func(ret *ast.ReturnStmt) bool {
+		return len(ret.Results) == 1 && callee.Info.Types[ret.Results[0]].IsNil()
+	})
 }
 
 // commits reports whether root commits a transaction, also in a function that it hands one to.
 func (f *frame) commits(root ast.Node) bool {
-	for n := range ast.Preorder(root) {
-		call, ok := n.(*ast.CallExpr)
-		if !ok {
-			continue
-		}
+	for call := range fix.All[*ast.CallExpr](root) {
 		info := f.Describe(call)
 		if info.Kind == catalog.Commit || slices.ContainsFunc(info.Callees, f.callsCommit) {
 			return true
@@ -435,8 +412,8 @@ func (f *frame) commits(root ast.Node) bool {
 
 func (f *frame) callsCommit(pos token.Position) bool {
 	if callee := f.module.FuncAt(pos); callee != nil && callee.EffectsOf(callee.Node)&unitEffects == fix.Transacts {
-		for n := range ast.Preorder(callee.Node) {
-			if call, ok := n.(*ast.CallExpr); ok && callee.Describe(call).Kind == catalog.Commit {
+		for call := range fix.All[*ast.CallExpr](callee.Node) {
+			if callee.Describe(call).Kind == catalog.Commit {
 				return true
 			}
 		}

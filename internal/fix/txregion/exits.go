@@ -160,15 +160,9 @@ func (x *exits) tellsCaller(list []ast.Stmt) bool {
 	if finalReturn(list) != nil && fix.EndsInError(x.site.Results()) {
 		return true
 	}
-	for n := range ast.Preorder(&ast.BlockStmt{List: list}) {
-		if call, ok := n.(*ast.CallExpr); ok && x.Describe(call).Responds {
-			return true
-		}
-		if v := x.variable(n); v != nil && v.Type().String() == "net/http.ResponseWriter" {
-			return true
-		}
-	}
-	return false
+	block := &ast.BlockStmt{List: list}
+	return fix.Contains(block, func(call *ast.CallExpr) bool { return x.Describe(call).Responds }) ||
+		x.UsesVar(block, func(v *types.Var) bool { return v.Type().String() == "net/http.ResponseWriter" })
 }
 
 // errorResult returns the operand of ret that is the function's error, or nil.
@@ -205,7 +199,7 @@ func (x *exits) commitInReturn(ret *ast.ReturnStmt) {
 	e.Behind(err, after+indent+"\t"+prefix+"err"+indent+"}"+indent+prefix+x.unit+".Commit()")
 }
 
-func hasCall(x ast.Expr) bool { return contains[*ast.CallExpr](x) }
+func hasCall(x ast.Expr) bool { return fix.Contains(x, fix.Is[*ast.CallExpr]) }
 
 // checkedCommit returns a commit to put beside the statement at. A failed commit is a
 // failed write, so it is handled like one where that code fits.

@@ -69,8 +69,8 @@ func (f *frame) fieldType(field *types.Var) (*fix.File, *ast.FuncType) {
 	if file == nil {
 		return nil, nil
 	}
-	for n := range ast.Preorder(file.Syntax) {
-		if decl, ok := n.(*ast.Field); ok && len(decl.Names) == 1 && decl.Names[0].Pos() == field.Pos() {
+	for decl := range fix.All[*ast.Field](file.Syntax) {
+		if len(decl.Names) == 1 && decl.Names[0].Pos() == field.Pos() {
 			typ, _ := decl.Type.(*ast.FuncType)
 			return file, typ
 		}
@@ -96,8 +96,8 @@ func (f *frame) literalsIn(field *types.Var) (list []*fix.Func) {
 
 // nilTests counts the comparisons of field in the frame's file. A function can be compared only with nil.
 func (f *frame) nilTests(field *types.Var) (count int) {
-	for n := range ast.Preorder(f.Syntax) {
-		if test, ok := n.(*ast.BinaryExpr); ok && objectOf(f.Package, test.X) == field {
+	for test := range fix.All[*ast.BinaryExpr](f.Syntax) {
+		if objectOf(f.Package, test.X) == field {
 			count++
 		}
 	}

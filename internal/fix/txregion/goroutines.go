@@ -5,6 +5,7 @@ import (
 	"go/token"
 	"go/types"
 	"go/version"
+	"slices"
 
 	"golang.org/x/tools/go/types/typeutil"
 
@@ -96,7 +97,7 @@ func (f *frame) syncMethod(call *ast.CallExpr) string {
 // read memory that they can reach.
 func (f *frame) checkOperands(s *ast.GoStmt) {
 	for _, x := range s.Call.Args {
-		isValue := f.variable(x) != nil || f.Info.Types[x].Value != nil || f.Info.Types[x].IsNil() || types.ExprString(x) == "context.Background()"
+		isValue := f.Var(x) != nil || f.Info.Types[x].Value != nil || f.Info.Types[x].IsNil() || types.ExprString(x) == "context.Background()"
 		if !f.isRegion && !isValue || !f.isStable(x) {
 			f.fail(x, "may change before the goroutine reads it")
 		}
@@ -110,9 +111,8 @@ func (f *frame) checkOperands(s *ast.GoStmt) {
 // its surroundings once root has started.
 func (f *frame) isStable(root ast.Node) bool {
 	around := f.Enclosing(root).Around
-	for n := range ast.Preorder(root) {
-		v := f.variable(n)
-		if v == nil || v.IsField() || root.Pos() <= v.Pos() && v.Pos() < root.End() {
+	for _, v := range f.VarsIn(root) {
+		if v.IsField() || root.Pos() <= v.Pos() && v.Pos() < root.End() {
 			continue
 		}
 		from := root.Pos()
@@ -143,12 +143,8 @@ func (f *frame) assigns(root ast.Node, from token.Pos, v *types.Var) bool {
 		case *ast.IncDecStmt:
 			targets = append(targets, n.X)
 		}
-		for _, target := range targets {
-			for part := range ast.Preorder(target) {
-				if part.Pos() >= from && f.variable(part) == v {
-					return true
-				}
-			}
+		if slices.ContainsFunc(targets, func(x ast.Expr) bool { return f.UsedBehind(x, v, from) }) {
+			return true
 		}
 	}
 	return false

@@ -21,8 +21,8 @@ func (f *frame) poolName(nodes []ast.Node) string {
 	}
 	var level []candidate
 	for _, root := range nodes {
-		for n := range ast.Preorder(root) {
-			if x, ok := n.(ast.Expr); ok && fix.Plain(x) && f.Info.Types[x].IsValue() && f.isSetBefore(x, nodes) {
+		for x := range fix.All[ast.Expr](root) {
+			if fix.Plain(x) && f.Info.Types[x].IsValue() && f.isSetBefore(x, nodes) {
 				level = append(level, candidate{fix.Operand{Text: types.ExprString(x), Type: f.Info.TypeOf(x)}, objectOf(f.Package, x)})
 			}
 		}
@@ -62,7 +62,7 @@ func objectOf(p *fix.Package, x ast.Expr) *types.Var {
 
 // isSetBefore reports whether the operand x has its value before nodes run.
 func (f *frame) isSetBefore(x ast.Expr, nodes []ast.Node) bool {
-	root := f.variable(fix.Root(x))
+	root := f.Var(fix.Root(x))
 	return root != nil && !root.IsField() && !f.covers(root) && !slices.ContainsFunc(nodes, func(n ast.Node) bool { return f.assigns(n, n.Pos(), root) })
 }
 

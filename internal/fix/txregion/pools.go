@@ -291,7 +291,7 @@ func (f *frame) join(x ast.Expr) bool {
 	x = ast.Unparen(x)
 	t := f.Info.TypeOf(x)
 	wrapper, field := f.wrapperFor(t)
-	if v := f.variable(x); v != nil && f.isEager(t) && f.covers(v) && f.isSingleValued(v) || f.isDerived(x) {
+	if v := f.Var(x); v != nil && f.isEager(t) && f.covers(v) && f.isSingleValued(v) || f.isDerived(x) {
 		return true
 	} else if v != nil && f.isEager(t) && v.Kind() == types.ParamVar && !f.isOpenedPool(v) {
 		f.fail(x, "may be a transaction of the caller")
@@ -327,7 +327,7 @@ func (f *frame) isSingleValued(v *types.Var) bool {
 // isDerived reports whether x is made from a joined handle, as a query builder or a
 // prepared statement is.
 func (f *frame) isDerived(x ast.Expr) bool {
-	if v := f.variable(x); v != nil && v.Kind() == types.LocalVar && f.covers(v) {
+	if v := f.Var(x); v != nil && v.Kind() == types.LocalVar && f.covers(v) {
 		return slices.ContainsFunc(f.module.Assignments(v), func(o fix.Origin) bool {
 			return o.Index == 0 && !o.Out && f.derived[o.Expr] && f.Calls.Class(v.Type()) != ""
 		})
@@ -348,17 +348,10 @@ func (f *frame) mayHoldTx(t types.Type) bool { return f.isEager(t) || f.Calls.Cl
 // prefersCallersTx reports whether the function is called in a transaction, and has a parameter
 // for it that it compares with nil. It then uses its pool only in place of that parameter.
 func (f *frame) prefersCallersTx() bool {
-	if !f.enteredInTx {
-		return false
-	}
-	for n := range ast.Preorder(f.extent) {
-		if test, ok := n.(*ast.BinaryExpr); ok && f.Info.Types[test.Y].IsNil() {
-			if v := f.variable(test.X); v != nil && v.Kind() == types.ParamVar && f.mayHoldTx(v.Type()) {
-				return true
-			}
-		}
-	}
-	return false
+	return f.enteredInTx && fix.Contains(f.extent, func(test *ast.BinaryExpr) bool {
+		v := f.Var(test.X)
+		return v != nil && v.Kind() == types.ParamVar && f.Info.Types[test.Y].IsNil() && f.mayHoldTx(v.Type())
+	})
 }
 
 // onlyReads reports whether the expression around the handle x is a complete query that
@@ -388,7 +381,7 @@ type poolUse struct {
 func (f *frame) notePool(x ast.Expr) {
 	use := poolUse{pkg: f.Package, expr: x, origin: f.module.Origin(f.Package, x)}
 	source := x
-	if v := f.variable(x); v != nil && v.Kind() == types.LocalVar && len(f.module.Assignments(v)) == 1 {
+	if v := f.Var(x); v != nil && v.Kind() == types.LocalVar && len(f.module.Assignments(v)) == 1 {
 		source = f.module.Assignments(v)[0].Expr
 	}
 	if sel, ok := source.(*ast.SelectorExpr); ok && f.Info.Selections[sel] != nil {
@@ -448,7 +441,7 @@ func (f *frame) isMadeFromTx(x ast.Expr, queries types.Type) bool {
 	if _, isCall := x.(*ast.CallExpr); isCall {
 		return true
 	}
-	v := f.variable(x)
+	v := f.Var(x)
 	if v == nil || !f.covers(v) || v.Kind() == types.RecvVar {
 		return false
 	}

@@ -81,7 +81,7 @@ func (f *frame) standsAlone(s ast.Stmt) bool {
 		case *ast.ReturnStmt, *ast.BranchStmt, *ast.DeferStmt, *ast.SendStmt:
 			return false
 		case *ast.UnaryExpr:
-			if v := f.variable(fix.Root(n.X)); n.Op == token.AND && v != nil && v.Pos() < s.Pos() {
+			if v := f.Var(fix.Root(n.X)); n.Op == token.AND && v != nil && v.Pos() < s.Pos() {
 				return false // the call may fill the variable
 			}
 		case *ast.ExprStmt:
@@ -96,16 +96,15 @@ func (f *frame) standsAlone(s ast.Stmt) bool {
 // sharesObject reports whether s uses a local variable on which its function calls a method
 // later or in a defer, such as a connection that it closes.
 func (f *frame) sharesObject(s ast.Stmt) bool {
-	for n := range ast.Preorder(f.Enclosing(s).Body()) {
-		call, ok := n.(*ast.CallExpr)
-		if !ok || fix.Encloses(s, call) {
+	for call := range fix.All[*ast.CallExpr](f.Enclosing(s).Body()) {
+		if fix.Encloses(s, call) {
 			continue
 		}
-		v := f.variable(receiver(call))
+		v := f.Var(receiver(call))
 		if v == nil || v.Kind() != types.LocalVar || fix.IsError(v.Type()) || !f.UsedBehind(s, v, s.Pos()) {
 			continue
 		}
-		isDeferred := slices.ContainsFunc(f.Enclosing(call).Around, func(n ast.Node) bool { _, ok := n.(*ast.DeferStmt); return ok })
+		isDeferred := slices.ContainsFunc(f.Enclosing(call).Around, fix.Is[*ast.DeferStmt])
 		if isDeferred || call.Pos() > s.End() && !f.mayOnlyRead(call) {
 			return true
 		}
@@ -122,17 +121,15 @@ func (f *frame) mayOnlyRead(call *ast.CallExpr) bool {
 // synchronizes reports whether the function of s uses a channel or package sync. It may then
 // hold a lock for s, or wait for a goroutine that s starts.
 func (f *frame) synchronizes(s ast.Stmt) bool {
-	for n := range ast.Preorder(f.Enclosing(s).Body()) {
-		x, _ := n.(ast.Expr)
-		if x == nil || f.Info.TypeOf(x) == nil {
-			continue
+	return fix.Contains(f.Enclosing(s).Body(), func(x ast.Expr) bool {
+		t := f.Info.TypeOf(x)
+		if t == nil {
+			return false
 		}
-		_, isChan := f.Info.TypeOf(x).Underlying().(*types.Chan)
-		if name := fix.NameOf(f.Info.TypeOf(x)); isChan || name != nil && name.Pkg() != nil && name.Pkg().Path() == "sync" {
-			return true
-		}
-	}
-	return false
+		_, isChan := t.Underlying().(*types.Chan)
+		name := fix.NameOf(t)
+		return isChan || name != nil && name.Pkg() != nil && name.Pkg().Path() == "sync"
+	})
 }
 
 // isPostponed reports whether s holds a call that postpone has written.
@@ -159,11 +156,7 @@ func (f *frame) notePostponed(n ast.Node) {
 
 // cancelsContext reports whether root derives a context that it can cancel.
 func cancelsContext(file *fix.File, root ast.Node) bool {
-	for n := range ast.Preorder(root) {
-		call, ok := n.(*ast.CallExpr)
-		if !ok {
-			continue
-		}
+	for call := range fix.All[*ast.CallExpr](root) {
 		if results, ok := file.Info.TypeOf(call).(*types.Tuple); ok && results.Len() == 2 && fix.IsContext(results.At(0).Type()) {
 			if _, isCancel := results.At(1).Type().Underlying().(*types.Signature); isCancel {
 				return true

@@ -92,9 +92,8 @@ func unusedName(site *fix.Site, name string) string {
 // baseContext returns the first context that stmts pass on, if it can be evaluated before
 // them with the same result, and an empty context otherwise.
 func (f *frame) baseContext(stmts []ast.Stmt) string {
-	for n := range ast.Preorder(&ast.BlockStmt{List: stmts}) {
-		call, ok := n.(*ast.CallExpr)
-		if !ok || f.contextArg(call) == nil {
+	for call := range fix.All[*ast.CallExpr](&ast.BlockStmt{List: stmts}) {
+		if f.contextArg(call) == nil {
 			continue
 		}
 		ctx := f.contextArg(call)
@@ -114,19 +113,18 @@ func (f *frame) checkSurroundings(site *fix.Site) {
 	if loop, ok := site.Innermost().(ast.Stmt); ok && f.isUnbounded(loop) {
 		f.fail(site.Around[0], "is in a loop that may never end, where deferred rollbacks would accumulate")
 	}
-	ast.Inspect(site.Body(), func(n ast.Node) bool {
+	for n := range ast.Preorder(site.Body()) {
 		switch n := n.(type) {
 		case *ast.CallExpr:
 			if fn, _ := typeutil.Callee(f.Info, n).(*types.Func); ssax.BeginsUnit(fn) {
 				f.fail(n, "already begins a unit in this function")
 			}
 		case *ast.Ident:
-			if v := f.variable(n); v != nil && n.Pos() > f.extent.End() && f.isHandleOfRegion(v) {
+			if v := f.Var(n); v != nil && n.Pos() > f.extent.End() && f.isHandleOfRegion(v) {
 				f.fail(n, "is used after the transaction would end")
 			}
 		}
-		return true
-	})
+	}
 }
 
 func (f *frame) isUnbounded(loop ast.Stmt) bool {

@@ -69,11 +69,7 @@ func (f *frame) lock(call *ast.CallExpr, table tableSet) {
 
 // statementsIn calls yield for the statements that n runs, also in its callees.
 func statementsIn(file *fix.File, n ast.Node, seen map[token.Position]bool, yield func(*fix.File, *ast.CallExpr, fix.Statement)) {
-	for n := range ast.Preorder(n) {
-		call, ok := n.(*ast.CallExpr)
-		if !ok {
-			continue
-		}
+	for call := range fix.All[*ast.CallExpr](n) {
 		info := file.Describe(call)
 		for _, s := range info.Statements {
 			yield(file, call, s)
@@ -89,9 +85,8 @@ func statementsIn(file *fix.File, n ast.Node, seen map[token.Position]bool, yiel
 
 // callsParameter reports whether call runs a parameter, whose callees include those of other callers.
 func callsParameter(file *fix.File, call *ast.CallExpr) bool {
-	id, _ := call.Fun.(*ast.Ident)
-	v, ok := file.Info.Uses[id].(*types.Var)
-	return ok && v.Kind() == types.ParamVar
+	v := file.Var(call.Fun)
+	return v != nil && v.Kind() == types.ParamVar
 }
 
 // checkSettings fails if the function of a publish may have changed a setting of its
@@ -111,8 +106,8 @@ var routedMethods = strings.Fields("Exec Query QueryRow CopyFrom ExecContext Que
 // checkGenerated accepts a generated query whose statements dbtx.Route redirects.
 func (f *frame) checkGenerated(call *ast.CallExpr, query *types.Func, handle types.Type) {
 	decl := f.module.FuncAt(f.Fset.Position(query.Pos()))
-	for n := range ast.Preorder(decl.Node) {
-		if sel, ok := n.(*ast.SelectorExpr); ok && decl.Info.Selections[sel] != nil && types.Identical(decl.Info.TypeOf(sel.X), handle) && !slices.Contains(routedMethods, sel.Sel.Name) {
+	for sel := range fix.All[*ast.SelectorExpr](decl.Node) {
+		if decl.Info.Selections[sel] != nil && types.Identical(decl.Info.TypeOf(sel.X), handle) && !slices.Contains(routedMethods, sel.Sel.Name) {
 			f.fail(call, "uses "+sel.Sel.Name+", which would bypass the transaction")
 		}
 	}

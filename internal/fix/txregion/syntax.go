@@ -24,16 +24,6 @@ func signatureAndBody(fn ast.Node) (*ast.FuncType, *ast.BlockStmt) {
 	return lit.Type, lit.Body
 }
 
-// contains reports whether root has a node of type N.
-func contains[N ast.Node](root ast.Node) bool {
-	for n := range ast.Preorder(root) {
-		if _, ok := n.(N); ok {
-			return true
-		}
-	}
-	return false
-}
-
 // finalReturn returns the last statement of list if it is a return, and nil otherwise.
 func finalReturn(list []ast.Stmt) *ast.ReturnStmt {
 	if len(list) == 0 {
@@ -69,20 +59,13 @@ func isNewError(f *fix.File, x ast.Expr) bool {
 	if !fix.IsError(f.Info.TypeOf(x)) || f.Info.Types[x].IsNil() || f.EffectsOf(x).Any(unitEffects) {
 		return false
 	}
-	for n := range ast.Preorder(x) {
-		id, _ := n.(*ast.Ident)
-		if v, ok := f.Info.Uses[id].(*types.Var); ok && v.Kind() != types.PackageVar && fix.IsError(v.Type()) {
-			return false
-		}
-	}
-	return true
+	return !f.UsesVar(x, func(v *types.Var) bool { return v.Kind() != types.PackageVar && fix.IsError(v.Type()) })
 }
 
 // isVisible reports whether each name that n takes from its surroundings, other than
 // except, has the same meaning at pos.
 func isVisible(f *fix.File, n ast.Node, pos token.Pos, except string) bool {
-	for x := range ast.Preorder(n) {
-		id, _ := x.(*ast.Ident)
+	for id := range fix.All[*ast.Ident](n) {
 		obj := f.Info.Uses[id]
 		if obj == nil || obj.Parent() == nil || obj.Pkg() != f.Types || id.Name == except || n.Pos() <= obj.Pos() && obj.Pos() < n.End() {
 			continue

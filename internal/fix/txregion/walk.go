@@ -190,7 +190,7 @@ func (f *frame) visit(n ast.Node) (descend bool) {
 	case *ast.CallExpr:
 		f.call(n)
 	case *ast.Ident:
-		if v := f.variable(n); v != nil && v.Pkg() != nil && v.Pkg().Path() == "context" { // DeadlineExceeded or Canceled
+		if v := f.Var(n); v != nil && v.Pkg() != nil && v.Pkg().Path() == "context" { // DeadlineExceeded or Canceled
 			f.tolerance.hasDeadline = true
 		}
 	case *ast.FuncLit: // walked where it is called or passed
@@ -264,12 +264,7 @@ func (f *frame) mayBeReply(t types.Type) bool {
 }
 
 func (f *frame) mentionsContext(root ast.Node) bool {
-	for n := range ast.Preorder(root) {
-		if v := f.variable(n); v != nil && fix.IsContext(v.Type()) {
-			return true
-		}
-	}
-	return false
+	return f.UsesVar(root, func(v *types.Var) bool { return fix.IsContext(v.Type()) })
 }
 
 func (f *frame) block(b *ast.BlockStmt) {
@@ -353,7 +348,7 @@ func (f *frame) dependsOn(x ast.Expr, call *ast.CallExpr, seen map[*types.Var]bo
 		if n == ast.Node(call) {
 			return true
 		}
-		if v := f.variable(n); v != nil && v.Kind() == types.LocalVar && !seen[v] {
+		if v := f.Var(n); v != nil && v.Kind() == types.LocalVar && !seen[v] {
 			seen[v] = true
 			if slices.ContainsFunc(f.module.Assignments(v), func(o fix.Origin) bool { return o.Expr != nil && f.dependsOn(o.Expr, call, seen) }) {
 				return true
@@ -361,13 +356,6 @@ func (f *frame) dependsOn(x ast.Expr, call *ast.CallExpr, seen map[*types.Var]bo
 		}
 	}
 	return false
-}
-
-// variable returns the variable that n names, or nil.
-func (f *frame) variable(n ast.Node) *types.Var {
-	id, _ := n.(*ast.Ident)
-	v, _ := f.Info.Uses[id].(*types.Var)
-	return v
 }
 
 func (f *frame) deferStmt(s *ast.DeferStmt) {
@@ -516,7 +504,7 @@ func (f *frame) checkPublisherSet(call *ast.CallExpr) {
 	if !ok || f.goal&storeMessages == 0 || !f.pending || !f.EffectsOf(call).Any(fix.Publishes) {
 		return
 	}
-	if field := f.variable(holder.Sel); field != nil && types.IsInterface(field.Type()) && f.module.IsNeverSet(field) {
+	if field := f.Var(holder.Sel); field != nil && types.IsInterface(field.Type()) && f.module.IsNeverSet(field) {
 		f.fail(holder, "is never set, so the publish panics, which would now roll back the write")
 	}
 }
@@ -639,7 +627,7 @@ func (f *frame) mayFail(call *ast.CallExpr) bool {
 // isCallback reports whether x is a parameter of a callee. Its value is walked where it
 // is passed.
 func (f *frame) isCallback(x ast.Expr) bool {
-	v := f.variable(x)
+	v := f.Var(x)
 	return v != nil && v.Kind() == types.ParamVar && f.covers(v)
 }
 

@@ -241,7 +241,7 @@ func (s *buildSearch) isRedial(n ast.Node) bool {
 			return false // it may dial several brokers
 		}
 	}
-	for assign := range all[*ast.AssignStmt](s.cursor(enclosing[*ast.FuncDecl](s.cursor(n)))) {
+	for assign := range fix.All[*ast.AssignStmt](enclosing[*ast.FuncDecl](s.cursor(n))) {
 		field, ok := assign.Lhs[0].(*ast.SelectorExpr)
 		if ok && s.variable(field.X) == fn.Signature().Recv() && slices.ContainsFunc(s.client.paths, func(path string) bool { return typeName(s.typeOf(field)) == path+".Connection" }) {
 			return true

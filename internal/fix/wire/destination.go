@@ -76,7 +76,7 @@ func (p *planner) laterSetting(r *route) ast.Expr {
 	switch {
 	case r.client.form == constructorFunc: // the relay evaluates the constructor again
 		for _, x := range p.sorted(r.constructors) {
-			for id := range all[*ast.Ident](p.cursor(x)) {
+			for id := range fix.All[*ast.Ident](x) {
 				changes = append(changes, p.reassignments(p.variable(id), func(y ast.Expr) bool { return p.funcOf(y) == p.funcOf(x) && y.Pos() > x.End() })...)
 			}
 		}
@@ -118,7 +118,7 @@ func (p *planner) receiverFields(call *ast.CallExpr) (fields []*ast.SelectorExpr
 			continue
 		}
 		seen[decl] = true
-		for field := range all[*ast.SelectorExpr](p.cursor(decl)) {
+		for field := range fix.All[*ast.SelectorExpr](decl) {
 			if root := fix.Root(field); root != nil && p.variable(root) != nil && p.variable(root).Kind() == types.RecvVar {
 				fields = append(fields, field)
 			}

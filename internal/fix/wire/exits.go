@@ -19,10 +19,7 @@ func (m *module) isExit(n ast.Node) bool {
 
 // neverReturns reports whether decl ends in a call of os.Exit and has no return statement.
 func (m *module) neverReturns(decl *ast.FuncDecl) bool {
-	for range all[*ast.ReturnStmt](m.cursor(decl)) {
-		return false
-	}
-	if len(decl.Body.List) == 0 {
+	if len(decl.Body.List) == 0 || fix.Contains(decl, fix.Is[*ast.ReturnStmt]) {
 		return false
 	}
 	last, ok := decl.Body.List[len(decl.Body.List)-1].(*ast.ExprStmt)

@@ -100,7 +100,7 @@ func (m *module) accessorOf(t types.Type, uses map[types.Object]int, known map[s
 func (m *module) endOfSetup(assign *ast.AssignStmt) ast.Stmt {
 	holder, list := m.variable(assign.Lhs[0]), fix.Statements(m.parent(assign))
 	for i := slices.Index(list, ast.Stmt(assign)) + 1; holder != nil && i < len(list); i++ {
-		for id := range all[*ast.Ident](m.cursor(list[i])) {
+		for id := range fix.All[*ast.Ident](list[i]) {
 			if m.variable(id) != holder {
 				continue
 			}

@@ -187,12 +187,7 @@ func (m *module) bodyReadsContext(fn *types.Func, seen map[*types.Func]bool) boo
 	}
 	seen[fn] = true
 	name, _ := m.files[m.fset.File(fn.Pos())].FindByPos(fn.Pos(), fn.Pos()+1)
-	for call := range all[*ast.CallExpr](m.cursor(enclosing[*ast.FuncDecl](name))) {
-		if m.readsContext(call, seen) {
-			return true
-		}
-	}
-	return false
+	return fix.Contains(enclosing[*ast.FuncDecl](name), func(call *ast.CallExpr) bool { return m.readsContext(call, seen) })
 }
 
 // buildsOwn reports whether x builds a value that has the method of c. A method of the module

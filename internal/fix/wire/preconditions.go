@@ -102,7 +102,7 @@ func (m *module) checkRecordUse(c *client, call *ast.CallExpr, function ast.Node
 		}
 	}
 	for _, reader := range readers {
-		for field := range all[*ast.SelectorExpr](m.cursor(reader)) {
+		for field := range fix.All[*ast.SelectorExpr](reader) {
 			isPlace := (field.Sel.Name == "Offset" || field.Sel.Name == "Partition") && typeName(m.typeOf(field.X)) == c.paths[0]+".Record"
 			if isPlace && (reader != function || field.Pos() > call.Lparen) && !m.isLogged(field) {
 				return unknownResult(m.position(field))
@@ -152,12 +152,10 @@ func (m *module) awaitsBroker(c *client, call *ast.CallExpr, function ast.Node) 
 	if c.template == scaffold.AMQP {
 		return m.mentions(c.paths, "NotifyPublish", "NotifyConfirm")
 	}
-	for x := range all[*ast.CallExpr](m.cursor(function)) {
-		if fn := m.callee(x); fn != nil && fn.Name() == "Events" && x.Pos() > call.Pos() {
-			return true
-		}
-	}
-	return false
+	return fix.Contains(function, func(x *ast.CallExpr) bool {
+		fn := m.callee(x)
+		return fn != nil && fn.Name() == "Events" && x.Pos() > call.Pos()
+	})
 }
 
 // resultUse returns a use of a result of call other than its error, or nil. Logging does not count.
@@ -178,7 +176,7 @@ func (m *module) resultUse(call *ast.CallExpr, seen map[*ast.CallExpr]bool) ast.
 		if v.Kind() != types.LocalVar {
 			return lhs
 		}
-		for id := range all[*ast.Ident](m.cursor(enclosing[*ast.File](m.cursor(call)))) {
+		for id := range fix.All[*ast.Ident](enclosing[ast.Decl](m.cursor(call))) {
 			if id.Pos() > call.End() && m.variable(id) == v {
 				if use := m.valueUse(id, seen); use != nil {
 					return use

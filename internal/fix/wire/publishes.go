@@ -371,7 +371,7 @@ func (m *module) roleOf(x ast.Expr) string {
 // registration returns the call that already registers the result of a constructor, or nil.
 func (m *module) registration(c *client, constructor ast.Expr) *ast.CallExpr {
 	uses := m.outboxCalls(c.use)
-	for x := range all[ast.Expr](m.cursor(enclosing[ast.Decl](m.cursor(constructor)))) {
+	for x := range fix.All[ast.Expr](enclosing[ast.Decl](m.cursor(constructor))) {
 		if x.Pos() < constructor.End() {
 			continue
 		}

@@ -309,7 +309,7 @@ func (m *module) inLoop(x ast.Expr) bool {
 // deferredClose returns the operand that stmt closes if it is a defer statement, or nil.
 func (m *module) deferredClose(stmt ast.Stmt) ast.Expr {
 	if _, ok := stmt.(*ast.DeferStmt); ok {
-		for method := range all[*ast.SelectorExpr](m.cursor(stmt)) {
+		for method := range fix.All[*ast.SelectorExpr](stmt) {
 			if isClose(method) {
 				return method.X
 			}

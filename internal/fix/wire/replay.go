@@ -198,13 +198,8 @@ func (m *module) mayHoldHeaders(v *types.Var, target ast.Expr, seen map[*types.V
 
 // deletes reports whether a function deletes the named header.
 func (m *module) deletes(function *ast.FuncDecl, header string) bool {
-	if function == nil {
-		return false
-	}
-	for call := range all[*ast.CallExpr](m.cursor(function)) {
-		if obj := m.object(call.Fun); obj != nil && (obj.Name() == "Del" || obj.Name() == "delete") && len(call.Args) > 0 && m.constant(call.Args[len(call.Args)-1]) == header {
-			return true
-		}
-	}
-	return false
+	return function != nil && fix.Contains(function, func(call *ast.CallExpr) bool {
+		obj := m.object(call.Fun)
+		return obj != nil && (obj.Name() == "Del" || obj.Name() == "delete") && len(call.Args) > 0 && m.constant(call.Args[len(call.Args)-1]) == header
+	})
 }

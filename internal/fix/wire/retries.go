@@ -36,7 +36,7 @@ func (m *module) variesIn(loop, n ast.Node) bool {
 		return true
 	}
 	counters := map[*types.Var]bool{}
-	for step := range all[*ast.IncDecStmt](m.cursor(loop)) {
+	for step := range fix.All[*ast.IncDecStmt](loop) {
 		counters[m.variable(step.X)] = true
 	}
 	return m.usesVariable(n, func(v *types.Var) bool {
@@ -46,12 +46,10 @@ func (m *module) variesIn(loop, n ast.Node) bool {
 }
 
 func (m *module) usesVariable(n ast.Node, match func(*types.Var) bool) bool {
-	for id := range all[*ast.Ident](m.cursor(n)) {
-		if v := m.variable(id); v != nil && match(v) {
-			return true
-		}
-	}
-	return false
+	return fix.Contains(n, func(id *ast.Ident) bool {
+		v := m.variable(id)
+		return v != nil && match(v)
+	})
 }
 
 // An attempt is a round of a loop in which the client is built and works.
@@ -84,10 +82,8 @@ func (a attempt) endsLoop(list []ast.Stmt) bool {
 			}
 		}
 		a.track(stmt)
-		for jump := range all[*ast.BranchStmt](a.cursor(stmt)) {
-			if !a.breaksLoop(jump) {
-				return false
-			}
+		if fix.Contains(stmt, func(jump *ast.BranchStmt) bool { return !a.breaksLoop(jump) }) {
+			return false
 		}
 	}
 	return false

@@ -1,0 +1,64 @@
+package fix
+
+import (
+	"go/ast"
+	"go/types"
+	"iter"
+)
+
+// Is reports whether n has type N.
+func Is[N ast.Node](n ast.Node) bool {
+	_, ok := n.(N)
+	return ok
+}
+
+// All yields the nodes of type N in root, in source order.
+func All[N ast.Node](root ast.Node) iter.Seq[N] { return nodes[N](root, true) }
+
+// Own is like [All], but does not enter function literals.
+func Own[N ast.Node](root ast.Node) iter.Seq[N] { return nodes[N](root, false) }
+
+func nodes[N ast.Node](root ast.Node, enterLiterals bool) iter.Seq[N] {
+	return func(yield func(N) bool) {
+		more := true
+		ast.Inspect(root, func(n ast.Node) bool {
+			if n, ok := n.(N); ok && more {
+				more = yield(n)
+			}
+			return more && (enterLiterals || !Is[*ast.FuncLit](n))
+		})
+	}
+}
+
+// Contains reports whether a node of type N in root satisfies match.
+func Contains[N ast.Node](root ast.Node, match func(N) bool) bool {
+	for n := range All[N](root) {
+		if match(n) {
+			return true
+		}
+	}
+	return false
+}
+
+// Var returns the variable or field that n uses if it is an identifier, or nil.
+func (p *Package) Var(n ast.Node) *types.Var {
+	id, _ := n.(*ast.Ident)
+	v, _ := p.Info.Uses[id].(*types.Var)
+	return v
+}
+
+// VarsIn yields the uses of variables and fields in root.
+func (p *Package) VarsIn(root ast.Node) iter.Seq2[*ast.Ident, *types.Var] {
+	return func(yield func(*ast.Ident, *types.Var) bool) {
+		for id := range All[*ast.Ident](root) {
+			if v := p.Var(id); v != nil && !yield(id, v) {
+				return
+			}
+		}
+	}
+}
+
+// UsesVar reports whether root uses a variable or field that satisfies match.
+func (p *Package) UsesVar(root ast.Node, match func(*types.Var) bool) bool {
+	return Contains(root, func(id *ast.Ident) bool { return p.Var(id) != nil && match(p.Var(id)) })
+}
