@@ -147,3 +147,21 @@ func (f *File) Enclosing(n ast.Node) *Site {
 	call, _ := n.(*ast.CallExpr)
 	return &Site{f, call, path}
 }
+
+// Callees returns the functions of the module that a call may run.
+func (p *Package) Callees(call *ast.CallExpr) (list []*Func) {
+	for _, pos := range p.Describe(call).Callees {
+		if fn := p.Module.FuncAt(pos); fn != nil {
+			list = append(list, fn)
+		}
+	}
+	return list
+}
+
+// ResultsOf returns the results of a call. A nil tuple is empty.
+func (p *Package) ResultsOf(call *ast.CallExpr) *types.Tuple {
+	if sig, ok := p.Info.TypeOf(call.Fun).Underlying().(*types.Signature); ok {
+		return sig.Results()
+	}
+	return nil
+}

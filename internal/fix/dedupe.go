@@ -42,11 +42,7 @@ func (s *Site) HandlerCalls() (calls []*Site, exclusive bool) {
 // CallAt returns the call at a position in any editable package, or nil. For a chain of
 // method calls it returns the last one.
 func (p *Package) CallAt(pos token.Position) *Site {
-	home := p.Holding(pos.Filename)
-	if home == nil {
-		return nil
-	}
-	at := home.At(pos)
+	at := p.Anywhere(pos)
 	if at == nil || at.Call != nil {
 		return at
 	}
@@ -110,10 +106,7 @@ func (s *Site) RunsOnce(message types.Type) (declined []finding.Fix) {
 		return Decline("code that handles no message calls the function too", "begin the transaction in the handler and check for duplicates there")
 	}
 	for _, pos := range callers.InLoops {
-		var call *Site
-		if home := s.Holding(pos.Filename); home != nil {
-			call = home.At(pos)
-		}
+		call := s.Anywhere(pos)
 		if call != nil && call.isRetried() {
 			if call = call.Enclosing(call.Innermost()); call.Innermost() == call.Function() {
 				continue
@@ -146,11 +139,8 @@ func (s *Site) isRetried() bool {
 		i++
 	}
 	leaves := func(list []ast.Stmt) bool {
-		if len(list) == 0 || slices.ContainsFunc(list, hasContinue) {
-			return false
-		}
-		_, returns := list[len(list)-1].(*ast.ReturnStmt)
-		return returns || s.Source(list[len(list)-1]) == "break"
+		ends := FinalReturn(list) != nil || len(list) > 0 && s.Source(Final(list)) == "break"
+		return ends && !slices.ContainsFunc(list, hasContinue)
 	}
 	err := assign.Lhs[len(assign.Lhs)-1]
 	check, ok := list[i].(*ast.IfStmt)

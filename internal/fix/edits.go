@@ -70,9 +70,7 @@ func (e *Edits) add(start, end int, text string) {
 }
 
 // Replace replaces a node by text.
-func (e *Edits) Replace(n ast.Node, text string) {
-	e.add(e.file.offset(n.Pos()), e.file.offset(n.End()), text)
-}
+func (e *Edits) Replace(n ast.Node, text string) { e.Between(n.Pos(), n.End(), text) }
 
 // A Span is a source range that implements [ast.Node].
 type Span struct{ From, To token.Pos }
@@ -84,16 +82,10 @@ func (s Span) Pos() token.Pos { return s.From }
 func (s Span) End() token.Pos { return s.To }
 
 // Before inserts text before a node.
-func (e *Edits) Before(n ast.Node, text string) {
-	at := e.file.offset(n.Pos())
-	e.add(at, at, text)
-}
+func (e *Edits) Before(n ast.Node, text string) { e.Between(n.Pos(), n.Pos(), text) }
 
 // Behind inserts text after a node.
-func (e *Edits) Behind(n ast.Node, text string) {
-	at := e.file.offset(n.End())
-	e.add(at, at, text)
-}
+func (e *Edits) Behind(n ast.Node, text string) { e.Between(n.End(), n.End(), text) }
 
 // Rewritten returns the source of a node with the given edits applied.
 func (f *File) Rewritten(n ast.Node, edit func(*Edits)) string {

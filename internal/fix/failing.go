@@ -79,12 +79,8 @@ func (s *Site) withoutCleanup(c *Failure) []ast.Stmt {
 // IsCleanup reports whether s is a call without arguments that releases something, such as
 // cancel() or span.End(). It judges by name.
 func IsCleanup(s ast.Stmt) bool {
-	x, ok := s.(*ast.ExprStmt)
-	if !ok {
-		return false
-	}
-	call, ok := x.X.(*ast.CallExpr)
-	if !ok || len(call.Args) > 0 {
+	call := CallOf(s)
+	if call == nil || len(call.Args) > 0 {
 		return false
 	}
 	switch fun := call.Fun.(type) {

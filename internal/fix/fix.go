@@ -138,8 +138,8 @@ func sortEdits(edits []finding.Edit) {
 	slices.SortStableFunc(edits, func(a, b finding.Edit) int { return a.Start - b.Start })
 }
 
-// Holding returns the editable package that contains a file, or nil.
-func (p *Package) Holding(file string) *Package {
+// holding returns the editable package that contains a file, or nil.
+func (p *Package) holding(file string) *Package {
 	for _, f := range p.Files {
 		if p.Fset.File(f.FileStart).Name() == file {
 			return p

@@ -51,6 +51,17 @@ func (e *Edits) Qualified(obj types.Object) string {
 	return obj.Name()
 }
 
+// lookup returns a package-level object of p or of a known package, or nil.
+func (p *Package) lookup(importPath, name string) types.Object {
+	if importPath == p.Types.Path() {
+		return p.Types.Scope().Lookup(name)
+	}
+	if pkg := p.known(importPath); pkg != nil {
+		return pkg.Scope().Lookup(name)
+	}
+	return nil
+}
+
 // known returns a direct or indirect import, or another loaded package, or nil.
 func (p *Package) known(importPath string) *types.Package {
 	if p.Known != nil {

@@ -9,15 +9,13 @@ import (
 // results of its final return. It reports false if those use a variable other than entity,
 // which may be nil.
 func (s *Site) SuccessReturn(entity *ast.Ident) (string, bool) {
-	r := s.Results()
-	body := s.Body().List
-	last, ok := body[len(body)-1].(*ast.ReturnStmt)
+	r, last := s.Results(), FinalReturn(s.Body().List)
 	switch {
 	case s.ReturnsError():
 		return "return nil", true
 	case r == nil || r.Len() == 0:
 		return "return", true
-	case !ok || len(last.Results) != r.Len() || r.At(0).Name() != "" || !s.Info.Types[last.Results[r.Len()-1]].IsNil():
+	case last == nil || len(last.Results) != r.Len() || r.At(0).Name() != "" || !s.Info.Types[last.Results[r.Len()-1]].IsNil():
 		return "", false
 	}
 	isOther := func(v *types.Var) bool { return entity == nil || v != s.Info.ObjectOf(entity) }

@@ -181,16 +181,8 @@ func (p *Package) fieldsOf(typeName string) []*types.Var {
 	if dot < 0 {
 		return nil
 	}
-	pkg := p.Types
-	if typeName[:dot] != pkg.Path() {
-		pkg = p.known(typeName[:dot])
+	if obj := p.lookup(typeName[:dot], typeName[dot+1:]); obj != nil {
+		return FieldsOf(obj.Type())
 	}
-	if pkg == nil || pkg.Scope().Lookup(typeName[dot+1:]) == nil {
-		return nil
-	}
-	fields, ok := pkg.Scope().Lookup(typeName[dot+1:]).Type().Underlying().(*types.Struct)
-	if !ok {
-		return nil
-	}
-	return slices.Collect(fields.Fields())
+	return nil
 }

@@ -10,23 +10,15 @@ import (
 
 // Func returns the function or method of an outbox writer, or nil if p cannot see it.
 func (p *Package) Func(w outboxes.Writer) *types.Func {
-	pkg := p.known(w.Package)
-	if w.Package == p.Types.Path() {
-		pkg = p.Types
-	}
-	if pkg == nil {
-		return nil
-	}
-	obj := pkg.Scope().Lookup(strings.TrimPrefix(w.Type, "*"))
 	if w.Type == "" {
-		fn, _ := pkg.Scope().Lookup(w.Name).(*types.Func)
+		fn, _ := p.lookup(w.Package, w.Name).(*types.Func)
 		return fn
 	}
-	name, ok := obj.(*types.TypeName)
+	name, ok := p.lookup(w.Package, strings.TrimPrefix(w.Type, "*")).(*types.TypeName)
 	if !ok {
 		return nil
 	}
-	member, _, _ := types.LookupFieldOrMethod(types.NewPointer(name.Type()), false, pkg, w.Name)
+	member, _, _ := types.LookupFieldOrMethod(types.NewPointer(name.Type()), false, name.Pkg(), w.Name)
 	fn, _ := member.(*types.Func)
 	return fn
 }

@@ -101,7 +101,7 @@ func (f *File) checkAt(list []ast.Stmt, i int) *Check {
 		return nil
 	}
 	cond, ok := s.Cond.(*ast.BinaryExpr)
-	if !ok || cond.Op != token.NEQ || !isNil(f.Info, cond.Y) {
+	if !ok || cond.Op != token.NEQ || !f.Info.Types[cond.Y].IsNil() {
 		return nil
 	}
 	err, ok := cond.X.(*ast.Ident)
@@ -219,12 +219,7 @@ func (f *File) mayFail(x ast.Expr) bool {
 			return false
 		}
 	}
-	switch t := f.Info.TypeOf(call).(type) {
-	case *types.Tuple:
-		return t.Len() > 0 && IsError(t.At(t.Len()-1).Type())
-	default:
-		return IsError(t)
-	}
+	return IsError(LastType(f.Info.TypeOf(call)))
 }
 
 // MentionsError reports whether x contains an expression of type error.
@@ -240,8 +235,6 @@ func (f *File) isChannel(x ast.Expr) bool {
 	_, ok := t.Underlying().(*types.Chan)
 	return ok
 }
-
-func isNil(info *types.Info, x ast.Expr) bool { return info.Types[x].IsNil() }
 
 // Plain reports whether x is an identifier or a chain of field selections on one, such as
 // a.b.c.

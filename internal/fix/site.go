@@ -7,6 +7,7 @@ import (
 	"go/types"
 	"slices"
 	"sort"
+	"strings"
 
 	"golang.org/x/tools/go/ast/astutil"
 	"golang.org/x/tools/go/types/typeutil"
@@ -57,6 +58,14 @@ func (p *Package) At(pos token.Position) *Site {
 	return other
 }
 
+// Anywhere is like At for a position in any editable package.
+func (p *Package) Anywhere(pos token.Position) *Site {
+	if home := p.holding(pos.Filename); home != nil {
+		return home.At(pos)
+	}
+	return nil
+}
+
 // PathTo returns the nodes that enclose a position, innermost first.
 func (f *File) PathTo(pos token.Pos) []ast.Node {
 	// PathEnclosingInterval sorts all declarations of the file, so pass it only one.
@@ -101,44 +110,28 @@ func Statements(n ast.Node) []ast.Stmt {
 // InLoop reports whether the block of the call is the body of a loop.
 func (s *Site) InLoop() bool {
 	for up := 1; up+1 < len(s.Around); up++ {
-		if Statements(s.Around[up]) == nil {
-			continue
+		if Statements(s.Around[up]) != nil {
+			return LoopBody(s.Around[up+1]) != nil
 		}
-		switch s.Around[up+1].(type) {
-		case *ast.ForStmt, *ast.RangeStmt:
-			return true
-		}
-		return false
 	}
 	return false
 }
 
 // Results returns the results of the enclosing function.
 func (s *Site) Results() *types.Tuple {
-	for _, n := range s.Around {
-		switch n := n.(type) {
-		case *ast.FuncLit:
-			if sig, ok := s.Info.TypeOf(n).(*types.Signature); ok {
-				return sig.Results()
-			}
-		case *ast.FuncDecl:
-			if fn, ok := s.Info.Defs[n.Name].(*types.Func); ok {
-				return fn.Signature().Results()
-			}
-		}
+	if sig := s.Signature(); sig != nil {
+		return sig.Results()
 	}
 	return nil
 }
 
 // Body returns the body of the enclosing function.
 func (s *Site) Body() *ast.BlockStmt {
-	for _, n := range s.Around {
-		switch n := n.(type) {
-		case *ast.FuncLit:
-			return n.Body
-		case *ast.FuncDecl:
-			return n.Body
-		}
+	switch n := s.Function().(type) {
+	case *ast.FuncLit:
+		return n.Body
+	case *ast.FuncDecl:
+		return n.Body
 	}
 	return nil
 }
@@ -182,15 +175,7 @@ func (p *Package) Decl(call *ast.CallExpr) *ast.FuncDecl {
 // Is reports whether call invokes one of the named methods of pkg.typ or *pkg.typ.
 func (f *File) Is(call *ast.CallExpr, pkg, typ string, names ...string) bool {
 	fn, _ := f.Method(call)
-	if fn == nil || fn.Pkg() == nil || fn.Pkg().Path() != pkg {
-		return false
-	}
-	t := fn.Signature().Recv().Type()
-	if p, ok := t.(*types.Pointer); ok {
-		t = p.Elem()
-	}
-	named, ok := t.(*types.Named)
-	return ok && named.Obj().Name() == typ && slices.Contains(names, fn.Name())
+	return fn != nil && slices.Contains(names, fn.Name()) && TypeName(fn.Signature().Recv().Type()) == pkg+"."+typ
 }
 
 // Source returns the text of a node.
@@ -202,4 +187,10 @@ func (f *File) Source(n ast.Node) string {
 func (f *File) Line(pos token.Pos) string {
 	at := f.offset(pos)
 	return string(f.Text[bytes.LastIndexByte(f.Text[:at], '\n')+1 : at])
+}
+
+// Indentation returns the white space that starts the line of pos.
+func (f *File) Indentation(pos token.Pos) string {
+	line := f.Line(pos)
+	return line[:len(line)-len(strings.TrimLeft(line, " \t"))]
 }

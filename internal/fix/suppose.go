@@ -60,7 +60,7 @@ func (p *Package) Extended(added []Source) *Module {
 		pkg := *original
 		pkg.editable, pkg.Module, pkg.Known, pkg.Inbox = nil, m, known, Inboxes(list)
 		pkg.Beside = func(file string) *Package {
-			if p.Holding(file) == nil {
+			if p.holding(file) == nil {
 				return nil
 			}
 			return m.PackageOf(file)

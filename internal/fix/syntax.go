@@ -4,6 +4,7 @@ import (
 	"go/ast"
 	"go/types"
 	"iter"
+	"slices"
 )
 
 // Is reports whether n has type N.
@@ -61,4 +62,44 @@ func (p *Package) VarsIn(root ast.Node) iter.Seq2[*ast.Ident, *types.Var] {
 // UsesVar reports whether root uses a variable or field that satisfies match.
 func (p *Package) UsesVar(root ast.Node, match func(*types.Var) bool) bool {
 	return Contains(root, func(id *ast.Ident) bool { return p.Var(id) != nil && match(p.Var(id)) })
+}
+
+// Declares reports whether obj, which may be nil, is declared within n.
+func Declares(n ast.Node, obj types.Object) bool {
+	return obj != nil && n.Pos() <= obj.Pos() && obj.Pos() < n.End()
+}
+
+// SpanOf returns the range of a list that is not empty.
+func SpanOf[N ast.Node](list []N) Span { return Span{list[0].Pos(), list[len(list)-1].End()} }
+
+// Final returns the last node of list, or nil if it is empty.
+func Final[N ast.Node](list []N) (last N) {
+	if len(list) > 0 {
+		last = list[len(list)-1]
+	}
+	return last
+}
+
+// FinalReturn returns the last statement of list if it is a return, and nil otherwise.
+func FinalReturn(list []ast.Stmt) *ast.ReturnStmt {
+	ret, _ := Final(list).(*ast.ReturnStmt)
+	return ret
+}
+
+// IndexOf returns the index of the statement that contains n, or -1.
+func IndexOf(list []ast.Stmt, n ast.Node) int {
+	return slices.IndexFunc(list, func(s ast.Stmt) bool { return Encloses(s, n) })
+}
+
+// CallOf returns the call that makes up the statement s, or nil.
+func CallOf(s ast.Node) (call *ast.CallExpr) {
+	if stmt, ok := s.(*ast.ExprStmt); ok {
+		call, _ = stmt.X.(*ast.CallExpr)
+	}
+	return call
+}
+
+// AllBlank reports whether each expression is the blank identifier.
+func AllBlank(list ...ast.Expr) bool {
+	return !slices.ContainsFunc(list, func(x ast.Expr) bool { return types.ExprString(x) != "_" })
 }

@@ -1,6 +1,9 @@
 package fix
 
-import "go/types"
+import (
+	"go/types"
+	"slices"
+)
 
 // IsError reports whether a type is error itself.
 func IsError(t types.Type) bool {
@@ -18,6 +21,14 @@ func EndsInError(results *types.Tuple) bool {
 	return results.Len() > 0 && IsError(results.At(results.Len()-1).Type())
 }
 
+// TypeName returns the import path and name of the type that t is or points to, or "".
+func TypeName(t types.Type) string {
+	if name := NameOf(t); name != nil && name.Pkg() != nil {
+		return name.Pkg().Path() + "." + name.Name()
+	}
+	return ""
+}
+
 func isNamed(t types.Type, pkg, name string) bool {
 	named, ok := types.Unalias(t).(*types.Named)
 	return ok && named.Obj().Pkg() != nil && named.Obj().Pkg().Path() == pkg && named.Obj().Name() == name
@@ -32,4 +43,57 @@ func NameOf(t types.Type) *types.TypeName {
 		return named.Obj()
 	}
 	return nil
+}
+
+// FieldsOf returns the fields of the struct that t is or points to.
+func FieldsOf(t types.Type) []*types.Var {
+	if ptr, ok := t.Underlying().(*types.Pointer); ok {
+		t = ptr.Elem()
+	}
+	if s, ok := t.Underlying().(*types.Struct); ok {
+		return slices.Collect(s.Fields())
+	}
+	return nil
+}
+
+// FirstType returns t, or its first element if it is a tuple.
+func FirstType(t types.Type) types.Type {
+	if tuple, ok := t.(*types.Tuple); ok && tuple.Len() > 0 {
+		return tuple.At(0).Type()
+	}
+	return t
+}
+
+// LastType returns t, or its last element if it is a tuple.
+func LastType(t types.Type) types.Type {
+	if tuple, ok := t.(*types.Tuple); ok && tuple.Len() > 0 {
+		return tuple.At(tuple.Len() - 1).Type()
+	}
+	return t
+}
+
+// Type spells t in the file of e.
+func (e *Edits) Type(t types.Type) string {
+	return types.TypeString(t, func(p *types.Package) string { return e.Import(p.Path()) })
+}
+
+// Zero spells the zero value of t in the file of e.
+func (e *Edits) Zero(t types.Type) string {
+	if _, ok := t.(*types.TypeParam); ok {
+		return "*new(" + e.Type(t) + ")"
+	}
+	switch u := t.Underlying().(type) {
+	case *types.Struct, *types.Array:
+		return e.Type(t) + "{}"
+	case *types.Basic:
+		switch {
+		case u.Info()&types.IsString != 0:
+			return `""`
+		case u.Info()&types.IsBoolean != 0:
+			return "false"
+		case u.Info()&types.IsNumeric != 0:
+			return "0"
+		}
+	}
+	return "nil"
 }

@@ -77,8 +77,7 @@ func containsString(x ast.Expr, name string) bool {
 func insertCall(e *fix.Edits, site *fix.Site, before link, text string) {
 	dot := "."
 	if at := site.Fset.Position(before.sel.X.End()).Line; site.Fset.Position(before.sel.Sel.Pos()).Line > at {
-		line := site.Line(before.sel.Sel.Pos())
-		dot = ".\n" + line[:len(line)-len(strings.TrimLeft(line, " \t"))]
+		dot = ".\n" + site.Indentation(before.sel.Sel.Pos())
 	}
 	e.Behind(before.sel.X, dot+text)
 }
@@ -123,8 +122,7 @@ func guardMongo(site *fix.Site, name string, keep []state) []finding.Fix {
 	last := lit.Elts[len(lit.Elts)-1]
 	glue := ", "
 	if site.Fset.Position(lit.Rbrace).Line > site.Fset.Position(last.End()).Line {
-		line := site.Line(last.Pos())
-		glue = ",\n" + line[:len(line)-len(strings.TrimLeft(line, " \t"))]
+		glue = ",\n" + site.Indentation(last.Pos())
 	}
 	switch inner, is := last.(*ast.CompositeLit); {
 	case typ.Sel.Name == "M" && !is:
@@ -140,11 +138,7 @@ func guardMongo(site *fix.Site, name string, keep []state) []finding.Fix {
 }
 
 func keyed(lit *ast.CompositeLit) bool {
-	if len(lit.Elts) == 0 {
-		return false
-	}
-	_, ok := lit.Elts[0].(*ast.KeyValueExpr)
-	return ok
+	return len(lit.Elts) > 0 && fix.Is[*ast.KeyValueExpr](lit.Elts[0])
 }
 
 // isMongo reports whether the call is UpdateOne or UpdateMany of a MongoDB collection.

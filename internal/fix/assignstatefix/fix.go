@@ -91,7 +91,7 @@ func fixField(set *fix.Site, f *finding.Finding, table catalog.Table) []finding.
 	if !o.Optimistic && !readsWithLock(set) && !addGormLock(e, set, fix.Root(entity)) && !isSerializable(set.Package, f) {
 		return fix.Decline("the row is read without a lock, so a check could use a stale value", "read it with FOR UPDATE in the transaction of the write")
 	}
-	first := slices.Index(list, firstSet(set, list, entity))
+	first := slices.IndexFunc(list, func(stmt ast.Stmt) bool { return setsField(set, stmt, fix.Root(entity)) })
 	message, guard := "leave what is newer than the message alone", ""
 	declined := fix.Decline("an increasing column is guarded only in SQL statements", nextGuard)
 	if table.Version != "" {
@@ -213,16 +213,6 @@ func isAutoUpdated(s *fix.Site, field *ast.SelectorExpr, table string) bool {
 	})
 }
 
-// firstSet returns the first statement that assigns to a field of the entity.
-func firstSet(s *fix.Site, list []ast.Stmt, entity ast.Expr) ast.Stmt {
-	for _, stmt := range list {
-		if assign, ok := stmt.(*ast.AssignStmt); ok && sets(s, assign, fix.Root(entity)) {
-			return stmt
-		}
-	}
-	return nil
-}
-
 // readsWithLock reports whether the enclosing function declaration locks the rows that it
 // reads.
 func readsWithLock(s *fix.Site) bool {
@@ -269,8 +259,7 @@ func takesAddress(s *fix.Site, call *ast.CallExpr, entity *ast.Ident) bool {
 
 // isGormTxParam reports whether root is the parameter of a callback of gorm's Transaction.
 func isGormTxParam(s *fix.Site, lit *ast.FuncLit, root *ast.Ident) bool {
-	obj := s.Info.ObjectOf(root)
-	if obj == nil || obj.Pos() < lit.Type.Pos() || obj.Pos() > lit.Type.End() {
+	if !fix.Declares(lit.Type, s.Info.ObjectOf(root)) {
 		return false
 	}
 	for _, n := range s.Around {
@@ -298,7 +287,7 @@ func entityOf(s ast.Stmt) ast.Expr {
 // call that returns it with an error or takes its address.
 func isLoaded(s *fix.Site, entity *ast.Ident) bool {
 	obj, loads, others, at := s.Info.ObjectOf(entity), 0, 0, s.Around[0].Pos()
-	if lit, ok := s.Function().(*ast.FuncLit); ok && obj != nil && lit.Type.Pos() <= obj.Pos() && obj.Pos() < lit.Type.End() {
+	if lit, ok := s.Function().(*ast.FuncLit); ok && fix.Declares(lit.Type, obj) {
 		return true
 	}
 	is := func(x ast.Expr) bool {
@@ -329,17 +318,12 @@ func isLoaded(s *fix.Site, entity *ast.Ident) bool {
 	return loads == 1 && others == 0
 }
 
-func sets(s *fix.Site, assign *ast.AssignStmt, entity *ast.Ident) bool {
-	for _, x := range assign.Lhs {
-		sel, ok := x.(*ast.SelectorExpr)
-		if !ok {
-			continue
-		}
-		if root := fix.Root(sel); root != nil && s.Info.ObjectOf(root) == s.Info.ObjectOf(entity) {
-			return true
-		}
-	}
-	return false
+// setsField reports whether stmt assigns to a field of the entity.
+func setsField(s *fix.Site, stmt ast.Stmt, entity *ast.Ident) bool {
+	assign, ok := stmt.(*ast.AssignStmt)
+	return ok && slices.ContainsFunc(assign.Lhs, func(x ast.Expr) bool {
+		return fix.Is[*ast.SelectorExpr](x) && s.Info.ObjectOf(fix.Root(x)) == s.Info.ObjectOf(entity)
+	})
 }
 
 func isInteger(t types.Type) bool {

@@ -11,12 +11,7 @@ import (
 // isSerializable reports whether the entity is read and stored in a callback of a serializable
 // transaction, which protects it as a lock would.
 func isSerializable(p *fix.Package, f *finding.Finding) bool {
-	pos := f.Flow[len(f.Flow)-1].Pos
-	home := p.Holding(pos.Filename)
-	if home == nil {
-		return false
-	}
-	write := callAt(home, pos)
+	write := callAt(p, f.Flow[len(f.Flow)-1].Pos)
 	if write == nil {
 		return false
 	}
@@ -51,7 +46,7 @@ func readsWithin(s *fix.Site, lit *ast.FuncLit) bool {
 	for call := range fix.All[*ast.CallExpr](lit.Body) {
 		for i, a := range call.Args {
 			id, ok := a.(*ast.Ident)
-			if !ok || !isParamOf(s, lit, id) || fix.IsContext(s.Info.TypeOf(id)) {
+			if !ok || !fix.Declares(lit.Type, s.Info.Uses[id]) || fix.IsContext(s.Info.TypeOf(id)) {
 				continue
 			}
 			decl := s.Decl(call)
@@ -59,11 +54,6 @@ func readsWithin(s *fix.Site, lit *ast.FuncLit) bool {
 		}
 	}
 	return reads && all
-}
-
-func isParamOf(s *fix.Site, lit *ast.FuncLit, id *ast.Ident) bool {
-	obj := s.Info.Uses[id]
-	return obj != nil && lit.Type.Pos() <= obj.Pos() && obj.Pos() < lit.Type.End()
 }
 
 func usesParam(s *fix.Site, decl *ast.FuncDecl, i int) bool {

@@ -26,10 +26,7 @@ const (
 // fixStatement adds a guard to the statement or filter of a write.
 func fixStatement(p *fix.Package, f *finding.Finding, table catalog.Table) []finding.Fix {
 	o := f.Overwrite
-	var site *fix.Site
-	if home := p.Holding(o.Calls[0].Filename); home != nil {
-		site = callAt(home, o.Calls[0])
-	}
+	site := callAt(p, o.Calls[0])
 	if site == nil || site.Call == nil || site.Body() == nil {
 		return fix.Decline("the statement is in generated code or outside the analyzed packages", nextGuard)
 	}
@@ -243,7 +240,7 @@ func sqlValue(state string) string {
 // callAt returns the call at a position. In a chain over several lines, the position is that
 // of the method name.
 func callAt(p *fix.Package, pos token.Position) *fix.Site {
-	s := p.At(pos)
+	s := p.Anywhere(pos)
 	if s == nil || s.Call != nil || len(s.Around) < 3 {
 		return s
 	}
@@ -338,11 +335,7 @@ func initialLiteral(s *fix.Site, obj types.Object) *ast.BasicLit {
 // were changed.
 func usesRowCount(p *fix.Package, calls []token.Position) bool {
 	for _, pos := range calls {
-		home := p.Holding(pos.Filename)
-		if home == nil {
-			return true
-		}
-		site := callAt(home, pos)
+		site := callAt(p, pos)
 		if site == nil || site.Body() == nil {
 			return true
 		}

@@ -75,12 +75,11 @@ func insertOf(s *fix.Site) (*sqltext.Statement, []ast.Expr) {
 // fields in the same table. Only one of the two would then handle a message.
 func sharesKey(claim *fix.Site, insert *sqltext.Statement, keys []ast.Expr) bool {
 	return slices.ContainsFunc(claim.Program.Writes(insert.Table), func(w fix.Write) bool {
-		home := claim.Holding(w.Pos.Filename)
-		if home == nil || !slices.Equal(w.Set, insert.Set) {
+		if !slices.Equal(w.Set, insert.Set) {
 			return false
 		}
-		other := home.Site(w.Pos)
-		if other == nil || other.Call == claim.Call {
+		other := claim.Anywhere(w.Pos)
+		if other == nil || other.Call == nil || other.Call == claim.Call {
 			return false
 		}
 		_, otherKeys := insertOf(other)
@@ -201,7 +200,7 @@ func fixMark(claim, act *fix.Site) []finding.Fix {
 	moved := claim.Rewritten(fix.Span{From: list[i].Pos(), To: list[len(list)-2].End()}, func(e *fix.Edits) { e.Replace(sel.X, tx) })
 	inner := claim.Rewritten(run.Body, func(e *fix.Edits) {
 		text := "\n\t" + strings.ReplaceAll(moved, "\n", "\n\t")
-		first, last := run.Body.List[0], run.Body.List[len(run.Body.List)-1]
+		first, last := run.Body.List[0], fix.Final(run.Body.List)
 		space := claim.Line(list[i].Pos())
 		ownLine := strings.TrimSpace(claim.Line(first.Pos())) == ""
 		if ownLine {

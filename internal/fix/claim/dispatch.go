@@ -32,8 +32,8 @@ func dispatches(s *fix.Site, id *messageID) bool {
 		return false
 	}
 	writers := map[ast.Node]bool{}
-	for _, pos := range s.Describe(s.Call).Callees {
-		if callee := s.Module.FuncAt(pos); callee != nil && callee.EffectsOf(callee.Node).Any(fix.WritesStore) {
+	for _, callee := range s.Callees(s.Call) {
+		if callee.EffectsOf(callee.Node).Any(fix.WritesStore) {
 			writers[callee.Node] = true
 		}
 	}

@@ -30,7 +30,7 @@ func planDo(r Request, inbox *types.Package, id *messageID) (*doClaim, []finding
 	if _, ok := inbox.Scope().Lookup("Do").(*types.Func); !ok {
 		return nil, fix.Decline("the writes need a transaction, and package "+inbox.Name()+" has no Do to begin one", "begin a transaction, and call "+inbox.Name()+".Once at its start")
 	}
-	if !declares(s.Function(), id.message) {
+	if !fix.Declares(s.Function(), id.message) {
 		return nil, fix.Decline("the write is in a callback that may run more than once for a message", nextExtract)
 	}
 	if inCallerTransaction(s, map[ast.Node]bool{}) {
@@ -107,8 +107,7 @@ func (c *doClaim) edit(change *fix.Change) ([]string, []finding.Fix) {
 	if c.blanks != nil {
 		e.Replace(c.blanks, "")
 	}
-	line := s.Line(c.Pos())
-	indented := strings.NewReplacer("\n", "\n"+line[:len(line)-len(strings.TrimLeft(line, " \t"))]).Replace
+	indented := strings.NewReplacer("\n", "\n"+s.Indentation(c.Pos())).Replace
 	e.Before(c, indented(c.before+open+c.first))
 	_, _ = txregion.Join(change, region)
 	e.Behind(c, indented(c.last+"\n})"+c.after))

@@ -33,8 +33,8 @@ func (c *errorCheck) check(f *fix.File, n ast.Node) []finding.Fix {
 		if effects == 0 && !slices.ContainsFunc(call.Args, f.MentionsError) {
 			continue
 		}
-		for _, pos := range f.Describe(call).Callees {
-			if callee := f.Module.FuncAt(pos); callee != nil && !c.seen[callee.Node] {
+		for _, callee := range f.Callees(call) {
+			if !c.seen[callee.Node] {
 				c.seen[callee.Node] = true
 				if declined := c.check(callee.File, callee.Node); declined != nil {
 					return declined
@@ -64,13 +64,10 @@ func errorBranches(f *fix.File, n ast.Node) []*ast.BlockStmt {
 // checkKeptWrites declines if an error branch shows that writes are meant to outlast the
 // error: it stores the failure, or saves the error and goes on with the other items.
 func (c *errorCheck) checkKeptWrites(f *fix.File, branch *ast.BlockStmt) []finding.Fix {
-	fails := false
-	if endsInReturn(branch.List) {
-		results := branch.List[len(branch.List)-1].(*ast.ReturnStmt).Results
-		fails = len(results) > 0 && !f.Info.Types[results[len(results)-1]].IsNil()
-	}
+	ret := fix.FinalReturn(branch.List)
+	fails := ret != nil && len(ret.Results) > 0 && !f.Info.Types[fix.Final(ret.Results)].IsNil()
 	at := f.Enclosing(branch)
-	inBatch := !endsInReturn(branch.List) && at.Innermost() != at.Function() && f.EffectsOf(at.Innermost()).Any(fix.WritesStore)
+	inBatch := ret == nil && at.Innermost() != at.Function() && f.EffectsOf(at.Innermost()).Any(fix.WritesStore)
 	for _, stmt := range branch.List {
 		assign, _ := stmt.(*ast.AssignStmt)
 		_, returns := stmt.(*ast.ReturnStmt)
@@ -87,16 +84,11 @@ func (c *errorCheck) checkKeptWrites(f *fix.File, branch *ast.BlockStmt) []findi
 
 // isRelease reports whether stmt or a function that it calls deletes the code's own claim.
 func (c *errorCheck) isRelease(f *fix.File, stmt ast.Stmt) bool {
-	for _, pos := range c.releases {
+	return slices.ContainsFunc(c.releases, func(pos token.Position) bool {
 		release := f.CallAt(pos)
-		for call := range fix.All[*ast.CallExpr](stmt) {
-			if release != nil && (call == release.Call || slices.ContainsFunc(f.Describe(call).Callees, func(at token.Position) bool {
-				callee := f.Module.FuncAt(at)
-				return callee != nil && callee.Node == release.Function()
-			})) {
-				return true
-			}
-		}
-	}
-	return false
+		holdsRelease := func(fn *fix.Func) bool { return fn.Node == release.Function() }
+		return release != nil && fix.Contains(stmt, func(call *ast.CallExpr) bool {
+			return call == release.Call || slices.ContainsFunc(f.Callees(call), holdsRelease)
+		})
+	})
 }

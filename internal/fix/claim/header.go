@@ -7,6 +7,7 @@ import (
 
 	"github.com/deliverylint/deliverylint/internal/fix"
 	"github.com/deliverylint/deliverylint/internal/fix/wire"
+	"github.com/deliverylint/deliverylint/internal/front/ssax"
 )
 
 // An idHeader is a header in which a producer may send its own ID. A message that is published
@@ -33,28 +34,24 @@ func findIDHeader(s *fix.Site, message *types.Var, path string) *idHeader {
 	if m := s.Module; m != nil && m.CopiedHeaders.Get(name, func(string) bool { return wire.CopiesHeader(m.Packages, name) }) {
 		return nil
 	}
-	has := func(t types.Type, member string) bool {
-		obj, _, _ := types.LookupFieldOrMethod(t, true, s.Types, member)
-		return obj != nil
-	}
 	ifSet := func(value, zero, deref string) *idHeader {
 		return &idHeader{name, "if own := " + value + "; own != " + zero + " " + fix.Braced("%s = "+deref+"own")}
 	}
 	entry := fmt.Sprintf("%s[%q]", headers.Text, name)
 	switch t := headers.Type.Underlying().(type) {
 	case *types.Slice: // as in Kafka
-		if has(t.Elem(), "Key") && has(t.Elem(), "Value") {
+		if ssax.HasMember(t.Elem(), "Key") && ssax.HasMember(t.Elem(), "Value") {
 			match := fmt.Sprintf("if string(h.Key) == %q %s", name, fix.Braced("%s = string(h.Value)"))
 			return &idHeader{name, "for _, h := range " + headers.Text + " " + fix.Braced(match)}
 		}
 	case *types.Map:
 		_, isStruct := t.Elem().Underlying().(*types.Struct)
 		switch {
-		case has(headers.Type, "Get"): // as in NATS
+		case ssax.HasMember(headers.Type, "Get"): // as in NATS
 			return ifSet(fmt.Sprintf("%s.Get(%q)", headers.Text, name), `""`, "")
 		case types.Identical(t.Elem(), types.Typ[types.String]): // as in Pub/Sub
 			return ifSet(entry, `""`, "")
-		case isStruct && has(t.Elem(), "StringValue"): // as in SQS
+		case isStruct && ssax.HasMember(t.Elem(), "StringValue"): // as in SQS
 			return ifSet(entry+".StringValue", "nil", "*")
 		}
 	}

@@ -149,7 +149,7 @@ func keyID(s *fix.Site, key []ast.Expr) *messageID {
 	id := &messageID{}
 	for _, x := range key {
 		v, ok := s.Info.Uses[fix.Root(x)].(*types.Var)
-		if !ok || !declares(s.Function(), v) || zeroOf(s.Info.TypeOf(x)) == "" {
+		if !ok || !fix.Declares(s.Function(), v) || zeroOf(s.Info.TypeOf(x)) == "" {
 			return nil
 		}
 		if id.message == nil || v.Pos() > id.message.Pos() {

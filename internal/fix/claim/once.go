@@ -39,7 +39,7 @@ func planOnce(s *fix.Site, once *types.Func, tx *types.Var, id *messageID) (*onc
 	if skip.Rollback != "" && leavesOpen(s, afterBeginCheck(s, rest)) {
 		return nil, fix.Decline("a return leaves the transaction open, and each redelivery would wait for its claim", "defer its Rollback")
 	}
-	c := &onceClaim{Span: spanOf(rest), site: s, once: once, tx: tx, id: id, at: rest[0], skip: skip, onError: fix.Braced(skip.Rollback, "return err")}
+	c := &onceClaim{Span: fix.SpanOf(rest), site: s, once: once, tx: tx, id: id, at: rest[0], skip: skip, onError: fix.Braced(skip.Rollback, "return err")}
 	if skip.Nacks {
 		_, _, _, check := s.Checked()
 		if check == nil || !check.Returns() || s.Source(check.If.Cond) != "err != nil" {
@@ -140,7 +140,7 @@ func transactionBody(s *fix.Site, tx *types.Var) []ast.Stmt {
 		_, deferred := stmt.(*ast.DeferStmt)
 		check, _ := stmt.(*ast.IfStmt)
 		switch {
-		case declares(stmt, tx):
+		case fix.Declares(stmt, tx):
 			owns = s.EffectsOf(stmt).Any(fix.Transacts) && !fix.Encloses(stmt, s.Call)
 		case deferred, !s.UsedBehind(stmt, tx, stmt.Pos()):
 		case check != nil && strings.HasPrefix(s.Source(check.Cond), tx.Name()+".Error "): // gorm's check of Begin

@@ -24,20 +24,6 @@ type region struct {
 
 const nextExtract = "move the writes for one message into a function that returns only an error"
 
-func spanOf(list []ast.Stmt) fix.Span {
-	return fix.Span{From: list[0].Pos(), To: list[len(list)-1].End()}
-}
-
-func endsInReturn(list []ast.Stmt) bool {
-	if len(list) == 0 {
-		return false
-	}
-	_, ok := list[len(list)-1].(*ast.ReturnStmt)
-	return ok
-}
-
-func declares(n ast.Node, obj types.Object) bool { return n.Pos() <= obj.Pos() && obj.Pos() < n.End() }
-
 // chooseRegion returns the smallest region with all writes that the function makes for
 // the message. If those cannot be moved, the requested call alone will do.
 func chooseRegion(r Request, id *messageID) (*region, []finding.Fix) {
@@ -47,7 +33,7 @@ func chooseRegion(r Request, id *messageID) (*region, []finding.Fix) {
 		return nil, fix.Decline(id.message.Name()+" is declared in the statement of the write", nextExtract)
 	}
 	call := callRegion(s)
-	if loop := s.Innermost(); loop != s.Function() && !declares(loop, id.message) || isCompensated(s) {
+	if loop := s.Innermost(); loop != s.Function() && !fix.Declares(loop, id.message) || isCompensated(s) {
 		call = nil
 	}
 	obstacle := r.checkEffects(s.Call)
@@ -81,7 +67,7 @@ func writingStatements(r Request, id *messageID) (block []ast.Stmt, first, last 
 			stmt.Pos() > id.message.Pos() && !slices.ContainsFunc(r.Exclude, holds) && s.EffectsOf(stmt).Any(fix.WritesStore|fix.Transacts)
 	}
 	inLoop := false
-	for i := 1; s.Around[i] != s.Function() && !declares(s.Around[i-1], id.message); i++ {
+	for i := 1; s.Around[i] != s.Function() && !fix.Declares(s.Around[i-1], id.message); i++ {
 		switch s.Around[i-1].(type) {
 		case *ast.CaseClause, *ast.CommClause:
 			continue // the other clauses do not run
@@ -123,7 +109,7 @@ func callRegion(s *fix.Site) *region {
 		if s.Source(parent.Lhs[n]) == "_" {
 			return nil
 		}
-		if ok && !slices.ContainsFunc(parent.Lhs[:n], func(x ast.Expr) bool { return s.Source(x) != "_" }) {
+		if ok && fix.AllBlank(parent.Lhs[:n]...) {
 			r.blanks, result = fix.Span{From: parent.Pos(), To: parent.Lhs[n].Pos()}, tuple.At(n).Type()
 			r.first, r.last = strings.Repeat("_, ", n)+"err := ", "\n\treturn err"
 		}
@@ -188,15 +174,15 @@ func statementRegion(s *fix.Site, list []ast.Stmt, n int, id *messageID) (*regio
 		n++
 	}
 	list = list[:n]
-	r := &region{Span: spanOf(list), before: "return "}
-	if !endsInReturn(list) {
+	r := &region{Span: fix.SpanOf(list), before: "return "}
+	if fix.FinalReturn(list) == nil {
 		if !isSeparable(s, list) {
 			return nil, fix.Decline("the rest of the function depends on the outcome of the writes", nextExtract)
 		}
 		r.before, r.last, r.after = "if err := ", "\n\treturn nil", "; err != nil {\n\treturn err\n}"
 		if err := s.Object("err", r.To); err != nil && s.UsedBehind(s.Body(), err, r.To) {
 			r.before, r.after = "err = ", "\nif err != nil {\n\treturn err\n}"
-			if declares(r, err) {
+			if fix.Declares(r, err) {
 				r.before = "err := "
 			}
 		}
@@ -220,13 +206,13 @@ func statementRegion(s *fix.Site, list []ast.Stmt, n int, id *messageID) (*regio
 // isSeparable reports whether the statements end the function, or else return only
 // errors and compute nothing that is used after them.
 func isSeparable(s *fix.Site, list []ast.Stmt) bool {
-	if endsInReturn(list) {
+	if fix.FinalReturn(list) != nil {
 		return true
 	}
-	span := spanOf(list)
+	span := fix.SpanOf(list)
 	check, _ := list[len(list)-1].(*ast.IfStmt)
 	isNeeded := func(v types.Object) bool {
-		isNil := v.Name() == "err" && check != nil && s.Source(check.Cond) == "err != nil" && endsInReturn(check.Body.List)
+		isNil := v.Name() == "err" && check != nil && s.Source(check.Cond) == "err != nil" && fix.FinalReturn(check.Body.List) != nil
 		return !isNil && s.UsedBehind(s.Body(), v, span.To)
 	}
 	return !slices.ContainsFunc(list, func(stmt ast.Stmt) bool {

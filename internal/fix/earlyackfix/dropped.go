@@ -74,29 +74,22 @@ func mayInsert(s *fix.Site) bool {
 // error, or nil.
 func discarding(s *fix.Site) ast.Stmt {
 	list, i := s.Block()
-	if list == nil || list[i] != s.Around[1] || !fix.EndsInError(resultsOf(s)) && !isGormResult(s) {
+	if list == nil || list[i] != s.Around[1] || !fix.EndsInError(s.ResultsOf(s.Call)) && !isGormResult(s) {
 		return nil
 	}
 	switch stmt := list[i].(type) {
 	case *ast.ExprStmt:
 		return stmt
 	case *ast.AssignStmt:
-		if len(stmt.Rhs) == 1 && !slices.ContainsFunc(stmt.Lhs, func(x ast.Expr) bool { return s.Source(x) != "_" }) {
+		if len(stmt.Rhs) == 1 && fix.AllBlank(stmt.Lhs...) {
 			return stmt
 		}
 	}
 	return nil
 }
 
-func resultsOf(s *fix.Site) *types.Tuple {
-	if sig, ok := s.Info.TypeOf(s.Call.Fun).Underlying().(*types.Signature); ok {
-		return sig.Results()
-	}
-	return nil
-}
-
 // isGormResult reports whether the call has its error in the field Error of its result.
-func isGormResult(s *fix.Site) bool { return isNamed(s.Info.TypeOf(s.Call), "gorm.io/gorm", "DB") }
+func isGormResult(s *fix.Site) bool { return fix.TypeName(s.Info.TypeOf(s.Call)) == "gorm.io/gorm.DB" }
 
 // isExcused reports whether a comment at the call or in its check, which may be nil, says that
 // the error does not matter. Any comment in the check counts, and a later one about retries.
@@ -128,7 +121,7 @@ func (r *rewrite) checkDiscarded(s *fix.Site, stmt ast.Stmt) []finding.Fix {
 	if isGormResult(s) {
 		field = ".Error"
 	}
-	r.Between(stmt.Pos(), s.Call.Pos(), "if "+strings.Repeat("_, ", resultsOf(s).Len()-1)+"err := ")
+	r.Between(stmt.Pos(), s.Call.Pos(), "if "+strings.Repeat("_, ", s.ResultsOf(s.Call).Len()-1)+"err := ")
 	r.Behind(s.Call, field+"; err != nil "+strings.ReplaceAll(fix.Braced(exit), "\n", "\n"+s.Line(stmt.Pos())))
 	return nil
 }
@@ -145,7 +138,7 @@ func (r *rewrite) endCheck(s *fix.Site, check *fix.Failure) []finding.Fix {
 	case ret != nil:
 		r.Replace(ret, strings.ReplaceAll(exit, "\n", "\n"+s.Line(ret.Pos())))
 	default:
-		r.InsertAfter(check.If.Body.List[len(check.If.Body.List)-1], exit)
+		r.InsertAfter(fix.Final(check.If.Body.List), exit)
 	}
 	return nil
 }
@@ -157,7 +150,7 @@ func (r *rewrite) failing(s *fix.Site, err string) string {
 		return "return " + err
 	case w == nil:
 		return ""
-	case isNamed(w.Type(), "net/http", "ResponseWriter"):
+	case fix.TypeName(w.Type()) == "net/http.ResponseWriter":
 		return w.Name() + ".WriteHeader(" + r.Import("net/http") + ".StatusInternalServerError)\nreturn"
 	default:
 		return w.Name() + ".AbortWithStatus(" + r.Import("net/http") + ".StatusInternalServerError)\nreturn"
@@ -171,7 +164,7 @@ func responder(s *fix.Site) *types.Var {
 		return nil
 	}
 	for v := range s.Signature().Params().Variables() {
-		isResponse := isNamed(v.Type(), "net/http", "ResponseWriter") || isNamed(v.Type(), "github.com/gin-gonic/gin", "Context")
+		isResponse := fix.TypeName(v.Type()) == "net/http.ResponseWriter" || fix.TypeName(v.Type()) == "github.com/gin-gonic/gin.Context"
 		if isResponse && s.Object(v.Name(), s.Call.Pos()) == v {
 			return v
 		}

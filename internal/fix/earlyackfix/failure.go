@@ -2,11 +2,11 @@ package earlyackfix
 
 import (
 	"go/ast"
-	"go/types"
 	"slices"
 	"strings"
 
 	"github.com/deliverylint/deliverylint/internal/fix"
+	"github.com/deliverylint/deliverylint/internal/front/ssax"
 	"github.com/deliverylint/deliverylint/internal/know/catalog"
 	"github.com/deliverylint/deliverylint/internal/know/finding"
 )
@@ -79,10 +79,10 @@ func fixResult(s *fix.Site, c *fix.Failure) []finding.Fix {
 		return fix.Encloses(fix.Span{From: c.If.Body.List[0].Pos(), To: c.If.Body.Rbrace}, g)
 	}):
 		return fix.Decline("a comment explains how the error is handled", "")
-	case ret != nil && s.Info.Types[ret.Results[len(ret.Results)-1]].IsNil() && !buildsResult(ret):
-		r.Replace(ret.Results[len(ret.Results)-1], c.Err.Name)
+	case ret != nil && s.Info.Types[fix.Final(ret.Results)].IsNil() && !buildsResult(ret):
+		r.Replace(fix.Final(ret.Results), c.Err.Name)
 	case c.End == nil && s.ReturnsError() && s.Innermost() == s.Function() && !hasWorkAfter(s, c.If):
-		r.InsertAfter(c.If.Body.List[len(c.If.Body.List)-1], "return "+c.Err.Name)
+		r.InsertAfter(fix.Final(c.If.Body.List), "return "+c.Err.Name)
 	default:
 		return declineRest(s)
 	}
@@ -172,24 +172,15 @@ func callerDropsError(s *fix.Site) bool {
 func maySettle(s *fix.Site) bool {
 	for i, arg := range s.Call.Args {
 		t := s.Info.TypeOf(arg)
-		if isNamed(t, "github.com/twmb/franz-go/pkg/kgo", "Record") {
+		if fix.TypeName(t) == "github.com/twmb/franz-go/pkg/kgo.Record" {
 			continue
 		}
-		acks := slices.ContainsFunc(ackMethods(), func(name string) bool {
-			obj, _, _ := types.LookupFieldOrMethod(t, true, s.Types, name)
-			return obj != nil
-		})
+		acks := slices.ContainsFunc(ackMethods(), func(name string) bool { return ssax.HasMember(t, name) })
 		if acks && !takesFields(s.Package, s.Call, i, depth) {
 			return true
 		}
 	}
 	return false
-}
-
-// isNamed reports whether t is pkg.name or a pointer to it.
-func isNamed(t types.Type, pkg, name string) bool {
-	n := fix.NameOf(t)
-	return n != nil && n.Pkg() != nil && n.Pkg().Path() == pkg && n.Name() == name
 }
 
 func hasErrorResult(s *fix.Site) bool {

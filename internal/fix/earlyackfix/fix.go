@@ -53,17 +53,6 @@ func amqpPackages() []string {
 	return []string{"github.com/rabbitmq/amqp091-go", "github.com/streadway/amqp"}
 }
 
-// indexOfEffect returns the index of the statement of list[from:] that contains the effect, or
-// -1.
-func indexOfEffect(list []ast.Stmt, from int, effect *fix.Site) int {
-	for i := from; i < len(list); i++ {
-		if list[i].Pos() <= effect.Call.Pos() && effect.Call.End() <= list[i].End() {
-			return i
-		}
-	}
-	return -1
-}
-
 // messageOf returns msg if stmt has the form msg, err := call, and otherwise nil.
 func messageOf(s *fix.Site, stmt ast.Stmt) *ast.Ident {
 	assign, ok := stmt.(*ast.AssignStmt)
@@ -219,8 +208,7 @@ func isBareAck(ack *fix.Site, s ast.Stmt) bool {
 	case *ast.ExprStmt:
 		return s.X == ast.Expr(ack.Call)
 	case *ast.AssignStmt:
-		id, ok := s.Lhs[0].(*ast.Ident)
-		return ok && len(s.Lhs) == 1 && id.Name == "_" && s.Rhs[0] == ast.Expr(ack.Call)
+		return len(s.Lhs) == 1 && fix.AllBlank(s.Lhs...) && s.Rhs[0] == ast.Expr(ack.Call)
 	case *ast.IfStmt:
 		check := ack.CheckAt([]ast.Stmt{s}, 0)
 		return check != nil && check.Call == ack.Call && check.Returns()
@@ -243,10 +231,5 @@ func movable(ack *fix.Site, sel *ast.SelectorExpr, below []ast.Stmt) bool {
 }
 
 func returnsNil(s *fix.Site, ret *ast.ReturnStmt) bool {
-	for _, r := range ret.Results {
-		if !s.Info.Types[r].IsNil() {
-			return false
-		}
-	}
-	return true
+	return !slices.ContainsFunc(ret.Results, func(x ast.Expr) bool { return !s.Info.Types[x].IsNil() })
 }

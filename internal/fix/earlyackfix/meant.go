@@ -2,10 +2,10 @@ package earlyackfix
 
 import (
 	"go/ast"
-	"go/types"
 	"slices"
 
 	"github.com/deliverylint/deliverylint/internal/fix"
+	"github.com/deliverylint/deliverylint/internal/front/ssax"
 	"github.com/deliverylint/deliverylint/internal/know/heuristic"
 )
 
@@ -14,11 +14,7 @@ import (
 func alsoReturnsBool(s *fix.Site, c *fix.Failure) bool {
 	return slices.ContainsFunc(c.Made.Lhs, func(x ast.Expr) bool {
 		id, ok := x.(*ast.Ident)
-		if !ok || id.Name == "_" || s.Info.ObjectOf(id) == nil {
-			return false
-		}
-		b, ok := s.Info.ObjectOf(id).Type().Underlying().(*types.Basic)
-		return ok && b.Kind() == types.Bool
+		return ok && id.Name != "_" && ssax.IsBool(s.Info.TypeOf(id))
 	})
 }
 

@@ -23,7 +23,7 @@ func fixRead(read, effect *fix.Site) []finding.Fix {
 	msg, ctx := messageOf(read, list[i]), read.Call.Args[0]
 	guard := leavesOnError(read, list[i], list[i+1])
 	rest := list[i+2:]
-	if msg == nil || guard == nil || !fix.Plain(sel.X) || !fix.Plain(ctx) || indexOfEffect(rest, 0, effect) < 0 {
+	if msg == nil || guard == nil || !fix.Plain(sel.X) || !fix.Plain(ctx) || fix.IndexOf(rest, effect.Call) < 0 {
 		return fix.Decline("the read is not a plain assignment followed by an error check and the handling", next)
 	}
 	for _, id := range []*ast.Ident{msg, fix.Root(ctx), fix.Root(sel.X)} {
@@ -46,18 +46,14 @@ func fixRead(read, effect *fix.Site) []finding.Fix {
 func leavesOnError(read *fix.Site, made, check ast.Stmt) *ast.IfStmt {
 	s, ok := check.(*ast.IfStmt)
 	assign, isAssign := made.(*ast.AssignStmt)
-	if !ok || !isAssign || s.Init != nil || s.Else != nil || len(s.Body.List) == 0 {
+	if !ok || !isAssign || s.Init != nil || s.Else != nil || !fix.IsExit(fix.Final(s.Body.List)) {
 		return nil
 	}
 	cond, ok := s.Cond.(*ast.BinaryExpr)
 	if !ok || cond.Op != token.NEQ || read.Source(cond.X) != read.Source(assign.Lhs[len(assign.Lhs)-1]) || read.Source(cond.Y) != "nil" {
 		return nil
 	}
-	switch s.Body.List[len(s.Body.List)-1].(type) {
-	case *ast.ReturnStmt, *ast.BranchStmt:
-		return s
-	}
-	return nil
+	return s
 }
 
 // checkedCommit returns the commit statement. It handles its error as the read does, if that
@@ -78,12 +74,8 @@ func checkedCommit(read *fix.Site, guard *ast.IfStmt, commit string) string {
 // rewordLog returns a statement that logs one string and the error, with that string reworded
 // for the commit.
 func rewordLog(s *fix.Site, stmt ast.Stmt, err string) (string, bool) {
-	x, ok := stmt.(*ast.ExprStmt)
-	if !ok || !s.Tells(stmt) {
-		return "", false
-	}
-	call, ok := x.X.(*ast.CallExpr)
-	if !ok || len(call.Args) == 0 || strings.Contains(s.Source(call), "\n") {
+	call := fix.CallOf(stmt)
+	if call == nil || !s.Tells(stmt) || len(call.Args) == 0 || strings.Contains(s.Source(call), "\n") {
 		return "", false
 	}
 	for i, arg := range call.Args {

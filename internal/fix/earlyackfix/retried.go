@@ -79,7 +79,7 @@ func returnsError(s *fix.Site, check *fix.Check) bool {
 		return false
 	}
 	errors := 0 // another one, such as asynq.SkipRetry, may end the retries
-	for id := range fix.All[*ast.Ident](ret.Results[len(ret.Results)-1]) {
+	for id := range fix.All[*ast.Ident](fix.Final(ret.Results)) {
 		if fix.IsError(s.Info.TypeOf(id)) {
 			errors++
 		}
@@ -112,10 +112,8 @@ func checkEarlierWork(s *fix.Site) []finding.Fix {
 		if s.EffectsOf(earlier).Any(fix.Accumulates | fix.Publishes | fix.CallsOut) {
 			return fix.Decline("a redelivery would repeat the work before "+s.CalleeName(s.Call), "")
 		}
-		if stmt, ok := earlier.(*ast.ExprStmt); ok {
-			if call, ok := stmt.X.(*ast.CallExpr); ok && (s.Describe(call).Responds || s.EffectsOf(call).Any(fix.Settles)) {
-				return fix.Decline("the message is acknowledged before "+s.CalleeName(s.Call), "")
-			}
+		if call := fix.CallOf(earlier); call != nil && (s.Describe(call).Responds || s.EffectsOf(call).Any(fix.Settles)) {
+			return fix.Decline("the message is acknowledged before "+s.CalleeName(s.Call), "")
 		}
 	}
 	return nil

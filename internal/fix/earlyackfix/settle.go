@@ -147,17 +147,17 @@ func (r *rewrite) leave(s *fix.Site, c fix.Check, stmts string) {
 	if !ok {
 		r.Spoil()
 	}
-	r.InsertAfter(c.If.Body.List[len(c.If.Body.List)-1], strings.TrimSpace(stmts+"\n"+exit))
+	r.InsertAfter(fix.Final(c.If.Body.List), strings.TrimSpace(stmts+"\n"+exit))
 }
 
 // settleFailures prepares statements for an ack that will follow them. Every path
 // that leaves them early settles the message: a failed read, write or publish is
 // redelivered, and any other message is dropped as it was before.
 func (r *rewrite) settleFailures(effect *fix.Site, list []ast.Stmt, d delivery) []finding.Fix {
-	if indexOfEffect(list, 0, effect) < 0 {
+	if fix.IndexOf(list, effect.Call) < 0 {
 		return fix.Decline("the message is handled outside the block that receives or acks it", "")
 	}
-	all := effect.EffectsOf(fix.Span{From: list[0].Pos(), To: list[len(list)-1].End()})
+	all := effect.EffectsOf(fix.SpanOf(list))
 	if declined := checkRepeatable(all & fix.Settles); declined != nil {
 		return declined
 	}
@@ -205,21 +205,11 @@ func hidesErrors(s *fix.Site) bool {
 	if results, ok := s.Info.TypeOf(s.Call).(*types.Tuple); !ok || results.Len() > 0 || s.Module == nil {
 		return false
 	}
-	for _, pos := range s.Describe(s.Call).Callees {
-		callee := s.Module.FuncAt(pos)
-		if callee == nil {
-			continue
-		}
-		for check := range fix.All[*ast.IfStmt](callee.Node) {
-			if !callee.MentionsError(check.Cond) || len(check.Body.List) == 0 {
-				continue
-			}
-			if _, returns := check.Body.List[len(check.Body.List)-1].(*ast.ReturnStmt); returns {
-				return true
-			}
-		}
-	}
-	return false
+	return slices.ContainsFunc(s.Callees(s.Call), func(callee *fix.Func) bool {
+		return fix.Contains(callee.Node, func(check *ast.IfStmt) bool {
+			return callee.MentionsError(check.Cond) && fix.FinalReturn(check.Body.List) != nil
+		})
+	})
 }
 
 // stopsConsumer reports whether a check returns an error from the receive loop, so that

@@ -58,15 +58,8 @@ func (h *holders) look(text string, t types.Type, depth int) {
 		}
 		return
 	}
-	if p, ok := t.Underlying().(*types.Pointer); ok {
-		t = p.Elem()
-	}
-	s, ok := t.Underlying().(*types.Struct)
-	if !ok || depth == 0 {
-		return
-	}
-	for i := range s.NumFields() {
-		if f := s.Field(i); f.Exported() || f.Pkg() == h.from {
+	for _, f := range fix.FieldsOf(t) {
+		if depth > 0 && (f.Exported() || f.Pkg() == h.from) {
 			h.look(text+"."+f.Name(), f.Type(), depth-1)
 		}
 	}

@@ -42,8 +42,8 @@ func formOf(s *fix.Site) *form {
 		if len(st.Rhs) != 1 || st.Rhs[0] != ast.Expr(s.Call) {
 			return nil
 		}
-		if blank(st.Lhs[len(st.Lhs)-1]) {
-			if !allBlank(st.Lhs) {
+		if fix.AllBlank(st.Lhs[len(st.Lhs)-1]) {
+			if !fix.AllBlank(st.Lhs...) {
 				return nil
 			}
 			return f
@@ -68,14 +68,14 @@ func formOf(s *fix.Site) *form {
 			return nil
 		}
 	case *ast.ReturnStmt:
-		if len(st.Results) == 0 || st.Results[len(st.Results)-1] != ast.Expr(s.Call) || !onlyErrorOf(s) {
+		if len(st.Results) == 0 || fix.Final(st.Results) != ast.Expr(s.Call) || !fix.IsError(s.Info.TypeOf(s.Call)) {
 			return nil
 		}
 		f.returned = st
 	default:
 		return nil
 	}
-	if !allBlank(f.lhs[:max(len(f.lhs)-1, 0)]) {
+	if !fix.AllBlank(f.lhs[:max(len(f.lhs)-1, 0)]...) {
 		return nil
 	}
 	return f
@@ -89,25 +89,11 @@ func returnsIt(s *fix.Site, from *ast.AssignStmt, next ast.Stmt) *ast.ReturnStmt
 		return nil
 	}
 	err, ok := from.Lhs[len(from.Lhs)-1].(*ast.Ident)
-	out, same := ret.Results[len(ret.Results)-1].(*ast.Ident)
+	out, same := fix.Final(ret.Results).(*ast.Ident)
 	if !ok || !same || s.Info.ObjectOf(err) != s.Info.ObjectOf(out) || !fix.IsError(s.Info.TypeOf(out)) {
 		return nil
 	}
 	return ret
-}
-
-func blank(x ast.Expr) bool {
-	id, ok := x.(*ast.Ident)
-	return ok && id.Name == "_"
-}
-
-func allBlank(list []ast.Expr) bool {
-	return !slices.ContainsFunc(list, func(x ast.Expr) bool { return !blank(x) })
-}
-
-func onlyErrorOf(s *fix.Site) bool {
-	t := s.Info.TypeOf(s.Call)
-	return t != nil && fix.IsError(t)
 }
 
 // adapt makes the statement store the row; a failure leaves the function by fails, of
@@ -152,7 +138,7 @@ func (r *row) results() int {
 func (r *row) leave(e *fix.Edits, c *fix.Check, err string, fails exits) {
 	switch end := c.End.(type) {
 	case nil:
-		e.InsertAfter(c.If.Body.List[len(c.If.Body.List)-1], fails.with(err))
+		e.InsertAfter(fix.Final(c.If.Body.List), fails.with(err))
 	case *ast.ReturnStmt:
 		r.exit(e, end, err, fails)
 	default:
@@ -171,7 +157,7 @@ func (r *row) unwrap(e *fix.Edits, s *ast.IfStmt) {
 		return
 	}
 	inner := r.Line(otherwise.List[0].Pos())
-	text := r.Source(fix.Span{From: otherwise.List[0].Pos(), To: otherwise.List[len(otherwise.List)-1].End()})
+	text := r.Source(fix.SpanOf(otherwise.List))
 	if strings.TrimSpace(inner) != "" || strings.Contains(text, "`") {
 		e.Spoil()
 		return
@@ -218,7 +204,7 @@ func (x exits) with(err string) string {
 
 // failing tells how a function is left with an error; false if it returns none.
 func failing(e *fix.Edits, results *types.Tuple) (x exits, ok bool) {
-	if results == nil || results.Len() == 0 || !fix.IsError(results.At(results.Len()-1).Type()) {
+	if !fix.EndsInError(results) {
 		return exits{}, false
 	}
 	for i := range results.Len() - 1 {
@@ -234,25 +220,14 @@ func failing(e *fix.Edits, results *types.Tuple) (x exits, ok bool) {
 func zeroOf(e *fix.Edits, t types.Type) (string, bool) {
 	switch u := t.Underlying().(type) {
 	case *types.Basic:
-		switch {
-		case u.Info()&types.IsString != 0:
-			return `""`, true
-		case u.Info()&types.IsBoolean != 0:
-			return "false", true
-		case u.Info()&types.IsNumeric != 0:
-			return "0", true
-		}
+		return e.Zero(t), u.Kind() != types.UnsafePointer
 	case *types.Struct, *types.Array:
 		named, ok := types.Unalias(t).(*types.Named)
 		if !ok || named.TypeArgs().Len() > 0 {
 			return "", false
 		}
 		return e.Qualified(named.Obj()) + "{}", true
-	case *types.Pointer, *types.Slice, *types.Map, *types.Chan, *types.Signature:
-		return "nil", true
-	case *types.Interface:
-		_, param := types.Unalias(t).(*types.TypeParam)
-		return "nil", !param
 	}
-	return "", false
+	_, isParam := types.Unalias(t).(*types.TypeParam)
+	return "nil", !isParam
 }

@@ -40,7 +40,7 @@ func helperRow(job *fix.Site, decl *ast.FuncDecl, inner *row, first bool) *row {
 		return nil
 	}
 	// A context of the helper's own holds no transaction.
-	if inner.way == outboxes.ByContext && !isParam(decl, at.Object(at.ctx, at.pos)) {
+	if inner.way == outboxes.ByContext && !fix.Declares(decl.Type.Params, at.Object(at.ctx, at.pos)) {
 		return nil
 	}
 	r := &row{Site: job, message: inner.message, tx: inner.tx, wrap: "%s", way: inner.way}
@@ -88,11 +88,6 @@ func publishesIn(job *fix.Site, decl *ast.FuncDecl) (found []*row) {
 		}
 	}
 	return found
-}
-
-// isParam reports whether something is a parameter of a function.
-func isParam(decl *ast.FuncDecl, obj types.Object) bool {
-	return obj != nil && decl.Type.Params.Pos() <= obj.Pos() && obj.Pos() < decl.Type.Params.End()
 }
 
 func contextFirst(sig *types.Signature) bool {

@@ -3,6 +3,7 @@ package publishoutsidetxfix
 import (
 	"go/ast"
 	"go/types"
+	"maps"
 	"slices"
 	"strings"
 
@@ -30,7 +31,7 @@ func moveOf(r *row, list []ast.Stmt, behind int) *move {
 	if m.form == nil {
 		return nil
 	}
-	m.top = slices.IndexFunc(list, func(s ast.Stmt) bool { return s.Pos() <= r.Call.Pos() && r.Call.End() <= s.End() })
+	m.top = fix.IndexOf(list, r.Call)
 	if m.top <= behind {
 		return nil
 	}
@@ -42,17 +43,14 @@ func moveOf(r *row, list []ast.Stmt, behind int) *move {
 	}
 	between := list[behind+1 : m.top]
 	need := m.names(list[m.top : m.end+1])
-	for i := len(between) - 1; i >= 0; i-- {
-		s := between[i]
+	for i, s := range slices.Backward(between) {
 		c := r.CheckAt(between, i)
 		switch {
 		case c != nil && c.If.Init == nil && i > 0 && m.makes(between[i-1], need):
 			m.stmts = append(m.stmts, s)
 		case m.makes(s, need):
 			m.stmts = append(m.stmts, s)
-			for obj := range m.names([]ast.Stmt{s}) {
-				need[obj] = true
-			}
+			maps.Copy(need, m.names([]ast.Stmt{s}))
 		default:
 			m.stays = append(m.stays, s)
 		}
@@ -157,7 +155,7 @@ func (m *move) known(at *place) bool {
 	moved := append(slices.Clone(m.stmts), m.list[m.top:m.end+1]...)
 	ok := true
 	for obj := range m.names(moved) {
-		own := slices.ContainsFunc(moved, func(s ast.Stmt) bool { return s.Pos() <= obj.Pos() && obj.Pos() < s.End() })
+		own := slices.ContainsFunc(moved, func(s ast.Stmt) bool { return fix.Declares(s, obj) })
 		ok = ok && (own || fix.IsError(obj.Type()) || obj == m.instead(at) || at.Object(obj.Name(), at.pos) == obj)
 	}
 	return ok
@@ -166,9 +164,8 @@ func (m *move) known(at *place) bool {
 // instead is the variable of the publish's context where another is used.
 func (m *move) instead(at *place) types.Object {
 	for _, a := range m.r.Call.Args {
-		id, ok := a.(*ast.Ident)
-		if t := m.r.Info.TypeOf(a); ok && t != nil && fix.IsContext(t) && at.ctx != "" {
-			return m.r.Info.Uses[id]
+		if v := m.r.Var(a); v != nil && fix.IsContext(v.Type()) && at.ctx != "" {
+			return v
 		}
 	}
 	return nil
@@ -208,7 +205,7 @@ func (m *move) publish(e *fix.Edits, text string, fails exits) []string {
 	top := m.list[m.top]
 	if ret := m.form.returned; ret != nil {
 		part := m.r.checked(top, text, fails)
-		e.Replace(ret.Results[len(ret.Results)-1], m.rest)
+		e.Replace(fix.Final(ret.Results), m.rest)
 		if m.end > m.top {
 			part = taken(part, e, top)
 		}

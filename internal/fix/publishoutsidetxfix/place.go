@@ -1,6 +1,7 @@
 package publishoutsidetxfix
 
 import (
+	"cmp"
 	"go/ast"
 	"go/token"
 	"go/types"
@@ -45,26 +46,17 @@ func (at *place) through(half *fix.Site) bool {
 
 // given takes the transaction and the context from the parameters of a literal.
 func (at *place) given(r *row, lit *ast.FuncLit) bool {
-	at.ctx = at.context(r)
+	at.params = visibleParams(at.File, lit, at.pos)
 	inner := ""
-	for _, field := range lit.Type.Params.List {
-		for _, name := range field.Names {
-			v, ok := r.Info.Defs[name].(*types.Var)
-			if !ok || name.Name == "_" || at.Object(name.Name, at.pos) != types.Object(v) {
-				continue
-			}
-			at.params = append(at.params, v)
-			switch {
-			case fix.IsContext(v.Type()):
-				inner = name.Name
-			case r.tx != nil && types.AssignableTo(v.Type(), r.tx):
-				at.tx = name.Name
-			}
+	for _, v := range at.params {
+		switch {
+		case fix.IsContext(v.Type()):
+			inner = v.Name()
+		case r.tx != nil && types.AssignableTo(v.Type(), r.tx):
+			at.tx = v.Name()
 		}
 	}
-	if inner != "" {
-		at.ctx = inner
-	}
+	at.ctx = cmp.Or(inner, at.context(r))
 	switch r.way {
 	case outboxes.ByParam:
 		return at.tx != ""
@@ -74,14 +66,18 @@ func (at *place) given(r *row, lit *ast.FuncLit) bool {
 	return len(at.params) > 0
 }
 
+// visibleParams returns the parameters of lit that can be named at pos.
+func visibleParams(f *fix.File, lit *ast.FuncLit, pos token.Pos) []*types.Var {
+	params := slices.Collect(f.Info.TypeOf(lit).(*types.Signature).Params().Variables())
+	return slices.DeleteFunc(params, func(v *types.Var) bool { return f.Object(v.Name(), pos) != v })
+}
+
 // context is the context to use at a place: the one that the publish is given if it has
 // a name, or the one that is called ctx.
 func (at *place) context(r *row) string {
 	for _, a := range r.Call.Args {
-		if t := r.Info.TypeOf(a); t != nil && fix.IsContext(t) {
-			if id, ok := a.(*ast.Ident); ok && at.Object(id.Name, at.pos) == r.Info.Uses[id] {
-				return id.Name
-			}
+		if v := r.Var(a); v != nil && fix.IsContext(v.Type()) && at.Object(v.Name(), at.pos) == v {
+			return v.Name()
 		}
 	}
 	if obj := at.Object("ctx", at.pos); obj != nil && fix.IsContext(obj.Type()) {

@@ -64,7 +64,7 @@ func (v *review) untilCommit(s *fix.Site, tx string) {
 		}
 		switch n := n.(type) {
 		case *ast.ReturnStmt:
-			if commits && (len(n.Results) == 0 || isNilLit(n.Results[len(n.Results)-1])) {
+			if commits && (len(n.Results) == 0 || isNilLit(fix.Final(n.Results))) {
 				v.assume("the write may be rolled back when the function returns without committing")
 			}
 		case *ast.CallExpr:
@@ -106,20 +106,11 @@ func begins(t types.Type) bool {
 // givenTx is the one transaction among the parameters of a literal, if it has the method
 // that is called.
 func givenTx(s *fix.Site, lit *ast.FuncLit, sel *ast.SelectorExpr) string {
-	found := ""
-	for _, field := range lit.Type.Params.List {
-		for _, name := range field.Names {
-			v, ok := s.Info.Defs[name].(*types.Var)
-			if !ok || name.Name == "_" || !ssax.HasMember(v.Type(), "Rollback") || s.Object(name.Name, s.Call.Pos()) != types.Object(v) {
-				continue
-			}
-			if found != "" || !sameCall(s, v.Type(), sel) {
-				return ""
-			}
-			found = name.Name
-		}
+	txs := slices.DeleteFunc(visibleParams(s.File, lit, s.Call.Pos()), func(v *types.Var) bool { return !ssax.HasMember(v.Type(), "Rollback") })
+	if len(txs) != 1 || !sameCall(s, txs[0].Type(), sel) {
+		return ""
 	}
-	return found
+	return txs[0].Name()
 }
 
 // bare is a signature without its receiver.

@@ -10,6 +10,7 @@ import (
 	"golang.org/x/tools/go/types/typeutil"
 
 	"github.com/deliverylint/deliverylint/internal/fix"
+	"github.com/deliverylint/deliverylint/internal/front/ssax"
 	"github.com/deliverylint/deliverylint/internal/know/catalog"
 )
 
@@ -42,7 +43,7 @@ func (r *row) quietCall(call *ast.CallExpr) bool {
 	sig := fn.Signature()
 	path := fn.Pkg().Path()
 	switch {
-	case logs(path) || sig.Recv() != nil && logs(typeutil.Callee(r.Info, call).(*types.Func).FullName()):
+	case logs(path) || sig.Recv() != nil && logs(fn.FullName()):
 		return true
 	case !strings.Contains(strings.SplitN(path, "/", 2)[0], ".") && !r.declared(fn):
 		return catalog.IsInertStdlib(path)
@@ -51,22 +52,13 @@ func (r *row) quietCall(call *ast.CallExpr) bool {
 	case r.declared(fn) || sig.Recv() != nil && types.IsInterface(sig.Recv().Type()):
 		return false
 	}
-	for i := range sig.Params().Len() {
-		if fix.IsContext(sig.Params().At(i).Type()) {
-			return false
-		}
-	}
-	return sig.Recv() == nil
+	return sig.Recv() == nil && ssax.Param(sig, fix.IsContext) == catalog.NoArg
 }
 
 // onlyLogs reports whether a statement is a call of a logger without other effects.
 func (r *row) onlyLogs(s ast.Stmt) bool {
-	stmt, ok := s.(*ast.ExprStmt)
-	if !ok {
-		return false
-	}
-	call, ok := stmt.X.(*ast.CallExpr)
-	return ok && r.isLog(call) && r.quiet(s, nil) && !r.mayMutate(s)
+	call := fix.CallOf(s)
+	return call != nil && r.isLog(call) && r.quiet(s, nil) && !r.mayMutate(s)
 }
 
 func (r *row) isLog(call *ast.CallExpr) bool {

@@ -208,8 +208,7 @@ func (r replacement) storedColumns() (table string, columns map[string]*types.Va
 		if c.From != sqltext.FromParam || c.Param < 1 || c.Param > len(args) {
 			continue
 		}
-		id, _ := args[c.Param-1].(*ast.Ident)
-		if v, ok := insert.Info.Uses[id].(*types.Var); ok {
+		if v := insert.Var(args[c.Param-1]); v != nil {
 			columns[c.Name] = v
 		}
 	}

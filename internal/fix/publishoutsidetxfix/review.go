@@ -113,23 +113,15 @@ func operandOf(call *ast.CallExpr) ast.Expr {
 // joinsTx checks that a call can run in the open transaction where it stands.
 func (v *review) joinsTx(s *fix.Site) {
 	for _, n := range s.Around {
-		var list []ast.Stmt
-		switch n := n.(type) {
-		case *ast.ForStmt:
-			if call, ok := n.Cond.(*ast.CallExpr); ok && operandOf(call) != nil && ssax.HasMember(s.Info.TypeOf(operandOf(call)), "Scan") {
+		if loop, ok := n.(*ast.ForStmt); ok {
+			if call, ok := loop.Cond.(*ast.CallExpr); ok && operandOf(call) != nil && ssax.HasMember(s.Info.TypeOf(operandOf(call)), "Scan") {
 				v.decline("the call runs while query results are being read, which keeps the connection busy", "read all rows into a slice first")
 			}
-		case *ast.BlockStmt:
-			list = n.List
-		case *ast.CaseClause:
-			list = n.Body
-		case *ast.CommClause:
-			list = n.Body
 		}
 		if n == s.Body() {
 			break
 		}
-		if len(list) > 0 && leaves(list[len(list)-1]) && list[len(list)-1].Pos() > s.Call.End() {
+		if last := fix.Final(fix.Statements(n)); last != nil && leaves(last) && last.Pos() > s.Call.End() {
 			v.assume("the transaction is committed on the branch that contains this call")
 		}
 	}
@@ -149,7 +141,7 @@ func (v *review) errorBranch(r *row, c *fix.Check) {
 		v.assume("the error handling of " + types.ExprString(c.Call.Fun) + " is still right when the change is rolled back")
 	}
 	if ret, ok := c.End.(*ast.ReturnStmt); ok && len(ret.Results) > 0 {
-		if err := ret.Results[len(ret.Results)-1]; !isNilLit(err) && !isFailure(r.File, err, c.If) {
+		if err := fix.Final(ret.Results); !isNilLit(err) && !isFailure(r.File, err, c.If) {
 			v.assume(types.ExprString(err) + " is never nil")
 		}
 	}

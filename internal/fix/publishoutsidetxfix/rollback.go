@@ -53,5 +53,5 @@ func onlyResults(s *fix.Site, cond ast.Expr) bool {
 
 // declaredIn reports whether a variable is one of a literal that the function defers.
 func declaredIn(s *fix.Site, v *types.Var) bool {
-	return fix.Contains(s.Body(), func(d *ast.DeferStmt) bool { return d.Pos() <= v.Pos() && v.Pos() < d.End() })
+	return fix.Contains(s.Body(), func(d *ast.DeferStmt) bool { return fix.Declares(d, v) })
 }

@@ -98,9 +98,9 @@ func (r *row) aboveCommit(commit *fix.Site) []finding.Fix {
 // inLiteral stores the row at the end of the literal that runs in the transaction.
 func (r *row) inLiteral(run *fix.Site, lit *ast.FuncLit) []finding.Fix {
 	list, _, i, check := run.Checked()
-	last, ok := endOf(lit)
+	last := fix.FinalReturn(lit.Body.List)
 	switch {
-	case !ok:
+	case last == nil || len(last.Results) != 1:
 		return fix.Decline("the transaction's function does not end by returning one error", storeByHand)
 	case check == nil || !check.Returns():
 		return declineUnchecked()
@@ -127,15 +127,6 @@ func (r *row) inLiteral(run *fix.Site, lit *ast.FuncLit) []finding.Fix {
 	}
 	m.putBefore(e, at, last, text, fails)
 	return r.offered(e, at, ", where the transaction is open")
-}
-
-// endOf returns the last statement of a literal if it returns one value.
-func endOf(lit *ast.FuncLit) (*ast.ReturnStmt, bool) {
-	if len(lit.Body.List) == 0 {
-		return nil, false
-	}
-	last, ok := lit.Body.List[len(lit.Body.List)-1].(*ast.ReturnStmt)
-	return last, ok && len(last.Results) == 1
 }
 
 // putBefore puts lines before the return of a literal, whose result they follow.

@@ -197,11 +197,7 @@ func mayBeNil(publish *fix.Site, tx *types.Var) bool {
 	if call == nil {
 		return false
 	}
-	for _, pos := range origin.Pkg.Describe(call).Callees {
-		callee := publish.Module.FuncAt(pos)
-		if callee == nil {
-			continue
-		}
+	for _, callee := range origin.Pkg.Callees(call) {
 		for ret := range fix.All[*ast.ReturnStmt](callee.Node) {
 			if len(ret.Results) == 1 && isNilLit(ret.Results[0]) && callee.Enclosing(ret).Function() == callee.Node {
 				return true
@@ -359,7 +355,7 @@ func consumesError(f *fix.File, s ast.Stmt) bool {
 	case *ast.IfStmt:
 		return s.Init == nil && f.MentionsError(s.Cond)
 	case *ast.ReturnStmt:
-		return len(s.Results) > 0 && f.MentionsError(s.Results[len(s.Results)-1])
+		return len(s.Results) > 0 && f.MentionsError(fix.Final(s.Results))
 	}
 	return false
 }

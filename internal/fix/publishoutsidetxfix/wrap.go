@@ -21,15 +21,9 @@ type beginner struct {
 
 // beginnerOf is that of a type, by its name.
 func beginnerOf(t types.Type) (b beginner, ok bool) {
-	p, isPointer := types.Unalias(t).(*types.Pointer)
-	if !isPointer {
-		return beginner{}, false
-	}
-	named, ok := types.Unalias(p.Elem()).(*types.Named)
-	if !ok || named.Obj().Pkg() == nil {
-		return beginner{}, false
-	}
-	switch name := named.Obj().Pkg().Path() + "." + named.Obj().Name(); {
+	_, isPointer := types.Unalias(t).(*types.Pointer)
+	switch name := fix.TypeName(t); {
+	case !isPointer:
 	case name == "database/sql.DB", name == "github.com/uptrace/bun.DB":
 		return beginner{method: "BeginTx", begin: "BeginTx(%, nil)"}, true
 	case name == "github.com/jmoiron/sqlx.DB":
@@ -105,7 +99,7 @@ func (r *row) together(write *fix.Site) []finding.Fix {
 	}
 	e.InsertBefore(list[first], b.opened(r.Source(pool), at.ctx, fails))
 	e.Replace(pool, "tx")
-	if assign, is := list[first].(*ast.AssignStmt); is && assign.Tok == token.DEFINE && !b.field && allBlank(assign.Lhs[:len(assign.Lhs)-1]) {
+	if assign, is := list[first].(*ast.AssignStmt); is && assign.Tok == token.DEFINE && !b.field && fix.AllBlank(assign.Lhs[:len(assign.Lhs)-1]...) {
 		e.Between(assign.TokPos, assign.TokPos+2, "=")
 	}
 	e.InsertAfter(list[i], r.Apart(list[i], list[i+1])+text+commit)
@@ -121,11 +115,7 @@ func poolOf(write *fix.Site) ast.Expr {
 		if !ok {
 			break
 		}
-		sel, ok := ast.Unparen(call.Fun).(*ast.SelectorExpr)
-		if !ok {
-			return nil
-		}
-		x = sel.X
+		x = operandOf(call)
 	}
 	if !fix.Plain(x) {
 		return nil

@@ -75,12 +75,7 @@ func (f *frame) carries(x ast.Expr, assumed []*types.Var) bool {
 
 // detaches reports whether a function of the module builds its context from scratch.
 func (f *frame) detaches(call *ast.CallExpr) bool {
-	for _, pos := range f.Describe(call).Callees {
-		if fn := f.module.FuncAt(pos); fn != nil && fix.Mentions(fn.Node, "Background") {
-			return true
-		}
-	}
-	return false
+	return slices.ContainsFunc(f.Callees(call), func(fn *fix.Func) bool { return fix.Mentions(fn.Node, "Background") })
 }
 
 func (f *frame) varCarries(v *types.Var, assumed []*types.Var) bool {
@@ -291,7 +286,7 @@ func (f *frame) addPromoted(call *ast.CallExpr, method *types.Func, callees []*f
 	for _, t := range f.implementations(call) {
 		impl, path := lookup(t.Type(), method.Name())
 		variant, _ := lookup(t.Type(), method.Name()+suffix)
-		fields := fieldsOf(t.Type())
+		fields := fix.FieldsOf(t.Type())
 		switch {
 		case getsVariant(t.Type()):
 		case slices.ContainsFunc(fields, func(v *types.Var) bool { return v.Embedded() && getsVariant(v.Type()) }):
@@ -331,8 +326,8 @@ func (f *frame) fileOf(obj types.Object) *fix.File {
 func spell(e *fix.Edits, sig *types.Signature) (params, paramTypes, args, results string) {
 	for i := range sig.Params().Len() {
 		v := sig.Params().At(i)
-		arg, typ := v.Name(), typeName(e, v.Type())
-		if slices.Contains([]string{"", "_", "ctx", "impl", "ok"}, arg) || strings.Contains(typeName(e, sig), arg+".") {
+		arg, typ := v.Name(), e.Type(v.Type())
+		if slices.Contains([]string{"", "_", "ctx", "impl", "ok"}, arg) || strings.Contains(e.Type(sig), arg+".") {
 			arg = fmt.Sprint("arg", i+1)
 		}
 		if args += ", " + arg; sig.Variadic() && i == sig.Params().Len()-1 {
@@ -340,7 +335,7 @@ func spell(e *fix.Edits, sig *types.Signature) (params, paramTypes, args, result
 		}
 		params, paramTypes = params+", "+arg+" "+typ, paramTypes+", "+typ
 	}
-	return params, paramTypes, args, strings.TrimPrefix(typeName(e, types.NewSignatureType(nil, nil, nil, nil, sig.Results(), false)), "func()")
+	return params, paramTypes, args, strings.TrimPrefix(e.Type(types.NewSignatureType(nil, nil, nil, nil, sig.Results(), false)), "func()")
 }
 
 func dispatcher(e *fix.Edits, name string, iface *types.TypeName, method *types.Func) string {

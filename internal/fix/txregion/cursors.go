@@ -7,6 +7,7 @@ import (
 	"slices"
 
 	"github.com/deliverylint/deliverylint/internal/fix"
+	"github.com/deliverylint/deliverylint/internal/front/ssax"
 	"github.com/deliverylint/deliverylint/internal/know/catalog"
 )
 
@@ -16,17 +17,11 @@ const whileReading = "may run while the rows of an earlier query are open, which
 
 // isCursor reports whether t is a result that is read from the connection on demand.
 func isCursor(t types.Type) bool {
-	if t == nil {
-		return false
-	}
 	name := fix.NameOf(t)
 	if name == nil || !slices.Contains([]string{"Rows", "Row", "BatchResults"}, name.Name()) {
 		return false
 	}
-	return slices.ContainsFunc([]string{"Scan", "Close"}, func(method string) bool {
-		obj, _, _ := types.LookupFieldOrMethod(t, true, nil, method)
-		return obj != nil
-	})
+	return ssax.HasMember(t, "Scan") || ssax.HasMember(t, "Close")
 }
 
 // hasOpenCursor reports whether a variable in scope at n may hold unread rows.

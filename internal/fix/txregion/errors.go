@@ -57,7 +57,7 @@ func (e failure) forwards(n ast.Node) bool {
 		_, isMethod := e.Info.TypeOf(n).(*types.Signature)
 		return isMethod || fix.IsError(e.Info.TypeOf(n))
 	case *ast.CallExpr:
-		return errorPath(lastType(e.Info.TypeOf(n))) != noError || isCursor(e.Info.TypeOf(n))
+		return errorPath(fix.LastType(e.Info.TypeOf(n))) != noError || isCursor(e.Info.TypeOf(n))
 	}
 	return false
 }
@@ -65,7 +65,7 @@ func (e failure) forwards(n ast.Node) bool {
 // endsIn reports whether the statement around[0] makes the error of x end the region.
 func (e failure) endsIn(x ast.Expr, around []ast.Node) bool {
 	t := e.Info.TypeOf(x)
-	path := errorPath(lastType(t))
+	path := errorPath(fix.LastType(t))
 	switch s := around[0].(type) {
 	case *ast.ReturnStmt:
 		return path != noError || isCursor(t)
@@ -75,7 +75,7 @@ func (e failure) endsIn(x ast.Expr, around []ast.Node) bool {
 		}
 		target := types.ExprString(s.Lhs[len(s.Lhs)-1])
 		switch {
-		case isCursor(firstType(t)) && (path == noError || target == "_"):
+		case isCursor(fix.FirstType(t)) && (path == noError || target == "_"):
 			return true // reading the cursor reports the error
 		case path == noError || target == "_":
 			return false
@@ -103,7 +103,7 @@ func errorPath(t types.Type) errorAccess {
 		return noError
 	case fix.IsError(t):
 		return errorValue
-	case slices.ContainsFunc(fieldsOf(t), func(v *types.Var) bool { return v.Name() == "Error" && fix.IsError(v.Type()) }):
+	case slices.ContainsFunc(fix.FieldsOf(t), func(v *types.Var) bool { return v.Name() == "Error" && fix.IsError(v.Type()) }):
 		return errorField
 	}
 	return noError
@@ -159,7 +159,7 @@ func (e failure) statement(s ast.Stmt) outcome {
 	switch s := s.(type) {
 	case *ast.ReturnStmt:
 		isBare := len(s.Results) == 0 && e.isNamedResult(s)
-		if isBare || len(s.Results) > 0 && e.isPassedOn(s.Results[len(s.Results)-1]) {
+		if isBare || len(s.Results) > 0 && e.isPassedOn(fix.Final(s.Results)) {
 			return stops
 		}
 		return continues
@@ -224,7 +224,7 @@ func (e failure) cases(s *ast.SwitchStmt) outcome {
 // branch returns the outcome of the statements that run if cond holds.
 func (e failure) branch(cond ast.Expr, block ast.Node, body []ast.Stmt) outcome {
 	switch {
-	case e.excludes(cond) && (e.exits == nil || e.onlyReads || finalReturn(body) != nil):
+	case e.excludes(cond) && (e.exits == nil || e.onlyReads || fix.FinalReturn(body) != nil):
 		return undecided
 	case types.ExprString(cond) == e.name+" != nil" && e.recordsFailure(block, body):
 		e.exits.recording = append(e.exits.recording, body[0])
@@ -310,11 +310,11 @@ func (e failure) isNoFailure(x, value ast.Expr) bool {
 func (e failure) fails(block ast.Node, list []ast.Stmt) bool {
 	// A region that began its own unit rolls it back wherever it is left.
 	rollsBack := e.exits != nil && len(e.literals) == 0 && e.exits.leaves(list)
-	if !rollsBack && finalReturn(list) == nil {
+	if !rollsBack && fix.FinalReturn(list) == nil {
 		return false
 	}
 	var failed []ast.Node
-	swallows := !fix.EndsInError(e.Enclosing(block).Results()) || finalReturn(list) == nil
+	swallows := !fix.EndsInError(e.Enclosing(block).Results()) || fix.FinalReturn(list) == nil
 	for _, s := range list {
 		if check, ok := s.(*ast.IfStmt); ok && check.Init == nil && check.Else == nil && e.excludes(check.Cond) {
 			continue
@@ -376,7 +376,7 @@ func (e failure) isNamedResult(ret *ast.ReturnStmt) bool {
 func (f *frame) mayReturnNil(root ast.Node) (found bool) {
 	for ret := range fix.Own[*ast.ReturnStmt](root) {
 		if len(ret.Results) > 0 && fix.EndsInError(f.Enclosing(ret).Results()) {
-			result := ret.Results[len(ret.Results)-1]
+			result := fix.Final(ret.Results)
 			found = found || f.Info.Types[result].IsNil() || f.mayYieldNil(result)
 		}
 	}
@@ -401,24 +401,14 @@ func (f *frame) mayYieldNil(x ast.Expr) bool {
 
 // commits reports whether root commits a transaction, also in a function that it hands one to.
 func (f *frame) commits(root ast.Node) bool {
-	for call := range fix.All[*ast.CallExpr](root) {
-		info := f.Describe(call)
-		if info.Kind == catalog.Commit || slices.ContainsFunc(info.Callees, f.callsCommit) {
-			return true
-		}
-	}
-	return false
+	return fix.Contains(root, func(call *ast.CallExpr) bool {
+		return f.Describe(call).Kind == catalog.Commit || slices.ContainsFunc(f.Callees(call), callsCommit)
+	})
 }
 
-func (f *frame) callsCommit(pos token.Position) bool {
-	if callee := f.module.FuncAt(pos); callee != nil && callee.EffectsOf(callee.Node)&unitEffects == fix.Transacts {
-		for call := range fix.All[*ast.CallExpr](callee.Node) {
-			if callee.Describe(call).Kind == catalog.Commit {
-				return true
-			}
-		}
-	}
-	return false
+func callsCommit(fn *fix.Func) bool {
+	return fn.EffectsOf(fn.Node)&unitEffects == fix.Transacts &&
+		fix.Contains(fn.Node, func(call *ast.CallExpr) bool { return fn.Describe(call).Kind == catalog.Commit })
 }
 
 // checkAbandoned fails if ret reports success while the function's own transaction is open.

@@ -54,13 +54,10 @@ func alwaysReturns(s ast.Stmt) bool {
 
 // leaves reports whether list ends by leaving the region.
 func (x *exits) leaves(list []ast.Stmt) bool {
-	if len(list) == 0 {
-		return false
-	}
-	jump, ok := list[len(list)-1].(*ast.BranchStmt)
+	jump, ok := fix.Final(list).(*ast.BranchStmt)
 	switch {
 	case !ok || jump.Tok == token.FALLTHROUGH:
-		return finalReturn(list) != nil
+		return fix.FinalReturn(list) != nil
 	case jump.Label != nil:
 		return !x.covers(x.Info.Uses[jump.Label])
 	}
@@ -105,7 +102,7 @@ func (x *exits) leave(list []ast.Stmt) {
 	for _, s := range list[:end] {
 		x.walk(s)
 	}
-	ret := finalReturn(list)
+	ret := fix.FinalReturn(list)
 	if ret != nil && end < len(list) {
 		x.checkAbandoned(ret)
 	}
@@ -138,7 +135,7 @@ func (x *exits) leaveFailing(list []ast.Stmt) {
 		x.needs = append(x.needs, "CommitOrLog")
 		x.tolerance.hidesCommit = x.tolerance.hidesCommit || !x.onlyLogsFailedWrites()
 	}
-	switch returns := finalReturn(list) != nil; {
+	switch returns := fix.FinalReturn(list) != nil; {
 	case x.commits(&ast.BlockStmt{List: list}):
 		x.fail(first, "commits on an error path, where the new transaction would roll back")
 	case x.messages > messages:
@@ -157,7 +154,7 @@ func (x *exits) leaveFailing(list []ast.Stmt) {
 
 // tellsCaller reports whether an error branch returns an error or answers a request.
 func (x *exits) tellsCaller(list []ast.Stmt) bool {
-	if finalReturn(list) != nil && fix.EndsInError(x.site.Results()) {
+	if fix.FinalReturn(list) != nil && fix.EndsInError(x.site.Results()) {
 		return true
 	}
 	block := &ast.BlockStmt{List: list}
@@ -174,7 +171,7 @@ func (x *exits) errorResult(ret *ast.ReturnStmt) ast.Expr {
 }
 
 func (x *exits) returnsNil(list []ast.Stmt) bool {
-	return x.Info.Types[x.errorResult(finalReturn(list))].IsNil()
+	return x.Info.Types[x.errorResult(fix.FinalReturn(list))].IsNil()
 }
 
 func (x *exits) passesErrorOn(ret *ast.ReturnStmt) bool {
@@ -241,7 +238,7 @@ func (x *exits) checkedCommit(at ast.Stmt) string {
 	}
 	var values []string
 	for i := range results.Len() - 1 {
-		values = append(values, zeroValue(x.edits(at), results.At(i).Type()))
+		values = append(values, x.edits(at).Zero(results.At(i).Type()))
 	}
 	return commit("err", "return "+strings.Join(append(values, "err"), ", "))
 }
@@ -266,12 +263,11 @@ func (x *exits) onlyLogsOutcome(s ast.Stmt, rest []ast.Stmt) bool {
 	case *ast.IfStmt:
 		return x.onlyLogsError(s)
 	case *ast.AssignStmt:
-		isKept := func(lhs ast.Expr) bool { return types.ExprString(lhs) != "_" }
 		last := len(s.Lhs) - 1
-		if slices.ContainsFunc(s.Lhs[:last], isKept) {
+		if !fix.AllBlank(s.Lhs[:last]...) {
 			return false
 		}
-		return !isKept(s.Lhs[last]) || len(rest) > 0 && x.MentionsError(s.Lhs[last]) && x.onlyLogsError(rest[0])
+		return fix.AllBlank(s.Lhs[last]) || len(rest) > 0 && x.MentionsError(s.Lhs[last]) && x.onlyLogsError(rest[0])
 	}
 	return false
 }
@@ -307,12 +303,8 @@ func (x *exits) withoutOutcomes(handler []ast.Stmt, err string) []ast.Stmt {
 }
 
 func (x *exits) panics(s ast.Stmt) bool {
-	stmt, ok := s.(*ast.ExprStmt)
-	if !ok {
-		return false
-	}
-	call, ok := stmt.X.(*ast.CallExpr)
-	return ok && typeutil.Callee(x.Info, call) == types.Universe.Lookup("panic")
+	call := fix.CallOf(s)
+	return call != nil && typeutil.Callee(x.Info, call) == types.Universe.Lookup("panic")
 }
 
 // isReusable reports whether the body of check only reports its error, and
@@ -333,9 +325,9 @@ func (x *exits) isReusable(check *ast.IfStmt, at ast.Stmt) bool {
 		return len(body) > 1 && !x.captures(at, jump.Tok)
 	}
 	if !fix.EndsInError(x.site.Results()) {
-		return len(body) > 1 || len(finalReturn(body).Results) > 0
+		return len(body) > 1 || len(fix.FinalReturn(body).Results) > 0
 	}
-	return x.errorResult(finalReturn(body)) != nil && !x.returnsNil(body) && !slices.ContainsFunc(body[:len(body)-1], func(s ast.Stmt) bool {
+	return x.errorResult(fix.FinalReturn(body)) != nil && !x.returnsNil(body) && !slices.ContainsFunc(body[:len(body)-1], func(s ast.Stmt) bool {
 		_, isCall := s.(*ast.ExprStmt)
 		return !isCall
 	})

@@ -112,7 +112,7 @@ func (f *frame) checkOperands(s *ast.GoStmt) {
 func (f *frame) isStable(root ast.Node) bool {
 	around := f.Enclosing(root).Around
 	for _, v := range f.VarsIn(root) {
-		if v.IsField() || root.Pos() <= v.Pos() && v.Pos() < root.End() {
+		if v.IsField() || fix.Declares(root, v) {
 			continue
 		}
 		from := root.Pos()

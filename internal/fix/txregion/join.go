@@ -30,7 +30,7 @@ type Joined struct {
 // Join makes the SQL statements of a region and of its callees run in its unit. A wired outbox
 // stores the region's messages there too. The caller judges requests to other services.
 func Join(c *fix.Change, r Region) (Joined, error) {
-	extent := fix.Span{From: r.Nodes[0].Pos(), To: r.Nodes[len(r.Nodes)-1].End()}
+	extent := fix.SpanOf(r.Nodes)
 	w := newWalker(c, r.File, joinStatements, nil)
 	if r.File.EffectsOf(extent).Any(fix.Publishes) {
 		withTx := WiredOutbox(r.File)

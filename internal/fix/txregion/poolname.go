@@ -34,7 +34,7 @@ func (f *frame) poolName(nodes []ast.Node) string {
 			if f.isConcretePool(c.Type) && f.isJoined(c.variable) && !slices.Contains(names, c.Text) {
 				names = append(names, c.Text)
 			}
-			for _, field := range fieldsOf(c.Type) {
+			for _, field := range fix.FieldsOf(c.Type) {
 				if f.module.Declares(field) && (field.Exported() || field.Pkg() == f.Types) {
 					next = append(next, candidate{fix.Operand{Text: c.Text + "." + field.Name(), Type: field.Type()}, field})
 				}
@@ -52,12 +52,10 @@ func (f *frame) poolName(nodes []ast.Node) string {
 
 // objectOf returns the variable or field that x names, or nil.
 func objectOf(p *fix.Package, x ast.Expr) *types.Var {
-	id, _ := ast.Unparen(x).(*ast.Ident)
 	if sel, ok := ast.Unparen(x).(*ast.SelectorExpr); ok {
-		id = sel.Sel
+		return p.Var(sel.Sel)
 	}
-	v, _ := p.Info.Uses[id].(*types.Var)
-	return v
+	return p.Var(ast.Unparen(x))
 }
 
 // isSetBefore reports whether the operand x has its value before nodes run.

@@ -73,7 +73,7 @@ func (f *frame) wrapperFor(t types.Type) (wrapper types.Object, field string) {
 		if types.IsInterface(t) && f.Calls.Class(t) != catalog.Tx && sharesStatement(t, pool) {
 			return f.dbtx.Whole.Scope().Lookup("Join"), ""
 		}
-		for _, v := range fieldsOf(t) {
+		for _, v := range fix.FieldsOf(t) {
 			if v.Embedded() && types.Identical(v.Type(), pool) {
 				return fn, "." + v.Name()
 			}
@@ -93,16 +93,6 @@ func sharesStatement(iface, pool types.Type) bool {
 	return false
 }
 
-func fieldsOf(t types.Type) []*types.Var {
-	if ptr, ok := t.Underlying().(*types.Pointer); ok {
-		t = ptr.Elem()
-	}
-	if s, ok := t.Underlying().(*types.Struct); ok {
-		return slices.Collect(s.Fields())
-	}
-	return nil
-}
-
 // isEager reports whether values of type t are wrapped where they are assigned or passed,
 // rather than where they are used. Such a value may be a transaction or an unfinished query.
 func (f *frame) isEager(t types.Type) bool {
@@ -112,8 +102,7 @@ func (f *frame) isEager(t types.Type) bool {
 
 // yieldsHandle reports whether a result of call can hold an open transaction.
 func (f *frame) yieldsHandle(call *ast.CallExpr) bool {
-	sig, ok := f.Info.TypeOf(call.Fun).Underlying().(*types.Signature)
-	return ok && slices.ContainsFunc(slices.Collect(sig.Results().Variables()), func(v *types.Var) bool { return f.isHandle(v.Type()) })
+	return slices.ContainsFunc(slices.Collect(f.ResultsOf(call).Variables()), func(v *types.Var) bool { return f.isHandle(v.Type()) })
 }
 
 func (f *frame) isHandle(t types.Type) bool { return f.Calls.Class(t) != "" || fix.IsContext(t) }
@@ -194,7 +183,7 @@ func (f *frame) apply(call *ast.CallExpr, info fix.Call) {
 	f.checkStatements(call, info.Statements)
 	if info.Effects.Any(fix.ReadsStore | fix.WritesStore) {
 		f.statementsRun++
-		f.tolerance.reads = f.tolerance.reads || !info.Effects.Any(fix.WritesStore) || isCursor(firstType(f.Info.TypeOf(call)))
+		f.tolerance.reads = f.tolerance.reads || !info.Effects.Any(fix.WritesStore) || isCursor(fix.FirstType(f.Info.TypeOf(call)))
 		f.tolerance.hasDeadline = f.tolerance.hasDeadline || f.ownsContext
 	}
 	if info.Effects.Any(fix.WritesStore) && f.failing && !f.releasing {
@@ -268,7 +257,7 @@ func (f *frame) enterArgumentAdapters(call *ast.CallExpr, param, t types.Type) {
 }
 
 func (f *frame) holdsPool(t types.Type) bool {
-	return slices.ContainsFunc(fieldsOf(t), func(v *types.Var) bool {
+	return slices.ContainsFunc(fix.FieldsOf(t), func(v *types.Var) bool {
 		wrapper, _ := f.wrapperFor(v.Type())
 		return wrapper != nil
 	})
@@ -475,7 +464,7 @@ func (f *frame) route(query *ast.CallExpr, constructor *types.Func) {
 			return
 		}
 		e := f.change.In(file)
-		e.Before(pool, f.use(e, "Route")+"["+typeName(e, constructor.Signature().Params().At(0).Type())+"](")
+		e.Before(pool, f.use(e, "Route")+"["+e.Type(constructor.Signature().Params().At(0).Type())+"](")
 		e.Behind(pool, field+")")
 	}
 }

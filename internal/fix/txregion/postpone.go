@@ -72,7 +72,7 @@ func (f *frame) standsAlone(s ast.Stmt) bool {
 	case *ast.GoStmt:
 		return true
 	case *ast.AssignStmt:
-		if slices.ContainsFunc(s.Lhs, func(x ast.Expr) bool { return types.ExprString(x) != "_" }) {
+		if !fix.AllBlank(s.Lhs...) {
 			return false
 		}
 	}
@@ -114,8 +114,7 @@ func (f *frame) sharesObject(s ast.Stmt) bool {
 
 // mayOnlyRead reports whether call looks like a getter: it has one result, which is no error.
 func (f *frame) mayOnlyRead(call *ast.CallExpr) bool {
-	sig, ok := f.Info.TypeOf(call.Fun).Underlying().(*types.Signature)
-	return ok && sig.Results().Len() == 1 && !fix.EndsInError(sig.Results())
+	return f.ResultsOf(call).Len() == 1 && !f.mayFail(call)
 }
 
 // synchronizes reports whether the function of s uses a channel or package sync. It may then

@@ -4,6 +4,7 @@ import (
 	"errors"
 	"go/ast"
 	"go/types"
+	"slices"
 	"strings"
 
 	"golang.org/x/tools/go/types/typeutil"
@@ -21,8 +22,7 @@ func WiredOutbox(file *fix.File) *types.Func {
 		return nil
 	}
 	for _, obj := range file.Module.Lookup("WithTx") {
-		begin, _ := obj.Pkg().Scope().Lookup("Begin").(*types.Func)
-		if withTx, ok := obj.(*types.Func); ok && ssax.BeginsUnit(begin) && file.Edits().Import(obj.Pkg().Path()) != "" {
+		if withTx, ok := obj.(*types.Func); ok && ssax.IsWiredOutbox(obj.Pkg()) && file.Edits().Import(obj.Pkg().Path()) != "" {
 			return withTx
 		}
 	}
@@ -45,7 +45,7 @@ func Enclose(c *fix.Change, file *fix.File, stmts []ast.Stmt, outbox *types.Pack
 	}
 	w.tolerance.allowed = w.dbtx.Declares("Unit."+useSavepoints) || w.dbtx.Declares(savepointHook)
 	site := file.Enclosing(stmts[0])
-	f := w.regionFrame(file, fix.Span{From: stmts[0].Pos(), To: stmts[len(stmts)-1].End()}, unusedName(site, "txCtx"+id))
+	f := w.regionFrame(file, fix.SpanOf(stmts), unusedName(site, "txCtx"+id))
 	f.base = f.baseContext(stmts)
 	f.exits = &exits{frame: f, site: site, region: stmts, unit: unusedName(site, "unit"+id)}
 	f.ownsContext = cancelsContext(file, &ast.BlockStmt{List: stmts})
@@ -144,10 +144,5 @@ func (f *frame) isHandleOfRegion(v *types.Var) bool {
 	if v.Kind() != types.LocalVar || name == nil || !f.isEager(v.Type()) && name.Name() != "Stmt" && name.Name() != "Rows" && name.Name() != "Row" {
 		return false
 	}
-	for _, o := range f.module.Assignments(v) {
-		if o.Expr != nil && fix.Encloses(f.extent, o.Expr) {
-			return true
-		}
-	}
-	return false
+	return slices.ContainsFunc(f.module.Assignments(v), func(o fix.Origin) bool { return o.Expr != nil && fix.Encloses(f.extent, o.Expr) })
 }

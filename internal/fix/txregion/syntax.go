@@ -24,15 +24,6 @@ func signatureAndBody(fn ast.Node) (*ast.FuncType, *ast.BlockStmt) {
 	return lit.Type, lit.Body
 }
 
-// finalReturn returns the last statement of list if it is a return, and nil otherwise.
-func finalReturn(list []ast.Stmt) *ast.ReturnStmt {
-	if len(list) == 0 {
-		return nil
-	}
-	ret, _ := list[len(list)-1].(*ast.ReturnStmt)
-	return ret
-}
-
 // testedError returns the error that cond proves to be non-nil, or nil if there is none.
 func testedError(f *fix.File, cond ast.Expr) ast.Expr {
 	test, ok := ast.Unparen(cond).(*ast.BinaryExpr)
@@ -67,7 +58,7 @@ func isNewError(f *fix.File, x ast.Expr) bool {
 func isVisible(f *fix.File, n ast.Node, pos token.Pos, except string) bool {
 	for id := range fix.All[*ast.Ident](n) {
 		obj := f.Info.Uses[id]
-		if obj == nil || obj.Parent() == nil || obj.Pkg() != f.Types || id.Name == except || n.Pos() <= obj.Pos() && obj.Pos() < n.End() {
+		if obj == nil || obj.Parent() == nil || obj.Pkg() != f.Types || id.Name == except || fix.Declares(n, obj) {
 			continue
 		}
 		if f.Object(id.Name, pos) != obj {
@@ -75,46 +66,4 @@ func isVisible(f *fix.File, n ast.Node, pos token.Pos, except string) bool {
 		}
 	}
 	return true
-}
-
-// typeName spells t in the file of e.
-func typeName(e *fix.Edits, t types.Type) string {
-	return types.TypeString(t, func(p *types.Package) string { return e.Import(p.Path()) })
-}
-
-// zeroValue spells the zero value of t in the file of e.
-func zeroValue(e *fix.Edits, t types.Type) string {
-	if _, ok := t.(*types.TypeParam); ok {
-		return "*new(" + typeName(e, t) + ")"
-	}
-	switch u := t.Underlying().(type) {
-	case *types.Struct, *types.Array:
-		return typeName(e, t) + "{}"
-	case *types.Basic:
-		switch {
-		case u.Info()&types.IsString != 0:
-			return `""`
-		case u.Info()&types.IsBoolean != 0:
-			return "false"
-		case u.Info()&types.IsNumeric != 0:
-			return "0"
-		}
-	}
-	return "nil"
-}
-
-// firstType returns t, or its first element if it is a tuple.
-func firstType(t types.Type) types.Type {
-	if tuple, ok := t.(*types.Tuple); ok && tuple.Len() > 0 {
-		return tuple.At(0).Type()
-	}
-	return t
-}
-
-// lastType returns t, or its last element if it is a tuple.
-func lastType(t types.Type) types.Type {
-	if tuple, ok := t.(*types.Tuple); ok && tuple.Len() > 0 {
-		return tuple.At(tuple.Len() - 1).Type()
-	}
-	return t
 }

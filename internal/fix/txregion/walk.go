@@ -307,7 +307,7 @@ func (f *frame) branch(entry state, list []ast.Stmt, handlesError bool) state {
 	f.state = entry
 	f.failing = f.failing || handlesError
 	f.statements(list)
-	if finalReturn(list) != nil {
+	if fix.FinalReturn(list) != nil {
 		return state{failing: entry.failing}
 	}
 	f.failing = entry.failing
@@ -332,12 +332,11 @@ func (f *frame) ifStmt(s *ast.IfStmt) {
 // checkRejection fails if a callee writes and then returns an error although nothing has
 // failed, as when it counts a wrong password. The error would now undo the write.
 func (f *frame) checkRejection(s *ast.IfStmt) {
-	ret := finalReturn(s.Body.List)
+	ret := fix.FinalReturn(s.Body.List)
 	if f.exits != nil || f.failing || f.inTx || f.lastWrite == nil || ret == nil || len(ret.Results) == 0 {
 		return
 	}
-	result := ret.Results[len(ret.Results)-1]
-	if isNewError(f.File, result) && !f.dependsOn(s.Cond, f.lastWrite, map[*types.Var]bool{}) {
+	if isNewError(f.File, fix.Final(ret.Results)) && !f.dependsOn(s.Cond, f.lastWrite, map[*types.Var]bool{}) {
 		f.fail(ret, "returns an error after a write, which would now be rolled back")
 	}
 }
@@ -619,10 +618,7 @@ func (f *frame) isClientMethod(call *ast.CallExpr, fn *types.Func) bool {
 	return isPointer || types.IsInterface(f.Info.TypeOf(holder))
 }
 
-func (f *frame) mayFail(call *ast.CallExpr) bool {
-	sig, ok := f.Info.TypeOf(call.Fun).Underlying().(*types.Signature)
-	return ok && fix.EndsInError(sig.Results())
-}
+func (f *frame) mayFail(call *ast.CallExpr) bool { return fix.EndsInError(f.ResultsOf(call)) }
 
 // isCallback reports whether x is a parameter of a callee. Its value is walked where it
 // is passed.
@@ -632,9 +628,7 @@ func (f *frame) isCallback(x ast.Expr) bool {
 }
 
 // covers reports whether obj is declared in the code that the frame walks.
-func (f *frame) covers(obj types.Object) bool {
-	return f.extent.Pos() <= obj.Pos() && obj.Pos() < f.extent.End()
-}
+func (f *frame) covers(obj types.Object) bool { return fix.Declares(f.extent, obj) }
 
 // callbacks walks the functions that call receives. entry is the state before the call.
 func (f *frame) callbacks(call *ast.CallExpr, fn *types.Func, entry state, info fix.Call) {
@@ -642,9 +636,8 @@ func (f *frame) callbacks(call *ast.CallExpr, fn *types.Func, entry state, info 
 		if _, ok := f.Info.TypeOf(arg).Underlying().(*types.Signature); !ok || f.isCallback(arg) {
 			continue
 		}
-		transacts := info.Kind == catalog.RunInTx || slices.ContainsFunc(info.Callees, func(pos token.Position) bool {
-			callee := f.module.FuncAt(pos)
-			return callee != nil && callee.EffectsOf(callee.Node).Any(fix.Transacts)
+		transacts := info.Kind == catalog.RunInTx || slices.ContainsFunc(f.Callees(call), func(callee *fix.Func) bool {
+			return callee.EffectsOf(callee.Node).Any(fix.Transacts)
 		})
 		lit, ok := ast.Unparen(arg).(*ast.FuncLit)
 		switch {

@@ -7,6 +7,7 @@ import (
 	"go/types"
 	"slices"
 
+	"github.com/deliverylint/deliverylint/internal/fix"
 	"github.com/deliverylint/deliverylint/internal/fix/scaffold"
 	"github.com/deliverylint/deliverylint/internal/front/ssax"
 )
@@ -131,12 +132,8 @@ func (m *module) reachesOnlyMarshal(x ast.Expr, seen map[*types.Var]bool) bool {
 // fieldAssignment returns a value that the code below call assigns to a field of the struct that
 // t points to, or nil.
 func (p *planner) fieldAssignment(call *ast.CallExpr, t types.Type) ast.Expr {
-	pointer, ok := t.Underlying().(*types.Pointer)
-	if !ok {
-		return nil
-	}
-	fields, ok := pointer.Elem().Underlying().(*types.Struct)
-	if !ok {
+	fields := fix.FieldsOf(t)
+	if _, isPointer := t.Underlying().(*types.Pointer); !isPointer || len(fields) == 0 {
 		return nil
 	}
 	var funcs []*types.Func
@@ -145,7 +142,7 @@ func (p *planner) fieldAssignment(call *ast.CallExpr, t types.Type) ast.Expr {
 			funcs = append(funcs, p.callees(inner)...)
 		}
 	}
-	for field := range fields.Fields() {
+	for _, field := range fields {
 		for _, v := range p.assigned[field.Origin()] {
 			if _, isAssignment := p.parent(v.expr).(*ast.AssignStmt); isAssignment && slices.Contains(funcs, p.funcOf(v.expr)) {
 				return v.expr

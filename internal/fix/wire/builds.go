@@ -202,14 +202,14 @@ func (m *module) parameterFor(call *ast.CallExpr, arg ast.Expr) *types.Var {
 // isGlobalOnce reports whether call is Do of a package's sync.Once.
 func (m *module) isGlobalOnce(call *ast.CallExpr) bool {
 	method, ok := call.Fun.(*ast.SelectorExpr)
-	return ok && typeName(m.typeOf(method.X)) == "sync.Once" && m.variable(method.X) != nil && m.variable(method.X).Kind() == types.PackageVar
+	return ok && fix.TypeName(m.typeOf(method.X)) == "sync.Once" && m.variable(method.X) != nil && m.variable(method.X).Kind() == types.PackageVar
 }
 
 // isAlternative reports whether a run of a function that evaluates a does not go on to evaluate b,
 // which is outside any loop or literal.
 func (m *module) isAlternative(a, b ast.Expr) bool {
 	at := m.cursor(b)
-	if m.funcOf(a) != m.funcOf(b) || enclosing[*ast.FuncLit](at) != enclosing[*ast.FuncLit](m.cursor(a)) || enclosing[*ast.ForStmt](at) != nil || enclosing[*ast.RangeStmt](at) != nil {
+	if m.funcOf(a) != m.funcOf(b) || enclosing[*ast.FuncLit](at) != enclosing[*ast.FuncLit](m.cursor(a)) || m.inLoop(b) {
 		return false
 	}
 	for branch := range m.cursor(a).Enclosing((*ast.BlockStmt)(nil), (*ast.CaseClause)(nil)) {
@@ -243,7 +243,7 @@ func (s *buildSearch) isRedial(n ast.Node) bool {
 	}
 	for assign := range fix.All[*ast.AssignStmt](enclosing[*ast.FuncDecl](s.cursor(n))) {
 		field, ok := assign.Lhs[0].(*ast.SelectorExpr)
-		if ok && s.variable(field.X) == fn.Signature().Recv() && slices.ContainsFunc(s.client.paths, func(path string) bool { return typeName(s.typeOf(field)) == path+".Connection" }) {
+		if ok && s.variable(field.X) == fn.Signature().Recv() && slices.ContainsFunc(s.client.paths, func(path string) bool { return fix.TypeName(s.typeOf(field)) == path+".Connection" }) {
 			return true
 		}
 	}
@@ -254,9 +254,9 @@ func (s *buildSearch) isRedial(n ast.Node) bool {
 // constructor of that value has made the first connection, which is counted already.
 func (s *buildSearch) buildHolder(redial build) {
 	method := s.funcOf(redial.path[len(redial.path)-1])
-	holder, found := typeName(method.Signature().Recv().Type()), false
+	holder, found := fix.TypeName(method.Signature().Recv().Type()), false
 	for lit := range all[*ast.CompositeLit](s.root) {
-		if typeName(s.typeOf(lit)) != holder {
+		if fix.TypeName(s.typeOf(lit)) != holder {
 			continue
 		}
 		found = true

@@ -10,6 +10,7 @@ import (
 
 	"golang.org/x/tools/go/types/typeutil"
 
+	"github.com/deliverylint/deliverylint/internal/fix"
 	"github.com/deliverylint/deliverylint/internal/fix/scaffold"
 )
 
@@ -159,7 +160,7 @@ func (m *module) clientOf(call *ast.CallExpr) (*client, string) {
 		if c.wrappers[method.Sel.Name] == "" {
 			continue
 		}
-		if c.receiver != "" && c.receiver != typeName(fn.Signature().Recv().Type()) && !m.holdsOnly(c, method) {
+		if c.receiver != "" && c.receiver != fix.TypeName(fn.Signature().Recv().Type()) && !m.holdsOnly(c, method) {
 			continue
 		}
 		if path := c.pathIn(info.TypeOf(method)); path != "" {
@@ -217,7 +218,7 @@ func (m *module) constructs(c *client, x ast.Expr) bool {
 		x = address.X
 	}
 	_, literal := x.(*ast.CompositeLit)
-	return literal && c.template == scaffold.KafkaGo && typeName(m.typeOf(x)) == kafkaGoWriter
+	return literal && c.template == scaffold.KafkaGo && fix.TypeName(m.typeOf(x)) == kafkaGoWriter
 }
 
 // traceClient returns the origins of the receiver of a publishing method.

@@ -78,10 +78,7 @@ func (p *planner) sendBeforeCloses() {
 	}
 }
 
-func (m *module) isDeferred(call *ast.CallExpr) bool {
-	_, ok := m.parent(call).(*ast.DeferStmt)
-	return ok
-}
+func (m *module) isDeferred(call *ast.CallExpr) bool { return fix.Is[*ast.DeferStmt](m.parent(call)) }
 
 // closesHeld reports whether method closes a value that the relay needs, rather than a wrapper of it.
 func (p *planner) closesHeld(method *ast.SelectorExpr) bool {

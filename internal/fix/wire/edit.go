@@ -96,10 +96,7 @@ func (e *editor) separator(n ast.Node, pos token.Pos) string {
 }
 
 // newline returns a line break and the indentation of n.
-func (e *editor) newline(n ast.Node) string {
-	line := e.m.file(n).Line(n.Pos())
-	return "\n" + line[:len(line)-len(strings.TrimLeft(line, " \t"))]
-}
+func (e *editor) newline(n ast.Node) string { return "\n" + e.m.file(n).Indentation(n.Pos()) }
 
 // insertAfter adds lines below n and its trailing comment.
 func (e *editor) insertAfter(n ast.Node, lines string) {
@@ -307,7 +304,7 @@ func leavesOnError(n ast.Node, err string) bool {
 	if !ok || branch.Init != nil || branch.Else != nil || len(branch.Body.List) == 0 || types.ExprString(branch.Cond) != err+" != nil" {
 		return false
 	}
-	switch last := branch.Body.List[len(branch.Body.List)-1].(type) {
+	switch last := fix.Final(branch.Body.List).(type) {
 	case *ast.ReturnStmt, *ast.BranchStmt:
 		return true
 	case *ast.ExprStmt:

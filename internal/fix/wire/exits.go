@@ -19,18 +19,15 @@ func (m *module) isExit(n ast.Node) bool {
 
 // neverReturns reports whether decl ends in a call of os.Exit and has no return statement.
 func (m *module) neverReturns(decl *ast.FuncDecl) bool {
-	if len(decl.Body.List) == 0 || fix.Contains(decl, fix.Is[*ast.ReturnStmt]) {
-		return false
-	}
-	last, ok := decl.Body.List[len(decl.Body.List)-1].(*ast.ExprStmt)
-	return ok && m.isExit(last.X)
+	last, ok := fix.Final(decl.Body.List).(*ast.ExprStmt)
+	return ok && m.isExit(last.X) && !fix.Contains(decl, fix.Is[*ast.ReturnStmt])
 }
 
 // deferringStop returns the functions that already defer Stop.
 func (m *module) deferringStop() map[*ast.FuncDecl]bool {
 	funcs := map[*ast.FuncDecl]bool{}
 	for _, stop := range m.outboxCalls("Stop") {
-		if _, ok := m.parent(stop).(*ast.DeferStmt); ok {
+		if m.isDeferred(stop) {
 			funcs[enclosing[*ast.FuncDecl](m.cursor(stop))] = true
 		}
 	}
@@ -40,11 +37,7 @@ func (m *module) deferringStop() map[*ast.FuncDecl]bool {
 // followsStop reports whether the statement before stmt calls Stop.
 func (m *module) followsStop(stmt ast.Stmt) bool {
 	previous, ok := m.cursor(stmt).PrevSibling()
-	if !ok {
-		return false
-	}
-	call, ok := previous.Node().(*ast.ExprStmt)
-	return ok && slices.ContainsFunc(m.outboxCalls("Stop"), func(stop *ast.CallExpr) bool { return call.X == stop })
+	return ok && slices.Contains(m.outboxCalls("Stop"), fix.CallOf(previous.Node()))
 }
 
 // stopBeforeExits adds Stop to the calls of os.Exit that may leave messages unsent.

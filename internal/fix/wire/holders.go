@@ -60,7 +60,7 @@ func (p *planner) startHeld(t *trace, programs callgraph.BinarySet) bool {
 // accessorOf returns the accessor of t that the writes use most, or the zero value. It stays in
 // the package of t, and calls only methods that the module already uses.
 func (m *module) accessorOf(t types.Type, uses map[types.Object]int, known map[string]accessor) accessor {
-	key, name := typeName(t), fix.NameOf(t)
+	key, name := fix.TypeName(t), fix.NameOf(t)
 	if _, isPointer := t.(*types.Pointer); poolDrivers[key] != "" && isPointer {
 		return accessor{driver: poolDrivers[key]}
 	}
@@ -70,7 +70,7 @@ func (m *module) accessorOf(t types.Type, uses map[types.Object]int, known map[s
 	}
 	known[key] = best
 	try := func(member types.Object, result types.Type, suffix string) {
-		if inner := fix.NameOf(result); !member.Exported() || inner == nil || inner.Pkg() != name.Pkg() && poolDrivers[typeName(result)] == "" {
+		if inner := fix.NameOf(result); !member.Exported() || inner == nil || inner.Pkg() != name.Pkg() && poolDrivers[fix.TypeName(result)] == "" {
 			return
 		}
 		a := m.accessorOf(result, uses, known)
@@ -106,7 +106,7 @@ func (m *module) endOfSetup(assign *ast.AssignStmt) ast.Stmt {
 			}
 			// A method that returns no handle checks or configures the connection.
 			call, ok := m.parent(m.parent(id)).(*ast.CallExpr)
-			if !ok || call.Fun != m.parent(id) || typeName(m.typeOf(call)) != "" {
+			if !ok || call.Fun != m.parent(id) || fix.TypeName(m.typeOf(call)) != "" {
 				return list[i-1]
 			}
 		}

@@ -179,25 +179,10 @@ func (m *module) signatures(c inspector.Cursor) iter.Seq[*types.Signature] {
 
 // typeOf returns the type of x, or of its first result. It is never nil.
 func (m *module) typeOf(x ast.Expr) types.Type {
-	t := m.pkg(x).Info.TypeOf(x)
-	if tuple, ok := t.(*types.Tuple); ok && tuple.Len() > 0 {
-		t = tuple.At(0).Type()
+	if t := m.pkg(x).Info.TypeOf(x); t != nil {
+		return fix.FirstType(t)
 	}
-	if t == nil {
-		return types.Typ[types.Invalid]
-	}
-	return t
-}
-
-// typeName returns the import path and name of the type that t is or points to, or "".
-func typeName(t types.Type) string {
-	if p, ok := types.Unalias(t).(*types.Pointer); ok {
-		t = p.Elem()
-	}
-	if n, ok := types.Unalias(t).(*types.Named); ok && n.Obj().Pkg() != nil {
-		return n.Obj().Pkg().Path() + "." + n.Obj().Name()
-	}
-	return ""
+	return types.Typ[types.Invalid]
 }
 
 // callee returns the function or interface method that x calls, or nil.

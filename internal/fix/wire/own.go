@@ -176,9 +176,7 @@ func (m *module) readsContext(call *ast.CallExpr, seen map[*types.Func]bool) boo
 	case slices.ContainsFunc(clients, func(c *client) bool { return slices.Contains(c.paths, fn.Pkg().Path()) }):
 		return false // an option, such as nats.Context
 	}
-	results := fn.Signature().Results()
-	canFail := results.Len() > 0 && fix.IsError(results.At(results.Len()-1).Type())
-	return !canFail && !m.isLogged(call) && takesContext
+	return !fix.EndsInError(fn.Signature().Results()) && !m.isLogged(call) && takesContext
 }
 
 func (m *module) bodyReadsContext(fn *types.Func, seen map[*types.Func]bool) bool {

@@ -103,7 +103,7 @@ func (m *module) checkRecordUse(c *client, call *ast.CallExpr, function ast.Node
 	}
 	for _, reader := range readers {
 		for field := range fix.All[*ast.SelectorExpr](reader) {
-			isPlace := (field.Sel.Name == "Offset" || field.Sel.Name == "Partition") && typeName(m.typeOf(field.X)) == c.paths[0]+".Record"
+			isPlace := (field.Sel.Name == "Offset" || field.Sel.Name == "Partition") && fix.TypeName(m.typeOf(field.X)) == c.paths[0]+".Record"
 			if isPlace && (reader != function || field.Pos() > call.Lparen) && !m.isLogged(field) {
 				return unknownResult(m.position(field))
 			}
@@ -191,7 +191,7 @@ func (m *module) resultUse(call *ast.CallExpr, seen map[*ast.CallExpr]bool) ast.
 var future = names(`.*/pubsub(/v2)?\.PublishResult|.*redis/v\d\.StringCmd`)
 
 func (m *module) valueUse(x ast.Expr, seen map[*ast.CallExpr]bool) ast.Node {
-	isFuture := future.MatchString(typeName(m.typeOf(x)))
+	isFuture := future.MatchString(fix.TypeName(m.typeOf(x)))
 	switch parent := m.parent(x).(type) {
 	case *ast.ExprStmt, *ast.GoStmt, *ast.DeferStmt:
 		return nil

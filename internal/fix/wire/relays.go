@@ -25,7 +25,7 @@ var poolDrivers = map[string]string{
 const pgx4Pool = "github.com/jackc/pgx/v4/pgxpool.Pool"
 
 func (m *module) driverOf(x ast.Expr) string {
-	name := typeName(m.typeOf(x))
+	name := fix.TypeName(m.typeOf(x))
 	if name == pgx4Pool && m.mentions([]string{"github.com/jackc/pgx/v5/pgxpool"}, "Pool", "New", "NewWithConfig") {
 		return "" // the outbox is generated for the newer version
 	}

@@ -25,7 +25,7 @@ func (m *module) checkReplay(c *client, call *ast.CallExpr) error {
 		return errors.New("the module makes messages depend on the last one of their stream, which may have changed when the relay sends")
 	}
 	for _, to := range m.headerCopies("Nats-Msg-Id") {
-		if typeName(m.typeOf(to)) == natsPath+".Msg" {
+		if fix.TypeName(m.typeOf(to)) == natsPath+".Msg" {
 			return fmt.Errorf("the headers of a received message are passed on at %s, and a stream would drop all but one message with the relay's ID; delete Nats-Msg-Id there", place(m.position(to)))
 		}
 	}
@@ -142,7 +142,7 @@ func (m *module) redirects(field *ast.SelectorExpr) bool {
 
 // isReceived reports whether x is a message that the module may not have built.
 func (m *module) isReceived(x ast.Expr) bool {
-	return catalog.ReceivedTypes.Has(typeName(m.typeOf(x))) && !m.traceLiterals(x).isComplete()
+	return catalog.ReceivedTypes.Has(fix.TypeName(m.typeOf(x))) && !m.traceLiterals(x).isComplete()
 }
 
 // holdsReceivedHeaders reports whether x may be computed from all headers of a received message

@@ -22,7 +22,7 @@ func (m *module) isRetry(loop, n ast.Node) bool {
 	}
 	for at := range m.cursor(n).Enclosing() {
 		list := fix.Statements(at.Node())
-		if i := slices.IndexFunc(list, func(stmt ast.Stmt) bool { return fix.Encloses(stmt, n) }); i >= 0 {
+		if i := fix.IndexOf(list, n); i >= 0 {
 			a := attempt{module: m, loop: loop, build: n, results: map[*types.Var]bool{}, mayExit: at.Node() == fix.LoopBody(loop)}
 			return a.endsLoop(list[i:])
 		}

@@ -4,6 +4,8 @@ import (
 	"go/ast"
 	"go/types"
 	"slices"
+
+	"github.com/deliverylint/deliverylint/internal/fix"
 )
 
 // A value is an expression, or one result of a call.
@@ -248,10 +250,7 @@ func (m *module) embeddedFields(method *ast.SelectorExpr) []*types.Var {
 	var fields []*types.Var
 	t, path := selection.Recv(), selection.Index()
 	for _, i := range path[:len(path)-1] {
-		if p, ok := t.Underlying().(*types.Pointer); ok {
-			t = p.Elem()
-		}
-		field := t.Underlying().(*types.Struct).Field(i)
+		field := fix.FieldsOf(t)[i]
 		fields, t = append(fields, field), field.Type()
 	}
 	return fields
