@@ -18,10 +18,11 @@ func Apart(list []finding.Finding) {
 	}
 }
 
+// anyConflict reports whether one of edits overlaps a taken one, or starts at the same offset.
 func anyConflict(taken, edits []finding.Edit) bool {
 	for _, a := range taken {
 		for _, b := range edits {
-			if a.File == b.File && (conflict(a, b) && a.Start <= b.Start || conflict(b, a) && b.Start <= a.Start) {
+			if a.File == b.File && (a.Start == b.Start || a.Start < b.End && b.Start < a.End) {
 				return true
 			}
 		}

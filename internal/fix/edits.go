@@ -22,22 +22,6 @@ type Edits struct {
 // Edits begins a fix of the file.
 func (f *File) Edits() *Edits { return &Edits{file: f} }
 
-// offer adds the imports and returns the fix, or nil if it is not valid.
-func (e *Edits) offer(message string) []finding.Fix {
-	if e.invalid {
-		return nil
-	}
-	list := e.file.trimBlankLines(e.list)
-	if len(e.imports) > 0 {
-		edits, ok := e.file.importEdits(e.imports)
-		if !ok {
-			return nil
-		}
-		list = append(list, edits...)
-	}
-	return e.file.validated(message, list)
-}
-
 // trimBlankLines merges adjacent deletions, and extends them so that they leave no blank line
 // after another or before a closing brace.
 func (f *File) trimBlankLines(edits []finding.Edit) []finding.Edit {

@@ -8,12 +8,9 @@ import (
 	"strings"
 )
 
-// A Failure is the error check of a call, with the assignment of that error.
+// A Failure is the error check of a call, with its place in the code.
 type Failure struct {
 	Check
-	// Err is the error variable. Made is its assignment, in the if statement or just above it.
-	Err  *ast.Ident
-	Made *ast.AssignStmt
 	// List is the statement list that holds the check, and At its index.
 	List []ast.Stmt
 	At   int
@@ -43,19 +40,11 @@ func (s *Site) FailureWithCleanup() *Failure {
 		if check == nil || check.Call != s.Call {
 			continue
 		}
-		if check.If.Else != nil {
-			otherwise, block := check.If.Else.(*ast.BlockStmt)
-			if !block || check.If.Init == nil || !s.logsOrExits(otherwise.List) || slices.ContainsFunc(otherwise.List, IsExit) {
-				return nil
-			}
+		if check.If.Else != nil && (check.If.Init == nil || !s.onlyTells(check.If.Else)) {
+			return nil
 		}
-		cond, _ := check.If.Cond.(*ast.BinaryExpr)
 		out := &Failure{Check: *check, List: list, At: at}
-		out.Err, _ = cond.X.(*ast.Ident)
-		if out.Made, _ = check.If.Init.(*ast.AssignStmt); out.Made == nil {
-			out.Made, _ = list[i].(*ast.AssignStmt)
-		}
-		if out.Err == nil || out.Made == nil || !s.logsOrExits(s.withoutCleanup(out)) {
+		if !s.logsOrExits(s.withoutCleanup(out)) {
 			return nil
 		}
 		return out
@@ -98,12 +87,13 @@ func (f *File) LogsAndContinues(c *Check) bool { return c.End == nil && f.logsOr
 // logsOrExits reports whether each statement writes to a log or a metric, or is a return or
 // branch.
 func (f *File) logsOrExits(list []ast.Stmt) bool {
-	for _, s := range list {
-		if !IsExit(s) && !f.Tells(s) {
-			return false
-		}
-	}
-	return true
+	return !slices.ContainsFunc(list, func(s ast.Stmt) bool { return !IsExit(s) && !f.Tells(s) })
+}
+
+// onlyTells reports whether s is a block that only writes to logs and metrics.
+func (f *File) onlyTells(s ast.Stmt) bool {
+	block, ok := s.(*ast.BlockStmt)
+	return ok && f.logsOrExits(block.List) && !slices.ContainsFunc(block.List, IsExit)
 }
 
 // Tells reports whether s only writes to a log or a metric, so that it may be repeated or
@@ -201,45 +191,34 @@ func (f *File) UsedBehind(n ast.Node, obj types.Object, at token.Pos) bool {
 	return Contains(n, func(id *ast.Ident) bool { return id.Pos() >= at && f.Info.Uses[id] == obj })
 }
 
-// ContinuedLoop returns the loop whose next iteration starts when the statement list of the
-// call ends, or nil. The list may be in a select or switch at the end of the loop body.
-func (s *Site) ContinuedLoop() (loop ast.Stmt, body *ast.BlockStmt) {
+// EndsIteration reports whether the next iteration of a loop starts when the statement list of
+// the call ends. The list may be in a select or switch at the end of the loop body.
+func (s *Site) EndsIteration() bool {
 	for up := 1; up+1 < len(s.Around); up++ {
-		list := Statements(s.Around[up])
-		if list == nil {
-			continue
-		}
-		switch outer := s.Around[up+1].(type) {
-		case *ast.ForStmt:
-			return outer, outer.Body
-		case *ast.RangeStmt:
-			return outer, outer.Body
-		case *ast.FuncDecl, *ast.FuncLit:
-			return nil, nil
-		}
-		if !s.isLastInParent(up) {
-			return nil, nil
+		switch outer := s.Around[up+1]; {
+		case Statements(s.Around[up]) == nil:
+		case LoopBody(outer) != nil:
+			return true
+		case outer == s.Function(), !s.isLastInParent(up):
+			return false
 		}
 	}
-	return nil, nil
+	return false
 }
 
 // isLastInParent reports whether the statement that holds the list s.Around[up] is the last of
 // its own list.
 func (s *Site) isLastInParent(up int) bool {
 	for above := up + 1; above < len(s.Around); above++ {
-		outer := Statements(s.Around[above])
-		if outer == nil {
-			continue
+		if outer := Statements(s.Around[above]); outer != nil && !isClause(s.Around[above-1]) {
+			return Final(outer) == s.Around[above-1]
 		}
-		switch s.Around[above-1].(type) {
-		case *ast.CaseClause, *ast.CommClause:
-			continue // the list of a select's or switch's clauses
-		}
-		return outer[len(outer)-1] == s.Around[above-1]
 	}
 	return false
 }
+
+// isClause reports whether n is a case of a switch or select, after which the others do not run.
+func isClause(n ast.Node) bool { return Is[*ast.CaseClause](n) || Is[*ast.CommClause](n) }
 
 // Innermost returns the innermost loop or function around the call, which is the target of a
 // continue or return there.
@@ -282,20 +261,10 @@ func (s *Site) Signature() *types.Signature {
 // of the function or loop iteration.
 func (s *Site) Behind() []ast.Stmt {
 	var out []ast.Stmt
-	for up := 1; up < len(s.Around); up++ {
-		switch s.Around[up].(type) {
-		case *ast.FuncDecl, *ast.FuncLit, *ast.ForStmt, *ast.RangeStmt:
-			return out
-		}
-		if _, clause := s.Around[up-1].(*ast.CaseClause); clause {
-			continue
-		}
-		if _, clause := s.Around[up-1].(*ast.CommClause); clause {
-			continue
-		}
+	for up := 1; up < len(s.Around) && s.Around[up] != s.Innermost(); up++ {
 		list := Statements(s.Around[up])
 		for i, stmt := range list {
-			if stmt == s.Around[up-1] {
+			if stmt == s.Around[up-1] && !isClause(stmt) {
 				out = append(out, list[i+1:]...)
 			}
 		}

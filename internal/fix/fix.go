@@ -117,7 +117,7 @@ func importsC(f *ast.File) bool {
 	return slices.ContainsFunc(f.Imports, func(spec *ast.ImportSpec) bool { return spec.Path.Value == `"C"` })
 }
 
-// validated returns edits of f.Text as a fix, or nil if they change nothing, overlap,
+// validated returns edits of f.Text as a safe fix, or nil if they change nothing, overlap,
 // are misformatted or do not type-check.
 func (f *File) validated(message string, edits []finding.Edit) []finding.Fix {
 	edits = slices.Clone(edits)
@@ -131,7 +131,7 @@ func (f *File) validated(message string, edits []finding.Edit) []finding.Fix {
 	for i, e := range edits {
 		edits[i] = f.encoding.diskEdit(e)
 	}
-	return []finding.Fix{{Message: message, Edits: edits}}
+	return []finding.Fix{{Message: message, Edits: edits, Applicability: finding.Safe}}
 }
 
 func sortEdits(edits []finding.Edit) {

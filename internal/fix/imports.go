@@ -99,7 +99,7 @@ func (p *Package) known(importPath string) *types.Package {
 // mayImport reports whether p may import pkg without breaking the rule for internal packages
 // or creating a cycle.
 func (p *Package) mayImport(pkg *types.Package) bool {
-	if p.IsHidden(pkg.Path()) {
+	if p.isHidden(pkg.Path()) {
 		return false
 	}
 	seen := map[*types.Package]bool{}
@@ -114,8 +114,8 @@ func (p *Package) mayImport(pkg *types.Package) bool {
 	return !needs(pkg)
 }
 
-// IsHidden reports whether importPath is internal to a tree that does not contain p.
-func (p *Package) IsHidden(importPath string) bool {
+// isHidden reports whether importPath is internal to a tree that does not contain p.
+func (p *Package) isHidden(importPath string) bool {
 	for rest := importPath; rest != ""; {
 		dir, name := path.Split(rest)
 		rest = strings.TrimSuffix(dir, "/")
@@ -234,11 +234,10 @@ func (f *File) addsImports(e finding.Edit) bool {
 // imports that are inserted at the same offset.
 func (f *File) mergeImports(edits, more []finding.Edit) []finding.Edit {
 	for _, e := range more {
-		if !f.addsImports(e) {
-			edits = append(edits, e)
-			continue
+		i := -1
+		if f.addsImports(e) {
+			i = slices.IndexFunc(edits, func(have finding.Edit) bool { return have.Start == e.Start && f.addsImports(have) })
 		}
-		i := slices.IndexFunc(edits, func(have finding.Edit) bool { return have.Start == e.Start && f.addsImports(have) })
 		if i < 0 {
 			edits = append(edits, e)
 			continue

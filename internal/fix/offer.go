@@ -15,11 +15,18 @@ type Fixer = func(p *Package, f *finding.Finding) []finding.Fix
 // Safe returns the edits as a fix whose preconditions the caller has proved. It
 // returns nil if the edited file is misformatted or does not type-check.
 func (e *Edits) Safe(message string) []finding.Fix {
-	fixes := e.offer(message)
-	for i := range fixes {
-		fixes[i].Applicability = finding.Safe
+	if e.invalid {
+		return nil
 	}
-	return fixes
+	list := e.file.trimBlankLines(e.list)
+	if len(e.imports) > 0 {
+		edits, ok := e.file.importEdits(e.imports)
+		if !ok {
+			return nil
+		}
+		list = append(list, edits...)
+	}
+	return e.file.validated(message, list)
 }
 
 // Unsafe is like [Edits.Safe] for a fix that is correct only under an assumption.

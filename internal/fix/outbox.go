@@ -10,6 +10,9 @@ import (
 
 // Func returns the function or method of an outbox writer, or nil if p cannot see it.
 func (p *Package) Func(w outboxes.Writer) *types.Func {
+	if p.isHidden(w.Package) {
+		return nil // the outbox of another service
+	}
 	if w.Type == "" {
 		fn, _ := p.lookup(w.Package, w.Name).(*types.Func)
 		return fn

@@ -183,10 +183,6 @@ func (f *File) reformat(changed []byte) []byte {
 
 func editsKey(fix finding.Fix) string { return fmt.Sprintf("%#v", fix.Edits) }
 
-// conflict reports whether two edits overlap or start at the same offset. a must not start
-// after b.
-func conflict(a, b finding.Edit) bool { return b.Start < a.End || b.Start == a.Start }
-
 // Write writes all files of the plan or, if it fails, none.
 func (p *Plan) Write() error {
 	var files []atomicfile.File

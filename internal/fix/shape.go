@@ -14,8 +14,9 @@ type Check struct {
 	Call *ast.CallExpr
 	// End is the return, continue or break that ends the body, or nil if it falls through.
 	End ast.Stmt
-	// Last reports whether the check is the last statement of its list.
-	Last bool
+	// Err is the error variable. Made is its assignment, in the if statement or just above it.
+	Err  *ast.Ident
+	Made *ast.AssignStmt
 }
 
 // Returns reports whether the check ends with a return.
@@ -50,7 +51,6 @@ func (f *File) Straight(list []ast.Stmt, allow func(Check) bool) bool {
 
 func (f *File) straight(list []ast.Stmt, i int, s ast.Stmt, allow func(Check) bool) bool {
 	inner := func(c Check) bool {
-		c.Last = false
 		_, branch := c.End.(*ast.BranchStmt)
 		return !branch && allow(c)
 	}
@@ -85,10 +85,7 @@ func (f *File) CheckAt(list []ast.Stmt, i int) *Check {
 // CheckOrTell is like CheckAt, but allows an else branch that logs the success.
 func (f *File) CheckOrTell(list []ast.Stmt, i int) *Check {
 	check := f.checkAt(list, i)
-	if check == nil || check.If.Else == nil {
-		return check
-	}
-	if otherwise, ok := check.If.Else.(*ast.BlockStmt); !ok || check.End != nil || !f.logsOrExits(otherwise.List) || slices.ContainsFunc(otherwise.List, IsExit) {
+	if check != nil && check.If.Else != nil && (check.End != nil || !f.onlyTells(check.If.Else)) {
 		return nil
 	}
 	return check
@@ -112,14 +109,14 @@ func (f *File) checkAt(list []ast.Stmt, i int) *Check {
 	if s.Init == nil && i > 0 {
 		from, ok = list[i-1].(*ast.AssignStmt)
 	}
-	if !ok || len(from.Rhs) != 1 || f.Info.ObjectOf(err) != f.lastOf(from) {
+	if !ok || len(from.Rhs) != 1 || types.ExprString(Final(from.Lhs)) != err.Name {
 		return nil
 	}
 	call := f.errorSource(from.Rhs[0])
 	if call == nil {
 		return nil
 	}
-	check := &Check{If: s, Call: call, Last: i == len(list)-1}
+	check := &Check{If: s, Call: call, Err: err, Made: from}
 	last := len(s.Body.List) - 1
 	for j, inside := range s.Body.List {
 		switch {
@@ -160,14 +157,6 @@ func (s *Site) Checked() (list []ast.Stmt, first, last int, check *Check) {
 		return list, first, last, nil
 	}
 	return list, first, last, check
-}
-
-func (f *File) lastOf(s *ast.AssignStmt) types.Object {
-	id, ok := s.Lhs[len(s.Lhs)-1].(*ast.Ident)
-	if !ok {
-		return nil
-	}
-	return f.Info.ObjectOf(id)
 }
 
 // IsExit reports whether s is a return, break, continue or goto.

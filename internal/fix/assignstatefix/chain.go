@@ -20,16 +20,9 @@ func guardBuilder(site *fix.Site, name string, keep []state) []finding.Fix {
 	return declineStatement()
 }
 
-// A link is one call in a method chain.
-type link struct {
-	name string
-	call *ast.CallExpr
-	sel  *ast.SelectorExpr
-}
-
-// chainOf returns the calls of a method chain, last first.
-func chainOf(x ast.Expr) []link {
-	var out []link
+// chainOf returns the methods of a chain of calls, last first.
+func chainOf(x ast.Expr) []*ast.SelectorExpr {
+	var out []*ast.SelectorExpr
 	for {
 		call, ok := ast.Unparen(x).(*ast.CallExpr)
 		if !ok {
@@ -39,30 +32,22 @@ func chainOf(x ast.Expr) []link {
 		if !ok {
 			return out
 		}
-		out = append(out, link{sel.Sel.Name, call, sel})
+		out = append(out, sel)
 		x = sel.X
 	}
 }
 
 // guardGorm adds a Where on the state to a gorm update that has one already.
 func guardGorm(site *fix.Site, name string, keep []state) []finding.Fix {
-	chain := chainOf(site.Call)
-	for i, l := range chain {
-		if !site.Is(l.call, "gorm.io/gorm", "DB", "Update", "UpdateColumn", "Updates", "UpdateColumns") {
-			continue
-		}
-		if i != 0 || !hasCall(chain, "Where") || hasCall(chain, "Or") || hasCall(chain, "Clauses") || !containsString(l.call, name) {
-			return nil
-		}
-		e := site.Edits()
-		insertCall(e, site, l, "Where("+strconv.Quote(orNull(name, " NOT IN ?"))+", "+sliceLiteral(e, keep)+")")
-		return e.Unsafe(keptMessage, "the column is named "+name+", and the model's hooks may run for a row that is skipped")
+	if !isGuardable(site) || !containsString(site.Call, name) {
+		return nil
 	}
-	return nil
+	e := site.Edits()
+	return addWhere(e, site, keptMessage, name, orNull(name, " NOT IN ?"), sliceLiteral(e, keep))
 }
 
-func hasCall(chain []link, name string) bool {
-	return slices.ContainsFunc(chain, func(l link) bool { return l.name == name })
+func hasCall(chain []*ast.SelectorExpr, name string) bool {
+	return slices.ContainsFunc(chain, func(method *ast.SelectorExpr) bool { return method.Sel.Name == name })
 }
 
 // containsString reports whether x contains a string literal with the given value.
@@ -73,13 +58,15 @@ func containsString(x ast.Expr, name string) bool {
 	})
 }
 
-// insertCall inserts a method call before another in a chain, on its own line if that one is.
-func insertCall(e *fix.Edits, site *fix.Site, before link, text string) {
-	dot := "."
-	if at := site.Fset.Position(before.sel.X.End()).Line; site.Fset.Position(before.sel.Sel.Pos()).Line > at {
-		dot = ".\n" + site.Indentation(before.sel.Sel.Pos())
+// addWhere returns the fix that inserts a condition on a column before the last call of a gorm
+// chain, on its own line if that call is.
+func addWhere(e *fix.Edits, site *fix.Site, message, column, condition, value string) []finding.Fix {
+	last, dot := chainOf(site.Call)[0], "."
+	if site.Fset.Position(last.Sel.Pos()).Line > site.Fset.Position(last.X.End()).Line {
+		dot = ".\n" + site.Indentation(last.Sel.Pos())
 	}
-	e.Behind(before.sel.X, dot+text)
+	e.Behind(last.X, dot+"Where("+strconv.Quote(condition)+", "+value+")")
+	return e.Unsafe(message, "the column is named "+column+", and the model's hooks may run for a row that is skipped")
 }
 
 // sliceLiteral returns a Go slice literal of the states, using their constants if they have

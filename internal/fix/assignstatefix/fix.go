@@ -240,7 +240,7 @@ func addGormLock(e *fix.Edits, s *fix.Site, entity *ast.Ident) bool {
 			return true // already locked
 		}
 		chain := chainOf(call)
-		root, ok := chain[len(chain)-1].sel.X.(*ast.Ident)
+		root, ok := chain[len(chain)-1].X.(*ast.Ident)
 		if ok && !hasCall(chain, "Clauses") && isGormTxParam(s, lit, root) {
 			e.Behind(root, ".Clauses("+e.Import("gorm.io/gorm/clause")+`.Locking{Strength: "UPDATE"})`)
 			return true

@@ -4,7 +4,6 @@ import (
 	"go/ast"
 	"go/constant"
 	"slices"
-	"strconv"
 
 	"github.com/deliverylint/deliverylint/internal/fix"
 	"github.com/deliverylint/deliverylint/internal/front/ssax"
@@ -15,23 +14,27 @@ import (
 // A gormUpdate is a chain such as db.Model(&Order{}).Where("id = ?", id).UpdateColumn("status", s).
 type gormUpdate struct {
 	site *fix.Site
-	last link
 	// columns and values are the assignments, which name their columns by constants.
 	columns []string
 	values  []ast.Expr
 }
 
-// gormUpdateOf returns the update of named columns that a site makes, or nil. The chain
+// isGuardable reports whether a site is a gorm update that can take a condition. The chain
 // must have a Where: without one gorm refuses to update a model whose key is zero, and a
 // guard would turn that error into an update of all rows. Or and Clauses could change what
 // an added condition means.
-func gormUpdateOf(site *fix.Site) *gormUpdate {
+func isGuardable(site *fix.Site) bool {
 	chain := chainOf(site.Call)
-	if !site.Is(site.Call, "gorm.io/gorm", "DB", "Update", "UpdateColumn", "Updates", "UpdateColumns") ||
-		!hasCall(chain, "Where") || hasCall(chain, "Or") || hasCall(chain, "Clauses") {
+	return site.Is(site.Call, "gorm.io/gorm", "DB", "Update", "UpdateColumn", "Updates", "UpdateColumns") &&
+		hasCall(chain, "Where") && !hasCall(chain, "Or") && !hasCall(chain, "Clauses")
+}
+
+// gormUpdateOf returns the guardable update of named columns that a site makes, or nil.
+func gormUpdateOf(site *fix.Site) *gormUpdate {
+	if !isGuardable(site) {
 		return nil
 	}
-	u, args := &gormUpdate{site: site, last: chain[0]}, site.Call.Args
+	u, args := &gormUpdate{site: site}, site.Call.Args
 	var names []ast.Expr
 	if len(args) == 2 {
 		names, u.values = args[:1], args[1:]
@@ -70,9 +73,7 @@ func (u *gormUpdate) where(message, column, condition string, value ast.Expr) []
 			return fix.Decline("the update also stores an SQL expression, which a late message may still have to apply", "split it into two updates")
 		}
 	}
-	e := u.site.Edits()
-	insertCall(e, u.site, u.last, "Where("+strconv.Quote(condition)+", "+u.site.Source(value)+")")
-	return e.Unsafe(message, "the column is named "+column+", and the model's hooks may run for a row that is skipped")
+	return addWhere(u.site.Edits(), u.site, message, column, condition, u.site.Source(value))
 }
 
 // followTransitions guards an update whose new state comes from the message.

@@ -28,7 +28,7 @@ func checkUnshared(s *fix.Site, id *messageID) []finding.Fix {
 
 // dispatches reports whether the call passes the message to one of several functions that write.
 func dispatches(s *fix.Site, id *messageID) bool {
-	if s.Module == nil || !s.UsedBehind(s.Call, id.message, s.Call.Lparen) {
+	if !s.UsedBehind(s.Call, id.message, s.Call.Lparen) {
 		return false
 	}
 	writers := map[ast.Node]bool{}
@@ -55,7 +55,7 @@ func sharedSubscriber(s *fix.Site) *types.Func {
 		seen[s.Function()], s = true, callers[0]
 	}
 	decl, ok := s.Around[len(s.Around)-2].(*ast.FuncDecl)
-	if !ok || s.Module == nil {
+	if !ok {
 		return nil
 	}
 	fn := s.Info.Defs[decl.Name].(*types.Func)
@@ -74,7 +74,7 @@ func sharedSubscriber(s *fix.Site) *types.Func {
 // only repeat the first.
 func isRegisteredOnce(s *fix.Site) bool {
 	handler := receiverType(s)
-	if handler == nil || s.Module == nil || !s.Module.Complete {
+	if handler == nil || !s.Module.Complete {
 		return false
 	}
 	for seen := map[ast.Node]bool{}; !seen[s.Function()]; {

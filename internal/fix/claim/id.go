@@ -129,7 +129,7 @@ func decodedType(s *fix.Site) string {
 		for _, v := range outputs(s, stmt) {
 			name := fix.NameOf(v.Type())
 			_, isStruct := v.Type().Underlying().(*types.Struct)
-			if isStruct && name != nil && s.Module != nil && s.Module.Declares(name) && isFilled(s.Module, v) {
+			if isStruct && name != nil && s.Module.Declares(name) && isFilled(s.Module, v) {
 				return name.Pkg().Path() + "." + name.Name()
 			}
 		}

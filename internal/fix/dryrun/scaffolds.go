@@ -2,7 +2,6 @@ package dryrun
 
 import (
 	"errors"
-	"go/token"
 	"maps"
 	"os"
 	"path"
@@ -102,8 +101,7 @@ func (s *search) withOutbox(dir string) supposition {
 	if err != nil {
 		return supposition{err: err}
 	}
-	module.Wiring = map[token.Position]error{}
-	maps.Copy(module.Wiring, plan.Calls)
+	module.Wiring = plan.Calls
 	return supposition{module: module, needsLines: plan.NeedsLines}
 }
 

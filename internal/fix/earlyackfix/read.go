@@ -17,7 +17,7 @@ func fixRead(read, effect *fix.Site) []finding.Fix {
 	const next = "call FetchMessage instead, and CommitMessages after the message is handled"
 	_, sel := read.Method(read.Call)
 	list, i := read.Block()
-	if loop, _ := read.ContinuedLoop(); loop == nil || len(read.Call.Args) != 1 || i+2 >= len(list) {
+	if !read.EndsIteration() || len(read.Call.Args) != 1 || i+2 >= len(list) {
 		return fix.Decline("the message is not handled in the loop that reads it", next)
 	}
 	msg, ctx := messageOf(read, list[i]), read.Call.Args[0]

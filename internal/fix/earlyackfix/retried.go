@@ -84,7 +84,7 @@ func returnsError(s *fix.Site, check *fix.Check) bool {
 			errors++
 		}
 	}
-	return errors == 1 && fix.Mentions(ret, s.Source(check.If.Cond.(*ast.BinaryExpr).X))
+	return errors == 1 && fix.Mentions(ret, check.Err.Name)
 }
 
 // delaysRedelivery reports whether a block returns the message to the broker with a delay.

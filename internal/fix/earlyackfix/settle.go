@@ -202,7 +202,7 @@ func (r *rewrite) settleFailures(effect *fix.Site, list []ast.Stmt, d delivery) 
 
 // hidesErrors reports whether a call without results runs code that tests an error and returns.
 func hidesErrors(s *fix.Site) bool {
-	if results, ok := s.Info.TypeOf(s.Call).(*types.Tuple); !ok || results.Len() > 0 || s.Module == nil {
+	if results, ok := s.Info.TypeOf(s.Call).(*types.Tuple); !ok || results.Len() > 0 {
 		return false
 	}
 	return slices.ContainsFunc(s.Callees(s.Call), func(callee *fix.Func) bool {

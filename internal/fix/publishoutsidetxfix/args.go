@@ -1,32 +1,31 @@
 package publishoutsidetxfix
 
 import (
-	"fmt"
 	"go/ast"
 	"go/types"
+	"slices"
 	"strings"
 
 	"github.com/deliverylint/deliverylint/internal/fix"
 )
 
-// args are the arguments of a writer: those of the publish, the context and the
-// transaction.
-func (r *row) args(at *place, sig *types.Signature, skip int, have []int) (string, bool) {
+// args spells the arguments of a writer: the transaction for the parameter tx, the context, and
+// for each other parameter what given takes from the publish.
+func (r *row) args(at *place, sig *types.Signature, tx int, given func(param int) []ast.Expr) (string, bool) {
 	var args []string
 	for i := range sig.Params().Len() {
 		switch {
-		case i == skip:
-			args = append(args, fmt.Sprintf(r.wrap, at.tx))
+		case i == tx:
+			args = append(args, at.tx)
 		case fix.IsContext(sig.Params().At(i).Type()):
 			if at.ctx == "" {
 				return "", false
 			}
 			args = append(args, at.ctx)
 		default:
-			for _, a := range r.given(have[0]) {
+			for _, a := range given(i) {
 				args = append(args, r.Source(a))
 			}
-			have = have[1:]
 		}
 	}
 	text := strings.Join(args, ", ")
@@ -88,26 +87,22 @@ func telling(t types.Type) bool {
 
 // role is what a parameter is for, by its name.
 func role(name string) string {
-	l := strings.ToLower(name)
-	for role, words := range map[string][]string{
-		"topic":   {"topic", "topicname", "subject", "subj", "channel", "queue", "stream", "routingkey", "destination"},
-		"key":     {"key", "partitionkey", "aggregateid", "entityid", "messagekey"},
-		"payload": {"payload", "data", "body", "value", "message", "msg", "event", "evt"},
-	} {
-		for _, w := range words {
-			if l == w {
-				return role
-			}
-		}
+	switch name = strings.ToLower(name); name {
+	case "topicname", "subject", "subj", "channel", "queue", "stream", "routingkey", "destination":
+		return "topic"
+	case "partitionkey", "aggregateid", "entityid", "messagekey":
+		return "key"
+	case "data", "body", "value", "message", "msg", "event", "evt":
+		return "payload"
 	}
-	return l
+	return name
 }
 
 // byRole finds among the arguments of a publish what each parameter of a writer is for, by
 // their names: the topic, the key, the payload. The row may also want the ID of what the event
 // is about, which is the key before it was made a string.
 func (r *row) byRole(sig, from *types.Signature, want, have []int) (map[int]ast.Expr, bool) {
-	if sig.Variadic() || from.Variadic() || len(have) != len(r.Call.Args)-contexts(from) {
+	if sig.Variadic() || from.Variadic() || from.Params().Len() != len(r.Call.Args) {
 		return nil, false
 	}
 	args := map[string]ast.Expr{}
@@ -130,23 +125,12 @@ func (r *row) byRole(sig, from *types.Signature, want, have []int) (map[int]ast.
 	return given, len(used) == len(have) && used["topic"] && used["payload"]
 }
 
-func contexts(sig *types.Signature) (n int) {
-	for v := range sig.Params().Variables() {
-		if fix.IsContext(v.Type()) {
-			n++
-		}
-	}
-	return n
-}
-
 // fitting is what a parameter of a type may be given of an argument: itself, or what it is the
 // String of. A payload has to be taken as the publish takes it, for what is any is encoded.
 func (r *row) fitting(arg ast.Expr, want types.Type, from *types.Signature, role string) ast.Expr {
 	if role == "payload" {
-		for i, a := range r.Call.Args {
-			if a == arg && types.Identical(from.Params().At(i).Type(), want) {
-				return arg
-			}
+		if types.Identical(from.Params().At(slices.Index(r.Call.Args, arg)).Type(), want) {
+			return arg
 		}
 		return nil
 	}
@@ -162,22 +146,4 @@ func (r *row) fitting(arg ast.Expr, want types.Type, from *types.Signature, role
 		return nil
 	}
 	return sel.X
-}
-
-// with are the arguments of a writer, of which some are known by their place.
-func (r *row) with(at *place, sig *types.Signature, skip int, given map[int]ast.Expr) (string, bool) {
-	var args []string
-	for i := range sig.Params().Len() {
-		switch {
-		case i == skip:
-			args = append(args, fmt.Sprintf(r.wrap, at.tx))
-		case given[i] != nil:
-			args = append(args, r.Source(given[i]))
-		case at.ctx == "":
-			return "", false
-		default:
-			args = append(args, at.ctx)
-		}
-	}
-	return strings.Join(args, ", "), true
 }

@@ -33,17 +33,6 @@ func Fix(p *fix.Package, f *finding.Finding) []finding.Fix {
 		return fix.Decline("the callers may not expect a failure", "return the error, so that the transaction is rolled back")
 	}
 	job, half := p.Site(f.Pos), otherHalf(p, f)
-	if job != nil && f.Category != category.OutboxOutsideTx {
-		hasRows := len(rowsOf(job)) > 0
-		if recipe := recipeFor(f.Store); recipe != nil && !hasRows {
-			return recipe
-		}
-		if withTx := txregion.WiredOutbox(job.File); withTx != nil {
-			if results := fixWired(job, f, withTx); !hasRows || len(fix.Offered(results)) > 0 {
-				return byEvidence(f, results)
-			}
-		}
-	}
 	var rows []*row
 	switch {
 	case job == nil:
@@ -51,6 +40,14 @@ func Fix(p *fix.Package, f *finding.Finding) []finding.Fix {
 		rows = selfRows(job)
 	default:
 		rows = rowsOf(job)
+		if recipe := recipeFor(f.Store); recipe != nil && len(rows) == 0 {
+			return recipe
+		}
+		if withTx := txregion.WiredOutbox(job.File); withTx != nil {
+			if results := fixWired(job, f, withTx); len(rows) == 0 || len(fix.Offered(results)) > 0 {
+				return byEvidence(f, results)
+			}
+		}
 	}
 	var results []finding.Fix
 	for _, r := range rows {

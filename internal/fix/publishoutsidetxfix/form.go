@@ -33,11 +33,10 @@ func formOf(s *fix.Site) *form {
 	f := &form{list: list, first: i, last: i}
 	switch st := list[i].(type) {
 	case *ast.IfStmt:
-		assign, ok := st.Init.(*ast.AssignStmt)
-		if f.check = s.CheckOrTell(list, i); f.check == nil || f.check.Call != s.Call || !ok {
+		if f.check = s.CheckOrTell(list, i); f.check == nil || f.check.Call != s.Call || st.Init == nil {
 			return nil
 		}
-		f.lhs = assign.Lhs
+		f.lhs = f.check.Made.Lhs
 	case *ast.AssignStmt:
 		if len(st.Rhs) != 1 || st.Rhs[0] != ast.Expr(s.Call) {
 			return nil

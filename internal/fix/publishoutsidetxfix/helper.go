@@ -43,7 +43,7 @@ func helperRow(job *fix.Site, decl *ast.FuncDecl, inner *row, first bool) *row {
 	if inner.way == outboxes.ByContext && !fix.Declares(decl.Type.Params, at.Object(at.ctx, at.pos)) {
 		return nil
 	}
-	r := &row{Site: job, message: inner.message, tx: inner.tx, wrap: "%s", way: inner.way}
+	r := &row{Site: job, message: inner.message, tx: inner.tx, way: inner.way}
 	r.review = func(db fix.Origin) review {
 		v := inner.review(db)
 		v.errorBranch(inner, form.check)

@@ -28,9 +28,6 @@ type move struct {
 // something there depends on the order, or keeps the publish from being reached.
 func moveOf(r *row, list []ast.Stmt, behind int) *move {
 	m := &move{r: r, list: list, form: formOf(r.Site), rest: "nil"}
-	if m.form == nil {
-		return nil
-	}
 	m.top = fix.IndexOf(list, r.Call)
 	if m.top <= behind {
 		return nil
@@ -183,7 +180,7 @@ func (m *move) lines(at *place, e *fix.Edits, space string, fails exits) (string
 	for i, s := range m.stmts {
 		part := m.r.Rewritten(s, func(in *fix.Edits) {
 			if c := m.r.CheckAt(m.stmts, i); c != nil && c.Returns() {
-				m.r.leave(in, c, m.r.Source(c.If.Cond.(*ast.BinaryExpr).X), fails)
+				m.r.leave(in, c, c.Err.Name, fails)
 			}
 		})
 		parts = append(parts, taken(part, e, s))

@@ -94,7 +94,7 @@ func openTx(s *fix.Site, sel *ast.SelectorExpr) string {
 func sameCall(s *fix.Site, t types.Type, sel *ast.SelectorExpr) bool {
 	obj, _, _ := types.LookupFieldOrMethod(t, true, s.Types, sel.Sel.Name)
 	fn, ok := obj.(*types.Func)
-	return ok && types.Identical(bare(fn.Type()), bare(s.Info.TypeOf(sel)))
+	return ok && types.Identical(fn.Type(), s.Info.TypeOf(sel)) // it ignores receivers
 }
 
 // begins reports whether a type has a method that begins transactions, and none that ends
@@ -111,13 +111,4 @@ func givenTx(s *fix.Site, lit *ast.FuncLit, sel *ast.SelectorExpr) string {
 		return ""
 	}
 	return txs[0].Name()
-}
-
-// bare is a signature without its receiver.
-func bare(t types.Type) types.Type {
-	sig, ok := t.(*types.Signature)
-	if !ok {
-		return t
-	}
-	return types.NewSignatureType(nil, nil, nil, sig.Params(), sig.Results(), sig.Variadic())
 }

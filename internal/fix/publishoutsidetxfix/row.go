@@ -20,10 +20,9 @@ type row struct {
 	*fix.Site
 	message string
 	// tx is the type of the transaction that it takes, nil where that comes with the
-	// context or the receiver; wrap is how it is handed over.
-	tx   types.Type
-	wrap string
-	way  outboxes.Way
+	// context or the receiver.
+	tx  types.Type
+	way outboxes.Way
 	// blanks counts its results before the error, -1 where they are those of the
 	// publish.
 	blanks int
@@ -85,9 +84,6 @@ func directRows(job *fix.Site) []*row {
 	var rows []*row
 	near := 0
 	for _, w := range job.Outbox().Writers {
-		if job.IsHidden(w.Package) {
-			continue // the outbox of another service
-		}
 		fn := job.Func(w)
 		if fn == nil {
 			continue
@@ -125,13 +121,13 @@ func writerRow(job *fix.Site, w outboxes.Writer, fn *types.Func) *row {
 	if !ok || sig.TypeParams().Len() > 0 || sig.RecvTypeParams().Len() > 0 || !onlyError(sig.Results()) || spreadsTuple(job) {
 		return nil
 	}
-	r := &row{Site: job, message: "store the event in the transaction: " + fn.Name(), wrap: "%s", way: w.Way}
+	r := &row{Site: job, message: "store the event in the transaction: " + fn.Name(), way: w.Way}
 	skip := -1
 	if w.Way == outboxes.ByParam {
 		skip, r.tx = w.Tx, sig.Params().At(w.Tx).Type()
 	}
 	want, have := besides(sig, skip), besides(from, -1)
-	args := func(at *place) (string, bool) { return r.args(at, sig, skip, have) }
+	args := func(param int) []ast.Expr { return r.given(have[slices.Index(want, param)]) }
 	params := map[int]int{}
 	r.review = replacement{job, w, fn, params}.review
 	if alike(sig, from, want, have) {
@@ -148,14 +144,14 @@ func writerRow(job *fix.Site, w outboxes.Writer, fn *types.Func) *row {
 				params[i] = param
 			}
 		}
-		args = func(at *place) (string, bool) { return r.with(at, sig, skip, given) }
+		args = func(param int) []ast.Expr { return []ast.Expr{given[param]} }
 	}
 	r.call = func(e *fix.Edits, at *place) (string, bool) {
 		callee, ok := r.callee(e, at, w, fn)
 		if !ok {
 			return "", false
 		}
-		text, ok := args(at)
+		text, ok := r.args(at, sig, skip, args)
 		return callee + "(" + text + ")", ok
 	}
 	return r
@@ -166,14 +162,11 @@ func writerRow(job *fix.Site, w outboxes.Writer, fn *types.Func) *row {
 func selfRows(job *fix.Site) []*row {
 	var rows []*row
 	for _, w := range job.Outbox().Writers {
-		if job.IsHidden(w.Package) {
-			continue // the outbox of another service
-		}
 		fn := job.Func(w)
 		if fn == nil || w.Tx >= len(job.Call.Args) || !calls(job, fn) || spreadsTuple(job) {
 			continue
 		}
-		r := &row{Site: job, message: "store the event in the transaction of the change", wrap: "%s", way: w.Way}
+		r := &row{Site: job, message: "store the event in the transaction of the change", way: w.Way}
 		if w.Way != outboxes.ByParam {
 			if r = writerRow(job, w, fn); r != nil {
 				r.review = storedThrough(job, "the outbox", nil)

@@ -1,6 +1,7 @@
 package publishoutsidetxfix
 
 import (
+	"cmp"
 	"fmt"
 	"go/types"
 	"slices"
@@ -53,15 +54,15 @@ func twinRow(job *fix.Site) *row {
 	if !ok || !isSig || !types.Identical(to.Signature().Results(), from.Results()) || to.Signature().Params().Len() <= t.at || len(job.Call.Args) != from.Params().Len() {
 		return nil
 	}
-	r := &row{Site: job, message: "enqueue in the transaction: " + t.name, blanks: -1, review: storedThrough(job, "the job queue", sel.X)}
-	r.wrap, r.tx = adapted(job.File, to.Signature().Params().At(t.at).Type())
+	wrap, txType := adapted(job.File, to.Signature().Params().At(t.at).Type())
+	r := &row{Site: job, message: "enqueue in the transaction: " + t.name, tx: txType, blanks: -1, review: storedThrough(job, "the job queue", sel.X)}
 	r.call = func(_ *fix.Edits, at *place) (string, bool) {
 		text := job.Rewritten(job.Call, func(e *fix.Edits) {
 			e.Replace(sel.Sel, t.name)
 			if at.ctx != "" {
 				e.Replace(job.Call.Args[0], at.ctx)
 			}
-			tx := fmt.Sprintf(r.wrap, at.tx)
+			tx := fmt.Sprintf(wrap, at.tx)
 			if t.at < len(job.Call.Args) {
 				e.Before(job.Call.Args[t.at], tx+", ")
 			} else {
@@ -92,8 +93,5 @@ func adapted(f *fix.File, want types.Type) (wrap string, inner types.Type) {
 			return "%s", want
 		}
 	}
-	if inner == nil {
-		return "%s", want
-	}
-	return wrap, inner
+	return cmp.Or(wrap, "%s"), cmp.Or(inner, want)
 }

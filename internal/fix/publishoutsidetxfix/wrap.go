@@ -154,12 +154,5 @@ func selects(f *fix.File, call *ast.CallExpr) bool {
 func (r *row) takes(pool ast.Expr, b beginner) bool {
 	obj, _, _ := types.LookupFieldOrMethod(r.Info.TypeOf(pool), true, r.Types, b.method)
 	fn, ok := obj.(*types.Func)
-	return ok && r.tx != nil && fn.Signature().Results().Len() == 2-boolInt(b.field) && types.AssignableTo(fn.Signature().Results().At(0).Type(), r.tx)
-}
-
-func boolInt(b bool) int {
-	if b {
-		return 1
-	}
-	return 0
+	return ok && r.tx != nil && fn.Signature().Results().Len() > 0 && types.AssignableTo(fn.Signature().Results().At(0).Type(), r.tx)
 }

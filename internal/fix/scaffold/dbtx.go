@@ -86,15 +86,11 @@ func CompleteDBTx(doc string, imports []string) (*DBTx, error) {
 	if err != nil {
 		return nil, err
 	}
-	whole := &DBTx{DB: match[1], Files: files}
-	for _, f := range files {
-		list, _, err := declarationsOf(f)
-		if err != nil {
-			return nil, err
-		}
-		whole.declarations = append(whole.declarations, list...)
+	all, _, err := declarationsIn(files)
+	if err != nil {
+		return nil, err
 	}
-	return whole, nil
+	return &DBTx{match[1], files, all}, nil
 }
 
 // Missing returns the declarations that the names need, other than those that exist.

@@ -6,6 +6,7 @@ import (
 	"go/format"
 	"go/parser"
 	"go/token"
+	"maps"
 	"path"
 	"regexp"
 	"slices"
@@ -53,6 +54,22 @@ func declarationsOf(f File) (list []Declaration, header string, err error) {
 		list = append(list, d)
 	}
 	return list, header, nil
+}
+
+// declarationsIn returns the declarations of the Go files other than tests, and their headers by name.
+func declarationsIn(files []File) (all []Declaration, headers map[string]string, err error) {
+	headers = map[string]string{}
+	for _, f := range files {
+		if !isSource(f.Name) {
+			continue
+		}
+		list, header, err := declarationsOf(f)
+		if err != nil {
+			return nil, nil, err
+		}
+		all, headers[f.Name] = append(all, list...), header
+	}
+	return all, headers, nil
 }
 
 func namesOf(decl ast.Decl) (names []string) {
@@ -144,9 +161,7 @@ func missing(all []Declaration, names []string, exists func(name string) bool) [
 			for _, name := range d.names {
 				added[name] = true
 			}
-			for name := range d.mentions {
-				mentioned[name] = true
-			}
+			maps.Copy(mentioned, d.mentions)
 		}
 	}
 	var list []Declaration
@@ -173,17 +188,9 @@ func entryPoints(all []Declaration) []string {
 
 // trim removes from the files of one package what neither its entry points nor the names need.
 func trim(files []File, names []string) ([]File, error) {
-	var all []Declaration
-	headers := map[string]string{}
-	for _, f := range files {
-		if !isSource(f.Name) {
-			continue
-		}
-		list, header, err := declarationsOf(f)
-		if err != nil {
-			return nil, err
-		}
-		all, headers[f.Name] = append(all, list...), header
+	all, headers, err := declarationsIn(files)
+	if err != nil {
+		return nil, err
 	}
 	needed := missing(all, slices.Concat(entryPoints(all), names), func(string) bool { return false })
 	files = slices.Clone(files)

@@ -19,16 +19,9 @@ func (p *Plan) extend(dir string, complete []File, names []string) error {
 	if err != nil {
 		return err
 	}
-	var all []Declaration
-	for _, f := range complete {
-		if !isSource(f.Name) {
-			continue
-		}
-		list, _, err := declarationsOf(f)
-		if err != nil {
-			return err
-		}
-		all = append(all, list...)
+	all, _, err := declarationsIn(complete)
+	if err != nil {
+		return err
 	}
 	added := missing(all, names, func(name string) bool { return declared[name] })
 	for _, f := range complete {

@@ -123,9 +123,7 @@ func importsOf(source string) []string {
 	}
 	var paths []string
 	for _, spec := range file.Imports {
-		if path, err := strconv.Unquote(spec.Path.Value); err == nil {
-			paths = append(paths, path)
-		}
+		paths = append(paths, importPath(spec))
 	}
 	return paths
 }

@@ -38,14 +38,12 @@ func (p *Plan) usesPgx4() bool {
 	return p.module.imports[pgx4+"/pgxpool"] && !p.module.imports[pgx5+"/pgxpool"]
 }
 
-// requirePgx4Types lists in go.mod the modules that declare the result types of pgx v4, at
-// the versions already in use. Before go 1.17, go.mod omits such indirect dependencies, and
+// requirePgx4Types lists in go.mod the module that declares the result types of pgx v4, at
+// the version already in use. Before go 1.17, go.mod omits such indirect dependencies, and
 // the go command refuses to import them.
 func (p *Plan) requirePgx4Types() error {
-	missing := slices.DeleteFunc([]string{"github.com/jackc/pgconn"}, func(path string) bool {
-		return p.module.requirement(path) != nil
-	})
-	if len(missing) == 0 {
+	const path = "github.com/jackc/pgconn"
+	if p.module.requirement(path) != nil {
 		return nil
 	}
 	name := filepath.Join(p.target.Root, "go.mod")
@@ -54,15 +52,13 @@ func (p *Plan) requirePgx4Types() error {
 	if err != nil {
 		return err
 	}
-	for _, path := range missing {
-		cmd := exec.Command("go", "list", "-m", "-f", "{{.Version}}", path)
-		cmd.Dir = p.target.Root
-		version, err := cmd.Output()
-		if err != nil {
-			return fmt.Errorf("%s: add a requirement for %s, whose version go list cannot find: %w", name, path, err)
-		}
-		file.AddNewRequire(path, strings.TrimSpace(string(version)), false)
+	cmd := exec.Command("go", "list", "-m", "-f", "{{.Version}}", path)
+	cmd.Dir = p.target.Root
+	version, err := cmd.Output()
+	if err != nil {
+		return fmt.Errorf("%s: add a requirement for %s, whose version go list cannot find: %w", name, path, err)
 	}
+	file.AddNewRequire(path, strings.TrimSpace(string(version)), false)
 	file.SortBlocks()
 	p.module.file = file
 	p.Edits = append(p.Edits, atomicfile.File{Name: name, Old: old, Data: modfile.Format(file.Syntax)})

@@ -7,8 +7,6 @@ import (
 	"go/version"
 	"slices"
 
-	"golang.org/x/tools/go/types/typeutil"
-
 	"github.com/deliverylint/deliverylint/internal/fix"
 )
 
@@ -166,17 +164,12 @@ func (f *frame) workAfterPublish(list []ast.Stmt) ast.Stmt {
 	return list[end]
 }
 
-// rescheduled handles a call that inline has written, and reports whether call is one.
-func (f *frame) rescheduled(call *ast.CallExpr) bool {
-	fn := typeutil.StaticCallee(f.Info, call)
-	if fn == nil || !isPlumbing(fn, f.dbtx) || fn.Name() != goFunc {
-		return false
-	}
+// rescheduled handles a call that inline has written.
+func (f *frame) rescheduled(call *ast.CallExpr) {
 	f.pass(call.Args[0])
 	if lit, ok := call.Args[1].(*ast.FuncLit); ok {
 		f.synchronously(call, lit, func() { f.literal(lit) })
 	} else {
 		f.fail(call, startsGoroutine)
 	}
-	return true
 }

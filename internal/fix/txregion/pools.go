@@ -17,9 +17,6 @@ import (
 
 // runtimeFor returns a generated package dbtx that file may import, or nil.
 func runtimeFor(file *fix.File) *fix.Runtime {
-	if file.Module == nil {
-		return nil
-	}
 	for _, unit := range file.Module.Lookup("Unit") {
 		if ssax.IsUnitPackage(unit.Pkg()) && file.Edits().Import(unit.Pkg().Path()) != "" {
 			return file.Module.Runtime(unit.Pkg())
@@ -411,12 +408,10 @@ func (f *frame) generatedQuery(call *ast.CallExpr, fn *types.Func) bool {
 		return true
 	}
 	f.checkGenerated(call, fn, sig.Params().At(0).Type())
-	if f.inTx && !f.isMadeFromTx(receiver(call), recv.Type()) {
-		f.checkBesideTx(receiver(call))
-	} else if f.inTx {
-		ctx = nil // made from the transaction
-	}
-	if ctx != nil {
+	if !f.inTx || !f.isMadeFromTx(receiver(call), recv.Type()) {
+		if f.inTx {
+			f.checkBesideTx(receiver(call))
+		}
 		f.pass(ctx)
 		f.route(call, constructor)
 	}

@@ -6,8 +6,6 @@ import (
 	"go/types"
 	"slices"
 
-	"golang.org/x/tools/go/types/typeutil"
-
 	"github.com/deliverylint/deliverylint/internal/fix"
 )
 
@@ -134,18 +132,13 @@ func (f *frame) synchronizes(s ast.Stmt) bool {
 // isPostponed reports whether s holds a call that postpone has written.
 func (f *frame) isPostponed(s ast.Stmt) bool { return fix.Mentions(s, afterCommitFunc) }
 
-// alreadyPostponed handles a call that postpone has written, and reports whether call is one.
-func (f *frame) alreadyPostponed(call *ast.CallExpr) bool {
-	fn := typeutil.StaticCallee(f.Info, call)
-	if fn == nil || !isPlumbing(fn, f.dbtx) || fn.Name() != afterCommitFunc {
-		return false
-	}
+// alreadyPostponed handles a call that postpone has written.
+func (f *frame) alreadyPostponed(call *ast.CallExpr) {
 	if f.ownsContext {
 		f.fail(call, "would run after its context is canceled")
 	}
 	f.pass(call.Args[0])
 	f.notePostponed(call)
-	return true
 }
 
 func (f *frame) notePostponed(n ast.Node) {

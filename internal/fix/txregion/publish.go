@@ -18,7 +18,7 @@ var errNoMessage = errors.New("the publish does not reach a client call that the
 // WiredOutbox returns the function WithTx of an outbox that intercepts client calls and
 // that file may import, or nil.
 func WiredOutbox(file *fix.File) *types.Func {
-	if file.Module == nil || !file.Program.IsWhole() {
+	if !file.Program.IsWhole() {
 		return nil
 	}
 	for _, obj := range file.Module.Lookup("WithTx") {

@@ -365,16 +365,22 @@ func (f *frame) deferStmt(s *ast.DeferStmt) {
 	if f.exits != nil && len(f.literals) == 0 && (f.pending || f.writes > writes || f.messages > messages) {
 		f.fail(s, "defers a write or commit beyond the end of the transaction")
 	}
-	for n := range ast.Preorder(s) {
-		if call, ok := n.(*ast.CallExpr); ok && f.Describe(call).Kind == catalog.Commit || saved.inTx && !f.inTx {
-			f.commitsOnReturn = true
-		}
+	isCommit := func(call *ast.CallExpr) bool { return f.Describe(call).Kind == catalog.Commit }
+	if saved.inTx && !f.inTx || fix.Contains(s, isCommit) {
+		f.commitsOnReturn = true
 	}
 	f.state = saved
 }
 
 func (f *frame) call(call *ast.CallExpr) {
-	if f.rescheduled(call) || f.alreadyPostponed(call) {
+	fn, _ := typeutil.Callee(f.Info, call).(*types.Func)
+	isOurs := fn != nil && isPlumbing(fn, f.dbtx)
+	switch {
+	case isOurs && fn.Name() == goFunc:
+		f.rescheduled(call)
+		return
+	case isOurs && fn.Name() == afterCommitFunc:
+		f.alreadyPostponed(call)
 		return
 	}
 	f.walk(call.Fun)
@@ -384,12 +390,11 @@ func (f *frame) call(call *ast.CallExpr) {
 	if tv := f.Info.Types[call.Fun]; tv.IsType() || tv.IsBuiltin() {
 		return
 	}
-	fn, _ := typeutil.Callee(f.Info, call).(*types.Func)
 	info, entry := f.Describe(call), f.state
 	statements, writes, messages := f.statementsRun, f.writes, f.messages
 	refusal, supposed := f.module.Wiring[f.endOf(call)]
 	switch {
-	case fn != nil && isPlumbing(fn, f.dbtx):
+	case isOurs:
 		f.plumbing(call, fn)
 	case supposed:
 		f.supposePublish(call, refusal)

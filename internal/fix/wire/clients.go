@@ -8,8 +8,6 @@ import (
 	"slices"
 	"strings"
 
-	"golang.org/x/tools/go/types/typeutil"
-
 	"github.com/deliverylint/deliverylint/internal/fix"
 	"github.com/deliverylint/deliverylint/internal/fix/scaffold"
 )
@@ -150,9 +148,8 @@ var clients = []*client{{
 
 // clientOf returns the client whose publishing method call calls and its import path, or nil.
 func (m *module) clientOf(call *ast.CallExpr) (*client, string) {
-	info := m.pkg(call).Info
 	method, ok := call.Fun.(*ast.SelectorExpr)
-	fn, _ := typeutil.Callee(info, call).(*types.Func)
+	fn := m.callee(call)
 	if !ok || fn == nil || fn.Signature().Recv() == nil {
 		return nil, ""
 	}
@@ -163,7 +160,7 @@ func (m *module) clientOf(call *ast.CallExpr) (*client, string) {
 		if c.receiver != "" && c.receiver != fix.TypeName(fn.Signature().Recv().Type()) && !m.holdsOnly(c, method) {
 			continue
 		}
-		if path := c.pathIn(info.TypeOf(method)); path != "" {
+		if path := c.pathIn(m.typeOf(method)); path != "" {
 			return c, path
 		}
 	}

@@ -21,7 +21,7 @@ func isClose(method *ast.SelectorExpr) bool {
 
 // hold records that the relay needs the value x, and the connections that it is made from.
 func (p *planner) hold(x ast.Expr) {
-	t := p.newTrace(func(x ast.Expr) bool { return p.callee(x) != nil && !p.declares(p.callee(x)) }, func(*ast.CallExpr) ast.Expr { return nil })
+	t := p.newTrace(func(x ast.Expr) bool { return p.callee(x) != nil && !p.declares(p.callee(x)) }, underived)
 	t.expr(x)
 	for _, source := range p.sorted(t.constructors) {
 		if p.held[source] {

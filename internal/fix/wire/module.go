@@ -102,16 +102,11 @@ func newModule(packages []*fix.Package, outbox scaffold.Target) *module {
 	return m
 }
 
-// all yields the nodes of type N below c.
+// all yields the nodes of the concrete type N below c. Unlike [fix.All], it skips most of the tree.
 func all[N ast.Node](c inspector.Cursor) iter.Seq[N] {
-	// A filter lets Preorder skip most of the tree, but it cannot name an interface type.
-	var filter []ast.Node
-	if kind := ast.Node(*new(N)); kind != nil {
-		filter = append(filter, kind)
-	}
 	return func(yield func(N) bool) {
-		for at := range c.Preorder(filter...) {
-			if n, ok := at.Node().(N); ok && !yield(n) {
+		for at := range c.Preorder(*new(N)) {
+			if !yield(at.Node().(N)) {
 				return
 			}
 		}

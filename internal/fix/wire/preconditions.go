@@ -75,7 +75,7 @@ func (m *module) mayBeUnique(c *client, call *ast.CallExpr) bool {
 	t := m.newTrace(func(x ast.Expr) bool {
 		fn := m.callee(x)
 		return fn != nil && fn.Pkg().Path() == c.paths[0]
-	}, func(*ast.CallExpr) ast.Expr { return nil })
+	}, underived)
 	follow := func(call *ast.CallExpr) {
 		for _, arg := range call.Args {
 			if strings.Contains(types.TypeString(m.typeOf(arg), nil), c.paths[0]+".") {
@@ -142,7 +142,7 @@ func (m *module) isStorableOption(c *client, option ast.Expr) bool {
 		}
 		obj := m.object(call.Fun)
 		return obj != nil && !m.declares(obj) && slices.Contains(c.options, obj.Name())
-	}, func(*ast.CallExpr) ast.Expr { return nil })
+	}, underived)
 	t.expr(option)
 	return len(t.unknown) == 0
 }

@@ -144,10 +144,7 @@ func (m *module) hasTxVariant(call *ast.CallExpr) bool {
 		return false
 	}
 	fn := m.callee(call)
-	if fn == nil || fn.Signature().Recv() == nil {
-		return false
-	}
-	return ssax.HasMember(fn.Signature().Recv().Type(), fn.Name()+"Tx")
+	return fn != nil && fn.Signature().Recv() != nil && ssax.HasMember(fn.Signature().Recv().Type(), fn.Name()+"Tx")
 }
 
 // newRoutes returns the route of one client call or, for a client without a template, those

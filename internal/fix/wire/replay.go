@@ -55,7 +55,7 @@ func (m *module) traceLiterals(x ast.Expr) *trace {
 	t := m.newTrace(func(y ast.Expr) bool {
 		_, isLiteral := y.(*ast.CompositeLit)
 		return isLiteral || m.isNATSCall(y, "NewMsg")
-	}, func(*ast.CallExpr) ast.Expr { return nil })
+	}, underived)
 	t.expr(x)
 	return t
 }

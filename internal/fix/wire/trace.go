@@ -148,6 +148,9 @@ func (m *module) newTrace(isConstructor func(ast.Expr) bool, derivedFrom func(*a
 	return &trace{module: m, isConstructor: isConstructor, derivedFrom: derivedFrom, constructors: map[ast.Expr]bool{}, seen: map[value]bool{}}
 }
 
+// underived is the derivedFrom of a trace that ends at every library call.
+func underived(*ast.CallExpr) ast.Expr { return nil }
+
 // isComplete reports whether all values come from constructors.
 func (t *trace) isComplete() bool { return len(t.constructors) > 0 && len(t.unknown) == 0 }
 
