@@ -149,8 +149,8 @@ func (e *Edits) insertBelow(s ast.Stmt, lines string) {
 // beside returns the number of bytes from an offset to the end of the line, and reports
 // whether they hold at most a comment.
 func (e *Edits) beside(at int) (int, bool) {
-	rest, _, found := strings.Cut(string(e.file.Text[at:]), "\n")
-	text := strings.TrimSpace(rest)
+	rest, _, found := bytes.Cut(e.file.Text[at:], []byte("\n"))
+	text := strings.TrimSpace(string(rest))
 	return len(rest), found && (text == "" || strings.HasPrefix(text, "//"))
 }
 

@@ -41,8 +41,8 @@ type Module struct {
 	packageOf func(file string) *Package
 	paths     map[string]*Package
 	byMethod  map[string][]*types.TypeName
-	named     map[string][]types.Object
-	runtimes  map[*types.Package]*Runtime
+	named     memo.Map[string, []types.Object]
+	runtimes  memo.Map[*types.Package, *Runtime]
 	funcs     memo.Map[token.Position, *Func]
 	imports   memo.Map[string, bool]
 }
@@ -381,18 +381,12 @@ func (m *Module) byPath(path string) *Package {
 
 // Lookup returns the package-level objects with a name.
 func (m *Module) Lookup(name string) []types.Object {
-	objects, ok := m.named[name]
-	if ok {
-		return objects
-	}
-	for _, p := range m.Packages {
-		if obj := p.Types.Scope().Lookup(name); obj != nil {
-			objects = append(objects, obj)
+	return m.named.Get(name, func(string) (objects []types.Object) {
+		for _, p := range m.Packages {
+			if obj := p.Types.Scope().Lookup(name); obj != nil {
+				objects = append(objects, obj)
+			}
 		}
-	}
-	if m.named == nil {
-		m.named = map[string][]types.Object{}
-	}
-	m.named[name] = objects
-	return objects
+		return objects
+	})
 }

@@ -27,10 +27,9 @@ type Runtime struct {
 }
 
 // Runtime returns the runtime whose package is pkg.
-func (m *Module) Runtime(pkg *types.Package) *Runtime {
-	if r := m.runtimes[pkg]; r != nil {
-		return r
-	}
+func (m *Module) Runtime(pkg *types.Package) *Runtime { return m.runtimes.Get(pkg, m.newRuntime) }
+
+func (m *Module) newRuntime(pkg *types.Package) *Runtime {
 	r := &Runtime{Types: pkg, Whole: pkg, pkg: m.byPath(pkg.Path())}
 	var doc string
 	var imports []string
@@ -50,10 +49,6 @@ func (m *Module) Runtime(pkg *types.Package) *Runtime {
 		}
 		r.Whole = r.pkg.declare(whole)
 	}
-	if m.runtimes == nil {
-		m.runtimes = map[*types.Package]*Runtime{}
-	}
-	m.runtimes[pkg] = r
 	return r
 }
 

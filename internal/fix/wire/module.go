@@ -13,6 +13,7 @@ import (
 	"golang.org/x/tools/go/ast/inspector"
 	"golang.org/x/tools/go/types/typeutil"
 
+	"github.com/deliverylint/deliverylint/internal/base/memo"
 	"github.com/deliverylint/deliverylint/internal/fix"
 	"github.com/deliverylint/deliverylint/internal/fix/scaffold"
 	"github.com/deliverylint/deliverylint/internal/front/load"
@@ -31,7 +32,9 @@ type module struct {
 	funcs   map[string][]*types.Func
 	callers map[*types.Func][]*ast.CallExpr
 	// implementations caches the callees of each interface method.
-	implementations map[*types.Func][]*types.Func
+	implementations memo.Map[*types.Func, []*types.Func]
+	// mentioned caches mentions by its arguments.
+	mentioned memo.Map[string, bool]
 	// byPackage holds the calls by the import path of their callee.
 	byPackage map[string][]*ast.CallExpr
 	// byEnd holds each call under the position of its end, without an offset.
@@ -68,7 +71,7 @@ func newModule(packages []*fix.Package, outbox scaffold.Target) *module {
 	m := &module{
 		outbox: outbox, packages: map[*token.File]*fix.Package{}, funcs: map[string][]*types.Func{},
 		callers: map[*types.Func][]*ast.CallExpr{}, byEnd: map[token.Position]*ast.CallExpr{}, assigned: map[*types.Var][]value{},
-		byPackage: map[string][]*ast.CallExpr{}, implementations: map[*types.Func][]*types.Func{},
+		byPackage: map[string][]*ast.CallExpr{},
 	}
 	var files []*ast.File
 	for _, pkg := range packages {
@@ -190,7 +193,7 @@ func (m *module) callee(x ast.Expr) *types.Func {
 	return nil
 }
 
-// callees returns the functions of the module that call may run.
+// callees returns the functions of the module that call may run. The caller must not modify them.
 func (m *module) callees(call *ast.CallExpr) []*types.Func {
 	fn := m.callee(call)
 	if fn == nil || !m.declares(fn) {
@@ -200,17 +203,15 @@ func (m *module) callees(call *ast.CallExpr) []*types.Func {
 	if recv == nil || !types.IsInterface(recv.Type()) {
 		return []*types.Func{fn}
 	}
-	methods, ok := m.implementations[fn]
-	if !ok {
+	return m.implementations.Get(fn, func(*types.Func) (methods []*types.Func) {
 		for _, method := range m.funcs[fn.Name()] {
 			// Comparing the signatures first is much faster than comparing method sets.
 			if types.Identical(method.Type(), fn.Type()) && receiverImplements(method, recv.Type()) {
 				methods = append(methods, method)
 			}
 		}
-		m.implementations[fn] = methods
-	}
-	return slices.Clone(methods)
+		return methods
+	})
 }
 
 // receiverImplements reports whether fn is a method of a type that implements iface, or whose pointer does.

@@ -218,14 +218,16 @@ func (m *module) valueUse(x ast.Expr, seen map[*ast.CallExpr]bool) ast.Node {
 
 // mentions reports whether the module refers to one of the names in one of the packages.
 func (m *module) mentions(paths []string, names ...string) bool {
-	for id := range all[*ast.Ident](m.root) {
-		if slices.Contains(names, id.Name) {
-			if obj := m.object(id); obj != nil && obj.Pkg() != nil && slices.Contains(paths, obj.Pkg().Path()) {
-				return true
+	return m.mentioned.Get(fmt.Sprint(paths, names), func(string) bool {
+		for id := range all[*ast.Ident](m.root) {
+			if slices.Contains(names, id.Name) {
+				if obj := m.object(id); obj != nil && obj.Pkg() != nil && slices.Contains(paths, obj.Pkg().Path()) {
+					return true
+				}
 			}
 		}
-	}
-	return false
+		return false
+	})
 }
 
 // checkSettings fails if the relay would send through a client that confirms nothing.
