@@ -95,9 +95,11 @@ func embedsEntConfig(obj types.Object) bool {
 func isEntAPI(fn *ast.FuncDecl) bool {
 	name, recv, result := fn.Name.Name, firstType(fn.Recv), firstType(fn.Type.Results)
 	entity, role := splitEntName(recv)
-	resultEntity, _ := splitEntName(result)
+	resultEntity, resultRole := splitEntName(result)
 	switch {
 	case name == "init" && recv == "":
+		return false
+	case resultRole == EntClient && role == NotEnt && firstType(fn.Type.Params) == "context.Context": // it may pick the context's transaction
 		return false
 	case !ast.IsExported(name), entity != "", resultEntity != "", role == EntQuery, strings.HasSuffix(recv, "Mutation"):
 		return true

@@ -20,6 +20,9 @@ func TestTrim(t *testing.T) {
 			func init() { keep() }
 			func (*Order) GetID() { keep() }
 			func (*Client) Custom() { keep() }
+			func NewOrderClient(config) *OrderClient {}
+			func (*Database) client(context.Context) *Client { keep() }
+			func (*Database) Order(context.Context) *OrderClient { keep() }
 			func TxFromContext() *Tx { keep() }`,
 		"protoc-gen-go.": `
 			func (*Order) ProtoReflect() {}

@@ -19,7 +19,9 @@ type run struct {
 	mayInherit bool
 	// isGivenTx reports whether a parameter or captured variable holds one.
 	isGivenTx bool
-	steps     map[*ir.Node]*step
+	// isGivenFunc reports whether a parameter holds a known function, which f may pass on.
+	isGivenFunc bool
+	steps       map[*ir.Node]*step
 	// writes holds the placements of all writes, including those of callees.
 	writes placements
 }
@@ -173,6 +175,7 @@ func (rec *recorder) start(act *activation, previous *run, mayInherit bool) *run
 	f := act.f
 	r := &run{f: f, mayInherit: mayInherit, steps: map[*ir.Node]*step{}}
 	r.isGivenTx = slices.ContainsFunc(act.params, value.hasTx) || slices.ContainsFunc(act.free, value.hasTx)
+	r.isGivenFunc = slices.ContainsFunc(act.params, func(a value) bool { return a.kind == closure })
 	if act.root {
 		rec.roots = append(rec.roots, r)
 	}

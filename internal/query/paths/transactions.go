@@ -240,7 +240,7 @@ func (t *Transactions) findRoutes(start *step, f *ir.Func) (found [][]runCall) {
 			case g == f:
 				found = append(found, append(slices.Clip(route), call))
 			case isDirect, seen[call.callee]:
-			case g.Synthetic, g.Parent != "", t.prog.Summary.Reach(g.Symbol).Has(ir.CallsParam):
+			case g.Synthetic, g.Parent != "", call.callee.isGivenFunc, t.prog.Summary.Reach(g.Symbol).Has(ir.CallsParam):
 				seen[call.callee] = true
 				for n := range g.All() {
 					if next := call.callee.steps[n]; next != nil {

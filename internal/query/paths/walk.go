@@ -485,5 +485,8 @@ func isPresent(act *activation, s *State, v *ir.Value, h value) bool {
 // isTxLookup reports whether v looks for a transaction, in a context or through a helper,
 // and its value h is unknown.
 func isTxLookup(v *ir.Value, h value) bool {
+	if v.Kind == ir.ValueCell || v.Kind == ir.ValueChoice { // the variable is reused for the result of Begin
+		return len(v.Of) > 0 && !slices.ContainsFunc(v.Of, func(x *ir.Value) bool { return !isTxLookup(x, h) })
+	}
 	return !h.known() && (v.Kind == ir.ValueCtxValue || v.Kind == ir.ValueCall && v.Class == catalog.Tx)
 }
