@@ -280,7 +280,7 @@ func (p *Pass) ChainsTo(chains *paths.Chains, at paths.Frame, e *ir.Effect) []pa
 	case exceeded != 0:
 		p.Limits.Record(exceeded, at.Func.Symbol)
 		p.Add(site, p.reached(exceeded, at.Func))
-	case len(list) == 0 && paths.IsWrite(e) && p.handlerReaches(at.Func):
+	case len(list) == 0 && paths.IsWrite(e) && !chains.OnlySettles(at) && p.handlerReaches(at.Func):
 		p.Add(site, verdict.NoCallChain.Reason())
 	}
 	// A statement is assessed where its text is, not again inside a wrapper of the driver.

@@ -61,6 +61,11 @@ func (r Requirement) Restates(other Requirement) bool {
 // Requirements returns the requirements of the settings, in their order.
 func (c *Catalog) Requirements() []Requirement { return slices.Clone(c.required) }
 
+// Requires reports whether the settings state a requirement of the given kind.
+func (c *Catalog) Requires(kind RequirementKind) bool {
+	return slices.ContainsFunc(c.required, func(r Requirement) bool { return r.Kind == kind })
+}
+
 func requireFields() []field[Config] {
 	flag := func(kind RequirementKind, about string) field[Config] {
 		return field[Config]{string(kind), about, shape{form: formTruth}, func(p *problems, c *Config, v pair) {

@@ -221,7 +221,9 @@ func (p *Set) registeredFuncs(f *ir.Func, v *ir.Value) []string {
 }
 
 func (p *Set) addHandler(symbol string, h Handler) {
-	if f := p.prog.Funcs[symbol]; f != nil && p.calls.IsUnreachable(f, h.Discovery == ByInterface) {
+	// A requirement also holds for a consumer that no program starts yet.
+	isRequired := (h.Discovery == ByRegistration || h.Discovery == ByLoop) && p.prog.Catalog.Requires(catalog.IdempotentHandlers)
+	if f := p.prog.Funcs[symbol]; f != nil && !isRequired && p.calls.IsUnreachable(f, h.Discovery == ByInterface) {
 		p.dead[symbol] = h
 		return
 	}

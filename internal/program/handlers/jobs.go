@@ -242,14 +242,12 @@ func repeats(f *ir.Func) bool {
 // claimed reports whether the rows are already marked as taken. Work that may commit together
 // with the update of the queue runs exactly once.
 func (q *jobQueue) visit(f *ir.Func, claimed bool) (found bool) {
-	if known, ok := q.visited[f]; ok || f == nil || takesTx(f) {
+	if known, ok := q.visited[f]; ok || f == nil || takesTx(f) || q.isTxCallback(f) {
 		return known
 	}
 	q.visited[f] = false
 	for _, closure := range f.Closures {
-		if !q.isTxCallback(f, closure.Symbol) {
-			found = q.visit(q.prog.Funcs[closure.Symbol], claimed) || found
-		}
+		found = q.visit(q.prog.Funcs[closure.Symbol], claimed) || found
 	}
 	for n := range f.Calls() {
 		for _, symbol := range q.calls.PossibleCallees(f, n) {
@@ -386,10 +384,11 @@ func (p *Set) isShared(fn string, worker *ir.Func) bool {
 	})
 }
 
-// isTxCallback reports whether f passes the closure to a function that runs a transaction.
-func (p *Set) isTxCallback(f *ir.Func, closure string) bool {
-	return f.Any(func(n *ir.Node) bool {
-		return slices.ContainsFunc(n.Args, func(v *ir.Value) bool { return v != nil && v.Name == closure }) && summary.CallReaches(p.summary, n, ir.Transacts)
+// isTxCallback reports whether f is a closure that is passed to a function that runs a transaction.
+func (p *Set) isTxCallback(f *ir.Func) bool {
+	parent := p.prog.Funcs[f.Parent]
+	return parent != nil && parent.Any(func(n *ir.Node) bool {
+		return slices.ContainsFunc(n.Args, func(v *ir.Value) bool { return v != nil && v.Name == f.Symbol }) && summary.CallReaches(p.summary, n, ir.Transacts)
 	})
 }
 

@@ -33,6 +33,21 @@ func Work() { for { j := next(); `+body+` } }`)
 	}
 }
 
+// Work in the transaction that locks its row runs once, also if a helper begins that transaction.
+func TestJobInTxCallback(t *testing.T) {
+	for helper, want := range map[string]bool{`tx, _ := db.Begin(); fn(); tx.Commit()`: false, `fn()`: true} {
+		p := enginetest.Build(t, creditFunc+`
+type Job struct{ ID string }
+func next() (j Job) { db.QueryRow("SELECT id FROM chores FOR UPDATE SKIP LOCKED").Scan(&j.ID); return j }
+func run(j Job) error { return credit(j.ID) }
+func with(fn func()) { `+helper+` }
+func Work() { for { with(func() { if j := next(); run(j) == nil { db.Exec("DELETE FROM chores WHERE id = $1", j.ID) } }) } }`)
+		if _, got := p.Handlers.Root("p.run"); got != want {
+			t.Errorf("%s: run is a handler: %t, want %t", helper, got, want)
+		}
+	}
+}
+
 // A failed update of the row repeats the job, so the handler's result acknowledges nothing.
 func TestJobMarksItself(t *testing.T) {
 	p := enginetest.Build(t, creditFunc+`

@@ -68,3 +68,16 @@ func consume() {
 		t.Error("target is not a handler")
 	}
 }
+
+func TestConsumerThatNothingStarts(t *testing.T) {
+	for settings, want := range map[string]bool{"": false, "require: {idempotent-handlers: true}": true} {
+		p := enginetest.BuildWith(t, settings, `package main; func main() {}
+func consume() {
+	deliveries, _ := ch.Consume("q", "", false, false, false, false, nil)
+	for d := range deliveries { db.Exec("INSERT INTO orders (body) VALUES ($1)", d.Body); d.Ack(false) }
+}`)
+		if _, got := p.Handlers.Root("p.consume"); got != want {
+			t.Errorf("with %q, consume is a handler: %t, want %t", settings, got, want)
+		}
+	}
+}

@@ -221,6 +221,11 @@ func (w *Chains) Search(f *ir.Func, n *ir.Node) ([]Chain, limit.Limit) {
 	return out, set.exceeded
 }
 
+// OnlySettles reports whether handlers reach a call, but only to mark or remove their own job.
+func (w *Chains) OnlySettles(at Frame) bool {
+	return len(w.cache.chains.Get(at, w.search).paths) > 0 && len(w.To(at.Func, at.Node)) == 0
+}
+
 // A chainSet holds the call paths from handlers to one call.
 type chainSet struct {
 	paths    [][]Frame
