@@ -93,11 +93,14 @@ func (w claimedWork) isReported(r *report) bool {
 }
 
 // noteUnread keeps the checks beside an inbox from being safe if it is not known whether a write
-// commits with the claim.
+// commits with the claim, and those beside any claim if the delivery that loses it stores an event.
 func (w claimedWork) noteUnread() {
 	for _, e := range w.effects {
 		if w.claim.IsInbox && e.Precedes && e.Stops && paths.IsWrite(e.effect) && e.Sharing == paths.MayShare {
 			w.unread[e.At.Func] = verdict.CallerTransaction.With(e.Work.Node.Text)
+		}
+		if w.claim.IsDeliberate() && e.Precedes && e.Outcome == guard.Unheeded && e.effect.Kind == catalog.OutboxWrite {
+			w.unread[e.At.Func] = verdict.DuplicateEvent.With(e.effect.Table)
 		}
 	}
 }

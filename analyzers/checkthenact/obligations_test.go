@@ -129,6 +129,12 @@ return db.Collection("cards_#").UpdateOne(<<workPool:tx~ctx>>, bson.M{"_id": id}
 
 // unproven holds programs that have no finding, although they need not be safe.
 var unproven = map[string]string{
+	"state behind a named claim": `const schema = "CREATE TABLE inbox_# (event_id text PRIMARY KEY)"
+func dedupe(tx *sql.Tx, id string) (bool, error) { res, err := tx.Exec("INSERT INTO inbox_# (event_id) VALUES ($1) ON CONFLICT DO NOTHING", id)
+if err != nil { return false, err }; n, _ := res.RowsAffected(); return n == 1, nil }
+` + sqlTx + `isNew, err := dedupe(tx, id)` + orFail + `if !isNew { <<untested:return nil~println()>> }; var s string
+err = tx.QueryRow("SELECT status FROM orders_# WHERE id = $1", id).Scan(&s)` + orFail + `if s == "paid" { return nil }
+_, err = tx.Exec("UPDATE orders_# SET status = 'paid' WHERE id = $1", id)` + orFail + withBreak(sqlCredit, ""),
 	"claim in a CTE": withBreak(inboxDDL, "") + `var db *sql.DB
 func run(query string, args ...any) error { _, err := db.Exec(query, args...); return err }
 func other() { run("DELETE FROM drafts_#") }
@@ -189,6 +195,32 @@ func TestObligations(t *testing.T) {
 		}
 		if v.broken == "" && !isSafe || v.broken != "" && !isReported {
 			t.Errorf("%s, broken %q: got %q", v.protection, v.broken, reasons)
+		}
+	}
+}
+
+// TestUnprovenTransitions checks that a conditional update proves nothing if the state may stay the
+// same, or if the delivery that loses it still stores an event.
+func TestUnprovenTransitions(t *testing.T) {
+	const (
+		stays = sqlTx + `res, err := tx.Exec("UPDATE orders_# SET status = <<doubt:'paid'~CASE WHEN due = 0 THEN 'paid' ELSE 'open' END>> WHERE id = $1 AND status = 'open'", id)` +
+			sqlCount + sqlCredit
+		event = sqlTx + `var s string
+err = tx.QueryRow("SELECT status FROM orders_# WHERE id = $1", id).Scan(&s)` + orFail + `if s == "paid" { return nil }
+res, err := tx.Exec(` + paySQL + `)` + orFail + `if n, _ := res.RowsAffected(); n == 0 { <<doubt:return nil~println()>> }
+_, err = tx.Exec("INSERT INTO outbox (body) VALUES ($1)", id)` + orFail + `return tx.Commit() }`
+	)
+	sources := map[string]string{}
+	for name, src := range map[string]string{"stays": stays, "event": event} {
+		for _, broken := range []string{"", "doubt"} {
+			sources[name+broken] = strings.ReplaceAll(withBreak(src, broken), "#", fmt.Sprint(len(sources)))
+		}
+	}
+	results := analyzeConsumers(t, sources)
+	for name, proof := range map[string]verdict.Code{"stays": verdict.Claimed, "event": verdict.AtomicCheck} {
+		isProven := func(r verdict.Result) bool { return r.Verdict == verdict.Safe && r.Reasons[0].Code == proof }
+		if !slices.ContainsFunc(results[name], isProven) || slices.ContainsFunc(results[name+"doubt"], isProven) {
+			t.Errorf("%s: want %s only for the first of\n%v\n%v", name, proof, results[name], results[name+"doubt"])
 		}
 	}
 }

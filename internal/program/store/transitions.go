@@ -75,7 +75,8 @@ func MayMatchAgain(e *ir.Effect, a Resolver) bool {
 			return false
 		}
 		target := values(s.Set[i])
-		admitsTarget := (c.Op == "=" || c.Op == "in") && len(target) == 1 && slices.Contains(values(c), target[0])
+		mayStay := s.Set[i].From == sqltext.FromExpr // as in CASE WHEN ... THEN 'done' ELSE 'open' END
+		admitsTarget := (c.Op == "=" || c.Op == "in") && (mayStay || len(target) == 1 && slices.Contains(values(c), target[0]))
 		return admitsTarget || c.Bypass != sqltext.NoBypass
 	})
 }

@@ -225,6 +225,11 @@ func (fd *claimFinder) signalToCallers(f *ir.Func, n *ir.Node, by signal) signal
 // stoppingClaim returns a claim by n that may keep a duplicate from making the call at.
 func (fd *claimFinder) stoppingClaim(at paths.Frame, n *ir.Node, table string) Evidence {
 	found := fd.findClaim(claimQuery{at.Func, table, Suspected}, n)
+	if found.Code == verdict.DedupeName { // a name must not hide the claim behind it
+		if sound := fd.findClaim(claimQuery{at.Func, table, Proven}, n); sound.IsValid() {
+			found = sound
+		}
+	}
 	if !found.IsValid() || found.by&byAbort == 0 && fd.reactionTo(n, found.by, at) == proceeds {
 		return Evidence{}
 	}
