@@ -34,7 +34,7 @@ func Run(pass *check.Pass) {
 				pass.Add(p.Site, verdict.RequirementMet.With(a.String()))
 			case p.why.Code != verdict.Finding:
 				causes.add(a.Requirement, p)
-			case !seen[key]:
+			case !seen[key] && !p.restates:
 				seen[key] = true
 				pass.ReportRequired(p.Site, p.finding(key.category, p.why.Detail))
 			}
@@ -60,6 +60,8 @@ type Use struct {
 	// Sites are the places that it matches, of which Complying are shown to meet it.
 	Sites     []token.Position
 	Complying int
+	// Unread counts the further places that may break it.
+	Unread int
 	// Awaited reports whether it also matches a helper that has no caller yet.
 	Awaited bool
 }
@@ -81,7 +83,7 @@ type assessment struct {
 }
 
 func (a assessment) use() Use {
-	u := Use{Requirement: a.Requirement, Awaited: a.awaited}
+	u := Use{Requirement: a.Requirement, Unread: len(a.unread), Awaited: a.awaited}
 	for _, p := range a.places {
 		u.Sites = append(u.Sites, p.At.Node.Pos.Start())
 		u.Complying += ir.Btoi(p.why.IsSafe())
@@ -114,10 +116,8 @@ func (c *checker) assess(r catalog.Requirement) assessment {
 	switch r.Kind {
 	case catalog.NoPoolWrite:
 		a.places = c.checkPool()
-	case catalog.InTransaction:
-		a.places, a.awaited = c.checkRecords(r)
-	case catalog.WithEachChange:
-		a.places, a.awaited = c.checkChanges(r)
+	case catalog.InTransaction, catalog.WithEachChange:
+		a.places, a.awaited = c.checkTogether(r)
 	case catalog.GuardedColumn:
 		a.places = c.checkColumn(r)
 	case catalog.IdempotentHandlers:

@@ -12,6 +12,7 @@ import (
 	"github.com/deliverylint/deliverylint/internal/program/store"
 	"github.com/deliverylint/deliverylint/internal/program/valueflow"
 	"github.com/deliverylint/deliverylint/internal/query/guard"
+	"github.com/deliverylint/deliverylint/internal/query/paths"
 )
 
 // checkColumn requires each update of a column to depend on the stored row, whoever runs it.
@@ -47,7 +48,7 @@ func (c *checker) checkUpdate(r catalog.Requirement, w *write) verdict.Reason {
 		return verdict.DeclaredPartly.Reason()
 	case isGuarded, u.advancesWith(found.Reason):
 		return met
-	case found.Code == verdict.StoredStateCheck, found.Code == verdict.OwnRow:
+	case found.Code == verdict.StoredStateCheck, found.Code == verdict.OwnRow, c.followsGuardedUpdate(r, w):
 		return met
 	case u.partial, u.assigns(r.Column) == ir.Unknown:
 		return verdict.SQLUnresolved.Reason()
@@ -55,6 +56,24 @@ func (c *checker) checkUpdate(r catalog.Requirement, w *write) verdict.Reason {
 		return found.Reason
 	}
 	return unguarded("without a guard")
+}
+
+// followsGuardedUpdate reports whether the transaction of w has changed the same row under a guard.
+// It then holds the row's lock.
+func (c *checker) followsGuardedUpdate(r catalog.Requirement, w *write) bool {
+	isPlain := func(w *write) bool {
+		u := w.update()
+		return w.Place == paths.Inside && u.overwrite != nil && !u.partial && len(u.alternatives) == 0
+	}
+	return isPlain(w) && slices.ContainsFunc(c.byEntry[w.entry()], func(first *write) bool {
+		switch {
+		case first.Tx != w.Tx, last(first.Path).Func != last(w.Path).Func:
+			return false
+		case !c.isOn(first, r.Table), !isPlain(first), !first.update().isGuardedBy(r.Column):
+			return false
+		}
+		return c.guards.RequiresChangeOf(last(first.Path).Node, first.update().overwrite, last(w.Path), w.update().overwrite)
+	})
 }
 
 // ordering checks the obligations of the guards of w. The tests of its other columns do not count.

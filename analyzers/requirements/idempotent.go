@@ -31,7 +31,7 @@ func (c *checker) checkHandlers() (places []place) {
 		}
 		observed[handler] = true
 		// A declaration on the handler settles all of its doubts, and a setting all those about one symbol.
-		places = append(places, place{s, why, cmp.Or(why.Symbol, cmp.Or(handler, s.At.Func).Symbol)})
+		places = append(places, place{Site: s, why: why, cause: cmp.Or(why.Symbol, cmp.Or(handler, s.At.Func).Symbol)})
 	}
 	c.observe(missinginbox.Run, add)
 	c.observe(effectunkeyed.Run, add)

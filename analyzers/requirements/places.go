@@ -20,6 +20,8 @@ type place struct {
 	why verdict.Reason
 	// cause is the same for the unknown places that one change or declaration settles.
 	cause string
+	// restates reports whether a violation only follows from another, which is reported instead.
+	restates bool
 }
 
 var met = verdict.RequirementMet.Reason()
@@ -68,7 +70,7 @@ func (c *checker) merge(places []place) (merged []place) {
 	slices.SortStableFunc(merged, func(a, b place) int {
 		x, y := a.At.Node.Pos, b.At.Node.Pos
 		return cmp.Or(cmp.Compare(x.File, y.File), x.Line-y.Line, x.Col-y.Col,
-			worstFirst[a.why.Code.Verdict()]-worstFirst[b.why.Code.Verdict()])
+			worstFirst[a.why.Code.Verdict()]-worstFirst[b.why.Code.Verdict()], ir.Btoi(a.restates)-ir.Btoi(b.restates))
 	})
 	return slices.CompactFunc(merged, func(a, b place) bool { return a.At.Node.Pos.Start() == b.At.Node.Pos.Start() })
 }

@@ -11,23 +11,27 @@ import (
 // points at the last call that had the transaction at hand.
 func (c *checker) checkPool() (places []place) {
 	for _, w := range c.writes {
-		if w.Holder < 0 || !w.canJoinTx() {
-			continue
+		if why := c.checkJoin(w); why.IsValid() {
+			places = append(places, w.at(w.Path[w.Holder], why))
 		}
-		why := met
-		switch {
-		case w.Joins == paths.Inside:
-		case c.isOtherStore(w):
-			continue
-		case w.Joins == paths.Undecided:
-			why = verdict.HandleUnresolved.Reason()
-		default:
-			opener := c.IR.Outermost(w.Path[w.Opener].Func)
-			why = violation(fmt.Sprintf("%s bypasses the transaction that is open in %s: a rollback does not undo it", w, opener.Name))
-		}
-		places = append(places, w.at(w.Path[w.Holder], why))
 	}
 	return places
+}
+
+// checkJoin returns no reason if there is no transaction that w could be part of.
+func (c *checker) checkJoin(w *write) verdict.Reason {
+	switch {
+	case w.Holder < 0, !w.canJoinTx():
+		return verdict.Reason{}
+	case w.Joins == paths.Inside:
+		return met
+	case c.isOtherStore(w):
+		return verdict.Reason{}
+	case w.Joins == paths.Undecided:
+		return verdict.HandleUnresolved.Reason()
+	}
+	opener := c.IR.Outermost(w.Path[w.Opener].Func)
+	return violation(fmt.Sprintf("%s bypasses the transaction that is open in %s: a rollback does not undo it", w, opener.Name))
 }
 
 // isOtherStore reports whether the writes of the open transaction go to another kind of database than w.

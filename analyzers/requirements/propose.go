@@ -2,6 +2,7 @@ package requirements
 
 import (
 	"cmp"
+	"go/token"
 	"slices"
 	"strings"
 
@@ -25,11 +26,12 @@ func Propose(prog *engine.Result) (proposed []Use) {
 		}
 		return ok
 	}
-	const none, half, most = 0, 50, 66
-	propose(catalog.Requirement{Kind: catalog.NoPoolWrite}, none)
+	// A rule about one table needs more evidence, above all if that only shares transactions with the outbox.
+	const half, majority, most = 50, 51, 75
+	propose(catalog.Requirement{Kind: catalog.NoPoolWrite}, half)
 	outboxes := c.candidates(c.asOutbox)
 	for _, r := range outboxes {
-		if !propose(r, none) {
+		if !propose(r, majority) {
 			continue
 		}
 		for _, each := range c.candidates(c.asChange) {
@@ -38,11 +40,11 @@ func Propose(prog *engine.Result) (proposed []Use) {
 		}
 	}
 	for _, r := range c.candidates(c.asInbox) {
-		propose(r, none)
+		propose(r, majority)
 	}
 	for _, r := range c.candidates(asGuarded) {
 		if !slices.ContainsFunc(outboxes, func(o catalog.Requirement) bool { return c.IR.Catalog.SameTable(o.Table, r.Table) }) {
-			propose(r, half)
+			propose(r, majority)
 		}
 	}
 	propose(catalog.Requirement{Kind: catalog.IdempotentHandlers}, half)
@@ -57,12 +59,31 @@ func (c *checker) candidates(suggest func(w *write, table string) []catalog.Requ
 				return old == r || c.isOn(w, cmp.Or(old.Table, old.Changed)) && catalog.BareName(old.Column) == catalog.BareName(r.Column)
 			})
 			if !isKnown {
+				r.Table, r.Changed = c.sqlName(r.Table), c.sqlName(r.Changed)
 				list = append(list, r)
 			}
 		}
 	}
 	slices.SortFunc(list, func(a, b catalog.Requirement) int { return strings.Compare(a.String(), b.String()) })
 	return list
+}
+
+// sqlName returns the name of the table of a row type, if some write shows it, and otherwise name.
+func (c *checker) sqlName(name string) string {
+	for _, w := range c.writes {
+		if token.IsExported(name) && c.IR.Catalog.SameTable(name, cmp.Or(w.tables...)) {
+			name = w.tables[0]
+		}
+	}
+	return name
+}
+
+// columnName spells a field such as PaymentStatus as its column.
+func columnName(field string) string {
+	if name := strings.Join(heuristic.Words(field), "_"); token.IsExported(field) && catalog.SameName(name, field) {
+		return name
+	}
+	return field
 }
 
 func (c *checker) asOutbox(w *write, table string) []catalog.Requirement {
@@ -96,7 +117,7 @@ func asGuarded(w *write, table string) (list []catalog.Requirement) {
 		isOrdered := slices.ContainsFunc(u.compared, func(c sqltext.Column) bool { return c.Name == set.Name && isSameValue(c, set) })
 		isVersion := heuristic.VersionColumn.Matches(set.Name) || isOrdered
 		if table != "" && !strings.Contains(set.Name, ".") && (heuristic.StateColumn.Matches(set.Name) || isVersion && u.isGuardedBy(set.Name)) {
-			list = append(list, catalog.Requirement{Kind: catalog.GuardedColumn, Table: table, Column: set.Name})
+			list = append(list, catalog.Requirement{Kind: catalog.GuardedColumn, Table: table, Column: columnName(set.Name)})
 		}
 	}
 	return list

@@ -35,58 +35,60 @@ func denotes(symbol string, function catalog.Symbol) bool {
 	return parsed == function
 }
 
-// checkRecords requires each record to share its transaction with another write.
-func (c *checker) checkRecords(r catalog.Requirement) (places []place, awaited bool) {
-	isChange := func(w *write) bool { return !c.isRecord(r, w) && w.canJoinTx() }
-	records, awaited := c.judged(func(w *write) bool { return c.isRecord(r, w) })
-	for _, w := range records {
-		changes, why := c.partners(w, isChange)
-		switch {
-		case len(changes) > 0:
-			why = met
-		case why.IsValid():
-		case w.Place == paths.Outside:
-			why = violation(w.String() + " runs outside any transaction: it can commit without its change")
-		default:
-			why = violation(w.String() + " shares no transaction with a change: either can commit without the other")
-		}
-		places = append(places, w.at(w.caller(), why))
-	}
-	return blameCallers(places), awaited
-}
-
-// checkChanges requires a record in the transaction of each write to the table r.Changed.
-func (c *checker) checkChanges(r catalog.Requirement) (places []place, awaited bool) {
-	name := cmp.Or(r.Table, r.Function.Name)
-	changes, awaited := c.judged(func(w *write) bool { return c.isOn(w, r.Changed) && !c.isRecord(r, w) })
-	for _, w := range changes {
-		records, why := c.partners(w, func(other *write) bool { return c.isRecord(r, other) })
-		switch {
-		case c.alwaysRunsWith(w, records):
-			why = met
-		case why.IsValid():
-		case len(records) > 0:
-			why = violation(fmt.Sprintf("%s can commit on a path that skips %s or ignores its failure: the change goes unrecorded", w, name))
-		default:
-			why = violation(fmt.Sprintf("%s shares no transaction with %s: the change can go unrecorded", w, name))
-		}
-		places = append(places, w.at(w.caller(), why))
-	}
-	return blameCallers(places), awaited
-}
-
-// judged returns the selected writes that can be judged, and whether others await a caller.
-func (c *checker) judged(selects func(*write) bool) (list []*write, awaited bool) {
+// checkTogether checks the writes that r is about, and reports whether others await a caller.
+func (c *checker) checkTogether(r catalog.Requirement) (places []place, awaited bool) {
 	for _, w := range c.writes {
+		applies, check := c.isRecord(r, w), c.checkRecord
+		if r.Kind == catalog.WithEachChange {
+			applies, check = !applies && c.isOn(w, r.Changed), c.checkChange
+		}
 		switch {
-		case !selects(w):
+		case !applies:
 		case c.awaitsCaller(w):
 			awaited = true
 		default:
-			list = append(list, w)
+			p := w.at(w.caller(), check(r, w))
+			p.restates = p.why.Code == verdict.Finding && c.followsFromPoolWrite(r, w)
+			places = append(places, p)
 		}
 	}
-	return list, awaited
+	return blameCallers(places), awaited
+}
+
+// checkRecord requires the record w to share its transaction with another write.
+func (c *checker) checkRecord(r catalog.Requirement, w *write) verdict.Reason {
+	switch changes, doubt := c.partners(w, func(other *write) bool { return other != w && !c.isRecord(r, other) && other.canJoinTx() }); {
+	case len(changes) > 0:
+		return met
+	case doubt.IsValid():
+		return doubt
+	case w.Place == paths.Outside:
+		return violation(w.String() + " runs outside any transaction: it can commit without its change")
+	}
+	return violation(w.String() + " shares no transaction with a change: either can commit without the other")
+}
+
+// checkChange requires a record in the transaction of w.
+func (c *checker) checkChange(r catalog.Requirement, w *write) verdict.Reason {
+	name := cmp.Or(r.Table, r.Function.Name)
+	switch records, doubt := c.partners(w, func(other *write) bool { return c.isRecord(r, other) }); {
+	case c.alwaysRunsWith(w, records):
+		return met
+	case doubt.IsValid():
+		return doubt
+	case len(records) > 0:
+		return violation(fmt.Sprintf("%s can commit on a path that skips %s or ignores its failure: the change goes unrecorded", w, name))
+	}
+	return violation(fmt.Sprintf("%s shares no transaction with %s: the change can go unrecorded", w, name))
+}
+
+// followsFromPoolWrite reports whether w, or the record that belongs in its transaction, is reported
+// for bypassing that transaction.
+func (c *checker) followsFromPoolWrite(r catalog.Requirement, w *write) bool {
+	return c.IR.Catalog.Requires(catalog.NoPoolWrite) && slices.ContainsFunc(c.byEntry[w.entry()], func(other *write) bool {
+		isOwnRecord := r.Kind == catalog.WithEachChange && w.Holder >= 0 && forkOf(w, other) > w.Opener && c.isRecord(r, other)
+		return (other == w || isOwnRecord && c.onOnePath(w, other)) && c.checkJoin(other).Code == verdict.Finding
+	})
 }
 
 // hasOuterTx reports whether w is in a transaction whose beginning was not seen.
@@ -115,8 +117,9 @@ func (c *checker) awaitsCaller(w *write) bool {
 		return w.hasOuterTx()
 	case takesHandle, c.borrowsTx[ownerOf(f)]:
 		return true
-	default: // a store's method that only calls such a helper
-		return f.IsStoreMethod() && f.Package == inner.Package && c.borrowsTx[ownerOf(inner)]
+	default: // a store's method or a wrapper that only calls such a helper
+		onlyForwards := !f.Any(func(n *ir.Node) bool { return n.IsCall() && n != w.Path[0].Node })
+		return (f.IsStoreMethod() || onlyForwards) && f.Package == inner.Package && c.borrowsTx[ownerOf(inner)]
 	}
 }
 

@@ -3,6 +3,7 @@ package requirements
 import (
 	"fmt"
 	"slices"
+	"strings"
 
 	"github.com/deliverylint/deliverylint/internal/base/limit"
 	"github.com/deliverylint/deliverylint/internal/base/verdict"
@@ -49,6 +50,7 @@ func (ds doubts) report(pass *check.Pass) {
 		}
 		for _, p := range d.places[1:] {
 			f.Flow = append(f.Flow, check.Step(p.At.Node, "has the same cause"))
+			f.Alike = append(f.Alike, p.finding(category.CannotVerify, ""))
 		}
 		pass.ReportRequired(first.Site, f)
 	}
@@ -62,24 +64,35 @@ func (c *checker) unreadWrites(r catalog.Requirement) (places []place) {
 	for _, hit := range c.limits.Hits() {
 		f := c.IR.Funcs[hit.Func]
 		if f != nil && hit.Limit.Impact() == limit.SkipsCode && c.Summary.Reach(f.Symbol)&(ir.Writes|ir.WritesOutbox) != 0 {
-			places = append(places, place{declarationOf(f), verdict.Reached(hit.Limit, f.Name), hit.Limit.String()})
+			places = append(places, place{Site: declarationOf(f), why: verdict.Reached(hit.Limit, f.Name), cause: hit.Limit.String()})
 		}
 	}
 	for _, w := range c.writes {
-		if w.hasUnknownTable() && mayConcern(r, w) {
+		if w.hasUnknownTable() && !c.awaitsCaller(w) && !c.runsScript(w) && c.mayBreak(r, w) {
 			places = append(places, w.at(w.statement(), verdict.SQLUnresolved.With("its table is not known")))
 		}
 	}
 	return places
 }
 
-// mayConcern reports whether r would apply to w if that were on the right table.
-func mayConcern(r catalog.Requirement, w *write) bool {
+// runsScript reports whether w executes a file as it is, outside handlers and requests. That is what
+// a migration tool does, and those are not checked either.
+func (c *checker) runsScript(w *write) bool {
+	at := last(w.Path)
+	readsFile := func(n *ir.Node) bool { return strings.HasSuffix(n.Static, ".ReadFile") && at.Node.UsesResultOf(n) }
+	isServing := c.Handlers.Reaches(at.Func.Symbol) || c.Handlers.ServesRequest(w.entry())
+	return len(w.Effect.Data.Params) == 0 && !isServing && at.Func.Any(readsFile)
+}
+
+// mayBreak reports whether w might break r if it were on the right table.
+func (c *checker) mayBreak(r catalog.Requirement, w *write) bool {
 	switch r.Kind {
 	case catalog.InTransaction:
-		return r.Table != "" && w.mayInsert()
+		return r.Table != "" && w.mayInsert() && !c.checkRecord(r, w).IsSafe()
+	case catalog.WithEachChange:
+		return !c.checkChange(r, w).IsSafe()
 	case catalog.GuardedColumn:
 		return w.update().assigns(r.Column) != ir.No
 	}
-	return r.Kind == catalog.WithEachChange
+	return false
 }

@@ -106,7 +106,11 @@ func (w *write) caller() paths.Frame {
 // at returns the outcome why at one of the calls of w. The methods of a store get their handle
 // and table in the same way, so a doubt about those has the store as its cause.
 func (w *write) at(call paths.Frame, why verdict.Reason) place {
-	return place{check.Site{Kind: verdict.Write, At: call, Calls: w.Path}, why, ownerOf(w.statement().Func)}
+	cause := ownerOf(w.statement().Func)
+	if why.Code == verdict.CallerTransaction { // accepting one caller says nothing about the next
+		cause = w.entry().Symbol
+	}
+	return place{Site: check.Site{Kind: verdict.Write, At: call, Calls: w.Path}, why: why, cause: cause}
 }
 
 // ownerOf returns the receiver type of f, or else its package.

@@ -155,6 +155,8 @@ type Finding struct {
 	// InHelper locates the same violation in the goroutine that the called helper
 	// starts, or is nil. A comment or baseline entry for it covers every caller.
 	InHelper *Finding
+	// Alike holds the other places that the finding stands for. A comment at any of them accepts it.
+	Alike []Finding
 	// Repeats is the table.column that a second delivery changes again, or "".
 	Repeats string
 	// AddsAmount reports whether that delivery certainly adds an amount again, rather than a count or a row.

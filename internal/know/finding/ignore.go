@@ -42,7 +42,7 @@ func (ig *Ignores) Read(fset *token.FileSet, pkg string, files []*ast.File) {
 func (ig *Ignores) Filter(list []Finding) []Finding {
 	var kept []Finding
 	for _, f := range list {
-		silent := false
+		silent := len(ig.Filter(f.Alike)) < len(f.Alike)
 		for at := &f; at != nil; at = at.InHelper {
 			for _, d := range ig.byFile[at.Pos.Filename] {
 				if name := d.silences(at); name != "" {

@@ -106,6 +106,20 @@ func (fd *writeFinder) followsOwnInsert(chain *paths.Chain, o *store.Overwrite, 
 	})
 }
 
+// RequiresChangeOf reports whether the update o at the given call runs only if an earlier statement
+// of its function, first, has changed the row with the same ID.
+func (fd *writeFinder) RequiresChangeOf(first *ir.Node, changed *store.Overwrite, at paths.Frame, o *store.Overwrite) bool {
+	keyOf := func(o *store.Overwrite) *ir.Lineage {
+		for _, c := range o.Compared {
+			if c.Op == "=" && heuristic.PrimaryKeyColumn.Matches(c.Name) {
+				return o.ComparedWith(c)
+			}
+		}
+		return nil
+	}
+	return keyOf(o) != nil && reflect.DeepEqual(keyOf(changed), keyOf(o)) && fd.requiresResult(at, first, ir.TestsPresence)
+}
+
 // updatesCreatedEntity reports whether o has no condition but the entity that its function has
 // inserted successfully, as in db.Create(&run) and then db.Model(&run).Update("status", s).
 func (fd *writeFinder) updatesCreatedEntity(chain *paths.Chain, o *store.Overwrite) bool {

@@ -26,7 +26,7 @@ func TemplateWith(proposed []requirements.Use) string {
 		fmt.Fprintf(&b, "#     - %s  # %s\n", text, counts)
 	}
 	for _, u := range proposed {
-		counts := fmt.Sprintf("%d of %d places comply", u.Complying, len(u.Sites))
+		counts := fmt.Sprintf("%d of %d places comply%s", u.Complying, len(u.Sites), unread(u))
 		switch u.Kind {
 		case catalog.NoPoolWrite, catalog.IdempotentHandlers:
 			fmt.Fprintf(&b, "#   %s: true  # %s\n", u.Kind, counts)
@@ -45,13 +45,21 @@ func TemplateWith(proposed []requirements.Use) string {
 	return header + "\n\n" + b.String() + "\n" + examples
 }
 
+// unread mentions the places beyond the matches of u that a run will report.
+func unread(u requirements.Use) string {
+	if u.Unread == 0 {
+		return ""
+	}
+	return fmt.Sprintf(" (%d more cannot be read)", u.Unread)
+}
+
 // changesLine returns the line that lists the tables whose changes come with record, or "".
 func changesLine(record string, proposed []requirements.Use) string {
 	var tables, counts []string
 	for _, u := range proposed {
 		if u.Kind == catalog.WithEachChange && u.Subject() == record {
 			tables = append(tables, scalar(u.Changed))
-			counts = append(counts, fmt.Sprintf("%d of %d", u.Complying, len(u.Sites)))
+			counts = append(counts, fmt.Sprintf("%d of %d%s", u.Complying, len(u.Sites), unread(u)))
 		}
 	}
 	if len(tables) == 0 {

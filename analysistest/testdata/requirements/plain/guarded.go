@@ -62,3 +62,45 @@ func (s *Store) reopen(query, id string) { s.db.Exec(query, id) }
 func (s *Store) wrongDeclared(query, id string) {
 	s.reopen(query, id) // want unguarded-write "tickets.status"
 }
+
+func (s *Store) rightSecondUpdate(id, other string) error {
+	return s.inTx(func(tx *sql.Tx) error {
+		res, err := tx.Exec("UPDATE tickets SET status = 'held' WHERE id = $1 AND status = 'open'", id)
+		if err != nil {
+			return err
+		}
+		if n, _ := res.RowsAffected(); n == 0 {
+			return nil
+		}
+		_, err = tx.Exec("UPDATE tickets SET status = 'closed' WHERE id = $1", id)
+		return err
+	})
+}
+
+func (s *Store) wrongSecondUpdateIfRejected(id, other string) error {
+	return s.inTx(func(tx *sql.Tx) error {
+		res, err := tx.Exec("UPDATE tickets SET status = 'held' WHERE id = $1 AND status = 'open'", id)
+		if err != nil {
+			return err
+		}
+		if n, _ := res.RowsAffected(); n != 0 {
+			return nil
+		}
+		_, err = tx.Exec("UPDATE tickets SET status = 'closed' WHERE id = $1", id) // want unguarded-write "tickets.status"
+		return err
+	})
+}
+
+func (s *Store) wrongSecondUpdateOfOtherRow(id, other string) error {
+	return s.inTx(func(tx *sql.Tx) error {
+		res, err := tx.Exec("UPDATE tickets SET status = 'held' WHERE id = $1 AND status = 'open'", id)
+		if err != nil {
+			return err
+		}
+		if n, _ := res.RowsAffected(); n == 0 {
+			return nil
+		}
+		_, err = tx.Exec("UPDATE tickets SET status = 'closed' WHERE id = $1", other) // want unguarded-write "tickets.status"
+		return err
+	})
+}

@@ -1,6 +1,9 @@
 package plain
 
-import "database/sql"
+import (
+	"database/sql"
+	"os"
+)
 
 type execer interface {
 	Exec(string, ...any) (sql.Result, error)
@@ -100,3 +103,26 @@ func (s *Store) wrongNoTransaction(id string) {
 func (s *Store) unknownStatement(queries map[string]string, name string) {
 	s.db.Exec(queries[name]) // want cannot-verify "table is not known"
 }
+
+func (s *Store) wrongEventOnPool(id string) error {
+	return s.inTx(func(tx *sql.Tx) error {
+		if err := pay(tx, id); err != nil {
+			return err
+		}
+		return emit(s.db, "paid") // want pool-write "outbox bypasses"
+	})
+}
+
+type Scripts struct{ db *sql.DB }
+
+func (s *Scripts) rightMigration(file string) {
+	script, _ := os.ReadFile(file)
+	s.db.Exec(string(script))
+}
+
+func (s *Scripts) unknownQueryFromFile(file, id string) {
+	query, _ := os.ReadFile(file)
+	s.db.Exec(string(query), id) // want cannot-verify "outbox: the statement"
+}
+
+func rightUnknownHelperWithoutCaller(tx *sql.Tx, queries []string) { tx.Exec(queries[0]) }
