@@ -35,6 +35,8 @@ type module struct {
 	implementations memo.Map[*types.Func, []*types.Func]
 	// mentioned caches mentions by its arguments.
 	mentioned memo.Map[string, bool]
+	// copies caches headerCopies.
+	copies memo.Map[string, []ast.Expr]
 	// byPackage holds the calls by the import path of their callee.
 	byPackage map[string][]*ast.CallExpr
 	// byEnd holds each call under the position of its end, without an offset.

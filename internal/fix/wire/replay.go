@@ -24,7 +24,7 @@ func (m *module) checkReplay(c *client, call *ast.CallExpr) error {
 	case m.mentions([]string{natsPath, natsPath + "/jetstream"}, natsConditions...):
 		return errors.New("the module makes messages depend on the last one of their stream, which may have changed when the relay sends")
 	}
-	for _, to := range m.headerCopies("Nats-Msg-Id") {
+	for _, to := range m.copies.Get("Nats-Msg-Id", m.headerCopies) {
 		if fix.TypeName(m.typeOf(to)) == natsPath+".Msg" {
 			return fmt.Errorf("the headers of a received message are passed on at %s, and a stream would drop all but one message with the relay's ID; delete Nats-Msg-Id there", place(m.position(to)))
 		}
