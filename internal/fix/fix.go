@@ -60,8 +60,8 @@ type Facts struct {
 
 // A Relay is a function that drains an outbox.
 type Relay struct {
-	Table string
-	Pos   token.Position
+	Table, Package string
+	Pos            token.Position
 }
 
 // File is a file of a package with its bytes.

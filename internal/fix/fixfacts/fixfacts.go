@@ -25,7 +25,7 @@ func (q *fixQueries) relays() (list []fix.Relay) {
 	for _, r := range q.prog.Recovery.OutboxRelays() {
 		if !seen[r.Table.Name] {
 			seen[r.Table.Name] = true
-			list = append(list, fix.Relay{Table: r.Table.Name, Pos: r.Func.Pos.Start()})
+			list = append(list, fix.Relay{Table: r.Table.Name, Package: r.Func.Package, Pos: r.Func.Pos.Start()})
 		}
 	}
 	return list

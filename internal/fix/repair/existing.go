@@ -4,10 +4,12 @@ import (
 	"go/types"
 	"slices"
 
+	"github.com/deliverylint/deliverylint/internal/fix"
 	"github.com/deliverylint/deliverylint/internal/front/ssax"
 	"github.com/deliverylint/deliverylint/internal/know/category"
 	"github.com/deliverylint/deliverylint/internal/know/finding"
 	"github.com/deliverylint/deliverylint/internal/know/rulename"
+	"github.com/deliverylint/deliverylint/internal/query/paths"
 )
 
 // This file finds what the module already has for a repair.
@@ -59,7 +61,7 @@ func (p *planner) wiredOutbox() *types.Package {
 	return nil
 }
 
-// ownOutboxes returns a step for each outbox of the module.
+// ownOutboxes returns a step for each outbox of the finding's service or, if that has none, of the module.
 func (p *planner) ownOutboxes() (steps []finding.PlanStep) {
 	if wired := p.wiredOutbox(); wired != nil {
 		return []finding.PlanStep{{Text: "The module has a wired outbox. A client call that it wraps stores its message if it gets the context " + wired.Name() +
@@ -68,7 +70,12 @@ func (p *planner) ownOutboxes() (steps []finding.PlanStep) {
 	if len(p.module.Packages) == 0 {
 		return nil
 	}
-	for _, relay := range p.module.Packages[0].Relays() {
+	relays := p.module.Packages[0].Relays()
+	isForeign := func(r fix.Relay) bool { return !paths.SameService(r.Package, p.f.Package) }
+	if own := slices.DeleteFunc(slices.Clone(relays), isForeign); len(own) > 0 {
+		relays = own
+	}
+	for _, relay := range relays {
 		steps = append(steps, finding.PlanStep{Pos: relay.Pos, Text: "The module has an outbox, " + relay.Table +
 			", whose relay is here. Use it if it is in the database of the write, and make sure that the relay sends the same message to the same place."})
 	}
