@@ -11,6 +11,7 @@ import (
 	"github.com/deliverylint/deliverylint/internal/ir"
 	"github.com/deliverylint/deliverylint/internal/know/catalog"
 	"github.com/deliverylint/deliverylint/internal/know/finding"
+	"github.com/deliverylint/deliverylint/internal/program/valueflow"
 	"github.com/deliverylint/deliverylint/internal/query/paths"
 	"github.com/deliverylint/deliverylint/internal/query/recovery"
 )
@@ -51,6 +52,7 @@ type checker struct {
 	pass       *check.Pass
 	prog       *engine.Result
 	walker     *paths.Walker
+	tracer     *valueflow.Tracer
 	forwarders *recovery.Forwarders
 	// candidates are the non-atomic pairs of a write and a publish. exemptions
 	// holds, for each, the reason why it is not reported, if any.
@@ -73,7 +75,7 @@ type checker struct {
 
 // newChecker walks the program and assesses the candidates.
 func newChecker(pass *check.Pass) *checker {
-	c := &checker{pass: pass, prog: pass.Prog}
+	c := &checker{pass: pass, prog: pass.Prog, tracer: valueflow.NewTracer(pass.Prog.Values)}
 	c.withoutOutbox = map[*ir.Node]verdict.Reason{}
 	c.brokenOutboxes = pass.NewSearch(nil, c.brokenOutbox)
 	c.reads = pass.NewSearch(nil, readsRows)

@@ -16,13 +16,11 @@ import (
 
 // topics returns the topics of the publish at the end of path.
 func (c *checker) topics(path []paths.Frame) []ir.Text {
-	chain := c.walker.ChainFor(path)
-	return model.Topics(chain.Tracer, chain.Path)
+	return model.Topics(c.tracer, path)
 }
 
 func (c *checker) intent(path []paths.Frame) catalog.Intent {
-	chain := c.walker.ChainFor(path)
-	return c.prog.PublishIntent(chain.Tracer, chain.Path)
+	return c.prog.PublishIntent(c.tracer, path)
 }
 
 // declaredDelivery returns a reason if the settings accept the loss of the publish at

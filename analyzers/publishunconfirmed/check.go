@@ -12,13 +12,14 @@ import (
 	"github.com/deliverylint/deliverylint/internal/know/catalog"
 	"github.com/deliverylint/deliverylint/internal/program/model"
 	"github.com/deliverylint/deliverylint/internal/program/producer"
+	"github.com/deliverylint/deliverylint/internal/program/valueflow"
 	"github.com/deliverylint/deliverylint/internal/query/paths"
 )
 
 // Run gives a verdict to every publish, and to every setting that turns confirmations off.
 func Run(pass *check.Pass) {
 	c := &checker{
-		pass: pass, prog: pass.Prog, walker: pass.NewWalker(storedCalls{}), stored: map[*ir.Func]storedCalls{},
+		pass: pass, prog: pass.Prog, tracer: valueflow.NewTracer(pass.Prog.Values), stored: map[*ir.Func]storedCalls{},
 		affected: map[*ir.Client][][]paths.Frame{}, exempt: map[*ir.Client][]verdict.Reason{},
 	}
 	c.storedCopies = pass.NewSearch(nil, c.storedCopy)
@@ -42,7 +43,7 @@ func Run(pass *check.Pass) {
 type checker struct {
 	pass         *check.Pass
 	prog         *engine.Result
-	walker       *paths.Walker            // only resolves values
+	tracer       *valueflow.Tracer
 	stored       map[*ir.Func]storedCalls // by the function that was walked
 	storedCopies *check.Search
 	// affected holds the call paths whose messages a client must not lose, and exempt
@@ -103,8 +104,7 @@ func (c *checker) queuesForPublisher(at paths.Frame, index *producer.Index) bool
 
 // newRoute also returns the reason why the message need not be confirmed, if any.
 func (c *checker) newRoute(p *producer.Publish, path []paths.Frame) (route, verdict.Reason) {
-	chain := c.walker.ChainFor(path)
-	intent := c.prog.PublishIntent(chain.Tracer, chain.Path)
+	intent := c.prog.PublishIntent(c.tracer, path)
 	r := route{p, path, intent.Delivery == catalog.Required}
 	switch {
 	case intent.ToleratesLoss():
@@ -114,7 +114,7 @@ func (c *checker) newRoute(p *producer.Publish, path []paths.Frame) (route, verd
 	case r.required:
 		return r, verdict.Reason{}
 	}
-	return r, check.NonEvent(path, model.Topics(chain.Tracer, chain.Path))
+	return r, check.NonEvent(path, model.Topics(c.tracer, path))
 }
 
 // faultOf returns the fault of the library call itself, or the zero fault.

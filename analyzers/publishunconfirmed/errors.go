@@ -111,7 +111,7 @@ func (c *checker) storedCopy(at paths.Frame) verdict.Reason {
 func (c *checker) isPolled(at paths.Frame, write *ir.Effect) bool {
 	path := []paths.Frame{at}
 	return c.prog.Recovery.Polling(paths.Witness{Path: path, Effect: write}).IsValid() &&
-		(write.Statement != nil || len(store.AssignedColumns(write, c.walker.ChainFor(path))) > 0)
+		(write.Statement != nil || len(store.AssignedColumns(write, &paths.Chain{Path: path, Tracer: c.tracer})) > 0)
 }
 
 // writesAround reports whether a call in the given relation to at may write.

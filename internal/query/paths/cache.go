@@ -8,7 +8,6 @@ import (
 	"github.com/deliverylint/deliverylint/internal/ir/cfg"
 	"github.com/deliverylint/deliverylint/internal/know/catalog"
 	"github.com/deliverylint/deliverylint/internal/know/heuristic"
-	"github.com/deliverylint/deliverylint/internal/program/valueflow"
 )
 
 // A codeCache memoizes properties of the code that depend on neither a path nor a
@@ -96,12 +95,4 @@ func (w *Walker) anyCallee(n *ir.Node, match func(*ir.Func) bool) bool {
 		f := w.Prog.IR.Funcs[symbol]
 		return f != nil && match(f)
 	})
-}
-
-// ChainFor returns a chain for tracing values at the end of path.
-func (w *Walker) ChainFor(path []Frame) *Chain {
-	if w.tracer == nil {
-		w.tracer = valueflow.NewTracer(w.Prog.Values)
-	}
-	return &Chain{Path: path, Tracer: w.tracer}
 }

@@ -10,7 +10,6 @@ import (
 	"github.com/deliverylint/deliverylint/internal/ir/cfg"
 	"github.com/deliverylint/deliverylint/internal/know/catalog"
 	"github.com/deliverylint/deliverylint/internal/program/model"
-	"github.com/deliverylint/deliverylint/internal/program/valueflow"
 )
 
 // A Walker runs one rule over the paths of a program. It is not safe for
@@ -47,7 +46,6 @@ type Walker struct {
 	// derivedResults caches the results of returnsInputs.
 	derivedResults map[*ir.Value]bool
 	cache          *codeCache
-	tracer         *valueflow.Tracer // created on first use
 
 	candidates  candidateSet
 	reported    map[eachKey]*big.Int // the sites that reportEach has paired
