@@ -3,6 +3,7 @@ package publishunconfirmed
 import (
 	"cmp"
 	"slices"
+	"sync"
 
 	"github.com/deliverylint/deliverylint/internal/base/verdict"
 	"github.com/deliverylint/deliverylint/internal/check"
@@ -23,6 +24,7 @@ func Run(pass *check.Pass) {
 		affected: map[*ir.Client][][]paths.Frame{}, exempt: map[*ir.Client][]verdict.Reason{},
 	}
 	c.storedCopies = pass.NewSearch(nil, c.storedCopy)
+	c.relayed = sync.OnceValue(c.findRelayed)
 	index := producer.Find(c.prog.Program)
 	for _, p := range index.Publishes {
 		c.checkPublish(p)
@@ -46,6 +48,7 @@ type checker struct {
 	tracer       *valueflow.Tracer
 	stored       map[*ir.Func]storedCalls // by the function that was walked
 	storedCopies *check.Search
+	relayed      func() map[ir.Call]bool
 	// affected holds the call paths whose messages a client must not lose, and exempt
 	// the reasons why it may lose the others.
 	affected map[*ir.Client][][]paths.Frame

@@ -1,8 +1,6 @@
 package publishunconfirmed
 
 import (
-	"slices"
-
 	"github.com/deliverylint/deliverylint/internal/ir"
 	"github.com/deliverylint/deliverylint/internal/ir/cfg"
 	"github.com/deliverylint/deliverylint/internal/know/catalog"
@@ -67,15 +65,19 @@ func (c *checker) stores(root *ir.Func, n *ir.Node) bool {
 }
 
 // isRelayed reports whether a relay sends its rows through r.
-func (c *checker) isRelayed(r route) bool {
+func (c *checker) isRelayed(r route) bool { return c.relayed()[r.path[0]] }
+
+// findRelayed returns the calls that lead from a relay to its publishes.
+func (c *checker) findRelayed() map[ir.Call]bool {
+	calls := map[ir.Call]bool{}
 	for _, relay := range c.prog.Recovery.Relays() {
 		for _, send := range relay.Sends() {
-			if slices.Contains(send.Path, r.path[0]) {
-				return true
+			for _, call := range send.Path {
+				calls[call] = true
 			}
 		}
 	}
-	return false
+	return calls
 }
 
 // leavesRowPending reports whether the relay f collects a row for marking only if n succeeds.
