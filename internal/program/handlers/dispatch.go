@@ -6,7 +6,6 @@ import (
 	"maps"
 	"slices"
 	"strings"
-	"sync"
 
 	"github.com/deliverylint/deliverylint/internal/ir"
 	"github.com/deliverylint/deliverylint/internal/ir/cfg"
@@ -371,15 +370,15 @@ func (d *dispatchSearch) routesThrough(f *ir.Func, n *ir.Node, target string) bo
 //	}
 func (d *dispatchSearch) switchCases(f *ir.Func) map[*ir.Node]string {
 	cases, callees := map[*ir.Node]string{}, map[string]bool{}
-	graph := sync.OnceValue(func() *cfg.Graph { return cfg.NewGraph(f) })
 	for i := range f.Blocks {
 		test := f.Blocks[i].If
 		if test == nil || len(test.Excludes) == 0 || test.TestsError() || test.From != nil && !d.a.Of(f, test.From).Has(ir.FromMessage) {
 			continue
 		}
+		graph := cfg.NewGraph(f)
 		var steps []*ir.Node
 		for n := range f.Calls() {
-			if d.p.doesWork(f, n) && graph().Dominates(f.Blocks[i].Succs[test.CaseSide], graph().BlockOf(n)) {
+			if d.p.doesWork(f, n) && graph.Dominates(f.Blocks[i].Succs[test.CaseSide], graph.BlockOf(n)) {
 				steps = append(steps, n)
 			}
 		}

@@ -22,17 +22,9 @@ type code struct {
 	// a boolean result.
 	tracer, conditions *valueflow.Tracer
 	checks             *Checks
-	graphs             map[*ir.Func]*cfg.Graph
 	tests              memo.Map[cfg.Decision, []Test]
 	reactions          memo.Map[reactionQuery, reaction]
 	middleware         memo.Map[*ir.Func, middleware]
-}
-
-func (fd *code) graph(f *ir.Func) *cfg.Graph {
-	if fd.graphs[f] == nil {
-		fd.graphs[f] = cfg.NewGraph(f)
-	}
-	return fd.graphs[f]
 }
 
 // transitiveCallers yields the calls that lead to f, nearest first, each with its
@@ -84,7 +76,7 @@ func (fd *code) FromFrames(path []paths.Frame) *paths.Chain {
 
 // Guards reports whether the call n runs only if the check g passes.
 func (fd *code) Guards(g *Check, n *ir.Node) bool {
-	graph := fd.graph(g.Func)
+	graph := cfg.NewGraph(g.Func)
 	return graph.RequiredSide(g.Block, graph.BlockOf(n)) == 1-g.Skip
 }
 

@@ -4,8 +4,6 @@ import (
 	"sync"
 
 	"github.com/deliverylint/deliverylint/internal/base/memo"
-	"github.com/deliverylint/deliverylint/internal/ir"
-	"github.com/deliverylint/deliverylint/internal/ir/cfg"
 	"github.com/deliverylint/deliverylint/internal/program/model"
 	"github.com/deliverylint/deliverylint/internal/program/valueflow"
 	"github.com/deliverylint/deliverylint/internal/query/paths"
@@ -39,7 +37,6 @@ func NewFinder(p *model.Program) *Finder {
 		tracer:     chains.From,
 		conditions: valueflow.NewConditionTracer(p.Values),
 		checks:     NewChecks(p),
-		graphs:     map[*ir.Func]*cfg.Graph{},
 	}
 
 	partitions := &partitionFinder{code: c}

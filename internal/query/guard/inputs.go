@@ -7,6 +7,7 @@ import (
 
 	"github.com/deliverylint/deliverylint/internal/base/verdict"
 	"github.com/deliverylint/deliverylint/internal/ir"
+	"github.com/deliverylint/deliverylint/internal/ir/cfg"
 	"github.com/deliverylint/deliverylint/internal/ir/classify"
 	"github.com/deliverylint/deliverylint/internal/know/catalog"
 	"github.com/deliverylint/deliverylint/internal/know/heuristic"
@@ -86,7 +87,7 @@ func (w *repeatedWrite) conditionalSum() verdict.Reason {
 			}
 			upper := w.chain.UpTo(set.Func)
 			upper.Tracer = w.fd.conditions
-			if branch := w.fd.storedStateBranch(upper, w.fd.graph(set.Func), set.At.Block, w.changes); branch != nil {
+			if branch := w.fd.storedStateBranch(upper, cfg.NewGraph(set.Func), set.At.Block, w.changes); branch != nil {
 				return verdict.PossibleGuard.With("in " + set.Func.Name).At(branch.Pos.Start())
 			}
 		}
@@ -152,7 +153,7 @@ func (w *repeatedWrite) inputs() (reads [][]valueflow.Read) {
 	for _, at := range w.chain.Path {
 		for n := range at.Func.Calls() {
 			deletesKey := n.IsBuiltin() && n.Text == "delete" && len(n.ArgLineage) == 2
-			if deletesKey && at.Node.InLoop && w.fd.graph(at.Func).Precedes(n, at.Node) {
+			if deletesKey && at.Node.InLoop && cfg.NewGraph(at.Func).Precedes(n, at.Node) {
 				reads = append(reads, w.chain.UpTo(at.Func).Reads(n.ArgLineage[1]))
 			}
 		}
@@ -185,7 +186,7 @@ func (fd *Finder) precondition(chain *paths.Chain, rollsBack bool, match func(Ac
 		return x.Effect != nil && (x.Op == ir.KeyGet || !x.Node.ResultsIgnored) && match(x)
 	}
 	for _, at := range chain.Path {
-		g := fd.graph(at.Func)
+		g := cfg.NewGraph(at.Func)
 		for n := range at.Func.Calls() {
 			if n == at.Node || AtomicClaim([]paths.Frame{{Func: at.Func, Node: n}}).IsValid() { // it guards only its callback
 				continue
@@ -207,7 +208,7 @@ func (fd *Finder) mayHeed(at paths.Frame, n *ir.Node, match func(Access) bool) b
 		if !match(x) || x.Op == ir.KeyGet || !slices.Contains(fd.Callees(at.Func, n), x.Func) {
 			return match(x)
 		}
-		return fd.checks.lostClaim(fd.graph(x.Func), x.Node, resultSignal(x.Node)).passedOn() != 0
+		return fd.checks.lostClaim(x.Func, x.Node, resultSignal(x.Node)).passedOn() != 0
 	}
 	usesRows := n.Entry == nil && n.DataResult && at.Node.UsesResultOf(n)
 	return fd.checks.callAccesses(at.Func, n).has(passesOn) && (usesRows || fd.reactionTo(n, resultSignal(n), at) != proceeds)

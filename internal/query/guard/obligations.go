@@ -9,6 +9,7 @@ import (
 
 	"github.com/deliverylint/deliverylint/internal/base/memo"
 	"github.com/deliverylint/deliverylint/internal/ir"
+	"github.com/deliverylint/deliverylint/internal/ir/cfg"
 	"github.com/deliverylint/deliverylint/internal/know/catalog"
 	"github.com/deliverylint/deliverylint/internal/know/heuristic"
 	"github.com/deliverylint/deliverylint/internal/know/sqltext"
@@ -218,7 +219,7 @@ func (fd *claimFinder) BrokenClaim(chain *paths.Chain) (Protection, bool) {
 // of upper. That path leads to the effect of chain, or is a call in its middleware.
 func (fd *claimFinder) protectionsBy(n *ir.Node, upper []paths.Frame, chain *paths.Chain) (all []Protection) {
 	claims, work := fd.claimIndex().byCall[n], upper[len(upper)-1]
-	g := fd.graph(work.Func)
+	g := cfg.NewGraph(work.Func)
 	if len(claims) == 0 || n == work.Node || !g.Precedes(n, work.Node) && !g.Precedes(work.Node, n) {
 		return nil
 	}
@@ -265,7 +266,7 @@ func (fd *claimFinder) outcomeFor(p Protection, by signal) (Defect, bool) {
 		return NoDefect, r == stops
 	case by&byAbort != 0 && p.Sharing != paths.Apart:
 		return NoDefect, false
-	case fd.checks.lostClaim(fd.graph(p.At.Func), p.At.Node, by).isRequiredFor(p.Work.Node):
+	case fd.checks.lostClaim(p.At.Func, p.At.Node, by).isRequiredFor(p.Work.Node):
 		return Reversed, false
 	}
 	return Unheeded, false
@@ -298,7 +299,7 @@ func (fd *claimFinder) ReversedLookup(c *Claim) (lookup, claim paths.Frame, ok b
 				continue
 			}
 			by := fd.checks.signalFrom(at.Func, n, accesses[0]) &^ byError
-			if fd.checks.lostClaim(fd.graph(at.Func), n, by).isRequiredFor(at.Node) {
+			if fd.checks.lostClaim(at.Func, n, by).isRequiredFor(at.Node) {
 				return paths.Frame{Func: at.Func, Node: n}, at, true
 			}
 		}

@@ -61,8 +61,8 @@ type lostClaim struct {
 	loops []int
 }
 
-// lostClaim returns the call n of the function of g, without the signals that it discards.
-func (cs *Checks) lostClaim(g *cfg.Graph, n *ir.Node, by signal) lostClaim {
+// lostClaim returns the call n of f, without the signals that it discards.
+func (cs *Checks) lostClaim(f *ir.Func, n *ir.Node, by signal) lostClaim {
 	isHelper := n.Entry == nil // a library may put its error and its count into one result
 	if n.ErrIgnored || n.Kind != ir.NodeCall || isHelper && !n.ErrResult {
 		by &^= byError
@@ -71,7 +71,7 @@ func (cs *Checks) lostClaim(g *cfg.Graph, n *ir.Node, by signal) lostClaim {
 	if n.ResultsIgnored || isHelper && !hasValue {
 		by &^= byValue | byRow
 	}
-	return lostClaim{cs: cs, graph: g, f: g.Func, n: n, by: by}
+	return lostClaim{cs: cs, graph: cfg.NewGraph(f), f: f, n: n, by: by}
 }
 
 // signalOf returns how the write e of call n tells that it took no effect.
@@ -127,7 +127,7 @@ func (cs *Checks) signalFrom(f *ir.Func, n *ir.Node, x *Access, outer ...*ir.Fun
 		g := cs.prog.IR.Funcs[symbol]
 		for m := range g.Calls() {
 			if cs.callAccesses(g, m).has(isClaim) {
-				return cs.lostClaim(cfg.NewGraph(g), m, cs.signalFrom(g, m, x, append(outer, f)...)).passedOn()
+				return cs.lostClaim(g, m, cs.signalFrom(g, m, x, append(outer, f)...)).passedOn()
 			}
 		}
 	}
@@ -522,7 +522,7 @@ func (c lostClaim) judgedByHelper(goal func(block int) bool) reaction {
 		judges := m.ID > c.n.ID && m.Entry == nil && len(c.cs.tracer.Callees(c.f, m)) > 0
 		getsOutcome := c.by&byError != 0 && takesError(m) || c.by&byValue != 0 && m.UsesResultOf(c.n) && slices.ContainsFunc(m.Args, isData)
 		if judges && getsOutcome && len(c.cs.callAccesses(c.f, m)) == 0 && c.cs.isReadOnly(c.f, m) {
-			helper := c.cs.lostClaim(c.graph, m, byAnyResult)
+			helper := c.cs.lostClaim(c.f, m, byAnyResult)
 			if helper.loops = c.loops; helper.by != 0 && !helper.reaches(goal) {
 				return stops
 			}

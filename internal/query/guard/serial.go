@@ -6,6 +6,7 @@ import (
 
 	"github.com/deliverylint/deliverylint/internal/base/verdict"
 	"github.com/deliverylint/deliverylint/internal/ir"
+	"github.com/deliverylint/deliverylint/internal/ir/cfg"
 	"github.com/deliverylint/deliverylint/internal/know/catalog"
 	"github.com/deliverylint/deliverylint/internal/know/heuristic"
 	"github.com/deliverylint/deliverylint/internal/program/store"
@@ -48,7 +49,7 @@ func (fd *Finder) EnclosingLock(chain *paths.Chain) verdict.Reason {
 		// A call on the chain counts if it wraps a closure, as WithLock does.
 		wraps := i+1 < len(chain.Path) && chain.Path[i+1].Func.Parent == at.Func.Symbol
 		for n := range at.Func.Calls() {
-			encloses := fd.graph(at.Func).Before(n, at.Node) || (n == at.Node && wraps)
+			encloses := cfg.NewGraph(at.Func).Before(n, at.Node) || (n == at.Node && wraps)
 			switch {
 			case !encloses:
 			case fd.isNamedLock(at.Func, n), n == at.Node && fd.locksAroundClosure(chain.Path[i:]), n != at.Node && fd.keepsLock(chain.UpTo(at.Func), n):

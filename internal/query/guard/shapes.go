@@ -115,7 +115,7 @@ func (t storeTest) failsForNoRow(x *Access) bool {
 	if x.Effect == nil || x.Node == t.Node || !AppliesOnce(x.Effect) || !slices.Contains(t.cs.tracer.Callees(t.Func, t.Node), x.Func.Symbol) {
 		return false
 	}
-	claim := t.cs.lostClaim(cfg.NewGraph(x.Func), x.Node, byValue)
+	claim := t.cs.lostClaim(x.Func, x.Node, byValue)
 	return claim.by != 0 && claim.avoids(claim.succeedsIn) == stops
 }
 
