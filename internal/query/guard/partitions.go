@@ -18,6 +18,7 @@ import (
 type partitionFinder struct {
 	*code
 	consuming memo.Search[*ir.Func, bool]
+	orders    memo.Map[*ir.Func, verdict.Reason] // see publicationOrder
 	// Indexes of the whole module, built on first use.
 	brokerCalls    func() []ir.Call
 	kafkaPublishes func() []kafkaPublish
@@ -37,7 +38,7 @@ func (fd *partitionFinder) DeliveryOrder(chain *paths.Chain) verdict.Reason {
 	case intent.Ordered:
 		return verdict.DeclaredOrder.With(intent.Reason)
 	}
-	return fd.publicationOrder(handler)
+	return fd.orders.Get(handler, fd.publicationOrder)
 }
 
 // usesPartitionedLog reports whether the chain's broker is a partitioned log. For

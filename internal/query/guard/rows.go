@@ -26,10 +26,14 @@ type rowWrite struct {
 // rowWrites returns the writes with one of the given operations that handlers make
 // in the table that chain writes.
 func (fd *writeFinder) rowWrites(chain *paths.Chain, table string, ops ...catalog.Op) []rowWrite {
+	home := chain.Path[0].Func.Package
+	indices := fd.writes().rows[heuristic.EntityName(table)].Near(home)
+	slices.Sort(indices)
 	var out []rowWrite
-	for _, w := range fd.writes().rows[heuristic.EntityName(table)] {
-		if table != "" && slices.Contains(ops, w.effect.Op) && fd.SharesStore(chain.Path[0].Func.Package, w.chain.Path[0].Func.Package) {
-			out = append(out, w)
+	for _, i := range indices {
+		w := fd.writes().all[i]
+		if table != "" && slices.Contains(ops, w.effect.Op) && fd.SharesStore(home, w.data.Path[0].Func.Package) {
+			out = append(out, rowWrite{w.data, w.effect})
 		}
 	}
 	return out

@@ -54,7 +54,7 @@ type writeIndex struct {
 	byService paths.ServiceIndex            // indices into all
 	byEntity  map[string]paths.ServiceIndex // likewise; "" for writes without a statement
 	competing memo.Map[columnKey, []ColumnWrite]
-	rows      map[string][]rowWrite // by entity name
+	rows      map[string]paths.ServiceIndex // like byEntity, by the service of the handler
 }
 
 // to returns the writes in the service of home that may change one of the entities, or
@@ -108,7 +108,7 @@ func (fd *writeFinder) assignments(w *indexedWrite, column string) []valueflow.A
 }
 
 func (fd *writeFinder) indexWrites() *writeIndex {
-	out := &writeIndex{byEntity: map[string]paths.ServiceIndex{}, rows: map[string][]rowWrite{}}
+	out := &writeIndex{byEntity: map[string]paths.ServiceIndex{}, rows: map[string]paths.ServiceIndex{}}
 	fd.VisitWrites(true, func(f *ir.Func, n *ir.Node, e *ir.Effect) {
 		var others [][]paths.Frame // as with handlers, the nearest calls distinguish chains
 		for _, chain := range fd.To(f, n) {
@@ -136,7 +136,9 @@ func (fd *writeFinder) indexWrite(ix *writeIndex, chain paths.Chain, e *ir.Effec
 	for i := range es {
 		e, entity := &es[i], heuristic.EntityName(es[i].Table)
 		if delivery != nil {
-			ix.rows[entity] = append(ix.rows[entity], rowWrite{data, e})
+			rows := ix.rows[entity]
+			rows.Add(data.Path[0].Func.Package, len(ix.all))
+			ix.rows[entity] = rows
 		}
 		if e.Statement == nil {
 			entity = ""
