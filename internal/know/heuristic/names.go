@@ -18,12 +18,9 @@ func withoutAt(name string) string { return strings.TrimSuffix(name, "at") }
 // Unqualified returns the part of name after the last dot.
 func Unqualified(name string) string { return name[strings.LastIndexByte(name, '.')+1:] }
 
-// unqualified selects that part in the tables, as receiver and owner select theirs.
-var unqualified = Unqualified
-
 // receiver returns the part of a method name or call before the last dot.
 func receiver(name string) string {
-	return strings.TrimRight(strings.TrimSuffix(name, unqualified(name)), ").")
+	return strings.TrimRight(strings.TrimSuffix(name, Unqualified(name)), ").")
 }
 
 // lastElement returns the part of name after the last slash.
@@ -60,7 +57,7 @@ func fileParts(file string) []string {
 // NormalizeColumn removes the qualifier and underscores from a name and lowers its
 // case, so that columns and fields can be compared.
 func NormalizeColumn(name string) string {
-	return Normalize(unqualified(name))
+	return Normalize(Unqualified(name))
 }
 
 // Words splits an identifier into lower-case words at non-letters and before each

@@ -9,28 +9,10 @@ import (
 	"github.com/deliverylint/deliverylint/internal/base/witness"
 )
 
-// A Subject is the kind of name that a rule applies to.
-type Subject uint8
-
-// The subjects.
-const (
-	Table    Subject = iota + 1 // a table, collection or entity
-	Column                      // a column or struct field
-	Function                    // a function or method
-	Type                        // a named type
-	Variable                    // a variable, parameter or option
-	Package                     // an import path or file name
-	Topic                       // a topic, queue or event
-	Text                        // a string constant or comment
-)
-
 // A Rule infers a property from a name. It is one row of the table.
 type Rule struct {
 	// ID is the unique name of the rule, such as "auxiliary-table".
-	ID      string
-	Subject Subject
-	// Label completes the sentence "The name suggests ...".
-	Label string
+	ID string
 
 	// fold normalizes a name before it is compared; nil leaves it unchanged.
 	fold func(string) string
@@ -48,8 +30,8 @@ type Rule struct {
 var table []*Rule
 
 // define adds r to the table.
-func define(r Rule) *Rule {
-	r.words = new(memo.Map[string, string])
+func define(id string, r Rule) *Rule {
+	r.ID, r.words = id, new(memo.Map[string, string])
 	table = append(table, &r)
 	return &r
 }

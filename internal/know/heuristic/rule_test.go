@@ -14,8 +14,8 @@ func TestTable(t *testing.T) {
 				t.Error("duplicate ID")
 			}
 			seen[r.ID] = true
-			if r.ID == "" || r.Subject == 0 || r.Label == "" || r.examples == "" || r.counterexamples == "" {
-				t.Error("a rule needs an ID, a subject, a label, examples and counterexamples")
+			if r.ID == "" || r.examples == "" || r.counterexamples == "" {
+				t.Error("a rule needs an ID, examples and counterexamples")
 			}
 			for name := range strings.FieldsSeq(r.examples) {
 				if m := r.Find(name); m.Rule != r.ID || m.Name != name || m.Word == "" {

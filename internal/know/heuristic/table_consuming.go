@@ -53,47 +53,41 @@ func IsProse(value string) bool {
 }
 
 // RateLimitName recognizes a rate limit or replay protection.
-var RateLimitName = define(Rule{
-	ID: "rate-limit-name", Subject: Function, Label: "a rate limit or replay protection",
+var RateLimitName = define("rate-limit-name", Rule{
 	match:    patterns{word("nonce ratelimit* limiter cooldown throttl* captcha")},
 	examples: "rate_limit", counterexamples: "inbox RunOnce",
 })
 
 // InboxTable recognizes a table of processed messages.
-var InboxTable = define(Rule{
-	ID: "inbox-table", Subject: Table, Label: "a table of processed messages",
+var InboxTable = define("inbox-table", Rule{
 	match: patterns{word(`processed inbox dedup* idempot* seenevent seenmessage handledevent handledmessage
 		consumedmessage consumedevent`)},
 	examples: "seen_events", counterexamples: "events main_boxes",
 })
 
 // InboxColumn recognizes a column of an inbox record.
-var InboxColumn = define(Rule{
-	ID: "inbox-column", Subject: Column, Label: "a column of an inbox record",
+var InboxColumn = define("inbox-column", Rule{
 	match: patterns{suffix(`id key uuid hash _at time timestamp consumer handler topic source type partition offset
 		name group`), firstWord("id")},
 	examples: "event_id", counterexamples: "amount",
 })
 
 // MessageIDColumn recognizes the ID of a message.
-var MessageIDColumn = define(Rule{
-	ID: "message-id-column", Subject: Column, Label: "the ID of a message",
+var MessageIDColumn = define("message-id-column", Rule{
 	fold:     NormalizeColumn,
 	match:    patterns{exact("eventid messageid msgid correlationid deliveryid")},
 	examples: "event_id", counterexamples: "order_id",
 })
 
 // UniqueMessageField recognizes a field that is worth suggesting as the ID of its message.
-var UniqueMessageField = define(Rule{
-	ID: "unique-message-field", Subject: Column, Label: "a value that differs between messages",
+var UniqueMessageField = define("unique-message-field", Rule{
 	fold:     NormalizeColumn,
 	match:    patterns{exact("eventid messageid msgid deliveryid requestid")},
 	examples: "EventID message_id", counterexamples: "OrderID CorrelationID",
 })
 
 // DomainTimeColumn recognizes the time of a business event.
-var DomainTimeColumn = define(Rule{
-	ID: "domain-time-column", Subject: Column, Label: "the time of a business event",
+var DomainTimeColumn = define("domain-time-column", Rule{
 	match: patterns{suffix("at").and(longName), suffix("time date timestamp"), prefix("when")},
 	except: patterns{substring(`seen checked synced received heartbeat ingested processed evaluat indexed retr attempt lock
 		lease expir sent published poll refresh active activity cleanup run scan reset report stored
@@ -103,16 +97,14 @@ var DomainTimeColumn = define(Rule{
 
 // DetailColumn recognizes a time or reference, which describes a write less well than
 // its other columns.
-var DetailColumn = define(Rule{
-	ID: "detail-column", Subject: Column, Label: "a time or reference",
+var DetailColumn = define("detail-column", Rule{
 	fold:     NormalizeColumn,
 	match:    patterns{suffix("id"), byParts("at time date", finalWord)},
 	examples: "paid_at OrderID", counterexamples: "seat date_format",
 })
 
 // MetadataColumn recognizes a key or diagnostic rather than state.
-var MetadataColumn = define(Rule{
-	ID: "metadata-column", Subject: Column, Label: "a key or diagnostic rather than state",
+var MetadataColumn = define("metadata-column", Rule{
 	fold: Normalize,
 	match: patterns{exact("id"), lastWord("ids key uuid"), word(`retry retries attempt* error message hash checksum seen lastused lastlogin lastaccess*
 		heartbeat callback notif* reason remark feedback`)},
@@ -120,60 +112,52 @@ var MetadataColumn = define(Rule{
 })
 
 // RecurringEvent recognizes an event that recurs for one entity.
-var RecurringEvent = define(Rule{
-	ID: "recurring-event", Subject: Topic, Label: "an event that recurs for one entity",
+var RecurringEvent = define("recurring-event", Rule{
 	match: patterns{inflected(`update upsert change rename rebrand modif edit sync moved replace adjust refresh status enable disable
 		connect`)},
 	examples: "PriceChanged", counterexamples: "Editor",
 })
 
 // CreationEvent recognizes the creation of an entity.
-var CreationEvent = define(Rule{
-	ID: "creation-event", Subject: Topic, Label: "the creation of an entity",
+var CreationEvent = define("creation-event", Rule{
 	match:    patterns{inflected("create register insert add placed opened signup signedup new")},
 	examples: "ItemAdded", counterexamples: "Address",
 })
 
 // MilestoneEvent recognizes a state that an entity usually reaches once.
-var MilestoneEvent = define(Rule{
-	ID: "milestone-event", Subject: Topic, Label: "a state that an entity usually reaches once",
+var MilestoneEvent = define("milestone-event", Rule{
 	match:    patterns{inflected("paid submitted completed delivered shipped cancel")},
 	examples: "OrderShipped", counterexamples: "Updated",
 })
 
 // FailureState recognizes a negative outcome.
-var FailureState = define(Rule{
-	ID: "failure-state", Subject: Text, Label: "a negative outcome",
+var FailureState = define("failure-state", Rule{
 	match:    patterns{inflected("cancel fail reject declin expire")},
 	examples: "failed", counterexamples: "paid",
 })
 
 // SuccessState recognizes a positive outcome.
-var SuccessState = define(Rule{
-	ID: "success-state", Subject: Text, Label: "a positive outcome",
+var SuccessState = define("success-state", Rule{
 	match:    patterns{inflected("paid confirm approve capture ship succe complete")},
 	examples: "approved", counterexamples: "failed",
 })
 
 // FinalState recognizes a final state.
-var FinalState = define(Rule{
-	ID: "final-state", Subject: Text, Label: "a final state",
+var FinalState = define("final-state", Rule{
 	match: patterns{inflected(`cancel delet void revoke expire archive close terminat refund complete done deliver finish
 		succe fail reject final settle inactive remove abort declin processed sold sent`), exact("false f")},
 	examples: "cancelled false", counterexamples: "pending",
 })
 
 // ReversedState recognizes a state that undoes any other.
-var ReversedState = define(Rule{
-	ID: "reversed-state", Subject: Text, Label: "a state that undoes any other",
+var ReversedState = define("reversed-state", Rule{
 	match:    patterns{anyWord("refunded refund reversed chargeback returned archived deleted compensated")},
 	except:   patterns{anyWord("not un non requested request partial partially in to out for ready"), participle},
 	examples: "refunded", counterexamples: "refund_pending partially_refunded",
 })
 
 // SetupFunc recognizes a function that constructs or registers handlers.
-var SetupFunc = define(Rule{
-	ID: "setup-func", Subject: Function, Label: "a function that sets up handlers",
+var SetupFunc = define("setup-func", Rule{
 	match:    patterns{camelPrefix("Register register New new Init init")},
 	examples: "RegisterConsumers newHandler", counterexamples: "UserRegistered Newsletter",
 })

@@ -5,31 +5,27 @@ import "strings"
 // This file holds the rules that discover handlers and recovery loops.
 
 // BeginMethod recognizes the start of a transaction.
-var BeginMethod = define(Rule{
-	ID: "begin-method", Subject: Function, Label: "the start of a transaction",
+var BeginMethod = define("begin-method", Rule{
 	match:    patterns{camelPrefix("Begin")},
 	examples: "BeginTx", counterexamples: "Beginner",
 })
 
 // ParseCall recognizes a call that only decodes a message.
-var ParseCall = define(Rule{
-	ID: "parse-call", Subject: Function, Label: "a call that only decodes a message",
+var ParseCall = define("parse-call", Rule{
 	fold:     strings.ToLower,
 	match:    patterns{substring("unmarshal decode parse")},
 	examples: "codec.Decode", counterexamples: "store.Save",
 })
 
 // SignatureName recognizes a request signature.
-var SignatureName = define(Rule{
-	ID: "signature-name", Subject: Text, Label: "a request signature",
+var SignatureName = define("signature-name", Rule{
 	fold:     strings.ToLower,
 	match:    patterns{substring("signature")},
 	examples: "X-Hub-Signature", counterexamples: "Authorization",
 })
 
 // SecretHeader recognizes a header with a shared secret.
-var SecretHeader = define(Rule{
-	ID: "secret-header", Subject: Text, Label: "a header with a shared secret",
+var SecretHeader = define("secret-header", Rule{
 	fold:     strings.ToLower,
 	match:    patterns{suffix("-token -secret").and(prefix("x-")), exact("verification-token verif-hash")},
 	except:   patterns{substring("csrf xsrf auth")},
@@ -37,47 +33,41 @@ var SecretHeader = define(Rule{
 })
 
 // SessionCall recognizes a redirect or the start of a browser session.
-var SessionCall = define(Rule{
-	ID: "session-call", Subject: Function, Label: "a redirect or the start of a browser session",
+var SessionCall = define("session-call", Rule{
 	fold:     strings.ToLower,
 	match:    patterns{prefix("redirect"), substring("setupsession setsession newsession login signin")},
 	examples: "Redirect NewSession", counterexamples: "WriteHeader",
 })
 
 // NextHandler recognizes the next handler of a middleware.
-var NextHandler = define(Rule{
-	ID: "next-handler", Subject: Function, Label: "the next handler of a middleware",
+var NextHandler = define("next-handler", Rule{
 	match:    patterns{exact("Next next ServeHTTP")},
 	examples: "next", counterexamples: "NextPage",
 })
 
 // WebhookName recognizes a webhook.
-var WebhookName = define(Rule{
-	ID: "webhook-name", Subject: Function, Label: "a webhook",
+var WebhookName = define("webhook-name", Rule{
 	match:    patterns{word("webhook hooks"), substring("webhook")},
 	examples: "HandleWebhook StripeHooks paywebhook /hooks/github", counterexamples: "HandleOrder",
 })
 
 // CallbackName recognizes an endpoint that a provider calls. Unlike [WebhookName], it
 // needs further evidence, such as a signature check.
-var CallbackName = define(Rule{
-	ID: "callback-name", Subject: Function, Label: "an endpoint that a provider calls",
+var CallbackName = define("callback-name", Rule{
 	match:    patterns{word("webhook callback notif* ipn"), substring("webhook callback")},
 	examples: "verifyIPN api.PaymentNotify", counterexamples: "checkPassword shipName",
 })
 
 // GatewayCallback recognizes the names that payment gateways give to their requests. Unlike
 // [CallbackName], it matches neither a login callback nor the notifications that users read.
-var GatewayCallback = define(Rule{
-	ID: "gateway-callback", Subject: Function, Label: "a request of a payment gateway",
+var GatewayCallback = define("gateway-callback", Rule{
 	match:    patterns{word("notify ipn")},
 	examples: "AlipayNotify vnpay_ipn", counterexamples: "PaymentNotifications StripeCallback",
 })
 
 // ReportPath recognizes a URL path to which another system reports events. Like
 // [CallbackName], it needs further evidence.
-var ReportPath = define(Rule{
-	ID: "report-path", Subject: Text, Label: "a path to which events are reported",
+var ReportPath = define("report-path", Rule{
 	fold:     lastElement,
 	match:    patterns{lastWord("event callback ipn postback hook"), exact("inbox")},
 	except:   patterns{word("auth oauth oidc saml sso login")},
@@ -85,38 +75,33 @@ var ReportPath = define(Rule{
 })
 
 // WebhookTable recognizes a table of the webhooks that a service calls.
-var WebhookTable = define(Rule{
-	ID: "webhook-table", Subject: Table, Label: "a table of configured webhooks",
+var WebhookTable = define("webhook-table", Rule{
 	fold:     EntityName,
 	match:    patterns{suffix("webhook webhookendpoint webhooksubscription webhookconfig webhooksetting webhookurl webhooksecret")},
 	examples: "project_webhooks WebhookEndpoint", counterexamples: "webhook_events",
 })
 
 // RouteFunc recognizes a function that adds a route to a router.
-var RouteFunc = define(Rule{
-	ID: "route-func", Subject: Function, Label: "the registration of a route",
+var RouteFunc = define("route-func", Rule{
 	fold:     strings.ToLower,
 	match:    patterns{exact("get post put patch delete any all handle handlefunc group route path pathprefix")},
 	examples: "POST HandleFunc", counterexamples: "Walk",
 })
 
 // RouteField recognizes a field that holds a part of a route.
-var RouteField = define(Rule{
-	ID: "route-field", Subject: Column, Label: "a part of a route",
+var RouteField = define("route-field", Rule{
 	match:    patterns{exact("Method Path Pattern")},
 	examples: "Path", counterexamples: "Summary",
 })
 
 // ExchangePart recognizes a framework's wrapper of an HTTP request or response.
-var ExchangePart = define(Rule{
-	ID: "exchange-part", Subject: Type, Label: "an HTTP request or response",
+var ExchangePart = define("exchange-part", Rule{
 	match:    patterns{word("request response")},
 	examples: "ResponseCreator", counterexamples: "Server",
 })
 
 // ManagementEndpoint recognizes an endpoint that manages webhooks.
-var ManagementEndpoint = define(Rule{
-	ID: "management-endpoint", Subject: Function, Label: "an endpoint that manages webhooks",
+var ManagementEndpoint = define("management-endpoint", Rule{
 	fold: strings.ToLower,
 	match: patterns{prefix(`create list get update delete register add remove edit test patch new set post put
 			manage enable disable send replay resend retry save subscribe trigger upsert configure rotate toggle
@@ -127,30 +112,26 @@ var ManagementEndpoint = define(Rule{
 
 // ResourceOperation recognizes an endpoint that does what its client asks. A webhook
 // reports what has happened.
-var ResourceOperation = define(Rule{
-	ID: "resource-operation", Subject: Function, Label: "an operation that a client requests",
+var ResourceOperation = define("resource-operation", Rule{
 	fold:     strings.ToLower,
 	match:    patterns{prefix("create list get put delete remove upload download serve query search").on(withoutHandle).unless(exact("servehttp"))},
 	examples: "handleUpload DeleteObject", counterexamples: "ServeHTTP Event",
 })
 
 // RequestTypeName recognizes the argument of a remote procedure.
-var RequestTypeName = define(Rule{
-	ID: "request-type-name", Subject: Type, Label: "the argument of a remote procedure",
+var RequestTypeName = define("request-type-name", Rule{
 	match:    patterns{lastWord("request req requestobject")},
 	examples: "CallbackRequest PayReq", counterexamples: "Requester Order",
 })
 
 // SenderParameter recognizes a route parameter that names the sender of a webhook.
-var SenderParameter = define(Rule{
-	ID: "sender-parameter", Subject: Text, Label: "the sender of a webhook",
+var SenderParameter = define("sender-parameter", Rule{
 	match:    patterns{exact("provider gateway platform source vendor psp")},
 	examples: "provider", counterexamples: "id",
 })
 
 // BodyReader recognizes a call that reads a request body.
-var BodyReader = define(Rule{
-	ID: "body-reader", Subject: Function, Label: "a call that reads a request body",
+var BodyReader = define("body-reader", Rule{
 	fold: strings.ToLower,
 	match: patterns{substring("bind"), exact(`bodyparser decode readall unmarshal getrawdata body parseform postform postbody
 		formvalue postformvalue readentity getbody decodejson readjson`)},
@@ -158,8 +139,7 @@ var BodyReader = define(Rule{
 })
 
 // RegisterFunc recognizes a library function that takes a message handler.
-var RegisterFunc = define(Rule{
-	ID: "register-func", Subject: Function, Label: "the registration of a handler",
+var RegisterFunc = define("register-func", Rule{
 	match: patterns{
 		camelPrefix("Register MustRegister Handle Subscribe QueueSubscribe Consume Process Listen On"),
 		anyWord("handler consumer subscriber worker listener").and(camelPrefix("Add Set New Start Run With")),
@@ -170,53 +150,46 @@ var RegisterFunc = define(Rule{
 
 // SubscribeFunc recognizes a library function that subscribes to messages, whatever else
 // the library does.
-var SubscribeFunc = define(Rule{
-	ID: "subscribe-func", Subject: Function, Label: "a subscription",
+var SubscribeFunc = define("subscribe-func", Rule{
 	match:    patterns{anyWord("subscribe consume consuming consumer"), camelPrefix("Receive OnMessage Messages Dequeue")},
 	except:   patterns{anyWord("error failure middleware hook")},
 	examples: "QueueSubscribe StartConsuming", counterexamples: "Unsubscribe Watch",
 })
 
 // ReceiveFunc recognizes a library function that may return messages.
-var ReceiveFunc = define(Rule{
-	ID: "receive-func", Subject: Function, Label: "a call that takes messages from a queue",
+var ReceiveFunc = define("receive-func", Rule{
 	match:    patterns{camelPrefix("Subscribe Consume Receive Messages Deliveries Dequeue Fetch Next Poll Pop Pull Read Reserve")},
 	examples: "FetchMessage Pull", counterexamples: "NewMessage",
 })
 
 // JobType recognizes the type of a message or job.
-var JobType = define(Rule{
-	ID: "job-type", Subject: Type, Label: "a message or job",
+var JobType = define("job-type", Rule{
 	match:    patterns{lastWord("job task message msg event delivery envelope payload")},
 	examples: "Job ConsumerMessage", counterexamples: "Context Tx JobConfig",
 })
 
 // JobAttempts recognizes a column that counts the attempts of a job, and not those of a user.
-var JobAttempts = define(Rule{
-	ID: "job-attempts", Subject: Column, Label: "the attempts of a job",
+var JobAttempts = define("job-attempts", Rule{
 	match:    patterns{word("attempt retry retries tries")},
 	except:   patterns{word("login signin password otp auth pin verif*")},
 	examples: "send_attempt NextRetryTime", counterexamples: "failed_login_attempts",
 })
 
 // ProgressColumn recognizes a column that tells whether a row has been processed.
-var ProgressColumn = define(Rule{
-	ID: "progress-column", Subject: Column, Label: "the progress of a job",
+var ProgressColumn = define("progress-column", Rule{
 	match:    patterns{word("status state processed processing done sent completed finished delivered locked claimed")},
 	examples: "status processed_at", counterexamples: "user_id statement",
 })
 
 // SchedulerCall recognizes a library function that runs a callback periodically.
-var SchedulerCall = define(Rule{
-	ID: "scheduler-call", Subject: Function, Label: "a call that schedules a function",
+var SchedulerCall = define("scheduler-call", Rule{
 	fold:     strings.ToLower,
 	match:    patterns{substring("cron schedul timer ticker periodic /wait.")},
 	examples: "(*example.com/cron.Cron).AddFunc example.com/util/wait.Until", counterexamples: "sort.Slice",
 })
 
 // SingleRowRead recognizes a read of one row or a scalar.
-var SingleRowRead = define(Rule{
-	ID: "single-row-read", Subject: Function, Label: "a read of one row or a scalar",
+var SingleRowRead = define("single-row-read", Rule{
 	match: patterns{camelPrefix(`QueryRow QueryRowx QueryOne ReadRow Get First Take Last FindOne FindAndCount One Row
 			Count Sum Sums Exist Exists ScanVal ScanStruct`)},
 	except:   patterns{camelPrefix("GetAll GetMulti")},

@@ -3,8 +3,7 @@ package heuristic
 // This file holds the rules that suggest a handler to the user. They decide no verdict.
 
 // ProcessingVerb recognizes a function that processes its argument.
-var ProcessingVerb = define(Rule{
-	ID: "processing-verb", Subject: Function, Label: "a function that processes something",
+var ProcessingVerb = define("processing-verb", Rule{
 	match: patterns{
 		firstWord("handle process consume on receive perform work execute run do"),
 		lastWord("handler callback notify").unless(firstWord("new create get list update delete register")),
@@ -13,36 +12,33 @@ var ProcessingVerb = define(Rule{
 })
 
 // MessageSource recognizes a name that refers to messages, or to the code that receives them.
-var MessageSource = define(Rule{
-	ID: "message-source", Subject: Function, Label: "code that receives messages, jobs or webhooks",
+var MessageSource = define("message-source", Rule{
 	match:    patterns{word("consum* worker subscriber listener job task event message msg queue webhook callback inbox")},
 	examples: "OrderConsumer handleJob", counterexamples: "HandleLogin",
 })
 
 // OtherCallback recognizes a function that is named like a handler, but serves a login or a test.
-var OtherCallback = define(Rule{
-	ID: "other-callback", Subject: Function, Label: "a login callback or a test step",
+var OtherCallback = define("other-callback", Rule{
 	match:    patterns{word("oauth* auth oidc openid saml sso login signin test testing bdd godog cucumber steps"), substring("OAuth e2e")},
 	examples: "HandleOAuth2Callback jobSteps", counterexamples: "PaymentCallback AuthorEvent",
 })
 
 // ServiceClient recognizes a library that makes requests, and neither stores nor delivers messages.
-var ServiceClient = define(Rule{
-	ID: "service-client", Subject: Package, Label: "the client of an HTTP API or a language model",
+var ServiceClient = define("service-client", Rule{
 	match:    patterns{word("http* resty req fasthttp retryablehttp oauth* openai anthropic* genai generative ollama langchain* llm bedrock*")},
 	examples: "net/http example.com/go-openai", counterexamples: "example.com/queue",
 })
 
 // The signs that a program means to publish.
 var (
-	ProducerConstructor = define(Rule{
-		ID: "producer-constructor", Subject: Function, Label: "the creation of a producer",
+	// ProducerConstructor recognizes the creation of a producer.
+	ProducerConstructor = define("producer-constructor", Rule{
 		match:    patterns{word("producer publisher").and(word("new create open init"))},
 		except:   patterns{word("config option message metric"), prefix("runtime. prometheus.")},
 		examples: "bus.NewSyncProducer producer.New", counterexamples: "bus.NewProducerConfig",
 	})
-	ProducerType = define(Rule{
-		ID: "producer-type", Subject: Type, Label: "a client that can only publish",
+	// ProducerType recognizes a client that can only publish.
+	ProducerType = define("producer-type", Rule{
 		match:    patterns{word("producer publisher writer")},
 		examples: "Writer", counterexamples: "Connect",
 	})

@@ -3,8 +3,7 @@ package heuristic
 // This file holds the rules that rank findings. None of them changes a verdict.
 
 // ValuableName recognizes work on money or stock.
-var ValuableName = define(Rule{
-	ID: "valuable-name", Subject: Function, Label: "money or stock",
+var ValuableName = define("valuable-name", Rule{
 	match: patterns{word(`payment pay paid refund balance wallet credit debit charge billing invoice deposit withdraw withdrawal
 		transfer ledger payout settle settlement topup fund purchase checkout subscription order stock inventory inventories
 		reserve reservation booking saga trade amount price`)},
@@ -12,8 +11,7 @@ var ValuableName = define(Rule{
 })
 
 // OptionalWorkName recognizes work that a service can usually do without.
-var OptionalWorkName = define(Rule{
-	ID: "optional-work-name", Subject: Function, Label: "a notice, a log or derived data",
+var OptionalWorkName = define("optional-work-name", Rule{
 	match: patterns{word(`notify notification notif notice email mail sms alert reminder digest log audit history progress metric
 		stat statistic analytic telemetry trace span cache cached invalidate refresh reindex index search presence heartbeat
 		online ping websocket ws broadcast activity unread snapshot summary thumbnail`)},
@@ -21,8 +19,7 @@ var OptionalWorkName = define(Rule{
 })
 
 // PeriodicWorkName recognizes a job whose next run makes up for a failed one.
-var PeriodicWorkName = define(Rule{
-	ID: "periodic-work-name", Subject: Function, Label: "a periodic job",
+var PeriodicWorkName = define("periodic-work-name", Rule{
 	match: patterns{word(`sync poll poller sweep sweeper cron scheduler scheduled periodic daily weekly hourly flush reconcile
 		reconciliation scan tick cleanup monitor`)},
 	examples: "SyncAccounts cron", counterexamples: "async Ticket",

@@ -3,8 +3,7 @@ package heuristic
 // This file holds the rules about the APIs of libraries that the catalog does not list.
 
 // SupportLibrary recognizes a library that may use the network, but keeps no business state.
-var SupportLibrary = define(Rule{
-	ID: "support-library", Subject: Package, Label: "a library for logs, metrics, tracing, encoding, settings or serving",
+var SupportLibrary = define("support-library", Rule{
 	match: patterns{
 		word(`log logger logging logr logrus klog glog slog zap zerolog otel* opentelemetry opentracing opencensus trace tracer
 			tracing prometheus metric statsd datadog newrelic apm sentry bugsnag rollbar pprof json* yaml toml xml protobuf
@@ -16,8 +15,7 @@ var SupportLibrary = define(Rule{
 })
 
 // StoreLibrary recognizes the client of a database.
-var StoreLibrary = define(Rule{
-	ID: "store-library", Subject: Package, Label: "the client of a database",
+var StoreLibrary = define("store-library", Rule{
 	match: patterns{
 		word(`orm dbx arangodb rethinkdb couchdb influxdb surrealdb mgo mongo* aerospike bigtable etcd`),
 		word(searchEngines),
@@ -27,31 +25,30 @@ var StoreLibrary = define(Rule{
 
 // The signs that an unlisted library keeps the caller's data.
 var (
-	StoragePath = define(Rule{
-		ID: "storage-path", Subject: Package, Label: "a library that keeps data",
+	// StoragePath recognizes a library that keeps data.
+	StoragePath = define("storage-path", Rule{
 		match:    patterns{word("db database datastore store storage sql kv table"), substring("db/ db- db. sql"), suffix("db")},
 		examples: "example.com/spicedb/client example.com/sdk/storage", counterexamples: "example.com/feedback example.com/restore",
 	})
-	StorageVerb = define(Rule{
-		ID: "storage-verb", Subject: Function, Label: "a call that stores data",
+	// StorageVerb recognizes a call that stores data.
+	StorageVerb = define("storage-verb", Rule{
 		match:    patterns{firstWord("insert upsert write store save persist index ingest append mutate increment incr"), exact("Put Set")},
 		examples: "WriteRelationships Put", counterexamples: "CreateMessage SetTopic",
 	})
-	StoredUnit = define(Rule{
-		ID: "stored-unit", Subject: Text, Label: "the unit in which a store keeps data",
+	// StoredUnit recognizes the unit in which a store keeps data.
+	StoredUnit = define("stored-unit", Rule{
 		match:    patterns{word("document doc record row entity entities item point vector tuple")},
 		examples: "AddEntity RowsInsertCall", counterexamples: "CreateEndpoint Docker",
 	})
-	AddVerb = define(Rule{
-		ID: "add-verb", Subject: Function, Label: "a call that adds something",
+	// AddVerb recognizes a call that adds something.
+	AddVerb = define("add-verb", Rule{
 		match:    patterns{firstWord("add set batch bulk")},
 		examples: "AddEntity", counterexamples: "Address",
 	})
 )
 
 // CommandName recognizes a call that makes another service do something.
-var CommandName = define(Rule{
-	ID: "command-name", Subject: Function, Label: "a call that makes another service do something",
+var CommandName = define("command-name", Rule{
 	match:    patterns{anyWord("send post put upload create add update patch edit modify delete remove trigger")},
 	examples: "ChannelMessageSend VolumeCreate", counterexamples: "GuildMembers ContainerInspect",
 })
@@ -59,79 +56,74 @@ var CommandName = define(Rule{
 const searchEngines = "elastic elasticsearch opensearch* meilisearch typesense algolia*"
 
 // SearchLibrary recognizes the client of a search index.
-var SearchLibrary = define(Rule{
-	ID: "search-library", Subject: Package, Label: "the client of a search index",
+var SearchLibrary = define("search-library", Rule{
 	match:    patterns{word(searchEngines)},
 	examples: "example.com/opensearch-go/opensearchutil", counterexamples: "example.com/research",
 })
 
 // StoreHandle recognizes a type through which a library accesses a database.
-var StoreHandle = define(Rule{
-	ID: "store-handle", Subject: Type, Label: "a handle of a database",
+var StoreHandle = define("store-handle", Rule{
 	match:    patterns{exact("DB Database Collection Table Tx Txn KV")},
 	examples: "Collection", counterexamples: "CollectionService",
 })
 
 // TransactionType recognizes a transaction.
-var TransactionType = define(Rule{
-	ID: "transaction-type", Subject: Type, Label: "a transaction",
+var TransactionType = define("transaction-type", Rule{
 	match:    patterns{word("tx txn transaction*")},
 	examples: "TX TxOrmer Transactional", counterexamples: "Session",
 })
 
 // ClientType recognizes an interface to another service.
-var ClientType = define(Rule{
-	ID: "client-type", Subject: Type, Label: "the client of another service",
+var ClientType = define("client-type", Rule{
 	match:    patterns{lastWord("client conn connection session api service")},
 	examples: "MultiClient", counterexamples: "ClientOption",
 })
 
 // StatementParam recognizes a parameter that holds a statement.
-var StatementParam = define(Rule{
-	ID: "statement-param", Subject: Variable, Label: "the text of a statement",
+var StatementParam = define("statement-param", Rule{
 	match:    patterns{word("sql query stmt statement cql")},
 	examples: "rawSql query", counterexamples: "table",
 })
 
 // The verbs of a store client.
 var (
-	InsertVerb = define(Rule{
-		ID: "insert-verb", Subject: Function, Label: "an insert",
+	// InsertVerb recognizes an insert.
+	InsertVerb = define("insert-verb", Rule{
 		match:    patterns{firstWord("insert create"), exact("Add")},
 		examples: "CreateDocument", counterexamples: "AddHook",
 	})
-	UpsertVerb = define(Rule{
-		ID: "upsert-verb", Subject: Function, Label: "an insert that tolerates an existing row",
+	// UpsertVerb recognizes an insert that tolerates an existing row.
+	UpsertVerb = define("upsert-verb", Rule{
 		match:    patterns{firstWord("upsert"), anyWord("insert create").and(anyWord("or ignore if"))},
 		examples: "InsertOrUpdate ReadOrCreate InsertIgnore", counterexamples: "InsertOrder",
 	})
-	SaveVerb = define(Rule{
-		ID: "save-verb", Subject: Function, Label: "a write that replaces a record",
+	// SaveVerb recognizes a write that replaces a record.
+	SaveVerb = define("save-verb", Rule{
 		match:    patterns{firstWord("save put replace"), exact("Set Store")},
 		examples: "ReplaceDocument", counterexamples: "SetLogger",
 	})
-	UpdateVerb = define(Rule{
-		ID: "update-verb", Subject: Function, Label: "an update",
+	// UpdateVerb recognizes an update.
+	UpdateVerb = define("update-verb", Rule{
 		match:    patterns{firstWord("update patch")},
 		examples: "UpdateAll", counterexamples: "Updated",
 	})
-	IncrementVerb = define(Rule{
-		ID: "increment-verb", Subject: Function, Label: "an addition to a stored number",
+	// IncrementVerb recognizes an addition to a stored number.
+	IncrementVerb = define("increment-verb", Rule{
 		match:    patterns{firstWord("increment decrement incr decr")},
 		examples: "IncrBy", counterexamples: "Decrypt",
 	})
-	DeleteVerb = define(Rule{
-		ID: "delete-verb", Subject: Function, Label: "a delete",
+	// DeleteVerb recognizes a delete.
+	DeleteVerb = define("delete-verb", Rule{
 		match:    patterns{firstWord("delete remove del")},
 		examples: "RemoveDocument", counterexamples: "Delay",
 	})
-	ExecuteVerb = define(Rule{
-		ID: "execute-verb", Subject: Function, Label: "a call that runs a query",
+	// ExecuteVerb recognizes a call that runs a query.
+	ExecuteVerb = define("execute-verb", Rule{
 		match:    patterns{firstWord("run exec execute do")},
 		examples: "RunWrite ExecContext", counterexamples: "Document",
 	})
-	ReadVerb = define(Rule{
-		ID: "read-verb", Subject: Function, Label: "a call that only reads",
+	// ReadVerb recognizes a call that only reads.
+	ReadVerb = define("read-verb", Rule{
 		match: patterns{
 			firstWord(`get find read select query scan load fetch list count one all first last search value has is lookup
 				describe head stat info retrieve download watch sum avg min max`).unless(mutatingWord),
@@ -142,15 +134,13 @@ var (
 )
 
 // ReadRequest recognizes a request that only reads, whichever method sends it.
-var ReadRequest = define(Rule{
-	ID: "read-request", Subject: Type, Label: "a request that only reads",
+var ReadRequest = define("read-request", Rule{
 	match:    patterns{anyWord("get list search").and(lastWord("call request req")), exact("Get Search Count")},
 	examples: "SpacesListCall GetUserRequest Search", counterexamples: "MessagesCreateCall ListService",
 })
 
 // HousekeepingVerb recognizes a library call that manages a connection or computes a value.
-var HousekeepingVerb = define(Rule{
-	ID: "housekeeping-verb", Subject: Function, Label: "a call that manages a connection or computes a value",
+var HousekeepingVerb = define("housekeeping-verb", Rule{
 	match: patterns{firstWord(`new open close connect dial ping init start stop shutdown wait next err error with prepare
 		acquire release lock unlock try obtain marshal unmarshal encode decode encrypt decrypt parse bind render validate verify
 		check eval evaluate enforce sign presign token auth authenticate login resolve health version`), word("authentication")},
@@ -158,68 +148,62 @@ var HousekeepingVerb = define(Rule{
 })
 
 // SchemaMethod recognizes a method of a store client that concerns the schema rather than data.
-var SchemaMethod = define(Rule{
-	ID: "schema-method", Subject: Function, Label: "a call that concerns the schema",
+var SchemaMethod = define("schema-method", Rule{
 	match:    patterns{word("index indexes table database collection view graph schema bucket").unless(word("from into in"))},
 	examples: "CreateGraphV2 EnsureHashIndex", counterexamples: "CreateDocument InsertIntoTable",
 })
 
 // The steps of a query builder.
 var (
-	ConditionMethod = define(Rule{
-		ID: "condition-method", Subject: Function, Label: "the condition of a query",
+	// ConditionMethod recognizes the condition of a query.
+	ConditionMethod = define("condition-method", Rule{
 		match:    patterns{firstWord("where filter"), exact("And AndWhere")},
 		examples: "WhereIn", counterexamples: "Order",
 	})
-	ModelMethod = define(Rule{
-		ID: "model-method", Subject: Function, Label: "the table or data of a query",
+	// ModelMethod recognizes the table or data of a query.
+	ModelMethod = define("model-method", Rule{
 		match:    patterns{exact("Model Table From Into Collection C Data Record Values QueryTable")},
 		examples: "Data", counterexamples: "Limit",
 	})
-	RawMethod = define(Rule{
-		ID: "raw-method", Subject: Function, Label: "a query that is given as text",
+	// RawMethod recognizes a query that is given as text.
+	RawMethod = define("raw-method", Rule{
 		match:    patterns{anyWord("raw sql query")},
 		examples: "NewQuery InsertBySql", counterexamples: "Having",
 	})
-	ExpressionMethod = define(Rule{
-		ID: "expression-method", Subject: Function, Label: "an operation on a value within a query",
+	// ExpressionMethod recognizes an operation on a value within a query.
+	ExpressionMethod = define("expression-method", Rule{
 		match:    patterns{exact("Add"), lastWord("at")},
 		examples: "Add InsertAt", counterexamples: "Insert",
 	})
 )
 
 // WritingExecutor recognizes a call that runs a query for its changes rather than its rows.
-var WritingExecutor = define(Rule{
-	ID: "writing-executor", Subject: Function, Label: "a call that runs a query for its changes",
+var WritingExecutor = define("writing-executor", Rule{
 	match:    patterns{anyWord("exec write")},
 	examples: "RunWrite ExecContext", counterexamples: "Run",
 })
 
 // SelectBuilder recognizes a query builder that renders only SELECT statements.
-var SelectBuilder = define(Rule{
-	ID: "select-builder", Subject: Type, Label: "a builder of SELECT statements",
+var SelectBuilder = define("select-builder", Rule{
 	match:    patterns{firstWord("select selector union")},
 	examples: "SelectDataset", counterexamples: "UpdateBuilder",
 })
 
 // RedisLibrary recognizes a client of Redis.
-var RedisLibrary = define(Rule{
-	ID: "redis-library", Subject: Package, Label: "a client of Redis",
+var RedisLibrary = define("redis-library", Rule{
 	match:    patterns{word("redis redigo rueidis valkey radix gredis")},
 	except:   patterns{word("tree iradix immutable armon rate lock redislock redsync cache")},
 	examples: "github.com/mediocregopher/radix/v4", counterexamples: "github.com/armon/go-radix example.com/redistribute",
 })
 
 // RunScriptMethod recognizes a method of a Redis client that runs a script.
-var RunScriptMethod = define(Rule{
-	ID: "run-script-method", Subject: Function, Label: "a call that runs a script",
+var RunScriptMethod = define("run-script-method", Rule{
 	match:    patterns{firstWord("run eval exec do")},
 	examples: "EvalSha", counterexamples: "Load",
 })
 
 // TransientData recognizes a key, or the code around it, whose data is no business record.
-var TransientData = define(Rule{
-	ID: "transient-data", Subject: Text, Label: "a cache, lock, mark or measurement rather than a record",
+var TransientData = define("transient-data", Rule{
 	match: patterns{word(`cache* lock* unlock mutex lease session token limit* ratelimit* throttl* processed processing handled seen dedup*
 		idempot* inbox metric* stat attempt retry retries heartbeat presence online offset cursor checkpoint tmp temp`)},
 	examples: "processed: UserCache", counterexamples: "balance: state",
@@ -227,13 +211,13 @@ var TransientData = define(Rule{
 
 // The words of a query language.
 var (
-	QueryWord = define(Rule{
-		ID: "query-word", Subject: Text, Label: "a query that returns data",
+	// QueryWord recognizes a query that returns data.
+	QueryWord = define("query-word", Rule{
 		match:    patterns{anyWord("select return")},
 		examples: "RETURN", counterexamples: "returned",
 	})
-	ChangeWord = define(Rule{
-		ID: "change-word", Subject: Text, Label: "a query that changes data",
+	// ChangeWord recognizes a query that changes data.
+	ChangeWord = define("change-word", Rule{
 		match:    patterns{anyWord("insert create update upsert replace merge set delete remove relate call")},
 		examples: "UPSERT", counterexamples: "updated_at",
 	})

@@ -5,15 +5,13 @@ import "strings"
 // This file holds the rules of the delivery map.
 
 // DestinationName recognizes a column or field that says where a message goes.
-var DestinationName = define(Rule{
-	ID: "destination-name", Subject: Column, Label: "the destination of a message",
+var DestinationName = define("destination-name", Rule{
 	match:    patterns{lastWord("topic topicname subject routingkey destination queue queuename stream channel")},
 	examples: "topic routing_key QueueName", counterexamples: "topic_count queued",
 })
 
 // MessageTypeName recognizes a value that distinguishes the messages of one topic.
-var MessageTypeName = define(Rule{
-	ID: "message-type-name", Subject: Column, Label: "the type of a message",
+var MessageTypeName = define("message-type-name", Rule{
 	fold: Normalize,
 	match: patterns{
 		exact("type typ kind event gettype"),
@@ -23,8 +21,7 @@ var MessageTypeName = define(Rule{
 })
 
 // ConfigType recognizes a struct that holds configuration.
-var ConfigType = define(Rule{
-	ID: "config-type", Subject: Type, Label: "configuration",
+var ConfigType = define("config-type", Rule{
 	match:    patterns{lastWord("conf config configuration settings")},
 	examples: "AppConfig", counterexamples: "ConfigChanged",
 })
@@ -32,8 +29,7 @@ var ConfigType = define(Rule{
 var backlogWord = word("depth pending backlog size length len unpublished unsent unprocessed waiting")
 
 // OutboxDepthMetric recognizes a metric of the rows that wait in an outbox.
-var OutboxDepthMetric = define(Rule{
-	ID: "outbox-depth-metric", Subject: Text, Label: "the depth of an outbox",
+var OutboxDepthMetric = define("outbox-depth-metric", Rule{
 	match:    patterns{backlogWord, word("lag oldest")},
 	require:  patterns{word("outbox")},
 	except:   patterns{word("batch payload dead dlq")},
@@ -41,24 +37,21 @@ var OutboxDepthMetric = define(Rule{
 })
 
 // ConsumerLagMetric recognizes a metric of the messages that wait for a consumer.
-var ConsumerLagMetric = define(Rule{
-	ID: "consumer-lag-metric", Subject: Text, Label: "the lag of a consumer",
+var ConsumerLagMetric = define("consumer-lag-metric", Rule{
 	match:    patterns{word("lag"), backlogWord.and(word("queue consumer stream subscription"))},
 	except:   patterns{word("outbox dead deadletter dlq replica* batch message")},
 	examples: "kafka_consumer_lag queue_depth", counterexamples: "feature_flag replication_lag",
 })
 
 // DeadLetterDepthMetric recognizes a metric of the dead letters that are kept.
-var DeadLetterDepthMetric = define(Rule{
-	ID: "dead-letter-depth-metric", Subject: Text, Label: "the depth of a dead-letter queue",
+var DeadLetterDepthMetric = define("dead-letter-depth-metric", Rule{
 	match:    patterns{backlogWord, lastWord("message count letter")},
 	require:  patterns{word("dlq dead deadletter poison")},
 	examples: "dlq_depth dead_letter_messages", counterexamples: "dlq_errors_total deadline_count",
 })
 
 // SettingsDecoder recognizes a library function that fills a struct from configuration.
-var SettingsDecoder = define(Rule{
-	ID: "settings-decoder", Subject: Function, Label: "a decoder of settings",
+var SettingsDecoder = define("settings-decoder", Rule{
 	fold:     func(name string) string { return strings.TrimPrefix(name, "Must") },
 	match:    patterns{prefix("Unmarshal Decode Load Read Process Parse Scan")},
 	examples: "UnmarshalKey MustLoad", counterexamples: "Marshal MustGet",
@@ -66,8 +59,7 @@ var SettingsDecoder = define(Rule{
 
 // LocalLibraryFunc recognizes a library function that converts or checks values, or builds
 // errors, and so calls no other service.
-var LocalLibraryFunc = define(Rule{
-	ID: "local-library-func", Subject: Function, Label: "a function that stays in the process",
+var LocalLibraryFunc = define("local-library-func", Rule{
 	match:    patterns{prefix("Marshal Unmarshal Encode Decode Parse From New Valid Struct Wrap With Err Scan Close Bind ShouldBind JSON")},
 	examples: "Validate ShouldBindJSON", counterexamples: "Charge SendMail",
 })

@@ -1,8 +1,7 @@
 package heuristic
 
 // OutputCall recognizes, by its symbol, a function that only formats, logs or counts.
-var OutputCall = define(Rule{
-	ID: "output-call", Subject: Function, Label: "a call that formats, logs or counts",
+var OutputCall = define("output-call", Rule{
 	match: patterns{
 		word("fmt log logger logging slog logx logrus zap zerolog klog glog sentry prometheus otel metric strconv"),
 		suffix("error.Error .String"),
@@ -11,8 +10,7 @@ var OutputCall = define(Rule{
 })
 
 // EntityChange recognizes an event or command that changes an existing entity.
-var EntityChange = define(Rule{
-	ID: "entity-change", Subject: Topic, Label: "a change to an existing entity",
+var EntityChange = define("entity-change", Rule{
 	match:    patterns{word("update updated changed modified renamed moved edited")},
 	examples: "vehicle.moved PublishUserUpdated", counterexamples: "SendMail exchanged",
 })

@@ -8,7 +8,7 @@ import "strings"
 // mutatingWord finds a word that makes a query-like name a command, as in
 // FindOrCreate. GetOrLoad is still a query.
 func mutatingWord(name, _ string) string {
-	words := Words(unqualified(name))
+	words := Words(Unqualified(name))
 	for i, word := range words {
 		conjunction := word == "and" || word == "or"
 		if conjunction && (i+1 == len(words) || fallbackVerb("", words[i+1]) == "") || mutatingVerb("", word) != "" {
@@ -25,47 +25,42 @@ var (
 
 // owner returns the lower-case package and receiver of a function's symbol.
 func owner(symbol string) string {
-	return strings.ToLower(strings.TrimSuffix(lastElement(symbol), unqualified(symbol)))
+	return strings.ToLower(strings.TrimSuffix(lastElement(symbol), Unqualified(symbol)))
 }
 
 var brokerOwner = substring("publisher producer bus broker pubsub queue topic mq kafka subscri").on(owner)
 
 // QueryFunc recognizes a query.
-var QueryFunc = define(Rule{
-	ID: "query-func", Subject: Function, Label: "a query",
-	match:    patterns{firstWord("get find fetch load list lookup query search select count").on(unqualified).unless(mutatingWord)},
+var QueryFunc = define("query-func", Rule{
+	match:    patterns{firstWord("get find fetch load list lookup query search select count").on(Unqualified).unless(mutatingWord)},
 	examples: "(*Repo).GetUser GetOrLoad", counterexamples: "FindOrCreate Save",
 })
 
 // MarkPublishedFunc recognizes a record that a message was published.
-var MarkPublishedFunc = define(Rule{
-	ID: "mark-published-func", Subject: Function, Label: "a record that a message was published",
+var MarkPublishedFunc = define("mark-published-func", Rule{
 	fold: strings.ToLower,
 	match: patterns{word(`publish* sent dispatch* deliver* processed notified done relay* emitted enqueued handled
 		dead deadletter* failed`).
-		and(prefix("mark set update")).on(unqualified)},
+		and(prefix("mark set update")).on(Unqualified)},
 	examples: "repo.MarkSent", counterexamples: "repo.MarkPaid Publish UpdateConsent SetDeadline MarkAbandoned",
 })
 
 // MarkPublishedColumn recognizes the delivery status of a row.
-var MarkPublishedColumn = define(Rule{
-	ID: "mark-published-column", Subject: Column, Label: "the delivery status of a row",
+var MarkPublishedColumn = define("mark-published-column", Rule{
 	match: patterns{word(`status state error attempt* retr* reason at sent publish* process* deliver* lock* claim*
 		lease* worker`)},
 	examples: "sent_at", counterexamples: "amount consent",
 })
 
 // RemovalName recognizes the removal of an entity.
-var RemovalName = define(Rule{
-	ID: "removal-name", Subject: Function, Label: "the removal of an entity",
+var RemovalName = define("removal-name", Rule{
 	match: patterns{word(`delet* remov* cancel* revok* terminat* expir* unassign* deregister* unregister* leave left
 		drop* destroy* detach* clos* discard* purg* withdraw*`)},
 	examples: "DeleteUser", counterexamples: "CreateUser AddEnclosure",
 })
 
 // RequestedMail recognizes a link or code that the user can request again.
-var RequestedMail = define(Rule{
-	ID: "requested-mail", Subject: Function, Label: "a link or code that the user can request again",
+var RequestedMail = define("requested-mail", Rule{
 	match: patterns{word(`forgot* resend magiclink loginlink logincode sendotp requestotp generateotp createotp
 		otpmail otpemail otpcode otpsms`),
 		word("reset").and(word("mail* email* link token request* sms"))},
@@ -73,47 +68,42 @@ var RequestedMail = define(Rule{
 })
 
 // SeedPackage recognizes seed data or fixtures.
-var SeedPackage = define(Rule{
-	ID: "seed-package", Subject: Package, Label: "seed data or fixtures",
+var SeedPackage = define("seed-package", Rule{
 	match:    patterns{exact("seed seeds seeder fixture fixtures")},
 	examples: "seeder", counterexamples: "seedbank",
 })
 
 // LibraryPublish recognizes a library call that publishes.
-var LibraryPublish = define(Rule{
-	ID: "library-publish", Subject: Function, Label: "a library call that publishes",
+var LibraryPublish = define("library-publish", Rule{
 	match: patterns{
-		camelPrefix("Publish Produce Enqueue SendEvent").on(unqualified),
-		camelPrefix("Send Emit Push Put Write Dispatch Broadcast").on(unqualified).and(brokerOwner),
+		camelPrefix("Publish Produce Enqueue SendEvent").on(Unqualified),
+		camelPrefix("Send Emit Push Put Write Dispatch Broadcast").on(Unqualified).and(brokerOwner),
 	},
 	examples: "(*example.com/acme.Client).Publish (example.com/acmemq.Conn).Send", counterexamples: "(example.com/mail.Client).Send example.com/acmemq.Producer",
 })
 
 // LibrarySubscribe recognizes a library call that receives messages.
-var LibrarySubscribe = define(Rule{
-	ID: "library-subscribe", Subject: Function, Label: "a library call that receives messages",
+var LibrarySubscribe = define("library-subscribe", Rule{
 	match: patterns{
-		camelPrefix("Subscribe").on(unqualified),
-		camelPrefix("Consume Receive Handle Listen OnMessage Poll Fetch").on(unqualified).and(brokerOwner),
+		camelPrefix("Subscribe").on(Unqualified),
+		camelPrefix("Consume Receive Handle Listen OnMessage Poll Fetch").on(Unqualified).and(brokerOwner),
 	},
 	examples: "(*example.com/acme.Client).Subscribe (example.com/acmemq.Conn).Receive", counterexamples: "(example.com/web.Router).Handle",
 })
 
 // LibraryWrite recognizes a library call that writes to a database.
-var LibraryWrite = define(Rule{
-	ID: "library-write", Subject: Function, Label: "a library call that writes to a database",
+var LibraryWrite = define("library-write", Rule{
 	match: patterns{
-		camelPrefix("Insert Upsert").on(unqualified),
-		camelPrefix("Save Create Update Delete Put Exec Commit").on(unqualified).
+		camelPrefix("Insert Upsert").on(Unqualified),
+		camelPrefix("Save Create Update Delete Put Exec Commit").on(Unqualified).
 			and(substring("db sql store repo table collection .tx").on(owner)),
 	},
 	examples: "(*example.com/acmedb.Conn).Exec", counterexamples: "(example.com/hash.Digest).Update",
 })
 
 // RemoteCommand recognizes a method of a client library that changes a remote service.
-var RemoteCommand = define(Rule{
-	ID: "remote-command", Subject: Function, Label: "a library call that changes a remote service",
-	match:           patterns{firstWord("send post put upload create insert upsert update patch delete").on(unqualified)},
+var RemoteCommand = define("remote-command", Rule{
+	match:           patterns{firstWord("send post put upload create insert upsert update patch delete").on(Unqualified)},
 	require:         patterns{lastWord("client api bot service uploader").on(receiver)},
 	examples:        "(*example.com/chat.BotAPI).Send (*example.com/blob.Client).PutObject",
 	counterexamples: "(*example.com/blob.Client).GetObject (*example.com/tree.Map).Insert",

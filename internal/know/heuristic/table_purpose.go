@@ -14,15 +14,13 @@ func (m Match) Reason(code verdict.Code) verdict.Reason {
 }
 
 // MailName recognizes sending email.
-var MailName = define(Rule{
-	ID: "mail-name", Subject: Function, Label: "sending email",
+var MailName = define("mail-name", Rule{
 	match:    patterns{word("mail* email* sendmail gomail")},
 	examples: "SendEmail", counterexamples: "Charge",
 })
 
 // DeadLetterName recognizes a dead letter.
-var DeadLetterName = define(Rule{
-	ID: "dead-letter-name", Subject: Topic, Label: "a dead letter",
+var DeadLetterName = define("dead-letter-name", Rule{
 	match:    patterns{word("dlq* deadletter*")},
 	examples: "orders.DLQ dead-letter", counterexamples: "orders",
 })

@@ -9,8 +9,7 @@ import "strings"
 var auditRecord = word("auditlog* audittrail auditevent auditentr* auditrecord audithistor*")
 
 // AuxiliaryTable recognizes a log, inbox, counter or cache rather than business state.
-var AuxiliaryTable = define(Rule{
-	ID: "auxiliary-table", Subject: Table, Label: "a log, inbox, counter or cache rather than business state",
+var AuxiliaryTable = define("auxiliary-table", Rule{
 	match: patterns{
 		lastWord("log audit inbox counter ratelimit resourcelimit metrics stats statistics cache accesstoken refreshtoken"),
 		word("processedmessage idempotenc* otel"),
@@ -20,53 +19,47 @@ var AuxiliaryTable = define(Rule{
 })
 
 // RowType recognizes a type that its package names, as in outbox.Event.
-var RowType = define(Rule{
-	ID: "row-type", Subject: Type, Label: "a row of the table that its package is named after",
+var RowType = define("row-type", Rule{
 	fold:     strings.ToLower,
 	match:    patterns{exact("event message record entry row model document")},
 	examples: "Event record", counterexamples: "ProcessedEvent",
 })
 
 // OutboxTable recognizes an outbox.
-var OutboxTable = define(Rule{
-	ID: "outbox-table", Subject: Table, Label: "an outbox",
+var OutboxTable = define("outbox-table", Rule{
 	match:    patterns{word("outbox* outgoingmessage pendingevent eventstopublish messagestopublish"), suffix("outbox")},
 	examples: "outbox_events PendingEvent events_to_publish", counterexamples: "events inbox checkout_boxes spending_events",
 })
 
 // DeliveryTable recognizes a record of how messages or jobs were handled. A table of
 // parcel deliveries is ordinary state.
-var DeliveryTable = define(Rule{
-	ID: "delivery-table", Subject: Table, Label: "a record of how messages or jobs were handled",
+var DeliveryTable = define("delivery-table", Rule{
 	fold: strings.ToLower,
 	match: patterns{
 		word(`inbox outbox processed dedup* idempot* attempt taskqueue webhook hook deadletter retry
 		retries`),
 		lastWord("job jobrun jobqueue jobexecution"),
-		exact("notification notifications").on(unqualified),
-		word("deliver*").and(word("message event notif* mail email sms push")).on(unqualified),
+		exact("notification notifications").on(Unqualified),
+		word("deliver*").and(word("message event notif* mail email sms push")).on(Unqualified),
 	},
 	examples: "public.notifications email_deliveries jobs", counterexamples: "deliveries notification_settings job_applications hookups",
 })
 
 // JobTable recognizes a job queue. Tables with the same Match.Word belong to one queue.
-var JobTable = define(Rule{
-	ID: "job-table", Subject: Table, Label: "a job queue",
+var JobTable = define("job-table", Rule{
 	match:    patterns{byParts("job task queue", singularParts)},
 	examples: "jobs job_queue background_tasks", counterexamples: "jobsites orders",
 })
 
 // HeartbeatColumn recognizes a heartbeat time or attempt counter.
-var HeartbeatColumn = define(Rule{
-	ID: "heartbeat-column", Subject: Column, Label: "a heartbeat time or attempt counter",
+var HeartbeatColumn = define("heartbeat-column", Rule{
 	match: patterns{word(`heartbeat lastseen* lastping* keepalive retrycount* retries attempts attemptcount
 		lastattempt*`)},
 	examples: "last_seen_at retry_count retry_counter", counterexamples: "updated_at status",
 })
 
 // AttemptColumn recognizes the number or response of one attempt.
-var AttemptColumn = define(Rule{
-	ID: "attempt-column", Subject: Column, Label: "the number or response of one attempt",
+var AttemptColumn = define("attempt-column", Rule{
 	fold: Normalize,
 	match: patterns{
 		exact(`attempt attemptnumber attemptno attemptnum attemptid trynumber tryno durationms httpstatus
@@ -77,30 +70,26 @@ var AttemptColumn = define(Rule{
 })
 
 // CounterColumn recognizes a counter that is meant to grow with every attempt.
-var CounterColumn = define(Rule{
-	ID: "counter-column", Subject: Column, Label: "a counter that is meant to grow with every attempt",
+var CounterColumn = define("counter-column", Rule{
 	match: patterns{word(`attempt* retry* retries tries version revision lock generation hits views trigger*
 		totalsent totalfailed totaldelivered errorcount`)},
 	examples: "retry_count Version", counterexamples: "balance quantity entries blocked_amount reviews conversions",
 })
 
 // DocumentColumn recognizes a whole serialized entity.
-var DocumentColumn = define(Rule{
-	ID: "document-column", Subject: Column, Label: "a whole serialized entity",
+var DocumentColumn = define("document-column", Rule{
 	match:    patterns{exact("payload data state document doc body json")},
 	examples: "payload", counterexamples: "payload_size",
 })
 
 // IdentifierColumn recognizes an identifier.
-var IdentifierColumn = define(Rule{
-	ID: "identifier-column", Subject: Column, Label: "an identifier",
+var IdentifierColumn = define("identifier-column", Rule{
 	match:    patterns{suffix("id"), substring("key uuid ref hash number code token nonce")},
 	examples: "order_id invoice_number", counterexamples: "amount",
 })
 
 // StateColumn recognizes a lifecycle state, or the time at which one was reached.
-var StateColumn = define(Rule{
-	ID: "state-column", Subject: Column, Label: "a lifecycle state, or the time at which one was reached",
+var StateColumn = define("state-column", Rule{
 	fold: Normalize,
 	match: patterns{
 		suffix("statusid stateid"),
@@ -112,15 +101,13 @@ var StateColumn = define(Rule{
 })
 
 // BoundaryColumn recognizes a column that may rightly keep the earlier of two values.
-var BoundaryColumn = define(Rule{
-	ID: "boundary-column", Subject: Column, Label: "a first occurrence or a deadline",
+var BoundaryColumn = define("boundary-column", Rule{
 	match:    patterns{inflected("first earliest oldest min lowest start create next due expire deadline")},
 	examples: "first_seq started_at", counterexamples: "version measured_at",
 })
 
 // VersionColumn recognizes a version, sequence number or time that orders updates.
-var VersionColumn = define(Rule{
-	ID: "version-column", Subject: Column, Label: "a version, sequence number or time that orders updates",
+var VersionColumn = define("version-column", Rule{
 	fold: Normalize,
 	match: patterns{suffix(`version revision seq sequence sequencenumber seqno seqnum generation epoch offset timestamp
 			updatedat modifiedat occurredat eventtime eventat lastevent updatetime lastmodified lastupdated
@@ -129,136 +116,118 @@ var VersionColumn = define(Rule{
 })
 
 // WriteTimeColumn recognizes the time at which a row was written.
-var WriteTimeColumn = define(Rule{
-	ID: "write-time-column", Subject: Column, Label: "the time at which a row was written",
+var WriteTimeColumn = define("write-time-column", Rule{
 	fold:     NormalizeColumn,
 	match:    patterns{exact("ctime utime mtime"), substring("creat updat modif insert")},
 	examples: "o.utime gmt_modified", counterexamples: "occurred_at updates.total",
 })
 
 // WaitingState recognizes a row that still awaits processing.
-var WaitingState = define(Rule{
-	ID: "waiting-state", Subject: Text, Label: "a row that still awaits processing",
+var WaitingState = define("waiting-state", Rule{
 	fold:     strings.ToLower,
 	match:    patterns{suffix("pending queued waiting scheduled unsent unprocessed todo requested new created")},
 	examples: "PENDING StatusQueued", counterexamples: "sent",
 })
 
 // CacheType recognizes a cache.
-var CacheType = define(Rule{
-	ID: "cache-type", Subject: Type, Label: "a cache",
+var CacheType = define("cache-type", Rule{
 	match:    patterns{word("cache*")},
 	examples: "OrderCache", counterexamples: "OrderStore",
 })
 
 // RepositoryType recognizes a repository.
-var RepositoryType = define(Rule{
-	ID: "repository-type", Subject: Type, Label: "a repository",
+var RepositoryType = define("repository-type", Rule{
 	fold:     strings.ToLower,
 	match:    patterns{suffix("repository repo store storage dao queries")},
 	examples: "OrderRepo Queries", counterexamples: "StoreService",
 })
 
 // StoreInterface recognizes an interface or field that holds a store.
-var StoreInterface = define(Rule{
-	ID: "store-interface", Subject: Type, Label: "an interface or field that holds a store",
+var StoreInterface = define("store-interface", Rule{
 	fold:     strings.ToLower,
 	match:    patterns{substring("store repo storage dao persist database")},
 	examples: "OrderStorer", counterexamples: "Mailer",
 })
 
 // WriteMethod recognizes a write to a store.
-var WriteMethod = define(Rule{
-	ID: "write-method", Subject: Function, Label: "a write to a store",
+var WriteMethod = define("write-method", Rule{
 	match:    patterns{camelPrefix("Save Create Insert Update Delete Set Store Upsert Put Add Remove Persist Increment Decrement")},
 	examples: "Save AddItem", counterexamples: "Address Settle",
 })
 
 // OutboxMarkMethod recognizes a relay's update of an outbox row.
-var OutboxMarkMethod = define(Rule{
-	ID: "outbox-mark-method", Subject: Function, Label: "a relay's update of an outbox row",
+var OutboxMarkMethod = define("outbox-mark-method", Rule{
 	match:    patterns{camelPrefix("Mark Update Set Delete Remove Clean Prune Claim Lock")},
 	examples: "MarkSent", counterexamples: "Save MarketEvent",
 })
 
 // MigrationFunc recognizes a schema migration.
-var MigrationFunc = define(Rule{
-	ID: "migration-func", Subject: Function, Label: "a schema migration",
+var MigrationFunc = define("migration-func", Rule{
 	match:    patterns{word("migrat*")},
 	examples: "RunMigrations", counterexamples: "CreateOrder OpenImmigrationCase",
 })
 
 // TxHelperFunc recognizes a helper that runs a callback in a transaction.
-var TxHelperFunc = define(Rule{
-	ID: "tx-helper-func", Subject: Function, Label: "a helper that runs a callback in a transaction",
+var TxHelperFunc = define("tx-helper-func", Rule{
 	fold:     strings.ToLower,
 	match:    patterns{substring("intx withtx intransaction withtransaction runtx atomic"), exact("transaction transact")},
 	examples: "WithinTransaction Transact", counterexamples: "GetTransaction",
 })
 
 // WritingRoutine recognizes a stored procedure or SQL function that writes.
-var WritingRoutine = define(Rule{
-	ID: "writing-routine", Subject: Function, Label: "a stored procedure that writes",
+var WritingRoutine = define("writing-routine", Rule{
 	match:    patterns{firstWord("add create decrement del delete increment insert remove save update upsert")},
 	examples: "addFollower delete_order", counterexamples: "get_updates address_of",
 })
 
 // ExecMethod recognizes a driver call that writes.
-var ExecMethod = define(Rule{
-	ID: "exec-method", Subject: Function, Label: "a driver call that writes",
+var ExecMethod = define("exec-method", Rule{
 	fold:     strings.ToLower,
 	match:    patterns{substring("exec batch")},
 	examples: "ExecContext SendBatch", counterexamples: "QueryRow",
 })
 
 // UpsertFunc recognizes a query that handles conflicts.
-var UpsertFunc = define(Rule{
-	ID: "upsert-func", Subject: Function, Label: "a query that handles conflicts",
+var UpsertFunc = define("upsert-func", Rule{
 	fold:     strings.ToLower,
 	match:    patterns{substring("conflict upsert")},
 	examples: "OnConflict", counterexamples: "Where",
 })
 
 // VersionOption recognizes an option that makes a write conditional on a version.
-var VersionOption = define(Rule{
-	ID: "version-option", Subject: Function, Label: "an option that makes a write conditional on a version",
+var VersionOption = define("version-option", Rule{
 	match:    patterns{substring("Version IfSeqNo")},
 	examples: "WithIfSeqNo", counterexamples: "WithRefresh",
 })
 
 // DedupeName recognizes deduplication.
-var DedupeName = define(Rule{
-	ID: "dedupe-name", Subject: Function, Label: "deduplication",
+var DedupeName = define("dedupe-name", Rule{
 	match: patterns{word(`dedup* idempot* inbox* alreadyproc* isprocessed markprocessed isduplicate processedevent
 		processedmessage processonce runonce executeonce`).on(lastElement)},
 	examples: "app/store.MarkProcessed", counterexamples: "app/inbox/store.Save CreditMainBox",
 })
 
 // LockFunc recognizes mutual exclusion.
-var LockFunc = define(Rule{
-	ID: "lock-func", Subject: Function, Label: "mutual exclusion",
-	fold:     unqualified,
+var LockFunc = define("lock-func", Rule{
+	fold:     Unqualified,
 	match:    patterns{substring("Lock Mutex"), prefix("lock")},
 	examples: "mu.TryLock lockOrder", counterexamples: "Unlock Locker.Close",
 })
 
 // QueryHelperType recognizes a handle or option rather than an entity.
-var QueryHelperType = define(Rule{
-	ID: "query-helper-type", Subject: Type, Label: "a handle or option rather than an entity",
+var QueryHelperType = define("query-helper-type", Rule{
 	match:    patterns{exact("string db"), suffix("options")},
 	examples: "db updateoptions", counterexamples: "order",
 })
 
 // QueryRequestType recognizes a request or condition rather than an entity.
-var QueryRequestType = define(Rule{
-	ID: "query-request-type", Subject: Type, Label: "a request or condition rather than an entity",
+var QueryRequestType = define("query-request-type", Rule{
 	match:    patterns{suffix("ItemInput ItemsInput"), exact("Eq NotEq Lt LtOrEq Gt GtOrEq And Or ILike Expr")},
 	examples: "PutItemInput Eq", counterexamples: "Order",
 })
 
 // ModificationTime recognizes a column that records when its row was last changed.
-var ModificationTime = define(Rule{
-	ID: "modification-time", Subject: Column, Label: "the time of the last change",
+var ModificationTime = define("modification-time", Rule{
 	match:    patterns{substring("updated modified")},
 	examples: "updated_at lastmodified", counterexamples: "created_at",
 })
