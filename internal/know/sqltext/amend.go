@@ -76,10 +76,8 @@ func parseAmendable(s string) (*amendable, bool) {
 	if len(toks) < 4 || a.has(";") || a.has("OR") && toks[0].up == "UPDATE" {
 		return nil, false
 	}
-	for _, word := range []string{"ORDER", "LIMIT", "JOIN", "UNION", "DUPLICATE"} {
-		if a.has(word) {
-			return nil, false
-		}
+	if a.has("ORDER", "LIMIT", "JOIN", "UNION", "DUPLICATE") {
+		return nil, false
 	}
 	switch toks[0].up {
 	case "UPDATE":
@@ -97,26 +95,17 @@ func parseAmendable(s string) (*amendable, bool) {
 			return nil, false
 		}
 		a.table = strings.TrimSpace(s[toks[2].off:toks[end].off])
-		for i := a.upsert; i < len(toks); i++ {
-			if a.top(i) && toks[i].up == "OR" {
-				return nil, false
-			}
-		}
-		return a, !strings.ContainsAny(a.table, "%{")
+		return a, a.last("OR") < a.upsert && !strings.ContainsAny(a.table, "%{")
 	}
 	return nil, false
 }
 
-func (a *amendable) up(i int) string {
-	if i < len(a.toks) {
-		return a.toks[i].up
-	}
-	return ""
-}
+func (a *amendable) up(i int) string { return a.at(i).up }
 
 func (a *amendable) top(i int) bool { return a.parent[i] < 0 }
 
-func (a *amendable) has(word string) bool { return a.first(word) >= 0 }
+// has reports whether one of the words occurs at the top level.
+func (a *amendable) has(words ...string) bool { return a.find(a.group(-1), words...) < len(a.toks) }
 
 // first returns the index of the first top-level occurrence of word, or -1.
 func (a *amendable) first(word string) int {
@@ -142,7 +131,7 @@ func (a *amendable) last(word string) int {
 func (a *amendable) appendCondition(glue, condition string) (Insertion, bool) {
 	tail := a.s[a.toks[len(a.toks)-1].off:]
 	tail = strings.TrimRight(strings.TrimSuffix(strings.TrimRight(tail, " \t\r\n"), ";"), " \t\r\n")
-	if strings.Contains(tail, "--") || strings.Contains(tail, "/*") || strings.Contains(tail, "#") {
+	if containsAny(tail, "--", "/*", "#") {
 		return Insertion{}, false
 	}
 	at := len(a.s[:a.toks[len(a.toks)-1].off]) + len(tail)

@@ -1,6 +1,10 @@
 package sqltext
 
-import "strings"
+import (
+	"strings"
+
+	"github.com/deliverylint/deliverylint/internal/base/slicex"
+)
 
 // Assign returns s with an assignment of value to a column that s does not set yet.
 // It reports false unless s is an UPDATE with a WHERE clause or an upsert of one row.
@@ -8,7 +12,7 @@ import "strings"
 // before is the number of placeholders in front of it.
 func Assign(s, column, value string) (out string, before int, ok bool) {
 	a, ok := parseAmendable(s)
-	if !ok || a.has("FROM") || a.has("RETURNING") || strings.Contains(s, "--") || strings.Contains(s, "#") {
+	if !ok || a.has("FROM", "RETURNING") || strings.Contains(s, "--") || strings.Contains(s, "#") {
 		return "", 0, false
 	}
 	// Callers insert from back to front, so that the offsets stay valid.
@@ -34,12 +38,7 @@ func Assign(s, column, value string) (out string, before int, ok bool) {
 	default:
 		return "", 0, false
 	}
-	for _, tok := range a.toks[:end] {
-		if tok.kind == isParam {
-			before++
-		}
-	}
-	return s, before, true
+	return s, slicex.Count(a.toks[:end], func(t token) bool { return t.kind == isParam }), true
 }
 
 // Apply returns s with the insertion.

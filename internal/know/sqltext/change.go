@@ -10,8 +10,7 @@ func (r *reader) update(i int) {
 	}
 	r.st.Verb = VerbUpdate
 	if set < r.s.hi {
-		s := span{set + 1, r.s.hi}
-		s.hi = r.until(s)
+		s := r.clause(span{set + 1, r.s.hi})
 		r.st.Set = r.assignments(s)
 	}
 }
@@ -144,8 +143,7 @@ func (r *reader) branch(s span) {
 		}
 	case "UPDATE":
 		r.st.Conflict = ConflictUpdate
-		set := span{min(body.lo+2, s.hi), s.hi}
-		set.hi = r.until(set)
+		set := r.clause(span{min(body.lo+2, s.hi), s.hi})
 		r.st.ConflictSet = append(r.st.ConflictSet, r.assignments(set)...)
 	}
 }

@@ -1,46 +1,22 @@
 package sqltext
 
-import "strings"
+import "slices"
 
-func lower(s string) string { return strings.ToLower(s) }
+// opposites pairs the operators of which exactly one holds.
+var opposites = [][2]string{{"=", "<>"}, {"<", ">="}, {">", "<="}, {"is", "is not"}, {"in", "not in"}, {"like", "not like"}}
 
 // negated returns the operator of NOT (a op b).
-func negated(op string) string {
-	switch op {
-	case "=":
-		return "<>"
-	case "<>":
-		return "="
-	case "<":
-		return ">="
-	case ">=":
-		return "<"
-	case ">":
-		return "<="
-	case "<=":
-		return ">"
-	case "is":
-		return "is not"
-	case "is not":
-		return "is"
-	}
-	if rest, ok := strings.CutPrefix(op, "not "); ok {
-		return rest
-	}
-	return "not " + op
-}
+func negated(op string) string { return counterpart(op, opposites) }
 
 // flipped returns the operator of b op a.
-func flipped(op string) string {
-	switch op {
-	case "<":
-		return ">"
-	case ">":
-		return "<"
-	case "<=":
-		return ">="
-	case ">=":
-		return "<="
+func flipped(op string) string { return counterpart(op, [][2]string{{"<", ">"}, {"<=", ">="}}) }
+
+// counterpart returns the operator that is paired with op, or else op.
+func counterpart(op string, pairs [][2]string) string {
+	for _, pair := range pairs {
+		if i := slices.Index(pair[:], op); i >= 0 {
+			return pair[1-i]
+		}
 	}
 	return op
 }

@@ -49,6 +49,13 @@ func (r *ddlReader) skip(words ...string) {
 	}
 }
 
+// skipTo consumes the tokens before the first of words.
+func (r *ddlReader) skipTo(words ...string) {
+	for len(r.toks) > 0 && !r.at(words...) {
+		r.next()
+	}
+}
+
 func (r *ddlReader) skipModifiers() { r.skip("CONCURRENTLY", "IF", "NOT", "EXISTS", "ONLY") }
 
 // word consumes a name and returns it in lower case. It returns "" at any other token.
@@ -96,9 +103,7 @@ func (r *ddlReader) list() []*ddlReader {
 func (r *ddlReader) create() {
 	r.skip("OR", "REPLACE", "ALTER", "GLOBAL", "LOCAL", "TEMP", "TEMPORARY", "UNLOGGED", "FOREIGN")
 	if r.accept("DEFINER") {
-		for len(r.toks) > 0 && !r.at("FUNCTION", "PROCEDURE", "TRIGGER", "EVENT") {
-			r.next()
-		}
+		r.skipTo("FUNCTION", "PROCEDURE", "TRIGGER", "EVENT")
 	}
 	switch {
 	case r.accept("TABLE"):
@@ -140,11 +145,9 @@ func (r *ddlReader) replacingKey(t *tableDef) {
 	if !r.contains("REPLACINGMERGETREE", "REPLICATEDREPLACINGMERGETREE", "SHAREDREPLACINGMERGETREE") {
 		return
 	}
-	for len(r.toks) > 0 && !r.accept("ORDER") {
-		r.next()
-	}
+	r.skipTo("ORDER")
 	switch {
-	case !r.accept("BY"):
+	case !r.accept("ORDER") || !r.accept("BY"):
 		t.open = true
 	case r.at("(") || r.peek(1).up == "(":
 		t.addKey(uniqueIndex, "", r.keyColumns())
@@ -174,9 +177,7 @@ func (r *ddlReader) createIndex() {
 // predicate consumes the rest of an index definition, and returns the comparisons of its
 // WHERE clause if they all must hold.
 func (r *ddlReader) predicate() (where []Column, partial bool) {
-	for len(r.toks) > 0 && !r.at("WHERE", ";", "CREATE", "ALTER", "DROP") {
-		r.next()
-	}
+	r.skipTo("WHERE", ";", "CREATE", "ALTER", "DROP")
 	text := "SELECT 1 FROM t"
 	for partial = r.at("WHERE"); partial && len(r.toks) > 0 && !r.at(";", "CREATE", "ALTER", "DROP"); {
 		switch t := r.next(); {
@@ -372,9 +373,7 @@ func (r *ddlReader) constraint(t *tableDef, kind keyKind, name string) {
 // keyColumns consumes the next parenthesized list and returns the columns in it,
 // or nil if the list is incomplete.
 func (r *ddlReader) keyColumns() []string {
-	for len(r.toks) > 0 && !r.at("(", ";") {
-		r.next()
-	}
+	r.skipTo("(", ";")
 	r.accept("(")
 	var columns []string
 	for _, item := range r.list() {

@@ -28,7 +28,6 @@ func describe(s Statement) string {
 	add(len(s.ConflictCompared) > 0, "if %s", columns(s.ConflictCompared))
 	add(s.Lock != "", "lock %s", s.Lock)
 	add(s.SkipLocked, "skip")
-	add(s.NoWait, "nowait")
 	add(s.Returning, "returning")
 	add(s.LogicalMessage, "message")
 	add(s.NotifyCall, "notifies")

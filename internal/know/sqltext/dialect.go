@@ -27,12 +27,7 @@ func detectDialect(src string) dialect {
 }
 
 func isMySQLOnly(up string) bool {
-	for _, s := range []string{"ON DUPLICATE KEY", "INSERT IGNORE", "UNIX_TIMESTAMP(", "LAST_INSERT_ID(", "STRAIGHT_JOIN", "UTC_TIMESTAMP("} {
-		if strings.Contains(up, s) {
-			return true
-		}
-	}
-	return false
+	return containsAny(up, "ON DUPLICATE KEY", "INSERT IGNORE", "UNIX_TIMESTAMP(", "LAST_INSERT_ID(", "STRAIGHT_JOIN", "UTC_TIMESTAMP(")
 }
 
 // quotesWithBrackets reports whether src quotes names in brackets, as opposed to using

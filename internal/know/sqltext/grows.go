@@ -12,7 +12,7 @@ func (r *reader) addsToColumn(s span, own string, depth int) bool {
 	if _, ok := r.delta(s, own); ok {
 		return true
 	}
-	if depth == 0 || r.at(s.lo).kind != isWord || r.at(s.lo+1).up != "(" || r.next(s.lo+1) < s.hi {
+	if depth == 0 || r.at(s.lo).kind != isWord || !r.isCall(s) {
 		return false
 	}
 	args := r.commas(r.group(s.lo + 1))
@@ -28,7 +28,7 @@ func (r *reader) addsToColumn(s span, own string, depth int) bool {
 // appends reports whether s extends the text or array in the column own. An operand that
 // mentions JSON makes || a merge, which replaces keys.
 func (r *reader) appends(s span, own string) bool {
-	if r.is(s.lo, "CONCAT", "(") && r.next(s.lo+1) >= s.hi {
+	if r.is(s.lo, "CONCAT") && r.isCall(s) {
 		args := r.commas(r.group(s.lo + 1))
 		return len(args) > 1 && r.own(args[0], own)
 	}

@@ -170,8 +170,7 @@ func (r *reader) conflictClause(i int) {
 			r.st.Conflict = ConflictNothing
 		}
 	case r.is(do, "DO", "UPDATE"):
-		set := span{do + 3, r.s.hi}
-		set.hi = r.until(set)
+		set := r.clause(span{do + 3, r.s.hi})
 		r.st.Conflict = ConflictUpdate
 		r.st.ConflictSet = r.assignments(set)
 		if r.at(set.hi).up == "WHERE" {

@@ -1,6 +1,7 @@
 package sqltext
 
 import (
+	"cmp"
 	"slices"
 	"strings"
 
@@ -56,17 +57,16 @@ func (r *reader) wordLeaf(l *leaves, i int) int {
 	switch {
 	case hasGap(tok.text):
 		l.gap = true
-		return i + 1
 	case tok.up == "SELECT":
 		l.query = true
 	case tok.up == "TRUE" || tok.up == "FALSE":
 		l.literals = append(l.literals, strings.ToLower(tok.up))
 	case tok.up == "INTERVAL":
 		return r.interval(l, i+1)
-	case tok.up == "AT" && r.is(i, "AT", "TIME", "ZONE"):
+	case r.is(i, "AT", "TIME", "ZONE"):
 		return i + 3
 	case tok.up == "AS" && r.parent[i] > 0 && r.castCall(span{r.parent[i] - 1, r.parent[i] + 1}):
-		return min(r.match[r.parent[i]], len(r.toks))
+		return r.match[r.parent[i]]
 	case after.up == "=>":
 		return i + 2 // the name of an argument
 	case after.kind == isString && !isReserved(tok.up):
@@ -95,9 +95,7 @@ func (r *reader) callLeaf(l *leaves, i int) int {
 	name, arg := r.at(i).up, r.at(i+2)
 	switch {
 	case r.at(i-1).up == ".", !isClockFunc(name) && !isTimeFunc(name) && !isConversion(name):
-		if l.impure == "" {
-			l.impure = strings.ToLower(name)
-		}
+		l.impure = cmp.Or(l.impure, strings.ToLower(name))
 	case isClockFunc(name), isTimeFunc(name) && r.readsClock(i+1):
 		l.now = true
 	}
@@ -116,15 +114,8 @@ func (r *reader) callLeaf(l *leaves, i int) int {
 // it to the clock.
 func (r *reader) readsClock(open int) bool {
 	args := r.commas(r.group(open))
-	if len(args) == 0 {
-		return true
-	}
-	for _, a := range args {
-		if strings.EqualFold(r.at(a.lo).text, "now") && r.at(a.lo).kind == isString {
-			return true
-		}
-	}
-	return false
+	isNow := func(a span) bool { return strings.EqualFold(r.at(a.lo).text, "now") && r.at(a.lo).kind == isString }
+	return len(args) == 0 || slices.ContainsFunc(args, isNow)
 }
 
 // convert steps over the type of SQL Server's CONVERT(type, x).
@@ -146,9 +137,7 @@ func (r *reader) columnLeaf(l *leaves, i int) int {
 	p, end := r.path(i)
 	if r.at(end).up == "(" { // schema.function(
 		_, name, _ := r.qualified(i)
-		if l.impure == "" {
-			l.impure = name
-		}
+		l.impure = cmp.Or(l.impure, name)
 		return end
 	}
 	if p.name == "" {

@@ -41,8 +41,8 @@ func nest(toks []token) *text {
 			top := stack[len(stack)-1]
 			stack = stack[:len(stack)-1]
 			t.match[top] = i
-			open[opens(toks[top])]--
-			if opens(toks[top]) == c {
+			open[toks[top].up]--
+			if toks[top].up == c {
 				break
 			}
 		}
@@ -51,9 +51,9 @@ func nest(toks []token) *text {
 			up := stack[len(stack)-1]
 			t.parent[i], t.data[i], t.level[i] = up, t.data[up], t.level[up]
 		}
-		if o := opens(tok); o != "" {
+		if oneOf(tok.up, "(", "[", "{", "CASE") {
 			t.match[i] = n
-			open[o]++
+			open[tok.up]++
 			stack = append(stack, i)
 			t.opened(i)
 		}
@@ -70,17 +70,6 @@ func (t *text) opened(i int) {
 	if isWriteVerb(t.at(i+1).up) && t.at(i+2).up != "(" {
 		t.data[i] = i
 	}
-}
-
-// opens returns the kind of group that t opens, or "".
-func opens(t token) string {
-	switch t.up {
-	case "(", "[", "{":
-		return t.up
-	case "CASE":
-		return "CASE"
-	}
-	return ""
 }
 
 // closer returns the kind of group that a token closes, or "".
@@ -119,8 +108,16 @@ func (t *text) is(i int, words ...string) bool {
 // next steps over a token, and over all of a group.
 func (t *text) next(i int) int { return t.match[i] + 1 }
 
-// group returns what stands inside the opener at i.
-func (t *text) group(i int) span { return span{i + 1, min(t.match[i], len(t.toks))} }
+// group returns what stands inside the opener at i, or the whole text for -1.
+func (t *text) group(i int) span {
+	if i < 0 {
+		return span{0, len(t.toks)}
+	}
+	return span{i + 1, t.match[i]}
+}
+
+// isCall reports whether a span is one token followed by a list in parentheses.
+func (t *text) isCall(s span) bool { return t.at(s.lo+1).up == "(" && t.next(s.lo+1) >= s.hi }
 
 // whole reports whether a span is one pair of parentheses.
 func (t *text) whole(s span) bool {
@@ -150,14 +147,14 @@ func (t *text) find(s span, words ...string) int {
 	return s.hi
 }
 
-// until returns the end of the clause whose body begins at lo.
-func (t *text) until(s span) int {
+// clause returns the part of s before the next clause begins.
+func (t *text) clause(s span) span {
 	for i := s.lo; i < s.hi; i = t.next(i) {
 		if t.ends(i) {
-			return i
+			return span{s.lo, i}
 		}
 	}
-	return s.hi
+	return s
 }
 
 // ends reports whether a clause begins at i. A keyword that is compared, assigned
@@ -181,18 +178,14 @@ func (t *text) ends(i int) bool {
 	return startsClause(tok.up)
 }
 
-// commas splits a span at its commas outside of groups.
-func (t *text) commas(s span) []span {
+// split splits a span at a separator outside of groups.
+func (t *text) split(s span, separator string) []span {
 	var out []span
-	lo := s.lo
-	for i := s.lo; i < s.hi; i = t.next(i) {
-		if t.toks[i].up == "," {
-			out = append(out, span{lo, i})
-			lo = i + 1
-		}
-	}
-	if lo < s.hi {
-		out = append(out, span{lo, s.hi})
+	for !s.empty() {
+		end := t.find(s, separator)
+		out, s.lo = append(out, span{s.lo, end}), end+1
 	}
 	return out
 }
+
+func (t *text) commas(s span) []span { return t.split(s, ",") }

@@ -71,10 +71,7 @@ type reader struct {
 
 // statement reads the statement in the group at g, -1 for all of the text.
 func (t *text) statement(g int) Statement {
-	r := &reader{text: t, s: span{0, len(t.toks)}, paren: g, conflict: -1, skipped: -1}
-	if g >= 0 {
-		r.s = t.group(g)
-	}
+	r := &reader{text: t, s: t.group(g), paren: g, conflict: -1, skipped: -1}
 	r.st.Tables = t.named(r.s)
 	r.st.Partial = r.partial()
 	i := r.verbAt()

@@ -48,7 +48,7 @@ func documentKey(key token) string {
 	return "." + strings.ToLower(strings.ReplaceAll(k, ",", "."))
 }
 
-// foreign reports whether a qualifier names something other than the target.
+// isForeign reports whether a qualifier names something other than the target.
 func (r *reader) isForeign(qualifier string) bool {
 	if qualifier == "" || qualifier == r.target.name || qualifier == r.target.alias {
 		return false

@@ -82,11 +82,9 @@ func (r *reader) define(i int) Verb {
 	if r.at(i+1).kind != isWord {
 		return VerbOther
 	}
-	at := r.find(span{i, r.s.hi}, "TABLE")
 	if r.definesOnTable() {
-		at = r.find(span{i, r.s.hi}, "ON")
-	}
-	if at < r.s.hi && at < i+6 || r.definesOnTable() {
+		r.tableAt(r.find(span{i, r.s.hi}, "ON"))
+	} else if at := r.find(span{i, r.s.hi}, "TABLE"); at < min(r.s.hi, i+6) {
 		r.tableAt(at)
 	}
 	return VerbDDL
@@ -189,8 +187,6 @@ func (r *reader) rowLock(i int) {
 		r.st.SkipLocked = true
 	case "SKIP":
 		r.st.SkipLocked = r.st.SkipLocked || r.is(i+1, "LOCKED")
-	case "NOWAIT":
-		r.st.NoWait = true
 	}
 }
 

@@ -5,6 +5,8 @@ import (
 	"strconv"
 	"strings"
 	"time"
+
+	"github.com/deliverylint/deliverylint/internal/base/slicex"
 )
 
 // alternatives returns the comparisons of each operand of a condition that is a
@@ -14,13 +16,7 @@ func (r *reader) alternatives(s span) [][]Column {
 	if r.find(s, "OR") == s.hi {
 		return nil
 	}
-	var out [][]Column
-	for s.lo < s.hi {
-		or := r.find(s, "OR")
-		out = append(out, r.compared(span{s.lo, or}))
-		s.lo = or + 1
-	}
-	return out
+	return slicex.Map(r.split(s, "OR"), r.compared)
 }
 
 // Age returns the constant interval that a statement subtracts from a time, as in

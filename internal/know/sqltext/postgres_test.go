@@ -6,7 +6,7 @@ func postgresCases() []sqlCase {
 			"select outbox | where published_at is null | lock update | skip",
 		}},
 		{`SELECT a FROM t WHERE b = 'x' FOR NO KEY UPDATE NOWAIT`, []string{
-			"select t | where b = 'x' | lock no key update | nowait",
+			"select t | where b = 'x' | lock no key update",
 		}},
 		{`SELECT a FROM t JOIN u ON u.id = t.id FOR SHARE OF t`, []string{
 			"select t | tables t,u | lock share",

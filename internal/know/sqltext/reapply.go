@@ -35,7 +35,7 @@ func (c Column) isEquality() bool { return c.Op == "=" || c.Op == "in" }
 
 // spelling returns one form for the literals that a database may regard as equal.
 func spelling(literal string) string {
-	switch literal = lower(literal); literal {
+	switch literal = strings.ToLower(literal); literal {
 	case "t", "true":
 		return "1"
 	case "f", "false":

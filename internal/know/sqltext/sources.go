@@ -104,10 +104,7 @@ func (t *text) aliasAt(i int) (alias string, cols []string) {
 
 // selectList returns the list of the SELECT at i.
 func (t *text) selectList(i int) span {
-	end := len(t.toks)
-	if g := t.parent[i]; g >= 0 {
-		end = t.group(g).hi
-	}
+	end := t.group(t.parent[i]).hi
 	i++
 	for t.at(i).up == "DISTINCT" || t.at(i).up == "ALL" {
 		i++
@@ -115,8 +112,7 @@ func (t *text) selectList(i int) span {
 	if t.at(i).up == "TOP" {
 		i = t.primary(i + 1)
 	}
-	i = min(i, end)
-	return span{i, t.until(span{i, end})}
+	return t.clause(span{min(i, end), end})
 }
 
 // items returns the expressions and column names of the SELECT at i.

@@ -82,7 +82,7 @@ func (a *amendable) operands(column string, operators ...string) []int {
 // spelling returns the text from one token up to another, or "" if it has a comment.
 func (a *amendable) spelling(from, to int) string {
 	text := strings.TrimSpace(a.s[a.toks[from].off:a.toks[to].off])
-	if strings.Contains(text, "--") || strings.Contains(text, "/*") || strings.Contains(text, "#") {
+	if containsAny(text, "--", "/*", "#") {
 		return ""
 	}
 	return text

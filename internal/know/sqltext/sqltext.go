@@ -151,8 +151,8 @@ type Statement struct {
 	ConflictSet      []Column // what the row that is already there becomes
 	ConflictCompared []Column // when it does
 
-	Lock               Lock
-	SkipLocked, NoWait bool
+	Lock       Lock
+	SkipLocked bool
 
 	Returning      bool // it returns rows
 	LogicalMessage bool // it calls pg_logical_emit_message

@@ -2,7 +2,7 @@ package sqltext
 
 import "slices"
 
-// cut splits tokens into statements. A semicolon inside a routine's body doesn't
+// splitStatements splits tokens into statements. A semicolon inside a routine's body doesn't
 // end it.
 func splitStatements(toks []token) [][]token {
 	var out [][]token
@@ -36,18 +36,13 @@ func splitStatements(toks []token) [][]token {
 	return append(out, toks[lo:])
 }
 
-// routine reports whether a statement makes a trigger, a function or a procedure.
+// definesRoutine reports whether a statement makes a trigger, a function or a procedure.
 func definesRoutine(toks []token) bool {
 	if len(toks) == 0 || !isDDLVerb(toks[0].up) {
 		return false
 	}
-	for _, t := range toks[:min(len(toks), 8)] {
-		switch t.up {
-		case "TRIGGER", "FUNCTION", "PROCEDURE", "PROC", "EVENT":
-			return true
-		}
-	}
-	return false
+	isRoutine := func(t token) bool { return oneOf(t.up, "TRIGGER", "FUNCTION", "PROCEDURE", "PROC", "EVENT") }
+	return slices.ContainsFunc(toks[:min(len(toks), 8)], isRoutine)
 }
 
 // endsControlFlow reports whether the END before i closes a construct whose start is not
@@ -138,23 +133,16 @@ func block(s []token) int {
 func body(s []token) int {
 	depth := 0
 	for i, t := range s {
-		switch t.up {
-		case "(":
+		switch {
+		case t.up == "(":
 			depth++
-		case ")":
+		case t.up == ")":
 			depth--
-		case "THEN":
-			if depth == 0 {
-				return i + 1
-			}
-		case "BEGIN", "SELECT", "EXEC", "EXECUTE", "SET", "RETURN":
-			if depth == 0 {
-				return i
-			}
-		default:
-			if depth == 0 && i > 0 && isWriteVerb(t.up) {
-				return i
-			}
+		case depth != 0:
+		case t.up == "THEN":
+			return i + 1
+		case isWriteVerb(t.up), oneOf(t.up, "BEGIN", "SELECT", "EXEC", "EXECUTE", "SET", "RETURN"):
+			return i
 		}
 	}
 	return len(s)

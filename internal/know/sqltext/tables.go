@@ -48,7 +48,7 @@ func (t *text) tables() {
 // and not the arguments of a function.
 func strict(up string) bool { return up != "FROM" && up != "JOIN" && up != "USING" }
 
-// introduces reports whether the word at i stands before a table.
+// precedesTable reports whether the word at i stands before a table.
 func (t *text) precedesTable(i int) bool {
 	before, after := t.at(i-1).up, t.at(i+1).up
 	switch t.toks[i].up {
@@ -178,9 +178,7 @@ func (t *text) skipModifiers(i int) int {
 	for {
 		switch t.at(i).up {
 		case "ONLY", "LATERAL", "TABLE", "LOW_PRIORITY", "HIGH_PRIORITY", "DELAYED", "QUICK", "IGNORE", "NOT", "EXISTS", "INTO",
-			"CONCURRENTLY", "OVERWRITE":
-			i++
-		case "IF":
+			"CONCURRENTLY", "OVERWRITE", "IF":
 			i++
 		case "OR": // INSERT OR IGNORE
 			i += 2
@@ -283,12 +281,7 @@ func (t *text) read(g int) ref {
 	}
 	var r ref
 	if at, ok := t.from[g]; ok {
-		s := span{at + 1, len(t.toks)}
-		if g >= 0 {
-			s.hi = t.group(g).hi
-		}
-		s.hi = t.until(s)
-		r = t.first(s)
+		r = t.first(t.clause(span{at + 1, t.group(g).hi}))
 	}
 	t.reads[g] = r
 	return r

@@ -9,16 +9,8 @@ import (
 // value classifies the origin of a value. own is the column that it is assigned to, or "".
 func (r *reader) value(s span, own string) Column {
 	s = r.trim(s)
-	if s.empty() {
-		return Column{From: FromUnknown}
-	}
-	if c, ok := r.atom(s); ok {
+	if c, ok := r.atom(s, 1); ok {
 		return c
-	}
-	if r.at(s.lo).name() {
-		if p, end := r.path(s.lo); end == s.hi {
-			return r.reference(p, 1)
-		}
 	}
 	if r.is(s.lo, "VALUES", "(") && r.next(s.lo+1) == s.hi {
 		p, _ := r.path(s.lo + 2)
@@ -121,11 +113,7 @@ func (r *reader) fallback(s span) (Column, bool) {
 }
 
 func (t *text) coalesces(s span) bool {
-	switch t.at(s.lo).up {
-	case "COALESCE", "IFNULL", "ISNULL", "NVL":
-		return t.at(s.lo+1).up == "(" && t.next(s.lo+1) >= s.hi
-	}
-	return false
+	return t.isCall(s) && oneOf(t.at(s.lo).up, "COALESCE", "IFNULL", "ISNULL", "NVL")
 }
 
 // outerOperation returns the function or keyword that computes an expression.
@@ -133,22 +121,22 @@ func (r *reader) outerOperation(s span) string {
 	switch first := r.at(s.lo); {
 	case first.up == "CASE":
 		return "case"
-	case r.at(s.lo+1).up == "(" && r.next(s.lo+1) >= s.hi && first.kind == isWord, first.up == "NOT" || first.up == "DEFAULT":
+	case r.isCall(s) && first.kind == isWord, first.up == "NOT" || first.up == "DEFAULT":
 		return strings.ToLower(first.up)
 	}
 	return ""
 }
 
-// atom reads a value of one token, or of a number and its sign.
-func (r *reader) atom(s span) (Column, bool) {
+// atom reads a value of one token, a number with its sign, or a column; see reference for steps.
+func (r *reader) atom(s span, steps int) (Column, bool) {
 	tok := r.at(s.lo)
 	if s.hi-s.lo == 2 && (tok.up == "-" || tok.up == "+") && r.at(s.lo+1).kind == isNumber {
 		return Column{From: FromLiteral, Literal: strings.TrimPrefix(tok.up, "+") + r.at(s.lo+1).text}, true
 	}
-	if s.hi-s.lo != 1 {
-		return Column{}, false
-	}
 	switch {
+	case s.empty():
+		return Column{From: FromUnknown}, true
+	case s.hi-s.lo > 1:
 	case tok.kind == isParam:
 		return Column{From: FromParam, Param: tok.ord, ParamName: tok.text}, true
 	case hasGap(tok.text):
@@ -163,6 +151,9 @@ func (r *reader) atom(s span) (Column, bool) {
 		return Column{From: FromNow}, true
 	case tok.up == "DEFAULT":
 		return Column{From: FromExpr, Ref: "default"}, true
+	}
+	if p, end := r.path(s.lo); end == s.hi {
+		return r.reference(p, steps), true
 	}
 	return Column{}, false
 }
@@ -188,14 +179,8 @@ func (r *reader) reference(p path, steps int) Column {
 // plainValue reads a value of a derived table.
 func (r *reader) plainValue(s span, steps int) Column {
 	s = r.trim(s)
-	if s.empty() {
-		return Column{From: FromUnknown}
-	}
-	if c, ok := r.atom(s); ok {
+	if c, ok := r.atom(s, steps); ok {
 		return c
-	}
-	if p, end := r.path(s.lo); r.at(s.lo).name() && end == s.hi {
-		return r.reference(p, steps)
 	}
 	return r.leaves(s).source()
 }
@@ -232,11 +217,7 @@ func (r *reader) trim(s span) span {
 
 // castCall reports whether a span is CAST(x AS type).
 func (r *reader) castCall(s span) bool {
-	switch r.at(s.lo).up {
-	case "CAST", "TRY_CAST", "SAFE_CAST":
-		return r.at(s.lo+1).up == "(" && r.next(s.lo+1) >= s.hi
-	}
-	return false
+	return r.isCall(s) && oneOf(r.at(s.lo).up, "CAST", "TRY_CAST", "SAFE_CAST")
 }
 
 // primary returns the end of the name, call, group or single token at i.

@@ -2,6 +2,7 @@ package sqltext
 
 import (
 	"slices"
+	"strings"
 
 	"github.com/deliverylint/deliverylint/internal/base/limit"
 )
@@ -21,11 +22,7 @@ func (r *reader) where() {
 		if g != r.paren && (g < 0 || r.level[i] > limit.SQLNesting.Max() || r.data[g] != data || !r.sameTable(g)) {
 			continue
 		}
-		s := span{i + 1, r.s.hi}
-		if g >= 0 {
-			s.hi = r.group(g).hi
-		}
-		s.hi = r.until(s)
+		s := r.clause(span{i + 1, r.group(g).hi})
 		found := r.compared(s)
 		if g == r.paren {
 			r.st.Filtered, r.st.Alternatives = true, r.alternatives(s)
@@ -122,9 +119,7 @@ func (c *conditions) term(s span, not bool, depth int) {
 	}
 	switch {
 	case s.empty(), c.at(s.lo).up == "EXISTS", c.query(s.lo):
-	case c.find(s, "AND", "OR", "XOR") < s.hi && c.comparisonIsBetween(s):
-		c.comparison(s, not)
-	case c.find(s, "AND", "OR", "XOR") < s.hi:
+	case c.find(s, "AND", "OR", "XOR") < s.hi && !c.comparisonIsBetween(s):
 		c.terms(s, not, depth+1)
 	default:
 		c.comparison(s, not)
@@ -183,7 +178,7 @@ func (c *conditions) operator(s span) (at int, op string) {
 		case "==", "<=>":
 			return i, "="
 		case "IS", "IN", "BETWEEN":
-			return i, lower(word)
+			return i, strings.ToLower(word)
 		case "LIKE", "ILIKE", "RLIKE", "REGEXP", "GLOB", "~", "~*":
 			return i, "like"
 		case "SIMILAR":

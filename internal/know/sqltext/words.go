@@ -75,4 +75,8 @@ func isAdvisoryLock(up string) bool {
 	return up == "GET_LOCK" || up == "SP_GETAPPLOCK"
 }
 
+func containsAny(s string, parts ...string) bool {
+	return slices.ContainsFunc(parts, func(part string) bool { return strings.Contains(s, part) })
+}
+
 func oneOf(word string, words ...string) bool { return slices.Contains(words, word) }
