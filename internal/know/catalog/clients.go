@@ -87,39 +87,37 @@ func clientList(key string, at func(*Client) *[]string) field[Client] {
 	return field[Client]{key: key, put: func(p *problems, c *Client, v pair) { *at(c) = p.texts(v) }}
 }
 
-func clientFields() []field[Client] {
-	return []field[Client]{
-		textField("name", "", func(c *Client) *string { return &c.Name }),
-		clientList("publishes", func(c *Client) *[]string { return &c.Publishes }),
-		clientList("create", func(c *Client) *[]string { return &c.Create }),
-		clientList("enable", func(c *Client) *[]string { return &c.Enable }),
-		clientList("results", func(c *Client) *[]string { return &c.Results }),
-		clientList("flush", func(c *Client) *[]string { return &c.Flush }),
-		truthField("abstract", "", func(c *Client) *bool { return &c.Abstract }),
-		truthField("future", "", func(c *Client) *bool { return &c.Future }),
-		indexField("callback", "", func(c *Client) *int { return &c.Callback }),
-		indexField("qos", "", func(c *Client) *int { return &c.QoS }),
-		clientList("failures", func(c *Client) *[]string { return &c.Failures }),
-		textField("status", "", func(c *Client) *string { return &c.Status }),
-		textField("timed-wait", "", func(c *Client) *string { return &c.TimedWait }),
-		clientList("key", func(c *Client) *[]string { return &c.Key }),
-		indexField("key-arg", "", func(c *Client) *int { return &c.KeyArg }),
-		truthField("generates-key", "", func(c *Client) *bool { return &c.GeneratesKey }),
-		textField("batch", "", func(c *Client) *string { return &c.Batch }),
-		textField("partition", "", func(c *Client) *string { return &c.Partition }),
-		textField("any-partition", "", func(c *Client) *string { return &c.AnyPartition }),
-		textField("reply", "", func(c *Client) *string { return &c.Reply }),
-		textField("ordered-suffix", "", func(c *Client) *string { return &c.OrderedSuffix }),
-		{key: "traits", put: func(p *problems, c *Client, v pair) {
-			for _, item := range p.items(v) {
-				var r TraitRule
-				if readFields(p, pair{key: "a trait", value: item}, &r, traitFields()); r.Trait == "" || len(r.When) == 0 {
-					p.add(lineOf(item), "a trait needs trait and when")
-				}
-				c.Traits = append(c.Traits, r)
+var clientFields = []field[Client]{
+	textField("name", "", func(c *Client) *string { return &c.Name }),
+	clientList("publishes", func(c *Client) *[]string { return &c.Publishes }),
+	clientList("create", func(c *Client) *[]string { return &c.Create }),
+	clientList("enable", func(c *Client) *[]string { return &c.Enable }),
+	clientList("results", func(c *Client) *[]string { return &c.Results }),
+	clientList("flush", func(c *Client) *[]string { return &c.Flush }),
+	truthField("abstract", "", func(c *Client) *bool { return &c.Abstract }),
+	truthField("future", "", func(c *Client) *bool { return &c.Future }),
+	indexField("callback", "", func(c *Client) *int { return &c.Callback }),
+	indexField("qos", "", func(c *Client) *int { return &c.QoS }),
+	clientList("failures", func(c *Client) *[]string { return &c.Failures }),
+	textField("status", "", func(c *Client) *string { return &c.Status }),
+	textField("timed-wait", "", func(c *Client) *string { return &c.TimedWait }),
+	clientList("key", func(c *Client) *[]string { return &c.Key }),
+	indexField("key-arg", "", func(c *Client) *int { return &c.KeyArg }),
+	truthField("generates-key", "", func(c *Client) *bool { return &c.GeneratesKey }),
+	textField("batch", "", func(c *Client) *string { return &c.Batch }),
+	textField("partition", "", func(c *Client) *string { return &c.Partition }),
+	textField("any-partition", "", func(c *Client) *string { return &c.AnyPartition }),
+	textField("reply", "", func(c *Client) *string { return &c.Reply }),
+	textField("ordered-suffix", "", func(c *Client) *string { return &c.OrderedSuffix }),
+	{key: "traits", put: func(p *problems, c *Client, v pair) {
+		for _, item := range p.items(v) {
+			var r TraitRule
+			if readFields(p, pair{key: "a trait", value: item.value}, &r, traitFields()); r.Trait == "" || len(r.When) == 0 {
+				p.add(item.line, "a trait needs trait and when")
 			}
-		}},
-	}
+			c.Traits = append(c.Traits, r)
+		}
+	}},
 }
 
 func traitFields() []field[TraitRule] {
@@ -138,10 +136,10 @@ func traitFields() []field[TraitRule] {
 // readClients reads the clients of lib and attaches them to its publishes.
 func (p *problems) readClients(lib *library, section pair) {
 	for _, item := range p.items(section) {
-		c := &Client{Name: lib.library, Callback: NoArg, QoS: NoArg, KeyArg: NoArg, Source: p.source(lineOf(item))}
-		readFields(p, pair{key: "a client", value: item}, c, clientFields())
+		c := &Client{Name: lib.library, Callback: NoArg, QoS: NoArg, KeyArg: NoArg, Source: p.source(item.line)}
+		readFields(p, pair{key: "a client", value: item.value}, c, clientFields)
 		lib.clients = append(lib.clients, c)
-		for _, e := range p.selected(lib, section, pair{key: strings.Join(c.Publishes, " "), line: lineOf(item)}) {
+		for _, e := range p.selected(lib, section, pair{key: strings.Join(c.Publishes, " "), line: item.line}) {
 			e.Client = c
 		}
 	}

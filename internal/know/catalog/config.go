@@ -1,9 +1,6 @@
 package catalog
 
-import (
-	"slices"
-	"strings"
-)
+import "github.com/deliverylint/deliverylint/internal/base/slicex"
 
 // Config is what a user's file says beside its entries. The catalog only reads
 // it; what the names mean is the driver's.
@@ -46,45 +43,39 @@ type Names struct {
 	Functions []NamedSymbol
 }
 
-// section is a key of a user's file.
-type section struct {
-	key, about string
-	read       func(p *problems, lib *library, cfg *Config, v pair)
-	schema     func(rules []string) schema
+// A userFile is all that a user's file says.
+type userFile struct {
+	Config
+	entries library
 }
 
-// sections are the keys of a user's file, in the order of the manual.
-func sections() []section {
-	return []section{
+// sections are the keys of a user's file, in the order of the manual. Only their schema needs rules.
+func sections(rules []string) []field[userFile] {
+	return []field[userFile]{
 		{"functions", "The effects of functions and methods, by full name.",
-			func(p *problems, lib *library, _ *Config, v pair) { p.readFunctions(lib, v, ParseSymbol) }, functionsSchema},
+			functionsSchema(), func(p *problems, c *userFile, v pair) { p.readFunctions(&c.entries, v, ParseSymbol) }},
 		{"types", "The types that represent database handles, messages and producers.",
-			func(p *problems, lib *library, _ *Config, v pair) { p.readTypes(lib, v, parseQualifiedType) }, typesSchema},
+			typesSchema(), func(p *problems, c *userFile, v pair) { p.readTypes(&c.entries, v, parseQualifiedType) }},
 		{"handlers", "The methods that a library or framework calls with deliveries.",
-			func(p *problems, lib *library, _ *Config, v pair) { p.readHandlers(lib, v) }, handlersSchema},
+			handlersSchema(), func(p *problems, c *userFile, v pair) { p.readHandlers(&c.entries, v) }},
 		{"rules", "The tier of each rule or category, or off.",
-			func(p *problems, _ *library, cfg *Config, v pair) { p.readRules(cfg, v) }, rulesSchema},
+			keyedBy(enum(rules...), enum(ruleValues()...)), (*problems).readRules},
 		{"paths", "Which files are left out.",
-			func(p *problems, _ *library, cfg *Config, v pair) { readFields(p, v, cfg, pathFields()) },
-			func([]string) schema { return objectOf(pathFields()) }},
+			objectOf(pathFields), func(p *problems, c *userFile, v pair) { readFields(p, v, &c.Config, pathFields) }},
 		{"outbox", "The outbox, which stores events until a relay publishes them.",
-			func(p *problems, _ *library, cfg *Config, v pair) { readFields(p, v, &cfg.Outbox, nameFields()) },
-			func([]string) schema { return objectOf(nameFields()) }},
+			objectOf(nameFields), func(p *problems, c *userFile, v pair) { readFields(p, v, &c.Outbox, nameFields) }},
 		{"inbox", "The inbox, which stores the IDs of handled messages.",
-			func(p *problems, _ *library, cfg *Config, v pair) { readFields(p, v, &cfg.Inbox, nameFields()) },
-			func([]string) schema { return objectOf(nameFields()) }},
+			objectOf(nameFields), func(p *problems, c *userFile, v pair) { readFields(p, v, &c.Inbox, nameFields) }},
 		{"messages", "How messages are identified, by the full name of their Go type.",
-			func(p *problems, lib *library, _ *Config, v pair) { p.readMessages(lib, v, parseQualifiedType) }, messagesSchema},
+			messagesSchema(), func(p *problems, c *userFile, v pair) { p.readMessages(&c.entries, v, parseQualifiedType) }},
 		{"tables", "How rows may change, by the name of the table, collection or entity; * stands for all others.",
-			func(p *problems, lib *library, _ *Config, v pair) { p.readTables(lib, v) },
-			tablesSchema},
+			tablesSchema(), func(p *problems, c *userFile, v pair) { p.readTables(&c.entries, v) }},
 		{"topics", "The guarantees that messages need or have, by topic, subject or queue; * matches any text.",
-			func(p *problems, lib *library, _ *Config, v pair) { p.readTopics(lib, v) }, topicsSchema},
+			mapOf(intentSchema()), func(p *problems, c *userFile, v pair) { p.readTopics(&c.entries, v) }},
 		{"publishers", "The guarantees that messages need or have, by the full name of the function that sends them.",
-			func(p *problems, lib *library, _ *Config, v pair) { p.readPublishers(lib, v) }, publishersSchema},
+			keyedBy(schema{"pattern": symbolPattern}, intentSchema()), func(p *problems, c *userFile, v pair) { p.readPublishers(&c.entries, v) }},
 		{"require", "The rules that all code must follow. What cannot be verified is reported too.",
-			func(p *problems, _ *library, cfg *Config, v pair) { readFields(p, v, cfg, requireFields()) },
-			func([]string) schema { return objectOf(requireFields()) }},
+			objectOf(requireFields()), func(p *problems, c *userFile, v pair) { readFields(p, v, &c.Config, requireFields()) }},
 	}
 }
 
@@ -92,59 +83,29 @@ func sections() []section {
 // settings.
 func readConfig(file string, data []byte) (*library, *Config, error) {
 	p := &problems{file: file}
-	lib := &library{}
-	cfg := &Config{File: file}
-	body := p.parseDocument(data)
-	table := sections()
-	for _, v := range p.mapping(body, "the file") {
-		i := slices.IndexFunc(table, func(s section) bool { return s.key == v.key })
-		if i < 0 {
-			p.add(v.line, "unknown key %s (known: %s)", v.key, sectionKeys(table))
-			continue
-		}
-		table[i].read(p, lib, cfg, v)
+	cfg := &userFile{Config: Config{File: file}}
+	table := sections(nil)
+	for _, v := range p.mapping(p.parseDocument(data), "the file") {
+		readField(p, "", v, cfg, table)
 	}
-	return lib, cfg, p.err()
+	return &cfg.entries, &cfg.Config, p.err()
 }
 
-func sectionKeys(table []section) string {
-	var keys []string
-	for _, s := range table {
-		keys = append(keys, s.key)
-	}
-	return strings.Join(keys, ", ")
+var pathFields = []field[Config]{
+	{"exclude", "Patterns of files and folders, relative to this file's folder or the module's root; ** stands for any folders.",
+		listOf(textShape), func(p *problems, c *Config, v pair) { c.Exclude = p.named(v) }},
 }
 
-// readFields reads a mapping by a table.
-func readFields[T any](p *problems, v pair, t *T, table []field[T]) {
-	for _, one := range p.mapping(v.value, v.key) {
-		f, ok := find(table, one.key)
-		if !ok {
-			p.add(one.line, "%s: unknown key %s (known: %s)", v.key, one.key, keysIn(table))
-			continue
-		}
-		f.put(p, t, one)
-	}
-}
-
-func pathFields() []field[Config] {
-	return []field[Config]{
-		{"exclude", "Patterns of files and folders, relative to this file's folder or the module's root; ** stands for any folders.",
-			shape{form: formTexts}, func(p *problems, c *Config, v pair) { c.Exclude = p.named(v) }},
-	}
-}
-
-func nameFields() []field[Names] {
-	return []field[Names]{
-		{"tables", "The names of tables.", shape{form: formTexts}, func(p *problems, n *Names, v pair) { n.Tables = p.named(v) }},
-		{"functions", "The full names of the functions that write its rows.", shape{form: formSymbols}, func(p *problems, n *Names, v pair) { n.Functions = p.symbols(v) }},
-	}
+var nameFields = []field[Names]{
+	{"tables", "The names of tables.", listOf(textShape), func(p *problems, n *Names, v pair) { n.Tables = p.named(v) }},
+	{"functions", "The full names of the functions that write its rows.", listOf(schema{"type": "string", "pattern": symbolPattern}),
+		func(p *problems, n *Names, v pair) { n.Functions = p.symbols(v) }},
 }
 
 // ruleValues are what a rule may be set to.
 func ruleValues() []string { return []string{"off", "error", "warning"} }
 
-func (p *problems) readRules(cfg *Config, section pair) {
+func (p *problems) readRules(cfg *userFile, section pair) {
 	for _, v := range p.mapping(section.value, section.key) {
 		value := p.oneOf(v, ruleValues()...)
 		cfg.Rules = append(cfg.Rules, RuleSetting{Rule: v.key, Value: value, Source: p.source(v.line)})
@@ -152,24 +113,18 @@ func (p *problems) readRules(cfg *Config, section pair) {
 }
 
 func (p *problems) named(v pair) []Named {
-	var list []Named
-	for _, item := range p.items(v) {
-		line := lineOf(item)
-		list = append(list, Named{Name: p.text(pair{key: v.key, line: line, value: item}), Source: p.source(line)})
-	}
-	return list
+	return slicex.Map(p.items(v), func(item pair) Named { return Named{p.text(item), p.source(item.line)} })
 }
 
 func (p *problems) symbols(v pair) []NamedSymbol {
 	var list []NamedSymbol
 	for _, item := range p.items(v) {
-		line := lineOf(item)
-		sym, err := ParseSymbol(p.text(pair{key: v.key, line: line, value: item}))
+		sym, err := ParseSymbol(p.text(item))
 		if err != nil {
-			p.add(line, "%v", err)
+			p.add(item.line, "%v", err)
 			continue
 		}
-		list = append(list, NamedSymbol{Symbol: sym, Source: p.source(line)})
+		list = append(list, NamedSymbol{Symbol: sym, Source: p.source(item.line)})
 	}
 	return list
 }

@@ -47,8 +47,8 @@ func (p *problems) marksDeclaration(v pair) bool {
 
 func (p *problems) readDeclaration(key pair, sym Symbol, props []pair) Declaration {
 	d, before := directive.Directive{Verb: directive.SQL, Handle: directive.Receiver}, len(p.errs)
-	if i := slices.IndexFunc(props, func(v pair) bool { return v.key == "kind" }); i >= 0 {
-		d.Verb = p.oneOf(props[i], declarationKinds...)
+	if v, ok := lookup(props, "kind"); ok {
+		d.Verb = p.oneOf(v, declarationKinds...)
 	}
 	report := func(line int, flaw string) {
 		if flaw != "" && len(p.errs) == before {

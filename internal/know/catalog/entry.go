@@ -7,58 +7,43 @@ import (
 	"github.com/goccy/go-yaml/ast"
 )
 
-// scope is where the entries of a file hold.
-type scope struct {
-	library, broker string
-	packages        []string
-}
-
-// entry is a parsed entry before it is spread over its packages.
-type parsed struct {
-	Entry
-	packages []string
-	line     int
-}
-
-// readEntry reads the properties of one function.
-func (p *problems) readEntry(key pair, props []pair, sym Symbol, sc scope) (parsed, bool) {
+// readEntry adds one function to lib for each of its packages, unless it has a mistake.
+func (p *problems) readEntry(lib *library, key pair, props []pair, sym Symbol) {
 	before := len(p.errs)
-	e := newEntry(sym, sc)
-	e.Source = p.source(key.line)
+	e := NewEntry(sym)
+	e.Broker, e.Library, e.Source = lib.broker, lib.library, p.source(key.line)
 	e.Declared = sym.Package != ""
-	e.Kind = p.kindOf(key, props)
-	if e.Kind == "" {
-		return parsed{}, false
+	if e.Kind = p.kindOf(key, props); e.Kind == "" {
+		return
 	}
-	p.setHandle(&e, key, props)
-	packages := p.setProps(&e, key, props, sc)
+	p.setHandle(&e, props)
+	packages := p.setProps(&e, key, props, lib.packagesOf(sym))
 	p.checkNeeded(key, props, e)
-	return parsed{Entry: e, packages: packages, line: key.line}, len(p.errs) == before
+	if len(p.errs) == before {
+		for _, e.Symbol.Package = range packages {
+			lib.functions = append(lib.functions, e)
+		}
+	}
 }
 
 // NewEntry is an entry of a symbol that says nothing yet: it names no argument.
-func NewEntry(sym Symbol) Entry { return newEntry(sym, scope{}) }
-
-func newEntry(sym Symbol, sc scope) Entry {
+func NewEntry(sym Symbol) Entry {
 	return Entry{
-		Symbol: sym, Broker: sc.broker, Library: sc.library,
-		SQL: NoArg, Entity: NoArg, Func: NoArg, Topic: NoArg, Key: NoArg, Payload: NoArg,
+		Symbol: sym, SQL: NoArg, Entity: NoArg, Func: NoArg, Topic: NoArg, Key: NoArg, Payload: NoArg,
 		Text: NoArg, Expires: NoArg, Requeue: NoArg, TxParam: NoArg, CtxParam: NoArg, Handle: Place{Arg: NoArg},
 	}
 }
 
 func (p *problems) kindOf(key pair, props []pair) Kind {
-	for _, v := range props {
-		if v.key == "kind" {
-			return Kind(p.oneOf(v, kinds()...))
-		}
+	if v, ok := lookup(props, "kind"); ok {
+		return Kind(p.oneOf(v, kinds()...))
 	}
 	p.add(key.line, "%s: kind is missing (one of %s)", key.key, strings.Join(kinds(), ", "))
 	return ""
 }
 
 // setHandle sets what a method or function goes through when it doesn't say.
-func (p *problems) setHandle(e *Entry, key pair, props []pair) {
+func (p *problems) setHandle(e *Entry, props []pair) {
 	switch {
 	case e.Kind == Ignore:
 	case e.Symbol.Type != "":
@@ -67,10 +52,8 @@ func (p *problems) setHandle(e *Entry, key pair, props []pair) {
 		e.Handle.Arg = 0
 	}
 	e.ImpliesHandle = e.Declared && slices.Contains([]Kind{Write, Read, OutboxWrite}, e.Kind)
-	for _, v := range props {
-		if v.key == "handle" {
-			e.Handle.Arg, e.ImpliesHandle = p.handle(v, e.Symbol.Type != ""), false
-		}
+	if v, ok := lookup(props, "handle"); ok {
+		e.Handle.Arg, e.ImpliesHandle = p.handle(v, e.Symbol.Type != ""), false
 	}
 }
 
@@ -89,8 +72,7 @@ func (p *problems) handle(v pair, method bool) int {
 }
 
 // setProps sets the properties that the entry gives and returns its packages.
-func (p *problems) setProps(e *Entry, key pair, props []pair, sc scope) []string {
-	packages := sc.packages
+func (p *problems) setProps(e *Entry, key pair, props []pair, packages []string) []string {
 	allowed := keysOf(e.Kind)
 	for _, v := range props {
 		switch {
@@ -100,7 +82,7 @@ func (p *problems) setProps(e *Entry, key pair, props []pair, sc scope) []string
 		case !slices.Contains(allowed, v.key):
 			p.addStray(key, v, e.Kind, allowed)
 		default:
-			if f, ok := p.entryField(v.key); ok {
+			if f, ok := find(entryFields, v.key); ok {
 				f.put(p, e, v)
 			}
 		}
@@ -117,19 +99,11 @@ func (p *problems) addStray(key, v pair, kind Kind, allowed []string) {
 	if len(allowed) > 0 {
 		takes = "it takes " + strings.Join(allowed, ", ")
 	}
-	if _, ok := p.entryField(v.key); !ok {
+	if _, ok := find(entryFields, v.key); !ok {
 		p.add(v.line, "%s: unknown key %s (kind %s: %s)", key.key, v.key, kind, takes)
 		return
 	}
 	p.add(v.line, "%s: %s makes no sense for kind %s (%s)", key.key, v.key, kind, takes)
-}
-
-// entryField is the field of a key of a function. The table is made once a file.
-func (p *problems) entryField(key string) (field[Entry], bool) {
-	if p.fields == nil {
-		p.fields = entryFields()
-	}
-	return find(p.fields, key)
 }
 
 // result reads the index of a result, or none where the handle itself is what
@@ -178,11 +152,5 @@ func (p *problems) restrict(v pair, packages []string) []string {
 			p.add(v.line, "%s: %s is not among the packages", v.key, path)
 		}
 	}
-	var kept []string
-	for _, path := range packages {
-		if slices.Contains(list, path) == (v.key == "only") {
-			kept = append(kept, path)
-		}
-	}
-	return kept
+	return slices.DeleteFunc(slices.Clone(packages), func(path string) bool { return slices.Contains(list, path) != (v.key == "only") })
 }

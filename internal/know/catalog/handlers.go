@@ -1,11 +1,6 @@
 package catalog
 
-import (
-	"cmp"
-	"maps"
-	"slices"
-	"strings"
-)
+import "strings"
 
 func (p *problems) checkHandler(h HandlerType, line int, packages []string) {
 	if h.Method == "" {
@@ -46,8 +41,4 @@ func spread(h HandlerType, packages []string) []HandlerType {
 		list = append(list, one)
 	}
 	return list
-}
-
-func sortedByLine(sections map[string]pair) []pair {
-	return slices.SortedFunc(maps.Values(sections), func(a, b pair) int { return cmp.Compare(a.line, b.line) })
 }

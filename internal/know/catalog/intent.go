@@ -116,52 +116,41 @@ func (c *Catalog) MessageTypes() []MessageType { return c.all().messages }
 // OwnMessageTypes returns the message types declared in the settings.
 func (c *Catalog) OwnMessageTypes() []MessageType { return c.own.messages }
 
-func messageFields() []field[MessageType] {
-	return []field[MessageType]{
-		{"id", "The field, or list of fields, that is unique to a message and the same in each of its deliveries.",
-			shape{form: formTextOrTexts}, (*problems).readMessageID},
-		textField("id-header", "The field that holds the headers and, after a dot, the header in which a producer may send its own ID. It takes the place of id.",
-			func(m *MessageType) *string { return &m.IDHeader }),
-		{"version", "The field that increases with each change of the entity.",
-			shape{form: formText}, func(p *problems, m *MessageType, v pair) { m.Version = p.fieldPath(v, p.text(v)) }},
-		{"time", "The field that holds the time of the event.",
-			shape{form: formText}, func(p *problems, m *MessageType, v pair) { m.Time = p.fieldPath(v, p.text(v)) }},
-	}
+var messageFields = []field[MessageType]{
+	{"id", "The field, or list of fields, that is unique to a message and the same in each of its deliveries.",
+		anyOf(textShape, listOf(textShape)), (*problems).readMessageID},
+	textField("id-header", "The field that holds the headers and, after a dot, the header in which a producer may send its own ID. It takes the place of id.",
+		func(m *MessageType) *string { return &m.IDHeader }),
+	{"version", "The field that increases with each change of the entity.",
+		textShape, func(p *problems, m *MessageType, v pair) { m.Version = p.fieldPath(v, p.text(v)) }},
+	{"time", "The field that holds the time of the event.",
+		textShape, func(p *problems, m *MessageType, v pair) { m.Time = p.fieldPath(v, p.text(v)) }},
 }
 
-func tableFields() []field[Table] {
-	return []field[Table]{
-		{"version", "The column that stores the version or event time of the last message applied to the row.",
-			shape{form: formText}, func(p *problems, t *Table, v pair) { t.Version = p.columnName(v.line, p.text(v)) }},
-		{"columns", "Settings for single columns, by name.", shape{form: formColumns}, (*problems).readColumns},
-		wordField("role", "Whether the table holds business state, a log, a cache, or state that change data capture publishes (cdc).",
-			[]string{string(RoleState), string(RoleLog), string(RoleCache), string(RoleCDC)}, func(t *Table) *Role { return &t.Role }),
-		textField("reason", "Why the table has its role.", func(t *Table) *string { return &t.Reason }),
-	}
+var tableFields = []field[Table]{
+	{"version", "The column that stores the version or event time of the last message applied to the row.",
+		textShape, func(p *problems, t *Table, v pair) { t.Version = p.columnName(v.line, p.text(v)) }},
+	{"columns", "Settings for single columns, by name.", mapOf(objectOf(columnFields)), (*problems).readColumns},
+	wordField("role", "Whether the table holds business state, a log, a cache, or state that change data capture publishes (cdc).",
+		[]string{string(RoleState), string(RoleLog), string(RoleCache), string(RoleCDC)}, func(t *Table) *Role { return &t.Role }),
+	textField("reason", "Why the table has its role.", func(t *Table) *string { return &t.Reason }),
 }
 
-func columnFields() []field[Column] {
-	return []field[Column]{
-		{"final", "The stored values that no message may replace.", shape{form: formScalars}, func(p *problems, c *Column, v pair) { c.Final = p.states(v) }},
-		{"transitions", "For each stored value, the values that may directly follow it.", shape{form: formTransitions}, (*problems).readTransitions},
-		truthField("increasing", "The value never decreases, like the time of the latest payment.", func(c *Column) *bool { return &c.Increasing }),
-	}
+var columnFields = []field[Column]{
+	{"final", "The stored values that no message may replace.", statesShape, func(p *problems, c *Column, v pair) { c.Final = p.states(v) }},
+	{"transitions", "For each stored value, the values that may directly follow it.", mapOf(statesShape), (*problems).readTransitions},
+	truthField("increasing", "The value never decreases, like the time of the latest payment.", func(c *Column) *bool { return &c.Increasing }),
 }
 
 func (p *problems) readMessages(lib *library, section pair, name names) {
-	for _, key := range p.mapping(section.value, section.key) {
-		sym, err := name(key.key)
-		if err != nil {
-			p.add(key.line, "%v", err)
-			continue
-		}
+	for key, sym := range p.symbolKeys(section, name) {
 		m := MessageType{Name: sym.Name, Library: lib.library, Source: p.source(key.line)}
 		before := len(p.errs)
-		readFields(p, key, &m, messageFields())
+		readFields(p, key, &m, messageFields)
 		if len(m.ID) == 0 && m.Version == "" && m.Time == "" && len(p.errs) == before {
 			p.add(key.line, "%s: id is missing", key.key)
 		}
-		for _, m.Package = range lib.at(sym).packages {
+		for _, m.Package = range lib.packagesOf(sym) {
 			lib.messages = append(lib.messages, m)
 		}
 	}
@@ -192,7 +181,7 @@ func (p *problems) readTables(lib *library, section pair) {
 		}
 		t := Table{Name: key.key, Source: p.source(key.line)}
 		before := len(p.errs)
-		readFields(p, key, &t, tableFields())
+		readFields(p, key, &t, tableFields)
 		switch {
 		case t.Role == "" || len(p.errs) > before:
 		case t.Name == AnyTable:
@@ -210,16 +199,16 @@ func (p *problems) readColumns(t *Table, section pair) {
 			p.add(key.line, "columns: %q names the same column as an earlier entry", key.key)
 		}
 		c := Column{Name: p.columnName(key.line, key.key)}
-		readFields(p, key, &c, columnFields())
+		readFields(p, key, &c, columnFields)
 		t.Columns = append(t.Columns, c)
 	}
 }
 
 func (p *problems) states(v pair) (states []string) {
 	for _, item := range p.items(v) {
-		value := p.scalar(pair{value: item})
-		if _, null := item.(*ast.NullNode); null || value == "" || isPlaceholder(value) {
-			p.add(lineOf(item), "%s: expected a stored value: a string, number or boolean", v.key)
+		value := p.scalar(item)
+		if _, null := item.value.(*ast.NullNode); null || value == "" || isPlaceholder(value) {
+			p.add(item.line, "%s: expected a stored value: a string, number or boolean", v.key)
 		} else if !slices.Contains(states, value) {
 			states = append(states, value)
 		}
@@ -241,20 +230,14 @@ func (p *problems) columnName(line int, name string) string {
 	return name
 }
 
-func messagesSchema([]string) schema {
-	one := objectOf(messageFields())
+func messagesSchema() schema {
+	one := objectOf(messageFields)
 	one["type"], one["minProperties"] = "object", 1
-	out := mapOf(one)
-	out["propertyNames"] = schema{"pattern": typePattern}
-	return out
+	return keyedBy(schema{"pattern": typePattern}, one)
 }
 
-func tablesSchema([]string) schema {
-	one := objectOf(tableFields())
+func tablesSchema() schema {
+	one := objectOf(tableFields)
 	one["dependencies"] = schema{"role": []string{"reason"}}
 	return mapOf(one)
-}
-
-func mapOf(values schema) schema {
-	return schema{"type": []string{"object", "null"}, "additionalProperties": values}
 }

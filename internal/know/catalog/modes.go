@@ -114,38 +114,35 @@ func (p *problems) conditions(v pair) []Condition {
 	return out
 }
 
-func modeFields() []field[Mode] {
-	return []field[Mode]{
-		{"when", "", shape{form: formTexts}, func(p *problems, m *Mode, v pair) { m.When = p.conditions(v) }},
-		wordField("kind", "", kinds(), func(m *Mode) *Kind { return &m.Kind }),
-		wordField("confirm", "", append(confirms(), Undetermined), func(m *Mode) *string { return &m.Confirm }),
-		wordField("ack", "", append(acks(), Undetermined), func(m *Mode) *string { return &m.Ack }),
-		wordField("on-error", "", append(onErrors(), Undetermined), func(m *Mode) *string { return &m.OnError }),
-		truthField("fallback", "", func(m *Mode) *bool { return &m.Fallback }),
-		truthField("early", "", func(m *Mode) *bool { return &m.Early }),
-		truthField("commits-first", "", func(m *Mode) *bool { return &m.CommitsFirst }),
-		truthField("report-here", "", func(m *Mode) *bool { return &m.ReportHere }),
-		wordField("covers", "", []string{string(CoversMessage), string(CoversEarlier), string(CoversMarked)}, func(m *Mode) *Coverage { return &m.Covers }),
-		truthField("lease", "", func(m *Mode) *bool { return &m.Lease }),
-		truthField("skips-pending", "", func(m *Mode) *bool { return &m.SkipsPending }),
-		truthField("buffers", "", func(m *Mode) *bool { return &m.Buffers }),
-		truthField("error-in-rows", "", func(m *Mode) *bool { return &m.ErrorInRows }),
-		truthField("job-tx", "", func(m *Mode) *bool { return &m.JobTx }),
-		wordField("doubt", "", []string{string(DoubtUnresolved), string(DoubtUntraced), string(DoubtVolatile)}, func(m *Mode) *Doubt { return &m.Doubt }),
-		{"ignores", "", shape{form: formTexts}, func(p *problems, m *Mode, v pair) { m.NoRetry.Ignores = p.texts(v) }},
-		textField("cause", "", func(m *Mode) *string { return &m.NoRetry.Cause }),
-		textField("remedy", "", func(m *Mode) *string { return &m.NoRetry.Remedy }),
-	}
+var modeFields = []field[Mode]{
+	{"when", "", listOf(textShape), func(p *problems, m *Mode, v pair) { m.When = p.conditions(v) }},
+	wordField("kind", "", kinds(), func(m *Mode) *Kind { return &m.Kind }),
+	wordField("confirm", "", append(confirms(), Undetermined), func(m *Mode) *string { return &m.Confirm }),
+	wordField("ack", "", append(acks(), Undetermined), func(m *Mode) *string { return &m.Ack }),
+	wordField("on-error", "", append(onErrors(), Undetermined), func(m *Mode) *string { return &m.OnError }),
+	truthField("fallback", "", func(m *Mode) *bool { return &m.Fallback }),
+	truthField("early", "", func(m *Mode) *bool { return &m.Early }),
+	truthField("commits-first", "", func(m *Mode) *bool { return &m.CommitsFirst }),
+	truthField("report-here", "", func(m *Mode) *bool { return &m.ReportHere }),
+	wordField("covers", "", []string{string(CoversMessage), string(CoversEarlier), string(CoversMarked)}, func(m *Mode) *Coverage { return &m.Covers }),
+	truthField("lease", "", func(m *Mode) *bool { return &m.Lease }),
+	truthField("skips-pending", "", func(m *Mode) *bool { return &m.SkipsPending }),
+	truthField("buffers", "", func(m *Mode) *bool { return &m.Buffers }),
+	truthField("error-in-rows", "", func(m *Mode) *bool { return &m.ErrorInRows }),
+	truthField("job-tx", "", func(m *Mode) *bool { return &m.JobTx }),
+	wordField("doubt", "", []string{string(DoubtUnresolved), string(DoubtUntraced), string(DoubtVolatile)}, func(m *Mode) *Doubt { return &m.Doubt }),
+	{"ignores", "", listOf(textShape), func(p *problems, m *Mode, v pair) { m.NoRetry.Ignores = p.texts(v) }},
+	textField("cause", "", func(m *Mode) *string { return &m.NoRetry.Cause }),
+	textField("remedy", "", func(m *Mode) *string { return &m.NoRetry.Remedy }),
 }
 
 // readModes attaches modes to the functions of lib.
 func (p *problems) readModes(lib *library, section pair) {
-	fields := modeFields()
 	for _, group := range p.mapping(section.value, section.key) {
 		var modes []Mode
 		for _, item := range p.items(group) {
 			var m Mode
-			readFields(p, pair{key: "a mode", value: item}, &m, fields)
+			readFields(p, pair{key: "a mode", value: item.value}, &m, modeFields)
 			modes = append(modes, m)
 		}
 		for _, e := range p.selected(lib, section, group) {

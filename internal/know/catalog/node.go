@@ -2,12 +2,14 @@ package catalog
 
 import (
 	"bytes"
+	"slices"
 	"strconv"
 	"strings"
 
 	"github.com/goccy/go-yaml/ast"
 	"github.com/goccy/go-yaml/parser"
 
+	"github.com/deliverylint/deliverylint/internal/base/slicex"
 	"github.com/deliverylint/deliverylint/internal/base/yamlfile"
 )
 
@@ -16,6 +18,16 @@ type pair struct {
 	key   string
 	line  int
 	value ast.Node
+}
+
+// lookup returns the pair that has the given key.
+func lookup(pairs []pair, key string) (pair, bool) {
+	for _, v := range pairs {
+		if v.key == key {
+			return v, true
+		}
+	}
+	return pair{}, false
 }
 
 // parseDocument parses one YAML document; nil stands for an empty one.
@@ -97,10 +109,8 @@ func (p *problems) text(v pair) string {
 // oneOf reads a string that must be one of a few words.
 func (p *problems) oneOf(v pair, words ...string) string {
 	got := p.scalar(v)
-	for _, w := range words {
-		if got == w {
-			return got
-		}
+	if slices.Contains(words, got) {
+		return got
 	}
 	p.add(v.line, "%s: unknown value %q (known: %s)", v.key, got, strings.Join(words, ", "))
 	return ""
@@ -142,21 +152,15 @@ func (p *problems) index(v pair) int {
 }
 
 // texts reads a sequence of strings.
-func (p *problems) texts(v pair) []string {
-	var list []string
-	for _, item := range p.items(v) {
-		list = append(list, p.text(pair{key: v.key, line: lineOf(item), value: item}))
-	}
-	return list
-}
+func (p *problems) texts(v pair) []string { return slicex.Map(p.items(v), p.text) }
 
-// items reads a sequence; an empty value is an empty sequence.
-func (p *problems) items(v pair) []ast.Node {
+// items reads a sequence, whose items have the key of v. An empty value is an empty sequence.
+func (p *problems) items(v pair) []pair {
 	switch n := v.value.(type) {
 	case nil, *ast.NullNode:
 		return nil
 	case *ast.SequenceNode:
-		return n.Values
+		return slicex.Map(n.Values, func(item ast.Node) pair { return pair{v.key, lineOf(item), item} })
 	}
 	p.add(v.line, "%s: a list is wanted", v.key)
 	return nil

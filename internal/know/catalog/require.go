@@ -68,7 +68,7 @@ func (c *Catalog) Requires(kind RequirementKind) bool {
 
 func requireFields() []field[Config] {
 	flag := func(kind RequirementKind, about string) field[Config] {
-		return field[Config]{string(kind), about, shape{form: formTruth}, func(p *problems, c *Config, v pair) {
+		return field[Config]{string(kind), about, truthShape, func(p *problems, c *Config, v pair) {
 			if p.truth(v) {
 				c.Required = append(c.Required, Requirement{Kind: kind, File: p.file, Line: v.line})
 			}
@@ -76,8 +76,8 @@ func requireFields() []field[Config] {
 	}
 	return []field[Config]{
 		flag(NoPoolWrite, "While a transaction is open, every write to the database goes through it."),
-		{string(InTransaction), "The tables and functions that are written only in the transaction of a change.", shape{form: formRecords}, (*problems).readRecords},
-		{string(GuardedColumn), "The columns, as table.column, whose every update tests the stored value.", shape{form: formTexts}, (*problems).readGuarded},
+		{string(InTransaction), "The tables and functions that are written only in the transaction of a change.", recordsSchema(), (*problems).readRecords},
+		{string(GuardedColumn), "The columns, as table.column, whose every update tests the stored value.", listOf(textShape), (*problems).readGuarded},
 		flag(IdempotentHandlers, "Every handler is proven or declared to be idempotent."),
 	}
 }
@@ -88,17 +88,15 @@ type record struct {
 	changed         pair
 }
 
-func recordFields() []field[record] {
-	return []field[record]{
-		textField("table", "The table, by its SQL name or row type, whose inserts are meant.", func(r *record) *string { return &r.table }),
-		textField("function", "The full name of the function whose writes are meant.", func(r *record) *string { return &r.function }),
-		{string(WithEachChange), "The tables whose every change needs such a write in its transaction.", shape{form: formTexts},
-			func(_ *problems, r *record, v pair) { r.changed = v }},
-	}
+var recordFields = []field[record]{
+	textField("table", "The table, by its SQL name or row type, whose inserts are meant.", func(r *record) *string { return &r.table }),
+	textField("function", "The full name of the function whose writes are meant.", func(r *record) *string { return &r.function }),
+	{string(WithEachChange), "The tables whose every change needs such a write in its transaction.", listOf(textShape),
+		func(_ *problems, r *record, v pair) { r.changed = v }},
 }
 
 func recordsSchema() schema {
-	one := objectOf(recordFields())
+	one := objectOf(recordFields)
 	one["type"], one["oneOf"] = "object", []schema{{"required": []string{"table"}}, {"required": []string{"function"}}}
 	return listOf(one)
 }
@@ -107,8 +105,8 @@ func (p *problems) readRecords(c *Config, list pair) {
 	for _, item := range p.items(list) {
 		var rec record
 		before := len(p.errs)
-		readFields(p, pair{list.key, lineOf(item), item}, &rec, recordFields())
-		r := Requirement{Kind: InTransaction, Table: rec.table, File: p.file, Line: lineOf(item)}
+		readFields(p, item, &rec, recordFields)
+		r := Requirement{Kind: InTransaction, Table: rec.table, File: p.file, Line: item.line}
 		switch {
 		case len(p.errs) > before:
 			continue
@@ -122,8 +120,8 @@ func (p *problems) readRecords(c *Config, list pair) {
 		}
 		c.Required = append(c.Required, r)
 		for _, table := range p.items(rec.changed) {
-			r.Kind, r.Line = WithEachChange, lineOf(table)
-			r.Changed = p.text(pair{rec.changed.key, r.Line, table})
+			r.Kind, r.Line = WithEachChange, table.line
+			r.Changed = p.text(table)
 			c.Required = append(c.Required, r)
 		}
 	}
@@ -131,8 +129,8 @@ func (p *problems) readRecords(c *Config, list pair) {
 
 func (p *problems) readGuarded(c *Config, list pair) {
 	for _, item := range p.items(list) {
-		line := lineOf(item)
-		name := p.text(pair{list.key, line, item})
+		line := item.line
+		name := p.text(item)
 		if dot := strings.LastIndexByte(name, '.'); dot > 0 && dot < len(name)-1 {
 			c.Required = append(c.Required, Requirement{Kind: GuardedColumn, Table: name[:dot], Column: name[dot+1:], File: p.file, Line: line})
 		} else if name != "" {

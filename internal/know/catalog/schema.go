@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"encoding/json"
 	"fmt"
+	"maps"
 )
 
 // schema is a JSON Schema, or a part of one.
@@ -18,20 +19,10 @@ const (
 // Schema is the JSON Schema of a user's file for editors, made from the tables that
 // it is read by. rules are the words for rules.
 func Schema(rules []string) ([]byte, error) {
-	properties := schema{}
-	for _, s := range sections() {
-		part := s.schema(rules)
-		part["description"] = s.about
-		properties[s.key] = part
-	}
-	doc := schema{
-		"$schema":              "http://json-schema.org/draft-07/schema#",
-		"title":                "Settings of deliverylint (.deliverylint.yml)",
-		"type":                 []string{"object", "null"},
-		"properties":           properties,
-		"additionalProperties": false,
-		"definitions":          schema{"function": functionSchema()},
-	}
+	doc := objectOf(sections(rules))
+	doc["$schema"] = "http://json-schema.org/draft-07/schema#"
+	doc["title"] = "Settings of deliverylint (.deliverylint.yml)"
+	doc["definitions"] = schema{"function": functionSchema()}
 	var buf bytes.Buffer
 	enc := json.NewEncoder(&buf)
 	enc.SetEscapeHTML(false)
@@ -42,35 +33,27 @@ func Schema(rules []string) ([]byte, error) {
 	return buf.Bytes(), nil
 }
 
-func (s shape) schema() schema {
-	index := schema{"type": "integer", "minimum": 0, "maximum": maxIndex}
-	switch s.form {
-	case formIndex:
-		return index
-	case formResult:
-		return schema{"anyOf": []schema{index, {"const": "none"}}}
-	case formHandle:
-		return schema{"anyOf": []schema{index, {"enum": []string{"recv", "none"}}}}
-	case formTruth:
-		return schema{"type": "boolean"}
-	case formWord:
-		return schema{"enum": s.words}
-	case formTexts:
-		return listOf(schema{"type": "string", "minLength": 1})
-	case formTextOrTexts:
-		return schema{"anyOf": []schema{shape{form: formText}.schema(), shape{form: formTexts}.schema()}}
-	case formScalars:
-		return listOf(schema{"type": []string{"string", "number", "boolean"}})
-	case formTransitions:
-		return mapOf(listOf(schema{"type": []string{"string", "number", "boolean"}}))
-	case formRecords:
-		return recordsSchema()
-	case formColumns:
-		return mapOf(objectOf(columnFields()))
-	case formSymbols:
-		return listOf(schema{"type": "string", "pattern": symbolPattern})
-	}
-	return schema{"type": "string", "minLength": 1}
+// The shapes of values. They are shared, so they must not be changed.
+var (
+	indexShape  = schema{"type": "integer", "minimum": 0, "maximum": maxIndex}
+	truthShape  = schema{"type": "boolean"}
+	textShape   = schema{"type": "string", "minLength": 1}
+	statesShape = listOf(schema{"type": []string{"string", "number", "boolean"}})
+)
+
+func anyOf(shapes ...schema) schema { return schema{"anyOf": shapes} }
+
+func enum(words ...string) schema { return schema{"enum": words} }
+
+func mapOf(values schema) schema {
+	return schema{"type": []string{"object", "null"}, "additionalProperties": values}
+}
+
+// keyedBy is like mapOf, but also restricts the keys.
+func keyedBy(keys, values schema) schema {
+	out := mapOf(values)
+	out["propertyNames"] = keys
+	return out
 }
 
 func listOf(items schema) schema {
@@ -81,7 +64,7 @@ func listOf(items schema) schema {
 func propertiesOf[T any](table []field[T]) schema {
 	out := schema{}
 	for _, f := range table {
-		part := f.shape.schema()
+		part := maps.Clone(f.shape)
 		part["description"] = f.about
 		out[f.key] = part
 	}
@@ -94,7 +77,7 @@ func objectOf[T any](table []field[T]) schema {
 
 // functionSchema allows and wants what each kind does.
 func functionSchema() schema {
-	properties := propertiesOf(entryFields())
+	properties := propertiesOf(entryFields)
 	properties["kind"] = schema{"enum": kinds(), "description": "The effect of the function."}
 	var rules []schema
 	for _, name := range kinds() {
@@ -114,31 +97,19 @@ func functionSchema() schema {
 	}
 }
 
-func functionsSchema([]string) schema {
-	return schema{
-		"type": []string{"object", "null"}, "propertyNames": schema{"pattern": symbolPattern},
-		"additionalProperties": withDeclarations(schema{"$ref": "#/definitions/function"}),
-	}
+func functionsSchema() schema {
+	return keyedBy(schema{"pattern": symbolPattern}, withDeclarations(schema{"$ref": "#/definitions/function"}))
 }
 
-func typesSchema([]string) schema {
-	one := objectOf(typeFields())
+func typesSchema() schema {
+	one := objectOf(typeFields)
 	one["type"], one["required"] = "object", []string{"class"}
-	return schema{
-		"type": []string{"object", "null"}, "propertyNames": schema{"pattern": typePattern}, "additionalProperties": one,
-	}
+	return keyedBy(schema{"pattern": typePattern}, one)
 }
 
-func handlersSchema([]string) schema {
-	one := objectOf(handlerFields())
+func handlersSchema() schema {
+	one := objectOf(handlerFields)
 	one["type"], one["required"] = "object", []string{"method"}
 	one["anyOf"] = []schema{{"required": []string{"interface"}}, {"required": []string{"param"}}}
 	return listOf(one)
-}
-
-func rulesSchema(rules []string) schema {
-	return schema{
-		"type": []string{"object", "null"}, "propertyNames": schema{"enum": rules},
-		"additionalProperties": schema{"enum": ruleValues()},
-	}
 }

@@ -83,23 +83,21 @@ func (c *Catalog) Publishers() []Publisher { return c.own.publishers }
 // HasIntents reports whether any topic or publisher has settings.
 func (c *Catalog) HasIntents() bool { return len(c.own.topics)+len(c.own.publishers) > 0 }
 
-func intentFields() []field[Intent] {
-	return []field[Intent]{
-		wordField("delivery", "Whether a message is required, may be lost (best-effort), or is made up for elsewhere (repaired).",
-			[]string{string(Required), string(BestEffort), string(Repaired)}, func(i *Intent) *Delivery { return &i.Delivery }),
-		{"ordered", "If true, messages with the same key are handled in the order in which they were published. If false, their order does not matter.", shape{form: formTruth},
-			func(p *problems, i *Intent, v pair) {
-				i.Ordered = p.truth(v)
-				i.Unordered = !i.Ordered
-			}},
-		textField("reason", "Why this holds. It is shown with the verdict.", func(i *Intent) *string { return &i.Reason }),
-	}
+var intentFields = []field[Intent]{
+	wordField("delivery", "Whether a message is required, may be lost (best-effort), or is made up for elsewhere (repaired).",
+		[]string{string(Required), string(BestEffort), string(Repaired)}, func(i *Intent) *Delivery { return &i.Delivery }),
+	{"ordered", "If true, messages with the same key are handled in the order in which they were published. If false, their order does not matter.", truthShape,
+		func(p *problems, i *Intent, v pair) {
+			i.Ordered = p.truth(v)
+			i.Unordered = !i.Ordered
+		}},
+	textField("reason", "Why this holds. It is shown with the verdict.", func(i *Intent) *string { return &i.Reason }),
 }
 
 func (p *problems) readIntent(key pair) Intent {
 	var intent Intent
 	before := len(p.errs)
-	readFields(p, key, &intent, intentFields())
+	readFields(p, key, &intent, intentFields)
 	if len(p.errs) == before {
 		p.requireReason(key, intent.Reason)
 	}
@@ -141,14 +139,8 @@ func (p *problems) readPublishers(lib *library, section pair) {
 	}
 }
 
-func topicsSchema([]string) schema {
-	one := objectOf(intentFields())
+func intentSchema() schema {
+	one := objectOf(intentFields)
 	one["type"], one["required"] = "object", []string{"reason"}
-	return mapOf(one)
-}
-
-func publishersSchema(rules []string) schema {
-	out := topicsSchema(rules)
-	out["propertyNames"] = schema{"pattern": symbolPattern}
-	return out
+	return one
 }
