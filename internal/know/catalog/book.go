@@ -8,26 +8,37 @@ import (
 
 // book is what one or more files say of functions and types.
 type book struct {
-	functions    map[Symbol]Entry
-	types        map[typeName]TypeEntry
+	functions map[Symbol]Entry
+	types     map[typeName]TypeEntry
+	unindexed
+}
+
+// unindexed holds the entries that are searched in order.
+type unindexed struct {
 	handlers     []HandlerType
 	messages     []MessageType
 	tables       []Table
 	topics       []topic
 	publishers   []Publisher
 	declarations []Declaration
-	// names are the function and method names of each package, sorted.
-	names map[string][]string
+}
+
+func (u *unindexed) extend(more unindexed) {
+	u.handlers = slices.Concat(u.handlers, more.handlers)
+	u.messages = slices.Concat(u.messages, more.messages)
+	u.tables = slices.Concat(u.tables, more.tables)
+	u.topics = slices.Concat(u.topics, more.topics)
+	u.publishers = slices.Concat(u.publishers, more.publishers)
+	u.declarations = slices.Concat(u.declarations, more.declarations)
 }
 
 type typeName struct{ pkg, name string }
 
 func newBook() *book {
-	return &book{functions: map[Symbol]Entry{}, types: map[typeName]TypeEntry{}, names: map[string][]string{}}
+	return &book{functions: map[Symbol]Entry{}, types: map[typeName]TypeEntry{}}
 }
 
-// add takes in a library; what another file says already is an error. Call index
-// when all are in.
+// add takes in a library; what another file says already is an error.
 func (b *book) add(lib *library) error {
 	var errs []error
 	for _, e := range lib.functions {
@@ -45,45 +56,17 @@ func (b *book) add(lib *library) error {
 		}
 		b.types[name] = t
 	}
-	b.handlers = append(b.handlers, lib.handlers...)
-	b.messages = append(b.messages, lib.messages...)
-	b.tables = append(b.tables, lib.tables...)
-	b.topics = append(b.topics, lib.topics...)
-	b.publishers = append(b.publishers, lib.publishers...)
-	b.declarations = append(b.declarations, lib.declarations...)
+	b.extend(lib.unindexed)
 	return errors.Join(errs...)
 }
 
 // over is a book with the entries of both, in which those of b win.
 func (b *book) over(below *book) *book {
-	n := &book{
-		functions:    maps.Clone(below.functions),
-		types:        maps.Clone(below.types),
-		handlers:     slices.Concat(b.handlers, below.handlers),
-		messages:     slices.Concat(b.messages, below.messages),
-		tables:       slices.Concat(b.tables, below.tables),
-		topics:       slices.Concat(b.topics, below.topics),
-		publishers:   slices.Concat(b.publishers, below.publishers),
-		declarations: slices.Concat(b.declarations, below.declarations),
-	}
+	n := &book{maps.Clone(below.functions), maps.Clone(below.types), b.unindexed}
+	n.extend(below.unindexed)
 	maps.Copy(n.functions, b.functions)
 	maps.Copy(n.types, b.types)
-	n.index()
 	return n
-}
-
-// index fills names.
-func (b *book) index() {
-	b.names = map[string][]string{}
-	for s := range b.functions {
-		if s.Name != anyMethod {
-			b.names[s.Package] = append(b.names[s.Package], s.Name)
-		}
-	}
-	for pkg, names := range b.names {
-		slices.Sort(names)
-		b.names[pkg] = slices.Compact(names)
-	}
 }
 
 func (b *book) sortedEntries() []Entry {

@@ -17,12 +17,9 @@ func RPCServerOf(client string) string {
 
 // MayCarryMessages reports whether a package is the client of a broker or a database.
 func (c *Catalog) MayCarryMessages(pkg string) bool {
-	listed, volumes := c.shelf.of(pkg)
-	for _, v := range volumes {
-		for symbol, e := range v.book().functions {
-			if symbol.Package == listed && (e.Kind == Receive || e.Kind == Handler || e.Kind == SQL || e.Kind == Read) {
-				return true
-			}
+	for e := range c.shelf.entries(pkg) {
+		if e.Kind == Receive || e.Kind == Handler || e.Kind == SQL || e.Kind == Read {
+			return true
 		}
 	}
 	return false

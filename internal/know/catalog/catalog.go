@@ -14,8 +14,8 @@ type Catalog struct {
 	shelf *shelf
 	own   *book
 	rows  RowTypes
-	// found holds the entries that were derived from a program's dependencies, or is nil.
-	found *book
+	// found holds the entries that were derived from a program's dependencies.
+	found book
 	// outbox names the user's.
 	outbox Names
 	// inboxes lists the tables under inbox.tables.
@@ -50,7 +50,6 @@ func (c *Catalog) With(file string, data []byte) (*Catalog, *Config, error) {
 	if err := own.add(lib); err != nil {
 		return nil, nil, err
 	}
-	own.index()
 	for _, f := range cfg.Outbox.Functions {
 		if _, ok := own.functions[f.Symbol]; !ok {
 			own.functions[f.Symbol] = outboxEntry(f)
@@ -137,10 +136,8 @@ func (c *Catalog) lookup(s Symbol) (Entry, bool) {
 	if e, ok := c.own.functions[s]; ok {
 		return e, true
 	}
-	if c.found != nil {
-		if e, ok := c.found.functions[s]; ok || c.shelf.forks[s.Package] != "" {
-			return e, ok
-		}
+	if e, ok := c.found.functions[s]; ok || c.shelf.forks[s.Package] != "" {
+		return e, ok
 	}
 	listed, volumes := c.shelf.of(s.Package)
 	for _, v := range volumes {
@@ -158,10 +155,8 @@ func (c *Catalog) Type(pkg, name string) (TypeEntry, bool) {
 	if t, ok := c.own.types[key]; ok {
 		return t, true
 	}
-	if c.found != nil {
-		if t, ok := c.found.types[key]; ok {
-			return t, true
-		}
+	if t, ok := c.found.types[key]; ok {
+		return t, true
 	}
 	listed, volumes := c.shelf.of(pkg)
 	for _, v := range volumes {
@@ -230,13 +225,17 @@ func (c *Catalog) all() *book {
 // MethodNames returns the catalogued function and method names of a package,
 // sorted, each once, without those that only "*" stands for.
 func (c *Catalog) MethodNames(pkg string) []string {
-	names := slices.Clone(c.own.names[pkg])
-	listed, volumes := c.shelf.of(pkg)
-	for _, v := range volumes {
-		names = append(names, v.book().names[listed]...)
+	names := map[string]bool{}
+	for s := range c.own.functions {
+		if s.Package == pkg {
+			names[s.Name] = true
+		}
 	}
-	slices.Sort(names)
-	return slices.Compact(names)
+	for e := range c.shelf.entries(pkg) {
+		names[e.Symbol.Name] = true
+	}
+	delete(names, anyMethod)
+	return slices.Sorted(maps.Keys(names))
 }
 
 func compareSymbols(a, b Symbol) int {

@@ -172,13 +172,9 @@ func (c *Catalog) Clients(pkg string) []*Client {
 // PublishMethod returns the entry of a method in pkg that has the given name and a
 // Client, or nil.
 func (c *Catalog) PublishMethod(pkg, name string) *Entry {
-	listed, volumes := c.shelf.of(pkg)
-	for _, v := range volumes {
-		v.book() // reads v.lib
-		for i := range v.lib.functions {
-			if e := &v.lib.functions[i]; e.Client != nil && e.Symbol.Name == name && e.Symbol.Package == listed {
-				return e
-			}
+	for e := range c.shelf.entries(pkg) {
+		if e.Client != nil && e.Symbol.Name == name {
+			return e
 		}
 	}
 	return nil

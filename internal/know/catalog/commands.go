@@ -44,7 +44,7 @@ var commands = sync.OnceValue(func() map[string]Command {
 				c.Contents = true
 			case group.key == "options":
 				c.HasOptions = true
-			case slices.Contains(kinds(), group.key):
+			case slices.Contains(kinds, group.key):
 				c.Kind = Kind(group.key)
 			default:
 				c.Op = Op(group.key)

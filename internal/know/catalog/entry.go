@@ -36,9 +36,9 @@ func NewEntry(sym Symbol) Entry {
 
 func (p *problems) kindOf(key pair, props []pair) Kind {
 	if v, ok := lookup(props, "kind"); ok {
-		return Kind(p.oneOf(v, kinds()...))
+		return Kind(p.oneOf(v, kinds...))
 	}
-	p.add(key.line, "%s: kind is missing (one of %s)", key.key, strings.Join(kinds(), ", "))
+	p.add(key.line, "%s: kind is missing (one of %s)", key.key, strings.Join(kinds, ", "))
 	return ""
 }
 

@@ -74,6 +74,5 @@ func (c *Catalog) Without(f Fact) *Catalog {
 	out := *c
 	out.own = c.own.over(newBook())
 	f.remove(&out)
-	out.own.index()
 	return &out
 }

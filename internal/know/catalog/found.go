@@ -1,7 +1,6 @@
 package catalog
 
 import (
-	"maps"
 	"path"
 	"slices"
 	"strings"
@@ -15,7 +14,7 @@ import (
 func (c *Catalog) WithFound(forks map[string]string, functions []Entry, types []TypeEntry) *Catalog {
 	out, s := *c, *c.shelf
 	s.forks = forks
-	out.shelf, out.found = &s, newBook()
+	out.shelf, out.found = &s, *newBook()
 	for _, e := range functions {
 		out.found.functions[e.Symbol] = e
 	}
@@ -33,13 +32,8 @@ func (c *Catalog) Lists(importPath string) bool {
 // EntriesOf returns the built-in entries of a package, sorted by symbol.
 func (c *Catalog) EntriesOf(importPath string) []Entry {
 	var out []Entry
-	listed, volumes := c.shelf.of(importPath)
-	for _, v := range volumes {
-		for symbol, e := range v.book().functions {
-			if symbol.Package == listed {
-				out = append(out, e)
-			}
-		}
+	for e := range c.shelf.entries(importPath) {
+		out = append(out, *e)
 	}
 	slices.SortFunc(out, func(a, b Entry) int { return compareSymbols(a.Symbol, b.Symbol) })
 	return out
@@ -48,8 +42,8 @@ func (c *Catalog) EntriesOf(importPath string) []Entry {
 // ModuleOf returns the listed module that contains a listed package, or "" for the standard
 // library.
 func (c *Catalog) ModuleOf(listed string) string {
-	for _, module := range slices.Backward(slices.Sorted(maps.Keys(c.shelf.modules))) {
-		if inside([]string{module}, listed) {
+	for module := listed; module != path.Dir(module); module = path.Dir(module) {
+		if c.shelf.modules[module] {
 			return module
 		}
 	}

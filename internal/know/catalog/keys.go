@@ -1,79 +1,54 @@
 package catalog
 
-import "slices"
+import (
+	"slices"
 
-// kinds lists every kind, in the order of the manual.
-func kinds() []string {
-	return []string{
-		string(Begin), string(Commit), string(Rollback), string(RunInTx), string(Bind), string(SQL),
-		string(Write), string(Read), string(Publish), string(PublishChannel), string(Flush),
-		string(OutboxWrite), string(OutboxPublisher), string(AfterCommit), string(Consumer), string(Receive), string(Handler),
-		string(Ack), string(Nack), string(Requeue), string(Verify), string(SideEffect), string(Dedupe), string(Recall), string(Remember), string(Forget), string(Script), string(Notify), string(Ignore),
-	}
+	"github.com/deliverylint/deliverylint/internal/base/slicex"
+)
+
+// A kindSyntax lists the keys that make sense for a kind, beside kind, only and except.
+type kindSyntax struct {
+	kind Kind
+	keys []string
 }
 
-// keysOf lists the keys that make sense for a kind, beside kind, only and
-// except.
-func keysOf(k Kind) []string {
-	switch k {
-	case Begin:
-		return []string{"handle", "result"}
-	case Commit, Rollback:
-		return []string{"handle"}
-	case RunInTx:
-		return []string{"handle", "func", "tx-param", "ctx-param", "retries"}
-	case Bind:
-		return []string{"handle", "result", "sql", "entity", "op", "clause", "text", "func", "tx-param", "ctx-param",
-			"topic", "key", "payload", "broker"}
-	case SQL:
-		return []string{"handle", "sql", "op", "autocommit"}
-	case Write:
-		return []string{"handle", "entity", "key", "op", "autocommit", "clause", "text"}
-	case Read:
-		return []string{"handle", "entity", "key", "clause", "text"}
-	case AfterCommit:
-		return []string{"handle", "func"}
-	case Dedupe:
-		return []string{"handle", "key", "result", "op"}
-	case SideEffect:
-		return []string{"handle", "key", "payload", "action"}
-	case Recall, Remember, Forget, Script:
-		return []string{"handle", "key"}
-	case Ignore:
-		return []string{"expires"}
-	}
-	return brokerKeysOf(k)
+// syntax has every kind, in the order of the manual.
+var syntax = []kindSyntax{
+	{Begin, []string{"handle", "result"}},
+	{Commit, []string{"handle"}},
+	{Rollback, []string{"handle"}},
+	{RunInTx, []string{"handle", "func", "tx-param", "ctx-param", "retries"}},
+	{Bind, []string{"handle", "result", "sql", "entity", "op", "clause", "text", "func", "tx-param", "ctx-param",
+		"topic", "key", "payload", "broker"}},
+	{SQL, []string{"handle", "sql", "op", "autocommit"}},
+	{Write, []string{"handle", "entity", "key", "op", "autocommit", "clause", "text"}},
+	{Read, []string{"handle", "entity", "key", "clause", "text"}},
+	{Publish, []string{"handle", "topic", "key", "payload", "confirm", "transient", "recipient", "result", "func", "broker"}},
+	{PublishChannel, []string{"handle", "result", "topic", "confirm", "broker"}},
+	{Flush, []string{"handle", "broker"}},
+	{OutboxWrite, []string{"handle", "topic", "key", "payload", "entity", "broker"}},
+	{OutboxPublisher, []string{"handle", "result", "topic", "broker"}},
+	{AfterCommit, []string{"handle", "func"}},
+	{Consumer, []string{"topic", "broker"}},
+	{Receive, []string{"handle", "result", "payload", "topic", "ack", "on-error", "broker"}},
+	{Handler, []string{"handle", "func", "methods", "topic", "ack", "on-error", "broker"}},
+	{Ack, []string{"handle", "broker"}},
+	{Nack, []string{"handle", "on-error", "requeue", "broker"}},
+	{Requeue, []string{"handle", "on-error", "requeue", "broker"}},
+	{Verify, []string{"handle", "result", "payload", "broker"}},
+	{SideEffect, []string{"handle", "key", "payload", "action"}},
+	{Dedupe, []string{"handle", "key", "result", "op"}},
+	{Recall, []string{"handle", "key"}},
+	{Remember, []string{"handle", "key"}},
+	{Forget, []string{"handle", "key"}},
+	{Script, []string{"handle", "key"}},
+	{Notify, []string{"handle", "topic", "key", "payload", "broker"}},
+	{Ignore, []string{"expires"}},
 }
 
-func brokerKeysOf(k Kind) []string {
-	switch k {
-	case Publish:
-		return []string{"handle", "topic", "key", "payload", "confirm", "transient", "recipient", "result", "func", "broker"}
-	case PublishChannel:
-		return []string{"handle", "result", "topic", "confirm", "broker"}
-	case Flush:
-		return []string{"handle", "broker"}
-	case OutboxWrite:
-		return []string{"handle", "topic", "key", "payload", "entity", "broker"}
-	case OutboxPublisher:
-		return []string{"handle", "result", "topic", "broker"}
-	case Consumer:
-		return []string{"topic", "broker"}
-	case Receive:
-		return []string{"handle", "result", "payload", "topic", "ack", "on-error", "broker"}
-	case Handler:
-		return []string{"handle", "func", "methods", "topic", "ack", "on-error", "broker"}
-	case Ack:
-		return []string{"handle", "broker"}
-	case Nack, Requeue:
-		return []string{"handle", "on-error", "requeue", "broker"}
-	case Verify:
-		return []string{"handle", "result", "payload", "broker"}
-	case Notify:
-		return []string{"handle", "topic", "key", "payload", "broker"}
-	}
-	return nil
-}
+var kinds = slicex.Map(syntax, func(s kindSyntax) string { return string(s.kind) })
+
+func keysOf(k Kind) []string { return syntax[slices.Index(kinds, string(k))].keys }
 
 // neededBy lists the keys without which an entry of a kind says nothing.
 func neededBy(k Kind) []string {

@@ -12,14 +12,9 @@ type library struct {
 	modules, packages []string
 	functions         []Entry
 	types             []TypeEntry
-	handlers          []HandlerType
-	messages          []MessageType
 	finalErrors       []FinalError
 	clients           []*Client
-	tables            []Table
-	topics            []topic
-	publishers        []Publisher
-	declarations      []Declaration
+	unindexed
 }
 
 // readLibrary reads a file of libraries/.

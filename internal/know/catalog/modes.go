@@ -116,7 +116,7 @@ func (p *problems) conditions(v pair) []Condition {
 
 var modeFields = []field[Mode]{
 	{"when", "", listOf(textShape), func(p *problems, m *Mode, v pair) { m.When = p.conditions(v) }},
-	wordField("kind", "", kinds(), func(m *Mode) *Kind { return &m.Kind }),
+	wordField("kind", "", kinds, func(m *Mode) *Kind { return &m.Kind }),
 	wordField("confirm", "", append(confirms(), Undetermined), func(m *Mode) *string { return &m.Confirm }),
 	wordField("ack", "", append(acks(), Undetermined), func(m *Mode) *string { return &m.Ack }),
 	wordField("on-error", "", append(onErrors(), Undetermined), func(m *Mode) *string { return &m.OnError }),

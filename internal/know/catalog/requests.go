@@ -45,9 +45,5 @@ func IsOrMethod(name string) bool { return name == "Or" || name == "WhereOr" }
 
 // IsNullableValue reports whether field holds the value of a type such as sql.NullTime or pgtype.Int8.
 func IsNullableValue(field string) bool {
-	switch field {
-	case "Time", "Int16", "Int32", "Int64", "String", "V":
-		return true
-	}
-	return false
+	return oneOf(field, "Time", "Int16", "Int32", "Int64", "String", "V")
 }

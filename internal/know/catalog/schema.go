@@ -78,9 +78,9 @@ func objectOf[T any](table []field[T]) schema {
 // functionSchema allows and wants what each kind does.
 func functionSchema() schema {
 	properties := propertiesOf(entryFields)
-	properties["kind"] = schema{"enum": kinds(), "description": "The effect of the function."}
+	properties["kind"] = schema{"enum": kinds, "description": "The effect of the function."}
 	var rules []schema
-	for _, name := range kinds() {
+	for _, name := range kinds {
 		allowed := append([]string{"kind"}, keysOf(Kind(name))...)
 		then := schema{"propertyNames": schema{"enum": allowed}}
 		if needed := neededBy(Kind(name)); len(needed) > 0 {

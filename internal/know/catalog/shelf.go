@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"io/fs"
+	"iter"
 	"path"
 	"strings"
 	"sync"
@@ -82,6 +83,21 @@ func (s *shelf) of(pkg string) (listed string, volumes []*volume) {
 	return listed, s.packages[listed]
 }
 
+// entries yields the entries that describe the functions of pkg.
+func (s *shelf) entries(pkg string) iter.Seq[*Entry] {
+	listed, volumes := s.of(pkg)
+	return func(yield func(*Entry) bool) {
+		for _, v := range volumes {
+			v.book() // reads v.lib
+			for i := range v.lib.functions {
+				if e := &v.lib.functions[i]; e.Symbol.Package == listed && !yield(e) {
+					return
+				}
+			}
+		}
+	}
+}
+
 func (s *shelf) has(importPath string) bool {
 	if listed, volumes := s.of(importPath); len(volumes) > 0 || s.modules[listed] {
 		return true
@@ -102,7 +118,6 @@ func (s *shelf) all() (*book, error) {
 		v.book()
 		errs = append(errs, v.err, b.add(v.lib), v.checkTitle())
 	}
-	b.index()
 	return b, errors.Join(errs...)
 }
 
@@ -113,7 +128,6 @@ func (v *volume) book() *book {
 		v.got = newBook()
 		v.lib, v.err = readLibrary(v.file, v.data)
 		_ = v.got.add(v.lib) // all repeats and reports it
-		v.got.index()
 	})
 	return v.got
 }

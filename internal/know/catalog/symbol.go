@@ -3,6 +3,7 @@ package catalog
 import (
 	"fmt"
 	"go/token"
+	"path"
 	"strings"
 	"unicode"
 )
@@ -14,7 +15,7 @@ func ParseSymbol(s string) (Symbol, error) {
 	if rest, ok := strings.CutPrefix(s, "("); ok {
 		return parseMethod(s, rest)
 	}
-	dir, base := splitDir(s)
+	dir, base := path.Split(s)
 	parts := strings.Split(base, ".")
 	if len(parts) < 2 {
 		return Symbol{}, badSymbol(s)
@@ -50,20 +51,11 @@ func badSymbol(s string) error {
 	return fmt.Errorf("%q is no import/path.Func or import/path.Type.Method", s)
 }
 
-// splitDir splits behind the last slash.
-func splitDir(s string) (dir, base string) {
-	i := strings.LastIndex(s, "/") + 1
-	return s[:i], s[i:]
-}
-
 // isTypeName tells a type from a part of an import path's last element:
 // "nats.go" and "yaml.v2" end in what is no type.
 func isTypeName(s string) bool {
-	if !token.IsIdentifier(s) {
-		return false
-	}
-	version := len(s) > 1 && s[0] == 'v' && strings.IndexFunc(s[1:], func(r rune) bool { return !unicode.IsDigit(r) }) < 0
-	return !version
+	isVersion := len(s) > 1 && strings.TrimRightFunc(s, unicode.IsDigit) == "v"
+	return token.IsIdentifier(s) && !isVersion
 }
 
 // anyMethod stands for the methods of a type that have no entry.
@@ -71,18 +63,14 @@ const anyMethod = "*"
 
 // parseLocal reads "Type.Method", "Type.*" or "Func" of a library file.
 func parseLocal(s string) (Symbol, error) {
-	var sym Symbol
-	sym.Name = s
-	if typ, method, ok := strings.Cut(s, "."); ok {
-		sym.Type, sym.Name = typ, method
-		if !token.IsIdentifier(typ) {
-			return Symbol{}, fmt.Errorf("%q is no Func or Type.Method", s)
-		}
+	if token.IsIdentifier(s) {
+		return Symbol{Name: s}, nil
 	}
-	if !token.IsIdentifier(sym.Name) && (sym.Type == "" || sym.Name != anyMethod) {
+	typ, method, _ := strings.Cut(s, ".")
+	if !token.IsIdentifier(typ) || !token.IsIdentifier(method) && method != anyMethod {
 		return Symbol{}, fmt.Errorf("%q is no Func or Type.Method", s)
 	}
-	return sym, nil
+	return Symbol{Type: typ, Name: method}, nil
 }
 
 // parseLocalType reads the name of a type in a library file.
@@ -95,13 +83,10 @@ func parseLocalType(s string) (Symbol, error) {
 
 // parseQualifiedType reads "example.org/shop/events.Bus".
 func parseQualifiedType(s string) (Symbol, error) {
-	dot := strings.LastIndex(s, ".")
-	if dot < 0 {
-		return Symbol{}, fmt.Errorf("%q is no import/path.Type", s)
+	if dot := strings.LastIndex(s, "."); dot >= 0 {
+		if sym, err := checked(Symbol{Package: s[:dot], Name: s[dot+1:]}, s); err == nil {
+			return sym, nil
+		}
 	}
-	sym, err := checked(Symbol{Package: s[:dot], Name: s[dot+1:]}, s)
-	if err != nil {
-		err = fmt.Errorf("%q is no import/path.Type", s)
-	}
-	return sym, err
+	return Symbol{}, fmt.Errorf("%q is no import/path.Type", s)
 }

@@ -35,15 +35,7 @@ func readTitle(text string) (modules, packages []string) {
 
 // inBrackets are the items of a list on one line.
 func inBrackets(s string) []string {
-	s = strings.Trim(strings.TrimSpace(s), "[]")
-	if s == "" {
-		return nil
-	}
-	items := strings.Split(s, ",")
-	for i, item := range items {
-		items[i] = strings.TrimSpace(item)
-	}
-	return items
+	return strings.FieldsFunc(s, func(r rune) bool { return strings.ContainsRune("[], \t", r) })
 }
 
 // checkTitle makes sure that readTitle finds what the file says.

@@ -5,14 +5,15 @@ import (
 	"slices"
 	"strconv"
 	"strings"
-	"sync"
+
+	"github.com/deliverylint/deliverylint/internal/base/memo"
 )
 
 // A versionIndex maps an import path to the closest listed major version of the
 // same package. An unlisted version is assumed to behave like its predecessor.
 type versionIndex struct {
 	listed   map[string][]majorVersion // by import path without its version
-	resolved sync.Map                  // memoizes closest
+	resolved memo.Map[string, string]
 }
 
 type majorVersion struct {
@@ -43,10 +44,9 @@ func (x *versionIndex) add(path string) {
 
 // closest returns the newest listed version of path that is not newer than path
 // itself. If there is none, it returns path.
-func (x *versionIndex) closest(path string) string {
-	if known, ok := x.resolved.Load(path); ok {
-		return known.(string)
-	}
+func (x *versionIndex) closest(path string) string { return x.resolved.Get(path, x.search) }
+
+func (x *versionIndex) search(path string) string {
 	key, major := splitMajor(path)
 	best := majorVersion{-1, path}
 	for _, v := range x.listed[key] {
@@ -54,7 +54,6 @@ func (x *versionIndex) closest(path string) string {
 			best = v
 		}
 	}
-	x.resolved.Store(path, best.path)
 	return best.path
 }
 
