@@ -45,8 +45,8 @@ func (m *Module) Report(pass *analysis.Pass, files []string) error {
 				file.SetLinesForContent(data)
 			}
 			var fixes []analysis.SuggestedFix
-			if unchanged { // otherwise the offsets are those of other text
-				fixes = suggestedFixes(file, f.Fixes)
+			if unchanged && len(f.Fixes) > 0 { // in a changed file, the offsets are those of other text
+				fixes = append(fixes, f.Fixes[0].Suggested(file))
 			}
 			pos := position(file, f.Pos)
 			pass.Report(f.Diagnostic(pos, max(pos, position(file, f.End)), fixes))
@@ -61,16 +61,4 @@ func position(file *token.File, p token.Position) token.Pos {
 		return file.Pos(0)
 	}
 	return file.Pos(file.Offset(file.LineStart(p.Line)) + max(p.Column, 1) - 1)
-}
-
-func suggestedFixes(file *token.File, fixes []finding.Fix) []analysis.SuggestedFix {
-	var out []analysis.SuggestedFix
-	for _, fix := range fixes {
-		suggested := analysis.SuggestedFix{Message: fix.Message}
-		for _, e := range fix.Edits {
-			suggested.TextEdits = append(suggested.TextEdits, analysis.TextEdit{Pos: file.Pos(e.Start), End: file.Pos(e.End), NewText: []byte(e.NewText)})
-		}
-		out = append(out, suggested)
-	}
-	return out
 }

@@ -1,10 +1,13 @@
 package directive
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strconv"
 	"strings"
+
+	"github.com/deliverylint/deliverylint/internal/base/slicex"
 )
 
 // The words for values that no argument tells.
@@ -49,15 +52,7 @@ func (c Column) String() string {
 	if len(c.From) == 0 {
 		return c.Name
 	}
-	var from []string
-	for _, v := range c.From {
-		from = append(from, v.String())
-	}
-	op := c.Op
-	if op == "" {
-		op = "<-"
-	}
-	return c.Name + op + strings.Join(from, "+")
+	return c.Name + cmp.Or(c.Op, "<-") + strings.Join(slicex.Map(c.From, Value.String), "+")
 }
 
 // columns reads a list of assignments or comparisons.

@@ -8,6 +8,8 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+
+	"github.com/deliverylint/deliverylint/internal/base/slicex"
 )
 
 // Prefix opens the comments of deliverylint.
@@ -145,7 +147,7 @@ func (d *Directive) SetProperty(key, value string) (flaw string) {
 		}
 		return fmt.Sprintf("has a property %s (known: %s)", key, strings.Join(known, ", "))
 	}
-	var words []string
+	var words []string // the allowed values, or nil for any
 	switch key {
 	case "handle":
 		n, err := strconv.Atoi(value)
@@ -153,7 +155,6 @@ func (d *Directive) SetProperty(key, value string) (flaw string) {
 			return fmt.Sprintf("has handle=%s: the number of an argument is wanted, from 0", value)
 		}
 		d.Handle = n
-		return ""
 	case "autocommit":
 		words, d.Autocommit = []string{"true"}, true
 	case "atomic":
@@ -178,21 +179,18 @@ func (d *Directive) SetProperty(key, value string) (flaw string) {
 		return columns(key, value, &d.Where)
 	case "add":
 		d.Add = strings.Split(value, ",")
-		return ""
 	case "op":
 		words, d.Op = ops(), value
 	case "table":
 		d.Tables = strings.Split(value, ",")
-		return ""
 	case "broker":
 		d.Broker = value
-		return ""
 	case "ack":
 		words, d.Ack = acks(), value
 	case "on-error":
 		words, d.OnError = onErrors(), value
 	}
-	if !slices.Contains(words, value) {
+	if words != nil && !slices.Contains(words, value) {
 		return fmt.Sprintf("has %s=%s (known: %s)", key, value, strings.Join(words, ", "))
 	}
 	return ""
@@ -253,65 +251,32 @@ func onErrors() []string { return []string{"redeliver", "drop", "skip"} }
 
 // String is the comment without its prose.
 func (d Directive) String() string {
-	var out strings.Builder
-	out.WriteString("//" + Prefix + d.Verb)
-	if d.Role != "" {
-		out.WriteString(" " + string(d.Role))
-	}
-	if d.Handle != Receiver {
-		fmt.Fprintf(&out, " handle=%d", d.Handle)
-	}
-	if d.Autocommit {
-		out.WriteString(" autocommit=true")
-	}
-	for _, p := range []struct{ key, value string }{{"broker", d.Broker}, {"ack", d.Ack}, {"on-error", d.OnError}} {
-		if p.value != "" {
-			out.WriteString(" " + p.key + "=" + p.value)
+	text := strings.TrimSpace("//" + Prefix + d.Verb + " " + string(d.Role))
+	add := func(isSet bool, key, value string) {
+		if isSet {
+			text += " " + key + "=" + value
 		}
 	}
-	d.writeLists(&out)
-	return strings.TrimSpace(out.String() + " " + d.Statement)
-}
-
-func (d Directive) writeLists(out *strings.Builder) {
-	list := func(key string, items []string) {
-		if len(items) > 0 {
-			out.WriteString(" " + key + "=" + strings.Join(items, ","))
-		}
-	}
-	list("message", texts(d.Message, strconv.Itoa))
-	list("stored", texts(d.Stored, strconv.Itoa))
+	list := func(key string, items []string) { add(len(items) > 0, key, strings.Join(items, ",")) }
+	add(d.Handle != Receiver, "handle", strconv.Itoa(d.Handle))
+	add(d.Autocommit, "autocommit", "true")
+	add(d.Broker != "", "broker", d.Broker)
+	add(d.Ack != "", "ack", d.Ack)
+	add(d.OnError != "", "on-error", d.OnError)
+	list("message", slicex.Map(d.Message, strconv.Itoa))
+	list("stored", slicex.Map(d.Stored, strconv.Itoa))
 	list("table", d.Tables)
-	if d.Op != "" {
-		out.WriteString(" op=" + d.Op)
-	}
-	list("set", texts(d.Set, Column.String))
+	add(d.Op != "", "op", d.Op)
+	list("set", slicex.Map(d.Set, Column.String))
 	list("add", d.Add)
-	list("where", texts(d.Where, Column.String))
-	list("entity", texts(d.Entity, strconv.Itoa))
-	if d.Atomic {
-		out.WriteString(" atomic=true")
-	}
-	if d.Cache {
-		out.WriteString(" cache=true")
-	}
-	if d.Alone {
-		out.WriteString(" alone=true")
-	}
-	if d.Guarded {
-		out.WriteString(" guarded=true")
-	}
-	if d.Ordered {
-		out.WriteString(" ordered=true")
-	}
-}
-
-func texts[T any](list []T, text func(T) string) []string {
-	var out []string
-	for _, x := range list {
-		out = append(out, text(x))
-	}
-	return out
+	list("where", slicex.Map(d.Where, Column.String))
+	list("entity", slicex.Map(d.Entity, strconv.Itoa))
+	add(d.Atomic, "atomic", "true")
+	add(d.Cache, "cache", "true")
+	add(d.Alone, "alone", "true")
+	add(d.Guarded, "guarded", "true")
+	add(d.Ordered, "ordered", "true")
+	return strings.TrimSpace(text + " " + d.Statement)
 }
 
 // Detailed: the comment says what is written or read.

@@ -50,9 +50,6 @@ func (d Directive) Statements() (statements []sqltext.Statement, values []Value)
 
 func (d Directive) statementFlaw() string {
 	statements, values := d.Statements()
-	if len(statements) == 0 {
-		return "has no statement"
-	}
 	if word := blank.FindString(d.Statement); word != "" {
 		return "has " + word + " in place of a name"
 	}

@@ -2,6 +2,7 @@ package finding
 
 import (
 	"go/token"
+	"slices"
 
 	"golang.org/x/tools/go/analysis"
 )
@@ -27,32 +28,32 @@ func (f *Finding) Diagnostic(pos, end token.Pos, fixes []analysis.SuggestedFix) 
 func (f *Finding) SuggestedFixes(fset *token.FileSet) []analysis.SuggestedFix {
 	var out []analysis.SuggestedFix
 	for _, fix := range f.FixesOf(Safe) {
-		if edits := textEdits(fset, fix.Edits); edits != nil {
-			out = append(out, analysis.SuggestedFix{Message: fix.Message, TextEdits: edits})
+		if len(fix.Edits) == 0 {
+			continue
+		}
+		file := fileOf(fset, fix.Edits[0].File)
+		isOutside := func(e Edit) bool { return e.File != file.Name() || e.Start < 0 || e.End > file.Size() }
+		if file != nil && !slices.ContainsFunc(fix.Edits, isOutside) {
+			out = append(out, fix.Suggested(file))
 		}
 	}
 	return out
 }
 
-func textEdits(fset *token.FileSet, edits []Edit) []analysis.TextEdit {
-	var out []analysis.TextEdit
-	for _, e := range edits {
-		file := fileOf(fset, e.File)
-		if file == nil || e.File != edits[0].File || e.Start < 0 || e.End > file.Size() {
-			return nil
-		}
-		out = append(out, analysis.TextEdit{Pos: file.Pos(e.Start), End: file.Pos(e.End), NewText: []byte(e.NewText)})
+// Suggested returns the fix for a driver. All its edits must be in file.
+func (fix Fix) Suggested(file *token.File) analysis.SuggestedFix {
+	out := analysis.SuggestedFix{Message: fix.Message}
+	for _, e := range fix.Edits {
+		out.TextEdits = append(out.TextEdits, analysis.TextEdit{Pos: file.Pos(e.Start), End: file.Pos(e.End), NewText: []byte(e.NewText)})
 	}
 	return out
 }
 
 func fileOf(fset *token.FileSet, name string) *token.File {
-	var found *token.File
-	fset.Iterate(func(f *token.File) bool {
+	for f := range fset.Iterate {
 		if f.Name() == name {
-			found = f
+			return f
 		}
-		return found == nil
-	})
-	return found
+	}
+	return nil
 }

@@ -29,10 +29,10 @@ type directive struct {
 	pkg, function string
 }
 
-// silences returns the name of the directive that takes a finding away, "" if
+// silences returns the name of the directive that takes a finding in its file away, "" if
 // none does.
 func (d *directive) silences(f *Finding) string {
-	if f.Pos.Filename != d.pos.Filename || !d.covers(f) {
+	if !d.covers(f) {
 		return ""
 	}
 	for _, name := range d.names {
@@ -158,6 +158,7 @@ func directivesOf(fset *token.FileSet, file *ast.File, pkg string, rules []strin
 			d.pos, d.end = fset.Position(c.Pos()), fset.Position(c.End())
 			d.pkg, d.function = pkg, enclosing(file, c)
 			d.last = fset.Position(group.End()).Line
+			d.used = map[string]bool{}
 			list = append(list, d)
 		}
 	}
@@ -173,7 +174,7 @@ func directivesOf(fset *token.FileSet, file *ast.File, pkg string, rules []strin
 func extend(fset *token.FileSet, file *ast.File, list []*directive) {
 	trailing := map[int]bool{}
 	code(file, func(n ast.Node) {
-		trailing[fset.Position(begin(n)).Line] = true
+		trailing[fset.Position(n.Pos()).Line] = true
 		trailing[fset.Position(n.End()-1).Line] = true
 	})
 	starts := map[int][]*directive{}
@@ -185,7 +186,7 @@ func extend(fset *token.FileSet, file *ast.File, list []*directive) {
 		starts[from] = append(starts[from], d)
 	}
 	code(file, func(n ast.Node) {
-		for _, d := range starts[fset.Position(begin(n)).Line] {
+		for _, d := range starts[fset.Position(n.Pos()).Line] {
 			d.last = max(d.last, fset.Position(n.End()).Line)
 		}
 	})
@@ -201,14 +202,6 @@ func code(file *ast.File, visit func(ast.Node)) {
 		visit(n)
 		return true
 	})
-}
-
-// begin is where a node's code begins: a file's is its package clause.
-func begin(n ast.Node) token.Pos {
-	if file, ok := n.(*ast.File); ok {
-		return file.Package
-	}
-	return n.Pos()
 }
 
 // enclosing names the function around a comment, or the one it documents.

@@ -47,7 +47,7 @@ func (ig *Ignores) Filter(list []Finding) []Finding {
 			for _, d := range ig.byFile[at.Pos.Filename] {
 				if name := d.silences(at); name != "" {
 					silent = true
-					d.use(name)
+					d.used[name] = true
 				}
 			}
 		}
@@ -56,13 +56,6 @@ func (ig *Ignores) Filter(list []Finding) []Finding {
 		}
 	}
 	return kept
-}
-
-func (d *directive) use(name string) {
-	if d.used == nil {
-		d.used = map[string]bool{}
-	}
-	d.used[name] = true
 }
 
 // Complaints are the findings about the comments themselves: malformed ones,

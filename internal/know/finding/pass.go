@@ -48,19 +48,14 @@ func place(fset *token.FileSet, file *ast.File, want token.Position) token.Pos {
 			return tf.Pos(at)
 		}
 	}
-	found := token.NoPos
-	ast.Inspect(file, func(n ast.Node) bool {
-		if n == nil || found.IsValid() {
-			return false
-		}
+	for n := range ast.Preorder(file) {
 		for _, pos := range []token.Pos{n.Pos(), n.End()} {
-			if !found.IsValid() && isAt(fset, pos, want) {
-				found = pos
+			if isAt(fset, pos, want) {
+				return pos
 			}
 		}
-		return true
-	})
-	return found
+	}
+	return token.NoPos
 }
 
 func isAt(fset *token.FileSet, pos token.Pos, want token.Position) bool {

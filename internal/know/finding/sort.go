@@ -28,17 +28,8 @@ func Sort(list []Finding) {
 // same file is seen twice where a package is analysed with and without its tests.
 func Dedup(list []Finding) []Finding {
 	Sort(list)
-	type key struct {
-		file           string
-		line, column   int
-		rule, category string
-	}
-	seen := make(map[key]bool, len(list))
-	return slices.DeleteFunc(list, func(f Finding) bool {
-		k := key{f.Pos.Filename, f.Pos.Line, f.Pos.Column, f.Rule, f.Category}
-		dup := seen[k]
-		seen[k] = true
-		return dup
+	return slices.CompactFunc(list, func(a, b Finding) bool {
+		return comparePos(a.Pos, b.Pos) == 0 && a.Rule == b.Rule && a.Category == b.Category
 	})
 }
 

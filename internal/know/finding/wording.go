@@ -17,6 +17,8 @@ const (
 // linter's insides that mean nothing to its reader.
 var banned = regexp.MustCompile(`(?i)\b(should|consider|potential|potentially|detected|ssa|facts?|catalogs?|catalogued)\b`)
 
+// english matches the words that open an English sentence. Any other capitalized word
+// may be the name of an exported function.
 var english = regexp.MustCompile(`^(A|An|The|This|That|These|It|Its|If|When|While|After|Before|In|On|At|No|There)$`)
 
 // Via names the helpers between the site and what they do, "via save ->
@@ -49,13 +51,8 @@ func Check(message string) error {
 	if word := banned.FindString(message); word != "" {
 		return fmt.Errorf("message says %q: %q", word, message)
 	}
-	if first := words[0]; unicode.IsUpper([]rune(first)[0]) && !isIdentifier(first) {
+	if first := words[0]; unicode.IsUpper([]rune(first)[0]) && english.MatchString(first) {
 		return fmt.Errorf("message opens with a capital: %q", message)
 	}
 	return nil
 }
-
-// isIdentifier reports whether a capitalised first word is code. Any word may be
-// the name of an exported function; only those that open an English sentence are
-// taken for English.
-func isIdentifier(word string) bool { return !english.MatchString(word) }
