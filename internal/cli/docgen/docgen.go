@@ -5,7 +5,6 @@ package docgen
 import (
 	"bytes"
 	"fmt"
-	"go/ast"
 	"go/doc/comment"
 	"go/format"
 	"go/parser"
@@ -29,10 +28,6 @@ func Parse(source string) (*Page, error) {
 	if err != nil {
 		return nil, fmt.Errorf("parsing a rule's page: %w", err)
 	}
-	return parsePage(file)
-}
-
-func parsePage(file *ast.File) (*Page, error) {
 	name := file.Name.Name
 	text, ok := strings.CutPrefix(file.Doc.Text(), "Package "+name+" ")
 	if !ok {

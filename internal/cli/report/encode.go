@@ -1,25 +1,18 @@
 package report
 
 import (
-	"bytes"
 	"encoding/json"
 	"encoding/xml"
 	"fmt"
 	"io"
 )
 
-// writeJSON writes one indented document. It is encoded as a whole first, so that
-// nothing is written of one that can't be.
-func writeJSON(w io.Writer, doc any) error {
-	var buf bytes.Buffer
-	enc := json.NewEncoder(&buf)
+// WriteJSON writes one indented document, or nothing if it cannot be encoded.
+func WriteJSON(w io.Writer, doc any) error {
+	enc := json.NewEncoder(w)
 	enc.SetEscapeHTML(false)
 	enc.SetIndent("", " ")
-	if err := enc.Encode(doc); err != nil {
-		return fmt.Errorf("encoding findings: %w", err)
-	}
-	_, err := w.Write(buf.Bytes())
-	return err
+	return enc.Encode(doc)
 }
 
 // writeXML does the same in XML.

@@ -9,6 +9,7 @@ import (
 	"strings"
 
 	"github.com/deliverylint/deliverylint"
+	"github.com/deliverylint/deliverylint/internal/base/slicex"
 	"github.com/deliverylint/deliverylint/internal/check/impact"
 	"github.com/deliverylint/deliverylint/internal/know/finding"
 )
@@ -150,18 +151,11 @@ func (t textWriter) stakes(f *deliverylint.Finding) []string {
 			notes[i-1] += fmt.Sprintf("; and %d more", len(f.Consumers)-i)
 			break
 		}
-		notes = append(notes, fmt.Sprintf("%s%s: %s (%s) %s", label, of, c.Function, t.place(c.Pos.Filename, c.Pos.Line, 0), Effects(c.Effects)))
+		effects := cmp.Or(strings.Join(c.Effects, ", "), "has no effect that was recognized")
+		notes = append(notes, fmt.Sprintf("%s%s: %s (%s) %s", label, of, c.Function, t.line(c.Pos), effects))
 		of = ""
 	}
 	return notes
-}
-
-// Effects joins the phrases that say what a consumer does.
-func Effects(phrases []string) string {
-	if len(phrases) == 0 {
-		return "has no effect that was recognized"
-	}
-	return strings.Join(phrases, ", ")
 }
 
 // scaffoldCommand matches the command that generates what a fix needs.
@@ -188,27 +182,17 @@ func (t textWriter) otherPlaces(group []deliverylint.Finding) []string {
 	if len(group) == 1 {
 		return nil
 	}
-	var files []string
-	lines := map[string][]int{}
-	for _, f := range group[1:] {
-		if lines[f.Pos.Filename] == nil {
-			files = append(files, f.Pos.Filename)
-		}
-		lines[f.Pos.Filename] = append(lines[f.Pos.Filename], f.Pos.Line)
-	}
 	var places []string
-	for _, file := range files {
-		slices.Sort(lines[file])
-		for i, line := range lines[file] {
-			if i == 0 {
-				places = append(places, t.place(file, line, 0))
-			} else {
-				places = append(places, fmt.Sprintf(":%d", line))
-			}
+	for _, list := range byFile(group[1:]) {
+		slices.SortFunc(list, func(a, b deliverylint.Finding) int { return a.Pos.Line - b.Pos.Line })
+		places = append(places, t.line(list[0].Pos))
+		for _, f := range list[1:] {
+			places = append(places, fmt.Sprintf(":%d", f.Pos.Line))
 		}
 	}
 	label := fmt.Sprintf("%d more %s: ", len(places), Printable(shared(group[0].Group)))
-	for shown := len(places); ; shown-- {
+	// Each place takes a column at least, which bounds the attempts for a large group.
+	for shown := min(len(places), maxPlaceLines*t.opts.width()); ; shown-- {
 		text := label + strings.Join(places[:shown], ", ")
 		if shown < len(places) {
 			text += ", …"
@@ -217,6 +201,10 @@ func (t textWriter) otherPlaces(group []deliverylint.Finding) []string {
 			return out
 		}
 	}
+}
+
+func byFile(list []deliverylint.Finding) [][]deliverylint.Finding {
+	return slicex.Group(list, func(f deliverylint.Finding) string { return f.Pos.Filename })
 }
 
 // shared says what the findings of g have in common.

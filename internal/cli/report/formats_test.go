@@ -133,7 +133,7 @@ func TestSuggestion(t *testing.T) {
 // TestPathsOfCodeHosts: names with odd letters are URIs, files elsewhere are
 // absolute.
 func TestPathsOfCodeHosts(t *testing.T) {
-	s := newSarif(Options{Repo: relpath.Paths{Dir: "/r"}})
+	s := sarifWriter{opts: Options{Repo: relpath.Paths{Dir: "/r"}}}
 	for name, want := range map[string]sarifArtifact{
 		"/r/a b/ö.go": {URI: "a%20b/%C3%B6.go", BaseID: sarifRoot},
 		"/r/a:b.go":   {URI: "./a:b.go", BaseID: sarifRoot},

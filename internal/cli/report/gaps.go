@@ -26,7 +26,7 @@ func WriteGaps(w io.Writer, list []deliverylint.Gap, opts Options) {
 }
 
 func gapHeading(g deliverylint.Gap, opts Options) string {
-	return fmt.Sprintf("not read: %s (%s)", g.Message, textWriter{opts}.place(g.Pos.Filename, g.Pos.Line, 0))
+	return fmt.Sprintf("not read: %s (%s)", g.Message, textWriter{opts}.line(g.Pos))
 }
 
 func briefAdvice(g deliverylint.Gap) string {
@@ -78,10 +78,6 @@ type jsonGap struct {
 	Major    bool                 `json:"major"`
 }
 
-func (j jsonWriter) gaps(list []deliverylint.Gap) []jsonGap {
-	out := []jsonGap{}
-	for _, g := range list {
-		out = append(out, jsonGap{g.Kind, g.Subject, j.opts.Paths.Show(g.Pos.Filename), g.Pos.Line, g.Sites, g.Message, g.Advice, g.Settings, g.Major})
-	}
-	return out
+func (j jsonWriter) gap(g deliverylint.Gap) jsonGap {
+	return jsonGap{g.Kind, g.Subject, j.opts.Paths.Show(g.Pos.Filename), g.Pos.Line, g.Sites, g.Message, g.Advice, g.Settings, g.Major}
 }

@@ -2,13 +2,13 @@ package report
 
 import (
 	"bufio"
-	"bytes"
 	"fmt"
 	"io"
 	"slices"
 	"strings"
 
 	"github.com/deliverylint/deliverylint"
+	"github.com/deliverylint/deliverylint/internal/base/slicex"
 )
 
 // annotated is how many annotations of a level GitHub keeps of one step. It drops
@@ -24,9 +24,7 @@ type githubWriter struct{ opts Options }
 
 func (g githubWriter) Write(w io.Writer, r *deliverylint.Report) error {
 	buf := bufio.NewWriter(w)
-	if err := g.log(buf, r); err != nil {
-		return err
-	}
+	g.log(buf, r)
 	left := map[deliverylint.Tier]int{deliverylint.TierError: annotated, deliverylint.TierWarning: annotated, notice: annotated - 1}
 	missing := 0
 	for _, a := range g.annotations(r) {
@@ -45,25 +43,14 @@ func (g githubWriter) Write(w io.Writer, r *deliverylint.Report) error {
 }
 
 // log writes the stories of each file as a group that the log folds.
-func (g githubWriter) log(buf *bufio.Writer, r *deliverylint.Report) error {
-	opts := g.opts
-	opts.Paths, opts.Color, opts.Full = g.opts.Repo, false, true
-	for from := 0; from < len(r.Findings); {
-		file, to := r.Findings[from].Pos.Filename, from
-		for to < len(r.Findings) && r.Findings[to].Pos.Filename == file {
-			to++
-		}
-		var text bytes.Buffer
-		if err := (textWriter{opts}).Write(&text, &deliverylint.Report{Findings: r.Findings[from:to]}); err != nil {
-			return err
-		}
-		fmt.Fprintf(buf, "::group::%s (%d)\n%s::endgroup::\n", escapeData(opts.Paths.Show(file)), to-from, harmless(text.String()))
-		from = to
+func (g githubWriter) log(w io.Writer, r *deliverylint.Report) {
+	t := textWriter(g)
+	t.opts.Paths, t.opts.Color, t.opts.Full = g.opts.Repo, false, true
+	for _, list := range byFile(r.Findings) {
+		file, text := t.opts.Paths.Show(list[0].Pos.Filename), t.render(&deliverylint.Report{Findings: list})
+		fmt.Fprintf(w, "::group::%s (%d)\n%s::endgroup::\n", escapeData(file), len(list), harmless(text))
 	}
-	var text strings.Builder
-	textWriter{opts}.writeRemarks(&text, remarks(r))
-	buf.WriteString(harmless(text.String()))
-	return nil
+	fmt.Fprint(w, harmless(t.render(&deliverylint.Report{Notes: r.Notes, Gone: r.Gone})))
 }
 
 // harmless keeps source code that is shown in a log from being taken for a
@@ -122,17 +109,13 @@ func (g githubWriter) annotate(f *deliverylint.Finding) annotation {
 	return annotation{
 		level: f.Tier, file: g.opts.Repo.Show(f.Pos.Filename),
 		line: f.Pos.Line, column: f.Pos.Column, endLine: f.End.Line, endColumn: f.End.Column,
-		title: f.Name(), message: strings.Join(slices.Concat([]string{f.Message}, g.steps(f), stakes), "\n"),
+		title: f.Name(), message: strings.Join(slices.Concat([]string{f.Message}, slicex.Map(f.Flow, g.step), stakes), "\n"),
 	}
 }
 
-// steps are the lines of the story below the message.
-func (g githubWriter) steps(f *deliverylint.Finding) []string {
-	var list []string
-	for _, s := range f.Flow {
-		list = append(list, fmt.Sprintf("%s:%d: %s", g.opts.Repo.Show(s.Pos.Filename), s.Pos.Line, s.Message))
-	}
-	return list
+// step returns a line of the story below the message.
+func (g githubWriter) step(s deliverylint.Step) string {
+	return fmt.Sprintf("%s:%d: %s", g.opts.Repo.Show(s.Pos.Filename), s.Pos.Line, s.Message)
 }
 
 func (a annotation) command() string {

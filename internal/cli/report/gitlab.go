@@ -7,6 +7,7 @@ import (
 	"io"
 
 	"github.com/deliverylint/deliverylint"
+	"github.com/deliverylint/deliverylint/internal/base/slicex"
 )
 
 // gitlabWriter writes a Code Quality report, which GitLab compares with that of
@@ -39,18 +40,14 @@ const notAnalysed = "deliverylint/not-analysed"
 const noFile = "go.mod"
 
 func (g gitlabWriter) Write(w io.Writer, r *deliverylint.Report) error {
-	issues := []gitlabIssue{}
-	for i := range r.Findings {
-		f := &r.Findings[i]
-		issues = append(issues, gitlabIssue{
-			Description: f.Message, CheckName: f.Name(), Fingerprint: f.Fingerprint, Severity: gitlabSeverity(f.Tier),
-			Location: gitlabLocation{g.opts.Repo.Show(f.Pos.Filename), gitlabLines{max(f.Pos.Line, 1), f.End.Line}},
-		})
+	return WriteJSON(w, append(slicex.Map(r.Findings, g.finding), slicex.Map(r.Errors, g.problem)...))
+}
+
+func (g gitlabWriter) finding(f deliverylint.Finding) gitlabIssue {
+	return gitlabIssue{
+		Description: f.Message, CheckName: f.Name(), Fingerprint: f.Fingerprint, Severity: gitlabSeverity(f.Tier),
+		Location: gitlabLocation{g.opts.Repo.Show(f.Pos.Filename), gitlabLines{max(f.Pos.Line, 1), f.End.Line}},
 	}
-	for _, p := range r.Errors {
-		issues = append(issues, g.problem(p))
-	}
-	return writeJSON(w, issues)
 }
 
 // problem is an issue of its own.

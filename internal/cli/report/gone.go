@@ -46,12 +46,12 @@ func StatusText(s deliverylint.GoneStatus) string { return strings.ReplaceAll(st
 // writeRemarks starts each line with its label, so that an editor does not take it for a finding.
 func (t textWriter) writeRemarks(w io.Writer, list []remark) {
 	for _, m := range list {
-		fmt.Fprintf(w, "%s: %s at %s: %s\n", t.paint().bold(m.label), m.rule, t.place(m.pos.Filename, m.pos.Line, 0), Printable(m.message))
+		fmt.Fprintf(w, "%s: %s at %s: %s\n", t.paint().bold(m.label), m.rule, t.line(m.pos), Printable(m.message))
 		if t.opts.Context < 0 {
 			continue
 		}
 		for _, s := range m.steps {
-			fmt.Fprintf(w, "    %s (%s)\n", Printable(s.Message), t.place(s.Pos.Filename, s.Pos.Line, 0))
+			fmt.Fprintf(w, "    %s (%s)\n", Printable(s.Message), t.line(s.Pos))
 		}
 	}
 }
@@ -69,9 +69,8 @@ type jsonGone struct {
 }
 
 func (j jsonWriter) gone(g deliverylint.GoneFinding) jsonGone {
-	line := func(pos token.Position) jsonLine { return jsonLine{j.opts.Paths.Show(pos.Filename), pos.Line} }
 	return jsonGone{
-		Rule: g.Name(), jsonLine: line(g.Pos), Function: g.Function, Message: g.Message, Fingerprint: g.Fingerprint,
-		Status: g.Status, Reason: g.Reason, Site: line(g.Site), Obligation: g.Obligation,
+		Rule: g.Name(), jsonLine: j.line(g.Pos), Function: g.Function, Message: g.Message, Fingerprint: g.Fingerprint,
+		Status: g.Status, Reason: g.Reason, Site: j.line(g.Site), Obligation: g.Obligation,
 	}
 }

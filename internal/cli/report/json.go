@@ -1,9 +1,11 @@
 package report
 
 import (
+	"go/token"
 	"io"
 
 	"github.com/deliverylint/deliverylint"
+	"github.com/deliverylint/deliverylint/internal/base/slicex"
 )
 
 // jsonVersion is raised when a field changes its meaning or goes away; new
@@ -17,7 +19,7 @@ type jsonDocument struct {
 	Findings []jsonFinding `json:"findings"`
 	Groups   []jsonGroup   `json:"groups"`
 	Gaps     []jsonGap     `json:"gaps"`
-	Errors   []jsonProblem `json:"errors"`
+	Errors   []jsonMessage `json:"errors"`
 	// Notes and Gone are present in a comparison.
 	Notes []jsonFinding `json:"notes,omitzero"`
 	Gone  []jsonGone    `json:"gone,omitzero"`
@@ -25,24 +27,24 @@ type jsonDocument struct {
 }
 
 type jsonFinding struct {
-	Rule        string     `json:"rule"`
-	Tier        string     `json:"tier"`
-	Evidence    string     `json:"evidence"`
-	File        string     `json:"file"`
-	Line        int        `json:"line"`
-	Column      int        `json:"column"`
-	EndLine     int        `json:"endLine"`
-	EndColumn   int        `json:"endColumn"`
-	Function    string     `json:"function"`
-	Message     string     `json:"message"`
-	Flow        []jsonStep `json:"flow"`
-	Fixes       []jsonFix  `json:"fixes"` // safe fixes only: readers apply these without review
-	UnsafeFixes []jsonFix  `json:"unsafeFixes"`
-	NoFix       *jsonNoFix `json:"noFix,omitempty"`
-	Plan        *jsonPlan  `json:"plan,omitempty"`
-	Fingerprint string     `json:"fingerprint"`
-	Publisher   string     `json:"publisher,omitempty"`
-	Topic       string     `json:"topic,omitempty"`
+	Rule        string        `json:"rule"`
+	Tier        string        `json:"tier"`
+	Evidence    string        `json:"evidence"`
+	File        string        `json:"file"`
+	Line        int           `json:"line"`
+	Column      int           `json:"column"`
+	EndLine     int           `json:"endLine"`
+	EndColumn   int           `json:"endColumn"`
+	Function    string        `json:"function"`
+	Message     string        `json:"message"`
+	Flow        []jsonMessage `json:"flow"`
+	Fixes       []jsonFix     `json:"fixes"` // safe fixes only: readers apply these without review
+	UnsafeFixes []jsonFix     `json:"unsafeFixes"`
+	NoFix       *jsonNoFix    `json:"noFix,omitempty"`
+	Plan        *jsonPlan     `json:"plan,omitempty"`
+	Fingerprint string        `json:"fingerprint"`
+	Publisher   string        `json:"publisher,omitempty"`
+	Topic       string        `json:"topic,omitempty"`
 
 	Group           string                `json:"group"`
 	Priority        deliverylint.Priority `json:"priority"`
@@ -67,7 +69,7 @@ type jsonConsumer struct {
 	Possible bool     `json:"possible"`
 }
 
-type jsonStep struct {
+type jsonMessage struct {
 	File    string `json:"file"`
 	Line    int    `json:"line"`
 	Message string `json:"message"`
@@ -91,69 +93,57 @@ type jsonEdit struct {
 	NewText string `json:"newText"`
 }
 
-type jsonProblem struct {
-	File    string `json:"file"`
-	Line    int    `json:"line"`
-	Message string `json:"message"`
-}
-
 // Write writes one document. Lists are never null, so that readers need no
 // special case for nothing.
 func (j jsonWriter) Write(w io.Writer, r *deliverylint.Report) error {
-	doc := jsonDocument{Version: jsonVersion, Findings: []jsonFinding{}, Groups: []jsonGroup{}, Gaps: j.gaps(r.Gaps), Errors: []jsonProblem{}, jsonVerdicts: j.verdicts(r)}
-	for i := range r.Findings {
-		doc.Findings = append(doc.Findings, j.finding(&r.Findings[i]))
+	doc := jsonDocument{
+		Version:      jsonVersion,
+		Findings:     slicex.Map(r.Findings, j.finding),
+		Groups:       slicex.Map(r.Groups(), j.group),
+		Gaps:         slicex.Map(r.Gaps, j.gap),
+		Errors:       slicex.Map(r.Errors, j.problem),
+		jsonVerdicts: j.verdicts(r),
 	}
 	if j.opts.Compared {
-		doc.Notes, doc.Gone = []jsonFinding{}, []jsonGone{}
+		doc.Notes, doc.Gone = slicex.Map(r.Notes, j.finding), slicex.Map(r.Gone, j.gone)
 	}
-	for i := range r.Notes {
-		doc.Notes = append(doc.Notes, j.finding(&r.Notes[i]))
-	}
-	for _, g := range r.Gone {
-		doc.Gone = append(doc.Gone, j.gone(g))
-	}
-	for _, list := range r.Groups() {
-		first := &list[0]
-		g := jsonGroup{ID: first.Group.ID, Kind: first.Group.Kind, Subject: first.Group.Subject, Priority: first.Rank.Priority}
-		for _, f := range list {
-			g.Fingerprints = append(g.Fingerprints, f.Fingerprint)
-		}
-		doc.Groups = append(doc.Groups, g)
-	}
-	for _, p := range r.Errors {
-		doc.Errors = append(doc.Errors, jsonProblem{File: j.opts.Paths.Show(p.File), Line: p.Line, Message: p.Message})
-	}
-	return writeJSON(w, doc)
+	return WriteJSON(w, doc)
 }
 
-func (j jsonWriter) finding(f *deliverylint.Finding) jsonFinding {
+func (j jsonWriter) group(list []deliverylint.Finding) jsonGroup {
+	g, fingerprints := list[0].Group, slicex.Map(list, func(f deliverylint.Finding) string { return f.Fingerprint })
+	return jsonGroup{g.ID, g.Kind, g.Subject, list[0].Rank.Priority, fingerprints}
+}
+
+func (j jsonWriter) problem(p deliverylint.Error) jsonMessage {
+	return jsonMessage{j.opts.Paths.Show(p.File), p.Line, p.Message}
+}
+
+func (j jsonWriter) line(pos token.Position) jsonLine {
+	return jsonLine{j.opts.Paths.Show(pos.Filename), pos.Line}
+}
+
+func (j jsonWriter) finding(f deliverylint.Finding) jsonFinding {
 	out := jsonFinding{
 		Rule: f.Name(), Tier: string(f.Tier), Evidence: string(f.Evidence),
 		File: j.opts.Paths.Show(f.Pos.Filename), Line: f.Pos.Line, Column: f.Pos.Column,
 		EndLine: f.End.Line, EndColumn: f.End.Column,
 		Function: f.Function, Message: f.Message, Fingerprint: f.Fingerprint, Publisher: f.Publisher, Topic: f.Topic,
-		Flow: []jsonStep{}, Fixes: []jsonFix{}, UnsafeFixes: []jsonFix{}, Plan: j.plan(f.Plan),
-		Group: f.Group.ID, Priority: f.Rank.Priority, PriorityReasons: f.Rank.Reasons, Redelivery: f.Redelivery, Advice: f.Advice,
+		Flow: []jsonMessage{}, Plan: j.plan(f.Plan),
+		Fixes:       slicex.Map(f.FixesOf(deliverylint.ApplicabilitySafe), j.fix),
+		UnsafeFixes: slicex.Map(f.FixesOf(deliverylint.ApplicabilityUnsafe), j.fix),
+		Group:       f.Group.ID, Priority: f.Rank.Priority, PriorityReasons: f.Rank.Reasons, Redelivery: f.Redelivery, Advice: f.Advice,
 	}
 	if f.Consumers != nil {
-		out.Consumers = []jsonConsumer{}
-	}
-	for _, c := range f.Consumers {
-		at := jsonLine{j.opts.Paths.Show(c.Pos.Filename), c.Pos.Line}
-		out.Consumers = append(out.Consumers, jsonConsumer{c.Function, at, append([]string{}, c.Effects...), c.Possible})
+		out.Consumers = slicex.Map(f.Consumers, func(c deliverylint.Consumer) jsonConsumer {
+			return jsonConsumer{c.Function, j.line(c.Pos), append([]string{}, c.Effects...), c.Possible}
+		})
 	}
 	if !f.End.IsValid() {
 		out.EndLine, out.EndColumn = f.Pos.Line, f.Pos.Column
 	}
 	for _, s := range f.Flow {
-		out.Flow = append(out.Flow, jsonStep{File: j.opts.Paths.Show(s.Pos.Filename), Line: s.Pos.Line, Message: s.Message})
-	}
-	for _, fix := range f.FixesOf(deliverylint.ApplicabilitySafe) {
-		out.Fixes = append(out.Fixes, j.fix(fix))
-	}
-	for _, fix := range f.FixesOf(deliverylint.ApplicabilityUnsafe) {
-		out.UnsafeFixes = append(out.UnsafeFixes, j.fix(fix))
+		out.Flow = append(out.Flow, jsonMessage{File: j.opts.Paths.Show(s.Pos.Filename), Line: s.Pos.Line, Message: s.Message})
 	}
 	if f.NoFix != nil {
 		out.NoFix = &jsonNoFix{Reason: f.NoFix.Reason, Next: f.NoFix.Next}

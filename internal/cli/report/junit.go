@@ -1,12 +1,12 @@
 package report
 
 import (
-	"bytes"
 	"encoding/xml"
 	"fmt"
 	"io"
 
 	"github.com/deliverylint/deliverylint"
+	"github.com/deliverylint/deliverylint/internal/base/slicex"
 )
 
 // junitWriter writes findings as failed tests, for CI servers that show nothing
@@ -43,13 +43,7 @@ type junitFailure struct {
 
 func (j junitWriter) Write(w io.Writer, r *deliverylint.Report) error {
 	suite := junitSuite{Name: "deliverylint", Failures: len(r.Findings), Errors: len(r.Errors)}
-	for i := range r.Findings {
-		c, err := j.finding(&r.Findings[i])
-		if err != nil {
-			return err
-		}
-		suite.Cases = append(suite.Cases, c)
-	}
+	suite.Cases = slicex.Map(r.Findings, j.finding)
 	for _, p := range r.Errors {
 		suite.Cases = append(suite.Cases, junitCase{
 			Name: notAnalysed, ClassName: "deliverylint", File: j.opts.Paths.Show(p.File), Line: p.Line,
@@ -63,16 +57,12 @@ func (j junitWriter) Write(w io.Writer, r *deliverylint.Report) error {
 	return writeXML(w, junitSuites{Suite: suite})
 }
 
-func (j junitWriter) finding(f *deliverylint.Finding) (junitCase, error) {
-	opts := j.opts
-	opts.Color = false
-	var story bytes.Buffer
-	if err := (textWriter{opts}).Write(&story, &deliverylint.Report{Findings: []deliverylint.Finding{*f}}); err != nil {
-		return junitCase{}, err
-	}
-	file := opts.Paths.Show(f.Pos.Filename)
+func (j junitWriter) finding(f deliverylint.Finding) junitCase {
+	j.opts.Color = false
+	story := textWriter(j).render(&deliverylint.Report{Findings: []deliverylint.Finding{f}})
+	file := j.opts.Paths.Show(f.Pos.Filename)
 	return junitCase{
 		Name: fmt.Sprintf("%s at %s:%d", f.Name(), file, f.Pos.Line), ClassName: f.Package, File: file, Line: f.Pos.Line,
-		Failure: &junitFailure{f.Message, f.Name(), story.String()},
-	}, nil
+		Failure: &junitFailure{f.Message, f.Name(), story},
+	}
 }

@@ -31,7 +31,7 @@ func (m markdownWriter) Write(w io.Writer, r *deliverylint.Report) error {
 	fmt.Fprintf(buf, "## deliverylint\n\nFindings: %d reported, %d known, %d gone.\n\n", len(r.Findings), r.Unchanged+r.Baselined, len(r.Gone))
 	text := textWriter{Options{Paths: m.opts.Repo}}
 	for _, item := range items[:min(len(items), maxItems)] {
-		place := text.place(item.pos.Filename, item.pos.Line, 0)
+		place := text.line(item.pos)
 		fmt.Fprintf(buf, "- **%s** %s: %s\n", item.label, CodeSpan(strings.TrimSpace(place+" "+item.rule)), CodeSpan(item.message))
 	}
 	if more := len(items) - maxItems; more > 0 {

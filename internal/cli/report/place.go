@@ -26,11 +26,10 @@ func (s *source) spotAt(file string, offset int) (spot, bool) {
 // utf16Column turns a column that counts bytes into one that counts UTF-16 code
 // units, as editors do. It stays as it is where the line is not known.
 func (s *source) utf16Column(file string, at spot) int {
-	lines := s.lines(file)
-	if at.line < 1 || at.line > len(lines) || at.column < 1 {
+	if !s.has(file, at.line) || at.column < 1 {
 		return at.column
 	}
-	text := lines[at.line-1]
+	text := s.lines(file)[at.line-1]
 	n := 1
 	for _, r := range text[:min(at.column-1, len(text))] {
 		n += utf16.RuneLen(r)

@@ -22,7 +22,7 @@ func (t textWriter) planLines(f *deliverylint.Finding) []string {
 	for i, step := range f.Plan.Steps {
 		text := step.Text
 		if step.Pos.IsValid() {
-			text = t.place(step.Pos.Filename, step.Pos.Line, 0) + ": " + text
+			text = t.line(step.Pos) + ": " + text
 		}
 		add(i+1, text, step.Code)
 	}
@@ -37,8 +37,7 @@ type jsonPlan struct {
 }
 
 type jsonPlanStep struct {
-	File string `json:"file,omitempty"`
-	Line int    `json:"line,omitempty"`
+	jsonLine
 	Text string `json:"text"`
 	Code string `json:"code,omitempty"`
 }
@@ -51,7 +50,7 @@ func (j jsonWriter) plan(p *deliverylint.Plan) *jsonPlan {
 	for _, s := range p.Steps {
 		step := jsonPlanStep{Text: s.Text, Code: s.Code}
 		if s.Pos.IsValid() {
-			step.File, step.Line = j.opts.Paths.Show(s.Pos.Filename), s.Pos.Line
+			step.jsonLine = j.line(s.Pos)
 		}
 		out.Steps = append(out.Steps, step)
 	}

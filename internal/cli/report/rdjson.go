@@ -74,7 +74,7 @@ func (d rdjsonWriter) Write(w io.Writer, r *deliverylint.Report) error {
 			Message: p.Message, Location: d.location(at, token.Position{}), Severity: "ERROR", Code: rdCode{notAnalysed},
 		})
 	}
-	return writeJSON(w, out)
+	return WriteJSON(w, out)
 }
 
 func (d rdjsonWriter) finding(src *source, f *deliverylint.Finding) rdDiagnostic {

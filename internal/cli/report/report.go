@@ -4,7 +4,8 @@ package report
 import (
 	"fmt"
 	"io"
-	"sort"
+	"maps"
+	"slices"
 	"strings"
 
 	"github.com/deliverylint/deliverylint"
@@ -57,33 +58,26 @@ type Rule struct {
 
 // New returns the writer of a format.
 func New(format string, opts Options) (Writer, error) {
-	make, ok := formats()[format]
+	w, ok := writers(opts)[format]
 	if !ok {
 		return nil, fmt.Errorf("unknown format %q (known: %s)", format, strings.Join(Formats(), ", "))
 	}
-	return make(opts), nil
+	return w, nil
 }
 
 // Formats lists the names of the formats.
-func Formats() []string {
-	var names []string
-	for name := range formats() {
-		names = append(names, name)
-	}
-	sort.Strings(names)
-	return names
-}
+func Formats() []string { return slices.Sorted(maps.Keys(writers(Options{}))) }
 
-func formats() map[string]func(Options) Writer {
-	return map[string]func(Options) Writer{
-		"checkstyle": func(o Options) Writer { return checkstyleWriter{o} },
-		"github":     func(o Options) Writer { return githubWriter{o} },
-		"gitlab":     func(o Options) Writer { return gitlabWriter{o} },
-		"json":       func(o Options) Writer { return jsonWriter{o} },
-		"junit":      func(o Options) Writer { return junitWriter{o} },
-		"markdown":   func(o Options) Writer { return markdownWriter{o} },
-		"rdjson":     func(o Options) Writer { return rdjsonWriter{o} },
-		"sarif":      func(o Options) Writer { return newSarif(o) },
-		"text":       func(o Options) Writer { return textWriter{o} },
+func writers(o Options) map[string]Writer {
+	return map[string]Writer{
+		"checkstyle": checkstyleWriter{o},
+		"github":     githubWriter{o},
+		"gitlab":     gitlabWriter{o},
+		"json":       jsonWriter{o},
+		"junit":      junitWriter{o},
+		"markdown":   markdownWriter{o},
+		"rdjson":     rdjsonWriter{o},
+		"sarif":      sarifWriter{o, newSource(o.ReadFile)},
+		"text":       textWriter{o},
 	}
 }

@@ -6,9 +6,11 @@ import (
 	"net/url"
 	"path"
 	"path/filepath"
+	"slices"
 	"strings"
 
 	"github.com/deliverylint/deliverylint"
+	"github.com/deliverylint/deliverylint/internal/base/slicex"
 )
 
 // homepage is where the formats that name their maker point.
@@ -26,46 +28,29 @@ const (
 type sarifWriter struct {
 	opts Options
 	src  *source
-	// index are the places of the rules in the table.
-	index map[string]int
-}
-
-func newSarif(o Options) sarifWriter {
-	s := sarifWriter{opts: o, src: newSource(o.ReadFile), index: map[string]int{}}
-	for i, r := range o.Rules {
-		s.index[r.Name] = i
-	}
-	return s
 }
 
 func (s sarifWriter) Write(w io.Writer, r *deliverylint.Report) error {
 	run := sarifRun{
 		Tool: sarifTool{sarifDriver{
-			Name: "deliverylint", Version: numeric(s.opts.Version), InformationURI: homepage, Rules: s.rules(),
+			Name: "deliverylint", Version: numeric(s.opts.Version), InformationURI: homepage, Rules: slicex.Map(s.opts.Rules, s.rule),
 		}},
 		Invocations: []sarifInvocation{s.invocation(r.Errors)},
 		BaseIDs:     map[string]sarifArtifact{sarifRoot: {Description: &sarifMessage{Text: "The root of the repository."}}},
-		Results:     []sarifResult{},
+		Results:     slicex.Map(r.Findings, s.result),
 		ColumnKind:  "utf16CodeUnits",
 	}
-	for i := range r.Findings {
-		run.Results = append(run.Results, s.result(&r.Findings[i]))
-	}
-	return writeJSON(w, sarifLog{Schema: sarifSchema, Version: "2.1.0", Runs: []sarifRun{run}})
+	return WriteJSON(w, sarifLog{Schema: sarifSchema, Version: "2.1.0", Runs: []sarifRun{run}})
 }
 
-func (s sarifWriter) rules() []sarifRule {
-	list := []sarifRule{}
-	for _, r := range s.opts.Rules {
-		list = append(list, sarifRule{
-			ID: r.Name, Name: camel(r.Name),
-			Short: sarifMessage{Text: r.Summary}, Full: sarifMessage{Text: r.Summary},
-			Help:   sarifMessage{Text: r.Text, Markdown: r.Markdown},
-			Config: sarifConfig{string(r.Tier)},
-			Props:  sarifProps{Tags: []string{"reliability", "messaging"}},
-		})
+func (s sarifWriter) rule(r Rule) sarifRule {
+	return sarifRule{
+		ID: r.Name, Name: camel(r.Name),
+		Short: sarifMessage{Text: r.Summary}, Full: sarifMessage{Text: r.Summary},
+		Help:   sarifMessage{Text: r.Text, Markdown: r.Markdown},
+		Config: sarifConfig{string(r.Tier)},
+		Props:  sarifProps{Tags: []string{"reliability", "messaging"}},
 	}
-	return list
 }
 
 // numeric is a version as SARIF wants it, which begins with a digit.
@@ -100,7 +85,7 @@ func (s sarifWriter) invocation(problems []deliverylint.Error) sarifInvocation {
 	return out
 }
 
-func (s sarifWriter) result(f *deliverylint.Finding) sarifResult {
+func (s sarifWriter) result(f deliverylint.Finding) sarifResult {
 	site := sarifLocation{Physical: s.physical(f.Pos, f.End)}
 	if f.Function != "" {
 		site.Logical = []sarifLogical{{f.Package + "." + f.Function, "function"}}
@@ -110,14 +95,14 @@ func (s sarifWriter) result(f *deliverylint.Finding) sarifResult {
 		Locations: []sarifLocation{site},
 		Props:     sarifProps{Evidence: string(f.Evidence), Group: f.Group.ID, Priority: string(f.Rank.Priority)},
 	}
-	if i, ok := s.index[f.Name()]; ok {
+	if i := slices.IndexFunc(s.opts.Rules, func(r Rule) bool { return r.Name == out.RuleID }); i >= 0 {
 		out.RuleIndex = &i
 	}
 	if f.Fingerprint != "" {
 		out.Fingerprints = map[string]string{sarifPrint: f.Fingerprint}
 	}
 	if len(f.Flow) > 0 {
-		out.CodeFlows = []sarifCodeFlow{{[]sarifThread{{s.flow(f.Flow)}}}}
+		out.CodeFlows = []sarifCodeFlow{{[]sarifThread{{slicex.Map(f.Flow, s.step)}}}}
 	}
 	for _, fix := range f.FixesOf(deliverylint.ApplicabilitySafe) {
 		if changes, ok := s.changes(fix); ok {
@@ -127,18 +112,14 @@ func (s sarifWriter) result(f *deliverylint.Finding) sarifResult {
 	return out
 }
 
-func (s sarifWriter) flow(steps []deliverylint.Step) []sarifThreadLocation {
-	var list []sarifThreadLocation
-	for _, step := range steps {
-		at := sarifThreadLocation{Location: sarifLocation{
-			Physical: s.physical(step.Pos, token.Position{}), Message: &sarifMessage{Text: step.Message},
-		}}
-		if step.Crash {
-			at.Importance = "essential"
-		}
-		list = append(list, at)
+func (s sarifWriter) step(step deliverylint.Step) sarifThreadLocation {
+	at := sarifThreadLocation{Location: sarifLocation{
+		Physical: s.physical(step.Pos, token.Position{}), Message: &sarifMessage{Text: step.Message},
+	}}
+	if step.Crash {
+		at.Importance = "essential"
 	}
-	return list
+	return at
 }
 
 // changes are a fix's edits by file; false where a file can't be read.

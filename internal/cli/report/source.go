@@ -1,48 +1,39 @@
 package report
 
 import (
-	"bytes"
 	"strings"
 	"unicode"
+
+	"github.com/deliverylint/deliverylint/internal/base/memo"
+	"github.com/deliverylint/deliverylint/internal/base/slicex"
 )
 
 // source reads files once and hands out their lines.
 type source struct {
 	read  func(string) ([]byte, error)
-	files map[string][]string
-	bytes map[string][]byte
+	files memo.Map[string, sourceFile]
 }
 
-func newSource(read func(string) ([]byte, error)) *source {
-	return &source{read: read, files: map[string][]string{}, bytes: map[string][]byte{}}
+// A sourceFile is empty if it can't be read, and is then shown without its source lines.
+type sourceFile struct {
+	data  []byte
+	lines []string
 }
 
-func (s *source) lines(file string) []string {
-	if lines, ok := s.files[file]; ok {
-		return lines
-	}
-	var lines []string
-	if data := s.data(file); data != nil {
-		lines = strings.Split(string(bytes.TrimSuffix(data, []byte("\n"))), "\n")
-	}
-	s.files[file] = lines
-	return lines
-}
+func newSource(read func(string) ([]byte, error)) *source { return &source{read: read} }
 
-// data is a file's bytes. One that can't be read has none, and is shown without
-// its source lines.
-func (s *source) data(file string) []byte {
-	if data, ok := s.bytes[file]; ok {
-		return data
+func (s *source) lines(file string) []string { return s.files.Get(file, s.load).lines }
+func (s *source) data(file string) []byte    { return s.files.Get(file, s.load).data }
+
+func (s *source) load(file string) sourceFile {
+	if s.read == nil {
+		return sourceFile{}
 	}
-	var data []byte
-	if s.read != nil {
-		if got, err := s.read(file); err == nil {
-			data = append([]byte{}, got...)
-		}
+	data, err := s.read(file)
+	if err != nil {
+		return sourceFile{}
 	}
-	s.bytes[file] = data
-	return data
+	return sourceFile{append([]byte{}, data...), strings.Split(strings.TrimSuffix(string(data), "\n"), "\n")}
 }
 
 // longest is how many bytes of a source line are shown.
@@ -50,22 +41,18 @@ const longest = 400
 
 // line is the n-th line of a file without its white space at the end. A very long
 // one, such as data in generated code, is cut.
-func (s *source) line(file string, n int) (string, bool) {
-	lines := s.lines(file)
-	if n < 1 || n > len(lines) {
-		return "", false
+func (s *source) line(file string, n int) string {
+	if !s.has(file, n) {
+		return ""
 	}
-	text := strings.TrimRight(lines[n-1], " \t\r")
+	text := strings.TrimRight(s.lines(file)[n-1], " \t\r")
 	if len(text) > longest {
 		text = strings.ToValidUTF8(text[:longest], "") + "…"
 	}
-	return text, true
+	return text
 }
 
-func (s *source) has(file string, n int) bool {
-	_, ok := s.line(file, n)
-	return ok
-}
+func (s *source) has(file string, n int) bool { return 1 <= n && n <= len(s.lines(file)) }
 
 // tab is the width of a tab in printed source.
 const tab = 4
@@ -85,7 +72,7 @@ func Printable(text string) string {
 // width is the printed width of a line before a byte column; without a column,
 // that of its indentation.
 func (s *source) width(file string, n, column int) int {
-	text, _ := s.line(file, n)
+	text := s.line(file, n)
 	if column <= 0 {
 		column = len(text) - len(strings.TrimLeft(text, " \t")) + 1
 	}
@@ -94,9 +81,5 @@ func (s *source) width(file string, n, column int) int {
 
 // printableLines is like Printable, but keeps line breaks.
 func printableLines(text string) string {
-	lines := strings.Split(text, "\n")
-	for i, line := range lines {
-		lines[i] = Printable(line)
-	}
-	return strings.Join(lines, "\n")
+	return strings.Join(slicex.Map(strings.Split(text, "\n"), Printable), "\n")
 }

@@ -52,8 +52,8 @@ func (s *story) layOut(site string, list []deliverylint.Step) {
 			s.step(step)
 			continue
 		}
-		s.before(step.Pos.Line)
 		if step.Pos.Line != s.last {
+			s.before(step.Pos.Line)
 			s.source(step.Pos.Line)
 		}
 		s.step(step)
@@ -64,14 +64,14 @@ func (s *story) layOut(site string, list []deliverylint.Step) {
 // before lays out the context above a line, or a gap to what stands above.
 func (s *story) before(line int) {
 	from := max(line-s.opts.Context, 1)
-	if s.last > 0 && s.last != line {
+	if s.last > 0 {
 		if s.last > line || s.last+1 < from {
 			s.rows = append(s.rows, row{kind: gapRow})
 		} else {
 			from = s.last + 1
 		}
 	}
-	for n := from; n < line && s.last != line && s.src.has(s.file, n); n++ {
+	for n := from; n < line && s.src.has(s.file, n); n++ {
 		s.source(n)
 	}
 }
@@ -89,7 +89,7 @@ func (s *story) after(list []deliverylint.Step, i int) {
 }
 
 func (s *story) source(n int) {
-	text, _ := s.src.line(s.file, n)
+	text := s.src.line(s.file, n)
 	s.rows = append(s.rows, row{kind: sourceRow, file: s.file, line: n, text: Printable(text)})
 	s.last = n
 }

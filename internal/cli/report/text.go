@@ -1,9 +1,10 @@
 package report
 
 import (
-	"bufio"
 	"fmt"
+	"go/token"
 	"io"
+	"strings"
 
 	"github.com/deliverylint/deliverylint"
 )
@@ -16,7 +17,12 @@ type textWriter struct{ opts Options }
 const maxErrors = 10
 
 func (t textWriter) Write(w io.Writer, r *deliverylint.Report) error {
-	buf := bufio.NewWriter(w)
+	_, err := io.WriteString(w, t.render(r))
+	return err
+}
+
+func (t textWriter) render(r *deliverylint.Report) string {
+	buf := new(strings.Builder)
 	if t.opts.Context < 0 {
 		t.writeLines(buf, r.Findings)
 	} else {
@@ -31,7 +37,7 @@ func (t textWriter) Write(w io.Writer, r *deliverylint.Report) error {
 		}
 		fmt.Fprintf(buf, "%s\n", printableLines(t.problem(p)))
 	}
-	return buf.Flush()
+	return buf.String()
 }
 
 // writeLines prints one line for each finding, in source order.
@@ -75,6 +81,9 @@ func (t textWriter) place(file string, line, column int) string {
 		return fmt.Sprintf("%s:%d:%d", name, line, column)
 	}
 }
+
+// line is like place, without the column.
+func (t textWriter) line(pos token.Position) string { return t.place(pos.Filename, pos.Line, 0) }
 
 func (t textWriter) paint() painter { return painter(t.opts.Color) }
 

@@ -7,6 +7,7 @@ import (
 	"slices"
 
 	"github.com/deliverylint/deliverylint"
+	"github.com/deliverylint/deliverylint/internal/base/slicex"
 )
 
 // A cause is a reason code with the unknown sites that have it.
@@ -74,7 +75,7 @@ func (t textWriter) site(s *deliverylint.Site, r deliverylint.Reason) string {
 		text += ": " + r.Detail
 	}
 	if r.Pos.IsValid() && r.Pos != s.Pos {
-		text += " (" + t.place(r.Pos.Filename, r.Pos.Line, 0) + ")"
+		text += " (" + t.line(r.Pos) + ")"
 	}
 	return Printable(text)
 }
@@ -133,36 +134,25 @@ func (j jsonWriter) verdicts(v *deliverylint.Report) jsonVerdicts {
 		Warnings: append([]string{}, v.Warnings...),
 	}
 	if j.opts.Sites {
-		out.Sites = j.sites(v.Sites)
+		out.Sites = slicex.Map(v.Sites, j.site)
 	}
 	if j.opts.Unknown {
 		out.Unknown = []jsonCause{}
 		for _, c := range unknownByCause(v.Sites) {
-			out.Unknown = append(out.Unknown, jsonCause{c.id, c.description, j.sites(c.sites)})
+			out.Unknown = append(out.Unknown, jsonCause{c.id, c.description, slicex.Map(c.sites, j.site)})
 		}
 	}
 	return out
 }
 
-func (j jsonWriter) sites(sites []deliverylint.Site) []jsonSite {
-	show := j.opts.Paths.Show
-	out := []jsonSite{}
-	for _, s := range sites {
-		site := jsonSite{
-			Rule: s.Rule, Category: s.Category, Kind: s.Kind, Verdict: s.Verdict, Triage: s.Triage, Suppressed: s.Suppressed,
-			File: show(s.Pos.Filename), Line: s.Pos.Line, Column: s.Pos.Column, EndLine: max(s.Pos.Line, s.End.Line),
-			Function: s.Function, Callee: s.Callee, Calls: []jsonLine{},
-		}
-		for _, pos := range s.Calls {
-			site.Calls = append(site.Calls, jsonLine{show(pos.Filename), pos.Line})
-		}
-		for _, r := range s.Reasons {
-			site.Reasons = append(site.Reasons, jsonReason{
-				Code: r.Code, Basis: r.Basis, Message: r.Message,
-				Detail: r.Detail, Advice: r.Advice, jsonLine: jsonLine{show(r.Pos.Filename), r.Pos.Line},
-			})
-		}
-		out = append(out, site)
+func (j jsonWriter) site(s deliverylint.Site) jsonSite {
+	site := jsonSite{
+		Rule: s.Rule, Category: s.Category, Kind: s.Kind, Verdict: s.Verdict, Triage: s.Triage, Suppressed: s.Suppressed,
+		File: j.opts.Paths.Show(s.Pos.Filename), Line: s.Pos.Line, Column: s.Pos.Column, EndLine: max(s.Pos.Line, s.End.Line),
+		Function: s.Function, Callee: s.Callee, Calls: slicex.Map(s.Calls, j.line),
 	}
-	return out
+	for _, r := range s.Reasons {
+		site.Reasons = append(site.Reasons, jsonReason{r.Code, r.Basis, r.Message, r.Detail, r.Advice, j.line(r.Pos)})
+	}
+	return site
 }

@@ -7,6 +7,7 @@ import (
 	"io"
 	"slices"
 
+	"github.com/deliverylint/deliverylint/internal/base/slicex"
 	"github.com/deliverylint/deliverylint/internal/run/answers"
 	"github.com/deliverylint/deliverylint/internal/run/review"
 )
@@ -126,14 +127,6 @@ func (p Printer) JSON(w io.Writer, list []review.Question) error {
 	return err
 }
 
-func each[From, To any](list []From, f func(From) To) []To {
-	out := make([]To, len(list))
-	for i, x := range list {
-		out[i] = f(x)
-	}
-	return out
-}
-
 func (p Printer) at(pos token.Position) jsonPlace {
 	return jsonPlace{p.Paths.Show(pos.Filename), pos.Line}
 }
@@ -142,18 +135,18 @@ func (p Printer) jsonQuestion(q review.Question) jsonQuestion {
 	out := jsonQuestion{
 		ID: q.ID, Concern: q.Concern, About: q.About, Subject: q.Subject, Failure: q.Failure, Question: q.Text,
 		Gaps:   append([]string{}, q.Gaps...),
-		Scopes: each(q.Scopes, func(s review.Scope) jsonScope { return jsonScope{s, s.Meaning()} }),
-		Sites:  each(q.Sites, p.jsonSite),
-		Handlers: each(q.Handlers, func(h review.Handler) jsonHandler {
+		Scopes: slicex.Map(q.Scopes, func(s review.Scope) jsonScope { return jsonScope{s, s.Meaning()} }),
+		Sites:  slicex.Map(q.Sites, p.jsonSite),
+		Handlers: slicex.Map(q.Handlers, func(h review.Handler) jsonHandler {
 			return jsonHandler{h.Name, p.at(h.Pos), h.Broker, append([]string{}, h.Topics...), h.Delivery}
 		}),
-		Context: each(q.Context, func(f review.Fact) jsonFact { return jsonFact{f.Kind, f.Text, p.at(f.Pos)} }),
-		Source: each(slices.DeleteFunc(slices.Clone(q.Source), func(e review.Excerpt) bool { return len(p.shown(e.Lines)) == 0 }), func(e review.Excerpt) jsonExcerpt {
-			return jsonExcerpt{p.Paths.Show(e.File), e.Function, each(p.shown(e.Lines), func(l review.Line) jsonLine { return jsonLine(l) })}
+		Context: slicex.Map(q.Context, func(f review.Fact) jsonFact { return jsonFact{f.Kind, f.Text, p.at(f.Pos)} }),
+		Source: slicex.Map(slices.DeleteFunc(slices.Clone(q.Source), func(e review.Excerpt) bool { return len(p.shown(e.Lines)) == 0 }), func(e review.Excerpt) jsonExcerpt {
+			return jsonExcerpt{p.Paths.Show(e.File), e.Function, slicex.Map(p.shown(e.Lines), func(l review.Line) jsonLine { return jsonLine(l) })}
 		}),
-		Statements: each(q.Statements, func(s review.Statement) jsonStatement { return jsonStatement{p.at(s.Pos), s.SQL} }),
-		Tables: each(q.Tables, func(t review.Table) jsonTable {
-			return jsonTable{t.Name, t.UniqueKeys, each(t.Writers, func(w review.Writer) jsonWriter { return jsonWriter{p.at(w.Pos), w.Function, w.Effect} })}
+		Statements: slicex.Map(q.Statements, func(s review.Statement) jsonStatement { return jsonStatement{p.at(s.Pos), s.SQL} }),
+		Tables: slicex.Map(q.Tables, func(t review.Table) jsonTable {
+			return jsonTable{t.Name, t.UniqueKeys, slicex.Map(t.Writers, func(w review.Writer) jsonWriter { return jsonWriter{p.at(w.Pos), w.Function, w.Effect} })}
 		}),
 	}
 	for i := range out.Sites {
@@ -171,7 +164,7 @@ func (p Printer) jsonSite(s review.Site) jsonSite {
 	out := jsonSite{
 		jsonPlace: p.at(s.Pos), EndLine: max(s.Pos.Line, s.End.Line), Rule: s.Entry.Rule, Function: s.Entry.Function, Callee: s.Entry.Call,
 		Failure: s.Failure, Effects: append([]string{}, s.Entry.Effects...), Reported: s.Reported,
-		Reasons: each(s.Doubts, func(d review.Doubt) jsonReason { return jsonReason{d.Code, d.Message, p.at(d.Pos)} }),
+		Reasons: slicex.Map(s.Doubts, func(d review.Doubt) jsonReason { return jsonReason{d.Code, d.Message, p.at(d.Pos)} }),
 	}
 	if s.Stored != nil {
 		out.Previous = &jsonAnswer{s.Stored.Answer, s.Stored.Reason, append([]string{}, s.Stored.Effects...), s.Outdated}
