@@ -19,8 +19,6 @@ type annotator struct {
 	// analyzers.Judged.
 	recovered  map[string][]string
 	violations map[ir.Position]bool
-	// known holds the declarations whose effects were determined.
-	known map[ir.Position]bool
 	// mixedViolations holds the methods that write and publish and are part of a
 	// violation.
 	mixedViolations map[string]bool
@@ -28,24 +26,25 @@ type annotator struct {
 
 // declarations returns the current and wanted annotations in the target packages.
 func (v *view) declarations() []declaration {
-	judged := analyzers.Judged(v.program)
+	judged := analyzers.Judged(v.Program)
 	d := &annotator{
-		view: v, guards: guard.NewFinder(v.program.Program), recovered: judged.Mended, violations: judged.Told,
-		known: map[ir.Position]bool{}, mixedViolations: map[string]bool{},
+		view: v, guards: guard.NewFinder(v.Program.Program), recovered: judged.Mended, violations: judged.Told,
+		mixedViolations: map[string]bool{},
 	}
+	known := map[ir.Position]bool{} // the declarations whose effects were determined
 	all := v.sites(d.recovered)
 	for i := range all {
 		s := &all[i]
-		d.known[s.Pos] = d.known[s.Pos] || s.Known
+		known[s.Pos] = known[s.Pos] || s.Known
 		d.mixedViolations[s.Key] = s.PublishMethods == nil && slices.ContainsFunc(s.Inferred, isMixed) && d.inViolation(s)
 	}
 	var list []declaration
 	for i := range all {
 		s := &all[i]
-		if !s.Known && d.known[s.Pos] {
+		if !s.Known && known[s.Pos] {
 			continue // a generic function; an instance of it is known
 		}
-		if wants, ok := d.wants(s); ok && v.targets[s.Package] && !v.program.IR.Generated[s.Pos.File] && !slices.ContainsFunc(s.Declared, directive.Directive.IsHandwritten) {
+		if wants, ok := d.wants(s); ok && v.targets[s.Package] && !v.Program.IR.Generated[s.Pos.File] && !slices.ContainsFunc(s.Declared, directive.Directive.IsHandwritten) {
 			list = append(list, declaration{pos: s.Pos, name: s.Name, says: comments(s.Declared), wants: comments(wants)})
 		}
 	}
@@ -64,7 +63,7 @@ func (d *annotator) wants(s *explain.Site) ([]directive.Directive, bool) {
 	}
 	for i := range wants {
 		if wants[i].Verb == directive.Handling {
-			f := d.program.IR.Funcs[s.Key]
+			f := d.Program.IR.Funcs[s.Key]
 			wants[i].Guarded, wants[i].Ordered = d.guards.GuardedByCallers(f), d.guards.AllWritesOrdered(f)
 		}
 	}
@@ -89,7 +88,7 @@ func withStatements(w *guard.Finder, s *explain.Site) []directive.Directive {
 	if !s.Delivered {
 		list = withoutColumns(list)
 	}
-	if len(list) > 0 && slices.ContainsFunc(list, func(d directive.Directive) bool { return d.Verb == plain[0].Verb }) {
+	if slices.ContainsFunc(list, func(d directive.Directive) bool { return d.Verb == plain[0].Verb }) {
 		for i := range list {
 			if list[i].Verb == directive.Write {
 				list[i].Handle, list[i].Autocommit = plain[0].Handle, plain[0].Autocommit
@@ -123,11 +122,11 @@ func isGenerated(d directive.Directive) bool {
 // sites returns the declarations that can be annotated, including the given
 // functions.
 func (v *view) sites(functions map[string][]string) []explain.Site {
-	out := slices.Clone(v.program.Sites())
+	out := slices.Clone(v.Program.Sites())
 	for _, symbol := range slices.Sorted(maps.Keys(functions)) {
-		f := v.program.IR.Funcs[symbol]
+		f := v.Program.IR.Funcs[symbol]
 		known := slices.ContainsFunc(out, func(s explain.Site) bool { return s.Key == symbol })
-		if !known && f.Pos.Line > 0 && !f.Synthetic && v.program.IR.Own[f.Package] {
+		if !known && f.Pos.Line > 0 && !f.Synthetic && v.Program.IR.Own[f.Package] {
 			out = append(out, explain.Site{Key: symbol, Name: f.Name, Package: f.Package, Pos: f.Pos, Declared: f.Annotations})
 		}
 	}

@@ -14,6 +14,7 @@ import (
 	"slices"
 
 	"github.com/deliverylint/deliverylint/internal/base/atomicfile"
+	"github.com/deliverylint/deliverylint/internal/base/slicex"
 	"github.com/deliverylint/deliverylint/internal/ir"
 	"github.com/deliverylint/deliverylint/internal/know/directive"
 )
@@ -90,10 +91,7 @@ type declaration struct {
 }
 
 func comments(list []directive.Directive) []string {
-	var out []string
-	for _, d := range list {
-		out = append(out, d.String())
-	}
+	out := slicex.Map(list, directive.Directive.String)
 	slices.Sort(out)
 	return out
 }
@@ -125,37 +123,30 @@ func (d declaration) print(w io.Writer, opts options) {
 
 // writeDeclarations changes the files; all are made before one is written.
 func writeDeclarations(env Env, list []declaration) error {
-	texts, clean := map[string][]byte{}, map[string]bool{}
-	var files []string
-	for i := len(list) - 1; i >= 0; i-- { // from below, so that lines stay where they are
-		name := filepath.FromSlash(list[i].pos.File)
-		if texts[name] == nil {
-			data, err := os.ReadFile(name)
-			if err != nil {
-				return err
-			}
-			texts[name] = data
-			text, err := format.Source(data)
-			clean[name] = err == nil && bytes.Equal(text, data)
-			files = append(files, name)
-		}
-		text, err := list[i].apply(texts[name])
-		if err != nil {
-			return fmt.Errorf("%s:%d: %w", name, list[i].pos.Line, err)
-		}
-		texts[name] = text
-	}
+	slices.Reverse(list) // from below, so that lines stay where they are
 	var changed []atomicfile.File
-	for _, name := range files {
-		if text, err := format.Source(texts[name]); err == nil && clean[name] {
-			texts[name] = text // what is aligned may be so no more
+	for _, inFile := range slicex.Group(list, func(d declaration) string { return d.pos.File }) {
+		name := filepath.FromSlash(inFile[0].pos.File)
+		text, err := os.ReadFile(name)
+		if err != nil {
+			return err
 		}
-		changed = append(changed, atomicfile.File{Name: name, Data: texts[name]})
+		formatted, err := format.Source(text)
+		wasFormatted := err == nil && bytes.Equal(formatted, text)
+		for _, d := range inFile {
+			if text, err = d.apply(text); err != nil {
+				return fmt.Errorf("%s:%d: %w", name, d.pos.Line, err)
+			}
+		}
+		if formatted, err := format.Source(text); err == nil && wasFormatted {
+			text = formatted // what is aligned may be so no more
+		}
+		changed = append(changed, atomicfile.File{Name: name, Data: text})
 	}
 	if err := atomicfile.WriteAll(changed); err != nil {
 		return err
 	}
-	fmt.Fprintf(env.Stderr, "%s changed in %s\n", count(len(list), "declaration"), count(len(files), "file"))
+	fmt.Fprintf(env.Stderr, "%s changed in %s\n", count(len(list), "declaration"), count(len(changed), "file"))
 	return nil
 }
 
@@ -181,7 +172,7 @@ func (d declaration) apply(text []byte) ([]byte, error) {
 	if c := bytes.Index(line, []byte("//"+directive.Prefix)); c > 0 && slices.Contains(d.says, declared(line[c:])) {
 		lines[at] = append(bytes.TrimRight(slices.Clone(line[:c]), " \t"), end...)
 	}
-	if prose(above) && first < at && len(above) > 0 && !bytes.Contains(above[len(above)-1], []byte("//"+directive.Prefix)) {
+	if prose(above) && !bytes.Contains(above[len(above)-1], []byte("//"+directive.Prefix)) {
 		above = append(above, []byte(indent+"//"+end)) // as gofmt sets directives off
 	}
 	for _, want := range d.wants {

@@ -16,6 +16,7 @@ import (
 
 	"golang.org/x/mod/modfile"
 
+	"github.com/deliverylint/deliverylint/internal/base/slicex"
 	"github.com/deliverylint/deliverylint/internal/base/spell"
 	"github.com/deliverylint/deliverylint/internal/cli/report"
 	"github.com/deliverylint/deliverylint/internal/run/runner"
@@ -125,11 +126,7 @@ func findCommand(name string) (command, bool) {
 
 // nearestCommand returns the command that name may be a misspelling of, or "".
 func nearestCommand(name string) string {
-	var names []string
-	for _, c := range commands() {
-		names = append(names, c.name)
-	}
-	return spell.Nearest(name, names)
+	return spell.Nearest(name, slicex.Map(commands(), func(c command) string { return c.name }))
 }
 
 // dispatch runs the command named by the first argument that is not a flag.
@@ -154,7 +151,7 @@ func dispatch(ctx context.Context, env Env, args []string) (int, error) {
 		return code, err
 	}
 	// A module may be named like a command; its path is a package pattern here.
-	if !ok || (len(flags) > 0 || c.name == "lint" || (c.name == "cache" || c.name == "map" || c.name == "review") && set.NArg() == 1) && c.name == modulePath(runner.Config{Dir: env.Dir}.Abs(o.Dir)) {
+	if !ok || (len(flags) > 0 || c.name == "lint" || (c.name == "cache" || c.name == "map" || c.name == "review") && set.NArg() == 1) && c.name == modulePath(resolve(env.Dir, o.Dir)) {
 		return runLint(ctx, env, args)
 	}
 	if c.name == "help" || c.name == "explain" {

@@ -35,7 +35,7 @@ func (q *lineQuery) print(w io.Writer, v *view) {
 			continue
 		}
 		seen = true
-		fmt.Fprintf(w, "\nin %s%s\n", explain.Title(v.program.Program, f), v.role(f))
+		fmt.Fprintf(w, "\nin %s%s\n", explain.Title(v.Program.Program, f), v.role(f))
 		for _, n := range calls {
 			v.printCall(w, f, n)
 		}
@@ -58,12 +58,12 @@ func (q *lineQuery) at(pos ir.Position) bool { return pos.File == q.file && pos.
 
 // emptyReason explains why the line has no calls.
 func (q *lineQuery) emptyReason(v *view) string {
-	for _, p := range v.res.Packages {
+	for _, p := range v.Loaded.Packages {
 		for _, file := range p.Files {
-			if filepath.ToSlash(v.res.Fset.Position(file.Package).Filename) != q.file {
+			if filepath.ToSlash(v.Loaded.Fset.Position(file.Package).Filename) != q.file {
 				continue
 			}
-			if fn, ok := q.decl(v.res.Fset, file).(*ast.FuncDecl); ok && p.Broken[fn] {
+			if fn, ok := q.decl(v.Loaded.Fset, file).(*ast.FuncDecl); ok && p.Broken[fn] {
 				return "the function was not read: it has type errors, or uses C"
 			}
 			return "there is no call on this line"
@@ -134,7 +134,7 @@ func symbolText(s catalog.Symbol) string {
 // sendText describes the send n if a receiver publishes its value, and returns "" otherwise.
 func (v *view) sendText(f *ir.Func, n *ir.Node) string {
 	for _, c := range n.Args {
-		if v.program.Summary.ChannelPublishes(f, c) {
+		if v.Program.Summary.ChannelPublishes(f, c) {
 			return "publish: each value sent on " + explain.FormatValue(f, c) + " is published"
 		}
 	}
@@ -144,13 +144,13 @@ func (v *view) sendText(f *ir.Func, n *ir.Node) string {
 // callees describes the possible callees of n.
 func (v *view) callees(f *ir.Func, n *ir.Node) []string {
 	var list []string
-	for _, c := range explain.Callees(v.program.Program, f, n) {
+	for _, c := range explain.Callees(v.Program.Program, f, n) {
 		if c.Func == nil {
 			list = append(list, entryText(c.Entry))
 			continue
 		}
-		kinds := explain.OwnEffects(v.program.Program, c.Func.Symbol)
-		list = append(list, fmt.Sprintf("%s (%s): %s", explain.QualifiedTitle(v.program.Program, f, c.Func), v.place(c.Func.Pos), cmp.Or(explain.FormatKinds(kinds), "no effects")))
+		kinds := explain.OwnEffects(v.Program.Program, c.Func.Symbol)
+		list = append(list, fmt.Sprintf("%s (%s): %s", explain.QualifiedTitle(v.Program.Program, f, c.Func), v.place(c.Func.Pos), cmp.Or(explain.FormatKinds(kinds), "no effects")))
 	}
 	var head string
 	switch {
@@ -158,10 +158,10 @@ func (v *view) callees(f *ir.Func, n *ir.Node) []string {
 		return []string{"not analyzed and not in the catalog: " + n.Static}
 	case n.Static != "":
 		return []string{"calls " + list[0]}
-	case len(list) == 0 && len(v.program.Calls.Omitted(f, n)) > 0:
+	case len(list) == 0 && len(v.Program.Calls.Omitted(f, n)) > 0:
 		return []string{"unknown: " + verdict.Reached(limit.Implementations, n.Text).String()}
 	case n.Iface != "" && len(list) == 0:
-		if v.program.Calls.IsOpen(n.Iface + "." + n.Method) {
+		if v.Program.Calls.IsOpen(n.Iface + "." + n.Method) {
 			return []string{"unknown: " + ifaceName(n) + " is implemented outside the module"}
 		}
 		return []string{"unknown: no type of the module implements " + ifaceName(n) + " (test doubles don't count)"}

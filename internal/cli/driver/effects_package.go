@@ -36,7 +36,7 @@ func (v *view) printEffects(w io.Writer) {
 			fmt.Fprintln(w)
 		}
 		printed = true
-		fmt.Fprintf(w, "%s  %s%s\n", v.place(f.Pos), explain.Title(v.program.Program, f), v.role(f))
+		fmt.Fprintf(w, "%s  %s%s\n", v.place(f.Pos), explain.Title(v.Program.Program, f), v.role(f))
 		printRows(w, rows)
 	}
 	if !printed {
@@ -46,7 +46,7 @@ func (v *view) printEffects(w io.Writer) {
 
 // role describes f if it is a handler, and returns "" otherwise.
 func (v *view) role(f *ir.Func) string {
-	h, ok := v.program.Handlers.Root(f.Symbol)
+	h, ok := v.Program.Handlers.Root(f.Symbol)
 	if !ok {
 		return ""
 	}
@@ -117,7 +117,7 @@ func (v *view) rows(f *ir.Func) []effectRow {
 func (v *view) callRow(f *ir.Func, n *ir.Node) (effectRow, bool) {
 	r := effectRow{line: n.Pos.Line, text: callText(n)}
 	var all ir.Kinds
-	callees := explain.Callees(v.program.Program, f, n)
+	callees := explain.Callees(v.Program.Program, f, n)
 	for _, c := range callees {
 		if c.Func == nil {
 			r.callees = append(r.callees, entryText(c.Entry))
@@ -127,9 +127,9 @@ func (v *view) callRow(f *ir.Func, n *ir.Node) (effectRow, bool) {
 			}
 			continue
 		}
-		kinds := explain.OwnEffects(v.program.Program, c.Func.Symbol)
+		kinds := explain.OwnEffects(v.Program.Program, c.Func.Symbol)
 		all |= kinds
-		r.callees = append(r.callees, explain.QualifiedTitle(v.program.Program, f, c.Func)+": "+cmp.Or(explain.FormatKinds(kinds), "no effects"))
+		r.callees = append(r.callees, explain.QualifiedTitle(v.Program.Program, f, c.Func)+": "+cmp.Or(explain.FormatKinds(kinds), "no effects"))
 	}
 	if all == 0 {
 		return effectRow{}, false

@@ -9,6 +9,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/deliverylint/deliverylint/internal/base/slicex"
 	"github.com/deliverylint/deliverylint/internal/base/verdict"
 	"github.com/deliverylint/deliverylint/internal/check/explain"
 	"github.com/deliverylint/deliverylint/internal/cli/report"
@@ -22,7 +23,7 @@ import (
 // sites that involve it. It reports whether there were any.
 func (q *lineQuery) printRules(w io.Writer, v *view) (printed bool) {
 	a := v.analyze(q.at)
-	for _, rule := range v.set.Rules() {
+	for _, rule := range v.Settings.Rules() {
 		var b strings.Builder
 		printSteps(&b, v, rule.Name, a.Traces[rule.Name].Steps)
 		for _, r := range a.Sites {
@@ -90,20 +91,14 @@ func printSteps(w io.Writer, v *view, rule string, steps []paths.Step) {
 	slices.SortStableFunc(steps, func(a, b paths.Step) int {
 		return cmp.Or(cmp.Compare(len(b.Pairs), len(a.Pairs)), cmp.Compare(len(b.Notes), len(a.Notes)))
 	})
-	var titles []string
-	byTitle := map[string][]string{}
-	for i := range steps {
-		title := stepText(v, &steps[i])
-		if byTitle[title] == nil {
-			titles = append(titles, title)
+	for _, group := range slicex.Group(steps, func(s paths.Step) string { return stepText(v, &s) }) {
+		var list []string
+		for i := range group {
+			if text := pathText(v, rule, &group[i]); !slices.Contains(list, text) {
+				list = append(list, text)
+			}
 		}
-		if text := pathText(v, rule, &steps[i]); !slices.Contains(byTitle[title], text) {
-			byTitle[title] = append(byTitle[title], text)
-		}
-	}
-	for _, title := range titles {
-		list := byTitle[title]
-		fmt.Fprintf(w, "  %s\n%s", title, strings.Join(list[:min(len(list), maxPathsShown)], ""))
+		fmt.Fprintf(w, "  %s\n%s", stepText(v, &group[0]), strings.Join(list[:min(len(list), maxPathsShown)], ""))
 		if len(list) > maxPathsShown {
 			fmt.Fprintf(w, "    ... %d more paths\n", len(list)-maxPathsShown)
 		}
@@ -124,11 +119,7 @@ func pathText(v *view, rule string, s *paths.Step) string {
 		lines = append(lines, "disregarded: "+report.Printable(why.String()))
 	}
 	if len(s.Pairs) == 0 && len(s.After) > 0 {
-		var names []string
-		for _, f := range s.After {
-			names = append(names, factName(f))
-		}
-		lines = append(lines, "adds: "+strings.Join(names, "; "))
+		lines = append(lines, "adds: "+strings.Join(slicex.Map(s.After, factName), "; "))
 	}
 	return strings.Join(slices.Compact(lines), "\n      ") + "\n"
 }
@@ -152,7 +143,7 @@ func stepText(v *view, s *paths.Step) string {
 	if below := s.Path[1:]; len(below) > 0 {
 		var names []string
 		for _, l := range below {
-			names = append(names, explain.Title(v.program.Program, l.Func))
+			names = append(names, explain.Title(v.Program.Program, l.Func))
 		}
 		text += ", " + finding.Via(names...)
 	}

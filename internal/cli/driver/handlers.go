@@ -3,8 +3,8 @@ package driver
 import (
 	"cmp"
 	"context"
-	"encoding/json"
 	"fmt"
+	"go/token"
 	"io"
 	"path/filepath"
 	"slices"
@@ -12,6 +12,7 @@ import (
 
 	"github.com/deliverylint/deliverylint/internal/base/verdict"
 	"github.com/deliverylint/deliverylint/internal/check/explain"
+	"github.com/deliverylint/deliverylint/internal/cli/report"
 	"github.com/deliverylint/deliverylint/internal/run/runner"
 )
 
@@ -77,7 +78,7 @@ func (v *view) handlers() []handler {
 		}
 	}
 	var list []handler
-	for _, h := range runner.Handlers(v.program) {
+	for _, h := range runner.Handlers(v.Program) {
 		f, ack, found := h.Func, h.Ack, string(h.Discovery)
 		if h.PartialBatch {
 			ack += ", by item"
@@ -87,8 +88,8 @@ func (v *view) handlers() []handler {
 		}
 		list = append(list, handler{
 			File: v.opts.Paths().Show(filepath.FromSlash(f.Pos.File)), Line: f.Pos.Line,
-			Function: explain.Title(v.program.Program, f), Package: f.Package, Broker: h.Broker, Ack: ack, OnError: h.OnError,
-			Found: found, Cumulative: h.Cumulative, Does: explain.FormatKinds(explain.OwnEffects(v.program.Program, f.Symbol)),
+			Function: explain.Title(v.Program.Program, f), Package: f.Package, Broker: h.Broker, Ack: ack, OnError: h.OnError,
+			Found: found, Cumulative: h.Cumulative, Does: explain.FormatKinds(explain.OwnEffects(v.Program.Program, f.Symbol)),
 			Verdicts: verdict.Count(sites[f.Symbol]),
 		})
 	}
@@ -112,10 +113,7 @@ func printHandlers(env Env, list []handler) {
 func dash(text string) string { return cmp.Or(text, "-") }
 
 func writeHandlers(w io.Writer, list []handler) error {
-	out := json.NewEncoder(w)
-	out.SetEscapeHTML(false)
-	out.SetIndent("", " ")
-	return out.Encode(struct {
+	return report.WriteJSON(w, struct {
 		Version  int       `json:"version"`
 		Handlers []handler `json:"handlers"`
 	}{1, list})
@@ -127,11 +125,7 @@ func complain(env Env, opts options, problems []runner.Problem) int {
 	for _, p := range problems {
 		text := p.Message
 		if p.File != "" {
-			place := paths.Show(p.File)
-			if p.Line > 0 {
-				place += fmt.Sprintf(":%d", p.Line)
-			}
-			text = place + ": " + text
+			text = fmt.Sprintf("%s: %s", token.Position{Filename: paths.Show(p.File), Line: p.Line}, text)
 		}
 		fmt.Fprintf(env.Stderr, "%s (not analyzed)\n", text)
 	}

@@ -147,21 +147,18 @@ func runHelp(ctx context.Context, env Env, args []string) (int, error) {
 }
 
 func runVersion(_ context.Context, env Env, _ []string) (int, error) {
-	info, _ := debug.ReadBuildInfo()
-	fmt.Fprintf(env.Stdout, "deliverylint %s\n", version(info))
+	text := release()
+	if info, ok := debug.ReadBuildInfo(); ok {
+		text += " " + info.GoVersion
+	}
+	fmt.Fprintln(env.Stdout, "deliverylint", text)
 	return exitClean, nil
 }
 
-// version is that of the module, or the revision it was built from.
-func version(info *debug.BuildInfo) string {
-	if info == nil {
-		return "(unknown)"
-	}
-	return release(info) + " " + info.GoVersion
-}
-
-func release(info *debug.BuildInfo) string {
-	if info == nil {
+// release returns the version of the module, or the revision it was built from.
+func release() string {
+	info, ok := debug.ReadBuildInfo()
+	if !ok {
 		return "(unknown)"
 	}
 	return cmp.Or(info.Main.Version, "(devel)")
@@ -182,24 +179,17 @@ func runExplain(_ context.Context, env Env, args []string) (int, error) {
 	if err := settings.CheckName(analyzers.All(), full); err != nil {
 		return exitFailed, err
 	}
-	if finding.IsRemovedName(full) {
+	switch name, _, _ := strings.Cut(full, "/"); {
+	case finding.IsRemovedName(full):
 		fmt.Fprint(env.Stdout, removedPage)
-		return exitClean, nil
-	}
-	if full == finding.BaselineName {
+	case full == finding.BaselineName:
 		fmt.Fprint(env.Stdout, baselinePage)
-		return exitClean, nil
-	}
-	name, _, _ := strings.Cut(full, "/")
-	if name == finding.DirectiveRule {
+	case name == finding.DirectiveRule:
 		fmt.Fprint(env.Stdout, directivePage)
-		return exitClean, nil
-	}
-	for _, r := range analyzers.All() {
-		if r.Name != name {
-			continue
-		}
-		page, err := docgen.Parse(r.Doc)
+	default:
+		rules := analyzers.All()
+		i := slices.IndexFunc(rules, func(r analyzers.Rule) bool { return r.Name == name })
+		page, err := docgen.Parse(rules[i].Doc)
 		if err != nil {
 			return exitFailed, err
 		}

@@ -8,6 +8,7 @@ import (
 	"slices"
 
 	"github.com/deliverylint/deliverylint"
+	"github.com/deliverylint/deliverylint/internal/base/slicex"
 	"github.com/deliverylint/deliverylint/internal/cli/report"
 	"github.com/deliverylint/deliverylint/internal/run/baseline"
 	"github.com/deliverylint/deliverylint/internal/run/runner"
@@ -15,7 +16,7 @@ import (
 
 func runLint(ctx context.Context, env Env, args []string) (int, error) {
 	env.cancel = nil // Run applies -timeout itself, so that it can report what was decided
-	opts, err := parseOptions(env, "deliverylint", args, usage)
+	opts, err := parseOptions(env, args)
 	if err != nil {
 		return exitFailed, err
 	}
@@ -114,12 +115,7 @@ func exitCode(opts options, out *deliverylint.Report) int {
 func summary(out *deliverylint.Report) string {
 	text := "no findings"
 	if n := len(out.Findings); n > 0 {
-		failures := 0
-		for _, f := range out.Findings {
-			if f.Tier == deliverylint.TierError {
-				failures++
-			}
-		}
+		failures := slicex.Count(out.Findings, func(f deliverylint.Finding) bool { return f.Tier == deliverylint.TierError })
 		text = fmt.Sprintf("%s (%s, %s)", count(n, "finding"), count(failures, "error"), count(n-failures, "warning"))
 	}
 	text += " in " + count(out.Packages, "package")
@@ -152,13 +148,7 @@ func summary(out *deliverylint.Report) string {
 }
 
 func countGone(out *deliverylint.Report, status deliverylint.GoneStatus) int {
-	n := 0
-	for _, g := range out.Gone {
-		if g.Status == status {
-			n++
-		}
-	}
-	return n
+	return slicex.Count(out.Gone, func(g deliverylint.GoneFinding) bool { return g.Status == status })
 }
 
 func count(n int, noun string) string {

@@ -6,7 +6,6 @@ import (
 	"flag"
 	"fmt"
 	"io"
-	"path/filepath"
 	"slices"
 	"strings"
 	"time"
@@ -38,9 +37,9 @@ type options struct {
 }
 
 // parseOptions reads flags and patterns.
-func parseOptions(env Env, name string, args []string, usage func(io.Writer)) (options, error) {
+func parseOptions(env Env, args []string) (options, error) {
 	var o options
-	set := flag.NewFlagSet(name, flag.ContinueOnError)
+	set := flag.NewFlagSet("deliverylint", flag.ContinueOnError)
 	o.register(set)
 	if err := o.parse(env, set, args, usage); err != nil {
 		return o, err
@@ -65,34 +64,39 @@ func parseView(env Env, name string, args []string, formats ...string) (options,
 	return o, nil
 }
 
-// parse reads the flags of a set and patterns. Flags may stand behind patterns
-// too.
-func (o *options) parse(env Env, set *flag.FlagSet, args []string, usage func(io.Writer)) error {
-	o.Env, o.Progress = env.Environ, newProgress(env).show
+// parseFlags returns the arguments that are not flags. Flags may follow them too.
+func parseFlags(env Env, set *flag.FlagSet, args []string, usage func(io.Writer)) (words []string, err error) {
 	set.SetOutput(io.Discard)
-	for len(args) > 0 {
-		err := set.Parse(args)
-		if err == flag.ErrHelp {
-			usage(env.Stdout)
-		}
-		if err != nil {
-			return flagError(set, err)
-		}
+	for len(args) > 0 && err == nil {
+		err = set.Parse(args)
 		args = set.Args()
 		for len(args) > 0 && (args[0] == "-" || !strings.HasPrefix(args[0], "-")) {
-			o.Patterns, args = append(o.Patterns, args[0]), args[1:]
+			words, args = append(words, args[0]), args[1:]
 		}
 	}
-	if !filepath.IsAbs(o.Dir) {
-		o.Dir = filepath.Join(env.Dir, o.Dir)
+	if err == flag.ErrHelp {
+		usage(env.Stdout)
 	}
+	return words, err
+}
+
+// resolve returns the file that name denotes in dir.
+func resolve(dir, name string) string { return runner.Config{Dir: dir}.Abs(name) }
+
+// parse reads the flags of a set and patterns.
+func (o *options) parse(env Env, set *flag.FlagSet, args []string, usage func(io.Writer)) error {
+	o.Env, o.Progress = env.Environ, newProgress(env).show
+	var err error
+	if o.Patterns, err = parseFlags(env, set, args, usage); err != nil {
+		return flagError(set, err)
+	}
+	o.Dir = resolve(env.Dir, o.Dir)
 	if o.timeout < 0 {
 		return errors.New("-timeout must not be negative")
 	}
 	if o.timeout > 0 && env.cancel != nil {
 		time.AfterFunc(o.timeout, func() { env.cancel(fmt.Errorf("timed out after %s", o.timeout)) })
 	}
-	var err error
 	o.CacheDir, err = env.cacheDir(o.cache)
 	return err
 }
@@ -101,7 +105,7 @@ func (o *options) parse(env Env, set *flag.FlagSet, args []string, usage func(io
 func (o *options) register(set *flag.FlagSet) {
 	o.registerReading(set)
 	set.StringVar(&o.format, "f", "text", "")
-	set.Var(&o.outputs, "o", "")
+	set.Func("o", "", o.outputs.add)
 	set.StringVar(&o.tier, "tier", string(finding.Warning), "")
 	set.StringVar(&o.NewFrom, "new-from", "", "")
 	set.StringVar(&o.Compare, "compare", "", "")
@@ -155,10 +159,11 @@ func (o *options) check() error {
 	if o.formatGiven || len(o.outputs) == 0 {
 		o.outputs = append(outputs{{o.format, standard}}, o.outputs...)
 	}
-	if (o.unknown || o.sites) && !slices.ContainsFunc(o.outputs, func(out output) bool { return out.format == "text" || out.format == "json" }) {
+	hasDetails := slices.ContainsFunc(o.outputs, func(out output) bool { return out.format == "text" || out.format == "json" })
+	if (o.unknown || o.sites) && !hasDetails {
 		return errors.New("-unknown and -sites need a text or json report")
 	}
-	if o.plan && (o.diff || !slices.ContainsFunc(o.outputs, func(out output) bool { return out.format == "text" || out.format == "json" })) {
+	if o.plan && (o.diff || !hasDetails) {
 		return errors.New("-plan needs a text or json report")
 	}
 	return o.outputs.check(o.Dir)
@@ -166,9 +171,6 @@ func (o *options) check() error {
 
 // flagError adds the flag that was probably meant, and where to look, to an error of set.
 func flagError(set *flag.FlagSet, err error) error {
-	if err == flag.ErrHelp {
-		return err
-	}
 	if name, ok := strings.CutPrefix(err.Error(), "flag provided but not defined: -"); ok {
 		var known []string
 		set.VisitAll(func(f *flag.Flag) { known = append(known, f.Name) })

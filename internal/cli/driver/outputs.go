@@ -5,7 +5,6 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
-	"runtime/debug"
 	"slices"
 	"strings"
 
@@ -23,10 +22,8 @@ type output struct{ format, file string }
 // outputs are the -o flags; -f X stands for one to standard output.
 type outputs []output
 
-func (o outputs) String() string { return "" }
-
-// Set reads one -o flag.
-func (o *outputs) Set(text string) error {
+// add reads one -o flag.
+func (o *outputs) add(text string) error {
 	format, file, ok := strings.Cut(text, "=")
 	if !ok || format == "" || file == "" {
 		return fmt.Errorf("format=file is wanted, such as sarif=out.sarif or text=-")
@@ -113,9 +110,8 @@ func writeOutputs(env Env, opts options, out *deliverylint.Report) error {
 }
 
 func reportOptions(env Env, opts options, o output) report.Options {
-	info, _ := debug.ReadBuildInfo()
 	options := report.Options{
-		Paths: opts.Paths(), Repo: opts.RepoPaths(), Version: release(info), Compared: opts.Compare != "",
+		Paths: opts.Paths(), Repo: opts.RepoPaths(), Version: release(), Compared: opts.Compare != "",
 		Color:   o.file == standard && env.color(),
 		Context: opts.context, ReadFile: os.ReadFile, Unknown: opts.unknown, Sites: opts.sites, Plans: opts.plan, Full: opts.full,
 	}

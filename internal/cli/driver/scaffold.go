@@ -112,8 +112,7 @@ func (o *scaffoldOptions) run(ctx context.Context, env Env) error {
 		if err != nil {
 			return err
 		}
-		o.print(env.Stdout, plan.Files, existing)
-		o.printObsolete(env.Stdout, plan)
+		o.print(env.Stdout, plan, existing)
 		return o.printEdits(env, plan.Edits)
 	}
 	if len(plan.Files)+len(plan.Edits) == 0 {
@@ -128,8 +127,7 @@ func (o *scaffoldOptions) run(ctx context.Context, env Env) error {
 			return err
 		}
 	}
-	o.print(env.Stdout, plan.Files, nil)
-	o.printObsolete(env.Stdout, plan)
+	o.print(env.Stdout, plan, nil)
 	for _, f := range plan.Edits {
 		fmt.Fprintln(env.Stdout, filepath.ToSlash(o.rel(f.Name)), "(edited)")
 	}
@@ -144,16 +142,9 @@ func (o *scaffoldOptions) suggestsInternal() bool {
 	return o.defaultDir && err != nil && internal != nil && internal.IsDir()
 }
 
-func (o *scaffoldOptions) printObsolete(w io.Writer, plan *scaffold.Plan) {
-	for _, name := range plan.Obsolete {
-		fmt.Fprintln(w, filepath.ToSlash(o.rel(name)), "(deleted)")
-	}
-}
-
 func parseScaffold(env Env, args []string) (scaffoldOptions, error) {
 	var o scaffoldOptions
 	set := flag.NewFlagSet("deliverylint scaffold", flag.ContinueOnError)
-	set.SetOutput(io.Discard)
 	set.StringVar(&o.DB, "db", "", "")
 	set.StringVar(&o.Driver, "driver", "", "")
 	set.StringVar(&o.Broker, "broker", "", "")
@@ -167,20 +158,9 @@ func parseScaffold(env Env, args []string) (scaffoldOptions, error) {
 	set.BoolVar(&o.force, "force", false, "")
 	set.BoolVar(&o.dryRun, "dry-run", false, "")
 	set.StringVar(&o.base, "C", ".", "")
-	var kinds []string
-	for len(args) > 0 {
-		err := set.Parse(args)
-		if err == flag.ErrHelp {
-			scaffoldUsage(env.Stdout)
-			return o, err
-		}
-		if err != nil {
-			return o, fmt.Errorf("%w (deliverylint scaffold -h lists the flags)", err)
-		}
-		args = set.Args()
-		for len(args) > 0 && (args[0] == "-" || !strings.HasPrefix(args[0], "-")) {
-			kinds, args = append(kinds, args[0]), args[1:]
-		}
+	kinds, err := parseFlags(env, set, args, scaffoldUsage)
+	if err != nil {
+		return o, fmt.Errorf("%w (deliverylint scaffold -h lists the flags)", err)
 	}
 	if len(kinds) != 1 {
 		return o, errors.New("scaffold takes one of outbox, inbox (deliverylint scaffold -h tells more)")
@@ -192,30 +172,28 @@ func parseScaffold(env Env, args []string) (scaffoldOptions, error) {
 
 // place makes the folders absolute.
 func (o *scaffoldOptions) place(env Env) {
-	if !filepath.IsAbs(o.base) {
-		o.base = filepath.Join(env.Dir, o.base)
-	}
+	o.base = resolve(env.Dir, o.base)
 	if o.Dir == "" {
 		o.Dir = scaffold.DefaultDir(o.base, o.Kind)
 		o.defaultDir = o.Dir == o.Kind
 	}
-	if !filepath.IsAbs(o.Dir) {
-		o.Dir = filepath.Join(o.base, o.Dir)
-	}
-	o.Dir = filepath.Clean(o.Dir)
-	if o.MigrationsDir != "" && !filepath.IsAbs(o.MigrationsDir) {
-		o.MigrationsDir = filepath.Join(o.base, o.MigrationsDir)
+	o.Dir = filepath.Clean(resolve(o.base, o.Dir))
+	if o.MigrationsDir != "" {
+		o.MigrationsDir = resolve(o.base, o.MigrationsDir)
 	}
 }
 
-// print lists files, and which of them are there already.
-func (o *scaffoldOptions) print(w io.Writer, files []scaffold.File, there []string) {
-	for _, f := range files {
+// print lists the files that plan writes, which of them are there already, and those that it deletes.
+func (o *scaffoldOptions) print(w io.Writer, plan *scaffold.Plan, there []string) {
+	for _, f := range plan.Files {
 		name := filepath.ToSlash(o.rel(f.Name))
 		if slices.Contains(there, f.Name) {
 			name += " (there already)"
 		}
 		fmt.Fprintln(w, name)
+	}
+	for _, name := range plan.Obsolete {
+		fmt.Fprintln(w, filepath.ToSlash(o.rel(name)), "(deleted)")
 	}
 }
 

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/deliverylint/deliverylint"
+	"github.com/deliverylint/deliverylint/internal/base/slicex"
 	"github.com/deliverylint/deliverylint/internal/run/runner"
 )
 
@@ -68,12 +69,7 @@ func printVerdicts(w io.Writer, opts options, v *deliverylint.Report) {
 		publishes = "1 publish"
 	}
 	fmt.Fprintf(w, "%s, %s; sites: %s", publishes, count(v.Handlers, "handler"), deliverylint.Count(v.Sites))
-	suppressed := 0
-	for _, r := range v.Sites {
-		if r.Suppressed && r.Verdict != deliverylint.VerdictSafe {
-			suppressed++
-		}
-	}
+	suppressed := slicex.Count(v.Sites, func(s deliverylint.Site) bool { return s.Suppressed && s.Verdict != deliverylint.VerdictSafe })
 	if suppressed > 0 {
 		fmt.Fprintf(w, "; %d suppressed", suppressed)
 	}
@@ -86,11 +82,5 @@ func printVerdicts(w io.Writer, opts options, v *deliverylint.Report) {
 
 // unresolved counts the unknown sites that are not suppressed.
 func unresolved(sites []deliverylint.Site) int {
-	n := 0
-	for _, r := range sites {
-		if r.Verdict == deliverylint.VerdictUnknown && !r.Suppressed {
-			n++
-		}
-	}
-	return n
+	return slicex.Count(sites, func(s deliverylint.Site) bool { return s.Verdict == deliverylint.VerdictUnknown && !s.Suppressed })
 }

@@ -3,7 +3,6 @@ package driver
 import (
 	"crypto/sha256"
 	"fmt"
-	"io"
 	"os"
 	"path/filepath"
 
@@ -49,20 +48,12 @@ func vetVersion(env Env) error {
 	h.Write(tool)
 	cfg := runner.Config{Dir: env.Dir, Env: env.Environ}
 	for _, name := range append(cfg.SettingsFiles(), cfg.AnswersFiles()...) {
-		if err := addFile(h, name); err != nil {
+		data, err := os.ReadFile(name)
+		if err != nil {
 			return fmt.Errorf("telling the version: %w", err)
 		}
+		h.Write(data)
 	}
 	_, err = fmt.Fprintf(env.Stdout, "deliverylint version devel buildID=%02x\n", h.Sum(nil))
-	return err
-}
-
-func addFile(h io.Writer, name string) error {
-	f, err := os.Open(name)
-	if err != nil {
-		return err
-	}
-	defer f.Close()
-	_, err = io.Copy(h, f)
 	return err
 }

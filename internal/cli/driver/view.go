@@ -5,21 +5,15 @@ import (
 	"fmt"
 	"path/filepath"
 
-	"github.com/deliverylint/deliverylint/internal/check/engine"
-	"github.com/deliverylint/deliverylint/internal/front/load"
 	"github.com/deliverylint/deliverylint/internal/ir"
 	"github.com/deliverylint/deliverylint/internal/run/runner"
-	"github.com/deliverylint/deliverylint/internal/run/settings"
 )
 
 // view is one module, loaded and linked, for the commands that show what is
 // known of it.
 type view struct {
-	opts    options
-	module  *runner.Module
-	set     *settings.Settings
-	res     *load.Result
-	program *engine.Result
+	*runner.Module
+	opts options
 	// targets are the import paths that the patterns name.
 	targets map[string]bool
 	// crashes are the failures of rules.
@@ -30,7 +24,7 @@ type view struct {
 func views(ctx context.Context, opts options, at string, show func(*view)) ([]runner.Problem, error) {
 	var crashes []runner.Problem
 	problems, err := runner.Inspect(ctx, opts.Config, at, func(m *runner.Module) {
-		v := &view{opts: opts, module: m, set: m.Settings, res: m.Loaded, program: m.Program, targets: map[string]bool{}}
+		v := &view{Module: m, opts: opts, targets: map[string]bool{}}
 		for _, p := range m.Loaded.Packages {
 			if p.Target {
 				v.targets[p.Path] = true
@@ -47,7 +41,7 @@ func views(ctx context.Context, opts options, at string, show func(*view)) ([]ru
 func (v *view) functions(want func(*ir.Func) bool) []*ir.Func {
 	var list []*ir.Func
 	seen := map[ir.Position]bool{}
-	for f := range v.program.IR.All() {
+	for f := range v.Program.IR.All() {
 		if f.Synthetic || f.Pos.Line == 0 || seen[f.Pos] || !want(f) {
 			continue
 		}
@@ -65,8 +59,8 @@ func (v *view) place(pos ir.Position) string {
 
 // analyze runs the rules, tracing the selected positions if traceAt is not nil.
 func (v *view) analyze(traceAt func(ir.Position) bool) *runner.Analysis {
-	v.module.Settings.IncludeOptionalRules()
-	a := v.module.Analyze(traceAt)
+	v.Settings.IncludeOptionalRules()
+	a := v.Analyze(traceAt)
 	for _, e := range a.Errors {
 		v.crashes = append(v.crashes, runner.Problem{Message: e.Message})
 	}
