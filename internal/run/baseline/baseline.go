@@ -79,7 +79,11 @@ func (f *File) Stale(met map[string]bool, sure func(Entry) bool) []Entry {
 
 // Without is the file without some entries.
 func (f *File) Without(gone []Entry) *File {
-	return &File{f.Name, slices.DeleteFunc(slices.Clone(f.Entries), func(e Entry) bool { return slices.Contains(gone, e) })}
+	isGone := map[Entry]bool{}
+	for _, e := range gone {
+		isGone[e] = true
+	}
+	return &File{f.Name, slices.DeleteFunc(slices.Clone(f.Entries), func(e Entry) bool { return isGone[e] })}
 }
 
 // With returns the file with an entry for each finding that has none. An entry for

@@ -2,6 +2,7 @@ package review
 
 import (
 	"cmp"
+	"go/token"
 	"slices"
 	"strings"
 
@@ -33,6 +34,24 @@ type Run struct {
 	original []verdict.Result
 	// placed holds the site of each answer that has one.
 	placed map[*answers.Entry]*subject
+	// given groups Answers, and reported and optional index Findings and Optional.
+	given              map[answers.Key][]*answers.Entry
+	reported, optional map[place]*finding.Finding
+}
+
+// A place identifies the findings of a site.
+type place struct {
+	rule string
+	pos  token.Position
+}
+
+// byPlace returns the first finding at each place.
+func byPlace(list []finding.Finding) map[place]*finding.Finding {
+	index := map[place]*finding.Finding{}
+	for i, f := range slices.Backward(list) {
+		index[place{f.Rule, f.Pos}] = &list[i]
+	}
+	return index
 }
 
 // A subject is a site as the rules left it, with its description and stored answer.
@@ -63,13 +82,15 @@ func (r *Run) Apply() {
 	r.original, r.byKey, r.subjects = slices.Clone(r.Sites), map[answers.Key][]int{}, map[answers.Key][]*subject{}
 	for i := range r.Sites {
 		s := &r.Sites[i]
-		r.byKey[keyOf(s)] = append(r.byKey[keyOf(s)], i)
+		key := keyOf(s)
+		r.byKey[key] = append(r.byKey[key], i)
 		if s.Verdict == verdict.Unknown {
 			s.Triage = r.triage(s)
 			r.original[i].Triage = s.Triage
 		}
 	}
-	r.Answers = withoutRepeats(r.Answers)
+	r.reported, r.optional = byPlace(slices.Clone(r.Findings)), byPlace(r.Optional) // Findings will shift
+	r.indexAnswers()
 	for _, e := range r.Answers {
 		// In a partial program, a bug may lack its site because the handler is in an importing package.
 		if e.Overrides == answers.NoSite || r.Partial && e.Answer == answers.Bug || r.isUnchecked(&e) {
@@ -95,16 +116,17 @@ func (r *Run) Apply() {
 	r.Sites = slices.DeleteFunc(r.Sites, func(s verdict.Result) bool { return isAdded(&s) })
 }
 
-// withoutRepeats returns one entry for each site. A merge may have left several that agree.
-func withoutRepeats(list []answers.Entry) []answers.Entry {
-	var out []answers.Entry
-	seen := map[answers.Key][]int{}
-	for _, e := range list {
-		if !slices.ContainsFunc(seen[e.Key()], func(i int) bool { return out[i].SameSite(&e) }) {
-			seen[e.Key()], out = append(seen[e.Key()], len(out)), append(out, e)
+// indexAnswers leaves one answer for each site, and groups them. A merge may have left several that agree.
+func (r *Run) indexAnswers() {
+	r.given = map[answers.Key][]*answers.Entry{}
+	kept := make([]answers.Entry, 0, len(r.Answers)) // never reallocated, so the pointers stay valid
+	for _, e := range r.Answers {
+		if !slices.ContainsFunc(r.given[e.Key()], e.SameSite) {
+			kept = append(kept, e)
+			r.given[e.Key()] = append(r.given[e.Key()], &kept[len(kept)-1])
 		}
 	}
-	return out
+	r.Answers = kept
 }
 
 // isSettled reports whether s is safe, and no answer says otherwise.
@@ -138,11 +160,7 @@ func (r *Run) subjectsOf(key answers.Key) []*subject {
 // has the same effects goes to the first undecided site that resembles it.
 func (r *Run) match(key answers.Key, list []*subject) {
 	var moved []*answers.Entry
-	for i := range r.Answers {
-		e := &r.Answers[i]
-		if e.Key() != key {
-			continue
-		}
+	for _, e := range r.given[key] {
 		if at := slices.IndexFunc(list, func(s *subject) bool { return s.entry.SameSite(e) }); at >= 0 {
 			s := list[at]
 			s.stored, s.outdated = e, s.hasNewViolation(e) || r.hasNewHandler(s, e)
@@ -174,12 +192,9 @@ func (s *subject) hasNewViolation(e *answers.Entry) bool {
 func isAt(f *finding.Finding, s *verdict.Result) bool { return f.Pos == s.Site && f.Rule == s.Rule }
 
 func (r *Run) findingAt(s *verdict.Result) *finding.Finding {
-	for _, list := range [][]finding.Finding{r.Findings, r.Optional} {
-		for i := range list {
-			if isAt(&list[i], s) {
-				return new(list[i])
-			}
-		}
+	at := place{s.Rule, s.Site}
+	if f := cmp.Or(r.reported[at], r.optional[at]); f != nil {
+		return new(*f)
 	}
 	return nil
 }
@@ -199,6 +214,7 @@ func (r *Run) dismiss(s *subject) {
 		site.Suppressed = true
 	}
 	r.Findings = slices.DeleteFunc(r.Findings, func(f finding.Finding) bool { return isAt(&f, site) })
+	delete(r.reported, place{site.Rule, site.Site})
 }
 
 // confirm makes a site a finding, unless it already is one.
@@ -206,6 +222,7 @@ func (r *Run) confirm(s *subject) {
 	site := &r.Sites[s.at]
 	if i := slices.IndexFunc(r.Findings, func(f finding.Finding) bool { return isAt(&f, site) }); i >= 0 {
 		impact.Confirm(&r.Findings[i])
+		r.reported[place{site.Rule, site.Site}] = new(r.Findings[i])
 		return
 	}
 	f := s.finding
@@ -219,6 +236,7 @@ func (r *Run) confirm(s *subject) {
 	confirmed.Message += " (confirmed in review" + prefixed(": ", s.stored.Reason) + ")"
 	impact.Confirm(&confirmed)
 	r.Findings = append(r.Findings, confirmed)
+	r.reported[place{site.Rule, site.Site}] = &confirmed
 	site.Verdict, site.Category, site.Triage = verdict.Unsafe, f.Category, verdict.Decided
 	site.Reasons = []verdict.Reason{verdict.AnsweredBug.With(confirmed.Message)}
 }

@@ -18,7 +18,7 @@ import (
 // SetFootprints sets the footprint of each site.
 func (r *Run) SetFootprints(sites []verdict.Result) {
 	c, pass := r.code(), check.NewPass("", r.Program)
-	entries := map[*ir.Func][]string{}
+	entries, callers := map[*ir.Func][]string{}, map[*ir.Func][]string{}
 	for i := range sites {
 		s := &sites[i]
 		var effects []string
@@ -32,10 +32,10 @@ func (r *Run) SetFootprints(sites []verdict.Result) {
 		}
 		s.Footprint = verdict.Footprint{Effects: names(effects), Operations: sortedSet(operations), Work: sortedSet(work)}
 		if f := c.functionOf(s); f != nil {
-			if entries[f] == nil {
-				entries[f] = c.entriesOf(pass, f)
+			if _, ok := entries[f]; !ok {
+				entries[f], callers[f] = c.entriesOf(pass, f), c.callerNames(f)
 			}
-			s.Footprint.Entries, s.Footprint.Callers = entries[f], c.callerNames(f)
+			s.Footprint.Entries, s.Footprint.Callers = entries[f], callers[f]
 		}
 	}
 }

@@ -3,6 +3,7 @@ package review
 import (
 	"slices"
 
+	"github.com/deliverylint/deliverylint/internal/base/slicex"
 	"github.com/deliverylint/deliverylint/internal/base/verdict"
 	"github.com/deliverylint/deliverylint/internal/ir"
 	"github.com/deliverylint/deliverylint/internal/know/rulename"
@@ -93,13 +94,9 @@ func (s *subject) resembles(e *answers.Entry) bool {
 
 // countUnplaced counts the answers without a site that differ from e only in their index.
 func (r *Run) countUnplaced(e *answers.Entry) int {
-	n := 0
-	for i := range r.Answers {
-		if other := &r.Answers[i]; r.placed[other] == nil && other.Key() == e.Key() && slices.Equal(other.Effects, e.Effects) {
-			n++
-		}
-	}
-	return n
+	return slicex.Count(r.given[e.Key()], func(other *answers.Entry) bool {
+		return r.placed[other] == nil && slices.Equal(other.Effects, e.Effects)
+	})
 }
 
 func (r *Run) declares(pkg, function string) bool {
