@@ -6,7 +6,6 @@ import (
 	"cmp"
 	"fmt"
 	"slices"
-	"strings"
 
 	"github.com/goccy/go-yaml"
 
@@ -128,18 +127,13 @@ func (f *File) Bytes() ([]byte, error) {
 		return cmp.Or(cmp.Compare(a.Package, b.Package), cmp.Compare(a.Function, b.Function),
 			cmp.Compare(a.Rule, b.Rule), cmp.Compare(a.Fingerprint, b.Fingerprint))
 	})
-	var b strings.Builder
-	b.WriteString(head)
-	b.WriteString("version: 1\nfindings:")
+	const start = head + "version: 1\nfindings:"
 	if len(entries) == 0 {
-		b.WriteString(" []\n")
-		return []byte(b.String()), nil
+		return []byte(start + " []\n"), nil
 	}
 	text, err := yaml.MarshalWithOptions(entries, yaml.IndentSequence(false), yamlfile.ExactStrings())
 	if err != nil {
 		return nil, fmt.Errorf("encoding the baseline: %w", err)
 	}
-	b.WriteString("\n")
-	b.Write(text)
-	return []byte(b.String()), nil
+	return append([]byte(start+"\n"), text...), nil
 }

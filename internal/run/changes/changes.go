@@ -1,7 +1,10 @@
 // Package changes says which lines of a git work tree differ from a revision.
 package changes
 
-import "slices"
+import (
+	"cmp"
+	"slices"
+)
 
 // Changes are the changed lines of a work tree, files that git doesn't know yet
 // included.
@@ -30,41 +33,26 @@ type Place struct{ From, To int }
 
 func (p Place) meets(q Place) bool { return p.From <= q.To && q.From <= p.To }
 
+// in returns the changes in a file, which may be none.
+func (c *Changes) in(name string) *file { return cmp.Or(c.files[name], &file{}) }
+
 // New reports whether a file is new as a whole.
-func (c *Changes) New(name string) bool {
-	f := c.files[name]
-	return f != nil && f.whole
-}
+func (c *Changes) New(name string) bool { return c.in(name).whole }
 
 // Added reports whether one of the lines is new or changed.
 func (c *Changes) Added(name string, lines Place) bool {
-	f := c.files[name]
-	if f == nil {
-		return false
-	}
-	if f.whole {
-		return true
-	}
-	return slices.ContainsFunc(f.added, func(p Place) bool { return p.meets(lines) })
+	return c.New(name) || slices.ContainsFunc(c.in(name).added, lines.meets)
 }
 
 // Removed reports whether lines are gone, or others stand in their place, among
 // these lines or next to them.
 func (c *Changes) Removed(name string, lines Place) bool {
-	f := c.files[name]
-	if f == nil {
-		return false
-	}
-	return slices.ContainsFunc(f.removed, func(p Place) bool { return p.meets(lines) })
+	return slices.ContainsFunc(c.in(name).removed, lines.meets)
 }
 
 // Renumber returns the present number of a line of the revision, or 0 if the line has changed.
 func (c *Changes) Renumber(name string, line int) int {
-	f := c.files[name]
-	if f == nil {
-		return line
-	}
-	for _, e := range f.edits {
+	for _, e := range c.in(name).edits {
 		switch {
 		case line < e.start:
 			return line

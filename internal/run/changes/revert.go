@@ -39,7 +39,8 @@ func Revert(ctx context.Context, dir string, environ []string, rev string) (*Rev
 		return nil, err
 	}
 	r := &Revision{Files: textfile.Overlay{}}
-	var names, objects, missing []string
+	pathspecs := []string{"*.go", "*.sql"}
+	var names, objects []string
 	// An entry is ":OLDMODE NEWMODE OLDOBJECT NEWOBJECT STATUS", followed by the name.
 	for entries := strings.Split(string(raw), "\x00"); len(entries) >= 2; entries = entries[2:] {
 		switch fields := strings.Fields(entries[0]); fields[0] {
@@ -53,25 +54,16 @@ func Revert(ctx context.Context, dir string, environ []string, rev string) (*Rev
 		file := g.abs(names[i])
 		switch now, err := os.ReadFile(file); {
 		case old == nil:
-			r.Missing, missing = append(r.Missing, file), append(missing, names[i])
+			r.Missing, pathspecs = append(r.Missing, file), append(pathspecs, ":(exclude,literal)"+names[i])
 		case err != nil, !bytes.Equal(now, old): // diff-index also lists the files that were only touched
 			r.Files[file] = old
 		}
 	}
-	r.Lines, err = g.since(ctx, tree, append([]string{"*.go", "*.sql"}, excluding(missing)...))
+	r.Lines, err = g.since(ctx, tree, pathspecs)
 	return r, err
 }
 
 func (g git) abs(name string) string { return filepath.Join(g.dir, filepath.FromSlash(name)) }
-
-// excluding returns the pathspecs that leave out the named files.
-func excluding(names []string) []string {
-	var specs []string
-	for _, name := range names {
-		specs = append(specs, ":(exclude,literal)"+name)
-	}
-	return specs
-}
 
 // MergeHead is the revision that an unfinished merge adds to HEAD.
 const MergeHead = "MERGE_HEAD"

@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/deliverylint/deliverylint/internal/base/slicex"
 	"github.com/deliverylint/deliverylint/internal/base/verdict"
 	"github.com/deliverylint/deliverylint/internal/know/rulename"
 )
@@ -49,11 +50,7 @@ func (p Pairing) Fate(i int) (Fate, bool) {
 		return Fate{Status: NotProven, Evidence: "the code still does this work, but the rule no longer has a site for it"}, true
 	}
 	evidence := old.Callee + " is gone"
-	var operations []string
-	for _, o := range old.Footprint.Operations {
-		operations = append(operations, o.String())
-	}
-	if len(operations) > 0 {
+	if operations := slicex.Map(old.Footprint.Operations, verdict.Operation.String); len(operations) > 0 {
 		evidence = "the code is gone (" + strings.Join(operations, ", ") + ")"
 	}
 	return Fate{Status: Removed, Evidence: evidence}, true

@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/deliverylint/deliverylint/internal/base/slicex"
 	"github.com/deliverylint/deliverylint/internal/base/verdict"
 	"github.com/deliverylint/deliverylint/internal/check"
 	"github.com/deliverylint/deliverylint/internal/check/engine"
@@ -144,11 +145,7 @@ func (r *Run) subjectsOf(key answers.Key) []*subject {
 		s := &subject{Result: r.original[i], at: i}
 		s.ops = r.code().operations(r.code().pathsOf(&s.Result))
 		s.entry, s.finding = r.code().describe(&s.Result, s.ops), r.findingAt(&s.Result)
-		for _, earlier := range list {
-			if slices.Equal(earlier.entry.Effects, s.entry.Effects) {
-				s.entry.Index++
-			}
-		}
+		s.entry.Index = slicex.Count(list, func(earlier *subject) bool { return slices.Equal(earlier.entry.Effects, s.entry.Effects) })
 		list = append(list, s)
 	}
 	r.subjects[key] = list

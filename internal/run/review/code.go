@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"github.com/deliverylint/deliverylint/internal/base/limit"
+	"github.com/deliverylint/deliverylint/internal/base/slicex"
 	"github.com/deliverylint/deliverylint/internal/base/verdict"
 	"github.com/deliverylint/deliverylint/internal/check/engine"
 	"github.com/deliverylint/deliverylint/internal/ir"
@@ -66,10 +67,7 @@ func (p path) last() ir.Call { return p[len(p)-1] }
 
 // pathsOf returns a path to each call with effects that s is about.
 func (c *code) pathsOf(s *verdict.Result) []path {
-	var calls []ir.Call
-	for _, pos := range s.Calls {
-		calls = append(calls, c.callsAt(pos)...)
-	}
+	calls := slices.Concat(slicex.Map(s.Calls, c.callsAt)...)
 	var out []path
 	for i, call := range calls {
 		if hasEffects(call.Node) {

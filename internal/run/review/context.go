@@ -7,10 +7,10 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/deliverylint/deliverylint/internal/base/slicex"
 	"github.com/deliverylint/deliverylint/internal/base/verdict"
 	"github.com/deliverylint/deliverylint/internal/check/explain"
 	"github.com/deliverylint/deliverylint/internal/check/impact"
-	"github.com/deliverylint/deliverylint/internal/ir"
 	"github.com/deliverylint/deliverylint/internal/ir/cfg"
 	"github.com/deliverylint/deliverylint/internal/know/catalog"
 	"github.com/deliverylint/deliverylint/internal/know/finding"
@@ -46,7 +46,7 @@ func (q *Question) addFact(f Fact) {
 }
 
 func (q *Question) countFacts(kind FactKind) int {
-	return len(slices.DeleteFunc(slices.Clone(q.Context), func(f Fact) bool { return f.Kind != kind }))
+	return slicex.Count(q.Context, func(f Fact) bool { return f.Kind == kind })
 }
 
 // addContext adds the sweepers and retries of the sites, if q is about a loss.
@@ -87,10 +87,7 @@ func (r *Run) addSweepers(q *Question, s *subject) {
 }
 
 func (r *Run) addRetries(q *Question, s *subject) {
-	var calls []ir.Call
-	for _, pos := range s.Calls {
-		calls = append(calls, r.code().callsAt(pos)...)
-	}
+	calls := slices.Concat(slicex.Map(s.Calls, r.code().callsAt)...)
 	for _, symbol := range s.Handlers {
 		f := r.Program.IR.Funcs[symbol]
 		if f == nil || q.Concern != LostMessage {

@@ -5,6 +5,7 @@ import (
 	"go/token"
 	"slices"
 
+	"github.com/deliverylint/deliverylint/internal/base/slicex"
 	"github.com/deliverylint/deliverylint/internal/base/verdict"
 	"github.com/deliverylint/deliverylint/internal/check/explain"
 	"github.com/deliverylint/deliverylint/internal/ir"
@@ -34,9 +35,9 @@ func (r *Run) addEvidence(q *Question, list []*subject, src *Source) {
 			continue
 		}
 		guards := r.code().operations(r.code().evidencePaths(&s.Result))
-		guards = guards[:min(len(guards), maxShownCalls)]
-		marks = append(marks, r.marks(s, i+1, guards)...)
-		for _, o := range slices.Concat(s.ops[:min(len(s.ops), maxShownCalls)], guards) {
+		shown := slices.Concat(s.ops[:min(len(s.ops), maxShownCalls)], guards[:min(len(guards), maxShownCalls)])
+		marks = append(marks, r.marks(s, i+1, shown)...)
+		for _, o := range shown {
 			r.addStatement(q, &o, src)
 		}
 		if o := s.mainOperation(); o != nil && o.object != "" && (q.Concern == Duplicate || q.Concern == Order) {
@@ -46,7 +47,7 @@ func (r *Run) addEvidence(q *Question, list []*subject, src *Source) {
 	q.Source = src.excerpts(marks)
 }
 
-func (r *Run) marks(s *subject, number int, guards []operation) []mark {
+func (r *Run) marks(s *subject, number int, shown []operation) []mark {
 	marks := []mark{{pos: s.Site, end: s.End, note: fmt.Sprintf("site %d", number), wide: true}}
 	for _, why := range s.Reasons {
 		if why.Pos.IsValid() && why.Pos != s.Site {
@@ -67,7 +68,7 @@ func (r *Run) marks(s *subject, number int, guards []operation) []mark {
 			marks = append(marks, m)
 		}
 	}
-	for _, o := range slices.Concat(s.ops[:min(len(s.ops), maxShownCalls)], guards) {
+	for _, o := range shown {
 		at := o.path.last().Node.Pos
 		marks = append(marks, mark{pos: at.Start(), end: at.End(), note: o.String()})
 	}
@@ -101,10 +102,7 @@ func (r *Run) addHandlers(q *Question, s *subject) {
 			continue
 		}
 		out := Handler{Name: explain.Title(r.Program.Program, f), Broker: h.Broker, Pos: f.Pos.Start(), Delivery: delivery(&h)}
-		for _, topic := range r.Program.Handlers.Topics(symbol) {
-			out.Topics = append(out.Topics, topicName(topic))
-		}
-		out.Topics = names(out.Topics)
+		out.Topics = names(slicex.Map(r.Program.Handlers.Topics(symbol), topicName))
 		if !slices.ContainsFunc(q.Handlers, func(x Handler) bool { return x.Pos == out.Pos }) {
 			q.Handlers = append(q.Handlers, out)
 		}

@@ -1,6 +1,7 @@
 package review
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"go/token"
@@ -71,10 +72,10 @@ func (r *Run) siteAt(p Position, src *Source) (verdict.Result, bool) {
 	if decl == nil {
 		return verdict.Result{}, false
 	}
-	var onLine, whole []verdict.Result
+	var onLine, whole ir.Call
 	for _, f := range r.code().byFile[p.File] {
 		if f.Parent == "" && f.Pos.Line == src.line(decl.Name.Pos()) {
-			whole = append(whole, r.newSite(p.Rule, ir.Call{Func: f}))
+			whole.Func = cmp.Or(whole.Func, f)
 		}
 		for n := range f.Calls() {
 			switch call := (ir.Call{Func: f, Node: n}); {
@@ -82,15 +83,12 @@ func (r *Run) siteAt(p Position, src *Source) (verdict.Result, bool) {
 			case len(r.code().pathsFrom([]ir.Call{call})) > 0:
 				return r.newSite(p.Rule, call), true
 			default:
-				onLine = append(onLine, r.newSite(p.Rule, call))
+				onLine = call // a call runs after those in its arguments
 			}
 		}
 	}
-	if len(onLine) > 0 {
-		return onLine[len(onLine)-1], true // a call runs after those in its arguments
-	}
-	if len(whole) > 0 {
-		return whole[0], true
+	if at := cmp.Or(onLine, whole); at.Func != nil {
+		return r.newSite(p.Rule, at), true
 	}
 	return verdict.Result{}, false
 }

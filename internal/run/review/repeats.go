@@ -3,6 +3,9 @@ package review
 import (
 	"fmt"
 	"strings"
+
+	"github.com/deliverylint/deliverylint/internal/base/slicex"
+	"github.com/deliverylint/deliverylint/internal/base/verdict"
 )
 
 // This file joins the questions that differ only in their function, as those about a
@@ -51,10 +54,7 @@ func (r *Run) forPackage(g *group) decision {
 	}
 	var traits []string
 	for _, s := range g.sites {
-		var codes []string
-		for _, why := range s.Reasons {
-			codes = append(codes, why.ID())
-		}
+		codes := slicex.Map(s.Reasons, verdict.Reason.ID)
 		traits = append(traits, fmt.Sprintf("%q %q %q %q", s.entry.Rule, s.entry.Effects, names(codes), r.doubt(s, "")))
 	}
 	return decision{concern: g.concern, about: ScopePackage, subject: first.entry.Package, detail: strings.Join(names(traits), "\n")}

@@ -11,6 +11,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/deliverylint/deliverylint/internal/base/slicex"
 	"github.com/deliverylint/deliverylint/internal/front/load"
 	"github.com/deliverylint/deliverylint/internal/know/sqltext"
 )
@@ -60,23 +61,13 @@ const (
 )
 
 // excerpts returns an excerpt for each function with marks, in the order of the marks.
-// It includes the function's comment and signature.
+// It includes the function's comment and signature. The optional marks must come last.
 func (s *Source) excerpts(marks []mark) []Excerpt {
-	var decls []*ast.FuncDecl
-	byDecl := map[*ast.FuncDecl][]mark{}
-	for _, m := range marks {
-		decl := s.declAt(m.pos)
-		if decl == nil || m.optional && byDecl[decl] == nil {
-			continue
-		}
-		if byDecl[decl] == nil {
-			decls = append(decls, decl)
-		}
-		byDecl[decl] = append(byDecl[decl], m)
-	}
 	var out []Excerpt
-	for _, decl := range decls {
-		out = append(out, s.excerpt(decl, byDecl[decl]))
+	for _, group := range slicex.Group(marks, func(m mark) *ast.FuncDecl { return s.declAt(m.pos) }) {
+		if decl := s.declAt(group[0].pos); decl != nil && !group[0].optional {
+			out = append(out, s.excerpt(decl, group))
+		}
 	}
 	return out
 }
@@ -165,7 +156,7 @@ func (s *Source) constantSQL(pos token.Position) string {
 		}
 		for _, arg := range call.Args {
 			if v := s.files[pos.Filename].info.Types[arg].Value; v != nil && v.Kind() == constant.String {
-				if list := sqltext.ParseText(constant.StringVal(v)); len(list) > 0 && list[0].Table != "" {
+				if sqltext.ParseText(constant.StringVal(v))[0].Table != "" {
 					return constant.StringVal(v)
 				}
 			}

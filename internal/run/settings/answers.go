@@ -9,7 +9,6 @@ import (
 
 	"golang.org/x/tools/go/analysis"
 
-	"github.com/deliverylint/deliverylint/analyzers"
 	"github.com/deliverylint/deliverylint/internal/base/textfile"
 	"github.com/deliverylint/deliverylint/internal/base/verdict"
 	"github.com/deliverylint/deliverylint/internal/base/yamlfile"
@@ -56,16 +55,13 @@ func (s *Settings) ReadAnswers(dir string, show func(file string) string) error 
 		return err
 	}
 	for i, e := range s.Answers.Entries {
-		if err := s.checkName(e.Rule); err != nil {
+		if err := CheckName(s.all, e.Rule); err != nil {
 			return fmt.Errorf("%s:%d: %w", s.Answers.Name, s.Answers.Line(i), err)
 		}
 	}
 	s.read = append(append(s.read, data...), 0)
 	return nil
 }
-
-// Selects reports whether a rule or rule/category runs, or is only off by default.
-func (s *Settings) Selects(name string) bool { return s.selected(name) }
 
 // accepted holds the rule and position of the findings that were answered "fine" or "accept".
 type accepted []verdict.Result
@@ -97,7 +93,7 @@ func (s *Settings) packageRun(program *engine.Result, pkg string) *review.Run {
 	run := &review.Run{Program: program, Partial: true}
 	run.Answers = slices.DeleteFunc(slices.Clone(s.Answers.Entries), func(e answers.Entry) bool { return e.Package != pkg })
 	for _, rule := range s.all {
-		if hasAnswer(run.Answers, rule) {
+		if hasAnswer(run.Answers, rule.Name) {
 			pass := check.NewPass(rule.Name, program)
 			rule.Run(pass)
 			run.Sites = append(run.Sites, pass.Results()...)
@@ -113,8 +109,8 @@ func (s *Settings) packageRun(program *engine.Result, pkg string) *review.Run {
 	return run
 }
 
-func hasAnswer(list []answers.Entry, rule analyzers.Rule) bool {
-	return slices.ContainsFunc(list, func(e answers.Entry) bool { return e.Key().Rule == rule.Name })
+func hasAnswer(list []answers.Entry, rule string) bool {
+	return slices.ContainsFunc(list, func(e answers.Entry) bool { return e.Key().Rule == rule })
 }
 
 // withoutAccepted returns a without the findings that were answered "fine" or "accept".

@@ -8,6 +8,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/deliverylint/deliverylint/internal/base/slicex"
 	"github.com/deliverylint/deliverylint/internal/know/catalog"
 )
 
@@ -20,12 +21,8 @@ type pathPattern struct {
 // newPathPattern accepts globs and the directory patterns of the go command,
 // such as ./pay/... .
 func newPathPattern(entry catalog.Named) pathPattern {
-	p := pathPattern{Named: entry}
-	for element := range strings.SplitSeq(path.Clean(strings.Trim(entry.Name, "/")), "/") {
-		p.elements = append(p.elements, strings.ReplaceAll(element, "...", "**"))
-	}
-	p.elements = slices.CompactFunc(p.elements, func(a, b string) bool { return a == "**" && b == "**" })
-	return p
+	elements := strings.Split(strings.ReplaceAll(path.Clean(strings.Trim(entry.Name, "/")), "...", "**"), "/")
+	return pathPattern{entry, slices.CompactFunc(elements, func(a, b string) bool { return a == "**" && b == "**" })}
 }
 
 // matches reports whether p matches file relative to one of the roots.
@@ -64,11 +61,7 @@ func (s *Settings) UnusedExcludes(dir string) []catalog.Named {
 		}
 	}
 	walk(dir, "")
-	var entries []catalog.Named
-	for _, p := range unused {
-		entries = append(entries, p.Named)
-	}
-	return entries
+	return slicex.Map(unused, func(p pathPattern) catalog.Named { return p.Named })
 }
 
 // matchPath matches a pattern against a path or one of the folders above it; **

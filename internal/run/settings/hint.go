@@ -40,10 +40,9 @@ func members(t types.Type) []string {
 	if !types.IsInterface(t) {
 		t = types.NewPointer(t)
 	}
-	set := types.NewMethodSet(t)
 	var names []string
-	for i := range set.Len() {
-		names = append(names, set.At(i).Obj().Name())
+	for method := range types.NewMethodSet(t).Methods() {
+		names = append(names, method.Obj().Name())
 	}
 	slices.Sort(names)
 	return names

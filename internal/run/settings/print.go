@@ -22,8 +22,8 @@ func (s *Settings) Print(data []byte) (string, error) {
 		b.WriteString("# from " + s.Config.File + "\n")
 	}
 	b.WriteString("rules:\n")
-	for _, name := range s.categories() {
-		f := finding.Finding{Tier: s.builtin(name)}
+	add := func(name string, tier finding.Tier) {
+		f := finding.Finding{Tier: tier}
 		f.Rule, f.Category, _ = strings.Cut(name, "/")
 		s.Retier(&f)
 		value := string(f.Tier)
@@ -31,6 +31,14 @@ func (s *Settings) Print(data []byte) (string, error) {
 			value = `"off"`
 		}
 		fmt.Fprintf(&b, "  %s: %s\n", name, value)
+	}
+	for _, r := range s.all {
+		for _, category := range slices.Sorted(maps.Keys(r.Tier)) {
+			add(r.Name+"/"+category, r.Tier[category])
+		}
+	}
+	for _, name := range append(finding.RemovedNames(), finding.DirectiveName, finding.BaselineName) {
+		add(name, finding.Warning)
 	}
 	bodies, err := yamlfile.Parse(data)
 	if err != nil {
@@ -51,27 +59,4 @@ func (s *Settings) Print(data []byte) (string, error) {
 		}
 	}
 	return b.String(), nil
-}
-
-// categories are all that a finding may be of, in display order.
-func (s *Settings) categories() []string {
-	var names []string
-	for _, r := range s.all {
-		for _, category := range slices.Sorted(maps.Keys(r.Tier)) {
-			names = append(names, r.Name+"/"+category)
-		}
-	}
-	names = append(names, finding.RemovedNames()...)
-	return append(names, finding.DirectiveName, finding.BaselineName)
-}
-
-// builtin is the tier of a category without settings.
-func (s *Settings) builtin(name string) finding.Tier {
-	rule, category, _ := strings.Cut(name, "/")
-	for _, r := range s.all {
-		if r.Name == rule && category != finding.RemovedCategory {
-			return r.Tier[category]
-		}
-	}
-	return finding.Warning
 }

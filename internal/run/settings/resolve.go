@@ -83,12 +83,7 @@ func (s *Settings) named() []catalog.NamedSymbol {
 	for _, p := range s.Catalog.Publishers() {
 		check(p.Symbol, p.Source)
 	}
-	for _, names := range []catalog.Names{s.Config.Outbox, s.Config.Inbox} {
-		for _, f := range names.Functions {
-			check(f.Symbol, f.Source)
-		}
-	}
-	return list
+	return slices.Concat(list, s.Config.Outbox.Functions, s.Config.Inbox.Functions)
 }
 
 // missingError lists what doesn't exist, in the order of the file.
@@ -109,10 +104,7 @@ func CompareSources(a, b string) int {
 
 // line is the number at the end of file:line.
 func line(source string) int {
-	n, err := strconv.Atoi(source[strings.LastIndexByte(source, ':')+1:])
-	if err != nil {
-		return 0
-	}
+	n, _ := strconv.Atoi(source[strings.LastIndexByte(source, ':')+1:])
 	return n
 }
 

@@ -1,6 +1,7 @@
 package settings
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strings"
@@ -9,7 +10,6 @@ import (
 	"github.com/deliverylint/deliverylint/internal/check"
 	"github.com/deliverylint/deliverylint/internal/know/finding"
 	"github.com/deliverylint/deliverylint/internal/know/rulename"
-	"github.com/deliverylint/deliverylint/internal/run/answers"
 )
 
 // Names are the words for rules that a user may write: each rule and each
@@ -36,12 +36,7 @@ func CheckName(rules []analyzers.Rule, name string) error {
 		return fmt.Errorf("no rule %s (write %s)", name, full)
 	}
 	family := ruleOf(name)
-	var known []string
-	for _, n := range names {
-		if !strings.Contains(n, "/") || ruleOf(n) == family {
-			known = append(known, n)
-		}
-	}
+	known := slices.DeleteFunc(names, func(n string) bool { return strings.Contains(n, "/") && ruleOf(n) != family })
 	return fmt.Errorf("no rule %s (known: %s)", name, strings.Join(known, ", "))
 }
 
@@ -54,8 +49,6 @@ func Qualify(rules []analyzers.Rule, name string) string {
 	}
 	return name
 }
-
-func (s *Settings) checkName(name string) error { return CheckName(s.all, name) }
 
 // wildcard follows the name of a rule to include its optional categories.
 const wildcard = "/*"
@@ -76,7 +69,7 @@ func ruleOf(name string) string {
 
 // Runs reports whether findings of this name (rule/category) are wanted. The
 // more exact word wins: r off and r/c on leaves r/c on.
-func (s *Settings) Runs(name string) bool { return !s.optIn[name] && s.selected(name) }
+func (s *Settings) Runs(name string) bool { return !s.optIn[name] && s.Selects(name) }
 
 // Reports is like Runs, for one finding.
 func (s *Settings) Reports(f *finding.Finding) bool {
@@ -87,8 +80,8 @@ func (s *Settings) Reports(f *finding.Finding) bool {
 // isOptional reports whether every category of r is off by default.
 func isOptional(r analyzers.Rule) bool { return len(r.Optional) == len(r.Tier) }
 
-// selected is like Runs, but includes the optional categories that were not turned off.
-func (s *Settings) selected(name string) bool {
+// Selects is like Runs, but includes the optional categories that were not turned off.
+func (s *Settings) Selects(name string) bool {
 	switch {
 	case s.off[name]:
 		return false
@@ -125,18 +118,18 @@ func (s *Settings) givesVerdicts(r analyzers.Rule) bool {
 		return false
 	case hasCategory(r, s.Runs):
 		return true
-	case !isOptional(r), !hasCategory(r, s.selected): // the user turned it off
+	case !isOptional(r), !hasCategory(r, s.Selects): // the user turned it off
 		return false
 	case s.optionalRules: // the command shows verdicts
 		return true
 	}
-	return s.hasAnswers(r.Name) // an answer may make one of its sites a finding
+	return hasAnswer(s.Answers.Entries, r.Name) // an answer may make one of its sites a finding
 }
 
 // skipsOptional reports whether r gives no verdicts for its optional categories. Those of
 // outboxrelay have sites of their own, and are treated like a rule that is wholly off.
 func (s *Settings) skipsOptional(r analyzers.Rule) bool {
-	if r.Name != rulename.OutboxRelay || s.optionalRules || s.hasAnswers(r.Name) {
+	if r.Name != rulename.OutboxRelay || s.optionalRules || hasAnswer(s.Answers.Entries, r.Name) {
 		return false
 	}
 	return !slices.ContainsFunc(r.Optional, func(category string) bool { return s.Runs(r.Name + "/" + category) })
@@ -183,19 +176,10 @@ func (s *Settings) mayBeOff(name string, r analyzers.Rule, category string) bool
 	case name == r.Name && !s.givesVerdicts(r): // the comment may accept a site that was not analyzed
 		return false
 	}
-	return s.selected(full) // it is off by default, and not by the user's choice
-}
-
-func (s *Settings) hasAnswers(rule string) bool {
-	return slices.ContainsFunc(s.Answers.Entries, func(e answers.Entry) bool { return ruleOf(e.Rule) == rule })
+	return s.Selects(full) // it is off by default, and not by the user's choice
 }
 
 // Retier gives a finding the tier that the user's file wants.
 func (s *Settings) Retier(f *finding.Finding) {
-	if t, ok := s.tier[f.Rule]; ok {
-		f.Tier = t
-	}
-	if t, ok := s.tier[f.Name()]; ok {
-		f.Tier = t
-	}
+	f.Tier = cmp.Or(s.tier[f.Name()], s.tier[f.Rule], f.Tier)
 }

@@ -111,7 +111,7 @@ func (s *Settings) ReadModule(file string) error {
 func (s *Settings) apply(cfg *catalog.Config) error {
 	for _, r := range cfg.Rules {
 		name, all := cutWildcard(r.Rule)
-		if err := s.checkName(name); err != nil {
+		if err := CheckName(s.all, name); err != nil {
 			return fmt.Errorf("%s: %w", r.Source, err)
 		}
 		if r.Value == "off" {
@@ -135,7 +135,7 @@ func (s *Settings) apply(cfg *catalog.Config) error {
 func (s *Settings) Enable(names []string) error {
 	for _, name := range names {
 		name, all := cutWildcard(name)
-		if err := s.checkName(name); err != nil {
+		if err := CheckName(s.all, name); err != nil {
 			return err
 		}
 		s.only[name] = true
@@ -162,7 +162,7 @@ func (s *Settings) turnOn(name string, all bool) {
 func (s *Settings) Disable(names []string) error {
 	for _, name := range names {
 		name, _ := cutWildcard(name)
-		if err := s.checkName(name); err != nil {
+		if err := CheckName(s.all, name); err != nil {
 			return err
 		}
 		s.off[name] = true
