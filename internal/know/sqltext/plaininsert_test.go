@@ -21,3 +21,10 @@ func TestIsPlainInsert(t *testing.T) {
 		}
 	}
 }
+
+func TestSurplusParenthesisIsNoPlainInsert(t *testing.T) {
+	const text = "INSERT INTO t (a) VALUES ($1)"
+	if !IsPlainInsert(text) || IsPlainInsert(text+")") {
+		t.Error("only the balanced statement is a plain insert")
+	}
+}
