@@ -27,7 +27,9 @@ type abstractIndex struct {
 // A supply lists what the analyzed code could put behind an interface or function value.
 type supply struct {
 	// types holds the declared and converted types under the names of their methods.
-	types ssax.MethodIndex
+	// The generic ones are also in generic, and the others in bySignature.
+	types, generic ssax.MethodIndex
+	bySignature    map[ssax.MethodKey][]types.Type
 	// stored holds the functions that are assigned to each field and global.
 	stored map[string][]ssa.Value
 	// used holds the functions that are called or passed, and invoked the names of such interface methods.
@@ -159,17 +161,42 @@ func (ix *abstractIndex) isUnimplemented(t types.Type) bool {
 // implementing returns the types that may implement the interface t. If either is generic,
 // the names of the methods decide.
 func (ix *abstractIndex) implementing(t types.Type) []types.Type {
-	return ix.supply().types.Implementing(t, func(candidate types.Type, iface *types.Interface) bool {
-		named, n := ssax.NamedOf(t), ssax.NamedOf(candidate)
-		isGeneric := named != nil && named.TypeArgs() != nil || n != nil && n.TypeParams() != nil
-		lacks := func(m *types.Func) bool { return !slices.Contains(ix.supply().types[m.Name()], candidate) }
-		return isGeneric && !slices.ContainsFunc(slices.Collect(iface.Methods()), lacks) || types.Implements(candidate, iface)
-	})
+	byName := func(index ssax.MethodIndex) []types.Type {
+		return index.Implementing(t, func(candidate types.Type, iface *types.Interface) bool {
+			lacks := func(m *types.Func) bool { return !slices.Contains(index[m.Name()], candidate) }
+			return !slices.ContainsFunc(slices.Collect(iface.Methods()), lacks)
+		})
+	}
+	s, iface := ix.supply(), t.Underlying().(*types.Interface)
+	if named := ssax.NamedOf(t); named != nil && named.TypeArgs() != nil {
+		return byName(s.types)
+	}
+	// The services of a monorepo share the names of their methods, but few signatures.
+	candidates := ssax.MethodIndex{}
+	for m := range iface.Methods() {
+		candidates[m.Name()] = s.bySignature[ssax.KeyOfMethod(m.Name(), m.Signature())]
+	}
+	return append(candidates.Implementing(t, types.Implements), byName(s.generic)...)
+}
+
+func (s *supply) addType(t types.Type, methods *types.MethodSet) {
+	s.types.Add(t, methods)
+	if named := ssax.NamedOf(t); named != nil && named.TypeParams() != nil {
+		s.generic.Add(t, methods)
+		return
+	}
+	for m := range methods.Methods() {
+		key := ssax.KeyOfMethod(m.Obj().Name(), m.Obj().(*types.Func).Signature())
+		s.bySignature[key] = append(s.bySignature[key], t)
+	}
 }
 
 func (ix *abstractIndex) findSupply() *supply {
-	s := &supply{types: ssax.MethodIndex{}, stored: map[string][]ssa.Value{}, used: map[types.Object]bool{}, invoked: map[string]bool{}}
-	s.stubCallers = map[*ssa.CallCommon]*ssa.Function{}
+	s := &supply{
+		types: ssax.MethodIndex{}, generic: ssax.MethodIndex{}, bySignature: map[ssax.MethodKey][]types.Type{},
+		stored: map[string][]ssa.Value{}, used: map[types.Object]bool{}, invoked: map[string]bool{},
+		stubCallers: map[*ssa.CallCommon]*ssa.Function{},
+	}
 	seen := map[types.Type]bool{}
 	add := func(t types.Type) {
 		if pointer, ok := t.(*types.Pointer); ok {
@@ -181,7 +208,7 @@ func (ix *abstractIndex) findSupply() *supply {
 		if seen[t] = true; !types.IsInterface(t) {
 			t = types.NewPointer(t)
 		}
-		s.types.Add(t, ix.p.SSA.MethodSets.MethodSet(t))
+		s.addType(t, ix.p.SSA.MethodSets.MethodSet(t))
 	}
 	delivers := func(e catalog.Entry) bool { return e.Kind == catalog.Receive || e.Kind == catalog.Handler }
 	for _, u := range ix.p.Units {
