@@ -69,7 +69,7 @@ func isTestOf(g *guard.Check, found guard.Evidence) bool {
 
 // alsoAffects reports whether another effect lies on the same side of the mark or record at as that of v.
 func (v violation) alsoAffects(at, other paths.Frame) bool {
-	switch g := cfg.NewGraph(at.Func); {
+	switch g := cfg.GraphOf(at.Func); {
 	case other.Func != at.Func:
 		return false
 	case v.category == markBefore:

@@ -144,7 +144,7 @@ func (a *assessment) assignsIn(f *ir.Func, column string) []ir.Assign {
 // runsBefore reports whether some path runs the assignment a and then the call at, within
 // one iteration of their loops.
 func runsBefore(a *ir.Assign, at paths.Frame) bool {
-	g := cfg.NewGraph(at.Func)
+	g := cfg.GraphOf(at.Func)
 	block := g.BlockOf(at.Node)
 	if a.Block == block { // an assignment is not a node, so only its position orders it
 		return a.Pos.Line < at.Node.Pos.Line

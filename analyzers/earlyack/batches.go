@@ -69,7 +69,7 @@ func (c *checker) mayKeepItem(f *ir.Func, n *ir.Node) bool {
 
 // findPlainAcks returns the calls that acknowledge, directly or through wrappers without a condition.
 func (c *checker) findPlainAcks() map[*ir.Node]bool {
-	isConditional := func(at paths.Frame) bool { return len(cfg.NewGraph(at.Func).Decisions(at.Node)) > 0 }
+	isConditional := func(at paths.Frame) bool { return len(cfg.GraphOf(at.Func).Decisions(at.Node)) > 0 }
 	plain := map[*ir.Node]bool{}
 	for _, o := range c.walker.Observations() {
 		if o.Effect != nil && acks(o.Effect) && !slices.ContainsFunc(o.Path[1:], isConditional) {

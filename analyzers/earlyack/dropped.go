@@ -52,7 +52,7 @@ func (c *checker) mayAnswer(call paths.Frame, n *ir.Node) bool {
 	switch {
 	case resultIsError && n.UsesResultOf(call.Node) && c.doesWork(at): // finish(id, err)
 		return true
-	case computesStatus && !onErrorPath(at) && cfg.NewGraph(f).Before(call.Node, n): // w.WriteHeader(status)
+	case computesStatus && !onErrorPath(at) && cfg.GraphOf(f).Before(call.Node, n): // w.WriteHeader(status)
 		return true
 	}
 	return c.answersFailure(f, n) && handlesErrorOf(call, n)
@@ -81,7 +81,7 @@ func (c *checker) discardsError(at paths.Frame) bool {
 		return false
 	case runsInTx, f.Any(transacts):
 		return false
-	case f.Any(func(m *ir.Node) bool { return m.HasEffect(acks) && cfg.NewGraph(f).Before(m, n) }):
+	case f.Any(func(m *ir.Node) bool { return m.HasEffect(acks) && cfg.GraphOf(f).Before(m, n) }):
 		return false // the early ack is the finding
 	}
 	return c.mayAckFrom(at, []int{f.BlockOf(n)})
@@ -94,7 +94,7 @@ func (c *checker) discardsError(at paths.Frame) bool {
 func (c *checker) neverTestsError(at paths.Frame) bool {
 	f, n := at.Func, at.Node
 	mayHeed := func(m *ir.Node) bool {
-		if m == n || !m.IsCall() || !cfg.NewGraph(f).Precedes(n, m) || m.HasEffect(acks) {
+		if m == n || !m.IsCall() || !cfg.GraphOf(f).Precedes(n, m) || m.HasEffect(acks) {
 			return false
 		}
 		isCallback := m.CallsParameter() || paths.IsHandlerCallback(c.p.Program, f, m)

@@ -185,7 +185,7 @@ func reportedFailure(s candidate) verdict.Reason {
 	f := call.Func
 	for n := range f.Calls() {
 		report := paths.Frame{Func: f, Node: n}
-		if !slices.ContainsFunc(s.pass.Callees(n), takesError) || !s.doesWork(report) || !cfg.NewGraph(f).Before(call.Node, n) || onErrorPath(report) {
+		if !slices.ContainsFunc(s.pass.Callees(n), takesError) || !s.doesWork(report) || !cfg.GraphOf(f).Before(call.Node, n) || onErrorPath(report) {
 			continue
 		}
 		if f.Any(func(end *ir.Node) bool { return cfg.MayReturnError(f, end) && handlesErrorOf(report, end) }) {
@@ -241,7 +241,7 @@ func failureBetweenAttempts(s candidate) verdict.Reason {
 	at := s.ReportedFrame()
 	f := at.Func
 	isRetried := func(n *ir.Node) bool {
-		leadsToCall := func(block int) bool { return cfg.NewGraph(f).Dominates(block, f.BlockOf(at.Node)) }
+		leadsToCall := func(block int) bool { return cfg.GraphOf(f).Dominates(block, f.BlockOf(at.Node)) }
 		return n != at.Node && n.ErrResult && slices.ContainsFunc(cfg.RetryBlocks(f, n), leadsToCall)
 	}
 	if !isFailureLoss(s.Candidate) || !at.Node.InLoop || !f.Any(isRetried) {
@@ -306,7 +306,7 @@ func takesInLoop(n *ir.Node) bool { return n.InLoop && receivesMessage(n) }
 //
 //	defer func() { if requeue { m.Nack(); return }; m.Ack() }()
 func (r rule) settlesByFlag(ack paths.Frame) bool {
-	parent, decisions := r.p.IR.Funcs[ack.Func.Parent], cfg.NewGraph(ack.Func).Decisions(ack.Node)
+	parent, decisions := r.p.IR.Funcs[ack.Func.Parent], cfg.GraphOf(ack.Func).Decisions(ack.Node)
 	isOtherTest := func(d cfg.Decision) bool { return d.If == nil || d.If.Key.Kind != ir.KeyFree || !d.If.Key.Bool }
 	computesFlag := func(n *ir.Node) bool { return setsFlag(n) && n.Err.Const == ir.Unknown }
 	return parent != nil && len(decisions) > 0 && !slices.ContainsFunc(decisions, isOtherTest) && !parent.Any(computesFlag)
@@ -332,7 +332,7 @@ func refusedElsewhere(s candidate) verdict.Reason {
 // handlesErrorOf reports whether n runs only if the call has failed, or in a branch that this
 // failure shares with others.
 func handlesErrorOf(call paths.Frame, n *ir.Node) bool {
-	f, g := call.Func, cfg.NewGraph(call.Func)
+	f, g := call.Func, cfg.GraphOf(call.Func)
 	requiresError := func(d cfg.Decision) bool { return d.RequiresError() && mayTestErrorOf(d.If, call) }
 	sharesBranch := func(b ir.Block) bool {
 		side := b.If.SideWith(ir.Yes)

@@ -130,7 +130,7 @@ func (c *checker) ackedFuncs() map[*ir.Func]bool {
 // ackAfter returns an acknowledgement that follows a node in its function, or nil. One in a branch
 // after a send does not count: a select may take it for the messages that it drops.
 func ackAfter(at paths.Frame) *ir.Node {
-	graph := cfg.NewGraph(at.Func)
+	graph := cfg.GraphOf(at.Func)
 	for n := range at.Func.All() {
 		if !n.HasEffect(acks) || !graph.Before(at.Node, n) {
 			continue
@@ -145,7 +145,7 @@ func ackAfter(at paths.Frame) *ir.Node {
 // waitsAfter reports whether the function of a node may go on to wait for another goroutine.
 func waitsAfter(at paths.Frame) bool {
 	return at.Func.Any(func(n *ir.Node) bool {
-		return n != at.Node && waits(n) && cfg.NewGraph(at.Func).Precedes(at.Node, n)
+		return n != at.Node && waits(n) && cfg.GraphOf(at.Func).Precedes(at.Node, n)
 	})
 }
 

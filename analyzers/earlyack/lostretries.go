@@ -128,7 +128,7 @@ func (c *checker) leavesPending(call paths.Frame) bool {
 		other := paths.Frame{Func: f, Node: n}
 		return isAck(n) || n != call.Node && c.doesWork(other) && onErrorPath(other)
 	}
-	follows := func(n *ir.Node) bool { return isAck(n) && cfg.NewGraph(f).Before(call.Node, n) }
+	follows := func(n *ir.Node) bool { return isAck(n) && cfg.GraphOf(f).Before(call.Node, n) }
 	onFailure := failureBlocks(call)
 	return f.Any(follows) && len(onFailure) > 0 && !reachesInIteration(call, onFailure, keeps)
 }

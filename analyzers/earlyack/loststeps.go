@@ -125,7 +125,7 @@ func (c *stepSearch) visit(f *ir.Func, callers []paths.Frame) {
 // isSetup reports whether a call runs before the receive loop of its function.
 func isSetup(at paths.Frame) bool {
 	receivesLater := func(n *ir.Node) bool {
-		return takesInLoop(n) && cfg.NewGraph(at.Func).Before(at.Node, n)
+		return takesInLoop(n) && cfg.GraphOf(at.Func).Before(at.Node, n)
 	}
 	return !at.Node.InLoop && at.Func.Message < 0 && at.Func.Any(receivesLater)
 }
@@ -238,7 +238,7 @@ func (c *checker) lostWrite(at paths.Frame) paths.Witness {
 		return paths.Witness{}
 	}
 	for m := range f.Calls() {
-		if work := (paths.Frame{Func: f, Node: m}); c.doesWork(work) && slices.ContainsFunc(cfg.NewGraph(f).Decisions(m), skips) {
+		if work := (paths.Frame{Func: f, Node: m}); c.doesWork(work) && slices.ContainsFunc(cfg.GraphOf(f).Decisions(m), skips) {
 			if write := c.failingWrite(work, map[*ir.Func]bool{}); write.Effect != nil {
 				return write
 			}

@@ -123,6 +123,6 @@ func (c *checker) commitsWork(at paths.Frame) bool {
 // hasWork is like hasCheckedWork, but also counts the callback of a helper that runs a transaction.
 func (c *checker) hasWork(at paths.Frame, related func(g *cfg.Graph, other, at *ir.Node) bool) bool {
 	return c.hasCheckedWork(at, related) || at.Func.Any(func(n *ir.Node) bool {
-		return n.CallsParameter() && n.ErrResult && related(cfg.NewGraph(at.Func), n, at.Node)
+		return n.CallsParameter() && n.ErrResult && related(cfg.GraphOf(at.Func), n, at.Node)
 	})
 }

@@ -57,7 +57,7 @@ func changesResult(at paths.Frame) bool {
 // dependsOnResult reports whether the data that a call returns is passed to n, or decides
 // whether n runs.
 func dependsOnResult(call paths.Frame, n *ir.Node) bool {
-	return n.UsesResultOf(call.Node) || slices.ContainsFunc(cfg.NewGraph(call.Func).Decisions(n), func(d cfg.Decision) bool {
+	return n.UsesResultOf(call.Node) || slices.ContainsFunc(cfg.GraphOf(call.Func).Decisions(n), func(d cfg.Decision) bool {
 		return !d.If.TestsError() && d.DataTest() != nil && d.If.From.DependsOnCall(call.Node.ID)
 	})
 }

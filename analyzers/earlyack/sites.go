@@ -49,7 +49,7 @@ func (c *checker) untracedHandoff(ack paths.Frame) verdict.Reason {
 		if len(n.Sent()) == 0 || summary.ChannelKey(n.Args[0]) != "" {
 			continue
 		}
-		if c.passesMessage(ack.Func, n) && cfg.NewGraph(ack.Func).Before(n, ack.Node) {
+		if c.passesMessage(ack.Func, n) && cfg.GraphOf(ack.Func).Before(n, ack.Node) {
 			return verdict.OptionalStep.With("the handler passes work to another goroutine")
 		}
 	}
@@ -64,7 +64,7 @@ func (c *checker) untracedHandoff(ack paths.Frame) verdict.Reason {
 //
 // The walk does not relate the iterations of the two.
 func (c *checker) failureInEarlierLoop(ack paths.Frame) verdict.Reason {
-	f, g := ack.Func, cfg.NewGraph(ack.Func)
+	f, g := ack.Func, cfg.GraphOf(ack.Func)
 	for n := range f.Calls() {
 		if !ack.Node.InLoop || !n.InLoop || !n.ErrResult || !c.doesWork(paths.Frame{Func: f, Node: n}) {
 			continue

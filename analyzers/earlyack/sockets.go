@@ -52,7 +52,7 @@ func (c *checker) soleWrite(at ir.Call) *ir.Node {
 	}
 	for n := range f.Calls() {
 		writes := catalog.SocketWrites.Has(cmp.Or(n.Static, n.Iface+"."+n.Method)) || c.isSoleScript(paths.Frame{Func: f, Node: n})
-		if writes && c.passesMessage(f, n) && cfg.NewGraph(f).Precedes(at.Node, n) {
+		if writes && c.passesMessage(f, n) && cfg.GraphOf(f).Precedes(at.Node, n) {
 			return n
 		}
 	}

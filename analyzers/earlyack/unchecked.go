@@ -164,7 +164,7 @@ func (c call) gatesAck() bool {
 	case cfg.MayFollowError(f, n, mayAck):
 		return false
 	}
-	return !f.Any(func(m *ir.Node) bool { return mayAck(m) && cfg.NewGraph(f).Before(m, n) })
+	return !f.Any(func(m *ir.Node) bool { return mayAck(m) && cfg.GraphOf(f).Before(m, n) })
 }
 
 // hiddenEffect returns a reason if a call may have an effect that the walk disregards.

@@ -56,7 +56,7 @@ func (r rule) hasCheckedWork(at paths.Frame, related func(g *cfg.Graph, other, a
 			continue
 		}
 		other := paths.Frame{Func: at.Func, Node: n}
-		if r.doesWork(other) && related(cfg.NewGraph(at.Func), n, at.Node) && !onErrorPath(other) {
+		if r.doesWork(other) && related(cfg.GraphOf(at.Func), n, at.Node) && !onErrorPath(other) {
 			return true
 		}
 	}
@@ -192,7 +192,7 @@ func republishes(w paths.Witness) bool {
 	return w.Effect != nil && w.Effect.Kind == catalog.Publish && !w.Effect.Transient && slices.ContainsFunc(w.Path, onErrorPath)
 }
 
-func onErrorPath(at paths.Frame) bool { return cfg.NewGraph(at.Func).OnErrorPath(at.Node) }
+func onErrorPath(at paths.Frame) bool { return cfg.GraphOf(at.Func).OnErrorPath(at.Node) }
 
 // after reports whether some path runs a after b.
 func after(g *cfg.Graph, a, b *ir.Node) bool { return g.Before(b, a) }

@@ -198,7 +198,7 @@ func (x *call) usesResponse() bool {
 func (x *call) reference(calls []string) verdict.Reason {
 	var fields []string
 	for i, l := range x.Path[x.level:] {
-		g, inClient := cfg.NewGraph(l.Func), i > 0 || l.Node == x.leaf()
+		g, inClient := cfg.GraphOf(l.Func), i > 0 || l.Node == x.leaf()
 		for n := range l.Func.All() {
 			if n == l.Node || inClient && n.DataResult && n.ErrResult && g.Before(n, l.Node) {
 				for _, arg := range n.ArgLineage {
@@ -230,7 +230,7 @@ func (x *call) findKey(entry *catalog.Entry) (*ir.RetryOption, []ir.Call) {
 				return &key, x.Path[:i+1]
 			}
 		}
-		g := cfg.NewGraph(l.Func)
+		g := cfg.GraphOf(l.Func)
 		for n := range l.Func.Calls() {
 			if i < x.level || !g.Before(n, l.Node) || i == x.level && !l.Node.UsesResultOf(n) && !l.Node.UsesArgOf(n) {
 				continue
@@ -257,7 +257,7 @@ func belongsTo(key ir.RetryOption, at paths.Frame, sameKind func(*ir.Node) bool)
 // opaqueGuard returns a reason if the answer of an unresolved call can skip the external call.
 func (x *call) opaqueGuard() verdict.Reason {
 	for _, l := range x.Path {
-		for _, d := range cfg.NewGraph(l.Func).Decisions(l.Node) {
+		for _, d := range cfg.GraphOf(l.Func).Decisions(l.Node) {
 			if d.If == nil || !d.If.Key.Bool {
 				continue
 			}
@@ -275,7 +275,7 @@ func (x *call) opaqueGuard() verdict.Reason {
 // call, and one that writes after it. Either may be nil.
 func (x *call) writesAround() (before, after *ir.Node) {
 	for _, l := range slices.Backward(x.Path) {
-		g := cfg.NewGraph(l.Func)
+		g := cfg.GraphOf(l.Func)
 		for n := range l.Func.Calls() {
 			if n == l.Node || x.callsOut(n) || !x.writes(l.Func, n) {
 				continue

@@ -37,7 +37,7 @@ func isJobTx(d valueflow.Definition) bool {
 // mayFailAfter reports whether a function may return an error after a call has succeeded,
 // other than that of a statement in a transaction.
 func mayFailAfter(at paths.Frame) bool {
-	f, g := at.Func, cfg.NewGraph(at.Func)
+	f, g := at.Func, cfg.GraphOf(at.Func)
 	aborts := func(n *ir.Node) bool {
 		return n == at.Node || n.HasEffect(func(e *ir.Effect) bool { return e.Class == catalog.Tx })
 	}

@@ -31,7 +31,7 @@ func (c *checker) triggerOf(chain *paths.Chain) trigger {
 	var results []paths.Frame // the calls whose results are compared with constants
 	for level, l := range slices.Backward(chain.Path) {
 		var failed []paths.Frame
-		for _, d := range cfg.NewGraph(l.Func).Decisions(l.Node) {
+		for _, d := range cfg.GraphOf(l.Func).Decisions(l.Node) {
 			switch isError := d.If.TestsError(); {
 			case testsShutdown(l.Func, d.Block):
 				t.onShutdown = t.onShutdown || d.If.Is(ir.TestsContextDone) && d.Side == 0 || d.Outcome() == ir.Yes

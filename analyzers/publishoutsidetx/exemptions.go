@@ -152,7 +152,7 @@ func reply(s candidate) verdict.Reason {
 // Like any call of another service, it is not the event of the write.
 func awaitedRequest(s candidate) verdict.Reason {
 	waits := func(at paths.Frame) bool {
-		return at.Func.Any(func(n *ir.Node) bool { return n.ReceivesFromChannel() && cfg.NewGraph(at.Func).Before(at.Node, n) })
+		return at.Func.Any(func(n *ir.Node) bool { return n.ReceivesFromChannel() && cfg.GraphOf(at.Func).Before(at.Node, n) })
 	}
 	site := s.Site()
 	if client := site.Leaf().Client; client == nil || !client.Request || !slices.ContainsFunc(site.Path, waits) {

@@ -25,7 +25,7 @@ func (c *checker) otherPublishes(s *paths.Candidate, depth int) []paths.Frame {
 	path := s.Site().Path
 	for i := depth; i > s.Depth(); i-- {
 		at := path[i]
-		graph := cfg.NewGraph(at.Func)
+		graph := cfg.GraphOf(at.Func)
 		// Unlike graph, this leaves a loop through its back edge.
 		ahead := slices.Collect(cfg.Reachable(func(b int) []int { return at.Func.Blocks[b].Succs }, max(at.Func.BlockOf(at.Node), 0)))
 		for n := range at.Func.All() {

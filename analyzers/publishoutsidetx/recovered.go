@@ -76,7 +76,7 @@ func laterRowPolled(s candidate) verdict.Reason {
 	if slices.ContainsFunc(topics, func(t ir.Text) bool { _, known := t.Const(); return !known }) {
 		return verdict.Reason{}
 	}
-	graph, commits := cfg.NewGraph(s.Func), s.Other().Effect.Kind != catalog.Write
+	graph, commits := cfg.GraphOf(s.Func), s.Other().Effect.Kind != catalog.Write
 	for q := range s.prog.Recovery.EffectsBefore(s.Candidate) {
 		switch call := q.Path[0].Node; {
 		case q.Effect.Kind != catalog.Write, q.Effect.Op == catalog.Delete:
@@ -133,7 +133,7 @@ func redelivered(s candidate) verdict.Reason {
 //
 //	if exists(id) { d.Reject(false); continue }; save(id); publish(id)
 func (s candidate) rejectingLookup() *ir.Node {
-	graph := cfg.NewGraph(s.Func)
+	graph := cfg.GraphOf(s.Func)
 	for _, d := range graph.Decisions(s.Site().Node()) {
 		rejects := func(n *ir.Node) bool {
 			return n.HasEffect(func(e *ir.Effect) bool { return e.Drops }) && graph.RequiredSide(d.Index, graph.BlockOf(n)) == 1-d.Side
@@ -159,7 +159,7 @@ func (s candidate) deferredDelete() *ir.Node {
 		})
 	}
 	for n := range s.Func.Calls() {
-		if n.Kind != ir.NodeDefer || !cfg.NewGraph(s.Func).Before(n, s.Site().Node()) {
+		if n.Kind != ir.NodeDefer || !cfg.GraphOf(s.Func).Before(n, s.Site().Node()) {
 			continue
 		}
 		if deletesSource(n) {

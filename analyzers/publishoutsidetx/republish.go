@@ -47,7 +47,7 @@ func checksError(f *ir.Func, n *ir.Node) bool {
 // skipsRepeat reports whether the publish of s runs only if an earlier write has changed a
 // row, which on a redelivery it has not.
 func (c *checker) skipsRepeat(s *paths.Candidate) bool {
-	graph := cfg.NewGraph(s.Func)
+	graph := cfg.GraphOf(s.Func)
 	publishesOtherwise := func(d cfg.Decision) bool {
 		return s.Func.Any(func(n *ir.Node) bool { return c.publishes(n) && graph.LeadsTo(d.Index, 1-d.Side, graph.BlockOf(n)) })
 	}
@@ -147,7 +147,7 @@ func isDuplicateBranch(s *paths.Candidate) bool {
 	if write := s.Other(); s.AtFirst || write.Effect == nil || !testsInsert(write.Leaf(), write.Effect) {
 		return false
 	}
-	graph, commits := cfg.NewGraph(s.Func), false
+	graph, commits := cfg.GraphOf(s.Func), false
 	for n := range s.Func.All() {
 		if n.HasEffect(func(e *ir.Effect) bool { return e.Kind == catalog.Commit }) {
 			if graph.OnSamePath(s.Site().Node(), n) {

@@ -96,7 +96,7 @@ func changeAfterCommit(o observation) verdict.Reason {
 	}
 	row := o.Path[0]
 	f := o.prog.IR.Outermost(row.Func)
-	g := cfg.NewGraph(f)
+	g := cfg.GraphOf(f)
 	commitsRow := func(n *ir.Node) bool {
 		if f != row.Func {
 			return paths.UsesClosure(n, row.Func.Symbol)
@@ -194,7 +194,7 @@ func writeAfterPublish(o observation) verdict.Reason {
 	if o.Reason.Code != verdict.NoPriorWrite || !slices.ContainsFunc(at.Func.Params, func(p ir.Param) bool { return p.Request }) {
 		return verdict.Reason{}
 	}
-	g := cfg.NewGraph(at.Func)
+	g := cfg.GraphOf(at.Func)
 	for n := range at.Func.Calls() {
 		if g.Before(at.Node, n) && summary.CallReaches(o.prog.Summary, n, ir.Writes) {
 			if why := o.writes.At(paths.Frame{Func: at.Func, Node: n}); why.IsValid() {

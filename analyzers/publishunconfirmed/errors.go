@@ -120,9 +120,9 @@ func (c *checker) writesAround(at paths.Frame, related func(paths.Frame, *ir.Nod
 }
 
 func follows(at paths.Frame, n *ir.Node) bool {
-	return n != nil && cfg.NewGraph(at.Func).Before(at.Node, n)
+	return n != nil && cfg.GraphOf(at.Func).Before(at.Node, n)
 }
-func precedes(at paths.Frame, n *ir.Node) bool { return cfg.NewGraph(at.Func).Before(n, at.Node) }
+func precedes(at paths.Frame, n *ir.Node) bool { return cfg.GraphOf(at.Func).Before(n, at.Node) }
 
 // effects returns the kinds of effect of n and its callees.
 func (c *checker) effects(n *ir.Node) ir.Kinds {
@@ -152,7 +152,7 @@ func (c *checker) reactionTo(f *ir.Func, n *ir.Node) reaction {
 	if len(cfg.RetryBlocks(f, n)) > 0 {
 		return handles
 	}
-	g, result, logged := cfg.NewGraph(f), logs, false
+	g, result, logged := cfg.GraphOf(f), logs, false
 	for test, block := range f.Blocks {
 		errorSide := cfg.ErrorSide(f, test)
 		if errorSide < 0 || !block.If.TestsErrorOf(n) && !slices.ContainsFunc(block.CallTests(), func(t ir.CallTest) bool { return t.Node == n.ID }) {

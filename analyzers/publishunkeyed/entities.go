@@ -52,7 +52,7 @@ func (c *checker) announcedWrites(path []paths.Frame) []write {
 	}
 	var out []write
 	at := path[0]
-	g := cfg.NewGraph(at.Func)
+	g := cfg.GraphOf(at.Func)
 	for n := range at.Func.All() {
 		if n.Kind != ir.NodeCall || !at.Node.UsesResultOf(n) && !at.Node.SharesOrigin(n) || !g.Before(n, at.Node) || !g.Dominates(g.BlockOf(n), g.BlockOf(at.Node)) {
 			continue

@@ -43,7 +43,7 @@ func (c *checker) mayFailAlone(record *write, level int) bool {
 // maySkip reports whether a path through the call change succeeds without any of the calls records.
 // A loop over events is taken to have one.
 func (c *checker) maySkip(change paths.Frame, records []*ir.Node) bool {
-	f, g := change.Func, c.graphs.Get(change.Func, cfg.NewGraph)
+	f, g := change.Func, cfg.GraphOf(change.Func)
 	home := g.BlockOf(change.Node)
 	var stops []int
 	for _, n := range records {

@@ -162,6 +162,6 @@ func (c *checker) onOnePath(a, b *write) bool {
 	if x.Func != y.Func { // two callees of one call
 		return a.Path[level-1].Node.InLoop
 	}
-	g := c.graphs.Get(x.Func, cfg.NewGraph)
+	g := cfg.GraphOf(x.Func)
 	return x == y || g.Precedes(x.Node, y.Node) || g.Precedes(y.Node, x.Node)
 }

@@ -4,12 +4,10 @@ import (
 	"slices"
 
 	"github.com/deliverylint/deliverylint/internal/base/limit"
-	"github.com/deliverylint/deliverylint/internal/base/memo"
 	"github.com/deliverylint/deliverylint/internal/base/verdict"
 	"github.com/deliverylint/deliverylint/internal/check"
 	"github.com/deliverylint/deliverylint/internal/check/engine"
 	"github.com/deliverylint/deliverylint/internal/ir"
-	"github.com/deliverylint/deliverylint/internal/ir/cfg"
 	"github.com/deliverylint/deliverylint/internal/ir/classify"
 	"github.com/deliverylint/deliverylint/internal/know/catalog"
 	"github.com/deliverylint/deliverylint/internal/know/sqltext"
@@ -27,7 +25,6 @@ type checker struct {
 	byEntry map[*ir.Func][]*write
 	// borrowsTx holds the owners of statements that are seen to run in a transaction of another's.
 	borrowsTx map[string]bool
-	graphs    memo.Map[*ir.Func, *cfg.Graph]
 }
 
 // A write is a statement whose text is resolved on one call path.

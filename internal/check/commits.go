@@ -28,7 +28,7 @@ func (c *Commits) Pending(at paths.Frame) *ir.Node {
 	if f.StoresTx || !c.Begins.Within(f) {
 		return nil
 	}
-	g := cfg.NewGraph(f)
+	g := cfg.GraphOf(f)
 	for begin := range f.Calls() {
 		holds := func(v *ir.Value) bool { return v.Type != "error" && v.HoldsCall(begin.ID) }
 		commitsOutOfOrder := func(n *ir.Node) bool {
@@ -53,7 +53,7 @@ func (c *Commits) Pending(at paths.Frame) *ir.Node {
 // Missing reports whether a transaction is pending at the call, and no commit can follow.
 func (c *Commits) Missing(at paths.Frame) bool {
 	return c.Pending(at) != nil && !at.Func.Any(func(n *ir.Node) bool {
-		return c.MayCommit(at.Func, n) && (at.Node.Kind == ir.NodeDefer || cfg.NewGraph(at.Func).Precedes(at.Node, n))
+		return c.MayCommit(at.Func, n) && (at.Node.Kind == ir.NodeDefer || cfg.GraphOf(at.Func).Precedes(at.Node, n))
 	})
 }
 

@@ -112,7 +112,7 @@ func (s subject) isWholeHandler() bool {
 	if slices.ContainsFunc(s.prog.Calls.PossibleCallees(f, n), s.isDispatched) {
 		return true
 	}
-	g := cfg.NewGraph(f)
+	g := cfg.GraphOf(f)
 	for other := range f.Calls() {
 		isPart := other != n && other.InLoop == n.InLoop && s.doesWork(f, other) && g.OnSamePath(other, n)
 		if isPart && !g.OnErrorPath(other) {

@@ -344,5 +344,5 @@ func fork(a, b []ir.Call) (level int, ok bool) {
 // precedes reports whether b may run after a.
 func precedes(a, b *occurrence) bool {
 	level, ok := fork(a.path, b.path)
-	return ok && a.path[level].Node.Kind != ir.NodeDefer && cfg.NewGraph(a.path[level].Func).Precedes(a.path[level].Node, b.path[level].Node)
+	return ok && a.path[level].Node.Kind != ir.NodeDefer && cfg.GraphOf(a.path[level].Func).Precedes(a.path[level].Node, b.path[level].Node)
 }

@@ -83,7 +83,7 @@ func (b *builder) protects(g Guard, o *occurrence) bool {
 // state to pass to it.
 func (x *extractor) guardsAt(path []ir.Call) *guardSet {
 	c := last(path)
-	g := cfg.NewGraph(c.Func)
+	g := cfg.GraphOf(c.Func)
 	decisions := g.Decisions(c.Node)
 	for _, a := range c.Func.Assigns {
 		if changesState(a) && g.Follows(a.Block, g.BlockOf(c.Node)) {
@@ -208,7 +208,7 @@ func (x *extractor) describeTest(g *Guard, path []ir.Call, t guard.Test, r value
 // passingSide returns the side of t on which the work goes on, or -1. Where no error or bool shows it,
 // it is the side that changes the state, or that does not return at once from a test of the version.
 func passingSide(t guard.Test, g Guard) int {
-	graph := cfg.NewGraph(t.Func)
+	graph := cfg.GraphOf(t.Func)
 	block := graph.BlockOfBranch(t.Predicate)
 	if t.Side >= 0 || block < 0 {
 		return t.Side
@@ -232,7 +232,7 @@ func (x *extractor) assignedBefore(path []ir.Call) (fields []string) {
 	seen := map[*ir.Func]bool{}
 	var visit func(f *ir.Func, before *ir.Node)
 	visit = func(f *ir.Func, before *ir.Node) {
-		g := cfg.NewGraph(f)
+		g := cfg.GraphOf(f)
 		for _, a := range f.Assigns {
 			if !a.Initializes && (before == nil || g.Follows(a.Block, g.BlockOf(before))) {
 				fields = append(fields, normalize(a.Field))

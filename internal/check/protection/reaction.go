@@ -85,7 +85,7 @@ type follower struct {
 
 func (x *extractor) reactionTo(c ir.Call, s signal) *reaction {
 	return x.reactions.Get(stimulus{c, s}, func(to stimulus) *reaction {
-		w := &follower{x: x, stimulus: to, home: cfg.NewGraph(c.Func).BlockOf(c.Node), seen: map[int][]pathState{}}
+		w := &follower{x: x, stimulus: to, home: cfg.GraphOf(c.Func).BlockOf(c.Node), seen: map[int][]pathState{}}
 		w.calls = map[*ir.Node]fate{}
 		start := pathState{outcomes: map[ir.Key]ir.Outcome{}}
 		start.doubtful, start.recorded = s.doubtful, s.err == ir.Yes && c.Node.ErrEscapes && !s.expected

@@ -110,7 +110,7 @@ func (x *extractor) followsSuccess(o, next *occurrence) bool {
 
 // dependsOnFlag reports whether an argument, which may tell of an outcome, decides whether c runs.
 func dependsOnFlag(c ir.Call) bool {
-	return slices.ContainsFunc(cfg.NewGraph(c.Func).Decisions(c.Node), func(d cfg.Decision) bool {
+	return slices.ContainsFunc(cfg.GraphOf(c.Func).Decisions(c.Node), func(d cfg.Decision) bool {
 		return d.If != nil && (d.If.Equals != nil || d.If.Key.Kind == ir.KeyParam || d.If.Key.Kind == ir.KeyFree)
 	})
 }

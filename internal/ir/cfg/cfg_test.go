@@ -33,7 +33,7 @@ func TestOrder(t *testing.T) {
 		{`for { b(); if x { a() } }`, false, true},
 	} {
 		f, a, b := build(t, test.body)
-		g := cfg.NewGraph(f)
+		g := cfg.GraphOf(f)
 		if before, same := g.Before(a, b), g.OnSamePath(a, b); before != test.before || same != test.samePath {
 			t.Errorf("%s: Before, OnSamePath = %t, %t, want %t, %t", test.body, before, same, test.before, test.samePath)
 		}
@@ -48,7 +48,7 @@ func TestRequiredSide(t *testing.T) {
 		`for a() != nil { b() }; return`:       -1,
 	} {
 		f, a, b := build(t, body)
-		if got := cfg.NewGraph(f).RequiredSide(f.BlockOf(a), f.BlockOf(b)); got != want {
+		if got := cfg.GraphOf(f).RequiredSide(f.BlockOf(a), f.BlockOf(b)); got != want {
 			t.Errorf("%s: RequiredSide = %d, want %d", body, got, want)
 		}
 	}
@@ -114,7 +114,7 @@ func TestSolverMatchesSearch(t *testing.T) {
 				f.Blocks[succ].Preds = append(f.Blocks[succ].Preds, i)
 			}
 		}
-		g, live := cfg.NewGraph(f), cfg.Liveness(f, func(cfg.LiveNode) bool { return true })
+		g, live := cfg.GraphOf(f), cfg.Liveness(f, func(cfg.LiveNode) bool { return true })
 		for from := range f.Blocks {
 			reached := slices.Collect(cfg.Reachable(func(b int) []int { return f.Blocks[b].Succs }, from))
 			for to := range f.Blocks {
@@ -139,7 +139,7 @@ func TestPrecedes(t *testing.T) {
 		`for x { b(); a() }; return nil`:                            false,
 		`if x { for n > 0 { a() }; return nil }; return b()`:        false,
 	} {
-		if f, a, b := build(t, body); cfg.NewGraph(f).Precedes(a, b) != want {
+		if f, a, b := build(t, body); cfg.GraphOf(f).Precedes(a, b) != want {
 			t.Errorf("%s: Precedes is not %t", body, want)
 		}
 	}

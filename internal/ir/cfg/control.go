@@ -79,7 +79,7 @@ func (d Decision) RequiresError() bool {
 // OnErrorPath reports whether one of the calls runs only after an error in its function.
 // An expected error, such as sql.ErrNoRows, does not count.
 func OnErrorPath(calls []ir.Call) bool {
-	return slices.ContainsFunc(calls, func(c ir.Call) bool { return NewGraph(c.Func).OnErrorPath(c.Node) })
+	return slices.ContainsFunc(calls, func(c ir.Call) bool { return GraphOf(c.Func).OnErrorPath(c.Node) })
 }
 
 // OnErrorPath is like the function [OnErrorPath], for one call.

@@ -77,7 +77,7 @@ func ReturnedError(f *ir.Func, n *ir.Node) ir.OutcomeSource {
 // AlwaysFollowsError reports whether every path after a failure of n passes a node that satisfies
 // match before it returns or joins the path of a success.
 func AlwaysFollowsError(f *ir.Func, n *ir.Node, match func(*ir.Node) bool) bool {
-	g := NewGraph(f)
+	g := GraphOf(f)
 	return !slices.ContainsFunc(errorBlocks(f, n), func(start int) bool {
 		if start < 0 || start == f.BlockOf(n) || len(f.Blocks[start].Preds) != 1 { // a failure has no branch of its own
 			return true

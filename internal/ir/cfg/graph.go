@@ -60,8 +60,8 @@ type blockFacts struct {
 	decisions atomic.Pointer[[]Decision]
 }
 
-// NewGraph returns the graph of f, which all callers share. The blocks of f must not change afterwards.
-func NewGraph(f *ir.Func) *Graph {
+// GraphOf returns the graph of f, which all callers share. The blocks of f must not change afterwards.
+func GraphOf(f *ir.Func) *Graph {
 	if g, ok := f.Control.Load().(*Graph); ok {
 		return g
 	}

@@ -375,7 +375,7 @@ func (d *dispatchSearch) switchCases(f *ir.Func) map[*ir.Node]string {
 		if test == nil || len(test.Excludes) == 0 || test.TestsError() || test.From != nil && !d.a.Of(f, test.From).Has(ir.FromMessage) {
 			continue
 		}
-		graph := cfg.NewGraph(f)
+		graph := cfg.GraphOf(f)
 		var steps []*ir.Node
 		for n := range f.Calls() {
 			if d.p.doesWork(f, n) && graph.Dominates(f.Blocks[i].Succs[test.CaseSide], graph.BlockOf(n)) {

@@ -333,7 +333,7 @@ func (q *jobQueue) doesJobs(f *ir.Func) bool {
 
 // marksBefore reports whether f may update the queue before the call n.
 func (q *jobQueue) marksBefore(f *ir.Func, n *ir.Node) bool {
-	graph := cfg.NewGraph(f)
+	graph := cfg.GraphOf(f)
 	for m := range f.Calls() {
 		marks := m.HasEffect(q.isMark) || slices.ContainsFunc(q.calls.PossibleCallees(f, m), func(s string) bool { return q.updates[s] })
 		if marks && m != n && graph.Before(m, n) {
@@ -398,7 +398,7 @@ func takesTx(f *ir.Func) bool {
 
 // commitsAfter reports whether f may commit a transaction after the call n.
 func commitsAfter(f *ir.Func, n *ir.Node) bool {
-	graph := cfg.NewGraph(f)
+	graph := cfg.GraphOf(f)
 	return f.Any(func(m *ir.Node) bool {
 		return m.IsCall() && (hasEffectKind(m, catalog.Commit) || m.Method == "Commit") && graph.Precedes(n, m)
 	})

@@ -305,7 +305,7 @@ func (p *Set) wrappedReceive(f *ir.Func, outer ...*ir.Func) ir.Call {
 func (p *Set) isPullAdapter(f *ir.Func) bool {
 	accepts := func(g *ir.Func) bool {
 		return g.Any(func(n *ir.Node) bool {
-			return n.HasEffect(func(e *ir.Effect) bool { return e.Kind == catalog.Ack && !e.Drops }) && !cfg.NewGraph(g).OnErrorPath(n)
+			return n.HasEffect(func(e *ir.Effect) bool { return e.Kind == catalog.Ack && !e.Drops }) && !cfg.GraphOf(g).OnErrorPath(n)
 		})
 	}
 	switch {

@@ -139,7 +139,7 @@ func (p *Publish) ifVisible(fault Confirmation) Confirmation {
 
 // precedes reports whether a matching node may run after p in its function.
 func (p *Publish) precedes(match func(*ir.Node) bool) bool {
-	g := cfg.NewGraph(p.Func)
+	g := cfg.GraphOf(p.Func)
 	return p.Func.Any(func(n *ir.Node) bool { return match(n) && g.Before(p.Node, n) })
 }
 

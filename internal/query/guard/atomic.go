@@ -63,7 +63,7 @@ func (fd *lockFinder) locksAroundClosure(path []paths.Frame) bool {
 // follows reports whether a call that satisfies match may precede the call at.
 func (fd *lockFinder) follows(at paths.Frame, match func(*ir.Func, *ir.Node) bool) bool {
 	return at.Func.Any(func(n *ir.Node) bool {
-		return n != at.Node && n.Kind == ir.NodeCall && cfg.NewGraph(at.Func).Before(n, at.Node) && match(at.Func, n)
+		return n != at.Node && n.Kind == ir.NodeCall && cfg.GraphOf(at.Func).Before(n, at.Node) && match(at.Func, n)
 	})
 }
 

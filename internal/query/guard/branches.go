@@ -20,7 +20,7 @@ type branchFinder struct {
 // level to run, such as the cases of a switch on the event type.
 func (fd *branchFinder) EventTypes(chain *paths.Chain, level int) []string {
 	l := chain.Path[level]
-	g, at := cfg.NewGraph(l.Func), chain.UpTo(l.Func)
+	g, at := cfg.GraphOf(l.Func), chain.UpTo(l.Func)
 	n := g.BlockOf(l.Node)
 	match := func(b *ir.Block) bool {
 		return b.DataTest() != nil && b.If.Op == "==" && len(b.If.Consts) == 1 && at.Sources(b.If.From).Has(ir.FromMessage)
@@ -63,7 +63,7 @@ func SameTopic(a, b *paths.Chain) bool {
 // agreeAtFork reports whether two chains never part, or part at two calls of one function that agree.
 func agreeAtFork(a, b *paths.Chain, agree func(g *cfg.Graph, x, y *ir.Node) bool) bool {
 	if i := ir.Fork(a.Path, b.Path); i >= 0 {
-		return agree(cfg.NewGraph(a.Path[i].Func), a.Path[i].Node, b.Path[i].Node)
+		return agree(cfg.GraphOf(a.Path[i].Func), a.Path[i].Node, b.Path[i].Node)
 	}
 	n := min(len(a.Path), len(b.Path))
 	return slices.Equal(a.Path[:n], b.Path[:n])
@@ -74,7 +74,7 @@ func agreeAtFork(a, b *paths.Chain, agree func(g *cfg.Graph, x, y *ir.Node) bool
 // own attempt.
 func (fd *branchFinder) RecordsFailure(chain *paths.Chain) bool {
 	return slices.ContainsFunc(chain.Path, func(l paths.Frame) bool {
-		return slices.ContainsFunc(cfg.NewGraph(l.Func).Decisions(l.Node), func(d cfg.Decision) bool {
+		return slices.ContainsFunc(cfg.GraphOf(l.Func).Decisions(l.Node), func(d cfg.Decision) bool {
 			return d.Side == cfg.ErrorSide(l.Func, d.Index) && fd.isWorkOutcome(l.Func, d.If.Key)
 		})
 	})
@@ -98,7 +98,7 @@ func (fd *branchFinder) StoredDataSeparates(a, b *paths.Chain) bool {
 	if i < 0 {
 		return false
 	}
-	g := cfg.NewGraph(a.Path[i].Func)
+	g := cfg.GraphOf(a.Path[i].Func)
 	return slices.ContainsFunc(g.Decisions(a.Path[i].Node), func(d cfg.Decision) bool {
 		return g.RequiredSide(d.Index, g.BlockOf(b.Path[i].Node)) == 1-d.Side && comparedSources(a.UpTo(g.Func), d) == ir.FromStored
 	})
@@ -108,7 +108,7 @@ func (fd *branchFinder) StoredDataSeparates(a, b *paths.Chain) bool {
 // the clock: the side that returns an error without another decision.
 func (fd *branchFinder) FollowsDeadline(chain *paths.Chain) bool {
 	return slices.ContainsFunc(chain.Path, func(l paths.Frame) bool {
-		g := cfg.NewGraph(l.Func)
+		g := cfg.GraphOf(l.Func)
 		at := g.BlockOf(l.Node)
 		return at >= 0 && returnsError(l.Func, at) && slices.ContainsFunc(g.Decisions(l.Node), func(d cfg.Decision) bool {
 			return d.Succs[d.Side] == at && comparedSources(chain.UpTo(l.Func), d) == ir.FromStored|ir.FromNondeterministic
@@ -136,7 +136,7 @@ func comparedSources(chain *paths.Chain, d cfg.Decision) ir.Sources {
 // is.
 func (fd *branchFinder) BranchesOnRemoteState(chain *paths.Chain) bool {
 	return slices.ContainsFunc(chain.Path, func(l paths.Frame) bool {
-		return slices.ContainsFunc(cfg.NewGraph(l.Func).Decisions(l.Node), func(d cfg.Decision) bool {
+		return slices.ContainsFunc(cfg.GraphOf(l.Func).Decisions(l.Node), func(d cfg.Decision) bool {
 			return d.DataTest() != nil && len(d.If.Consts) > 0 && chain.UpTo(l.Func).Sources(d.If.From).Has(ir.FromRemote)
 		})
 	})

@@ -94,7 +94,7 @@ func (cs *Checks) findChecks(f *ir.Func) []Check {
 		}
 		on := [2]branchOutcome{cs.outcomeOf(f, i, 0), cs.outcomeOf(f, i, 1)}
 		for _, test := range cs.storeTests(f, b) {
-			if !cfg.NewGraph(f).Follows(f.BlockOf(f.Nodes[test.Node]), i) {
+			if !cfg.GraphOf(f).Follows(f.BlockOf(f.Nodes[test.Node]), i) {
 				continue // the call only changes the tested variable afterwards
 			}
 			g := Check{Func: f, Node: f.Nodes[test.Node], Form: test.Kind, Block: i}
@@ -168,7 +168,7 @@ func (cs *Checks) findSkip(g *Check, test ir.CallTest, on [2]branchOutcome) bool
 	works := [2]bool{on[0].hasEffect, on[1].hasEffect}
 	if g.Continues && cs.prog.Handlers.Reaches(g.Func.Symbol) {
 		works = [2]bool{}
-		graph := cfg.NewGraph(g.Func)
+		graph := cfg.GraphOf(g.Func)
 		for n := range g.Func.All() {
 			if n.Kind == ir.NodeCall && (summary.CallReaches(cs.prog.Summary, n, ir.Writes) || slices.ContainsFunc(n.Args, cs.isEffectfulClosure)) {
 				if side := graph.RequiredSide(g.Block, graph.BlockOf(n)); side >= 0 {

@@ -186,7 +186,7 @@ func (fd *claimFinder) findClaimIn(q claimQuery) Evidence {
 
 // isOptional reports whether f succeeds without its claim n for some kinds of message or row.
 func (fd *claimFinder) isOptional(f *ir.Func, n *ir.Node) bool {
-	g := cfg.NewGraph(f)
+	g := cfg.GraphOf(f)
 	selects := func(d cfg.Decision) bool {
 		test := d.DataTest()
 		if test == nil || testsLookupError(test) {
@@ -200,7 +200,7 @@ func (fd *claimFinder) isOptional(f *ir.Func, n *ir.Node) bool {
 
 // signalToCallers returns what f tells its callers when its claim n gives a signal.
 func (fd *claimFinder) signalToCallers(f *ir.Func, n *ir.Node, by signal) signal {
-	g := cfg.NewGraph(f)
+	g := cfg.GraphOf(f)
 	returnsRow := len(f.Results) > 1+ir.Btoi(f.BoolResult >= 0)
 	switch {
 	case by&byItself != 0:
@@ -241,7 +241,7 @@ func (fd *claimFinder) stoppingClaim(at paths.Frame, n *ir.Node, table string) E
 func (fd *claimFinder) UnheededClaim(chain *paths.Chain) *ir.Node {
 	for _, at := range chain.Path {
 		for n := range at.Func.Calls() {
-			if !cfg.NewGraph(at.Func).Before(n, at.Node) {
+			if !cfg.GraphOf(at.Func).Before(n, at.Node) {
 				continue
 			}
 			found := fd.findClaim(claimQuery{at.Func, "", Suspected}, n)

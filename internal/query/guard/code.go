@@ -76,7 +76,7 @@ func (fd *code) FromFrames(path []paths.Frame) *paths.Chain {
 
 // Guards reports whether the call n runs only if the check g passes.
 func (fd *code) Guards(g *Check, n *ir.Node) bool {
-	graph := cfg.NewGraph(g.Func)
+	graph := cfg.GraphOf(g.Func)
 	return graph.RequiredSide(g.Block, graph.BlockOf(n)) == 1-g.Skip
 }
 

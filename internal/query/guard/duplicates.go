@@ -238,7 +238,7 @@ type guardedCall struct {
 
 func (q *duplicateQuery) frame(path []paths.Frame) *guardedCall {
 	at := path[len(path)-1]
-	g := cfg.NewGraph(at.Func)
+	g := cfg.GraphOf(at.Func)
 	return &guardedCall{q, at, g, g.BlockOf(at.Node), &paths.Chain{Handler: q.chain.Handler, Path: path, Tracer: q.fd.conditions}}
 }
 

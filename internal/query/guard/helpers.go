@@ -92,7 +92,7 @@ func (s *helperSearch) enter(via []ir.Call, c ir.Call, want result) {
 }
 
 func (s *helperSearch) addBody(via []ir.Call, f *ir.Func, want result) {
-	g := cfg.NewGraph(f)
+	g := cfg.GraphOf(f)
 	var passing []*ir.Node
 	for ret := range f.All() {
 		if ret.Kind == ir.NodeReturn && mayReturn(f, ret, want) {

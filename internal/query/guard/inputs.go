@@ -87,7 +87,7 @@ func (w *repeatedWrite) conditionalSum() verdict.Reason {
 			}
 			upper := w.chain.UpTo(set.Func)
 			upper.Tracer = w.fd.conditions
-			if branch := w.fd.storedStateBranch(upper, cfg.NewGraph(set.Func), set.At.Block, w.changes); branch != nil {
+			if branch := w.fd.storedStateBranch(upper, cfg.GraphOf(set.Func), set.At.Block, w.changes); branch != nil {
 				return verdict.PossibleGuard.With("in " + set.Func.Name).At(branch.Pos.Start())
 			}
 		}
@@ -153,7 +153,7 @@ func (w *repeatedWrite) inputs() (reads [][]valueflow.Read) {
 	for _, at := range w.chain.Path {
 		for n := range at.Func.Calls() {
 			deletesKey := n.IsBuiltin() && n.Text == "delete" && len(n.ArgLineage) == 2
-			if deletesKey && at.Node.InLoop && cfg.NewGraph(at.Func).Precedes(n, at.Node) {
+			if deletesKey && at.Node.InLoop && cfg.GraphOf(at.Func).Precedes(n, at.Node) {
 				reads = append(reads, w.chain.UpTo(at.Func).Reads(n.ArgLineage[1]))
 			}
 		}
@@ -186,7 +186,7 @@ func (fd *Finder) precondition(chain *paths.Chain, rollsBack bool, match func(Ac
 		return x.Effect != nil && (x.Op == ir.KeyGet || !x.Node.ResultsIgnored) && match(x)
 	}
 	for _, at := range chain.Path {
-		g := cfg.NewGraph(at.Func)
+		g := cfg.GraphOf(at.Func)
 		for n := range at.Func.Calls() {
 			if n == at.Node || AtomicClaim([]paths.Frame{{Func: at.Func, Node: n}}).IsValid() { // it guards only its callback
 				continue

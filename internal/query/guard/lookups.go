@@ -19,7 +19,7 @@ import (
 // the chain would separate concurrent deliveries.
 func (fd *Finder) UnlockedLookup(chain *paths.Chain, e *ir.Effect) (look, insert paths.Frame, ok bool) {
 	for _, l := range chain.Path {
-		g := cfg.NewGraph(l.Func)
+		g := cfg.GraphOf(l.Func)
 		for n := range l.Func.Calls() {
 			if n == l.Node || !g.OnSamePath(n, l.Node) {
 				continue
@@ -40,7 +40,7 @@ func (fd *Finder) UnlockedLookup(chain *paths.Chain, e *ir.Effect) (look, insert
 func (fd *Finder) LockedLookup(chain *paths.Chain, e *ir.Effect) (look *ir.Node) {
 	locked := false
 	for _, l := range chain.Path {
-		g := cfg.NewGraph(l.Func)
+		g := cfg.GraphOf(l.Func)
 		for n := range l.Func.Calls() {
 			if n == l.Node || !g.Before(n, l.Node) {
 				continue
@@ -109,7 +109,7 @@ func skipsIfFound(r *cfg.Graph, on, to *ir.Node) bool {
 func (fd *Finder) FlaggingLookup(chain *paths.Chain, e *ir.Effect) (look, insert paths.Frame, ok bool) {
 	for _, at := range chain.Path {
 		for n := range at.Func.Calls() {
-			if !n.BoolResult || n == at.Node || !cfg.NewGraph(at.Func).Before(n, at.Node) {
+			if !n.BoolResult || n == at.Node || !cfg.GraphOf(at.Func).Before(n, at.Node) {
 				continue
 			}
 			isStored := slices.ContainsFunc(at.Node.ArgLineage, func(arg *ir.Lineage) bool { return arg.DependsOnCall(n.ID) })

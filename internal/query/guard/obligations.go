@@ -219,7 +219,7 @@ func (fd *claimFinder) BrokenClaim(chain *paths.Chain) (Protection, bool) {
 // of upper. That path leads to the effect of chain, or is a call in its middleware.
 func (fd *claimFinder) protectionsBy(n *ir.Node, upper []paths.Frame, chain *paths.Chain) (all []Protection) {
 	claims, work := fd.claimIndex().byCall[n], upper[len(upper)-1]
-	g := cfg.NewGraph(work.Func)
+	g := cfg.GraphOf(work.Func)
 	if len(claims) == 0 || n == work.Node || !g.Precedes(n, work.Node) && !g.Precedes(work.Node, n) {
 		return nil
 	}

@@ -93,7 +93,7 @@ func (q *orderingQuery) checkAssignments() (out []Ordering) {
 		if set.At == nil || !q.advances(set.Name) {
 			continue
 		}
-		for _, d := range cfg.NewGraph(set.Func).DecisionsAt(set.At.Block) {
+		for _, d := range cfg.GraphOf(set.Func).DecisionsAt(set.At.Block) {
 			for _, x := range q.inequalities(q.chain.UpTo(set.Func).Path, d) {
 				if x.ifLess { // any other comparison is the second bound of a range
 					return nil

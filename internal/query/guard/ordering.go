@@ -222,7 +222,7 @@ type orderedCall struct {
 func (q *orderingQuery) orderedCalls() (out []*orderedCall) {
 	for _, path := range q.finder.withMiddleware(q.chain) {
 		at := path[len(path)-1]
-		out = append(out, &orderedCall{q, at, cfg.NewGraph(at.Func), &paths.Chain{Handler: q.chain.Handler, Path: path, Tracer: q.chain.Tracer}})
+		out = append(out, &orderedCall{q, at, cfg.GraphOf(at.Func), &paths.Chain{Handler: q.chain.Handler, Path: path, Tracer: q.chain.Tracer}})
 	}
 	return out
 }
@@ -321,7 +321,7 @@ func (q *orderingQuery) branchInSetter() verdict.Reason {
 
 // skipsEqualVersion reports whether the given block skips the assignment set only for the stored value.
 func (q *orderingQuery) skipsEqualVersion(set *valueflow.Assignment, block int) bool {
-	return slices.ContainsFunc(cfg.NewGraph(set.Func).DecisionsAt(set.At.Block), func(d cfg.Decision) bool {
+	return slices.ContainsFunc(cfg.GraphOf(set.Func).DecisionsAt(set.At.Block), func(d cfg.Decision) bool {
 		return d.Index == block && q.skipsOnlyEqual(q.chain.UpTo(set.Func), d)
 	})
 }
@@ -339,7 +339,7 @@ func (q *orderingQuery) branchAroundAssignments() (why verdict.Reason) {
 		var branch *ir.Predicate
 		if set.At != nil && paths.OnPath(q.chain.Path, set.Func) {
 			upper := q.chain.UpTo(set.Func)
-			g := cfg.NewGraph(set.Func)
+			g := cfg.GraphOf(set.Func)
 			branch = g.SkippingBranch(set.At.Block, func(f *ir.Predicate) bool {
 				return len(q.ageReads(upper, f, g.SkipsIfEqual(f, set.At.Block))) > 0 && !q.skipsEqualVersion(&set, g.BlockOfBranch(f))
 			})

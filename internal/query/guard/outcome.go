@@ -71,7 +71,7 @@ func (cs *Checks) lostClaim(f *ir.Func, n *ir.Node, by signal) lostClaim {
 	if n.ResultsIgnored || isHelper && !hasValue {
 		by &^= byValue | byRow
 	}
-	return lostClaim{cs: cs, graph: cfg.NewGraph(f), f: f, n: n, by: by}
+	return lostClaim{cs: cs, graph: cfg.GraphOf(f), f: f, n: n, by: by}
 }
 
 // signalOf returns how the write e of call n tells that it took no effect.

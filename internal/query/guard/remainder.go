@@ -30,7 +30,7 @@ func (fd *footprintFinder) footprintAlong(path []paths.Frame) *footprint {
 		}
 		for _, at := range path[:end] {
 			for n := range at.Func.Calls() {
-				if n != at.Node && cfg.NewGraph(at.Func).OnSamePath(n, at.Node) {
+				if n != at.Node && cfg.GraphOf(at.Func).OnSamePath(n, at.Node) {
 					t.addCall(at.Func, n)
 				}
 			}
@@ -57,7 +57,7 @@ func (fd *footprintFinder) withCallbacks(whole *footprint, path []paths.Frame) *
 func (fd *footprintFinder) hasLargeNeighbor(at paths.Frame) bool {
 	isLarge := func(g *ir.Func) bool { return fd.footprintOf(g).isTruncated() }
 	for n := range at.Func.Calls() {
-		if n != at.Node && cfg.NewGraph(at.Func).OnSamePath(n, at.Node) && slices.ContainsFunc(fd.Callees(at.Func, n), isLarge) {
+		if n != at.Node && cfg.GraphOf(at.Func).OnSamePath(n, at.Node) && slices.ContainsFunc(fd.Callees(at.Func, n), isLarge) {
 			return true
 		}
 	}
@@ -69,7 +69,7 @@ func (fd *footprintFinder) hasLargeNeighbor(at paths.Frame) bool {
 // together with the last call of path, and without a failure in between.
 func (fd *footprintFinder) changesAfter(path []paths.Frame, block int, changes func(*footprint) bool) bool {
 	for i, at := range slices.Backward(path) {
-		g := cfg.NewGraph(at.Func)
+		g := cfg.GraphOf(at.Func)
 		from := block
 		if i < len(path)-1 {
 			from = g.BlockOf(at.Node)
@@ -98,7 +98,7 @@ func (fd *footprintFinder) changesAfter(path []paths.Frame, block int, changes f
 // path satisfies changes.
 func (fd *footprintFinder) changesOnPath(path []paths.Frame, changes func(*footprint) bool) bool {
 	return slices.ContainsFunc(path, func(at paths.Frame) bool {
-		g := cfg.NewGraph(at.Func)
+		g := cfg.GraphOf(at.Func)
 		here := g.BlockOf(at.Node)
 		onPath := func(block int) bool { return g.Follows(here, block) || g.Follows(block, here) }
 		onPathCall := func(n *ir.Node) bool { return n != at.Node && onPath(g.BlockOf(n)) }

@@ -44,7 +44,7 @@ func (cs *Checks) IsIgnoredClaim(f *ir.Func, n *ir.Node, e *ir.Effect) bool {
 // readsAfter reports whether f reads the table again after the claim.
 func readsAfter(f *ir.Func, claim *ir.Node, table string) bool {
 	reads := func(e *ir.Effect) bool { return e.Kind == catalog.Read && e.Table == table }
-	g := cfg.NewGraph(f)
+	g := cfg.GraphOf(f)
 	return f.Any(func(n *ir.Node) bool { return n.HasEffect(reads) && g.Before(claim, n) })
 }
 
@@ -61,7 +61,7 @@ func (cs *Checks) isInboxInsert(f *ir.Func, n *ir.Node, e *ir.Effect) bool {
 		return false
 	}
 	// Creating a row after other writes, or one that the function then updates, is not a claim.
-	g := cfg.NewGraph(f)
+	g := cfg.GraphOf(f)
 	updatesRow := func(x *ir.Effect) bool { return x.Table == e.Table && x.Op == catalog.Update }
 	for m := range f.Calls() {
 		writesEarlier := m.Kind == ir.NodeCall && g.Before(m, n) && summary.CallReaches(cs.prog.Summary, m, ir.Writes)

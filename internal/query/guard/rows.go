@@ -84,7 +84,7 @@ func (fd *writeFinder) PrecedesOwnDelete(chain *paths.Chain, o *store.Overwrite,
 			return false
 		}
 		at := chain.Path[len(chain.Path)-1]
-		g := cfg.NewGraph(at.Func)
+		g := cfg.GraphOf(at.Func)
 		return !slices.ContainsFunc(g.Decisions(w.chain.Path[len(chain.Path)-1].Node), func(d cfg.Decision) bool {
 			return !d.If.TestsError() && g.RequiredSide(d.Index, g.BlockOf(at.Node)) != d.Side // the delete is optional
 		})
@@ -168,7 +168,7 @@ func mayTolerateConflict(at paths.Frame) bool {
 // requiresResult reports whether every path to the call at passes a test of one of
 // the given kinds on the result of n.
 func (fd *writeFinder) requiresResult(at paths.Frame, n *ir.Node, kinds ...ir.TestKind) bool {
-	goal := cfg.NewGraph(at.Func).BlockOf(at.Node)
+	goal := cfg.GraphOf(at.Func).BlockOf(at.Node)
 	return !cfg.Reaches(func(i int) bool { return i == goal }, func(i int) []int {
 		b := &at.Func.Blocks[i]
 		for _, t := range b.CallTests() {
@@ -203,7 +203,7 @@ func columnIndex(columns []sqltext.Column, name string) int {
 // than chain b, or -1 if one delivery cannot run them in that order.
 func (fd *writeFinder) precedes(a, b *paths.Chain) int {
 	i := ir.Fork(a.Path, b.Path)
-	if i >= 0 && a.Path[i].Node.Kind == ir.NodeCall && cfg.NewGraph(a.Path[i].Func).Before(a.Path[i].Node, b.Path[i].Node) {
+	if i >= 0 && a.Path[i].Node.Kind == ir.NodeCall && cfg.GraphOf(a.Path[i].Func).Before(a.Path[i].Node, b.Path[i].Node) {
 		return i
 	}
 	return -1
@@ -218,7 +218,7 @@ func isUnset(o *ir.Lineage) bool {
 // last call of the chain.
 func (fd *writeFinder) followsInsert(chain *paths.Chain) bool {
 	l := chain.Path[len(chain.Path)-1]
-	g := cfg.NewGraph(l.Func)
+	g := cfg.GraphOf(l.Func)
 	return l.Func.Any(func(n *ir.Node) bool {
 		return n != l.Node && n.HasEffect(func(e *ir.Effect) bool { return e.Kind == catalog.Write && e.Op == catalog.Insert }) && g.Before(n, l.Node)
 	})
@@ -226,7 +226,7 @@ func (fd *writeFinder) followsInsert(chain *paths.Chain) bool {
 
 // publishesBefore reports whether a publish may precede the call l in its function.
 func (fd *writeFinder) publishesBefore(l paths.Frame) bool {
-	g := cfg.NewGraph(l.Func)
+	g := cfg.GraphOf(l.Func)
 	return l.Func.Any(func(n *ir.Node) bool {
 		return n != l.Node && n.IsCall() && g.Before(n, l.Node) && summary.CallReaches(fd.prog.Summary, n, ir.Publishes)
 	})

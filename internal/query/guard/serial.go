@@ -49,7 +49,7 @@ func (fd *Finder) EnclosingLock(chain *paths.Chain) verdict.Reason {
 		// A call on the chain counts if it wraps a closure, as WithLock does.
 		wraps := i+1 < len(chain.Path) && chain.Path[i+1].Func.Parent == at.Func.Symbol
 		for n := range at.Func.Calls() {
-			encloses := cfg.NewGraph(at.Func).Before(n, at.Node) || (n == at.Node && wraps)
+			encloses := cfg.GraphOf(at.Func).Before(n, at.Node) || (n == at.Node && wraps)
 			switch {
 			case !encloses:
 			case fd.isNamedLock(at.Func, n), n == at.Node && fd.locksAroundClosure(chain.Path[i:]), n != at.Node && fd.keepsLock(chain.UpTo(at.Func), n):

@@ -31,7 +31,7 @@ import (
 // Only the tests of the message that satisfy selects count, and none of the configuration or an error.
 func (fd *code) isAvoidable(upper *paths.Chain, block int, selects func(*ir.Predicate) bool) bool {
 	at := upper.Path[len(upper.Path)-1]
-	g := cfg.NewGraph(at.Func)
+	g := cfg.GraphOf(at.Func)
 	goal := g.BlockOf(at.Node)
 	if g.Dominates(block, goal) {
 		return false
@@ -137,7 +137,7 @@ func (fd *code) alwaysReleases(f *ir.Func, n, release *ir.Node, inMemory bool) b
 		seesError := g.Parent != "" || slices.ContainsFunc(g.Params, func(q ir.Param) bool { return q.Type == "error" })
 		return seesError && len(g.Blocks) > 1 && slices.ContainsFunc(g.Blocks, func(b ir.Block) bool { return b.If != nil })
 	}
-	switch g := cfg.NewGraph(f); {
+	switch g := cfg.GraphOf(f); {
 	case slices.ContainsFunc(fd.Callees(f, release), mayKeepKey):
 		return false
 	case release.Kind == ir.NodeDefer:
@@ -162,7 +162,7 @@ func (fd *code) testsReleasedLock(f *ir.Func, branch *ir.Predicate) bool {
 // signal: it skips the call if n comes first, and may roll it back otherwise.
 func (fd *code) reactionTo(n *ir.Node, by signal, at paths.Frame) reaction {
 	return fd.reactions.Get(reactionQuery{n, at.Node, by}, func(reactionQuery) reaction {
-		if cfg.NewGraph(at.Func).Before(n, at.Node) {
+		if cfg.GraphOf(at.Func).Before(n, at.Node) {
 			return fd.checks.lostClaim(at.Func, n, by).skips(at.Node)
 		}
 		return fd.checks.lostClaim(at.Func, n, by).undoes()

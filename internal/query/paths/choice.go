@@ -63,7 +63,7 @@ func mayDiscardTx(f *ir.Func, begin *ir.Node, choice *ir.Value) bool {
 	if begin == nil || !isBegin(begin) || f.Any(captures) {
 		return false
 	}
-	g := cfg.NewGraph(f)
+	g := cfg.GraphOf(f)
 	return f.Any(func(n *ir.Node) bool {
 		return n != begin && slices.Contains(n.Args, choice) && g.Dominates(g.BlockOf(begin), g.BlockOf(n))
 	})

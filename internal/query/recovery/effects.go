@@ -118,7 +118,7 @@ func (p *Index) findCallees(n *ir.Node) []*ir.Func {
 // EffectsBefore yields the effects that the function of s may have up to its first
 // event, and before its second.
 func (p *Index) EffectsBefore(s *paths.Candidate) iter.Seq[Query] {
-	graph, first, second := cfg.NewGraph(s.Func), s.First.Node(), s.Second.Node()
+	graph, first, second := cfg.GraphOf(s.Func), s.First.Node(), s.Second.Node()
 	var calls []*ir.Node
 	for n := range s.Func.All() {
 		if n == first || graph.Before(n, first) || graph.Precedes(n, second) {

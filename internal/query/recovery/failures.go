@@ -158,7 +158,7 @@ func (f failure) succeeds() chance {
 }
 
 func (f failure) aftermath(goal *ir.Node) cfg.Aftermath {
-	return cfg.NewGraph(f.Func).After(f.Node, f.results, goal)
+	return cfg.GraphOf(f.Func).After(f.Node, f.results, goal)
 }
 
 // runs returns the chance that goal, a node of the same function, follows the failure.
@@ -228,7 +228,7 @@ func (s *Steps) afterFailure(send Query, mark Statement) chance {
 // collects returns the chance that the failed row is in a list that is marked after the loop.
 // feedsMark selects the appends to that list.
 func (f failure) collects(feedsMark func(*ir.Node) bool) chance {
-	graph := cfg.NewGraph(f.Func)
+	graph := cfg.GraphOf(f.Func)
 	var chances []chance
 	for n := range f.Func.Calls() {
 		switch {
@@ -251,7 +251,7 @@ func (f failure) collects(feedsMark func(*ir.Node) bool) chance {
 
 // setsAside reports whether a failed row goes to a dead-letter queue or table before goal marks it.
 func (s *Steps) setsAside(f failure, goal *ir.Node) bool {
-	graph := cfg.NewGraph(f.Func)
+	graph := cfg.GraphOf(f.Func)
 	var answers []*ir.Node
 	for n := range f.Func.Calls() {
 		if graph.Before(f.Node, n) && graph.Precedes(n, goal) && graph.OnErrorPath(n) {
@@ -269,7 +269,7 @@ func (s *Steps) setsAside(f failure, goal *ir.Node) bool {
 
 // isConditional reports whether an argument of the function of c may tell it to skip c.
 func isConditional(c ir.Call) bool {
-	return slices.ContainsFunc(cfg.NewGraph(c.Func).Decisions(c.Node), func(d cfg.Decision) bool {
+	return slices.ContainsFunc(cfg.GraphOf(c.Func).Decisions(c.Node), func(d cfg.Decision) bool {
 		switch {
 		case d.If == nil, cfg.InLoop(c.Func, d.Index, d.Index), d.If.Handle != nil, requiresPresence(d):
 			return false
@@ -313,7 +313,7 @@ func isInText(mark Statement, column string) bool {
 
 // branchesOnSuccess reports whether some code before goal runs only if the call of f succeeds.
 func (f failure) branchesOnSuccess(goal *ir.Node) bool {
-	graph := cfg.NewGraph(f.Func)
+	graph := cfg.GraphOf(f.Func)
 	for i, b := range f.Func.Blocks {
 		if b.If == nil || !slices.ContainsFunc(cfg.Sources(f.Func, b.If.Key), f.isShownBy) || graph.RequiredSide(i, graph.BlockOf(goal)) >= 0 {
 			continue

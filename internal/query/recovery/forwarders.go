@@ -125,7 +125,7 @@ func isData(from ir.Sources) bool { return from&^(ir.FromConst|ir.FromNondetermi
 // follow records a forwarder if the calls after scan send its rows and mark them.
 func (ff *forwarderFilter) follow(r *Relay, scan Query) {
 	f := scan.Path[0].Func
-	graph := cfg.NewGraph(f)
+	graph := cfg.GraphOf(f)
 	after := slices.DeleteFunc(slices.Clone(f.Nodes), func(n *ir.Node) bool { return n == nil || !graph.Before(scan.Path[0].Node, n) })
 	var sends, marks []Query
 	for q := range ff.effectsOf(f, after...) {

@@ -269,7 +269,7 @@ func isDetached(path []ir.Call) bool {
 
 // waitsAfter reports whether the function of c goes on to wait for a goroutine.
 func waitsAfter(c ir.Call) bool {
-	graph := cfg.NewGraph(c.Func)
+	graph := cfg.GraphOf(c.Func)
 	waits := func(n *ir.Node) bool {
 		return n.ReceivesFromChannel() || heuristic.WaitCall.Matches(n.Text)
 	}

@@ -81,7 +81,7 @@ func (p *Index) addPoller(index pollerIndex, r *Relay, head int) {
 
 // callsFromPublish returns those of the calls of f that publish or may follow one that does.
 func (p *Index) callsFromPublish(f *ir.Func, calls []*ir.Node) []*ir.Node {
-	graph, publishes := cfg.NewGraph(f), p.reaches(ir.Publishes)
+	graph, publishes := cfg.GraphOf(f), p.reaches(ir.Publishes)
 	return slices.DeleteFunc(slices.Clone(calls), func(n *ir.Node) bool {
 		return !slices.ContainsFunc(calls, func(m *ir.Node) bool { return publishes(m) && (m == n || graph.Precedes(m, n)) })
 	})
@@ -90,7 +90,7 @@ func (p *Index) callsFromPublish(f *ir.Func, calls []*ir.Node) []*ir.Node {
 // callsAfterLoop returns those of the calls outside a loop of f that follow its publish,
 // other than to handle an error.
 func callsAfterLoop(f *ir.Func, publish *ir.Node, outside []*ir.Node) []*ir.Node {
-	graph := cfg.NewGraph(f)
+	graph := cfg.GraphOf(f)
 	return slices.DeleteFunc(slices.Clone(outside), func(n *ir.Node) bool {
 		return !graph.Precedes(publish, n) || graph.OnErrorPath(n)
 	})
@@ -292,7 +292,7 @@ func unresolvedFilter(x poll) verdict.Reason {
 // reads and changes state. Such an operation announces its own change, not a lost one.
 func (p *Index) recoversMessages(x Poller) bool {
 	isOperation := func(c ir.Call) bool {
-		graph := cfg.NewGraph(c.Func)
+		graph := cfg.GraphOf(c.Func)
 		before := func(kind ir.Kinds) bool {
 			return c.Func.Any(func(n *ir.Node) bool {
 				return graph.Precedes(n, c.Node) && (p.reaches(kind)(n) ||

@@ -319,7 +319,7 @@ func (p *Index) findHandoff(r *Relay) (found []Query) {
 			for n := range at.Func.Calls() {
 				switch {
 				case seen[n], n.Entry != nil, !n.ErrResult, n.DataResult:
-				case !takesContext(n), !n.SharesOrigin(at.Node), cfg.NewGraph(at.Func).OnErrorPath(n):
+				case !takesContext(n), !n.SharesOrigin(at.Node), cfg.GraphOf(at.Func).OnErrorPath(n):
 				case n.Static == "" || p.reaches(ir.Writes|ir.CallsParam)(n):
 					path := append(slices.Clip(m.Path[:depth]), ir.Call{Func: at.Func, Node: n})
 					seen[n], found = true, append(found, Query{path, &ir.Effect{Kind: catalog.SideEffect}, n})
@@ -366,7 +366,7 @@ func Precedes(a, b Query) bool {
 	if x.Kind == ir.NodeDefer || y.Kind == ir.NodeDefer {
 		return x.Kind != ir.NodeDefer
 	}
-	return cfg.NewGraph(a.Path[i].Func).Precedes(x, y)
+	return cfg.GraphOf(a.Path[i].Func).Precedes(x, y)
 }
 
 // SendsRows reports whether some function publishes what the statement has read.

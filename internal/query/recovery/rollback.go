@@ -89,7 +89,7 @@ func (s *Steps) commitAfterFailure(send Query) chance {
 	for depth, at := range slices.Backward(send.Path) {
 		var chances []chance
 		for q := range s.index.effectsOf(at.Func, at.Func.Nodes...) {
-			if n := q.Path[0].Node; q.Effect.Kind == catalog.Commit && cfg.NewGraph(at.Func).Precedes(at.Node, n) {
+			if n := q.Path[0].Node; q.Effect.Kind == catalog.Commit && cfg.GraphOf(at.Func).Precedes(at.Node, n) {
 				chances = append(chances, s.failureAt(send, depth).runs(n))
 			}
 		}

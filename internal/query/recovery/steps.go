@@ -82,5 +82,5 @@ func leadsTo(a, b Query) bool {
 	}
 	i := Fork(a, b)
 	f, x, y := a.Path[i].Func, a.Path[i].Node, b.Path[i].Node
-	return cfg.NewGraph(f).Before(x, y) || x.InLoop && !cfg.InLoop(f, f.BlockOf(y), cfg.InnermostLoop(f, f.BlockOf(x)))
+	return cfg.GraphOf(f).Before(x, y) || x.InLoop && !cfg.InLoop(f, f.BlockOf(y), cfg.InnermostLoop(f, f.BlockOf(x)))
 }
