@@ -155,9 +155,8 @@ func (g Graph) Load(ctx context.Context) (*Result, error) {
 	return l.result(), nil
 }
 
-// heapPerLine is a low estimate of the bytes that a line of code takes once its syntax, types,
-// SSA form and effects are all in memory.
-const heapPerLine = 5 << 10
+// heapPerLine is a low estimate of the peak heap of a run, in bytes for each line of code.
+const heapPerLine = 7 << 10
 
 // linesWithBodies counts the lines of the function bodies that will be analyzed.
 func (l *loader) linesWithBodies() (lines uint64) {
