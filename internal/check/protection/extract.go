@@ -26,6 +26,7 @@ type extractor struct {
 	inlined   map[*ir.Func]bool
 	relays    map[*ir.Func][]*recovery.Relay
 	calls     memo.Map[*ir.Func, []ir.Call]
+	tested    memo.Map[ir.Call, []guard.Test]
 	reactions memo.Map[stimulus, *reaction]
 }
 
@@ -119,7 +120,7 @@ type builder struct {
 // the callees of entry start flows of their own.
 func (x *extractor) flowOf(entry *ir.Func) Flow {
 	b := &builder{extractor: x, flow: Flow{Entry: ir.DeclaredName(entry.Symbol)}}
-	if b.inline(nil, entry); b.isFull() {
+	if b.inline(make([]ir.Call, 0, 32), entry); b.isFull() {
 		return Flow{}
 	}
 	for _, f := range b.entered {
@@ -148,6 +149,7 @@ func (x *extractor) flowOf(entry *ir.Func) Flow {
 	b.setTransactions()
 	b.setGuards()
 	index := map[ir.Call]int{}
+	b.flow.Steps = make([]Step, 0, len(b.steps))
 	for _, o := range b.steps {
 		b.setSequels(o)
 		for _, c := range o.path {

@@ -79,10 +79,19 @@ func (b *builder) protects(g Guard, o *occurrence) bool {
 	return sameTable(g.Table, o.Target) || o.sets(g.Column) && (g.Table == "" || o.Table == "")
 }
 
-// guardsAt returns the tests by which the last function of path decides to make its call, or what
-// state to pass to it.
+// guardsAt returns the guards in the last function of path.
 func (x *extractor) guardsAt(path []ir.Call) *guardSet {
-	c := last(path)
+	set := &guardSet{}
+	for _, t := range x.tested.Get(last(path), x.testsBefore) {
+		toTest := t.PathFrom(path)
+		set.branches += ir.Btoi(!x.testsOnlyMessage(toTest, t))
+		set.guards = append(set.guards, x.guardsOf(toTest, t)...)
+	}
+	return set
+}
+
+// testsBefore returns the tests by which a function decides to make the call c, or what state to pass to it.
+func (x *extractor) testsBefore(c ir.Call) []guard.Test {
 	g := cfg.GraphOf(c.Func)
 	decisions := g.Decisions(c.Node)
 	for _, a := range c.Func.Assigns {
@@ -107,15 +116,12 @@ func (x *extractor) guardsAt(path []ir.Call) *guardSet {
 		}
 	}
 	slices.SortStableFunc(tests, func(a, b guard.Test) int { return ir.Btoi(a.Side < 0) - ir.Btoi(b.Side < 0) })
-	set, seen := &guardSet{}, map[*ir.Predicate]bool{}
-	for _, t := range tests {
-		if !seen[t.Predicate] {
-			seen[t.Predicate] = true
-			set.branches += ir.Btoi(!x.testsOnlyMessage(t.PathFrom(path), t))
-			set.guards = append(set.guards, x.guardsOf(t.PathFrom(path), t)...)
-		}
-	}
-	return set
+	seen := map[*ir.Predicate]bool{}
+	return slices.DeleteFunc(tests, func(t guard.Test) bool {
+		isRepeated := seen[t.Predicate]
+		seen[t.Predicate] = true
+		return isRepeated
+	})
 }
 
 // testsOnlyMessage reports whether t compares a part of the message with a constant, and so cannot be a guard.

@@ -50,8 +50,9 @@ func EffectsOf(n *ir.Node) []ir.Effect {
 
 // Accesses returns the store accesses of n and its callees.
 func (cs *Checks) Accesses(f *ir.Func, n *ir.Node) []Access {
-	var out []Access
-	for _, x := range cs.callAccesses(f, n) {
+	list := cs.callAccesses(f, n)
+	out := slices.Grow([]Access(nil), len(list))
+	for _, x := range list {
 		out = append(out, *x)
 	}
 	return out

@@ -127,7 +127,10 @@ func (w *Walker) emitSend(act *activation, s *State, n *ir.Node) {
 	if n.Delivery || len(n.Consumed()) > 0 { // a select that also receives
 		w.emitReceive(act, s, n)
 	}
-	if len(n.ArgLineage) > 0 && slices.ContainsFunc(n.Args, isSharedChannel) && !slices.ContainsFunc(n.Args, w.Prog.Summary.ChannelHasNoEffect) {
+	handsOver := func(n *ir.Node) bool {
+		return slices.ContainsFunc(n.Args, isSharedChannel) && !slices.ContainsFunc(n.Args, w.Prog.Summary.ChannelHasNoEffect)
+	}
+	if len(n.ArgLineage) > 0 && w.cache.sharedSends.Get(n, handsOver) {
 		w.emit(act, s, n, Event{Kind: Sent})
 	}
 }
