@@ -60,5 +60,5 @@ func growth(live uint64) uint64 {
 		// Marking gets slower as the heap grows, so the part beyond this size may double.
 		largeHeap = 1 << 30
 	)
-	return max(headroom, live/2, live-min(live, largeHeap))
+	return max(headroom, live*2/5, live-min(live, largeHeap))
 }
