@@ -2,6 +2,7 @@ package impact
 
 import (
 	"cmp"
+	"fmt"
 	"regexp"
 	"slices"
 	"strings"
@@ -23,17 +24,24 @@ const (
 	surely
 )
 
+// A Linker finds the receivers of findings among the consumers in All.
+type Linker struct {
+	All     []finding.Consumer
+	byRoute memo.Map[string, []finding.Consumer]
+}
+
 // Link gives a producer's finding the consumers that receive its messages or, if there are
 // none, those that may. It must be called at most once for f.
-func Link(f *finding.Finding, all []finding.Consumer) {
+func (l *Linker) Link(f *finding.Finding) {
 	if f.Route == nil {
 		return
 	}
-	f.Consumers = Receivers(*f.Route, all)
+	receivers := l.byRoute.Get(fmt.Sprintf("%q", *f.Route), func(string) []finding.Consumer { return Receivers(*f.Route, l.All) })
+	f.Consumers = slices.Clone(receivers)
 	switch {
 	case slices.ContainsFunc(f.Consumers, func(c finding.Consumer) bool { return !c.Possible && c.Stores }):
 		f.Rank.Add(storingConsumerScore, "a consumer stores the message")
-	case len(f.Consumers) == 0 && slices.ContainsFunc(all, func(c finding.Consumer) bool { return c.Broker == f.Route.Broker }):
+	case len(f.Consumers) == 0 && slices.ContainsFunc(l.All, func(c finding.Consumer) bool { return c.Broker == f.Route.Broker }):
 		f.Rank.Add(noConsumerScore, "the handlers of this broker take other topics")
 	}
 }

@@ -28,6 +28,8 @@ type extractor struct {
 	calls     memo.Map[*ir.Func, []ir.Call]
 	tested    memo.Map[ir.Call, []guard.Test]
 	reactions memo.Map[stimulus, *reaction]
+	// occurrences are large, so each builder reuses those of the previous one.
+	occurrences []*occurrence
 }
 
 // Extract returns the flows of p. It stops early if ctx is done.
@@ -114,6 +116,7 @@ type builder struct {
 	// steps become those of the flow. ends are the acks, commits and returns.
 	steps, ends []*occurrence
 	entered     []*ir.Func
+	added       int // the number of occurrences in use
 }
 
 // flowOf returns the flow that starts at entry. If that is too large it has no steps, and

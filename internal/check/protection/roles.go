@@ -18,7 +18,12 @@ import (
 
 // add records a step at the end of path.
 func (b *builder) add(path []ir.Call, role Role, verb string) *occurrence {
-	o := &occurrence{Step: Step{Role: role, Verb: verb}, path: slices.Clone(path)}
+	if b.added == len(b.occurrences) {
+		b.occurrences = append(b.occurrences, new(occurrence))
+	}
+	o := b.occurrences[b.added]
+	b.added++
+	*o = occurrence{Step: Step{Role: role, Verb: verb}, path: slices.Clone(path)}
 	if role >= ack {
 		b.ends = append(b.ends, o)
 	} else {

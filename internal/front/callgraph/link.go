@@ -93,9 +93,9 @@ func (p *Linker) implementing(c candidates, named types.Type) []types.Type {
 	list, ok := c.implementers[named]
 	if !ok {
 		programs := p.out.binariesOfType(named)
-		list = c.ByMethod.Implementing(named, func(t types.Type, iface *types.Interface) bool {
+		list = slices.Collect(c.ByMethod.Implementing(named, func(t types.Type, iface *types.Interface) bool {
 			return programs.Intersects(c.binaries[t]) && types.Implements(t, iface)
-		})
+		}))
 		c.implementers[named] = list
 	}
 	return list

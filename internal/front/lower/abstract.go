@@ -3,6 +3,7 @@ package lower
 import (
 	"cmp"
 	"go/types"
+	"iter"
 	"slices"
 	"sync"
 
@@ -155,13 +156,18 @@ func (ix *abstractIndex) isUnimplemented(t types.Type) bool {
 	case ix.p.ImportsImplement == nil && named != nil && !ix.isOwn(t), ix.p.ImportsImplement != nil && ix.p.ImportsImplement(t):
 		return false
 	}
-	return len(slices.DeleteFunc(ix.implementing(t), ix.isStubType)) == 0
+	for candidate := range ix.implementing(t) {
+		if !ix.isStubType(candidate) {
+			return false
+		}
+	}
+	return true
 }
 
-// implementing returns the types that may implement the interface t. If either is generic,
+// implementing yields the types that may implement the interface t. If either is generic,
 // the names of the methods decide.
-func (ix *abstractIndex) implementing(t types.Type) []types.Type {
-	byName := func(index ssax.MethodIndex) []types.Type {
+func (ix *abstractIndex) implementing(t types.Type) iter.Seq[types.Type] {
+	byName := func(index ssax.MethodIndex) iter.Seq[types.Type] {
 		return index.Implementing(t, func(candidate types.Type, iface *types.Interface) bool {
 			lacks := func(m *types.Func) bool { return !slices.Contains(index[m.Name()], candidate) }
 			return !slices.ContainsFunc(slices.Collect(iface.Methods()), lacks)
@@ -176,7 +182,14 @@ func (ix *abstractIndex) implementing(t types.Type) []types.Type {
 	for m := range iface.Methods() {
 		candidates[m.Name()] = s.bySignature[ssax.KeyOfMethod(m.Name(), m.Signature())]
 	}
-	return append(candidates.Implementing(t, types.Implements), byName(s.generic)...)
+	return func(yield func(types.Type) bool) {
+		for candidate := range candidates.Implementing(t, types.Implements) {
+			if !yield(candidate) {
+				return
+			}
+		}
+		byName(s.generic)(yield)
+	}
 }
 
 func (s *supply) addType(t types.Type, methods *types.MethodSet) {

@@ -46,7 +46,7 @@ func (s exitSearch) exits(instr ssa.Instruction) bool {
 		return true
 	}
 	if c.IsInvoke() {
-		list := s.implementing(c.Value.Type())
+		list := slices.Collect(s.implementing(c.Value.Type()))
 		if len(list) == 0 {
 			return isNamedFatal(c)
 		}

@@ -2,6 +2,7 @@ package ssax
 
 import (
 	"go/types"
+	"iter"
 	"strings"
 
 	"github.com/deliverylint/deliverylint/internal/know/catalog"
@@ -45,19 +46,20 @@ func (ix MethodIndex) Add(t types.Type, methods *types.MethodSet) {
 	}
 }
 
-// Implementing returns the types that implement an interface according to fits, except test
+// Implementing yields the types that implement an interface according to fits, except test
 // doubles. It checks only those that have the rarest of its methods.
-func (ix MethodIndex) Implementing(named types.Type, fits func(types.Type, *types.Interface) bool) (list []types.Type) {
+func (ix MethodIndex) Implementing(named types.Type, fits func(types.Type, *types.Interface) bool) iter.Seq[types.Type] {
 	iface, rarest := named.Underlying().(*types.Interface), ""
 	for m := range iface.Methods() {
 		if rarest == "" || len(ix[m.Name()]) < len(ix[rarest]) {
 			rarest = m.Name()
 		}
 	}
-	for _, t := range ix[rarest] {
-		if fits(t, iface) && !IsTestDouble(t) {
-			list = append(list, t)
+	return func(yield func(types.Type) bool) {
+		for _, t := range ix[rarest] {
+			if fits(t, iface) && !IsTestDouble(t) && !yield(t) {
+				return
+			}
 		}
 	}
-	return list
 }

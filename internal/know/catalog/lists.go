@@ -118,27 +118,35 @@ const (
 //go:embed lists.yaml
 var listsFile []byte
 
-var lists = sync.OnceValue(func() map[List][]string {
-	p, all := &problems{file: "lists.yaml"}, map[List][]string{}
+// A listItem is a text that other text may precede or follow, as marked by "...".
+type listItem struct {
+	text             string
+	anyStart, anyEnd bool
+}
+
+var lists = sync.OnceValue(func() map[List][]listItem {
+	p, all := &problems{file: "lists.yaml"}, map[List][]listItem{}
 	for _, list := range p.mapping(p.parseDocument(listsFile), "the file") {
-		all[List(list.key)] = p.texts(list)
+		for _, text := range p.texts(list) {
+			text, anyStart := strings.CutPrefix(text, "...")
+			text, anyEnd := strings.CutSuffix(text, "...")
+			all[List(list.key)] = append(all[List(list.key)], listItem{text, anyStart, anyEnd})
+		}
 	}
 	return all
 })
 
 // Has reports whether name matches an item of l.
 func (l List) Has(name string) bool {
-	return slices.ContainsFunc(lists()[l], func(item string) bool {
-		item, anyStart := strings.CutPrefix(item, "...")
-		item, anyEnd := strings.CutSuffix(item, "...")
+	return slices.ContainsFunc(lists()[l], func(item listItem) bool {
 		switch {
-		case anyStart && anyEnd:
-			return strings.Contains(name, item)
-		case anyStart:
-			return strings.HasSuffix(name, item)
-		case anyEnd:
-			return strings.HasPrefix(name, item)
+		case item.anyStart && item.anyEnd:
+			return strings.Contains(name, item.text)
+		case item.anyStart:
+			return strings.HasSuffix(name, item.text)
+		case item.anyEnd:
+			return strings.HasPrefix(name, item.text)
 		}
-		return name == item
+		return name == item.text
 	})
 }

@@ -129,13 +129,14 @@ func routeOf(s *subject) *finding.Route {
 // Link adds the consumers in all modules to q, and ranks q as the report ranks its findings.
 func (q *Question) Link(consumers []finding.Consumer) {
 	var route finding.Route
+	linker := impact.Linker{All: consumers}
 	for _, s := range q.Sites {
 		if s.route != nil {
 			route.Broker, route.Topics = s.route.Broker, append(route.Topics, s.route.Topics...)
 		}
 		if s.Reported && s.finding != nil {
 			f := *s.finding
-			impact.Link(&f, consumers)
+			linker.Link(&f)
 			if q.worst == nil || compareHarm(&f, q.worst) < 0 {
 				q.worst = &f
 			}

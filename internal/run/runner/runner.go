@@ -188,8 +188,9 @@ func problem(e load.Error) Problem {
 func (out *Result) finish() {
 	out.Findings = finding.Dedup(out.Findings)
 	finding.Fingerprint(out.Findings)
+	linker := impact.Linker{All: out.consumers}
 	for i := range out.Findings {
-		impact.Link(&out.Findings[i], out.consumers)
+		linker.Link(&out.Findings[i])
 	}
 	out.finishVerdicts()
 	gaps.Sort(out.Gaps)
