@@ -35,6 +35,17 @@ func Expect(size uint64) {
 	}
 }
 
+// Forget stops the heap from growing back to its earlier peak. Call it before a phase with
+// objects of other sizes: they do not fit the gaps that are left, and would take new memory.
+func Forget() {
+	mu.Lock()
+	defer mu.Unlock()
+	if peak > 0 {
+		peak = 0
+		setGoal()
+	}
+}
+
 // pace sets the goal of the next collection, and runs again after it.
 func pace(struct{}) {
 	mu.Lock()

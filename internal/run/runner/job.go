@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"github.com/deliverylint/deliverylint/internal/base/cache"
+	"github.com/deliverylint/deliverylint/internal/base/pacer"
 	"github.com/deliverylint/deliverylint/internal/base/textfile"
 	"github.com/deliverylint/deliverylint/internal/base/verdict"
 	"github.com/deliverylint/deliverylint/internal/check/engine"
@@ -175,6 +176,7 @@ func (out *Result) analyzeJob(ctx context.Context, cfg Config, j job, set *setti
 		return nil, ctx.Err()
 	}
 	timer.end("rules")
+	pacer.Forget()
 	failed = append(failed, a.Errors...)
 	a.suppress(set, j, res, failed)
 	a.applyAnswers(set, program)
