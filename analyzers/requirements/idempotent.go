@@ -30,8 +30,10 @@ func (c *checker) checkHandlers() (places []place) {
 			return
 		}
 		observed[handler] = true
-		// A declaration on the handler settles all of its doubts, and a setting all those about one symbol.
-		places = append(places, place{Site: s, why: why, cause: cmp.Or(why.Symbol, cmp.Or(handler, s.At.Func).Symbol)})
+		// A setting settles all doubts about one symbol. The others are kept apart by table, so
+		// that accepting one does not cover a write that loses its protection later.
+		cause := cmp.Or(why.Symbol, cmp.Or(handler, s.At.Func).Symbol+" "+tableOf(s))
+		places = append(places, place{Site: s, why: why, cause: cause})
 	}
 	c.observe(missinginbox.Run, add)
 	c.observe(effectunkeyed.Run, add)
@@ -46,6 +48,20 @@ func (c *checker) checkHandlers() (places []place) {
 		}
 	}
 	return places
+}
+
+// tableOf returns the table or entity that the last call of s writes, or "".
+func tableOf(s check.Site) string {
+	at := s.At
+	if len(s.Calls) > 0 {
+		at = last(s.Calls)
+	}
+	for i := range at.Node.Effects {
+		if e := &at.Node.Effects[i]; paths.IsWrite(e) {
+			return cmp.Or(e.TableNames()...)
+		}
+	}
+	return ""
 }
 
 func (c *checker) observe(rule func(*check.Pass), each func(check.Site, verdict.Reason)) {

@@ -39,7 +39,8 @@ func (c *Consumer) wrongSum(d amqp.Delivery) {
 
 func (c *Consumer) unknownLogs(d amqp.Delivery) {
 	c.db.Exec("INSERT INTO audit_log (what) VALUES ($1)", d.Body) // want cannot-verify "in 2 places"
-	c.db.Exec("INSERT INTO access_log (what) VALUES ($1)", d.Body)
+	c.db.Exec("INSERT INTO audit_log (what) VALUES ($1)", d.Type)
+	c.db.Exec("INSERT INTO access_log (what) VALUES ($1)", d.Body) // want cannot-verify "idempotent-handlers:"
 	d.Ack(false)
 }
 
