@@ -26,7 +26,7 @@ inputs:
     description: Write SARIF to this file too, relative to working-directory
     default: ""
   fail:
-    description: Whether findings fail the step, true or false; what can't be analyzed always does
+    description: Whether findings fail the step, true or false; exit code 2 always does
     default: "true"
   cache:
     description: Whether to keep deliverylint's cache between workflow runs, true or false
