@@ -211,7 +211,7 @@ func (w *Chains) To(f *ir.Func, n *ir.Node) []Chain {
 
 // Search is like To but also returns the limit that was exceeded, if any.
 func (w *Chains) Search(f *ir.Func, n *ir.Node) ([]Chain, limit.Limit) {
-	set := w.cache.chains.Get(Frame{f, n}, w.search)
+	set := w.cache.chains.Get(Frame{Func: f, Node: n}, w.search)
 	var out []Chain
 	for _, path := range set.paths {
 		if h, _ := w.Prog.Handlers.HandlerFor(path[0].Func.Symbol); !h.Settles(n) {
@@ -341,7 +341,7 @@ func (w *Chains) handlerCallers(f *ir.Func) []Frame {
 				continue
 			}
 			if w.Prog.Handlers.Reaches(f.Parent) {
-				out = append(out, Frame{parent, n})
+				out = append(out, Frame{Func: parent, Node: n})
 			}
 			for _, g := range w.From.Callees(parent, n) {
 				helpers[g] = true

@@ -52,7 +52,7 @@ func (s *State) hasBitsOf(t *State) bool {
 func (s *State) join(old *State, opts *Options) {
 	join := func(a, b Bits) Bits { return a&b | (a|b)&opts.May }
 	own := append(make(witnesses, 0, 16), s.witness...)
-	overwrite(&s.witness, old.witness)
+	s.witness = append(s.witness[:0], old.witness...)
 	s.witness.fill(own, opts.May)
 	s.witness.merge(own, opts.AllWitnesses)
 	s.Local, s.Inherited = join(s.Local, old.Local), join(s.Inherited, old.Inherited)

@@ -123,20 +123,12 @@ func (s *State) clone() *State { return new(State).assign(s) }
 func (s *State) assign(t *State) *State {
 	s.Local, s.Inherited, s.defers = t.Local, t.Inherited, t.defers
 	s.failed, s.expected, s.appends = t.failed, t.expected, t.appends
-	overwrite(&s.Txs, t.Txs)
-	overwrite(&s.outcomes, t.outcomes)
-	overwrite(&s.vals, t.vals)
-	overwrite(&s.loops, t.loops)
-	overwrite(&s.witness, t.witness)
+	s.Txs = append(s.Txs[:0], t.Txs...)
+	s.outcomes = append(s.outcomes[:0], t.outcomes...)
+	s.vals = append(s.vals[:0], t.vals...)
+	s.loops = append(s.loops[:0], t.loops...)
+	s.witness = append(s.witness[:0], t.witness...)
 	return s
-}
-
-// overwrite replaces the elements of list. For so few, a loop is faster than copy.
-func overwrite[S ~[]E, E Tx | outcome | nodeVals | loop | bitWitness](list *S, elems S) {
-	*list = (*list)[:0]
-	for i := range elems {
-		*list = append(*list, elems[i])
-	}
 }
 
 // set sets a bit of the path (tx -1) or of the transaction at an index.

@@ -294,7 +294,7 @@ func (w *Walker) closeLeaks(act *activation, e *exit) {
 func (w *Walker) resolvePending(act *activation, s *State, n *ir.Node, t target, r *funcSummary) {
 	for i, p := range r.pendings {
 		if p.each {
-			p.second, p.lifted = r.secondAt(i, Frame{act.f, n}), Witness{}
+			p.second, p.lifted = r.secondAt(i, Frame{Func: act.f, Node: n}), Witness{}
 			w.resolveEach(act, s, p)
 			continue
 		}
@@ -311,7 +311,7 @@ func (w *Walker) resolvePending(act *activation, s *State, n *ir.Node, t target,
 		if tx >= len(s.Txs) {
 			continue
 		}
-		switch at := (Frame{act.f, n}); {
+		switch at := (Frame{Func: act.f, Node: n}); {
 		case s.local(tx)&p.bit != 0:
 			first, _ := s.witnessOf(tx, p.bit)
 			w.report(act, p.category, first, r.secondAt(i, at), p.atFirst, p.bits|s.Local)

@@ -42,7 +42,7 @@ func (w *Walker) targets(act *activation, s *State, n *ir.Node) []target {
 		return s.agedLike(fn, inTree(w.symbolTargets(w.Prog.Calls.DirectFuncs(n.Dynamic, act.f.Symbol)), act.tree))
 	}
 	if act.resolved != n {
-		act.resolved, act.callees = n, w.cache.callees.Get(callInTree{Frame{act.f, n}, act.tree}, w.declaredTargets)
+		act.resolved, act.callees = n, w.cache.callees.Get(callInTree{Frame{Func: act.f, Node: n}, act.tree}, w.declaredTargets)
 	}
 	out := act.callees
 	if n.Iface != "" && len(out) > 1 && len(n.Args) > 0 {

@@ -87,7 +87,7 @@ func (l *writeLister) list(r *run, path []Frame, calls []runCall, holder int) {
 		if at == nil {
 			continue
 		}
-		here := append(slices.Clip(path), Frame{r.f, n})
+		here := append(slices.Clip(path), Frame{Func: r.f, Node: n})
 		for _, w := range at.writes {
 			for _, call := range slices.Backward(calls) {
 				w.at = call.lift(placements{w.at})[0]
