@@ -18,7 +18,7 @@ func (c *checker) checkPool() (places []place) {
 	return places
 }
 
-// checkJoin returns no reason if there is no transaction that w could be part of.
+// checkJoin requires w to be part of the open transaction. It returns no reason if w can join none.
 func (c *checker) checkJoin(w *write) verdict.Reason {
 	switch {
 	case w.Holder < 0, !w.canJoinTx():

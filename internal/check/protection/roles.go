@@ -62,7 +62,7 @@ func (b *builder) addEffect(path []ir.Call, e *ir.Effect) {
 	}
 }
 
-// identify sets what tells o from other steps. It waits until the flow is known not to be too large.
+// identify sets the fields that distinguish o from other steps. It runs only for flows within the size limit.
 func (b *builder) identify(o *occurrence) {
 	for _, c := range o.path {
 		o.Handled = o.Handled || b.IsHandler(c.Func)

@@ -31,7 +31,7 @@ type activation struct {
 	done     map[*ir.Node]bool
 	pendSeen map[pendingKey]bool
 
-	// callees holds the declared targets of resolved, the latest call.
+	// resolved is the latest call whose declared targets were looked up, and callees holds them.
 	resolved *ir.Node
 	callees  []target
 

@@ -13,7 +13,7 @@ type workspace struct {
 	queues     []blockQueue
 	exits      []exit
 	exitStates stateSet
-	// states holds those before the current node, and next those after it.
+	// states and next are the buffers for the states before and after the current node.
 	states, next []*State
 }
 
@@ -27,7 +27,7 @@ func (w *Walker) workspaceFor(f *ir.Func) *workspace {
 	s.queues = slices.Grow(s.queues[:0], len(f.Blocks))[:len(f.Blocks)]
 	for i := range s.queues {
 		q := &s.queues[i]
-		q.empty()
+		q.clear()
 		q.visited, q.seen = false, nil
 	}
 	s.pool.free, s.pool.taken = s.pool.free[:0], 0
@@ -40,7 +40,7 @@ func (w *Walker) workspaceFor(f *ir.Func) *workspace {
 // callee, and most of these are merged away at once, so allocating them would be much of
 // the cost of a walk.
 type statePool struct {
-	// The current walk has used the first taken states of all, and has released those in free.
+	// The current walk has taken the states in all[:taken], and has released those in free.
 	all, free []*State
 	taken     int
 	// sweep counts the calls of release. It marks the states that the latest one has seen.

@@ -197,6 +197,11 @@ type exitDetails struct {
 	vals  []value
 }
 
+// describe reports whether d holds the details of e.
+func (d *exitDetails) describe(e exit) bool {
+	return slices.Equal(d.txs, e.state.Txs) && slices.Equal(d.cells, e.state.outcomes) && slices.Equal(d.vals, e.vals)
+}
+
 // summarize returns the summaries of exits.
 func summarize(exits ...exit) []exitSummary {
 	out := make([]exitSummary, len(exits))
@@ -204,7 +209,7 @@ func summarize(exits ...exit) []exitSummary {
 	var witness witnesses
 	for i, e := range exits {
 		s := e.state
-		if details == nil || !slices.Equal(details.txs, s.Txs) || !slices.Equal(details.cells, s.outcomes) || !slices.Equal(details.vals, e.vals) {
+		if details == nil || !details.describe(e) {
 			details = &exitDetails{slices.Clone(s.Txs), slices.Clone(s.outcomes), e.vals}
 		}
 		if !slices.Equal(witness, s.witness) {

@@ -239,7 +239,7 @@ func skipped(s *State) *funcSummary {
 	return &funcSummary{input: s, returns: summarize(exit{state: s})}
 }
 
-// noExits is the first approximation of a recursive function.
+// noExits is the summary that a recursive call uses until the first walk of its function ends.
 var noExits = new(funcSummary)
 
 // A blockQueue holds the states that wait at a block.
@@ -253,7 +253,7 @@ type blockQueue struct {
 
 func (q *blockQueue) isEmpty() bool { return len(q.bySide[0])+len(q.bySide[1]) == 0 }
 
-func (q *blockQueue) empty() { q.bySide[0], q.bySide[1] = q.bySide[0][:0], q.bySide[1][:0] }
+func (q *blockQueue) clear() { q.bySide[0], q.bySide[1] = q.bySide[0][:0], q.bySide[1][:0] }
 
 // blocks propagates s through the function's blocks until no new state appears. It
 // sweeps them in order and repeats each loop before leaving it, so that a block
@@ -319,7 +319,7 @@ func (w *Walker) dequeue(space *workspace, block int) []*State {
 	b := &act.f.Blocks[block]
 	space.states = append(append(space.states[:0], q.bySide[0]...), q.bySide[1]...)
 	states := space.states
-	q.empty()
+	q.clear()
 	for _, s := range states {
 		s.appends = w.opts.AllWitnesses != 0 && (s.appends || b.Appends)
 	}
