@@ -37,6 +37,7 @@ func TestCommand(t *testing.T) {
 	t.Run("v2", func(t *testing.T) { runScripts(t, "testdata/v2", "testdata/v2", vars) })
 	t.Run("v3", func(t *testing.T) { runScripts(t, "testdata/v3", "testdata/v3", vars) })
 	t.Run("v4", func(t *testing.T) { runScripts(t, "testdata/v4", "testdata/v4", vars) })
+	t.Run("v5", func(t *testing.T) { runScripts(t, "testdata/v5", "testdata/v5", vars) })
 }
 
 // runScripts runs each script of dir in a copy of the folder files.
@@ -74,6 +75,7 @@ func TestActionAndHooks(t *testing.T) {
 		"v2/action.yml": "action.yml", "v2/hooks.yml": ".pre-commit-hooks.yaml",
 		"v3/action.yml": "action.yml", "v3/hooks.yml": ".pre-commit-hooks.yaml",
 		"v4/action.yml": "action.yml", "v4/hooks.yml": ".pre-commit-hooks.yaml",
+		"v5/action.yml": "action.yml", "v5/hooks.yml": ".pre-commit-hooks.yaml",
 	} {
 		want, errWant := os.ReadFile(filepath.Join("testdata", fixture))
 		got, errGot := os.ReadFile(filepath.Join("../..", current))

@@ -25,7 +25,8 @@ func TestDeclarations(t *testing.T) {
 	for _, pkg := range pkgs {
 		got = append(got, declarations(pkg.Types)...)
 	}
-	for _, list := range []string{"testdata/v2/api.list", "testdata/v3/api.list", "testdata/v4/api.list"} {
+	for _, release := range []string{"v2", "v3", "v4", "v5"} {
+		list := "testdata/" + release + "/api.list"
 		want, err := os.ReadFile(list)
 		if err != nil {
 			t.Fatal(err)

@@ -36,6 +36,11 @@
 // accepted finding and two bugs at positions. Its wired service also has an inbox,
 // and rows.sql holds typed events and an inbox row keyed by an outbox row's ID.
 //
+// The fixtures in testdata/v5 belong to commit 1250abb4. Its service declares SQL in
+// a comment and in the settings, and settings.yml and baseline.yml have each kind of
+// requirement. testdata/v5/change holds edits that remove protections, the report of
+// -compare HEAD -f json on them, and the comments that accept them.
+//
 // action.yml and hooks.yml are the interfaces of a commit's GitHub action and
 // pre-commit hooks. The outbox and inbox tables need database servers and are
 // tested in test/scaffold.
