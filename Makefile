@@ -18,18 +18,15 @@ export DELIVERYLINT_CACHE := $(CURDIR)/bin/cache
 # -trimpath, the modules that tests create in temporary directories share the build cache.
 export GOFLAGS += -trimpath -gcflags=all=-dwarf=false -ldflags=-w
 
-# Where make services puts the servers that Debian lacks.
+# Where make services puts the programs that Debian lacks.
 export PATH := $(CURDIR)/bin/servers:$(PATH)
 
-.PHONY: all build compile test test-all test-rest test-modules services lint snapshot survey mutate witnesses score demo bench bench-compare bench-scale relay recipes proof docs site release clean
+.PHONY: all build test test-all test-rest test-modules services lint snapshot survey mutate witnesses score demo bench bench-compare bench-scale relay recipes proof docs site release clean
 
 all: build
 
 build:
 	$(GO) build -o bin/deliverylint ./cmd/deliverylint
-
-compile:
-	$(GO) build ./...
 
 # Lints a small order service that has each mistake once, wrong and right.
 # Findings are what it is for, so exit code 1 is the good one.
@@ -39,15 +36,20 @@ demo: build
 # Measurements that run only on request, with a flag or an environment variable.
 MANUAL := ^TestTree$$|^TestRepositories$$|^TestThroughput$$|^TestLabelledFlows$$
 
-# Tests that repeat an analysis, run go vet or compile the linter again.
-SLOW := ^TestSlow
+# The packages of the quick suite: the Go API, the rules, and the stages that decide their results.
+# The tests of the other packages start the command, or load and compile whole programs.
+QUICK := . ./analyzers/... ./internal/know/... ./internal/program/... ./internal/query/...
+OTHERS = $(filter-out $(shell $(GO) list $(QUICK)),$(shell $(GO) list ./...))
+
+# Tests that repeat an analysis, as of fixed code, run go vet or compile the linter again.
+SLOW := ^TestSlow|^TestFixes$$
 
 # For test-all they run with the quick suite, whose binaries and analyses they share.
 SKIP := $(MANUAL)$(if $(filter test-all,$(MAKECMDGOALS)),,|$(SLOW))
 
 # The compiler and the analyses are faster with fewer collections.
-build compile test test-rest test-modules lint: export GOGC ?= 400
-build compile test test-rest test-modules lint: export GOMEMLIMIT ?= 3GiB
+build test test-rest test-modules lint: export GOGC ?= 400
+build test test-rest test-modules lint: export GOMEMLIMIT ?= 3GiB
 
 # The packages that start goroutines or are called from several.
 CONCURRENT := . ./internal/base/atomicfile ./internal/base/cache ./internal/know/catalog ./internal/front/load ./internal/front/lower ./internal/run/runner ./plugin
@@ -57,13 +59,11 @@ CONCURRENT := . ./internal/base/atomicfile ./internal/base/cache ./internal/know
 gotest = cd $(1) && $(GO) run $(GOTESTSUM) --format-hide-empty-pkg --jsonfile "$(CURDIR)/bin/test/$(2).jsonl" \
 	--raw-command -- $(GO) test -json -vet=off -timeout 60m
 
-# The quick suite needs only Go. Side modules run with -count=1 because the test
-# cache does not see the files of the main module that they build.
+# The quick suite needs only Go.
 test:
 	@rm -rf bin/test
-	@$(call gotest,.,quick) -skip '$(SKIP)' ./...
-	@$(call gotest,test/compat,compat) -count=1 ./...
-	@echo "make test-all adds the tests with servers, other tools, repetition and the race detector."
+	@$(call gotest,.,quick) -skip '$(SKIP)' $(QUICK)
+	@echo "make test-all adds the tests of the command and its fixes, and those with servers and other tools."
 
 # Every test. A missing server or tool and a skipped test are failures.
 test-all: services test test-rest
@@ -72,18 +72,21 @@ test-all: services test test-rest
 .NOTPARALLEL:
 
 # These modules only compute and have no deadlines, so they run while the others wait for servers.
-BUSY := test/catalog test/golangci
+BUSY := test/catalog test/compat test/golangci
 
-# The race detector and the side modules.
+# The other packages, the race detector and the side modules.
 test-rest: services
-	@$(call gotest,.,race) -race -skip '$(MANUAL)|$(SLOW)' $(CONCURRENT)
+	@mkdir -p bin/test
 	@nice -n 19 $(MAKE) -s test-modules DIRS='$(BUSY)' >bin/test/busy.log 2>&1 & busy=$$!; status=0; \
-	$(MAKE) -s test-modules DIRS='$(filter-out test/compat $(BUSY),$(MODULES))' || status=1; \
+	$(MAKE) -s test-modules DIRS='$(filter-out $(BUSY),$(MODULES))' || status=1; \
+	($(call gotest,.,others) -skip '$(MANUAL)' $(OTHERS)) || status=1; \
+	($(call gotest,.,race) -race -skip '$(MANUAL)|$(SLOW)' $(CONCURRENT)) || status=1; \
 	wait $$busy || status=1; \
 	cat bin/test/busy.log; \
 	exit $$status
 
-# Tests the side modules in DIRS.
+# Tests the side modules in DIRS. They run with -count=1 because the test cache does not
+# see the files of the main module that they build.
 test-modules:
 	@failed=; for dir in $(DIRS); do \
 		echo "== $$dir"; \
@@ -97,6 +100,7 @@ services:
 lint: build
 	GO=$(GO) STATICCHECK=$(STATICCHECK) .ci/lint . $(MODULES)
 	bin/deliverylint ./...
+	actionlint
 
 # The differences between two builds on the test data and on the checkouts in
 # REPOS: make snapshot OLD=main ARGS='-parts findings,fixes'. ARGS=-h lists the flags.

@@ -41,7 +41,8 @@ func runScripts(t *testing.T, withVet bool) {
 		Files: scripts,
 		Setup: func(env *testscript.Env) error {
 			env.Vars = append(env.Vars, caches...)
-			env.Setenv("GOFLAGS", "") // with -trimpath, go vet replays the file names of an earlier script
+			// No -trimpath: with it, go vet replays the file names of an earlier script.
+			env.Setenv("GOFLAGS", "-gcflags=all=-dwarf=false")
 			env.Setenv("GOGC", os.Getenv("GOGC"))
 			env.Setenv("GOWORK", "")
 			env.Setenv("GOPROXY", "off")

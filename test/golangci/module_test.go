@@ -29,7 +29,8 @@ func (r *runner) layered(t *testing.T) *runner {
 	}
 	l := r.withEmptyCaches(t)
 	l.dir = t.TempDir()
-	l.env = append(l.env, "GOFLAGS=-mod=mod") // with -trimpath, go vet replays the file names of an earlier copy
+	// No -trimpath: with it, go vet replays the file names of an earlier copy.
+	l.env = append(l.env, "GOFLAGS=-mod=mod -gcflags=all=-dwarf=false")
 	if err := os.CopyFS(l.dir, files); err != nil {
 		t.Fatal(err)
 	}
