@@ -5,53 +5,69 @@
 // can deliver an older message after a newer one. A handler that stores whatever arrives
 // then reverts the row. An inbox does not help, because neither message is a duplicate.
 //
+//	// Wrong: a late "paid" replaces "shipped".
+//	_, err := db.Exec(`UPDATE orders SET status = $2 WHERE id = $1`, e.Order, e.Status)
+//
+// Instead, guard the write: compare the message's version or event time with the stored
+// one, in the statement itself.
+//
+//	_, err := db.Exec(`UPDATE orders SET status = $2, version = $3
+//		WHERE id = $1 AND version < $3`, e.Order, e.Status, e.Version)
+//
 // # Categories
 //
 // unguarded: a message overwrites a column without a comparison of versions, times or
-// states.
+// states. If an older message arrives after a newer one, the row goes back to the older
+// value.
 //
 //	func (h *Handler) StatusChanged(ctx context.Context, e StatusChanged) error {
 //		_, err := h.db.ExecContext(ctx, `UPDATE orders SET status = $2 WHERE id = $1`, e.Order, e.Status)
 //		return err // a late "paid" replaces "shipped"
 //	}
 //
-// This includes saving a loaded entity, and handlers that each set a different constant,
-// such as "completed" and "failed". An event that occurs only once counts if a recurring
-// one updates the same column.
+// Saving a loaded entity counts as overwriting its columns. Handlers that set one column to
+// different constants, such as "completed" and "failed", are reported too. The handler of
+// an event that occurs only once is reported if a recurring event updates the same column.
 //
-// An upsert, or a delete and insert of the same key, is reported if it sets a state, if
-// its event recurs, or if another message updates the column. Unless the event occurs
-// only once, it is also reported if it stores a version or a consumer deletes rows.
+// An upsert, or a delete and insert of the same key, is reported if it sets a state, if its
+// event recurs, or if another message updates the column. Unless its event occurs only
+// once, an upsert is also reported if it stores a version or if a handler deletes rows of
+// the table.
 //
 // A guard that does not work is reported too, and the finding says why:
 //
-//   - Its comparison is reversed, bypassed by an OR, or with the clock or an unstored value.
-//   - It admits a state that the declared transitions forbid.
-//   - It is in Go and reads another row, or reads without a lock in a transaction. A version
-//     also needs the lock in a webhook or concurrent consumer.
+//   - The comparison is reversed, or an OR bypasses it.
+//   - It compares with the current time, or with a value that is never stored.
+//   - It allows a previous state that the transitions in the settings forbid.
+//   - The comparison is in Go code, and uses another row, or a row that its transaction
+//     read without a lock. In a webhook or a concurrent consumer, a version that is
+//     compared in Go code always needs the lock.
 //
-// arrival-time: the time of delivery is stored where the time of the event is needed.
-// A late message then looks like the newest. It is reported if other code orders by the
-// column, or passes an event time to the same write. A comparison with the clock, as for
-// the age of a cache entry or a lease, does not count.
+// arrival-time: the time of delivery is stored where the time of the event is needed. A
+// late message then looks like the newest.
 //
 //	_, err := h.db.ExecContext(ctx, `UPDATE meters SET measured_at = now() WHERE id = $1`, e.Meter)
 //	// and elsewhere: SELECT id FROM meters WHERE measured_at > $1
 //
+// Instead, store the time that the message carries, and compare it:
+//
+//	_, err := h.db.ExecContext(ctx, `UPDATE meters SET measured_at = $2
+//		WHERE id = $1 AND measured_at < $2`, e.Meter, e.MeasuredAt)
+//
+// This is reported only if other code orders rows by the column, or passes an event time to
+// the same write. A column that is only compared with the current time, such as the age of
+// a cache entry, is not reported.
+//
 // # Correct code
 //
-// Compare the message's version or event time with the stored one, in the write itself:
-//
-//	_, err := h.db.ExecContext(ctx,
-//		`UPDATE orders SET status = $2, version = $3 WHERE id = $1 AND version < $3`, e.Order, e.Status, e.Version)
-//
-// Or allow only the legal previous states:
+// If messages have no version, allow only the legal previous states:
 //
 //	_, err := h.db.ExecContext(ctx, `UPDATE orders SET status = 'paid' WHERE id = $1 AND status = 'pending'`, e.Order)
 //
-// The comparison can also be in Go code, if the row is locked. Acknowledge a late message;
-// it has not failed. Alternatively, treat the message as a signal and fetch the current
-// state from its owner.
+// The comparison can also be in Go code, if the row is locked. When the guard skips a late
+// message, acknowledge the message, because a retry would change nothing. Alternatively,
+// ignore the data in the message, and fetch the current state from the service that owns
+// it.
 //
 // These do not protect against late messages:
 //
@@ -64,8 +80,9 @@
 //
 // # Fixes
 //
-// A fix needs to know what orders the changes of a row. Declare it in .deliverylint.yml; a
-// finding without a declaration prints the entry to fill in, if that leads to a fix.
+// A fix needs to know which of two changes to a row is the newer. Declare that in
+// .deliverylint.yml. If a declaration would lead to a fix, -plan prints the entry to fill
+// in.
 //
 //	tables:
 //	  products: {version: revision}
@@ -79,52 +96,47 @@
 //	messages:
 //	  example.com/shop/events.ProductChanged: {version: Revision, time: OccurredAt}
 //
-// Names match without schema, case and underscores. For an ORM, the name may be that of the
-// entity type. The entry "*" applies to all other tables, and makes their fixes unsafe.
-// An entry that names a table also overrides event and column names that hide a finding.
+// Table and column names are matched ignoring the schema, letter case and underscores. For
+// an ORM, you can give the name of the entity type. The entry "*" applies to all tables
+// that have no entry, and fixes that rely on it need -unsafe-fixes. A table with its own
+// entry is checked even if the names of its events or columns suggest that order does not
+// matter.
 //
-// version is the column that stores the version or event time of the last applied message. A
-// statement that sets it from the message skips newer rows. An equal version is written.
+// The key "version" names the column that stores the version or event time of the last
+// applied message. The fixed statement leaves a row alone if its version is greater than
+// that of the message:
 //
 //	UPDATE products SET name = $2, revision = $3 WHERE id = $1 AND (revision IS NULL OR revision <= $3)
 //
-// If the statement does not set the column yet, the fix stores the version, or else the time,
-// declared for the message that is in scope there. If the migrations define the table without
-// that column, -fix -unsafe-fixes also writes the next migration, which adds it. Where they are
-// not in exactly one directory of numbered files, it only prints the ALTER TABLE statement.
+// If the statement does not set that column yet, the fix sets it from the version or time
+// that is declared under "messages". If the table lacks the column, -fix -unsafe-fixes adds
+// a migration, or prints the ALTER TABLE statement if it cannot tell where migrations go.
+// For arrival-time, the fix replaces the current time by the declared time of the message,
+// and compares it with the stored time.
 //
-// For arrival-time, the declared time replaces time.Now() or now() in the statement's call, and
-// is compared with the stored one.
+// The key "transitions" lists the states that may directly follow each state. The fixed
+// statement writes only if some sequence of transitions leads from the stored state to the
+// new one. A row can thus skip a state whose message is late. States that can follow each
+// other in a cycle have no order, so use a version for them.
 //
-// transitions lists the states that may directly follow each state. A write is skipped if no
-// sequence of transitions leads from the stored state to the new one. A message may thus skip
-// states whose messages are late. States on a cycle are not ordered; use a version for those.
-//
-// final lists the stored values that no message may replace. Of two other states, the later
-// message still wins.
+// The key "final" lists the stored values that no message may replace. Any other value is
+// still replaced by whichever message arrives last.
 //
 //	UPDATE orders SET status = $2 WHERE id = $1 AND (status IS NULL OR status NOT IN ('canceled', 'refunded'))
 //
-// If the code reads the row count, a late message must still find its row. A PostgreSQL UPDATE
-// that sets only the state and a modification time then keeps the state with CASE; other
-// statements have no fix. An increasing column keeps its greater value in the same way:
+// The key "increasing" makes the fixed statement keep the greater of the two values:
 //
 //	SET last_paid_at = CASE WHEN last_paid_at > $2 THEN last_paid_at ELSE $2 END
 //
-// These fixes of an UPDATE or upsert are safe unless they state an assumption, for example
-// because the guard also holds back other columns. Final states in a MongoDB filter need
-// -unsafe-fixes, as does any guard of a gorm update that has a Where and names its columns.
-// So does the early return before a loaded entity is changed:
+// If the handler loads an entity under a lock, changes it and saves it, the fix adds an
+// early return:
 //
 //	if event.Revision < product.Revision {
 //		return nil
 //	}
 //
-// That row must be read with a lock, in a serializable transaction, or with optimistic
-// locking; a read in a gorm Transaction gets the lock. The return must skip no other effect.
-//
-// Version and state guards are not offered if code that handles no message makes the same
-// write. A version must not be set from a local clock or counter, as gorm's UpdatedAt is.
+// That fix needs -unsafe-fixes, as do those for MongoDB and gorm, and any other that prints
+// an assumption. If a finding has no fix, -plan prints why.
 //
 // # Settings
 //
@@ -151,24 +163,28 @@
 //
 // So there is no finding in these cases:
 //
-//   - The message does not determine the value: it is fetched, generated, computed from
-//     stored data, or the outcome of the handler's own work.
-//   - Nothing competes with it: the write is an insert, a delete or an increment, or sets a
-//     constant that no other write contradicts.
-//   - A stored state, version or time guards the write, in the query or in Go code. The site
-//     is unknown if the comparison or the lock was not read.
-//   - Messages arrive in order: one subscription sets the column, and its topic is declared
-//     as ordered or published to Kafka with keys.
-//   - Names suggest that the order does not matter: logs, jobs and caches, columns such as
-//     attempts or updated_at, and the data of events that occur once, such as paid.
+//   - The written value does not come from the message: it is fetched, generated, computed
+//     from stored data, or the outcome of the handler's own work.
+//   - The order of the writes does not matter: the write is an insert, a delete or an
+//     increment, or sets a constant that no other write contradicts.
+//   - A stored state, version or time guards the write, in the query or in Go code. If the
+//     analysis cannot follow the comparison or the lock, the verdict is unknown rather than
+//     safe.
+//   - Messages arrive in order: only one subscription sets the column, and its topic is
+//     declared as ordered or published to Kafka with keys.
+//   - Names suggest that the order does not matter. This covers tables of logs, jobs and
+//     caches, columns such as attempts or updated_at, and the data of events that occur
+//     once, such as "paid".
 //
 // # Limits
 //
 // The code rarely shows whether messages can be reordered. A Kafka key is assumed to
 // identify the row.
 //
-// State, version and time columns are recognized by name unless they are declared. The states
-// that a guard allows are verified only against declared ones. Any earlier lock counts as the row's.
+// State, version and time columns are recognized by name unless they are declared. The rule
+// checks which previous states a guard allows only if the settings declare transitions or
+// final states. Any lock that is taken before a comparison is assumed to cover the compared
+// row.
 //
 // Two programs of a module are assumed to share tables only if they link a common package
 // that uses a database.

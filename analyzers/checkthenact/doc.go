@@ -5,22 +5,29 @@
 // it. Unless the three steps are atomic, a crash or a concurrent delivery makes it
 // apply the message twice, or never.
 //
-// A check is a lookup whose result decides whether the handler writes, directly or through
-// a predicate or validation method. A record is a write that changes the result of that
-// lookup. A claim does both in one step, as an insert with a unique key does.
+//	if seen, err := inbox.Has(ctx, evt.ID); err != nil || seen {
+//		return err
+//	}
+//	if err := credit(ctx, db, evt); err != nil {
+//		return err
+//	}
+//	return inbox.Add(ctx, evt.ID) // wrong: after a crash, it credits again
 //
-// A claim in a table has four obligations: its key is the same in each delivery, a unique key or
-// a condition admits only one, a duplicate skips the work, and the claim and the work share
-// a transaction. A finding names the one that fails, whatever the tables of the work are called.
+// Instead, claim the message: insert its ID under a unique key, in the transaction of the
+// work, and stop if the ID was already there.
+//
+//	tag, err := tx.Exec(ctx,
+//		`INSERT INTO inbox (id) VALUES ($1) ON CONFLICT DO NOTHING`, evt.ID)
+//	if err != nil || tag.RowsAffected() == 0 {
+//		return err
+//	}
+//	return credit(ctx, tx, evt)
 //
 // # Categories
 //
-// check-outside-tx: two concurrent deliveries both pass the check. It runs outside the
-// transaction of the effect, or inside it without a row lock, and no unique key,
-// conditional update or isolation level stops the second. This covers a transaction that
-// only replaces the checked state with a value from the message, and any unlocked test of
-// state that the guarded work changes, if that is all that protects an increment or insert.
-// So does a lookup whose answer is stored in the new row, as a flag for a duplicate.
+// check-outside-tx: two concurrent deliveries both pass the duplicate check, so the message
+// is applied twice. The check runs outside the transaction of the work, or inside it
+// without a row lock.
 //
 //	if done, err := repo.Done(ctx, evt.ID); err != nil || done {
 //		return err
@@ -32,6 +39,10 @@
 //		return setDone(ctx, tx, evt.ID)
 //	})
 //
+// The check may be any lookup whose result decides whether the handler writes, such as a
+// test of a status that the work changes. It may also be a lookup whose result is stored in
+// the new row to flag a duplicate.
+//
 // record-outside-tx: the message is recorded after its effect has committed. After a
 // crash in between, the redelivery applies it again.
 //
@@ -40,10 +51,9 @@
 //	}
 //	return inbox.Add(ctx, evt.ID) // a crash before this line applies it twice
 //
-// mark-before-effect: the message is marked as handled before its effect. After a crash
-// or failure in between, the redelivery is skipped and the message is lost. Deleting
-// the mark on an error does not help after a crash. A delete counts as a mark if the handler
-// stops when it finds no row.
+// mark-before-effect: the message is marked as handled before its work is done. After a
+// crash or failure in between, the redelivery is skipped and the message is lost. Deleting
+// the mark on an error does not help after a crash.
 //
 //	fresh, err := rdb.SetNX(ctx, evt.ID, 1, 24*time.Hour).Result()
 //	if err != nil || !fresh {
@@ -51,10 +61,13 @@
 //	}
 //	return accounts.Credit(ctx, evt) // if this fails, the redelivery is skipped
 //
-// Before an increment or an insert without a unique key, any write that may stop the
-// redelivery is reported: the effect is either lost or repeated.
+// Any write that may make the handler skip the redelivery counts as a mark, if an increment
+// or an insert without a unique key follows it. Deleting a row counts if the handler stops
+// when it finds no row.
 //
-// So is a write that uses the pool while the transaction of its claim is open: a rollback repeats it.
+// The category also covers work that uses the connection pool while the transaction of its
+// claim is open. If the claim is rolled back, the work stays, and the redelivery repeats
+// it.
 //
 // A status that makes the handler skip the row is also a mark, even if a method sets it:
 //
@@ -80,8 +93,9 @@
 //	}
 //	h.seen[evt.ID] = true
 //
-// claim-ignored: the handler does not learn whether its claim was the first. An insert
-// with ON CONFLICT DO NOTHING also succeeds for a duplicate:
+// claim-ignored: the handler records the message, but goes on whether or not it was already
+// recorded. A duplicate is then applied again. An insert with ON CONFLICT DO NOTHING
+// returns no error for a duplicate:
 //
 //	_, err := tx.Exec(ctx, `INSERT INTO inbox (id) VALUES ($1) ON CONFLICT DO NOTHING`, evt.ID)
 //	if err != nil {
@@ -89,9 +103,15 @@
 //	}
 //	return credit(ctx, tx, evt) // also runs for a duplicate
 //
-// The category also covers a reversed test, an inbox whose key is not unique or is new in each
-// delivery, ignoring a unique violation in a PostgreSQL transaction, which is then aborted, and
-// inserting after a lookup without a unique key:
+// The category also covers these mistakes:
+//
+//   - The test of the claim's result is reversed.
+//   - The inbox table has no unique key, or the key gets a new value in each delivery.
+//   - The handler ignores a unique violation in a PostgreSQL transaction, although the
+//     violation has aborted the transaction.
+//
+// An insert after a lookup is reported too, if the table has no unique key for the value
+// that was looked up:
 //
 //	found, err := disputes.Find(ctx, evt.Order)
 //	if err != nil || found != nil {
@@ -101,51 +121,40 @@
 //
 // # Correct code
 //
-// Claim the message in the transaction of the effect, and test the result:
+// A claim must meet four conditions, and a finding names the one that fails:
 //
-//	tag, err := tx.Exec(ctx, `INSERT INTO inbox (id) VALUES ($1) ON CONFLICT DO NOTHING`, evt.ID)
-//	if err != nil || tag.RowsAffected() == 0 {
-//		return err
-//	}
-//	return credit(ctx, tx, evt)
+//   - Its key has the same value in each delivery of the message.
+//   - A unique key or a WHERE condition lets only one delivery succeed.
+//   - The handler skips the work if the claim did not succeed.
+//   - The claim and the work are in one transaction.
 //
-// An external effect, such as a payment, needs an idempotency key. An "in progress"
-// status needs an expiry time, or a sweeper that finds abandoned rows.
+// A call to another service, such as a payment, cannot join the transaction, so it needs an
+// idempotency key. An "in progress" status needs an expiry time, or a periodic job that
+// finds abandoned rows.
 //
 // # Fixes
 //
-// After deliverylint scaffold inbox, -fix -unsafe-fixes moves the check, the effect and the
-// record into inbox.Do: one transaction that first claims the message. The existing check stays,
-// because only it knows the messages handled before the fix. A check in memory or in a cache
-// stays outside the transaction, as a shortcut.
+// After "deliverylint scaffold inbox", -fix -unsafe-fixes moves the check, the work and the
+// record into inbox.Do, which runs them in one transaction that first claims the message.
+// The existing check stays, because the new inbox does not know the messages that were
+// handled before the fix. The page of missinginbox describes Do, and how to declare the ID
+// of a message.
 //
-// The key of the check is the message ID if success always inserts its row and no code changes
-// or deletes such rows. Otherwise the ID is found as for missinginbox, whose page also
-// describes Do.
+// If the code already claims the message with ON CONFLICT DO NOTHING or an equivalent, two
+// fixes need no generated inbox:
 //
-// A status or a unique row that is written before the effect moves into the same transaction,
-// unless the status also guards a call to another service.
+//   - For claim-ignored, the fix makes the function return if the claim inserted no row. It
+//     needs -unsafe-fixes, because it assumes that no other message or consumer uses the
+//     same key.
+//   - For mark-before-effect, the fix moves the claim into the transaction callback that
+//     directly follows it.
 //
-// There is no fix for an effect outside the database, an intermediate status, a mark in a cache
-// before the effect, or an insert that lacks a unique key. An early mark is not moved if the
-// handler requeues failures without delay.
-//
-// Two fixes need no inbox, but a claim that inserts with ON CONFLICT DO NOTHING or an equivalent:
-//
-// claim-ignored: the function returns if the claim inserts no row, and acks the duplicate if
-// it acks other messages. The fix is unsafe: it assumes that the key is unique to one message
-// and one consumer. The claim must be the first statement of its transaction. There is no fix
-// if another function claims the same key, if the function may run more than once for a
-// message, or if it writes or publishes after the commit.
-//
-// mark-before-effect: a claim directly above the return of a transaction callback
-// (pgx.BeginFunc, or a helper of the module) moves to the start of the callback. The fix is
-// safe if both use the same pool, the callback only calls its transaction, and the library
-// redelivers with backoff. Otherwise it states these as assumptions.
+// Work outside the database has no fix. If a finding has no fix, -plan prints why.
 //
 // # Settings
 //
-// Describe a claim in an unsupported store:
+// If you claim messages in a store that is not supported, declare the function and the
+// argument that holds the key, counted from 0:
 //
 //	functions:
 //	  (example.com/shop/kv.Client).Claim: {kind: dedupe, key: 1}
@@ -166,12 +175,14 @@
 //
 // Nor is there a finding in these cases:
 //
-//   - The database stops the second delivery: by a record in the transaction of the effect,
-//     a lock before the check, or an isolation level above read committed.
-//   - The mark does not last: it is deleted after success, expires within 15 minutes, or is
-//     a status from which a redelivery or a sweeper resumes.
-//   - The effect cannot happen exactly once, and the code has chosen: mail or a publish
-//     before its record, or an external call after a final status.
+//   - The database stops the second delivery, because the message is recorded in the
+//     transaction of the work, the row is locked before the check, or the isolation level
+//     is above read committed.
+//   - An early mark is temporary: it is deleted after success, expires within 15 minutes,
+//     or is a status from which a redelivery or a periodic job resumes the work.
+//   - The work is outside the database, so the code must risk either a duplicate or a loss.
+//     Examples are sending mail before the message is recorded, and calling a service after
+//     a final status is stored.
 //   - The lookup appears to be a cache, no handler reaches it, or the broker never
 //     redelivers.
 //
@@ -180,8 +191,9 @@
 // A record inserted in the transaction of the effect is assumed to have a unique key. A
 // lookup followed by an insert is reported only if all keys of the table are known.
 //
-// The isolation level is assumed to be read committed unless the Go code sets it. A handle
-// behind an interface may be a transaction, so a check through it may be unknown.
+// The isolation level is assumed to be read committed unless the Go code sets it. If a
+// check uses an interface value that may hold either a pool or a transaction, its verdict
+// may be unknown, and it is then not reported.
 //
 // Redis scripts are assumed to read, set and delete keys.
 package checkthenact

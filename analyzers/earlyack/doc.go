@@ -4,20 +4,32 @@
 // An acknowledgement tells the broker to forget a message. If the work is not done by
 // then, a crash, a deployment or a brief database outage loses it.
 //
+//	if err := msg.Ack(); err != nil {
+//		return err
+//	}
+//	return repo.Save(ctx, order) // wrong: if this fails, the message is gone
+//
+// Instead, acknowledge last, and return a failed message to the broker. With a framework
+// that acknowledges for you, return the error.
+//
+//	if err := repo.Save(ctx, order); err != nil {
+//		return msg.NakWithDelay(time.Second)
+//	}
+//	return msg.Ack()
+//
 // # Categories
 //
-// before-effect: a message is acknowledged before its write or publish. This includes
-// work that is never committed, or only passed to a goroutine, a channel or an asynchronous
-// kafka-go writer.
+// before-effect: a message is acknowledged before its write or publish, so a crash in
+// between loses it. This includes work that is never committed, or is only passed to a
+// goroutine, a channel or an asynchronous kafka-go writer.
 //
 //	if err := d.Ack(false); err != nil {
 //		return err
 //	}
 //	return repo.Save(ctx, order) // a crash before this line loses the message
 //
-// auto-ack: the consumer is configured to acknowledge messages before they are handled.
-// Examples are AMQP's autoAck, JetStream's AckNone, kafka-go's ReadMessage with a GroupID,
-// Confluent's enable.auto.commit, franz-go's GreedyAutoCommit and Watermill's InstantAck.
+// auto-ack: the consumer is configured to acknowledge messages before they are handled. A
+// failure or crash in the handler then loses the message.
 //
 //	msgs, err := ch.Consume(queue, "", true, false, false, false, nil) // autoAck
 //	for d := range msgs {
@@ -26,36 +38,73 @@
 //		}
 //	}
 //
-// on-failure: a message is acknowledged although its effect failed.
+// Instead, turn the option off, and acknowledge after the work:
+//
+//	msgs, err := ch.Consume(queue, "", false, false, false, false, nil)
+//	for d := range msgs {
+//		if err := repo.Save(ctx, d.Body); err != nil {
+//			d.Reject(true) // the broker delivers it again
+//			continue
+//		}
+//		d.Ack(false)
+//	}
+//
+// Such options are AMQP's autoAck, JetStream's AckNone, kafka-go's ReadMessage with a
+// GroupID, Confluent's enable.auto.commit, franz-go's GreedyAutoCommit and Watermill's
+// InstantAck.
+//
+// on-failure: a message is acknowledged although its work failed. The broker does not
+// deliver it again, so the work is never done.
 //
 //	if err := repo.Save(ctx, order); err != nil {
 //		log.Print(err)
 //	}
 //	session.MarkMessage(msg, "")
 //
-// Other forms are returning nil to a framework, acknowledging a batch that had failures,
-// ignoring a failed retry or dead letter, answering a webhook with 2xx, and answering 201
-// or 202 when a request's only message was not published. Kafka offsets and AMQP's
-// Ack(true) are cumulative, so skipping one acknowledgement and reading on also loses
-// the message.
+// Instead, acknowledge only after success. A Kafka consumer must also stop reading, because
+// a later commit would cover the failed message:
 //
-// A handler's main work, a begin and a commit are never optional. That includes a failed lookup
-// that is taken for a missing row, and a failed update that is taken for a duplicate. A write beside
-// the main work is a question for "deliverylint review", unless its topic has "delivery: required".
+//	if err := repo.Save(ctx, order); err != nil {
+//		return err
+//	}
+//	session.MarkMessage(msg, "")
 //
-// Some requests for a redelivery have no effect. Core NATS ignores a Nak. A Redis stream keeps
-// an entry that is not acknowledged, but a group that reads only with ">" and claims nothing
-// never gets it again.
+// These also count as acknowledging a failure:
+//
+//   - returning nil to a framework that acknowledges for you
+//   - acknowledging a batch in which some messages failed
+//   - ignoring the error of a publish to a retry or dead-letter queue
+//   - answering a webhook with a 2xx status
+//   - answering a request with 201 or 202 when its only message was not published
+//   - reading on after a failure, if a later Kafka commit or AMQP Ack(true) covers all
+//     earlier messages
+//
+// An ignored failure is reported for the handler's main work, and for beginning or
+// committing a transaction. That includes treating any failed lookup as a missing row, or
+// any failed update as a duplicate. An ignored failure of a secondary write is reported
+// only if its topic is declared with "delivery: required"; otherwise "deliverylint review"
+// asks about it.
+//
+// Some requests for a redelivery have no effect. Core NATS ignores a Nak. A Redis stream
+// keeps an entry that is not acknowledged, but a consumer group that reads only new entries
+// (">") and never claims pending ones does not get it again.
 //
 // given-up: a failed AMQP message is rejected without requeueing, and its queue has no
-// dead-letter exchange.
+// dead-letter exchange. The broker then discards the message.
 //
 //	if err := repo.Save(ctx, order); err != nil {
 //		return d.Reject(false)
 //	}
 //
+// Instead, declare the queue with a dead-letter exchange, and bind a queue to that exchange
+// to keep the rejected messages:
+//
+//	args := amqp.Table{"x-dead-letter-exchange": "orders.failed"}
+//	q, err := ch.QueueDeclare("orders", true, false, false, false, args)
+//
 // out-of-order: messages of one partition commit their offsets concurrently. A later
-// message that finishes first also commits those still in progress.
+// message that finishes first also commits those still in progress, and a crash then loses
+// them.
 //
 //	for msg := range claim.Messages() {
 //		go func() {
@@ -65,62 +114,49 @@
 //		}()
 //	}
 //
-// If the receive loop is in another module, the finding is at the work of each handler.
+// Instead, commit a message only when all earlier ones of its partition are done:
+//
+//	for msg := range claim.Messages() {
+//		if err := handle(ctx, msg); err != nil {
+//			return err
+//		}
+//		session.MarkMessage(msg, "")
+//	}
 //
 // # Correct code
 //
-// Acknowledge last, and return a failed message to the broker. With a framework that
-// acknowledges for you, return the error.
-//
-//	if err := repo.Save(ctx, order); err != nil {
-//		return msg.NakWithDelay(time.Second)
-//	}
-//	return msg.Ack()
-//
-// A Kafka consumer must stop, retry in place, or publish the message to a retry topic
-// before it commits. If it works concurrently, it must wait for all earlier messages.
-// An AMQP queue keeps rejected messages if it has a dead-letter exchange:
-//
-//	args := amqp.Table{"x-dead-letter-exchange": "orders.failed"}
-//	q, err := ch.QueueDeclare("orders", true, false, false, false, args)
+// After a failure, a Kafka consumer must stop, retry the message before it reads the next,
+// or publish the message to a retry topic before it commits.
 //
 // A redelivery repeats the work, so make it idempotent; see missinginbox.
 //
 // # Fixes
 //
-// All fixes of this rule need -fix -unsafe-fixes: they repeat work that ran at most once,
-// and so assume that handling a message twice is harmless.
+// All fixes of this rule need -fix -unsafe-fixes. Work that ran at most once can run again
+// after the fix, so the fix assumes that handling a message twice is harmless.
 //
-// An early ack moves to the end of its block, or is removed if the same ack follows the
-// work. Consume of AMQP loses its autoAck, and ReadMessage of kafka-go becomes FetchMessage
-// with CommitMessages. Every early exit then settles the message. One that cannot be decoded
-// is dropped, as it was before.
+// The fix moves an early acknowledgement below the work. It turns off AMQP's autoAck, and
+// replaces kafka-go's ReadMessage by FetchMessage and CommitMessages. It makes every early
+// return acknowledge or reject the message. A message that cannot be decoded is still
+// dropped.
 //
-// A failed read, write or publish is tried again in the way that suits the library:
+// After the fix, a failed read, write or publish is retried in the way that suits the
+// library:
 //
-//   - Job queues that back off (asynq, River, NSQ and others) and webhooks: the handler
-//     returns the error, or answers with status 500. So does a function below it, if its
-//     callers already report a failure or call NakWithDelay.
-//   - JetStream: NakWithDelay of one second, and Term at the 60th delivery.
-//   - Pub/Sub: Nack after one second. Pulsar: Nack. SQS: the message is not deleted. These
-//     assume a dead-letter policy, which is what ends the redeliveries.
+//   - Job queues that back off (asynq, River, NSQ and others): the handler returns the
+//     error.
+//   - Webhooks: the handler answers with status 500.
+//   - JetStream: the handler calls NakWithDelay with one second, and gives up with Term at
+//     the 60th delivery.
+//   - Pub/Sub, Pulsar and SQS: the handler calls Nack, or leaves the SQS message undeleted.
+//     The fix assumes that a dead-letter policy limits the redeliveries.
 //   - AMQP: the delivery is requeued after one second, and rejected if the redelivery fails
-//     too. This assumes that the queue has a dead-letter exchange.
+//     too. The fix assumes that the queue has a dead-letter exchange.
 //
-// There is no fix if the module declares the queue without the dead-letter queue that the
-// fix would assume, nor for GitHub, which sends no webhook again.
-//
-// Kafka, Watermill and other clients cannot delay one message. Their ack is moved only if a
-// failure ends the receive loop. No fix retries in place, because it would have to drop a
-// message that keeps failing or block those behind it. Retry a limited number of times, then
-// publish to a dead-letter topic before the commit.
-//
-// A write beside other effects is fixed only if it comes last, and those before it are
-// deletes or absolute updates.
-//
-// There is no fix if the error check does more than log, count and leave, if a comment
-// says that the error is ignored on purpose, if the called code may settle the message
-// itself, or if a retry could repeat a relative update made outside a transaction.
+// Kafka, Watermill and other clients cannot delay a single message, so they get a fix only
+// if a failure ends the receive loop. No fix adds a retry loop, which would have to drop a
+// message that keeps failing or block the messages behind it. If a finding has no fix,
+// -plan prints why.
 //
 // # Settings
 //
@@ -144,11 +180,13 @@
 //		return msg.Ack() // it would fail again
 //	}
 //
-// That covers duplicates, messages without a handler, and an acknowledgement after a dead
-// letter, a retry or a failure status was stored. A failure that ends the process loses
-// nothing either, nor does one that fails a later commit on PostgreSQL.
+// So the rule accepts acknowledging a duplicate, a message that has no handler, and a
+// message for which a dead letter, a retry or a failure status was stored. It also accepts
+// a failure that ends the process, and an ignored PostgreSQL error that makes the later
+// commit fail.
 //
-// Other losses appear to be intended, and their sites are mostly unknown:
+// In the following cases the loss is assumed to be intended. They are not reported, but
+// -unknown lists most of them.
 //
 //   - The code classifies or records the error, or rejects the message explicitly.
 //   - The failed step is secondary to one that succeeds, as a notification is to a write.
@@ -162,12 +200,13 @@
 //
 // The acknowledgement mode is known only if the consumer's options can be traced to
 // constants; "deliverylint handlers" shows it. GitHub does not resend a webhook by itself,
-// so such a handler is never safe.
+// so its handlers never get the verdict safe. If the receive loop is in another module, the
+// finding is placed at the work of each handler.
 //
-// Errors are followed through results and local variables. A handler that sends its error
-// on a channel, recovers from a panic, or leaves the acknowledgement of a batch to another
-// loop is unknown. The conditions under which the code classifies an error are not
-// verified.
+// Errors are followed through results and local variables. The verdict is unknown, and
+// nothing is reported, if a handler sends its error on a channel, recovers from a panic, or
+// leaves the acknowledgement of a batch to another loop. If the code retries only some
+// kinds of error, the rule does not check that it chose the right ones.
 //
 // A row inserted before the acknowledgement is assumed to hold the message and to be
 // processed later.

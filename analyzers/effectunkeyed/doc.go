@@ -5,34 +5,43 @@
 // nor a rollback covers it. Only the service can recognize the second attempt, and only
 // by a key that is the same as in the first.
 //
+//	_, err := refund.New(params) // wrong: a redelivery refunds again
+//
+// Instead, send an idempotency key that is derived from the message or from a stored row:
+//
+//	params.SetIdempotencyKey("refund/" + e.ID)
+//	_, err := refund.New(params)
+//
 // All categories are off by default. To turn them on, add
 // "effectunkeyed: warning" under rules in the settings.
 //
 // # Categories
 //
-// no-idempotency-key: a handler whose messages can be redelivered makes the call with no
-// key and no duplicate check.
+// no-idempotency-key: a handler calls another service with no idempotency key and no
+// duplicate check. A redelivery repeats the payment, mail or request.
 //
 //	func (h *Handler) Refund(ctx context.Context, e Canceled) error {
 //		_, err := refund.New(&stripe.RefundParams{Charge: &e.Charge, Amount: &e.Cents})
 //		return err
 //	}
 //
-// key-per-attempt: the key is random or comes from the clock. This also applies to the key
-// of a command that a handler publishes.
+// key-per-attempt: the idempotency key is random or comes from the clock, so the service
+// takes a retry for a new request. This also applies to the key of a command that a handler
+// publishes.
 //
 //	req.Header.Set("Idempotency-Key", uuid.NewString())
 //
-// before-record: the handler checks for a duplicate, but records the message only after
-// the call. A crash or a failed write in between repeats it.
+// before-record: the handler checks for a duplicate, but records the message only after it
+// has called the other service. After a crash or a failed write in between, the redelivery
+// repeats the call.
 //
 //	if err := mailer.Send(ctx, receipt); err != nil {
 //		return err
 //	}
 //	return store.MarkSent(ctx, e.ID)
 //
-// before-commit: the call runs inside a transaction. After a rollback, the library, the
-// broker or the user runs the transaction again.
+// before-commit: another service is called inside a transaction. A rollback does not undo
+// the call, and a retry of the transaction repeats it.
 //
 //	if _, err := charge.New(params); err != nil {
 //		return err
@@ -41,40 +50,41 @@
 //
 // # Correct code
 //
-// Derive the key from the message or from a stored row:
-//
-//	params.SetIdempotencyKey("refund/" + e.ID)
-//
-// SMTP and many SMS services take no key, so a crash must either repeat or lose the message.
-// To prefer the loss, commit a claim before the call. To prefer the duplicate, record the
-// message afterwards and turn off before-record. Move a call out of a transaction by storing
-// it in an outbox.
+// SMTP and many SMS services take no idempotency key, so a crash can always either repeat
+// or lose the mail or SMS. If you prefer a loss, record the message as handled and commit
+// before the call. If you prefer a duplicate, record it after the call and turn off the
+// category before-record. To move a call out of a transaction, store the request in an
+// outbox table and send it from there.
 //
 // # Fixes
 //
 // With -fix -unsafe-fixes, an http.Request or Stripe parameters that the handler builds get
-// a key derived from the ID of the message. The fix assumes that the service honors the key.
-// There is none for a call in a loop or a helper, where one message may need several keys.
+// a key derived from the ID of the message. The fix assumes that the service honors the
+// key. A call in a loop or a helper has no fix, because one message may need several keys
+// there.
 //
 // # Settings
 //
-// Describe a client under functions, with the argument that holds its key if it has one:
+// Describe an unsupported client under "functions". If it takes an idempotency key, give
+// the number of that argument, counted from 0:
 //
 //	functions:
 //	  (example.com/shop/bank.Client).Transfer: {kind: side-effect, action: payment, key: 1}
 //	  (example.com/shop/crm.Client).Sync: {kind: side-effect, action: idempotent}
 //
-// The setting messages names the ID field that the fix uses.
+// The section "messages" of the settings names the ID field that the fix uses.
 //
 // # Not reported
 //
-// GET, PUT and DELETE requests, uploads and cancellations are safe to repeat. The verdict is
-// unknown for PATCH, for a POST that appears to be a query or an update, and for a request
-// with a field such as Reference by which the service may detect a duplicate. So it is for
-// calls on error paths and for the sends of a relay.
+// GET, PUT and DELETE requests, uploads and cancellations are safe to repeat. These calls
+// have the verdict unknown, and are not reported:
+//
+//   - a PATCH, or a POST that appears to be a query or an update
+//   - a request with a field such as Reference, by which the service may detect a duplicate
+//   - a call that runs only after an error, or that an outbox relay makes
 //
 // # Limits
 //
-// gRPC calls and SDKs that are not in the catalog are not seen, nor is a key that an
-// http.RoundTripper adds.
+// The rule does not see gRPC calls, SDKs that are not among the supported libraries, or a
+// key that an http.RoundTripper adds.
 package effectunkeyed

@@ -5,11 +5,24 @@
 // lost webhook response brings the same message again. A handler that adds, appends or
 // inserts then does so twice, unless it records which messages it has applied.
 //
+//	// Wrong: a second delivery adds the amount again.
+//	_, err := db.Exec(`UPDATE accounts SET cents = cents + $1 WHERE id = $2`, e.Cents, e.Account)
+//
+// Instead, record the ID of the message in an inbox table, in the transaction of the write,
+// and skip a message that is already there. "deliverylint scaffold inbox" generates the
+// table and the function Once.
+//
+//	first, err := inbox.Once(ctx, tx, "deposits", e.ID)
+//	if err != nil || !first {
+//		return err
+//	}
+//	_, err = tx.ExecContext(ctx, `UPDATE accounts SET balance = balance + $1 WHERE id = $2`, e.Cents, e.Account)
+//
 // # Categories
 //
-// no-dedupe: a handler makes a write that is not idempotent, with no guard against
-// duplicates. Examples are increments, appends, extended deadlines and inserts with a generated
-// ID, also into a search index.
+// no-dedupe: a handler increments, appends or inserts without checking for a duplicate.
+// Brokers deliver a message again after a crash or timeout, and the write is then applied
+// twice.
 //
 //	func (h *Handler) Deposited(ctx context.Context, e Deposited) error {
 //		_, err := h.db.ExecContext(ctx, `UPDATE accounts SET balance = balance + $1 WHERE id = $2`, e.Cents, e.Account)
@@ -21,22 +34,29 @@
 //	account.Balance += e.Cents
 //	return h.accounts.Save(ctx, account)
 //
-// Repeated money or stock is an error, unless a test may skip it; the rest are warnings. If one
-// call makes several writes, the message cites the worst.
+// So do extending a deadline, and inserting under a generated ID into a table or search
+// index. A primary key counts as generated if any path generates it. ON CONFLICT and GORM's
+// FirstOrCreate are reported if the table lacks the unique key that they rely on.
 //
-// A guard must lie on every path to the write, depend on the message's identity, read something
-// that the first delivery changed for good, and skip the write. A check for another kind of
-// message, a cap, a get-or-create helper, a map of messages in flight and a conflict that is only
-// logged are no guards. checkthenact examines whether a guard is atomic. A primary key is taken to be new if
-// some path generates it, and a unique pointer field that is never set conflicts with nothing.
+// The finding is an error if the write changes money or stock and no condition may skip it.
+// Otherwise it is a warning. If one call makes several writes, the finding names the most
+// harmful.
 //
-// ON CONFLICT and GORM's FirstOrCreate are reported if the table has no unique key for them.
+// A condition counts as a duplicate check if it is on every path to the write, depends on
+// which message this is, and reads something that the first delivery changed permanently.
+// An upper limit, a get-or-create helper, a map of messages in progress, and a conflict
+// that is only logged do not count.
 //
-// unstable-key: a unique key is generated again for each attempt, so a duplicate never
-// conflicts with it.
+// unstable-key: a unique key gets a new value in each attempt. A duplicate therefore never
+// conflicts with the first row, and is inserted too.
 //
 //	_, err := h.db.ExecContext(ctx,
 //		`INSERT INTO payments (order_id, paid_at) VALUES ($1, $2) ON CONFLICT DO NOTHING`, e.Order, time.Now())
+//
+// Instead, take every part of the key from the message:
+//
+//	_, err := h.db.ExecContext(ctx,
+//		`INSERT INTO payments (order_id, paid_at) VALUES ($1, $2) ON CONFLICT DO NOTHING`, e.Order, e.PaidAt)
 //
 // This is also reported in retry loops outside handlers, because an attempt that times
 // out may have stored its row:
@@ -47,9 +67,9 @@
 //		}
 //	}
 //
-// A job queue generates such a key too. If a handler recognizes duplicates only by the ID of its
-// job, then another handler that enqueues this job is reported, because its retry enqueues a
-// second one with a new ID:
+// A job queue gives each enqueued job a new ID. If a worker recognizes duplicates only by
+// that ID, a handler that enqueues its jobs is reported, because a retry of that handler
+// enqueues a second job with another ID:
 //
 //	for _, part := range parts {
 //		if _, err := client.Insert(ctx, part, nil); err != nil { // its worker's key is job.ID
@@ -59,82 +79,63 @@
 //
 // # Correct code
 //
-// Record the message in the transaction of the write, and skip duplicates. The command
-// "deliverylint scaffold inbox" generates this function:
-//
-//	first, err := inbox.Once(ctx, tx, "deposits", e.ID)
-//	if err != nil || !first {
-//		return err
-//	}
-//	_, err = tx.ExecContext(ctx, `UPDATE accounts SET balance = balance + $1 WHERE id = $2`, e.Cents, e.Account)
-//
-// Or make the write idempotent: store an absolute value, take the unique key from the
-// message, or require the previous state (WHERE status = 'pending'). In a retry loop,
-// generate the key before the first attempt. Make a job unique (UniqueOpts of River, TaskID of
-// asynq), or enqueue it in the transaction that completes its parent.
+// A write needs no inbox if it is idempotent, which means that repeating it changes
+// nothing. Store an absolute value, take the unique key from the message, or require the
+// previous state (WHERE status = 'pending'). In a retry loop, generate the key before the
+// first attempt. Make a job unique (UniqueOpts of River, TaskID of asynq), or enqueue it in
+// the transaction that completes the job that creates it.
 //
 // # Fixes
 //
-// After deliverylint scaffold inbox, -fix -unsafe-fixes claims the message in the inbox, in one
-// transaction with the write. An existing transaction starts with inbox.Once and returns for a
-// duplicate. Otherwise the function's writes move into inbox.Do, which begins a transaction,
-// and the repository methods that they call join it through the context:
+// After "deliverylint scaffold inbox", -fix -unsafe-fixes records the message in the inbox,
+// in one transaction with the write. If the handler has a transaction, the fix calls
+// inbox.Once at its start and returns for a duplicate. Otherwise the fix moves the writes
+// into inbox.Do, which begins a transaction and passes it to your repository methods in the
+// context:
 //
 //	return inbox.Do(ctx, "example.com/ledger.Handler.Deposit/Add", e.EventID, func(ctx context.Context) error {
 //		return h.accounts.Add(ctx, e.Account, e.Amount)
 //	})
 //
-// If the function can name the pool, it passes inbox.On(ctx, pool), and Do skips the callback for
-// a duplicate. Otherwise the callback's first statement fails, which your code may log, and Do
-// returns nil. The code after Do, such as a publish or the ack, runs as it did before.
+// If the connection pool is in scope, the fixed code passes inbox.On(ctx, pool), and Do
+// skips the callback for a duplicate. Otherwise a duplicate makes the callback's first SQL
+// statement fail, which your code may log, and Do returns nil. The code after Do, such as a
+// publish or the acknowledgement, still runs for a duplicate.
 //
-// The callback has a new context. In the tests of its package, -fix makes the gomock and
-// testify expectations for the methods that it calls accept any context. Tests that use a
-// database need the inbox table, and those that expect exact SQL need the new statements.
+// The callback receives a new context. So -fix changes the gomock and testify expectations
+// in the package's tests to accept any context, for the methods that the callback calls.
+// You must add the inbox table to tests that use a database, and the new statements to
+// tests that expect exact SQL.
 //
-// The fix never guesses the ID. Name the field, getter or list of fields that is unique to a
-// message; the ID of an order is not, if an order can have two such messages:
+// The fix never guesses which field identifies a message. Declare the field, getter or list
+// of fields in .deliverylint.yml. Do not use the ID of an order if one order can have two
+// such messages.
 //
 //	messages:
 //	  example.com/ledger/events.Deposited: {id: EventID}
 //
-// Without such an entry, the fix uses the ID of a library's message and assumes that it is
-// unique: for example MessageId of AMQP and SQS, UUID of Watermill, ID of a Stripe event, or the
-// position in a Kafka partition or JetStream stream. An ID that the broker assigns stops
-// redeliveries, but not an event that is published twice, so the fix prefers the header outbox-id
-// of a generated relay, unless the module forwards headers. A message with an empty ID is not
-// deduplicated, and Do logs it. If the module produces such messages and never sets their ID, there
-// is no fix, and a claim of that ID has the verdict unknown.
+// Without such an entry, the fix uses the ID that the client library gives the message, and
+// assumes that it is unique. Examples are the MessageId of AMQP and SQS, and the position
+// in a Kafka partition. An ID that the broker assigns detects a redelivery, but not an
+// event that was published twice. The fix therefore prefers the header outbox-id, which a
+// generated outbox relay sets, unless the module copies headers from one message to
+// another. A message with an empty ID is not deduplicated, and Do logs it.
 //
-// The claim goes into the function nearest to the write that has the ID and runs once for each
-// message. Handlers that share a function each get a claim of their own. The consumer name is
-// the full name of that function, and for Do also of its first writing call. Keep the string
-// when you rename them, or earlier messages count as new. The fix assumes that only one
-// subscription runs the function. Behind a shared dispatcher, the ID must be declared, and the
-// handler must be constructed and registered once.
+// The string that is passed to Do or Once names the consumer, and is stored with each
+// message ID. Keep that string when you rename the function, or messages that were already
+// handled count as new. The fix assumes that only one subscription runs the function.
 //
 // After scaffold outbox -wire, a publish that needs the result of the writes moves into Do with
 // them. The outbox stores it in the same transaction, so a duplicate sends nothing.
 //
-// In a module without an inbox, a plain PostgreSQL INSERT that stores the declared ID gets
-// ON CONFLICT DO NOTHING instead, and a migration adds the unique key. It must be the only
-// insert into its table, which has no partitions, and run once for each message.
+// In a module without an inbox, the fix can add ON CONFLICT DO NOTHING to a PostgreSQL
+// INSERT that stores the declared ID, with a migration that adds the unique key.
 //
-// There is no fix if:
-//
-//   - an ack, or a publish without an outbox, cannot be separated from the writes or uses a
-//     value that they store
-//   - an error path writes, publishes, calls another service or ends the process
-//   - a loop collects errors and goes on, since one item would roll back the others
-//   - a retry loop generates the key
-//   - a new transaction would cover an ignored error, a retry loop, open rows, two updates of one
-//     table, or a statement that is not an ordinary read or write
-//
-// An inbox of your own can take the place of Once. Name it if there are several:
+// The fix can call your own inbox function instead of Once, if it has this signature:
 //
 //	func Once(ctx context.Context, tx pgx.Tx, consumer, messageID string) (first bool, err error)
 //
-// In .deliverylint.yml:
+// If the module has several such functions, name one in .deliverylint.yml:
 //
 //	inbox:
 //	  functions: [example.com/ledger/inbox.Once]
@@ -146,10 +147,12 @@
 //		trip.TicketIDs = append(trip.TicketIDs, id)
 //	}
 //
+// If a finding has no fix, -plan prints why.
+//
 // # Settings
 //
-// Declare a table in which duplicates are harmless. Use the role state for business
-// data that is named like a log.
+// Give the role "log" to a table in which duplicates are harmless. Give the role "state" to
+// a table of business data that is named like a log, so that it is checked.
 //
 //	tables:
 //	  page_views: {role: log, reason: only used for statistics}
@@ -166,19 +169,21 @@
 //	UPDATE orders SET status = 'paid', total = total + $2 WHERE id = $1 AND status = 'pending'
 //
 // The same holds for absolute values, deletes, and inserts with a unique key from the
-// message. A guard makes a write safe if it is a claim, or a check after a lock, in the
-// transaction of the write. checkthenact examines other guards.
+// message. A write behind a duplicate check is not reported by this rule either; the rule
+// checkthenact verifies that the check is atomic.
 //
 // Nor is there a finding in these cases:
 //
-//   - The consumer gets no redelivery: core NATS, Redis channels and AMQP with autoAck.
-//     Kafka is reported in every mode, because a crash replays the messages since the last
-//     commit.
+//   - The broker never redelivers: core NATS, Redis channels and AMQP with autoAck. Kafka
+//     handlers are reported in every commit mode, because a crash replays the messages
+//     since the last commit.
 //   - The write depends on data that the first delivery changed, such as rows that it
-//     consumed. The verdict is unknown.
+//     consumed. The verdict is then unknown.
 //   - Names suggest a log, a metric, or a counter of attempts or views.
-//   - The write draws a number from a sequence, or stores an outbox row outside a webhook.
-//   - A loop retries only specific errors, which are assumed to store nothing.
+//   - The write takes the next number of a sequence, or stores an outbox row in a handler
+//     that is not a webhook.
+//   - A loop retries only after specific errors. An attempt that fails with such an error
+//     is assumed to have stored nothing.
 //
 // # Limits
 //
@@ -189,10 +194,10 @@
 //
 // A duplicate check that asks another service, tests the broker's redelivery flag, or
 // filters a list before the loop that writes is not recognized, so the write is reported.
-// So is DynamoDB's ADD to a set.
+// DynamoDB's ADD to a set is reported although it is idempotent.
 //
 // Files, calls to other services and Redis keys that appear to be a cache are not checked.
 //
-// Job IDs are checked for River, asynq and gocraft/work. In retry loops, only inserts whose
-// key is named like an ID are.
+// Job IDs are checked for River, asynq and gocraft/work. In a retry loop, an insert is
+// checked only if its key is named like an ID.
 package missinginbox

@@ -1,65 +1,88 @@
 // Package outboxrelay reports relays that repeat, lose or skip events, and outbox and
 // inbox tables that are not maintained.
 //
-// An outbox only stores an event. A relay must then deliver every row, even when several
-// instances run and any of them can crash, and old rows must be deleted.
+// An outbox is a table of events that wait to be sent. Its relay selects the waiting rows,
+// publishes them, and marks them as sent or deletes them. It must deliver every row, even
+// if several instances run and any of them can crash.
 //
-// A relay is a function that selects waiting rows, sends them and marks or deletes them.
-// Its table may have any name.
+//	db.ExecContext(ctx, `DELETE FROM outbox WHERE id = $1`, id)
+//	err := writer.WriteMessages(ctx, msg) // wrong: a failure loses the event
+//
+// Instead, lock the waiting rows in a transaction, publish each one, and only then mark or
+// delete it:
+//
+//	rows, err := tx.QueryContext(ctx, `SELECT id, body FROM outbox
+//		ORDER BY id LIMIT 100 FOR UPDATE SKIP LOCKED`)
+//	// For each row:
+//	if err := writer.WriteMessages(ctx, msg); err != nil {
+//		return err
+//	}
+//	_, err = tx.ExecContext(ctx, `DELETE FROM outbox WHERE id = $1`, id)
 //
 // The categories mark-before-confirm and no-relay are on by default. For the others, add
 // "outboxrelay: warning" under rules in the settings.
 //
 // # Categories
 //
-// not-locked: no lock, lease or leader covers both the publish and the mark, so two
-// instances deliver the same rows. A row lock outside a transaction ends with its
-// statement, and a mutex covers only one process.
+// not-locked: two instances of a relay can publish the same rows. No lock, lease or leader
+// election lasts until the rows are marked as sent. A row lock outside a transaction ends
+// with its statement, and a mutex covers only one process.
 //
 //	rows, err := db.QueryContext(ctx, `SELECT id, body FROM outbox WHERE sent_at IS NULL FOR UPDATE SKIP LOCKED`)
 //
-// mark-before-confirm: a row can leave the outbox although its publish has not succeeded.
-// It is marked first, claimed with no expiry, marked after an error or with all other rows, or
-// marked during an asynchronous publish. A mark may come first if a failed publish rolls it back.
+// mark-before-confirm: an outbox row can be marked as sent although its publish has not
+// succeeded. The relay never selects it again, so the event is lost.
 //
 //	db.ExecContext(ctx, `UPDATE outbox SET status = 'sending' WHERE id = $1`, id) // never reset
 //	err := writer.WriteMessages(ctx, msg)
 //
-// cursor-gap: a reader resumes after the last ID or time that it saw. These are assigned
-// before the commit, so row 7 can appear after row 8 has been read.
+// This covers a row that is marked before the publish, after a failed publish, during an
+// asynchronous publish, or by a statement that marks all rows. It also covers a row that is
+// reserved with no expiry. The mark may come first if a failed publish rolls it back.
+//
+// cursor-gap: a reader resumes after the last ID or time that it saw, and so can skip rows.
+// IDs and times are assigned before the commit, so row 7 can appear after row 8 has been
+// read.
 //
 //	rows, err := db.QueryContext(ctx, `SELECT id, body FROM outbox WHERE id > $1 ORDER BY id`, r.last)
 //
-// no-relay: a program writes to an outbox whose relay no program starts, or selects rows in
-// another state. An outbox that nothing in the repository reads may have its relay elsewhere, so
-// it is reported only if the settings or -enable name this rule or category.
+// no-relay: events are stored in an outbox, but never sent. No program starts the relay, or
+// the relay selects rows in another state than the one in which they are inserted.
 //
 //	tx.ExecContext(ctx, `INSERT INTO outbox (body) VALUES ($1)`, body)
 //
-// no-prune: nothing in the repository deletes the rows of an outbox or inbox. Each table
-// is reported once.
+// Instead, start the relay with the program, and check that its query selects new rows:
+//
+//	go relay.Run(ctx)
+//
+// If nothing in the repository reads the outbox, its relay may be in another repository.
+// Such an outbox is reported only if the settings or -enable name this rule or category.
+//
+// no-prune: nothing in the repository deletes the rows of an outbox or inbox, so the table
+// grows without limit. Each table is reported once.
 //
 //	tx.ExecContext(ctx, `UPDATE outbox SET sent_at = now() WHERE id = $1`, id)
 //
-// short-retention: an inbox is pruned sooner than the broker expires messages, so a late
-// redelivery is not recognized. Both durations must be constants.
+// Instead, delete old rows periodically:
+//
+//	db.ExecContext(ctx, `DELETE FROM outbox WHERE sent_at < now() - interval '7 days'`)
+//
+// short-retention: an inbox forgets handled messages sooner than the broker expires them,
+// so a late redelivery is applied again. This is reported only if both durations are
+// constants.
 //
 //	jetstream.StreamConfig{Name: "orders", MaxAge: 7 * 24 * time.Hour}
 //	db.ExecContext(ctx, `DELETE FROM inbox WHERE processed_at < now() - interval '1 day'`)
 //
+// Instead, keep the rows longer than the broker keeps the messages:
+//
+//	db.ExecContext(ctx, `DELETE FROM inbox WHERE processed_at < now() - interval '14 days'`)
+//
 // # Correct code
 //
-// Select the unmarked rows with a lock, publish, mark and then commit:
-//
-//	rows, err := tx.QueryContext(ctx, `SELECT id, body FROM outbox WHERE sent_at IS NULL ORDER BY id LIMIT 100 FOR UPDATE SKIP LOCKED`)
-//	...
-//	if err := writer.WriteMessages(ctx, msg); err != nil {
-//		return err
-//	}
-//	_, err = tx.ExecContext(ctx, `DELETE FROM outbox WHERE id = $1`, id)
-//
-// A claim that is committed first needs an expiry, or a job that resets stale claims. The
-// command "deliverylint scaffold outbox" generates a relay that also keeps each key in order.
+// A relay may reserve rows and commit before it publishes them, if the reservation expires
+// or a job resets stale reservations. "deliverylint scaffold outbox" generates a relay that
+// also keeps the events of each key in order.
 //
 // # Fixes
 //
@@ -69,9 +92,11 @@
 //
 // # Settings
 //
-// The setting outbox.tables names further outboxes. Under tables, the role cdc says that
-// change data capture delivers the rows, and the roles log and state say that they are kept
-// on purpose. A topic whose delivery is best-effort or repaired may be marked first.
+// A relay is recognized by what it does, so its table may have any name. List other
+// outboxes under "outbox.tables". Under "tables", the role "cdc" says that change data
+// capture delivers the rows, and the roles "log" and "state" say that old rows are kept on
+// purpose. If a topic's delivery is declared "best-effort" or "repaired", its rows may be
+// marked before the publish.
 //
 // # Not reported
 //
@@ -80,14 +105,15 @@
 // one pass over a table, are not checked. A client that never confirms its publishes is
 // reported by publishunconfirmed.
 //
-// A mark after a failure is unknown if it may be deliberate: it follows a particular error, a last
-// attempt or a dead letter, or stores the outcome.
+// Marking a row after a failed publish has the verdict unknown if it may be deliberate.
+// That is so if the mark follows a test for a particular error, the last attempt or a dead
+// letter, or if it stores the outcome of the publish.
 //
 // # Limits
 //
 // Deployments and other repositories are not read. If only one instance ever runs, or an
 // external job prunes the table, say so in an ignore comment.
 //
-// Under drivers that see one package at a time, such as nogo, the rule does not report
-// no-relay, no-prune or a claim that is never released.
+// Under tools that analyze one package at a time, such as Bazel's nogo, the rule does not
+// report no-relay, no-prune or a reservation that is never released.
 package outboxrelay

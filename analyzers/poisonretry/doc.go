@@ -1,48 +1,78 @@
 // Package poisonretry reports retries that never end, that reorder messages, or that lose
 // or multiply them.
 //
-// Some messages fail in every attempt. Without a limit, one of them occupies a consumer
-// forever. Publishing a copy avoids that, but moves the message behind newer ones and
-// replaces one step by two.
+// Some messages fail in every attempt. Without a limit on the attempts, one such message
+// occupies a consumer forever.
+//
+//	if err := json.Unmarshal(d.Body, &order); err != nil {
+//		return d.Reject(true) // wrong: it comes back and fails forever
+//	}
+//
+// Instead, let the broker count the deliveries, and move a message that exceeds the limit
+// to a dead-letter queue:
+//
+//	ch.QueueDeclare("orders", true, false, false, false, amqp.Table{
+//		"x-queue-type": "quorum", "x-delivery-limit": 10, "x-dead-letter-exchange": "dead",
+//	})
 //
 // All categories are off by default. To turn them on, add
 // "poisonretry: warning" under rules in the settings.
 //
 // # Categories
 //
-// unbounded: a failure that the message itself can cause, such as a decoding error, is
-// requeued or retried in a loop, and neither the code nor the broker counts the attempts.
+// unbounded: a message that can never succeed is retried forever. After a failure that the
+// message itself can cause, such as a decoding error, it is requeued or retried in a loop,
+// and neither the code nor the broker counts the attempts.
 //
 //	if err := json.Unmarshal(d.Body, &order); err != nil {
 //		d.Nack(false, true)
 //		return
 //	}
 //
-// loses-place: a failed message is published again to the tail of a topic whose order
-// matters, because the copy keeps its partition key or the topic is declared as ordered.
+// Instead, reject such a message without requeueing it, or give the queue a delivery limit:
+//
+//	if err := json.Unmarshal(d.Body, &order); err != nil {
+//		d.Reject(false)
+//		return
+//	}
+//
+// loses-place: a failed message is published again to the end of its topic, so newer
+// messages overtake it. This is reported if the copy keeps its partition key or the topic
+// is declared as ordered.
 //
 //	if err := apply(ctx, m); err != nil {
 //		writer.WriteMessages(ctx, kafka.Message{Topic: m.Topic, Key: m.Key, Value: m.Value})
 //	}
 //
-// republish-not-atomic: the original is acknowledged before the broker has confirmed its
-// copy, which can lose the message, or is not acknowledged at all, which doubles it.
+// Instead, retry a fixed number of times before you read the next message:
+//
+//	for range 5 {
+//		if err = apply(ctx, m); err == nil {
+//			break
+//		}
+//		time.Sleep(time.Second)
+//	}
+//
+// republish-not-atomic: a message that is retried by publishing a copy can be lost or
+// doubled. It can be lost if the original is acknowledged before the broker has confirmed
+// the copy. It is doubled if the original is never acknowledged.
 //
 //	d.Ack(false)
 //	ch.PublishWithContext(ctx, "", "orders.retry", false, false, amqp.Publishing{Body: d.Body})
 //
+// Instead, wait for the confirmation, and then acknowledge the original:
+//
+//	confirm, err := ch.PublishWithDeferredConfirm("", "orders.retry", false, false, retry)
+//	if err != nil || !confirm.Wait() {
+//		return d.Reject(true)
+//	}
+//	return d.Ack(false)
+//
 // # Correct code
 //
-// Let the broker count the deliveries and keep the messages that exceed the limit:
-//
-//	ch.QueueDeclare("orders", true, false, false, false, amqp.Table{
-//		"x-queue-type": "quorum", "x-delivery-limit": 10, "x-dead-letter-exchange": "dead",
-//	})
-//
-// Requeue with d.Reject(true): since RabbitMQ 4.3, a Nack does not count toward the limit.
-// A dead-letter exchange alone is no limit, because a requeued message never goes there.
-// Where order matters, retry in place a fixed number of times. If you publish a copy, wait
-// for its confirmation and then acknowledge the original.
+// On a queue with a delivery limit, requeue with d.Reject(true): since RabbitMQ 4.3, a Nack
+// does not count toward the limit. A dead-letter exchange alone does not limit retries,
+// because a requeued message never goes there.
 //
 // # Fixes
 //
@@ -51,21 +81,23 @@
 //
 // # Settings
 //
-// Under topics, ordered: true extends loses-place to messages without a key and to retry
-// topics, and ordered: false turns it off. A delivery of best-effort or repaired permits
-// an early acknowledgement.
+// If a topic is declared with "ordered: true", loses-place is also reported for messages
+// without a key, and for copies that go to a retry topic. With "ordered: false" it is not
+// reported. If the topic's delivery is "best-effort" or "repaired", the original may be
+// acknowledged before its copy is confirmed.
 //
 // # Not reported
 //
-// The verdict is unknown if the limit may be set out of sight: for SQS, Pub/Sub and libraries
-// that hide the broker, for a queue that the program consumes without declaring it, and if a
-// configuration file of the repository mentions a limit. It is also unknown if only some kinds
-// of error are retried, or only those of a database or another service.
+// The verdict is unknown, and nothing is reported, if a limit may be set outside the Go
+// code. That is so for SQS, Pub/Sub and libraries that hide the broker, for a queue that
+// the program consumes without declaring it, and if a configuration file of the repository
+// mentions a limit. The verdict is also unknown if only some kinds of error are retried, or
+// only the errors of a database or another service.
 //
 // # Limits
 //
-// An AMQP handler that the module neither subscribes nor links into a program is assumed to
-// read a classic queue, which has no limit. Handlers that retry by returning an error or by not
-// acknowledging have no site. A copy is recognized only if it has the unchanged body of the
-// original.
+// If the module neither subscribes an AMQP handler nor links it into a program, the handler
+// is assumed to read a classic queue, which has no delivery limit. Handlers that retry by
+// returning an error or by not acknowledging are not checked. A copy is recognized only if
+// it has the unchanged body of the original.
 package poisonretry

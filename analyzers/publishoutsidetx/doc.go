@@ -4,8 +4,20 @@
 // A database and a broker cannot commit together. In either order, a crash or failure
 // can leave a change without its event, or an event for a change that never happened.
 //
-// If a helper publishes in a goroutine, each caller that changed state is reported, and
-// the finding lists the helper's publishes.
+//	if err := tx.Commit(); err != nil {
+//		return err
+//	}
+//	return producer.Publish(ctx, event) // wrong: a crash loses the event
+//
+// Instead, store the event in an outbox table, in the transaction of the change. A
+// background loop, the relay, publishes the stored events. "deliverylint scaffold outbox"
+// generates the table and the relay.
+//
+//	_, err = tx.Exec(`INSERT INTO outbox (payload) VALUES ($1)`, payload)
+//	if err != nil {
+//		return err
+//	}
+//	return tx.Commit() // commits the change and its event together
 //
 // # Categories
 //
@@ -17,8 +29,8 @@
 //	}
 //	return producer.Publish(ctx, event) // a crash before this line loses it
 //
-// dual-write: a message is published after a write outside any transaction. The
-// event can be lost in the same way.
+// dual-write: a message is published after a write that is in no transaction. A crash or
+// broker outage in between keeps the write and loses the event.
 //
 //	if err := repo.Save(ctx, order); err != nil {
 //		return err
@@ -44,38 +56,58 @@
 //	}
 //	return repo.SetShipped(ctx, id)
 //
-// outbox-outside-tx: an outbox row or job is written outside the transaction of the
-// change, before or after it: one of them uses the pool, the outer context or a second transaction.
+// outbox-outside-tx: an outbox row or job is not written in the same transaction as the
+// change, so a crash can keep one without the other. Typically one of the two writes uses
+// the connection pool, a context from outside the transaction, or a second transaction.
 //
 //	if err := repo.With(tx).Save(ctx, order); err != nil {
 //		return err
 //	}
 //	return outbox.Add(ctx, db, event) // uses db instead of tx
 //
-// outbox-uncommitted: the transaction of an outbox row or job is never committed.
+// Instead, pass the same transaction to both writes:
+//
+//	return outbox.Add(ctx, tx, event)
+//
+// outbox-uncommitted: the transaction of an outbox row or job is never committed, so the
+// event is never sent.
 //
 //	defer tx.Rollback()
 //	return outbox.Add(ctx, tx, event) // tx.Commit is missing
 //
-// outbox-error-ignored: the transaction commits although the row could not be stored. A failed
-// statement is not reported if it is written for PostgreSQL, which then aborts the transaction.
+// Instead, commit after the row is stored:
+//
+//	if err := outbox.Add(ctx, tx, event); err != nil {
+//		return err
+//	}
+//	return tx.Commit()
+//
+// outbox-error-ignored: the transaction commits although the outbox row could not be
+// stored, so the change has no event.
 //
 //	_ = outbox.Add(ctx, tx, event)
 //	return tx.Commit() // commits the change without its event
 //
+// Instead, return the error, so that the change is rolled back:
+//
+//	if err := outbox.Add(ctx, tx, event); err != nil {
+//		return err
+//	}
+//	return tx.Commit()
+//
+// An ignored error of a PostgreSQL statement is not reported, because PostgreSQL aborts the
+// transaction and the commit then fails too.
+//
 // # Correct code
 //
-// Store the event in the transaction of the change, and let a relay publish it. The
-// command "deliverylint scaffold outbox" generates the table and the relay.
+// A job queue in the same database can serve as the outbox, if the job is inserted in the
+// transaction of the change. Examples are River's InsertTx, gue's EnqueueTx, watermill-sql,
+// and your own job table read with SKIP LOCKED. If the function also publishes directly,
+// that publish is still reported.
 //
-//	_, err = tx.ExecContext(ctx, `INSERT INTO outbox (id, topic, payload) VALUES ($1, $2, $3)`, id, topic, payload)
-//
-// A job queue in the same database also works, if the job is inserted in the
-// transaction: River's InsertTx, gue's EnqueueTx, watermill-sql, or your own job table
-// read with SKIP LOCKED. The job does not protect a separate publish beside it.
-//
-// Moving the publish across the commit only exchanges one bug for the other. Marking
-// the row as failed when the publish fails does not help after a crash.
+// Moving the publish before the commit is no repair, because the commit can then fail after
+// the event was sent. Neither is marking the row as failed when the publish fails, because
+// that code does not run after a crash.
 //
 // # Fixes
 //
@@ -84,20 +116,14 @@
 //	deliverylint scaffold outbox -wire
 //	deliverylint -fix -unsafe-fixes ./...
 //
-// The write and the publish then share a transaction, which a context carries through
-// repositories and publishers. For MongoDB and DynamoDB, the finding links to an outbox
-// that you can copy.
+// After these commands, your publisher stores the event in the transaction of the write,
+// which it takes from the context. MongoDB and DynamoDB have no fix; their findings link to
+// an outbox that you can copy.
 //
-// Otherwise the fix replaces the publish, and the module must have one of these:
-//
-//   - An outbox function that only stores a row in the caller's transaction, and takes
-//     the same values as the publish. They are matched by type, or by parameters named
-//     for the topic, key and payload. A running relay must use the same publisher, or
-//     the settings must name the outbox.
-//   - River or gue, whose transactional method replaces the call. For gue, the file
-//     must import the adapter for its transactions.
-//
-// The code that builds the event moves with the call:
+// If the module already has an outbox function, River or gue, the fix replaces the publish
+// by a call of it inside the transaction. An outbox function must take the same values as
+// the publish. In addition, its relay must use the same publisher, or the settings must
+// name the outbox.
 //
 //	err := work.Do(ctx, func(ctx context.Context, tx *sql.Tx) error {
 //		if err := orders.Insert(ctx, tx, o); err != nil {
@@ -106,17 +132,13 @@
 //		return outbox.Add(ctx, tx, e) // was publisher.Publish(ctx, e) after work.Do
 //	})
 //
-// A dual write through database/sql, sqlx, pgx, gorm or bun gets a new transaction.
-// An outbox row outside the transaction moves into it. A publishing helper with one
-// caller in the same file gets the transaction as a parameter. An error that was only
-// logged is now returned, so that the change cannot commit without its event.
+// If the write has no transaction, the fix begins one. If the error of the publish was only
+// logged, the fixed code returns it, so that the change cannot commit without its event.
 //
-// The fix is safe only if the outbox or queue is proved to share the transaction's pool,
-// and the relay to send the same message. Otherwise it states its assumptions and needs
-// -unsafe-fixes.
-//
-// There is no fix if the outbox needs a value that the publish lacks, or if several
-// outbox functions fit. A finding names any other obstacle.
+// Plain -fix applies the fix only if the analysis proves that the outbox uses the same
+// database as the change, and that the relay sends the same message. Otherwise the fix
+// needs -unsafe-fixes, and prints its assumptions. If a finding has no fix, -plan prints
+// why.
 //
 // # Settings
 //
@@ -150,38 +172,44 @@
 // function outside a handler. It is also reported if the redelivery would stop before the
 // publish, for example at a duplicate check.
 //
-// The category inside-tx and those for an outbox apply in handlers as elsewhere.
+// The category inside-tx and the three outbox categories are reported in handlers as in any
+// other code.
 //
 // # Not reported
 //
-// A lost message does no harm if other code sends it again. That holds for a relay, a
-// publish that only wakes one, and a row that a poller or sweeper selects by the state just
-// written. If the two states cannot be compared, the site is unknown.
+// A lost message does no harm if other code sends it again. So the rule does not report the
+// publish of a relay, or a publish that only wakes a relay. Nor does it report a publish if
+// a polling loop later selects the row by the state that was just written.
 //
-// These are assumed to be intended, and their sites are mostly unknown:
+// In the following cases the loss is assumed to be intended. They are not reported, but
+// -unknown lists most of them.
 //
-//   - The write changes no business state, judging by its name: a log, audit entry,
-//     counter, cache, token or heartbeat.
+//   - The name of the table or function suggests that the write is no business data, but a
+//     log, audit entry, counter, cache, token or heartbeat.
 //   - The message appears to be optional: telemetry, a cache invalidation, a dead letter,
 //     or a notification that can be requested again.
 //   - The broker does not persist the message, and its subscribers only display it.
-//   - The publish is on the error path of another call, and so usually announces the
+//   - The publish runs only after another call has failed, and so usually announces that
 //     failure.
-//   - The message does not describe the write, as with a reply or an awaited request.
-//   - A poller does the work, and its row stays pending.
+//   - The message does not describe the write, as with a reply, or a request whose answer
+//     the code waits for.
+//   - The code runs in a polling loop, and the row that it works on stays pending.
 //
 // # Limits
 //
-// A transaction is followed through arguments, contexts, rebuilt repositories, setters and
-// functional options. If it travels in another way, such as a map, the site is unknown.
+// A transaction is followed through arguments, contexts, repositories that are built around
+// it, setters and functional options. If it is passed in another way, such as in a map, the
+// verdict is unknown and nothing is reported.
 //
 // If an interface has no implementation in the module, its effect is inferred from its
 // name. The finding then says "looks like".
 //
-// Pollers and relays are found only in the same module. A table is an outbox if a relay
-// drains it or the settings declare it. If it only has the name of one, an insert outside
-// the transaction is unknown.
+// Polling loops and relays are found only in the same module. A table counts as an outbox
+// if a relay publishes its rows or the settings declare it. If a table is only named like
+// an outbox, an insert into it outside the transaction has the verdict unknown.
 //
-// A write in a goroutine that the function waits for is not paired with a later publish;
-// the site is unknown. An unresolved topic is assumed to match any subscriber.
+// If a helper publishes in a goroutine, the finding is at each caller that wrote to the
+// database. If the write is in a goroutine that the function waits for, a later publish has
+// the verdict unknown. A topic whose name cannot be determined is assumed to match every
+// subscriber.
 package publishoutsidetx

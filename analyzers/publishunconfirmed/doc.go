@@ -4,24 +4,45 @@
 // Many clients return earlier, some by default. The program then acknowledges its input
 // or marks its outbox row although the message was lost.
 //
+//	w := &kafka.Writer{Addr: addr} // wrong: waits for no acknowledgement
+//
+// Instead, make the client wait for the broker, and return its error:
+//
+//	w := &kafka.Writer{Addr: addr, RequiredAcks: kafka.RequireAll}
+//	return w.WriteMessages(ctx, msg)
+//
 // Only no-acks is on by default. To turn on the others, add
 // "publishunconfirmed/*: warning" under rules in the settings.
 //
 // # Categories
 //
-// dropped-error: the error of a publish, or of a function that only wraps one, is discarded.
+// dropped-error: the error of a publish, or of a function that only wraps one, is
+// discarded. Nobody learns that the message was lost.
 //
 //	_ = events.Publish(ctx, e)
 //
-// logged-error: the error is logged, and the function continues as if the publish had succeeded.
+// Instead, return the error:
+//
+//	return events.Publish(ctx, e)
+//
+// logged-error: the error of a publish is logged, and the function continues as if it had
+// succeeded. Nothing sends the message again.
 //
 //	if err := events.Publish(ctx, batch...); err != nil {
 //		log.Print(err)
 //	}
 //	batch = batch[:0]
 //
-// no-acks: a Kafka producer waits for no acknowledgement. This is the default for a kafka-go
-// Writer literal, though not for NewWriter. The setting is reported once, not at each publish.
+// Instead, keep the messages, and return the error:
+//
+//	if err := events.Publish(ctx, batch...); err != nil {
+//		return err
+//	}
+//	batch = batch[:0]
+//
+// no-acks: a Kafka producer waits for no acknowledgement, so it reports success for
+// messages that the broker never stored. This is the default for a kafka-go Writer literal,
+// though not for NewWriter. The setting is reported once, not at each publish.
 //
 //	w := &kafka.Writer{Addr: addr, Topic: "orders"} // RequiredAcks is RequireNone
 //
@@ -30,36 +51,7 @@
 //
 //	return ch.PublishWithContext(ctx, "orders", "paid", false, false, msg)
 //
-// unread-results: the delivery results of an asynchronous producer are turned off or never read.
-//
-//	return producer.Produce(msg, nil) // and no code reads producer.Events()
-//
-// unawaited: the future that a publish returns is discarded, or is awaited only by a goroutine
-// after the function has reported success.
-//
-//	topic.Publish(ctx, &pubsub.Message{Data: data})
-//
-// no-flush: main, or the function that owns a buffering client, returns right after a publish
-// without flushing the client.
-//
-//	nc, _ := nats.Connect(url)
-//	return nc.Publish("report.ready", data)
-//
-// partial-batch: the result of a batch call is not checked. SQS, SNS, Kinesis, Firehose and
-// EventBridge return a nil error even if they reject some entries.
-//
-//	_, err := client.SendMessageBatch(ctx, input)
-//
-// buffer-full: a message is dropped whenever the producer cannot take it at once.
-//
-//	select {
-//	case producer.Input() <- msg:
-//	default:
-//	}
-//
-// # Correct code
-//
-// Wait for the broker and return its answer. With AMQP, call ch.Confirm(false) once, and then:
+// Instead, call ch.Confirm(false) once, and wait for each confirmation:
 //
 //	confirm, err := ch.PublishWithDeferredConfirmWithContext(ctx, "orders", "paid", false, false, msg)
 //	if err != nil {
@@ -68,6 +60,70 @@
 //	if !confirm.Wait() {
 //		return errRejected
 //	}
+//
+// unread-results: the delivery results of an asynchronous producer are turned off or never
+// read, so a failed publish goes unnoticed.
+//
+//	return producer.Produce(msg, nil) // and no code reads producer.Events()
+//
+// Instead, wait for the result:
+//
+//	done := make(chan kafka.Event, 1)
+//	if err := producer.Produce(msg, done); err != nil {
+//		return err
+//	}
+//	return (<-done).(*kafka.Message).TopicPartition.Error
+//
+// unawaited: the future that a publish returns is discarded, or is awaited only by a goroutine
+// after the function has reported success.
+//
+//	topic.Publish(ctx, &pubsub.Message{Data: data})
+//
+// Instead, wait for it before you report success:
+//
+//	_, err := topic.Publish(ctx, &pubsub.Message{Data: data}).Get(ctx)
+//
+// no-flush: main, or the function that owns a buffering client, returns right after a
+// publish without flushing the client. The message may never leave the buffer.
+//
+//	nc, _ := nats.Connect(url)
+//	return nc.Publish("report.ready", data)
+//
+// Instead, flush before you return:
+//
+//	if err := nc.Publish("report.ready", data); err != nil {
+//		return err
+//	}
+//	return nc.Flush()
+//
+// partial-batch: the result of a batch call is not checked. SQS, SNS, Kinesis, Firehose and
+// EventBridge return a nil error even if they reject some entries.
+//
+//	_, err := client.SendMessageBatch(ctx, input)
+//
+// Instead, check the list of failed entries:
+//
+//	out, err := client.SendMessageBatch(ctx, input)
+//	if err == nil && len(out.Failed) > 0 {
+//		err = fmt.Errorf("%d messages were rejected", len(out.Failed))
+//	}
+//
+// buffer-full: a message is dropped whenever the producer cannot take it at once.
+//
+//	select {
+//	case producer.Input() <- msg:
+//	default:
+//	}
+//
+// Instead, wait for room, and return an error if you give up:
+//
+//	select {
+//	case producer.Input() <- msg:
+//	case <-ctx.Done():
+//		return ctx.Err()
+//	}
+//
+// # Correct code
 //
 // The publishers that "deliverylint scaffold outbox" generates wait for the broker. A client call
 // that stores its message in such an outbox is safe.
@@ -83,26 +139,33 @@
 //	topics:
 //	  presence.*: {delivery: best-effort, reason: clients poll every minute}
 //
-// A message that is declared best-effort or repaired is safe. So is a producer's setting, if
-// that holds for all its messages. With "delivery: required", none of the exceptions below applies.
+// A publish is not reported if its topic's delivery is declared "best-effort" or
+// "repaired". A producer's configuration is not reported if that holds for all of its
+// topics. With "delivery: required", a publish is reported even in the cases of the next
+// section.
 //
 // # Not reported
 //
-// These sites are unknown rather than safe:
+// These publishes have the verdict unknown, and -unknown lists them:
 //
 //   - Core NATS, Redis Pub/Sub, MQTT with QoS 0 and other sends that cannot be confirmed.
-//   - Messages whose names suggest logs or telemetry, and lost errors of notifications.
-//   - A lost error after a write that a relay or poller publishes again, or in a loop on a timer.
-//   - A lost error of a dead letter, if the failure is also written to the database.
-//   - An error that is logged after a database write. That is left to publishoutsidetx.
+//   - Messages whose names suggest logs or telemetry, and notifications whose error is
+//     ignored.
+//   - A publish whose error is ignored, if a relay, a polling loop or a timer sends the
+//     message again.
+//   - A dead letter whose error is ignored, if the failure is also written to the database.
+//   - A publish that follows a database write and whose error is logged. The rule
+//     publishoutsidetx checks it.
 //
 // # Limits
 //
-// An error is followed up to the first function that uses a database or handles a message or
-// request. Results that go to a callback or a shared channel, and options that are not
-// constant, make the verdict unknown. An AMQP request with a ReplyTo address is unknown too.
-// The rule does not check the broker's own durability, such as replica counts or persistent queues.
+// A returned error is followed through the callers, up to the first one that uses a
+// database or handles a message or request. The verdict is unknown if the results go to a
+// callback or a shared channel, if the client's options are not constants, or if an AMQP
+// message has a ReplyTo address. The rule does not check the broker's own durability, such
+// as replica counts or persistent queues.
 //
-// Under per-package drivers, no-confirms, unread-results and no-flush are reported at a
-// publish only if the same package creates the client.
+// Under tools that analyze one package at a time, such as Bazel's nogo, no-confirms,
+// unread-results and no-flush are reported only if the package that publishes also creates
+// the client.
 package publishunconfirmed

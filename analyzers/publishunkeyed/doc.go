@@ -4,37 +4,41 @@
 // have the same key. Without one, two updates of an entity can reach different partitions,
 // and the older one can be applied last.
 //
+//	return w.WriteMessages(ctx, kafka.Message{Value: encode(product)}) // wrong: no key
+//
+// Instead, use the entity's ID as the key, and a balancer that hashes it:
+//
+//	w := &kafka.Writer{Addr: addr, Balancer: &kafka.Hash{}, RequiredAcks: kafka.RequireAll}
+//	return w.WriteMessages(ctx, kafka.Message{Key: []byte(product.ID), Value: encode(product)})
+//
 // All categories are off by default. To turn them on, add
 // "publishunkeyed: warning" under rules in the settings.
 //
 // # Categories
 //
-// no-key: an event about an entity has no partition key, message group or ordering key.
+// no-key: an event about an entity has no partition key, message group or ordering key. Two
+// events about one entity can then arrive in the wrong order.
 //
 //	product, err := repo.Update(ctx, change)
 //	...
 //	return w.WriteMessages(ctx, kafka.Message{Value: encode(product)})
 //
-// per-message-key: the key is a new ID, or contains the time or the kind of event, so it
-// differs between the events of one entity.
+// per-message-key: the key differs between the events of one entity, so they can arrive in
+// the wrong order. It is a new ID, or contains the time or the kind of event.
 //
 //	kafka.Message{Key: []byte(uuid.NewString()), Value: encode(product)}
 //	kafka.Message{Key: []byte("product-updated-" + product.ID), Value: encode(product)}
 //
-// key-ignored: messages have keys, but the producer's balancer does not use them. This is the
-// default in kafka-go. The setting is reported once, not at each publish.
+// key-ignored: messages have keys, but the producer's balancer does not use them, so events
+// with one key can arrive in the wrong order. This is the default in kafka-go. The setting
+// is reported once, not at each publish.
 //
 //	w := &kafka.Writer{Addr: addr, Balancer: &kafka.LeastBytes{}}
 //
 // # Correct code
 //
-// Use the entity's ID as the key, and a balancer that hashes it:
-//
-//	w := &kafka.Writer{Addr: addr, Balancer: &kafka.Hash{}, RequiredAcks: kafka.RequireAll}
-//	return w.WriteMessages(ctx, kafka.Message{Key: []byte(product.ID), Value: encode(product)})
-//
-// Alternatively, make the handlers independent of order, as assignstate describes, and declare
-// that the topic is not ordered.
+// A topic needs no keys if its handlers do not depend on the order, as the page of
+// assignstate describes. In that case, declare the topic with "ordered: false".
 //
 // # Fixes
 //
@@ -54,15 +58,18 @@
 //
 // A missing or random key is reported only if there is evidence that order matters:
 //
-//   - The settings declare it, or the key is missing and the destination ends in .fifo.
+//   - The settings declare the topic as ordered, or the key is missing and the destination
+//     ends in .fifo.
 //   - The publish follows an update or delete with which it shares data.
-//   - It follows an insert into a table whose updates or deletes are published too.
-//   - It relays the events of an outbox.
+//   - The publish follows an insert into a table whose updates or deletes are published
+//     too.
+//   - The publish relays the events of an outbox.
 //   - The name of the topic or publishing function suggests a change, such as "updated".
 //
-// Other such publishes are unknown, as are dead letters, notifications, logs, telemetry, custom
-// partitioners and standard SQS queues. A constant key is safe, because it orders the whole topic.
-// Publishes to brokers without ordering keys, such as RabbitMQ and NATS, have no verdict.
+// Without such evidence, the verdict is unknown. It is also unknown for dead letters,
+// notifications, logs, telemetry, custom partitioners and standard SQS queues. A constant
+// key is safe, because it orders the whole topic. Publishes to brokers without ordering
+// keys, such as RabbitMQ and NATS, are not checked.
 //
 // # Limits
 //
@@ -70,6 +77,7 @@
 // not know the number of partitions or whether handlers tolerate late messages, and does not
 // check order across topics.
 //
-// Under per-package drivers, the key and the producer must come from the package that
-// calls the library.
+// Under tools that analyze one package at a time, such as Bazel's nogo, a publish is
+// checked only if its key and its producer are created in the package that calls the
+// library.
 package publishunkeyed

@@ -4,40 +4,28 @@ import (
 	"fmt"
 	"go/doc"
 	"go/doc/comment"
+	"slices"
 	"strings"
 )
 
 // Help documents one category, for report formats that embed help.
 type Help struct {
-	// Summary is one sentence. Text and Markdown describe the category, followed by
-	// the rule's correct code, fixes and settings.
+	// Summary is one sentence. Text and Markdown describe the category and its correction,
+	// followed by the rule's other correct code, fixes and settings.
 	Summary, Text, Markdown string
-}
-
-// helpful are the sections that hold for every category of a rule.
-func helpful(section string) bool {
-	return section == "Correct code" || section == "Fixes" || section == "Settings"
 }
 
 // Help finds a category in the page.
 func (p *Page) Help(category string) (Help, error) {
-	part := &comment.Doc{}
-	section, own := "", false
-	for _, block := range p.doc.Content {
-		switch block := block.(type) {
-		case *comment.Heading:
-			section, own = plain(block.Text), false
-		case *comment.Paragraph:
-			if name, ok := opens(block); ok && section == categories {
-				own = name == category
-			}
-		}
-		if own || helpful(section) {
-			part.Content = append(part.Content, block)
-		}
-	}
-	if name := category + ": "; len(part.Content) == 0 || !strings.HasPrefix(string(markdown(part.Content[0])), name) {
+	own := p.category(category)
+	if own == nil {
 		return Help{}, fmt.Errorf("the page of %s has no category %s", p.Name, category)
+	}
+	if correction(own) == nil {
+		own = slices.Concat(own, correction(p.section("")))
+	}
+	part := &comment.Doc{
+		Content: slices.Concat(own, p.section("Correct code"), p.section("Fixes"), p.section("Settings")),
 	}
 	text := printer().Text(part)
 	_, story, _ := strings.Cut(string(text), ": ")
@@ -46,6 +34,71 @@ func (p *Page) Help(category string) (Help, error) {
 		Text:     string(text),
 		Markdown: string((&Page{Name: p.Name, doc: part}).sections()),
 	}, nil
+}
+
+// Brief returns one screen about a category: its first paragraph, its wrong code, and its correction or
+// else that of the rule. If the page has no such category, it returns the rule's introduction.
+func (p *Page) Brief(category string) string {
+	introduction, own := p.section(""), p.category(category)
+	if own == nil {
+		return string(printer().Text(&comment.Doc{Content: introduction}))
+	}
+	_, story, _ := strings.Cut(plain(own[0].(*comment.Paragraph).Text), ": ")
+	opening := &comment.Paragraph{Text: []comment.Text{comment.Plain(capitalised(story))}}
+	blocks := slices.Concat([]comment.Block{opening}, withCode(own)[1:], correction(slices.Concat(own, introduction)))
+	return string(printer().Text(&comment.Doc{Content: blocks}))
+}
+
+// section returns a heading and the blocks below it. The title "" selects the introduction.
+func (p *Page) section(title string) []comment.Block {
+	var blocks []comment.Block
+	current := ""
+	for _, block := range p.doc.Content {
+		if heading, ok := block.(*comment.Heading); ok {
+			current = plain(heading.Text)
+		}
+		if current == title {
+			blocks = append(blocks, block)
+		}
+	}
+	return blocks
+}
+
+// category returns the paragraph that opens a category, and the blocks up to the next one.
+func (p *Page) category(name string) []comment.Block {
+	var blocks []comment.Block
+	inside := false
+	for _, block := range p.section(categories) {
+		if paragraph, ok := block.(*comment.Paragraph); ok {
+			if opened, ok := opens(paragraph); ok {
+				inside = opened == name
+			}
+		}
+		if inside {
+			blocks = append(blocks, block)
+		}
+	}
+	return blocks
+}
+
+// correction returns the first paragraph that begins with "Instead," and its code, or nil.
+func correction(blocks []comment.Block) []comment.Block {
+	for i, block := range blocks {
+		if paragraph, ok := block.(*comment.Paragraph); ok && strings.HasPrefix(plain(paragraph.Text), "Instead,") {
+			return withCode(blocks[i:])
+		}
+	}
+	return nil
+}
+
+// withCode returns the first block, and the second if it is code.
+func withCode(blocks []comment.Block) []comment.Block {
+	if len(blocks) > 1 {
+		if _, ok := blocks[1].(*comment.Code); ok {
+			return blocks[:2]
+		}
+	}
+	return blocks[:1]
 }
 
 // opens is the category that a paragraph opens with.
