@@ -81,7 +81,7 @@ func (d *dialog) run() error {
 				}
 				fmt.Fprint(d.t, "\n"+d.printer.Question(&d.list[i], i+1, len(d.list)))
 			}
-			prompt = fmt.Sprintf("%d/%d [y]es, [n]o (a bug), [a]ccept, [s]kip, [u]ndo, [q]uit: ", i+1, len(d.list))
+			prompt = fmt.Sprintf("%d/%d [f]ine, [b]ug, [a]ccept, [s]kip, [u]ndo, [q]uit: ", i+1, len(d.list))
 			if len(open) < len(d.list[i].Sites) {
 				d.say(fmt.Sprintf("Still open: sites %v", open))
 			}
@@ -101,7 +101,7 @@ func (d *dialog) run() error {
 		case reasonPrompts[review.ParseAnswer(word)] != "":
 			err = d.answer(i, open, review.ParseAnswer(word))
 		default:
-			d.say("y: the code is fine. n: it is a bug to repair. a: it is a bug that you live with.")
+			d.say("f: it cannot happen, or does no harm. b: it is a bug to repair. a: it is a bug that you live with.")
 			d.say("Quitting keeps the answers so far.")
 		}
 		if err != nil {

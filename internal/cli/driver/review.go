@@ -23,13 +23,13 @@ import (
 
 const reviewUsage = `Usage: deliverylint review [flags] [packages]
 
-Review asks one yes-or-no question for each entry of the report, and then about
-the sites that the code leaves undecided. The answers go to
-.deliverylint-answers.yml and the settings; commit both.
+Review asks whether each finding is a bug, and then asks about the places that
+the analysis could not decide. It stores the answers in .deliverylint-answers.yml
+and in the settings; commit both files.
 
-  yes, fine   the failure cannot happen, or does no harm: the site is safe
-  no, bug     the site is a finding until it is repaired
-  accept      it can happen and you live with it: the finding is hidden
+  fine     the failure cannot happen, or does no harm: it is not reported
+  bug      it is reported until the code is repaired
+  accept   it can happen and you live with it: the finding is hidden
 
 On a terminal, review is a dialog. Otherwise, or with -f, it lists the questions.
 
@@ -53,7 +53,7 @@ Answering without the dialog (repeat the flags that listed the question):
                   "at": "FILE:LINE" and "rule" in the place of "id".
   -prune          delete the answers whose sites are gone or safe
 
-  -C, -tags, -enable, -disable, -config, -timeout: see deliverylint -h
+  -C, -tags, -enable, -disable, -config, -timeout: see deliverylint lint -h
 
 Exit codes: 0 whatever the questions, 2 invalid input or incomplete analysis.
 `

@@ -44,13 +44,14 @@ func gapQuestion(g gaps.Gap, files *Files) Question {
 		name := finding.ShortSymbol(s.Symbol)
 		q.Sites = append(q.Sites, Site{
 			Entry: answers.Entry{Rule: string(g.Kind), Function: name, Call: s.Likely},
-			Pos:   s.Pos, End: s.Pos, Failure: name + " was not read; yes declares it as " + s.Harmless + ", and no as " + s.Likely, setting: &s,
+			Pos:   s.Pos, End: s.Pos, Failure: name + " was not read; fine declares it as " + s.Harmless + ", and bug as " + s.Likely, setting: &s,
 		})
 		symbols, names = append(symbols, s.Symbol), append(names, name)
 	}
-	q.Text = "Is it harmless both to lose and to repeat a call of " + abbreviate(names) + "?"
+	q.Text = "A call of " + abbreviate(names) + " may be lost or repeated. Is that fine, or would it be a bug?"
 	if g.Kind == gaps.Client {
-		q.About, q.Text = ScopeClient, "Is each message of "+abbreviate(names)+" delivered at most once?"
+		q.About = ScopeClient
+		q.Text = "Is each message of " + abbreviate(names) + " delivered at most once (fine), or can it repeat (bug)?"
 	}
 	q.ID = digest(fmt.Sprintf("%q %q %q", g.Kind, g.Subject, files.Module), 3) + "-" + digest(strings.Join(symbols, "\n"), 2)
 	return q

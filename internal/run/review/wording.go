@@ -115,50 +115,57 @@ func (s *subject) lostMessage() string {
 	return "a step at " + s.Callee + " can fail without a redelivery: the message is acknowledged without that effect"
 }
 
-// doubt returns the one yes-or-no question about s, whose answer covers the named calls. "Yes"
-// means that they are fine, and "no" makes them findings. So it must ask about the failure itself:
-// a site that one suspected protection misses may have another, or need none.
-func (r *Run) doubt(s *subject, calls string) string {
-	const harmless = "Is it harmless or impossible for "
+// verdictQuestion ends each question. It names "fine" first, because the reply "yes" means that.
+const verdictQuestion = "Is that fine, a bug, or a risk that you accept?"
+
+// doubt returns the question about s, whose answer covers the named calls. It must ask about the
+// failure itself: a site that one suspected protection misses may have another, or need none.
+func (r *Run) doubt(s *subject, calls string) string { return r.risk(s, calls) + " " + verdictQuestion }
+
+// risk returns the sentences that say what may go wrong at the named calls, and what may prevent it.
+func (r *Run) risk(s *subject, calls string) string {
 	switch concernOf(s.Rule) {
 	case LostPublish, LostMessage:
-		return "If " + s.loss(calls) + ", is that harmless or repaired later" + s.lossHint() + "?"
+		return s.loss(calls) + s.lossHint()
 	case Order:
-		return harmless + "an older message to reach " + calls + " after a newer one" + r.guardHint(s) + "?"
+		return "An older message may reach " + calls + " after a newer one." + r.guardHint(s)
 	case Duplicate:
 		if s.Rule == rulename.CheckThenAct {
-			return harmless + "a duplicate to take effect in this way at " + calls + "?"
+			return "The duplicate check around " + calls + " may let a message be applied twice, or never."
 		}
-		return harmless + calls + " to take effect twice for one message" + cmp.Or(r.guardHint(s), s.keyHint()) + "?"
+		return "A redelivery may run " + calls + " twice." + cmp.Or(r.guardHint(s), s.keyHint())
+	}
+	if s.finding != nil && s.finding.Category == category.CannotVerify {
+		return calls + " could not be checked, so it may break a requirement in your settings."
 	}
 	if _, harm, ok := strings.Cut(s.failure(), ": "); ok {
-		return "Is this harmless at " + calls + ": " + harm + "?"
+		return "The risk at " + calls + " is that " + harm + "."
 	}
-	return "Is the failure that is described above harmless at " + calls + "?"
+	return "The failure that is described above may happen at " + calls + "."
 }
 
-// loss returns a clause that says what is lost at the named calls.
+// loss returns a sentence that says what is lost at the named calls.
 func (s *subject) loss(calls string) string {
 	switch isEvent := concernOf(s.Rule) == LostPublish; {
 	case isEvent && s.finding != nil && isPremature(s.finding):
-		return "an event of " + calls + " is sent for a change that is never stored"
+		return calls + " may send an event for a change that is never stored."
 	case isEvent:
-		return "an event of " + calls + " is lost"
+		return "An event of " + calls + " may be lost."
 	case s.finding == nil: // the site is a step or a handler, and the rest of the work may be done
-		return calls + " fails or is cut short by a crash"
+		return "After a failure or crash, the work of " + calls + " may never be done."
 	}
-	return "work is lost in this way at " + calls
+	return "A message may be lost at " + calls + "."
 }
 
 // lossHint names the fact that kept the rule from deciding about a loss, or returns "".
 func (s *subject) lossHint() string {
 	switch {
 	case s.reason(verdict.AckModeUnresolved).IsValid():
-		return ", as by a redelivery"
+		return " It is fine if the broker redelivers the message."
 	case s.reason(verdict.Rejected).IsValid():
-		return ", as from a dead-letter queue"
+		return " It is fine if a dead-letter queue keeps the message."
 	case s.reason(verdict.UnrelatedWrite).IsValid():
-		return ", or is the event unrelated to the write"
+		return " It is fine if the event is unrelated to the write."
 	}
 	return ""
 }
@@ -169,9 +176,9 @@ func (r *Run) guardHint(s *subject) string {
 	case !guard.Pos.IsValid():
 		return ""
 	case guard.Code == verdict.UnlockedGuard:
-		return ", although two deliveries at once may both pass " + r.describeCheck(guard)
+		return " Two deliveries at once may both pass " + r.describeCheck(guard) + "."
 	default:
-		return ", given " + r.describeCheck(guard)
+		return " It is fine if " + r.describeCheck(guard) + " prevents this."
 	}
 }
 
@@ -180,7 +187,7 @@ func (s *subject) keyHint() string {
 	o := s.mainOperation()
 	onlyAddsRow := o != nil && (o.verb == verbInsert || o.verb == verbUpsert) && len(o.adds) == 0
 	if onlyAddsRow && s.reason(verdict.SchemaUnresolved, verdict.ValueUnresolved).IsValid() {
-		return ", as when a unique key gets the same value in each delivery"
+		return " It is fine if a unique key gets the same value in each delivery."
 	}
 	return ""
 }
