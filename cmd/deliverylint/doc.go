@@ -6,7 +6,7 @@
 //	deliverylint [command] [flags] [packages]
 //	go vet -vettool=$(which deliverylint) ./...
 //
-// Run "deliverylint help" for the commands and flags, and "deliverylint explain" for
+// Run "deliverylint help" for an overview, and "deliverylint explain" for
 // the rules. The full reference is at
 // https://github.com/deliverylint/deliverylint/blob/main/docs/commands.md.
 package main

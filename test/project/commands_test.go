@@ -12,29 +12,74 @@ import (
 
 var update = flag.Bool("update", false, "rewrite the help in docs/commands.md")
 
+// commandNames returns the commands that the help lists.
+func commandNames(t *testing.T) []string {
+	list, _ := runCommand(t, "help", "commands")
+	var names []string
+	for _, m := range regexp.MustCompile(`(?m)^  (\w+) `).FindAllStringSubmatch(list, -1) {
+		names = append(names, m[1])
+	}
+	if len(names) == 0 {
+		t.Fatalf("the help lists no command:\n%s", list)
+	}
+	return names
+}
+
+func TestEachCommandHasItsOwnHelp(t *testing.T) {
+	overview, _ := commandHelp(t)
+	if n := strings.Count(overview, "\n"); n > 24 {
+		t.Errorf("the overview has %d lines", n)
+	}
+	owners := map[string]string{overview: "the overview"}
+	for _, name := range commandNames(t) {
+		help, ok := runCommand(t, "help", name)
+		if !ok || owners[help] != "" {
+			t.Errorf("help %s fails, or repeats that of %s:\n%s", name, owners[help], help)
+		}
+		owners[help] = name
+	}
+}
+
+// TestExplain checks that each rule and category is explained on one screen, with wrong and corrected code.
+func TestExplain(t *testing.T) {
+	shape := regexp.MustCompile(`(?s)\n\n    \S.*\n\nInstead, .*\n\n    \S`)
+	for _, r := range analyzers.All() {
+		names := []string{r.Name}
+		for category := range r.Tier {
+			names = append(names, r.Name+"/"+category)
+		}
+		seen := map[string]bool{}
+		for _, name := range names {
+			text, ok := runCommand(t, "explain", name)
+			body := strings.TrimPrefix(text, name)
+			if !ok || seen[body] || !shape.MatchString(text) || strings.Count(text, "\n") > 32 {
+				t.Errorf("explain %s:\n%s", name, text)
+			}
+			seen[body] = true
+		}
+	}
+}
+
 // TestCommandReference checks that docs/commands.md has a section for each command, and
 // that its transcripts of "deliverylint help" are current.
 func TestCommandReference(t *testing.T) {
 	const name = "docs/commands.md"
 	page := pages(t)[name]
 
-	overview, _ := commandHelp(t)
-	for _, m := range regexp.MustCompile(`(?m)^  deliverylint (\w+)`).FindAllStringSubmatch(overview, -1) {
-		if !regexp.MustCompile(`(?m)^## .*\b` + m[1] + `\b`).MatchString(page) {
-			t.Errorf("%s has no section for the command %s", name, m[1])
+	for _, command := range commandNames(t) {
+		if !regexp.MustCompile(`(?m)^## .*\b` + command + `\b`).MatchString(page) {
+			t.Errorf("%s has no section for the command %s", name, command)
 		}
 	}
 
 	transcript := regexp.MustCompile("(?s)(```console\n\\$ deliverylint help (\\w+)\n).*?```")
-	// The settings page lists the rules and their tiers.
-	ruleList := regexp.MustCompile(`(?m)^Rules and default tiers.*\n(  .*\n)+`)
 	want := transcript.ReplaceAllStringFunc(page, func(block string) string {
 		m := transcript.FindStringSubmatch(block)
 		help, ok := commandHelp(t, m[2])
 		if !ok {
 			t.Errorf("%s: %s", m[2], help)
 		}
-		return m[1] + ruleList.ReplaceAllString(help, "...\n") + "```"
+		return m[1] + help + "```"
 	})
 	if *update {
 		if err := os.WriteFile(name, []byte(want), 0o644); err != nil {
@@ -48,11 +93,10 @@ func TestCommandReference(t *testing.T) {
 // TestHelpStandsAlone checks that the help and the rule pages, which the binary prints,
 // cite no file of this repository except by its URL.
 func TestHelpStandsAlone(t *testing.T) {
-	topics := []string{"lint", "review", "map", "baseline", "declare", "config", "scaffold", "cache"}
 	cited := regexp.MustCompile(`[\s(](docs/\S+|[A-Z]+\.md)`)
 	texts := pages(t)
 	printed := map[string]string{}
-	for _, command := range topics {
+	for _, command := range commandNames(t) {
 		printed[command], _ = commandHelp(t, command)
 	}
 	for _, r := range analyzers.All() {

@@ -105,21 +105,26 @@ func TestDocumentedSamples(t *testing.T) {
 // commandHelp appends -h to a command line, so that it is parsed but not run.
 // It returns the output and whether the arguments were accepted.
 func commandHelp(t *testing.T, args ...string) (string, bool) {
+	return runCommand(t, append(args, "-h")...)
+}
+
+// runCommand returns the output of a command line, and whether its exit code is 0.
+func runCommand(t *testing.T, args ...string) (string, bool) {
 	var out strings.Builder
 	env := driver.Env{Dir: ".", Stdout: &out, Stderr: &out, Now: time.Now}
-	code := driver.Main(t.Context(), env, append(args, "-h"))
+	code := driver.Main(t.Context(), env, args)
 	return out.String(), code == 0
 }
 
 func TestDocumentedCommands(t *testing.T) {
 	command := regexp.MustCompile("(?m)(?:^ {4,}(?:- |sh ')?|^\\$ |`|```sh\n)deliverylint ([^ `#|\n][^`#|\n]*)")
-	help, _ := commandHelp(t)
+	names := commandNames(t)
 	checked := 0
 	for name, text := range pages(t) {
 		for _, m := range command.FindAllStringSubmatch(text, -1) {
 			checked++
 			args := strings.Fields(m[1])
-			if !strings.ContainsAny(args[0], "-.") && !strings.Contains(help, "  deliverylint "+args[0]+" ") {
+			if !strings.ContainsAny(args[0], "-.") && !slices.Contains(names, args[0]) {
 				t.Errorf("%s: unknown command %s", name, args[0])
 			}
 			if args[0] == "explain" && len(args) == 2 {

@@ -24,7 +24,7 @@ Usage:
 Flags:
   -o file           the baseline file (default %s)
   -prune            remove stale entries and add none
-  -C, -tags, -test, -all, -enable, -disable, -config: see deliverylint -h
+  -C, -tags, -test, -all, -enable, -disable, -config: see deliverylint lint -h
 
 Entries do not depend on line numbers. Their state is todo, or accepted with a
 reason. Rewriting the file keeps states, reasons and the entries of other packages.

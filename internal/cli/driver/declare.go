@@ -31,7 +31,7 @@ results of analyzing the whole module. go vet and golangci-lint do not need them
 Flags:
   -w        write the annotations and remove stale ones
   -check    exit with code 1 if any is missing or stale; change nothing
-  -C, -tags, -test, -config: see deliverylint -h
+  -C, -tags, -test, -config: see deliverylint lint -h
 
 Your own annotations are kept if they give a reason or the analysis finds nothing
 for them. A notify annotation with a reason overrides the analysis:

@@ -93,25 +93,25 @@ func Main(ctx context.Context, env Env, args []string) int {
 
 // command is a subcommand: its name, its one-line help and what it does.
 type command struct {
-	name, args, help string
-	run              func(context.Context, Env, []string) (int, error)
+	name, help string
+	run        func(context.Context, Env, []string) (int, error)
 }
 
 func commands() []command {
 	return []command{
-		{"lint", "[packages]", "report findings; the default command", runLint},
-		{"review", "[packages]", "answer what the code cannot show", runReview},
-		{"map", "[packages]", "show each flow of messages and what can go wrong", runMap},
-		{"effects", "PKG|FILE:LINE", "show the effects and verdicts of code", runEffects},
-		{"handlers", "[packages]", "list message handlers and their ack modes", runHandlers},
-		{"declare", "[packages]", "generate annotations for per-package drivers", runDeclare},
-		{"scaffold", "outbox|inbox", "generate an outbox or inbox package", runScaffold},
-		{"baseline", "[packages]", "record the current findings for -baseline", runBaseline},
-		{"config", "init|check|print|schema", "create, validate or print the settings", runConfig},
-		{"cache", "info|clean", "describe or empty the cache", runCache},
-		{"explain", "[RULE]", "describe a rule, or list the rules", runExplain},
-		{"help", "[COMMAND|RULE]", "print help for a command or rule", runHelp},
-		{"version", "", "print the version", runVersion},
+		{"lint", "report findings; the default command", runLint},
+		{"explain", "show a rule's bug and the corrected code, or list the rules", runExplain},
+		{"scaffold", "generate an outbox or inbox package", runScaffold},
+		{"baseline", "record the current findings, so that -baseline hides them", runBaseline},
+		{"config", "create, validate or print the settings", runConfig},
+		{"review", "record whether each possible failure is a bug", runReview},
+		{"map", "show each flow of messages and what can go wrong on it", runMap},
+		{"handlers", "list the message handlers that were found", runHandlers},
+		{"effects", "show why a line is or is not reported", runEffects},
+		{"declare", "generate the comments that Bazel's nogo needs", runDeclare},
+		{"cache", "describe or empty the cache", runCache},
+		{"help", "print the help of a command or rule", runHelp},
+		{"version", "print the version", runVersion},
 	}
 }
 
@@ -133,6 +133,9 @@ func nearestCommand(name string) string {
 func dispatch(ctx context.Context, env Env, args []string) (int, error) {
 	if isVet(args) {
 		return vet(ctx, env, args)
+	}
+	if len(args) == 1 && isHelpFlag(args[0]) {
+		return runHelp(ctx, env, nil)
 	}
 	var o options
 	set := flag.NewFlagSet("deliverylint", flag.ContinueOnError)

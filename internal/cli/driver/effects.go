@@ -11,12 +11,23 @@ import (
 	"strings"
 )
 
+const effectsUsage = `Usage: deliverylint effects [flags] FILE:LINE | PACKAGE
+
+With FILE:LINE, effects shows why that line is or is not reported: what its calls
+do, which paths reach it, and what each rule decided. Include this output when
+you report a wrong result.
+
+With a package, it lists what each call does to a database or broker.
+
+  -C, -tags, -test, -all, -enable, -disable, -config: see deliverylint lint -h
+`
+
 // fileLine is a place that a user asks about; editors add a column.
 var fileLine = regexp.MustCompile(`^(.+\.go):(\d+)(:\d+)?:?$`)
 
 // runEffects prints what was seen in a package or at a line.
 func runEffects(ctx context.Context, env Env, args []string) (int, error) {
-	opts, err := parseView(env, "deliverylint effects", args, "text")
+	opts, err := parseView(env, "deliverylint effects", effectsUsage, args, "text")
 	switch {
 	case err != nil:
 		return exitFailed, err

@@ -15,32 +15,7 @@ import (
 	"github.com/deliverylint/deliverylint"
 	"github.com/deliverylint/deliverylint/internal/base/relpath"
 	"github.com/deliverylint/deliverylint/internal/cli/report"
-	"github.com/deliverylint/deliverylint/internal/know/finding"
 )
-
-// printFixSummary prints how many findings can be fixed, and with which command.
-func printFixSummary(w io.Writer, list []deliverylint.Finding) {
-	var safe, unsafe, none int
-	for _, f := range list {
-		switch {
-		case len(f.FixesOf(deliverylint.ApplicabilitySafe)) > 0:
-			safe++
-		case len(f.Fixes) > 0:
-			unsafe++
-		case f.Rule != finding.DirectiveRule:
-			none++
-		}
-	}
-	if safe > 0 {
-		fmt.Fprintf(w, "%d with a safe fix: apply with -fix\n", safe)
-	}
-	if unsafe > 0 {
-		fmt.Fprintf(w, "%d with an unsafe fix: review with -fix -unsafe-fixes -diff\n", unsafe)
-	}
-	if none > 0 {
-		fmt.Fprintf(w, "%d without a fix: -plan prints how to repair them\n", none)
-	}
-}
 
 // printFixNotes prints the assumptions of the findings that have only unsafe fixes, and
 // the reasons of those that have none.
@@ -74,7 +49,7 @@ func runFix(ctx context.Context, env Env, opts options, out *deliverylint.Report
 		}
 		printFixNotes(env.Stderr, paths, out.Findings)
 		if !opts.unsafeFixes {
-			printFixSummary(env.Stderr, out.Findings)
+			printNextStep(env.Stderr, opts, out)
 		}
 		return exitCode(opts, out), printDiff(env, paths, patch)
 	}

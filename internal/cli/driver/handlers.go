@@ -16,6 +16,18 @@ import (
 	"github.com/deliverylint/deliverylint/internal/run/runner"
 )
 
+const handlersUsage = `Usage: deliverylint handlers [flags] [packages]
+
+Handlers lists the functions that receive messages, with their broker, how they
+acknowledge, and what happens after an error. A dash marks an unknown value.
+
+The rules for consumers check only these handlers and the code that they call.
+If a handler is missing, put //deliverylint:handler above its function.
+
+  -f format   text (default) or json
+  -C, -tags, -test, -all, -enable, -disable, -config: see deliverylint lint -h
+`
+
 // handler is one row of the handlers command.
 type handler struct {
 	File     string `json:"file"`
@@ -41,7 +53,7 @@ a helper that is listed in error needs no action unless it has a finding; answer
 `
 
 func runHandlers(ctx context.Context, env Env, args []string) (int, error) {
-	opts, err := parseView(env, "deliverylint handlers", args, "text", "json")
+	opts, err := parseView(env, "deliverylint handlers", handlersUsage, args, "text", "json")
 	if err != nil {
 		return exitFailed, err
 	}

@@ -90,15 +90,12 @@ func printResult(env Env, opts options, out *deliverylint.Report) (int, error) {
 	}
 	if opts.outputs.standard() != "json" {
 		report.WriteGaps(env.Stderr, out.Gaps, report.Options{Paths: opts.Paths(), Width: env.width(), Unknown: opts.unknown})
+		printWarnings(env.Stderr, out.Warnings)
 	}
-	if format := opts.outputs.standard(); format == "text" || format == "" {
-		fmt.Fprintln(env.Stderr, summary(out))
-		printFixSummary(env.Stderr, out.Findings)
-	}
-	printVerdicts(env.Stderr, opts, out)
 	if opts.stats {
 		printStats(env.Stderr, out.Stats, out.Sites)
 	}
+	printClosing(env.Stderr, opts, out)
 	return exitCode(opts, out), nil
 }
 
@@ -119,9 +116,6 @@ func summary(out *deliverylint.Report) string {
 		text = fmt.Sprintf("%s (%s, %s)", count(n, "finding"), count(failures, "error"), count(n-failures, "warning"))
 	}
 	text += " in " + count(out.Packages, "package")
-	if n := len(out.Groups()); n < len(out.Findings) {
-		text += ", from " + count(n, "cause")
-	}
 	if out.Baselined > 0 {
 		text += fmt.Sprintf("; %d in the baseline", out.Baselined)
 	}
@@ -137,9 +131,6 @@ func summary(out *deliverylint.Report) string {
 	}
 	if n := len(out.Notes); n > 0 {
 		text += "; " + count(n, "note")
-	}
-	if n := len(out.Gaps); n > 0 {
-		text += fmt.Sprintf("; %s in what was read", count(n, "gap"))
 	}
 	if n := len(out.Errors); n > 0 {
 		text += fmt.Sprintf("; %s that kept code from being analyzed", count(n, "problem"))

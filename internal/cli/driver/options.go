@@ -39,9 +39,9 @@ type options struct {
 // parseOptions reads flags and patterns.
 func parseOptions(env Env, args []string) (options, error) {
 	var o options
-	set := flag.NewFlagSet("deliverylint", flag.ContinueOnError)
+	set := flag.NewFlagSet("deliverylint lint", flag.ContinueOnError)
 	o.register(set)
-	if err := o.parse(env, set, args, usage); err != nil {
+	if err := o.parse(env, set, args, lintUsage); err != nil {
 		return o, err
 	}
 	set.Visit(func(f *flag.Flag) { o.formatGiven = o.formatGiven || f.Name == "f" })
@@ -50,12 +50,12 @@ func parseOptions(env Env, args []string) (options, error) {
 
 // parseView reads the flags of a command that shows what is in the code: what is read,
 // and the format of what it prints.
-func parseView(env Env, name string, args []string, formats ...string) (options, error) {
+func parseView(env Env, name, help string, args []string, formats ...string) (options, error) {
 	var o options
 	set := flag.NewFlagSet(name, flag.ContinueOnError)
 	o.registerReading(set)
 	set.StringVar(&o.format, "f", "text", "")
-	if err := o.parse(env, set, args, usage); err != nil {
+	if err := o.parse(env, set, args, printing(help)); err != nil {
 		return o, err
 	}
 	if !slices.Contains(formats, o.format) {
@@ -179,11 +179,7 @@ func flagError(set *flag.FlagSet, err error) error {
 			return fmt.Errorf("%w (did you mean -%s?)", err, meant)
 		}
 	}
-	help := set.Name()
-	if strings.HasSuffix(help, " effects") || strings.HasSuffix(help, " handlers") {
-		help = "deliverylint" // they have no help of their own
-	}
-	return fmt.Errorf("%w (%s -h lists the flags)", err, help)
+	return fmt.Errorf("%w (%s -h lists the flags)", err, set.Name())
 }
 
 // split reads a comma-separated list.

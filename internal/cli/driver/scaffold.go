@@ -101,7 +101,7 @@ func (o *scaffoldOptions) run(ctx context.Context, env Env) error {
 	if err != nil {
 		return err
 	}
-	if o.suggestsInternal() {
+	if o.dryRun && o.suggestsInternal() { // otherwise the advice would come too late
 		plan.Notes = append(plan.Notes, "Other modules can import this package, and a Dockerfile that copies only some folders will miss it. To keep it with your internal ones, pass -dir internal/"+o.Kind+".")
 	}
 	for _, note := range plan.Notes {

@@ -9,7 +9,6 @@ import (
 	"time"
 
 	"github.com/deliverylint/deliverylint"
-	"github.com/deliverylint/deliverylint/internal/base/slicex"
 	"github.com/deliverylint/deliverylint/internal/run/runner"
 )
 
@@ -49,38 +48,4 @@ func printStats(w io.Writer, s deliverylint.Stats, sites []deliverylint.Site) {
 	var mem runtime.MemStats
 	runtime.ReadMemStats(&mem)
 	fmt.Fprintf(w, "memory from system: %d MB\n", mem.Sys>>20)
-}
-
-// printVerdicts prints the warnings, unless a JSON report has them. It prints the
-// totals with a text report, or to explain a failure of -strict.
-func printVerdicts(w io.Writer, opts options, v *deliverylint.Report) {
-	open, format := unresolved(v.Sites), opts.outputs.standard()
-	if format != "json" {
-		printWarnings(w, v.Warnings)
-	}
-	if format != "text" && format != "" && (!opts.strict || open == 0) {
-		return
-	}
-	if opts.Compare != "" && !opts.strict && !opts.unknown { // the totals are not about the change
-		return
-	}
-	publishes := fmt.Sprintf("%d publishes", v.Publishes)
-	if v.Publishes == 1 {
-		publishes = "1 publish"
-	}
-	fmt.Fprintf(w, "%s, %s; sites: %s", publishes, count(v.Handlers, "handler"), deliverylint.Count(v.Sites))
-	suppressed := slicex.Count(v.Sites, func(s deliverylint.Site) bool { return s.Suppressed && s.Verdict != deliverylint.VerdictSafe })
-	if suppressed > 0 {
-		fmt.Fprintf(w, "; %d suppressed", suppressed)
-	}
-	if open > 0 && opts.strict {
-		fmt.Fprintf(w, "; -strict fails on %s", count(open, "unknown site"))
-	}
-	fmt.Fprintln(w)
-	printTriage(w, opts, v)
-}
-
-// unresolved counts the unknown sites that are not suppressed.
-func unresolved(sites []deliverylint.Site) int {
-	return slicex.Count(sites, func(s deliverylint.Site) bool { return s.Verdict == deliverylint.VerdictUnknown && !s.Suppressed })
 }

@@ -9,48 +9,120 @@ import (
 
 	"github.com/deliverylint/deliverylint"
 	"github.com/deliverylint/deliverylint/internal/base/relpath"
+	"github.com/deliverylint/deliverylint/internal/base/slicex"
 	"github.com/deliverylint/deliverylint/internal/base/verdict"
-	"github.com/deliverylint/deliverylint/internal/check/impact"
 	"github.com/deliverylint/deliverylint/internal/cli/report"
 	"github.com/deliverylint/deliverylint/internal/know/finding"
 )
 
-// printTriage prints what the unknown sites need, and the command to run next.
-func printTriage(w io.Writer, opts options, out *deliverylint.Report) {
-	n, optional := map[deliverylint.Triage]int{}, 0
-	for _, s := range out.Sites {
+// printClosing ends a run with what was found and, if there is one, the next step.
+// The totals of the sites come first, and only with a flag that asks about sites.
+func printClosing(w io.Writer, opts options, out *deliverylint.Report) {
+	if format := opts.outputs.standard(); format != "text" && format != "" {
+		if opts.strict && unresolved(out.Sites) > 0 { // nothing else explains the exit code
+			printTotals(w, opts, out)
+		}
+		return
+	}
+	if opts.unknown || opts.sites || opts.strict || opts.stats {
+		printTotals(w, opts, out)
+	}
+	fmt.Fprintln(w, summary(out)+coverage(opts, out))
+	printNextStep(w, opts, out)
+}
+
+// coverage returns the end of the summary, which keeps code that was not checked from passing for clean.
+func coverage(opts options, out *deliverylint.Report) string {
+	text := ""
+	undecided := countUnknown(out, deliverylint.TriageQuestion) + countUnknown(out, deliverylint.TriageUnread)
+	if undecided > 0 && opts.Compare == "" { // the sites of a comparison include the old ones
+		text += "; " + count(undecided, "place") + " undecided"
+	}
+	if len(out.Gaps) > 0 {
+		text += "; some code not read"
+	}
+	if text != "" && !opts.unknown {
+		text += " (see -unknown)"
+	}
+	return text
+}
+
+// countUnknown counts the unknown sites of one kind in the categories that are on.
+func countUnknown(out *deliverylint.Report, triage deliverylint.Triage) int {
+	return slicex.Count(out.Sites, func(s deliverylint.Site) bool {
+		return isUnresolved(s) && !isOptional(s) && s.Triage == triage
+	})
+}
+
+func unresolved(sites []deliverylint.Site) int { return slicex.Count(sites, isUnresolved) }
+
+func isUnresolved(s deliverylint.Site) bool {
+	return s.Verdict == deliverylint.VerdictUnknown && !s.Suppressed
+}
+
+// isOptional reports whether s would be a finding if its category were on.
+func isOptional(s deliverylint.Site) bool {
+	return isUnresolved(s) && string(s.Reasons[0].Code) == verdict.CategoryOff.String()
+}
+
+// printNextStep prints the step that needs the least work from the user.
+func printNextStep(w io.Writer, opts options, out *deliverylint.Report) {
+	var safe, unsafe, manual int
+	for _, f := range out.Findings {
 		switch {
-		case s.Verdict != deliverylint.VerdictUnknown || s.Suppressed:
-		case string(s.Reasons[0].Code) == verdict.CategoryOff.String():
-			optional++
-		default:
-			n[s.Triage]++
+		case len(f.FixesOf(deliverylint.ApplicabilitySafe)) > 0:
+			safe++
+		case len(f.Fixes) > 0:
+			unsafe++
+		case f.Rule != finding.DirectiveRule:
+			manual++
 		}
 	}
+	hasQuestions := countUnknown(out, deliverylint.TriageQuestion) > 0 || slices.ContainsFunc(out.Sites, isOptional)
+	switch {
+	case opts.unknown && hasQuestions:
+		fmt.Fprintln(w, "next:", opts.command("review"))
+	case safe > 0 && opts.diff:
+		fmt.Fprintf(w, "next: run without -diff to fix %s\n", count(safe, "finding"))
+	case safe > 0:
+		fmt.Fprintf(w, "next: run with -fix to fix %s\n", count(safe, "finding"))
+	case unsafe > 0:
+		fmt.Fprintf(w, "next: run with -fix -unsafe-fixes -diff to preview a fix for %s\n", count(unsafe, "finding"))
+	case manual > 0 && !opts.plan:
+		fmt.Fprintf(w, "next: run with -plan to see how to repair %s\n", count(manual, "finding"))
+	case len(out.Findings) > 0:
+		fmt.Fprintln(w, "next: follow the advice under each finding")
+	}
+}
+
+// printTotals prints the number of sites with each verdict, and what the unknown ones need.
+func printTotals(w io.Writer, opts options, out *deliverylint.Report) {
+	publishes := fmt.Sprintf("%d publishes", out.Publishes)
+	if out.Publishes == 1 {
+		publishes = "1 publish"
+	}
+	fmt.Fprintf(w, "%s, %s; sites: %s", publishes, count(out.Handlers, "handler"), deliverylint.Count(out.Sites))
+	isHidden := func(s deliverylint.Site) bool { return s.Suppressed && s.Verdict != deliverylint.VerdictSafe }
+	if n := slicex.Count(out.Sites, isHidden); n > 0 {
+		fmt.Fprintf(w, "; %d suppressed", n)
+	}
+	if n := unresolved(out.Sites); n > 0 && opts.strict {
+		fmt.Fprintf(w, "; -strict fails on %s", count(n, "unknown site"))
+	}
+	fmt.Fprintln(w)
+
 	var parts []string
 	add := func(n int, text string) {
 		if n > 0 {
 			parts = append(parts, fmt.Sprintf("%d %s", n, text))
 		}
 	}
-	add(n[deliverylint.TriageQuestion], "for you to decide")
-	add(n[deliverylint.TriageUnread], "in code that was not understood")
-	add(n[deliverylint.TriageAssumed], "assumed harmless")
-	add(optional, "that an optional category would report")
+	add(countUnknown(out, deliverylint.TriageQuestion), "for you to decide")
+	add(countUnknown(out, deliverylint.TriageUnread), "in code that was not understood")
+	add(countUnknown(out, deliverylint.TriageAssumed), "assumed harmless")
+	add(slicex.Count(out.Sites, isOptional), "that an optional category would report")
 	if len(parts) > 0 {
 		fmt.Fprintln(w, "unknown sites:", strings.Join(parts, ", "))
-	}
-	mayAccept := slices.ContainsFunc(out.Findings, func(f deliverylint.Finding) bool {
-		return f.Rule != finding.DirectiveRule && !slices.Contains(f.Rank.Reasons, impact.Confirmed)
-	})
-	switch {
-	case len(out.Errors) > 0: // they come first
-	case n[deliverylint.TriageQuestion]+optional > 0:
-		fmt.Fprintln(w, "next:", opts.command("review"))
-	case n[deliverylint.TriageUnread] > 0 && !opts.unknown:
-		fmt.Fprintln(w, "next:", opts.command("-unknown"))
-	case mayAccept:
-		fmt.Fprintf(w, "next: repair the findings, or accept those that do no harm with %s\n", opts.command("review"))
 	}
 }
 

@@ -115,7 +115,7 @@ func (t textWriter) entry(src *source, group []deliverylint.Finding) string {
 		fmt.Fprintln(&b, line)
 	}
 	if t.opts.Plans {
-		writeNotes(&b, append(FixNotes(f), t.planLines(f)...))
+		writeNotes(&b, append(notesAbovePlan(f), t.planLines(f)...))
 	}
 	return b.String()
 }

@@ -5,7 +5,19 @@ import (
 	"strings"
 
 	"github.com/deliverylint/deliverylint"
+	"github.com/deliverylint/deliverylint/internal/fix"
 )
+
+// notesAbovePlan is like FixNotes, for a reader who has already asked for the plan.
+func notesAbovePlan(f *deliverylint.Finding) []string {
+	var lines []string
+	for _, line := range FixNotes(f) {
+		if line != "next: "+fix.FollowPlan {
+			lines = append(lines, strings.Replace(line, fix.FollowPlan, "follow the plan below", 1))
+		}
+	}
+	return lines
+}
 
 // planLines returns the repair plan of f as text, if the options ask for plans.
 func (t textWriter) planLines(f *deliverylint.Finding) []string {

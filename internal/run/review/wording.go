@@ -116,7 +116,7 @@ func (s *subject) lostMessage() string {
 }
 
 // verdictQuestion ends each question. It names "fine" first, because the reply "yes" means that.
-const verdictQuestion = "Is that fine, a bug, or a risk that you accept?"
+const verdictQuestion = "Is the code fine, is it a bug, or do you accept the risk?"
 
 // doubt returns the question about s, whose answer covers the named calls. It must ask about the
 // failure itself: a site that one suspected protection misses may have another, or need none.
@@ -161,11 +161,11 @@ func (s *subject) loss(calls string) string {
 func (s *subject) lossHint() string {
 	switch {
 	case s.reason(verdict.AckModeUnresolved).IsValid():
-		return " It is fine if the broker redelivers the message."
+		return " The code is fine if the broker redelivers the message."
 	case s.reason(verdict.Rejected).IsValid():
-		return " It is fine if a dead-letter queue keeps the message."
+		return " The code is fine if a dead-letter queue keeps the message."
 	case s.reason(verdict.UnrelatedWrite).IsValid():
-		return " It is fine if the event is unrelated to the write."
+		return " The code is fine if the event is unrelated to the write."
 	}
 	return ""
 }
@@ -178,7 +178,7 @@ func (r *Run) guardHint(s *subject) string {
 	case guard.Code == verdict.UnlockedGuard:
 		return " Two deliveries at once may both pass " + r.describeCheck(guard) + "."
 	default:
-		return " It is fine if " + r.describeCheck(guard) + " prevents this."
+		return " The code is fine if " + r.describeCheck(guard) + " prevents this."
 	}
 }
 
@@ -187,7 +187,7 @@ func (s *subject) keyHint() string {
 	o := s.mainOperation()
 	onlyAddsRow := o != nil && (o.verb == verbInsert || o.verb == verbUpsert) && len(o.adds) == 0
 	if onlyAddsRow && s.reason(verdict.SchemaUnresolved, verdict.ValueUnresolved).IsValid() {
-		return " It is fine if a unique key gets the same value in each delivery."
+		return " The code is fine if a unique key gets the same value in each delivery."
 	}
 	return ""
 }

@@ -1,0 +1,117 @@
+package driver
+
+import (
+	"context"
+	"errors"
+	"flag"
+	"fmt"
+	"io"
+	"maps"
+	"slices"
+	"strings"
+
+	"github.com/deliverylint/deliverylint/analyzers"
+	"github.com/deliverylint/deliverylint/internal/cli/docgen"
+	"github.com/deliverylint/deliverylint/internal/know/finding"
+	"github.com/deliverylint/deliverylint/internal/run/settings"
+)
+
+const explainUsage = `Usage: deliverylint explain [-full] [RULE | RULE/CATEGORY]
+
+Explain shows a bug, why it matters, and the corrected code. Give it the name
+that a finding has in parentheses, such as missinginbox/no-dedupe.
+Without a name, it lists all rules and categories with their default tiers.
+
+  -full   print the rule's whole page, with its fixes, settings and limits
+`
+
+// directivePage explains the findings about ignore comments.
+const directivePage = `deliverylint/directive
+
+Reports ignore comments that name no valid rule, give no reason or suppress no
+finding, and annotations with an unknown property. These are valid:
+
+    //deliverylint:ignore publishoutsidetx the event is a hint, readers poll
+    //nolint:deliverylint // this package only demonstrates
+
+A comment applies to the code that starts on its line, or on the next line if it
+stands alone. On a declaration it covers the declaration, and on the package
+clause the file. A comment without a reason is reported but still applies.
+`
+
+// baselinePage explains the findings about a baseline.
+const baselinePage = `deliverylint/baseline
+
+Reports baseline entries whose finding no longer exists. Such an entry could hide
+a later finding with the same fingerprint. To remove them, run:
+
+    deliverylint baseline -prune ./...
+
+Entries are checked only for the packages and rules of a run without errors.
+Renaming a function makes its entries stale and its findings new.
+`
+
+func runExplain(_ context.Context, env Env, args []string) (int, error) {
+	set := flag.NewFlagSet("deliverylint explain", flag.ContinueOnError)
+	full := set.Bool("full", false, "")
+	names, err := parseFlags(env, set, args, printing(explainUsage))
+	switch {
+	case err != nil:
+		return exitFailed, flagError(set, err)
+	case len(names) > 1:
+		return exitFailed, errors.New("explain takes one rule")
+	case len(names) == 0:
+		fmt.Fprintln(env.Stdout, "Rules, categories and default tiers (see deliverylint explain RULE/CATEGORY):")
+		printRules(env.Stdout)
+		return exitClean, nil
+	}
+	text, err := explanation(settings.Qualify(analyzers.All(), names[0]), *full)
+	if err != nil {
+		return exitFailed, err
+	}
+	fmt.Fprint(env.Stdout, text)
+	return exitClean, nil
+}
+
+// explanation returns the text for a rule or rule/category pair.
+func explanation(name string, full bool) (string, error) {
+	rules := analyzers.All()
+	if err := settings.CheckName(rules, name); err != nil {
+		return "", err
+	}
+	ruleName, category, _ := strings.Cut(name, "/")
+	switch {
+	case finding.IsRemovedName(name):
+		return removedPage, nil
+	case name == finding.BaselineName:
+		return baselinePage, nil
+	case ruleName == finding.DirectiveRule:
+		return directivePage, nil
+	}
+	i := slices.IndexFunc(rules, func(r analyzers.Rule) bool { return r.Name == ruleName })
+	page, err := docgen.Parse(rules[i].Doc)
+	if err != nil {
+		return "", err
+	}
+	if full {
+		return page.Text(), nil
+	}
+	return fmt.Sprintf("%s\n\n%s\nMore: deliverylint explain -full %s\n", name, page.Brief(category), ruleName), nil
+}
+
+// printRules lists the rules with the default tier of each category.
+func printRules(w io.Writer) {
+	for _, r := range analyzers.All() {
+		fmt.Fprintf(w, "  %s\n", r.Name)
+		for _, category := range slices.Sorted(maps.Keys(r.Tier)) {
+			tier := string(r.Tier[category])
+			if slices.Contains(r.Optional, category) {
+				tier = "off"
+			}
+			fmt.Fprintf(w, "    %-22s%s\n", category, tier)
+		}
+		if finding.IsRemovedName(r.Name + "/" + finding.RemovedCategory) {
+			fmt.Fprintf(w, "    %-22s%s, with -compare\n", finding.RemovedCategory, finding.Warning)
+		}
+	}
+}
