@@ -4,6 +4,7 @@ import (
 	"go/ast"
 	"go/token"
 	"go/types"
+	"slices"
 
 	"github.com/deliverylint/deliverylint/internal/know/catalog"
 )
@@ -156,6 +157,12 @@ func (p *Package) Callees(call *ast.CallExpr) (list []*Func) {
 		}
 	}
 	return list
+}
+
+// RunsTransaction reports whether the callee of call controls a transaction, whatever its arguments do.
+func (p *Package) RunsTransaction(call *ast.CallExpr) bool {
+	transacts := func(callee *Func) bool { return callee.EffectsOf(callee.Node).Any(Transacts) }
+	return p.Describe(call).Kind == catalog.RunInTx || slices.ContainsFunc(p.Callees(call), transacts)
 }
 
 // ResultsOf returns the results of a call. A nil tuple is empty.

@@ -22,6 +22,9 @@ type Program interface {
 	Callers(from, to token.Position) Callers
 	// RunsInHandler reports whether a handler reaches the function in a source range.
 	RunsInHandler(from, to token.Position) bool
+	// MayBeGivenTx reports whether a caller or middleware may pass a transaction of its own to the
+	// function of the first call in a source range.
+	MayBeGivenTx(from, to token.Position) bool
 	// Writes returns the SQL statements that change a table.
 	Writes(table string) []Write
 }

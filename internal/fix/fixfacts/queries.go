@@ -136,7 +136,7 @@ func (q *fixQueries) directEffects(calls []ir.Call) directEffects {
 		var callees []string
 		// A callback is reached from the call that passes it, not from the helper that
 		// runs it, which would add the callbacks of all other callers.
-		if n.Dynamic == nil || n.Dynamic.Kind != ir.ValueParam {
+		if !q.isParameter(f, n.Dynamic) {
 			callees = slices.Clone(q.from.Callees(f, n))
 		}
 		for _, arg := range n.Args {
@@ -147,6 +147,24 @@ func (q *fixQueries) directEffects(calls []ir.Call) directEffects {
 		}
 	}
 	return out
+}
+
+// isParameter reports whether v, which may be nil, is a parameter of f, or one that f has captured
+// from a function that passes f on at once:
+//
+//	return pgx.BeginFunc(ctx, pool, func(tx pgx.Tx) error { return fn(withTx(ctx, tx)) })
+func (q *fixQueries) isParameter(f *ir.Func, v *ir.Value) bool {
+	if v == nil || v.Kind != ir.ValueFree {
+		return v != nil && v.Kind == ir.ValueParam
+	}
+	parent := q.prog.IR.Funcs[f.Parent]
+	passesWithParameter := func(e *ir.Effect) bool {
+		if e.Kind != catalog.RunInTx || e.Func == nil || e.Func.Name != f.Symbol || v.Index >= len(e.Func.Of) {
+			return false
+		}
+		return q.isParameter(parent, e.Func.Of[v.Index].Unwrap())
+	}
+	return parent != nil && parent.Any(func(n *ir.Node) bool { return n.HasEffect(passesWithParameter) })
 }
 
 // isRepeatable reports whether the text of a write shows that a second run changes nothing more.
@@ -219,6 +237,11 @@ func (q *fixQueries) Callers(from, to token.Position) fix.Callers {
 		visit(calls[0])
 	}
 	return out
+}
+
+func (q *fixQueries) MayBeGivenTx(from, to token.Position) bool {
+	txs, calls := paths.TransactionsOf(q.prog.Program), q.callsIn(from, to)
+	return txs.Escapes() || len(calls) > 0 && txs.IsGivenTx(calls[0].Func)
 }
 
 // passing returns the calls that take the closure f as an argument while a message

@@ -61,16 +61,21 @@ func fixWired(publish *fix.Site, f *finding.Finding, withTx *types.Func) []findi
 			return storeInOpenTx(publish, withTx, tx)
 		}
 	}
+	candidates, given := regions(write, publish), []string(nil)
+	if helper := transactionAround(publish); helper != nil && f.Category == category.InsideTx {
+		// A unit that began in the callback would run no statement, so it goes around the helper.
+		publish, candidates, given = helper, checkedStatement(helper), []string{unwantedOnRollback}
+	}
 	reason := errors.New("the write and the publish are not in one sequence of statements")
 	var withSavepoints []finding.Fix // a shorter unit without them is preferred
-	for i, stmts := range regions(write, publish) {
+	for i, stmts := range candidates {
 		change := publish.Change()
 		unit, err := txregion.Enclose(change, publish.File, stmts, withTx.Pkg(), regionID(publish, stmts[0]))
 		if err != nil {
 			reason = err
 			continue
 		}
-		assumptions := unit.Assumptions
+		assumptions := append(unit.Assumptions, given...)
 		if i > 0 {
 			assumptions = append(assumptions, "the event is not needed for the earlier writes, which still commit separately")
 		}
@@ -90,6 +95,33 @@ func fixWired(publish *fix.Site, f *finding.Finding, withTx *types.Func) []findi
 		return withSavepoints
 	}
 	return declineRegion(reason)
+}
+
+const unwantedOnRollback = "the message is not wanted if the transaction rolls back"
+
+// transactionAround returns the call that runs the function literal of s in a transaction, or nil.
+func transactionAround(s *fix.Site) *fix.Site {
+	lit, ok := s.Function().(*ast.FuncLit)
+	if !ok {
+		return nil
+	}
+	call, ok := s.Enclosing(lit).Around[1].(*ast.CallExpr)
+	if !ok || literalOf(call) != lit || !s.RunsTransaction(call) {
+		return nil
+	}
+	return s.Enclosing(call)
+}
+
+// checkedStatement returns, as the only region, the statement of s and the one that tests its error.
+func checkedStatement(s *fix.Site) [][]ast.Stmt {
+	switch list, i := s.Block(); {
+	case list == nil:
+		return nil
+	case i+1 < len(list) && fix.Is[*ast.AssignStmt](list[i]) && consumesError(s.File, list[i+1]):
+		return [][]ast.Stmt{list[i : i+2]}
+	default:
+		return [][]ast.Stmt{list[i : i+1]}
+	}
 }
 
 // trailingWrites returns the statements below last that write, unless a publish follows too.
@@ -187,7 +219,7 @@ func storeInOpenTx(publish *fix.Site, withTx *types.Func, tx *types.Var) []findi
 			assumptions = append(assumptions, more...)
 		}
 	}
-	return change.Unsafe("store the message in the outbox, in "+tx.Name(), append(assumptions, "the message is not wanted if the transaction rolls back")...)
+	return change.Unsafe("store the message in the outbox, in "+tx.Name(), append(assumptions, unwantedOnRollback)...)
 }
 
 // mayBeNil reports whether tx is the only result of a function of the module that may return nil.

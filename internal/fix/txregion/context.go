@@ -94,7 +94,10 @@ func (f *frame) varCarries(v *types.Var, assumed []*types.Var) bool {
 // the frame's context.
 func (f *frame) isRelayedParam(v *types.Var, assumed []*types.Var) bool {
 	runner, _ := f.module.PassedTo(fix.Origin{Param: v}).Call()
-	return runner != nil && f.carries(runner, assumed)
+	if runner == nil {
+		return false
+	}
+	return f.carries(runner, assumed) || slices.Contains(f.passed, f.contextArg(runner)) && !f.detaches(runner)
 }
 
 // pass makes the context argument x carry the transaction. It keeps the deadline and the
@@ -105,6 +108,7 @@ func (f *frame) pass(x ast.Expr) {
 	case f.carries(x, nil):
 	case types.ExprString(x) == f.base && isVisible(f.File, x, f.extent.Pos(), ""):
 		f.edits(x).Replace(x, f.context(x))
+		f.passed = append(f.passed, x)
 	default:
 		e := f.edits(x)
 		e.Before(x, f.use(e, "Carry")+"("+f.context(x)+", ")

@@ -139,7 +139,7 @@ func (x *exits) leaveFailing(list []ast.Stmt) {
 	case x.commits(&ast.BlockStmt{List: list}):
 		x.fail(first, "commits on an error path, where the new transaction would roll back")
 	case x.messages > messages:
-		x.fail(first, "announces a failure, and the message would be rolled back")
+		x.fail(first, announcesFailure)
 	case keep && returns:
 		x.edits(first).InsertBefore(first, "defer "+x.unit+".CommitOrLog()")
 	case keep:

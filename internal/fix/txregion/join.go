@@ -44,7 +44,7 @@ func Join(c *fix.Change, r Region) (Joined, error) {
 	}
 	w.begun, w.release = true, r.IsRelease // begun by the caller's own first statement
 	f := w.regionFrame(r.File, extent, r.Context)
-	f.carrier = r.File.Object(r.Context, extent.Pos())
+	f.region, f.carrier = extent, r.File.Object(r.Context, extent.Pos())
 	for _, n := range r.Nodes {
 		f.walk(n)
 	}

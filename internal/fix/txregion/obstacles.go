@@ -44,6 +44,8 @@ func (list Obstacles) Error() string {
 const (
 	early    = "would run before the change is committed"
 	notifies = "would notify another goroutine before the commit"
+
+	announcesFailure = "announces a failure, and the message would be rolled back"
 )
 
 // fail records that the node prevents the rewrite. The problem completes a sentence. Only the

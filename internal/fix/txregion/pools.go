@@ -41,6 +41,7 @@ func (f *frame) plumbing(call *ast.CallExpr, fn *types.Func) {
 		f.derived[call] = !fix.IsContext(f.Info.TypeOf(call))
 		pool := call.Args[len(call.Args)-1]
 		if wrapper, _ := f.wrapperFor(f.Info.TypeOf(pool)); wrapper != nil && wrapper.Name() == fn.Name() { // joined by an earlier fix
+			f.checkCallersTx(pool)
 			f.notePool(pool)
 		}
 	}
@@ -293,6 +294,7 @@ func (f *frame) join(x ast.Expr) bool {
 			f.checkBesideTx(x)
 		}
 	}
+	f.checkCallersTx(x)
 	f.notePool(x)
 	if wrapper.Name() == "Gorm" {
 		f.checkPlugins(t)
@@ -301,6 +303,17 @@ func (f *frame) join(x ast.Expr) bool {
 	e.Before(x, f.use(e, wrapper.Name())+"("+f.context(x)+", ")
 	e.Behind(x, field+")")
 	return true
+}
+
+// checkCallersTx fails if the handle x is looked up by a call, which may find a transaction that
+// was open before the region. dbtx leaves such a handle as it is.
+func (f *frame) checkCallersTx(x ast.Expr) {
+	if f.goal&joinStatements == 0 || !fix.Is[*ast.CallExpr](x) || !f.isEager(f.Info.TypeOf(x)) {
+		return
+	}
+	if f.Program.MayBeGivenTx(f.Fset.Position(f.region.Pos()), f.Fset.Position(f.region.End())) {
+		f.fail(x, "may be a transaction that a caller has begun, in which a new one would have no part")
+	}
 }
 
 // isSingleValued reports whether v gets only values that define can wrap.

@@ -46,7 +46,7 @@ func Enclose(c *fix.Change, file *fix.File, stmts []ast.Stmt, outbox *types.Pack
 	w.tolerance.allowed = w.dbtx.Declares("Unit."+useSavepoints) || w.dbtx.Declares(savepointHook)
 	site := file.Enclosing(stmts[0])
 	f := w.regionFrame(file, fix.SpanOf(stmts), unusedName(site, "txCtx"+id))
-	f.base = f.baseContext(stmts)
+	f.region, f.base = f.extent, f.baseContext(stmts)
 	f.exits = &exits{frame: f, site: site, region: stmts, unit: unusedName(site, "unit"+id)}
 	f.ownsContext = cancelsContext(file, &ast.BlockStmt{List: stmts})
 	f.checkSurroundings(site)

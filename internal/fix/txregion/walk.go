@@ -62,6 +62,10 @@ type walker struct {
 	module *fix.Module
 	home   string // the import path of the region
 	dbtx   *fix.Runtime
+	// region is the code around which the unit begins.
+	region ast.Node
+	// passed holds the context arguments that an edit makes carry the transaction.
+	passed []ast.Expr
 	// needs holds the names in dbtx that the edits use.
 	needs []string
 	// routed holds the pools that generated queries are built from.
@@ -423,6 +427,9 @@ func (f *frame) call(call *ast.CallExpr) {
 	if f.goal&joinStatements != 0 && f.isCallback(call.Fun) && f.mayFail(call) && f.EffectsOf(f.extent).Any(fix.Transacts) {
 		f.statementsRun++ // those of the callback, which is walked where it is passed
 	}
+	if f.isRegion && len(f.literals) > 0 && entry.failing && f.messages > messages {
+		f.fail(call, announcesFailure)
+	}
 	ranStatements := f.statementsRun > statements
 	if ranStatements || f.messages > messages {
 		f.checkCursor(call)
@@ -641,9 +648,7 @@ func (f *frame) callbacks(call *ast.CallExpr, fn *types.Func, entry state, info 
 		if _, ok := f.Info.TypeOf(arg).Underlying().(*types.Signature); !ok || f.isCallback(arg) {
 			continue
 		}
-		transacts := info.Kind == catalog.RunInTx || slices.ContainsFunc(f.Callees(call), func(callee *fix.Func) bool {
-			return callee.EffectsOf(callee.Node).Any(fix.Transacts)
-		})
+		transacts := f.RunsTransaction(call)
 		lit, ok := ast.Unparen(arg).(*ast.FuncLit)
 		switch {
 		case !ok:

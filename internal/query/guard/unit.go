@@ -27,14 +27,32 @@ func (fd *code) isInboxOn(n *ir.Node) bool {
 	return ok && IsInboxDo(fd.prog.IR.Funcs[pkg+".Do"])
 }
 
-// bypassesUnit reports whether the calls lead through Do of a generated inbox to a write
-// on a pool that dbtx does not wrap. The claim does not cover such a write.
+// bypassesUnit reports whether the calls lead through Do of a generated inbox to a write that the
+// claim does not cover: one on a pool that dbtx does not wrap, or in a transaction of the program's own.
 func (fd *code) bypassesUnit(calls []paths.Frame) bool {
-	return slices.ContainsFunc(calls, func(at paths.Frame) bool { return IsInboxDo(fd.prog.IR.Funcs[at.Node.Static]) }) &&
-		calls[len(calls)-1].Node.HasEffect(func(e *ir.Effect) bool {
-			h := outerHandle(e)
-			return paths.IsWrite(e) && e.Class == catalog.Pool && h != nil && h.Unit == nil && (h.Kind == ir.ValueField || h.Kind == ir.ValueGlobal)
-		})
+	i := slices.IndexFunc(calls, func(at paths.Frame) bool { return IsInboxDo(fd.prog.IR.Funcs[at.Node.Static]) })
+	if i < 0 {
+		return false
+	}
+	if calls[len(calls)-1].Node.HasEffect(writesOnPlainPool) {
+		return true
+	}
+	do := fd.prog.IR.Funcs[calls[i].Node.Static]
+	return do.Any(func(n *ir.Node) bool {
+		if !IsUnitCall(n) || n.Entry.Kind != catalog.Commit {
+			return false
+		}
+		commit := append(slices.Clone(calls[:i+1]), paths.Frame{Func: do, Node: n})
+		return paths.TransactionsOf(fd.prog).Share(commit, calls) == paths.Apart
+	})
+}
+
+func writesOnPlainPool(e *ir.Effect) bool {
+	h := outerHandle(e)
+	if !paths.IsWrite(e) || e.Class != catalog.Pool || h == nil || h.Unit != nil {
+		return false
+	}
+	return h.Kind == ir.ValueField || h.Kind == ir.ValueGlobal
 }
 
 // JoinsUnit reports whether e runs on a pool that dbtx wraps.

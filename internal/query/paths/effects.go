@@ -30,6 +30,10 @@ func (w *Walker) effect(act *activation, s *State, n *ir.Node, e *ir.Effect) []*
 	if e.SQLParam != nil && e.Statement != nil && e.Statement.Verb == sqltext.VerbUnknown {
 		return w.parameterSQL(act, s, n, e)
 	}
+	if e.Kind == catalog.Begin && isUnitCall(n) {
+		return w.beginUnit(act, s, n, e)
+	}
+	w.activateUnits(act, s, n, e)
 	switch e.Kind {
 	case catalog.Begin:
 		return w.begin(act, s, n, e)
@@ -153,9 +157,6 @@ func (w *Walker) begin(act *activation, s *State, n *ir.Node, e *ir.Effect) []*S
 	if e.Result >= 0 {
 		vals := make([]value, e.Result+1)
 		vals[e.Result] = value{kind: txHandle, tx: ok.Txs[i].id}
-		if n.Entry != nil && n.Entry.Library == ir.UnitLibrary {
-			vals[0] = unitContext(vals[e.Result])
-		}
 		ok.setVals(n.ID, vals)
 	} else if h := e.Handle; h != nil && h.Class == catalog.Either && h.Kind == ir.ValueCall && h.Result == 0 {
 		ok.setVals(h.Index, []value{{kind: txHandle, tx: ok.Txs[i].id}}) // the session is now the handle

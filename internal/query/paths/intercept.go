@@ -70,8 +70,13 @@ func (w *Walker) interceptedTx(act *activation, s *State, n *ir.Node) int {
 	if n.Intercept == nil {
 		return -1
 	}
-	if c := w.eval(act, s, n.Intercept.Context); c.isOutboxContext() && c.elems()[1].kind == txHandle {
-		return s.txIndex(c.elems()[1].tx)
+	c := w.eval(act, s, n.Intercept.Context)
+	if !c.isOutboxContext() || c.elems()[1].kind != txHandle {
+		return -1
 	}
-	return -1
+	i := s.txIndex(c.elems()[1].tx)
+	if i >= 0 && s.outermost(i).isIdleUnit() {
+		return -1
+	}
+	return i
 }

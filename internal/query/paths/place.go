@@ -33,7 +33,7 @@ func (w *Walker) locate(act *activation, s *State, e *ir.Effect) (int, Place) {
 		return 0, Inside // its type rules out the pool, and the path began no other
 	case h.kind == txHandle, h.kind == param:
 		return s.locateHandle(h)
-	case e.Class == catalog.Tx && last < 0:
+	case e.Class == catalog.Tx && (last < 0 || last == 0 && s.Txs[0].isIdleUnit()): // such a unit has begun none
 		return w.openTx(act, s, true), Inside
 	case e.Class == catalog.Tx, h.kind == session && last >= 0: // it is in some transaction
 		return last, placeIf(last == 0, Inside)

@@ -19,6 +19,8 @@ type run struct {
 	mayInherit bool
 	// isGivenTx reports whether a parameter or captured variable holds one.
 	isGivenTx bool
+	// isInUnit reports whether a parameter is the context of a unit.
+	isInUnit bool
 	// isGivenFunc reports whether a parameter holds a known function, which f may pass on.
 	isGivenFunc bool
 	steps       map[*ir.Node]*step
@@ -175,6 +177,7 @@ func (rec *recorder) start(act *activation, previous *run, mayInherit bool) *run
 	f := act.f
 	r := &run{f: f, mayInherit: mayInherit, steps: map[*ir.Node]*step{}}
 	r.isGivenTx = slices.ContainsFunc(act.params, value.hasTx) || slices.ContainsFunc(act.free, value.hasTx)
+	r.isInUnit = slices.ContainsFunc(act.params, value.carriesUnit)
 	r.isGivenFunc = slices.ContainsFunc(act.params, func(a value) bool { return a.kind == closure })
 	if act.root {
 		rec.roots = append(rec.roots, r)
@@ -206,7 +209,7 @@ func (w *Walker) noteEscape(act *activation, s *State, n *ir.Node) {
 // If trustsHandlers is set, a library is assumed to call a handler outside any transaction. The
 // result is nil if the walk has relied on that and then finds that a transaction escapes.
 func recordRuns(p *model.Program, trustsHandlers bool) *recorder {
-	rec := &recorder{runs: map[*ir.Func][]*run{}, settled: map[*ir.Func]bool{}}
+	rec := &recorder{runs: map[*ir.Func][]*run{}, settled: map[*ir.Func]bool{}, escapes: !trustsHandlers}
 	w := NewWalker(p, rec)
 	w.recorder, w.Limits = rec, &rec.limits
 	isMain := func(f *ir.Func) bool { return f.Name == "main" }

@@ -30,6 +30,8 @@ type Tx struct {
 	onConn bool
 	// mayNest reports whether it was begun on a handle that may be another open transaction.
 	mayNest bool
+	// unit is set if the generated package dbtx has begun it.
+	unit unitState
 	// keptIn holds the fields to which a setter has assigned it, and mayBeKeptIn those to
 	// which one has assigned an unknown handle.
 	keptIn, mayBeKeptIn fieldSet
@@ -332,7 +334,7 @@ func (s *State) key(ignored Bits) digest {
 	d = d.int(len(s.Txs)<<16 | len(s.loops)<<8 | len(s.vals))
 	for _, t := range s.Txs {
 		d = d.int(t.id).int(t.nested).flags(t.Outer, t.implicit, t.onConn, t.mayNest).bits(t.Local&^ignored, t.Inherited&^ignored)
-		d = d.add(uint64(t.keptIn)<<32 | uint64(t.mayBeKeptIn)).add(uint64(t.begun))
+		d = d.add(uint64(t.keptIn)<<32 | uint64(t.mayBeKeptIn)).add(uint64(t.begun)).int(int(t.unit))
 	}
 	for _, l := range s.loops {
 		d = d.int(l.head).bits(l.before&^ignored, l.earlier&^ignored).int(len(l.txs))

@@ -379,6 +379,7 @@ func (w *Walker) applyExit(act *activation, s *State, n *ir.Node, cells []*ir.Va
 		lost := r.input.Txs[i].Inherited &^ in.Inherited
 		out.Txs[k].Local, out.Txs[k].Inherited = tx.Local&^lost|in.Local&^kept, tx.Inherited&^lost
 		out.Txs[k].keptIn, out.Txs[k].mayBeKeptIn = in.keptIn, in.mayBeKeptIn
+		out.Txs[k].unit = in.unit
 		back.set(i, tx.id)
 		w.importWitnesses(out, act, n, tx.id, i, e, tx.Local, kept)
 	}

@@ -36,10 +36,13 @@ func (w *Walker) targets(act *activation, s *State, n *ir.Node) []target {
 		if t := w.funcTargets(fn); len(t) > 0 {
 			return s.agedLike(fn, t)
 		}
+		var possible []target
 		if f := w.Prog.Calls.SoleFunc(n.Dynamic); f != nil && !w.isDispatch(f) {
-			return s.agedLike(fn, []target{{f: f}})
+			possible = []target{{f: f}}
+		} else {
+			possible = inTree(w.symbolTargets(w.Prog.Calls.DirectFuncs(n.Dynamic, act.f.Symbol)), act.tree)
 		}
-		return s.agedLike(fn, inTree(w.symbolTargets(w.Prog.Calls.DirectFuncs(n.Dynamic, act.f.Symbol)), act.tree))
+		return s.agedLike(fn, slices.DeleteFunc(possible, func(t target) bool { return w.missesUnit(s, t.f) }))
 	}
 	if act.resolved != n {
 		act.resolved, act.callees = n, w.cache.callees.Get(callInTree{Frame{Func: act.f, Node: n}, act.tree}, w.declaredTargets)

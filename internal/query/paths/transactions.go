@@ -22,6 +22,7 @@ type Transactions struct {
 	runs        map[*ir.Func][]*run
 	roots       []*run
 	limits      *limit.Log
+	escapes     bool
 	knownRoutes memo.Map[routeKey, [][]runCall]
 	knownPlaces memo.Map[pathKey, placements]
 }
@@ -61,6 +62,7 @@ func TransactionsOf(p *model.Program) *Transactions {
 			rec = recordRuns(p, false)
 		}
 		t.prog, t.runs, t.roots, t.limits = p, rec.runs, rec.roots, &rec.limits
+		t.escapes = rec.escapes
 	})
 	return t
 }
