@@ -148,11 +148,9 @@ func (c *checker) partners(w *write, selects func(*write) bool) (found []*write,
 }
 
 // forkOf returns the index of the first calls in which the paths of a and b differ, or else of their last common one.
-func forkOf(a, b *write) (level int) {
-	for level < min(len(a.Path), len(b.Path))-1 && a.Path[level] == b.Path[level] {
-		level++
-	}
-	return level
+func forkOf(a, b *write) int {
+	level, _ := ir.CommonPrefix(a.Path, b.Path)
+	return min(level, len(a.Path)-1, len(b.Path)-1)
 }
 
 // onOnePath reports whether one execution may run both a and b.

@@ -17,14 +17,19 @@ type Call struct {
 // Fork returns the index of the first call in which the paths a and b differ, or -1
 // if these calls are not in one function.
 func Fork(a, b []Call) int {
-	for i := range min(len(a), len(b)) {
-		if a[i].Func != b[i].Func {
-			break
-		} else if a[i] != b[i] {
-			return i
-		}
+	if level, forks := CommonPrefix(a, b); forks {
+		return level
 	}
 	return -1
+}
+
+// CommonPrefix returns the number of calls with which both paths begin, and whether they
+// continue with different calls of one function.
+func CommonPrefix(a, b []Call) (level int, forks bool) {
+	for level < min(len(a), len(b)) && a[level] == b[level] {
+		level++
+	}
+	return level, level < min(len(a), len(b)) && a[level].Func == b[level].Func
 }
 
 // Arg returns the argument at a catalog index, which does not count the receiver,

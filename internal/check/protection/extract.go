@@ -337,17 +337,8 @@ func (b *builder) setTransactions() {
 	}
 }
 
-// fork returns the length of the common prefix of two paths, and whether they continue with
-// different calls of one function.
-func fork(a, b []ir.Call) (level int, ok bool) {
-	for level < min(len(a), len(b)) && a[level] == b[level] {
-		level++
-	}
-	return level, level < min(len(a), len(b)) && a[level].Func == b[level].Func
-}
-
 // precedes reports whether b may run after a.
 func precedes(a, b *occurrence) bool {
-	level, ok := fork(a.path, b.path)
+	level, ok := ir.CommonPrefix(a.path, b.path)
 	return ok && a.path[level].Node.Kind != ir.NodeDefer && cfg.GraphOf(a.path[level].Func).Precedes(a.path[level].Node, b.path[level].Node)
 }

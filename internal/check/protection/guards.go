@@ -49,7 +49,7 @@ func (b *builder) setGuards() {
 		if o.Role != change && o.Role != work {
 			continue
 		}
-		shared, _ := fork(previous, o.path)
+		shared, _ := ir.CommonPrefix(previous, o.path)
 		previous, levels = o.path, levels[:shared]
 		for i := shared; i < len(o.path); i++ {
 			levels = append(levels, b.guardsAt(o.path[:i+1:i+1]))

@@ -77,7 +77,7 @@ func (x *extractor) reactionAt(o *occurrence, level int, s signal) *reaction {
 
 // fateOf returns whether next runs after the outcome of o that up describes.
 func (x *extractor) fateOf(o *occurrence, up ascent, next *occurrence) fate {
-	level, forks := fork(o.path, next.path)
+	level, forks := ir.CommonPrefix(o.path, next.path)
 	result := unrelated
 	switch {
 	case up == nil:
@@ -104,7 +104,7 @@ func (x *extractor) fateOf(o *occurrence, up ascent, next *occurrence) fate {
 
 // followsSuccess reports whether next may run after o has succeeded.
 func (x *extractor) followsSuccess(o, next *occurrence) bool {
-	level, forks := fork(o.path, next.path)
+	level, forks := ir.CommonPrefix(o.path, next.path)
 	return forks && x.reactionTo(o.path[level], succeeded).calls[next.path[level].Node] != unrelated
 }
 
@@ -167,7 +167,7 @@ func (b *builder) addSequel(o, next *occurrence, failure, duplicate ascent) {
 		return
 	}
 	q.Name, q.Detail = next.String(), strings.Join(next.Sets, ",")
-	if level, forks := fork(o.path, next.path); forks {
+	if level, forks := ir.CommonPrefix(o.path, next.path); forks {
 		q.At = b.place(next.path[level].Func, next.path[level].Node.Pos)
 	}
 	i := slices.IndexFunc(o.Sequels, q.is)
