@@ -215,7 +215,7 @@ var table = [count]struct {
 	FunctionSteps:       {"function-steps", 3000, SkipsCode, "basic blocks visited in one call of a function"},
 	FunctionContexts:    {"function-contexts", 120, SkipsCode, "calling contexts of a function"},
 	FunctionWork:        {"function-work", 15000, SkipsCode, "steps in all calling contexts of a function"},
-	WalkWork:            {"walk-work", 60, SkipsCode, "steps of a walk for each call in the functions that it has entered"},
+	WalkWork:            {"walk-work", 120, SkipsCode, "steps of a walk for each call in the functions that it has entered"},
 	FunctionBlocks:      {"function-blocks", 3000, SkipsCode, "basic blocks in a function"},
 	DeferredCalls:       {"deferred-calls", 64, SkipsCode, "defer statements in a function"}, // the width of a bit set
 	OpenTransactions:    {"open-transactions", 4, SkipsCode, "open transactions on a path"},
