@@ -132,13 +132,3 @@ func (c *comparison) gainsClaim() bool {
 func gainsCondition(was, is *Step) bool {
 	return is.Opaque > was.Opaque || slices.ContainsFunc(is.Conditions, func(k Condition) bool { return !slices.Contains(was.Compared, normalize(k.Column)) })
 }
-
-// gainsGuard reports whether the code tests further stored data before a write.
-func gainsGuard(was, is *Step) bool {
-	return slices.ContainsFunc(is.Guards, func(g Guard) bool { return len(was.guardsLike(g)) == 0 })
-}
-
-// guardsLike returns the guards of s that test the same data as g.
-func (s *Step) guardsLike(g Guard) []Guard {
-	return slices.DeleteFunc(slices.Clone(s.Guards), func(h Guard) bool { return h.Column != g.Column })
-}

@@ -32,6 +32,8 @@ const (
 	withClaim = "WITH c AS (INSERT INTO t#_inbox (event) VALUES ($1) ON CONFLICT DO NOTHING RETURNING event) UPDATE accounts# SET total = total + 1 "
 	returned  = begin + `err = tx.QueryRow("INSERT INTO t#_inbox (event) VALUES ($1) ON CONFLICT DO NOTHING RETURNING n", id).Scan(&v);`
 	commit    = "return tx.Commit()"
+	expire    = `res, err := tx.Exec("UPDATE orders# SET status = 'void' WHERE id = $1 AND status = 'new'", id)
+		if err != nil { return err }; if n, _ := res.RowsAffected(); n == 0 { <<return nil~println()>> };` + commit
 )
 
 // domain returns a body that loads an order, runs use and saves it. decl is a function without its closing brace.
@@ -197,6 +199,15 @@ var changes = []struct{ name, want, body string }{
 	{"predicate: branches", "", predicate("o.stale(v)", "<<if v > o.Version { return false }; return true~return v <= o.Version>>")},
 	{"setter extracted", "", domain("if v <= o.Version { return nil }; o.Status = id; <<o.Version = v~o.set(v)>>", "set(v int) { o.Version = v")},
 
+	{"condition moved into CASE", "", exec("UPDATE orders# SET version = "+
+		"<<$2 WHERE id = $1 AND version < $2~CASE WHEN version < $2 THEN $2 ELSE version END WHERE id = $1>>", "id, v")},
+	{"earlier change committed", "checkthenact: it runs", begin + payInTx + expire},
+	{"only a lock committed", "", "db." + pay + ";" + begin + load + expire},
+	{"consumer started first", "", "<<db." + pay + "; go run#()~go run#(); db." + pay + ">>; return nil }\n" +
+		"func run#() error {" + handler("return nil")},
+	{"ack first", "earlyack: it comes first", "var d amqp.Delivery; <<~d.Ack(false);>> if _, err := db." + pay + check +
+		"<<d.Ack(false);~>> return nil"},
+
 	{"mark first", "outboxrelay: it comes first", "<<~" + markRow + ">>if err := " + send + check + "<<" + markRow + "~>>return nil"},
 	{"mark after a failure", "outboxrelay: it does not", "for i := 0; i < v; i++ { if err := " + send + "; err != nil { <<continue~println()>> }\n" + markRow + "}; return nil"},
 	{"batch marked after a failure", "outboxrelay: it does not", "var sent []int; for i := 0; i < v; i++ { if err := " + send +
@@ -268,7 +279,9 @@ func TestUnproven(t *testing.T) {
 		triage     verdict.Triage
 		lost, note bool
 	}{
-		{verdict.Claimed, verdict.PossibleGuard, verdict.Question, true, false},
+		{verdict.ConditionalWrite, verdict.OrderAssumed, verdict.Assumed, true, false},
+		{verdict.Claimed, verdict.PossibleGuard, verdict.Question, true, true},
+		{verdict.UniqueKey, verdict.ValueUnresolved, verdict.Question, true, true},
 		{verdict.Claimed, verdict.LimitReached, verdict.Unread, true, true},
 		{verdict.Claimed, verdict.UniqueKey, verdict.Decided, false, false},
 		{verdict.Claimed, verdict.Unreachable, verdict.Assumed, false, false},
@@ -280,5 +293,20 @@ func TestUnproven(t *testing.T) {
 		if l, lost := protection.Unproven(&was, &is); lost != c.lost || l.IsNote != c.note {
 			t.Errorf("%v to %v: lost = %t, note = %t; want %t, %t", c.was, c.is, lost, l.IsNote, c.lost, c.note)
 		}
+	}
+}
+
+// TestManyGuards would take hours if the comparison of guards were cubic.
+func TestManyGuards(t *testing.T) {
+	flows := func(more ...protection.Guard) []protection.Flow {
+		for i := range 20000 {
+			more = append(more, protection.Guard{Column: "status", Literal: strconv.Itoa(i), Requires: -1})
+		}
+		step := protection.Step{Verb: "update", Path: []int{0}, Guards: more, Branches: len(more)}
+		return []protection.Flow{{Calls: []protection.Call{{}}, Steps: []protection.Step{step}}}
+	}
+	losses := protection.Compare(flows(protection.Guard{Column: "version", Field: "version", Requires: -2}), flows())
+	if len(losses) != 1 || !strings.Contains(losses[0].Before, "version") {
+		t.Errorf("got %v, want the loss of the test of the version", losses)
 	}
 }

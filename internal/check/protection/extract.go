@@ -105,6 +105,9 @@ type occurrence struct {
 	// effect is nil unless the step is a statement. Its operands belong to the end of data.
 	effect *ir.Effect
 	data   []ir.Call
+	// unit is the level of path at which the message or row of an ack or mark is received.
+	// The code above that level only starts the consumer or relay.
+	unit int
 }
 
 func (o *occurrence) mayChange() bool { return o.effect == nil || o.effect.Kind != catalog.Read }
@@ -340,5 +343,9 @@ func (b *builder) setTransactions() {
 // precedes reports whether b may run after a.
 func precedes(a, b *occurrence) bool {
 	level, ok := ir.CommonPrefix(a.path, b.path)
-	return ok && a.path[level].Node.Kind != ir.NodeDefer && cfg.GraphOf(a.path[level].Func).Precedes(a.path[level].Node, b.path[level].Node)
+	if !ok || level < a.unit { // b is not about the message that a settles
+		return false
+	}
+	first, second := a.path[level], b.path[level]
+	return first.Node.Kind != ir.NodeDefer && cfg.GraphOf(first.Func).Precedes(first.Node, second.Node)
 }

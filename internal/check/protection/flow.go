@@ -90,6 +90,8 @@ type Step struct {
 	// NoRowFails reports whether changing no row leads to an error, and CountDropped whether
 	// the row count is discarded.
 	NoRowFails, CountDropped bool
+
+	index *guardIndex // built on first use
 }
 
 // String returns a noun phrase such as "the update of orders".

@@ -54,11 +54,12 @@ func (b *builder) setGuards() {
 		for i := shared; i < len(o.path); i++ {
 			levels = append(levels, b.guardsAt(o.path[:i+1:i+1]))
 		}
+		seen := map[Guard]bool{}
 		for _, set := range levels {
 			o.Branches += set.branches
 			for _, g := range set.guards {
-				if b.protects(g, o) && !slices.Contains(o.Guards, g) {
-					o.Guards = append(o.Guards, g)
+				if !seen[g] && b.protects(g, o) {
+					o.Guards, seen[g] = append(o.Guards, g), true
 				}
 			}
 		}

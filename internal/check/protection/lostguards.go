@@ -40,7 +40,7 @@ func (w weakening) String() string {
 
 // compareGuards reports a test in Go that is gone, reversed or weakened.
 func (c *comparison) compareGuards(was, is *Step) {
-	for _, g := range was.Guards {
+	for _, g := range was.guardIndex().distinct {
 		w := c.weakeningOfGuard(g, was, is)
 		if w == intact {
 			continue
@@ -72,10 +72,16 @@ func isDispensable(g Guard, was, is *Step) bool {
 }
 
 func (c *comparison) weakeningOfGuard(g Guard, was, is *Step) weakening {
-	left := slices.DeleteFunc(is.guardsLike(g), func(h Guard) bool { return !mayReplace(h, g, was) })
-	switch {
-	case !was.reliesOn(g):
+	if is.guardIndex().meanings[g.meaning()] || !was.reliesOn(g) {
 		return intact
+	}
+	var left []Guard
+	for _, h := range is.guardIndex().byColumn[g.Column] {
+		if mayReplace(h, g, was) {
+			left = append(left, h)
+		}
+	}
+	switch {
 	case isReversed(g, was, is):
 		return reversed
 	case len(left) == 0 && isMistranslated(g, was, is):
@@ -163,11 +169,6 @@ func mayReplace(h, g Guard, was *Step) bool {
 // excludesOne reports whether g lets all values but one pass.
 func (g Guard) excludesOne() bool { return g.Requires == -equal && !g.Delegated }
 
-// comparisonsLike counts the guards of s on the data of g that do not merely ask a helper.
-func (s *Step) comparisonsLike(g Guard) int {
-	return len(slices.DeleteFunc(s.guardsLike(g), func(h Guard) bool { return h.Delegated }))
-}
-
 // replacesGuard reports whether a write has another protection for the purpose of g.
 func (c *comparison) replacesGuard(g Guard, was, is *Step) bool {
 	switch {
@@ -182,11 +183,6 @@ func (c *comparison) replacesGuard(g Guard, was, is *Step) bool {
 		isOptimisticLock := k.Op == "=" && g.Requires.orders() && slices.Contains(was.Conditions, k)
 		return normalize(k.Column) == g.Column && !isOptimisticLock && !k.Partial
 	})
-}
-
-// requires reports whether a guard of s has the operands of g and direction d.
-func (s *Step) requires(g Guard, d direction) bool {
-	return slices.ContainsFunc(s.guardsLike(g), func(h Guard) bool { return h.Literal == g.Literal && h.Requires == d })
 }
 
 // compareVersions reports a write that no longer stores the version of its message.
@@ -205,7 +201,7 @@ func (c *comparison) compareVersions(was, is *Step) {
 			lose(v.Column, "it does not")
 		}
 	}
-	for _, g := range is.Guards {
+	for _, g := range is.guardIndex().distinct {
 		field := g.Column
 		isDropped := slices.Contains(was.Assigned, field) && !slices.Contains(is.Assigned, field) && shrinks(was.Assigned, is.Assigned)
 		isWrittenBack := is.version(field) == 0 || is.version(field).Has(ir.FromStored)

@@ -54,8 +54,7 @@ func (c *comparison) compareFeed(was, is *Step) {
 
 // ignoredDuplicate reports that next now runs although s took no effect.
 func (c *comparison) ignoredDuplicate(s *Step, next Sequel) {
-	commitsEarlierWork := next.Role == commit && len(s.Partners) > 0 &&
-		slices.ContainsFunc(s.Sequels, func(q Sequel) bool { return q.Earlier && q.Role == change })
+	commitsEarlierWork := next.Role == commit && c.followsChangeInTx(s)
 	if !next.Role.isEffect() && !commitsEarlierWork || c.gainsClaim() {
 		return
 	}
@@ -64,6 +63,16 @@ func (c *comparison) ignoredDuplicate(s *Step, next Sequel) {
 		Before: fmt.Sprintf("%s was skipped if %s took no effect", next.Name, s), After: "it runs",
 		Harm: harmRepeated, Related: []Call{next.At},
 	})
+}
+
+// followsChangeInTx reports whether the transaction of s has made another change before it.
+func (c *comparison) followsChangeInTx(s *Step) bool {
+	for i := 0; &c.now.Steps[i] != s; i++ {
+		if c.now.Steps[i].Role == change && slices.Contains(s.Partners, i) {
+			return true
+		}
+	}
+	return false
 }
 
 // ignoredFailure reports that next now runs although s failed.

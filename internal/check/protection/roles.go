@@ -24,6 +24,9 @@ func (b *builder) add(path []ir.Call, role Role, verb string) *occurrence {
 	o := b.occurrences[b.added]
 	b.added++
 	*o = occurrence{Step: Step{Role: role, Verb: verb}, path: slices.Clone(path)}
+	if role == ack {
+		o.unit = b.unitOf(path)
+	}
 	if role >= ack {
 		b.ends = append(b.ends, o)
 	} else {
@@ -109,6 +112,19 @@ func (b *builder) identifyStatement(o *occurrence) {
 	case !inserts && (classify.TargetsOutbox(e) || b.isRelayed(o.path)):
 		o.Role = mark
 	}
+	if o.Role == mark {
+		o.unit = b.unitOf(o.path)
+	}
+}
+
+// unitOf returns the level of the outermost handler or relay on path, or else that of its first goroutine, or 0.
+func (x *extractor) unitOf(path []ir.Call) int {
+	for level, c := range path {
+		if x.IsHandler(c.Func) || len(x.relays[c.Func]) > 0 {
+			return level
+		}
+	}
+	return 1 + slices.IndexFunc(path, func(c ir.Call) bool { return c.Node.Kind == ir.NodeGo })
 }
 
 // verbOf names the operation of e. A conflict clause or condition does not change it.

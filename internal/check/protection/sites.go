@@ -19,6 +19,14 @@ var proofs = map[verdict.Code]string{
 	verdict.ConditionalWrite: "a late or repeated message may be applied",
 }
 
+// unprotected lists the reasons for which a site is unknown although its code was read and has
+// no protection. Only the harm is in doubt, and the old protection shows that it matters.
+var unprotected = []verdict.Code{
+	verdict.AutoAckReplay, verdict.BestEffort, verdict.CategoryOff, verdict.DuplicateEvent, verdict.MessageIDUnset,
+	verdict.NotificationName, verdict.OrderAssumed, verdict.OwnProgress, verdict.ReadModifyWrite,
+	verdict.RecreatedRow, verdict.StableValueName, verdict.UnrelatedWrite,
+}
+
 // Unproven returns the loss of a site that a protection made safe, and that is now unknown.
 func Unproven(was, is *verdict.Result) (Loss, bool) {
 	i := slices.IndexFunc(was.Reasons, func(r verdict.Reason) bool { return proofs[r.Code] != "" })
@@ -37,8 +45,14 @@ func Unproven(was, is *verdict.Result) (Loss, bool) {
 		Rule: is.Rule, IsGeneral: true, InRelay: doubt.Code == verdict.RelayUnresolved,
 		Before: fmt.Sprintf("%s was safe (%s)", is.Callee, proof.ID()), After: fmt.Sprintf("it is unknown (%s)", doubt.ID()),
 		Harm: proofs[proof.Code], Subject: is.Callee, Path: []Call{at(is.Site)}, Former: []Call{at(proof.Pos)},
-		// Unread code is a limit of the analysis, and an ack also becomes unknown when a handler gains an optional step.
-		IsNote: is.Triage == verdict.Unread || proof.Code == verdict.AckAfterEffects || len(is.Handlers) > len(was.Handlers),
+	}
+	switch {
+	case is.Triage == verdict.Unread, !slices.Contains(unprotected, doubt.Code): // the protection may remain
+		l.IsNote = true
+	case proof.Code == verdict.AckAfterEffects: // the handler may only have gained an optional step
+		l.IsNote = true
+	case len(is.Handlers) > len(was.Handlers): // the doubt may be about a new caller
+		l.IsNote = true
 	}
 	for _, pos := range is.Calls {
 		l.Related = append(l.Related, at(pos))
