@@ -7,7 +7,6 @@ import (
 	"go/token"
 	"maps"
 	"os"
-	"os/exec"
 	"path/filepath"
 	"regexp"
 	"slices"
@@ -208,57 +207,6 @@ func TestDocumentedRules(t *testing.T) {
 			}
 		}
 	}
-}
-
-// TestDocumentedFindings checks that each sample output of the README comes from a run on the
-// services of the crash tests, or on the example service after the README's change.
-func TestDocumentedFindings(t *testing.T) {
-	var example strings.Builder
-	lint := func(args ...string) {
-		env := driver.Env{Dir: ".", Stdout: &example, Stderr: &example, Now: time.Now}
-		if code := driver.Main(t.Context(), env, args); code != 1 {
-			t.Fatalf("%s: exit code %d:\n%s", args, code, &example)
-		}
-	}
-	lint("-C", "test/proof", "-cache=off", "./services/aftercommit", "./services/nodedupe")
-	texts := pages(t)
-	samples := codeBlock.FindAllStringSubmatch(texts["README.md"], -1)
-	if len(samples) == 0 {
-		t.Error("README.md shows no finding")
-	}
-	for _, m := range samples {
-		if m[1] == "diff" {
-			lint("-C", changeShop(t, m[2]), "-cache=off", "-compare=HEAD", "-f=github", "./...")
-		} else if !strings.Contains(example.String(), m[2]) {
-			t.Errorf("no run prints this sample of README.md:\n%s", m[2])
-		}
-	}
-}
-
-// changeShop commits a copy of the example service, applies a diff of one line to its
-// orders, and returns the directory.
-func changeShop(t *testing.T, diff string) string {
-	dir := t.TempDir()
-	if err := os.CopyFS(dir, os.DirFS("examples/shop")); err != nil {
-		t.Fatal(err)
-	}
-	for _, args := range []string{"init", "add .", "-c user.name=test -c user.email=test@example.org commit -m shop"} {
-		git := exec.Command("git", strings.Fields(args)...)
-		git.Dir = dir
-		if out, err := git.CombinedOutput(); err != nil {
-			t.Fatalf("git %s: %v\n%s", args, err, out)
-		}
-	}
-	name := filepath.Join(dir, "internal/orders/orders.go")
-	text, err := os.ReadFile(name)
-	if err != nil {
-		t.Fatal(err)
-	}
-	from, to, _ := strings.Cut(strings.Trim(diff, "-\n"), "\n+")
-	if err := os.WriteFile(name, []byte(strings.Replace(string(text), from, to, 1)), 0o666); err != nil {
-		t.Fatal(err)
-	}
-	return dir
 }
 
 // TestKindsAreDocumented holds the table of kinds to the catalog's own list.

@@ -1,0 +1,95 @@
+package project
+
+import (
+	"os"
+	"os/exec"
+	"path/filepath"
+	"strings"
+	"testing"
+)
+
+// TestReadmeExamples lints the README's wrong code, and checks the findings that the README and the
+// guide quote. It then puts each repair in the place of its wrong code, and has -compare confirm it.
+func TestReadmeExamples(t *testing.T) {
+	dir := commitCopy(t, "test/project/testdata/readme")
+	findings, code := samples(t, "README.md", "text"), samples(t, "README.md", "go")
+	if len(findings) != 3 || len(code) != 6 {
+		t.Fatalf("got %d findings and %d Go samples, want wrong code and a repair for 3", len(findings), len(code))
+	}
+	out, _ := runCommand(t, "-C", dir, "-cache=off", "./...")
+	for _, want := range append(findings, samples(t, "docs/guide.md", "text")[0]) {
+		if !strings.Contains(out, want) {
+			t.Errorf("the run does not print\n%s\nbut\n%s", want, out)
+		}
+	}
+
+	indented := func(code string) string { return strings.ReplaceAll(strings.TrimSpace(code), "\n", "\n\t") }
+	for i, file := range []string{"orders.go", "handlers.go", "handlers.go"} {
+		replaceIn(t, filepath.Join(dir, file), indented(code[2*i]), indented(code[2*i+1]))
+	}
+	out, passed := runCommand(t, "-C", dir, "-cache=off", "-compare=HEAD")
+	if !passed || strings.Count(out, "repaired: ") != len(findings) {
+		t.Errorf("the repairs are not confirmed:\n%s", out)
+	}
+}
+
+// TestGuideChange applies the guide's diff to the example service, and checks the finding that it quotes.
+func TestGuideChange(t *testing.T) {
+	dir := commitCopy(t, "examples/shop")
+	from, to, _ := strings.Cut(strings.Trim(samples(t, "docs/guide.md", "diff")[0], "-\n"), "\n+")
+	replaceIn(t, filepath.Join(dir, "internal/orders/orders.go"), from, to)
+	out, passed := runCommand(t, "-C", dir, "-cache=off", "-compare=HEAD", "-f=github", "./...")
+	if want := samples(t, "docs/guide.md", "text")[1]; passed || !strings.Contains(out, want) {
+		t.Errorf("the run does not fail with\n%s\nbut prints\n%s", want, out)
+	}
+}
+
+// samples returns the code blocks of a page that are in one language.
+func samples(t *testing.T, page, language string) []string {
+	var list []string
+	for _, m := range codeBlock.FindAllStringSubmatch(pages(t)[page], -1) {
+		if m[1] == language {
+			list = append(list, m[2])
+		}
+	}
+	return list
+}
+
+// commitCopy returns a new repository with the files of source and the dependencies of the example service.
+func commitCopy(t *testing.T, source string) string {
+	dir := t.TempDir()
+	if err := os.CopyFS(dir, os.DirFS(source)); err != nil {
+		t.Fatal(err)
+	}
+	for _, name := range []string{"go.mod", "go.sum"} {
+		data, err := os.ReadFile(filepath.Join("examples/shop", name))
+		if err != nil {
+			t.Fatal(err)
+		}
+		if err := os.WriteFile(filepath.Join(dir, name), data, 0o666); err != nil {
+			t.Fatal(err)
+		}
+	}
+	for _, args := range []string{"init", "add .", "-c user.name=test -c user.email=test@example.org commit -m shop"} {
+		git := exec.Command("git", strings.Fields(args)...)
+		git.Dir = dir
+		if out, err := git.CombinedOutput(); err != nil {
+			t.Fatalf("git %s: %v\n%s", args, err, out)
+		}
+	}
+	return dir
+}
+
+func replaceIn(t *testing.T, file, from, to string) {
+	t.Helper()
+	text, err := os.ReadFile(file)
+	if err != nil {
+		t.Fatal(err)
+	}
+	if !strings.Contains(string(text), from) {
+		t.Fatalf("%s does not contain\n%s", file, from)
+	}
+	if err := os.WriteFile(file, []byte(strings.Replace(string(text), from, to, 1)), 0o666); err != nil {
+		t.Fatal(err)
+	}
+}
