@@ -21,7 +21,7 @@ export GOFLAGS += -trimpath -gcflags=all=-dwarf=false -ldflags=-w
 # Where make services puts the programs that Debian lacks.
 export PATH := $(CURDIR)/bin/servers:$(PATH)
 
-.PHONY: all build test test-all test-rest test-modules services lint snapshot survey mutate witnesses score demo bench bench-compare bench-scale relay recipes proof docs site release clean
+.PHONY: all build test test-all test-modules services lint snapshot survey mutate witnesses score demo bench bench-compare bench-scale relay recipes proof docs site release clean
 
 all: build
 
@@ -36,20 +36,16 @@ demo: build
 # Measurements that run only on request, with a flag or an environment variable.
 MANUAL := ^TestTree$$|^TestRepositories$$|^TestThroughput$$|^TestLabelledFlows$$
 
-# The packages of the quick suite: the Go API, the rules, and the stages that decide their results.
-# The tests of the other packages start the command, or load and compile whole programs.
-QUICK := . ./analyzers/... ./internal/know/... ./internal/program/... ./internal/query/...
-OTHERS = $(filter-out $(shell $(GO) list $(QUICK)),$(shell $(GO) list ./...))
+# The packages of the quick suite: the Go API and the rules, whose tests run every stage of the
+# analysis on real client libraries.
+QUICK := . ./analyzers/...
 
-# Tests that repeat an analysis, as of fixed code, run go vet or compile the linter again.
+# Tests that repeat an analysis, analyze fixed code, run go vet or compile the linter again.
 SLOW := ^TestSlow|^TestFixes$$
 
-# For test-all they run with the quick suite, whose binaries and analyses they share.
-SKIP := $(MANUAL)$(if $(filter test-all,$(MAKECMDGOALS)),,|$(SLOW))
-
 # The compiler and the analyses are faster with fewer collections.
-build test test-rest test-modules lint: export GOGC ?= 400
-build test test-rest test-modules lint: export GOMEMLIMIT ?= 3GiB
+build test test-all test-modules lint: export GOGC ?= 400
+build test test-all test-modules lint: export GOMEMLIMIT ?= 3GiB
 
 # The packages that start goroutines or are called from several.
 CONCURRENT := . ./internal/base/atomicfile ./internal/base/cache ./internal/know/catalog ./internal/front/load ./internal/front/lower ./internal/run/runner ./plugin
@@ -61,28 +57,24 @@ gotest = cd $(1) && $(GO) run $(GOTESTSUM) --format-hide-empty-pkg --jsonfile "$
 
 # The quick suite needs only Go.
 test:
-	@rm -rf bin/test
-	@$(call gotest,.,quick) -skip '$(SKIP)' $(QUICK)
-	@echo "make test-all adds the tests of the command and its fixes, and those with servers and other tools."
-
-# Every test. A missing server or tool and a skipped test are failures.
-test-all: services test test-rest
-	@if grep -h '"Action":"skip".*"Test":' bin/test/*.jsonl; then echo "FAIL: the tests above were skipped"; exit 1; fi
+	$(GO) test -vet=off -timeout 60m -skip '$(MANUAL)|$(SLOW)' $(QUICK)
+	@echo "make test-all adds the tests of each stage, the command and its fixes, and those with servers."
 
 .NOTPARALLEL:
 
 # These modules only compute and have no deadlines, so they run while the others wait for servers.
 BUSY := test/catalog test/compat test/golangci
 
-# The other packages, the race detector and the side modules.
-test-rest: services
-	@mkdir -p bin/test
+# Every test, including those of the quick suite. A missing server or tool and a skipped test are failures.
+test-all: services
+	@rm -rf bin/test && mkdir -p bin/test
 	@nice -n 19 $(MAKE) -s test-modules DIRS='$(BUSY)' >bin/test/busy.log 2>&1 & busy=$$!; status=0; \
 	$(MAKE) -s test-modules DIRS='$(filter-out $(BUSY),$(MODULES))' || status=1; \
-	($(call gotest,.,others) -skip '$(MANUAL)' $(OTHERS)) || status=1; \
+	($(call gotest,.,main) -skip '$(MANUAL)' ./...) || status=1; \
 	($(call gotest,.,race) -race -skip '$(MANUAL)|$(SLOW)' $(CONCURRENT)) || status=1; \
 	wait $$busy || status=1; \
 	cat bin/test/busy.log; \
+	if grep -h '"Action":"skip".*"Test":' bin/test/*.jsonl; then echo "FAIL: the tests above were skipped"; status=1; fi; \
 	exit $$status
 
 # Tests the side modules in DIRS. They run with -count=1 because the test cache does not
