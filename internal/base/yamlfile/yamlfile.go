@@ -7,11 +7,9 @@ package yamlfile
 import (
 	"errors"
 	"fmt"
-	"regexp"
 	"strconv"
 	"strings"
 	"unicode"
-	"unicode/utf8"
 
 	"github.com/goccy/go-yaml"
 	"github.com/goccy/go-yaml/ast"
@@ -95,33 +93,14 @@ func Parse(data []byte, options ...parser.Option) (bodies []ast.Node, err error)
 	}
 	file, err := parser.Parse(tokens, 0, options...)
 	if err != nil {
-		return nil, blameOddSpace(err, text)
+		return nil, err
 	}
 	for _, doc := range file.Docs {
-		if _, isText := doc.Body.(*ast.StringNode); isText && oddSpace.MatchString(text) {
-			return nil, blameOddSpace(&Error{Line(doc.Body), "no key was found"}, text)
-		}
 		if doc.Body != nil && doc.Body.Type() != ast.DirectiveType {
 			bodies = append(bodies, doc.Body)
 		}
 	}
 	return bodies, nil
-}
-
-// oddSpace matches a character that only looks like a space, in the indentation or after the colon
-// of a key. Text that is pasted from a web page often has no-break spaces there.
-var oddSpace = regexp.MustCompile(`(?m)^(?:[ -]*|[^#"'\n]*:)([\x{A0}\x{2000}-\x{200B}\x{202F}\x{3000}])`)
-
-// blameOddSpace adds the first odd space of text to a syntax error, whose cause would otherwise be invisible.
-func blameOddSpace(err error, text string) error {
-	m := oddSpace.FindStringSubmatchIndex(text)
-	if m == nil {
-		return err
-	}
-	line, message := Locate(err, 1)
-	space, _ := utf8.DecodeRuneInString(text[m[2]:])
-	return &Error{line, fmt.Sprintf("%s; line %d has the character %U where YAML needs a plain space",
-		message, strings.Count(text[:m[2]], "\n")+1, space)}
 }
 
 func exceeded(line, limit int, unit string) error {

@@ -51,15 +51,3 @@ func TestEncodings(t *testing.T) {
 		}
 	}
 }
-
-func TestOddSpaces(t *testing.T) {
-	for _, text := range []string{"rules:\u00a0\n  earlyack: error\n", "rules:\u00a0{}\n"} {
-		_, err := Parse([]byte(text))
-		if err == nil || !strings.Contains(err.Error(), "line 1 has the character U+00A0") {
-			t.Errorf("Parse(%q): %v", text, err)
-		}
-	}
-	if _, err := Parse([]byte("reason: see:\u00a0below\n")); err != nil {
-		t.Errorf("a no-break space in a value: %v", err)
-	}
-}

@@ -2,6 +2,7 @@ package catalog
 
 import (
 	"reflect"
+	"strings"
 	"testing"
 )
 
@@ -96,6 +97,23 @@ func TestStrictConfig(t *testing.T) {
 			_, _, err := newCatalog().With("u.yml", []byte(tc.text))
 			expect(t, errorLines(t, err), tc.want)
 		})
+	}
+}
+
+func TestNoBreakSpaceIsNamed(t *testing.T) {
+	for text, line := range map[string]string{
+		"rules:\u00a0\n  earlyack: error\n": "1",
+		"rules\u00a0:\n  earlyack: error\n": "1",
+		"rules:\n  earlyack:\u00a0error\n":  "2",
+		"rules:\n\u00a0earlyack: error\n":   "2",
+	} {
+		_, _, err := newCatalog().With("u.yml", []byte(text))
+		if err == nil || !strings.Contains(err.Error(), "line "+line+" has the character U+00A0") {
+			t.Errorf("%q: %v", text, err)
+		}
+	}
+	if _, _, err := newCatalog().With("u.yml", []byte("tables: {t: {role: log, reason: a\u00a0b}}")); err != nil {
+		t.Errorf("a no-break space in a value: %v", err)
 	}
 }
 

@@ -32,6 +32,7 @@ func lookup(pairs []pair, key string) (pair, bool) {
 
 // parseDocument parses one YAML document; nil stands for an empty one.
 func (p *problems) parseDocument(data []byte) ast.Node {
+	p.data = data
 	bodies, err := yamlfile.Parse(data, parser.AllowDuplicateMapKey())
 	if err != nil {
 		line, message := yamlfile.Locate(err, 1)
