@@ -1,6 +1,7 @@
 package lower
 
 import (
+	"go/token"
 	"go/types"
 	"slices"
 
@@ -15,7 +16,7 @@ import (
 // call lowers a call, go or defer instruction.
 func (b *funcBuilder) call(i ssa.CallInstruction) *ir.Node {
 	c := i.Common()
-	n := &ir.Node{Pos: b.syntax.position(i.Pos()), Text: b.syntax.calleeText(i.Pos(), c)}
+	n := &ir.Node{Pos: b.syntax.position(callPos(i)), Text: b.syntax.calleeText(i.Pos(), c)}
 	b.setCallee(n, c)
 	operands := ssax.OperandsOf(c)
 	for _, a := range operands {
@@ -210,4 +211,14 @@ func concreteName(t types.Type) string {
 func hasOneName(t types.Type) bool {
 	named, ok := types.Unalias(typeutil.Dereference(t)).(*types.Named)
 	return ok && named.TypeArgs() == nil && !types.IsInterface(t)
+}
+
+// callPos returns the position of a call. That of an iterator has none, so its loop stands for it.
+func callPos(i ssa.CallInstruction) token.Pos {
+	if args := i.Common().Args; !i.Pos().IsValid() && len(args) == 1 {
+		if body, ok := args[0].(*ssa.MakeClosure); ok {
+			return body.Fn.Pos()
+		}
+	}
+	return i.Pos()
 }
