@@ -18,7 +18,7 @@ func (r *rule) arrivals(seen []columnWrite) []*candidate {
 		name := heuristic.NormalizeColumn(x.set.Name)
 		isEventTime := heuristic.DomainTimeColumn.Matches(name) && !heuristic.WriteTimeColumn.Matches(name)
 		fromClock := x.set.From&^ir.FromConst == ir.FromNondeterministic
-		if !isEventTime || !fromClock || x.final {
+		if !isEventTime || !fromClock || x.final || x.computed {
 			continue
 		}
 		ordered := x.candidate.table != "" && r.ordered(x.candidate.home()).Has(x.candidate.table, name)
@@ -41,12 +41,26 @@ type columnWrite struct {
 	set       valueflow.Assignment
 	// final reports whether the statement also sets a final state.
 	final bool
+	// computed reports whether its data is fetched or computed afresh, and so dates from the write.
+	computed bool
+}
+
+// storesComputed reports whether o stores data from other rows or services, and none from the message.
+func storesComputed(o *store.Overwrite) (found bool) {
+	for _, set := range o.Sets {
+		switch {
+		case set.Unchanged, heuristic.ReferenceColumn.Matches(set.Name):
+		case fromMessage(&set):
+			return false
+		case set.From&(ir.FromStored|ir.FromRemote) != 0:
+			found = true
+		}
+	}
+	return found
 }
 
 func setsFinalState(o *store.Overwrite) bool {
-	return slices.ContainsFunc(o.Sets, func(set valueflow.Assignment) bool {
-		return isState(&set) && len(set.Consts) > 0 && !slices.ContainsFunc(set.Consts, func(c string) bool { return !heuristic.FinalState.Matches(c) })
-	})
+	return slices.ContainsFunc(o.Sets, func(set valueflow.Assignment) bool { return isState(&set) && isFinal(&set) })
 }
 
 // clockLevel returns the index in the chain of the function that reads the clock,

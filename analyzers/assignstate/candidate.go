@@ -28,6 +28,8 @@ type candidate struct {
 	entry *paths.Frame
 	// fault is the obligation that the guard of the write fails, if it has one.
 	fault *guard.OrderFault
+	// evidence is what has overruled an exemption of the write, or nil.
+	evidence *evidence
 	// replaces reports whether the write is an insert that follows a delete of its key.
 	replaces bool
 	// optimistic reports whether the write has an optimistic lock.
@@ -133,6 +135,6 @@ type overwrites struct {
 
 func (w *overwrites) addColumns(s *candidate, o *store.Overwrite) {
 	for _, set := range o.Sets {
-		w.columns = append(w.columns, columnWrite{s, set, setsFinalState(o)})
+		w.columns = append(w.columns, columnWrite{s, set, setsFinalState(o), storesComputed(o)})
 	}
 }

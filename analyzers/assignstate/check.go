@@ -120,7 +120,14 @@ func (r *rule) checkStatement(found *overwrites, s *candidate, e *ir.Effect, dat
 	why, s.fault = ordering.Reason, ordering.Fault
 	if why.IsValid() {
 		g.guarded = append(g.guarded, s.chain)
-	} else {
+		return why
+	}
+
+	// Does it depend on what only the user knows?
+	if s.fault == nil {
+		why = verdict.FirstCase(&column{candidate: s, o: w.o, set: set, state: isState(set)}, r.soleOutcome, stepOfWorkflow)
+	}
+	if !why.IsValid() {
 		g.unguarded = append(g.unguarded, s)
 	}
 	return why

@@ -7,9 +7,11 @@ import (
 
 	"github.com/deliverylint/deliverylint/internal/base/verdict"
 	"github.com/deliverylint/deliverylint/internal/ir"
+	"github.com/deliverylint/deliverylint/internal/know/catalog"
 	"github.com/deliverylint/deliverylint/internal/know/heuristic"
 	"github.com/deliverylint/deliverylint/internal/program/valueflow"
 	"github.com/deliverylint/deliverylint/internal/query/guard"
+	"github.com/deliverylint/deliverylint/internal/query/paths"
 )
 
 // This file compares a constant with the values that other code stores in its column.
@@ -134,4 +136,47 @@ func (r *rule) selectedByMessage(s *candidate, set *valueflow.Assignment) bool {
 		f = s.call().Func
 	}
 	return !r.guards.BranchesOnTotal(&s.chain, f) && (r.guards.BranchesOn(&s.chain, f, ir.FromMessage) || !r.guards.BranchesOn(&s.chain, f, ir.FromStored))
+}
+
+// isFinal reports whether set stores only constants that are named like final states.
+func isFinal(set *valueflow.Assignment) bool {
+	isOpen := func(state string) bool { return !heuristic.FinalState.Matches(state) }
+	return len(set.Consts) > 0 && !slices.ContainsFunc(set.Consts, isOpen)
+}
+
+// soleOutcome recognizes the state in which a job or the sender of a webhook ends its work on a row:
+//
+//	case "session.completed": UPDATE orders SET status = 'completed' WHERE id = $1
+//	case "session.expired":   UPDATE orders SET status = 'expired' WHERE id = $1
+//
+// Each row is likely to get one of these. That does not hold for a failure, which a second attempt
+// may follow, nor if a refund or other code can end the row in another way.
+func (r *rule) soleOutcome(c *column) verdict.Reason {
+	if !c.state || c.set.From != ir.FromConst || len(c.set.Consts) != 1 || !isWebhook(&c.chain) && !isJob(&c.chain) {
+		return verdict.Reason{}
+	}
+	value := c.set.Consts[0]
+	if !heuristic.OutcomeState.Matches(value) || r.settings(c.candidate, c.set).Column(c.set.Name).HasStates() {
+		return verdict.Reason{}
+	}
+	if r.uncomparedVersion(c) != nil {
+		return verdict.Reason{}
+	}
+	for _, w := range r.rivals(c) {
+		sameSender := w.Chain != nil && w.Chain.Handler.Symbol == c.chain.Handler.Symbol
+		supersedes := func(other string) bool {
+			ends := heuristic.OutcomeState.Matches(other) || heuristic.SuccessState.Matches(other)
+			return other != value && (heuristic.ReversedState.Matches(other) || ends && !sameSender)
+		}
+		if slices.ContainsFunc(w.Set.Consts, supersedes) {
+			return verdict.Reason{}
+		}
+	}
+	return verdict.ContestedValue.With(value + " may be final")
+}
+
+// isJob reports whether the messages of chain ask for work, rather than report an event.
+func isJob(chain *paths.Chain) bool {
+	h := &chain.Handler
+	return catalog.JobRunners.Has(h.Broker) || catalog.JobRunners.Has(h.Subscriber)
 }

@@ -100,11 +100,17 @@ func (r *rule) ownProgress(w *statement) verdict.Reason {
 			continue
 		}
 		c := &column{candidate: w.candidate, o: w.o, set: set, state: true}
-		if why := verdict.FirstCase(c, r.recordedFailure, r.recordedOutcome, r.recordedRemoteState, r.recordedExpiry, r.stepOfOneDelivery, r.selectedByStore); why.IsValid() {
+		if why := verdict.FirstCase(c, r.currentState, r.stepOfOneDelivery); why.IsValid() {
 			return why
 		}
 	}
 	return verdict.Reason{}
+}
+
+// currentState applies the cases in which the handler finds out for itself which constant to store.
+func (r *rule) currentState(c *column) verdict.Reason {
+	return verdict.FirstCase(c,
+		r.recordedFailure, r.recordedOutcome, r.recordedRemoteState, r.recordedExpiry, r.selectedByStore)
 }
 
 // recordedFailure recognizes a state that is set because the handler's own work failed:
@@ -180,6 +186,15 @@ func (r *rule) stepOfOneDelivery(c *column) verdict.Reason {
 	return verdict.Reason{}
 }
 
+// stepOfWorkflow recognizes an activity of an engine such as Temporal. Its workflow is likely to
+// wait for it before the next one, and to be the only one for the row.
+func stepOfWorkflow(c *column) verdict.Reason {
+	if !catalog.WorkflowEngines.Has(c.chain.Handler.Broker) {
+		return verdict.Reason{}
+	}
+	return verdict.ContestedValue.With("a workflow may order its activities")
+}
+
 // partlyGuarded recognizes an unguarded chain that joins a guarded one at a call with
 // several possible callees. The guard is likely to be a decorator that is always installed.
 func (g *group) partlyGuarded(s *candidate) verdict.Reason {
@@ -191,6 +206,7 @@ func (g *group) partlyGuarded(s *candidate) verdict.Reason {
 
 // overrule weighs the exemption why against the guard of o, which may be nil. A guard shows that the
 // order matters, so it settles a doubt either way. If it is faulty, s is added to found.
+// Without a guard, other evidence decides.
 func (r *rule) overrule(found *overwrites, s *candidate, o *store.Overwrite, why verdict.Reason) verdict.Reason {
 	if o == nil {
 		return why
@@ -199,12 +215,32 @@ func (r *rule) overrule(found *overwrites, s *candidate, o *store.Overwrite, why
 	switch {
 	case ordering.IsSafe() && !why.IsSafe():
 		return ordering.Reason
+	case ordering == guard.Ordering{} && yieldsToEvidence(why):
+		return r.weighEvidence(found, s, o, why)
 	case ordering.Fault == nil, excuses(why, ordering.Fault):
 		return why
 	}
 	isCompared := func(set valueflow.Assignment) bool { return store.SameColumn(set.Name, ordering.Fault.Column) }
 	s.fault = ordering.Fault
 	s.setColumn(&o.Sets[max(0, slices.IndexFunc(o.Sets, isCompared))], o)
+	g := found.sites.of(s)
+	g.unguarded = append(g.unguarded, s)
+	return verdict.Reason{}
+}
+
+// weighEvidence is overrule for a write without a guard.
+func (r *rule) weighEvidence(found *overwrites, s *candidate, o *store.Overwrite, why verdict.Reason) verdict.Reason {
+	e := r.findEvidence(s, o)
+	switch {
+	case e == nil:
+		return why
+	case why.Code == verdict.OrderAssumed && e.kind != storedVersion: // the other writes have the same topic
+		return why
+	case !e.isConclusive():
+		return verdict.ContestedValue.With(e.describe()).At(e.other.Node.Pos.Start())
+	}
+	s.evidence = e
+	s.setColumn(e.set, o)
 	g := found.sites.of(s)
 	g.unguarded = append(g.unguarded, s)
 	return verdict.Reason{}

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"fmt"
 	"go/token"
+	"path"
 	"slices"
 	"strconv"
 	"strings"
@@ -14,6 +15,8 @@ import (
 	"github.com/deliverylint/deliverylint/internal/know/finding"
 	"github.com/deliverylint/deliverylint/internal/query/guard"
 )
+
+const regresses = "a late message overwrites a newer state"
 
 // message describes s in one sentence.
 func message(s *candidate) string {
@@ -26,33 +29,55 @@ func message(s *candidate) string {
 	if s.fault != nil {
 		return faultMessage(s)
 	}
+	if s.evidence != nil {
+		subject := s.call().Node.Text + " sets " + target(s)
+		if s.field {
+			subject = target(s) + " is set"
+		}
+		return fmt.Sprintf("%s with no guard, although %s: %s", subject, s.evidence.describe(), regresses)
+	}
 	if s.field {
 		return fmt.Sprintf("%s is set %s with no version or transition guard: a late message overwrites a newer state", target(s), source(s))
 	}
 	return fmt.Sprintf("%s sets %s %s with no version or transition guard: a late message overwrites a newer state", s.call().Node.Text, target(s), source(s))
 }
 
+// describe returns e as a clause.
+func (e *evidence) describe() string {
+	switch e.kind {
+	case storedVersion:
+		return "the message's " + e.version + " is stored with it"
+	case guardedElsewhere:
+		return "the write at " + e.place() + " has one"
+	}
+	return "another event changes it at " + e.place()
+}
+
+// place returns the file and line of the other write.
+func (e *evidence) place() string {
+	return fmt.Sprintf("%s:%d", path.Base(e.other.Node.Pos.File), e.other.Node.Pos.Line)
+}
+
 // faultMessage names the obligation that the guard of s fails.
 func faultMessage(s *candidate) string {
-	const overwrites = "a late message overwrites a newer state"
 	subject, column := "the guard of "+target(s), s.fault.Column
 	switch s.fault.Kind {
 	case guard.RejectsNewer:
 		return fmt.Sprintf("%s compares %s the wrong way round: a late message is stored, and a newer one is not", subject, column)
 	case guard.ComparesArrival:
-		return fmt.Sprintf("%s compares %s with the time of arrival: %s", subject, column, overwrites)
+		return fmt.Sprintf("%s compares %s with the time of arrival: %s", subject, column, regresses)
 	case guard.ComparesOtherValue:
-		return fmt.Sprintf("%s compares %s with another value than it stores there: %s", subject, column, overwrites)
+		return fmt.Sprintf("%s compares %s with another value than it stores there: %s", subject, column, regresses)
 	case guard.VersionNotStored:
-		return fmt.Sprintf("%s compares %s, which the write does not store: %s", subject, column, overwrites)
+		return fmt.Sprintf("%s compares %s, which the write does not store: %s", subject, column, regresses)
 	case guard.Bypassed:
-		return fmt.Sprintf("%s has an OR that gets past the test of %s: %s", subject, column, overwrites)
+		return fmt.Sprintf("%s has an OR that gets past the test of %s: %s", subject, column, regresses)
 	case guard.ComparesOtherRow:
-		return fmt.Sprintf("%s reads %s from another row: %s", subject, column, overwrites)
+		return fmt.Sprintf("%s reads %s from another row: %s", subject, column, regresses)
 	case guard.ComparesUnlocked:
 		return fmt.Sprintf("%s reads %s without locking the row: a late message overwrites a concurrent change", subject, column)
 	}
-	return fmt.Sprintf("%s admits the state %s, against the declared transitions: %s", subject, s.fault.State, overwrites)
+	return fmt.Sprintf("%s admits the state %s, against the declared transitions: %s", subject, s.fault.State, regresses)
 }
 
 // target returns the name of the column or field.

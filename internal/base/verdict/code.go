@@ -120,6 +120,7 @@ const (
 	OwnRow
 	OwnProgress
 	StableValueName
+	ContestedValue
 
 	// Relays, outboxes and inboxes.
 	RelayLocked
@@ -277,6 +278,7 @@ var codes = [numCodes]struct {
 	OwnRow:          {"own-row", Safe, Source, "the handler has just created the row", ""},
 	OwnProgress:     {"own-progress", Unknown, Source, "the write appears to record the handler's own progress or another service's answer", review},
 	StableValueName: {"stable-value-name", Unknown, Name, "names suggest that no later message changes the value", rename},
+	ContestedValue:  {"contested-value", Unknown, Source, "the write has no guard, but the code does not show that a newer value can precede it", review},
 
 	RelayLocked:      {"relay-locked", Safe, Source, "a lock or claim keeps other instances from selecting the same rows", ""},
 	MarkAfterPublish: {"mark-after-publish", Safe, Source, "the row stays pending, or its claim expires, until the publish has succeeded", ""},

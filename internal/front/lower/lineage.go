@@ -395,17 +395,20 @@ func returnsResponse(c *ssa.CallCommon) bool {
 	return results.Len() > 0 && ssax.QualifiedName(results.At(0).Type()) == "net/http.Response"
 }
 
-// isRemoteCall reports whether c appears to call another service: it takes gRPC
-// call options, or is a third-party function that returns a value and an error and
+// isRemoteCall reports whether c appears to call another service: it takes call options,
+// probes a host, or is a third-party function that returns a value and an error and
 // is a method that takes a context, an HTTP client's method that takes an ID, or named like a lookup.
 func isRemoteCall(c *ssa.CallCommon) bool {
 	params, results := c.Signature().Params(), c.Signature().Results()
 	if c.Signature().Variadic() && catalog.RPCOptions.Has(params.At(params.Len()-1).Type().String()) {
 		return true
 	}
+	if c.IsInvoke() {
+		return catalog.ResolverMethods.Has(c.Method.Name())
+	}
 	fn := c.StaticCallee()
-	if fn != nil && ssax.PackageOf(fn) == "net" {
-		return catalog.NetworkProbes.Has(fn.Name())
+	if fn != nil && catalog.NetworkProbes.Has(ssax.FuncSymbol(fn)) {
+		return true
 	}
 	if fn == nil || len(fn.Blocks) != 0 || !strings.Contains(ssax.PackageOf(fn), ".") || params.Len() == 0 || results.Len() < 2 || !ssax.CanFail(c.Signature()) {
 		return false

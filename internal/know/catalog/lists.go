@@ -14,6 +14,8 @@ type List string
 // Brokers.
 const (
 	PartitionedLogs     List = "partitioned-logs"     // keep the order of the messages of one key, even in a replay
+	JobRunners          List = "job-runners"          // are the brokers and subscribers whose messages ask for work
+	WorkflowEngines     List = "workflow-engines"     // run activities in the order of a workflow
 	OffsetBrokers       List = "offset-brokers"       // have no acknowledgement but the commit of an offset
 	MemoryBrokers       List = "memory-brokers"       // are stores that end with the process
 	ExchangeBrokers     List = "exchange-brokers"     // route by exchange and key to queues that are bound elsewhere
@@ -108,7 +110,8 @@ const (
 	RandomReaders      List = "random-readers"      // are the variables that yield random bytes
 	ProcessLocks       List = "process-locks"       // do not exclude other processes
 	GoroutineWaits     List = "goroutine-waits"     // block until a group of goroutines is done
-	NetworkProbes      List = "network-probes"      // are the names in package net whose results come from another host
+	NetworkProbes      List = "network-probes"      // return what another host answers, or a connection to it
+	ResolverMethods    List = "resolver-methods"    // query the DNS, also through an interface for net.Resolver
 	SocketWrites       List = "socket-writes"       // send data on a network connection
 	DurationFuncs      List = "duration-funcs"      // compute a time or number from the duration that they take last
 	ConnectingPackages List = "connecting-packages" // reach the network or a SQL database

@@ -74,8 +74,9 @@ var InboxColumn = define("inbox-column", Rule{
 
 // MessageIDColumn recognizes the ID of a message.
 var MessageIDColumn = define("message-id-column", Rule{
-	fold:     NormalizeColumn,
-	match:    patterns{exact("eventid messageid msgid correlationid deliveryid")},
+	fold: NormalizeColumn,
+	match: patterns{exact(`eventid messageid msgid correlationid deliveryid
+		stripeeventid providereventid webhookeventid sourceeventid`)},
 	examples: "event_id", counterexamples: "order_id",
 })
 
@@ -147,6 +148,38 @@ var FinalState = define("final-state", Rule{
 	match: patterns{inflected(`cancel delet void revoke expire archive close terminat refund complete done deliver finish
 		succe fail reject final settle inactive remove abort declin processed sold sent`), exact("false f")},
 	examples: "cancelled false", counterexamples: "pending",
+})
+
+// OutcomeState recognizes the end of a piece of work that is not attempted again.
+var OutcomeState = define("outcome-state", Rule{
+	match: patterns{anyWord(`succeeded success complete completed done finished processed ready uploaded
+		expired canceled cancelled`)},
+	except:   patterns{anyWord("not un partial partially to for"), participle},
+	examples: "succeeded EXPIRED", counterexamples: "failed ready_to_ship paid",
+})
+
+// RowVersionColumn recognizes, among the version columns, one that can only be about its own row.
+var RowVersionColumn = define("row-version-column", Rule{
+	fold: NormalizeColumn,
+	match: patterns{
+		exact("version revision seq sequence sequencenumber seqno seqnum generation timestamp"),
+		suffix(`rowversion eventversion sourceversion aggregateversion entityversion lastversion resourceversion
+			eventseq eventsequence lastseq lastsequence updatedat modifiedat occurredat eventtime eventtimestamp eventat
+			updatetime lastmodified lastupdated`),
+	},
+	examples: "version source_updated_at", counterexamples: "app_version etag",
+})
+
+// IsVersionOf reports whether column appears to order the states of a row of table, as version
+// and profile_version do in profiles.
+func IsVersionOf(column, table string) bool {
+	return RowVersionColumn.Find(column, strings.TrimPrefix(NormalizeColumn(column), EntityName(table))).OK()
+}
+
+// ConsumerColumn recognizes the part of an inbox's key that says who has handled a message.
+var ConsumerColumn = define("consumer-column", Rule{
+	match:    patterns{anyWord("consumer handler subscriber subscription group service topic queue")},
+	examples: "consumer_name topic", counterexamples: "event_id",
 })
 
 // ReversedState recognizes a state that undoes any other.

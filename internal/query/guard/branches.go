@@ -7,6 +7,7 @@ import (
 	"github.com/deliverylint/deliverylint/internal/ir"
 	"github.com/deliverylint/deliverylint/internal/ir/cfg"
 	"github.com/deliverylint/deliverylint/internal/know/catalog"
+	"github.com/deliverylint/deliverylint/internal/know/heuristic"
 	"github.com/deliverylint/deliverylint/internal/query/paths"
 )
 
@@ -70,14 +71,30 @@ func agreeAtFork(a, b *paths.Chain, agree func(g *cfg.Graph, x, y *ir.Node) bool
 }
 
 // RecordsFailure reports whether the chain passes through the error branch of a
-// call that does more than read. A write there records the outcome of the handler's
-// own attempt.
+// call that does more than read, or its handler then fails in any case. A write there
+// records the outcome of the handler's own attempt.
 func (fd *branchFinder) RecordsFailure(chain *paths.Chain) bool {
-	return slices.ContainsFunc(chain.Path, func(l paths.Frame) bool {
+	return alwaysFailsAfter(chain.Path[0]) || slices.ContainsFunc(chain.Path, func(l paths.Frame) bool {
 		return slices.ContainsFunc(cfg.GraphOf(l.Func).Decisions(l.Node), func(d cfg.Decision) bool {
 			return d.Side == cfg.ErrorSide(l.Func, d.Index) && fd.isWorkOutcome(l.Func, d.If.Key)
 		})
 	})
+}
+
+// alwaysFailsAfter reports whether every path from a call returns a new error.
+func alwaysFailsAfter(at paths.Frame) bool {
+	f := at.Func
+	succs := func(block int) []int { return f.Blocks[block].Succs }
+	// The error that is returned may be a field of a library's result, as in db.Save(row).Error.
+	mayGiveResult := func(n *ir.Node) bool { return n.Entry != nil && !n.ErrIgnored }
+	maySucceed := func(block int) bool {
+		if len(succs(block)) > 0 {
+			return len(f.Blocks[block].Loops) > 0 // it goes on to the next message
+		}
+		return !returnsError(f, block) || cfg.HasNode(f, block, mayGiveResult)
+	}
+	start := f.BlockOf(at.Node)
+	return start >= 0 && !cfg.Reaches(maySucceed, succs, start)
 }
 
 // RecordsOutcome reports whether the success or failure of a call on the chain that does more
@@ -137,9 +154,15 @@ func comparedSources(chain *paths.Chain, d cfg.Decision) ir.Sources {
 func (fd *branchFinder) BranchesOnRemoteState(chain *paths.Chain) bool {
 	return slices.ContainsFunc(chain.Path, func(l paths.Frame) bool {
 		return slices.ContainsFunc(cfg.GraphOf(l.Func).Decisions(l.Node), func(d cfg.Decision) bool {
-			return d.DataTest() != nil && len(d.If.Consts) > 0 && chain.UpTo(l.Func).Sources(d.If.From).Has(ir.FromRemote)
+			return d.DataTest() != nil && comparesState(d.If) && chain.UpTo(l.Func).Sources(d.If.From).Has(ir.FromRemote)
 		})
 	})
+}
+
+// comparesState reports whether test compares a value with a constant, or a numbered state with zero.
+func comparesState(test *ir.Predicate) bool {
+	isState := func(r ir.LineageRef) bool { return heuristic.StateColumn.Matches(r.Field) }
+	return len(test.Consts) > 0 || len(test.From.Refs) == 1 && isState(test.From.Refs[0])
 }
 
 // isWorkOutcome reports whether k may be the outcome of a call that does more than

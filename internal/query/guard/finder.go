@@ -25,6 +25,7 @@ type Finder struct {
 	*writeFinder
 
 	orderings        memo.Map[string, *funcSearch] // by table and columns
+	guardedWrites    memo.Map[*indexedWrite, bool]
 	middlewareGuards memo.Map[middlewareQuery, []Evidence]
 }
 

@@ -199,6 +199,9 @@ func columnIndex(columns []sqltext.Column, name string) int {
 	return slices.IndexFunc(columns, func(c sqltext.Column) bool { return c.Name == name })
 }
 
+// RunsBefore reports whether one delivery may reach the end of chain a and then that of b.
+func (fd *writeFinder) RunsBefore(a, b *paths.Chain) bool { return fd.precedes(a, b) >= 0 }
+
 // precedes returns the index of the frame in which chain a makes an earlier call
 // than chain b, or -1 if one delivery cannot run them in that order.
 func (fd *writeFinder) precedes(a, b *paths.Chain) int {
@@ -248,4 +251,26 @@ func generatesKey(w *paths.Chain, key *ir.Lineage) bool {
 		return s.Conflict != sqltext.ConflictNone && s.Conflict != sqltext.ConflictNothing
 	}
 	return from&(ir.FromUnknown|ir.FromMessage) == 0 && len(reads) > 0 && !slices.ContainsFunc(reads, mayReturnOldRow)
+}
+
+// WritesNewRow reports whether the statement e, at the end of path, is about a row that each
+// delivery creates under a new ID: it updates that row, or has the ID in each of its unique keys.
+func (fd *writeFinder) WritesNewRow(path []paths.Frame, e *ir.Effect) bool {
+	if e == nil || e.Statement == nil {
+		return false
+	}
+	chain := fd.FromFrames(path)
+	isNewID := func(c sqltext.Column) bool {
+		return c.From == sqltext.FromParam && heuristic.ReferenceColumn.Matches(c.Name) && generatesKey(chain, e.LineageOf(c))
+	}
+	if e.Op == catalog.Update {
+		return slices.ContainsFunc(e.Statement.Compared, func(c sqltext.Column) bool { return c.Op == "=" && isNewID(c) })
+	}
+	isNew := func(name string) bool {
+		i := columnIndex(e.Statement.Set, name)
+		return i < 0 && heuristic.PrimaryKeyColumn.Matches(name) || i >= 0 && isNewID(e.Statement.Set[i])
+	}
+	mayRepeat := func(key []string) bool { return !slices.ContainsFunc(key, isNew) }
+	table := fd.prog.Store.Schema().Table(e.Table)
+	return e.Op == catalog.Insert && table != nil && !slices.ContainsFunc(table.Keys, mayRepeat)
 }

@@ -30,6 +30,25 @@ type ColumnWrite struct {
 	Set valueflow.Assignment
 	// Chain leads from a handler to the write. It is nil for non-handler code.
 	Chain *paths.Chain
+	write *indexedWrite
+}
+
+// Statement returns the library call that makes the write.
+func (x *ColumnWrite) Statement() paths.Frame { return x.write.data.Path[len(x.write.data.Path)-1] }
+
+// Site returns the call by which a finding would refer to the write.
+func (x *ColumnWrite) Site() paths.Frame { return x.write.data.Site(len(x.write.data.Path) - 1) }
+
+// IsGuarded reports whether x depends on a comparison of the stored state or version.
+func (fd *Finder) IsGuarded(x *ColumnWrite) bool {
+	return fd.guardedWrites.Get(x.write, func(w *indexedWrite) bool {
+		o := store.AnyOverwrite(w.effect, w.data)
+		if o == nil {
+			return false
+		}
+		code := fd.OrderingGuard(w.data, o, w.effect.Table).Code
+		return code == verdict.ConditionalWrite || code == verdict.StoredStateCheck || code == verdict.UnlockedGuard
+	})
 }
 
 // Differs reports whether x may store a constant that set does not.
@@ -100,7 +119,7 @@ func (fd *writeFinder) assignments(w *indexedWrite, column string) []valueflow.A
 				return heuristic.NormalizeColumn(c.Name) != column && !heuristic.DocumentColumn.Matches(c.Name)
 			})
 		}
-		if o, _ := fd.Overwrite(&e, w.data); o != nil {
+		if o := store.AnyOverwrite(&e, w.data); o != nil {
 			return o.Sets
 		}
 		return nil
@@ -204,7 +223,7 @@ func (fd *writeFinder) CompetingWrites(home, table string, set *valueflow.Assign
 			}
 			for _, x := range fd.assignments(w, column) {
 				if heuristic.NormalizeColumn(x.Name) == column && slices.ContainsFunc(ownersOf(w.effect.Table, &x), isOwner) {
-					out = append(out, ColumnWrite{x, w.delivery})
+					out = append(out, ColumnWrite{x, w.delivery, w})
 				}
 			}
 		}

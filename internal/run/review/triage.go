@@ -25,7 +25,7 @@ var assumed = []verdict.Code{
 	// Names suggest that the data is a by-product.
 	verdict.AuxiliaryName, verdict.TelemetryName, verdict.QueryName, verdict.RateLimitName, verdict.StableValueName,
 	// The shape of the code suggests that the failure does not apply.
-	verdict.ErrorPath, verdict.TriggerOnly, verdict.CheckPurpose, verdict.DuplicateEvent, verdict.OrderAssumed,
+	verdict.ErrorPath, verdict.TriggerOnly, verdict.CheckPurpose, verdict.DuplicateEvent,
 	verdict.RecreatedRow, verdict.OwnProgress, verdict.EffectInferred, verdict.HandlerByName,
 }
 
