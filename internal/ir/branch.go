@@ -31,6 +31,9 @@ type Predicate struct {
 	// node ID plus one.
 	Call   int
 	Opaque bool
+	// LookupKey is the first key by which the subject is looked up in nested maps, or nil. It is
+	// untraced if that key combines several values.
+	LookupKey *Lineage
 	// ComparesTimes reports whether the subject is a call of Time.Before or Time.After,
 	// and Topic whether it is the topic of a message.
 	ComparesTimes, Topic bool

@@ -66,6 +66,8 @@ type Lineage struct {
 	Fields []FieldLineage
 	// Consts holds a bounded sample of the constants that the value may be.
 	Consts []string
+	// MessageField is the field that FromMessage in Sources stands for, or "" if it is not a single one.
+	MessageField string
 }
 
 // RefKind is the kind of a LineageRef.
@@ -133,6 +135,11 @@ func (o *Lineage) IsEmpty() bool {
 func (o *Lineage) Add(x *Lineage) {
 	if x == nil {
 		return
+	}
+	if !o.Sources.Has(FromMessage) {
+		o.MessageField = x.MessageField
+	} else if x.Sources.Has(FromMessage) && x.MessageField != o.MessageField {
+		o.MessageField = ""
 	}
 	o.Sources |= x.Sources
 	for _, r := range x.Refs {
@@ -229,7 +236,7 @@ func (o *Lineage) DependsOnCall(id int) bool {
 
 // Clone returns a copy of o that can be extended independently.
 func (o *Lineage) Clone() *Lineage {
-	return &Lineage{o.Sources, slices.Clone(o.Refs), slices.Clone(o.Fields), slices.Clip(o.Consts)}
+	return &Lineage{o.Sources, slices.Clone(o.Refs), slices.Clone(o.Fields), slices.Clip(o.Consts), o.MessageField}
 }
 
 // Flatten returns the lineage of the value as a whole, with its fields merged in.
@@ -251,6 +258,9 @@ func (o *Lineage) Field(name string) *Lineage {
 		return nil
 	}
 	out := &Lineage{Sources: o.Sources, Consts: slices.Clip(o.Consts)}
+	if o.Sources.Has(FromMessage) {
+		out.MessageField = truncatePath(JoinNonEmpty(o.MessageField, name, "."))
+	}
 	out.Refs = slices.Grow(out.Refs, len(o.Refs))
 	for _, r := range o.Refs {
 		r.Field = truncatePath(JoinNonEmpty(r.Field, name, "."))

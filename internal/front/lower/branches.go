@@ -106,6 +106,19 @@ func (b *branchBuilder) newBranch(found ir.Side, opaque bool, vs ...ssa.Value) *
 	return &ir.Predicate{From: out, Found: found, Opaque: opaque}
 }
 
+// firstKey returns the [ir.Predicate.LookupKey] of p.
+func (b *branchBuilder) firstKey(p predicate) *ir.Lineage {
+	keys := append(lookupKeys(p.x), lookupKeys(p.y)...)
+	if len(keys) == 0 {
+		return nil
+	}
+	_, isScalar := keys[0].Type().Underlying().(*types.Basic)
+	if _, isJoined := keys[0].(*ssa.BinOp); isScalar && !isJoined {
+		return b.deps.lineage(keys[0]).Flatten()
+	}
+	return &ir.Lineage{Sources: ir.FromUnknown}
+}
+
 // lookupKeys returns the keys by which v, or an argument of the call v, is looked up in maps.
 func lookupKeys(v ssa.Value) (keys []ssa.Value) {
 	switch v := v.(type) {

@@ -134,7 +134,7 @@ func (b *branchBuilder) predicate(block *ssa.BasicBlock, cond ssa.Value) *ir.Pre
 	if out == nil {
 		out = new(ir.Predicate)
 	} else {
-		out.Pos, out.Order = b.syntax.position(conditionPos(cond)), b.order(p)
+		out.Pos, out.Order, out.LookupKey = b.syntax.position(conditionPos(cond)), b.order(p), b.firstKey(p)
 	}
 	b.outcomes.setSubject(out, p)
 	b.setCase(out, p)
@@ -170,7 +170,7 @@ func (b *branchBuilder) answer(ret *ssa.Return) ir.Answer {
 		out := ir.Answer{Calls: b.callTests(p), Present: b.outcomes.presentHandle(v), Test: b.branch(p)}
 		if t := out.Test; t != nil {
 			t.Kind, t.OnTrue, t.Calls = p.kind, p.onTrue, out.Calls
-			t.Pos, t.Order = b.syntax.position(ret.Pos()), b.order(p)
+			t.Pos, t.Order, t.LookupKey = b.syntax.position(ret.Pos()), b.order(p), b.firstKey(p)
 		}
 		return out
 	}

@@ -132,7 +132,9 @@ func (r *reader) verb(i int) {
 	case "SELECT":
 		r.st.Verb = VerbSelect
 		r.setTarget(r.selects(i))
-		_, r.st.Selected = r.items(i)
+		var items []span
+		items, r.st.Selected = r.items(i)
+		r.st.Operands = r.operands(items)
 		for list, at := r.selectList(i), i; at < list.hi; at++ {
 			r.st.Sums = r.st.Sums || r.at(at).up == "SUM" && r.at(at+1).up == "("
 		}
@@ -202,4 +204,19 @@ func (r *reader) tableAt(i int) (end int, ok bool) {
 		end++
 	}
 	return end, true
+}
+
+// operands returns the words in those items of a select list that are more than a column.
+func (t *text) operands(items []span) (words []string) {
+	for _, item := range items {
+		if _, end := t.path(item.lo); end == item.hi {
+			continue
+		}
+		for at := item.lo; at < item.hi && t.at(at).up != "SELECT"; at++ { // a subquery has its own columns
+			if t.at(at).name() {
+				words = append(words, t.ident(at))
+			}
+		}
+	}
+	return words
 }

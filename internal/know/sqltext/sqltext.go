@@ -131,6 +131,8 @@ type Statement struct {
 	Selected []string
 	// Sums reports whether one of them is computed with SUM.
 	Sums bool
+	// Operands are the words in the selected expressions, such as status in status = 'done'.
+	Operands []string
 
 	Set []Column // what INSERT and UPDATE store
 	// Compared is what WHERE compares, ConflictCompared included; of the queries

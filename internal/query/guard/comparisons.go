@@ -73,8 +73,14 @@ func (q *orderingQuery) skipsOnlyEqual(upper *paths.Chain, d cfg.Decision) bool 
 // isUnrelated reports whether r reads another table whose state cannot order the writes:
 // the handler never changes it, or it only records deliveries.
 func (q *orderingQuery) isUnrelated(r valueflow.Read) bool {
-	return !maySameTable(r.Table, q.table) && (r.Statement == nil || len(r.Statement.Tables) < 2) &&
-		(heuristic.DeliveryTable.Matches(r.Table) || !q.finder.footprintOf(q.chain.Path[0].Func).mayChange(r))
+	isMessageID := func(c sqltext.Column) bool { return c.Op == "=" && heuristic.MessageIDColumn.Matches(c.Name) }
+	switch s := r.Statement; {
+	case maySameTable(r.Table, q.table), s != nil && len(s.Tables) > 1:
+		return false
+	case heuristic.DeliveryTable.Matches(r.Table), s != nil && len(s.Compared) == 1 && isMessageID(s.Compared[0]):
+		return true
+	}
+	return !q.finder.footprintOf(q.chain.Path[0].Func).mayChange(r)
 }
 
 // testsKey reports whether branch only tests that a key exists in a key-value store,
@@ -187,7 +193,8 @@ func testsExistence(f *ir.Predicate, r *valueflow.Read) bool {
 	filtersByAge := slices.ContainsFunc(s.Compared, func(c sqltext.Column) bool {
 		return heuristic.StateColumn.Matches(c.Name) || heuristic.VersionColumn.Matches(c.Name) || c.Op == "<" || c.Op == ">"
 	})
-	return !returnsColumn && !filtersByAge
+	computesFromAge := heuristic.StateColumn.Find(s.Operands...).OK() || heuristic.VersionColumn.Find(s.Operands...).OK()
+	return !returnsColumn && !filtersByAge && !computesFromAge
 }
 
 func (q *orderingQuery) assignmentTo(field string) *valueflow.Assignment {

@@ -28,12 +28,15 @@ type inequality struct {
 	ifLess bool
 	// other names the operand if the write is known to store something else in the column.
 	other string
+	// isStored reports whether the write is known to store the operand itself.
+	isStored bool
 }
 
 // checkBranches checks the branches that decide whether the write runs.
 func (q *orderingQuery) checkBranches() (out []Ordering) {
 	for _, c := range q.orderedCalls() {
 		decisions := slices.DeleteFunc(c.graph.Decisions(c.Node), c.isForSomeMessages)
+		decisions = slices.DeleteFunc(decisions, c.followsFailedRead)
 		required := make([][]inequality, len(decisions))
 		for i, d := range decisions {
 			required[i] = q.inequalities(c.upper.Path, d)
@@ -73,6 +76,22 @@ func (c *orderedCall) checkRequired(d cfg.Decision, x inequality) Ordering {
 // isForSomeMessages reports whether the kind of a message can lead it past d.
 func (c *orderedCall) isForSomeMessages(d cfg.Decision) bool {
 	return c.finder.isAvoidable(c.upper, d.Index, func(test *ir.Predicate) bool { return selectsKind(test) && !c.maySelectState(test) })
+}
+
+// followsFailedRead reports whether d tests the result of a call only if that call has failed:
+//
+//	if err := row.Scan(&status); err != nil && status == "delivered" { return nil }
+func (c *orderedCall) followsFailedRead(d cfg.Decision) bool {
+	isTested := func(t ir.CallTest) bool {
+		return slices.ContainsFunc(d.CallTests(), func(own ir.CallTest) bool { return own.Node == t.Node })
+	}
+	if d.DataTest() == nil || testsLookupError(d.If) {
+		return false
+	}
+	return slices.ContainsFunc(c.graph.DecisionsAt(d.Index), func(first cfg.Decision) bool {
+		leadsPast := c.graph.LeadsTo(first.Index, 1-first.Side, c.graph.BlockOf(c.Node))
+		return first.RequiresError() && leadsPast && slices.ContainsFunc(first.CallTests(), isTested)
+	})
 }
 
 // inequalities returns those that d, a decision in the last function of path, requires itself or through helpers.
@@ -126,7 +145,8 @@ func (q *orderingQuery) orient(path []ir.Call, order *ir.Order) (out []inequalit
 	}
 	for _, r := range reads {
 		if q.mayReadTable(r) && !isOmitted(r) && (q.isVersion(r.Field) || q.assignmentTo(r.Field) != nil) {
-			out = append(out, inequality{r, operand, ifLess, q.otherField(r.Field, path, order.Greater)})
+			other, isStored := q.otherField(r.Field, path, order.Greater), q.stores(r.Field, path, order.Greater)
+			out = append(out, inequality{r, operand, ifLess, other, isStored})
 		}
 	}
 	return out
@@ -156,6 +176,8 @@ func (c *orderedCall) checkTest(d cfg.Decision, r valueflow.Read) Ordering {
 		return unreadComparison(r.Field)
 	case c.isVersion(r.Field) && !(isEquality && c.upper.Sources(d.If.From).Has(ir.FromMessage)):
 		return unreadComparison(r.Field)
+	case c.startsFromNewState(d):
+		return unreadComparison(r.Field)
 	}
 	if named := checkUndeclaredStates(set, stateTests{admitted: c.requiredByPredicate(d)}); !named.IsSafe() {
 		return named
@@ -175,6 +197,32 @@ func (c *orderedCall) checkTest(d cfg.Decision, r valueflow.Read) Ordering {
 		}
 	}
 	return c.checkStates(set, states)
+}
+
+// startsFromNewState reports whether d consults a table of transitions, as a map or as a helper's
+// switch, by something other than the stored state:
+//
+//	if !next[e.Status][order.Status] { return nil }
+//
+// Either the arguments are swapped, or the table lists the previous states.
+func (c *orderedCall) startsFromNewState(d cfg.Decision) bool {
+	var onNewState []*ir.Func // the helpers that have compared the new state with a constant
+	for _, t := range c.finder.TestsOf(c.Func, d) {
+		isStored := func(value *ir.Lineage) bool {
+			return c.chain.Tracer.At(t.PathFrom(c.upper.Path), value).Has(ir.FromStored)
+		}
+		switch {
+		case t.From == nil, testsLookupError(t.Predicate):
+		case t.LookupKey != nil && isStored(t.From):
+			return !isStored(t.LookupKey)
+		case len(t.Via) == 0, len(t.Consts) == 0:
+		case isStored(t.From):
+			return slices.Contains(onNewState, t.Func)
+		default:
+			onNewState = append(onNewState, t.Func)
+		}
+	}
+	return false
 }
 
 // requiredByPredicate returns the constants for which a helper such as isFinal(state) may be true,

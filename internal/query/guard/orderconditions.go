@@ -55,7 +55,8 @@ func (q *orderingQuery) checkCondition(c store.Condition) Ordering {
 	case q.comparesDerivedVersion(c):
 		return unreadComparison(c.Name)
 	case c.Op == "<", c.Op == "<=":
-		return q.checkInequality(inequality{valueflow.Read{Field: c.Name}, c.Operand, true, q.otherOperand(c)})
+		stored := valueflow.Read{Field: c.Name}
+		return q.checkInequality(inequality{stored, c.Operand, true, q.otherOperand(c), q.storesOperand(c)})
 	case c.Op == ">", c.Op == ">=":
 		if q.hasCondition(c.Name, "<", "<=") { // a range, whose upper bound decides
 			return Ordering{}
@@ -100,7 +101,7 @@ func (q *orderingQuery) checkInequality(x inequality) Ordering {
 	case (operand | q.o.Proposed(column)).Has(ir.FromNondeterministic), set != nil && isClock(set.From):
 		return Ordering{Reason: verdict.PossibleGuard.With(column + " may be the time of arrival")}
 	}
-	return q.checkOperand(column, x.other)
+	return q.checkOperand(x)
 }
 
 // checkExpectedVersion checks a test of the version for equality.

@@ -34,12 +34,14 @@ func (q *orderingQuery) neverStores(column string) bool {
 	})
 }
 
-// checkOperand returns the result for a sound comparison of column. other names its operand, if
-// that is known not to be the value which the write stores there.
-func (q *orderingQuery) checkOperand(column, other string) Ordering {
+// checkOperand returns the result for a sound comparison, which must be with the value that the write stores.
+func (q *orderingQuery) checkOperand(x inequality) Ordering {
+	column, other := x.stored.Field, x.other
 	switch {
-	case other == "":
+	case other == "" && (x.isStored || q.isState(column)): // states are compared by their ranks
 		return provenComparison(column)
+	case other == "":
+		return unreadComparison(column)
 	case !q.isVersion(column), q.isVersion(other), heuristic.DomainTimeColumn.Matches(other), heuristic.WriteTimeColumn.Matches(other):
 		return unreadComparison(column) // such as the previous version, or the end of a lease
 	}
@@ -78,4 +80,57 @@ func (q *orderingQuery) otherField(column string, path []ir.Call, operand *ir.Li
 		}
 	}
 	return ""
+}
+
+// storesOperand reports whether the write stores in the column of c the value that c compares it with.
+func (q *orderingQuery) storesOperand(c store.Condition) bool {
+	if c.From == sqltext.FromExcluded {
+		return sameField(c.Ref, c.Name)
+	}
+	if own := columnIndex(q.o.Set, c.Name); own >= 0 && c.Param > 0 && q.o.Set[own].Param == c.Param {
+		return true
+	}
+	return q.stores(c.Name, q.chain.Path, c.Value)
+}
+
+// stores is like storesOperand for a value at the end of path. It looks for a function on both paths
+// in which the stored value has all the inputs of the operand. It may have more, as the field of a
+// loaded entity does.
+func (q *orderingQuery) stores(column string, path []ir.Call, operand *ir.Lineage) bool {
+	values, write, value := q.chain.Tracer, q.chain.Path, q.o.ValueOf(column)
+	inputs := func(path []ir.Call, o *ir.Lineage) *ir.Lineage {
+		in := values.InputsAt(path, o)
+		return &ir.Lineage{Sources: in.Rest, Refs: in.Params}
+	}
+	// A function that decodes the message has it from no parameter, so its own values are compared too.
+	locals := func(path []ir.Call, o *ir.Lineage) *ir.Lineage {
+		if len(path) == 1 {
+			return o.Flatten()
+		}
+		inCallee := inputs(path[1:], o)
+		out := &ir.Lineage{Sources: inCallee.Sources}
+		for _, param := range inCallee.Refs {
+			out.Add(path[0].Node.ArgumentLineage(param).Flatten())
+		}
+		return out
+	}
+	for level := 0; level < min(len(path), len(write)) && path[level].Func == write[level].Func; level++ {
+		compared, stored := path[level:], write[level:]
+		if includes(inputs(stored, value), inputs(compared, operand)) ||
+			includes(locals(stored, value), locals(compared, operand)) {
+			return true
+		}
+	}
+	return false
+}
+
+// includes reports whether part names its inputs, and whole has them all.
+func includes(whole, part *ir.Lineage) bool {
+	switch {
+	case whole == nil, part == nil, !whole.Sources.Has(part.Sources &^ ir.FromConst):
+		return false
+	case len(part.Refs) == 0:
+		return part.MessageField != "" && part.MessageField == whole.MessageField
+	}
+	return !slices.ContainsFunc(part.Refs, func(r ir.LineageRef) bool { return !slices.Contains(whole.Refs, r) })
 }
