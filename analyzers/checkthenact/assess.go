@@ -11,6 +11,7 @@ import (
 	"github.com/deliverylint/deliverylint/internal/ir"
 	"github.com/deliverylint/deliverylint/internal/ir/cfg"
 	"github.com/deliverylint/deliverylint/internal/know/catalog"
+	"github.com/deliverylint/deliverylint/internal/know/heuristic"
 	"github.com/deliverylint/deliverylint/internal/program/store"
 	"github.com/deliverylint/deliverylint/internal/query/guard"
 	"github.com/deliverylint/deliverylint/internal/query/paths"
@@ -133,10 +134,33 @@ func (a *assessment) recordsKey(w paths.Witness) bool {
 	return a.p.Handlers.Reaches(at.Func.Symbol) && a.checks.CallUsesMessage(at.Func, at.Node)
 }
 
-// isInbox reports whether the store appears to hold only processed messages.
+// isInbox reports whether the store appears to hold one record for each processed message.
 func (a *assessment) isInbox() bool {
-	return a.store.External || a.isDedupe(a.check) ||
+	return a.store.External || a.isDedupe(a.check) || a.isKeyedByMessage() ||
 		slices.ContainsFunc(append(a.otherAccesses(a.check), a.check.Claims...), func(x guard.Access) bool { return x.Effect != nil && guard.InsertsOnlyKeys(x.Effect) })
+}
+
+// isKeyedByMessage reports whether the check is written to skip a duplicate, and finds its row by the
+// ID of the message. The row is then a mark, whatever else it holds.
+func (a *assessment) isKeyedByMessage() bool {
+	e := a.store.Effect
+	if e == nil || a.check.Tentative || a.check.Form == ir.TestsState {
+		return false
+	}
+	keys := [][]string{store.ConditionColumns(e)}
+	if e.Statement != nil {
+		keys = append(keys, e.Statement.ConflictColumns)
+	}
+	if table := a.p.Store.Schema().Table(e.Table); table != nil && a.store.Inserts() {
+		keys = append(keys, table.Keys...)
+	}
+	// With a further ID, the row links an event of the domain to something else.
+	isOtherID := func(column string) bool {
+		return heuristic.ReferenceColumn.Matches(column) && !heuristic.MessageIDColumn.Matches(column)
+	}
+	return slices.ContainsFunc(keys, func(key []string) bool {
+		return slices.ContainsFunc(key, heuristic.MessageIDColumn.Matches) && !slices.ContainsFunc(key, isOtherID)
+	})
 }
 
 // awaitsResult reports whether the effect of s is an external call and the record is
@@ -146,7 +170,7 @@ func (a *assessment) awaitsResult(s *paths.Candidate) bool {
 }
 
 // mayResume reports whether the record is updated later and some code can tell an
-// unfinished record from a finished one, or removes records.
+// unfinished record from a finished one.
 func (a *assessment) mayResume() bool {
 	var updates []*ir.Effect
 	for _, x := range a.otherAccesses(a.check) {
@@ -158,16 +182,19 @@ func (a *assessment) mayResume() bool {
 		return false
 	}
 	isUpdated := func(column string) bool {
-		return column != "" && slices.ContainsFunc(updates, func(e *ir.Effect) bool { return mayAssign(e, []string{column}) })
+		if column == "" || heuristic.MessageIDColumn.Matches(column) { // no update changes the key
+			return false
+		}
+		return slices.ContainsFunc(updates, func(e *ir.Effect) bool { return mayAssign(e, []string{column}) })
 	}
 	if (len(a.check.Claims) > 0 && len(a.check.Lookups) > 0) || a.guards.BranchesOnColumn(a.check.Func, isUpdated) {
 		return true
 	}
 	resumes := func(x guard.Access) bool {
-		if x.Op != ir.KeyGet {
-			return x.Op == ir.KeyDelete
+		if x.Op != ir.KeyGet && x.Op != ir.KeyDelete {
+			return false
 		}
-		// A query may select the unfinished records.
+		// A query or delete may select the unfinished records. One that prunes them all comes too late.
 		return x.Effect.Statement != nil && x.Effect.Statement.Partial || slices.ContainsFunc(store.ConditionColumns(x.Effect), isUpdated)
 	}
 	return slices.ContainsFunc(slices.Concat(a.check.Lookups, a.check.Claims), func(own guard.Access) bool {

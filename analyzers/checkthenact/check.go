@@ -31,6 +31,9 @@ func Run(pass *check.Pass) {
 		for _, g := range c.checks.WithTentative(f) {
 			if c.isDuplicateCheck(&g) {
 				c.analyzeCheck(&g)
+			} else if c.guards.LacksRecord(&g) {
+				site := check.Site{Kind: verdict.DuplicateCheck, At: paths.Frame{Func: f, Node: g.Node}}
+				pass.Add(site, verdict.DedupeName.With("the handler adds nothing to "+g.Lookups[0].Names[0]))
 			}
 		}
 	}
@@ -155,7 +158,7 @@ func (a *assessment) doubt(s *paths.Candidate) (why verdict.Reason, ok bool) {
 	case markBefore:
 		return verdict.FirstCase(s, a.doubtPurpose, a.doubtMark), true
 	case recordOutside:
-		return verdict.FirstCase(s, a.doubtPurpose, repeatedMail, a.mixedStore, a.checkedEffect), true
+		return verdict.FirstCase(s, a.doubtPurpose, a.writeBesideClaim, repeatedMail, a.mixedStore, a.checkedEffect), true
 	case stateBefore:
 		return verdict.FirstCase(s, a.resumableState, a.doubtFinalState), true
 	case soleGuard:
@@ -171,7 +174,9 @@ func (a *assessment) doubt(s *paths.Candidate) (why verdict.Reason, ok bool) {
 // doubtPurpose applies the cases in which the check and record may not deduplicate the
 // effect of s outside its transaction.
 func (a *assessment) doubtPurpose(s *paths.Candidate) verdict.Reason {
-	return verdict.FirstCase(s, a.hiddenTransaction, a.recordOfOtherKey, a.cacheLookup, a.idempotentEffect, a.inFlightMap, a.stepAfterWork)
+	return verdict.FirstCase(s,
+		a.hiddenTransaction, a.recordOfOtherKey, a.markOnNewRow, a.cacheLookup,
+		a.idempotentEffect, a.inFlightMap, a.stepAfterWork)
 }
 
 // doubtMark applies the cases in which a crash after the record may not lose the effect.

@@ -83,6 +83,51 @@ func (a *assessment) recordOfOtherKey(s *paths.Candidate) verdict.Reason {
 	return purposeIf(!a.recordsKey(record), "the record may have another key")
 }
 
+// markOnNewRow recognizes a write that only completes a row which the delivery has just created:
+//
+//	id := uuid.New(); insertAlert(id); assignAlert(id, user)
+//
+// A redelivery has another ID, so this write is unlikely to stop it.
+func (a *assessment) markOnNewRow(s *paths.Candidate) verdict.Reason {
+	mark := s.First
+	if s.Category == recordOutside {
+		mark = s.Second
+	}
+	switch g := a.check; {
+	case g.FailsOnConflict():
+		return a.claimOfNewRow(paths.Frame{Func: g.Func, Node: g.Node})
+	case insertsRow(mark.Effect): // a lookup finds the row by its other columns
+		return verdict.Reason{}
+	}
+	return purposeIf(a.guards.WritesNewRow(mark.Path, mark.Effect), rowIsNew)
+}
+
+const rowIsNew = "the row is new in each delivery"
+
+// claimOfNewRow is markOnNewRow for a call that only makes a claim, itself or in its callee.
+func (c *checker) claimOfNewRow(call paths.Frame) verdict.Reason {
+	accesses := c.checks.Accesses(call.Func, call.Node)
+	if len(accesses) != 1 {
+		return verdict.Reason{}
+	}
+	claim := accesses[0]
+	path := slices.Compact([]paths.Frame{call, {Func: claim.Func, Node: claim.Node}})
+	isDirect := len(path) == 1 || slices.Contains(c.guards.Callees(call.Func, call.Node), claim.Func)
+	return purposeIf(isDirect && c.guards.WritesNewRow(path, claim.Effect), rowIsNew)
+}
+
+// writeBesideClaim recognizes a write to the store of a claim such as SETNX that does not replace its
+// key: another claim, a cache entry, or the script that releases a lock. It does not record the message.
+func (a *assessment) writeBesideClaim(s *paths.Candidate) verdict.Reason {
+	access, call := s.Second.Leaf().KeyAccess, callInCheckFunc(a.check, s.Second)
+	if access == nil || !hasExternalClaim(a.check) {
+		return verdict.Reason{}
+	}
+	hasOtherKey := call.Func == a.check.Func && !call.Node.UsesArgOf(a.check.Node)
+	isLock := hasOtherKey && a.hasAccess(a.check, ir.KeyScript, ir.KeyDelete)
+	return purposeIf(access.Op != ir.KeySet || isLock, "the later write may have another key")
+}
+
 // cacheLookup recognizes a function that returns data:
 //
 //	if v, ok := cache[id]; ok { return v, nil }
@@ -134,14 +179,19 @@ func (a *assessment) businessRow(s *paths.Candidate) verdict.Reason {
 		return verdict.Reason{}
 	case g.Continues: // nothing is written as a duplicate check
 		return verdict.CheckPurpose.With(detail)
-	case !isDatabaseEffect(s.Second.Effect) && (g.FailsOnConflict() || !a.awaitsResult(s)): // such as a notification
+	case isDatabaseEffect(s.Second.Effect):
+	case g.FailsOnConflict(): // nor is this, and the call may be a mere notification
+		return verdict.CheckPurpose.With(detail)
+	case s.Second.Effect != nil && s.Second.Effect.Kind == catalog.Publish: // publishoutsidetx reports its loss
+		return verdict.CheckPurpose.With(detail)
+	case g.Tentative && !a.awaitsResult(s): // the check may be validation
 		return verdict.CheckPurpose.With(detail)
 	}
 	return purposeIf(!isRequired(s.Second), detail)
 }
 
 // isRequired reports whether a failure of w ends the delivery: each function on its path returns
-// the error, except that an HTTP handler tests it and stops.
+// the error, except that a handler may test it, answer with a failure or a nack, and stop.
 func isRequired(w paths.Witness) bool {
 	for len(w.Path) > 1 && w.Path[0].Node.Kind == ir.NodeCall && w.Path[0].Func.ErrResult < 0 && len(w.Path[1].Func.Results) == 0 {
 		w.Path = w.Path[1:] // the callee may send the response itself
@@ -151,7 +201,10 @@ func isRequired(w paths.Witness) bool {
 	}
 	f, n := w.Path[0].Func, w.Path[0].Node
 	stops := n.ErrResult && !n.ErrIgnored && !cfg.ContinuesAfterError(f, n)
-	answers := cfg.MayFollowError(f, n, func(m *ir.Node) bool { return m.Response != 0 && !classify.IsSuccess(m.Response) })
+	answers := cfg.MayFollowError(f, n, func(m *ir.Node) bool {
+		nacks := m.HasEffect(func(e *ir.Effect) bool { return e.Kind == catalog.Nack })
+		return nacks || m.Response != 0 && !classify.IsSuccess(m.Response)
+	})
 	return stops && answers && (len(w.Path) == 1 || paths.Witness{Path: w.Path[1:]}.PropagatesError())
 }
 

@@ -94,8 +94,20 @@ func (w claimedWork) isReported(r *report) bool {
 
 // noteUnread keeps the checks beside an inbox from being safe if it is not known whether a write
 // commits with the claim, and those beside any claim if the delivery that loses it stores an event.
+// The same goes for a key that may differ, and for an inbox that leaves a duplicate to a lookup.
 func (w claimedWork) noteUnread() {
+	doubt := func(why verdict.Reason) {
+		for _, at := range w.claim.Chain.Path {
+			w.unread[at.Func] = why
+		}
+	}
+	if w.claim.IsInbox && w.guards.HasUntracedKey(w.claim) {
+		doubt(verdict.ValueUnresolved.With("the key in " + w.claim.Effect.Table))
+	}
 	for _, e := range w.effects {
+		if w.claim.IsInbox && e.isCovered() && e.Outcome == guard.Unheeded && w.mayRepeat(e) && !w.hasOtherGuard(e) {
+			doubt(verdict.UnlockedGuard.With(w.claim.Describe(e.Outcome)))
+		}
 		if w.claim.IsInbox && e.Precedes && e.Stops && paths.IsWrite(e.effect) && e.Sharing == paths.MayShare {
 			w.unread[e.At.Func] = verdict.CallerTransaction.With(e.Work.Node.Text)
 		}

@@ -152,7 +152,8 @@ func (c *checker) doubtLostWrite(chain *paths.Chain, found guard.Evidence) verdi
 	case len(walked.Reasons) > 0 && walked.Verdict == verdict.Unknown:
 		return walked.Reasons[0]
 	case found.CommitsFirst:
-		return purposeIf(c.mayTakeClaimBack(chain, found.Test), "the claim may be released or resumed")
+		mayBeReleased := purposeIf(c.mayTakeClaimBack(chain, found.Test), "the claim may be released or resumed")
+		return cmp.Or(mayBeReleased, c.claimOfNewRow(found.Test))
 	case len(walked.Reasons) > 0 && walked.Verdict == verdict.Safe:
 		return verdict.AtomicCheck.Reason()
 	}

@@ -187,7 +187,7 @@ func (r *rule) onWrite(p *paths.Path, ev paths.Event, a *guard.Access) {
 	case r.check.FailsOnConflict() && !a.Inserts(): // no update frees the key
 		act(p, ev.Tx, r.repeats(ev))
 		return
-	case len(r.columns) == 0, mayAssign(a.Effect, r.columns):
+	case !testsOnlyKey(r.check) && (len(r.columns) == 0 || mayAssign(a.Effect, r.columns)):
 		bit = stateSet
 	default:
 		if !a.Inserts() && r.repeats(ev) {
@@ -217,6 +217,15 @@ func (r *rule) onWrite(p *paths.Path, ev paths.Event, a *guard.Access) {
 		p.Pair(stateAfter, -1, stateSet, true)
 		p.Set(bit)
 	}
+}
+
+// testsOnlyKey reports whether g only tries to insert a key, so that no update changes its outcome.
+func testsOnlyKey(g *guard.Check) bool {
+	if len(g.Lookups) > 0 || len(g.Claims) != 1 || g.Form == ir.TestsState || !g.Claims[0].Inserts() {
+		return false
+	}
+	s := g.Claims[0].Effect.Statement
+	return s == nil || len(s.ConflictCompared) == 0
 }
 
 // mayAssign reports whether e may assign one of the columns.

@@ -1,10 +1,12 @@
 package checkthenact_test
 
 import (
+	"slices"
 	"strings"
 	"testing"
 
 	"github.com/deliverylint/deliverylint/analyzers/checkthenact"
+	"github.com/deliverylint/deliverylint/internal/base/verdict"
 	"github.com/deliverylint/deliverylint/internal/check/enginetest"
 )
 
@@ -153,6 +155,62 @@ func TestOrderOfSteps(t *testing.T) {
 				t.Errorf("got %q, want %q", got, want)
 			}
 		})
+	}
+}
+
+// TestMarks checks which writes count as the mark of a message.
+func TestMarks(t *testing.T) {
+	const (
+		settings = `functions: {p.call: {kind: side-effect}}`
+		decls    = `func call(id string) error { return nil }
+			const parts = "CREATE TABLE t6 (id serial PRIMARY KEY, owner_id text UNIQUE)"
+			func Migrate() { db.Exec(parts) }
+			func Prune() { db.Exec("DELETE FROM t7 WHERE at < now()") }
+			`
+		claim = `r, _ := db.Exec("INSERT INTO t7 (KEY, total, body) VALUES ($1, 1, $2) ON CONFLICT (KEY) DO NOTHING", id, value)
+			if n, _ := r.RowsAffected(); n == 0 { return nil };`
+		finish = `; db.Exec("UPDATE t7 SET status = 'done' WHERE event_id = $1", id)`
+		child  = `if _, err := db.Exec("INSERT INTO t6 (owner_id) VALUES ($1)", owner); err != nil { return err }
+			return add(db, id)`
+		parent = `var owner string
+			db.QueryRow("INSERT INTO t8 (id) VALUES ($1) RETURNING id", time.Now()).Scan(&owner);`
+	)
+	byMessage, byOrder := strings.ReplaceAll(claim, "KEY", "event_id"), strings.ReplaceAll(claim, "KEY", "order_id")
+	for _, test := range []struct{ name, body, want string }{
+		{"payload beside the ID of the message", byMessage + `call(id)`, "mark-before-effect"},
+		{"business row and an optional call", byOrder + `call(id)`, ""},
+		{"business row and a required call", byOrder + `return call(id)`, "mark-before-effect"},
+		{"status that nothing reads", byMessage + `add(db, id)` + finish, "mark-before-effect"},
+		{"status without other work", byMessage + finish, ""},
+		{"child of the message's row", `owner := id;` + child, "mark-before-effect"},
+		{"child of a new row", parent + child, ""},
+	} {
+		src := consumer + decls + "func apply(id, value string) error {" + test.body + "; return nil }"
+		var got []string
+		for _, f := range checkthenact.Check(enginetest.BuildWith(t, settings, src).Result, nil) {
+			got = append(got, f.Category)
+		}
+		if strings.Join(got, " ") != test.want {
+			t.Errorf("%s: got %q, want %q", test.name, got, test.want)
+		}
+	}
+}
+
+// TestLockBesideCache checks that a cache entry is not taken for the record behind a lock.
+func TestLockBesideCache(t *testing.T) {
+	const locked = `var (db *sql.DB; rdb *redis.Client)
+func apply(ctx context.Context, id string) error {
+	key := fmt.Sprint("busy:", id)
+	if ok, err := rdb.SetNX(ctx, key, 1, time.Minute).Result(); err != nil || !ok { return err }
+	if _, err := db.Exec("UPDATE cards SET cents = cents + 5 WHERE id = $1", id); err != nil { return err }
+`
+	results := analyzeConsumers(t, map[string]string{
+		"cache":  locked + `rdb.Set(ctx, fmt.Sprint("view:", id), 1, 0); return rdb.Del(ctx, key).Err() }`,
+		"record": locked + `return rdb.Set(ctx, key, "done", 0).Err() }`,
+	})
+	isFinding := func(r verdict.Result) bool { return r.Rule == checkthenact.Name && r.Verdict == verdict.Unsafe }
+	if slices.ContainsFunc(results["cache"], isFinding) || !slices.ContainsFunc(results["record"], isFinding) {
+		t.Errorf("want a finding only for the record, got %v", results)
 	}
 }
 

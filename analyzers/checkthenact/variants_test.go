@@ -76,6 +76,8 @@ func variantsOf(name, src string) []variant {
 func (v variant) check(t *testing.T, got *verdict.Result) {
 	if got == nil || got.Verdict != v.want && !(got.Verdict == verdict.Unknown && v.mayBeUnknown) {
 		t.Errorf("%s: got %v, want %v", v.name, got, v.want)
+	} else if !got.Site.IsValid() {
+		t.Errorf("%s: %v has no position", v.name, got)
 	}
 }
 

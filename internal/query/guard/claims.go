@@ -55,6 +55,8 @@ func (fd *claimFinder) findClaim(q claimQuery, n *ir.Node) Evidence {
 		return Evidence{}
 	case slices.ContainsFunc(q.f.RetryOptions, isKeyedRequest): // the key protects only its own request
 		return Evidence{}
+	case fd.followsMissedUpdate(q.f, n): // a redelivery updates the row instead
+		return Evidence{}
 	}
 	return firstAtLeast(q.least, claimCall{q, fd, n},
 		claimCall.declaredClaim,
@@ -472,6 +474,20 @@ func (fd *claimFinder) StopsDuplicate(f *ir.Func, n *ir.Node, e *ir.Effect) bool
 func (fd *claimFinder) createsMissingRow(g *cfg.Graph, n, next *ir.Node) bool {
 	lookups := fd.rowLookups.Get(n, func(n *ir.Node) []*ir.Node { return fd.lookupsThatSkip(g, n) })
 	return slices.ContainsFunc(lookups, func(lookup *ir.Node) bool { return next == nil || !skipsIfFound(g, lookup, next) })
+}
+
+// followsMissedUpdate reports whether n only inserts a row that a plain update has not found.
+func (fd *claimFinder) followsMissedUpdate(f *ir.Func, n *ir.Node) bool {
+	insert := fd.checks.callAccesses(f, n)
+	if len(insert) != 1 || !insert[0].Inserts() {
+		return false
+	}
+	updatesRow := func(x Access) bool {
+		return x.Op == ir.KeySet && x.SameStore(insert[0]) && x.Effect.Op == catalog.Update
+	}
+	return f.Any(func(m *ir.Node) bool {
+		return m.IsCall() && skipsIfFound(cfg.GraphOf(f), m, n) && fd.checks.callAccesses(f, m).has(updatesRow)
+	})
 }
 
 // lookupsThatSkip returns the lookups of the row that n inserts which skip n if they find it.

@@ -403,9 +403,22 @@ func (c *guardedCall) isLockedAt(block int) bool {
 		if n.Kind != ir.NodeCall || n == c.Node {
 			return false
 		}
-		return c.graph.Dominates(c.graph.BlockOf(n), block) && c.fd.keepsLock(c.upper, n)
+		return c.graph.Dominates(c.graph.BlockOf(n), block) && c.fd.keepsLock(c.upper, n) && !c.locksMissingRow(n)
 	}
 	return c.fd.isLockedAbove(c.upper, len(c.upper.Path)-1) || c.Func.Any(locksInTime)
+}
+
+// locksMissingRow reports whether n only looks the message up in an inbox. FOR UPDATE finds no row
+// to lock there for a new message.
+func (c *guardedCall) locksMissingRow(n *ir.Node) bool {
+	accesses := c.fd.checks.callAccesses(c.Func, n)
+	if len(accesses) != 1 || !isLookup(*accesses[0]) || len(c.chain.Path) == 0 {
+		return false
+	}
+	return slices.ContainsFunc(c.fd.Protections(c.chain), func(p Protection) bool {
+		insertsFirst := p.At.Func != c.Func || c.graph.Before(p.At.Node, n)
+		return p.IsInbox && accesses[0].hasTableOf(p.Effect) && !insertsFirst
+	})
 }
 
 // checkForOwnRow recognizes a lookup of a row that the handler writes:
@@ -416,7 +429,14 @@ func (c *guardedCall) isLockedAt(block int) bool {
 func (c *guardedCall) checkForOwnRow() Evidence {
 	check := c.checkBefore(func(check *Check) bool {
 		testsValue := check.Form == ir.TestsState || check.Form == ir.TestsBool // see branchOnOwnChange
-		return !testsValue && len(check.Lookups) > 0 && slices.ContainsFunc(slices.Concat(check.Lookups, check.Claims), c.changes.writes)
+		records := func(t *footprint) bool {
+			return slices.ContainsFunc(slices.Concat(check.Lookups, check.Claims), t.writes)
+		}
+		if testsValue || len(check.Lookups) == 0 || !records(c.changes) {
+			return false
+		}
+		// A record that only other kinds of message get does not count.
+		return len(check.Claims) > 0 || c.fd.changesAfter(c.upper.Path, check.Block, records)
 	})
 	if check == nil {
 		return Evidence{}
@@ -592,6 +612,10 @@ func (c *otherCall) regrade(claim Evidence) Evidence {
 	isAtomic := claim.Strength == Proven && !c.bypasses(c.n) && c.commitsWith(c.n)
 	if isAtomic && inTable && IsClaimingInsert(p.Effect) && p.key() == store.KeyUnlisted {
 		claim.Code = verdict.SchemaUnresolved
+		return suspected(claim.Reason)
+	}
+	if isAtomic && inTable && c.fd.HasUntracedKey(p.Claim) {
+		claim.Code = verdict.ValueUnresolved
 		return suspected(claim.Reason)
 	}
 	found := c.claimedBy(c.n, isAtomic, claim.Reason)

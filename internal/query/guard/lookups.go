@@ -136,3 +136,15 @@ func (fd *Finder) lacksKeyFor(f *ir.Func, n *ir.Node, table string) bool {
 		return len(tested) == 0 || slices.ContainsFunc(t.Keys, func(key []string) bool { return !slices.ContainsFunc(key, isUntested) })
 	})
 }
+
+// LacksRecord reports whether g looks a message up in an inbox to which some handler that makes
+// the lookup never adds it.
+func (fd *Finder) LacksRecord(g *Check) bool {
+	if g.Tentative || len(g.Claims) > 0 || !slices.ContainsFunc(g.Lookups, isInboxAccess) {
+		return false
+	}
+	return slices.ContainsFunc(fd.To(g.Func, g.Node), func(chain paths.Chain) bool {
+		changes := fd.footprintAlong(chain.Path)
+		return !changes.written[""] && !slices.ContainsFunc(g.Lookups, changes.writes)
+	})
+}

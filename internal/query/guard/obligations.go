@@ -80,6 +80,31 @@ func (c *Claim) KeyDefect() Defect {
 	return NoDefect
 }
 
+// HasUntracedKey reports whether a part of the key of c may differ between two deliveries: it is
+// not traced, or combines the message with a new value. A column for the name of the consumer
+// is taken to be configured.
+func (fd *claimFinder) HasUntracedKey(c *Claim) bool {
+	if c.key() != store.KeyUntraced {
+		return false
+	}
+	e := *c.Effect
+	if e.Statement != nil {
+		e.Statement = new(*e.Statement)
+		e.Statement.Set = slices.Clone(e.Statement.Set)
+		for i, column := range e.Statement.Set {
+			isNew := c.Chain.Sources(e.LineageOf(column)).Has(ir.FromNondeterministic)
+			if heuristic.ConsumerColumn.Matches(column.Name) && !isNew {
+				e.Statement.Set[i].From = sqltext.FromLiteral
+			}
+		}
+	}
+	mayDiffer := func(value *ir.Lineage) bool {
+		from := c.Chain.Sources(value)
+		return from.Has(ir.FromUnknown) || from.Has(ir.FromMessage|ir.FromNondeterministic)
+	}
+	return fd.prog.Store.KeyOf(&e, c.Chain) == store.KeyUntraced && slices.ContainsFunc(e.Data.All(), mayDiffer)
+}
+
 // IsDeliberate reports whether the statement shows that its author expects duplicates. A plain
 // insert of business data does not.
 func (c *Claim) IsDeliberate() bool { return c.IsInbox || !isPlainInsert(c.Effect) }
