@@ -62,6 +62,9 @@ func (w *Walker) relevant(f *ir.Func) bool {
 
 // hasEvents reports whether f may produce an event that the options enable.
 func (w *Walker) hasEvents(f *ir.Func) bool {
+	if w.recorder != nil && f.Any(runsNextHandler) { // see noteEscape
+		return true
+	}
 	return f == w.opts.Watch || w.Prog.Summary.IsRelevant(f.Symbol) ||
 		w.opts.KeyAccesses && w.Prog.Summary.Reach(f.Symbol).Has(ir.AccessesKeys)
 }

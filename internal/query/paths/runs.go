@@ -200,9 +200,13 @@ func (w *Walker) noteEscape(act *activation, s *State, n *ir.Node) {
 	}
 	isUnusedHelper := declared.ErrResult >= 0 && len(w.Prog.Calls.Edges().Callers[declared]) == 0
 	isCallback := n.CallsFuncValue() && n.ErrResult && !isUnusedHelper
-	if isCallback || catalog.RunsNextHTTPHandler(n.Static, n.Iface, n.Method) {
+	if isCallback || runsNextHandler(n) {
 		w.recorder.escapes = true
 	}
+}
+
+func runsNextHandler(n *ir.Node) bool {
+	return catalog.RunsNextHTTPHandler(n.Static, n.Iface, n.Method)
 }
 
 // recordRuns walks p from its entry points, and then from the functions that these do not reach.
