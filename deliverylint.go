@@ -60,6 +60,9 @@ type Config struct {
 
 	// Fix selects the fixes to combine into [Report.Patch].
 	Fix FixMode
+	// SkipPlans saves the time for planning the repair of findings that have no fix. Their
+	// Plan may then be nil, and their NoFix may name only the first obstacle.
+	SkipPlans bool
 	// Timeout, if positive, limits the time of the analysis. The report then has the
 	// findings of the rules that finished, errors that name the others, and no patch.
 	// If none finished, Run fails with an error that wraps [context.DeadlineExceeded].
@@ -141,13 +144,17 @@ func (cfg Config) runnerConfig() (runner.Config, error) {
 	if cfg.Fix > FixUnsafe {
 		return runner.Config{}, fmt.Errorf("invalid FixMode %d", cfg.Fix)
 	}
+	repairs := runner.FixesAndPlans
+	if cfg.SkipPlans {
+		repairs = runner.OnlyFixes
+	}
 	dir, err := filepath.Abs(cfg.Dir)
 	return runner.Config{
 		Dir: dir, Patterns: cfg.Patterns, Changed: cfg.Changed,
 		Tags: strings.Join(cfg.Tags, ","), Tests: cfg.Tests, Env: append(os.Environ(), cfg.Env...), All: cfg.AllFunctions,
 		SettingsFile: cfg.SettingsFile, Enable: cfg.Enable, Disable: cfg.Disable,
 		Baseline: cfg.Baseline, NewFrom: cfg.NewFrom, Compare: cfg.Compare, ErrorsOnly: cfg.ErrorsOnly,
-		KeepSources: cfg.Fix != FixNone, Progress: cfg.Progress, CacheDir: cfg.CacheDir,
+		KeepSources: cfg.Fix != FixNone, Progress: cfg.Progress, CacheDir: cfg.CacheDir, Repairs: repairs,
 	}, err
 }
 

@@ -61,13 +61,18 @@ func (o *options) lint(ctx context.Context) (deliverylint.Report, error) {
 	return out, ctx.Err()
 }
 
+// showsPlans reports whether the output says why a finding has no fix, and how to repair it.
+func (o *options) showsPlans() bool {
+	return o.plan || o.diff || slices.ContainsFunc(o.outputs, func(out output) bool { return out.format == "json" })
+}
+
 // lintConfig translates the flags for the public API.
 func (o *options) lintConfig() deliverylint.Config {
 	cfg := deliverylint.Config{
 		Dir: o.Dir, Patterns: o.Patterns, Changed: o.Changed, Tags: split(o.Tags), Tests: o.Tests, Env: o.Env, AllFunctions: o.All,
 		SettingsFile: o.SettingsFile, Enable: o.Enable, Disable: o.Disable,
 		Baseline: o.Baseline, NewFrom: o.NewFrom, Compare: o.Compare, ErrorsOnly: o.tier == string(deliverylint.TierError), Progress: o.Progress,
-		CacheDir: o.CacheDir, Timeout: o.timeout,
+		CacheDir: o.CacheDir, Timeout: o.timeout, SkipPlans: !o.showsPlans(),
 	}
 	switch {
 	case o.fix && o.unsafeFixes:

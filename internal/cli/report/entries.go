@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"fmt"
 	"io"
-	"regexp"
 	"slices"
 	"strings"
 
@@ -158,9 +157,6 @@ func (t textWriter) stakes(f *deliverylint.Finding) []string {
 	return notes
 }
 
-// scaffoldCommand matches the command that generates what a fix needs.
-var scaffoldCommand = regexp.MustCompile("`(deliverylint scaffold [^`]*)`")
-
 // action returns the note that says what to do about f.
 func action(f *deliverylint.Finding) string {
 	if safe := f.FixesOf(deliverylint.ApplicabilitySafe); len(safe) > 0 {
@@ -168,11 +164,6 @@ func action(f *deliverylint.Finding) string {
 	}
 	if len(f.Fixes) > 0 {
 		return "unsafe fix: " + f.Fixes[0].Message
-	}
-	if f.NoFix != nil {
-		if m := scaffoldCommand.FindStringSubmatch(f.NoFix.Next); m != nil {
-			return "to do: " + f.Advice + " (" + m[1] + ")"
-		}
 	}
 	return "to do: " + cmp.Or(f.Advice, "see deliverylint explain "+f.Rule)
 }

@@ -44,7 +44,7 @@ func TestEntries(t *testing.T) {
 		order, absent []string
 	}{
 		"default": {Options{}, []string{
-			"pay.go:4:2: warning", `"{bus.Client.prefix}.users": none`, "to do: use an outbox (deliverylint scaffold inbox)",
+			"pay.go:4:2: warning", `"{bus.Client.prefix}.users": none`, "to do: use an outbox",
 			"pay.go:3:2: warning", "1 more through bus.Client.Send: svc/order/pay.go:2\n", "Less likely", "pay.go:1:2: s.events", "+1\n",
 		}, []string{"an obstacle", "example.com", "pay.go:5"}},
 		"full":  {Options{Full: true}, []string{":4:2: warning", ":3:2: warning", ":2:2: warning", ":1:2: warning", ":5:2: warning"}, []string{"an obstacle"}},
