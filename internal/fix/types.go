@@ -3,6 +3,8 @@ package fix
 import (
 	"go/types"
 	"slices"
+
+	"github.com/deliverylint/deliverylint/internal/front/ssax"
 )
 
 // IsError reports whether a type is error itself.
@@ -21,12 +23,13 @@ func EndsInError(results *types.Tuple) bool {
 	return results.Len() > 0 && IsError(results.At(results.Len()-1).Type())
 }
 
-// TypeName returns the import path and name of the type that t is or points to, or "".
+// TypeName is like [ssax.QualifiedName], but does not look through slices: a fix must not take
+// a list of pools for a pool.
 func TypeName(t types.Type) string {
-	if name := NameOf(t); name != nil && name.Pkg() != nil {
-		return name.Pkg().Path() + "." + name.Name()
+	if NameOf(t) == nil {
+		return ""
 	}
-	return ""
+	return ssax.QualifiedName(t)
 }
 
 func isNamed(t types.Type, pkg, name string) bool {
@@ -47,10 +50,7 @@ func NameOf(t types.Type) *types.TypeName {
 
 // FieldsOf returns the fields of the struct that t is or points to.
 func FieldsOf(t types.Type) []*types.Var {
-	if ptr, ok := t.Underlying().(*types.Pointer); ok {
-		t = ptr.Elem()
-	}
-	if s, ok := t.Underlying().(*types.Struct); ok {
+	if s := ssax.StructOf(t); s != nil {
 		return slices.Collect(s.Fields())
 	}
 	return nil
