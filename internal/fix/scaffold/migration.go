@@ -188,7 +188,7 @@ func (p *Plan) addMigration(o Options) error {
 	}
 	table, anyVersion, current := p.spec.Kind, `aggregatetype[^;]*retry_at`, `parked_at`
 	if table == "inbox" {
-		anyVersion, current = `consumer\b[^;]*message_id[^;]*processed_at`, `varbinary`
+		table, anyVersion, current = p.spec.InboxTable(), inboxColumns, `varbinary`
 	}
 	switch ours := h.defines(table, anyVersion); {
 	case ours && p.spec.hasUpgrade() && !h.defines(table, current):

@@ -85,6 +85,7 @@ func NewPlan(o Options) (*Plan, error) {
 	if err := p.detect(); err != nil {
 		return nil, err
 	}
+	p.chooseInboxTable()
 	if p.wired {
 		p.Files, err = renderWired(p.spec, o.Clients)
 	} else {
