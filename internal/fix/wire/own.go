@@ -13,6 +13,7 @@ import (
 	"github.com/deliverylint/deliverylint/internal/fix/scaffold"
 	"github.com/deliverylint/deliverylint/internal/front/ssax"
 	"github.com/deliverylint/deliverylint/internal/ir"
+	"github.com/deliverylint/deliverylint/internal/know/catalog"
 )
 
 // This file wires a client that has no template, or is called in another module. The outbox
@@ -142,6 +143,7 @@ func (p *planner) checkOnlySends(call *ast.CallExpr) error {
 		case c.Node.Kind == ir.NodeGo:
 			return fmt.Errorf("%s starts a goroutine (%s), so the relay would not learn of a failure", name, place(at))
 		case inner == nil || inner == call:
+		case c.Node.Entry != nil && c.Node.Entry.Kind == catalog.Flush: // it waits for the confirmation
 		case !p.isPublish(c) && (len(c.Node.Effects) > 0 || c.Node.KeyAccess != nil) && !p.isLogged(inner):
 			return fmt.Errorf("%s does more than publish (%s), which the relay would do later", name, place(at))
 		case p.readsContext(inner, map[*types.Func]bool{}):
