@@ -6,6 +6,7 @@ import (
 	"go/types"
 	"slices"
 
+	"github.com/deliverylint/deliverylint/internal/front/ssax"
 	"github.com/deliverylint/deliverylint/internal/know/catalog"
 )
 
@@ -157,6 +158,21 @@ func (p *Package) Callees(call *ast.CallExpr) (list []*Func) {
 		}
 	}
 	return list
+}
+
+// IsHandle reports whether t is a library's handle, or a unit of work: a type that keeps a
+// transaction in a field, or an interface of one.
+func (p *Package) IsHandle(t types.Type) bool {
+	if p.Calls.Class(t) != "" {
+		return true
+	}
+	isTx := func(field types.Type) bool { return p.Calls.Class(field) == catalog.Tx }
+	if iface, ok := t.Underlying().(*types.Interface); ok && iface.NumMethods() > 0 && !IsError(t) {
+		return slices.ContainsFunc(p.Module.Implementations(iface), func(impl *types.TypeName) bool {
+			return ssax.HasField(impl.Type(), isTx)
+		})
+	}
+	return ssax.HasField(t, isTx)
 }
 
 // RunsTransaction reports whether the callee of call controls a transaction, whatever its arguments do.

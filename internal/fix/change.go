@@ -19,6 +19,9 @@ type Change struct{ files []*Edits }
 // Change begins a fix that may edit any package of the module.
 func (*Package) Change() *Change { return &Change{} }
 
+// IsEmpty reports whether no file has been opened for edits.
+func (c *Change) IsEmpty() bool { return len(c.files) == 0 }
+
 // In returns the edits of one file.
 func (c *Change) In(f *File) *Edits {
 	for _, e := range c.files {

@@ -1,12 +1,14 @@
 package fix
 
 import (
+	"cmp"
 	"fmt"
 	"go/ast"
 	"go/types"
 	"slices"
 	"strings"
 
+	"github.com/deliverylint/deliverylint/internal/front/ssax"
 	"github.com/deliverylint/deliverylint/internal/know/catalog"
 	"github.com/deliverylint/deliverylint/internal/know/finding"
 	"github.com/deliverylint/deliverylint/internal/know/heuristic"
@@ -48,20 +50,34 @@ func (p *Package) Select(v *types.Var, path string) (Operand, bool) {
 	return x, true
 }
 
-// MessageCandidate returns the name of a struct type of the user that the arguments of
-// the call read, for use in a hint. It returns "" if there is none.
-func (s *Site) MessageCandidate() string {
+// MessageCandidate returns the name of a struct type of the user that may be the message at the
+// call, for use in a hint. It prefers a parameter that seems to have the field, and returns "" if there is none.
+func (s *Site) MessageCandidate(field MessageField) string {
+	passed := ""
 	for _, v := range s.Vars(s.Call.Pos()) {
-		name := NameOf(v.Type())
-		if name == nil || name.Pkg() == nil || v.Kind() == types.RecvVar || name.Pkg().Path() == "time" || s.Program.Catalog().HasPackage(name.Pkg().Path()) {
-			continue
-		}
-		_, isStruct := name.Type().Underlying().(*types.Struct)
-		if isStruct && slices.ContainsFunc(s.Call.Args, func(arg ast.Expr) bool { return s.UsedBehind(arg, v, arg.Pos()) }) {
-			return name.Pkg().Path() + "." + name.Name()
+		name := TypeName(v.Type())
+		switch {
+		case !s.mayBeMessage(v):
+		case v.Kind() == types.ParamVar && slices.ContainsFunc(FieldsOf(v.Type()), field.IsLikely):
+			return name
+		case slices.ContainsFunc(s.Call.Args, func(arg ast.Expr) bool { return s.UsedBehind(arg, v, arg.Pos()) }):
+			passed = cmp.Or(passed, name)
 		}
 	}
-	return ""
+	return passed
+}
+
+// mayBeMessage reports whether v holds a struct of the user that is not read from a store. A claim
+// of the ID of a row would drop all but the first message for that row.
+func (s *Site) mayBeMessage(v *types.Var) bool {
+	name := NameOf(v.Type())
+	if name == nil || name.Pkg() == nil || v.Kind() == types.RecvVar || ssax.StructOf(v.Type()) == nil {
+		return false
+	}
+	isRead := func(o Origin) bool { return o.Expr != nil && o.Pkg.EffectsOf(o.Expr).Any(ReadsStore) }
+	isOfLibrary := name.Pkg().Path() == "time" || s.Program.Catalog().HasPackage(name.Pkg().Path())
+	values := s.Module.Assignments(v)
+	return !isOfLibrary && (v.Kind() == types.ParamVar || len(values) == 0 || !isRead(values[0]))
 }
 
 // A MessageField is a field of a message that the settings can declare.
@@ -173,6 +189,18 @@ func (p *Package) RequireField(reason, typeName string, field MessageField) []fi
 		}
 	}
 	return results
+}
+
+// SeemsToHaveID reports whether the type with a qualified name, which may be "", has no declared ID,
+// but a field whose name and type suggest one.
+func (p *Package) SeemsToHaveID(typeName string) bool {
+	candidates := MessageID.candidates(p.fieldsOf(typeName))
+	if len(candidates) == 0 || !MessageID.IsLikely(candidates[0].Var) {
+		return false
+	}
+	dot := strings.LastIndexByte(typeName, '.')
+	entry, _ := p.Program.Catalog().MessageType(typeName[:dot], typeName[dot+1:])
+	return len(entry.ID) == 0
 }
 
 // fieldsOf returns the fields of the struct type with a qualified name.

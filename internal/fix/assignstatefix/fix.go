@@ -30,7 +30,7 @@ func Fix(p *fix.Package, f *finding.Finding) []finding.Fix {
 	}
 	table := p.Program.Catalog().Table(o.Table)
 	if column := table.Column(o.Column); f.Category == category.Unguarded && table.Version == "" && !column.HasStates() && !column.Increasing {
-		return requireOrder(o)
+		return requireOrder(p, o)
 	}
 	if len(o.Calls) > 0 {
 		return fixStatement(p, f, table)

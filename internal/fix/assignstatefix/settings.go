@@ -9,11 +9,12 @@ import (
 	"github.com/deliverylint/deliverylint/internal/know/catalog"
 	"github.com/deliverylint/deliverylint/internal/know/finding"
 	"github.com/deliverylint/deliverylint/internal/know/heuristic"
+	"github.com/deliverylint/deliverylint/internal/know/sqltext"
 )
 
 // requireOrder declines a write for which the settings declare no order. It returns the
 // declarations that might allow a fix, best first, each with example values for a dry run.
-func requireOrder(o *finding.Overwrite) []finding.Fix {
+func requireOrder(p *fix.Package, o *finding.Overwrite) []finding.Fix {
 	reason := "neither a version column nor state transitions are declared for " + cmp.Or(o.Table, "the table")
 	table := cmp.Or(o.Table, catalog.AnyTable)
 	require := func(fact finding.Fact, example string, likely bool) []finding.Fix {
@@ -43,7 +44,18 @@ func requireOrder(o *finding.Overwrite) []finding.Fix {
 			states("the states that may follow each state", "transitions: {<state>: [<next state>]}", fmt.Sprintf("transitions: {%q: [%q]}", written, later)),
 			states("the final states", "final: [<state>]", fmt.Sprintf("final: [%q]", later)))
 	}
+	for _, name := range o.Copied {
+		if len(o.Sets) > 1 && holdsTime(p.Program.Table(o.Table), name) {
+			const caveat = "It must be the time at which the change happened, not a deadline or another date of the row."
+			results = append(results, version(heuristic.Unqualified(name), caveat)...)
+		}
+	}
 	return append(results, version("event_version", "It may be a new column, and nothing else may set it.")...)
+}
+
+// holdsTime reports whether a column of table, which may be nil, has a type for instants.
+func holdsTime(table *sqltext.Table, column string) bool {
+	return table != nil && slices.Contains([]string{"timestamp", "timestamptz", "datetime"}, table.Types[column])
 }
 
 // exampleStates returns a state that the write stores and a different one. Numbers fill in

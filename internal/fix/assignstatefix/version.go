@@ -122,7 +122,7 @@ func messageVersion(s *fix.Site) (fix.Operand, []finding.Fix) {
 	}
 	if !ok || !isInteger(value.Type) && !fix.IsTime(value.Type) {
 		return value, s.RequireField("the write stores no version, and no single message with a declared integer version or time is in scope",
-			s.MessageCandidate(), fix.MessageVersion)
+			s.MessageCandidate(fix.MessageVersion), fix.MessageVersion)
 	}
 	return value, nil
 }
@@ -145,7 +145,7 @@ func fixArrival(site *fix.Site, o *finding.Overwrite) []finding.Fix {
 	const next = "store the event's own time from the message"
 	at, ok := messageField(site, func(m catalog.MessageType) string { return m.Time })
 	if !ok || !fix.IsTime(at.Type) {
-		return site.RequireField("no single message with a declared time.Time of its event is in scope", site.MessageCandidate(), fix.MessageTime)
+		return site.RequireField("no single message with a declared time.Time of its event is in scope", site.MessageCandidate(fix.MessageTime), fix.MessageTime)
 	}
 	sql := literalSetting(site, o.Column)
 	switch {

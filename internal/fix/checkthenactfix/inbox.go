@@ -15,6 +15,7 @@ import (
 // fixWithInbox runs the check, the effect and the record in one transaction that first
 // claims the message in the inbox. The existing check stays, because only it knows the
 // messages that were handled before the fix. A cache stays outside the transaction.
+// If the module's own record and transaction helper suffice, it adds no claim.
 func fixWithInbox(p *fix.Package, f *finding.Finding) []finding.Fix {
 	d := f.Check
 	switch {
@@ -53,7 +54,36 @@ func fixWithInbox(p *fix.Package, f *finding.Finding) []finding.Fix {
 		}
 		assumptions = append(assumptions, more...)
 	}
+	if r.Key != nil && !d.MarksFirst && rejectsDuplicates(p, d.Table, len(r.Key)) {
+		if fixes := claim.InOwnTransaction(r); fixes != nil {
+			return fixes
+		}
+	}
 	return fix.Assuming(claim.Fix(r), assumptions...)
+}
+
+// rejectsDuplicates reports whether each insert into a table fails if its n arguments were stored
+// before. Of two concurrent deliveries that pass the check, the second then rolls back.
+func rejectsDuplicates(p *fix.Package, name string, n int) bool {
+	table, inserts := p.Program.Table(name), p.Program.Writes(name)
+	if table == nil || len(table.Predicates) > 0 {
+		return false
+	}
+	for _, insert := range inserts {
+		var columns []string
+		for _, c := range insert.Set {
+			if c.From == sqltext.FromParam {
+				columns = append(columns, c.Name)
+			}
+		}
+		slices.Sort(columns)
+		isKey := func(key []string) bool { return slices.Equal(slices.Sorted(slices.Values(key)), columns) }
+		isPlain := insert.Conflict == sqltext.ConflictNone && len(insert.Compared) == 0
+		if !isPlain || len(columns) != n || !slices.ContainsFunc(table.Keys, isKey) {
+			return false
+		}
+	}
+	return len(inserts) > 0
 }
 
 // callsBesideCheck returns the call in the check's function that leads to the effect, or

@@ -46,14 +46,15 @@ func Fix(r Request) []finding.Fix {
 	case !r.Write.EffectsOf(r.Write.Call).Any(fix.WritesStore | fix.Transacts):
 		return fix.Decline("the effect is not a write to a database", "give it an idempotency key that comes from the message")
 	case len(inboxes) == 0:
-		return fix.Require("the module has no inbox", "run `deliverylint scaffold inbox`", finding.Prerequisite{Scaffold: finding.Inbox})
+		const reason = "the module has no inbox function that keeps a record for each consumer"
+		return fix.Require(reason, "run `deliverylint scaffold inbox`", finding.Prerequisite{Scaffold: finding.Inbox})
 	case len(inboxes) > 1:
 		return fix.Decline("the module has several inboxes", "choose one in .deliverylint.yml: `inbox: {functions: ["+inboxes[0].FullName()+"]}`")
 	}
 	p := &planner{once: inboxes[0], visited: map[*ast.CallExpr]bool{}}
 	if !p.place(r) {
 		if p.declined == nil {
-			return r.Write.RequireField("no message with a known ID is in scope", p.candidate, fix.MessageID)
+			return r.Write.RequireField("no message with a known ID is in scope", cmp.Or(p.payload, p.candidate), fix.MessageID)
 		}
 		return p.declined
 	}
@@ -97,6 +98,8 @@ type planner struct {
 	declined []finding.Fix
 	// candidate is the outermost type that may be a message.
 	candidate string
+	// payload is the outermost such type that seems to have an ID, which is not declared.
+	payload string
 }
 
 // place plans a claim in the function of r.Write or in each of its callers, and reports
@@ -123,7 +126,7 @@ func (p *planner) place(r Request) (covered bool) {
 	case declined != nil:
 		p.declined = declined
 	default:
-		p.candidate = cmp.Or(decodedType(s), s.MessageCandidate(), p.candidate)
+		p.candidate = cmp.Or(decodedType(s), s.MessageCandidate(fix.MessageID), p.candidate)
 	}
 	callers, exclusive := s.HandlerCalls()
 	callers = slices.DeleteFunc(callers, func(c *fix.Site) bool { return c.Callers().AtMostOnce() })
@@ -142,7 +145,7 @@ func (p *planner) place(r Request) (covered bool) {
 // placeHere returns neither a claim nor a reason if no ID is in scope.
 func (p *planner) placeHere(r Request) (placement, []finding.Fix) {
 	s := r.Write
-	id, declined := findID(s, r.Key)
+	id, declined := p.chooseID(r)
 	if id == nil {
 		return nil, declined
 	}
@@ -165,6 +168,33 @@ func (p *planner) placeHere(r Request) (placement, []finding.Fix) {
 		return nil, inTx
 	}
 	return nil, declined
+}
+
+// chooseID is like findID, but does not settle for the broker's ID if the producer seems to send one.
+func (p *planner) chooseID(r Request) (*messageID, []finding.Fix) {
+	s := r.Write
+	for _, name := range []string{s.MessageCandidate(fix.MessageID), decodedType(s)} {
+		if s.SeemsToHaveID(name) {
+			p.payload = name
+		}
+	}
+	const tooWeak = " an ID, and that of the broker would not stop an event that is published twice"
+	id, declined := findID(s, r.Key)
+	switch {
+	case declined != nil && p.payload != "":
+		return nil, s.RequireField(declined[0].Declined.Reason, p.payload, fix.MessageID)
+	case id == nil, !id.isFromBroker:
+		return id, declined
+	case len(r.Include) > 0: // the code's own check stops the second event
+		return id, nil
+	case p.payload != "":
+		return nil, s.RequireField("the payload seems to have"+tooWeak, p.payload, fix.MessageID)
+	}
+	if header := likelyIDHeader(s.Package, id.message.Type()); header != "" {
+		return nil, fix.Decline("the header "+header+" seems to hold"+tooWeak,
+			"copy that header to a field of the decoded message, and declare the field as its id under `messages`")
+	}
+	return id, nil
 }
 
 // contextFor returns a context that is available before at, or "". It prefers the one

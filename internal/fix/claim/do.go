@@ -102,15 +102,10 @@ func (c *doClaim) edit(change *fix.Change) ([]string, []finding.Fix) {
 	if declined != nil {
 		return nil, declined
 	}
-	open := fmt.Sprintf("%s(%s, %q, %s, func(%s %s.Context) error {\n\t",
-		e.Qualified(scope.Lookup("Do")), outer, consumerName(s, c.label()), id.expr(e, scope.Lookup("ID")), inner, e.Import("context"))
-	if c.blanks != nil {
-		e.Replace(c.blanks, "")
-	}
-	indented := strings.NewReplacer("\n", "\n"+s.Indentation(c.Pos())).Replace
-	e.Before(c, indented(c.before+open+c.first))
+	do, consumer := e.Qualified(scope.Lookup("Do")), consumerName(s, c.label())
+	c.open(e, s, fmt.Sprintf("%s(%s, %q, %s, ", do, outer, consumer, id.expr(e, scope.Lookup("ID"))), inner)
 	_, _ = txregion.Join(change, region)
-	e.Behind(c, indented(c.last+"\n})"+c.after))
+	c.close(e, s)
 	if s.EffectsOf(c).Any(fix.CallsOut) {
 		assumptions = append(assumptions, "its calls to other services may repeat, and do not need its writes to be committed")
 	}

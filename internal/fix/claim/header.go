@@ -2,12 +2,16 @@ package claim
 
 import (
 	"fmt"
+	"go/ast"
+	"go/constant"
 	"go/types"
 	"strings"
 
 	"github.com/deliverylint/deliverylint/internal/fix"
 	"github.com/deliverylint/deliverylint/internal/fix/wire"
 	"github.com/deliverylint/deliverylint/internal/front/ssax"
+	"github.com/deliverylint/deliverylint/internal/know/catalog"
+	"github.com/deliverylint/deliverylint/internal/know/heuristic"
 )
 
 // An idHeader is a header in which a producer may send its own ID. A message that is published
@@ -56,4 +60,34 @@ func findIDHeader(s *fix.Site, message *types.Var, path string) *idHeader {
 		}
 	}
 	return nil
+}
+
+// likelyIDHeader returns a header that is named like an ID and that p reads from a message of the
+// given type, or "".
+func likelyIDHeader(p *fix.Package, message types.Type) string {
+	isHeaders := func(x *ast.SelectorExpr) bool {
+		return catalog.HeaderFields.Has(x.Sel.Name) && fix.NameOf(p.Info.TypeOf(x.X)) == fix.NameOf(message)
+	}
+	for _, file := range p.Files {
+		for x := range fix.All[ast.Expr](file) {
+			var key constant.Value
+			switch x := x.(type) {
+			case *ast.IndexExpr:
+				key = p.Info.Types[x.Index].Value
+			case *ast.CallExpr:
+				if len(x.Args) == 1 {
+					key = p.Info.Types[x.Args[0]].Value
+				}
+			}
+			if key == nil || key.Kind() != constant.String {
+				continue
+			}
+			name := constant.StringVal(key)
+			words := strings.ReplaceAll(strings.TrimPrefix(strings.ToLower(name), "x-"), "-", "_")
+			if heuristic.UniqueMessageField.Matches(words) && fix.Contains(x, isHeaders) {
+				return name
+			}
+		}
+	}
+	return ""
 }

@@ -20,6 +20,8 @@ type messageID struct {
 	message *types.Var
 	parts   []fix.Operand
 	source  idSource
+	// isFromBroker reports whether each publish gets a new ID.
+	isFromBroker bool
 	// getter is a call that can fail, or "". The parts refer to its result as metadataVar.
 	getter string
 	// pointers must not be nil when the parts are read.
@@ -72,6 +74,7 @@ func findID(s *fix.Site, key []ast.Expr) (*messageID, []finding.Fix) {
 			"set "+entry.ID[0]+" at "+at+" to a value that is unique to each message")
 	}
 	id := &messageID{message: found[0], source: library, header: findIDHeader(s, found[0], entry.IDHeader)}
+	id.isFromBroker = entry.IDHeader != "" // the catalog names a header only in place of such an ID
 	if entry.Library == "" {
 		id.source = settings
 	}

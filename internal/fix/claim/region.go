@@ -22,6 +22,22 @@ type region struct {
 	blanks ast.Node
 }
 
+// open inserts the start of the call, which ends before its last argument, and of the callback,
+// whose parameter is named ctx.
+func (g *region) open(e *fix.Edits, s *fix.Site, call, ctx string) {
+	if g.blanks != nil {
+		e.Replace(g.blanks, "")
+	}
+	e.Before(g, g.indented(s, g.before+call+"func("+ctx+" "+e.Import("context")+".Context) error {\n\t"+g.first))
+}
+
+// close inserts the end of the callback and of the call.
+func (g *region) close(e *fix.Edits, s *fix.Site) { e.Behind(g, g.indented(s, g.last+"\n})"+g.after)) }
+
+func (g *region) indented(s *fix.Site, text string) string {
+	return strings.ReplaceAll(text, "\n", "\n"+s.Indentation(g.Pos()))
+}
+
 const nextExtract = "move the writes for one message into a function that returns only an error"
 
 // chooseRegion returns the smallest region with all writes that the function makes for

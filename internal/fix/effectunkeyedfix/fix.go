@@ -33,7 +33,7 @@ func Fix(p *fix.Package, f *finding.Finding) []finding.Fix {
 	}
 	id := messageID(s, list[i].Pos())
 	if id == "" {
-		return s.RequireField("no single message with a string ID is in scope", s.MessageCandidate(), fix.MessageID)
+		return s.RequireField("no single message with a string ID is in scope", s.MessageCandidate(fix.MessageID), fix.MessageID)
 	}
 	// The prefix separates the requests that one message causes.
 	prefix := strings.NewReplacer("(", "", ")", "", "*", "").Replace(s.Types.Name()+"."+f.Function) + "/" + strconv.Itoa(ordinal(s)) + "/"

@@ -346,7 +346,7 @@ func transactionSpan(write *fix.Site) (from, to token.Pos) {
 	at := write.Around[0].Pos()
 	from, to = at, at
 	for id, v := range write.VarsIn(write.Body()) {
-		if id.Pos() < at || v.Kind() != types.LocalVar || write.Calls.Class(v.Type()) == "" {
+		if id.Pos() < at || v.Kind() != types.LocalVar || !write.IsHandle(v.Type()) {
 			continue
 		}
 		for _, value := range write.Module.Assignments(v) {

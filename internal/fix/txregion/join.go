@@ -30,9 +30,8 @@ type Joined struct {
 // Join makes the SQL statements of a region and of its callees run in its unit. A wired outbox
 // stores the region's messages there too. The caller judges requests to other services.
 func Join(c *fix.Change, r Region) (Joined, error) {
-	extent := fix.SpanOf(r.Nodes)
 	w := newWalker(c, r.File, joinStatements, nil)
-	if r.File.EffectsOf(extent).Any(fix.Publishes) {
+	if r.File.EffectsOf(fix.SpanOf(r.Nodes)).Any(fix.Publishes) {
 		withTx := WiredOutbox(r.File)
 		if withTx == nil {
 			return Joined{}, errNoMessage
@@ -42,12 +41,7 @@ func Join(c *fix.Change, r Region) (Joined, error) {
 	if w.dbtx == nil {
 		return Joined{}, errNoRuntime
 	}
-	w.begun, w.release = true, r.IsRelease // begun by the caller's own first statement
-	f := w.regionFrame(r.File, extent, r.Context)
-	f.region, f.carrier = extent, r.File.Object(r.Context, extent.Pos())
-	for _, n := range r.Nodes {
-		f.walk(n)
-	}
+	f := w.walkJoined(r)
 	if err := w.result(); err != nil {
 		return Joined{}, err
 	}
@@ -56,4 +50,15 @@ func Join(c *fix.Change, r Region) (Joined, error) {
 		joined.Handovers = f.handovers()
 	}
 	return joined, nil
+}
+
+// walkJoined walks a region whose transaction the caller has begun, and returns its frame.
+func (w *walker) walkJoined(r Region) *frame {
+	w.region, w.begun, w.release = fix.SpanOf(r.Nodes), true, r.IsRelease
+	f := w.regionFrame(r.File, w.region, r.Context)
+	f.carrier = r.File.Object(r.Context, w.region.Pos())
+	for _, n := range r.Nodes {
+		f.walk(n)
+	}
+	return f
 }

@@ -103,7 +103,7 @@ func (f *frame) yieldsHandle(call *ast.CallExpr) bool {
 	return slices.ContainsFunc(slices.Collect(f.ResultsOf(call).Variables()), func(v *types.Var) bool { return f.isHandle(v.Type()) })
 }
 
-func (f *frame) isHandle(t types.Type) bool { return f.Calls.Class(t) != "" || fix.IsContext(t) }
+func (f *frame) isHandle(t types.Type) bool { return f.IsHandle(t) || fix.IsContext(t) }
 
 func (f *frame) define(values []ast.Expr) {
 	for _, x := range values {
@@ -276,6 +276,9 @@ func (f *frame) isOpenedPool(v *types.Var) bool {
 // cannot.
 func (f *frame) join(x ast.Expr) bool {
 	x = ast.Unparen(x)
+	if f.helperKey != nil {
+		return f.isDerived(x) || f.findsHelpersTx(x)
+	}
 	t := f.Info.TypeOf(x)
 	wrapper, field := f.wrapperFor(t)
 	if v := f.Var(x); v != nil && f.isEager(t) && f.covers(v) && f.isSingleValued(v) || f.isDerived(x) {
@@ -344,13 +347,18 @@ func (f *frame) checkBesideTx(x ast.Expr) {
 
 func (f *frame) mayHoldTx(t types.Type) bool { return f.isEager(t) || f.Calls.Class(t) == catalog.Tx }
 
-// prefersCallersTx reports whether the function is called in a transaction, and has a parameter
-// for it that it compares with nil. It then uses its pool only in place of that parameter.
+// prefersCallersTx reports whether the function is called in a transaction, and looks for that in
+// a parameter or in its context. It then uses its pool only if it finds none.
 func (f *frame) prefersCallersTx() bool {
-	return f.enteredInTx && fix.Contains(f.extent, func(test *ast.BinaryExpr) bool {
+	testsParameter := func(test *ast.BinaryExpr) bool {
 		v := f.Var(test.X)
 		return v != nil && v.Kind() == types.ParamVar && f.Info.Types[test.Y].IsNil() && f.mayHoldTx(v.Type())
-	})
+	}
+	readsContext := func(x *ast.TypeAssertExpr) bool {
+		call, ok := x.X.(*ast.CallExpr)
+		return ok && x.Type != nil && f.Is(call, "context", "Context", "Value") && f.mayHoldTx(f.Info.TypeOf(x.Type))
+	}
+	return f.enteredInTx && (fix.Contains(f.extent, testsParameter) || fix.Contains(f.extent, readsContext))
 }
 
 // onlyReads reports whether the expression around the handle x is a complete query that
@@ -378,6 +386,9 @@ type poolUse struct {
 
 // notePool fails if x is evidently not the pool of the earlier statements.
 func (f *frame) notePool(x ast.Expr) {
+	if f.noteFallback(x) {
+		return
+	}
 	use := poolUse{pkg: f.Package, expr: x, origin: f.module.Origin(f.Package, x)}
 	source := x
 	if v := f.Var(x); v != nil && v.Kind() == types.LocalVar && len(f.module.Assignments(v)) == 1 {

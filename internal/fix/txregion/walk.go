@@ -64,6 +64,8 @@ type walker struct {
 	dbtx   *fix.Runtime
 	// region is the code around which the unit begins.
 	region ast.Node
+	// helperKey is set if the module's own helper takes the place of the unit.
+	helperKey *contextKey
 	// passed holds the context arguments that an edit makes carry the transaction.
 	passed []ast.Expr
 	// needs holds the names in dbtx that the edits use.

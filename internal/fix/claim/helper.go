@@ -1,0 +1,87 @@
+package claim
+
+import (
+	"go/ast"
+	"go/token"
+	"go/types"
+
+	"golang.org/x/tools/go/types/typeutil"
+
+	"github.com/deliverylint/deliverylint/internal/fix"
+	"github.com/deliverylint/deliverylint/internal/fix/txregion"
+	"github.com/deliverylint/deliverylint/internal/know/finding"
+)
+
+// InOwnTransaction returns the fix that runs the code's own check, writes and record in the module's
+// transaction helper, or nil. It needs no generated code, but the record must fail for a duplicate.
+func InOwnTransaction(r Request) []finding.Fix {
+	s, id := r.Write, keyID(r.Write, r.Key)
+	if id == nil || inCallerTransaction(s, map[ast.Node]bool{}) {
+		return nil
+	}
+	region, declined := chooseRegion(r, id)
+	helpers := helpersAt(s)
+	if declined != nil || len(helpers) != 1 || s.EffectsOf(region).Any(fix.CallsOut) {
+		return nil
+	}
+	helper, ctx := helpers[0], contextFor(s, region)
+	if !token.IsIdentifier(ctx) {
+		return nil
+	}
+	assumptions, err := txregion.CheckHelper(txregion.Region{File: s.File, Nodes: region.nodes, Context: ctx}, helper.body)
+	if err != nil {
+		return nil
+	}
+	change := s.Change()
+	e := change.In(s.File)
+	region.open(e, s, helper.name+"("+ctx+", ", ctx)
+	region.close(e, s)
+	return fix.Offered(change.Unsafe("record the message in the transaction of its writes", append(assumptions,
+		helper.name+" uses the database of these statements, and rolls back if they return an error",
+		"no write has to stay when that code returns an error",
+		"the mocks in tests run the callback of "+helper.name)...))
+}
+
+// A helper is a method of the module that runs a callback in a transaction.
+type helper struct {
+	name string // with its receiver
+	body *fix.Func
+}
+
+// helpersAt returns the helpers of the variable through which s writes, and of its fields.
+func helpersAt(s *fix.Site) (list []helper) {
+	root := s.Var(fix.Root(s.Call.Fun))
+	if root == nil {
+		return nil
+	}
+	receivers := []fix.Operand{{Text: root.Name(), Type: root.Type()}}
+	for _, field := range fix.FieldsOf(root.Type()) {
+		if x, ok := s.Select(root, field.Name()); ok && !field.Embedded() && !s.Module.IsNeverSet(field) {
+			receivers = append(receivers, x)
+		}
+	}
+	for _, recv := range receivers {
+		for _, selection := range typeutil.IntuitiveMethodSet(recv.Type, nil) {
+			method := selection.Obj().(*types.Func)
+			if body := helperBody(s.Module, method); body != nil {
+				list = append(list, helper{recv.Text + "." + method.Name(), body})
+			}
+		}
+	}
+	return list
+}
+
+// helperBody returns the only implementation of a method that the module calls to run a callback
+// in a transaction that may write, or nil.
+func helperBody(m *fix.Module, method *types.Func) *fix.Func {
+	for _, site := range m.CallsOf(method) {
+		call, _ := site.Call()
+		if len(call.Args) != 2 || !fix.Is[*ast.FuncLit](call.Args[1]) || !site.Pkg.RunsTransaction(call) {
+			continue
+		}
+		if callees := site.Pkg.Callees(call); len(callees) == 1 && site.Pkg.EffectsOf(call).Any(fix.WritesStore) {
+			return callees[0]
+		}
+	}
+	return nil
+}
