@@ -49,19 +49,9 @@ func (a applicability) String() string { return [...]string{"declined", "unsafe"
 func buildSuite(t *testing.T, name string, setup ...string) *suite {
 	t.Helper()
 	bin := t.TempDir()
-	s := &suite{dir: t.TempDir(), before: filepath.Join(bin, "before"), after: filepath.Join(bin, "after"), reported: map[string]bool{}}
-	tool := os.Getenv("DELIVERYLINT")
-	if tool == "" {
-		tool = filepath.Join(bin, "deliverylint")
-		command(t, "../..", 0, "go", "build", "-o", tool, "./cmd/deliverylint")
-	}
-	check(t, os.CopyFS(s.dir, os.DirFS(filepath.Join("testdata", name))))
-	for _, file := range []string{"go.mod", "go.sum"} {
-		check(t, os.WriteFile(filepath.Join(s.dir, file), []byte(readFile(t, file)), 0o666))
-	}
-	root, err := filepath.Abs("../..")
-	check(t, err)
-	command(t, s.dir, 0, "go", "mod", "edit", "-module=example.com/services", "-replace=github.com/deliverylint/deliverylint="+root)
+	s := &suite{before: filepath.Join(bin, "before"), after: filepath.Join(bin, "after"), reported: map[string]bool{}}
+	s.dir = copyModule(t, filepath.Join("testdata", name), "example.com/services")
+	tool := linter(t)
 	for _, line := range setup {
 		command(t, s.dir, 0, tool, strings.Fields(line)...)
 	}
@@ -77,6 +67,31 @@ func buildSuite(t *testing.T, name string, setup ...string) *suite {
 	command(t, s.dir, 1, tool, "-fix", "-unsafe-fixes", "./...")
 	command(t, s.dir, 0, "go", "build", "-ldflags=-s -w", "-o", s.after, ".")
 	return s
+}
+
+// linter returns the path of the command under test.
+func linter(t *testing.T) string {
+	t.Helper()
+	tool := os.Getenv("DELIVERYLINT")
+	if tool == "" {
+		tool = filepath.Join(t.TempDir(), "deliverylint")
+		command(t, "../..", 0, "go", "build", "-o", tool, "./cmd/deliverylint")
+	}
+	return tool
+}
+
+// copyModule returns a copy of a directory, as a module that has the requirements of this one.
+func copyModule(t *testing.T, from, path string) string {
+	t.Helper()
+	dir := t.TempDir()
+	check(t, os.CopyFS(dir, os.DirFS(from)))
+	for _, file := range []string{"go.mod", "go.sum"} {
+		check(t, os.WriteFile(filepath.Join(dir, file), []byte(readFile(t, file)), 0o666))
+	}
+	root, err := filepath.Abs("../..")
+	check(t, err)
+	command(t, dir, 0, "go", "mod", "edit", "-module="+path, "-replace=github.com/deliverylint/deliverylint="+root)
+	return dir
 }
 
 // checkFix checks that the service in a directory has a finding, and how it is fixed.

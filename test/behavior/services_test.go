@@ -1,0 +1,144 @@
+package behavior
+
+import (
+	"encoding/json"
+	"fmt"
+	"maps"
+	"os"
+	"path/filepath"
+	"regexp"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/deliverylint/deliverylint/test/servers"
+)
+
+// A bugKind is one of the four bugs that each service in testdata/services has.
+type bugKind string
+
+const (
+	dualWrite    bugKind = "producer"
+	duplicate    bugKind = "duplicate"
+	checkThenAct bugKind = "check_then_act"
+	lateMessage  bugKind = "late"
+)
+
+var bugKinds = []bugKind{dualWrite, duplicate, checkThenAct, lateMessage}
+
+// unfixed lists the bugs that get no fix, by service.
+var unfixed = map[string][]bugKind{
+	"campus":    {lateMessage}, // the repository is not given the version
+	"hotel":     {lateMessage}, // gorm's Update sets a single column
+	"metering":  {lateMessage}, // sqlc generates the statement
+	"warehouse": {duplicate},   // the only ID is one that the module's own producer does not set
+}
+
+// A script is the file scenario.json of a service. See testdata/services/README.md.
+type script struct {
+	Main             string
+	Stream, Exchange string // one is set, depending on the broker
+	Seed             []string
+	Bugs             map[bugKind]bug
+}
+
+type bug struct {
+	Function, Subject, Queue, Table string
+	MarkerTable                     string `json:"marker_table"`
+	Request                         struct{ Method, Path string }
+	Messages                        []delivery
+	Observe                         struct{ SQL, Initial, Correct, Buggy string }
+}
+
+type delivery struct {
+	ID   string
+	Body json.RawMessage
+}
+
+// TestServices repairs whole services with the commands of the README. Each bug must strike before
+// the repair, and afterwards exactly if its finding was not fixed.
+func TestServices(t *testing.T) {
+	tool, postgres, rabbitMQ := linter(t), servers.Postgres(t), servers.RabbitMQ(t)
+	files, err := filepath.Glob("testdata/services/*/scenario.json")
+	check(t, err)
+	for _, file := range files {
+		name := filepath.Base(filepath.Dir(file))
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			var sc script
+			check(t, json.Unmarshal([]byte(readFile(t, file)), &sc))
+			dir := copyModule(t, filepath.Dir(file), "example.com/"+name)
+			t.Run("before", func(t *testing.T) { deploy(t, dir, sc, postgres, rabbitMQ).provoke(t, nil) })
+			fixed := repair(t, tool, dir, sc)
+			t.Run("after", func(t *testing.T) { deploy(t, dir, sc, postgres, rabbitMQ).provoke(t, fixed) })
+			for _, kind := range bugKinds {
+				if want := !slices.Contains(unfixed[name], kind); fixed[kind] != want {
+					t.Errorf("%s: fixed = %v, want %v", kind, fixed[kind], want)
+				}
+			}
+		})
+	}
+}
+
+// repair generates an outbox and an inbox, declares what the findings ask for, and applies the
+// fixes. It returns the bugs whose findings are gone.
+func repair(t *testing.T, tool, dir string, sc script) map[bugKind]bool {
+	command(t, dir, 2, tool, "scaffold", "outbox", "-wire") // it may decline
+	command(t, dir, 0, tool, "scaffold", "inbox")
+	fixed, found := map[bugKind]bool{}, findingsOf(t, tool, dir)
+	for _, f := range found {
+		fixed[sc.bugOf(f)] = true
+		t.Logf("%s: %s; next: %s", sc.bugOf(f), f.Rule, f.NoFix.Next)
+	}
+	check(t, os.WriteFile(filepath.Join(dir, ".deliverylint.yml"), []byte(settingsFor(found)), 0o666))
+	for _, f := range findingsOf(t, tool, dir, "-fix", "-unsafe-fixes") {
+		fixed[sc.bugOf(f)] = false
+		t.Logf("%s: %s is left: %s", sc.bugOf(f), f.Rule, f.NoFix.Reason)
+	}
+	return fixed
+}
+
+type finding struct {
+	Rule, Function, Message string
+	NoFix                   struct{ Reason, Next string }
+}
+
+func findingsOf(t *testing.T, tool, dir string, flags ...string) []finding {
+	var report struct{ Findings []finding }
+	check(t, json.Unmarshal([]byte(command(t, dir, 1, tool, append(flags, "-f", "json", "./...")...)), &report))
+	return report.Findings
+}
+
+// bugOf returns the bug whose method f names, or else the bug of its rule.
+func (sc script) bugOf(f finding) bugKind {
+	for _, kind := range bugKinds {
+		method := regexp.QuoteMeta(filepath.Ext(sc.Bugs[kind].Function))
+		if regexp.MustCompile(method + `\b`).MatchString(f.Function + " " + f.Message) {
+			return kind
+		}
+	}
+	rule, _, _ := strings.Cut(f.Rule, "/")
+	return map[string]bugKind{
+		"publishoutsidetx": dualWrite, "missinginbox": duplicate, "checkthenact": checkThenAct, "assignstate": lateMessage,
+	}[rule]
+}
+
+// request matches the advice to declare an ID or a version, up to its first candidate.
+var request = regexp.MustCompile("`" + `(\w+): \{(\S+): \{(\w+): <\w+>\}\}` + "`" + ` \(candidates: ([\w.]+)`)
+
+// settingsFor returns the settings of a user who always takes the first candidate.
+func settingsFor(findings []finding) string {
+	sections := map[string]string{}
+	for _, f := range findings {
+		for _, m := range request.FindAllStringSubmatch(f.NoFix.Next, -1) {
+			if entry := fmt.Sprintf("  %s: {%s: %s}\n", m[2], m[3], m[4]); !strings.Contains(sections[m[1]], entry) {
+				sections[m[1]] += entry
+			}
+		}
+	}
+	var text string
+	for _, name := range slices.Sorted(maps.Keys(sections)) {
+		text += name + ":\n" + sections[name]
+	}
+	return text
+}
