@@ -90,7 +90,11 @@ func rejectsDuplicates(p *fix.Package, name string, n int) bool {
 // nil. The steps are the check and the code there that leads to the record.
 func callsBesideCheck(p *fix.Package, f *finding.Finding) (write *fix.Site, steps []ast.Node) {
 	var fn ast.Node
-	for _, step := range f.Flow {
+	flow := slices.Clone(f.Flow)
+	if len(flow) > 1 && !slices.ContainsFunc(flow, func(step finding.Step) bool { return step.Pos == f.Check.Effect }) {
+		flow = slices.Insert(flow, 1, finding.Step{Pos: f.Check.Effect}) // the finding cites a write in place of its commit
+	}
+	for _, step := range flow {
 		at := cmp.Or(p.CallAt(step.Pos), p.At(step.Pos))
 		if fn == nil && at != nil {
 			fn = at.Function()

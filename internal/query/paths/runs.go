@@ -2,6 +2,7 @@ package paths
 
 import (
 	"slices"
+	"strings"
 
 	"github.com/deliverylint/deliverylint/internal/base/limit"
 	"github.com/deliverylint/deliverylint/internal/ir"
@@ -206,7 +207,8 @@ func (w *Walker) noteEscape(act *activation, s *State, n *ir.Node) {
 }
 
 func runsNextHandler(n *ir.Node) bool {
-	return catalog.RunsNextHTTPHandler(n.Static, n.Iface, n.Method)
+	isLoweredServeHTTP := n.Dynamic != nil && strings.HasSuffix(n.Text, ".ServeHTTP") // to a call of the handler
+	return isLoweredServeHTTP || catalog.RunsNextHTTPHandler(n.Static, n.Iface, n.Method)
 }
 
 // recordRuns walks p from its entry points, and then from the functions that these do not reach.
