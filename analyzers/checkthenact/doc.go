@@ -140,6 +140,10 @@
 // handled before the fix. The page of missinginbox describes Do, and how to declare the ID
 // of a message.
 //
+// If the module has a helper that carries a transaction in the context, and the record is
+// a plain INSERT with a unique key, the three steps move into that helper instead. This
+// fix needs no generated code.
+//
 // If the code already claims the message with ON CONFLICT DO NOTHING or an equivalent, two
 // fixes need no generated inbox:
 //

@@ -121,6 +121,10 @@
 // generated outbox relay sets, unless the module copies headers from one message to
 // another. A message with an empty ID is not deduplicated, and Do logs it.
 //
+// If the payload has a field such as EventID, or the code reads such a header, the fix
+// does not settle for an ID that the broker assigns. It asks you to declare the ID
+// instead.
+//
 // The string that is passed to Do or Once names the consumer, and is stored with each
 // message ID. Keep that string when you rename the function, or messages that were already
 // handled count as new. The fix assumes that only one subscription runs the function.

@@ -83,8 +83,8 @@ func TestServices(t *testing.T) {
 // repair generates an outbox and an inbox, declares what the findings ask for, and applies the
 // fixes. It returns the bugs whose findings are gone.
 func repair(t *testing.T, tool, dir string, sc script) map[bugKind]bool {
-	command(t, dir, 2, tool, "scaffold", "outbox", "-wire") // it may decline
-	command(t, dir, 0, tool, "scaffold", "inbox")
+	command(t, dir, 2, tool, "scaffold", "outbox", "-wire", "-dir", "internal/outbox") // it may decline
+	command(t, dir, 0, tool, "scaffold", "inbox", "-dir", "internal/inbox")
 	fixed, found := map[bugKind]bool{}, findingsOf(t, tool, dir)
 	for _, f := range found {
 		fixed[sc.bugOf(f)] = true
