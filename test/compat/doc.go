@@ -39,7 +39,8 @@
 // The fixtures in testdata/v5 belong to commit 1250abb4. Its service declares SQL in
 // a comment and in the settings, and settings.yml and baseline.yml have each kind of
 // requirement. testdata/v5/change holds edits that remove protections, the report of
-// -compare HEAD -f json on them, and the comments that accept them.
+// -compare HEAD -f json on them, and the comments that accept them. Its wired service
+// has two programs with a route each, and rows.sql includes rows of a rejected topic.
 //
 // action.yml and hooks.yml are the interfaces of a commit's GitHub action and
 // pre-commit hooks. The outbox and inbox tables need database servers and are
