@@ -11,12 +11,15 @@ import (
 
 // This file decides which files are the user's. The runtime, which is a wired outbox and package
 // dbtx, is marked as generated, and each run replaces it. An unmarked file is replaced only with
-// -force, and the settings never.
+// -force, and the settings are only added to.
 
 const settingsFile = "settings.go"
 
 // isMarked reports whether the named file exists and is marked as generated.
 func isMarked(name string) bool { return strings.HasPrefix(readText(name), generated.OwnHeader) }
+
+// IsMarked reports whether t holds a wired outbox that each run replaces.
+func (t Target) IsMarked() bool { return isMarked(filepath.Join(t.Dir, "outbox.go")) }
 
 // isRuntime reports whether f is part of the runtime.
 func (p *Plan) isRuntime(f File) bool {

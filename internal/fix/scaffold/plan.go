@@ -81,6 +81,7 @@ func NewPlan(o Options) (*Plan, error) {
 	if p.wired {
 		p.spec.Async = p.spec.Async || readText(filepath.Join(o.Dir, "async.go")) != ""
 		p.spec.DBTX = path.Dir(p.target.ImportPath) + "/dbtx"
+		p.spec.routePrefix = p.target.routePrefix()
 	}
 	if err := p.detect(); err != nil {
 		return nil, err
@@ -107,6 +108,9 @@ func NewPlan(o Options) (*Plan, error) {
 	}
 	if p.wired {
 		if err := p.trimWired(); err != nil {
+			return nil, err
+		}
+		if err := p.addNewSettings(); err != nil {
 			return nil, err
 		}
 		if err := p.addDBTx(p.usesOfDBTx()); err != nil {
@@ -206,6 +210,7 @@ func (p *Plan) usage() []string {
 	if p.wired {
 		return []string{
 			"Move the publishes into their transactions: " + command,
+			"Alert on the Age and Parked of BacklogByRoute, because callers no longer see the broker's errors.",
 			"Keep the table private: it holds each message, with any password or token, for a day; see keep in settings.go.",
 			"Give the relay CPU time between requests. Without it, as on Cloud Run by default, messages wait for the next request.",
 		}
@@ -215,6 +220,7 @@ func (p *Plan) usage() []string {
 		return []string{"Call Once first in each handler's transaction: " + command, "Run PruneEvery with a window longer than the broker's retention."}
 	}
 	steps := []string{"Call Enqueue in the transaction of each change.", "Run a Relay and monitor its Stats."}
+	steps = append(steps, "Do not share the table with another service: a Relay sends every row that Enqueue has stored.")
 	if s.Broker == "custom" || s.Broker == "watermill" {
 		steps = append(steps, "Make sure that your publisher waits for the broker's confirmation: see publisher_"+s.Broker+".go.")
 	}

@@ -61,8 +61,8 @@ func render(s Spec, names ...string) ([]File, error) {
 func fileNames(s Spec) []string {
 	names := []string{s.Kind + ".up.sql", s.Kind + ".down.sql", s.Kind + ".go", s.Kind + "_test.go", "db_test.go"}
 	if s.Kind == "outbox" {
-		names = append(names, "relay.go", "sweep.go", "lanes.go", "store.go", "parked.go", "relay_test.go", "failure_test.go",
-			"publisher_"+s.Broker+".go", "publisher_"+s.Broker+"_test.go")
+		names = append(names, "relay.go", "sweep.go", "lanes.go", "policy.go", "store.go", "parked.go",
+			"relay_test.go", "failure_test.go", "publisher_"+s.Broker+".go", "publisher_"+s.Broker+"_test.go")
 	}
 	if s.hasUpgrade() {
 		names = append(names, s.Kind+".upgrade.sql")
@@ -134,6 +134,25 @@ func (v view) Param(n int) string {
 		return "$" + strconv.Itoa(n)
 	}
 	return "?"
+}
+
+// MillisSince is the SQL for the milliseconds that have passed since a time, within a raw Go string.
+func (v view) MillisSince(time string) string {
+	switch {
+	case v.Postgres():
+		return "floor(extract(epoch FROM now() - " + time + ") * 1000)::bigint"
+	case v.MySQL():
+		return "TIMESTAMPDIFF(MICROSECOND, " + time + ", UTC_TIMESTAMP(6)) DIV 1000"
+	}
+	return "` + nowMillis + ` - " + time
+}
+
+// NotParked is the SQL condition that a row is not parked. The template of selectPage explains its form.
+func (v view) NotParked() string {
+	if v.Postgres() {
+		return "num_nulls(parked_at) <> 0"
+	}
+	return "parked_at IS NULL"
 }
 
 // Pool is the type of what the relay works on. Drivers above database/sql have the

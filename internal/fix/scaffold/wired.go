@@ -57,7 +57,11 @@ func (c Client) AtLeast(version string) bool {
 // sharedFiles returns the files that the template of c needs besides its own.
 func (c Client) sharedFiles() []string {
 	switch {
-	case c.Name == JetStream, c.Name == NATS, c.Name == CoreNATS:
+	case c.Name == Sarama, c.Name == KafkaGo, c.Name == Franz, c.Name == Confluent:
+		return []string{"kafka_failure.go"}
+	case c.Name == JetStream, c.Name == NATS:
+		return []string{"nats_message.go", "nats_stream.go"}
+	case c.Name == CoreNATS:
 		return []string{"nats_message.go"}
 	case c.Method.Takes(Typed):
 		return []string{"methods.go", "value.go"}
@@ -79,13 +83,22 @@ func (t Target) IsWired() bool {
 	return generatedSource(t.Dir, "outbox") != "" && readText(filepath.Join(t.Dir, "routes.go")) != ""
 }
 
+// HasWiredEnqueue reports whether t holds a wired outbox that declares Enqueue.
+func (t Target) HasWiredEnqueue() bool {
+	return t.IsWired() && strings.Contains(generatedSource(t.Dir, "outbox"), "\nfunc Enqueue(")
+}
+
 // renderWired returns the files of an outbox behind the given clients. Its relay sends only
 // through them, so it needs neither the publishers nor the API of the other one.
 func renderWired(s Spec, clients []Client) ([]File, error) {
 	if err := s.Check(); err != nil {
 		return nil, err
 	}
-	names := []string{"message.go", "context.go", settingsFile, "routes.go", "start.go", "sweep.go", "send.go", "rows.go", "outbox.up.sql", "outbox.down.sql", "outbox.upgrade.sql", "db_test.go", "routes_test.go"}
+	names := []string{
+		"message.go", "context.go", settingsFile, "routes.go", "start.go", "backlog.go",
+		"sweep.go", "send.go", "policy.go", "probe.go", "rows.go",
+		"outbox.up.sql", "outbox.down.sql", "outbox.upgrade.sql", "db_test.go", "routes_test.go",
+	}
 	if s.Enqueue {
 		names[0] = "outbox.go"
 	}
@@ -115,6 +128,29 @@ func renderWired(s Spec, clients []Client) ([]File, error) {
 		files = append(files, more...)
 	}
 	return files, nil
+}
+
+// addNewSettings appends to the user's settings those that an earlier version did not have.
+func (p *Plan) addNewSettings() error {
+	if !p.target.IsWired() {
+		return nil
+	}
+	name := filepath.Join(p.target.Dir, settingsFile)
+	if p.spec.routePrefix == "" {
+		p.note("Warning: the routes keep their names, which another service may also use. " +
+			"If one shares the outbox table, give each service its own routePrefix in " + name + ".")
+	}
+	settings := slices.DeleteFunc(slices.Clone(p.Files), func(f File) bool { return f.Name != name })
+	return p.extend(p.target.Dir, settings, []string{"strictOrder", "routePrefix", "sendUnprefixed"})
+}
+
+// routePrefix returns the initial value of that setting. A package from before the setting gets
+// none, so that its old and new relays send the same rows during a deployment.
+func (t Target) routePrefix() string {
+	if t.IsWired() && !strings.Contains(readText(filepath.Join(t.Dir, "routes.go")), "routePrefix") {
+		return ""
+	}
+	return t.ImportPath + ":"
 }
 
 // trimWired removes the wrappers that the module does not call, and what only they need.
@@ -175,6 +211,9 @@ func (v view) Setting(field string) string {
 	}
 	return strings.ToLower(field[:1]) + field[1:]
 }
+
+// RoutePrefix is the initial value of the setting routePrefix.
+func (v view) RoutePrefix() string { return v.routePrefix }
 
 // Client is the client whose file is being rendered.
 func (v view) Client() Client { return v.client }
