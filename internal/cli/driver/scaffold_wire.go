@@ -29,6 +29,7 @@ func (o *scaffoldOptions) planWired(ctx context.Context, env Env) (*scaffold.Pla
 		return nil, err
 	}
 	in := wire.Input{Outbox: target, Driver: cmp.Or(o.Driver, target.ExistingDriver())}
+	in.Regenerates = o.force || target.IsMarked()
 	before, err := runner.Inspect(ctx, o.moduleConfig(target), target.Root, func(m *runner.Module) {
 		in.Packages, in.Siblings, in.Program = wire.Packages(m.Loaded, target), wire.Siblings(m.Loaded), m.Program.Program
 		for _, relay := range m.Program.Recovery.OutboxRelays() {
@@ -78,6 +79,9 @@ func (o *scaffoldOptions) planWired(ctx context.Context, env Env) (*scaffold.Pla
 		return plan, nil
 	}
 	after, err := o.preview(ctx, plan, rulename.PublishOutsideTx)
+	if err == nil && len(after) == 0 && len(warnings) > 0 { // the code has called what is generated only now
+		plan.Notes[slices.Index(plan.Notes, warnings[0])] = "Some code compiles only with the new package. Run the command again to wire it too."
+	}
 	for _, p := range after {
 		if !slices.ContainsFunc(before, func(old runner.Problem) bool { return old.File == p.File && old.Message == p.Message }) {
 			return nil, fmt.Errorf("nothing was written, because the wired code would not compile: %s", problemText(p))

@@ -44,7 +44,8 @@ func (p *planner) buildsOf(c *client, constructors []ast.Expr) ([]build, error) 
 	s := &buildSearch{planner: p, client: c, barren: map[ast.Node]bool{}}
 	for i, x := range constructors {
 		// One of a function's alternatives, as with and without TLS, stands for all.
-		if i == 0 || slices.ContainsFunc(constructors[:i], func(earlier ast.Expr) bool { return !p.isAlternative(earlier, x) }) {
+		isOther := func(earlier ast.Expr) bool { return !p.isAlternative(earlier, x) && !s.dialsAgain(earlier, x) }
+		if i == 0 || slices.ContainsFunc(constructors[:i], isOther) {
 			s.evaluate(x, build{})
 		}
 	}
@@ -79,7 +80,7 @@ func (s *buildSearch) evaluate(n ast.Node, b build) {
 	for at := range s.cursor(n).Enclosing() {
 		switch outer := at.Node().(type) {
 		case *ast.ForStmt, *ast.RangeStmt:
-			if !s.isRetry(outer, n) {
+			if !s.isRetry(outer, n) && !(len(b.path) == 1 && s.dialsOneAddress(outer, n)) {
 				s.fail(b, "in the loop at %s", place(s.position(outer)))
 			}
 		case *ast.FuncLit:

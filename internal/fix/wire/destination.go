@@ -43,6 +43,10 @@ func (p *planner) checkOneClient(r *route) error {
 	if len(r.mains) > 1 && (slices.ContainsFunc(builds, isEarly) || slices.ContainsFunc(r.mains, isReadOnly)) {
 		return fmt.Errorf("several programs build the client at %s before main can name them, so one could relay the messages of another", place(p.position(origins[0])))
 	}
+	if copied := p.changedCopy(r); copied != nil {
+		return fmt.Errorf("the publisher is copied (%s) and the copy may differ, so the relay could send through the wrong one",
+			place(p.position(copied)))
+	}
 	if change := p.laterSetting(r); change != nil {
 		return fmt.Errorf("a setting of the client changes after it is built (%s), so the relay could send with the wrong one", place(p.position(change)))
 	}
@@ -69,8 +73,80 @@ func (p *planner) originsOf(r *route) []ast.Expr {
 	return origins
 }
 
-// laterSetting returns a value that is assigned, after the client of r is built, to a string or
-// number that the relay reads when it sends, or nil.
+// changedCopy returns a place that copies the module's own publisher of r, if the copy may get other
+// settings or another client, or nil. Such a copy is a second publisher that no constructor builds.
+func (p *planner) changedCopy(r *route) ast.Expr {
+	if r.client.template != scaffold.Own {
+		return nil
+	}
+	for _, origin := range p.originsOf(r) {
+		t := p.typeOf(origin)
+		if fix.NameOf(t) == nil {
+			continue
+		}
+		for _, copied := range p.copiesOf(t) {
+			if p.isInDeriver(copied, t) || p.hasLaterAssignment(t) {
+				return copied
+			}
+		}
+	}
+	return nil
+}
+
+// copiesOf returns the expressions that give a variable, parameter or result a copy of a struct
+// of the type that t names.
+func (m *module) copiesOf(t types.Type) []ast.Expr {
+	copies := map[ast.Expr]bool{}
+	add := func(x ast.Expr) {
+		if _, isStruct := m.typeOf(x).Underlying().(*types.Struct); isStruct && fix.NameOf(m.typeOf(x)) == fix.NameOf(t) {
+			copies[x] = true
+		}
+	}
+	for star := range all[*ast.StarExpr](m.root) {
+		if m.variable(star.X) != nil {
+			add(star)
+		}
+	}
+	for _, values := range m.assigned {
+		for _, v := range values {
+			if from := m.variable(v.expr); from != nil && fix.NameOf(from.Type()) == fix.NameOf(t) && !m.isPartOfConstructor(v.expr, t) {
+				add(v.expr)
+			}
+		}
+	}
+	for address := range all[*ast.UnaryExpr](m.root) { // a value receiver is a copy
+		if v := m.variable(address.X); v != nil && v.Kind() == types.RecvVar {
+			add(address.X)
+		}
+	}
+	return m.sorted(copies)
+}
+
+// isInDeriver reports whether x is in a function that returns a t, as a method With does.
+func (m *module) isInDeriver(x ast.Expr, t types.Type) bool {
+	fn := m.funcOf(x)
+	if fn == nil || fn.Signature().Results().Len() == 0 {
+		return false
+	}
+	result := fn.Signature().Results().At(0).Type()
+	return fix.NameOf(result) == fix.NameOf(t) || types.AssignableTo(t, result) || types.AssignableTo(types.NewPointer(t), result)
+}
+
+// hasLaterAssignment reports whether a field of a t is assigned outside its constructors.
+func (m *module) hasLaterAssignment(t types.Type) bool {
+	isField := func(sel *ast.SelectorExpr) bool { return fix.NameOf(m.typeOf(sel.X)) == fix.NameOf(t) }
+	for assign := range all[*ast.AssignStmt](m.root) {
+		for _, target := range assign.Lhs {
+			if fix.Contains(target, isField) && !m.isPartOfConstructor(target, t) {
+				return true
+			}
+		}
+	}
+	return false
+}
+
+// laterSetting returns a value that is assigned, after the client of r is built, to a setting that
+// the relay reads when it sends, or nil.
 func (p *planner) laterSetting(r *route) ast.Expr {
 	var changes []ast.Expr
 	switch {
@@ -93,16 +169,26 @@ func (p *planner) laterSetting(r *route) ast.Expr {
 	return changes[0]
 }
 
-// reassignments returns the strings and numbers that an = gives to v, and that satisfy match.
+// reassignments returns the settings that an = gives to v, and that satisfy match.
 func (m *module) reassignments(v *types.Var, match func(ast.Expr) bool) (list []ast.Expr) {
 	for _, from := range m.assigned[v] {
-		basic, isBasic := v.Type().Underlying().(*types.Basic)
 		assign, ok := m.parent(from.expr).(*ast.AssignStmt)
-		if ok && assign.Tok == token.ASSIGN && isBasic && basic.Kind() != types.Bool && match(from.expr) {
+		if ok && assign.Tok == token.ASSIGN && m.isSetting(v.Type()) && match(from.expr) {
 			list = append(list, from.expr)
 		}
 	}
 	return list
+}
+
+// isSetting reports whether t is a string, a number, or a struct of the module that has one.
+func (m *module) isSetting(t types.Type) bool {
+	switch u := t.Underlying().(type) {
+	case *types.Basic:
+		return u.Kind() != types.Bool
+	case *types.Struct:
+		return slices.ContainsFunc(fix.FieldsOf(t), func(f *types.Var) bool { return m.declares(f) && m.isSetting(f.Type()) })
+	}
+	return false
 }
 
 // receiverFields returns the fields of their receivers that the methods below call mention.
@@ -158,12 +244,23 @@ func (p *planner) namePrograms(mains []*ast.FuncDecl) {
 	}
 }
 
+// warnOfStrandedRows warns of a program that has routes of its own, but no relay.
+func (p *planner) warnOfStrandedRows() {
+	for _, start := range p.outboxCalls("Start") {
+		if p.plan.Parts.Programs && len(start.Args) == 1 && p.pkg(start).Info.Types[start.Args[0]].IsNil() {
+			p.note(p.position(start), "this program runs no relay. Its messages on routes that end in "+perProgram+
+				" are sent only if a program with a relay passes the same name to SetProgram.")
+		}
+	}
+}
+
 // reviewWrapped warns if wrapper is from an earlier run, and the code no longer allows it.
-func (p *planner) reviewWrapped(wrapper *ast.CallExpr) {
+// It returns the route of the wrapped call, or nil if there is none.
+func (p *planner) reviewWrapped(wrapper *ast.CallExpr) *route {
 	method, isSelected := p.parent(wrapper).(*ast.SelectorExpr)
 	call, isCalled := p.cursor(wrapper).Parent().Parent().Node().(*ast.CallExpr)
 	if !isSelected || !isCalled {
-		return
+		return nil
 	}
 	for _, c := range slices.Concat(clients, p.wiredOwnClients()) {
 		if c.wrappers[method.Sel.Name] != p.callee(wrapper).Name() {
@@ -173,13 +270,14 @@ func (p *planner) reviewWrapped(wrapper *ast.CallExpr) {
 		t.expr(wrapper.Args[2])
 		r := &route{client: c, calls: []*ast.CallExpr{call}, constructors: t.constructors}
 		if len(r.constructors) == 0 {
-			return // the user has registered it
+			return r // the user has registered it
 		}
 		if err := joinReasons(p.checkOneClient(r), p.checkReplay(c, call)); err != nil {
 			p.note(p.position(call), fmt.Sprintf("this call is wired, but %v.", err))
 		} else if len(r.mains) > 1 && !strings.HasSuffix(p.constant(wrapper.Args[1]), perProgram) {
 			p.note(p.position(call), "several programs relay the messages of this call, so their clients must be interchangeable.")
 		}
-		return
+		return r
 	}
+	return nil
 }

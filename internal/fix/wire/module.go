@@ -39,6 +39,8 @@ type module struct {
 	copies memo.Map[string, []ast.Expr]
 	// byPackage holds the calls by the import path of their callee.
 	byPackage map[string][]*ast.CallExpr
+	// written holds the calls of the outbox by name, including those in functions with errors.
+	written map[string][]writtenCall
 	// byEnd holds each call under the position of its end, without an offset.
 	byEnd map[token.Position]*ast.CallExpr
 	// assigned holds the values of each variable, field, parameter and result.
@@ -104,6 +106,7 @@ func newModule(packages []*fix.Package, outbox scaffold.Target) *module {
 		}
 	}
 	m.indexAssignments()
+	m.written = m.findWrittenCalls()
 	return m
 }
 
@@ -245,7 +248,8 @@ func (m *module) outboxCalls(name string) []*ast.CallExpr {
 
 // usesOutbox reports whether the module refers to one of the names in the outbox.
 func (m *module) usesOutbox(names ...string) bool {
-	return m.mentions([]string{m.outbox.ImportPath}, names...)
+	isCalled := func(name string) bool { return len(m.written[name]) > 0 }
+	return slices.ContainsFunc(names, isCalled) || m.mentions([]string{m.outbox.ImportPath}, names...)
 }
 
 // constant returns the value of x without quotes, or "" if x is not constant.

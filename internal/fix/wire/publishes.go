@@ -441,6 +441,9 @@ func (p *planner) register(r *route, name string, registrations map[ast.Expr][]s
 	if r.manual != nil {
 		p.plan.NeedsLines = true
 		args := map[form]string{constructorArgs: "addrs, config", constructorFunc: "func() (*amqp.Connection, error) { return amqp.Dial(url) }"}[c.form]
+		if p.needsConnection(c) {
+			args = "client, conn"
+		}
 		p.note(p.position(r.calls[0]), fmt.Sprintf("%v. The call must always get the same client. Add this line to the program's startup:\n    %s.%s(%q, %s)",
 			r.manual, p.outbox.Package, c.use, name, cmp.Or(args, "client")))
 		return
@@ -467,6 +470,7 @@ func (p *planner) register(r *route, name string, registrations map[ast.Expr][]s
 				args = append(args, fmt.Sprintf("func() (*%s.Connection, error) { return %s }", p.importName(x, r.path), p.file(x).Source(x)))
 			default:
 				args = append(args, addressOf(p.typeOf(x))+variable)
+				args = append(args, p.connectionArgs(c, x)...)
 			}
 			return fmt.Sprintf("%s.%s(%s)", p.outboxName(x), c.use, strings.Join(args, ", "))
 		})

@@ -2,12 +2,16 @@ package wire
 
 import (
 	"go/ast"
+	"go/types"
 	"slices"
 	"strings"
+
+	"github.com/deliverylint/deliverylint/internal/fix"
+	"github.com/deliverylint/deliverylint/internal/fix/scaffold"
 )
 
-// This file keeps a NATS connection alive. By default it closes for good after an outage of two
-// minutes. Callers would no longer see an error, while the relay sends nothing.
+// This file gives the relay a NATS connection and keeps it alive. By default it closes for good after
+// an outage of two minutes. Callers would no longer see an error, while the relay sends nothing.
 
 const natsPath = "github.com/nats-io/nats.go"
 
@@ -87,5 +91,50 @@ func (p *planner) addLastOption(connect *ast.CallExpr, isFollowed bool) {
 	p.rewritten[connect] = source[:at] + text + source[at+len(file.Source(last)):]
 	if !isFollowed || p.plainAssignment(connect) != nil {
 		p.replace(last, text)
+	}
+}
+
+// needsConnection reports whether c is a JetStream client that may not expose its connection.
+func (m *module) needsConnection(c *client) bool {
+	if c.template == scaffold.JetStream {
+		return !m.outbox.Client(c.template, c.paths[0]).AtLeast("v1.42.0")
+	}
+	return c.template == scaffold.NATS
+}
+
+// connectionArgs returns the argument that gives the relay the connection of a constructor, if it needs one.
+func (p *planner) connectionArgs(c *client, constructor ast.Expr) []string {
+	call, isCall := constructor.(*ast.CallExpr)
+	if !isCall || !p.needsConnection(c) {
+		return nil
+	}
+	var conn ast.Expr
+	var fields string
+	if method, ok := ast.Unparen(call.Fun).(*ast.SelectorExpr); ok && c.template == scaffold.NATS {
+		if conn = method.X; len(p.embeddedFields(method)) > 0 {
+			fields = ".Conn"
+		}
+	} else {
+		conn = call.Args[0]
+	}
+	if fix.Contains(conn, func(*ast.CallExpr) bool { return true }) {
+		p.note(p.position(constructor), "pass the connection to "+c.use+" as a last argument, "+
+			"or each forbidden subject holds back its route for minutes.")
+		return nil
+	}
+	return []string{types.ExprString(conn) + fields}
+}
+
+// passConnection adds that argument to the registrations of r that an earlier version has written.
+func (p *planner) passConnection(r *route) {
+	for _, x := range p.sorted(r.constructors) {
+		use := p.registration(r.client, x)
+		if use == nil || len(use.Args) != 2 || p.file(use) == nil || p.connected[use] {
+			continue
+		}
+		p.connected[use] = true
+		for _, arg := range p.connectionArgs(r.client, x) {
+			p.insert(use, use.Args[1].End(), ", "+arg)
+		}
 	}
 }

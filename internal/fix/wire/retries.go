@@ -7,6 +7,7 @@ import (
 	"slices"
 
 	"github.com/deliverylint/deliverylint/internal/fix"
+	"github.com/deliverylint/deliverylint/internal/fix/scaffold"
 )
 
 // This file tells a loop that retries one client from a loop that builds several.
@@ -30,9 +31,86 @@ func (m *module) isRetry(loop, n ast.Node) bool {
 	return false
 }
 
+// dialsOneAddress reports whether a dial has the same arguments throughout scope. It then does not matter
+// how often it runs there, because the relay dials AMQP by itself and uses none of those connections.
+func (s *buildSearch) dialsOneAddress(scope, dial ast.Node) bool {
+	call, ok := dial.(*ast.CallExpr)
+	if !ok || s.client.template != scaffold.AMQP || !s.constructs(s.client, call) {
+		return false
+	}
+	return !slices.ContainsFunc(call.Args, func(arg ast.Expr) bool { return !s.isFixed(scope, arg) })
+}
+
+// dialsAgain reports whether again repeats the first dial of its function, as in a loop that follows a failure.
+func (s *buildSearch) dialsAgain(first, again ast.Expr) bool {
+	function := enclosing[*ast.FuncDecl](s.cursor(first))
+	if function == nil || s.funcOf(first) != s.funcOf(again) || types.ExprString(first) != types.ExprString(again) {
+		return false
+	}
+	isShadow := func(v *types.Var) bool { return !s.usesVariable(first, func(w *types.Var) bool { return w == v }) }
+	return !s.usesVariable(again, isShadow) && s.dialsOneAddress(function.Body, again)
+}
+
+// addressFuncs matches the library functions whose result depends only on their arguments and the environment.
+var addressFuncs = names(`fmt\.Sprintf?|net\.JoinHostPort|os\.Getenv|strconv\.Itoa`)
+
+// isFixed reports whether x has the same value each time that one run of scope evaluates it.
+func (m *module) isFixed(scope ast.Node, x ast.Expr) bool {
+	return !fix.Contains(x, func(part ast.Expr) bool {
+		switch part := part.(type) {
+		case *ast.CallExpr:
+			return m.callee(part) == nil || !addressFuncs.MatchString(m.callee(part).FullName())
+		case *ast.IndexExpr, *ast.StarExpr:
+			return true
+		case *ast.UnaryExpr:
+			return part.Op == token.ARROW
+		case *ast.Ident:
+			return m.variable(part) != nil && m.mayChange(scope, m.variable(part))
+		}
+		return false
+	})
+}
+
+// mayChange reports whether v may have several values in one run of scope.
+func (m *module) mayChange(scope ast.Node, v *types.Var) bool {
+	for _, id := range m.usesOf(v) {
+		var use ast.Expr = id
+		if sel, ok := m.parent(id).(*ast.SelectorExpr); ok && sel.Sel == id {
+			use = sel
+		}
+		var isWrite bool
+		switch parent := m.parent(use).(type) {
+		case *ast.AssignStmt:
+			isWrite = slices.Contains(parent.Lhs, use)
+		case *ast.RangeStmt:
+			isWrite = parent.X != use
+		case *ast.IncDecStmt:
+			isWrite = true
+		case *ast.UnaryExpr:
+			if parent.Op == token.AND {
+				return true
+			}
+		}
+		// Only the code of the same function is known not to run meanwhile.
+		isElsewhere := m.funcOf(id) != m.funcOf(scope) || enclosing[*ast.FuncLit](m.cursor(id)) != nil
+		if isWrite && (isElsewhere || fix.Encloses(scope, id)) {
+			return true
+		}
+	}
+	if v.Pos() < scope.Pos() || scope.End() < v.Pos() {
+		return false
+	}
+	values := m.assigned[v]
+	if len(values) != 1 {
+		return true
+	}
+	_, isDefinition := m.parent(values[0].expr).(*ast.AssignStmt)
+	return !isDefinition || !m.isFixed(scope, values[0].expr)
+}
+
 // variesIn reports whether n may get other operands in each round of a loop.
 func (m *module) variesIn(loop, n ast.Node) bool {
-	if over, ok := loop.(*ast.RangeStmt); ok && over.Value != nil {
+	if over, ok := loop.(*ast.RangeStmt); ok && over.Value != nil && fix.TypeName(m.typeOf(over.Value)) != "time.Duration" {
 		return true
 	}
 	counters := map[*types.Var]bool{}
@@ -79,6 +157,10 @@ func (a attempt) endsLoop(list []ast.Stmt) bool {
 			}
 			if a.compares(stmt.Cond, token.NEQ) && stmt.Else == nil {
 				continue
+			}
+			if success, ok := stmt.Else.(*ast.BlockStmt); ok && a.compares(stmt.Cond, token.NEQ) {
+				a.mayExit = true
+				return a.endsLoop(slices.Concat(success.List, list[i+1:]))
 			}
 		}
 		a.track(stmt)

@@ -20,6 +20,7 @@
 package wire
 
 import (
+	"cmp"
 	"fmt"
 	"go/ast"
 	"go/token"
@@ -55,6 +56,8 @@ type Input struct {
 	Relays []token.Position
 	// Driver is a value of [scaffold.Drivers], or "" to take it from the code.
 	Driver string
+	// Regenerates is set if an existing package will be replaced, so that earlier edits can be brought up to date.
+	Regenerates bool
 }
 
 // A Plan holds the changes that wire a module.
@@ -97,6 +100,8 @@ type planner struct {
 	publishers map[ast.Expr]string
 	// named holds the main functions to which the plan adds SetProgram.
 	named map[*ast.FuncDecl]bool
+	// connected holds the earlier registrations that passConnection has seen.
+	connected map[*ast.CallExpr]bool
 	// search is built on first use.
 	search func() *ownSearch
 }
@@ -121,10 +126,10 @@ func Survey(in Input) (*Plan, error) {
 		module: m, editor: newEditor(m), prog: in.Program, producers: producer.Find(in.Program),
 		plan:     Plan{Driver: in.Driver, Calls: map[token.Position]error{}},
 		stoppers: m.deferringStop(), stopsAt: map[*ast.FuncDecl]token.Pos{}, held: map[ast.Expr]bool{}, publishers: map[ast.Expr]string{},
-		named: map[*ast.FuncDecl]bool{},
+		named: map[*ast.FuncDecl]bool{}, connected: map[*ast.CallExpr]bool{},
 	}
 	for _, c := range clients {
-		if path := m.wiredPath(c); path != "" {
+		if path := cmp.Or(m.wiredPath(c), m.registeredPath(c)); path != "" {
 			if err := p.addClient(c, path); err != nil {
 				return nil, err
 			}
@@ -140,7 +145,13 @@ func Survey(in Input) (*Plan, error) {
 	p.search = sync.OnceValue(func() *ownSearch { return p.newOwnSearch(in) })
 	p.wrapped = p.wirePublishes()
 	for _, call := range m.byPackage[m.outbox.ImportPath] {
-		p.reviewWrapped(call)
+		if r := p.reviewWrapped(call); r != nil && r.client.isNATS() && in.Regenerates {
+			p.keepReconnecting(r, nil)
+			p.passConnection(r)
+		}
+	}
+	if err := p.checkEnqueues(); err != nil && len(p.plan.Clients) > 0 {
+		return nil, err
 	}
 	around := p.surroundings(reported)
 	if len(p.wrapped) > 0 {
@@ -153,6 +164,7 @@ func Survey(in Input) (*Plan, error) {
 		Async:    m.usesOutbox("Go", "AfterCommit", "AfterSend") || slices.ContainsFunc(around, p.publishesInGoroutine),
 		Programs: m.usesOutbox("SetProgram") || len(p.named) > 0,
 	}
+	p.warnOfStrandedRows()
 	p.plan.Files = p.changedFiles()
 	return &p.plan, nil
 }
@@ -237,8 +249,10 @@ func (p *planner) note(at token.Position, text string) {
 // reportedCalls returns the calls at the positions of the findings.
 func (p *planner) reportedCalls(findings []token.Position) []ir.Call {
 	var reported, publishes []ir.Call
+	var isWired bool
 	for f := range p.prog.IR.All() {
 		for _, c := range callsOf(f) {
+			isWired = isWired || c.Node.Intercept != nil && p.syntaxOf(c.Node) != nil
 			if slices.Contains(findings, c.Node.Pos.Start()) {
 				reported = append(reported, c)
 			} else if p.isPublish(c) && p.syntaxOf(c.Node) != nil {
@@ -246,7 +260,7 @@ func (p *planner) reportedCalls(findings []token.Position) []ir.Call {
 			}
 		}
 	}
-	if len(reported) == 0 && !slices.ContainsFunc(publishes, func(c ir.Call) bool { return c.Node.Intercept != nil }) {
+	if len(reported) == 0 && !isWired {
 		return publishes
 	}
 	return reported
