@@ -5,7 +5,6 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
-	"strings"
 	"testing"
 
 	generator "github.com/deliverylint/deliverylint/internal/fix/scaffold"
@@ -33,11 +32,16 @@ func TestSimulation(t *testing.T) {
 	}
 	t.Run("defaults", func(t *testing.T) { simulate(t, wired(t, "defaults"), "Random|Incidents", 1+*schedules/100) })
 	// With small settings, a few rows fill pages and workers, and a schedule needs few polls.
+	small := []string{"10 * time.Second", "2 * time.Second", "3 * time.Minute", "12 * time.Second", "250 *", "1000 *", "= 1000", "= 6", "= 64", "= 2"}
 	t.Run("wired", func(t *testing.T) {
 		pkg := wired(t, "small")
-		small := strings.NewReplacer("10 * time.Second", "2 * time.Second", "3 * time.Minute", "12 * time.Second", "250 *", "1000 *", "= 1000", "= 6", "= 64", "= 2")
-		write(t, filepath.Join(pkg, "settings.go"), small.Replace(read(t, filepath.Join(pkg, "settings.go"))))
+		replaceIn(t, filepath.Join(pkg, "settings.go"), small...)
 		simulate(t, pkg, "Random", *schedules)
+	})
+	t.Run("strict", func(t *testing.T) {
+		pkg := wired(t, "strict")
+		replaceIn(t, filepath.Join(pkg, "settings.go"), append(small, "strictOrder = false", "strictOrder = true")...)
+		simulate(t, pkg, "Random", 1+*schedules/3)
 	})
 	t.Run("called", func(t *testing.T) {
 		pkg := filepath.Join(dir, "called", "outbox")
@@ -45,14 +49,19 @@ func TestSimulation(t *testing.T) {
 		install(t, pkg, "simulation/called_test.go")
 		simulate(t, pkg, "Random", *schedules)
 	})
-	t.Run("release 0.4", func(t *testing.T) {
+	// The simulation must find the faults of the released relays, which lack some of today's declarations.
+	released := func(t *testing.T, version string, edits ...string) string {
 		for _, name := range []string{"outbox", "dbtx"} {
-			must(t, os.CopyFS(filepath.Join(dir, name), os.DirFS("../compat/testdata/v4/wired/"+name)))
+			must(t, os.CopyFS(filepath.Join(dir, version, name), os.DirFS("../compat/testdata/"+version+"/wired/"+name)))
 		}
-		pkg := filepath.Join(dir, "outbox")
-		context := filepath.Join(pkg, "context.go")
-		write(t, context, strings.ReplaceAll(read(t, context), "example.org/wired", "example.com/written"))
-		install(t, pkg, "simulation/wired_test.go", "rejection(", "(", "r.drain()", "")
-		simulate(t, pkg, "KnownFaults", 0)
+		pkg := filepath.Join(dir, version, "outbox")
+		replaceIn(t, filepath.Join(pkg, "context.go"), "example.org/wired", "example.com/written/"+version)
+		edits = append(edits, "brokerUp(", "(", "outage(", "(", "strictOrder", "false", "r.mayIgnore.Store(client.MayIgnore)", "")
+		install(t, pkg, "simulation/wired_test.go", edits...)
+		return pkg
+	}
+	t.Run("release 0.4", func(t *testing.T) {
+		simulate(t, released(t, "v4", "rejection(", "(", "r.drain()", ""), "KnownFaults", 0)
 	})
+	t.Run("release 0.5", func(t *testing.T) { simulate(t, released(t, "v5"), "KnownStalls", 0) })
 }

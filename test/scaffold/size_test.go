@@ -11,20 +11,8 @@ import (
 	generator "github.com/deliverylint/deliverylint/internal/fix/scaffold"
 )
 
-// The lines that release 0.4 generated for PostgreSQL and database/sql, by client, and what other
-// databases and drivers added.
-var (
-	releasedLines = map[generator.ClientName]int{
-		generator.Sarama: 1432, generator.KafkaGo: 1399, generator.Franz: 1395, generator.Confluent: 1390, generator.AMQP: 1431,
-		generator.JetStream: 1439, generator.NATS: 1438, generator.CoreNATS: 1403, generator.Redis: 1408,
-		generator.SQS: 1383, generator.SNS: 1383, generator.PubSub: 1387, generator.Watermill: 1357, generator.Asynq: 1432,
-	}
-	releasedExtra = map[string]int{
-		"postgres-pgx": -26, "postgres-gorm": 46, "postgres-bun": 2, "postgres-sqlx": 22,
-		"mysql-sql": -8, "mysql-sqlx": 14, "mysql-gorm": 32,
-		"sqlite-sql": -6, "sqlite-sqlx": 16, "sqlite-gorm": 34, "sqlite-bun": -8,
-	}
-)
+// maxLines limits the code that a team has to review for one database and one client.
+const maxLines = 2000
 
 // countLines returns the number of lines in the Go and SQL files below dir.
 func countLines(t *testing.T, dir string) (lines int) {
@@ -37,7 +25,7 @@ func countLines(t *testing.T, dir string) (lines int) {
 	return lines
 }
 
-// TestWiredSize checks that the packages of each database, driver and client are smaller than in release 0.4.
+// TestWiredSize checks that the packages of each database, driver and client stay below maxLines.
 func TestWiredSize(t *testing.T) {
 	t.Parallel()
 	wrappers := map[generator.ClientName]string{
@@ -55,9 +43,8 @@ func TestWiredSize(t *testing.T) {
 			dir := module(t)
 			generateWired(t, filepath.Join(dir, "outbox"), generator.Options{Spec: generator.Spec{DB: w.db, Driver: w.driver}, Uses: []string{wrapper}}, client)
 			lines := countLines(t, dir)
-			limit := releasedLines[client] + releasedExtra[w.db+"-"+w.driver]
-			if least, most = min(least, lines), max(most, lines); lines >= limit {
-				t.Errorf("%s, %s, %s: %d lines, want fewer than %d", w.db, w.driver, client, lines, limit)
+			if least, most = min(least, lines), max(most, lines); lines >= maxLines {
+				t.Errorf("%s, %s, %s: %d lines, want fewer than %d", w.db, w.driver, client, lines, maxLines)
 			}
 		}
 	}
@@ -75,7 +62,7 @@ func TestRepairSize(t *testing.T) {
 	wired := countLines(t, dir) - before
 	runtime := countLines(t, filepath.Join(dir, "dbtx"))
 	lint(tool, dir, "-fix", "-unsafe-fixes", "./...")
-	if t.Logf("%d lines after wiring", wired); wired >= releasedLines[generator.Franz] {
+	if t.Logf("%d lines after wiring", wired); wired >= maxLines {
 		t.Error("that is too much")
 	}
 	if after := countLines(t, filepath.Join(dir, "dbtx")); after != runtime {

@@ -108,14 +108,62 @@ func TestUpgradeFromV4(t *testing.T) {
 		"b1 2027-03-15T09:00:00+01:00 [4 5]\nb2 2027-03-15T09:00:00+01:00 [4 5]\n")
 }
 
-// regenerate wires a copy of a fixture again, builds it as ./new, and returns its directory.
-// The edits are flags of go mod edit.
-func regenerate(t *testing.T, fixture string, edits ...string) string {
+// TestUpgradeFromV5 regenerates the two programs that commit 1250abb4 has wired. Each must deliver
+// its own rows, also after the service has chosen a prefix for its routes.
+func TestUpgradeFromV5(t *testing.T) {
+	t.Parallel()
+	const fixture = "../compat/testdata/v5/wired"
+	socket := redis(t)
+	if socket == "" {
+		t.Skip("Redis is not installed")
+	}
+	dir := copyFixture(t, fixture)
+	write(t, filepath.Join(dir, "app", "driver.go"), "package app\n"+importDriver)
+	api, settings := filepath.Join(dir, "cmd", "api", "main.go"), filepath.Join(dir, "outbox", "settings.go")
+	replaceIn(t, api, ", nats.MaxReconnects(-1)", "") // as release 0.4 left it
+	replaceIn(t, settings, "24 * time.Hour", "48 * time.Hour")
+	write(t, filepath.Join(dir, "cmd", "importer", "store.go"),
+		"package main\n\nimport \"example.org/wired/outbox\"\n\nfunc onlyStore() { outbox.Start(nil) }\n")
+	wantAll(t, run(t, dir, nil, build(t), "scaffold", "outbox", "-wire"), "its own routePrefix", "runs no relay")
+	wantAll(t, read(t, api), "nats.MaxReconnects(-1)", `outbox.UseNATS("api.main", js, conn)`)
+	wantAll(t, read(t, settings), "48 * time.Hour")
+
+	db, dsn := shopDatabase(t, "postgres", servers.Postgres(t))
+	_, err := db.Exec(read(t, fixture+"/migrations/0002_create_outbox.up.sql") + read(t, fixture+"/rows.sql") +
+		"UPDATE outbox SET retry_at = '2000-01-01' WHERE retry_at IS NOT NULL; SELECT setval('outbox_position_seq', 100)")
+	must(t, err)
+	s := newEventStream(t)
+	env := []string{"DSN=" + dsn, "NATS_URL=" + s.url, "REDIS_SOCKET=" + socket}
+	run(t, dir, env, "go", "run", "./cmd/importer", "i3")
+	expectValue(t, db, "SELECT string_agg(DISTINCT type, ' ') FROM outbox WHERE published_at IS NOT NULL", "app.New@importer")
+
+	replaceIn(t, settings, `routePrefix = ""`, `routePrefix = "shop:"`)
+	run(t, dir, env, "go", "run", "./cmd/api", "save=a3")
+	expectValue(t, db, "SELECT type FROM outbox ORDER BY position DESC LIMIT 1", "shop:app.New@api")
+	s.expect(t, "events.a=1 events.b=3 events.a=2") // rejected topics are retried independently
+	entries := run(t, dir, nil, "redis-cli", "-s", socket, "XRANGE", "orders", "-", "+")
+	if got := strings.Join(regexp.MustCompile(`(?m)^[ia]\d$`).FindAllString(entries, -1), " "); got != "i1 i2 i3 a1 a2 a3" {
+		t.Errorf("Redis has %s", got)
+	}
+	wantAll(t, run(t, dir, nil, "redis-cli", "-s", socket, "LRANGE", "booked", "0", "-1"),
+		"b1 2027-03-15 09:00:00 +0100 CET\nb2 2027-03-15 09:00:00 +0100 CET\n")
+}
+
+const importDriver = "\nimport _ \"github.com/jackc/pgx/v5/stdlib\"\n"
+
+// copyFixture returns a copy of a fixture with this module's requirements. The edits are flags of go mod edit.
+func copyFixture(t *testing.T, fixture string, edits ...string) string {
 	dir, pinned := t.TempDir(), module(t)
 	must(t, os.CopyFS(dir, os.DirFS(fixture)))
 	run(t, pinned, nil, "go", append([]string{"mod", "edit", "-module=example.org/wired"}, edits...)...)
 	run(t, pinned, nil, "cp", "go.mod", "go.sum", dir)
-	write(t, filepath.Join(dir, "driver.go"), "package main\n\nimport _ \"github.com/jackc/pgx/v5/stdlib\"\n")
+	return dir
+}
+
+// regenerate wires a copy of a fixture again, builds it as ./new, and returns its directory.
+func regenerate(t *testing.T, fixture string, edits ...string) string {
+	dir := copyFixture(t, fixture, edits...)
+	write(t, filepath.Join(dir, "driver.go"), "package main\n"+importDriver)
 	run(t, dir, nil, build(t), "scaffold", "outbox", "-wire", "-force")
 	run(t, dir, nil, "go", "build", "-o", "new", ".")
 	return dir

@@ -122,7 +122,7 @@ func redis(t *testing.T) string {
 func TestWiring(t *testing.T) {
 	t.Parallel()
 	tool := build(t)
-	for name, newline := range map[string]string{"pools": "\n", "shards": "\n", "once": "\n", "injected": "\r\n", "exits": "\n", "manual": "\n", "narrow": "\n", "wrapped": "\n"} {
+	for name, newline := range map[string]string{"pools": "\n", "shards": "\n", "once": "\n", "dials": "\n", "injected": "\r\n", "exits": "\n", "manual": "\n", "narrow": "\n", "wrapped": "\n"} {
 		t.Run(name, func(t *testing.T) {
 			dir := module(t)
 			if name == "injected" {
@@ -154,7 +154,7 @@ func TestWiring(t *testing.T) {
 func TestWiringDeclined(t *testing.T) {
 	t.Parallel()
 	tool := build(t)
-	for _, name := range []string{"refused", "topics", "databases", "twice", "loops", "replay", "guards", "lambda", "second"} {
+	for _, name := range []string{"refused", "topics", "databases", "twice", "loops", "brokers", "copies", "replay", "guards", "lambda", "second"} {
 		t.Run(name, func(t *testing.T) {
 			dir, source := t.TempDir(), read(t, "testdata/wiring/"+name+"/main.go")
 			requireAllClients(t, dir)

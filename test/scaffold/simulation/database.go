@@ -71,13 +71,20 @@ func (c *conn) ExecContext(_ context.Context, query string, args []driver.NamedV
 				c.checkColumns(r)
 			})
 		}
-	case has("SET attempts"):
-		r, refusals := c.rows[number(args[4])-1], number(args[2])
+	case has("last_error = $1"):
+		r, refusals := c.rows[number(args[len(args)-1])-1], number(args[2])
+		attempts := r.attempts + 1
+		if has("attempts = $5") {
+			attempts = number(args[4])
+		}
 		if has("refusals + $3") {
 			refusals += r.refusals
 		}
 		c.updates = append(c.updates, func() {
-			r.attempts, r.refusals, r.lastError, r.parked = r.attempts+1, refusals, args[0].Value.(string), args[3].Value.(bool)
+			if has("attempts <= $6") && r.attempts > number(args[5]) {
+				return
+			}
+			r.attempts, r.refusals, r.lastError, r.parked = attempts, refusals, args[0].Value.(string), r.parked || args[3].Value.(bool)
 			r.retryAt = c.now() + time.Duration(number(args[1]))*time.Millisecond
 			c.checkColumns(r)
 		})
@@ -97,16 +104,21 @@ func (c *conn) QueryContext(_ context.Context, query string, args []driver.Named
 	case c.isCutOff():
 		return nil, errConnection
 	case has("max(position)"):
-		out = c.page(number(args[len(args)-2]), number(args[len(args)-1]), has("last_error"))
+		out = c.page(number(args[len(args)-2]), number(args[len(args)-1]), has("last_error"), has("num_nulls(parked_at)"))
 	case has("FOR UPDATE SKIP LOCKED"):
 		if c.lock == nil {
 			c.lock, out = c, result{{"relay"}}
 		}
 	case has("position BETWEEN"):
 		for _, r := range c.listed(args[2]) {
-			if !r.published {
-				out = append(out, []driver.Value{r.position, r.attempts, r.refusals, r.position, r.sequence, "", "", "", false, r.topic, nil, headers})
+			if r.published || r.parked && has("num_nulls(parked_at)") {
+				continue
 			}
+			values := []driver.Value{r.position, r.attempts, r.refusals, r.position, r.sequence, "", "", "", false, r.topic, nil, headers}
+			if has("created_at") {
+				values = append(values, (c.now() - r.committed).Milliseconds())
+			}
+			out = append(out, values)
 		}
 	case has("SELECT EXISTS"):
 		out = result{{len(c.waitingInV4(args[2].Value.(bool), number(args[3]), 1)) > 0}}
@@ -119,13 +131,13 @@ func (c *conn) QueryContext(_ context.Context, query string, args []driver.Named
 }
 
 // page returns the result of selectPage.
-func (w *world) page(after, limit int64, withRejected bool) (out result) {
+func (w *world) page(after, limit int64, withRejected, skipParked bool) (out result) {
 	now, end := w.now(), int64(len(w.rows))
 	for end > 0 && w.rows[end-1].committed > now {
 		end--
 	}
 	for _, r := range w.rows[after:] {
-		if r.published || r.committed > now || len(out) == int(limit) {
+		if r.published || r.parked && skipParked || r.committed > now || len(out) == int(limit) {
 			continue
 		}
 		var overdue int64

@@ -3,6 +3,7 @@ package simulation
 import (
 	"fmt"
 	"strings"
+	"time"
 )
 
 // A Violation is a way to break an invariant.
@@ -18,6 +19,7 @@ const (
 	ParkedEarly Violation = "parked too soon for an unknown error"
 	NotParked   Violation = "refused by the client, but not parked"
 	Starved     Violation = "kept waiting by failing messages"
+	Blocked     Violation = "held back for long by a bad message, although the broker is up"
 )
 
 func (w *world) report(v Violation, r *row) {
@@ -28,17 +30,52 @@ func (w *world) report(v Violation, r *row) {
 
 // checkOrder reports v unless r may pass each earlier message of its sequence that has not arrived.
 func (w *world) checkOrder(r *row, v Violation) {
+	isProbe := w.mayProbe(r)
 	for e := r.previous; e != nil; e = e.previous {
 		switch {
+		case isProbe:
+			e.overtaken = e.overtaken || v == Reordered
 		case e.arrived:
-		case e.nature == good, w.relay.Strict:
+		case w.relay.Called:
 			w.report(v, r)
+		case e.parked: // checkColumns has judged that
 		case e.nature == oversized && e.turnedDown:
-		case e.nature == forbidden && e.topic != r.topic:
-		case e.calls == 0 || w.now()-e.firstCall < w.relay.ParkAfter:
+		case e.topic != r.topic && !w.relay.StrictOrder && (e.nature == forbidden || w.followsBadMessage(e)):
+		case e.nature == good, !w.hasFailedForLong(e):
 			w.report(v, r)
 		}
 	}
+}
+
+// hasFailedForLong reports whether the relay may give up on r. It estimates how long the attempts took.
+func (w *world) hasFailedForLong(r *row) bool {
+	return r.calls > 0 && w.now()-r.committed >= w.relay.ParkAfter && w.now()-r.firstCall >= w.relay.ParkAfter/3
+}
+
+// mayProbe reports whether r waits for a message that has long failed for no known reason.
+func (w *world) mayProbe(r *row) bool {
+	for e := r.previous; e != nil && !w.relay.StrictOrder; e = e.previous {
+		if !e.published && !e.parked && !w.client.explains(e.nature) && w.hasFailedForLong(e) {
+			return true
+		}
+	}
+	return false
+}
+
+// followsBadMessage reports whether r's topic may count as rejected: the broker has failed a message
+// of it up to r, after the relay had given up on another.
+func (w *world) followsBadMessage(r *row) bool {
+	failedAgain := false
+	for e := r; e != nil; e = e.previous {
+		switch {
+		case e.topic != r.topic:
+		case failedAgain && e.nature != good && w.hasFailedForLong(e):
+			return true
+		case e.turnedDown, e.calls > 0 && !e.published:
+			failedAgain = true
+		}
+	}
+	return false
 }
 
 // checkColumns checks a row whose update has been committed.
@@ -47,9 +84,9 @@ func (w *world) checkColumns(r *row) {
 	switch {
 	case r.published && !r.arrived:
 		w.report(Lost, r)
-	case r.parked && r.nature == good:
+	case r.parked && r.nature == good && !r.overtaken:
 		w.report(ParkedGood, r)
-	case r.parked && !isRefused && w.now()-r.firstCall < w.relay.ParkAfter:
+	case r.parked && !isRefused && !w.hasFailedForLong(r):
 		w.report(ParkedEarly, r)
 	case isRefused && !r.parked:
 		w.report(NotParked, r)
@@ -59,19 +96,35 @@ func (w *world) checkColumns(r *row) {
 // blocker returns the earliest row that r has to wait for, or nil.
 func (w *world) blocker(r *row) (first *row) {
 	for e := r.previous; e != nil; e = e.previous {
-		otherTopicRejected := e.topic != r.topic && strings.Contains(e.lastError, w.relay.Rejected.Error())
-		if !e.published && (w.relay.Strict || !e.parked && !otherTopicRejected) {
+		otherTopicRejected := e.topic != r.topic && !w.relay.StrictOrder && w.isRejected(e)
+		if !e.published && (w.relay.Called || !e.parked && !otherTopicRejected) {
 			first = e
 		}
 	}
 	return first
 }
 
+func (w *world) isRejected(r *row) bool {
+	return strings.Contains(r.lastError, w.relay.Rejected.Error()) || strings.HasPrefix(r.lastError, "topic rejected:")
+}
+
+// deadline returns when bad messages must have stopped holding back good ones. It is generous, because
+// they compete for the time of retries. The schedules of Stalls have tight deadlines.
+func (w *world) deadline() time.Duration {
+	end := w.calm() + 20*w.relay.Timeout
+	for _, m := range w.messages {
+		if m.nature != good {
+			end += 4 * w.relay.ParkAfter
+		}
+	}
+	return end
+}
+
 // inspect checks the relay's progress, and reports whether the run is over.
 func (w *world) inspect() (over bool) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	now := w.now()
+	now, deadline := w.now(), w.deadline()
 	var open, untried *row
 	var needsTraffic bool
 	for _, r := range w.rows[:len(w.messages)] {
@@ -82,7 +135,13 @@ func (w *world) inspect() (over bool) {
 		if blocker != nil && blocker.parked {
 			continue
 		}
-		open, needsTraffic = r, needsTraffic || r.turnedDown
+		if r.nature == good || w.relay.StrictOrder { // a bad message that holds back no good one may be retried for ever
+			open = r
+		}
+		needsTraffic = needsTraffic || r.turnedDown && (w.relay.Called || w.relay.StrictOrder && !w.client.answers)
+		if r.nature == good && blocker != nil && blocker.nature != good && now > deadline && !needsTraffic {
+			w.report(Blocked, r)
+		}
 		if blocker == nil && r.calls == 0 && r.committed <= now {
 			untried = r
 		}
@@ -96,12 +155,12 @@ func (w *world) inspect() (over bool) {
 	} else if now-w.served > 3*(w.relay.Hold+w.relay.Timeout) {
 		w.report(Starved, untried)
 	}
-	// Only other traffic can tell a bad message from an outage.
+	// Without answers and probes, only other traffic can tell a bad message from an outage.
 	if last := w.rows[len(w.rows)-1]; needsTraffic && last.committed < now && (last.published || len(w.rows) == len(w.messages)) {
 		w.rows = append(w.rows, &row{message: message{sequence: "traffic", topic: "traffic", committed: now}, position: last.position + 1})
 	}
 	if open != nil && now > 200*w.relay.ParkAfter {
 		w.report(Stuck, open)
 	}
-	return open == nil || w.found[Stuck] != "" || w.found[Starved] != ""
+	return open == nil || w.found[Stuck] != "" || w.found[Starved] != "" || w.found[Blocked] != ""
 }

@@ -3,6 +3,7 @@ package simulation
 import (
 	"fmt"
 	"math/rand/v2"
+	"slices"
 	"time"
 )
 
@@ -13,7 +14,7 @@ const (
 	good       nature = iota
 	oversized         // the client refuses it
 	forbidden         // the broker rejects its topic
-	poisonous         // it fails with an unknown error
+	poisonous         // it fails with another error
 	unanswered        // it times out
 )
 
@@ -56,6 +57,7 @@ type stop struct {
 
 // A Schedule is the messages and the faults of one run.
 type Schedule struct {
+	client       Client
 	messages     []message
 	outages      []outage
 	databaseDown period
@@ -70,7 +72,8 @@ func Random(seed uint64, r Relay) Schedule {
 		from := after + upTo(3*r.Timeout)
 		return period{from, from + upTo(longest)}
 	}
-	s := Schedule{messages: randomMessages(rng, r.Timeout), processes: make([][]stop, 1+rng.IntN(2))}
+	client := Clients()[rng.IntN(len(Clients()))]
+	s := Schedule{client: client, messages: randomMessages(rng, client, r.Timeout), processes: make([][]stop, 1+rng.IntN(2))}
 	for range rng.IntN(3) {
 		longest := []time.Duration{r.Timeout, 3 * r.ParkAfter}[rng.IntN(2)]
 		s.outages = append(s.outages, outage{span(0, longest), connectionError + mishap(rng.IntN(3))})
@@ -90,12 +93,19 @@ func Random(seed uint64, r Relay) Schedule {
 
 // randomMessages returns bursts of messages. Some transactions commit late, but those of one
 // sequence do not overlap.
-func randomMessages(rng *rand.Rand, timeout time.Duration) (list []message) {
+func randomMessages(rng *rand.Rand, client Client, timeout time.Duration) (list []message) {
 	upTo := func(d time.Duration) time.Duration { return 1 + time.Duration(rng.Int64N(int64(d))) }
 	sequences, hasBad := 1+rng.IntN(6), rng.IntN(3) == 0
 	now, busyUntil := time.Duration(0), map[string]time.Duration{}
 	for range 2 + rng.IntN(20) {
 		m := message{sequence: fmt.Sprint("s", rng.IntN(sequences)), topic: fmt.Sprint("t", rng.IntN(3)), latency: upTo(timeout / 20)}
+		if hasBad && rng.IntN(5) == 0 {
+			m.nature = oversized + nature(rng.IntN(4))
+		}
+		if rng.IntN(8) == 0 {
+			m.latency = upTo(timeout / 2)
+		}
+		m = client.adapt(m)
 		if rng.IntN(4) == 0 {
 			now += upTo(timeout)
 		}
@@ -104,9 +114,6 @@ func randomMessages(rng *rand.Rand, timeout time.Duration) (list []message) {
 			m.committed += upTo(timeout)
 		}
 		busyUntil[m.sequence] = m.committed
-		if hasBad && rng.IntN(5) == 0 {
-			m.nature = oversized + nature(rng.IntN(4))
-		}
 		if m.nature == forbidden {
 			m.topic = "forbidden." + m.topic
 		}
@@ -120,7 +127,7 @@ func randomMessages(rng *rand.Rand, timeout time.Duration) (list []message) {
 
 // ForbiddenSubjects has one sequence, in which twenty topics that take nine seconds to fail precede good messages.
 func ForbiddenSubjects() Schedule {
-	s := Schedule{processes: make([][]stop, 1)}
+	s := Schedule{client: jetStream, processes: make([][]stop, 1)}
 	for i := range 20 {
 		s.messages = append(s.messages, message{topic: fmt.Sprint("forbidden.", i), nature: forbidden, latency: 9 * time.Second})
 	}
@@ -133,7 +140,7 @@ func ForbiddenSubjects() Schedule {
 
 // LongOutage has one sequence of three topics, which waits for the broker for four minutes.
 func LongOutage() Schedule {
-	s := Schedule{processes: make([][]stop, 1), outages: []outage{{period{0, 4 * time.Minute}, connectionError}}}
+	s := Schedule{client: jetStream, processes: make([][]stop, 1), outages: []outage{{period{0, 4 * time.Minute}, connectionError}}}
 	for i := range 30 {
 		s.messages = append(s.messages, message{topic: fmt.Sprint("t", i%3), latency: time.Duration(3-i%3) * time.Millisecond})
 	}
@@ -142,7 +149,7 @@ func LongOutage() Schedule {
 
 // DeadTopic has more than a page of sequences that time out twice, two relays, and a good topic.
 func DeadTopic() Schedule {
-	s := Schedule{processes: [][]stop{nil, {{period: period{3 * time.Minute, time.Hour}}}}}
+	s := Schedule{client: keyed, processes: [][]stop{nil, {{period: period{3 * time.Minute, time.Hour}}}}}
 	for i := range 1200 {
 		s.messages = append(s.messages, message{sequence: fmt.Sprint(i), topic: "dead", mishaps: []mishap{lostRequest, lostRequest}})
 	}
@@ -150,4 +157,66 @@ func DeadTopic() Schedule {
 		s.messages = append(s.messages, message{topic: "good", committed: time.Duration(i) * 10 * time.Second, within: time.Minute})
 	}
 	return s
+}
+
+// Stalls returns, by name, schedules in which failures must not keep good messages waiting for long.
+// Their deadlines are for the default settings.
+func Stalls() map[string]Schedule {
+	all := map[string]Schedule{"full queue": fullQueue(), "silent partition": silentPartition()}
+	for _, c := range Clients() {
+		all[c.Name+": error"] = onlyTraffic(c, poisonous)
+		if c.MayIgnore {
+			all[c.Name+": silence"] = onlyTraffic(c, unanswered)
+		}
+	}
+	return all
+}
+
+// aboutParkAfter allows for the jitter of the retries and for the last attempts.
+const aboutParkAfter = 4 * time.Minute
+
+// onlyTraffic has one sequence, in which good messages follow a bad one.
+func onlyTraffic(c Client, bad nature) Schedule {
+	s := Schedule{client: c, processes: make([][]stop, 1), messages: []message{{topic: "t", nature: bad}}}
+	for i := range 5 {
+		s.messages = append(s.messages, message{topic: "t", committed: time.Duration(i) * time.Minute, within: aboutParkAfter})
+	}
+	return s
+}
+
+// fullQueue has one sequence, in which every other message is for a topic that keeps failing.
+func fullQueue() Schedule {
+	s := Schedule{client: jetStream, processes: make([][]stop, 1)}
+	for range 3 {
+		s.messages = append(s.messages, message{topic: "full", nature: poisonous}, message{topic: "good", within: aboutParkAfter})
+	}
+	return s
+}
+
+// silentPartition has 100 messages a second with keys of their own. A third of them time out twice.
+func silentPartition() Schedule {
+	s := Schedule{client: keyed, processes: make([][]stop, 1)}
+	for i := range 4000 {
+		m := message{sequence: fmt.Sprint(i), topic: "t", committed: time.Duration(i) * 10 * time.Millisecond, within: 15 * time.Second}
+		if i%3 == 2 {
+			m.mishaps, m.within = []mishap{lostRequest, lostRequest}, 0
+		}
+		s.messages = append(s.messages, m)
+	}
+	return s
+}
+
+// calm returns the time by which all messages are committed, and all outages and stops are over.
+func (s Schedule) calm() time.Duration {
+	end := s.databaseDown.to
+	for _, m := range s.messages {
+		end = max(end, m.committed)
+	}
+	for _, o := range s.outages {
+		end = max(end, o.to)
+	}
+	for _, stop := range slices.Concat(s.processes...) {
+		end = max(end, stop.to)
+	}
+	return end
 }

@@ -7,7 +7,9 @@ import (
 	"database/sql"
 	"errors"
 	"flag"
+	"fmt"
 	"log/slog"
+	"slices"
 	"strconv"
 	"sync"
 	"testing"
@@ -18,11 +20,13 @@ import (
 // A Relay is the code under test.
 type Relay struct {
 	// Run relays until ctx is done. It passes the ID of each message to send.
-	Run func(ctx context.Context, db *sql.DB, send func(ctx context.Context, id string) error)
-	// Rejected is the error of its client for a forbidden topic.
-	Rejected error
-	// Strict is set if a sequence also waits for a parked message or a forbidden topic.
-	Strict bool
+	Run func(ctx context.Context, db *sql.DB, client Client, send func(ctx context.Context, id string) error)
+	// These are the errors of a client that recognizes a forbidden topic, an answer, and an outage.
+	Rejected, BrokerUp, Outage error
+	// StrictOrder is set if no message may pass one that is still retried.
+	StrictOrder bool
+	// Called is set for an outbox that is not wired. Its sequences also wait for parked messages.
+	Called bool
 
 	Timeout, Hold, ParkAfter time.Duration
 }
@@ -69,6 +73,7 @@ type row struct {
 	calls      int
 	firstCall  time.Duration
 	arrived    bool
+	overtaken  bool // a probe has arrived before it
 	turnedDown bool // its nature has shown
 }
 
@@ -123,7 +128,7 @@ func (w *world) supervise(ctx context.Context, latency time.Duration, stops []st
 		group.Go(func() {
 			db := sql.OpenDB(p)
 			defer db.Close()
-			w.relay.Run(life, db, p.send)
+			w.relay.Run(life, db, w.client, p.send)
 		})
 		waitUntil(s.from)
 		w.mu.Lock()
@@ -145,15 +150,23 @@ var (
 func (p *process) send(ctx context.Context, id string) error {
 	r, fate := p.attempt(id)
 	time.Sleep(r.latency)
-	if fate == connectionError {
+	if fate == connectionError && p.client.seesOutage {
+		return p.relay.Outage
+	} else if fate == connectionError {
 		return errConnection
 	}
 	var err error
 	if fate != lostRequest {
 		err = p.receive(r)
 	}
-	switch {
-	case fate == lostRequest, fate == lostConfirm, r.nature == unanswered:
+	switch isSilent := fate == lostRequest || fate == lostConfirm || r.nature == unanswered; {
+	case isSilent && p.client.pings:
+		time.Sleep(p.relay.Timeout*7/10 - r.latency)
+		if slices.ContainsFunc(p.outages, func(o outage) bool { return o.contains(p.now()) }) {
+			return p.relay.Outage
+		}
+		return fmt.Errorf("timeout: %w", p.relay.BrokerUp)
+	case isSilent:
 		<-ctx.Done()
 		time.Sleep(time.Microsecond) // or the scheduler would choose the relay's error
 		return ctx.Err()
@@ -204,6 +217,9 @@ func (w *world) receive(r *row) error {
 		return errOversized
 	case forbidden:
 		return w.relay.Rejected
+	}
+	if w.client.answers {
+		return w.relay.BrokerUp
 	}
 	return errors.New("unknown error")
 }

@@ -50,8 +50,9 @@ func confluentBus(topic string) bus {
 func asynqBus(queue string) bus {
 	redis := asynq.RedisClientOpt{Network: "unix", Addr: os.Getenv("REDIS_SOCKET")}
 	client, inspector := asynq.NewClient(asynq.RedisClientOpt{Addr: gated("unix", redis.Addr)}), asynq.NewInspector(redis)
+	deadline := time.Now().Add(24 * time.Hour)
 	return bus{func(ctx context.Context, body string) error {
-		task := asynq.NewTaskWithHeaders("order", []byte(body), map[string]string{"h": "v"}, asynq.Queue(queue), asynq.MaxRetry(9))
+		task := asynq.NewTaskWithHeaders("order", []byte(body), map[string]string{"h": "v"}, asynq.Queue(queue), asynq.MaxRetry(9), asynq.Deadline(deadline))
 		delay := time.Duration(0) // only pending tasks are listed in order
 		if body == "paid" {
 			delay = 5 * time.Hour
@@ -65,7 +66,7 @@ func asynqBus(queue string) bus {
 			if tasks := append(scheduled, pending...); len(tasks) > 0 {
 				t := tasks[0]
 				check(inspector.DeleteTask(queue, t.ID))
-				return fmt.Sprintln(t.Type, string(t.Payload), t.Headers, t.MaxRetry, t.Timeout, time.Until(t.NextProcessAt).Round(time.Hour)), t.ID
+				return fmt.Sprintln(t.Type, string(t.Payload), t.Headers, t.MaxRetry, t.Timeout, t.Deadline, time.Until(t.NextProcessAt).Round(time.Hour)), t.ID
 			}
 		}
 	}}
