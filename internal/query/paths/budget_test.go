@@ -77,3 +77,52 @@ func TestWatchedFunctionIsNotReentered(t *testing.T) {
 		t.Errorf("%d steps with recursion, %d without", steps[true], steps[false])
 	}
 }
+
+// TestSharedTransactionHelper checks that neither many users of one helper, nor a Begin that
+// calls itself to try again, use up a bound.
+func TestSharedTransactionHelper(t *testing.T) {
+	src := `
+		func begin(tries int) (*sql.Tx, error) {
+			tx, err := db.Begin()
+			if err != nil && tries > 0 { return begin(tries - 1) }
+			return tx, err
+		}
+		func lock(tx *sql.Tx) error { _, err := tx.Exec("SELECT pg_advisory_xact_lock(1)"); return err }
+		func once(f func(*sql.Tx) error) (err error) {
+			tx, err := begin(3)
+			if err != nil { return err }
+			defer func() { if err != nil { tx.Rollback() } else { err = tx.Commit() } }()
+			if err := lock(tx); err != nil { return err }
+			return f(tx)
+		}
+		func inTx(f func(*sql.Tx) error) (err error) {
+			for range 3 { if err = once(f); err == nil { break } }
+			return err
+		}
+	`
+	const users = 500
+	for i := range users {
+		src += fmt.Sprintf(`func use%d() {
+			if inTx(func(tx *sql.Tx) error { _, err := tx.Exec("DELETE FROM orders"); return err }) == nil { send() }
+		}`+"\n", i)
+	}
+	p := enginetest.Build(t, src+helpers).Program
+	w := paths.NewWalker(p, dualWrite{})
+	w.Limits = new(limit.Log)
+	if w.WalkAll(); len(w.Limits.Hits()) > 0 {
+		t.Errorf("limits were reached: %v", w.Limits.Hits())
+	}
+	inside := 0
+	for f := range p.IR.All() {
+		if !strings.HasPrefix(f.Name, "use") || f.Parent == "" {
+			continue
+		}
+		path := []paths.Frame{p.IR.Funcs[f.Parent].CallSites()[0], f.CallSites()[0]}
+		if paths.TransactionsOf(p).Place(path) == paths.Inside {
+			inside++
+		}
+	}
+	if inside != users {
+		t.Errorf("%d of %d writes are known to be in a transaction", inside, users)
+	}
+}

@@ -125,6 +125,11 @@ func (t *summaryTable) solve(e *summaryEntry, walk func() *funcSummary) *funcSum
 	return e.value
 }
 
+// isUnsolved reports whether r is the provisional summary of a recursive function.
+func (t *summaryTable) isUnsolved(r *funcSummary) bool {
+	return slices.ContainsFunc(t.unsolved, func(e *summaryEntry) bool { return e.value == r })
+}
+
 // countWalk abandons the unsolved functions if their recursion takes too long to converge.
 func (t *summaryTable) countWalk(recursive bool) {
 	switch {
@@ -391,7 +396,10 @@ func (w *Walker) applyExit(act *activation, s *State, n *ir.Node, cells []*ir.Va
 		begun := in
 		begun.id, begun.nested = out.Txs[k].id, 0
 		if act.run != nil && !in.Outer {
-			begun.begun = in.begun.int(n.ID)
+			if w.summaries.isUnsolved(r) { // each round of a recursion would add a call, and it would never converge
+				begun.begun = 0
+			}
+			begun.begun = begun.begun.int(n.ID)
 		}
 		out.Txs[k] = begun
 		if parent, ok := back.get(in.nested - 1); ok {

@@ -234,9 +234,10 @@ func (w *Walker) walk(callee target, entry *State, params, free []value, root, a
 	})
 }
 
-// skipped returns the summary of a call that is not walked: it returns with no effect.
+// skipped returns the summary of a call that is not walked: it returns with no effect, and its
+// result may hold a transaction.
 func skipped(s *State) *funcSummary {
-	return &funcSummary{input: s, returns: summarize(exit{state: s})}
+	return &funcSummary{input: s, returns: summarize(exit{state: s}), losesTx: true}
 }
 
 // noExits is the summary that a recursive call uses until the first walk of its function ends.
