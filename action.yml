@@ -11,7 +11,7 @@ inputs:
     description: The packages to lint, separated by spaces or newlines
     default: ./...
   compare:
-    description: Report only what the change breaks since this revision, or since merge-base; needs a checkout with fetch-depth 0
+    description: Report only what the change breaks since this revision; the keyword merge-base takes it from the pull request, push or merge queue; needs a checkout with fetch-depth 0
     default: ""
   new-from:
     description: Report only what touches lines changed since this revision, or since merge-base; needs a checkout with fetch-depth 0

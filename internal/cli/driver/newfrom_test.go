@@ -28,6 +28,8 @@ func committed(t *testing.T, dir string) {
 func TestNewFrom(t *testing.T) {
 	dir := shop(t, 2)
 	committed(t, dir)
+	t.Setenv("GITHUB_EVENT_NAME", "") // the event of a CI job is about another repository
+	t.Setenv("GITHUB_BASE_REF", "")
 	for _, rev := range []string{"HEAD", "merge-base", "main..."} {
 		expectRun(t, dir, exitClean, "no findings in 3 packages; 4 where nothing changed", "-new-from", rev)
 	}

@@ -11,8 +11,8 @@ import (
 	"strings"
 )
 
-// MergeBase stands for the commit at which HEAD left the branch that it goes back
-// to.
+// MergeBase stands for the commit on which the change builds: the one that the CI event
+// names, or else the one at which HEAD left the target branch.
 const MergeBase = "merge-base"
 
 // git runs git's plumbing in a directory. None of the commands changes anything.
@@ -82,15 +82,13 @@ func (g git) since(ctx context.Context, tree string, pathspecs []string) (*Chang
 	if err != nil {
 		return nil, err
 	}
-	others, err := g.run(ctx, append([]string{"ls-files", "--others", "--exclude-standard", "-z", "--"}, pathspecs...)...)
+	others, err := g.files(ctx, append([]string{"ls-files", "--others", "--exclude-standard", "-z", "--"}, pathspecs...)...)
 	if err != nil {
 		return nil, err
 	}
-	c := &Changes{files: map[string]*file{}}
-	for _, name := range strings.Split(string(others), "\x00") {
-		if name != "" {
-			c.files[g.abs(name)], c.Untracked = &file{whole: true}, append(c.Untracked, g.abs(name))
-		}
+	c := &Changes{files: map[string]*file{}, Untracked: others}
+	for _, name := range others {
+		c.files[name] = &file{whole: true}
 	}
 	return c, c.read(g.dir, string(patch))
 }
@@ -100,25 +98,55 @@ func (g git) commit(ctx context.Context, rev string) (string, error) {
 	if strings.HasPrefix(rev, "-") {
 		return "", fmt.Errorf("%s is no revision", rev)
 	}
-	branch, forked := strings.CutSuffix(rev, "...")
 	if rev == MergeBase {
-		forked = true
-		if branch = g.target(ctx); branch == "" {
-			return "", g.unlessShallow(ctx, "the target branch", errors.New(`no branch to compare with is known here: name it, as in "origin/dev..."`))
-		}
+		return g.mergeBase(ctx)
 	}
-	commit, err := g.word(ctx, "rev-parse", "--verify", "--quiet", branch+"^{commit}")
-	if err != nil {
+	branch, forked := strings.CutSuffix(rev, "...")
+	switch commit := g.resolve(ctx, branch); {
+	case commit == "":
 		return "", g.unlessShallow(ctx, branch, fmt.Errorf("git knows no revision %s", branch))
-	}
-	if !forked {
+	case !forked:
 		return commit, nil
+	case g.isMergeRequestTarget(ctx, commit):
+		return g.eventCommit(ctx, mergeRequestBase(g.environ))
+	default:
+		return g.forkPoint(ctx, commit, branch)
 	}
+}
+
+// resolve returns the hash of the commit that rev names, or "".
+func (g git) resolve(ctx context.Context, rev string) string {
+	if rev == "" || strings.HasPrefix(rev, "-") {
+		return ""
+	}
+	commit, _ := g.word(ctx, "rev-parse", "--verify", "--quiet", rev+"^{commit}")
+	return commit
+}
+
+// forkPoint returns the merge base of HEAD and the given commit of a branch.
+func (g git) forkPoint(ctx context.Context, commit, branch string) (string, error) {
 	base, err := g.word(ctx, "merge-base", commit, "HEAD")
 	if err != nil {
-		return "", g.unlessShallow(ctx, "the merge base with "+branch, fmt.Errorf("HEAD and %s have %w", branch, ErrUnrelated))
+		err = fmt.Errorf("HEAD and %s have %w", branch, ErrUnrelated)
+		return "", g.unlessShallow(ctx, "the merge base with "+branch, err)
 	}
 	return base, nil
+}
+
+func (g git) emptyTree(ctx context.Context) (string, error) {
+	return g.word(ctx, "hash-object", "-t", "tree", "--stdin")
+}
+
+// files returns the absolute names of the files that a command lists with -z.
+func (g git) files(ctx context.Context, args ...string) ([]string, error) {
+	out, err := g.run(ctx, args...)
+	var names []string
+	for name := range strings.SplitSeq(string(out), "\x00") {
+		if name != "" {
+			names = append(names, g.abs(name))
+		}
+	}
+	return names, err
 }
 
 // ErrUnrelated is wrapped by the error for two histories without a merge base.
@@ -136,34 +164,6 @@ func (g git) unlessShallow(ctx context.Context, missing string, err error) error
 func (g git) isShallow(ctx context.Context) bool {
 	answer, _ := g.word(ctx, "rev-parse", "--is-shallow-repository")
 	return answer == "true"
-}
-
-// target is the branch that a change goes to: the one that the CI server names,
-// else origin's default one, else main or master. It is "" where there is none.
-func (g git) target(ctx context.Context) string {
-	var list []string
-	for _, name := range []string{"GITHUB_BASE_REF", "CI_MERGE_REQUEST_TARGET_BRANCH_NAME", "CHANGE_TARGET"} {
-		if value := lookup(g.environ, name); value != "" {
-			list = append(list, "refs/remotes/origin/"+value, "refs/heads/"+value)
-		}
-	}
-	if len(list) > 0 && g.isShallow(ctx) {
-		return g.firstKnown(ctx, list) // the clone's only branch may be the change itself
-	}
-	if head, err := g.word(ctx, "symbolic-ref", "--quiet", "refs/remotes/origin/HEAD"); err == nil {
-		list = append(list, head)
-	}
-	list = append(list, "refs/remotes/origin/main", "refs/remotes/origin/master", "refs/heads/main", "refs/heads/master")
-	return g.firstKnown(ctx, list)
-}
-
-func (g git) firstKnown(ctx context.Context, refs []string) string {
-	for _, ref := range refs {
-		if _, err := g.word(ctx, "rev-parse", "--verify", "--quiet", ref+"^{commit}"); err == nil {
-			return ref
-		}
-	}
-	return ""
 }
 
 // lookup reads a variable of an environment; the last setting counts.

@@ -5,6 +5,7 @@ import (
 	"context"
 	"os"
 	"path/filepath"
+	"slices"
 	"strconv"
 	"strings"
 
@@ -13,12 +14,34 @@ import (
 
 // A Revision is a commit, described by how it differs from the work tree.
 type Revision struct {
+	// Commit is the full hash, or "" before the first commit.
+	Commit string
 	// Files takes the tracked files of the work tree back to the revision.
 	Files textfile.Overlay
 	// Missing lists the changed files whose old contents the clone lacks. They count as unchanged.
 	Missing []string
 	// Lines are the lines that have changed since.
 	Lines *Changes
+
+	git git
+}
+
+// GoFiles returns the Go files that the revision has below dir.
+func (r *Revision) GoFiles(ctx context.Context, dir string) []string {
+	g := r.git
+	g.dir = dir
+	names, _ := g.files(ctx, "ls-tree", "-r", "-z", "--name-only", r.Commit) // it fails before the first commit
+	return slices.DeleteFunc(names, func(name string) bool { return filepath.Ext(name) != ".go" })
+}
+
+// Ignored returns the Go files of the work tree that git ignores, and whose history it thus lacks.
+func (r *Revision) Ignored(ctx context.Context) ([]string, error) {
+	return r.git.files(ctx, "ls-files", "--others", "--ignored", "--exclude-standard", "-z", "--", "*.go")
+}
+
+// InCommitHook reports whether environ is that of a hook which git or pre-commit runs.
+func InCommitHook(environ []string) bool {
+	return lookup(environ, "GIT_INDEX_FILE") != "" || lookup(environ, "PRE_COMMIT") != ""
 }
 
 // Revert reads a revision, which is written as for [Since]. Before the first commit, HEAD has no files.
@@ -29,7 +52,7 @@ func Revert(ctx context.Context, dir string, environ []string, rev string) (*Rev
 	}
 	tree, err := g.commit(ctx, rev)
 	if err != nil && rev == "HEAD" {
-		tree, err = g.word(ctx, "hash-object", "-t", "tree", "--stdin") // the empty tree
+		tree, err = g.emptyTree(ctx)
 	}
 	if err != nil {
 		return nil, err
@@ -38,8 +61,8 @@ func Revert(ctx context.Context, dir string, environ []string, rev string) (*Rev
 	if err != nil {
 		return nil, err
 	}
-	r := &Revision{Files: textfile.Overlay{}}
-	pathspecs := []string{"*.go", "*.sql"}
+	r := &Revision{Commit: g.resolve(ctx, tree), Files: textfile.Overlay{}, git: g}
+	pathspecs := []string{"*.go", "*.sql", "*.pgsql", "*.psql", ":(glob)**/go.mod"}
 	var names, objects []string
 	// An entry is ":OLDMODE NEWMODE OLDOBJECT NEWOBJECT STATUS", followed by the name.
 	for entries := strings.Split(string(raw), "\x00"); len(entries) >= 2; entries = entries[2:] {
@@ -50,6 +73,7 @@ func Revert(ctx context.Context, dir string, environ []string, rev string) (*Rev
 			names, objects = append(names, entries[1]), append(objects, fields[2])
 		}
 	}
+	inRevision := map[string]bool{}
 	for i, old := range g.blobs(ctx, objects) {
 		file := g.abs(names[i])
 		switch now, err := os.ReadFile(file); {
@@ -58,9 +82,14 @@ func Revert(ctx context.Context, dir string, environ []string, rev string) (*Rev
 		case err != nil, !bytes.Equal(now, old): // diff-index also lists the files that were only touched
 			r.Files[file] = old
 		}
+		inRevision[file] = true
 	}
-	r.Lines, err = g.since(ctx, tree, pathspecs)
-	return r, err
+	if r.Lines, err = g.since(ctx, tree, pathspecs); err != nil {
+		return nil, err
+	}
+	// A file that has only been taken out of the index is not new.
+	r.Lines.Untracked = slices.DeleteFunc(r.Lines.Untracked, func(file string) bool { return inRevision[file] })
+	return r, nil
 }
 
 func (g git) abs(name string) string { return filepath.Join(g.dir, filepath.FromSlash(name)) }
