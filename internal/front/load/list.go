@@ -125,6 +125,8 @@ func (cfg Config) buildFlags() []string {
 	}
 	if cfg.modFile != "" {
 		flags = append(flags, "-mod=mod", "-modfile="+cfg.modFile)
+	} else if cfg.skipsVendor {
+		flags = append(flags, "-mod=readonly")
 	}
 	return flags
 }

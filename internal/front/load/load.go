@@ -50,6 +50,8 @@ type Config struct {
 
 	// modFile, if set, is a copy of go.mod that the go command may update.
 	modFile string
+	// skipsVendor takes the dependencies from the module cache, even if there is a vendor directory.
+	skipsVendor bool
 }
 
 // Package is a package that was read with function bodies.

@@ -12,9 +12,14 @@ import (
 )
 
 // ListUntidy is like [List]. If go.mod or go.sum needs an update, it lets the go command
-// update copies of them.
+// update copies of them. It also accepts an overlay that does not fit the vendor directory.
 func ListUntidy(ctx context.Context, cfg Config) (Graph, error) {
 	g, err := List(ctx, cfg)
+	if len(cfg.Overlay) > 0 && g.failsWith(err, blamesVendor) {
+		if vendored, ok := listVendored(ctx, cfg); ok {
+			return vendored, nil
+		}
+	}
 	goMod := filepath.Join(moduleRoot(cfg.Dir), "go.mod")
 	// A missing requirement is taken from the go.mod on disk, if the overlay has another.
 	if g.failsWith(err, needsUpdate) || cfg.Overlay[goMod] != nil && g.failsWith(err, lacksRequirement) {
