@@ -23,11 +23,8 @@ func TestCommand(t *testing.T) {
 	bin := t.TempDir()
 	goCommand(t, "build", "-buildvcs=false", "-o", bin, "github.com/deliverylint/deliverylint/cmd/deliverylint")
 	goCommand(t, "list", "-C", copyService(t, "service"), "./...") // downloads the requirements
-	wired := t.TempDir()
-	if err := os.CopyFS(wired, os.DirFS("testdata/v3/wired")); err != nil {
-		t.Fatal(err)
-	}
-	goCommand(t, "list", "-C", wired, "-deps", "./...")
+	goCommand(t, "list", "-C", copyDir(t, "testdata/v3/wired"), "-deps", "./...")
+	goCommand(t, "list", "-C", copyDir(t, "testdata/answers/shop"), "-deps", "./...")
 	vars := []string{"GOPROXY=off", "BIN=" + bin, "PATH=" + bin + string(filepath.ListSeparator) + os.Getenv("PATH")}
 	vars = append(vars, "GOGC="+os.Getenv("GOGC"))
 	for _, name := range []string{"GOCACHE", "GOMODCACHE", "GOTOOLCHAIN", "CGO_ENABLED", "GOFLAGS"} {
@@ -38,6 +35,17 @@ func TestCommand(t *testing.T) {
 	t.Run("v3", func(t *testing.T) { runScripts(t, "testdata/v3", "testdata/v3", vars) })
 	t.Run("v4", func(t *testing.T) { runScripts(t, "testdata/v4", "testdata/v4", vars) })
 	t.Run("v5", func(t *testing.T) { runScripts(t, "testdata/v5", "testdata/v5", vars) })
+	t.Run("answers", func(t *testing.T) { runScripts(t, "testdata/answers", "testdata/answers", vars) })
+}
+
+// copyDir returns a copy of dir that is outside this module's workspace.
+func copyDir(t *testing.T, dir string) string {
+	t.Helper()
+	copied := t.TempDir()
+	if err := os.CopyFS(copied, os.DirFS(dir)); err != nil {
+		t.Fatal(err)
+	}
+	return copied
 }
 
 // runScripts runs each script of dir in a copy of the folder files.

@@ -42,6 +42,9 @@
 // -compare HEAD -f json on them, and the comments that accept them. Its wired service
 // has two programs with a route each, and rows.sql includes rows of a rejected topic.
 //
+// testdata/answers/shop is examples/shop of commit a7e1b8de, after its declare -w. Beside it
+// is the file that each release wrote when all its questions were answered with fine.
+//
 // action.yml and hooks.yml are the interfaces of a commit's GitHub action and
 // pre-commit hooks. The outbox and inbox tables need database servers and are
 // tested in test/scaffold.

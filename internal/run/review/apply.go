@@ -165,6 +165,7 @@ func (r *Run) match(key answers.Key, list []*subject) {
 			moved = append(moved, e)
 		}
 	}
+	moved = slices.DeleteFunc(moved, func(e *answers.Entry) bool { return r.matchReworded(e, list) })
 	for _, e := range moved {
 		for _, s := range list {
 			if s.stored == nil && s.Verdict != verdict.Safe && overlap(s.entry.Effects, e.Effects) {
