@@ -20,11 +20,13 @@ import (
 	"database/sql"
 
 	"github.com/nats-io/nats.go"
+	"github.com/segmentio/kafka-go"
 )
 
 var (
 	db *sql.DB
 	js nats.JetStreamContext
+	_  kafka.Message
 )
 `
 	insert  = "if _, err := db.Exec(`INSERT INTO @_rentals (id) VALUES ($1)`, id); err != nil { return err }\n"
@@ -54,6 +56,18 @@ func settle(onFailure string) string {
 	return "(m *nats.Msg) {\nif _, err := db.Exec(`DELETE FROM @_loans WHERE id = $1`, m.Data); err != nil {\n" + onFailure + "\nreturn\n}\nm.Ack()\n}"
 }
 
+// acking returns a function that subscribes a handler which acks even if work fails.
+func acking(name, work string) string {
+	return "func " + name + "() {\njs.Subscribe(`@." + work + "`, func(m *nats.Msg) {\n" +
+		"if err := " + work + "(string(m.Data)); err != nil { println(err) }\nm.Ack()\n}, nats.ManualAck())\n}\n"
+}
+
+// producer returns a Kafka writer with the given options, and a function that publishes through it.
+func producer(options string) string {
+	return "var w *kafka.Writer\nfunc Connect() { w = &kafka.Writer{Topic: `@`, " + options + "} }\n" +
+		"func Send(id string) error { return w.WriteMessages(nil, kafka.Message{Value: []byte(id)}) }\n"
+}
+
 func TestCompare(t *testing.T) {
 	var (
 		dualWrite = fn("Open", insert, publish)
@@ -62,6 +76,12 @@ func TestCompare(t *testing.T) {
 		lostAck   = subscribe("func" + settle("m.Ack()"))
 		repeated  = handler + fn("OnPaid", credit)
 		guarded   = strings.NewReplacer("+ 1", "+ 1, status = 'paid'", "$1", "$1 AND status = 'pending'").Replace(credit)
+		committed = strings.Replace(outbox, "if err := enqueue(tx, id); err != nil { return err }\n", "", 1)
+		route     = fn("Route", "if id == `` { return Open(id) }\n", call("Renew"))
+		twoEvents = fn("Open", insert, publish, other(publish))
+		checked   = "var seen bool\n" +
+			"if err := db.QueryRow(`SELECT EXISTS (SELECT 1 FROM @_inbox WHERE id = $1)`, id).Scan(&seen); err != nil || seen {" +
+			"return err }\n" + credit + strings.Replace(insert, "rentals", "inbox", 1)
 	)
 	// want lists the functions with a new finding, and then the status of each one that is gone.
 	cases := []struct{ name, old, now, want string }{
@@ -76,7 +96,13 @@ func TestCompare(t *testing.T) {
 		{"named", lostAck, subscribe("onReturned") + "func onReturned" + settle("m.Ack()"), ""},
 		{"helper", repeated, handler + fn("HandlePaid", call("add")) + fn("add", credit), ""},
 		{"split", handler + fn("OnPaid", "if id == `` {\n", credit, "}\n"), handler + fn("OnPaid") + handler + fn("OnGift", credit), ""},
+		{"category", dualWrite, fn("Open", committed, publish), ""},
+		{"rule", repeated, handler + fn("OnPaid", checked), ""},
+		{"extended", acking("Run", "work") + fn("work", insert),
+			acking("Start", "work") + fn("work", other(insert), insert), ""},
 
+		{"untouched", acking("Run", "work") + fn("work", call("keep")) + fn("keep", insert),
+			acking("Run", "work") + fn("work", publish) + fn("keep", insert) + acking("More", "keep"), "More$1"},
 		{"second", dualWrite, fn("Renew", insert, publish) + dualWrite, "Renew"},
 		{"twice", repeated, handler + fn("OnGift", credit) + handler + fn("OnPaid", call("add")) + fn("add", credit), "OnGift"},
 		{"branch", fn("Open", "println(1)\n", insert, "println(2)\n", publish, "println(3)\n"),
@@ -90,9 +116,17 @@ func TestCompare(t *testing.T) {
 		{"joined", fn("Open", strings.Replace(outbox, "tx.Exec", "db.Exec", 1)) + enqueue, fn("Open", outbox) + enqueue, "repaired"},
 		{"nak", lostAck, subscribe("func" + settle("m.Nak()")), "repaired"},
 		{"condition", repeated, handler + fn("HandlePaid", guarded), "repaired"},
+		{"setting", producer(""), producer("RequiredAcks: kafka.RequireAll"), "repaired"},
 		{"feature", dualWrite + fn("Renew", insert, publish), dualWrite, "removed"},
 		{"consumer", lostAck, "", "removed"},
 		{"silent", dualWrite, fn("Open", insert), "removed"},
+		{"neighbor", route + dualWrite + fn("Renew", insert, other(publish)),
+			route + fn("Open", outbox) + enqueue + fn("Renew", insert), "repaired removed"},
+		{"oneoftwo", twoEvents, fn("Open", strings.Replace(outbox, "(tx, id)", "(tx, `@.fined`)", 1)) + enqueue,
+			"repaired removed"},
+		{"which", twoEvents, fn("Open", outbox) + enqueue, "not-proven"},
+		{"column", repeated, handler + fn("OnPaid", strings.Replace(credit, "balance = balance + 1", "seen = true", 1)),
+			"removed"},
 		{"stateless", dualWrite, fn("Open", publish), "removed"},
 		{"comment", dualWrite, fn("Open", insert, "//deliverylint:ignore publishoutsidetx readers poll\n", publish), "suppressed"},
 		{"first", dualWrite, fn("Open", publish, insert), "not-proven"},
@@ -182,8 +216,8 @@ func git(t *testing.T, dir string, commands ...string) {
 	}
 }
 
-// TestCompareUsesCache checks that a revision is not even listed if a plain run, or the hook
-// before its commit, has analyzed its files.
+// TestCompareUsesCache checks that a revision is not even listed if the hook
+// before its commit has analyzed its files.
 func TestCompareUsesCache(t *testing.T) {
 	listings := 0
 	cfg := deliverylint.Config{Dir: moduleWithLibraries(t), CacheDir: t.TempDir(), Progress: func(status string) {
@@ -191,6 +225,7 @@ func TestCompareUsesCache(t *testing.T) {
 			listings++
 		}
 	}}
+	cfg.Compare = "HEAD"
 	writePackage(t, cfg.Dir, "p", "")
 	for i, edit := range []func(){
 		func() { writePackage(t, cfg.Dir, "p", handler+fn("OnOpened", insert)) },
@@ -202,9 +237,8 @@ func TestCompareUsesCache(t *testing.T) {
 		commitAll(t, cfg.Dir)
 		edit()
 		git(t, cfg.Dir, "add -A")
-		if report, err := deliverylint.Run(t.Context(), cfg); err != nil || report.Packages != 1 || listings != i+1 {
+		if report, err := deliverylint.Run(t.Context(), cfg); err != nil || report.Packages != 1 || listings != i+2 {
 			t.Fatalf("run %d: %v, %d packages, %d listings", i+1, err, report.Packages, listings)
 		}
-		cfg.Compare = "HEAD"
 	}
 }

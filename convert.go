@@ -23,7 +23,7 @@ func newReport(r *runner.Result) Report {
 		Warnings: r.Warnings,
 		Packages: r.Packages, Publishes: r.Publishes, Handlers: r.Handlers,
 		Baselined: r.Baselined, Unchanged: r.Unchanged,
-		Stats: newStats(r.Stats),
+		Comparison: newComparison(r.Account), Stats: newStats(r.Stats),
 	}
 }
 

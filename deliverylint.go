@@ -49,7 +49,8 @@ type Config struct {
 	// NewFrom omits findings that touch no line changed since this git revision.
 	NewFrom string
 	// Compare omits the findings that the code has at this git revision too, even if they
-	// have moved, and fills [Report.Gone]. Modules without a relevant change are not analyzed.
+	// have moved, and fills [Report.Comparison] and [Report.Gone].
+	// Modules without a relevant change are not analyzed.
 	Compare string
 	// ErrorsOnly omits findings of tier [TierWarning].
 	ErrorsOnly bool
@@ -106,6 +107,11 @@ func run(ctx context.Context, cfg Config) (Report, error) {
 		limited, cancel = runner.WithTimeout(ctx, cfg.Timeout)
 		defer cancel()
 	}
+	return runner.Bounded(limited, rc, func(rc runner.Config) (Report, error) { return analyze(ctx, limited, cfg, rc) })
+}
+
+// analyze does the work of [Run]. limited is ctx with the timeout.
+func analyze(ctx, limited context.Context, cfg Config, rc runner.Config) (Report, error) {
 	all, err := runner.Analyze(limited, rc)
 	if err != nil && runner.TimedOut(limited) {
 		return Report{}, fmt.Errorf("%w: no rule finished for any package", context.Cause(limited))

@@ -16,6 +16,8 @@ import (
 type Report struct {
 	// Findings are sorted by position.
 	Findings []Finding
+	// Comparison is nil unless Config.Compare is set.
+	Comparison *Comparison
 	// Notes are the changes since Config.Compare that deserve a look, but should not fail a build.
 	Notes []Finding
 	// Gone says what became of the findings that only Config.Compare has.

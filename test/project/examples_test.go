@@ -38,7 +38,7 @@ func TestGuideChange(t *testing.T) {
 	dir := commitCopy(t, "examples/shop")
 	from, to, _ := strings.Cut(strings.Trim(samples(t, "docs/guide.md", "diff")[0], "-\n"), "\n+")
 	replaceIn(t, filepath.Join(dir, "internal/orders/orders.go"), from, to)
-	out, passed := runCommand(t, "-C", dir, "-cache=off", "-compare=HEAD", "-f=github", "./...")
+	out, passed := runCommand(t, "-C", dir, "-cache=off", "-compare=HEAD", "./...")
 	if want := samples(t, "docs/guide.md", "text")[1]; passed || !strings.Contains(out, want) {
 		t.Errorf("the run does not fail with\n%s\nbut prints\n%s", want, out)
 	}

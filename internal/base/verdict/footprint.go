@@ -11,6 +11,9 @@ type Footprint struct {
 	// Operations are the effects without their columns, and Work the durable ones as far as their
 	// calls alone show, with one verb for all writes.
 	Operations, Work []Operation
+	// Columns are those that its writes assign. Constants are the constant arguments on the way
+	// to a publish or an outbox write, which may include the name of the event.
+	Columns, Constants []string
 	// Entries are the nearest handlers, endpoints or uncalled functions from which the site is
 	// reached. A function literal is its declared function followed by "$".
 	Entries []string

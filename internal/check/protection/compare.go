@@ -1,8 +1,10 @@
 package protection
 
 import (
+	"context"
 	"fmt"
 	"slices"
+	"strings"
 )
 
 // A Loss is a protection that the old revision had and the new one lacks.
@@ -17,6 +19,11 @@ type Loss struct {
 	// Related holds other places at which the change may have been made, and Former such
 	// places of the old revision.
 	Related, Former []Call
+	// Partners holds the paths of the steps that share its transaction.
+	Partners []Call
+	// IsUnread reports whether the step can no longer be read, so that nothing is known of its
+	// protections. Only Subject and Former are then set.
+	IsUnread bool
 	// Table is set if the change is in the definition of that table.
 	Table string
 	// IsNote reports whether such a change is too often harmless to fail a build.
@@ -52,19 +59,47 @@ type comparison struct {
 }
 
 // Compare returns the protections of old that now lacks. A loss in shared code is listed for each flow.
-func Compare(old, now []Flow) []Loss {
+// It stops early if ctx is done.
+func Compare(ctx context.Context, old, now []Flow) []Loss {
 	losses := stoppedRelays(old, now)
 	for i, j := range matchFlows(old, now).forward {
-		if j < 0 || now[j].isPartOf(&old[i]) {
-			continue
+		if ctx.Err() != nil {
+			return nil
 		}
-		c := &comparison{old: &old[i], now: &now[j], matching: matchSteps(&old[i], &now[j])}
-		for step := range c.old.Steps {
-			c.compareStep(&c.old.Steps[step], c.successor(step))
+		switch {
+		case j < 0:
+			losses = append(losses, compareWithCaller(&old[i], now)...)
+		case !now[j].isPartOf(&old[i]):
+			c := &comparison{old: &old[i], now: &now[j], matching: matchSteps(&old[i], &now[j])}
+			for step := range c.old.Steps {
+				c.compareStep(&c.old.Steps[step], c.successor(step))
+			}
+			losses = append(losses, c.losses...)
 		}
-		losses = append(losses, c.losses...)
 	}
 	return losses
+}
+
+// compareWithCaller compares a flow whose entry point has gained a caller, as it does if that
+// caller did not compile before. Only the conditions of its statements mean the same in both.
+func compareWithCaller(old *Flow, now []Flow) []Loss {
+	var nearest *Flow
+	for j := range now {
+		if f := &now[j]; old.isPartOf(f) && (nearest == nil || len(f.Calls) < len(nearest.Calls)) {
+			nearest = f
+		}
+	}
+	if nearest == nil {
+		return nil
+	}
+	c := &comparison{old: old, now: nearest, matching: matchSteps(old, nearest)}
+	for step := range old.Steps {
+		was, is := &old.Steps[step], c.successor(step)
+		if is != nil && strings.HasSuffix(functions(c.now, is), functions(old, was)) {
+			c.compareConditions(was, is)
+		}
+	}
+	return c.losses
 }
 
 func (c *comparison) compareStep(was, is *Step) {
@@ -72,6 +107,7 @@ func (c *comparison) compareStep(was, is *Step) {
 	if is == nil {
 		c.missingOutbox(was)
 		c.missingClaim(was)
+		c.unreadWrite(was)
 		return
 	}
 	c.compareTransaction(was, is)
@@ -95,7 +131,20 @@ func (c *comparison) successor(step int) *Step {
 
 func (c *comparison) report(at *Step, l Loss) {
 	l.Subject, l.Path = at.String(), c.now.callsOf(at)
+	for _, j := range at.Partners {
+		l.Partners = append(l.Partners, c.now.callsOf(&c.now.Steps[j])...)
+	}
 	c.losses = append(c.losses, l)
+}
+
+// unreadWrite reports a write that is missing while the flow has gained code that cannot be read.
+func (c *comparison) unreadWrite(was *Step) {
+	if !was.Role.writes() || was.Target == "" || c.gains(func(s *Step) bool { return s.Target == was.Target }) {
+		return
+	}
+	if c.now.Unread > c.old.Unread || c.gains(func(s *Step) bool { return s.Role.writes() && s.Target == "" }) {
+		c.losses = append(c.losses, Loss{IsUnread: true, Subject: was.String(), Former: c.old.callsOf(was)})
+	}
 }
 
 // gains reports whether a step satisfies has that is new, or did not before.

@@ -201,6 +201,9 @@ var changes = []struct{ name, want, body string }{
 
 	{"condition moved into CASE", "", exec("UPDATE orders# SET version = "+
 		"<<$2 WHERE id = $1 AND version < $2~CASE WHEN version < $2 THEN $2 ELSE version END WHERE id = $1>>", "id, v")},
+	{"condition gone below a new caller", "assignstate: it does not", "<<return nil~return set#(id, v)>> }\n" +
+		"func set#(id string, v int) error {" +
+		exec("UPDATE orders# SET version = $2 WHERE id = $1<< AND version < $2~>>", "id, v")},
 	{"earlier change committed", "checkthenact: it runs", begin + payInTx + expire},
 	{"only a lock committed", "", "db." + pay + ";" + begin + load + expire},
 	{"consumer started first", "", "<<db." + pay + "; go run#()~go run#(); db." + pay + ">>; return nil }\n" +
@@ -236,7 +239,7 @@ func revision(t *testing.T, side, name string) []protection.Flow {
 func TestCompare(t *testing.T) {
 	old := revision(t, "$1", "f")
 	got := map[string][]string{}
-	for _, l := range protection.Compare(old, revision(t, "$2", "f")) {
+	for _, l := range protection.Compare(t.Context(), old, revision(t, "$2", "f")) {
 		if len(strings.Fields(l.Message())) > 24 {
 			t.Errorf("more than 24 words: %s", l.Message())
 		}
@@ -251,10 +254,10 @@ func TestCompare(t *testing.T) {
 			t.Errorf("%s: got %q, want %q", c.name, losses, c.want)
 		}
 	}
-	if losses := protection.Compare(old, revision(t, "$1", "renamed")); len(losses) > 0 {
+	if losses := protection.Compare(t.Context(), old, revision(t, "$1", "renamed")); len(losses) > 0 {
 		t.Errorf("renaming every function loses %v", losses)
 	}
-	if losses := protection.Compare(old, revision(t, "$2", "renamed")); !slices.ContainsFunc(losses, func(l protection.Loss) bool { return l.Path[0].Function == "renamed0" }) {
+	if losses := protection.Compare(t.Context(), old, revision(t, "$2", "renamed")); !slices.ContainsFunc(losses, func(l protection.Loss) bool { return l.Path[0].Function == "renamed0" }) {
 		t.Errorf("a rename hides the loss of %q", changes[0].name)
 	}
 }
@@ -267,7 +270,7 @@ func TestStoppedRelay(t *testing.T) {
 	}
 	old := flows(`go relay(""); store("")`)
 	for main, want := range map[string]int{`store("")`: 1, ``: 0, `store(""); go func() { relay("") }()`: 0} {
-		if got := protection.Compare(old, flows(main)); len(got) != want {
+		if got := protection.Compare(t.Context(), old, flows(main)); len(got) != want {
 			t.Errorf("with %q: got %v, want %d losses", main, got, want)
 		}
 	}
@@ -305,7 +308,7 @@ func TestManyGuards(t *testing.T) {
 		step := protection.Step{Verb: "update", Path: []int{0}, Guards: more, Branches: len(more)}
 		return []protection.Flow{{Calls: []protection.Call{{}}, Steps: []protection.Step{step}}}
 	}
-	losses := protection.Compare(flows(protection.Guard{Column: "version", Field: "version", Requires: -2}), flows())
+	losses := protection.Compare(t.Context(), flows(protection.Guard{Column: "version", Field: "version", Requires: -2}), flows())
 	if len(losses) != 1 || !strings.Contains(losses[0].Before, "version") {
 		t.Errorf("got %v, want the loss of the test of the version", losses)
 	}

@@ -48,7 +48,8 @@ func Extract(ctx context.Context, p *engine.Result) []Flow {
 			return nil
 		case f.Synthetic, !p.IR.Targets[f.Package]:
 		case p.IsHandler(f), !x.inlined[f]:
-			if flow := x.flowOf(f); slices.ContainsFunc(flow.Steps, func(s Step) bool { return s.Role.isEffect() }) {
+			flow := x.flowOf(f)
+			if flow.Unread > 0 || slices.ContainsFunc(flow.Steps, func(s Step) bool { return s.Role.isEffect() }) {
 				flows = append(flows, flow)
 			}
 		}
@@ -133,7 +134,7 @@ func (x *extractor) flowOf(entry *ir.Func) Flow {
 		x.inlined[f] = true
 	}
 	if !slices.ContainsFunc(b.steps, (*occurrence).mayChange) {
-		return Flow{}
+		return b.flow // without steps, it only tells whether a former write may have become unreadable
 	}
 	for _, o := range b.steps {
 		b.identify(o)

@@ -11,6 +11,11 @@ import (
 
 // This file finds split transactions, and outbox rows, claims and locks that are gone.
 
+const split = "they commit separately"
+
+// IsSplit reports whether the steps at l.Path and l.Related no longer share a transaction.
+func (l Loss) IsSplit() bool { return l.After == split }
+
 // compareTransaction reports a step that has left the transaction of its partners.
 func (c *comparison) compareTransaction(was, is *Step) {
 	for _, i := range was.Partners {
@@ -20,7 +25,7 @@ func (c *comparison) compareTransaction(was, is *Step) {
 		}
 		l := Loss{
 			Rule:   rulename.CheckThenAct,
-			Before: fmt.Sprintf("%s shared a transaction with %s", is, other), After: "they commit separately",
+			Before: fmt.Sprintf("%s shared a transaction with %s", is, other), After: split,
 			Related: c.now.callsOf(other),
 		}
 		switch {

@@ -78,7 +78,8 @@ Rules (deliverylint explain lists them):
 Coverage (a site is a place that a rule checks):
   -unknown          list the unread code and undecided sites, and what to do
   -sites            list every site with its verdict: safe, unsafe or unknown
-  -strict           exit with 1 if a site is unknown or a repair is not proven
+  -strict           exit with 1 if a site is unknown, a repair is not proven,
+                    or a changed file is not compared
 
 Running:
   -cache on|off     reuse the results of earlier runs (default on)

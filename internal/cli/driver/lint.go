@@ -20,6 +20,9 @@ func runLint(ctx context.Context, env Env, args []string) (int, error) {
 	if err != nil {
 		return exitFailed, err
 	}
+	if opts.outputs.standard() == "github" {
+		env.Stderr = report.GitHubLog(env.Stderr)
+	}
 	if opts.quiet {
 		env.Stderr = io.Discard
 	}
@@ -108,7 +111,7 @@ func exitCode(opts options, out *deliverylint.Report) int {
 	switch {
 	case len(out.Errors) > 0:
 		return exitFailed
-	case len(out.Findings) > 0, opts.strict && unresolved(out.Sites)+countGone(out, deliverylint.GoneNotProven) > 0:
+	case len(out.Findings) > 0, opts.strict && (unresolved(out.Sites) > 0 || isInconclusive(out)):
 		return exitFindings
 	}
 	return exitClean
@@ -127,24 +130,10 @@ func summary(out *deliverylint.Report) string {
 	if out.Unchanged > 0 {
 		text += fmt.Sprintf("; %d where nothing changed", out.Unchanged)
 	}
-	for _, status := range []deliverylint.GoneStatus{
-		deliverylint.GoneRepaired, deliverylint.GoneRemoved, deliverylint.GoneSuppressed, deliverylint.GoneNotProven,
-	} {
-		if n := countGone(out, status); n > 0 {
-			text += fmt.Sprintf("; %d %s", n, report.StatusText(status))
-		}
-	}
-	if n := len(out.Notes); n > 0 {
-		text += "; " + count(n, "note")
-	}
 	if n := len(out.Errors); n > 0 {
 		text += fmt.Sprintf("; %s that kept code from being analyzed", count(n, "problem"))
 	}
 	return text
-}
-
-func countGone(out *deliverylint.Report, status deliverylint.GoneStatus) int {
-	return slicex.Count(out.Gone, func(g deliverylint.GoneFinding) bool { return g.Status == status })
 }
 
 func count(n int, noun string) string {

@@ -18,6 +18,10 @@ import (
 // printClosing ends a run with what was found and, if there is one, the next step.
 // The totals of the sites come first, and only with a flag that asks about sites.
 func printClosing(w io.Writer, opts options, out *deliverylint.Report) {
+	if out.Comparison != nil {
+		printComparison(w, opts, out)
+		return
+	}
 	if format := opts.outputs.standard(); format != "text" && format != "" {
 		if opts.strict && unresolved(out.Sites) > 0 { // nothing else explains the exit code
 			printTotals(w, opts, out)
@@ -35,7 +39,7 @@ func printClosing(w io.Writer, opts options, out *deliverylint.Report) {
 func coverage(opts options, out *deliverylint.Report) string {
 	text := ""
 	undecided := countUnknown(out, deliverylint.TriageQuestion) + countUnknown(out, deliverylint.TriageUnread)
-	if undecided > 0 && opts.Compare == "" { // the sites of a comparison include the old ones
+	if undecided > 0 {
 		text += "; " + count(undecided, "place") + " undecided"
 	}
 	if len(out.Gaps) > 0 {

@@ -28,7 +28,7 @@ const (
 // writeEntries prints the groups, most harmful first.
 func (t textWriter) writeEntries(w io.Writer, groups [][]deliverylint.Finding) {
 	src := newSource(t.opts.ReadFile)
-	if t.opts.Full || t.opts.Plans {
+	if t.opts.Full || t.opts.Plans || t.opts.Compared {
 		for _, f := range slices.Concat(groups...) {
 			fmt.Fprintln(w, t.entry(src, []deliverylint.Finding{f}))
 		}
@@ -112,6 +112,9 @@ func (t textWriter) entry(src *source, group []deliverylint.Finding) string {
 	}
 	for _, line := range append(lines, t.otherPlaces(group)...) {
 		fmt.Fprintln(&b, line)
+	}
+	if t.opts.Compared {
+		writeNotes(&b, acceptance(f)) // not wrapped, so that it can be copied
 	}
 	if t.opts.Plans {
 		writeNotes(&b, append(notesAbovePlan(f), t.planLines(f)...))

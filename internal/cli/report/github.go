@@ -4,6 +4,7 @@ import (
 	"bufio"
 	"fmt"
 	"io"
+	"regexp"
 	"slices"
 	"strings"
 
@@ -50,13 +51,25 @@ func (g githubWriter) log(w io.Writer, r *deliverylint.Report) {
 		file, text := t.opts.Paths.Show(list[0].Pos.Filename), t.render(&deliverylint.Report{Findings: list})
 		fmt.Fprintf(w, "::group::%s (%d)\n%s::endgroup::\n", escapeData(file), len(list), harmless(text))
 	}
-	fmt.Fprint(w, harmless(t.render(&deliverylint.Report{Notes: r.Notes, Gone: r.Gone})))
+	fmt.Fprint(w, harmless(t.render(&deliverylint.Report{Notes: r.Notes, Gone: r.Gone, Comparison: r.Comparison})))
 }
 
-// harmless keeps source code that is shown in a log from being taken for a
-// command.
+// compilerPosition matches what the problem matcher of actions/setup-go takes for a compile error.
+var compilerPosition = regexp.MustCompile(`(\.go(:\d+:\d+)?): `)
+
+// GitHubLog returns a writer of whole lines to w that cause no annotation in a GitHub Actions step.
+func GitHubLog(w io.Writer) io.Writer { return githubLog{w} }
+
+type githubLog struct{ w io.Writer }
+
+func (l githubLog) Write(lines []byte) (int, error) {
+	_, err := io.WriteString(l.w, harmless(string(lines)))
+	return len(lines), err
+}
+
+// harmless keeps the text of a log from being taken for a command or a compile error.
 func harmless(text string) string {
-	lines := strings.SplitAfter(text, "\n")
+	lines := strings.SplitAfter(compilerPosition.ReplaceAllString(text, "$1 - "), "\n")
 	for i, line := range lines {
 		if strings.HasPrefix(strings.TrimSpace(line), "::") {
 			line = strings.Replace(line, "::", ": :", 1)
@@ -94,6 +107,19 @@ func (g githubWriter) annotations(r *deliverylint.Report) []annotation {
 			title: "not analyzed", message: p.Message,
 		})
 	}
+	for _, group := range slicex.Group(omissions(r), func(m remark) string { return m.message }) {
+		for i, m := range group {
+			a := annotation{
+				level: deliverylint.TierWarning, file: g.opts.Repo.Show(m.pos.Filename), line: m.pos.Line,
+				title: m.label, message: m.message,
+			}
+			if i == 0 {
+				list = append(list, a)
+			} else {
+				others = append(others, a)
+			}
+		}
+	}
 	for _, m := range remarks(r) {
 		if m.urgent {
 			others = append(others, annotation{
@@ -106,6 +132,9 @@ func (g githubWriter) annotations(r *deliverylint.Report) []annotation {
 
 func (g githubWriter) annotate(f *deliverylint.Finding) annotation {
 	stakes := textWriter{Options{Paths: g.opts.Repo}}.stakes(f)
+	if g.opts.Compared {
+		stakes = append(stakes, acceptance(f)...)
+	}
 	return annotation{
 		level: f.Tier, file: g.opts.Repo.Show(f.Pos.Filename),
 		line: f.Pos.Line, column: f.Pos.Column, endLine: f.End.Line, endColumn: f.End.Column,

@@ -28,12 +28,11 @@ func remarks(r *deliverylint.Report) []remark {
 	}
 	for _, g := range r.Gone {
 		m := remark{pos: g.Site, label: StatusText(g.Status), message: g.Reason, rule: g.Name(), urgent: g.Status == deliverylint.GoneNotProven}
-		m.steps = []deliverylint.Step{{Pos: g.Pos, Message: "was: " + g.Message}}
+		if g.Status != deliverylint.GoneNotProven {
+			m.steps = []deliverylint.Step{{Pos: g.Pos, Message: "was: " + g.Message}}
+		}
 		if !m.pos.IsValid() {
 			m.pos = g.Pos
-		}
-		if g.Obligation != "" {
-			m.message += "; a repair must show that " + g.Obligation
 		}
 		list = append(list, m)
 	}

@@ -20,9 +20,10 @@ type jsonDocument struct {
 	Groups   []jsonGroup   `json:"groups"`
 	Gaps     []jsonGap     `json:"gaps"`
 	Errors   []jsonMessage `json:"errors"`
-	// Notes and Gone are present in a comparison.
-	Notes []jsonFinding `json:"notes,omitzero"`
-	Gone  []jsonGone    `json:"gone,omitzero"`
+	// These three are present in a comparison.
+	Comparison *jsonComparison `json:"comparison,omitempty"`
+	Notes      []jsonFinding   `json:"notes,omitzero"`
+	Gone       []jsonGone      `json:"gone,omitzero"`
 	jsonVerdicts
 }
 
@@ -102,6 +103,7 @@ func (j jsonWriter) Write(w io.Writer, r *deliverylint.Report) error {
 		Groups:       slicex.Map(r.Groups(), j.group),
 		Gaps:         slicex.Map(r.Gaps, j.gap),
 		Errors:       slicex.Map(r.Errors, j.problem),
+		Comparison:   j.comparison(r.Comparison),
 		jsonVerdicts: j.verdicts(r),
 	}
 	if j.opts.Compared {

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"go/token"
 	"io"
+	"slices"
 	"strings"
 
 	"github.com/deliverylint/deliverylint"
@@ -25,10 +26,17 @@ func (m markdownWriter) Write(w io.Writer, r *deliverylint.Report) error {
 	for _, p := range r.Errors {
 		items = append(items, remark{pos: token.Position{Filename: p.File, Line: p.Line}, label: "not analyzed", message: p.Message})
 	}
-	items = append(items, remarks(r)...)
+	items = slices.Concat(items, omissions(r), remarks(r))
+	summary := fmt.Sprintf("Findings: %d reported, %d known", len(r.Findings), r.Unchanged+r.Baselined)
+	if r.Comparison != nil {
+		summary = "Result: " + ComparisonSummary(r)
+		for _, g := range r.Gaps {
+			items = append(items, remark{pos: g.Pos, label: "not read", message: g.Message})
+		}
+	}
 
 	buf := bufio.NewWriter(w)
-	fmt.Fprintf(buf, "## deliverylint\n\nFindings: %d reported, %d known, %d gone.\n\n", len(r.Findings), r.Unchanged+r.Baselined, len(r.Gone))
+	fmt.Fprintf(buf, "## deliverylint\n\n%s.\n\n", summary)
 	text := textWriter{Options{Paths: m.opts.Repo}}
 	for _, item := range items[:min(len(items), maxItems)] {
 		place := text.line(item.pos)

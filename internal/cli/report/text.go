@@ -29,6 +29,7 @@ func (t textWriter) render(r *deliverylint.Report) string {
 		t.writeEntries(buf, r.Groups())
 	}
 	t.writeRemarks(buf, remarks(r))
+	WriteOmissions(buf, r, t.opts)
 	t.writeVerdicts(buf, r.Sites)
 	for i, p := range r.Errors {
 		if i == maxErrors && len(r.Errors) > maxErrors+1 && t.opts.Context >= 0 {

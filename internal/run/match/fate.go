@@ -7,6 +7,7 @@ import (
 
 	"github.com/deliverylint/deliverylint/internal/base/slicex"
 	"github.com/deliverylint/deliverylint/internal/base/verdict"
+	"github.com/deliverylint/deliverylint/internal/know/category"
 	"github.com/deliverylint/deliverylint/internal/know/rulename"
 )
 
@@ -32,25 +33,34 @@ type Fate struct {
 	Pos      token.Position
 }
 
+// SwitchedOff is the fate of a finding in code that has become dead.
+var SwitchedOff = Fate{Status: Removed, Evidence: "no program runs the code any more"}
+
 // Fate returns what became of the finding at the old site i, or false if it is still reported.
 func (p Pairing) Fate(i int) (Fate, bool) {
 	old := p.old[i]
-	if old.persists() {
+	if old.persists() || old.twin != nil {
 		return Fate{}, false
 	}
 	remains := p.inv.keepWork(old)
 	var fates []Fate
-	for _, now := range p.successors(old, remains) {
-		fates = append(fates, fateAt(now, remains))
+	successors := p.successors(old, remains)
+	for _, now := range successors {
+		fate := fateAt(now, remains)
+		if fate.Status == Repaired && p.isOutnumbered(old, successors) {
+			fate = Fate{NotProven, "the function has fewer events than it had, so this one may be gone", now.Site}
+		}
+		fates = append(fates, fate)
 	}
 	switch {
 	case len(fates) > 0:
 		return slices.MinFunc(fates, func(a, b Fate) int { return int(a.Status) - int(b.Status) }), true
-	case remains && !p.hasSibling(old):
-		return Fate{Status: NotProven, Evidence: "the code still does this work, but the rule no longer has a site for it"}, true
+	case remains && old.other == nil && !p.hasSibling(old):
+		return Fate{Status: NotProven, Evidence: "the work remains, but is no longer checked"}, true
 	}
 	evidence := old.Callee + " is gone"
-	if operations := slicex.Map(old.Footprint.Operations, verdict.Operation.String); len(operations) > 0 {
+	operations := slicex.Map(old.Footprint.Operations, verdict.Operation.String)
+	if old.Kind != verdict.Publish && len(operations) > 0 { // the write before a publish may remain
 		evidence = "the code is gone (" + strings.Join(operations, ", ") + ")"
 	}
 	return Fate{Status: Removed, Evidence: evidence}, true
@@ -77,40 +87,139 @@ func isChanged(old, now *site) bool { return !now.persists() || !sameFlow(old, n
 // successors returns the sites that now decide what the finding at old was about.
 // remains reports whether its work is still done.
 func (p Pairing) successors(old *site, remains bool) []*site {
-	// The two rules for duplicates pass a write to each other when a check is added or removed.
-	switch old.Rule {
-	case rulename.MissingInbox:
-		faulty := func(old, now *site) bool {
-			return now.Verdict == verdict.Unsafe && isChanged(old, now) && sharesObject(old, now)
-		}
-		if checks := p.near(old, rulename.CheckThenAct, faulty); len(checks) > 0 {
-			return checks
-		}
-	case rulename.CheckThenAct:
-		writes := p.near(old, rulename.MissingInbox, sharesObject)
-		switch {
-		case len(writes) == 0:
-		case old.other == nil:
-			return append(p.near(old, old.Rule, isChanged), writes...)
-		case old.other.Verdict == verdict.Unknown && !slices.ContainsFunc(writes, needsCheck):
-			return writes
-		}
+	if writes := p.writesInsteadOfCheck(old); len(writes) > 0 {
+		return writes
 	}
-	if old.other != nil {
+	if now := old.other; now != nil && p.continues(old, now) && !p.belongsToOther(old, now) {
 		return []*site{old.other}
+	}
+	if publishes := p.publishesThrough(old); len(publishes) > 0 {
+		return publishes
 	}
 	// A repair may replace the call, as an outbox write replaces a publish.
 	replacements := p.near(old, old.Rule, func(old, now *site) bool {
-		if old.Kind == verdict.Write && !mayShareObject(old, now) {
-			return false
-		}
-		return isChanged(old, now) && (now.other == nil || now.persists())
+		return isChanged(old, now) && p.continues(old, now) && !p.belongsToOther(old, now)
 	})
 	if len(replacements) > 0 || !remains {
 		return replacements
 	}
-	return p.near(old, old.Rule, takesOver)
+	return p.near(old, old.Rule, func(old, now *site) bool { return takesOver(old, now) && p.continuesCode(old, now) })
 }
+
+// publishesThrough returns the publishes that a producer's faulty setting had affected. A correct
+// setting is no site, so they show the repair. Those that keep a doubt of their own count only if all do.
+func (p Pairing) publishesThrough(old *site) []*site {
+	if old.Kind == verdict.Publish {
+		return nil
+	}
+	var changed, unchanged []*site
+	for _, now := range p.now {
+		isAffected := now.Rule == old.Rule && now.Kind == verdict.Publish && slices.ContainsFunc(old.Calls, now.isOnLine)
+		switch {
+		case !isAffected:
+		case !now.persists():
+			changed = append(changed, now)
+		case now.Verdict != verdict.Safe:
+			unchanged = append(unchanged, now)
+		}
+	}
+	if len(changed) == 0 {
+		return unchanged
+	}
+	return changed
+}
+
+// writesInsteadOfCheck returns the writes that the faulty duplicate check at old was to protect,
+// if the change has given them another protection.
+func (p Pairing) writesInsteadOfCheck(old *site) []*site {
+	if old.Rule != rulename.CheckThenAct {
+		return nil
+	}
+	writes := p.near(old, rulename.MissingInbox, sharesObject)
+	isAltered := func(w *site) bool { return !w.persists() || !sameEffects(w.other, w) }
+	switch {
+	case !slices.ContainsFunc(writes, isAltered): // what was true of them before proves no repair
+		return nil
+	case old.other == nil:
+		return append(p.near(old, old.Rule, isChanged), writes...)
+	case old.Category == category.MarkBeforeEffect: // it loses work, however well that can be repeated
+		return nil
+	case old.other.Verdict == verdict.Unknown && !slices.ContainsFunc(writes, needsCheck):
+		return writes
+	}
+	return nil
+}
+
+// continues reports whether now has the effect of old, in the code that old has become.
+func (p Pairing) continues(old, now *site) bool {
+	switch {
+	case old.Rule == rulename.MissingInbox, old.Rule == rulename.AssignState:
+		return mayShareObject(old, now) && mayIntersect(old.Footprint.Columns, now.Footprint.Columns) &&
+			p.continuesCode(old, now)
+	case old.Kind == verdict.Publish:
+		return mayIntersect(old.topics(), now.topics()) && p.continuesCode(old, now)
+	}
+	return p.continuesCode(old, now)
+}
+
+// continuesCode reports whether the function of now may have taken over from that of old.
+// A shared entry point alone does not show that, since it may dispatch to unrelated features.
+func (p Pairing) continuesCode(old, now *site) bool {
+	switch {
+	case sameCode(old, now), old.Kind != verdict.Publish: // the other sites belong to a handler
+		return true
+	case old.orphaned: // it was renamed
+		return now.orphaned && (sharesObject(old, now) || p.inv.Now.writesFrom([]string{now.function}, old))
+	}
+	return len(now.Footprint.Work) > 0 && p.inv.Now.does(old.function, now.Footprint.Work) // it moved further down
+}
+
+// belongsToOther reports whether now has replaced another site than old.
+func (p Pairing) belongsToOther(old, now *site) bool {
+	switch {
+	case now.names(old), now.other == old && (old.Kind != verdict.Publish || sameCall(old, now)):
+		return false
+	case now.other != nil && now.other != old && !now.persists() && sameCall(now.other, now):
+		return true
+	}
+	return slices.ContainsFunc(p.old, func(rival *site) bool {
+		isGone := rival != old && rival.Rule == old.Rule && rival.isFinding() && !rival.persists()
+		return isGone && sameCode(rival, now) && (now.names(rival) || !sameCode(old, now))
+	})
+}
+
+// isOutnumbered reports whether the function of old has lost more publishes than it has
+// replacements, and nothing shows that old is among the replaced ones.
+func (p Pairing) isOutnumbered(old *site, successors []*site) bool {
+	isOwn := func(now *site) bool { return now.names(old) || sameCall(old, now) }
+	if old.Kind != verdict.Publish || len(old.topics()) == 0 || slices.ContainsFunc(successors, isOwn) {
+		return false
+	}
+	lost := map[string]bool{}
+	for _, s := range p.old {
+		if s.function == old.function && s.Rule == old.Rule && s.isFinding() && !s.persists() {
+			lost[strings.Join(s.topics(), " ")] = true
+		}
+	}
+	added := p.near(old, old.Rule, func(old, now *site) bool { return isChanged(old, now) && p.continuesCode(old, now) })
+	return len(lost) > len(added)
+}
+
+// topics returns the known topics to which s publishes.
+func (s *site) topics() (list []string) {
+	for _, o := range withObjects(s.Footprint.Operations) {
+		if o.Verb == "publish" {
+			list = append(list, o.Object)
+		}
+	}
+	return list
+}
+
+// names reports whether s is given a topic of old as a constant.
+func (s *site) names(old *site) bool { return intersect(s.Footprint.Constants, old.topics()) }
+
+// mayIntersect reports whether the lists have a common element, or one of them is unknown.
+func mayIntersect(a, b []string) bool { return len(a) == 0 || len(b) == 0 || intersect(a, b) }
 
 // takesOver reports whether an unchanged site now covers the write at which old was reported.
 func takesOver(old, now *site) bool {
@@ -145,6 +254,8 @@ func fateAt(now *site, remains bool) Fate {
 		return Fate{Suppressed, "a comment, setting or answer hides the site", now.Site}
 	case now.Verdict == verdict.Unsafe:
 		return Fate{NotProven, "the code is now reported as " + now.Rule + "/" + now.Category, now.Site}
+	case now.Reasons[0].Code == verdict.Unreachable:
+		return SwitchedOff
 	case now.Verdict == verdict.Unknown:
 		return Fate{NotProven, describe(now.Reasons[0]), now.Site}
 	}

@@ -36,6 +36,9 @@ func (inv Inventories) keepWork(s *site) bool {
 	if inv.Old.does(s.function, work) && inv.Now.Has(s.function) && !inv.Now.does(s.function, work) {
 		return false
 	}
+	if s.orphaned && len(withObjects(work)) == 0 { // any other publish or call would pass for its own
+		return false
+	}
 	for _, entry := range s.Footprint.Entries {
 		if inv.Now.Has(entry) {
 			// A dispatcher may reach some of the work in a way that the inventory does not follow.

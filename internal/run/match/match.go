@@ -4,10 +4,14 @@ package match
 
 import (
 	"cmp"
+	"go/token"
 	"slices"
 
 	"github.com/deliverylint/deliverylint/internal/base/verdict"
 	"github.com/deliverylint/deliverylint/internal/ir"
+	"github.com/deliverylint/deliverylint/internal/know/category"
+	"github.com/deliverylint/deliverylint/internal/know/finding"
+	"github.com/deliverylint/deliverylint/internal/know/rulename"
 )
 
 // A site is a result with its counterpart in the other revision.
@@ -22,7 +26,11 @@ type site struct {
 	unnamed bool
 	// vacated reports whether its entry points do not make its writes there.
 	vacated bool
-	other   *site
+	// orphaned reports whether its own function is missing there.
+	orphaned bool
+	other    *site
+	// twin is the finding of another rule that reports the same bug there.
+	twin *site
 }
 
 // newSites describes the sites of the revision with the inventory own.
@@ -37,6 +45,7 @@ func newSites(list []verdict.Result, own, other Inventory) []*site {
 		entries := r.Footprint.Entries
 		s.unnamed = slices.ContainsFunc(entries, other.mayRename)
 		s.vacated = own.writesFrom(entries, s) && !other.writesFrom(entries, s)
+		s.orphaned = !other.Has(s.function)
 		sites[i] = s
 	}
 	return sites
@@ -73,6 +82,8 @@ var rounds = []round{
 	{inFunction, []test{wasSafe, sameCall, sameEffects, hasObjects}},
 	// The statement has other columns.
 	{inFunction, []test{sameVerdict, sameOperations}},
+	// The line is untouched, and only its callees do something else.
+	{inFunction, []test{sameBug, sameCall, sameLine}},
 	// The function was split above the line.
 	{anywhere, []test{sameVerdict, sameEffects, sameFlow, sameLine}},
 	// The code was extracted, inlined or moved.
@@ -83,12 +94,19 @@ var rounds = []round{
 	{anywhere, []test{sameVerdict, sameOperations, bothUnnamed, sameCall}},
 	// The work has gone to another entry point, as when a handler is split.
 	{anywhere, []test{sameVerdict, sameEffects, bothVacated}},
+	// The bug has another category, as after a partial repair.
+	{inFunction, []test{sameBug, sameCall, sameOperations}},
 	// The verdict has changed.
 	{inFunction, []test{sameCall, sameOperations, hasObjects}},
 	// The site does more or less than it did, or its table or topic can no longer be read.
 	{anywhere, []test{sameVerdict, sameFlow, mayShareObject}},
 	// The table or topic was renamed.
 	{inFunction, []test{sameVerdict, sameCall}},
+	// The function has a new name, and also does more or less than it did.
+	{anywhere, []test{sameBug, bothOrphaned, sameCall, sameLine}},
+	{anywhere, []test{sameBug, bothOrphaned, sameCall, sharesObject}},
+	// The bug has another category, and is reported at another call.
+	{anywhere, []test{sameBug, sameCode, mayShareObject}},
 	// Both the code and its verdict have changed.
 	{anywhere, []test{sameKind, sameFlow, sharesObject}},
 	{anywhere, []test{sameKind, sameOperations, hasObjects, bothUnnamed}},
@@ -99,8 +117,18 @@ func sameVerdict(old, now *site) bool {
 	return old.Verdict == now.Verdict && old.Category == now.Category && old.Suppressed == now.Suppressed
 }
 
-func sameLine(old, now *site) bool {
-	return old.Site.Filename == now.Site.Filename && old.Site.Line == now.Site.Line
+// sameBug reports whether two sites of one rule are findings with the same harm.
+func sameBug(old, now *site) bool {
+	if old.Rule == rulename.Requirements || old.Rule == finding.DirectiveRule { // their categories are unrelated
+		return old.isFinding() && sameVerdict(old, now)
+	}
+	return old.isFinding() && now.isFinding()
+}
+
+func sameLine(old, now *site) bool { return now.isOnLine(old.Site) }
+
+func (s *site) isOnLine(pos token.Position) bool {
+	return s.Site.Filename == pos.Filename && s.Site.Line == pos.Line
 }
 
 func sameEffects(old, now *site) bool {
@@ -115,18 +143,22 @@ func sameOperations(old, now *site) bool {
 func sharesObject(old, now *site) bool { return intersect(old.objects, now.objects) }
 func bothUnnamed(old, now *site) bool  { return old.unnamed && now.unnamed }
 func bothVacated(old, now *site) bool  { return old.vacated && now.vacated }
+func bothOrphaned(old, now *site) bool { return old.orphaned && now.orphaned }
 func wasSafe(old, _ *site) bool        { return old.Verdict == verdict.Safe }
 func hasObjects(old, _ *site) bool     { return len(old.objects) > 0 }
 
-func mayShareObject(old, now *site) bool {
-	return len(old.objects) == 0 || len(now.objects) == 0 || sharesObject(old, now)
-}
+func mayShareObject(old, now *site) bool { return mayIntersect(old.objects, now.objects) }
 
 // sameFlow reports whether the sites run for the same message or request.
 func sameFlow(old, now *site) bool {
+	return sameCode(old, now) || intersect(old.Footprint.Entries, now.Footprint.Entries)
+}
+
+// sameCode reports whether the sites are in one function, or in a function and its helper.
+func sameCode(old, now *site) bool {
 	extracted := slices.Contains(now.Footprint.Callers, old.function)
 	inlined := slices.Contains(old.Footprint.Callers, now.function)
-	return old.function == now.function || extracted || inlined || intersect(old.Footprint.Entries, now.Footprint.Entries)
+	return old.function == now.function || extracted || inlined
 }
 
 func intersect[T comparable](a, b []T) bool {
@@ -167,7 +199,44 @@ func Pair(old, now []verdict.Result, inv Inventories) Pairing {
 	}
 	joinShared(p.old, p.now)
 	joinShared(p.now, p.old)
+	joinRules(p.old, p.now)
 	return p
+}
+
+// SameHarm reports whether two rules may describe one fault.
+func SameHarm(a, b string) bool {
+	are := func(x, y string) bool { return a == x && b == y || a == y && b == x }
+	return a == b || are(rulename.CheckThenAct, rulename.MissingInbox) || are(rulename.EarlyAck, rulename.OutboxRelay)
+}
+
+// joinRules finds the old twin of each new finding whose bug another rule has reported.
+func joinRules(old, now []*site) {
+	for _, n := range now {
+		isBroken := n.other != nil && n.other.Verdict == verdict.Safe
+		if !n.isFinding() || n.persists() || isBroken {
+			continue
+		}
+		for _, o := range old {
+			if o.isFinding() && o.Rule != n.Rule && isTwin(o, n) {
+				o.twin, n.twin = n, o
+			}
+		}
+	}
+}
+
+// isTwin reports whether findings of two rules are about one bug.
+func isTwin(old, now *site) bool {
+	// Until its table is recognized as an outbox, a relay that marks too early is an ordinary publisher.
+	isRelay := func(a, b *site) bool {
+		return a.Category == category.MarkBeforeConfirm && b.Rule == rulename.PublishOutsideTx
+	}
+	switch {
+	case !SameHarm(old.Rule, now.Rule) && !isRelay(old, now) && !isRelay(now, old):
+		return false
+	case old.persists(): // both rules report it now
+		return old.other.Site == now.Site || sameCode(old.other, now) && intersect(old.other.Calls, now.Calls)
+	}
+	return (sameFlow(old, now) || bothUnnamed(old, now)) && sharesObject(old, now)
 }
 
 // joinShared pairs a finding in a shared helper with the findings that stand for it in the
@@ -190,13 +259,18 @@ func joinShared(helpers, callers []*site) {
 	}
 }
 
-// persists reports whether s has the same verdict in the other revision.
-func (s *site) persists() bool { return s.other != nil && sameVerdict(s, s.other) }
+// persists reports whether s has the same verdict in the other revision, in whichever category.
+func (s *site) persists() bool {
+	return s.other != nil && (sameVerdict(s, s.other) || sameBug(s, s.other))
+}
 
 // Origin returns the index of the old site that is the new site i and has its verdict, or -1.
 func (p Pairing) Origin(i int) int {
-	if s := p.now[i]; s.persists() {
+	switch s := p.now[i]; {
+	case s.persists():
 		return s.other.index
+	case s.twin != nil:
+		return s.twin.index
 	}
 	return -1
 }

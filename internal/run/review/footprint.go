@@ -3,6 +3,7 @@ package review
 import (
 	"cmp"
 	"slices"
+	"strings"
 
 	"github.com/deliverylint/deliverylint/internal/base/verdict"
 	"github.com/deliverylint/deliverylint/internal/check"
@@ -21,16 +22,23 @@ func (r *Run) SetFootprints(sites []verdict.Result) {
 	entries, callers := map[*ir.Func][]string{}, map[*ir.Func][]string{}
 	for i := range sites {
 		s := &sites[i]
-		var effects []string
+		var effects, columns, constants []string
 		var operations, work []verdict.Operation
 		for _, p := range c.pathsOf(r.withBothHalves(*s)) {
 			work = append(work, workOf(p.last().Node)...)
+			if s.Kind == verdict.Publish {
+				constants = append(constants, constantsOn(p)...)
+			}
 			for _, o := range c.operations([]path{p}) {
+				columns = slices.Concat(columns, o.sets, o.adds)
 				effects = append(effects, o.String())
 				operations = append(operations, o.verb.on(o.object))
 			}
 		}
-		s.Footprint = verdict.Footprint{Effects: names(effects), Operations: sortedSet(operations), Work: sortedSet(work)}
+		s.Footprint = verdict.Footprint{
+			Effects: names(effects), Operations: sortedSet(operations), Work: sortedSet(work),
+			Columns: names(columns), Constants: names(constants),
+		}
 		if f := c.functionOf(s); f != nil {
 			if _, ok := entries[f]; !ok {
 				entries[f], callers[f] = c.entriesOf(pass, f), c.callerNames(f)
@@ -38,6 +46,17 @@ func (r *Run) SetFootprints(sites []verdict.Result) {
 			s.Footprint.Entries, s.Footprint.Callers = entries[f], callers[f]
 		}
 	}
+}
+
+func constantsOn(p path) (list []string) {
+	for _, call := range p {
+		for _, arg := range call.Node.Args {
+			if arg != nil && arg.Kind == ir.ValueConst {
+				list = append(list, strings.Trim(arg.Name, `"`))
+			}
+		}
+	}
+	return list
 }
 
 // withBothHalves adds the calls of its finding to s, such as the write before a publish.
@@ -71,11 +90,14 @@ func workOf(n *ir.Node) (work []verdict.Operation) {
 	return work
 }
 
-// callersOf returns the functions that call f or, for a closure, create it.
+// callersOf returns the functions that call f or, for a closure, create it. A helper that
+// is given the closure does not count, since it would lead to every other user of that helper.
 func (c *code) callersOf(f *ir.Func) []*ir.Func {
 	var callers []*ir.Func
 	for _, call := range c.Calls.Edges().Callers[f] {
-		callers = append(callers, call.Func)
+		if f.Parent == "" || !call.Node.CallsParameter() {
+			callers = append(callers, call.Func)
+		}
 	}
 	if parent := c.IR.Funcs[f.Parent]; parent != nil {
 		callers = append(callers, parent)

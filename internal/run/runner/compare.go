@@ -4,16 +4,17 @@ import (
 	"cmp"
 	"context"
 	"errors"
-	"fmt"
 	"go/token"
 	"path/filepath"
 	"slices"
 
-	"github.com/deliverylint/deliverylint/internal/base/relpath"
+	"github.com/deliverylint/deliverylint/internal/base/slicex"
 	"github.com/deliverylint/deliverylint/internal/base/verdict"
 	"github.com/deliverylint/deliverylint/internal/check/impact"
+	"github.com/deliverylint/deliverylint/internal/check/protection"
 	"github.com/deliverylint/deliverylint/internal/know/catalog"
 	"github.com/deliverylint/deliverylint/internal/know/finding"
+	"github.com/deliverylint/deliverylint/internal/know/migration"
 	"github.com/deliverylint/deliverylint/internal/run/changes"
 	"github.com/deliverylint/deliverylint/internal/run/match"
 )
@@ -31,30 +32,82 @@ type comparison struct {
 	base *revision
 	// During a merge, merged is the other parent. fork is the parents' merge base, if they have one.
 	merged, fork *revision
+
+	jobs []job
+	// losses are those from base to the work tree, and mergedLosses those from fork to merged.
+	losses, mergedLosses []protection.Loss
+	// baseProblems are those that only base has, and addedProblems those that only the work tree has.
+	baseProblems, addedProblems []Problem
+	// ignored lists the Go files that have effects, and that git ignores.
+	ignored  []string
+	timedOut bool
 }
 
-// analyzeRevisions completes the analysis of base, and adds the other revisions of a merge.
-func analyzeRevisions(ctx context.Context, cfg Config, base *revision, list []job, cat *catalog.Catalog) (*comparison, error) {
-	c := &comparison{base: base}
-	isMerging := base.name == "HEAD" && changes.IsMerging(ctx, cfg.Dir, cfg.Env)
-	base.analyze(ctx, cfg, cat)
-	if !isMerging || ctx.Err() != nil {
+// analyzeRevisions completes the analysis of base, and does the part of the comparison that may take long.
+func (out *Result) analyzeRevisions(
+	ctx context.Context, cfg Config, base *revision, list []job, cat *catalog.Catalog,
+) (*comparison, error) {
+	c := &comparison{base: base, jobs: list}
+	if len(list) == 0 {
 		return c, nil
 	}
-	var err error
-	if c.merged, err = readRevision(ctx, cfg, changes.MergeHead); err != nil {
-		return nil, err
-	}
-	if c.fork, err = readRevision(ctx, cfg, changes.MergeHead+"..."); err != nil && !errors.Is(err, changes.ErrUnrelated) {
-		return nil, err
-	}
-	for _, r := range []*revision{c.merged, c.fork} {
-		if r != nil {
-			r.readCache(ctx, cfg, list, cat)
-			r.analyze(ctx, cfg, cat)
+	base.analyze(ctx, cfg, cat)
+	if len(problemsNotIn(base.Problems, out.Problems)) > 0 && len(base.newUntracked) > 0 {
+		// The base may need the untracked files, as it does if a generator has written them.
+		shared := base.sharingUntracked()
+		shared.readCache(ctx, cfg, list, cat)
+		if shared.analyze(ctx, cfg, cat); len(shared.Problems) < len(base.Problems) {
+			c.base = shared
 		}
 	}
-	return c, nil
+	c.base.adoptImportPaths(out)
+	c.baseProblems = problemsNotIn(c.base.Problems, out.Problems)
+	c.addedProblems = problemsNotIn(out.Problems, slices.Concat(c.base.Problems, out.Unmatched))
+	c.losses = protection.Compare(ctx, c.base.facts.Flows, out.facts.Flows)
+	err := errors.Join(c.findIgnored(ctx, out), c.analyzeMerge(ctx, cfg, cat))
+	if c.timedOut = TimedOut(ctx); c.timedOut {
+		return c, nil // err only says that git was stopped
+	}
+	return c, err
+}
+
+func (c *comparison) findIgnored(ctx context.Context, now *Result) error {
+	hasEffects := map[string]bool{}
+	for _, flow := range now.facts.Flows {
+		for _, step := range flow.Steps {
+			if len(step.Path) > 0 {
+				hasEffects[flow.Calls[step.Path[len(step.Path)-1]].Pos.File] = true
+			}
+		}
+	}
+	files, err := c.base.Ignored(ctx)
+	for _, file := range files {
+		if hasEffects[file] && now.facts.Files[file] > dependency {
+			c.ignored = append(c.ignored, file)
+		}
+	}
+	return err
+}
+
+// analyzeMerge adds the other revisions of an unfinished merge, if there is one.
+func (c *comparison) analyzeMerge(ctx context.Context, cfg Config, cat *catalog.Catalog) (err error) {
+	if c.base.name != "HEAD" || !changes.IsMerging(ctx, cfg.Dir, cfg.Env) {
+		return nil
+	}
+	if c.merged, err = readRevision(ctx, cfg, changes.MergeHead); err != nil {
+		return err
+	}
+	c.merged.readCache(ctx, cfg, c.jobs, cat)
+	c.merged.analyze(ctx, cfg, cat)
+	if c.fork, err = readRevision(ctx, cfg, changes.MergeHead+"..."); errors.Is(err, changes.ErrUnrelated) {
+		return nil
+	} else if err != nil {
+		return err
+	}
+	c.fork.readCache(ctx, cfg, c.jobs, cat)
+	c.fork.analyze(ctx, cfg, cat)
+	c.mergedLosses = protection.Compare(ctx, c.fork.facts.Flows, c.merged.facts.Flows)
+	return nil
 }
 
 // compare leaves the findings, gaps and problems that the change adds, and accounts for the
@@ -62,15 +115,18 @@ func analyzeRevisions(ctx context.Context, cfg Config, base *revision, list []jo
 func (out *Result) compare(cfg Config, c *comparison) {
 	base := c.base
 	pairs := base.pairWith(out)
-	out.Gone = out.goneSince(base, pairs)
+	out.Account = out.account(cfg, c)
+	if len(c.addedProblems) == 0 && !c.timedOut { // otherwise a finding may be missing for that reason alone
+		out.addGone(base, pairs)
+	}
 
 	isMerged := c.mergedFindings(out)
-	incomplete := problemsNotIn(base.Problems, out.Problems)
 	var added []finding.Finding
 	for i, f := range out.Findings {
+		mayHide := func(p Problem) bool { return p.mayAffect(cfg, f.Pos.Filename) }
 		switch {
 		case pairs.Origin(i) >= 0, isMerged(i):
-		case len(incomplete) > 0 && !isNew(base.Lines, &f): // the revision's errors may have hidden it
+		case slices.ContainsFunc(c.baseProblems, mayHide) && !isNew(base.Lines, &f):
 		default:
 			added = append(added, f)
 		}
@@ -81,13 +137,27 @@ func (out *Result) compare(cfg Config, c *comparison) {
 	out.noteDroppedRequirements(cfg, base.Result)
 
 	out.Warnings = slices.Clone(out.Warnings)
-	if len(incomplete) > 0 {
-		out.warn(fmt.Sprintf("%s could not be analyzed in full, so only findings that touch changed lines count as new: %s: %s",
-			base.name, cfg.show(incomplete[0].File), incomplete[0].Message))
+	if len(c.baseProblems) > 0 {
+		out.warn(base.name + " could not be analyzed in full, so findings on unchanged lines and removed protections " +
+			"may be missed: " + c.baseProblems[0].describe(cfg))
 	}
+	out.suppressOldDoubts(pairs)
 	out.subtractUnread(base)
 	if c.merged != nil {
 		out.subtractUnread(c.merged)
+	}
+}
+
+// suppressOldDoubts suppresses the unknown sites that were unknown before the change.
+func (out *Result) suppressOldDoubts(pairs match.Pairing) {
+	out.Sites = slices.Clone(out.Sites)
+	for was, is := range pairs.All {
+		if was == nil || was.Verdict != verdict.Unknown || is.Verdict != verdict.Unknown {
+			continue
+		}
+		if i, ok := slices.BinarySearchFunc(out.Sites, *is, verdict.Compare); ok {
+			out.Sites[i].Suppressed = true
+		}
 	}
 }
 
@@ -148,31 +218,53 @@ func (out *Result) comparableSites() []verdict.Result {
 // pairWith pairs the comparable sites of r with those of a later revision.
 func (r *revision) pairWith(now *Result) match.Pairing {
 	list := r.comparableSites()
-	for i := range list {
-		pos := &list[i].Site
+	renumber := func(pos token.Position) token.Position {
 		pos.Line = r.Lines.Renumber(pos.Filename, pos.Line)
+		return pos
+	}
+	for i, s := range list {
+		list[i].Site, list[i].Calls = renumber(s.Site), slicex.Map(s.Calls, renumber)
 	}
 	return match.Pair(list, now.comparableSites(), match.Inventories{Old: r.inventory, Now: now.inventory})
 }
 
-// goneSince returns the findings of old that out lacks, those that need attention first.
-func (out *Result) goneSince(old *revision, pairs match.Pairing) []Gone {
-	var list []Gone
-	isBroken := len(problemsNotIn(out.Problems, old.Problems)) > 0
+// addGone lists the findings of old that out lacks, those that need attention first.
+func (out *Result) addGone(old *revision, pairs match.Pairing) {
 	for i, f := range old.Findings {
 		fate, gone := pairs.Fate(i)
+		function, remains := out.facts.Functions[match.Function(f.Package, f.Function)]
 		switch {
 		case !gone, f.Rule == finding.DirectiveRule:
 			continue
 		case out.turnsOff(&f):
 			fate = match.Fate{Status: match.Suppressed, Evidence: "the settings turn off the rule or exclude the file"}
-		case isBroken && fate.Status != match.Suppressed:
-			fate = match.Fate{Status: match.NotProven, Evidence: "some code could not be analyzed"}
+		case fate.Status != match.NotProven:
+		case remains && !function.IsLive:
+			fate = match.SwitchedOff
+		case !old.mayRepair(&f): // the analysis has lost sight of a bug that nobody has touched
+			out.Unchanged++
+			continue
 		}
-		list = append(list, Gone{f, fate})
+		out.Gone = append(out.Gone, Gone{f, fate})
 	}
-	slices.SortStableFunc(list, func(a, b Gone) int { return int(a.Status) - int(b.Status) })
-	return list
+	slices.SortStableFunc(out.Gone, func(a, b Gone) int { return int(a.Status) - int(b.Status) })
+}
+
+// mayRepair reports whether the change since r edits a migration, or a file on the path of r's finding f.
+func (r *revision) mayRepair(f *finding.Finding) bool {
+	files := []string{f.Pos.Filename}
+	for _, step := range f.Flow {
+		files = append(files, step.Pos.Filename)
+	}
+	for _, call := range slices.Concat(f.Chains...) {
+		files = append(files, call.Pos.Filename)
+	}
+	for name := range r.Files {
+		if slices.Contains(files, name) || migration.IsFileName(filepath.Base(name)) {
+			return true
+		}
+	}
+	return false
 }
 
 // turnsOff reports whether the settings of f's package keep it from being reported.
@@ -185,19 +277,6 @@ func (out *Result) turnsOff(f *finding.Finding) bool {
 		}
 		return c.Packages[f.Package] && (!isOn || c.settings.Excludes(file, ModuleRoot(filepath.Dir(file))))
 	})
-}
-
-// warnOfUntracked warns of the Go files that both sides of a comparison have, although they may be new.
-func (out *Result) warnOfUntracked(cfg Config, base *revision) {
-	var names []string
-	for _, file := range base.Lines.Untracked {
-		if relpath.Within(cfg.Dir, file) && kindOfInput(cfg.Dir, file) != notInput {
-			names = append(names, cfg.show(file))
-		}
-	}
-	if len(names) > 0 {
-		out.warn("files that git does not track count as unchanged; include them with git add -N: " + Abbreviate(names))
-	}
 }
 
 // problemsNotIn returns the problems of list that others does not have on any line of any file,

@@ -93,6 +93,9 @@ func (out *Result) Filter(ctx context.Context, cfg Config) (*Result, error) {
 	if cfg.ErrorsOnly {
 		filtered.Findings = slices.DeleteFunc(filtered.Findings, func(f finding.Finding) bool { return f.Tier != finding.Error })
 	}
+	if !cfg.KeepSources { // -fix needs each finding
+		filtered.foldConsequences(cfg) // last, so that no filter drops the one that stands for the others
+	}
 	return &filtered, nil
 }
 

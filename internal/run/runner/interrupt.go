@@ -28,6 +28,22 @@ func TimedOut(ctx context.Context) bool {
 	return ok
 }
 
+// grace is the time after a timeout in which a run may still put its partial result together.
+const grace = 5 * time.Second
+
+// Bounded returns the result of work, which is to stop soon after ctx is done. If a phase
+// that does not watch ctx keeps it from that, Bounded abandons it and returns the cause of ctx.
+func Bounded[T any](ctx context.Context, cfg Config, work func(Config) (T, error)) (T, error) {
+	last, abandon := context.WithCancel(context.WithoutCancel(ctx))
+	defer abandon()
+	defer context.AfterFunc(ctx, func() { time.AfterFunc(grace, abandon) })()
+	result, err := interruptible(last, cfg, work)
+	if err != nil && last.Err() != nil {
+		err = context.Cause(ctx)
+	}
+	return result, err
+}
+
 // undecided returns the problem that ctx was done before some work on the packages of j.
 func (j job) undecided(ctx context.Context, cfg Config, what string) Problem {
 	packages := strings.Join(j.patterns, " ")

@@ -5,6 +5,8 @@ import (
 	"errors"
 	"slices"
 	"testing"
+	"testing/synctest"
+	"time"
 )
 
 func TestInterruptibleDoesNotWait(t *testing.T) {
@@ -25,4 +27,17 @@ func TestInterruptibleDoesNotWait(t *testing.T) {
 	if !errors.Is(err, context.Canceled) || !slices.Equal(shown, []string{"early", ""}) {
 		t.Errorf("error = %v, progress = %q", err, shown)
 	}
+}
+
+func TestBoundedAbandonsWork(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		ctx, cancel := WithTimeout(t.Context(), time.Minute)
+		defer cancel()
+		stuck := make(chan int)
+		defer close(stuck)
+		_, err := Bounded(ctx, Config{}, func(Config) (int, error) { return <-stuck, nil })
+		if !errors.Is(err, context.DeadlineExceeded) {
+			t.Errorf("got %v, want a timeout", err)
+		}
+	})
 }

@@ -14,7 +14,6 @@ import (
 	"github.com/deliverylint/deliverylint/internal/check/engine"
 	"github.com/deliverylint/deliverylint/internal/check/gaps"
 	"github.com/deliverylint/deliverylint/internal/check/impact"
-	"github.com/deliverylint/deliverylint/internal/check/protection"
 	"github.com/deliverylint/deliverylint/internal/fix"
 	"github.com/deliverylint/deliverylint/internal/front/load"
 	"github.com/deliverylint/deliverylint/internal/know/finding"
@@ -34,12 +33,13 @@ type outcome struct {
 	UsesBroker         bool
 	Analyzed           []Source
 	Inventory          match.Inventory
-	Flows              []protection.Flow
 	Scope              scope
 	Stats              Stats
 	// Accesses are the inputs that were discovered during the analysis, and so
 	// cannot be part of the cache key.
 	Accesses []textfile.Access
+	// Facts is nil unless the run was a comparison.
+	Facts *facts
 	// Crashed reports whether a rule or the lowering of some code has panicked.
 	Crashed bool
 	// Repairs says what was computed for the findings, if there are any.
@@ -65,7 +65,7 @@ func (out *Result) add(cfg Config, j job, set *settings.Settings, o *outcome) {
 	out.Findings = append(out.Findings, o.Findings...)
 	out.Problems = append(out.Problems, o.Problems...)
 	out.Sites = append(out.Sites, o.Sites...)
-	out.flows = append(out.flows, o.Flows...)
+	out.facts.add(o.Facts)
 	out.Gaps = append(out.Gaps, o.Gaps...)
 	out.consumers = append(out.consumers, o.Consumers...)
 	out.warn(settingsWarnings(cfg, j, set)...)
@@ -111,7 +111,7 @@ func (out *Result) outcomeOf(ctx context.Context, cfg Config, j job, set *settin
 		return o, err
 	case key != cacheKey(cfg, j, set, graph.Digest()): // a file was edited during the run
 		return o, nil
-	case cached != nil && cfg.reverted != nil: // only migrations differ; keep the work tree's outcome
+	case cached != nil && cached.Facts != nil && cfg.reverted != nil: // only migrations differ; keep the work tree's outcome
 		cache.Put(cfg.cache, asRevision+key, o)
 	default:
 		cache.Put(cfg.cache, key, o)
@@ -126,6 +126,9 @@ func (out *Result) outcomeOf(ctx context.Context, cfg Config, j job, set *settin
 // read on its own are unchanged.
 func (o *outcome) serves(cfg Config) bool {
 	if len(o.Findings) > 0 && o.Repairs > cfg.Repairs {
+		return false
+	}
+	if cfg.Compare != "" && o.Facts == nil {
 		return false
 	}
 	return !slices.ContainsFunc(o.Accesses, cfg.textOverlay().IsStale)
@@ -204,7 +207,9 @@ func (out *Result) analyzeJob(ctx context.Context, cfg Config, j job, set *setti
 	a.review.SetFootprints(o.Sites)
 	o.Inventory = a.review.Inventory()
 	o.Gaps = a.findGaps(j, set, program, o.Sites)
-	o.addFlows(ctx, program)
+	if cfg.Compare != "" {
+		o.addFacts(ctx, res, program)
+	}
 	switch {
 	case len(a.Unfinished) > 0:
 		o.Problems = append(o.Problems, j.undecided(ctx, cfg, strings.Join(a.Unfinished, ", ")+" did not finish"))

@@ -30,6 +30,16 @@ type job struct {
 	// the roots of the modules that have different ones.
 	settingsDir  string
 	otherModules []string
+	// outsideWorkspace says that the module lies below a go.work file that does not use it.
+	outsideWorkspace bool
+}
+
+// environ returns the environment in which the go command loads j.
+func (j job) environ(cfg Config) []string {
+	if j.outsideWorkspace {
+		return append(slices.Clip(cfg.Env), "GOWORK=off")
+	}
+	return cfg.Env
 }
 
 // configDir returns the directory whose settings apply to j.

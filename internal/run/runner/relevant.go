@@ -15,8 +15,8 @@ import (
 	"github.com/deliverylint/deliverylint/internal/run/settings"
 )
 
-// affectedJobs returns the jobs whose results the changed files can affect. Without
-// patterns it considers nested modules too, since a commit may change any of them.
+// affectedJobs returns the jobs whose results the changed files can affect. A pattern
+// such as ./... includes nested modules here, since a commit may change any of them.
 func affectedJobs(ctx context.Context, cfg Config, changed []string) ([]job, []load.Error, error) {
 	top, kinds, embedded := cfg.RepoPaths().Root, map[string]inputKind{}, embedIndex{}
 	for _, file := range changed {
@@ -28,12 +28,15 @@ func affectedJobs(ctx context.Context, cfg Config, changed []string) ([]job, []l
 	if len(changed) == 0 {
 		return nil, nil, nil
 	}
+	cfg, nested := withNestedModules(cfg)
 	list, unread, err := jobs(ctx, cfg)
 	if err != nil {
 		return nil, nil, err
 	}
-	if len(cfg.Patterns) == 0 && !cfg.Changed {
-		list = append(list, nestedJobs(cfg, list)...)
+	for _, j := range nested {
+		if !slices.ContainsFunc(list, func(other job) bool { return other.dir == j.dir }) {
+			list = append(list, j)
+		}
 	}
 	return slices.DeleteFunc(list, func(j job) bool {
 		modules := j.localModules(cfg)
@@ -41,16 +44,40 @@ func affectedJobs(ctx context.Context, cfg Config, changed []string) ([]job, []l
 	}), unread, nil
 }
 
-// nestedJobs returns a job for each module below cfg.Dir that the jobs in list do not cover.
-func nestedJobs(cfg Config, list []job) []job {
-	var nested []job
-	for _, module := range load.ModulesBelow(cfg.Dir) {
-		covered := workFile(module, cfg.Env) != "" || slices.ContainsFunc(list, func(j job) bool { return j.dir == module })
-		if !covered {
-			nested = append(nested, job{dir: module, patterns: []string{everything}, whole: true})
+// withNestedModules extends a run to the modules below its patterns, at which the go command
+// stops. It adds a pattern for those of the workspace, and returns a job for each of the others.
+func withNestedModules(cfg Config) (_ Config, nested []job) {
+	set, err := cfg.Settings()
+	if cfg.Changed || err != nil { // a job reports invalid settings
+		return cfg, nil
+	}
+	if len(cfg.Patterns) == 0 {
+		cfg.Patterns = []string{everything}
+	}
+	var trees []string
+	for _, pattern := range cfg.Patterns {
+		if dir, ok := strings.CutSuffix(pattern, "/..."); ok && (isLocal(pattern) || filepath.IsAbs(pattern)) {
+			trees = append(trees, filepath.Clean(cfg.Abs(dir)))
 		}
 	}
-	return nested
+	for _, module := range load.ModulesBelow(cfg.Dir) {
+		if !insideAny(trees, module) || set.Excludes(filepath.Join(module, "go.mod"), ModuleRoot(cfg.Dir)) {
+			continue
+		}
+		work := workFile(module, cfg.Env)
+		used, _ := usedModules(work) // loading reports a bad file
+		j := job{dir: module, patterns: []string{everything}, whole: true}
+		switch {
+		case !slices.Contains(used, module):
+			j.outsideWorkspace = work != ""
+			nested = append(nested, j)
+		case work == workFile(cfg.Dir, cfg.Env):
+			cfg.Patterns = slices.Concat(cfg.Patterns, below(cfg.Dir, module, []string{module}, everything))
+		case root(cfg.Dir, "go.mod") != "", insideAny(used, filepath.Dir(module)):
+			nested = append(nested, j) // jobs finds another workspace only outside a module, and only its outer modules
+		}
+	}
+	return cfg, nested
 }
 
 // An inputKind says which modules a file can affect.
@@ -94,7 +121,7 @@ func (j job) reads(modules []string, file string, kind inputKind) bool {
 // localModules returns the roots of j's module, of its workspace's modules, and of the
 // directories that replace their requirements.
 func (j job) localModules(cfg Config) []string {
-	cfg.Dir = j.dir
+	cfg.Dir, cfg.Env = j.dir, j.environ(cfg)
 	main := append(workspaceModules(cfg), ModuleRoot(j.dir))
 	roots := slices.Clone(main)
 	for _, root := range main {

@@ -1,15 +1,13 @@
 package runner
 
 import (
-	"context"
 	"fmt"
 	"go/token"
 	"path/filepath"
-	"runtime/debug"
 	"slices"
 
+	"github.com/deliverylint/deliverylint/internal/base/slicex"
 	"github.com/deliverylint/deliverylint/internal/base/verdict"
-	"github.com/deliverylint/deliverylint/internal/check/engine"
 	"github.com/deliverylint/deliverylint/internal/check/protection"
 	"github.com/deliverylint/deliverylint/internal/ir"
 	"github.com/deliverylint/deliverylint/internal/know/category"
@@ -20,17 +18,6 @@ import (
 
 // This file turns the protections that a change has removed into findings.
 
-// addFlows stores the facts that a comparison needs. A panic becomes a problem.
-func (o *outcome) addFlows(ctx context.Context, program *engine.Result) {
-	defer func() {
-		if x := recover(); x != nil {
-			o.Crashed = true
-			o.Problems = append(o.Problems, Problem{Message: fmt.Sprintf("listing the protections failed: %v\n%s", x, debug.Stack())})
-		}
-	}()
-	o.Flows = protection.Extract(ctx, program)
-}
-
 // A removal is a loss, with the changed line that is taken to have caused it.
 type removal struct {
 	protection.Loss
@@ -39,12 +26,12 @@ type removal struct {
 
 // addRemovals reports the protections of the base revision that out lacks. out must hold only the new findings.
 func (out *Result) addRemovals(c *comparison, pairs match.Pairing) {
-	if len(problemsNotIn(out.Problems, c.base.Problems)) > 0 { // the protection may be in the broken code
+	if len(c.addedProblems) > 0 || c.timedOut { // the protection may be in the broken code
 		return
 	}
-	losses, hidden := out.lossesSince(c.base.Result, pairs)
+	losses, hidden := withSiteLosses(c.losses, pairs)
 	if c.merged != nil && c.fork != nil { // the other branch answers for its own removals
-		theirs, _ := c.merged.lossesSince(c.fork.Result, c.fork.pairWith(c.merged.Result))
+		theirs, _ := withSiteLosses(c.mergedLosses, c.fork.pairWith(c.merged.Result))
 		losses = slices.DeleteFunc(losses, func(l protection.Loss) bool {
 			return slices.ContainsFunc(theirs, func(m protection.Loss) bool { return l.Before == m.Before && l.After == m.After })
 		})
@@ -62,6 +49,7 @@ func (out *Result) addRemovals(c *comparison, pairs match.Pairing) {
 			failing = append(failing, r)
 		}
 	}
+	out.explained = slices.Clone(settled)
 	slices.SortStableFunc(failing, func(a, b removal) int { return ir.Btoi(a.IsGeneral) - ir.Btoi(b.IsGeneral) })
 	report := func(list []removal) (found []finding.Finding) {
 		for _, r := range list {
@@ -76,16 +64,42 @@ func (out *Result) addRemovals(c *comparison, pairs match.Pairing) {
 	out.Notes = slices.Concat(out.Notes, report(notes))
 }
 
-// lossesSince returns the protections of old that out lacks, and the new findings that a
-// comment or setting hides.
-func (out *Result) lossesSince(old *Result, pairs match.Pairing) (losses []protection.Loss, hidden []finding.Finding) {
-	losses = protection.Compare(old.flows, out.flows)
+// foldConsequences keeps one of the findings that a single edit has caused by removing a
+// protection, such as a claim that several handlers share. The others become notes.
+func (out *Result) foldConsequences(cfg Config) {
+	for _, edit := range slicex.Group(out.explained, func(r removal) ir.Position { return r.at.Pos }) {
+		isCaused := func(f finding.Finding) bool {
+			tells := func(r removal) bool { return !r.InRelay && r.isToldBy(f) }
+			return f.Category != finding.RemovedCategory && slices.ContainsFunc(edit, tells)
+		}
+		first := slices.IndexFunc(out.Findings, func(f finding.Finding) bool { return f.Tier == finding.Error && isCaused(f) })
+		if first < 0 {
+			first = slices.IndexFunc(out.Findings, isCaused)
+		}
+		var kept []finding.Finding
+		for i, f := range out.Findings {
+			if i == first || !isCaused(f) {
+				kept = append(kept, f)
+				continue
+			}
+			pos := out.Findings[first].Pos
+			f.Message += fmt.Sprintf(" (same cause as %s:%d)", cfg.show(pos.Filename), pos.Line)
+			out.Notes = append(slices.Clip(out.Notes), f)
+		}
+		out.Findings = kept
+	}
+}
+
+// withSiteLosses returns the protections that flows and sites have lost, and the new findings
+// that a comment or setting hides.
+func withSiteLosses(ofFlows []protection.Loss, pairs match.Pairing) (losses []protection.Loss, hidden []finding.Finding) {
+	losses = slices.DeleteFunc(slices.Clone(ofFlows), func(l protection.Loss) bool { return l.IsUnread })
 	for was, is := range pairs.All {
 		switch {
 		case was != nil && was.Verdict == verdict.Unsafe:
 		case is.Verdict == verdict.Unsafe && is.Suppressed:
 			f := asFinding(is)
-			f.Rule = is.Rule
+			f.Rule, f.Category = is.Rule, is.Category
 			hidden = append(hidden, *f)
 		case was != nil:
 			if l, ok := protection.Unproven(was, is); ok {
@@ -96,28 +110,33 @@ func (out *Result) lossesSince(old *Result, pairs match.Pairing) (losses []prote
 	return losses, hidden
 }
 
-// sameHarm reports whether two rules may describe one fault.
-func sameHarm(a, b string) bool {
-	are := func(x, y string) bool { return a == x && b == y || a == y && b == x }
-	return a == b || are(rulename.CheckThenAct, rulename.MissingInbox) || are(rulename.EarlyAck, rulename.OutboxRelay)
-}
-
 // step returns the innermost call of the step that has lost its protection.
 func (r removal) step() protection.Call { return r.Path[len(r.Path)-1] }
 
-// isToldBy reports whether the finding f already describes r.
+// isToldBy reports whether the new finding f comes from the same mistake as r.
 func (r removal) isToldBy(f finding.Finding) bool {
-	if r.InRelay && (f.Category == category.NoRelay || f.Category == category.MarkBeforeConfirm) {
-		return true
-	}
-	if !sameHarm(r.Rule, f.Rule) && !(f.Rule == rulename.AssignState && r.Overwrites()) {
-		return false
-	}
 	isAt := func(c protection.Call, pos token.Position) bool {
 		return c.Pos.File == pos.Filename && c.Pos.Line == pos.Line
 	}
-	return slices.ContainsFunc(slices.Concat(r.Path, r.Related), func(c protection.Call) bool { return isAt(c, f.Pos) }) ||
-		slices.ContainsFunc(f.Flow, func(s finding.Step) bool { return isAt(r.step(), s.Pos) || isAt(r.at, s.Pos) })
+	isSite := func(c protection.Call) bool { return isAt(c, f.Pos) }
+	hasStep := slices.ContainsFunc(f.Flow, func(s finding.Step) bool {
+		return isAt(r.step(), s.Pos) || isAt(r.at, s.Pos)
+	})
+	switch {
+	case r.InRelay && (f.Category == category.NoRelay || f.Category == category.MarkBeforeConfirm):
+		return true
+	case match.SameHarm(r.Rule, f.Rule): // a broken claim is reported at the work that it protected
+		return hasStep || slices.ContainsFunc(slices.Concat(r.Path, r.Related, r.Partners), isSite)
+	case isAboutGuards(r.Rule) && isAboutGuards(f.Rule): // one condition rejects duplicates and late messages
+		return hasStep || slices.ContainsFunc(slices.Concat(r.Path, r.Related), isSite)
+	case f.Category == category.OutboxOutsideTx: // a write leaves its event, claim and lock together
+		return r.IsSplit() && (hasStep || slices.ContainsFunc(r.Path, isSite))
+	}
+	return false
+}
+
+func isAboutGuards(rule string) bool {
+	return rule == rulename.AssignState || rule == rulename.CheckThenAct || rule == rulename.MissingInbox
 }
 
 // repeats reports whether r and other are about one edit.
@@ -130,8 +149,15 @@ func (r removal) repeats(other removal) bool {
 		return true
 	case r.IsNote, r.IsGeneral: // it adds nothing to a more definite report
 		return sameLine || onPath || sameFunc
-	case sameHarm(r.Rule, other.Rule), r.Overwrites() && other.Overwrites():
-		return sameLine || slices.Equal(r.Path, other.Path) || slices.Equal(r.Path, other.Related)
+	case sameLine: // one edit may take away several protections
+		return true
+	case r.IsSplit() && other.IsSplit(): // they have a step in common
+		isShared := func(path []protection.Call) bool {
+			return slices.Equal(path, other.Path) || slices.Equal(path, other.Related)
+		}
+		return isShared(r.Path) || isShared(r.Related)
+	case match.SameHarm(r.Rule, other.Rule), r.Overwrites() && other.Overwrites():
+		return slices.Equal(r.Path, other.Path) || slices.Equal(r.Path, other.Related)
 	}
 	return false
 }
@@ -160,8 +186,9 @@ func (r removal) finding() finding.Finding {
 	if filepath.Ext(f.Pos.Filename) != ".go" {
 		opener = "-- "
 	}
-	f.Remedy = fmt.Sprintf("restore the protection, or accept its removal with %sdeliverylint:ignore %s REASON", opener, f.Name())
-	f.NoFix = &finding.NoFix{Reason: "-fix does not undo a change", Next: f.Remedy}
+	f.Remedy = "restore the protection"
+	next := fmt.Sprintf("%s, or accept its removal with %sdeliverylint:ignore %s REASON", f.Remedy, opener, f.Name())
+	f.NoFix = &finding.NoFix{Reason: "-fix does not undo a change", Next: next}
 	f.Group = finding.Group{Kind: finding.ByFunction, Subject: f.Package + "." + f.Function, Problem: f.Name()}
 	f.Rank = finding.Rank{Likely: !r.IsNote, Reasons: []string{"the previous revision had the protection"}}
 	return f

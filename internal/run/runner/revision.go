@@ -29,6 +29,8 @@ type revision struct {
 	*Result
 	// pending are the jobs whose outcomes were not in the cache.
 	pending []job
+	// Of the files that git does not track, the revision lacks newUntracked, and is given sharedUntracked.
+	newUntracked, sharedUntracked []string
 }
 
 func readRevision(ctx context.Context, cfg Config, name string) (*revision, error) {
@@ -36,8 +38,64 @@ func readRevision(ctx context.Context, cfg Config, name string) (*revision, erro
 	if err != nil {
 		return nil, fmt.Errorf("-compare %s: %w", name, err)
 	}
+	rev := &revision{name: name, Revision: r, Result: new(Result)}
+	for _, file := range r.Lines.Untracked {
+		switch {
+		case slices.Contains(cfg.dirsOf(file), "vendor"):
+		case changes.InCommitHook(cfg.Env): // the file is no part of the commit
+			rev.sharedUntracked = append(rev.sharedUntracked, file)
+		default:
+			r.Files[file], rev.newUntracked = nil, append(rev.newUntracked, file)
+		}
+	}
 	followMovedModules(r.Files)
-	return &revision{name: name, Revision: r, Result: new(Result)}, nil
+	for name, old := range r.Files {
+		if filepath.Base(name) == "go.work" && old != nil {
+			r.Files[name] = withPresentModules(name, r.Files)
+		}
+	}
+	return rev, nil
+}
+
+// sharingUntracked returns a copy of r, not yet analyzed, that has the untracked Go files too.
+func (r *revision) sharingUntracked() *revision {
+	shared := &revision{name: r.name, Revision: new(*r.Revision), Result: new(Result)}
+	shared.Files = maps.Clone(r.Files)
+	for _, file := range r.newUntracked {
+		if isGoFile(file) && r.Files.Hides(file) {
+			delete(shared.Files, file)
+			shared.sharedUntracked = append(shared.sharedUntracked, file)
+		}
+	}
+	return shared
+}
+
+// withPresentModules returns an old go.work file that also uses the modules of the present one,
+// since the patterns name those. It leaves an invalid file for loading to report.
+func withPresentModules(name string, files textfile.Overlay) []byte {
+	data, errRead := os.ReadFile(name)
+	now, errNow := modfile.ParseWork(name, data, nil)
+	old, errOld := modfile.ParseWork(name, files[name], nil)
+	if errors.Join(errRead, errNow, errOld) != nil {
+		return files[name]
+	}
+	dirOf := func(use *modfile.Use) string {
+		return Config{Dir: filepath.Dir(name)}.Abs(filepath.FromSlash(use.Path))
+	}
+	uses := now.Use
+	for _, use := range old.Use {
+		isKept := slices.ContainsFunc(uses, func(u *modfile.Use) bool { return dirOf(u) == dirOf(use) })
+		if !isKept && files.IsFile(filepath.Join(dirOf(use), "go.mod")) { // it has not moved
+			now.AddNewUse(use.Path, "")
+		}
+	}
+	for _, r := range old.Replace {
+		if err := now.AddReplace(r.Old.Path, r.Old.Version, r.New.Path, r.New.Version); err != nil {
+			return files[name]
+		}
+	}
+	now.Cleanup()
+	return modfile.Format(now.Syntax)
 }
 
 // followMovedModules puts the old files of a module whose directory has moved into the new
@@ -108,7 +166,7 @@ func (r *revision) config(cfg Config) Config {
 func (r *revision) readCache(ctx context.Context, cfg Config, list []job, cat *catalog.Catalog) {
 	cfg = r.config(cfg)
 	for _, j := range list {
-		if r.Files.Hides(filepath.Join(ModuleRoot(j.dir), "go.mod")) {
+		if r.Files.Hides(filepath.Join(ModuleRoot(j.dir), "go.mod")) && len(r.GoFiles(ctx, j.dir)) == 0 {
 			continue // a new module
 		}
 		if set, err := configure(cat, cfg, j.configDir()); err == nil {
@@ -149,7 +207,7 @@ func treeKey(ctx context.Context, cfg Config, j job, set *settings.Settings) (st
 		return "", load.Tree{}
 	}
 	roots := j.localModules(cfg)
-	if work := workFile(j.dir, cfg.Env); work != "" {
+	if work := workFile(j.dir, j.environ(cfg)); work != "" {
 		roots = append(roots, work)
 	}
 	tree, err := load.ReadTree(ctx, loadConfig(cfg, j, set), roots, cfg.reverted)

@@ -23,7 +23,6 @@ import (
 	"github.com/deliverylint/deliverylint/internal/base/verdict"
 	"github.com/deliverylint/deliverylint/internal/check/gaps"
 	"github.com/deliverylint/deliverylint/internal/check/impact"
-	"github.com/deliverylint/deliverylint/internal/check/protection"
 	"github.com/deliverylint/deliverylint/internal/fix"
 	"github.com/deliverylint/deliverylint/internal/front/load"
 	"github.com/deliverylint/deliverylint/internal/know/catalog"
@@ -36,8 +35,10 @@ import (
 type Result struct {
 	Findings []finding.Finding
 	// Notes and Gone are set by Filter for Config.Compare. They do not fail the run.
-	Notes    []finding.Finding
-	Gone     []Gone
+	Notes []finding.Finding
+	Gone  []Gone
+	// Account is set by Filter for Config.Compare.
+	Account  *Account
 	Problems []Problem
 	// Unmatched are those of Problems that name a requirement which matches nothing.
 	Unmatched []Problem
@@ -59,9 +60,10 @@ type Result struct {
 	Baselined, Unchanged int
 
 	baseline   *baseline.File
-	flows      []protection.Flow
+	facts      facts
 	inventory  match.Inventory
-	comparison *comparison        // of Config.Compare, if there is anything to compare
+	comparison *comparison        // of Config.Compare
+	explained  []removal          // those that a new finding or a comment has settled
 	sources    []*fix.Package     // packages that fixes may edit
 	covered    []coverage         // one for each job
 	consumers  []finding.Consumer // of all jobs, since a message may go to another module
@@ -94,7 +96,6 @@ func Analyze(ctx context.Context, cfg Config) (*Result, error) {
 		if base, err = readRevision(ctx, cfg, cfg.Compare); err != nil {
 			return nil, err
 		}
-		out.warnOfUntracked(cfg, base)
 		listJobs = base.affectedJobs
 	}
 	list, unread, err := listJobs(ctx, cfg)
@@ -120,8 +121,8 @@ func Analyze(ctx context.Context, cfg Config) (*Result, error) {
 	for i := range out.Gaps {
 		out.Gaps[i].NarrowReview(cfg.show)
 	}
-	if base != nil && len(list) > 0 {
-		if out.comparison, err = analyzeRevisions(ctx, cfg, base, list, cat); err != nil {
+	if base != nil {
+		if out.comparison, err = out.analyzeRevisions(ctx, cfg, base, list, cat); err != nil {
 			return nil, err
 		}
 		if TimedOut(ctx) {
@@ -160,6 +161,9 @@ func (out *Result) run(ctx context.Context, cfg Config, list []job, cat *catalog
 			return fmt.Errorf("%w; %s", empty[0], nested)
 		}
 		out.warn(nested)
+	}
+	if cfg.Compare != "" && len(failures) == 0 && !slices.ContainsFunc(list, func(j job) bool { return !j.whole }) {
+		empty = nil // the only module that has changed may be one of tools or tests
 	}
 	if len(failures)+len(empty) == len(list) && len(list) > 0 {
 		return append(failures, empty...)[0]

@@ -9,7 +9,7 @@ import (
 const maxComparison = 1.2
 
 // measureComparison prints the cost of a plain run and of -compare HEAD, each after a new edit.
-// A plain run has cached HEAD.
+// An earlier comparison has cached HEAD.
 func measureComparison(dir, cache string) (err error) {
 	_, r, err := lint(dir, cache)
 	if err != nil {
@@ -20,6 +20,12 @@ func measureComparison(dir, cache string) (err error) {
 		return err
 	}
 	defer func() { err = errors.Join(err, edit.restore()) }()
+	if err := edit.apply(); err != nil {
+		return err
+	}
+	if _, _, err := lint(dir, cache, "-compare=HEAD"); err != nil {
+		return err
+	}
 	var runs [2][]usage
 	for range *rounds {
 		for i, flags := range [][]string{nil, {"-compare=HEAD"}} {

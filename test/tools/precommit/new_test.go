@@ -22,13 +22,13 @@ func newFindings(t *testing.T, r *repo) {
 		passes bool
 		output string
 	}{
-		{"text", func() { r.write("README.md", "It sends receipts.\n") }, true, "no findings in 0 packages"},
+		{"text", func() { r.write("README.md", "It sends receipts.\n") }, true, "nothing analyzed: no module changed"},
 		{"comment", func() {
 			r.write("services/pay/other/other.go", strings.Replace(wrong, "package pay", "// A comment.\npackage other", 1))
-		}, true, "no findings in 2 packages; 1 where nothing changed"},
+		}, true, "(1 existing)"},
 		{"refactoring", func() {
 			r.write("services/pay/other/other.go", strings.NewReplacer("package pay", "package other", "Pay(", "Settle(", "bus", "events").Replace(wrong))
-		}, true, "1 where nothing changed"},
+		}, true, "(1 existing)"},
 		{"repair", func() {
 			r.git("rm", "-q", "db/002_unique.sql")
 			r.commit(true, "-m", "break", "--no-verify")

@@ -1,0 +1,35 @@
+package driver
+
+import (
+	"fmt"
+	"io"
+	"slices"
+
+	"github.com/deliverylint/deliverylint"
+	"github.com/deliverylint/deliverylint/internal/cli/report"
+)
+
+// printComparison ends a run with -compare. Whatever the format, it names the base and what was not compared.
+func printComparison(w io.Writer, opts options, out *deliverylint.Report) {
+	format := opts.outputs.standard()
+	if opts.strict && unresolved(out.Sites) > 0 || format != "json" && (opts.unknown || opts.sites || opts.stats) {
+		printTotals(w, opts, out)
+	}
+	switch format {
+	case "json": // the report has all of it
+		return
+	case "text", "github", "markdown":
+	default:
+		report.WriteOmissions(w, out, report.Options{Paths: opts.Paths()})
+	}
+	fmt.Fprintln(w, report.ComparisonSummary(out))
+	if len(out.Findings) > 0 && format == "text" && opts.context >= 0 {
+		fmt.Fprintln(w, "next: repair each finding, or accept it with the comment shown under it")
+	}
+}
+
+// isInconclusive reports whether a comparison has left out code, or could not prove a repair.
+func isInconclusive(out *deliverylint.Report) bool {
+	isUnproven := func(g deliverylint.GoneFinding) bool { return g.Status == deliverylint.GoneNotProven }
+	return out.Comparison != nil && len(out.Comparison.NotCompared) > 0 || slices.ContainsFunc(out.Gone, isUnproven)
+}

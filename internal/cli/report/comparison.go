@@ -1,0 +1,124 @@
+package report
+
+import (
+	"fmt"
+	"go/token"
+	"io"
+	"strings"
+
+	"github.com/deliverylint/deliverylint"
+	"github.com/deliverylint/deliverylint/internal/base/slicex"
+	"github.com/deliverylint/deliverylint/internal/know/finding"
+)
+
+// This file writes what a comparison has covered, and its summary.
+
+const notCompared = "not compared"
+
+// ComparisonSummary returns the result of a comparison in one line. r.Comparison must not be nil.
+func ComparisonSummary(r *deliverylint.Report) string {
+	const shortHash = 7
+	base, omitted := "the empty repository", r.Comparison.NotCompared
+	if hash := r.Comparison.Base; hash != "" {
+		base = hash[:min(len(hash), shortHash)]
+	}
+	var text string
+	switch n := len(r.Findings); {
+	case n == 1:
+		text = "1 new finding since " + base
+	case n > 1:
+		text = fmt.Sprintf("%d new findings since %s", n, base)
+	case r.Packages > 0, len(r.Errors) > 0:
+		text = "no new findings since " + base
+	case len(omitted) > 0:
+		text = "nothing analyzed of the changes since " + base
+	default:
+		text = "nothing analyzed: no module changed since " + base
+	}
+	if details := oldFindings(r); len(details) > 0 {
+		text += " (" + strings.Join(details, ", ") + ")"
+	}
+	add := func(n int, one, many string) {
+		if n == 1 {
+			text += "; 1 " + one
+		} else if n > 1 {
+			text += fmt.Sprintf("; %d %s", n, many)
+		}
+	}
+	files := slicex.Group(omitted, func(o deliverylint.Omission) string { return o.File })
+	add(len(files), "file not compared", "files not compared")
+	add(len(r.Notes), "note", "notes")
+	add(len(r.Gaps), "new gap in the analysis", "new gaps in the analysis")
+	add(len(r.Errors), "error kept code from being analyzed", "errors kept code from being analyzed")
+	return text
+}
+
+// oldFindings counts the findings that are not new, by what became of them.
+func oldFindings(r *deliverylint.Report) (counts []string) {
+	if r.Unchanged > 0 {
+		counts = append(counts, fmt.Sprintf("%d existing", r.Unchanged))
+	}
+	if r.Baselined > 0 {
+		counts = append(counts, fmt.Sprintf("%d in the baseline", r.Baselined))
+	}
+	for _, gone := range slicex.Group(r.Gone, func(g deliverylint.GoneFinding) deliverylint.GoneStatus { return g.Status }) {
+		counts = append(counts, fmt.Sprintf("%d %s", len(gone), StatusText(gone[0].Status)))
+	}
+	return counts
+}
+
+// omissions returns a remark for each piece of code that was not compared.
+func omissions(r *deliverylint.Report) []remark {
+	if r.Comparison == nil {
+		return nil
+	}
+	return slicex.Map(r.Comparison.NotCompared, func(o deliverylint.Omission) remark {
+		return remark{pos: token.Position{Filename: o.File, Line: o.Line}, label: notCompared, message: o.Reason}
+	})
+}
+
+// WriteOmissions names the code that was not compared, with one line for each reason.
+func WriteOmissions(w io.Writer, r *deliverylint.Report, opts Options) {
+	for _, group := range slicex.Group(omissions(r), func(m remark) string { return m.message }) {
+		places := slicex.Map(group, func(m remark) string { return textWriter{opts}.line(m.pos) })
+		fmt.Fprintf(w, "%s: %s (%s)\n", notCompared, strings.Join(places, ", "), Printable(group[0].message))
+	}
+}
+
+// acceptance returns the line that tells how to accept f, if a comment can.
+func acceptance(f *deliverylint.Finding) []string {
+	if f.Rule == finding.DirectiveRule {
+		return nil
+	}
+	opener := "//"
+	if !strings.HasSuffix(f.Pos.Filename, ".go") {
+		opener = "-- "
+	}
+	return []string{fmt.Sprintf("to accept it, add above line %d: %sdeliverylint:ignore %s REASON", f.Pos.Line, opener, f.Name())}
+}
+
+type jsonComparison struct {
+	Base        string         `json:"base"`
+	Compared    []string       `json:"compared"`
+	Skipped     []jsonOmission `json:"skipped"`
+	NotCompared []jsonOmission `json:"notCompared"`
+}
+
+type jsonOmission struct {
+	File   string `json:"file"`
+	Line   int    `json:"line,omitempty"`
+	Reason string `json:"reason"`
+}
+
+func (j jsonWriter) comparison(c *deliverylint.Comparison) *jsonComparison {
+	if c == nil {
+		return nil
+	}
+	omission := func(o deliverylint.Omission) jsonOmission {
+		return jsonOmission{j.opts.Paths.Show(o.File), o.Line, o.Reason}
+	}
+	return &jsonComparison{
+		Base: c.Base, Compared: slicex.Map(c.Compared, j.opts.Paths.Show),
+		Skipped: slicex.Map(c.Skipped, omission), NotCompared: slicex.Map(c.NotCompared, omission),
+	}
+}

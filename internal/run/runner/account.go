@@ -1,0 +1,263 @@
+package runner
+
+import (
+	"cmp"
+	"fmt"
+	"maps"
+	"path/filepath"
+	"slices"
+	"strings"
+
+	"github.com/deliverylint/deliverylint/internal/base/relpath"
+	"github.com/deliverylint/deliverylint/internal/base/verdict"
+	"github.com/deliverylint/deliverylint/internal/know/migration"
+	"github.com/deliverylint/deliverylint/internal/run/match"
+	"github.com/deliverylint/deliverylint/internal/run/settings"
+)
+
+// An Account lists each changed Go or SQL file under what a comparison did with it.
+type Account struct {
+	// Base is the hash of the compared commit, or "" before the first one.
+	Base     string
+	Compared []string
+	// Skipped holds the files that are never linted, and NotCompared the code that should have been.
+	Skipped, NotCompared []Omission
+}
+
+// An Omission says why code was not compared. Line is 0 for a whole file.
+type Omission struct {
+	File   string
+	Line   int
+	Reason string
+}
+
+// An accountant writes the [Account] of a comparison.
+type accountant struct {
+	cfg Config
+	*comparison
+	now *Result
+	// settings are those of cfg.Dir, or nil if they are invalid.
+	settings *settings.Settings
+}
+
+func (out *Result) account(cfg Config, c *comparison) *Account {
+	a := accountant{cfg: cfg, comparison: c, now: out}
+	a.settings, _ = cfg.Settings() // a job that needs them has reported the error
+	account := &Account{Base: c.base.Commit}
+	account.NotCompared = slices.Concat(a.ignoredCode(), a.lostHandlers(), a.unreadWrites(), a.abandonedSites())
+	for _, file := range slices.Concat(slices.Collect(maps.Keys(c.base.Files)), c.base.sharedUntracked) {
+		if !isGoFile(file) && !migration.IsFileName(filepath.Base(file)) {
+			continue
+		}
+		if reason := a.whySkipped(file); reason != "" {
+			account.Skipped = append(account.Skipped, Omission{File: file, Reason: reason})
+		} else if reason := a.whyNotCompared(file); reason != "" {
+			account.NotCompared = append(account.NotCompared, Omission{File: file, Reason: reason})
+		} else if !slices.ContainsFunc(account.NotCompared, func(o Omission) bool { return o.File == file }) {
+			account.Compared = append(account.Compared, file)
+		}
+	}
+	slices.Sort(account.Compared)
+	account.Skipped, account.NotCompared = sortOmissions(account.Skipped), sortOmissions(account.NotCompared)
+	return account
+}
+
+func sortOmissions(list []Omission) []Omission {
+	slices.SortFunc(list, func(a, b Omission) int {
+		return cmp.Or(cmp.Compare(a.File, b.File), a.Line-b.Line, cmp.Compare(a.Reason, b.Reason))
+	})
+	return slices.Compact(list)
+}
+
+func isGoFile(name string) bool { return filepath.Ext(name) == ".go" }
+
+// dirsOf returns the names of the directories between the root of the repository and file.
+func (cfg Config) dirsOf(file string) []string {
+	return strings.Split(strings.TrimPrefix(filepath.Dir(file), cfg.RepoPaths().Root), string(filepath.Separator))
+}
+
+// whySkipped returns the reason for which no run lints a file, or "".
+func (a accountant) whySkipped(file string) string {
+	dirs := a.cfg.dirsOf(file)
+	isRead := a.now.facts.Files[file] > dependency || a.base.facts.Files[file] > dependency
+	switch {
+	case strings.HasSuffix(file, "_test.go"), slices.Contains(dirs, "testdata"):
+		return "tests are not linted"
+	case a.isExcluded(file):
+		return "the settings exclude it"
+	case isRead:
+		return ""
+	case slices.Contains(dirs, "vendor"), slices.Contains(dirs, "node_modules"):
+		return "dependencies are not linted"
+	case isGoFile(file) && CheckDir(filepath.Dir(file)) != nil:
+		return "its package is deleted"
+	}
+	return ""
+}
+
+func (a accountant) isExcluded(file string) bool {
+	if a.settings != nil && a.settings.Excludes(file, ModuleRoot(a.cfg.Dir)) {
+		return true
+	}
+	module := ModuleRoot(filepath.Dir(file))
+	return slices.ContainsFunc(a.now.covered, func(c coverage) bool {
+		return c.Roots[module] && c.settings.Excludes(file, module)
+	})
+}
+
+// whyNotCompared returns the reason for which a break in a changed file could go unnoticed, or "".
+func (a accountant) whyNotCompared(file string) string {
+	if slices.Contains(a.base.sharedUntracked, file) {
+		return "git does not track it; include it with git add -N"
+	}
+	if a.timedOut {
+		return "the time ran out"
+	}
+	for _, p := range a.addedProblems {
+		if p.mayAffect(a.cfg, file) {
+			return "the module could not be analyzed in full"
+		}
+	}
+	for _, p := range a.baseProblems {
+		if p.mayAffect(a.cfg, file) {
+			return "the base could not be analyzed in full: " + p.describe(a.cfg)
+		}
+	}
+	if !isGoFile(file) {
+		return a.whySQLNotCompared(file)
+	}
+	state := a.now.facts.Files[file]
+	if !exists(file) {
+		state = a.base.facts.Files[file]
+	}
+	module := root(filepath.Dir(file), "go.mod")
+	for _, p := range a.now.Problems {
+		if p.File == file || state == notLoaded && p.File == filepath.Join(module, "go.mod") {
+			return "neither revision compiles: " + p.describe(a.cfg)
+		}
+	}
+	switch {
+	case state == partlyRead:
+		return "it has functions that use C, or code that does not compile"
+	case state == fullyRead && slices.ContainsFunc(a.jobs, func(j job) bool { return j.reportsOn(file) }):
+		return ""
+	case module == "":
+		return "it is in no Go module"
+	case state == notLoaded && a.isInPatterns(file):
+		return "the go command leaves it out of the build; set -tags, or add it to paths.exclude"
+	}
+	return "the package patterns do not include it"
+}
+
+// isInPatterns reports whether the run covers the directory of file.
+func (a accountant) isInPatterns(file string) bool {
+	dir := filepath.Dir(file)
+	isWholeTree := len(a.cfg.Patterns) == 0 || slices.Contains(a.cfg.Patterns, everything)
+	return isWholeTree && relpath.Within(a.cfg.Dir, dir) ||
+		slices.ContainsFunc(a.now.Analyzed, func(s Source) bool { return s.Dir == dir })
+}
+
+func (a accountant) whySQLNotCompared(file string) string {
+	isHidden := func(name string) bool { return strings.HasPrefix(name, ".") }
+	module := root(filepath.Dir(file), "go.mod")
+	isLoaded := func(j job) bool { return module == "" || slices.Contains(j.localModules(a.cfg), module) }
+	switch {
+	case slices.ContainsFunc(a.cfg.dirsOf(file), isHidden):
+		return "hidden directories are not searched for migrations"
+	case a.now.facts.Files[file] == partlyRead, a.base.facts.Files[file] == partlyRead:
+		return "it could not be read"
+	case !slices.ContainsFunc(a.jobs, isLoaded):
+		return "the package patterns do not include its module"
+	case len(a.ignored) > 0:
+		return "git ignores Go code that may be generated from it"
+	}
+	return ""
+}
+
+// mayAffect reports whether p is in the module or workspace of file, or may be.
+func (p Problem) mayAffect(cfg Config, file string) bool {
+	if p.File == "" || !isGoFile(file) {
+		return true
+	}
+	return MainRoot(filepath.Dir(p.File), cfg.Env) == MainRoot(filepath.Dir(file), cfg.Env)
+}
+
+func (p Problem) describe(cfg Config) string {
+	if p.File == "" {
+		return p.Message
+	}
+	return cfg.show(p.File) + ": " + p.Message
+}
+
+// ignoredCode names the ignored files with effects, if the change may have regenerated them.
+// Both revisions were analyzed with their present contents.
+func (a accountant) ignoredCode() (list []Omission) {
+	const reason = "git ignores it, so its old contents are unknown; commit generated code to have it compared"
+	for _, file := range a.ignored {
+		mayGenerate := func(changed string) bool {
+			if isGoFile(changed) { // a schema in Go, such as ent's, lies beside or below the output
+				return relpath.Within(filepath.Dir(file), changed)
+			}
+			return filepath.Ext(changed) != ".md"
+		}
+		if a.whySkipped(file) == "" && slices.ContainsFunc(slices.Collect(maps.Keys(a.base.Files)), mayGenerate) {
+			list = append(list, Omission{File: file, Reason: reason})
+		}
+	}
+	return list
+}
+
+// lostHandlers names the handlers that still run and do their work, but are no longer recognized.
+func (a accountant) lostHandlers() (list []Omission) {
+	// A function that has passed its work to a new handler is not lost.
+	handled := map[verdict.Operation]bool{}
+	for name, is := range a.now.facts.Functions {
+		if is.IsHandler && !a.base.facts.Functions[name].IsHandler {
+			for _, work := range a.now.inventory[name] {
+				handled[work] = true
+			}
+		}
+	}
+	for name, was := range a.base.facts.Functions {
+		is := a.now.facts.Functions[name]
+		if !was.IsHandler || is.IsHandled || !is.IsLive || a.isExcluded(is.Pos.Filename) {
+			continue
+		}
+		isUnchecked := func(work verdict.Operation) bool {
+			return !handled[work] && slices.Contains(a.now.inventory[name], work)
+		}
+		if slices.ContainsFunc(a.base.inventory[name], isUnchecked) {
+			reason := is.Name + " is no longer recognized as a handler; if it is one, add //deliverylint:handler"
+			list = append(list, Omission{is.Pos.Filename, is.Pos.Line, reason})
+		}
+	}
+	return list
+}
+
+// unreadWrites names the writes that the change has hidden, each at the innermost function that remains.
+func (a accountant) unreadWrites() (list []Omission) {
+	for _, l := range a.losses {
+		if !l.IsUnread {
+			continue
+		}
+		for _, c := range slices.Backward(l.Former) {
+			if f, ok := a.now.facts.Functions[match.Function(c.Package, c.Function)]; ok && !a.isExcluded(f.Pos.Filename) {
+				reason := fmt.Sprintf("%s in %s is gone, or can no longer be read", l.Subject, f.Name)
+				list = append(list, Omission{f.Pos.Filename, f.Pos.Line, reason})
+				break
+			}
+		}
+	}
+	return list
+}
+
+// abandonedSites names the changed sites at which the analysis stopped at a limit.
+func (a accountant) abandonedSites() (list []Omission) {
+	for _, s := range a.now.Sites {
+		isAbandoned := s.Verdict == verdict.Unknown && s.Reasons[0].Code == verdict.LimitReached
+		if isAbandoned && !s.Suppressed && isNew(a.base.Lines, asFinding(&s)) {
+			list = append(list, Omission{s.Site.Filename, s.Site.Line, verdict.LimitReached.Description()})
+		}
+	}
+	return list
+}

@@ -1,0 +1,158 @@
+package runner
+
+import (
+	"context"
+	"fmt"
+	"go/token"
+	"maps"
+	"runtime/debug"
+	"slices"
+	"strings"
+
+	"github.com/deliverylint/deliverylint/internal/base/slicex"
+	"github.com/deliverylint/deliverylint/internal/check/engine"
+	"github.com/deliverylint/deliverylint/internal/check/protection"
+	"github.com/deliverylint/deliverylint/internal/front/load"
+	"github.com/deliverylint/deliverylint/internal/run/match"
+)
+
+// facts holds what only a comparison needs to know of a revision.
+type facts struct {
+	Flows []protection.Flow
+	// Files has an entry for each file that was read with its function bodies, or skipped for a known reason.
+	Files map[string]fileState
+	// Functions describes the declared functions of the target packages, named as by [match.Function].
+	Functions map[string]functionState
+}
+
+// A fileState says how much of a file was analyzed. Of several jobs, the greatest counts.
+type fileState uint8
+
+const (
+	notLoaded  fileState = iota
+	dependency           // it was read, but findings in it are not reported
+	partlyRead           // it has a function that does not compile, or is a migration that was skipped
+	fullyRead
+)
+
+// A functionState describes a function together with its closures.
+type functionState struct {
+	Name string
+	Pos  token.Position
+	// IsHandled reports whether it may run for a message, and IsLive whether a program may run it.
+	IsHandler, IsHandled, IsLive bool
+}
+
+// addFacts sets o.Facts. A panic becomes a problem.
+func (o *outcome) addFacts(ctx context.Context, res *load.Result, program *engine.Result) {
+	defer func() {
+		if x := recover(); x != nil {
+			message := fmt.Sprintf("listing the protections failed: %v\n%s", x, debug.Stack())
+			o.Crashed, o.Problems = true, append(o.Problems, Problem{Message: message})
+		}
+	}()
+	o.Facts = &facts{protection.Extract(ctx, program), fileStates(res), functionStates(program)}
+	for _, file := range program.Store.Schema().Skipped() {
+		o.Facts.Files[file.Path] = partlyRead
+	}
+}
+
+func fileStates(res *load.Result) map[string]fileState {
+	states := map[string]fileState{}
+	for _, p := range res.Packages {
+		for _, f := range p.Files {
+			state := dependency
+			if p.Target {
+				state = fullyRead
+			}
+			for decl := range p.Broken {
+				if f.FileStart <= decl.Pos() && decl.Pos() < f.FileEnd {
+					state = min(state, partlyRead)
+				}
+			}
+			name := res.Fset.PositionFor(f.FileStart, false).Filename
+			states[name] = max(states[name], state)
+		}
+	}
+	return states
+}
+
+func functionStates(p *engine.Result) map[string]functionState {
+	states := map[string]functionState{}
+	for f := range p.IR.All() {
+		if f.Synthetic || !p.IR.Targets[f.Package] {
+			continue
+		}
+		name, declared := match.Function(f.Package, f.Name), p.IR.Outermost(f)
+		s := states[name]
+		s.Name, s.Pos = declared.Name, declared.Pos.Start()
+		s.IsHandler = s.IsHandler || p.IsHandler(f)
+		s.IsHandled = s.IsHandled || s.IsHandler || p.Handlers.Reaches(f.Symbol)
+		s.IsLive = s.IsLive || !p.Handlers.IsDeadCode(f)
+		states[name] = s
+	}
+	return states
+}
+
+// add merges the facts of a job, which may be nil, into f.
+func (f *facts) add(more *facts) {
+	if more == nil {
+		return
+	}
+	if f.Files == nil {
+		f.Files, f.Functions = map[string]fileState{}, map[string]functionState{}
+	}
+	f.Flows = append(f.Flows, more.Flows...)
+	maps.Copy(f.Functions, more.Functions)
+	for name, state := range more.Files {
+		f.Files[name] = max(f.Files[name], state)
+	}
+}
+
+// adoptImportPaths gives each package of out the path that its directory has in now, so that a
+// new module path does not make every function a new one.
+func (out *Result) adoptImportPaths(now *Result) {
+	byDir := map[string]string{}
+	for _, s := range now.Analyzed {
+		byDir[s.Dir] = s.Path
+	}
+	var pairs []string
+	for _, s := range out.Analyzed {
+		if path, ok := byDir[s.Dir]; ok && path != s.Path {
+			pairs = append(pairs, s.Path+".", path+".")
+		}
+	}
+	if len(pairs) == 0 {
+		return
+	}
+	symbol := strings.NewReplacer(pairs...).Replace
+	pkg := func(path string) string { return strings.TrimSuffix(symbol(path+"."), ".") }
+	for i, f := range out.Findings {
+		out.Findings[i].Package = pkg(f.Package)
+	}
+	for i, s := range out.Sites {
+		s.Package = pkg(s.Package)
+		s.Footprint.Entries = slicex.Map(s.Footprint.Entries, symbol)
+		s.Footprint.Callers = slicex.Map(s.Footprint.Callers, symbol)
+		out.Sites[i] = s
+	}
+	for i, g := range out.Gaps {
+		out.Gaps[i].Subject = symbol(g.Subject)
+	}
+	for i, flow := range out.facts.Flows {
+		flow.Entry, flow.Calls = symbol(flow.Entry), slices.Clone(flow.Calls)
+		for j, c := range flow.Calls {
+			flow.Calls[j].Package = pkg(c.Package)
+		}
+		out.facts.Flows[i] = flow
+	}
+	out.inventory, out.facts.Functions = renameKeys(out.inventory, symbol), renameKeys(out.facts.Functions, symbol)
+}
+
+func renameKeys[V any](m map[string]V, rename func(string) string) map[string]V {
+	renamed := make(map[string]V, len(m))
+	for key, value := range m {
+		renamed[rename(key)] = value
+	}
+	return renamed
+}
