@@ -91,7 +91,7 @@ type Step struct {
 	// the row count is discarded.
 	NoRowFails, CountDropped bool
 
-	index *guardIndex // built on first use
+	index *guardIndex `cache:"-"` // built on first use
 }
 
 // String returns a noun phrase such as "the update of orders".

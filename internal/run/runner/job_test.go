@@ -21,6 +21,9 @@ func TestOutcomeIsPlainData(t *testing.T) {
 			visit(path, typ.Elem())
 		case reflect.Struct:
 			for f := range typ.Fields() {
+				if f.Tag.Get("cache") == "-" { // it is derived from the other fields
+					continue
+				}
 				if !f.IsExported() {
 					t.Errorf("%s.%s is unexported", path, f.Name)
 				}
