@@ -18,7 +18,7 @@ func (r *rule) arrivals(seen []columnWrite) []*candidate {
 		name := heuristic.NormalizeColumn(x.set.Name)
 		isEventTime := heuristic.DomainTimeColumn.Matches(name) && !heuristic.WriteTimeColumn.Matches(name)
 		fromClock := x.set.From&^ir.FromConst == ir.FromNondeterministic
-		if !isEventTime || !fromClock || x.final || x.computed {
+		if !isEventTime || !fromClock || x.final {
 			continue
 		}
 		ordered := x.candidate.table != "" && r.ordered(x.candidate.home()).Has(x.candidate.table, name)
@@ -41,22 +41,6 @@ type columnWrite struct {
 	set       valueflow.Assignment
 	// final reports whether the statement also sets a final state.
 	final bool
-	// computed reports whether its data is fetched or computed afresh, and so dates from the write.
-	computed bool
-}
-
-// storesComputed reports whether o stores data from other rows or services, and none from the message.
-func storesComputed(o *store.Overwrite) (found bool) {
-	for _, set := range o.Sets {
-		switch {
-		case set.Unchanged, heuristic.ReferenceColumn.Matches(set.Name):
-		case fromMessage(&set):
-			return false
-		case set.From&(ir.FromStored|ir.FromRemote) != 0:
-			found = true
-		}
-	}
-	return found
 }
 
 func setsFinalState(o *store.Overwrite) bool {

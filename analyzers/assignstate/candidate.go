@@ -135,6 +135,6 @@ type overwrites struct {
 
 func (w *overwrites) addColumns(s *candidate, o *store.Overwrite) {
 	for _, set := range o.Sets {
-		w.columns = append(w.columns, columnWrite{s, set, setsFinalState(o), storesComputed(o)})
+		w.columns = append(w.columns, columnWrite{s, set, setsFinalState(o)})
 	}
 }

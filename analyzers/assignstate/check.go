@@ -125,7 +125,8 @@ func (r *rule) checkStatement(found *overwrites, s *candidate, e *ir.Effect, dat
 
 	// Does it depend on what only the user knows?
 	if s.fault == nil {
-		why = verdict.FirstCase(&column{candidate: s, o: w.o, set: set, state: isState(set)}, r.soleOutcome, stepOfWorkflow)
+		c := &column{candidate: s, o: w.o, set: set, state: isState(set)}
+		why = verdict.FirstCase(c, r.soleOutcome, stepOfWorkflow)
 	}
 	if !why.IsValid() {
 		g.unguarded = append(g.unguarded, s)

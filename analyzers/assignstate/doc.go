@@ -34,6 +34,15 @@
 // once, an upsert is also reported if it stores a version or if a handler deletes rows of
 // the table.
 //
+// Names such as "created" or "jobs" do not excuse a write if the program shows that order
+// matters. The finding then gives that evidence:
+//
+//   - The write stores the message's version or event time, but does not compare it. This
+//     is also reported on Kafka, unless the topic is known to be ordered.
+//   - Another write of the same state has a guard. If the handler sets several states in
+//     turn, the first is reported.
+//   - Two kinds of webhook event store different values in the column.
+//
 // A guard that does not work is reported too, and the finding says why:
 //
 //   - The comparison is reversed, or an OR bypasses it.
@@ -76,6 +85,7 @@
 //     version.
 //   - A comparison with the value that was just loaded.
 //   - A check of another state, which the handler does not change.
+//   - A check that runs only if reading the row has failed.
 //   - A check that the row exists, or that the message is valid or not a duplicate.
 //
 // # Fixes
@@ -175,6 +185,16 @@
 //   - Names suggest that the order does not matter. This covers tables of logs, jobs and
 //     caches, columns such as attempts or updated_at, and the data of events that occur
 //     once, such as "paid".
+//
+// Some unguarded writes are correct too often to be findings, so "deliverylint review" asks
+// about them:
+//
+//   - A webhook or job stores an outcome such as "succeeded" or "expired", and no refund or
+//     other code ends the row in another way. A late "failed" is still reported.
+//   - The handler is an activity of a Temporal or Cadence workflow.
+//   - The topic is on Kafka, but no publisher in the module shows that it has keys.
+//   - Names excuse the write, but another kind of message from a broker changes the column,
+//     or the write stores a version together with a final state.
 //
 // # Limits
 //

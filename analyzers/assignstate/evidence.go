@@ -37,7 +37,15 @@ const (
 )
 
 // isConclusive reports whether e warrants a finding rather than a question.
-func (e *evidence) isConclusive() bool { return e.kind != rivalMessage }
+func (e *evidence) isConclusive() bool {
+	switch e.kind {
+	case storedVersion: // the last version of a row, such as its deletion, is never late
+		return !isFinal(e.set)
+	case rivalMessage: // the sender may wait for one message before it sends the other
+		return false
+	}
+	return true
+}
 
 // yieldsToEvidence reports whether the exemption why only guesses that the order does not matter.
 func yieldsToEvidence(why verdict.Reason) bool {
@@ -76,10 +84,10 @@ func (r *rule) findEvidence(s *candidate, o *store.Overwrite) *evidence {
 // isDecidedByMessage reports whether c holds data that a late message would bring back: a copy
 // of its contents, or a constant that its mere arrival selects.
 func (r *rule) isDecidedByMessage(c *column) bool {
+	exempt := verdict.FirstCase(c,
+		metadataColumn, r.declaredFinalState, requiredOldValue, conditionalAssignment, referenceInFetchedRow)
 	switch {
-	case metadataName(c.set).OK(), r.orderedByBroker(c).IsSafe():
-		return false
-	case verdict.FirstCase(c, r.declaredFinalState, requiredOldValue, conditionalAssignment, referenceInFetchedRow).IsValid():
+	case exempt.IsValid(), r.orderedByBroker(c).IsSafe():
 		return false
 	case c.copied:
 		return true
@@ -108,9 +116,7 @@ func (r *rule) rivals(c *column) []guard.ColumnWrite {
 	var others []guard.ColumnWrite
 	for _, w := range r.guards.CompetingWrites(c.home(), c.table, c.set) {
 		if w.Chain != nil && guard.SameDelivery(w.Chain, &c.chain) {
-			if len(w.Set.Consts) == 1 { // of several, a message stores only one
-				own.Consts = append(own.Consts, w.Set.Consts[0])
-			}
+			own.Consts = append(own.Consts, w.Set.Consts...)
 		} else if !w.Set.Unchanged {
 			others = append(others, w)
 		}

@@ -71,3 +71,18 @@ func TestEvidence(t *testing.T) {
 		}
 	}
 }
+
+// TestActivities checks that the same write is a question in a workflow, and a finding elsewhere.
+func TestActivities(t *testing.T) {
+	const settings = "functions: {p.register: {kind: handler, func: 0, broker: %s, ack: return, on-error: redeliver}}"
+	for broker, want := range map[string]string{"temporal": "contested-value", "amqp": "finding"} {
+		checkReasons(t, fmt.Sprintf(settings, broker), `
+			type Score struct{ ID, Value string }
+			func register(func(Score) error)
+			func Run() { register(keep) }
+			func keep(s Score) error {
+				_, err := db.Exec("UPDATE t SET c = $2 WHERE id = $1", s.ID, s.Value) // want `+want+`
+				return err
+			}`)
+	}
+}

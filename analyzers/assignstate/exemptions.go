@@ -237,7 +237,7 @@ func (r *rule) weighEvidence(found *overwrites, s *candidate, o *store.Overwrite
 	case why.Code == verdict.OrderAssumed && e.kind != storedVersion: // the other writes have the same topic
 		return why
 	case !e.isConclusive():
-		return verdict.ContestedValue.With(e.describe()).At(e.other.Node.Pos.Start())
+		return verdict.ContestedValue.With(e.describe())
 	}
 	s.evidence = e
 	s.setColumn(e.set, o)

@@ -65,6 +65,10 @@
 // or an insert without a unique key follows it. Deleting a row counts if the handler stops
 // when it finds no row.
 //
+// A row that is keyed by the ID of the message is a mark even if it also holds the payload,
+// or a status that nothing reads. Another row, such as an order, counts if the handler
+// fails when the later work does.
+//
 // The category also covers work that uses the connection pool while the transaction of its
 // claim is open. If the claim is rolled back, the work stays, and the redelivery repeats
 // it.
@@ -187,6 +191,8 @@
 //   - The work is outside the database, so the code must risk either a duplicate or a loss.
 //     Examples are sending mail before the message is recorded, and calling a service after
 //     a final status is stored.
+//   - The write cannot stop a redelivery, because its row gets a new ID in each delivery,
+//     or because it only fills a cache while a lock is held.
 //   - The lookup appears to be a cache, no handler reaches it, or the broker never
 //     redelivers.
 //

@@ -261,10 +261,12 @@ func (fd *writeFinder) WritesNewRow(path []paths.Frame, e *ir.Effect) bool {
 	}
 	chain := fd.FromFrames(path)
 	isNewID := func(c sqltext.Column) bool {
-		return c.From == sqltext.FromParam && heuristic.ReferenceColumn.Matches(c.Name) && generatesKey(chain, e.LineageOf(c))
+		isID := c.From == sqltext.FromParam && heuristic.ReferenceColumn.Matches(c.Name)
+		return isID && generatesKey(chain, e.LineageOf(c))
 	}
 	if e.Op == catalog.Update {
-		return slices.ContainsFunc(e.Statement.Compared, func(c sqltext.Column) bool { return c.Op == "=" && isNewID(c) })
+		selectsNewRow := func(c sqltext.Column) bool { return c.Op == "=" && isNewID(c) }
+		return slices.ContainsFunc(e.Statement.Compared, selectsNewRow)
 	}
 	isNew := func(name string) bool {
 		i := columnIndex(e.Statement.Set, name)
