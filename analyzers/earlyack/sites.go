@@ -2,7 +2,6 @@ package earlyack
 
 import (
 	"cmp"
-	"iter"
 	"slices"
 
 	"github.com/deliverylint/deliverylint/internal/base/verdict"
@@ -183,16 +182,9 @@ func (a implicitAck) doubt() verdict.Reason {
 
 // addReceives records the calls that receive messages for which no handler was found.
 func (c *checker) addReceives() {
-	var all []handlers.Handler
-	for _, seq := range []iter.Seq2[string, handlers.Handler]{c.p.Handlers.AllRoots(), c.p.Handlers.AllDelegates(), c.p.Handlers.AllViewers()} {
-		for symbol, h := range seq {
-			h.Symbol = symbol
-			all = append(all, h)
-		}
-	}
 	for at := range c.pass.Nodes() {
 		why := c.pass.Unread(at.Node, heuristic.LibrarySubscribe, verdict.UnreadSubscribe)
-		if c.needsHandler(at) && !slices.ContainsFunc(all, func(h handlers.Handler) bool { return c.mayHandle(h, at) }) {
+		if c.needsHandler(at) && !c.p.Handlers.IsFollowed(at) {
 			why = verdict.NoHandler.With(at.Node.Entry.Broker)
 		}
 		if why.IsValid() && !c.p.Handlers.IsDeadCode(at.Func) {
@@ -208,21 +200,4 @@ func (c *checker) needsHandler(at paths.Frame) bool {
 		return false
 	}
 	return !c.pass.Covers(at.Node) && !c.p.Handlers.RegistersEndpoint(at.Func, at.Node)
-}
-
-// mayHandle reports whether h may process the messages of a receive or subscription.
-// Channels and handler objects are not traced, so they are matched by broker.
-func (c *checker) mayHandle(h handlers.Handler, at paths.Frame) bool {
-	n, sameBroker := at.Node, h.Broker == at.Node.Entry.Broker
-	f := c.p.IR.Funcs[h.Symbol]
-	switch {
-	case h.Discovery == handlers.ByDirective:
-		return sameBroker || (f != nil && f.Package == at.Func.Package)
-	case n.Entry.Kind == catalog.Handler:
-		return sameBroker && (h.From == at.Func.Package || h.From == "")
-	case h.Receive == n, f == at.Func:
-		return true
-	}
-	untraced := n.ReturnsChan || h.Receive == nil || h.Receive.Entry == nil
-	return sameBroker && untraced
 }

@@ -276,6 +276,8 @@ type Node struct {
 	Reflective bool
 	// ReturnsChan reports whether the call returns a channel.
 	ReturnsChan bool
+	// ReturnsFunc reports whether the call returns a function or an HTTP handler.
+	ReturnsFunc bool
 	// WaitsOnTimer reports whether the node sleeps or receives from a timer.
 	WaitsOnTimer bool
 	// ErrField reports whether a library's write returns its error in a field of its result,

@@ -30,6 +30,11 @@ func checkEntry(pkg *types.Package, e catalog.Entry) error {
 // pointer to it, promoted ones included.
 func lookup(pkg *types.Package, s catalog.Symbol) (*types.Func, error) {
 	if s.Type == "" {
+		if v, ok := pkg.Scope().Lookup(s.Name).(*types.Var); ok {
+			if sig, ok := v.Type().Underlying().(*types.Signature); ok {
+				return types.NewFunc(v.Pos(), pkg, s.Name, sig), nil
+			}
+		}
 		fn, ok := pkg.Scope().Lookup(s.Name).(*types.Func)
 		if !ok {
 			return nil, fmt.Errorf("no function %s", s.Name)
@@ -221,10 +226,11 @@ func checkHandler(pkg *types.Package, h catalog.HandlerType) error {
 	if err != nil {
 		return err
 	}
-	if !types.IsInterface(named) {
+	member, _, _ := types.LookupFieldOrMethod(named, false, pkg, h.Method)
+	if _, isField := member.(*types.Var); !isField && !types.IsInterface(named) {
 		return fmt.Errorf("%s is no interface", h.Interface)
 	}
-	if obj, _, _ := types.LookupFieldOrMethod(named, false, pkg, h.Method); obj == nil {
+	if member == nil {
 		return fmt.Errorf("%s has no method %s", h.Interface, h.Method)
 	}
 	return nil

@@ -43,3 +43,30 @@ func (p *Graph) addEdges(f *ir.Func, n *ir.Node) {
 		}
 	}
 }
+
+// HandedOver returns the functions that n gives to code that may run them unseen: an unread
+// function, such as a retry helper, or the reader of a channel.
+func (p *Graph) HandedOver(f *ir.Func, n *ir.Node) (funcs []string) {
+	values := n.Sent()
+	if n.IsCall() && n.Entry == nil && !n.IsBuiltin() && !n.ReturnsFunc && len(p.PossibleCallees(f, n)) == 0 {
+		values = n.Args
+	}
+	for _, v := range values {
+		funcs = append(funcs, p.PossibleFuncs(v, f.Symbol)...)
+	}
+	return funcs
+}
+
+// Handovers returns the nodes for which [Graph.HandedOver] returns fn. The program must be
+// completely linked.
+func (p *Graph) Handovers(fn string) []ir.Call {
+	p.handoversOnce.Do(func() {
+		p.handovers = map[string][]ir.Call{}
+		for f, n := range p.prog.Nodes() {
+			for _, s := range p.HandedOver(f, n) {
+				p.handovers[s] = append(p.handovers[s], ir.Call{Func: f, Node: n})
+			}
+		}
+	})
+	return p.handovers[fn]
+}

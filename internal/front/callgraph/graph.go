@@ -61,6 +61,9 @@ type Graph struct {
 	edges     Edges
 	edgesOnce sync.Once
 
+	handovers     map[string][]ir.Call // by function
+	handoversOnce sync.Once
+
 	// live returns the functions and types reachable from an entry point.
 	live func() map[string]usage
 }

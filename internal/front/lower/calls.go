@@ -89,6 +89,7 @@ func setResultKinds(n *ir.Node, c *ssa.CallCommon) {
 		n.DataResult = n.DataResult || !isOutcomeType(v.Type())
 		_, channel := v.Type().Underlying().(*types.Chan)
 		n.ReturnsChan = n.ReturnsChan || channel
+		n.ReturnsFunc = n.ReturnsFunc || ssax.IsFunc(v.Type()) || ssax.IsHTTPHandler(v.Type())
 	}
 }
 

@@ -2,6 +2,7 @@ package lower
 
 import (
 	"go/types"
+	"slices"
 
 	"golang.org/x/tools/go/ssa"
 
@@ -91,13 +92,45 @@ func (b *funcBuilder) markReceive(n *ir.Node, t types.Type) {
 
 // recordChannelOrigins records where the channel of op, a send or receive of n, is made.
 func (b *funcBuilder) recordChannelOrigins(n *ir.Node, op *ssa.SelectState) {
-	if _, isCall := op.Chan.(*ssa.Call); isCall {
-		return // such as ctx.Done()
+	for _, made := range channelOrigins(b.tracer, op.Chan) {
+		use := ir.ChannelUse{Made: b.syntax.position(made.Pos()), Sends: op.Dir == types.SendOnly}
+		n.Edit().Channels = append(n.Channels(), use)
 	}
-	for _, def := range b.tracer.Trace(defs.InAnyCall(op.Chan)).Defs {
+}
+
+// channelOrigins returns the places where ch may be made.
+func channelOrigins(tracer *defs.Tracer, ch ssa.Value) (origins []*ssa.MakeChan) {
+	if call, isCall := ch.(*ssa.Call); isCall && !hasBody(call) {
+		return nil // such as ctx.Done()
+	}
+	for _, def := range tracer.Trace(defs.InAnyCall(ch)).Defs {
 		if made, ok := def.SSA.(*ssa.MakeChan); ok {
-			d := n.Edit()
-			d.Channels = append(d.Channels, ir.ChannelUse{Made: b.syntax.position(made.Pos()), Sends: op.Dir == types.SendOnly})
+			origins = append(origins, made)
 		}
 	}
+	return origins
+}
+
+// findFedChannels records the channels on which fn sends a body, a batch or other data of a
+// message. Unlike that of an envelope, their type does not show it.
+func (p *Lowerer) findFedChannels(fn *ssa.Function) {
+	for instr := range ssax.Instrs[ssa.Instruction](fn) {
+		for _, op := range ssax.ChanOps(instr) {
+			if op.Send == nil || p.types.hasNoLineage(op.Send.Type()) || isSignalChan(op.Chan) {
+				continue
+			}
+			if _, isFed := p.messageIn(op.Send); isFed {
+				p.fedChannels = append(p.fedChannels, channelOrigins(p.defs.NewTracer(func() {}), op.Chan)...)
+			}
+		}
+	}
+}
+
+// carriesMessages reports whether the values of the channel ch derive from messages.
+func (ix *funcIndex) carriesMessages(ch ssa.Value) bool {
+	if ix.types.isMessageChan(ch.Type()) {
+		return true
+	}
+	isFed := func(made *ssa.MakeChan) bool { return slices.Contains(ix.fedChannels, made) }
+	return len(ix.fedChannels) > 0 && slices.ContainsFunc(channelOrigins(ix.tracer, ch), isFed)
 }

@@ -127,6 +127,10 @@ func (r *entryResolver) commandEntry(c *ssa.CallCommon) *catalog.Entry {
 	switch last := c.Signature().Params().Len() - 1; {
 	case kind == catalog.Publish:
 		e.Handle.Arg, e.Payload, e.Confirm = catalog.ReceiverArg, last, "sync"
+	case kind == catalog.Receive && slices.ContainsFunc(sent.words(), catalog.IsNoAckOption):
+		e.Ack, e.OnError = ir.AckAuto, ir.Drop
+	case kind == catalog.Receive:
+		e.Ack, e.OnError = ir.AckExplicit, ir.Redeliver
 	case kind == catalog.Remember && slices.ContainsFunc(sent.words(), catalog.IsIfAbsentOption):
 		e.Kind, e.Key = catalog.Dedupe, last
 	default:

@@ -68,7 +68,7 @@ func (r *entryResolver) ofCallee(c *ssa.CallCommon) *catalog.Entry {
 	}
 	fn := c.StaticCallee()
 	if fn == nil {
-		return cmp.Or(r.fieldEntry(c.Value), r.funcTypeEntry(c.Value.Type()))
+		return cmp.Or(r.fieldEntry(c.Value), r.variableEntry(c.Value), r.funcTypeEntry(c.Value.Type()))
 	}
 	if obj := unitFunc(fn); obj != nil {
 		return r.unitEntry(obj)
@@ -112,6 +112,15 @@ func (r *entryResolver) fieldEntry(fn ssa.Value) *catalog.Entry {
 		return e
 	}
 	return nil
+}
+
+// variableEntry returns the entry of the package-level variable from which fn is loaded, or nil.
+func (r *entryResolver) variableEntry(fn ssa.Value) *catalog.Entry {
+	g := ssax.LoadedGlobal(fn)
+	if g == nil {
+		return nil
+	}
+	return r.lookup([]catalog.Symbol{{Package: g.Pkg.Pkg.Path(), Name: g.Name()}})
 }
 
 // funcTypeEntry returns the catalog entry for calling a value of the named function

@@ -3,6 +3,7 @@ package lower
 import (
 	"go/token"
 	"go/types"
+	"slices"
 	"strings"
 
 	"golang.org/x/tools/go/ssa"
@@ -148,7 +149,7 @@ func (d *lineageBuilder) derived(v ssa.Value) *ir.Lineage {
 		}
 		return withComparedConsts(v, d.union([]ssa.Value{v.X, v.Y}).Flatten())
 	case *ssa.UnOp:
-		if v.Op == token.ARROW && d.types.isMessageChan(v.X.Type()) {
+		if v.Op == token.ARROW && d.carriesMessages(v.X) {
 			return &ir.Lineage{Sources: ir.FromMessage}
 		}
 		if store := overwritingStore(v); store != nil && !d.initializesField(store) {
@@ -220,7 +221,7 @@ func (d *lineageBuilder) selectResult(v *ssa.Select) *ir.Lineage {
 		if s.Dir == types.SendOnly {
 			continue
 		}
-		if d.types.isMessageChan(s.Chan.Type()) {
+		if d.carriesMessages(s.Chan) {
 			out.Sources |= ir.FromMessage
 		} else {
 			out.Add(d.of(s.Chan))
@@ -277,12 +278,29 @@ func (d *lineageBuilder) call(v *ssa.Call, result int) *ir.Lineage {
 		return &ir.Lineage{Sources: ir.FromNondeterministic}
 	}
 	if isLibraryCall(c) {
+		if slices.ContainsFunc(c.Args, d.fetchesMessage) { // a retry helper returns what its callback does
+			return &ir.Lineage{Sources: ir.FromMessage}
+		}
 		if heuristic.MarshalFunc.Matches(ssax.CalleeName(c)) && len(c.Args) > 0 {
 			return d.union(c.Args) // serialization preserves the fields
 		}
 		return withRemote(isRemoteCall(c), d.union(c.Args).Flatten())
 	}
 	return withRemote(isRemoteCall(c), &ir.Lineage{Refs: []ir.LineageRef{{Kind: ir.RefCall, Index: d.nodeID(v), Result: result}}})
+}
+
+// fetchesMessage reports whether v is a function that receives a message and returns data.
+func (d *lineageBuilder) fetchesMessage(v ssa.Value) bool {
+	fn := ssax.FuncOf(stripConversions(v))
+	if fn == nil || fn.Signature.Results().Len() == 0 || returnsOnlyError(fn.Signature) {
+		return false
+	}
+	for call := range ssax.Instrs[*ssa.Call](fn) {
+		if e := d.entries.of(&call.Call); e != nil && e.Kind == catalog.Receive {
+			return true
+		}
+	}
+	return false
 }
 
 // readBy returns the lineage of the data that a query reads.

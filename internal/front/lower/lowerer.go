@@ -84,6 +84,7 @@ type programIndex struct {
 	defs        *defs.Index
 	wiring      *wiring
 	statements  *statementIndex
+	fedChannels []*ssa.MakeChan // see findFedChannels
 }
 
 // An Observer collects facts from the SSA form while it is being lowered.
@@ -180,6 +181,7 @@ func (p *Lowerer) Run(o Observer) {
 	p.defs = defs.NewIndex(p.queue, p.types.analyzed, func(c *ssa.CallCommon) bool { return p.entries.of(c) != nil || p.entries.mirroredPublish(c) != nil }, o.ShareBinary)
 	for _, fn := range p.queue {
 		p.inFunc(fn, p.indexStatements)
+		p.inFunc(fn, p.findFedChannels)
 		if p.out.Whole { // otherwise an importer may assign another function
 			p.inFunc(fn, p.bindLibraryFuncs)
 		}

@@ -48,7 +48,7 @@ func (d *lineageBuilder) addMutations(v ssa.Value, out *ir.Lineage) {
 		case ssa.CallInstruction:
 			if fillsRandomly(r) {
 				out.Sources |= ir.FromNondeterministic
-			} else if !ssax.IsSlice(v.Type()) || hasBody(r) {
+			} else if !ssax.IsSlice(v.Type()) || hasBody(r) || d.receivesInto(r.Common(), v) {
 				d.addCallMutations(r, v, out)
 			}
 		case *ssa.MakeInterface:
@@ -67,6 +67,12 @@ func (d *lineageBuilder) addMutations(v ssa.Value, out *ir.Lineage) {
 			d.addClosureMutations(r, v, out)
 		}
 	}
+}
+
+// receivesInto reports whether c fills buffer with a message.
+func (d *lineageBuilder) receivesInto(c *ssa.CallCommon, buffer ssa.Value) bool {
+	e := d.entries.of(c)
+	return e != nil && e.Kind == catalog.Receive && argAt(c, e.Payload) == buffer
 }
 
 // fillsRandomly reports whether use fills a buffer with random bytes, as rand.Read(b) and

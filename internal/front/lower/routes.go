@@ -62,22 +62,32 @@ func (b *funcBuilder) servingFunc(v ssa.Value) ssa.Value {
 	return v
 }
 
-// servingArg returns the first function among the arguments of c, or else the last one
-// among its variadic arguments. The others are middleware. It returns nil if there is none.
+// servingArg returns the endpoint among the arguments of c, or nil. The other functions are middleware.
+//
+//	POST(path, endpoint, middleware...) // Echo
+//	POST(path, handlers...)             // Gin and Fiber v2: the endpoint comes last
+//	Post(path, handler, handlers...)    // Fiber v3: likewise
 func servingArg(c *ssa.CallCommon) ssa.Value {
 	serves := func(v ssa.Value) bool {
 		return ssax.IsFunc(ssax.Unbox(v).Type()) || ssax.IsHTTPHandler(v.Type())
 	}
 	_, args := ssax.ReceiverAndArgs(c)
-	if i := slices.IndexFunc(args, serves); i >= 0 {
-		return args[i]
-	}
-	if c.Signature().Variadic() {
+	first := slices.IndexFunc(args, serves)
+	if c.Signature().Variadic() && (first < 0 || startsVariadicList(c.Signature(), first)) {
 		if list, _ := ssax.VariadicArgs(args[len(args)-1]); len(list) > 0 && serves(list[len(list)-1]) {
 			return list[len(list)-1]
 		}
 	}
-	return nil
+	if first < 0 {
+		return nil
+	}
+	return args[first]
+}
+
+// startsVariadicList reports whether parameter i only makes the first variadic argument mandatory.
+func startsVariadicList(sig *types.Signature, i int) bool {
+	head, rest := sig.Params().At(i), sig.Params().At(sig.Params().Len()-1)
+	return types.Identical(types.NewSlice(head.Type()), rest.Type()) && strings.HasPrefix(rest.Name(), head.Name())
 }
 
 // readRoute adds to route the parts that c and the calls that create its receiver supply.

@@ -34,7 +34,9 @@ func (ix *funcIndex) settings(e *catalog.Entry, call ssa.CallInstruction) []ir.S
 			r.set("#"+strconv.Itoa(i), defs.InAnyCall(a))
 		} else if ix.mayHoldOptions(e, t) {
 			for _, option := range r.read(defs.InAnyCall(a)) {
-				r.read(option)
+				for _, element := range r.read(option) {
+					r.read(element)
+				}
 			}
 		}
 	}
@@ -137,6 +139,8 @@ func (r settingReader) read(v defs.Value) (elements []defs.Value) {
 			r.values[cmp.Or(name, ir.UnknownSettings)] = "?"
 		case optional && !ssax.IsString(m.Value.SSA.Type()):
 			complete = false
+		case catalog.OptionLists.Has(m.Field):
+			elements = append(elements, m.Value)
 		case m.Field != "":
 			r.set(m.Field, m.Value)
 		case m.Key.SSA != nil:

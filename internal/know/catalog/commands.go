@@ -69,6 +69,9 @@ func (e *Entry) ReturnsStoredData() bool {
 // IsIfAbsentOption reports whether an option makes SET claim its key.
 func IsIfAbsentOption(word string) bool { return strings.EqualFold(word, "NX") }
 
+// IsNoAckOption reports whether an option makes XREADGROUP acknowledge what it returns.
+func IsNoAckOption(word string) bool { return strings.EqualFold(word, "NOACK") }
+
 // IsIncrementOption reports whether an option makes ZADD or BITFIELD add to the stored value.
 func IsIncrementOption(word string) bool { return oneOf(strings.ToUpper(word), "INCR", "INCRBY") }
 

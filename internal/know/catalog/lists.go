@@ -17,6 +17,7 @@ const (
 	JobRunners          List = "job-runners"          // are the brokers and subscribers whose messages ask for work
 	WorkflowEngines     List = "workflow-engines"     // run activities in the order of a workflow
 	OffsetBrokers       List = "offset-brokers"       // have no acknowledgement but the commit of an offset
+	SessionBrokers      List = "session-brokers"      // pass the messages of any subscription to the handlers of the client
 	MemoryBrokers       List = "memory-brokers"       // are stores that end with the process
 	ExchangeBrokers     List = "exchange-brokers"     // route by exchange and key to queues that are bound elsewhere
 	SubscriptionBrokers List = "subscription-brokers" // have consumers that name a subscription instead of its topic
@@ -32,6 +33,7 @@ const (
 	ReceivedTypes   List = "received-types"    // are the types that hold a received message
 	SourceFields    List = "source-fields"     // name the topic or exchange on which it arrived
 	TopicOptions    List = "topic-options"     // are the paths of the options that are a whole destination
+	OptionLists     List = "option-lists"      // hold a struct of further options for each topic
 	StreamOptions   List = "stream-options"    // name the stream of a subscription; #0 is the first argument of an option
 	AckPolicies     List = "ack-policies"      // make a subscription fail if its consumer has another ack policy
 	TopicHolders    List = "topic-holders"     // are the fields that are or contain a destination
@@ -101,6 +103,7 @@ const (
 
 // The standard library.
 const (
+	MemoryQueues       List = "memory-queues"       // keep a value for other code to take
 	ReflectiveCalls    List = "reflective-calls"    // call the function that their receiver holds
 	ValueReflectors    List = "value-reflectors"    // return the reflection of their argument
 	JSONEncoders       List = "json-encoders"       // write their last operand to a stream

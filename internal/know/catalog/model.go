@@ -248,7 +248,8 @@ type TypeEntry struct {
 // with deliveries.
 type HandlerType struct {
 	// Package and Interface name an interface of the library ("" where the
-	// method is found by the types of its parameters alone).
+	// method is found by the types of its parameters alone). A struct of
+	// options stands for an interface, and a callback field for its method.
 	Package, Interface string
 	Method             string
 	// Param is the import path and name of a parameter's type that marks the

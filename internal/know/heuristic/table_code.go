@@ -117,3 +117,10 @@ var TestSupportFile = define("test-support-file", Rule{
 	match:    patterns{byParts("testing testutil testutils testhelper testhelpers", fileParts)},
 	examples: "app/testing.go app/testutil/queue.go db_testhelper.go", counterexamples: "app/abtesting.go testutil/app/queue.go",
 })
+
+// IterationFunc recognizes a function that passes each element of its first operand to a callback.
+var IterationFunc = define("iteration-func", Rule{
+	fold:     Unqualified,
+	match:    patterns{prefix("Each ForEach Map")},
+	examples: "fetches.EachTopic lo.ForEach", counterexamples: "retry.Do",
+})

@@ -94,3 +94,17 @@ func messageModeSetters(f *ir.Func) []ir.Call {
 	}
 	return out
 }
+
+// uniformSubscriptions returns the subscriptions to broker in the programs of f, or nil if their
+// modes differ. Which of them reach f is decided by topic filters at run time.
+func (p *Set) uniformSubscriptions(f *ir.Func, broker string) []ir.Call {
+	calls := p.prog.Select(func(n *ir.Node) bool {
+		return isConstructor(n) && n.Entry.Broker == broker && n.Mode().Ack != ""
+	})
+	calls = slices.DeleteFunc(calls, func(c ir.Call) bool { return !p.shareProgram(f, c.Func) })
+	differs := func(c ir.Call) bool { return c.Node.Mode().OnError != calls[0].Node.Mode().OnError }
+	if !p.prog.Whole || slices.ContainsFunc(calls, differs) {
+		return nil
+	}
+	return calls
+}

@@ -67,6 +67,9 @@ type Handler struct {
 	// Awaited reports whether the function runs in a worker goroutine while the
 	// receiver of the delivery waits for it.
 	Awaited bool
+	// Detached reports whether Ack is [ir.AckAuto] only because the receiver of the delivery
+	// acknowledges without waiting for the function. If that ack is lost, the delivery is repeated.
+	Detached bool
 	// Messages holds the indices of the parameters that carry the delivery. Stored
 	// holds those that are read from a store.
 	Messages, Stored []int
@@ -135,7 +138,7 @@ func (p *Set) markHandlers(types []catalog.HandlerType) {
 }
 
 // addInterfaceHandlers adds the implementations of handler interface t, uncalled
-// methods with a matching signature, and functions converted by an adapter.
+// methods with a matching signature, functions converted by an adapter, and those in a callback field.
 func (p *Set) addInterfaceHandlers(t catalog.HandlerType) {
 	h := Handler{Discovery: ByInterface, Broker: t.Broker, Ack: t.Ack, OnError: t.OnError}
 	for _, s := range p.calls.HandlerMethods(callgraph.HandlerKey(t)) {
@@ -147,7 +150,8 @@ func (p *Set) addInterfaceHandlers(t catalog.HandlerType) {
 		}
 	}
 	if h.Discovery = ByRegistration; t.Package != "" {
-		for _, s := range p.calls.IndirectFuncsIn(callgraph.AdapterKey(t.Package, t.Method)) {
+		adapter, field := callgraph.AdapterKey(t.Package, t.Method), t.Package+"."+t.Interface+"."+t.Method
+		for _, s := range slices.Concat(p.calls.IndirectFuncsIn(adapter), p.calls.IndirectFuncsIn(field)) {
 			p.addHandler(s, h)
 		}
 	}
@@ -257,6 +261,9 @@ func (p *Set) completeHandler(symbol string, h *Handler) {
 		if acks := p.findAcks(f); acks.found && !catalog.OffsetBrokers.Has(acks.broker) {
 			h.Ack, h.OnError = ir.AckExplicit, ir.Redeliver
 		}
+	}
+	if h.Ack == "" && catalog.SessionBrokers.Has(h.Broker) {
+		h.configureAckMode(p.uniformSubscriptions(f, h.Broker))
 	}
 	h.Cumulative = h.Cumulative || h.Ack == ir.AckOffset || h.Ack == ir.AckAuto && catalog.OffsetBrokers.Has(h.Broker)
 	if h.polled {

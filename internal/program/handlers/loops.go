@@ -167,8 +167,12 @@ func (p *Set) configureFromReceive(h *Handler, from *ir.Node, owner *ir.Func, ac
 		}
 	}
 	p.configureConsumer(h, makers)
-	if h.Ack == "" && from.Envelope() != "" {
-		p.inheritFromFeeder(h, from.Envelope(), acks)
+	switch {
+	case h.Ack != "":
+	case from.Envelope() != "":
+		p.inheritFromFeeder(h, p.prog.Lookup(p.prog.Feeders[from.Envelope()]...), from, acks)
+	case from.Delivery && !acks:
+		p.inheritFromFeeder(h, p.sendersTo(from), from, acks)
 	}
 }
 
@@ -217,7 +221,11 @@ func (p *Set) IsBatchLoop(f *ir.Func, head int) bool {
 func singlePoll(f *ir.Func) *ir.Node {
 	uses := f.Any(func(n *ir.Node) bool { return n.IsCall() && HasMessageArg(n) })
 	for n := range f.All() {
-		if uses && isLibraryReceive(n) && !n.ReturnsChan {
+		switch {
+		case isLibraryReceive(n) && n.ReturnsFunc: // an iterator, whose loop body is a closure
+			return n
+		case !uses:
+		case isLibraryReceive(n) && !n.ReturnsChan, n.Delivery && ownAcks(f).found:
 			return n
 		}
 	}
@@ -251,7 +259,10 @@ func isLibraryReceive(n *ir.Node) bool {
 // processesDeliveries reports whether f acknowledges deliveries, has an effect, or
 // passes them to other code of the module.
 func (p *Set) processesDeliveries(f *ir.Func, acks ackInfo) bool {
-	return acks.found || p.summary.Reach(f.Symbol)&(durable|ir.CallsParam) != 0 || p.callsFuncValueWithData(f) || p.passesDeliveries(f)
+	if acks.found || p.summary.Reach(f.Symbol)&(durable|ir.CallsParam) != 0 {
+		return true
+	}
+	return p.callsFuncValueWithData(f) || p.passesDeliveries(f) || p.leadsTo(f, durable)
 }
 
 func (p *Set) passesDeliveries(f *ir.Func) bool {
@@ -274,17 +285,24 @@ func (p *Set) callsFuncValueWithData(f *ir.Func) bool {
 // wrappedReceive returns the receive of a function that only fetches a delivery or a batch
 // for its caller. Its Node is nil for other functions. outer lists the wrappers around f.
 func (p *Set) wrappedReceive(f *ir.Func, outer ...*ir.Func) ir.Call {
-	if f == nil || len(f.ResultLineage) == 0 || slices.Contains(outer, f) {
+	if f == nil || slices.Contains(outer, f) {
 		return ir.Call{}
 	}
 	onlyFetches := p.summary.Reach(f.Symbol)&(ir.Writes|ir.Publishes|ir.WritesOutbox|ir.CallsExternal|ir.CallsParam) == 0 && !ownAcks(f).found
+	outputs := f.ResultLineage
+	if onlyFetches && f.Any(func(n *ir.Node) bool { return isLibraryReceive(n) && !n.InLoop }) {
+		outputs = slices.Concat(outputs, f.ParamWrites, f.FreeWrites) // as a scanner keeps its token
+	}
+	if len(outputs) == 0 {
+		return ir.Call{}
+	}
 	for n := range f.All() {
 		switch {
 		case isLibraryReceive(n) && !n.ReturnsChan || n.Delivery:
-			if (!n.InLoop || onlyFetches || p.isPullAdapter(f)) && p.dependsOnMessage(f, f.ResultLineage) {
+			if (!n.InLoop || onlyFetches || p.isPullAdapter(f)) && p.dependsOnMessage(f, outputs) {
 				return ir.Call{Func: f, Node: n}
 			}
-		case onlyFetches && p.summary.Reach(f.Symbol).Has(ir.Receives) && n.Kind == ir.NodeCall && f.ResultLineage[0].DependsOnCall(n.ID):
+		case onlyFetches && p.summary.Reach(f.Symbol).Has(ir.Receives) && n.Kind == ir.NodeCall && outputs[0].DependsOnCall(n.ID):
 			for _, s := range p.calls.Resolve(n).Symbols {
 				if inner := p.wrappedReceive(p.prog.Funcs[s], append(outer, f)...); inner.Node != nil {
 					return inner
@@ -326,13 +344,24 @@ func (p *Set) fetchIn(f *ir.Func, match func(*ir.Node) bool) (receive ir.Call, c
 		if n.Kind != ir.NodeCall || n.Entry != nil || !match(n) {
 			continue
 		}
-		for _, s := range p.calls.Resolve(n).Symbols {
+		for _, s := range p.calleesAndLiterals(n) {
 			if m := p.wrappedReceive(p.prog.Funcs[s]); m.Node != nil {
 				return m, n
 			}
 		}
 	}
 	return ir.Call{}, nil
+}
+
+// calleesAndLiterals returns the callees of n and the function literals that it passes, as to a retry helper.
+func (p *Set) calleesAndLiterals(n *ir.Node) []string {
+	funcs := slices.Clip(p.calls.Resolve(n).Symbols)
+	for _, arg := range n.Args {
+		if arg.IsFunc() {
+			funcs = append(funcs, arg.Name)
+		}
+	}
+	return funcs
 }
 
 // returnsDelivery reports whether f may leave a delivery to its caller. If f writes and
@@ -356,26 +385,45 @@ func (p *Set) isCalledInLoop(symbol string) bool {
 	return false
 }
 
-// inheritFromFeeder copies the broker and ack mode from the function that forwards
-// deliveries in the carrier type. If only the feeder acknowledges, the mode is
-// automatic.
-func (p *Set) inheritFromFeeder(h *Handler, carrier string, own bool) {
-	for _, f := range p.prog.Lookup(p.prog.Feeders[carrier]...) {
-		x, known := p.roots[f.Symbol]
-		if from, in, _ := p.findReceive(f); !known && from != nil && from.Envelope() != carrier {
-			p.configureFromReceive(&x, from, in, false)
-		}
+// inheritFromFeeder copies the broker and ack mode from the first of the functions that forward
+// deliveries to receive and have a mode. acksItself reports whether h acknowledges.
+func (p *Set) inheritFromFeeder(h *Handler, feeders []*ir.Func, receive *ir.Node, acksItself bool) {
+	carrier := receive.Envelope()
+	if p.feeding[carrier] {
+		return // a cycle, as when a worker queues a message again
+	}
+	p.feeding[carrier] = true
+	defer delete(p.feeding, carrier)
+	for _, f := range feeders {
+		x := p.feederMode(f)
 		if x.Ack == "" {
 			continue
 		}
-		h.Broker, h.Ack, h.OnError = x.Broker, x.Ack, x.OnError
-		if acks := ownAcks(f); own {
-			return // the feeder acknowledges only the deliveries that it drops
-		} else if acks.found && catalog.OffsetBrokers.Has(acks.broker) {
+		h.Broker, h.Ack, h.OnError, h.Detached = x.Broker, x.Ack, x.OnError, x.Detached
+		switch acks := ownAcks(f); {
+		case acksItself: // the feeder acknowledges only the deliveries that it drops
+		case !acks.found:
+		case catalog.OffsetBrokers.Has(acks.broker):
 			h.Ack, h.OnError = ir.AckAuto, ir.Skip
-		} else if acks.found {
-			h.Ack, h.OnError = ir.AckAuto, ir.Drop
+		case x.Ack == ir.AckExplicit && f.Any(func(n *ir.Node) bool { return awaitsReply(f, n) }):
+			h.OnError = "" // the reply decides
+		default:
+			h.Ack, h.OnError, h.Detached = ir.AckAuto, ir.Drop, x.Ack != ir.AckAuto
 		}
 		return
 	}
+}
+
+// feederMode returns the mode in which f, or a function around it, gets its deliveries.
+func (p *Set) feederMode(f *ir.Func) (mode Handler) {
+	for ; f != nil; f = p.prog.Funcs[f.Parent] {
+		if h, known := p.roots[f.Symbol]; known {
+			return h
+		}
+		if from, in, _ := p.findReceive(f); from != nil {
+			p.configureFromReceive(&mode, from, in, false)
+			break
+		}
+	}
+	return mode
 }

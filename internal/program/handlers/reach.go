@@ -72,12 +72,24 @@ func (r *reachSearch) mark(work []string) {
 			continue
 		}
 		later, startup := r.recordSupplied(f), r.startupCallees(s)
-		for _, callee := range slices.Concat(r.callees[s], r.DynamicCallees(f)) {
+		for _, callee := range slices.Concat(r.callees[s], r.DynamicCallees(f), r.createdTasks(f)) {
 			if !later[callee] && !slices.Contains(startup, callee) {
 				work = append(work, callee)
 			}
 		}
 	}
+}
+
+// createdTasks returns the functions that f creates, or has a callee create, and hands over.
+func (p *Set) createdTasks(f *ir.Func) (tasks []string) {
+	for n := range f.All() {
+		for _, task := range p.prog.Lookup(p.calls.HandedOver(f, n)...) {
+			if task.Parent == f.Symbol || slices.Contains(p.calls.DirectCallers(task.Parent), f.Symbol) {
+				tasks = append(tasks, task.Symbol)
+			}
+		}
+	}
+	return tasks
 }
 
 // recordSupplied records the function values that f gets from its callers, and calls or passes

@@ -38,6 +38,7 @@ type Set struct {
 	startup      map[*ir.Node]bool
 	reached      map[string]bool
 	reach        *reachSearch
+	feeding      map[string]bool // the envelopes whose feeders are being searched
 	contexts     map[string]Context
 	valueCallers func() map[string][]string // see indirectCallers
 	channelEnds  func() []channelEnd
@@ -65,6 +66,7 @@ func Find(prog *ir.Program, calls *callgraph.Graph, effects *summary.Table, type
 		dead:         map[string]Handler{},
 		webhookNames: map[string]bool{},
 		startup:      map[*ir.Node]bool{},
+		feeding:      map[string]bool{},
 		reached:      map[string]bool{},
 		contexts:     map[string]Context{},
 	}

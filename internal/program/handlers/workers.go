@@ -6,6 +6,7 @@ import (
 
 	"github.com/deliverylint/deliverylint/internal/ir"
 	"github.com/deliverylint/deliverylint/internal/ir/cfg"
+	"github.com/deliverylint/deliverylint/internal/know/catalog"
 	"github.com/deliverylint/deliverylint/internal/program/summary"
 	"github.com/deliverylint/deliverylint/internal/program/valueflow"
 )
@@ -34,7 +35,7 @@ func (p *Set) findChannelWorkers() {
 func (p *Set) findNextWorkers() (found []string) {
 	tracer := valueflow.NewTracer(p.values)
 	for f := range p.prog.All() {
-		if !p.reached[f.Symbol] {
+		if _, forwards := p.viewerAround(f); !p.reached[f.Symbol] && !forwards {
 			continue
 		}
 		for send := range f.All() {
@@ -43,10 +44,13 @@ func (p *Set) findNextWorkers() (found []string) {
 			}
 			h, ok := p.handlerAbove(f.Symbol)
 			if !ok {
+				h, ok = p.viewerAround(f)
+			}
+			if !ok {
 				continue
 			}
 			h.Receive, h.Loop = nil, nil
-			h.Awaited = slices.ContainsFunc(f.Nodes[send.ID+1:], func(n *ir.Node) bool { return n != nil && !n.Delivery && len(n.Consumed()) > 0 })
+			h.Awaited = awaitsReply(f, send)
 			if !h.Awaited {
 				h.Ack = ir.AckAuto
 			}
@@ -59,6 +63,23 @@ func (p *Set) findNextWorkers() (found []string) {
 		}
 	}
 	return found
+}
+
+// awaitsReply reports whether send is a send after which f receives a value other than a delivery.
+func awaitsReply(f *ir.Func, send *ir.Node) bool {
+	isReply := func(n *ir.Node) bool { return n != nil && !n.Delivery && len(n.Consumed()) > 0 }
+	return send.Kind == ir.NodeSend && slices.ContainsFunc(f.Nodes[send.ID+1:], isReply)
+}
+
+// viewerAround returns the receive loop without effects that f is, or is a closure of.
+func (p *Set) viewerAround(f *ir.Func) (Handler, bool) {
+	for ; f != nil; f = p.prog.Funcs[f.Parent] {
+		if h, ok := p.viewers[f.Symbol]; ok {
+			p.completeHandler(f.Symbol, &h)
+			return h, true
+		}
+	}
+	return Handler{}, false
 }
 
 // handlerAbove returns a handler among fn and its transitive callers.
@@ -103,6 +124,17 @@ func (p *Set) receiversOf(send *ir.Node) (ends []channelEnd) {
 	return ends
 }
 
+// sendersTo returns the functions that send on a channel of receive.
+func (p *Set) sendersTo(receive *ir.Node) (senders []*ir.Func) {
+	isTarget := func(end channelEnd) bool { return end.at == receive }
+	for f, n := range p.prog.Nodes() {
+		if n.Kind == ir.NodeSend && slices.ContainsFunc(p.receiversOf(n), isTarget) {
+			senders = append(senders, f)
+		}
+	}
+	return senders
+}
+
 // yields reports whether o, a lineage in e.in, derives from a received value.
 func (e channelEnd) yields(o *ir.Lineage) bool {
 	channel := e.channel.Unwrap()
@@ -126,10 +158,20 @@ func (p *Set) addWorkers(end channelEnd, h Handler) (added []string) {
 	if _, known := p.HandlerFor(f.Symbol); known || p.IsDelegate(f.Symbol) {
 		return nil
 	}
+	tracer := valueflow.NewTracer(p.values)
+	writesMessage := func(n *ir.Node) bool {
+		isWrite := n.HasEffect(func(e *ir.Effect) bool { return e.Kind == catalog.Write })
+		return isWrite && tracer.OfArgs(f, n).Has(ir.FromMessage)
+	}
+	if end.at.InLoop && !p.reached[f.Symbol] && f.Any(writesMessage) { // the loop does the work itself
+		h.Symbol, h.Messages, h.Loop = f.Symbol, nil, end.at
+		p.dispatched[f.Symbol] = h
+		return []string{f.Symbol}
+	}
 	for n := range f.Calls() {
 		h.Messages = nil
 		for i, arg := range n.ArgLineage {
-			if n.InLoop && end.yields(arg) {
+			if n.InLoop && (end.yields(arg) || tracer.Local(f, arg)&(ir.FromMessage|ir.FromStored) == ir.FromMessage) {
 				h.Messages = append(h.Messages, i)
 			}
 		}

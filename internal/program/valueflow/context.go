@@ -2,6 +2,8 @@ package valueflow
 
 import (
 	"github.com/deliverylint/deliverylint/internal/ir"
+	"github.com/deliverylint/deliverylint/internal/know/catalog"
+	"github.com/deliverylint/deliverylint/internal/know/heuristic"
 )
 
 // At returns the sources of o, a lineage in the last function of path. Parameters
@@ -141,6 +143,35 @@ func (a *Tracer) resolveInput(c *frame, in input) []framedLineage {
 				r.Field = ""
 			}
 			out = append(out, framedLineage{&frame{f: call.Func}, argumentOf(call.Node, r)})
+		}
+		if len(out) == 0 {
+			return a.iteratedValues(in.f)
+		}
+	}
+	return out
+}
+
+// iteratedValues returns the collections whose elements a library passes to body:
+//
+//	batch.EachTopic(body)
+//	for x := range slices.Values(batch) { body }
+func (a *Tracer) iteratedValues(body *ir.Func) (out []framedLineage) {
+	for _, at := range a.graph.calls.Handovers(body.Symbol) {
+		source := at.Node
+		if seq := source.Dynamic.Unwrap(); seq != nil && seq.Kind == ir.ValueCall {
+			source = at.Func.Node(seq.Index)
+		} else if !heuristic.IterationFunc.Matches(source.Text) {
+			return nil
+		}
+		switch {
+		case source == nil:
+			return nil
+		case source.Entry != nil && source.Entry.Kind == catalog.Receive:
+			out = append(out, framedLineage{&frame{f: at.Func}, &ir.Lineage{Sources: ir.FromMessage}})
+		case source.Entry != nil, source.Static == "", len(source.ArgLineage) == 0, source.ArgLineage[0].IsEmpty():
+			return nil // the elements may come from anywhere
+		default:
+			out = append(out, framedLineage{&frame{f: at.Func}, source.ArgLineage[0].Flatten()})
 		}
 	}
 	return out

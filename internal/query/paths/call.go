@@ -7,6 +7,7 @@ import (
 	"github.com/deliverylint/deliverylint/internal/base/limit"
 	"github.com/deliverylint/deliverylint/internal/ir"
 	"github.com/deliverylint/deliverylint/internal/ir/cfg"
+	"github.com/deliverylint/deliverylint/internal/ir/classify"
 	"github.com/deliverylint/deliverylint/internal/know/catalog"
 	"github.com/deliverylint/deliverylint/internal/know/heuristic"
 )
@@ -347,6 +348,7 @@ func (w *Walker) bindParams(out []value, f *ir.Func, args []value, ids renaming)
 // as roots.
 func (w *Walker) unknownCall(act *activation, s *State, n *ir.Node) []*State {
 	switch {
+	case n.ReturnsFunc: // an adapter, such as gin.WrapF, leaves the call to its result
 	case w.handsOff(act, s, n):
 		w.goCall(act, s, n)
 	case heuristic.CallbackRunner.Matches(n.Text):
@@ -374,7 +376,7 @@ func (w *Walker) runCallback(act *activation, s *State, n *ir.Node) []*State {
 		}
 		out := []*State{}
 		for _, t := range ts {
-			if !w.relevant(t.f) || !act.async && schedules(n, t.f) {
+			if !w.relevant(t.f) || !act.async && schedules(n, t.f) || classify.CanRespond(t.f) {
 				continue
 			}
 			if a.Kind == ir.ValueClosure {

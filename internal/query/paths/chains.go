@@ -356,6 +356,14 @@ func (w *Chains) handlerCallers(f *ir.Func) []Frame {
 			out = append(out, c)
 		}
 	}
+	if len(out) > 0 {
+		return out
+	}
+	for _, c := range w.Prog.Calls.Handovers(f.Symbol) {
+		if w.Prog.Handlers.Handles(c.Func, c.Node) {
+			out = append(out, c)
+		}
+	}
 	return out
 }
 

@@ -22,6 +22,7 @@ functions:
   Kinesis.GetRecordsWithContext: {kind: receive, ack: offset, on-error: skip, only: [github.com/aws/aws-sdk-go/service/kinesis]}
   KinesisAPI.GetRecords: {kind: receive, ack: offset, on-error: skip, only: [github.com/aws/aws-sdk-go/service/kinesis/kinesisiface]}
   KinesisAPI.GetRecordsWithContext: {kind: receive, ack: offset, on-error: skip, only: [github.com/aws/aws-sdk-go/service/kinesis/kinesisiface]}
+  SubscribeToShardEventStream.Events: {kind: receive, ack: offset, on-error: skip, only: [github.com/aws/aws-sdk-go/service/kinesis]}
 clients:
   - {publishes: [PutRecord, PutRecordWithContext], key: [PartitionKey, ExplicitHashKey]}
   - {publishes: [PutRecords, PutRecordsWithContext], failures: [FailedRecordCount, Records], batch: Records, key: [PartitionKey, ExplicitHashKey]}

@@ -12,6 +12,8 @@ functions:
   Client.PutRecord: {kind: publish, confirm: sync, payload: 1, only: [github.com/aws/aws-sdk-go-v2/service/kinesis]}
   Client.PutRecords: {kind: publish, confirm: sync, payload: 1, only: [github.com/aws/aws-sdk-go-v2/service/kinesis]}
   Client.GetRecords: {kind: receive, ack: offset, on-error: skip, only: [github.com/aws/aws-sdk-go-v2/service/kinesis]}
+  SubscribeToShardEventStream.Events: {kind: receive, ack: offset, on-error: skip, only: [github.com/aws/aws-sdk-go-v2/service/kinesis]}
+  SubscribeToShardEventStreamReader.Events: {kind: receive, ack: offset, on-error: skip, only: [github.com/aws/aws-sdk-go-v2/service/kinesis]}
 clients:
   - {publishes: [PutRecord], key: [PartitionKey, ExplicitHashKey]}
   - {publishes: [PutRecords], failures: [FailedRecordCount, Records], batch: Records, key: [PartitionKey, ExplicitHashKey]}

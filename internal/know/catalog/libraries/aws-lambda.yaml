@@ -24,6 +24,7 @@ functions:
   # again.
   Start: {kind: handler, func: 0, ack: return, on-error: redeliver, only: [github.com/aws/aws-lambda-go/lambda]}
   StartWithContext: {kind: handler, func: 1, ack: return, on-error: redeliver, only: [github.com/aws/aws-lambda-go/lambda]}
+  StartHandlerWithContext: {kind: handler, func: 1, ack: return, on-error: redeliver, only: [github.com/aws/aws-lambda-go/lambda]}
   StartWithOptions: {kind: handler, func: 0, ack: return, on-error: redeliver, only: [github.com/aws/aws-lambda-go/lambda]}
   StartHandlerFunc: {kind: handler, func: 0, ack: return, on-error: redeliver, only: [github.com/aws/aws-lambda-go/lambda]}
   StartHandler: {kind: handler, func: 0, ack: return, on-error: redeliver, only: [github.com/aws/aws-lambda-go/lambda]}

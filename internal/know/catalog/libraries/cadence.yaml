@@ -1,6 +1,6 @@
 library: cadence
 modules: [go.uber.org/cadence]
-packages: [go.uber.org/cadence/client, go.uber.org/cadence/activity]
+packages: [go.uber.org/cadence/client, go.uber.org/cadence/activity, go.uber.org/cadence/worker]
 broker: cadence
 types:
   Client: {class: producer, only: [go.uber.org/cadence/client]}
@@ -12,3 +12,5 @@ functions:
   # An activity that fails, or whose worker dies, runs again.
   Register: {kind: handler, func: 0, methods: true, ack: return, on-error: redeliver, only: [go.uber.org/cadence/activity]}
   RegisterWithOptions: {kind: handler, func: 0, methods: true, ack: return, on-error: redeliver, only: [go.uber.org/cadence/activity]}
+  Worker.RegisterActivity: {kind: handler, func: 0, methods: true, ack: return, on-error: redeliver, only: [go.uber.org/cadence/worker]}
+  Worker.RegisterActivityWithOptions: {kind: handler, func: 0, methods: true, ack: return, on-error: redeliver, only: [go.uber.org/cadence/worker]}

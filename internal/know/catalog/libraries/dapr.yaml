@@ -44,3 +44,5 @@ functions:
   # the event.
   Service.AddTopicEventHandler: {kind: handler, func: 1, ack: return, on-error: redeliver, only: [github.com/dapr/go-sdk/service/common]}
   Service.AddBindingInvocationHandler: {kind: handler, func: 1, ack: return, on-error: redeliver, only: [github.com/dapr/go-sdk/service/common]}
+handlers:
+  - {method: Handle, param: TopicEvent, ack: return, on-error: redeliver, only: [github.com/dapr/go-sdk/service/common]}

@@ -6,6 +6,7 @@ types:
   Client: {class: producer}
   GroupTransactSession: {class: producer}
   Record: {class: message}
+  FetchTopicPartition: {class: message}
 messages:
   Record: {id: [Topic, Partition, Offset, Timestamp.UnixNano], id-header: Headers.outbox-id}
 functions:

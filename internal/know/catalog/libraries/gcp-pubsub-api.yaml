@@ -1,6 +1,6 @@
 library: gcp-pubsub-api
 modules: [cloud.google.com/go/pubsub, cloud.google.com/go/pubsub/v2]
-packages: [cloud.google.com/go/pubsub/apiv1, cloud.google.com/go/pubsub/v2/apiv1]
+packages: [cloud.google.com/go/pubsub/apiv1, cloud.google.com/go/pubsub/v2/apiv1, cloud.google.com/go/pubsub/v2/apiv1/pubsubpb]
 broker: pubsub
 types:
   PublisherClient: {class: producer, only: [cloud.google.com/go/pubsub/apiv1]}
@@ -14,3 +14,9 @@ functions:
   SubscriptionAdminClient.Pull: {kind: receive, ack: explicit, on-error: redeliver, only: [cloud.google.com/go/pubsub/v2/apiv1]}
   SubscriptionAdminClient.Acknowledge: {kind: ack, only: [cloud.google.com/go/pubsub/v2/apiv1]}
   SubscriptionAdminClient.ModifyAckDeadline: {kind: requeue, on-error: redeliver, only: [cloud.google.com/go/pubsub/v2/apiv1]}
+  Subscriber_StreamingPullClient.Recv: {kind: receive, ack: explicit, on-error: redeliver, only: [cloud.google.com/go/pubsub/v2/apiv1/pubsubpb]}
+  Subscriber_StreamingPullClient.Send: {kind: ack, only: [cloud.google.com/go/pubsub/v2/apiv1/pubsubpb]}
+modes:
+  # The other requests open the stream or extend deadlines.
+  Send:
+    - {when: ["!AckIds"], kind: ignore}

@@ -10,6 +10,7 @@ functions:
   Sender.SendWithReceipt: {kind: publish, confirm: async, payload: 1}
   SendReceipt.Wait: {kind: flush}
   Receiver.Receive: {kind: receive, ack: explicit, on-error: redeliver}
+  Receiver.Prefetched: {kind: receive, ack: explicit, on-error: redeliver}
   Receiver.AcceptMessage: {kind: ack}
   Receiver.RejectMessage: {kind: nack, on-error: drop}
   Receiver.ReleaseMessage: {kind: requeue, on-error: redeliver}

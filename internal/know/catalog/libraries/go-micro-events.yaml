@@ -14,3 +14,4 @@ functions:
   Stream.Consume: {kind: receive, topic: 0, ack: explicit, on-error: redeliver}
   Event.Ack: {kind: ack}
   Event.Nack: {kind: nack, on-error: redeliver}
+  Consume: {kind: receive, topic: 0, ack: explicit, on-error: redeliver}

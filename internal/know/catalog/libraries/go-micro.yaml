@@ -16,4 +16,4 @@ types:
   Event: {class: producer}
 functions:
   Event.Publish: {kind: publish, confirm: sync, payload: 1}
-  RegisterSubscriber: {kind: handler, func: 2, topic: 0, ack: return, on-error: redeliver}
+  RegisterSubscriber: {kind: handler, func: 2, methods: true, topic: 0, ack: return, on-error: redeliver}

@@ -25,6 +25,8 @@ functions:
   UniversalClient.Subscribe: {kind: consumer, topic: 1}
   UniversalClient.PSubscribe: {kind: consumer, topic: 1}
   PubSub.Channel: {kind: receive, ack: auto, on-error: drop}
+  PubSub.ChannelSize: {kind: receive, ack: auto, on-error: drop}
+  PubSub.ChannelWithSubscriptions: {kind: receive, ack: auto, on-error: drop}
   PubSub.ReceiveMessage: {kind: receive, ack: auto, on-error: drop}
   PubSub.Receive: {kind: receive, ack: auto, on-error: drop}
   PubSub.ReceiveTimeout: {kind: receive, ack: auto, on-error: drop}
@@ -58,11 +60,17 @@ functions:
   Cmdable.XClaim: {kind: receive, ack: explicit, on-error: redeliver}
   StreamCmdable.XClaim: {kind: receive, ack: explicit, on-error: redeliver, only: [github.com/redis/go-redis/v9]}
   cmdable.XAutoClaim: {kind: receive, ack: explicit, on-error: redeliver}
+  cmdable.XAutoClaimWithDeleted: {kind: receive, ack: explicit, on-error: redeliver, only: [github.com/redis/go-redis/v9]}
   Cmdable.XAutoClaim: {kind: receive, ack: explicit, on-error: redeliver}
+  Cmdable.XAutoClaimWithDeleted: {kind: receive, ack: explicit, on-error: redeliver, only: [github.com/redis/go-redis/v9]}
   StreamCmdable.XAutoClaim: {kind: receive, ack: explicit, on-error: redeliver, only: [github.com/redis/go-redis/v9]}
+  StreamCmdable.XAutoClaimWithDeleted: {kind: receive, ack: explicit, on-error: redeliver, only: [github.com/redis/go-redis/v9]}
   cmdable.XRead: {kind: receive, ack: none, on-error: skip}
+  cmdable.XReadStreams: {kind: receive, ack: none, on-error: skip}
   Cmdable.XRead: {kind: receive, ack: none, on-error: skip}
+  Cmdable.XReadStreams: {kind: receive, ack: none, on-error: skip}
   StreamCmdable.XRead: {kind: receive, ack: none, on-error: skip, only: [github.com/redis/go-redis/v9]}
+  StreamCmdable.XReadStreams: {kind: receive, ack: none, on-error: skip, only: [github.com/redis/go-redis/v9]}
   cmdable.XAck: {kind: ack}
   Cmdable.XAck: {kind: ack}
   StreamCmdable.XAck: {kind: ack, only: [github.com/redis/go-redis/v9]}
@@ -87,8 +95,14 @@ functions:
   Cmdable.LPop: {kind: receive, ack: auto, on-error: drop}
   ListCmdable.LPop: {kind: receive, ack: auto, on-error: drop, only: [github.com/redis/go-redis/v9]}
   cmdable.RPop: {kind: receive, ack: auto, on-error: drop}
+  cmdable.LPopCount: {kind: receive, ack: auto, on-error: drop}
+  cmdable.RPopCount: {kind: receive, ack: auto, on-error: drop}
   Cmdable.RPop: {kind: receive, ack: auto, on-error: drop}
+  Cmdable.LPopCount: {kind: receive, ack: auto, on-error: drop}
+  Cmdable.RPopCount: {kind: receive, ack: auto, on-error: drop}
   ListCmdable.RPop: {kind: receive, ack: auto, on-error: drop, only: [github.com/redis/go-redis/v9]}
+  ListCmdable.LPopCount: {kind: receive, ack: auto, on-error: drop, only: [github.com/redis/go-redis/v9]}
+  ListCmdable.RPopCount: {kind: receive, ack: auto, on-error: drop, only: [github.com/redis/go-redis/v9]}
   cmdable.BLMPop: {kind: receive, ack: auto, on-error: drop, only: [github.com/redis/go-redis/v9]}
   Cmdable.BLMPop: {kind: receive, ack: auto, on-error: drop, only: [github.com/redis/go-redis/v9]}
   ListCmdable.BLMPop: {kind: receive, ack: auto, on-error: drop, only: [github.com/redis/go-redis/v9]}
@@ -304,7 +318,7 @@ functions:
   StreamCmdable.XInfoGroups: {kind: ignore, only: [github.com/redis/go-redis/v9]}
 modes:
   # A pop removes the message.
-  BLPop BRPop LPop RPop BLMPop LMPop:
+  BLPop BRPop LPop RPop LPopCount RPopCount BLMPop LMPop:
     - {early: true}
   XReadGroup:
     - {when: [NoAck=true], ack: auto, on-error: drop, early: true}

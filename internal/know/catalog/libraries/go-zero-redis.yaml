@@ -77,7 +77,15 @@ functions:
   Redis.ZremCtx: {kind: ignore}
   Redis.Eval: {kind: script, key: 1}
   Redis.EvalCtx: {kind: script, key: 2}
+  Redis.XReadGroup: {kind: receive, ack: explicit, on-error: redeliver}
+  Redis.XReadGroupCtx: {kind: receive, ack: explicit, on-error: redeliver}
+  Redis.XAck: {kind: ack}
+  Redis.XAckCtx: {kind: ack}
 modes:
+  XReadGroup:
+    - {when: ["#5=true"], ack: auto, on-error: drop, early: true}
+  XReadGroupCtx:
+    - {when: ["#6=true"], ack: auto, on-error: drop, early: true}
   # A pop removes the message.
   Lpop LpopCtx LpopCount LpopCountCtx Rpop RpopCtx RpopCount RpopCountCtx Blpop BlpopCtx BlpopEx BlpopExCtx BlpopWithTimeout BlpopWithTimeoutCtx:
     - {early: true}

@@ -21,6 +21,7 @@ functions:
   Context.Delete: {kind: ignore}
   Input: {kind: handler, func: 2, topic: 0, ack: return, on-error: redeliver}
   Inputs: {kind: handler, func: 2, topic: 0, ack: return, on-error: redeliver}
+  Loop: {kind: handler, func: 1, ack: return, on-error: redeliver}
 clients:
   - {publishes: [EmitSync, EmitSyncWithHeaders], key-arg: 0}
   - {publishes: [Emitter.Emit, EmitWithHeaders], future: true, key-arg: 0}

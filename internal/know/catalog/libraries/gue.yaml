@@ -26,6 +26,7 @@ functions:
   NewWorkerPool: {kind: handler, func: 1, ack: return, on-error: redeliver}
   NewWorker: {kind: handler, func: 1, ack: return, on-error: redeliver}
   Client.LockJob: {kind: receive, ack: explicit, on-error: redeliver}
+  Client.LockNextScheduledJob: {kind: receive, ack: explicit, on-error: redeliver, only: [github.com/vgarvardt/gue/v5]}
   Client.LockJobByID: {kind: receive, ack: explicit, on-error: redeliver}
   # The transaction that locks the job: what is written in it commits with the
   # job's end, even if the handler returns an error.

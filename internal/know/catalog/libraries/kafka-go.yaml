@@ -26,6 +26,10 @@ functions:
   Reader.CommitMessages: {kind: ack}
   Conn.ReadMessage: {kind: receive, ack: offset, on-error: skip}
   Batch.ReadMessage: {kind: receive, ack: offset, on-error: skip}
+  Client.Fetch: {kind: receive, ack: offset, on-error: skip}
+  # These fill the buffer that they are given.
+  Conn.Read: {kind: receive, payload: 0, ack: offset, on-error: skip}
+  Batch.Read: {kind: receive, payload: 0, ack: offset, on-error: skip}
   Generation.CommitOffsets: {kind: ack}
   Client.OffsetCommit: {kind: ack}
   # Offsets that are part of a Kafka transaction commit with its publishes.

@@ -18,6 +18,12 @@ functions:
   ConnectionManager.Publish: {kind: publish, confirm: sync, payload: 1, only: [github.com/eclipse/paho.golang/autopaho]}
   ConnectionManager.PublishViaQueue: {kind: publish, confirm: async, payload: 1, only: [github.com/eclipse/paho.golang/autopaho]}
   ConnectionManager.AddOnPublishReceived: {kind: handler, func: 0, only: [github.com/eclipse/paho.golang/autopaho]}
+  NewStandardRouterWithDefault: {kind: handler, func: 0, only: [github.com/eclipse/paho.golang/paho]}
+  NewSingleHandlerRouter: {kind: handler, func: 0, only: [github.com/eclipse/paho.golang/paho]}
+  Client.Subscribe: {kind: consumer, only: [github.com/eclipse/paho.golang/paho]}
+  ConnectionManager.Subscribe: {kind: consumer, only: [github.com/eclipse/paho.golang/autopaho]}
+handlers:
+  - {interface: ClientConfig, method: OnPublishReceived, only: [github.com/eclipse/paho.golang/paho]}
 modes:
   # With QoS 0 a publish only writes to the socket. Method 1 is PublishMethod_AsyncSend,
   # whose outcome cannot be read.
@@ -26,3 +32,7 @@ modes:
     - {when: [Method=1], confirm: none}
     - {when: ["QoS=1|2", "Method=|0"]}
     - {confirm: unknown}
+  # QoS 1 is at least once. The client acknowledges whatever the handlers return.
+  Subscribe:
+    - {when: [QoS=1], ack: return, on-error: skip}
+    - {ack: unknown, on-error: unknown}

@@ -19,7 +19,11 @@ functions:
   Client.AddRoute: {kind: handler, func: 1, topic: 0}
   ClientOptions.SetDefaultPublishHandler: {kind: handler, func: 0}
   Message.Ack: {kind: ack}
+handlers:
+  - {interface: ClientOptions, method: DefaultPublishHandler}
 modes:
+  SubscribeMultiple:
+    - {ack: unknown, on-error: unknown}
   # QoS 1 is at least once. With QoS 2, a crash replays a message only to a kept session.
   Subscribe:
     - {when: ["#1=0"], ack: return, on-error: drop}

@@ -13,3 +13,5 @@ functions:
   # Done only gives the connection back; a job that was not deleted runs again.
   Job.Done: {kind: ignore}
   Job.Error: {kind: nack, on-error: redeliver}
+  NewWorker: {kind: handler, func: 1, ack: return, on-error: redeliver}
+  NewWorkerPool: {kind: handler, func: 1, ack: return, on-error: redeliver}

@@ -11,3 +11,5 @@ functions:
   Client.DoCache: {kind: ignore}
   Client.DoMultiCache: {kind: ignore}
   CoreClient.Receive: {kind: handler, func: 2, ack: auto, on-error: drop}
+handlers:
+  - {interface: PubSubHooks, method: OnMessage, ack: auto, on-error: drop}

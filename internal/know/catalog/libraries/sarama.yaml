@@ -19,6 +19,7 @@ functions:
   AsyncProducer.Close: {kind: flush}
   ConsumerGroupClaim.Messages: {kind: receive, ack: offset, on-error: skip}
   PartitionConsumer.Messages: {kind: receive, ack: offset, on-error: skip}
+  Broker.Fetch: {kind: receive, ack: offset, on-error: skip}
   ConsumerGroup.Consume: {kind: handler, func: 2, topic: 1, ack: offset, on-error: redeliver}
   # A mark covers every earlier offset of its partition.
   ConsumerGroupSession.MarkMessage: {kind: ack}

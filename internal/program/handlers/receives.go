@@ -1,0 +1,144 @@
+package handlers
+
+import (
+	"slices"
+
+	"github.com/deliverylint/deliverylint/internal/ir"
+	"github.com/deliverylint/deliverylint/internal/ir/cfg"
+	"github.com/deliverylint/deliverylint/internal/know/catalog"
+	"github.com/deliverylint/deliverylint/internal/program/summary"
+	"github.com/deliverylint/deliverylint/internal/program/valueflow"
+)
+
+// This file decides whether discovery has found what becomes of the messages of a library call.
+// The others are reported as gaps, so that a consumer that was missed does not look harmless.
+
+// IsFollowed reports whether the messages that a call receives or subscribes to were followed
+// to the code that processes them.
+func (p *Set) IsFollowed(at ir.Call) bool {
+	var takers []*ir.Func
+	for _, known := range []map[string]Handler{p.roots, p.delegates, p.viewers} {
+		for symbol, h := range known {
+			f := p.prog.Funcs[symbol]
+			switch {
+			case f == nil:
+			case h.Discovery == ByDirective && (h.Broker == at.Node.Entry.Broker || f.Package == at.Func.Package):
+				return true // the user has named the handler
+			case p.mayTake(f, h, at):
+				takers = append(takers, f)
+			}
+		}
+	}
+	return slices.ContainsFunc(takers, func(f *ir.Func) bool { return !p.losesTrack(f) })
+}
+
+// mayTake reports whether the handler h of f may get the messages of a call.
+func (p *Set) mayTake(f *ir.Func, h Handler, at ir.Call) bool {
+	n := at.Node
+	mayBelong := h.Broker == n.Entry.Broker && p.shareProgram(f, at.Func)
+	if n.Entry.Kind == catalog.Handler {
+		registered := p.funcsRegisteredBy(at.Func, n)
+		switch arg := n.Arg(n.Entry.Func); {
+		case len(registered) > 0:
+			return slices.Contains(registered, f.Symbol)
+		case arg != nil && arg.Kind == ir.ValueNil: // the client's default handler
+			return mayBelong
+		}
+		// An object is found by its type, or by the call that makes it from a function.
+		return mayBelong && (h.From == "" || h.From == at.Func.Package && h.Subscriber != n.Entry.Symbol.String())
+	}
+	switch {
+	case h.Receive == n, f == at.Func:
+		return true
+	case !mayBelong:
+		return false
+	case h.Receive == nil:
+		return h.Discovery != ByRegistration || p.reached[at.Func.Symbol] || p.runs(at.Func, f)
+	case h.Receive.Entry != nil: // it has a receive of its own
+		return p.runs(f, at.Func)
+	case f.Node(h.Receive.ID) != h.Receive:
+		return true
+	}
+	// It reads a channel, which may be this one unless it is known to come from other calls.
+	sources := p.consumerConfigCalls(f, h.Receive)
+	isReceive := func(c ir.Call) bool { return isLibraryReceive(c.Node) }
+	return slices.Contains(sources, at) || !slices.ContainsFunc(sources, isReceive) || p.runs(f, at.Func)
+}
+
+// losesTrack reports whether the handler f is not seen to have an effect, but leaves its message
+// to code that may.
+func (p *Set) losesTrack(f *ir.Func) bool {
+	if p.leadsTo(f, durable) {
+		return false
+	}
+	tracer := valueflow.NewTracer(p.values)
+	escapes := func(g *ir.Func) bool {
+		return g.Any(func(n *ir.Node) bool { return p.leavesSight(g, n) && tracer.OfArgs(g, n).Has(ir.FromMessage) })
+	}
+	return cfg.Reaches(escapes, p.startedBy, f)
+}
+
+// leavesSight reports whether the operands of n may reach a write that no handler is known to run.
+func (p *Set) leavesSight(f *ir.Func, n *ir.Node) bool {
+	isUnseenWriter := func(g *ir.Func) bool {
+		return !p.reached[g.Symbol] && p.shareProgram(f, g) && p.writesUnseen(g)
+	}
+	switch {
+	case n.Kind == ir.NodeSend:
+		ends := p.receiversOf(n)
+		if len(ends) == 0 && len(n.Channels()) == 0 { // any worker may read a channel of unknown origin
+			ends = slices.DeleteFunc(slices.Clone(p.channelEnds()), func(end channelEnd) bool {
+				return !end.at.InLoop || summary.ChannelKey(end.channel) != ""
+			})
+		}
+		return slices.ContainsFunc(ends, func(end channelEnd) bool { return isUnseenWriter(end.in) })
+	case n.Kind == ir.NodeBuffer:
+		for g := range p.prog.All() {
+			if slices.Contains(g.BuffersRead, n.Args[0].Name) && isUnseenWriter(g) {
+				return true
+			}
+		}
+	case catalog.MemoryQueues.Has(n.Static):
+		for g := range p.prog.All() {
+			if g.Package == f.Package && repeats(g) && isUnseenWriter(g) {
+				return true
+			}
+		}
+	case n.IsCall() && n.Dynamic != nil && n.Static == "":
+		return n.Entry == nil && !n.IsBuiltin() && !n.DataResult && len(p.calls.PossibleCallees(f, n)) == 0
+	}
+	return false
+}
+
+// writesUnseen reports whether f may run a write that is not known to be part of a delivery.
+func (p *Set) writesUnseen(f *ir.Func) bool {
+	isWrite := func(n *ir.Node) bool { return n.HasEffect(func(e *ir.Effect) bool { return e.Kind == catalog.Write }) }
+	return cfg.Reaches(func(g *ir.Func) bool { return !p.reached[g.Symbol] && g.Any(isWrite) }, p.startedBy, f)
+}
+
+// leadsTo reports whether f may run an effect of one of the kinds. Unlike its summary, it counts
+// the function values that its callbacks and goroutines call.
+func (p *Set) leadsTo(f *ir.Func, kinds ir.Kinds) bool {
+	return cfg.Reaches(func(g *ir.Func) bool { return p.summary.Reach(g.Symbol)&kinds != 0 }, p.startedBy, f)
+}
+
+// runs reports whether f may run g.
+func (p *Set) runs(f, g *ir.Func) bool {
+	return cfg.Reaches(func(callee *ir.Func) bool { return callee == g }, p.startedBy, f)
+}
+
+// startedBy returns the functions that f calls or hands over.
+func (p *Set) startedBy(f *ir.Func) (funcs []*ir.Func) {
+	for n := range f.All() {
+		if n.IsCall() {
+			funcs = append(funcs, p.prog.Lookup(p.calls.PossibleCallees(f, n)...)...)
+		}
+		funcs = append(funcs, p.prog.Lookup(p.calls.HandedOver(f, n)...)...)
+	}
+	return funcs
+}
+
+// shareProgram reports whether one program may contain both functions.
+func (p *Set) shareProgram(f, g *ir.Func) bool {
+	return p.calls.BinariesOf(f.Package).Intersects(p.calls.BinariesOf(g.Package))
+}
