@@ -51,6 +51,8 @@ func (r *rule) triggeredWrite(w *statement) verdict.Reason {
 	switch {
 	case !r.guards.HandlerIgnoresPayload(w.chain.Path[0].Func):
 		return verdict.Reason{}
+	case w.chain.Handler.ReadsOwnJobs(): // a stored value may be the payload
+		return verdict.ValueUnresolved.With("the job of " + w.chain.Path[0].Func.Name)
 	case slices.ContainsFunc(w.o.Sets, mayInform):
 		return verdict.TriggerOnly.With(w.chain.Path[0].Func.Name)
 	}

@@ -46,6 +46,14 @@ func TestVerdicts(t *testing.T) {
 		"replacement":       {bodies: remove + "\n" + insert + " // want finding"},
 		"other key deleted": {bodies: `db.Exec("DELETE FROM t WHERE id = $1", v)` + "\n" + insert + " // want no-overwrite"},
 
+		"worker that reads its own jobs": {decls: `func Work() {
+			for range time.Tick(1) {
+				var id, order, status string
+				db.QueryRow("SELECT id, order_id, payload FROM jobs WHERE state = 'pending'").Scan(&id, &order, &status)
+				db.Exec("UPDATE t SET status = $2 WHERE id = $1", order, status) // want value-unresolved
+				db.Exec("DELETE FROM jobs WHERE id = $1", id)
+			}
+		}`},
 		"comparison with the clock": {bodies: `db.Exec("UPDATE t SET status = $2 WHERE id = $1 AND updated_at < now()", id, x) // want finding`},
 		"constant in a loaded row": {decls: `func Cancel(id string) { db.Exec("UPDATE t SET status = 'cancelled' WHERE id = $1", id) }`,
 			bodies: load + `if v == "a" { s = "paid" }; x = s` + "\n" + setStatus + " // want finding"},

@@ -219,7 +219,8 @@ func outboxInLoop(s candidate) verdict.Reason {
 		return n.InLoop && n.HasEffect(func(e *ir.Effect) bool { return e.Kind == catalog.OutboxWrite })
 	}
 	if mayLoseMessage(s.Candidate) && slices.ContainsFunc(calleesOf(s.Other()), func(at paths.Frame) bool { return at.Func.Any(storesEvents) }) {
-		return cmp.Or(s.unconfirmedOutboxes.Before(s.Site().Path), verdict.OutboxWakeUp.Reason())
+		path := s.Site().Path
+		return cmp.Or(s.unconfirmedOutboxes.Before(path), s.doubtWakeUp(path[0]), verdict.OutboxWakeUp.Reason())
 	}
 	return verdict.Reason{}
 }

@@ -128,30 +128,47 @@ func wakeUpWithoutOutbox(o observation) verdict.Reason {
 	return cmp.Or(o.withoutOutbox[o.Node()], o.unconfirmedOutboxes.Before(o.Path))
 }
 
-// secondMessage applies to a publish after an outbox row if it carries data of its own:
+// secondMessage applies to a publish after an outbox row if it may be another event, which the
+// relay would not repeat:
 //
-//	outbox.Add(tx, OrderPlaced{id}); tx.Commit(); publish(StockReserved{sku})
-//
-// A wake-up has no data, or that of the stored row.
+//	outbox.Add(tx, OrderPlaced{id}); tx.Commit(); publish(StockReserved{id})
 func secondMessage(o observation) verdict.Reason {
-	at := o.Path[0]
-	if o.Reason.Code != verdict.OutboxWakeUp || len(at.Node.Origins) == 0 {
+	if o.Reason.Code != verdict.OutboxWakeUp {
 		return verdict.Reason{}
 	}
-	var stores *ir.Node
-	for n := range at.Func.Calls() {
-		if n == at.Node || !summary.CallReaches(o.prog.Summary, n, ir.WritesOutbox) {
+	return o.doubtWakeUp(o.Path[0])
+}
+
+// doubtWakeUp returns a reason unless a publish is given no data, the stored event itself, or
+// only what the insert of its row has returned. Sharing values with the row proves nothing.
+func (c *checker) doubtWakeUp(publish paths.Frame) verdict.Reason {
+	sent := publish.Node
+	if len(sent.Origins) == 0 {
+		return verdict.Reason{}
+	}
+	store := "the outbox"
+	for n := range publish.Func.Calls() {
+		if n == sent || !summary.CallReaches(c.prog.Summary, n, ir.WritesOutbox) {
 			continue
 		}
-		if at.Node.UsesResultOf(n) || at.Node.UsesArgOf(n) || len(n.Origins) == 0 {
+		onlyStoresRow := !summary.CallReaches(c.prog.Summary, n, ir.Writes) // otherwise it may return an entity
+		sendsResult := slices.Equal(sent.DirectOrigins, []ir.Origin{{Kind: ir.OriginCall, Index: n.ID}})
+		if onlyStoresRow && sendsResult || passSameEvent(n, sent) {
 			return verdict.Reason{}
 		}
-		stores = n
+		store = n.Text
 	}
-	if stores == nil {
-		return verdict.Reason{}
+	return verdict.UnrelatedWrite.With("the message may not be the one that " + store + " stores")
+}
+
+// passSameEvent reports whether a publish is given the very event that store was, and nothing more.
+func passSameEvent(store, publish *ir.Node) bool {
+	isStoredEvent := func(v *ir.Value) bool {
+		hasSameType := func(stored *ir.Value) bool { return stored.Type == v.Type }
+		return heuristic.EventType.Matches(v.Type) && slices.ContainsFunc(store.Args, hasSameType)
 	}
-	return verdict.UnrelatedWrite.With("the message may not be the one that " + stores.Text + " stores")
+	isOther := func(o ir.Origin) bool { return !slices.Contains(store.DirectOrigins, o) }
+	return slices.ContainsFunc(publish.Args, isStoredEvent) && !slices.ContainsFunc(publish.DirectOrigins, isOther)
 }
 
 // relayThatWrites applies to an apparent relay that writes without having read any rows, or

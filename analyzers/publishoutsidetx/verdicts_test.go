@@ -229,3 +229,32 @@ func Do() error {
 		t.Errorf("got %v, want one finding", got)
 	}
 }
+
+func TestPublishAfterOutboxRow(t *testing.T) {
+	const src = `
+type Event struct{ Kind, ID string }
+func add(tx *sql.Tx, e Event) (row string) {
+	tx.QueryRow("INSERT INTO outbox (kind, body) VALUES ($1, $2) RETURNING id", e.Kind, e.ID).Scan(&row)
+	return row
+}
+func emit(e Event) { send(e.Kind, []byte(e.ID)) }
+func Do(id string) {
+	tx, _ := db.Begin()
+	tx.Exec("UPDATE seats SET taken = true WHERE id = $1", id)
+	e := Event{"placed", id}
+	row := add(tx, e)
+	tx.Commit()
+	_ = row
+`
+	for publish, want := range map[string]string{
+		`send("outbox", nil)`:          "outbox-wake-up",
+		`send("outbox", []byte(row))`:  "outbox-wake-up",
+		`emit(e)`:                      "outbox-wake-up",
+		`emit(Event{"reserved", id})`:  "unrelated-write",
+		`send("reserved", []byte(id))`: "unrelated-write",
+	} {
+		t.Run(publish, func(t *testing.T) {
+			expect(t, "outbox: {tables: [outbox]}", src+publish+"}", "outbox-in-tx "+want)
+		})
+	}
+}

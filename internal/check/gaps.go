@@ -79,7 +79,8 @@ func (p *Pass) Unresolved(at paths.Frame) verdict.Reason {
 	switch {
 	case n.Iface != "" && (graph.IsOpen(method) || graph.LibraryMethod(method) != nil):
 	case p.callsInertLibrary(n):
-	case n.Iface == "" && (n.Dynamic == nil || n.Dynamic.Kind == ir.ValueCall): // a cleanup function, typically
+	case n.Iface == "" && n.Dynamic == nil:
+	case n.Iface == "" && n.Dynamic.Kind == ir.ValueCall && len(n.ArgLineage) == 0: // a cleanup function, typically
 	case n.CallsParameter() && p.HasCaller(p.Prog.IR.Outermost(at.Func)):
 	default:
 		return verdict.CalleeUnresolved.With(n.Text)

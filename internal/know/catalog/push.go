@@ -65,7 +65,7 @@ func BrokerOfEnvelope(qualified string, fields []string) string {
 func ReadsHeader(typ, method string) bool {
 	switch method {
 	case "Get":
-		return oneOf(typ, "Header", "Ctx", "RequestHeader")
+		return oneOf(typ, "Header", "Ctx", "Req", "RequestHeader")
 	case "Peek":
 		return typ == "RequestHeader"
 	}

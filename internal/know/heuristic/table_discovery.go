@@ -134,7 +134,7 @@ var SenderParameter = define("sender-parameter", Rule{
 var BodyReader = define("body-reader", Rule{
 	fold: strings.ToLower,
 	match: patterns{substring("bind"), exact(`bodyparser decode readall unmarshal getrawdata body parseform postform postbody
-		formvalue postformvalue readentity getbody decodejson readjson`)},
+		formvalue postformvalue readentity bodyraw getbody decodejson readjson`)},
 	examples: "ShouldBindJSON ReadAll", counterexamples: "Query",
 })
 

@@ -98,6 +98,10 @@ func (h *Handler) Settles(n *ir.Node) bool {
 	return h.Queue != "" && len(n.Effects) > 0 && !n.HasEffect(func(e *ir.Effect) bool { return tableOf(e) != h.Queue || e.Op == catalog.Insert })
 }
 
+// ReadsOwnJobs reports whether h takes its jobs from a table or collection itself. Their fields
+// are then traced as stored data, and not as those of a message.
+func (h *Handler) ReadsOwnJobs() bool { return h.Discovery == ByJobTable && len(h.Messages) == 0 }
+
 // durable holds the effects that outlast a delivery.
 const durable = ir.Writes | ir.Publishes | ir.WritesOutbox | ir.Transacts | ir.CallsExternal
 
@@ -292,10 +296,10 @@ func messageParams(f *ir.Func, way Discovery) []int {
 			plain = append(plain, i)
 		}
 	}
-	if len(typed) > 0 {
+	if len(typed) > 0 && f.Params[typed[0]].Type != "Context" { // Goka passes the payload beside its context
 		return typed
 	}
-	return plain
+	return append(typed, plain...)
 }
 
 // HandlerFor returns the handler description of a function that receives deliveries
