@@ -17,7 +17,7 @@ import (
 // "BUG rule" needs a finding that says "looks like", and no other line may have one.
 func TestSketches(t *testing.T) { checkSketches(t, "testdata/sketches", "plugin", "public analyzers") }
 
-// TestWholeSketches checks the shapes that count only if no package of the module has an adapter.
+// TestWholeSketches checks the shapes that count only if the whole module is read.
 func TestWholeSketches(t *testing.T) { checkSketches(t, "testdata/wholesketches", "plugin") }
 
 func checkSketches(t *testing.T, dir string, drivers ...string) {

@@ -91,11 +91,11 @@ func (r *rule) constantExemption(s *candidate, set *valueflow.Assignment) verdic
 	return verdict.OnlyValue.With(set.Name)
 }
 
-// isSketchedTransition reports whether a handler of a sketch does nothing but store a state. The state
+// isSketchedTransition reports whether an unwired handler does nothing but store a state. The state
 // is then what its message reports, and the code that sets the others is left out.
 func (r *rule) isSketchedTransition(s *candidate, set *valueflow.Assignment) bool {
 	const otherWork = ir.Transacts | ir.Receives | ir.Publishes | ir.CallsExternal
-	isSketched := r.p.IR.Sketch && s.chain.Handler.Presumed
+	isSketched := s.chain.Handler.Unwired
 	return isSketched && isState(set) && set.Consts[0] != "true" && r.p.Summary.Reach(s.chain.Path[0].Func.Symbol)&otherWork == 0
 }
 

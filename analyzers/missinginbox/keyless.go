@@ -10,11 +10,11 @@ import (
 	"github.com/deliverylint/deliverylint/internal/query/paths"
 )
 
-// keylessInsert returns the repeat of an insert in a sketch that has no schema, if neither its
+// keylessInsert returns the repeat of an insert of an unwired handler without a schema, if neither its
 // columns nor the handling of its error suggest a unique key. Otherwise it returns nil.
 func (c *checker) keylessInsert(w statement) *store.Repeat {
 	s := w.e.Statement
-	if !c.pass.Prog.IR.Sketch || !w.chain.Handler.Presumed || s == nil || s.Partial || len(s.Set) == 0 {
+	if !w.chain.Handler.Unwired || s == nil || s.Partial || len(s.Set) == 0 {
 		return nil
 	}
 	isInbox := heuristic.InboxTable.Matches(s.Table)

@@ -51,7 +51,7 @@ func TestSecondMessageAfterOutbox(t *testing.T) {
 		tx.Exec("DELETE FROM carts WHERE id = $1", id)
 		add(tx, id)
 		if err := tx.Commit(); err != nil { return err }
-		return send(<<other~id>>)
+		return send(<<other~"">>)
 	}
 	func add(tx *sql.Tx, id string) { tx.Exec("INSERT INTO events_out (body) VALUES ($1)", id) }`, outcomes)
 }
@@ -61,5 +61,13 @@ func TestScheduledJobs(t *testing.T) {
 		func Start(r Runner) {
 			r.Do(func() error { return save("a") })
 			r.Do(func() error { return send("b") })
+		}`, outcomes)
+}
+
+func TestAdapterDoesNotRunItsArgument(t *testing.T) {
+	enginetest.NearMiss(t, "dual-write", `type Adapter interface{ Wrap(f func() error) <<error~func()>> }
+		func Start(a Adapter) {
+			a.Wrap(func() error { return save("a") })
+			a.Wrap(func() error { return send("b") })
 		}`, outcomes)
 }

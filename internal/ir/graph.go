@@ -269,6 +269,8 @@ type Node struct {
 	ErrResult, BoolResult, DataResult bool
 	// Delivery reports whether a channel receive yields a delivered message.
 	Delivery bool
+	// Unfed reports whether that is presumed only because nothing in the module fills the channel.
+	Unfed bool
 	// Passes holds the parts of a delivered message that the arguments contain unchanged.
 	// It is empty unless they contain the body.
 	Passes MessageParts

@@ -26,9 +26,6 @@ type Program struct {
 	// Whole reports whether every package of the module was read. It is false
 	// under drivers such as nogo, which analyze one package at a time.
 	Whole bool
-	// Sketch reports whether the whole module was read, and imports no library that could be a broker,
-	// a framework or a store other than SQL. Its shapes are then all the evidence that there is.
-	Sketch bool
 	// Targets is the set of packages for which findings are reported.
 	Targets map[string]bool
 	// Own is the set of packages in the module under analysis.

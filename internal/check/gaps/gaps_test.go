@@ -179,7 +179,7 @@ func TestReviewCommandCanBePasted(t *testing.T) {
 func TestGapsWithoutSites(t *testing.T) {
 	const write = `{ db.Exec("UPDATE accounts SET n = n + 1") }`
 	for src, want := range map[string]gaps.Kind{
-		"package main; type Paid struct{}; func main() {}; func onPaid(e Paid)" + write:               gaps.DeadHandlers,
+		"package main; type Paid struct{}; func main() { db.Begin() }; func onPaid(e Paid)" + write:   gaps.DeadHandlers,
 		"func Setup() { housebus.NewProducer() }":                                                     gaps.NoPublishes,
 		"func Send() { housebus.NewProducer(); ch.Publish(``, ``, false, false, amqp.Publishing{}) }": "",
 		"func PaymentCallback(id string)" + write:                                                     gaps.NoHandlers,

@@ -8,13 +8,13 @@ import (
 	"slices"
 	"strings"
 
+	gotypeutil "golang.org/x/tools/go/types/typeutil"
 	"honnef.co/go/tools/go/types/typeutil"
 
 	"github.com/deliverylint/deliverylint/internal/front/lower"
 	"github.com/deliverylint/deliverylint/internal/front/ssax"
 	"github.com/deliverylint/deliverylint/internal/ir"
 	"github.com/deliverylint/deliverylint/internal/know/catalog"
-	"github.com/deliverylint/deliverylint/internal/know/heuristic"
 )
 
 // IsUnreachable reports whether no binary of the module can run f. If found is set,
@@ -62,6 +62,9 @@ func (p *Graph) isBelow(least usage, f *ir.Func, found bool) bool {
 func (p *Graph) isLibraryPackage(pkg string) bool {
 	return p.binaries[pkg].IsEmpty() && !strings.Contains(pkg+"/", "/internal/")
 }
+
+// IsLinked reports whether a binary of the module contains pkg.
+func (p *Graph) IsLinked(pkg string) bool { return !p.binaries[pkg].IsEmpty() }
 
 // liveness computes the functions and types that the entry points refer to,
 // transitively.
@@ -115,10 +118,8 @@ func (p *Linker) findLive(all map[string]*types.Package) map[string]usage {
 		maps.Copy(dropped, u.Dropped)
 	}
 	for _, u := range p.lowerer.Units {
-		every := !u.Own && !u.Target || p.out.isLibraryPackage(u.Path) || p.out.prog.Sketch && hasIdleMain(u)
-		isEntry := func(name string) bool { // a sketch lacks the broker that would call its handlers
-			return every || dropped[name] || p.out.prog.Sketch && u.Types.Name() == "main" && heuristic.IsHandlerFuncName(name)
-		}
+		every := !u.Own && !u.Target || p.out.isLibraryPackage(u.Path) || hasIdleMain(u)
+		isEntry := func(name string) bool { return every || dropped[name] }
 		for _, f := range u.Files {
 			l.addInterfaceLiterals(u, f)
 			for _, d := range f.Decls {
@@ -143,11 +144,20 @@ func (p *Linker) findLive(all map[string]*types.Package) map[string]usage {
 	return l.live
 }
 
-// hasIdleMain reports whether u has a main function that only serves to make it compile.
+// hasIdleMain reports whether u has a main function that only serves to make it compile: it at most prints.
 func hasIdleMain(u *lower.Unit) bool {
+	doesWork := func(n ast.Node) bool {
+		call, ok := n.(*ast.CallExpr)
+		if !ok {
+			return false
+		}
+		callee := gotypeutil.StaticCallee(u.Info, call)
+		return callee == nil || !catalog.OnlyPrints(ssax.ObjectSymbol(callee))
+	}
 	isIdle := func(d ast.Decl) bool {
 		fn, ok := d.(*ast.FuncDecl)
-		return ok && fn.Name.Name == "main" && fn.Body != nil && len(fn.Body.List) == 0
+		isMain := ok && fn.Name.Name == "main" && fn.Body != nil
+		return isMain && !slices.ContainsFunc(slices.Collect(ast.Preorder(fn.Body)), doesWork)
 	}
 	return slices.ContainsFunc(u.Files, func(f *ast.File) bool { return slices.ContainsFunc(f.Decls, isIdle) })
 }

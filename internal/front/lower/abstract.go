@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"go/types"
 	"iter"
+	"maps"
 	"slices"
 	"sync"
 
@@ -40,8 +41,8 @@ type supply struct {
 	stubCallers map[*ssa.CallCommon]*ssa.Function
 	// sent holds the types that are sent on channels.
 	sent []*types.Named
-	// hasBroker reports whether a package imports a library that delivers messages.
-	hasBroker bool
+	// built holds the structs whose fields are set in a literal or local variable.
+	built map[catalog.Symbol]bool
 }
 
 func newAbstractIndex(p *Lowerer) *abstractIndex {
@@ -101,7 +102,7 @@ func (ix *abstractIndex) isUndefined(v ssa.Value) bool {
 
 // isUnbound reports whether v is a parameter of a function that nothing calls.
 func (ix *abstractIndex) isUnbound(v ssa.Value) bool {
-	if ix.p.out.Sketch {
+	if ix.p.out.Whole {
 		v = capturedValue(v)
 	}
 	_, isParam := v.(*ssa.Parameter)
@@ -208,7 +209,7 @@ func (ix *abstractIndex) findSupply() *supply {
 	s := &supply{
 		types: ssax.MethodIndex{}, generic: ssax.MethodIndex{}, bySignature: map[ssax.MethodKey][]types.Type{},
 		stored: map[string][]ssa.Value{}, used: map[types.Object]bool{}, invoked: map[string]bool{},
-		stubCallers: map[*ssa.CallCommon]*ssa.Function{},
+		stubCallers: map[*ssa.CallCommon]*ssa.Function{}, built: map[catalog.Symbol]bool{},
 	}
 	seen := map[types.Type]bool{}
 	add := func(t types.Type) {
@@ -222,12 +223,6 @@ func (ix *abstractIndex) findSupply() *supply {
 			t = types.NewPointer(t)
 		}
 		s.addType(t, ix.p.SSA.MethodSets.MethodSet(t))
-	}
-	delivers := func(e catalog.Entry) bool { return e.Kind == catalog.Receive || e.Kind == catalog.Handler }
-	for _, u := range ix.p.Units {
-		for _, imported := range u.Types.Imports() {
-			s.hasBroker = s.hasBroker || slices.ContainsFunc(ix.p.Catalog.EntriesOf(imported.Path()), delivers)
-		}
 	}
 	for _, t := range ix.p.DeclaredTypes() {
 		if !ix.p.InTest(t.Obj().Pos()) {
@@ -244,6 +239,7 @@ func (ix *abstractIndex) findSupply() *supply {
 			case *ssa.MakeInterface, *ssa.ChangeInterface, *ssa.ChangeType:
 				add(ssax.FirstOperand(i.(ssa.Value)).Type())
 			case *ssa.Store:
+				s.recordBuilt(i)
 				if ssax.IsFunc(i.Val.Type()) {
 					s.stored[ssax.LocationKey(i.Addr)] = append(s.stored[ssax.LocationKey(i.Addr)], i.Val)
 				}
@@ -254,7 +250,7 @@ func (ix *abstractIndex) findSupply() *supply {
 					}
 				}
 			case ssa.CallInstruction:
-				if callee := i.Common().StaticCallee(); ix.isStub(callee) || !s.hasBroker && ix.isPlaceholderAck(callee) {
+				if callee := i.Common().StaticCallee(); ix.isStub(callee) || ix.isPlaceholderAck(callee) {
 					s.stubCallers[i.Common()] = fn
 				}
 				if m := i.Common().Method; m != nil {
@@ -269,5 +265,9 @@ func (ix *abstractIndex) findSupply() *supply {
 			}
 		}
 	}
+	maps.DeleteFunc(s.stubCallers, func(c *ssa.CallCommon, _ *ssa.Function) bool {
+		// The adapter that builds the message has chosen to do nothing, as for a broker without acks.
+		return ix.isPlaceholderAck(c.StaticCallee()) && s.built[ssax.TypeSymbol(c.Args[0].Type())]
+	})
 	return s
 }

@@ -80,6 +80,7 @@ func (b *funcBuilder) markReceive(n *ir.Node, t types.Type) {
 	if b.types.isMessageChan(t) {
 		n.Delivery = true
 		elem := t.Underlying().(*types.Chan).Elem()
+		n.Unfed = b.p.abstract.arrivesFromOutside(elem)
 		n.Edit().Broker, _ = b.types.deliveryOf(elem)
 		if _, ok := b.types.envelopeBroker(elem); ok {
 			n.Edit().Envelope = types.TypeString(ssax.NamedOf(elem).Origin(), nil)

@@ -153,7 +153,7 @@ func New(fset *token.FileSet, units []*Unit, all map[string]*types.Package, cat 
 		p.siblings[u.Path] = u.Sibling
 		maps.Copy(p.out.Generated, u.Generated)
 	}
-	p.declared, p.out.Sketch = p.findDeclared(), p.isSketch()
+	p.declared = p.findDeclared()
 	p.out.Failures = append(p.out.Failures, p.Annotations.failures...)
 	if p.out.Whole { // another package may set the ID
 		p.findUnsetIDs()

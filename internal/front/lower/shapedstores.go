@@ -26,7 +26,7 @@ func (s *shape) isNamedStore() bool {
 func (s *shape) isOnTx() bool {
 	_, isParam := s.recv.(*ssa.Parameter)
 	isLent := isParam && s.fn.Parent() != nil && len(s.methods) > 1 && !s.ownerIs(heuristic.BrokerRole)
-	return s.isTx(s.recv.Type()) || s.p.out.Sketch && isLent && s.isPort(s.recv.Type())
+	return s.isTx(s.recv.Type()) || s.isPlaceholder && isLent && s.isPort(s.recv.Type())
 }
 
 // record returns the index and type name of the first argument that is a struct, or [catalog.NoArg].
@@ -193,7 +193,7 @@ func (s *shape) isStore() bool {
 		return true
 	case s.ownerIs(heuristic.RemoteRole, heuristic.BrokerRole):
 		return false
-	case s.p.out.Sketch && s.isMethod() && !s.p.types.isEvent("", s.recv.Type()) && !s.ownerIs(heuristic.ConsumerType) && s.hasChange():
+	case s.isPlaceholder && s.isMethod() && !s.p.types.isEvent("", s.recv.Type()) && !s.ownerIs(heuristic.ConsumerType) && s.hasChange():
 		return true
 	case !s.isMethod():
 		return heuristic.WriteMethod.Matches(s.name) || heuristic.DeltaVerb.Matches(s.name) || heuristic.ReadVerb.Matches(s.name)

@@ -38,6 +38,8 @@ type shape struct {
 	methods []*types.Func
 	// data holds the indices of the arguments that are neither contexts nor handles.
 	data []int
+	// isPlaceholder caches standsForAdapter. Weaker signs then suffice.
+	isPlaceholder bool
 }
 
 // shapeOf returns the shape of c, or nil if it has a callee or looks like nothing.
@@ -59,11 +61,11 @@ func (p *Lowerer) shapeOf(c *ssa.CallCommon) *shape {
 }
 
 // inferWork recognizes a call like process(msg) that must be made for its effect: an inbox
-// guards it, or it is a command in a sketch.
+// guards it, or it is a command.
 func (s *shape) inferWork() {
 	isNamed := len(s.data) > 0 && (heuristic.ReactionFunc.Matches(s.name) || heuristic.ChargeVerb.Matches(s.name))
-	isCommand := s.p.out.Sketch && s.isCommand()
-	isRequest := s.p.out.Sketch && len(s.data) > 0 && !s.ownerIs(heuristic.SupportRole)
+	isCommand := s.isPlaceholder && s.isCommand()
+	isRequest := s.isPlaceholder && len(s.data) > 0 && !s.ownerIs(heuristic.SupportRole)
 	usesInbox := func(other *shape) bool {
 		other.inferInbox()
 		return other.Kind != ""
@@ -140,7 +142,27 @@ func (p *Lowerer) outline(c *ssa.CallCommon) *shape {
 			s.owners = append(s.owners, table)
 		}
 	}
+	s.isPlaceholder = s.standsForAdapter(c)
 	return s
+}
+
+// standsForAdapter reports whether c appears to take the place of a store or broker that the
+// module leaves out, as opposed to a hook that it offers to other modules.
+func (s *shape) standsForAdapter(c *ssa.CallCommon) bool {
+	if !s.p.out.Whole || ssax.IsResponder(s.recv.Type()) {
+		return false
+	}
+	hasCompanion := false
+	for call := range ssax.Instrs[*ssa.Call](s.fn) {
+		if e := s.p.entries.ofCallee(&call.Call); e != nil && (e.Kind == catalog.Receive || e.Kind == catalog.Ack) {
+			return false // a real consumer calls the handler of its user
+		}
+		hasCompanion = hasCompanion || &call.Call != c && s.p.abstract.has(&call.Call)
+	}
+	if s.isMethod() {
+		return s.p.abstract.isOwn(s.recv.Type())
+	}
+	return hasCompanion || c.StaticCallee() != nil // a lone function value says too little
 }
 
 // variableName returns the name of the field, parameter or global that v is read from, or "".
@@ -203,7 +225,7 @@ func (s *shape) inferTransaction() {
 		run := s.sig.Params().At(callback).Type().Underlying().(*types.Signature)
 		isManager := heuristic.ExecuteVerb.Matches(s.name) && s.ownerIs(heuristic.DatabaseRole, heuristic.TransactionType)
 		isNamed := heuristic.TxHelperFunc.Matches(s.name) || heuristic.TransactionType.Matches(s.name)
-		mayBeStore := s.isNamedStore() || s.p.out.Sketch && heuristic.ExecuteVerb.Matches(s.name)
+		mayBeStore := s.isNamedStore() || s.isPlaceholder && heuristic.ExecuteVerb.Matches(s.name)
 		lendsStore := len(s.data) == 1 && mayBeStore && returnsOnlyError(run) && ssax.Param(run, s.isPort) >= 0
 		if i := slices.IndexFunc(s.data, s.isMessageID); i >= 0 { // Once(m.ID, func...)
 			s.Key = s.data[i]
@@ -255,10 +277,10 @@ func (s *shape) rejects() bool {
 	return heuristic.RejectMethod.Matches(s.name) && (s.hasMethod(heuristic.AckMethod) || s.maySettle() || !s.isMethod())
 }
 
-// parks reports whether a call in a sketch keeps a message as a dead letter.
+// parks reports whether a call keeps a message as a dead letter.
 func (s *shape) parks() bool {
 	isNamed := heuristic.DeadLetterName.Matches(s.name) || s.ownerIs(heuristic.DeadLetterName)
-	return s.p.out.Sketch && len(s.data) > 0 && isNamed
+	return s.isPlaceholder && len(s.data) > 0 && isNamed
 }
 
 // receives reports whether the callee, or another method of its receiver, takes messages from a broker.
@@ -272,7 +294,7 @@ func (s *shape) receives(name string, sig *types.Signature) bool {
 	isEvent, isRecord := s.p.types.isEvent("", message), recordName(message) != ""
 	isAcked := s.hasMethod(heuristic.AckMethod) || ssax.HasMember(message, heuristic.AckMembers...)
 	switch fromBroker := isAcked || s.ownerIs(heuristic.BrokerRole); {
-	case !s.p.out.Sketch: // a module with adapters needs both signs
+	case !s.isPlaceholder: // it needs both signs
 		return fromBroker && isEvent
 	case fromBroker:
 		return isEvent || isRecord || isBytes(result)
@@ -293,7 +315,7 @@ func (s *shape) inferSend() {
 	sends := heuristic.PublishMethod.Matches(s.name) || heuristic.SendVerb.Matches(s.name)
 	switch {
 	case len(s.data) == 0:
-	case s.p.out.Sketch && s.announces():
+	case s.isPlaceholder && s.announces():
 		s.Kind = catalog.Publish
 	case s.ownerIs(heuristic.BrokerRole, heuristic.PublisherInterface):
 	case heuristic.PublishMethod.Matches(s.name) && !s.isMethod(), sends && s.takesTopic():
@@ -305,7 +327,7 @@ func (s *shape) inferSend() {
 	}
 }
 
-// announces reports whether a call in a sketch passes a message on, whatever its verb.
+// announces reports whether a call passes a message on, whatever its verb.
 func (s *shape) announces() bool {
 	last := ssax.Unbox(s.args[s.data[len(s.data)-1]]).Type()
 	isMessage := s.p.types.isEvent("", last) || isBytes(last)
@@ -361,12 +383,12 @@ func (s *shape) bypassesTx() bool {
 	return false
 }
 
-// precedesAnyTx reports whether the call is in an entry point of a sketch, and is given only
+// precedesAnyTx reports whether the call is in an entry point, and is given only
 // the store and context that existed before the function could begin a transaction.
 func (s *shape) precedesAnyTx() bool {
 	begins := func(other *shape) bool { return heuristic.BeginMethod.Matches(other.name) || other.name == "Commit" }
 	switch ctx := ssax.Param(s.sig, ssax.IsContext); {
-	case !s.p.out.Sketch, s.Kind != catalog.Write && s.Kind != catalog.OutboxWrite, !s.p.abstract.isUncalled(s.fn):
+	case !s.isPlaceholder, s.Kind != catalog.Write && s.Kind != catalog.OutboxWrite, !s.p.abstract.isUncalled(s.fn):
 		return false
 	case s.Handle.Arg >= 0, s.isTx(s.recv.Type()), ctx >= 0 && !isPreexisting(s.args[ctx]):
 		return false

@@ -238,7 +238,7 @@ func (p *Lowerer) unknownReceive(c *ssa.CallCommon) *catalog.Entry {
 }
 
 // isUnknownMessage reports whether t is the message of an unknown library whose source was not read,
-// or of an adapter that a sketch lacks.
+// or of an adapter that the module lacks.
 func (p *Lowerer) isUnknownMessage(t types.Type) bool {
 	if p.abstract.arrivesFromOutside(t) {
 		return true

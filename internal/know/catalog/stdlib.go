@@ -23,10 +23,3 @@ func IsInertStdlib(importPath string) bool {
 func IsConnection(importPath, name string) bool {
 	return ConnectingPackages.Has(importPath) && oneOf(name, "Conn", "Dialer", "Client", "RoundTripper", "Transport", "ClientConn", "ClientConnInterface")
 }
-
-// MayBeAdapter reports whether a package may access a store or broker by an API of its own. The
-// standard library, the drivers behind database/sql and generators of IDs do not.
-func MayBeAdapter(importPath string) bool {
-	isDriver := PostgresDrivers.Has(importPath) || OtherSQLDrivers.Has(importPath)
-	return !HasStdlibForm(importPath) && !isDriver && Stem(importPath) != "uuid"
-}

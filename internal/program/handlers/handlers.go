@@ -35,6 +35,9 @@ type Handler struct {
 	ByName bool
 	// Presumed reports whether no broker was seen at all, so that the mode is an assumption too.
 	Presumed bool
+	// Unwired reports whether a presumed handler stands alone, as in an example that leaves out
+	// the schema and the other handlers.
+	Unwired bool
 	// From is the package that registers it.
 	From string
 	// Subscriber is the library function with which it is registered, as the settings name it, or "".

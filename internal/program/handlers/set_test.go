@@ -71,7 +71,7 @@ func consume() {
 
 func TestConsumerThatNothingStarts(t *testing.T) {
 	for settings, want := range map[string]bool{"": false, "require: {idempotent-handlers: true}": true} {
-		p := enginetest.BuildWith(t, settings, `package main; func main() {}
+		p := enginetest.BuildWith(t, settings, `package main; func main() { db.Begin() }
 func consume() {
 	deliveries, _ := ch.Consume("q", "", false, false, false, false, nil)
 	for d := range deliveries { db.Exec("INSERT INTO orders (body) VALUES ($1)", d.Body); d.Ack(false) }

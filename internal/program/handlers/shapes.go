@@ -6,6 +6,7 @@ import (
 
 	"github.com/deliverylint/deliverylint/internal/ir"
 	"github.com/deliverylint/deliverylint/internal/ir/cfg"
+	"github.com/deliverylint/deliverylint/internal/know/catalog"
 	"github.com/deliverylint/deliverylint/internal/know/heuristic"
 )
 
@@ -28,8 +29,8 @@ func (p *Set) addShapedHandlers() {
 			continue
 		}
 		params := p.eventParams(f)
-		if len(params) == 0 && p.prog.Sketch {
-			params = p.sketchedParams(f)
+		if len(params) == 0 && p.isUnwired(f) {
+			params = p.likelyEventParams(f)
 		}
 		for _, i := range params {
 			for _, entry := range p.entriesOf(eventParam{f, i}) {
@@ -54,6 +55,7 @@ func (p *Set) addShapedHandlers() {
 // presume returns h with the mode of a broker that delivers at least once.
 func (p *Set) presume(f *ir.Func, h Handler) Handler {
 	h.Presumed, h.ByName, h.Ack, h.OnError = true, true, ir.AckExplicit, ir.Redeliver
+	h.Unwired = p.isUnwired(f)
 	if f.ErrResult >= 0 && h.Receive == nil && !p.findAcks(f).found {
 		h.Ack = ir.AckReturn
 	}
@@ -70,7 +72,7 @@ func (p *Set) mayBeHandler(f *ir.Func) bool {
 		return false
 	case p.summary.Reach(f.Symbol)&(ir.Writes|ir.WritesOutbox|ir.CallsExternal) == 0, declared.IsStoreMethod():
 		return false
-	case answers(f) && !p.prog.Sketch:
+	case answers(f) && !p.isUnwired(f):
 		return false
 	case heuristic.TestDoublePackage.Matches(f.Package), heuristic.TestDoubleType.Matches(declared.Receiver()):
 		return false
@@ -83,18 +85,31 @@ func answers(f *ir.Func) bool {
 	return len(f.Results) > ir.Btoi(f.ErrResult >= 0)+ir.Btoi(f.BoolResult >= 0)
 }
 
-// sketchedParams is like eventParams for a sketch, in which either the name of f or that of an
-// argument is enough, unless f looks like a producer.
-func (p *Set) sketchedParams(f *ir.Func) []int {
+// isUnwired reports whether f stands alone as an example does: it is in no program, or beside
+// the main function. A service that contains f would show who calls it.
+func (p *Set) isUnwired(f *ir.Func) bool {
+	if !p.prog.Whole || p.calls.IsUnreachable(f, false) {
+		return false
+	}
+	return !p.calls.IsLinked(f.Package) || p.prog.Funcs[f.Package+".main"] != nil
+}
+
+// likelyEventParams is like eventParams for an unwired function. Either its name or that of an
+// argument is enough, unless it looks like a producer.
+func (p *Set) likelyEventParams(f *ir.Func) []int {
 	declared := p.prog.Outermost(f)
 	params := slices.DeleteFunc(messageParams(f, ByShape), func(i int) bool { return f.Params[i].Interface && !f.Params[i].Event })
-	reacts := heuristic.ReactionFunc.Matches(heuristic.Unqualified(declared.Name)) || heuristic.ConsumerType.Matches(declared.Receiver())
+	name := heuristic.Unqualified(declared.Name)
+	namesSubject := f == declared && heuristic.IsHandlerFuncName(name) && len(heuristic.Words(name)) > 1
+	reacts := heuristic.ReactionFunc.Matches(name) || heuristic.ConsumerType.Matches(declared.Receiver())
 	switch {
 	case answers(f), p.summary.Reach(f.Symbol)&(ir.Publishes|ir.WritesOutbox) != 0:
 		return nil
+	case heuristic.SendVerb.Matches(name), heuristic.PublishMethod.Matches(name): // a bus in memory
+		return nil
 	case slices.ContainsFunc(f.Params, func(q ir.Param) bool { return heuristic.MessageIDColumn.Matches(q.Name) }):
 		return params
-	case f == declared && heuristic.IsHandlerFuncName(heuristic.Unqualified(f.Name)) && !slices.ContainsFunc(params, func(i int) bool { return f.Params[i].Record }):
+	case namesSubject && !slices.ContainsFunc(params, func(i int) bool { return f.Params[i].Record }):
 		return params // HandleDeposit(account, amount)
 	}
 	return slices.DeleteFunc(params, func(i int) bool {
@@ -162,7 +177,7 @@ func (p *Set) sourcesOf(at eventParam) (from []eventParam, ok bool) {
 				continue
 			}
 			arg := n.ArgumentLineage(ir.LineageRef{Index: at.index})
-			if p.isTrial(caller, arg) {
+			if p.isUnwired(f) && p.isTrial(caller, arg) {
 				calls = true
 				continue
 			}
@@ -182,16 +197,16 @@ func (p *Set) sourcesOf(at eventParam) (from []eventParam, ok bool) {
 				}
 			}
 		}
-		if !calls && !p.isTrial(caller, nil) { // it is passed to code that is no broker
+		if !calls && !p.isOnlyMentioned(f, caller) { // it is passed to code that is no broker
 			return nil, false
 		}
 	}
 	return from, true
 }
 
-// isTrial reports whether the main function of a sketch only tries a handler out, with a made-up event.
+// isTrial reports whether a main function only tries a handler out, with a made-up event.
 func (p *Set) isTrial(caller *ir.Func, event *ir.Lineage) bool {
-	if !p.prog.Sketch || caller.Name != "main" {
+	if !p.prog.Whole || caller.Name != "main" {
 		return false
 	}
 	if event = event.Flatten(); event == nil {
@@ -201,12 +216,22 @@ func (p *Set) isTrial(caller *ir.Func, event *ir.Lineage) bool {
 	return event.Sources&^(ir.FromConst|ir.FromNondeterministic) == 0 && !slices.ContainsFunc(event.Refs, isInput)
 }
 
+// isOnlyMentioned reports whether a main function passes f to no library that could run it.
+func (p *Set) isOnlyMentioned(f, caller *ir.Func) bool {
+	mayRunIt := func(at ir.Call) bool {
+		callee, err := catalog.ParseSymbol(at.Node.Static)
+		return err != nil || !catalog.OnlyPrints(callee)
+	}
+	return p.isUnwired(f) && p.isTrial(caller, nil) && !slices.ContainsFunc(p.calls.Handovers(f.Symbol), mayRunIt)
+}
+
 // usesShapedBroker reports whether the receive or an acknowledgement of h is known only by its shape.
 func (p *Set) usesShapedBroker(f *ir.Func, h *Handler) bool {
 	if h.Receive != nil && h.Receive.Entry != nil {
 		return h.Receive.Entry.ByName
 	}
-	return h.Broker == "" && (p.prog.Sketch && h.Ack == "" || p.findAcks(f).byName)
+	isUnfed := h.Receive != nil && h.Receive.Unfed
+	return h.Broker == "" && (isUnfed && h.Ack == "" || p.findAcks(f).byName)
 }
 
 // PresumedFor returns a presumed handler that runs fn, unless a known handler runs it too.

@@ -59,3 +59,19 @@ func start(r *webkit.Router) { r.Post("/cluster-events", reported); r.Get("/<<us
 		enginetest.NearMiss(t, name, src, listed)
 	}
 }
+
+func TestEndpointAmongMiddleware(t *testing.T) {
+	for params, args := range map[string]string{
+		"handlers ...any":                "auth, pay", // Gin
+		"handler any, handlers ...any":   "auth, pay", // Fiber v3
+		"handler any, middleware ...any": "pay, auth", // Echo
+	} {
+		p := enginetest.Build(t, `func Post(path string, `+params+`)
+func auth(r *http.Request) {}
+func pay(r *http.Request) { var id string; json.Unmarshal(nil, &id); db.Exec("DELETE FROM carts WHERE id = $1", id) }
+func Setup() { Post("/webhooks/bank", `+args+`) }`)
+		if _, ok := p.Handlers.Root("p.pay"); !ok {
+			t.Errorf("Post(%s): the endpoint is no handler", params)
+		}
+	}
+}
