@@ -30,6 +30,8 @@ type entryResolver struct {
 	static memo.Map[staticCallee, *catalog.Entry]
 	// unknownReceive is [Lowerer.unknownReceive].
 	unknownReceive func(*ssa.CallCommon) *catalog.Entry
+	// mirroredSubscription is [Lowerer.mirroredSubscription].
+	mirroredSubscription func(*ssa.CallCommon) *catalog.Entry
 	// shapeOf is [Lowerer.shapeOf].
 	shapeOf func(*ssa.CallCommon) *shape
 }
@@ -89,7 +91,7 @@ func (r *entryResolver) ofInterfaceCall(c *ssa.CallCommon) *catalog.Entry {
 	if scansIntoDest(c.Signature()) && strings.HasSuffix(c.Method.Name(), "Context") {
 		return r.driverMethod("github.com/jmoiron/sqlx.DB", c.Method.Name())
 	}
-	return cmp.Or(r.clientMethod(c.Method), r.unknownReceive(c))
+	return cmp.Or(r.clientMethod(c.Method), r.mirroredSubscription(c), r.unknownReceive(c))
 }
 
 // scansIntoDest reports whether sig is that of sqlx's GetContext and SelectContext,

@@ -42,6 +42,27 @@ func (b *funcBuilder) recordRegistration(e *catalog.Entry, id int, v ssa.Value) 
 	b.register(key, v)
 }
 
+// mirroredSubscription returns the entry of the library's subscription that c calls through one of
+// the module's own interfaces. It returns nil if the module implements that itself, other than for tests.
+func (p *Lowerer) mirroredSubscription(c *ssa.CallCommon) (sole *catalog.Entry) {
+	if !p.out.Whole || !p.abstract.isOwn(c.Value.Type()) || ssax.Param(c.Signature(), ssax.IsFunc) < 0 {
+		return nil
+	}
+	for t := range p.abstract.implementing(c.Value.Type()) {
+		obj, _, _ := types.LookupFieldOrMethod(t, true, c.Method.Pkg(), c.Method.Name())
+		method, ok := obj.(*types.Func)
+		if !ok || ssax.IsTestDouble(t) {
+			continue
+		}
+		e := p.entries.lookup(ssax.CatalogSymbols(method, t))
+		if e == nil || e.Kind != catalog.Handler || sole != nil && sole.Symbol != e.Symbol {
+			return nil
+		}
+		sole = e
+	}
+	return sole
+}
+
 // handlerOptions returns the values stored in those fields of an options struct
 // that are named like handlers.
 func handlerOptions(a *ssa.Alloc) []ssa.Value {

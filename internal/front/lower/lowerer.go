@@ -132,6 +132,7 @@ func New(fset *token.FileSet, units []*Unit, all map[string]*types.Package, cat 
 	p.wiring = &wiring{p.Annotations, map[*ssa.CallCommon]*ssa.CallCommon{}}
 	p.entries.unknownReceive, p.types.isUnknownMessage = p.unknownReceive, p.isUnknownMessage
 	p.abstract, p.entries.shapeOf = newAbstractIndex(p), p.shapeOf
+	p.entries.mirroredSubscription = p.mirroredSubscription
 	p.out.Catalog = cat
 	p.out.Whole = all != nil
 	p.out.OutboxFuncs = configuredOutboxWriters(cat)

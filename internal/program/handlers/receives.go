@@ -45,7 +45,9 @@ func (p *Set) mayTake(f *ir.Func, h Handler, at ir.Call) bool {
 			return mayBelong
 		}
 		// An object is found by its type, or by the call that makes it from a function.
-		return mayBelong && (h.From == "" || h.From == at.Func.Package && h.Subscriber != n.Entry.Symbol.String())
+		isFoundByType := h.From == "" && (h.Discovery != ByLoop || h.Receive == nil)
+		isMadeHere := h.From == at.Func.Package && h.Subscriber != n.Entry.Symbol.String()
+		return mayBelong && (isFoundByType || isMadeHere)
 	}
 	switch {
 	case h.Receive == n, f == at.Func:

@@ -51,9 +51,6 @@ func (p *Set) findNextWorkers() (found []string) {
 			}
 			h.Receive, h.Loop = nil, nil
 			h.Awaited = awaitsReply(f, send)
-			if !h.Awaited {
-				h.Ack = ir.AckAuto
-			}
 			for _, end := range p.receiversOf(send) {
 				// A local channel whose receiver runs during the delivery is a part of its work.
 				if summary.ChannelKey(end.channel) != "" || !p.reached[end.in.Symbol] {
@@ -152,18 +149,23 @@ func (e channelEnd) yields(o *ir.Lineage) bool {
 }
 
 // addWorkers records, as copies of h, the functions that are called with a value from the channel
-// and write or pass it on. It returns their symbols.
+// and write or pass it on, or else the reader if it writes or acknowledges itself. It returns their symbols.
 func (p *Set) addWorkers(end channelEnd, h Handler) (added []string) {
 	f := end.in
 	if _, known := p.HandlerFor(f.Symbol); known || p.IsDelegate(f.Symbol) {
 		return nil
+	}
+	acks := p.findAcks(f).found
+	if !h.Awaited && !acks {
+		h.Ack = ir.AckAuto
 	}
 	tracer := valueflow.NewTracer(p.values)
 	writesMessage := func(n *ir.Node) bool {
 		isWrite := n.HasEffect(func(e *ir.Effect) bool { return e.Kind == catalog.Write })
 		return isWrite && tracer.OfArgs(f, n).Has(ir.FromMessage)
 	}
-	if end.at.InLoop && !p.reached[f.Symbol] && f.Any(writesMessage) { // the loop does the work itself
+	handlesItself := f.Any(writesMessage) || acks && p.leadsTo(f, ir.Writes)
+	if handlesItself && end.at.InLoop && !p.reached[f.Symbol] {
 		h.Symbol, h.Messages, h.Loop = f.Symbol, nil, end.at
 		p.dispatched[f.Symbol] = h
 		return []string{f.Symbol}

@@ -21,8 +21,10 @@ functions:
   SQSAPI.SendMessageBatch: {kind: publish, confirm: sync, payload: 0, only: [github.com/aws/aws-sdk-go/service/sqs/sqsiface]}
   SQSAPI.SendMessageBatchWithContext: {kind: publish, confirm: sync, payload: 1, only: [github.com/aws/aws-sdk-go/service/sqs/sqsiface]}
   SQS.ReceiveMessage: {kind: receive, ack: explicit, on-error: redeliver, only: [github.com/aws/aws-sdk-go/service/sqs]}
+  SQS.ReceiveMessageRequest: {kind: receive, ack: explicit, on-error: redeliver, only: [github.com/aws/aws-sdk-go/service/sqs]}
   SQS.ReceiveMessageWithContext: {kind: receive, ack: explicit, on-error: redeliver, only: [github.com/aws/aws-sdk-go/service/sqs]}
   SQSAPI.ReceiveMessage: {kind: receive, ack: explicit, on-error: redeliver, only: [github.com/aws/aws-sdk-go/service/sqs/sqsiface]}
+  SQSAPI.ReceiveMessageRequest: {kind: receive, ack: explicit, on-error: redeliver, only: [github.com/aws/aws-sdk-go/service/sqs/sqsiface]}
   SQSAPI.ReceiveMessageWithContext: {kind: receive, ack: explicit, on-error: redeliver, only: [github.com/aws/aws-sdk-go/service/sqs/sqsiface]}
   SQS.DeleteMessage: {kind: ack, only: [github.com/aws/aws-sdk-go/service/sqs]}
   SQS.DeleteMessageWithContext: {kind: ack, only: [github.com/aws/aws-sdk-go/service/sqs]}

@@ -6,6 +6,7 @@ types:
   Producer: {class: producer}
   Message: {class: message}
   ConsumerMessage: {class: message}
+  ReaderMessage: {class: message}
 functions:
   Producer.Send: {kind: publish, confirm: sync, payload: 1}
   Producer.SendAsync: {kind: publish, confirm: async, payload: 1}
