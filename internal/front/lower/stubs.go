@@ -41,7 +41,10 @@ func (ix *abstractIndex) isStubType(t types.Type) bool {
 	}
 	methods := types.NewMethodSet(types.NewPointer(ssax.NamedOf(t)))
 	for m := range methods.Methods() {
-		if fn := ix.p.SSA.FuncValue(m.Obj().(*types.Func)); fn == nil || !isBlank(fn) {
+		method := m.Obj().(*types.Func)
+		isDeclared := len(ix.p.Annotations.Callees[ssax.FuncKey(method)]) > 0 ||
+			ix.p.entries.lookup(ssax.CatalogSymbols(method, t)) != nil
+		if fn := ix.p.SSA.FuncValue(method); fn == nil || isDeclared || !isBlank(fn) {
 			return false
 		}
 	}

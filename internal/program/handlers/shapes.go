@@ -107,6 +107,8 @@ func (p *Set) likelyEventParams(f *ir.Func) []int {
 		return nil
 	case heuristic.SendVerb.Matches(name), heuristic.PublishMethod.Matches(name): // a bus in memory
 		return nil
+	case f.Any(isConstructor): // it sets up a consumer
+		return nil
 	case slices.ContainsFunc(f.Params, func(q ir.Param) bool { return heuristic.MessageIDColumn.Matches(q.Name) }):
 		return params
 	case namesSubject && !slices.ContainsFunc(params, func(i int) bool { return f.Params[i].Record }):
@@ -114,9 +116,25 @@ func (p *Set) likelyEventParams(f *ir.Func) []int {
 	}
 	return slices.DeleteFunc(params, func(i int) bool {
 		q := f.Params[i]
-		isDelivered := reacts && (q.Record && i == len(f.Params)-1 || q.Event) || q.Event && heuristic.EventType.Matches(q.Type)
-		return !isDelivered || heuristic.RequestType.Matches(q.Type)
+		switch {
+		case q.Type == "", heuristic.RequestType.Matches(q.Type), heuristic.RepositoryType.Matches(q.Type):
+			return true
+		case reacts:
+			return !q.Event && !(q.Record && i == len(f.Params)-1)
+		}
+		return !q.Event || !heuristic.EventType.Matches(q.Type) || p.isNamedInCall(f)
 	})
+}
+
+// isNamedInCall reports whether a function other than main has a call that names f. The call graph
+// lacks the calls that a declaration describes.
+func (p *Set) isNamedInCall(f *ir.Func) bool {
+	for caller, n := range p.prog.Calls() {
+		if !caller.Synthetic && caller.Name != "main" && (n.Static == f.Symbol || f.Method && n.Method == baseName(f)) {
+			return true
+		}
+	}
+	return false
 }
 
 // eventParams returns the parameters of f that hold events, if its name or loop suggests that it handles them.

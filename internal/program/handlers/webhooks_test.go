@@ -68,7 +68,7 @@ func TestEndpointAmongMiddleware(t *testing.T) {
 	} {
 		p := enginetest.Build(t, `func Post(path string, `+params+`)
 func auth(r *http.Request) {}
-func pay(r *http.Request) { var id string; json.Unmarshal(nil, &id); db.Exec("DELETE FROM carts WHERE id = $1", id) }
+func pay(r *http.Request) { var id string; codec.Unmarshal(nil, &id); db.Exec("DELETE FROM carts WHERE id = $1", id) }
 func Setup() { Post("/webhooks/bank", `+args+`) }`)
 		if _, ok := p.Handlers.Root("p.pay"); !ok {
 			t.Errorf("Post(%s): the endpoint is no handler", params)
