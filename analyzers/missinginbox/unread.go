@@ -12,6 +12,9 @@ func (c *checker) checkUnread(f *ir.Func) {
 	for n := range f.Calls() {
 		at := paths.Frame{Func: f, Node: n}
 		library := c.pass.UnreadLibrary(n)
+		if n.Dynamic != nil && n.Dynamic.Kind == ir.ValueCall { // such as a handler from a sync.Map
+			library = c.pass.Unresolved(at)
+		}
 		if !library.IsValid() && !n.HasEffect((*ir.Effect).IsUnreadQuery) || !c.pass.Prog.Handlers.Handles(f, n) {
 			continue
 		}

@@ -181,7 +181,8 @@ func compose(template, imports string, receive, route idiom) string {
 func newModule(t *testing.T) string {
 	dir := t.TempDir()
 	ownLines := regexp.MustCompile(`(?m)^.*github.com/deliverylint/.*$`)
-	writeFile(t, filepath.Join(dir, "go.mod"), "module example.com/m\n"+ownLines.ReplaceAllString(readFile(t, "go.mod"), ""))
+	requirements := ownLines.ReplaceAllString(readFile(t, "go.mod"), "")
+	writeFile(t, filepath.Join(dir, "go.mod"), "module example.com/m\n"+requirements)
 	writeFile(t, filepath.Join(dir, "go.sum"), readFile(t, "go.sum"))
 	return dir
 }
