@@ -86,17 +86,17 @@ func (t *trial) try(m *mutant) (err error) {
 	m.Results = nil
 	focus := t.clone.focusLines(m, before)
 	for i, l := range t.linters {
+		// The comparison comes first, since its cached result also serves a plain run.
+		compared, failed, err := l.lint(t.clone, "-compare=HEAD")
+		if err != nil {
+			return err
+		}
 		plain, _, err := l.lint(t.clone, "-sites")
 		if err != nil {
 			return err
 		}
 		if len(plain.Errors) > len(t.intact[i].Errors) {
 			return fmt.Errorf("%s: %s", plain.Errors[0].Position, plain.Errors[0].Message)
-		}
-		// The cache holds the analyses of both revisions by now.
-		compared, failed, err := l.lint(t.clone, "-compare=HEAD")
-		if err != nil {
-			return err
 		}
 		r := result{Plain: m.addedCategories(t.intact[i], plain)}
 		if failed {

@@ -61,8 +61,9 @@ func oldFindings(r *deliverylint.Report) (counts []string) {
 	if r.Baselined > 0 {
 		counts = append(counts, fmt.Sprintf("%d in the baseline", r.Baselined))
 	}
-	for _, gone := range slicex.Group(r.Gone, func(g deliverylint.GoneFinding) deliverylint.GoneStatus { return g.Status }) {
-		counts = append(counts, fmt.Sprintf("%d %s", len(gone), StatusText(gone[0].Status)))
+	status := func(g deliverylint.GoneFinding) string { return StatusText(g.Status) }
+	for _, gone := range slicex.Group(r.Gone, status) {
+		counts = append(counts, fmt.Sprintf("%d %s", len(gone), status(gone[0])))
 	}
 	return counts
 }
@@ -94,7 +95,8 @@ func acceptance(f *deliverylint.Finding) []string {
 	if !strings.HasSuffix(f.Pos.Filename, ".go") {
 		opener = "-- "
 	}
-	return []string{fmt.Sprintf("to accept it, add above line %d: %sdeliverylint:ignore %s REASON", f.Pos.Line, opener, f.Name())}
+	comment := opener + "deliverylint:ignore " + f.Name() + " REASON"
+	return []string{fmt.Sprintf("to accept it, add above line %d: %s", f.Pos.Line, comment)}
 }
 
 type jsonComparison struct {

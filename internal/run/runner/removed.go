@@ -49,8 +49,7 @@ func (out *Result) addRemovals(c *comparison, pairs match.Pairing) {
 			failing = append(failing, r)
 		}
 	}
-	out.explained = slices.Clone(settled)
-	slices.SortStableFunc(failing, func(a, b removal) int { return ir.Btoi(a.IsGeneral) - ir.Btoi(b.IsGeneral) })
+	slices.SortStableFunc(failing, func(a, b removal) int { return a.vagueness() - b.vagueness() })
 	report := func(list []removal) (found []finding.Finding) {
 		for _, r := range list {
 			if f := r.finding(); !slices.ContainsFunc(settled, r.repeats) && out.applySettings(&f) {
@@ -61,28 +60,31 @@ func (out *Result) addRemovals(c *comparison, pairs match.Pairing) {
 		return found
 	}
 	out.Findings = append(out.Findings, report(failing)...)
+	out.removals = slices.Clone(settled)
 	out.Notes = slices.Concat(out.Notes, report(notes))
 }
 
 // foldConsequences keeps one of the findings that a single edit has caused by removing a
 // protection, such as a claim that several handlers share. The others become notes.
 func (out *Result) foldConsequences(cfg Config) {
-	for _, edit := range slicex.Group(out.explained, func(r removal) ir.Position { return r.at.Pos }) {
-		isCaused := func(f finding.Finding) bool {
-			tells := func(r removal) bool { return !r.InRelay && r.isToldBy(f) }
-			return f.Category != finding.RemovedCategory && slices.ContainsFunc(edit, tells)
+	for _, edit := range slicex.Group(out.removals, func(r removal) ir.Position { return r.at.Pos }) {
+		links := make([]link, len(out.Findings))
+		for i, f := range out.Findings {
+			for _, r := range edit {
+				links[i] = max(links[i], r.linkTo(f))
+			}
 		}
-		first := slices.IndexFunc(out.Findings, func(f finding.Finding) bool { return f.Tier == finding.Error && isCaused(f) })
-		if first < 0 {
-			first = slices.IndexFunc(out.Findings, isCaused)
+		if len(links) == 0 {
+			return
 		}
+		closest := slices.Index(links, slices.Max(links))
 		var kept []finding.Finding
 		for i, f := range out.Findings {
-			if i == first || !isCaused(f) {
+			if i == closest || links[i] == unlinked {
 				kept = append(kept, f)
 				continue
 			}
-			pos := out.Findings[first].Pos
+			pos := out.Findings[closest].Pos
 			f.Message += fmt.Sprintf(" (same cause as %s:%d)", cfg.show(pos.Filename), pos.Line)
 			out.Notes = append(slices.Clip(out.Notes), f)
 		}
@@ -113,30 +115,65 @@ func withSiteLosses(ofFlows []protection.Loss, pairs match.Pairing) (losses []pr
 // step returns the innermost call of the step that has lost its protection.
 func (r removal) step() protection.Call { return r.Path[len(r.Path)-1] }
 
-// isToldBy reports whether the new finding f comes from the same mistake as r.
-func (r removal) isToldBy(f finding.Finding) bool {
+// A link says how closely a new finding describes a removal.
+type link uint8
+
+const (
+	unlinked  link = iota
+	otherHarm      // it is a further consequence
+	sameHarm
+	sameRule
+)
+
+func (r removal) linkTo(f finding.Finding) link {
 	isAt := func(c protection.Call, pos token.Position) bool {
 		return c.Pos.File == pos.Filename && c.Pos.Line == pos.Line
 	}
 	isSite := func(c protection.Call) bool { return isAt(c, f.Pos) }
-	hasStep := slices.ContainsFunc(f.Flow, func(s finding.Step) bool {
-		return isAt(r.step(), s.Pos) || isAt(r.at, s.Pos)
-	})
+	isStep := func(s finding.Step) bool { return isAt(r.step(), s.Pos) || isAt(r.at, s.Pos) }
+	isAtStep := slices.ContainsFunc(f.Flow, isStep) || slices.ContainsFunc(slices.Concat(r.Path, r.Related), isSite)
+	// A broken claim is reported at the work that it protected.
+	isAtWork := match.SameHarm(r.Rule, rulename.MissingInbox) && slices.ContainsFunc(r.Partners, isSite)
 	switch {
-	case r.InRelay && (f.Category == category.NoRelay || f.Category == category.MarkBeforeConfirm):
-		return true
-	case match.SameHarm(r.Rule, f.Rule): // a broken claim is reported at the work that it protected
-		return hasStep || slices.ContainsFunc(slices.Concat(r.Path, r.Related, r.Partners), isSite)
+	case f.Category == finding.RemovedCategory && !isSite(r.at): // another edit
+		return unlinked
+	case r.Rule == f.Rule && (isAtStep || isAtWork):
+		return sameRule
+	case match.SameHarm(r.Rule, f.Rule) && (isAtStep || isAtWork):
+		return sameHarm
+	case !isAtStep:
+		return unlinked
+	case f.Rule == rulename.AssignState && r.Overwrites():
+		return sameHarm
 	case isAboutGuards(r.Rule) && isAboutGuards(f.Rule): // one condition rejects duplicates and late messages
-		return hasStep || slices.ContainsFunc(slices.Concat(r.Path, r.Related), isSite)
-	case f.Category == category.OutboxOutsideTx: // a write leaves its event, claim and lock together
-		return r.IsSplit() && (hasStep || slices.ContainsFunc(r.Path, isSite))
+		return otherHarm
+	case f.Category == category.OutboxOutsideTx && r.IsSplit(): // a write leaves its event, claim and lock together
+		return otherHarm
 	}
-	return false
+	return unlinked
+}
+
+// isToldBy reports whether the new finding f already describes r.
+func (r removal) isToldBy(f finding.Finding) bool {
+	if r.InRelay && (f.Category == category.NoRelay || f.Category == category.MarkBeforeConfirm) {
+		return true
+	}
+	return r.linkTo(f) >= sameHarm
 }
 
 func isAboutGuards(rule string) bool {
 	return rule == rulename.AssignState || rule == rulename.CheckThenAct || rule == rulename.MissingInbox
+}
+
+// vagueness orders the removals of one edit, of which only the first is reported.
+func (r removal) vagueness() int {
+	switch {
+	case r.IsGeneral:
+		return 2
+	case r.Rule == rulename.CheckThenAct: // a lost event or an overwrite says more than a race
+		return 1
+	}
+	return 0
 }
 
 // repeats reports whether r and other are about one edit.

@@ -63,7 +63,7 @@ type Result struct {
 	facts      facts
 	inventory  match.Inventory
 	comparison *comparison        // of Config.Compare
-	explained  []removal          // those that a new finding or a comment has settled
+	removals   []removal          // those that are reported, accepted, or described by a new finding
 	sources    []*fix.Package     // packages that fixes may edit
 	covered    []coverage         // one for each job
 	consumers  []finding.Consumer // of all jobs, since a message may go to another module
