@@ -28,10 +28,16 @@ var bugKinds = []bugKind{dualWrite, duplicate, checkThenAct, lateMessage}
 
 // unfixed lists the bugs that get no fix, by service.
 var unfixed = map[string][]bugKind{
+	"airmiles":  {duplicate},   // the ID is in a header
 	"campus":    {lateMessage}, // the repository is not given the version
+	"clinic":    {lateMessage}, // there is no finding
+	"crowdfund": {lateMessage}, // gorm builds the statement
+	"fleet":     {lateMessage}, // the entity has no version
 	"hotel":     {lateMessage}, // gorm's Update sets a single column
+	"library":   {duplicate},   // the only ID is one that the module's own producer does not set
 	"metering":  {lateMessage}, // sqlc generates the statement
-	"warehouse": {duplicate},   // the only ID is one that the module's own producer does not set
+	"payroll":   {lateMessage}, // as in metering
+	"warehouse": {duplicate},   // as in library
 }
 
 // A script is the file scenario.json of a service. See testdata/services/README.md.
@@ -65,9 +71,7 @@ func TestServices(t *testing.T) {
 		name := filepath.Base(filepath.Dir(file))
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			var sc script
-			check(t, json.Unmarshal([]byte(readFile(t, file)), &sc))
-			dir := copyModule(t, filepath.Dir(file), "example.com/"+name)
+			dir, sc := copyService(t, name)
 			t.Run("before", func(t *testing.T) { deploy(t, dir, sc, postgres, rabbitMQ).provoke(t, nil) })
 			fixed := repair(t, tool, dir, sc)
 			t.Run("after", func(t *testing.T) { deploy(t, dir, sc, postgres, rabbitMQ).provoke(t, fixed) })
@@ -78,6 +82,24 @@ func TestServices(t *testing.T) {
 			}
 		})
 	}
+
+	// If its work begins no transaction, the check of parking is repaired without generated code.
+	t.Run("own helper", func(t *testing.T) {
+		t.Parallel()
+		dir, sc := copyService(t, "parking")
+		const work = "o.store.AddTakings(ctx, e.LotID, e.Cents)"
+		const inHelper = "o.store.Atomic(ctx, func(ctx context.Context) error { return " + work + " })"
+		name := filepath.Join(dir, "internal", "garage", "operator.go")
+		check(t, os.WriteFile(name, []byte(strings.Replace(readFile(t, name), inHelper, work, 1)), 0o666))
+		command(t, dir, 1, tool, "-fix", "-unsafe-fixes", "./...")
+		deploy(t, dir, sc, postgres, rabbitMQ).provoke(t, map[bugKind]bool{checkThenAct: true})
+	})
+}
+
+func copyService(t *testing.T, name string) (dir string, sc script) {
+	dir = copyModule(t, filepath.Join("testdata", "services", name), "example.com/"+name)
+	check(t, json.Unmarshal([]byte(readFile(t, filepath.Join(dir, "scenario.json"))), &sc))
+	return dir, sc
 }
 
 // repair generates an outbox and an inbox, declares what the findings ask for, and applies the

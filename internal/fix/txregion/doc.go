@@ -27,6 +27,8 @@
 // the code ignores runs after the commit (postpone.go). The error of a walk is [Obstacles],
 // which lists all that it found.
 //
+// The same walk, without edits, checks a region for the module's own transaction helper (helpers.go).
+//
 // Library functions that the catalog does not list are assumed to have no effect, unless
 // they return an error and either take a context or belong to a client held in a field.
 package txregion

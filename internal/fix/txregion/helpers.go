@@ -24,7 +24,8 @@ type contextKey struct{ typ, text string }
 // helper whose callback it became.
 func CheckHelper(r Region, helper *fix.Func) (assumptions []string, err error) {
 	keys := contextKeys(helper, "context.WithValue", 1)
-	if len(keys) != 1 || fix.Contains(helper.Node, fix.Is[*ast.ForStmt]) || fix.Contains(helper.Node, fix.Is[*ast.RangeStmt]) {
+	mayRetry := fix.Contains(helper.Node, fix.Is[*ast.ForStmt]) || fix.Contains(helper.Node, fix.Is[*ast.RangeStmt])
+	if len(keys) != 1 || mayRetry {
 		return nil, errors.New("the helper does not run its callback once, with a transaction in the context")
 	}
 	change := r.File.Change()
@@ -67,7 +68,8 @@ func contextKeys(fn *fix.Func, name string, i int) (keys []contextKey) {
 	}
 	for _, body := range bodies {
 		for call := range fix.All[*ast.CallExpr](body.Node) {
-			if callee, ok := typeutil.Callee(body.Info, call).(*types.Func); ok && callee.FullName() == name && i < len(call.Args) {
+			callee, ok := typeutil.Callee(body.Info, call).(*types.Func)
+			if ok && callee.FullName() == name && i < len(call.Args) {
 				keys = append(keys, contextKey{body.Info.TypeOf(call.Args[i]).String(), types.ExprString(call.Args[i])})
 			}
 		}
