@@ -3,10 +3,12 @@ package missinginbox
 import (
 	"cmp"
 	"slices"
+	"strings"
 
 	"github.com/deliverylint/deliverylint/internal/base/verdict"
 	"github.com/deliverylint/deliverylint/internal/ir"
 	"github.com/deliverylint/deliverylint/internal/know/catalog"
+	"github.com/deliverylint/deliverylint/internal/know/heuristic"
 	"github.com/deliverylint/deliverylint/internal/know/sqltext"
 	"github.com/deliverylint/deliverylint/internal/program/handlers"
 	"github.com/deliverylint/deliverylint/internal/program/store"
@@ -220,7 +222,7 @@ func outboxEvent(s statement) verdict.Reason {
 func readModifyWrite(s statement) verdict.Reason {
 	e, chain := s.e, s.chain
 	if e.Statement == nil {
-		return verdict.Reason{}
+		return recomputedField(s)
 	}
 	isChanged := func(r valueflow.Read) bool {
 		isRead := func(c sqltext.Column) bool { return store.SameColumn(r.Field, c.Name) }
@@ -236,6 +238,28 @@ func readModifyWrite(s statement) verdict.Reason {
 		fields, _ := chain.Parts(value)
 		if slices.ContainsFunc(fields, isStored) || (len(fields) == 0 && !store.IsUnchanged(column.Name, value, chain)) {
 			return verdict.ReadModifyWrite.With(column.Name)
+		}
+	}
+	return verdict.Reason{}
+}
+
+// recomputedField is readModifyWrite for a write without SQL text. It recognizes a value that combines
+// the message with what was read from the same field, or from an unknown one.
+func recomputedField(s statement) verdict.Reason {
+	var fields []ir.FieldLineage
+	if whole := s.e.Data.Whole; whole != nil {
+		fields = slices.Clone(whole.Fields)
+	}
+	for _, c := range s.e.Data.Clauses {
+		if c.Kind == "set" && len(c.Params) == 1 {
+			fields = append(fields, ir.FieldLineage{Name: strings.TrimRight(c.Text, " =?"), Of: c.Params[0]})
+		}
+	}
+	for _, f := range fields {
+		name := heuristic.Unqualified(f.Name)
+		isOld := func(r valueflow.Read) bool { return r.Field == "" || store.SameColumn(r.Field, name) }
+		if s.chain.Sources(f.Of).Has(ir.FromStored|ir.FromMessage) && slices.ContainsFunc(s.chain.Reads(f.Of), isOld) {
+			return verdict.ReadModifyWrite.With(name)
 		}
 	}
 	return verdict.Reason{}

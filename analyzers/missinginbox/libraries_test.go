@@ -24,7 +24,6 @@ func TestUnlistedCode(t *testing.T) {
 		"fork inserts a unique row":     {`return new(gorm.DB).Create(&Refund{Ref: id}).Error`, verdict.UniqueKey},
 		"insert of a map":               {`return new(gorm.DB).Table("orders").Create(map[string]any{"ref": id}).Error`, verdict.Finding},
 		"unique insert of a map":        {`return new(gorm.DB).Table("refunds").Create(map[string]any{"ref": id}).Error`, verdict.UniqueKey},
-		"save of a new list":            {`return new(gorm.DB).Save([]Order{{Ref: id}}).Error`, verdict.ValueUnresolved},
 		"document with a new key":       {`_, _, err := new(firestore.CollectionRef).Add(nil, map[string]any{"ref": id}); return err`, verdict.Finding},
 		"increment of a document":       {`_, err := new(firestore.DocumentRef).Update(nil, []firestore.Update{{Path: "total", Value: firestore.Increment(n)}}); return err`, verdict.Finding},
 		"inferred insert":               {`_, err := rowmap.Table("orders").Data(&Order{Ref: id}).Insert(); return err`, verdict.FindingByName},

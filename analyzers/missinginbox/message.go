@@ -55,6 +55,9 @@ func describeRepeat(r *store.Repeat) string {
 	case store.RepeatKey:
 		return "inserts by " + to
 	}
+	if r.Subtracts {
+		return "subtracts from " + to
+	}
 	return "adds to " + to
 }
 

@@ -1,8 +1,11 @@
 package missinginbox
 
 import (
+	"cmp"
+
 	"github.com/deliverylint/deliverylint/internal/base/verdict"
 	"github.com/deliverylint/deliverylint/internal/ir"
+	"github.com/deliverylint/deliverylint/internal/know/catalog"
 	"github.com/deliverylint/deliverylint/internal/query/paths"
 )
 
@@ -11,7 +14,7 @@ import (
 func (c *checker) checkUnread(f *ir.Func) {
 	for n := range f.Calls() {
 		at := paths.Frame{Func: f, Node: n}
-		library := c.pass.UnreadLibrary(n)
+		library := cmp.Or(c.pass.UnreadLibrary(n), c.unconsumedEntry(n))
 		if n.Dynamic != nil && n.Dynamic.Kind == ir.ValueCall { // such as a handler from a sync.Map
 			library = c.pass.Unresolved(at)
 		}
@@ -29,4 +32,20 @@ func (c *checker) checkUnread(f *ir.Func) {
 			}
 		}
 	}
+}
+
+// unconsumedEntry returns a reason if n appends to a list or stream of Redis, and the program receives from
+// none. The entry is then a message for another service, or else a record that a redelivery doubles.
+func (c *checker) unconsumedEntry(n *ir.Node) verdict.Reason {
+	appends := func(e *ir.Effect) bool {
+		return e.Kind == catalog.Publish && e.Broker == catalog.RedisBroker && !e.Transient
+	}
+	if !n.HasEffect(appends) || c.receivesFromRedis() {
+		return verdict.Reason{}
+	}
+	return verdict.DuplicateEvent.With("a list or stream of Redis")
+}
+
+func isRedisReceive(n *ir.Node) bool {
+	return n.Entry != nil && n.Entry.Kind == catalog.Receive && n.Entry.Broker == catalog.RedisBroker
 }

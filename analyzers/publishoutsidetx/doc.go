@@ -96,7 +96,8 @@
 //	return tx.Commit()
 //
 // An ignored error of a PostgreSQL statement is not reported, because PostgreSQL aborts the
-// transaction and the commit then fails too.
+// transaction and the commit then fails too. That does not hold below a savepoint, or if the
+// client can fail first, in a hook or while it encodes a struct or an interface value.
 //
 // # Correct code
 //

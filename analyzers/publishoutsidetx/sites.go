@@ -67,7 +67,7 @@ func (c *checker) confirm(o paths.Observation) verdict.Reason {
 	if o.Effect.ByName {
 		return verdict.EffectByName.With(o.Leaf().Text).At(o.Leaf().Pos.Start())
 	}
-	if doubt := verdict.FirstCase(observation{o, c}, outboxOnlyByName, changeAfterCommit, brokenRelay, wakeUpWithoutOutbox, secondMessage, relayThatWrites, missedWrite, writeAfterPublish); doubt.IsValid() {
+	if doubt := verdict.FirstCase(observation{o, c}, outboxOnlyByName, commitUnseen, changeAfterCommit, brokenRelay, wakeUpWithoutOutbox, secondMessage, relayThatWrites, missedWrite, writeAfterPublish); doubt.IsValid() {
 		return cmp.Or(c.pass.LimitBefore(o.Path), doubt)
 	}
 	// The searches have no limits, so one in a caller cannot hide an earlier write.
@@ -83,6 +83,14 @@ func outboxOnlyByName(o observation) verdict.Reason {
 		return verdict.Reason{}
 	}
 	return o.unconfirmedOutbox(o.Path[len(o.Path)-1])
+}
+
+// commitUnseen applies to an outbox row whose function begins the transaction, and does not end it.
+func commitUnseen(o observation) verdict.Reason {
+	if o.Reason.Code != verdict.OutboxInTx || !o.txEnds.Missing(o.Path[0]) {
+		return verdict.Reason{}
+	}
+	return verdict.HandleUnresolved.With("no commit was found")
 }
 
 // changeAfterCommit applies to an outbox row if its function needs a further write after the commit:

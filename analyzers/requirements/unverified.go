@@ -67,7 +67,12 @@ func (c *checker) unreadWrites(r catalog.Requirement) (places []place) {
 			places = append(places, place{Site: declarationOf(f), why: verdict.Reached(hit.Limit, f.Name), cause: hit.Limit.String()})
 		}
 	}
+	isSQLTable := c.Store.Schema().Table(r.Table) != nil ||
+		slices.ContainsFunc(c.writes, func(w *write) bool { return !w.usesDocuments() && c.isOn(w, r.Table) })
 	for _, w := range c.writes {
+		if isSQLTable && w.usesDocuments() {
+			continue
+		}
 		if w.hasUnknownTable() && !c.awaitsCaller(w) && !c.runsScript(w) && c.mayBreak(r, w) {
 			places = append(places, w.at(w.statement(), verdict.SQLUnresolved.With("its table is not known")))
 		}

@@ -100,22 +100,12 @@ func (u *update) readAssignments(e *ir.Effect) {
 }
 
 func (u *update) readFilters(e *ir.Effect) {
-	u.compared, _ = store.Conditions(e)
-	for _, clause := range e.Data.Clauses {
-		if clause.Kind != "where" || clause.Text != "" {
-			continue
-		}
-		u.partial = u.partial || len(clause.Keys) == 0
-		for _, t := range clause.Tests {
-			u.compared = append(u.compared, sqltext.Column{Name: t.Field, Op: t.Op, From: sqltext.FromParam})
-		}
-		for _, key := range clause.Keys {
-			if len(clause.Tests) == 0 { // the fields of a struct or map
-				u.compared = append(u.compared, sqltext.Column{Name: key, Op: "=", From: sqltext.FromParam})
-			}
-		}
+	filter := store.FilterOf(e)
+	u.partial = filter.Unread > 0
+	for _, c := range filter.Comparisons {
+		u.compared = append(u.compared, c.Column)
 	}
-	if u.overwrite != nil && u.overwrite.HasConditionText() {
+	if u.overwrite != nil && e.Data.InRequest { // its condition is a value, which has to be traced
 		for _, c := range u.overwrite.Conditions() {
 			u.compared = append(u.compared, c.Column)
 		}

@@ -55,6 +55,10 @@ type Operands struct {
 	Only, Except []string
 	// Overwrites reports whether an existing row is overwritten unconditionally.
 	Overwrites bool
+	// Upserts reports whether a document or key is created if the filter matches none.
+	Upserts bool
+	// Unread names a part of the write that was not understood, or is "". Such a write is never safe.
+	Unread string
 }
 
 // Values returns the data and the values of all placeholders.
@@ -89,6 +93,14 @@ type Clause struct {
 	Filter *Lineage
 	// Or reports whether a condition is an alternative to those of the earlier calls.
 	Or bool
+}
+
+// LineageOf returns the value of the placeholder in c, a part of the clause, or nil.
+func (cl Clause) LineageOf(c sqltext.Column) *Lineage {
+	if c.Param > 0 && c.Param <= len(cl.Params) {
+		return cl.Params[c.Param-1]
+	}
+	return nil
 }
 
 // A FieldTest is a comparison in a structured condition, such as {seq: {$lt: n}}.
@@ -128,6 +140,11 @@ func (e *Effect) LineageOf(c sqltext.Column) *Lineage {
 	case c.ParamName != "" && len(e.Data.Params) == 1: // pgx.NamedArgs
 		return e.Data.Params[0].Column(c.ParamName)
 	case c.ParamName != "":
+		for _, named := range e.Data.Params { // sql.Named
+			if slices.Contains(named.FieldNames(), c.ParamName) {
+				return named.Field(c.ParamName)
+			}
+		}
 		return e.Data.Whole.Column(c.ParamName)
 	}
 	return e.Data.Whole.Flatten()
@@ -161,6 +178,11 @@ type Entity struct {
 	Declared bool
 	// Nullable lists the fields of a SQL entity that are stored as null unless they are set.
 	Nullable []string
+	// Unreliable lists the fields whose values may not conflict although they repeat: a hook replaces
+	// them, or their index is partial.
+	Unreliable []string
+	// Associations lists the fields that hold rows of other tables, which are saved too.
+	Associations []string
 	// Columns maps column names to fields.
 	Columns []EntityColumn
 	// Document reports whether the entity lives in a document store, which may have

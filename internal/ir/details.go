@@ -74,6 +74,10 @@ type Details struct {
 	// CallsService reports whether the callee is in an unlisted client of another service, and may
 	// change something there.
 	CallsService bool
+	// Savepoint reports whether the call sets a savepoint, or returns to one.
+	Savepoint bool
+	// FailsInClient reports whether a statement can fail although the server has rejected nothing.
+	FailsInClient bool
 	// Route and Subscription are set if the call registers an HTTP endpoint, or passes handlers
 	// to a library outside the catalog. The functions are held under [RegisteredKey].
 	Route        *Route
@@ -197,3 +201,5 @@ func (n *Node) Subscription() *Subscription        { return n.details().Subscrip
 func (n *Node) CallsService() bool                 { return n.details().CallsService }
 func (n *Node) Unread() string                     { return n.details().Unread }
 func (n *Node) Streams() []Text                    { return n.details().Streams }
+func (n *Node) Savepoint() bool                    { return n.details().Savepoint }
+func (n *Node) FailsInClient() bool                { return n.details().FailsInClient }

@@ -163,6 +163,8 @@ type KeyAccess struct {
 	Memory bool
 	// Key is the lineage of the key.
 	Key *Lineage
+	// Field names the value that is read, as a column would, or is "".
+	Field string
 	// TTL is the lineage of the expiry of a claim, or nil if unknown.
 	TTL *Lineage
 }
@@ -193,6 +195,7 @@ const (
 	LabelByName      LabelKind = iota + 1 // a name matches a heuristic
 	LabelSearchIndex                      // the catalog lists the call as a write to a search index
 	LabelAnnotated                        // a comment or setting declares a cache or log
+	LabelTransient                        // a Redis key expires, or the program has another database
 )
 
 // A Label records why an effect has a property. The zero value is no label.

@@ -126,11 +126,6 @@ func (x *extractor) statementOf(o *occurrence) Statement {
 			s.Versions = append(s.Versions, Input{column, x.inserted(o, column)})
 		}
 	}
-	for _, clause := range e.Data.Clauses {
-		if clause.Kind == "where" && clause.Text == "" {
-			x.addFilter(&s, o, clause)
-		}
-	}
 	if o.Verb == verbInsert {
 		x.addKeys(&s, o)
 		s.ExpectsError = slices.ContainsFunc(o.path[max(0, len(o.path)-limit.GuardHelpers.Max()):], testsForConflict)
@@ -173,30 +168,31 @@ func conflictOf(e *ir.Effect) sqltext.Conflict {
 	return sqltext.ConflictNone
 }
 
-// addComparisons adds the conditions that are written in SQL.
+// addComparisons adds the conditions of o, and the assignments that act like one.
 func (x *extractor) addComparisons(s *Statement, o *occurrence) {
-	compared, lineage := store.Conditions(o.effect)
+	filter := store.FilterOf(o.effect)
+	s.Opaque += filter.Unread
+	for _, name := range filter.Names {
+		s.Compared = append(s.Compared, normalize(name))
+	}
+	for _, c := range filter.Comparisons {
+		if !c.Implied {
+			x.addCondition(s, o, c.Column, c.Value)
+		} else if o.isProtectedBy(c.Name) {
+			s.Conditions = append(s.Conditions, Condition{Column: c.Name})
+		}
+	}
 	if text := o.effect.Statement; text != nil {
 		for _, c := range slices.Concat(text.Set, text.ConflictSet) {
 			switch c.Ref {
 			case "greatest": // keeps a newer value, as a condition would
 				c.Op = "<"
-				compared = append(slices.Clip(compared), c)
+				s.Compared = append(s.Compared, normalize(c.Name))
+				x.addCondition(s, o, c, o.effect.LineageOf(c))
 			case "case", "if":
 				s.Opaque++
 			}
 		}
-	}
-	for _, clause := range o.effect.Data.Clauses {
-		if clause.Kind == ir.ConflictCondition {
-			upsert := sqltext.ParseText("INSERT INTO t (id) VALUES (1) ON CONFLICT (id) DO UPDATE SET id = 1 WHERE " + clause.Text)[0]
-			compared, lineage = slices.Concat(compared, upsert.ConflictCompared), o.effect.LineageOf
-			s.Opaque += ir.Btoi(len(upsert.ConflictCompared) == 0)
-		}
-	}
-	for _, c := range compared {
-		s.Compared = append(s.Compared, normalize(c.Name))
-		x.addCondition(s, o, c, lineage(c))
 	}
 }
 
@@ -218,20 +214,6 @@ func (x *extractor) addCondition(s *Statement, o *occurrence, c sqltext.Column, 
 		s.Inputs = append(s.Inputs, Input{c.Name, x.inserted(o, c.Ref)})
 	case c.From == sqltext.FromParam, c.From == sqltext.FromNow:
 		s.Inputs = append(s.Inputs, Input{c.Name, x.values.At(o.data, operand)})
-	}
-}
-
-// addFilter adds the conditions of a document, map or struct.
-func (x *extractor) addFilter(s *Statement, o *occurrence, filter ir.Clause) {
-	s.Opaque += ir.Btoi(len(filter.Keys) == 0)
-	for _, key := range filter.Keys {
-		s.Compared = append(s.Compared, normalize(key))
-		if len(filter.Tests) == 0 && o.isProtectedBy(key) {
-			s.Conditions = append(s.Conditions, Condition{Column: key})
-		}
-	}
-	for _, t := range filter.Tests {
-		x.addCondition(s, o, t.Column(), t.Operand)
 	}
 }
 

@@ -6,6 +6,7 @@ import (
 
 	"golang.org/x/tools/go/ssa"
 
+	"github.com/deliverylint/deliverylint/internal/front/defs"
 	"github.com/deliverylint/deliverylint/internal/front/ssax"
 	"github.com/deliverylint/deliverylint/internal/ir"
 	"github.com/deliverylint/deliverylint/internal/ir/classify"
@@ -54,12 +55,7 @@ func (b *funcBuilder) recordBuilderArg(n *ir.Node, c *ssa.CallCommon) {
 		n.Args[at] = param
 		return
 	}
-	syntax := b.syntax.calls[c.Pos()]
-	if syntax == nil {
-		return
-	}
-	use := link{call: &ssa.CallCommon{Value: c.Args[i], Method: renderMethod(c.Args[i].Type())}, before: syntax.End()}
-	if query := b.queries.squirrelChain(b.chainFrom(use)); query != nil {
+	if query := b.queries.squirrelValue(defs.Local(c.Args[i]), c); query != nil {
 		text, params := query.statement()
 		n.Args[at], n.Edit().SQLArgs = &ir.Value{Kind: ir.ValueSQL, Name: classify.JoinSQL(text)}, params
 	}

@@ -3,6 +3,7 @@ package lower
 import (
 	"cmp"
 	"path"
+	"regexp"
 	"slices"
 	"strings"
 
@@ -16,7 +17,8 @@ import (
 // This file evaluates the texts that are assembled from pieces, or looked up by name.
 
 // written returns the contents of a string builder at the call of String. A use that is not
-// understood is a gap, and so is a conditional write. In SQL, one iteration of a loop stands
+// understood is a gap, and so is a conditional write of anything but an assignment. In SQL,
+// one iteration of a loop stands
 // for all, as for the rows of an insert.
 func (ev *textEvaluator) written(at defs.Value, builder ssa.Value) (out ir.Text) {
 	if created, ok := builder.(*ssa.Call); ok && ssax.CalleeName(&created.Call) == "NewBufferString" {
@@ -44,6 +46,8 @@ func (ev *textEvaluator) written(at defs.Value, builder ssa.Value) (out ir.Text)
 			out = nil
 		case c.Block().Dominates(end.Block()), ev.sql && runsInEachIteration(c.Block()):
 			out = out.Concat(ev.piece(at, &c.Call))
+		case ev.sql && listedAssignment.MatchString(ev.piece(at, &c.Call).String()):
+			out = out.Concat(ev.piece(at, &c.Call))
 		case ev.sql && strings.Trim(ev.piece(at, &c.Call).String(), ", \n") == "": // the separator of a second iteration
 		default:
 			out = out.Concat(ir.UnknownText())
@@ -51,6 +55,9 @@ func (ev *textEvaluator) written(at defs.Value, builder ssa.Value) (out ir.Text)
 	}
 	return out
 }
+
+// listedAssignment matches an item of a SET list with the comma before or after it.
+var listedAssignment = regexp.MustCompile(`^\s*(,\s*\w+\s*=|\w+\s*=.*,\s*$)`)
 
 // piece returns the text that c appends to a builder.
 func (ev *textEvaluator) piece(at defs.Value, c *ssa.CallCommon) ir.Text {
@@ -77,8 +84,8 @@ func runsInEachIteration(block *ssa.BasicBlock) bool {
 	return !slices.ContainsFunc(head.Preds, func(tail *ssa.BasicBlock) bool { return head.Dominates(tail) && !block.Dominates(tail) })
 }
 
-// joined returns the result of strings.Join in SQL. The list is a literal, or has only one kind
-// of element, which then stands for all.
+// joined returns the result of strings.Join in SQL. The list is a literal, has only one kind
+// of element, which then stands for all, or collects assignments, which are all taken to be made.
 func (ev *textEvaluator) joined(list defs.Value, separator ir.Text) (out ir.Text) {
 	traced := ev.tracer.Trace(list)
 	if len(traced.Defs) == 1 && !traced.Incomplete {
@@ -92,10 +99,46 @@ func (ev *textEvaluator) joined(list defs.Value, separator ir.Text) (out ir.Text
 			return out
 		}
 	}
-	if contents := ev.tracer.Contents(list); len(contents.Members) == 1 && !contents.Incomplete {
-		return ev.text(contents.Members[0].Value)
+	contents := ev.tracer.Contents(list)
+	if !isInSight(contents) {
+		return ir.UnknownText()
 	}
-	return ir.UnknownText()
+	var items []ir.Text
+	for _, m := range contents.Members {
+		items = append(items, ev.textInEachCall(m.Value)...)
+	}
+	if len(items) == 1 {
+		return items[0]
+	}
+	isOther := func(item ir.Text) bool { return !strings.Contains(item.String(), "=") }
+	if len(items) == 0 || strings.TrimSpace(separator.String()) != "," || slices.ContainsFunc(items, isOther) {
+		return ir.UnknownText()
+	}
+	out = items[0]
+	for _, item := range items[1:] {
+		out = out.Concat(separator).Concat(item)
+	}
+	return out
+}
+
+// textInEachCall returns the text of v, once for each call if v is in a closure such as set(column, value).
+func (ev *textEvaluator) textInEachCall(v defs.Value) (texts []ir.Text) {
+	fn := v.SSA.Parent()
+	if fn == nil || fn.Parent() == nil || ev.tracer.Bindings[fn] != nil {
+		return []ir.Text{ev.text(v)}
+	}
+	defer delete(ev.tracer.Bindings, fn)
+	for call := range ssax.Instrs[*ssa.Call](fn.Parent()) {
+		if call.Call.StaticCallee() == fn {
+			ev.tracer.Bindings[fn] = call
+			inCall := textEvaluator{funcIndex: ev.funcIndex, sql: true, memo: map[defs.Value]ir.Text{}}
+			texts = append(texts, inCall.text(v))
+		}
+	}
+	if texts == nil {
+		return []ir.Text{ev.text(v)}
+	}
+	return texts
 }
 
 // namedQuery returns the statement in a SQL file of the module that the untraceable text r is

@@ -69,7 +69,13 @@ func (b *funcBuilder) call(i ssa.CallInstruction) *ir.Node {
 		b.recordSubscription(n, b.ids[i], c)
 		b.recordRoute(n, i)
 	}
-	n.Effects = append(n.Effects, b.recordWrites(n, i)...)
+	if b.entries.callsRedis(c) {
+		n.Effects = b.redisEffects(n, i)
+	}
+	if b.setsSavepoint(n, c) {
+		n.Edit().Savepoint = true
+	}
+	b.markClientFailures(n, c)
 	b.setClientCall(n, i)
 	if c.IsInvoke() && ssax.IsHTTPHandler(c.Value.Type()) {
 		asFuncCall(n)

@@ -91,6 +91,9 @@ func (a *callTestFinder) testedNode(instr ssa.Instruction) (int, defs.Edges) {
 	case !isCall:
 		return id, 0
 	}
+	if write := a.resultFiller(c); write != nil {
+		return a.nodeID(write), 0
+	}
 	if k := a.outcomes.resultMethodKey(c); k.Kind == ir.KeyCall { // row.Scan(&x), res.RowsAffected()
 		return k.Index, 0
 	}

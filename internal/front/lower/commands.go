@@ -80,6 +80,9 @@ func (r *entryResolver) sentCommand(c *ssa.CallCommon) (command, bool) {
 	}
 	args := flatArgs(c)
 	if len(args) == 1 {
+		if list, ok := sliceLiteral(args[0]); ok {
+			return namedCommand(list)
+		}
 		if built, ok := ssax.Unbox(args[0]).(*ssa.Call); ok {
 			return builtCommand(&built.Call)
 		}
@@ -118,12 +121,19 @@ func builtCommand(c *ssa.CallCommon) (command, bool) {
 // commandEntry returns the entry of a call that sends a command with a kind, or nil.
 func (r *entryResolver) commandEntry(c *ssa.CallCommon) *catalog.Entry {
 	sent, ok := r.sentCommand(c)
+	if !ok && r.callsRedis(c) && catalog.CommandNamed(ssax.CalleeName(c)).Layout == catalog.SetMembers {
+		sent = r.commandOf(c) // a method that the catalog omits
+		ok = len(sent.operands) > 1
+	}
 	kind := catalog.CommandNamed(sent.name).Kind
 	if !ok || kind == "" || sent.op() == catalog.Increment {
 		return nil
 	}
 	e := catalog.NewEntry(ssax.CatalogSymbols(ssax.CalledFunc(c), nil)[0])
 	e.Kind, e.Broker, e.Library, e.Source = kind, catalog.RedisBroker, e.Symbol.Package, "the command "+sent.name
+	if listed := r.cat.EntriesOf(e.Symbol.Package); len(listed) > 0 {
+		e.Library = listed[0].Library // its other commands access the same store
+	}
 	switch last := c.Signature().Params().Len() - 1; {
 	case kind == catalog.Publish:
 		e.Handle.Arg, e.Payload, e.Confirm = catalog.ReceiverArg, last, "sync"
@@ -168,4 +178,16 @@ func (ix *funcIndex) streams(e *catalog.Entry, c *ssa.CallCommon) (texts []ir.Te
 		return []ir.Text{ir.UnknownText()}
 	}
 	return texts
+}
+
+// commandOf returns the command that a call of a Redis client sends or is named after.
+func (r *entryResolver) commandOf(c *ssa.CallCommon) command {
+	if sent, ok := r.sentCommand(c); ok {
+		return sent
+	}
+	// A step of a builder.
+	if c.Signature().Recv() == nil || strings.Contains(ssax.CalledFunc(c).Pkg().Path(), "/internal/") {
+		return command{}
+	}
+	return command{name: ssax.CalleeName(c), operands: flatArgs(c)}
 }

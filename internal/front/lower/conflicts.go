@@ -1,13 +1,12 @@
 package lower
 
 import (
-	"go/types"
+	"regexp"
 	"slices"
 	"strings"
 
 	"golang.org/x/tools/go/ssa"
 
-	"github.com/deliverylint/deliverylint/internal/base/limit"
 	"github.com/deliverylint/deliverylint/internal/front/defs"
 	"github.com/deliverylint/deliverylint/internal/front/ssax"
 	"github.com/deliverylint/deliverylint/internal/ir"
@@ -18,7 +17,13 @@ import (
 
 // conflictHandling records in v how a chain treats a row that already exists.
 func (q *queryReader) conflictHandling(links []link, v *ir.Operands) {
+	v.Clauses = splitConflictClauses(v.Clauses)
+	v.OnConflict = slices.ContainsFunc(v.Clauses, func(c ir.Clause) bool { return c.Kind == "conflict" })
 	for i, l := range links {
+		if i > 0 && l.entry != nil && l.entry.Kind == catalog.Bind && !l.entry.Inferred { // Ignore() or Replace()
+			v.OnConflict = v.OnConflict || l.entry.Op == catalog.Conditional || l.entry.Op == catalog.Upsert
+			v.Overwrites = v.Overwrites || l.entry.Op == catalog.Upsert
+		}
 		v.OnConflict = v.OnConflict || i > 0 && heuristic.UpsertFunc.Matches(ssax.CalleeName(l.call))
 		_, args := ssax.ReceiverAndArgs(l.call)
 		for _, a := range args {
@@ -26,7 +31,11 @@ func (q *queryReader) conflictHandling(links []link, v *ir.Operands) {
 			if !ok {
 				elements = []ssa.Value{a}
 			}
-			if j := slices.IndexFunc(elements, isConflictClause); j >= 0 {
+			isClause := func(v ssa.Value) bool {
+				return isConflictClause(v) ||
+					l.entry.IsIn(catalog.ClauseTakers) && isConflictClause(q.concrete(l.at.With(v)))
+			}
+			if j := slices.IndexFunc(elements, isClause); j >= 0 {
 				q.conflictClause(l.at.With(elements[j]), v)
 				return
 			}
@@ -34,52 +43,62 @@ func (q *queryReader) conflictHandling(links []link, v *ir.Operands) {
 	}
 }
 
+// conflictUpdate matches a conflict clause that includes its assignments and any condition.
+var conflictUpdate = regexp.MustCompile(`(?is)^(.*?\bUPDATE)\s+(?:SET\s+)?(\S.*?)(?:\sWHERE\s(.*))?$`)
+
+// splitConflictClauses gives each part of such a clause its own.
+func splitConflictClauses(clauses []ir.Clause) (out []ir.Clause) {
+	for _, c := range clauses {
+		if c.Kind != "conflict" || !conflictUpdate.MatchString(c.Text) {
+			out = append(out, c)
+			continue
+		}
+		for i, text := range conflictUpdate.FindStringSubmatch(c.Text)[1:] {
+			if n := min(strings.Count(text, "?"), len(c.Params)); text != "" {
+				out = append(out, ir.Clause{Kind: []string{"conflict", "set", "where"}[i], Text: text,
+					Params: c.Params[:n]})
+				c.Params = c.Params[n:]
+			}
+		}
+	}
+	return out
+}
+
 // conflictClause reads the fields of a GORM OnConflict clause.
 func (q *queryReader) conflictClause(clause defs.Value, v *ir.Operands) {
 	updates, conditional := false, false
 	for _, m := range q.members(clause) {
-		field, _, _ := strings.Cut(m.Field, ".")
-		updates = updates || field == "UpdateAll" || field == "DoUpdates"
-		conditional = conditional || field == "Where"
-		if field == "Where" {
-			v.Clauses = append(v.Clauses, ir.Clause{Kind: ir.ConflictCondition, Text: q.expressionText(m.Value, 0)})
-		}
-		if call, ok := m.Value.SSA.(*ssa.Call); ok && field == "DoUpdates" && len(call.Call.Args) == 1 {
-			v.Clauses = append(v.Clauses, q.expressionsIn(classify.ConflictUpdate, m.Value.With(call.Call.Args[0]))...)
-			switch ssax.CalleeName(&call.Call) {
-			case "AssignmentColumns":
-				v.Only = append(v.Only, columnList(call.Call.Args)...)
-			case "Assignments":
-				for _, entry := range q.mapEntries(m.Value.With(call.Call.Args[0])) {
-					v.Only = append(v.Only, columnName(entry.Key.SSA))
-				}
-			}
+		switch m.Field {
+		case "UpdateAll":
+			updates = true
+		case "DoUpdates":
+			updates = true
+			q.conflictAssignments(m.Value, v)
+		case "Where":
+			conditional = true
+			v.Clauses = append(v.Clauses, q.sqlOperand(m.Value).as(ir.ConflictCondition))
+		case "Where.Exprs":
+			conditional = true
+			v.Clauses = append(v.Clauses, q.junction("And", q.elementsOf(m.Value)).as(ir.ConflictCondition))
 		}
 	}
 	v.OnConflict, v.Overwrites = true, updates && !conditional
 }
 
-// expressionText returns the SQL of the first GORM expression within v, or "".
-func (q *queryReader) expressionText(v defs.Value, depth int) string {
-	v.SSA = ssax.Unbox(v.SSA)
-	if call, ok := v.SSA.(*ssa.Call); ok {
-		if ssax.CalleeName(&call.Call) == "Expr" && len(call.Call.Args) > 0 {
-			return q.knownText(v.With(call.Call.Args[0]))
-		}
-		return "" // it may be a negation
+// conflictAssignments records in v what the assignments set do to an existing row.
+func (q *queryReader) conflictAssignments(set defs.Value, v *ir.Operands) {
+	list, complete := q.assignments(set)
+	if !complete {
+		v.Unread = "the assignments on conflict"
 	}
-	if depth > limit.FieldDepth.Max() {
-		return ""
-	}
-	for _, m := range q.members(v) {
-		if m.Field == "SQL" {
-			return q.knownText(m.Value)
+	for _, a := range list {
+		if a.column != "" {
+			v.Only = append(v.Only, a.column)
 		}
-		if text := q.expressionText(m.Value, depth+1); text != "" {
-			return text
+		if a.value.SSA != nil {
+			v.Clauses = append(v.Clauses, q.sqlValue(a.value).assignedTo(a.column).as(classify.ConflictUpdate))
 		}
 	}
-	return ""
 }
 
 func isConflictClause(v ssa.Value) bool {
@@ -94,7 +113,8 @@ func isConflictClause(v ssa.Value) bool {
 
 // expressions returns the assignments of a GORM update whose values are SQL
 // expressions, as in Update("n", gorm.Expr("n + ?", 1)).
-func (q *queryReader) expressions(e *catalog.Entry, c *ssa.CallCommon) []ir.Clause {
+func (q *queryReader) expressions(l link) []ir.Clause {
+	e, c := l.entry, l.call
 	var out []ir.Clause
 	_, args := ssax.ReceiverAndArgs(c)
 	if e.Clause == "set" && c.Signature().Variadic() { // as in GORM 1
@@ -103,8 +123,8 @@ func (q *queryReader) expressions(e *catalog.Entry, c *ssa.CallCommon) []ir.Clau
 	if e.Clause == "set" && len(args) > e.Text+1 {
 		out = q.expression("set", defs.Local(args[e.Text]), defs.Local(args[e.Text+1]))
 	}
-	if v := argAt(c, e.Entity); v != nil {
-		out = append(out, q.expressionsIn("set", defs.Local(v))...)
+	if v := entityArg(e, c); v != nil {
+		out = append(out, q.expressionsIn("set", l.at.With(v))...)
 	}
 	return out
 }
@@ -139,23 +159,10 @@ func (q *queryReader) entryLineage(v defs.Value, m defs.Member) *ir.Lineage {
 	return q.lineage(m.Value)
 }
 
-// expression returns the clause name = value if value is a call of Expr, or nil.
+// expression returns the clause name = value if value is an expression, or nil.
 func (q *queryReader) expression(kind string, name, value defs.Value) []ir.Clause {
-	if t := ssax.Unbox(value.SSA).Type(); !types.IsInterface(t) && !strings.HasSuffix(ssax.TypeName(t), "Expr") {
-		return nil
-	}
-	r := q.tracer.Trace(value)
-	q.needsCaller = q.needsCaller || r.Unbound
-	for _, def := range r.Defs {
-		x, ok := def.SSA.(*ssa.Call)
-		if !ok || ssax.CalleeName(&x.Call) != "Expr" || len(x.Call.Args) == 0 {
-			continue
-		}
-		if column := q.knownText(name); column != "" {
-			cl := ir.Clause{Kind: kind, Text: column + " = " + q.knownText(def.With(x.Call.Args[0]))}
-			cl.Params, _ = q.params(link{call: &x.Call, at: def}, 1)
-			return []ir.Clause{cl}
-		}
+	if x, ok := q.sqlExpression(value); ok {
+		return []ir.Clause{x.assignedTo(q.knownText(name)).as(kind)}
 	}
 	return nil
 }

@@ -32,6 +32,8 @@ func (d *lineageBuilder) delta(v ssa.Value, pos token.Pos, parts ...ssa.Value) *
 			case isTime(v) && i > 0: // only the time that is extended matters, not the duration
 			case isTime(v): // a deadline is often computed from another field, so its column must match
 				pending.others = append(pending.others, p)
+			case base != nil && ssax.HasMember(base.Type(), "Valid") && !d.types.isRecord(base.Type()): // sql.NullInt64
+				pending.others = append(pending.others, base)
 			case base != nil && pending.base == nil:
 				delta.Field, pending.base = name, base
 			default:

@@ -36,7 +36,8 @@
 //
 // Most libraries need only a catalog file. An ORM also needs code here if it
 // declares keys in struct tags (entity.go), or if catalog clauses cannot express
-// its queries (see squirrel.go and sqlboiler.go).
+// its queries (see squirrel.go and mongo.go). SQL that it takes as a value is read in
+// expressions.go.
 //
 // # Soundness
 //

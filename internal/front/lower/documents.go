@@ -1,11 +1,14 @@
 package lower
 
 import (
+	"cmp"
 	"go/types"
+	"reflect"
 	"slices"
 	"strings"
 
 	"golang.org/x/tools/go/ssa"
+	"honnef.co/go/tools/go/types/typeutil"
 
 	"github.com/deliverylint/deliverylint/internal/base/limit"
 	"github.com/deliverylint/deliverylint/internal/front/defs"
@@ -31,6 +34,9 @@ func (q *queryReader) operators(doc defs.Value) (out, assigned []string) {
 		v.SSA = ssax.Unbox(v.SSA)
 		if _, literal := v.SSA.(*ssa.Const); literal || isKey {
 			if s := q.knownText(v); s != "" && len(s) <= limit.NameLength.Max() {
+				if s == "$addFields" {
+					s = "$set" // its alias
+				}
 				out = append(out, s)
 				if strings.HasPrefix(s, "$") && (operator == "" || depth <= outermost) {
 					operator, outermost = s, depth
@@ -43,6 +49,8 @@ func (q *queryReader) operators(doc defs.Value) (out, assigned []string) {
 			for _, m := range q.members(v) {
 				if m.Key.SSA != nil {
 					visit(m.Key, true, depth)
+				} else if tag := bsonName(v.SSA.Type(), m.Field); isOperator(tag) {
+					out, operator, outermost = append(out, tag), tag, depth
 				}
 				visit(m.Value, m.Field == "Key", depth+1)
 			}
@@ -80,7 +88,7 @@ func (q *queryReader) members(v defs.Value) []defs.Member {
 
 // mapEntries returns the entries of v if it may be a map.
 func (q *queryReader) mapEntries(v defs.Value) []defs.Member {
-	switch ssax.Unbox(v.SSA).Type().Underlying().(type) {
+	switch typeutil.Dereference(ssax.Unbox(v.SSA).Type()).Underlying().(type) {
 	case *types.Map, *types.Interface:
 		return slices.DeleteFunc(q.members(v), func(m defs.Member) bool { return m.Key.SSA == nil })
 	}
@@ -104,6 +112,8 @@ func (q *queryReader) fieldTests(v defs.Value, depth int) (tests []ir.FieldTest)
 		switch field := q.knownText(m.Key); {
 		case field == "$or":
 			tests = append(tests, q.alternativeTests(m.Value, depth+1)...)
+		case field == "$expr":
+			tests = append(tests, q.expressionTests(m.Value)...)
 		case field == "$and":
 			tests = append(tests, q.fieldTests(m.Value, depth+1)...)
 		case field != "" && !strings.HasPrefix(field, "$"):
@@ -151,7 +161,7 @@ func (q *queryReader) entriesOf(v defs.Value) (entries []defs.Member) {
 	var members []defs.Member
 	for _, m := range q.members(v) {
 		if m.Field == "" && m.Key.SSA == nil {
-			members = append(members, q.members(m.Value)...)
+			members = append(members, q.pairsOf(m.Value)...)
 		} else {
 			members = append(members, m)
 		}
@@ -180,7 +190,7 @@ func (q *queryReader) withSetFields(whole *ir.Lineage, doc defs.Value) *ir.Linea
 	}
 	whole = whole.Clone()
 	for _, operator := range q.entriesOf(doc) {
-		if q.knownText(operator.Key) != "$set" {
+		if name := q.knownText(operator.Key); name != "$set" && name != "$addFields" {
 			continue
 		}
 		for _, field := range q.entriesOf(operator.Value) {
@@ -192,4 +202,77 @@ func (q *queryReader) withSetFields(whole *ir.Lineage, doc defs.Value) *ir.Linea
 		}
 	}
 	return whole
+}
+
+// pairsOf returns the members of an element of a list, which may be a list of pairs itself.
+func (q *queryReader) pairsOf(element defs.Value) []defs.Member {
+	if isPairList(ssax.Unbox(element.SSA).Type()) {
+		return q.entriesOf(element)
+	}
+	return q.members(element)
+}
+
+// namedMembers returns the members of a struct, map or document, with any constant key as their Field.
+func (q *queryReader) namedMembers(v defs.Value) []defs.Member {
+	if !hasNamedEntries(v.SSA.Type()) {
+		return q.members(v)
+	}
+	entries := q.entriesOf(v)
+	for i, m := range entries {
+		entries[i].Field, _ = q.constant(m.Key)
+	}
+	return entries
+}
+
+// expressionTests returns the comparison in an expression such as {$lt: ["$seq", n]}.
+func (q *queryReader) expressionTests(v defs.Value) (tests []ir.FieldTest) {
+	for _, m := range q.entriesOf(v) {
+		op := catalog.ComparisonOperators[q.knownText(m.Key)]
+		if operands, _ := q.listed(m.Value); op != "" && len(operands) == 2 {
+			if field, ok := strings.CutPrefix(q.knownText(operands[0]), "$"); ok {
+				tests = append(tests, ir.FieldTest{Field: field, Op: op, Operand: q.lineage(operands[1])})
+			}
+		}
+	}
+	return tests
+}
+
+// updateDocument records in v the operators of doc, which is passed to e.
+func (q *queryReader) updateDocument(doc defs.Value, e *catalog.Entry, v *ir.Operands) {
+	names, assigned := q.operators(doc)
+	if !slices.ContainsFunc(names, isOperator) {
+		if e.Inferred { // it may take a plain document too
+			return
+		}
+		v.Unread = "the update document"
+	}
+	v.Operators, v.Assigned, v.Whole = names, assigned, q.withSetFields(v.Whole, doc)
+	for _, m := range q.entriesOf(doc) {
+		if name, _ := q.constant(m.Key); !catalog.SettlingOperators.Has(name) {
+			v.Unread = cmp.Or(name, "an operator of the update")
+		}
+	}
+}
+
+func isOperator(key string) bool { return strings.HasPrefix(key, "$") }
+
+// bsonName returns the name that a tag gives to a field of the struct t, or "".
+func bsonName(t types.Type, field string) (name string) {
+	s := ssax.StructOf(t)
+	for i := 0; s != nil && i < s.NumFields(); i++ {
+		if s.Field(i).Name() == field {
+			name, _, _ = strings.Cut(reflect.StructTag(s.Tag(i)).Get("bson"), ",")
+		}
+	}
+	return name
+}
+
+// isPairList reports whether t is a document like bson.D.
+func isPairList(t types.Type) bool {
+	list, ok := t.Underlying().(*types.Slice)
+	return ok && isPair(list.Elem())
+}
+
+func isPair(t types.Type) bool {
+	return ssax.TypeName(t) == "E" && !ssax.IsSlice(t) && catalog.IsDocumentType(ssax.QualifiedName(t))
 }

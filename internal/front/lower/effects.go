@@ -37,6 +37,10 @@ func (b *funcBuilder) effects(n *ir.Node, c *ssa.CallCommon) []ir.Effect {
 		return []ir.Effect{b.queries.entEffect(base, c)}
 	}
 	links := b.chain(c)
+	b.rebind(&base, links)
+	if e.IsIn(catalog.BatchQueuers) && isUnsent(c.Args[0]) {
+		base.Autocommit = true // no transaction includes it
+	}
 	base.Data = b.queries.operands(links)
 	base.Hints = b.queries.hints(links)
 	base.Auxiliary = b.auxiliaryLabel(e, base.Hints)
@@ -55,11 +59,14 @@ func (b *funcBuilder) effects(n *ir.Node, c *ssa.CallCommon) []ir.Effect {
 	if e.Op == catalog.Insert && catalog.RowCopiers.Has(e.Library+"."+e.Symbol.Name) && argAt(c, e.Entity+2) != nil {
 		return b.queries.copyEffects(base, links[0])
 	}
-	if query := b.queries.squirrelInsert(links); query != nil {
+	if query := b.queries.squirrelRun(links); query != nil {
 		return squirrelEffects(base, query, e.Symbol.Name)
 	}
 	if e.Kind == catalog.Read && e.Inferred && slices.ContainsFunc(inCatalog(links), func(l link) bool { return l.entry.Kind == catalog.Bind && l.entry.Op != "" }) {
 		base.Kind = catalog.Write // it returns the rows of a write, as in InsertInto(t).Returning(id).Load(&id)
+	}
+	if b.queries.runsWritingCommand(links[0]) || base.Kind != catalog.Bind && slices.ContainsFunc(links, nestsWrite) {
+		base.Kind, base.Data.Unread = catalog.Write, "a nested write"
 	}
 	switch base.Kind {
 	case catalog.SQL:
@@ -74,6 +81,13 @@ func (b *funcBuilder) effects(n *ir.Node, c *ssa.CallCommon) []ir.Effect {
 		}
 		b.queries.addIncrements(&base, links[0])
 		base.Entity = b.queries.entityOf(links, base.Op)
+		if base.Entity == nil && base.Op == catalog.Insert {
+			insertAssigned(&base)
+		}
+		if e.Op == catalog.Upsert && hasCall(links, "NewMerge") {
+			base.Data.Unread = "the branches of MERGE"
+		}
+		b.queries.readHooks(&base, links)
 		base.Table = classify.EntityName(base.Hints)
 		switch {
 		case e.Library == catalog.SQLBoilerModels:
@@ -99,7 +113,44 @@ func (b *funcBuilder) effects(n *ir.Node, c *ssa.CallCommon) []ir.Effect {
 	case catalog.Ignore, catalog.Consumer, catalog.Recall, catalog.Remember, catalog.Forget, catalog.Script:
 		return nil
 	}
-	return []ir.Effect{base}
+	if e.UsesDocuments() {
+		return b.queries.mongoEffects(base, links)
+	}
+	return append([]ir.Effect{base}, b.queries.assignEffects(base, links)...)
+}
+
+// isUnsent reports whether a batch is a local variable that is used only as a receiver.
+func isUnsent(batch ssa.Value) bool {
+	return allocOf(batch) != nil && !slices.ContainsFunc(*batch.Referrers(), func(use ssa.Instruction) bool {
+		call, ok := use.(*ssa.Call)
+		return !ok || call.Call.IsInvoke() || call.Call.Signature().Recv() == nil || call.Call.Args[0] != batch
+	})
+}
+
+// nestsWrite reports whether l puts a write into a WITH clause.
+func nestsWrite(l link) bool {
+	query := l.arg(1).SSA
+	if query == nil || l.entry == nil || !strings.HasPrefix(l.entry.Symbol.Name, "With") {
+		return false
+	}
+	return catalog.WritingBuilders.Has(ssax.TypeName(ssax.Unbox(query).Type()))
+}
+
+// rebind gives e the handle that a statement such as q.Conn(tx) has put into its builder.
+func (b *funcBuilder) rebind(e *ir.Effect, links []link) {
+	for _, l := range inCatalog(links[1:]) {
+		handle := l.arg(l.entry.Handle.Arg).SSA
+		if handle == nil || !catalog.MutableBuilders.Has(l.entry.Library) || len(*l.at.SSA.Referrers()) > 0 {
+			continue
+		}
+		e.Handle, e.Class = &ir.Value{Kind: ir.ValueUnknown}, catalog.Either
+		for run := range ssax.Instrs[ssa.CallInstruction](b.fn) {
+			if run.Common() == links[0].call && l.at.In(b.fn) && alwaysPrecedes(l.at.SSA.(*ssa.Call), run) {
+				e.Handle = b.values.of(handle)
+			}
+		}
+		return
+	}
 }
 
 // sqlEffects returns the effects of the SQL text passed to c.
@@ -109,8 +160,19 @@ func (q *queryReader) sqlEffects(base ir.Effect, n *ir.Node, c *ssa.CallCommon) 
 		if query := q.squirrelToSQL(v); query != nil {
 			return squirrelEffects(base, query, n.Entry.Symbol.Name)
 		}
-		statements = sqltext.Parse(q.sqlText(defs.Local(v))...)
+		if l := (link{call: c, entry: n.Entry}); q.hasExpression(l.arg(n.Entry.SQL + 1)) {
+			return q.filledEffects(base, l, n.Entry.Symbol.Name)
+		}
+		q.omitsStatement = false
+		statements = sqltext.Parse(q.sqlText(q.preparedAs(v))...)
+		if q.omitsStatement {
+			base.Data.Unread = "the other texts of the statement"
+		}
 		base.SQLParam = cmp.Or(q.stringParam(v), q.builderParam(v))
+		if binder := q.nameBinder(v); binder != nil {
+			c = binder
+			base.Data.Params = []*ir.Lineage{q.deps.lineage(c.Args[len(c.Args)-1])}
+		}
 		q.bindNamedParams(&base.Data, statements, c)
 		if n.Entry.Inferred && len(statements) > 0 && isForeignQuery(n.Entry, &statements[0]) {
 			statements = foreignQuery(q.knownText(defs.Local(v)))
@@ -135,6 +197,9 @@ func (q *queryReader) sqlEffects(base ir.Effect, n *ir.Node, c *ssa.CallCommon) 
 // driver may omit the context, so it falls back to the first string.
 func sqlArg(c *ssa.CallCommon, i int) ssa.Value {
 	v := argAt(c, i)
+	if list, _ := ssax.VariadicArgs(v); len(list) > 0 && i == 0 { // Exec(textAndArgs ...any)
+		return list[0]
+	}
 	if !c.IsInvoke() || i < 0 || v != nil && ssax.IsString(v.Type()) {
 		return v
 	}

@@ -124,12 +124,16 @@ func (q *queryReader) entEffect(e ir.Effect, c *ssa.CallCommon) ir.Effect {
 		s.Conflict = sqltext.ConflictUpdate
 	}
 	r := entReader{q: q, entity: entity, s: s, seen: map[ssa.Value]bool{}}
+	defer r.unbind()
 	if role == generated.EntClient {
 		s.Compared = append(s.Compared, r.column("ID", "=", args[1:]))
 	} else if r.builder(recv); s.Partial && s.Writes {
 		s.Set, s.ConflictSet = nil, nil // a missing clause may guard them
 	}
 	e.Hints, e.Data = []string{entity}, ir.Operands{Params: r.params}
+	if r.rows > 1 { // their columns are merged
+		e.Data.Unread = "the keys of each row"
+	}
 	classify.Statement(&e, s, "")
 	return e
 }
@@ -142,6 +146,119 @@ type entReader struct {
 	s      *sqltext.Statement
 	params []*ir.Lineage
 	seen   map[ssa.Value]bool
+	// at is the context of the builder, and rows the number of builders in a bulk insert.
+	at   defs.Value
+	rows int
+	// entered lists the helpers and callbacks that are read as a part of the builder.
+	entered []*ssa.Function
+}
+
+// helper reads a function of the module that takes or returns a builder.
+func (r *entReader) helper(call *ssa.Call) bool {
+	fn := call.Call.StaticCallee()
+	if !hasBody(call) || fn == r.q.fn {
+		return false
+	}
+	if bound := r.q.tracer.Bindings[fn]; bound != nil {
+		return bound == call
+	}
+	r.q.tracer.Bindings[fn], r.entered = call, append(r.entered, fn)
+	for i, param := range fn.Params {
+		if r.isBuilder(param) {
+			r.builder(call.Call.Args[i])
+			r.builder(param)
+		}
+	}
+	for ret := range ssax.Returns(fn) {
+		if len(ret.Results) == 1 && r.isBuilder(call) {
+			r.builder(ret.Results[0])
+		}
+	}
+	return true
+}
+
+func (r *entReader) unbind() {
+	for _, fn := range r.entered {
+		delete(r.q.tracer.Bindings, fn)
+	}
+}
+
+func (r *entReader) isBuilder(v ssa.Value) bool {
+	entity, role := generated.EntType(v.Type())
+	return entity == r.entity && role >= generated.EntQuery
+}
+
+// callback reads the function literal v, which adds assignments to list through its first parameter.
+func (r *entReader) callback(v ssa.Value, list *[]sqltext.Column) bool {
+	fn := ssax.FuncOf(v)
+	if fn == nil || len(fn.Params) == 0 {
+		return false
+	}
+	if !r.isBuilder(fn.Params[0]) {
+		return r.setters(fn.Params[0], list)
+	}
+	r.entered = append(r.entered, fn)
+	r.builder(fn.Params[0])
+	return true
+}
+
+// setters reads the calls on v, a mutation or a builder of ent's package sql.
+func (r *entReader) setters(v ssa.Value, list *[]sqltext.Column) bool {
+	return !slices.ContainsFunc(*v.Referrers(), func(use ssa.Instruction) bool {
+		call, ok := use.(*ssa.Call)
+		if !ok {
+			return true
+		}
+		recv, args := ssax.ReceiverAndArgs(&call.Call)
+		return recv != v || !r.assignment(list, ssax.CalleeName(&call.Call), args) || !r.setters(call, list)
+	})
+}
+
+// bulk reads the arguments of CreateBulk or MapCreateBulk.
+func (r *entReader) bulk(args []ssa.Value) bool {
+	if len(args) != 1 {
+		return len(args) == 2 && r.callback(args[1], &r.s.Set)
+	}
+	outer, rows := r.at, r.q.elementsOf(r.at.With(args[0]))
+	r.rows = len(rows)
+	for _, row := range rows {
+		r.at = row
+		r.builder(row.SSA)
+	}
+	r.at = outer
+	return len(rows) > 0
+}
+
+// parsed returns columns of the expression x with its values among those of the statement.
+func (r *entReader) parsed(x clausePart, columns []sqltext.Column) []sqltext.Column {
+	for i, c := range columns {
+		if c.Param > 0 {
+			columns[i].Param += len(r.params)
+		}
+	}
+	r.params = append(r.params, x.params...)
+	return columns
+}
+
+// sqlPredicate adds to list the comparisons of a predicate of ent's package sql.
+func (r *entReader) sqlPredicate(v ssa.Value, list *[]sqltext.Column) bool {
+	if fn := ssax.FuncOf(stripConversions(v)); fn != nil && len(fn.Params) == 1 { // func(s *sql.Selector)
+		return !slices.ContainsFunc(*fn.Params[0].Referrers(), func(use ssa.Instruction) bool {
+			call, ok := use.(*ssa.Call)
+			if ok && ssax.CalleeName(&call.Call) == "Where" {
+				return len(*call.Referrers()) > 0 || !r.sqlPredicate(argAt(&call.Call, 0), list)
+			}
+			return !ok || ssax.CalleeName(&call.Call) != "C"
+		})
+	}
+	call, ok := stripConversions(v).(*ssa.Call)
+	if !ok || hasBody(call) {
+		return false
+	}
+	x := r.q.calledExpression(link{call: &call.Call, at: r.at})
+	s := sqltext.ParseText("UPDATE t SET id = 1 WHERE " + x.String())[0]
+	*list = append(*list, r.parsed(x, s.Compared)...)
+	return !s.Partial && len(s.Compared) > 0
 }
 
 // builder reads the definition and the uses of v. A builder's methods modify and
@@ -158,20 +275,40 @@ func (r *entReader) builder(v ssa.Value) {
 	for _, use := range *v.Referrers() {
 		switch use := use.(type) {
 		case *ssa.FieldAddr:
+			if entRole(v) == generated.EntUpsert { // the methods of its embedded sql.UpdateSet
+				for set := range ssax.Uses[*ssa.UnOp](use) {
+					r.s.Partial = !r.setters(set, &r.s.ConflictSet) || r.s.Partial
+				}
+			}
 		case *ssa.Phi:
 			r.builder(use)
 		case *ssa.Store:
-			r.variable(use.Addr)
+			if _, isRow := use.Addr.(*ssa.IndexAddr); !isRow || r.rows == 0 {
+				r.variable(use.Addr)
+			}
+		case *ssa.Return:
+			r.s.Partial = r.s.Partial || !slices.Contains(r.entered, use.Parent())
 		case *ssa.Call:
-			if types.Identical(use.Type(), v.Type()) {
-				r.builder(use)
-			} else if recv, _ := ssax.ReceiverAndArgs(&use.Call); recv != v || ssax.CalleeName(&use.Call) == "Mutation" {
+			if !r.call(use, v) {
 				r.s.Partial = true
 			}
 		default:
 			r.s.Partial = true
 		}
 	}
+}
+
+// call reads a call that is given the builder v.
+func (r *entReader) call(use *ssa.Call, v ssa.Value) bool {
+	switch recv, _ := ssax.ReceiverAndArgs(&use.Call); {
+	case types.Identical(use.Type(), v.Type()):
+		r.builder(use)
+	case recv != v:
+		return r.helper(use)
+	case ssax.CalleeName(&use.Call) == "Mutation":
+		return r.setters(use, &r.s.Set)
+	}
+	return true
 }
 
 // variable reads the builders in a local variable, which closures may share.
@@ -208,14 +345,16 @@ func (r *entReader) definition(v ssa.Value) bool {
 			r.builder(edge)
 		}
 		return true
+	case *ssa.Parameter:
+		return slices.Contains(r.entered, v.Parent())
 	case *ssa.Call:
 		recv, args := ssax.ReceiverAndArgs(&v.Call)
-		if recv == nil {
-			return false
+		if recv == nil || entRole(recv) == generated.NotEnt {
+			return r.helper(v)
 		}
 		name := ssax.CalleeName(&v.Call)
 		switch entity, role := generated.EntType(recv.Type()); {
-		case entity != r.entity: // a helper, or the traversal of an edge
+		case entity != r.entity: // the traversal of an edge
 			return false
 		case role >= generated.EntQuery:
 			r.builder(recv)
@@ -226,7 +365,7 @@ func (r *entReader) definition(v ssa.Value) bool {
 		case role == generated.EntEntity:
 			args = []ssa.Value{recv}
 		case strings.HasSuffix(name, "Bulk"):
-			return false
+			return r.bulk(args)
 		}
 		if len(args) > 0 {
 			r.s.Compared = append(r.s.Compared, r.column("ID", "=", args))
@@ -240,12 +379,19 @@ func (r *entReader) clause(method string, args []ssa.Value) bool {
 	switch method {
 	case "Where":
 		return r.predicates(args)
+	case "Select":
+		r.s.Selected = columnList(args)
+		return true
+	case "Modify":
+		if list, _ := ssax.VariadicArgs(args[0]); r.s.Writes {
+			return len(list) == 1 && r.callback(list[0], &r.s.Set)
+		}
 	case "ForUpdate", "ForShare":
 		r.s.Lock = sqltext.LockUpdate
 		if method == "ForShare" {
 			r.s.Lock = sqltext.LockShare
 		}
-		r.s.SkipLocked = len(args) == 1 && slices.Contains(r.q.lineage(defs.Local(args[0])).Constants(), "SKIP LOCKED")
+		r.s.SkipLocked = len(args) == 1 && slices.Contains(r.q.lineage(r.at.With(args[0])).Constants(), "SKIP LOCKED")
 	}
 	return r.s.Verb == sqltext.VerbSelect || r.assignment(&r.s.Set, method, args)
 }
@@ -255,6 +401,22 @@ func (r *entReader) assignment(list *[]sqltext.Column, method string, args []ssa
 	field, replaces, ok := catalog.EntSetter(method)
 	if !ok {
 		return false
+	}
+	switch {
+	case field == "" && len(args) == 2: // Set(column, value) or Add(column, amount)
+		column := r.q.knownText(r.at.With(args[0]))
+		var x clausePart
+		if !replaces {
+			x.write(column + " + ")
+		}
+		x.add("", r.q.sqlValue(r.at.With(args[1])))
+		s := sqltext.ParseText("UPDATE t SET " + x.assignedTo(column).String())[0]
+		*list = append(*list, r.parsed(x, s.Set)...)
+		return !s.Partial
+	case method == "SetIgnore":
+		return true
+	case method == "SetExcluded" && len(args) == 1:
+		return r.conflictClause("Update"+columnName(args[0]), nil)
 	}
 	c := r.column(field, "", args)
 	if len(args) > 0 && !replaces {
@@ -281,8 +443,15 @@ func (r *entReader) conflictClause(name string, args []ssa.Value) bool {
 			r.s.ConflictColumns = append(r.s.ConflictColumns, columnName(column))
 		}
 		return listed
+	case "Update", "ResolveWith":
+		return len(args) == 1 && r.callback(args[0], &r.s.ConflictSet)
+	case "UpdateWhere":
+		return len(args) == 1 && r.sqlPredicate(args[0], &r.s.ConflictCompared)
+	case "ConflictConstraint":
+		return true
 	case "DoNothing", "Ignore", "ResolveWithIgnore":
-		r.s.Conflict = sqltext.ConflictNothing
+		// With DoNothing, a duplicate returns no ID, for which ent fails.
+		r.s.Conflict, r.s.Returning = sqltext.ConflictNothing, name == "DoNothing"
 		return true
 	}
 	field, copies := strings.CutPrefix(name, "Update")
@@ -324,7 +493,7 @@ func (r *entReader) alternatives(arg ssa.Value) bool {
 func (r *entReader) predicate(v ssa.Value) bool {
 	call, ok := v.(*ssa.Call)
 	if !ok {
-		return false
+		return r.sqlPredicate(v, &r.s.Compared)
 	}
 	// The generated predicates of an entity are in a package of its name.
 	fn := call.Call.StaticCallee()
@@ -346,7 +515,7 @@ func (r *entReader) predicate(v ssa.Value) bool {
 func (r *entReader) column(field, op string, args []ssa.Value) sqltext.Column {
 	c := sqltext.Column{Name: snakeCase(field), Op: op, From: sqltext.FromNull}
 	if len(args) > 0 {
-		r.params = append(r.params, r.q.lineage(defs.Local(args[0])))
+		r.params = append(r.params, r.q.lineage(r.at.With(args[0])))
 		c.From, c.Param = sqltext.FromParam, len(r.params)
 	}
 	return c

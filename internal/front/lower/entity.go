@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"golang.org/x/tools/go/ssa"
+	"honnef.co/go/tools/go/types/typeutil"
 
 	"github.com/deliverylint/deliverylint/internal/front/defs"
 	"github.com/deliverylint/deliverylint/internal/front/ssax"
@@ -19,7 +20,7 @@ import (
 // derived from the type.
 func (q *queryReader) entityOf(links []link, op catalog.Op) *ir.Entity {
 	e := links[0].entry
-	x, tag := entityArg(e, links[0].call), e.StructTag()
+	x := entityArg(e, links[0].call)
 	if m, ok := model(links); ok && x == nil && op == catalog.Insert { // NewInsert().Model(&x).Exec(ctx)
 		x = m.SSA
 	}
@@ -29,6 +30,28 @@ func (q *queryReader) entityOf(links []link, op catalog.Op) *ir.Entity {
 	if x == nil {
 		return nil
 	}
+	if op == catalog.Insert {
+		x = q.concrete(defs.Local(x))
+	}
+	return q.describeEntity(x, e, op)
+}
+
+// concrete returns the only definition of v if its type hides that of the value, and otherwise v. It may be nil.
+func (q *queryReader) concrete(v defs.Value) ssa.Value {
+	if v.SSA == nil || !types.IsInterface(ssax.Unbox(v.SSA).Type()) {
+		return v.SSA
+	}
+	r := q.tracer.Trace(v)
+	q.needsCaller = q.needsCaller || r.Unbound
+	if len(r.Defs) != 1 || r.Defs[0].Shared {
+		return v.SSA
+	}
+	return r.Defs[0].SSA
+}
+
+// describeEntity is like entityOf for the value x, which the library of e stores.
+func (q *queryReader) describeEntity(x ssa.Value, e *catalog.Entry, op catalog.Op) *ir.Entity {
+	tag, isMap := e.StructTag(), hasNamedEntries(ssax.Unbox(x).Type())
 	if e.GeneratesKey() {
 		return &ir.Entity{Document: true}
 	}
@@ -36,12 +59,11 @@ func (q *queryReader) entityOf(links []link, op catalog.Op) *ir.Entity {
 		return q.entityFromKeyMethod(e.Library, x)
 	}
 	t := entityType(x)
-	if ssax.IsMap(ssax.Unbox(x).Type()) && (e.Inferred || tag != "bson" && op == catalog.Insert) {
+	if isMap && (e.Inferred || tag != "bson" && op == catalog.Insert) {
 		return &ir.Entity{Primary: []string{"id"}, Document: e.Documents} // its keys are the columns
 	}
-	generatesID := tag == "bson" && e.Op == catalog.Insert // unless the document has one
-	if generatesID && omitsID(ssax.Unbox(x)) {
-		return &ir.Entity{Document: true}
+	if isMap && op == catalog.Insert {
+		return &ir.Entity{Document: true, Primary: []string{"_id"}, Keys: [][]string{{"_id"}}}
 	}
 	if t == nil {
 		return nil
@@ -105,19 +127,20 @@ func tagIn(t *types.Struct, e *catalog.Entry) string {
 	return best
 }
 
-// omitsID reports whether doc is a local map whose keys are constants other than _id.
-func omitsID(doc ssa.Value) bool {
-	m, ok := doc.(*ssa.MakeMap)
-	return ok && !slices.ContainsFunc(*m.Referrers(), func(use ssa.Instruction) bool {
-		switch use := use.(type) {
-		case *ssa.MapUpdate:
-			key, ok := use.Key.(*ssa.Const)
-			return !ok || key.Value == nil || key.Value.ExactString() == `"_id"`
-		case *ssa.MakeInterface:
-			return len(*use.Referrers()) > 1
-		}
-		return true
-	})
+// hasNamedEntries reports whether t is a map or a list of pairs, or a slice of those.
+func hasNamedEntries(t types.Type) bool {
+	t = typeutil.Dereference(t)
+	if list, ok := t.Underlying().(*types.Slice); ok && !isPairList(t) {
+		t = list.Elem()
+	}
+	return ssax.IsMap(t) || isPairList(t)
+}
+
+// isAssociation reports whether GORM stores a field of type t, with the given tag, in another table.
+func isAssociation(t types.Type, tag string) bool {
+	row := ssax.ElementType(t)
+	isColumn := strings.Contains(tag, "serializer") || strings.Contains(tag, "type:") || ssax.HasMember(t, "Value")
+	return !isColumn && ssax.StructOf(row) != nil && ssax.HasMember(row, "ID")
 }
 
 // isPlainStruct reports whether t is a struct of the analyzed code, or holds such structs,
@@ -165,6 +188,9 @@ func (r *entityReader) read(t *types.Struct) {
 		switch r.tag {
 		case "gorm":
 			r.parseGormTag(f.Name(), tag)
+			if isAssociation(f.Type(), tag) {
+				r.out.Associations = append(r.out.Associations, f.Name())
+			}
 		case "bson":
 			if name, _, _ := strings.Cut(tag, ","); name == "_id" {
 				r.primary = []string{f.Name()}
@@ -188,6 +214,11 @@ func (r *entityReader) parseGormTag(field, tag string) {
 			r.out.Keys = append(r.out.Keys, []string{field})
 		case k == "uniqueindex" || k == "unique_index" || k == "index" && strings.Contains(strings.ToLower(options), "unique"):
 			r.addUnique(name, field)
+			// An index that tests for null only leaves out deleted rows, or those without a key.
+			_, where, ok := strings.Cut(strings.ToLower(options), "where:")
+			if ok && !strings.HasSuffix(where, " null") {
+				r.out.Unreliable = append(r.out.Unreliable, field)
+			}
 		case k == "column":
 			r.out.Columns = append(r.out.Columns, ir.EntityColumn{Column: value, Field: field})
 		}
@@ -201,6 +232,8 @@ func (r *entityReader) parseWordTag(field, tag string) {
 		switch w := strings.ToLower(w); {
 		case w == "pk" || w == "primary" || w == "primarykey":
 			r.primary = append(r.primary, field)
+		case w == "nullzero":
+			r.out.Nullable = append(r.out.Nullable, field)
 		case w == "unique":
 			r.out.Keys = append(r.out.Keys, []string{field})
 		case strings.HasPrefix(w, "unique:") || strings.HasPrefix(w, "unique("):

@@ -88,6 +88,12 @@ func (r *entryResolver) ofInterfaceCall(c *ssa.CallCommon) *catalog.Entry {
 		}
 		return r.driverMethod("github.com/jmoiron/sqlx.DB", c.Method.Name()) // sqlx returns the types of database/sql
 	}
+	if rows := argAt(c, 3); rows != nil && c.Method.Name() == "CopyFrom" { // its results name no driver
+		t := ssax.TypeSymbol(rows.Type())
+		if driver := catalog.DriverReturning(t.Package, t.Name); driver != "" {
+			return r.driverMethod(driver, c.Method.Name())
+		}
+	}
 	if scansIntoDest(c.Signature()) && strings.HasSuffix(c.Method.Name(), "Context") {
 		return r.driverMethod("github.com/jmoiron/sqlx.DB", c.Method.Name())
 	}

@@ -37,7 +37,7 @@ func (p *Lowerer) newFuncBuilder(fn *ssa.Function) *funcBuilder {
 	b.deps = newLineageBuilder(ix, b.out)
 	b.outcomes = &outcomeBuilder{ix, b.values}
 	b.keys = &keyReader{ix, b.deps}
-	b.queries = &queryReader{ix, b.deps}
+	b.queries = &queryReader{funcIndex: ix, deps: b.deps}
 	b.branches = &branchBuilder{ix, b.deps, b.outcomes, b.keys, nil, map[string][]*ir.Predicate{}}
 	return b
 }

@@ -28,13 +28,18 @@ func (q *queryReader) hints(links []link) []string {
 			switch {
 			case l.entry.Inferred && j != l.entry.Entity: // a session or option
 			case l.entry.Declared && l.entry.Entity >= 0 && j != l.entry.Entity:
-			case l.entry.Clause == "set": // a column and its value do not name the table
+				// A column and its value do not name the table.
+			case l.entry.Clause == "set", l.entry.Clause == "omit", l.entry.Clause == "select":
 			case j == l.entry.Entity && ssax.IsString(a.Type()):
 				name, _ := q.constant(l.at.With(a))
 				add(name)
 			case j == l.entry.Entity:
-				add(argHint(entityArg(l.entry, l.call)))
-			case q.isBuilderPart(l.entry, a):
+				row := entityArg(l.entry, l.call)
+				if l.entry.Op == catalog.Insert && argHint(row) == "" {
+					row = q.concrete(l.at.With(row))
+				}
+				add(argHint(row))
+			case l.entry.Symbol.Name == "Returning", q.isBuilderPart(l.entry, a):
 			case local:
 				add(argHint(a))
 			}
@@ -95,9 +100,9 @@ func argHint(a ssa.Value) string {
 	a = ssax.Unbox(a)
 	text, _ := ssax.StringConst(a)
 	switch _, isList := ssax.VariadicArgs(a); {
-	case a == nil, isList, ssax.IsContext(a.Type()):
+	case a == nil, isList && ssax.StructOf(a.Type()) == nil, ssax.IsContext(a.Type()):
 		return ""
-	case !isConstant(a):
+	case !isConstant(a), ssax.IsNil(a): // (*Order)(nil) names a table
 		return ssax.TypeName(a.Type())
 	case a.Type().String() == "string":
 		return text

@@ -27,6 +27,8 @@ type funcIndex struct {
 	nilness *ssax.Nilness
 	// needsCaller is set when a part of a query turns out to be a parameter.
 	needsCaller bool
+	// omitsStatement is set when the text that stands for several has another verb than one of them.
+	omitsStatement bool
 
 	ids         map[ssa.Instruction]int // node IDs
 	phis        map[*ssa.Phi]int

@@ -2,14 +2,17 @@ package lower
 
 import (
 	"go/token"
+	"slices"
 
 	"golang.org/x/tools/go/ssa"
 	"honnef.co/go/tools/go/types/typeutil"
 
+	"github.com/deliverylint/deliverylint/internal/front/defs"
 	"github.com/deliverylint/deliverylint/internal/front/ssax"
 	"github.com/deliverylint/deliverylint/internal/ir"
 	"github.com/deliverylint/deliverylint/internal/ir/classify"
 	"github.com/deliverylint/deliverylint/internal/know/catalog"
+	"github.com/deliverylint/deliverylint/internal/know/heuristic"
 )
 
 // A keyReader describes accesses to maps, caches and other key-value stores.
@@ -21,19 +24,66 @@ type keyReader struct {
 // keyAccess returns the key-value access that c performs, or nil.
 func (r *keyReader) keyAccess(n *ir.Node, c *ssa.CallCommon) *ir.KeyAccess {
 	if n.Entry != nil {
-		op := classify.KeyOpOf(n.Entry.Kind)
-		if op == 0 {
+		access := &ir.KeyAccess{
+			Op: classify.KeyOpOf(n.Entry.Kind), Store: n.Entry.Library,
+			Memory: catalog.MemoryBrokers.Has(n.Entry.Broker),
+		}
+		if n.Entry.Kind == catalog.Write && r.entries.callsRedis(c) {
+			access.Op = r.hashMark(r.entries.commandOf(c))
+		}
+		if access.Op == 0 {
 			return nil
 		}
-		return &ir.KeyAccess{
-			Op: op, Store: n.Entry.Library, Memory: catalog.MemoryBrokers.Has(n.Entry.Broker),
-			Key: r.deps.lineage(argAt(c, n.Entry.Key)), TTL: r.expiry(c),
+		access.Key, access.TTL = r.deps.lineage(argAt(c, n.Entry.Key)), r.expiry(c)
+		if r.entries.callsRedis(c) {
+			r.describeCommand(r.entries.commandOf(c), access)
 		}
+		return access
 	}
 	if ssax.BuiltinName(c) == "delete" && r.types.sharedMap(c.Args[0]) != "" {
 		return r.mapAccess(ir.KeyDelete, c.Args[0], c.Args[1])
 	}
 	return r.syncMap(c)
+}
+
+// hashMark returns the access of a write to a hash that is named like a record of handled messages, or 0.
+func (r *keyReader) hashMark(sent command) ir.KeyOp {
+	if len(sent.operands) == 0 || !heuristic.DedupeName.Matches(r.knownText(defs.Local(sent.operands[0]))) {
+		return 0
+	}
+	return classify.KeyOpOf(catalog.CommandNamed(sent.name).Kind)
+}
+
+// describeCommand completes the access of a Redis command. A field or member is a part of its key.
+func (r *keyReader) describeCommand(sent command, access *ir.KeyAccess) {
+	switch layout := catalog.CommandNamed(sent.name).Layout; {
+	case layout == catalog.OneValue && len(sent.operands) > 0:
+		access.Field = r.valueName(defs.Local(sent.operands[0]))
+	case (layout == catalog.FieldPairs || layout == catalog.SetMembers) && len(sent.operands) > 1:
+		member := r.deps.lineage(sent.operands[1])
+		if slices.Contains(member.FieldNames(), "Member") { // without its score
+			member = member.Field("Member")
+		}
+		access.Key, access.Field = &ir.Lineage{}, ssax.ConstText(sent.operands[1])
+		access.Key.Add(r.deps.lineage(sent.operands[0]))
+		access.Key.Add(member.Flatten())
+	}
+}
+
+// valueName names the value of a Redis key by the last constant word of the key.
+func (ix *funcIndex) valueName(key defs.Value) string {
+	words := append([]string{"value"}, ix.keyWords(key)...)
+	return words[len(words)-1]
+}
+
+// keyWords returns the words in the constant parts of a key.
+func (ix *funcIndex) keyWords(key defs.Value) []string {
+	verbs, rest := ssax.SplitFormat(ix.knownText(key))
+	text := ""
+	for _, verb := range verbs {
+		text += verb.Before + " "
+	}
+	return heuristic.Words(text + rest)
 }
 
 // syncMap returns the access that a sync.Map method performs, or nil. The type is

@@ -162,6 +162,10 @@ func (d *lineageBuilder) derived(v ssa.Value) *ir.Lineage {
 		if ssax.LoadedGlobal(v.X) != nil { // a lookup table acts as a function of its key
 			return d.union([]ssa.Value{v.X, v.Index}).Flatten()
 		}
+		row, column := d.of(v.X), ssax.ConstText(v.Index)
+		if column != "" && row != nil && row.Sources == ir.FromStored {
+			return row.Field(column)
+		}
 		return d.of(v.X).Flatten() // the key selects the value but does not flow into it
 	case *ssa.Select:
 		return d.selectResult(v)
@@ -204,6 +208,9 @@ func withComparedConsts(v *ssa.BinOp, o *ir.Lineage) *ir.Lineage {
 func (d *lineageBuilder) insertions(v ssa.Value) *ir.Lineage {
 	out := &ir.Lineage{}
 	for _, r := range *v.Referrers() {
+		if scan, ok := r.(*ssa.Call); ok && ssax.CalleeName(&scan.Call) == "MapScan" {
+			d.addCallMutations(scan, v, out)
+		}
 		if u, ok := r.(*ssa.MapUpdate); ok && u.Map == v {
 			if c, ok := u.Key.(*ssa.Const); ok && !strings.ContainsAny(ssax.ConstValue(c).Name, " {};=.:") {
 				out.AddField(ssax.ConstValue(c).Name, d.of(u.Value), d.recordAssign(u, "", ssax.ConstValue(c).Name, u.Value))
@@ -261,7 +268,7 @@ func (d *lineageBuilder) call(v *ssa.Call, result int) *ir.Lineage {
 			kind = catalog.Read // a write returns the stored row
 		}
 		if e.ReturnsStoredData() {
-			return &ir.Lineage{Sources: ir.FromStored}
+			return d.readBy(v)
 		}
 		switch kind {
 		case catalog.Read, catalog.SQL, catalog.Dedupe, catalog.Recall, catalog.Script:
@@ -280,6 +287,11 @@ func (d *lineageBuilder) call(v *ssa.Call, result int) *ir.Lineage {
 	if isLibraryCall(c) {
 		if slices.ContainsFunc(c.Args, d.fetchesMessage) { // a retry helper returns what its callback does
 			return &ir.Lineage{Sources: ir.FromMessage}
+		}
+		if ssax.QualifiedName(v.Type()) == "database/sql.NamedArg" && len(c.Args) == 2 {
+			named := &ir.Lineage{}
+			named.AddField(ssax.ConstText(c.Args[0]), d.of(c.Args[1]), 0)
+			return named
 		}
 		if heuristic.MarshalFunc.Matches(ssax.CalleeName(c)) && len(c.Args) > 0 {
 			return d.union(c.Args) // serialization preserves the fields

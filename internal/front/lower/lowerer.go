@@ -65,9 +65,9 @@ type Lowerer struct {
 	seen     map[*ssa.Function]bool
 	queues   memo.Map[*types.Package, bool] // cache of isUnknownQueue
 	observer Observer
-	// hasOtherStore caches findOtherStore.
-	hasOtherStore func() bool
-	out           *ir.Program
+	// besideOtherStore caches findBesideOtherStore.
+	besideOtherStore func() map[string]bool
+	out              *ir.Program
 }
 
 // A programIndex answers the questions that do not depend on the function being
@@ -128,7 +128,7 @@ func New(fset *token.FileSet, units []*Unit, all map[string]*types.Package, cat 
 	}
 	p.statements, p.entries.analyzed = p.newStatementIndex(), p.types.analyzed
 	p.annotations, p.entries.annotations = p.Annotations, p.Annotations
-	p.hasOtherStore = sync.OnceValue(p.findOtherStore)
+	p.besideOtherStore = sync.OnceValue(p.findBesideOtherStore)
 	p.wiring = &wiring{p.Annotations, map[*ssa.CallCommon]*ssa.CallCommon{}}
 	p.entries.unknownReceive, p.types.isUnknownMessage = p.unknownReceive, p.isUnknownMessage
 	p.abstract, p.entries.shapeOf = newAbstractIndex(p), p.shapeOf

@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"golang.org/x/tools/go/ssa"
+	"honnef.co/go/tools/go/types/typeutil"
 
 	"github.com/deliverylint/deliverylint/internal/base/limit"
 	"github.com/deliverylint/deliverylint/internal/front/ssax"
@@ -38,9 +39,7 @@ func (d *lineageBuilder) addMutations(v ssa.Value, out *ir.Lineage) {
 		case *ssa.FieldAddr:
 			d.addFieldMutations(r, ssax.FieldName(v.Type(), r.Field), out)
 		case *ssa.IndexAddr:
-			for _, x := range ssax.StoredValues(r) {
-				out.Add(d.of(x).Flatten())
-			}
+			d.addElementMutations(r, out)
 		case *ssa.Slice:
 			if slices.ContainsFunc(*r.Referrers(), fillsRandomly) {
 				out.Sources |= ir.FromNondeterministic
@@ -73,6 +72,45 @@ func (d *lineageBuilder) addMutations(v ssa.Value, out *ir.Lineage) {
 func (d *lineageBuilder) receivesInto(c *ssa.CallCommon, buffer ssa.Value) bool {
 	e := d.entries.of(c)
 	return e != nil && e.Kind == catalog.Receive && argAt(c, e.Payload) == buffer
+}
+
+// addElementMutations adds the data stored in an element. A list of rows has the fields of all of them.
+func (d *lineageBuilder) addElementMutations(addr *ssa.IndexAddr, out *ir.Lineage) {
+	element, t := &ir.Lineage{}, typeutil.Dereference(addr.Type())
+	for _, x := range ssax.StoredValues(addr) {
+		element.Add(d.of(x))
+	}
+	switch {
+	case isPair(t):
+		d.addMutations(addr, element)
+		out.Add(d.asEntry(element))
+	case d.types.isRecord(t), hasNamedEntries(t):
+		for field := range ssax.Uses[*ssa.FieldAddr](addr) {
+			d.addFieldMutations(field, ssax.FieldName(addr.Type(), field.Field), element)
+		}
+		for pointer := range ssax.Uses[*ssa.UnOp](addr) {
+			for field := range ssax.Uses[*ssa.FieldAddr](pointer) {
+				d.addFieldMutations(field, ssax.FieldName(t, field.Field), element)
+			}
+		}
+		out.Add(element)
+	default:
+		out.Add(element.Flatten())
+	}
+}
+
+// asEntry returns the lineage of a pair of a bson.D as that of a map with this one entry.
+func (d *lineageBuilder) asEntry(pair *ir.Lineage) *ir.Lineage {
+	key, i := pair.Field("Key"), slices.Index(pair.FieldNames(), "Value")
+	if !key.IsConstant() || len(key.Consts) != 1 || i < 0 {
+		return pair.Flatten()
+	}
+	entry := pair.Fields[i]
+	if entry.Name = key.Consts[0]; entry.At > 0 {
+		assign := &d.out.Assigns[entry.At-1]
+		assign.Owner, assign.Field = "", entry.Name
+	}
+	return &ir.Lineage{Fields: []ir.FieldLineage{entry}}
 }
 
 // fillsRandomly reports whether use fills a buffer with random bytes, as rand.Read(b) and
@@ -264,6 +302,7 @@ func (d *lineageBuilder) addCallMutations(i ssa.CallInstruction, v ssa.Value, ou
 		return
 	}
 	if !isLibraryCall(c) {
+		d.addScanTargets(i, at, out)
 		out.AddRef(ir.LineageRef{Kind: ir.RefMutation, Index: d.ids[i], Result: at})
 		return
 	}
@@ -316,6 +355,26 @@ func isLibraryCall(c *ssa.CallCommon) bool {
 	return fn != nil && len(fn.Blocks) == 0
 }
 
+// addScanTargets adds the columns that are scanned into the fields of an argument of helper, if that
+// returns their addresses, as in row.Scan(targets(&order)...).
+func (d *lineageBuilder) addScanTargets(helper ssa.CallInstruction, arg int, out *ir.Lineage) {
+	list := helper.Value()
+	if list == nil || !ssax.IsSlice(list.Type()) {
+		return
+	}
+	for scan := range ssax.Uses[*ssa.Call](list) {
+		rows, _ := ssax.ReceiverAndArgs(&scan.Call)
+		if rows == nil || ssax.CalleeName(&scan.Call) != "Scan" {
+			continue
+		}
+		// The row fills the struct, so that each column is taken to be named like its field.
+		if ssax.StructOf(ssax.OperandsOf(helper.Common())[arg].Type()) != nil {
+			out.Sources |= ir.FromStored
+			out.Add(d.of(rows).Flatten())
+		}
+	}
+}
+
 // addScannedColumn adds the column that a Scan call stores through one argument. It
 // reports whether the column is known.
 func (d *lineageBuilder) addScannedColumn(i ssa.CallInstruction, at *ssa.IndexAddr, out *ir.Lineage) bool {
@@ -327,6 +386,9 @@ func (d *lineageBuilder) addScannedColumn(i ssa.CallInstruction, at *ssa.IndexAd
 	}
 	recv, _ := ssax.ReceiverAndArgs(c)
 	query, _ := ssax.CallOf(recv)
+	if isSquirrelCall(i.Value()) { // it runs the query itself
+		query = i.Value()
+	}
 	if query == nil {
 		return false
 	}
@@ -369,9 +431,15 @@ func (d *lineageBuilder) addInterfaceScan(i ssa.CallInstruction, into ssa.Value,
 // selectedColumns returns the result columns of a query.
 func (d *lineageBuilder) selectedColumns(query *ssa.Call) []string {
 	return d.columns.Get(query, func(query *ssa.Call) []string {
-		if l, ok := statementLink(d.chain(&query.Call)); ok {
-			return sqltext.Parse(d.sqlText(l.at.With(sqlArg(l.call, l.entry.SQL)))...)[0].Selected
+		links := d.chain(&query.Call)
+		if l, ok := statementLink(links); ok {
+			text := l.at.With(sqlArg(l.call, l.entry.SQL))
+			rendered := d.tracer.Trace(text).Defs
+			if len(rendered) != 1 || !isSquirrelCall(rendered[0].SSA) {
+				return sqltext.Parse(d.sqlText(text)...)[0].Selected
+			}
+			links = d.chainEndingIn(rendered[0])
 		}
-		return nil
+		return d.squirrelColumns(links)
 	})
 }

@@ -27,7 +27,7 @@ func (q *queryReader) bindNamedParams(v *ir.Operands, statements []sqltext.State
 				continue
 			}
 			field := fieldForPlaceholder(ssax.ElementType(row.Type()), column.ParamName)
-			if ssax.IsMap(row.Type()) {
+			if hasNamedEntries(row.Type()) {
 				field = column.ParamName
 			}
 			if field == "" {
@@ -61,4 +61,16 @@ func fieldForPlaceholder(t types.Type, name string) string {
 		}
 	}
 	return ""
+}
+
+// nameBinder returns the call, such as sqlx.Named(text, row), that has produced the text v, or nil.
+func (q *queryReader) nameBinder(v ssa.Value) *ssa.CallCommon {
+	call, _ := ssax.CallOf(v)
+	if call == nil || hasBody(call) {
+		return nil
+	}
+	if q.entries.of(&call.Call).IsIn(catalog.NameBinders) {
+		return &call.Call
+	}
+	return q.nameBinder(argAt(&call.Call, ssax.Param(call.Call.Signature(), ssax.IsString))) // Rebind or In
 }

@@ -29,6 +29,8 @@ import (
 type statementIndex struct {
 	paired map[string][]ssa.Value
 	named  map[string]string
+	// byName holds the calls in which pgx prepares a text under each name.
+	byName map[string][]*ssa.Call
 	// queries holds the named queries of each module directory.
 	queries memo.Map[string, map[string]string]
 	// visibleIn returns the named queries of the module that declares fn, if that is the user's.
@@ -37,6 +39,7 @@ type statementIndex struct {
 
 func (p *Lowerer) newStatementIndex() *statementIndex {
 	ix := &statementIndex{paired: map[string][]ssa.Value{}, named: map[string]string{}}
+	ix.byName = map[string][]*ssa.Call{}
 	var byPackage memo.Map[string, map[string]string]
 	ix.visibleIn = func(fn *ssa.Function) map[string]string {
 		if !p.out.Own[ssax.PackageOf(fn)] || !fn.Pos().IsValid() {
@@ -49,6 +52,12 @@ func (p *Lowerer) newStatementIndex() *statementIndex {
 
 // indexStatements records the texts of the statement fields that fn refers to.
 func (p *Lowerer) indexStatements(fn *ssa.Function) {
+	for call := range ssax.Instrs[*ssa.Call](fn) {
+		if preparesByName(call) {
+			name := ssax.ConstText(argAt(&call.Call, 1))
+			p.statements.byName[name] = append(p.statements.byName[name], call)
+		}
+	}
 	for field := range ssax.Instrs[*ssa.FieldAddr](fn) {
 		t := typeutil.Dereference(field.Type())
 		if isStatement(t) || ssax.IsString(t) {
@@ -203,4 +212,31 @@ func (ix *funcIndex) plainAlternative(n *ir.Node) (plain *ssa.Call) {
 		return nil
 	}
 	return plain
+}
+
+// preparesByName reports whether call is pgx's Prepare(ctx, name, text).
+func preparesByName(call *ssa.Call) bool {
+	sig := call.Call.Signature()
+	return sig.Params().Len() >= 3 && sig.Results().Len() == 2 &&
+		ssax.TypeName(sig.Results().At(0).Type()) == "StatementDescription"
+}
+
+// preparedAs returns the text that was prepared under the name v, or else v. If the program uses
+// the name several times, that of the same package counts.
+func (q *queryReader) preparedAs(v ssa.Value) defs.Value {
+	var calls []*ssa.Call
+	if name := ssax.ConstText(v); name != "" {
+		calls = q.statements.byName[name]
+	} else if _, description := ssax.LoadedField(v); description != nil {
+		if call, _ := ssax.CallOf(description); call != nil && preparesByName(call) {
+			calls = []*ssa.Call{call}
+		}
+	}
+	if len(calls) > 1 {
+		calls = slices.DeleteFunc(slices.Clone(calls), func(c *ssa.Call) bool { return c.Parent().Pkg != q.fn.Pkg })
+	}
+	if len(calls) != 1 {
+		return defs.Local(v)
+	}
+	return defs.InAnyCall(argAt(&calls[0].Call, 2))
 }

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"go/token"
 	"go/types"
+	"regexp"
 	"slices"
 	"strings"
 
@@ -24,6 +25,8 @@ import (
 type queryReader struct {
 	*funcIndex
 	deps *lineageBuilder
+	// depth is the nesting of the expression that is being read.
+	depth int
 }
 
 // operands describes the values that a chain passes to a read, write or statement.
@@ -43,8 +46,7 @@ func (q *queryReader) operands(links []link) ir.Operands {
 			return v
 		}
 		if x := entityArg(e, c); x != nil {
-			v.Whole = q.deps.lineage(x)
-			_, v.Many = typeutil.Dereference(ssax.Unbox(x).Type()).Underlying().(*types.Slice)
+			v.Whole, v.Many = q.lineage(links[0].at.With(x)), isList(x)
 			v.InRequest = e.TakesItemInRequest()
 		} else if e.Clause == "" {
 			_, v.Whole = q.params(links[0], 0)
@@ -57,23 +59,39 @@ func (q *queryReader) operands(links []link) ir.Operands {
 	for _, nested := range q.nestedChains(links) {
 		q.clauses(nested, &v)
 	}
-	storesModel := e.Op == catalog.Insert || !slices.ContainsFunc(v.Clauses, func(cl ir.Clause) bool { return cl.Kind == "set" })
+	replacesField := hasCall(links, "Value") // bun then stores the other fields too
+	storesModel := e.Op == catalog.Insert || replacesField ||
+		!slices.ContainsFunc(v.Clauses, func(cl ir.Clause) bool { return cl.Kind == "set" })
 	if x, ok := model(links); ok && v.FromArgs && storesModel {
-		v.Whole, v.FromArgs = q.lineage(x), false
-		_, v.Many = typeutil.Dereference(ssax.Unbox(x.SSA).Type()).Underlying().(*types.Slice)
+		v.Whole, v.Many, v.FromArgs = q.lineage(x), isList(x.SSA), false
+		v.Clauses = append(v.Clauses, q.expressionsIn("set", x)...)
 	}
+	for _, l := range inCatalog(links) {
+		rows := l.arg(1)
+		if v.FromArgs && rows.SSA != nil && ssax.TypeName(ssax.Unbox(rows.SSA).Type()) == "ValuesQuery" {
+			v.Whole = q.lineage(rows) // With("_data", db.NewValues(&rows))
+		}
+	}
+	selectColumns(links, &v)
 	if e.Kind == catalog.Write {
-		v.Clauses = append(q.expressions(e, c), v.Clauses...)
+		v.Clauses = append(q.expressions(links[0]), v.Clauses...)
 		q.conflictHandling(links, &v)
-		selectColumns(links, &v)
-		if x := argAt(c, e.Entity); x != nil && e.TakesUpdateOperators() {
-			isOperator := func(key string) bool { return strings.HasPrefix(key, "$") }
-			if keys, assigned := q.operators(defs.Local(x)); !e.Inferred || slices.ContainsFunc(keys, isOperator) {
-				v.Operators, v.Assigned, v.Whole = keys, assigned, q.withSetFields(v.Whole, defs.Local(x))
-			}
+		if x := links[0].arg(e.Entity); x.SSA != nil && e.TakesUpdateOperators() {
+			q.updateDocument(x, e, &v)
 		}
 	}
 	return v
+}
+
+// isList reports whether the entity v is a slice of rows.
+func isList(v ssa.Value) bool {
+	t := typeutil.Dereference(ssax.Unbox(v).Type())
+	return ssax.IsSlice(t) && !isPairList(t)
+}
+
+// hasCall reports whether a chain calls a function or method with the given name.
+func hasCall(links []link, name string) bool {
+	return slices.ContainsFunc(links, func(l link) bool { return ssax.CalleeName(l.call) == name })
 }
 
 // params returns the lineage of the arguments starting at index from, individually
@@ -89,7 +107,7 @@ func (q *queryReader) params(l link, from int) (list []*ir.Lineage, whole *ir.Li
 	for i, a := range args[from:] {
 		if c.Signature().Variadic() && from+i == len(args)-1 {
 			elements, ok := q.elements(l.at.With(a))
-			list, listed = append(list, elements...), ok
+			list, listed = append(list, elements[min(leadingOptions(a), len(elements)):]...), ok
 			all.Add(q.lineage(l.at.With(a)).Flatten())
 			continue
 		}
@@ -106,25 +124,44 @@ func (q *queryReader) params(l link, from int) (list []*ir.Lineage, whole *ir.Li
 	return list, all
 }
 
+// leadingOptions counts the variadic arguments that configure a query and fill no placeholder.
+func leadingOptions(args ssa.Value) (n int) {
+	list, _ := ssax.VariadicArgs(args)
+	for n < len(list) && catalog.QueryOptions.Has(ssax.TypeName(ssax.Unbox(list[n]).Type())) {
+		n++
+	}
+	return n
+}
+
 // clauses adds the clauses of a query chain to v.
 func (q *queryReader) clauses(links []link, v *ir.Operands) {
+	row, _ := model(links)
 	for i, l := range inCatalog(links) {
 		if i > 0 && (l.entry.Kind == catalog.SQL || l.entry.Kind == catalog.Begin) {
 			return
+		}
+		if l.entry.Symbol.Name == "WhereGroup" && strings.Contains(strings.ToUpper(q.knownText(l.arg(0))), "OR") {
+			// The conditions of the group lose their nesting, so none of the others is certain to apply.
+			gap := unknownClause().as("where")
+			gap.Or = true
+			v.Clauses = append(v.Clauses, gap, gap)
+		}
+		if l.entry.IsIn(catalog.ClauseTakers) {
+			q.clauseValues(l, v)
 		}
 		if text := l.arg(l.entry.Text); l.entry.Clause != "" && text.SSA != nil {
 			if only := columnNames(l.entry, text.SSA); len(only) > 0 {
 				v.Only = append(v.Only, only...)
 			} else {
-				v.Clauses = append(v.Clauses, q.clause(l, text)...)
+				v.Clauses = append(v.Clauses, q.clause(l, text, row)...)
 			}
 		}
 	}
 }
 
 // clause returns the clause that l adds, or one clause per entry if it takes a map
-// of values.
-func (q *queryReader) clause(l link, text defs.Value) []ir.Clause {
+// of values. row is the model of the query, or zero.
+func (q *queryReader) clause(l link, text, row defs.Value) []ir.Clause {
 	params, _ := q.params(l, l.entry.Text+1)
 	if list, ok := ssax.VariadicArgs(text.SSA); ok && len(list) > 0 { // First(&x, "id = ?", id)
 		params, _ = q.elements(text)
@@ -136,6 +173,10 @@ func (q *queryReader) clause(l link, text defs.Value) []ir.Clause {
 		}
 	}
 	cl := ir.Clause{Kind: l.entry.Clause, Text: q.knownText(text), Params: params}
+	if x, ok := q.clauseSQL(l, text, row); ok {
+		cl = x.as(cl.Kind)
+	}
+	cl.Text = strings.ReplaceAll(cl.Text, " _data.", " excluded.") // the new rows of bun's bulk update
 	if cl.Kind == "where" {
 		cl.Filter, cl.Or = q.lineage(text), catalog.IsOrMethod(ssax.CalleeName(l.call))
 		if catalog.IsNotMethod(ssax.CalleeName(l.call)) && strings.ContainsAny(cl.Text, "=<> ") {
@@ -148,9 +189,40 @@ func (q *queryReader) clause(l link, text defs.Value) []ir.Clause {
 	return []ir.Clause{cl}
 }
 
+// namedPlaceholder matches a placeholder with a name or number.
+var namedPlaceholder = regexp.MustCompile(`[?@]\w`)
+
+// clauseSQL returns the SQL of the clause that l adds, unless its text and arguments can be used as they are.
+func (q *queryReader) clauseSQL(l link, text, row defs.Value) (clausePart, bool) {
+	t, args := ssax.Unbox(text.SSA).Type(), l.arg(l.entry.Text+1)
+	switch {
+	case l.entry.Clause == "where" && q.isExpression(t) && q.types.Of(t) == "": // a handle is a nested chain
+		x, _ := q.sqlExpression(text)
+		return x, !slices.Contains(x.text, sqltext.Hole())
+	case !ssax.IsString(t), args.SSA == nil:
+		return clausePart{}, false
+	case l.entry.Symbol.Name == "SetExpr":
+		return q.sqlOperand(args).assignedTo(q.knownText(text)), true
+	case !ssax.IsSlice(args.SSA.Type()):
+		return clausePart{}, false
+	case l.entry.Symbol.Name == "Incr":
+		return sqlClause(q.knownText(text)+" + ?", q.lineage(args)).assignedTo(q.knownText(text)), true
+	case l.entry.Symbol.Name == "Decr":
+		return sqlClause(q.knownText(text)+" - ?", q.lineage(args)).assignedTo(q.knownText(text)), true
+	case l.entry.IsIn(catalog.ColumnSetters):
+		return q.fragment(text, args, row).assignedTo(q.knownText(l.arg(0))), true
+	}
+	known := q.knownText(text)
+	hasGap := l.entry.Clause == "set" && slices.Contains(q.sqlText(text), sqltext.Hole())
+	if hasGap || namedPlaceholder.MatchString(known) || strings.Contains(known, "?") && q.hasExpression(args) {
+		return q.fragment(text, args, row), true
+	}
+	return clausePart{}, false
+}
+
 // model returns the entity passed to an earlier call of the chain, as in Model(p).WherePK().
 func model(links []link) (defs.Value, bool) {
-	for _, l := range inCatalog(links[1:]) {
+	for _, l := range inCatalog(links[min(1, len(links)):]) {
 		if m, ok := entityArg(l.entry, l.call).(*ssa.MakeInterface); ok {
 			if _, none := m.X.(*ssa.Const); !none { // (*Order)(nil) only names the table
 				return l.at.With(m), true
@@ -192,7 +264,59 @@ func (l link) arg(i int) defs.Value { return l.at.With(argAt(l.call, i)) }
 // It follows variables, helpers and fields. Of a chain that is extended
 // conditionally, it returns the longest variant.
 func (ix *funcIndex) chain(c *ssa.CallCommon) []link {
-	return ix.chainFrom(link{call: c, entry: ix.entries.of(c)})
+	links := ix.chainFrom(link{call: c, entry: ix.entries.of(c)})
+	if e := links[0].entry; e == nil || e.Kind == catalog.Bind || !catalog.MutableBuilders.Has(e.Library) {
+		return links
+	}
+	recv, _ := ssax.ReceiverAndArgs(c)
+	if recv == nil || ix.types.Of(recv.Type()) != "" { // a connection, not a builder
+		return links
+	}
+	for _, l := range ix.builderCalls(defs.Local(recv)) {
+		isKnown := slices.ContainsFunc(links, func(other link) bool { return other.call == l.call })
+		isLater := l.at.In(ix.fn) && l.call.Pos() > c.Pos()
+		if l.entry != nil && l.entry.Kind == catalog.Bind && !isKnown && !isLater {
+			links = slices.Insert(links, 1, l)
+		}
+	}
+	return links
+}
+
+// builderCalls returns the calls that make or change v, a builder whose methods change their receiver
+// and return it. Their results need not be used, and a method may pass the builder to a callback.
+func (ix *funcIndex) builderCalls(v defs.Value) (calls []link) {
+	aliases := []defs.Value{v}
+	for i := 0; i < len(aliases) && !ix.limits.Exceeds(limit.QueryChain, len(calls), ix.symbol); i++ {
+		r, t := ix.tracer.Contents(aliases[i]), ssax.Unbox(aliases[i].SSA).Type()
+		for _, at := range slices.Concat(r.Defs, r.Methods) {
+			c, ok := at.SSA.(*ssa.Call)
+			if !ok || slices.ContainsFunc(calls, func(l link) bool { return l.call == &c.Call }) {
+				continue
+			}
+			calls = append(calls, link{call: &c.Call, entry: ix.entries.of(&c.Call), at: at})
+			if recv, _ := ssax.ReceiverAndArgs(&c.Call); recv != nil && types.Identical(recv.Type(), c.Type()) {
+				aliases = append(aliases, at, at.With(recv))
+			} else if types.Identical(c.Type(), t) {
+				aliases = append(aliases, at)
+			}
+			for _, callback := range ix.callbacks(at, &c.Call) {
+				if params := ssax.FuncOf(callback.SSA).Params; len(params) == 1 {
+					aliases = append(aliases, callback.With(params[0]))
+				}
+			}
+		}
+	}
+	return calls
+}
+
+// callbacks returns the functions and closures that c, a call in the context at, is given.
+func (ix *funcIndex) callbacks(at defs.Value, c *ssa.CallCommon) (found []defs.Value) {
+	for _, arg := range flatArgs(c) {
+		if ssax.IsFunc(arg.Type()) {
+			found = append(found, ix.tracer.Trace(at.With(arg)).Defs...)
+		}
+	}
+	return slices.DeleteFunc(found, func(def defs.Value) bool { return ssax.FuncOf(def.SSA) == nil })
 }
 
 // startsChain reports whether the receiver of l cannot be a query under construction: it
@@ -246,16 +370,74 @@ func (q *queryReader) lineage(v defs.Value) *ir.Lineage {
 	if v.In(q.fn) {
 		return q.deps.lineage(v.SSA)
 	}
+	return q.foreignLineage(v, new(limit.QueryChain.Max()))
+}
+
+// foreignLineage is like lineage for a value of a helper or callback. It takes one of steps for
+// each value there that is more than a copy.
+func (q *queryReader) foreignLineage(v defs.Value, steps *int) *ir.Lineage {
 	r, out := q.tracer.TraceTo(v, q.fn), &ir.Lineage{}
+	isLocal := func(def defs.Value) bool { return def.In(q.fn) || def.SSA.Parent() == nil }
+	isCopy := !r.Incomplete && !slices.ContainsFunc(r.Defs, func(def defs.Value) bool { return !isLocal(def) })
+	if !isCopy {
+		if *steps--; *steps < 0 {
+			return &ir.Lineage{Sources: ir.FromUnknown}
+		}
+		if part := q.selectedLineage(v, steps); part != nil {
+			return part
+		}
+	}
 	for _, def := range r.Defs {
-		if def.In(q.fn) || def.SSA.Parent() == nil {
+		if isLocal(def) {
 			out.Add(q.deps.lineage(def.SSA))
 		} else {
-			r.Incomplete = true
+			out.Add(q.computedLineage(def, steps))
 		}
 	}
 	if r.Incomplete {
 		out.Sources |= ir.FromUnknown
+	}
+	return out
+}
+
+// selectedLineage is like foreignLineage for a field or element. It returns nil for other values.
+func (q *queryReader) selectedLineage(v defs.Value, steps *int) *ir.Lineage {
+	switch x := v.SSA.(type) {
+	case *ssa.MakeInterface, *ssa.UnOp, *ssa.Convert, *ssa.ChangeType:
+		return q.selectedLineage(v.With(ssax.FirstOperand(x)), steps)
+	case *ssa.Field, *ssa.FieldAddr:
+		name, owner := ssax.SelectedField(x)
+		return q.foreignLineage(v.With(owner), steps).Field(name)
+	case *ssa.IndexAddr:
+		return q.foreignLineage(v.With(x.X), steps)
+	case *ssa.Alloc: // a copy of a parameter or element
+		isAssigned := func(field *ssa.FieldAddr) bool { return len(ssax.StoredValues(field)) > 0 }
+		if stored := ssax.StoredValues(x); len(stored) == 1 && !ssax.HasUse(x, isAssigned) {
+			return q.foreignLineage(v.With(stored[0]), steps)
+		}
+	}
+	return nil
+}
+
+// computedLineage is like foreignLineage for a definition.
+func (q *queryReader) computedLineage(def defs.Value, steps *int) *ir.Lineage {
+	out := &ir.Lineage{}
+	switch x := def.SSA.(type) {
+	case *ssa.Call:
+		if !def.Shared && ssax.IsNondeterministic(ssax.CalledFunc(&x.Call)) {
+			out.Sources = ir.FromNondeterministic
+		}
+	case *ssa.MakeMap, *ssa.Slice, *ssa.Alloc:
+		for _, m := range q.namedMembers(def) {
+			if value := q.foreignLineage(m.Value, steps); m.Field == "" {
+				out.Add(value)
+			} else {
+				out.AddField(m.Field, value, 0)
+			}
+		}
+	}
+	if out.IsEmpty() {
+		out.Sources = ir.FromUnknown
 	}
 	return out
 }
@@ -334,6 +516,9 @@ func (q *queryReader) rawEffects(base ir.Effect, links []link) []ir.Effect {
 	recv, _ := ssax.ReceiverAndArgs(c)
 	isPrepared := recv != nil && catalog.PreparedStatements.Has(e.Symbol.Type)
 	var wrapped []sqltext.Part
+	if ok && q.hasExpression(l.arg(l.entry.SQL+1)) {
+		return q.filledEffects(base, l, e.Symbol.Name)
+	}
 	if isPrepared {
 		wrapped = q.textBehindWrapper(recv)
 	}
@@ -387,6 +572,13 @@ func (q *queryReader) rawEffects(base ir.Effect, links []link) []ir.Effect {
 	return out
 }
 
+// filledEffects returns the effects of the statement of l, whose arguments supply a part of its text.
+func (q *queryReader) filledEffects(base ir.Effect, l link, method string) []ir.Effect {
+	filled := q.fragment(l.arg(l.entry.SQL), l.arg(l.entry.SQL+1), defs.Value{})
+	base.Data = ir.Operands{Params: filled.params}
+	return classify.Statements(base, sqltext.Parse(filled.text...), method)
+}
+
 // unreadPrepared returns the effect of a query on a prepared statement whose text was not found,
 // or nil if e is another kind of call.
 func unreadPrepared(base ir.Effect, e *catalog.Entry) []ir.Effect {
@@ -429,6 +621,6 @@ func (q *queryReader) sendsOnlyReads(c *ssa.CallCommon) bool {
 
 // locksRows reports whether l adds a locking clause such as FOR UPDATE.
 func locksRows(l link) bool {
-	clauses, _ := ssax.VariadicArgs(l.arg(0).SSA)
+	clauses := flatArgs(l.call)
 	return l.entry.Clause == "lock" || slices.ContainsFunc(clauses, func(v ssa.Value) bool { return catalog.LockingClauses.Has(ssax.TypeName(ssax.Unbox(v).Type())) })
 }

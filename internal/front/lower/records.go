@@ -3,8 +3,11 @@ package lower
 import (
 	"cmp"
 	"go/types"
+	"maps"
 	"path"
+	"regexp"
 	"slices"
+	"strconv"
 	"strings"
 
 	"golang.org/x/tools/go/ssa"
@@ -19,68 +22,133 @@ import (
 // Redis mostly holds caches, locks and marks, so its commands have no effect by default. This
 // file finds those that change a record instead.
 
-// recordWrites returns the writes of a call to a Redis that is the store of record.
-func (b *funcBuilder) recordWrites(n *ir.Node, call ssa.CallInstruction) []ir.Effect {
-	c := call.Common()
-	if len(n.Effects) > 0 || !b.entries.callsRedis(c) || !b.keepsRecordsInRedis() {
+// redisEffects returns the effects of a call to a client of Redis, given those of its catalog entry.
+func (b *funcBuilder) redisEffects(n *ir.Node, call ssa.CallInstruction) []ir.Effect {
+	switch isListedWrite := len(n.Effects) == 1 && n.Effects[0].Kind == catalog.Write && !n.Entry.Declared; {
+	case len(n.Effects) == 0:
+		return b.recordWrites(n, call)
+	case n.Effects[0].Kind == catalog.Dedupe:
+		return append(n.Effects, b.recordWrites(n, call)...)
+	case !isListedWrite:
+		return n.Effects
+	case n.KeyAccess != nil: // a mark
 		return nil
 	}
-	if script := b.scriptOf(c); script != "" {
+	// The catalog lists HSET as a write wherever it is. Only in a record is it state to overwrite.
+	writes := b.recordWrites(n, call)
+	if len(writes) == 1 && writes[0].Auxiliary.Kind != ir.LabelTransient {
+		return writes
+	}
+	if sent := b.entries.commandOf(call.Common()); sent.op() == catalog.Upsert && len(sent.operands) > 0 {
+		n.Effects[0].Data = b.queries.commandData(sent)
+		n.Effects[0].Data.FromArgs = true
+	}
+	return n.Effects
+}
+
+// recordWrites returns the writes of a call that may change a record.
+func (b *funcBuilder) recordWrites(n *ir.Node, call ssa.CallInstruction) []ir.Effect {
+	if !b.p.out.Own[b.out.Package] ||
+		heuristic.TransientData.Find(b.recvName(), b.declaredName(), path.Base(b.out.Package)).OK() {
+		return nil
+	}
+	c, isOnlyStore := call.Common(), !b.p.hasOtherStore(b.out.Package)
+	keepsRecords := isOnlyStore || heuristic.RepositoryType.Matches(b.recvName())
+	sent := b.entries.commandOf(c)
+	if script := b.scriptOf(c); script != "" && keepsRecords {
 		return b.scriptWrites(script, flatArgs(c))
 	}
-	sent := b.commandOf(c)
-	switch op := sent.op(); {
-	case op == "" || len(sent.operands) == 0:
-	case slices.ContainsFunc(sent.operands, isLifetime), b.expiresKey(sent.operands[0]):
-	case strings.EqualFold(sent.name, "SET") && len(sent.operands) > 1 && isConstant(sent.operands[1]): // a mark
-	case op == catalog.Increment && len(sent.operands) == 1 && usesNumber(call.Value()): // a sequence number
+	runsScript := catalog.CommandNamed(sent.name).Kind == catalog.Script ||
+		n.Entry != nil && n.Entry.Kind == catalog.Script
+	if runsScript && isOnlyStore {
+		return []ir.Effect{{
+			Kind: catalog.Write, Autocommit: true, Auxiliary: transient("the script was not read"),
+			Data: ir.Operands{Unread: "the script"},
+		}}
+	}
+	op := sent.op()
+	if op == "" || len(sent.operands) == 0 {
+		return nil
+	}
+	expires := slices.ContainsFunc(sent.operands, isLifetime) || b.expiresKey(sent.operands[0])
+	isClaim := n.Entry != nil && n.Entry.Kind == catalog.Dedupe
+	var label ir.Label
+	switch {
+	case catalog.CommandNamed(sent.name).Layout == catalog.OneValue && len(sent.operands) > 1 &&
+		isConstant(sent.operands[1]):
+		return nil // a mark
+	case isClaim && (expires || !b.queries.hasNewID(defs.Local(sent.operands[0]))):
+		return nil
+	case op == catalog.Increment && len(sent.operands) == 1 && usesNumber(call.Value()):
+		return nil // a sequence number
+	case keepsRecords && !expires:
+	case op != catalog.Increment && !isOnlyStore:
+		return nil // a cache
+	case expires:
+		label = transient("the key expires")
 	default:
-		return b.redisWrite(op, sent.operands)
+		label = transient("Redis is used beside another database")
 	}
-	return nil
+	effects := b.redisWrite(op, sent)
+	for i := range effects {
+		effects[i].Auxiliary = cmp.Or(label, effects[i].Auxiliary)
+	}
+	return effects
 }
 
-// keepsRecordsInRedis reports whether the program has no other database, or the function
-// belongs to a repository.
-func (b *funcBuilder) keepsRecordsInRedis() bool {
-	if heuristic.TransientData.Find(b.recvName(), b.declaredName(), path.Base(b.out.Package)).OK() {
-		return false
-	}
-	return b.p.out.Own[b.out.Package] && (heuristic.RepositoryType.Matches(b.recvName()) || !b.p.hasOtherStore() || b.isCommandWithoutStore())
+func transient(reason string) ir.Label { return ir.Label{Kind: ir.LabelTransient, Reason: reason} }
+
+// hasOtherStore reports whether a program that includes the package may use a database other than Redis.
+func (p *Lowerer) hasOtherStore(pkg string) bool {
+	return p.Libraries == nil || p.besideOtherStore()[pkg]
 }
 
-// isCommandWithoutStore reports whether the function belongs to a program of one package that imports
-// no other database, whatever the other programs of the module use.
-func (b *funcBuilder) isCommandWithoutStore() bool {
-	if b.fn.Pkg == nil || b.fn.Pkg.Pkg.Name() != "main" || b.p.Libraries == nil {
-		return false
+// findBesideOtherStore returns those packages. Each that reaches such a database through its imports may be
+// the root of a program, which then includes all that it imports.
+func (p *Lowerer) findBesideOtherStore() map[string]bool {
+	imports, importers := map[string][]string{}, map[string][]string{}
+	var users []string
+	for _, u := range p.Units {
+		for _, pkg := range u.Types.Imports() {
+			imports[u.Path], importers[pkg.Path()] =
+				append(imports[u.Path], pkg.Path()), append(importers[pkg.Path()], u.Path)
+		}
+		if p.out.Own[u.Path] && p.usesOtherStore(u) {
+			users = append(users, u.Path)
+		}
 	}
-	return !slices.ContainsFunc(b.fn.Pkg.Pkg.Imports(), func(pkg *types.Package) bool { return b.p.out.Own[pkg.Path()] || b.p.isOtherStore(pkg) })
+	closure := func(work []string, edges map[string][]string) map[string]bool {
+		reached := map[string]bool{}
+		for i := 0; i < len(work); i++ {
+			if !reached[work[i]] {
+				reached[work[i]], work = true, append(work, edges[work[i]]...)
+			}
+		}
+		return reached
+	}
+	return closure(slices.Collect(maps.Keys(closure(users, importers))), imports)
 }
 
-// isOtherStore reports whether pkg is the client of a database other than Redis.
-func (p *Lowerer) isOtherStore(pkg *types.Package) bool {
-	return p.Libraries.IsStore(pkg.Path()) || slices.ContainsFunc(p.Catalog.EntriesOf(pkg.Path()), func(e catalog.Entry) bool {
-		return e.Broker != catalog.RedisBroker && (e.Kind == catalog.SQL || e.Kind == catalog.Write && e.Op != catalog.Index)
-	})
-}
-
-// findOtherStore reports whether the analyzed code may import a database other than Redis.
-func (p *Lowerer) findOtherStore() bool {
-	return p.Libraries == nil || slices.ContainsFunc(p.Units, func(u *Unit) bool {
-		return p.out.Own[u.Path] && slices.ContainsFunc(u.Types.Imports(), p.isOtherStore)
-	})
-}
-
-// commandOf returns the command that a call of a Redis client sends or is named after.
-func (b *funcBuilder) commandOf(c *ssa.CallCommon) command {
-	if sent, ok := b.entries.sentCommand(c); ok {
-		return sent
+// usesOtherStore reports whether u calls the client of a database other than Redis. An import is not
+// enough, nor is any call of a broker that also has a store, as JetStream does.
+func (p *Lowerer) usesOtherStore(u *Unit) bool {
+	stores := func(e catalog.Entry) bool {
+		return e.Broker != catalog.RedisBroker && (e.Kind == catalog.SQL ||
+			e.Kind == catalog.Write && e.Op != catalog.Index)
 	}
-	if c.Signature().Recv() == nil || strings.Contains(ssax.CalledFunc(c).Pkg().Path(), "/internal/") { // a step of a builder
-		return command{}
+	seen := map[*types.Func]bool{}
+	for _, obj := range u.Info.Uses {
+		fn, ok := obj.(*types.Func)
+		if !ok || seen[fn] || fn.Pkg() == nil || p.out.Own[fn.Pkg().Path()] {
+			continue
+		}
+		seen[fn] = true
+		isUsed := func(e catalog.Entry) bool { return stores(e) && (e.Broker == "" || e.Symbol.Name == fn.Name()) }
+		if p.Libraries.IsStore(fn.Pkg().Path()) || slices.ContainsFunc(p.Catalog.EntriesOf(fn.Pkg().Path()), isUsed) {
+			return true
+		}
 	}
-	return command{name: ssax.CalleeName(c), operands: flatArgs(c)}
+	return false
 }
 
 // expiresKey reports whether the function may let a key expire, as a cache or rate limiter does.
@@ -88,7 +156,7 @@ func (b *funcBuilder) commandOf(c *ssa.CallCommon) command {
 func (b *funcBuilder) expiresKey(key ssa.Value) bool {
 	for instr := range b.ids {
 		if call, ok := instr.(ssa.CallInstruction); ok && b.entries.callsRedis(call.Common()) {
-			sent := b.commandOf(call.Common())
+			sent := b.entries.commandOf(call.Common())
 			if len(sent.operands) > 0 && sent.expires() && b.knownText(defs.Local(sent.operands[0])) == b.knownText(defs.Local(key)) {
 				return true
 			}
@@ -97,10 +165,10 @@ func (b *funcBuilder) expiresKey(key ssa.Value) bool {
 	return false
 }
 
-// isLifetime reports whether v is a duration that may be other than zero.
+// isLifetime reports whether v is a duration that may be positive. KeepTTL is not.
 func isLifetime(v ssa.Value) bool {
 	k, isConst := v.(*ssa.Const)
-	return ssax.TypeName(v.Type()) == "Duration" && !(isConst && ssax.IsZero(k))
+	return ssax.TypeName(v.Type()) == "Duration" && !(isConst && k.Int64() <= 0)
 }
 
 func isConstant(v ssa.Value) bool {
@@ -125,20 +193,18 @@ func usesNumber(call *ssa.Call) bool {
 
 // redisWrite returns the effect of a command whose first operand is the key, unless the name
 // of the key suggests transient data.
-func (b *funcBuilder) redisWrite(op catalog.Op, operands []ssa.Value) []ir.Effect {
+func (b *funcBuilder) redisWrite(op catalog.Op, sent command) []ir.Effect {
+	operands := sent.operands
 	key := b.knownText(defs.Local(operands[0]))
 	if heuristic.TransientData.Matches(key) {
 		return nil
 	}
 	e := ir.Effect{Kind: catalog.Write, Op: op, Autocommit: true}
-	if words := heuristic.Words(key); len(words) > 0 {
+	if words := b.keyWords(defs.Local(operands[0])); len(words) > 0 {
 		e.Table, e.Hints = words[0], words
 	}
 	e.Auxiliary = ir.NameLabel(heuristic.AuxiliaryTable.Find(e.Hints...))
-	e.Data.Whole, e.Data.FromArgs = &ir.Lineage{}, true
-	for _, operand := range operands {
-		e.Data.Whole.Add(b.deps.lineage(operand).Flatten())
-	}
+	e.Data = b.queries.commandData(sent)
 	if op == catalog.Increment {
 		field, amount := "", &ir.Lineage{Sources: ir.FromConst}
 		for _, operand := range operands[1:] {
@@ -149,12 +215,15 @@ func (b *funcBuilder) redisWrite(op catalog.Op, operands []ssa.Value) []ir.Effec
 			}
 		}
 		setIncrement(&e, field, amount)
+		if sum := &e.Data.Clauses[len(e.Data.Clauses)-1]; strings.Contains(strings.ToUpper(sent.name), "DECR") {
+			sum.Text = strings.Replace(sum.Text, "+", "-", 1)
+		}
 	}
 	return []ir.Effect{e}
 }
 
-// scriptOf returns the Lua script that c runs, or "". It is an argument of c or of the call
-// that created its receiver.
+// scriptOf returns the Lua script that c runs, or "". It is an argument of c, of the call
+// that created its receiver, or of the one that loaded it.
 func (b *funcBuilder) scriptOf(c *ssa.CallCommon) string {
 	recv, args := ssax.ReceiverAndArgs(c)
 	if recv == nil || !heuristic.RunScriptMethod.Matches(ssax.CalleeName(c)) {
@@ -163,6 +232,11 @@ func (b *funcBuilder) scriptOf(c *ssa.CallCommon) string {
 	var texts []defs.Value
 	for _, arg := range args {
 		texts = append(texts, defs.Local(arg))
+		for _, def := range b.tracer.Trace(defs.Local(arg)).Defs {
+			if chain := b.queries.chainEndingIn(def); len(chain) > 1 && ssax.CalleeName(chain[1].call) == "ScriptLoad" {
+				texts = append(texts, chain[1].arg(ssax.Param(chain[1].call.Signature(), ssax.IsString)))
+			}
+		}
 	}
 	for _, def := range b.tracer.Trace(defs.Local(recv)).Defs {
 		if created, ok := def.SSA.(*ssa.Call); ok {
@@ -172,6 +246,9 @@ func (b *funcBuilder) scriptOf(c *ssa.CallCommon) string {
 		}
 	}
 	for _, v := range texts {
+		if v.SSA == nil {
+			continue
+		}
 		if text := b.knownText(v); len(catalog.ScriptCommands(text)) > 0 {
 			return text
 		}
@@ -189,17 +266,46 @@ func (b *funcBuilder) scriptWrites(script string, args []ssa.Value) []ir.Effect 
 	if op == "" || len(args) == 0 {
 		return nil
 	}
-	if slices.Contains(heuristic.Words(script), "if") {
+	if mayGuard(script) {
 		op = catalog.Conditional
 	}
 	if keys, ok := sliceLiteral(args[0]); ok && len(keys) > 0 {
 		args[0] = keys[min(max(key, 1), len(keys))-1]
 	}
-	effects := b.redisWrite(op, args)
+	effects := b.redisWrite(op, command{operands: args})
 	for i := range effects {
 		effects[i].Inferred = true
+		if fields := b.scriptFields(script, args); op == catalog.Upsert && !fields.IsEmpty() {
+			effects[i].Data = ir.Operands{Whole: fields}
+		}
 	}
 	return effects
+}
+
+// mayGuard reports whether a script may skip a duplicate. One that only reads and adds leaves no trace
+// of the message, so that a bound such as "if stock < n" does not.
+func mayGuard(script string) bool {
+	doesMore := func(call catalog.ScriptCall) bool {
+		c := catalog.CommandNamed(call.Name)
+		return c.Op != catalog.Increment && c.Kind != catalog.Recall || call.Key != 1
+	}
+	testsEquality := strings.Contains(script, "==") || strings.Contains(script, "~=")
+	return slices.Contains(heuristic.Words(script), "if") &&
+		(testsEquality || slices.ContainsFunc(catalog.ScriptCommands(script), doesMore))
+}
+
+// scriptField matches the name of a field that is followed by an argument of the script.
+var scriptField = regexp.MustCompile(`['"](\w+)['"]\s*,\s*ARGV\[(\d+)\]`)
+
+// scriptFields returns the fields in which a script stores its arguments, which follow the key in args.
+func (b *funcBuilder) scriptFields(script string, args []ssa.Value) *ir.Lineage {
+	fields := &ir.Lineage{}
+	for _, m := range scriptField.FindAllStringSubmatch(script, -1) {
+		if i, err := strconv.Atoi(m[2]); err == nil && i < len(args) {
+			fields.AddField(m[1], b.deps.lineage(args[i]), 0)
+		}
+	}
+	return fields
 }
 
 // recordDrivers records the SQL drivers that pkg imports.

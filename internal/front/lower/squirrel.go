@@ -1,6 +1,7 @@
 package lower
 
 import (
+	"cmp"
 	"slices"
 	"strings"
 
@@ -18,21 +19,19 @@ import (
 // x).
 type squirrelQuery struct {
 	reader *queryReader
-	at     defs.Value // the context of the call being added
 	verb   string
 	table  []sqltext.Part
 	cols   []string
 	values [][]clausePart
-	// where holds the conditions, and suffixes the trailing clauses.
-	where, suffixes []clausePart
+	// options follow the verb, and colParams are the values within selected columns.
+	options   []string
+	colParams []*ir.Lineage
+	// source is the query whose rows an insert stores, or nil.
+	source *squirrelQuery
+	// joined holds the other tables of an update, and where the conditions.
+	prefixes, joined, where, suffixes []clausePart
 	// partial reports whether a clause may be missing.
 	partial bool
-}
-
-// clausePart is a piece of text with the values of its placeholders.
-type clausePart struct {
-	text   []sqltext.Part
-	params []*ir.Lineage
 }
 
 // squirrelToSQL returns the query whose ToSql or MustSql call produced v, or nil.
@@ -49,9 +48,7 @@ func (q *queryReader) squirrelToSQL(v ssa.Value) *squirrelQuery {
 func (q *queryReader) squirrelChain(links []link) *squirrelQuery {
 	s := &squirrelQuery{reader: q, partial: mayLackClause(links)}
 	for _, l := range slices.Backward(links[1:]) {
-		_, args := ssax.ReceiverAndArgs(l.call)
-		s.at = l.at
-		s.add(squirrelFunc(l.at.SSA.(*ssa.Call)), args)
+		s.add(squirrelFunc(l.at.SSA.(*ssa.Call)), l)
 	}
 	if s.verb == "" {
 		return nil
@@ -88,70 +85,83 @@ func squirrelFunc(c *ssa.Call) string {
 	return ""
 }
 
-func (s *squirrelQuery) add(name string, args []ssa.Value) {
+// add adds the clause of the call l.
+func (s *squirrelQuery) add(name string, l link) {
+	q, arg := s.reader, l.arg(0)
 	switch name {
 	case "Insert", "Replace", "Update", "Delete":
-		s.verb = strings.ToUpper(name)
-		s.table = s.reader.sqlText(s.at.With(args[0]))
+		s.verb, s.table = strings.ToUpper(name), q.sqlText(arg)
 	case "Select":
-		s.verb = "SELECT"
-		s.cols = s.names(args[0])
-	case "From", "Into", "Table":
-		s.table = s.reader.sqlText(s.at.With(args[0]))
+		if s.verb == "" {
+			s.verb, s.cols = "SELECT", q.names(arg)
+		} else if s.source = q.squirrelValue(arg, l.call); s.source == nil {
+			s.partial = true
+		}
+	case "From":
+		if s.verb == "UPDATE" {
+			s.joined = []clausePart{q.sqlOperand(arg)}
+		} else {
+			s.table = q.sqlText(arg)
+		}
+	case "Into", "Table":
+		s.table = q.sqlText(arg)
 	case "Columns":
-		s.cols = append(s.cols, s.names(args[0])...)
+		s.cols = append(s.cols, q.names(arg)...)
 	case "Column":
-		s.cols = append(s.cols, s.reader.knownText(s.at.With(args[0])))
+		column := s.condition(arg, l.arg(1))
+		s.cols, s.colParams = append(s.cols, column.String()), append(s.colParams, column.params...)
 	case "Values":
-		list, ok := sliceLiteral(args[0])
+		list, ok := q.listed(arg)
 		var row []clausePart
 		for _, v := range list {
-			row = append(row, s.value(v))
+			row = append(row, q.sqlValue(v))
 		}
 		s.values, s.partial = append(s.values, row), s.partial || !ok
 	case "Set":
-		s.set(args[0], args[1])
+		s.set(arg, q.sqlValue(l.arg(1)))
 	case "SetMap":
-		s.setMap(args[0])
+		s.setMap(arg)
 	case "Where":
-		s.where = append(s.where, s.condition(args[0], args[1:]))
-	case "Suffix":
-		s.suffixes = append(s.suffixes, s.clause(args[0], args[1:]))
-	case "Prefix", "PrefixExpr", "SuffixExpr", "Options":
-		s.partial = true
+		s.where = append(s.where, s.condition(arg, l.arg(1)))
+	case "Prefix", "PrefixExpr":
+		s.prefixes = append(s.prefixes, s.condition(arg, l.arg(1)))
+	case "Suffix", "SuffixExpr":
+		s.suffixes = append(s.suffixes, s.condition(arg, l.arg(1)))
+	case "Options":
+		s.options = append(s.options, q.names(arg)...)
+		s.partial = s.partial || slices.Contains(s.options, "")
 	}
 }
 
-func (s *squirrelQuery) set(column, value ssa.Value) {
-	s.cols = append(s.cols, s.reader.knownText(s.at.With(column)))
+func (s *squirrelQuery) set(column defs.Value, value clausePart) {
+	s.cols = append(s.cols, s.reader.knownText(column))
 	if len(s.values) == 0 {
 		s.values = [][]clausePart{nil}
 	}
-	s.values[0] = append(s.values[0], s.value(value))
+	s.values[0] = append(s.values[0], value)
 }
 
-func (s *squirrelQuery) setMap(v ssa.Value) {
-	pairs := s.reader.mapEntries(s.at.With(v))
+func (s *squirrelQuery) setMap(v defs.Value) {
+	pairs := s.reader.mapEntries(v)
 	s.partial = s.partial || len(pairs) == 0
 	for _, p := range pairs {
-		s.at = p.Value
-		s.set(p.Key.SSA, p.Value.SSA)
+		value, ok := s.reader.sqlExpression(p.Value)
+		if !ok {
+			value = sqlClause("?", s.reader.entryLineage(v, p))
+		}
+		s.set(p.Key, value)
 	}
 }
 
 // names returns the string constants in the slice v, or a single "" if the slice is
 // unknown.
-func (s *squirrelQuery) names(v ssa.Value) []string {
-	if r := s.reader.tracer.Trace(s.at.With(v)); len(r.Defs) == 1 {
-		v = r.Defs[0].SSA
-	}
-	list, ok := sliceLiteral(v)
+func (ix *funcIndex) names(v defs.Value) (out []string) {
+	list, ok := ix.listed(v)
 	if !ok {
 		return []string{""}
 	}
-	out := make([]string, len(list))
-	for i, x := range list {
-		out[i] = s.reader.knownText(s.at.With(x))
+	for _, x := range list {
+		out = append(out, ix.knownText(x))
 	}
 	return out
 }
@@ -164,78 +174,15 @@ func sliceLiteral(v ssa.Value) ([]ssa.Value, bool) {
 	return nil, ssax.IsNil(v)
 }
 
-// clause returns a SQL fragment with the values of its placeholders.
-func (s *squirrelQuery) clause(text ssa.Value, args []ssa.Value) clausePart {
-	out := clausePart{text: s.reader.sqlText(s.at.With(text))}
-	if len(args) > 0 {
-		list, ok := sliceLiteral(args[0])
-		for _, x := range list {
-			out.params = append(out.params, s.reader.lineage(s.at.With(x)))
-		}
-		s.partial = s.partial || !ok
+// condition translates the arguments of Where: a text with its values, a map or an expression.
+func (s *squirrelQuery) condition(v, args defs.Value) clausePart {
+	if t := ssax.Unbox(v.SSA).Type(); ssax.IsMap(t) {
+		return s.reader.mapCondition(v, catalog.Comparison(cmp.Or(ssax.TypeName(t), "Eq")))
 	}
-	return out
-}
-
-// condition translates the argument of Where: a string, a map such as sq.Eq{"id":
-// id}, or a list of conditions.
-func (s *squirrelQuery) condition(v ssa.Value, args []ssa.Value, enclosing ...ssa.Value) clausePart {
-	inner := stripConversions(v)
-	if ssax.IsString(inner.Type()) {
-		return s.clause(v, args)
+	if x, ok := s.reader.sqlExpression(v); ok {
+		return x
 	}
-	op := catalog.SquirrelOperator(ssax.TypeName(inner.Type()))
-	if list, ok := sliceLiteral(inner); ok && op == "" && !slices.Contains(enclosing, inner) {
-		out := clausePart{}
-		for _, x := range list {
-			out = out.and(s.condition(x, nil, append(enclosing, inner)...))
-		}
-		return out
-	}
-	pairs := s.reader.mapEntries(s.at.With(v))
-	if len(pairs) == 0 || op == "" {
-		return unknownClause()
-	}
-	out := clausePart{}
-	for _, p := range pairs {
-		out = out.and(sqlClause(s.reader.knownText(p.Key)+" "+op+" ?", s.reader.entryLineage(s.at.With(v), p)))
-	}
-	return out
-}
-
-// sqlClause returns a clause with a known text.
-func sqlClause(text string, params ...*ir.Lineage) clausePart {
-	return clausePart{[]sqltext.Part{sqltext.Text(text)}, params}
-}
-
-func unknownClause() clausePart { return clausePart{text: []sqltext.Part{sqltext.Hole()}} }
-
-// list appends the items to c: the first after start, and the others after separator.
-func (c *clausePart) list(start, separator string, items ...clausePart) {
-	for _, item := range items {
-		c.add(start, item)
-		start = separator
-	}
-}
-
-// add appends prefix and then x to c.
-func (c *clausePart) add(prefix string, x clausePart) {
-	c.write(prefix)
-	c.text, c.params = append(c.text, x.text...), append(c.params, x.params...)
-}
-
-func (c *clausePart) write(text string) {
-	if text != "" {
-		c.text = append(c.text, sqltext.Text(text))
-	}
-}
-
-func (c clausePart) and(x clausePart) clausePart {
-	if len(c.text) > 0 {
-		c.write(" AND ")
-	}
-	c.add("", x)
-	return c
+	return s.reader.fragment(v, args, defs.Value{})
 }
 
 func stripConversions(v ssa.Value) ssa.Value {
@@ -255,11 +202,20 @@ func stripConversions(v ssa.Value) ssa.Value {
 // statement returns the SQL text and the values of its placeholders.
 func (s *squirrelQuery) statement() ([]sqltext.Part, []*ir.Lineage) {
 	var out clausePart
+	out.list("", " ", s.prefixes...)
+	if len(s.prefixes) > 0 {
+		out.write(" ")
+	}
 	switch table := (clausePart{text: s.table}); s.verb {
 	case "INSERT", "REPLACE":
-		out.add(s.verb+" INTO ", table)
+		out.add(strings.Join(append([]string{s.verb}, s.options...), " ")+" INTO ", table)
 		if len(s.cols) > 0 && !slices.Contains(s.cols, "") {
 			out.write(" (" + strings.Join(s.cols, ", ") + ")")
+		}
+		if s.source != nil {
+			text, params := s.source.statement()
+			out.add(" ", clausePart{text, params})
+			break
 		}
 		out.write(" VALUES ")
 		for i, row := range s.values {
@@ -270,15 +226,15 @@ func (s *squirrelQuery) statement() ([]sqltext.Part, []*ir.Lineage) {
 	case "UPDATE":
 		out.add("UPDATE ", table)
 		for i, v := range slices.Concat(s.values...) {
-			column := sqlClause(s.cols[i])
-			if s.cols[i] == "" {
-				column = unknownClause()
-			}
-			out.add([]string{" SET ", ", "}[min(i, 1)], column)
-			out.add(" = ", v)
+			out.add([]string{" SET ", ", "}[min(i, 1)], v.assignedTo(s.cols[i]))
 		}
+		out.list(" FROM ", ", ", s.joined...)
 	default:
-		out.add(s.verb+" "+strings.Join(s.cols, ", ")+" FROM ", table)
+		out.params = append(out.params, s.colParams...)
+		out.write(s.verb + " " + strings.Join(s.cols, ", "))
+		if s.table != nil {
+			out.add(" FROM ", table)
+		}
 	}
 	out.list(" WHERE ", " AND ", s.where...)
 	out.list(" ", " ", s.suffixes...)
@@ -288,21 +244,27 @@ func (s *squirrelQuery) statement() ([]sqltext.Part, []*ir.Lineage) {
 	return out.text, out.params
 }
 
-// value returns the text of an sq.Expr, or else a placeholder.
-func (s *squirrelQuery) value(v ssa.Value) clausePart {
-	if x, ok := stripConversions(v).(*ssa.Call); ok && squirrelFunc(x) == "Expr" {
-		return s.clause(x.Call.Args[0], x.Call.Args[1:])
-	}
-	return sqlClause("?", s.reader.lineage(s.at.With(v)))
-}
-
-// squirrelInsert returns the query if a chain executes a squirrel insert builder
-// directly, or nil.
-func (q *queryReader) squirrelInsert(links []link) *squirrelQuery {
-	if e := links[0].entry; e.Symbol.Package != catalog.SquirrelPackage || e.Kind != catalog.Write || e.Op != catalog.Insert {
+// squirrelRun returns the query that the last call of a chain runs through squirrel, or nil.
+func (q *queryReader) squirrelRun(links []link) *squirrelQuery {
+	e, c := links[0].entry, links[0].call
+	switch {
+	case e.Symbol.Package != catalog.SquirrelPackage, e.Kind != catalog.Write && e.Kind != catalog.Read:
 		return nil
+	case e.Symbol.Type == "": // ExecWith(db, builder)
+		return q.squirrelValue(defs.Local(c.Args[len(c.Args)-1]), c)
 	}
 	return q.squirrelChain(links)
+}
+
+// squirrelValue returns the query of the builder v, which is an argument of c, or nil.
+func (q *queryReader) squirrelValue(v defs.Value, c *ssa.CallCommon) *squirrelQuery {
+	syntax, render := q.syntax.calls[c.Pos()], renderMethod(v.SSA.Type())
+	if syntax == nil || render == nil {
+		return nil
+	}
+	use := link{call: &ssa.CallCommon{Value: v.SSA, Method: render}, at: v, before: syntax.End()}
+	use.at.SSA = nil // it is no call of the chain
+	return q.squirrelChain(q.chainFrom(use))
 }
 
 // squirrelEffects returns the effects of executing s.
@@ -310,4 +272,19 @@ func squirrelEffects(base ir.Effect, s *squirrelQuery, method string) []ir.Effec
 	text, params := s.statement()
 	base.Data = ir.Operands{Params: params}
 	return classify.Statements(base, sqltext.Parse(text...), method)
+}
+
+func isSquirrelCall(v ssa.Value) bool {
+	call, ok := v.(*ssa.Call)
+	return ok && call != nil && squirrelFunc(call) != ""
+}
+
+// squirrelColumns returns the columns that a chain passes to squirrel's Select, or nil.
+func (ix *funcIndex) squirrelColumns(links []link) []string {
+	for _, l := range links {
+		if isSquirrelCall(l.at.SSA) && ssax.CalleeName(l.call) == "Select" {
+			return sqltext.ParseText("SELECT " + strings.Join(ix.names(l.arg(0)), ", ") + " FROM t")[0].Selected
+		}
+	}
+	return nil
 }

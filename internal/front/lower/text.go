@@ -6,6 +6,7 @@ import (
 	"go/token"
 	"go/types"
 	"path/filepath"
+	"regexp"
 	"slices"
 	"strconv"
 	"strings"
@@ -106,13 +107,28 @@ func (ev *textEvaluator) text(v defs.Value) ir.Text {
 	case len(texts) == 1:
 		return texts[0]
 	case ev.sql && r.Location == "" && !v.Shared && !slices.ContainsFunc(r.Defs, func(d defs.Value) bool { return d.Shared }):
-		return fullestVariant(texts)
+		best := fullestVariant(texts)
+		ev.omitsStatement = ev.omitsStatement || slices.ContainsFunc(texts, func(t ir.Text) bool {
+			return verbOf(t) != verbOf(best)
+		})
+		return best
 	}
 	return ir.Text{{Unknown: true, Location: r.Location}}
 }
 
-// fullestVariant returns the first text that starts with a word, or the longest
-// one that extends it.
+// verbOf returns the first word of t if that is a statement, or "".
+func verbOf(t ir.Text) string {
+	if !looksLikeSQL(t.SQL()) {
+		return ""
+	}
+	return strings.ToUpper(strings.Fields(t.String())[0])
+}
+
+// arithmetic matches the assignment of a sum or difference.
+var arithmetic = regexp.MustCompile(`=\s*[\w."]+\s*[-+][^->]`)
+
+// fullestVariant returns the first text that adds to a column or else starts with a word, or the
+// longest one that extends it.
 func fullestVariant(texts []ir.Text) ir.Text {
 	i := slices.IndexFunc(texts, func(t ir.Text) bool {
 		return len(t) > 0 && !t[0].Unknown && strings.ContainsFunc(t[0].Value, unicode.IsLetter)
@@ -120,7 +136,7 @@ func fullestVariant(texts []ir.Text) ir.Text {
 	if i < 0 {
 		return ir.UnknownText()
 	}
-	best := texts[i]
+	best := texts[max(i, slices.IndexFunc(texts, func(t ir.Text) bool { return arithmetic.MatchString(t.String()) }))]
 	for _, t := range texts {
 		if strings.HasPrefix(t.String(), best.String()) {
 			best = t
@@ -180,6 +196,12 @@ func (ev *textEvaluator) call(at defs.Value, c *ssa.CallCommon) ir.Text {
 		return ev.written(at, c.Args[0])
 	case name == "strings.Join" && ev.sql:
 		return ev.joined(at.With(c.Args[0]), ev.text(at.With(c.Args[1])))
+	case name == "strconv.Itoa" && ev.sql:
+		return ir.Text{{Unknown: true, Value: "%d"}}
+	case strings.HasSuffix(name, ".Identifier).Sanitize") && ev.sql:
+		return ev.joined(at.With(c.Args[0]), ir.ConstText("."))
+	case ev.sql && ev.entries.of(c).IsIn(catalog.NameBinders):
+		return ev.text(at.With(c.Args[len(c.Args)-2]))
 	case catalog.CopyRenderers.Has(name) && ev.sql:
 		last := len(c.Args) - 1
 		return ev.insertText(ev.text(at.With(c.Args[last-1])), at.With(c.Args[last]))
@@ -193,7 +215,7 @@ func (ev *textEvaluator) call(at defs.Value, c *ssa.CallCommon) ir.Text {
 	case name == "strings.TrimSpace", strings.HasSuffix(name, "/aws.String"),
 		ev.sql && (name == "strings.Replace" || name == "strings.ReplaceAll" || strings.HasSuffix(name, "/sqlx.In")):
 		return ev.text(at.With(c.Args[0]))
-	case ssax.CalleeName(c) == "Rebind" && len(c.Args) > 0:
+	case ssax.CalleeName(c) == "Rebind" && len(c.Args) > 0, strings.HasSuffix(name, "/sql.Selector).C"):
 		return ev.text(at.With(c.Args[len(c.Args)-1]))
 	}
 	return ir.UnknownText()

@@ -282,6 +282,9 @@ func OutputSources(e *catalog.Entry) ir.Sources {
 	case catalog.Receive, catalog.Verify:
 		return ir.FromMessage
 	}
+	if e.IsIn(catalog.EntityLoaders) {
+		return ir.FromStored
+	}
 	return 0
 }
 

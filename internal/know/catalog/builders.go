@@ -48,12 +48,17 @@ func EntSetter(method string) (field string, replaces, ok bool) {
 }
 
 var (
-	squirrelOperators  = map[string]string{"Eq": "=", "NotEq": "<>", "Lt": "<", "LtOrEq": "<=", "Gt": ">", "GtOrEq": ">=", "Like": "LIKE", "ILike": "LIKE"}
+	comparisons = map[string]string{
+		"eq": "=", "neq": "<>", "noteq": "<>", "lt": "<", "lte": "<=", "ltoreq": "<=", "gt": ">", "gte": ">=",
+		"gtoreq": ">=", "like": "LIKE", "ilike": "LIKE",
+	}
 	sqlBoilerOperators = map[string]string{"EQ": "=", "NEQ": "<>", "LT": "<", "LTE": "<=", "GT": ">", "GTE": ">="}
 )
 
-// SquirrelOperator returns the SQL operator of the condition type with the given name, or "".
-func SquirrelOperator(typeName string) string { return squirrelOperators[typeName] }
+// Comparison returns the SQL operator that a type or function of squirrel, GORM or ent is named after, or "".
+func Comparison(name string) string {
+	return comparisons[strings.ToLower(strings.TrimPrefix(name, "Field"))]
+}
 
 // SQLBoilerOperator returns the SQL operator of a method of a generated column, or "".
 func SQLBoilerOperator(method string) string { return sqlBoilerOperators[method] }

@@ -24,6 +24,8 @@ type Command struct {
 	Kind Kind
 	// Op is how the command changes a record, or "".
 	Op Op
+	// Layout says what its operands are, or is "".
+	Layout Layout
 	// Expires reports whether it lets a key expire.
 	Expires bool
 	// Contents reports whether it returns what a key holds.
@@ -31,6 +33,17 @@ type Command struct {
 	// HasOptions reports whether an operand may be an option, such as NX, rather than data.
 	HasOptions bool
 }
+
+// A Layout says what follows the key of a command.
+type Layout string
+
+// The layouts, which commands.yaml explains.
+const (
+	OneValue   Layout = "value"
+	FieldPairs Layout = "fields"
+	SetMembers Layout = "members"
+	KeyPairs   Layout = "keys"
+)
 
 var commands = sync.OnceValue(func() map[string]Command {
 	p, all := &problems{file: "commands.yaml"}, map[string]Command{}
@@ -44,6 +57,8 @@ var commands = sync.OnceValue(func() map[string]Command {
 				c.Contents = true
 			case group.key == "options":
 				c.HasOptions = true
+			case slices.Contains([]Layout{OneValue, FieldPairs, SetMembers, KeyPairs}, Layout(group.key)):
+				c.Layout = Layout(group.key)
 			case slices.Contains(kinds, group.key):
 				c.Kind = Kind(group.key)
 			default:

@@ -79,6 +79,26 @@ const (
 	DocumentPairFields    List = "document-pair-fields"   // belong to a MongoDB key-value pair, not to its document
 	ExcludingOperators    List = "excluding-operators"    // are the MongoDB operators that exclude values by order or inequality
 	NegatingOperators     List = "negating-operators"     // are those that negate a test
+	ExpressionTypes       List = "expression-types"       // hold SQL rather than data
+	ExpressionMethods     List = "expression-methods"     // let a type of the module render SQL
+	ExpressionFuncs       List = "expression-funcs"       // make an expression of a text and its arguments
+	MutableBuilders       List = "mutable-builders"       // are the libraries whose builders change in place
+	ColumnSetters         List = "column-setters"         // take a column, and then the SQL of its value
+	ClauseTakers          List = "clause-takers"          // take clauses or assignments as values
+	EntityLoaders         List = "entity-loaders"         // load their entity, although they are no reads
+	QueryOptions          List = "query-options"          // may precede the arguments of a statement
+	NameBinders           List = "name-binders"           // resolve named placeholders before a statement runs
+	AddingOperators       List = "adding-operators"       // are the MongoDB updates that compute from the old value
+	AddingExpressions     List = "adding-expressions"     // do so in a pipeline
+	ChoosingExpressions   List = "choosing-expressions"   // let a pipeline keep the old value
+	SettlingOperators     List = "settling-operators"     // are the MongoDB updates that can be repeated
+	WritingCommands       List = "writing-commands"       // make a MongoDB command or aggregation write
+	WritingBuilders       List = "writing-builders"       // are the types of query that write within a WITH clause
+	SavepointSetters      List = "savepoint-setters"      // may set a savepoint, although they begin no transaction
+	RowScanners           List = "row-scanners"           // are the methods that fail if their statement returns no row
+	BatchQueuers          List = "batch-queuers"          // add a statement to a batch, which runs when it is sent
+	PanickingWrites       List = "panicking-writes"       // panic if they fail
+	SessionScopes         List = "session-scopes"         // run a callback in a new session
 	CommandSenders        List = "command-senders"        // are the methods of Redis clients that take a command as an argument
 )
 

@@ -71,7 +71,56 @@ document-keys: [_key, _id]
 document-pair-fields: [Key, Value]
 excluding-operators: ["$lt...", "$gt...", "$nin", "$ne"]
 negating-operators: ["$ne", "$nin", "$not"]
-command-senders: [Do, DoContext, DoWithTimeout, Send]
+expression-types:
+  - gorm.io/gorm.DB
+  - gorm.io/gorm/clause....
+  - gorm.io/datatypes.JSONSetExpression
+  - github.com/jinzhu/gorm.SqlExpr
+  - github.com/Masterminds/squirrel....
+  - github.com/uptrace/bun.SelectQuery
+  - github.com/uptrace/bun.RawQuery
+  - github.com/uptrace/bun/schema.QueryWithArgs
+  - github.com/uptrace/bun/schema.Ident
+  - github.com/uptrace/bun/schema.Name
+  - github.com/uptrace/bun/schema.Safe
+  - github.com/doug-martin/goqu/v9/exp.LiteralExpression
+  - github.com/doug-martin/goqu/v9/exp.SQLFunctionExpression
+  - github.com/doug-martin/goqu/v9/exp.CaseExpression
+  - github.com/go-pg/pg/v10/orm.SafeQueryAppender
+  - github.com/go-pg/pg/v10/types.Ident
+  - github.com/go-pg/pg/v10/types.Safe
+  - entgo.io/ent/dialect/sql.Querier
+  - entgo.io/ent/dialect/sql.Predicate
+expression-methods: [GormValue, ToSql, AppendQuery]
+expression-funcs: [Expr, ExprP, SafeQuery, L, Literal, Raw]
+mutable-builders: [bun, go-pg]
+column-setters: [bun.SetColumn, bun.Value]
+clause-takers: [gorm.Clauses, gorm.G, gorm.Set]
+entity-loaders: [gorm.FirstOrCreate, gorm.FindInBatches, gorm.ScanRows]
+query-options: [QueryExecMode, QuerySimpleProtocol, QueryResultFormats...]
+name-binders: [sqlx.Named, sqlx.BindNamed]
+adding-operators: ["$inc", "$mul", "$pop"]
+adding-expressions: ["$add", "$sum", "$subtract", "$multiply", "$divide", "$concat..."]
+choosing-expressions: ["$cond", "$switch", "$max", "$min"]
+settling-operators:
+  - "$set"
+  - "$setOnInsert"
+  - "$addFields"
+  - "$unset"
+  - "$min"
+  - "$max"
+  - "$currentDate"
+  - "$rename"
+  - "$addToSet"
+  - "$pull..."
+writing-commands: [insert, update, findAndModify, bulkWrite, "$merge", "$out"]
+writing-builders: [InsertQuery, UpdateQuery, MergeQuery, RawQuery]
+savepoint-setters: [gorm.SavePoint, gorm.CreateInBatches]
+row-scanners: [QueryRow..., Get, GetContext, Scan, ScanContext]
+batch-queuers: [pgx.Queue]
+panicking-writes: [sqlx.Must..., ent-builders.ExecX, ent-builders.SaveX]
+session-scopes: [mongo-driver.UseSession...]
+command-senders: [Do, DoContext, DoWithTimeout, Send, Process]
 
 # Libraries without an effect on a database or broker.
 error-constructors:

@@ -106,8 +106,27 @@ func DriverReturning(importPath, typeName string) string {
 		return "github.com/jackc/pgx/v4/pgxpool.Pool"
 	}
 	module := strings.TrimSuffix(importPath, "/pgconn")
-	if strings.TrimRight(module, "0123456789") == "github.com/jackc/pgx/v" && oneOf(typeName, "CommandTag", "Rows", "Row") {
+	if strings.TrimRight(module, "0123456789") == "github.com/jackc/pgx/v" &&
+		oneOf(typeName, "CommandTag", "Rows", "Row", "CopyFromSource") {
 		return module + "/pgxpool.Pool"
 	}
 	return ""
+}
+
+// IsIn reports whether a list has the function of e as "library.Name". e may be nil.
+func (e *Entry) IsIn(l List) bool { return e != nil && l.Has(e.Library+"."+e.Symbol.Name) }
+
+// RunsHook reports whether the write e calls the method of its model that has the given name.
+func (e *Entry) RunsHook(method string) bool {
+	switch {
+	case e.Library != "gorm", !GormHooks.Has(method), strings.HasPrefix(e.Symbol.Name, "UpdateColumn"):
+		return false
+	case strings.HasSuffix(method, "Delete"):
+		return e.Op == Delete
+	case strings.HasSuffix(method, "Create"):
+		return e.Op != Update && e.Op != Delete
+	case strings.HasSuffix(method, "Update"):
+		return e.Op == Update || e.Op == Save
+	}
+	return e.Op != Delete
 }

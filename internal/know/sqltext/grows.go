@@ -12,6 +12,12 @@ func (r *reader) addsToColumn(s span, own string, depth int) bool {
 	if _, ok := r.delta(s, own); ok {
 		return true
 	}
+	if op := r.find(s, "||"); op < s.hi && r.own(span{s.lo, op}, own) {
+		return oneOf(r.at(op+1).up, "ARRAY", "JSONB_BUILD_ARRAY")
+	}
+	if depth > 0 && r.is(s.lo, "CASE") && r.is(s.hi-1, "END") {
+		return r.addsInEachCase(span{s.lo + 1, s.hi - 1}, own, depth-1)
+	}
 	if depth == 0 || r.at(s.lo).kind != isWord || !r.isCall(s) {
 		return false
 	}
@@ -23,6 +29,17 @@ func (r *reader) addsToColumn(s span, own string, depth int) bool {
 		return slices.ContainsFunc(args, func(a span) bool { return r.addsToColumn(a, own, depth-1) })
 	}
 	return false
+}
+
+// addsInEachCase is like addsToColumn for the inside of a CASE. A branch that does not add may be a guard.
+func (r *reader) addsInEachCase(s span, own string, depth int) (adds bool) {
+	for at := r.find(s, "THEN"); at < s.hi; at = r.find(span{at + 1, s.hi}, "THEN", "ELSE") {
+		end := r.find(span{at + 1, s.hi}, "WHEN", "ELSE")
+		if adds = r.addsToColumn(span{at + 1, end}, own, depth); !adds {
+			break
+		}
+	}
+	return adds
 }
 
 // appends reports whether s extends the text or array in the column own. An operand that

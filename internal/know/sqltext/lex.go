@@ -65,6 +65,9 @@ func (l *lexer) step() {
 		if closed {
 			l.pos++
 		}
+	case strings.HasPrefix(rest, "$"+string(valueGap)): // $%d, whose number is computed
+		l.out = append(l.out, token{kind: isParam, up: "$", off: l.pos})
+		l.pos += len("$" + string(valueGap))
 	case c == '$' && (len(rest) == 1 || rest[1] < '0' || rest[1] > '9'):
 		l.dollar(rest)
 	case c == '#' && l.hashComment(rest):

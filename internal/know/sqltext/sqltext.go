@@ -88,6 +88,8 @@ type Column struct {
 	Ref string
 	// Successor reports whether a delta adds exactly 1.
 	Successor bool
+	// Subtracts reports whether a delta has a minus sign and no plus.
+	Subtracts bool
 	// Settles reports whether an expression builds on no earlier assignment of itself: it reads
 	// no column, or merges keys into a JSON object.
 	Settles bool

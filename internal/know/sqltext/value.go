@@ -23,12 +23,15 @@ func (r *reader) value(s span, own string) Column {
 		l := r.leaves(rest)
 		c := l.source()
 		successor := l.only() == "1" && r.find(s, "-", "*", "/") == s.hi
-		return Column{From: FromDelta, Param: c.Param, ParamName: c.ParamName, Literal: l.only(), Successor: successor}
+		return Column{
+			From: FromDelta, Param: c.Param, ParamName: c.ParamName, Literal: l.only(),
+			Successor: successor, Subtracts: r.subtracts(s),
+		}
 	}
 	l := r.leaves(s)
 	c := l.source()
 	if own != "" && r.addsToColumn(s, own, limit.SQLNesting.Max()) {
-		return Column{From: FromDelta, Param: c.Param, ParamName: c.ParamName}
+		return Column{From: FromDelta, Param: c.Param, ParamName: c.ParamName, Subtracts: r.subtracts(s)}
 	}
 	if c.From == FromExpr && c.Ref == "" {
 		c.Ref = r.outerOperation(s)
@@ -42,6 +45,17 @@ func (r *reader) value(s span, own string) Column {
 	readsNoRow := len(l.cols) == 0 && !l.query && !l.gap
 	c.Settles = c.From == FromExpr && (readsNoRow || r.mergesObjects(s))
 	return c
+}
+
+// subtracts computes Column.Subtracts.
+func (r *reader) subtracts(s span) (minus bool) {
+	for _, tok := range r.toks[s.lo:s.hi] {
+		if tok.up == "+" {
+			return false
+		}
+		minus = minus || tok.up == "-"
+	}
+	return minus
 }
 
 // mergesObjects reports whether s applies || to a JSON object, as its default shows in

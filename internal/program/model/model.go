@@ -23,8 +23,9 @@ type Program struct {
 	Values   *valueflow.Graph
 	Store    *store.Model
 
-	orderedTopics func() map[string]string
-	shared        sync.Map // see Shared
+	orderedTopics  func() map[string]string
+	belowSavepoint func() map[*ir.Node]bool
+	shared         sync.Map // see Shared
 }
 
 // Build runs the stages that follow linking.
@@ -36,6 +37,7 @@ func Build(prog *ir.Program, linker *callgraph.Linker, opts summary.Options) *Pr
 	p.Values.Seal()
 	p.Store = store.NewModel(prog)
 	p.orderedTopics = sync.OnceValue(p.findOrderedTopics)
+	p.belowSavepoint = sync.OnceValue(p.findBelowSavepoint)
 	return p
 }
 

@@ -121,6 +121,9 @@ func includes(all, some []string) bool {
 // mayInsertNothing reports whether a query decides if s adds a row. A subquery that only supplies
 // the value of a column does not.
 func mayInsertNothing(s *sqltext.Statement) bool {
+	if len(s.Tables) == 2 && len(s.Consulted) == 0 && len(s.Compared) == 1 && selectsByID(s.Compared[0]) {
+		return false // it copies from a row of another table, which a redelivery finds again
+	}
 	subqueries := 0
 	for _, c := range s.Set {
 		subqueries += ir.Btoi(c.From == sqltext.FromExpr && c.Ref == "select")

@@ -11,6 +11,78 @@ import (
 	"github.com/deliverylint/deliverylint/internal/know/sqltext"
 )
 
+// A Filter is the condition of a read or write, in one form for SQL, query builders and documents.
+type Filter struct {
+	Comparisons []Comparison
+	// Names lists the columns of all comparisons, and the other names within documents.
+	Names []string
+	// Unread counts the clauses that were not understood.
+	Unread int
+}
+
+// A Comparison compares a column with a value, which is nil if the program does not supply it.
+type Comparison struct {
+	sqltext.Column
+	Value *ir.Lineage
+	// Implied reports whether the column is only named, as by a field of a struct, and taken to equal its value.
+	Implied bool
+}
+
+// FilterOf returns the condition of e, including that under which an upsert updates.
+func FilterOf(e *ir.Effect) Filter {
+	var f Filter
+	compared, lineage := Conditions(e)
+	f.addSQL(compared, lineage)
+	f.addClauses(e)
+	return f
+}
+
+func (f *Filter) addSQL(compared []sqltext.Column, lineage func(sqltext.Column) *ir.Lineage) {
+	for _, c := range compared {
+		f.Comparisons, f.Names = append(f.Comparisons, Comparison{Column: c, Value: lineage(c)}),
+			append(f.Names, c.Name)
+	}
+}
+
+// addClauses adds the conditions that are no part of the statement of e.
+func (f *Filter) addClauses(e *ir.Effect) {
+	for _, clause := range e.Data.Clauses {
+		switch {
+		case clause.Kind == ir.ConflictCondition:
+			compared := parseCondition(clause.Text)
+			f.addSQL(compared, clause.LineageOf)
+			f.Unread += ir.Btoi(len(compared) == 0)
+		case clause.Kind == "where" && clause.Text == "":
+			f.addDocument(clause)
+		}
+	}
+}
+
+// addDocument adds the conditions of a document, map or struct.
+func (f *Filter) addDocument(clause ir.Clause) {
+	f.Names = append(f.Names, clause.Keys...)
+	f.Unread += ir.Btoi(len(clause.Keys) == 0)
+	for _, t := range clause.Tests {
+		f.Comparisons = append(f.Comparisons, Comparison{Column: t.Column(), Value: t.Operand})
+	}
+	if len(clause.Tests) > 0 {
+		return
+	}
+	for _, key := range clause.Keys {
+		c := Comparison{sqltext.Column{Name: key, Op: "=", From: sqltext.FromParam}, clause.Filter.Field(key), true}
+		if len(clause.Keys) == 1 && len(clause.Params) == 1 {
+			c.Value = clause.Params[0]
+		}
+		f.Comparisons = append(f.Comparisons, c)
+	}
+}
+
+// parseCondition returns the comparisons of a condition, which may refer to the row that an upsert proposes.
+func parseCondition(text string) []sqltext.Column {
+	const upsert = "INSERT INTO t (id) VALUES (1) ON CONFLICT (id) DO UPDATE SET id = 1 WHERE "
+	return sqltext.ParseText(upsert + text)[0].ConflictCompared
+}
+
 // A Condition is a comparison that a row must pass to be overwritten. It has the same form for
 // SQL, query builders, document filters and condition expressions.
 type Condition struct {
@@ -31,20 +103,19 @@ func (o *Overwrite) Conditions() (out []Condition) {
 		}
 	}
 	data := &o.effect.Data
-	for _, clause := range data.Clauses {
-		switch clause.Kind {
-		case "where":
-			for _, t := range clause.Tests {
-				out = append(out, o.condition(t.Column(), t.Operand))
-			}
-		case ir.ConflictCondition:
-			out = append(out, o.parseConditions(clause.Text, nil)...)
+	var rest Filter
+	rest.addClauses(o.effect)
+	for _, c := range rest.Comparisons {
+		if !c.Implied {
+			out = append(out, o.condition(c.Column, c.Value))
 		}
 	}
 	if data.InRequest && slices.Contains(o.Keys, RequestCondition) {
 		for _, text := range o.resolver.Consts(data.Whole.Field(catalog.RequestCondition)) {
 			text = absentAttribute.ReplaceAllString(strings.ReplaceAll(text, "#", ""), "")
-			out = append(out, o.parseConditions(text, data.Whole.Field(catalog.RequestValues))...)
+			for _, c := range parseCondition(text) {
+				out = append(out, o.condition(c, data.Whole.Field(catalog.RequestValues).Column(":"+c.ParamName)))
+			}
 		}
 	}
 	return out
@@ -67,14 +138,6 @@ func hasConflictCondition(e *ir.Effect) bool {
 
 // absentAttribute matches an alternative that admits an item without an attribute, which has no value to protect.
 var absentAttribute = regexp.MustCompile(`(?i)` + catalog.AttributeAbsent + `\s*\([^()]*\)\s*OR\b|\bOR\s+` + catalog.AttributeAbsent + `\s*\([^()]*\)`)
-
-// parseConditions reads a condition whose placeholders stand for parts of values.
-func (o *Overwrite) parseConditions(text string, values *ir.Lineage) (out []Condition) {
-	for _, c := range sqltext.ParseText("INSERT INTO t (id) VALUES (1) ON CONFLICT (id) DO UPDATE SET id = 1 WHERE " + text)[0].ConflictCompared {
-		out = append(out, o.condition(c, values.Column(":"+c.ParamName)))
-	}
-	return out
-}
 
 func (o *Overwrite) condition(c sqltext.Column, operand *ir.Lineage) Condition {
 	switch c.From {

@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"github.com/deliverylint/deliverylint/internal/ir"
+	"github.com/deliverylint/deliverylint/internal/ir/classify"
 	"github.com/deliverylint/deliverylint/internal/know/catalog"
 	"github.com/deliverylint/deliverylint/internal/know/heuristic"
 	"github.com/deliverylint/deliverylint/internal/know/sqltext"
@@ -20,8 +21,14 @@ func addsToColumn(d *ir.Delta, e *ir.Effect, column string) bool {
 // storedDeltas returns the deltas that an ORM or document write stores back into
 // the fields that they were computed from.
 func storedDeltas(e *ir.Effect, a Resolver) []*ir.Delta {
-	out := slices.DeleteFunc(slices.Clone(a.Sums(e.Data.Whole)), func(d *ir.Delta) bool { return d.Indirect || len(e.Data.Operators) > 0 })
-	if len(out) > 0 { // a sum such as order.Amount + fee may end up in another field
+	isSetField := func(name string) bool { return strings.HasPrefix(name, "$set.") }
+	setsStruct := slices.Contains(e.Data.Operators, "$set") &&
+		!slices.ContainsFunc(e.Data.Whole.FieldNames(), isSetField)
+	var out []*ir.Delta
+	if len(e.Data.Operators) == 0 || setsStruct {
+		out = slices.DeleteFunc(slices.Clone(a.Sums(e.Data.Whole)), func(d *ir.Delta) bool { return d.Indirect })
+	}
+	if len(out) > 0 && !setsStruct { // a sum such as order.Amount + fee may end up in another field
 		parts, _ := a.Parts(e.Data.Whole)
 		out = slices.DeleteFunc(out, func(d *ir.Delta) bool {
 			return len(parts) > 0 && !slices.ContainsFunc(parts, func(part valueflow.Assignment) bool { return mayHold(part, d.Field) })
@@ -41,8 +48,14 @@ func storedDeltas(e *ir.Effect, a Resolver) []*ir.Delta {
 		add(name, e.Data.Whole)
 	}
 	for _, c := range e.Data.Clauses {
-		if c.Kind == "set" && len(c.Params) == 1 {
-			add(strings.TrimRight(c.Text, " =?"), c.Params[0])
+		switch {
+		case c.Kind != "set" && c.Kind != classify.ConflictUpdate:
+		case strings.Contains(c.Text, "="):
+			for _, set := range sqltext.ParseText("UPDATE t SET " + c.Text)[0].Set {
+				add(set.Name, c.LineageOf(set))
+			}
+		case len(c.Params) == 1:
+			add(c.Text, c.Params[0])
 		}
 	}
 	return out

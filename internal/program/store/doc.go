@@ -16,6 +16,7 @@
 //
 // # Soundness
 //
+// A write is idempotent only if all of it was read; see [ir.Operands.Unread].
 // A nil Repeat or Overwrite can mean that the statement, the schema or an operand
 // is unknown; it does not prove that the write is safe. The schema in the source
 // tree is assumed to be the deployed one. Triggers are not modeled, and stored

@@ -5,15 +5,18 @@ import (
 	"strings"
 
 	"github.com/deliverylint/deliverylint/internal/ir"
+	"github.com/deliverylint/deliverylint/internal/ir/classify"
 	"github.com/deliverylint/deliverylint/internal/know/catalog"
 	"github.com/deliverylint/deliverylint/internal/know/heuristic"
+	"github.com/deliverylint/deliverylint/internal/know/sqltext"
 	"github.com/deliverylint/deliverylint/internal/program/valueflow"
 )
 
 // documentOverwrite returns the overwrite performed by a $set update document, or
 // nil.
 func documentOverwrite(e *ir.Effect, a FieldResolver) *Overwrite {
-	if !slices.Contains(e.Data.Operators, "$set") {
+	letsDocumentDecide := slices.ContainsFunc(e.Data.Assigned, catalog.ChoosingExpressions.Has)
+	if !slices.Contains(e.Data.Operators, "$set") || letsDocumentDecide {
 		return nil
 	}
 	from, consts := a.Sources(e.Data.Whole), a.Consts(e.Data.Whole)
@@ -78,20 +81,17 @@ func entityOverwrite(e *ir.Effect, a FieldResolver) *Overwrite {
 	out := &Overwrite{Keys: keys, lineage: e.LineageOf, Loaded: whole.Has(ir.FromStored), Upsert: e.Op != catalog.Update}
 	sums := a.Sums(value)
 	for _, x := range parts {
-		if slices.ContainsFunc(sums, func(s *ir.Delta) bool { return s.Field == x.Name }) || e.Data.Many && (x.At == nil || x.At.Initializes) {
-			continue // of several, only those that were there are told apart
+		if slices.ContainsFunc(sums, func(s *ir.Delta) bool { return s.Field == x.Name }) {
+			continue
 		}
 		if e.SetsExpression(x.Name) || strings.HasPrefix(x.Name, "R.") {
 			continue // R holds related rows of sqlboiler's, which have updates of their own
 		}
-		holdsField := func(column string) bool {
-			return heuristic.FieldMatchesColumn(x.Name, column) || e.Entity != nil && entityFields(e.Entity, []string{column})[0] == x.Name
+		if writesField(e, x.Name) {
+			out.Sets = append(out.Sets, x)
 		}
-		if len(e.Data.Only) > 0 && !slices.ContainsFunc(e.Data.Only, holdsField) || slices.ContainsFunc(e.Data.Except, holdsField) {
-			continue
-		}
-		out.Sets = append(out.Sets, x)
 	}
+	out.Sets = withConflictValues(out.Sets, e, a)
 	if len(parts) == 0 && whole&(ir.FromMessage|ir.FromStored) == ir.FromMessage {
 		out.Sets = []valueflow.Assignment{{From: whole}}
 	}
@@ -104,6 +104,38 @@ func entityOverwrite(e *ir.Effect, a FieldResolver) *Overwrite {
 		out.Compared, out.lineage = s.Compared, lineage
 	}
 	return out
+}
+
+// writesField reports whether the lists of columns that e includes and omits admit a field of its entity.
+func writesField(e *ir.Effect, field string) bool {
+	holdsField := func(column string) bool {
+		return heuristic.FieldMatchesColumn(field, column) ||
+			e.Entity != nil && entityFields(e.Entity, []string{column})[0] == field
+	}
+	isIncluded := len(e.Data.Only) == 0 || slices.ContainsFunc(e.Data.Only, holdsField)
+	return isIncluded && !slices.ContainsFunc(e.Data.Except, holdsField)
+}
+
+// withConflictValues returns the assignments of an upserted entity, with the values that its conflict
+// clause has for an existing row.
+func withConflictValues(sets []valueflow.Assignment, e *ir.Effect, a FieldResolver) []valueflow.Assignment {
+	for _, clause := range e.Data.Clauses {
+		if clause.Kind != classify.ConflictUpdate {
+			continue
+		}
+		for _, c := range sqltext.ParseText("UPDATE t SET " + clause.Text)[0].Set {
+			if c.From == sqltext.FromExcluded {
+				continue
+			}
+			sets = slices.DeleteFunc(sets, func(x valueflow.Assignment) bool {
+				return catalog.SameName(x.Name, c.Name)
+			})
+			if set := columnAssignment(c, clause.LineageOf, a); set != nil {
+				sets = append(sets, *set)
+			}
+		}
+	}
+	return sets
 }
 
 // savesNewRow reports whether e saves a struct whose primary key is unset,

@@ -2,6 +2,7 @@ package store
 
 import (
 	"cmp"
+	"reflect"
 	"slices"
 	"strings"
 
@@ -44,6 +45,8 @@ type Repeat struct {
 	Table, Column string
 	// Counts reports whether the statement adds a constant, as in n = n + 1, rather than an amount.
 	Counts bool
+	// Subtracts reports whether it takes from the column instead.
+	Subtracts bool
 	// Despite is what an insert does about duplicates, in vain because it lacks a unique key.
 	Despite Precaution
 }
@@ -68,7 +71,7 @@ func addition(e *ir.Effect, c sqltext.Column, a Resolver) *Repeat {
 	if operand := addend(e, c); operand != nil {
 		counts = counts || a.Sources(operand) == ir.FromConst
 	}
-	return &Repeat{Kind: RepeatAdd, Column: c.Name, Counts: counts}
+	return &Repeat{Kind: RepeatAdd, Column: c.Name, Counts: counts, Subtracts: c.Subtracts}
 }
 
 // addend returns the argument that e adds to column c, or nil if it is not known.
@@ -105,7 +108,13 @@ func (p *Model) RepeatOf(e *ir.Effect, a Resolver) (*Repeat, verdict.Reason) {
 	}
 	out, why := p.classifyRepeat(e, a)
 	if out == nil {
+		if field := newAssociation(e, a); field != "" && why.Code == verdict.Idempotent {
+			why = verdict.ValueUnresolved.With("the keys of " + field)
+		}
 		return nil, doubtInferred(e, why)
+	}
+	if e.Auxiliary.Kind == ir.LabelTransient && (out.Kind != RepeatAdd || out.Counts) {
+		return nil, AuxiliaryReason(e) // a rate limit or a cache; an amount makes it a total
 	}
 	if e.Auxiliary.Kind == ir.LabelAnnotated && out.Kind == RepeatInsert {
 		return nil, AuxiliaryReason(e)
@@ -121,9 +130,12 @@ func (p *Model) RepeatOf(e *ir.Effect, a Resolver) (*Repeat, verdict.Reason) {
 	return out, verdict.Reason{}
 }
 
-// doubtInferred returns why, unless that calls an inferred or partly declared write safe.
+// doubtInferred returns why, unless that calls an inferred, partly read or partly declared write safe.
 // A name or op tells an update from an insert, but not whether the update adds to the old value.
 func doubtInferred(e *ir.Effect, why verdict.Reason) verdict.Reason {
+	if e.Data.Unread != "" && (why.IsSafe() || why.Code == verdict.SQLUnresolved) {
+		return verdict.ValueUnresolved.With(e.Data.Unread)
+	}
 	if e.Incomplete && (why.IsSafe() || why.Code == verdict.SQLUnresolved) {
 		return verdict.DeclaredPartly.With(e.Table)
 	}
@@ -154,7 +166,15 @@ func (p *Model) classifyRepeat(e *ir.Effect, a Resolver) (*Repeat, verdict.Reaso
 		case sqltext.VerbSelect: // each write in its WITH clause is an effect of its own
 			return nil, verdict.Idempotent.Reason()
 		case sqltext.VerbUpdate:
-			return updateRepeat(e, s, a)
+			r, why := updateRepeat(e, s, a)
+			if r == nil && e.Statement == nil && why.Code != verdict.ConditionalWrite { // s has only the expressions
+				if sum, _ := saveRepeat(e, a); sum != nil {
+					return sum, verdict.Reason{}
+				}
+			}
+			return r, why
+		case sqltext.VerbMerge:
+			return mergeRepeat(e, s, a)
 		case sqltext.VerbInsert:
 			return p.insertRepeat(e, s, a)
 		case sqltext.VerbDelete, sqltext.VerbTruncate:
@@ -165,12 +185,20 @@ func (p *Model) classifyRepeat(e *ir.Effect, a Resolver) (*Repeat, verdict.Reaso
 		}
 		return nil, verdict.SQLUnresolved.Reason()
 	}
-	if r := conflictIncrement(e); r != nil {
+	update, updateDoubt := conflictRepeat(e, builderConflict(e), a)
+	insert, keyDoubt := filterRepeat(e, a)
+	other, why := p.operationRepeat(e, a)
+	if r := cmp.Or(update, insert, other); r != nil {
 		return r, verdict.Reason{}
 	}
-	if key := generatedFilter(e, a); key != "" {
-		return &Repeat{Kind: RepeatKey, Column: key}, verdict.Reason{}
+	if why.IsSafe() {
+		why = cmp.Or(keyDoubt, updateDoubt, why)
 	}
+	return nil, why
+}
+
+// operationRepeat classifies a write without SQL text by its operation and entity.
+func (p *Model) operationRepeat(e *ir.Effect, a Resolver) (*Repeat, verdict.Reason) {
 	switch {
 	case e.Data.InRequest && e.Op == catalog.Update:
 		return updateRequestRepeat(e, a)
@@ -182,10 +210,15 @@ func (p *Model) classifyRepeat(e *ir.Effect, a Resolver) (*Repeat, verdict.Reaso
 		return p.entityInsertRepeat(e, a)
 	case insertsEntity(e) || e.Op == catalog.Upsert && e.Entity != nil && e.Data.Whole != nil:
 		return p.entityUpsertRepeat(e, a)
-	case savesNewList(e, a):
+	case e.Data.InRequest && e.Op == catalog.Save && a.Sources(e.Data.Whole).Has(ir.FromNondeterministic):
+		sum, _ := saveRepeat(e, a)
+		return sum, verdict.SchemaUnresolved.With(e.Table) // the new value may be a part of the key
+	case savesUntracedKey(e, a):
 		return nil, verdict.ValueUnresolved.With(strings.Join(e.Entity.Primary, ", "))
-	case e.Op == catalog.Save || e.Op == catalog.Update:
+	case e.Op == catalog.Save, e.Op == catalog.Update, e.Data.Upserts && e.Data.Whole != nil:
 		return saveRepeat(e, a)
+	case e.Op == catalog.Insert && e.Data.OnConflict: // of a row whose keys are not known
+		return nil, verdict.SchemaUnresolved.With(e.Table)
 	case e.Op == catalog.Delete || e.Op == catalog.Upsert || e.Op == catalog.Index || e.Data.OnConflict:
 		return nil, verdict.Idempotent.Reason()
 	case p.createsWithoutKey(e, a):
@@ -218,11 +251,25 @@ func savesWithoutKey(e *ir.Effect, a Resolver) bool {
 	return k == keyMissing || k == keyFresh
 }
 
-// savesNewList reports whether e saves a slice of structs that were not loaded. It inserts those
-// without a primary key, and the fields of elements are not traced separately.
-func savesNewList(e *ir.Effect, a Resolver) bool {
-	isRowList := e.Op == catalog.Save && e.Data.Many && e.Entity != nil && !e.Entity.Document
-	return isRowList && len(e.Entity.Primary) == 1 && !a.Sources(e.Data.Whole).Has(ir.FromStored)
+// savesUntracedKey reports whether e saves structs that were not loaded, and inserts them again if
+// their primary key is a new one.
+func savesUntracedKey(e *ir.Effect, a Resolver) bool {
+	if e.Op != catalog.Save || e.Entity == nil || e.Entity.Document || len(e.Entity.Primary) != 1 {
+		return false
+	}
+	return !a.Sources(e.Data.Whole).Has(ir.FromStored) && stabilityOfEntityKey(e, e.Entity.Primary, a) == keyUnknown
+}
+
+// newAssociation returns a field in which e saves rows of another table that come from the message, or "".
+func newAssociation(e *ir.Effect, a Resolver) string {
+	if e.Entity != nil && e.Op != catalog.Delete {
+		for _, field := range e.Entity.Associations {
+			if writesField(e, field) && a.Sources(e.Data.Whole.Field(field)).Has(ir.FromMessage) {
+				return field
+			}
+		}
+	}
+	return ""
 }
 
 // parsedStatement returns the SQL statement of e or the update formed by its
@@ -303,6 +350,10 @@ func updateRepeat(e *ir.Effect, s *sqltext.Statement, a Resolver) (*Repeat, verd
 	compared := slices.DeleteFunc(slices.Clone(s.Compared), func(c sqltext.Column) bool {
 		return e.Statement != nil && c.Op == "=" && c.From == sqltext.FromParam && !heuristic.StateColumn.Matches(c.Name) && a.Sources(e.LineageOf(c))&^ir.FromConst == ir.FromStored
 	})
+	compared = slices.DeleteFunc(compared, func(c sqltext.Column) bool {
+		i := slices.IndexFunc(s.Set, func(set sqltext.Column) bool { return set.Name == c.Name })
+		return i >= 0 && keepsKey(c, e.LineageOf(c), e.LineageOf(s.Set[i]))
+	})
 	compared = slices.DeleteFunc(sqltext.MayReject(s.Set, compared), func(c sqltext.Column) bool { return isStuckVersion(e, c) })
 	if heuristic.ConditionPreventsRepeat(s.Set, compared) {
 		if why := ConditionReason(s.Set, compared); why.IsSafe() || slices.ContainsFunc(s.Set, isComputed) {
@@ -336,6 +387,15 @@ func updateRepeat(e *ir.Effect, s *sqltext.Statement, a Resolver) (*Repeat, verd
 	return nil, why
 }
 
+// keepsKey reports whether the condition c only selects a row, although stored is written to its
+// column: that is the primary key, or required is the same value.
+func keepsKey(c sqltext.Column, required, stored *ir.Lineage) bool {
+	isSame := c.Param > 0 && required != nil && !required.IsConstant() &&
+		reflect.DeepEqual(required.Flatten(), stored.Flatten())
+	return selectsByID(c) || c.Op == "=" && c.From == sqltext.FromParam && isSame &&
+		heuristic.IdentifierColumn.Matches(c.Name)
+}
+
 // isComputed reports whether the database may compute c from its old value.
 func isComputed(c sqltext.Column) bool {
 	if c.From == sqltext.FromExpr {
@@ -357,16 +417,24 @@ func sumRepeat(e *ir.Effect, c sqltext.Column, a Resolver) *Repeat {
 	return nil
 }
 
-// documentRepeat classifies a document update. The $inc and $push operators are not
-// idempotent.
+// documentRepeat classifies a document update. It is not idempotent if an operator or a
+// pipeline builds on the old value.
 func documentRepeat(e *ir.Effect, a Resolver) (*Repeat, verdict.Reason) {
 	ops := e.Data.Operators
 	var kind RepeatKind
 	switch {
-	case slices.Contains(ops, "$inc"):
+	case slices.ContainsFunc(ops, catalog.AddingOperators.Has):
 		kind = RepeatAdd
 	case slices.Contains(ops, "$push"):
 		kind = RepeatAppend
+	case slices.Contains(ops, "$addToSet") && a.Sources(e.Data.Whole.Field("$addToSet")).Has(ir.FromNondeterministic):
+		kind = RepeatAppend // the member differs in each attempt
+	case recomputedField(e) != "":
+		isConditional := slices.Contains(ops, "$cond") || slices.Contains(ops, "$switch")
+		if isConditional || !slices.ContainsFunc(ops, catalog.AddingExpressions.Has) {
+			return nil, verdict.ValueUnresolved.With(recomputedField(e))
+		}
+		kind = RepeatAdd
 	default:
 		return saveRepeat(e, a)
 	}
@@ -377,6 +445,16 @@ func documentRepeat(e *ir.Effect, a Resolver) (*Repeat, verdict.Reason) {
 		return nil, m.Reason(verdict.AuxiliaryName)
 	}
 	return &Repeat{Kind: kind}, verdict.Reason{}
+}
+
+// recomputedField returns a field that the pipeline of e both assigns and reads, or "".
+func recomputedField(e *ir.Effect) string {
+	for _, name := range e.Data.Assigned {
+		if slices.Contains(e.Data.Assigned, "$"+name) {
+			return name
+		}
+	}
+	return ""
 }
 
 // saveRepeat returns a Repeat if a saved entity has a field computed from its old

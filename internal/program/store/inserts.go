@@ -7,6 +7,7 @@ import (
 
 	"github.com/deliverylint/deliverylint/internal/base/verdict"
 	"github.com/deliverylint/deliverylint/internal/ir"
+	"github.com/deliverylint/deliverylint/internal/ir/classify"
 	"github.com/deliverylint/deliverylint/internal/know/catalog"
 	"github.com/deliverylint/deliverylint/internal/know/heuristic"
 	"github.com/deliverylint/deliverylint/internal/know/sqltext"
@@ -44,7 +45,7 @@ func (k keyStability) conflict(key []string) verdict.Reason {
 func keyConflict(e *ir.Effect, s *sqltext.Statement, t *sqltext.Table, except []string, a Resolver) verdict.Reason {
 	for _, key := range t.Keys {
 		k, _ := stabilityOfKey(e, s, t, key, a)
-		if covered := coverage(e, s, t, key, a); k == keySame || covered == keyMissing {
+		if covered := coverage(e, t, key, a); k == keySame || covered == keyMissing {
 			k = covered
 		}
 		if why := k.conflict(key); why.IsValid() && (except == nil || !slices.Equal(key, except)) {
@@ -131,24 +132,9 @@ func unstableKeyColumn(e *ir.Effect, s *sqltext.Statement, t *sqltext.Table, a R
 // upsertRepeat classifies an upsert, which is not idempotent if it increments a
 // column or its key never conflicts.
 func (p *Model) upsertRepeat(e *ir.Effect, s *sqltext.Statement, a Resolver) (*Repeat, verdict.Reason) {
-	var increment verdict.Reason // why an increment on conflict is tolerated
-	for _, c := range s.ConflictSet {
-		switch counter := heuristic.CounterColumn.Find(c.Name); {
-		case c.From != sqltext.FromDelta:
-		case heuristic.ConditionPreventsRepeat(s.ConflictSet, s.ConflictCompared):
-			increment = ConditionReason(s.ConflictSet, s.ConflictCompared)
-		case counter.OK():
-			increment = counter.Reason(verdict.AuxiliaryName)
-		default:
-			return addition(e, c, a), verdict.Reason{}
-		}
-	}
-	for _, c := range upsertColumns(s) {
-		if c.From == sqltext.FromParam && len(s.ConflictCompared) == 0 && !heuristic.CounterColumn.Matches(c.Name) {
-			if sum := sumRepeat(e, c, a); sum != nil {
-				return sum, verdict.Reason{}
-			}
-		}
+	update, increment := conflictRepeat(e, s, a)
+	if update != nil {
+		return update, verdict.Reason{}
 	}
 	t := p.Schema().Table(s.Table)
 	if lacksConflictTarget(s, t) {
@@ -182,6 +168,64 @@ func (p *Model) upsertRepeat(e *ir.Effect, s *sqltext.Statement, a Resolver) (*R
 		return nil, verdict.ValueUnresolved.With(s.Table)
 	}
 	return &Repeat{Kind: RepeatKey, Column: column}, verdict.Reason{}
+}
+
+// conflictRepeat classifies what the upsert s does to an existing row. It gives a reason only if
+// a column is computed from its old value.
+func conflictRepeat(e *ir.Effect, s *sqltext.Statement, a Resolver) (_ *Repeat, why verdict.Reason) {
+	for _, c := range s.ConflictSet {
+		switch counter := heuristic.CounterColumn.Find(c.Name); {
+		case !isComputed(c):
+		case heuristic.ConditionPreventsRepeat(s.ConflictSet, s.ConflictCompared):
+			why = ConditionReason(s.ConflictSet, s.ConflictCompared)
+		case counter.OK():
+			why = counter.Reason(verdict.AuxiliaryName)
+		case c.From == sqltext.FromDelta:
+			return addition(e, c, a), verdict.Reason{}
+		default:
+			why = verdict.ValueUnresolved.With(c.Name)
+		}
+	}
+	for _, c := range upsertColumns(s) {
+		if c.From == sqltext.FromParam && len(s.ConflictCompared) == 0 && !heuristic.CounterColumn.Matches(c.Name) {
+			if sum := sumRepeat(e, c, a); sum != nil {
+				return sum, verdict.Reason{}
+			}
+		}
+	}
+	return nil, why
+}
+
+// builderConflict returns the conflict clause that the builder of e forms, which may be empty.
+func builderConflict(e *ir.Effect) *sqltext.Statement {
+	s := &sqltext.Statement{}
+	for _, c := range e.Data.Clauses {
+		switch {
+		case !e.Data.OnConflict:
+		case c.Kind == classify.ConflictUpdate, c.Kind == "set":
+			s.ConflictSet = append(s.ConflictSet, sqltext.ParseText("UPDATE t SET " + c.Text)[0].Set...)
+		case c.Kind == ir.ConflictCondition, c.Kind == "where":
+			s.ConflictCompared = append(s.ConflictCompared, parseCondition(c.Text)...)
+		}
+	}
+	for _, column := range e.Data.Only {
+		if !slices.ContainsFunc(s.ConflictSet, func(c sqltext.Column) bool { return c.Name == column }) {
+			s.ConflictSet = append(s.ConflictSet, sqltext.Column{Name: column, From: sqltext.FromExcluded, Ref: column})
+		}
+	}
+	return s
+}
+
+// mergeRepeat classifies a MERGE. If it inserts, two deliveries can both find no row, so it is not safe.
+func mergeRepeat(e *ir.Effect, s *sqltext.Statement, a Resolver) (*Repeat, verdict.Reason) {
+	r, why := conflictRepeat(e, s, a)
+	if r != nil || len(s.Set) == 0 {
+		return r, cmp.Or(why, verdict.Idempotent.Reason())
+	}
+	if k, column := stabilityOfKey(e, s, nil, s.ConflictColumns, a); k == keyFresh {
+		return &Repeat{Kind: RepeatKey, Column: column}, verdict.Reason{}
+	}
+	return nil, verdict.PossibleGuard.With("the condition of MERGE")
 }
 
 // stabilityOfKey returns the stability of a unique key across attempts and the
@@ -284,8 +328,8 @@ func (p *Model) entityInsertRepeat(e *ir.Effect, a Resolver) (*Repeat, verdict.R
 	case e.Entity.Document && e.Inferred: // it may have indexes that no code shows
 		return nil, unlistedKeys(e, a)
 	case e.Entity.Document:
-		if !e.Entity.Put && p.indexesDocuments() {
-			return nil, verdict.SchemaUnresolved.With(e.Table)
+		if !e.Entity.Put && p.mayIndex(e.Entity.Table) {
+			return nil, unlistedKeys(e, a)
 		}
 		t = nil // a table of another store that has the same name
 	case found && t == nil:
@@ -343,38 +387,51 @@ func (p *Model) tagsDescribeTable(e *ir.Effect) bool {
 }
 
 // entityUpsertRepeat classifies an ORM upsert of a struct. It never finds an existing row
-// if its primary key is generated for each attempt and it has no other key.
+// if each of its keys is generated.
 func (p *Model) entityUpsertRepeat(e *ir.Effect, a Resolver) (*Repeat, verdict.Reason) {
-	id := e.Entity.Primary
-	if e.Data.OnConflict && p.KeyOf(e, a) == KeyAbsent && stabilityOfEntityKey(e, id, a) != keyFresh {
+	sum, _ := saveRepeat(e, a)
+	if sum != nil && (e.Data.Overwrites || updatesOnConflict(e)) && len(ConditionColumns(e)) == 0 {
+		return sum, verdict.Reason{}
+	}
+	id, state := e.Entity.Primary, p.KeyOf(e, a)
+	if e.Data.OnConflict && state == KeyAbsent && stabilityOfEntityKey(e, id, a) != keyFresh {
 		return &Repeat{Kind: RepeatInsert, Despite: ConflictClause}, verdict.Reason{}
 	}
-	if e.Data.Whole == nil || len(id) == 0 || stabilityOfEntityKey(e, id, a) != keyFresh || len(ConditionKeys(e)) > 0 {
+	switch {
+	case state == KeyStable, len(ConditionKeys(e)) > 0:
 		return nil, verdict.Idempotent.Reason()
+	case state == KeyUntraced:
+		return nil, verdict.ValueUnresolved.With("the key of " + e.Table)
 	}
-	if t, _ := p.tableOf(e); entityKeyConflict(e, t, nil, a).IsValid() {
-		return nil, verdict.Idempotent.Reason()
-	}
-	r, why := p.entityInsertRepeat(e, a)
-	if r != nil {
-		r = &Repeat{Kind: RepeatKey, Column: id[0]}
-	}
-	return r, why
-}
-
-// generatedFilter returns the field by which a document upsert selects its document, if the
-// value is generated for each attempt, so that the filter never matches. Otherwise it
-// returns "".
-func generatedFilter(e *ir.Effect, a Resolver) string {
-	if e.Op != catalog.Upsert && !e.Data.OnConflict {
-		return ""
-	}
-	for _, c := range e.Data.Clauses {
-		if c.Kind == "where" && len(c.Keys) == 1 && len(c.Params) == 1 && stabilityOfSources(a.Sources(c.Params[0])) == keyFresh {
-			return c.Keys[0]
+	t, _ := p.tableOf(e)
+	for _, key := range append([][]string{id}, entityKeys(e, t)...) {
+		if stabilityOfEntityKey(e, key, a) == keyFresh {
+			r, why := p.entityInsertRepeat(e, a)
+			if r != nil {
+				r = &Repeat{Kind: RepeatKey, Column: key[0]}
+			}
+			return r, why
 		}
 	}
-	return ""
+	return nil, verdict.SchemaUnresolved.With(e.Table)
+}
+
+// filterRepeat classifies a write that inserts unless its filter matches, which it never does for an ID
+// that each attempt generates. Other new values only leave a doubt, since the clock may give the same day twice.
+func filterRepeat(e *ir.Effect, a Resolver) (_ *Repeat, doubt verdict.Reason) {
+	if e.Op != catalog.Upsert && e.Op != catalog.Conditional && !e.Data.OnConflict && !e.Data.Upserts {
+		return nil, doubt
+	}
+	for _, c := range FilterOf(e).Comparisons {
+		switch from := a.Sources(c.Value); {
+		case c.Op != "=", !from.Has(ir.FromNondeterministic):
+		case stabilityOfSources(from) == keyFresh && heuristic.IdentifierColumn.Matches(strings.ToLower(c.Name)):
+			return &Repeat{Kind: RepeatKey, Column: c.Name}, verdict.Reason{}
+		default:
+			doubt = verdict.ValueUnresolved.With(c.Name)
+		}
+	}
+	return nil, doubt
 }
 
 // entityKeyConflict returns the conflict on the first of an entity's keys that is
@@ -383,7 +440,11 @@ func generatedFilter(e *ir.Effect, a Resolver) string {
 func entityKeyConflict(e *ir.Effect, t *sqltext.Table, except []string, a Resolver) verdict.Reason {
 	for _, key := range entityKeys(e, t) {
 		key = slices.Compact(slices.Clone(key)) // a field may shadow one of an embedded struct
-		if why := stabilityOfEntityKey(e, key, a).conflict(key); why.IsValid() && !slices.Equal(key, except) {
+		k := stabilityOfEntityKey(e, key, a)
+		if covered := entityCoverage(e, t, key, a); k == keySame || covered == keyMissing {
+			k = covered
+		}
+		if why := k.conflict(key); why.IsValid() && !slices.Equal(key, except) {
 			return why
 		}
 	}
@@ -404,23 +465,57 @@ func entityKeys(e *ir.Effect, t *sqltext.Table) [][]string {
 func stabilityOfEntityKey(e *ir.Effect, key []string, a Resolver) keyStability {
 	out := keySame
 	primary := slices.Compact(slices.Clone(e.Entity.Primary))
-	isPrimary := len(key) == 1 && slices.Equal(key, primary)
 	// The database or a hook fills in a sole primary key, which may be a part of other keys.
 	isGenerated := func(field string) bool { return len(primary) == 1 && primary[0] == field }
 	for _, field := range key {
-		switch s := a.Sources(e.Data.Whole.Field(field)) &^ ir.FromConst; {
+		s, isStored := storedSources(e, field, a)
+		switch s &^= ir.FromConst; {
+		case !isStored && len(key) == 1: // the other columns of a longer key may have defaults
+			return keyMissing
 		case s == ir.FromNondeterministic:
 			return keyFresh
 		case s == 0 && !e.Entity.Put && isGenerated(field):
 			return keyMissing
 		case s == 0 && slices.Contains(e.Entity.Nullable, field) && len(a.Consts(e.Data.Whole.Field(field))) == 0:
 			return keyMissing // null conflicts with nothing
-		case s == 0 || stabilityOfSources(s) == keyUnknown,
-			e.Data.Many && isPrimary: // the fields of elements are not traced separately
+		case s == 0 || stabilityOfSources(s) == keyUnknown, slices.Contains(e.Entity.Unreliable, field):
 			out = keyUnknown
 		}
 	}
 	return out
+}
+
+// storedSources returns the sources of the value that a new row of e gets in a field, and whether it gets one.
+func storedSources(e *ir.Effect, field string, a Resolver) (ir.Sources, bool) {
+	if e.Op == catalog.Insert && !e.Data.OnConflict { // otherwise the clauses are about an existing row
+		if !writesField(e, field) {
+			return 0, false
+		}
+		for _, clause := range e.Data.Clauses {
+			set := sqltext.ParseText("UPDATE t SET " + clause.Text)[0].Set
+			if len(set) == 1 && catalog.SameName(set[0].Name, field) {
+				if set[0].IsRandom() {
+					return ir.FromNondeterministic, true
+				}
+				return a.Sources(clause.LineageOf(set[0])), true
+			}
+		}
+	}
+	isMap := len(e.Entity.Columns) == 0 && !e.Entity.Put
+	if !isMap && !e.Data.Many {
+		return a.Sources(e.Data.Whole.Field(field)), true
+	}
+	parts, rest := a.Parts(e.Data.Whole)
+	i := slices.IndexFunc(parts, func(x valueflow.Assignment) bool {
+		return x.Name == field || !e.Entity.Document && catalog.SameName(x.Name, field)
+	})
+	switch {
+	case i >= 0:
+		return parts[i].From | rest, true
+	case len(parts) == 0, rest&^ir.FromConst != 0: // the rows were built out of sight
+		return ir.FromUnknown, true
+	}
+	return 0, !isMap
 }
 
 // entityFields maps column names to field names. Unknown columns are returned
@@ -466,7 +561,7 @@ func (p *Model) UniqueViolation(e *ir.Effect, a Resolver) verdict.Reason {
 		if why := entityKeyConflict(e, nil, nil, a); why.IsValid() {
 			return why
 		}
-		suspected = p.indexesDocuments() && a.Sources(e.Data.Whole).Has(ir.FromMessage)
+		suspected = p.mayIndex(e.Entity.Table) && a.Sources(e.Data.Whole).Has(ir.FromMessage)
 	default:
 		t, _ := p.tableOf(e)
 		return entityKeyConflict(e, t, nil, a)

@@ -13,12 +13,11 @@ import (
 type Model struct {
 	prog *ir.Program
 
-	moduleDirs func() []string
-	schema     func() *migration.Schema
-	queues     func() queueConfig
-	repository func() Repository
-	// indexesDocuments reports whether a document store has a unique index.
-	indexesDocuments func() bool
+	moduleDirs         func() []string
+	schema             func() *migration.Schema
+	queues             func() queueConfig
+	repository         func() Repository
+	indexedCollections func() []string
 	// makesTables reports whether an ORM creates tables from struct tags.
 	makesTables func() bool
 }
@@ -30,7 +29,7 @@ func NewModel(prog *ir.Program) *Model {
 	p.schema = sync.OnceValue(p.readSchema)
 	p.repository = sync.OnceValue(p.readRepository)
 	p.queues = sync.OnceValue(p.readQueues)
-	p.indexesDocuments = sync.OnceValue(func() bool { return p.hasCallNamed(catalog.UniqueIndexOption) || p.scriptsIndex() })
+	p.indexedCollections = sync.OnceValue(p.findIndexedCollections)
 	p.makesTables = sync.OnceValue(func() bool { return p.hasCallNamed(catalog.MigrateFromTags) })
 	return p
 }

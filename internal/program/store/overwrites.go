@@ -7,7 +7,6 @@ import (
 
 	"github.com/deliverylint/deliverylint/internal/base/verdict"
 	"github.com/deliverylint/deliverylint/internal/ir"
-	"github.com/deliverylint/deliverylint/internal/ir/classify"
 	"github.com/deliverylint/deliverylint/internal/know/catalog"
 	"github.com/deliverylint/deliverylint/internal/know/heuristic"
 	"github.com/deliverylint/deliverylint/internal/know/sqltext"
@@ -78,6 +77,11 @@ func (o *Overwrite) isKey(c sqltext.Column) bool {
 	if c.Op != "=" || c.From != sqltext.FromParam {
 		return false
 	}
+	storesEntity := len(o.Set) == 0 // and with it the key, which a caller may pass separately too
+	isVariableID := heuristic.IdentifierColumn.Matches(c.Name) && o.resolver.Sources(o.ComparedWith(c)) != ir.FromConst
+	if storesEntity && isVariableID || keepsKey(c, o.ComparedWith(c), o.ValueOf(c.Name)) {
+		return true
+	}
 	return o.resolver.Sources(o.ComparedWith(c))&^ir.FromConst == ir.FromStored || c.Param > 0 && slices.ContainsFunc(o.Set, func(x sqltext.Column) bool { return x.Name == c.Name && x.Param == c.Param })
 }
 
@@ -95,7 +99,8 @@ func cannotOverwrite(e *ir.Effect, a Resolver) bool {
 		return true
 	}
 	if s == nil {
-		return !e.Data.Overwrites && (e.Op == catalog.Insert || e.Data.OnConflict)
+		updates := e.Data.Overwrites || updatesOnConflict(e) || hasConflictCondition(e)
+		return !updates && (e.Op == catalog.Insert || e.Data.OnConflict)
 	}
 	assigns := func(c sqltext.Column) bool {
 		sum := e.Statement != nil && c.From == sqltext.FromParam && slices.ContainsFunc(a.Sums(e.LineageOf(c)), func(d *ir.Delta) bool { return addsToColumn(d, e, c.Name) })
@@ -116,6 +121,8 @@ func AuxiliaryReason(e *ir.Effect) verdict.Reason {
 	switch e.Auxiliary.Kind {
 	case ir.LabelAnnotated:
 		return verdict.DeclaredCache.With(e.Auxiliary.Reason)
+	case ir.LabelTransient:
+		return verdict.AuxiliaryName.With(e.Auxiliary.Reason)
 	case ir.LabelSearchIndex:
 		return verdict.SearchIndex.Reason()
 	}
@@ -224,7 +231,7 @@ func statementOverwrite(e *ir.Effect, s *sqltext.Statement, lineage func(sqltext
 	out := &Overwrite{Compared: s.Compared, Set: s.Set, Keys: ConditionKeys(e), OrdersBySubquery: s.OrdersBySubquery, lineage: lineage}
 	switch {
 	case s.Verb == sqltext.VerbUpdate:
-	case s.Verb == sqltext.VerbInsert && s.Conflict == sqltext.ConflictUpdate:
+	case s.Conflict == sqltext.ConflictUpdate: // an insert or MERGE
 		out.Set, out.Compared, out.Upsert = upsertColumns(s), s.ConflictCompared, true
 	case s.Verb == sqltext.VerbInsert && s.Conflict == sqltext.ConflictReplace:
 		out.Compared, out.Upsert = nil, true
@@ -400,20 +407,4 @@ func indexOverwrite(e *ir.Effect, a FieldResolver) *Overwrite {
 		doc = doc.Field(catalog.IndexRequestBody)
 	}
 	return &Overwrite{Sets: []valueflow.Assignment{{From: a.Sources(doc)}}, Keys: keys, lineage: e.LineageOf}
-}
-
-// conflictIncrement returns the column that an upsert increments in an existing
-// row, or nil.
-func conflictIncrement(e *ir.Effect) *Repeat {
-	for _, c := range e.Data.Clauses {
-		if c.Kind != classify.ConflictUpdate && (c.Kind != "set" || !e.Data.OnConflict) {
-			continue
-		}
-		for _, set := range sqltext.ParseText("UPDATE t SET " + c.Text)[0].Set {
-			if set.From == sqltext.FromDelta && !heuristic.CounterColumn.Matches(set.Name) {
-				return &Repeat{Kind: RepeatAdd, Column: set.Name}
-			}
-		}
-	}
-	return nil
 }

@@ -9,28 +9,40 @@ import (
 	"github.com/deliverylint/deliverylint/internal/know/sqltext"
 )
 
-// coverage reports whether the indexes on key hold the row that s inserts, for as long as a
+// coverage reports whether the indexes on key hold the row that e inserts, for as long as a
 // duplicate may come: keySame if one does, keyMissing if none does, and otherwise keyUnknown.
-func coverage(e *ir.Effect, s *sqltext.Statement, t *sqltext.Table, key []string, a Resolver) keyStability {
+func coverage(e *ir.Effect, t *sqltext.Table, key []string, a Resolver) keyStability {
 	predicates := t.Predicates[strings.Join(key, ",")]
 	if predicates == nil {
 		return keySame
 	}
 	out := keyMissing
 	for _, where := range predicates {
-		out = min(out, satisfies(e, s, where, a))
+		out = min(out, satisfies(e, where, a))
 	}
 	return out
 }
 
+// entityCoverage is like coverage for a key that consists of fields. t may be nil.
+func entityCoverage(e *ir.Effect, t *sqltext.Table, fields []string, a Resolver) keyStability {
+	if t != nil {
+		for _, key := range t.Keys {
+			if slices.Equal(entityFields(e.Entity, key), fields) {
+				return coverage(e, t, key, a)
+			}
+		}
+	}
+	return keySame
+}
+
 // satisfies is like coverage for the comparisons of one partial index.
-func satisfies(e *ir.Effect, s *sqltext.Statement, where []sqltext.Column, a Resolver) keyStability {
+func satisfies(e *ir.Effect, where []sqltext.Column, a Resolver) keyStability {
 	out := keySame
 	if len(where) == 0 {
 		out = keyUnknown
 	}
 	for _, c := range where {
-		value, known := insertedConstant(e, s, c.Name, a)
+		value, known := insertedConstant(e, c.Name, a)
 		listed := slices.ContainsFunc(where, func(other sqltext.Column) bool {
 			return other.Name == c.Name && other.Op == c.Op && other.Literal == value
 		})
@@ -49,9 +61,14 @@ func satisfies(e *ir.Effect, s *sqltext.Statement, where []sqltext.Column, a Res
 	return out
 }
 
-// insertedConstant returns the constant that s stores in a column, if there is one.
-func insertedConstant(e *ir.Effect, s *sqltext.Statement, column string, a Resolver) (string, bool) {
-	for _, c := range s.Set {
+// insertedConstant returns the constant that e stores in a column, if there is one.
+func insertedConstant(e *ir.Effect, column string, a Resolver) (string, bool) {
+	if e.Statement == nil {
+		value := fieldFor(e, column)
+		values := a.Consts(value)
+		return strings.Join(values, ""), len(values) == 1 && a.Sources(value) == ir.FromConst
+	}
+	for _, c := range e.Statement.Set {
 		if c.Name == column && c.From == sqltext.FromLiteral {
 			return c.Literal, true
 		}

@@ -71,6 +71,34 @@ func (p *Model) readTree(root string, patterns []string, read func(text string))
 	return len(p.prog.Files.Walk(root, search, func(_, text string) { read(text) })) > 0
 }
 
+// mayIndex reports whether a collection may have a unique index. Its name is "" if that is not known.
+func (p *Model) mayIndex(collection string) bool {
+	return slices.ContainsFunc(p.indexedCollections(), func(name string) bool {
+		return name == collection || name == "" || collection == ""
+	})
+}
+
+// findIndexedCollections returns the collections that may have a unique index, with "" for an unknown one.
+func (p *Model) findIndexedCollections() (names []string) {
+	if p.scriptsIndex() {
+		return []string{""}
+	}
+	if !p.hasCallNamed(catalog.UniqueIndexOption) {
+		return nil
+	}
+	for f := range p.prog.All() {
+		for n := range f.Calls() {
+			if n.Entry.UsesDocuments() && n.Entry.Symbol.Name == "Indexes" && len(n.Effects) > 0 {
+				names = append(names, n.Effects[0].Table)
+			}
+		}
+	}
+	if names == nil {
+		return []string{""}
+	}
+	return names
+}
+
 // scriptsIndex reports whether a script of the working trees gives documents a unique index:
 // db.orders.createIndex({order: 1}, {unique: true}).
 func (p *Model) scriptsIndex() bool {

@@ -9,6 +9,7 @@ import (
 	"github.com/deliverylint/deliverylint/internal/base/limit"
 	"github.com/deliverylint/deliverylint/internal/ir"
 	"github.com/deliverylint/deliverylint/internal/ir/classify"
+	"github.com/deliverylint/deliverylint/internal/know/catalog"
 	"github.com/deliverylint/deliverylint/internal/know/sqltext"
 )
 
@@ -20,6 +21,8 @@ type Read struct {
 	Entity string
 	// Statement is the query, or nil if unknown.
 	Statement *sqltext.Statement
+	// Keyed reports whether the value is from a key-value store, whose writes need not be known by field.
+	Keyed bool
 }
 
 // FieldsAt returns the individually assigned fields of the struct o at the end of
@@ -108,13 +111,34 @@ func (g *Graph) eachRead(bound limit.Limit, do func(*markedRead), flows ...*flow
 
 // readOf describes a field of the data that n reads.
 func readOf(n *ir.Node, field string) Read {
-	x := Read{Field: field}
+	x := Read{Field: field, Keyed: n.KeyAccess != nil || n.Entry != nil && n.Entry.ReturnsStoredData()}
 	for i := range n.Effects {
 		if e := &n.Effects[i]; x.Table == "" {
 			x.Table, x.Statement, x.Entity = e.Table, e.Statement, classify.EntityName(e.Hints)
 		}
 	}
+	if field == "" {
+		x.Field = soleColumn(n)
+	}
 	return x
+}
+
+// soleColumn returns the column that n reads, or "" unless there is exactly one.
+func soleColumn(n *ir.Node) string {
+	if n.KeyAccess != nil {
+		return n.KeyAccess.Field
+	}
+	if len(n.Effects) != 1 || n.Effects[0].Kind != catalog.Read {
+		return ""
+	}
+	columns := n.Effects[0].Data.Only
+	if s := n.Effects[0].Statement; s != nil {
+		columns = s.Selected
+	}
+	if len(columns) != 1 || columns[0] == "*" {
+		return ""
+	}
+	return columns[0]
 }
 
 // fieldWalk follows a struct to the assignments of its fields.

@@ -275,6 +275,7 @@ func (fd *claimFinder) claim(q claimQuery, n *ir.Node, e *ir.Effect) Evidence {
 		claimEffect.conditionalWrite,
 		claimEffect.conditionalPut,
 		claimEffect.uniqueInsert,
+		claimEffect.unreadStatement,
 	)
 }
 
@@ -294,7 +295,9 @@ func (c claimEffect) dedupeFunction() Evidence {
 	returnsBool := c.f.Any(func(ret *ir.Node) bool {
 		return slices.ContainsFunc(ret.Answer().Calls, func(t ir.CallTest) bool { return t.Node == c.n.ID && t.Kind == ir.TestsBool })
 	})
-	if returnsBool || isTested(c.f, c.n, ir.TestsBool) { // a call that answers with a bool does not also fail
+	isSetNX := c.n.Entry != nil && c.n.Entry.Symbol.Name == "SetNX"
+	// A call that answers with a bool does not also fail.
+	if returnsBool || isSetNX || isTested(c.f, c.n, ir.TestsBool) {
 		by = byValue
 	}
 	if c.n.KeyAccess != nil {
@@ -319,7 +322,7 @@ func (c claimEffect) tableNamedInbox() Evidence {
 		return Evidence{}
 	}
 	by := byAnyResult
-	if IsClaimingInsert(c.e) || isPlainInsert(c.e) {
+	if IsClaimingInsert(c.e) || isPlainInsert(c.e) || c.e.Op == catalog.Conditional {
 		by = c.fd.checks.signalOf(c.f, c.n, c.e)
 	}
 	mayTell := isPlainInsert(c.e) || !c.n.ResultsIgnored
@@ -434,14 +437,29 @@ func (c claimEffect) uniqueInsert() Evidence {
 		return Evidence{}
 	}
 	why := c.fd.prog.Store.UniqueViolation(c.e, anyCaller(c.fd.tracer, c.f))
+	if why.IsValid() && c.n.Entry.IsIn(catalog.BatchQueuers) { // a conflict fails the batch, which may hold the write
+		return suspected(verdict.PossibleGuard.With(c.e.Table)).signalling(byItself)
+	}
 	if why.IsSafe() {
 		return proven(why).signalling(conflictSignal(c.n))
 	}
 	return suspected(why).signalling(conflictSignal(c.n))
 }
 
+// unreadStatement recognizes a statement with an unknown text whose count of rows is used.
+func (c claimEffect) unreadStatement() Evidence {
+	s := c.e.Statement
+	if s == nil || s.Verb != sqltext.VerbUnknown || s.Routine || c.e.SQLParam != nil || c.n.ResultsIgnored {
+		return Evidence{}
+	}
+	return suspected(verdict.SQLUnresolved.Reason()).signalling(byValue)
+}
+
 // conflictSignal returns the signal of the plain insert n.
 func conflictSignal(n *ir.Node) signal {
+	if n.Entry.IsIn(catalog.PanickingWrites) || n.Entry.IsIn(catalog.BatchQueuers) {
+		return byItself
+	}
 	if n.Entry != nil && n.Entry.AbortsTxOnError() {
 		return byError | byAbort
 	}

@@ -121,7 +121,7 @@ func (q *orderingQuery) ageReads(chain *paths.Chain, f *ir.Predicate, skipsIfEqu
 		return []valueflow.Read{{}}
 	}
 	return slices.DeleteFunc(reads, func(r valueflow.Read) bool {
-		if r.Field == "" {
+		if r.Field == "" || r.Keyed && q.assignmentTo(r.Field) == nil && !q.isVersion(r.Field) {
 			return !q.resultShowsAge(f, r, from)
 		}
 		if set := q.assignmentTo(r.Field); set != nil {

@@ -55,7 +55,7 @@ func (fd *footprintFinder) newFootprint(root *ir.Func) *footprint {
 // such as stock < quantity, a running total does not count as changed.
 func (t *footprint) cannotDetectRepeat(reads []valueflow.Read, bound bool) bool {
 	return t != nil && len(reads) > 0 && !slices.ContainsFunc(reads, func(r valueflow.Read) bool {
-		if r.Field == "" {
+		if r.Field == "" || r.Keyed {
 			return t.mayChangeResult(r, bound)
 		}
 		return t.mayChange(r) && !(bound && t.accumulates(r.Field))

@@ -336,7 +336,8 @@ func (w *Walker) bindParams(out []value, f *ir.Func, args []value, ids renaming)
 		if !out[i].known() && f.Params[i].Class == catalog.Pool {
 			out[i].kind = pool
 		}
-		if ids.isEmpty() && out[i].from == older { // that is implied, and omitting it lets more summaries be shared
+		// That is implied, and omitting it lets more summaries be shared.
+		if ids.isEmpty() && out[i].from == older && out[i].kind != session {
 			out[i].from = traced
 		}
 	}

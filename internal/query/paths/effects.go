@@ -221,6 +221,9 @@ func (w *Walker) callWithHandle(act *activation, s *State, n *ir.Node, e *ir.Eff
 	}
 	if e.TxParam < 0 && !h.hasTx() { // as in mongo.WithSession
 		h = value{kind: session}
+		if n.Entry.IsIn(catalog.SessionScopes) {
+			h.from = older // than any transaction of its own
+		}
 	}
 	var out []*State
 	for _, t := range ts {

@@ -37,6 +37,8 @@ func (w *Walker) locate(act *activation, s *State, e *ir.Effect) (int, Place) {
 		return w.openTx(act, s, true), Inside
 	case e.Class == catalog.Tx, h.kind == session && last >= 0: // it is in some transaction
 		return last, placeIf(last == 0, Inside)
+	case h.kind == session && h.from == older: // it has started none
+		return InPool, Outside
 	case last >= 0 && s.Txs[last].onConn && mayBeConn(e.Handle):
 		return last, Undecided
 	case h.kind == pool, a.from == older && (isContext(e.Handle) || e.Handle.AdmitsTx()):

@@ -143,7 +143,7 @@ func (j *Jobs) wrongUnliked(ctx context.Context, t *asynq.Task) error {
 		if err := tx.Where("report = ?", string(t.Payload())).Delete(&Like{}).Error; err != nil {
 			return err
 		}
-		return tx.Model(&Report{}).Where("id = ?", string(t.Payload())).Update("files", gorm.Expr("files - 1")).Error // want no-dedupe "adds to"
+		return tx.Model(&Report{}).Where("id = ?", string(t.Payload())).Update("files", gorm.Expr("files - 1")).Error // want no-dedupe "subtracts from"
 	})
 }
 

@@ -73,7 +73,7 @@ func Consume(ctx context.Context, deliveries <-chan amqp.Delivery, s *WalletStor
 		case "e":
 			err = s.AddOnce(ctx, id, n)
 		case "f":
-			err = s.AddToWindow(ctx, id, n)
+			err = s.AddToWindow(ctx, id, n) // want no-dedupe "adds to window.value"
 		case "g":
 			err = s.AddToCopy(ctx, id, n)
 		case "h":

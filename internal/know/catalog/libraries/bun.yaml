@@ -90,6 +90,10 @@ functions:
   InsertQuery.Replace: {kind: bind, op: upsert}
   InsertQuery.On: {kind: bind, clause: conflict, text: 0}
   InsertQuery.Set: {kind: bind, clause: set, text: 0}
+  InsertQuery.Value: {kind: bind, clause: set, text: 1}
+  InsertQuery.Column: {kind: bind, clause: select}
+  InsertQuery.ExcludeColumn: {kind: bind, clause: omit}
+  InsertQuery.WhereOr: {kind: bind, clause: where, text: 0}
   InsertQuery.Table: {kind: bind, entity: 0}
   InsertQuery.TableExpr: {kind: bind, entity: 0}
   InsertQuery.Where: {kind: bind, clause: where, text: 0}
@@ -101,6 +105,8 @@ functions:
   UpdateQuery.Set: {kind: bind, clause: set, text: 0}
   UpdateQuery.SetColumn: {kind: bind, clause: set, text: 1}
   UpdateQuery.Column: {kind: bind, clause: set, text: 0}
+  UpdateQuery.Value: {kind: bind, clause: set, text: 1}
+  UpdateQuery.ExcludeColumn: {kind: bind, clause: omit}
   UpdateQuery.Table: {kind: bind, entity: 0}
   UpdateQuery.TableExpr: {kind: bind, entity: 0}
   UpdateQuery.Where: {kind: bind, clause: where, text: 0}
@@ -108,6 +114,9 @@ functions:
   UpdateQuery.WhereGroup: {kind: bind, func: 1, tx-param: 0, clause: where}
   UpdateQuery.Exec: {kind: write, op: update}
   UpdateQuery.Scan: {kind: write, op: update}
+  QueryBuilder.*: {kind: bind}
+  QueryBuilder.Where: {kind: bind, clause: where, text: 0}
+  QueryBuilder.WhereOr: {kind: bind, clause: where, text: 0}
   DeleteQuery.*: {kind: bind}
   DeleteQuery.Model: {kind: bind, entity: 0}
   DeleteQuery.Conn: {kind: bind, handle: 0}
@@ -125,6 +134,8 @@ functions:
   SelectQuery.*: {kind: bind}
   SelectQuery.Model: {kind: bind, entity: 0}
   SelectQuery.Conn: {kind: bind, handle: 0}
+  SelectQuery.Column: {kind: bind, clause: select}
+  SelectQuery.ColumnExpr: {kind: bind, clause: select}
   SelectQuery.Table: {kind: bind, entity: 0}
   SelectQuery.TableExpr: {kind: bind, entity: 0}
   SelectQuery.Where: {kind: bind, clause: where, text: 0}

@@ -29,7 +29,8 @@ functions:
   DB.Association: {kind: bind}
   DB.Attrs: {kind: bind}
   DB.Clauses: {kind: bind}
-  DB.DB: {kind: bind}
+  # It returns the pool, even of a transaction.
+  DB.DB: {kind: ignore}
   DB.Debug: {kind: bind}
   DB.Distinct: {kind: bind}
   DB.Group: {kind: bind}
@@ -74,7 +75,7 @@ functions:
   DB.First: {kind: read, entity: 0, clause: where, text: 1}
   DB.FirstOrInit: {kind: read, entity: 0, clause: where, text: 1}
   DB.Last: {kind: read, entity: 0, clause: where, text: 1}
-  DB.Pluck: {kind: read}
+  DB.Pluck: {kind: read, clause: select}
   DB.Row: {kind: read}
   DB.Rows: {kind: read}
   DB.Scan: {kind: read}
@@ -100,6 +101,8 @@ functions:
   CreateInterface.Create: {kind: write, op: insert, entity: 1}
   CreateInterface.CreateInBatches: {kind: write, op: insert, entity: 1}
   CreateInterface.Table: {kind: bind, entity: 0}
+  CreateInterface.Select: {kind: bind, clause: select}
+  CreateInterface.Omit: {kind: bind, clause: omit}
   CreateInterface.Not: {kind: bind, clause: where, text: 0}
   CreateInterface.Or: {kind: bind, clause: where, text: 0}
   CreateInterface.Where: {kind: bind, clause: where, text: 0}
@@ -110,6 +113,8 @@ functions:
   CreateInterface.Build: {kind: ignore}
   CreateInterface.*: {kind: bind}
   ChainInterface.Table: {kind: bind, entity: 0}
+  ChainInterface.Select: {kind: bind, clause: select}
+  ChainInterface.Omit: {kind: bind, clause: omit}
   ChainInterface.Not: {kind: bind, clause: where, text: 0}
   ChainInterface.Or: {kind: bind, clause: where, text: 0}
   ChainInterface.Where: {kind: bind, clause: where, text: 0}

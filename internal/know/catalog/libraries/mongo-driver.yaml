@@ -48,7 +48,7 @@ functions:
   Collection.EstimatedDocumentCount: {kind: read, handle: 0}
   Collection.Distinct: {kind: read, handle: 0}
   Collection.Watch: {kind: ignore}
-  Collection.Indexes: {kind: ignore}
+  Collection.Indexes: {kind: bind}
   Collection.Drop: {kind: ignore}
   Database.RunCommand: {kind: ignore}
   Database.Aggregate: {kind: read, handle: 0}

@@ -77,6 +77,8 @@ functions:
   In: {kind: ignore}
   Named: {kind: ignore}
   BindNamed: {kind: ignore}
+  DB.BindNamed: {kind: ignore}
+  Tx.BindNamed: {kind: ignore}
   Rebind: {kind: ignore}
   StructScan: {kind: ignore}
 
