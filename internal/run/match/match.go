@@ -235,6 +235,8 @@ func isTwin(old, now *site) bool {
 		return false
 	case old.persists(): // both rules report it now
 		return old.other.Site == now.Site || sameCode(old.other, now) && intersect(old.other.Calls, now.Calls)
+	case old.Kind == verdict.Publish || now.Kind == verdict.Publish: // the table may have a new name
+		return sameCode(old, now) && (sameCall(old, now) || sharesObject(old, now))
 	}
 	return (sameFlow(old, now) || bothUnnamed(old, now)) && sharesObject(old, now)
 }
