@@ -215,12 +215,13 @@ func TestRegeneration(t *testing.T) {
 	expectEdited("outbox/settings.go")
 }
 
-// TestOldGoLine runs the README's commands in a module whose go.mod omits indirect requirements.
+// TestOldGoLine runs the README's commands in a module whose go.mod omits indirect requirements,
+// and whose version of pgx has no Pool.Ping.
 func TestOldGoLine(t *testing.T) {
 	t.Parallel()
 	tool, dir := build(t), t.TempDir()
 	must(t, os.CopyFS(dir, os.DirFS("testdata/oldgoline")))
-	write(t, filepath.Join(dir, "go.mod"), "module example.com/photos\n\ngo 1.16\n\nrequire (\n\tgithub.com/jackc/pgx/v4 v4.18.3\n\tgithub.com/rabbitmq/amqp091-go v1.16.0\n)\n")
+	write(t, filepath.Join(dir, "go.mod"), "module example.com/photos\n\ngo 1.16\n\nrequire (\n\tgithub.com/jackc/pgx/v4 v4.1.2\n\tgithub.com/rabbitmq/amqp091-go v1.16.0\n)\n")
 	run(t, dir, nil, "go", "mod", "tidy")
 	run(t, dir, nil, tool, "scaffold", "outbox", "-wire")
 	run(t, dir, nil, "go", "mod", "tidy")

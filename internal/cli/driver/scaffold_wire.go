@@ -80,7 +80,8 @@ func (o *scaffoldOptions) planWired(ctx context.Context, env Env) (*scaffold.Pla
 	}
 	after, err := o.preview(ctx, plan, rulename.PublishOutsideTx)
 	if err == nil && len(after) == 0 && len(warnings) > 0 { // the code has called what is generated only now
-		plan.Notes[slices.Index(plan.Notes, warnings[0])] = "Some code compiles only with the new package. Run the command again to wire it too."
+		plan.Notes[slices.Index(plan.Notes, warnings[0])] = "Some code compiles only with the new package. " +
+			"Run the command again to wire it too."
 	}
 	for _, p := range after {
 		if !slices.ContainsFunc(before, func(old runner.Problem) bool { return old.File == p.File && old.Message == p.Message }) {

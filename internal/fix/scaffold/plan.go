@@ -220,7 +220,7 @@ func (p *Plan) usage() []string {
 		return []string{"Call Once first in each handler's transaction: " + command, "Run PruneEvery with a window longer than the broker's retention."}
 	}
 	steps := []string{"Call Enqueue in the transaction of each change.", "Run a Relay and monitor its Stats."}
-	steps = append(steps, "Do not share the table with another service: a Relay sends every row that Enqueue has stored.")
+	steps = append(steps, "Do not share the table with another service: a Relay sends every row from Enqueue.")
 	if s.Broker == "custom" || s.Broker == "watermill" {
 		steps = append(steps, "Make sure that your publisher waits for the broker's confirmation: see publisher_"+s.Broker+".go.")
 	}

@@ -80,7 +80,7 @@ func (s *buildSearch) evaluate(n ast.Node, b build) {
 	for at := range s.cursor(n).Enclosing() {
 		switch outer := at.Node().(type) {
 		case *ast.ForStmt, *ast.RangeStmt:
-			if !s.isRetry(outer, n) && !(len(b.path) == 1 && s.dialsOneAddress(outer, n)) {
+			if !s.isRetry(outer, n) && !s.dialsOneAddress(outer, n) {
 				s.fail(b, "in the loop at %s", place(s.position(outer)))
 			}
 		case *ast.FuncLit:

@@ -44,8 +44,8 @@ func (p *planner) checkOneClient(r *route) error {
 		return fmt.Errorf("several programs build the client at %s before main can name them, so one could relay the messages of another", place(p.position(origins[0])))
 	}
 	if copied := p.changedCopy(r); copied != nil {
-		return fmt.Errorf("the publisher is copied (%s) and the copy may differ, so the relay could send through the wrong one",
-			place(p.position(copied)))
+		return fmt.Errorf("the publisher is copied (%s) and the copy may differ, "+
+			"so the relay could send through the wrong one", place(p.position(copied)))
 	}
 	if change := p.laterSetting(r); change != nil {
 		return fmt.Errorf("a setting of the client changes after it is built (%s), so the relay could send with the wrong one", place(p.position(change)))
@@ -98,7 +98,7 @@ func (p *planner) changedCopy(r *route) ast.Expr {
 func (m *module) copiesOf(t types.Type) []ast.Expr {
 	copies := map[ast.Expr]bool{}
 	add := func(x ast.Expr) {
-		if _, isStruct := m.typeOf(x).Underlying().(*types.Struct); isStruct && fix.NameOf(m.typeOf(x)) == fix.NameOf(t) {
+		if _, isStruct := m.typeOf(x).Underlying().(*types.Struct); isStruct && sameName(m.typeOf(x), t) {
 			copies[x] = true
 		}
 	}
@@ -109,7 +109,8 @@ func (m *module) copiesOf(t types.Type) []ast.Expr {
 	}
 	for _, values := range m.assigned {
 		for _, v := range values {
-			if from := m.variable(v.expr); from != nil && fix.NameOf(from.Type()) == fix.NameOf(t) && !m.isPartOfConstructor(v.expr, t) {
+			from := m.variable(v.expr)
+			if from != nil && sameName(from.Type(), t) && !m.isPartOfConstructor(v.expr, t) {
 				add(v.expr)
 			}
 		}
@@ -122,6 +123,9 @@ func (m *module) copiesOf(t types.Type) []ast.Expr {
 	return m.sorted(copies)
 }
 
+// sameName reports whether a and b are, or point to, the same named type.
+func sameName(a, b types.Type) bool { return fix.NameOf(a) == fix.NameOf(b) }
+
 // isInDeriver reports whether x is in a function that returns a t, as a method With does.
 func (m *module) isInDeriver(x ast.Expr, t types.Type) bool {
 	fn := m.funcOf(x)
@@ -129,12 +133,12 @@ func (m *module) isInDeriver(x ast.Expr, t types.Type) bool {
 		return false
 	}
 	result := fn.Signature().Results().At(0).Type()
-	return fix.NameOf(result) == fix.NameOf(t) || types.AssignableTo(t, result) || types.AssignableTo(types.NewPointer(t), result)
+	return sameName(result, t) || types.AssignableTo(t, result) || types.AssignableTo(types.NewPointer(t), result)
 }
 
 // hasLaterAssignment reports whether a field of a t is assigned outside its constructors.
 func (m *module) hasLaterAssignment(t types.Type) bool {
-	isField := func(sel *ast.SelectorExpr) bool { return fix.NameOf(m.typeOf(sel.X)) == fix.NameOf(t) }
+	isField := func(sel *ast.SelectorExpr) bool { return sameName(m.typeOf(sel.X), t) }
 	for assign := range all[*ast.AssignStmt](m.root) {
 		for _, target := range assign.Lhs {
 			if fix.Contains(target, isField) && !m.isPartOfConstructor(target, t) {
@@ -186,7 +190,9 @@ func (m *module) isSetting(t types.Type) bool {
 	case *types.Basic:
 		return u.Kind() != types.Bool
 	case *types.Struct:
-		return slices.ContainsFunc(fix.FieldsOf(t), func(f *types.Var) bool { return m.declares(f) && m.isSetting(f.Type()) })
+		return slices.ContainsFunc(fix.FieldsOf(t), func(f *types.Var) bool {
+			return m.declares(f) && m.isSetting(f.Type())
+		})
 	}
 	return false
 }

@@ -110,7 +110,8 @@ func (m *module) mayChange(scope ast.Node, v *types.Var) bool {
 
 // variesIn reports whether n may get other operands in each round of a loop.
 func (m *module) variesIn(loop, n ast.Node) bool {
-	if over, ok := loop.(*ast.RangeStmt); ok && over.Value != nil && fix.TypeName(m.typeOf(over.Value)) != "time.Duration" {
+	over, isRange := loop.(*ast.RangeStmt)
+	if isRange && over.Value != nil && fix.TypeName(m.typeOf(over.Value)) != "time.Duration" { // not a list of delays
 		return true
 	}
 	counters := map[*types.Var]bool{}
