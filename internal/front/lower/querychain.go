@@ -47,7 +47,9 @@ func (q *queryReader) operands(links []link) ir.Operands {
 		}
 		if x := entityArg(e, c); x != nil {
 			v.Whole, v.Many = q.lineage(links[0].at.With(x)), isList(x)
-			v.InRequest = e.TakesItemInRequest()
+			if v.InRequest = e.TakesItemInRequest(); v.InRequest {
+				v.Whole = q.withItemFields(v.Whole, defs.Local(x))
+			}
 		} else if e.Clause == "" {
 			_, v.Whole = q.params(links[0], 0)
 			v.FromArgs = true
