@@ -6,6 +6,7 @@ import (
 	"slices"
 	"sync/atomic"
 
+	"github.com/deliverylint/deliverylint/internal/ir/code"
 	"github.com/deliverylint/deliverylint/internal/know/catalog"
 	"github.com/deliverylint/deliverylint/internal/know/directive"
 )
@@ -100,6 +101,8 @@ type Func struct {
 	JobKind string
 	// Route is the route that a struct tag of the function's input declares, or nil.
 	Route *Route
+	// Code holds all instructions, for the evaluator of outcomes. Its blocks are numbered like Blocks.
+	Code code.Body
 
 	// Control is where package cfg keeps what it derives from Blocks. It is not part of a fact.
 	Control atomic.Value

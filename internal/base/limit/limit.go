@@ -126,6 +126,16 @@ const (
 	CallChainContext
 	PublishPaths
 
+	// The evaluator of outcomes. Beyond these, its answer is less precise or unknown.
+	OutcomeSteps
+	OutcomeHelperSteps
+	OutcomeDepth
+	OutcomeStates
+	OutcomeTurns
+	OutcomeCallees
+	OutcomeValues
+	OutcomeText
+
 	// Rules.
 	CheckRoots
 	MiddlewareCalls
@@ -236,6 +246,15 @@ var table = [count]struct {
 	ReactionStates:   {"reaction-states", 8, NarrowsSearch, "states of a block after one outcome of a call"},
 	CallChainContext: {"call-chain-context", 4, NarrowsSearch, "calls nearest a write that distinguish its call chains"},
 	PublishPaths:     {"publish-paths", 1000, NarrowsSearch, "call paths through the wrappers of one publish"},
+
+	OutcomeSteps:       {"outcome-steps", 60000, NarrowsSearch, "instructions evaluated for one outcome of a call"},
+	OutcomeHelperSteps: {"outcome-helper-steps", 600, NarrowsSearch, "of those, in one helper that does not lead to the call"},
+	OutcomeDepth:       {"outcome-depth", 40, NarrowsSearch, "nested calls in that evaluation"},
+	OutcomeStates:      {"outcome-states", 8, NarrowsSearch, "paths that it keeps apart at one block"},
+	OutcomeTurns:       {"outcome-turns", 12, NarrowsSearch, "iterations of a loop, or elements of a list, that it follows one by one"},
+	OutcomeCallees:     {"outcome-callees", 4, NarrowsSearch, "functions that it enters for one dynamic call"},
+	OutcomeValues:      {"outcome-values", 96, NarrowsSearch, "values that it examines in one argument"},
+	OutcomeText:        {"outcome-text", 200, NarrowsSearch, "bytes in a string constant that it knows"},
 
 	SmallCallTree:       {"small-call-tree", 100, NarrowsSearch, "functions with effects in a call tree that is always walked"},
 	LargeCallees:        {"large-callees", 8, SkipsCode, "functions with large call trees behind one duplicate check"},

@@ -10,6 +10,7 @@ import (
 	"github.com/deliverylint/deliverylint/internal/front/ssax"
 	"github.com/deliverylint/deliverylint/internal/ir"
 	"github.com/deliverylint/deliverylint/internal/ir/classify"
+	"github.com/deliverylint/deliverylint/internal/ir/code"
 	"github.com/deliverylint/deliverylint/internal/know/catalog"
 	"github.com/deliverylint/deliverylint/internal/program/summary"
 )
@@ -103,7 +104,7 @@ func (x *exporter) trimmed(symbol string) *ir.Func {
 	f.Control = atomic.Value{}
 	f.Params, f.Free = withoutNames(f.Params), withoutNames(f.Free)
 	if !x.withBody[symbol] {
-		f.Blocks, f.Nodes = nil, nil
+		f.Blocks, f.Nodes, f.Code = nil, nil, code.Body{}
 		return &f
 	}
 	nodes := make([]*ir.Node, len(f.Nodes))

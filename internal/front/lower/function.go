@@ -58,6 +58,7 @@ func (b *funcBuilder) build(parent *ir.Func) {
 	b.recordRetryOptions()
 	b.deps.resolveDeltas()
 	b.recordStores()
+	b.out.Code = b.compiler.Compile(b.fn, b.ids)
 }
 
 // recordStores records the transactions and clients that the function

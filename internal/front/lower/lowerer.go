@@ -15,6 +15,7 @@ import (
 
 	"github.com/deliverylint/deliverylint/internal/base/limit"
 	"github.com/deliverylint/deliverylint/internal/base/memo"
+	"github.com/deliverylint/deliverylint/internal/front/compile"
 	"github.com/deliverylint/deliverylint/internal/front/defs"
 	"github.com/deliverylint/deliverylint/internal/front/libraries"
 	"github.com/deliverylint/deliverylint/internal/front/ssax"
@@ -83,6 +84,7 @@ type programIndex struct {
 	plainValues memo.Map[plainValue, *ir.Value]
 	defs        *defs.Index
 	wiring      *wiring
+	compiler    *compile.Compiler
 	statements  *statementIndex
 	fedChannels []*ssa.MakeChan // see findFedChannels
 }
@@ -133,6 +135,7 @@ func New(fset *token.FileSet, units []*Unit, all map[string]*types.Package, cat 
 	p.entries.unknownReceive, p.types.isUnknownMessage = p.unknownReceive, p.isUnknownMessage
 	p.abstract, p.entries.shapeOf = newAbstractIndex(p), p.shapeOf
 	p.entries.mirroredSubscription = p.mirroredSubscription
+	p.compiler = &compile.Compiler{Inits: p.inits, Analyzed: p.types.analyzed}
 	p.out.Catalog = cat
 	p.out.Whole = all != nil
 	p.out.OutboxFuncs = configuredOutboxWriters(cat)

@@ -121,6 +121,23 @@ const (
 	MetricNameParts    List = "metric-name-parts"   // are the options that form a metric's name
 )
 
+// How libraries report and pass on the outcome of a call.
+const (
+	ConflictErrors   List = "conflict-errors"    // are the names, codes and texts, in lower case, of a violated key or condition
+	MissingRowErrors List = "missing-row-errors" // are those of a row that was not found
+	OutageErrors     List = "outage-errors"      // are those of a passing failure
+	ServerErrors     List = "server-errors"      // are the types, and the methods of interfaces, of any error that a client returns
+	ErrorPackages    List = "error-packages"     // are the functions of package errors and its replacements
+	ErrorGroups      List = "error-groups"       // wait for goroutines, and return any error of theirs
+	RowScanners      List = "row-scanners"       // fail if there is no row
+	UnrelatedAnswers List = "unrelated-answers"  // are the bools and numbers of a result that do not tell its outcome
+	DeliveryReports  List = "delivery-reports"   // are the types in which a channel tells that a publish was refused
+	SuccessReports   List = "success-reports"    // are those that it yields only for an accepted one
+	CallbackRunners  List = "callback-runners"   // call the function that they are given, and return its error
+	PureFuncs        List = "pure-funcs"         // do not change their arguments
+	ConsumerResets   List = "consumer-resets"    // make a consumer read a message again
+)
+
 // The standard library.
 const (
 	MemoryQueues       List = "memory-queues"       // keep a value for other code to take

@@ -130,7 +130,32 @@ error-constructors:
   - github.com/pkg/errors.Errorf
   - google.golang.org/grpc/status.Error
   - google.golang.org/grpc/status.Errorf
-error-joiners: [errors.Join, go.uber.org/multierr.Append, go.uber.org/multierr.Combine]
+error-joiners: [errors.Join, go.uber.org/multierr.Append, go.uber.org/multierr.Combine, github.com/hashicorp/go-multierror.Append]
+conflict-errors: ["...duplicat...", "...unique...", "...conflict...", "...constraint...", "...exists...", "...conditionalcheck...",
+  "...transactioncanceled...", "...dup_entry...", "...23505...", "...1062...", "...11000...", "23", "19", "1555", "2067", "2601", "2627"]
+missing-row-errors: ["...norows...", "...no rows...", "...notfound...", "...not found...", "...nodocuments...", "...no documents...",
+  "...errnil", "redis: nil", "...isredisnil", "...cachemiss"]
+outage-errors: ["...timeout...", "...timed out...", "...deadline...", "...conn...", "...deadlock...", "...unavailable...", "...temporar...",
+  "...network...", "...serializ...", "...closed...", "...broken pipe...", "...noresponders", "40", "40001", "40p01", "08...", "53...", "55p03", "57p...", "1205", "1213"]
+server-errors: ["...pgconn.PgError", "...pq.Error", "...pgdriver.Error", "...mysql.MySQLError", "...sqlite3.Error", "...sqlite.Error",
+  "...mssql.Error", "...mongo.WriteException", "...mongo.BulkWriteException", "...mongo.CommandError", "...kafka.Error", "...kafka-go.Error",
+  "...kafka-go.WriteErrors", "...sarama.ProducerErrors", "...amqp.Error", "...amqp091-go.Error", "*net.OpError", "*net/url.Error",
+  "...SQLState...", "...ErrorCode...", "...IntegrityViolation...", "...OrigErr..."]
+error-packages: [errors...., github.com/pkg/errors...., github.com/cockroachdb/errors...., github.com/friendsofgo/errors....,
+  emperror.dev/errors...., golang.org/x/xerrors....]
+error-groups: ["(*sync.WaitGroup).Wait", "(*golang.org/x/sync/errgroup.Group).Wait", "...sourcegraph/conc/pool.ErrorPool).Wait",
+  "...sourcegraph/conc/pool.ContextPool).Wait", "...sourcegraph/conc.WaitGroup).Wait"]
+row-scanners: ["...Row).Scan", "...Row).StructScan", "...Row).MapScan", "...canner).Scan", "....CollectOneRow", "....CollectExactlyOneRow",
+  "...sqlx.DB).Get", "...sqlx.Tx).Get", "...Stmt).Get", "...sqlx.Get", "....GetContext", "...scan.Get", "...scan.ScanOne",
+  "...SingleResult).Err", "...SingleResult).Decode", "...gocql.Query).Scan", "...Builder).Scan", "...Builder).ScanContext"]
+unrelated-answers: [WaitTimeout, Acknowledged, DeliveryTag, Insert, Update, Delete]
+delivery-reports: ["...amqp.Confirmation", "...amqp091-go.Confirmation", "...kafka.Event", "...kafka.Message", "...sarama.ProducerError"]
+success-reports: ["....PubAck", "...sarama.ProducerMessage"]
+callback-runners: ["(*sync.Once).Do", "...singleflight.Group).Do", "github.com/cenkalti/backoff...", "github.com/avast/retry-go...",
+  "github.com/sethvargo/go-retry....", "(*github.com/sony/gobreaker...", "k8s.io/client-go/util/retry....", "...retrier.Retrier).Run...",
+  "...pgxpool.Pool).AcquireFunc", "...mongo.WithSession", "...mongo.Client).UseSession...", "...gorm.DB).Connection"]
+pure-funcs: [strings...., bytes...., time...., "(time....", errors...., math...., encoding/json.Marshal..., slices.Contains..., slices.Index..., "...pq.Array"]
+consumer-resets: ["....Close", "....Seek...", "....SetOffset...", "....ResetOffset", "....Pause...", "....Assign"]
 cron-funcs:
   - (*github.com/robfig/cron.Cron).AddFunc
   - (*github.com/robfig/cron/v3.Cron).AddFunc

@@ -4,6 +4,18 @@ import "strings"
 
 // This file holds the rules about general Go naming conventions.
 
+// ErrorMaker recognizes, by its qualified name, a library function that returns a new error.
+var ErrorMaker = define("error-maker", Rule{
+	match:    patterns{substring("Err errors.")},
+	examples: "echo.NewHTTPError", counterexamples: "json.Unmarshal",
+})
+
+// GeneratedError recognizes the types in which the code of ent wraps the errors of a driver.
+var GeneratedError = define("generated-error", Rule{
+	match:    patterns{suffix("/ent.ConstraintError /ent.NotFoundError")},
+	examples: "shop/ent.ConstraintError", counterexamples: "shop/payment.NotFoundError",
+})
+
 // ErrorType recognizes an error.
 var ErrorType = define("error-type", Rule{
 	match:    patterns{suffix("Error Err")},

@@ -10,6 +10,7 @@ import (
 	"github.com/deliverylint/deliverylint/internal/front/callgraph"
 	"github.com/deliverylint/deliverylint/internal/ir"
 	"github.com/deliverylint/deliverylint/internal/know/catalog"
+	"github.com/deliverylint/deliverylint/internal/program/outcome"
 	"github.com/deliverylint/deliverylint/internal/program/summary"
 	"github.com/deliverylint/deliverylint/internal/program/valueflow"
 )
@@ -17,10 +18,11 @@ import (
 // A Set holds the message handlers of a program, by function symbol.
 // It is read-only.
 type Set struct {
-	prog    *ir.Program
-	calls   *callgraph.Graph
-	summary *summary.Table
-	values  *valueflow.Graph
+	prog     *ir.Program
+	calls    *callgraph.Graph
+	summary  *summary.Table
+	outcomes *outcome.Evaluator
+	values   *valueflow.Graph
 
 	roots      map[string]Handler
 	dispatched map[string]Handler
@@ -53,11 +55,12 @@ type Set struct {
 
 // Find discovers the handlers of prog. The types are the handler interfaces of
 // the libraries that the program imports.
-func Find(prog *ir.Program, calls *callgraph.Graph, effects *summary.Table, types []catalog.HandlerType) *Set {
+func Find(prog *ir.Program, calls *callgraph.Graph, effects *summary.Table, outcomes *outcome.Evaluator, types []catalog.HandlerType) *Set {
 	p := &Set{
 		prog:         prog,
 		calls:        calls,
 		summary:      effects,
+		outcomes:     outcomes,
 		roots:        map[string]Handler{},
 		dispatched:   map[string]Handler{},
 		declared:     map[string]Handler{},

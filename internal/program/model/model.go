@@ -9,6 +9,7 @@ import (
 	"github.com/deliverylint/deliverylint/internal/front/callgraph"
 	"github.com/deliverylint/deliverylint/internal/ir"
 	"github.com/deliverylint/deliverylint/internal/program/handlers"
+	"github.com/deliverylint/deliverylint/internal/program/outcome"
 	"github.com/deliverylint/deliverylint/internal/program/store"
 	"github.com/deliverylint/deliverylint/internal/program/summary"
 	"github.com/deliverylint/deliverylint/internal/program/valueflow"
@@ -19,6 +20,7 @@ type Program struct {
 	IR       *ir.Program
 	Calls    *callgraph.Graph
 	Summary  *summary.Table
+	Outcomes *outcome.Evaluator
 	Handlers *handlers.Set
 	Values   *valueflow.Graph
 	Store    *store.Model
@@ -32,7 +34,8 @@ type Program struct {
 func Build(prog *ir.Program, linker *callgraph.Linker, opts summary.Options) *Program {
 	p := &Program{IR: prog, Calls: linker.Graph()}
 	p.Summary = summary.Compute(prog, linker, opts)
-	p.Handlers = handlers.Find(prog, p.Calls, p.Summary, linker.HandlerTypes())
+	p.Outcomes = outcome.New(prog, p.Calls, p.Summary)
+	p.Handlers = handlers.Find(prog, p.Calls, p.Summary, p.Outcomes, linker.HandlerTypes())
 	p.Values = p.Handlers.Values()
 	p.Values.Seal()
 	p.Store = store.NewModel(prog)
@@ -45,6 +48,7 @@ func Build(prog *ir.Program, linker *callgraph.Linker, opts summary.Options) *Pr
 func (p *Program) DropCaches() {
 	p.shared.Clear()
 	p.Values.DropCaches()
+	p.Outcomes.DropCaches()
 }
 
 // Shared returns the one value of type T that belongs to p, initially zero. Later

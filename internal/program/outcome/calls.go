@@ -1,0 +1,423 @@
+package outcome
+
+import (
+	"cmp"
+	"slices"
+	"strings"
+
+	"github.com/deliverylint/deliverylint/internal/base/limit"
+	"github.com/deliverylint/deliverylint/internal/ir"
+	"github.com/deliverylint/deliverylint/internal/ir/cfg"
+	"github.com/deliverylint/deliverylint/internal/ir/code"
+	"github.com/deliverylint/deliverylint/internal/know/heuristic"
+)
+
+// This file decides which function a call runs, and whether that is evaluated. The functions on the
+// way to the subject always are. Any other gets a budget, and is treated like a library beyond it.
+
+// A placement relates an activation to the path of the question.
+//
+// The path comes from the call graph, which attributes a closure to the call that it is passed to.
+// The evaluator also goes through the helpers in between, since they may drop its error.
+type placement struct {
+	// level is the index in the path of the function or, unless isOnPath, of its nearest caller there.
+	level    int
+	isOnPath bool
+	// leadsOn reports whether a function that is not on the path may call the next one.
+	leadsOn bool
+	// home is the block of the call on the path.
+	home int
+}
+
+func (r *run) placeAt(level int) placement {
+	c := r.Path[level]
+	return placement{level: level, isOnPath: true, home: cfg.GraphOf(c.Func).BlockOf(c.Node)}
+}
+
+// mayLeadToSubject reports whether a state that has not called the subject is worth following to a block.
+func (a *activation) mayLeadToSubject(index int) bool {
+	if !a.isOnPath {
+		return true
+	}
+	// A call of the path may only defer or store its callback, so the blocks after it count too.
+	return !a.hasStruck || a.blocks[index].rank <= a.blocks[a.home].rank
+}
+
+// A call is a call by one state.
+type call struct {
+	*activation
+	state *state
+	at    int
+	in    *code.Instr
+	node  *ir.Node
+	// callee is the called function value, or nil for a method of an interface. args starts with any receiver.
+	callee *value
+	args   []*value
+}
+
+func (c *call) fresh() hash { return c.state.fresh(c.at) }
+
+// class returns the class of argument i.
+func (c *call) class(i int) code.Class { return c.instrs[c.in.Args[i+1-c.in.N]].Class() }
+
+// method returns the unqualified name of the callee.
+func (c *call) method() string { return c.in.Name[strings.LastIndexByte(c.in.Name, '.')+1:] }
+
+func (c *call) hasReceiver() bool { return strings.HasPrefix(c.in.Name, "(") && len(c.args) > 0 }
+
+// by returns the same call by another state.
+func (c *call) by(s *state) *call {
+	d := *c
+	d.state = s
+	return &d
+}
+
+// A target is a function that some states are about to enter.
+type target struct {
+	fn *function
+	placement
+	// entries holds one call for each state, whose args are the parameters and captured variables.
+	entries []entry
+}
+
+type entry struct {
+	*call
+	inputs []*value
+}
+
+// noNode stands for the nodes that a fact omits.
+var noNode = &ir.Node{ID: -1}
+
+// call executes a call, go or deferred instruction. It returns the states after it, with their results.
+func (a *activation) call(at int, states []*state) (out []*state) {
+	if len(states) == 0 {
+		return nil
+	}
+	in := &a.instrs[at]
+	before, wasStruck := states[0].heap, slices.ContainsFunc(states, func(s *state) bool { return s.struck })
+	var targets []*target
+	for _, s := range states {
+		if at == s.frame.route && a.isPastBatch(s) {
+			continue
+		}
+		c := &call{activation: a, state: s, at: at, in: in, node: cmp.Or(a.Node(in.Node), noNode)}
+		if in.Op == code.Defer {
+			for i := range in.Args {
+				c.args = append(c.args, s.refined(s.frame.regs[at].part(numberOf(i))))
+			}
+			s.frame.regs[at] = nil
+		} else {
+			c.args = a.getAll(s, in.Args)
+		}
+		if in.N == 0 {
+			c.callee, c.args = c.args[0], c.args[1:]
+		}
+		out = append(out, c.dispatch(&targets)...)
+	}
+	for _, t := range targets {
+		out = append(out, a.enterOrSkip(t)...)
+	}
+	if !wasStruck && slices.ContainsFunc(out, func(s *state) bool { return s.struck }) {
+		a.hasStruck, out = true, onlyStruck(out)
+		for _, s := range out {
+			if s.frame.route = at; in.Op == code.Go || startsGoroutine(in.Name) {
+				s.race = &race{before, s.heap}
+			}
+		}
+	}
+	return slices.DeleteFunc(out, func(s *state) bool {
+		if in.Op == code.Go && s.unwinding {
+			a.run.end(s, Ending{How: Exits})
+			return true
+		}
+		return false
+	})
+}
+
+// dispatch either completes c and returns the states after it, or adds it to the targets.
+func (c *call) dispatch(targets *[]*target) []*state {
+	s, level := c.state, c.pathLevel()
+	if level == len(c.run.Path)-1 {
+		return c.callSubject()
+	}
+	if s.result = c.intrinsic(); s.result != nil {
+		return []*state{s}
+	}
+	sought := 0
+	if level >= 0 {
+		sought = level + 1
+	} else if c.leadsOn {
+		sought = c.level + 1
+	}
+	callees := c.callees(sought)
+	if len(callees) == 0 {
+		return c.callLibrary(level + 1)
+	}
+	if c.in.N == 1 && s.struck && heuristic.FatalFunc.Matches(c.method()) {
+		s.doubt(c.in) // an implementation that returns is more likely a test double than the one in use
+	}
+	for i, s := range s.alternatives(len(callees), c.in, derive(0, cmp.Or(c.callee, c.receiver()))) {
+		fn, e := callees[i], entry{call: c.by(s)}
+		place := c.place(fn, sought)
+		place.leadsOn = place.leadsOn || !place.isOnPath && level >= 0
+		e.inputs = e.inputsOf(fn)
+		at := slices.IndexFunc(*targets, func(t *target) bool { return t.fn == fn && t.placement == place })
+		if at < 0 {
+			at, *targets = len(*targets), append(*targets, &target{fn: fn, placement: place})
+		}
+		(*targets)[at].entries = append((*targets)[at].entries, e)
+	}
+	return nil
+}
+
+func (c *call) receiver() *value {
+	if len(c.args) == 0 {
+		return zero
+	}
+	return c.args[0]
+}
+
+// pathLevel returns the index of c in the path, or -1. A later call of the same function with the
+// same arguments is a second attempt, and counts as well.
+func (c *call) pathLevel() int {
+	key := attempt{name: c.in.Name}
+	if key.name == "" {
+		key.callee = c.callee.id
+	}
+	first, wasMade := c.run.attempts[key]
+	if c.isOnPath && c.node == c.run.Path[c.level].Node {
+		if !c.state.struck {
+			c.run.attempts[key] = firstAttempt{c.level, c.dataDigest()}
+		}
+		return c.level
+	}
+	if wasMade && c.state.struck && first.args == c.dataDigest() {
+		return first.level
+	}
+	return -1
+}
+
+type attempt struct {
+	name   string
+	callee hash
+}
+
+type firstAttempt struct {
+	level int
+	args  hash
+}
+
+// dataDigest identifies the arguments of c, apart from a context and the state of its receiver.
+func (c *call) dataDigest() (id hash) {
+	for i, arg := range c.args {
+		switch {
+		case c.class(i) == code.Context:
+		case arg.kind == symbol:
+			id = id.mix(arg.id)
+		default:
+			id = c.state.digest(id, arg).id
+		}
+	}
+	return id
+}
+
+// levelOf returns the index of fn in the path if it is the function sought there, or a later
+// closure. Otherwise it returns -1.
+func (c *call) levelOf(fn *ir.Func, sought int) int {
+	path := c.run.Path
+	for i := sought; i > 0 && i < len(path); i++ {
+		if path[i].Func == fn {
+			return i
+		}
+		if !path[i].Func.Synthetic {
+			break
+		}
+	}
+	if fn != nil && (fn.Parent != "" || len(fn.Free) > 0) {
+		for i := c.level + 1; i < len(path); i++ {
+			if path[i].Func == fn {
+				return i
+			}
+		}
+	}
+	return -1
+}
+
+func (c *call) place(fn *function, sought int) placement {
+	if level := c.levelOf(fn.Func, sought); level >= 0 {
+		return c.run.placeAt(level)
+	}
+	return placement{level: c.level, leadsOn: sought > 0 && fn.Synthetic || c.passedOnPath() != nil}
+}
+
+// passedOnPath returns a function value among the operands of c that continues the path, or nil.
+func (c *call) passedOnPath() (found *value) {
+	visit := func(v *value) {
+		if v.kind == closure && v != c.callee && c.levelOf(c.run.prog.Funcs[v.name], c.level+1) >= 0 {
+			found = v
+		}
+	}
+	for _, arg := range c.args {
+		c.state.inspect(arg, visit)
+	}
+	if c.callee != nil {
+		c.state.inspect(c.callee, visit)
+	}
+	return found
+}
+
+// callees returns the functions that c may run, or none if it is to be treated like a library call.
+func (c *call) callees(sought int) (callees []*function) {
+	var symbols []string
+	switch {
+	case c.callee != nil && c.callee.kind == closure:
+		symbols = []string{c.callee.name}
+	case c.callee == nil && c.args[0].kind == boxed && c.run.methodOf(c.args[0], c.method()) != nil:
+		symbols = []string{c.run.methodOf(c.args[0], c.method()).Symbol}
+	case c.callee == nil && (c.args[0].isError() || c.args[0].kind == reply):
+	case c.node != noNode:
+		symbols = c.run.calls.PossibleCallees(c.Func, c.node)
+	}
+	for _, symbol := range symbols {
+		if f := c.run.prog.Funcs[symbol]; sought > 0 && c.levelOf(f, sought) >= 0 {
+			return []*function{c.run.function(f)}
+		}
+	}
+	isDescribed := len(c.node.Effects) > 0 || c.node.Entry.ReplacesBody() || c.entry() != nil && c.callee == nil
+	if isDescribed || len(symbols) > limit.OutcomeCallees.Max() {
+		return nil
+	}
+	for _, symbol := range symbols {
+		f := c.run.prog.Funcs[symbol]
+		if f == nil || f.Code.Packed == "" || !c.state.struck && sought == 0 && !c.mayPrepare(f) {
+			return nil
+		}
+		callees = append(callees, c.run.function(f))
+	}
+	return callees
+}
+
+// mayPrepare reports whether a call of f before the subject may set up what later carries the
+// outcome, as a constructor or a goroutine does. Other work is not worth evaluating.
+func (c *call) mayPrepare(f *ir.Func) bool {
+	switch {
+	case f.Parent != "", c.passedOnPath() != nil:
+		return true
+	case c.run.effects.Reach(f.Symbol)&(ir.Reads|ir.Writes|ir.Publishes|ir.CallsExternal) != 0:
+		return false
+	}
+	return len(f.Blocks) <= limit.OutcomeTurns.Max() && (f.ErrResult < 0 || len(f.Blocks) == 1)
+}
+
+// inputsOf returns the parameters and captured variables with which c enters fn.
+func (c *call) inputsOf(fn *function) []*value {
+	args := slices.Clone(c.args)
+	if c.callee == nil {
+		args[0] = c.state.receiverFor(args[0], fn)
+	}
+	return c.bind(fn, c.callee, args)
+}
+
+// bind returns the inputs of fn, the code of callee. Those that are not known become symbols.
+func (c *call) bind(fn *function, callee *value, args []*value) []*value {
+	if len(args) != len(fn.Params) { // the call goes through a library
+		args = nil
+	}
+	for i := len(args); i < len(fn.Params); i++ {
+		args = append(args, newSymbol(c.fresh().at(i), 0).ofItem(derive(0, c.args...).tags))
+	}
+	if callee != nil && callee.kind == closure && callee.name == fn.Symbol {
+		return append(args, callee.elems...)
+	}
+	for i := range fn.Free {
+		args = append(args, derive(hash(i), cmp.Or(callee, zero)))
+		for a := c.activation; a != nil; a = a.parent {
+			// The closure may change a variable of its parent, which would not notice.
+			c.run.lost = c.run.lost || a.Symbol == fn.Parent && !fn.onlyLoads(len(fn.Params)+i)
+		}
+	}
+	return args
+}
+
+// methodOf returns the method of the dynamic type of v, or nil.
+func (e *Evaluator) methodOf(v *value, name string) *function {
+	declared := e.prog.Funcs["("+strings.TrimPrefix(v.name, "*")+")."+name]
+	return e.function(cmp.Or(e.prog.Funcs["("+v.name+")."+name], declared))
+}
+
+// receiverFor returns the receiver with which the interface value v calls a method.
+func (s *state) receiverFor(v *value, method *function) *value {
+	switch {
+	case v.kind != boxed:
+		return v
+	case strings.HasPrefix(v.name, "*") && !strings.HasPrefix(method.Symbol, "(*"):
+		return s.load(v.elems[0])
+	}
+	return v.elems[0].partOf(v)
+}
+
+func (a *activation) enterOrSkip(t *target) []*state {
+	out, ok := a.enter(t, false)
+	if !ok {
+		for _, e := range t.entries {
+			out = append(out, e.skip()...)
+		}
+	}
+	return out
+}
+
+// enter evaluates the function of t. If that exceeds its budget, the states of the entries are unchanged.
+func (a *activation) enter(t *target, isCallback bool) (out []*state, ok bool) {
+	r, first := a.run, t.entries[0]
+	if a.depth >= limit.OutcomeDepth.Max() {
+		r.lost = r.lost || t.isOnPath
+		return nil, false
+	}
+	callee := &activation{function: t.fn, placement: t.placement, run: r, parent: a, depth: a.depth + 1}
+	callee.site = a.site.child(a.function, first.at)
+	callee.site.isCallback = callee.site.isCallback || isCallback
+	callee.deferred = first.in.Op == code.Defer || a.deferred && a.Synthetic
+	var states []*state
+	for _, e := range t.entries {
+		s := *e.state
+		s.frame = &frame{caller: s.frame, regs: make([]*value, t.fn.size), seed: e.fresh()}
+		copy(s.frame.regs, e.inputs)
+		r.record(callee.site, &s, nil, false)
+		states = append(states, &s)
+	}
+	if deadline := r.deadline; !t.isOnPath && !t.leadsOn {
+		budget := limit.OutcomeHelperSteps.Max()
+		if !first.state.struck {
+			budget /= 4
+		} else if r.effects.Reach(t.fn.Symbol).Has(ir.Receives) {
+			budget *= 8 // it may settle the message, which is usually the question
+		}
+		// Leave half of what remains to the caller, which can go on without this function.
+		r.deadline = r.steps + min(budget*len(states), (deadline-r.steps)/2)
+		defer func() { r.deadline = deadline }()
+	}
+	if out = callee.execute(states); r.isExhausted() {
+		return nil, false
+	}
+	for _, s := range out {
+		s.frame = s.frame.caller.clone()
+	}
+	return out, true
+}
+
+// callMethod returns the result of a method of the error v, such as Unwrap, or nil if it has none.
+func (c *call) callMethod(v *value, name string, args ...*value) *value {
+	fn := c.run.methodOf(v, name)
+	if fn == nil && v.lo == 0 {
+		return nil
+	}
+	if fn != nil && len(fn.Params) == len(args)+1 {
+		inputs := append([]*value{c.state.receiverFor(v, fn)}, args...)
+		out, _ := c.enter(&target{fn, placement{level: c.level}, []entry{{c, inputs}}}, false)
+		if len(out) == 1 && !out[0].unwinding {
+			c.state.heap = out[0].heap
+			return out[0].result
+		}
+	}
+	return newSymbol(v.id.named(name), told)
+}

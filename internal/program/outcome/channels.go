@@ -1,0 +1,157 @@
+package outcome
+
+import (
+	"slices"
+
+	"github.com/deliverylint/deliverylint/internal/ir/code"
+	"github.com/deliverylint/deliverylint/internal/know/catalog"
+)
+
+// A goroutine runs to its end where it is started, and a channel is a queue without a bound. That
+// is one of the possible schedules. Two things account for the others: a receive may take any value
+// in the queue, and what the goroutine of the subject writes is unknown until something waits for it.
+
+// An offer is one way in which a channel operation can proceed.
+type offer struct {
+	// index is that of the case of a select statement, or -1 for its default.
+	index     int
+	channel   *value
+	value, ok *value
+	// contents is what the channel holds afterwards, or nil if that does not change.
+	contents *value
+	// certain reports whether the operation does not depend on other code.
+	certain bool
+}
+
+// communicate executes a send, a receive or a select statement.
+func (a *activation) communicate(at int, states []*state) (out []*state) {
+	in := &a.instrs[at]
+	cases := in.Name
+	switch in.Op {
+	case code.Send:
+		cases = "s"
+	case code.Receive:
+		cases = "r"
+	}
+	for _, s := range states {
+		operands := a.getAll(s, in.Args)
+		offers := a.offers(s, at, cases, operands)
+		if len(offers) == 0 {
+			a.run.end(s, Ending{How: Exits})
+			continue
+		}
+		cond := newSymbol(s.fresh(at).at(len(offers)), 0)
+		for _, o := range offers {
+			cond.tags |= o.ok.tags & told
+		}
+		for i, s := range s.alternatives(len(offers), in, cond) {
+			o := offers[i]
+			if o.contents != nil {
+				s.store(o.channel, o.contents)
+			}
+			if o.certain && cases[o.index] == 'r' {
+				s.race = nil
+			}
+			s.frame.regs[at] = o.result(in)
+			if o.certain || o.index < 0 || a.notify(at, s, operands, false) {
+				out = append(out, s)
+			}
+		}
+	}
+	return out
+}
+
+func (o offer) result(in *code.Instr) *value {
+	switch {
+	case in.Op == code.Select:
+		return tuple(append([]*value{numberOf(o.index), o.ok}, slices.Repeat([]*value{o.value}, len(in.Results)-2)...)...)
+	case len(in.Results) == 2:
+		return tuple(o.value, o.ok)
+	}
+	return o.value
+}
+
+func (a *activation) offers(s *state, at int, cases string, operands []*value) (offers []offer) {
+	in := &a.instrs[at]
+	blocks := in.Op != code.Select || in.N == 1
+	if race := s.race; blocks { // waiting is no race
+		s.race = nil
+		defer func() { s.race = race }()
+	}
+	var empty []offer
+	for i, direction := range cases {
+		o := offer{index: i, channel: operands[2*i], value: zero, ok: one}
+		switch contents := s.load(o.channel); {
+		case o.channel == zero:
+		case direction == 's':
+			offers = append(offers, s.send(o, operands[2*i+1]))
+		case contents.kind == queue && len(contents.elems) == 0 && contents.lo == 0:
+			empty = append(empty, a.unknownReceipt(s, at, o))
+		default:
+			offers = append(offers, a.receipts(s, at, o, operands[2*i+1].name)...)
+		}
+	}
+	switch {
+	case slices.ContainsFunc(offers, func(o offer) bool { return o.certain }):
+	case !blocks:
+		offers = append(offers, offer{index: -1, value: zero, ok: zero})
+	case len(empty) > 0 && !a.isOnPath && !a.leadsOn && a.isInGoroutine():
+		a.run.abandon() // it waits for code that has not run yet
+	case !s.struck, a.isInGoroutine():
+		offers = append(offers, empty...)
+	}
+	return offers
+}
+
+func (a *activation) isInGoroutine() bool {
+	return a.site.any(func(c *site) bool { return c.op == code.Go || c.isCallback })
+}
+
+func (s *state) send(o offer, v *value) offer {
+	if q := s.load(o.channel); q.kind == queue {
+		o.contents, o.certain = newValue(value{kind: queue, lo: q.lo, elems: append(slices.Clip(q.elems), v)}), true
+	} else {
+		o.contents = s.digest(0, q, v)
+		s.forget(v, o.contents)
+	}
+	return o
+}
+
+// receipts returns what a receive from a channel with the given type of element may yield.
+func (a *activation) receipts(s *state, at int, o offer, element string) (offers []offer) {
+	isRejected := s.struck && a.run.Outcome == Rejected && !s.isAtOtherItem()
+	switch q := s.load(o.channel); {
+	case o.channel.kind == done:
+		cause := s.cancellation(o.channel.elems[0])
+		if o.ok, o.certain = derive(0, cause), cause.isSet() == yes; cause != zero {
+			return []offer{o}
+		}
+	case isRejected && catalog.SuccessReports.Has(element):
+	case isRejected && catalog.DeliveryReports.Has(element):
+		o.value, o.certain, a.run.heard = replyOf(Rejected), true, true
+		return []offer{o}
+	case o.channel.kind == reply && element == "error":
+		o.value, o.certain = o.channel.answer("", code.Error), true
+		return []offer{o}
+	case q.kind != queue:
+		return []offer{a.unknownReceipt(s, at, o)}
+	case len(q.elems) == 0:
+		o.ok, o.certain = zero, true
+		return []offer{o}
+	default:
+		for i, elem := range q.elems {
+			o.value, o.certain = elem, true
+			o.contents = newValue(value{kind: queue, lo: q.lo, elems: slices.Concat(q.elems[:i], q.elems[i+1:])})
+			if !slices.ContainsFunc(offers, func(p offer) bool { return p.value.id == elem.id }) {
+				offers = append(offers, o)
+			}
+		}
+	}
+	return offers
+}
+
+func (a *activation) unknownReceipt(s *state, at int, o offer) offer {
+	o.value = derive(s.fresh(at), s.load(o.channel)).ofItem(a.itemAt(s, at))
+	o.ok = derive(1, o.value)
+	return o
+}

@@ -1,0 +1,333 @@
+package outcome
+
+import (
+	"slices"
+	"strconv"
+	"strings"
+
+	"github.com/deliverylint/deliverylint/internal/base/limit"
+	"github.com/deliverylint/deliverylint/internal/front/ssax"
+	"github.com/deliverylint/deliverylint/internal/ir/code"
+	"github.com/deliverylint/deliverylint/internal/know/catalog"
+	"github.com/deliverylint/deliverylint/internal/know/heuristic"
+)
+
+// This file models how errors are made, wrapped and told apart.
+
+// A cause is the reason for which the subject returns an error.
+type cause int64
+
+const (
+	unrelated cause = iota // none of the others
+	outage
+	conflict
+	missingRow
+	// anyCause is that of a function which was not read, and may return the program's own errors.
+	anyCause
+)
+
+func faultOf(why cause) *value { return newValue(value{kind: fault, tags: told, lo: int64(why)}) }
+
+func detailOf(err *value) *value {
+	return newValue(value{kind: detail, tags: err.tags, elems: []*value{err}})
+}
+
+// unreadError returns an error that a library has made, from the given ones if any.
+func unreadError(origin hash, wrapped ...*value) *value {
+	return newValue(value{kind: wrapper, tags: derive(0, wrapped...).tags, root: origin, lo: 1, elems: wrapped})
+}
+
+func (v *value) isError() bool { return v.kind == sentinel || v.kind == wrapper || v.kind == fault }
+
+// asClass returns v as a value of the given class. A flag of an error, unlike its code, may be unset.
+func (v *value) asClass(class code.Class) *value {
+	if v.kind == detail && (class == code.Bool || class == code.Error) {
+		return derive(0, v)
+	}
+	return v
+}
+
+// causeOf returns the cause that a library's name, code or message for an error stands for.
+func causeOf(name string) cause {
+	name = strings.ToLower(name[strings.LastIndexByte(name, '/')+1:])
+	switch {
+	case catalog.ConflictErrors.Has(name):
+		return conflict
+	case catalog.MissingRowErrors.Has(name):
+		return missingRow
+	case catalog.OutageErrors.Has(name):
+		return outage
+	}
+	return unrelated
+}
+
+// has reports whether the fault v has the given cause. An outage may be any one of many.
+func (v *value) has(why cause) truth {
+	if own := cause(v.lo); own == anyCause || own == outage && why == outage {
+		return maybe
+	}
+	return truthOf(cause(v.lo) == why)
+}
+
+// matches reports whether the fault v is the error target.
+func (v *value) matches(target *value) truth {
+	switch {
+	case target.kind == sentinel && len(target.elems) == 0: // a library's
+		return v.has(causeOf(target.name))
+	case target.kind == boxed && target.elems[0].kind == text: // a constant, such as redis.Nil
+		return v.has(causeOf(target.elems[0].name))
+	case target.kind == boxed && target.lo == 1:
+		return maybe
+	}
+	return v.has(unrelated)
+}
+
+// hasDetail reports whether the message or code of the error v passes a test with the constant c.
+func (v *value) hasDetail(c *value, test func(message, s string) bool) truth {
+	switch {
+	case v.kind == fault:
+		why := causeOf(c.name)
+		if c.kind == number {
+			why = causeOf(strconv.FormatInt(c.lo, 10))
+		}
+		if why == unrelated && (cause(v.lo) == conflict || c.kind == number) { // the name of a constraint, or a status
+			return maybe
+		}
+		return v.has(why)
+	case v.kind == detail:
+		return v.elems[0].hasDetail(c, test)
+	case v.kind == sentinel && len(v.elems) == 1:
+		return truthOf(test(strings.ToLower(v.elems[0].name), strings.ToLower(c.name)))
+	case v.kind != wrapper || v.lo == 1:
+		return maybe
+	}
+	found := truthOf(test(strings.ToLower(v.name), strings.ToLower(c.name)))
+	for _, part := range v.elems {
+		found = max(found, part.hasDetail(c, test))
+	}
+	return found
+}
+
+// errorFunc returns the result of a function that makes or examines errors, or nil if c calls another.
+func (c *call) errorFunc() *value {
+	name, err := c.in.Name, c.receiver()
+	if c.run.prog.Funcs[c.node.Static] != nil {
+		return nil
+	}
+	if catalog.ErrorPackages.Has(name) {
+		name = "errors." + c.method()
+	}
+	switch name {
+	case "errors.New", "errors.Errorf", "errors.Newf", "fmt.Errorf":
+		return c.format()
+	case "errors.Wrap", "errors.Wrapf", "errors.WithStack", "errors.WithMessage", "errors.WithMessagef":
+		return c.wrap(c.args[min(1, len(c.args)-1)].name, err)
+	case "errors.Is":
+		return c.is(err, c.args[1]).or(derive(0, c.args...))
+	case "errors.As", "errors.AsType":
+		return c.as(err)
+	case "errors.Unwrap", "errors.Cause":
+		if chain := c.chain(err); name == "errors.Cause" || len(chain) == 2 {
+			return chain[len(chain)-1]
+		}
+		return derive(c.fresh(), err)
+	case "fmt.Sprintf":
+		v := c.state.digest(0, c.args...)
+		v.nonzero = strings.Trim(err.name, "%sv") != "" || v.tags&told != 0
+		return v
+	}
+	switch class := c.in.Class(); {
+	case class == code.Error && catalog.ErrorJoiners.Has(c.in.Name):
+		return c.joinErrors()
+	case class == code.Error && catalog.ErrorConstructors.Has(name):
+		return unreadError(c.fresh())
+	case c.method() == "ErrorOrNil" && (err == zero || err.isError()):
+		return err
+	case c.hasReceiver() && err.kind == detail:
+		return c.results(func(_ int, class code.Class) *value { return err.asClass(class) })
+	case c.method() == "Error" && class == code.String && (err.isError() || err.kind == boxed):
+		return detailOf(err)
+	case class == code.Bool && len(c.args) == 1 && c.class(0) == code.Error && causeOf(c.method()) != unrelated:
+		found := no // a library's predicate, such as mongo.IsDuplicateKeyError
+		for _, e := range c.chain(err) {
+			if e.kind == fault {
+				found = max(found, e.has(causeOf(c.method())))
+			} else if e.kind == symbol {
+				found = max(found, maybe)
+			}
+		}
+		return found.or(nil)
+	}
+	return nil
+}
+
+// format evaluates errors.New and fmt.Errorf. An error that is not formatted with %w leaves only its text.
+func (c *call) format() *value {
+	out := value{kind: wrapper, root: c.fresh(), name: c.args[0].name}
+	operands, all := c.state.elements(c.args[len(c.args)-1])
+	switch {
+	case len(c.args) == 1 && c.args[0].kind != text:
+		out.elems = []*value{detailOf(c.args[0])}
+	case len(c.args) == 1:
+	case c.args[0].kind != text || !all:
+		out.elems = []*value{c.state.digest(0, c.args...)}
+	default:
+		verbs, _ := ssax.SplitFormat(out.name)
+		for _, verb := range verbs {
+			if verb.Operand < 0 || verb.Operand >= len(operands) {
+				continue
+			}
+			if v := operands[verb.Operand]; strings.HasSuffix(verb.Text, "w") {
+				out.elems = append(out.elems, v)
+			} else if v.isError() || v.tags&told != 0 {
+				out.elems = append(out.elems, detailOf(v))
+			}
+		}
+	}
+	out.tags = derive(0, out.elems...).tags
+	return newValue(out)
+}
+
+// wrap returns an error that wraps those of errs that are not nil, or nil if there are none.
+func (c *call) wrap(message string, errs ...*value) *value {
+	errs = slices.DeleteFunc(errs, func(v *value) bool { return v == zero })
+	open := derive(c.fresh(), errs...)
+	if set := tuple(errs...).isSet(); set != yes {
+		return set.or(open)
+	}
+	return newValue(value{kind: wrapper, tags: open.tags, root: c.fresh(), name: message, elems: errs})
+}
+
+func (c *call) joinErrors() *value {
+	var errs []*value
+	for i, arg := range c.args {
+		if c.class(i) == code.Error {
+			if arg.kind == boxed && arg.elems[0] == zero { // a nil *multierror.Error
+				arg = zero
+			}
+			errs = append(errs, arg)
+		} else if elems, all := c.state.elements(arg); all {
+			errs = append(errs, elems...)
+		} else {
+			errs = append(append(errs, elems...), c.state.digest(0, arg))
+		}
+	}
+	return c.wrap("", errs...)
+}
+
+// chain returns err and the errors that it wraps. A symbol stands for those that are not known.
+func (c *call) chain(err *value) []*value {
+	errs := []*value{err}
+	for i := 0; i < len(errs); i++ {
+		switch e := errs[i]; {
+		case i > limit.OutcomeTurns.Max():
+			return append(errs, derive(0, e))
+		case e.kind == wrapper:
+			errs = append(errs, slices.DeleteFunc(slices.Clone(e.elems), func(v *value) bool { return v.kind == detail })...)
+		case e.kind == sentinel && len(e.elems) == 0 && c.run.isOwn(e.name): // its initializer may wrap another
+			errs = append(errs, derive(0, e))
+		case e.kind == boxed:
+			switch inner := c.callMethod(e, "Unwrap"); {
+			case inner == nil, inner == zero:
+			case inner.kind == slice:
+				elems, all := c.state.elements(inner)
+				if errs = append(errs, elems...); !all {
+					errs = append(errs, derive(0, inner))
+				}
+			default:
+				errs = append(errs, inner)
+			}
+		}
+	}
+	return errs
+}
+
+// isOwn reports whether the analyzed module declares the qualified name.
+func (e *Evaluator) isOwn(name string) bool {
+	return e.prog.Own[strings.TrimPrefix(name[:max(strings.LastIndexByte(name, '.'), 0)], "*")]
+}
+
+// is evaluates errors.Is.
+func (c *call) is(err, target *value) (found truth) {
+	for _, e := range c.chain(err) {
+		if e.kind == fault && cause(e.lo) != anyCause && c.run.isOwn(target.name) {
+			continue // a library does not return the program's errors
+		}
+		if found = max(found, equal(e, target)); e.kind == boxed {
+			if same := c.callMethod(e, "Is", target); same != nil {
+				found = max(found, same.isSet())
+			}
+		}
+		if e.kind == wrapper && e.lo == 1 && !c.run.isOwn(target.name) && causeOf(target.name) == unrelated {
+			found = max(found, maybe)
+		}
+	}
+	return found
+}
+
+// as evaluates errors.As and errors.AsType.
+func (c *call) as(err *value) *value {
+	assertion := &c.instrs[c.in.Args[len(c.in.Args)-1]]
+	if assertion.Op != code.Assert || c.method() == "As" && (len(c.args) != 3 || c.args[1].kind != boxed) {
+		return nil
+	}
+	match, found := zero, zero
+	for _, e := range c.chain(err) {
+		switch v, ok := c.run.assert(e, assertion); {
+		case ok == zero, found == one:
+		case found == zero:
+			match, found = v, ok
+		default:
+			match, found = derive(0, match, v), ok
+		}
+	}
+	if c.method() == "AsType" {
+		return tuple(match, found)
+	}
+	if found != zero {
+		c.state.store(c.args[1].elems[0], match)
+	}
+	return found
+}
+
+// assert evaluates the type assertion in.
+func (e *Evaluator) assert(x *value, in *code.Instr) (v, ok *value) {
+	v, holds := x, maybe
+	var methods []string
+	if in.N == 1 {
+		methods = slices.DeleteFunc(strings.Fields(in.Name), func(m string) bool { return m == "Error" && x.isError() })
+	}
+	switch {
+	case x == zero, in.N == 1 && len(methods) == 0:
+		holds = x.isSet()
+	case x.kind == boxed && in.N == 0:
+		v, holds = x.elems[0].partOf(x), truthOf(x.name == in.Name)
+	case x.kind == boxed:
+		lacks := slices.ContainsFunc(methods, func(m string) bool { return e.methodOf(x, m) == nil })
+		if !lacks || x.lo == 0 && in.Name != "Error" {
+			holds = truthOf(!lacks)
+		}
+	case x.kind == fault:
+		v, holds = detailOf(x), e.faultHasType(x, in)
+	case x.kind == wrapper && (x.lo == 0 || in.N == 0 && e.isOwn(in.Name)), x.kind == sentinel && len(x.elems) == 1:
+		holds = min(maybe, truthOf(slices.Equal(methods, []string{"Unwrap"})))
+	case x.kind == reply && catalog.DeliveryReports.Has(in.Name):
+		holds = yes
+	}
+	if holds == no {
+		return zero, zero
+	}
+	return v, holds.or(derive(hash(0).named(in.Name), x))
+}
+
+func (e *Evaluator) faultHasType(x *value, in *code.Instr) truth {
+	switch why := cause(x.lo); {
+	case in.N == 0 && e.isOwn(in.Name) && !heuristic.GeneratedError.Matches(in.Name):
+		return x.has(unrelated)
+	case catalog.ServerErrors.Has(in.Name) && why == conflict:
+		return yes
+	case catalog.ServerErrors.Has(in.Name):
+		return x.has(outage)
+	}
+	return x.has(causeOf(in.Name))
+}

@@ -1,0 +1,215 @@
+package outcome
+
+import (
+	"go/token"
+	"slices"
+
+	"github.com/deliverylint/deliverylint/internal/ir"
+	"github.com/deliverylint/deliverylint/internal/ir/code"
+)
+
+// evaluate executes an instruction that neither calls nor branches, and returns its value.
+func (a *activation) evaluate(at int, s *state) *value {
+	in := &a.instrs[at]
+	var x, y *value
+	if len(in.Args) > 0 {
+		x = a.get(s, in.Args[0])
+	}
+	if len(in.Args) > 1 {
+		y = a.get(s, in.Args[1])
+	}
+	if x == zero && (in.Op == code.FieldAddr || in.Op == code.Load || in.Op == code.Store) {
+		s.startPanic(at)
+		return nil
+	}
+	switch in.Op {
+	case code.Copy:
+		return x
+	case code.Sentinel:
+		return newValue(value{kind: sentinel, name: in.Name, elems: a.getAll(s, in.Args)})
+	case code.Alloc:
+		return s.alloc(s.fresh(at), zero)
+	case code.MakeSlice:
+		return sliceOf(s.alloc(s.fresh(at), zero), x)
+	case code.MakeMap:
+		return s.alloc(s.fresh(at), newValue(value{kind: table, rest: zero}))
+	case code.MakeChan:
+		return s.alloc(s.fresh(at), newValue(value{kind: queue}))
+	case code.Closure:
+		return newValue(value{kind: closure, name: x.name, elems: a.getAll(s, in.Args[1:])})
+	case code.Box:
+		if x.isError() || x.kind == reply {
+			return x
+		}
+		return newValue(value{kind: boxed, tags: x.tags, name: in.Name, lo: int64(in.N), elems: []*value{x}})
+	case code.Assert:
+		v, ok := a.run.assert(x, in)
+		if len(in.Results) == 1 {
+			return v
+		}
+		return tuple(v, ok)
+	case code.Field:
+		if x.kind == reply {
+			return x.answer(in.Name, in.Class())
+		}
+		return x.part(numberOf(in.N)).asClass(in.Class())
+	case code.FieldAddr:
+		if x.kind == reply {
+			return newValue(value{kind: reply, tags: told, lo: x.lo, name: in.Name})
+		}
+		return x.address(numberOf(in.N))
+	case code.Index:
+		return x.part(y)
+	case code.IndexAddr:
+		if in.Args[1] >= a.size { // a constant index selects no item
+			return s.element(x, y)
+		}
+		return a.take(s, at, x, y)
+	case code.Slice:
+		return s.reslice(x, a.getAll(s, in.Args[1:]))
+	case code.Lookup:
+		return s.lookup(x, y, len(in.Results) == 2)
+	case code.Load:
+		if x.kind == reply {
+			return x.answer(x.name, in.Class())
+		}
+		return s.load(x).asClass(in.Class())
+	case code.Not:
+		return binary(token.EQL, x, zero)
+	case code.Binary:
+		return binary(token.Token(in.N), x, y)
+	case code.Range:
+		return s.alloc(s.fresh(at), tuple(x, s.load(x), zero))
+	case code.Next:
+		return a.next(s, at, x)
+	case code.Store:
+		if n := a.Node(in.Node); n != nil && n.Kind == ir.NodeBuffer {
+			a.notify(at, s, []*value{y}, false)
+		}
+		s.store(x, y)
+		return nil
+	case code.MapUpdate:
+		s.store(x, s.load(x).with(table, []*value{y}, a.get(s, in.Args[2])))
+		return nil
+	case code.Defer:
+		if s.isAtOtherItem() && s.frame.regs[at] != nil { // keep the call for the item that failed
+			return s.frame.regs[at]
+		}
+		return tuple(a.getAll(s, in.Args)...)
+	}
+	if len(in.Results) == 0 {
+		return nil
+	}
+	return s.digest(hash(in.Class()), a.getAll(s, in.Args)...)
+}
+
+func (s *state) reslice(list *value, bounds []*value) *value {
+	switch {
+	case bounds[0] != zero:
+		return derive(list.id, bounds...).ofItem(list.tags)
+	case len(bounds) == 1, list == zero:
+		return list
+	case list.kind == slice:
+		list = list.elems[0]
+	}
+	return sliceOf(list, bounds[1])
+}
+
+func (s *state) lookup(m, key *value, commaOK bool) *value {
+	v, found := s.load(m).lookup(key)
+	if commaOK {
+		return tuple(v, found.or(derive(1, v)))
+	}
+	return v
+}
+
+// next advances an iterator, which holds a map, its contents and a position. Two loops over one
+// map are taken to visit it in the same order.
+func (a *activation) next(s *state, at int, iterator *value) *value {
+	position := iterator.address(numberOf(2))
+	m, contents, i := s.load(iterator).part(zero), s.load(iterator).part(one), s.load(position)
+	s.store(position, binary(token.ADD, i, one))
+	item := a.take(s, at, m, i).tags
+	if contents == zero || contents.kind == table && contents.rest == zero && i.isInteger() {
+		if !i.isInteger() || int(i.lo) >= len(contents.keys) {
+			return zero
+		}
+		return tuple(one, contents.keys[i.lo].ofItem(item), contents.elems[i.lo].ofItem(item))
+	}
+	key := s.digest(i.id, contents).ofItem(item)
+	return tuple(derive(1, key), key, contents.part(key).ofItem(item))
+}
+
+// builtin returns the result of a call of a built-in function, or nil if c is none.
+func (c *call) builtin() *value {
+	s, args := c.state, c.args
+	switch c.in.Name {
+	case "len":
+		return s.length(args[0], c.class(0))
+	case "append":
+		c.notify(c.at, s, args[1:], false)
+		return c.append(args[0], args[1])
+	case "min", "max":
+		if !slices.ContainsFunc(args, func(v *value) bool { return !v.isInteger() }) {
+			sorted := slices.SortedFunc(slices.Values(args), func(x, y *value) int { return int(x.lo - y.lo) })
+			if c.in.Name == "max" {
+				slices.Reverse(sorted)
+			}
+			return sorted[0]
+		}
+	case "recover":
+		if v := s.panic; v != nil && c.deferred {
+			s.panic = nil
+			return v
+		}
+		return zero
+	case "close":
+		if q := s.load(args[0]); q.kind == queue {
+			s.store(args[0], newValue(value{kind: queue, lo: 1, elems: q.elems}))
+		} else {
+			s.store(args[0], derive(c.fresh(), q))
+		}
+	case "delete":
+		s.delete(args[0], args[1])
+	case "copy", "clear":
+		s.store(args[0], s.digest(c.fresh(), args...))
+	case "ssa:wrapnilchk":
+		return args[0]
+	case "cap", "print", "println", "ssa:deferstack":
+	default:
+		return nil
+	}
+	return derive(hash(0).named(c.in.Name), args...)
+}
+
+func (c *call) append(list, more *value) *value {
+	s := c.state
+	elems, all := s.elements(more)
+	n := s.length(list, code.Ref)
+	switch {
+	case !all:
+		return s.digest(c.fresh(), list, more)
+	case len(elems) == 0:
+		return list
+	case list == zero:
+		list = s.alloc(c.fresh(), zero)
+	case list.kind == slice && list.elems[0].kind == pointer:
+		list = list.elems[0]
+	default:
+		list = s.alloc(c.fresh(), s.digest(0, list))
+	}
+	for _, elem := range elems {
+		s.store(list.address(n), elem)
+		n = binary(token.ADD, n, one)
+	}
+	return sliceOf(list, n)
+}
+
+func (s *state) delete(m, key *value) {
+	contents := s.load(m)
+	if _, found := contents.lookup(key); found == maybe || found == yes && contents.indexOf(key) < 0 {
+		s.store(m, s.digest(key.id, contents))
+	} else if found == yes {
+		s.store(m, newValue(contents.without(key)))
+	}
+}

@@ -1,0 +1,336 @@
+package outcome
+
+import (
+	"go/token"
+	"slices"
+
+	"github.com/deliverylint/deliverylint/internal/ir"
+	"github.com/deliverylint/deliverylint/internal/ir/cfg"
+	"github.com/deliverylint/deliverylint/internal/ir/code"
+)
+
+// This file moves sets of states through the control flow of one call. All states that get to
+// an instruction execute it together, so the work grows with the code and not with its paths.
+
+// An activation is one call of a function, by any number of states.
+type activation struct {
+	*function
+	placement
+	run    *run
+	parent *activation
+	// site is the call that has started it, and deferred reports whether that is a defer statement.
+	site     *site
+	deferred bool
+	depth    int
+
+	pending []arrival
+	// heads holds, for each loop, the states that cover its iterations so far.
+	heads map[int][]*state
+	exits []*state
+	// hasStruck reports whether some state has called the subject in this activation.
+	hasStruck bool
+}
+
+// An arrival holds the states that wait at a block. Those that repeat a loop wait for all of its body.
+type arrival struct {
+	block, rank int
+	repeats     bool
+	states      []*state
+}
+
+// execute runs the function for states that have a frame for it, and returns those at its end.
+func (a *activation) execute(states []*state) []*state {
+	a.pending = []arrival{{states: states}}
+	for len(a.pending) > 0 && !a.run.isExhausted() {
+		slices.SortStableFunc(a.pending, func(x, y arrival) int { return x.rank - y.rank })
+		next := a.pending[0]
+		a.pending = a.pending[1:]
+		states := a.merge(next.states)
+		if next.repeats {
+			states = a.widen(next.block, states)
+		}
+		a.runBlock(next.block, states)
+	}
+	if a.hasStruck {
+		a.exits = onlyStruck(a.exits)
+	}
+	for _, s := range a.exits {
+		clear(s.frame.regs)
+		if s.batch.site == a.site {
+			s.batch = loop{}
+		}
+	}
+	return a.merge(a.exits)
+}
+
+func onlyStruck(states []*state) []*state {
+	return slices.DeleteFunc(states, func(s *state) bool { return !s.struck })
+}
+
+func (a *activation) runBlock(index int, states []*state) {
+	b := &a.blocks[index]
+	for at := b.start; at < b.end && len(states) > 0; at++ {
+		a.run.steps += len(states)
+		switch in := &a.instrs[at]; in.Op {
+		case code.Phi:
+		case code.Call, code.Go:
+			states = a.unwind(a.call(at, states))
+			for _, s := range states {
+				s.frame.regs[at], s.result = s.result, nil
+			}
+		case code.RunDefers:
+			states = a.unwind(a.runDefers(states))
+		case code.Send, code.Receive, code.Select:
+			states = a.communicate(at, states)
+		case code.If, code.Return, code.Panic, code.Exit:
+			for _, s := range states {
+				a.leave(index, at, s)
+			}
+			return
+		default:
+			for _, s := range states {
+				s.frame.regs[at] = a.evaluate(at, s)
+			}
+			states = a.unwind(states)
+		}
+	}
+	for _, s := range states {
+		if len(b.succs) > 0 {
+			a.jump(s, index, b.succs[0])
+		}
+	}
+}
+
+// get returns the value of an operand.
+func (a *activation) get(s *state, operand int) *value {
+	switch {
+	case operand >= a.size:
+		return a.consts[operand-a.size]
+	case s.frame.regs[operand] == nil: // its instruction was removed from the SSA form
+		return newSymbol(s.fresh(operand), 0)
+	}
+	return s.refined(s.frame.regs[operand])
+}
+
+func (a *activation) getAll(s *state, operands []int) []*value {
+	values := make([]*value, len(operands))
+	for i, operand := range operands {
+		values[i] = a.get(s, operand)
+	}
+	return values
+}
+
+// leave executes the instruction that ends a block.
+func (a *activation) leave(index, at int, s *state) {
+	switch in := &a.instrs[at]; in.Op {
+	case code.If:
+		a.branch(index, in, s)
+	case code.Exit:
+		a.run.end(s, Ending{How: Exits})
+	case code.Panic:
+		s.startPanic(at)
+		if len(in.Args) > 0 {
+			s.panic = a.get(s, in.Args[0])
+		}
+		a.unwind([]*state{s})
+	case code.Return:
+		results := a.getAll(s, in.Args)
+		s.result = resultOf(results)
+		if a.run.isBaseline() && s.struck && a.isOnPath && a.ErrResult >= 0 {
+			s.erred = s.erred || results[a.ErrResult].isSet() == yes
+		}
+		if a.notify(at, s, results, false) {
+			a.exits = append(a.exits, s)
+		}
+	}
+}
+
+func (s *state) startPanic(at int) {
+	s.unwinding, s.panic = true, unreadError(s.fresh(at))
+}
+
+func (a *activation) branch(index int, in *code.Instr, s *state) {
+	succs, cond := a.blocks[index].succs, a.get(s, in.Args[0])
+	holds, bit := cond.isSet(), a.countedLoop(index)
+	if s.struck {
+		a.run.tested[choice{branch: in}] = true
+	}
+	if holds != maybe {
+		s.frame.counted |= bit
+		a.jump(s, index, succs[ir.Btoi(holds == no)])
+		return
+	}
+	s.frame.counted &^= bit
+	endsLoop := bit != 0 || a.isLoopCondition(index)
+	for side, s := range []*state{s.clone(), s} {
+		if !endsLoop || cond.tags&told != 0 { // every loop is assumed to end
+			s.choose(in, cond, side == 0)
+			a.run.open[in] = Branch{a.Func, index}
+		}
+		a.assume(s, in.Args[0], side == 0)
+		a.jump(s, index, succs[side])
+	}
+}
+
+// choose records that s takes a side of a branch on cond.
+func (s *state) choose(branch *code.Instr, cond *value, side bool) {
+	if !s.struck {
+		return
+	}
+	s.run.tested[choice{branch: branch, cond: cond.id}] = true
+	c := choice{branch, cond.id, side, cond.tags&told != 0}
+	if (c.told || !s.isAtOtherItem()) && !slices.Contains(s.choices, c) {
+		s.choices = append(slices.Clip(s.choices), c)
+	}
+}
+
+// doubt records that the path may not get past the instruction in.
+func (s *state) doubt(in *code.Instr) {
+	if c := (choice{branch: in, told: true}); !slices.Contains(s.choices, c) {
+		s.choices = append(slices.Clip(s.choices), c)
+	}
+}
+
+// alternatives returns n states that each take one way out of the instruction in.
+func (s *state) alternatives(n int, in *code.Instr, cond *value) (states []*state) {
+	for i := range n - 1 {
+		t, takesThis := s.clone(), derive(hash(i), cond)
+		t.choose(in, takesThis, true)
+		s.choose(in, takesThis, false)
+		states = append(states, t)
+	}
+	return append(states, s)
+}
+
+// assume records what follows if the condition that an instruction computes has the given value.
+func (a *activation) assume(s *state, at int, holds bool) {
+	if cond := a.get(s, at); cond.kind == symbol {
+		s.learn(cond.id, boolOf(holds))
+	}
+	in := &a.instrs[at]
+	if in.Op == code.Not {
+		a.assume(s, in.Args[0], !holds)
+	}
+	if in.Op != code.Binary {
+		return
+	}
+	x, y := a.get(s, in.Args[0]), a.get(s, in.Args[1])
+	switch op := token.Token(in.N); op {
+	case token.EQL, token.NEQ:
+		s.assumeEqual(x, y, holds == (op == token.EQL))
+		s.assumeEqual(y, x, holds == (op == token.EQL))
+	case token.LSS, token.GEQ:
+		s.assumeLess(x, y, holds == (op == token.LSS))
+	case token.GTR, token.LEQ:
+		s.assumeLess(y, x, holds == (op == token.GTR))
+	}
+}
+
+func (s *state) assumeEqual(x, y *value, holds bool) {
+	switch {
+	case x.kind != symbol:
+	case holds && y.isConstant():
+		s.learn(x.id, y)
+	case !holds && y.isInteger() && x.lo == y.lo:
+		s.bound(x, x.lo+1, x.hi)
+	case !holds && y == zero, holds && y.isSet() == yes:
+		set := *x
+		set.nonzero = true
+		s.learn(x.id, &set)
+	}
+}
+
+func (s *state) assumeLess(x, y *value, holds bool) {
+	gap := int64(ir.Btoi(holds))
+	if !holds {
+		x, y = y, x
+	}
+	switch {
+	case x.kind == symbol && y.isInteger():
+		s.bound(x, x.lo, min(x.hi, y.lo-gap))
+	case y.kind == symbol && x.isInteger():
+		s.bound(y, max(y.lo, x.lo+gap), y.hi)
+	}
+}
+
+func (s *state) bound(x *value, lo, hi int64) {
+	bounded := new(*x)
+	if bounded.lo, bounded.hi = lo, hi; lo == hi {
+		bounded = numberOf(lo)
+	}
+	s.learn(x.id, bounded)
+}
+
+// jump moves s along an edge.
+func (a *activation) jump(s *state, from, to int) {
+	b, repeats := &a.blocks[to], cfg.InLoop(a.Func, from, to)
+	if !s.struck && !a.mayLeadToSubject(to) || !a.crossLoops(s, from, to) {
+		return
+	}
+	copy(s.frame.regs[b.start:], a.getAll(s, a.phiOperands(from, to)))
+	for at, v := range s.frame.regs {
+		if v != nil && b.live.Bit(at) == 0 {
+			s.frame.regs[at] = nil
+		}
+	}
+	a.schedule(s, to, repeats)
+}
+
+func (a *activation) schedule(s *state, index int, repeats bool) {
+	for i := range a.pending {
+		if p := &a.pending[i]; p.block == index && p.repeats == repeats {
+			p.states = append(p.states, s)
+			return
+		}
+	}
+	rank := 2 * a.blocks[index].rank
+	if repeats {
+		rank = 2*a.blocks[index].last + 1
+	}
+	a.pending = append(a.pending, arrival{index, rank, repeats, []*state{s}})
+}
+
+// runDefers makes the deferred calls, the last one first.
+func (a *activation) runDefers(states []*state) []*state {
+	for _, at := range slices.Backward(a.defers) {
+		var callers, others []*state
+		for _, s := range states {
+			if s.frame.regs[at] != nil && !s.unwinding {
+				callers = append(callers, s)
+			} else {
+				others = append(others, s)
+			}
+		}
+		states = append(others, a.call(at, callers)...)
+	}
+	for _, s := range states {
+		s.result = nil
+	}
+	return states
+}
+
+// unwind ends the function for the states that have panicked, and returns the others.
+func (a *activation) unwind(states []*state) []*state {
+	var panicked []*state
+	states = slices.DeleteFunc(states, func(s *state) bool {
+		if s.unwinding && s.struck {
+			panicked = append(panicked, s)
+		}
+		return s.unwinding
+	})
+	if len(panicked) == 0 {
+		return states
+	}
+	for _, s := range panicked {
+		s.unwinding = false
+	}
+	for _, s := range a.unwind(a.runDefers(panicked)) {
+		if s.unwinding = s.panic != nil; !s.unwinding && a.Code.Recover != 0 {
+			a.schedule(s, a.Code.Recover, false)
+		} else {
+			s.result = zero
+			a.exits = append(a.exits, s)
+		}
+	}
+	return states
+}

@@ -1,0 +1,231 @@
+package outcome
+
+import (
+	"cmp"
+	"math"
+	"slices"
+
+	"github.com/deliverylint/deliverylint/internal/base/limit"
+	"github.com/deliverylint/deliverylint/internal/ir/code"
+)
+
+// This file keeps the number of paths bounded. Paths that know the same are always joined. The
+// others stay apart, so that a flag keeps its relation to an error, until there are too many.
+
+// A choice is one side of a branch whose condition was not known.
+type choice struct {
+	branch *code.Instr
+	cond   hash
+	side   bool
+	// told reports whether the condition was computed from the outcome.
+	told bool
+}
+
+// merge joins the states that are at the same instruction of a.
+func (a *activation) merge(states []*state) []*state {
+	if len(states) < 2 {
+		return states
+	}
+	// The sides of an inner branch must meet before those of the branch around it.
+	slices.SortStableFunc(states, func(s, t *state) int { return len(t.choices) - len(s.choices) })
+	var out []*state
+	for _, s := range states {
+		var best *join
+		at, rivals := 0, 0
+		for i, t := range out {
+			if !a.mayJoin(s, t) {
+				continue
+			}
+			rivals++
+			if j := newJoin(t, s, false); best == nil || j.lost < best.lost {
+				best, at = j, i
+			}
+		}
+		room := limit.OutcomeStates.Max()
+		if !s.struck {
+			room = 2 // these differ only in how they get to the subject
+		}
+		if best == nil || best.lost > 0 && rivals < room {
+			out = append(out, s)
+		} else {
+			out[at] = best.out
+		}
+	}
+	return out
+}
+
+// mayJoin reports whether s and t are in the same phase and have deferred the same calls.
+func (a *activation) mayJoin(s, t *state) bool {
+	if s.phase != t.phase || (s.race == nil) != (t.race == nil) || (s.panic == nil) != (t.panic == nil) {
+		return false
+	}
+	for f, g := s.frame, t.frame; f != g; f, g, a = f.caller, g.caller, a.parent {
+		for _, at := range a.defers {
+			if (f.regs[at] == nil) != (g.regs[at] == nil) {
+				return false
+			}
+		}
+	}
+	return true
+}
+
+// A join computes a state, out, that covers both s and t.
+type join struct {
+	s, t, out *state
+	// widen drops the bounds that have moved, so that a loop reaches a fixpoint.
+	widen bool
+	// lost counts the values that were worth keeping, and grown reports whether out differs from s.
+	lost  int
+	grown bool
+}
+
+func newJoin(s, t *state, widen bool) *join {
+	s.run.steps += 4
+	j := &join{s: s, t: t, out: new(*s), widen: widen}
+	j.out.frame = j.frames(s.frame, t.frame)
+	j.out.result, j.out.panic = j.values(1, s.result, t.result), j.values(2, s.panic, t.panic)
+	for _, slot := range s.heap.differences(t.heap) {
+		root, x, y := s.run.objects.names[slot], s.heap.get(slot), t.heap.get(slot)
+		if !s.run.allocated[root] {
+			x, y = cmp.Or(x, initial(root, 0)), cmp.Or(y, initial(root, 0))
+		}
+		if v := j.values(root, x, y); v != s.heap.get(slot) {
+			j.out.heap = j.out.heap.with(slot, v)
+		}
+	}
+	for _, slot := range s.facts.differences(t.facts) {
+		x, y := s.facts.get(slot), t.facts.get(slot)
+		if x != nil && (y == nil || x.id != y.id || !sameBounds(x, y)) {
+			j.out.facts, j.grown = j.out.facts.with(slot, nil), true
+		}
+	}
+	j.out.choices = joinChoices(s.choices, t.choices)
+	return j
+}
+
+func sameBounds(x, y *value) bool { return x.lo == y.lo && x.hi == y.hi && x.nonzero == y.nonzero }
+
+func (j *join) frames(f, g *frame) *frame {
+	if f == g {
+		return f
+	}
+	out := f.clone()
+	out.caller = j.frames(f.caller, g.caller)
+	for i, v := range f.regs {
+		if v != g.regs[i] {
+			out.regs[i] = j.values(hash(i), v, g.regs[i])
+		}
+	}
+	return out
+}
+
+// values joins the contents of one variable. Nil means that the path has no such variable.
+func (j *join) values(variable hash, x, y *value) *value {
+	if x == nil || y == nil || x.id == y.id && sameBounds(x, y) {
+		return cmp.Or(x, y)
+	}
+	if x.id != y.id {
+		if x, y = j.s.refined(x), j.t.refined(y); x.id == y.id {
+			return x
+		}
+	}
+	if v := j.parts(variable, x, y); v != nil {
+		return v
+	}
+	v := newSymbol(variable.mix(x.id+y.id), j.s.digest(0, x).tags|j.t.digest(0, y).tags)
+	v.joined, v.nonzero = true, x.isSet() == yes && y.isSet() == yes
+	if x.kind <= number && y.kind <= number {
+		v.lo, v.hi = min(x.lo, y.lo), max(x.hi, y.hi)
+	}
+	if j.widen && v.lo < x.lo {
+		v.lo = math.MinInt64
+	}
+	if j.widen && v.hi > x.hi {
+		v.hi = math.MaxInt64
+	}
+	switch {
+	case !j.s.struck: // only the identity of variables and functions can matter later
+		if x.kind == pointer || x.kind == closure || y.kind == pointer || y.kind == closure {
+			j.lost++
+		}
+	case x.id == y.id:
+	case x.kind != symbol, y.kind != symbol, x.isSet() != y.isSet(), (x.tags^y.tags)&anyItem != 0:
+		j.lost++
+	}
+	if x.id == y.id || j.widen && x.joined {
+		v.id = x.id
+	}
+	j.grown = j.grown || v.id != x.id || v.tags&^x.tags != 0 || v.lo != x.lo || v.hi != x.hi || v.isSet() != x.isSet()
+	return v
+}
+
+// parts joins x and y part by part. It returns nil if their forms differ.
+func (j *join) parts(variable hash, x, y *value) *value {
+	asRecord := func(v, other *value) *value {
+		if other.kind == record && (v == zero || v.id == other.rest.id) {
+			return &value{kind: record, rest: v}
+		}
+		return v
+	}
+	if x, y = asRecord(x, y), asRecord(y, x); x.kind != y.kind || x.name != y.name || x.lo != y.lo {
+		return nil
+	}
+	out := *x
+	out.tags, out.elems = x.tags|y.tags, nil
+	switch x.kind {
+	case record:
+		for _, key := range y.keys {
+			if x.indexOf(key) < 0 {
+				out.keys = append(slices.Clip(out.keys), key)
+			}
+		}
+		if j.widen && slices.ContainsFunc(out.keys[len(x.keys):], func(key *value) bool { return !key.isConstant() }) {
+			return nil
+		}
+		for _, key := range out.keys {
+			out.elems = append(out.elems, j.values(variable.mix(key.id), x.part(key), y.part(key)))
+		}
+		out.rest = j.values(variable, x.rest, y.rest)
+	case slice, closure, boxed, wrapper:
+		if len(x.elems) != len(y.elems) {
+			return nil
+		}
+		for i, elem := range x.elems {
+			out.elems = append(out.elems, j.values(variable.at(i), elem, y.elems[i]))
+		}
+	default:
+		return nil
+	}
+	return newValue(out)
+}
+
+// joinChoices returns choices that suffice to get here, given that either a or b does.
+func joinChoices(a, b []choice) []choice {
+	if weight(a) < weight(b) {
+		a, b = b, a
+	}
+	// If one path took a side of a branch, and the other took the opposite side under no further
+	// condition, that branch does not matter.
+	extra := slices.DeleteFunc(slices.Clone(b), func(c choice) bool { return slices.Contains(a, c) })
+	if len(extra) == 1 {
+		opposite := extra[0]
+		opposite.side = !opposite.side
+		if i := slices.Index(a, opposite); i >= 0 {
+			if rest := slices.Concat(a[:i], a[i+1:]); weight(rest) <= weight(b) {
+				return rest
+			}
+		}
+	}
+	return b
+}
+
+// weight orders lists of choices by how much doubt they leave.
+func weight(choices []choice) int {
+	n := len(choices)
+	for _, c := range choices {
+		if c.told {
+			n += 100
+		}
+	}
+	return n
+}

@@ -1,0 +1,266 @@
+package outcome
+
+import (
+	"cmp"
+	"slices"
+	"strings"
+
+	"github.com/deliverylint/deliverylint/internal/ir"
+	"github.com/deliverylint/deliverylint/internal/ir/code"
+	"github.com/deliverylint/deliverylint/internal/know/catalog"
+	"github.com/deliverylint/deliverylint/internal/know/heuristic"
+)
+
+// This file models the calls whose code is not evaluated.
+
+// entry returns the catalog entry of the callee, or nil.
+func (c *call) entry() *catalog.Entry { return c.run.entryOf(c.node) }
+
+func (e *Evaluator) entryOf(n *ir.Node) *catalog.Entry {
+	if n.Entry != nil || n.Iface == "" {
+		return n.Entry
+	}
+	return e.calls.Resolve(n).Entry
+}
+
+// does reports whether the call n itself has an effect of the given kind.
+func (e *Evaluator) does(n *ir.Node, kind catalog.Kind) bool {
+	if len(n.Effects) == 0 && n.Entry == nil {
+		return e.entryOf(n) != nil && e.entryOf(n).Kind == kind
+	}
+	return n.HasEffect(func(effect *ir.Effect) bool { return effect.Kind == kind })
+}
+
+// results returns the value of c, given a function that computes each result.
+func (c *call) results(result func(i int, class code.Class) *value) *value {
+	values := make([]*value, len(c.in.Results))
+	for i, class := range c.in.Results {
+		values[i] = result(i, class)
+	}
+	return resultOf(values)
+}
+
+// withError returns the result v of c with another error.
+func (c *call) withError(v, err *value) *value {
+	return c.results(func(i int, class code.Class) *value {
+		switch {
+		case class == code.Error:
+			return err
+		case len(c.in.Results) == 1:
+			return v
+		}
+		return v.part(numberOf(i))
+	})
+}
+
+func startsGoroutine(name string) bool {
+	return strings.HasSuffix(name, ").Go") || strings.HasSuffix(name, ").TryGo")
+}
+
+// callLibrary completes a call of code that is not evaluated, after running its callback.
+// If c is on the path, sought is the level of the function that it leads to.
+func (c *call) callLibrary(sought int) []*state {
+	var callback *value
+	for _, arg := range c.args {
+		if arg.kind != closure || c.run.function(c.run.prog.Funcs[arg.name]) == nil {
+			continue
+		}
+		if callback == nil || c.levelOf(c.run.prog.Funcs[arg.name], sought) >= 0 {
+			callback = arg
+		}
+	}
+	if sought > 0 && callback == nil {
+		callback = c.passedOnPath()
+	}
+	var fn *function
+	switch {
+	case callback != nil:
+		fn = c.run.function(c.run.prog.Funcs[callback.name])
+	case sought > 0:
+		fn = c.run.function(c.run.Path[sought].Func)
+	default:
+		return c.skip()
+	}
+	place := c.place(fn, sought)
+	isNeeded := place.isOnPath || place.leadsOn
+	if !isNeeded && !startsGoroutine(c.in.Name) && !(c.state.struck && c.runsCallback()) {
+		return c.skip()
+	}
+	if !c.notify(c.at, c.state, c.args, false) {
+		return nil
+	}
+	out, ok := c.enter(&target{fn, place, []entry{{c, c.bind(fn, callback, nil)}}}, true)
+	if !ok {
+		return c.skip()
+	}
+	for _, s := range out {
+		if !s.unwinding {
+			c.by(s).returnFromCallback(fn)
+		}
+	}
+	return out
+}
+
+// runsCallback reports whether c is known to call the function that it is given, and to return its error.
+func (c *call) runsCallback() bool {
+	isIterator := c.in.Name == "" && len(c.in.Results) == 0
+	return isIterator || c.run.does(c.node, catalog.RunInTx) || catalog.CallbackRunners.Has(c.in.Name) ||
+		c.node.MediatorRequest() != "" || len(c.run.calls.Servers(c.node)) > 0
+}
+
+// returnFromCallback turns the result of the callback fn into that of c.
+func (c *call) returnFromCallback(fn *function) {
+	s, returned := c.state, c.state.result
+	err := errorIn(returned, fn.Func)
+	if c.run.does(c.node, catalog.RunInTx) && s.aborted {
+		if s.aborted = false; err == zero {
+			err = faultOf(outage)
+		}
+	}
+	s.result = s.digest(c.fresh(), returned)
+	switch {
+	case startsGoroutine(c.in.Name) && err != zero: // the group keeps the error for Wait
+		s.store(groupError(c.receiver()), err)
+	case !c.runsCallback():
+		s.result.tags |= told * tags(ir.Btoi(err != zero))
+		if err == zero {
+			s.result = c.withError(s.result, zero)
+		}
+	case len(fn.Results) == len(c.in.Results):
+		s.result = c.withError(returned, err)
+	default:
+		s.result = c.withError(s.result, err)
+	}
+}
+
+// groupError returns the place in which a group of goroutines holds its first error.
+func groupError(group *value) *value { return newSymbol(group.id.named("error"), 0) }
+
+// errorIn returns the error among the results of f.
+func errorIn(results *value, f *ir.Func) *value {
+	switch {
+	case f.ErrResult < 0:
+		return zero
+	case len(f.Results) == 1:
+		return results
+	}
+	return results.part(numberOf(f.ErrResult))
+}
+
+// skip completes a call without evaluating any code. Its results depend on all that it is given.
+func (c *call) skip() []*state {
+	s := c.state
+	operands := append(slices.Clip(c.args), cmp.Or(c.callee, zero))
+	if ctx := c.argument(code.Context); ctx != nil && c.entry() != nil && s.cancellation(ctx) != zero {
+		s.doubt(c.in) // most libraries refuse the call
+	}
+	if !c.notify(c.at, s, operands, true) {
+		return nil
+	}
+	if s.result = c.readReply(); s.result == nil {
+		s.result = c.succeed(operands)
+	}
+	rolledBack := c.receiver().id.named("rollback")
+	switch {
+	case !s.struck:
+	case c.run.does(c.node, catalog.Rollback):
+		s.learn(rolledBack, one)
+		s.aborted = false
+	case c.run.does(c.node, catalog.Commit) && (s.aborted || s.fact(rolledBack) != nil):
+		s.result, s.aborted = c.withError(s.result, faultOf(outage)), false
+	}
+	return []*state{s}
+}
+
+// succeed returns the results of a call that does not fail by itself, and forgets what it may change.
+func (c *call) succeed(operands []*value) *value {
+	s, hasEffect := c.state, len(c.node.Effects) > 0 || c.node.KeyAccess != nil
+	isGetter := !hasEffect && c.hasReceiver() && len(c.args) == 1 && c.in.Class() == code.String
+	isPure := isGetter || c.run.isPure(c.in.Name)
+	id := c.fresh()
+	if isGetter || isPure && c.in.Class() == code.String { // as a key, it must be the same in each call
+		id = hash(0).named(c.in.Name)
+	}
+	why := s.digest(id, operands...)
+	if hasEffect {
+		why = newSymbol(id, 0)
+	} else {
+		why = why.ofItem(c.itemAt(s, c.at))
+	}
+	if !isPure {
+		c.forgetArguments(why, hasEffect)
+	}
+	return c.results(func(i int, class code.Class) *value {
+		v := derive(hash(i), why)
+		switch {
+		case class == code.Context:
+			v.tags = 0
+			return cmp.Or(c.argument(code.Context), v)
+		case !s.struck:
+		case class == code.Error && !hasEffect:
+			return c.errorFrom(v)
+		case class == code.Error:
+			return zero
+		case hasEffect && len(c.in.Results) == 1 && class == code.Ref: // it may hold the error, as in db.Save(x).Error
+			return newValue(value{kind: reply, root: v.id, lo: int64(Succeeds)})
+		}
+		return v
+	})
+}
+
+// isPure reports whether the named function leaves its arguments as they are.
+func (e *Evaluator) isPure(name string) bool {
+	return name != "" && e.pure.Get(name, func(name string) bool {
+		return catalog.PureFuncs.Has(name) || heuristic.OutputCall.Matches(name) && !strings.HasPrefix(name, "fmt.F")
+	})
+}
+
+func (c *call) forgetArguments(why *value, hasEffect bool) {
+	if c.in.Op == code.Go { // it may learn of the outcome at any time
+		why = newSymbol(why.id, why.tags|told)
+	}
+	if c.callee != nil && c.callee.kind == closure {
+		c.state.forget(c.callee, why)
+	}
+	for i, arg := range c.args {
+		switch class := c.class(i); {
+		case class == code.Error, class == code.Context:
+		case arg.kind == symbol && (hasEffect || class < code.Map):
+		case arg.kind == closure: // it may be kept and called later
+			c.state.forget(arg, newSymbol(why.id, why.tags|told*tags(ir.Btoi(!hasEffect && !c.node.ErrResult))))
+		default:
+			c.state.forget(arg, why)
+		}
+	}
+}
+
+// argument returns the first argument of the given class, or nil.
+func (c *call) argument(class code.Class) *value {
+	for i, arg := range c.args {
+		if c.class(i) == class {
+			return arg
+		}
+	}
+	return nil
+}
+
+// errorFrom returns the error of a call without an effect of its own. open stands for an unknown one.
+func (c *call) errorFrom(open *value) *value {
+	isLibrary := c.in.Name != "" && c.run.prog.Funcs[c.node.Static] == nil && c.in.N == 0
+	onlyFails, given := len(c.in.Results) == 1, c.argument(code.Error)
+	switch {
+	case c.node.Response != ir.NoResponse: // the error of writing the response
+		return zero
+	case isLibrary && onlyFails && given == zero: // errors.WithStack(nil)
+		return zero
+	case isLibrary && onlyFails && given != nil && given.isSet() == yes && !strings.Contains(c.method(), "Ignore"):
+		return unreadError(c.fresh(), given)
+	case isLibrary && onlyFails && given == nil && !c.hasReceiver() && heuristic.ErrorMaker.Matches(c.in.Name):
+		return unreadError(c.fresh())
+	case given != nil && given != zero, onlyFails && open.tags&told != 0:
+		return open
+	case onlyFails && c.hasReceiver() && c.method() == "Err" && c.receiver().kind != pointer: // status.New(code).Err()
+		return open
+	}
+	return zero
+}

@@ -1,0 +1,158 @@
+package outcome
+
+import (
+	"slices"
+
+	"github.com/deliverylint/deliverylint/internal/base/limit"
+	"github.com/deliverylint/deliverylint/internal/ir"
+	"github.com/deliverylint/deliverylint/internal/ir/cfg"
+	"github.com/deliverylint/deliverylint/internal/ir/code"
+)
+
+// A loop around the subject either retries it, or goes through a batch of items such as rows or
+// messages. The baseline tells which: only the loop over a batch calls the subject again after
+// a success.
+//
+// In a retry, the subject has the same outcome again. In a batch, the evaluator follows one more
+// item, for which the subject succeeds. That shows an error which the next item overwrites, and a
+// test such as failed == len(rows). The values of the two items are tagged, so that a call can be
+// attributed to one of them even after the loop:
+//
+//	for _, r := range rows { if send(r) == nil { sent = append(sent, r.ID) } }
+//	mark(sent) // never for the row that failed
+//
+// Any loop is unrolled while constants decide its test, and otherwise runs to a fixpoint.
+
+// A loop identifies a loop by its head and the call of its function.
+type loop struct {
+	site *site
+	head int
+}
+
+func (s *state) isAtOtherItem() bool { return s.batch.site != nil }
+
+// loopLevel returns the index of the innermost loop around a block in frame.turns, or -1.
+func (fn *function) loopLevel(index int) int {
+	return min(len(fn.Blocks[index].Loops), len(frame{}.turns)) - 1
+}
+
+// crossLoops accounts for the loops that an edge repeats or leaves. It reports whether s goes on.
+func (a *activation) crossLoops(s *state, from, to int) bool {
+	f, level := s.frame, a.loopLevel(to)
+	clear(f.turns[level+1:])
+	if s.batch.site == a.site && !cfg.InLoop(a.Func, to, s.batch.head) {
+		s.batch = loop{}
+	}
+	if !cfg.InLoop(a.Func, from, to) {
+		if cfg.InLoop(a.Func, to, to) {
+			f.turns[level], f.counted = 0, f.counted&^(1<<level)
+			delete(a.heads, to)
+		}
+		return true
+	}
+	switch this := (loop{a.site, to}); {
+	case !s.struck && a.hasStruck: // this iteration has passed the subject by
+		return false
+	case s.batch == this && a.isPastBatch(s):
+		return false
+	case s.batch == this:
+		s.items = 2
+	case !s.isAtOtherItem() && f.route != 0 && cfg.InLoop(a.Func, a.blockAt(f.route), to) && a.run.isBatch(this):
+		s.batch, s.items = this, 1
+	}
+	last := uint8(limit.OutcomeTurns.Max())
+	isUnrolled := f.counted&(1<<level) != 0 || s.struck && f.turns[level] < 2
+	if f.turns[level] = min(f.turns[level]+1, last); !isUnrolled {
+		f.turns[level] = last
+	}
+	return true
+}
+
+// isPastBatch reports whether s has begun a third item, although it could have left the loop.
+func (a *activation) isPastBatch(s *state) bool {
+	return s.batch.site == a.site && s.items == 2 && s.frame.counted&(1<<a.loopLevel(s.batch.head)) == 0
+}
+
+func (r *run) isBatch(l loop) bool {
+	return r.isBaseline() || r.baseline().batches[l] || r.baseline().isExhausted()
+}
+
+// widen returns the states with which the loop at head must run again.
+func (a *activation) widen(head int, states []*state) (out []*state) {
+	if a.heads == nil {
+		a.heads = map[int][]*state{}
+	}
+	for _, s := range states {
+		i := slices.IndexFunc(a.heads[head], func(t *state) bool { return a.mayJoin(s, t) })
+		switch {
+		case int(s.frame.turns[a.loopLevel(head)]) < limit.OutcomeTurns.Max():
+			out = append(out, s)
+		case i < 0:
+			a.heads[head], out = append(a.heads[head], s.clone()), append(out, s)
+		default:
+			if j := newJoin(a.heads[head][i], s, true); j.grown {
+				a.heads[head][i], out = j.out.clone(), append(out, j.out)
+			}
+		}
+	}
+	return out
+}
+
+// leavesLoop reports whether the branch of a block can leave the innermost loop around it.
+func (fn *function) leavesLoop(index int) bool {
+	head := cfg.InnermostLoop(fn.Func, index)
+	return head >= 0 && slices.ContainsFunc(fn.blocks[index].succs, func(to int) bool { return !cfg.InLoop(fn.Func, to, head) })
+}
+
+// isLoopCondition reports whether the branch of a block is that of a for statement.
+func (fn *function) isLoopCondition(index int) bool {
+	return cfg.InLoop(fn.Func, index, index) && fn.leavesLoop(index)
+}
+
+// countedLoop returns the bit of frame.counted if a block ends its loop depending on a counter or
+// an iterator, and otherwise 0.
+func (fn *function) countedLoop(index int) uint8 {
+	var counts func(at int) bool
+	counts = func(at int) bool {
+		switch in := &fn.instrs[at]; in.Op {
+		case code.Phi:
+			return fn.blockAt(at) == cfg.InnermostLoop(fn.Func, index) && (in.Class() == code.Int || in.Class() == code.Ref)
+		case code.Field:
+			return in.N == 0 && fn.instrs[in.Args[0]].Op == code.Next
+		case code.Binary, code.Load, code.Copy, code.If:
+			return slices.ContainsFunc(in.Args, counts)
+		}
+		return false
+	}
+	if !fn.leavesLoop(index) || !counts(fn.blocks[index].end-1) {
+		return 0
+	}
+	return 1 << fn.loopLevel(index)
+}
+
+// itemAt returns the item that the instruction at may take from a batch, or 0. A call counts only
+// in the innermost loop, since one in an outer loop is more likely to fetch the whole batch.
+func (a *activation) itemAt(s *state, at int) tags {
+	head := cfg.InnermostLoop(a.Func, a.blockAt(at))
+	switch isCall := a.instrs[at].Op == code.Call; {
+	case s.batch == loop{a.site, head}:
+		return otherItem
+	case head < 0, s.struck:
+		return 0
+	case !a.isOnPath:
+		return ownItem * tags(ir.Btoi(a.leadsOn && !isCall))
+	case isCall:
+		return ownItem * tags(ir.Btoi(cfg.InnermostLoop(a.Func, a.home) == head))
+	}
+	return ownItem * tags(ir.Btoi(cfg.InLoop(a.Func, a.home, head)))
+}
+
+// take returns a pointer to an element of list, and remembers which item it is for later loops.
+func (a *activation) take(s *state, at int, list, index *value) *value {
+	p := s.element(list, index)
+	if item := a.itemAt(s, at); item != 0 && p.kind == pointer && s.fact(p.id) == nil {
+		p = p.ofItem(item)
+		s.learn(p.id, p)
+	}
+	return p
+}

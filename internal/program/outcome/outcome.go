@@ -1,0 +1,294 @@
+package outcome
+
+import (
+	"slices"
+	"sync"
+
+	"github.com/deliverylint/deliverylint/internal/base/limit"
+	"github.com/deliverylint/deliverylint/internal/base/memo"
+	"github.com/deliverylint/deliverylint/internal/front/callgraph"
+	"github.com/deliverylint/deliverylint/internal/ir"
+	"github.com/deliverylint/deliverylint/internal/ir/code"
+	"github.com/deliverylint/deliverylint/internal/know/catalog"
+	"github.com/deliverylint/deliverylint/internal/program/summary"
+)
+
+// An Evaluator answers questions about one program. It is safe for concurrent use.
+type Evaluator struct {
+	prog    *ir.Program
+	calls   *callgraph.Graph
+	effects *summary.Table
+
+	functions memo.Map[*ir.Func, *function]
+	pure      memo.Map[string, bool]
+	results   memo.Map[hash, *Result]
+}
+
+// New returns the evaluator for a linked program.
+func New(prog *ir.Program, calls *callgraph.Graph, effects *summary.Table) *Evaluator {
+	return &Evaluator{prog: prog, calls: calls, effects: effects}
+}
+
+// DropCaches frees what the evaluator has computed. No question may be in progress.
+func (e *Evaluator) DropCaches() { *e = Evaluator{prog: e.prog, calls: e.calls, effects: e.effects} }
+
+// A Question assumes an outcome of the last call of Path, the subject.
+type Question struct {
+	Path    []ir.Call
+	Outcome Outcome
+	// Aborts reports whether the outcome makes the commit of the open transaction fail.
+	Aborts bool
+	// Watch, if not nil, is called for each event after the subject with the marks of the path so far.
+	// It returns the new marks, and whether the path has ended.
+	Watch func(Event, Marks) (marks Marks, stop bool)
+}
+
+// Marks is a set of bits with which a watcher remembers what has happened on a path.
+type Marks uint16
+
+// An Event is a call that is not evaluated, a return, an addition to a list, or an operation
+// on a channel that other code uses.
+type Event struct {
+	ir.Call
+	// ForOtherItem reports whether the event belongs to a later item of a batch.
+	ForOtherItem bool
+	// Told reports whether an operand was computed from the outcome.
+	Told bool
+
+	run      *run
+	site     *site
+	visit    visit
+	operands []*value
+}
+
+// Path returns the calls that lead to e, and e itself.
+func (e Event) Path() []ir.Call { return e.site.path() }
+
+// Does reports whether the call itself has an effect of the given kind.
+func (e Event) Does(kind catalog.Kind) bool { return e.run.does(e.Node, kind) }
+
+// IsReaction reports whether the outcome causes e, or changes its operands.
+func (e Event) IsReaction() bool { return !e.run.isBaseline() && e.run.isReaction(e.site, e.visit) }
+
+// Numbers returns the operands that are known integers other than 0.
+func (e Event) Numbers() (numbers []int) {
+	for _, v := range e.operands {
+		if v.kind == number {
+			numbers = append(numbers, int(v.lo))
+		}
+	}
+	return numbers
+}
+
+// After returns what follows if the last call of path has the given outcome.
+func (e *Evaluator) After(path []ir.Call, o Outcome) *Result {
+	key := hash(o)
+	for _, c := range path {
+		key = key.named(c.Func.Symbol).at(c.Node.ID)
+	}
+	return e.results.Get(key, func(hash) *Result { return e.Ask(Question{Path: path, Outcome: o}) })
+}
+
+// Ask is the general form of [Evaluator.After]. Its results are not cached.
+func (e *Evaluator) Ask(q Question) *Result {
+	// A function without code, such as one that the settings describe, is itself the subject.
+	lacksCode := func(c ir.Call) bool { return c.Func.Code.Packed == "" || c.Func.Node(c.Node.ID) != c.Node }
+	if i := slices.IndexFunc(q.Path, lacksCode); i >= 0 {
+		q.Path = q.Path[:i]
+	}
+	q.Path = slices.Clone(q.Path)
+	success := Succeeds
+	if len(q.Path) > 0 && q.Outcome != OneRow {
+		isClaim := q.Outcome == NoRow || q.Outcome == NotFound
+		if isClaim || e.does(q.Path[len(q.Path)-1].Node, catalog.Write) {
+			success = OneRow
+		}
+	}
+	root := new(site)
+	baseline := sync.OnceValue(func() *run {
+		q := q
+		q.Outcome = success
+		return e.newRun(q, success, nil).execute(root)
+	})
+	return &Result{run: e.newRun(q, success, baseline).execute(root)}
+}
+
+// A run is the evaluation of one question.
+type run struct {
+	*Evaluator
+	Question
+	// success is the outcome of the subject in the baseline, and for other items.
+	success Outcome
+	// baseline is nil in the baseline itself.
+	baseline func() *run
+
+	steps, deadline  int
+	objects, symbols directory
+	// allocated holds the objects that the evaluated code has created.
+	allocated map[hash]bool
+	attempts  map[attempt]firstAttempt
+
+	// struck reports whether a path has got to the subject, and lost whether some path was not followed.
+	struck, lost bool
+	heard        bool // see HearsRejection
+	endings      []Ending
+	visits       map[*site][]visit
+	// tested holds each branch after the subject, and again with each condition that was not known.
+	tested  map[choice]bool
+	batches map[loop]bool
+	// open holds the branches on data that is not known.
+	open map[*code.Instr]Branch
+}
+
+func (e *Evaluator) newRun(q Question, success Outcome, baseline func() *run) *run {
+	return &run{
+		Evaluator: e, Question: q, success: success, baseline: baseline, deadline: limit.OutcomeSteps.Max(),
+		allocated: map[hash]bool{}, attempts: map[attempt]firstAttempt{},
+		visits: map[*site][]visit{}, tested: map[choice]bool{}, batches: map[loop]bool{},
+		open: map[*code.Instr]Branch{},
+	}
+}
+
+func (r *run) isBaseline() bool { return r.baseline == nil }
+
+func (r *run) isExhausted() bool { return r.steps > r.deadline }
+
+// abandon gives up the innermost function that has a budget.
+func (r *run) abandon() { r.deadline = 0 }
+
+func (r *run) execute(root *site) *run {
+	if len(r.Path) == 0 {
+		return r
+	}
+	fn := r.function(r.Path[0].Func)
+	inputs := make([]*value, len(fn.Params)+len(fn.Free))
+	for i := range inputs {
+		inputs[i] = newSymbol(hash(0).named("input").at(i), 0)
+	}
+	if fn.Message >= 0 {
+		inputs[fn.Message].tags = ownItem
+	}
+	start := &state{run: r, frame: &frame{regs: make([]*value, fn.size)}}
+	copy(start.frame.regs, inputs)
+	a := &activation{function: fn, placement: r.placeAt(0), run: r, site: root}
+	for _, s := range a.execute([]*state{start}) {
+		if s.unwinding {
+			r.end(s, Ending{How: Exits})
+			continue
+		}
+		end := Ending{How: Returns, Err: outcomeOf(s.refined(errorIn(s.result, fn.Func)))}
+		end.outputs = s.digest(0, append(slices.Clip(inputs), s.result)...).id
+		if answer := max(fn.BoolResult, 0); len(fn.Results) == 1 && fn.ErrResult < 0 {
+			end.Answer = outcomeOf(s.result)
+		} else if len(fn.Results) > 1 {
+			end.Answer = outcomeOf(s.result.part(numberOf(answer)))
+		}
+		r.end(s, end)
+	}
+	r.lost = r.lost || r.prog.Limits.Exceeds(limit.OutcomeSteps, r.steps, fn.Symbol) || r.isExhausted()
+	r.objects, r.symbols, r.allocated, r.attempts = directory{}, directory{}, nil, nil
+	return r
+}
+
+func outcomeOf(v *value) ir.Outcome {
+	return [...]ir.Outcome{no: ir.No, maybe: ir.Unknown, yes: ir.Yes}[v.isSet()]
+}
+
+func (r *run) end(s *state, e Ending) {
+	if s.struck && !s.stopped {
+		e.Marks, e.choices = s.marks, s.choices
+		r.endings = append(r.endings, e)
+	}
+}
+
+// A site is an instruction together with the calls that lead to it. A run shares its sites with its baseline.
+type site struct {
+	ir.Call
+	parent   *site
+	children []*site
+	at       int
+	op       code.Op
+	// isCallback reports whether a library makes the call.
+	isCallback bool
+}
+
+func (c *site) child(fn *function, at int) *site {
+	for _, child := range c.children {
+		if child.at == at && child.Func == fn.Func {
+			return child
+		}
+	}
+	child := &site{Call: ir.Call{Func: fn.Func, Node: fn.Node(fn.instrs[at].Node)}, parent: c, at: at, op: fn.instrs[at].Op}
+	c.children = append(c.children, child)
+	return child
+}
+
+// any reports whether c or one of its callers satisfies match.
+func (c *site) any(match func(*site) bool) bool {
+	return c.parent != nil && (match(c) || c.parent.any(match))
+}
+
+func (c *site) path() (path []ir.Call) {
+	for ; c.parent != nil; c = c.parent {
+		if c.Node != nil {
+			path = append(path, c.Call)
+		}
+	}
+	slices.Reverse(path)
+	return path
+}
+
+// A visit is one way to get to a site.
+type visit struct {
+	choices []choice
+	// operands is a digest of the operands, and tags says what they were computed from.
+	operands hash
+	tags     tags
+	// skipped reports whether the code of the callee was not evaluated.
+	skipped bool
+}
+
+// record adds a visit of the site at, unless it is for another item.
+func (r *run) record(at *site, s *state, operands []*value, skipped bool) visit {
+	isWaiting := at.op == code.Go && skipped // the goroutine may act later
+	if !s.struck && !isWaiting {
+		return visit{}
+	}
+	digest := s.digest(0, operands...)
+	v := visit{s.choices, digest.id, digest.tags, skipped}
+	if !s.struck {
+		v.choices = []choice{{told: true}}
+	}
+	if s.isAtOtherItem() && v.tags&anyItem != anyItem { // unless a list holds both
+		v.tags = v.tags&^anyItem | otherItem
+	}
+	for i, old := range r.visits[at] {
+		if old.operands == v.operands && old.tags == v.tags && old.skipped == skipped {
+			r.visits[at][i].choices = joinChoices(old.choices, v.choices)
+			return v
+		}
+	}
+	r.visits[at] = append(r.visits[at], v)
+	return v
+}
+
+// notify records the event at an instruction, and reports whether the path goes on.
+func (a *activation) notify(at int, s *state, operands []*value, skipped bool) bool {
+	r, in := a.run, &a.instrs[at]
+	if a.Node(in.Node) == nil || !s.struck && in.Op != code.Go || in.Op == code.Return && r.Watch == nil {
+		return true
+	}
+	here := a.site.child(a.function, at)
+	v := r.record(here, s, operands, skipped)
+	if r.Watch == nil || !s.struck || s.stopped {
+		return true
+	}
+	var stop bool
+	event := Event{here.Call, v.tags&anyItem == otherItem, v.tags&told != 0, r, here, v, operands}
+	if s.marks, stop = r.Watch(event, s.marks); !stop {
+		return true
+	}
+	r.end(s, Ending{How: Stops, At: event, visit: v})
+	s.stopped = true
+	return r.isBaseline() // it has yet to see whether the loops around the subject go on
+}

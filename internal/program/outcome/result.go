@@ -1,0 +1,230 @@
+package outcome
+
+import (
+	"slices"
+
+	"github.com/deliverylint/deliverylint/internal/ir"
+	"github.com/deliverylint/deliverylint/internal/know/catalog"
+)
+
+// An Answer says whether something follows an outcome. Of several paths, the greatest counts.
+type Answer uint8
+
+// The answers.
+const (
+	// Never is the only answer that can show a protection.
+	Never Answer = iota
+	// Unknown means that it depends on code or data that the evaluator has not followed.
+	Unknown
+	// Sometimes means that it depends on a condition that only this outcome leads to, such as a
+	// number of attempts.
+	Sometimes
+	// Always means that it depends on no condition, or only on those that a success meets too.
+	Always
+)
+
+func (a Answer) String() string { return [...]string{"never", "unknown", "sometimes", "always"}[a] }
+
+// A Result describes what follows the subject of a question. It is safe for concurrent use.
+type Result struct{ run *run }
+
+// A Manner is a way in which a path ends.
+type Manner uint8
+
+// The manners.
+const (
+	Returns Manner = iota // the first function of the path returns
+	Stops                 // the watcher has ended the path
+	Exits                 // the goroutine panics, exits or blocks forever
+)
+
+// An Ending is the end of one path.
+type Ending struct {
+	How   Manner
+	Marks Marks
+	// At is the event at which the path stops.
+	At Event
+	// Err is the state of the returned error, and Answer that of the bool or else the first result.
+	Err, Answer ir.Outcome
+
+	visit
+	// outputs is a digest of all that the caller can see.
+	outputs hash
+}
+
+// IsComplete reports whether all paths were followed.
+func (r *Result) IsComplete() bool { return r.run.struck && !r.run.lost }
+
+// least returns the answer for something that no evaluated path does.
+func (r *Result) least() Answer {
+	if r.IsComplete() {
+		return Never
+	}
+	return Unknown
+}
+
+// Ends returns whether a path has an ending that satisfies match, and the most certain of them.
+func (r *Result) Ends(match func(Ending) bool) (answer Answer, best Ending) {
+	all := r.IsComplete()
+	for _, e := range r.run.endings {
+		a := Never
+		if match(e) && (e.How != Stops || e.At.ForOtherItem || r.concernsSubject(e.At.site, e.visit)) {
+			a = r.certainty(e.choices)
+		}
+		if all = all && a != Never && !slices.ContainsFunc(e.choices, isDoubt); a > answer {
+			answer, best = a, e
+		}
+	}
+	if all && answer != Never { // it does not matter which path is taken
+		answer = Always
+	}
+	return max(answer, r.least()), best
+}
+
+// isDoubt reports whether c has no other side that was followed.
+func isDoubt(c choice) bool { return c.told && c.cond == 0 }
+
+// IsReaction reports whether the outcome causes e. Otherwise a success ends in the same way under
+// the same conditions, as with a timeout or an invalid message.
+func (r *Result) IsReaction(e Ending) bool {
+	return !slices.ContainsFunc(r.run.baseline().endings, func(usual Ending) bool {
+		return usual.How == e.How && usual.Marks == e.Marks && usual.Err == e.Err && slices.Equal(usual.choices, e.choices)
+	})
+}
+
+// IsVisible reports whether the caller of the first function may be able to tell the outcome from a success.
+func (r *Result) IsVisible() bool {
+	lacks := func(endings []Ending) func(Ending) bool {
+		return func(e Ending) bool {
+			return !slices.ContainsFunc(endings, func(other Ending) bool { return other.How == e.How && other.outputs == e.outputs })
+		}
+	}
+	return !r.IsComplete() || len(r.run.endings) == 0 || slices.ContainsFunc(r.run.endings, lacks(r.run.baseline().endings))
+}
+
+// Runs returns whether the last call of goal follows, for the same item of any batch. The goal
+// starts in the same function as the path of the question.
+func (r *Result) Runs(goal []ir.Call) Answer {
+	return r.runs(goal, func(*site, visit) bool { return true })
+}
+
+// RunsUnchanged is like [Result.Runs], but is unknown unless the call has the same operands as after
+// a success. Other operands may record the outcome.
+func (r *Result) RunsUnchanged(goal []ir.Call) Answer { return r.runs(goal, r.isUnchanged) }
+
+func (r *Result) runs(goal []ir.Call, isCertain func(*site, visit) bool) Answer {
+	answer := r.least()
+	for at, visits := range r.run.visits {
+		level := at.levelIn(goal)
+		for _, v := range visits {
+			switch isGoal := level == len(goal)-1; {
+			case level < 0, !isGoal && !v.skipped, !r.concernsSubject(at, v):
+			case !isGoal && !r.isUnchanged(at, v), !isCertain(at, v):
+				answer = max(answer, Unknown)
+			default:
+				answer = max(answer, r.certainty(v.choices))
+			}
+		}
+	}
+	return answer
+}
+
+// levelIn returns the index of the call of c in path if c is reached along that path, or -1.
+func (c *site) levelIn(path []ir.Call) int {
+	level := slices.Index(path, c.Call)
+	for i, call := range path[:max(level, 0)] {
+		// A closure may be run by another call than the one that it was passed to.
+		isIndirect := path[i+1].Func.Parent != "" || len(path[i+1].Func.Free) > 0 || call.Func.Synthetic
+		if !isIndirect && !c.any(func(caller *site) bool { return caller.Call == call }) {
+			return -1
+		}
+	}
+	return level
+}
+
+// concernsSubject reports whether a visit may be for the item of the subject. It is not if it lacks
+// the data of that item which it has after a success.
+func (r *Result) concernsSubject(at *site, v visit) bool {
+	switch {
+	case v.tags&anyItem != 0:
+		return v.tags&ownItem != 0
+	case v.tags&told != 0, r.isUnchanged(at, v):
+		return true
+	}
+	return !slices.ContainsFunc(r.run.baseline().visits[at], func(usual visit) bool { return usual.tags&ownItem != 0 })
+}
+
+func (r *Result) isUnchanged(at *site, v visit) bool {
+	usual := r.run.baseline().visits[at]
+	return len(usual) == 0 && v.tags&told == 0 || slices.ContainsFunc(usual, func(u visit) bool { return u.operands == v.operands })
+}
+
+// certainty returns whether a path that makes the given choices is taken.
+func (r *Result) certainty(choices []choice) Answer {
+	if r.run.lost && !r.run.isExhausted() {
+		return Unknown
+	}
+	answer := Always
+	for _, c := range choices {
+		switch {
+		case c.told:
+			return Unknown
+		case r.run.baseline().tested[choice{branch: c.branch, cond: c.cond}]: // a success faces the same choice
+		case r.run.baseline().tested[choice{branch: c.branch}]: // a success changes the condition
+			return Unknown
+		default:
+			answer = Sometimes
+		}
+	}
+	return answer
+}
+
+func (r *run) isReaction(at *site, v visit) bool {
+	isSame := func(usual visit) bool { return usual.operands == v.operands }
+	return v.tags&anyItem != otherItem && !slices.ContainsFunc(r.baseline().visits[at], isSame)
+}
+
+// Reacts reports whether the outcome may cause a call that satisfies match, and that a success does not.
+func (r *Result) Reacts(match func(ir.Call) bool) bool {
+	isOwn := func(v visit) bool { return v.skipped && v.tags&anyItem != otherItem }
+	for at, visits := range r.run.visits {
+		if slices.ContainsFunc(visits, isOwn) && match(at.Call) && !slices.ContainsFunc(r.run.baseline().visits[at], isOwn) {
+			return true
+		}
+	}
+	return false
+}
+
+// A Branch is the branch that ends a block.
+type Branch struct {
+	Func  *ir.Func
+	Block int
+}
+
+// Conditions returns the branches because of which an answer may be [Sometimes], in no particular order.
+func (r *Result) Conditions() (branches []Branch) {
+	for in, b := range r.run.open {
+		if key := (choice{branch: in}); r.run.tested[key] && !r.run.baseline().tested[key] {
+			branches = append(branches, b)
+		}
+	}
+	return branches
+}
+
+// Succeeds returns whether the first function of the path returns without an error.
+func (r *Result) Succeeds() Answer {
+	certain, _ := r.Ends(func(e Ending) bool { return e.How == Returns && e.Err == ir.No })
+	possible, _ := r.Ends(func(e Ending) bool { return e.How == Returns && e.Err == ir.Unknown })
+	return max(certain, min(possible, Unknown))
+}
+
+// Commits returns whether a transaction is committed after the outcome, before any is rolled back.
+func (e *Evaluator) Commits(path []ir.Call, o Outcome) Answer {
+	watch := func(e Event, _ Marks) (Marks, bool) { return 0, e.Does(catalog.Commit) || e.Does(catalog.Rollback) }
+	result := e.Ask(Question{Path: path, Outcome: o, Watch: watch})
+	answer, _ := result.Ends(func(e Ending) bool { return e.How == Stops && e.At.Does(catalog.Commit) })
+	return answer
+}
+
+// HearsRejection reports whether the evaluated code itself receives the answer to a [Rejected] publish.
+func (r *Result) HearsRejection() bool { return r.run.heard }

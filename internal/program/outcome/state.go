@@ -1,0 +1,307 @@
+package outcome
+
+import (
+	"slices"
+
+	"github.com/deliverylint/deliverylint/internal/base/limit"
+	"github.com/deliverylint/deliverylint/internal/ir/code"
+)
+
+// A state is what is known on one path.
+type state struct {
+	phase
+	run   *run
+	frame *frame
+	// heap holds the contents of objects, and facts what branches have shown about symbols.
+	heap, facts memory
+	// choices lists the branches after the subject that could have gone either way.
+	choices []choice
+	// result is the value of the call that has just returned, and panic that of a panic in progress.
+	result, panic *value
+	// race is set while nothing has waited for the goroutine that called the subject.
+	race *race
+}
+
+// A phase holds the parts of a state that are never joined.
+type phase struct {
+	marks Marks
+	// struck reports whether the subject has been called.
+	struck bool
+	// unwinding reports whether the last call has panicked.
+	unwinding bool
+	// aborted reports whether the next commit fails.
+	aborted bool
+	// cancelled reports whether the code has cancelled a context that is not known.
+	cancelled bool
+	// batch is the loop that has moved on to another item, and items counts how often.
+	batch loop
+	items uint8
+	// These are set only in the baseline: a function has returned an error, and the watcher is done.
+	erred, stopped bool
+}
+
+// A race holds the heap before and after a goroutine.
+type race struct{ before, after memory }
+
+// A frame holds the variables of one call. Only the innermost frame of a state may be modified.
+type frame struct {
+	caller *frame
+	regs   []*value
+	seed   hash
+	// turns counts the iterations of the enclosing loops, outermost first.
+	turns [4]uint8
+	// counted has a bit for each of them whose last test was decided.
+	counted uint8
+	// route is the index of the call that has led to the subject, or 0.
+	route int
+}
+
+func (f *frame) clone() *frame {
+	g := *f
+	g.regs = slices.Clone(f.regs)
+	return &g
+}
+
+func (s *state) clone() *state {
+	t := *s
+	t.frame = s.frame.clone()
+	return &t
+}
+
+// fresh returns a name for what the instruction at creates in this call and iteration.
+func (s *state) fresh(at int) hash {
+	t := s.frame.turns
+	return s.frame.seed.at(at).at(int(t[0]) | int(t[1])<<8 | int(t[2])<<16 | int(t[3])<<24)
+}
+
+// A memory is an array whose copies share their unchanged pages.
+type memory []*page
+
+type page [16]*value
+
+func (m memory) page(i int) *page {
+	if i >= len(m) {
+		return nil
+	}
+	return m[i]
+}
+
+func (m memory) get(slot int) *value {
+	if p := m.page(slot / len(page{})); p != nil {
+		return p[slot%len(p)]
+	}
+	return nil
+}
+
+func (m memory) with(slot int, v *value) memory {
+	p := new(page)
+	i := slot / len(p)
+	if old := m.page(i); old != nil {
+		*p = *old
+	}
+	out := make(memory, max(len(m), i+1))
+	copy(out, m)
+	p[slot%len(p)], out[i] = v, p
+	return out
+}
+
+// differences returns the slots in which m and other differ.
+func (m memory) differences(other memory) (slots []int) {
+	for i := range max(len(m), len(other)) {
+		if m.page(i) == other.page(i) {
+			continue
+		}
+		for slot := i * len(page{}); slot < (i+1)*len(page{}); slot++ {
+			if m.get(slot) != other.get(slot) {
+				slots = append(slots, slot)
+			}
+		}
+	}
+	return slots
+}
+
+// A directory assigns the slots of a memory. Slot 0 is always empty.
+type directory struct {
+	slots map[hash]int
+	names []hash
+}
+
+func (d *directory) slot(name hash) int {
+	if d.slots == nil {
+		d.slots, d.names = map[hash]int{}, []hash{0}
+	}
+	if d.slots[name] == 0 {
+		d.slots[name], d.names = len(d.names), append(d.names, name)
+	}
+	return d.slots[name]
+}
+
+func (s *state) fact(name hash) *value { return s.facts.get(s.run.symbols.slots[name]) }
+
+func (s *state) learn(name hash, v *value) { s.facts = s.facts.with(s.run.symbols.slot(name), v) }
+
+// refined returns v with what the path has shown about it.
+func (s *state) refined(v *value) *value {
+	if v.kind == symbol {
+		if known := s.fact(v.id); known != nil {
+			return known
+		}
+	}
+	return v
+}
+
+// alloc returns a pointer to a new object.
+func (s *state) alloc(root hash, contents *value) *value {
+	s.run.allocated[root] = true
+	s.heap = s.heap.with(s.run.objects.slot(root), contents)
+	return newValue(value{kind: pointer, root: root})
+}
+
+// stored returns what the evaluated code has put in an object, or nil.
+func (s *state) stored(root hash) *value {
+	slot := s.run.objects.slots[root]
+	if s.race != nil && s.race.before.get(slot) != s.race.after.get(slot) {
+		return newSymbol(root.named("race"), told) // the goroutine may not have written it yet
+	}
+	return s.heap.get(slot)
+}
+
+// initial returns the contents of an object that the evaluated code has not changed.
+func initial(root hash, t tags) *value { return newSymbol(root.named("*"), t&told) }
+
+func (s *state) load(p *value) *value {
+	if p == zero || p.kind == detail || p.kind == reply {
+		return p
+	}
+	root, path := p.object()
+	v := s.stored(root)
+	if v == nil {
+		v = initial(root, p.tags)
+	}
+	for _, key := range path {
+		v = v.part(key)
+	}
+	return s.refined(v.ofItem(p.tags))
+}
+
+func (s *state) store(p, v *value) {
+	root, path := p.object()
+	slot := s.run.objects.slot(root)
+	old := s.heap.get(slot)
+	if old == nil {
+		old = initial(root, p.tags)
+	}
+	s.heap = s.heap.with(slot, old.with(record, path, v))
+}
+
+// element returns a pointer to an element of a slice or array.
+func (s *state) element(list, index *value) *value {
+	p := list.address(index)
+	if tagged := s.fact(p.id); tagged != nil { // see activation.take
+		return tagged
+	}
+	return p
+}
+
+// elements returns the elements of a slice that are known, and whether it has no others.
+func (s *state) elements(list *value) (elems []*value, all bool) {
+	if n := s.length(list, code.Ref); n.isInteger() && int(n.lo) <= limit.OutcomeTurns.Max() {
+		for i := range n.lo {
+			elems = append(elems, s.load(s.element(list, numberOf(i))))
+		}
+		return elems, true
+	}
+	return slices.Clip(s.load(list).elems), false
+}
+
+// length returns len(v) for a value of the given class.
+func (s *state) length(v *value, class code.Class) *value {
+	if class == code.Map || class == code.Chan {
+		v = s.load(v)
+	}
+	switch {
+	case v == zero, v.kind == reply && Outcome(v.lo) == NoRow:
+		return zero
+	case v.kind == text:
+		return numberOf(len(v.name))
+	case v.kind == slice:
+		return s.refined(v.elems[1])
+	case v.kind == queue, v.kind == table && v.rest == zero:
+		return numberOf(len(v.elems))
+	}
+	n := derive(hash(0).named("len"), v)
+	n.lo = 0
+	if v.kind == table && len(v.keys) > 0 || class == code.String && v.isSet() == yes {
+		n.lo = 1
+	}
+	return s.refined(n)
+}
+
+// inspect calls visit for v and for the values that it holds or refers to.
+func (s *state) inspect(v *value, visit func(*value)) {
+	budget := limit.OutcomeValues.Max()
+	var walk func(v *value)
+	walk = func(v *value) {
+		if budget--; budget < 0 {
+			return
+		}
+		visit(v)
+		parts := v.elems
+		switch v.kind {
+		case symbol, pointer:
+			if root, _ := v.object(); s.stored(root) != nil {
+				walk(s.load(v))
+			}
+		case slice:
+			var all bool
+			if parts, all = s.elements(v); !all {
+				parts = []*value{v.elems[0]}
+			}
+		case table:
+			parts = slices.Concat(v.keys, v.elems, []*value{v.rest})
+		case record:
+			walk(v.rest)
+		case context: // it says nothing about the data of a call
+			return
+		}
+		for _, part := range parts {
+			walk(part)
+		}
+	}
+	walk(v)
+}
+
+// digest returns a symbol that depends on everything that the values hold or refer to.
+func (s *state) digest(id hash, values ...*value) *value {
+	var t tags
+	for _, v := range values {
+		s.inspect(v, func(v *value) {
+			t |= v.tags
+			// The address of a temporary, such as the list of a variadic call, is not part of the data.
+			if root, _ := v.object(); !s.run.allocated[root] {
+				id = id.mix(v.id)
+			}
+		})
+	}
+	return newSymbol(id, t)
+}
+
+// forget replaces what v refers to by symbols, because code that was not evaluated may change it.
+// why is the digest of that call.
+func (s *state) forget(v, why *value) {
+	var targets []*value
+	readOnly := map[hash]bool{}
+	s.inspect(v, func(p *value) {
+		switch {
+		case p.kind == closure:
+			for i, binding := range p.elems {
+				readOnly[binding.id] = s.run.onlyReads(p.name, i)
+			}
+		case p.kind == pointer && !readOnly[p.id], p == v && p.kind == symbol && s.struck:
+			targets = append(targets, p)
+		}
+	})
+	for _, p := range targets {
+		s.store(p, derive(0, why, p))
+	}
+}

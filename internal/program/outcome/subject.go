@@ -1,0 +1,148 @@
+package outcome
+
+import (
+	"slices"
+
+	"github.com/deliverylint/deliverylint/internal/ir"
+	"github.com/deliverylint/deliverylint/internal/ir/code"
+	"github.com/deliverylint/deliverylint/internal/know/catalog"
+)
+
+// This file gives the subject its results. Libraries report an outcome in many places, such as
+// res.RowsAffected(), row.Scan(&id), cmd.Err() and tx.Error, so any result that is not a plain
+// value is a reply, whose fields and methods answer by their type.
+
+// An Outcome is what is assumed of a call.
+type Outcome uint8
+
+// The outcomes.
+const (
+	// Succeeds means only that there is no error.
+	Succeeds Outcome = iota
+	// Fails means that the server cannot be reached, or that a function returns some error.
+	Fails
+	// Conflicts means that an insert violates a unique key, or a condition fails with an error.
+	Conflicts
+	// OneRow means that a row is changed or found: a count is 1 and a bool is true.
+	OneRow
+	// NoRow means that none is: a count is 0, a bool is false, and scanning the row is an error.
+	NoRow
+	// NotFound means that a call reports the absence of a row as an error.
+	NotFound
+	// Rejected means that an asynchronous publish is queued, and the broker then refuses it.
+	Rejected
+)
+
+func replyOf(o Outcome) *value { return newValue(value{kind: reply, tags: told, lo: int64(o)}) }
+
+// callSubject completes the last call of the path.
+func (c *call) callSubject() []*state {
+	s, outcome := c.state, c.run.Outcome
+	if s.isAtOtherItem() {
+		outcome = c.run.success
+		c.run.batches[s.batch] = c.run.batches[s.batch] || !s.erred
+	}
+	s.struck, c.run.struck = true, true
+	s.aborted = s.aborted || c.run.Aborts && outcome != c.run.success
+	s.result = c.replyWith(replyOf(outcome))
+	entry := c.entry()
+	switch isLibrary := entry != nil && entry.Library != "" && !entry.ByName; {
+	case outcome == Rejected:
+		s.result = c.withError(s.result, zero)
+	case outcome == Fails && !isLibrary:
+		s.result = c.withError(s.result, faultOf(anyCause))
+	}
+	return []*state{s}
+}
+
+// readReply returns the results of a library call that examines a reply, or nil if c is none.
+func (c *call) readReply() *value {
+	i := slices.IndexFunc(c.args, func(v *value) bool { return v.kind == reply })
+	switch {
+	case i < 0, i > 0 && !catalog.RowScanners.Has(c.in.Name):
+		return nil
+	case c.node.HasEffect(func(e *ir.Effect) bool { return e.Kind != catalog.Read }) && Outcome(c.args[i].lo) == Succeeds:
+		return nil
+	}
+	c.run.heard = c.run.heard || Outcome(c.args[i].lo) == Rejected
+	return c.replyWith(c.args[i])
+}
+
+// replyWith returns the results of c, which makes or examines the reply r, and fills its destinations.
+func (c *call) replyWith(r *value) *value {
+	s, outcome := c.state, Outcome(r.lo)
+	if outcome == Succeeds || outcome == OneRow {
+		r = newValue(value{kind: reply, root: c.fresh(), lo: r.lo})
+	}
+	c.forgetDestinations(outcome)
+	result := c.results(func(_ int, class code.Class) *value { return r.answer(c.method(), class) })
+	switch {
+	case outcome == NoRow && catalog.RowScanners.Has(c.in.Name):
+		return c.withError(result, faultOf(missingRow))
+	case outcome == Rejected && slices.Contains(c.in.Results, code.Bool): // acked, err := confirmation.WaitContext(ctx)
+		return c.withError(result, zero)
+	case outcome == OneRow && c.method() == "Next":
+		if advanced := c.receiver().id.named("next"); s.fact(advanced) == nil {
+			s.learn(advanced, one)
+		} else {
+			return zero
+		}
+	}
+	return result
+}
+
+// forgetDestinations accounts for what c stores through its arguments. A call that fails or finds
+// no row stores nothing.
+func (c *call) forgetDestinations(outcome Outcome) {
+	s := c.state
+	for i, arg := range c.args {
+		switch {
+		case arg.kind == symbol, c.class(i) == code.Context:
+		case arg.kind == closure, c.class(i) == code.Chan: // the answer arrives there
+			s.forget(arg, newSymbol(c.fresh().at(int(outcome)), told))
+		case outcome == Succeeds, outcome == OneRow:
+			s.forget(arg, newSymbol(c.fresh(), 0).ofItem(s.digest(0, arg).tags))
+		}
+	}
+	// The only column of a row that exists is a key, a count or the result of EXISTS.
+	if outcome == OneRow && catalog.RowScanners.Has(c.in.Name) {
+		if columns, all := s.elements(c.args[len(c.args)-1]); all && len(columns) == 1 && columns[0].kind == boxed {
+			column := newSymbol(c.fresh(), 0)
+			column.lo = 1
+			s.store(columns[0].elems[0], column)
+		}
+	}
+}
+
+// answer returns the field or result of the reply r that has the given name and class.
+func (r *value) answer(name string, class code.Class) *value {
+	outcome := Outcome(r.lo)
+	open := derive(hash(class).named(name), r)
+	switch class {
+	case code.Error:
+		switch outcome {
+		case Fails, Rejected:
+			return faultOf(outage)
+		case Conflicts:
+			return faultOf(conflict)
+		case NotFound:
+			return faultOf(missingRow)
+		}
+		return zero
+	case code.Bool, code.Int:
+		switch {
+		case outcome == Succeeds, catalog.UnrelatedAnswers.Has(name) && outcome != Rejected:
+			return open
+		case class == code.Int && outcome == Rejected:
+			return open
+		}
+		return boolOf(outcome == OneRow)
+	case code.String:
+		if outcome == Succeeds || outcome == OneRow {
+			open.nonzero = outcome == OneRow
+			return open
+		}
+		return zero
+	}
+	return r
+}
