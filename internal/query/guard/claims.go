@@ -2,6 +2,7 @@ package guard
 
 import (
 	"slices"
+	"strings"
 
 	"github.com/deliverylint/deliverylint/internal/base/memo"
 	"github.com/deliverylint/deliverylint/internal/base/verdict"
@@ -178,7 +179,11 @@ func (fd *claimFinder) findClaimIn(q claimQuery) Evidence {
 			if found.IsSafe() && found.Code != verdict.DeclaredGuard && fd.isOptional(q.f, n) {
 				found.Strength, found.Code = Suspected, verdict.PossibleGuard
 			}
-			if found.by = fd.signalToCallers(q.f, n, found.by); found.by != 0 && found.Strength >= q.least {
+			if found.Strength < q.least {
+				continue
+			}
+			if lost := fd.checks.lostClaim(q.f, n, fd.signalToCallers(q.f, n, found.by), found.below()...); lost.isPassedOn() {
+				found.by, found.inHelper = lost.by, &lost
 				return found
 			}
 		}
@@ -212,16 +217,15 @@ func (fd *claimFinder) signalToCallers(f *ir.Func, n *ir.Node, by signal) signal
 	case returnsRow && f.BoolResult < 0 && fd.createsMissingRow(g, n, nil): // get or create
 		return 0
 	case returnsRow && fd.createsMissingRow(g, n, nil): // the same, with a flag for a new row
-		return byRow
+		return byValue | byRow
 	}
-	passed := fd.checks.lostClaim(f, n, by).passedOn()
 	readsRow := func(x Access) bool {
 		return isLookup(x) && fd.checks.callAccesses(f, n).has(func(y Access) bool { return y.SameStore(&x) })
 	}
-	if passed&byValue != 0 && returnsRow && fd.checks.funcAccesses(f.Symbol).has(readsRow) { // create or get
-		return passed&^(byValue|byError) | byRow
+	if returnsRow && fd.checks.funcAccesses(f.Symbol).has(readsRow) { // create or get
+		return by | byRow
 	}
-	return passed
+	return by
 }
 
 // stoppingClaim returns a claim by n that may keep a duplicate from making the call at.
@@ -232,7 +236,7 @@ func (fd *claimFinder) stoppingClaim(at paths.Frame, n *ir.Node, table string) E
 			found = sound
 		}
 	}
-	if !found.IsValid() || found.by&byAbort == 0 && fd.reactionTo(n, found.by, at) == proceeds {
+	if !found.IsValid() || found.by&byAbort == 0 && fd.reactionTo(n, found.by, at, found.below()...) == proceeds {
 		return Evidence{}
 	}
 	return found
@@ -247,7 +251,7 @@ func (fd *claimFinder) UnheededClaim(chain *paths.Chain) *ir.Node {
 				continue
 			}
 			found := fd.findClaim(claimQuery{at.Func, "", Suspected}, n)
-			if found.IsValid() && fd.reactionTo(n, found.by, at) == proceeds {
+			if found.IsValid() && fd.reactionTo(n, found.by, at, found.below()...) == proceeds {
 				return n
 			}
 		}
@@ -300,6 +304,9 @@ func (c claimEffect) dedupeFunction() Evidence {
 	if returnsBool || isSetNX || isTested(c.f, c.n, ir.TestsBool) {
 		by = byValue
 	}
+	if k := c.n.KeyAccess; k != nil && !k.Memory && k.Op == ir.KeySetIfAbsent && strings.HasSuffix(c.n.Text, "NX") {
+		by = byNoRow
+	}
 	if c.n.KeyAccess != nil {
 		return graded(verdict.Claimed.Reason(), Unlocked).signalling(by)
 	}
@@ -350,7 +357,7 @@ func (c claimEffect) countedWrite() Evidence {
 	}
 	by := c.fd.checks.signalOf(c.f, c.n, c.e)
 	if !inserts && c.e.Statement == nil { // a library may return the row or a count, but does not fail
-		by = byValue
+		by &= byValue
 	}
 	mayMatchAgain := !inserts && (c.requiresLoadedValue() || store.MayMatchAgain(c.e, anyCaller(c.fd.tracer, c.f)))
 	if mayMatchAgain || inserts && (c.neverConflicts() || c.mayMissConflict()) {

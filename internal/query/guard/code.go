@@ -23,7 +23,6 @@ type code struct {
 	tracer, conditions *valueflow.Tracer
 	checks             *Checks
 	tests              memo.Map[cfg.Decision, []Test]
-	reactions          memo.Map[reactionQuery, reaction]
 	middleware         memo.Map[*ir.Func, middleware]
 }
 

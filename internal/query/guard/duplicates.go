@@ -582,7 +582,7 @@ func (c *otherCall) provenClaim() Evidence {
 
 // regrade returns what a claim by the call is worth to the write.
 func (c *otherCall) regrade(claim Evidence) Evidence {
-	precedes := c.graph.Precedes(c.n, c.Node)
+	precedes := runsBefore(c.n, c.Frame)
 	switch {
 	case !claim.IsValid():
 		return claim
@@ -592,7 +592,7 @@ func (c *otherCall) regrade(claim Evidence) Evidence {
 		return Evidence{}
 	}
 	p, inTable := c.intactClaim(c.n)
-	r := c.fd.reactionTo(c.n, claim.by, c.Frame)
+	r := c.fd.checks.lostClaim(c.Func, c.n, claim.by, claim.below()...).reactionTo(onward(c.Frame, c.chain)...)
 	if claim.by&byAbort != 0 && !c.autocommit {
 		r = max(r, mayStop)
 	}

@@ -2,6 +2,7 @@ package guard
 
 import (
 	"github.com/deliverylint/deliverylint/internal/base/verdict"
+	"github.com/deliverylint/deliverylint/internal/ir"
 	"github.com/deliverylint/deliverylint/internal/query/paths"
 )
 
@@ -43,13 +44,22 @@ type Evidence struct {
 	InCallee bool
 	// CommitsFirst reports whether an Unlocked claim is known to be durable before the write runs.
 	CommitsFirst bool
-	// by is how a claim tells of a duplicate.
-	by signal
+	// by is how a claim tells of a duplicate, and inHelper is the claim if a callee makes it.
+	by       signal
+	inHelper *lostClaim
 }
 
 // LacksAtomicity reports whether e stops a later duplicate, but is not known to be atomic with the
 // write. missinginbox leaves such a write to checkthenact.
 func (e Evidence) LacksAtomicity() bool { return e.Strength < Proven && e.IsSafe() }
+
+// below returns the calls in helpers that lead to the claim.
+func (e Evidence) below() []ir.Call {
+	if e.inHelper == nil {
+		return nil
+	}
+	return e.inHelper.path
+}
 
 // signalling returns e with the given signal.
 func (e Evidence) signalling(by signal) Evidence {

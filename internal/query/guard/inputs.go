@@ -208,7 +208,7 @@ func (fd *Finder) mayHeed(at paths.Frame, n *ir.Node, match func(Access) bool) b
 		if !match(x) || x.Op == ir.KeyGet || !slices.Contains(fd.Callees(at.Func, n), x.Func) {
 			return match(x)
 		}
-		return fd.checks.lostClaim(x.Func, x.Node, resultSignal(x.Node)).passedOn() != 0
+		return fd.checks.lostClaim(x.Func, x.Node, resultSignal(x.Node)).isPassedOn()
 	}
 	usesRows := n.Entry == nil && n.DataResult && at.Node.UsesResultOf(n)
 	return fd.checks.callAccesses(at.Func, n).has(passesOn) && (usesRows || fd.reactionTo(n, resultSignal(n), at) != proceeds)

@@ -253,7 +253,7 @@ func (fd *claimFinder) protectionsBy(n *ir.Node, upper []paths.Frame, chain *pat
 		return paths.TransactionsOf(fd.prog).Share(endingIn(fd.FromFrames(upper), n).Path, upper)
 	})
 	for _, c := range claims {
-		p := Protection{Claim: c, At: paths.Frame{Func: work.Func, Node: n}, Work: work, Precedes: g.Precedes(n, work.Node), Sharing: paths.MayShare}
+		p := Protection{Claim: c, At: paths.Frame{Func: work.Func, Node: n}, Work: work, Precedes: runsBefore(n, work), Sharing: paths.MayShare}
 		level := slices.Index(c.Chain.Path, p.At)
 		if startsChain(upper, chain) {
 			if !slices.Equal(c.Chain.Path[:level], upper[:len(upper)-1]) {
@@ -263,7 +263,8 @@ func (fd *claimFinder) protectionsBy(n *ir.Node, upper []paths.Frame, chain *pat
 				p.Sharing = ofCalls()
 			}
 		}
-		p.Outcome, p.Stops = fd.outcomeFor(p, c.signals.Get(level, func(int) signal { return fd.signalAt(c, level) }))
+		by := c.signals.Get(level, func(int) signal { return fd.signalAt(c, level) })
+		p.Outcome, p.Stops = outcomeFor(p, lostClaim{fd.checks, c.Chain.Path[level:], by}, onward(work, chain))
 		all = append(all, p)
 	}
 	return all
@@ -284,14 +285,14 @@ func (fd *claimFinder) signalAt(c *Claim, level int) signal {
 	return by
 }
 
-// outcomeFor returns the Outcome and Stops of p, whose call gives the signal.
-func (fd *claimFinder) outcomeFor(p Protection, by signal) (Defect, bool) {
-	switch r := fd.reactionTo(p.At.Node, by, p.Work); {
+// outcomeFor returns the Outcome and Stops of p, given the paths to its claim and its effect.
+func outcomeFor(p Protection, lost lostClaim, work []ir.Call) (Defect, bool) {
+	switch r := lost.reactionTo(work...); {
 	case r != proceeds:
 		return NoDefect, r == stops
-	case by&byAbort != 0 && p.Sharing != paths.Apart:
+	case lost.by&byAbort != 0 && p.Sharing != paths.Apart:
 		return NoDefect, false
-	case fd.checks.lostClaim(p.At.Func, p.At.Node, by).isRequiredFor(p.Work.Node):
+	case lost.isRequiredFor(work...):
 		return Reversed, false
 	}
 	return Unheeded, false
@@ -323,8 +324,7 @@ func (fd *claimFinder) ReversedLookup(c *Claim) (lookup, claim paths.Frame, ok b
 			if len(accesses) != 1 || !accesses[0].hasTableOf(c.Effect) || !asksForRow(accesses[0]) {
 				continue
 			}
-			by := fd.checks.signalFrom(at.Func, n, accesses[0]) &^ byError
-			if fd.checks.lostClaim(at.Func, n, by).isRequiredFor(at.Node) {
+			if fd.checks.claimBelow(at.Func, n, accesses[0]).isRequiredFor(at) {
 				return paths.Frame{Func: at.Func, Node: n}, at, true
 			}
 		}

@@ -7,6 +7,7 @@ import (
 	"github.com/deliverylint/deliverylint/internal/ir/cfg"
 	"github.com/deliverylint/deliverylint/internal/know/catalog"
 	"github.com/deliverylint/deliverylint/internal/know/heuristic"
+	"github.com/deliverylint/deliverylint/internal/program/outcome"
 	"github.com/deliverylint/deliverylint/internal/query/paths"
 )
 
@@ -115,8 +116,7 @@ func (t storeTest) failsForNoRow(x *Access) bool {
 	if x.Effect == nil || x.Node == t.Node || !AppliesOnce(x.Effect) || !slices.Contains(t.cs.tracer.Callees(t.Func, t.Node), x.Func.Symbol) {
 		return false
 	}
-	claim := t.cs.lostClaim(x.Func, x.Node, byValue)
-	return claim.by != 0 && claim.avoids(claim.succeedsIn) == stops
+	return t.cs.lostClaim(x.Func, x.Node, byNoRow).after(outcome.NoRow).Succeeds() == outcome.Never
 }
 
 // failsForDuplicate reports whether x is an insert that violates a unique key when it is repeated,
@@ -141,8 +141,8 @@ func (t storeTest) failsForDuplicate(x *Access) bool {
 // meaning of a helper's boolean result is unknown, either side qualifies.
 func (t storeTest) skipsLoser() bool {
 	if len(t.accesses) == 1 && testsAnswer(t.Node, t.Form) {
-		if answer := t.cs.signalFrom(t.Func, t.Node, &t.accesses[0]) & (withFalse | withTrue); answer != 0 {
-			return t.skipsOnYes == (answer == withTrue)
+		if answer := t.cs.claimBelow(t.Func, t.Node, &t.accesses[0]).answer(); answer != ir.Unknown {
+			return t.skipsOnYes == (answer == ir.Yes)
 		}
 	}
 	switch t.Form {

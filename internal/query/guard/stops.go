@@ -159,22 +159,20 @@ func (fd *code) testsReleasedLock(f *ir.Func, branch *ir.Predicate) bool {
 }
 
 // reactionTo returns what the function of at does about its call when the call n has given the
-// signal: it skips the call if n comes first, and may roll it back otherwise.
-func (fd *code) reactionTo(n *ir.Node, by signal, at paths.Frame) reaction {
-	return fd.reactions.Get(reactionQuery{n, at.Node, by}, func(reactionQuery) reaction {
-		if cfg.GraphOf(at.Func).Before(n, at.Node) {
-			return fd.checks.lostClaim(at.Func, n, by).skips(at.Node)
-		}
-		return fd.checks.lostClaim(at.Func, n, by).undoes()
-	})
+// signal, through the calls below.
+func (fd *code) reactionTo(n *ir.Node, by signal, at paths.Frame, below ...ir.Call) reaction {
+	return fd.checks.lostClaim(at.Func, n, by, below...).reactionTo(at)
 }
 
-type reactionQuery struct {
-	claim, work *ir.Node
-	by          signal
+// onward returns the calls that lead from at to the end of chain, or only at if it is in middleware.
+func onward(at paths.Frame, chain *paths.Chain) []ir.Call {
+	if i := slices.Index(chain.Path, at); i >= 0 {
+		return chain.Path[i:]
+	}
+	return []ir.Call{at}
 }
 
 // passesError reports whether f may fail because its call n does.
 func (fd *code) passesError(f *ir.Func, n *ir.Node) bool {
-	return n.Kind == ir.NodeCall && n.ErrResult && fd.checks.lostClaim(f, n, byError).passedOn() != 0
+	return n.Kind == ir.NodeCall && n.ErrResult && fd.checks.lostClaim(f, n, byError).isPassedOn()
 }
