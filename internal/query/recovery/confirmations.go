@@ -1,11 +1,9 @@
 package recovery
 
 import (
-	"slices"
-
 	"github.com/deliverylint/deliverylint/internal/ir"
-	"github.com/deliverylint/deliverylint/internal/ir/cfg"
 	"github.com/deliverylint/deliverylint/internal/know/catalog"
+	"github.com/deliverylint/deliverylint/internal/program/outcome"
 	"github.com/deliverylint/deliverylint/internal/program/producer"
 )
 
@@ -21,10 +19,14 @@ func (s *Steps) checkConfirmation(send Query, mark Statement) Marking {
 		return Marking{Fault: MarksUnconfirmed, Mark: mark}
 	case c != producer.Confirmed:
 		return unresolvedMarking(c.String())
-	case p.Node.ErrResult && !s.mayHeedAnswer(send, mark): // otherwise afterFailure follows the answer
-		return unresolvedMarking("the broker's answer may not prevent the mark")
 	}
-	return Marking{}
+	switch runs := s.marksAfter(send, outcome.Rejected, mark); {
+	case runs == outcome.Never:
+		return Marking{}
+	case runs == outcome.Always && s.completes(mark) && s.after(send, outcome.Rejected).HearsRejection():
+		return Marking{Fault: MarksUnconfirmed, Mark: mark}
+	}
+	return unresolvedMarking("the broker's answer may not prevent the mark")
 }
 
 // discardsAnswer reports whether the caller of the asynchronous publish p cannot learn its outcome.
@@ -40,18 +42,4 @@ func discardsAnswer(p *producer.Publish) bool {
 		return isFuture && p.Node.Client != nil && p.Node.Client.Result == ir.ResultUnused
 	}
 	return false
-}
-
-// mayHeedAnswer reports whether the function that makes the library call of send can still fail, or
-// skip mark, once that call has succeeded.
-func (s *Steps) mayHeedAnswer(send Query, mark Statement) bool {
-	accepted, fork := s.index.successOf(send.Leaf()), Fork(send, mark.Query)
-	if fork < len(send.Path)-1 {
-		errs, _ := accepted.returned()
-		return !slices.Equal(errs, []ir.Outcome{ir.No})
-	}
-	return slices.ContainsFunc(accepted.aftermath(mark.Path[fork].Node).Open, func(d cfg.Decision) bool {
-		other := accepted.Func.Blocks[d.Succs[1-d.Side]]
-		return len(other.Succs)+len(other.Nodes) > 0 // a select ends in a panic that never runs
-	})
 }

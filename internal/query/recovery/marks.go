@@ -4,9 +4,9 @@ import (
 	"slices"
 
 	"github.com/deliverylint/deliverylint/internal/ir"
-	"github.com/deliverylint/deliverylint/internal/ir/cfg"
 	"github.com/deliverylint/deliverylint/internal/know/heuristic"
 	"github.com/deliverylint/deliverylint/internal/know/sqltext"
+	"github.com/deliverylint/deliverylint/internal/program/outcome"
 	"github.com/deliverylint/deliverylint/internal/program/store"
 	"github.com/deliverylint/deliverylint/internal/program/valueflow"
 )
@@ -62,9 +62,8 @@ func (s *Steps) mayMarkOthers(mark Statement) bool {
 //
 //	if publish(row) == nil { continue }; markSent(row)
 func (s *Steps) marksFailureAsSent(send Query, mark Statement) bool {
-	fork := Fork(send, mark.Query)
 	switch {
-	case !cfg.OnErrorPath(mark.Path), s.index.successOf(errorSource(send.Path[fork])).aftermath(mark.Path[fork].Node).ReachesGoal():
+	case s.after(send, outcome.Succeeds).Runs(mark.Path) != outcome.Never:
 		return false
 	case s.checkMark(send, mark).Fault != MarksAfterFailure:
 		return false
@@ -107,7 +106,9 @@ func (s *Steps) selectsOnlySent(read Statement, inserted []valueflow.Assignment)
 		return (tests[0].Op == "=" || tests[0].Op == "is") && len(set.Consts) == 1 && slices.Equal(set.Consts, s.constants(read, tests[0], operand))
 	}
 	return len(s.FinalMarks()) == 0 && slices.ContainsFunc(s.Updates, func(mark Statement) bool {
-		needsSuccess := func(send Query) bool { return Precedes(send, mark.Query) && s.afterFailure(send, mark) == never }
+		needsSuccess := func(send Query) bool {
+			return Precedes(send, mark.Query) && s.afterFailure(send, mark) == outcome.Never
+		}
 		return slices.ContainsFunc(s.assignments(mark), isRequired) && slices.ContainsFunc(s.Deliveries(), needsSuccess)
 	})
 }

@@ -10,6 +10,7 @@ import (
 	"github.com/deliverylint/deliverylint/internal/ir/cfg"
 	"github.com/deliverylint/deliverylint/internal/know/catalog"
 	"github.com/deliverylint/deliverylint/internal/know/heuristic"
+	"github.com/deliverylint/deliverylint/internal/program/outcome"
 	"github.com/deliverylint/deliverylint/internal/program/producer"
 	"github.com/deliverylint/deliverylint/internal/program/valueflow"
 	"github.com/deliverylint/deliverylint/internal/query/paths"
@@ -111,7 +112,7 @@ func (s *Steps) completions(send Query) []Statement {
 	for _, mark := range s.FinalMarks() {
 		switch {
 		case !Precedes(send, mark.Query):
-		case s.completes(mark) && s.afterFailure(send, mark) == never:
+		case s.completes(mark) && s.afterFailure(send, mark) == outcome.Never:
 			decided = append(decided, mark)
 		default:
 			others = append(others, mark)
@@ -135,9 +136,9 @@ func (s *Steps) checkMark(send Query, mark Statement) Marking {
 		return Marking{Fault: MarksWhileSending, Mark: mark}
 	}
 	switch runs := s.afterFailure(send, mark); {
-	case runs == never:
+	case runs == outcome.Never:
 		return Marking{}
-	case runs == surely && s.completes(mark) && !s.mayRecordOutcome(send, mark):
+	case runs == outcome.Always && s.completes(mark):
 		return Marking{Fault: MarksAfterFailure, Mark: mark}
 	}
 	return unresolvedMarking("a failed send may not prevent the mark")
@@ -152,12 +153,12 @@ func (s *Steps) checkClaim(send Query, claim Statement) Marking {
 		return Marking{}
 	}
 	switch state := s.commitState(claim, send); {
-	case state == uncommitted && s.commitAfterFailure(send) == never:
+	case state == uncommitted && s.commitAfterFailure(send) == outcome.Never:
 		return Marking{}
 	case t == Undetermined, state == unknownCommit:
 		return unresolvedMarking(early)
 	case state == uncommitted:
-		if s.commitAfterFailure(send) != surely || s.isUndone(claim) {
+		if s.commitAfterFailure(send) != outcome.Always || s.isUndone(claim) {
 			return unresolvedMarking(early)
 		}
 		return Marking{Fault: CommitsEarlyMark, Mark: claim}
@@ -193,7 +194,7 @@ func (s *Steps) isUndone(claim Statement) bool {
 // givesUp reports whether m takes a failed row out of the query without counting attempts.
 func (s *Steps) givesUp(m Statement) bool {
 	counts := s.countsAttempts(m) || slices.ContainsFunc(m.Path, func(c ir.Call) bool { return s.index.AttemptTest(c.Func).IsValid() })
-	return cfg.OnErrorPath(m.Path) && !counts && s.Transition(s.Reads[0], m) == Removed
+	return s.answersFailure(m) && !counts && s.Transition(s.Reads[0], m) == Removed
 }
 
 // losesRows reports whether a send of r has a fault.

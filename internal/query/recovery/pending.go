@@ -6,6 +6,7 @@ import (
 	"github.com/deliverylint/deliverylint/internal/base/verdict"
 	"github.com/deliverylint/deliverylint/internal/ir"
 	"github.com/deliverylint/deliverylint/internal/ir/cfg"
+	"github.com/deliverylint/deliverylint/internal/program/outcome"
 	"github.com/deliverylint/deliverylint/internal/query/paths"
 )
 
@@ -54,7 +55,7 @@ func (s *Steps) staysSelected(send Query) bool {
 		case leadsTo(mark.Query, send), mark.Is(read):
 			return false
 		case !Precedes(send, mark.Query): // it is on another branch
-		case s.afterFailure(send, mark) != never:
+		case s.afterFailure(send, mark) != outcome.Never:
 			return false
 		case t != Undetermined:
 			isCompleted = true

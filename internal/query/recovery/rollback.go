@@ -5,9 +5,9 @@ import (
 	"strings"
 
 	"github.com/deliverylint/deliverylint/internal/ir"
-	"github.com/deliverylint/deliverylint/internal/ir/cfg"
 	"github.com/deliverylint/deliverylint/internal/know/catalog"
 	"github.com/deliverylint/deliverylint/internal/know/heuristic"
+	"github.com/deliverylint/deliverylint/internal/program/outcome"
 	"github.com/deliverylint/deliverylint/internal/query/paths"
 )
 
@@ -84,27 +84,21 @@ func (s *Steps) commitState(write Statement, send Query) commitState {
 	return committed
 }
 
-// commitAfterFailure returns the chance that the transaction around send commits although send fails.
-func (s *Steps) commitAfterFailure(send Query) chance {
+// commitAfterFailure returns whether the transaction around send commits although send fails.
+func (s *Steps) commitAfterFailure(send Query) outcome.Answer {
+	outcomes := s.index.prog.Outcomes
 	for depth, at := range slices.Backward(send.Path) {
-		var chances []chance
-		for q := range s.index.effectsOf(at.Func, at.Func.Nodes...) {
-			if n := q.Path[0].Node; q.Effect.Kind == catalog.Commit && cfg.GraphOf(at.Func).Precedes(at.Node, n) {
-				chances = append(chances, s.failureAt(send, depth).runs(n))
-			}
-		}
-		if len(chances) > 0 {
-			return slices.Max(chances)
-		}
 		if depth > 0 && at.Func.Parent != "" && MayBeginTransaction(send.Path[depth-1]) {
-			return s.failureAt(send, depth).succeeds()
+			return outcomes.After(send.Path[depth:], outcome.Fails).Succeeds()
 		}
 	}
-	// A caller or a deferred call commits unless there is an error.
-	if s.Func.ErrResult < 0 {
-		return possibly
+	switch {
+	case outcomes.Commits(send.Path, outcome.Succeeds) != outcome.Never:
+		return outcomes.Commits(send.Path, outcome.Fails)
+	case s.Func.ErrResult < 0:
+		return outcome.Unknown
 	}
-	return s.failureAt(send, 0).succeeds()
+	return s.after(send, outcome.Fails).Succeeds() // a caller commits unless there is an error
 }
 
 // MayBeginTransaction reports whether c may run in a transaction of its function, or passes

@@ -54,7 +54,7 @@ func (r *Relay) findDeliveries() []Query {
 // pruning other rows.
 func (s *Steps) FinalMarks() []Statement {
 	return slices.DeleteFunc(slices.Clone(s.Updates), func(m Statement) bool {
-		return s.Transition(s.Reads[0], m) == StillSelected || cfg.OnErrorPath(m.Path) || isUpkeep(m)
+		return s.Transition(s.Reads[0], m) == StillSelected || isUpkeep(m) || s.answersFailure(m)
 	})
 }
 
