@@ -196,7 +196,7 @@ func outcomeOf(v *value) ir.Outcome {
 
 func (r *run) end(s *state, e Ending) {
 	if s.struck && !s.stopped {
-		e.Marks, e.choices = s.marks, s.choices
+		e.Marks, e.HasMovedOn, e.choices = s.marks, s.items > 0, s.choices
 		r.endings = append(r.endings, e)
 	}
 }

@@ -46,6 +46,8 @@ type Ending struct {
 	At Event
 	// Err is the state of the returned error, and Answer that of the bool or else the first result.
 	Err, Answer ir.Outcome
+	// HasMovedOn reports whether a loop around the subject has gone on to its next item.
+	HasMovedOn bool
 
 	visit
 	// outputs is a digest of all that the caller can see.
@@ -54,6 +56,9 @@ type Ending struct {
 
 // IsComplete reports whether all paths were followed.
 func (r *Result) IsComplete() bool { return r.run.struck && !r.run.lost }
+
+// Endings returns the ends of the paths. The caller must not modify them.
+func (r *Result) Endings() []Ending { return r.run.endings }
 
 // least returns the answer for something that no evaluated path does.
 func (r *Result) least() Answer {
