@@ -122,7 +122,6 @@ const (
 	CallChains
 	FlowSize
 	GuardHelpers
-	ReactionStates
 	CallChainContext
 	PublishPaths
 
@@ -243,7 +242,6 @@ var table = [count]struct {
 	CallChains:       {"call-chains", 400, SkipsCode, "call chains from handlers to a write"},
 	FlowSize:         {"flow-size", 1000, NarrowsSearch, "functions and effects below one entry point that -compare relates"},
 	GuardHelpers:     {"guard-helpers", 3, NarrowsSearch, "nested helpers that are searched for a test"},
-	ReactionStates:   {"reaction-states", 8, NarrowsSearch, "states of a block after one outcome of a call"},
 	CallChainContext: {"call-chain-context", 4, NarrowsSearch, "calls nearest a write that distinguish its call chains"},
 	PublishPaths:     {"publish-paths", 1000, NarrowsSearch, "call paths through the wrappers of one publish"},
 

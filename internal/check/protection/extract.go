@@ -23,11 +23,10 @@ type extractor struct {
 	values, tests *valueflow.Tracer
 	guards        *guard.Finder
 	// inlined holds the functions that are part of some flow.
-	inlined   map[*ir.Func]bool
-	relays    map[*ir.Func][]*recovery.Relay
-	calls     memo.Map[*ir.Func, []ir.Call]
-	tested    memo.Map[ir.Call, []guard.Test]
-	reactions memo.Map[stimulus, *reaction]
+	inlined map[*ir.Func]bool
+	relays  map[*ir.Func][]*recovery.Relay
+	calls   memo.Map[*ir.Func, []ir.Call]
+	tested  memo.Map[ir.Call, []guard.Test]
 	// occurrences are large, so each builder reuses those of the previous one.
 	occurrences []*occurrence
 }

@@ -8,6 +8,7 @@ import (
 	"github.com/deliverylint/deliverylint/internal/ir/cfg"
 	"github.com/deliverylint/deliverylint/internal/know/catalog"
 	"github.com/deliverylint/deliverylint/internal/know/sqltext"
+	"github.com/deliverylint/deliverylint/internal/program/outcome"
 )
 
 // A fate says whether code runs after some outcome of a step. Of several paths, the greatest counts.
@@ -20,13 +21,7 @@ const (
 	runs
 )
 
-// fateIf returns the fate of code that a path reaches.
-func fateIf(doubtful bool) fate {
-	if doubtful {
-		return mayRun
-	}
-	return runs
-}
+var fates = [...]fate{outcome.Never: skipped, outcome.Unknown: mayRun, outcome.Sometimes: mayRun, outcome.Always: runs}
 
 // A Sequel describes how the operations of one kind depend on a step.
 type Sequel struct {
@@ -42,96 +37,64 @@ type Sequel struct {
 
 func (q Sequel) is(r Sequel) bool { return q.Name == r.Name && q.Detail == r.Detail }
 
-// An ascent holds the signals that an outcome of a step causes. Element i is what the function
-// at level i of the step's path returns, and the last one is the outcome itself.
-type ascent [][]signal
-
-func (x *extractor) ascend(o *occurrence, outcome signal) ascent {
-	up := make(ascent, len(o.path)+1)
-	up[len(o.path)] = []signal{outcome}
-	for level := range slices.Backward(o.path) {
-		for _, s := range up[level+1] {
-			for _, r := range x.reactionAt(o, level, s).returns {
-				if !slices.Contains(up[level], r) {
-					up[level] = append(up[level], r)
-				}
-			}
-		}
-	}
-	return up
-}
-
-// reactionAt returns the reaction of the function at a level of o's path to a signal from below.
-func (x *extractor) reactionAt(o *occurrence, level int, s signal) *reaction {
-	c := o.path[level]
-	runsTx := c.Node.HasEffect(func(e *ir.Effect) bool { return e.Kind == catalog.RunInTx })
-	switch {
-	case c.Node.Kind != ir.NodeCall: // the caller may wait for the goroutine
-		s = signal{doubtful: true}
-	case level == len(o.path)-1, runsTx:
-	case c.Node.Dynamic == nil && !x.Calls.MayCall(c.Func, c.Node, o.path[level+1].Func.Symbol): // a library's callback
-		s.doubtful = true
-	}
-	return x.reactionTo(c, s)
-}
-
-// fateOf returns whether next runs after the outcome of o that up describes.
-func (x *extractor) fateOf(o *occurrence, up ascent, next *occurrence) fate {
+// fateOf returns whether next runs after o has the given outcome.
+func (x *extractor) fateOf(o *occurrence, given outcome.Outcome, next *occurrence) fate {
 	level, forks := ir.CommonPrefix(o.path, next.path)
-	result := unrelated
 	switch {
-	case up == nil:
 	case level == len(next.path) && next.Role >= ack: // it follows when the function at level returns nil
-		result = skipped
-		for _, s := range up[level] {
-			if s.err != ir.Yes {
-				result = max(result, fateIf(s.doubtful))
-			}
-		}
-	case forks:
-		if x.followsSuccess(o, next) {
-			result = skipped
-		}
-		for _, s := range up[level+1] {
-			result = max(result, x.reactionAt(o, level, s).calls[next.path[level].Node])
-		}
-		if result == runs && slices.ContainsFunc(next.path[level+1:], dependsOnFlag) {
-			result = mayRun
-		}
+		return fates[x.Outcomes.After(o.path[level:], given).Succeeds()]
+	case !forks, !mayFollow(o.path[level], next.path[level]):
+		return unrelated
 	}
-	return result
+	after := x.Outcomes.After(o.path[level:], given)
+	answer := after.Runs(next.path[level:])
+	switch {
+	case answer == outcome.Never && !x.followsSuccess(o, next):
+		return unrelated
+	case next.Role == mark: // it may store the outcome
+		answer = after.RunsUnchanged(next.path[level:])
+	}
+	return fates[answer]
+}
+
+// mayFollow reports whether the call b of a function can run after its call a.
+func mayFollow(a, b ir.Call) bool {
+	return b.Node.Kind == ir.NodeDefer || cfg.GraphOf(a.Func).Precedes(a.Node, b.Node)
 }
 
 // followsSuccess reports whether next may run after o has succeeded.
 func (x *extractor) followsSuccess(o, next *occurrence) bool {
 	level, forks := ir.CommonPrefix(o.path, next.path)
-	return forks && x.reactionTo(o.path[level], succeeded).calls[next.path[level].Node] != unrelated
+	// The call at the fork stands for all the steps below it, which then share one evaluation.
+	return forks && x.Outcomes.After(o.path[level:level+1], outcome.Succeeds).Runs(next.path[level:]) != outcome.Never
 }
 
-// dependsOnFlag reports whether an argument, which may tell of an outcome, decides whether c runs.
-func dependsOnFlag(c ir.Call) bool {
-	return slices.ContainsFunc(cfg.GraphOf(c.Func).Decisions(c.Node), func(d cfg.Decision) bool {
-		return d.If != nil && (d.If.Equals != nil || d.If.Key.Kind == ir.KeyParam || d.If.Key.Kind == ir.KeyFree)
-	})
-}
-
-// duplicateSignal returns how the call of o tells that it took no effect.
-func duplicateSignal(o *occurrence) signal {
-	fails := signal{err: ir.Yes, expected: true}
-	c := last(o.path)
-	returnsRows := o.effect != nil && o.effect.Statement != nil && o.effect.Statement.Returning
-	switch n := c.Node; {
+// duplicateOutcome returns how the call of o tells that it took no effect, and whether that is certain.
+func duplicateOutcome(o *occurrence) (_ outcome.Outcome, certain bool) {
+	switch {
 	case o.effect == nil: // a key-value store
 	case o.Verb == verbInsert && o.Conflict == sqltext.ConflictNone:
-		return fails
-	case !n.ErrResult && !n.ErrField: // the result is one row, whose absence is an error
-		return fails
-	case returnsRows && slices.ContainsFunc(kindTests(c), isNoRowTest): // the same, as the code shows
-		return fails
-	case returnsRows, o.effect.Op == catalog.Conditional: // it depends on the call
-		return signal{inResults: true, doubtful: true}
+		return outcome.Conflicts, true
+	case o.effect.Op == catalog.Conditional: // it depends on the call
+		return outcome.NoRow, false
+	case last(o.path).Node.ErrResult && slices.ContainsFunc(kindTests(last(o.path)), isNoRowTest):
+		if s := o.effect.Statement; s == nil || s.Returning {
+			return outcome.NotFound, true
+		}
 	}
-	return signal{err: ir.No, answer: ir.No, expected: true, inResults: true}
+	return outcome.NoRow, true
+}
+
+// fateOfDuplicate returns whether next runs if o takes no effect.
+func (x *extractor) fateOfDuplicate(o, next *occurrence) fate {
+	if !o.appliesOnce() {
+		return unrelated
+	}
+	given, certain := duplicateOutcome(o)
+	if result := x.fateOf(o, given, next); certain || result != runs {
+		return result
+	}
+	return mayRun
 }
 
 // setSequels records what depends on the outcome of o.
@@ -139,30 +102,26 @@ func (b *builder) setSequels(o *occurrence) {
 	if !o.Role.isEffect() {
 		return
 	}
-	n := last(o.path).Node
-	failure := b.ascend(o, signal{err: ir.Yes, doubtful: !n.ErrResult && !n.ErrField}) // a batch reports its errors later
-	var duplicate ascent
 	if o.appliesOnce() {
-		duplicate = b.ascend(o, duplicateSignal(o))
-		o.setCountUse(duplicate)
+		b.setCountUse(o)
 	}
 	for i, next := range b.steps {
 		if next == o || next.Role == read {
 			continue
 		}
-		if b.fateOf(o, failure, next) >= mayRun && !b.followsSuccess(o, next) {
+		if b.fateOf(o, outcome.Fails, next) >= mayRun && !b.followsSuccess(o, next) {
 			o.Remedies = append(o.Remedies, i)
-		} else if next.Role == mark || next.Role == inbox || duplicate != nil && next.Role.isEffect() && !next.Auxiliary {
-			b.addSequel(o, next, failure, duplicate)
+		} else if next.Role == mark || next.Role == inbox || o.appliesOnce() && next.Role.isEffect() && !next.Auxiliary {
+			b.addSequel(o, next)
 		}
 	}
 	for _, next := range b.ends {
-		b.addSequel(o, next, failure, duplicate)
+		b.addSequel(o, next)
 	}
 }
 
-func (b *builder) addSequel(o, next *occurrence, failure, duplicate ascent) {
-	q := Sequel{Role: next.Role, OnFailure: b.fateOf(o, failure, next), OnDuplicate: b.fateOf(o, duplicate, next), Earlier: precedes(next, o)}
+func (b *builder) addSequel(o, next *occurrence) {
+	q := Sequel{Role: next.Role, OnFailure: b.fateOf(o, outcome.Fails, next), OnDuplicate: b.fateOfDuplicate(o, next), Earlier: precedes(next, o)}
 	if q.OnFailure == unrelated && q.OnDuplicate == unrelated && !q.Earlier {
 		return
 	}
@@ -180,17 +139,15 @@ func (b *builder) addSequel(o, next *occurrence, failure, duplicate ascent) {
 }
 
 // setCountUse follows the row count of o up to the function that discards it or fails.
-func (o *occurrence) setCountUse(duplicate ascent) {
+func (x *extractor) setCountUse(o *occurrence) {
+	if given, certain := duplicateOutcome(o); given != outcome.NoRow || !certain {
+		return
+	}
 	for level, c := range slices.Backward(o.path) {
-		succeeds := func(s signal) bool { return s.err != ir.Yes }
-		switch got := duplicate[level+1]; {
-		case !slices.ContainsFunc(got, func(s signal) bool { return s.answer != ir.Unknown && !s.doubtful }):
-			return
-		case c.Node.ResultsIgnored:
-			o.CountDropped = true
-			return
-		case len(duplicate[level]) > 0 && !slices.ContainsFunc(duplicate[level], succeeds):
-			o.NoRowFails = true
+		after := x.Outcomes.After(o.path[level:], outcome.NoRow)
+		o.NoRowFails = after.Succeeds() == outcome.Never
+		o.CountDropped = !o.NoRowFails && c.Node.ResultsIgnored
+		if o.NoRowFails || o.CountDropped || len(c.Func.Results) == ir.Btoi(c.Func.ErrResult >= 0) {
 			return
 		}
 	}
