@@ -2,8 +2,8 @@ package earlyack
 
 import (
 	"slices"
-	"sync"
 
+	"github.com/deliverylint/deliverylint/internal/base/memo"
 	"github.com/deliverylint/deliverylint/internal/base/verdict"
 	"github.com/deliverylint/deliverylint/internal/check"
 	"github.com/deliverylint/deliverylint/internal/ir"
@@ -14,7 +14,8 @@ import (
 //
 // The state machine in rule.go follows each delivery and yields candidates: an ack with
 // later work, or a failure with a later ack. A candidate is a finding unless an exemption
-// applies. Every other acknowledgement is safe unless sites.go finds a doubt.
+// applies. Any other acknowledgement is safe only if package outcome shows that no failure of
+// the work leads to it, and sites.go finds no other doubt.
 func Run(pass *check.Pass) {
 	c, candidates := newChecker(pass)
 	c.assessCandidates(candidates)
@@ -35,7 +36,7 @@ func Run(pass *check.Pass) {
 // exemption returns the reason why s is not reported, if there is one. It is provisional if it only
 // guesses from the surrounding code that the step is optional; assessSteps then has the last word.
 func exemption(s candidate) (why verdict.Reason, provisional bool) {
-	if why := verdict.FirstCase(s, removalFromList, failureBetweenAttempts, autoAckOption, triggerOnly); why.IsValid() {
+	if why := verdict.FirstCase(s, removalFromList, autoAckOption, triggerOnly); why.IsValid() {
 		return why, false
 	}
 	switch s.Category {
@@ -44,14 +45,14 @@ func exemption(s candidate) (why verdict.Reason, provisional bool) {
 	case outOfOrder:
 		why = verdict.FirstCase(s, sequentialAck)
 	case onFailure, givenUp:
-		if why := verdict.FirstCase(s, compensatedFailure, discardedError, optionalHelper, droppedByCaller, refusedElsewhere); why.IsValid() {
+		if why := verdict.FirstCase(s, compensatedFailure, discardedError, optionalHelper); why.IsValid() {
 			return why, true
 		}
 		why = verdict.FirstCase(s,
 			// The step that failed is not the work of the message.
 			acceptedRequest, failedLog, failedRecord, publishAfterWork, unusedRead,
-			// The code may still cause a redelivery, in a way that the walk does not follow.
-			failureAsResult, reportedFailure, retriedInPlace, requeuedElsewhere, unconfirmedResponse, failureInBody, refusedCount,
+			// The sender of a webhook may read the body rather than the status.
+			unconfirmedResponse, failureInBody,
 			// The message is given up on purpose.
 			rejectedToDeadLetter, explicitReject)
 	}
@@ -66,6 +67,9 @@ func (c *checker) assessCandidates(candidates []paths.Candidate) {
 			continue // it only contributes to calls
 		}
 		why, provisional := exemption(candidate{&s, c.rule, calls})
+		if kept := verdict.FirstCase(&s, c.keptMessage); kept.IsSafe() || kept.IsValid() && !why.IsValid() {
+			why, provisional = kept, true
+		}
 		for _, at := range s.Site().Path {
 			c.judged[at.Node] = c.judged[at.Node] || !provisional
 		}
@@ -106,7 +110,8 @@ type checker struct {
 	unchecked, hidden  *check.Search
 	keyWrites, scripts *check.Probe
 	commits            *check.Commits
-	plainAcks          func() map[*ir.Node]bool
+	subjects           memo.Map[*ir.Func, []paths.Witness]
+	settlements        memo.Map[string, settlement] // by path
 }
 
 // newChecker walks the program and returns the candidates.
@@ -122,6 +127,5 @@ func newChecker(pass *check.Pass) (*checker, []paths.Candidate) {
 	c.keyWrites = pass.NewProbe(writesKey)
 	c.scripts = pass.NewProbe(runsScript)
 	c.commits = pass.NewCommits()
-	c.plainAcks = sync.OnceValue(c.findPlainAcks)
 	return c, candidates
 }

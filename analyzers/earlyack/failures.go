@@ -5,16 +5,37 @@ import (
 
 	"github.com/deliverylint/deliverylint/internal/base/verdict"
 	"github.com/deliverylint/deliverylint/internal/check/engine"
-	"github.com/deliverylint/deliverylint/internal/check/explain"
 	"github.com/deliverylint/deliverylint/internal/ir"
 	"github.com/deliverylint/deliverylint/internal/ir/cfg"
 	"github.com/deliverylint/deliverylint/internal/know/catalog"
-	"github.com/deliverylint/deliverylint/internal/program/summary"
+	"github.com/deliverylint/deliverylint/internal/program/outcome"
 	"github.com/deliverylint/deliverylint/internal/query/guard"
 	"github.com/deliverylint/deliverylint/internal/query/paths"
 )
 
 // This file holds the exemptions for a failure, s.First, that no redelivery follows.
+
+// keptMessage applies if the evaluator, which follows more than errors and bools, contradicts the walk:
+//
+//	switch handle(m) { case Done: m.Ack(); case Retry: m.Nack() }
+//	if err != nil && attempts < 3 { m.Nack(); return }; m.Ack()
+//
+// In the second form, giving up is likely deliberate. The condition is not verified.
+func (c *checker) keptMessage(s *paths.Candidate) verdict.Reason {
+	if !isFailureLoss(s) {
+		return verdict.Reason{}
+	}
+	switch after := c.settlementOf(s.First); {
+	case c.expectsRedelivery(s.Second.Path[0].Func): // no way of settling the message has an effect
+	case after.acked == outcome.Never:
+		return verdict.AckAfterEffects.Reason()
+	case after.kept:
+		return verdict.OptionalStep.With("another path requeues the message")
+	case after.answered && !after.unanswered:
+		return verdict.OptionalStep.With("another effect follows the failure")
+	}
+	return verdict.Reason{}
+}
 
 // compensatedFailure applies if another effect succeeds after the failure on some path:
 //
@@ -144,191 +165,6 @@ func optionalHelper(s candidate) verdict.Reason {
 	return verdict.Reason{}
 }
 
-// droppedByCaller applies if the function of the call returns its error, and the handler
-// still returns normally:
-//
-//	func remind(o Order) error { return insert(o) } // a function above drops the error
-//
-// The error was dropped where the walk did not see it, likely on purpose. This does not
-// hold if it was turned into an error that stops the redelivery.
-func droppedByCaller(s candidate) verdict.Reason {
-	end, at := s.Second.Node(), s.ReportedFrame()
-	if end.Kind != ir.NodeReturn || end.FinalError() != "" {
-		return verdict.Reason{}
-	}
-	if cfg.PropagatesError(at.Func, at.Node) && !s.First.StopsRedelivery() {
-		return verdict.OptionalStep.With("a helper does not return the error")
-	}
-	return verdict.Reason{}
-}
-
-// failureAsResult applies if a function answers the failure with a value that it does not
-// return on success, and a caller acts on that value:
-//
-//	switch handle(m) { case Done: m.Ack(); case Retry: m.Nack() }
-//
-// It is only likely: the walk tracks errors and bools, so it cannot tell which branch runs.
-func failureAsResult(s candidate) verdict.Reason {
-	if signalsFailure(s.Candidate) {
-		return verdict.OptionalStep.With("the acknowledgement depends on a result that reports the failure")
-	}
-	return verdict.Reason{}
-}
-
-// reportedFailure applies if the outcome is passed to other work, and the function fails if both do:
-//
-//	failure := charge(o); if reply(o, failure) != nil { return failure }; return nil
-//
-// The receiver is likely to act on it. The conditions of the report are not verified.
-func reportedFailure(s candidate) verdict.Reason {
-	call := s.ReportedFrame()
-	f := call.Func
-	for n := range f.Calls() {
-		report := paths.Frame{Func: f, Node: n}
-		if !slices.ContainsFunc(s.pass.Callees(n), takesError) || !s.doesWork(report) || !cfg.GraphOf(f).Before(call.Node, n) || onErrorPath(report) {
-			continue
-		}
-		if f.Any(func(end *ir.Node) bool { return cfg.MayReturnError(f, end) && handlesErrorOf(report, end) }) {
-			return verdict.OptionalStep.With(n.Text + " reports the failure")
-		}
-	}
-	return verdict.Reason{}
-}
-
-// retriedInPlace applies if a loop repeats a call until its result, or the kind of its error, says that
-// the message is settled:
-//
-//	for { if done, _ := handle(m); done { commit(m); break } }
-//
-// The candidate pairs the failure of one attempt with a later one that is likely to have succeeded.
-func retriedInPlace(s candidate) verdict.Reason {
-	call := s.First.Path[0]
-	f := call.Func
-	if s.Second.Path[0].Func != f || !call.Node.InLoop {
-		return verdict.Reason{}
-	}
-	head := cfg.InnermostLoop(f, f.BlockOf(call.Node))
-	leaves := func(to int) bool { return !cfg.InLoop(f, to, head) }
-	reachesAck := func(to int) bool {
-		return leaves(to) && cfg.Reaches(func(b int) bool { return b == f.BlockOf(s.Second.Node()) }, func(b int) []int { return f.Blocks[b].Succs }, to)
-	}
-	var byResult, byKind, givesUp bool
-	for _, b := range f.Blocks {
-		switch {
-		case !slices.Contains(b.Loops, head), !slices.ContainsFunc(b.Succs, leaves):
-		case call.Node.BoolResult && b.If != nil && b.If.Key == call.Node.BoolKey():
-			byResult = true
-		case mayTestErrorOf(b.If, call):
-			byKind = byKind || !b.If.Is(ir.TestsSuccess) && s.First.Depth() == 0 // a callee has not hidden the error
-		case slices.ContainsFunc(b.Succs, reachesAck): // as after the last attempt
-			givesUp = true
-		}
-	}
-	receivesInLoop := func(n *ir.Node) bool { return receivesMessage(n) && cfg.InLoop(f, f.BlockOf(n), head) }
-	if (byResult || byKind && !givesUp) && !f.Any(receivesInLoop) {
-		return verdict.OptionalStep.With("a loop repeats the call until its result allows the acknowledgement")
-	}
-	return verdict.Reason{}
-}
-
-// failureBetweenAttempts applies if a call answers a failure of the work, and its own failure
-// leads only to an error or to another attempt:
-//
-//	for { if work(m) == nil || deadLetter(m) == nil { return nil } }
-//
-// It is sound because that attempt is assessed on its own.
-func failureBetweenAttempts(s candidate) verdict.Reason {
-	at := s.ReportedFrame()
-	f := at.Func
-	isRetried := func(n *ir.Node) bool {
-		leadsToCall := func(block int) bool { return cfg.GraphOf(f).Dominates(block, f.BlockOf(at.Node)) }
-		return n != at.Node && n.ErrResult && slices.ContainsFunc(cfg.RetryBlocks(f, n), leadsToCall)
-	}
-	if !isFailureLoss(s.Candidate) || !at.Node.InLoop || !f.Any(isRetried) {
-		return verdict.Reason{}
-	}
-	endsDelivery := func(n *ir.Node) bool {
-		if n.Kind == ir.NodeReturn {
-			return f.ErrResult < 0 || cfg.ReturnedError(f, n).Const == ir.No
-		}
-		return n.Delivery || n.IsCall() && summary.CallReaches(s.p.Summary, n, ir.Receives)
-	}
-	afterFailure := func(i int) []int {
-		switch b := f.Blocks[i]; {
-		case cfg.HasNode(f, i, isRetried):
-			return nil
-		case b.If.TestsErrorOf(at.Node) && b.If.Is(ir.TestsSuccess):
-			return []int{b.Succs[b.If.SideWith(ir.Yes)]}
-		default:
-			return b.Succs
-		}
-	}
-	if cfg.Reaches(func(i int) bool { return cfg.HasNode(f, i, endsDelivery) }, afterFailure, f.BlockOf(at.Node)) {
-		return verdict.Reason{}
-	}
-	return verdict.AckAfterEffects.Reason()
-}
-
-// requeuedElsewhere applies if another path after the failure returns the message to the broker:
-//
-//	if err != nil && attempts < 3 { m.Nack(); return }; m.Ack()
-//
-// Giving up is then likely deliberate. The condition is not verified.
-func requeuedElsewhere(s candidate) verdict.Reason {
-	requeues := func(e *ir.Effect) bool {
-		isReportedReject := e.Drops && isNack(s.Second)
-		return e.Kind == catalog.Requeue || (e.Kind == catalog.Nack && !isReportedReject)
-	}
-	inFuncValue := func(at paths.Frame) bool { return at.Node.Dynamic != nil && mayRun(s.p, at, requeues) }
-	inHelper := func(at paths.Frame) bool { return settles(s.p, at.Func, requeues) }
-	callsHelper := func(n *ir.Node) bool {
-		helper := s.p.IR.Funcs[n.Static]
-		return helper != nil && !helper.Any(takesInLoop) && hasEffect(helper, acks) && hasEffect(helper, requeues)
-	}
-	switch failure, call, ack := s.First.ReportedFrame(), s.First.Path[0], s.Second.Path; {
-	case s.settlesByFlag(ack[len(ack)-1]) && !cfg.MayFollowError(call.Func, call.Node, setsFlag):
-		return verdict.Reason{}
-	case failure.Func == ack[0].Func && paths.MayFollowError(s.p.Program, failure, requeues):
-	case call.Func == ack[0].Func && cfg.MayFollowError(call.Func, call.Node, callsHelper): // a helper decides between a retry and an ack
-	case slices.ContainsFunc(ack, inFuncValue): // a callback settles the message
-	case slices.ContainsFunc(ack[1:], inHelper): // the helper that acks can also requeue
-	default:
-		return verdict.Reason{}
-	}
-	return verdict.OptionalStep.With("another path requeues the message")
-}
-
-// takesInLoop reports whether n receives further messages, which its function then settles.
-func takesInLoop(n *ir.Node) bool { return n.InLoop && receivesMessage(n) }
-
-// settlesByFlag reports whether an acknowledgement depends only on captured flags that hold
-// constants. The walk follows those exactly:
-//
-//	defer func() { if requeue { m.Nack(); return }; m.Ack() }()
-func (r rule) settlesByFlag(ack paths.Frame) bool {
-	parent, decisions := r.p.IR.Funcs[ack.Func.Parent], cfg.GraphOf(ack.Func).Decisions(ack.Node)
-	isOtherTest := func(d cfg.Decision) bool { return d.If == nil || d.If.Key.Kind != ir.KeyFree || !d.If.Key.Bool }
-	computesFlag := func(n *ir.Node) bool { return setsFlag(n) && n.Err.Const == ir.Unknown }
-	return parent != nil && len(decisions) > 0 && !slices.ContainsFunc(decisions, isOtherTest) && !parent.Any(computesFlag)
-}
-
-func setsFlag(n *ir.Node) bool { return n.Kind == ir.NodeStore && n.Key.Bool }
-
-// refusedElsewhere applies if the branch that handles the failure can also answer with an
-// error status:
-//
-//	if err != nil { if classify(err).Retry { w.WriteHeader(500); return }; w.WriteHeader(200) }
-//
-// Accepting the request is then likely deliberate. The condition is not verified.
-func refusedElsewhere(s candidate) verdict.Reason {
-	call := s.First.Path[0]
-	refuses := func(n *ir.Node) bool { return n.Response == ir.ResponseError && handlesErrorOf(call, n) }
-	if call.Func == s.Second.Path[0].Func && cfg.MayFollowError(call.Func, call.Node, refuses) {
-		return verdict.OptionalStep.With("another path answers with an error status")
-	}
-	return verdict.Reason{}
-}
-
 // handlesErrorOf reports whether n runs only if the call has failed, or in a branch that this
 // failure shares with others.
 func handlesErrorOf(call paths.Frame, n *ir.Node) bool {
@@ -441,11 +277,11 @@ func settles(p *engine.Result, f *ir.Func, which func(*ir.Effect) bool) bool {
 	}, f)
 }
 
-// mayRun reports whether a callee of the function value has a matching effect.
-func mayRun(p *engine.Result, l paths.Frame, which func(*ir.Effect) bool) bool {
-	return slices.ContainsFunc(explain.Callees(p.Program, l.Func, l.Node), func(c explain.Callee) bool { return c.Func != nil && hasEffect(c.Func, which) })
-}
-
 func hasEffect(f *ir.Func, which func(*ir.Effect) bool) bool {
 	return f.Any(func(n *ir.Node) bool { return n.HasEffect(which) })
+}
+
+// mayTestErrorOf reports whether test is of an error that may come from the call.
+func mayTestErrorOf(test *ir.Predicate, call paths.Frame) bool {
+	return test.TestsError() && slices.Contains(cfg.Sources(call.Func, test.Key), call.Node)
 }

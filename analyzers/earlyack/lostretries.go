@@ -9,6 +9,7 @@ import (
 	"github.com/deliverylint/deliverylint/internal/ir/cfg"
 	"github.com/deliverylint/deliverylint/internal/know/catalog"
 	"github.com/deliverylint/deliverylint/internal/know/finding"
+	"github.com/deliverylint/deliverylint/internal/program/outcome"
 	"github.com/deliverylint/deliverylint/internal/query/paths"
 )
 
@@ -124,13 +125,10 @@ func (c *checker) leavesPending(call paths.Frame) bool {
 		return !c.doesWork(paths.Frame{Func: f, Node: n}) && slices.ContainsFunc(c.pass.Callees(n), func(g *ir.Func) bool { return settles(c.p, g, acksEntry) })
 	}
 	isAck := func(n *ir.Node) bool { return n != call.Node && (n.HasEffect(acksEntry) || wrapsAck(n)) }
-	keeps := func(n *ir.Node) bool {
-		other := paths.Frame{Func: f, Node: n}
-		return isAck(n) || n != call.Node && c.doesWork(other) && onErrorPath(other)
-	}
 	follows := func(n *ir.Node) bool { return isAck(n) && cfg.GraphOf(f).Before(call.Node, n) }
-	onFailure := failureBlocks(call)
-	return f.Any(follows) && len(onFailure) > 0 && !reachesInIteration(call, onFailure, keeps)
+	path := []paths.Frame{call}
+	return f.Any(follows) && c.settlementOf(paths.Witness{Path: path}).acked == outcome.Never &&
+		!c.p.Outcomes.After(path, outcome.Fails).Reacts(c.doesWork)
 }
 
 func (r lostRetry) finding(at paths.Frame) finding.Finding {

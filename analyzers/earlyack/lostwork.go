@@ -63,7 +63,7 @@ func (s step) isMainWork() bool {
 
 // isSideCall reports whether a function has other work, and succeeds whatever the outcome of the call.
 func (c *checker) isSideCall(at paths.Frame) bool {
-	isHeeded := readsOutcome(at.Node) && !c.onlyLogsError(at)
+	isHeeded := readsOutcome(at.Node) && (!at.Node.ErrResult || !c.settlementOf(paths.Witness{Path: []paths.Frame{at}}).isLoss())
 	return !isHeeded && (c.hasCheckedWork(at, (*cfg.Graph).Precedes) || c.hasCheckedWork(at, after))
 }
 
@@ -79,25 +79,30 @@ func readsOutcome(n *ir.Node) bool {
 func (s step) lostWork() string {
 	const transaction, work = "the transaction's writes are lost", "its work is lost"
 	at, callers := s.Frame, s.callers()
-	commits := s.commitsWork(at) || len(callers) > 0 && s.commitsWork(callers[len(callers)-1]) && s.onlyDoes(at, catalog.Commit)
-	begins := s.onlyDoes(at, catalog.Begin) && s.hasWork(at, after)
+	commits := hasKind(s.failure, catalog.Commit) && s.onlyDoes(at, catalog.Commit) && slices.ContainsFunc(s.path, s.commitsWork)
+	begins := hasKind(s.failure, catalog.Begin) && s.onlyDoes(at, catalog.Begin) && s.hasWork(at, after)
 	switch {
-	case commits && s.neverTestsError(at):
+	case commits && !isTested(at):
 		return transaction
 	case s.reported[at.Func]: // one finding is enough for a function that returns no errors
 		return ""
-	case s.isAckedFirst() && s.onlyLogsError(at): // it can do no more, and the automatic ack is the finding
+	case s.isAckedFirst() && isTested(at), s.followsAck(): // it can do no more, and the early ack is the finding
 		return ""
-	case (commits || begins) && (s.onlyLogsError(at) || s.returnsNilOnFailure(at)): // an untested begin ends in a panic
+	case commits, begins:
 		return transaction
-	case !at.Node.ErrResult:
-		return ""
-	case s.doesWork(at) && !at.Node.ErrIgnored && s.neverTestsError(at) && s.isOnlyWork(paths.Witness{Path: s.path}):
+	case len(callers) == 0 && s.isSoleScript(at):
 		return work
-	case len(callers) == 0 && s.isSoleScript(at) && (s.neverTestsError(at) || s.onlyLogsError(at)):
+	case !at.Node.ErrResult, at.Node.ErrIgnored, s.loggingName(s.failure).OK():
+		return ""
+	case s.doesWork(s.failure.Path[len(s.failure.Path)-1]) && s.isOnlyWork(paths.Witness{Path: s.path}):
 		return work
 	}
 	return ""
+}
+
+// isTested reports whether the function of a call branches on its error.
+func isTested(at paths.Frame) bool {
+	return slices.ContainsFunc(at.Func.Blocks, func(b ir.Block) bool { return mayTestErrorOf(b.If, at) })
 }
 
 // onlyDoes reports whether a call has an effect of the given kind, directly or through a wrapper without work of its own.

@@ -5,6 +5,7 @@ import (
 
 	"github.com/deliverylint/deliverylint/internal/check"
 	"github.com/deliverylint/deliverylint/internal/ir"
+	"github.com/deliverylint/deliverylint/internal/ir/cfg"
 	"github.com/deliverylint/deliverylint/internal/ir/classify"
 	"github.com/deliverylint/deliverylint/internal/know/catalog"
 	"github.com/deliverylint/deliverylint/internal/know/finding"
@@ -117,11 +118,15 @@ func earlyAckSteps(s *paths.Candidate) (first, last string) {
 
 // describe returns the message for a step whose dropped error causes the given loss.
 func (s step) describe(loss string) string {
-	treatment := "ignored"
-	if s.onlyLogsError(s.Frame) || s.returnsNilOnFailure(s.Frame) {
-		treatment = "only logged"
+	treatment := "does not cause a redelivery"
+	switch hasOtherResult := len(s.Func.Results) > ir.Btoi(s.Func.ErrResult >= 0); {
+	case s.Node.ErrEscapes, hasOtherResult && !s.Node.ErrIgnored:
+	case isTested(s.Frame):
+		treatment = "is only logged"
+	default:
+		treatment = "is ignored"
 	}
-	return fmt.Sprintf("%s may fail, and its error is %s: the message is acked and %s", s.Node.Text, treatment, loss)
+	return fmt.Sprintf("%s may fail, and its error %s: the message is acked and %s", s.Node.Text, treatment, loss)
 }
 
 // describeWrite is like describe for the loss of s.write.
@@ -129,8 +134,21 @@ func (s step) describeWrite() string {
 	if skipped := s.write.Node(); s.isLookup() {
 		return fmt.Sprintf("%s may fail, which looks like a missing row: %s (line %d) is skipped, and the message is acked", s.Node.Text, skipped.Text, skipped.Pos.Line)
 	}
-	if ack := s.ackOfFailedItem(s.Frame); ack != nil {
+	if ack := s.ackInLaterLoop(); ack != nil {
 		return fmt.Sprintf("%s may fail, and a later loop still acks that message (line %d): this write is lost", s.Node.Text, ack.Pos.Line)
 	}
 	return s.describe("this write is lost")
+}
+
+// ackInLaterLoop returns the call that acknowledges after the failure of s if it is in another loop
+// of the same function, and otherwise nil.
+func (s step) ackInLaterLoop() *ir.Node {
+	f, ack := s.Func, s.settlementOf(s.failure).at
+	if ack.Func != f || !ack.Node.InLoop || !s.Node.InLoop {
+		return nil
+	}
+	if cfg.InLoop(f, f.BlockOf(s.Node), cfg.InnermostLoop(f, f.BlockOf(ack.Node))) {
+		return nil
+	}
+	return ack.Node
 }

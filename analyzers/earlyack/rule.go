@@ -694,10 +694,8 @@ func (r rule) isSignificant(w paths.Witness) bool { return !r.loggingName(w).OK(
 // drops the message, unless it was saved in a list.
 func (r rule) onNextDelivery(p *paths.Path, f *ir.Func, broker string) {
 	root, _ := r.p.Handlers.Root(f.Symbol)
-	commitsOffsets := catalog.OffsetBrokers.Has(broker) && root.Ack != ir.AckNone
-	acksEarlier := root.Cumulative && root.Ack == ir.AckExplicit
 	switch {
-	case !commitsOffsets && !acksEarlier: // the message stays unacknowledged
+	case !isCumulative(root, broker): // the message stays unacknowledged
 	case p.Has(nacked | applied | acked | autoAcked): // its fate is already decided
 	case p.ErrorExpected(), p.Appended(): // the code has classified the error, or kept the message
 	default:

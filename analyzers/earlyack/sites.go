@@ -31,8 +31,11 @@ func (c *checker) addExplicitAcks() {
 				verdict.FirstCase(f, c.declaredLoss),
 				c.pass.LimitWithin(f), c.pass.LimitBefore(o.Path),
 				c.unchecked.Within(f), c.unchecked.Before(o.Path),
-				verdict.FirstCase(o.Path[0], c.untracedHandoff, c.unresolvedOption, c.failureInEarlierLoop, c.ackedForCaller),
-				o.Reason)
+				verdict.FirstCase(o.Path[0], c.untracedHandoff, c.unresolvedOption, c.ackedForCaller),
+			)
+			if !why.IsValid() {
+				why = cmp.Or(verdict.FirstCase(f, c.unprovenFailure), o.Reason)
+			}
 		}
 		c.pass.Add(check.Site{Kind: verdict.Ack, At: o.ReportedFrame(), Calls: o.Path}, why)
 	}
@@ -53,37 +56,6 @@ func (c *checker) untracedHandoff(ack paths.Frame) verdict.Reason {
 		}
 	}
 	return verdict.Reason{}
-}
-
-// failureInEarlierLoop applies if one loop does the work of a batch and goes on after a failure,
-// and a second loop acknowledges:
-//
-//	for id, m := range batch { if save(m) != nil { retry[id] = true } }
-//	for id, m := range batch { if !retry[id] { m.Ack() } }
-//
-// The walk does not relate the iterations of the two.
-func (c *checker) failureInEarlierLoop(ack paths.Frame) verdict.Reason {
-	f, g := ack.Func, cfg.GraphOf(ack.Func)
-	for n := range f.Calls() {
-		if !ack.Node.InLoop || !n.InLoop || !n.ErrResult || !c.doesWork(paths.Frame{Func: f, Node: n}) {
-			continue
-		}
-		head := cfg.InnermostLoop(f, g.BlockOf(n))
-		isEarlier := head >= 0 && !cfg.InLoop(f, g.BlockOf(ack.Node), head) && g.Precedes(n, ack.Node)
-		keepsError := n.FailedItem() != nil && n.ErrEscapes // errs[i] = save(m)
-		if isEarlier && (keepsError || staysInLoop(f, n, head)) {
-			return verdict.ErrorUnfollowed.With(n.Text).At(n.Pos.Start())
-		}
-	}
-	return verdict.Reason{}
-}
-
-// staysInLoop reports whether the loop with the given head goes on after the call n has failed.
-func staysInLoop(f *ir.Func, n *ir.Node, head int) bool {
-	return slices.ContainsFunc(f.Blocks, func(b ir.Block) bool {
-		side := b.If.SideWith(ir.Yes)
-		return b.If.TestsErrorOf(n) && side >= 0 && cfg.InLoop(f, b.Succs[side], head)
-	})
 }
 
 // unresolvedOption applies if the library may acknowledge first, depending on an option
@@ -142,7 +114,7 @@ func (c *checker) addImplicitAcks() {
 // withoutEffects applies if the handler does nothing durable, as when it only prints its
 // message. It is sound unless the walk may have missed an effect.
 func withoutEffects(a implicitAck) verdict.Reason {
-	if !a.doubt().IsValid() && a.p.Summary.Reach(a.f.Symbol)&(durableKinds|ir.CallsParam) == 0 {
+	if a.p.Summary.Reach(a.f.Symbol)&(durableKinds|ir.CallsParam) == 0 && !a.doubt().IsValid() {
 		return verdict.NoEffects.Reason()
 	}
 	return verdict.Reason{}
@@ -177,7 +149,10 @@ func (a implicitAck) doubt() verdict.Reason {
 	if !why.IsValid() && a.f.Any(handsOff) {
 		return verdict.OptionalStep.With("the handler passes work to another goroutine")
 	}
-	return why
+	if why.IsValid() {
+		return why
+	}
+	return verdict.FirstCase(a.f, a.unprovenFailure)
 }
 
 // addReceives records the calls that receive messages for which no handler was found.

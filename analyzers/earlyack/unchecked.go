@@ -2,7 +2,6 @@ package earlyack
 
 import (
 	"cmp"
-	"slices"
 
 	"github.com/deliverylint/deliverylint/internal/base/verdict"
 	"github.com/deliverylint/deliverylint/internal/check"
@@ -10,7 +9,7 @@ import (
 	"github.com/deliverylint/deliverylint/internal/ir/cfg"
 	"github.com/deliverylint/deliverylint/internal/know/catalog"
 	"github.com/deliverylint/deliverylint/internal/know/heuristic"
-	"github.com/deliverylint/deliverylint/internal/program/store"
+	"github.com/deliverylint/deliverylint/internal/program/outcome"
 	"github.com/deliverylint/deliverylint/internal/query/guard"
 	"github.com/deliverylint/deliverylint/internal/query/paths"
 )
@@ -30,17 +29,7 @@ func (c *checker) uncheckedEffect(at paths.Frame) verdict.Reason {
 	if guard.IsInboxDo(at.Func) { // it discards only the errors of a duplicate
 		return verdict.Reason{}
 	}
-	return verdict.FirstCase(call{c, at}, hiddenError, recoveredPanic, skippedCommit, ungatedEffect)
-}
-
-// hiddenError applies if the error of durable work takes a route that the walk does not follow:
-//
-//	log.Print(save(order))
-func hiddenError(c call) verdict.Reason {
-	if (c.mayBeDurable() || c.collectsError()) && c.hidesError() {
-		return verdict.ErrorIgnored.With(c.Node.Text)
-	}
-	return verdict.Reason{}
+	return verdict.FirstCase(call{c, at}, recoveredPanic, skippedCommit, ungatedEffect)
 }
 
 // recoveredPanic applies if a function with durable work returns normally after a panic:
@@ -67,31 +56,6 @@ func ungatedEffect(c call) verdict.Reason {
 	return why
 }
 
-// mayBeDurable reports whether the call may change durable state, or decides whether a
-// transaction does.
-func (c call) mayBeDurable() bool {
-	f, n := c.Func, c.Node
-	isDurable := func(e *ir.Effect) bool {
-		switch e.Kind {
-		case catalog.Begin:
-			return !n.ErrIgnored
-		case catalog.Commit:
-			return true
-		}
-		return ir.KindOf(e)&durableKinds != 0 && !store.AuxiliaryReason(e).IsSafe()
-	}
-	reachesDurable := func(g *ir.Func) bool {
-		return c.p.Summary.Reach(g.Symbol)&durableKinds != 0 || c.keyWrites.Within(g)
-	}
-	switch {
-	case check.SetsDurableKey(n), n.HasEffect(isDurable):
-		return true
-	case n.CallsParameter() && (c.passesMessage(f, n) || c.p.Summary.AnyReaches(c.p.Calls.PossibleCallees(f, n), durableKinds)):
-		return true
-	}
-	return slices.ContainsFunc(c.pass.Callees(n), reachesDurable) || c.pass.WrapsWrite(c.Frame)
-}
-
 // writesKey reports whether a call may set or claim a key outside the process.
 func writesKey(at paths.Frame) bool {
 	return check.SetsDurableKey(at.Node) || claimsKey(at.Node) || runsScript(at)
@@ -100,49 +64,6 @@ func writesKey(at paths.Frame) bool {
 // runsScript reports whether a call runs a script in a key-value store.
 func runsScript(at paths.Frame) bool {
 	return at.Node.KeyAccess != nil && at.Node.KeyAccess.Op == ir.KeyScript
-}
-
-// collectsError reports whether the call returns the error of earlier work.
-func (c call) collectsError() bool {
-	f, n := c.Func, c.Node
-	switch {
-	case !n.ErrResult:
-		return false
-	case c.p.Summary.Reach(f.Symbol)&durableKinds != 0 && !n.ErrIgnored && heuristic.WaitCall.Matches(n.Text):
-		return true // group.Wait()
-	}
-	// client.SetNX(...).Result()
-	return f.Any(func(m *ir.Node) bool { return claimsKey(m) && n.IsCalledOnResult(m.ID) })
-}
-
-// hidesError reports whether the function continues or returns normally after the call
-// fails, without asking for a redelivery.
-func (c call) hidesError() bool {
-	f, n := c.Func, c.Node
-	switch {
-	case n.Kind != ir.NodeCall: // defer tx.Commit()
-		return n.Kind == ir.NodeDefer && n.HasEffect(func(e *ir.Effect) bool { return e.Kind == catalog.Commit })
-	case n.ErrIgnored:
-		return true
-	case !n.ErrResult && !n.BoolResult: // it cannot fail
-		return false
-	case cfg.PropagatesError(f, n), paths.MayFollowError(c.p.Program, c.Frame, rejects):
-		return false
-	case cfg.AlwaysFollowsError(f, n, sendsCopy): // the walk follows the failure of the dead letter
-		return false
-	case c.walker.IgnoresError(f, n), cfg.OverwritesError(f, n):
-		return true
-	case n.ErrEscapes && sendsError(f):
-		return true // the walk does not see whether the receiver tests it
-	case n.ErrEscapes, f.BoolResult >= 0, c.p.Summary.Reach(f.Symbol).Has(ir.Receives):
-		return false // other code, or the absence of an ack, may answer the failure
-	}
-	return !cfg.MayFollowError(f, n, func(m *ir.Node) bool {
-		if cfg.MayReturnError(f, m) || m.RetryResult() != "" || c.mayRefuse(m) {
-			return true
-		}
-		return m != n && m.Kind == ir.NodeCall && c.doesWork(paths.Frame{Func: f, Node: m}) // a fallback
-	})
 }
 
 // gatesAck reports whether the call precedes every acknowledgement in its function and
@@ -155,13 +76,10 @@ func (c call) gatesAck() bool {
 		}
 		return m.HasEffect(acks) || c.p.Summary.AnyReaches(c.p.Calls.PossibleCallees(f, m), ir.Receives)
 	}
-	requeues := func(e *ir.Effect) bool { return rejects(e) && !e.Drops }
 	switch {
-	case n.Kind != ir.NodeCall:
+	case n.Kind != ir.NodeCall, !n.ErrResult:
 		return false
-	case !cfg.PropagatesError(f, n) && !paths.MayFollowError(c.p.Program, c.Frame, requeues):
-		return false // a failure causes no redelivery
-	case cfg.MayFollowError(f, n, mayAck):
+	case c.settlementOf(paths.Witness{Path: []paths.Frame{c.Frame}}).acked != outcome.Never:
 		return false
 	}
 	return !f.Any(func(m *ir.Node) bool { return mayAck(m) && cfg.GraphOf(f).Before(m, n) })
@@ -213,18 +131,6 @@ func unfollowedCall(c call) verdict.Reason {
 // failed claim for a duplicate drops the message.
 func claimsKey(n *ir.Node) bool {
 	return n.KeyAccess != nil && !n.KeyAccess.Memory && n.KeyAccess.Op == ir.KeySetIfAbsent
-}
-
-// sendsError reports whether f sends an error on a channel instead of returning one.
-func sendsError(f *ir.Func) bool {
-	return f.ErrResult < 0 && f.Any(func(n *ir.Node) bool {
-		return slices.ContainsFunc(n.Sent(), func(v *ir.Value) bool { return v.Type == "error" })
-	})
-}
-
-// sendsCopy reports whether n publishes the received message and waits for the broker's answer.
-func sendsCopy(n *ir.Node) bool {
-	return n.Kind == ir.NodeCall && n.HasEffect(func(e *ir.Effect) bool { return e.Republishes && e.Confirm == "sync" })
 }
 
 func rejects(e *ir.Effect) bool { return e.Kind == catalog.Nack || e.Kind == catalog.Requeue }

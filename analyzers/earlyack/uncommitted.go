@@ -15,6 +15,28 @@ import (
 
 // This file checks that the work before an acknowledgement is committed at all.
 
+// reportUncommittedSteps reports the calls on the way to the subjects that satisfy isUncommitted.
+func (c *checker) reportUncommittedSteps(subjects []paths.Witness) {
+	seen := map[*ir.Node]bool{}
+	assess := func(path []paths.Frame) {
+		s := step{checker: c, Frame: path[len(path)-1], path: path}
+		if !seen[s.Node] && !c.judged[s.Node] && !c.reported[s.Func] && c.p.IR.Own[s.Func.Package] && s.isUncommitted() {
+			s.reportUncommitted()
+		}
+		seen[s.Node] = true
+	}
+	for _, w := range subjects {
+		for i, at := range w.Path {
+			assess(w.Path[:i+1])
+			for _, callback := range at.Func.CallSites() { // a helper may run the work in its transaction
+				if callback.Node.CallsParameter() {
+					assess(append(w.Path[:i:i], callback))
+				}
+			}
+		}
+	}
+}
+
 // isUncommitted reports whether s writes in a transaction that nothing commits, and the message is
 // still acknowledged.
 func (s step) isUncommitted() bool {

@@ -63,8 +63,6 @@ type Details struct {
 	RetryResult string
 	// AcksPrefix reports whether an ack covers only the messages of a batch before the current one.
 	AcksPrefix bool
-	// FailedItem is set if the call can fail for an item of a batch that a later loop visits again.
-	FailedItem *ItemRoute
 	// NewJob is the kind of job that the call enqueues under a new ID. It is "" if the kind is
 	// unknown or the queue may reject a duplicate.
 	NewJob string
@@ -116,28 +114,6 @@ type Subscription struct {
 	Polls bool
 	// Presumed reports whether Func is no library function, but an interface without an implementation.
 	Presumed bool
-}
-
-// An ItemRoute holds what is known of the path from a call that has failed for an item of a batch
-// to that item's iteration of the next loop over the batch.
-type ItemRoute struct {
-	// Loop is the head of the later loop.
-	Loop int
-	// Jumps lists the branches whose outcome is known for the item.
-	Jumps []Jump
-}
-
-// A Jump leads from one block to another.
-type Jump struct{ From, To int }
-
-// Succs returns the successors of a block of f that the item may take.
-func (r *ItemRoute) Succs(f *Func, block int) []int {
-	for _, j := range r.Jumps {
-		if j.From == block {
-			return []int{j.To}
-		}
-	}
-	return f.Blocks[block].Succs
 }
 
 // A ChannelUse identifies a channel by the place where it is made.
@@ -194,7 +170,6 @@ func (n *Node) RetryResult() string                { return n.details().RetryRes
 func (n *Node) Answer() Answer                     { return n.details().Answer }
 func (n *Node) AcksPrefix() bool                   { return n.details().AcksPrefix }
 func (n *Node) FinalError() catalog.Kind           { return n.details().FinalError }
-func (n *Node) FailedItem() *ItemRoute             { return n.details().FailedItem }
 func (n *Node) NewJob() string                     { return n.details().NewJob }
 func (n *Node) Route() *Route                      { return n.details().Route }
 func (n *Node) Subscription() *Subscription        { return n.details().Subscription }

@@ -31,9 +31,6 @@ func (b *funcBuilder) call(i ssa.CallInstruction) *ir.Node {
 	setResultKinds(n, c)
 	n.ErrIgnored, n.ResultsIgnored = n.ErrResult && ignoresError(i) && !b.readsErrorFromRows(i.Value()), ignoresResults(i)
 	n.ErrEscapes = n.ErrResult && errorEscapes(i.Value())
-	if call := i.Value(); call != nil && n.ErrResult {
-		n.Edit().FailedItem = b.branches.failedItemRoute(call)
-	}
 	n.Response = response(c)
 	n.Edit().FailureBody = n.Response == ir.ResponseOK && slices.ContainsFunc(c.Args, isFailureBody)
 	n.Passes = b.passedParts(c.Args...)

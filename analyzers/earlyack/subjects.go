@@ -1,0 +1,165 @@
+package earlyack
+
+import (
+	"slices"
+
+	"github.com/deliverylint/deliverylint/internal/base/verdict"
+	"github.com/deliverylint/deliverylint/internal/ir"
+	"github.com/deliverylint/deliverylint/internal/ir/cfg"
+	"github.com/deliverylint/deliverylint/internal/know/catalog"
+	"github.com/deliverylint/deliverylint/internal/program/outcome"
+	"github.com/deliverylint/deliverylint/internal/program/store"
+	"github.com/deliverylint/deliverylint/internal/query/guard"
+	"github.com/deliverylint/deliverylint/internal/query/paths"
+)
+
+// This file lists the calls whose failure must keep a message from being acknowledged.
+
+// A subjectSearch collects the paths to those calls from one function.
+type subjectSearch struct {
+	*checker
+	found []paths.Witness
+	// first holds the first path from each visited function. It stands for the others when the
+	// function is called again, which keeps the search linear.
+	first map[*ir.Func]paths.Witness
+}
+
+// subjectsOf returns the paths from f to the calls that do or decide the work of a message.
+func (c *checker) subjectsOf(f *ir.Func) []paths.Witness {
+	return c.subjects.Get(f, func(f *ir.Func) []paths.Witness {
+		search := subjectSearch{checker: c, first: map[*ir.Func]paths.Witness{}}
+		search.visit(f, nil)
+		return search.found
+	})
+}
+
+func (c *subjectSearch) visit(f *ir.Func, callers []paths.Frame) {
+	if w, seen := c.first[f]; seen {
+		if len(w.Path) > 0 {
+			c.found = append(c.found, paths.Witness{Path: slices.Concat(callers, w.Path), Effect: w.Effect})
+		}
+		return
+	}
+	c.first[f] = paths.Witness{}
+	start := len(c.found)
+	for n := range f.Calls() {
+		if at := (paths.Frame{Func: f, Node: n}); len(callers) > 0 || !isSetup(at) {
+			c.visitCall(at, callers)
+		}
+	}
+	if below := c.found[start:]; len(below) > 0 {
+		w := below[max(slices.IndexFunc(below, isWrite), 0)]
+		c.first[f] = paths.Witness{Path: w.Path[len(callers):], Effect: w.Effect}
+	}
+}
+
+func (c *subjectSearch) visitCall(at paths.Frame, callers []paths.Frame) {
+	n, path := at.Node, append(slices.Clip(callers), at)
+	if e := c.effectThatMayFail(at); e != nil || writesKey(at) {
+		c.found = append(c.found, paths.Witness{Path: path, Effect: e})
+		return
+	}
+	callees := c.pass.Callees(n)
+	if n.CallsParameter() && slices.ContainsFunc(callers, passesClosure) {
+		return // the callback is visited from the call that passes it
+	}
+	if len(callees) == 0 && n.ErrResult && c.doesWork(at) && c.passesMessage(at.Func, n) && !c.decodes(at.Func, n) {
+		c.found = append(c.found, paths.Witness{Path: path})
+	}
+	for _, g := range callees {
+		_, receives := c.p.Handlers.Root(g.Symbol)
+		switch {
+		case c.p.Summary.Reach(g.Symbol)&(durableKinds|ir.Reads|ir.Transacts|ir.CallsParam|ir.AccessesDurableKeys) == 0:
+		case receives, guard.IsTelemetryFunc(g), !paths.SameService(at.Func.Package, g.Package):
+		case guard.IsInboxDo(g): // it discards only the errors of a duplicate
+		default:
+			c.visit(g, path)
+		}
+	}
+}
+
+func passesClosure(at paths.Frame) bool { return slices.ContainsFunc(at.Node.Args, (*ir.Value).IsFunc) }
+
+// effectThatMayFail returns an effect of the call that changes or reads durable state, or nil.
+func (c *checker) effectThatMayFail(at paths.Frame) *ir.Effect {
+	n := at.Node
+	if !n.ErrResult && !n.DataResult && !n.BoolResult {
+		return nil
+	}
+	effects := c.p.Recovery.EffectsOf(at)
+	for i := range effects {
+		switch e := &effects[i]; {
+		case e.Kind == catalog.Begin && !n.ErrIgnored && n.ErrResult: // an untested begin ends in a panic
+			return e
+		case e.Kind == catalog.Commit, e.Kind == catalog.Read:
+			return e
+		case ir.KindOf(e)&durableKinds != 0 && !store.AuxiliaryReason(e).IsSafe() && !isQueued(n):
+			return e
+		}
+	}
+	return nil
+}
+
+// isQueued reports whether n only adds a statement to a batch, which reports its failure later.
+func isQueued(n *ir.Node) bool { return n.Entry != nil && n.Entry.Symbol.Name == "Queue" }
+
+// isWrite reports whether w is a write to the database that may be the work of a message.
+func isWrite(w paths.Witness) bool {
+	e := w.Effect
+	return e != nil && e.Kind == catalog.Write && !e.IsAuxiliary() && !e.ByName && !recordsMessageID(e)
+}
+
+func hasKind(w paths.Witness, kind catalog.Kind) bool {
+	return w.Effect != nil && w.Effect.Kind == kind
+}
+
+// isSetup reports whether a call runs before the receive loop of its function.
+func isSetup(at paths.Frame) bool {
+	receivesLater := func(n *ir.Node) bool {
+		return n.InLoop && receivesMessage(n) && cfg.GraphOf(at.Func).Before(at.Node, n)
+	}
+	return !at.Node.InLoop && at.Func.Message < 0 && at.Func.Any(receivesLater)
+}
+
+// unprovenFailure returns a reason unless each failure of the work in and below f is shown to
+// keep the message from being acknowledged.
+func (c *checker) unprovenFailure(f *ir.Func) verdict.Reason {
+	for _, w := range c.subjectsOf(f) {
+		s := c.settlementOf(w)
+		if s.lost == outcome.Never || hasKind(w, catalog.Read) && c.skippedWrite(w).Effect == nil {
+			continue
+		}
+		code := verdict.ErrorUnfollowed
+		if s.lost == outcome.Always {
+			code = verdict.ErrorIgnored
+		}
+		n := w.Path[c.dropLevel(w.Path)].Node
+		return code.With(n.Text).At(n.Pos.Start())
+	}
+	return verdict.Reason{}
+}
+
+// dropLevel returns the index in path of the innermost function that does not return the failure
+// of the last call as an error, or 0.
+func (c *checker) dropLevel(path []paths.Frame) int {
+	for i := len(path) - 1; i > 0; i-- {
+		if f := path[i].Func; !f.Synthetic && c.p.Outcomes.After(path[i:], outcome.Fails).Succeeds() > outcome.Unknown {
+			return i
+		}
+	}
+	return 0
+}
+
+// skippedWrite returns a write that the failure of a read prevents, in the function that drops its
+// error. It returns a zero Witness if there is none.
+func (c *checker) skippedWrite(read paths.Witness) paths.Witness {
+	level := c.dropLevel(read.Path)
+	at := read.Path[level]
+	for _, w := range c.subjectsOf(at.Func) {
+		follows := w.Node() != at.Node && cfg.GraphOf(at.Func).Precedes(at.Node, w.Node()) && !cfg.OnErrorPath(w.Path)
+		if isWrite(w) && follows && c.p.Outcomes.After(read.Path[level:], outcome.Fails).Runs(w.Path) == outcome.Never {
+			return w
+		}
+	}
+	return paths.Witness{}
+}
