@@ -299,6 +299,10 @@ func (e claimedEffect) report(category, format, step string) *report {
 	f := check.NewFinding(e.At, Name, category, text,
 		check.Step(claim, "decides whether the message is new"),
 		check.Crash(work.Pos, work.Text+" "+step))
+	if i := slices.Index(e.Chain.Path, e.At); i >= 0 && e.Chain.InnermostClosure(i) > i {
+		inCallback := e.Chain.Path[e.Chain.InnermostClosure(i)]
+		f.Flow = slices.Insert(f.Flow, 1, check.Step(inCallback.Node, "claims the message"))
+	}
 	f.Remedy = "run the claim and the write on the handle of one transaction"
 	if category == claimIgnored {
 		f.Remedy = "do the work only if this delivery is the first to claim the message"

@@ -18,7 +18,7 @@ func TestAckOfFailedItem(t *testing.T) {
 			for i, m := range batch { id := m.MessageId; _ = i; ` + work + ` }
 			` + between + `
 			for i, m := range batch { id := m.MessageId; _, _ = i, id; ` + settle + ` } }
-			func review(map[int]bool) {}
+			func review(again map[int]bool) { for i := range again { again[i] = true } }
 			`
 	}
 	const (
@@ -33,7 +33,7 @@ func TestAckOfFailedItem(t *testing.T) {
 		flush(flags, `if err := save(id); err != nil { again[i] = <<false~err != sql.ErrNoRows>> }`, ``, byFlag),
 		flush(flags, `if err := save(id); err == sql.ErrNoRows { again[i] = false } else if err != nil { again[i] = <<false~true>> }`, ``, byFlag),
 		flush(flags, `again[i] = <<false~true>>; if save(id) == nil { again[i] = false }`, ``, byFlag),
-		flush(flags, `if save(id) != nil { again[i<<~+1>>] = false }`, ``, byFlag),
+		flush(flags, `if save(id) != nil { again[i<<+1~>>] = true }`, ``, byFlag),
 		flush(flags, `if save(id) != nil { again[i] = false<<~; ship(id)>> }`, ``, byFlag),
 		flush(flags, `if save(id) != nil { again[i] = false<<~; m.Nack(false, true)>> }`, ``, byFlag),
 		flush(flags, giveUp, `<<~review(again)>>`, byFlag),
@@ -44,7 +44,7 @@ func TestAckOfFailedItem(t *testing.T) {
 		flush(`const (saved = iota; invalid; retry); state := make([]int, len(batch))`, `if save(id) != nil { state[i] = <<invalid~retry>> }`, ``,
 			`switch state[i] { case saved, invalid: m.Ack(false); case retry: m.Nack(false, true) }`),
 		flush(list, addToList, `if len(failed) > 0 { <<println()~return>> }`, `m.Ack(false)`),
-		flush(list, addToList, `for _, id := range failed { <<println~ship>>(id) }`, `m.Ack(false)`),
+		flush(list, addToList, `for _, id := range failed { <<println(id)~if ship(id) != nil { return }>> }`, `m.Ack(false)`),
 		flush(list, `if save(id) != nil { failed = append(failed, id)<<~; batch[i] = amqp.Delivery{}>> }`, ``, `m.Ack(false)`),
 	} {
 		enginetest.NearMiss(t, "lost", src, stepAnswers)

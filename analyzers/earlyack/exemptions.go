@@ -126,9 +126,10 @@ func triggerOnly(s candidate) verdict.Reason {
 	return verdict.Reason{}
 }
 
-// isTrigger reports whether the handler f takes nothing from its message. A job may still log it.
+// isTrigger reports whether the handler f takes nothing from its message, or a scheduler repeats it.
+// A job may still log its message.
 func (r rule) isTrigger(f *ir.Func) bool {
-	if r.guards.HandlerIgnoresPayload(f) {
+	if r.guards.HandlerIgnoresPayload(f) || r.p.Recovery.IsScheduled(f) && !r.increments.Within(f) {
 		return true
 	}
 	h, _ := r.p.Handlers.Root(f.Symbol)

@@ -58,8 +58,6 @@ func TestExemptions(t *testing.T) {
 		requeue = ` != nil { m.Nack(false, true); continue }`
 	)
 	for name, src := range map[string]string{
-		"refusedCount": `func Setup() { Subscribe(func(id string) error {
-			if res, _ := db.Exec("UPDATE orders SET paid = true WHERE id = $1", id); res == nil { <<return sql.ErrNoRows~println()>> }; return nil }) }`,
 		"removalFromList": `func Drop(id string) error { Remove(id); return save(id) }
 			func Setup() { <<~Subscribe(Drop)>> }`,
 		"autoAckOption": consume(`if opts.<<AutoAck~Fast>> { m.Ack(false) }; if save(id) != nil { return }`),
@@ -74,29 +72,6 @@ func TestExemptions(t *testing.T) {
 		"readOnlyGoroutine": consume(`go <<load~save>>(id)` + ack),
 		"sequentialAck": `func Run() { go func() { in, _ := ch.Consume("in", "", false, false, false, false, nil)
 			for m := range in { <<go load(m.MessageId); if save(m.MessageId) == nil { m.Ack(true) }~go func() { if save(m.MessageId) == nil { m.Ack(true) } }()>> } }() }`,
-		"retriedInPlace": consume(`<<for~>> { if done, _ := attempt(id); done { m.Ack(false); break } }`) + `
-			func attempt(id string) (bool, error) { if id == "" { return true, nil }; if err := save(id); err != nil { return <<false~true>>, err }; return true, nil }`,
-		"retriedInPlace/kind": consume(`settle(m)`) + `func isFinal(error) bool
-			func settle(m amqp.Delivery) { for try := 0; ; try++ { var err error; if m.MessageId != "" { err = save(m.MessageId) }; if err != nil && !isFinal(err) <<~&& try < 3>> { continue } else if err != nil { println() }; m.Ack(false); return } }`,
-		"retriedInPlace/hidden": consume(`settle(m)`) + `func isFinal(error) bool
-			func attempt(id string) error { if err := save(id); err != nil { return <<err~nil>> }; return nil }
-			func settle(m amqp.Delivery) { for { var err error; if m.MessageId != "" { err = attempt(m.MessageId) }; if err != nil && !isFinal(err) { continue } else if err != nil { println() }; m.Ack(false); return } }`,
-		"reportedFailure": consume(`if step(id)`+requeue+ack) + `func tell(failure error) error { return ch.Publish("", "saga", false, false, amqp.Publishing{}) }
-			func step(id string) error {
-				failure := save(id)
-				var unsent error
-				if id != "" { unsent = tell(failure) }
-				if failure != nil { if id == "" { return failure }; if unsent != nil { <<return failure~println()>> } }
-				return nil
-			}`,
-		"requeuedElsewhere/flag": consume(`settle(m, n)`) + `func settle(m amqp.Delivery, n int) {
-			again := false
-			defer func() { if again { m.Nack(false, true); return }; m.Ack(false) }()
-			if m.MessageId == "" { again = true; return }
-			if save(m.MessageId) != nil { <<if n < 3 { again = true }~println()>> } }`,
-		"requeuedElsewhere/drain": consume(`if save(id) != nil { <<settle(m)~println()>> }`+ack+`}; { drain(in)`) + `
-			func settle(m amqp.Delivery) { if m.MessageId == "" { m.Nack(false, true) } else { m.Ack(false) } }
-			func drain(in <-chan amqp.Delivery) { for m := range in { if save(m.MessageId)` + requeue + ack + ` } }`,
 		"triggerOnly/logged": `func Setup() { Subscribe(func(id string) error { slog.Info(id); if save(<<"all"~id>>) != nil { println() }; return nil }) }`,
 		"backgroundHelper": consume(`if place(id)`+requeue+ack) + `func place(id string) error { warm(id); return <<check(id)~nil>> }
 			func check(id string) error { if id == "" { return save(id) }; return nil }
@@ -133,8 +108,6 @@ func TestExemptions(t *testing.T) {
 		"unusedRead": consume(`if load(id) != nil { m.Ack(false); continue }; <<println()~if save(id)` + requeue + `>>` + ack),
 		"optionalHelper": consume(`if place(id)`+requeue+ack) + `func place(id string) error { <<if id == "" { if err := save(id); err != nil { return err } }~>>; remind(id); return nil }
 			func remind(id string) { if ship(id) != nil { println() } }`,
-		"failureAsResult":      consume(`if handle(id) == 1 { continue }`+ack) + `func handle(id string) int { if save(id) != nil { return <<1~0>> }; return 0 }`,
-		"requeuedElsewhere":    consume(`if save(id) != nil && n < 3 { <<m.Nack(false, true); continue~println()>> }` + ack),
 		"rejectedToDeadLetter": consume(`if save(id) != nil { <<m.Nack(false, false)~m.Ack(false)>>; continue }` + ack),
 		"explicitReject":       consume(`if save(id) != nil { <<Term(m)~m.Ack(false)>>; continue }` + ack),
 	} {

@@ -27,6 +27,9 @@ func (c *checker) keptMessage(s *paths.Candidate) verdict.Reason {
 	}
 	switch after := c.settlementOf(s.First); {
 	case c.expectsRedelivery(s.Second.Path[0].Func): // no way of settling the message has an effect
+	case isNack(s.Second) && after.rejected && !after.requeued:
+	case after.rejected && (after.requeued || after.acked != outcome.Never):
+		return verdict.OptionalStep.With("another path requeues the message")
 	case after.acked == outcome.Never:
 		return verdict.AckAfterEffects.Reason()
 	case after.kept:

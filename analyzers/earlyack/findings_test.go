@@ -63,8 +63,8 @@ func TestFindings(t *testing.T) {
 		{"switch on a constant", "runs before", `const mode = "<<first~last>>"` +
 			consume(`switch mode { case "first": m.Ack(false); if save(id) != nil { return }; default: if save(id) == nil { m.Ack(false) } }`)},
 
-		{"goroutines in a loop", running, `func Setup(done chan int) { Subscribe(func(id string) error {
-			for i := range id { go func() { save(id[i:]); done <- 1 }() }; <<~for range id { <-done };>> return nil }) }`},
+		{"goroutines in a loop", running, `func Setup(done chan error) { Subscribe(func(id string) error {
+			for i := range id { go func() { done <- save(id[i:]) }() }; <<~for range id { if err := <-done; err != nil { return err } };>> return nil }) }`},
 		{"goroutine with a row", running, `func Setup() { Subscribe(func(id string) error {
 			var owner string
 			if err := db.QueryRow("SELECT owner FROM carts WHERE id = 1").Scan(&owner); err != nil { return err }
@@ -112,7 +112,7 @@ func TestFindings(t *testing.T) {
 			if err := load(id); err != nil { errs = multierr.Append(errs, <<nil~err>>); if save(id) != nil { println() } }
 			return errs }) }`},
 		{"helper that retries", "still acks", consume(`if save(id) != nil && n < 9 { again(m, n); continue }; m.Ack(false)`) + `
-			func again(m amqp.Delivery, n int) { if n < 3 { <<~m.Nack(false, false);>> return }; m.Ack(false) }`},
+			func again(m amqp.Delivery, n int) { if n < 3 { <<println()~m.Nack(false, false); return>> }; m.Ack(false) }`},
 		{"retry after a timer", "still acks", consume(`for { if save(id) == nil { break }; <-time.Tick(1); <<break~>> }; m.Ack(true)`)},
 
 		{"STAN", "the handler returns no error", `func Run(c stan.Conn) {

@@ -12,6 +12,7 @@ import (
 	"github.com/deliverylint/deliverylint/internal/know/heuristic"
 	"github.com/deliverylint/deliverylint/internal/program/handlers"
 	"github.com/deliverylint/deliverylint/internal/program/summary"
+	"github.com/deliverylint/deliverylint/internal/query/guard"
 	"github.com/deliverylint/deliverylint/internal/query/paths"
 )
 
@@ -119,13 +120,27 @@ func (s step) droppedWrite() paths.Witness {
 	// Only a function that has an error result and still hides one is then a further fault.
 	canReport := s.Func.ErrResult >= 0 && !s.p.Summary.Reach(s.Func.Symbol).Has(ir.Receives)
 	switch {
-	case s.isAckedFirst() && !canReport, s.followsAck(), !slices.ContainsFunc(s.failure.Path[len(s.path)-1:], s.concernsMessage):
+	case s.isAckedFirst() && !canReport, s.followsAck():
+	case !s.concernsMessage(s.Frame) && !slices.ContainsFunc(s.failure.Path[len(s.path):], s.capturesMessage):
+	case s.Node.ErrIgnored && onErrorPath(s.Frame): // it only records another failure
+	case isWrite(s.failure) && s.failure.Effect.Op == "" && s.Node.DataResult && s.Node != s.failure.Leaf():
+		// A query may run a statement of unknown text first, such as one that sets up its session.
 	case isWrite(s.failure):
 		return paths.Witness{Path: s.failure.Path[len(s.path)-1:], Effect: s.failure.Effect}
-	case hasKind(s.failure, catalog.Read) && !s.doesWork(s.Frame):
+	case hasKind(s.failure, catalog.Read) && !s.doesWork(s.Frame) && (!s.Node.ErrIgnored || testsPresence(s.Frame)):
 		return s.skippedWrite(s.failure)
 	}
 	return paths.Witness{}
+}
+
+// capturesMessage reports whether a call in a closure satisfies concernsMessage.
+func (c *checker) capturesMessage(at paths.Frame) bool {
+	return at.Func.Parent != "" && c.concernsMessage(at)
+}
+
+// testsPresence reports whether the function of a lookup asks if it has found anything.
+func testsPresence(at paths.Frame) bool {
+	return slices.ContainsFunc(at.Func.Blocks, func(b ir.Block) bool { return b.If.Is(ir.TestsPresence) && guard.TestsResult(&b, at.Node) })
 }
 
 // followsAck reports whether the function of s has acknowledged the message before. That is the finding.

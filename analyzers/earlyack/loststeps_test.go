@@ -27,9 +27,11 @@ func afterWork(body string) string {
 // stepAnswers returns "lost" for each step of src that loses a write.
 func stepAnswers(t *testing.T, src string) (answers []string) {
 	c, _ := newChecker(check.NewPass(Name, enginetest.BuildWith(t, settings, declarations+stepDeclarations+src).Result))
-	for _, s := range c.findSteps() {
-		if s.droppedWrite().Effect != nil {
-			answers = append(answers, "lost")
+	for _, f := range c.redeliverable() {
+		for _, w := range c.subjectsOf(f) {
+			if s, ok := c.lostStep(w); ok && s.droppedWrite().Effect != nil {
+				answers = append(answers, "lost")
+			}
 		}
 	}
 	return answers
@@ -39,7 +41,7 @@ func TestLostSteps(t *testing.T) {
 	for _, src := range []string{
 		afterWork(`if err := credit(id); err != nil { <<println()~return err>> }`),
 		afterWork(`if credit(id) != nil { <<println()~return ship(id)>> }`),
-		afterWork(`if err := credit(id); err <<!= nil~== sql.ErrNoRows>> { println() }`),
+		afterWork(`if err := credit(id); err == sql.ErrNoRows { println() } <<~else { return err }>>`),
 		afterWork(`<<~go >>grant(id)`) + `
 			func grant(id string) { if credit(id) != nil { println() } }`,
 		afterWork(`u, err := find(id); if err != nil { return <<nil~err>> }; if err := credit(u.name); err != nil { return err }`),
@@ -91,8 +93,8 @@ func TestSideSteps(t *testing.T) {
 			if _, err = tx.Exec("DELETE FROM holds WHERE id = $1", id); err != nil { return err }
 			if err = tx.Commit(); err != nil { return <<nil~err>> }; return nil }`},
 		// On PostgreSQL a failed statement fails the commit, if that is reached.
-		{"error-ignored", "", consume(call) + inTx + `println()` + commit + `<<var _ mysql.Config~>>`},
-		{"error-ignored", "", consume(call) + inTx + `<<return nil~println()>>` + commit},
+		{"ack-after-effects", "", consume(call) + inTx + `println()` + commit + `<<var _ mysql.Config~>>`},
+		{"ack-after-effects", "", consume(call) + inTx + `<<return nil~println()>>` + commit},
 	} {
 		enginetest.NearMiss(t, "finding", test.settings+"\f"+test.src, func(t *testing.T, both string) (codes []string) {
 			settings, src, _ := strings.Cut(both, "\f")

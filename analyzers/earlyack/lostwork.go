@@ -94,6 +94,8 @@ func (s step) lostWork() string {
 		return work
 	case !at.Node.ErrResult, at.Node.ErrIgnored, s.loggingName(s.failure).OK():
 		return ""
+	case isTested(at) && !s.concernsMessage(at): // the next message is likely to do the same
+		return ""
 	case s.doesWork(s.failure.Path[len(s.failure.Path)-1]) && s.isOnlyWork(paths.Witness{Path: s.path}):
 		return work
 	}

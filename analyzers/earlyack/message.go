@@ -120,7 +120,7 @@ func earlyAckSteps(s *paths.Candidate) (first, last string) {
 func (s step) describe(loss string) string {
 	treatment := "does not cause a redelivery"
 	switch hasOtherResult := len(s.Func.Results) > ir.Btoi(s.Func.ErrResult >= 0); {
-	case s.Node.ErrEscapes, hasOtherResult && !s.Node.ErrIgnored:
+	case !s.Node.ErrIgnored && (s.Node.ErrEscapes || hasOtherResult):
 	case isTested(s.Frame):
 		treatment = "is only logged"
 	default:
@@ -143,12 +143,12 @@ func (s step) describeWrite() string {
 // ackInLaterLoop returns the call that acknowledges after the failure of s if it is in another loop
 // of the same function, and otherwise nil.
 func (s step) ackInLaterLoop() *ir.Node {
-	f, ack := s.Func, s.settlementOf(s.failure).at
-	if ack.Func != f || !ack.Node.InLoop || !s.Node.InLoop {
-		return nil
+	f := s.Func
+	for _, ack := range s.settlementOf(s.failure).at {
+		bothInLoops := ack.Func == f && ack.Node.InLoop && s.Node.InLoop
+		if bothInLoops && !cfg.InLoop(f, f.BlockOf(s.Node), cfg.InnermostLoop(f, f.BlockOf(ack.Node))) {
+			return ack.Node
+		}
 	}
-	if cfg.InLoop(f, f.BlockOf(s.Node), cfg.InnermostLoop(f, f.BlockOf(ack.Node))) {
-		return nil
-	}
-	return ack.Node
+	return nil
 }

@@ -1,11 +1,13 @@
 package earlyack
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strings"
 
 	"github.com/deliverylint/deliverylint/internal/ir"
+	"github.com/deliverylint/deliverylint/internal/ir/cfg"
 	"github.com/deliverylint/deliverylint/internal/ir/classify"
 	"github.com/deliverylint/deliverylint/internal/know/catalog"
 	"github.com/deliverylint/deliverylint/internal/program/handlers"
@@ -38,21 +40,28 @@ const (
 type settlement struct {
 	// acked says whether the message is acknowledged, and lost whether that happens without a copy of it.
 	acked, lost outcome.Answer
-	// at is the call that acknowledges it. Its Node is nil for a return from the handler.
-	at ir.Call
+	// at leads to the call that acknowledges it. It is empty for a return from the handler.
+	at []ir.Call
+	// rejected reports whether some path rejects it for good, and requeued whether some path asks for it again.
+	rejected, requeued bool
 	// kept reports whether the failure causes a redelivery on some path, and answered whether it
 	// may cause other work. unanswered reports whether some path acknowledges without any.
 	kept, answered, unanswered bool
 }
 
 // isLoss reports whether the message is certainly acknowledged with nothing done about the failure.
-func (s settlement) isLoss() bool { return s.lost == outcome.Always && !s.kept && !s.answered }
+func (s settlement) isLoss() bool {
+	return s.lost == outcome.Always && !s.kept && !s.answered && !s.rejected
+}
 
 // A delivery interprets the events after a failure for the function root.
 type delivery struct {
 	rule
 	root    *ir.Func
 	handler handlers.Handler
+	path    []paths.Frame
+	// attempts holds the work whose failure the path answers, if a loop repeats that without a limit.
+	attempts []paths.Frame
 }
 
 // settlementOf returns what becomes of the message if the last call of w fails.
@@ -62,11 +71,61 @@ func (c *checker) settlementOf(w paths.Witness) settlement {
 		fmt.Fprint(&key, at.Func.Symbol, at.Node.ID)
 	}
 	return c.settlements.Get(key.String(), func(string) settlement {
+		// Most errors are only returned. One evaluation then covers all the calls below a caller.
+		if last := len(w.Path) - 1; last > 0 && c.onlyReturnsError(w.Path[last-1], w.Path[last]) {
+			if s := c.settlementOf(paths.Witness{Path: w.Path[:last]}); s.acked == outcome.Never && !s.rejected {
+				return s
+			}
+		}
 		s := c.settle(c.fromSettler(w.Path), false)
 		if s.acked != outcome.Never && c.abortsOpenTx(w) { // that test is the costly one
 			return c.settle(c.fromSettler(w.Path), true)
 		}
 		return s
+	})
+}
+
+// onlyReturnsError reports whether a failure of the call at has no other result than that its caller fails.
+func (c *checker) onlyReturnsError(caller, at paths.Frame) bool {
+	f := at.Func
+	switch {
+	case f.Parent != "", f.ErrResult < 0, f.BoolResult >= 0, caller.Node.Kind != ir.NodeCall:
+		return false
+	case !c.p.Calls.MayCall(caller.Func, caller.Node, f.Symbol), c.p.Summary.Reach(f.Symbol).Has(ir.Receives):
+		return false
+	case f.Any(func(n *ir.Node) bool { return n.FinalError() != "" || n.Response != ir.NoResponse }):
+		return false
+	}
+	other, _ := c.p.Outcomes.After([]paths.Frame{at}, outcome.Fails).Ends(func(e outcome.Ending) bool {
+		return e.Err != ir.Yes || e.Answer == ir.Yes
+	})
+	return other == outcome.Never
+}
+
+// endlessAttempts computes delivery.attempts:
+//
+//	for { if work(m) == nil || deadLetter(m) == nil { return nil } }
+func (c *checker) endlessAttempts(path []paths.Frame) (attempts []paths.Frame) {
+	for _, at := range path {
+		if !at.Node.InLoop || !onErrorPath(at) || mayGiveUp(at) || at.Func.Any(receivesMessage) {
+			continue
+		}
+		for _, work := range at.Func.CallSites() {
+			if work != at && c.doesWork(work) && work.Node.InLoop && handlesErrorOf(work, at.Node) {
+				attempts = append(attempts, work)
+			}
+		}
+	}
+	return attempts
+}
+
+// mayGiveUp reports whether the loop around a call can end other than by the outcome of a call or a shutdown.
+func mayGiveUp(at paths.Frame) bool {
+	f := at.Func
+	head := cfg.InnermostLoop(f, f.BlockOf(at.Node))
+	leaves := func(to int) bool { return !cfg.InLoop(f, to, head) && len(f.Blocks[to].Nodes)+len(f.Blocks[to].Succs) > 0 }
+	return slices.ContainsFunc(f.Blocks, func(b ir.Block) bool {
+		return slices.Contains(b.Loops, head) && slices.ContainsFunc(b.Succs, leaves) && !b.If.TestsError() && !b.If.Is(ir.TestsContextDone)
 	})
 }
 
@@ -84,12 +143,19 @@ func (c *checker) abortsOpenTx(w paths.Witness) bool {
 func (c *checker) fromSettler(path []paths.Frame) []paths.Frame {
 	for {
 		f := path[0].Func
-		_, isRoot := c.p.Handlers.Root(f.Symbol)
+		h, isRoot := c.p.Handlers.Root(f.Symbol)
 		onlyFails := len(f.Results) == 1 && f.ErrResult == 0
-		if isRoot || c.p.IsHandler(f) && (onlyFails || c.p.Summary.Reach(f.Symbol).Has(ir.Receives)) {
-			return path
+		var callers []paths.Frame
+		switch {
+		case isRoot && isCumulative(h, h.Broker) && h.Loop == nil && h.Receive == nil: // its caller may read on
+			callers = slices.DeleteFunc(slices.Clone(c.p.Calls.Edges().Callers[f]), func(at ir.Call) bool { 
+return at.Node.Kind != ir.NodeCall || !at.Func.Any(receivesMessage)
+})
+		case isRoot, f.Any(receivesMessage):
+		case c.p.IsHandler(f) && (onlyFails || c.p.Handlers.AcksIndividually(f)):
+		default:
+			callers = c.guards.HandlerCallers(f)
 		}
-		callers := c.guards.HandlerCallers(f)
 		if len(callers) == 0 || slices.Contains(path, callers[0]) {
 			return path
 		}
@@ -98,24 +164,31 @@ func (c *checker) fromSettler(path []paths.Frame) []paths.Frame {
 }
 
 func (c *checker) settle(path []paths.Frame, aborts bool) (s settlement) {
-	d := delivery{rule: c.rule, root: path[0].Func}
+	d := delivery{rule: c.rule, root: path[0].Func, path: path, attempts: c.endlessAttempts(path)}
 	d.handler, _ = c.p.Handlers.HandlerFor(d.root.Symbol)
 	result := c.p.Outcomes.Ask(outcome.Question{Path: path, Outcome: outcome.Fails, Aborts: aborts, Watch: d.watch})
-	acked := func(unless outcome.Marks) (outcome.Answer, ir.Call) {
+	acked := func(unless outcome.Marks) (outcome.Answer, outcome.Ending) {
 		certain, end := result.Ends(func(e outcome.Ending) bool { return e.Marks&unless == 0 && d.acks(e) == ir.Yes })
 		possible, _ := result.Ends(func(e outcome.Ending) bool { return e.Marks&unless == 0 && d.acks(e) == ir.Unknown })
-		return max(certain, min(possible, outcome.Unknown)), end.At.Call
+		return max(certain, min(possible, outcome.Unknown)), end
 	}
+	s.rejected = slices.ContainsFunc(result.Endings(), func(e outcome.Ending) bool { return e.Marks&givenBack != 0 })
+	s.requeued = slices.ContainsFunc(result.Endings(), func(e outcome.Ending) bool { return e.Marks&refused != 0 })
 	if s.acked, _ = acked(0); s.acked == outcome.Never {
 		return s
 	}
-	s.lost, s.at = acked(copied)
+	var loss outcome.Ending
+	if s.lost, loss = acked(copied); loss.How == outcome.Stops {
+		s.at = loss.At.Path()
+	}
+	// Only the size of a batch tells such a path from the others, as in failed == len(items).
+	isCertain := s.lost == outcome.Always && loss.IsUnconditional()
 	for _, e := range result.Endings() {
 		s.answered = s.answered || e.Marks&(copied|repaired) != 0
 		s.unanswered = s.unanswered || e.Marks&(copied|repaired) == 0 && d.acks(e) != ir.No
 		// A loop that has run out of messages says nothing about the one that failed.
-		isOutOfMessages := e.How == outcome.Returns && d.handler.Loop != nil && e.Marks == 0 && e.HasMovedOn
-		s.kept = s.kept || d.acks(e) == ir.No && !isOutOfMessages && result.IsReaction(e)
+		isOutOfMessages := e.How == outcome.Returns && d.root.Any(receivesMessage) && e.Marks == 0 && e.HasMovedOn
+		s.kept = s.kept || d.acks(e) == ir.No && e.Marks&givenBack == 0 && !isCertain && !isOutOfMessages && result.IsReaction(e)
 	}
 	return s
 }
@@ -126,11 +199,14 @@ func (d delivery) acks(e outcome.Ending) ir.Outcome {
 	switch {
 	case e.Marks&forgotten != 0:
 		return ir.Yes
-	case e.Marks&(mayBeForgotten|givenBack) != 0:
+	case e.Marks&mayBeForgotten != 0:
 		return ir.Unknown
 	case e.How != outcome.Returns, e.Marks&refused != 0, e.Err == ir.Yes:
 		return ir.No
-	case d.returnAcks(f):
+	case d.returnAcks(f), acksOnReceipt(d.handler):
+	case d.handler.PartialBatch && e.Answer == ir.Yes:
+		return ir.No
+	case d.handler.PartialBatch && e.Answer == ir.No: // it lists no failure
 	case d.p.Summary.Reach(f.Symbol).Has(ir.Receives) && d.handler.Ack != ir.AckReturn: // only its own calls do
 		return ir.No
 	case len(f.Results) > ir.Btoi(f.ErrResult >= 0): // another result may report the failure
@@ -146,10 +222,12 @@ func (d delivery) watch(e outcome.Event, marks outcome.Marks) (_ outcome.Marks, 
 	n := e.Node
 	switch {
 	case n.Delivery || e.Does(catalog.Receive):
-		return d.readsOn(marks), true
+		return d.readsOn(n, marks), true
 	case e.Does(catalog.Ack):
 		return d.ack(e, marks)
 	case e.ForOtherItem:
+	case slices.ContainsFunc(d.attempts, func(at paths.Frame) bool { return slices.Contains(e.Path(), at) }):
+		return marks | refused, true // that attempt is assessed on its own
 	case e.Does(catalog.Nack) && n.HasEffect(func(e *ir.Effect) bool { return e.Drops }):
 		return marks | givenBack, true
 	case e.Does(catalog.Nack), e.Does(catalog.Requeue):
@@ -157,6 +235,9 @@ func (d delivery) watch(e outcome.Event, marks outcome.Marks) (_ outcome.Marks, 
 	case n.Kind == ir.NodeReturn:
 		return returned(n, marks), false
 	case n.Response != ir.NoResponse && classify.CanRespond(d.root):
+		if slices.ContainsFunc(d.path, followsSuccessStatus) {
+			return marks | forgotten, true
+		}
 		return marks | response(e), true
 	case n.IsCall() && summary.CallReaches(d.p.Summary, n, ir.Receives) && n.Entry == nil: // it was not evaluated
 		return marks | mayBeForgotten, true
@@ -169,11 +250,12 @@ func (d delivery) watch(e outcome.Event, marks outcome.Marks) (_ outcome.Marks, 
 }
 
 // readsOn returns the marks after the next message is taken. A cumulative ack of that one covers this one.
-func (d delivery) readsOn(marks outcome.Marks) outcome.Marks {
+func (d delivery) readsOn(n *ir.Node, marks outcome.Marks) outcome.Marks {
 	switch h := d.handler; {
-	case !isCumulative(h, h.Broker), marks&refused != 0:
+	case acksOnReceipt(h):
+	case !isCumulative(h, cmp.Or(h.Broker, brokerOf(n))), marks&refused != 0:
 		return marks
-	case marks&listed != 0: // the message may be kept for later
+	case marks&listed != 0, slices.ContainsFunc(d.root.Blocks, func(b ir.Block) bool { return b.Appends }): // the message may be kept for later
 		return marks | mayBeForgotten
 	}
 	return marks | forgotten
@@ -191,7 +273,7 @@ func (d delivery) ack(e outcome.Event, marks outcome.Marks) (_ outcome.Marks, st
 		return marks, false
 	case e.Node.AcksPrefix() && !e.ForOtherItem: // it covers only the messages before this one
 		return marks, false
-	case e.ForOtherItem && !isCumulative(d.handler, d.handler.Broker):
+	case e.ForOtherItem && !isCumulative(d.handler, brokerOf(e.Node)):
 		return marks, false
 	case e.ForOtherItem && marks&listed != 0, e.Told: // the code may have picked what it acknowledges
 		return marks | mayBeForgotten, true
@@ -234,7 +316,12 @@ func response(e outcome.Event) outcome.Marks {
 func (d delivery) answer(e outcome.Event) outcome.Marks {
 	switch n := e.Node; {
 	case e.Does(catalog.Publish) && !n.HasEffect(func(e *ir.Effect) bool { return e.Transient }), e.Does(catalog.OutboxWrite):
-		return copied
+		if (e.ForOwnItem() || d.passesMessage(e.Func, n)) && e.IsNew() {
+			return copied
+		}
+		return repaired
+	case e.Told && n.Entry != nil && n.Entry.Broker != "": // a reply that reports the failure
+		return repaired
 	case n.Kind == ir.NodeSend, n.Kind == ir.NodeGo, n.Kind == ir.NodeBuffer:
 		return repaired
 	case !n.IsCall():
@@ -243,8 +330,24 @@ func (d delivery) answer(e outcome.Event) outcome.Marks {
 		return listed
 	case d.doesWork(e.Call), e.Does(catalog.Write) && n.HasEffect(addsRow), n.CallsFuncValue():
 		return repaired
-	case catalog.ConsumerResets.Has(n.Text) && isCumulative(d.handler, d.handler.Broker) && n.Kind == ir.NodeCall:
+	case catalog.ConsumerResets.Has(n.Text) && isCumulative(d.handler, d.handler.Broker) && n.Kind == ir.NodeCall && !e.Told:
 		return repaired
 	}
 	return 0
+}
+
+// followsSuccessStatus reports whether the function of a call has already sent a status of 2xx,
+// which a later one cannot change.
+func followsSuccessStatus(at paths.Frame) bool {
+	return at.Func.Any(func(n *ir.Node) bool {
+		return n.Iface == "net/http.ResponseWriter" && classify.IsSuccess(n.Response) && alwaysBefore(cfg.GraphOf(at.Func), n, at.Node)
+	})
+}
+
+// brokerOf returns the broker of a receive or an acknowledgement, or "".
+func brokerOf(n *ir.Node) string {
+	if n.Entry != nil {
+		return n.Entry.Broker
+	}
+	return n.Broker()
 }

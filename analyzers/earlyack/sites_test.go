@@ -1,9 +1,11 @@
 package earlyack
 
 import (
+	"slices"
 	"strings"
 	"testing"
 
+	"github.com/deliverylint/deliverylint/internal/base/verdict"
 	"github.com/deliverylint/deliverylint/internal/check"
 	"github.com/deliverylint/deliverylint/internal/check/enginetest"
 )
@@ -15,9 +17,6 @@ func TestSiteCases(t *testing.T) {
 		saveAndAck = `if save(id) != nil { m.Nack(false, true); continue }; m.Ack(false)`
 		listen     = `func Listen(func(id string) error); func Setup() { Listen(save) } ---  p.Listen: `
 	)
-	subscribe := func(body string) string {
-		return `func Setup() { Subscribe(func(id string) error { ` + body + ` }) }` + "\n"
-	}
 	answered := func(t *testing.T, src string) (names []string) {
 		src, more, _ := strings.Cut(src, "---")
 		pass := check.NewPass(Name, enginetest.BuildWith(t, settings+more, declarations+src).Result)
@@ -30,8 +29,7 @@ func TestSiteCases(t *testing.T) {
 		return names
 	}
 	for name, src := range map[string]string{
-		"declaredLoss":    consume(`m.Ack(false); if save(id) != nil { return }`) + `---topics: {<<in~other>>: {delivery: best-effort, reason: r}}`,
-		"droppedByCaller": subscribe(`<<defer~return>> func() error { return ship(id) }()<<; return nil~>>`),
+		"declaredLoss": consume(`m.Ack(false); if save(id) != nil { return }`) + `---topics: {<<in~other>>: {delivery: best-effort, reason: r}}`,
 
 		"untracedHandoff":  strings.Replace(consume(`<<out <- m.Body~println(m.Body)>>; `+saveAndAck), "ctx context.Context", "out chan []byte", 1),
 		"unresolvedOption": strings.Replace(consume(saveAndAck), `"", false`, `"", <<opts.Fast~false>>`, 1),
@@ -41,11 +39,6 @@ func TestSiteCases(t *testing.T) {
 		"doubt": subscribe(`jobs <- id; return <-results`) + `var jobs, results = make(chan string), make(chan error)
 			func Work() { for id := range jobs { <<results <- save(id)~println(id); results <- nil>> } }`,
 
-		"failureInEarlierLoop": `func Flush(batch []amqp.Delivery) {
-			again := map[int]bool{}
-			for i, m := range batch { if err := save(m.MessageId); err != nil { again[i] = false<<~; return>> } }
-			for i, m := range batch { if again[i] { m.Nack(false, true) } else { m.Ack(false) } } }`,
-		"hiddenError":   subscribe(`if err := ship(id); err != nil { return err }; <<report(save(id)); return nil~return save(id)>>`) + `func report(...any)`,
 		"telemetryFunc": subscribe(`if err := save(id); err != nil { return err }; <<PublishMetrics~announce>>(id); return nil`) + `func <<PublishMetrics~announce>>(id string) { ship(id) }`,
 		"skippedEffect": consume(saveAndAck + `; if _, err := db.Exec("INSERT INTO <<audit_log~parcels>> (id) VALUES ($1)", id); err != nil { return }`),
 		"unknownWrite":  subscribe(`if err := save(id); err != nil { return err }; if <<forward~load>>(id) != nil { println() }; return nil`) + `var forward func(string) error`,
@@ -57,4 +50,29 @@ func TestSiteCases(t *testing.T) {
 	} {
 		enginetest.NearMiss(t, "earlyack."+name, src, answered)
 	}
+}
+
+// The first program of each pair acknowledges after a failure, and the second is safe.
+func TestUnprovenAcks(t *testing.T) {
+	for name, src := range map[string]string{
+		"droppedByCaller": subscribe(`<<defer~return>> func() error { return ship(id) }()<<; return nil~>>`),
+		"failureInEarlierLoop": `func Flush(batch []amqp.Delivery) {
+			again := map[int]bool{}
+			for i, m := range batch { if err := save(m.MessageId); err != nil { again[i] = false<<~; return>> } }
+			for i, m := range batch { if again[i] { m.Nack(false, true) } else { m.Ack(false) } } }`,
+		"hiddenError": subscribe(`if err := ship(id); err != nil { return err }; <<report(save(id)); return nil~return save(id)>>`) + `func report(...any)`,
+	} {
+		enginetest.NearMiss(t, name, src, func(t *testing.T, src string) []string {
+			pass := check.NewPass(Name, enginetest.BuildWith(t, settings, declarations+src).Result)
+			Run(pass)
+			if slices.ContainsFunc(pass.Results(), func(r verdict.Result) bool { return r.Verdict != verdict.Safe }) {
+				return []string{name}
+			}
+			return nil
+		})
+	}
+}
+
+func subscribe(body string) string {
+	return `func Setup() { Subscribe(func(id string) error { ` + body + ` }) }` + "\n"
 }

@@ -67,10 +67,13 @@ func (c *subjectSearch) visitCall(at paths.Frame, callers []paths.Frame) {
 		c.found = append(c.found, paths.Witness{Path: path})
 	}
 	for _, g := range callees {
-		_, receives := c.p.Handlers.Root(g.Symbol)
+		_, isRoot := c.p.Handlers.Root(g.Symbol)
 		switch {
 		case c.p.Summary.Reach(g.Symbol)&(durableKinds|ir.Reads|ir.Transacts|ir.CallsParam|ir.AccessesDurableKeys) == 0:
-		case receives, guard.IsTelemetryFunc(g), !paths.SameService(at.Func.Package, g.Package):
+		case isRoot && g.Any(receivesMessage): // it has messages of its own
+		case isRoot && n.Static == "" && n.ErrResult: // it is assessed on its own, up to its result
+			c.found = append(c.found, paths.Witness{Path: path})
+		case guard.IsTelemetryFunc(g), !paths.SameService(at.Func.Package, g.Package):
 		case guard.IsInboxDo(g): // it discards only the errors of a duplicate
 		default:
 			c.visit(g, path)
@@ -89,7 +92,7 @@ func (c *checker) effectThatMayFail(at paths.Frame) *ir.Effect {
 	effects := c.p.Recovery.EffectsOf(at)
 	for i := range effects {
 		switch e := &effects[i]; {
-		case e.Kind == catalog.Begin && !n.ErrIgnored && n.ErrResult: // an untested begin ends in a panic
+		case e.Kind == catalog.Begin && !n.ErrIgnored: // an untested begin ends in a panic
 			return e
 		case e.Kind == catalog.Commit, e.Kind == catalog.Read:
 			return e

@@ -69,9 +69,9 @@ func handle(ctx context.Context, id string) error { `
 		`tx, err := db.Begin(); if err != nil { return err }; defer tx.Commit(); ` + remove:                                                                verdict.Unsafe,
 		`tx, err := db.Begin(); if err != nil { return nil }; defer tx.Rollback(); ` + remove + `; return tx.Commit()`:                                     verdict.Unsafe,
 		`tx, err := db.Begin(); if err != nil { return err }; defer tx.Rollback(); ` + remove + `; return tx.Commit()`:                                     verdict.Safe,
-		`var err error; for i := range id { err = save(id[i:]) }; return err`:                                                                              verdict.Unknown,
+		`var err error; for i := range id { err = save(id[i:]) }; return err`:                                                                              verdict.Unsafe,
 		`var err error; for range 3 { if err = save(id); err == nil { break } }; return err`:                                                               verdict.Safe,
-		`tx, err := db.Begin(); if err != nil { return err }; if _, err := tx.Exec("DELETE FROM carts"); err != nil { tx.Rollback() }; return tx.Commit()`: verdict.Unknown,
+		`tx, err := db.Begin(); if err != nil { return err }; if _, err := tx.Exec("DELETE FROM carts"); err != nil { tx.Rollback() }; return tx.Commit()`: verdict.Safe,
 
 		`outer(id); _, err := db.Exec("INSERT INTO processed (id) VALUES ($1)", id); return err`: verdict.Unsafe,
 
@@ -79,7 +79,7 @@ func handle(ctx context.Context, id string) error { `
 		`defer func() { panic(recover()) }(); return save(id)`:   verdict.Safe,
 
 		`println(save(id))`:                                          verdict.Unsafe,
-		`if !try(id) { println(id) }`:                                verdict.Unknown,
+		`if !try(id) { println(id) }`:                                verdict.Unsafe,
 		`if !try(id) { return sql.ErrNoRows }`:                       verdict.Safe,
 		`background(func() { inner(id) })`:                           verdict.Unsafe,
 		`background(func() { println(id) })`:                         verdict.Safe,
@@ -173,19 +173,18 @@ func Consume() {
 func handle(id string) error { `
 	for _, test := range []struct {
 		work, failed string
-		ignored      int // the findings without a test of the value
 	}{
-		{`v := problem(id)`, `v != nil`, 1},
-		{`v, err := respond(id); if err != nil { return err }`, `!v.ok`, 1},
-		{`v := "ok"; if save(id) != nil { v = "failed" }`, `v != "ok"`, 1},
-		{`v := ""; if err := save(id); err != nil { v = err.Error() }`, `v != ""`, 1},
-		{`var v tally; if save(id) != nil { v.n++ }`, `v.n > 0`, 1},
-		{`v := 0; for i := range id { if save(id[i:]) != nil { continue }; v++ }`, `v != len(id)`, 1},
-		{`v := all(id)`, `len(v) > 0`, 0},
-		{`var v tally; if err := save(id); err != nil { v.add(err) }`, `v.n > 0`, 0},
-		{`v := make(chan error, 1); if err := save(id); err != nil { v <- err }`, `len(v) > 0`, 0},
+		{`v := problem(id)`, `v != nil`},
+		{`v, err := respond(id); if err != nil { return err }`, `!v.ok`},
+		{`v := "ok"; if save(id) != nil { v = "failed" }`, `v != "ok"`},
+		{`v := ""; if err := save(id); err != nil { v = err.Error() }`, `v != ""`},
+		{`var v tally; if save(id) != nil { v.n++ }`, `v.n > 0`},
+		{`v := 0; for i := range id { if save(id[i:]) != nil { continue }; v++ }`, `v != len(id)`},
+		{`v := all(id)`, `len(v) > 0`},
+		{`var v tally; if err := save(id); err != nil { v.add(err) }`, `v.n > 0`},
+		{`v := make(chan error, 1); if err := save(id); err != nil { v <- err }`, `len(v) > 0`},
 	} {
-		for use, want := range map[string]int{"if " + test.failed + " { return sql.ErrNoRows }": 0, "_ = v": test.ignored} {
+		for use, want := range map[string]int{"if " + test.failed + " { return sql.ErrNoRows }": 0, "_ = v": 1} {
 			pass := check.NewPass(earlyack.Name, enginetest.Build(t, program+test.work+"; "+use+"; return nil }").Result)
 			earlyack.Run(pass)
 			if len(pass.Findings()) != want {

@@ -31,7 +31,7 @@ func recovered(s candidate) verdict.Reason {
 	if swept.IsSafe() {
 		return swept
 	}
-	return cmp.Or(verdict.FirstCase(s, redelivered, deadLettered), swept, polled, verdict.FirstCase(s, pendingRow))
+	return cmp.Or(verdict.FirstCase(s, redelivered, deadLettered), swept, polled, verdict.FirstCase(s, pendingRow, leasedRow))
 }
 
 // pendingRow applies if a poller does the work for a row that it marks only after the publish:
@@ -44,6 +44,18 @@ func pendingRow(s candidate) verdict.Reason {
 		return verdict.Reason{}
 	}
 	return s.prog.Recovery.Repeating(s.Site().Path)
+}
+
+// leasedRow applies if the write only leases a row, and an outbox row is stored with the work:
+//
+//	id := lease(); tx := begin(); finish(tx, id); enqueue(tx, id); tx.Commit()
+//
+// After a crash the lease runs out, and the next worker is likely to repeat the work.
+func leasedRow(s candidate) verdict.Reason {
+	if s.Category != outsideTx {
+		return verdict.Reason{}
+	}
+	return s.prog.Recovery.Leasing(s.Other().Path[0])
 }
 
 // declaredPoller applies if a comment on the function says that the table is polled:

@@ -222,6 +222,9 @@ func (e *Effect) IsUnreadQuery() bool {
 	return e.Kind == catalog.Read && e.Statement != nil && e.Statement.Verb == sqltext.VerbUnknown
 }
 
+// OnlyCounts reports whether e is a query that returns nothing but a number of rows.
+func (e *Effect) OnlyCounts() bool { return e.Statement != nil && e.Statement.Counts }
+
 // IsAuxiliary reports whether e has an Auxiliary label.
 func (e *Effect) IsAuxiliary() bool { return e.Auxiliary.Kind != 0 }
 

@@ -124,6 +124,7 @@ const (
 	GuardHelpers
 	CallChainContext
 	PublishPaths
+	RetriedCallers
 
 	// The evaluator of outcomes. Beyond these, its answer is less precise or unknown.
 	OutcomeSteps
@@ -244,11 +245,12 @@ var table = [count]struct {
 	GuardHelpers:     {"guard-helpers", 3, NarrowsSearch, "nested helpers that are searched for a test"},
 	CallChainContext: {"call-chain-context", 4, NarrowsSearch, "calls nearest a write that distinguish its call chains"},
 	PublishPaths:     {"publish-paths", 1000, NarrowsSearch, "call paths through the wrappers of one publish"},
+	RetriedCallers:   {"retried-callers", 16, NarrowsSearch, "callers of a publish that are examined for a retry"},
 
-	OutcomeSteps:       {"outcome-steps", 60000, NarrowsSearch, "instructions evaluated for one outcome of a call"},
+	OutcomeSteps:       {"outcome-steps", 30000, NarrowsSearch, "instructions evaluated for one outcome of a call"},
 	OutcomeHelperSteps: {"outcome-helper-steps", 600, NarrowsSearch, "of those, in one helper that does not lead to the call"},
 	OutcomeDepth:       {"outcome-depth", 40, NarrowsSearch, "nested calls in that evaluation"},
-	OutcomeStates:      {"outcome-states", 8, NarrowsSearch, "paths that it keeps apart at one block"},
+	OutcomeStates:      {"outcome-states", 5, NarrowsSearch, "paths that it keeps apart at one block"},
 	OutcomeTurns:       {"outcome-turns", 12, NarrowsSearch, "iterations of a loop, or elements of a list, that it follows one by one"},
 	OutcomeCallees:     {"outcome-callees", 4, NarrowsSearch, "functions that it enters for one dynamic call"},
 	OutcomeValues:      {"outcome-values", 96, NarrowsSearch, "values that it examines in one argument"},

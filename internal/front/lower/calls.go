@@ -31,6 +31,9 @@ func (b *funcBuilder) call(i ssa.CallInstruction) *ir.Node {
 	setResultKinds(n, c)
 	n.ErrIgnored, n.ResultsIgnored = n.ErrResult && ignoresError(i) && !b.readsErrorFromRows(i.Value()), ignoresResults(i)
 	n.ErrEscapes = n.ErrResult && errorEscapes(i.Value())
+	if catalog.TaskSchedulers.Has(n.Static) {
+		n.Edit().NewJob = b.newJobKind(nil, c)
+	}
 	n.Response = response(c)
 	n.Edit().FailureBody = n.Response == ir.ResponseOK && slices.ContainsFunc(c.Args, isFailureBody)
 	n.Passes = b.passedParts(c.Args...)

@@ -50,11 +50,14 @@ type jobReader struct {
 
 // newJobKind computes Details.NewJob.
 func (ix *funcIndex) newJobKind(e *catalog.Entry, c *ssa.CallCommon) string {
-	if !e.AddsJob() {
+	isScheduled := ssax.CalledFunc(c) != nil && catalog.TaskSchedulers.Has(ssax.CalledFunc(c).FullName())
+	if !isScheduled && (e == nil || !e.AddsJob()) {
 		return ""
 	}
 	r := &jobReader{funcIndex: ix, seen: map[defs.Value]bool{}}
 	switch _, args := ssax.ReceiverAndArgs(c); {
+	case isScheduled:
+		r.operand(defs.InAnyCall(args[1]))
 	case argAt(c, e.Topic) != nil:
 		r.name(defs.InAnyCall(argAt(c, e.Topic)))
 	case argAt(c, e.Payload) != nil:

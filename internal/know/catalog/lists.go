@@ -129,7 +129,8 @@ const (
 	ServerErrors     List = "server-errors"      // are the types, and the methods of interfaces, of any error that a client returns
 	ErrorPackages    List = "error-packages"     // are the functions of package errors and its replacements
 	ErrorGroups      List = "error-groups"       // wait for goroutines, and return any error of theirs
-	RowScanners      List = "row-scanners"       // fail if there is no row
+	SingleRowReaders List = "single-row-readers" // fail if there is no row
+	ResultHolders    List = "result-holders"     // return the place in which the next statement leaves its row count
 	UnrelatedAnswers List = "unrelated-answers"  // are the bools and numbers of a result that do not tell its outcome
 	DeliveryReports  List = "delivery-reports"   // are the types in which a channel tells that a publish was refused
 	SuccessReports   List = "success-reports"    // are those that it yields only for an accepted one

@@ -145,9 +145,10 @@ error-packages: [errors...., github.com/pkg/errors...., github.com/cockroachdb/e
   emperror.dev/errors...., golang.org/x/xerrors....]
 error-groups: ["(*sync.WaitGroup).Wait", "(*golang.org/x/sync/errgroup.Group).Wait", "...sourcegraph/conc/pool.ErrorPool).Wait",
   "...sourcegraph/conc/pool.ContextPool).Wait", "...sourcegraph/conc.WaitGroup).Wait"]
-row-scanners: ["...Row).Scan", "...Row).StructScan", "...Row).MapScan", "...canner).Scan", "....CollectOneRow", "....CollectExactlyOneRow",
+single-row-readers: ["...Row).Scan", "...Row).StructScan", "...Row).MapScan", "...canner).Scan", "....CollectOneRow", "....CollectExactlyOneRow",
   "...sqlx.DB).Get", "...sqlx.Tx).Get", "...Stmt).Get", "...sqlx.Get", "....GetContext", "...scan.Get", "...scan.ScanOne",
   "...SingleResult).Err", "...SingleResult).Decode", "...gocql.Query).Scan", "...Builder).Scan", "...Builder).ScanContext"]
+result-holders: [gorm.io/gorm.WithResult]
 unrelated-answers: [WaitTimeout, Acknowledged, DeliveryTag, Insert, Update, Delete]
 delivery-reports: ["...amqp.Confirmation", "...amqp091-go.Confirmation", "...kafka.Event", "...kafka.Message", "...sarama.ProducerError"]
 success-reports: ["....PubAck", "...sarama.ProducerMessage"]
@@ -155,7 +156,7 @@ callback-runners: ["(*sync.Once).Do", "...singleflight.Group).Do", "github.com/c
   "github.com/sethvargo/go-retry....", "(*github.com/sony/gobreaker...", "k8s.io/client-go/util/retry....", "...retrier.Retrier).Run...",
   "...pgxpool.Pool).AcquireFunc", "...mongo.WithSession", "...mongo.Client).UseSession...", "...gorm.DB).Connection"]
 pure-funcs: [strings...., bytes...., time...., "(time....", errors...., math...., encoding/json.Marshal..., slices.Contains..., slices.Index..., "...pq.Array"]
-consumer-resets: ["....Close", "....Seek...", "....SetOffset...", "....ResetOffset", "....Pause...", "....Assign"]
+consumer-resets: ["....Close", "....Seek...", "....SetOffset...", "....Pause...", "....Assign"]
 cron-funcs:
   - (*github.com/robfig/cron.Cron).AddFunc
   - (*github.com/robfig/cron/v3.Cron).AddFunc

@@ -4,6 +4,12 @@ import "strings"
 
 // This file holds the rules about general Go naming conventions.
 
+// LogLevel recognizes the methods of a logger that return.
+var LogLevel = define("log-level", Rule{
+	match:    patterns{prefix("Trace Debug Info Warn Error Print")},
+	examples: "Warnf", counterexamples: "Fatalf",
+})
+
 // ErrorMaker recognizes, by its qualified name, a library function that returns a new error.
 var ErrorMaker = define("error-maker", Rule{
 	match:    patterns{substring("Err errors.")},

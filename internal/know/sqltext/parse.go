@@ -135,6 +135,7 @@ func (r *reader) verb(i int) {
 		var items []span
 		items, r.st.Selected = r.items(i)
 		r.st.Operands = r.operands(items)
+		r.st.Counts = len(items) == 1 && r.at(i+1).up == "COUNT" && r.at(i+2).up == "("
 		for list, at := r.selectList(i), i; at < list.hi; at++ {
 			r.st.Sums = r.st.Sums || r.at(at).up == "SUM" && r.at(at+1).up == "("
 		}

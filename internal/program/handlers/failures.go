@@ -22,7 +22,7 @@ func (p *Set) acksOnFailure(f *ir.Func) (always bool) {
 			continue
 		}
 		isUnacked := func(e outcome.Ending) bool { return e.How != outcome.Stops || !e.At.Does(catalog.Ack) }
-		if unacked, _ := p.afterFailure(f, n, nil).Ends(isUnacked); unacked != outcome.Never {
+		if unacked, _ := p.afterFailure(nil, ir.Call{Func: f, Node: n}).Ends(isUnacked); unacked != outcome.Never {
 			return false
 		}
 		always = true
@@ -30,14 +30,23 @@ func (p *Set) acksOnFailure(f *ir.Func) (always bool) {
 	return always
 }
 
-// afterFailure follows a failure of the call n to the acknowledgement of its message, or to the
+// KeepsMessage reports whether the handler that starts path never acknowledges its message if the last call fails.
+func (p *Set) KeepsMessage(path []ir.Call) bool {
+	h, after := p.roots[path[0].Func.Symbol], p.afterFailure(nil, path...)
+	acks, _ := after.Ends(func(e outcome.Ending) bool {
+		return e.How == outcome.Stops && (e.At.Does(catalog.Ack) || h.Ack == ir.AckOffset)
+	})
+	return acks == outcome.Never && (h.Ack != ir.AckReturn || after.Succeeds() == outcome.Never)
+}
+
+// afterFailure follows a failure of the last call of path to the acknowledgement of its message, or to the
 // next delivery, which the node next may take.
-func (p *Set) afterFailure(f *ir.Func, n, next *ir.Node) *outcome.Result {
+func (p *Set) afterFailure(next *ir.Node, path ...ir.Call) *outcome.Result {
 	watch := func(e outcome.Event, _ outcome.Marks) (outcome.Marks, bool) {
 		coversMessage := !e.ForOtherItem && e.Node.Mode().Covers != catalog.CoversMarked && !e.Node.AcksPrefix()
 		return 0, e.Node == next || e.Node.Delivery || e.Does(catalog.Receive) || e.Does(catalog.Ack) && coversMessage
 	}
-	return p.outcomes.Ask(outcome.Question{Path: []ir.Call{{Func: f, Node: n}}, Outcome: outcome.Fails, Watch: watch})
+	return p.outcomes.Ask(outcome.Question{Path: path, Outcome: outcome.Fails, Watch: watch})
 }
 
 // mayNack reports whether f or its callees reject or requeue a delivery.
@@ -75,10 +84,9 @@ func (p *Set) loopFailureBehavior(f *ir.Func, from *ir.Node) (on, stops bool) {
 		case n.Kind != ir.NodeCall, !n.ErrResult: // its failure cannot be seen, unless a bool tells of it
 			on = on || !n.BoolResult
 		default:
-			after := p.afterFailure(f, n, from)
-			stops = stops || after.IsComplete() && len(after.Endings()) == 0 // it is retried until it succeeds
+			after := p.afterFailure(from, ir.Call{Func: f, Node: n})
 			for _, e := range after.Endings() {
-				goesOn := e.How == outcome.Stops || e.HasMovedOn
+				goesOn := e.How == outcome.Stops || e.How == outcome.Returns && e.HasMovedOn && e.Err != ir.Yes
 				on, stops = on || goesOn, stops || !goesOn && after.IsReaction(e)
 			}
 		}

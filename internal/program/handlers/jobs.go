@@ -89,7 +89,7 @@ func (q *jobQueue) addStatement(f *ir.Func, e *ir.Effect) {
 	case (isRead || e.Op == catalog.Update && e.Statement != nil && e.Statement.Returning) && selectsDueRows(e):
 		q.polls = append(q.polls, f)
 	}
-	if e.Kind == catalog.Read && !slices.Contains(q.readers, f) {
+	if e.Kind == catalog.Read && !e.OnlyCounts() && !slices.Contains(q.readers, f) {
 		q.readers = append(q.readers, f)
 	}
 	if e.Kind == catalog.Write && e.Op != catalog.Insert {

@@ -252,6 +252,9 @@ func (c *call) place(fn *function, sought int) placement {
 
 // passedOnPath returns a function value among the operands of c that continues the path, or nil.
 func (c *call) passedOnPath() (found *value) {
+	if c.level >= c.run.lastIndirect {
+		return nil
+	}
 	visit := func(v *value) {
 		if v.kind == closure && v != c.callee && c.levelOf(c.run.prog.Funcs[v.name], c.level+1) >= 0 {
 			found = v
@@ -289,7 +292,7 @@ func (c *call) callees(sought int) (callees []*function) {
 	}
 	for _, symbol := range symbols {
 		f := c.run.prog.Funcs[symbol]
-		if f == nil || f.Code.Packed == "" || !c.state.struck && sought == 0 && !c.mayPrepare(f) {
+		if f == nil || f.Code.Packed == "" || sought == 0 && !c.isWorthEntering(f) {
 			return nil
 		}
 		callees = append(callees, c.run.function(f))
@@ -297,16 +300,32 @@ func (c *call) callees(sought int) (callees []*function) {
 	return callees
 }
 
+// isWorthEntering reports whether the code of f, which is not on the path, may matter to the question.
+func (c *call) isWorthEntering(f *ir.Func) bool {
+	s, reach := c.state, c.run.effects.Reach(f.Symbol)
+	switch {
+	case reach == 0 && len(f.Results) == 0 && heuristic.LogLevel.Matches(c.method()) && c.run.isPure(c.in.Name):
+		return false
+	case !s.struck:
+		return c.mayPrepare(f)
+	case s.stopped, s.isAtOtherItem(): // only its effect on variables and on a cumulative ack counts
+		return reach&work == 0 || reach.Has(ir.Receives) || f.Parent != "" || c.passedOnPath() != nil
+	}
+	return true
+}
+
+const work = ir.Reads | ir.Writes | ir.Publishes | ir.CallsExternal
+
 // mayPrepare reports whether a call of f before the subject may set up what later carries the
 // outcome, as a constructor or a goroutine does. Other work is not worth evaluating.
 func (c *call) mayPrepare(f *ir.Func) bool {
 	switch {
 	case f.Parent != "", c.passedOnPath() != nil:
 		return true
-	case c.run.effects.Reach(f.Symbol)&(ir.Reads|ir.Writes|ir.Publishes|ir.CallsExternal) != 0:
+	case c.run.effects.Reach(f.Symbol)&work != 0:
 		return false
 	}
-	return len(f.Blocks) <= limit.OutcomeTurns.Max() && (f.ErrResult < 0 || len(f.Blocks) == 1)
+	return len(f.Blocks) <= limit.OutcomeTurns.Max() && (f.ErrResult < 0 || len(f.Blocks) == 1) && c.in.Class() != code.String
 }
 
 // inputsOf returns the parameters and captured variables with which c enters fn.
@@ -387,13 +406,17 @@ func (a *activation) enter(t *target, isCallback bool) (out []*state, ok bool) {
 	}
 	if deadline := r.deadline; !t.isOnPath && !t.leadsOn {
 		budget := limit.OutcomeHelperSteps.Max()
-		if !first.state.struck {
+		if !first.state.struck || first.state.isAtOtherItem() || first.state.stopped {
 			budget /= 4
 		} else if r.effects.Reach(t.fn.Symbol).Has(ir.Receives) {
 			budget *= 8 // it may settle the message, which is usually the question
+		} else if !r.isBaseline() && r.effects.Reach(t.fn.Symbol)&work == ir.Publishes {
+			budget *= 4 // it may send a dead letter
+		} else if r.steps > limit.OutcomeSteps.Max()/8 { // save the rest for the path itself
+			budget /= 8
 		}
-		// Leave half of what remains to the caller, which can go on without this function.
-		r.deadline = r.steps + min(budget*len(states), (deadline-r.steps)/2)
+		// Leave some of what remains to the caller, which can go on without this function.
+		r.deadline = r.steps + min(budget*min(len(states), 2), (deadline-r.steps)*3/4)
 		defer func() { r.deadline = deadline }()
 	}
 	if out = callee.execute(states); r.isExhausted() {

@@ -39,9 +39,9 @@ func unreadError(origin hash, wrapped ...*value) *value {
 
 func (v *value) isError() bool { return v.kind == sentinel || v.kind == wrapper || v.kind == fault }
 
-// asClass returns v as a value of the given class. A flag of an error, unlike its code, may be unset.
+// asClass returns the detail v as a value of the given class. A flag of an error, unlike its code, may be unset.
 func (v *value) asClass(class code.Class) *value {
-	if v.kind == detail && (class == code.Bool || class == code.Error) {
+	if class == code.Bool || class == code.Error {
 		return derive(0, v)
 	}
 	return v
@@ -111,7 +111,8 @@ func (v *value) hasDetail(c *value, test func(message, s string) bool) truth {
 // errorFunc returns the result of a function that makes or examines errors, or nil if c calls another.
 func (c *call) errorFunc() *value {
 	name, err := c.in.Name, c.receiver()
-	if c.run.prog.Funcs[c.node.Static] != nil {
+	isRelevant := c.in.Class() == code.Error || c.argument(code.Error) != nil || err.kind == detail || name == "fmt.Sprintf"
+	if !isRelevant || c.run.prog.Funcs[c.node.Static] != nil {
 		return nil
 	}
 	if catalog.ErrorPackages.Has(name) {

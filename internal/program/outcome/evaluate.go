@@ -52,7 +52,10 @@ func (a *activation) evaluate(at int, s *state) *value {
 		if x.kind == reply {
 			return x.answer(in.Name, in.Class())
 		}
-		return x.part(numberOf(in.N)).asClass(in.Class())
+		if x.kind == detail {
+			return x.asClass(in.Class())
+		}
+		return x.part(numberOf(in.N))
 	case code.FieldAddr:
 		if x.kind == reply {
 			return newValue(value{kind: reply, tags: told, lo: x.lo, name: in.Name})
@@ -73,7 +76,10 @@ func (a *activation) evaluate(at int, s *state) *value {
 		if x.kind == reply {
 			return x.answer(x.name, in.Class())
 		}
-		return s.load(x).asClass(in.Class())
+		if x.kind == detail {
+			return x.asClass(in.Class())
+		}
+		return s.load(x)
 	case code.Not:
 		return binary(token.EQL, x, zero)
 	case code.Binary:

@@ -4,6 +4,7 @@ import (
 	"go/token"
 	"slices"
 
+	"github.com/deliverylint/deliverylint/internal/base/limit"
 	"github.com/deliverylint/deliverylint/internal/ir"
 	"github.com/deliverylint/deliverylint/internal/ir/cfg"
 	"github.com/deliverylint/deliverylint/internal/ir/code"
@@ -45,7 +46,13 @@ func (a *activation) execute(states []*state) []*state {
 		slices.SortStableFunc(a.pending, func(x, y arrival) int { return x.rank - y.rank })
 		next := a.pending[0]
 		a.pending = a.pending[1:]
-		states := a.merge(next.states)
+		states := next.states
+		if preds := a.Blocks[next.block].Preds; len(preds) > 1 || len(preds) == 1 && a.leavesLoop(preds[0]) {
+			states = a.merge(states)
+		}
+		if next.repeats && a.hasStruck { // the other iterations have passed the subject by
+			states = onlyStruck(states)
+		}
 		if next.repeats {
 			states = a.widen(next.block, states)
 		}
@@ -77,6 +84,9 @@ func (a *activation) runBlock(index int, states []*state) {
 			states = a.unwind(a.call(at, states))
 			for _, s := range states {
 				s.frame.regs[at], s.result = s.result, nil
+			}
+			if len(states) > 2*limit.OutcomeStates.Max() {
+				states = a.merge(states)
 			}
 		case code.RunDefers:
 			states = a.unwind(a.runDefers(states))
@@ -162,6 +172,7 @@ func (a *activation) branch(index int, in *code.Instr, s *state) {
 	}
 	s.frame.counted &^= bit
 	endsLoop := bit != 0 || a.isLoopCondition(index)
+	s.frame.mayEnd = s.frame.mayEnd || endsLoop && cond.tags&told == 0 && s.struck
 	for side, s := range []*state{s.clone(), s} {
 		if !endsLoop || cond.tags&told != 0 { // every loop is assumed to end
 			s.choose(in, cond, side == 0)
@@ -268,6 +279,9 @@ func (a *activation) jump(s *state, from, to int) {
 		return
 	}
 	copy(s.frame.regs[b.start:], a.getAll(s, a.phiOperands(from, to)))
+	if !s.struck && !repeats && a.isOnPath && cfg.InLoop(a.Func, a.home, to) {
+		a.forgetEarlierMessages(s, to)
+	}
 	for at, v := range s.frame.regs {
 		if v != nil && b.live.Bit(at) == 0 {
 			s.frame.regs[at] = nil
@@ -283,9 +297,10 @@ func (a *activation) schedule(s *state, index int, repeats bool) {
 			return
 		}
 	}
-	rank := 2 * a.blocks[index].rank
-	if repeats {
-		rank = 2*a.blocks[index].last + 1
+	const gap = len(frame{}.turns) + 1
+	rank := gap * a.blocks[index].rank
+	if repeats { // of two loops that end in the same block, the inner one goes first
+		rank = gap*(a.blocks[index].last+1) - 1 - a.loopLevel(index)
 	}
 	a.pending = append(a.pending, arrival{index, rank, repeats, []*state{s}})
 }

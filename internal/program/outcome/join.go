@@ -4,8 +4,10 @@ import (
 	"cmp"
 	"math"
 	"slices"
+	"sync"
 
 	"github.com/deliverylint/deliverylint/internal/base/limit"
+	"github.com/deliverylint/deliverylint/internal/ir"
 	"github.com/deliverylint/deliverylint/internal/ir/code"
 )
 
@@ -30,28 +32,69 @@ func (a *activation) merge(states []*state) []*state {
 	slices.SortStableFunc(states, func(s, t *state) int { return len(t.choices) - len(s.choices) })
 	var out []*state
 	for _, s := range states {
-		var best *join
-		at, rivals := 0, 0
-		for i, t := range out {
-			if !a.mayJoin(s, t) {
-				continue
-			}
-			rivals++
-			if j := newJoin(t, s, false); best == nil || j.lost < best.lost {
-				best, at = j, i
-			}
-		}
-		room := limit.OutcomeStates.Max()
-		if !s.struck {
-			room = 2 // these differ only in how they get to the subject
-		}
-		if best == nil || best.lost > 0 && rivals < room {
-			out = append(out, s)
-		} else {
-			out[at] = best.out
-		}
+		out = a.add(out, s)
 	}
 	return out
+}
+
+// add joins s to one of the states if that loses nothing or there is no room, and otherwise appends it.
+func (a *activation) add(states []*state, s *state) []*state {
+	nearest, least, rivals := -1, math.MaxInt, 0
+	for i, t := range states {
+		if !a.mayJoin(s, t) {
+			continue
+		}
+		rivals++
+		d := distance(s, t)
+		if d == 0 {
+			if j := newJoin(t, s, false); j.lost == 0 {
+				states[i] = j.out
+				return states
+			}
+		}
+		if d < least {
+			nearest, least = i, d
+		}
+	}
+	room := limit.OutcomeStates.Max()
+	if !s.struck {
+		room = 2 // these differ only in how they get to the subject
+	}
+	if rivals < room {
+		return append(states, s)
+	}
+	states[nearest] = newJoin(states[nearest], s, false).out
+	return states
+}
+
+// distance estimates from the registers alone how much a join of s and t loses.
+func distance(s, t *state) (d int) {
+	var compare func(x, y *value)
+	compare = func(x, y *value) {
+		switch {
+		case x == nil || y == nil || x.id == y.id:
+		case x.kind == record && y.kind == record && len(x.elems) == len(y.elems):
+			for i := range x.elems {
+				compare(x.elems[i], y.elems[i])
+			}
+		case x.kind == record || y.kind == record:
+		case !s.struck:
+			d += ir.Btoi(x.kind != y.kind && (x.kind == pointer || y.kind == pointer))
+		case s.refined(x).isSet() != t.refined(y).isSet():
+			d += 4
+		case x.kind != symbol && y.kind != symbol && (x.kind != y.kind || x.kind <= pointer || x.name != y.name):
+			d++
+		}
+	}
+	compare(s.result, t.result)
+	for f, g := s.frame, t.frame; f != g; f, g = f.caller, g.caller {
+		for i, v := range f.regs {
+			if v != g.regs[i] {
+				compare(v, g.regs[i])
+			}
+		}
+	}
+	return d
 }
 
 // mayJoin reports whether s and t are in the same phase and have deferred the same calls.
@@ -80,27 +123,60 @@ type join struct {
 }
 
 func newJoin(s, t *state, widen bool) *join {
-	s.run.steps += 4
+	s.run.steps += 4 + (len(s.heap)+len(s.facts))/8
 	j := &join{s: s, t: t, out: new(*s), widen: widen}
 	j.out.frame = j.frames(s.frame, t.frame)
 	j.out.result, j.out.panic = j.values(1, s.result, t.result), j.values(2, s.panic, t.panic)
-	for _, slot := range s.heap.differences(t.heap) {
-		root, x, y := s.run.objects.names[slot], s.heap.get(slot), t.heap.get(slot)
-		if !s.run.allocated[root] {
-			x, y = cmp.Or(x, initial(root, 0)), cmp.Or(y, initial(root, 0))
+	live := sync.OnceValue(s.liveObjects)
+	j.out.heap = s.heap.combine(t.heap, func(slot int, x, y *value) *value {
+		switch root := s.run.objects.names[slot]; {
+		case !s.run.allocated[root]:
+			return j.values(root, cmp.Or(x, initial(root, 0)), cmp.Or(y, initial(root, 0)))
+		case x == nil || y == nil || x.id == y.id:
+			return cmp.Or(x, y)
+		case !live()[root]:
+			return y
+		default:
+			return j.values(root, x, y)
 		}
-		if v := j.values(root, x, y); v != s.heap.get(slot) {
-			j.out.heap = j.out.heap.with(slot, v)
-		}
-	}
-	for _, slot := range s.facts.differences(t.facts) {
-		x, y := s.facts.get(slot), t.facts.get(slot)
+	})
+	j.out.facts = s.facts.combine(t.facts, func(_ int, x, y *value) *value {
 		if x != nil && (y == nil || x.id != y.id || !sameBounds(x, y)) {
-			j.out.facts, j.grown = j.out.facts.with(slot, nil), true
+			j.grown = true
+			return nil
 		}
-	}
+		return x
+	})
 	j.out.choices = joinChoices(s.choices, t.choices)
 	return j
+}
+
+// liveObjects returns the objects that s can still refer to.
+func (s *state) liveObjects() map[hash]bool {
+	live := map[hash]bool{}
+	var mark func(values ...*value)
+	mark = func(values ...*value) {
+		for _, v := range values {
+			if v == nil || v.kind <= text || live[v.id] {
+				continue
+			}
+			s.run.steps++
+			live[v.id], live[v.root] = true, true
+			mark(s.heap.get(s.run.objects.slots[v.root]))
+			mark(v.elems...)
+			mark(v.keys...)
+		}
+	}
+	mark(s.result, s.panic)
+	for f := s.frame; f != nil; f = f.caller {
+		mark(f.regs...)
+	}
+	for slot, root := range s.run.objects.names {
+		if v := s.heap.get(slot); v != nil && v.kind > text && !s.run.allocated[root] {
+			mark(v)
+		}
+	}
+	return live
 }
 
 func sameBounds(x, y *value) bool { return x.lo == y.lo && x.hi == y.hi && x.nonzero == y.nonzero }
@@ -123,6 +199,9 @@ func (j *join) frames(f, g *frame) *frame {
 func (j *join) values(variable hash, x, y *value) *value {
 	if x == nil || y == nil || x.id == y.id && sameBounds(x, y) {
 		return cmp.Or(x, y)
+	}
+	if j.s.run.steps++; j.s.run.isExhausted() { // the result will not be used
+		return x
 	}
 	if x.id != y.id {
 		if x, y = j.s.refined(x), j.t.refined(y); x.id == y.id {
@@ -161,6 +240,9 @@ func (j *join) values(variable hash, x, y *value) *value {
 
 // parts joins x and y part by part. It returns nil if their forms differ.
 func (j *join) parts(variable hash, x, y *value) *value {
+	if j.widen && x.joined {
+		return nil
+	}
 	asRecord := func(v, other *value) *value {
 		if other.kind == record && (v == zero || v.id == other.rest.id) {
 			return &value{kind: record, rest: v}

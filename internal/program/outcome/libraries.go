@@ -162,6 +162,8 @@ func (c *call) skip() []*state {
 	}
 	rolledBack := c.receiver().id.named("rollback")
 	switch {
+	case !s.struck && catalog.ResultHolders.Has(c.in.Name):
+		s.learn(resultHolder, s.result)
 	case !s.struck:
 	case c.run.does(c.node, catalog.Rollback):
 		s.learn(rolledBack, one)

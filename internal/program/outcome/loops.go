@@ -7,6 +7,7 @@ import (
 	"github.com/deliverylint/deliverylint/internal/ir"
 	"github.com/deliverylint/deliverylint/internal/ir/cfg"
 	"github.com/deliverylint/deliverylint/internal/ir/code"
+	"github.com/deliverylint/deliverylint/internal/know/catalog"
 )
 
 // A loop around the subject either retries it, or goes through a batch of items such as rows or
@@ -50,14 +51,20 @@ func (a *activation) crossLoops(s *state, from, to int) bool {
 		}
 		return true
 	}
+	if a.isAroundSubject(s, to) && !s.isAtOtherItem() {
+		s.repeated, a.run.repeats[Branch{a.Func, to}] = true, true
+	}
 	switch this := (loop{a.site, to}); {
-	case !s.struck && a.hasStruck: // this iteration has passed the subject by
+	case s.stopped && (s.batch == this || a.receivesIn(to)): // the baseline has nothing more to learn
+		return false
+	case a.run.Watch == nil && a.isAroundSubject(s, to) && a.receivesIn(to): // the rest is about other messages
+		a.run.end(s, Ending{How: Returns})
 		return false
 	case s.batch == this && a.isPastBatch(s):
 		return false
 	case s.batch == this:
 		s.items = 2
-	case !s.isAtOtherItem() && f.route != 0 && cfg.InLoop(a.Func, a.blockAt(f.route), to) && a.run.isBatch(this):
+	case !s.isAtOtherItem() && a.isAroundSubject(s, to) && (a.receivesIn(to) || a.isBatch(s, this)):
 		s.batch, s.items = this, 1
 	}
 	last := uint8(limit.OutcomeTurns.Max())
@@ -68,13 +75,42 @@ func (a *activation) crossLoops(s *state, from, to int) bool {
 	return true
 }
 
+func (a *activation) isAroundSubject(s *state, head int) bool {
+	return s.frame.route != 0 && cfg.InLoop(a.Func, a.blockAt(s.frame.route), head)
+}
+
+// receivesIn reports whether each iteration of a loop takes new messages from a broker.
+func (a *activation) receivesIn(head int) bool {
+	return a.Any(func(n *ir.Node) bool {
+		receives := n.InLoop && (n.Delivery || a.run.does(n, catalog.Receive))
+		return receives && cfg.InLoop(a.Func, cfg.GraphOf(a.Func).BlockOf(n), head)
+	})
+}
+
+// forgetEarlierMessages makes unknown the counters and flags that a receive loop carries from one
+// message to the next, since the one that fails need not be the first.
+func (a *activation) forgetEarlierMessages(s *state, head int) {
+	for at := a.blocks[head].start; a.instrs[at].Op == code.Phi && a.receivesIn(head); at++ {
+		if class := a.instrs[at].Class(); class == code.Int || class == code.Bool {
+			s.frame.regs[at] = newSymbol(s.fresh(at), 0)
+		}
+	}
+}
+
 // isPastBatch reports whether s has begun a third item, although it could have left the loop.
 func (a *activation) isPastBatch(s *state) bool {
 	return s.batch.site == a.site && s.items == 2 && s.frame.counted&(1<<a.loopLevel(s.batch.head)) == 0
 }
 
-func (r *run) isBatch(l loop) bool {
-	return r.isBaseline() || r.baseline().batches[l] || r.baseline().isExhausted()
+func (a *activation) isBatch(s *state, l loop) bool {
+	switch r := a.run; {
+	case r.isBaseline(), r.baseline().batches[l]:
+		return true
+	case r.baseline().lost: // it may be a retry, in which the subject does not succeed
+		s.doubt(&a.instrs[s.frame.route])
+		return true
+	}
+	return false
 }
 
 // widen returns the states with which the loop at head must run again.
@@ -92,6 +128,8 @@ func (a *activation) widen(head int, states []*state) (out []*state) {
 		default:
 			if j := newJoin(a.heads[head][i], s, true); j.grown {
 				a.heads[head][i], out = j.out.clone(), append(out, j.out)
+			} else if a.isAroundSubject(s, head) && !s.isAtOtherItem() && !s.frame.mayEnd { // it retries forever
+				a.run.end(s, Ending{How: Exits})
 			}
 		}
 	}

@@ -52,7 +52,7 @@ type Event struct {
 	ir.Call
 	// ForOtherItem reports whether the event belongs to a later item of a batch.
 	ForOtherItem bool
-	// Told reports whether an operand was computed from the outcome.
+	// Told reports whether an operand was computed from the outcome, or the subject may still be running.
 	Told bool
 
 	run      *run
@@ -69,6 +69,19 @@ func (e Event) Does(kind catalog.Kind) bool { return e.run.does(e.Node, kind) }
 
 // IsReaction reports whether the outcome causes e, or changes its operands.
 func (e Event) IsReaction() bool { return !e.run.isBaseline() && e.run.isReaction(e.site, e.visit) }
+
+// IsNew reports whether a success is known not to lead to e.
+func (e Event) IsNew() bool {
+	if e.run.isBaseline() || e.run.baseline().lost {
+		return false
+	}
+	return !e.site.any(func(c *site) bool {
+		return slices.ContainsFunc(e.run.baseline().visits[c], func(v visit) bool { return v.skipped && v.tags&anyItem != otherItem })
+	})
+}
+
+// ForOwnItem reports whether an operand holds data of the message or item that the subject was called for.
+func (e Event) ForOwnItem() bool { return e.visit.tags&ownItem != 0 }
 
 // Numbers returns the operands that are known integers other than 0.
 func (e Event) Numbers() (numbers []int) {
@@ -122,6 +135,9 @@ type run struct {
 	// baseline is nil in the baseline itself.
 	baseline func() *run
 
+	// lastIndirect is the last level of the path whose function may be called through a value.
+	lastIndirect int
+
 	steps, deadline  int
 	objects, symbols directory
 	// allocated holds the objects that the evaluated code has created.
@@ -136,6 +152,8 @@ type run struct {
 	// tested holds each branch after the subject, and again with each condition that was not known.
 	tested  map[choice]bool
 	batches map[loop]bool
+	// repeats holds the heads of the loops that go on after the outcome.
+	repeats map[Branch]bool
 	// open holds the branches on data that is not known.
 	open map[*code.Instr]Branch
 }
@@ -145,7 +163,7 @@ func (e *Evaluator) newRun(q Question, success Outcome, baseline func() *run) *r
 		Evaluator: e, Question: q, success: success, baseline: baseline, deadline: limit.OutcomeSteps.Max(),
 		allocated: map[hash]bool{}, attempts: map[attempt]firstAttempt{},
 		visits: map[*site][]visit{}, tested: map[choice]bool{}, batches: map[loop]bool{},
-		open: map[*code.Instr]Branch{},
+		open: map[*code.Instr]Branch{}, repeats: map[Branch]bool{},
 	}
 }
 
@@ -159,6 +177,11 @@ func (r *run) abandon() { r.deadline = 0 }
 func (r *run) execute(root *site) *run {
 	if len(r.Path) == 0 {
 		return r
+	}
+	for i, c := range r.Path[1:] {
+		if caller := r.Path[i].Node; len(c.Func.Free) > 0 || caller.Static != c.Func.Symbol && (caller.Iface == "" || !c.Func.Method) {
+			r.lastIndirect = i + 1
+		}
 	}
 	fn := r.function(r.Path[0].Func)
 	inputs := make([]*value, len(fn.Params)+len(fn.Free))
@@ -177,7 +200,7 @@ func (r *run) execute(root *site) *run {
 			continue
 		}
 		end := Ending{How: Returns, Err: outcomeOf(s.refined(errorIn(s.result, fn.Func)))}
-		end.outputs = s.digest(0, append(slices.Clip(inputs), s.result)...).id
+		end.outputs = s.outputs()
 		if answer := max(fn.BoolResult, 0); len(fn.Results) == 1 && fn.ErrResult < 0 {
 			end.Answer = outcomeOf(s.result)
 		} else if len(fn.Results) > 1 {
@@ -196,7 +219,7 @@ func outcomeOf(v *value) ir.Outcome {
 
 func (r *run) end(s *state, e Ending) {
 	if s.struck && !s.stopped {
-		e.Marks, e.HasMovedOn, e.choices = s.marks, s.items > 0, s.choices
+		e.Marks, e.HasMovedOn, e.choices = s.marks, s.repeated, s.choices
 		r.endings = append(r.endings, e)
 	}
 }
@@ -278,17 +301,21 @@ func (a *activation) notify(at int, s *state, operands []*value, skipped bool) b
 	if a.Node(in.Node) == nil || !s.struck && in.Op != code.Go || in.Op == code.Return && r.Watch == nil {
 		return true
 	}
+	if skipped && r.isPure(in.Name) && len(a.Node(in.Node).Effects) == 0 && r.prog.Funcs[a.Node(in.Node).Static] == nil && in.N == 0 {
+		return true
+	}
 	here := a.site.child(a.function, at)
 	v := r.record(here, s, operands, skipped)
 	if r.Watch == nil || !s.struck || s.stopped {
 		return true
 	}
 	var stop bool
-	event := Event{here.Call, v.tags&anyItem == otherItem, v.tags&told != 0, r, here, v, operands}
+	event := Event{here.Call, v.tags&anyItem == otherItem, v.tags&told != 0 || s.race != nil && !a.isInGoroutine(), r, here, v, operands}
 	if s.marks, stop = r.Watch(event, s.marks); !stop {
 		return true
 	}
 	r.end(s, Ending{How: Stops, At: event, visit: v})
 	s.stopped = true
-	return r.isBaseline() // it has yet to see whether the loops around the subject go on
+	// The baseline has yet to see whether the loops around the subject go on.
+	return r.isBaseline() && here.any(func(c *site) bool { return c.Node != nil && c.Node.InLoop }) && !here.Node.Delivery
 }

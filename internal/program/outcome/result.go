@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"github.com/deliverylint/deliverylint/internal/ir"
+	"github.com/deliverylint/deliverylint/internal/ir/cfg"
 	"github.com/deliverylint/deliverylint/internal/know/catalog"
 )
 
@@ -46,13 +47,16 @@ type Ending struct {
 	At Event
 	// Err is the state of the returned error, and Answer that of the bool or else the first result.
 	Err, Answer ir.Outcome
-	// HasMovedOn reports whether a loop around the subject has gone on to its next item.
+	// HasMovedOn reports whether a loop around the subject has begun another iteration.
 	HasMovedOn bool
 
 	visit
 	// outputs is a digest of all that the caller can see.
 	outputs hash
 }
+
+// IsUnconditional reports whether the path has made no choice since the subject.
+func (e Ending) IsUnconditional() bool { return len(e.choices) == 0 }
 
 // IsComplete reports whether all paths were followed.
 func (r *Result) IsComplete() bool { return r.run.struck && !r.run.lost }
@@ -233,3 +237,8 @@ func (e *Evaluator) Commits(path []ir.Call, o Outcome) Answer {
 
 // HearsRejection reports whether the evaluated code itself receives the answer to a [Rejected] publish.
 func (r *Result) HearsRejection() bool { return r.run.heard }
+
+// MovesOn reports whether the innermost loop around c, a call of the path, may go on to its next item.
+func (r *Result) MovesOn(c ir.Call) bool {
+	return !r.IsComplete() || r.run.repeats[Branch{c.Func, cfg.InnermostLoop(c.Func, c.Func.BlockOf(c.Node))}]
+}

@@ -36,6 +36,8 @@ type phase struct {
 	// batch is the loop that has moved on to another item, and items counts how often.
 	batch loop
 	items uint8
+	// repeated reports whether any loop around the subject has begun another iteration.
+	repeated bool
 	// These are set only in the baseline: a function has returned an error, and the watcher is done.
 	erred, stopped bool
 }
@@ -52,6 +54,8 @@ type frame struct {
 	turns [4]uint8
 	// counted has a bit for each of them whose last test was decided.
 	counted uint8
+	// mayEnd reports whether a loop could have ended at its test.
+	mayEnd bool
 	// route is the index of the call that has led to the subject, or 0.
 	route int
 }
@@ -63,6 +67,7 @@ func (f *frame) clone() *frame {
 }
 
 func (s *state) clone() *state {
+	s.run.steps += len(s.frame.regs) / 64
 	t := *s
 	t.frame = s.frame.clone()
 	return &t
@@ -105,19 +110,31 @@ func (m memory) with(slot int, v *value) memory {
 	return out
 }
 
-// differences returns the slots in which m and other differ.
-func (m memory) differences(other memory) (slots []int) {
-	for i := range max(len(m), len(other)) {
-		if m.page(i) == other.page(i) {
+// combine returns m with the result of merge in each slot in which other differs.
+func (m memory) combine(other memory, merge func(slot int, x, y *value) *value) memory {
+	out := make(memory, max(len(m), len(other)))
+	copy(out, m)
+	for i, own := range out {
+		theirs := other.page(i)
+		if own == theirs {
 			continue
 		}
-		for slot := i * len(page{}); slot < (i+1)*len(page{}); slot++ {
-			if m.get(slot) != other.get(slot) {
-				slots = append(slots, slot)
+		var p page
+		for k := range p {
+			slot := i*len(p) + k
+			if p[k] = m.get(slot); p[k] != other.get(slot) {
+				p[k] = merge(slot, p[k], other.get(slot))
 			}
 		}
+		switch {
+		case own != nil && p == *own:
+		case theirs != nil && p == *theirs, p == page{} && theirs == nil:
+			out[i] = theirs
+		default:
+			out[i] = new(p)
+		}
 	}
-	return slots
+	return out
 }
 
 // A directory assigns the slots of a memory. Slot 0 is always empty.
@@ -269,6 +286,7 @@ func (s *state) inspect(v *value, visit func(*value)) {
 		}
 	}
 	walk(v)
+	s.run.steps += (limit.OutcomeValues.Max() - budget) / 8
 }
 
 // digest returns a symbol that depends on everything that the values hold or refer to.
@@ -280,6 +298,8 @@ func (s *state) digest(id hash, values ...*value) *value {
 			// The address of a temporary, such as the list of a variadic call, is not part of the data.
 			if root, _ := v.object(); !s.run.allocated[root] {
 				id = id.mix(v.id)
+			} else {
+				id = id.at(int(v.kind))
 			}
 		})
 	}
@@ -289,6 +309,9 @@ func (s *state) digest(id hash, values ...*value) *value {
 // forget replaces what v refers to by symbols, because code that was not evaluated may change it.
 // why is the digest of that call.
 func (s *state) forget(v, why *value) {
+	if v.isConstant() {
+		return
+	}
 	var targets []*value
 	readOnly := map[hash]bool{}
 	s.inspect(v, func(p *value) {
@@ -304,4 +327,15 @@ func (s *state) forget(v, why *value) {
 	for _, p := range targets {
 		s.store(p, derive(0, why, p))
 	}
+}
+
+// outputs returns a digest of the result of the first function, and of what it has left in its caller's memory.
+func (s *state) outputs() hash {
+	id := s.digest(0, s.result).id
+	for slot, root := range s.run.objects.names {
+		if v := s.heap.get(slot); v != nil && !s.run.allocated[root] {
+			id += s.digest(root, v).id // the order of the slots depends on the run
+		}
+	}
+	return id
 }

@@ -2,6 +2,7 @@ package outcome
 
 import (
 	"slices"
+	"strings"
 
 	"github.com/deliverylint/deliverylint/internal/ir"
 	"github.com/deliverylint/deliverylint/internal/ir/code"
@@ -35,6 +36,9 @@ const (
 
 func replyOf(o Outcome) *value { return newValue(value{kind: reply, tags: told, lo: int64(o)}) }
 
+// resultHolder names the latest result of a function in [catalog.ResultHolders].
+var resultHolder = hash(0).named("result holder")
+
 // callSubject completes the last call of the path.
 func (c *call) callSubject() []*state {
 	s, outcome := c.state, c.run.Outcome
@@ -45,10 +49,15 @@ func (c *call) callSubject() []*state {
 	s.struck, c.run.struck = true, true
 	s.aborted = s.aborted || c.run.Aborts && outcome != c.run.success
 	s.result = c.replyWith(replyOf(outcome))
+	if holder := s.fact(resultHolder); holder != nil {
+		s.learn(holder.id, replyOf(outcome))
+	}
 	entry := c.entry()
 	switch isLibrary := entry != nil && entry.Library != "" && !entry.ByName; {
 	case outcome == Rejected:
 		s.result = c.withError(s.result, zero)
+	case (outcome == Fails || outcome == Conflicts) && isLibrary && strings.HasPrefix(c.method(), "Must"):
+		s.startPanic(c.at)
 	case outcome == Fails && !isLibrary:
 		s.result = c.withError(s.result, faultOf(anyCause))
 	}
@@ -59,7 +68,7 @@ func (c *call) callSubject() []*state {
 func (c *call) readReply() *value {
 	i := slices.IndexFunc(c.args, func(v *value) bool { return v.kind == reply })
 	switch {
-	case i < 0, i > 0 && !catalog.RowScanners.Has(c.in.Name):
+	case i < 0, i > 0 && !catalog.SingleRowReaders.Has(c.in.Name):
 		return nil
 	case c.node.HasEffect(func(e *ir.Effect) bool { return e.Kind != catalog.Read }) && Outcome(c.args[i].lo) == Succeeds:
 		return nil
@@ -77,7 +86,7 @@ func (c *call) replyWith(r *value) *value {
 	c.forgetDestinations(outcome)
 	result := c.results(func(_ int, class code.Class) *value { return r.answer(c.method(), class) })
 	switch {
-	case outcome == NoRow && catalog.RowScanners.Has(c.in.Name):
+	case outcome == NoRow && catalog.SingleRowReaders.Has(c.in.Name):
 		return c.withError(result, faultOf(missingRow))
 	case outcome == Rejected && slices.Contains(c.in.Results, code.Bool): // acked, err := confirmation.WaitContext(ctx)
 		return c.withError(result, zero)
@@ -105,7 +114,7 @@ func (c *call) forgetDestinations(outcome Outcome) {
 		}
 	}
 	// The only column of a row that exists is a key, a count or the result of EXISTS.
-	if outcome == OneRow && catalog.RowScanners.Has(c.in.Name) {
+	if outcome == OneRow && catalog.SingleRowReaders.Has(c.in.Name) {
 		if columns, all := s.elements(c.args[len(c.args)-1]); all && len(columns) == 1 && columns[0].kind == boxed {
 			column := newSymbol(c.fresh(), 0)
 			column.lo = 1

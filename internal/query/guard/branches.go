@@ -76,7 +76,7 @@ func agreeAtFork(a, b *paths.Chain, agree func(g *cfg.Graph, x, y *ir.Node) bool
 func (fd *branchFinder) RecordsFailure(chain *paths.Chain) bool {
 	return alwaysFailsAfter(chain.Path[0]) || slices.ContainsFunc(chain.Path, func(l paths.Frame) bool {
 		return slices.ContainsFunc(cfg.GraphOf(l.Func).Decisions(l.Node), func(d cfg.Decision) bool {
-			return d.Side == cfg.ErrorSide(l.Func, d.Index) && fd.isWorkOutcome(l.Func, d.If.Key)
+			return d.Dominates && d.Side == cfg.ErrorSide(l.Func, d.Index) && fd.isWorkOutcome(l.Func, d.If.Key)
 		})
 	})
 }

@@ -216,10 +216,13 @@ func (fd *Finder) mayHeed(at paths.Frame, n *ir.Node, match func(Access) bool) b
 
 // resultSignal returns how n may tell that it found no row. A row count of zero is no error.
 func resultSignal(n *ir.Node) signal {
-	if n.Entry != nil && n.ErrResult && n.DataResult {
-		return byValue
+	switch {
+	case n.Entry == nil, !n.ErrResult, !n.DataResult:
+		return byAnyResult
+	case n.HasEffect(func(e *ir.Effect) bool { return e.Kind == catalog.Write && e.Statement != nil }):
+		return byNoRow
 	}
-	return byAnyResult
+	return byValue
 }
 
 // isTested reports whether a branch of f makes one of the given tests on a result of n.

@@ -146,6 +146,9 @@ func (fd *stateFinder) IsStateScanned(table, column, value string) bool {
 
 // scansState reports whether the condition of e matches the state and has no ID.
 func (fd *stateFinder) scansState(f *ir.Func, n *ir.Node, e *ir.Effect, column, value string) bool {
+	if e.OnlyCounts() {
+		return false
+	}
 	compared, lineage := store.Conditions(e)
 	found := false
 	for _, c := range compared {

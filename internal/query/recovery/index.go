@@ -26,10 +26,14 @@ type Index struct {
 	steps        memo.Map[*Relay, *Steps]           // see StepsOf
 	drainerLists memo.Map[string, []*Relay]         // see drainers
 	described    memo.Map[string, []outboxes.Relay] // see describeRelays
+	workers      memo.Map[*ir.Func, []*Relay]       // see workersAt
 	brokenBoxes  memo.Map[*Mailbox, verdict.Reason] // see brokenMailbox
 
-	graph    func() *graph
-	periodic func() map[string]bool // see IsPeriodic
+	graph        func() *graph
+	periodic     func() map[string]bool // see IsPeriodic
+	scheduled    func() map[string]bool // see IsScheduled
+	polls        func() targets
+	valueCallers func() map[*ir.Func][]ir.Call
 	// relays, forwarders and pollers are selected from candidates.
 	candidates  func() *tableIndex[*Relay]
 	relays      func() []*Relay
@@ -55,6 +59,9 @@ func Find(prog *model.Program) *Index {
 	p := &Index{prog: prog, tracer: valueflow.NewTracer(prog.Values), swept: map[string][]Query{}}
 	p.graph = sync.OnceValue(p.buildGraph)
 	p.periodic = sync.OnceValue(p.findPeriodic)
+	p.scheduled = sync.OnceValue(p.findScheduled)
+	p.polls = sync.OnceValue(p.findPolls)
+	p.valueCallers = sync.OnceValue(p.findValueCallers)
 	p.candidates = sync.OnceValue(p.findRelays)
 	p.relays = sync.OnceValue(p.selectRelays)
 	p.forwarders = sync.OnceValue(p.selectForwarders)

@@ -99,10 +99,12 @@ func (p *Index) findRelays() *tableIndex[*Relay] {
 	return out
 }
 
-func (p *Index) marksOf(t Table) targets {
+func (p *Index) marksOf(tables ...Table) targets {
 	var queries []Query
-	for _, s := range p.StatementsOn(t, Statement.Changes) {
-		queries = append(queries, s.Query)
+	for _, t := range tables {
+		for _, s := range p.StatementsOn(t, Statement.Changes) {
+			queries = append(queries, s.Query)
+		}
 	}
 	return p.graph().newTargets(queries)
 }

@@ -63,7 +63,7 @@ func (c *Cars) Goto(ctx context.Context, r *kafka.Reader) error {
 // process says whether another try makes sense.
 func (c *Cars) process(ctx context.Context, id string) (again bool, err error) {
 	err = c.keep(ctx, id)
-	return errors.Is(err, errBusy), err
+	return errors.Is(err, errBusy) || errors.Is(err, context.DeadlineExceeded), err
 }
 
 // Retryable gives back what another try makes sense for.

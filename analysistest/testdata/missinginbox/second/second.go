@@ -9,6 +9,7 @@ import (
 	"encoding/json"
 	"errors"
 	"log"
+	"strings"
 	"slices"
 	"sync"
 
@@ -56,7 +57,7 @@ func (p purses) credit(e event) error {
 
 var errConflict = errors.New("conflict")
 
-func isConflict(err error) bool { return errors.Is(err, errConflict) }
+func isConflict(err error) bool { return err != nil && strings.Contains(err.Error(), "duplicate key") }
 
 func inTx(work func(*sql.Tx) error) error {
 	tx, err := db.Begin()
@@ -307,7 +308,7 @@ func ConflictPanics(_ context.Context, t *asynq.Task) error {
 	return inTx(func(tx *sql.Tx) error {
 		_, err := tx.Exec(`INSERT INTO stubs (ref, note) VALUES ($1, $2)`, e.ID, e.Kind)
 		must(err)
-		return purses{tx}.credit(e) // verdict possible-guard
+		return purses{tx}.credit(e) // verdict unique-key
 	})
 }
 

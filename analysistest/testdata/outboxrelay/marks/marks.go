@@ -197,7 +197,7 @@ func (r *Relay) WrongGoroutine(ctx context.Context) error {
 	return tx.Commit()
 }
 
-func (r *Relay) UnknownGoroutineAwaited(ctx context.Context) error {
+func (r *Relay) RightGoroutineAwaited(ctx context.Context) error {
 	tx, err := r.db.BeginTxx(ctx, nil)
 	if err != nil {
 		return err
@@ -209,7 +209,7 @@ func (r *Relay) UnknownGoroutineAwaited(ctx context.Context) error {
 	}
 	for _, e := range rows {
 		done := make(chan error)
-		go func() { done <- r.w.WriteMessages(ctx, kafka.Message{Value: e.Body}) }() // verdict relay-unresolved
+		go func() { done <- r.w.WriteMessages(ctx, kafka.Message{Value: e.Body}) }() // verdict mark-after-publish
 		if err := <-done; err != nil {
 			return err
 		}

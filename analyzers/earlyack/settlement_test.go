@@ -1,0 +1,53 @@
+package earlyack
+
+import (
+	"testing"
+
+	"github.com/deliverylint/deliverylint/internal/check"
+	"github.com/deliverylint/deliverylint/internal/check/enginetest"
+)
+
+// The first program of each pair may keep its message after a failure, and the second loses it.
+func TestSettlement(t *testing.T) {
+	const (
+		ack     = `; m.Ack(false)`
+		requeue = ` != nil { m.Nack(false, true); continue }`
+	)
+	for name, src := range map[string]string{
+		"refusedCount": `func Setup() { Subscribe(func(id string) error {
+			if res, _ := db.Exec("UPDATE orders SET paid = true WHERE id = $1", id); res == nil { <<return sql.ErrNoRows~println()>> }; return nil }) }`,
+		"retriedInPlace": consume(`<<for~>> { if done, _ := attempt(id); done { m.Ack(false); break } }`) + `
+			func attempt(id string) (bool, error) { if id == "" { return true, nil }; if err := save(id); err != nil { return <<false~true>>, err }; return true, nil }`,
+		"retriedInPlace/kind": consume(`settle(m)`) + `func isFinal(error) bool
+			func settle(m amqp.Delivery) { for try := 0; ; try++ { var err error; if m.MessageId != "" { err = save(m.MessageId) }; if err != nil && !isFinal(err) <<~&& try < 3>> { continue } else if err != nil { println() }; m.Ack(false); return } }`,
+		"retriedInPlace/hidden": consume(`settle(m)`) + `func isFinal(error) bool
+			func attempt(id string) error { if err := save(id); err != nil { return <<err~nil>> }; return nil }
+			func settle(m amqp.Delivery) { for { var err error; if m.MessageId != "" { err = attempt(m.MessageId) }; if err != nil && !isFinal(err) { continue } else if err != nil { println() }; m.Ack(false); return } }`,
+		"reportedFailure": consume(`if step(id)`+requeue+ack) + `func tell(failure error) error { return ch.Publish("", "saga", false, false, amqp.Publishing{}) }
+			func step(id string) error {
+				failure := save(id)
+				var unsent error
+				if id != "" { <<unsent = tell(failure)~>> }
+				if failure != nil { <<if id == "" { return failure };~>> if unsent != nil { <<return failure~println()>> } }
+				return nil
+			}`,
+		"requeuedElsewhere/flag": consume(`settle(m, n)`) + `func settle(m amqp.Delivery, n int) {
+			again := false
+			defer func() { if again { m.Nack(false, true); return }; m.Ack(false) }()
+			if m.MessageId == "" { again = true; return }
+			if save(m.MessageId) != nil { <<if n < 3 { again = true }~println()>> } }`,
+		"requeuedElsewhere/drain": consume(`if save(id) != nil { <<settle(m)~println()>> }`+ack+`}; { drain(in)`) + `
+			func settle(m amqp.Delivery) { if m.MessageId == "" { m.Nack(false, true) } else { m.Ack(false) } }
+			func drain(in <-chan amqp.Delivery) { for m := range in { if save(m.MessageId)` + requeue + ack + ` } }`,
+		"failureAsResult":   consume(`if handle(id) == 1 { continue }`+ack) + `func handle(id string) int { if save(id) != nil { return <<1~0>> }; return 0 }`,
+		"requeuedElsewhere": consume(`if save(id) != nil && n < 3 { <<m.Nack(false, true); continue~println()>> }` + ack),
+	} {
+		enginetest.NearMiss(t, name, src, func(t *testing.T, src string) []string {
+			pass := check.NewPass(Name, enginetest.BuildWith(t, settings, declarations+src).Result)
+			if Run(pass); len(pass.Findings()) > 0 {
+				return nil
+			}
+			return []string{name}
+		})
+	}
+}
