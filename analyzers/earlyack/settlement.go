@@ -123,7 +123,9 @@ func (c *checker) endlessAttempts(path []paths.Frame) (attempts []paths.Frame) {
 func mayGiveUp(at paths.Frame) bool {
 	f := at.Func
 	head := cfg.InnermostLoop(f, f.BlockOf(at.Node))
-	leaves := func(to int) bool { return !cfg.InLoop(f, to, head) && len(f.Blocks[to].Nodes)+len(f.Blocks[to].Succs) > 0 }
+	leaves := func(to int) bool {
+		return !cfg.InLoop(f, to, head) && len(f.Blocks[to].Nodes)+len(f.Blocks[to].Succs) > 0
+	}
 	return slices.ContainsFunc(f.Blocks, func(b ir.Block) bool {
 		return slices.Contains(b.Loops, head) && slices.ContainsFunc(b.Succs, leaves) && !b.If.TestsError() && !b.If.Is(ir.TestsContextDone)
 	})
@@ -148,9 +150,9 @@ func (c *checker) fromSettler(path []paths.Frame) []paths.Frame {
 		var callers []paths.Frame
 		switch {
 		case isRoot && isCumulative(h, h.Broker) && h.Loop == nil && h.Receive == nil: // its caller may read on
-			callers = slices.DeleteFunc(slices.Clone(c.p.Calls.Edges().Callers[f]), func(at ir.Call) bool { 
-return at.Node.Kind != ir.NodeCall || !at.Func.Any(receivesMessage)
-})
+			callers = slices.DeleteFunc(slices.Clone(c.p.Calls.Edges().Callers[f]), func(at ir.Call) bool {
+				return at.Node.Kind != ir.NodeCall || !at.Func.Any(receivesMessage)
+			})
 		case isRoot, f.Any(receivesMessage):
 		case c.p.IsHandler(f) && (onlyFails || c.p.Handlers.AcksIndividually(f)):
 		default:
