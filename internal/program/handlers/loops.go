@@ -195,10 +195,21 @@ func (p *Set) findReceive(f *ir.Func) (from *ir.Node, in *ir.Func, at *ir.Node) 
 		return n, f, nil
 	}
 	m, call := p.fetchIn(f, (*ir.Node).IsCall)
-	if call != nil && !p.returnsDelivery(f) && p.isCalledInLoop(f.Symbol) { // the loop is that of a caller
+	switch {
+	case call == nil, p.returnsDelivery(f):
+	case p.isCalledInLoop(f.Symbol), p.acksFetched(f, m.Func): // the loop is that of a caller, or there is none
 		return m.Node, m.Func, nil
 	}
 	return nil, nil, nil
+}
+
+// acksFetched reports whether f acknowledges the delivery that fetcher receives for it, as a
+// process does that takes one message and exits.
+func (p *Set) acksFetched(f, fetcher *ir.Func) bool {
+	if h, known := p.roots[f.Symbol]; takesDeliveries(f) || known && h.Discovery != ByLoop {
+		return false // it acknowledges its own delivery, and may fetch a reply
+	}
+	return p.findAcks(f).found && !p.findAcks(fetcher).found
 }
 
 // IsBatchLoop reports whether the loop with the given head iterates over the

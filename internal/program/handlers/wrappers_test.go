@@ -77,6 +77,11 @@ func (object) Handle(l housebus.Letter) error { return credit(l.ID) }
 func start() { <<housebus.Consume(object{})~>> }`,
 		"p.fetching": `
 func fetching() { for { credit(housebus.<<Fetch~FetchReceipt>>().ID) } }`,
+		"p.once": `
+type item struct{ id string; done func(bool) error }
+var deliveries <-chan amqp.Delivery
+func take() item { d := <-deliveries; return item{d.MessageId, d.Ack} }
+func once() { it := take(); credit(it.id); <<it.done(false)~>> }`,
 		"p.draining": `
 func draining(letters chan *housebus.<<Letter~Receipt>>) { for l := range letters { credit(l.ID) } }`,
 		"p.boxed": `
