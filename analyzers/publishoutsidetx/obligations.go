@@ -22,8 +22,11 @@ func isObligation(s *paths.Candidate) bool {
 	return slices.Contains([]string{outsideTx, maybeApart, uncommitted, errorIgnored}, s.Category)
 }
 
-// refine decides a suspicion. It reports false if the obligation holds.
+// refine decides a suspicion. It reports false if the obligation holds, or no run has both events.
 func (c *checker) refine(s paths.Candidate) (paths.Candidate, bool) {
+	if s.MixesCallbacks() {
+		return s, false
+	}
 	switch s.Category {
 	case outsideTx, maybeApart:
 		return c.compareTransactions(s)

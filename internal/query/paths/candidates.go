@@ -41,6 +41,28 @@ func (s *Candidate) Depth() int { return s.Site().Depth() }
 // ReportedFrame returns the call that the finding points at.
 func (s *Candidate) ReportedFrame() Frame { return s.Site().Path[s.Depth()] }
 
+// MixesCallbacks reports whether the two events need one parameter to hold different functions:
+//
+//	func each(fn func(*DB)) { fn(primary); fn(replica) }
+//
+// A walk that does not know the argument tries the callbacks of all callers at each call.
+func (s *Candidate) MixesCallbacks() bool {
+	a, b := s.First.Path, s.Second.Path
+	if len(a) < 2 || len(b) < 2 || a[0].Func != b[0].Func || a[1].Func == b[1].Func {
+		return false
+	}
+	param := calledParam(a[0].Node)
+	return param >= 0 && param == calledParam(b[0].Node)
+}
+
+// calledParam returns the index of the parameter that n calls, or -1.
+func calledParam(n *ir.Node) int {
+	if v := n.Dynamic; v != nil && v.Kind == ir.ValueParam {
+		return v.Index
+	}
+	return -1
+}
+
 // A candidateSet keeps the preferred candidate for each category and site.
 type candidateSet struct {
 	rank  func(*Candidate) int // may be nil
