@@ -2,12 +2,14 @@ package lower
 
 import (
 	"go/types"
+	"slices"
 	"strings"
 
 	"golang.org/x/tools/go/ssa"
 
 	"github.com/deliverylint/deliverylint/internal/base/limit"
 	"github.com/deliverylint/deliverylint/internal/front/ssax"
+	"github.com/deliverylint/deliverylint/internal/ir"
 	"github.com/deliverylint/deliverylint/internal/know/catalog"
 	"github.com/deliverylint/deliverylint/internal/know/heuristic"
 )
@@ -31,8 +33,7 @@ func (q *queryReader) hints(links []link) []string {
 				// A column and its value do not name the table.
 			case l.entry.Clause == "set", l.entry.Clause == "omit", l.entry.Clause == "select":
 			case j == l.entry.Entity && ssax.IsString(a.Type()):
-				name, _ := q.constant(l.at.With(a))
-				add(name)
+				add(q.tableArg(l))
 			case j == l.entry.Entity:
 				row := entityArg(l.entry, l.call)
 				if l.entry.Op == catalog.Insert && argHint(row) == "" {
@@ -55,6 +56,38 @@ func (q *queryReader) hints(links []link) []string {
 		add(q.outboxHint(links))
 	}
 	return out
+}
+
+// tableArg returns the table or collection that l names, or "". A name that some paths extend
+// at run time, as with the prefix of a tenant, stands for all its variants.
+func (q *queryReader) tableArg(l link) string {
+	texts := q.texts(l.arg(l.entry.Entity))
+	if name, ok := texts[0].Const(); ok && len(texts) == 1 {
+		return name
+	}
+	for _, other := range l.others {
+		if c, ok := other.SSA.(*ssa.Call); ok && q.entries.of(&c.Call) == l.entry {
+			texts = append(texts, q.texts(other.With(argAt(&c.Call, l.entry.Entity)))...)
+		}
+	}
+	for _, text := range texts {
+		name, ok := text.Const()
+		if ok && !slices.ContainsFunc(texts, func(t ir.Text) bool { return !isVariantOf(t, name) }) {
+			return name
+		}
+	}
+	return ""
+}
+
+// isVariantOf reports whether t adds only unknown parts and separators to name.
+func isVariantOf(t ir.Text, name string) bool {
+	var known strings.Builder
+	for _, part := range t {
+		if !part.Unknown {
+			known.WriteString(part.Value)
+		}
+	}
+	return strings.Trim(known.String(), "_-.") == name
 }
 
 // outboxHint returns a name that shows a query to use an outbox although its entity has another

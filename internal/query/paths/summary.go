@@ -261,6 +261,7 @@ func (w *Walker) exit(act *activation, s *State, n *ir.Node, r *funcSummary, see
 	if w.opts.Control {
 		w.emit(act, s, n, Event{Kind: Returned, Err: s.source(n.Err)})
 	}
+	w.endSession(act, s, n)
 	e := exit{state: s, err: s.source(n.Err), bool: w.returnedBool(act, s, n), failed: s.failed, expected: s.expected}
 	e.state.failed, e.state.expected, e.state.appends = false, false, false
 	e.vals = evalAll(n.Results, func(v *ir.Value) value { return w.widenResult(act, w.eval(act, s, v)) })

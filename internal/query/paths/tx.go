@@ -1,6 +1,8 @@
 package paths
 
 import (
+	"slices"
+
 	"github.com/deliverylint/deliverylint/internal/base/limit"
 	"github.com/deliverylint/deliverylint/internal/ir"
 	"github.com/deliverylint/deliverylint/internal/know/catalog"
@@ -82,6 +84,25 @@ func (w *Walker) endTx(act *activation, s *State, n *ir.Node, e *ir.Effect, id i
 	failed.close(i)
 	failed.setOutcome(key, ir.Yes)
 	return append(out, failed)
+}
+
+// sessionAbort is the effect of the end of a session on its open transaction.
+var sessionAbort = &ir.Effect{Kind: catalog.Rollback}
+
+// endSession aborts the transaction that a function has started and leaves open at the return n,
+// if its session ends there, as that of MongoDB's UseSession does.
+func (w *Walker) endSession(act *activation, s *State, n *ir.Node) {
+	last := len(s.Txs) - 1
+	if last < act.entryTxs || !s.Txs[last].implicit {
+		return
+	}
+	callers := w.Prog.Calls.Edges().Callers[act.f]
+	keepsSession := func(c ir.Call) bool { return !c.Node.Entry.IsIn(catalog.SessionScopes) }
+	if len(callers) > 0 && !slices.ContainsFunc(callers, keepsSession) {
+		end := &ir.Node{ID: n.ID, Kind: n.Kind, Pos: n.Pos, Text: "the end of the session"}
+		w.emit(act, s, end, Event{Kind: RolledBack, Effect: sessionAbort, Tx: last})
+		s.close(last)
+	}
 }
 
 // afterCommit walks a hook as if the transaction had just committed.

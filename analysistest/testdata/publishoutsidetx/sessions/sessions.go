@@ -23,6 +23,58 @@ func Rent(ctx context.Context, s *mongo.Session, db *mongo.Database, id string) 
 	return err
 }
 
+func collection(db *mongo.Database, tenant, name string) *mongo.Collection {
+	if tenant == "" {
+		return db.Collection(name)
+	}
+	return db.Collection(tenant + "_" + name)
+}
+
+// RentForTenant may add a prefix to the names of its collections.
+func RentForTenant(ctx context.Context, s *mongo.Session, db *mongo.Database, tenant, id string) error {
+	_, err := s.WithTransaction(ctx, func(inner context.Context) (any, error) {
+		if _, err := collection(db, tenant, "kayaks").InsertOne(inner, bson.M{"_id": id}); err != nil {
+			return nil, err
+		}
+		return collection(db, tenant, "dockslips").InsertOne(ctx, bson.M{"text": id}) // want outbox-outside-tx
+	})
+	return err
+}
+
+// Uncommitted lets the end of the session abort its transaction.
+func Uncommitted(ctx context.Context, db *mongo.Database, id string) error {
+	return db.Client().UseSession(ctx, func(ctx context.Context) error {
+		s := mongo.SessionFromContext(ctx)
+		if err := s.StartTransaction(); err != nil {
+			return err
+		}
+		if _, err := db.Collection("kayaks").InsertOne(ctx, bson.M{"_id": id}); err != nil {
+			return err
+		}
+		if _, err := db.Collection("dockslips").InsertOne(ctx, bson.M{"text": id}); err != nil { // want outbox-uncommitted
+			return err
+		}
+		return nil
+	})
+}
+
+// Committed leaves its transaction open only after a failure.
+func Committed(ctx context.Context, db *mongo.Database, id string) error {
+	return db.Client().UseSession(ctx, func(ctx context.Context) error {
+		s := mongo.SessionFromContext(ctx)
+		if err := s.StartTransaction(); err != nil {
+			return err
+		}
+		if _, err := db.Collection("kayaks").InsertOne(ctx, bson.M{"_id": id}); err != nil {
+			return err
+		}
+		if _, err := db.Collection("dockslips").InsertOne(ctx, bson.M{"text": id}); err != nil {
+			return err
+		}
+		return s.CommitTransaction(ctx)
+	})
+}
+
 // Forward is the relay that makes dockslips an outbox.
 func Forward(ctx context.Context, s *mongo.Session, db *mongo.Database, out *kafka.Writer) {
 	for range time.Tick(time.Second) {
