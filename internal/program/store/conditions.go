@@ -181,6 +181,9 @@ func (o *Overwrite) ValueOf(column string) *ir.Lineage {
 			return o.lineage(c)
 		}
 	}
+	if name, ok := o.placeholders[column]; ok {
+		return o.effect.Data.Whole.Field(catalog.RequestValues).Column(name)
+	}
 	return fieldFor(o.effect, column)
 }
 

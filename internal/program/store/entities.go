@@ -164,14 +164,18 @@ func updateExpressionOverwrite(a FieldResolver, request *ir.Lineage) *Overwrite 
 	if len(texts) != 1 || !strings.HasPrefix(strings.ToUpper(texts[0]), "SET ") {
 		return nil
 	}
-	out := &Overwrite{Keys: requestConditions(a, request)}
+	out := &Overwrite{Keys: requestConditions(a, request), placeholders: map[string]string{}}
 	from := a.Sources(request.Field(catalog.RequestValues))
 	for _, part := range strings.Split(texts[0][len("SET "):], ",") {
 		name, value, ok := strings.Cut(part, "=")
 		if !ok || strings.ContainsAny(value, "+-(") {
 			return nil
 		}
-		out.Sets = append(out.Sets, valueflow.Assignment{Name: strings.TrimLeft(strings.TrimSpace(name), "#"), From: from})
+		name, value = strings.TrimLeft(strings.TrimSpace(name), "#"), strings.TrimSpace(value)
+		out.Sets = append(out.Sets, valueflow.Assignment{Name: name, From: from})
+		if strings.HasPrefix(value, ":") {
+			out.placeholders[name] = strings.Fields(value)[0]
+		}
 	}
 	return out
 }

@@ -40,6 +40,8 @@ type Overwrite struct {
 	// effect is the write, and resolver traces its operands.
 	effect   *ir.Effect
 	resolver FieldResolver
+	// placeholders maps each attribute of an update expression to its value, such as ":v".
+	placeholders map[string]string
 }
 
 // ComparedWith returns the operand that column c is compared with.
