@@ -85,8 +85,12 @@ func (p *Set) loopFailureBehavior(f *ir.Func, from *ir.Node) (on, stops bool) {
 			on = on || !n.BoolResult
 		default:
 			after := p.afterFailure(from, ir.Call{Func: f, Node: n})
+			// A failure that clears the flag of the loop gets back to its head, but to no other message.
+			isStop := func(e outcome.Ending) bool { return e.How == outcome.Stops }
+			mayReadOn := !after.IsComplete() || slices.ContainsFunc(after.Endings(), isStop)
 			for _, e := range after.Endings() {
-				goesOn := e.How == outcome.Stops || e.How == outcome.Returns && e.HasMovedOn && e.Err != ir.Yes
+				isOutOfMessages := e.How == outcome.Returns && e.HasMovedOn && e.Err != ir.Yes
+				goesOn := isStop(e) || isOutOfMessages && mayReadOn
 				on, stops = on || goesOn, stops || !goesOn && after.IsReaction(e)
 			}
 		}
