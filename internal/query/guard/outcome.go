@@ -147,6 +147,8 @@ func (c lostClaim) reactionTo(work ...ir.Call) (best reaction) {
 		return stops
 	case c.by&byState != 0:
 		return mayStop
+	case c.by&byRow != 0 && runsBefore(c.path[0].Node, work[0]) && c.isBypassedFor(work):
+		return proceeds
 	}
 	for _, o := range c.outcomes() {
 		if runsBefore(c.path[0].Node, work[0]) {
@@ -159,6 +161,28 @@ func (c lostClaim) reactionTo(work ...ir.Call) (best reaction) {
 		}
 	}
 	return best
+}
+
+// isBypassedFor reports whether a duplicate finds its row in a get-or-create helper, and so gets to
+// the last call of work without making the claim.
+func (c lostClaim) isBypassedFor(work []ir.Call) bool {
+	for level := 1; level < len(c.path); level++ {
+		f, insert := c.path[level].Func, c.path[level].Node
+		for n := range f.Calls() {
+			reads := c.cs.callAccesses(f, n)
+			if len(reads) != 1 || !isLookup(*reads[0]) || !skipsIfFound(cfg.GraphOf(f), n, insert) {
+				continue
+			}
+			if !slices.ContainsFunc(c.cs.callAccesses(f, insert), reads[0].SameStore) {
+				continue
+			}
+			lookup := slices.Concat(c.path[:level], c.cs.claimBelow(f, n, reads[0]).path)
+			if c.cs.prog.Outcomes.After(lookup, outcome.OneRow).Runs(work) == outcome.Always {
+				return true
+			}
+		}
+	}
+	return false
 }
 
 // runsBefore reports whether the call n may run before the call at of the same function.
