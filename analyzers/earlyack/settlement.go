@@ -107,16 +107,31 @@ func (c *checker) onlyReturnsError(caller, at paths.Frame) bool {
 //	for { if work(m) == nil || deadLetter(m) == nil { return nil } }
 func (c *checker) endlessAttempts(path []paths.Frame) (attempts []paths.Frame) {
 	for _, at := range path {
-		if !at.Node.InLoop || !onErrorPath(at) || mayGiveUp(at) || at.Func.Any(receivesMessage) {
+		if !at.Node.InLoop || mayGiveUp(at) || at.Func.Any(receivesMessage) {
 			continue
 		}
 		for _, work := range at.Func.CallSites() {
-			if work != at && c.doesWork(work) && work.Node.InLoop && handlesErrorOf(work, at.Node) {
+			if work == at || !work.Node.InLoop || !c.doesWork(work) {
+				continue
+			}
+			if onErrorPath(at) && handlesErrorOf(work, at.Node) || loopsWhileFailing(work, at.Node) {
 				attempts = append(attempts, work)
 			}
 		}
 	}
 	return attempts
+}
+
+// loopsWhileFailing reports whether the first test of the loop around n ends it once work succeeds.
+// That test is the condition of the loop, and so is not among the decisions for n.
+func loopsWhileFailing(work paths.Frame, n *ir.Node) bool {
+	f := work.Func
+	head := cfg.InnermostLoop(f, f.BlockOf(n))
+	if head < 0 || head == f.BlockOf(n) || !mayTestErrorOf(f.Blocks[head].If, work) {
+		return false
+	}
+	success := f.Blocks[head].If.SideWith(ir.No)
+	return success >= 0 && !cfg.InLoop(f, f.Blocks[head].Succs[success], head)
 }
 
 // mayGiveUp reports whether the loop around a call can end other than by the outcome of a call or a shutdown.
