@@ -59,9 +59,8 @@ const impl = `type doer interface{ do(string, int) error }; type impl struct{}; 
 
 // undecidedCalls lists the routes on which a bug is not found, so that its site is unknown.
 var undecidedCalls = map[string][]string{
-	"write":           {"shared middleware", "awaited goroutine"},
-	"publish":         {"shared middleware"},
-	"swallowed error": {"iterator", "awaited goroutine"},
+	"write":   {"shared middleware", "awaited goroutine"},
+	"publish": {"shared middleware"},
 }
 
 // TestCallRoutes checks that a bug is found, and its correct twin accepted, however the
