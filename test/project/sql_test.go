@@ -10,23 +10,36 @@ import (
 	"github.com/deliverylint/deliverylint/internal/know/sqltext"
 )
 
-// TestDocumentedSQL checks that the SQL samples read or update columns of the outbox, version 2.
+var (
+	indexChange   = regexp.MustCompile(`\w+ INDEX (?:CONCURRENTLY )?outbox_\w+(?: ON outbox (.*)| RENAME TO \w+)?;\n`)
+	indexedColumn = regexp.MustCompile(`([a-z_]+)[ ,)]`)
+)
+
+// TestDocumentedSQL checks that the SQL samples read, update or index columns of the outbox, version 2.
 func TestDocumentedSQL(t *testing.T) {
 	schema, err := os.ReadFile("test/compat/testdata/v2/wired/outbox/outbox.up.sql")
 	if err != nil {
 		t.Fatal(err)
 	}
 	checked := 0
+	checkColumn := func(page, column string) {
+		if checked++; !slices.Contains(strings.Fields(string(schema)), column) {
+			t.Errorf("%s: the outbox has no column %s", page, column)
+		}
+	}
 	for name, text := range pages(t) {
 		for _, m := range regexp.MustCompile("(?s)```sql\n(.*?)```").FindAllStringSubmatch(text, -1) {
-			for _, s := range sqltext.Parse(sqltext.Text(m[1])) {
+			for _, change := range indexChange.FindAllStringSubmatch(m[1], -1) {
+				for _, column := range indexedColumn.FindAllStringSubmatch(change[1], -1) {
+					checkColumn(name, column[1])
+				}
+			}
+			for _, s := range sqltext.Parse(sqltext.Text(indexChange.ReplaceAllString(m[1], ""))) {
 				if s.Table != "outbox" || (s.Verb != sqltext.VerbSelect && s.Verb != sqltext.VerbUpdate) {
 					t.Errorf("%s: unexpected statement in\n%s", name, m[1])
 				}
 				for _, c := range slices.Concat(s.Set, s.Compared) {
-					if checked++; !slices.Contains(strings.Fields(string(schema)), c.Name) {
-						t.Errorf("%s: the outbox has no column %s", name, c.Name)
-					}
+					checkColumn(name, c.Name)
 				}
 			}
 		}
