@@ -9,8 +9,8 @@ import (
 	"encoding/json"
 	"errors"
 	"log"
-	"strings"
 	"slices"
+	"strings"
 	"sync"
 
 	"github.com/hibiken/asynq"
