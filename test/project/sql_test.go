@@ -34,7 +34,11 @@ func TestDocumentedSQL(t *testing.T) {
 					checkColumn(name, column[1])
 				}
 			}
-			for _, s := range sqltext.Parse(sqltext.Text(indexChange.ReplaceAllString(m[1], ""))) {
+			rest := indexChange.ReplaceAllString(m[1], "")
+			if rest == "" {
+				continue
+			}
+			for _, s := range sqltext.Parse(sqltext.Text(rest)) {
 				if s.Table != "outbox" || (s.Verb != sqltext.VerbSelect && s.Verb != sqltext.VerbUpdate) {
 					t.Errorf("%s: unexpected statement in\n%s", name, m[1])
 				}
