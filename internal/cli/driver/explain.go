@@ -96,7 +96,16 @@ func explanation(name string, full bool) (string, error) {
 	if full {
 		return page.Text(), nil
 	}
-	return fmt.Sprintf("%s\n\n%s\nMore: deliverylint explain -full %s\n", name, page.Brief(category), ruleName), nil
+	text := fmt.Sprintf("%s\n\n%s\n", name, page.Brief(category))
+	if category == "" {
+		const perLine = 4
+		var lines []string
+		for names := range slices.Chunk(slices.Sorted(maps.Keys(rules[i].Tier)), perLine) {
+			lines = append(lines, strings.Join(names, ", "))
+		}
+		text += "Categories: " + strings.Join(lines, ",\n  ") + "\n"
+	}
+	return text + "More: deliverylint explain -full " + ruleName + "\n", nil
 }
 
 // printRules lists the rules with the default tier of each category.
