@@ -20,6 +20,8 @@ const (
 	byError signal = 1 << iota
 	// byNoRow means that a duplicate gets false, a count of zero or no row.
 	byNoRow
+	// byNotFound adds to byNoRow that the call itself fails for the missing row.
+	byNotFound
 	// byFinding means that it gets true or a row.
 	byFinding
 	// byRow marks a helper that returns a row either way, as get-or-create does.
@@ -70,6 +72,8 @@ func (cs *Checks) signalOf(f *ir.Func, n *ir.Node, e *ir.Effect) signal {
 		return byState
 	case e.Annotated && n.BoolResult: // true may mean new or seen
 		return byValue
+	case e.Statement != nil && e.Statement.Returning && isLibrary && n.Entry.Library == catalog.EntBuilders:
+		return byNoRow | byNotFound // ent scans the returned row itself
 	case e.Statement != nil && (isLibrary || !e.Statement.Returning):
 		return byNoRow
 	case e.Statement != nil, cs.TestsErrorKind(f, n):
@@ -126,7 +130,11 @@ func (c lostClaim) outcomes() (all []outcome.Outcome) {
 	default:
 		all = append(all, outcome.Fails)
 	}
-	if c.by&byNoRow != 0 {
+	switch {
+	case c.by&byNoRow == 0:
+	case c.by&byNotFound != 0:
+		all = append(all, outcome.NotFound)
+	default:
 		all = append(all, outcome.NoRow)
 	}
 	if c.by&byFinding != 0 {
