@@ -22,7 +22,7 @@ func (c *comparison) compareSequels(was, is *Step) {
 			c.ignoredDuplicate(is, after)
 		}
 		switch followed := before.OnFailure != unrelated && !before.Earlier; {
-		case before.OnFailure == skipped && after.OnFailure == runs:
+		case (before.OnFailure == skipped || before.OnFailure == narrowed) && after.OnFailure == runs:
 			c.ignoredFailure(is, after)
 		case followed && after.Earlier && after.OnFailure == unrelated:
 			c.swapped(is, after)

@@ -17,6 +17,7 @@ type fate uint8
 const (
 	unrelated fate = iota // it does not follow the step
 	skipped
+	narrowed // it marks a whole batch, and the outcome changes what it is given
 	mayRun
 	runs
 )
@@ -52,7 +53,12 @@ func (x *extractor) fateOf(o *occurrence, given outcome.Outcome, next *occurrenc
 	case answer == outcome.Never && !x.followsSuccess(o, next):
 		return unrelated
 	case next.Role == mark: // it may store the outcome
-		answer = after.RunsUnchanged(next.path[level:])
+		unchanged := after.RunsUnchanged(next.path[level:])
+		marksBatch := o.path[level].Node.InLoop && !next.path[level].Node.InLoop
+		if marksBatch && answer == outcome.Always && unchanged == outcome.Unknown && x.followsSuccess(o, next) {
+			return narrowed
+		}
+		answer = unchanged
 	}
 	return fates[answer]
 }
