@@ -86,6 +86,8 @@ func (c *call) replyWith(r *value) *value {
 	c.forgetDestinations(outcome)
 	result := c.results(func(_ int, class code.Class) *value { return r.answer(c.method(), class) })
 	switch {
+	case outcome == NoRow && c.onlyDestination() != nil && c.run.subjectCounts():
+		s.store(c.onlyDestination(), zero)
 	case outcome == NoRow && catalog.SingleRowReaders.Has(c.in.Name):
 		return c.withError(result, faultOf(missingRow))
 	case outcome == Rejected && slices.Contains(c.in.Results, code.Bool): // acked, err := confirmation.WaitContext(ctx)
@@ -114,13 +116,35 @@ func (c *call) forgetDestinations(outcome Outcome) {
 		}
 	}
 	// The only column of a row that exists is a key, a count or the result of EXISTS.
-	if outcome == OneRow && catalog.SingleRowReaders.Has(c.in.Name) {
-		if columns, all := s.elements(c.args[len(c.args)-1]); all && len(columns) == 1 && columns[0].kind == boxed {
-			column := newSymbol(c.fresh(), 0)
-			column.lo = 1
-			s.store(columns[0].elems[0], column)
-		}
+	if to := c.onlyDestination(); outcome == OneRow && to != nil {
+		column := newSymbol(c.fresh(), 0)
+		column.lo = 1
+		s.store(to, column)
 	}
+}
+
+// onlyDestination returns the pointer into which c reads a single row, or nil if it has none or several.
+func (c *call) onlyDestination() *value {
+	if !catalog.SingleRowReaders.Has(c.in.Name) {
+		return nil
+	}
+	if strings.HasPrefix(c.method(), "Get") { // Get(&n, query, args...)
+		for i, arg := range slices.Backward(c.args) {
+			if arg.kind == boxed && c.class(i) != code.Context {
+				return arg.elems[0]
+			}
+		}
+		return nil
+	}
+	if columns, all := c.state.elements(c.args[len(c.args)-1]); all && len(columns) == 1 && columns[0].kind == boxed {
+		return columns[0].elems[0]
+	}
+	return nil
+}
+
+// subjectCounts reports whether the subject selects a count, which is a row even if nothing matches.
+func (r *run) subjectCounts() bool {
+	return r.Path[len(r.Path)-1].Node.HasEffect(func(e *ir.Effect) bool { return e.Statement != nil && e.Statement.Counts })
 }
 
 // answer returns the field or result of the reply r that has the given name and class.
