@@ -29,3 +29,24 @@ func refresh(id, host string) {
 		}
 	}
 }
+
+// A transform merges its operand into the stored field, and overwrites nothing.
+func TestFieldTransforms(t *testing.T) {
+	for value, want := range map[string]int{
+		`v`:                                  1,
+		`firestore.ArrayUnion(v)`:            0,
+		`firestore.Increment(v)`:             0,
+		`firestore.FieldTransformMaximum(v)`: 0,
+		`firestore.ArrayUnion(v)}, {Path: "status", Value: v`: 1,
+	} {
+		p := enginetest.Build(t, `
+func Consume() {
+	in, _ := ch.Consume("changed", "", false, false, false, false, nil)
+	for m := range in { keep(string(m.Body)); m.Ack(false) }
+}
+func keep(v string) { new(firestore.DocumentRef).Update(nil, []firestore.Update{{Path: "parts", Value: `+value+`}}) }`)
+		if got := assignstate.Check(p.Result, nil); len(got) != want {
+			t.Errorf("%s: got %v, want %d findings", value, got, want)
+		}
+	}
+}

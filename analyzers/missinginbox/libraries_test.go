@@ -26,6 +26,7 @@ func TestUnlistedCode(t *testing.T) {
 		"unique insert of a map":        {`return new(gorm.DB).Table("refunds").Create(map[string]any{"ref": id}).Error`, verdict.UniqueKey},
 		"document with a new key":       {`_, _, err := new(firestore.CollectionRef).Add(nil, map[string]any{"ref": id}); return err`, verdict.Finding},
 		"increment of a document":       {`_, err := new(firestore.DocumentRef).Update(nil, []firestore.Update{{Path: "total", Value: firestore.Increment(n)}}); return err`, verdict.Finding},
+		"union with a list":             {`_, err := new(firestore.DocumentRef).Update(nil, []firestore.Update{{Path: "ids", Value: firestore.ArrayUnion(id)}}); return err`, verdict.ValueUnresolved},
 		"inferred insert":               {`_, err := rowmap.Table("orders").Data(&Order{Ref: id}).Insert(); return err`, verdict.FindingByName},
 		"inferred unique insert":        {`_, err := rowmap.Table("refunds").Insert(&Refund{Ref: id}); return err`, verdict.EffectInferred},
 		"inferred increment":            {`_, err := rowmap.Table("orders").Where("ref", id).Increment("total", n); return err`, verdict.FindingByName},

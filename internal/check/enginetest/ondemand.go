@@ -231,6 +231,8 @@ type (
 	Update        struct{ Path string; Value any }
 )
 func Increment(n any) transform
+func ArrayUnion(elements ...any) transform
+func FieldTransformMaximum(n any) transform
 func (*CollectionRef) Add(ctx context.Context, data any) (*DocumentRef, any, error)
 func (*DocumentRef) Update(ctx context.Context, updates []Update) (any, error)`,
 	"example.com/acme/rowmap": `package rowmap

@@ -79,7 +79,7 @@ func (b *funcBuilder) effects(n *ir.Node, c *ssa.CallCommon) []ir.Effect {
 		if base.Inferred = e.Inferred; e.Inferred {
 			b.queries.completeInferred(&base, links)
 		}
-		b.queries.addIncrements(&base, links[0])
+		b.queries.addTransforms(&base, links[0])
 		base.Entity = b.queries.entityOf(links, base.Op)
 		if base.Entity == nil && base.Op == catalog.Insert {
 			insertAssigned(&base)

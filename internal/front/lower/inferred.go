@@ -3,6 +3,7 @@ package lower
 import (
 	"go/types"
 	"slices"
+	"strings"
 
 	"golang.org/x/tools/go/ssa"
 
@@ -76,9 +77,9 @@ func (b *funcBuilder) isStatementText(v ssa.Value) bool {
 	return looksLikeSQL(text) && slices.ContainsFunc(sqltext.Parse(text...), func(s sqltext.Statement) bool { return s.AccessesRows() })
 }
 
-// addIncrements makes the write e add to each field whose value is built by a function of its
-// library that is named like an increment, as in Update{Path: "n", Value: firestore.Increment(1)}.
-func (q *queryReader) addIncrements(e *ir.Effect, last link) {
+// addTransforms reads the fields of the write e whose new value a function of its library derives from
+// the old one, as in Update{Path: "n", Value: firestore.Increment(1)}. Only the others are overwritten.
+func (q *queryReader) addTransforms(e *ir.Effect, last link) {
 	data := last.arg(last.entry.Entity)
 	if data.SSA == nil || e.Op != catalog.Update && e.Op != catalog.Save {
 		return
@@ -86,17 +87,42 @@ func (q *queryReader) addIncrements(e *ir.Effect, last link) {
 	if q.types.isRecord(ssax.Unbox(data.SSA).Type()) {
 		return
 	}
-	whole := e.Data.Whole
+	plain, clauses := &ir.Lineage{}, len(e.Data.Clauses)
 	for _, field := range q.entriesOf(data) {
-		call, ok := ssax.Unbox(field.Value.SSA).(*ssa.Call)
-		if !ok || len(call.Call.Args) != 1 || !heuristic.IncrementVerb.Matches(ssax.CalleeName(&call.Call)) {
-			continue
-		}
-		if fn := ssax.CalledFunc(&call.Call); fn != nil && fn.Pkg().Path() == last.entry.Symbol.Package {
-			setIncrement(e, q.knownText(field.Key), q.lineage(field.Value.With(call.Call.Args[0])))
-			e.Data.Whole = whole
+		if !q.addTransform(e, field, last.entry.Symbol.Package) {
+			plain.AddField(q.knownText(field.Key), q.lineage(field.Value), 0)
 		}
 	}
+	if len(e.Data.Clauses) > clauses {
+		e.Op, e.Data.Whole = catalog.Update, plain
+	}
+}
+
+// addTransform adds a clause to e if the value of field is a transform of the given library, and
+// reports whether it is.
+func (q *queryReader) addTransform(e *ir.Effect, field defs.Member, library string) bool {
+	call, ok := ssax.Unbox(field.Value.SSA).(*ssa.Call)
+	if !ok || len(call.Call.Args) != 1 {
+		return false
+	}
+	fn := ssax.CalledFunc(&call.Call)
+	if fn == nil || fn.Pkg() == nil || fn.Pkg().Path() != library {
+		return false
+	}
+	column, operand := q.knownText(field.Key), q.lineage(field.Value.With(call.Call.Args[0]))
+	switch {
+	case heuristic.IncrementVerb.Matches(strings.TrimPrefix(fn.Name(), "FieldTransform")):
+		setIncrement(e, column, operand)
+	case catalog.FieldTransforms.Has(fn.Name()):
+		if !isColumnName(column) {
+			column = "value"
+		}
+		text := column + " = " + fn.Name() + "(" + column + ", ?)"
+		e.Data.Clauses = append(e.Data.Clauses, ir.Clause{Kind: "set", Text: text, Params: []*ir.Lineage{operand}})
+	default:
+		return false
+	}
+	return true
 }
 
 // completeInferred completes the write e of an inferred entry from the chain that ends in it.

@@ -92,6 +92,7 @@ const (
 	AddingExpressions     List = "adding-expressions"     // do so in a pipeline
 	ChoosingExpressions   List = "choosing-expressions"   // let a pipeline keep the old value
 	SettlingOperators     List = "settling-operators"     // are the MongoDB updates that can be repeated
+	FieldTransforms       List = "field-transforms"       // merge a value into a field of a Firestore document
 	WritingCommands       List = "writing-commands"       // make a MongoDB command or aggregation write
 	WritingBuilders       List = "writing-builders"       // are the types of query that write within a WITH clause
 	SavepointSetters      List = "savepoint-setters"      // may set a savepoint, although they begin no transaction
@@ -132,6 +133,7 @@ const (
 	SingleRowReaders List = "single-row-readers" // fail if there is no row
 	ResultHolders    List = "result-holders"     // return the place in which the next statement leaves its row count
 	UnrelatedAnswers List = "unrelated-answers"  // are the bools and numbers of a result that do not tell its outcome
+	AttemptFields    List = "attempt-fields"     // are the parts of an envelope that differ in a redelivery
 	DeliveryReports  List = "delivery-reports"   // are the types in which a channel tells that a publish was refused
 	SuccessReports   List = "success-reports"    // are those that it yields only for an accepted one
 	CallbackRunners  List = "callback-runners"   // call the function that they are given, and return its error

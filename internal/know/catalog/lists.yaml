@@ -113,6 +113,7 @@ settling-operators:
   - "$rename"
   - "$addToSet"
   - "$pull..."
+field-transforms: [ArrayUnion, ArrayRemove, FieldTransformMaximum, FieldTransformMinimum]
 writing-commands: [insert, update, findAndModify, bulkWrite, "$merge", "$out"]
 writing-builders: [InsertQuery, UpdateQuery, MergeQuery, RawQuery]
 savepoint-setters: [gorm.SavePoint, gorm.CreateInBatches]
@@ -150,6 +151,7 @@ single-row-readers: ["...Row).Scan", "...Row).StructScan", "...Row).MapScan", ".
   "...SingleResult).Err", "...SingleResult).Decode", "...gocql.Query).Scan", "...Builder).Scan", "...Builder).ScanContext"]
 result-holders: [gorm.io/gorm.WithResult]
 unrelated-answers: [WaitTimeout, Acknowledged, DeliveryTag, Insert, Update, Delete]
+attempt-fields: [DeliveryTag, ConsumerTag, Redelivered, ReceiptHandle, LockToken]
 delivery-reports: ["...amqp.Confirmation", "...amqp091-go.Confirmation", "...kafka.Event", "...kafka.Message", "...sarama.ProducerError"]
 success-reports: ["....PubAck", "...sarama.ProducerMessage"]
 callback-runners: ["(*sync.Once).Do", "...singleflight.Group).Do", "github.com/cenkalti/backoff...", "github.com/avast/retry-go...",
