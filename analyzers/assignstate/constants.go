@@ -144,7 +144,7 @@ func isFinal(set *valueflow.Assignment) bool {
 	return len(set.Consts) > 0 && !slices.ContainsFunc(set.Consts, isOpen)
 }
 
-// soleOutcome recognizes the state in which a job or the sender of a webhook ends its work on a row:
+// soleOutcome recognizes the state in which the sender of a message ends its work on a row:
 //
 //	case "session.completed": UPDATE orders SET status = 'completed' WHERE id = $1
 //	case "session.expired":   UPDATE orders SET status = 'expired' WHERE id = $1
@@ -152,28 +152,43 @@ func isFinal(set *valueflow.Assignment) bool {
 // Each row is likely to get one of these. That does not hold for a failure, which a second attempt
 // may follow, nor if a refund or other code can end the row in another way.
 func (r *rule) soleOutcome(c *column) verdict.Reason {
-	if !c.state || c.set.From != ir.FromConst || len(c.set.Consts) != 1 || !isWebhook(&c.chain) && !isJob(&c.chain) {
+	if !c.state || c.set.From != ir.FromConst || len(c.set.Consts) != 1 {
 		return verdict.Reason{}
 	}
 	value := c.set.Consts[0]
 	if !heuristic.OutcomeState.Matches(value) || r.settings(c.candidate, c.set).Column(c.set.Name).HasStates() {
 		return verdict.Reason{}
 	}
-	if r.uncomparedVersion(c) != nil {
+	// The rivals in an unknown table are unknown too.
+	if c.table == "" && !hasOneSender(&c.chain) || r.uncomparedVersion(c) != nil {
 		return verdict.Reason{}
 	}
 	for _, w := range r.rivals(c) {
-		sameSender := w.Chain != nil && w.Chain.Handler.Symbol == c.chain.Handler.Symbol
-		supersedes := func(other string) bool {
-			ends := heuristic.OutcomeState.Matches(other) || heuristic.SuccessState.Matches(other)
-			return other != value && (heuristic.ReversedState.Matches(other) || ends && !sameSender)
-		}
-		if slices.ContainsFunc(w.Set.Consts, supersedes) {
+		if maySupersede(w, c) {
 			return verdict.Reason{}
 		}
 	}
 	return verdict.ContestedValue.With(value + " may be final")
 }
+
+// maySupersede reports whether w may store a later state than the outcome that c stores.
+func maySupersede(w guard.ColumnWrite, c *column) bool {
+	others := slices.DeleteFunc(slices.Clone(w.Set.Consts), func(state string) bool { return state == c.set.Consts[0] })
+	ends := heuristic.OutcomeState.Find(others...).OK() || heuristic.SuccessState.Find(others...).OK()
+	switch {
+	case heuristic.ReversedState.Find(others...).OK():
+		return true
+	case w.Chain == nil:
+		return ends
+	case hasOneSender(&c.chain):
+		return ends && w.Chain.Handler.Symbol != c.chain.Handler.Symbol
+	}
+	// Events of a broker may come from services that disagree about the end.
+	return ends || !isFinal(c.set) || len(w.Set.Consts) == 0 || heuristic.FinalState.Find(others...).OK()
+}
+
+// hasOneSender reports whether all messages of the handler of chain come from one party.
+func hasOneSender(chain *paths.Chain) bool { return isWebhook(chain) || isJob(chain) }
 
 // isJob reports whether the messages of chain ask for work, rather than report an event.
 func isJob(chain *paths.Chain) bool {

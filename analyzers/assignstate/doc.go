@@ -189,7 +189,7 @@
 // Some unguarded writes are correct too often to be findings, so "deliverylint review" asks
 // about them:
 //
-//   - A webhook or job stores an outcome such as "succeeded" or "expired", and no refund or
+//   - A handler stores an outcome such as "succeeded" or "expired", and no refund or
 //     other code ends the row in another way. A late "failed" is still reported.
 //   - The handler is an activity of a Temporal or Cadence workflow.
 //   - The topic is on Kafka, but no publisher in the module shows that it has keys.
@@ -203,8 +203,8 @@
 //
 // State, version and time columns are recognized by name unless they are declared. The rule
 // checks which previous states a guard allows only if the settings declare transitions or
-// final states. Any lock that is taken before a comparison is assumed to cover the compared
-// row.
+// final states. A comparison in Go code is safe only if a lock with the key of the row is
+// held from the read until the write commits. Under any other lock, the verdict is unknown.
 //
 // Two programs of a module are assumed to share tables only if they link a common package
 // that uses a database.

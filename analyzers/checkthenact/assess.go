@@ -12,6 +12,7 @@ import (
 	"github.com/deliverylint/deliverylint/internal/ir/cfg"
 	"github.com/deliverylint/deliverylint/internal/know/catalog"
 	"github.com/deliverylint/deliverylint/internal/know/heuristic"
+	"github.com/deliverylint/deliverylint/internal/program/outcome"
 	"github.com/deliverylint/deliverylint/internal/program/store"
 	"github.com/deliverylint/deliverylint/internal/query/guard"
 	"github.com/deliverylint/deliverylint/internal/query/paths"
@@ -213,8 +214,11 @@ func (a *assessment) isReleased() bool {
 		return slices.ContainsFunc(a.checks.Accesses(f, n), func(x guard.Access) bool { return x.Op == ir.KeyDelete && g.Uses(&x) })
 	}
 	releases := func(block int) bool { return cfg.HasNode(f, block, deletes) }
-	if a.store.External || !f.Any(deletes) {
-		return true // the key may expire, or a caller deletes it
+	switch {
+	case !f.Any(deletes): // a caller deletes it
+		return true
+	case a.store.External:
+		return !a.guards.KeepsKey(g)
 	}
 	keepsMark := func(block int) bool {
 		return !releases(block) && cfg.HasNode(f, block, func(n *ir.Node) bool { return n.Kind == ir.NodeReturn })
@@ -235,31 +239,67 @@ func (a *assessment) isReleased() bool {
 // isLease reports whether a claim in a key-value store expires soon. An unknown
 // expiry counts if the claim is also deleted or replaced.
 func (a *assessment) isLease() bool {
-	g := a.check
-	return slices.ContainsFunc(g.Claims, func(x guard.Access) bool {
-		if !x.External {
-			return false
-		}
-		var ttls []string
-		if k := x.Node.KeyAccess; k != nil && k.TTL != nil {
-			path := []paths.Frame{{Func: x.Func, Node: x.Node}}
-			if slices.Contains(a.guards.Callees(g.Func, g.Node), x.Func) {
-				path = slices.Insert(path, 0, paths.Frame{Func: g.Func, Node: g.Node})
-			}
-			ttls = a.guards.FromFrames(path).Consts(k.TTL)
-		}
-		return len(ttls) == 0 && a.hasAccess(g, ir.KeyDelete, ir.KeySet) || slices.ContainsFunc(ttls, func(text string) bool {
-			ttl, err := strconv.ParseInt(text, 10, 64)
-			return err == nil && ttl > 0 && time.Duration(ttl) <= time.Duration(limit.LeaseSeconds.Max())*time.Second
-		})
+	return slices.ContainsFunc(a.check.Claims, func(x guard.Access) bool {
+		soon, known := a.expiresWithin(x, time.Duration(limit.LeaseSeconds.Max())*time.Second)
+		return soon || x.External && !known && a.hasAccess(a.check, ir.KeyDelete, ir.KeySet)
 	})
+}
+
+// expiresWithin reports whether the claim x may expire within d, and whether its expiry is known.
+func (a *assessment) expiresWithin(x guard.Access, d time.Duration) (soon, known bool) {
+	g, access := a.check, x.Node.KeyAccess
+	if access == nil || access.TTL == nil {
+		return false, false
+	}
+	path := []paths.Frame{{Func: x.Func, Node: x.Node}}
+	if slices.Contains(a.guards.Callees(g.Func, g.Node), x.Func) {
+		path = slices.Insert(path, 0, paths.Frame{Func: g.Func, Node: g.Node})
+	}
+	ttls := a.guards.FromFrames(path).Consts(access.TTL)
+	return slices.ContainsFunc(ttls, func(text string) bool {
+		ttl, err := strconv.ParseInt(text, 10, 64)
+		return err == nil && ttl > 0 && time.Duration(ttl) <= d
+	}), len(ttls) > 0
+}
+
+// dropsRetry reports whether the effect of s asks for a redelivery when it fails, but leaves a key
+// behind that makes the handler skip that redelivery and succeed:
+//
+//	if !rdb.SetNX(ctx, id, 1, 5*time.Minute).Val() { return nil }
+//	return ship(order)
+func (a *assessment) dropsRetry(s *paths.Candidate) bool {
+	const firstRetry = 45 * time.Second // the longest that Asynq waits before it; most brokers wait less
+	g, work := a.check, s.Second.Path
+	isPlainClaim := hasExternalClaim(g) && len(g.Claims) == 1 && len(g.Lookups) == 0 && !g.Tentative
+	if !isPlainClaim || !a.p.Handlers.Reaches(g.Func.Symbol) || !isRequired(s.Second) {
+		return false
+	}
+	if soon, _ := a.expiresWithin(g.Claims[0], firstRetry); soon {
+		return false
+	}
+	mayRelease := func(x guard.Access) bool { return x.Op != ir.KeyGet && x.Op != ir.KeySetIfAbsent && g.Uses(&x) }
+	for i, at := range work {
+		for n := range at.Func.Calls() {
+			isRelease := slices.ContainsFunc(a.checks.Accesses(at.Func, n), mayRelease)
+			if n == at.Node || !isRelease && !(n.CallsFuncValue() && at.Func == g.Func) {
+				continue
+			}
+			if a.p.Outcomes.After(work[i:], outcome.Fails).Runs([]ir.Call{{Func: at.Func, Node: n}}) != outcome.Never {
+				return false
+			}
+		}
+	}
+	return true
 }
 
 // entityIsRecord reports whether a business row serves as the record of the
 // message. It does if it is flagged after another write, is inserted independently
 // of the effect's result, or stores the result whose presence is checked.
 func (a *assessment) entityIsRecord(s *paths.Candidate) bool {
-	if e := s.First.Effect; isDatabaseEffect(e) && e.Kind != catalog.OutboxWrite && a.mayBlockRedelivery(s.Second) {
+	flags := func(record *paths.Candidate) bool { return a.mayBlockRedelivery(record.Second) }
+	isCommit := isDatabaseEffect(s.Second.Effect) && !paths.IsWrite(s.Second.Effect)
+	isFlagged := flags(s) || isCommit && a.has(racyRecord, flags)
+	if e := s.First.Effect; isDatabaseEffect(e) && e.Kind != catalog.OutboxWrite && isFlagged {
 		return true
 	}
 	storesResult := s.Second.Node().UsesResultOf(s.First.Node())

@@ -167,7 +167,7 @@ func (a *assessment) doubt(s *paths.Candidate) (why verdict.Reason, ok bool) {
 		// repeated. missinginbox reports the latter where the mark is known not to stop it.
 		return verdict.FirstCase(s, a.doubtPurpose, a.markMayBeLock, a.passableState, a.resumableInsert, auditLog, a.checkedEffect), true
 	case checkOutside, racyUpdate:
-		return verdict.FirstCase(s, a.hiddenTransaction, a.harmlessRace, a.serializedDeliveries), true
+		return verdict.FirstCase(s, a.hiddenTransaction, a.harmlessRace, a.serializedDeliveries, a.repeatedUnderLock), true
 	}
 	return verdict.Reason{}, false
 }
@@ -177,12 +177,16 @@ func (a *assessment) doubt(s *paths.Candidate) (why verdict.Reason, ok bool) {
 func (a *assessment) doubtPurpose(s *paths.Candidate) verdict.Reason {
 	return verdict.FirstCase(s,
 		a.hiddenTransaction, a.recordOfOtherKey, a.markOnNewRow, a.cacheLookup,
-		a.idempotentEffect, a.inFlightMap, a.stepAfterWork)
+		a.idempotentEffect, a.inFlightMap, a.mapOfEntities,
+		a.stepAfterWork)
 }
 
 // doubtMark applies the cases in which a crash after the record may not lose the effect.
 func (a *assessment) doubtMark(s *paths.Candidate) verdict.Reason {
 	if a.store.Memory { // it is reported as a volatile store, whatever the mark means
+		return verdict.Reason{}
+	}
+	if a.dropsRetry(s) { // neither an expiry nor a release after success comes in time
 		return verdict.Reason{}
 	}
 	return verdict.FirstCase(s, a.laterRecord, a.businessRow, a.releasedMark, a.expiringMark, a.resumableRecord)

@@ -61,6 +61,10 @@
 //	}
 //	return accounts.Credit(ctx, evt) // if this fails, the redelivery is skipped
 //
+// Nor does a short expiry help if the handler keeps the key after a failure and treats the
+// retry as a duplicate. A message that is recorded although its work has failed is reported
+// too.
+//
 // Any write that may make the handler skip the redelivery counts as a mark, if an increment
 // or an insert without a unique key follows it. Deleting a row counts if the handler stops
 // when it finds no row.
@@ -187,7 +191,9 @@
 //     transaction of the work, the row is locked before the check, or the isolation level
 //     is above read committed.
 //   - An early mark is temporary: it is deleted after success, expires within 15 minutes,
-//     or is a status from which a redelivery or a periodic job resumes the work.
+//     or is a status from which a redelivery or a periodic job resumes the work. A key must
+//     also be deleted after a failure, unless it expires within 45 seconds or a duplicate
+//     gets an error.
 //   - The work is outside the database, so the code must risk either a duplicate or a loss.
 //     Examples are sending mail before the message is recorded, and calling a service after
 //     a final status is stored.

@@ -149,7 +149,25 @@ func (a *assessment) idempotentEffect(s *paths.Candidate) verdict.Reason {
 // inFlightMap recognizes a map whose keys are deleted again, as by defer delete(busy, id).
 // It is likely to exclude only concurrent deliveries.
 func (a *assessment) inFlightMap(*paths.Candidate) verdict.Reason {
-	return purposeIf(a.store.Memory && a.hasAccess(a.check, ir.KeyDelete), "the map appears to track messages in flight")
+	isEmptied := a.store.Memory && a.hasAccess(a.check, ir.KeyDelete) && !a.guards.KeepsKey(a.check)
+	return purposeIf(isEmptied, "the map appears to track messages in flight")
+}
+
+// mapOfEntities recognizes a map whose values the handler works with, such as open sessions:
+//
+//	if call, ok := active[id]; ok { return extend(call) }
+//
+// It is unlikely to record messages, unless it guards a write that must not run twice.
+func (a *assessment) mapOfEntities(s *paths.Candidate) verdict.Reason {
+	g, effect := a.check, effectOf(s)
+	if !a.store.Memory || a.isDedupe(g) || !g.Continues && !g.Node.DataResult && g.Form != ir.TestsState {
+		return verdict.Reason{}
+	}
+	if len(g.Claims) > 0 || effect.Effect == nil || !paths.IsWrite(effect.Effect) {
+		return verdict.Reason{}
+	}
+	repeat, _ := a.p.Store.RepeatOf(effect.Effect, a.guards.FromFrames(effect.Path))
+	return purposeIf(repeat == nil, "the map appears to hold entities")
 }
 
 // stepAfterWork recognizes a call that commits its claim together with the work, followed by a step
@@ -302,7 +320,11 @@ func repeatedMail(s *paths.Candidate) verdict.Reason {
 // mixedStore recognizes a later write to a table of business data that does not serve as
 // the record of the message, such as one that stores the result of the effect.
 func (a *assessment) mixedStore(s *paths.Candidate) verdict.Reason {
-	return purposeIf(!a.isInbox() && !a.entityIsRecord(s), "the store may hold more than processed messages")
+	// A row that is inserted once the function of the check has returned belongs to another task.
+	isUnrelated := insertsRow(s.Second.Effect) && callInCheckFunc(a.check, s.Second).Node == nil &&
+		a.hasAccess(a.check, ir.KeySetIfAbsent)
+	isRecord := a.isInbox() || !isUnrelated && a.entityIsRecord(s)
+	return purposeIf(!isRecord, "the store may hold more than processed messages")
 }
 
 // checkedEffect recognizes an effect with a duplicate check of its own, in another table.
@@ -352,4 +374,18 @@ func (a *assessment) serializedDeliveries(s *paths.Candidate) verdict.Reason {
 		return a.guards.Serialization(at, a.guards.PartitionOrder, a.guards.EnclosingLock)
 	}
 	return a.guards.Serialization(at, a.guards.EnclosingLock)
+}
+
+// repeatedUnderLock recognizes a check that its function makes again once it holds a lock. The first
+// one is then likely to be a shortcut.
+func (a *assessment) repeatedUnderLock(s *paths.Candidate) verdict.Reason {
+	work := callInCheckFunc(a.check, s.Second)
+	if work.Func != a.check.Func {
+		return verdict.Reason{}
+	}
+	again := a.guards.CheckBefore(work, func(g *guard.Check) bool { return g.Node != a.check.Node && g.Uses(&a.store) })
+	if again == nil {
+		return verdict.Reason{}
+	}
+	return a.guards.Serialization(paths.Frame{Func: again.Func, Node: again.Node}, a.guards.EnclosingLock)
 }

@@ -10,6 +10,7 @@ import (
 	"github.com/deliverylint/deliverylint/internal/ir/cfg"
 	"github.com/deliverylint/deliverylint/internal/know/catalog"
 	"github.com/deliverylint/deliverylint/internal/know/finding"
+	"github.com/deliverylint/deliverylint/internal/program/outcome"
 	"github.com/deliverylint/deliverylint/internal/query/guard"
 	"github.com/deliverylint/deliverylint/internal/query/paths"
 )
@@ -43,7 +44,8 @@ func (c *checker) checkObligations() {
 		}
 		w := claimedWork{c, claim, effects[claim]}
 		w.noteUnread()
-		for _, failure := range []func() *report{w.brokenKey, w.reversedLookup, w.brokenTest, w.splitTransaction} {
+		failures := []func() *report{w.brokenKey, w.reversedLookup, w.brokenTest, w.splitTransaction, w.recordedFailure}
+		for _, failure := range failures {
 			if r := failure(); r != nil {
 				if !w.isReported(r) && !w.isLeftToMissingInbox() {
 					c.add(r.site.At.Func, r)
@@ -199,6 +201,37 @@ func (w claimedWork) splitTransaction() *report {
 		case e.Outcome != guard.NoDefect, !e.Stops && !w.claim.IsInbox: // a redelivery may make the write
 		case w.losesAfterClaim(txs, e):
 			return e.report(markBefore, marksFirst, "is lost after a crash: the redelivery is skipped")
+		}
+	}
+	return nil
+}
+
+// recordedFailure reports a message that is added to an inbox although its work has failed and
+// asks for a redelivery:
+//
+//	err := ship(order)
+//	inbox.Add(id)
+//	return err
+func (w claimedWork) recordedFailure() *report {
+	claim := w.claim.Chain.Path
+	// A row with more than keys may say that the attempt failed.
+	if !w.claim.IsInbox || !guard.InsertsOnlyKeys(w.claim.Effect) || !w.guards.IsLookedUp(w.claim) {
+		return nil
+	}
+	if paths.TransactionsOf(w.p.Program).Place(claim) != paths.Outside {
+		return nil
+	}
+	for _, e := range w.effects {
+		level := slices.Index(e.chain.Path, e.Work)
+		if e.Precedes || level < 0 || w.mayReopen(e) {
+			continue
+		}
+		failed := w.p.Outcomes.After(e.chain.Path[level:], outcome.Fails)
+		if failed.Succeeds() == outcome.Never && failed.Runs(claim[slices.Index(claim, e.At):]) == outcome.Always {
+			const format = "%s records the message even if %s fails: the redelivery is skipped and the message is lost"
+			r := e.report(markBefore, format, "fails, and is not tried again")
+			r.finding.Remedy = "record the message only if its work has succeeded"
+			return r
 		}
 	}
 	return nil

@@ -271,7 +271,7 @@ func withImports(src string) string {
 	for _, path := range []string{
 		"encoding/json", "net/http", "github.com/redis/go-redis/v9", "errors", "fmt", "log", "github.com/google/uuid",
 		"github.com/jackc/pgx/v5/pgconn", "go.mongodb.org/mongo-driver/v2/mongo/options",
-		"time", "database/sql", "github.com/jmoiron/sqlx", "github.com/jackc/pgx/v5", "github.com/jackc/pgx/v5/pgxpool", "gorm.io/gorm",
+		"sync", "time", "database/sql", "github.com/jmoiron/sqlx", "github.com/jackc/pgx/v5", "github.com/jackc/pgx/v5/pgxpool", "gorm.io/gorm",
 		"gorm.io/gorm/clause", "github.com/uptrace/bun", "go.mongodb.org/mongo-driver/v2/mongo", "go.mongodb.org/mongo-driver/v2/bson",
 	} {
 		if strings.Contains(src, filepath.Base(strings.NewReplacer("/v5", "", "go-redis/v9", "redis").Replace(path))+".") {

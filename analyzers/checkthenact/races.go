@@ -8,6 +8,7 @@ import (
 	"github.com/deliverylint/deliverylint/internal/base/verdict"
 	"github.com/deliverylint/deliverylint/internal/check"
 	"github.com/deliverylint/deliverylint/internal/ir"
+	"github.com/deliverylint/deliverylint/internal/ir/cfg"
 	"github.com/deliverylint/deliverylint/internal/know/catalog"
 	"github.com/deliverylint/deliverylint/internal/know/finding"
 	"github.com/deliverylint/deliverylint/internal/program/handlers"
@@ -151,6 +152,8 @@ func (c *checker) doubtLostWrite(chain *paths.Chain, found guard.Evidence) verdi
 	switch walked := c.walked[found.Test.Node]; {
 	case len(walked.Reasons) > 0 && walked.Verdict == verdict.Unknown:
 		return walked.Reasons[0]
+	case found.CommitsFirst && cfg.OnErrorPath(chain.UpTo(found.Test.Func).Path):
+		return verdict.CheckPurpose.With("the row records a failure")
 	case found.CommitsFirst:
 		mayBeReleased := purposeIf(c.mayTakeClaimBack(chain, found.Test), "the claim may be released or resumed")
 		return cmp.Or(mayBeReleased, c.claimOfNewRow(found.Test))

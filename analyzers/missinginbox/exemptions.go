@@ -197,6 +197,9 @@ func (c *checker) findRepeat(s *candidate, effects []ir.Effect) verdict.Reason {
 		if why.Code == verdict.Idempotent {
 			all.Add(verdict.FirstCase(w, readModifyWrite))
 		}
+		if why.Code == verdict.ConditionalWrite {
+			all.Add(verdict.FirstCase(w, passableCondition))
+		}
 	}
 	if s.repeat != nil {
 		return verdict.Reason{}
@@ -212,6 +215,31 @@ func outboxEvent(s statement) verdict.Reason {
 		return verdict.Reason{}
 	}
 	return verdict.DuplicateEvent.With(s.e.Table)
+}
+
+// passableCondition recognizes an increment whose condition need not stop a duplicate that comes
+// after another message:
+//
+//	UPDATE accounts SET n = n + $2, last_event = $3 WHERE id = $1 AND last_event <> $3
+func passableCondition(s statement) verdict.Reason {
+	assigned, _ := s.e.Columns()
+	totals := store.IncrementedColumns(s.e)
+	if len(totals) == 0 {
+		return verdict.Reason{}
+	}
+	var doubt verdict.Reason
+	for _, c := range store.FilterOf(s.e).Comparisons {
+		from := s.chain.Sources(c.Value)
+		admitsOlder := from.Has(ir.FromMessage) && (c.Op == "<>" || c.Op == "is not" || c.Op == ">")
+		switch {
+		case !slices.Contains(assigned, c.Name), slices.Contains(totals, c.Name), c.From == sqltext.FromNull:
+		case admitsOlder, from.Has(ir.FromNondeterministic):
+			doubt = verdict.PossibleGuard.With("the condition on " + c.Name)
+		default: // this one stops it
+			return verdict.Reason{}
+		}
+	}
+	return doubt
 }
 
 // readModifyWrite recognizes a column that is computed from one that the write changes:

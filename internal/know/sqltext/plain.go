@@ -151,6 +151,7 @@ func (r *reader) clauses() {
 			r.st.Stateful = true
 		case isAdvisoryLock(tok.up) && (call || tok.up == "SP_GETAPPLOCK"):
 			r.lock(LockAdvisory)
+			r.st.LockFunc = tok.up
 		case r.st.Verb != VerbDDL:
 			r.rowLock(i)
 		}

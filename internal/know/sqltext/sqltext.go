@@ -159,6 +159,8 @@ type Statement struct {
 
 	Lock       Lock
 	SkipLocked bool
+	// LockFunc is the function that takes an advisory lock, in upper case.
+	LockFunc string
 
 	Returning      bool // it returns rows
 	LogicalMessage bool // it calls pg_logical_emit_message

@@ -57,6 +57,16 @@ func (g *Check) Uses(a *Access) bool {
 	return slices.ContainsFunc(g.Lookups, same) || slices.ContainsFunc(g.Claims, same)
 }
 
+// reads returns the rows that the lookups of g read from tables.
+func (g *Check) reads() (rows []valueflow.Read) {
+	for _, x := range g.Lookups {
+		if x.Effect != nil {
+			rows = append(rows, valueflow.Read{Table: tableOf(x.Effect), Statement: x.Effect.Statement})
+		}
+	}
+	return rows
+}
+
 // ClaimsByMiss reports whether the call of g inserts a missing document and returns the one that
 // was there before, as MongoDB's FindOneAndUpdate with $setOnInsert does. The delivery that
 // wins such a claim gets a not-found error.

@@ -399,12 +399,14 @@ func (c claimEffect) requiresLoadedValue() bool {
 //
 //	DELETE FROM lines WHERE order_id = $1; INSERT INTO lines ...
 //
-// A redelivery removes what the first delivery added. The keys are assumed to match.
+// A redelivery removes what the first delivery added, if the keys match; see clearingStrength.
 func (c claimEffect) deleteOfOwnRows() Evidence {
 	if c.e.Op != catalog.Delete || !c.isOnGuardedTable() || IsClaimingInsert(c.e) {
 		return Evidence{}
 	}
-	return proven(verdict.Claimed.With(c.e.Table)).signalling(byItself)
+	found := proven(verdict.Claimed.With(c.e.Table)).signalling(byItself)
+	found.clearsTable = true
+	return found
 }
 
 // conditionalWrite recognizes a write to another table by a function that has op

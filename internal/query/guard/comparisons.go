@@ -160,14 +160,15 @@ func (q *orderingQuery) otherFieldShowsAge(f *ir.Predicate, r valueflow.Read, fr
 }
 
 // isOtherState reports whether r is a state that the handler leaves alone, while the write stores another
-// one that the message reports. Old and new messages then pass a test of r alike.
+// one that the message reports, or its version. Old and new messages then pass a test of r alike.
 func (q *orderingQuery) isOtherState(r valueflow.Read) bool {
 	isReported := func(set valueflow.Assignment) bool {
 		isAlias := r.Statement == nil && store.SameColumn(r.Field, set.Name) // the field Status for the column order_status
 		return q.isState(set.Name) && set.From.Has(ir.FromMessage) && !isAlias
 	}
 	isThisRow := maySameTable(cmp.Or(r.Table, r.Entity), q.tableName)
-	return isThisRow && slices.ContainsFunc(q.o.Sets, isReported) && !q.finder.footprintOf(q.chain.Path[0].Func).mayChange(r)
+	isSuperseded := slices.ContainsFunc(q.o.Sets, isReported) || q.storesVersion()
+	return isThisRow && isSuperseded && !q.finder.footprintOf(q.chain.Path[0].Func).mayChange(r)
 }
 
 // isOmitted reports whether the query of r names all the columns that it returns, and the
@@ -239,7 +240,10 @@ func (q *orderingQuery) testsNewValue(chain *paths.Chain, f *ir.Predicate, set *
 func (q *orderingQuery) readsByState(f *ir.Func, n *ir.Node) bool {
 	return !callsParameter(n) && q.finder.checks.callAccesses(f, n).has(func(x Access) bool {
 		readsTable := isLookup(x) && x.Effect != nil && q.mayReadTable(valueflow.Read{Table: x.Effect.Table})
-		return readsTable && slices.ContainsFunc(store.ConditionColumns(x.Effect), heuristic.StateColumn.Matches)
+		return readsTable && slices.ContainsFunc(store.ConditionColumns(x.Effect), func(column string) bool {
+			state := valueflow.Read{Table: tableOf(x.Effect), Field: column}
+			return heuristic.StateColumn.Matches(column) && !(q.storesVersion() && q.isOtherState(state))
+		})
 	})
 }
 

@@ -44,6 +44,7 @@
 // Guards are over-approximated, which trades missed bugs for fewer false alarms.
 // A guard that only the configuration, an error or an empty ID bypasses counts for all
 // paths, and one in an implementation of an interface for all implementations.
-// Stores are matched by table and column, not by row. A name counts only for
+// Guards are found by table and column. To prove one, its statements must also agree in
+// their rows, order and transaction (steps.go, records.go). A name counts only for
 // code that cannot be read. Searches follow callees and callers to any depth.
 package guard

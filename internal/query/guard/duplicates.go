@@ -1,6 +1,7 @@
 package guard
 
 import (
+	"cmp"
 	"iter"
 	"slices"
 	"sync"
@@ -261,25 +262,44 @@ func (c *guardedCall) branchOnOwnChange() Evidence {
 		return c.fd.mayDetectRepeat(c.upper, c.graph, c.block, c.changes, branch) && c.testsOwnChange(branch) && c.stopsEvery(branch)
 	}
 	if branch := c.graph.SkippingBranch(c.block, func(b *ir.Predicate) bool { return c.readsUnderLock(b) && detects(b) }); branch != nil {
-		if c.graph.SkippingBranch(c.block, func(b *ir.Predicate) bool { return detects(b) && !c.mayPassAgain(b) }) == nil {
+		isSound := func(b *ir.Predicate) bool {
+			return detects(b) && !c.mayPassAgain(b) && c.seesRecord(b, c.upper.Reads(b.From))
+		}
+		if c.graph.SkippingBranch(c.block, isSound) == nil {
 			return suspected(c.atBranch(verdict.PossibleGuard, branch))
 		}
 		return proven(c.atBranch(verdict.StoredStateCheck, branch))
 	}
 	if branch := c.graph.SkippingBranch(c.block, detects); branch != nil {
+		repeatsUnderLock := func(b *ir.Predicate) bool {
+			n := c.testedCall(b)
+			return b != branch && n != c.Node && detects(b) && c.fd.EnclosingLock(endingIn(c.upper, n)).IsValid()
+		}
+		branch = cmp.Or(c.graph.SkippingBranch(c.block, repeatsUnderLock), branch) // the first test is then a shortcut
 		return c.tested(c.testedCall(branch), Racy, c.atBranch(verdict.StoredStateCheck, branch))
 	}
 	return Evidence{}
 }
 
-// mayPassAgain reports whether branch is an inequality that the value which the first delivery stored may
-// satisfy too: it admits an equal version, or compares with a constant.
+// mayPassAgain reports whether a duplicate may pass branch although the first delivery has changed what it compares.
 func (c *guardedCall) mayPassAgain(branch *ir.Predicate) bool {
-	if branch.Order != nil {
-		return !branch.Order.HoldsIf(c.graph.RequiredSide(c.graph.BlockOfBranch(branch), c.block) == 0).Strict
+	hasMessage := func(value *ir.Lineage) bool { return c.fd.tracer.At(c.upper.Path, value).Has(ir.FromMessage) }
+	switch {
+	case branch.Order != nil: // it must require a message that is strictly newer
+		order := c.requiredOrder(branch)
+		return !order.Strict || hasMessage(order.Less) && !hasMessage(order.Greater)
+	case branch.Kind != ir.TestsState:
+		return false
+	case len(branch.Consts) > 0: // a limit may not be reached yet
+		return isBound(branch) && !slices.ContainsFunc(c.upper.Reads(branch.From), c.changes.setsConstant)
 	}
-	isLimit := branch.Kind == ir.TestsState && isBound(branch) && len(branch.Consts) > 0
-	return isLimit && !slices.ContainsFunc(c.upper.Reads(branch.From), c.changes.setsConstant)
+	// A row that remembers only its last message forgets it when another comes in between.
+	return !isBound(branch) && c.graph.SkipsIfEqual(branch, c.block) && hasMessage(branch.From)
+}
+
+// requiredOrder returns the inequality that holds if branch leads to the call.
+func (c *guardedCall) requiredOrder(branch *ir.Predicate) *ir.Order {
+	return branch.Order.HoldsIf(c.graph.RequiredSide(c.graph.BlockOfBranch(branch), c.block) == 0)
 }
 
 // stopsEvery reports whether branch, once it detects duplicates, does so for every message that
@@ -303,6 +323,8 @@ func (c *guardedCall) testsOwnChange(branch *ir.Predicate) bool {
 	switch {
 	case branch.Op != "" && isBound(branch) && c.changes.accumulatesAny(reads): // as in stock < quantity
 		return false
+	case c.testsOwner(branch, reads):
+		return false
 	case slices.ContainsFunc(c.fd.checks.WithTentative(c.Func), isCheck):
 	case testsLookupError(branch): // the work stops if the lookup fails, not if it finds a row
 		return false
@@ -312,6 +334,16 @@ func (c *guardedCall) testsOwnChange(branch *ir.Predicate) bool {
 	reads = slices.DeleteFunc(slices.Clone(reads), c.changes.leavesDocument)
 	detects := func(t *footprint) bool { return t.detectsRepeat(reads) }
 	return detects(c.changes) && c.fd.changesAfter(c.upper.Path, c.graph.BlockOfBranch(branch), detects)
+}
+
+// testsOwner reports whether branch requires a stored reference to equal a variable, which it does for
+// a duplicate too:
+//
+//	if image.UserID != e.UserID { return errForbidden }
+func (c *guardedCall) testsOwner(branch *ir.Predicate, reads []valueflow.Read) bool {
+	requiresEqual := (branch.Op == "==" || branch.Op == "!=") && !c.graph.SkipsIfEqual(branch, c.block)
+	isOther := func(r valueflow.Read) bool { return !heuristic.ReferenceColumn.Matches(r.Field) }
+	return requiresEqual && len(branch.Consts) == 0 && !slices.ContainsFunc(reads, isOther)
 }
 
 // testsKeyStore reports whether branch tests a key in a store such as Redis, or in a map
@@ -444,6 +476,9 @@ func (c *guardedCall) checkForOwnRow() Evidence {
 	why := atCall(verdict.StoredStateCheck, check.Node)
 	if len(check.Claims) == 0 && !c.isLockedAt(c.graph.BlockOf(check.Node)) {
 		return c.tested(check.Node, Racy, why)
+	}
+	if len(check.Claims) == 0 && !c.seesRecord(c.Func.Blocks[check.Block].If, check.reads()) {
+		return suspected(atCall(verdict.PossibleGuard, check.Node))
 	}
 	return c.claimedBy(check.Node, c.isAtomicCheck(check), why)
 }
@@ -591,6 +626,15 @@ func (c *otherCall) regrade(claim Evidence) Evidence {
 	case isUnknownKey(claim) && c.bypasses(c.n): // an optional insert is business data
 		return Evidence{}
 	}
+	if claim.clearsTable {
+		switch c.clearingStrength() {
+		case Proven:
+		case Suspected:
+			claim.Code, claim.Strength = verdict.PossibleGuard, Suspected
+		default:
+			return Evidence{}
+		}
+	}
 	p, inTable := c.intactClaim(c.n)
 	r := c.fd.checks.lostClaim(c.Func, c.n, claim.by, claim.below()...).reactionTo(onward(c.Frame, c.chain)...)
 	if claim.by&byAbort != 0 && !c.autocommit {
@@ -616,6 +660,10 @@ func (c *otherCall) regrade(claim Evidence) Evidence {
 	}
 	if isAtomic && inTable && c.fd.HasUntracedKey(p.Claim) {
 		claim.Code = verdict.ValueUnresolved
+		return suspected(claim.Reason)
+	}
+	if isAtomic && inTable && c.fd.isTakenBack(p.Claim) {
+		claim.Code = verdict.PossibleGuard
 		return suspected(claim.Reason)
 	}
 	found := c.claimedBy(c.n, isAtomic, claim.Reason)

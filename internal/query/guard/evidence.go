@@ -47,6 +47,8 @@ type Evidence struct {
 	// by is how a claim tells of a duplicate, and inHelper is the claim if a callee makes it.
 	by       signal
 	inHelper *lostClaim
+	// clearsTable reports whether the claim is a delete from the table of the write.
+	clearsTable bool
 }
 
 // LacksAtomicity reports whether e stops a later duplicate, but is not known to be atomic with the

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"maps"
 	"slices"
+	"strconv"
 	"strings"
 
 	"github.com/deliverylint/deliverylint/internal/base/limit"
@@ -137,15 +138,30 @@ func (t *footprint) onlyAccumulates(table string) bool {
 // that the handler stores there makes it skip block at. A handler that refuses cancelled
 // orders and marks them as paid still applies a duplicate.
 func (t *footprint) stillPasses(g *cfg.Graph, at int, branch *ir.Predicate, reads []valueflow.Read) bool {
-	if t == nil || len(reads) != 1 || reads[0].Field == "" || len(branch.Consts) != 1 || isBound(branch) {
+	if t == nil || len(reads) != 1 || reads[0].Field == "" {
 		return false
 	}
-	skipsIfEqual := g.SkipsIfEqual(branch, at)
+	var skips func(value string) bool
+	switch {
+	case len(branch.Consts) == 1 && !isBound(branch):
+		skips = func(value string) bool { return (value == branch.Consts[0]) == g.SkipsIfEqual(branch, at) }
+	case testsFlag(branch, reads[0]):
+		required := branch.OnTrue == (g.RequiredSide(g.BlockOfBranch(branch), at) == 0)
+		skips = func(value string) bool { return value != strconv.FormatBool(required) }
+	default:
+		return false
+	}
 	values := t.ownValues(reads[0])
 	return len(values) > 0 && !slices.ContainsFunc(values, func(set valueflow.Assignment) bool {
 		return !set.Unchanged && (set.From != ir.FromConst || len(set.Consts) == 0 ||
-			slices.ContainsFunc(set.Consts, func(c string) bool { return (c == branch.Consts[0]) == skipsIfEqual }))
+			slices.ContainsFunc(set.Consts, skips))
 	})
+}
+
+// testsFlag reports whether the condition of branch is the boolean column r itself, and no function of it.
+func testsFlag(branch *ir.Predicate, r valueflow.Read) bool {
+	isOther := func(ref ir.LineageRef) bool { return !catalog.SameName(ref.Field, r.Field) }
+	return branch.Kind == ir.TestsBool && !branch.Opaque && !slices.ContainsFunc(branch.From.Refs, isOther)
 }
 
 // values returns what the statements of the handler may store in the column of r, for any

@@ -3,6 +3,7 @@ package guard
 import (
 	"go/types"
 	"slices"
+	"strings"
 
 	"honnef.co/go/tools/go/types/typeutil"
 
@@ -121,4 +122,57 @@ func (fd *lockFinder) locksOutsideTx(path []paths.Frame) bool {
 		}
 	}
 	return len(locks) == 1 && !paths.OnPath(path, locks[0].Func) && fd.locksOutsideTx(append(path, locks[0]))
+}
+
+// locksOver returns the locks that may be held from query until the write that ends chain commits.
+func (fd *lockFinder) locksOver(query step, chain *paths.Chain) []step {
+	locks := fd.stepsWith(chain, fd.takesLock)
+	for i, at := range chain.Path {
+		if at.Node.Entry != nil && fd.locksAroundClosure(chain.Path[i:]) { // an isolated transaction
+			locks = append(locks, chain.Path[:i+1])
+		}
+	}
+	return slices.DeleteFunc(locks, func(lock step) bool {
+		isNew := func(key operand) bool { return isClock(fd.sourcesOf(key)) }
+		if lock.mayMiss(query) || lock.admitsOthers() || slices.ContainsFunc(lock.lockKeys(), isNew) {
+			return true
+		}
+		return lock.effect().Kind == catalog.Read && fd.areApart(lock, chain.Path)
+	})
+}
+
+// admitsOthers reports whether a second delivery can go on although the first holds the lock s.
+func (s step) admitsOthers() bool {
+	text := s.effect().Statement
+	if text == nil {
+		return false
+	}
+	isShared := text.Lock == sqltext.LockKeyShare || strings.HasSuffix(text.LockFunc, "_SHARED")
+	return isShared || strings.HasPrefix(text.LockFunc, "PG_TRY_") && s.node().ResultsIgnored
+}
+
+// lockKeys returns the values that say what s locks.
+func (s step) lockKeys() (keys []operand) {
+	switch e := s.effect(); {
+	case s.node().KeyAccess != nil:
+		keys = append(keys, operand{s, s.node().KeyAccess.Key})
+	case e.Statement != nil && e.Statement.Lock == sqltext.LockAdvisory:
+		for _, value := range e.Data.Params {
+			keys = append(keys, operand{s, value})
+		}
+	default:
+		for _, c := range s.row() {
+			keys = append(keys, c.operand)
+		}
+	}
+	return keys
+}
+
+// locksOtherKey reports whether lock depends on a part of the message that does not select the row of
+// query. Two messages about that row may then take different locks.
+func (fd *lockFinder) locksOtherKey(lock, query step) bool {
+	row := query.row()
+	return len(row) > 0 && slices.ContainsFunc(lock.lockKeys(), func(key operand) bool {
+		return !slices.ContainsFunc(row, func(c rowColumn) bool { return !fd.differ(key, c.operand) })
+	})
 }

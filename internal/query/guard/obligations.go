@@ -84,6 +84,13 @@ func (c *Claim) KeyDefect() Defect {
 // not traced, or combines the message with a new value. A column for the name of the consumer
 // is taken to be configured.
 func (fd *claimFinder) HasUntracedKey(c *Claim) bool {
+	values := attemptResolver{c.Chain, fd.code}
+	mayNameMessage := func(value *ir.Lineage) bool {
+		return values.Sources(value)&^(ir.FromConst|ir.FromNondeterministic) != 0
+	}
+	if c.IsInbox && !slices.ContainsFunc(c.Effect.Data.All(), mayNameMessage) { // a constant, or a value of a context
+		return true
+	}
 	if c.key() != store.KeyUntraced {
 		return false
 	}
@@ -99,10 +106,10 @@ func (fd *claimFinder) HasUntracedKey(c *Claim) bool {
 		}
 	}
 	mayDiffer := func(value *ir.Lineage) bool {
-		from := c.Chain.Sources(value)
+		from := values.Sources(value)
 		return from.Has(ir.FromUnknown) || from.Has(ir.FromMessage|ir.FromNondeterministic)
 	}
-	return fd.prog.Store.KeyOf(&e, c.Chain) == store.KeyUntraced && slices.ContainsFunc(e.Data.All(), mayDiffer)
+	return fd.prog.Store.KeyOf(&e, values) == store.KeyUntraced && slices.ContainsFunc(e.Data.All(), mayDiffer)
 }
 
 // IsDeliberate reports whether the statement shows that its author expects duplicates. A plain
@@ -170,7 +177,7 @@ func (fd *claimFinder) newClaim(chain *paths.Chain, e *ir.Effect) *Claim {
 	case e.ByName && e.Statement == nil, e.Inferred && !e.ByName: // its keys are not known
 		return nil
 	case isPlainInsert(e), IsClaimingInsert(e), alwaysCountsRow(e) && fd.expectsNoRow(chain, e):
-		key := sync.OnceValue(func() store.KeyState { return fd.prog.Store.KeyOf(e, data) })
+		key := sync.OnceValue(func() store.KeyState { return fd.prog.Store.KeyOf(e, attemptResolver{data, fd.code}) })
 		return &Claim{Chain: chain, Effect: e, IsInbox: fd.isInboxRow(e), key: key}
 	case store.IsStateTransition(e):
 		return &Claim{Chain: chain, Effect: e, key: func() store.KeyState { return store.KeyStable }}

@@ -261,7 +261,7 @@ func (c *orderedCall) checkRead(d cfg.Decision, r valueflow.Read, compared Order
 		return compared
 	case c.readsOtherRow(r):
 		return fault(ComparesOtherRow)
-	case c.isSerialized(d) && compared.IsSafe():
+	case c.isSerialized(d) && compared.IsSafe() && c.staysCurrent(r):
 		return reason(verdict.StoredStateCheck)
 	case c.isSerialized(d):
 		return reason(verdict.PossibleGuard)
@@ -289,10 +289,27 @@ func (c *orderedCall) isSerialized(d cfg.Decision) bool {
 	if fd.isLockedAbove(c.upper, len(c.upper.Path)-1) || fd.follows(c.Frame, locksFirst) {
 		return true
 	}
+	return c.needsNoLock()
+}
+
+// staysCurrent reports whether r is read from the row of the write, which no other message can change
+// from then on. Unlike isSerialized, it examines the key and the transaction of a lock.
+func (c *orderedCall) staysCurrent(r valueflow.Read) bool {
+	fd, write := c.finder, step(c.chain.Path)
+	return slices.ContainsFunc(fd.queriesOf(c.chain, r), func(query step) bool {
+		// With SKIP LOCKED, a row that another message holds looks like a missing one.
+		excludesOthers := func(lock step) bool { return !lock.effect().SkipLocked && !fd.locksOtherKey(lock, query) }
+		isLocked := slices.ContainsFunc(fd.locksOver(query, c.chain), excludesOthers)
+		return !fd.hasOtherRow(query, write) && (isLocked || c.needsNoLock())
+	})
+}
+
+// needsNoLock reports whether the write has an optimistic lock, or its messages are handled in turn.
+func (c *orderedCall) needsNoLock() bool {
 	isOptimistic := func(x sqltext.Column) bool {
 		return x.Op == "=" && c.assigns(x.Name) && (c.isVersion(x.Name) || c.isState(x.Name))
 	}
-	return slices.ContainsFunc(c.o.Compared, isOptimistic) || fd.DeliveryOrder(c.chain).IsSafe()
+	return slices.ContainsFunc(c.o.Compared, isOptimistic) || c.finder.DeliveryOrder(c.chain).IsSafe()
 }
 
 // isRacy reports whether another delivery is shown to be able to change r before the write.
@@ -326,41 +343,22 @@ func (c *orderedCall) readsOtherRow(r valueflow.Read) bool {
 	if r.Statement == nil || level < 0 {
 		return false
 	}
-	queries := c.queriesFor(r, nil, c.Func, map[*ir.Func]bool{})
+	isQuery := c.finder.accessing(func(x Access) bool { return x.Effect != nil && x.Effect.Statement == r.Statement })
+	var queries []step
+	for n := range c.Func.Calls() {
+		queries = append(queries, c.finder.stepsBelow([]ir.Call{{Func: c.Func, Node: n}}, isQuery)...)
+	}
 	return len(queries) > 0 && slices.ContainsFunc(c.o.Compared, func(key sqltext.Column) bool {
 		i := columnIndex(r.Statement.Compared, key.Name)
 		if i < 0 || key.Op != "=" {
 			return false
 		}
 		written := c.chain.Tracer.InputsAt(c.chain.Path[level:], c.o.ComparedWith(key))
-		return !slices.ContainsFunc(queries, func(path []ir.Call) bool {
-			operand := path[len(path)-1].Node.Effects[0].LineageOf(r.Statement.Compared[i])
-			return !areDistinct(written, c.chain.Tracer.InputsAt(path, operand))
+		return !slices.ContainsFunc(queries, func(query step) bool {
+			selected := query.effect().LineageOf(r.Statement.Compared[i])
+			return !areDistinct(written, c.chain.Tracer.InputsAt(query, selected))
 		})
 	})
-}
-
-// queriesFor returns the call paths from f to the statement of r, each appended to above. It has a path
-// for each call in the first function, and enters each function below that call once.
-func (c *orderedCall) queriesFor(r valueflow.Read, above []ir.Call, f *ir.Func, seen map[*ir.Func]bool) (out [][]ir.Call) {
-	isQuery := func(e *ir.Effect) bool { return e != nil && e.Statement == r.Statement }
-	for n := range f.Calls() {
-		if len(above) == 0 {
-			clear(seen)
-		}
-		path := append(slices.Clip(above), ir.Call{Func: f, Node: n})
-		if n.HasEffect(isQuery) {
-			out = append(out, path)
-		} else if c.finder.checks.callAccesses(f, n).has(func(x Access) bool { return isQuery(x.Effect) }) {
-			for _, g := range c.finder.Callees(f, n) {
-				if !seen[g] {
-					seen[g] = true
-					out = append(out, c.queriesFor(r, path, g, seen)...)
-				}
-			}
-		}
-	}
-	return out
 }
 
 // areDistinct reports whether x and y are different parameters, or different fields of one.

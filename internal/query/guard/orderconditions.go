@@ -45,6 +45,8 @@ func (q *orderingQuery) checkCondition(c store.Condition) Ordering {
 		return Ordering{}
 	case isUnset && q.hasCondition(c.Name, "<", "<=", ">", ">=", "<>", "=", "in", "not in"): // version IS NULL OR version < $2
 		return Ordering{}
+	case isUnset && q.storesOnly(c.Name, "null"): // the next message passes too
+		return Ordering{}
 	case isUnset && columnIndex(q.o.Set, c.Name) >= 0: // only the first message sets it
 		return provenComparison(c.Name)
 	case c.From == sqltext.FromDelta, c.From == sqltext.FromExpr && c.Param == 0: // the operand is not understood
@@ -81,6 +83,7 @@ func (q *orderingQuery) comparesDerivedVersion(c store.Condition) bool {
 func (q *orderingQuery) checkInequality(x inequality) Ordering {
 	column, operand, ifLess := x.stored.Field, x.operand, x.ifLess
 	advances, set := q.advances(column), q.assignmentTo(column)
+	isNumberedState := set != nil && (set.From == ir.FromConst || q.isState(column))
 	switch {
 	case isClock(operand) && advances && ifLess && q.copiesMessage():
 		return faulty(ComparesArrival, column)
@@ -88,7 +91,7 @@ func (q *orderingQuery) checkInequality(x inequality) Ordering {
 		return Ordering{}
 	case q.isVersion(column) && operand != 0 && operand&^(ir.FromConst|ir.FromStored) == 0: // the message has no part in it
 		return Ordering{}
-	case operand == ir.FromConst && set != nil && ifLess: // a numbered state
+	case operand == ir.FromConst && ifLess && isNumberedState:
 		return provenComparison(column)
 	case ifLess && operand.IsOnlyMessage() && !q.assigns(column) && q.neverStores(column):
 		return faulty(VersionNotStored, column)
@@ -169,6 +172,9 @@ func (s *stateTests) add(values []string, excluded bool) {
 func (q *orderingQuery) checkStates(set *valueflow.Assignment, tests stateTests) Ordering {
 	declared := q.declared.Column(set.Name)
 	if !declared.HasStates() {
+		if q.admitsOwnResult(set, tests) {
+			return unreadComparison(set.Name)
+		}
 		return checkUndeclaredStates(set, tests)
 	}
 	protected := declared.Final
@@ -186,6 +192,25 @@ func (q *orderingQuery) checkStates(set *valueflow.Assignment, tests stateTests)
 		}
 	}
 	return provenComparison(set.Name)
+}
+
+// admitsOwnResult reports whether the states of a guard leave two messages that make the same write unordered.
+func (q *orderingQuery) admitsOwnResult(set *valueflow.Assignment, tests stateTests) bool {
+	if len(set.Consts) != 1 { // a message may replace one outcome by another
+		return len(tests.admitted) > 1 && (q.storesVersion() || heuristic.SuccessState.Find(tests.admitted...).OK())
+	}
+	if slices.Equal(tests.admitted, set.Consts) { // the state only selects the row
+		return q.copiesMessage()
+	}
+	isAdmitted := slices.Contains(tests.admitted, set.Consts[0])
+	isLeftIn := len(tests.admitted) == 0 && len(tests.excluded) > 0 && !slices.Contains(tests.excluded, set.Consts[0])
+	return (isAdmitted || isLeftIn) && q.storesVersion()
+}
+
+// storesOnly reports whether the write always sets column to the given constant.
+func (q *orderingQuery) storesOnly(column, value string) bool {
+	set := q.assignmentTo(column)
+	return set != nil && slices.Equal(set.Consts, []string{value})
 }
 
 // checkUndeclaredStates takes the states that a guard names to be the legal ones, unless their

@@ -7,6 +7,7 @@ import (
 	"github.com/deliverylint/deliverylint/internal/know/heuristic"
 	"github.com/deliverylint/deliverylint/internal/know/sqltext"
 	"github.com/deliverylint/deliverylint/internal/program/store"
+	"github.com/deliverylint/deliverylint/internal/program/valueflow"
 	"github.com/deliverylint/deliverylint/internal/query/paths"
 )
 
@@ -38,6 +39,8 @@ func (q *orderingQuery) neverStores(column string) bool {
 func (q *orderingQuery) checkOperand(x inequality) Ordering {
 	column, other := x.stored.Field, x.other
 	switch {
+	case q.storesVersion() && !q.advances(column) && !q.isState(column) && !heuristic.DomainTimeColumn.Matches(column):
+		return unreadComparison(column)
 	case other == "" && (x.isStored || q.isState(column)): // states are compared by their ranks
 		return provenComparison(column)
 	case other == "":
@@ -88,49 +91,20 @@ func (q *orderingQuery) storesOperand(c store.Condition) bool {
 		return sameField(c.Ref, c.Name)
 	}
 	if own := columnIndex(q.o.Set, c.Name); own >= 0 && c.Param > 0 && q.o.Set[own].Param == c.Param {
-		return true
+		return c.From != sqltext.FromExpr || q.o.Set[own].From == sqltext.FromExpr // not in version < $2 + 10
 	}
 	return q.stores(c.Name, q.chain.Path, c.Value)
 }
 
-// stores is like storesOperand for a value at the end of path. It looks for a function on both paths
-// in which the stored value has all the inputs of the operand. It may have more, as the field of a
-// loaded entity does.
-func (q *orderingQuery) stores(column string, path []ir.Call, operand *ir.Lineage) bool {
-	values, write, value := q.chain.Tracer, q.chain.Path, q.o.ValueOf(column)
-	inputs := func(path []ir.Call, o *ir.Lineage) *ir.Lineage {
-		in := values.InputsAt(path, o)
-		return &ir.Lineage{Sources: in.Rest, Refs: in.Params}
-	}
-	// A function that decodes the message has it from no parameter, so its own values are compared too.
-	locals := func(path []ir.Call, o *ir.Lineage) *ir.Lineage {
-		if len(path) == 1 {
-			return o.Flatten()
-		}
-		inCallee := inputs(path[1:], o)
-		out := &ir.Lineage{Sources: inCallee.Sources}
-		for _, param := range inCallee.Refs {
-			out.Add(path[0].Node.ArgumentLineage(param).Flatten())
-		}
-		return out
-	}
-	for level := 0; level < min(len(path), len(write)) && path[level].Func == write[level].Func; level++ {
-		compared, stored := path[level:], write[level:]
-		if includes(inputs(stored, value), inputs(compared, operand)) ||
-			includes(locals(stored, value), locals(compared, operand)) {
-			return true
-		}
-	}
-	return false
+// stores is like storesOperand for a value at the end of path.
+func (q *orderingQuery) stores(column string, path []ir.Call, value *ir.Lineage) bool {
+	return q.finder.carries(operand{q.chain.Path, q.o.ValueOf(column)}, operand{path, value})
 }
 
-// includes reports whether part names its inputs, and whole has them all.
-func includes(whole, part *ir.Lineage) bool {
-	switch {
-	case whole == nil, part == nil, !whole.Sources.Has(part.Sources &^ ir.FromConst):
-		return false
-	case len(part.Refs) == 0:
-		return part.MessageField != "" && part.MessageField == whole.MessageField
-	}
-	return !slices.ContainsFunc(part.Refs, func(r ir.LineageRef) bool { return !slices.Contains(whole.Refs, r) })
+// storesVersion reports whether the write stores the version or event time of the message. The sender
+// then numbers the states of the row, and a test of another column is unlikely to order them.
+func (q *orderingQuery) storesVersion() bool {
+	return slices.ContainsFunc(q.o.Sets, func(set valueflow.Assignment) bool {
+		return set.From.IsOnlyMessage() && heuristic.IsVersionOf(set.Name, q.tableName)
+	})
 }

@@ -1,0 +1,210 @@
+package guard
+
+import (
+	"slices"
+	"strings"
+
+	"github.com/deliverylint/deliverylint/internal/ir"
+	"github.com/deliverylint/deliverylint/internal/ir/cfg"
+	"github.com/deliverylint/deliverylint/internal/know/catalog"
+	"github.com/deliverylint/deliverylint/internal/know/sqltext"
+	"github.com/deliverylint/deliverylint/internal/program/store"
+	"github.com/deliverylint/deliverylint/internal/program/valueflow"
+	"github.com/deliverylint/deliverylint/internal/query/paths"
+)
+
+// This file checks that the first delivery leaves the record which is to stop the second. Footprints
+// only show that it writes the right column. These functions compare rows, transactions and paths.
+
+// seesRecord reports whether one of the reads behind branch runs under a lock, and finds
+// what the first delivery has recorded.
+func (c *guardedCall) seesRecord(branch *ir.Predicate, reads []valueflow.Read) bool {
+	for _, r := range reads {
+		for _, query := range c.fd.queriesOf(c.chain, r) {
+			records := c.recordsFor(query, r.Field)
+			if branch.Order != nil {
+				records = slices.DeleteFunc(records, func(s step) bool { return c.storesOtherBound(s, branch, r.Field) })
+			}
+			// A row that the first delivery inserts is not there to be locked.
+			hasRow := func(lock step) bool {
+				return slices.ContainsFunc(records, func(record step) bool {
+					e := record.effect()
+					return e.Op != catalog.Insert || !sameEntity(tableOf(e), tableOf(lock.effect()))
+				})
+			}
+			if slices.ContainsFunc(c.fd.locksOver(query, c.chain), hasRow) {
+				return true
+			}
+		}
+	}
+	return false
+}
+
+// recordsFor returns the steps that change what query reads from column, which may be "", and commit
+// whenever the write does.
+func (c *guardedCall) recordsFor(query step, column string) []step {
+	changesColumn := func(x Access) bool {
+		if x.Effect == nil || isLookup(x) {
+			return false
+		}
+		isWritten := func(table string) bool { return maySameTable(table, tableOf(x.Effect)) }
+		if tables := query.effect().TableNames(); len(tables) > 0 && !slices.ContainsFunc(tables, isWritten) {
+			return false
+		}
+		names, all := x.Effect.Columns()
+		isColumn := func(name string) bool { return store.SameColumn(column, name) || sameField(column, name) }
+		return column == "" || x.Effect.Op != catalog.Update || !all || slices.ContainsFunc(names, isColumn)
+	}
+	return slices.DeleteFunc(c.fd.stepsWith(c.chain, c.fd.accessing(changesColumn)), func(record step) bool {
+		return c.fd.hasOtherRow(query, record) || c.fd.areApart(record, c.chain.Path) || c.isOptional(record)
+	})
+}
+
+// isOptional reports whether the contents of a message can let it make the write, but skip record.
+func (c *guardedCall) isOptional(record step) bool {
+	i := ir.Fork(record, c.chain.Path)
+	if i < 0 {
+		return false
+	}
+	g := cfg.GraphOf(record[i].Func)
+	return slices.ContainsFunc(g.Decisions(record[i].Node), func(d cfg.Decision) bool {
+		decidesWrite := g.RequiredSide(d.Index, g.BlockOf(c.chain.Path[i].Node)) == d.Side
+		if decidesWrite || d.If.TestsError() || d.DataTest() == nil || returnsError(g.Func, d.Succs[1-d.Side]) {
+			return false
+		}
+		return c.fd.tracer.At(record[:i+1], d.If.From).IsOnlyMessage()
+	})
+}
+
+// storesOtherBound reports whether record sets column to another value than the inequality branch compares it with.
+func (c *guardedCall) storesOtherBound(record step, branch *ir.Predicate, column string) bool {
+	bound := operand{c.upper.Path, c.requiredOrder(branch).Greater}
+	return slices.ContainsFunc(record.assignments(), func(set rowColumn) bool {
+		return sameField(set.Name, column) && c.fd.differ(set.operand, bound)
+	})
+}
+
+// isTakenBack reports whether a successful delivery goes on to delete the row of its claim, or to
+// restore the state that the claim requires. The claim then only excludes a concurrent delivery.
+func (fd *code) isTakenBack(c *Claim) bool {
+	claim := step(c.Chain.Path)
+	changesTable := func(x Access) bool { return !isLookup(x) && x.hasTableOf(c.Effect) }
+	restores := func(required, set rowColumn) bool {
+		states := fd.constsOf(set)
+		return len(states) == 1 && slices.Equal(states, fd.constsOf(required))
+	}
+	hasKey := func(x, y rowColumn) bool { return fd.carries(x.operand, y.operand) }
+	return slices.ContainsFunc(fd.stepsWith(c.Chain, fd.accessing(changesTable)), func(s step) bool {
+		switch {
+		case !s.mayFollow(claim), cfg.OnErrorPath(s), fd.hasOtherRow(claim, s):
+			return false
+		case store.IsStateTransition(c.Effect):
+			return anyColumn(claim.row(), s.assignments(), restores)
+		}
+		return s.effect().Op == catalog.Delete && anyColumn(claim.row(), s.row(), hasKey)
+	})
+}
+
+// TransitionOfKey returns a state transition that must succeed for the write that ends chain to run,
+// and that selects its row by the same value. It returns nil if there is none.
+func (fd *claimFinder) TransitionOfKey(chain *paths.Chain) *ir.Node {
+	isInWrite := func(x rowColumn) bool {
+		isSame := func(y rowColumn) bool { return fd.carries(x.operand, y.operand) && fd.carries(y.operand, x.operand) }
+		return slices.ContainsFunc(step(chain.Path).row(), isSame)
+	}
+	for _, p := range fd.Protections(chain) {
+		if !p.Precedes || !p.Stops || !store.IsStateTransition(p.Effect) || fd.isTakenBack(p.Claim) {
+			continue
+		}
+		key := slices.DeleteFunc(step(p.Chain.Path).row(), func(c rowColumn) bool { return len(fd.constsOf(c)) > 0 })
+		if len(key) == 1 && isInWrite(key[0]) {
+			return p.At.Node
+		}
+	}
+	return nil
+}
+
+// constsOf returns the possible values of c if it is constant.
+func (fd *code) constsOf(c rowColumn) []string {
+	switch {
+	case c.From == sqltext.FromLiteral:
+		return []string{c.Literal}
+	case fd.sourcesOf(c.operand) == ir.FromConst:
+		return fd.tracer.ConstsAt(c.path, c.value)
+	}
+	return nil
+}
+
+// clearingStrength returns what the deletes below the call show: Proven if one removes the rows that an
+// earlier delivery has written, and none if they only prune the table after the write.
+func (c *otherCall) clearingStrength() (best Strength) {
+	write := step(c.chain.Path)
+	deletes := func(x Access) bool {
+		return x.Op == ir.KeyDelete && x.Effect != nil && normalizeTable(x.Effect.Table) == c.table
+	}
+	isRange := func(test store.Comparison) bool { return strings.ContainsAny(test.Op, "<>") }
+	haveOtherConsts := func(x, y rowColumn) bool {
+		deleted, written := c.fd.constsOf(x), c.fd.constsOf(y)
+		return len(deleted) > 0 && len(written) > 0 && !slices.Equal(deleted, written)
+	}
+	for _, s := range c.fd.stepsBelow(endingIn(c.upper, c.n).Path, c.fd.accessing(deletes)) {
+		prunes := slices.ContainsFunc(store.FilterOf(s.effect()).Comparisons, isRange)
+		switch follows := !runsBefore(c.n, c.Frame); {
+		case follows && prunes && write.effect().Op != catalog.Insert:
+		case follows, prunes, c.fd.hasOtherRow(s, write), anyColumn(s.row(), write.row(), haveOtherConsts):
+			best = Suspected
+		default:
+			return Proven
+		}
+	}
+	return best
+}
+
+// KeepsKey reports whether the key that g claims in a cache or map outlasts a successful delivery: its
+// function deletes only other keys, or this one only after a failure. Callers are not examined.
+func (fd *code) KeepsKey(g *Check) bool {
+	claims := fd.stepsBelow([]paths.Frame{{Func: g.Func, Node: g.Node}}, fd.accessing(isAtomicClaim))
+	if len(claims) != 1 || claims[0].node().KeyAccess == nil {
+		return false
+	}
+	key := operand{claims[0], claims[0].node().KeyAccess.Key}
+	deletes := fd.accessing(func(x Access) bool { return x.Op == ir.KeyDelete && g.Uses(&x) })
+	for n := range g.Func.All() {
+		for _, s := range fd.stepsBelow([]paths.Frame{{Func: g.Func, Node: n}}, deletes) {
+			access := s.node().KeyAccess
+			if !cfg.OnErrorPath(s) && (access == nil || !fd.differ(key, operand{s, access.Key})) {
+				return false
+			}
+		}
+	}
+	return true
+}
+
+// An attemptResolver traces the key of a claim. To it, the parts of an envelope that describe one
+// attempt, such as AMQP's delivery tag, are generated values rather than parts of the message.
+type attemptResolver struct {
+	*paths.Chain
+	fd *code
+}
+
+func (a attemptResolver) Sources(value *ir.Lineage) ir.Sources {
+	from := a.Chain.Sources(value)
+	if !from.Has(ir.FromMessage) {
+		return from
+	}
+	describesAttempt := func(field string) bool { return catalog.AttemptFields.Has(lastElement(field)) }
+	for level := range a.Path {
+		local := a.fd.localsOf(operand{a.Path, value}, level)
+		fields := []string{local.MessageField}
+		for _, r := range local.Refs {
+			fields = append(fields, r.Field)
+		}
+		if slices.ContainsFunc(fields, describesAttempt) {
+			if local.MessageField == "" && len(local.Refs) != 1 { // it may only be a fallback for a missing ID
+				return from | ir.FromNondeterministic
+			}
+			return ir.FromNondeterministic
+		}
+	}
+	return from
+}

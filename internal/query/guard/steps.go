@@ -1,0 +1,229 @@
+package guard
+
+import (
+	"cmp"
+	"slices"
+
+	"github.com/deliverylint/deliverylint/internal/ir"
+	"github.com/deliverylint/deliverylint/internal/ir/cfg"
+	"github.com/deliverylint/deliverylint/internal/know/sqltext"
+	"github.com/deliverylint/deliverylint/internal/program/store"
+	"github.com/deliverylint/deliverylint/internal/program/valueflow"
+	"github.com/deliverylint/deliverylint/internal/query/paths"
+)
+
+// This file relates the statements of one delivery to each other: which of them comes first, and
+// whether they are about the same row.
+
+// A step is a call of a library, given by the path that leads to it.
+type step []paths.Frame
+
+func (s step) node() *ir.Node { return s[len(s)-1].Node }
+
+// effect returns the first effect of s, which is empty if it has none.
+func (s step) effect() *ir.Effect {
+	if effects := EffectsOf(s.node()); len(effects) > 0 {
+		return &effects[0]
+	}
+	return new(ir.Effect)
+}
+
+// A callFilter selects the calls that are steps of some kind, or lead to one.
+type callFilter func(*ir.Func, *ir.Node) bool
+
+// accessing returns a filter for the store accesses that satisfy match.
+func (fd *code) accessing(match func(Access) bool) callFilter {
+	return func(f *ir.Func, n *ir.Node) bool { return fd.checks.callAccesses(f, n).has(match) }
+}
+
+// stepsBelow returns the selected steps that the last call of path makes. It enters each function once.
+func (fd *code) stepsBelow(path []paths.Frame, selects callFilter) (found []step) {
+	seen := map[*ir.Func]bool{}
+	var visit func(s step)
+	visit = func(s step) {
+		at, isLast := s[len(s)-1], true
+		for _, g := range fd.Callees(at.Func, at.Node) {
+			if seen[g] {
+				isLast = false
+				continue
+			}
+			for n := range g.All() {
+				// A callback is entered where it is passed.
+				if (n.IsCall() || n.Kind == ir.NodeMap) && !callsParameter(n) && selects(g, n) {
+					seen[g], isLast = true, false
+					visit(append(slices.Clip(s), paths.Frame{Func: g, Node: n}))
+				}
+			}
+		}
+		if isLast {
+			found = append(found, s)
+		}
+	}
+	if at := path[len(path)-1]; selects(at.Func, at.Node) {
+		visit(path)
+	}
+	return found
+}
+
+// stepsWith returns the selected steps that may run in one delivery with the last call of chain,
+// including that call.
+func (fd *code) stepsWith(chain *paths.Chain, selects callFilter) []step {
+	found := fd.stepsBelow(chain.Path, selects)
+	for _, path := range fd.withMiddleware(chain) {
+		at := path[len(path)-1]
+		g := cfg.GraphOf(at.Func)
+		for n := range at.Func.Calls() {
+			if n != at.Node && selects(at.Func, n) && (g.Precedes(n, at.Node) || g.Precedes(at.Node, n)) {
+				found = append(found, fd.stepsBelow(endingIn(fd.FromFrames(path), n).Path, selects)...)
+			}
+		}
+	}
+	return found
+}
+
+// queriesOf returns the steps of the delivery of chain that may read r.
+func (fd *code) queriesOf(chain *paths.Chain, r valueflow.Read) []step {
+	return fd.stepsWith(chain, fd.accessing(func(x Access) bool {
+		switch {
+		case x.Effect == nil:
+			return false
+		case r.Statement != nil && x.Node.HasEffect(func(e *ir.Effect) bool { return e.Statement == r.Statement }):
+			return true
+		}
+		isExact := r.Statement != nil && !r.Statement.Partial && x.Effect.Statement != nil && len(x.Node.Variants()) == 0
+		return !isExact && isLookup(x) && maySameTable(tableOf(x.Effect), cmp.Or(r.Table, r.Entity))
+	}))
+}
+
+// mayMiss reports whether a delivery can get to next without having run s, as far as the function
+// in which their paths part shows.
+func (s step) mayMiss(next step) bool {
+	i := ir.Fork(s, next)
+	if i < 0 {
+		return false
+	}
+	g, first, second := cfg.GraphOf(s[i].Func), s[i].Node, next[i].Node
+	isOnEveryPath := first.InLoop || g.Dominates(g.BlockOf(first), g.BlockOf(second))
+	return first.Kind != ir.NodeCall || !g.Precedes(first, second) || !isOnEveryPath
+}
+
+// mayFollow reports whether one delivery may run s after first.
+func (s step) mayFollow(first step) bool {
+	i := ir.Fork(first, s)
+	return i >= 0 && runsBefore(first[i].Node, s[i])
+}
+
+// areApart reports whether two steps are known not to share a transaction.
+func (fd *code) areApart(a, b step) bool {
+	return paths.TransactionsOf(fd.prog).Share(a, b) == paths.Apart
+}
+
+// An operand is a value in the last function of a path.
+type operand struct {
+	path  []paths.Frame
+	value *ir.Lineage
+}
+
+func (fd *code) sourcesOf(x operand) ir.Sources { return fd.tracer.At(x.path, x.value) }
+
+// inputsOf expresses x by the parameters of the function at the given level of its path.
+func (fd *code) inputsOf(x operand, level int) *ir.Lineage {
+	in := fd.tracer.InputsAt(x.path[level:], x.value)
+	return &ir.Lineage{Sources: in.Rest, Refs: in.Params}
+}
+
+// localsOf expresses x by the values of that function. One that decodes the message has it from no parameter.
+func (fd *code) localsOf(x operand, level int) *ir.Lineage {
+	if level == len(x.path)-1 {
+		return x.value.Flatten()
+	}
+	inCallee := fd.inputsOf(x, level+1)
+	out := &ir.Lineage{Sources: inCallee.Sources}
+	for _, param := range inCallee.Refs {
+		out.Add(x.path[level].Node.ArgumentLineage(param).Flatten())
+	}
+	return out
+}
+
+// carries reports whether, in some function on both paths, whole has all the inputs of part. It may
+// have more, as the field of a loaded entity does.
+func (fd *code) carries(whole, part operand) bool {
+	for level := range min(len(whole.path), len(part.path)) {
+		switch {
+		case whole.path[level].Func != part.path[level].Func:
+			return false
+		case includes(fd.inputsOf(whole, level), fd.inputsOf(part, level)),
+			includes(fd.localsOf(whole, level), fd.localsOf(part, level)):
+			return true
+		}
+	}
+	return false
+}
+
+// includes reports whether part names its inputs, and whole has them all.
+func includes(whole, part *ir.Lineage) bool {
+	switch {
+	case whole == nil, part == nil, !whole.Sources.Has(part.Sources &^ ir.FromConst):
+		return false
+	case len(part.Refs) == 0:
+		return part.MessageField != "" && part.MessageField == whole.MessageField
+	}
+	return !slices.ContainsFunc(part.Refs, func(r ir.LineageRef) bool { return !slices.Contains(whole.Refs, r) })
+}
+
+// differ reports whether x and y are different parts of the message, or only one of them is generated.
+// A stored value, such as the ID of a loaded row, may equal any other.
+func (fd *code) differ(x, y operand) bool {
+	fromX, fromY := fd.sourcesOf(x), fd.sourcesOf(y)
+	if !fromX.IsOnlyMessage() || !fromY.IsOnlyMessage() {
+		return isClock(fromX) != isClock(fromY)
+	}
+	areNamed := x.path[0].Func == y.path[0].Func && fd.carries(x, x) && fd.carries(y, y)
+	return areNamed && !fd.carries(x, y) && !fd.carries(y, x)
+}
+
+// A rowColumn is a column with the value that it has in the row of a step.
+type rowColumn struct {
+	sqltext.Column
+	operand
+}
+
+// row returns the values by which s selects its row, or those that it inserts.
+func (s step) row() (columns []rowColumn) {
+	e := s.effect()
+	if e.Statement != nil && e.Statement.Verb == sqltext.VerbInsert {
+		return s.assignments()
+	}
+	for _, c := range store.FilterOf(e).Comparisons {
+		if c.Op == "=" && c.Bypass == sqltext.NoBypass {
+			columns = append(columns, rowColumn{c.Column, operand{s, c.Value}})
+		}
+	}
+	return columns
+}
+
+// assignments returns what the SQL text of s stores.
+func (s step) assignments() (columns []rowColumn) {
+	if e := s.effect(); e.Statement != nil {
+		for _, c := range e.Statement.Set {
+			columns = append(columns, rowColumn{c, operand{s, e.LineageOf(c)}})
+		}
+	}
+	return columns
+}
+
+// hasOtherRow reports whether two steps on one table appear to be about different rows.
+func (fd *code) hasOtherRow(a, b step) bool {
+	rowA, rowB := a.row(), b.row()
+	if len(rowA) == 1 && len(rowB) == 1 && rowA[0].Name != rowB[0].Name { // one value cannot be both keys
+		return fd.carries(rowA[0].operand, rowB[0].operand) && fd.carries(rowB[0].operand, rowA[0].operand)
+	}
+	return anyColumn(rowA, rowB, func(x, y rowColumn) bool { return fd.differ(x.operand, y.operand) })
+}
+
+// anyColumn reports whether a and b have a column in common whose values satisfy match.
+func anyColumn(a, b []rowColumn, match func(x, y rowColumn) bool) bool {
+	return slices.ContainsFunc(a, func(x rowColumn) bool {
+		return slices.ContainsFunc(b, func(y rowColumn) bool { return x.Name == y.Name && match(x, y) })
+	})
+}
