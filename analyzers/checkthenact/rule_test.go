@@ -202,7 +202,10 @@ func TestLockBesideCache(t *testing.T) {
 func apply(ctx context.Context, id string) error {
 	key := fmt.Sprint("busy:", id)
 	if ok, err := rdb.SetNX(ctx, key, 1, time.Minute).Result(); err != nil || !ok { return err }
-	if _, err := db.Exec("UPDATE cards SET cents = cents + 5 WHERE id = $1", id); err != nil { return err }
+	if _, err := db.Exec("UPDATE cards SET cents = cents + 5 WHERE id = $1", id); err != nil {
+		rdb.Del(ctx, key)
+		return err
+	}
 `
 	results := analyzeConsumers(t, map[string]string{
 		"cache":  locked + `rdb.Set(ctx, fmt.Sprint("view:", id), 1, 0); return rdb.Del(ctx, key).Err() }`,
