@@ -109,7 +109,7 @@ func laterRowPolled(s candidate) verdict.Reason {
 // The publisher must take that row as a parameter. The site is unknown unless the sweeper's
 // filter is resolved.
 func sweptRow(s candidate) verdict.Reason {
-	if !s.prog.Recovery.HasSweepers() || !mayLoseMessage(s.Candidate) {
+	if !mayLoseMessage(s.Candidate) {
 		return verdict.Reason{}
 	}
 	path := s.Site().Path

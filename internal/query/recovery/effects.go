@@ -57,11 +57,6 @@ func (p *Index) queriesAt(path []ir.Call) []Query {
 // callbacks to any depth, nearest first. It enters each call once, and only so many that
 // a search from every function stays linear in the module.
 func (p *Index) effectsOf(f *ir.Func, nodes ...*ir.Node) iter.Seq[Query] {
-	return p.effectsAlong(f, nodes, func([]ir.Call) bool { return true })
-}
-
-// effectsAlong is like effectsOf but takes only the paths that follow accepts.
-func (p *Index) effectsAlong(f *ir.Func, nodes []*ir.Node, follow func(path []ir.Call) bool) iter.Seq[Query] {
 	return func(yield func(Query) bool) {
 		var queue [][]ir.Call
 		entered, callees := map[*ir.Node]bool{}, 0
@@ -73,9 +68,7 @@ func (p *Index) effectsAlong(f *ir.Func, nodes []*ir.Node, follow func(path []ir
 				if len(p.EffectsOf(ir.Call{Func: f, Node: n})) == 0 && (entered[n] || len(p.callees(n)) == 0) {
 					continue // it leads to nothing new
 				}
-				if path := append(slices.Clip(above), ir.Call{Func: f, Node: n}); follow(path) {
-					queue = append(queue, path)
-				}
+				queue = append(queue, append(slices.Clip(above), ir.Call{Func: f, Node: n}))
 			}
 		}
 		for push(nil, f, nodes); len(queue) > 0; queue = queue[1:] {

@@ -67,12 +67,12 @@ func appends(e *ir.Effect) bool { return e.Op == catalog.Insert || classify.Igno
 type forwarderFilter struct {
 	*Index
 	Forwarders
-	// own holds the calls that belong to a forwarder.
-	own map[*ir.Node]bool
+	// own holds the statements that belong to a forwarder.
+	own map[ir.Call]bool
 }
 
 func (p *Index) selectForwarders() *Forwarders {
-	ff := &forwarderFilter{p, Forwarders{map[*ir.Node][]*ir.Node{}, map[string]bool{}, map[*Relay]bool{}}, map[*ir.Node]bool{}}
+	ff := &forwarderFilter{p, Forwarders{map[*ir.Node][]*ir.Node{}, map[string]bool{}, map[*Relay]bool{}}, map[ir.Call]bool{}}
 	for _, r := range p.candidates().values {
 		for _, s := range r.Reads {
 			if r.sends && !p.reaches(sendKinds)(s.Path[0].Node) && ff.isScan(s.Query) && ff.isFirstStatement(s.Query) {
@@ -124,37 +124,30 @@ func isData(from ir.Sources) bool { return from&^(ir.FromConst|ir.FromNondetermi
 
 // follow records a forwarder if the calls after scan send its rows and mark them.
 func (ff *forwarderFilter) follow(r *Relay, scan Query) {
-	f := scan.Path[0].Func
-	graph := cfg.GraphOf(f)
-	after := slices.DeleteFunc(slices.Clone(f.Nodes), func(n *ir.Node) bool { return n == nil || !graph.Before(scan.Path[0].Node, n) })
-	var sends, marks []Query
-	for q := range ff.effectsOf(f, after...) {
-		switch e := q.Effect; {
-		case ir.KindOf(e)&sendKinds != 0:
-			sends = append(sends, q)
-		case marksRows(e) && (len(commonTables(scan, q)) > 0 || len(q.Tables()) == 0):
-			marks = append(marks, q)
-		case e.Kind == catalog.Write && !e.IsAuxiliary():
+	graph := cfg.GraphOf(r.Func)
+	isEarlier := func(n *ir.Node) bool { return n == nil || !graph.Before(scan.Path[0].Node, n) }
+	for q := range ff.effectsOf(r.Func, slices.DeleteFunc(slices.Clone(r.Func.Nodes), isEarlier)...) {
+		isMark := marksRows(q.Effect) && (len(commonTables(scan, q)) > 0 || len(q.Tables()) == 0)
+		if q.Effect.Kind == catalog.Write && !q.Effect.IsAuxiliary() && !isMark {
 			return
 		}
 	}
-	for _, send := range sends {
-		for _, mark := range marks {
-			if !Precedes(send, mark) || !ff.sendsStoredData(send) || ff.storesData(mark) {
+	for _, send := range r.Sends() {
+		for _, mark := range r.Marks() {
+			isInOrder := !isEarlier(send.Path[0].Node) && Precedes(send, mark.Query)
+			if !isInOrder || !ff.sendsStoredData(send) || ff.storesData(mark.Query) {
 				continue
 			}
-			i := Fork(send, mark)
+			i := Fork(send, mark.Query)
 			ff.marksAfter[send.Path[i].Node] = append(ff.marksAfter[send.Path[i].Node], mark.Path[i].Node)
-			ff.members[r] = true
-			for _, table := range commonTables(scan, mark) {
+			ff.members[r], ff.own[scan.Leaf()] = true, true
+			for _, table := range commonTables(scan, mark.Query) {
 				ff.outboxes[table] = ff.outboxes[table] || send.Effect.Kind != catalog.SideEffect
 			}
-			for _, q := range append([]Query{scan}, marks...) {
-				for _, c := range q.Path {
-					ff.own[c.Node] = true
-				}
-			}
 		}
+	}
+	for _, mark := range r.Marks() {
+		ff.own[mark.Leaf()] = ff.own[mark.Leaf()] || ff.members[r] && !isEarlier(mark.Path[0].Node)
 	}
 }
 
@@ -187,22 +180,10 @@ func (ff *forwarderFilter) storesData(mark Query) bool {
 // dropSharedTables removes from the outboxes the tables that other code reads or
 // updates. Their rows are business state.
 func (ff *forwarderFilter) dropSharedTables() {
-	for _, n := range ff.prog.IR.Nodes() {
-		if len(ff.outboxes) == 0 {
-			return
-		}
-		if ff.own[n] {
-			continue
-		}
-		effects := n.Effects
-		if n.Entry == nil {
-			effects = append(classify.PassedEffects(n), effects...)
-		}
-		for _, e := range effects {
-			if e.Kind == catalog.Read || e.Kind == catalog.Write && !appends(&e) && e.Op != catalog.Delete {
-				for _, table := range e.TableNames() {
-					delete(ff.outboxes, table)
-				}
+	for _, s := range ff.Statements() {
+		if !ff.own[s.Leaf()] && s.Effect.Kind != catalog.OutboxWrite && !appends(s.Effect) && !s.Deletes() {
+			for _, table := range s.Effect.TableNames() {
+				delete(ff.outboxes, table)
 			}
 		}
 	}

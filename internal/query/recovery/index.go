@@ -27,23 +27,21 @@ type Index struct {
 	drainerLists memo.Map[string, []*Relay]         // see drainers
 	described    memo.Map[string, []outboxes.Relay] // see describeRelays
 	workers      memo.Map[*ir.Func, []*Relay]       // see workersAt
+	swept        memo.Map[string, []Query]          // see selectSweepers
+	marks        memo.Map[tableID, targets]         // see marksOf
 	brokenBoxes  memo.Map[*Mailbox, verdict.Reason] // see brokenMailbox
 
 	graph        func() *graph
 	periodic     func() map[string]bool // see IsPeriodic
 	scheduled    func() map[string]bool // see IsScheduled
-	polls        func() targets
 	valueCallers func() map[*ir.Func][]ir.Call
 	// relays, forwarders and pollers are selected from candidates.
-	candidates  func() *tableIndex[*Relay]
+	candidates  func() *workerSet
 	relays      func() []*Relay
 	forwarders  func() *Forwarders
-	pollers     func() pollerIndex
+	pollers     func() map[string][]Poller
 	mailboxes   func() []Mailbox
 	mailboxUses func() map[ir.Call][]mailboxUse
-	// swept maps a row type to the queries of the timer loops that process such
-	// rows as a handler would.
-	swept map[string][]Query
 	// streams reports whether the module uses NATS streams, which retain messages.
 	streams func() bool
 	// pruners holds what the files of the repository delete or let expire.
@@ -56,13 +54,12 @@ type Index struct {
 
 // Find returns the index of prog.
 func Find(prog *model.Program) *Index {
-	p := &Index{prog: prog, tracer: valueflow.NewTracer(prog.Values), swept: map[string][]Query{}}
+	p := &Index{prog: prog, tracer: valueflow.NewTracer(prog.Values)}
 	p.graph = sync.OnceValue(p.buildGraph)
 	p.periodic = sync.OnceValue(p.findPeriodic)
 	p.scheduled = sync.OnceValue(p.findScheduled)
-	p.polls = sync.OnceValue(p.findPolls)
 	p.valueCallers = sync.OnceValue(p.findValueCallers)
-	p.candidates = sync.OnceValue(p.findRelays)
+	p.candidates = sync.OnceValue(p.findWorkers)
 	p.relays = sync.OnceValue(p.selectRelays)
 	p.forwarders = sync.OnceValue(p.selectForwarders)
 	p.pollers = sync.OnceValue(p.selectPollers)
@@ -75,18 +72,11 @@ func Find(prog *model.Program) *Index {
 	p.pruners = sync.OnceValue(func() *mentionIndex {
 		return newMentionIndex(prog.Store.Repository().Files(), heuristic.PruningTargets)
 	})
-	p.findSweepers()
 	return p
 }
 
 // chain returns a chain for tracing values at the end of path.
 func (p *Index) chain(path []ir.Call) *paths.Chain { return &paths.Chain{Path: path, Tracer: p.tracer} }
-
-// HasSweepers reports whether a timer loop reprocesses the rows of any table.
-func (p *Index) HasSweepers() bool { return len(p.swept) > 0 }
-
-// Pollers returns the loops that read, publish and mark the rows of table.
-func (p *Index) Pollers(table string) []Poller { return p.pollers().polled[table] }
 
 // Forwarders returns the forwarders of the program.
 func (p *Index) Forwarders() *Forwarders { return p.forwarders() }

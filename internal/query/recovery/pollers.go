@@ -19,110 +19,60 @@ import (
 	"github.com/deliverylint/deliverylint/internal/query/paths"
 )
 
-// Poller is a loop that processes the rows of a table.
+// A Poller is a started worker that publishes each row of one query.
 type Poller struct {
-	// Func is the function that the loop is in.
-	Func *ir.Func
-	// Reads are the queries that find the rows.
-	Reads []Query
-
-	relay *Relay
+	*Worker
+	read Statement
+	// marksRows reports whether it then marks the row. Otherwise it recovers a lost publish only
+	// while the row stays in a pending state.
+	marksRows bool
 }
 
-// pollerIndex holds the pollers of each table. Those in resent do not mark their rows.
-type pollerIndex struct{ polled, resent map[string][]Poller }
-
-// selectPollers selects the loops that publish the rows of a multi-row read and then mark
-// or delete them, which recovers a lost publish. A timer-driven loop may mark all
-// rows at the end.
-//
-// Receive loops do not count, because no later delivery reads the row again. Loops
-// that mark nothing after the publish are recorded separately, since they recover a
-// row only while it stays in a pending state.
-func (p *Index) selectPollers() pollerIndex {
-	index := pollerIndex{map[string][]Poller{}, map[string][]Poller{}}
-	for _, r := range p.candidates().values {
-		if r.publishes && p.IsStarted(r.Func) {
-			for _, head := range loopHeads(r.Func) {
-				p.addPoller(index, r, head)
+// selectPollers returns the pollers under each name that may identify a table of their query.
+func (p *Index) selectPollers() map[string][]Poller {
+	pollers := map[string][]Poller{}
+	for _, w := range p.candidates().values {
+		if !w.publishes || !p.IsStarted(w.Func) {
+			continue
+		}
+		for _, read := range w.Reads {
+			marks := p.newWorker(w.Func, append(read.JoinedTables(), w.Table)...).Marks
+			for _, c := range w.Func.CallSites() {
+				if !p.reaches(ir.Publishes)(c.Node) || !p.RunsPerRow(read, c) {
+					continue
+				}
+				for _, table := range slices.Compact(slices.Sorted(slices.Values(read.Effect.TableNames()))) {
+					x := Poller{Worker: w, read: read}
+					x.marksRows = slices.ContainsFunc(marks(), func(m Statement) bool {
+						return slices.Contains(m.Effect.TableNames(), table) && p.marksPublished(x, c, m)
+					})
+					pollers[table] = append(pollers[table], x)
+				}
 			}
 		}
 	}
-	return index
+	return pollers
 }
 
-func (p *Index) addPoller(index pollerIndex, r *Relay, head int) {
-	inside, outside := splitCallsByLoop(r.Func, head)
-	first := slices.IndexFunc(inside, p.reaches(ir.Publishes))
-	if first < 0 || slices.ContainsFunc(inside, p.reaches(ir.Receives)) {
-		return
+// marksPublished reports whether m records that x has made the call publish for a row.
+func (p *Index) marksPublished(x Poller, publish ir.Call, m Statement) bool {
+	graph, at := cfg.GraphOf(x.Func), m.Path[0]
+	switch {
+	case !marksRows(m.Effect), at != publish && !graph.Precedes(publish.Node, at.Node):
+		return false
+	case p.RunsPerRow(x.read, at): // it marks each row
+	case !p.IsPeriodic(x.Func.Symbol), graph.OnErrorPath(at.Node), store.OnlyIncrements(m.Effect):
+		return false // nor does it complete the whole batch
 	}
-	reads := map[string][]Query{}
-	for _, s := range r.Reads {
-		readsBatch := s.Many && slices.Contains(outside, s.Path[0].Node) && p.suppliesRows(s.Path[1:])
-		claimsNext := s.Effect.SkipLocked && slices.Contains(inside, s.Path[0].Node) && runsOnce(s.Path[1:])
-		if readsBatch || claimsNext {
-			for _, t := range s.Effect.TableNames() {
-				reads[t] = append(reads[t], s.Query)
-			}
-		}
-	}
-	for t, found := range reads {
-		list := index.resent
-		switch {
-		case p.marks(r, p.callsFromPublish(r.Func, inside), t, found, marksRows): // each row, after its publish
-			list = index.polled
-		case p.IsPeriodic(r.Func.Symbol) && p.marks(r, callsAfterLoop(r.Func, inside[first], outside), t, found, completesRows): // the whole batch
-			list = index.polled
-		}
-		list[t] = append(list[t], Poller{r.Func, found, r})
-	}
+	// An update inside another operation is part of the work, unless it deselects the row.
+	isOperation := func(c ir.Call) bool { return !p.graph().publishes.in(c.Func) && !p.isWrapper(c) }
+	return !slices.ContainsFunc(m.Path[:len(m.Path)-1], isOperation) ||
+		p.StepsOf(x.Worker).Transition(x.read, m) != StillSelected
 }
 
-// callsFromPublish returns those of the calls of f that publish or may follow one that does.
-func (p *Index) callsFromPublish(f *ir.Func, calls []*ir.Node) []*ir.Node {
-	graph, publishes := cfg.GraphOf(f), p.reaches(ir.Publishes)
-	return slices.DeleteFunc(slices.Clone(calls), func(n *ir.Node) bool {
-		return !slices.ContainsFunc(calls, func(m *ir.Node) bool { return publishes(m) && (m == n || graph.Precedes(m, n)) })
-	})
-}
-
-// callsAfterLoop returns those of the calls outside a loop of f that follow its publish,
-// other than to handle an error.
-func callsAfterLoop(f *ir.Func, publish *ir.Node, outside []*ir.Node) []*ir.Node {
-	graph := cfg.GraphOf(f)
-	return slices.DeleteFunc(slices.Clone(outside), func(n *ir.Node) bool {
-		return !graph.Precedes(publish, n) || graph.OnErrorPath(n)
-	})
-}
-
-// loopHeads returns the head blocks of the loops of f.
-func loopHeads(f *ir.Func) []int {
-	var out []int
-	for i := range f.Blocks {
-		if slices.Contains(f.Blocks[i].Loops, i) {
-			out = append(out, i)
-		}
-	}
-	return out
-}
-
-// splitCallsByLoop returns the calls of f inside and outside the loop with the
-// given head, in block order.
-func splitCallsByLoop(f *ir.Func, head int) (inside, before []*ir.Node) {
-	for i := range f.Blocks {
-		for _, id := range f.Blocks[i].Nodes {
-			n := f.Nodes[id]
-			switch {
-			case n == nil || !n.IsCall():
-			case slices.Contains(f.Blocks[i].Loops, head):
-				inside = append(inside, n)
-			default:
-				before = append(before, n)
-			}
-		}
-	}
-	return inside, before
+// Pollers returns the loops that read, publish and mark the rows of table.
+func (p *Index) Pollers(table string) []Poller {
+	return slices.DeleteFunc(slices.Clone(p.pollers()[table]), func(x Poller) bool { return !x.marksRows })
 }
 
 // reaches returns a test for calls that have an effect of one of the kinds.
@@ -161,9 +111,6 @@ func marksRows(e *ir.Effect) bool {
 	return false
 }
 
-// completesRows is like marksRows, but excludes an update that only counts attempts.
-func completesRows(e *ir.Effect) bool { return marksRows(e) && !store.OnlyIncrements(e) }
-
 // A poll is the question of whether a poller recovers the message for one write.
 type poll struct {
 	*Index
@@ -180,36 +127,31 @@ type poll struct {
 func (p *Index) Polling(write paths.Witness, topics ...ir.Text) verdict.Reason {
 	e := write.Effect
 	sets := sync.OnceValue(func() []valueflow.Assignment { return store.AssignedColumns(e, p.chain(write.Path)) })
-	ask := func(x Poller, cases ...verdict.Case[poll]) verdict.Reason {
-		return verdict.FirstCase(poll{p, x, e, sets, topics}, cases...)
-	}
-	var evidence []verdict.Reason // the last doubt is the most specific
+	var selected, unresolved verdict.Reason
 	for _, t := range e.TableNames() {
-		marking := slices.DeleteFunc(slices.Clone(p.pollers().polled[t]), func(x Poller) bool { return x.readsOtherTable(e) || !p.recoversMessages(x) })
-		for _, x := range marking {
-			evidence = append(evidence, ask(x, unresolvedFilter))
-		}
-		for _, x := range marking {
-			evidence = append(evidence, ask(x, selectsWrittenState, selectsUnmarkedRow))
-		}
-		for _, x := range p.pollers().resent[t] {
-			evidence = append(evidence, ask(x, resendsWaitingRow))
-		}
-		if i := slices.IndexFunc(evidence, verdict.Reason.IsSafe); i >= 0 {
-			return evidence[i]
+		for _, poller := range p.pollers()[t] {
+			switch x := (poll{p, poller, e, sets, topics}); {
+			case x.readsOtherTable():
+			case !x.marksRows:
+				selected = cmp.Or(verdict.FirstCase(x, resendsWaitingRow), selected)
+			case p.recoversMessages(poller):
+				selected = cmp.Or(verdict.FirstCase(x, selectsWrittenState, selectsUnmarkedRow), selected)
+				unresolved = cmp.Or(verdict.FirstCase(x, unresolvedFilter), unresolved)
+			}
+			if selected.IsSafe() {
+				return selected
+			}
 		}
 	}
-	slices.Reverse(evidence)
-	return cmp.Or(evidence...)
+	return cmp.Or(selected, unresolved)
 }
 
-// readsOtherTable reports whether the SQL of x and of write names different tables. They then
-// share only a hint, such as the name of a helper.
-func (x Poller) readsOtherTable(write *ir.Effect) bool {
+// readsOtherTable reports whether the SQL of the poller and of the write names different tables.
+// They then share only a hint, such as the name of a helper.
+func (x poll) readsOtherTable() bool {
 	isParsed := func(e *ir.Effect) bool { return e.Statement != nil && e.Table != "" }
-	return isParsed(write) && !slices.ContainsFunc(x.Reads, func(r Query) bool {
-		return !isParsed(r.Effect) || slices.Contains(r.Effect.TableNames(), strings.ToLower(write.Table))
-	})
+	read := x.read.Effect
+	return isParsed(x.write) && isParsed(read) && !slices.Contains(read.TableNames(), strings.ToLower(x.write.Table))
 }
 
 // selectsWrittenState applies if the filter requires a constant that the write assigns:
@@ -218,10 +160,8 @@ func (x Poller) readsOtherTable(write *ir.Effect) bool {
 //
 // It is sound, because the row matches until the poller has published and marked it.
 func selectsWrittenState(x poll) verdict.Reason {
-	return x.recoversIf(func(r Query) bool {
-		_, selected := x.matchRow(r, x.sets())
-		return len(selected) > 0
-	})
+	_, selected := x.matchRow(x.read.Query, x.sets())
+	return x.recoversIf(len(selected) > 0)
 }
 
 // selectsUnmarkedRow applies if the filter requires only what a new or reset row has:
@@ -230,24 +170,20 @@ func selectsWrittenState(x poll) verdict.Reason {
 //
 // It is sound if the defaults of the table mean "not yet published".
 func selectsUnmarkedRow(x poll) verdict.Reason {
-	return x.recoversIf(func(r Query) bool {
-		return x.mayReturnRow(r, x.sets()) && selectsUnmarked(r, x.write, x.sets())
-	})
+	return x.recoversIf(x.mayReturnRow(x.read.Query, x.sets()) && selectsUnmarked(x.read.Query, x.write, x.sets()))
 }
 
 // resendsWaitingRow applies to a poller that marks nothing, if it selects the state that the
 // write assigns, and that state is named like "pending". It is sound while the row stays in
 // that state; the name shows that only the consumer changes it.
 func resendsWaitingRow(x poll) verdict.Reason {
-	return x.recoversIf(func(r Query) bool {
-		_, selected := x.matchRow(r, x.sets())
-		return slices.ContainsFunc(selected, heuristic.WaitingState.Matches)
-	})
+	_, selected := x.matchRow(x.read.Query, x.sets())
+	return x.recoversIf(slices.ContainsFunc(selected, heuristic.WaitingState.Matches))
 }
 
-// recoversIf returns the reason for a poller if one of its queries selects the row.
-func (x poll) recoversIf(selects func(Query) bool) verdict.Reason {
-	if !slices.ContainsFunc(x.Reads, selects) {
+// recoversIf returns the reason for a poller if its query selects the row.
+func (x poll) recoversIf(selects bool) verdict.Reason {
+	if !selects {
 		return verdict.Reason{}
 	}
 	return cmp.Or(verdict.FirstCase(x, publishesOtherTopics, marksUnsentRow), verdict.Polled.With(x.write.Table))
@@ -264,7 +200,7 @@ func publishesOtherTopics(x poll) verdict.Reason {
 
 // marksUnsentRow applies if the poller can itself lose the message.
 func marksUnsentRow(x poll) verdict.Reason {
-	if !x.losesRows(x.relay) {
+	if !x.losesRows(x.Worker) {
 		return verdict.Reason{}
 	}
 	return verdict.RelayUnresolved.With("the poller can mark a row that it has not published").At(x.Func.Pos.Start())
@@ -277,13 +213,8 @@ func marksUnsentRow(x poll) verdict.Reason {
 // Recovery is then only possible. A lookup by ID finds no forgotten row, and nothing relates
 // the write to a poller that sends another message.
 func unresolvedFilter(x poll) verdict.Reason {
-	if !x.mayPublishTo(x.Func, x.topics) {
-		return verdict.Reason{}
-	}
-	for _, r := range slices.Backward(x.Reads) {
-		if x.mayReturnRow(r, x.sets()) && (r.Effect.SkipLocked || !ComparesKey(Statement{Query: r})) {
-			return verdict.PollerUnresolved.With(x.write.Table).At(r.Leaf().Node.Pos.Start())
-		}
+	if x.read.IsPoll() && x.mayPublishTo(x.Func, x.topics) && x.mayReturnRow(x.read.Query, x.sets()) {
+		return verdict.PollerUnresolved.With(x.write.Table).At(x.read.Leaf().Node.Pos.Start())
 	}
 	return verdict.Reason{}
 }
@@ -302,7 +233,7 @@ func (p *Index) recoversMessages(x Poller) bool {
 		return p.prog.IR.Outermost(c.Func) != p.prog.IR.Outermost(x.Func) && before(ir.Reads) && before(ir.Writes)
 	}
 	sends := p.graph().pathsFrom(x.Func, p.graph().publishes)
-	return slices.ContainsFunc(x.Reads, func(r Query) bool { return r.Effect.SkipLocked }) ||
+	return x.read.Effect.SkipLocked ||
 		!slices.ContainsFunc(sends, func(q Query) bool { return slices.ContainsFunc(q.Path, isOperation) })
 }
 

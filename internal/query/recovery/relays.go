@@ -1,13 +1,9 @@
 package recovery
 
 import (
-	"cmp"
 	"go/types"
 	"slices"
-	"strings"
-	"sync"
 
-	"github.com/deliverylint/deliverylint/internal/base/limit"
 	"github.com/deliverylint/deliverylint/internal/ir"
 	"github.com/deliverylint/deliverylint/internal/ir/cfg"
 	"github.com/deliverylint/deliverylint/internal/know/catalog"
@@ -17,113 +13,8 @@ import (
 	"github.com/deliverylint/deliverylint/internal/program/valueflow"
 )
 
-// A Relay is a function that reads rows of a table, and sends or marks them. The paths
-// of its queries start in Func.
-type Relay struct {
-	Func  *ir.Func
-	Table Table
-	Reads []Statement
-	// Sends returns the publishes and external calls. It is empty if the rows are
-	// processed in some other way.
-	Sends func() []Query
-	// Deliveries returns the calls by which the rows are passed on. Dead letters do not count.
-	Deliveries func() []Query
-	// Work is, if there are no sends, the call that takes the rows and whose result decides
-	// how they are marked. Its Node is nil if there is none.
-	Work ir.Call
-	// Marks returns the updates and deletes of the table.
-	Marks func() []Statement
-
-	// handoff stands in for the send of an outbox relay that has none; see findHandoff.
-	handoff []Query
-	// publishes, sends and marks report whether Func has such a call. The last two are
-	// false if it only drives another relay.
-	publishes, sends, marks bool
-}
-
-// findRelays returns the candidates from which outbox relays, forwarders and pollers are
-// selected. From each read it climbs the call graph and adds the functions that also
-// send or mark, up to the first that both publishes and marks, and the loops around it.
-// The climb from one read is bounded, nearest callers first.
-func (p *Index) findRelays() *tableIndex[*Relay] {
-	type key struct {
-		f     *ir.Func
-		table string
-	}
-	var (
-		g     = p.graph()
-		out   = new(tableIndex[*Relay])
-		found = map[key]*Relay{}
-		marks = map[[2]string]targets{}
-	)
-	for _, read := range g.statements.values {
-		if !read.returnsRows() || read.Table.Name == "" && len(read.Tables()) == 0 {
-			continue
-		}
-		id := [2]string{read.Table.Name, cmp.Or(strings.Join(read.Table.stems, " "), read.Table.owner)}
-		if _, ok := marks[id]; !ok {
-			marks[id] = p.marksOf(read.Table)
-		}
-		m, seen, entered := marks[id], map[*ir.Func]bool{}, 0
-		complete := func(f *ir.Func) bool { return m.in(f) && g.publishes.in(f) }
-		feeds := func(path []ir.Call) bool { return p.suppliesRows(path) || (read.Effect.SkipLocked && runsOnce(path)) }
-		for queue := [][]ir.Call{read.Path}; len(queue) > 0; queue = queue[1:] {
-			path := queue[0]
-			f := path[0].Func
-			// Above a complete relay, only the loop that drives it is of interest.
-			drives := len(path) > len(read.Path) && complete(path[1].Func)
-			sends, marking := !drives && g.sends.beside(path[0]), !drives && m.in(f)
-			// A mark counts if f adds it, by another call or in the statement that reads.
-			addsMark := marking && (m.beside(path[0]) || len(path) == len(read.Path))
-			loopsOverRows := func() bool { return g.publishes.in(f) && len(loopHeads(f)) > 0 && feeds(path[1:]) }
-			if sends || addsMark || loopsOverRows() {
-				r := found[key{f, read.Table.Name}]
-				if r == nil {
-					r = p.newRelay(f, read.Table, m)
-					found[key{f, read.Table.Name}] = r
-					out.add(r.Table, r)
-				}
-				r.sends, r.marks = r.sends || sends, r.marks || marking
-				r.Reads = append(r.Reads, Statement{Query{path, read.Effect, read.Library}, read.Table, read.Many})
-			}
-			if seen[f] || entered == limit.EffectSearch.Max() || (complete(f) && !feeds(path)) {
-				continue
-			}
-			callers := g.Callers[f][:min(len(g.Callers[f]), limit.EffectSearch.Max()-entered)]
-			seen[f], entered = true, entered+len(callers)
-			for _, c := range callers {
-				queue = append(queue, append([]ir.Call{c}, path...))
-			}
-		}
-	}
-	return out
-}
-
-func (p *Index) marksOf(tables ...Table) targets {
-	var queries []Query
-	for _, t := range tables {
-		for _, s := range p.StatementsOn(t, Statement.Changes) {
-			queries = append(queries, s.Query)
-		}
-	}
-	return p.graph().newTargets(queries)
-}
-
-func (p *Index) newRelay(f *ir.Func, t Table, m targets) *Relay {
-	g := p.graph()
-	r := &Relay{
-		Func: f, Table: t, publishes: g.publishes.in(f),
-		Sends: sync.OnceValue(func() []Query { return g.pathsFrom(f, g.sends) }),
-		Marks: sync.OnceValue(func() (marks []Statement) {
-			for _, q := range g.pathsFrom(f, m) {
-				marks = append(marks, Statement{Query: q, Table: t})
-			}
-			return marks
-		}),
-	}
-	r.Deliveries = sync.OnceValue(r.findDeliveries)
-	return r
-}
+// A Relay is a worker whose work is to send its rows.
+type Relay = Worker
 
 // drainers returns the innermost functions that read and mark the rows of the table with the given
 // SQL name, which may be unknown. That table is already taken to be an outbox, so it does not check
@@ -216,7 +107,6 @@ func (p *Index) selectRelays() []*Relay {
 			return q.Path[0] != read && !p.usesRows(q.Path[0], r.Reads[0])
 		})
 		r.Sends = func() []Query { return sends }
-		r.Deliveries = sync.OnceValue(r.findDeliveries)
 		if len(sends) > 0 {
 			sending = append(sending, &r)
 		} else if p.processesRows(&r) {

@@ -72,7 +72,7 @@ func (t Table) Is(u Table) bool {
 func (t Table) holdsMessages() bool { return t.IsOutbox || heuristic.EventLogTable.Matches(t.Name) }
 
 // A tableIndex finds values by their table, without comparing all tables.
-type tableIndex[V Statement | *Relay] struct {
+type tableIndex[V Statement | *Worker] struct {
 	values []V
 	tables []Table
 	byKey  map[string][]int
@@ -399,3 +399,15 @@ func (p *Index) Callers(f *ir.Func) []ir.Call {
 
 // CallsExternal reports whether n may call another service, directly or through callees.
 func (p *Index) CallsExternal(n *ir.Node) bool { return p.graph().external.leading[n] }
+
+// JoinedTables returns the other tables that the SQL text of s names.
+func (s Statement) JoinedTables() (tables []Table) {
+	if sql := s.Effect.Statement; sql != nil {
+		for _, name := range sql.Tables {
+			if name != sql.Table {
+				tables = append(tables, Table{Name: name, exact: true, stems: []string{stem(name)}})
+			}
+		}
+	}
+	return tables
+}

@@ -46,10 +46,6 @@ func (p *Index) findSteps(r *Relay) *Steps {
 	return s
 }
 
-func (r *Relay) findDeliveries() []Query {
-	return slices.DeleteFunc(slices.Concat(r.Sends(), r.handoff), func(q Query) bool { return cfg.OnErrorPath(q.Path) })
-}
-
 // FinalMarks returns the updates that may complete a row, as opposed to recording a failure or
 // pruning other rows.
 func (s *Steps) FinalMarks() []Statement {

@@ -13,52 +13,25 @@ import (
 	"github.com/deliverylint/deliverylint/internal/query/paths"
 )
 
-// findSweepers finds timer-driven loops that read many rows and pass each to code
-// that handlers also run. Such a loop does the work of a lost message.
-func (p *Index) findSweepers() {
-	for f := range p.prog.IR.All() {
-		if p.prog.Handlers.Reaches(f.Symbol) || !p.prog.Summary.Reach(f.Symbol).Has(ir.Reads) || p.prog.Summary.Reach(f.Symbol)&(ir.Writes|ir.Transacts) == 0 {
+// selectSweepers returns the queries of the workers that run on a timer, and pass each row as a
+// rowType to code that handlers also run. Such a worker does the work of a lost message.
+func (p *Index) selectSweepers(rowType string) (reads []Query) {
+	returnsRows := func(f *ir.Func) bool { return slices.Contains(f.Results, rowType) }
+	for _, w := range p.candidates().values {
+		if !p.IsPeriodic(w.Func.Symbol) || p.prog.Handlers.Reaches(w.Func.Symbol) || !p.IsStarted(w.Func) {
 			continue
 		}
-		for _, head := range loopHeads(f) {
-			p.findSweeperAt(f, head)
-		}
-	}
-}
-
-func (p *Index) findSweeperAt(f *ir.Func, head int) {
-	inside, before := splitCallsByLoop(f, head)
-	for _, n := range before {
-		// The search for reads is the costly test, so it comes last.
-		passed := slices.DeleteFunc(p.calleeResultTypes(n), func(t string) bool {
-			return !slices.ContainsFunc(inside, func(m *ir.Node) bool { return hasArgOfType(m, t) })
-		})
-		if len(passed) == 0 || !p.IsPeriodic(f.Symbol) {
-			continue
-		}
-		reads := p.rowSources(f, []*ir.Node{n})
-		if len(reads) == 0 || !p.IsStarted(f) {
-			continue
-		}
-		for _, t := range passed {
-			if slices.ContainsFunc(inside, func(m *ir.Node) bool { return hasArgOfType(m, t) && p.reachesHandlerCode(m, t) }) {
-				p.swept[t] = append(p.swept[t], reads...)
+		for _, read := range w.Reads {
+			handlesRow := func(c ir.Call) bool {
+				return hasArgOfType(c.Node, rowType) && p.RunsPerRow(read, c) && p.reachesHandlerCode(c.Node, rowType)
+			}
+			loaders := p.callees(read.Path[0].Node)
+			if slices.ContainsFunc(loaders, returnsRows) && slices.ContainsFunc(w.Func.CallSites(), handlesRow) {
+				reads = append(reads, read.Query)
 			}
 		}
 	}
-}
-
-// calleeResultTypes returns the distinct result types of the callees of n.
-func (p *Index) calleeResultTypes(n *ir.Node) []string {
-	var out []string
-	for _, s := range p.prog.Calls.Resolve(n).Symbols {
-		for _, t := range p.prog.IR.Funcs[s].Results {
-			if t != "" && !slices.Contains(out, t) {
-				out = append(out, t)
-			}
-		}
-	}
-	return out
+	return reads
 }
 
 // hasArgOfType reports whether n has a non-receiver argument of type rowType.
@@ -130,7 +103,7 @@ func cronJobs(f *ir.Func) (symbols []string) {
 func (p *Index) Sweeping(s *paths.Candidate, types []string) verdict.Reason {
 	var reads []Query
 	for _, t := range types {
-		reads = append(reads, p.swept[t]...)
+		reads = append(reads, p.swept.Get(t, p.selectSweepers)...)
 	}
 	if len(reads) == 0 {
 		return verdict.Reason{}

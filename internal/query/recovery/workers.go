@@ -3,235 +3,194 @@ package recovery
 import (
 	"cmp"
 	"slices"
+	"strings"
+	"sync"
 
 	"github.com/deliverylint/deliverylint/internal/base/limit"
-	"github.com/deliverylint/deliverylint/internal/base/verdict"
 	"github.com/deliverylint/deliverylint/internal/ir"
 	"github.com/deliverylint/deliverylint/internal/ir/cfg"
-	"github.com/deliverylint/deliverylint/internal/know/catalog"
 	"github.com/deliverylint/deliverylint/internal/know/sqltext"
-	"github.com/deliverylint/deliverylint/internal/program/outcome"
 	"github.com/deliverylint/deliverylint/internal/query/paths"
 )
 
-// Work that is taken from a table has three parts: the query that selects a row, the work, and
-// the write after which the query no longer selects it. That write is the acknowledgement, and the
-// work is retried if the acknowledgement never follows its failure. A [Relay] holds the three
-// parts, whatever the table is called and whoever else reads it.
+// A Worker is a function that takes rows from a table. It has a query, its work, and the writes
+// after which the query may no longer select a row. The paths of all three start in Func.
+type Worker struct {
+	Func  *ir.Func
+	Table Table
+	Reads []Statement
+	// Sends returns the publishes and external calls. It is empty if the rows are
+	// processed in some other way.
+	Sends func() []Query
+	// Marks returns the updates and deletes of the table.
+	Marks func() []Statement
 
-// Repeating returns a reason if the publish at the end of path is made for the rows of a table, and
-// is repeated until it succeeds. Any other caller must be a handler whose message is redelivered.
-// The reason is not safe, since the code may skip the publish when it finds its earlier writes.
-func (p *Index) Repeating(path []paths.Frame) (why verdict.Reason) {
-	budget := limit.RetriedCallers.Max()
-	var isRetried func(path []ir.Call) bool
-	isRetried = func(path []ir.Call) bool {
-		f := path[0].Func
-		if budget--; budget < 0 || servesRequest(path[:1]) || isDetached(path) {
-			return false
-		}
-		for _, r := range p.workersAt(f) {
-			if p.StepsOf(r).staysSelected(Query{Path: path}) {
-				why = cmp.Or(why, verdict.PollerUnresolved.With(r.Table.Name).At(f.Pos.Start()))
-				return true
-			}
-		}
-		if h, ok := p.prog.Handlers.Root(f.Symbol); ok && h.Queue == "" {
-			return h.OnError == ir.Redeliver && p.prog.Handlers.KeepsMessage(path)
-		}
-		callers := slices.DeleteFunc(slices.Concat(p.graph().Callers[f], p.valueCallers()[f]), func(c ir.Call) bool {
-			return c.Func.Synthetic && len(p.graph().Callers[c.Func])+len(p.valueCallers()[c.Func]) == 0
-		})
-		return len(callers) > 0 && !slices.ContainsFunc(callers, func(c ir.Call) bool {
-			return !isRetried(append([]ir.Call{c}, path...))
-		})
-	}
-	if !isRetried(path) {
-		return verdict.Reason{}
-	}
-	return why
+	// Work and handoff are set only for the relay of an outbox that has no sends. Work is the call
+	// whose result decides how the rows are marked, if any. Otherwise handoff stands in for a send.
+	Work    ir.Call
+	handoff []Query
+
+	// publishes, sends and marks report whether Func has such a call. The last two are
+	// false if it only drives another worker.
+	publishes, sends, marks bool
 }
 
-// findValueCallers returns the calls that reach each function through a registry or another function value.
-func (p *Index) findValueCallers() map[*ir.Func][]ir.Call {
-	callers := map[*ir.Func][]ir.Call{}
-	for f, n := range p.prog.IR.Calls() {
-		if n.Dynamic != nil && n.Static == "" && n.ErrResult && !n.CallsParameter() {
-			for _, g := range p.prog.IR.Lookup(p.prog.Calls.PossibleCallees(f, n)...) {
-				callers[g] = append(callers[g], ir.Call{Func: f, Node: n})
+// Deliveries returns the calls by which the rows are passed on. Dead letters do not count.
+func (w *Worker) Deliveries() []Query {
+	return slices.DeleteFunc(slices.Concat(w.Sends(), w.handoff), func(q Query) bool { return cfg.OnErrorPath(q.Path) })
+}
+
+// A workerSet holds the workers by table and by function.
+type workerSet struct {
+	tableIndex[*Worker]
+	in map[*ir.Func][]*Worker
+}
+
+// findWorkers climbs the call graph from each read, up to the first function that both publishes
+// and marks, and the loops around it. The climb from one read is bounded, nearest callers first.
+func (p *Index) findWorkers() *workerSet {
+	g, out := p.graph(), &workerSet{in: map[*ir.Func][]*Worker{}}
+	for _, read := range g.statements.values {
+		if !read.returnsRows() || read.Table.Name == "" && len(read.Tables()) == 0 {
+			continue
+		}
+		m, seen, entered := p.marksOf(read.Table), map[*ir.Func]bool{}, 0
+		isScan := read.Many || read.IsPoll()
+		complete := func(f *ir.Func) bool { return m.in(f) && g.publishes.in(f) }
+		feeds := func(path []ir.Call) bool { return p.suppliesRows(path) || (read.Effect.SkipLocked && runsOnce(path)) }
+		for queue := [][]ir.Call{read.Path}; len(queue) > 0; queue = queue[1:] {
+			path := queue[0]
+			f := path[0].Func
+			// Above a complete relay, only the loop that drives it is of interest.
+			drives := len(path) > len(read.Path) && complete(path[1].Func)
+			sends := !drives && g.sends.beside(path[0])
+			// A mark counts if f adds something: a send, another call, or the statement that reads.
+			marks := !drives && m.in(f) && (sends || m.beside(path[0]) || len(path) == len(read.Path))
+			if sends || marks || isScan && feeds(path[1:]) {
+				i := slices.IndexFunc(out.in[f], func(w *Worker) bool { return w.Table.Name == read.Table.Name })
+				if i < 0 {
+					i, out.in[f] = len(out.in[f]), append(out.in[f], p.newWorker(f, read.Table))
+					out.add(read.Table, out.in[f][i])
+				}
+				w := out.in[f][i]
+				w.sends, w.marks = w.sends || sends, w.marks || marks
+				w.Reads = append(w.Reads, Statement{Query{path, read.Effect, read.Library}, read.Table, read.Many})
+			}
+			if seen[f] || entered == limit.EffectSearch.Max() || (complete(f) && !feeds(path)) {
+				continue
+			}
+			callers := g.Callers[f][:min(len(g.Callers[f]), limit.EffectSearch.Max()-entered)]
+			seen[f], entered = true, entered+len(callers)
+			for _, c := range callers {
+				queue = append(queue, append([]ir.Call{c}, path...))
 			}
 		}
 	}
-	return callers
+	return out
 }
 
-// workersAt returns the ways in which f takes rows and acknowledges them. A goroutine that receives
-// from a channel counts as taking the rows of the function that starts it.
-func (p *Index) workersAt(f *ir.Func) []*Relay {
-	return p.workers.Get(f, func(f *ir.Func) (workers []*Relay) {
-		if !p.prog.Summary.Reach(f.Symbol).Has(ir.Writes) {
-			return nil
-		}
-		takers := []*ir.Func{f}
-		for _, c := range p.graph().Callers[f] {
-			if c.Node.Kind == ir.NodeGo && f.Any((*ir.Node).ReceivesFromChannel) {
-				takers = append(takers, c.Func)
-			}
-		}
-		for _, taker := range takers {
-			for _, q := range p.graph().pathsFrom(taker, p.polls()) {
-				read := Statement{q, tableOf(q), readsManyRows(q.Library, q.Effect)}
-				if p.suppliesRows(q.Path[1:]) {
-					r := p.newRelay(f, read.Table, p.marksOf(append(cursorTables(read), read.Table)...))
-					r.Reads = []Statement{read}
-					workers = append(workers, r)
+// newWorker returns f as a worker of the first table, without its reads. The writes of the other
+// tables, such as one that holds a cursor, count as marks too.
+func (p *Index) newWorker(f *ir.Func, tables ...Table) *Worker {
+	g := p.graph()
+	return &Worker{
+		Func: f, Table: tables[0], publishes: g.publishes.in(f),
+		Sends: sync.OnceValue(func() []Query { return g.pathsFrom(f, g.sends) }),
+		Marks: sync.OnceValue(func() (marks []Statement) {
+			for _, t := range tables {
+				for _, q := range g.pathsFrom(f, p.marksOf(t)) {
+					marks = append(marks, Statement{Query: q, Table: t})
 				}
 			}
+			return marks
+		}),
+	}
+}
+
+func (p *Index) marksOf(t Table) targets {
+	id := tableID{t.Name, cmp.Or(strings.Join(t.stems, " "), t.owner), t.exact, t.IsOutbox, t.documents}
+	return p.marks.Get(id, func(tableID) targets {
+		var queries []Query
+		for _, s := range p.StatementsOn(t, Statement.Changes) {
+			queries = append(queries, s.Query)
 		}
-		return workers
+		return p.graph().newTargets(queries)
 	})
 }
 
-// findPolls returns the queries that look for waiting rows, as opposed to loading given ones.
-func (p *Index) findPolls() targets {
-	var polls []Query
+// A tableID is the comparable form of a [Table].
+type tableID struct {
+	name, stems                string
+	exact, isOutbox, documents bool
+}
+
+// IsPoll reports whether s looks for waiting rows, as opposed to counting rows or loading given ones.
+func (s Statement) IsPoll() bool {
 	isGiven := func(c sqltext.Column) bool { return c.Op == "=" && !isConstant(c) }
-	for _, s := range p.Statements() {
-		takesOne := s.Effect.Statement != nil && !s.Effect.OnlyCounts() && !slices.ContainsFunc(s.Effect.Statement.Compared, isGiven)
-		if s.returnsRows() && (s.Effect.SkipLocked || (s.Many || takesOne) && !ComparesKey(s)) {
-			polls = append(polls, s.Query)
-		}
-	}
-	return p.graph().newTargets(polls)
+	sql := s.Effect.Statement
+	takesOne := sql != nil && !s.Effect.OnlyCounts() && !slices.ContainsFunc(sql.Compared, isGiven)
+	return s.returnsRows() && (s.Effect.SkipLocked || (s.Many || takesOne) && !ComparesKey(s))
 }
 
-// cursorTables returns the other tables of a query that selects the rows after a stored position.
-func cursorTables(read Statement) (tables []Table) {
-	sql := read.Effect.Statement
-	if sql == nil || !slices.ContainsFunc(sql.Compared, func(c sqltext.Column) bool { return c.Op == ">" && c.From != sqltext.FromParam }) {
-		return nil
-	}
-	for _, name := range sql.Tables {
-		if name != sql.Table {
-			tables = append(tables, Table{Name: name, exact: true, stems: []string{stem(name)}})
-		}
-	}
-	return tables
-}
-
-// staysSelected reports whether the query finds a row again unless work has succeeded for it.
-func (s *Steps) staysSelected(work Query) (isAcked bool) {
-	read := s.Reads[0]
-	if read.Path[0].Func == s.Func && (!Precedes(read.Query, work) || !s.index.usesRows(work.Path[0], read)) {
-		return false
-	}
-	if read.Changes() && !s.comesBack(read) {
-		return false
-	}
-	for _, mark := range s.Marks() {
-		t := s.Transition(read, mark)
-		if isCursor := !tableOf(mark.Query).Is(s.Table); isCursor {
-			t = Removed
-			if s.after(work, outcome.Fails).MovesOn(work.Path[0]) { // the next row moves it past this one
-				return false
-			}
-		}
+// RunsPerRow reports whether a loop makes the call c for each row of read, which starts in the same
+// function. A receive loop does not count, because no later delivery reads the row again.
+func (p *Index) RunsPerRow(read Statement, c ir.Call) bool {
+	f := c.Func
+	return c.Node.InLoop && slices.ContainsFunc(f.Blocks[f.BlockOf(c.Node)].Loops, func(head int) bool {
+		isInside := func(n *ir.Node) bool { return n.InLoop && cfg.InLoop(f, f.BlockOf(n), head) }
 		switch {
-		case t == StillSelected, t == Leased, mark.Is(read):
-		case leadsTo(mark.Query, work):
-			if !s.comesBack(mark) {
-				return false
-			}
-		case !Precedes(work, mark.Query): // it is on another branch
-		case s.afterFailure(work, mark) != outcome.Never && !s.countsAttempts(mark):
+		case f.Any(func(n *ir.Node) bool { return isInside(n) && p.reaches(ir.Receives)(n) }):
 			return false
-		case t != Undetermined && s.afterFailure(work, mark) == outcome.Never:
-			isAcked = true
+		case isInside(read.Path[0].Node): // each iteration claims the next row
+			return read.Effect.SkipLocked && runsOnce(read.Path[1:])
 		}
-	}
-	return isAcked
-}
-
-// comesBack reports whether a row that claim has taken is selected again if nothing completes it.
-func (s *Steps) comesBack(claim Statement) bool {
-	t := s.Transition(s.Reads[0], claim)
-	return t == Leased || t == StillSelected || t == Removed && s.isReclaimed(claim, true)
-}
-
-// Leasing returns a reason if a call only takes rows for a limited time. That is no change of
-// which anyone has to be told, and a crash gives the rows back.
-func (p *Index) Leasing(c ir.Call) verdict.Reason {
-	for _, r := range p.workersAt(c.Func) {
-		read, leases := r.Reads[0], false
-		if read.Path[0] != c || !read.Effect.SkipLocked {
-			continue
-		}
-		for q := range p.effectsOf(c.Func, c.Node) {
-			if write := (Statement{Query: q, Table: tableOf(q)}); paths.IsWrite(q.Effect) {
-				if leases = write.Table.Is(r.Table) && p.StepsOf(r).Transition(read, write) == Leased; !leases {
-					break
-				}
-			}
-		}
-		// If nothing completes the row later, the new time is its next run and not a lease.
-		isAck := func(m Statement) bool { return m.Path[0] != c && p.StepsOf(r).completes(m) }
-		if leases && slices.ContainsFunc(r.Marks(), isAck) {
-			return verdict.PollerUnresolved.With(r.Table.Name).At(c.Node.Pos.Start())
-		}
-	}
-	return verdict.Reason{}
-}
-
-// IsScheduled reports whether a job library's scheduler enqueues every kind of job that the handler f takes.
-func (p *Index) IsScheduled(f *ir.Func) bool {
-	if len(p.scheduled()) == 0 {
-		return false
-	}
-	if p.scheduled()[f.Package+"."+f.Receiver()] {
-		return true
-	}
-	topics := p.prog.Handlers.Topics(f.Symbol)
-	return len(topics) > 0 && !slices.ContainsFunc(topics, func(topic ir.Text) bool {
-		kind, _ := topic.Const()
-		return !p.scheduled()[kind]
+		return read.Many && p.suppliesRows(read.Path[1:])
 	})
 }
 
-// findScheduled returns the scheduled kinds of job, and the types of the objects that are registered only for them.
-func (p *Index) findScheduled() map[string]bool {
-	kinds := map[string]bool{}
-	for _, n := range p.prog.IR.Calls() {
-		if n.NewJob() != "" && catalog.TaskSchedulers.Has(n.Static) {
-			kinds[n.NewJob()] = true
+// suppliesRows reports whether the caller of the first function of path gets the rows that
+// the last call reads. Each function in between must hand them back or be a mere wrapper.
+// One that publishes works on the rows itself.
+func (p *Index) suppliesRows(path []ir.Call) bool {
+	for i, c := range path {
+		if p.prog.Summary.Reach(c.Func.Symbol).Has(ir.Publishes) || i+1 < len(path) && !p.passesRows(c) {
+			return false
 		}
 	}
-	for f, n := range p.prog.IR.Calls() {
-		if len(kinds) == 0 || n.Entry == nil || n.Entry.Kind != catalog.Handler || len(n.Topics()) != 1 {
-			continue
-		}
-		kind, _ := n.Topics()[0].Const()
-		for _, t := range p.constructedFor(ir.Call{Func: f, Node: n}) {
-			only, seen := kinds[t]
-			kinds[t] = kinds[kind] && (only || !seen)
-		}
-	}
-	return kinds
+	return true
 }
 
-// constructedFor returns the types whose constructors supply an argument of c, also through middleware.
-func (p *Index) constructedFor(c ir.Call) (types []string) {
-	sources := func(n *ir.Node) (calls []*ir.Node) {
-		for _, origin := range n.DirectOrigins {
-			if m := c.Func.Node(origin.Index); origin.Kind == ir.OriginCall && m != nil {
-				calls = append(calls, m)
-			}
+// passesRows reports whether the caller of the function of c gets the rows that c reads.
+func (p *Index) passesRows(c ir.Call) bool {
+	return p.rowPassers.Get(c, func(c ir.Call) bool { return p.isWrapper(c) || handsBack(c) })
+}
+
+// runsOnce reports whether no call of path is in a loop or starts a goroutine, so that a
+// loop around the first function is the one that repeats the last call.
+func runsOnce(path []ir.Call) bool {
+	return !slices.ContainsFunc(path, func(c ir.Call) bool { return c.Node.InLoop || c.Node.Kind == ir.NodeGo })
+}
+
+// handsBack reports whether the output of c leaves its function in a result, or through a
+// parameter or captured variable.
+func handsBack(c ir.Call) bool {
+	isOutput := func(r ir.LineageRef) bool {
+		if r.Kind == ir.RefCapture {
+			return paths.UsesClosure(c.Node, c.Func.Closures[r.Index].Symbol)
 		}
-		return calls
+		return r.Index == c.Node.ID && (r.Kind == ir.RefCall || r.Kind == ir.RefMutation)
 	}
-	for n := range cfg.Reachable(sources, c.Node) {
-		if g := p.prog.IR.Funcs[n.Static]; g != nil && len(g.Results) > 0 {
-			types = append(types, g.Package+"."+g.Results[0])
+	for i, o := range slices.Concat(c.Func.ResultLineage, c.Func.ParamWrites, c.Func.FreeWrites) {
+		isError := i == c.Func.ErrResult && i < len(c.Func.ResultLineage)
+		if o != nil && !isError && slices.ContainsFunc(o.Flatten().Refs, isOutput) {
+			return true
 		}
 	}
-	return types
+	return false
+}
+
+// isWrapper reports whether c is the only call of its function that has an effect.
+func (p *Index) isWrapper(c ir.Call) bool {
+	hasEffects := p.reaches(ir.Reads | ir.Writes | ir.WritesOutbox | ir.Publishes | ir.CallsExternal)
+	return !c.Func.Any(func(n *ir.Node) bool { return n != c.Node && hasEffects(n) })
 }

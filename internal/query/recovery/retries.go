@@ -1,0 +1,211 @@
+package recovery
+
+import (
+	"cmp"
+	"slices"
+
+	"github.com/deliverylint/deliverylint/internal/base/limit"
+	"github.com/deliverylint/deliverylint/internal/base/verdict"
+	"github.com/deliverylint/deliverylint/internal/ir"
+	"github.com/deliverylint/deliverylint/internal/ir/cfg"
+	"github.com/deliverylint/deliverylint/internal/know/catalog"
+	"github.com/deliverylint/deliverylint/internal/know/sqltext"
+	"github.com/deliverylint/deliverylint/internal/program/outcome"
+	"github.com/deliverylint/deliverylint/internal/program/store"
+	"github.com/deliverylint/deliverylint/internal/query/paths"
+)
+
+// Work that is taken from a table has three parts: the query that selects a row, the work, and
+// the write after which the query no longer selects it. That write is the acknowledgement, and the
+// work is retried if the acknowledgement never follows its failure. A [Worker] holds the three
+// parts, whatever the table is called and whoever else reads it.
+
+// Repeating returns a reason if the publish at the end of path is made for the rows of a table, and
+// is repeated until it succeeds. Any other caller must be a handler whose message is redelivered.
+// The reason is not safe, since the code may skip the publish when it finds its earlier writes.
+func (p *Index) Repeating(path []paths.Frame) (why verdict.Reason) {
+	budget := limit.RetriedCallers.Max()
+	var isRetried func(path []ir.Call) bool
+	isRetried = func(path []ir.Call) bool {
+		f := path[0].Func
+		if budget--; budget < 0 || servesRequest(path[:1]) || isDetached(path) {
+			return false
+		}
+		for _, r := range p.workersAt(f) {
+			if p.StepsOf(r).staysSelected(Query{Path: path}) {
+				why = cmp.Or(why, verdict.PollerUnresolved.With(r.Table.Name).At(f.Pos.Start()))
+				return true
+			}
+		}
+		if h, ok := p.prog.Handlers.Root(f.Symbol); ok && h.Queue == "" {
+			return h.OnError == ir.Redeliver && p.prog.Handlers.KeepsMessage(path)
+		}
+		callers := slices.DeleteFunc(slices.Concat(p.graph().Callers[f], p.valueCallers()[f]), func(c ir.Call) bool {
+			return c.Func.Synthetic && len(p.graph().Callers[c.Func])+len(p.valueCallers()[c.Func]) == 0
+		})
+		return len(callers) > 0 && !slices.ContainsFunc(callers, func(c ir.Call) bool {
+			return !isRetried(append([]ir.Call{c}, path...))
+		})
+	}
+	if !isRetried(path) {
+		return verdict.Reason{}
+	}
+	return why
+}
+
+// findValueCallers returns the calls that reach each function through a registry or another function value.
+func (p *Index) findValueCallers() map[*ir.Func][]ir.Call {
+	callers := map[*ir.Func][]ir.Call{}
+	for f, n := range p.prog.IR.Calls() {
+		if n.Dynamic != nil && n.Static == "" && n.ErrResult && !n.CallsParameter() {
+			for _, g := range p.prog.IR.Lookup(p.prog.Calls.PossibleCallees(f, n)...) {
+				callers[g] = append(callers[g], ir.Call{Func: f, Node: n})
+			}
+		}
+	}
+	return callers
+}
+
+// workersAt returns a worker for each query by which f polls a table. A goroutine that receives
+// from a channel counts as taking the rows of the function that starts it.
+func (p *Index) workersAt(f *ir.Func) []*Worker {
+	return p.workers.Get(f, func(f *ir.Func) (workers []*Worker) {
+		takers := p.candidates().in[f]
+		for _, c := range p.graph().Callers[f] {
+			if c.Node.Kind == ir.NodeGo && f.Any((*ir.Node).ReceivesFromChannel) {
+				takers = slices.Concat(takers, p.candidates().in[c.Func])
+			}
+		}
+		isCursor := func(c sqltext.Column) bool { return c.Op == ">" && c.From != sqltext.FromParam }
+		for _, taker := range takers {
+			for _, read := range taker.Reads {
+				tables := []Table{read.Table}
+				if columns, _ := store.Conditions(read.Effect); slices.ContainsFunc(columns, isCursor) {
+					tables = append(tables, read.JoinedTables()...)
+				}
+				if read.IsPoll() && p.suppliesRows(read.Path[1:]) {
+					w := p.newWorker(f, tables...)
+					w.Reads, workers = []Statement{read}, append(workers, w)
+				}
+			}
+		}
+		return workers
+	})
+}
+
+// staysSelected reports whether the query finds a row again unless work has succeeded for it.
+func (s *Steps) staysSelected(work Query) (isAcked bool) {
+	read := s.Reads[0]
+	if read.Path[0].Func == s.Func && (!Precedes(read.Query, work) || !s.index.usesRows(work.Path[0], read)) {
+		return false
+	}
+	if read.Changes() && !s.comesBack(read) {
+		return false
+	}
+	for _, mark := range s.Marks() {
+		t := s.Transition(read, mark)
+		if isCursor := !mark.Table.Is(s.Table); isCursor {
+			t = Removed
+			if s.after(work, outcome.Fails).MovesOn(work.Path[0]) { // the next row moves it past this one
+				return false
+			}
+		}
+		switch {
+		case t == StillSelected, t == Leased, mark.Is(read):
+		case leadsTo(mark.Query, work):
+			if !s.comesBack(mark) {
+				return false
+			}
+		case !Precedes(work, mark.Query): // it is on another branch
+		case s.afterFailure(work, mark) != outcome.Never && !s.countsAttempts(mark):
+			return false
+		case t != Undetermined && s.afterFailure(work, mark) == outcome.Never:
+			isAcked = true
+		}
+	}
+	return isAcked
+}
+
+// comesBack reports whether a row that claim has taken is selected again if nothing completes it.
+func (s *Steps) comesBack(claim Statement) bool {
+	t := s.Transition(s.Reads[0], claim)
+	return t == Leased || t == StillSelected || t == Removed && s.isReclaimed(claim, true)
+}
+
+// Leasing returns a reason if a call only takes rows for a limited time. That is no change of
+// which anyone has to be told, and a crash gives the rows back.
+func (p *Index) Leasing(c ir.Call) verdict.Reason {
+	for _, r := range p.workersAt(c.Func) {
+		read, leases := r.Reads[0], false
+		if read.Path[0] != c || !read.Effect.SkipLocked {
+			continue
+		}
+		for q := range p.effectsOf(c.Func, c.Node) {
+			if write := (Statement{Query: q, Table: tableOf(q)}); paths.IsWrite(q.Effect) {
+				if leases = write.Table.Is(r.Table) && p.StepsOf(r).Transition(read, write) == Leased; !leases {
+					break
+				}
+			}
+		}
+		// If nothing completes the row later, the new time is its next run and not a lease.
+		isAck := func(m Statement) bool { return m.Path[0] != c && p.StepsOf(r).completes(m) }
+		if leases && slices.ContainsFunc(r.Marks(), isAck) {
+			return verdict.PollerUnresolved.With(r.Table.Name).At(c.Node.Pos.Start())
+		}
+	}
+	return verdict.Reason{}
+}
+
+// IsScheduled reports whether a job library's scheduler enqueues every kind of job that the handler f takes.
+func (p *Index) IsScheduled(f *ir.Func) bool {
+	if len(p.scheduled()) == 0 {
+		return false
+	}
+	if p.scheduled()[f.Package+"."+f.Receiver()] {
+		return true
+	}
+	topics := p.prog.Handlers.Topics(f.Symbol)
+	return len(topics) > 0 && !slices.ContainsFunc(topics, func(topic ir.Text) bool {
+		kind, _ := topic.Const()
+		return !p.scheduled()[kind]
+	})
+}
+
+// findScheduled returns the scheduled kinds of job, and the types of the objects that are registered only for them.
+func (p *Index) findScheduled() map[string]bool {
+	kinds := map[string]bool{}
+	for _, n := range p.prog.IR.Calls() {
+		if n.NewJob() != "" && catalog.TaskSchedulers.Has(n.Static) {
+			kinds[n.NewJob()] = true
+		}
+	}
+	for f, n := range p.prog.IR.Calls() {
+		if len(kinds) == 0 || n.Entry == nil || n.Entry.Kind != catalog.Handler || len(n.Topics()) != 1 {
+			continue
+		}
+		kind, _ := n.Topics()[0].Const()
+		for _, t := range p.constructedFor(ir.Call{Func: f, Node: n}) {
+			only, seen := kinds[t]
+			kinds[t] = kinds[kind] && (only || !seen)
+		}
+	}
+	return kinds
+}
+
+// constructedFor returns the types whose constructors supply an argument of c, also through middleware.
+func (p *Index) constructedFor(c ir.Call) (types []string) {
+	sources := func(n *ir.Node) (calls []*ir.Node) {
+		for _, origin := range n.DirectOrigins {
+			if m := c.Func.Node(origin.Index); origin.Kind == ir.OriginCall && m != nil {
+				calls = append(calls, m)
+			}
+		}
+		return calls
+	}
+	for n := range cfg.Reachable(sources, c.Node) {
+		if g := p.prog.IR.Funcs[n.Static]; g != nil && len(g.Results) > 0 {
+			types = append(types, g.Package+"."+g.Results[0])
+		}
+	}
+	return types
+}
