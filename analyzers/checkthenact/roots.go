@@ -8,7 +8,6 @@ import (
 	"github.com/deliverylint/deliverylint/internal/ir"
 	"github.com/deliverylint/deliverylint/internal/program/summary"
 	"github.com/deliverylint/deliverylint/internal/query/guard"
-	"github.com/deliverylint/deliverylint/internal/query/paths"
 )
 
 // rootGroups yields the roots of g that can share a walk. A helper that takes the effect
@@ -82,7 +81,7 @@ func (c *checker) handlesMessages(g *guard.Check) bool {
 func (c *checker) runner(f *ir.Func) *ir.Func {
 	parent := c.p.IR.Funcs[f.Parent]
 	if parent != nil && parent.Any(func(n *ir.Node) bool {
-		return paths.UsesClosure(n, f.Symbol) && summary.CallReaches(c.p.Summary, n, ir.Transacts)
+		return n.UsesClosure(f.Symbol) && summary.CallReaches(c.p.Summary, n, ir.Transacts)
 	}) {
 		return parent
 	}

@@ -22,7 +22,7 @@ import (
 // checkCursor checks s if it reads a log of events from the last position seen. Positions
 // are assigned at the insert, so they do not become visible in order.
 func (c *checker) checkCursor(s recovery.Statement) {
-	if s.Effect.Kind != catalog.Read || !s.Many || recovery.ComparesKey(s) {
+	if s.Effect.Kind != catalog.Read || !s.Many || s.ComparesKey() {
 		return // the versions of a single stream are committed in order
 	}
 	columns, operand := store.Conditions(s.Effect)

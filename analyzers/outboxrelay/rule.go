@@ -40,7 +40,7 @@ func (t *timeline) Handle(p *paths.Path, ev paths.Event) {
 	if ev.Kind != paths.Applied {
 		return
 	}
-	is := func(s recovery.Statement) bool { return s.RunsAt(ev) }
+	is := func(s recovery.Statement) bool { return recovery.RunsAt(s, ev) }
 	open := func() bool { return slices.ContainsFunc(p.Txs, func(tx paths.Tx) bool { return tx.Has(selected) }) }
 	if slices.ContainsFunc(t.relay.Sends(), func(q recovery.Query) bool { return q.Library == ev.Node }) {
 		t.sends, t.sendHeld = true, t.sendHeld || open()

@@ -107,7 +107,7 @@ func changeAfterCommit(o observation) verdict.Reason {
 	g := cfg.GraphOf(f)
 	commitsRow := func(n *ir.Node) bool {
 		if f != row.Func {
-			return paths.UsesClosure(n, row.Func.Symbol)
+			return n.UsesClosure(row.Func.Symbol)
 		}
 		isCallback := n == row.Node && check.HasEffect(catalog.RunInTx)(row)
 		return isCallback || n.Kind == ir.NodeCall && o.commits.At(paths.Frame{Func: f, Node: n}) && g.Precedes(row.Node, n)

@@ -2,6 +2,7 @@ package ir
 
 import (
 	"go/types"
+	"slices"
 	"strings"
 
 	"github.com/deliverylint/deliverylint/internal/know/catalog"
@@ -150,4 +151,20 @@ func (f *Func) CallSites() (calls []Call) {
 		}
 	}
 	return calls
+}
+
+// UsesClosure reports whether n calls the function with the given symbol or passes
+// it as an argument.
+func (n *Node) UsesClosure(symbol string) bool {
+	is := func(v *Value) bool { return refersToFunc(v, symbol) }
+	return is(n.Dynamic) || n.Static == symbol || slices.ContainsFunc(n.Args, is) ||
+		slices.ContainsFunc(n.Effects, func(e Effect) bool { return is(e.Func) })
+}
+
+func refersToFunc(v *Value, symbol string) bool {
+	if v == nil {
+		return false
+	}
+	return v.IsFunc() && v.Name == symbol ||
+		(v.Kind == ValueCell || v.Kind == ValueChoice) && slices.ContainsFunc(v.Of, func(x *Value) bool { return refersToFunc(x, symbol) })
 }

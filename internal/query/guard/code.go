@@ -59,7 +59,7 @@ func (fd *code) allCallers(f *ir.Func) []paths.Frame {
 	var out []paths.Frame
 	if parent := fd.prog.IR.Funcs[f.Parent]; parent != nil {
 		for n := range parent.Calls() {
-			if paths.UsesClosure(n, f.Symbol) {
+			if n.UsesClosure(f.Symbol) {
 				out = append(out, paths.Frame{Func: parent, Node: n})
 			}
 		}

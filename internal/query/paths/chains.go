@@ -337,7 +337,7 @@ func (w *Chains) handlerCallers(f *ir.Func) []Frame {
 	helpers := map[string]bool{}
 	if parent := w.Prog.IR.Funcs[f.Parent]; parent != nil {
 		for n := range parent.Calls() {
-			if !UsesClosure(n, f.Symbol) {
+			if !n.UsesClosure(f.Symbol) {
 				continue
 			}
 			if w.Prog.Handlers.Reaches(f.Parent) {
@@ -375,22 +375,6 @@ func (w *Chains) isCallbackRunner(f *ir.Func, helpers map[string]bool) bool {
 		return false
 	}
 	return helpers[f.Symbol] || f.Parent != "" && helpers[f.Parent]
-}
-
-// UsesClosure reports whether n calls the function with the given symbol or passes
-// it as an argument.
-func UsesClosure(n *ir.Node, symbol string) bool {
-	is := func(v *ir.Value) bool { return refersToFunc(v, symbol) }
-	return is(n.Dynamic) || n.Static == symbol || slices.ContainsFunc(n.Args, is) ||
-		slices.ContainsFunc(n.Effects, func(e ir.Effect) bool { return is(e.Func) })
-}
-
-func refersToFunc(v *ir.Value, symbol string) bool {
-	if v == nil {
-		return false
-	}
-	return v.IsFunc() && v.Name == symbol ||
-		(v.Kind == ir.ValueCell || v.Kind == ir.ValueChoice) && slices.ContainsFunc(v.Of, func(x *ir.Value) bool { return refersToFunc(x, symbol) })
 }
 
 // Redelivered reports whether h may receive a message twice: it acknowledges after

@@ -2,16 +2,13 @@
 //
 // # Algorithm
 //
-// One search finds all functions that read a table and also send or mark its rows. It
-// climbs the call graph from each read. Three kinds are selected from its results:
+// Package worker finds the functions that take rows from a table. Four kinds are selected from them:
 //
 //   - A relay delivers the waiting rows of an outbox and marks or deletes them.
 //   - A forwarder scans a table, sends the rows and marks them. A table that other
 //     code only appends to is then an outbox, whatever its name.
 //   - A poller reads many rows of a table, publishes each and then marks it.
-//
-// A sweeper sends nothing to a broker: it runs on a timer and passes rows to code that a
-// handler also runs.
+//   - A sweeper runs on a timer and passes rows to code that a handler also runs.
 //
 // A rule then asks whether one of them would find the row that a given write leaves:
 // see [Index.Polling] and [Index.Sweeping]. The constants that the
@@ -20,8 +17,8 @@
 // whose subscribers only display them, which need no recovery.
 //
 // Each must be started ([Index.IsStarted]), and mark a row only after a successful publish
-// ([Steps.Marking]). That check follows the error of the publish up through its wrappers, and on to
-// the mark, the list of rows to mark, or the commit of an earlier mark.
+// ([Steps.Marking]). That check asks package outcome whether the mark, or the commit of an earlier
+// mark, follows a failure. If it never does, the work is retried: see [Index.Repeating].
 //
 // [Index.Mailboxes] lists the outbox and inbox tables, and [Index.RetryPolicy] matches the
 // options that limit redelivery with a handler's subscription. Before either concludes

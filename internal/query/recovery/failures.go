@@ -39,7 +39,7 @@ func (s *Steps) marksAfter(send Query, o outcome.Outcome, mark Statement) outcom
 
 // keepsCopy reports whether c sends a message or adds a row.
 func (s *Steps) keepsCopy(c ir.Call) bool {
-	for q := range s.index.effectsOf(c.Func, c.Node) {
+	for q := range s.index.EffectsUnder(c.Func, c.Node) {
 		if ir.KindOf(q.Effect)&sendKinds != 0 || (Statement{Query: q}).Inserts() && !q.Effect.IsAuxiliary() {
 			return true
 		}

@@ -73,9 +73,9 @@ type forwarderFilter struct {
 
 func (p *Index) selectForwarders() *Forwarders {
 	ff := &forwarderFilter{p, Forwarders{map[*ir.Node][]*ir.Node{}, map[string]bool{}, map[*Relay]bool{}}, map[ir.Call]bool{}}
-	for _, r := range p.candidates().values {
+	for _, r := range p.Workers() {
 		for _, s := range r.Reads {
-			if r.sends && !p.reaches(sendKinds)(s.Path[0].Node) && ff.isScan(s.Query) && ff.isFirstStatement(s.Query) {
+			if r.HasSend && !p.Reaches(sendKinds)(s.Path[0].Node) && ff.isScan(s) && ff.isFirstStatement(s.Query) {
 				ff.follow(r, s.Query)
 			}
 		}
@@ -87,7 +87,7 @@ func (p *Index) selectForwarders() *Forwarders {
 // isFirstStatement reports whether q is the first statement of its outermost call. Later
 // ones load details of the rows that it selects.
 func (ff *forwarderFilter) isFirstStatement(q Query) bool {
-	for first := range ff.effectsOf(q.Path[0].Func, q.Path[0].Node) {
+	for first := range ff.EffectsUnder(q.Path[0].Func, q.Path[0].Node) {
 		if ir.KindOf(first.Effect)&(ir.Reads|ir.Writes) != 0 {
 			return first.Leaf() == q.Leaf()
 		}
@@ -97,7 +97,7 @@ func (ff *forwarderFilter) isFirstStatement(q Query) bool {
 
 // isScan reports whether q looks for waiting rows, as opposed to the rows that a
 // request or message identifies.
-func (ff *forwarderFilter) isScan(q Query) bool {
+func (ff *forwarderFilter) isScan(q Statement) bool {
 	if e := q.Effect; e.Kind != catalog.Read || e.SkipLocked {
 		return e.SkipLocked
 	}
@@ -109,7 +109,7 @@ func (ff *forwarderFilter) isScan(q Query) bool {
 			}
 		}
 	} else {
-		if !readsManyRows(q.Path[len(q.Path)-1].Node, q.Effect) {
+		if !q.Many {
 			return false
 		}
 		for _, c := range q.Effect.Data.Clauses {
@@ -126,7 +126,7 @@ func isData(from ir.Sources) bool { return from&^(ir.FromConst|ir.FromNondetermi
 func (ff *forwarderFilter) follow(r *Relay, scan Query) {
 	graph := cfg.GraphOf(r.Func)
 	isEarlier := func(n *ir.Node) bool { return n == nil || !graph.Before(scan.Path[0].Node, n) }
-	for q := range ff.effectsOf(r.Func, slices.DeleteFunc(slices.Clone(r.Func.Nodes), isEarlier)...) {
+	for q := range ff.EffectsUnder(r.Func, slices.DeleteFunc(slices.Clone(r.Func.Nodes), isEarlier)...) {
 		isMark := marksRows(q.Effect) && (len(commonTables(scan, q)) > 0 || len(q.Tables()) == 0)
 		if q.Effect.Kind == catalog.Write && !q.Effect.IsAuxiliary() && !isMark {
 			return
@@ -164,7 +164,7 @@ func (ff *forwarderFilter) sendsStoredData(send Query) bool {
 // capturesOf returns the variables captured by the closures that c calls or passes.
 func capturesOf(c ir.Call) (captures []*ir.Lineage) {
 	for _, closure := range c.Func.Closures {
-		if paths.UsesClosure(c.Node, closure.Symbol) {
+		if c.Node.UsesClosure(closure.Symbol) {
 			captures = append(captures, closure.Captures...)
 		}
 	}

@@ -1,42 +1,48 @@
 package recovery
 
 import (
+	"iter"
 	"sync"
 
 	"github.com/deliverylint/deliverylint/internal/base/memo"
 	"github.com/deliverylint/deliverylint/internal/base/verdict"
 	"github.com/deliverylint/deliverylint/internal/ir"
+	"github.com/deliverylint/deliverylint/internal/ir/cfg"
 	"github.com/deliverylint/deliverylint/internal/know/heuristic"
 	"github.com/deliverylint/deliverylint/internal/program/model"
 	"github.com/deliverylint/deliverylint/internal/program/producer"
 	"github.com/deliverylint/deliverylint/internal/program/valueflow"
+	"github.com/deliverylint/deliverylint/internal/program/worker"
 	"github.com/deliverylint/deliverylint/internal/query/outboxes"
 	"github.com/deliverylint/deliverylint/internal/query/paths"
+)
+
+// The results of this package are stated in the terms of package worker.
+type (
+	Query     = worker.Query
+	Statement = worker.Statement
+	Table     = worker.Table
 )
 
 // An Index answers queries about the code that makes up for a lost or failed message.
 // Most parts are computed on first use. It is safe for concurrent use.
 type Index struct {
+	*worker.Set
 	prog   *model.Program
 	tracer *valueflow.Tracer
 
-	calleeLists  memo.Map[*ir.Node, []*ir.Func]     // see callees
-	rowPassers   memo.Map[ir.Call, bool]            // see passesRows
 	faulty       memo.Map[*Relay, bool]             // see losesRows
 	steps        memo.Map[*Relay, *Steps]           // see StepsOf
 	drainerLists memo.Map[string, []*Relay]         // see drainers
 	described    memo.Map[string, []outboxes.Relay] // see describeRelays
 	workers      memo.Map[*ir.Func, []*Relay]       // see workersAt
 	swept        memo.Map[string, []Query]          // see selectSweepers
-	marks        memo.Map[tableID, targets]         // see marksOf
 	brokenBoxes  memo.Map[*Mailbox, verdict.Reason] // see brokenMailbox
 
-	graph        func() *graph
 	periodic     func() map[string]bool // see IsPeriodic
 	scheduled    func() map[string]bool // see IsScheduled
 	valueCallers func() map[*ir.Func][]ir.Call
-	// relays, forwarders and pollers are selected from candidates.
-	candidates  func() *workerSet
+	// relays, forwarders and pollers are selected from the workers.
 	relays      func() []*Relay
 	forwarders  func() *Forwarders
 	pollers     func() map[string][]Poller
@@ -54,12 +60,10 @@ type Index struct {
 
 // Find returns the index of prog.
 func Find(prog *model.Program) *Index {
-	p := &Index{prog: prog, tracer: valueflow.NewTracer(prog.Values)}
-	p.graph = sync.OnceValue(p.buildGraph)
+	p := &Index{Set: worker.Find(prog.IR, prog.Calls, prog.Summary, prog.Values.Resolver), prog: prog, tracer: valueflow.NewTracer(prog.Values)}
 	p.periodic = sync.OnceValue(p.findPeriodic)
 	p.scheduled = sync.OnceValue(p.findScheduled)
 	p.valueCallers = sync.OnceValue(p.findValueCallers)
-	p.candidates = sync.OnceValue(p.findWorkers)
 	p.relays = sync.OnceValue(p.selectRelays)
 	p.forwarders = sync.OnceValue(p.selectForwarders)
 	p.pollers = sync.OnceValue(p.selectPollers)
@@ -87,4 +91,17 @@ func (p *Index) Confirmation(n *ir.Node) producer.Confirmation {
 		return publish.Confirmation()
 	}
 	return producer.Unresolved
+}
+
+// EffectsBefore yields the effects that the function of s may have up to its first
+// event, and before its second.
+func (p *Index) EffectsBefore(s *paths.Candidate) iter.Seq[Query] {
+	graph, first, second := cfg.GraphOf(s.Func), s.First.Node(), s.Second.Node()
+	var calls []*ir.Node
+	for n := range s.Func.All() {
+		if n == first || graph.Before(n, first) || graph.Precedes(n, second) {
+			calls = append(calls, n)
+		}
+	}
+	return p.EffectsUnder(s.Func, calls...)
 }

@@ -12,6 +12,7 @@ import (
 	"github.com/deliverylint/deliverylint/internal/know/heuristic"
 	"github.com/deliverylint/deliverylint/internal/know/sqltext"
 	"github.com/deliverylint/deliverylint/internal/program/store"
+	"github.com/deliverylint/deliverylint/internal/program/worker"
 	"github.com/deliverylint/deliverylint/internal/query/guard"
 )
 
@@ -31,7 +32,7 @@ func (p *Index) findMailboxes() []Mailbox {
 	var out []Mailbox
 	isComplete := p.completeOutboxes()
 	isSame := func(t, u Table) bool { // unlike Is, it separates two outboxes that are each complete
-		return t.Is(u) && (!isComplete[stem(t.Name)] || !isComplete[stem(u.Name)] || stem(t.Name) == stem(u.Name))
+		return t.Is(u) && (!isComplete[worker.Stem(t.Name)] || !isComplete[worker.Stem(u.Name)] || worker.Stem(t.Name) == worker.Stem(u.Name))
 	}
 	add := func(t Table) *Mailbox {
 		i := slices.IndexFunc(out, func(m Mailbox) bool { return isSame(m.Table, t) })
@@ -61,11 +62,11 @@ func (p *Index) completeOutboxes() map[string]bool {
 	isFilled, isComplete := map[string]bool{}, map[string]bool{}
 	for _, s := range p.Statements() {
 		if s.Inserts() {
-			isFilled[stem(s.Table.Name)] = true
+			isFilled[worker.Stem(s.Table.Name)] = true
 		}
 	}
 	for _, r := range p.Relays() {
-		name := stem(r.Table.Name)
+		name := worker.Stem(r.Table.Name)
 		isComplete[name] = isFilled[name]
 	}
 	return isComplete
@@ -74,7 +75,7 @@ func (p *Index) completeOutboxes() map[string]bool {
 // isPrivateTo reports whether only r reads its table.
 func (p *Index) isPrivateTo(r *Relay) bool {
 	return len(p.StatementsOn(r.Table, func(s Statement) bool {
-		return s.returnsRows() && !slices.ContainsFunc(r.Reads, func(own Statement) bool { return own.Is(s) })
+		return s.ReturnsRows() && !slices.ContainsFunc(r.Reads, func(own Statement) bool { return own.Is(s) })
 	})) == 0
 }
 
@@ -107,12 +108,6 @@ func wrapsHandler(c ir.Call) bool {
 	return !servesRequest([]ir.Call{c}) && slices.ContainsFunc(c.Func.CallSites(), func(next ir.Call) bool { return next != c && guard.CallsWrappedHandler(next.Node) })
 }
 
-// usesDocuments reports whether s accesses a document store.
-func (s Statement) usesDocuments() bool {
-	e := s.Effect.Entity
-	return e != nil && (e.Document || e.Put)
-}
-
 func mentionedIn(files store.Repository, match func(store.File) bool) verdict.Reason {
 	return outsideProgram(files.Find(match))
 }
@@ -125,33 +120,12 @@ func outsideProgram(file string) verdict.Reason {
 	return verdict.OutsideProgram.With(file)
 }
 
-// words returns the words of the table's name in the singular. For an entity or a store,
-// only the first is likely to occur in the name of its table.
-func (t Table) words() []string {
-	words := heuristic.Words(strings.TrimSuffix(t.Name, "s"))
-	if !t.exact {
-		return words[:min(len(words), 1)]
-	}
-	return words
-}
-
-// pattern returns a regular expression for the name of t in lower-case SQL or Go.
-func (t Table) pattern() string { return strings.Join(t.words(), `[_\d]*`) }
-
-// mayOccur returns a cheap test that holds for every file that matches the pattern of t.
-func (t Table) mayOccur() func(store.File) bool {
-	words := t.words()
+// mayMention returns a cheap test that holds for every file that matches the pattern of t.
+func mayMention(t Table) func(store.File) bool {
+	words := t.Words()
 	return func(f store.File) bool {
 		return !slices.ContainsFunc(words, func(w string) bool { return !strings.Contains(f.Text, w) })
 	}
-}
-
-// ComparesKey reports whether the condition of s requires an identifier to equal a parameter.
-func ComparesKey(s Statement) bool {
-	columns, _ := store.Conditions(s.Effect)
-	return slices.ContainsFunc(columns, func(c sqltext.Column) bool {
-		return (c.Op == "=" || c.Op == "in") && c.From == sqltext.FromParam && heuristic.IdentifierColumn.Matches(c.Name)
-	})
 }
 
 // ComparesAge reports whether the condition of s has an upper bound that is not constant.
@@ -179,7 +153,7 @@ func (p *Index) Retention(s Statement) time.Duration {
 	}
 	// Otherwise the function or its caller computes the bound from a Duration.
 	var ages []string
-	for _, use := range append([]ir.Call{at}, p.graph().Callers[at.Func]...) {
+	for _, use := range append([]ir.Call{at}, p.Graph().Callers[at.Func]...) {
 		for _, c := range use.Func.CallSites() {
 			n := c.Node
 			if !catalog.DurationFuncs.Has(n.Static) || len(n.ArgLineage) == 0 || !use.Node.UsesResultOf(n) {

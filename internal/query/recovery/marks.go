@@ -9,6 +9,7 @@ import (
 	"github.com/deliverylint/deliverylint/internal/program/outcome"
 	"github.com/deliverylint/deliverylint/internal/program/store"
 	"github.com/deliverylint/deliverylint/internal/program/valueflow"
+	"github.com/deliverylint/deliverylint/internal/program/worker"
 )
 
 // This file decides which rows a mark covers, and whether it says that they were sent.
@@ -34,21 +35,19 @@ func (s *Steps) marksAllWaiting(mark Statement) bool {
 		}
 	}
 	waiting, _ := store.Conditions(s.Reads[0].Effect)
-	return !slices.ContainsFunc(sql.Compared, func(c sqltext.Column) bool { return !isConstant(c) || !slices.Contains(waiting, c) })
-}
-
-func isConstant(c sqltext.Column) bool {
-	return c.From == sqltext.FromLiteral || c.From == sqltext.FromNull
+	return !slices.ContainsFunc(sql.Compared, func(c sqltext.Column) bool { return !worker.IsConstant(c) || !slices.Contains(waiting, c) })
 }
 
 // mayMarkOthers reports whether mark has a condition that does not single out rows by their key.
 func (s *Steps) mayMarkOthers(mark Statement) bool {
 	isKey := heuristic.IdentifierColumn.Matches
-	if table := s.index.prog.Store.Schema().Table(sqlTable(mark.Effect)); table != nil && len(table.Keys) > 0 {
+	if table := s.index.prog.Store.Schema().Table(worker.SQLTable(mark.Effect)); table != nil && len(table.Keys) > 0 {
 		isKey = func(name string) bool { return slices.Contains(slices.Concat(table.Keys...), name) }
 	}
 	lacksKey := func(columns []sqltext.Column) bool {
-		return !slices.ContainsFunc(columns, func(c sqltext.Column) bool { return (c.Op == "=" || c.Op == "in") && !isConstant(c) && isKey(c.Name) })
+		return !slices.ContainsFunc(columns, func(c sqltext.Column) bool {
+			return (c.Op == "=" || c.Op == "in") && !worker.IsConstant(c) && isKey(c.Name)
+		})
 	}
 	columns, _ := store.Conditions(mark.Effect)
 	if sql := mark.Effect.Statement; sql != nil {

@@ -16,7 +16,7 @@ func TestMentionIndex(t *testing.T) {
 		{Path: "/r/later.sql", Text: "delete from sessions; delete from audit_inboxes"},
 	}, heuristic.PruningTargets)
 	for table, want := range map[string]string{"sessions": "first.sql", "order_outbox": "cron.yaml", "audit_inbox": "later.sql", "user_outbox": ""} {
-		if got := x.find(outboxNamed(table)); got != want {
+		if got := x.find(worker.OutboxNamed(table)); got != want {
 			t.Errorf("%s is pruned in %q, want %q", table, got, want)
 		}
 	}

@@ -59,7 +59,7 @@ func (s *Steps) Marking(send Query) Marking {
 	}
 	for _, update := range s.Updates {
 		switch {
-		case !s.Table.holdsMessages(), !Precedes(send, update.Query):
+		case !s.Table.HoldsMessages(), !Precedes(send, update.Query):
 		case s.marksAllWaiting(update):
 			results = append(results, Marking{Fault: MarksOthers, Mark: update})
 		case s.marksFailureAsSent(send, update):
@@ -97,7 +97,7 @@ func (s *Steps) unlessOptional(send Query, fault Marking) Marking {
 		return accompanies && s.checkMark(other, fault.Mark).Fault == NoFault
 	}
 	switch {
-	case send.Effect.Kind == catalog.SideEffect && !s.Table.holdsMessages():
+	case send.Effect.Kind == catalog.SideEffect && !s.Table.HoldsMessages():
 		return unresolvedMarking("the rows are business state, for which the call may be optional")
 	case fault.Fault >= MarksUnconfirmed && slices.ContainsFunc(s.Deliveries(), isRequired):
 		return unresolvedMarking("one of several sends may be optional")

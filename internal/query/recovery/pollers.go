@@ -16,12 +16,13 @@ import (
 	"github.com/deliverylint/deliverylint/internal/program/model"
 	"github.com/deliverylint/deliverylint/internal/program/store"
 	"github.com/deliverylint/deliverylint/internal/program/valueflow"
+	"github.com/deliverylint/deliverylint/internal/program/worker"
 	"github.com/deliverylint/deliverylint/internal/query/paths"
 )
 
 // A Poller is a started worker that publishes each row of one query.
 type Poller struct {
-	*Worker
+	*worker.Worker
 	read Statement
 	// marksRows reports whether it then marks the row. Otherwise it recovers a lost publish only
 	// while the row stays in a pending state.
@@ -31,14 +32,14 @@ type Poller struct {
 // selectPollers returns the pollers under each name that may identify a table of their query.
 func (p *Index) selectPollers() map[string][]Poller {
 	pollers := map[string][]Poller{}
-	for _, w := range p.candidates().values {
-		if !w.publishes || !p.IsStarted(w.Func) {
+	for _, w := range p.Workers() {
+		if !w.HasPublish || !p.IsStarted(w.Func) {
 			continue
 		}
 		for _, read := range w.Reads {
-			marks := p.newWorker(w.Func, append(read.JoinedTables(), w.Table)...).Marks
+			marks := p.NewWorker(w.Func, append(read.JoinedTables(), w.Table)...).Marks
 			for _, c := range w.Func.CallSites() {
-				if !p.reaches(ir.Publishes)(c.Node) || !p.RunsPerRow(read, c) {
+				if !p.Reaches(ir.Publishes)(c.Node) || !p.RunsPerRow(read, c) {
 					continue
 				}
 				for _, table := range slices.Compact(slices.Sorted(slices.Values(read.Effect.TableNames()))) {
@@ -65,7 +66,7 @@ func (p *Index) marksPublished(x Poller, publish ir.Call, m Statement) bool {
 		return false // nor does it complete the whole batch
 	}
 	// An update inside another operation is part of the work, unless it deselects the row.
-	isOperation := func(c ir.Call) bool { return !p.graph().publishes.in(c.Func) && !p.isWrapper(c) }
+	isOperation := func(c ir.Call) bool { return !p.Graph().Publishes.In(c.Func) && !p.IsWrapper(c) }
 	return !slices.ContainsFunc(m.Path[:len(m.Path)-1], isOperation) ||
 		p.StepsOf(x.Worker).Transition(x.read, m) != StillSelected
 }
@@ -73,33 +74,6 @@ func (p *Index) marksPublished(x Poller, publish ir.Call, m Statement) bool {
 // Pollers returns the loops that read, publish and mark the rows of table.
 func (p *Index) Pollers(table string) []Poller {
 	return slices.DeleteFunc(slices.Clone(p.pollers()[table]), func(x Poller) bool { return !x.marksRows })
-}
-
-// reaches returns a test for calls that have an effect of one of the kinds.
-func (p *Index) reaches(kinds ir.Kinds) func(*ir.Node) bool {
-	return func(n *ir.Node) bool {
-		if n == nil || !n.IsCall() {
-			return false
-		}
-		callee := p.prog.Calls.Resolve(n)
-		isClient := n.Iface != "" && callee.Entry != nil && callee.Entry.Kind == catalog.Publish // behind an interface of the module
-		if isClient && len(n.Effects) == 0 && kinds.Has(ir.Publishes) {
-			return true
-		}
-		return n.HasEffect(func(e *ir.Effect) bool { return ir.KindOf(e)&kinds != 0 }) || p.prog.Summary.AnyReaches(callee.Symbols, kinds)
-	}
-}
-
-// readsManyRows reports whether e may read several rows, judging by the library
-// method.
-func readsManyRows(n *ir.Node, e *ir.Effect) bool {
-	if e.SkipLocked {
-		return true
-	}
-	if e.Kind != catalog.Read || n.Entry == nil {
-		return false
-	}
-	return !heuristic.SingleRowRead.Matches(n.Entry.Symbol.Name)
 }
 
 // marksRows reports whether e updates or deletes existing rows.
@@ -226,13 +200,13 @@ func (p *Index) recoversMessages(x Poller) bool {
 		graph := cfg.GraphOf(c.Func)
 		before := func(kind ir.Kinds) bool {
 			return c.Func.Any(func(n *ir.Node) bool {
-				return graph.Precedes(n, c.Node) && (p.reaches(kind)(n) ||
-					slices.ContainsFunc(p.callees(n), func(f *ir.Func) bool { return p.prog.Summary.Reach(f.Symbol).Has(kind) }))
+				return graph.Precedes(n, c.Node) && (p.Reaches(kind)(n) ||
+					slices.ContainsFunc(p.Callees(n), func(f *ir.Func) bool { return p.prog.Summary.Reach(f.Symbol).Has(kind) }))
 			})
 		}
 		return p.prog.IR.Outermost(c.Func) != p.prog.IR.Outermost(x.Func) && before(ir.Reads) && before(ir.Writes)
 	}
-	sends := p.graph().pathsFrom(x.Func, p.graph().publishes)
+	sends := p.Graph().PathsFrom(x.Func, p.Graph().Publishes)
 	return x.read.Effect.SkipLocked ||
 		!slices.ContainsFunc(sends, func(q Query) bool { return slices.ContainsFunc(q.Path, isOperation) })
 }
@@ -264,7 +238,7 @@ func (p *Index) mayPublishTo(f *ir.Func, topics []ir.Text) bool {
 	}
 	// A client behind an interface keeps the empty name of the default exchange.
 	route := func(t ir.Text) string { return strings.TrimPrefix(t.String(), "/") }
-	return slices.ContainsFunc(p.graph().pathsFrom(f, p.graph().publishes), func(q Query) bool {
+	return slices.ContainsFunc(p.Graph().PathsFrom(f, p.Graph().Publishes), func(q Query) bool {
 		return slices.ContainsFunc(model.Topics(p.tracer, q.Path), func(sent ir.Text) bool {
 			return isUnknown(sent) || slices.ContainsFunc(topics, func(t ir.Text) bool { return route(t) == route(sent) })
 		})

@@ -11,6 +11,7 @@ import (
 	"github.com/deliverylint/deliverylint/internal/ir"
 	"github.com/deliverylint/deliverylint/internal/know/catalog"
 	"github.com/deliverylint/deliverylint/internal/know/sqltext"
+	"github.com/deliverylint/deliverylint/internal/program/worker"
 	"github.com/deliverylint/deliverylint/internal/query/outboxes"
 )
 
@@ -19,11 +20,11 @@ import (
 // describe adds the insert and the relays to the writer w of the function f.
 func (p *Index) describe(w *outboxes.Writer, f *ir.Func) {
 	var tables []string
-	for _, c := range p.graph().below(f) {
+	for _, c := range p.Graph().Below(f) {
 		for _, e := range p.EffectsOf(c) {
 			if e.Kind == catalog.OutboxWrite || e.Op == catalog.Insert {
 				w.Insert, w.Declared = c.Node.Pos.Start(), w.Declared || e.Outbox
-				tables = append(tables, sqlTable(&e))
+				tables = append(tables, worker.SQLTable(&e))
 			}
 		}
 	}
@@ -43,13 +44,13 @@ func (p *Index) describeRelays(table string) (relays []outboxes.Relay) {
 }
 
 func (p *Index) describeRelay(r *Relay) outboxes.Relay {
-	calls := p.graph().below(r.Func)
+	calls := p.Graph().Below(r.Func)
 	relay := outboxes.Relay{Name: ir.DeclaredName(r.Func.Name), Start: p.start(r.Func), Brokers: p.brokers(calls)}
 	for _, c := range calls {
 		if slices.ContainsFunc(r.Reads, func(s Statement) bool { return s.Library == c.Node }) {
 			relay.Reads = append(relay.Reads, c.Node.Pos.Start())
 		}
-		if p.graph().publishes.leading[c.Node] {
+		if p.Graph().Publishes.Leading[c.Node] {
 			relay.Calls = append(relay.Calls, p.publishCall(c))
 		}
 	}
@@ -103,12 +104,12 @@ func (p *Index) publishCall(c ir.Call) outboxes.PublishCall {
 
 func (p *Index) publisherAt(pos token.Position) outboxes.Publisher {
 	pos.Offset = 0
-	g := p.graph()
-	c, ok := g.publishAt[pos]
+	g := p.Graph()
+	c, ok := g.PublishAt[pos]
 	if !ok {
 		return outboxes.Publisher{}
 	}
-	inner := g.below(g.Callees[c.Node]...)
+	inner := g.Below(g.Callees[c.Node]...)
 	return outboxes.Publisher{
 		PublishCall: p.publishCall(c), Brokers: p.brokers(append(inner, c)),
 		ReadsContext: slices.ContainsFunc(inner, p.mayReadContext), Linked: p.IsLinked(c.Func),
@@ -124,7 +125,7 @@ func (p *Index) mayReadContext(c ir.Call) bool {
 		return n.Method == "Value"
 	case strings.HasPrefix(n.Static, "context."): // only derives another context
 		return false
-	case len(n.Effects) > 0, p.graph().publishes.leading[n]: // a client, or the way to one
+	case len(n.Effects) > 0, p.Graph().Publishes.Leading[n]: // a client, or the way to one
 		return false
 	case p.prog.IR.Funcs[n.Static] != nil: // its own calls are examined
 		return false

@@ -220,8 +220,8 @@ func (p *Index) Helpers(f *ir.Func) []*ir.Func {
 
 // deadLetterPublish returns a reason if f reaches a publish that is named like a dead letter.
 func (p *Index) deadLetterPublish(f *ir.Func) verdict.Reason {
-	g := p.graph()
-	for _, q := range g.pathsFrom(f, g.publishes) {
+	g := p.Graph()
+	for _, q := range g.PathsFrom(f, g.Publishes) {
 		if m := heuristic.ParkingTopic.Find(DestinationNames(p.tracer, q.Path)...); m.OK() {
 			return m.Reason(verdict.DeadLetterName).At(q.Leaf().Node.Pos.Start())
 		}

@@ -11,10 +11,11 @@ import (
 	"github.com/deliverylint/deliverylint/internal/know/sqltext"
 	"github.com/deliverylint/deliverylint/internal/program/store"
 	"github.com/deliverylint/deliverylint/internal/program/valueflow"
+	"github.com/deliverylint/deliverylint/internal/program/worker"
 )
 
 // A Relay is a worker whose work is to send its rows.
-type Relay = Worker
+type Relay = worker.Worker
 
 // drainers returns the innermost functions that read and mark the rows of the table with the given
 // SQL name, which may be unknown. That table is already taken to be an outbox, so it does not check
@@ -22,12 +23,12 @@ type Relay = Worker
 func (p *Index) drainers(name string) []*Relay { return p.drainerLists.Get(name, p.findDrainers) }
 
 func (p *Index) findDrainers(name string) []*Relay {
-	t := outboxNamed(name)
-	marking := slices.DeleteFunc(p.candidates().find(t), func(r *Relay) bool { return !r.marks })
+	t := worker.OutboxNamed(name)
+	marking := slices.DeleteFunc(p.WorkersOn(t), func(r *Relay) bool { return !r.HasMark })
 	// The others may use another outbox.
 	named := preferred(marking, func(r *Relay) bool { return r.Table.Name == t.Name })
 	// The others may use an unknown library. main reaches every publish of its program.
-	return p.innermost(preferred(named, func(r *Relay) bool { return r.publishes && !isMain(r.Func) }))
+	return p.innermost(preferred(named, func(r *Relay) bool { return r.HasPublish && !isMain(r.Func) }))
 }
 
 // preferred returns the relays that satisfy prefer, or all of them if none does.
@@ -57,12 +58,7 @@ func (p *Index) innermost(relays []*Relay) []*Relay {
 func isMain(f *ir.Func) bool { return f.Symbol == f.Package+".main" }
 
 // HasRelay reports whether the program has a relay for the table of an outbox write.
-func (p *Index) HasRelay(e *ir.Effect) bool { return len(p.drainers(sqlTable(e))) > 0 }
-
-// outboxNamed returns the outbox table with the given SQL name, which may be unknown.
-func outboxNamed(name string) Table {
-	return Table{Name: name, exact: name != "", IsOutbox: true, stems: []string{stem(name)}}
-}
+func (p *Index) HasRelay(e *ir.Effect) bool { return len(p.drainers(worker.SQLTable(e))) > 0 }
 
 // Relays returns the functions that deliver the waiting rows of an outbox, or of a table
 // that is used like one, and mark them. Their Reads are only those that select the rows.
@@ -73,20 +69,20 @@ func (p *Index) Relays() []*Relay { return p.relays() }
 func (p *Index) OutboxRelays() []*Relay {
 	return slices.DeleteFunc(slices.Clone(p.Relays()), func(r *Relay) bool {
 		isOwnQueue := r.Reads[0].Effect.SkipLocked && p.isPrivateTo(r)
-		return !r.Table.holdsMessages() && !isOwnQueue
+		return !r.Table.HoldsMessages() && !isOwnQueue
 	})
 }
 
 func (p *Index) selectRelays() []*Relay {
 	forwarders := p.Forwarders()
 	var sending, others []*Relay
-	for _, candidate := range p.candidates().values {
-		if !candidate.marks {
+	for _, candidate := range p.Workers() {
+		if !candidate.HasMark {
 			continue
 		}
 		r := *candidate
 		r.Table.IsOutbox = r.Table.IsOutbox || forwarders.isOutbox(r.Reads[0].Query)
-		drainsQueue := r.Reads[0].Effect.SkipLocked && (r.publishes || heuristic.EventLogTable.Matches(r.Table.Name))
+		drainsQueue := r.Reads[0].Effect.SkipLocked && (r.HasPublish || heuristic.EventLogTable.Matches(r.Table.Name))
 		if !r.Table.IsOutbox && !forwarders.members[candidate] && !drainsQueue {
 			continue
 		}
@@ -97,7 +93,7 @@ func (p *Index) selectRelays() []*Relay {
 		read := r.Reads[0].Path[0]
 		sends := slices.DeleteFunc(slices.Concat(r.Sends(), p.callbackSends(r.Func)), func(q Query) bool {
 			switch {
-			case r.publishes && q.Effect.Kind == catalog.SideEffect: // the publish delivers the row
+			case r.HasPublish && q.Effect.Kind == catalog.SideEffect: // the publish delivers the row
 				return true
 			case !Precedes(r.Reads[0].Query, q):
 				return true
@@ -110,7 +106,7 @@ func (p *Index) selectRelays() []*Relay {
 		if len(sends) > 0 {
 			sending = append(sending, &r)
 		} else if p.processesRows(&r) {
-			r.handoff = p.findHandoff(&r)
+			r.Handoff = p.findHandoff(&r)
 			others = append(others, &r)
 		}
 	}
@@ -134,7 +130,7 @@ func (p *Index) callbackSends(f *ir.Func) (sends []Query) {
 			continue
 		}
 		for _, callback := range p.prog.IR.Lookup(p.prog.Calls.PossibleCallees(f, c.Node)...) {
-			for _, q := range p.graph().pathsFrom(callback, p.graph().publishes) {
+			for _, q := range p.Graph().PathsFrom(callback, p.Graph().Publishes) {
 				q.Path = slices.Concat([]ir.Call{c}, q.Path)
 				sends = append(sends, q)
 			}
@@ -175,7 +171,7 @@ func startsService(path []ir.Call) bool {
 func (p *Index) processesRows(r *Relay) bool {
 	read := r.Reads[0]
 	isWorker := p.IsPeriodic(r.Func.Symbol) || read.Effect.Lock
-	if !r.Table.holdsMessages() || !isWorker {
+	if !r.Table.HoldsMessages() || !isWorker {
 		return false
 	}
 	returnsData := slices.ContainsFunc(p.prog.IR.Outermost(r.Func).Results, func(name string) bool { return name != "" && types.Universe.Lookup(name) == nil })
@@ -212,9 +208,9 @@ func (p *Index) findHandoff(r *Relay) (found []Query) {
 				switch {
 				case seen[n], n.Entry != nil, !n.ErrResult, n.DataResult:
 				case !takesContext(n), !n.SharesOrigin(at.Node), cfg.GraphOf(at.Func).OnErrorPath(n):
-				case n.Static == "" || p.reaches(ir.Writes|ir.CallsParam)(n):
+				case n.Static == "" || p.Reaches(ir.Writes|ir.CallsParam)(n):
 					path := append(slices.Clip(m.Path[:depth]), ir.Call{Func: at.Func, Node: n})
-					seen[n], found = true, append(found, Query{path, &ir.Effect{Kind: catalog.SideEffect}, n})
+					seen[n], found = true, append(found, Query{Path: path, Effect: &ir.Effect{Kind: catalog.SideEffect}, Library: n})
 				}
 			}
 		}
@@ -263,10 +259,10 @@ func Precedes(a, b Query) bool {
 
 // SendsRows reports whether some function publishes what the statement has read.
 func (p *Index) SendsRows(s Statement) bool {
-	return slices.ContainsFunc(p.candidates().find(s.Table), func(r *Relay) bool {
+	return slices.ContainsFunc(p.WorkersOn(s.Table), func(r *Relay) bool {
 		i := slices.IndexFunc(r.Reads, func(read Statement) bool { return read.Is(s) })
-		return i >= 0 && r.sends && slices.ContainsFunc(r.Func.CallSites(), func(c ir.Call) bool {
-			return p.graph().publishes.leading[c.Node] && c != r.Reads[i].Path[0] && p.usesRows(c, r.Reads[i])
+		return i >= 0 && r.HasSend && slices.ContainsFunc(r.Func.CallSites(), func(c ir.Call) bool {
+			return p.Graph().Publishes.Leading[c.Node] && c != r.Reads[i].Path[0] && p.usesRows(c, r.Reads[i])
 		})
 	})
 }

@@ -12,12 +12,13 @@ import (
 	"github.com/deliverylint/deliverylint/internal/know/sqltext"
 	"github.com/deliverylint/deliverylint/internal/program/outcome"
 	"github.com/deliverylint/deliverylint/internal/program/store"
+	"github.com/deliverylint/deliverylint/internal/program/worker"
 	"github.com/deliverylint/deliverylint/internal/query/paths"
 )
 
 // Work that is taken from a table has three parts: the query that selects a row, the work, and
 // the write after which the query no longer selects it. That write is the acknowledgement, and the
-// work is retried if the acknowledgement never follows its failure. A [Worker] holds the three
+// work is retried if the acknowledgement never follows its failure. A [worker.Worker] holds the three
 // parts, whatever the table is called and whoever else reads it.
 
 // Repeating returns a reason if the publish at the end of path is made for the rows of a table, and
@@ -40,8 +41,8 @@ func (p *Index) Repeating(path []paths.Frame) (why verdict.Reason) {
 		if h, ok := p.prog.Handlers.Root(f.Symbol); ok && h.Queue == "" {
 			return h.OnError == ir.Redeliver && p.prog.Handlers.KeepsMessage(path)
 		}
-		callers := slices.DeleteFunc(slices.Concat(p.graph().Callers[f], p.valueCallers()[f]), func(c ir.Call) bool {
-			return c.Func.Synthetic && len(p.graph().Callers[c.Func])+len(p.valueCallers()[c.Func]) == 0
+		callers := slices.DeleteFunc(slices.Concat(p.Graph().Callers[f], p.valueCallers()[f]), func(c ir.Call) bool {
+			return c.Func.Synthetic && len(p.Graph().Callers[c.Func])+len(p.valueCallers()[c.Func]) == 0
 		})
 		return len(callers) > 0 && !slices.ContainsFunc(callers, func(c ir.Call) bool {
 			return !isRetried(append([]ir.Call{c}, path...))
@@ -68,12 +69,12 @@ func (p *Index) findValueCallers() map[*ir.Func][]ir.Call {
 
 // workersAt returns a worker for each query by which f polls a table. A goroutine that receives
 // from a channel counts as taking the rows of the function that starts it.
-func (p *Index) workersAt(f *ir.Func) []*Worker {
-	return p.workers.Get(f, func(f *ir.Func) (workers []*Worker) {
-		takers := p.candidates().in[f]
-		for _, c := range p.graph().Callers[f] {
+func (p *Index) workersAt(f *ir.Func) []*worker.Worker {
+	return p.workers.Get(f, func(f *ir.Func) (workers []*worker.Worker) {
+		takers := p.WorkersIn(f)
+		for _, c := range p.Graph().Callers[f] {
 			if c.Node.Kind == ir.NodeGo && f.Any((*ir.Node).ReceivesFromChannel) {
-				takers = slices.Concat(takers, p.candidates().in[c.Func])
+				takers = slices.Concat(takers, p.WorkersIn(c.Func))
 			}
 		}
 		isCursor := func(c sqltext.Column) bool { return c.Op == ">" && c.From != sqltext.FromParam }
@@ -83,8 +84,8 @@ func (p *Index) workersAt(f *ir.Func) []*Worker {
 				if columns, _ := store.Conditions(read.Effect); slices.ContainsFunc(columns, isCursor) {
 					tables = append(tables, read.JoinedTables()...)
 				}
-				if read.IsPoll() && p.suppliesRows(read.Path[1:]) {
-					w := p.newWorker(f, tables...)
+				if read.IsPoll() && p.SuppliesRows(read.Path[1:]) {
+					w := p.NewWorker(f, tables...)
 					w.Reads, workers = []Statement{read}, append(workers, w)
 				}
 			}
@@ -140,8 +141,8 @@ func (p *Index) Leasing(c ir.Call) verdict.Reason {
 		if read.Path[0] != c || !read.Effect.SkipLocked {
 			continue
 		}
-		for q := range p.effectsOf(c.Func, c.Node) {
-			if write := (Statement{Query: q, Table: tableOf(q)}); paths.IsWrite(q.Effect) {
+		for q := range p.EffectsUnder(c.Func, c.Node) {
+			if write := (Statement{Query: q, Table: worker.TableOf(q)}); paths.IsWrite(q.Effect) {
 				if leases = write.Table.Is(r.Table) && p.StepsOf(r).Transition(read, write) == Leased; !leases {
 					break
 				}

@@ -46,10 +46,10 @@ func (r *commitRule) Handle(p *paths.Path, ev paths.Event) {
 	case ev.Kind == paths.Committed && p.Txs[ev.Tx].Has(written):
 		p.Set(written)
 	case ev.Kind != paths.Applied:
-	case r.write.RunsAt(ev) && ev.Tx >= 0:
+	case RunsAt(r.write, ev) && ev.Tx >= 0:
 		p.SetTx(ev.Tx, written)
 		r.inTx, r.guessed = true, r.guessed || ev.Place != paths.Inside
-	case r.write.RunsAt(ev):
+	case RunsAt(r.write, ev):
 		p.Set(written)
 		r.alone, r.mayJoin = true, r.mayJoin || ev.Place != paths.Outside
 	case ev.Node == r.send.Library:
@@ -59,7 +59,7 @@ func (r *commitRule) Handle(p *paths.Path, ev paths.Event) {
 }
 
 // RunsAt reports whether ev, an event with an effect, is the statement s.
-func (s Statement) RunsAt(ev paths.Event) bool {
+func RunsAt(s Statement, ev paths.Event) bool {
 	a, b := s.Effect.Statement, ev.Effect.Statement
 	return s.Library == ev.Node && (a == nil || b == nil || a.Verb == b.Verb && a.Table == b.Table)
 }

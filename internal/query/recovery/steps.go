@@ -8,6 +8,7 @@ import (
 	"github.com/deliverylint/deliverylint/internal/know/sqltext"
 	"github.com/deliverylint/deliverylint/internal/program/store"
 	"github.com/deliverylint/deliverylint/internal/program/valueflow"
+	"github.com/deliverylint/deliverylint/internal/program/worker"
 )
 
 // Steps orders the writes of a relay relative to its sends. It is read-only.
@@ -33,7 +34,7 @@ func (p *Index) findSteps(r *Relay) *Steps {
 			s.Claims = append(s.Claims, m)
 		case Precedes(m.Query, read.Query):
 			// The update takes the rows, and the query finds them by their new owner.
-			if ComparesKey(read) || s.selectsByOwner(read, m) {
+			if read.ComparesKey() || s.selectsByOwner(read, m) {
 				s.Claims = append(s.Claims, m)
 			}
 		case follows, len(sends) == 0 && m.Path[0] != read.Path[0]:
@@ -58,7 +59,7 @@ func (s *Steps) FinalMarks() []Statement {
 func isUpkeep(m Statement) bool {
 	columns, _ := store.Conditions(m.Effect)
 	mayBeKey := func(c sqltext.Column) bool {
-		return heuristic.IdentifierColumn.Matches(c.Name) || !isConstant(c) && !IsUpperBound(c)
+		return heuristic.IdentifierColumn.Matches(c.Name) || !worker.IsConstant(c) && !IsUpperBound(c)
 	}
 	return len(columns) > 0 && !slices.ContainsFunc(columns, mayBeKey)
 }

@@ -17,7 +17,7 @@ import (
 // rowType to code that handlers also run. Such a worker does the work of a lost message.
 func (p *Index) selectSweepers(rowType string) (reads []Query) {
 	returnsRows := func(f *ir.Func) bool { return slices.Contains(f.Results, rowType) }
-	for _, w := range p.candidates().values {
+	for _, w := range p.Workers() {
 		if !p.IsPeriodic(w.Func.Symbol) || p.prog.Handlers.Reaches(w.Func.Symbol) || !p.IsStarted(w.Func) {
 			continue
 		}
@@ -25,7 +25,7 @@ func (p *Index) selectSweepers(rowType string) (reads []Query) {
 			handlesRow := func(c ir.Call) bool {
 				return hasArgOfType(c.Node, rowType) && p.RunsPerRow(read, c) && p.reachesHandlerCode(c.Node, rowType)
 			}
-			loaders := p.callees(read.Path[0].Node)
+			loaders := p.Callees(read.Path[0].Node)
 			if slices.ContainsFunc(loaders, returnsRows) && slices.ContainsFunc(w.Func.CallSites(), handlesRow) {
 				reads = append(reads, read.Query)
 			}
@@ -49,11 +49,11 @@ func (p *Index) reachesHandlerCode(n *ir.Node, rowType string) bool {
 	return cfg.Reaches(shared, func(f *ir.Func) (next []*ir.Func) {
 		if !p.prog.Handlers.Reaches(f.Symbol) {
 			for call := range f.All() {
-				next = append(next, p.callees(call)...)
+				next = append(next, p.Callees(call)...)
 			}
 		}
 		return next
-	}, p.callees(n)...)
+	}, p.Callees(n)...)
 }
 
 // hasRecordParam reports whether f has a struct parameter of type rowType. Scalar
@@ -108,7 +108,7 @@ func (p *Index) Sweeping(s *paths.Candidate, types []string) verdict.Reason {
 	if len(reads) == 0 {
 		return verdict.Reason{}
 	}
-	writes := p.effectsOf(s.Func, s.Other().Node())
+	writes := p.EffectsUnder(s.Func, s.Other().Node())
 	if e := s.Other().Effect; e == nil || e.Kind != catalog.Write { // a commit
 		writes = p.EffectsBefore(s)
 	}

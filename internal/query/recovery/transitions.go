@@ -151,7 +151,7 @@ func (s *Steps) isReclaimed(claim Statement, isLast bool) bool {
 
 // revisitsRows reports whether s lists or updates rows whose keys it does not know.
 func revisitsRows(s Statement) bool {
-	if s.Inserts() || s.Deletes() || ComparesKey(s) {
+	if s.Inserts() || s.Deletes() || s.ComparesKey() {
 		return false
 	}
 	return s.Changes() || s.Many

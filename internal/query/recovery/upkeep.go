@@ -13,6 +13,7 @@ import (
 	"github.com/deliverylint/deliverylint/internal/know/catalog"
 	"github.com/deliverylint/deliverylint/internal/know/heuristic"
 	"github.com/deliverylint/deliverylint/internal/program/store"
+	"github.com/deliverylint/deliverylint/internal/program/worker"
 	"github.com/deliverylint/deliverylint/internal/query/paths"
 )
 
@@ -48,7 +49,7 @@ func (p *Index) Draining(m Mailbox) verdict.Reason {
 func deletedByProgram(m mailbox) verdict.Reason {
 	t := m.box.Table
 	for _, s := range m.StatementsOn(t, Statement.Deletes) {
-		releasesClaim := !t.IsOutbox && ComparesKey(s) && !ComparesAge(s)
+		releasesClaim := !t.IsOutbox && s.ComparesKey() && !ComparesAge(s)
 		if at := s.Leaf(); !releasesClaim && !m.prog.Handlers.IsDeadCode(at.Func) {
 			return verdict.Pruned.With(t.Name).At(at.Node.Pos.Start())
 		}
@@ -84,7 +85,7 @@ func partialProgram(m mailbox) verdict.Reason {
 
 // expiringDocuments applies to a document store, whose TTL index the code need not show.
 func expiringDocuments(m mailbox) verdict.Reason {
-	if len(m.StatementsOn(m.box.Table, Statement.usesDocuments)) > 0 {
+	if len(m.StatementsOn(m.box.Table, Statement.UsesDocuments)) > 0 {
 		return verdict.PruneUncertain.With("the store can expire documents")
 	}
 	return verdict.Reason{}
@@ -107,7 +108,7 @@ func (p *Index) StartedRelays(m Mailbox) []*Relay {
 
 // liveRelay applies if a relay is started, and may select the rows.
 func liveRelay(m mailbox) verdict.Reason {
-	started, publishes := m.StartedRelays(m.box), func(r *Relay) bool { return r.publishes }
+	started, publishes := m.StartedRelays(m.box), func(r *Relay) bool { return r.HasPublish }
 	if len(started) > 0 && slices.ContainsFunc(m.box.Relays, publishes) && !slices.ContainsFunc(started, publishes) {
 		return verdict.RelayUnresolved.With("another worker reads the table, but the relay that publishes is not started")
 	}
@@ -161,7 +162,7 @@ func (m mailbox) runsOutsideRelays(s Statement) bool {
 		if isRelay || m.prog.Handlers.ServesRequest(f) || m.marksOwnRow(f) {
 			return nil
 		}
-		for _, c := range m.graph().Callers[f] {
+		for _, c := range m.Graph().Callers[f] {
 			callers = append(callers, c.Func)
 		}
 		return callers
@@ -172,14 +173,14 @@ func (m mailbox) runsOutsideRelays(s Statement) bool {
 // first attempt does not find the rows that it has failed to send.
 func (m mailbox) marksOwnRow(f *ir.Func) bool {
 	return f.Any(func(n *ir.Node) bool {
-		return m.reaches(ir.Publishes)(n) && m.StoredRowOf(ir.Call{Func: f, Node: n}) != nil
+		return m.Reaches(ir.Publishes)(n) && m.StoredRowOf(ir.Call{Func: f, Node: n}) != nil
 	})
 }
 
 // StoredRowOf returns the call that only stores an outbox row, and whose result c takes, or nil.
 func (p *Index) StoredRowOf(c ir.Call) *ir.Node {
 	for n := range c.Func.Calls() {
-		if n.DataResult && p.reaches(ir.WritesOutbox)(n) && !p.reaches(ir.Writes)(n) && takesResult(c.Node, n) {
+		if n.DataResult && p.Reaches(ir.WritesOutbox)(n) && !p.Reaches(ir.Writes)(n) && takesResult(c.Node, n) {
 			return n
 		}
 	}
@@ -189,7 +190,7 @@ func (p *Index) StoredRowOf(c ir.Call) *ir.Node {
 // otherProgram applies if only a library fills the table, or if it is in a document store,
 // which has change streams.
 func otherProgram(m mailbox) verdict.Reason {
-	mayBeStreamed := func(s Statement) bool { return s.usesDocuments() && len(m.box.Relays) == 0 }
+	mayBeStreamed := func(s Statement) bool { return s.UsesDocuments() && len(m.box.Relays) == 0 }
 	if slices.ContainsFunc(m.box.Inserts, func(s Statement) bool { return m.IsLinked(s.Leaf().Func) && !mayBeStreamed(s) }) {
 		return verdict.Reason{}
 	}
@@ -202,7 +203,7 @@ func readInOtherFile(m mailbox) verdict.Reason {
 	if len(m.box.Relays) == 0 {
 		return m.mentionAsSource(true)
 	}
-	name, pkg := regexp.MustCompile(m.box.Table.pattern()), strconv.Quote(strings.ToLower(m.box.Relays[0].Func.Package))
+	name, pkg := regexp.MustCompile(m.box.Table.Pattern()), strconv.Quote(strings.ToLower(m.box.Relays[0].Func.Package))
 	return mentionedIn(m.prog.Store.Repository(), func(f store.File) bool {
 		switch {
 		case heuristic.CaptureText.Matches(f.Text):
@@ -219,7 +220,7 @@ func readInOtherFile(m mailbox) verdict.Reason {
 // mentionAsSource returns a reason if a file suggests that something reads the table. Queries
 // in Go and SQL files count only if anyQuery is set.
 func (m mailbox) mentionAsSource(anyQuery bool) verdict.Reason {
-	name, mayOccur := regexp.MustCompile(m.box.Table.pattern()), m.box.Table.mayOccur()
+	name, mayOccur := regexp.MustCompile(m.box.Table.Pattern()), mayMention(m.box.Table)
 	return mentionedIn(m.prog.Store.Repository(), func(f store.File) bool {
 		switch {
 		case heuristic.CaptureText.Matches(f.Text):
@@ -236,9 +237,9 @@ func (m mailbox) mentionAsSource(anyQuery bool) verdict.Reason {
 // MayBeDrained reports whether anything suggests that the rows which insert adds are passed
 // on. If not, its table is no outbox, whatever its name. Merely reading the rows is not enough.
 func (p *Index) MayBeDrained(insert paths.Witness) bool {
-	t := tableOf(Query{Path: []ir.Call{insert.Path[len(insert.Path)-1]}, Effect: insert.Effect})
+	t := worker.TableOf(Query{Path: []ir.Call{insert.Path[len(insert.Path)-1]}, Effect: insert.Effect})
 	switch {
-	case slices.ContainsFunc(p.candidates().find(t), func(r *Relay) bool { return r.sends }):
+	case slices.ContainsFunc(p.WorkersOn(t), func(r *Relay) bool { return r.HasSend }):
 		return true
 	case len(p.StatementsOn(t, Statement.Changes)) > 0: // the mark of a relay whose read was not understood
 		return true

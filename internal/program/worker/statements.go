@@ -1,4 +1,4 @@
-package recovery
+package worker
 
 import (
 	"cmp"
@@ -14,6 +14,7 @@ import (
 	"github.com/deliverylint/deliverylint/internal/know/catalog"
 	"github.com/deliverylint/deliverylint/internal/know/heuristic"
 	"github.com/deliverylint/deliverylint/internal/know/sqltext"
+	"github.com/deliverylint/deliverylint/internal/program/store"
 	"github.com/deliverylint/deliverylint/internal/program/summary"
 )
 
@@ -30,9 +31,10 @@ type Table struct {
 	owner     string   // the type whose method runs the statement
 }
 
-func tableOf(q Query) Table {
+// TableOf returns the table of q.
+func TableOf(q Query) Table {
 	e, f := q.Effect, q.Leaf().Func
-	t := Table{Name: sqlTable(e), exact: sqlTable(e) != "", IsOutbox: classify.TargetsOutbox(e) || e.Op == classify.OutboxMark}
+	t := Table{Name: SQLTable(e), exact: SQLTable(e) != "", IsOutbox: classify.TargetsOutbox(e) || e.Op == classify.OutboxMark}
 	t.documents = q.Library != nil && q.Library.Entry != nil && q.Library.Entry.Symbol.Type == "Collection"
 	if f.Receiver() != "" {
 		t.owner = f.Package + "." + f.Receiver()
@@ -47,7 +49,7 @@ func tableOf(q Query) Table {
 		return t
 	}
 	for _, name := range q.Tables() {
-		t.stems = append(t.stems, stem(name))
+		t.stems = append(t.stems, Stem(name))
 	}
 	return t
 }
@@ -68,8 +70,8 @@ func (t Table) Is(u Table) bool {
 	return slices.ContainsFunc(t.stems, func(s string) bool { return slices.Contains(u.stems, s) })
 }
 
-// holdsMessages reports whether the rows of t are events, as opposed to business state.
-func (t Table) holdsMessages() bool { return t.IsOutbox || heuristic.EventLogTable.Matches(t.Name) }
+// HoldsMessages reports whether the rows of t are events, as opposed to business state.
+func (t Table) HoldsMessages() bool { return t.IsOutbox || heuristic.EventLogTable.Matches(t.Name) }
 
 // A tableIndex finds values by their table, without comparing all tables.
 type tableIndex[V Statement | *Worker] struct {
@@ -140,11 +142,12 @@ func (x *tableIndex[V]) find(t Table) []V {
 	return out
 }
 
-func stem(name string) string { return strings.TrimSuffix(heuristic.NormalizeColumn(name), "s") }
+// Stem returns the part of a name that a table shares with its entity.
+func Stem(name string) string { return strings.TrimSuffix(heuristic.NormalizeColumn(name), "s") }
 
-// sqlTable returns the table that the SQL text of an effect names, or "". The table of an
+// SQLTable returns the table that the SQL text of an effect names, or "". The table of an
 // ORM call is only guessed from its entity.
-func sqlTable(e *ir.Effect) string {
+func SQLTable(e *ir.Effect) string {
 	if e.Statement == nil {
 		return ""
 	}
@@ -183,8 +186,8 @@ func (s Statement) Deletes() bool {
 // Changes reports whether s may update or delete existing rows.
 func (s Statement) Changes() bool { return s.Effect.Kind != catalog.Read && !s.Inserts() }
 
-// returnsRows reports whether s is a read, or a claim that returns the claimed rows.
-func (s Statement) returnsRows() bool {
+// ReturnsRows reports whether s is a read, or a claim that returns the claimed rows.
+func (s Statement) ReturnsRows() bool {
 	e := s.Effect
 	if e.Kind == catalog.Read || e.SkipLocked {
 		return true
@@ -195,20 +198,20 @@ func (s Statement) returnsRows() bool {
 	return s.Changes() && e.Statement.Returning
 }
 
-// A graph holds the calls, statements and sends of a program.
-type graph struct {
+// A Graph holds the calls, statements and sends of a program.
+type Graph struct {
 	callgraph.Edges
 
 	statements tableIndex[Statement]
 	// sends holds both the publishes and the external calls.
-	publishes, external, sends targets
-	// publishAt holds the calls that lead to a publish.
-	publishAt map[token.Position]ir.Call
+	Publishes, external, sends Targets
+	// PublishAt holds the calls that lead to a publish.
+	PublishAt map[token.Position]ir.Call
 }
 
-func (p *Index) buildGraph() *graph {
-	g := &graph{Edges: p.prog.Calls.Edges()}
-	calls := p.prog.IR.Select((*ir.Node).IsCall)
+func (p *Set) buildGraph() *Graph {
+	g := &Graph{Edges: p.calls.Edges()}
+	calls := p.prog.Select((*ir.Node).IsCall)
 	var publishes, external []Query
 	for _, c := range calls {
 		for _, e := range p.EffectsOf(c) {
@@ -225,11 +228,11 @@ func (p *Index) buildGraph() *graph {
 			}
 		}
 	}
-	g.publishes, g.external, g.sends = g.newTargets(publishes), g.newTargets(external), g.newTargets(slices.Concat(publishes, external))
-	g.publishAt = map[token.Position]ir.Call{}
+	g.Publishes, g.external, g.sends = g.newTargets(publishes), g.newTargets(external), g.newTargets(slices.Concat(publishes, external))
+	g.PublishAt = map[token.Position]ir.Call{}
 	for _, c := range calls {
-		if g.publishes.leading[c.Node] {
-			g.publishAt[c.Node.Pos.Start()] = c
+		if g.Publishes.Leading[c.Node] {
+			g.PublishAt[c.Node.Pos.Start()] = c
 		}
 	}
 	return g
@@ -237,9 +240,9 @@ func (p *Index) buildGraph() *graph {
 
 // EffectsOf returns the direct effects of a call, including that of a library client
 // behind an interface.
-func (p *Index) EffectsOf(c ir.Call) []ir.Effect {
+func (p *Set) EffectsOf(c ir.Call) []ir.Effect {
 	if len(c.Node.Effects) == 0 && c.Node.Iface != "" {
-		if entry := p.prog.Calls.Resolve(c.Node).Entry; entry != nil {
+		if entry := p.calls.Resolve(c.Node).Entry; entry != nil {
 			if e := summary.EffectAs(c.Node, entry, c.Func); e != nil {
 				return []ir.Effect{*e}
 			}
@@ -250,11 +253,11 @@ func (p *Index) EffectsOf(c ir.Call) []ir.Effect {
 
 // resolve returns the queries of the last call of path: those of each caller if the callers
 // complete its statement. It reports whether the statement is complete.
-func (p *Index) resolve(g *graph, path []ir.Call, seen map[[2]*ir.Node]bool) (queries [][]Query, complete bool) {
+func (p *Set) resolve(g *Graph, path []ir.Call, seen map[[2]*ir.Node]bool) (queries [][]Query, complete bool) {
 	own := p.queriesAt(path)
 	variant, _ := ir.VariantOn(path)
 	complete = !slices.ContainsFunc(own, func(q Query) bool {
-		if e := q.Effect; e.Statement != nil && sqlTable(e) != "" && !e.Statement.Partial {
+		if e := q.Effect; e.Statement != nil && SQLTable(e) != "" && !e.Statement.Partial {
 			return false
 		}
 		return q.Effect.SQLParam != nil || variant == nil && len(q.Library.Variants()) > 0
@@ -276,28 +279,28 @@ func (p *Index) resolve(g *graph, path []ir.Call, seen map[[2]*ir.Node]bool) (qu
 
 // callersMayComplete reports whether the callers above path may supply the text or a
 // fragment of its statement.
-func (p *Index) callersMayComplete(path []ir.Call) bool {
+func (p *Set) callersMayComplete(path []ir.Call) bool {
 	n := path[len(path)-1].Node
 	return len(n.Variants()) > 0 || n.HasEffect(func(e *ir.Effect) bool {
-		return e.SQLParam != nil && p.prog.Values.DependsOnCallers(path, e.SQLParam)
+		return e.SQLParam != nil && p.values.DependsOnCallers(path, e.SQLParam)
 	})
 }
 
 // addStatements adds the statements among the queries of one call.
-func (g *graph) addStatements(queries []Query) {
+func (g *Graph) addStatements(queries []Query) {
 	for _, q := range queries {
 		// In WITH x AS (UPDATE ...) SELECT * FROM x, the update is a statement of its own.
 		s := q.Effect.Statement
 		wraps := s != nil && s.Verb == sqltext.VerbSelect && s.Writes && len(queries) > 1
 		if !wraps && ir.KindOf(q.Effect)&(ir.Reads|ir.Writes|ir.WritesOutbox) != 0 {
-			t := tableOf(q)
+			t := TableOf(q)
 			g.statements.add(t, Statement{q, t, readsManyRows(q.Library, q.Effect)})
 		}
 	}
 }
 
 // above yields the given calls and all calls that lead to them.
-func (g *graph) above(calls ...ir.Call) iter.Seq[ir.Call] {
+func (g *Graph) above(calls ...ir.Call) iter.Seq[ir.Call] {
 	seen := map[*ir.Func]bool{}
 	return cfg.Reachable(func(c ir.Call) []ir.Call {
 		if seen[c.Func] {
@@ -308,8 +311,8 @@ func (g *graph) above(calls ...ir.Call) iter.Seq[ir.Call] {
 	}, calls...)
 }
 
-// below returns the calls of the given functions and of all that they reach.
-func (g *graph) below(funcs ...*ir.Func) []ir.Call {
+// Below returns the calls of the given functions and of all that they reach.
+func (g *Graph) Below(funcs ...*ir.Func) []ir.Call {
 	var out []ir.Call
 	for f := range cfg.Reachable(func(f *ir.Func) (next []*ir.Func) {
 		for n := range f.All() {
@@ -323,35 +326,35 @@ func (g *graph) below(funcs ...*ir.Func) []ir.Call {
 	return out
 }
 
-// targets is a set of queries, with the calls that run them directly or through callees.
-type targets struct {
+// Targets is a set of queries, with the calls that run them directly or through callees.
+type Targets struct {
 	at      map[*ir.Node][]Query // by their first call
-	leading map[*ir.Node]bool
+	Leading map[*ir.Node]bool
 	count   map[*ir.Func]int // of the leading calls in each function
 }
 
-func (g *graph) newTargets(queries []Query) targets {
-	t := targets{map[*ir.Node][]Query{}, map[*ir.Node]bool{}, map[*ir.Func]int{}}
+func (g *Graph) newTargets(queries []Query) Targets {
+	t := Targets{map[*ir.Node][]Query{}, map[*ir.Node]bool{}, map[*ir.Func]int{}}
 	var start []ir.Call
 	for _, q := range queries {
 		start, t.at[q.Path[0].Node] = append(start, q.Path[0]), append(t.at[q.Path[0].Node], q)
 	}
 	for c := range g.above(start...) {
-		t.leading[c.Node] = true
+		t.Leading[c.Node] = true
 		t.count[c.Func]++
 	}
 	return t
 }
 
-// in reports whether f leads to a target.
-func (t targets) in(f *ir.Func) bool { return t.count[f] > 0 }
+// In reports whether f leads to a target.
+func (t Targets) In(f *ir.Func) bool { return t.count[f] > 0 }
 
 // beside reports whether another call in the function of c leads to a target.
-func (t targets) beside(c ir.Call) bool { return t.count[c.Func] > ir.Btoi(t.leading[c.Node]) }
+func (t Targets) beside(c ir.Call) bool { return t.count[c.Func] > ir.Btoi(t.Leading[c.Node]) }
 
-// pathsFrom returns the targets with the paths by which f reaches them. Below each call
+// PathsFrom returns the targets with the paths by which f reaches them. Below each call
 // of f, it enters every call once.
-func (g *graph) pathsFrom(f *ir.Func, to targets) []Query {
+func (g *Graph) PathsFrom(f *ir.Func, to Targets) []Query {
 	var (
 		out     []Query
 		entered map[*ir.Node]bool
@@ -359,7 +362,7 @@ func (g *graph) pathsFrom(f *ir.Func, to targets) []Query {
 	)
 	visit = func(above []ir.Call, in *ir.Func) {
 		for n := range in.All() {
-			if !to.leading[n] {
+			if !to.Leading[n] {
 				continue
 			}
 			if above == nil {
@@ -385,29 +388,78 @@ func (g *graph) pathsFrom(f *ir.Func, to targets) []Query {
 }
 
 // Statements returns all reads and writes of tables, in source order.
-func (p *Index) Statements() []Statement { return p.graph().statements.values }
+func (p *Set) Statements() []Statement { return p.Graph().statements.values }
 
 // StatementsOn returns the reads and writes of t that satisfy match.
-func (p *Index) StatementsOn(t Table, match func(Statement) bool) []Statement {
-	return slices.DeleteFunc(p.graph().statements.find(t), func(s Statement) bool { return !match(s) })
+func (p *Set) StatementsOn(t Table, match func(Statement) bool) []Statement {
+	return slices.DeleteFunc(p.Graph().statements.find(t), func(s Statement) bool { return !match(s) })
 }
 
 // Callers returns the calls that lead to f, directly or not.
-func (p *Index) Callers(f *ir.Func) []ir.Call {
-	return slices.Collect(p.graph().above(p.graph().Callers[f]...))
+func (p *Set) Callers(f *ir.Func) []ir.Call {
+	return slices.Collect(p.Graph().above(p.Graph().Callers[f]...))
 }
 
 // CallsExternal reports whether n may call another service, directly or through callees.
-func (p *Index) CallsExternal(n *ir.Node) bool { return p.graph().external.leading[n] }
+func (p *Set) CallsExternal(n *ir.Node) bool { return p.Graph().external.Leading[n] }
 
 // JoinedTables returns the other tables that the SQL text of s names.
 func (s Statement) JoinedTables() (tables []Table) {
 	if sql := s.Effect.Statement; sql != nil {
 		for _, name := range sql.Tables {
 			if name != sql.Table {
-				tables = append(tables, Table{Name: name, exact: true, stems: []string{stem(name)}})
+				tables = append(tables, Table{Name: name, exact: true, stems: []string{Stem(name)}})
 			}
 		}
 	}
 	return tables
 }
+
+// readsManyRows reports whether e may read several rows, judging by the library
+// method.
+func readsManyRows(n *ir.Node, e *ir.Effect) bool {
+	if e.SkipLocked {
+		return true
+	}
+	if e.Kind != catalog.Read || n.Entry == nil {
+		return false
+	}
+	return !heuristic.SingleRowRead.Matches(n.Entry.Symbol.Name)
+}
+
+// ComparesKey reports whether the condition of s requires an identifier to equal a parameter.
+func (s Statement) ComparesKey() bool {
+	columns, _ := store.Conditions(s.Effect)
+	return slices.ContainsFunc(columns, func(c sqltext.Column) bool {
+		return (c.Op == "=" || c.Op == "in") && c.From == sqltext.FromParam && heuristic.IdentifierColumn.Matches(c.Name)
+	})
+}
+
+// IsConstant reports whether c compares its column with a literal or NULL.
+func IsConstant(c sqltext.Column) bool {
+	return c.From == sqltext.FromLiteral || c.From == sqltext.FromNull
+}
+
+// UsesDocuments reports whether s accesses a document store.
+func (s Statement) UsesDocuments() bool {
+	e := s.Effect.Entity
+	return e != nil && (e.Document || e.Put)
+}
+
+// OutboxNamed returns the outbox table with the given SQL name, which may be unknown.
+func OutboxNamed(name string) Table {
+	return Table{Name: name, exact: name != "", IsOutbox: true, stems: []string{Stem(name)}}
+}
+
+// Words returns the words of the table's name in the singular. For an entity or a store,
+// only the first is likely to occur in the name of its table.
+func (t Table) Words() []string {
+	words := heuristic.Words(strings.TrimSuffix(t.Name, "s"))
+	if !t.exact {
+		return words[:min(len(words), 1)]
+	}
+	return words
+}
+
+// Pattern returns a regular expression for the name of t in lower-case SQL or Go.
+func (t Table) Pattern() string { return strings.Join(t.Words(), `[_\d]*`) }

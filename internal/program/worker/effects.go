@@ -1,4 +1,4 @@
-package recovery
+package worker
 
 import (
 	"iter"
@@ -6,10 +6,8 @@ import (
 
 	"github.com/deliverylint/deliverylint/internal/base/limit"
 	"github.com/deliverylint/deliverylint/internal/ir"
-	"github.com/deliverylint/deliverylint/internal/ir/cfg"
 	"github.com/deliverylint/deliverylint/internal/ir/classify"
 	"github.com/deliverylint/deliverylint/internal/know/catalog"
-	"github.com/deliverylint/deliverylint/internal/query/paths"
 )
 
 // Query is an effect with the calls that lead to it.
@@ -25,7 +23,7 @@ func (q Query) Leaf() ir.Call { return q.Path[len(q.Path)-1] }
 
 // Tables returns the names that may identify the table of q.
 func (q Query) Tables() []string {
-	if table := sqlTable(q.Effect); table != "" {
+	if table := SQLTable(q.Effect); table != "" {
 		return []string{table}
 	}
 	return q.Effect.TableNames()
@@ -33,7 +31,7 @@ func (q Query) Tables() []string {
 
 // queriesAt returns the effects of the last call of path, with any SQL text or
 // filter that its callers supply.
-func (p *Index) queriesAt(path []ir.Call) []Query {
+func (p *Set) queriesAt(path []ir.Call) []Query {
 	var out []Query
 	effects := p.EffectsOf(path[len(path)-1])
 	if v, _ := ir.VariantOn(path); v != nil && len(effects) > 0 && effects[0].SQLParam == nil {
@@ -41,22 +39,22 @@ func (p *Index) queriesAt(path []ir.Call) []Query {
 	}
 	for _, e := range effects {
 		resolved, at := []ir.Effect{e}, len(path)-1
-		if text, level := p.prog.Values.SQLText(path, &e); level >= 0 {
+		if text, level := p.values.SQLText(path, &e); level >= 0 {
 			e.Data = ir.Operands{Params: path[level].Node.SQLArgs()}
 			resolved, at = classify.EffectsOfSQL(path[at].Node, &e, text), level
 		}
 		for i := range resolved {
-			p.prog.Summary.ApplyRole(&resolved[i])
+			p.summary.ApplyRole(&resolved[i])
 			out = append(out, Query{path[:at+1], &resolved[i], path[len(path)-1].Node})
 		}
 	}
 	return out
 }
 
-// effectsOf yields the effects of the given calls of f, and of their callees and
+// EffectsUnder yields the effects of the given calls of f, and of their callees and
 // callbacks to any depth, nearest first. It enters each call once, and only so many that
 // a search from every function stays linear in the module.
-func (p *Index) effectsOf(f *ir.Func, nodes ...*ir.Node) iter.Seq[Query] {
+func (p *Set) EffectsUnder(f *ir.Func, nodes ...*ir.Node) iter.Seq[Query] {
 	return func(yield func(Query) bool) {
 		var queue [][]ir.Call
 		entered, callees := map[*ir.Node]bool{}, 0
@@ -65,7 +63,7 @@ func (p *Index) effectsOf(f *ir.Func, nodes ...*ir.Node) iter.Seq[Query] {
 				if n == nil || !n.IsCall() {
 					continue
 				}
-				if len(p.EffectsOf(ir.Call{Func: f, Node: n})) == 0 && (entered[n] || len(p.callees(n)) == 0) {
+				if len(p.EffectsOf(ir.Call{Func: f, Node: n})) == 0 && (entered[n] || len(p.Callees(n)) == 0) {
 					continue // it leads to nothing new
 				}
 				queue = append(queue, append(slices.Clip(above), ir.Call{Func: f, Node: n}))
@@ -79,8 +77,8 @@ func (p *Index) effectsOf(f *ir.Func, nodes ...*ir.Node) iter.Seq[Query] {
 				}
 			}
 			if n := path[len(path)-1].Node; !entered[n] && len(entered) < limit.EffectSearch.Max() && callees < limit.EffectSearchCallees.Max() {
-				entered[n], callees = true, callees+len(p.callees(n))
-				for _, g := range p.callees(n) {
+				entered[n], callees = true, callees+len(p.Callees(n))
+				for _, g := range p.Callees(n) {
 					push(path, g, g.Nodes)
 				}
 			}
@@ -88,35 +86,37 @@ func (p *Index) effectsOf(f *ir.Func, nodes ...*ir.Node) iter.Seq[Query] {
 	}
 }
 
-// callees returns the functions with effects that n calls or passes as closures.
-func (p *Index) callees(n *ir.Node) []*ir.Func { return p.calleeLists.Get(n, p.findCallees) }
+// Callees returns the functions with effects that n calls or passes as closures.
+func (p *Set) Callees(n *ir.Node) []*ir.Func { return p.calleeLists.Get(n, p.findCallees) }
 
-func (p *Index) findCallees(n *ir.Node) []*ir.Func {
+func (p *Set) findCallees(n *ir.Node) []*ir.Func {
 	if n == nil || !n.IsCall() || n.Entry != nil && n.Entry.Kind == catalog.Handler {
 		return nil
 	}
 	var symbols []string
 	if d := n.Dynamic; d == nil || d.Kind != ir.ValueParam && d.Kind != ir.ValueFree {
-		symbols = slices.Clone(p.prog.Calls.Resolve(n).Symbols)
+		symbols = slices.Clone(p.calls.Resolve(n).Symbols)
 	}
 	for _, arg := range n.Args {
 		if arg.IsFunc() {
 			symbols = append(symbols, arg.Name)
 		}
 	}
-	symbols = slices.DeleteFunc(symbols, func(s string) bool { return !p.prog.Summary.IsRelevant(s) })
-	return slices.Clip(p.prog.IR.Lookup(symbols...))
+	symbols = slices.DeleteFunc(symbols, func(s string) bool { return !p.summary.IsRelevant(s) })
+	return slices.Clip(p.prog.Lookup(symbols...))
 }
 
-// EffectsBefore yields the effects that the function of s may have up to its first
-// event, and before its second.
-func (p *Index) EffectsBefore(s *paths.Candidate) iter.Seq[Query] {
-	graph, first, second := cfg.GraphOf(s.Func), s.First.Node(), s.Second.Node()
-	var calls []*ir.Node
-	for n := range s.Func.All() {
-		if n == first || graph.Before(n, first) || graph.Precedes(n, second) {
-			calls = append(calls, n)
+// Reaches returns a test for calls that have an effect of one of the kinds.
+func (p *Set) Reaches(kinds ir.Kinds) func(*ir.Node) bool {
+	return func(n *ir.Node) bool {
+		if n == nil || !n.IsCall() {
+			return false
 		}
+		callee := p.calls.Resolve(n)
+		isClient := n.Iface != "" && callee.Entry != nil && callee.Entry.Kind == catalog.Publish // behind an interface of the module
+		if isClient && len(n.Effects) == 0 && kinds.Has(ir.Publishes) {
+			return true
+		}
+		return n.HasEffect(func(e *ir.Effect) bool { return ir.KindOf(e)&kinds != 0 }) || p.summary.AnyReaches(callee.Symbols, kinds)
 	}
-	return p.effectsOf(s.Func, calls...)
 }

@@ -1,4 +1,4 @@
-package recovery
+package worker
 
 import (
 	"cmp"
@@ -7,11 +7,47 @@ import (
 	"sync"
 
 	"github.com/deliverylint/deliverylint/internal/base/limit"
+	"github.com/deliverylint/deliverylint/internal/base/memo"
+	"github.com/deliverylint/deliverylint/internal/front/callgraph"
 	"github.com/deliverylint/deliverylint/internal/ir"
 	"github.com/deliverylint/deliverylint/internal/ir/cfg"
 	"github.com/deliverylint/deliverylint/internal/know/sqltext"
-	"github.com/deliverylint/deliverylint/internal/query/paths"
+	"github.com/deliverylint/deliverylint/internal/program/summary"
+	"github.com/deliverylint/deliverylint/internal/program/valueflow"
 )
+
+// A Set holds the statements and workers of a program, which it finds on first use.
+// It is safe for concurrent use.
+type Set struct {
+	prog    *ir.Program
+	calls   *callgraph.Graph
+	summary *summary.Table
+	values  *valueflow.Resolver
+
+	// Graph returns the calls, statements and sends of the program.
+	Graph   func() *Graph
+	workers func() *workerIndex
+
+	calleeLists memo.Map[*ir.Node, []*ir.Func] // see Callees
+	rowPassers  memo.Map[ir.Call, bool]        // see passesRows
+	marks       memo.Map[tableID, Targets]     // see marksOf
+}
+
+// Find returns the set of a linked program.
+func Find(prog *ir.Program, calls *callgraph.Graph, effects *summary.Table, values *valueflow.Resolver) *Set {
+	p := &Set{prog: prog, calls: calls, summary: effects, values: values}
+	p.Graph, p.workers = sync.OnceValue(p.buildGraph), sync.OnceValue(p.findWorkers)
+	return p
+}
+
+// Workers returns all workers in the order of their queries. The caller must not modify them.
+func (p *Set) Workers() []*Worker { return p.workers().values }
+
+// WorkersOn returns the workers whose table may be t.
+func (p *Set) WorkersOn(t Table) []*Worker { return p.workers().find(t) }
+
+// WorkersIn returns a worker for each table from which f takes rows. The caller must not modify them.
+func (p *Set) WorkersIn(f *ir.Func) []*Worker { return p.workers().in[f] }
 
 // A Worker is a function that takes rows from a table. It has a query, its work, and the writes
 // after which the query may no longer select a row. The paths of all three start in Func.
@@ -25,39 +61,39 @@ type Worker struct {
 	// Marks returns the updates and deletes of the table.
 	Marks func() []Statement
 
-	// Work and handoff are set only for the relay of an outbox that has no sends. Work is the call
-	// whose result decides how the rows are marked, if any. Otherwise handoff stands in for a send.
+	// Work and Handoff are set only for the relay of an outbox that has no sends. Work is the call
+	// whose result decides how the rows are marked, if any. Otherwise Handoff stands in for a send.
 	Work    ir.Call
-	handoff []Query
+	Handoff []Query
 
-	// publishes, sends and marks report whether Func has such a call. The last two are
+	// HasPublish, HasSend and HasMark report whether Func has such a call. The last two are
 	// false if it only drives another worker.
-	publishes, sends, marks bool
+	HasPublish, HasSend, HasMark bool
 }
 
 // Deliveries returns the calls by which the rows are passed on. Dead letters do not count.
 func (w *Worker) Deliveries() []Query {
-	return slices.DeleteFunc(slices.Concat(w.Sends(), w.handoff), func(q Query) bool { return cfg.OnErrorPath(q.Path) })
+	return slices.DeleteFunc(slices.Concat(w.Sends(), w.Handoff), func(q Query) bool { return cfg.OnErrorPath(q.Path) })
 }
 
-// A workerSet holds the workers by table and by function.
-type workerSet struct {
+// A workerIndex holds the workers by table and by function.
+type workerIndex struct {
 	tableIndex[*Worker]
 	in map[*ir.Func][]*Worker
 }
 
 // findWorkers climbs the call graph from each read, up to the first function that both publishes
 // and marks, and the loops around it. The climb from one read is bounded, nearest callers first.
-func (p *Index) findWorkers() *workerSet {
-	g, out := p.graph(), &workerSet{in: map[*ir.Func][]*Worker{}}
+func (p *Set) findWorkers() *workerIndex {
+	g, out := p.Graph(), &workerIndex{in: map[*ir.Func][]*Worker{}}
 	for _, read := range g.statements.values {
-		if !read.returnsRows() || read.Table.Name == "" && len(read.Tables()) == 0 {
+		if !read.ReturnsRows() || read.Table.Name == "" && len(read.Tables()) == 0 {
 			continue
 		}
 		m, seen, entered := p.marksOf(read.Table), map[*ir.Func]bool{}, 0
 		isScan := read.Many || read.IsPoll()
-		complete := func(f *ir.Func) bool { return m.in(f) && g.publishes.in(f) }
-		feeds := func(path []ir.Call) bool { return p.suppliesRows(path) || (read.Effect.SkipLocked && runsOnce(path)) }
+		complete := func(f *ir.Func) bool { return m.In(f) && g.Publishes.In(f) }
+		feeds := func(path []ir.Call) bool { return p.SuppliesRows(path) || (read.Effect.SkipLocked && runsOnce(path)) }
 		for queue := [][]ir.Call{read.Path}; len(queue) > 0; queue = queue[1:] {
 			path := queue[0]
 			f := path[0].Func
@@ -65,15 +101,15 @@ func (p *Index) findWorkers() *workerSet {
 			drives := len(path) > len(read.Path) && complete(path[1].Func)
 			sends := !drives && g.sends.beside(path[0])
 			// A mark counts if f adds something: a send, another call, or the statement that reads.
-			marks := !drives && m.in(f) && (sends || m.beside(path[0]) || len(path) == len(read.Path))
+			marks := !drives && m.In(f) && (sends || m.beside(path[0]) || len(path) == len(read.Path))
 			if sends || marks || isScan && feeds(path[1:]) {
 				i := slices.IndexFunc(out.in[f], func(w *Worker) bool { return w.Table.Name == read.Table.Name })
 				if i < 0 {
-					i, out.in[f] = len(out.in[f]), append(out.in[f], p.newWorker(f, read.Table))
+					i, out.in[f] = len(out.in[f]), append(out.in[f], p.NewWorker(f, read.Table))
 					out.add(read.Table, out.in[f][i])
 				}
 				w := out.in[f][i]
-				w.sends, w.marks = w.sends || sends, w.marks || marks
+				w.HasSend, w.HasMark = w.HasSend || sends, w.HasMark || marks
 				w.Reads = append(w.Reads, Statement{Query{path, read.Effect, read.Library}, read.Table, read.Many})
 			}
 			if seen[f] || entered == limit.EffectSearch.Max() || (complete(f) && !feeds(path)) {
@@ -89,16 +125,16 @@ func (p *Index) findWorkers() *workerSet {
 	return out
 }
 
-// newWorker returns f as a worker of the first table, without its reads. The writes of the other
+// NewWorker returns f as a worker of the first table, without its reads. The writes of the other
 // tables, such as one that holds a cursor, count as marks too.
-func (p *Index) newWorker(f *ir.Func, tables ...Table) *Worker {
-	g := p.graph()
+func (p *Set) NewWorker(f *ir.Func, tables ...Table) *Worker {
+	g := p.Graph()
 	return &Worker{
-		Func: f, Table: tables[0], publishes: g.publishes.in(f),
-		Sends: sync.OnceValue(func() []Query { return g.pathsFrom(f, g.sends) }),
+		Func: f, Table: tables[0], HasPublish: g.Publishes.In(f),
+		Sends: sync.OnceValue(func() []Query { return g.PathsFrom(f, g.sends) }),
 		Marks: sync.OnceValue(func() (marks []Statement) {
 			for _, t := range tables {
-				for _, q := range g.pathsFrom(f, p.marksOf(t)) {
+				for _, q := range g.PathsFrom(f, p.marksOf(t)) {
 					marks = append(marks, Statement{Query: q, Table: t})
 				}
 			}
@@ -107,14 +143,14 @@ func (p *Index) newWorker(f *ir.Func, tables ...Table) *Worker {
 	}
 }
 
-func (p *Index) marksOf(t Table) targets {
+func (p *Set) marksOf(t Table) Targets {
 	id := tableID{t.Name, cmp.Or(strings.Join(t.stems, " "), t.owner), t.exact, t.IsOutbox, t.documents}
-	return p.marks.Get(id, func(tableID) targets {
+	return p.marks.Get(id, func(tableID) Targets {
 		var queries []Query
 		for _, s := range p.StatementsOn(t, Statement.Changes) {
 			queries = append(queries, s.Query)
 		}
-		return p.graph().newTargets(queries)
+		return p.Graph().newTargets(queries)
 	})
 }
 
@@ -126,34 +162,34 @@ type tableID struct {
 
 // IsPoll reports whether s looks for waiting rows, as opposed to counting rows or loading given ones.
 func (s Statement) IsPoll() bool {
-	isGiven := func(c sqltext.Column) bool { return c.Op == "=" && !isConstant(c) }
+	isGiven := func(c sqltext.Column) bool { return c.Op == "=" && !IsConstant(c) }
 	sql := s.Effect.Statement
 	takesOne := sql != nil && !s.Effect.OnlyCounts() && !slices.ContainsFunc(sql.Compared, isGiven)
-	return s.returnsRows() && (s.Effect.SkipLocked || (s.Many || takesOne) && !ComparesKey(s))
+	return s.ReturnsRows() && (s.Effect.SkipLocked || (s.Many || takesOne) && !s.ComparesKey())
 }
 
 // RunsPerRow reports whether a loop makes the call c for each row of read, which starts in the same
 // function. A receive loop does not count, because no later delivery reads the row again.
-func (p *Index) RunsPerRow(read Statement, c ir.Call) bool {
+func (p *Set) RunsPerRow(read Statement, c ir.Call) bool {
 	f := c.Func
 	return c.Node.InLoop && slices.ContainsFunc(f.Blocks[f.BlockOf(c.Node)].Loops, func(head int) bool {
 		isInside := func(n *ir.Node) bool { return n.InLoop && cfg.InLoop(f, f.BlockOf(n), head) }
 		switch {
-		case f.Any(func(n *ir.Node) bool { return isInside(n) && p.reaches(ir.Receives)(n) }):
+		case f.Any(func(n *ir.Node) bool { return isInside(n) && p.Reaches(ir.Receives)(n) }):
 			return false
 		case isInside(read.Path[0].Node): // each iteration claims the next row
 			return read.Effect.SkipLocked && runsOnce(read.Path[1:])
 		}
-		return read.Many && p.suppliesRows(read.Path[1:])
+		return read.Many && p.SuppliesRows(read.Path[1:])
 	})
 }
 
-// suppliesRows reports whether the caller of the first function of path gets the rows that
+// SuppliesRows reports whether the caller of the first function of path gets the rows that
 // the last call reads. Each function in between must hand them back or be a mere wrapper.
 // One that publishes works on the rows itself.
-func (p *Index) suppliesRows(path []ir.Call) bool {
+func (p *Set) SuppliesRows(path []ir.Call) bool {
 	for i, c := range path {
-		if p.prog.Summary.Reach(c.Func.Symbol).Has(ir.Publishes) || i+1 < len(path) && !p.passesRows(c) {
+		if p.summary.Reach(c.Func.Symbol).Has(ir.Publishes) || i+1 < len(path) && !p.passesRows(c) {
 			return false
 		}
 	}
@@ -161,8 +197,8 @@ func (p *Index) suppliesRows(path []ir.Call) bool {
 }
 
 // passesRows reports whether the caller of the function of c gets the rows that c reads.
-func (p *Index) passesRows(c ir.Call) bool {
-	return p.rowPassers.Get(c, func(c ir.Call) bool { return p.isWrapper(c) || handsBack(c) })
+func (p *Set) passesRows(c ir.Call) bool {
+	return p.rowPassers.Get(c, func(c ir.Call) bool { return p.IsWrapper(c) || handsBack(c) })
 }
 
 // runsOnce reports whether no call of path is in a loop or starts a goroutine, so that a
@@ -176,7 +212,7 @@ func runsOnce(path []ir.Call) bool {
 func handsBack(c ir.Call) bool {
 	isOutput := func(r ir.LineageRef) bool {
 		if r.Kind == ir.RefCapture {
-			return paths.UsesClosure(c.Node, c.Func.Closures[r.Index].Symbol)
+			return c.Node.UsesClosure(c.Func.Closures[r.Index].Symbol)
 		}
 		return r.Index == c.Node.ID && (r.Kind == ir.RefCall || r.Kind == ir.RefMutation)
 	}
@@ -189,8 +225,8 @@ func handsBack(c ir.Call) bool {
 	return false
 }
 
-// isWrapper reports whether c is the only call of its function that has an effect.
-func (p *Index) isWrapper(c ir.Call) bool {
-	hasEffects := p.reaches(ir.Reads | ir.Writes | ir.WritesOutbox | ir.Publishes | ir.CallsExternal)
+// IsWrapper reports whether c is the only call of its function that has an effect.
+func (p *Set) IsWrapper(c ir.Call) bool {
+	hasEffects := p.Reaches(ir.Reads | ir.Writes | ir.WritesOutbox | ir.Publishes | ir.CallsExternal)
 	return !c.Func.Any(func(n *ir.Node) bool { return n != c.Node && hasEffects(n) })
 }
