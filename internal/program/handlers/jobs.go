@@ -12,8 +12,10 @@ import (
 	"github.com/deliverylint/deliverylint/internal/know/catalog"
 	"github.com/deliverylint/deliverylint/internal/know/heuristic"
 	"github.com/deliverylint/deliverylint/internal/know/sqltext"
+	"github.com/deliverylint/deliverylint/internal/program/store"
 	"github.com/deliverylint/deliverylint/internal/program/summary"
 	"github.com/deliverylint/deliverylint/internal/program/valueflow"
+	"github.com/deliverylint/deliverylint/internal/program/worker"
 )
 
 // This file finds the consumers of job queues that a program keeps in its own tables:
@@ -30,10 +32,11 @@ type jobQueue struct {
 	table string // see tableOf
 	// isNamed reports whether the table is named like a queue.
 	isNamed bool
-	// claims holds the functions with a statement that only a queue has, polls those that
-	// select rows by their state or time, and readers all that read the table.
-	claims, polls, readers []*ir.Func
-	updaters               []string
+	// claims holds the workers with a query that only a queue has, and polls those that
+	// select rows by their state or time.
+	claims, polls []*ir.Func
+	// readers and updaters hold the functions with such a statement on the table.
+	readers, updaters []string
 	// retries reports whether a statement counts attempts or looks for expired claims.
 	retries bool
 	// hasAttempts reports whether the table has a column for the attempts of a job.
@@ -49,23 +52,40 @@ type jobQueue struct {
 	rowParams map[*ir.Func][]int
 }
 
+// TableWorkers returns the functions that take their work from a table, whether or not it is a queue.
+func (p *Set) TableWorkers() *worker.Set { return p.workers }
+
 func (p *Set) findJobHandlers() {
 	queues := map[string]*jobQueue{}
-	for f, n := range p.prog.Calls() {
-		for i := range n.Effects {
-			if table := tableOf(&n.Effects[i]); table != "" {
-				if queues[table] == nil {
-					queues[table] = &jobQueue{Set: p, table: table}
-				}
-				queues[table].addStatement(f, &n.Effects[i])
+	for _, s := range p.workers.Statements() {
+		if table := tableOf(s.Effect); table != "" {
+			queues[table] = cmp.Or(queues[table], &jobQueue{Set: p, table: table})
+			queues[table].addStatement(s.Leaf().Func, s.Effect)
+		}
+	}
+	for _, w := range p.workers.Workers() {
+		for _, read := range w.Reads {
+			switch q := queues[tableOf(read.Effect)]; {
+			case q == nil, !p.workers.SuppliesRows(read.Path[1:]):
+			case claimsJobs(read.Effect):
+				q.claims = append(q.claims, w.Func)
+			case selectsDueRows(read.Effect):
+				q.polls = append(q.polls, w.Func)
 			}
 		}
 	}
 	for _, table := range slices.Sorted(maps.Keys(queues)) {
 		if q := queues[table]; len(q.updaters) > 0 && (len(q.claims) > 0 || q.isPolledForJobs()) {
-			q.findWorkers()
+			q.visitWorkers()
 		}
 	}
+}
+
+// claimsJobs reports whether only a queue would have the query e.
+func claimsJobs(e *ir.Effect) bool {
+	isWaiting := func(c sqltext.Column) bool { return heuristic.WaitingState.Matches(c.Literal) }
+	readsWaiting := e.Kind == catalog.Read && e.Statement != nil && slices.ContainsFunc(e.Statement.Compared, isWaiting)
+	return e.SkipLocked || readsWaiting && heuristic.JobTable.Matches(e.Table)
 }
 
 // tableOf returns a name for the table of e that its SQL statements and its model share, or "".
@@ -82,15 +102,8 @@ func (q *jobQueue) addStatement(f *ir.Func, e *ir.Effect) {
 	if e.Statement != nil {
 		conditions = e.Statement.Compared
 	}
-	waiting := func(c sqltext.Column) bool { return heuristic.WaitingState.Matches(c.Literal) }
-	switch isRead := e.Kind == catalog.Read; {
-	case e.SkipLocked, isRead && heuristic.JobTable.Matches(e.Table) && slices.ContainsFunc(conditions, waiting):
-		q.claims = append(q.claims, f)
-	case (isRead || e.Op == catalog.Update && e.Statement != nil && e.Statement.Returning) && selectsDueRows(e):
-		q.polls = append(q.polls, f)
-	}
-	if e.Kind == catalog.Read && !e.OnlyCounts() && !slices.Contains(q.readers, f) {
-		q.readers = append(q.readers, f)
+	if e.Kind == catalog.Read && !e.OnlyCounts() && !slices.Contains(q.readers, f.Symbol) {
+		q.readers = append(q.readers, f.Symbol)
 	}
 	if e.Kind == catalog.Write && e.Op != catalog.Insert {
 		columns, _ := e.Columns()
@@ -109,14 +122,8 @@ func (q *jobQueue) addStatement(f *ir.Func, e *ir.Effect) {
 // selectsDueRows reports whether e selects rows by their state or a time that has passed, and
 // not by their key.
 func selectsDueRows(e *ir.Effect) bool {
-	statement := e.Statement
-	if statement == nil {
-		statement, _ = e.BuilderStatement()
-	}
-	var conditions []sqltext.Column
-	if statement != nil {
-		conditions = slices.Clip(statement.Compared)
-	}
+	conditions, _ := store.Conditions(e)
+	conditions = slices.Clip(conditions)
 	for _, clause := range e.Data.Clauses {
 		for _, key := range clause.Keys {
 			conditions = append(conditions, sqltext.Column{Name: key})
@@ -139,12 +146,12 @@ func (q *jobQueue) isPolledForJobs() bool {
 	case q.hasAttempts, q.isNamed:
 		return true
 	}
-	return len(q.readers) == 1 && q.readers[0] == q.polls[0] // the rows exist only to be processed
+	// The rows exist only to be processed.
+	return len(q.readers) == 1 && slices.Contains(q.polls, q.prog.Funcs[q.readers[0]])
 }
 
-// findWorkers visits the functions that take rows from the table, and those to which they
-// return or send them.
-func (q *jobQueue) findWorkers() {
+// visitWorkers visits the functions that take rows from the table, and those to which they send them.
+func (q *jobQueue) visitWorkers() {
 	q.tracer, q.updates, q.visited = valueflow.NewTracer(q.values), map[string]bool{}, map[*ir.Func]bool{}
 	q.received, q.rowParams = map[*ir.Func][]channelEnd{}, map[*ir.Func][]int{}
 	for s := range cfg.Reachable(q.calls.Callers, q.updaters...) {
@@ -154,7 +161,7 @@ func (q *jobQueue) findWorkers() {
 	if len(sources) == 0 {
 		sources = q.polls
 	}
-	workers := slices.Collect(cfg.Reachable(q.rowTakers, sources...))
+	workers := slices.Collect(cfg.Reachable(q.rowReceivers, sources...))
 	claimed := slices.ContainsFunc(workers, q.handsOnClaimed)
 	for _, f := range workers {
 		marks := q.updates[f.Symbol] || len(q.received[f]) > 0 // a later stage may
@@ -173,11 +180,8 @@ func (q *jobQueue) findWorkers() {
 	}
 }
 
-// rowTakers returns the functions that get the rows of f, or enclose it.
-func (q *jobQueue) rowTakers(f *ir.Func) (out []*ir.Func) {
-	if q.returnsRow(f) {
-		out = q.prog.Lookup(q.calls.DirectCallers(f.Symbol)...)
-	}
+// rowReceivers returns the functions to which f sends rows through a channel.
+func (q *jobQueue) rowReceivers(f *ir.Func) (out []*ir.Func) {
 	for send := range f.All() {
 		if send.Kind != ir.NodeSend || !q.passesRow(f, send) {
 			continue
@@ -186,7 +190,7 @@ func (q *jobQueue) rowTakers(f *ir.Func) (out []*ir.Func) {
 			q.received[end.in], out = append(q.received[end.in], end), append(out, end.in)
 		}
 	}
-	return append(out, q.prog.Outermost(f))
+	return out
 }
 
 func (q *jobQueue) isRow(f *ir.Func, value *ir.Lineage) bool {
@@ -377,10 +381,10 @@ func (q *jobQueue) writesOtherTable(f *ir.Func) bool {
 
 // isShared reports whether fn is a general service, which other packages than that of the
 // worker call too.
-func (p *Set) isShared(fn string, worker *ir.Func) bool {
+func (p *Set) isShared(fn string, taker *ir.Func) bool {
 	return slices.ContainsFunc(p.calls.DirectCallers(fn), func(s string) bool {
 		caller := p.prog.Funcs[s]
-		return !caller.Synthetic && caller.Package != worker.Package
+		return !caller.Synthetic && caller.Package != taker.Package
 	})
 }
 

@@ -13,6 +13,7 @@ import (
 	"github.com/deliverylint/deliverylint/internal/program/outcome"
 	"github.com/deliverylint/deliverylint/internal/program/summary"
 	"github.com/deliverylint/deliverylint/internal/program/valueflow"
+	"github.com/deliverylint/deliverylint/internal/program/worker"
 )
 
 // A Set holds the message handlers of a program, by function symbol.
@@ -23,6 +24,7 @@ type Set struct {
 	summary  *summary.Table
 	outcomes *outcome.Evaluator
 	values   *valueflow.Graph
+	workers  *worker.Set
 
 	roots      map[string]Handler
 	dispatched map[string]Handler
@@ -74,6 +76,7 @@ func Find(prog *ir.Program, calls *callgraph.Graph, effects *summary.Table, outc
 		contexts:     map[string]Context{},
 	}
 	p.values = valueflow.NewGraph(prog, calls, effects, p)
+	p.workers = worker.Find(prog, calls, effects, p.values.Resolver)
 	p.topics, p.presumed = sync.OnceValue(p.findTopics), sync.OnceValue(p.findPresumed)
 	p.valueCallers, p.channelEnds = sync.OnceValue(p.indirectCallers), sync.OnceValue(p.findChannelEnds)
 	p.markHandlers(types)

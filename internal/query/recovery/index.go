@@ -60,7 +60,7 @@ type Index struct {
 
 // Find returns the index of prog.
 func Find(prog *model.Program) *Index {
-	p := &Index{Set: worker.Find(prog.IR, prog.Calls, prog.Summary, prog.Values.Resolver), prog: prog, tracer: valueflow.NewTracer(prog.Values)}
+	p := &Index{Set: prog.Handlers.TableWorkers(), prog: prog, tracer: valueflow.NewTracer(prog.Values)}
 	p.periodic = sync.OnceValue(p.findPeriodic)
 	p.scheduled = sync.OnceValue(p.findScheduled)
 	p.valueCallers = sync.OnceValue(p.findValueCallers)

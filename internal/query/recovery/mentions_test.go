@@ -5,6 +5,7 @@ import (
 
 	"github.com/deliverylint/deliverylint/internal/know/heuristic"
 	"github.com/deliverylint/deliverylint/internal/program/store"
+	"github.com/deliverylint/deliverylint/internal/program/worker"
 )
 
 func TestMentionIndex(t *testing.T) {
