@@ -171,7 +171,8 @@
 // The publish is reported if that may not happen: its error is dropped, the message is
 // already acknowledged, the broker drops failed messages, or the program also runs the
 // function outside a handler. It is also reported if the redelivery would stop before the
-// publish, for example at a duplicate check.
+// publish, for example at a duplicate check, or at an insert whose row now exists. If the
+// handler skips that insert or ignores its failure, the publish is not reported.
 //
 // The category inside-tx and the three outbox categories are reported in handlers as in any
 // other code.
@@ -181,6 +182,14 @@
 // A lost message does no harm if other code sends it again. So the rule does not report the
 // publish of a relay, or a publish that only wakes a relay. Nor does it report a publish if
 // a polling loop later selects the row by the state that was just written.
+//
+// The verdict is unknown if the work is likely to be repeated:
+//
+//   - A worker takes it from a table of any name, and a failed publish never leads to the write
+//     after which its query no longer selects the row. That write may set a state, delete the
+//     row or move a cursor. Any other caller must be a handler whose message is redelivered.
+//   - The write stores the time at which a row is due, and a periodic job sends each due row
+//     to the same topic, or enqueues the same kind of job for it.
 //
 // In the following cases the loss is assumed to be intended. They are not reported, but
 // -unknown lists most of them.
@@ -194,7 +203,6 @@
 //     failure.
 //   - The message does not describe the write, as with a reply, or a request whose answer
 //     the code waits for.
-//   - The code runs in a polling loop, and the row that it works on stays pending.
 //
 // # Limits
 //

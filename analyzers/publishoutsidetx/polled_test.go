@@ -175,3 +175,77 @@ func Run() {
 		}
 	}
 }
+
+func TestRedeliveryPassesInsert(t *testing.T) {
+	const create = "if err := insert(id); err != nil { return err }"
+	for body, isLost := range map[string]bool{
+		"insert(id)":                                                false,
+		"if insert(id) != nil { println() }":                        false,
+		"if !exists(id) { " + create + " }":                         false,
+		create:                                                      true,
+		"if exists(id) { println() }; " + create:                    true,
+		"if exists(id) { return sql.ErrNoRows }; " + create:         true,
+		"if exists(id) { return sql.ErrNoRows }; insert(id)":        true,
+		"tx, _ := db.Begin(); tx.Exec(row, id); return tx.Commit()": true,
+	} {
+		got := codeIn(t, "book", `
+const row = "INSERT INTO parcels (id) VALUES ($1)"
+func insert(id string) error { _, err := db.Exec(row, id); return err }
+func exists(id string) bool {
+	var n int
+	db.QueryRow("SELECT count(*) FROM parcels WHERE id = $1", id).Scan(&n)
+	return n > 0
+}
+func store(id string) error { `+body+`; return nil }
+func book(id string) error {
+	if err := store(id); err != nil { return err }
+	return ch.Publish("", "parcels", false, false, amqp.Publishing{Body: []byte(id)})
+}
+func Run() {
+	in, _ := ch.Consume("in", "", false, false, false, false, nil)
+	for m := range in { if book(m.MessageId) != nil { m.Nack(false, true); continue }; m.Ack(false) }
+}`)
+		if (got == verdict.Finding) != isLost {
+			t.Errorf("%s: got %v, want a finding: %t", body, got, isLost)
+		}
+	}
+}
+
+func TestSlowResendsDueJob(t *testing.T) {
+	const src = `package main
+import ("database/sql"; "time"; "github.com/hibiken/asynq")
+var (db *sql.DB; jobs *asynq.Client)
+func plan(id string, at time.Time) error {
+	if _, err := db.Exec("UPDATE NAME SET run_at = $2 WHERE id = $1", id, at); err != nil { return err }
+	_, err := jobs.Enqueue(asynq.NewTask("report", []byte(id)), asynq.ProcessAt(at), asynq.TaskID(id))
+	return err
+}
+func scan() {
+	rows, _ := db.Query("SELECT id FROM NAME WHERE run_at IS NULL OR run_at <= now()")
+	for rows.Next() { var id string; rows.Scan(&id); jobs.Enqueue(asynq.NewTask(kind, []byte(id))) }
+}
+const kind = "report"
+func main() { plan("1", time.Now()); for range time.Tick(1) { scan() } }`
+	programs := map[string]string{}
+	for name, edit := range map[string][2]string{
+		"intact": {},
+		"kind":   {`kind = "report"`, `kind = "reminder"`},
+		"other":  {"run_at <=", "ends_at <="},
+		"once":   {"for range time.Tick(1)", ""},
+	} {
+		programs[name] = strings.ReplaceAll(strings.Replace(src, edit[0], edit[1], 1), "NAME", name+"_reports")
+	}
+	pass := check.NewPass(publishoutsidetx.Name, enginetest.BuildModule(t, "", programs))
+	publishoutsidetx.Run(pass)
+	for name := range programs {
+		want := verdict.Unsafe
+		if name == "intact" {
+			want = verdict.Unknown
+		}
+		if !slices.ContainsFunc(pass.Results(), func(r verdict.Result) bool {
+			return r.Function == "plan" && strings.HasSuffix(r.Package, name) && r.Verdict == want
+		}) {
+			t.Errorf("%s: got %v, want %v", name, pass.Results(), want)
+		}
+	}
+}

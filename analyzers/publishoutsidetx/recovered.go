@@ -76,7 +76,7 @@ func foundByPoller(s candidate) verdict.Reason {
 	if s.Other().Effect.Op == catalog.Delete {
 		return verdict.Reason{}
 	}
-	return s.prog.Recovery.Polling(s.Other(), s.topics(s.Site().Path)...)
+	return s.prog.Recovery.Polling(s.Other(), s.prog.Recovery.Destinations(s.Site().Path)...)
 }
 
 // laterRowPolled applies if a poller sends the same message for a row that is written after the
@@ -84,7 +84,7 @@ func foundByPoller(s candidate) verdict.Reason {
 //
 //	charge(owner); insertFax(id, "queued"); publish("fax.requested", id)
 func laterRowPolled(s candidate) verdict.Reason {
-	topics := s.topics(s.Site().Path)
+	topics := s.prog.Recovery.Destinations(s.Site().Path)
 	if slices.ContainsFunc(topics, func(t ir.Text) bool { _, known := t.Const(); return !known }) {
 		return verdict.Reason{}
 	}
@@ -136,6 +136,9 @@ func redelivered(s candidate) verdict.Reason {
 	}
 	if n := s.rejectingLookup(); n != nil {
 		return verdict.ErrorUnfollowed.With(n.Text + " may cause a redelivery to be rejected").At(n.Pos.Start())
+	}
+	if s.Bits&inserted != 0 && s.Category != beforeWrite && !s.republishesDuplicates(s.Candidate) {
+		return verdict.ErrorUnfollowed.With("a redelivery gets past the insert, but may not send the same message")
 	}
 	return verdict.Redelivered.Reason()
 }
@@ -220,7 +223,7 @@ func (s candidate) redeliveryRepeats() bool {
 		return !s.Other().Dropped && !s.hidesFailure(s.Func, published|writeFailed)
 	case s.Bits&acked != 0:
 		return false // the broker has already forgotten the message
-	case s.Bits&inserted != 0 && !s.republishesDuplicates(s.Candidate):
+	case s.Bits&inserted != 0 && !s.republishesDuplicates(s.Candidate) && !s.passesInserts():
 		return false // the repeated insert fails before the publish
 	case site.Dropped, site.Async(), site.StopsRedelivery():
 		return false // the broker does not learn of the failure

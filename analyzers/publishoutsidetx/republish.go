@@ -8,7 +8,9 @@ import (
 	"github.com/deliverylint/deliverylint/internal/ir/classify"
 	"github.com/deliverylint/deliverylint/internal/know/catalog"
 	"github.com/deliverylint/deliverylint/internal/know/heuristic"
+	"github.com/deliverylint/deliverylint/internal/program/outcome"
 	"github.com/deliverylint/deliverylint/internal/program/summary"
+	"github.com/deliverylint/deliverylint/internal/program/worker"
 	"github.com/deliverylint/deliverylint/internal/query/guard"
 	"github.com/deliverylint/deliverylint/internal/query/paths"
 	"github.com/deliverylint/deliverylint/internal/query/recovery"
@@ -37,6 +39,47 @@ func (c *checker) republishesDuplicates(s *paths.Candidate) bool {
 		}
 	}
 	return c.detectsDuplicates(s)
+}
+
+// passesInserts reports whether a redelivery gets past each row that the first delivery has inserted,
+// and on to the publish of s. Either a lookup skips the insert, or its conflict is tolerated:
+//
+//	if !exists(id) { insert(id) }; return publish(id)
+func (s candidate) passesInserts() (passes bool) {
+	publish := recovery.Query{Path: s.Site().Path}
+	earlier := slices.DeleteFunc(slices.Collect(s.prog.Recovery.EffectsBefore(s.Candidate)), func(q recovery.Query) bool {
+		return !recovery.Precedes(q, publish)
+	})
+	for _, insert := range earlier {
+		if insert.Effect.Op != catalog.Insert || insert.Effect.Conditional || insert.Effect.IsAuxiliary() {
+			continue
+		}
+		isSkipped := false
+		for _, read := range earlier {
+			isLookup := read.Effect.Kind == catalog.Read && worker.TableOf(read).Is(worker.TableOf(insert))
+			if !isLookup || !recovery.Precedes(read, insert) {
+				continue
+			}
+			found := s.prog.Outcomes.After(read.Path, outcome.OneRow)
+			if found.Runs(publish.Path[:1]) != outcome.Always {
+				return false
+			}
+			isSkipped = isSkipped || found.Runs(insert.Path) == outcome.Never
+		}
+		if passes = isSkipped || s.toleratesConflict(insert); !passes {
+			return false
+		}
+	}
+	return passes
+}
+
+// toleratesConflict reports whether the publish of s still runs if insert violates a unique key.
+func (s candidate) toleratesConflict(insert recovery.Query) bool {
+	aborts := s.Category == afterCommit && s.prog.AbortsTxOnRejection(insert.Library, insert.Effect)
+	after := s.prog.Outcomes.Ask(outcome.Question{Path: insert.Path, Outcome: outcome.Conflicts, Aborts: aborts})
+	runs := after.Runs(s.Site().Path[:1])
+	isDiscarded := func(c ir.Call) bool { return c.Node.ErrIgnored && !c.Node.DataResult }
+	return runs == outcome.Always || runs == outcome.Unknown && !aborts && slices.ContainsFunc(insert.Path, isDiscarded)
 }
 
 // checksError reports whether f waits for the call n and returns its error, if f can.
@@ -113,14 +156,23 @@ func (c *checker) resendsStored(n, site *ir.Node) bool {
 // existing row: its table is read first, its result is examined, or its failure
 // does not end the function.
 func (c *checker) detectsDuplicates(s *paths.Candidate) bool {
-	var lookedUp []string
+	var lookups []recovery.Query
 	for q := range c.prog.Recovery.EffectsBefore(s) {
+		findsRow := func(read recovery.Query) bool {
+			return slices.ContainsFunc(q.Tables(), func(t string) bool { return slices.Contains(read.Tables(), t) })
+		}
+		rejectsRow := func(read recovery.Query) bool { // if exists(id) { return errDuplicate }
+			return findsRow(read) && s.Func.ErrResult >= 0 &&
+				c.prog.Outcomes.After(read.Path, outcome.OneRow).Succeeds() == outcome.Never
+		}
 		switch e := q.Effect; {
 		case e.Kind == catalog.Read:
-			lookedUp = append(lookedUp, q.Tables()...)
+			lookups = append(lookups, q)
 		case e.Op != catalog.Insert && e.Op != catalog.Upsert:
+		case slices.ContainsFunc(lookups, rejectsRow):
+			return false
 		case testsInsert(q.Path[len(q.Path)-1].Node, e),
-			slices.ContainsFunc(q.Tables(), func(t string) bool { return slices.Contains(lookedUp, t) }),
+			slices.ContainsFunc(lookups, findsRow),
 			slices.ContainsFunc(q.Path, c.survivesError):
 			return true
 		}

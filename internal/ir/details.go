@@ -63,9 +63,8 @@ type Details struct {
 	RetryResult string
 	// AcksPrefix reports whether an ack covers only the messages of a batch before the current one.
 	AcksPrefix bool
-	// NewJob is the kind of job that the call enqueues under a new ID. It is "" if the kind is
-	// unknown or the queue may reject a duplicate.
-	NewJob string
+	// Job describes the job that the call enqueues.
+	Job Job
 	// Unread is the qualified name of the callee if that is in an unlisted library that may write
 	// to a store, and its operation could not be inferred.
 	Unread string
@@ -170,7 +169,7 @@ func (n *Node) RetryResult() string                { return n.details().RetryRes
 func (n *Node) Answer() Answer                     { return n.details().Answer }
 func (n *Node) AcksPrefix() bool                   { return n.details().AcksPrefix }
 func (n *Node) FinalError() catalog.Kind           { return n.details().FinalError }
-func (n *Node) NewJob() string                     { return n.details().NewJob }
+func (n *Node) Job() Job                           { return n.details().Job }
 func (n *Node) Route() *Route                      { return n.details().Route }
 func (n *Node) Subscription() *Subscription        { return n.details().Subscription }
 func (n *Node) CallsService() bool                 { return n.details().CallsService }
@@ -178,3 +177,19 @@ func (n *Node) Unread() string                     { return n.details().Unread }
 func (n *Node) Streams() []Text                    { return n.details().Streams }
 func (n *Node) Savepoint() bool                    { return n.details().Savepoint }
 func (n *Node) FailsInClient() bool                { return n.details().FailsInClient }
+
+// A Job describes what a call adds to a job queue.
+type Job struct {
+	// Kind is "" if it is not known.
+	Kind string
+	// MayBeUnique reports whether an option prevents duplicates, or could not be read.
+	MayBeUnique bool
+}
+
+// NewJob returns the kind of job that n enqueues under a new ID, or "".
+func (n *Node) NewJob() string {
+	if job := n.Job(); !job.MayBeUnique {
+		return job.Kind
+	}
+	return ""
+}

@@ -32,7 +32,7 @@ func (b *funcBuilder) call(i ssa.CallInstruction) *ir.Node {
 	n.ErrIgnored, n.ResultsIgnored = n.ErrResult && ignoresError(i) && !b.readsErrorFromRows(i.Value()), ignoresResults(i)
 	n.ErrEscapes = n.ErrResult && errorEscapes(i.Value())
 	if catalog.TaskSchedulers.Has(n.Static) {
-		n.Edit().NewJob = b.newJobKind(nil, c)
+		n.Edit().Job = b.enqueuedJob(nil, c)
 	}
 	n.Response = response(c)
 	n.Edit().FailureBody = n.Response == ir.ResponseOK && slices.ContainsFunc(c.Args, isFailureBody)
@@ -55,7 +55,7 @@ func (b *funcBuilder) call(i ssa.CallInstruction) *ir.Node {
 			n.ErrField = !n.ErrResult && ssax.HasErrorField(v.Type())
 			n.ErrEscapes = n.ErrEscapes || n.ErrField && errorEscapes(v)
 		}
-		n.Edit().Topics, n.Edit().NewJob = b.topics(n.Entry, c), b.newJobKind(n.Entry, c)
+		n.Edit().Topics, n.Edit().Job = b.topics(n.Entry, c), b.enqueuedJob(n.Entry, c)
 		n.Edit().Streams = b.streams(n.Entry, c)
 		b.recordRegistration(n.Entry, b.ids[i], argAt(c, n.Entry.Func))
 	} else {

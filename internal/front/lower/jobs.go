@@ -48,11 +48,11 @@ type jobReader struct {
 	seen        map[defs.Value]bool
 }
 
-// newJobKind computes Details.NewJob.
-func (ix *funcIndex) newJobKind(e *catalog.Entry, c *ssa.CallCommon) string {
+// enqueuedJob computes Details.Job.
+func (ix *funcIndex) enqueuedJob(e *catalog.Entry, c *ssa.CallCommon) ir.Job {
 	isScheduled := ssax.CalledFunc(c) != nil && catalog.TaskSchedulers.Has(ssax.CalledFunc(c).FullName())
 	if !isScheduled && (e == nil || !e.AddsJob()) {
-		return ""
+		return ir.Job{}
 	}
 	r := &jobReader{funcIndex: ix, seen: map[defs.Value]bool{}}
 	switch _, args := ssax.ReceiverAndArgs(c); {
@@ -65,10 +65,10 @@ func (ix *funcIndex) newJobKind(e *catalog.Entry, c *ssa.CallCommon) string {
 			r.operand(defs.InAnyCall(arg))
 		}
 	}
-	if kinds := slices.Compact(r.kinds); len(kinds) == 1 && !r.mayBeUnique {
-		return kinds[0]
+	if kinds := slices.Compact(r.kinds); len(kinds) == 1 {
+		return ir.Job{Kind: kinds[0], MayBeUnique: r.mayBeUnique}
 	}
-	return ""
+	return ir.Job{}
 }
 
 // name reads a kind that is a string.

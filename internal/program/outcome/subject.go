@@ -125,6 +125,13 @@ func (c *call) forgetDestinations(outcome Outcome) {
 
 // onlyDestination returns the pointer into which c reads a single row, or nil if it has none or several.
 func (c *call) onlyDestination() *value {
+	if strings.HasSuffix(c.in.Name, "gorm.DB).Count") { // Count(&n), which takes an interface in version 1
+		to := c.args[len(c.args)-1]
+		if to.kind == boxed {
+			return to.elems[0]
+		}
+		return to
+	}
 	if !catalog.SingleRowReaders.Has(c.in.Name) {
 		return nil
 	}

@@ -107,7 +107,7 @@ func (p *Index) Polling(write paths.Witness, topics ...ir.Text) verdict.Reason {
 			switch x := (poll{p, poller, e, sets, topics}); {
 			case x.readsOtherTable():
 			case !x.marksRows:
-				selected = cmp.Or(verdict.FirstCase(x, resendsWaitingRow), selected)
+				selected = cmp.Or(verdict.FirstCase(x, resendsWaitingRow, resendsDueRow), selected)
 			case p.recoversMessages(poller):
 				selected = cmp.Or(verdict.FirstCase(x, selectsWrittenState, selectsUnmarkedRow), selected)
 				unresolved = cmp.Or(verdict.FirstCase(x, unresolvedFilter), unresolved)
@@ -155,6 +155,28 @@ func resendsWaitingRow(x poll) verdict.Reason {
 	return x.recoversIf(slices.ContainsFunc(selected, heuristic.WaitingState.Matches))
 }
 
+// resendsDueRow applies to a periodic poller that marks nothing, if it sends to the same topic once
+// a time that the write assigns has passed:
+//
+//	UPDATE reports SET run_at = $1; SELECT ... FROM reports WHERE run_at <= now()
+//
+// The consumer presumably moves that time on, but other code may do so too.
+func resendsDueRow(x poll) verdict.Reason {
+	conditions, _ := store.Conditions(x.read.Effect)
+	written, _ := x.write.Columns()
+	isDueTime := func(c sqltext.Column) bool {
+		isWritten := slices.ContainsFunc(written, func(name string) bool { return store.SameColumn(name, c.Name) })
+		return IsUpperBound(c) && isWritten && !heuristic.WriteTimeColumn.Matches(c.Name)
+	}
+	isScheduled := func(c ir.Call) bool { return x.IsScheduled(c.Func) }
+	switch {
+	case !slices.ContainsFunc(conditions, isDueTime), x.publishesTo(x.Func, x.topics) != ir.Yes:
+	case x.IsPeriodic(x.Func.Symbol), x.IsScheduled(x.Func), slices.ContainsFunc(x.Callers(x.Func), isScheduled):
+		return unresolvedFilter(x)
+	}
+	return verdict.Reason{}
+}
+
 // recoversIf returns the reason for a poller if its query selects the row.
 func (x poll) recoversIf(selects bool) verdict.Reason {
 	if !selects {
@@ -166,7 +188,7 @@ func (x poll) recoversIf(selects bool) verdict.Reason {
 // publishesOtherTopics applies if the poller finds the row but sends a different message.
 // That only may make up for the lost one.
 func publishesOtherTopics(x poll) verdict.Reason {
-	if x.mayPublishTo(x.Func, x.topics) {
+	if x.publishesTo(x.Func, x.topics) != ir.No {
 		return verdict.Reason{}
 	}
 	return verdict.PollerUnresolved.With(x.write.Table).At(x.Func.Pos.Start())
@@ -187,7 +209,7 @@ func marksUnsentRow(x poll) verdict.Reason {
 // Recovery is then only possible. A lookup by ID finds no forgotten row, and nothing relates
 // the write to a poller that sends another message.
 func unresolvedFilter(x poll) verdict.Reason {
-	if x.read.IsPoll() && x.mayPublishTo(x.Func, x.topics) && x.mayReturnRow(x.read.Query, x.sets()) {
+	if x.read.IsPoll() && x.publishesTo(x.Func, x.topics) != ir.No && x.mayReturnRow(x.read.Query, x.sets()) {
 		return verdict.PollerUnresolved.With(x.write.Table).At(x.read.Leaf().Node.Pos.Start())
 	}
 	return verdict.Reason{}
@@ -230,19 +252,33 @@ func selectsUnmarked(r Query, write *ir.Effect, sets []valueflow.Assignment) boo
 	})
 }
 
-// mayPublishTo reports whether f may publish to one of topics, or the topics are unknown.
-func (p *Index) mayPublishTo(f *ir.Func, topics []ir.Text) bool {
+// Destinations returns the topics of the publish at the end of path, or the kind of job that it enqueues.
+func (p *Index) Destinations(path []ir.Call) []ir.Text {
+	if kind := path[len(path)-1].Node.Job().Kind; kind != "" {
+		return []ir.Text{ir.ConstText(kind)}
+	}
+	return model.Topics(p.tracer, path)
+}
+
+// publishesTo returns whether f publishes to one of topics: Yes, No or Unknown.
+func (p *Index) publishesTo(f *ir.Func, topics []ir.Text) ir.Outcome {
 	isUnknown := func(t ir.Text) bool { _, known := t.Const(); return !known }
 	if len(topics) == 0 || slices.ContainsFunc(topics, isUnknown) {
-		return true
+		return ir.Unknown
 	}
 	// A client behind an interface keeps the empty name of the default exchange.
 	route := func(t ir.Text) string { return strings.TrimPrefix(t.String(), "/") }
-	return slices.ContainsFunc(p.Graph().PathsFrom(f, p.Graph().Publishes), func(q Query) bool {
-		return slices.ContainsFunc(model.Topics(p.tracer, q.Path), func(sent ir.Text) bool {
-			return isUnknown(sent) || slices.ContainsFunc(topics, func(t ir.Text) bool { return route(t) == route(sent) })
-		})
-	})
+	answer := ir.No
+	for _, q := range p.Graph().PathsFrom(f, p.Graph().Publishes) {
+		for _, sent := range p.Destinations(q.Path) {
+			if isUnknown(sent) {
+				answer = ir.Unknown
+			} else if slices.ContainsFunc(topics, func(t ir.Text) bool { return route(t) == route(sent) }) {
+				return ir.Yes
+			}
+		}
+	}
+	return answer
 }
 
 func (p *Index) mayReturnRow(r Query, sets []valueflow.Assignment) bool {
@@ -257,13 +293,17 @@ func (p *Index) matchRow(r Query, sets []valueflow.Assignment) (found bool, in [
 	for _, s := range sets {
 		var asked []string
 		known := true
+		// WHERE run_at IS NULL OR run_at <= now()
+		fallsDue := slices.ContainsFunc(columns, func(c sqltext.Column) bool {
+			return store.SameColumn(s.Name, c.Name) && IsUpperBound(c)
+		})
 		for _, c := range columns {
 			if !store.SameColumn(s.Name, c.Name) {
 				continue
 			}
 			values := p.comparedConstants(r, c, of)
 			switch {
-			case c.Op == "is" && c.From == sqltext.FromNull && s.From.Has(ir.FromNondeterministic):
+			case c.Op == "is" && c.From == sqltext.FromNull && s.From.Has(ir.FromNondeterministic) && !fallsDue:
 				return false, nil
 			case c.Op != "=" && c.Op != "in" || len(values) == 0:
 				known = false
