@@ -37,8 +37,10 @@
 //	err := writer.WriteMessages(ctx, msg)
 //
 // This covers a row that is marked before the publish, after a failed publish, during an
-// asynchronous publish, or by a statement that marks all rows. It also covers a row that is
-// reserved with no expiry. The mark may come first if a failed publish rolls it back.
+// asynchronous publish, or by a statement that marks all rows. It also covers a relay that
+// ignores the broker's refusal, or stops waiting for its answer. A row is lost too if it is
+// reserved with no expiry, or in a state that the query does not select after the expiry.
+// The mark may come first if a failed publish rolls it back.
 //
 // cursor-gap: a reader resumes after the last ID or time that it saw, and so can skip rows.
 // IDs and times are assigned before the commit, so row 7 can appear after row 8 has been
@@ -108,6 +110,11 @@
 // Marking a row after a failed publish has the verdict unknown if it may be deliberate.
 // That is so if the mark follows a test for a particular error, the last attempt or a dead
 // letter, or if it stores the outcome of the publish.
+//
+// A mark is safe only if it compares a key of the table with the value that the query has read
+// from that column, or if an ORM takes the key from the row. Without a schema, the key must be
+// named like id, outbox_id or event_id. Any other mark has the verdict unknown. So has a
+// reservation that may never expire, or that another job only lists or sets aside.
 //
 // # Limits
 //

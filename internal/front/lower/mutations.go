@@ -436,7 +436,8 @@ func (d *lineageBuilder) selectedColumns(query *ssa.Call) []string {
 			text := l.at.With(sqlArg(l.call, l.entry.SQL))
 			rendered := d.tracer.Trace(text).Defs
 			if len(rendered) != 1 || !isSquirrelCall(rendered[0].SSA) {
-				return sqltext.Parse(d.sqlText(text)...)[0].Selected
+				s := sqltext.Parse(d.sqlText(text)...)[0]
+				return slices.Concat(s.Selected, s.Returned)
 			}
 			links = d.chainEndingIn(rendered[0])
 		}

@@ -131,6 +131,8 @@ type Statement struct {
 	// Selected are the columns that a SELECT returns, by name; "" for one
 	// without a name.
 	Selected []string
+	// Returned is like Selected for the RETURNING clause of an UPDATE.
+	Returned []string
 	// Counts reports whether it returns nothing but a number of rows.
 	Counts bool
 	// Sums reports whether one of them is computed with SUM.

@@ -21,6 +21,9 @@ type offer struct {
 	contents *value
 	// certain reports whether the operation does not depend on other code.
 	certain bool
+	// isRejection reports whether it receives the answer to a [Rejected] publish, which may come late.
+	// expires reports whether a context ends before that answer.
+	isRejection, expires bool
 }
 
 // communicate executes a send, a receive or a select statement.
@@ -46,6 +49,10 @@ func (a *activation) communicate(at int, states []*state) (out []*state) {
 		}
 		for i, s := range s.alternatives(len(offers), in, cond) {
 			o := offers[i]
+			if o.expires {
+				s.cancelled = true
+				s.learn(s.cancellation(o.channel.elems[0]).id, faultOf(outage))
+			}
 			if o.contents != nil {
 				s.store(o.channel, o.contents)
 			}
@@ -91,8 +98,14 @@ func (a *activation) offers(s *state, at int, cases string, operands []*value) (
 			offers = append(offers, a.receipts(s, at, o, operands[2*i+1].name)...)
 		}
 	}
+	isLate := slices.ContainsFunc(offers, func(o offer) bool { return o.isRejection })
+	for i := range cases {
+		if channel := operands[2*i]; isLate && channel.kind == done && s.cancellation(channel.elems[0]) == zero {
+			offers = append(offers, offer{index: i, channel: channel, value: zero, ok: zero, expires: true})
+		}
+	}
 	switch {
-	case slices.ContainsFunc(offers, func(o offer) bool { return o.certain }):
+	case slices.ContainsFunc(offers, func(o offer) bool { return o.certain && (blocks || !o.isRejection) }):
 	case !blocks:
 		offers = append(offers, offer{index: -1, value: zero, ok: zero})
 	case len(empty) > 0 && !a.isOnPath && !a.leadsOn && a.isInGoroutine():
@@ -129,9 +142,10 @@ func (a *activation) receipts(s *state, at int, o offer, element string) (offers
 	case isRejected && catalog.SuccessReports.Has(element):
 	case isRejected && catalog.DeliveryReports.Has(element):
 		o.value, o.certain, a.run.heard = replyOf(Rejected), true, true
+		o.isRejection = true
 		return []offer{o}
 	case o.channel.kind == reply && element == "error":
-		o.value, o.certain = o.channel.answer("", code.Error), true
+		o.value, o.certain, o.isRejection = o.channel.answer("", code.Error), true, isRejected
 		return []offer{o}
 	case q.kind != queue:
 		return []offer{a.unknownReceipt(s, at, o)}

@@ -57,6 +57,9 @@ func (a *activation) evaluate(at int, s *state) *value {
 		}
 		return x.part(numberOf(in.N))
 	case code.FieldAddr:
+		if a.run.Outcome == Rejected && x.kind == pointer && s.load(x).kind == reply { // c := <-confirms; c.Ack
+			x = s.load(x)
+		}
 		if x.kind == reply {
 			return newValue(value{kind: reply, tags: told, lo: x.lo, name: in.Name})
 		}

@@ -13,6 +13,9 @@ import (
 // This file asks package outcome whether a relay marks a row whose send has failed.
 
 func (s *Steps) after(send Query, o outcome.Outcome) *outcome.Result {
+	if o == outcome.Fails && send.Effect != nil && send.Effect.Confirm == "async" && !send.Library.ErrResult {
+		o = outcome.Rejected // queueing the message cannot fail
+	}
 	return s.index.prog.Outcomes.After(send.Path, o)
 }
 

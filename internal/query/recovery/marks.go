@@ -1,9 +1,12 @@
 package recovery
 
 import (
+	"cmp"
 	"slices"
+	"strings"
 
 	"github.com/deliverylint/deliverylint/internal/ir"
+	"github.com/deliverylint/deliverylint/internal/ir/cfg"
 	"github.com/deliverylint/deliverylint/internal/know/heuristic"
 	"github.com/deliverylint/deliverylint/internal/know/sqltext"
 	"github.com/deliverylint/deliverylint/internal/program/outcome"
@@ -38,22 +41,81 @@ func (s *Steps) marksAllWaiting(mark Statement) bool {
 	return !slices.ContainsFunc(sql.Compared, func(c sqltext.Column) bool { return !worker.IsConstant(c) || !slices.Contains(waiting, c) })
 }
 
-// mayMarkOthers reports whether mark has a condition that does not single out rows by their key.
+// mayMarkOthers reports whether mark is not shown to single out the selected rows by their key.
 func (s *Steps) mayMarkOthers(mark Statement) bool {
-	isKey := heuristic.IdentifierColumn.Matches
+	equals, hasCondition := equalities(mark.Effect)
+	if !hasCondition {
+		return !s.takesRow(mark.Path)
+	}
+	isUnbound := func(column string) bool { return !s.holdsColumn(mark.Path, equals[column], column) }
 	if table := s.index.prog.Store.Schema().Table(worker.SQLTable(mark.Effect)); table != nil && len(table.Keys) > 0 {
-		isKey = func(name string) bool { return slices.Contains(slices.Concat(table.Keys...), name) }
+		return !slices.ContainsFunc(table.Keys, func(key []string) bool { return !slices.ContainsFunc(key, isUnbound) })
 	}
-	lacksKey := func(columns []sqltext.Column) bool {
-		return !slices.ContainsFunc(columns, func(c sqltext.Column) bool {
-			return (c.Op == "=" || c.Op == "in") && !worker.IsConstant(c) && isKey(c.Name)
-		})
+	for column := range equals {
+		// The key of an outbox is named like id, outbox_id or event_id. Several rows may share an order_id.
+		prefix, isID := strings.CutSuffix(heuristic.NormalizeColumn(column), "id")
+		isOwnID := isID && strings.HasSuffix(worker.Stem(s.Table.Name), prefix)
+		if (isOwnID || heuristic.MessageIDColumn.Matches(column)) && !isUnbound(column) {
+			return false
+		}
 	}
-	columns, _ := store.Conditions(mark.Effect)
-	if sql := mark.Effect.Statement; sql != nil {
-		return lacksKey(columns) || slices.ContainsFunc(sql.Alternatives, lacksKey)
+	return true
+}
+
+// equalities returns the variables that the condition of e requires its columns to equal.
+func equalities(e *ir.Effect) (equals map[string]*ir.Lineage, hasCondition bool) {
+	equals = map[string]*ir.Lineage{}
+	add := func(column, op string, bypass sqltext.Bypass, value *ir.Lineage) {
+		old, seen := equals[column]
+		if op != "=" && op != "in" || bypass != sqltext.NoBypass || seen && old == nil { // id = $1 OR id < $1
+			value = nil
+		}
+		equals[column] = value
 	}
-	return len(columns) > 0 && lacksKey(columns) // otherwise an ORM takes the key from the entity
+	columns, operand := store.Conditions(e)
+	for _, c := range columns {
+		if worker.IsConstant(c) {
+			equals[c.Name] = nil
+		} else {
+			add(c.Name, c.Op, c.Bypass, cmp.Or(operand(c), e.Data.Whole))
+		}
+	}
+	for _, clause := range e.Data.Clauses {
+		switch {
+		case clause.Kind != "where":
+		case clause.Or:
+			return nil, true
+		case len(clause.Tests) == 0 && len(clause.Keys) == 1: // a struct
+			add(clause.Keys[0], "=", sqltext.NoBypass, clause.Filter)
+		default: // a map or a document
+			hasCondition = hasCondition || len(clause.Keys) > 0
+			for _, test := range clause.Tests {
+				add(test.Field, test.Op, test.Bypass, test.Operand)
+			}
+		}
+	}
+	return equals, hasCondition || e.Statement != nil || len(equals) > 0
+}
+
+// takesRow reports whether the last call of path, or a builder that leads to it, is given a stored row or its ID.
+func (s *Steps) takesRow(path []ir.Call) bool {
+	at := path[len(path)-1]
+	builders := func(n *ir.Node) (calls []*ir.Node) {
+		if n.Recv && len(n.Args) > 0 && n.Args[0] != nil && n.Args[0].Kind == ir.ValueCall {
+			calls = append(calls, at.Func.Node(n.Args[0].Index))
+		}
+		return calls
+	}
+	return cfg.Reaches(func(n *ir.Node) bool {
+		return slices.ContainsFunc(n.ArgLineage, func(arg *ir.Lineage) bool { return s.holdsColumn(path, arg, "id") })
+	}, builders, at.Node)
+}
+
+// holdsColumn reports whether value, an operand at the end of path, may be what the query has read from column.
+func (s *Steps) holdsColumn(path []ir.Call, value *ir.Lineage, column string) bool {
+	return value != nil && slices.ContainsFunc(s.index.tracer.ReadsAt(path, value), func(r valueflow.Read) bool {
+		return r.Field == "" || heuristic.NormalizeColumn(r.Field) == heuristic.NormalizeColumn(column)
+	})
 }
 
 // marksFailureAsSent reports whether mark answers each failure of send, and does not record it as one.
@@ -80,7 +142,7 @@ func (s *Steps) marksFailureAsSent(send Query, mark Statement) bool {
 		return other.Changes() && !runs(s.Relay) && !slices.ContainsFunc(s.index.Relays(), runs)
 	})
 	isOnlyMark := !s.countsAttempts(mark) && !slices.ContainsFunc(slices.Concat(s.Updates, elsewhere), mayMeanSent)
-	return slices.ContainsFunc(s.completions(send), isSame) || isOnlyMark && !s.isReclaimed(mark, true)
+	return slices.ContainsFunc(s.completions(send), isSame) || isOnlyMark && len(s.reclaimers(mark, true)) == 0
 }
 
 // countsAttempts reports whether m sets a counter of attempts.

@@ -80,6 +80,8 @@ func (s *Steps) Marking(send Query) Marking {
 		return unresolvedMarking("no update completes the row")
 	case slices.ContainsFunc(s.completions(send), s.mayMarkOthers):
 		return unresolvedMarking("the mark may cover other rows")
+	case slices.ContainsFunc(s.Marks(), s.mayNotExpire):
+		return unresolvedMarking("the query may never select a row whose lease has expired")
 	case slices.ContainsFunc(s.Updates, s.givesUp):
 		return unresolvedMarking("a row is set aside after its first failure")
 	case len(s.Sends()) == 0:
@@ -149,12 +151,15 @@ func (s *Steps) checkClaim(send Query, claim Statement) Marking {
 	const early = "the row is updated before it is sent"
 	isLast := len(s.completions(send)) == 0
 	t := s.claimTransition(claim, isLast)
-	if t == Leased || t == StillSelected || s.isReclaimed(claim, isLast) {
+	reclaimers := s.reclaimers(claim, isLast)
+	if t == Leased || t == StillSelected || slices.ContainsFunc(reclaimers, s.releases) {
 		return Marking{}
 	}
 	switch state := s.commitState(claim, send); {
 	case state == uncommitted && s.commitAfterFailure(send) == outcome.Never:
 		return Marking{}
+	case len(reclaimers) > 0:
+		return unresolvedMarking("other code finds a claimed row, but may not release it")
 	case t == Undetermined, state == unknownCommit:
 		return unresolvedMarking(early)
 	case state == uncommitted:

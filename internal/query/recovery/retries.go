@@ -127,12 +127,6 @@ func (s *Steps) staysSelected(work Query) (isAcked bool) {
 	return isAcked
 }
 
-// comesBack reports whether a row that claim has taken is selected again if nothing completes it.
-func (s *Steps) comesBack(claim Statement) bool {
-	t := s.Transition(s.Reads[0], claim)
-	return t == Leased || t == StillSelected || t == Removed && s.isReclaimed(claim, true)
-}
-
 // Leasing returns a reason if a call only takes rows for a limited time. That is no change of
 // which anyone has to be told, and a crash gives the rows back.
 func (p *Index) Leasing(c ir.Call) verdict.Reason {

@@ -45,6 +45,10 @@ func (s *Steps) Transition(read, mark Statement) Transition {
 		for _, set := range sets {
 			t = max(t, s.columnTransition(read, columns, operand, set))
 		}
+		isExcluded := func(set valueflow.Assignment) bool { return s.excludes(read, required(columns), set) }
+		if t == Leased && slices.ContainsFunc(sets, isExcluded) { // it stays hidden when its time has come
+			t = Removed
+		}
 		if t == StillSelected {
 			return t
 		}
@@ -73,6 +77,21 @@ func (s *Steps) columnTransition(read Statement, columns []sqltext.Column, opera
 		return StillSelected
 	}
 	return t
+}
+
+// required returns the comparisons that no other operand of an OR makes optional.
+func required(columns []sqltext.Column) []sqltext.Column {
+	return slices.DeleteFunc(slices.Clone(columns), func(c sqltext.Column) bool { return c.Bypass != sqltext.NoBypass })
+}
+
+// excludes reports whether the value of set is known to fail the given comparisons of read.
+func (s *Steps) excludes(read Statement, columns []sqltext.Column, set valueflow.Assignment) bool {
+	_, operand := store.Conditions(read.Effect)
+	isUnread := func(c sqltext.Column) bool {
+		return store.SameColumn(set.Name, c.Name) && len(s.constants(read, c, operand)) == 0
+	}
+	isKnown := isFixed(set) && !slices.ContainsFunc(columns, isUnread)
+	return isKnown && s.columnTransition(read, columns, operand, set) == Removed
 }
 
 const null = "null"
@@ -131,44 +150,6 @@ func (s *Steps) hides(read Statement, set valueflow.Assignment) bool {
 // completes reports whether mark deletes the row, or changes a state by which the relay selects it.
 func (s *Steps) completes(mark Statement) bool {
 	return mark.Deletes() || slices.ContainsFunc(s.assignments(mark), func(a valueflow.Assignment) bool { return s.hides(s.Reads[0], a) })
-}
-
-// isReclaimed reports whether another statement may return to the rows that claim has
-// taken. isLast reports whether claim is also the final mark, whose rows any report may list.
-func (s *Steps) isReclaimed(claim Statement, isLast bool) bool {
-	return !claim.Deletes() && len(s.index.StatementsOn(s.Table, func(other Statement) bool {
-		switch {
-		case other.Is(claim), slices.ContainsFunc(s.Reads, other.Is): // the relay itself
-			return false
-		case !revisitsRows(other), !s.index.IsStarted(other.Leaf().Func):
-			return false
-		case isLast && !other.Changes() && !s.index.SendsRows(other): // it only looks at them
-			return false
-		}
-		return s.findsClaimed(other, claim)
-	})) > 0
-}
-
-// revisitsRows reports whether s lists or updates rows whose keys it does not know.
-func revisitsRows(s Statement) bool {
-	if s.Inserts() || s.Deletes() || s.ComparesKey() {
-		return false
-	}
-	return s.Changes() || s.Many
-}
-
-// findsClaimed reports whether other selects rows by the state that claim sets, or by their age
-// whatever that state is.
-func (s *Steps) findsClaimed(other, claim Statement) bool {
-	tested := slices.DeleteFunc(s.assignments(claim), func(a valueflow.Assignment) bool { return !filtersOn(other, a.Name) })
-	columns, operand := store.Conditions(other.Effect)
-	excludes := func(a valueflow.Assignment) bool {
-		isUnread := func(c sqltext.Column) bool {
-			return store.SameColumn(a.Name, c.Name) && len(s.constants(other, c, operand)) == 0
-		}
-		return s.hides(other, a) && isFixed(a) && !slices.ContainsFunc(columns, isUnread)
-	}
-	return (ComparesAge(other) || len(tested) > 0) && !slices.ContainsFunc(tested, excludes)
 }
 
 // skips reports whether the relay cannot select the row that insert adds, because it asks for

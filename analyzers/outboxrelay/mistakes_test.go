@@ -1,0 +1,188 @@
+package outboxrelay_test
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/deliverylint/deliverylint/analyzers/outboxrelay"
+	"github.com/deliverylint/deliverylint/internal/base/verdict"
+	"github.com/deliverylint/deliverylint/internal/check"
+	"github.com/deliverylint/deliverylint/internal/check/enginetest"
+)
+
+// A variant is one way to write a part of a relay, with the verdict of its publish.
+type variant struct {
+	code string
+	want verdict.Verdict
+}
+
+const (
+	safe    = verdict.Safe
+	unknown = verdict.Unknown
+	unsafe  = verdict.Unsafe
+)
+
+// checkVariants puts each variant in the place of PART in src, which declares pending, send and mark.
+func checkVariants(t *testing.T, imports, src string, variants []variant) {
+	t.Helper()
+	programs := map[string]string{}
+	name := func(i int) string { return fmt.Sprintf("v%c", 'a'+i) }
+	for i, v := range variants {
+		programs[name(i)] = strings.ReplaceAll(`package main
+import ("context"; "database/sql"; "time"; "github.com/nats-io/nats.go/jetstream"; `+imports+`)
+var (ctx context.Context; db *sql.DB; js jetstream.JetStream; owner string)
+type NAMEOutbox struct{ ID, OrderID, State string }
+type row = NAMEOutbox
+func main() { for range time.Tick(1) { relay() } }
+func relay() { for _, r := range pending() { if send(r) == nil { mark(r) } } }
+`+strings.Replace(src, "PART", v.code, 1), "NAME", name(i))
+	}
+	pass := check.NewPass(outboxrelay.Name, enginetest.BuildModule(t, "", programs))
+	pass.SkipOptional = true
+	outboxrelay.Run(pass)
+	for i, v := range variants {
+		got := slices.DeleteFunc(pass.Results(), func(r verdict.Result) bool {
+			return !strings.HasSuffix(r.Package, name(i))
+		})
+		if len(got) != 1 || got[0].Verdict != v.want {
+			t.Errorf("%s: want %v, got %v", v.code, v.want, got)
+		}
+	}
+}
+
+func pendingBy(arguments string) string {
+	return `func pending() (list []row) {
+	rows, _ := db.Query(` + arguments + `)
+	for rows.Next() { var r row; rows.Scan(&r.ID, &r.OrderID); list = append(list, r) }
+	return list
+};`
+}
+
+const (
+	sendRow = `func send(r row) error { _, err := js.Publish(ctx, "q", []byte(r.ID)); return err };`
+	markRow = `func mark(r row) { db.Exec("UPDATE NAME_outbox SET state = 'sent' WHERE id = $1", r.ID) };`
+)
+
+var pendingRows = pendingBy(`"SELECT id, order_id FROM NAME_outbox WHERE state = 'new'"`)
+
+func TestSlowLeaseExpires(t *testing.T) {
+	claim := func(set, where string) string {
+		return pendingBy(`"UPDATE NAME_outbox SET owner = $1, ` + set + ` WHERE id IN (SELECT id FROM NAME_outbox WHERE ` +
+			where + ` FOR UPDATE SKIP LOCKED) RETURNING id, order_id", owner`)
+	}
+	job := func(call string) string {
+		return `func init() { go func() { for range time.Tick(1) { ` + call + ` WHERE state = 'busy' AND ends < now()") } }() }`
+	}
+	const (
+		lease = "ends = now() + interval '1 minute'"
+		busy  = "state = 'busy', " + lease
+	)
+	checkVariants(t, "", sendRow+markRow+"PART", []variant{
+		{claim(lease, "state = 'new' AND (ends IS NULL OR ends < now())"), safe},
+		{claim(lease, "state = 'new' AND (owner IS NULL OR ends < now())"), safe},
+		{claim(busy, "state IN ('new', 'busy') AND ends < now()"), safe},
+		{claim(busy, "state = 'new' OR (state = 'busy' AND ends < now())"), safe},
+		{claim(busy, "state = 'new' AND ends < now()") + job(`db.Exec("UPDATE NAME_outbox SET state = 'new'`), safe},
+		{claim(busy, "state = 'new'"), unsafe},
+		{claim(busy, "state = 'new' AND (ends IS NULL OR ends < now())"), unsafe},
+		{claim(busy, "state = 'new' OR (state = 'failed' AND ends < now())"), unsafe},
+		{claim(lease, "state = 'new' AND owner IS NULL AND ends < now()"), unknown},
+		{claim(busy, "state = 'new' OR (state = 'busy' AND ends > now())"), unknown},
+		{claim("state = 'busy'", "state = 'new' OR (state = 'busy' AND ends < now())"), unknown},
+		{claim(busy, "state = 'new'") + job(`db.Exec("UPDATE NAME_outbox SET state = 'stale'`), unknown},
+		{claim(busy, "state = 'new'") + job(`db.Query("SELECT id FROM NAME_outbox`), unknown},
+	})
+}
+
+func TestSlowMarksByKey(t *testing.T) {
+	const update = `func mark(r row) { db.Exec("UPDATE NAME_outbox SET state = 'sent' WHERE PART) }`
+	checkVariants(t, "", pendingRows+sendRow+update, []variant{
+		{`id = $1", r.ID`, safe},
+		{`id = $1", r.OrderID`, unknown},
+		{`id = $1", owner`, unknown},
+		{`id = $1", 1`, unknown},
+		{`id <> $1", r.ID`, unknown},
+		{`id = $1 OR id < $1", r.ID`, unknown},
+		{`order_id = $1", r.OrderID`, unknown},
+	})
+	leased := pendingBy(`"UPDATE NAME_outbox SET ends = now() + interval '1 minute' " +
+		"WHERE state = 'new' AND ends < now() RETURNING id, order_id"`)
+	checkVariants(t, "", leased+sendRow+update, []variant{{`id = $1", r.ID`, safe}, {`id = $1", r.OrderID`, unknown}})
+	const sent = `.Update("state", "sent")`
+	checkVariants(t, `"gorm.io/gorm"`, sendRow+`var orm *gorm.DB
+func pending() (list []row) { orm.Where("state = 'new'").Find(&list); return list }
+func mark(r row) { PART }`, []variant{
+		{`orm.Model(&r)` + sent, safe},
+		{`orm.Model(&row{}).Where("id = ?", r.ID)` + sent, safe},
+		{`orm.Model(&row{}).Where(map[string]any{"id": r.ID})` + sent, safe},
+		{`orm.Model(&row{}).Where(&row{ID: r.ID})` + sent, safe},
+		{`r.State = "sent"; orm.Save(&r)`, safe},
+		{`orm.Delete(&r)`, safe},
+		{`orm.Delete(&row{}, "id = ?", r.ID)`, safe},
+		{`orm.Delete(&row{}, "order_id = ?", r.OrderID)`, unknown},
+		{`orm.Model(&row{ID: r.OrderID})` + sent, unknown},
+		{`orm.Model(&row{}).Where("id = ?", r.OrderID)` + sent, unknown},
+		{`orm.Model(&row{}).Where("id = ?", r.ID).Or("state = 'new'")` + sent, unknown},
+		{`orm.Model(&row{}).Not("id = ?", r.ID)` + sent, unknown},
+		{`orm.Model(&row{}).Where(&row{OrderID: r.OrderID})` + sent, unknown},
+		{`orm.Model(&row{}).Where(map[string]any{"state": "new"})` + sent, unknown},
+		{`orm.Model(&row{}).Where("1 = 1")` + sent, unknown},
+		{`orm.Session(&gorm.Session{AllowGlobalUpdate: true}).Model(&row{})` + sent, unknown},
+	})
+	const set = `, bson.M{"$set": bson.M{"state": "sent"}})`
+	checkVariants(t, `"go.mongodb.org/mongo-driver/v2/bson"; "go.mongodb.org/mongo-driver/v2/mongo"`, sendRow+`
+var docs *mongo.Database
+func pending() (list []row) {
+	c, _ := docs.Collection("NAME_outbox").Find(ctx, bson.M{"state": "new"}); c.All(ctx, &list); return list
+}
+func mark(r row) { docs.Collection("NAME_outbox").PART }`, []variant{
+		{`UpdateOne(ctx, bson.M{"_id": r.ID}` + set, safe},
+		{`UpdateByID(ctx, r.ID` + set, safe},
+		{`DeleteOne(ctx, bson.M{"_id": r.ID})`, safe},
+		{`UpdateOne(ctx, bson.M{"order_id": r.OrderID}` + set, unknown},
+		{`UpdateMany(ctx, bson.M{"state": "new"}` + set, unknown},
+		{`DeleteMany(ctx, bson.M{})`, unknown},
+	})
+}
+
+func TestSlowReadsConfirmation(t *testing.T) {
+	relay := pendingRows + markRow + `func send(r row) (err error) { `
+	checkVariants(t, "", relay+`f, err := js.PublishAsync("q", []byte(r.ID)); if err != nil { return err }; PART; return err }`, []variant{
+		{`select { case <-f.Ok(): case err = <-f.Err(): }`, safe},
+		{`select { case <-f.Ok(): case err = <-f.Err(): case <-time.After(1): err = context.Canceled }`, safe},
+		{`select { case <-f.Ok(): case err = <-f.Err(): case <-ctx.Done(): err = ctx.Err() }`, safe},
+		{`select { case <-f.Ok(): case <-f.Err(): }`, unsafe},
+		{`select { case <-f.Ok(): case err = <-f.Err(): case <-time.After(1): }`, unknown},
+		{`select { case <-f.Ok(): case err = <-f.Err(): case <-ctx.Done(): }`, unsafe},
+		{`select { case err = <-f.Err(): default: }`, unsafe},
+		{`_ = f; <-js.PublishAsyncComplete()`, unsafe},
+	})
+	const (
+		deferred = `c, err := ch.PublishWithDeferredConfirm("", "q", false, false, m); if err != nil { return err }; `
+		notified = `acks := ch.NotifyPublish(make(chan amqp.Confirmation, 1))
+			if err := ch.Publish("", "q", false, false, m); err != nil { return err }; `
+	)
+	checkVariants(t, `amqp "github.com/rabbitmq/amqp091-go"`, `var conn *amqp.Connection;`+relay+`
+ch, _ := conn.Channel(); ch.Confirm(false); m := amqp.Publishing{Body: []byte(r.ID), DeliveryMode: 2}
+PART; return err }`, []variant{
+		{deferred + `if !c.Wait() { return amqp.ErrClosed }`, safe},
+		{deferred + `if c.Wait() { return amqp.ErrClosed }`, unsafe},
+		{deferred + `_, err = c.WaitContext(ctx)`, unsafe},
+		{deferred + `<-c.Done()`, unsafe},
+		{notified + `if c := <-acks; !c.Ack { return amqp.ErrClosed }`, safe},
+		{notified + `if c := <-acks; c.Ack { return amqp.ErrClosed }`, unsafe},
+		{notified + `if c := <-acks; !c.Ack { println() }`, unsafe},
+		{notified + `select { case c := <-acks: if !c.Ack { return amqp.ErrClosed }; case <-time.After(1): }`, unsafe},
+	})
+	checkVariants(t, `"github.com/IBM/sarama"`, relay+`
+c := sarama.NewConfig(); c.Producer.Return.Successes = true; c.Producer.RequiredAcks = sarama.WaitForAll
+p, _ := sarama.NewAsyncProducer(nil, c)
+p.Input() <- &sarama.ProducerMessage{Topic: "q", Value: sarama.StringEncoder(r.ID)}
+select { case <-p.Successes(): case e := <-p.Errors(): PART }; return err }`, []variant{
+		{`err = e.Err`, unknown}, // the answer may be that of another message
+		{`println(e)`, unsafe},
+		{`err = e.Err; default:`, unknown},
+	})
+}

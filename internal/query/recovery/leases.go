@@ -1,0 +1,99 @@
+package recovery
+
+import (
+	"slices"
+
+	"github.com/deliverylint/deliverylint/internal/know/heuristic"
+	"github.com/deliverylint/deliverylint/internal/know/sqltext"
+	"github.com/deliverylint/deliverylint/internal/program/store"
+	"github.com/deliverylint/deliverylint/internal/program/valueflow"
+	"github.com/deliverylint/deliverylint/internal/program/worker"
+)
+
+// This file decides whether a row that a worker has claimed comes back after a crash.
+
+// comesBack reports whether a row that claim has taken is selected again if nothing completes it.
+func (s *Steps) comesBack(claim Statement) bool {
+	t := s.Transition(s.Reads[0], claim)
+	return t == Leased || t == StillSelected || t == Removed && len(s.reclaimers(claim, true)) > 0
+}
+
+// mayNotExpire reports whether m takes rows before they are sent, and the query may not find them again
+// although it compares a time.
+func (s *Steps) mayNotExpire(m Statement) bool {
+	read, sets := s.Reads[0], s.assignments(m)
+	isClaim := m.Is(read) || slices.ContainsFunc(s.Deliveries(), func(send Query) bool { return leadsTo(m.Query, send) })
+	t := s.Transition(read, m)
+	if !isClaim || Precedes(m.Query, read.Query) || t != Leased && t != StillSelected {
+		return false
+	}
+	columns, operand := store.Conditions(read.Effect)
+	// WHERE owner IS NULL AND locked_until < now()
+	mayHide := func(set valueflow.Assignment) bool {
+		return s.columnTransition(read, required(columns), operand, set) == Removed
+	}
+	// WHERE state = 'new' OR locked_until > now()
+	isReversed := func(c sqltext.Column) bool { return (c.Op == ">" || c.Op == ">=") && assigns(sets, c.Name) }
+	// WHERE state = 'new' OR locked_until < now(), if the claim leaves that column NULL
+	isUnset := func(c sqltext.Column) bool {
+		isExpiry := IsUpperBound(c) && c.Bypass != sqltext.NoBypass && !heuristic.WriteTimeColumn.Matches(c.Name)
+		return t == StillSelected && isExpiry && !assigns(sets, c.Name)
+	}
+	changesFilter := slices.ContainsFunc(sets, func(set valueflow.Assignment) bool { return filtersOn(read, set.Name) })
+	isSuspect := slices.ContainsFunc(sets, mayHide) || slices.ContainsFunc(columns, isReversed) ||
+		changesFilter && slices.ContainsFunc(columns, isUnset)
+	return isSuspect && !slices.ContainsFunc(s.reclaimers(m, false), s.releases)
+}
+
+// releases reports whether other, which finds claimed rows, may have them sent again. It does not if it
+// only lists them, or moves them to a state that the query never selects.
+func (s *Steps) releases(other Statement) bool {
+	if !other.Changes() {
+		return slices.ContainsFunc(s.index.WorkersOn(s.Table), func(w *worker.Worker) bool {
+			getsRows := func(read Statement) bool { return read.Is(other) && !startsService(read.Path) }
+			return (w.HasMark || w.HasSend) && !isMain(w.Func) && slices.ContainsFunc(w.Reads, getsRows)
+		})
+	}
+	columns, _ := store.Conditions(s.Reads[0].Effect)
+	return other.ReturnsRows() || !slices.ContainsFunc(s.assignments(other), func(set valueflow.Assignment) bool {
+		return s.excludes(s.Reads[0], required(columns), set)
+	})
+}
+
+// reclaimers returns the other statements that may return to the rows that claim has
+// taken. isLast reports whether claim is also the final mark, whose rows any report may list.
+func (s *Steps) reclaimers(claim Statement, isLast bool) []Statement {
+	return s.index.StatementsOn(s.Table, func(other Statement) bool {
+		switch {
+		case other.Is(claim), slices.ContainsFunc(s.Reads, other.Is): // the relay itself
+			return false
+		case claim.Deletes(), !revisitsRows(other), !s.index.IsStarted(other.Leaf().Func):
+			return false
+		case isLast && !other.Changes() && !s.index.SendsRows(other): // it only looks at them
+			return false
+		}
+		return s.findsClaimed(other, claim)
+	})
+}
+
+// revisitsRows reports whether s lists or updates rows whose keys it does not know.
+func revisitsRows(s Statement) bool {
+	if s.Inserts() || s.Deletes() || s.ComparesKey() {
+		return false
+	}
+	return s.Changes() || s.Many
+}
+
+// findsClaimed reports whether other selects rows by the state that claim sets, or by their age
+// whatever that state is.
+func (s *Steps) findsClaimed(other, claim Statement) bool {
+	tested := slices.DeleteFunc(s.assignments(claim), func(a valueflow.Assignment) bool { return !filtersOn(other, a.Name) })
+	columns, operand := store.Conditions(other.Effect)
+	excludes := func(a valueflow.Assignment) bool {
+		isUnread := func(c sqltext.Column) bool {
+			return store.SameColumn(a.Name, c.Name) && len(s.constants(other, c, operand)) == 0
+		}
+		return s.hides(other, a) && isFixed(a) && !slices.ContainsFunc(columns, isUnread)
+	}
+	return (ComparesAge(other) || len(tested) > 0) && !slices.ContainsFunc(tested, excludes)
+}
