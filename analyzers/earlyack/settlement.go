@@ -47,6 +47,9 @@ type settlement struct {
 	// kept reports whether the failure causes a redelivery on some path, and answered whether it
 	// may cause other work. unanswered reports whether some path acknowledges without any.
 	kept, answered, unanswered bool
+	// isTooLong reports whether the evaluation ran out of steps, and mayDependOnError whether another
+	// error may have another result.
+	isTooLong, mayDependOnError bool
 }
 
 // isLoss reports whether the message is certainly acknowledged with nothing done about the failure.
@@ -72,8 +75,8 @@ func (c *checker) settlementOf(w paths.Witness) settlement {
 	}
 	return c.settlements.Get(key.String(), func(string) settlement {
 		// Most errors are only returned. One evaluation then covers all the calls below a caller.
-		if last := len(w.Path) - 1; last > 0 && c.onlyReturnsError(w.Path[last-1], w.Path[last]) {
-			if s := c.settlementOf(paths.Witness{Path: w.Path[:last]}); s.acked == outcome.Never && !s.rejected {
+		if last := len(w.Path) - 1; last > 0 {
+			if s := c.settlementOf(paths.Witness{Path: w.Path[:last]}); c.holdsFor(s, w) {
 				return s
 			}
 		}
@@ -83,6 +86,22 @@ func (c *checker) settlementOf(w paths.Witness) settlement {
 		}
 		return s
 	})
+}
+
+// holdsFor reports whether s, the settlement after any error of the function that makes the last call
+// of w, is also the one after a failure of that call.
+func (c *checker) holdsFor(s settlement, w paths.Witness) bool {
+	switch last := len(w.Path) - 1; {
+	case s.isTooLong: // the longer path needs even more steps
+		return true
+	case !c.onlyReturnsError(w.Path[last-1], w.Path[last]):
+		return false
+	case s.acked == outcome.Never && !s.rejected:
+		return true
+	case s.mayDependOnError, c.abortsOpenTx(w):
+		return false
+	}
+	return !c.p.Outcomes.After(w.Path[len(w.Path)-1:], outcome.Fails).Reacts(c.doesWork)
 }
 
 // onlyReturnsError reports whether a failure of the call at has no other result than that its caller fails.
@@ -189,6 +208,10 @@ func (c *checker) settle(path []paths.Frame, aborts bool) (s settlement) {
 		possible, _ := result.Ends(func(e outcome.Ending) bool { return e.Marks&unless == 0 && d.acks(e) == ir.Unknown })
 		return max(certain, min(possible, outcome.Unknown)), end
 	}
+	if result.IsTooLong() {
+		return settlement{acked: outcome.Unknown, lost: outcome.Unknown, isTooLong: true}
+	}
+	s.mayDependOnError = !result.IsComplete() || result.IsExamined()
 	s.rejected = slices.ContainsFunc(result.Endings(), func(e outcome.Ending) bool { return e.Marks&givenBack != 0 })
 	s.requeued = slices.ContainsFunc(result.Endings(), func(e outcome.Ending) bool { return e.Marks&refused != 0 })
 	if s.acked, _ = acked(0); s.acked == outcome.Never {

@@ -128,6 +128,7 @@ const (
 
 	// The evaluator of outcomes. Beyond these, its answer is less precise or unknown.
 	OutcomeSteps
+	OutcomeExactSteps
 	OutcomeHelperSteps
 	OutcomeDepth
 	OutcomeStates
@@ -247,7 +248,8 @@ var table = [count]struct {
 	PublishPaths:     {"publish-paths", 1000, NarrowsSearch, "call paths through the wrappers of one publish"},
 	RetriedCallers:   {"retried-callers", 16, NarrowsSearch, "callers of a publish that are examined for a retry"},
 
-	OutcomeSteps:       {"outcome-steps", 30000, NarrowsSearch, "instructions evaluated for one outcome of a call"},
+	OutcomeSteps:       {"outcome-steps", 12000, NarrowsSearch, "instructions evaluated for one outcome of a call"},
+	OutcomeExactSteps:  {"outcome-exact-steps", 1500, NarrowsSearch, "of those, before it joins most paths"},
 	OutcomeHelperSteps: {"outcome-helper-steps", 600, NarrowsSearch, "of those, in one helper that does not lead to the call"},
 	OutcomeDepth:       {"outcome-depth", 40, NarrowsSearch, "nested calls in that evaluation"},
 	OutcomeStates:      {"outcome-states", 5, NarrowsSearch, "paths that it keeps apart at one block"},

@@ -52,7 +52,8 @@ type Op byte
 // The operations. A function consists of its parameters, its captured variables, its blocks and
 // its constants, in that order. The comments call the operands x, y and z.
 const (
-	Other Op = iota // an operation that is not modeled
+	Other   Op = iota // an operation that is not modeled
+	Nothing           // takes the place of dead code
 	Param
 	Free
 	Block // starts a block; Args holds the indices of the successor blocks

@@ -8,6 +8,7 @@ import (
 	"github.com/deliverylint/deliverylint/internal/base/limit"
 	"github.com/deliverylint/deliverylint/internal/ir"
 	"github.com/deliverylint/deliverylint/internal/ir/cfg"
+	"github.com/deliverylint/deliverylint/internal/ir/classify"
 	"github.com/deliverylint/deliverylint/internal/ir/code"
 	"github.com/deliverylint/deliverylint/internal/know/heuristic"
 )
@@ -41,6 +42,20 @@ func (a *activation) mayLeadToSubject(index int) bool {
 	}
 	// A call of the path may only defer or store its callback, so the blocks after it count too.
 	return !a.hasStruck || a.blocks[index].rank <= a.blocks[a.home].rank
+}
+
+// onlySideToSubject returns the side of a branch that leads to the call of the path if the other does
+// not, or -1.
+func (a *activation) onlySideToSubject(s *state, index int) int {
+	if s.struck || !a.isOnPath {
+		return -1
+	}
+	g, succs := cfg.GraphOf(a.Func), a.blocks[index].succs
+	leadsOn := func(to int) bool { return g.Follows(to, a.home) }
+	if leadsOn(succs[0]) == leadsOn(succs[1]) {
+		return -1
+	}
+	return slices.IndexFunc(succs, leadsOn)
 }
 
 // A call is a call by one state.
@@ -103,9 +118,9 @@ func (a *activation) call(at int, states []*state) (out []*state) {
 		c := &call{activation: a, state: s, at: at, in: in, node: cmp.Or(a.Node(in.Node), noNode)}
 		if in.Op == code.Defer {
 			for i := range in.Args {
-				c.args = append(c.args, s.refined(s.frame.regs[at].part(numberOf(i))))
+				c.args = append(c.args, s.refined(s.frame.regs[a.register[at]].part(numberOf(i))))
 			}
-			s.frame.regs[at] = nil
+			s.frame.regs[a.register[at]] = nil
 		} else {
 			c.args = a.getAll(s, in.Args)
 		}
@@ -308,11 +323,59 @@ func (c *call) isWorthEntering(f *ir.Func) bool {
 		return false
 	case !s.struck:
 		return c.mayPrepare(f)
+	case reach == 0 && c.isHurried(s) && c.onlyComputes(f):
+		return false
 	case s.stopped, s.isAtOtherItem(): // only its effect on variables and on a cumulative ack counts
 		return reach&work == 0 || reach.Has(ir.Receives) || f.Parent != "" || c.passedOnPath() != nil
 	}
+	return !c.isUsualWork(f)
+}
+
+// onlyComputes reports whether c seems to compute data from data that the outcome has not affected.
+func (c *call) onlyComputes(f *ir.Func) bool {
+	switch {
+	case f.Parent != "", len(f.Results) == 0, f.ErrResult == 0, c.argument(code.Error) != nil:
+		return false
+	case c.in.Class() == code.String:
+		return true
+	}
+	return !slices.ContainsFunc(c.args, func(v *value) bool { return v.kind != symbol || v.tags&told != 0 })
+}
+
+// isUsualWork reports whether c calls a function with work of its own, and a success leads to the same
+// call. It then does the same as well, so its code says nothing about the outcome.
+//
+// At first the baseline enters no such function. If one gets other operands than there, both runs
+// are repeated, and enter it.
+func (c *call) isUsualWork(f *ir.Func) bool {
+	r, reach := c.run, c.run.effects.Reach(f.Symbol)
+	switch {
+	case reach&work == 0, f.Parent != "", c.node == noNode, c.passedOnPath() != nil:
+		return false
+	case r.Watch != nil && (reach.Has(ir.Receives) || classify.CanRespond(f)): // it may settle the message
+		return false
+	case reach.Has(ir.Transacts) && (r.WatchesTx || r.Aborts):
+		return false
+	case c.site.any(func(s *site) bool { return s.isAffected }):
+		return false
+	}
+	here := c.site.child(c.function, c.at)
+	switch {
+	case here.isAffected && (r.isFinal || r.isBaseline()):
+		return false
+	case r.isBaseline():
+		return true
+	case len(r.baseline().visits[here]) == 0: // only the outcome leads here
+		return false
+	}
+	if !r.isFinal && r.isReaction(here, visit{operands: c.state.digest(0, c.operands()...).id}) {
+		here.isAffected, r.isTooCoarse = true, true
+	}
 	return true
 }
+
+// operands returns the arguments of c and the function value that it calls.
+func (c *call) operands() []*value { return append(slices.Clip(c.args), cmp.Or(c.callee, zero)) }
 
 const work = ir.Reads | ir.Writes | ir.Publishes | ir.CallsExternal
 
@@ -323,6 +386,8 @@ func (c *call) mayPrepare(f *ir.Func) bool {
 	case f.Parent != "", c.passedOnPath() != nil:
 		return true
 	case c.run.effects.Reach(f.Symbol)&work != 0:
+		return false
+	case c.isHurried(c.state): // save the rest for what follows the subject
 		return false
 	}
 	return len(f.Blocks) <= limit.OutcomeTurns.Max() && (f.ErrResult < 0 || len(f.Blocks) == 1) && c.in.Class() != code.String
@@ -399,7 +464,7 @@ func (a *activation) enter(t *target, isCallback bool) (out []*state, ok bool) {
 	var states []*state
 	for _, e := range t.entries {
 		s := *e.state
-		s.frame = &frame{caller: s.frame, regs: make([]*value, t.fn.size), seed: e.fresh()}
+		s.frame = &frame{caller: s.frame, regs: make([]*value, t.fn.registers), seed: e.fresh()}
 		copy(s.frame.regs, e.inputs)
 		r.record(callee.site, &s, nil, false)
 		states = append(states, &s)
@@ -412,7 +477,7 @@ func (a *activation) enter(t *target, isCallback bool) (out []*state, ok bool) {
 			budget *= 8 // it may settle the message, which is usually the question
 		} else if !r.isBaseline() && r.effects.Reach(t.fn.Symbol)&work == ir.Publishes {
 			budget *= 4 // it may send a dead letter
-		} else if r.steps > limit.OutcomeSteps.Max()/8 { // save the rest for the path itself
+		} else if a.isHurried(first.state) { // save the rest for the path itself
 			budget /= 8
 		}
 		// Leave some of what remains to the caller, which can go on without this function.

@@ -59,7 +59,7 @@ func (a *activation) communicate(at int, states []*state) (out []*state) {
 			if o.certain && cases[o.index] == 'r' {
 				s.race = nil
 			}
-			s.frame.regs[at] = o.result(in)
+			s.frame.regs[a.register[at]] = o.result(in)
 			if o.certain || o.index < 0 || a.notify(at, s, operands, false) {
 				out = append(out, s)
 			}

@@ -101,8 +101,8 @@ func (a *activation) evaluate(at int, s *state) *value {
 		s.store(x, s.load(x).with(table, []*value{y}, a.get(s, in.Args[2])))
 		return nil
 	case code.Defer:
-		if s.isAtOtherItem() && s.frame.regs[at] != nil { // keep the call for the item that failed
-			return s.frame.regs[at]
+		if s.isAtOtherItem() && s.frame.regs[a.register[at]] != nil { // keep the call for the item that failed
+			return s.frame.regs[a.register[at]]
 		}
 		return tuple(a.getAll(s, in.Args)...)
 	}

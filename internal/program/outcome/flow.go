@@ -23,6 +23,8 @@ type activation struct {
 	site     *site
 	deferred bool
 	depth    int
+	// firstStep is the number of steps that the run had taken before it.
+	firstStep int
 
 	pending []arrival
 	// heads holds, for each loop, the states that cover its iterations so far.
@@ -41,7 +43,7 @@ type arrival struct {
 
 // execute runs the function for states that have a frame for it, and returns those at its end.
 func (a *activation) execute(states []*state) []*state {
-	a.pending = []arrival{{states: states}}
+	a.pending, a.firstStep = []arrival{{states: states}}, a.run.steps
 	for len(a.pending) > 0 && !a.run.isExhausted() {
 		slices.SortStableFunc(a.pending, func(x, y arrival) int { return x.rank - y.rank })
 		next := a.pending[0]
@@ -77,13 +79,16 @@ func onlyStruck(states []*state) []*state {
 func (a *activation) runBlock(index int, states []*state) {
 	b := &a.blocks[index]
 	for at := b.start; at < b.end && len(states) > 0; at++ {
+		in := &a.instrs[at]
+		if in.Op == code.Phi || in.Op == code.Nothing {
+			continue
+		}
 		a.run.steps += len(states)
-		switch in := &a.instrs[at]; in.Op {
-		case code.Phi:
+		switch in.Op {
 		case code.Call, code.Go:
 			states = a.unwind(a.call(at, states))
 			for _, s := range states {
-				s.frame.regs[at], s.result = s.result, nil
+				s.frame.regs[a.register[at]], s.result = s.result, nil
 			}
 			if len(states) > 2*limit.OutcomeStates.Max() {
 				states = a.merge(states)
@@ -99,7 +104,7 @@ func (a *activation) runBlock(index int, states []*state) {
 			return
 		default:
 			for _, s := range states {
-				s.frame.regs[at] = a.evaluate(at, s)
+				s.frame.regs[a.register[at]] = a.evaluate(at, s)
 			}
 			states = a.unwind(states)
 		}
@@ -116,10 +121,10 @@ func (a *activation) get(s *state, operand int) *value {
 	switch {
 	case operand >= a.size:
 		return a.consts[operand-a.size]
-	case s.frame.regs[operand] == nil: // its instruction was removed from the SSA form
+	case a.register[operand] < 0, s.frame.regs[a.register[operand]] == nil: // its instruction was removed from the SSA form
 		return newSymbol(s.fresh(operand), 0)
 	}
-	return s.refined(s.frame.regs[operand])
+	return s.refined(s.frame.regs[a.register[operand]])
 }
 
 func (a *activation) getAll(s *state, operands []int) []*value {
@@ -171,6 +176,11 @@ func (a *activation) branch(index int, in *code.Instr, s *state) {
 		return
 	}
 	s.frame.counted &^= bit
+	if side := a.onlySideToSubject(s, index); side >= 0 {
+		a.assume(s, index, in.Args[0], side == 0)
+		a.jump(s, index, succs[side])
+		return
+	}
 	endsLoop := bit != 0 || a.isLoopCondition(index)
 	s.frame.mayEnd = s.frame.mayEnd || endsLoop && cond.tags&told == 0 && s.struck
 	for side, s := range []*state{s.clone(), s} {
@@ -178,7 +188,7 @@ func (a *activation) branch(index int, in *code.Instr, s *state) {
 			s.choose(in, cond, side == 0)
 			a.run.open[in] = Branch{a.Func, index}
 		}
-		a.assume(s, in.Args[0], side == 0)
+		a.assume(s, index, in.Args[0], side == 0)
 		a.jump(s, index, succs[side])
 	}
 }
@@ -190,6 +200,7 @@ func (s *state) choose(branch *code.Instr, cond *value, side bool) {
 	}
 	s.run.tested[choice{branch: branch, cond: cond.id}] = true
 	c := choice{branch, cond.id, side, cond.tags&told != 0}
+	s.run.examined = s.run.examined || c.told
 	if (c.told || !s.isAtOtherItem()) && !slices.Contains(s.choices, c) {
 		s.choices = append(slices.Clip(s.choices), c)
 	}
@@ -213,14 +224,18 @@ func (s *state) alternatives(n int, in *code.Instr, cond *value) (states []*stat
 	return append(states, s)
 }
 
-// assume records what follows if the condition that an instruction computes has the given value.
-func (a *activation) assume(s *state, at int, holds bool) {
+// assume records what follows if the condition that an instruction computes has the given value at
+// the end of a block.
+func (a *activation) assume(s *state, index, at int, holds bool) {
 	if cond := a.get(s, at); cond.kind == symbol {
 		s.learn(cond.id, boolOf(holds))
 	}
 	in := &a.instrs[at]
+	if slices.ContainsFunc(in.Args, func(arg int) bool { return !a.isAvailable(arg, index) }) {
+		return
+	}
 	if in.Op == code.Not {
-		a.assume(s, in.Args[0], !holds)
+		a.assume(s, index, in.Args[0], !holds)
 	}
 	if in.Op != code.Binary {
 		return
@@ -278,13 +293,15 @@ func (a *activation) jump(s *state, from, to int) {
 	if !s.struck && !a.mayLeadToSubject(to) || !a.crossLoops(s, from, to) {
 		return
 	}
-	copy(s.frame.regs[b.start:], a.getAll(s, a.phiOperands(from, to)))
+	for i, v := range a.getAll(s, a.phiOperands(from, to)) {
+		s.frame.regs[a.register[b.start+i]] = v
+	}
 	if !s.struck && !repeats && a.isOnPath && cfg.InLoop(a.Func, a.home, to) {
 		a.forgetEarlierMessages(s, to)
 	}
-	for at, v := range s.frame.regs {
-		if v != nil && b.live.Bit(at) == 0 {
-			s.frame.regs[at] = nil
+	for i, v := range s.frame.regs {
+		if v != nil && b.kept.Bit(i) == 0 {
+			s.frame.regs[i] = nil
 		}
 	}
 	a.schedule(s, to, repeats)
@@ -310,7 +327,7 @@ func (a *activation) runDefers(states []*state) []*state {
 	for _, at := range slices.Backward(a.defers) {
 		var callers, others []*state
 		for _, s := range states {
-			if s.frame.regs[at] != nil && !s.unwinding {
+			if s.frame.regs[a.register[at]] != nil && !s.unwinding {
 				callers = append(callers, s)
 			} else {
 				others = append(others, s)

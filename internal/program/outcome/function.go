@@ -18,6 +18,9 @@ type function struct {
 	consts []*value
 	// defers lists the defer statements in the order of execution.
 	defers []int
+	// register holds the index in a frame of the value of each instruction, and registers their number.
+	register  []int
+	registers int
 }
 
 type block struct {
@@ -25,8 +28,8 @@ type block struct {
 	succs      []int
 	// rank is the position in reverse postorder. For a loop head, last is the highest rank in the loop.
 	rank, last int
-	// live has a bit for each register that may be read after the phis.
-	live big.Int
+	// live has a bit for each value that may be read after the phis, and kept one for its register.
+	live, kept big.Int
 }
 
 // function returns nil if f has no code.
@@ -34,10 +37,10 @@ func (e *Evaluator) function(f *ir.Func) *function {
 	if f == nil || f.Code.Packed == "" {
 		return nil
 	}
-	return e.functions.Get(f, unpack)
+	return e.functions.Get(f, e.unpack)
 }
 
-func unpack(f *ir.Func) *function {
+func (e *Evaluator) unpack(f *ir.Func) *function {
 	fn := &function{Func: f, instrs: f.Code.Unpack()}
 	for at, in := range fn.instrs {
 		if in.Op >= code.Zero && in.Op <= code.Opaque {
@@ -53,6 +56,7 @@ func unpack(f *ir.Func) *function {
 	for _, in := range fn.instrs[fn.size:] {
 		fn.consts = append(fn.consts, constantOf(in))
 	}
+	e.removeOutput(fn)
 	postorder := fn.postorder()
 	for i, index := range slices.Backward(postorder) {
 		b := &fn.blocks[index]
@@ -66,7 +70,8 @@ func unpack(f *ir.Func) *function {
 			}
 		}
 	}
-	fn.findLiveRegisters(postorder)
+	fn.findLiveValues(postorder)
+	fn.allocateRegisters(postorder)
 	return fn
 }
 
@@ -104,41 +109,6 @@ func (fn *function) postorder() (order []int) {
 	visit(fn.Code.Recover)
 	visit(0)
 	return order
-}
-
-// findLiveRegisters solves the usual backward data-flow problem. Paths that differ only in dead
-// registers can then be joined without a loss.
-func (fn *function) findLiveRegisters(postorder []int) {
-	for changed := true; changed; {
-		changed = false
-		for _, index := range postorder {
-			b, live := &fn.blocks[index], new(big.Int)
-			for _, at := range fn.defers { // the register holds the operands of the call
-				live.SetBit(live, at, 1)
-			}
-			if fn.Code.Recover != 0 {
-				live.Or(live, &fn.blocks[fn.Code.Recover].live)
-			}
-			for _, succ := range b.succs {
-				onEdge := new(big.Int).Set(&fn.blocks[succ].live)
-				for i, operand := range fn.phiOperands(index, succ) {
-					onEdge.SetBit(onEdge, fn.blocks[succ].start+i, 0)
-					live.SetBit(live, operand, 1)
-				}
-				live.Or(live, onEdge)
-			}
-			for at := b.end - 1; at >= b.start && fn.instrs[at].Op != code.Phi; at-- {
-				live.SetBit(live, at, uint(ir.Btoi(fn.instrs[at].Op == code.Defer)))
-				for _, operand := range fn.instrs[at].Args {
-					live.SetBit(live, operand, 1)
-				}
-			}
-			if live.Cmp(&b.live) != 0 {
-				b.live.Set(live)
-				changed = true
-			}
-		}
-	}
 }
 
 // phiOperands returns what the phis of the block to take from its predecessor from.

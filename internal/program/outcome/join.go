@@ -40,14 +40,15 @@ func (a *activation) merge(states []*state) []*state {
 // add joins s to one of the states if that loses nothing or there is no room, and otherwise appends it.
 func (a *activation) add(states []*state, s *state) []*state {
 	nearest, least, rivals := -1, math.MaxInt, 0
+	isHurried := a.isHurried(s)
 	for i, t := range states {
 		if !a.mayJoin(s, t) {
 			continue
 		}
 		rivals++
 		d := distance(s, t)
-		if d == 0 {
-			if j := newJoin(t, s, false); j.lost == 0 {
+		if d == 0 && !isHurried {
+			if j := newJoin(t, s, trial); j.lost == 0 {
 				states[i] = j.out
 				return states
 			}
@@ -57,15 +58,30 @@ func (a *activation) add(states []*state, s *state) []*state {
 		}
 	}
 	room := limit.OutcomeStates.Max()
-	if !s.struck {
-		room = 2 // these differ only in how they get to the subject
+	switch {
+	case isHurried && least < nilDistance:
+		room = 1
+	case isHurried, !s.struck: // the latter differ only in how they get to the subject
+		room = 2
 	}
 	if rivals < room {
 		return append(states, s)
 	}
-	states[nearest] = newJoin(states[nearest], s, false).out
+	states[nearest] = newJoin(states[nearest], s, forced).out
 	return states
 }
+
+// isHurried reports whether the evaluation has gone on for so long that it gives up precision in order to
+// end. Code that acts on an outcome is nearly always close to it.
+func (a *activation) isHurried(s *state) bool {
+	if !s.struck {
+		return a.run.steps-a.firstStep > limit.OutcomeHelperSteps.Max()
+	}
+	return a.run.steps-a.run.struckAt > limit.OutcomeExactSteps.Max()
+}
+
+// nilDistance is the distance between a value that is nil or false and one that may not be.
+const nilDistance = 4
 
 // distance estimates from the registers alone how much a join of s and t loses.
 func distance(s, t *state) (d int) {
@@ -81,7 +97,7 @@ func distance(s, t *state) (d int) {
 		case !s.struck:
 			d += ir.Btoi(x.kind != y.kind && (x.kind == pointer || y.kind == pointer))
 		case s.refined(x).isSet() != t.refined(y).isSet():
-			d += 4
+			d += nilDistance
 		case x.kind != symbol && y.kind != symbol && (x.kind != y.kind || x.kind <= pointer || x.name != y.name):
 			d++
 		}
@@ -104,7 +120,7 @@ func (a *activation) mayJoin(s, t *state) bool {
 	}
 	for f, g := s.frame, t.frame; f != g; f, g, a = f.caller, g.caller, a.parent {
 		for _, at := range a.defers {
-			if (f.regs[at] == nil) != (g.regs[at] == nil) {
+			if (f.regs[a.register[at]] == nil) != (g.regs[a.register[at]] == nil) {
 				return false
 			}
 		}
@@ -122,19 +138,31 @@ type join struct {
 	grown bool
 }
 
-func newJoin(s, t *state, widen bool) *join {
+// A purpose says why two states are joined.
+type purpose uint8
+
+const (
+	trial purpose = iota // the result is used only if nothing is lost
+	forced
+	fixpoint
+)
+
+func newJoin(s, t *state, why purpose) *join {
 	s.run.steps += 4 + (len(s.heap)+len(s.facts))/8
-	j := &join{s: s, t: t, out: new(*s), widen: widen}
+	j := &join{s: s, t: t, out: new(*s), widen: why == fixpoint}
 	j.out.frame = j.frames(s.frame, t.frame)
 	j.out.result, j.out.panic = j.values(1, s.result, t.result), j.values(2, s.panic, t.panic)
+	if why == trial && j.lost > 0 {
+		return j
+	}
 	live := sync.OnceValue(s.liveObjects)
 	j.out.heap = s.heap.combine(t.heap, func(slot int, x, y *value) *value {
 		switch root := s.run.objects.names[slot]; {
 		case !s.run.allocated[root]:
 			return j.values(root, cmp.Or(x, initial(root, 0)), cmp.Or(y, initial(root, 0)))
-		case x == nil || y == nil || x.id == y.id:
+		case x == nil, y == nil, x.id == y.id, why == trial && j.lost > 0:
 			return cmp.Or(x, y)
-		case !live()[root]:
+		case why != forced && !live()[root]:
 			return y
 		default:
 			return j.values(root, x, y)

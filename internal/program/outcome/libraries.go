@@ -2,7 +2,6 @@ package outcome
 
 import (
 	"cmp"
-	"slices"
 	"strings"
 
 	"github.com/deliverylint/deliverylint/internal/ir"
@@ -150,7 +149,7 @@ func errorIn(results *value, f *ir.Func) *value {
 // skip completes a call without evaluating any code. Its results depend on all that it is given.
 func (c *call) skip() []*state {
 	s := c.state
-	operands := append(slices.Clip(c.args), cmp.Or(c.callee, zero))
+	operands := c.operands()
 	if ctx := c.argument(code.Context); ctx != nil && c.entry() != nil && s.cancellation(ctx) != zero {
 		s.doubt(c.in) // most libraries refuse the call
 	}

@@ -69,6 +69,9 @@ func (a *activation) crossLoops(s *state, from, to int) bool {
 	}
 	last := uint8(limit.OutcomeTurns.Max())
 	isUnrolled := f.counted&(1<<level) != 0 || s.struck && f.turns[level] < 2
+	if s.struck && a.isHurried(s) && !a.isAroundSubject(s, to) {
+		isUnrolled = false
+	}
 	if f.turns[level] = min(f.turns[level]+1, last); !isUnrolled {
 		f.turns[level] = last
 	}
@@ -92,7 +95,7 @@ func (a *activation) receivesIn(head int) bool {
 func (a *activation) forgetEarlierMessages(s *state, head int) {
 	for at := a.blocks[head].start; a.instrs[at].Op == code.Phi && a.receivesIn(head); at++ {
 		if class := a.instrs[at].Class(); class == code.Int || class == code.Bool {
-			s.frame.regs[at] = newSymbol(s.fresh(at), 0)
+			s.frame.regs[a.register[at]] = newSymbol(s.fresh(at), 0)
 		}
 	}
 }
@@ -126,7 +129,7 @@ func (a *activation) widen(head int, states []*state) (out []*state) {
 		case i < 0:
 			a.heads[head], out = append(a.heads[head], s.clone()), append(out, s)
 		default:
-			if j := newJoin(a.heads[head][i], s, true); j.grown {
+			if j := newJoin(a.heads[head][i], s, fixpoint); j.grown {
 				a.heads[head][i], out = j.out.clone(), append(out, j.out)
 			} else if a.isAroundSubject(s, head) && !s.isAtOtherItem() && !s.frame.mayEnd { // it retries forever
 				a.run.end(s, Ending{How: Exits})

@@ -38,6 +38,8 @@ type Question struct {
 	Outcome Outcome
 	// Aborts reports whether the outcome makes the commit of the open transaction fail.
 	Aborts bool
+	// WatchesTx reports whether Watch needs to see each commit and rollback.
+	WatchesTx bool
 	// Watch, if not nil, is called for each event after the subject with the marks of the path so far.
 	// It returns the new marks, and whether the path has ended.
 	Watch func(Event, Marks) (marks Marks, stop bool)
@@ -99,8 +101,17 @@ func (e *Evaluator) After(path []ir.Call, o Outcome) *Result {
 	for _, c := range path {
 		key = key.named(c.Func.Symbol).at(c.Node.ID)
 	}
-	return e.results.Get(key, func(hash) *Result { return e.Ask(Question{Path: path, Outcome: o}) })
+	return e.results.Get(key, func(hash) *Result {
+		// What is too much for a function is too much for its callers, which may be many.
+		if len(path) > 1 && e.After(path[1:], o).IsTooLong() {
+			return tooLong
+		}
+		return e.Ask(Question{Path: path, Outcome: o})
+	})
 }
+
+// tooLong is the result of a question that is not worth evaluating. All its answers are unknown.
+var tooLong = &Result{&run{lost: true, steps: 1}}
 
 // Ask is the general form of [Evaluator.After]. Its results are not cached.
 func (e *Evaluator) Ask(q Question) *Result {
@@ -118,12 +129,20 @@ func (e *Evaluator) Ask(q Question) *Result {
 		}
 	}
 	root := new(site)
-	baseline := sync.OnceValue(func() *run {
-		q := q
-		q.Outcome = success
-		return e.newRun(q, success, nil).execute(root)
-	})
-	return &Result{run: e.newRun(q, success, baseline).execute(root)}
+	evaluate := func(isFinal bool) *run {
+		r := e.newRun(q, success, sync.OnceValue(func() *run {
+			q := q
+			q.Outcome = success
+			return e.newRun(q, success, nil).execute(root)
+		}))
+		r.isFinal = isFinal
+		return r.execute(root)
+	}
+	r := evaluate(false)
+	if r.isTooCoarse && !r.isExhausted() {
+		r = evaluate(true)
+	}
+	return &Result{run: r}
 }
 
 // A run is the evaluation of one question.
@@ -138,7 +157,11 @@ type run struct {
 	// lastIndirect is the last level of the path whose function may be called through a value.
 	lastIndirect int
 
+	// isTooCoarse reports whether the run has skipped work that the outcome affects. The final run enters it.
+	isTooCoarse, isFinal bool
+
 	steps, deadline  int
+	struckAt         int // the steps up to the subject
 	objects, symbols directory
 	// allocated holds the objects that the evaluated code has created.
 	allocated map[hash]bool
@@ -147,6 +170,7 @@ type run struct {
 	// struck reports whether a path has got to the subject, and lost whether some path was not followed.
 	struck, lost bool
 	heard        bool // see HearsRejection
+	examined     bool // see IsExamined
 	endings      []Ending
 	visits       map[*site][]visit
 	// tested holds each branch after the subject, and again with each condition that was not known.
@@ -191,7 +215,7 @@ func (r *run) execute(root *site) *run {
 	if fn.Message >= 0 {
 		inputs[fn.Message].tags = ownItem
 	}
-	start := &state{run: r, frame: &frame{regs: make([]*value, fn.size)}}
+	start := &state{run: r, frame: &frame{regs: make([]*value, fn.registers)}}
 	copy(start.frame.regs, inputs)
 	a := &activation{function: fn, placement: r.placeAt(0), run: r, site: root}
 	for _, s := range a.execute([]*state{start}) {
@@ -233,6 +257,8 @@ type site struct {
 	op       code.Op
 	// isCallback reports whether a library makes the call.
 	isCallback bool
+	// isAffected reports whether the outcome changes the operands of the call; see call.isUsualWork.
+	isAffected bool
 }
 
 func (c *site) child(fn *function, at int) *site {

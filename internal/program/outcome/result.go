@@ -61,6 +61,13 @@ func (e Ending) IsUnconditional() bool { return len(e.choices) == 0 }
 // IsComplete reports whether all paths were followed.
 func (r *Result) IsComplete() bool { return r.run.struck && !r.run.lost }
 
+// IsTooLong reports whether the evaluation ran out of steps.
+func (r *Result) IsTooLong() bool { return r.run.isExhausted() }
+
+// IsExamined reports whether some path branches on a detail of the outcome that is not known, such as
+// the kind of an error.
+func (r *Result) IsExamined() bool { return r.run.examined }
+
 // Endings returns the ends of the paths. The caller must not modify them.
 func (r *Result) Endings() []Ending { return r.run.endings }
 
@@ -230,7 +237,7 @@ func (r *Result) Succeeds() Answer {
 // Commits returns whether a transaction is committed after the outcome, before any is rolled back.
 func (e *Evaluator) Commits(path []ir.Call, o Outcome) Answer {
 	watch := func(e Event, _ Marks) (Marks, bool) { return 0, e.Does(catalog.Commit) || e.Does(catalog.Rollback) }
-	result := e.Ask(Question{Path: path, Outcome: o, Watch: watch})
+	result := e.Ask(Question{Path: path, Outcome: o, WatchesTx: true, Watch: watch})
 	answer, _ := result.Ends(func(e Ending) bool { return e.How == Stops && e.At.Does(catalog.Commit) })
 	return answer
 }

@@ -46,6 +46,9 @@ func (c *call) callSubject() []*state {
 		outcome = c.run.success
 		c.run.batches[s.batch] = c.run.batches[s.batch] || !s.erred
 	}
+	if !c.run.struck {
+		c.run.struckAt = c.run.steps
+	}
 	s.struck, c.run.struck = true, true
 	s.aborted = s.aborted || c.run.Aborts && outcome != c.run.success
 	s.result = c.replyWith(replyOf(outcome))
