@@ -15,10 +15,10 @@ import (
 
 	"github.com/deliverylint/deliverylint/internal/base/relpath"
 	"github.com/deliverylint/deliverylint/internal/base/verdict"
+	"github.com/deliverylint/deliverylint/internal/check/engine"
 	"github.com/deliverylint/deliverylint/internal/ir"
 	"github.com/deliverylint/deliverylint/internal/know/heuristic"
 	"github.com/deliverylint/deliverylint/internal/know/rulename"
-	"github.com/deliverylint/deliverylint/internal/program/model"
 )
 
 // A Kind is the general cause of a gap. Its value is stable across releases.
@@ -120,8 +120,9 @@ func (g *Gap) NarrowReview(show func(file string) string) {
 // Find returns the gaps of a program in which the rules have found the given sites. The gaps
 // that have no site are looked for only if whole is set, which says that every rule has
 // reported on the whole module.
-func Find(p *model.Program, sites []verdict.Result, whole bool) []Gap {
-	f := newFinder(p, sites)
+func Find(p *engine.Result, sites []verdict.Result, whole bool) []Gap {
+	f := newFinder(p.Program, sites)
+	f.relays = p.Recovery.OutboxRelays
 	for i := range sites {
 		if s := &sites[i]; s.Triage != verdict.Assumed && !s.Suppressed {
 			for _, why := range s.Reasons {

@@ -24,7 +24,7 @@ func find(t *testing.T, settings, src string) ([]gaps.Gap, verdict.Totals) {
 			sites = append(sites, pass.Results()...)
 		}
 	}
-	return gaps.Find(p.Program, sites, false), verdict.Count(sites)
+	return gaps.Find(p.Result, sites, false), verdict.Count(sites)
 }
 
 func TestGaps(t *testing.T) {
@@ -162,7 +162,7 @@ func TestAdviceNamesReviewOnlyIfItAsks(t *testing.T) {
 			Rule: "missinginbox", Kind: verdict.Write, Verdict: verdict.Unknown, Triage: triage,
 			Reasons: []verdict.Reason{verdict.ValueUnresolved.Reason()},
 		}
-		if list := gaps.Find(p.Program, []verdict.Result{site}, false); len(list) != 1 || !strings.Contains(list[0].Advice+list[0].Command, want) {
+		if list := gaps.Find(p.Result, []verdict.Result{site}, false); len(list) != 1 || !strings.Contains(list[0].Advice+list[0].Command, want) {
 			t.Errorf("%s: got %+v, want advice with %q", triage, list, want)
 		}
 	}
@@ -187,7 +187,7 @@ func TestGapsWithoutSites(t *testing.T) {
 		"type jobSteps struct{}; func (jobSteps) RunJob()" + write:                                    "",
 	} {
 		var got gaps.Kind
-		for _, g := range gaps.Find(enginetest.Build(t, src).Program, nil, true) {
+		for _, g := range gaps.Find(enginetest.Build(t, src).Result, nil, true) {
 			if g.Major {
 				got += g.Kind
 			}

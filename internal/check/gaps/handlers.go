@@ -16,6 +16,7 @@ import (
 	"github.com/deliverylint/deliverylint/internal/know/rulename"
 	"github.com/deliverylint/deliverylint/internal/program/handlers"
 	"github.com/deliverylint/deliverylint/internal/program/summary"
+	"github.com/deliverylint/deliverylint/internal/query/recovery"
 )
 
 // This file finds the gaps that have no site, because a handler or publisher is missing.
@@ -23,6 +24,11 @@ import (
 func (f *finder) isHandler(fn *ir.Func) bool {
 	_, ok := f.prog.Handlers.HandlerFor(fn.Symbol)
 	return ok
+}
+
+// isRelay reports whether fn drains an outbox, which outboxrelay checks.
+func (f *finder) isRelay(fn *ir.Func) bool {
+	return slices.ContainsFunc(f.relays(), func(r *recovery.Relay) bool { return r.Func == fn })
 }
 
 // isDescribed reports whether fn has a declaration, or cannot be given one.
@@ -53,7 +59,7 @@ func (f *finder) addDeadHandlers() {
 	for registered := range f.prog.Handlers.AllDead() {
 		for _, symbol := range f.prog.Handlers.UnwrapMethodValue(registered) {
 			fn := f.prog.IR.Funcs[symbol]
-			if fn == nil || !f.isReported(fn) || !f.prog.Summary.Reach(symbol).Has(ir.Writes) {
+			if fn == nil || !f.isReported(fn) || !f.prog.Summary.Reach(symbol).Has(ir.Writes) || f.isRelay(fn) {
 				continue
 			}
 			f.cause(Gap{
@@ -178,6 +184,7 @@ func (f *finder) addMissingHandlers() {
 			}
 		case f.prog.Handlers.ServesRequest(fn) && !heuristic.CallbackName.Matches(fn.Name): // an API for jobs or events
 		case f.prog.Summary.Reach(fn.Symbol).Has(ir.Publishes) && heuristic.OutboxTable.Matches(fn.Symbol): // a relay
+		case f.isRelay(fn):
 		case fn.Any(func(n *ir.Node) bool { return n.InLoop && n.WaitsOnTimer }): // a scheduled job
 		case writes && fn.Parent == "" && isNamedLikeHandler(fn) && len(fn.Annotations) == 0:
 			candidates = append(candidates, fn)
@@ -193,7 +200,8 @@ func (f *finder) addMissingHandlers() {
 			Kind: NoHandlers, Pos: fn.Pos.Start(),
 			Advice: "if the service processes no message, job or webhook, nothing is missing and this needs no action; otherwise " + annotateAdvice("each function that does"),
 		}, func(names, _ string) string {
-			return "no handler that writes was found, so no write was checked for duplicates or order; these look like handlers: " + names
+			return "no handler that writes was found in this module, so its writes were not checked " +
+				"for duplicates or order; these look like handlers: " + names
 		}).cite(explain.QualifiedTitle(f.prog, new(ir.Func), fn))
 	}
 	if storesData {

@@ -15,13 +15,15 @@ import (
 	"github.com/deliverylint/deliverylint/internal/know/rulename"
 	"github.com/deliverylint/deliverylint/internal/program/handlers"
 	"github.com/deliverylint/deliverylint/internal/program/model"
+	"github.com/deliverylint/deliverylint/internal/query/recovery"
 )
 
 // This file groups unknown sites by their cause.
 
 type finder struct {
-	prog  *model.Program
-	sites []verdict.Result
+	prog   *model.Program
+	sites  []verdict.Result
+	relays func() []*recovery.Relay
 	// handled holds the brokers whose messages reach a handler in the module.
 	handled map[string]bool
 	// inLibrary holds the files of other modules.

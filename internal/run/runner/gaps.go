@@ -15,7 +15,7 @@ import (
 // means something only if the duplicates rule has finished on the whole module.
 func (a *Analysis) findGaps(j job, set *settings.Settings, program *engine.Result, sites []verdict.Result) []gaps.Gap {
 	whole := j.whole && j.changed == nil && set.Runs(rulename.MissingInbox+"/no-dedupe") && len(a.Errors)+len(a.Unfinished) == 0
-	return slices.DeleteFunc(gaps.Find(program.Program, sites, whole), func(g gaps.Gap) bool {
+	return slices.DeleteFunc(gaps.Find(program, sites, whole), func(g gaps.Gap) bool {
 		return len(g.Sites) == 0 && set.Excludes(g.Pos.Filename, ModuleRoot(j.configDir()))
 	})
 }
