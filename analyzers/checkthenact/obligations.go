@@ -289,7 +289,16 @@ func (w claimedWork) mayReopen(e claimedEffect) bool {
 		return x.Effect.Op == catalog.Update || x.Op == ir.KeySet
 	}
 	isUpdated := func(table string) bool { return slices.ContainsFunc(w.accessesByStore()[table], updates) }
-	return slices.ContainsFunc(w.claim.Effect.TableNames(), isUpdated) || w.mayTakeClaimBack(e.chain, e.At)
+	return slices.ContainsFunc(w.claim.Effect.TableNames(), isUpdated) ||
+		w.mayTakeClaimBack(e.chain, e.At, e.inCallback())
+}
+
+// inCallback returns the call that makes the claim in a callback of e.At, or else e.At.
+func (e claimedEffect) inCallback() paths.Frame {
+	if i := slices.Index(e.Chain.Path, e.At); i >= 0 && e.Chain.InnermostClosure(i) > i {
+		return e.Chain.Path[e.Chain.InnermostClosure(i)]
+	}
+	return e.At
 }
 
 // mayRepeat reports whether a second run of e adds to the first, whatever its table is called.
@@ -332,8 +341,7 @@ func (e claimedEffect) report(category, format, step string) *report {
 	f := check.NewFinding(e.At, Name, category, text,
 		check.Step(claim, "decides whether the message is new"),
 		check.Crash(work.Pos, work.Text+" "+step))
-	if i := slices.Index(e.Chain.Path, e.At); i >= 0 && e.Chain.InnermostClosure(i) > i {
-		inCallback := e.Chain.Path[e.Chain.InnermostClosure(i)]
+	if inCallback := e.inCallback(); inCallback != e.At {
 		f.Flow = slices.Insert(f.Flow, 1, check.Step(inCallback.Node, "claims the message"))
 	}
 	f.Remedy = "run the claim and the write on the handle of one transaction"
