@@ -1,6 +1,7 @@
 package earlyack
 
 import (
+	"cmp"
 	"slices"
 
 	"github.com/deliverylint/deliverylint/internal/base/verdict"
@@ -228,10 +229,10 @@ func failureInBody(s candidate) verdict.Reason {
 //
 //	if err != nil { d.Reject(false) }
 //
-// The broker is only likely to keep the message.
+// Unless the declaration of its queue says so, the broker is only likely to keep the message.
 func rejectedToDeadLetter(s candidate) verdict.Reason {
 	if isNack(s.Second) && s.Second.Effect.Broker == "amqp" && !s.p.Store.LosesRejected() {
-		return rejected(s.Second)
+		return cmp.Or(s.p.Recovery.KeepsRejected(s.Func), rejected(s.Second))
 	}
 	return verdict.Reason{}
 }
