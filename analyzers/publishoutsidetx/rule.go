@@ -64,6 +64,9 @@ func (r rule) Options() paths.Options {
 
 // Handle implements [paths.Rule].
 func (r rule) Handle(p *paths.Path, ev paths.Event) {
+	if ev.Effect.WithMessage { // its event cannot be lost
+		return
+	}
 	if ev.Effect.Kind == catalog.Write && mayAccompanyChange(p, ev) {
 		ev.Effect = r.forwarders.AsOutboxWrite(ev.Effect)
 		p.Regard(ev.Effect)

@@ -167,7 +167,7 @@ func (o *Lineage) Column(name string) *Lineage {
 
 // Entity describes the table of a written struct, as derived from its type.
 type Entity struct {
-	// Table is the unqualified name that a tag or a TableName method gives the table, or "".
+	// Table is the unqualified name that the query, a tag or a TableName method gives the table, or "".
 	Table string
 	// Keys lists the primary and unique keys by field name.
 	Keys [][]string
@@ -181,6 +181,8 @@ type Entity struct {
 	// Unreliable lists the fields whose values may not conflict although they repeat: a hook replaces
 	// them, or their index is partial.
 	Unreliable []string
+	// NotInserted lists the fields that a tag keeps out of a new row.
+	NotInserted []string
 	// Associations lists the fields that hold rows of other tables, which are saved too.
 	Associations []string
 	// Columns maps column names to fields.

@@ -24,6 +24,8 @@ type Effect struct {
 	// Atomic reports whether the call commits several writes together, as
 	// TransactWriteItems does.
 	Atomic bool
+	// WithMessage reports whether the write commits together with a publish, as in MULTI/EXEC of Redis.
+	WithMessage bool
 	// Autocommit reports whether the write is durable on return, regardless of any open
 	// transaction.
 	Autocommit bool

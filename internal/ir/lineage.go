@@ -289,7 +289,7 @@ type Delta struct {
 	// Base is the lineage of the struct that holds the field, and All that of all
 	// operands.
 	Base, All *Lineage
-	// Others is the lineage of the operands other than Field, such as local
+	// Others is the lineage of the operands that may be stored values, such as local
 	// variables. A query resolves them to deltas of the columns that they were read
 	// from, which have Indirect and, if it is known, Table set.
 	Others   *Lineage

@@ -100,13 +100,15 @@ func outcomeOf(sites []deliverylint.Site) outcome {
 }
 
 // TestUnrelatedImports checks that importing a library without using it changes no verdict.
-// Code without adapters is the most sensitive to what is around it.
+// Code without adapters, or with Redis as its only store, is the most sensitive to what is around it.
 func TestUnrelatedImports(t *testing.T) {
 	libraries := []string{
 		"golang.org/x/sync/errgroup", "github.com/cenkalti/backoff/v4", "github.com/nats-io/nats.go/jetstream",
 		"github.com/rabbitmq/amqp091-go", "github.com/segmentio/kafka-go", "github.com/nsqio/go-nsq",
+		"github.com/redis/go-redis/v9", "gorm.io/gorm", "database/sql",
 	}
-	for _, source := range []string{"../../plugin/testdata/sketches", "../../plugin/testdata/wholesketches"} {
+	sources := []string{"../../plugin/testdata/sketches", "../../plugin/testdata/wholesketches", "testdata/redisonly"}
+	for _, source := range sources {
 		t.Run(filepath.Base(source), func(t *testing.T) {
 			dir := newModule(t)
 			files := copySources(t, source, dir)
@@ -118,7 +120,7 @@ func TestUnrelatedImports(t *testing.T) {
 			clause := regexp.MustCompile(`(?m)^package \w+`)
 			for _, file := range files {
 				imports := "$0" // on the same line, so that no site moves
-				for _, i := range random.Perm(len(libraries))[:3] {
+				for _, i := range random.Perm(len(libraries))[:max(3, len(libraries)/len(files))] {
 					imports += fmt.Sprintf("; import _ %q", libraries[i])
 				}
 				writeFile(t, file, clause.ReplaceAllString(readFile(t, file), imports))

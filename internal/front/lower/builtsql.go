@@ -18,8 +18,7 @@ import (
 
 // written returns the contents of a string builder at the call of String. A use that is not
 // understood is a gap, and so is a conditional write of anything but an assignment. In SQL,
-// one iteration of a loop stands
-// for all, as for the rows of an insert.
+// one iteration of a loop stands for all, as for the rows of an insert.
 func (ev *textEvaluator) written(at defs.Value, builder ssa.Value) (out ir.Text) {
 	if created, ok := builder.(*ssa.Call); ok && ssax.CalleeName(&created.Call) == "NewBufferString" {
 		out = ev.text(at.With(created.Call.Args[0]))

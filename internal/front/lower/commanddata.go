@@ -24,6 +24,9 @@ const (
 	otherPart = "_part"
 )
 
+// scoreField is the column that holds the score of a member of a sorted set.
+const scoreField = "Score"
+
 // commandData returns the operands of a command that has at least one.
 func (q *queryReader) commandData(sent command) ir.Operands {
 	v := ir.Operands{Whole: &ir.Lineage{}, Upserts: sent.op() == catalog.Upsert}
@@ -55,6 +58,9 @@ func (q *queryReader) commandData(sent command) ir.Operands {
 	case catalog.SetMembers:
 		for _, member := range rest {
 			v.Clauses = append(v.Clauses, q.memberParts(defs.Local(member))...)
+			if ssax.HasMember(member.Type(), scoreField) {
+				v.Whole.AddField(scoreField, q.deps.lineage(member).Field(scoreField), 0)
+			}
 		}
 	}
 	return v

@@ -49,6 +49,9 @@ func (c command) op() catalog.Op {
 	return catalog.CommandNamed(c.name).Op
 }
 
+// subtracts reports whether c, an increment, counts down.
+func (c command) subtracts() bool { return strings.Contains(strings.ToUpper(c.name), "DECR") }
+
 // expires reports whether c lets its key expire.
 func (c command) expires() bool {
 	return slices.ContainsFunc(append(c.words(), c.name), func(word string) bool { return catalog.CommandNamed(word).Expires })

@@ -9,6 +9,7 @@ import (
 
 	"github.com/deliverylint/deliverylint/internal/front/ssax"
 	"github.com/deliverylint/deliverylint/internal/ir"
+	"github.com/deliverylint/deliverylint/internal/know/catalog"
 	"github.com/deliverylint/deliverylint/internal/know/heuristic"
 )
 
@@ -17,17 +18,22 @@ import (
 type pendingDelta struct {
 	base          ssa.Value
 	others, parts []ssa.Value
+	pos           token.Pos
 }
 
 // delta records the sum v as a delta and returns a reference to it. It returns nil
 // if no operand can be a value that was read from a store.
 func (d *lineageBuilder) delta(v ssa.Value, pos token.Pos, parts ...ssa.Value) *ir.Lineage {
 	if _, ok := d.deltas[v]; !ok {
-		delta, pending := ir.Delta{}, pendingDelta{parts: parts}
+		delta, pending := ir.Delta{}, pendingDelta{parts: parts, pos: pos}
 		for i, p := range parts {
 			_, constant := p.(*ssa.Const)
 			_, phi := p.(*ssa.Phi)
-			switch name, base := ssax.LoadedField(p); {
+			name, base := ssax.LoadedField(p)
+			if base == nil && i == 0 && isCompoundAssignment(v) {
+				name, base = containerOf(p)
+			}
+			switch {
 			case constant, isResetBefore(p), phi && len(d.loops[p.(*ssa.Phi).Block()]) > 0 && ssax.IsIncrement(v):
 			case isTime(v) && i > 0: // only the time that is extended matters, not the duration
 			case isTime(v): // a deadline is often computed from another field, so its column must match
@@ -36,6 +42,7 @@ func (d *lineageBuilder) delta(v ssa.Value, pos token.Pos, parts ...ssa.Value) *
 				pending.others = append(pending.others, base)
 			case base != nil && pending.base == nil:
 				delta.Field, pending.base = name, base
+				pending.others = append(pending.others, p) // it may be scanned from a column with another name
 			default:
 				pending.others = append(pending.others, p)
 			}
@@ -59,6 +66,20 @@ func (d *lineageBuilder) resolveDeltas() {
 		p := d.pendingDeltas[i]
 		base := d.lineage(p.base) // also renews the budget
 		others, all := d.union(p.others).Flatten(), d.union(p.parts).Flatten()
+		for _, operand := range p.others {
+			field, row := ssax.LoadedField(operand)
+			if row == nil {
+				continue
+			}
+			if column := taggedColumn(row.Type(), field); column != "" && !catalog.SameName(column, field) {
+				others.Add(d.of(row).Field(column).Flatten())
+			}
+		}
+		// The lineage of the row itself omits this, because the write would seem to store loaded data.
+		if write := d.returningWrite(p.base, p.pos); write != nil {
+			base = d.readBy(write)
+			all.Add(base.Field(d.out.Deltas[i].Field))
+		}
 		delta := &d.out.Deltas[i]
 		delta.Base, delta.Others, delta.All = base, others, all
 	}
@@ -94,13 +115,94 @@ func alwaysPrecedes(a, b ssa.Instruction) bool {
 	return a.Block().Dominates(b.Block())
 }
 
-// arithmeticDelta recognizes x.Count + n and x.Count - n.
+// arithmeticDelta recognizes x.Count + n and x.Count - n, and the other updates of a field in place.
 func (d *lineageBuilder) arithmeticDelta(v *ssa.BinOp) *ir.Lineage {
 	basic, ok := v.Type().Underlying().(*types.Basic)
-	if !ok || basic.Info()&types.IsNumeric == 0 || v.Op != token.ADD && v.Op != token.SUB || startsCounter(v) {
+	isDelta := false
+	switch {
+	case !ok:
+	case basic.Info()&types.IsString != 0: // a branch may test whether the text is there already
+		isDelta = isCompoundAssignment(v) && isOnlyLoad(v.X)
+	case v.Op == token.ADD, v.Op == token.SUB:
+		isDelta = !startsCounter(v)
+	case v.Op == token.MUL, v.Op == token.QUO, v.Op == token.XOR: // elsewhere these convert units
+		isDelta = isCompoundAssignment(v)
+	}
+	if !isDelta {
 		return nil
 	}
 	return d.delta(v, v.Pos(), v.X, v.Y)
+}
+
+// isCompoundAssignment reports whether v is stored where its first operand is from, as in x.f *= n or m[k] += n.
+func isCompoundAssignment(v ssa.Value) bool {
+	op, ok := v.(*ssa.BinOp)
+	if !ok {
+		return false
+	}
+	if entry, ok := op.X.(*ssa.Lookup); ok {
+		return ssax.HasUse(op, func(u *ssa.MapUpdate) bool { return u.Map == entry.X && u.Key == entry.Index })
+	}
+	field := ssax.LoadedAddr[*ssa.FieldAddr](op.X)
+	return field != nil && ssax.HasUse(op, func(s *ssa.Store) bool {
+		target, ok := s.Addr.(*ssa.FieldAddr)
+		return ok && target.X == field.X && target.Field == field.Field
+	})
+}
+
+// isOnlyLoad reports whether v loads a field that its function does not load again.
+func isOnlyLoad(v ssa.Value) bool {
+	name, row := ssax.LoadedField(v)
+	if row == nil {
+		return false
+	}
+	for load := range ssax.Instrs[*ssa.UnOp](v.Parent()) {
+		other, owner := ssax.LoadedField(load)
+		if load != v && other == name && types.Identical(owner.Type(), row.Type()) {
+			return false
+		}
+	}
+	return true
+}
+
+// containerOf is like [ssax.LoadedField] for an entry of a map that is a field, or a variable to decode into.
+// Any other map may merely add up rows.
+func containerOf(v ssa.Value) (string, ssa.Value) {
+	entry, ok := v.(*ssa.Lookup)
+	if !ok {
+		return "", nil
+	}
+	if variable := ssax.LoadedAddr[*ssa.Alloc](entry.X); variable != nil {
+		for range ssax.Uses[*ssa.MakeInterface](variable) {
+			return variable.Comment, variable
+		}
+	}
+	return ssax.LoadedField(entry.X)
+}
+
+// returningWrite returns the write that fills row by a RETURNING clause before pos, or nil:
+//
+//	db.Model(row).Clauses(clause.Returning{}).Update(column, value)
+func (d *lineageBuilder) returningWrite(row ssa.Value, pos token.Pos) *ssa.Call {
+	if row == nil || row.Referrers() == nil {
+		return nil
+	}
+	isClause := func(arg ssa.Value) bool { return ssax.TypeName(ssax.Unbox(arg).Type()) == "Returning" }
+	returns := func(l link) bool {
+		return ssax.CalleeName(l.call) == "Returning" || slices.ContainsFunc(flatArgs(l.call), isClause)
+	}
+	for boxed := range ssax.Uses[*ssa.MakeInterface](row) {
+		for call := range ssax.Uses[*ssa.Call](boxed) {
+			for nextInChain(call) != nil {
+				call = nextInChain(call)
+			}
+			isEarlierQuery := call.Pos() < pos && d.entries.of(&call.Call) != nil
+			if isEarlierQuery && slices.ContainsFunc(d.chain(&call.Call), returns) {
+				return call
+			}
+		}
+	}
+	return nil
 }
 
 // startsCounter reports whether v only starts the counter of a loop, as in for i := n - 5; i <= n; i++.
@@ -134,6 +236,9 @@ func (d *lineageBuilder) callDelta(v *ssa.Call) *ir.Lineage {
 	fn := c.StaticCallee()
 	if extendsTime(v) {
 		return d.delta(v, v.Pos(), c.Args...)
+	}
+	if fn != nil && len(c.Args) == 3 && ssax.PackageOf(fn) == "math/big" && (fn.Name() == "Add" || fn.Name() == "Sub") {
+		return d.delta(v, v.Pos(), c.Args[1:]...) // the receiver only takes the result
 	}
 	if fn == nil || fn.Signature.Recv() == nil || len(c.Args) != 2 || len(fn.Blocks) > 0 && !combinesValues(fn.Signature) {
 		return nil

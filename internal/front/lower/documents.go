@@ -3,7 +3,6 @@ package lower
 import (
 	"cmp"
 	"go/types"
-	"reflect"
 	"slices"
 	"strings"
 
@@ -103,7 +102,7 @@ func (q *queryReader) keysOf(v defs.Value) []string {
 	return slices.Compact(out)
 }
 
-// fieldTests returns the comparisons of a structured condition. Those under a negation are left out.
+// fieldTests returns the comparisons of a structured condition. Those under $nor are left out.
 func (q *queryReader) fieldTests(v defs.Value, depth int) (tests []ir.FieldTest) {
 	if v.SSA = ssax.Unbox(v.SSA); !q.isDocument(v.SSA, 0) || depth > limit.FieldDepth.Max() {
 		return nil
@@ -149,11 +148,24 @@ func (q *queryReader) testsOf(field string, v defs.Value) (tests []ir.FieldTest)
 		return []ir.FieldTest{{Field: field, Op: "=", Operand: q.lineage(v)}}
 	}
 	for _, m := range q.entriesOf(v) {
+		if q.knownText(m.Key) == "$not" {
+			tests = append(tests, q.negatedTests(field, m.Value)...)
+		}
 		if op := catalog.ComparisonOperators[q.knownText(m.Key)]; op != "" {
 			tests = append(tests, ir.FieldTest{Field: field, Op: op, Operand: q.lineage(m.Value)})
 		}
 	}
 	return tests
+}
+
+// negatedTests is like testsOf for the operand of $not. It reads only a single comparison.
+func (q *queryReader) negatedTests(field string, v defs.Value) []ir.FieldTest {
+	if entries := q.entriesOf(v); len(entries) == 1 {
+		if op := catalog.ComparisonOperators[q.knownText(entries[0].Key)]; op != "" {
+			return []ir.FieldTest{{Field: field, Op: sqltext.Negated(op), Operand: q.lineage(entries[0].Value)}}
+		}
+	}
+	return nil
 }
 
 // entriesOf returns the keys and values of a document, which is a map or a list of pairs.
@@ -273,13 +285,8 @@ func (q *queryReader) updateDocument(doc defs.Value, e *catalog.Entry, v *ir.Ope
 func isOperator(key string) bool { return strings.HasPrefix(key, "$") }
 
 // bsonName returns the name that a tag gives to a field of the struct t, or "".
-func bsonName(t types.Type, field string) (name string) {
-	s := ssax.StructOf(t)
-	for i := 0; s != nil && i < s.NumFields(); i++ {
-		if s.Field(i).Name() == field {
-			name, _, _ = strings.Cut(reflect.StructTag(s.Tag(i)).Get("bson"), ",")
-		}
-	}
+func bsonName(t types.Type, field string) string {
+	name, _, _ := strings.Cut(tagOf(t, field).Get("bson"), ",")
 	return name
 }
 

@@ -381,6 +381,7 @@ func (r *entReader) clause(method string, args []ssa.Value) bool {
 		return r.predicates(args)
 	case "Select":
 		r.s.Selected = columnList(args)
+		r.s.Origins = r.s.Selected
 		return true
 	case "Modify":
 		if list, _ := ssax.VariadicArgs(args[0]); r.s.Writes {
@@ -497,12 +498,20 @@ func (r *entReader) predicate(v ssa.Value) bool {
 	}
 	// The generated predicates of an entity are in a package of its name.
 	fn := call.Call.StaticCallee()
-	if fn == nil || fn.Name() == "Not" || !strings.EqualFold(path.Base(ssax.PackageOf(fn)), r.entity) {
+	if fn == nil || !strings.EqualFold(path.Base(ssax.PackageOf(fn)), r.entity) {
 		return false
 	}
 	switch fn.Name() {
 	case "And":
 		return r.predicates(call.Call.Args)
+	case "Not": // of a single comparison
+		i := len(r.s.Compared)
+		if len(call.Call.Args) != 1 || !r.predicate(call.Call.Args[0]) || len(r.s.Compared) != i+1 {
+			r.s.Compared = r.s.Compared[:i]
+			return false
+		}
+		r.s.Compared[i].Op = sqltext.Negated(r.s.Compared[i].Op)
+		return true
 	case "Or":
 		return len(call.Call.Args) == 1 && r.alternatives(call.Call.Args[0])
 	}

@@ -33,7 +33,14 @@ func (q *queryReader) entityOf(links []link, op catalog.Op) *ir.Entity {
 	if op == catalog.Insert {
 		x = q.concrete(defs.Local(x))
 	}
-	return q.describeEntity(x, e, op)
+	entity := q.describeEntity(x, e, op)
+	for _, l := range inCatalog(links) {
+		if entity != nil && l.entry.IsIn(catalog.TableSetters) {
+			table := q.knownText(l.arg(0))
+			entity.Table = cmp.Or(table[strings.LastIndexByte(table, '.')+1:], entity.Table)
+		}
+	}
+	return entity
 }
 
 // concrete returns the only definition of v if its type hides that of the value, and otherwise v. It may be nil.
@@ -170,11 +177,17 @@ func (r *entityReader) read(t *types.Struct) {
 	for i := range t.NumFields() {
 		f := t.Field(i)
 		tag := reflect.StructTag(t.Tag(i)).Get(r.tag)
+		if catalog.IsNeverInserted(tag) && r.tag != "xorm" { // whose arrows point the other way
+			r.out.NotInserted = append(r.out.NotInserted, f.Name())
+		}
 		if tag == "-" {
 			continue
 		}
 		r.table = cmp.Or(r.table, catalog.TableInTag(f.Name(), tag))
-		if s, ok := f.Type().Underlying().(*types.Struct); ok && (f.Embedded() || strings.Contains(tag, "embedded") || strings.Contains(tag, "inline")) {
+		// BSON nests an embedded struct unless its tag says otherwise.
+		isFlat := f.Embedded() && r.tag != "bson" ||
+			strings.Contains(tag, "embedded") || strings.Contains(tag, "inline")
+		if s, ok := f.Type().Underlying().(*types.Struct); ok && isFlat {
 			r.read(s)
 			continue
 		}
@@ -182,7 +195,8 @@ func (r *entityReader) read(t *types.Struct) {
 			r.id = f.Name()
 		}
 		r.out.Columns = append(r.out.Columns, ir.EntityColumn{Column: f.Name(), Field: f.Name()})
-		if _, isPointer := f.Type().(*types.Pointer); isPointer && r.tag != "bson" && !strings.Contains(tag, "default") {
+		_, isPointer := f.Type().(*types.Pointer)
+		if (isPointer || isNullable(f.Type())) && r.tag != "bson" && !strings.Contains(tag, "default") {
 			r.out.Nullable = append(r.out.Nullable, f.Name())
 		}
 		switch r.tag {
@@ -197,6 +211,10 @@ func (r *entityReader) read(t *types.Struct) {
 			}
 		default:
 			r.parseWordTag(f.Name(), tag)
+			column := catalog.ColumnInTag(reflect.StructTag(t.Tag(i)))
+			if column != "" && !catalog.SameName(column, f.Name()) {
+				r.out.Columns = append(r.out.Columns, ir.EntityColumn{Column: column, Field: f.Name()})
+			}
 		}
 	}
 }
@@ -300,4 +318,20 @@ func keyFields(fn *ssa.Function, key []string) []string {
 	}
 	slices.Sort(fields)
 	return slices.Compact(fields)
+}
+
+// taggedColumn returns the name under which a tag stores a field of the struct t, or "".
+func taggedColumn(t types.Type, field string) string {
+	return catalog.ColumnInTag(tagOf(t, field))
+}
+
+// tagOf returns the tag of a field of the struct t.
+func tagOf(t types.Type, field string) reflect.StructTag {
+	s := ssax.StructOf(t)
+	for i := 0; s != nil && i < s.NumFields(); i++ {
+		if s.Field(i).Name() == field {
+			return reflect.StructTag(s.Tag(i))
+		}
+	}
+	return ""
 }

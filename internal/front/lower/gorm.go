@@ -29,13 +29,8 @@ func (q *queryReader) nestedChains(links []link) (chains [][]link) {
 		if l.entry.Clause != "scope" {
 			continue
 		}
-		args, _ := ssax.VariadicArgs(l.arg(0).SSA)
-		for _, arg := range args {
-			if ssax.IsFunc(arg.Type()) {
-				for _, def := range q.tracer.Trace(l.at.With(arg)).Defs {
-					chains = append(chains, q.returnedChains(def)...)
-				}
-			}
+		for _, scope := range q.callbacks(l.at, l.call) {
+			chains = append(chains, q.returnedChains(scope)...)
 		}
 	}
 	return chains

@@ -3,6 +3,7 @@ package lower
 import (
 	"go/token"
 	"slices"
+	"strings"
 
 	"golang.org/x/tools/go/ssa"
 	"honnef.co/go/tools/go/types/typeutil"
@@ -67,6 +68,11 @@ func (r *keyReader) describeCommand(sent command, access *ir.KeyAccess) {
 		access.Key, access.Field = &ir.Lineage{}, ssax.ConstText(sent.operands[1])
 		access.Key.Add(r.deps.lineage(sent.operands[0]))
 		access.Key.Add(member.Flatten())
+		if strings.EqualFold(sent.name, "ZSCORE") {
+			access.Field = scoreField
+		} else if access.Field == "" && strings.EqualFold(sent.name, "HGET") {
+			access.Field = r.valueName(defs.Local(sent.operands[1]))
+		}
 	}
 }
 

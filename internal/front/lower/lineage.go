@@ -141,8 +141,7 @@ func (d *lineageBuilder) compute(v ssa.Value) *ir.Lineage {
 func (d *lineageBuilder) derived(v ssa.Value) *ir.Lineage {
 	switch v := v.(type) {
 	case *ssa.FieldAddr, *ssa.Field:
-		name, owner := ssax.SelectedField(v)
-		return d.of(owner).Field(name)
+		return d.selected(ssax.SelectedField(v))
 	case *ssa.BinOp:
 		if o := d.arithmeticDelta(v); o != nil {
 			return o
@@ -151,6 +150,9 @@ func (d *lineageBuilder) derived(v ssa.Value) *ir.Lineage {
 	case *ssa.UnOp:
 		if v.Op == token.ARROW && d.carriesMessages(v.X) {
 			return &ir.Lineage{Sources: ir.FromMessage}
+		}
+		if d.isNullLiteral(v.X) {
+			return &ir.Lineage{Sources: ir.FromConst}
 		}
 		if store := overwritingStore(v); store != nil && !d.initializesField(store) {
 			return d.of(store.Val)
@@ -173,6 +175,39 @@ func (d *lineageBuilder) derived(v ssa.Value) *ir.Lineage {
 		return nil
 	}
 	return d.of(ssax.FirstOperand(v))
+}
+
+// isNullLiteral reports whether v is a variable of a type like sql.NullString whose field Valid is never set.
+func (d *lineageBuilder) isNullLiteral(v ssa.Value) bool {
+	if allocOf(v) == nil || !isNullable(typeutil.Dereference(v.Type())) || !d.types.isLibraryType(v.Type()) {
+		return false
+	}
+	return !slices.ContainsFunc(*v.Referrers(), func(use ssa.Instruction) bool {
+		if field, ok := use.(*ssa.FieldAddr); ok {
+			return field.Field == 1
+		}
+		_, isLoad := use.(*ssa.UnOp)
+		return !isLoad
+	})
+}
+
+// isNullable reports whether t has the form of sql.NullString.
+func isNullable(t types.Type) bool {
+	s, ok := t.Underlying().(*types.Struct)
+	return ok && s.NumFields() == 2 && s.Field(1).Name() == "Valid"
+}
+
+// selected returns the lineage of a field. The assignments to a promoted one are recorded in the outer struct.
+func (d *lineageBuilder) selected(name string, owner ssa.Value) *ir.Lineage {
+	out := d.of(owner).Field(name)
+	embedded, ok := owner.(*ssa.FieldAddr)
+	if !ok || out == nil || !isEmbeddedField(embedded) {
+		return out
+	}
+	if outer := d.of(embedded.X); slices.Contains(outer.FieldNames(), name) {
+		out.Add((&ir.Lineage{Fields: outer.Fields}).Field(name))
+	}
+	return out
 }
 
 func (d *lineageBuilder) union(vs []ssa.Value) *ir.Lineage {
@@ -210,6 +245,11 @@ func (d *lineageBuilder) insertions(v ssa.Value) *ir.Lineage {
 	for _, r := range *v.Referrers() {
 		if scan, ok := r.(*ssa.Call); ok && ssax.CalleeName(&scan.Call) == "MapScan" {
 			d.addCallMutations(scan, v, out)
+		}
+		if element, ok := r.(*ssa.Lookup); ok { // rows[id].Total += n
+			for field := range ssax.Uses[*ssa.FieldAddr](element) {
+				d.addFieldMutations(field, ssax.FieldName(element.Type(), field.Field), out)
+			}
 		}
 		if u, ok := r.(*ssa.MapUpdate); ok && u.Map == v {
 			if c, ok := u.Key.(*ssa.Const); ok && !strings.ContainsAny(ssax.ConstValue(c).Name, " {};=.:") {
@@ -267,7 +307,7 @@ func (d *lineageBuilder) call(v *ssa.Call, result int) *ir.Lineage {
 		if e.Library == catalog.EntBuilders || e.ByName && kind == catalog.Write {
 			kind = catalog.Read // a write returns the stored row
 		}
-		if e.ReturnsStoredData() {
+		if e.ReturnsStoredData() || e.IsIn(catalog.RowReturners) {
 			return d.readBy(v)
 		}
 		switch kind {
@@ -332,7 +372,25 @@ func (d *lineageBuilder) paramLineage(v *ssa.Parameter) *ir.Lineage {
 	if d.types.Of(v.Type()) == catalog.Message {
 		out.Sources = ir.FromMessage
 	}
+	if ssax.IsSlice(v.Type()) {
+		if c := receivingCall(d.fn); c != nil && d.entries.of(&c.Call).IsIn(catalog.EntityLoaders) {
+			return &ir.Lineage{Sources: ir.FromStored} // a batch of rows
+		}
+	}
 	return out
+}
+
+// receivingCall returns the call that has the function literal fn as an argument, or nil.
+func receivingCall(fn *ssa.Function) *ssa.Call {
+	if fn.Parent() == nil {
+		return nil
+	}
+	for call := range ssax.Instrs[*ssa.Call](fn.Parent()) {
+		if slices.ContainsFunc(call.Call.Args, func(arg ssa.Value) bool { return ssax.FuncOf(arg) == fn }) {
+			return call
+		}
+	}
+	return nil
 }
 
 // closureIndex returns the index of m in Func.Closures, adding it if necessary.

@@ -53,13 +53,15 @@ func (d *lineageBuilder) addMutations(v ssa.Value, out *ir.Lineage) {
 		case *ssa.MakeInterface:
 			d.addMutations(r, out)
 		case *ssa.UnOp:
-			if r.Op == token.MUL { // a pointer that is kept in the variable
+			if r.Op == token.MUL && ssax.IsMap(r.Type()) {
+				out.Add(d.insertions(r))
+			} else if r.Op == token.MUL { // a pointer that is kept in the variable
 				d.addMutations(r, out)
 			}
 		case *ssa.Store:
 			if r.Val == v {
 				d.addVariadicMutations(r, out)
-			} else if _, param := v.(*ssa.Parameter); param {
+			} else if _, param := v.(*ssa.Parameter); param || ssax.LoadedAddr[*ssa.Alloc](v) != nil {
 				out.Add(d.of(r.Val))
 			}
 		case *ssa.MakeClosure:
@@ -193,6 +195,7 @@ func (d *lineageBuilder) addFieldMutations(f *ssa.FieldAddr, name string, out *i
 		case *ssa.Store:
 			if r.Addr == f {
 				out.AddField(name, d.of(r.Val), d.recordAssign(r, ssax.TypeName(f.X.Type()), name, r.Val))
+				d.addPromoted(f, r.Val, out)
 			}
 		case *ssa.FieldAddr:
 			d.addFieldMutations(r, fieldPath(f, name, ssax.FieldName(f.Type(), r.Field)), out)
@@ -209,10 +212,45 @@ func (d *lineageBuilder) addFieldMutations(f *ssa.FieldAddr, name string, out *i
 	}
 }
 
-// addPointeeMutations adds the data stored in the struct that field f points to.
-func (d *lineageBuilder) addPointeeMutations(v *ssa.UnOp, f *ssa.FieldAddr, name string, out *ir.Lineage) {
-	if _, ok := v.Type().Underlying().(*types.Pointer); !ok || v.Op != token.MUL || strings.Count(name, ".") >= limit.FieldDepth.Max() {
+// addPromoted adds the fields that the struct v passes on by being stored in f, if that is embedded.
+// Of a struct that is made elsewhere it adds only the ID, on which the keys of a row depend.
+func (d *lineageBuilder) addPromoted(f *ssa.FieldAddr, v ssa.Value, out *ir.Lineage) {
+	_, isNested := f.X.(*ssa.FieldAddr)
+	if isNested || !isEmbeddedField(f) || d.of(v) == nil {
 		return
+	}
+	embedded := d.of(v)
+	for _, field := range embedded.Fields {
+		out.AddField(field.Name, field.Of, field.At)
+	}
+	if len(embedded.Fields) == 0 && ssax.HasMember(v.Type(), "ID") {
+		out.AddField("ID", embedded.Field("ID"), 0)
+	}
+}
+
+// addPointeeMutations adds the data stored through v, the pointer, map or slice in field f.
+func (d *lineageBuilder) addPointeeMutations(v *ssa.UnOp, f *ssa.FieldAddr, name string, out *ir.Lineage) {
+	if v.Op != token.MUL || strings.Count(name, ".") >= limit.FieldDepth.Max() {
+		return
+	}
+	owner := ssax.TypeName(f.X.Type())
+	for _, use := range *v.Referrers() {
+		switch use := use.(type) {
+		case *ssa.Store: // *row.Total += n
+			if use.Addr == v {
+				out.AddField(name, d.of(use.Val), d.recordAssign(use, owner, name, use.Val))
+			}
+		case *ssa.MapUpdate: // row.Totals[currency] += n
+			if use.Map == v && isCompoundAssignment(use.Value) {
+				out.AddField(name, d.of(use.Value), d.recordAssign(use, owner, name, use.Value))
+			}
+		case *ssa.IndexAddr: // row.Items[i].Quantity += n
+			element := &ir.Lineage{}
+			d.addElementMutations(use, element)
+			for _, field := range element.Fields {
+				out.AddField(name+"."+field.Name, field.Of, field.At)
+			}
+		}
 	}
 	for inner := range ssax.Uses[*ssa.FieldAddr](v) {
 		d.addFieldMutations(inner, fieldPath(f, name, ssax.FieldName(inner.X.Type(), inner.Field)), out)
@@ -386,7 +424,8 @@ func (d *lineageBuilder) addScannedColumn(i ssa.CallInstruction, at *ssa.IndexAd
 	}
 	recv, _ := ssax.ReceiverAndArgs(c)
 	query, _ := ssax.CallOf(recv)
-	if isSquirrelCall(i.Value()) { // it runs the query itself
+	e := d.entries.of(c)
+	if isSquirrelCall(i.Value()) || e != nil && e.Symbol.Type == "SelectQuery" { // it runs the query itself
 		query = i.Value()
 	}
 	if query == nil {
@@ -394,7 +433,8 @@ func (d *lineageBuilder) addScannedColumn(i ssa.CallInstruction, at *ssa.IndexAd
 	}
 	n := k.Int64()
 	columns := d.selectedColumns(query)
-	if int(n) >= len(columns) {
+	isRow := func(into ssa.Value) bool { return query == i.Value() && d.types.isRecord(ssax.Unbox(into).Type()) }
+	if int(n) >= len(columns) || slices.ContainsFunc(ssax.StoredValues(at), isRow) {
 		return false
 	}
 	out.Sources |= ir.FromStored
@@ -436,11 +476,10 @@ func (d *lineageBuilder) selectedColumns(query *ssa.Call) []string {
 			text := l.at.With(sqlArg(l.call, l.entry.SQL))
 			rendered := d.tracer.Trace(text).Defs
 			if len(rendered) != 1 || !isSquirrelCall(rendered[0].SSA) {
-				s := sqltext.Parse(d.sqlText(text)...)[0]
-				return slices.Concat(s.Selected, s.Returned)
+				return sqltext.Parse(d.sqlText(text)...)[0].Origins
 			}
 			links = d.chainEndingIn(rendered[0])
 		}
-		return d.squirrelColumns(links)
+		return d.builderColumns(links)
 	})
 }

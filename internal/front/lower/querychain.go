@@ -148,6 +148,12 @@ func (q *queryReader) clauses(links []link, v *ir.Operands) {
 			gap.Or = true
 			v.Clauses = append(v.Clauses, gap, gap)
 		}
+		if l.entry.Symbol.Name == "WherePK" && row.SSA != nil { // it may name other columns than the key
+			for _, column := range columnList(flatArgs(l.call)) {
+				value := q.lineage(row).Field(fieldForPlaceholder(ssax.ElementType(ssax.Unbox(row.SSA).Type()), column))
+				v.Clauses = append(v.Clauses, sqlClause(column+" = ?", value).as("where"))
+			}
+		}
 		if l.entry.IsIn(catalog.ClauseTakers) {
 			q.clauseValues(l, v)
 		}

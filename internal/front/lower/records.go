@@ -61,10 +61,10 @@ func (b *funcBuilder) recordWrites(n *ir.Node, call ssa.CallInstruction) []ir.Ef
 	runsScript := catalog.CommandNamed(sent.name).Kind == catalog.Script ||
 		n.Entry != nil && n.Entry.Kind == catalog.Script
 	if runsScript && isOnlyStore {
-		return []ir.Effect{{
-			Kind: catalog.Write, Autocommit: true, Auxiliary: transient("the script was not read"),
-			Data: ir.Operands{Unread: "the script"},
-		}}
+		return unreadCommand("the script")
+	}
+	if catalog.CommandNamed(sent.name).Opaque && isOnlyStore {
+		return unreadCommand("the result of " + sent.name)
 	}
 	op := sent.op()
 	if op == "" || len(sent.operands) == 0 {
@@ -79,7 +79,7 @@ func (b *funcBuilder) recordWrites(n *ir.Node, call ssa.CallInstruction) []ir.Ef
 		return nil // a mark
 	case isClaim && (expires || !b.queries.hasNewID(defs.Local(sent.operands[0]))):
 		return nil
-	case op == catalog.Increment && len(sent.operands) == 1 && usesNumber(call.Value()):
+	case op == catalog.Increment && len(sent.operands) == 1 && !sent.subtracts() && usesNumber(call.Value()):
 		return nil // a sequence number
 	case keepsRecords && !expires:
 	case op != catalog.Increment && !isOnlyStore:
@@ -92,8 +92,43 @@ func (b *funcBuilder) recordWrites(n *ir.Node, call ssa.CallInstruction) []ir.Ef
 	effects := b.redisWrite(op, sent)
 	for i := range effects {
 		effects[i].Auxiliary = cmp.Or(label, effects[i].Auxiliary)
+		effects[i].WithMessage = b.commitsWithPublishes(c)
 	}
 	return effects
+}
+
+// commitsWithPublishes reports whether the function publishes, and only in the MULTI/EXEC in which it queues c.
+func (b *funcBuilder) commitsWithPublishes(c *ssa.CallCommon) bool {
+	if !c.IsInvoke() {
+		return false
+	}
+	opener, _ := c.Value.(*ssa.Call)
+	execs, publishes := 0, 0
+	if _, isParam := c.Value.(*ssa.Parameter); isParam { // the library executes it after the callback
+		opener, execs = receivingCall(b.fn), 1
+	}
+	if opener == nil || !catalog.AtomicPipelines.Has(ssax.CalleeName(&opener.Call)) {
+		return false
+	}
+	for other := range ssax.Instrs[*ssa.Call](b.fn) {
+		isQueued := other.Call.Value == c.Value
+		if e := b.entries.of(&other.Call); e != nil && e.Kind == catalog.Publish {
+			if !isQueued {
+				return false
+			}
+			publishes++
+		}
+		execs += ir.Btoi(isQueued && ssax.CalleeName(&other.Call) == "Exec")
+	}
+	return publishes > 0 && execs == 1
+}
+
+// unreadCommand returns the effect of a command of which the named part is not understood.
+func unreadCommand(part string) []ir.Effect {
+	return []ir.Effect{{
+		Kind: catalog.Write, Autocommit: true, Auxiliary: transient(part + " was not read"),
+		Data: ir.Operands{Unread: part},
+	}}
 }
 
 func transient(reason string) ir.Label { return ir.Label{Kind: ir.LabelTransient, Reason: reason} }
@@ -215,7 +250,7 @@ func (b *funcBuilder) redisWrite(op catalog.Op, sent command) []ir.Effect {
 			}
 		}
 		setIncrement(&e, field, amount)
-		if sum := &e.Data.Clauses[len(e.Data.Clauses)-1]; strings.Contains(strings.ToUpper(sent.name), "DECR") {
+		if sum := &e.Data.Clauses[len(e.Data.Clauses)-1]; sent.subtracts() {
 			sum.Text = strings.Replace(sum.Text, "+", "-", 1)
 		}
 	}

@@ -279,12 +279,26 @@ func isSquirrelCall(v ssa.Value) bool {
 	return ok && call != nil && squirrelFunc(call) != ""
 }
 
-// squirrelColumns returns the columns that a chain passes to squirrel's Select, or nil.
-func (ix *funcIndex) squirrelColumns(links []link) []string {
-	for _, l := range links {
-		if isSquirrelCall(l.at.SSA) && ssax.CalleeName(l.call) == "Select" {
-			return sqltext.ParseText("SELECT " + strings.Join(ix.names(l.arg(0)), ", ") + " FROM t")[0].Selected
+// builderColumns returns the columns that a chain selects, with squirrel or by the clauses of the catalog.
+func (ix *funcIndex) builderColumns(links []link) []string {
+	var items []string
+	for _, l := range slices.Backward(links) {
+		name := ssax.CalleeName(l.call)
+		isSelect := name == "Select" || name == "Columns" || name == "Column" || name == "ColumnExpr"
+		switch first := l.arg(0); {
+		case !isSelect, first.SSA == nil:
+		case l.optional:
+			return nil
+		case ssax.IsSlice(first.SSA.Type()):
+			items = append(items, ix.names(first)...)
+		case len(flatArgs(l.call)) > 1:
+			return nil
+		default:
+			items = append(items, ix.knownText(first))
 		}
 	}
-	return nil
+	if len(items) == 0 {
+		return nil
+	}
+	return sqltext.ParseText("SELECT " + strings.Join(items, ", ") + " FROM t")[0].Origins
 }

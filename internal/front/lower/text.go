@@ -93,6 +93,10 @@ func (ev *textEvaluator) alternatives(r defs.Result) []ir.Text {
 
 // text returns the one text of v, which is a gap if there are several.
 func (ev *textEvaluator) text(v defs.Value) ir.Text {
+	c, ok := v.SSA.(*ssa.Call)
+	if ok && hasBody(c) && catalog.CopyRenderers.Has(ssax.FuncSymbol(c.Call.StaticCallee())) {
+		return ev.definition(v) // the tracer would enter its body
+	}
 	r := ev.tracer.Trace(v)
 	texts := ev.alternatives(r)
 	if _, known := texts[0].Const(); r.Unbound && (!known || len(texts) > 1) {

@@ -37,7 +37,7 @@ func IsNondeterministic(f *types.Func) bool {
 	case "nanoid", "snowflake", "sonyflake":
 		return name == "New" || name == "Must" || name == "Generate" || name == "NextID"
 	case "primitive", "bson":
-		return name == "NewObjectID"
+		return strings.HasPrefix(name, "NewObjectID") // one for a given time has a counter too
 	case "watermill":
 		return name == "NewUUID" || name == "NewShortUUID" || name == "NewULID"
 	}

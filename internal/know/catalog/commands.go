@@ -30,6 +30,8 @@ type Command struct {
 	Expires bool
 	// Contents reports whether it returns what a key holds.
 	Contents bool
+	// Opaque reports whether it changes a record in a way that no Op describes.
+	Opaque bool
 	// HasOptions reports whether an operand may be an option, such as NX, rather than data.
 	HasOptions bool
 }
@@ -55,6 +57,8 @@ var commands = sync.OnceValue(func() map[string]Command {
 				c.Expires = true
 			case group.key == "contents":
 				c.Contents = true
+			case group.key == "opaque":
+				c.Opaque = true
 			case group.key == "options":
 				c.HasOptions = true
 			case slices.Contains([]Layout{OneValue, FieldPairs, SetMembers, KeyPairs}, Layout(group.key)):

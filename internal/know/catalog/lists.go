@@ -100,6 +100,11 @@ const (
 	BatchQueuers          List = "batch-queuers"          // add a statement to a batch, which runs when it is sent
 	PanickingWrites       List = "panicking-writes"       // panic if they fail
 	SessionScopes         List = "session-scopes"         // run a callback in a new session
+	TableSetters          List = "table-setters"          // replace the table of the model
+	RowReturners          List = "row-returners"          // are the writes that return the stored document
+	PoolBorrowers         List = "pool-borrowers"         // run a callback outside any transaction
+	SessionStarters       List = "session-starters"       // return a new session
+	AtomicPipelines       List = "atomic-pipelines"       // wrap Redis commands in MULTI/EXEC
 	CommandSenders        List = "command-senders"        // are the methods of Redis clients that take a command as an argument
 )
 

@@ -121,6 +121,11 @@ row-scanners: [QueryRow..., Get, GetContext, Scan, ScanContext]
 batch-queuers: [pgx.Queue]
 panicking-writes: [sqlx.Must..., ent-builders.ExecX, ent-builders.SaveX]
 session-scopes: [mongo-driver.UseSession...]
+table-setters: [gorm.Table, bun.ModelTableExpr]
+row-returners: [mongo-driver.FindOneAnd...]
+pool-borrowers: [gorm.Connection]
+session-starters: [mongo-driver.StartSession]
+atomic-pipelines: [TxPipeline, TxPipelined]
 command-senders: [Do, DoContext, DoWithTimeout, Send, Process]
 
 # Libraries without an effect on a database or broker.

@@ -5,8 +5,8 @@ import "slices"
 // opposites pairs the operators of which exactly one holds.
 var opposites = [][2]string{{"=", "<>"}, {"<", ">="}, {">", "<="}, {"is", "is not"}, {"in", "not in"}, {"like", "not like"}}
 
-// negated returns the operator of NOT (a op b).
-func negated(op string) string { return counterpart(op, opposites) }
+// Negated returns the operator of NOT (a op b).
+func Negated(op string) string { return counterpart(op, opposites) }
 
 // flipped returns the operator of b op a.
 func flipped(op string) string { return counterpart(op, [][2]string{{"<", ">"}, {"<=", ">="}}) }
@@ -32,7 +32,7 @@ func (c *conditions) pair(left, right span, op string, not bool) {
 		}
 	}
 	if not {
-		op = negated(op)
+		op = Negated(op)
 	}
 	lc, lok := c.column(left)
 	rc, rok := c.column(right)
@@ -144,7 +144,7 @@ func (c *conditions) test(left span, v Column, op string, not bool) {
 		return
 	}
 	if not {
-		op = negated(op)
+		op = Negated(op)
 	}
 	v.Name, v.Op = p.name, op
 	c.out = append(c.out, v)

@@ -18,6 +18,9 @@ func (r *reader) addsToColumn(s span, own string, depth int) bool {
 	if depth > 0 && r.is(s.lo, "CASE") && r.is(s.hi-1, "END") {
 		return r.addsInEachCase(span{s.lo + 1, s.hi - 1}, own, depth-1)
 	}
+	if depth > 0 && r.find(s, "+", "-", "*", "/") < s.hi {
+		return r.hasOwnTerm(s, own, depth-1)
+	}
 	if depth == 0 || r.at(s.lo).kind != isWord || !r.isCall(s) {
 		return false
 	}
@@ -25,10 +28,25 @@ func (r *reader) addsToColumn(s span, own string, depth int) bool {
 	switch r.at(s.lo).up {
 	case "ARRAY_APPEND", "ARRAY_CAT", "LIST_APPEND", "JSON_ARRAY_APPEND":
 		return len(args) > 1 && r.own(args[0], own)
+	case "IF", "IIF":
+		return len(args) == 3 && r.addsToColumn(args[1], own, depth-1) && r.addsToColumn(args[2], own, depth-1)
 	case "TO_JSONB", "TO_JSON", "JSONB_SET", "JSON_SET", "GREATEST", "LEAST", "ROUND", "COALESCE", "IFNULL":
 		return slices.ContainsFunc(args, func(a span) bool { return r.addsToColumn(a, own, depth-1) })
 	}
 	return false
+}
+
+// hasOwnTerm is like addsToColumn for a chain of arithmetic operators, as in $1 + n - $2 or (n * 9 + $1) / 10.
+func (r *reader) hasOwnTerm(s span, own string, depth int) (found bool) {
+	for s.lo < s.hi {
+		term := span{s.lo, r.find(s, "+", "-", "*", "/")}
+		if r.key(term) {
+			return false
+		}
+		found = found || !term.empty() && (r.own(term, own) || r.addsToColumn(term, own, depth))
+		s.lo = term.hi + 1
+	}
+	return found
 }
 
 // addsInEachCase is like addsToColumn for the inside of a CASE. A branch that does not add may be a guard.

@@ -80,7 +80,7 @@ func (t *text) statement(g int) Statement {
 	if end, ok := r.callsRoutine(i); ok {
 		r.st.Routine, r.st.RoutineName, r.st.Arguments = true, r.at(end-1).text, r.arguments(end)
 	}
-	r.st.Generates = r.st.Verb == VerbInsert && t.generates()
+	r.st.Generates = (r.st.Verb == VerbInsert || r.st.Verb == VerbSelect) && t.generates()
 	r.st.Limited = r.st.Verb == VerbDelete && r.limitsToOneRow()
 	if r.st.Verb != VerbDDL && r.st.Verb != VerbOther && r.st.Verb != VerbUnknown {
 		r.where()
@@ -128,16 +128,21 @@ func (r *reader) verbAt() int {
 
 // verb reads the body of the statement whose verb stands at i.
 func (r *reader) verb(i int) {
+	if at := r.find(r.s, "RETURNING"); at < r.s.hi {
+		r.st.Origins = r.origins(at)
+	}
 	switch up := r.at(i).up; up {
 	case "SELECT":
 		r.st.Verb = VerbSelect
 		r.setTarget(r.selects(i))
 		var items []span
 		items, r.st.Selected = r.items(i)
+		r.st.Origins = r.origins(i)
 		r.st.Operands = r.operands(items)
 		r.st.Counts = len(items) == 1 && r.at(i+1).up == "COUNT" && r.at(i+2).up == "("
 		for list, at := r.selectList(i), i; at < list.hi; at++ {
 			r.st.Sums = r.st.Sums || r.at(at).up == "SUM" && r.at(at+1).up == "("
+			r.st.Numbers = r.st.Numbers || r.is(at, "MAX", "(") || r.is(at, "COUNT", "(")
 		}
 	case "INSERT", "REPLACE", "UPSERT":
 		r.insert(i)

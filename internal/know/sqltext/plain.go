@@ -211,9 +211,6 @@ func (r *reader) returning() {
 		switch r.toks[i].up {
 		case "RETURNING":
 			r.st.Returning = r.st.Returning || r.toks[i].kind == isWord && r.at(i-1).up != "."
-			if r.st.Returning && r.st.Verb == VerbUpdate {
-				_, r.st.Returned = r.items(i)
-			}
 		case "OUTPUT":
 			after := r.at(i + 1).up
 			r.st.Returning = r.st.Returning || after == "INSERTED" || after == "DELETED" || after == "$ACTION"

@@ -135,6 +135,17 @@ func (t *text) items(i int) (vals []span, names []string) {
 	return vals, names
 }
 
+// origins computes Statement.Origins for the SELECT or RETURNING at i.
+func (r *reader) origins(i int) []string {
+	items, names := r.items(i)
+	for k, item := range items {
+		if p, ok := r.copiedColumn(item); ok {
+			names[k] = p.name
+		}
+	}
+	return names
+}
+
 // implicitAlias reports whether a value is followed by an alias without AS.
 func (t *text) implicitAlias(s span) bool {
 	if s.hi-s.lo < 2 || !t.at(s.hi-1).name() || isReserved(t.at(s.hi-1).up) {

@@ -93,6 +93,8 @@ type Column struct {
 	// Settles reports whether an expression builds on no earlier assignment of itself: it reads
 	// no column, or merges keys into a JSON object.
 	Settles bool
+	// AddsParams reports whether the value is a sum or difference of placeholders and constants.
+	AddsParams bool
 	// Bypass says whether an OR makes the comparison optional.
 	Bypass Bypass
 }
@@ -131,12 +133,15 @@ type Statement struct {
 	// Selected are the columns that a SELECT returns, by name; "" for one
 	// without a name.
 	Selected []string
-	// Returned is like Selected for the RETURNING clause of an UPDATE.
-	Returned []string
+	// Origins is like Selected, but names the stored column behind an alias, a cast or COALESCE.
+	// It also describes a RETURNING clause.
+	Origins []string
 	// Counts reports whether it returns nothing but a number of rows.
 	Counts bool
 	// Sums reports whether one of them is computed with SUM.
 	Sums bool
+	// Numbers reports whether one is computed with MAX or COUNT, as the number of the next row is.
+	Numbers bool
 	// Operands are the words in the selected expressions, such as status in status = 'done'.
 	Operands []string
 

@@ -1,6 +1,7 @@
 package sqltext
 
 import (
+	"slices"
 	"strings"
 
 	"github.com/deliverylint/deliverylint/internal/base/limit"
@@ -44,6 +45,7 @@ func (r *reader) value(s span, own string) Column {
 	}
 	readsNoRow := len(l.cols) == 0 && !l.query && !l.gap
 	c.Settles = c.From == FromExpr && (readsNoRow || r.mergesObjects(s))
+	c.AddsParams = own != "" && readsNoRow && len(l.params) > 0 && r.find(span{s.lo + 1, s.hi}, "+", "-") < s.hi
 	return c
 }
 
@@ -76,17 +78,19 @@ func (r *reader) mergesObjects(s span) bool {
 	return false
 }
 
-// IsRandom reports whether c calls a function that generates a UUID or a random number.
+// IsRandom reports whether c calls a function that generates a UUID, a random number or a sequence value.
 func (c Column) IsRandom() bool {
 	return c.From == FromExpr && isRandomFunc(c.Ref)
 }
 
-func isRandomFunc(name string) bool { return strings.Contains(name, "uuid") || name == "random" }
+func isRandomFunc(name string) bool {
+	return strings.Contains(name, "uuid") || name == "random" || name == "nextval"
+}
 
 // generates reports whether the text calls a function that gives a new value each time.
 func (t *text) generates() bool {
 	for i, tok := range t.toks {
-		if name := strings.ToLower(tok.up); t.at(i+1).up == "(" && (isRandomFunc(name) || name == "nextval") {
+		if name := strings.ToLower(tok.up); t.at(i+1).up == "(" && isRandomFunc(name) {
 			return true
 		}
 	}
@@ -276,7 +280,7 @@ func (r *reader) delta(s span, own string) (rest span, ok bool) {
 	if op == s.hi || op == s.lo {
 		return s, false
 	}
-	if r.own(span{s.lo, op}, own) {
+	if r.own(span{s.lo, op}, own) || r.boundsOwn(span{s.lo, op}, own) {
 		rest = span{op + 1, s.hi}
 		return rest, !r.key(rest)
 	}
@@ -297,11 +301,23 @@ func (t *text) key(s span) bool {
 
 // own reports whether an operand is the column itself, or zero where it is null.
 func (r *reader) own(s span, own string) bool {
+	p, ok := r.copiedColumn(s)
+	return ok && (p.name == own || strings.HasPrefix(p.name, own+".")) && !r.isForeign(p.qualifier)
+}
+
+// boundsOwn reports whether an operand is the column with a lower bound, as in GREATEST(paid_until, now()).
+func (r *reader) boundsOwn(s span, own string) bool {
+	isOwn := func(arg span) bool { return r.own(arg, own) }
+	return r.is(s.lo, "GREATEST") && r.isCall(s) && slices.ContainsFunc(r.commas(r.group(s.lo+1)), isOwn)
+}
+
+// copiedColumn returns the column whose value s has, apart from casts and a default for null.
+func (r *reader) copiedColumn(s span) (path, bool) {
 	s = r.trim(s)
 	if r.coalesces(s) {
 		g := r.group(s.lo + 1)
 		s = r.trim(span{g.lo, r.find(g, ",")})
 	}
 	p, end := r.path(s.lo)
-	return end == s.hi && (p.name == own || strings.HasPrefix(p.name, own+".")) && !r.isForeign(p.qualifier)
+	return p, end == s.hi
 }

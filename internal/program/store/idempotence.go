@@ -354,8 +354,20 @@ func updateRepeat(e *ir.Effect, s *sqltext.Statement, a Resolver) (*Repeat, verd
 		i := slices.IndexFunc(s.Set, func(set sqltext.Column) bool { return set.Name == c.Name })
 		return i >= 0 && keepsKey(c, e.LineageOf(c), e.LineageOf(s.Set[i]))
 	})
-	compared = slices.DeleteFunc(sqltext.MayReject(s.Set, compared), func(c sqltext.Column) bool { return isStuckVersion(e, c) })
+	set := s.Set
+	if e.Statement != nil {
+		set, compared = withConstants(e, set, a), withConstants(e, compared, a)
+	}
+	compared = sqltext.MayReject(set, compared)
+	compared = slices.DeleteFunc(compared, func(c sqltext.Column) bool { return isStuckVersion(e, c) })
 	if heuristic.ConditionPreventsRepeat(s.Set, compared) {
+		// A value that is new in each attempt, such as the time, may admit a redelivery too.
+		lasting := slices.DeleteFunc(slices.Clone(compared), func(c sqltext.Column) bool {
+			return e.Statement != nil && stabilityOfSources(a.Sources(e.LineageOf(c))) == keyFresh
+		})
+		if slices.ContainsFunc(s.Set, isComputed) && !heuristic.ConditionPreventsRepeat(s.Set, lasting) {
+			return nil, verdict.PossibleGuard.With("the comparison with a new value")
+		}
 		if why := ConditionReason(s.Set, compared); why.IsSafe() || slices.ContainsFunc(s.Set, isComputed) {
 			return nil, why
 		}
@@ -376,15 +388,45 @@ func updateRepeat(e *ir.Effect, s *sqltext.Statement, a Resolver) (*Repeat, verd
 			}
 		case c.From == sqltext.FromDelta:
 			return addition(e, c, a), verdict.Reason{}
-		case c.From == sqltext.FromParam:
+		case c.From == sqltext.FromParam, c.AddsParams:
 			if sum := sumRepeat(e, c, a); sum != nil {
 				return sum, verdict.Reason{}
+			}
+			if mayAddToColumn(e, c, a) {
+				why = verdict.ReadModifyWrite.With(c.Name)
 			}
 		case isComputed(c):
 			why = verdict.ValueUnresolved.With(c.Name)
 		}
 	}
 	return nil, why
+}
+
+// withConstants returns columns of the statement of e, with a literal for each placeholder that has only one value.
+func withConstants(e *ir.Effect, columns []sqltext.Column, a Resolver) []sqltext.Column {
+	columns = slices.Clone(columns)
+	for i, c := range columns {
+		if c.From != sqltext.FromParam || c.AddsParams || a.Sources(e.LineageOf(c)) != ir.FromConst {
+			continue
+		}
+		if values := a.Consts(e.LineageOf(c)); len(values) == 1 {
+			columns[i].From, columns[i].Literal = sqltext.FromLiteral, values[0]
+		}
+	}
+	return columns
+}
+
+// mayAddToColumn reports whether c is set to a sum with an unknown result of a query that returns c.
+// That happens if a row is scanned by position into fields with other names.
+func mayAddToColumn(e *ir.Effect, c sqltext.Column, a Resolver) bool {
+	value := e.LineageOf(c)
+	return len(a.Sums(value)) > 0 && slices.ContainsFunc(a.Reads(value), func(r valueflow.Read) bool {
+		if r.Statement == nil || r.Table != e.Table {
+			return false
+		}
+		isField := func(column string) bool { return SameColumn(r.Field, column) }
+		return slices.Contains(r.Statement.Origins, c.Name) && !slices.ContainsFunc(r.Statement.Origins, isField)
+	})
 }
 
 // keepsKey reports whether the condition c only selects a row, although stored is written to its
@@ -404,8 +446,12 @@ func isComputed(c sqltext.Column) bool {
 	return c.From == sqltext.FromDelta || c.From == sqltext.FromUnknown
 }
 
-// sumRepeat returns a Repeat if Go code computes the value of c from its old value.
+// sumRepeat returns a Repeat if the value of c is computed from an old value that the program has read.
 func sumRepeat(e *ir.Effect, c sqltext.Column, a Resolver) *Repeat {
+	isOldValue := func(r valueflow.Read) bool { return r.Table == e.Table && SameColumn(r.Field, c.Name) }
+	if c.AddsParams && slices.ContainsFunc(a.Reads(e.LineageOf(c)), isOldValue) {
+		return &Repeat{Kind: RepeatAdd, Column: c.Name}
+	}
 	for _, s := range a.Sums(e.LineageOf(c)) {
 		if s.Indirect && heuristic.StateColumn.Matches(c.Name) {
 			continue // a sum, such as a score, may select a state, but the state is no total
@@ -438,7 +484,7 @@ func documentRepeat(e *ir.Effect, a Resolver) (*Repeat, verdict.Reason) {
 	default:
 		return saveRepeat(e, a)
 	}
-	if field := changedFilterField(e); field != "" {
+	if field := cmp.Or(changedFilterField(e), advancedVersion(e, a)); field != "" {
 		return nil, verdict.PossibleGuard.With("the condition on " + field)
 	}
 	if m := heuristic.CounterColumn.Find(ops...); m.OK() && !a.Sources(e.Data.Whole.Field("$inc")).Has(ir.FromMessage) {
@@ -466,10 +512,31 @@ func saveRepeat(e *ir.Effect, a Resolver) (*Repeat, verdict.Reason) {
 	}
 	for _, s := range storedDeltas(e, a) {
 		m := heuristic.CounterColumn.Find(s.Field)
-		if !m.OK() {
-			return &Repeat{Kind: RepeatAdd, Column: s.Field}, verdict.Reason{}
+		if m.OK() {
+			why = m.Reason(verdict.AuxiliaryName)
+			continue
 		}
-		why = m.Reason(verdict.AuxiliaryName)
+		if column := advancedVersion(e, a); column != "" {
+			return nil, verdict.PossibleGuard.With("the condition on " + column)
+		}
+		return &Repeat{Kind: RepeatAdd, Column: s.Field}, verdict.Reason{}
 	}
 	return nil, why
+}
+
+// advancedVersion returns a version that the entity or document write e compares with the message
+// and changes, so that a redelivery may match nothing. It returns "" if there is none.
+func advancedVersion(e *ir.Effect, a Resolver) string {
+	for _, c := range FilterOf(e).Comparisons {
+		excludesNewer := c.Op == "<" || c.Op == "="
+		if !excludesNewer || !heuristic.VersionColumn.Matches(c.Name) || !a.Sources(c.Value).IsOnlyMessage() {
+			continue
+		}
+		parts, _ := a.Parts(e.Data.Whole)
+		isVersion := func(part valueflow.Assignment) bool { return SameColumn(part.Name, c.Name) }
+		if slices.Contains(e.Data.Operators, c.Name) || slices.ContainsFunc(parts, isVersion) {
+			return c.Name
+		}
+	}
+	return ""
 }

@@ -154,6 +154,9 @@ func (p *Model) upsertRepeat(e *ir.Effect, s *sqltext.Statement, a Resolver) (*R
 	column := ""
 	for _, key := range keys {
 		k, name := stabilityOfKey(e, s, t, key, a)
+		if k == keySame && len(s.ConflictColumns) == 0 {
+			k = coverage(e, t, key, a)
+		}
 		if why := k.conflict(key); why.IsValid() {
 			return nil, cmp.Or(increment, why)
 		}
@@ -186,7 +189,11 @@ func conflictRepeat(e *ir.Effect, s *sqltext.Statement, a Resolver) (_ *Repeat, 
 			why = verdict.ValueUnresolved.With(c.Name)
 		}
 	}
-	for _, c := range upsertColumns(s) {
+	stored := upsertColumns(s)
+	if s.Conflict == sqltext.ConflictReplace {
+		stored = s.Set
+	}
+	for _, c := range stored {
 		if c.From == sqltext.FromParam && len(s.ConflictCompared) == 0 && !heuristic.CounterColumn.Matches(c.Name) {
 			if sum := sumRepeat(e, c, a); sum != nil {
 				return sum, verdict.Reason{}
@@ -240,7 +247,7 @@ func stabilityOfKey(e *ir.Effect, s *sqltext.Statement, t *sqltext.Table, key []
 			return keyUnknown, ""
 		case i >= 0 && s.Set[i].From == sqltext.FromColumnRef:
 			k = stabilityOfQuery(e, s, a)
-		case i >= 0:
+		case i >= 0 && s.Set[i].Ref != "default":
 			k = stabilityOfColumn(e, s.Set[i], a)
 		case t != nil && slices.Contains(t.Fixed, name):
 			k = keySame
@@ -279,15 +286,27 @@ func stabilityOfColumn(e *ir.Effect, c sqltext.Column, a Resolver) keyStability 
 		if e.Statement != nil && e.Statement.Returning && from.Has(ir.FromNondeterministic) {
 			from &^= ir.FromStored // the insert reads the value back into the same variable
 		}
-		if from == 0 {
-			return keyUnknown // a field that is never set may be null, which conflicts with nothing
+		if from == 0 || from == ir.FromConst && len(a.Consts(e.LineageOf(c))) == 0 {
+			return keyUnknown // a zero value may be null, which conflicts with nothing
 		}
 		if from.Has(ir.FromStored) && isNewRowID(e, a.Reads(e.LineageOf(c))) {
 			from = from&^ir.FromStored | ir.FromNondeterministic
 		}
+		if from.Has(ir.FromStored) && followsLastRow(e, c, a) {
+			return max(stabilityOfSources(from), keyUnknown)
+		}
 		return stabilityOfSources(from)
 	}
 	return keyUnknown
+}
+
+// followsLastRow reports whether the value of c is computed from the rows that the table already has, as
+// a next version is. The first insert then changes the key of the second.
+func followsLastRow(e *ir.Effect, c sqltext.Column, a Resolver) bool {
+	return slices.ContainsFunc(a.Reads(e.LineageOf(c)), func(r valueflow.Read) bool {
+		s := r.Statement
+		return s != nil && r.Table == e.Table && (s.Numbers && len(s.Selected) == 1 || sumRepeat(e, c, a) != nil)
+	})
 }
 
 // isNewRowID reports whether the reads only return what the database has generated for a row that
@@ -296,6 +315,9 @@ func isNewRowID(e *ir.Effect, reads []valueflow.Read) bool {
 	mayBeID := func(column string) bool { return column == "" || heuristic.PrimaryKeyColumn.Matches(column) }
 	mayRepeat := func(r valueflow.Read) bool {
 		s := r.Statement
+		if s != nil && s.Generates && len(s.Tables) == 0 { // SELECT nextval('ids')
+			return false
+		}
 		if s == e.Statement || !alwaysAddsRow(s) {
 			return true
 		}
@@ -361,10 +383,12 @@ func (p *Model) entityInsertRepeat(e *ir.Effect, a Resolver) (*Repeat, verdict.R
 
 // tableOf is like [migration.Schema.Of] for the entity of e, which may declare its table.
 func (p *Model) tableOf(e *ir.Effect) (t *sqltext.Table, found bool) {
-	if t, found := p.Schema().Of(e.Table); found || e.Entity.Table == "" {
-		return t, found
+	if e.Entity.Table != "" {
+		if t, found := p.Schema().Of(e.Entity.Table); found {
+			return t, true
+		}
 	}
-	return p.Schema().Of(e.Entity.Table)
+	return p.Schema().Of(e.Table)
 }
 
 // unlistedKeys returns the reason for an insert of an entity whose table may have more keys
@@ -469,6 +493,9 @@ func stabilityOfEntityKey(e *ir.Effect, key []string, a Resolver) keyStability {
 	isGenerated := func(field string) bool { return len(primary) == 1 && primary[0] == field }
 	for _, field := range key {
 		s, isStored := storedSources(e, field, a)
+		if s.Has(ir.FromStored) && len(key) == 1 && isReadBack(e, field, a) {
+			s &^= ir.FromStored
+		}
 		switch s &^= ir.FromConst; {
 		case !isStored && len(key) == 1: // the other columns of a longer key may have defaults
 			return keyMissing
@@ -485,8 +512,24 @@ func stabilityOfEntityKey(e *ir.Effect, key []string, a Resolver) keyStability {
 	return out
 }
 
+// isReadBack reports whether a unique key of a plain insert is read only from the same table. No such
+// value can be inserted, so the variable merely also serves a lookup before or after the insert.
+func isReadBack(e *ir.Effect, key string, a Resolver) bool {
+	if e.Op != catalog.Insert || e.Data.OnConflict {
+		return false
+	}
+	isOther := func(r valueflow.Read) bool { return r.Entity != e.Table || r.Field != key }
+	reads := a.Reads(e.Data.Whole.Field(key))
+	return len(reads) > 0 && !slices.ContainsFunc(reads, isOther) && len(a.Sums(e.Data.Whole.Field(key))) == 0
+}
+
 // storedSources returns the sources of the value that a new row of e gets in a field, and whether it gets one.
 func storedSources(e *ir.Effect, field string, a Resolver) (ir.Sources, bool) {
+	// The table's id keeps its own name only if the struct has no field for it.
+	lacksID := field == "id" && len(e.Entity.Columns) > 0 && len(e.Entity.Primary) == 0
+	if lacksID || e.Op == catalog.Insert && slices.Contains(e.Entity.NotInserted, field) {
+		return 0, false
+	}
 	if e.Op == catalog.Insert && !e.Data.OnConflict { // otherwise the clauses are about an existing row
 		if !writesField(e, field) {
 			return 0, false

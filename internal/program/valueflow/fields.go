@@ -119,6 +119,11 @@ func readOf(n *ir.Node, field string) Read {
 	}
 	if field == "" {
 		x.Field = soleColumn(n)
+	} else if s := x.Statement; s != nil { // the field may be named after an alias
+		isField := func(name string) bool { return catalog.SameName(name, field) }
+		if i := slices.IndexFunc(s.Selected, isField); i >= 0 && !slices.ContainsFunc(s.Origins, isField) {
+			x.Field = s.Origins[i]
+		}
 	}
 	return x
 }
@@ -133,7 +138,7 @@ func soleColumn(n *ir.Node) string {
 	}
 	columns := n.Effects[0].Data.Only
 	if s := n.Effects[0].Statement; s != nil {
-		columns = s.Selected
+		columns = s.Origins
 	}
 	if len(columns) != 1 || columns[0] == "*" {
 		return ""

@@ -177,7 +177,10 @@ func isOmitted(r valueflow.Read) bool {
 	if r.Statement == nil || r.Statement.Partial || len(r.Statement.Selected) == 0 {
 		return false
 	}
-	return !slices.ContainsFunc(r.Statement.Selected, func(c string) bool { return c == "" || c == "*" || store.SameColumn(r.Field, c) })
+	names := slices.Concat(r.Statement.Selected, r.Statement.Origins)
+	return !slices.ContainsFunc(names, func(c string) bool {
+		return c == "" || c == "*" || store.SameColumn(r.Field, c)
+	})
 }
 
 // testsExistence reports whether branch f only tests that a row exists, which

@@ -100,7 +100,7 @@ func (q *ageQuery) areOlder(list []*ir.Value) bool {
 }
 
 // adoptsHandles reports whether a handle that the path already had may belong to t.
-func (t Tx) adoptsHandles() bool { return t.Outer || t.implicit || t.onConn }
+func (t Tx) adoptsHandles() bool { return t.Outer || t.implicit && !t.inNewSession || t.onConn }
 
 // isOlderInput is isOlder for a parameter or captured variable, given their values.
 func (q *ageQuery) isOlderInput(v *ir.Value, inputs []value) bool {

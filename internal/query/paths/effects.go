@@ -55,6 +55,9 @@ func (w *Walker) effect(act *activation, s *State, n *ir.Node, e *ir.Effect) []*
 		return w.lists.of(s)
 	case catalog.Bind, catalog.PublishChannel:
 		w.bind(act, s, n, e, func(h value) value { return h })
+		if e.Func != nil && n.Entry.IsIn(catalog.PoolBorrowers) {
+			return w.callWithHandle(act, s, n, e, value{kind: pool})
+		}
 		if e.Func != nil {
 			return w.callWithHandle(act, s, n, e, w.eval(act, s, e.Handle))
 		}
@@ -160,6 +163,8 @@ func (w *Walker) begin(act *activation, s *State, n *ir.Node, e *ir.Effect) []*S
 		ok.setVals(n.ID, vals)
 	} else if h := e.Handle; h != nil && h.Class == catalog.Either && h.Kind == ir.ValueCall && h.Result == 0 {
 		ok.setVals(h.Index, []value{{kind: txHandle, tx: ok.Txs[i].id}}) // the session is now the handle
+		start := act.f.Node(h.Index)
+		ok.Txs[i].inNewSession = start != nil && start.Entry.IsIn(catalog.SessionStarters)
 	}
 	return states
 }

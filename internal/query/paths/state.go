@@ -26,6 +26,8 @@ type Tx struct {
 	// implicit reports whether the transaction has no handle of its own, as with a
 	// BEGIN statement.
 	implicit bool
+	// inNewSession reports whether its function has also started its session, which no older value can hold.
+	inNewSession bool
 	// onConn reports whether it was begun on a single connection, whose own statements join it.
 	onConn bool
 	// mayNest reports whether it was begun on a handle that may be another open transaction.
@@ -333,7 +335,8 @@ func (s *State) key(ignored Bits) digest {
 	d := digest(0).bits(s.Local&^ignored, s.Inherited&^ignored).add(s.defers).flags(s.failed, s.expected, s.appends)
 	d = d.int(len(s.Txs)<<16 | len(s.loops)<<8 | len(s.vals))
 	for _, t := range s.Txs {
-		d = d.int(t.id).int(t.nested).flags(t.Outer, t.implicit, t.onConn, t.mayNest).bits(t.Local&^ignored, t.Inherited&^ignored)
+		d = d.int(t.id).int(t.nested).flags(t.Outer, t.implicit, t.inNewSession, t.onConn, t.mayNest)
+		d = d.bits(t.Local&^ignored, t.Inherited&^ignored)
 		d = d.add(uint64(t.keptIn)<<32 | uint64(t.mayBeKeptIn)).add(uint64(t.begun)).int(int(t.unit))
 	}
 	for _, l := range s.loops {

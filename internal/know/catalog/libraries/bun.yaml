@@ -112,6 +112,7 @@ functions:
   UpdateQuery.Where: {kind: bind, clause: where, text: 0}
   UpdateQuery.WhereOr: {kind: bind, clause: where, text: 0}
   UpdateQuery.WhereGroup: {kind: bind, func: 1, tx-param: 0, clause: where}
+  UpdateQuery.ApplyQueryBuilder: {kind: bind, clause: scope}
   UpdateQuery.Exec: {kind: write, op: update}
   UpdateQuery.Scan: {kind: write, op: update}
   QueryBuilder.*: {kind: bind}

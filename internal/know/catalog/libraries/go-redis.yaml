@@ -168,6 +168,9 @@ functions:
   cmdable.GetDel: {kind: ignore}
   Cmdable.GetDel: {kind: ignore}
   StringCmdable.GetDel: {kind: ignore, only: [github.com/redis/go-redis/v9]}
+  cmdable.JSONGet: {kind: ignore, only: [github.com/redis/go-redis/v9]}
+  Cmdable.JSONGet: {kind: ignore, only: [github.com/redis/go-redis/v9]}
+  JSONCmdable.JSONGet: {kind: ignore, only: [github.com/redis/go-redis/v9]}
   cmdable.GetEx: {kind: recall, key: 1}
   Cmdable.GetEx: {kind: recall, key: 1}
   StringCmdable.GetEx: {kind: recall, key: 1, only: [github.com/redis/go-redis/v9]}
