@@ -217,10 +217,11 @@ func (p *Lowerer) needsLowering(fn *ssa.Function) bool {
 // syntax, annotations and DDL literals.
 func (p *Lowerer) indexSyntax(u *Unit) {
 	p.Annotations.read(u)
+	inMigration := p.recordMigrations(u)
 	for _, f := range u.Files {
 		p.recordEntTables(u.Info, f)
 		ast.Inspect(f, func(n ast.Node) bool {
-			if lit, ok := n.(*ast.BasicLit); ok {
+			if lit, ok := n.(*ast.BasicLit); ok && !inMigration[lit] {
 				p.recordDDL(lit)
 			}
 			p.syntax.add(n)

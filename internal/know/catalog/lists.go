@@ -105,6 +105,7 @@ const (
 	PoolBorrowers         List = "pool-borrowers"         // run a callback outside any transaction
 	SessionStarters       List = "session-starters"       // return a new session
 	AtomicPipelines       List = "atomic-pipelines"       // wrap Redis commands in MULTI/EXEC
+	GoMigrations          List = "go-migrations"          // take the up and down functions of a migration last
 	CommandSenders        List = "command-senders"        // are the methods of Redis clients that take a command as an argument
 )
 

@@ -126,6 +126,8 @@ row-returners: [mongo-driver.FindOneAnd...]
 pool-borrowers: [gorm.Connection]
 session-starters: [mongo-driver.StartSession]
 atomic-pipelines: [TxPipeline, TxPipelined]
+go-migrations: [github.com/pressly/goose.AddMigration..., github.com/pressly/goose.AddNamedMigration...,
+  github.com/pressly/goose/v3.AddMigration..., github.com/pressly/goose/v3.AddNamedMigration...]
 command-senders: [Do, DoContext, DoWithTimeout, Send, Process]
 
 # Libraries without an effect on a database or broker.
