@@ -90,6 +90,8 @@ type Column struct {
 	Successor bool
 	// Subtracts reports whether a delta has a minus sign and no plus.
 	Subtracts bool
+	// Scales reports whether it is a product or quotient.
+	Scales bool
 	// Settles reports whether an expression builds on no earlier assignment of itself: it reads
 	// no column, or merges keys into a JSON object.
 	Settles bool

@@ -26,7 +26,7 @@ func (r *reader) value(s span, own string) Column {
 		successor := l.only() == "1" && r.find(s, "-", "*", "/") == s.hi
 		return Column{
 			From: FromDelta, Param: c.Param, ParamName: c.ParamName, Literal: l.only(),
-			Successor: successor, Subtracts: r.subtracts(s),
+			Successor: successor, Subtracts: r.subtracts(s), Scales: r.find(s, "+", "-") == s.hi,
 		}
 	}
 	l := r.leaves(s)

@@ -261,7 +261,7 @@ func (r *Run) newFinding(s *subject) *finding.Finding {
 	last := s.Site
 	if o := s.mainOperation(); o != nil && s.Kind == verdict.Write && r.Program.IR.Own[o.path.last().Func.Package] {
 		last = o.path.last().Node.Pos.Start()
-		f.Flow = append(f.Flow, finding.Step{Pos: last, Message: o.path.last().Node.Text + " " + o.predicate()})
+		f.Flow = append(f.Flow, finding.Step{Pos: last, Message: o.path.last().Node.Text + " " + o.predicate(s.Rule)})
 	}
 	if len(f.Flow) == 0 || last != s.Site {
 		f.Flow = slices.Insert(f.Flow, 0, finding.Step{Pos: s.Site, Message: cmp.Or(s.stored.Reason, "confirmed in review")})

@@ -26,7 +26,9 @@ type operation struct {
 	object string
 	// sets, adds and where list the columns that are overwritten, incremented and compared.
 	sets, adds, where []string
-	path              path
+	// delta is the verb for what happens to the columns in adds.
+	delta string
+	path  path
 }
 
 type verb string
@@ -148,7 +150,7 @@ func describeWrite(o *operation, e *ir.Effect) {
 			o.verb = verbUpsert
 		}
 	}
-	o.adds = names(store.IncrementedColumns(e))
+	o.adds, o.delta = names(store.IncrementedColumns(e)), deltaVerb(store.StatementOf(e))
 	if o.verb == verbInsert {
 		return // a further column does not change what a second insert does
 	}

@@ -12,6 +12,7 @@ import (
 	"github.com/deliverylint/deliverylint/internal/know/category"
 	"github.com/deliverylint/deliverylint/internal/know/finding"
 	"github.com/deliverylint/deliverylint/internal/know/rulename"
+	"github.com/deliverylint/deliverylint/internal/know/sqltext"
 	"github.com/deliverylint/deliverylint/internal/program/handlers"
 )
 
@@ -29,8 +30,9 @@ func (s *subject) mainOperation() *operation {
 	return nil
 }
 
-// predicate returns a verb phrase such as "adds to accounts.balance".
-func (o *operation) predicate() string {
+// predicate returns a verb phrase such as "adds to accounts.balance". Of the parts of a
+// write, it names the one that matters to the rule.
+func (o *operation) predicate(rule string) string {
 	if o == nil {
 		return "has an effect"
 	}
@@ -40,8 +42,12 @@ func (o *operation) predicate() string {
 		return "publishes" + prefixed(" to ", o.object)
 	case o.verb == verbEnqueue:
 		return "enqueues a message"
+	case concernOf(rule) == Order && len(o.sets) > 0:
+		return "sets " + columnList(o.object, o.sets)
+	case slices.Contains(o.adds, "$inc"): // adds holds MongoDB's operators
+		return "applies $inc to " + table
 	case len(o.adds) > 0:
-		return "adds to " + columnList(o.object, o.adds)
+		return o.delta + " " + columnList(o.object, o.adds)
 	case o.verb == verbInsert:
 		return "inserts into " + table
 	case o.verb == verbDelete:
@@ -50,6 +56,29 @@ func (o *operation) predicate() string {
 		return "sets " + columnList(o.object, o.sets)
 	}
 	return "writes to " + table
+}
+
+// deltaVerb returns a verb for the assignments of s, which may be nil, that compute a column from its old value.
+func deltaVerb(s *sqltext.Statement) string {
+	if s == nil {
+		return "adjusts"
+	}
+	var verbs []string
+	for _, c := range slices.Concat(s.Set, s.ConflictSet) {
+		switch {
+		case c.From != sqltext.FromDelta:
+		case c.Scales:
+			verbs = append(verbs, "scales")
+		case c.Subtracts:
+			verbs = append(verbs, "subtracts from")
+		default:
+			verbs = append(verbs, "adds to")
+		}
+	}
+	if len(slices.Compact(verbs)) != 1 {
+		return "adjusts"
+	}
+	return verbs[0]
 }
 
 func columnList(table string, columns []string) string {
@@ -88,7 +117,7 @@ func (s *subject) failure() string {
 	if s.finding != nil {
 		return s.finding.Message
 	}
-	does := s.Callee + " " + s.mainOperation().predicate()
+	does := s.Callee + " " + s.mainOperation().predicate(s.Rule)
 	switch s.Rule {
 	case rulename.MissingInbox:
 		return does + ": a redelivery applies it again"
