@@ -31,6 +31,9 @@ const (
 	refuse    = " { return sql.ErrNoRows };"
 	withClaim = "WITH c AS (INSERT INTO t#_inbox (event) VALUES ($1) ON CONFLICT DO NOTHING RETURNING event) UPDATE accounts# SET total = total + 1 "
 	returned  = begin + `err = tx.QueryRow("INSERT INTO t#_inbox (event) VALUES ($1) ON CONFLICT DO NOTHING RETURNING n", id).Scan(&v);`
+	batch     = "var sent []int; for i := 0; i < v; i++ { if " + send +
+		" != nil { <<continue~println()>> }; sent = append(sent, i) }\n"
+	markBatch = `if _, err := db.Exec("UPDATE t#_outbox SET sent = true WHERE id = ANY($1)", sent)` + check
 	commit    = "return tx.Commit()"
 	expire    = `res, err := tx.Exec("UPDATE orders# SET status = 'void' WHERE id = $1 AND status = 'new'", id)
 		if err != nil { return err }; if n, _ := res.RowsAffected(); n == 0 { <<return nil~println()>> };` + commit
@@ -215,10 +218,35 @@ var changes = []struct{ name, want, body string }{
 	{"mark after a failure", "outboxrelay: it does not", "for i := 0; i < v; i++ { if err := " + send + "; err != nil { <<continue~println()>> }\n" + markRow + "}; return nil"},
 	{"batch marked after a failure", "outboxrelay: it does not", "var sent []int; for i := 0; i < v; i++ { if err := " + send +
 		"; err != nil { <<continue~println()>> }; sent = append(sent, i) }\nif len(sent) > 0 {" + strings.Replace(markRow, "id)", "sent)", 1) + "}; return nil"},
+	{"batch in a polling loop", "outboxrelay: it does not", "for range time.Tick(1) {" + batch + markBatch + "}; return nil"},
+	{"batch sent by a helper", "outboxrelay: it does not", "sent := all#(v);" + markBatch + "return nil }\n" +
+		"func all#(v int) []int {" + batch + "return sent"},
+	{"batch stops at a failure", "", strings.Replace(batch, "println()", "break", 1) + markBatch + "return nil"},
+	{"batch becomes a count", "", "<<var sent []int~sent := 0>>; for i := 0; i < v; i++ { if " + send +
+		" != nil { break }; <<sent = append(sent, i)~sent++>> }\n" + markBatch + "return nil"},
+	{"copy becomes values", "", exec("INSERT INTO posts# (owner) <<SELECT id FROM users WHERE name = $1~VALUES ($1)>>", "id")},
+	{"NOT EXISTS dropped", "missinginbox: it has none",
+		exec("INSERT INTO posts# (id) SELECT $1<< WHERE NOT EXISTS (SELECT 1 FROM posts# WHERE id = $1)~>>", "id")},
+	{"deferred work on the pool", "checkthenact: they commit separately", begin + "func() { defer func() { <<tx~db>>." + pay +
+		" }(); tx." + claim + " }();" + commit},
+	{"guard moved far down", "assignstate: that is not proven (note)", domain(
+		"<<if v <= o.Version"+refuse+"; if v < 0 || v > 9 || id == ``"+refuse+"~if err := o.a(v)"+check+">>o.Version = v",
+		`a(v int) error { return o.b(v) }; func (o *O#) b(v int) error { return o.c(v) }
+		func (o *O#) c(v int) error { if err := o.d(v)`+check+`return nil }
+		func (o *O#) d(v int) error { if v <= o.Version`+refuse+"return nil")},
+	{"rule before an insert gone", "checkthenact: it does not (note)", begin + load + `<<if status != "paid"` + refuse +
+		`~>>tx.Exec("INSERT INTO orders# (status) VALUES ('new')");` + commit},
+	{"unique column deleted", "missinginbox: the table lacks it (note)",
+		`db.Exec("CREATE TABLE users# (id text PRIMARY KEY<<, code text UNIQUE~>>)");` +
+			exec("INSERT INTO users# (id<<, code~>>) VALUES ($1<<, $1~>>) ON CONFLICT DO NOTHING", "id")},
 	{"lookup reversed", "missinginbox: it is reversed", begin + `var seen bool; if err := tx.QueryRow("SELECT true FROM t#_inbox WHERE event = $1", id).Scan(&seen)` + check +
 		"if <<~!>>seen { return nil }\n" + payInTx + commit},
 	{"failure in a flag", "", "<<if " + send + " != nil { return nil }~ok := true; if " + send + " != nil { ok = false }; if !ok { return nil }>>\n" + markRow + "return nil"},
 	{"ack after a failure", "earlyack: it does not", "var d amqp.Delivery; if _, err := db." + pay + "; err != nil { <<return err~println()>> }; return d.Ack(false)"},
+	{"one branch falls through", "earlyack: it does not", "var d amqp.Delivery; if _, err := db." + pay +
+		"; err != nil { if v > 5 { return d.Nack(false, false) }; <<return d.Nack(false, true)~>> }; return d.Ack(false)"},
+	{"attempts limited", "", "var d amqp.Delivery; if _, err := db." + pay +
+		"; err != nil <<~&& v < 5>> { return d.Nack(false, true) }; return d.Ack(false)"},
 	{"dead letter", "", "var d amqp.Delivery; if _, err := db." + pay + "; err != nil { <<return err~if err := " + send + check + ">> }; return d.Ack(false)"},
 	{"settled by a helper", "", "var d amqp.Delivery; _, err := db." + pay + "\n<<~return settle#(d, err) }\nfunc settle#(d amqp.Delivery, err error) error {>>" +
 		"if err != nil { return d.Nack(false, true) }; return d.Ack(false)"},

@@ -333,7 +333,7 @@ func (b *builder) setTransactions() {
 		o.Tx = cmp.Or(numbers[id], len(numbers)+1)
 		numbers[id] = o.Tx
 		for j, earlier := range b.steps[:i] {
-			if earlier.Tx == o.Tx && precedes(earlier, o) {
+			if earlier.Tx == o.Tx && (precedes(earlier, o) || isDeferredPast(earlier, o)) {
 				o.Partners, earlier.Partners = append(o.Partners, j), append(earlier.Partners, i)
 			}
 		}
@@ -348,4 +348,10 @@ func precedes(a, b *occurrence) bool {
 	}
 	first, second := a.path[level], b.path[level]
 	return first.Node.Kind != ir.NodeDefer && cfg.GraphOf(first.Func).Precedes(first.Node, second.Node)
+}
+
+// isDeferredPast reports whether a is deferred before b runs, and so follows it.
+func isDeferredPast(a, b *occurrence) bool {
+	level, ok := ir.CommonPrefix(a.path, b.path)
+	return ok && a.path[level].Node.Kind == ir.NodeDefer && mayFollow(a.path[level], b.path[level])
 }

@@ -81,6 +81,8 @@ type Step struct {
 	// those and the other such tests that may be about stored data.
 	Guards   []Guard
 	Branches int
+	// Deepest counts the tests at the depth where the search for guards ends.
+	Deepest int
 	// Assigned lists the fields that are set before a step whose guards include an inequality.
 	Assigned []string
 
@@ -127,6 +129,11 @@ func (s *Step) isClaim() bool {
 // mayClaim reports whether s is a handler's insert that may fail for a duplicate, and so undo its transaction.
 func (s *Step) mayClaim() bool {
 	return s.Handled && !s.Auxiliary && s.Verb == verbInsert && s.Conflict == sqltext.ConflictNone
+}
+
+// detectsDuplicate reports whether s is an insert whose conflict the code acts on.
+func (s *Step) detectsDuplicate() bool {
+	return s.Verb == verbInsert && (s.stopsDuplicate() || s.mayClaim() && s.ExpectsError)
 }
 
 func (s *Step) stopsDuplicate() bool {

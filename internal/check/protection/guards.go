@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/deliverylint/deliverylint/internal/base/limit"
 	"github.com/deliverylint/deliverylint/internal/ir"
 	"github.com/deliverylint/deliverylint/internal/ir/cfg"
 	"github.com/deliverylint/deliverylint/internal/know/heuristic"
@@ -37,8 +38,8 @@ func (g Guard) subject() string {
 
 // A guardSet holds the tests that decide whether one call runs.
 type guardSet struct {
-	guards   []Guard
-	branches int
+	guards            []Guard
+	branches, deepest int
 }
 
 // setGuards sets the guards of each write. Neighboring steps share those of their common callers.
@@ -57,6 +58,7 @@ func (b *builder) setGuards() {
 		seen := map[Guard]bool{}
 		for _, set := range levels {
 			o.Branches += set.branches
+			o.Deepest += set.deepest
 			for _, g := range set.guards {
 				if !seen[g] && b.protects(g, o) {
 					o.Guards, seen[g] = append(o.Guards, g), true
@@ -86,6 +88,7 @@ func (x *extractor) guardsAt(path []ir.Call) *guardSet {
 	for _, t := range x.tested.Get(last(path), x.testsBefore) {
 		toTest := t.PathFrom(path)
 		set.branches += ir.Btoi(!x.testsOnlyMessage(toTest, t))
+		set.deepest += ir.Btoi(len(t.Via) == limit.GuardHelpers.Max())
 		set.guards = append(set.guards, x.guardsOf(toTest, t)...)
 	}
 	return set

@@ -228,11 +228,13 @@ func (c *comparison) compareKeys(was, is *Step) {
 		if slices.ContainsFunc(is.Declared, func(k []string) bool { return slices.Equal(k, key) }) || slices.ContainsFunc(is.Keys, replaces) {
 			continue
 		}
+		// Outside a handler, the primary key that is left may be all that the insert needs.
+		keepsKey := len(is.Keys) > 0 && !slices.ContainsFunc(key, is.sets)
 		c.report(is, Loss{
 			Rule:   rulename.MissingInbox,
 			Before: fmt.Sprintf("%s relied on the unique key (%s)", is, strings.Join(key, ", ")), After: "the table lacks it",
 			Harm: "a duplicate is not detected", Table: is.Target,
-			IsNote: !was.Handled && !was.appliesOnce() && is.Conflict == sqltext.ConflictNone,
+			IsNote: !was.Handled && (keepsKey || !was.appliesOnce() && is.Conflict == sqltext.ConflictNone),
 		})
 	}
 }

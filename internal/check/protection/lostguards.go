@@ -7,6 +7,7 @@ import (
 	"github.com/deliverylint/deliverylint/internal/ir"
 	"github.com/deliverylint/deliverylint/internal/know/heuristic"
 	"github.com/deliverylint/deliverylint/internal/know/rulename"
+	"github.com/deliverylint/deliverylint/internal/know/sqltext"
 )
 
 // This file finds the tests in Go that a write has lost, and versions that no longer advance.
@@ -51,6 +52,9 @@ func (c *comparison) compareGuards(was, is *Step) {
 			Harm: harmOverwrites, Former: []Call{g.At},
 			IsNote: !is.requires(g, -g.Requires) && isDispensable(g, was, is),
 		}
+		if w != reversed && is.Deepest > was.Deepest { // the test may have moved below the helpers that are searched
+			l.After, l.IsNote = "that is not proven", true
+		}
 		switch {
 		case g.Column == "":
 			l.Rule, l.Harm = rulename.MissingInbox, harmRepeated
@@ -65,8 +69,13 @@ func (c *comparison) compareGuards(was, is *Step) {
 
 // isDispensable reports whether g is a lookup that a unique key backs up, or may be a mere business rule.
 func isDispensable(g Guard, was, is *Step) bool {
-	if g.Column == "" {
+	switch {
+	case g.Column == "":
 		return len(is.Keys) > 0
+	case was.Role == work: // nothing shows that it changes what g tests
+		return true
+	case was.Verb == verbInsert && was.Conflict == sqltext.ConflictNone: // it overwrites nothing
+		return !was.Handled
 	}
 	return !was.Handled && !was.sets(g.Column)
 }

@@ -24,6 +24,8 @@ func (c *comparison) compareSequels(was, is *Step) {
 		switch followed := before.OnFailure != unrelated && !before.Earlier; {
 		case (before.OnFailure == skipped || before.OnFailure == narrowed) && after.OnFailure == runs:
 			c.ignoredFailure(is, after)
+		case before.OnFailure == skipped && after.OnFailure == sometimes && after.Role == ack && c.losesRejection(was, is):
+			c.ignoredFailure(is, after)
 		case followed && after.Earlier && after.OnFailure == unrelated:
 			c.swapped(is, after)
 		}
@@ -38,6 +40,22 @@ func (c *comparison) compareSequels(was, is *Step) {
 			Harm: "a rejected change counts as done", IsNote: !slices.ContainsFunc(is.Conditions, isVersion),
 		})
 	}
+}
+
+// losesRejection reports whether a failure of the step has fewer ways to ask for a redelivery.
+// That tells a branch which now falls through from a new one that gives up on purpose.
+func (c *comparison) losesRejection(was, is *Step) bool {
+	return c.now.remedies(is, reject) < c.old.remedies(was, reject)
+}
+
+// remedies counts the steps with the given role that run only if s fails.
+func (f *Flow) remedies(s *Step, role Role) (n int) {
+	for _, i := range s.Remedies {
+		if f.Steps[i].Role == role {
+			n++
+		}
+	}
+	return n
 }
 
 // compareFeed reports a claim in a WITH query on which the other writes of that query no longer depend.

@@ -70,7 +70,7 @@ func hasLeft(s, other *Step) bool {
 	case other.Place == paths.Outside:
 		return s.Place == paths.Outside
 	}
-	return false
+	return s.Place == paths.Undecided && (s.Role == inbox || s.Role == outbox) // both are out of sight
 }
 
 // sharesWithLike reports whether s shares its transaction with a step like other.
@@ -136,11 +136,12 @@ func (c *comparison) missingClaim(was *Step) {
 	if guarded == nil || slices.ContainsFunc(c.now.Steps, isLike) && !c.losesPartner(was, guarded) {
 		return
 	}
+	// A key outside the database may be a lock, a rate limit, or a shortcut in front of a unique key.
+	isDispensable := was.Verb != verbInsert && (!was.Handled || c.remaining((*Step).detectsDuplicate) != nil)
 	c.report(guarded, Loss{
 		Rule:   rulename.MissingInbox,
 		Before: fmt.Sprintf("%s guarded %s", was, guarded), After: "that claim is gone",
-		Harm: harmRepeated, Former: c.old.callsOf(was),
-		IsNote: !was.Handled && was.Verb != verbInsert, // such a key may be a lock or a rate limit
+		Harm: harmRepeated, Former: c.old.callsOf(was), IsNote: isDispensable,
 	})
 }
 

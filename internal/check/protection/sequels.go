@@ -19,10 +19,13 @@ const (
 	skipped
 	narrowed // it marks a whole batch, and the outcome changes what it is given
 	mayRun
+	sometimes // it runs under a condition that only this outcome leads to
 	runs
 )
 
-var fates = [...]fate{outcome.Never: skipped, outcome.Unknown: mayRun, outcome.Sometimes: mayRun, outcome.Always: runs}
+var fates = [...]fate{
+	outcome.Never: skipped, outcome.Unknown: mayRun, outcome.Sometimes: sometimes, outcome.Always: runs,
+}
 
 // A Sequel describes how the operations of one kind depend on a step.
 type Sequel struct {
@@ -54,13 +57,22 @@ func (x *extractor) fateOf(o *occurrence, given outcome.Outcome, next *occurrenc
 		return unrelated
 	case next.Role == mark: // it may store the outcome
 		unchanged := after.RunsUnchanged(next.path[level:])
-		marksBatch := o.path[level].Node.InLoop && !next.path[level].Node.InLoop
+		marksBatch := loopsWithout(o.path[level:], next.path[level])
 		if marksBatch && answer == outcome.Always && unchanged == outcome.Unknown && x.followsSuccess(o, next) {
 			return narrowed
 		}
 		answer = unchanged
 	}
 	return fates[answer]
+}
+
+// loopsWithout reports whether a loop repeats the end of path but not c, a call in its first function.
+func loopsWithout(path []ir.Call, c ir.Call) bool {
+	f := c.Func
+	if head := cfg.InnermostLoop(f, f.BlockOf(path[0].Node)); head >= 0 && !cfg.InLoop(f, f.BlockOf(c.Node), head) {
+		return true
+	}
+	return slices.ContainsFunc(path[1:], func(inner ir.Call) bool { return inner.Node.InLoop })
 }
 
 // mayFollow reports whether the call b of a function can run after its call a.

@@ -113,7 +113,7 @@ func (x *extractor) statementOf(o *occurrence) Statement {
 	s := Statement{Locks: e.Lock, Conflict: conflictOf(e)}
 	if text := e.Statement; text != nil {
 		s.Locks = s.Locks || text.Lock != sqltext.LockNone
-		s.Opaque = ir.Btoi(text.Partial) + len(text.Consulted)
+		s.Opaque = ir.Btoi(text.Partial) + len(text.Consulted) + ir.Btoi(filtersInsert(text) && namesOtherTable(text))
 		s.Feeds = text.Feeds
 	}
 	if o.Role == read {
@@ -156,7 +156,7 @@ func conflictOf(e *ir.Effect) sqltext.Conflict {
 	switch {
 	case classify.IgnoresDuplicates(e), e.Statement == nil && guard.IsClaimingInsert(e):
 		return sqltext.ConflictNothing
-	case e.Statement != nil && e.Statement.Verb == sqltext.VerbInsert && len(e.Statement.Compared) > len(e.Statement.ConflictCompared):
+	case e.Statement != nil && filtersInsert(e.Statement) && !namesOtherTable(e.Statement):
 		return cmp.Or(e.Statement.Conflict, sqltext.ConflictNothing) // WHERE NOT EXISTS
 	case e.Statement != nil:
 		return e.Statement.Conflict
@@ -166,6 +166,16 @@ func conflictOf(e *ir.Effect) sqltext.Conflict {
 		return sqltext.ConflictUpdate
 	}
 	return sqltext.ConflictNone
+}
+
+// filtersInsert reports whether s has the form INSERT ... SELECT ... WHERE.
+func filtersInsert(s *sqltext.Statement) bool {
+	return s.Verb == sqltext.VerbInsert && len(s.Compared) > len(s.ConflictCompared)
+}
+
+// namesOtherTable reports whether the conditions of s may only choose the rows that it copies.
+func namesOtherTable(s *sqltext.Statement) bool {
+	return slices.ContainsFunc(s.Tables, func(table string) bool { return table != s.Table && table != "dual" })
 }
 
 // addComparisons adds the conditions of o, and the assignments that act like one.
