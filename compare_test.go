@@ -5,6 +5,7 @@ import (
 	"os/exec"
 	"path/filepath"
 	"slices"
+	"strconv"
 	"strings"
 	"testing"
 
@@ -20,12 +21,14 @@ import (
 	"database/sql"
 
 	"github.com/nats-io/nats.go"
+	amqp "github.com/rabbitmq/amqp091-go"
 	"github.com/segmentio/kafka-go"
 )
 
 var (
 	db *sql.DB
 	js nats.JetStreamContext
+	ch *amqp.Channel
 	_  kafka.Message
 )
 `
@@ -62,6 +65,12 @@ func acking(name, work string) string {
 		"if err := " + work + "(string(m.Data)); err != nil { println(err) }\nm.Ack()\n}, nats.ManualAck())\n}\n"
 }
 
+// consumer returns a RabbitMQ consumer that runs body for each message m.
+func consumer(autoAck bool, body string) string {
+	return "func Run() {\nms, _ := ch.Consume(`@`, ``, " + strconv.FormatBool(autoAck) + ", false, false, false, nil)\n" +
+		"for m := range ms { on(m, m.MessageId) }\n}\nfunc on(m amqp.Delivery, id string) {\n" + body + "\n}\n"
+}
+
 // producer returns a Kafka writer with the given options, and a function that publishes through it.
 func producer(options string) string {
 	return "var w *kafka.Writer\nfunc Connect() { w = &kafka.Writer{Topic: `@`, " + options + "} }\n" +
@@ -79,7 +88,12 @@ func TestCompare(t *testing.T) {
 		committed = strings.Replace(outbox, "if err := enqueue(tx, id); err != nil { return err }\n", "", 1)
 		route     = fn("Route", "if id == `` { return Open(id) }\n", call("Renew"))
 		twoEvents = fn("Open", insert, publish, other(publish))
-		checked   = "var seen bool\n" +
+		twoWorks  = fn("work", insert) + fn("more", other(insert))
+		doubtful  = "var n int\nif db.QueryRow(`SELECT balance FROM @_accounts WHERE id = $1`, id).Scan(&n); " +
+			"n == len(id) { return nil }\n" + credit
+		deadLetter = "func try(m amqp.Delivery) { if work(m.MessageId) != nil { park(m) } }\n" +
+			"func park(m amqp.Delivery) { if _, err := js.Publish(`@.dlq`, m.Body); err != nil { println() } }\n"
+		checked = "var seen bool\n" +
 			"if err := db.QueryRow(`SELECT EXISTS (SELECT 1 FROM @_inbox WHERE id = $1)`, id).Scan(&seen); err != nil || seen {" +
 			"return err }\n" + credit + strings.Replace(insert, "rentals", "inbox", 1)
 	)
@@ -100,9 +114,16 @@ func TestCompare(t *testing.T) {
 		{"rule", repeated, handler + fn("OnPaid", checked), ""},
 		{"extended", acking("Run", "work") + fn("work", insert),
 			acking("Start", "work") + fn("work", other(insert), insert), ""},
+		{"manual", consumer(true, "if id == `` { work(id) } else { more(id) }") + twoWorks,
+			consumer(false, "if id == `` { work(id) } else { more(id) }; m.Ack(false)") + twoWorks, ""},
+		{"deadletter", consumer(false, "if work(id) != nil { println() }; m.Ack(false)") + twoWorks,
+			consumer(false, "try(m); m.Ack(false)") + twoWorks + deadLetter, ""},
+		{"precheck", handler + fn("OnPaid", doubtful), handler + fn("OnPaid", strings.Replace(checked, credit, doubtful, 1)), ""},
 
 		{"untouched", acking("Run", "work") + fn("work", call("keep")) + fn("keep", insert),
 			acking("Run", "work") + fn("work", publish) + fn("keep", insert) + acking("More", "keep"), "More$1"},
+		{"worse", consumer(false, "if work(id) != nil { println() }; m.Ack(false)") + fn("work", insert),
+			consumer(true, "if work(id) != nil { println() }") + fn("work", insert), "Run not-proven"},
 		{"second", dualWrite, fn("Renew", insert, publish) + dualWrite, "Renew"},
 		{"twice", repeated, handler + fn("OnGift", credit) + handler + fn("OnPaid", call("add")) + fn("add", credit), "OnGift"},
 		{"branch", fn("Open", "println(1)\n", insert, "println(2)\n", publish, "println(3)\n"),

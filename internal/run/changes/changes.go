@@ -11,6 +11,8 @@ import (
 type Changes struct {
 	// files are by absolute name.
 	files map[string]*file
+	// origins holds the former names of the renamed files, and renames is its inverse.
+	origins, renames map[string]string
 	// Untracked lists the files that git neither tracks nor ignores.
 	Untracked []string
 }
@@ -27,6 +29,16 @@ type file struct {
 
 // An edit replaces gone lines with come others, from line start of the new file on.
 type edit struct{ start, gone, come int }
+
+func (f *file) add(e edit) {
+	f.edits = append(f.edits, e)
+	if e.gone > 0 {
+		f.removed = append(f.removed, Place{e.start - 1, e.start + e.come})
+	}
+	if e.come > 0 {
+		f.added = append(f.added, Place{e.start, e.start + e.come - 1})
+	}
+}
 
 // Place is a range of lines, both ends included.
 type Place struct{ From, To int }
@@ -62,4 +74,28 @@ func (c *Changes) Renumber(name string, line int) int {
 		line += e.come - e.gone
 	}
 	return line
+}
+
+// Origin returns the name that a file has in the revision.
+func (c *Changes) Origin(name string) string { return cmp.Or(c.origins[name], name) }
+
+// Rename returns the present name of a file of the revision.
+func (c *Changes) Rename(name string) string { return cmp.Or(c.renames[name], name) }
+
+// WithoutCorrections returns c without the edits that replace faulty lines of the revision and
+// add no further ones. The result cannot renumber lines.
+func (c *Changes) WithoutCorrections(isFaulty func(name string, lines Place) bool) *Changes {
+	rest := &Changes{files: map[string]*file{}}
+	for name, f := range c.files {
+		rest.files[name] = &file{whole: f.whole}
+		grown := 0
+		for _, e := range f.edits {
+			from := e.start - grown
+			if e.come > e.gone || !isFaulty(c.Origin(name), Place{from, from + e.gone - 1}) {
+				rest.files[name].add(e)
+			}
+			grown += e.come - e.gone
+		}
+	}
+	return rest
 }

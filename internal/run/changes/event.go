@@ -115,7 +115,11 @@ func (g git) mergeBase(ctx context.Context) (string, error) {
 	}
 	for _, ref := range e.targetRefs() {
 		if commit := g.resolve(ctx, ref); commit != "" {
-			return g.forkPoint(ctx, commit, ref)
+			base, err := g.forkPoint(ctx, commit, ref)
+			if base == g.resolve(ctx, "HEAD") && g.resolve(ctx, e.targetCommit) != "" { // the request has been merged
+				return g.forkPoint(ctx, e.targetCommit, ref)
+			}
+			return base, err
 		}
 	}
 	err = errors.New(`no branch to compare with is known here: name it, as in "origin/dev..."`)

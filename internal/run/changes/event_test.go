@@ -20,6 +20,7 @@ func TestEvents(t *testing.T) {
 	expand := strings.NewReplacer(hashes...).Replace
 	r.git("update-ref", "refs/remotes/origin/main", expand("<1>"))
 	r.git("update-ref", "refs/remotes/origin/develop", expand("<2>"))
+	r.git("update-ref", "refs/remotes/origin/merged", "HEAD")
 
 	push := func(branch, before string) string {
 		return `{"ref": "refs/heads/` + branch + `", "before": "` + before + `", "repository": {"default_branch": "main"}}`
@@ -37,6 +38,7 @@ func TestEvents(t *testing.T) {
 		"pull request":       {event: "pull_request", payload: request("develop", "<4>"), want: "<2>"},
 		"target not fetched": {event: "pull_request", payload: request("other", "<4>"), want: "<1>"},
 		"target checked out": {event: "pull_request_target", payload: request("main", "<lost>"), want: "checkout lacks"},
+		"already merged":     {event: "pull_request", payload: request("merged", "<4>"), want: "<1>"},
 		"merge queue":        {event: "merge_group", payload: `{"merge_group": {"base_sha": "<3>"}}`, want: "<3>"},
 		"push to main":       {event: "push", payload: push("main", "<3>"), want: "<3>"},
 		"protected branch":   {event: "push", payload: push("v1", "<3>"), env: "GITHUB_REF_PROTECTED=true", want: "<3>"},

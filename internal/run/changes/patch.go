@@ -1,6 +1,7 @@
 package changes
 
 import (
+	"errors"
 	"fmt"
 	"path/filepath"
 	"regexp"
@@ -15,12 +16,21 @@ var hunk = regexp.MustCompile(`^@@ -\d+(?:,(\d+))? \+(\d+)(?:,(\d+))? @@`)
 func (c *Changes) read(dir, patch string) error {
 	var f *file
 	created := false
+	c.origins, c.renames = map[string]string{}, map[string]string{}
 	lines := strings.Split(patch, "\n")
 	for i := 0; i < len(lines); i++ {
 		line := lines[i]
 		switch {
 		case strings.HasPrefix(line, "diff --git "):
 			f, created = nil, false
+		case strings.HasPrefix(line, "rename to ") && i > 0:
+			from, errFrom := unquote(strings.TrimPrefix(lines[i-1], "rename from "))
+			to, errTo := unquote(strings.TrimPrefix(line, "rename to "))
+			if err := errors.Join(errFrom, errTo); err != nil {
+				return err
+			}
+			from, to = filepath.Join(dir, from), filepath.Join(dir, to)
+			c.origins[to], c.renames[from] = from, to
 		case line == "--- /dev/null":
 			created = true
 		case strings.HasPrefix(line, "+++ "):
@@ -44,14 +54,21 @@ func (c *Changes) read(dir, patch string) error {
 
 // target is the name of the new file of a patch; false if there is none.
 func target(line string) (name string, ok bool, err error) {
-	name = strings.TrimSuffix(strings.TrimPrefix(line, "+++ "), "\t")
-	if strings.HasPrefix(name, `"`) {
-		if name, err = strconv.Unquote(name); err != nil {
-			return "", false, fmt.Errorf("git names a file %s: %w", line, err)
-		}
-	}
+	name, err = unquote(strings.TrimSuffix(strings.TrimPrefix(line, "+++ "), "\t"))
 	name, ok = strings.CutPrefix(name, "b/")
-	return name, ok, nil
+	return name, ok, err
+}
+
+// unquote undoes the quoting of a name with unusual characters.
+func unquote(text string) (string, error) {
+	if !strings.HasPrefix(text, `"`) {
+		return text, nil
+	}
+	name, err := strconv.Unquote(text)
+	if err != nil {
+		return "", fmt.Errorf("git names a file %s: %w", text, err)
+	}
+	return name, nil
 }
 
 // hunk takes over the head of a hunk and returns how many lines its body has,
@@ -62,17 +79,10 @@ func (f *file) hunk(line string) (int, error) {
 		return 0, fmt.Errorf("git prints a hunk as %s", line)
 	}
 	gone, start, come := number(m[1]), number(m[2]), number(m[3])
-	switch {
-	case come == 0: // start is the line above
-		f.removed = append(f.removed, Place{start, start + 1})
+	if come == 0 { // start is the line above
 		start++
-	case gone > 0:
-		f.removed = append(f.removed, Place{start - 1, start + come})
-		fallthrough
-	default:
-		f.added = append(f.added, Place{start, start + come - 1})
 	}
-	f.edits = append(f.edits, edit{start, gone, come})
+	f.add(edit{start, gone, come})
 	return gone + come, nil
 }
 

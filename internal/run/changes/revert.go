@@ -20,6 +20,8 @@ type Revision struct {
 	Files textfile.Overlay
 	// Missing lists the changed files whose old contents the clone lacks. They count as unchanged.
 	Missing []string
+	// Links lists the submodules and symbolic links that now point elsewhere. They count as unchanged too.
+	Links []string
 	// Lines are the lines that have changed since.
 	Lines *Changes
 
@@ -57,7 +59,7 @@ func Revert(ctx context.Context, dir string, environ []string, rev string) (*Rev
 	if err != nil {
 		return nil, err
 	}
-	raw, err := g.run(ctx, "diff-index", "--raw", "-z", "--no-abbrev", "--no-renames", "--ignore-submodules", tree, "--")
+	raw, err := g.run(ctx, "diff-index", "--raw", "-z", "--no-abbrev", "--no-renames", "--ignore-submodules=dirty", tree, "--")
 	if err != nil {
 		return nil, err
 	}
@@ -68,8 +70,19 @@ func Revert(ctx context.Context, dir string, environ []string, rev string) (*Rev
 	for entries := strings.Split(string(raw), "\x00"); len(entries) >= 2; entries = entries[2:] {
 		switch fields := strings.Fields(entries[0]); fields[0] {
 		case ":000000":
-			r.Files[g.abs(entries[1])] = nil
-		case ":100644", ":100755": // not a symbolic link
+			if fields[1] == "160000" {
+				r.Links = append(r.Links, g.abs(entries[1]))
+			} else {
+				r.Files[g.abs(entries[1])] = nil
+			}
+		case ":160000":
+			r.Links = append(r.Links, g.abs(entries[1]))
+		case ":120000":
+			now, _ := os.Readlink(g.abs(entries[1])) // it may be a link no longer
+			if filepath.ToSlash(now) != string(g.blobs(ctx, fields[2:3])[0]) {
+				r.Links = append(r.Links, g.abs(entries[1]))
+			}
+		case ":100644", ":100755":
 			names, objects = append(names, entries[1]), append(objects, fields[2])
 		}
 	}

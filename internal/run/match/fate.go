@@ -138,6 +138,8 @@ func (p Pairing) writesInsteadOfCheck(old *site) []*site {
 	writes := p.near(old, rulename.MissingInbox, sharesObject)
 	isAltered := func(w *site) bool { return !w.persists() || !sameEffects(w.other, w) }
 	switch {
+	case leavesWritesInDoubt(old, writes):
+		return writes
 	case !slices.ContainsFunc(writes, isAltered): // what was true of them before proves no repair
 		return nil
 	case old.other == nil:
@@ -148,6 +150,14 @@ func (p Pairing) writesInsteadOfCheck(old *site) []*site {
 		return writes
 	}
 	return nil
+}
+
+// leavesWritesInDoubt reports whether the faulty check at old is gone, and one of its writes is not
+// known to be safe. Another check of the handler may be flawless without covering that write.
+func leavesWritesInDoubt(old *site, writes []*site) bool {
+	isGone := old.other == nil || !sameCall(old, old.other)
+	return isGone && old.Category != category.MarkBeforeEffect &&
+		slices.ContainsFunc(writes, func(w *site) bool { return w.Verdict != verdict.Safe })
 }
 
 // continues reports whether now has the effect of old, in the code that old has become.

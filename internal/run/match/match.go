@@ -18,6 +18,7 @@ import (
 type site struct {
 	*verdict.Result
 	index int
+	isOld bool
 	// function is the qualified name of the declared function that contains the site.
 	function string
 	// objects are the known tables and topics.
@@ -29,7 +30,7 @@ type site struct {
 	// orphaned reports whether its own function is missing there.
 	orphaned bool
 	other    *site
-	// twin is the finding of another rule that reports the same bug there.
+	// twin is a finding that reports the same bug there, under another rule or at another call.
 	twin *site
 }
 
@@ -84,6 +85,8 @@ var rounds = []round{
 	{inFunction, []test{sameVerdict, sameOperations}},
 	// The line is untouched, and only its callees do something else.
 	{inFunction, []test{sameBug, sameCall, sameLine}},
+	// The function has moved to another package.
+	{anywhere, []test{sameBug, bothOrphaned, sameName, sameCall, sameLine}},
 	// The function was split above the line.
 	{anywhere, []test{sameVerdict, sameEffects, sameFlow, sameLine}},
 	// The code was extracted, inlined or moved.
@@ -119,10 +122,17 @@ func sameVerdict(old, now *site) bool {
 
 // sameBug reports whether two sites of one rule are findings with the same harm.
 func sameBug(old, now *site) bool {
-	if old.Rule == rulename.Requirements || old.Rule == finding.DirectiveRule { // their categories are unrelated
+	switch old.Rule {
+	case rulename.Requirements, rulename.OutboxRelay, finding.DirectiveRule: // their categories are unrelated
 		return old.isFinding() && sameVerdict(old, now)
 	}
-	return old.isFinding() && now.isFinding()
+	isWorse := now.acksFirst() && !old.acksFirst()
+	return old.isFinding() && now.isFinding() && !isWorse
+}
+
+// acksFirst reports whether s may acknowledge unfinished work, so that even a crash loses the message.
+func (s *site) acksFirst() bool {
+	return s.Category == category.AutoAck || s.Category == category.BeforeEffect || s.Category == category.OutOfOrder
 }
 
 func sameLine(old, now *site) bool { return now.isOnLine(old.Site) }
@@ -136,6 +146,7 @@ func sameEffects(old, now *site) bool {
 }
 
 func sameCall(old, now *site) bool { return old.Callee == now.Callee }
+func sameName(old, now *site) bool { return old.Function == now.Function }
 func sameKind(old, now *site) bool { return old.Kind == now.Kind }
 func sameOperations(old, now *site) bool {
 	return slices.Equal(old.Footprint.Operations, now.Footprint.Operations)
@@ -194,12 +205,16 @@ type Pairing struct {
 // same line, so the lines of old should be numbered as in the new revision.
 func Pair(old, now []verdict.Result, inv Inventories) Pairing {
 	p := Pairing{newSites(old, inv.Old, inv.Now), newSites(now, inv.Now, inv.Old), inv}
+	for _, s := range p.old {
+		s.isOld = true
+	}
 	for _, r := range rounds {
 		r.pair(p.old, p.now)
 	}
 	joinShared(p.old, p.now)
 	joinShared(p.now, p.old)
 	joinRules(p.old, p.now)
+	p.joinRemnants()
 	return p
 }
 
@@ -241,6 +256,55 @@ func isTwin(old, now *site) bool {
 	return (sameFlow(old, now) || bothUnnamed(old, now)) && sharesObject(old, now)
 }
 
+// joinRemnants finds the losses that remain of an old one after a partial repair. They are reported
+// at other calls: a manual acknowledgement may still follow a failure, and a new dead letter may fail too.
+func (p Pairing) joinRemnants() {
+	for _, o := range p.old {
+		isUnchanged := o.other != nil && sameVerdict(o, o.other)
+		if o.Rule != rulename.EarlyAck || !o.isFinding() || isUnchanged || !p.inv.keepWork(o) {
+			continue
+		}
+		for _, n := range p.now {
+			if n.Rule == o.Rule && sameBug(o, n) && !n.persists() && isRemnant(o, n) {
+				o.twin, n.twin = n, o
+			}
+		}
+	}
+}
+
+// isRemnant reports whether now loses only messages that old has lost too.
+func isRemnant(old, now *site) bool {
+	if old.acksFirst() {
+		return sameFlow(old, now) || slices.ContainsFunc(old.Calls, now.isOnLine)
+	}
+	isNewPublish := now.other == nil && slices.Equal(now.Footprint.Work, []verdict.Operation{{Verb: "publish"}})
+	return isNewPublish && sameFlow(old, now)
+}
+
+// AddsCheck reports whether the new finding i is about a faulty duplicate check that has replaced
+// no protection. The writes behind it are then no less safe than they were.
+func (p Pairing) AddsCheck(i int) bool {
+	check := p.now[i]
+	losesWork := check.Category == category.MarkBeforeEffect
+	if check.Rule != rulename.CheckThenAct || losesWork || check.other != nil {
+		return false
+	}
+	var existing []string // the tables that the flow has written before
+	for _, o := range p.old {
+		if !SameHarm(o.Rule, check.Rule) || !sameFlow(o, check) {
+			continue
+		}
+		wasProtection := o.Rule == rulename.CheckThenAct || o.Verdict == verdict.Safe
+		if wasProtection && !o.persists() {
+			return false
+		}
+		if o.Rule == rulename.MissingInbox && o.Verdict == verdict.Unknown {
+			existing = append(existing, o.objects...)
+		}
+	}
+	return intersect(existing, check.objects)
+}
+
 // joinShared pairs a finding in a shared helper with the findings that stand for it in the
 // other revision, where each caller has the code itself.
 func joinShared(helpers, callers []*site) {
@@ -263,7 +327,15 @@ func joinShared(helpers, callers []*site) {
 
 // persists reports whether s has the same verdict in the other revision, in whichever category.
 func (s *site) persists() bool {
-	return s.other != nil && (sameVerdict(s, s.other) || sameBug(s, s.other))
+	switch {
+	case s.other == nil:
+		return false
+	case sameVerdict(s, s.other):
+		return true
+	case s.isOld:
+		return sameBug(s, s.other)
+	}
+	return sameBug(s.other, s)
 }
 
 // Origin returns the index of the old site that is the new site i and has its verdict, or -1.

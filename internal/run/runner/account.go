@@ -1,14 +1,18 @@
 package runner
 
 import (
+	"bytes"
 	"cmp"
 	"fmt"
 	"maps"
+	"os"
 	"path/filepath"
+	"regexp"
 	"slices"
 	"strings"
 
 	"github.com/deliverylint/deliverylint/internal/base/relpath"
+	"github.com/deliverylint/deliverylint/internal/base/textfile"
 	"github.com/deliverylint/deliverylint/internal/base/verdict"
 	"github.com/deliverylint/deliverylint/internal/know/migration"
 	"github.com/deliverylint/deliverylint/internal/run/match"
@@ -44,9 +48,10 @@ func (out *Result) account(cfg Config, c *comparison) *Account {
 	a := accountant{cfg: cfg, comparison: c, now: out}
 	a.settings, _ = cfg.Settings() // a job that needs them has reported the error
 	account := &Account{Base: c.base.Commit}
-	account.NotCompared = slices.Concat(a.ignoredCode(), a.lostHandlers(), a.unreadWrites(), a.abandonedSites())
+	account.NotCompared = slices.Concat(
+		a.ignoredCode(), a.linkedCode(), a.lostHandlers(), a.unreadWrites(), a.abandonedSites())
 	for _, file := range slices.Concat(slices.Collect(maps.Keys(c.base.Files)), c.base.sharedUntracked) {
-		if !isGoFile(file) && !migration.IsFileName(filepath.Base(file)) {
+		if !isSource(file) {
 			continue
 		}
 		if reason := a.whySkipped(file); reason != "" {
@@ -71,6 +76,8 @@ func sortOmissions(list []Omission) []Omission {
 
 func isGoFile(name string) bool { return filepath.Ext(name) == ".go" }
 
+func isSource(name string) bool { return isGoFile(name) || migration.IsFileName(filepath.Base(name)) }
+
 // dirsOf returns the names of the directories between the root of the repository and file.
 func (cfg Config) dirsOf(file string) []string {
 	return strings.Split(strings.TrimPrefix(filepath.Dir(file), cfg.RepoPaths().Root), string(filepath.Separator))
@@ -91,8 +98,22 @@ func (a accountant) whySkipped(file string) string {
 		return "dependencies are not linted"
 	case isGoFile(file) && CheckDir(filepath.Dir(file)) != nil:
 		return "its package is deleted"
+	case isGoFile(file) && a.isScript(file):
+		return "no build includes it"
 	}
 	return ""
+}
+
+var neverBuilt = regexp.MustCompile(`(?m)^//go:build (ignore|tools)\s*$`)
+
+// isScript reports whether a Go file has one of the tags that by convention no build sets.
+func (a accountant) isScript(file string) bool {
+	data, err := textfile.Read(file, 16*textfile.MiB)
+	if err != nil { // the change has deleted it
+		data = a.base.Files[file]
+	}
+	header, _, found := bytes.Cut(data, []byte("\npackage "))
+	return found && neverBuilt.Match(header)
 }
 
 func (a accountant) isExcluded(file string) bool {
@@ -125,6 +146,9 @@ func (a accountant) whyNotCompared(file string) string {
 	}
 	if !isGoFile(file) {
 		return a.whySQLNotCompared(file)
+	}
+	if a.base.isFromDeletedModule(file) {
+		return "it belonged to a module that the change deletes or merges into another"
 	}
 	state := a.now.facts.Files[file]
 	if !exists(file) {
@@ -205,6 +229,28 @@ func (a accountant) ignoredCode() (list []Omission) {
 		}
 	}
 	return list
+}
+
+// linkedCode names the changed submodules and symbolic links that lead to Go or SQL files.
+func (a accountant) linkedCode() (list []Omission) {
+	const reason = "the old contents of a submodule or symbolic link are not read"
+	for _, link := range a.base.Links {
+		if a.holdsSource(link) {
+			list = append(list, Omission{File: link, Reason: reason})
+		}
+	}
+	return list
+}
+
+// holdsSource reports whether a file that may be linted is at or below path.
+func (a accountant) holdsSource(path string) bool {
+	entries, err := os.ReadDir(path)
+	if err != nil {
+		return isSource(path) && a.whySkipped(path) == ""
+	}
+	return slices.ContainsFunc(entries, func(e os.DirEntry) bool {
+		return e.Name() != ".git" && e.Type()&os.ModeSymlink == 0 && a.holdsSource(filepath.Join(path, e.Name()))
+	})
 }
 
 // lostHandlers names the handlers that still run and do their work, but are no longer recognized.

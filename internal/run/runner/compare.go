@@ -121,12 +121,15 @@ func (out *Result) compare(cfg Config, c *comparison) {
 	}
 
 	isMerged := c.mergedFindings(out)
+	edited := base.Lines.WithoutCorrections(c.hasBaseProblem)
 	var added []finding.Finding
 	for i, f := range out.Findings {
-		mayHide := func(p Problem) bool { return p.mayAffect(cfg, f.Pos.Filename) }
 		switch {
 		case pairs.Origin(i) >= 0, isMerged(i):
-		case slices.ContainsFunc(c.baseProblems, mayHide) && !isNew(base.Lines, &f):
+		case c.mayLackFindings(cfg, f.Pos.Filename) && !isNew(edited, &f):
+		case pairs.AddsCheck(i):
+			f.Message += " (the base had the same write without this check)"
+			out.Notes = append(slices.Clip(out.Notes), f)
 		default:
 			added = append(added, f)
 		}
@@ -146,6 +149,19 @@ func (out *Result) compare(cfg Config, c *comparison) {
 	if c.merged != nil {
 		out.subtractUnread(c.merged)
 	}
+}
+
+// hasBaseProblem reports whether the change mends an error on some lines of the base.
+func (c *comparison) hasBaseProblem(file string, lines changes.Place) bool {
+	return slices.ContainsFunc(c.baseProblems, func(p Problem) bool {
+		return p.File == file && lines.From <= p.Line && p.Line <= lines.To
+	})
+}
+
+// mayLackFindings reports whether the base may have bugs in a file that its analysis could not see.
+func (c *comparison) mayLackFindings(cfg Config, file string) bool {
+	return c.base.isFromDeletedModule(file) ||
+		slices.ContainsFunc(c.baseProblems, func(p Problem) bool { return p.mayAffect(cfg, file) })
 }
 
 // suppressOldDoubts suppresses the unknown sites that were unknown before the change.
@@ -219,6 +235,7 @@ func (out *Result) comparableSites() []verdict.Result {
 func (r *revision) pairWith(now *Result) match.Pairing {
 	list := r.comparableSites()
 	renumber := func(pos token.Position) token.Position {
+		pos.Filename = r.Lines.Rename(pos.Filename)
 		pos.Line = r.Lines.Renumber(pos.Filename, pos.Line)
 		return pos
 	}

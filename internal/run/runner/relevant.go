@@ -126,15 +126,24 @@ func (j job) localModules(cfg Config) []string {
 	roots := slices.Clone(main)
 	for _, root := range main {
 		data, _ := os.ReadFile(filepath.Join(root, "go.mod")) // loading reports a bad file
-		file, err := modfile.Parse("go.mod", data, nil)
-		if err != nil {
-			continue
-		}
-		for _, r := range file.Replace {
-			if modfile.IsDirectoryPath(r.New.Path) {
-				roots = append(roots, Config{Dir: root}.Abs(filepath.FromSlash(r.New.Path)))
-			}
+		if file, err := modfile.Parse("go.mod", data, nil); err == nil {
+			roots = append(roots, replacementDirs(root, file.Replace)...)
 		}
 	}
+	work := workFile(cfg.Dir, cfg.Env)
+	data, _ := os.ReadFile(work) // there may be none
+	if file, err := modfile.ParseWork(work, data, nil); err == nil {
+		roots = append(roots, replacementDirs(filepath.Dir(work), file.Replace)...)
+	}
 	return roots
+}
+
+// replacementDirs returns the directories that the replace directives of a file in dir name.
+func replacementDirs(dir string, list []*modfile.Replace) (dirs []string) {
+	for _, r := range list {
+		if modfile.IsDirectoryPath(r.New.Path) {
+			dirs = append(dirs, Config{Dir: dir}.Abs(filepath.FromSlash(r.New.Path)))
+		}
+	}
+	return dirs
 }

@@ -134,10 +134,14 @@ func (r removal) linkTo(f finding.Finding) link {
 	isAtStep := slices.ContainsFunc(f.Flow, isStep) || slices.ContainsFunc(slices.Concat(r.Path, r.Related), isSite)
 	// A broken claim is reported at the work that it protected.
 	isAtWork := match.SameHarm(r.Rule, rulename.MissingInbox) && slices.ContainsFunc(r.Partners, isSite)
+	// Without its outbox row, a change is the first half of a finding at a direct publish.
+	isFirstHalf := r.Rule == rulename.PublishOutsideTx && slices.ContainsFunc(f.Flow, func(s finding.Step) bool {
+		return slices.ContainsFunc(r.Path, func(c protection.Call) bool { return isAt(c, s.Pos) })
+	})
 	switch {
 	case f.Category == finding.RemovedCategory && !isSite(r.at): // another edit
 		return unlinked
-	case r.Rule == f.Rule && (isAtStep || isAtWork):
+	case r.Rule == f.Rule && (isAtStep || isAtWork || isFirstHalf):
 		return sameRule
 	case match.SameHarm(r.Rule, f.Rule) && (isAtStep || isAtWork):
 		return sameHarm

@@ -93,6 +93,7 @@ func (d *diffReader) locate(l protection.Loss) protection.Call {
 // renumbered returns the places of the revision at their present lines.
 func (d *diffReader) renumbered(former []protection.Call) (places []protection.Call) {
 	for _, c := range former {
+		c.Pos.File = d.Lines.Rename(c.Pos.File)
 		above := c.Pos.Line
 		for above > 0 && d.Lines.Renumber(c.Pos.File, above) == 0 {
 			above--

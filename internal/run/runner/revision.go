@@ -131,6 +131,21 @@ func followMovedModules(files textfile.Overlay) {
 	maps.Copy(files, moved)
 }
 
+// isFromDeletedModule reports whether r has the file, under any name, in a module that was not
+// analyzed because the work tree lacks it.
+func (r *revision) isFromDeletedModule(file string) bool {
+	origin := r.Lines.Origin(file)
+	if !r.Files.IsFile(origin) || r.facts.Files[origin] > dependency {
+		return false
+	}
+	for dir := filepath.Dir(origin); dir != filepath.Dir(dir); dir = filepath.Dir(dir) {
+		if name := filepath.Join(dir, "go.mod"); r.Files.IsFile(name) {
+			return !exists(name)
+		}
+	}
+	return false
+}
+
 func exists(file string) bool { return textfile.Overlay(nil).IsFile(file) }
 
 // affectedJobs returns the jobs whose results may differ from those of r.
