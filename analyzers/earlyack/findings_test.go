@@ -113,6 +113,17 @@ func TestFindings(t *testing.T) {
 			return errs }) }`},
 		{"helper that retries", "still acks", consume(`if save(id) != nil && n < 9 { again(m, n); continue }; m.Ack(false)`) + `
 			func again(m amqp.Delivery, n int) { if n < 3 { <<println()~m.Nack(false, false); return>> }; m.Ack(false) }`},
+		{"retry that prepares each attempt", "still acks", consume(`if try(id) != nil { <<println()~continue>> }; m.Ack(false)`) + `
+			var keyOf func(string) string
+			func try(id string) (err error) {
+				for i := 0; i < 3; i++ {
+					if err = once(keyOf(id)); err == nil { break }
+					select { case <-time.Tick(1): case <-time.Tick(2): }
+				}
+				return err }
+			func once(id string) error {
+				if _, err := db.Exec("INSERT INTO processed_events (id) VALUES ($1)", id); err != nil { return err }
+				return save(id) }`},
 		{"retry after a timer", "still acks", consume(`for { if save(id) == nil { break }; <-time.Tick(1); <<break~>> }; m.Ack(true)`)},
 
 		{"STAN", "the handler returns no error", `func Run(c stan.Conn) {

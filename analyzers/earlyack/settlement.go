@@ -282,11 +282,22 @@ func (d delivery) watch(e outcome.Event, marks outcome.Marks) (_ outcome.Marks, 
 	case n.IsCall() && summary.CallReaches(d.p.Summary, n, ir.Receives) && n.Entry == nil: // it was not evaluated
 		return marks | mayBeForgotten, true
 	default:
-		if answer := d.answer(e); answer != 0 && e.IsReaction() {
+		if answer := d.answer(e); answer != 0 && e.IsReaction() && !d.isInRetry(e) {
 			return marks | answer, false
 		}
 	}
 	return marks, false
+}
+
+// isInRetry reports whether e is a call that leads up to the failed one, and that a loop makes again.
+func (d delivery) isInRetry(e outcome.Event) bool {
+	path := e.Path()
+	level, forks := ir.CommonPrefix(d.path, path)
+	if !forks { // a call through a function value may seem to have another callee in the next attempt
+		return level > 0 && level < min(len(path), len(d.path)) && path[level-1].Node.CallsFuncValue()
+	}
+	c := path[level]
+	return c.Node.Kind == ir.NodeCall && alwaysBefore(cfg.GraphOf(c.Func), c.Node, d.path[level].Node)
 }
 
 // readsOn returns the marks after the next message is taken. A cumulative ack of that one covers this one.
@@ -362,6 +373,8 @@ func (d delivery) answer(e outcome.Event) outcome.Marks {
 		return repaired
 	case e.Told && n.Entry != nil && n.Entry.Broker != "": // a reply that reports the failure
 		return repaired
+	case n.Kind == ir.NodeSend && len(n.Sent()) == 0 && len(n.Received()) > 0: // a select that only waits
+		return 0
 	case n.Kind == ir.NodeSend, n.Kind == ir.NodeGo, n.Kind == ir.NodeBuffer:
 		return repaired
 	case !n.IsCall():
