@@ -124,6 +124,8 @@ func TestCompare(t *testing.T) {
 			acking("Run", "work") + fn("work", publish) + fn("keep", insert) + acking("More", "keep"), "More$1"},
 		{"worse", consumer(false, "if work(id) != nil { println() }; m.Ack(false)") + fn("work", insert),
 			consumer(true, "if work(id) != nil { println() }") + fn("work", insert), "Run not-proven"},
+		{"direct", fn("Open", call("save"), publish) + fn("save", outbox) + enqueue,
+			fn("Open", call("save"), publish) + fn("save", committed) + enqueue, "Open"},
 		{"second", dualWrite, fn("Renew", insert, publish) + dualWrite, "Renew"},
 		{"twice", repeated, handler + fn("OnGift", credit) + handler + fn("OnPaid", call("add")) + fn("add", credit), "OnGift"},
 		{"branch", fn("Open", "println(1)\n", insert, "println(2)\n", publish, "println(3)\n"),

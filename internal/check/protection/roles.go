@@ -89,7 +89,9 @@ func (b *builder) identify(o *occurrence) {
 func (b *builder) identifyStatement(o *occurrence) {
 	e := o.effect
 	o.Table, o.Target, o.Auxiliary = e.Table, e.Table, e.IsAuxiliary()
-	if names := e.TableNames(); len(names) > 0 {
+	if e.Table == "" && e.Broker != "" { // a library's job queue
+		o.Target = e.Broker
+	} else if names := e.TableNames(); len(names) > 0 {
 		o.Target = names[0]
 	}
 	if s := store.StatementOf(e); s != nil {

@@ -286,7 +286,7 @@ func isRemnant(old, now *site) bool {
 func (p Pairing) AddsCheck(i int) bool {
 	check := p.now[i]
 	losesWork := check.Category == category.MarkBeforeEffect
-	if check.Rule != rulename.CheckThenAct || losesWork || check.other != nil {
+	if check.Rule != rulename.CheckThenAct || losesWork {
 		return false
 	}
 	var existing []string // the tables that the flow has written before
@@ -295,7 +295,8 @@ func (p Pairing) AddsCheck(i int) bool {
 			continue
 		}
 		wasProtection := o.Rule == rulename.CheckThenAct || o.Verdict == verdict.Safe
-		if wasProtection && !o.persists() {
+		isIntactCheck := o.Rule == rulename.CheckThenAct && o.isUntouched() && !sameCall(o, check)
+		if wasProtection && !o.persists() && !isIntactCheck {
 			return false
 		}
 		if o.Rule == rulename.MissingInbox && o.Verdict == verdict.Unknown {
@@ -303,6 +304,11 @@ func (p Pairing) AddsCheck(i int) bool {
 		}
 	}
 	return intersect(existing, check.objects)
+}
+
+// isUntouched reports whether the lines of an old site and of its calls are all still there.
+func (s *site) isUntouched() bool {
+	return s.Site.Line > 0 && !slices.ContainsFunc(s.Calls, func(pos token.Position) bool { return pos.Line == 0 })
 }
 
 // joinShared pairs a finding in a shared helper with the findings that stand for it in the

@@ -127,7 +127,7 @@ func (out *Result) compare(cfg Config, c *comparison) {
 		switch {
 		case pairs.Origin(i) >= 0, isMerged(i):
 		case c.mayLackFindings(cfg, f.Pos.Filename) && !isNew(edited, &f):
-		case pairs.AddsCheck(i):
+		case base.Lines.Added(f.Pos.Filename, changes.Place{From: f.Pos.Line, To: f.Pos.Line}) && pairs.AddsCheck(i):
 			f.Message += " (the base had the same write without this check)"
 			out.Notes = append(slices.Clip(out.Notes), f)
 		default:

@@ -132,6 +132,9 @@ func (r removal) linkTo(f finding.Finding) link {
 	isSite := func(c protection.Call) bool { return isAt(c, f.Pos) }
 	isStep := func(s finding.Step) bool { return isAt(r.step(), s.Pos) || isAt(r.at, s.Pos) }
 	isAtStep := slices.ContainsFunc(f.Flow, isStep) || slices.ContainsFunc(slices.Concat(r.Path, r.Related), isSite)
+	for _, call := range slices.Concat(f.Chains...) { // the edit may be in a helper that several findings share
+		isAtStep = isAtStep || r.Rule == f.Rule && isAt(r.at, call.Pos)
+	}
 	// A broken claim is reported at the work that it protected.
 	isAtWork := match.SameHarm(r.Rule, rulename.MissingInbox) && slices.ContainsFunc(r.Partners, isSite)
 	// Without its outbox row, a change is the first half of a finding at a direct publish.
