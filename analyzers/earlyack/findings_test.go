@@ -113,7 +113,7 @@ func TestFindings(t *testing.T) {
 			return errs }) }`},
 		{"helper that retries", "still acks", consume(`if save(id) != nil && n < 9 { again(m, n); continue }; m.Ack(false)`) + `
 			func again(m amqp.Delivery, n int) { if n < 3 { <<println()~m.Nack(false, false); return>> }; m.Ack(false) }`},
-		{"retry that prepares each attempt", "still acks", consume(`if try(id) != nil { <<println()~continue>> }; m.Ack(false)`) + `
+		{"retry that prepares each attempt", "may fail", consume(`if try(id) != nil { <<println()~continue>> }; m.Ack(false)`) + `
 			var keyOf func(string) string
 			func try(id string) (err error) {
 				for i := 0; i < 3; i++ {
