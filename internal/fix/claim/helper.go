@@ -28,7 +28,8 @@ func InOwnTransaction(r Request) []finding.Fix {
 	if !token.IsIdentifier(ctx) {
 		return nil
 	}
-	assumptions, err := txregion.CheckHelper(txregion.Region{File: s.File, Nodes: region.nodes, Context: ctx}, helper.body)
+	callback := txregion.Region{File: s.File, Nodes: region.nodes, Context: ctx}
+	assumptions, err := txregion.CheckHelper(callback, helper.body, helper.field)
 	if err != nil {
 		return nil
 	}
@@ -46,6 +47,8 @@ func InOwnTransaction(r Request) []finding.Fix {
 type helper struct {
 	name string // with its receiver
 	body *fix.Func
+	// field holds the receiver, or is nil.
+	field *types.Var
 }
 
 // helpersAt returns the helpers of the variable through which s writes, and of its fields.
@@ -54,18 +57,18 @@ func helpersAt(s *fix.Site) (list []helper) {
 	if root == nil {
 		return nil
 	}
-	receivers := []fix.Operand{{Text: root.Name(), Type: root.Type()}}
-	for _, field := range fix.FieldsOf(root.Type()) {
-		if x, ok := s.Select(root, field.Name()); ok && !field.Embedded() && !s.Module.IsNeverSet(field) {
-			receivers = append(receivers, x)
-		}
-	}
-	for _, recv := range receivers {
+	add := func(recv fix.Operand, field *types.Var) {
 		for _, selection := range typeutil.IntuitiveMethodSet(recv.Type, nil) {
 			method := selection.Obj().(*types.Func)
 			if body := helperBody(s.Module, method); body != nil {
-				list = append(list, helper{recv.Text + "." + method.Name(), body})
+				list = append(list, helper{recv.Text + "." + method.Name(), body, field})
 			}
+		}
+	}
+	add(fix.Operand{Text: root.Name(), Type: root.Type()}, nil)
+	for _, field := range fix.FieldsOf(root.Type()) {
+		if x, ok := s.Select(root, field.Name()); ok && !field.Embedded() && !s.Module.IsNeverSet(field) {
+			add(x, field)
 		}
 	}
 	return list

@@ -20,19 +20,31 @@ import (
 // A contextKey is the type and the text of the key of a context value.
 type contextKey struct{ typ, text string }
 
+// A slot is the place in a context where a helper keeps its transaction.
+type slot struct {
+	key   contextKey
+	value types.Type
+}
+
+const (
+	withValue    = "context.WithValue"
+	contextValue = "(context.Context).Value"
+)
+
 // CheckHelper returns an error unless a region, as it stands, would run in the transaction of a
-// helper whose callback it became.
-func CheckHelper(r Region, helper *fix.Func) (assumptions []string, err error) {
-	keys := contextKeys(helper, "context.WithValue", 1)
-	mayRetry := fix.Contains(helper.Node, fix.Is[*ast.ForStmt]) || fix.Contains(helper.Node, fix.Is[*ast.RangeStmt])
-	if len(keys) != 1 || mayRetry {
+// helper whose callback it became. The helper is a method of the field holder, unless that is nil.
+func CheckHelper(r Region, helper *fix.Func, holder *types.Var) (assumptions []string, err error) {
+	slot := slotOf(helper)
+	if slot == nil {
 		return nil, errors.New("the helper does not run its callback once, with a transaction in the context")
 	}
 	change := r.File.Change()
 	w := newWalker(change, r.File, joinStatements, nil)
 	empty := types.NewPackage("", "") // without dbtx, no pool can join
-	w.dbtx, w.helperKey = &fix.Runtime{Types: empty, Whole: empty}, &keys[0]
+	w.dbtx, w.slot = &fix.Runtime{Types: empty, Whole: empty}, slot
 	w.walkJoined(r)
+	w.holder = holder
+	w.calleeFrame(helper).notePoolFields(helper.Node) // or the statements could move to another database
 	if !change.IsEmpty() {
 		return nil, errors.New("the context does not reach every statement")
 	}
@@ -50,7 +62,7 @@ func (f *frame) findsHelpersTx(x ast.Expr) bool {
 		return false
 	}
 	lookup := staticCallee(f.Package, call)
-	if lookup == nil || !slices.Contains(contextKeys(lookup, "(context.Context).Value", 0), *f.helperKey) {
+	if lookup == nil || !f.slot.isFoundBy(lookup) {
 		return false
 	}
 	f.pass(f.contextArg(call))
@@ -58,23 +70,117 @@ func (f *frame) findsHelpersTx(x ast.Expr) bool {
 	return true
 }
 
-// contextKeys returns argument i of the calls of the named function in fn, and in the functions that fn calls directly.
-func contextKeys(fn *fix.Func, name string, i int) (keys []contextKey) {
-	bodies := []*fix.Func{fn}
-	for call := range fix.All[*ast.CallExpr](fn.Node) {
-		if callee := staticCallee(fn.Package, call); callee != nil {
-			bodies = append(bodies, callee)
+// slotOf returns the slot of a helper that runs its callback once, and always with a transaction, or nil.
+func slotOf(helper *fix.Func) *slot {
+	stores := callsNear(helper, helper.Node, withValue)
+	mayRetry := fix.Contains(helper.Node, fix.Is[*ast.ForStmt]) || fix.Contains(helper.Node, fix.Is[*ast.RangeStmt])
+	sig, body := signatureAndBody(helper.Node)
+	names := sig.Params.List[len(sig.Params.List)-1].Names
+	if len(stores) != 1 || len(stores[0].Args) != 3 || mayRetry || len(names) != 1 {
+		return nil
+	}
+	s := &slot{stores[0].key(1), stores[0].in.Info.TypeOf(stores[0].Args[2])}
+	for id, v := range helper.VarsIn(body) {
+		if v != helper.Info.Defs[names[0]] {
+			continue
+		}
+		call, ok := helper.Enclosing(id).Around[1].(*ast.CallExpr)
+		if !ok || call.Fun != id || len(call.Args) != 1 || !fillsSlot(helper, call) && !s.isTestedFor(helper, call) {
+			return nil
 		}
 	}
-	for _, body := range bodies {
-		for call := range fix.All[*ast.CallExpr](body.Node) {
-			callee, ok := typeutil.Callee(body.Info, call).(*types.Func)
-			if ok && callee.FullName() == name && i < len(call.Args) {
-				keys = append(keys, contextKey{body.Info.TypeOf(call.Args[i]).String(), types.ExprString(call.Args[i])})
+	return s
+}
+
+// fillsSlot reports whether a helper has stored its transaction in the context that call passes on.
+func fillsSlot(helper *fix.Func, call *ast.CallExpr) bool {
+	ctx := call.Args[0]
+	if v := helper.Var(ctx); v != nil {
+		values := helper.Module.Assignments(v)
+		if len(values) != 1 || values[0].Expr == nil {
+			return false
+		}
+		ctx = values[0].Expr
+		if list, i := helper.Enclosing(ctx).Block(); list == nil || !fix.Encloses(fix.SpanOf(list[i:]), call) {
+			return false
+		}
+	}
+	return len(callsNear(helper, ctx, withValue)) > 0
+}
+
+// isTestedFor reports whether a helper makes call only if s already holds a caller's transaction.
+func (s *slot) isTestedFor(helper *fix.Func, call *ast.CallExpr) bool {
+	return fix.Contains(helper.Node, func(test *ast.IfStmt) bool {
+		return fix.Encloses(test.Body, call) && s.decides(helper, test.Cond)
+	})
+}
+
+// decides reports whether the value of x, which is in fn, depends only on what s holds.
+func (s *slot) decides(fn *fix.Func, x ast.Expr) bool {
+	switch x := ast.Unparen(x).(type) {
+	case *ast.BinaryExpr:
+		return s.decides(fn, x.X) && s.decides(fn, x.Y)
+	case *ast.UnaryExpr:
+		return s.decides(fn, x.X)
+	case *ast.Ident:
+		if v := fn.Var(x); v != nil && v.Kind() == types.LocalVar {
+			values := fn.Module.Assignments(v)
+			return len(values) == 1 && values[0].Expr != nil && len(s.readsIn(fn, values[0].Expr)) > 0
+		}
+		return fn.Info.Types[x].IsNil()
+	}
+	return len(s.readsIn(fn, x)) > 0
+}
+
+// isFoundBy reports whether a lookup reads s, expects the type that s holds, and tests nothing else.
+func (s *slot) isFoundBy(lookup *fix.Func) bool {
+	reads := s.readsIn(lookup, lookup.Node)
+	for _, read := range reads {
+		for _, fn := range []*fix.Func{lookup, read.in} {
+			testsMore := func(test *ast.IfStmt) bool { return !s.decides(fn, test.Cond) }
+			misses := func(x *ast.TypeAssertExpr) bool {
+				return x.Type == nil || !types.AssignableTo(s.value, fn.Info.TypeOf(x.Type))
+			}
+			if fix.Contains(fn.Node, testsMore) || fix.Contains(fn.Node, fix.Is[*ast.SwitchStmt]) ||
+				fix.Contains(fn.Node, misses) {
+				return false
 			}
 		}
 	}
-	return keys
+	return len(reads) > 0
+}
+
+func (s *slot) readsIn(fn *fix.Func, root ast.Node) []nearCall {
+	return slices.DeleteFunc(callsNear(fn, root, contextValue), func(c nearCall) bool { return c.key(0) != s.key })
+}
+
+// A nearCall is a call together with the function that makes it.
+type nearCall struct {
+	*ast.CallExpr
+	in *fix.Func
+}
+
+func (c nearCall) key(arg int) contextKey {
+	return contextKey{c.in.Info.TypeOf(c.Args[arg]).String(), types.ExprString(c.Args[arg])}
+}
+
+// callsNear returns the calls of the named function in root, which is a part of fn, and in the
+// functions that root calls directly.
+func callsNear(fn *fix.Func, root ast.Node, name string) (calls []nearCall) {
+	search := func(fn *fix.Func, root ast.Node) {
+		for call := range fix.All[*ast.CallExpr](root) {
+			if callee, ok := typeutil.Callee(fn.Info, call).(*types.Func); ok && callee.FullName() == name {
+				calls = append(calls, nearCall{call, fn})
+			}
+		}
+	}
+	search(fn, root)
+	for call := range fix.All[*ast.CallExpr](root) {
+		if callee := staticCallee(fn.Package, call); callee != nil {
+			search(callee, callee.Node)
+		}
+	}
+	return calls
 }
 
 // staticCallee returns the function of the module that a call names, or nil.
@@ -93,11 +199,17 @@ func (f *frame) noteFallback(x ast.Expr) (found bool) {
 	}
 	lookup := f.calleeFrame(staticCallee(f.Package, call))
 	for ret := range fix.All[*ast.ReturnStmt](lookup.Node) {
-		for field := range fix.All[*ast.SelectorExpr](ret) {
-			if v := lookup.Var(field.Sel); v != nil && f.isPoolType(v.Type()) {
-				lookup.notePool(field)
-				found = true
-			}
+		found = lookup.notePoolFields(ret) || found
+	}
+	return found
+}
+
+// notePoolFields notes the pools that root reads from fields, and reports whether there is one.
+func (f *frame) notePoolFields(root ast.Node) (found bool) {
+	for field := range fix.All[*ast.SelectorExpr](root) {
+		if v := f.Var(field.Sel); v != nil && f.isPoolType(v.Type()) {
+			f.notePool(field)
+			found = true
 		}
 	}
 	return found

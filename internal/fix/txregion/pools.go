@@ -276,7 +276,7 @@ func (f *frame) isOpenedPool(v *types.Var) bool {
 // cannot.
 func (f *frame) join(x ast.Expr) bool {
 	x = ast.Unparen(x)
-	if f.helperKey != nil {
+	if f.slot != nil {
 		return f.isDerived(x) || f.findsHelpersTx(x)
 	}
 	t := f.Info.TypeOf(x)
@@ -382,6 +382,8 @@ type poolUse struct {
 	// field is set if the pool is read from a field of owner.
 	field types.Object
 	owner types.Type
+	// holder is the walker's holder at the use.
+	holder *types.Var
 }
 
 // notePool fails if x is evidently not the pool of the earlier statements.
@@ -389,7 +391,7 @@ func (f *frame) notePool(x ast.Expr) {
 	if f.noteFallback(x) {
 		return
 	}
-	use := poolUse{pkg: f.Package, expr: x, origin: f.module.Origin(f.Package, x)}
+	use := poolUse{pkg: f.Package, expr: x, origin: f.module.Origin(f.Package, x), holder: f.holder}
 	source := x
 	if v := f.Var(x); v != nil && v.Kind() == types.LocalVar && len(f.module.Assignments(v)) == 1 {
 		source = f.module.Assignments(v)[0].Expr
@@ -397,19 +399,50 @@ func (f *frame) notePool(x ast.Expr) {
 	if sel, ok := source.(*ast.SelectorExpr); ok && f.Info.Selections[sel] != nil {
 		use.field, use.owner = f.Info.Uses[sel.Sel], f.Info.TypeOf(sel.X)
 	}
+	varies := f.holdsDistinctPools(objectOf(f.Package, source))
+	if varies {
+		f.assume(onePool)
+	}
 	for _, other := range f.pools {
 		siblings := use.field != nil && other.field != nil && use.field != other.field && types.Identical(use.owner, other.owner)
 		switch {
+		case varies && use.field == other.field && use.holder != other.holder: // two values of one repository type
+			f.fail(x, "may be a second pool, which cannot see the transaction")
 		case use.origin == other.origin && use.field == other.field && use.owner == other.owner || use.origin.Same(other.origin) || use.field != nil && use.field == other.field:
 		case siblings || use.origin.Distinct(other.origin):
 			f.fail(x, "is a second pool, which cannot see the transaction")
 		default:
-			f.assume("the statements in the transaction all use one pool")
+			f.assume(onePool)
 		}
 	}
 	if !slices.Contains(f.pools, use) {
 		f.pools = append(f.pools, use)
 	}
+}
+
+const onePool = "the statements in the transaction all use one pool"
+
+// holdsDistinctPools reports whether v, which may be nil, is a field that gets pools which the code keeps apart.
+func (f *frame) holdsDistinctPools(v *types.Var) bool {
+	if v == nil || !v.IsField() {
+		return false
+	}
+	var origins []fix.Origin
+	for _, value := range f.module.Assignments(v) {
+		if value.Expr == nil {
+			continue
+		}
+		sources := []fix.Origin{value}
+		if param := value.Pkg.Var(value.Expr); param != nil && param.Kind() == types.ParamVar { // of a constructor
+			sources = f.module.Arguments(param)
+		}
+		for _, source := range sources {
+			if source.Expr != nil && f.isPoolType(source.Pkg.Info.TypeOf(source.Expr)) {
+				origins = append(origins, f.module.Origin(source.Pkg, source.Expr))
+			}
+		}
+	}
+	return slices.ContainsFunc(origins, func(o fix.Origin) bool { return slices.ContainsFunc(origins, o.Distinct) })
 }
 
 // generatedQuery handles a call into generated code that keeps its handle in a struct, as

@@ -64,8 +64,10 @@ type walker struct {
 	dbtx   *fix.Runtime
 	// region is the code around which the unit begins.
 	region ast.Node
-	// helperKey is set if the module's own helper takes the place of the unit.
-	helperKey *contextKey
+	// slot is set if the module's own helper takes the place of the unit.
+	slot *slot
+	// holder is the field whose method the walk has entered last, as in s.orders.Save, or nil.
+	holder *types.Var
 	// passed holds the context arguments that an edit makes carry the transaction.
 	passed []ast.Expr
 	// needs holds the names in dbtx that the edits use.
@@ -711,6 +713,10 @@ func (s *state) commit() {
 func (f *frame) enter(call *ast.CallExpr, fn *types.Func, callees []token.Position) {
 	if f.isCallback(call.Fun) {
 		return
+	}
+	if field, ok := receiver(call).(*ast.SelectorExpr); ok {
+		defer func(outer *types.Var) { f.holder = outer }(f.holder)
+		f.holder = f.Var(field.Sel)
 	}
 	entry, exit := f.state, state{failing: f.failing}
 	var needy []*fix.Func

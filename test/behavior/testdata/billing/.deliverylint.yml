@@ -1,0 +1,2 @@
+messages:
+  example.com/billing/internal/domain.PaymentEvent: {id: EventID}
