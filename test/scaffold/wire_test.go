@@ -154,7 +154,7 @@ func TestWiring(t *testing.T) {
 func TestWiringDeclined(t *testing.T) {
 	t.Parallel()
 	tool := build(t)
-	for _, name := range []string{"refused", "topics", "databases", "twice", "loops", "brokers", "copies", "replay", "guards", "lambda", "second"} {
+	for _, name := range []string{"refused", "topics", "databases", "twice", "loops", "brokers", "copies", "settings", "replay", "guards", "lambda", "second"} {
 		t.Run(name, func(t *testing.T) {
 			dir, source := t.TempDir(), read(t, "testdata/wiring/"+name+"/main.go")
 			requireAllClients(t, dir)

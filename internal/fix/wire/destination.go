@@ -11,6 +11,7 @@ import (
 
 	"github.com/deliverylint/deliverylint/internal/fix"
 	"github.com/deliverylint/deliverylint/internal/fix/scaffold"
+	"github.com/deliverylint/deliverylint/internal/front/ssax"
 )
 
 // This file makes sure that a route stands for one destination.
@@ -164,6 +165,7 @@ func (p *planner) laterSetting(r *route) ast.Expr {
 		for _, call := range r.calls {
 			for _, field := range p.receiverFields(call) {
 				changes = append(changes, p.reassignments(p.variable(field), func(y ast.Expr) bool { return !p.isPartOfConstructor(y, p.typeOf(field.X)) })...)
+				changes = append(changes, p.changesWithin(field)...)
 			}
 		}
 	}
@@ -184,11 +186,53 @@ func (m *module) reassignments(v *types.Var, match func(ast.Expr) bool) (list []
 	return list
 }
 
-// isSetting reports whether t is a string, a number, or a struct of the module that has one.
+// changesWithin returns the places that change a setting without assigning to its field, as in
+// b.queues[kind] = name and change(&b.options). What the publishing method stores is a cache.
+func (m *module) changesWithin(field *ast.SelectorExpr) (list []ast.Expr) {
+	v := m.variable(field)
+	if v == nil || !m.isSetting(v.Type()) {
+		return nil
+	}
+	for _, id := range m.usesOf(v) {
+		use, ok := m.parent(id).(*ast.SelectorExpr)
+		if !ok || m.funcOf(use) == m.funcOf(field) || m.isPartOfConstructor(use, m.typeOf(field.X)) {
+			continue
+		}
+		switch outer := m.parent(use).(type) {
+		case *ast.IndexExpr, *ast.StarExpr:
+			if assign, ok := m.parent(outer).(*ast.AssignStmt); ok && outer.End() <= assign.TokPos {
+				list = append(list, use)
+			}
+		case *ast.UnaryExpr:
+			if outer.Op == token.AND && isText(v.Type()) { // the address of a number is for package atomic
+				list = append(list, use)
+			}
+		}
+	}
+	return list
+}
+
+// isText reports whether t is a string, or is or points to a struct that has one and refers to no connection.
+func isText(t types.Type) bool {
+	isReference := func(field types.Type) bool {
+		_, isPointer := field.Underlying().(*types.Pointer)
+		return isPointer || types.IsInterface(field)
+	}
+	return ssax.IsString(t) || ssax.HasField(t, ssax.IsString) && !ssax.HasField(t, isReference)
+}
+
+// isSetting reports whether t may select a destination: it is a string, a number, a struct of the
+// module that has a setting, or a pointer, collection or function that yields text.
 func (m *module) isSetting(t types.Type) bool {
 	switch u := t.Underlying().(type) {
 	case *types.Basic:
 		return u.Kind() != types.Bool
+	case *types.Chan:
+		return false
+	case interface{ Elem() types.Type }:
+		return isText(u.Elem())
+	case *types.Signature:
+		return u.Results().Len() > 0 && isText(u.Results().At(0).Type())
 	case *types.Struct:
 		return slices.ContainsFunc(fix.FieldsOf(t), func(f *types.Var) bool {
 			return m.declares(f) && m.isSetting(f.Type())
