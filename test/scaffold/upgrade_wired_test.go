@@ -149,6 +149,39 @@ func TestUpgradeFromV5(t *testing.T) {
 		"b1 2027-03-15 09:00:00 +0100 CET\nb2 2027-03-15 09:00:00 +0100 CET\n")
 }
 
+// TestUpgradedServicesShareTable regenerates two services with the same routes. Neither may send a new
+// row of the other, but the earlier release must send it after a rollback.
+func TestUpgradedServicesShareTable(t *testing.T) {
+	t.Parallel()
+	const fixture = "../compat/testdata/v5/wired"
+	socket := redis(t)
+	if socket == "" {
+		t.Skip("Redis is not installed")
+	}
+	dir := copyFixture(t, fixture)
+	write(t, filepath.Join(dir, "app", "driver.go"), "package app\n"+importDriver)
+	run(t, dir, nil, "go", "build", "-o", "old", "./cmd/importer")
+	run(t, dir, nil, build(t), "scaffold", "outbox", "-wire")
+	run(t, dir, nil, "go", "build", "-o", "new", "./cmd/importer")
+	replaceIn(t, filepath.Join(dir, "outbox", "settings.go"), `"example.org/wired/outbox"`, `"example.org/wired"`)
+	run(t, dir, nil, build(t), "scaffold", "outbox", "-wire")
+	run(t, dir, nil, "go", "build", "-o", "other", "./cmd/importer")
+
+	db, dsn := shopDatabase(t, "postgres", servers.Postgres(t))
+	_, err := db.Exec(read(t, fixture+"/migrations/0002_create_outbox.up.sql"))
+	must(t, err)
+	env := []string{"DSN=" + dsn, "REDIS_SOCKET=" + socket}
+	const sent = "SELECT count(published_at) FROM outbox"
+	run(t, dir, env, "./new", "i1")
+	expectValue(t, db, sent, "1")
+	_, err = db.Exec("UPDATE outbox SET published_at = NULL")
+	must(t, err)
+	run(t, dir, env, "./other")
+	expectValue(t, db, sent, "0")
+	run(t, dir, env, "./old")
+	expectValue(t, db, sent, "1")
+}
+
 const importDriver = "\nimport _ \"github.com/jackc/pgx/v5/stdlib\"\n"
 
 // copyFixture returns a copy of a fixture with this module's requirements. The edits are flags of go mod edit.

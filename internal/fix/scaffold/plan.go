@@ -81,7 +81,7 @@ func NewPlan(o Options) (*Plan, error) {
 	if p.wired {
 		p.spec.Async = p.spec.Async || readText(filepath.Join(o.Dir, "async.go")) != ""
 		p.spec.DBTX = path.Dir(p.target.ImportPath) + "/dbtx"
-		p.spec.routePrefix = p.target.routePrefix()
+		p.spec.routePrefix, p.spec.rowOwner = p.target.routePrefix(), p.target.rowOwner()
 	}
 	if err := p.detect(); err != nil {
 		return nil, err

@@ -33,6 +33,8 @@ type Spec struct {
 	severalDBs bool
 	// routePrefix tells the rows of a wired outbox from those of other services.
 	routePrefix string
+	// rowOwner does the same for a package that began without a prefix, and is "" for any other.
+	rowOwner string
 	// client is set while the file of a wrapped client is rendered.
 	client Client
 }

@@ -137,11 +137,11 @@ func (p *Plan) addNewSettings() error {
 	}
 	name := filepath.Join(p.target.Dir, settingsFile)
 	if p.spec.routePrefix == "" {
-		p.note("Warning: the routes keep their names, which another service may also use. " +
-			"If one shares the outbox table, give each service its own routePrefix in " + name + ".")
+		p.note("If another service shares the outbox table, regenerate it too, or give this one its own routePrefix in " +
+			name + ". Until then, each may send the other's messages.")
 	}
 	settings := slices.DeleteFunc(slices.Clone(p.Files), func(f File) bool { return f.Name != name })
-	return p.extend(p.target.Dir, settings, []string{"strictOrder", "routePrefix", "sendUnprefixed"})
+	return p.extend(p.target.Dir, settings, []string{"strictOrder", "routePrefix", "sendUnprefixed", "rowOwner"})
 }
 
 // routePrefix returns the initial value of that setting. A package from before the setting gets
@@ -151,6 +151,14 @@ func (t Target) routePrefix() string {
 		return ""
 	}
 	return t.ImportPath + ":"
+}
+
+// rowOwner returns the initial value of that setting, or "" if the package has always had a prefix.
+func (t Target) rowOwner() string {
+	if t.routePrefix() == "" || strings.Contains(readText(filepath.Join(t.Dir, settingsFile)), "rowOwner") {
+		return t.ImportPath
+	}
+	return ""
 }
 
 // trimWired removes the wrappers that the module does not call, and what only they need.
@@ -214,6 +222,23 @@ func (v view) Setting(field string) string {
 
 // RoutePrefix is the initial value of the setting routePrefix.
 func (v view) RoutePrefix() string { return v.routePrefix }
+
+// RowOwner is the initial value of the setting rowOwner, or "" if the package has none.
+func (v view) RowOwner() string { return v.rowOwner }
+
+// IsOwnRow continues an SQL condition, within a raw Go string, to exclude the rows of other owners.
+func (v view) IsOwnRow() string {
+	find := "instr"
+	switch {
+	case v.rowOwner == "":
+		return ""
+	case v.Postgres():
+		find = "strpos"
+	}
+	// The positions are also equal if the row has no owner.
+	position := func(text string) string { return find + "(coalesce(headers, ''), '` + " + text + " + `')" }
+	return "\n    AND " + position("anyOwner") + " = " + position("ownOwner")
+}
 
 // Client is the client whose file is being rendered.
 func (v view) Client() Client { return v.client }

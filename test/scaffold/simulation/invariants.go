@@ -47,7 +47,9 @@ func (w *world) checkOrder(r *row, v Violation) {
 	}
 }
 
-// hasFailedForLong reports whether the relay may give up on r. It estimates how long the attempts took.
+// hasFailedForLong reports whether the relay may give up on r. A row stores no time of its first
+// failure, so the relay takes each attempt to have lasted as long as the latest. If only that one was slow,
+// just the pauses have really passed, and they are over a third of the estimate.
 func (w *world) hasFailedForLong(r *row) bool {
 	return r.calls > 0 && w.now()-r.committed >= w.relay.ParkAfter && w.now()-r.firstCall >= w.relay.ParkAfter/3
 }
