@@ -22,7 +22,7 @@ Usage:
   deliverylint -compare merge-base     report only what this git branch breaks
   deliverylint -fix ./...              apply the safe fixes
 
-To accept a finding, put this comment above its line:
+To accept a finding, put this comment above the line that its heading names:
   //deliverylint:ignore RULE why it does no harm
 
 More help:

@@ -8,11 +8,20 @@ import (
 	"github.com/deliverylint/deliverylint/internal/fix"
 )
 
+// maxReasonsInLine is the number of reasons against a fix above which they are printed as a list.
+const maxReasonsInLine = 3
+
 // notesAbovePlan is like FixNotes, for a reader who has already asked for the plan.
 func notesAbovePlan(f *deliverylint.Finding) []string {
 	var lines []string
 	for _, line := range FixNotes(f) {
-		if line != "next: "+fix.FollowPlan {
+		switch reasons, isNoFix := strings.CutPrefix(line, "no fix: "); {
+		case isNoFix && strings.Count(reasons, "; ") >= maxReasonsInLine:
+			lines = append(lines, "no fix:")
+			for reason := range strings.SplitSeq(reasons, "; ") {
+				lines = append(lines, "  - "+reason)
+			}
+		case line != "next: "+fix.FollowPlan:
 			lines = append(lines, strings.Replace(line, fix.FollowPlan, "follow the plan below", 1))
 		}
 	}

@@ -41,7 +41,7 @@ func AddPlan(m *fix.Module, f *finding.Finding, optional bool) (err error) {
 		enable = f.Name()
 		compare += " -enable " + enable
 	}
-	p.step("Add new files to git. Before you commit, this command should list the finding as repaired, and report no new one.", compare+" ./...")
+	p.step("Before you commit, this command should list the finding as repaired, and report no new one.", compare+" ./...")
 	f.Plan = &finding.Plan{
 		Steps:   p.steps,
 		Command: "go build ./... && deliverylint -sites -enable " + enable + " ./...",

@@ -28,6 +28,9 @@ type scope struct {
 	Roots map[string]bool
 	// Unmatched are the requirements that match nothing in these modules.
 	Unmatched []catalog.Requirement
+	// UnusedNames describes the tables and topics in SettingsFile that these modules do not have.
+	UnusedNames  []string
+	SettingsFile string
 }
 
 // newScope returns the scope of j. If affected is not nil, only those packages count.

@@ -201,6 +201,7 @@ func (out *Result) analyzeJob(ctx context.Context, cfg Config, j job, set *setti
 	if len(a.Unfinished) == 0 {
 		o.Scope.Unmatched = unmatchedIn(set, res, program)
 	}
+	o.Scope.UnusedNames, o.Scope.SettingsFile = unusedNames(set, res, program), cfg.SettingsPath(j.configDir())
 	completeGroups(res, o.Findings)
 	o.Consumers = impact.Consumers(program)
 	o.addVerdicts(program, a.Sites, func(pkg, file string) bool { return (affected == nil || affected[pkg]) && j.reportsOn(file) })

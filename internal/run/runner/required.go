@@ -71,14 +71,20 @@ var lacking = map[catalog.RequirementKind]string{
 
 // mayMatchElsewhere reports whether another module that shares the settings of r matches it, or was not read.
 func mayMatchElsewhere(cfg Config, r catalog.Requirement, covered []coverage) bool {
-	isRead := map[string]bool{}
 	for _, c := range covered {
 		if slices.Contains(c.settings.Catalog.Requirements(), r) && !slices.Contains(c.Unmatched, r) {
 			return true
 		}
+	}
+	return hasUnreadModule(cfg, cfg.Abs(r.File), covered)
+}
+
+// hasUnreadModule reports whether a settings file applies to a module that was not read.
+func hasUnreadModule(cfg Config, file string, covered []coverage) bool {
+	isRead := map[string]bool{}
+	for _, c := range covered {
 		maps.Copy(isRead, c.Roots)
 	}
-	file := cfg.Abs(r.File)
 	dir := filepath.Dir(file)
 	if exists(filepath.Join(dir, "go.mod")) && workFile(dir, cfg.Env) == "" { // the settings are those of this module
 		return !isRead[dir] && settings.Find(dir) == file

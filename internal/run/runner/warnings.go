@@ -39,16 +39,38 @@ func inputWarnings(cfg Config, j job, s *settings.Settings, res *load.Result, pr
 	for _, file := range j.unloadedFiles(res) {
 		warnings = append(warnings, cfg.show(file)+": not read: build constraints exclude it")
 	}
+	for _, file := range program.Store.Schema().Skipped() {
+		warnings = append(warnings, fmt.Sprintf("%s: not read, so the unique keys of all tables are unknown: %s", cfg.show(file.Path), file.Reason))
+	}
+	return warnings
+}
+
+// unusedNames describes the tables and topics of the settings that a job's code does not have.
+func unusedNames(s *settings.Settings, res *load.Result, program *engine.Result) (warnings []string) {
 	for _, table := range program.Store.UnknownTables() {
 		warnings = append(warnings, fmt.Sprintf("%s: no query, entity or migration has the table %q", table.Source, table.Name))
 	}
 	for _, topic := range s.Catalog.UnmatchedTopics(topicNames(res, program)) {
 		warnings = append(warnings, fmt.Sprintf("%s: no publish or handler has the topic %q", topic.Source, topic.Name))
 	}
-	for _, file := range program.Store.Schema().Skipped() {
-		warnings = append(warnings, fmt.Sprintf("%s: not read, so the unique keys of all tables are unknown: %s", cfg.show(file.Path), file.Reason))
-	}
 	return warnings
+}
+
+// warnOfUnusedNames warns of the names that are unused in all modules that share their settings.
+func (out *Result) warnOfUnusedNames(cfg Config) {
+	for _, c := range out.covered {
+		if len(c.UnusedNames) == 0 || c.SettingsFile != "" && hasUnreadModule(cfg, c.SettingsFile, out.covered) {
+			continue
+		}
+		for _, warning := range c.UnusedNames {
+			usesName := func(other coverage) bool {
+				return other.SettingsFile == c.SettingsFile && !slices.Contains(other.UnusedNames, warning)
+			}
+			if !slices.ContainsFunc(out.covered, usesName) {
+				out.warn(warning)
+			}
+		}
+	}
 }
 
 // settingsWarnings describes ignored settings files and unused path patterns.
