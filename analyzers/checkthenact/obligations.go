@@ -289,8 +289,7 @@ func (w claimedWork) mayReopen(e claimedEffect) bool {
 		return x.Effect.Op == catalog.Update || x.Op == ir.KeySet
 	}
 	isUpdated := func(table string) bool { return slices.ContainsFunc(w.accessesByStore()[table], updates) }
-	return slices.ContainsFunc(w.claim.Effect.TableNames(), isUpdated) ||
-		w.mayTakeClaimBack(e.chain, e.At, e.inCallback())
+	return slices.ContainsFunc(w.claim.Effect.TableNames(), isUpdated) || w.mayTakeClaimBack(e.chain, e.At)
 }
 
 // inCallback returns the call that makes the claim in a callback of e.At, or else e.At.

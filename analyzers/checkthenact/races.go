@@ -155,8 +155,7 @@ func (c *checker) doubtLostWrite(chain *paths.Chain, found guard.Evidence) verdi
 	case found.CommitsFirst && cfg.OnErrorPath(chain.UpTo(found.Test.Func).Path):
 		return verdict.CheckPurpose.With("the row records a failure")
 	case found.CommitsFirst:
-		mayBeReleased := purposeIf(c.mayTakeClaimBack(chain, found.Test, found.Test),
-			"the claim may be released or resumed")
+		mayBeReleased := purposeIf(c.mayTakeClaimBack(chain, found.Test), "the claim may be released or resumed")
 		return cmp.Or(mayBeReleased, c.claimOfNewRow(found.Test))
 	case len(walked.Reasons) > 0 && walked.Verdict == verdict.Safe:
 		return verdict.AtomicCheck.Reason()
@@ -165,21 +164,16 @@ func (c *checker) doubtLostWrite(chain *paths.Chain, found guard.Evidence) verdi
 }
 
 // mayTakeClaimBack reports whether the call claim sets a key that may expire, or another call of
-// its function changes the claimed row again. inner is claim or, if that calls a helper whose accesses
-// include those of all its callbacks, the call in the callback.
-func (c *checker) mayTakeClaimBack(chain *paths.Chain, claim, inner paths.Frame) bool {
-	claims := c.checks.Accesses(inner.Func, inner.Node)
-	claims = slices.DeleteFunc(claims, func(x guard.Access) bool { return x.Op == ir.KeyGet })
+// its function changes the claimed row again.
+func (c *checker) mayTakeClaimBack(chain *paths.Chain, claim paths.Frame) bool {
+	claims := c.guards.Changes(claim)
 	if len(claims) == 0 || !isSingleStore(claims) || claims[0].External {
 		return true
 	}
 	write := chain.Path[len(chain.Path)-1].Node
-	changesClaim := func(x guard.Access) bool {
-		isClaim := inner != claim && x.Node == claims[0].Node
-		return x.Op != ir.KeyGet && x.Node != write && !isClaim && x.SameStore(&claims[0])
-	}
+	changesClaim := func(x guard.Access) bool { return x.Node != write && x.SameStore(&claims[0]) }
 	return claim.Func.Any(func(n *ir.Node) bool {
-		return n != claim.Node && slices.ContainsFunc(c.checks.Accesses(claim.Func, n), changesClaim)
+		return n != claim.Node && slices.ContainsFunc(c.guards.Changes(paths.Frame{Func: claim.Func, Node: n}), changesClaim)
 	})
 }
 

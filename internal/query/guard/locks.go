@@ -134,10 +134,15 @@ func (fd *lockFinder) locksOver(query step, chain *paths.Chain) []step {
 	}
 	return slices.DeleteFunc(locks, func(lock step) bool {
 		isNew := func(key operand) bool { return isClock(fd.sourcesOf(key)) }
-		if lock.mayMiss(query) || lock.admitsOthers() || slices.ContainsFunc(lock.lockKeys(), isNew) {
+		switch kind := lock.effect().Kind; {
+		case lock.mayMiss(query), lock.admitsOthers(), slices.ContainsFunc(lock.lockKeys(), isNew):
 			return true
+		case kind == catalog.Read: // it ends with its transaction
+			return fd.areApart(lock, chain.Path)
+		case kind == catalog.Dedupe, lock.node().KeyAccess != nil: // it is outside the database
+			return false
 		}
-		return lock.effect().Kind == catalog.Read && fd.areApart(lock, chain.Path)
+		return fd.areApart(query, chain.Path) // an isolation level covers only its own transaction
 	})
 }
 

@@ -48,9 +48,11 @@ func (fd *code) stepsBelow(path []paths.Frame, selects callFilter) (found []step
 				continue
 			}
 			for n := range g.All() {
-				// A callback is entered where it is passed.
-				if (n.IsCall() || n.Kind == ir.NodeMap) && !callsParameter(n) && selects(g, n) {
-					seen[g], isLast = true, false
+				if !n.IsCall() && n.Kind != ir.NodeMap || !selects(g, n) {
+					continue
+				}
+				seen[g], isLast = true, false
+				if !callsParameter(n) { // a callback is entered where it is passed
 					visit(append(slices.Clip(s), paths.Frame{Func: g, Node: n}))
 				}
 			}
@@ -63,6 +65,15 @@ func (fd *code) stepsBelow(path []paths.Frame, selects callFilter) (found []step
 		visit(path)
 	}
 	return found
+}
+
+// Changes returns the accesses other than lookups that a call makes. Unlike [Checks.Accesses], it
+// omits the callbacks that other calls pass to the same helper.
+func (fd *code) Changes(at paths.Frame) (changes []Access) {
+	for _, s := range fd.stepsBelow([]paths.Frame{at}, fd.accessing(func(x Access) bool { return !isLookup(x) })) {
+		changes = append(changes, fd.checks.Accesses(s[len(s)-1].Func, s.node())...)
+	}
+	return slices.DeleteFunc(changes, isLookup)
 }
 
 // stepsWith returns the selected steps that may run in one delivery with the last call of chain,
