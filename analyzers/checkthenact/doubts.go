@@ -320,11 +320,7 @@ func repeatedMail(s *paths.Candidate) verdict.Reason {
 // mixedStore recognizes a later write to a table of business data that does not serve as
 // the record of the message, such as one that stores the result of the effect.
 func (a *assessment) mixedStore(s *paths.Candidate) verdict.Reason {
-	// A row that is inserted once the function of the check has returned belongs to another task.
-	isUnrelated := insertsRow(s.Second.Effect) && callInCheckFunc(a.check, s.Second).Node == nil &&
-		a.hasAccess(a.check, ir.KeySetIfAbsent)
-	isRecord := a.isInbox() || !isUnrelated && a.entityIsRecord(s)
-	return purposeIf(!isRecord, "the store may hold more than processed messages")
+	return purposeIf(!a.isInbox() && !a.entityIsRecord(s), "the store may hold more than processed messages")
 }
 
 // checkedEffect recognizes an effect with a duplicate check of its own, in another table.
