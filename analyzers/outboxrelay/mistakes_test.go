@@ -73,7 +73,8 @@ func TestSlowLeaseExpires(t *testing.T) {
 			where + ` FOR UPDATE SKIP LOCKED) RETURNING id, order_id", owner`)
 	}
 	job := func(call string) string {
-		return `func init() { go func() { for range time.Tick(1) { ` + call + ` WHERE state = 'busy' AND ends < now()") } }() }`
+		return `func init() { go func() { for range time.Tick(1) { ` + call +
+			` WHERE state = 'busy' AND ends < now()") } }() }`
 	}
 	const (
 		lease = "ends = now() + interval '1 minute'"
@@ -149,7 +150,8 @@ func mark(r row) { docs.Collection("NAME_outbox").PART }`, []variant{
 
 func TestSlowReadsConfirmation(t *testing.T) {
 	relay := pendingRows + markRow + `func send(r row) (err error) { `
-	checkVariants(t, "", relay+`f, err := js.PublishAsync("q", []byte(r.ID)); if err != nil { return err }; PART; return err }`, []variant{
+	checkVariants(t, "", relay+`f, err := js.PublishAsync("q", []byte(r.ID))
+if err != nil { return err }; PART; return err }`, []variant{
 		{`select { case <-f.Ok(): case err = <-f.Err(): }`, safe},
 		{`select { case <-f.Ok(): case err = <-f.Err(): case <-time.After(1): err = context.Canceled }`, safe},
 		{`select { case <-f.Ok(): case err = <-f.Err(): case <-ctx.Done(): err = ctx.Err() }`, safe},
@@ -185,4 +187,18 @@ select { case <-p.Successes(): case e := <-p.Errors(): PART }; return err }`, []
 		{`println(e)`, unsafe},
 		{`err = e.Err; default:`, unknown},
 	})
+}
+
+func TestMarksKeyOfOtherRow(t *testing.T) {
+	const lastOrder = `
+func lastOrder() (id string) { db.QueryRow("SELECT id FROM orders LIMIT 1").Scan(&id); return id }`
+	for key, isSafe := range map[string]bool{
+		"ids[i]": true, "ids...": false, "lastOrder()": false,
+	} {
+		relay := "ids := pending(); for i := range ids { if send(ids[i]) == nil { mark(" + key + ") } }"
+		p := enginetest.Build(t, program(stores["update"]+lastOrder, relay))
+		if got := results(outboxrelay.Name, outboxrelay.Run, p); hasCode(got, verdict.MarkAfterPublish) != isSafe {
+			t.Errorf("mark(%s): got %v, want safe: %t", key, got, isSafe)
+		}
+	}
 }

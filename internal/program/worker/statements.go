@@ -329,8 +329,8 @@ func (g *Graph) Below(funcs ...*ir.Func) []ir.Call {
 // Targets is a set of queries, with the calls that run them directly or through callees.
 type Targets struct {
 	at      map[*ir.Node][]Query // by their first call
-	Leading map[*ir.Node]bool
-	count   map[*ir.Func]int // of the leading calls in each function
+	Leading map[*ir.Node]bool    // the calls that lead to one
+	count   map[*ir.Func]int     // of the leading calls in each function
 }
 
 func (g *Graph) newTargets(queries []Query) Targets {

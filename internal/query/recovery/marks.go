@@ -62,6 +62,29 @@ func (s *Steps) mayMarkOthers(mark Statement) bool {
 	return true
 }
 
+// mayMarkOtherItem reports whether a mark in the loop of send takes nothing from the current item:
+//
+//	for _, id := range ids { if publish(id) == nil { markSent(ids) } }
+func (s *Steps) mayMarkOtherItem(send Query) bool {
+	return slices.ContainsFunc(s.completions(send), func(mark Statement) bool {
+		level := Fork(send, mark.Query)
+		f, sending, marking := send.Path[level].Func, send.Path[level].Node, mark.Path[level].Node
+		if !sending.InLoop || !cfg.InLoop(f, f.BlockOf(marking), cfg.InnermostLoop(f, f.BlockOf(sending))) {
+			return false
+		}
+		if read := s.Reads[0]; !read.Many || level == 0 && !s.index.RunsPerRow(read, send.Path[0]) {
+			return false // the loop is not one over a batch
+		}
+		takesItem := false
+		watch := func(e outcome.Event, _ outcome.Marks) (outcome.Marks, bool) {
+			takesItem = takesItem || e.ForOwnItem() && slices.Contains(e.Path(), mark.Path[level])
+			return 0, takesItem
+		}
+		s.index.prog.Outcomes.Ask(outcome.Question{Path: send.Path[level:], Outcome: outcome.Succeeds, Watch: watch})
+		return !takesItem
+	})
+}
+
 // equalities returns the variables that the condition of e requires its columns to equal.
 func equalities(e *ir.Effect) (equals map[string]*ir.Lineage, hasCondition bool) {
 	equals = map[string]*ir.Lineage{}
@@ -114,7 +137,9 @@ func (s *Steps) takesRow(path []ir.Call) bool {
 // holdsColumn reports whether value, an operand at the end of path, may be what the query has read from column.
 func (s *Steps) holdsColumn(path []ir.Call, value *ir.Lineage, column string) bool {
 	return value != nil && slices.ContainsFunc(s.index.tracer.ReadsAt(path, value), func(r valueflow.Read) bool {
-		return r.Field == "" || heuristic.NormalizeColumn(r.Field) == heuristic.NormalizeColumn(column)
+		isOwn := func(read Statement) bool { return r.Table == "" || r.Table == read.Effect.Table }
+		isColumn := r.Field == "" || heuristic.NormalizeColumn(r.Field) == heuristic.NormalizeColumn(column)
+		return isColumn && slices.ContainsFunc(s.Reads, isOwn)
 	})
 }
 

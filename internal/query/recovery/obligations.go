@@ -78,7 +78,7 @@ func (s *Steps) Marking(send Query) Marking {
 		return Marking{Reason: doubt}
 	case len(s.completions(send)) == 0 && !slices.ContainsFunc(s.Claims, s.completes):
 		return unresolvedMarking("no update completes the row")
-	case slices.ContainsFunc(s.completions(send), s.mayMarkOthers):
+	case slices.ContainsFunc(s.completions(send), s.mayMarkOthers), s.mayMarkOtherItem(send):
 		return unresolvedMarking("the mark may cover other rows")
 	case slices.ContainsFunc(s.Marks(), s.mayNotExpire):
 		return unresolvedMarking("the query may never select a row whose lease has expired")
