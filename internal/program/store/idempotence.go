@@ -357,6 +357,8 @@ func updateRepeat(e *ir.Effect, s *sqltext.Statement, a Resolver) (*Repeat, verd
 	set := s.Set
 	if e.Statement != nil {
 		set, compared = withConstants(e, set, a), withConstants(e, compared, a)
+	} else {
+		compared = slices.DeleteFunc(compared, func(c sqltext.Column) bool { return isFixedExclusion(e, c, a) })
 	}
 	compared = sqltext.MayReject(set, compared)
 	compared = slices.DeleteFunc(compared, func(c sqltext.Column) bool { return isStuckVersion(e, c) })
@@ -388,7 +390,8 @@ func updateRepeat(e *ir.Effect, s *sqltext.Statement, a Resolver) (*Repeat, verd
 			}
 		case c.From == sqltext.FromDelta:
 			return addition(e, c, a), verdict.Reason{}
-		case c.From == sqltext.FromParam, c.AddsParams:
+		case c.From == sqltext.FromParam, c.AddsParams,
+			c.SelectsOperand() && c.Ref != sqltext.FillsNull && c.Param > 0:
 			if sum := sumRepeat(e, c, a); sum != nil {
 				return sum, verdict.Reason{}
 			}
@@ -416,13 +419,30 @@ func withConstants(e *ir.Effect, columns []sqltext.Column, a Resolver) []sqltext
 	return columns
 }
 
+// isFixedExclusion reports whether c, a condition of the builder e, excludes constants from a column that
+// e leaves alone, as in Where("status <> ?", "closed"). A redelivery passes it too.
+func isFixedExclusion(e *ir.Effect, c sqltext.Column, a Resolver) bool {
+	columns, _ := e.Columns()
+	parts, _ := a.Parts(e.Data.Whole)
+	for _, part := range parts {
+		columns = append(columns, part.Name)
+	}
+	isAssigned := slices.ContainsFunc(columns, func(name string) bool { return name == "" || SameColumn(name, c.Name) })
+	isVariable := func(x Comparison) bool { return x.Name == c.Name && a.Sources(x.Value) != ir.FromConst }
+	return (c.Op == "<>" || c.Op == "not in") && !isAssigned &&
+		!slices.ContainsFunc(FilterOf(e).Comparisons, isVariable)
+}
+
 // mayAddToColumn reports whether c is set to a sum with an unknown result of a query that returns c.
-// That happens if a row is scanned by position into fields with other names.
+// That happens if a row is scanned by position into fields with other names, or the table is joined.
 func mayAddToColumn(e *ir.Effect, c sqltext.Column, a Resolver) bool {
 	value := e.LineageOf(c)
 	return len(a.Sums(value)) > 0 && slices.ContainsFunc(a.Reads(value), func(r valueflow.Read) bool {
-		if r.Statement == nil || r.Table != e.Table {
+		if r.Statement == nil || !slices.Contains(r.Statement.Tables, e.Table) {
 			return false
+		}
+		if r.Table != e.Table {
+			return SameColumn(r.Field, c.Name)
 		}
 		isField := func(column string) bool { return SameColumn(r.Field, column) }
 		return slices.Contains(r.Statement.Origins, c.Name) && !slices.ContainsFunc(r.Statement.Origins, isField)
