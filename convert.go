@@ -78,6 +78,9 @@ func newPatch(p *fix.Plan) *Patch {
 		Dropped: convert(p.Dropped, func(d fix.Dropped) DroppedFix { return DroppedFix{newFinding(d.Finding), d.Why} }),
 		Hidden:  convert(p.Hidden, newFinding),
 		Old:     p.Old, New: p.New,
+		Unproven: convert(p.Unproven, func(u fix.Unproven) UnprovenFix {
+			return UnprovenFix{newFinding(u.Finding), u.Why}
+		}),
 	}
 }
 

@@ -180,9 +180,11 @@ type PlanStep struct {
 // A Patch is a set of fixes that compile together, resolve their findings and
 // cause no new ones.
 type Patch struct {
-	// Fixed are the resolved findings, each with only the fix that was chosen.
-	Fixed   []Finding
-	Dropped []DroppedFix
+	// Fixed are the findings whose fixes are included, each with only the fix that was chosen.
+	Fixed []Finding
+	// Unproven lists those of Fixed that a comparison would not call [GoneRepaired].
+	Unproven []UnprovenFix
+	Dropped  []DroppedFix
 	// Hidden are the findings that were not fixed and may still apply, but are not
 	// reported for the patched code. Their positions refer to Old.
 	Hidden []Finding
@@ -191,6 +193,12 @@ type Patch struct {
 	// After is the report on the patched code. It is nil if files change and
 	// Config.NewFrom is set, since git must see them: call Write, then Run again.
 	After *Report
+}
+
+// An UnprovenFix is a finding whose fix is in a patch, but is not known to make its operation safe.
+type UnprovenFix struct {
+	Finding Finding
+	Reason  string
 }
 
 // A DroppedFix is a finding whose fix could not be included in a patch.

@@ -19,6 +19,8 @@ type Plan struct {
 	Dropped []Dropped
 	// Hidden is the result of [Hidden], once the edited code has been analyzed.
 	Hidden []finding.Finding
+	// Unproven is the part of Fixed that the same analysis does not show to be safe.
+	Unproven []Unproven
 	// Old and New are the bytes of the files that change.
 	Old, New map[string][]byte
 
@@ -29,6 +31,12 @@ type Plan struct {
 
 // Dropped is a finding whose fix can't be applied with the others.
 type Dropped struct {
+	Finding finding.Finding
+	Why     string
+}
+
+// Unproven is a finding whose fix is applied, but is not known to make its operation safe.
+type Unproven struct {
 	Finding finding.Finding
 	Why     string
 }

@@ -115,6 +115,13 @@ func (s *suite) checkFix(t *testing.T, service string, want applicability) {
 // standard output.
 func command(t *testing.T, dir string, maxCode int, program string, args ...string) string {
 	t.Helper()
+	stdout, _ := outputs(t, dir, maxCode, program, args...)
+	return stdout
+}
+
+// outputs is like command, but also returns the standard error.
+func outputs(t *testing.T, dir string, maxCode int, program string, args ...string) (string, string) {
+	t.Helper()
 	var stderr strings.Builder
 	cmd := exec.Command(program, args...)
 	cmd.Dir, cmd.Stderr = dir, &stderr
@@ -122,7 +129,7 @@ func command(t *testing.T, dir string, maxCode int, program string, args ...stri
 	if code := cmd.ProcessState.ExitCode(); code < 0 || code > maxCode {
 		t.Fatalf("%s: %v\n%s%s", cmd, err, out, &stderr)
 	}
-	return string(out)
+	return string(out), stderr.String()
 }
 
 // startService runs a service until the test ends and returns the path of its log.

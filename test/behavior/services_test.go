@@ -26,6 +26,11 @@ const (
 
 var bugKinds = []bugKind{dualWrite, duplicate, checkThenAct, lateMessage}
 
+// unproven lists the rules whose fixes work, although -fix cannot prove it, by service.
+var unproven = map[string][]string{
+	"clinic": {"missinginbox"}, // the write is not traced to the transaction of the claim
+}
+
 // unfixed lists the bugs that get no fix, by service.
 var unfixed = map[string][]bugKind{
 	"airmiles":  {duplicate},   // the ID is in a header
@@ -73,8 +78,11 @@ func TestServices(t *testing.T) {
 			t.Parallel()
 			dir, sc := copyService(t, name)
 			t.Run("before", func(t *testing.T) { deploy(t, dir, sc, postgres, rabbitMQ).provoke(t, nil) })
-			fixed := repair(t, tool, dir, sc)
+			fixed, doubts := repair(t, tool, dir, sc)
 			t.Run("after", func(t *testing.T) { deploy(t, dir, sc, postgres, rabbitMQ).provoke(t, fixed) })
+			if !slices.Equal(doubts, unproven[name]) {
+				t.Errorf("the fixes for %v are not proven, want %v", doubts, unproven[name])
+			}
 			for _, kind := range bugKinds {
 				if want := !slices.Contains(unfixed[name], kind); fixed[kind] != want {
 					t.Errorf("%s: fixed = %v, want %v", kind, fixed[kind], want)
@@ -103,8 +111,8 @@ func copyService(t *testing.T, name string) (dir string, sc script) {
 }
 
 // repair generates an outbox and an inbox, declares what the findings ask for, and applies the
-// fixes. It returns the bugs whose findings are gone.
-func repair(t *testing.T, tool, dir string, sc script) map[bugKind]bool {
+// fixes. It returns the bugs whose findings are gone, and the rule of each fix that is not proven.
+func repair(t *testing.T, tool, dir string, sc script) (map[bugKind]bool, []string) {
 	command(t, dir, 2, tool, "scaffold", "outbox", "-wire", "-dir", "internal/outbox") // it may decline
 	command(t, dir, 0, tool, "scaffold", "inbox", "-dir", "internal/inbox")
 	fixed, found := map[bugKind]bool{}, findingsOf(t, tool, dir)
@@ -113,12 +121,20 @@ func repair(t *testing.T, tool, dir string, sc script) map[bugKind]bool {
 		t.Logf("%s: %s; next: %s", sc.bugOf(f), f.Rule, f.NoFix.Next)
 	}
 	check(t, os.WriteFile(filepath.Join(dir, ".deliverylint.yml"), []byte(settingsFor(found)), 0o666))
-	for _, f := range findingsOf(t, tool, dir, "-fix", "-unsafe-fixes") {
+	report, notes := outputs(t, dir, 1, tool, "-fix", "-unsafe-fixes", "-f", "json", "./...")
+	var doubts []string
+	for _, m := range notProven.FindAllStringSubmatch(notes, -1) {
+		doubts = append(doubts, m[1])
+		t.Log(m[0])
+	}
+	for _, f := range findingsIn(t, report) {
 		fixed[sc.bugOf(f)] = false
 		t.Logf("%s: %s is left: %s", sc.bugOf(f), f.Rule, f.NoFix.Reason)
 	}
-	return fixed
+	return fixed, doubts
 }
+
+var notProven = regexp.MustCompile(`the fix for (\w+)\S* is not proven.*`)
 
 type finding struct {
 	Rule, Function, Message string
@@ -126,8 +142,12 @@ type finding struct {
 }
 
 func findingsOf(t *testing.T, tool, dir string, flags ...string) []finding {
+	return findingsIn(t, command(t, dir, 1, tool, append(flags, "-f", "json", "./...")...))
+}
+
+func findingsIn(t *testing.T, text string) []finding {
 	var report struct{ Findings []finding }
-	check(t, json.Unmarshal([]byte(command(t, dir, 1, tool, append(flags, "-f", "json", "./...")...)), &report))
+	check(t, json.Unmarshal([]byte(text), &report))
 	return report.Findings
 }
 

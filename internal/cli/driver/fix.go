@@ -48,6 +48,7 @@ func runFix(ctx context.Context, env Env, opts options, out *deliverylint.Report
 			fmt.Fprintf(env.Stderr, "%s:%d: %s (not analyzed)\n", paths.Show(p.File), p.Line, p.Message)
 		}
 		printFixNotes(env.Stderr, paths, out.Findings)
+		printUnproven(env.Stderr, paths, patch)
 		if !opts.unsafeFixes {
 			printNextStep(env.Stderr, opts, out)
 		}
@@ -57,9 +58,8 @@ func runFix(ctx context.Context, env Env, opts options, out *deliverylint.Report
 		return exitFailed, fmt.Errorf("the fixes were not applied: %w", err)
 	}
 	printFixNotes(env.Stderr, paths, patch.Fixed)
-	if n := len(patch.Fixed); n > 0 {
-		fmt.Fprintf(env.Stderr, "%s fixed in %s\n", count(n, "finding"), count(len(patch.New), "file"))
-	}
+	printUnproven(env.Stderr, paths, patch)
+	printFixTotals(env.Stderr, patch)
 	if patch.After != nil {
 		return printResult(env, opts, patch.After)
 	}
@@ -69,6 +69,27 @@ func runFix(ctx context.Context, env Env, opts options, out *deliverylint.Report
 		return exitFailed, err
 	}
 	return printResult(env, opts, &after)
+}
+
+func printUnproven(w io.Writer, paths relpath.Paths, patch *deliverylint.Patch) {
+	for _, u := range patch.Unproven {
+		f := u.Finding
+		fmt.Fprintf(w, "%s:%d:%d: the fix for %s is not proven: %s\n",
+			paths.Show(f.Pos.Filename), f.Pos.Line, f.Pos.Column, f.Name(), u.Reason)
+	}
+}
+
+// printFixTotals counts a finding as fixed only if its operation is now safe.
+func printFixTotals(w io.Writer, patch *deliverylint.Patch) {
+	unproven, files := len(patch.Unproven), count(len(patch.New), "file")
+	switch fixed := len(patch.Fixed) - unproven; {
+	case fixed > 0 && unproven > 0:
+		fmt.Fprintf(w, "%s fixed and %d edited but not proven in %s\n", count(fixed, "finding"), unproven, files)
+	case fixed > 0:
+		fmt.Fprintf(w, "%s fixed in %s\n", count(fixed, "finding"), files)
+	case unproven > 0:
+		fmt.Fprintf(w, "%s edited but not proven in %s\n", count(unproven, "finding"), files)
+	}
 }
 
 // printDiff prints what would change, as patch reads it.

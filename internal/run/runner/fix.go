@@ -21,6 +21,7 @@ import (
 	"github.com/deliverylint/deliverylint/internal/know/finding"
 	"github.com/deliverylint/deliverylint/internal/know/rulename"
 	"github.com/deliverylint/deliverylint/internal/run/changes"
+	"github.com/deliverylint/deliverylint/internal/run/match"
 	"github.com/deliverylint/deliverylint/internal/run/settings"
 )
 
@@ -216,6 +217,7 @@ func (out *Result) PlanFixes(ctx context.Context, cfg Config, list []finding.Fin
 					return nil, nil, err
 				}
 			}
+			plan.Unproven = out.unproven(plan, left)
 			return plan, left.without(failed), plan.UpdateMocks()
 		}
 		for i := range list {
@@ -228,6 +230,24 @@ func (out *Result) PlanFixes(ctx context.Context, cfg Config, list []finding.Fin
 	plan := fix.NewPlan(nil, nil)
 	plan.Dropped = failed
 	return plan, out.without(failed), nil
+}
+
+// unproven returns the findings of plan that a comparison with the edited code would not call repaired.
+func (out *Result) unproven(plan *fix.Plan, edited *Result) (list []fix.Unproven) {
+	before := revision{Result: out, Revision: &changes.Revision{Lines: changes.Between(plan.Old, plan.New)}}
+	pairs := before.pairWith(edited)
+	for i, f := range out.Findings {
+		if !slices.ContainsFunc(plan.Fixed, func(g finding.Finding) bool { return g.Fingerprint == f.Fingerprint }) {
+			continue
+		}
+		switch fate, gone := pairs.Fate(i); {
+		case !gone:
+			list = append(list, fix.Unproven{Finding: f, Why: "the same operation is still reported"})
+		case fate.Status != match.Repaired:
+			list = append(list, fix.Unproven{Finding: f, Why: fate.Evidence})
+		}
+	}
+	return list
 }
 
 const unhelpful = "the rewritten code would still have a finding"
