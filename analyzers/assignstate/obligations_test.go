@@ -55,6 +55,17 @@ func TestObligations(t *testing.T) {
 			{"= 'open'", "<> 'open'", "possible-guard"}, {"= 'open'", "<> 'pending'", unguarded},
 			{"'open'", "'cancelled'", "possible-guard"}, {"AND status", "AND phase", unguarded},
 		}},
+		{`db.Exec("UPDATE passes SET status = $2 WHERE id = $1 AND (status IS NULL OR status = $2 OR CASE $2 ` +
+			`WHEN 'open' THEN status NOT IN ('paid', 'used', 'void') WHEN 'paid' THEN status NOT IN ('used', 'void') ` +
+			`WHEN 'used' THEN status <> 'void' WHEN 'void' THEN status = 'open' ELSE TRUE END)", id, x, v)`,
+			"conditional-write", []edit{
+				{"status IS NULL OR status = $2 OR ", "", "conditional-write"},
+				{"'paid', 'used'", "'used'", "state paid"}, {"<> 'void'", "= 'void'", "state void"},
+				{"WHEN 'used' THEN status <> 'void' ", "", "state void"}, {"status = 'open'", "FALSE", "guard-name"},
+				{"status = $2 OR CASE $2", "CASE $3", "guard-name"}, {"OR CASE", "OR NOT CASE", "guard-name"},
+				{"END)", "END) OR forced", "guard-name"}, {"<> 'void'", "<> 'void' OR forced", "guard-name"},
+				{"status <> 'void'", "phase <> 'void'", "guard-name"},
+			}},
 		{load + `if v <= old { return nil }` + store, "stored-state-check", ofRead(
 			edit{"<=", ">", reversed}, edit{"v <= old", "!(old < v)", "stored-state-check"}, edit{"<=", "==", unguarded},
 			edit{"if v <= old", "println(format(old)); if format(v) != nil", unguarded},

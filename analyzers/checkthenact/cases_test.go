@@ -69,6 +69,10 @@ func TestCases(t *testing.T) {
 		"claimOfUnseenWork":  `if !setNX(id) { return nil }; <<go ~>>add(db, id) --- func setNX(key string) bool`,
 		"stepAfterWork": `if !accept(id) { return nil }; <<_ =~return>> add(db, id) --- func accept(id string) bool { c, _ := db.Begin(); defer c.Commit()
 			r, _ := c.Exec("INSERT INTO t1 (c1) VALUES ($1) ON CONFLICT DO NOTHING", id); if n, _ := r.RowsAffected(); n == 0 { return false }; c.Exec("UPDATE t5 SET c = 1"); return true }`,
+		"claimWithoutKey": `$begin _, err := c.Exec("INSERT INTO calls (ref, note) VALUES ($1, $2)", id, value)
+			if err == errKnown { return nil }; if err != nil { return err }; c.Exec("UPDATE t2 SET c2 = 1"); $commit
+			--- var errKnown error
+			const calls = "CREATE TABLE calls (n bigserial, ref text, note text, PRIMARY KEY (<<n, ~>>ref))"`,
 		"harmlessRace": `$test <<$set~$setAndAdd>>`,
 	} {
 		enginetest.NearMiss(t, "checkthenact."+name, src, answered)

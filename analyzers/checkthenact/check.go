@@ -121,7 +121,7 @@ func (c *checker) analyzeCheck(g *guard.Check) {
 		}
 	}
 	if outcome.Verdict == verdict.Safe {
-		outcome.Add(verdict.FirstCase(g, c.claimOfUnseenWork))
+		outcome.Add(verdict.FirstCase(g, c.claimOfUnseenWork, c.claimWithoutKey))
 	}
 	walked := walkedCheck{Result: outcome}
 	if i := slices.IndexFunc(outcome.Reasons, func(why verdict.Reason) bool { return c.excusesRace(g, why) }); i >= 0 {

@@ -11,6 +11,7 @@ import (
 	"github.com/deliverylint/deliverylint/internal/know/catalog"
 	"github.com/deliverylint/deliverylint/internal/know/heuristic"
 	"github.com/deliverylint/deliverylint/internal/know/sqltext"
+	"github.com/deliverylint/deliverylint/internal/program/store"
 	"github.com/deliverylint/deliverylint/internal/query/guard"
 	"github.com/deliverylint/deliverylint/internal/query/paths"
 )
@@ -51,6 +52,22 @@ func rateLimiter(g *guard.Check) verdict.Reason {
 // No transaction covers the claim, so a crash loses whatever it guards.
 func (c *checker) claimOfUnseenWork(g *guard.Check) verdict.Reason {
 	return purposeIf(hasExternalClaim(g) && c.p.Handlers.Reaches(g.Func.Symbol), "no effect was found behind the claim")
+}
+
+// claimWithoutKey recognizes a plain insert whose error is tested, although the schema shows no unique key
+// that both deliveries fill alike. The test is then about another failure, and stops no duplicate.
+func (c *checker) claimWithoutKey(g *guard.Check) verdict.Reason {
+	if len(g.Claims) != 1 || !g.Claims[0].Inserts() {
+		return verdict.Reason{}
+	}
+	insert := g.Claims[0]
+	if guard.IsClaimingInsert(insert.Effect) || c.p.Store.Schema().Table(insert.Effect.Table) == nil {
+		return verdict.Reason{}
+	}
+	lacksKey := slices.ContainsFunc(c.guards.To(insert.Func, insert.Node), func(chain paths.Chain) bool {
+		return paths.OnPath(chain.Path, g.Func) && c.p.Store.KeyOf(insert.Effect, &chain) != store.KeyStable
+	})
+	return purposeIf(lacksKey, "no unique key of "+insert.Effect.Table+" is known to reject a second insert")
 }
 
 // disregardedWrite returns a reason if a name keeps the walk from treating an update

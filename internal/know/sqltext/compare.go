@@ -45,7 +45,26 @@ func (c *conditions) pair(left, right span, op string, not bool) {
 	}
 	v := c.value(right, "")
 	v.Name, v.Op = lc.name, op
+	v.Shifted = v.From != FromNow && v.From != FromLiteral && c.shifts(c.trim(left), c.trim(right), op)
 	c.out = append(c.out, v)
+}
+
+// shifts computes Column.Shifted.
+func (c *conditions) shifts(column, operand span, op string) bool {
+	signs := 0
+	for _, s := range []span{column, operand} {
+		for i := s.lo + 1; i < s.hi; i++ {
+			// The sign in COALESCE(version, -1) belongs to a number.
+			if oneOf(c.at(i).up, "+", "-") && !oneOf(c.at(i-1).up, ",", "(") {
+				signs++
+			}
+		}
+	}
+	stepsByOne := func(s span, sign string) bool { return c.is(s.hi-2, sign) && c.at(s.hi-1).text == "1" }
+	if signs == 1 && op == "=" {
+		return !stepsByOne(column, "+") && !stepsByOne(operand, "-")
+	}
+	return signs > 0
 }
 
 // rowOf returns the values of (a, b).

@@ -97,6 +97,9 @@ type Column struct {
 	Settles bool
 	// AddsParams reports whether the value is a sum or difference of placeholders and constants.
 	AddsParams bool
+	// Shifted reports whether a comparison adds to or subtracts from a side, as in version < $2 + 10.
+	// The test for the predecessor, version = $2 - 1, does not count.
+	Shifted bool
 	// Bypass says whether an OR makes the comparison optional.
 	Bypass Bypass
 }
@@ -155,6 +158,8 @@ type Statement struct {
 	Filtered bool
 	// Alternatives holds the comparisons of each operand if WHERE is a disjunction.
 	Alternatives [][]Column
+	// CaseGuards are conditions on the row that is updated. Compared lacks their arms.
+	CaseGuards []CaseGuard
 	// Consulted lists the other tables that subqueries in WHERE read.
 	Consulted []string
 	// OrdersBySubquery reports whether a condition has both such a subquery and an

@@ -28,6 +28,9 @@ func (r *reader) where() {
 			r.st.Filtered, r.st.Alternatives = true, r.alternatives(s)
 			r.consult(s)
 		}
+		if i == r.conflict || g == r.paren && r.st.Verb == VerbUpdate {
+			r.st.CaseGuards = r.caseGuards(s, 0)
+		}
 		if i == r.conflict {
 			r.st.ConflictCompared = found
 		}

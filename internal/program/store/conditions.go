@@ -1,6 +1,7 @@
 package store
 
 import (
+	"reflect"
 	"regexp"
 	"slices"
 	"strings"
@@ -221,4 +222,19 @@ func (o *Overwrite) Leaves(column string) bool {
 	}
 	value := o.ValueOf(column)
 	return o.resolver.Sources(value)&^(ir.FromStored|ir.FromConst) == 0 && !o.resolver.HasSum(value)
+}
+
+// CaseGuards returns the conditions in which the new value of a column selects the states that it may replace.
+func (o *Overwrite) CaseGuards() []sqltext.CaseGuard {
+	s, lineage := filterStatement(o.effect)
+	if s == nil || s.Partial { // a gap may hide an OR
+		return nil
+	}
+	return slices.DeleteFunc(slices.Clone(s.CaseGuards), func(g sqltext.CaseGuard) bool {
+		c := g.Selector
+		if c.From == sqltext.FromExcluded {
+			return !slices.Contains(s.ConflictSet, c)
+		}
+		return lineage(c).IsEmpty() || !reflect.DeepEqual(lineage(c), o.ValueOf(c.Name))
+	})
 }

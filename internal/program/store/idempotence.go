@@ -339,6 +339,9 @@ func ConditionReason(set, compared []sqltext.Column) verdict.Reason {
 // replacesCompared reports whether s, one of the assignments all, replaces the column of c. It does
 // not count if c compares the column with the value of another.
 func replacesCompared(s, c sqltext.Column, all []sqltext.Column) bool {
+	if c.Shifted { // the new value may pass too
+		return false
+	}
 	hasOperand := func(x sqltext.Column) bool { return c.Param > 0 && x.Param == c.Param }
 	return s.Name == c.Name && s.From != sqltext.FromDelta && (hasOperand(s) || !slices.ContainsFunc(all, hasOperand))
 }
@@ -365,7 +368,8 @@ func updateRepeat(e *ir.Effect, s *sqltext.Statement, a Resolver) (*Repeat, verd
 	if heuristic.ConditionPreventsRepeat(s.Set, compared) {
 		// A value that is new in each attempt, such as the time, may admit a redelivery too.
 		lasting := slices.DeleteFunc(slices.Clone(compared), func(c sqltext.Column) bool {
-			return e.Statement != nil && stabilityOfSources(a.Sources(e.LineageOf(c))) == keyFresh
+			isFresh := e.Statement != nil && stabilityOfSources(a.Sources(e.LineageOf(c))) == keyFresh
+			return isFresh || mayAcceptArgument(e, c, set)
 		})
 		if slices.ContainsFunc(s.Set, isComputed) && !heuristic.ConditionPreventsRepeat(s.Set, lasting) {
 			return nil, verdict.PossibleGuard.With("the comparison with a new value")
@@ -403,6 +407,23 @@ func updateRepeat(e *ir.Effect, s *sqltext.Statement, a Resolver) (*Repeat, verd
 		}
 	}
 	return nil, why
+}
+
+// mayAcceptArgument reports whether the condition c of e may still hold once set has stored an argument in its column.
+func mayAcceptArgument(e *ir.Effect, c sqltext.Column, set []sqltext.Column) bool {
+	i := slices.IndexFunc(set, func(x sqltext.Column) bool { return x.Name == c.Name && x.From == sqltext.FromParam })
+	isSum := func(x sqltext.Column) bool {
+		value := e.LineageOf(x)
+		isDelta := func(r ir.LineageRef) bool { return r.Kind == ir.RefDelta }
+		return x.AddsParams || value != nil && slices.ContainsFunc(value.Refs, isDelta)
+	}
+	switch {
+	case i < 0, e.Statement == nil:
+		return false
+	case c.Op == "<", c.Op == "<=": // it compares with e.Version+10, and stores e.Version
+		return isSum(c) != isSum(set[i])
+	}
+	return c.Op == "=" && c.Literal == "0" && !heuristic.StateColumn.Matches(c.Name) // an amount may be 0
 }
 
 // withConstants returns columns of the statement of e, with a literal for each placeholder that has only one value.

@@ -369,16 +369,21 @@ func AssignedColumns(e *ir.Effect, a FieldResolver) []valueflow.Assignment {
 // Conditions returns the columns in the condition of e and a function that resolves
 // their operands.
 func Conditions(e *ir.Effect) ([]sqltext.Column, func(sqltext.Column) *ir.Lineage) {
-	s, lineage := e.Statement, e.LineageOf
-	if s == nil {
-		update := *e // whose conditions are written like a query's
-		update.Op = catalog.Update
-		s, lineage = update.BuilderStatement()
-	}
+	s, lineage := filterStatement(e)
 	if s == nil {
 		return nil, nil
 	}
 	return s.Compared, lineage
+}
+
+// filterStatement returns a statement with the conditions of e, or nil.
+func filterStatement(e *ir.Effect) (*sqltext.Statement, func(sqltext.Column) *ir.Lineage) {
+	if e.Statement != nil {
+		return e.Statement, e.LineageOf
+	}
+	update := *e // whose conditions are written like a query's
+	update.Op = catalog.Update
+	return update.BuilderStatement()
 }
 
 // SameColumn reports whether both names are non-empty and field appears to be

@@ -27,6 +27,11 @@ func (a *Tracer) HasDeltaAt(path []ir.Call, o *ir.Lineage) bool {
 	return len(a.deltasOf(v, limit.NearbyFlows)) > 0 || len(a.DeltasAt(path, o)) > 0
 }
 
+// IsSumAt reports whether o depends on a sum or difference, whether or not an operand is stored data.
+func (a *Tracer) IsSumAt(path []ir.Call, o *ir.Lineage) bool {
+	return a.trace(framesOf(path), o, allCallers).hasDelta
+}
+
 // addsToStored reports whether v depends on both a delta and stored data.
 func (v *flow) addsToStored() bool { return v.hasDelta && v.sources.Has(ir.FromStored) }
 

@@ -17,9 +17,17 @@ import (
 
 // checkConditions checks the comparisons that are part of the write.
 func (q *orderingQuery) checkConditions() (out []Ordering) {
+	var guarded []string
+	for _, g := range q.o.CaseGuards() {
+		out, guarded = append(out, q.checkCaseGuard(g)), append(guarded, g.Selector.Name)
+	}
 	for _, c := range q.conditions {
 		found := q.checkCondition(c)
 		switch {
+		case c.Bypass != sqltext.NoBypass && slices.Contains(guarded, c.Name): // an operand beside the CASE
+			continue
+		case found.IsSafe() && c.Shifted: // it admits some older versions, or rejects some newer ones
+			found = unreadComparison(c.Name)
 		case !found.IsSafe(), c.Bypass == sqltext.NoBypass:
 		case c.Bypass == sqltext.AnyChange && c.From != sqltext.FromNull && !slices.ContainsFunc(q.conditions, q.mayStartOver):
 			found = faulty(Bypassed, c.Name)
@@ -29,6 +37,38 @@ func (q *orderingQuery) checkConditions() (out []Ordering) {
 		out = append(out, found)
 	}
 	return out
+}
+
+// checkCaseGuard evaluates g for each pair of declared states.
+func (q *orderingQuery) checkCaseGuard(g sqltext.CaseGuard) Ordering {
+	column := g.Selector.Name
+	declared, set := q.declared.Column(column), q.assignmentTo(column)
+	if set == nil || !declared.HasStates() {
+		return unreadComparison(column)
+	}
+	const unlisted = "" // stands for the values that only ELSE covers
+	values := slices.Concat(declared.States(), declared.Final, []string{unlisted})
+	for _, arm := range g.Arms {
+		values = append(values, arm.When)
+	}
+	found := provenComparison(column)
+	for _, value := range values {
+		for _, stored := range declared.Protected(value) {
+			switch {
+			case !g.Admits(stored, value):
+			case value == unlisted, set.From == ir.FromConst && !slices.Contains(set.Consts, value):
+				found = unreadComparison(column) // the write may never have this value
+			default:
+				return Ordering{Fault: &OrderFault{Kind: AdmitsLaterState, Column: column, State: stored}}
+			}
+		}
+		for _, next := range declared.Transitions[value] {
+			if next != value && !g.Admits(value, next) { // it rejects a legal transition
+				found = unreadComparison(column)
+			}
+		}
+	}
+	return found
 }
 
 // mayStartOver reports whether c is an alternative under which the versions may not be comparable,
@@ -196,6 +236,10 @@ func (q *orderingQuery) checkStates(set *valueflow.Assignment, tests stateTests)
 
 // admitsOwnResult reports whether the states of a guard leave two messages that make the same write unordered.
 func (q *orderingQuery) admitsOwnResult(set *valueflow.Assignment, tests stateTests) bool {
+	isData := set.From.Has(ir.FromMessage) && !q.isState(set.Name) && !q.isVersion(set.Name)
+	if isData && (q.storesVersion() || slices.Contains(tests.admitted, "0")) {
+		return true // in SET cents = $2 WHERE cents = 0, a message may store 0 again
+	}
 	if len(set.Consts) != 1 { // a message may replace one outcome by another
 		return len(tests.admitted) > 1 && (q.storesVersion() || heuristic.SuccessState.Find(tests.admitted...).OK())
 	}

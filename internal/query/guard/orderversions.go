@@ -90,15 +90,23 @@ func (q *orderingQuery) storesOperand(c store.Condition) bool {
 	if c.From == sqltext.FromExcluded {
 		return sameField(c.Ref, c.Name)
 	}
-	if own := columnIndex(q.o.Set, c.Name); own >= 0 && c.Param > 0 && q.o.Set[own].Param == c.Param {
-		return c.From != sqltext.FromExpr || q.o.Set[own].From == sqltext.FromExpr // not in version < $2 + 10
+	switch own := columnIndex(q.o.Set, c.Name); {
+	case own < 0:
+	case q.o.Set[own].AddsParams: // SET version = $2 - 10
+		return false
+	case c.Param > 0 && q.o.Set[own].Param == c.Param:
+		return c.From != sqltext.FromExpr || q.o.Set[own].From == sqltext.FromExpr // not in version < f($2)
 	}
 	return q.stores(c.Name, q.chain.Path, c.Value)
 }
 
 // stores is like storesOperand for a value at the end of path.
 func (q *orderingQuery) stores(column string, path []ir.Call, value *ir.Lineage) bool {
-	return q.finder.carries(operand{q.chain.Path, q.o.ValueOf(column)}, operand{path, value})
+	values, stored := q.chain.Tracer, q.o.ValueOf(column)
+	if values.IsSumAt(path, value) != values.IsSumAt(q.chain.Path, stored) { // as e.Version+10 and e.Version
+		return false
+	}
+	return q.finder.carries(operand{q.chain.Path, stored}, operand{path, value})
 }
 
 // storesVersion reports whether the write stores the version or event time of the message. The sender
