@@ -3,11 +3,13 @@ package checkthenact_test
 import (
 	"fmt"
 	"regexp"
+	"slices"
 	"strings"
 	"testing"
 
 	"github.com/deliverylint/deliverylint/analyzers/checkthenact"
 
+	"github.com/deliverylint/deliverylint/internal/base/verdict"
 	"github.com/deliverylint/deliverylint/internal/check"
 	"github.com/deliverylint/deliverylint/internal/check/enginetest"
 )
@@ -80,4 +82,31 @@ func TestCases(t *testing.T) {
 	const helper = `if err := open(id); err != nil { return err }; $begin %s $add $commit`
 	enginetest.NearMiss(t, "guard.OptimisticLock", fmt.Sprintf(helper, `c.Exec("UPDATE t3 SET c3 = 'k2' WHERE id = $1 <<AND version = $2~>>", id, load(id).c3);`), answered)
 	enginetest.NearMiss(t, "guard.EnclosingLock", `<<$advisory~>> $test $setAndAdd`, answered)
+}
+
+// TestCopyOfFoundRow checks that a lookup is no duplicate check if the insert needs its row.
+func TestCopyOfFoundRow(t *testing.T) {
+	const src = `
+const images = "CREATE TABLE images (n bigserial PRIMARY KEY, owner text, path text)"
+type image struct{ path string }
+func findImage(owner string) (*image, error) {
+	var m image
+	err := db.QueryRow("SELECT path FROM images WHERE owner = $1", owner).Scan(&m.path)
+	if err != nil { return nil, err }
+	return &m, nil
+}
+func apply(id, value string) error {
+	m, err := findImage(id)
+	if err != nil && err != sql.ErrNoRows { return err }
+	if m %s nil { db.Exec("INSERT INTO images (owner, path) VALUES ($1, $2)", id, value) }
+	return nil
+}`
+	for op, want := range map[string]bool{"==": true, "!=": false} {
+		pass := check.NewPass(checkthenact.Name, enginetest.Build(t, consumer+fmt.Sprintf(src, op)).Result)
+		checkthenact.Run(pass)
+		got := slices.ContainsFunc(pass.Results(), func(r verdict.Result) bool { return r.Verdict == verdict.Unsafe })
+		if got != want {
+			t.Errorf("m %s nil: reported = %v, want %v", op, got, want)
+		}
+	}
 }
