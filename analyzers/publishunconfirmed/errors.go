@@ -10,6 +10,7 @@ import (
 	"github.com/deliverylint/deliverylint/internal/ir/cfg"
 	"github.com/deliverylint/deliverylint/internal/know/catalog"
 	"github.com/deliverylint/deliverylint/internal/know/heuristic"
+	"github.com/deliverylint/deliverylint/internal/program/outcome"
 	"github.com/deliverylint/deliverylint/internal/program/producer"
 	"github.com/deliverylint/deliverylint/internal/program/store"
 	"github.com/deliverylint/deliverylint/internal/query/guard"
@@ -21,6 +22,7 @@ import (
 // checkError reports the call at which the error of r is lost. If it reports nothing, it
 // returns the reason.
 func (c *checker) checkError(r route) verdict.Reason {
+	var doubt verdict.Reason
 	for i, at := range slices.Backward(r.path) {
 		f, n := at.Func, at.Node
 		if n == r.Node && !n.ErrResult {
@@ -32,12 +34,18 @@ func (c *checker) checkError(r route) verdict.Reason {
 			return unclear
 		case n.ErrIgnored:
 			return c.reportError(r, i, errorDropped)
-		case cfg.PropagatesError(f, n), n.ErrEscapes && f.ErrResult >= 0:
+		case f.ErrResult < 0:
+		case c.prog.Outcomes.After([]ir.Call{{Func: f, Node: n}}, outcome.Fails).Succeeds() == outcome.Never:
+			continue
+		case cfg.PropagatesError(f, n), n.ErrEscapes: // it may be returned, and a caller may still drop it
+			if c.reactionTo(f, n) != handles && !c.isRelayed(r) {
+				doubt = cmp.Or(doubt, unclear)
+			}
 			continue
 		}
 		switch reaction := c.reactionTo(f, n); {
 		case reaction == handles:
-			return verdict.Confirmed.Reason()
+			return cmp.Or(doubt, verdict.Confirmed.Reason())
 		case c.isRelayed(r) && leavesRowPending(f, n):
 			return verdict.Relay.Reason()
 		case reaction == logs && !n.ErrEscapes:
@@ -47,7 +55,7 @@ func (c *checker) checkError(r route) verdict.Reason {
 		}
 		return unclear
 	}
-	return verdict.Confirmed.Reason()
+	return cmp.Or(doubt, verdict.Confirmed.Reason())
 }
 
 // errorMethod returns the call that takes the error from the result of n, as Get does
