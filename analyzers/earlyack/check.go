@@ -112,6 +112,9 @@ type checker struct {
 	commits            *check.Commits
 	subjects           memo.Map[*ir.Func, []paths.Witness]
 	settlements        memo.Map[string, settlement] // by path
+	returnedErrors     memo.Map[paths.Frame, bool]
+	// steps counts the work of the evaluator below each call of a handler.
+	steps map[paths.Frame]int
 }
 
 // newChecker walks the program and returns the candidates.
@@ -122,7 +125,8 @@ func newChecker(pass *check.Pass) (*checker, []paths.Candidate) {
 		t.Steps = slices.DeleteFunc(t.Steps, func(s paths.Step) bool { return !r.p.Handlers.Reaches(s.Path[0].Func.Symbol) })
 	}
 	c := &checker{rule: r, walker: w, hasCandidate: map[*ir.Func]bool{}, reported: map[*ir.Func]bool{}, judged: map[*ir.Node]bool{}}
-	c.unchecked = pass.NewSearch(nil, c.uncheckedEffect)
+	c.steps = map[paths.Frame]int{}
+	c.unchecked = pass.NewSearch(c.awaitedWorker, c.uncheckedEffect)
 	c.hidden = pass.NewSearch(nil, c.hiddenEffect)
 	c.keyWrites = pass.NewProbe(writesKey)
 	c.scripts = pass.NewProbe(runsScript)

@@ -202,12 +202,13 @@ func isSharedFailureBranch(f *ir.Func, block int) bool {
 // The sender is likely a gateway that resends until it gets that body.
 func unconfirmedResponse(s candidate) verdict.Reason {
 	end := s.Second.Path[0]
-	confirms := func(n *ir.Node) bool { return n.Response == ir.ResponseConfirmed }
-	if end.Node.Kind == ir.NodeReturn && end.Func.Any(confirms) {
+	if end.Node.Kind == ir.NodeReturn && end.Func.Any(confirmsByBody) {
 		return verdict.OptionalStep.With("the sender waits for a body that reports success")
 	}
 	return verdict.Reason{}
 }
+
+func confirmsByBody(n *ir.Node) bool { return n.Response == ir.ResponseConfirmed }
 
 // failureInBody applies if an endpoint of no known provider never sends an error status, and
 // reports the failure in the body:

@@ -166,8 +166,12 @@ func (c *checker) concernsMessage(at paths.Frame) bool {
 
 // runsDetached reports whether a call starts a goroutine that its function does not wait for.
 func (c *checker) runsDetached(at paths.Frame) bool {
-	return (at.Node.Kind == ir.NodeGo || heuristic.GoroutineCall.Matches(at.Node.Text)) && !at.Func.Any(waits) &&
+	return startsGoroutine(at.Node) && !at.Func.Any(waits) &&
 		!c.p.IR.Outermost(at.Func).Any(waits) // the body of a loop over a function is a closure
+}
+
+func startsGoroutine(n *ir.Node) bool {
+	return n.Kind == ir.NodeGo || heuristic.GoroutineCall.Matches(n.Text)
 }
 
 // followsFailedWork reports whether a call runs only after other work has failed. The error

@@ -94,7 +94,7 @@ func (s step) lostWork() string {
 		return work
 	case !at.Node.ErrResult, at.Node.ErrIgnored, s.loggingName(s.failure).OK():
 		return ""
-	case isTested(at) && !s.concernsMessage(at): // the next message is likely to do the same
+	case isTested(at) && !slices.ContainsFunc(s.failure.Path[len(callers):], s.concernsMessage): // the next message is likely to do the same
 		return ""
 	case s.doesWork(s.failure.Path[len(s.failure.Path)-1]) && s.isOnlyWork(paths.Witness{Path: s.path}):
 		return work

@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/deliverylint/deliverylint/internal/base/limit"
 	"github.com/deliverylint/deliverylint/internal/ir"
 	"github.com/deliverylint/deliverylint/internal/ir/cfg"
 	"github.com/deliverylint/deliverylint/internal/ir/classify"
@@ -32,6 +33,8 @@ const (
 	copied
 	// repaired means that it has caused other work, which may or may not keep the message.
 	repaired
+	// diverted adds to these that only a failure leads to that work, and that its error is not discarded.
+	diverted
 	// listed means that it has added something to a list.
 	listed
 )
@@ -39,17 +42,18 @@ const (
 // A settlement is what becomes of a message after a failure.
 type settlement struct {
 	// acked says whether the message is acknowledged, and lost whether that happens without a copy of it.
+	// Only lost accounts for a shutdown, and for a failure after a success.
 	acked, lost outcome.Answer
 	// at leads to the call that acknowledges it. It is empty for a return from the handler.
 	at []ir.Call
 	// rejected reports whether some path rejects it for good, and requeued whether some path asks for it again.
 	rejected, requeued bool
 	// kept reports whether the failure causes a redelivery on some path, and answered whether it
-	// may cause other work. unanswered reports whether some path acknowledges without any.
+	// may cause other work. unanswered reports whether some path acknowledges without being diverted.
 	kept, answered, unanswered bool
-	// isTooLong reports whether the evaluation ran out of steps, and mayDependOnError whether another
-	// error may have another result.
-	isTooLong, mayDependOnError bool
+	// isOutOfReach reports whether the evaluation ran out of steps or did not get to the call, and
+	// mayDependOnError whether another error may have another result.
+	isOutOfReach, mayDependOnError bool
 }
 
 // isLoss reports whether the message is certainly acknowledged with nothing done about the failure.
@@ -92,7 +96,7 @@ func (c *checker) settlementOf(w paths.Witness) settlement {
 // of w, is also the one after a failure of that call.
 func (c *checker) holdsFor(s settlement, w paths.Witness) bool {
 	switch last := len(w.Path) - 1; {
-	case s.isTooLong: // the longer path needs even more steps
+	case s.isOutOfReach: // so is the longer path
 		return true
 	case !c.onlyReturnsError(w.Path[last-1], w.Path[last]):
 		return false
@@ -115,10 +119,12 @@ func (c *checker) onlyReturnsError(caller, at paths.Frame) bool {
 	case f.Any(func(n *ir.Node) bool { return n.FinalError() != "" || n.Response != ir.NoResponse }):
 		return false
 	}
-	other, _ := c.p.Outcomes.After([]paths.Frame{at}, outcome.Fails).Ends(func(e outcome.Ending) bool {
-		return e.Err != ir.Yes || e.Answer == ir.Yes
+	return c.returnedErrors.Get(at, func(at paths.Frame) bool {
+		after := c.p.Outcomes.After([]paths.Frame{at}, outcome.Fails)
+		isOther := func(e outcome.Ending) bool { return e.Err != ir.Yes || e.Answer == ir.Yes }
+		other, _ := after.Ends(isOther)
+		return other == outcome.Never && !after.MayEndOtherwise(isOther)
 	})
-	return other == outcome.Never
 }
 
 // endlessAttempts computes delivery.attempts:
@@ -199,7 +205,23 @@ func (c *checker) fromSettler(path []paths.Frame) []paths.Frame {
 	}
 }
 
+// innermostHandler returns the last call of path that a handler makes, or else the first.
+func (c *checker) innermostHandler(path []paths.Frame) paths.Frame {
+	for _, at := range slices.Backward(path) {
+		if c.p.IsHandler(at.Func) {
+			return at
+		}
+	}
+	return path[0]
+}
+
+// settle evaluates a failure of the last call of path, which aborts the open transaction if aborts is set.
 func (c *checker) settle(path []paths.Frame, aborts bool) (s settlement) {
+	outOfReach := settlement{acked: outcome.Unknown, lost: outcome.Unknown, isOutOfReach: true}
+	handler := c.innermostHandler(path)
+	if c.p.IR.Limits.Exceeds(limit.OutcomeHandlerSteps, c.steps[handler], handler.Func.Symbol) {
+		return outOfReach
+	}
 	d := delivery{rule: c.rule, root: path[0].Func, path: path, attempts: c.endlessAttempts(path)}
 	d.handler, _ = c.p.Handlers.HandlerFor(d.root.Symbol)
 	result := c.p.Outcomes.Ask(outcome.Question{Path: path, Outcome: outcome.Fails, Aborts: aborts, Watch: d.watch})
@@ -208,24 +230,28 @@ func (c *checker) settle(path []paths.Frame, aborts bool) (s settlement) {
 		possible, _ := result.Ends(func(e outcome.Ending) bool { return e.Marks&unless == 0 && d.acks(e) == ir.Unknown })
 		return max(certain, min(possible, outcome.Unknown)), end
 	}
-	if result.IsTooLong() {
-		return settlement{acked: outcome.Unknown, lost: outcome.Unknown, isTooLong: true}
+	if c.steps[handler] += result.Steps(); result.IsOutOfReach() {
+		return outOfReach
 	}
 	s.mayDependOnError = !result.IsComplete() || result.IsExamined()
 	s.rejected = slices.ContainsFunc(result.Endings(), func(e outcome.Ending) bool { return e.Marks&givenBack != 0 })
 	s.requeued = slices.ContainsFunc(result.Endings(), func(e outcome.Ending) bool { return e.Marks&refused != 0 })
-	if s.acked, _ = acked(0); s.acked == outcome.Never {
-		return s
-	}
 	var loss outcome.Ending
 	if s.lost, loss = acked(copied); loss.How == outcome.Stops {
 		s.at = loss.At.Path()
+	}
+	mayLose := func(e outcome.Ending) bool { return e.Marks&copied == 0 && d.acks(e) != ir.No }
+	if s.lost == outcome.Never && result.MayEndOtherwise(mayLose) {
+		s.lost = outcome.Unknown
+	}
+	if s.acked, _ = acked(0); s.acked == outcome.Never {
+		return s
 	}
 	// Only the size of a batch tells such a path from the others, as in failed == len(items).
 	isCertain := s.lost == outcome.Always && loss.IsUnconditional()
 	for _, e := range result.Endings() {
 		s.answered = s.answered || e.Marks&(copied|repaired) != 0
-		s.unanswered = s.unanswered || e.Marks&(copied|repaired) == 0 && d.acks(e) != ir.No
+		s.unanswered = s.unanswered || e.Marks&diverted == 0 && d.acks(e) != ir.No
 		// A loop that has run out of messages says nothing about the one that failed.
 		isOutOfMessages := e.How == outcome.Returns && d.root.Any(receivesMessage) && e.Marks == 0 && e.HasMovedOn
 		s.kept = s.kept || d.acks(e) == ir.No && e.Marks&givenBack == 0 && !isCertain && !isOutOfMessages && result.IsReaction(e)
@@ -283,7 +309,7 @@ func (d delivery) watch(e outcome.Event, marks outcome.Marks) (_ outcome.Marks, 
 		return marks | mayBeForgotten, true
 	default:
 		if answer := d.answer(e); answer != 0 && e.IsReaction() && !d.isInRetry(e) {
-			return marks | answer, false
+			return marks | answer | diversion(e, answer), false
 		}
 	}
 	return marks, false
@@ -350,6 +376,8 @@ func response(e outcome.Event) outcome.Marks {
 		return refused
 	case n.FailureBody():
 		return mayBeForgotten
+	case classify.IsSuccess(n.Response) && !confirmsByBody(n) && e.Func.Any(confirmsByBody): // the sender waits for that body
+		return mayBeForgotten
 	case classify.IsSuccess(n.Response):
 		return forgotten
 	}
@@ -385,6 +413,15 @@ func (d delivery) answer(e outcome.Event) outcome.Marks {
 		return repaired
 	case catalog.ConsumerResets.Has(n.Text) && isCumulative(d.handler, d.handler.Broker) && n.Kind == ir.NodeCall && !e.Told:
 		return repaired
+	}
+	return 0
+}
+
+// diversion returns the mark diverted if e, which has earned the given mark, deserves it.
+func diversion(e outcome.Event, answer outcome.Marks) outcome.Marks {
+	discardsError := func(at paths.Frame) bool { return at.Node.ErrIgnored }
+	if answer == copied || answer == repaired && e.IsNew() && !slices.ContainsFunc(e.Path(), discardsError) {
+		return diverted
 	}
 	return 0
 }

@@ -55,6 +55,9 @@ func (c *subjectSearch) visit(f *ir.Func, callers []paths.Frame) {
 
 func (c *subjectSearch) visitCall(at paths.Frame, callers []paths.Frame) {
 	n, path := at.Node, append(slices.Clip(callers), at)
+	if c.onlyCleansUp(at) {
+		return
+	}
 	if e := c.effectThatMayFail(at); e != nil || writesKey(at) {
 		c.found = append(c.found, paths.Witness{Path: path, Effect: e})
 		return
@@ -81,6 +84,14 @@ func (c *subjectSearch) visitCall(at paths.Frame, callers []paths.Frame) {
 	}
 }
 
+// onlyCleansUp reports whether a call is deferred and neither does work nor ends a transaction, as the
+// release of a lock.
+func (c *checker) onlyCleansUp(at paths.Frame) bool {
+	n := at.Node
+	return n.Kind == ir.NodeDefer && len(n.Effects) == 0 && !c.doesWork(at) &&
+		!c.p.Summary.AnyReaches(c.p.Calls.PossibleCallees(at.Func, n), durableKinds|ir.Transacts|ir.CallsParam)
+}
+
 func passesClosure(at paths.Frame) bool { return slices.ContainsFunc(at.Node.Args, (*ir.Value).IsFunc) }
 
 // effectThatMayFail returns an effect of the call that changes or reads durable state, or nil.
@@ -93,6 +104,8 @@ func (c *checker) effectThatMayFail(at paths.Frame) *ir.Effect {
 	for i := range effects {
 		switch e := &effects[i]; {
 		case e.Kind == catalog.Begin && !n.ErrIgnored: // an untested begin ends in a panic
+			return e
+		case e.Kind == catalog.Bind && n.ErrResult && !n.ErrIgnored && !passesClosure(at): // it connects, or prepares a statement
 			return e
 		case e.Kind == catalog.Commit, e.Kind == catalog.Read:
 			return e
@@ -128,8 +141,8 @@ func isSetup(at paths.Frame) bool {
 // keep the message from being acknowledged.
 func (c *checker) unprovenFailure(f *ir.Func) verdict.Reason {
 	for _, w := range c.subjectsOf(f) {
-		s := c.settlementOf(w)
-		if s.lost == outcome.Never || hasKind(w, catalog.Read) && c.skippedWrite(w).Effect == nil {
+		s, onlyPrepares := c.settlementOf(w), hasKind(w, catalog.Read) || hasKind(w, catalog.Bind)
+		if s.lost == outcome.Never || onlyPrepares && c.skippedWrite(w).Effect == nil {
 			continue
 		}
 		code := verdict.ErrorUnfollowed

@@ -32,6 +32,22 @@ func (c *checker) uncheckedEffect(at paths.Frame) verdict.Reason {
 	return verdict.FirstCase(call{c, at}, recoveredPanic, skippedCommit, ungatedEffect)
 }
 
+// awaitedWorker returns a reason if f waits for the answer of a goroutine that it has not started.
+// The evaluator does not see whether that answer tells of a failure:
+//
+//	pool.tasks <- t; return <-t.done
+func (c *checker) awaitedWorker(f *ir.Func) verdict.Reason {
+	isAwaited := func(send *ir.Node) bool {
+		return len(send.Sent()) > 0 && c.passesMessage(f, send) && f.Any(func(n *ir.Node) bool {
+			return !n.Delivery && len(n.Consumed()) > 0 && cfg.GraphOf(f).Before(send, n)
+		})
+	}
+	if c.p.IR.Own[f.Package] && f.Any(isAwaited) && !c.p.IR.Outermost(f).Any(startsGoroutine) {
+		return verdict.OptionalStep.With("the handler passes work to another goroutine")
+	}
+	return verdict.Reason{}
+}
+
 // recoveredPanic applies if a function with durable work returns normally after a panic:
 //
 //	defer func() { if v := recover(); v != nil { log.Print(v) } }()

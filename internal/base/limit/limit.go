@@ -130,6 +130,7 @@ const (
 	OutcomeSteps
 	OutcomeExactSteps
 	OutcomeHelperSteps
+	OutcomeHandlerSteps
 	OutcomeDepth
 	OutcomeStates
 	OutcomeTurns
@@ -248,15 +249,16 @@ var table = [count]struct {
 	PublishPaths:     {"publish-paths", 1000, NarrowsSearch, "call paths through the wrappers of one publish"},
 	RetriedCallers:   {"retried-callers", 16, NarrowsSearch, "callers of a publish that are examined for a retry"},
 
-	OutcomeSteps:       {"outcome-steps", 12000, NarrowsSearch, "instructions evaluated for one outcome of a call"},
-	OutcomeExactSteps:  {"outcome-exact-steps", 1500, NarrowsSearch, "of those, before it joins most paths"},
-	OutcomeHelperSteps: {"outcome-helper-steps", 600, NarrowsSearch, "of those, in one helper that does not lead to the call"},
-	OutcomeDepth:       {"outcome-depth", 40, NarrowsSearch, "nested calls in that evaluation"},
-	OutcomeStates:      {"outcome-states", 5, NarrowsSearch, "paths that it keeps apart at one block"},
-	OutcomeTurns:       {"outcome-turns", 12, NarrowsSearch, "iterations of a loop, or elements of a list, that it follows one by one"},
-	OutcomeCallees:     {"outcome-callees", 4, NarrowsSearch, "functions that it enters for one dynamic call"},
-	OutcomeValues:      {"outcome-values", 96, NarrowsSearch, "values that it examines in one argument"},
-	OutcomeText:        {"outcome-text", 200, NarrowsSearch, "bytes in a string constant that it knows"},
+	OutcomeSteps:        {"outcome-steps", 12000, NarrowsSearch, "instructions evaluated for one outcome of a call"},
+	OutcomeExactSteps:   {"outcome-exact-steps", 1500, NarrowsSearch, "of those, before it joins most paths"},
+	OutcomeHelperSteps:  {"outcome-helper-steps", 600, NarrowsSearch, "of those, in one helper that does not lead to the call"},
+	OutcomeHandlerSteps: {"outcome-handler-steps", 40000, NarrowsSearch, "of those, for all failures below one call of a handler"},
+	OutcomeDepth:        {"outcome-depth", 40, NarrowsSearch, "nested calls in that evaluation"},
+	OutcomeStates:       {"outcome-states", 5, NarrowsSearch, "paths that it keeps apart at one block"},
+	OutcomeTurns:        {"outcome-turns", 12, NarrowsSearch, "iterations of a loop, or elements of a list, that it follows one by one"},
+	OutcomeCallees:      {"outcome-callees", 4, NarrowsSearch, "functions that it enters for one dynamic call"},
+	OutcomeValues:       {"outcome-values", 96, NarrowsSearch, "values that it examines in one argument"},
+	OutcomeText:         {"outcome-text", 200, NarrowsSearch, "bytes in a string constant that it knows"},
 
 	SmallCallTree:       {"small-call-tree", 100, NarrowsSearch, "functions with effects in a call tree that is always walked"},
 	LargeCallees:        {"large-callees", 8, SkipsCode, "functions with large call trees behind one duplicate check"},

@@ -368,7 +368,7 @@ func (c *call) isUsualWork(f *ir.Func) bool {
 	case len(r.baseline().visits[here]) == 0: // only the outcome leads here
 		return false
 	}
-	if !r.isFinal && r.isReaction(here, visit{operands: c.state.digest(0, c.operands()...).id}) {
+	if !r.isFinal && (r.isInGlobal || r.isReaction(here, visit{operands: c.state.digest(0, c.operands()...).id})) {
 		here.isAffected, r.isTooCoarse = true, true
 	}
 	return true

@@ -95,6 +95,9 @@ func (a *activation) evaluate(at int, s *state) *value {
 		if n := a.Node(in.Node); n != nil && n.Kind == ir.NodeBuffer {
 			a.notify(at, s, []*value{y}, false)
 		}
+		if s.struck && y.tags&told != 0 && a.instrs[a.baseOf(in.Args[0])].Op == code.Global {
+			a.run.isInGlobal = true
+		}
 		s.store(x, y)
 		return nil
 	case code.MapUpdate:

@@ -2,6 +2,7 @@ package outcome
 
 import (
 	"go/token"
+	"slices"
 	"strings"
 
 	"github.com/deliverylint/deliverylint/internal/ir/code"
@@ -127,6 +128,9 @@ func (c *call) textFunc() *value {
 
 func (c *call) contextFunc() *value {
 	s, ctx := c.state, c.receiver()
+	if s.struck && !s.isAtOtherItem() && slices.Contains([]string{"Done", "Err", "Cause"}, c.method()) {
+		c.run.testsContext = true
+	}
 	switch c.method() {
 	case "WithValue":
 		return newValue(value{kind: context, elems: c.args})
@@ -182,6 +186,9 @@ func (s *state) cancellation(ctx *value) *value {
 		if cause := s.stored(ctx.root); cause != nil && cause != zero {
 			return cause
 		}
+	}
+	if s.struck && s.run.when == atShutdown && !s.run.isBaseline() {
+		return errCanceled
 	}
 	if s.cancelled {
 		return newSymbol(ctx.id.named("cause"), told)

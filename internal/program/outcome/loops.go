@@ -60,6 +60,8 @@ func (a *activation) crossLoops(s *state, from, to int) bool {
 	case a.run.Watch == nil && a.isAroundSubject(s, to) && a.receivesIn(to): // the rest is about other messages
 		a.run.end(s, Ending{How: Returns})
 		return false
+	case s.passed && !s.struck && a.receivesIn(to): // the message had no second part
+		return false
 	case s.batch == this && a.isPastBatch(s):
 		return false
 	case s.batch == this:
@@ -68,7 +70,7 @@ func (a *activation) crossLoops(s *state, from, to int) bool {
 		s.batch, s.items = this, 1
 	}
 	last := uint8(limit.OutcomeTurns.Max())
-	isUnrolled := f.counted&(1<<level) != 0 || s.struck && f.turns[level] < 2
+	isUnrolled := f.counted&(1<<level) != 0 || (s.struck || s.passed) && int(f.turns[level]) < 2+ir.Btoi(s.passed)
 	if s.struck && a.isHurried(s) && !a.isAroundSubject(s, to) {
 		isUnrolled = false
 	}

@@ -1,6 +1,7 @@
 package outcome
 
 import (
+	"math"
 	"slices"
 	"sync"
 
@@ -43,6 +44,8 @@ type Question struct {
 	// Watch, if not nil, is called for each event after the subject with the marks of the path so far.
 	// It returns the new marks, and whether the path has ended.
 	Watch func(Event, Marks) (marks Marks, stop bool)
+
+	when circumstance
 }
 
 // Marks is a set of bits with which a watcher remembers what has happened on a path.
@@ -102,8 +105,8 @@ func (e *Evaluator) After(path []ir.Call, o Outcome) *Result {
 		key = key.named(c.Func.Symbol).at(c.Node.ID)
 	}
 	return e.results.Get(key, func(hash) *Result {
-		// What is too much for a function is too much for its callers, which may be many.
-		if len(path) > 1 && e.After(path[1:], o).IsTooLong() {
+		// What is long for a function is too long for its callers, which may be many.
+		if len(path) > 1 && e.After(path[1:], o).Steps() > limit.OutcomeSteps.Max()/3 {
 			return tooLong
 		}
 		return e.Ask(Question{Path: path, Outcome: o})
@@ -111,7 +114,7 @@ func (e *Evaluator) After(path []ir.Call, o Outcome) *Result {
 }
 
 // tooLong is the result of a question that is not worth evaluating. All its answers are unknown.
-var tooLong = &Result{&run{lost: true, steps: 1}}
+var tooLong = &Result{&run{lost: true, steps: math.MaxInt}}
 
 // Ask is the general form of [Evaluator.After]. Its results are not cached.
 func (e *Evaluator) Ask(q Question) *Result {
@@ -173,6 +176,10 @@ type run struct {
 	examined     bool // see IsExamined
 	endings      []Ending
 	visits       map[*site][]visit
+	// testsContext reports whether a path asks if a context has ended.
+	testsContext bool
+	// isInGlobal reports whether a path has put the outcome in a package-level variable.
+	isInGlobal bool
 	// tested holds each branch after the subject, and again with each condition that was not known.
 	tested  map[choice]bool
 	batches map[loop]bool

@@ -61,8 +61,11 @@ func (e Ending) IsUnconditional() bool { return len(e.choices) == 0 }
 // IsComplete reports whether all paths were followed.
 func (r *Result) IsComplete() bool { return r.run.struck && !r.run.lost }
 
-// IsTooLong reports whether the evaluation ran out of steps.
-func (r *Result) IsTooLong() bool { return r.run.isExhausted() }
+// IsOutOfReach reports whether the evaluation ran out of steps, or found no way to the subject.
+func (r *Result) IsOutOfReach() bool { return r.run.isExhausted() || !r.run.struck }
+
+// Steps returns the cost of the evaluation, without its baseline.
+func (r *Result) Steps() int { return r.run.steps }
 
 // IsExamined reports whether some path branches on a detail of the outcome that is not known, such as
 // the kind of an error.

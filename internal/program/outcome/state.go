@@ -27,6 +27,8 @@ type phase struct {
 	marks Marks
 	// struck reports whether the subject has been called.
 	struck bool
+	// passed reports whether it has succeeded before that; see atSecondCall.
+	passed bool
 	// unwinding reports whether the last call has panicked.
 	unwinding bool
 	// aborted reports whether the next commit fails.

@@ -42,6 +42,10 @@ var resultHolder = hash(0).named("result holder")
 // callSubject completes the last call of the path.
 func (c *call) callSubject() []*state {
 	s, outcome := c.state, c.run.Outcome
+	if c.run.when == atSecondCall && !s.passed {
+		s.passed, s.result = true, c.replyWith(replyOf(c.run.success))
+		return []*state{s}
+	}
 	if s.isAtOtherItem() {
 		outcome = c.run.success
 		c.run.batches[s.batch] = c.run.batches[s.batch] || !s.erred

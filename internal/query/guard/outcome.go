@@ -147,6 +147,17 @@ func (c lostClaim) after(o outcome.Outcome) *outcome.Result {
 	return c.cs.prog.Outcomes.After(c.path, o)
 }
 
+// isHidden reports whether some helper on the path neither tells its caller of the outcome nor acts
+// on it. This spares the evaluation of the callers, which are often large.
+func (c lostClaim) isHidden(o outcome.Outcome) bool {
+	for level := len(c.path) - 1; level > 0; level-- {
+		if after := c.cs.prog.Outcomes.After(c.path[level:], o); !after.IsVisible() {
+			return !after.Reacts(func(ir.Call) bool { return true })
+		}
+	}
+	return false
+}
+
 // reactionTo returns what a duplicate does about the last call of work, which starts in the same
 // function as c: it skips a later call, and may roll back an earlier one.
 func (c lostClaim) reactionTo(work ...ir.Call) (best reaction) {
@@ -159,9 +170,11 @@ func (c lostClaim) reactionTo(work ...ir.Call) (best reaction) {
 		return proceeds
 	}
 	for _, o := range c.outcomes() {
-		if runsBefore(c.path[0].Node, work[0]) {
+		switch {
+		case c.isHidden(o) && c.path[0] != work[0]:
+		case runsBefore(c.path[0].Node, work[0]):
 			best = max(best, c.skips(o, work))
-		} else {
+		default:
 			best = max(best, c.undoes(o))
 		}
 		if best == stops {
@@ -262,6 +275,9 @@ func (c lostClaim) isRequiredFor(work ...ir.Call) bool {
 	case byFinding:
 		duplicate, first = first, duplicate
 	default:
+		return false
+	}
+	if c.isHidden(outcome.NoRow) && c.path[0] != work[0] {
 		return false
 	}
 	return c.after(first).Runs(work) == outcome.Never && c.after(duplicate).Runs(work) > outcome.Unknown

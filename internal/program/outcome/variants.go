@@ -1,0 +1,42 @@
+package outcome
+
+import (
+	"slices"
+
+	"github.com/deliverylint/deliverylint/internal/ir"
+)
+
+// A circumstance says when the subject has its outcome.
+type circumstance uint8
+
+const (
+	// atFirstCall is the usual one: no context has ended, and the item is the first of its batch.
+	atFirstCall circumstance = iota
+	// atShutdown means that every context has ended:
+	//
+	//	for save(o) != nil { select { case <-tick: case <-ctx.Done(): return nil } }
+	atShutdown
+	// atSecondCall means that the subject has already succeeded for another part of the same message:
+	//
+	//	for _, l := range o.Lines { if err = save(l); err != nil { break }; saved++ }
+	//	if saved > 0 { return nil }
+	atSecondCall
+)
+
+// MayEndOtherwise reports whether a path may have an ending that satisfies match if the outcome
+// occurs during a shutdown, or after a success. Each call evaluates those of the two that the code can tell.
+func (r *Result) MayEndOtherwise(match func(Ending) bool) bool {
+	mayEnd := func(when circumstance) bool {
+		q := r.run.Question
+		q.when = when
+		variant := r.run.Ask(q)
+		answer, _ := variant.Ends(match)
+		return answer != Never && (variant.run.struck || variant.run.lost) // a retry makes no second call after a success
+	}
+	return r.run.testsContext && mayEnd(atShutdown) || slices.ContainsFunc(r.run.Path, r.run.loopsOverParts) && mayEnd(atSecondCall)
+}
+
+// loopsOverParts reports whether c is in a loop whose items are not acknowledged on their own.
+func (e *Evaluator) loopsOverParts(c ir.Call) bool {
+	return c.Node.InLoop && !e.effects.Reach(c.Func.Symbol).Has(ir.Receives)
+}
