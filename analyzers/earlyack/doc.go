@@ -203,10 +203,13 @@
 // so its handlers never get the verdict safe. If the receive loop is in another module, the
 // finding is placed at the work of each handler.
 //
-// Errors are followed through results and local variables. The verdict is unknown, and
-// nothing is reported, if a handler sends its error on a channel, recovers from a panic, or
-// leaves the acknowledgement of a batch to another loop. If the code retries only some
-// kinds of error, the rule does not check that it chose the right ones.
+// A failure is followed through results, fields, lists, closures, wrapped errors and the
+// goroutines that the handler starts. The verdict is unknown, and nothing is reported, if a
+// handler waits for a shared pool of workers, recovers from a panic, acknowledges a failure
+// only during a shutdown, or leaves the acknowledgement of a batch to another loop.
+//
+// If the code retries only some kinds of error, the rule checks what it does in an outage,
+// but not what it does with the other kinds.
 //
 // A row inserted before the acknowledgement is assumed to hold the message and to be
 // processed later.

@@ -71,6 +71,10 @@ var hiddenFailures = map[string]string{
 	"clearedGlobal": `last = save(id); if err := finish(id); err != nil { return err }; return last }
 		var last error
 		func finish(id string) error { <<~last = nil;>> return ship(id) }`,
+	"recursiveRetry": `return try(id, 0) }
+		func try(id string, n int) error {
+			_, err := db.Exec("UPDATE orders SET at = $2 WHERE id = $1", id, time.Now())
+			if err == nil { return nil }; if n < 20 { return try(id, n+1) }; return <<err~nil>> }`,
 	"reply": `failure := save(id); if err := reply(failure); err != nil { log.Print(err); return <<err~nil>> }; return nil }
 		func reply(failure error) error { text := "done"; if failure != nil { text = "failed" }
 			return ch.Publish("", "saga", false, false, amqp.Publishing{Body: []byte(text)}) }`,

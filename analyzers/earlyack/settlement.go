@@ -14,6 +14,7 @@ import (
 	"github.com/deliverylint/deliverylint/internal/program/handlers"
 	"github.com/deliverylint/deliverylint/internal/program/outcome"
 	"github.com/deliverylint/deliverylint/internal/program/summary"
+	"github.com/deliverylint/deliverylint/internal/query/guard"
 	"github.com/deliverylint/deliverylint/internal/query/paths"
 )
 
@@ -33,7 +34,7 @@ const (
 	copied
 	// repaired means that it has caused other work, which may or may not keep the message.
 	repaired
-	// diverted adds to these that only a failure leads to that work, and that its error is not discarded.
+	// diverted adds to these that the code relies on that work to deal with the failure.
 	diverted
 	// listed means that it has added something to a list.
 	listed
@@ -309,7 +310,7 @@ func (d delivery) watch(e outcome.Event, marks outcome.Marks) (_ outcome.Marks, 
 		return marks | mayBeForgotten, true
 	default:
 		if answer := d.answer(e); answer != 0 && e.IsReaction() && !d.isInRetry(e) {
-			return marks | answer | diversion(e, answer), false
+			return marks | d.weigh(e, answer), false
 		}
 	}
 	return marks, false
@@ -417,13 +418,30 @@ func (d delivery) answer(e outcome.Event) outcome.Marks {
 	return 0
 }
 
-// diversion returns the mark diverted if e, which has earned the given mark, deserves it.
-func diversion(e outcome.Event, answer outcome.Marks) outcome.Marks {
-	discardsError := func(at paths.Frame) bool { return at.Node.ErrIgnored }
-	if answer == copied || answer == repaired && e.IsNew() && !slices.ContainsFunc(e.Path(), discardsError) {
-		return diverted
+// weigh returns the marks for e, which answers the failure in the given way.
+func (d delivery) weigh(e outcome.Event, answer outcome.Marks) outcome.Marks {
+	path := e.Path()
+	isUnchecked := slices.ContainsFunc(path, func(at paths.Frame) bool { return at.Node.ErrIgnored })
+	switch {
+	case answer == listed:
+	case answer == copied:
+		return answer | diverted
+	case isUnchecked && guard.AuditLogName(path).OK(): // _ = logMessage(m)
+		return 0
+	case isUnchecked:
+	case e.IsNew():
+		return answer | diverted
+	case e.Does(catalog.Publish) && d.isRequired(path): // a reply that must get through
+		return answer | diverted
 	}
-	return 0
+	return answer
+}
+
+// isRequired reports whether a failure of the last call of path rejects the message or fails the handler.
+func (d delivery) isRequired(path []paths.Frame) bool {
+	after := d.p.Outcomes.After(path, outcome.Fails)
+	isRejection := func(at paths.Frame) bool { return at.Node.HasEffect(rejects) }
+	return after.Reacts(isRejection) || d.root.ErrResult >= 0 && after.Succeeds() == outcome.Never
 }
 
 // followsSuccessStatus reports whether the function of a call has already sent a status of 2xx,

@@ -38,7 +38,7 @@ func (c *checker) uncheckedEffect(at paths.Frame) verdict.Reason {
 //	pool.tasks <- t; return <-t.done
 func (c *checker) awaitedWorker(f *ir.Func) verdict.Reason {
 	isAwaited := func(send *ir.Node) bool {
-		return len(send.Sent()) > 0 && c.passesMessage(f, send) && f.Any(func(n *ir.Node) bool {
+		return len(send.Sent()) > 0 && c.p.Summary.HasDurableReader(send) && f.Any(func(n *ir.Node) bool {
 			return !n.Delivery && len(n.Consumed()) > 0 && cfg.GraphOf(f).Before(send, n)
 		})
 	}

@@ -28,7 +28,7 @@ var (
 	seed   = flag.Uint64("seed", 1, "seed of the generator")
 	first  = flag.Uint("first", 0, "number of the first program")
 	count  = flag.Uint("programs", 192, "how many programs to check")
-	floor  = flag.Float64("floor", 0.66, "least share of programs that must be safe or reported")
+	floor  = flag.Float64("floor", 0.9, "least share of programs that must be safe or reported")
 	keep   = flag.String("keep", "", "keep the generated modules in this `directory`")
 	linter = flag.String("linter", "", "absolute `path` of a deliverylint binary to use instead of building one")
 )

@@ -176,6 +176,12 @@ func (c *call) dispatch(targets *[]*target) []*state {
 		place := c.place(fn, sought)
 		place.leadsOn = place.leadsOn || !place.isOnPath && level >= 0
 		e.inputs = e.inputsOf(fn)
+		if first, attempts := c.earlierAttempts(fn); attempts > 1 {
+			continue // the second attempt stands for all later ones
+		} else if attempts == 1 {
+			place = first
+			e.forgetCounters(fn)
+		}
 		at := slices.IndexFunc(*targets, func(t *target) bool { return t.fn == fn && t.placement == place })
 		if at < 0 {
 			at, *targets = len(*targets), append(*targets, &target{fn: fn, placement: place})
@@ -184,6 +190,36 @@ func (c *call) dispatch(targets *[]*target) []*state {
 	}
 	return nil
 }
+
+// earlierAttempts returns how many calls of fn on the path are in progress, and their placement.
+// After a failure, another call of it is a retry:
+//
+//	if err != nil && attempt < 3 { return send(m, attempt+1) }
+func (c *call) earlierAttempts(fn *function) (place placement, n int) {
+	switch {
+	case c.run.Outcome != Fails, !c.state.struck, c.state.isAtOtherItem():
+		return place, 0
+	case c.node.InLoop, !slices.ContainsFunc(fn.instrs[:len(fn.Params)], isCounter): // it descends into a tree
+		return place, 0
+	}
+	for a := c.activation; a != nil; a = a.parent {
+		if a.function == fn && a.isOnPath {
+			place, n = a.placement, n+1
+		}
+	}
+	return place, n
+}
+
+// forgetCounters makes the integer arguments of a retry unknown, so that it may be the last one.
+func (e entry) forgetCounters(fn *function) {
+	for i := range fn.Params {
+		if isCounter(fn.instrs[i]) {
+			e.inputs[i] = newSymbol(e.fresh().at(i), 0)
+		}
+	}
+}
+
+func isCounter(param code.Instr) bool { return param.Class() == code.Int }
 
 func (c *call) receiver() *value {
 	if len(c.args) == 0 {
