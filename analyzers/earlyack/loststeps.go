@@ -64,19 +64,18 @@ func (c *checker) assessSteps() {
 func (c *checker) lostStep(w paths.Witness) (s step, ok bool) {
 	answersOrDetaches := func(at paths.Frame) bool { return c.followsFailedWork(at) || c.runsDetached(at) }
 	isJudged := func(at paths.Frame) bool { return c.judged[at.Node] }
-	if !slices.ContainsFunc(w.Path, func(at paths.Frame) bool { return !isJudged(at) }) || !c.settlementOf(w).isLoss() {
+	switch {
+	case !slices.ContainsFunc(w.Path, func(at paths.Frame) bool { return !isJudged(at) }):
+		return step{}, false
+	case slices.ContainsFunc(w.Path, answersOrDetaches): // these are assessed on their own
+		return step{}, false
+	case !c.settlementOf(w).isLoss():
 		return step{}, false
 	}
 	level := c.dropLevel(w.Path)
 	s = step{checker: c, Frame: w.Path[level], path: w.Path[:level+1], failure: w}
 	inOtherHandler := slices.ContainsFunc(s.path[1:], func(at paths.Frame) bool { return c.p.IsHandler(at.Func) })
-	switch {
-	case isJudged(s.Frame), inOtherHandler, !c.p.IR.Own[s.Func.Package]:
-		return step{}, false
-	case slices.ContainsFunc(w.Path, answersOrDetaches): // these are assessed on their own
-		return step{}, false
-	}
-	return s, true
+	return s, !isJudged(s.Frame) && !inOtherHandler && c.p.IR.Own[s.Func.Package]
 }
 
 // assessWrite reports the lost write of s, or asks about it if it is beside the main work.

@@ -431,7 +431,7 @@ func (d delivery) weigh(e outcome.Event, answer outcome.Marks) outcome.Marks {
 	case isUnchecked:
 	case e.IsNew():
 		return answer | diverted
-	case e.Does(catalog.Publish) && d.isRequired(path): // a reply that must get through
+	case (e.Does(catalog.Publish) || brokerOf(e.Node) != "") && d.isRequired(path): // a reply that must get through
 		return answer | diverted
 	}
 	return answer

@@ -252,7 +252,7 @@ var table = [count]struct {
 	OutcomeSteps:        {"outcome-steps", 12000, NarrowsSearch, "instructions evaluated for one outcome of a call"},
 	OutcomeExactSteps:   {"outcome-exact-steps", 1500, NarrowsSearch, "of those, before it joins most paths"},
 	OutcomeHelperSteps:  {"outcome-helper-steps", 600, NarrowsSearch, "of those, in one helper that does not lead to the call"},
-	OutcomeHandlerSteps: {"outcome-handler-steps", 40000, NarrowsSearch, "of those, for all failures below one call of a handler"},
+	OutcomeHandlerSteps: {"outcome-handler-steps", 25000, NarrowsSearch, "of those, for all failures below one call of a handler"},
 	OutcomeDepth:        {"outcome-depth", 40, NarrowsSearch, "nested calls in that evaluation"},
 	OutcomeStates:       {"outcome-states", 5, NarrowsSearch, "paths that it keeps apart at one block"},
 	OutcomeTurns:        {"outcome-turns", 12, NarrowsSearch, "iterations of a loop, or elements of a list, that it follows one by one"},

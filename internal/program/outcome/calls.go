@@ -266,7 +266,7 @@ func (c *call) dataDigest() (id hash) {
 		case arg.kind == symbol:
 			id = id.mix(arg.id)
 		default:
-			id = c.state.digest(id, arg).id
+			id = c.state.summarize(id, arg).id
 		}
 	}
 	return id
@@ -357,6 +357,8 @@ func (c *call) isWorthEntering(f *ir.Func) bool {
 	switch {
 	case reach == 0 && len(f.Results) == 0 && heuristic.LogLevel.Matches(c.method()) && c.run.isPure(c.in.Name):
 		return false
+	case reach == 0 && c.callee == nil && c.args[0].kind == symbol && c.onlyComputes(f): // a getter of an unknown type
+		return false
 	case !s.struck:
 		return c.mayPrepare(f)
 	case reach == 0 && c.isHurried(s) && c.onlyComputes(f):
@@ -404,7 +406,7 @@ func (c *call) isUsualWork(f *ir.Func) bool {
 	case len(r.baseline().visits[here]) == 0: // only the outcome leads here
 		return false
 	}
-	if !r.isFinal && (r.isInGlobal || r.isReaction(here, visit{operands: c.state.digest(0, c.operands()...).id})) {
+	if !r.isFinal && (r.isInGlobal || r.isReaction(here, visit{operands: c.state.summarize(0, c.operands()...).id})) {
 		here.isAffected, r.isTooCoarse = true, true
 	}
 	return true

@@ -202,7 +202,7 @@ func (s *state) choose(branch *code.Instr, cond *value, side bool) {
 	c := choice{branch, cond.id, side, cond.tags&told != 0}
 	s.run.examined = s.run.examined || c.told
 	if (c.told || !s.isAtOtherItem()) && !slices.Contains(s.choices, c) {
-		s.choices = append(slices.Clip(s.choices), c)
+		s.choices = slices.Concat(s.choices, []choice{c})
 	}
 }
 

@@ -239,7 +239,7 @@ func (j *join) values(variable hash, x, y *value) *value {
 	if v := j.parts(variable, x, y); v != nil {
 		return v
 	}
-	v := newSymbol(variable.mix(x.id+y.id), j.s.digest(0, x).tags|j.t.digest(0, y).tags)
+	v := newSymbol(variable.mix(x.id+y.id), j.s.summarize(0, x).tags|j.t.summarize(0, y).tags)
 	v.joined, v.nonzero = true, x.isSet() == yes && y.isSet() == yes
 	if x.kind <= number && y.kind <= number {
 		v.lo, v.hi = min(x.lo, y.lo), max(x.hi, y.hi)
@@ -316,17 +316,18 @@ func joinChoices(a, b []choice) []choice {
 	}
 	// If one path took a side of a branch, and the other took the opposite side under no further
 	// condition, that branch does not matter.
-	extra := slices.DeleteFunc(slices.Clone(b), func(c choice) bool { return slices.Contains(a, c) })
-	if len(extra) == 1 {
-		opposite := extra[0]
-		opposite.side = !opposite.side
-		if i := slices.Index(a, opposite); i >= 0 {
-			if rest := slices.Concat(a[:i], a[i+1:]); weight(rest) <= weight(b) {
-				return rest
-			}
-		}
+	isExtra := func(c choice) bool { return !slices.Contains(a, c) }
+	extra := slices.IndexFunc(b, isExtra)
+	if extra < 0 || slices.ContainsFunc(b[extra+1:], isExtra) {
+		return b
 	}
-	return b
+	opposite := b[extra]
+	opposite.side = !opposite.side
+	i := slices.Index(a, opposite)
+	if i < 0 || weight(a[:i])+weight(a[i+1:]) > weight(b) {
+		return b
+	}
+	return append(a[:i:i], a[i+1:]...)
 }
 
 // weight orders lists of choices by how much doubt they leave.

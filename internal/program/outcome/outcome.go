@@ -310,7 +310,7 @@ func (r *run) record(at *site, s *state, operands []*value, skipped bool) visit 
 	if !s.struck && !isWaiting {
 		return visit{}
 	}
-	digest := s.digest(0, operands...)
+	digest := s.summarize(0, operands...)
 	v := visit{s.choices, digest.id, digest.tags, skipped}
 	if !s.struck {
 		v.choices = []choice{{told: true}}

@@ -293,6 +293,18 @@ func (s *state) inspect(v *value, visit func(*value)) {
 
 // digest returns a symbol that depends on everything that the values hold or refer to.
 func (s *state) digest(id hash, values ...*value) *value {
+	sum := s.summarize(id, values...)
+	return newSymbol(sum.id, sum.tags)
+}
+
+// A checksum holds the name and tags of a digest.
+type checksum struct {
+	id   hash
+	tags tags
+}
+
+// summarize is like digest, but allocates nothing.
+func (s *state) summarize(id hash, values ...*value) checksum {
 	var t tags
 	for _, v := range values {
 		s.inspect(v, func(v *value) {
@@ -305,7 +317,7 @@ func (s *state) digest(id hash, values ...*value) *value {
 			}
 		})
 	}
-	return newSymbol(id, t)
+	return checksum{id, t}
 }
 
 // forget replaces what v refers to by symbols, because code that was not evaluated may change it.
@@ -333,10 +345,10 @@ func (s *state) forget(v, why *value) {
 
 // outputs returns a digest of the result of the first function, and of what it has left in its caller's memory.
 func (s *state) outputs() hash {
-	id := s.digest(0, s.result).id
+	id := s.summarize(0, s.result).id
 	for slot, root := range s.run.objects.names {
 		if v := s.heap.get(slot); v != nil && !s.run.allocated[root] {
-			id += s.digest(root, v).id // the order of the slots depends on the run
+			id += s.summarize(root, v).id // the order of the slots depends on the run
 		}
 	}
 	return id

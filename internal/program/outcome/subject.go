@@ -119,7 +119,7 @@ func (c *call) forgetDestinations(outcome Outcome) {
 		case arg.kind == closure, c.class(i) == code.Chan: // the answer arrives there
 			s.forget(arg, newSymbol(c.fresh().at(int(outcome)), told))
 		case outcome == Succeeds, outcome == OneRow:
-			s.forget(arg, newSymbol(c.fresh(), 0).ofItem(s.digest(0, arg).tags))
+			s.forget(arg, newSymbol(c.fresh(), 0).ofItem(s.summarize(0, arg).tags))
 		}
 	}
 	// The only column of a row that exists is a key, a count or the result of EXISTS.
