@@ -126,7 +126,7 @@ func (r *rule) checkStatement(found *overwrites, s *candidate, e *ir.Effect, dat
 	// Does it depend on what only the user knows?
 	if s.fault == nil {
 		c := &column{candidate: s, o: w.o, set: set, state: isState(set)}
-		why = verdict.FirstCase(c, r.soleOutcome, r.followsTransition, stepOfWorkflow)
+		why = verdict.FirstCase(c, r.soleOutcome, stepOfWorkflow)
 	}
 	if !why.IsValid() {
 		g.unguarded = append(g.unguarded, s)

@@ -188,21 +188,6 @@ func (r *rule) stepOfOneDelivery(c *column) verdict.Reason {
 	return verdict.Reason{}
 }
 
-// followsTransition recognizes the only write of a column, if a transition with the same key must
-// succeed first:
-//
-//	UPDATE orders SET status = 'closed' WHERE id = $1 AND status = 'open'
-//	UPDATE summaries SET result = $2 WHERE order_id = $1
-//
-// Only one message for each row is likely to get there.
-func (r *rule) followsTransition(c *column) verdict.Reason {
-	transition := r.guards.TransitionOfKey(&c.chain)
-	if transition == nil || c.table == "" || len(r.rivals(c)) > 0 {
-		return verdict.Reason{}
-	}
-	return verdict.PossibleGuard.With(transition.Text).At(transition.Pos.Start())
-}
-
 // stepOfWorkflow recognizes an activity of an engine such as Temporal. Its workflow is likely to
 // wait for it before the next one, and to be the only one for the row.
 func stepOfWorkflow(c *column) verdict.Reason {

@@ -167,7 +167,7 @@ func (a *assessment) doubt(s *paths.Candidate) (why verdict.Reason, ok bool) {
 		// repeated. missinginbox reports the latter where the mark is known not to stop it.
 		return verdict.FirstCase(s, a.doubtPurpose, a.markMayBeLock, a.passableState, a.resumableInsert, auditLog, a.checkedEffect), true
 	case checkOutside, racyUpdate:
-		return verdict.FirstCase(s, a.hiddenTransaction, a.harmlessRace, a.serializedDeliveries, a.repeatedUnderLock), true
+		return verdict.FirstCase(s, a.hiddenTransaction, a.harmlessRace, a.serializedDeliveries), true
 	}
 	return verdict.Reason{}, false
 }

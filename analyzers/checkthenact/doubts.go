@@ -388,17 +388,3 @@ func (a *assessment) serializedDeliveries(s *paths.Candidate) verdict.Reason {
 	}
 	return a.guards.Serialization(at, a.guards.EnclosingLock)
 }
-
-// repeatedUnderLock recognizes a check that its function makes again once it holds a lock. The first
-// one is then likely to be a shortcut.
-func (a *assessment) repeatedUnderLock(s *paths.Candidate) verdict.Reason {
-	work := callInCheckFunc(a.check, s.Second)
-	if work.Func != a.check.Func {
-		return verdict.Reason{}
-	}
-	again := a.guards.CheckBefore(work, func(g *guard.Check) bool { return g.Node != a.check.Node && g.Uses(&a.store) })
-	if again == nil {
-		return verdict.Reason{}
-	}
-	return a.guards.Serialization(paths.Frame{Func: again.Func, Node: again.Node}, a.guards.EnclosingLock)
-}

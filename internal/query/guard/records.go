@@ -105,25 +105,6 @@ func (fd *code) isTakenBack(c *Claim) bool {
 	})
 }
 
-// TransitionOfKey returns a state transition that must succeed for the write that ends chain to run,
-// and that selects its row by the same value. It returns nil if there is none.
-func (fd *claimFinder) TransitionOfKey(chain *paths.Chain) *ir.Node {
-	isInWrite := func(x rowColumn) bool {
-		isSame := func(y rowColumn) bool { return fd.carries(x.operand, y.operand) && fd.carries(y.operand, x.operand) }
-		return slices.ContainsFunc(step(chain.Path).row(), isSame)
-	}
-	for _, p := range fd.Protections(chain) {
-		if !p.Precedes || !p.Stops || !store.IsStateTransition(p.Effect) || fd.isTakenBack(p.Claim) {
-			continue
-		}
-		key := slices.DeleteFunc(step(p.Chain.Path).row(), func(c rowColumn) bool { return len(fd.constsOf(c)) > 0 })
-		if len(key) == 1 && isInWrite(key[0]) {
-			return p.At.Node
-		}
-	}
-	return nil
-}
-
 // constsOf returns the possible values of c if it is constant.
 func (fd *code) constsOf(c rowColumn) []string {
 	switch {
