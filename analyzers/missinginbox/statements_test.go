@@ -70,3 +70,24 @@ func TestStatementForms(t *testing.T) {
 		})
 	}
 }
+
+func TestKeyDroppedByComputedName(t *testing.T) {
+	for table, isSafe := range map[string]bool{"processed_events": false, "drafts": true} {
+		got := firstReason(t, "const schema = `CREATE TABLE processed_events (id text PRIMARY KEY);"+
+			"DO $$ BEGIN EXECUTE format('ALTER TABLE "+table+" DROP CONSTRAINT %I', n); END $$`"+`
+func credit(tx *sql.Tx, id string, n int) error {
+	_, err := tx.Exec("UPDATE orders SET total = total + $1 WHERE ref = $2", n, id)
+	return err
+}
+func apply(id string, n int) error {
+	tx, _ := db.Begin()
+	defer tx.Rollback()
+	if _, err := tx.Exec("INSERT INTO processed_events (id) VALUES ($1)", id); err != nil { return err }
+	if err := credit(tx, id, n); err != nil { return err }
+	return tx.Commit()
+}`+receiver)
+		if got.IsSafe() != isSafe {
+			t.Errorf("%s: got %v, want safe: %t", table, got, isSafe)
+		}
+	}
+}

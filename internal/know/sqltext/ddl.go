@@ -207,6 +207,8 @@ func (r *ddlReader) drop() {
 		for more := true; more; more = r.accept(",") {
 			if t, name := r.index(); t != nil {
 				t.dropKey(name)
+			} else if isComputedName(name) {
+				r.db.dropAnyIndex()
 			}
 		}
 	}

@@ -21,7 +21,8 @@ type Table struct {
 	// joined by commas. A condition that was not understood has no comparisons. A key that
 	// covers all rows has no entry.
 	Predicates map[string][][]Column
-	// Open reports whether there may be more keys (LIKE, AS SELECT, EXCLUDE).
+	// Open reports whether there may be more keys (LIKE, AS SELECT, EXCLUDE), or fewer
+	// (a DROP of a computed name).
 	Open bool
 	// Partitioned reports whether the table has a partition key, which each unique key must include.
 	Partitioned bool
@@ -133,6 +134,7 @@ type tableDef struct {
 }
 
 type uniqueKey struct {
+	kind keyKind
 	// names holds the declared name, or else those that PostgreSQL and MySQL generate.
 	names   []string
 	columns []string
@@ -239,7 +241,7 @@ func (t *tableDef) addKey(kind keyKind, name string, columns []string) {
 		t.open = true
 		return
 	}
-	k := uniqueKey{columns: columns}
+	k := uniqueKey{kind: kind, columns: columns}
 	switch {
 	case name != "":
 		k.names = []string{name}
@@ -260,7 +262,20 @@ func (t *tableDef) keyIndex(name string) int {
 	return slices.IndexFunc(t.keys, func(k uniqueKey) bool { return slices.Contains(k.names, name) })
 }
 
+// isComputedName reports whether a statement gets all or a part of a name only when it runs.
+func isComputedName(name string) bool { return name == "" || hasGap(name) }
+
+// dropAnyIndex accounts for a DROP INDEX that may refer to any unique index.
+func (db *database) dropAnyIndex() {
+	for _, defs := range db.tables {
+		for _, t := range defs {
+			t.open = t.open || slices.ContainsFunc(t.keys, func(k uniqueKey) bool { return k.kind == uniqueIndex })
+		}
+	}
+}
+
 func (t *tableDef) dropKey(name string) {
+	t.open = t.open || isComputedName(name) && len(t.keys) > 0
 	if i := t.keyIndex(name); i >= 0 {
 		t.keys = slices.Delete(t.keys, i, i+1)
 	}
@@ -275,6 +290,7 @@ func (t *tableDef) renameKey(r rename) {
 // dropColumn removes a column. MySQL shortens the keys that contain it; other
 // databases drop them.
 func (t *tableDef) dropColumn(name string) {
+	t.open = t.open || isComputedName(name) && len(t.keys) > 0
 	t.columns, t.fixed = removeName(t.columns, name), removeName(t.fixed, name)
 	delete(t.types, name)
 	if t.mysql {

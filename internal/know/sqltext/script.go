@@ -136,6 +136,9 @@ func (db *database) run(toks []token, depth int) {
 			db.call(r.objectName().name, depth+1)
 		case "":
 			if dynamic && startsWithDDL(t.text) {
+				if r.at("||", "+") { // the text goes on
+					t.text += string(openGap)
+				}
 				db.runScript(t.text, depth+1)
 			}
 		}
