@@ -194,11 +194,23 @@ func TestMarksKeyOfOtherRow(t *testing.T) {
 func lastOrder() (id string) { db.QueryRow("SELECT id FROM orders LIMIT 1").Scan(&id); return id }`
 	for key, isSafe := range map[string]bool{
 		"ids[i]": true, "ids...": false, "lastOrder()": false,
+		"ids[0]": false, "ids[1]": false, "ids[i/2]": false, "ids[len(ids)-1]": false,
 	} {
 		relay := "ids := pending(); for i := range ids { if send(ids[i]) == nil { mark(" + key + ") } }"
 		p := enginetest.Build(t, program(stores["update"]+lastOrder, relay))
 		if got := results(outboxrelay.Name, outboxrelay.Run, p); hasCode(got, verdict.MarkAfterPublish) != isSafe {
 			t.Errorf("mark(%s): got %v, want safe: %t", key, got, isSafe)
+		}
+	}
+}
+
+func TestStaysAtFirstRow(t *testing.T) {
+	for _, body := range []string{"if send(id) == nil { mark(ids[0]) }", "if send(ids[0]) == nil { mark(id) }"} {
+		for store, decls := range stores {
+			p := enginetest.Build(t, program(decls, "ids := pending(); for _, id := range ids { "+body+" }"))
+			if got := results(outboxrelay.Name, outboxrelay.Run, p); !hasCode(got, verdict.RelayUnresolved) {
+				t.Errorf("%s: %s: got %v, want unknown", store, body, got)
+			}
 		}
 	}
 }

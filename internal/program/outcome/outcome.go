@@ -59,6 +59,8 @@ type Event struct {
 	ForOtherItem bool
 	// Told reports whether an operand was computed from the outcome, or the subject may still be running.
 	Told bool
+	// IsStale reports whether it belongs to a later item, but its operands hold data of the first one only.
+	IsStale bool
 
 	run      *run
 	site     *site
@@ -343,7 +345,13 @@ func (a *activation) notify(at int, s *state, operands []*value, skipped bool) b
 		return true
 	}
 	var stop bool
-	event := Event{here.Call, v.tags&anyItem == otherItem, v.tags&told != 0 || s.race != nil && !a.isInGoroutine(), r, here, v, operands}
+	event := Event{
+		Call:         here.Call,
+		ForOtherItem: v.tags&anyItem == otherItem,
+		Told:         v.tags&told != 0 || s.race != nil && !a.isInGoroutine(),
+		IsStale:      s.isAtOtherItem() && s.digest(0, operands...).tags&anyItem == ownItem,
+		run:          r, site: here, visit: v, operands: operands,
+	}
 	if s.marks, stop = r.Watch(event, s.marks); !stop {
 		return true
 	}

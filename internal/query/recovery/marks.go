@@ -65,6 +65,8 @@ func (s *Steps) mayMarkOthers(mark Statement) bool {
 // mayMarkOtherItem reports whether a mark in the loop of send takes nothing from the current item:
 //
 //	for _, id := range ids { if publish(id) == nil { markSent(ids) } }
+//
+// It also does if the mark or the send stays at the first item, as markSent(ids[0]) does.
 func (s *Steps) mayMarkOtherItem(send Query) bool {
 	return slices.ContainsFunc(s.completions(send), func(mark Statement) bool {
 		level := Fork(send, mark.Query)
@@ -75,13 +77,14 @@ func (s *Steps) mayMarkOtherItem(send Query) bool {
 		if read := s.Reads[0]; !read.Many || level == 0 && !s.index.RunsPerRow(read, send.Path[0]) {
 			return false // the loop is not one over a batch
 		}
-		takesItem := false
+		takesItem, isStale := false, false
 		watch := func(e outcome.Event, _ outcome.Marks) (outcome.Marks, bool) {
 			takesItem = takesItem || e.ForOwnItem() && slices.Contains(e.Path(), mark.Path[level])
-			return 0, takesItem
+			isStale = isStale || e.IsStale && (e.Node == marking || e.Node == sending)
+			return 0, isStale
 		}
 		s.index.prog.Outcomes.Ask(outcome.Question{Path: send.Path[level:], Outcome: outcome.Succeeds, Watch: watch})
-		return !takesItem
+		return !takesItem || isStale
 	})
 }
 
