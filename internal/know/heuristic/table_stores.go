@@ -58,6 +58,13 @@ var HeartbeatColumn = define("heartbeat-column", Rule{
 	examples: "last_seen_at retry_count retry_counter", counterexamples: "updated_at status",
 })
 
+// PeriodColumn recognizes a part of the calendar, which the clock gives alike to most attempts.
+var PeriodColumn = define("period-column", Rule{
+	fold:     Normalize,
+	match:    patterns{suffix("year quarter month week day")},
+	examples: "fiscal_year quarter", counterexamples: "created_at day_id",
+})
+
 // AttemptColumn recognizes the number or response of one attempt.
 var AttemptColumn = define("attempt-column", Rule{
 	fold: Normalize,

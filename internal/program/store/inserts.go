@@ -161,6 +161,9 @@ func (p *Model) upsertRepeat(e *ir.Effect, s *sqltext.Statement, a Resolver) (*R
 			return nil, cmp.Or(increment, why)
 		}
 		if k == keyFresh {
+			if why := periodKey(e, s, t, key, a); why.IsValid() {
+				return nil, cmp.Or(increment, why)
+			}
 			column = name
 		}
 	}
@@ -171,6 +174,24 @@ func (p *Model) upsertRepeat(e *ir.Effect, s *sqltext.Statement, a Resolver) (*R
 		return nil, verdict.ValueUnresolved.With(s.Table)
 	}
 	return &Repeat{Kind: RepeatKey, Column: column}, verdict.Reason{}
+}
+
+// periodKey returns a doubt if the only new values in the key of an upsert are periods, such as the
+// current day or quarter. A retry is then likely to find its row. The table t may be nil.
+func periodKey(e *ir.Effect, s *sqltext.Statement, t *sqltext.Table, key []string, a Resolver) (why verdict.Reason) {
+	for _, column := range key {
+		k, _ := stabilityOfKey(e, s, t, []string{column}, a)
+		switch name := heuristic.PeriodColumn.Find(column); {
+		case k == keySame, k == keyUnknown:
+		case k == keyFresh && t != nil && t.Types[column] == "date":
+			why = verdict.ValueUnresolved.With(column)
+		case k == keyFresh && name.OK():
+			why = name.Reason(verdict.ValueUnresolved)
+		default:
+			return verdict.Reason{}
+		}
+	}
+	return why
 }
 
 // conflictRepeat classifies what the upsert s does to an existing row. It gives a reason only if
