@@ -97,7 +97,8 @@ func hasCall(links []link, name string) bool {
 }
 
 // params returns the lineage of the arguments starting at index from, individually
-// and as a union. The list is nil if the call forwards a slice.
+// and as a union. The list is nil if the call forwards a slice, unless its first elements
+// are known. One more entry then stands for all the others.
 func (q *queryReader) params(l link, from int) (list []*ir.Lineage, whole *ir.Lineage) {
 	c := l.call
 	_, args := ssax.ReceiverAndArgs(c)
@@ -109,6 +110,12 @@ func (q *queryReader) params(l link, from int) (list []*ir.Lineage, whole *ir.Li
 	for i, a := range args[from:] {
 		if c.Signature().Variadic() && from+i == len(args)-1 {
 			elements, ok := q.elements(l.at.With(a))
+			if first, _ := leadingElements(a, map[*ssa.Phi]bool{}); !ok && len(first) > 0 && !isQueryOption(first[0]) {
+				for _, v := range append(first, a) {
+					elements = append(elements, q.lineage(l.at.With(v)).Flatten())
+				}
+				ok = true
+			}
 			list, listed = append(list, elements[min(leadingOptions(a), len(elements)):]...), ok
 			all.Add(q.lineage(l.at.With(a)).Flatten())
 			continue
@@ -126,10 +133,69 @@ func (q *queryReader) params(l link, from int) (list []*ir.Lineage, whole *ir.Li
 	return list, all
 }
 
+// An extent says how much of a slice its leading elements are.
+type extent uint8
+
+const (
+	partOfSlice extent = iota
+	wholeSlice
+	visitedSlice // another path has accounted for it
+)
+
+// leadingElements returns the elements with which the slice v starts on every path. The code that
+// sqlc generates for a list appends them one by one, before a loop adds the list.
+func leadingElements(v ssa.Value, seen map[*ssa.Phi]bool) ([]ssa.Value, extent) {
+	if ssax.IsNil(v) {
+		return nil, wholeSlice
+	}
+	if v.Referrers() == nil || ssax.HasUse(v, func(*ssa.IndexAddr) bool { return true }) { // it may be changed
+		return nil, partOfSlice
+	}
+	switch v := v.(type) {
+	case *ssa.Call:
+		if ssax.BuiltinName(&v.Call) != "append" {
+			break
+		}
+		first, known := leadingElements(v.Call.Args[0], seen)
+		if known != wholeSlice {
+			return first, known
+		}
+		if added, ok := ssax.VariadicArgs(v.Call.Args[1]); ok {
+			return append(first, added...), wholeSlice
+		}
+		return first, partOfSlice
+	case *ssa.Phi:
+		if seen[v] {
+			return nil, visitedSlice
+		}
+		seen[v] = true
+		common, result := []ssa.Value(nil), visitedSlice
+		for _, edge := range v.Edges {
+			switch first, known := leadingElements(edge, seen); {
+			case known == visitedSlice:
+			case result == visitedSlice:
+				common, result = first, partOfSlice
+			default:
+				n := 0
+				for n < min(len(common), len(first)) && common[n] == first[n] {
+					n++
+				}
+				common = common[:n]
+			}
+		}
+		return common, result
+	}
+	return nil, partOfSlice
+}
+
+func isQueryOption(arg ssa.Value) bool {
+	return catalog.QueryOptions.Has(ssax.TypeName(ssax.Unbox(arg).Type()))
+}
+
 // leadingOptions counts the variadic arguments that configure a query and fill no placeholder.
 func leadingOptions(args ssa.Value) (n int) {
 	list, _ := ssax.VariadicArgs(args)
-	for n < len(list) && catalog.QueryOptions.Has(ssax.TypeName(ssax.Unbox(list[n]).Type())) {
+	for n < len(list) && isQueryOption(list[n]) {
 		n++
 	}
 	return n
