@@ -162,6 +162,9 @@ func (c *checker) addReceives() {
 		if c.needsHandler(at) && !c.p.Handlers.IsFollowed(at) {
 			why = verdict.NoHandler.With(at.Node.Entry.Broker)
 		}
+		if at.Node.TakesFromSortedSet() && !c.p.Handlers.IsDeclaredFor(at.Func, catalog.RedisBroker) {
+			why = verdict.NoHandler.With(catalog.RedisBroker)
+		}
 		if why.IsValid() && !c.p.Handlers.IsDeadCode(at.Func) {
 			c.pass.Add(check.Site{Kind: verdict.Receive, At: at}, why)
 		}

@@ -71,6 +71,8 @@ type Details struct {
 	// CallsService reports whether the callee is in an unlisted client of another service, and may
 	// change something there.
 	CallsService bool
+	// TakesFromSortedSet reports whether the call reads a sorted set of Redis as a queue.
+	TakesFromSortedSet bool
 	// Savepoint reports whether the call sets a savepoint, or returns to one.
 	Savepoint bool
 	// FailsInClient reports whether a statement can fail although the server has rejected nothing.
@@ -175,6 +177,7 @@ func (n *Node) Subscription() *Subscription        { return n.details().Subscrip
 func (n *Node) CallsService() bool                 { return n.details().CallsService }
 func (n *Node) Unread() string                     { return n.details().Unread }
 func (n *Node) Streams() []Text                    { return n.details().Streams }
+func (n *Node) TakesFromSortedSet() bool           { return n.details().TakesFromSortedSet }
 func (n *Node) Savepoint() bool                    { return n.details().Savepoint }
 func (n *Node) FailsInClient() bool                { return n.details().FailsInClient }
 

@@ -71,6 +71,7 @@ func (b *funcBuilder) call(i ssa.CallInstruction) *ir.Node {
 	}
 	if b.entries.callsRedis(c) {
 		n.Effects = b.redisEffects(n, i)
+		n.Edit().TakesFromSortedSet = b.takesFromSortedSet(i)
 	}
 	if b.setsSavepoint(n, c) {
 		n.Edit().Savepoint = true

@@ -78,7 +78,7 @@ func (r *entryResolver) callsRedis(c *ssa.CallCommon) bool {
 
 // sentCommand returns the command that c is given, if its name is constant.
 func (r *entryResolver) sentCommand(c *ssa.CallCommon) (command, bool) {
-	if !catalog.CommandSenders.Has(ssax.CalleeName(c)) || !r.callsRedis(c) {
+	if !catalog.CommandSenders.Has(methodName(c)) || !r.callsRedis(c) {
 		return command{}, false
 	}
 	args := flatArgs(c)
@@ -110,21 +110,21 @@ func builtCommand(c *ssa.CallCommon) (command, bool) {
 		return namedCommand(flatArgs(c))
 	}
 	if ssax.TypeName(recv.Type()) == "Builder" {
-		return command{name: ssax.CalleeName(c)}, true
+		return command{name: methodName(c)}, true
 	}
 	previous, ok := recv.(*ssa.Call)
 	if !ok {
 		return command{}, false
 	}
 	built, ok := builtCommand(&previous.Call)
-	built.operands, built.options = append(built.operands, flatArgs(c)...), append(built.options, ssax.CalleeName(c))
+	built.operands, built.options = append(built.operands, flatArgs(c)...), append(built.options, methodName(c))
 	return built, ok
 }
 
 // commandEntry returns the entry of a call that sends a command with a kind, or nil.
 func (r *entryResolver) commandEntry(c *ssa.CallCommon) *catalog.Entry {
 	sent, ok := r.sentCommand(c)
-	if !ok && r.callsRedis(c) && catalog.CommandNamed(ssax.CalleeName(c)).Layout == catalog.SetMembers {
+	if !ok && r.callsRedis(c) && catalog.CommandNamed(methodName(c)).Layout == catalog.SetMembers {
 		sent = r.commandOf(c) // a method that the catalog omits
 		ok = len(sent.operands) > 1
 	}
@@ -189,8 +189,68 @@ func (r *entryResolver) commandOf(c *ssa.CallCommon) command {
 		return sent
 	}
 	// A step of a builder.
-	if c.Signature().Recv() == nil || strings.Contains(ssax.CalledFunc(c).Pkg().Path(), "/internal/") {
+	if fn := ssax.CalledFunc(c); fn.Signature().Recv() == nil || strings.Contains(fn.Pkg().Path(), "/internal/") {
 		return command{}
 	}
-	return command{name: ssax.CalleeName(c), operands: flatArgs(c)}
+	return command{name: methodName(c), operands: flatArgs(c)}
+}
+
+// methodName returns the name of the callee of c, which may be a method value.
+func methodName(c *ssa.CallCommon) string { return strings.TrimSuffix(ssax.CalleeName(c), "$bound") }
+
+// takesFromSortedSet computes Details.TakesFromSortedSet for a call of a Redis client. Unlike a
+// ranking, a delay queue is read up to a time, and its members are then removed one by one.
+func (b *funcBuilder) takesFromSortedSet(call ssa.CallInstruction) bool {
+	names := b.commandNames(call.Common())
+	has := func(read catalog.SetRead) bool {
+		return slices.ContainsFunc(names, func(name string) bool { return catalog.CommandNamed(name).SetRead == read })
+	}
+	switch {
+	case has(catalog.PopsMember): // a pop whose result is dropped only trims the set
+		return call.Value() != nil && slices.ContainsFunc(*call.Value().Referrers(), func(use ssa.Instruction) bool {
+			_, selectsError := use.(*ssa.FieldAddr) // Err is a method of an embedded struct
+			return !selectsError
+		})
+	case has(catalog.ListsByScore):
+		return convertsTime(b.fn) && (slices.ContainsFunc(names, removesMember) || b.packageRemovesMembers())
+	}
+	return false
+}
+
+// commandNames returns the command that c sends, and those of its script.
+func (b *funcBuilder) commandNames(c *ssa.CallCommon) []string {
+	names := []string{b.entries.commandOf(c).name}
+	for _, call := range catalog.ScriptCommands(b.scriptOf(c)) {
+		names = append(names, call.Name)
+	}
+	return names
+}
+
+func removesMember(name string) bool {
+	return strings.EqualFold(strings.TrimSuffix(name, "Ctx"), "ZREM")
+}
+
+func (b *funcBuilder) packageRemovesMembers() bool {
+	var removes func(*ssa.Function) bool
+	removes = func(fn *ssa.Function) bool {
+		for call := range ssax.Instrs[ssa.CallInstruction](fn) {
+			if c := call.Common(); b.entries.callsRedis(c) && removesMember(b.entries.commandOf(c).name) {
+				return true
+			}
+		}
+		return slices.ContainsFunc(fn.AnonFuncs, removes)
+	}
+	return slices.ContainsFunc(b.p.declared, func(fn *ssa.Function) bool {
+		return ssax.PackageOf(fn) == b.out.Package && removes(fn)
+	})
+}
+
+// convertsTime reports whether fn turns a time into a number, as a score has to be.
+func convertsTime(fn *ssa.Function) bool {
+	for call := range ssax.Instrs[*ssa.Call](fn) {
+		if f := ssax.CalledFunc(&call.Call); f != nil && strings.HasPrefix(f.FullName(), "(time.Time).Unix") {
+			return true
+		}
+	}
+	return false
 }

@@ -48,6 +48,9 @@ func (b *funcBuilder) redisEffects(n *ir.Node, call ssa.CallInstruction) []ir.Ef
 
 // recordWrites returns the writes of a call that may change a record.
 func (b *funcBuilder) recordWrites(n *ir.Node, call ssa.CallInstruction) []ir.Effect {
+	if strings.HasSuffix(b.fn.Name(), "$bound") && b.entries.commandOf(call.Common()).op() == catalog.Increment {
+		return unreadCommand("the key of a method value") // all of its calls share this wrapper
+	}
 	if !b.p.out.Own[b.out.Package] ||
 		heuristic.TransientData.Find(b.recvName(), b.declaredName(), path.Base(b.out.Package)).OK() {
 		return nil

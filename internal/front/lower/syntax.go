@@ -97,7 +97,7 @@ func (ix *syntaxIndex) calleeText(pos token.Pos, c *ssa.CallCommon) string {
 		}
 	}
 	// The source lacks some calls, such as the len of a range loop.
-	return cmp.Or(strings.TrimSuffix(ssax.CalleeName(c), "$bound"), ssax.BuiltinName(c), "func")
+	return cmp.Or(methodName(c), ssax.BuiltinName(c), "func")
 }
 
 // sendText describes the send statement at pos.

@@ -34,7 +34,18 @@ type Command struct {
 	Opaque bool
 	// HasOptions reports whether an operand may be an option, such as NX, rather than data.
 	HasOptions bool
+	// SetRead says how it reads a sorted set, or is "".
+	SetRead SetRead
 }
+
+// A SetRead is a way to get the next members of a sorted set.
+type SetRead string
+
+// The ways to read a sorted set.
+const (
+	PopsMember   SetRead = "pop"
+	ListsByScore SetRead = "scores"
+)
 
 // A Layout says what follows the key of a command.
 type Layout string
@@ -63,6 +74,8 @@ var commands = sync.OnceValue(func() map[string]Command {
 				c.HasOptions = true
 			case slices.Contains([]Layout{OneValue, FieldPairs, SetMembers, KeyPairs}, Layout(group.key)):
 				c.Layout = Layout(group.key)
+			case SetRead(group.key) == PopsMember, SetRead(group.key) == ListsByScore:
+				c.SetRead = SetRead(group.key)
 			case slices.Contains(kinds, group.key):
 				c.Kind = Kind(group.key)
 			default:

@@ -22,14 +22,28 @@ func (p *Set) IsFollowed(at ir.Call) bool {
 			f := p.prog.Funcs[symbol]
 			switch {
 			case f == nil:
-			case h.Discovery == ByDirective && (h.Broker == at.Node.Entry.Broker || f.Package == at.Func.Package):
-				return true // the user has named the handler
+			case isDeclaredFor(f, h, at.Func, at.Node.Entry.Broker):
+				return true
 			case p.mayTake(f, h, at):
 				takers = append(takers, f)
 			}
 		}
 	}
 	return slices.ContainsFunc(takers, func(f *ir.Func) bool { return !p.losesTrack(f) })
+}
+
+// IsDeclaredFor reports whether the user has named a handler for what receiver takes from a broker.
+func (p *Set) IsDeclaredFor(receiver *ir.Func, broker string) bool {
+	for symbol, h := range p.roots {
+		if f := p.prog.Funcs[symbol]; f != nil && isDeclaredFor(f, h, receiver, broker) {
+			return true
+		}
+	}
+	return false
+}
+
+func isDeclaredFor(f *ir.Func, h Handler, receiver *ir.Func, broker string) bool {
+	return h.Discovery == ByDirective && (h.Broker == broker || f.Package == receiver.Package)
 }
 
 // mayTake reports whether the handler h of f may get the messages of a call.
