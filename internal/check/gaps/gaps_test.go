@@ -208,3 +208,35 @@ func TestGuessedClientBesideBroker(t *testing.T) {
 		}
 	}
 }
+
+// A relay is no handler, so neither the lack of handlers nor that of a caller makes it a gap.
+func TestRelayIsNoGap(t *testing.T) {
+	const src = `package main;
+func place(id string) { db.Exec("INSERT INTO outbox (id, payload) VALUES ($1, $1)", id) }
+type worker struct{ send func(context.Context, string) error }
+func (w *worker) processEvents(ctx context.Context) error {
+	rows, _ := db.Query("SELECT id, payload FROM outbox WHERE sent_at IS NULL FOR UPDATE SKIP LOCKED")
+	for rows.Next() {
+		var id, payload string
+		rows.Scan(&id, &payload)
+		if err := w.send(ctx, payload); err != nil { return err }
+		db.Exec("UPDATE outbox SET sent_at = now() WHERE id = $1", id)
+	}
+	return nil
+}
+func run(w *worker) { for { w.processEvents(context.Background()) } }
+`
+	for _, main := range []string{`func main() { place("1") }`, `func main() { place("1"); run(new(worker)) }`} {
+		if list := gaps.Find(enginetest.Build(t, src+main).Result, nil, true); len(list) > 0 {
+			t.Errorf("%s: got %+v, want no gap", main, list)
+		}
+	}
+}
+
+// Another module of the same run may have handlers, and findings in them.
+func TestMissingHandlersNameTheirScope(t *testing.T) {
+	p := enginetest.Build(t, `func PaymentCallback(id string) { db.Exec("UPDATE accounts SET n = n + 1") }`)
+	if list := gaps.Find(p.Result, nil, true); len(list) != 1 || !strings.Contains(list[0].Message, "in this module") {
+		t.Errorf("got %+v, want a gap about this module", list)
+	}
+}
