@@ -205,7 +205,7 @@ func lastOrder() (id string) { db.QueryRow("SELECT id FROM orders LIMIT 1").Scan
 }
 
 func TestStaysAtFirstRow(t *testing.T) {
-	for _, body := range []string{"if send(id) == nil { mark(ids[0]) }", "if send(ids[0]) == nil { mark(id) }"} {
+	for _, body := range []string{"if send(id) == nil { mark(ids[0]) }", "x := ids[0]; if sent(id) { mark(x) }"} {
 		for store, decls := range stores {
 			p := enginetest.Build(t, program(decls, "ids := pending(); for _, id := range ids { "+body+" }"))
 			if got := results(outboxrelay.Name, outboxrelay.Run, p); !hasCode(got, verdict.RelayUnresolved) {

@@ -66,7 +66,7 @@ func (s *Steps) mayMarkOthers(mark Statement) bool {
 //
 //	for _, id := range ids { if publish(id) == nil { markSent(ids) } }
 //
-// It also does if the mark or the send stays at the first item, as markSent(ids[0]) does.
+// It also does if the mark stays at the first item, as markSent(ids[0]) does.
 func (s *Steps) mayMarkOtherItem(send Query) bool {
 	return slices.ContainsFunc(s.completions(send), func(mark Statement) bool {
 		level := Fork(send, mark.Query)
@@ -80,7 +80,7 @@ func (s *Steps) mayMarkOtherItem(send Query) bool {
 		takesItem, isStale := false, false
 		watch := func(e outcome.Event, _ outcome.Marks) (outcome.Marks, bool) {
 			takesItem = takesItem || e.ForOwnItem() && slices.Contains(e.Path(), mark.Path[level])
-			isStale = isStale || e.IsStale && (e.Node == marking || e.Node == sending)
+			isStale = isStale || e.IsStale && e.Node == marking
 			return 0, isStale
 		}
 		s.index.prog.Outcomes.Ask(outcome.Question{Path: send.Path[level:], Outcome: outcome.Succeeds, Watch: watch})
