@@ -560,9 +560,21 @@ func saveRepeat(e *ir.Effect, a Resolver) (*Repeat, verdict.Reason) {
 		if column := advancedVersion(e, a); column != "" {
 			return nil, verdict.PossibleGuard.With("the condition on " + column)
 		}
+		if onlyReadsBack(e, a) {
+			return nil, verdict.ValueUnresolved.With(s.Field)
+		}
 		return &Repeat{Kind: RepeatAdd, Column: s.Field}, verdict.Reason{}
 	}
 	return nil, why
+}
+
+// onlyReadsBack reports whether all that the document of e has from its collection is the result of e
+// itself, as in FindOneAndUpdate(filter, {$set: job}).Decode(job). A sum of that comes after the write.
+func onlyReadsBack(e *ir.Effect, a Resolver) bool {
+	isOwn := func(r valueflow.Read) bool { return r.Update != nil && r.Update == e.Data.Whole }
+	isEarlier := func(r valueflow.Read) bool { return !isOwn(r) && cmp.Or(r.Table, r.Entity, e.Table) == e.Table }
+	reads := a.Reads(e.Data.Whole)
+	return slices.ContainsFunc(reads, isOwn) && !slices.ContainsFunc(reads, isEarlier)
 }
 
 // advancedVersion returns a version that the entity or document write e compares with the message

@@ -23,6 +23,8 @@ type Read struct {
 	Statement *sqltext.Statement
 	// Keyed reports whether the value is from a key-value store, whose writes need not be known by field.
 	Keyed bool
+	// Update is the update document of the write that has returned the value, or nil.
+	Update *ir.Lineage
 }
 
 // FieldsAt returns the individually assigned fields of the struct o at the end of
@@ -115,6 +117,9 @@ func readOf(n *ir.Node, field string) Read {
 	for i := range n.Effects {
 		if e := &n.Effects[i]; x.Table == "" {
 			x.Table, x.Statement, x.Entity = e.Table, e.Statement, classify.EntityName(e.Hints)
+			if e.Kind == catalog.Write && len(e.Data.Operators) > 0 {
+				x.Update = e.Data.Whole
+			}
 		}
 	}
 	if field == "" {
