@@ -336,7 +336,10 @@ func (a *activation) notify(at int, s *state, operands []*value, skipped bool) b
 	if a.Node(in.Node) == nil || !s.struck && in.Op != code.Go || in.Op == code.Return && r.Watch == nil {
 		return true
 	}
-	if skipped && r.isPure(in.Name) && len(a.Node(in.Node).Effects) == 0 && r.prog.Funcs[a.Node(in.Node).Static] == nil && in.N == 0 {
+	n := a.Node(in.Node)
+	isLibrary := r.prog.Funcs[n.Static] == nil && in.N == 0
+	hasEffect := len(n.Effects) > 0 || n.Response != ir.NoResponse // gin's String sends a response
+	if skipped && isLibrary && r.isPure(in.Name) && !hasEffect {
 		return true
 	}
 	here := a.site.child(a.function, at)
