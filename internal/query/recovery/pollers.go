@@ -38,8 +38,9 @@ func (p *Index) selectPollers() map[string][]Poller {
 		}
 		for _, read := range w.Reads {
 			marks := p.NewWorker(w.Func, append(read.JoinedTables(), w.Table)...).Marks
-			for _, c := range w.Func.CallSites() {
-				if !p.Reaches(ir.Publishes)(c.Node) || !p.RunsPerRow(read, c) {
+			for n := range w.Func.Calls() {
+				c := ir.Call{Func: w.Func, Node: n}
+				if !p.Reaches(ir.Publishes)(n) || !p.RunsPerRow(read, c) {
 					continue
 				}
 				for _, table := range slices.Compact(slices.Sorted(slices.Values(read.Effect.TableNames()))) {
