@@ -6,6 +6,7 @@ import (
 	"testing"
 
 	"github.com/deliverylint/deliverylint/analyzers/assignstate"
+	"github.com/deliverylint/deliverylint/internal/base/verdict"
 	"github.com/deliverylint/deliverylint/internal/check"
 	"github.com/deliverylint/deliverylint/internal/check/enginetest"
 )
@@ -124,4 +125,29 @@ func TestSetters(t *testing.T) {
 		src += fmt.Sprintf(setter, i, c[0], c[1]) + fmt.Sprintf(consumer, i, fmt.Sprintf(body, i))
 	}
 	checkReasons(t, "", src)
+}
+
+// With SKIP LOCKED, a row that another delivery holds looks like a missing one.
+func TestSkippedLock(t *testing.T) {
+	const src = `package p
+import ("gorm.io/gorm"; "gorm.io/gorm/clause")
+type Pass struct { ID, Status string; Version int }
+var db *gorm.DB
+
+//deliverylint:handler ack=return on-error=redeliver message=0
+func OnChanged(e Pass) error {
+	return db.Transaction(func(tx *gorm.DB) error {
+		var old Pass
+		err := tx.Clauses(clause.Locking{Strength: "UPDATE", Options: %q}).Where("id = ?", e.ID).Find(&old).Error
+		if err != nil || e.Version <= old.Version { return err }
+		return tx.Model(&Pass{}).Where("id = ?", e.ID).Updates(map[string]any{"status": e.Status, "version": e.Version}).Error
+	})
+}`
+	for option, wantSafe := range map[string]bool{"NOWAIT": true, "SKIP LOCKED": false} {
+		pass := check.NewPass(assignstate.Name, enginetest.BuildModule(t, "", map[string]string{"p": fmt.Sprintf(src, option)}))
+		assignstate.Run(pass)
+		if got := pass.Results(); len(got) != 1 || (got[0].Verdict == verdict.Safe) != wantSafe {
+			t.Errorf("%s: got %v", option, got)
+		}
+	}
 }

@@ -45,6 +45,7 @@ func (b *funcBuilder) effects(n *ir.Node, c *ssa.CallCommon) []ir.Effect {
 	base.Hints = b.queries.hints(links)
 	base.Auxiliary = b.auxiliaryLabel(e, base.Hints)
 	base.Lock = e.Kind == catalog.Read && slices.ContainsFunc(inCatalog(links), locksRows)
+	base.SkipLocked = base.Lock && slices.ContainsFunc(inCatalog(links), b.queries.skipsLocked)
 	base.Atomic = strings.Contains(e.Symbol.Name, "TransactWrite")
 	base.SetsConstants = n.Entry.Op == catalog.Update && constantUpdate(c)
 	if text := b.preparedText(); text != nil && e.Symbol.Type == "Stmt" && (e.Kind == catalog.Read || e.Kind == catalog.Write) {

@@ -698,3 +698,12 @@ func locksRows(l link) bool {
 	clauses := flatArgs(l.call)
 	return l.entry.Clause == "lock" || slices.ContainsFunc(clauses, func(v ssa.Value) bool { return catalog.LockingClauses.Has(ssax.TypeName(ssax.Unbox(v).Type())) })
 }
+
+// skipsLocked reports whether l adds a locking clause with SKIP LOCKED, as text or as a field.
+func (q *queryReader) skipsLocked(l link) bool {
+	isOption := func(v ssa.Value) bool { return strings.Contains(strings.ToUpper(ssax.ConstText(v)), "SKIP LOCKED") }
+	hasOption := func(m defs.Member) bool { return isOption(m.Value.SSA) }
+	return locksRows(l) && slices.ContainsFunc(flatArgs(l.call), func(arg ssa.Value) bool {
+		return isOption(arg) || slices.ContainsFunc(q.members(l.at.With(arg)), hasOption)
+	})
+}
