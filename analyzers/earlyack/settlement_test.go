@@ -41,7 +41,7 @@ func TestSettlement(t *testing.T) {
 			func drain(in <-chan amqp.Delivery) { for m := range in { if save(m.MessageId)` + requeue + ack + ` } }`,
 		"statusByString": `type Context struct { Request *http.Request; Writer http.ResponseWriter }
 			func (*Context) String(status int, body string)
-			func PaymentWebhook(c *Context) { if save(c.Request.Header.Get("Stripe-Signature")) != nil { c.String(<<500~200>>, "done"); return }; c.String(200, "done") }`,
+			func PaymentWebhook(c *Context) { if save(c.Request.FormValue("id")) != nil { c.String(<<500~200>>, "done"); return }; c.String(200, "done") }`,
 		"failureAsResult":   consume(`if handle(id) == 1 { continue }`+ack) + `func handle(id string) int { if save(id) != nil { return <<1~0>> }; return 0 }`,
 		"requeuedElsewhere": consume(`if save(id) != nil && n < 3 { <<m.Nack(false, true); continue~println()>> }` + ack),
 	} {
