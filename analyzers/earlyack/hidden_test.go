@@ -75,6 +75,8 @@ var hiddenFailures = map[string]string{
 		func try(id string, n int) error {
 			_, err := db.Exec("UPDATE orders SET at = $2 WHERE id = $1", id, time.Now())
 			if err == nil { return nil }; if n < 20 { return try(id, n+1) }; return <<err~nil>> }`,
+	"fieldBesideError": `var st struct{ failed bool }; try(id, &st.failed); if st.failed { return sql.ErrConnDone }; return nil }
+		func try(id string, failed *bool) (err error) { defer func() { *failed = <<err != nil~false>> }(); return save(id) }`,
 	"reply": `failure := save(id); if err := reply(failure); err != nil { log.Print(err); return <<err~nil>> }; return nil }
 		func reply(failure error) error { text := "done"; if failure != nil { text = "failed" }
 			return ch.Publish("", "saga", false, false, amqp.Publishing{Body: []byte(text)}) }`,

@@ -124,7 +124,7 @@ func (c *checker) onlyReturnsError(caller, at paths.Frame) bool {
 		after := c.p.Outcomes.After([]paths.Frame{at}, outcome.Fails)
 		isOther := func(e outcome.Ending) bool { return e.Err != ir.Yes || e.Answer == ir.Yes }
 		other, _ := after.Ends(isOther)
-		return other == outcome.Never && !after.MayEndOtherwise(isOther)
+		return other == outcome.Never && !after.AssignsOutside() && !after.MayEndOtherwise(isOther)
 	})
 }
 

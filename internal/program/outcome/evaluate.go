@@ -22,6 +22,10 @@ func (a *activation) evaluate(at int, s *state) *value {
 		s.startPanic(at)
 		return nil
 	}
+	if s.struck && (in.Op == code.Store || in.Op == code.MapUpdate) {
+		root, _ := x.object()
+		a.run.assignsOutside = a.run.assignsOutside || !a.run.allocated[root]
+	}
 	switch in.Op {
 	case code.Copy:
 		return x

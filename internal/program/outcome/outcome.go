@@ -173,11 +173,12 @@ type run struct {
 	attempts  map[attempt]firstAttempt
 
 	// struck reports whether a path has got to the subject, and lost whether some path was not followed.
-	struck, lost bool
-	heard        bool // see HearsRejection
-	examined     bool // see IsExamined
-	endings      []Ending
-	visits       map[*site][]visit
+	struck, lost   bool
+	heard          bool // see HearsRejection
+	assignsOutside bool // see AssignsOutside
+	examined       bool // see IsExamined
+	endings        []Ending
+	visits         map[*site][]visit
 	// testsContext reports whether a path asks if a context has ended.
 	testsContext bool
 	// isInGlobal reports whether a path has put the outcome in a package-level variable.

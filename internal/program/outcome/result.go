@@ -71,6 +71,9 @@ func (r *Result) Steps() int { return r.run.steps }
 // the kind of an error.
 func (r *Result) IsExamined() bool { return r.run.examined }
 
+// AssignsOutside reports whether some path assigns a variable that the caller of the first function may read.
+func (r *Result) AssignsOutside() bool { return r.run.assignsOutside }
+
 // Endings returns the ends of the paths. The caller must not modify them.
 func (r *Result) Endings() []Ending { return r.run.endings }
 
