@@ -15,10 +15,10 @@ import (
 // Keys are normalized table and column names; the table is empty if unknown.
 type OrderColumns map[string]bool
 
-// Has reports whether the set contains column for table or for an unknown table.
+// Has reports whether the set contains the column of table. A field of that name whose table is not
+// known does not count, since many tables have a column such as cancelled_at.
 func (o OrderColumns) Has(table, column string) bool {
-	c := "." + heuristic.NormalizeColumn(column)
-	return o[c] || o[normalizeTable(table)+c] || table == "" && o["*"+c]
+	return o[normalizeTable(table)+"."+heuristic.NormalizeColumn(column)]
 }
 
 // Increases reports whether some write keeps the greater of the old and new values
@@ -31,7 +31,7 @@ func increasingKey(table, column string) string {
 
 func (o OrderColumns) add(table, column string) {
 	if c := heuristic.NormalizeColumn(column); c != "" {
-		o[normalizeTable(table)+"."+c], o["*."+c] = true, true
+		o[normalizeTable(table)+"."+c] = true
 	}
 }
 

@@ -55,3 +55,14 @@ func TestGuardWithClock(t *testing.T) {
 		}
 	}
 }
+
+func TestComparisonInUnknownTable(t *testing.T) {
+	p := enginetest.Build(t, `func f(table string, since time.Time) {
+		var seen time.Time
+		db.QueryRow("SELECT seen FROM " + table).Scan(&seen)
+		if seen.After(since) { println() }
+	}`)
+	if got := guard.NewFinder(p.Program).ComparedColumns("p"); len(got) == 0 || got.Has("t", "seen") {
+		t.Errorf("got %v, want a column of an unknown table", got)
+	}
+}
