@@ -50,7 +50,7 @@ func exemption(s candidate) (why verdict.Reason, provisional bool) {
 		}
 		why = verdict.FirstCase(s,
 			// The step that failed is not the work of the message.
-			acceptedRequest, failedLog, failedRecord, publishAfterWork, unusedRead,
+			failedSetup, acceptedRequest, failedLog, failedRecord, publishAfterWork, unusedRead,
 			// The sender of a webhook may read the body rather than the status.
 			unconfirmedResponse, failureInBody,
 			// The message is given up on purpose.

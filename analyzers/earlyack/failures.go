@@ -69,6 +69,19 @@ func discardedError(s candidate) verdict.Reason {
 	return verdict.ErrorIgnored.Reason()
 }
 
+// failedSetup applies if the call fails before the consumer is started, and so concerns no message:
+//
+//	func main() { backfill(); consumer.Run(ctx) }
+func failedSetup(s candidate) verdict.Reason {
+	isInDelivery := func(at paths.Frame) bool { return s.p.IsHandler(at.Func) || at.Func.Any(receivesMessage) }
+	switch root := s.First.Path[0]; {
+	case slices.ContainsFunc(s.First.Path, isInDelivery), s.p.Handlers.Reaches(root.Func.Symbol):
+	case slices.ContainsFunc(s.Second.Path, isInDelivery):
+		return verdict.OptionalStep.With("the call precedes the consumer")
+	}
+	return verdict.Reason{}
+}
+
 // acceptedRequest applies if an ordinary endpoint answers 201 or 202 after a failure
 // other than that of a known publish:
 //

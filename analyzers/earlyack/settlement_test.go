@@ -42,6 +42,12 @@ func TestSettlement(t *testing.T) {
 		"statusByString": `type Context struct { Request *http.Request; Writer http.ResponseWriter }
 			func (*Context) String(status int, body string)
 			func PaymentWebhook(c *Context) { if save(c.Request.FormValue("id")) != nil { c.String(<<500~200>>, "done"); return }; c.String(200, "done") }`,
+		"statusInRequest": `func Status(r *http.Request, status int)
+			func fail(w http.ResponseWriter, r *http.Request) { <<Status(r, 500)~println()>> }
+			func PaymentWebhook(w http.ResponseWriter, r *http.Request) { if save(r.FormValue("id")) != nil { fail(w, r) } }`,
+		"beforeConsumer": consume(`<<if id == "" { m.Ack(false); continue }; if save(id)`+requeue+`~backfill(id)>>`+ack) + `
+			func backfill(id string) { if ship(id) != nil { println(); return } }
+			func Start(ctx context.Context) { backfill("all"); Consume(ctx, struct{ AutoAck, Fast bool }{}) }`,
 		"failureAsResult":   consume(`if handle(id) == 1 { continue }`+ack) + `func handle(id string) int { if save(id) != nil { return <<1~0>> }; return 0 }`,
 		"requeuedElsewhere": consume(`if save(id) != nil && n < 3 { <<m.Nack(false, true); continue~println()>> }` + ack),
 	} {

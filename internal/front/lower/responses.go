@@ -18,6 +18,9 @@ func response(c *ssa.CallCommon) ir.Response {
 	recv, args := ssax.ReceiverAndArgs(c)
 	wrapped := wrapsResponder(recv)
 	through := wrapped || recv != nil && ssax.IsResponder(recv.Type())
+	if setsErrorStatusOfRequest(c, args) {
+		return ir.ResponseError
+	}
 	if !through && !slices.ContainsFunc(args, isResponderArg) {
 		return ir.NoResponse
 	}
@@ -53,6 +56,16 @@ func response(c *ssa.CallCommon) ir.Response {
 func wrapsResponder(v ssa.Value) bool {
 	made, ok := v.(*ssa.Call)
 	return ok && !made.Call.IsInvoke() && made.Call.Signature().Recv() == nil && len(made.Call.Args) == 1 && isResponderArg(made.Call.Args[0])
+}
+
+// setsErrorStatusOfRequest reports whether c notes an error status in the request, where the next
+// response finds it. go-chi's render.Status(r, 500) does so.
+func setsErrorStatusOfRequest(c *ssa.CallCommon, args []ssa.Value) bool {
+	if len(args) != 2 || !heuristic.StatusMethod.Matches(ssax.CalleeName(c)) || !ssax.IsRequest(args[0].Type()) {
+		return false
+	}
+	status, ok := statusOf(args[1])
+	return ok && status >= 400 && status < 600
 }
 
 // decidesStatus reports whether a first argument of type t may select the status of a response:
