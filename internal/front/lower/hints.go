@@ -32,6 +32,7 @@ func (q *queryReader) hints(links []link) []string {
 			case l.entry.Declared && l.entry.Entity >= 0 && j != l.entry.Entity:
 				// A column and its value do not name the table.
 			case l.entry.Clause == "set", l.entry.Clause == "omit", l.entry.Clause == "select":
+			case l.entry.Clause == "lock", ordersRows(l): // For("UPDATE"), Order("id")
 			case j == l.entry.Entity && ssax.IsString(a.Type()):
 				add(q.tableArg(l))
 			case j == l.entry.Entity:
@@ -56,6 +57,11 @@ func (q *queryReader) hints(links []link) []string {
 		add(q.outboxHint(links))
 	}
 	return out
+}
+
+// ordersRows reports whether l adds an ORDER BY clause.
+func ordersRows(l link) bool {
+	return l.entry.Kind == catalog.Bind && strings.HasPrefix(ssax.CalleeName(l.call), "Order")
 }
 
 // tableArg returns the table or collection that l names, or "". A name that some paths extend
