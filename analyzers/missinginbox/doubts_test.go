@@ -7,6 +7,7 @@ import (
 
 	"github.com/deliverylint/deliverylint/analyzers/checkthenact"
 	"github.com/deliverylint/deliverylint/analyzers/missinginbox"
+	"github.com/deliverylint/deliverylint/internal/base/verdict"
 	"github.com/deliverylint/deliverylint/internal/check/enginetest"
 )
 
@@ -97,6 +98,38 @@ func rework(id string) error {
 		}
 		if strings.Join(got, ", ") != test.want {
 			t.Errorf("%s: got %q, want %q", name, got, test.want)
+		}
+	}
+}
+
+func TestClaimInEarlierLoop(t *testing.T) {
+	const src = `
+const schema = "CREATE TABLE receipts (id text PRIMARY KEY)"
+func add(db *sql.Tx, id string, n int) { ` + credit + ` }
+func apply(id string, n int) error {
+	tx, _ := db.Begin()
+	defer tx.Rollback()
+work:
+	for range 1 {
+		if id == "" { break work }
+		for i := 0; i < n; i++ {
+			res, err := tx.Exec("INSERT INTO receipts (id) VALUES ($1) ON CONFLICT DO NOTHING", id)
+			if err != nil { return err }
+			if rows, _ := res.RowsAffected(); rows == 0 { %s }
+			println(i)
+		}
+		add(tx, id, n)
+	}
+	return tx.Commit()
+}`
+	for onDuplicate, want := range map[string]verdict.Code{
+		"return nil":    verdict.PossibleGuard,
+		"continue work": verdict.PossibleGuard,
+		"continue":      verdict.Finding,
+		"break":         verdict.Finding,
+	} {
+		if got := firstReason(t, fmt.Sprintf(src, onDuplicate)+receiver); got.Code != want {
+			t.Errorf("%s: got %v, want %v", onDuplicate, got, want)
 		}
 	}
 }

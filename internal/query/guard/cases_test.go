@@ -37,6 +37,8 @@ func TestDuplicateCases(t *testing.T) {
 		"conditionChangedElsewhere": `db.Exec("UPDATE orders SET <<region~note>> = 'us' WHERE id = $1", id) --- ` + credit + ` AND region = 'eu'`,
 		"claimInStatement":          `--- WITH c AS (INSERT INTO v (id) VALUES ($1) <<ON CONFLICT DO NOTHING~>> RETURNING id) ` + credit + ` AND EXISTS (SELECT 1 FROM c)`,
 		"declaredWrapper":           `return step(id, value) }` + dedupe + `func step(id, value string) error {`,
+		"claimInEarlierLoop": `for i := 0; i < len(value); i++ { res, _ := db.Exec("DELETE FROM holds WHERE id = $1", id)
+			if n, _ := res.RowsAffected(); n == 0 { <<return nil~println()>> } }`,
 		"checkInHelper": `admit := func() bool {
 			var old bool
 			if db.QueryRow("SELECT true FROM inbox WHERE event_id = $1", id).Scan(&old) != nil { db.Exec("DELETE FROM drafts") }

@@ -64,6 +64,7 @@ func (q *duplicateQuery) searchFrame(path []paths.Frame, yield func(Evidence) bo
 		(*guardedCall).checkForOwnRow,
 		(*guardedCall).checkThatSetsKey,
 		(*guardedCall).checkInHelper,
+		(*guardedCall).claimInEarlierLoop,
 	) {
 		return false
 	}
@@ -552,6 +553,30 @@ func (c *guardedCall) checkInHelper() Evidence {
 			if !c.upper.Sources(d.If.From).Has(ir.FromStored) {
 				return suspected(atCall(verdict.PossibleGuard, n))
 			}
+		}
+	}
+	return Evidence{}
+}
+
+// claimInEarlierLoop recognizes a claim in a loop from which a duplicate does not get to the call:
+//
+//	for _, part := range e.Parts { if !claim(part.ID) { return nil } }
+//
+// It is only likely, because the loop may not run at all.
+func (c *guardedCall) claimInEarlierLoop() Evidence {
+	for n := range c.Func.Calls() {
+		if !n.InLoop || c.graph.OnSamePath(n, c.Node) || !c.graph.Precedes(n, c.Node) {
+			continue
+		}
+		claim := c.fd.findClaim(claimQuery{c.Func, c.table, Unlocked}, n)
+		if !claim.IsValid() || claim.clearsTable || c.isBrokenClaim(n) {
+			continue
+		}
+		if c.fd.createsMissingRow(c.graph, n, c.Node) || c.fd.isReleasedLock(c.Func, n) {
+			continue
+		}
+		if c.fd.reactionTo(n, claim.by, c.Frame, claim.below()...) == stops {
+			return suspected(atCall(verdict.PossibleGuard, n))
 		}
 	}
 	return Evidence{}
