@@ -79,6 +79,25 @@ func TestModelWithoutMigrations(t *testing.T) {
 	}
 }
 
+func TestMapWithModel(t *testing.T) {
+	for _, test := range []struct {
+		tag, entries string
+		want         verdict.Code
+	}{
+		{"", `"ID": time.Now(), "OrderRef": id`, verdict.Finding},
+		{"", `"id": id`, verdict.UniqueKey},
+		{"unique", `"ID": time.Now(), "order_ref": id`, verdict.UniqueKey},
+		{"unique;column:code", `"ID": time.Now(), "code": id`, verdict.SchemaUnresolved},
+	} {
+		src := fmt.Sprintf("type Order struct{ ID string `gorm:%q`; OrderRef string `gorm:%q` }\n", "primaryKey", test.tag) +
+			"func apply(id string, n int) error {" +
+			"return new(gorm.DB).Model(&Order{}).Create(map[string]any{" + test.entries + "}).Error }"
+		if got := firstReason(t, src+receiver); got.Code != test.want {
+			t.Errorf("%+v: got %v", test, got)
+		}
+	}
+}
+
 func TestWriteInSiblingModule(t *testing.T) {
 	prog := enginetest.Build(t, `
 type rows struct{}

@@ -34,6 +34,9 @@ func (q *queryReader) entityOf(links []link, op catalog.Op) *ir.Entity {
 		x = q.concrete(defs.Local(x))
 	}
 	entity := q.describeEntity(x, e, op)
+	if m, ok := model(links); ok && entity != nil && op == catalog.Insert && hasNamedEntries(ssax.Unbox(x).Type()) {
+		adoptKeys(entity, q.describeEntity(m.SSA, e, op))
+	}
 	for _, l := range inCatalog(links) {
 		if entity != nil && l.entry.IsIn(catalog.TableSetters) {
 			table := q.knownText(l.arg(0))
@@ -41,6 +44,16 @@ func (q *queryReader) entityOf(links []link, op catalog.Op) *ir.Entity {
 		}
 	}
 	return entity
+}
+
+// adoptKeys gives row, a map, the keys that its model declares, as in Model(&Order{}).Create(values).
+// The map may name fields or columns, so a model in which these differ is not used.
+func adoptKeys(row, model *ir.Entity) {
+	isRenamed := func(c ir.EntityColumn) bool { return !catalog.SameName(c.Field, c.Column) }
+	if model != nil && model.Declared && !slices.ContainsFunc(model.Columns, isRenamed) {
+		*row = *model
+		row.Columns = nil // it remains a map
+	}
 }
 
 // concrete returns the only definition of v if its type hides that of the value, and otherwise v. It may be nil.

@@ -425,7 +425,7 @@ func unlistedKeys(e *ir.Effect, a Resolver) verdict.Reason {
 // list all unique keys: the ORM creates the table from it, or it is the repository's only schema
 // and declares keys. The tags of an unlisted ORM may have a syntax that is not understood.
 func (p *Model) tagsDescribeTable(e *ir.Effect) bool {
-	if isMap := len(e.Entity.Columns) == 0; isMap || e.Inferred {
+	if isMap := len(e.Entity.Columns) == 0; isMap && !e.Entity.Declared || e.Inferred {
 		return e.ByName && !isMap // the type is all that is known of a store without an implementation
 	}
 	return p.makesTables() || e.Entity.Declared && p.Schema().IsEmpty()
