@@ -205,9 +205,15 @@ func lastOrder() (id string) { db.QueryRow("SELECT id FROM orders LIMIT 1").Scan
 }
 
 func TestStaysAtFirstRow(t *testing.T) {
-	for _, body := range []string{"if send(id) == nil { mark(ids[0]) }", "x := ids[0]; if sent(id) { mark(x) }"} {
+	for _, body := range []string{
+		"if send(id) == nil { mark(ids[0]) }",
+		"x := ids[0]; if sent(id) { mark(x) }",
+		"if send(ids[0]) == nil { mark(id) }",
+		"if sent(first) { mark(id) }",
+	} {
 		for store, decls := range stores {
-			p := enginetest.Build(t, program(decls, "ids := pending(); for _, id := range ids { "+body+" }"))
+			relay := "ids := pending(); first := ids[0]; _ = first; for _, id := range ids { " + body + " }"
+			p := enginetest.Build(t, program(decls, relay))
 			if got := results(outboxrelay.Name, outboxrelay.Run, p); !hasCode(got, verdict.RelayUnresolved) {
 				t.Errorf("%s: %s: got %v, want unknown", store, body, got)
 			}

@@ -179,6 +179,9 @@ type run struct {
 	examined       bool // see IsExamined
 	endings        []Ending
 	visits         map[*site][]visit
+	// firstOperands is a digest of the subject's operands for the first item; see StaysAtFirstItem.
+	firstOperands hash
+	stays         bool
 	// testsContext reports whether a path asks if a context has ended.
 	testsContext bool
 	// isInGlobal reports whether a path has put the outcome in a package-level variable.

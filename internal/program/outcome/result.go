@@ -255,3 +255,7 @@ func (r *Result) HearsRejection() bool { return r.run.heard }
 func (r *Result) MovesOn(c ir.Call) bool {
 	return !r.IsComplete() || r.run.repeats[Branch{c.Func, cfg.InnermostLoop(c.Func, c.Func.BlockOf(c.Node))}]
 }
+
+// StaysAtFirstItem reports whether a loop over a batch may call the subject for a later item with
+// the same operands again, or with data of the first item only.
+func (r *Result) StaysAtFirstItem() bool { return r.run.stays }

@@ -46,12 +46,14 @@ func (c *call) callSubject() []*state {
 		s.passed, s.result = true, c.replyWith(replyOf(c.run.success))
 		return []*state{s}
 	}
+	operands := s.summarize(0, c.args...)
 	if s.isAtOtherItem() {
+		c.run.stays = c.run.stays || operands.tags&anyItem == ownItem || operands.id == c.run.firstOperands
 		outcome = c.run.success
 		c.run.batches[s.batch] = c.run.batches[s.batch] || !s.erred
 	}
 	if !c.run.struck {
-		c.run.struckAt = c.run.steps
+		c.run.struckAt, c.run.firstOperands = c.run.steps, operands.id
 	}
 	s.struck, c.run.struck = true, true
 	s.aborted = s.aborted || c.run.Aborts && outcome != c.run.success

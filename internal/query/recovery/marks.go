@@ -66,7 +66,7 @@ func (s *Steps) mayMarkOthers(mark Statement) bool {
 //
 //	for _, id := range ids { if publish(id) == nil { markSent(ids) } }
 //
-// It also does if the mark stays at the first item, as markSent(ids[0]) does.
+// It also does if the mark or the send stays at the first item, as markSent(ids[0]) does.
 func (s *Steps) mayMarkOtherItem(send Query) bool {
 	return slices.ContainsFunc(s.completions(send), func(mark Statement) bool {
 		level := Fork(send, mark.Query)
@@ -83,8 +83,9 @@ func (s *Steps) mayMarkOtherItem(send Query) bool {
 			isStale = isStale || e.IsStale && e.Node == marking
 			return 0, isStale
 		}
-		s.index.prog.Outcomes.Ask(outcome.Question{Path: send.Path[level:], Outcome: outcome.Succeeds, Watch: watch})
-		return !takesItem || isStale
+		question := outcome.Question{Path: send.Path[level:], Outcome: outcome.Succeeds, Watch: watch}
+		after := s.index.prog.Outcomes.Ask(question)
+		return !takesItem || isStale || after.StaysAtFirstItem()
 	})
 }
 
