@@ -119,6 +119,8 @@ type Result struct {
 	// Partial holds those of Types that declare only what other packages need: those
 	// that no package with bodies imports.
 	Partial map[string]bool
+	// UnreadLocal lists the imported files of modules that a directory replaces, if their function bodies were not read.
+	UnreadLocal []string
 	// Errors are sorted by position and free of duplicates.
 	Errors []Error
 	// GoVersion is the version of the go command, such as "go1.26.8".

@@ -48,6 +48,9 @@ func (l *loader) result() *Result {
 		if n.meta.ForTest == "" {
 			res.Imports[n.meta.PkgPath] = n.metaImports()
 		}
+		if !n.bodies && n.isReplacedLocally() {
+			res.UnreadLocal = append(res.UnreadLocal, n.sources...)
+		}
 	}
 	concerned := l.reportedPackages()
 	for _, n := range l.nodes {

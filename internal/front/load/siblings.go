@@ -67,6 +67,11 @@ func (l *loader) isSibling(n *node, targeted map[string]bool) bool {
 	if m == nil || targeted[m.Path] {
 		return false
 	}
-	isLocal := m.Replace != nil && m.Replace.Version == ""
-	return n.main || isLocal || l.hasMainOwner(n)
+	return n.main || n.isReplacedLocally() || l.hasMainOwner(n)
+}
+
+// isReplacedLocally reports whether a directory replaces the module of n.
+func (n *node) isReplacedLocally() bool {
+	m := n.meta.Module
+	return m != nil && m.Replace != nil && m.Replace.Version == ""
 }

@@ -163,6 +163,8 @@ func (a accountant) whyNotCompared(file string) string {
 	switch {
 	case state == partlyRead:
 		return "it has functions that use C, or code that does not compile"
+	case slices.Contains(a.now.facts.UnreadLocal, file):
+		return "a module imports it through a replace directive, without reading its functions; use both in a go.work file"
 	case state == fullyRead && slices.ContainsFunc(a.jobs, func(j job) bool { return j.reportsOn(file) }):
 		return ""
 	case module == "":

@@ -23,6 +23,8 @@ type facts struct {
 	Files map[string]fileState
 	// Functions describes the declared functions of the target packages, named as by [match.Function].
 	Functions map[string]functionState
+	// UnreadLocal is [load.Result.UnreadLocal] of all jobs.
+	UnreadLocal []string
 }
 
 // A fileState says how much of a file was analyzed. Of several jobs, the greatest counts.
@@ -51,7 +53,7 @@ func (o *outcome) addFacts(ctx context.Context, res *load.Result, program *engin
 			o.Crashed, o.Problems = true, append(o.Problems, Problem{Message: message})
 		}
 	}()
-	o.Facts = &facts{protection.Extract(ctx, program), fileStates(res), functionStates(program)}
+	o.Facts = &facts{protection.Extract(ctx, program), fileStates(res), functionStates(program), res.UnreadLocal}
 	for _, file := range program.Store.Schema().Skipped() {
 		o.Facts.Files[file.Path] = partlyRead
 	}
@@ -103,6 +105,7 @@ func (f *facts) add(more *facts) {
 		f.Files, f.Functions = map[string]fileState{}, map[string]functionState{}
 	}
 	f.Flows = append(f.Flows, more.Flows...)
+	f.UnreadLocal = append(f.UnreadLocal, more.UnreadLocal...)
 	maps.Copy(f.Functions, more.Functions)
 	for name, state := range more.Files {
 		f.Files[name] = max(f.Files[name], state)
