@@ -77,6 +77,10 @@ var hiddenFailures = map[string]string{
 			if err == nil { return nil }; if n < 20 { return try(id, n+1) }; return <<err~nil>> }`,
 	"fieldBesideError": `var st struct{ failed bool }; try(id, &st.failed); if st.failed { return sql.ErrConnDone }; return nil }
 		func try(id string, failed *bool) (err error) { defer func() { *failed = <<err != nil~false>> }(); return save(id) }`,
+	"pipeline": `p := rdb.TxPipeline(); for _, id := range ids { p.IncrBy(ctx, "balance:"+id, 5) }
+		_, err := p.Exec(ctx); log.Print(err); return <<err~nil>> }`,
+	"pipelineCallback": `_, err := rdb.Pipelined(ctx, func(p redis.Pipeliner) error { p.IncrBy(ctx, "balance:"+id, 5); return nil })
+		log.Print(err); return <<err~nil>> }`,
 	"reply": `failure := save(id); if err := reply(failure); err != nil { log.Print(err); return <<err~nil>> }; return nil }
 		func reply(failure error) error { text := "done"; if failure != nil { text = "failed" }
 			return ch.Publish("", "saga", false, false, amqp.Publishing{Body: []byte(text)}) }`,
@@ -84,6 +88,8 @@ var hiddenFailures = map[string]string{
 
 const hiddenPrelude = `package p
 import ("context"; "database/sql"; "errors"; "log"; "reflect"; "strings"; "sync"; "time"; amqp "github.com/rabbitmq/amqp091-go")
+import "github.com/redis/go-redis/v9"
+var rdb *redis.Client
 var (db *sql.DB; ch *amqp.Channel; _ = errors.New; _ = log.Print; _ reflect.Value; _ sync.Mutex; _ time.Time)
 func save(id string) error { _, err := db.Exec("UPDATE orders SET paid = true WHERE id = $1", id); return err }
 func ship(id string) error { _, err := db.Exec("UPDATE parcels SET sent = true WHERE id = $1", id); return err }

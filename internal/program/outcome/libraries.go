@@ -95,6 +95,7 @@ func (c *call) callLibrary(sought int) []*state {
 	for _, s := range out {
 		if !s.unwinding {
 			c.by(s).returnFromCallback(fn)
+			c.by(s).failPipeline()
 		}
 	}
 	return out
@@ -159,6 +160,7 @@ func (c *call) skip() []*state {
 	if s.result = c.readReply(); s.result == nil {
 		s.result = c.succeed(operands)
 	}
+	c.failPipeline()
 	rolledBack := c.receiver().id.named("rollback")
 	switch {
 	case !s.struck && catalog.ResultHolders.Has(c.in.Name):

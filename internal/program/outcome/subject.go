@@ -39,6 +39,20 @@ func replyOf(o Outcome) *value { return newValue(value{kind: reply, tags: told, 
 // resultHolder names the latest result of a function in [catalog.ResultHolders].
 var resultHolder = hash(0).named("result holder")
 
+// queuedFailure names the fact that the subject is a Redis command whose pipeline is going to fail.
+var queuedFailure = hash(0).named("queued failure")
+
+func (c *call) isOnPipeline() bool { return strings.HasSuffix(c.node.Iface, ".Pipeliner") }
+
+// failPipeline gives c the error of a queued subject, if c executes the pipeline.
+func (c *call) failPipeline() {
+	executes := c.isOnPipeline() && c.method() == "Exec" || strings.HasSuffix(c.method(), "Pipelined")
+	if s := c.state; executes && s.fact(queuedFailure) != nil {
+		s.result = c.withError(s.result, faultOf(outage))
+		s.learn(queuedFailure, nil)
+	}
+}
+
 // callSubject completes the last call of the path.
 func (c *call) callSubject() []*state {
 	s, outcome := c.state, c.run.Outcome
@@ -60,6 +74,9 @@ func (c *call) callSubject() []*state {
 	s.result = c.replyWith(replyOf(outcome))
 	if holder := s.fact(resultHolder); holder != nil {
 		s.learn(holder.id, replyOf(outcome))
+	}
+	if outcome == Fails && c.isOnPipeline() {
+		s.learn(queuedFailure, one)
 	}
 	entry := c.entry()
 	switch isLibrary := entry != nil && entry.Library != "" && !entry.ByName; {
