@@ -21,7 +21,6 @@
 //
 // The categories mark-before-confirm and no-relay are on by default. For the others, add
 // "outboxrelay: warning" under rules in the settings.
-// While not-locked is off, a query that it would report has the verdict unknown.
 //
 // # Categories
 //

@@ -10,7 +10,6 @@ import (
 	"github.com/deliverylint/deliverylint/internal/base/verdict"
 	"github.com/deliverylint/deliverylint/internal/check"
 	"github.com/deliverylint/deliverylint/internal/check/enginetest"
-	"github.com/deliverylint/deliverylint/internal/know/category"
 )
 
 // A variant is one way to write a part of a relay, with the verdict of its publish.
@@ -45,7 +44,7 @@ func relay() { for _, r := range pending() { if send(r) == nil { mark(r) } } }
 	outboxrelay.Run(pass)
 	for i, v := range variants {
 		got := slices.DeleteFunc(pass.Results(), func(r verdict.Result) bool {
-			return !strings.HasSuffix(r.Package, name(i)) || r.Category == category.NotLocked
+			return !strings.HasSuffix(r.Package, name(i))
 		})
 		if len(got) != 1 || got[0].Verdict != v.want {
 			t.Errorf("%s: want %v, got %v", v.code, v.want, got)

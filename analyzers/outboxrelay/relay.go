@@ -26,7 +26,9 @@ type relay struct {
 
 func (c *checker) checkRelay(found *recovery.Relay) {
 	r := &relay{c, c.index.StepsOf(found), timeline{relay: found, held: map[*ir.Node]bool{}}}
-	r.checkLocks()
+	if !c.pass.SkipOptional {
+		r.checkLocks()
+	}
 	if r.Work.Node != nil {
 		why := verdict.MarkAfterPublish.With("the result of " + r.Work.Node.Text + " decides the mark")
 		if len(r.Claims) > 0 || slices.ContainsFunc(r.Updates, func(m recovery.Statement) bool { return !m.Path[0].Node.UsesResultOf(r.Work.Node) }) {
@@ -53,14 +55,10 @@ func (r *relay) checkLocks() {
 	}
 }
 
-// checkLock checks that two instances cannot select the same rows. A query with no lock gets a
-// site even if its category is off, since all of the relay's sites could otherwise be safe.
 func (r *relay) checkLock(read recovery.Statement) {
 	site := siteOf(verdict.RelayStep, read.Query)
 	if why := r.exclusion(read); why.IsValid() {
-		if !r.pass.SkipOptional {
-			r.pass.Add(site, why)
-		}
+		r.pass.Add(site, why)
 		return
 	}
 	next := r.Updates

@@ -99,9 +99,6 @@ func (m module) lint(t *testing.T, binary string) [][]build.Site {
 	for i, p := range m.programs {
 		for _, s := range report.Sites {
 			analyzer, _, _ := strings.Cut(s.Rule, "/")
-			if analyzer == "outboxrelay" && s.Verdict == build.Unknown && s.Reasons[0].Code == "category-off" {
-				continue // the relays take no lock, since only one instance runs
-			}
 			if path.Dir(s.File) == p.name && slices.Contains(p.role.analyzers, analyzer) {
 				sites[i] = append(sites[i], s)
 			}

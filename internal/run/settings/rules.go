@@ -126,8 +126,8 @@ func (s *Settings) givesVerdicts(r analyzers.Rule) bool {
 	return hasAnswer(s.Answers.Entries, r.Name) // an answer may make one of its sites a finding
 }
 
-// skipsOptional reports whether r may omit the verdicts of its optional categories. Only those of
-// outboxrelay have sites of their own.
+// skipsOptional reports whether r gives no verdicts for its optional categories. Those of
+// outboxrelay have sites of their own, and are treated like a rule that is wholly off.
 func (s *Settings) skipsOptional(r analyzers.Rule) bool {
 	if r.Name != rulename.OutboxRelay || s.optionalRules || hasAnswer(s.Answers.Entries, r.Name) {
 		return false
