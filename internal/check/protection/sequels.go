@@ -127,7 +127,7 @@ func (b *builder) setSequels(o *occurrence) {
 		if next == o || next.Role == read {
 			continue
 		}
-		if b.fateOf(o, outcome.Fails, next) >= mayRun && !b.followsSuccess(o, next) {
+		if !b.followsSuccess(o, next) && b.fateOf(o, outcome.Fails, next) >= mayRun { // the first test is the cheap one
 			o.Remedies = append(o.Remedies, i)
 		} else if next.Role == mark || next.Role == inbox || o.appliesOnce() && next.Role.isEffect() && !next.Auxiliary {
 			b.addSequel(o, next)
