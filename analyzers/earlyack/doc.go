@@ -81,9 +81,11 @@
 //
 // An ignored failure is reported for the handler's main work, and for beginning or
 // committing a transaction. That includes treating any failed lookup as a missing row, or
-// any failed update as a duplicate. An ignored failure of a secondary write is reported
-// only if its topic is declared with "delivery: required"; otherwise "deliverylint review"
-// asks about it.
+// any failed update as a duplicate.
+//
+// A write is secondary rather than main work if the handler has other work whose error it
+// checks. An ignored failure of such a write is reported only if its topic is declared with
+// "delivery: required"; otherwise "deliverylint review" asks about it.
 //
 // Some requests for a redelivery have no effect. Core NATS ignores a Nak. A Redis stream
 // keeps an entry that is not acknowledged, but a consumer group that reads only new entries

@@ -26,8 +26,8 @@
 //	}
 //
 // key-per-attempt: the idempotency key is random or comes from the clock, so the service
-// takes a retry for a new request. This also applies to the key of a command that a handler
-// publishes.
+// takes a retry for a new request. The rule also reports a handler that publishes a message
+// with such an idempotency key in it.
 //
 //	req.Header.Set("Idempotency-Key", uuid.NewString())
 //
