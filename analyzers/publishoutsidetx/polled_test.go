@@ -179,7 +179,8 @@ func Run() {
 func TestRedeliveryPassesInsert(t *testing.T) {
 	const create = "if err := insert(id); err != nil { return err }"
 	for body, isLost := range map[string]bool{
-		"insert(id)":                                                false,
+		"insert(id)": false,
+		`db.Exec("INSERT INTO parcels DEFAULT VALUES")`:             true,
 		"if insert(id) != nil { println() }":                        false,
 		"if !exists(id) { " + create + " }":                         false,
 		create:                                                      true,

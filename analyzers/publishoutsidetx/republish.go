@@ -75,6 +75,10 @@ func (s candidate) passesInserts() (passes bool) {
 
 // toleratesConflict reports whether the publish of s still runs if insert violates a unique key.
 func (s candidate) toleratesConflict(insert recovery.Query) bool {
+	varies := func(v *ir.Lineage) bool { return v != nil && (len(v.Refs) > 0 || v.Sources&^ir.FromConst != 0) }
+	if e := insert.Effect; e.Statement != nil && len(e.Statement.Set) == 0 && !slices.ContainsFunc(e.Data.Params, varies) {
+		return false // nothing ties the row to the message, so a redelivery announces a second row and not the first
+	}
 	aborts := s.Category == afterCommit && s.prog.AbortsTxOnRejection(insert.Library, insert.Effect)
 	after := s.prog.Outcomes.Ask(outcome.Question{Path: insert.Path, Outcome: outcome.Conflicts, Aborts: aborts})
 	runs := after.Runs(s.Site().Path[:1])
