@@ -355,6 +355,12 @@ func (p Pairing) Origin(i int) int {
 	return -1
 }
 
+// WasSafe reports whether the new site i was safe in the old revision.
+func (p Pairing) WasSafe(i int) bool {
+	old := p.now[i].other
+	return old != nil && old.Verdict == verdict.Safe
+}
+
 // All yields each new site after its counterpart in the old revision, which may be nil.
 func (p Pairing) All(yield func(old, now *verdict.Result) bool) {
 	for _, s := range p.now {

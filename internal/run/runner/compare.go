@@ -13,6 +13,7 @@ import (
 	"github.com/deliverylint/deliverylint/internal/check/impact"
 	"github.com/deliverylint/deliverylint/internal/check/protection"
 	"github.com/deliverylint/deliverylint/internal/know/catalog"
+	"github.com/deliverylint/deliverylint/internal/know/category"
 	"github.com/deliverylint/deliverylint/internal/know/finding"
 	"github.com/deliverylint/deliverylint/internal/know/migration"
 	"github.com/deliverylint/deliverylint/internal/run/changes"
@@ -127,6 +128,10 @@ func (out *Result) compare(cfg Config, c *comparison) {
 		switch {
 		case pairs.Origin(i) >= 0, isMerged(i):
 		case c.mayLackFindings(cfg, f.Pos.Filename) && !isNew(edited, &f):
+		case c.mayLackFindings(cfg, f.Pos.Filename) && f.Category == category.DualWrite && !hasNewStep(edited, &f) &&
+			!pairs.WasSafe(i): // only lines between the two calls have changed
+			f.Message += " (the base had both calls, but could not be analyzed)"
+			out.Notes = append(slices.Clip(out.Notes), f)
 		case base.Lines.Added(f.Pos.Filename, changes.Place{From: f.Pos.Line, To: f.Pos.Line}) && pairs.AddsCheck(i):
 			f.Message += " (the base had the same write without this check)"
 			out.Notes = append(slices.Clip(out.Notes), f)

@@ -102,20 +102,21 @@ func (out *Result) Filter(ctx context.Context, cfg Config) (*Result, error) {
 // isNew reports whether a step of f is on an added or changed line, or whether lines
 // were deleted between or next to its steps: the deleted code may have made it safe.
 func isNew(changed *changes.Changes, f *finding.Finding) bool {
-	site := changes.Place{From: f.Pos.Line, To: max(f.Pos.Line, f.End.Line)}
-	story := site
-	if changed.Added(f.Pos.Filename, site) {
-		return true
-	}
+	story := changes.Place{From: f.Pos.Line, To: max(f.Pos.Line, f.End.Line)}
 	for _, s := range f.Flow {
-		if changed.Added(s.Pos.Filename, changes.Place{From: s.Pos.Line, To: s.Pos.Line}) {
-			return true
-		}
 		if s.Pos.Filename == f.Pos.Filename && s.Pos.Line > 0 {
 			story.From, story.To = min(story.From, s.Pos.Line), max(story.To, s.Pos.Line)
 		}
 	}
-	return changed.Removed(f.Pos.Filename, story)
+	return hasNewStep(changed, f) || changed.Removed(f.Pos.Filename, story)
+}
+
+// hasNewStep reports whether the site of f or a step of its flow is on a new or changed line.
+func hasNewStep(changed *changes.Changes, f *finding.Finding) bool {
+	site := changes.Place{From: f.Pos.Line, To: max(f.Pos.Line, f.End.Line)}
+	return changed.Added(f.Pos.Filename, site) || slices.ContainsFunc(f.Flow, func(s finding.Step) bool {
+		return changed.Added(s.Pos.Filename, changes.Place{From: s.Pos.Line, To: s.Pos.Line})
+	})
 }
 
 // stale returns a finding for each baseline entry that no longer matches.
