@@ -247,6 +247,9 @@ var changes = []struct{ name, want, body string }{
 		"; err != nil { if v > 5 { return d.Nack(false, false) }; <<return d.Nack(false, true)~>> }; return d.Ack(false)"},
 	{"attempts limited", "", "var d amqp.Delivery; if _, err := db." + pay +
 		"; err != nil <<~&& v < 5>> { return d.Nack(false, true) }; return d.Ack(false)"},
+	{"attempts limited, and a further reason to retry", "", "var d amqp.Delivery; _, err := db." + pay +
+		"\n<<~if err != nil { if v > 5 { return d.Ack(false) } }>>\n" +
+		"if err != nil <<~|| id == ``>> { return d.Nack(false, true) }; return d.Ack(false)"},
 	{"dead letter", "", "var d amqp.Delivery; if _, err := db." + pay + "; err != nil { <<return err~if err := " + send + check + ">> }; return d.Ack(false)"},
 	{"settled by a helper", "", "var d amqp.Delivery; _, err := db." + pay + "\n<<~return settle#(d, err) }\nfunc settle#(d amqp.Delivery, err error) error {>>" +
 		"if err != nil { return d.Nack(false, true) }; return d.Ack(false)"},
@@ -300,6 +303,32 @@ func TestStoppedRelay(t *testing.T) {
 	for main, want := range map[string]int{`store("")`: 1, ``: 0, `store(""); go func() { relay("") }()`: 0} {
 		if got := protection.Compare(t.Context(), old, flows(main)); len(got) != want {
 			t.Errorf("with %q: got %v, want %d losses", main, got, want)
+		}
+	}
+}
+
+// A new publish makes a poller a relay, and so its update a mark.
+func TestGuardOfNewMark(t *testing.T) {
+	const guard = `if status == "void" { continue };`
+	flows := func(work string) []protection.Flow {
+		return protection.Extract(t.Context(), enginetest.Build(t, `func Run() { for range time.Tick(1) { poll() } }
+			func poll() error {
+				rows, err := db.Query("SELECT id, body FROM jobs WHERE status = 'pending'")
+				if err != nil { return err }
+				for rows.Next() {
+					var id, status string; var body []byte
+					rows.Scan(&id, &body)
+					db.QueryRow("SELECT status FROM jobs WHERE id = $1", id).Scan(&status)
+					`+work+`db.Exec("UPDATE jobs SET status = 'sent' WHERE id = $1", id)
+				}
+				return nil
+			}`).Result)
+	}
+	const publish = `ch.Publish("", "q", false, false, amqp.Publishing{Body: body});`
+	old := flows(guard)
+	for work, want := range map[string]int{guard + publish: 0, publish: 1} {
+		if got := protection.Compare(t.Context(), old, flows(work)); len(got) != want {
+			t.Errorf("with %q: got %v, want %d losses", work, got, want)
 		}
 	}
 }

@@ -89,6 +89,8 @@ type Step struct {
 	// Sequels say what depends on the step's outcome. Remedies are the steps that run only if it fails.
 	Sequels  []Sequel
 	Remedies []int
+	// Rejections are the requests for a redelivery that may follow its failure, and perhaps its success too.
+	Rejections []int
 	// NoRowFails reports whether changing no row leads to an error, and CountDropped whether
 	// the row count is discarded.
 	NoRowFails, CountDropped bool

@@ -47,7 +47,7 @@ func (b *builder) setGuards() {
 	var previous []ir.Call
 	var levels []*guardSet
 	for _, o := range b.steps {
-		if o.Role != change && o.Role != work {
+		if !o.Role.writes() && o.Role != work { // an edit elsewhere may give a write another role
 			continue
 		}
 		shared, _ := ir.CommonPrefix(previous, o.path)

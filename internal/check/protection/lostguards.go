@@ -41,6 +41,9 @@ func (w weakening) String() string {
 
 // compareGuards reports a test in Go that is gone, reversed or weakened.
 func (c *comparison) compareGuards(was, is *Step) {
+	if was.Role != change && was.Role != work { // the other writes only keep track of messages
+		return
+	}
 	for _, g := range was.guardIndex().distinct {
 		w := c.weakeningOfGuard(g, was, is)
 		if w == intact {

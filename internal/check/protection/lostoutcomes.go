@@ -45,7 +45,9 @@ func (c *comparison) compareSequels(was, is *Step) {
 // losesRejection reports whether a failure of the step has fewer ways to ask for a redelivery.
 // That tells a branch which now falls through from a new one that gives up on purpose.
 func (c *comparison) losesRejection(was, is *Step) bool {
-	return c.now.remedies(is, reject) < c.old.remedies(was, reject)
+	// A rejection that a success may now reach too is no remedy, but it still follows a failure.
+	isLost := func(i int) bool { return !slices.Contains(is.Rejections, c.forward[i]) }
+	return c.now.remedies(is, reject) < c.old.remedies(was, reject) && slices.ContainsFunc(was.Rejections, isLost)
 }
 
 // remedies counts the steps with the given role that run only if s fails.

@@ -127,6 +127,9 @@ func (b *builder) setSequels(o *occurrence) {
 		if next == o || next.Role == read {
 			continue
 		}
+		if next.Role == reject && b.fateOf(o, outcome.Fails, next) >= mayRun {
+			o.Rejections = append(o.Rejections, i)
+		}
 		if !b.followsSuccess(o, next) && b.fateOf(o, outcome.Fails, next) >= mayRun { // the first test is the cheap one
 			o.Remedies = append(o.Remedies, i)
 		} else if next.Role == mark || next.Role == inbox || o.appliesOnce() && next.Role.isEffect() && !next.Auxiliary {
