@@ -99,11 +99,11 @@ func (r *rule) isDecidedByMessage(c *column) bool {
 	return !r.currentState(c).IsValid() && !r.followsOwnStep(c)
 }
 
-// followsOwnStep reports whether the delivery has stored another value in c before. A guard
+// followsOwnStep reports whether the delivery has stored a constant in c before. A guard
 // belongs on that first step.
 func (r *rule) followsOwnStep(c *column) bool {
 	return slices.ContainsFunc(r.guards.CompetingWrites(c.home(), c.table, c.set), func(w guard.ColumnWrite) bool {
-		return w.Chain != nil && w.Differs(c.set) && r.guards.RunsBefore(w.Chain, &c.chain)
+		return w.Chain != nil && len(w.Set.Consts) > 0 && r.guards.RunsBefore(w.Chain, &c.chain)
 	})
 }
 

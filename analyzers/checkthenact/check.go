@@ -159,7 +159,8 @@ func (a *assessment) doubt(s *paths.Candidate) (why verdict.Reason, ok bool) {
 		return verdict.FirstCase(s, a.doubtPurpose, a.doubtMark), true
 	case recordOutside:
 		return verdict.FirstCase(s,
-			a.doubtPurpose, a.writeBesideClaim, repeatedMail, a.mixedStore, a.checkedEffect), true
+			a.doubtPurpose, a.recordOfNextMessage, a.recordAfterMark, a.writeBesideClaim,
+			repeatedMail, a.mixedStore, a.checkedEffect), true
 	case stateBefore:
 		return verdict.FirstCase(s, a.resumableState, a.doubtFinalState), true
 	case soleGuard:

@@ -12,6 +12,7 @@ import (
 	"github.com/deliverylint/deliverylint/internal/know/heuristic"
 	"github.com/deliverylint/deliverylint/internal/know/sqltext"
 	"github.com/deliverylint/deliverylint/internal/program/store"
+	"github.com/deliverylint/deliverylint/internal/program/valueflow"
 	"github.com/deliverylint/deliverylint/internal/query/guard"
 	"github.com/deliverylint/deliverylint/internal/query/paths"
 )
@@ -98,6 +99,50 @@ func (a *assessment) recordOfOtherKey(s *paths.Candidate) verdict.Reason {
 		record = s.Second
 	}
 	return purposeIf(!a.recordsKey(record), "the record may have another key")
+}
+
+// recordOfNextMessage recognizes a write in the function of the check that cannot follow the check:
+//
+//	if isLocal(id) { return touch(id) }
+//	if !isKnown(id) { return send(id) }
+//
+// The walk got there in another call or iteration, which is likely to handle another message.
+func (a *assessment) recordOfNextMessage(s *paths.Candidate) verdict.Reason {
+	g, record := a.check, callInCheckFunc(a.check, s.Second)
+	if record.Func != g.Func || record.Node == g.Node || record.Node.Kind != ir.NodeCall {
+		return verdict.Reason{}
+	}
+	return purposeIf(!cfg.GraphOf(g.Func).Precedes(g.Node, record.Node), "the later write may be for another message")
+}
+
+// recordAfterMark recognizes the final state of a row whose earlier state already stops a redelivery:
+//
+//	if job.Status != "queued" { return nil }
+//	set(job, "running"); work(job); set(job, "done")
+//
+// A crash is likely to lose the work rather than repeat it, and that is reported at the first state.
+func (a *assessment) recordAfterMark(s *paths.Candidate) verdict.Reason {
+	skips := func(set valueflow.Assignment) bool {
+		return a.guards.SkipsInState(a.check, set.Name, set.Consts[0]) == ir.Yes
+	}
+	isMarked := a.has(soleGuard, func(early *paths.Candidate) bool {
+		if !alwaysPrecedes(early.First, s.First) || !slices.ContainsFunc(a.states(early.First), skips) {
+			return false
+		}
+		why, _ := a.doubt(early)
+		return !why.IsValid()
+	})
+	return purposeIf(isMarked, "an earlier state appears to stop a redelivery")
+}
+
+// alwaysPrecedes reports whether each path to second makes the call that leads to first.
+func alwaysPrecedes(first, second paths.Witness) bool {
+	i := ir.Fork(first.Path, second.Path)
+	if i < 0 {
+		return false
+	}
+	g, x, y := cfg.GraphOf(first.Path[i].Func), first.Path[i].Node, second.Path[i].Node
+	return g.Precedes(x, y) && g.Dominates(g.BlockOf(x), g.BlockOf(y))
 }
 
 // markOnNewRow recognizes a write that only completes a row which the delivery has just created:

@@ -225,6 +225,8 @@ func (*DB) Transaction(run func(*DB) error) error`,
 	"cloud.google.com/go/firestore": `package firestore
 import "context"
 type (
+	Client        struct{}
+	Transaction   struct{}
 	CollectionRef struct{}
 	DocumentRef   struct{}
 	transform     struct{}
@@ -233,6 +235,14 @@ type (
 func Increment(n any) transform
 func ArrayUnion(elements ...any) transform
 func FieldTransformMaximum(n any) transform
+type DocumentSnapshot struct{}
+func (*Client) Collection(path string) *CollectionRef
+func (*Client) RunTransaction(ctx context.Context, f func(context.Context, *Transaction) error) error
+func (*Transaction) Get(doc *DocumentRef) (*DocumentSnapshot, error)
+func (*Transaction) Set(doc *DocumentRef, data any) error
+func (*Transaction) Update(doc *DocumentRef, updates []Update) error
+func (*DocumentRef) Get(ctx context.Context) (*DocumentSnapshot, error)
+func (*CollectionRef) Doc(id string) *DocumentRef
 func (*CollectionRef) Add(ctx context.Context, data any) (*DocumentRef, any, error)
 func (*DocumentRef) Update(ctx context.Context, updates []Update) (any, error)`,
 	"example.com/acme/rowmap": `package rowmap

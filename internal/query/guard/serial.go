@@ -10,6 +10,7 @@ import (
 	"github.com/deliverylint/deliverylint/internal/know/catalog"
 	"github.com/deliverylint/deliverylint/internal/know/heuristic"
 	"github.com/deliverylint/deliverylint/internal/program/store"
+	"github.com/deliverylint/deliverylint/internal/program/summary"
 	"github.com/deliverylint/deliverylint/internal/query/paths"
 )
 
@@ -96,10 +97,27 @@ func (fd *Finder) RaceGuard(chain *paths.Chain, racy Evidence) verdict.Reason {
 		toTest.Path = append(slices.Clone(chain.Path[:i]), racy.Test)
 	}
 	why := verdict.FirstCase(&toTest, fd.EnclosingLock)
+	if paths.TransactionsOf(fd.prog).Place(chain.Path) != paths.Outside {
+		why = cmp.Or(why, verdict.FirstCase(racy.Test, fd.isolatedRead))
+	}
 	if fd.mayHaveReadVersion(&toTest) {
 		why = cmp.Or(why, verdict.FirstCase(chain, fd.OptimisticLock))
 	}
 	return cmp.Or(why, verdict.FirstCase(chain, fd.CheckedWrite))
+}
+
+// isolatedRead recognizes a test that reads through an open transaction of a store such as Firestore,
+// which aborts one of two that conflict. It is only likely, because the record may be written elsewhere.
+func (fd *Finder) isolatedRead(test paths.Frame) verdict.Reason {
+	isIsolated := func(x Access) bool {
+		readsTx := isLookup(x) && x.Effect != nil && x.Effect.Class == catalog.Tx
+		return readsTx && x.Node.Entry != nil && x.Node.Entry.DetectsWriteConflicts()
+	}
+	hasOwnTx := summary.CallReaches(fd.prog.Summary, test.Node, ir.Transacts)
+	if hasOwnTx || !fd.checks.callAccesses(test.Func, test.Node).has(isIsolated) {
+		return verdict.Reason{}
+	}
+	return atCall(verdict.PossibleGuard, test.Node)
 }
 
 // mayHaveReadVersion reports whether the last call of chain, or an earlier one, reads more than an inbox.
