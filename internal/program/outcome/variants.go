@@ -6,16 +6,15 @@ import (
 	"github.com/deliverylint/deliverylint/internal/ir"
 )
 
-// A circumstance says when the subject has its outcome.
+// A circumstance says when the subject has its outcome. The zero value means that no context has
+// ended, and that the item is the first of its batch.
 type circumstance uint8
 
 const (
-	// atFirstCall is the usual one: no context has ended, and the item is the first of its batch.
-	atFirstCall circumstance = iota
 	// atShutdown means that every context has ended:
 	//
 	//	for save(o) != nil { select { case <-tick: case <-ctx.Done(): return nil } }
-	atShutdown
+	atShutdown circumstance = iota + 1
 	// atSecondCall means that the subject has already succeeded for another part of the same message:
 	//
 	//	for _, l := range o.Lines { if err = save(l); err != nil { break }; saved++ }
