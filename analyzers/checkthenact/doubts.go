@@ -138,11 +138,7 @@ func (a *assessment) recordAfterMark(s *paths.Candidate) verdict.Reason {
 // alwaysPrecedes reports whether each path to second makes the call that leads to first.
 func alwaysPrecedes(first, second paths.Witness) bool {
 	i := ir.Fork(first.Path, second.Path)
-	if i < 0 {
-		return false
-	}
-	g, x, y := cfg.GraphOf(first.Path[i].Func), first.Path[i].Node, second.Path[i].Node
-	return g.Precedes(x, y) && g.Dominates(g.BlockOf(x), g.BlockOf(y))
+	return i >= 0 && cfg.GraphOf(first.Path[i].Func).AlwaysPrecedes(first.Path[i].Node, second.Path[i].Node)
 }
 
 // markOnNewRow recognizes a write that only completes a row which the delivery has just created:

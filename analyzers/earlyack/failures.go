@@ -134,7 +134,7 @@ func publishAfterWork(s candidate) verdict.Reason {
 	case s.First.Depth() == 0: // the function that acknowledges saw the failure
 		return verdict.Reason{}
 	}
-	if s.hasCheckedWork(s.ReportedFrame(), alwaysBefore) {
+	if s.hasCheckedWork(s.ReportedFrame(), (*cfg.Graph).AlwaysPrecedes) {
 		return verdict.OptionalStep.With("the publish follows the work")
 	}
 	return verdict.Reason{}

@@ -324,7 +324,7 @@ func (d delivery) isInRetry(e outcome.Event) bool {
 		return level > 0 && level < min(len(path), len(d.path)) && path[level-1].Node.CallsFuncValue()
 	}
 	c := path[level]
-	return c.Node.Kind == ir.NodeCall && alwaysBefore(cfg.GraphOf(c.Func), c.Node, d.path[level].Node)
+	return c.Node.Kind == ir.NodeCall && cfg.GraphOf(c.Func).AlwaysPrecedes(c.Node, d.path[level].Node)
 }
 
 // readsOn returns the marks after the next message is taken. A cumulative ack of that one covers this one.
@@ -448,7 +448,8 @@ func (d delivery) isRequired(path []paths.Frame) bool {
 // which a later one cannot change.
 func followsSuccessStatus(at paths.Frame) bool {
 	return at.Func.Any(func(n *ir.Node) bool {
-		return n.Iface == "net/http.ResponseWriter" && classify.IsSuccess(n.Response) && alwaysBefore(cfg.GraphOf(at.Func), n, at.Node)
+		isSuccess := n.Iface == "net/http.ResponseWriter" && classify.IsSuccess(n.Response)
+		return isSuccess && cfg.GraphOf(at.Func).AlwaysPrecedes(n, at.Node)
 	})
 }
 

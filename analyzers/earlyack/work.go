@@ -196,8 +196,3 @@ func onErrorPath(at paths.Frame) bool { return cfg.GraphOf(at.Func).OnErrorPath(
 
 // after reports whether some path runs a after b.
 func after(g *cfg.Graph, a, b *ir.Node) bool { return g.Before(b, a) }
-
-// alwaysBefore reports whether every path to b runs a first.
-func alwaysBefore(g *cfg.Graph, a, b *ir.Node) bool {
-	return g.Before(a, b) && g.Dominates(g.BlockOf(a), g.BlockOf(b))
-}

@@ -54,7 +54,7 @@ func (c *checker) announcedWrites(path []paths.Frame) []write {
 	at := path[0]
 	g := cfg.GraphOf(at.Func)
 	for n := range at.Func.All() {
-		if n.Kind != ir.NodeCall || !at.Node.UsesResultOf(n) && !at.Node.SharesOrigin(n) || !g.Before(n, at.Node) || !g.Dominates(g.BlockOf(n), g.BlockOf(at.Node)) {
+		if n.Kind != ir.NodeCall || !at.Node.UsesResultOf(n) && !at.Node.SharesOrigin(n) || !g.AlwaysPrecedes(n, at.Node) {
 			continue
 		}
 		for m := range cfg.Reachable(c.callsInWriters, n) {

@@ -186,6 +186,11 @@ func (g *Graph) Precedes(a, b *ir.Node) bool {
 	return g.Before(a, b) || g.followsLoop(g.BlockOf(a), to)
 }
 
+// AlwaysPrecedes reports whether every path to b runs a first.
+func (g *Graph) AlwaysPrecedes(a, b *ir.Node) bool {
+	return g.Before(a, b) && g.Dominates(g.BlockOf(a), g.BlockOf(b))
+}
+
 // Follows reports whether block to is block from, or may run after it in the same iteration
 // or once a loop around from has ended.
 func (g *Graph) Follows(from, to int) bool {

@@ -191,8 +191,7 @@ func (fd *Finder) precondition(chain *paths.Chain, rollsBack bool, match func(Ac
 			if n == at.Node || AtomicClaim([]paths.Frame{{Func: at.Func, Node: n}}).IsValid() { // it guards only its callback
 				continue
 			}
-			alwaysBefore := g.Before(n, at.Node) && g.Dominates(g.BlockOf(n), g.BlockOf(at.Node))
-			inTime := alwaysBefore || (rollsBack && g.Before(at.Node, n))
+			inTime := g.AlwaysPrecedes(n, at.Node) || (rollsBack && g.Before(at.Node, n))
 			if inTime && fd.checks.callAccesses(at.Func, n).has(isChecked) && fd.mayHeed(at, n, isChecked) {
 				return atCall(verdict.PossibleGuard, n)
 			}
