@@ -57,7 +57,11 @@ func TestProofPair(t *testing.T) {
 	for range payments {
 		w.payAndKillRelay(program, postgres)
 		w.outliveDuplicateWindow()
+		before := w.stored()
 		w.check(<-w.spawn(t.Context(), program, "relay", postgres))
+		if w.stored() == before {
+			t.Fatal("the next relay did not send the unmarked row again")
+		}
 	}
 	ctx, stop := context.WithCancel(t.Context())
 	defer stop()
@@ -69,13 +73,14 @@ func TestProofPair(t *testing.T) {
 			return false
 		}
 		info = consumer.CachedInfo()
-		return info.NumPending == 0 && info.NumAckPending == 0
+		// The server shows a new consumer before it has counted the pending messages.
+		return info.Delivered.Consumer > 0 && info.NumPending == 0 && info.NumAckPending == 0
 	})
 	var credits int
 	w.check(w.db.QueryRow("SELECT balance / 100 FROM accounts").Scan(&credits))
 	fmt.Printf("outbox and inbox: %d payments, %d deliveries, %d credits\n", payments, info.Delivered.Consumer, credits)
 	if int(info.Delivered.Consumer) < 2*payments || credits != payments {
-		t.Error("want two deliveries and one credit for each payment")
+		t.Errorf("got %d deliveries and %d credits, want %d and %d", info.Delivered.Consumer, credits, 2*payments, payments)
 	}
 }
 

@@ -27,7 +27,7 @@ func TestScenarios(t *testing.T) {
 	replaceIn(t, filepath.Join(pkg, "settings.go"),
 		"firstBackoff = time.Second", "firstBackoff = 100 * time.Millisecond",
 		"maxBackoff   = 10 * time.Second", "maxBackoff = 400 * time.Millisecond",
-		"3 * time.Minute", "time.Second", "10 * time.Second", "4 * time.Second",
+		"3 * time.Minute", "time.Second", "10 * time.Second", "7 * time.Second",
 		"const strictOrder = false", `var strictOrder = os.Getenv("STRICT") != ""`, `"time"`, `"os"; "time"`)
 	install(t, pkg, "scenarios/scenarios_test.go")
 	run(t, pkg, nil, "go", "test", "-vet=off", "-c", "-o", "scenarios")

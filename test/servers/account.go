@@ -10,6 +10,7 @@ import (
 	"path/filepath"
 	"strconv"
 	"sync"
+	"sync/atomic"
 	"syscall"
 	"testing"
 	"time"
@@ -104,14 +105,21 @@ func address(port int) string {
 	return "127.0.0.1:" + strconv.Itoa(port)
 }
 
+var portsTried atomic.Int32
+
+// freePort returns a port below the ephemeral range. A server may take seconds to bind it, and
+// meanwhile a listener on port 0 or an outgoing connection could get an ephemeral one.
 func freePort(t *testing.T) int {
 	t.Helper()
-	l, err := net.Listen("tcp", "127.0.0.1:0")
-	if err != nil {
-		t.Fatal(err)
+	for range 1000 {
+		port := 10000 + (os.Getpid()*211+int(portsTried.Add(1)))%20000
+		if l, err := net.Listen("tcp", address(port)); err == nil {
+			l.Close()
+			return port
+		}
 	}
-	defer l.Close()
-	return l.Addr().(*net.TCPAddr).Port
+	t.Fatal("no port is free")
+	return 0
 }
 
 // missing says that a server isn't there.
