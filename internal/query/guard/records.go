@@ -4,6 +4,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/deliverylint/deliverylint/internal/base/memo"
 	"github.com/deliverylint/deliverylint/internal/ir"
 	"github.com/deliverylint/deliverylint/internal/ir/cfg"
 	"github.com/deliverylint/deliverylint/internal/know/catalog"
@@ -21,6 +22,10 @@ import (
 func (c *guardedCall) seesRecord(branch *ir.Predicate, reads []valueflow.Read) bool {
 	for _, r := range reads {
 		for _, query := range c.fd.queriesOf(c.chain, r) {
+			locks := c.fd.locksOver(query, c.chain)
+			if len(locks) == 0 {
+				continue
+			}
 			records := c.recordsFor(query, r.Field)
 			if branch.Order != nil {
 				records = slices.DeleteFunc(records, func(s step) bool { return c.storesOtherBound(s, branch, r.Field) })
@@ -32,7 +37,7 @@ func (c *guardedCall) seesRecord(branch *ir.Predicate, reads []valueflow.Read) b
 					return e.Op != catalog.Insert || !sameEntity(tableOf(e), tableOf(lock.effect()))
 				})
 			}
-			if slices.ContainsFunc(c.fd.locksOver(query, c.chain), hasRow) {
+			if slices.ContainsFunc(locks, hasRow) {
 				return true
 			}
 		}
@@ -43,18 +48,18 @@ func (c *guardedCall) seesRecord(branch *ir.Predicate, reads []valueflow.Read) b
 // recordsFor returns the steps that change what query reads from column, which may be "", and commit
 // whenever the write does.
 func (c *guardedCall) recordsFor(query step, column string) []step {
-	changesColumn := func(x Access) bool {
-		if x.Effect == nil || isLookup(x) {
+	tables := query.effect().TableNames()
+	changes := func(e *ir.Effect) bool {
+		isWritten := func(table string) bool { return maySameTable(table, tableOf(e)) }
+		if len(tables) > 0 && !slices.ContainsFunc(tables, isWritten) {
 			return false
 		}
-		isWritten := func(table string) bool { return maySameTable(table, tableOf(x.Effect)) }
-		if tables := query.effect().TableNames(); len(tables) > 0 && !slices.ContainsFunc(tables, isWritten) {
-			return false
-		}
-		names, all := x.Effect.Columns()
+		names, all := e.Columns()
 		isColumn := func(name string) bool { return store.SameColumn(column, name) || sameField(column, name) }
-		return column == "" || x.Effect.Op != catalog.Update || !all || slices.ContainsFunc(names, isColumn)
+		return column == "" || e.Op != catalog.Update || !all || slices.ContainsFunc(names, isColumn)
 	}
+	var known memo.Map[*ir.Effect, bool] // each caller of a write lists it again
+	changesColumn := func(x Access) bool { return x.Effect != nil && !isLookup(x) && known.Get(x.Effect, changes) }
 	return slices.DeleteFunc(c.fd.stepsWith(c.chain, c.fd.accessing(changesColumn)), func(record step) bool {
 		return c.fd.hasOtherRow(query, record) || c.fd.areApart(record, c.chain.Path) || c.isOptional(record)
 	})
