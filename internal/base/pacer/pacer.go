@@ -3,23 +3,31 @@ package pacer
 
 import (
 	"os"
-	"runtime"
 	"runtime/debug"
 	"runtime/metrics"
 	"sync"
+	"time"
 )
 
 var (
 	mu sync.Mutex
 	// peak is the largest heap that the process has needed or will need. It is 0 before Start.
 	peak uint64
+	// percent is the current setting of the collector.
+	percent int
 )
 
 // Start replaces the collector's default of doubling the heap. Most of what a run allocates
 // early stays live, so that wastes time on small modules and memory on large ones.
 func Start() {
 	if os.Getenv("GOGC") == "" {
-		pace(struct{}{})
+		pace()
+		// A cleanup would be no reliable sign of a collection: it may run only when the next one starts.
+		go func() {
+			for range time.Tick(50 * time.Millisecond) {
+				pace()
+			}
+		}()
 	}
 }
 
@@ -46,12 +54,11 @@ func Forget() {
 	}
 }
 
-// pace sets the goal of the next collection, and runs again after it.
-func pace(struct{}) {
+// pace sets the goal of the next collection.
+func pace() {
 	mu.Lock()
 	defer mu.Unlock()
 	setGoal()
-	runtime.AddCleanup(new(*int), pace, struct{}{})
 }
 
 // setGoal lets the heap grow in proportion to its live size, or else to peak.
@@ -61,7 +68,10 @@ func setGoal() {
 	metrics.Read(sample)
 	live := max(sample[0].Value.Uint64(), minimumHeap)
 	peak = max(peak, live+growth(live))
-	debug.SetGCPercent(int(100 * (peak - live) / live))
+	if next := int(100 * (peak - live) / live); next != percent { // the call stops the world
+		percent = next
+		debug.SetGCPercent(percent)
+	}
 }
 
 // growth returns how much a heap of the given live size may grow between collections.
