@@ -392,7 +392,7 @@ func (c *call) isUsualWork(f *ir.Func) bool {
 		return false
 	case r.Watch != nil && (reach.Has(ir.Receives) || classify.CanRespond(f)): // it may settle the message
 		return false
-	case reach.Has(ir.Transacts) && (r.WatchesTx || r.Aborts):
+	case reach.Has(ir.Transacts) && (r.WatchesTx || r.Aborts), r.Watched[f]:
 		return false
 	case c.site.any(func(s *site) bool { return s.isAffected }):
 		return false

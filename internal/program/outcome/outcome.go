@@ -41,6 +41,8 @@ type Question struct {
 	Aborts bool
 	// WatchesTx reports whether Watch needs to see each commit and rollback.
 	WatchesTx bool
+	// Watched holds the functions whose calls Watch needs to see, even if the outcome does not affect them.
+	Watched map[*ir.Func]bool
 	// Watch, if not nil, is called for each event after the subject with the marks of the path so far.
 	// It returns the new marks, and whether the path has ended.
 	Watch func(Event, Marks) (marks Marks, stop bool)
