@@ -109,7 +109,9 @@
 //
 // Marking a row after a failed publish has the verdict unknown if it may be deliberate.
 // That is so if the mark follows a test for a particular error, the last attempt or a dead
-// letter, or if it stores the outcome of the publish.
+// letter, or if it stores the outcome of the publish. The verdict is also unknown if a row
+// can be marked without any publish, is set aside after its first failure, or is deleted or no
+// longer selected once it reaches a certain age.
 //
 // A mark is safe only if it compares a key of the table with the value that the query has read
 // from that column, or if an ORM takes the key from the row. Without a schema, the key must be

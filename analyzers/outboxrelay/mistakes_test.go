@@ -220,3 +220,40 @@ func TestStaysAtFirstRow(t *testing.T) {
 		}
 	}
 }
+
+func TestSlowLosesUnsentRow(t *testing.T) {
+	const publish = `_, err = js.Publish(ctx, "q", []byte(r.ID))`
+	onFailure := func(sql string) string {
+		return publish + `; if err != nil { db.Exec("` + sql + ` WHERE id = $1", r.ID) }`
+	}
+	checkVariants(t, "", pendingRows+markRow+`func send(r row) (err error) { PART; return err }`, []variant{
+		{`if js == nil { return context.Canceled }; ` + publish, safe},
+		{`if r.OrderID == "" { return nil }; ` + publish, unknown},
+		{`if ctx.Err() != nil { return ctx.Err() }; ` + publish, safe},
+		{`if ctx.Err() != nil { return nil }; ` + publish, unknown},
+		{onFailure("UPDATE NAME_outbox SET attempts = attempts + 1"), safe},
+		{onFailure("UPDATE NAME_outbox SET state = 'failed', attempts = attempts + 1"), unknown},
+		{publish + `; db.Exec("DELETE FROM NAME_outbox WHERE id = $1", r.ID)`, unsafe},
+	})
+	const old = " now() - interval '1 hour'"
+	prune := func(where string) string {
+		return pendingRows + `func init() { db.Exec("DELETE FROM NAME_outbox WHERE ` + where + old + `") }`
+	}
+	checkVariants(t, "", sendRow+markRow+"PART", []variant{
+		{prune("state = 'sent' AND created_at <"), safe},
+		{prune("sent_at <"), safe},
+		{prune("created_at <"), unknown},
+		{pendingBy(`"SELECT id, order_id FROM NAME_outbox WHERE state = 'new' AND created_at >` + old + `"`), unknown},
+	})
+}
+
+func TestMarksRowThatIsOnlyQueued(t *testing.T) {
+	const relay = `queue := make(chan string, 9)
+		for range time.Tick(1) { for _, id := range pending() { queue <- id; mark(id) } }`
+	pass := check.NewPass(outboxrelay.Name, enginetest.Build(t, program(stores["update"], relay)).Result)
+	pass.SkipOptional = true
+	outboxrelay.Run(pass)
+	if got := pass.Results(); !hasCode(got, verdict.Relayed) || !hasCode(got, verdict.RelayUnresolved) {
+		t.Errorf("got %v, want a relay with an unknown mark", got)
+	}
+}

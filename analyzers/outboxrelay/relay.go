@@ -39,6 +39,8 @@ func (c *checker) checkRelay(found *recovery.Relay) {
 			site.Calls = append(site.Calls, m.Path...)
 		}
 		c.pass.Add(site, why)
+	} else if marks := r.FinalMarks(); len(r.Deliveries()) == 0 && len(marks) > 0 {
+		c.pass.Add(siteOf(verdict.RelayStep, marks[0].Query), verdict.RelayUnresolved.With("no publish was found"))
 	}
 	for _, send := range r.Deliveries() {
 		r.checkSend(send)

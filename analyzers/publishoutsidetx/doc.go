@@ -181,15 +181,16 @@
 //
 // A lost message does no harm if other code sends it again. So the rule does not report the
 // publish of a relay, or a publish that only wakes a relay. Nor does it report a publish if
-// a polling loop later selects the row by the state that was just written.
+// a polling loop later selects the row by the state that was just written. That is safe only if
+// the row meets every condition of the loop, and stays selected until its publish succeeds.
 //
 // The verdict is unknown if the work is likely to be repeated:
 //
 //   - A worker takes it from a table of any name, and a failed publish never leads to the write
 //     after which its query no longer selects the row. That write may set a state, delete the
 //     row or move a cursor. Any other caller must be a handler whose message is redelivered.
-//   - The write stores the time at which a row is due, and a periodic job sends each due row
-//     to the same topic, or enqueues the same kind of job for it.
+//   - The write stores a state, a due time or the end of a lease, and a periodic job selects rows
+//     by it and sends them to the same topic, or enqueues the same kind of job for them.
 //
 // In the following cases the loss is assumed to be intended. They are not reported, but
 // -unknown lists most of them.

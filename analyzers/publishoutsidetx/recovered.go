@@ -22,7 +22,10 @@ import (
 func recovered(s candidate) verdict.Reason {
 	var polled verdict.Reason
 	if s.Other().Effect != nil && mayLoseMessage(s.Candidate) {
-		polled = verdict.FirstCase(s, declaredPoller, laterRowPolled, foundByPoller)
+		polled = verdict.FirstCase(s, declaredPoller, foundByPoller)
+		if !polled.IsSafe() {
+			polled = cmp.Or(verdict.FirstCase(s, laterRowPolled), polled)
+		}
 	}
 	if polled.IsSafe() {
 		return polled
@@ -83,23 +86,21 @@ func foundByPoller(s candidate) verdict.Reason {
 // change, or that commits with it:
 //
 //	charge(owner); insertFax(id, "queued"); publish("fax.requested", id)
-func laterRowPolled(s candidate) verdict.Reason {
+func laterRowPolled(s candidate) (why verdict.Reason) {
 	topics := s.prog.Recovery.Destinations(s.Site().Path)
-	if slices.ContainsFunc(topics, func(t ir.Text) bool { _, known := t.Const(); return !known }) {
-		return verdict.Reason{}
-	}
 	graph, commits := cfg.GraphOf(s.Func), s.Other().Effect.Kind != catalog.Write
 	for q := range s.prog.Recovery.EffectsBefore(s.Candidate) {
 		switch call := q.Path[0].Node; {
 		case q.Effect.Kind != catalog.Write, q.Effect.Op == catalog.Delete:
 		case !commits && !graph.Before(s.Other().Node(), call):
 		case graph.Dominates(graph.BlockOf(call), graph.BlockOf(s.Site().Node())):
-			if why := s.prog.Recovery.Polling(paths.Witness{Path: q.Path, Effect: q.Effect}, topics...); why.IsSafe() {
+			write := paths.Witness{Path: q.Path, Effect: q.Effect}
+			if why = cmp.Or(s.prog.Recovery.Resending(write, topics...), why); why.IsSafe() {
 				return why
 			}
 		}
 	}
-	return verdict.Reason{}
+	return why
 }
 
 // sweptRow applies if a timer passes the written row to code that its handler also runs:

@@ -13,7 +13,8 @@
 // A rule then asks whether one of them would find the row that a given write leaves:
 // see [Index.Polling] and [Index.Sweeping]. The constants that the
 // write assigns are compared with those in the query's condition. The answer is a reason,
-// whose code says how certain it is. The package also recognizes non-persistent messages
+// which is safe only if the row meets every comparison and stays selected after a failure.
+// The package also recognizes non-persistent messages
 // whose subscribers only display them, which need no recovery.
 //
 // Each must be started ([Index.IsStarted]), and mark a row only after a successful publish

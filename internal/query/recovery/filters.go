@@ -5,7 +5,9 @@ import (
 	"strings"
 
 	"github.com/deliverylint/deliverylint/internal/ir"
+	"github.com/deliverylint/deliverylint/internal/ir/cfg"
 	"github.com/deliverylint/deliverylint/internal/know/catalog"
+	"github.com/deliverylint/deliverylint/internal/know/heuristic"
 	"github.com/deliverylint/deliverylint/internal/know/sqltext"
 	"github.com/deliverylint/deliverylint/internal/program/store"
 	"github.com/deliverylint/deliverylint/internal/program/valueflow"
@@ -13,22 +15,88 @@ import (
 
 // This file decides whether a query returns the row that a write leaves.
 
-// selectsUnmarked reports whether the filter of r is known, and requires no state other
-// than the defaults of a row that write inserts, or a NULL that it assigns.
-func selectsUnmarked(r Query, write *ir.Effect, sets []valueflow.Assignment) bool {
-	conditions, _ := store.Conditions(r.Effect)
-	if s := r.Effect.Statement; (s == nil && len(conditions) == 0) || (s != nil && s.Partial) {
+// returnsRow reports whether the row that write leaves is shown to meet every condition of r,
+// at least after some time. sets holds the assignments of write.
+func (p *Index) returnsRow(r Query, write *ir.Effect, sets []valueflow.Assignment) bool {
+	columns, operand := store.Conditions(r.Effect)
+	switch sql := r.Effect.Statement; {
+	case sql != nil && (sql.Partial || len(sql.Consulted) > 0):
 		return false
+	case len(columns) == 0:
+		return sql != nil && !sql.Filtered
 	}
-	_, complete := write.Columns()
-	return !slices.ContainsFunc(conditions, func(c sqltext.Column) bool {
-		switch i := slices.IndexFunc(sets, func(a valueflow.Assignment) bool { return store.SameColumn(a.Name, c.Name) }); {
-		case c.Op == "<" || c.Op == "<=": // a due time or a limit on attempts
+	_, states := p.matchRow(r, sets)
+	written, isComplete := write.Columns()
+	isNew := write.Op == catalog.Insert && isComplete
+	holds := func(c sqltext.Column) bool {
+		asked := p.constants(r, c, operand)
+		i := slices.IndexFunc(sets, func(a valueflow.Assignment) bool { return store.SameColumn(a.Name, c.Name) })
+		switch {
+		case i >= 0 && !sets[i].Unchanged:
+			return satisfies(sets[i], c.Op, asked)
+		case c.Op == "<", c.Op == "<=": // any other column may be NULL
+			return heuristic.WriteTimeColumn.Matches(c.Name) || heuristic.AttemptCounter.Matches(c.Name)
+		case i < 0 && hasFold(written, c.Name): // by an expression that was not read
 			return false
-		case i >= 0:
-			return c.From != sqltext.FromNull || sets[i].From != ir.FromConst
+		case !isEquality(c.Op):
+			return false
+		case slices.ContainsFunc(asked, isUnset): // a row that has just entered the state has no mark yet
+			return isNew || len(states) > 0
 		}
-		return write.Op != catalog.Insert || !complete
+		return isNew && slices.ContainsFunc(asked, heuristic.WaitingState.Matches) // the default of the column
+	}
+	return slices.ContainsFunc(alternativesOf(r.Effect), func(all []sqltext.Column) bool {
+		fails := func(c sqltext.Column) bool {
+			return !slices.ContainsFunc(all, func(other sqltext.Column) bool { return standsFor(other, c) && holds(other) })
+		}
+		return len(all) > 0 && !slices.ContainsFunc(all, fails)
+	})
+}
+
+// alternativesOf returns the comparisons in each operand of the outermost OR in the condition of e.
+func alternativesOf(e *ir.Effect) [][]sqltext.Column {
+	if sql := e.Statement; sql != nil && len(sql.Alternatives) > 0 {
+		return sql.Alternatives
+	}
+	columns, _ := store.Conditions(e)
+	return [][]sqltext.Column{columns}
+}
+
+// standsFor reports whether a row that meets a need not meet b. Two tests of one column that exclude
+// each other must be joined by OR, as in an IN list or in run_at IS NULL OR run_at < now().
+func standsFor(a, b sqltext.Column) bool {
+	isList := isEquality(a.Op) && isEquality(b.Op)
+	return a == b || a.Name == b.Name && (isList || a.Op == "is" || b.Op == "is")
+}
+
+// satisfies reports whether the value of set is shown to pass a comparison with the constants asked.
+func satisfies(set valueflow.Assignment, op string, asked []string) bool {
+	switch isConst := set.From == ir.FromConst; {
+	case isEquality(op) && isConst && len(set.Consts) == 0: // nil
+		return hasFold(asked, null)
+	case isEquality(op):
+		return isConst && len(set.Consts) == 1 && hasFold(asked, set.Consts[0])
+	case op == "<", op == "<=", op == "is not" && hasFold(asked, null): // a due time, or a limit on attempts
+		return !isConst || len(set.Consts) > 0 && !hasFold(set.Consts, null)
+	}
+	return false
+}
+
+func isEquality(op string) bool { return op == "=" || op == "in" || op == "is" }
+
+func isUnset(value string) bool { return value == null || value == "false" || value == "0" }
+
+// skipsSomeRows reports whether the loop around c tests a stored column before it makes the call.
+func (p *Index) skipsSomeRows(c ir.Call) bool {
+	f := c.Func
+	head := cfg.InnermostLoop(f, f.BlockOf(c.Node))
+	isColumn := func(r valueflow.Read) bool { return r.Field != "" }
+	return slices.ContainsFunc(cfg.GraphOf(f).Decisions(c.Node), func(d cfg.Decision) bool {
+		test := d.Block.DataTest()
+		if test == nil || test.TestsError() || d.Index == head || !cfg.InLoop(f, d.Index, head) {
+			return false
+		}
+		return slices.ContainsFunc(p.tracer.ReadsOf(f, test.From), isColumn)
 	})
 }
 
@@ -41,6 +109,10 @@ func (p *Index) mayReturnRow(r Query, sets []valueflow.Assignment) bool {
 // of the assigned constants it selects.
 func (p *Index) matchRow(r Query, sets []valueflow.Assignment) (found bool, in []string) {
 	columns, of := store.Conditions(r.Effect)
+	isRequired := func(c sqltext.Column) bool {
+		mayAdmit := func(other sqltext.Column) bool { return other.Name == c.Name && other.Op != c.Op }
+		return c.Bypass == sqltext.NoBypass && len(alternativesOf(r.Effect)) == 1 && !slices.ContainsFunc(columns, mayAdmit)
+	}
 	for _, s := range sets {
 		var asked []string
 		known := true
@@ -52,8 +124,10 @@ func (p *Index) matchRow(r Query, sets []valueflow.Assignment) (found bool, in [
 			if !store.SameColumn(s.Name, c.Name) {
 				continue
 			}
-			values := p.comparedConstants(r, c, of)
+			values := p.constants(r, c, of)
 			switch {
+			case (c.Op == "<>" || c.Op == "not in") && isRequired(c) && satisfies(s, "=", values):
+				return false, nil
 			case c.Op == "is" && c.From == sqltext.FromNull && s.From.Has(ir.FromNondeterministic) && !fallsDue:
 				return false, nil
 			case c.Op != "=" && c.Op != "in" || len(values) == 0:
@@ -75,16 +149,21 @@ func (p *Index) matchRow(r Query, sets []valueflow.Assignment) (found bool, in [
 	return true, in
 }
 
-// comparedConstants returns the constants that q compares column c with, or nil if
-// they are unknown.
-func (p *Index) comparedConstants(q Query, c sqltext.Column, operand func(sqltext.Column) *ir.Lineage) []string {
+const null = "null"
+
+// constants returns the values, in lower case, that q compares with or assigns to c, or nil if they are unknown.
+func (p *Index) constants(q Query, c sqltext.Column, operand func(sqltext.Column) *ir.Lineage) (values []string) {
 	switch {
+	case c.From == sqltext.FromNull:
+		return []string{null}
 	case c.From == sqltext.FromLiteral:
-		return []string{c.Literal}
+		return []string{strings.ToLower(c.Literal)}
 	case c.From == sqltext.FromParam && p.tracer.At(q.Path, operand(c)) == ir.FromConst:
-		return p.tracer.ConstsAt(q.Path, operand(c))
+		for _, v := range p.tracer.ConstsAt(q.Path, operand(c)) {
+			values = append(values, strings.ToLower(v))
+		}
 	}
-	return nil
+	return values
 }
 
 func hasFold(list []string, s string) bool {

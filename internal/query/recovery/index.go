@@ -36,7 +36,7 @@ type Index struct {
 	drainerLists memo.Map[string, []*Relay]         // see drainers
 	described    memo.Map[string, []outboxes.Relay] // see describeRelays
 	workers      memo.Map[*ir.Func, []*Relay]       // see workersAt
-	swept        memo.Map[string, []Query]          // see selectSweepers
+	swept        memo.Map[string, []sweeper]        // see selectSweepers
 	brokenBoxes  memo.Map[*Mailbox, verdict.Reason] // see brokenMailbox
 
 	periodic     func() map[string]bool // see IsPeriodic

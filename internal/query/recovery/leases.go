@@ -91,7 +91,7 @@ func (s *Steps) findsClaimed(other, claim Statement) bool {
 	columns, operand := store.Conditions(other.Effect)
 	excludes := func(a valueflow.Assignment) bool {
 		isUnread := func(c sqltext.Column) bool {
-			return store.SameColumn(a.Name, c.Name) && len(s.constants(other, c, operand)) == 0
+			return store.SameColumn(a.Name, c.Name) && len(s.index.constants(other.Query, c, operand)) == 0
 		}
 		return s.hides(other, a) && isFixed(a) && !slices.ContainsFunc(columns, isUnread)
 	}

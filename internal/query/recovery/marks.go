@@ -89,6 +89,59 @@ func (s *Steps) mayMarkOtherItem(send Query) bool {
 	})
 }
 
+// mayMarkUnsent reports whether a mark of send also follows a path that sends nothing:
+//
+//	if connected { err = publish(row) }; if err == nil { markSent(row) }
+//
+// The mark of a whole batch is not checked, since it rightly runs for an empty one.
+func (s *Steps) mayMarkUnsent(send Query) bool {
+	read := s.Reads[0]
+	marks := slices.DeleteFunc(s.completions(send), func(m Statement) bool {
+		return read.Many && !s.index.RunsPerRow(read, m.Path[0])
+	})
+	if len(marks) == 0 {
+		return false
+	}
+	watched, isSend := map[*ir.Func]bool{}, map[*ir.Node]bool{}
+	for _, q := range s.Deliveries() {
+		isSend[q.Library] = true
+		for _, c := range q.Path {
+			watched[c.Func] = true
+		}
+	}
+	isMark := func(e outcome.Event) bool {
+		return slices.ContainsFunc(marks, func(m Statement) bool {
+			return slices.Contains(e.Path(), m.Path[Fork(send, m.Query)]) && slices.Contains(m.Path, e.Call)
+		})
+	}
+	watch := func(e outcome.Event, _ outcome.Marks) (outcome.Marks, bool) { return 0, isSend[e.Node] || isMark(e) }
+	question := outcome.Question{Path: read.Path, Outcome: outcome.Succeeds, Watch: watch, Watched: watched}
+	after := s.index.prog.Outcomes.Ask(question)
+	endsAtMark := func(e outcome.Ending) bool { return e.How == outcome.Stops && isMark(e.At) }
+	return slices.ContainsFunc(after.Endings(), endsAtMark) || after.IsComplete() && after.MayEndOtherwise(endsAtMark)
+}
+
+// mayAgeOut reports whether the query ignores the rows of a certain age, or other code deletes them
+// whether or not they were sent. An outage that lasts so long then loses them.
+func (s *Steps) mayAgeOut() bool {
+	columns, _ := store.Conditions(s.Reads[0].Effect)
+	isRecent := func(c sqltext.Column) bool {
+		return (c.Op == ">" || c.Op == ">=") && heuristic.WriteTimeColumn.Matches(c.Name)
+	}
+	expires := func(m Statement) bool {
+		tests, _ := store.Conditions(m.Effect)
+		isByAge := len(tests) == 1 && IsUpperBound(tests[0]) && heuristic.WriteTimeColumn.Matches(tests[0].Name)
+		return m.Deletes() && isByAge && s.index.IsStarted(m.Leaf().Func)
+	}
+	return slices.ContainsFunc(required(columns), isRecent) || len(s.index.StatementsOn(s.Table, expires)) > 0
+}
+
+// deletesByKey reports whether m deletes a given row, whatever its state.
+func deletesByKey(m Statement) bool {
+	columns, _ := store.Conditions(m.Effect)
+	return m.Deletes() && len(columns) == 1 && m.ComparesKey()
+}
+
 // equalities returns the variables that the condition of e requires its columns to equal.
 func equalities(e *ir.Effect) (equals map[string]*ir.Lineage, hasCondition bool) {
 	equals = map[string]*ir.Lineage{}
@@ -193,7 +246,7 @@ func (s *Steps) selectsOnlySent(read Statement, inserted []valueflow.Assignment)
 		case tests[0].From == sqltext.FromNull:
 			return tests[0].Op == "is not" && set.From.Has(ir.FromNondeterministic)
 		}
-		return (tests[0].Op == "=" || tests[0].Op == "is") && len(set.Consts) == 1 && slices.Equal(set.Consts, s.constants(read, tests[0], operand))
+		return (tests[0].Op == "=" || tests[0].Op == "is") && len(set.Consts) == 1 && slices.Equal(set.Consts, s.index.constants(read.Query, tests[0], operand))
 	}
 	return len(s.FinalMarks()) == 0 && slices.ContainsFunc(s.Updates, func(mark Statement) bool {
 		needsSuccess := func(send Query) bool {

@@ -82,12 +82,16 @@ func (s *Steps) Marking(send Query) Marking {
 		return unresolvedMarking("the mark may cover other rows")
 	case slices.ContainsFunc(s.Marks(), s.mayNotExpire):
 		return unresolvedMarking("the query may never select a row whose lease has expired")
-	case slices.ContainsFunc(s.Updates, s.givesUp):
+	case s.givesUp(send):
 		return unresolvedMarking("a row is set aside after its first failure")
 	case len(s.Sends()) == 0:
 		return unresolvedMarking("no publish was found")
 	case c.IsFault(), c == producer.Deferred, c == producer.Unsupported:
 		return unresolvedMarking(c.String())
+	case s.mayMarkUnsent(send):
+		return unresolvedMarking("a row may be marked without a publish")
+	case s.mayAgeOut():
+		return unresolvedMarking("an old row may be deleted or overlooked before it is sent")
 	}
 	return Marking{Reason: verdict.MarkAfterPublish.Reason()}
 }
@@ -108,7 +112,7 @@ func (s *Steps) unlessOptional(send Query, fault Marking) Marking {
 }
 
 // completions returns the final marks that follow a successful send. If the outcome decides
-// about some of them, the others are only bookkeeping.
+// about some of them, the other updates are only bookkeeping.
 func (s *Steps) completions(send Query) []Statement {
 	var decided, others []Statement
 	for _, mark := range s.FinalMarks() {
@@ -121,7 +125,7 @@ func (s *Steps) completions(send Query) []Statement {
 		}
 	}
 	if len(decided) > 0 {
-		return decided
+		return append(decided, slices.DeleteFunc(others, func(m Statement) bool { return !deletesByKey(m) })...)
 	}
 	return others
 }
@@ -196,10 +200,13 @@ func (s *Steps) isUndone(claim Statement) bool {
 	})
 }
 
-// givesUp reports whether m takes a failed row out of the query without counting attempts.
-func (s *Steps) givesUp(m Statement) bool {
-	counts := s.countsAttempts(m) || slices.ContainsFunc(m.Path, func(c ir.Call) bool { return s.index.AttemptTest(c.Func).IsValid() })
-	return s.answersFailure(m) && !counts && s.Transition(s.Reads[0], m) == Removed
+// givesUp reports whether an update takes a row out of the query after the first failure of send.
+func (s *Steps) givesUp(send Query) bool {
+	testsAttempts := func(c ir.Call) bool { return s.index.AttemptTest(c.Func).IsValid() }
+	return slices.ContainsFunc(s.Updates, func(m Statement) bool {
+		setsAside := s.answersFailure(m) && s.Transition(s.Reads[0], m) == Removed
+		return setsAside && !s.allowsRetries(send, m) && !slices.ContainsFunc(m.Path, testsAttempts)
+	})
 }
 
 // losesRows reports whether a send of r has a fault.

@@ -24,6 +24,8 @@ import (
 type Poller struct {
 	*worker.Worker
 	read Statement
+	// publish is the call that it makes for each row.
+	publish ir.Call
 	// marksRows reports whether it then marks the row. Otherwise it recovers a lost publish only
 	// while the row stays in a pending state.
 	marksRows bool
@@ -37,16 +39,16 @@ func (p *Index) selectPollers() map[string][]Poller {
 			continue
 		}
 		for _, read := range w.Reads {
-			marks := p.NewWorker(w.Func, append(read.JoinedTables(), w.Table)...).Marks
+			marks := p.workerOf(w.Func, read, read.JoinedTables()...).Marks
 			for n := range w.Func.Calls() {
 				c := ir.Call{Func: w.Func, Node: n}
 				if !p.Reaches(ir.Publishes)(n) || !p.RunsPerRow(read, c) {
 					continue
 				}
 				for _, table := range slices.Compact(slices.Sorted(slices.Values(read.Effect.TableNames()))) {
-					x := Poller{Worker: w, read: read}
+					x := Poller{Worker: p.workerOf(w.Func, read), read: read, publish: c}
 					x.marksRows = slices.ContainsFunc(marks(), func(m Statement) bool {
-						return slices.Contains(m.Effect.TableNames(), table) && p.marksPublished(x, c, m)
+						return slices.Contains(m.Effect.TableNames(), table) && p.marksPublished(x, m)
 					})
 					pollers[table] = append(pollers[table], x)
 				}
@@ -56,11 +58,11 @@ func (p *Index) selectPollers() map[string][]Poller {
 	return pollers
 }
 
-// marksPublished reports whether m records that x has made the call publish for a row.
-func (p *Index) marksPublished(x Poller, publish ir.Call, m Statement) bool {
+// marksPublished reports whether m records that x has published a row.
+func (p *Index) marksPublished(x Poller, m Statement) bool {
 	graph, at := cfg.GraphOf(x.Func), m.Path[0]
 	switch {
-	case !marksRows(m.Effect), at != publish && !graph.Precedes(publish.Node, at.Node):
+	case !marksRows(m.Effect), at != x.publish && !graph.Precedes(x.publish.Node, at.Node):
 		return false
 	case p.RunsPerRow(x.read, at): // it marks each row
 	case !p.IsPeriodic(x.Func.Symbol), graph.OnErrorPath(at.Node), store.OnlyIncrements(m.Effect):
@@ -100,25 +102,54 @@ type poll struct {
 // Polling returns a reason if a poller may find the row that write leaves. The reason is
 // safe only if the poller is known to select the row, and may publish to one of the topics.
 func (p *Index) Polling(write paths.Witness, topics ...ir.Text) verdict.Reason {
-	e := write.Effect
-	sets := sync.OnceValue(func() []valueflow.Assignment { return store.AssignedColumns(e, p.chain(write.Path)) })
 	var selected, unresolved verdict.Reason
-	for _, t := range e.TableNames() {
-		for _, poller := range p.pollers()[t] {
-			switch x := (poll{p, poller, e, sets, topics}); {
-			case x.readsOtherTable():
-			case !x.marksRows:
-				selected = cmp.Or(verdict.FirstCase(x, resendsWaitingRow, resendsDueRow), selected)
-			case p.recoversMessages(poller):
-				selected = cmp.Or(verdict.FirstCase(x, selectsWrittenState, selectsUnmarkedRow), selected)
-				unresolved = cmp.Or(verdict.FirstCase(x, unresolvedFilter), unresolved)
-			}
-			if selected.IsSafe() {
-				return selected
-			}
+	for _, x := range p.pollsFor(write, topics) {
+		if selected = cmp.Or(x.selection(), selected); selected.IsSafe() {
+			break
+		}
+		if x.marksRows {
+			unresolved = cmp.Or(verdict.FirstCase(x, unresolvedFilter), unresolved)
 		}
 	}
 	return cmp.Or(selected, unresolved)
+}
+
+// Resending is like [Index.Polling] for a write that only accompanies the change. It needs more evidence:
+// the poller must ask for something that the write assigns, and must not send another message.
+func (p *Index) Resending(write paths.Witness, topics ...ir.Text) (why verdict.Reason) {
+	for _, x := range p.pollsFor(write, topics) {
+		switch same := p.publishesTo(x.Func, topics); {
+		case why.IsSafe(), same == ir.No:
+		case !slices.ContainsFunc(topics, isVariable):
+			why = cmp.Or(x.selection(), why)
+		case same == ir.Yes && x.selection().IsValid(): // one field may hold several topics
+			why = cmp.Or(unresolvedFilter(x), why)
+		}
+	}
+	return why
+}
+
+// pollsFor returns a poll for each poller that may recover messages from the table of write.
+func (p *Index) pollsFor(write paths.Witness, topics []ir.Text) (polls []poll) {
+	e := write.Effect
+	sets := sync.OnceValue(func() []valueflow.Assignment { return store.AssignedColumns(e, p.chain(write.Path)) })
+	for _, t := range e.TableNames() {
+		for _, poller := range p.pollers()[t] {
+			x := poll{p, poller, e, sets, topics}
+			if !x.readsOtherTable() && (!x.marksRows || p.recoversMessages(poller)) {
+				polls = append(polls, x)
+			}
+		}
+	}
+	return polls
+}
+
+// selection returns a reason if the query asks for rows like the written one.
+func (x poll) selection() verdict.Reason {
+	if x.marksRows {
+		return verdict.FirstCase(x, selectsWrittenState, selectsUnmarkedRow)
+	}
+	return verdict.FirstCase(x, resendsWaitingRow, resendsDueRow)
 }
 
 // readsOtherTable reports whether the SQL of the poller and of the write names different tables.
@@ -145,7 +176,7 @@ func selectsWrittenState(x poll) verdict.Reason {
 //
 // It is sound if the defaults of the table mean "not yet published".
 func selectsUnmarkedRow(x poll) verdict.Reason {
-	return x.recoversIf(x.mayReturnRow(x.read.Query, x.sets()) && selectsUnmarked(x.read.Query, x.write, x.sets()))
+	return x.recoversIf(x.returnsRow(x.read.Query, x.write, x.sets()))
 }
 
 // resendsWaitingRow applies to a poller that marks nothing, if it selects the state that the
@@ -156,22 +187,30 @@ func resendsWaitingRow(x poll) verdict.Reason {
 	return x.recoversIf(slices.ContainsFunc(selected, heuristic.WaitingState.Matches))
 }
 
-// resendsDueRow applies to a periodic poller that marks nothing, if it sends to the same topic once
-// a time that the write assigns has passed:
+// resendsDueRow applies to a periodic poller that marks nothing, if it sends the same message for the
+// rows that stay in a state, or past a time, that the write assigns:
 //
 //	UPDATE reports SET run_at = $1; SELECT ... FROM reports WHERE run_at <= now()
+//	UPDATE orders SET state = 'paid'; SELECT ... FROM orders WHERE state = 'paid' AND updated_at < $1
 //
-// The consumer presumably moves that time on, but other code may do so too.
+// The consumer presumably moves the row on, but other code may do so too.
 func resendsDueRow(x poll) verdict.Reason {
 	conditions, _ := store.Conditions(x.read.Effect)
-	written, _ := x.write.Columns()
-	isDueTime := func(c sqltext.Column) bool {
-		isWritten := slices.ContainsFunc(written, func(name string) bool { return store.SameColumn(name, c.Name) })
-		return IsUpperBound(c) && isWritten && !heuristic.WriteTimeColumn.Matches(c.Name)
+	isWritten := func(c sqltext.Column) bool {
+		return slices.ContainsFunc(x.sets(), func(a valueflow.Assignment) bool {
+			switch {
+			case a.Unchanged, !store.SameColumn(a.Name, c.Name), heuristic.WriteTimeColumn.Matches(c.Name):
+				return false
+			case IsUpperBound(c):
+				return satisfies(a, c.Op, nil)
+			}
+			// A constant in a field of a loaded row is traced to both.
+			return (c.Op == "=" || c.Op == "in") && a.From&^ir.FromStored == ir.FromConst
+		})
 	}
 	isScheduled := func(c ir.Call) bool { return x.IsScheduled(c.Func) }
 	switch {
-	case !slices.ContainsFunc(conditions, isDueTime), x.publishesTo(x.Func, x.topics) != ir.Yes:
+	case !slices.ContainsFunc(conditions, isWritten), x.publishesTo(x.Func, x.topics) != ir.Yes:
 	case x.IsPeriodic(x.Func.Symbol), x.IsScheduled(x.Func), slices.ContainsFunc(x.Callers(x.Func), isScheduled):
 		return unresolvedFilter(x)
 	}
@@ -183,7 +222,18 @@ func (x poll) recoversIf(selects bool) verdict.Reason {
 	if !selects {
 		return verdict.Reason{}
 	}
-	return cmp.Or(verdict.FirstCase(x, publishesOtherTopics, marksUnsentRow), verdict.Polled.With(x.write.Table))
+	doubt := verdict.FirstCase(x, publishesOtherTopics, marksUnsentRow, overlooksRow)
+	return cmp.Or(doubt, verdict.Polled.With(x.write.Table))
+}
+
+// overlooksRow applies if the query or the loop has a condition that the row may not meet:
+//
+//	SELECT ... FROM orders WHERE state = 'paid' AND kind = 'trial'
+func overlooksRow(x poll) verdict.Reason {
+	if x.returnsRow(x.read.Query, x.write, x.sets()) && !x.skipsSomeRows(x.publish) {
+		return verdict.Reason{}
+	}
+	return verdict.PollerUnresolved.With(x.write.Table).At(x.read.Leaf().Node.Pos.Start())
 }
 
 // publishesOtherTopics applies if the poller finds the row but sends a different message.
@@ -197,7 +247,9 @@ func publishesOtherTopics(x poll) verdict.Reason {
 
 // marksUnsentRow applies if the poller can itself lose the message.
 func marksUnsentRow(x poll) verdict.Reason {
-	if !x.losesRows(x.Worker) {
+	steps := x.StepsOf(x.Worker)
+	mayLose := func(send Query) bool { return send.Path[0] == x.publish && steps.mayDropRow(send) }
+	if !x.losesRows(x.Worker) && !slices.ContainsFunc(x.Deliveries(), mayLose) {
 		return verdict.Reason{}
 	}
 	return verdict.RelayUnresolved.With("the poller can mark a row that it has not published").At(x.Func.Pos.Start())
@@ -242,23 +294,27 @@ func (p *Index) Destinations(path []ir.Call) []ir.Text {
 	return model.Topics(p.tracer, path)
 }
 
-// publishesTo returns whether f publishes to one of topics: Yes, No or Unknown.
+// publishesTo returns whether f publishes to one of topics: Yes, No or Unknown. Two topics that are
+// read from the same field or variable are taken to be equal.
 func (p *Index) publishesTo(f *ir.Func, topics []ir.Text) ir.Outcome {
-	isUnknown := func(t ir.Text) bool { _, known := t.Const(); return !known }
-	if len(topics) == 0 || slices.ContainsFunc(topics, isUnknown) {
-		return ir.Unknown
-	}
 	// A client behind an interface keeps the empty name of the default exchange.
 	route := func(t ir.Text) string { return strings.TrimPrefix(t.String(), "/") }
 	answer := ir.No
+	if len(topics) == 0 || slices.ContainsFunc(topics, isVariable) {
+		answer = ir.Unknown
+	}
 	for _, q := range p.Graph().PathsFrom(f, p.Graph().Publishes) {
 		for _, sent := range p.Destinations(q.Path) {
-			if isUnknown(sent) {
-				answer = ir.Unknown
-			} else if slices.ContainsFunc(topics, func(t ir.Text) bool { return route(t) == route(sent) }) {
+			isNamed := !isVariable(sent) || len(sent) > 0 && sent[len(sent)-1].Location != ""
+			switch {
+			case isNamed && slices.ContainsFunc(topics, func(t ir.Text) bool { return route(t) == route(sent) }):
 				return ir.Yes
+			case isVariable(sent):
+				answer = ir.Unknown
 			}
 		}
 	}
 	return answer
 }
+
+func isVariable(t ir.Text) bool { _, known := t.Const(); return !known }

@@ -9,9 +9,11 @@ import (
 	"github.com/deliverylint/deliverylint/internal/ir"
 	"github.com/deliverylint/deliverylint/internal/ir/cfg"
 	"github.com/deliverylint/deliverylint/internal/know/catalog"
+	"github.com/deliverylint/deliverylint/internal/know/heuristic"
 	"github.com/deliverylint/deliverylint/internal/know/sqltext"
 	"github.com/deliverylint/deliverylint/internal/program/outcome"
 	"github.com/deliverylint/deliverylint/internal/program/store"
+	"github.com/deliverylint/deliverylint/internal/program/valueflow"
 	"github.com/deliverylint/deliverylint/internal/program/worker"
 	"github.com/deliverylint/deliverylint/internal/query/paths"
 )
@@ -33,7 +35,7 @@ func (p *Index) Repeating(path []paths.Frame) (why verdict.Reason) {
 			return false
 		}
 		for _, r := range p.workersAt(f) {
-			if p.StepsOf(r).staysSelected(Query{Path: path}) {
+			if p.StepsOf(r).retries(Query{Path: path}) {
 				why = cmp.Or(why, verdict.PollerUnresolved.With(r.Table.Name).At(f.Pos.Start()))
 				return true
 			}
@@ -80,13 +82,12 @@ func (p *Index) workersAt(f *ir.Func) []*worker.Worker {
 		isCursor := func(c sqltext.Column) bool { return c.Op == ">" && c.From != sqltext.FromParam }
 		for _, taker := range takers {
 			for _, read := range taker.Reads {
-				tables := []Table{read.Table}
+				var cursors []Table
 				if columns, _ := store.Conditions(read.Effect); slices.ContainsFunc(columns, isCursor) {
-					tables = append(tables, read.JoinedTables()...)
+					cursors = read.JoinedTables()
 				}
 				if read.IsPoll() && p.SuppliesRows(read.Path[1:]) {
-					w := p.NewWorker(f, tables...)
-					w.Reads, workers = []Statement{read}, append(workers, w)
+					workers = append(workers, p.workerOf(f, read, cursors...))
 				}
 			}
 		}
@@ -94,37 +95,74 @@ func (p *Index) workersAt(f *ir.Func) []*worker.Worker {
 	})
 }
 
-// staysSelected reports whether the query finds a row again unless work has succeeded for it.
-func (s *Steps) staysSelected(work Query) (isAcked bool) {
+// workerOf returns f as the worker of one query. The writes of the other tables count as marks too.
+func (p *Index) workerOf(f *ir.Func, read Statement, others ...Table) *worker.Worker {
+	w := p.NewWorker(f, append([]Table{read.Table}, others...)...)
+	w.Reads = []Statement{read}
+	return w
+}
+
+// retries reports whether work is done for the selected rows, and repeated until it succeeds.
+func (s *Steps) retries(work Query) bool {
 	read := s.Reads[0]
 	if read.Path[0].Func == s.Func && (!Precedes(read.Query, work) || !s.index.usesRows(work.Path[0], read)) {
 		return false
 	}
+	isAck := func(mark Statement) bool {
+		return s.effectOf(mark) == Removed && Precedes(work, mark.Query) && s.afterFailure(work, mark) == outcome.Never
+	}
+	return s.staysSelected(work) && slices.ContainsFunc(s.Marks(), isAck)
+}
+
+// mayDropRow reports whether a row may leave the query although work has not succeeded for it.
+func (s *Steps) mayDropRow(work Query) bool {
+	return !s.staysSelected(work) || slices.ContainsFunc(s.Marks(), func(mark Statement) bool {
+		return s.effectOf(mark) == Removed && Precedes(work, mark.Query) && s.mayMarkOthers(mark)
+	})
+}
+
+// effectOf returns the transition of mark. A write of another table moves a cursor past the row.
+func (s *Steps) effectOf(mark Statement) Transition {
+	if !mark.Table.Is(s.Table) {
+		return Removed
+	}
+	return s.Transition(s.Reads[0], mark)
+}
+
+// staysSelected reports whether the query finds a row again after a crash before work, or its failure.
+func (s *Steps) staysSelected(work Query) bool {
+	read := s.Reads[0]
 	if read.Changes() && !s.comesBack(read) {
 		return false
 	}
-	for _, mark := range s.Marks() {
-		t := s.Transition(read, mark)
-		if isCursor := !mark.Table.Is(s.Table); isCursor {
-			t = Removed
-			if s.after(work, outcome.Fails).MovesOn(work.Path[0]) { // the next row moves it past this one
-				return false
-			}
-		}
-		switch {
+	return !slices.ContainsFunc(s.Marks(), func(mark Statement) bool {
+		switch t := s.effectOf(mark); {
 		case t == StillSelected, t == Leased, mark.Is(read):
-		case leadsTo(mark.Query, work):
-			if !s.comesBack(mark) {
-				return false
-			}
-		case !Precedes(work, mark.Query): // it is on another branch
-		case s.afterFailure(work, mark) != outcome.Never && !s.countsAttempts(mark):
 			return false
-		case t != Undetermined && s.afterFailure(work, mark) == outcome.Never:
-			isAcked = true
+		case !mark.Table.Is(s.Table) && s.after(work, outcome.Fails).MovesOn(work.Path[0]):
+			return true // the next row moves the cursor past this one
+		case leadsTo(mark.Query, work):
+			return !s.comesBack(mark)
+		case !Precedes(work, mark.Query): // it is on another branch
+			return false
 		}
+		return s.afterFailure(work, mark) != outcome.Never && !s.allowsRetries(work, mark)
+	})
+}
+
+// allowsRetries reports whether mark counts the failures of work, and does not set the row aside at the first.
+func (s *Steps) allowsRetries(work Query, mark Statement) bool {
+	columns, _ := store.Conditions(s.Reads[0].Effect)
+	isFinal := func(set valueflow.Assignment) bool { return s.excludes(s.Reads[0], required(columns), set) }
+	switch {
+	case !s.countsAttempts(mark):
+		return false
+	case slices.ContainsFunc(store.ConditionColumns(mark.Effect), heuristic.AttemptCounter.Matches):
+		return true
+	case !slices.ContainsFunc(s.assignments(mark), isFinal), s.comesBack(mark):
+		return true
 	}
-	return isAcked
+	return s.after(work, outcome.Fails).Runs(mark.Path) != outcome.Always
 }
 
 // Leasing returns a reason if a call only takes rows for a limited time. That is no change of

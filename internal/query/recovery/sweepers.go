@@ -13,25 +13,34 @@ import (
 	"github.com/deliverylint/deliverylint/internal/query/paths"
 )
 
-// selectSweepers returns the queries of the workers that run on a timer, and pass each row as a
-// rowType to code that handlers also run. Such a worker does the work of a lost message.
-func (p *Index) selectSweepers(rowType string) (reads []Query) {
+// A sweeper runs on a timer, and passes each row of a query to code that handlers also run.
+// It does the work of a lost message.
+type sweeper struct {
+	read Query
+	// mayMiss reports whether it may skip a selected row, or mark one whose work has not succeeded.
+	mayMiss bool
+}
+
+// selectSweepers returns the sweepers that pass their rows as a rowType.
+func (p *Index) selectSweepers(rowType string) (sweepers []sweeper) {
 	returnsRows := func(f *ir.Func) bool { return slices.Contains(f.Results, rowType) }
 	for _, w := range p.Workers() {
 		if !p.IsPeriodic(w.Func.Symbol) || p.prog.Handlers.Reaches(w.Func.Symbol) || !p.IsStarted(w.Func) {
 			continue
 		}
 		for _, read := range w.Reads {
-			handlesRow := func(c ir.Call) bool {
-				return hasArgOfType(c.Node, rowType) && p.RunsPerRow(read, c) && p.reachesHandlerCode(c.Node, rowType)
+			if !slices.ContainsFunc(p.Callees(read.Path[0].Node), returnsRows) {
+				continue
 			}
-			loaders := p.Callees(read.Path[0].Node)
-			if slices.ContainsFunc(loaders, returnsRows) && slices.ContainsFunc(w.Func.CallSites(), handlesRow) {
-				reads = append(reads, read.Query)
+			for _, c := range w.Func.CallSites() {
+				if hasArgOfType(c.Node, rowType) && p.RunsPerRow(read, c) && p.reachesHandlerCode(c.Node, rowType) {
+					mayDrop := p.StepsOf(p.workerOf(w.Func, read)).mayDropRow(Query{Path: []ir.Call{c}})
+					sweepers = append(sweepers, sweeper{read.Query, mayDrop || p.skipsSomeRows(c)})
+				}
 			}
 		}
 	}
-	return reads
+	return sweepers
 }
 
 // hasArgOfType reports whether n has a non-receiver argument of type rowType.
@@ -101,11 +110,11 @@ func cronJobs(f *ir.Func) (symbols []string) {
 // Sweeping returns a reason if the write of s leaves a row that a sweeper selects and
 // processes as one of the given types.
 func (p *Index) Sweeping(s *paths.Candidate, types []string) verdict.Reason {
-	var reads []Query
+	var sweepers []sweeper
 	for _, t := range types {
-		reads = append(reads, p.swept.Get(t, p.selectSweepers)...)
+		sweepers = append(sweepers, p.swept.Get(t, p.selectSweepers)...)
 	}
-	if len(reads) == 0 {
+	if len(sweepers) == 0 {
 		return verdict.Reason{}
 	}
 	writes := p.EffectsUnder(s.Func, s.Other().Node())
@@ -117,17 +126,17 @@ func (p *Index) Sweeping(s *paths.Candidate, types []string) verdict.Reason {
 		if q.Effect.Kind != catalog.Write || q.Effect.Op == catalog.Delete {
 			continue
 		}
-		for _, r := range reads {
-			if len(commonTables(r, q)) == 0 {
+		for _, x := range sweepers {
+			if len(commonTables(x.read, q)) == 0 {
 				continue
 			}
 			sets := store.AssignedColumns(q.Effect, p.chain(q.Path))
-			switch found, selected := p.matchRow(r, sets); {
-			case !found:
-			case len(selected) > 0, selectsUnmarked(r, q.Effect, sets):
+			switch {
+			case !p.mayReturnRow(x.read, sets):
+			case !x.mayMiss && p.returnsRow(x.read, q.Effect, sets):
 				return verdict.Swept.Reason()
 			default:
-				doubt = verdict.PollerUnresolved.With(q.Effect.Table).At(r.Leaf().Node.Pos.Start())
+				doubt = verdict.PollerUnresolved.With(q.Effect.Table).At(x.read.Leaf().Node.Pos.Start())
 			}
 		}
 	}

@@ -32,12 +32,8 @@ func (s *Steps) Transition(read, mark Statement) Transition {
 	if len(columns) == 0 || len(sets) == 0 {
 		return Undetermined
 	}
-	alternatives := [][]sqltext.Column{columns}
-	if sql := read.Effect.Statement; sql != nil && len(sql.Alternatives) > 0 {
-		alternatives = sql.Alternatives
-	}
 	result := StillSelected
-	for _, columns := range alternatives {
+	for _, columns := range alternativesOf(read.Effect) {
 		t := StillSelected
 		if len(columns) == 0 {
 			t = Undetermined
@@ -64,11 +60,11 @@ func (s *Steps) columnTransition(read Statement, columns []sqltext.Column, opera
 		case !store.SameColumn(set.Name, col.Name):
 		case IsUpperBound(col) && !slices.Equal(set.Consts, []string{null}):
 			return Leased
-		case col.Op == "=" || col.Op == "in" || col.Op == "is":
-			t, wanted = max(t, Removed), append(wanted, s.constants(read, col, operand)...)
+		case isEquality(col.Op):
+			t, wanted = max(t, Removed), append(wanted, s.index.constants(read.Query, col, operand)...)
 		case col.Op == "<>" || col.Op == "not in":
 			t = max(t, Undetermined)
-			if len(set.Consts) == 1 && hasFold(s.constants(read, col, operand), set.Consts[0]) {
+			if len(set.Consts) == 1 && hasFold(s.index.constants(read.Query, col, operand), set.Consts[0]) {
 				t = Removed
 			}
 		}
@@ -88,24 +84,10 @@ func required(columns []sqltext.Column) []sqltext.Column {
 func (s *Steps) excludes(read Statement, columns []sqltext.Column, set valueflow.Assignment) bool {
 	_, operand := store.Conditions(read.Effect)
 	isUnread := func(c sqltext.Column) bool {
-		return store.SameColumn(set.Name, c.Name) && len(s.constants(read, c, operand)) == 0
+		return store.SameColumn(set.Name, c.Name) && len(s.index.constants(read.Query, c, operand)) == 0
 	}
 	isKnown := isFixed(set) && !slices.ContainsFunc(columns, isUnread)
 	return isKnown && s.columnTransition(read, columns, operand, set) == Removed
-}
-
-const null = "null"
-
-// constants returns the values, in lower case, that in compares or assigns to col.
-func (s *Steps) constants(in Statement, col sqltext.Column, operand func(sqltext.Column) *ir.Lineage) []string {
-	if col.From == sqltext.FromNull {
-		return []string{null}
-	}
-	values := slices.Clone(s.index.comparedConstants(in.Query, col, operand))
-	for i := range values {
-		values[i] = strings.ToLower(values[i])
-	}
-	return values
 }
 
 // assignments returns the columns that mark sets.
@@ -123,7 +105,7 @@ func (s *Steps) assignments(mark Statement) []valueflow.Assignment {
 		for _, col := range sql.Set {
 			if col.From != sqltext.FromColumnRef {
 				from := s.index.tracer.At(mark.Path, operand(col))
-				out = append(out, valueflow.Assignment{Name: col.Name, From: from, Consts: s.constants(mark, col, operand)})
+				out = append(out, valueflow.Assignment{Name: col.Name, From: from, Consts: s.index.constants(mark.Query, col, operand)})
 			}
 		}
 	}
