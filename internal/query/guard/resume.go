@@ -9,6 +9,7 @@ import (
 	"github.com/deliverylint/deliverylint/internal/know/sqltext"
 	"github.com/deliverylint/deliverylint/internal/program/store"
 	"github.com/deliverylint/deliverylint/internal/program/valueflow"
+	"github.com/deliverylint/deliverylint/internal/program/worker"
 )
 
 // TestedColumns returns the columns whose values decide g: those that its branch
@@ -134,22 +135,15 @@ func (s rowState) successor(f *ir.Func, b *ir.Block) int {
 // IsStateScanned reports whether some statement selects all rows of table whose
 // column has the given value, and so may resume unfinished work.
 func (fd *stateFinder) IsStateScanned(table, column, value string) bool {
-	for f, n := range fd.prog.IR.Calls() {
-		if slices.ContainsFunc(n.Effects, func(e ir.Effect) bool {
-			return (table == "" || e.Table == "" || normalizeTable(e.Table) == normalizeTable(table)) && fd.scansState(f, n, &e, column, value)
-		}) {
-			return true
-		}
-	}
-	return false
+	return slices.ContainsFunc(fd.prog.Handlers.TableWorkers().Statements(), func(s worker.Statement) bool {
+		mayBeTable := table == "" || s.Effect.Table == "" || normalizeTable(s.Effect.Table) == normalizeTable(table)
+		return mayBeTable && !s.Effect.OnlyCounts() && fd.scansState(s, column, value)
+	})
 }
 
-// scansState reports whether the condition of e matches the state and has no ID.
-func (fd *stateFinder) scansState(f *ir.Func, n *ir.Node, e *ir.Effect, column, value string) bool {
-	if e.OnlyCounts() {
-		return false
-	}
-	compared, lineage := store.Conditions(e)
+// scansState reports whether the condition of s matches the state and has no ID.
+func (fd *stateFinder) scansState(s worker.Statement, column, value string) bool {
+	compared, lineage := store.Conditions(s.Effect)
 	found := false
 	for _, c := range compared {
 		switch {
@@ -159,7 +153,7 @@ func (fd *stateFinder) scansState(f *ir.Func, n *ir.Node, e *ir.Effect, column, 
 		case c.From == sqltext.FromLiteral:
 			found = found || c.Literal == value && c.Op != "<>" && c.Op != "not in"
 		default:
-			found = found || slices.Contains(fd.tracer.ConstsAt([]ir.Call{{Func: f, Node: n}}, lineage(c)), value)
+			found = found || slices.Contains(fd.tracer.ConstsAt(s.Path, lineage(c)), value)
 		}
 	}
 	return found
