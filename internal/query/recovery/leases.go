@@ -54,10 +54,7 @@ func (s *Steps) releases(other Statement) bool {
 			return (w.HasMark || w.HasSend) && !isMain(w.Func) && slices.ContainsFunc(w.Reads, getsRows)
 		})
 	}
-	columns, _ := store.Conditions(s.Reads[0].Effect)
-	return other.ReturnsRows() || !slices.ContainsFunc(s.assignments(other), func(set valueflow.Assignment) bool {
-		return s.excludes(s.Reads[0], required(columns), set)
-	})
+	return other.ReturnsRows() || !s.setsAside(other)
 }
 
 // reclaimers returns the other statements that may return to the rows that claim has
@@ -88,12 +85,7 @@ func revisitsRows(s Statement) bool {
 // whatever that state is.
 func (s *Steps) findsClaimed(other, claim Statement) bool {
 	tested := slices.DeleteFunc(s.assignments(claim), func(a valueflow.Assignment) bool { return !filtersOn(other, a.Name) })
-	columns, operand := store.Conditions(other.Effect)
-	excludes := func(a valueflow.Assignment) bool {
-		isUnread := func(c sqltext.Column) bool {
-			return store.SameColumn(a.Name, c.Name) && len(s.index.constants(other.Query, c, operand)) == 0
-		}
-		return s.hides(other, a) && isFixed(a) && !slices.ContainsFunc(columns, isUnread)
-	}
+	columns, _ := store.Conditions(other.Effect)
+	excludes := func(a valueflow.Assignment) bool { return s.hides(other, a) && s.isResolved(other, columns, a) }
 	return (ComparesAge(other) || len(tested) > 0) && !slices.ContainsFunc(tested, excludes)
 }

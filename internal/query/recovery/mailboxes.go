@@ -75,7 +75,7 @@ func (p *Index) completeOutboxes() map[string]bool {
 // isPrivateTo reports whether only r reads its table.
 func (p *Index) isPrivateTo(r *Relay) bool {
 	return len(p.StatementsOn(r.Table, func(s Statement) bool {
-		return s.ReturnsRows() && !slices.ContainsFunc(r.Reads, func(own Statement) bool { return own.Is(s) })
+		return s.ReturnsRows() && !slices.ContainsFunc(r.Reads, s.Is)
 	})) == 0
 }
 

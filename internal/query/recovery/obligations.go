@@ -204,8 +204,8 @@ func (s *Steps) isUndone(claim Statement) bool {
 func (s *Steps) givesUp(send Query) bool {
 	testsAttempts := func(c ir.Call) bool { return s.index.AttemptTest(c.Func).IsValid() }
 	return slices.ContainsFunc(s.Updates, func(m Statement) bool {
-		setsAside := s.answersFailure(m) && s.Transition(s.Reads[0], m) == Removed
-		return setsAside && !s.allowsRetries(send, m) && !slices.ContainsFunc(m.Path, testsAttempts)
+		deselects := s.answersFailure(m) && s.Transition(s.Reads[0], m) == Removed
+		return deselects && !s.allowsRetries(send, m) && !slices.ContainsFunc(m.Path, testsAttempts)
 	})
 }
 

@@ -23,7 +23,6 @@ import (
 // A Poller is a started worker that publishes each row of one query.
 type Poller struct {
 	*worker.Worker
-	read Statement
 	// publish is the call that it makes for each row.
 	publish ir.Call
 	// marksRows reports whether it then marks the row. Otherwise it recovers a lost publish only
@@ -46,7 +45,7 @@ func (p *Index) selectPollers() map[string][]Poller {
 					continue
 				}
 				for _, table := range slices.Compact(slices.Sorted(slices.Values(read.Effect.TableNames()))) {
-					x := Poller{Worker: p.workerOf(w.Func, read), read: read, publish: c}
+					x := Poller{Worker: p.workerOf(w.Func, read), publish: c}
 					x.marksRows = slices.ContainsFunc(marks(), func(m Statement) bool {
 						return slices.Contains(m.Effect.TableNames(), table) && p.marksPublished(x, m)
 					})
@@ -64,14 +63,14 @@ func (p *Index) marksPublished(x Poller, m Statement) bool {
 	switch {
 	case !marksRows(m.Effect), at != x.publish && !graph.Precedes(x.publish.Node, at.Node):
 		return false
-	case p.RunsPerRow(x.read, at): // it marks each row
+	case p.RunsPerRow(x.Reads[0], at): // it marks each row
 	case !p.IsPeriodic(x.Func.Symbol), graph.OnErrorPath(at.Node), store.OnlyIncrements(m.Effect):
 		return false // nor does it complete the whole batch
 	}
 	// An update inside another operation is part of the work, unless it deselects the row.
 	isOperation := func(c ir.Call) bool { return !p.Graph().Publishes.In(c.Func) && !p.IsWrapper(c) }
 	return !slices.ContainsFunc(m.Path[:len(m.Path)-1], isOperation) ||
-		p.StepsOf(x.Worker).Transition(x.read, m) != StillSelected
+		p.StepsOf(x.Worker).Transition(x.Reads[0], m) != StillSelected
 }
 
 // Pollers returns the loops that read, publish and mark the rows of table.
@@ -156,7 +155,7 @@ func (x poll) selection() verdict.Reason {
 // They then share only a hint, such as the name of a helper.
 func (x poll) readsOtherTable() bool {
 	isParsed := func(e *ir.Effect) bool { return e.Statement != nil && e.Table != "" }
-	read := x.read.Effect
+	read := x.Reads[0].Effect
 	return isParsed(x.write) && isParsed(read) && !slices.Contains(read.TableNames(), strings.ToLower(x.write.Table))
 }
 
@@ -166,7 +165,7 @@ func (x poll) readsOtherTable() bool {
 //
 // It is sound, because the row matches until the poller has published and marked it.
 func selectsWrittenState(x poll) verdict.Reason {
-	_, selected := x.matchRow(x.read.Query, x.sets())
+	_, selected := x.matchRow(x.Reads[0].Query, x.sets())
 	return x.recoversIf(len(selected) > 0)
 }
 
@@ -176,14 +175,14 @@ func selectsWrittenState(x poll) verdict.Reason {
 //
 // It is sound if the defaults of the table mean "not yet published".
 func selectsUnmarkedRow(x poll) verdict.Reason {
-	return x.recoversIf(x.returnsRow(x.read.Query, x.write, x.sets()))
+	return x.recoversIf(x.returnsRow(x.Reads[0].Query, x.write, x.sets()))
 }
 
 // resendsWaitingRow applies to a poller that marks nothing, if it selects the state that the
 // write assigns, and that state is named like "pending". It is sound while the row stays in
 // that state; the name shows that only the consumer changes it.
 func resendsWaitingRow(x poll) verdict.Reason {
-	_, selected := x.matchRow(x.read.Query, x.sets())
+	_, selected := x.matchRow(x.Reads[0].Query, x.sets())
 	return x.recoversIf(slices.ContainsFunc(selected, heuristic.WaitingState.Matches))
 }
 
@@ -195,7 +194,7 @@ func resendsWaitingRow(x poll) verdict.Reason {
 //
 // The consumer presumably moves the row on, but other code may do so too.
 func resendsDueRow(x poll) verdict.Reason {
-	conditions, _ := store.Conditions(x.read.Effect)
+	conditions, _ := store.Conditions(x.Reads[0].Effect)
 	isWritten := func(c sqltext.Column) bool {
 		return slices.ContainsFunc(x.sets(), func(a valueflow.Assignment) bool {
 			switch {
@@ -230,10 +229,10 @@ func (x poll) recoversIf(selects bool) verdict.Reason {
 //
 //	SELECT ... FROM orders WHERE state = 'paid' AND kind = 'trial'
 func overlooksRow(x poll) verdict.Reason {
-	if x.returnsRow(x.read.Query, x.write, x.sets()) && !x.skipsSomeRows(x.publish) {
+	if x.returnsRow(x.Reads[0].Query, x.write, x.sets()) && !x.skipsSomeRows(x.publish) {
 		return verdict.Reason{}
 	}
-	return verdict.PollerUnresolved.With(x.write.Table).At(x.read.Leaf().Node.Pos.Start())
+	return verdict.PollerUnresolved.With(x.write.Table).At(x.Reads[0].Leaf().Node.Pos.Start())
 }
 
 // publishesOtherTopics applies if the poller finds the row but sends a different message.
@@ -262,8 +261,8 @@ func marksUnsentRow(x poll) verdict.Reason {
 // Recovery is then only possible. A lookup by ID finds no forgotten row, and nothing relates
 // the write to a poller that sends another message.
 func unresolvedFilter(x poll) verdict.Reason {
-	if x.read.IsPoll() && x.publishesTo(x.Func, x.topics) != ir.No && x.mayReturnRow(x.read.Query, x.sets()) {
-		return verdict.PollerUnresolved.With(x.write.Table).At(x.read.Leaf().Node.Pos.Start())
+	if x.Reads[0].IsPoll() && x.publishesTo(x.Func, x.topics) != ir.No && x.mayReturnRow(x.Reads[0].Query, x.sets()) {
+		return verdict.PollerUnresolved.With(x.write.Table).At(x.Reads[0].Leaf().Node.Pos.Start())
 	}
 	return verdict.Reason{}
 }
@@ -282,7 +281,7 @@ func (p *Index) recoversMessages(x Poller) bool {
 		return p.prog.IR.Outermost(c.Func) != p.prog.IR.Outermost(x.Func) && before(ir.Reads) && before(ir.Writes)
 	}
 	sends := p.Graph().PathsFrom(x.Func, p.Graph().Publishes)
-	return x.read.Effect.SkipLocked ||
+	return x.Reads[0].Effect.SkipLocked ||
 		!slices.ContainsFunc(sends, func(q Query) bool { return slices.ContainsFunc(q.Path, isOperation) })
 }
 

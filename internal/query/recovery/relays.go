@@ -260,7 +260,7 @@ func Precedes(a, b Query) bool {
 // SendsRows reports whether some function publishes what the statement has read.
 func (p *Index) SendsRows(s Statement) bool {
 	return slices.ContainsFunc(p.WorkersOn(s.Table), func(r *Relay) bool {
-		i := slices.IndexFunc(r.Reads, func(read Statement) bool { return read.Is(s) })
+		i := slices.IndexFunc(r.Reads, s.Is)
 		return i >= 0 && r.HasSend && slices.ContainsFunc(r.Func.CallSites(), func(c ir.Call) bool {
 			return p.Graph().Publishes.Leading[c.Node] && c != r.Reads[i].Path[0] && p.usesRows(c, r.Reads[i])
 		})

@@ -13,7 +13,6 @@ import (
 	"github.com/deliverylint/deliverylint/internal/know/sqltext"
 	"github.com/deliverylint/deliverylint/internal/program/outcome"
 	"github.com/deliverylint/deliverylint/internal/program/store"
-	"github.com/deliverylint/deliverylint/internal/program/valueflow"
 	"github.com/deliverylint/deliverylint/internal/program/worker"
 	"github.com/deliverylint/deliverylint/internal/query/paths"
 )
@@ -152,14 +151,12 @@ func (s *Steps) staysSelected(work Query) bool {
 
 // allowsRetries reports whether mark counts the failures of work, and does not set the row aside at the first.
 func (s *Steps) allowsRetries(work Query, mark Statement) bool {
-	columns, _ := store.Conditions(s.Reads[0].Effect)
-	isFinal := func(set valueflow.Assignment) bool { return s.excludes(s.Reads[0], required(columns), set) }
 	switch {
 	case !s.countsAttempts(mark):
 		return false
 	case slices.ContainsFunc(store.ConditionColumns(mark.Effect), heuristic.AttemptCounter.Matches):
 		return true
-	case !slices.ContainsFunc(s.assignments(mark), isFinal), s.comesBack(mark):
+	case !s.setsAside(mark), s.comesBack(mark):
 		return true
 	}
 	return s.after(work, outcome.Fails).Runs(mark.Path) != outcome.Always

@@ -83,11 +83,24 @@ func required(columns []sqltext.Column) []sqltext.Column {
 // excludes reports whether the value of set is known to fail the given comparisons of read.
 func (s *Steps) excludes(read Statement, columns []sqltext.Column, set valueflow.Assignment) bool {
 	_, operand := store.Conditions(read.Effect)
+	return s.isResolved(read, columns, set) && s.columnTransition(read, columns, operand, set) == Removed
+}
+
+// setsAside reports whether mark is known to assign a value that the query never selects.
+func (s *Steps) setsAside(mark Statement) bool {
+	columns, _ := store.Conditions(s.Reads[0].Effect)
+	return slices.ContainsFunc(s.assignments(mark), func(set valueflow.Assignment) bool {
+		return s.excludes(s.Reads[0], required(columns), set)
+	})
+}
+
+// isResolved reports whether the value of set is known, and so are those with which read compares its column.
+func (s *Steps) isResolved(read Statement, columns []sqltext.Column, set valueflow.Assignment) bool {
+	_, operand := store.Conditions(read.Effect)
 	isUnread := func(c sqltext.Column) bool {
 		return store.SameColumn(set.Name, c.Name) && len(s.index.constants(read.Query, c, operand)) == 0
 	}
-	isKnown := isFixed(set) && !slices.ContainsFunc(columns, isUnread)
-	return isKnown && s.columnTransition(read, columns, operand, set) == Removed
+	return isFixed(set) && !slices.ContainsFunc(columns, isUnread)
 }
 
 // assignments returns the columns that mark sets.
