@@ -20,7 +20,7 @@ func (s scan) check(t *testing.T, pay string) {
 type Order struct{ ID, Kind string }
 var config struct{ Paid, Late string }
 const change = "`+cmp.Or(s.write, "UPDATE orders SET state = 'paid' WHERE id = $1")+`"
-func to(topic string, o Order) error { return ch.Publish("", topic, false, false, amqp.Publishing{Body: []byte(o.ID)}) }
+func to(key string, o Order) error { return ch.Publish("", key, false, false, amqp.Publishing{Body: []byte(o.ID)}) }
 func send(o Order) error { return to("paid", o) }
 func pay(o Order) error { `+pay+` }
 func mark(o Order) { db.Exec("UPDATE orders SET state = 'told', told_at = now() WHERE id = $1", o.ID) }
@@ -105,7 +105,7 @@ func TestReconciler(t *testing.T) {
 		{filter: "kind = 'trial'", body: resend, want: verdict.Finding},
 		{write: lease("now() + interval '1 minute'"), filter: expired, body: resend, want: verdict.PollerUnresolved},
 		{write: lease("NULL"), filter: expired, body: resend, want: verdict.Finding},
-		{write: lease("CASE WHEN n < 3 THEN NULL ELSE lease_ends END"), filter: expired, body: resend, want: verdict.Finding},
+		{write: lease("CASE WHEN done THEN NULL ELSE lease_ends END"), filter: expired, body: resend, want: verdict.Finding},
 	} {
 		s.check(t, "db.Exec(change, o.ID); return "+resend)
 		s.check(t, "tx, _ := db.Begin(); tx.Exec(change, o.ID); tx.Commit(); return "+resend)

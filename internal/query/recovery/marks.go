@@ -246,7 +246,8 @@ func (s *Steps) selectsOnlySent(read Statement, inserted []valueflow.Assignment)
 		case tests[0].From == sqltext.FromNull:
 			return tests[0].Op == "is not" && set.From.Has(ir.FromNondeterministic)
 		}
-		return (tests[0].Op == "=" || tests[0].Op == "is") && len(set.Consts) == 1 && slices.Equal(set.Consts, s.index.constants(read.Query, tests[0], operand))
+		asked := s.index.constants(read.Query, tests[0], operand)
+		return (tests[0].Op == "=" || tests[0].Op == "is") && len(set.Consts) == 1 && slices.Equal(set.Consts, asked)
 	}
 	return len(s.FinalMarks()) == 0 && slices.ContainsFunc(s.Updates, func(mark Statement) bool {
 		needsSuccess := func(send Query) bool {

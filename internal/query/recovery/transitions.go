@@ -117,8 +117,8 @@ func (s *Steps) assignments(mark Statement) []valueflow.Assignment {
 	if sql != nil {
 		for _, col := range sql.Set {
 			if col.From != sqltext.FromColumnRef {
-				from := s.index.tracer.At(mark.Path, operand(col))
-				out = append(out, valueflow.Assignment{Name: col.Name, From: from, Consts: s.index.constants(mark.Query, col, operand)})
+				from, consts := s.index.tracer.At(mark.Path, operand(col)), s.index.constants(mark.Query, col, operand)
+				out = append(out, valueflow.Assignment{Name: col.Name, From: from, Consts: consts})
 			}
 		}
 	}
