@@ -226,7 +226,9 @@ func TestSlowLosesUnsentRow(t *testing.T) {
 	onFailure := func(sql string) string {
 		return publish + `; if err != nil { db.Exec("` + sql + ` WHERE id = $1", r.ID) }`
 	}
-	checkVariants(t, "", pendingRows+markRow+`func send(r row) (err error) { PART; return err }`, []variant{
+	checkVariants(t, "", pendingRows+markRow+`func send(r row) (err error) { PART; return err }
+func thrice(f func() error) (err error) { for range 3 { if err = f(); err == nil { break } }; return err }`, []variant{
+		{`err = thrice(func() (err error) { ` + publish + `; return err })`, safe},
 		{`if js == nil { return context.Canceled }; ` + publish, safe},
 		{`if r.OrderID == "" { return nil }; ` + publish, unknown},
 		{`if ctx.Err() != nil { return ctx.Err() }; ` + publish, safe},

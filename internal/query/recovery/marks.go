@@ -107,6 +107,7 @@ func (s *Steps) mayMarkUnsent(send Query) bool {
 		isSend[q.Library] = true
 		for _, c := range q.Path {
 			watched[c.Func] = true
+			watched[s.index.prog.IR.Funcs[c.Node.Static]] = true // a path omits the helper that runs a callback
 		}
 	}
 	isMark := func(e outcome.Event) bool {
