@@ -25,7 +25,7 @@ func (b *funcBuilder) effects(n *ir.Node, c *ssa.CallCommon) []ir.Effect {
 	if e.ByName {
 		return b.shapedEffects(n, c)
 	}
-	if e.Kind == catalog.Write && c.IsInvoke() && ssax.TypeName(c.Value.Type()) == "Pipeliner" {
+	if e.Kind == catalog.Write && c.IsInvoke() && catalog.Pipelines.Has(ssax.QualifiedName(c.Value.Type())) {
 		return nil // the command is only queued until the pipeline executes
 	}
 	base := classify.EffectOf(n, e)

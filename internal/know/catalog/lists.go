@@ -137,6 +137,9 @@ const (
 	ErrorPackages    List = "error-packages"     // are the functions of package errors and its replacements
 	ErrorGroups      List = "error-groups"       // wait for goroutines, and return any error of theirs
 	SingleRowReaders List = "single-row-readers" // fail if there is no row
+	RowCounters      List = "row-counters"       // store a number of rows through their last argument
+	Pipelines        List = "pipelines"          // are the interfaces whose methods only queue a command
+	PipelineRunners  List = "pipeline-runners"   // send the queued commands and return their error
 	ResultHolders    List = "result-holders"     // return the place in which the next statement leaves its row count
 	UnrelatedAnswers List = "unrelated-answers"  // are the bools and numbers of a result that do not tell its outcome
 	AttemptFields    List = "attempt-fields"     // are the parts of an envelope that differ in a redelivery

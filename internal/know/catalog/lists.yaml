@@ -156,6 +156,9 @@ error-groups: ["(*sync.WaitGroup).Wait", "(*golang.org/x/sync/errgroup.Group).Wa
 single-row-readers: ["...Row).Scan", "...Row).StructScan", "...Row).MapScan", "...canner).Scan", "....CollectOneRow", "....CollectExactlyOneRow",
   "...sqlx.DB).Get", "...sqlx.Tx).Get", "...Stmt).Get", "...sqlx.Get", "....GetContext", "...scan.Get", "...scan.ScanOne",
   "...SingleResult).Err", "...SingleResult).Decode", "...gocql.Query).Scan", "...Builder).Scan", "...Builder).ScanContext"]
+row-counters: ["...gorm.DB).Count"]
+pipelines: ["....Pipeliner"]
+pipeline-runners: ["....Pipeliner.Exec", "...Pipelined"]
 result-holders: [gorm.io/gorm.WithResult]
 unrelated-answers: [WaitTimeout, Acknowledged, DeliveryTag, Insert, Update, Delete]
 attempt-fields: [DeliveryTag, ConsumerTag, Redelivered, ReceiptHandle, LockToken]

@@ -39,15 +39,12 @@ func replyOf(o Outcome) *value { return newValue(value{kind: reply, tags: told, 
 // resultHolder names the latest result of a function in [catalog.ResultHolders].
 var resultHolder = hash(0).named("result holder")
 
-// queuedFailure names the fact that the subject is a Redis command whose pipeline is going to fail.
+// queuedFailure names the fact that the subject is a command whose pipeline is going to fail.
 var queuedFailure = hash(0).named("queued failure")
-
-func (c *call) isOnPipeline() bool { return strings.HasSuffix(c.node.Iface, ".Pipeliner") }
 
 // failPipeline gives c the error of a queued subject, if c executes the pipeline.
 func (c *call) failPipeline() {
-	executes := c.isOnPipeline() && c.method() == "Exec" || strings.HasSuffix(c.method(), "Pipelined")
-	if s := c.state; executes && s.fact(queuedFailure) != nil {
+	if s := c.state; s.fact(queuedFailure) != nil && catalog.PipelineRunners.Has(c.node.Iface+"."+c.method()) {
 		s.result = c.withError(s.result, faultOf(outage))
 		s.learn(queuedFailure, nil)
 	}
@@ -75,7 +72,7 @@ func (c *call) callSubject() []*state {
 	if holder := s.fact(resultHolder); holder != nil {
 		s.learn(holder.id, replyOf(outcome))
 	}
-	if outcome == Fails && c.isOnPipeline() {
+	if outcome == Fails && catalog.Pipelines.Has(c.node.Iface) {
 		s.learn(queuedFailure, one)
 	}
 	entry := c.entry()
@@ -151,7 +148,7 @@ func (c *call) forgetDestinations(outcome Outcome) {
 
 // onlyDestination returns the pointer into which c reads a single row, or nil if it has none or several.
 func (c *call) onlyDestination() *value {
-	if strings.HasSuffix(c.in.Name, "gorm.DB).Count") { // Count(&n), which takes an interface in version 1
+	if catalog.RowCounters.Has(c.in.Name) { // Count(&n), whose parameter may be an interface
 		to := c.args[len(c.args)-1]
 		if to.kind == boxed {
 			return to.elems[0]
