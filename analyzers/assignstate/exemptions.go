@@ -71,6 +71,9 @@ func keyedByMessage(w *statement) verdict.Reason {
 			return verdict.OwnProgress.With("the row is that of the job")
 		}
 	}
+	if slices.Contains(w.o.Keys, ir.MessageKeyPart) {
+		return verdict.StableValueName.With("the key includes the ID of the message")
+	}
 	return verdict.Reason{}
 }
 

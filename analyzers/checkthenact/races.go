@@ -40,8 +40,13 @@ func (c *checker) checkGuardedWrite(chain *paths.Chain, e *ir.Effect) {
 		if e.Kind == catalog.Write && e.Op == catalog.Insert && c.reportRacyFlag(chain, e) {
 			return
 		}
-		r, _ := c.p.Store.RepeatOf(e, chain)
+		r, why := c.p.Store.RepeatOf(e, chain)
 		switch {
+		case why.Code == verdict.ValueUnresolved: // the walk takes the write to be harmless
+			if found := c.guards.StrongestGuard(chain); found.Strength == guard.Racy {
+				c.unread[found.Test.Func] = why
+			}
+			continue
 		case r == nil: // a second run changes nothing, or the write was not understood
 			continue
 		case e.Kind == catalog.OutboxWrite && chain.Handler.Discovery != handlers.ByWebhook: // its consumers tolerate duplicates

@@ -53,6 +53,8 @@ type Operands struct {
 	// Only restricts the write to these columns of Whole. Nil means all columns but
 	// those in Except.
 	Only, Except []string
+	// Selected is the part of Only that applies to a new row too, because it is not from a conflict clause.
+	Selected []string
 	// Overwrites reports whether an existing row is overwritten unconditionally.
 	Overwrites bool
 	// Upserts reports whether a document or key is created if the filter matches none.
@@ -102,6 +104,9 @@ func (cl Clause) LineageOf(c sqltext.Column) *Lineage {
 	}
 	return nil
 }
+
+// MessageKeyPart names, in the condition of a Redis command, a part of the key that is named like the ID of a message.
+const MessageKeyPart = "_message_id"
 
 // A FieldTest is a comparison in a structured condition, such as {seq: {$lt: n}}.
 type FieldTest struct {

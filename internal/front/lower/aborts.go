@@ -80,12 +80,7 @@ func (b *funcBuilder) mayRejectRow(e *catalog.Entry, t types.Type) bool {
 	if !b.types.isRecord(t) {
 		return false
 	}
-	for method := range ssax.NamedOf(t).Methods() {
-		if e.RunsHook(method.Name()) {
-			return true
-		}
-	}
-	return ssax.HasField(ssax.NamedOf(t), b.mayNotEncode)
+	return len(b.hooks(e, t)) > 0 || ssax.HasField(ssax.NamedOf(t), b.mayNotEncode)
 }
 
 // mayNotEncode reports whether a driver may be unable to encode a value of type t, which it

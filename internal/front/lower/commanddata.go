@@ -62,6 +62,8 @@ func (q *queryReader) commandData(sent command) ir.Operands {
 				v.Whole.AddField(scoreField, q.deps.lineage(member).Field(scoreField), 0)
 			}
 		}
+	default: // any operand may be a part of the key
+		v.Clauses = append(v.Clauses, keyFilter(otherPart, v.Whole))
 	}
 	return v
 }
@@ -106,7 +108,7 @@ func (q *queryReader) addValue(row *ir.Lineage, name string, v defs.Value) {
 func (q *queryReader) memberParts(v defs.Value) []ir.Clause {
 	if ssax.StructOf(ssax.Unbox(v.SSA).Type()) != nil {
 		for _, m := range q.members(v) {
-			if m.Field == "Member" {
+			if catalog.MemberFields.Has(m.Field) {
 				return q.keyParts(m.Value)
 			}
 		}
@@ -119,7 +121,7 @@ func (q *queryReader) keyParts(key defs.Value) (parts []ir.Clause) {
 	if isConstant(key.SSA) {
 		return nil
 	}
-	name, _ := ssax.LoadedField(ssax.Unbox(key.SSA))
+	name, owner := ssax.LoadedField(ssax.Unbox(key.SSA))
 	if r := q.tracer.Trace(key); name == "" && len(r.Defs) == 1 && !r.Incomplete && q.depth < limit.SQLNesting.Max() {
 		q.depth++
 		defer func() { q.depth-- }()
@@ -137,6 +139,9 @@ func (q *queryReader) keyParts(key defs.Value) (parts []ir.Clause) {
 	switch {
 	case parts != nil:
 		return parts
+	case heuristic.MessageIDColumn.Matches(name),
+		owner != nil && heuristic.MessageIDColumn.Matches(ssax.TypeName(owner.Type())+name): // the ID of an Event
+		return []ir.Clause{keyFilter(ir.MessageKeyPart, q.lineage(key))}
 	case heuristic.IdentifierColumn.Matches(strings.ToLower(name)):
 		return []ir.Clause{keyFilter(idPart, q.lineage(key))}
 	}
@@ -168,6 +173,6 @@ func (q *queryReader) calledParts(at defs.Value, c *ssa.CallCommon) (parts []ir.
 // hasNewID reports whether the function generates a part of a key.
 func (q *queryReader) hasNewID(key defs.Value) bool {
 	return slices.ContainsFunc(q.keyParts(key), func(part ir.Clause) bool {
-		return part.Keys[0] == idPart && part.Filter != nil && part.Filter.Sources == ir.FromNondeterministic
+		return part.Keys[0] != otherPart && part.Filter != nil && part.Filter.Sources == ir.FromNondeterministic
 	})
 }

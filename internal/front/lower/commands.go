@@ -76,6 +76,16 @@ func (r *entryResolver) callsRedis(c *ssa.CallCommon) bool {
 	return fn != nil && !r.analyzed[fn.Pkg()] && heuristic.RedisLibrary.Matches(fn.Pkg().Path())
 }
 
+// returnsReply reports whether c, which has no entry, returns what Redis answers to a pipeline or to a
+// command that is not known to write.
+func (r *entryResolver) returnsReply(c *ssa.CallCommon) bool {
+	results := c.Signature().Results()
+	if results.Len() == 0 || !r.callsRedis(c) {
+		return false
+	}
+	return catalog.ReplyTypes.Has(ssax.TypeName(ssax.ElementType(results.At(0).Type()))) && r.commandOf(c).op() == ""
+}
+
 // sentCommand returns the command that c is given, if its name is constant.
 func (r *entryResolver) sentCommand(c *ssa.CallCommon) (command, bool) {
 	if !catalog.CommandSenders.Has(methodName(c)) || !r.callsRedis(c) {

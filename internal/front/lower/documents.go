@@ -185,7 +185,7 @@ func (q *queryReader) entriesOf(v defs.Value) (entries []defs.Member) {
 			key = m.Value
 			continue
 		case "Value":
-			m.Key = key
+			m.Key = cmp.Or(m.Key, key) // that of a nested list has its key already
 		}
 		if m.Key.SSA != nil {
 			entries = append(entries, m)

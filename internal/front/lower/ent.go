@@ -210,7 +210,10 @@ func (r *entReader) setters(v ssa.Value, list *[]sqltext.Column) bool {
 			return true
 		}
 		recv, args := ssax.ReceiverAndArgs(&call.Call)
-		return recv != v || !r.assignment(list, ssax.CalleeName(&call.Call), args) || !r.setters(call, list)
+		if recv != v || !r.assignment(list, ssax.CalleeName(&call.Call), args) {
+			return true
+		}
+		return !ssax.IsError(call.Type()) && !r.setters(call, list)
 	})
 }
 
@@ -404,7 +407,7 @@ func (r *entReader) assignment(list *[]sqltext.Column, method string, args []ssa
 		return false
 	}
 	switch {
-	case field == "" && len(args) == 2: // Set(column, value) or Add(column, amount)
+	case (field == "" || field == "Field") && len(args) == 2: // Set(column, value) or AddField(column, amount)
 		column := r.q.knownText(r.at.With(args[0]))
 		var x clausePart
 		if !replaces {

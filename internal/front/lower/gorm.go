@@ -1,6 +1,7 @@
 package lower
 
 import (
+	"go/types"
 	"slices"
 	"strings"
 
@@ -63,12 +64,16 @@ func (ix *funcIndex) chainEndingIn(v defs.Value) []link {
 func selectColumns(links []link, v *ir.Operands) {
 	for _, l := range inCatalog(links) {
 		_, args := ssax.ReceiverAndArgs(l.call)
+		isList := l.entry.Clause == "select" || l.entry.Clause == "omit"
+		if isList && links[0].entry.Op == catalog.Insert && (l.optional || columnList(args) == nil) {
+			v.Unread = "the inserted columns"
+		}
 		switch {
 		case l.optional:
 		case l.entry.Clause == "select" && l.entry.Kind == catalog.Read: // Pluck(column, &dest)
 			v.Only = columnList(args[:min(1, len(args))])
 		case l.entry.Clause == "select":
-			v.Only = append(v.Only, columnList(args)...)
+			v.Only, v.Selected = append(v.Only, columnList(args)...), append(v.Selected, columnList(args)...)
 		case l.entry.Clause == "omit":
 			v.Except = append(v.Except, columnList(args)...)
 		}
@@ -191,7 +196,7 @@ func (q *queryReader) assignEffects(create ir.Effect, links []link) (effects []i
 	return effects
 }
 
-// readHooks records what the hooks of the model may do when GORM runs the write e. Their statements
+// readHooks records what the hooks of the model may do when the ORM runs the write e. Their statements
 // are not followed.
 func (q *queryReader) readHooks(e *ir.Effect, links []link) {
 	row := entityArg(links[0].entry, links[0].call)
@@ -201,18 +206,59 @@ func (q *queryReader) readHooks(e *ir.Effect, links []link) {
 	if row == nil || !q.types.isRecord(ssax.Unbox(row).Type()) {
 		return
 	}
-	for method := range ssax.NamedOf(ssax.Unbox(row).Type()).Methods() {
+	for _, method := range q.hooks(links[0].entry, ssax.Unbox(row).Type()) {
 		hook := q.fn.Prog.FuncValue(method)
-		if !links[0].entry.RunsHook(method.Name()) || hook == nil || len(hook.Params) != 2 {
+		if hook == nil || len(hook.Params) < 2 {
 			continue
 		}
-		if len(*hook.Params[1].Referrers()) > 0 {
+		usesHandle := q.types.Of(hook.Params[1].Type()) != "" && len(*hook.Params[1].Referrers()) > 0
+		replaced, complete := replacedFields(hook.Params[0])
+		if usesHandle || !complete {
 			e.Data.Unread = "the hook " + method.Name()
 		}
-		for field := range ssax.Uses[*ssa.FieldAddr](hook.Params[0]) {
-			isAlwaysSet := field.Block().Index == 0 && len(ssax.StoredValues(field)) > 0
-			if name, _ := ssax.SelectedField(field); isAlwaysSet && e.Entity != nil {
-				e.Entity.Unreliable = append(e.Entity.Unreliable, name)
+		if e.Entity != nil {
+			e.Entity.Unreliable = append(e.Entity.Unreliable, replaced...)
+		}
+	}
+}
+
+// hooks returns the methods, promoted ones too, that the write e calls on its rows of type t.
+func (ix *funcIndex) hooks(e *catalog.Entry, t types.Type) (hooks []*types.Func) {
+	for m := range ix.fn.Prog.MethodSets.MethodSet(types.NewPointer(ssax.NamedOf(t))).Methods() {
+		if e.RunsHook(m.Obj().Name()) {
+			hooks = append(hooks, m.Obj().(*types.Func))
+		}
+	}
+	return hooks
+}
+
+// replacedFields returns the fields that a hook assigns through the pointer row. One that it reads
+// and assigns only sometimes is taken to get a default. The list is not complete if the hook adds
+// to a field, or passes the row on.
+func replacedFields(row ssa.Value) (fields []string, complete bool) {
+	isRead := func(addr ssa.Value) bool { return ssax.HasUse(addr, func(*ssa.UnOp) bool { return true }) }
+	complete = !ssax.HasUse(row, func(*ssa.Call) bool { return isMutable(row) })
+	for field := range ssax.Uses[*ssa.FieldAddr](row) {
+		if isEmbeddedField(field) {
+			promoted, ok := replacedFields(field)
+			fields, complete = append(fields, promoted...), complete && ok
+		}
+		for _, v := range ssax.StoredValues(field) {
+			complete = complete && !isCompoundAssignment(v)
+			if field.Block().Index == 0 || !slices.ContainsFunc(sameAddresses(field), isRead) {
+				fields = append(fields, ssax.FieldName(row.Type(), field.Field))
+			}
+		}
+	}
+	return fields, complete
+}
+
+// addInitialRow adds to out the structs from which the query c fills row if it finds none.
+func (d *lineageBuilder) addInitialRow(c *ssa.CallCommon, row ssa.Value, out *ir.Lineage) {
+	for _, l := range inCatalog(d.chain(c)) {
+		for _, arg := range flatArgs(l.call) {
+			if arg != row && l.at.With(arg).In(d.fn) && d.types.isRecord(ssax.Unbox(arg).Type()) {
+				out.Add(d.of(arg))
 			}
 		}
 	}

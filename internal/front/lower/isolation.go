@@ -20,7 +20,10 @@ func (q *queryReader) mayIsolate(c *ssa.CallCommon) bool {
 			return false
 		}
 		options := q.deps.lineage(arg)
-		return options == nil || !isReadCommitted(options.Field("Isolation")) || !isReadCommitted(options.Field("IsoLevel"))
+		if options == nil {
+			return allocOf(arg) == nil // an empty literal selects the default
+		}
+		return !isReadCommitted(options.Field("Isolation")) || !isReadCommitted(options.Field("IsoLevel"))
 	})
 }
 

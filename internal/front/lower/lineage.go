@@ -321,6 +321,9 @@ func (d *lineageBuilder) call(v *ssa.Call, result int) *ir.Lineage {
 		}
 		return withRemote(e.Kind == catalog.SideEffect || returnsResponse(c), d.union(c.Args).Flatten())
 	}
+	if d.entries.returnsReply(c) {
+		return d.readBy(v)
+	}
 	if !c.IsInvoke() && ssax.IsNondeterministic(ssax.CalledFunc(c)) {
 		return &ir.Lineage{Sources: ir.FromNondeterministic}
 	}

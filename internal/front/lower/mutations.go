@@ -329,6 +329,9 @@ func (d *lineageBuilder) addCallMutations(i ssa.CallInstruction, v ssa.Value, ou
 			out.Add(d.readBy(read))
 			return
 		}
+		if e.IsIn(catalog.RowInitializers) && v == argAt(c, e.Entity) {
+			d.addInitialRow(c, v, out)
+		}
 		sources := classify.OutputSources(e)
 		if out.Sources |= sources; sources.Has(ir.FromStored) {
 			out.Add(d.readBy(i))

@@ -75,6 +75,9 @@ func (q *queryReader) operands(links []link) ir.Operands {
 		}
 	}
 	selectColumns(links, &v)
+	if e.Op == catalog.Save && catalog.ForcingSaves.Has(e.Symbol.String()) && !hasCall(links, "Select") {
+		v.Clauses = slices.DeleteFunc(v.Clauses, func(cl ir.Clause) bool { return cl.Kind == "where" })
+	}
 	if e.Kind == catalog.Write {
 		v.Clauses = append(q.expressions(links[0]), v.Clauses...)
 		q.conflictHandling(links, &v)

@@ -219,7 +219,7 @@ func (ev *textEvaluator) call(at defs.Value, c *ssa.CallCommon) ir.Text {
 	case name == "strings.TrimSpace", strings.HasSuffix(name, "/aws.String"),
 		ev.sql && (name == "strings.Replace" || name == "strings.ReplaceAll" || strings.HasSuffix(name, "/sqlx.In")):
 		return ev.text(at.With(c.Args[0]))
-	case ssax.CalleeName(c) == "Rebind" && len(c.Args) > 0, strings.HasSuffix(name, "/sql.Selector).C"):
+	case ssax.CalleeName(c) == "Rebind" && len(c.Args) > 0, catalog.ColumnQualifiers.Has(name):
 		return ev.text(at.With(c.Args[len(c.Args)-1]))
 	}
 	return ir.UnknownText()

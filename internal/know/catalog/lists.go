@@ -74,6 +74,7 @@ const (
 	PreparedStatements    List = "prepared-statements"    // are the names of the drivers' types
 	LockingClauses        List = "locking-clauses"        // are the types of clause that stand for FOR UPDATE
 	GormHooks             List = "gorm-hooks"             // receive the transaction of a write
+	BunHooks              List = "bun-hooks"              // may change the row of any write
 	GormObservers         List = "gorm-observers"         // are the plugins that only trace or measure statements
 	DocumentKeys          List = "document-keys"          // are the names under which a document holds its key
 	DocumentPairFields    List = "document-pair-fields"   // belong to a MongoDB key-value pair, not to its document
@@ -86,6 +87,9 @@ const (
 	ColumnSetters         List = "column-setters"         // take a column, and then the SQL of its value
 	ClauseTakers          List = "clause-takers"          // take clauses or assignments as values
 	EntityLoaders         List = "entity-loaders"         // load their entity, although they are no reads
+	RowInitializers       List = "row-initializers"       // fill their entity from the query if there is no row
+	ForcingSaves          List = "forcing-saves"          // upsert a row that fails their condition, unless columns are selected
+	ColumnQualifiers      List = "column-qualifiers"      // put the name of the table before a column
 	QueryOptions          List = "query-options"          // may precede the arguments of a statement
 	NameBinders           List = "name-binders"           // resolve named placeholders before a statement runs
 	AddingOperators       List = "adding-operators"       // are the MongoDB updates that compute from the old value
@@ -105,6 +109,8 @@ const (
 	PoolBorrowers         List = "pool-borrowers"         // run a callback outside any transaction
 	SessionStarters       List = "session-starters"       // return a new session
 	AtomicPipelines       List = "atomic-pipelines"       // wrap Redis commands in MULTI/EXEC
+	ReplyTypes            List = "reply-types"            // hold the reply to a Redis command
+	MemberFields          List = "member-fields"          // hold the member of a sorted set, beside its score or position
 	GoMigrations          List = "go-migrations"          // take the up and down functions of a migration last
 	CommandSenders        List = "command-senders"        // are the methods of Redis clients that take a command as an argument
 )

@@ -119,6 +119,8 @@ func (e *Entry) IsIn(l List) bool { return e != nil && l.Has(e.Library+"."+e.Sym
 // RunsHook reports whether the write e calls the method of its model that has the given name.
 func (e *Entry) RunsHook(method string) bool {
 	switch {
+	case e.Library == "bun":
+		return BunHooks.Has(method)
 	case e.Library != "gorm", !GormHooks.Has(method), strings.HasPrefix(e.Symbol.Name, "UpdateColumn"):
 		return false
 	case strings.HasSuffix(method, "Delete"):

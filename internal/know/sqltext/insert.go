@@ -41,7 +41,7 @@ func (r *reader) insertColumns(i int) (cols []string, body int) {
 }
 
 // values returns the columns that an INSERT stores, from its first row, its SET clause or
-// its query.
+// its query. It records any further rows.
 func (r *reader) values(cols []string, i int) []Column {
 	at := min(i, r.s.hi)
 	for at < r.s.hi && !r.insertBody(at) && r.at(at).up != "ON" {
@@ -61,13 +61,18 @@ func (r *reader) values(cols []string, i int) []Column {
 	case "VALUES":
 		items = r.row(at + 1)
 		r.rowAlias(at + 1)
+		for k, row := range r.commas(span{at + 1, r.find(span{at, r.s.hi}, "ON", "AS", "RETURNING")}) {
+			if values := r.row(row.lo); k > 0 && values != nil {
+				r.st.OtherRows = append(r.st.OtherRows, r.zip(cols, values))
+			}
+		}
 	case "SELECT":
 		items = r.selected(at, len(cols))
 	}
 	return r.zip(cols, items)
 }
 
-// row returns the values of the first row after VALUES.
+// row returns the values of the row at i.
 func (t *text) row(i int) []span {
 	if t.at(i).up == "ROW" {
 		i++

@@ -151,6 +151,8 @@ type Statement struct {
 	Operands []string
 
 	Set []Column // what INSERT and UPDATE store
+	// OtherRows is like Set for each row of VALUES after the first.
+	OtherRows [][]Column
 	// Compared is what WHERE compares, ConflictCompared included; of the queries
 	// inside it, those that read the target too. An OR shows only in their Bypass.
 	Compared []Column

@@ -18,6 +18,19 @@ func addsToColumn(d *ir.Delta, e *ir.Effect, column string) bool {
 	return sameTable && heuristic.Normalize(d.Field) == heuristic.Normalize(column)
 }
 
+// addsToUntracedRead reports whether e overwrites a value with a sum of stored data whose table and
+// column are not known, as those of a reply in a batch are not. That data may be the old value.
+func addsToUntracedRead(e *ir.Effect, a Resolver) bool {
+	isUntraced := func(r valueflow.Read) bool { return r.Field == "" && r.Table == "" && r.Entity == "" }
+	return slices.ContainsFunc(e.Data.Values(), func(value *ir.Lineage) bool {
+		if !a.IsSum(value) || !a.Sources(value).Has(ir.FromStored) || cannotOverwrite(e, a) {
+			return false
+		}
+		reads := a.Reads(value)
+		return len(reads) == 0 || slices.ContainsFunc(reads, isUntraced)
+	})
+}
+
 // storedDeltas returns the deltas that an ORM or document write stores back into
 // the fields that they were computed from.
 func storedDeltas(e *ir.Effect, a Resolver) []*ir.Delta {

@@ -20,6 +20,7 @@ type Resolver interface {
 	Sources(o *ir.Lineage) ir.Sources
 	Reads(o *ir.Lineage) []valueflow.Read
 	Sums(o *ir.Lineage) []*ir.Delta
+	IsSum(o *ir.Lineage) bool
 	Consts(o *ir.Lineage) []string
 	Parts(o *ir.Lineage) ([]valueflow.Assignment, ir.Sources)
 }
@@ -111,6 +112,9 @@ func (p *Model) RepeatOf(e *ir.Effect, a Resolver) (*Repeat, verdict.Reason) {
 		if field := newAssociation(e, a); field != "" && why.Code == verdict.Idempotent {
 			why = verdict.ValueUnresolved.With("the keys of " + field)
 		}
+		if (why.Code == verdict.Idempotent || why.Code == verdict.UniqueKey) && addsToUntracedRead(e, a) {
+			why = verdict.ReadModifyWrite.With(e.Table)
+		}
 		return nil, doubtInferred(e, why)
 	}
 	if e.Auxiliary.Kind == ir.LabelTransient && (out.Kind != RepeatAdd || out.Counts) {
@@ -176,7 +180,7 @@ func (p *Model) classifyRepeat(e *ir.Effect, a Resolver) (*Repeat, verdict.Reaso
 		case sqltext.VerbMerge:
 			return mergeRepeat(e, s, a)
 		case sqltext.VerbInsert:
-			return p.insertRepeat(e, s, a)
+			return p.rowsRepeat(e, s, a)
 		case sqltext.VerbDelete, sqltext.VerbTruncate:
 			if s.Limited && !slices.ContainsFunc(s.Compared, selectsByID) {
 				return nil, verdict.ValueUnresolved.With("the row that LIMIT selects") // a second run may find another
@@ -214,7 +218,8 @@ func (p *Model) operationRepeat(e *ir.Effect, a Resolver) (*Repeat, verdict.Reas
 		sum, _ := saveRepeat(e, a)
 		return sum, verdict.SchemaUnresolved.With(e.Table) // the new value may be a part of the key
 	case savesUntracedKey(e, a):
-		return nil, verdict.ValueUnresolved.With(strings.Join(e.Entity.Primary, ", "))
+		sum, _ := saveRepeat(e, a)
+		return sum, verdict.ValueUnresolved.With(strings.Join(e.Entity.Primary, ", "))
 	case e.Op == catalog.Save, e.Op == catalog.Update, e.Data.Upserts && e.Data.Whole != nil:
 		return saveRepeat(e, a)
 	case e.Op == catalog.Insert && e.Data.OnConflict: // of a row whose keys are not known
@@ -251,13 +256,16 @@ func savesWithoutKey(e *ir.Effect, a Resolver) bool {
 	return k == keyMissing || k == keyFresh
 }
 
-// savesUntracedKey reports whether e saves structs that were not loaded, and inserts them again if
-// their primary key is a new one.
+// savesUntracedKey reports whether e saves structs that may not have been loaded, and inserts them
+// again if their primary key is a new one.
 func savesUntracedKey(e *ir.Effect, a Resolver) bool {
 	if e.Op != catalog.Save || e.Entity == nil || e.Entity.Document || len(e.Entity.Primary) != 1 {
 		return false
 	}
-	return !a.Sources(e.Data.Whole).Has(ir.FromStored) && stabilityOfEntityKey(e, e.Entity.Primary, a) == keyUnknown
+	if a.Sources(e.Data.Whole).Has(ir.FromStored) {
+		return a.Sources(e.Data.Whole.Field(e.Entity.Primary[0])).Has(ir.FromNondeterministic)
+	}
+	return stabilityOfEntityKey(e, e.Entity.Primary, a) == keyUnknown
 }
 
 // newAssociation returns a field in which e saves rows of another table that come from the message, or "".

@@ -66,6 +66,25 @@ func stabilityOfSources(s ir.Sources) keyStability {
 	return keySame
 }
 
+// rowsRepeat classifies an insert by all of its rows. A conflict clause applies to each, so the
+// worst row decides. Without one, a conflict fails the whole statement, so the best row does.
+func (p *Model) rowsRepeat(e *ir.Effect, s *sqltext.Statement, a Resolver) (*Repeat, verdict.Reason) {
+	r, why := p.insertRepeat(e, s, a)
+	for _, values := range s.OtherRows {
+		row := *s
+		row.Set = values
+		next, reason := p.insertRepeat(e, &row, a)
+		decides := why.IsSafe() || next != nil && r == nil
+		if s.Conflict == sqltext.ConflictNone {
+			decides = reason.IsSafe() || next == nil && r != nil
+		}
+		if decides {
+			r, why = next, reason
+		}
+	}
+	return r, why
+}
+
 // insertRepeat classifies an insert, which duplicates its row unless a unique key
 // prevents it.
 func (p *Model) insertRepeat(e *ir.Effect, s *sqltext.Statement, a Resolver) (*Repeat, verdict.Reason) {
@@ -551,17 +570,23 @@ func storedSources(e *ir.Effect, field string, a Resolver) (ir.Sources, bool) {
 	if lacksID || e.Op == catalog.Insert && slices.Contains(e.Entity.NotInserted, field) {
 		return 0, false
 	}
-	if e.Op == catalog.Insert && !e.Data.OnConflict { // otherwise the clauses are about an existing row
-		if !writesField(e, field) {
+	if e.Op == catalog.Insert {
+		newRow := *e
+		if e.Data.OnConflict {
+			newRow.Data.Only = e.Data.Selected
+		}
+		if !writesField(&newRow, field) {
 			return 0, false
 		}
 		for _, clause := range e.Data.Clauses {
 			set := sqltext.ParseText("UPDATE t SET " + clause.Text)[0].Set
-			if len(set) == 1 && catalog.SameName(set[0].Name, field) {
+			if clause.Kind == "set" && len(set) == 1 && catalog.SameName(set[0].Name, field) {
 				if set[0].IsRandom() {
 					return ir.FromNondeterministic, true
 				}
-				return a.Sources(clause.LineageOf(set[0])), true
+				if !updatesOnConflict(e) { // otherwise the clause may be about an existing row
+					return a.Sources(clause.LineageOf(set[0])), true
+				}
 			}
 		}
 	}

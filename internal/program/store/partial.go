@@ -18,7 +18,7 @@ func coverage(e *ir.Effect, t *sqltext.Table, key []string, a Resolver) keyStabi
 	}
 	out := keyMissing
 	for _, where := range predicates {
-		out = min(out, satisfies(e, where, a))
+		out = min(out, satisfies(e, t, where, a))
 	}
 	return out
 }
@@ -36,7 +36,7 @@ func entityCoverage(e *ir.Effect, t *sqltext.Table, fields []string, a Resolver)
 }
 
 // satisfies is like coverage for the comparisons of one partial index.
-func satisfies(e *ir.Effect, where []sqltext.Column, a Resolver) keyStability {
+func satisfies(e *ir.Effect, t *sqltext.Table, where []sqltext.Column, a Resolver) keyStability {
 	out := keySame
 	if len(where) == 0 {
 		out = keyUnknown
@@ -50,6 +50,8 @@ func satisfies(e *ir.Effect, where []sqltext.Column, a Resolver) keyStability {
 		switch {
 		case c.From == sqltext.FromNull, c.From == sqltext.FromLiteral && c.Op == "<>" && c.Literal == "":
 			// The index leaves out deleted rows, or those without a key.
+		case wanted && leavesNull(e, t, c.Name):
+			return keyMissing
 		case !known || c.From != sqltext.FromLiteral || !wanted && c.Op != "<>" && c.Op != "not in":
 			out = keyUnknown
 		case listed != wanted:
@@ -59,6 +61,15 @@ func satisfies(e *ir.Effect, where []sqltext.Column, a Resolver) keyStability {
 		}
 	}
 	return out
+}
+
+// leavesNull reports whether the statement of e omits a column of t that has no constant default.
+func leavesNull(e *ir.Effect, t *sqltext.Table, column string) bool {
+	if e.Statement == nil || e.Statement.Partial || !slices.Contains(t.Columns, column) {
+		return false
+	}
+	maySet := func(c sqltext.Column) bool { return c.Name == column || c.Name == "" }
+	return !slices.ContainsFunc(e.Statement.Set, maySet) && !slices.Contains(t.Fixed, column)
 }
 
 // insertedConstant returns the constant that e stores in a column, if there is one.

@@ -101,11 +101,14 @@ func RejectsRepeat(e *ir.Effect) bool {
 // rows, whatever the values. It is enough for a doubt, but proves nothing. A running
 // total, a key and the version of an optimistic lock do not count.
 func MayChangeOwnCondition(e *ir.Effect) bool {
+	if len(e.Data.Operators) > 0 {
+		return changedFilterField(e) != ""
+	}
 	assigned, _ := e.Columns()
-	compared, _ := Conditions(e)
-	return changedFilterField(e) != "" || slices.ContainsFunc(compared, func(c sqltext.Column) bool {
+	return slices.ContainsFunc(FilterOf(e).Comparisons, func(c Comparison) bool {
 		isColumn := func(name string) bool { return catalog.SameName(name, c.Name) }
-		selects := c.Op == "=" && (heuristic.IdentifierColumn.Matches(c.Name) || heuristic.VersionColumn.Matches(c.Name))
+		isKey := heuristic.IdentifierColumn.Matches(strings.ToLower(c.Name))
+		selects := c.Op == "=" && (isKey || heuristic.VersionColumn.Matches(c.Name))
 		return !selects && slices.ContainsFunc(assigned, isColumn) && !slices.ContainsFunc(IncrementedColumns(e), isColumn)
 	})
 }
@@ -137,14 +140,15 @@ func changedIncrementInput(e *ir.Effect, s *sqltext.Statement, a Resolver) strin
 	if len(increments) == 0 {
 		return ""
 	}
-	for _, c := range s.Compared {
+	for _, c := range FilterOf(e).Comparisons {
+		isPlain := func(field string) bool { return catalog.SameName(field, c.Name) && !e.SetsExpression(field) }
 		switch {
-		case e.Statement == nil && !e.SetsExpression(c.Name) && slices.Contains(e.Data.Whole.FieldNames(), c.Name):
+		case e.Statement == nil && slices.ContainsFunc(e.Data.Whole.FieldNames(), isPlain):
 			return c.Name // a plain value in a map of assignments
 		case !slices.ContainsFunc(increments, func(x sqltext.Column) bool { return x.Name == c.Name }):
 		case c.Op == "not in":
 			return c.Name // a list of the messages that were applied
-		case c.Op == "=" && e.Statement != nil && !a.Sources(e.LineageOf(c)).Has(ir.FromStored):
+		case c.Op == "=" && e.Statement != nil && !a.Sources(c.Value).Has(ir.FromStored):
 			return c.Name // the message names the version that it applies to
 		}
 	}

@@ -34,6 +34,9 @@ func (w *Chain) Sums(o *ir.Lineage) []*ir.Delta { return w.Tracer.DeltasAt(w.Pat
 // HasSum reports whether Sums has a result.
 func (w *Chain) HasSum(o *ir.Lineage) bool { return w.Tracer.HasDeltaAt(w.Path, o) }
 
+// IsSum reports whether o depends on any sum, even if no operand is known to be a stored field.
+func (w *Chain) IsSum(o *ir.Lineage) bool { return w.Tracer.IsSumAt(w.Path, o) }
+
 // UpTo returns the prefix of the chain that ends in f, or a chain of f alone if f
 // is not on it.
 func (w *Chain) UpTo(f *ir.Func) *Chain {

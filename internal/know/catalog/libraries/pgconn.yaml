@@ -11,3 +11,7 @@ functions:
   PgConn.CopyFrom: {kind: sql, sql: 2}
   PgConn.CopyTo: {kind: sql, sql: 2}
   PgConn.WaitForNotification: {kind: ignore}
+  # A pipeline only buffers its statements; their errors come with the results.
+  Pipeline.SendQueryParams: {kind: sql, handle: none, sql: 0, only: [github.com/jackc/pgx/v5/pgconn]}
+  Pipeline.SendQueryPrepared: {kind: write, handle: none, only: [github.com/jackc/pgx/v5/pgconn]}
+  Pipeline.SendQueryStatement: {kind: write, handle: none, only: [github.com/jackc/pgx/v5/pgconn]}
