@@ -97,6 +97,11 @@ type Clause struct {
 	Or bool
 }
 
+// Assignments returns the columns that the text of the clause assigns.
+func (cl Clause) Assignments() []sqltext.Column {
+	return sqltext.ParseText("UPDATE t SET " + cl.Text)[0].Set
+}
+
 // LineageOf returns the value of the placeholder in c, a part of the clause, or nil.
 func (cl Clause) LineageOf(c sqltext.Column) *Lineage {
 	if c.Param > 0 && c.Param <= len(cl.Params) {

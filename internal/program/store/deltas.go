@@ -64,7 +64,7 @@ func storedDeltas(e *ir.Effect, a Resolver) []*ir.Delta {
 		switch {
 		case c.Kind != "set" && c.Kind != classify.ConflictUpdate:
 		case strings.Contains(c.Text, "="):
-			for _, set := range sqltext.ParseText("UPDATE t SET " + c.Text)[0].Set {
+			for _, set := range c.Assignments() {
 				add(set.Name, c.LineageOf(set))
 			}
 		case len(c.Params) == 1:

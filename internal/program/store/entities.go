@@ -123,7 +123,7 @@ func withConflictValues(sets []valueflow.Assignment, e *ir.Effect, a FieldResolv
 		if clause.Kind != classify.ConflictUpdate {
 			continue
 		}
-		for _, c := range sqltext.ParseText("UPDATE t SET " + clause.Text)[0].Set {
+		for _, c := range clause.Assignments() {
 			if c.From == sqltext.FromExcluded {
 				continue
 			}

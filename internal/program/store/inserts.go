@@ -250,7 +250,7 @@ func builderConflict(e *ir.Effect) *sqltext.Statement {
 		switch {
 		case !e.Data.OnConflict:
 		case c.Kind == classify.ConflictUpdate, c.Kind == "set":
-			s.ConflictSet = append(s.ConflictSet, sqltext.ParseText("UPDATE t SET " + c.Text)[0].Set...)
+			s.ConflictSet = append(s.ConflictSet, c.Assignments()...)
 		case c.Kind == ir.ConflictCondition, c.Kind == "where":
 			s.ConflictCompared = append(s.ConflictCompared, parseCondition(c.Text)...)
 		}
@@ -579,7 +579,7 @@ func storedSources(e *ir.Effect, field string, a Resolver) (ir.Sources, bool) {
 			return 0, false
 		}
 		for _, clause := range e.Data.Clauses {
-			set := sqltext.ParseText("UPDATE t SET " + clause.Text)[0].Set
+			set := clause.Assignments()
 			if clause.Kind == "set" && len(set) == 1 && catalog.SameName(set[0].Name, field) {
 				if set[0].IsRandom() {
 					return ir.FromNondeterministic, true

@@ -79,14 +79,9 @@ func insertedConstant(e *ir.Effect, column string, a Resolver) (string, bool) {
 		values := a.Consts(value)
 		return strings.Join(values, ""), len(values) == 1 && a.Sources(value) == ir.FromConst
 	}
-	for _, c := range e.Statement.Set {
+	for _, c := range withConstants(e, e.Statement.Set, a) {
 		if c.Name == column && c.From == sqltext.FromLiteral {
 			return c.Literal, true
-		}
-		if tracer, ok := a.(FieldResolver); ok && c.Name == column && a.Sources(e.LineageOf(c)) == ir.FromConst {
-			if values := tracer.Consts(e.LineageOf(c)); len(values) == 1 {
-				return values[0], true
-			}
 		}
 	}
 	return "", false
