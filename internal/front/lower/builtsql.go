@@ -9,6 +9,7 @@ import (
 
 	"golang.org/x/tools/go/ssa"
 
+	"github.com/deliverylint/deliverylint/internal/base/slicex"
 	"github.com/deliverylint/deliverylint/internal/front/defs"
 	"github.com/deliverylint/deliverylint/internal/front/ssax"
 	"github.com/deliverylint/deliverylint/internal/ir"
@@ -85,18 +86,9 @@ func runsInEachIteration(block *ssa.BasicBlock) bool {
 
 // joined returns the result of strings.Join in SQL. The list is a literal, has only one kind
 // of element, which then stands for all, or collects assignments, which are all taken to be made.
-func (ev *textEvaluator) joined(list defs.Value, separator ir.Text) (out ir.Text) {
-	traced := ev.tracer.Trace(list)
-	if len(traced.Defs) == 1 && !traced.Incomplete {
-		if elements, ok := sliceLiteral(traced.Defs[0].SSA); ok && len(elements) > 0 {
-			for i, element := range elements {
-				if i > 0 {
-					out = out.Concat(separator)
-				}
-				out = out.Concat(ev.text(traced.Defs[0].With(element)))
-			}
-			return out
-		}
+func (ev *textEvaluator) joined(list defs.Value, separator ir.Text) ir.Text {
+	if elements, _ := ev.listed(list); len(elements) > 0 {
+		return joinTexts(slicex.Map(elements, ev.text), separator)
 	}
 	contents := ev.tracer.Contents(list)
 	if !isInSight(contents) {
@@ -113,7 +105,12 @@ func (ev *textEvaluator) joined(list defs.Value, separator ir.Text) (out ir.Text
 	if len(items) == 0 || strings.TrimSpace(separator.String()) != "," || slices.ContainsFunc(items, isOther) {
 		return ir.UnknownText()
 	}
-	out = items[0]
+	return joinTexts(items, separator)
+}
+
+// joinTexts is like strings.Join for at least one item.
+func joinTexts(items []ir.Text, separator ir.Text) ir.Text {
+	out := items[0]
 	for _, item := range items[1:] {
 		out = out.Concat(separator).Concat(item)
 	}

@@ -25,18 +25,10 @@ func (q *queryReader) conflictHandling(links []link, v *ir.Operands) {
 			v.Overwrites = v.Overwrites || l.entry.Op == catalog.Upsert
 		}
 		v.OnConflict = v.OnConflict || i > 0 && heuristic.UpsertFunc.Matches(ssax.CalleeName(l.call))
-		_, args := ssax.ReceiverAndArgs(l.call)
-		for _, a := range args {
-			elements, ok := ssax.VariadicArgs(a)
-			if !ok {
-				elements = []ssa.Value{a}
-			}
-			isClause := func(v ssa.Value) bool {
-				return isConflictClause(v) ||
-					l.entry.IsIn(catalog.ClauseTakers) && isConflictClause(q.concrete(l.at.With(v)))
-			}
-			if j := slices.IndexFunc(elements, isClause); j >= 0 {
-				q.conflictClause(l.at.With(elements[j]), v)
+		for _, arg := range flatArgs(l.call) {
+			clause := l.at.With(arg)
+			if isConflictClause(arg) || l.entry.IsIn(catalog.ClauseTakers) && isConflictClause(q.concrete(clause)) {
+				q.conflictClause(clause, v)
 				return
 			}
 		}
@@ -121,19 +113,19 @@ func (q *queryReader) expressions(l link) []ir.Clause {
 		args = flatArgs(c)
 	}
 	if e.Clause == "set" && len(args) > e.Text+1 {
-		out = q.expression("set", defs.Local(args[e.Text]), defs.Local(args[e.Text+1]))
+		out = q.expression(defs.Local(args[e.Text]), defs.Local(args[e.Text+1]))
 	}
 	if v := entityArg(e, c); v != nil {
-		out = append(out, q.expressionsIn("set", l.at.With(v))...)
+		out = append(out, q.expressionsIn(l.at.With(v))...)
 	}
 	return out
 }
 
 // expressionsIn returns the SQL expression assignments in the map v.
-func (q *queryReader) expressionsIn(kind string, v defs.Value) []ir.Clause {
+func (q *queryReader) expressionsIn(v defs.Value) []ir.Clause {
 	var out []ir.Clause
 	for _, m := range q.mapEntries(v) {
-		out = append(out, q.expression(kind, m.Key, m.Value)...)
+		out = append(out, q.expression(m.Key, m.Value)...)
 	}
 	return out
 }
@@ -142,7 +134,7 @@ func (q *queryReader) expressionsIn(kind string, v defs.Value) []ir.Clause {
 func (q *queryReader) mapAssignments(v defs.Value) []ir.Clause {
 	var out []ir.Clause
 	for _, m := range q.mapEntries(v) {
-		if x := q.expression("set", m.Key, m.Value); x != nil {
+		if x := q.expression(m.Key, m.Value); x != nil {
 			out = append(out, x...)
 		} else if column := columnName(m.Key.SSA); column != "" {
 			out = append(out, ir.Clause{Kind: "set", Text: column, Params: []*ir.Lineage{q.entryLineage(v, m)}})
@@ -160,9 +152,9 @@ func (q *queryReader) entryLineage(v defs.Value, m defs.Member) *ir.Lineage {
 }
 
 // expression returns the clause name = value if value is an expression, or nil.
-func (q *queryReader) expression(kind string, name, value defs.Value) []ir.Clause {
+func (q *queryReader) expression(name, value defs.Value) []ir.Clause {
 	if x, ok := q.sqlExpression(value); ok {
-		return []ir.Clause{x.assignedTo(q.knownText(name)).as(kind)}
+		return []ir.Clause{x.assignedTo(q.knownText(name)).as("set")}
 	}
 	return nil
 }

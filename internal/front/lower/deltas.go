@@ -71,7 +71,8 @@ func (d *lineageBuilder) resolveDeltas() {
 			if row == nil {
 				continue
 			}
-			if column := taggedColumn(row.Type(), field); column != "" && !catalog.SameName(column, field) {
+			column := catalog.ColumnInTag(tagOf(row.Type(), field))
+			if column != "" && !catalog.SameName(column, field) {
 				others.Add(d.of(row).Field(column).Flatten())
 			}
 		}

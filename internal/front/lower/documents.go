@@ -37,7 +37,7 @@ func (q *queryReader) operators(doc defs.Value) (out, assigned []string) {
 					s = "$set" // its alias
 				}
 				out = append(out, s)
-				if strings.HasPrefix(s, "$") && (operator == "" || depth <= outermost) {
+				if isOperator(s) && (operator == "" || depth <= outermost) {
 					operator, outermost = s, depth
 				} else if operator == "$set" {
 					assigned = append(assigned, s)
@@ -115,7 +115,7 @@ func (q *queryReader) fieldTests(v defs.Value, depth int) (tests []ir.FieldTest)
 			tests = append(tests, q.expressionTests(m.Value)...)
 		case field == "$and":
 			tests = append(tests, q.fieldTests(m.Value, depth+1)...)
-		case field != "" && !strings.HasPrefix(field, "$"):
+		case field != "" && !isOperator(field):
 			tests = append(tests, q.testsOf(field, m.Value)...)
 		}
 	}
@@ -144,7 +144,7 @@ func (q *queryReader) alternativeTests(list defs.Value, depth int) (tests []ir.F
 // testsOf returns the comparisons of a field with v, which is a value or a document of operators.
 func (q *queryReader) testsOf(field string, v defs.Value) (tests []ir.FieldTest) {
 	names, _ := q.operators(v)
-	if !slices.ContainsFunc(names, func(name string) bool { return strings.HasPrefix(name, "$") }) {
+	if !slices.ContainsFunc(names, isOperator) {
 		return []ir.FieldTest{{Field: field, Op: "=", Operand: q.lineage(v)}}
 	}
 	for _, m := range q.entriesOf(v) {

@@ -333,11 +333,6 @@ func keyFields(fn *ssa.Function, key []string) []string {
 	return slices.Compact(fields)
 }
 
-// taggedColumn returns the name under which a tag stores a field of the struct t, or "".
-func taggedColumn(t types.Type, field string) string {
-	return catalog.ColumnInTag(tagOf(t, field))
-}
-
 // tagOf returns the tag of a field of the struct t.
 func tagOf(t types.Type, field string) reflect.StructTag {
 	s := ssax.StructOf(t)

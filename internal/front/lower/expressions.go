@@ -10,6 +10,7 @@ import (
 	"golang.org/x/tools/go/ssa"
 
 	"github.com/deliverylint/deliverylint/internal/base/limit"
+	"github.com/deliverylint/deliverylint/internal/base/slicex"
 	"github.com/deliverylint/deliverylint/internal/front/defs"
 	"github.com/deliverylint/deliverylint/internal/front/ssax"
 	"github.com/deliverylint/deliverylint/internal/ir"
@@ -199,11 +200,7 @@ func (q *queryReader) junction(operator string, conditions []defs.Value) (out cl
 	if len(conditions) == 0 {
 		return unknownClause()
 	}
-	var operands []clausePart
-	for _, c := range conditions {
-		operands = append(operands, q.sqlOperand(c))
-	}
-	out.list("(", " "+operator+" ", operands...)
+	out.list("(", " "+operator+" ", slicex.Map(conditions, q.sqlOperand)...)
 	out.write(")")
 	return out
 }

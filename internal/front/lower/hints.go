@@ -30,8 +30,7 @@ func (q *queryReader) hints(links []link) []string {
 			switch {
 			case l.entry.Inferred && j != l.entry.Entity: // a session or option
 			case l.entry.Declared && l.entry.Entity >= 0 && j != l.entry.Entity:
-				// A column and its value do not name the table.
-			case l.entry.Clause == "set", l.entry.Clause == "omit", l.entry.Clause == "select":
+			case l.entry.Clause == "set", l.entry.Clause == "omit", l.entry.Clause == "select": // these name columns
 			case l.entry.Clause == "lock", ordersRows(l): // For("UPDATE"), Order("id")
 			case j == l.entry.Entity && ssax.IsString(a.Type()):
 				add(q.tableArg(l))

@@ -66,7 +66,7 @@ func (q *queryReader) operands(links []link) ir.Operands {
 		!slices.ContainsFunc(v.Clauses, func(cl ir.Clause) bool { return cl.Kind == "set" })
 	if x, ok := model(links); ok && v.FromArgs && storesModel {
 		v.Whole, v.Many, v.FromArgs = q.lineage(x), isList(x.SSA), false
-		v.Clauses = append(v.Clauses, q.expressionsIn("set", x)...)
+		v.Clauses = append(v.Clauses, q.expressionsIn(x)...)
 	}
 	for _, l := range inCatalog(links) {
 		rows := l.arg(1)
