@@ -41,27 +41,15 @@ func (r *reader) caseGuards(s span, depth int) (out []CaseGuard) {
 	switch {
 	case s.empty(), depth > limit.ConditionNesting.Max():
 	case r.find(s, "OR", "XOR", "||") == s.hi && r.find(s, "AND") < s.hi:
-		for _, term := range r.splitAt(s, "AND") {
+		for _, term := range r.split(s, "AND") {
 			out = append(out, r.caseGuards(term, depth+1)...)
 		}
 	default:
-		if g, ok := r.caseGuard(r.splitAt(s, "OR")); ok {
+		if g, ok := r.caseGuard(r.split(s, "OR")); ok {
 			out = append(out, g)
 		}
 	}
 	return out
-}
-
-// splitAt splits s at each occurrence of a keyword outside of groups.
-func (t *text) splitAt(s span, word string) (parts []span) {
-	for {
-		end := t.find(s, word)
-		parts = append(parts, span{s.lo, end})
-		if end >= s.hi {
-			return parts
-		}
-		s.lo = end + 1
-	}
 }
 
 // caseGuard reads the operands of a disjunction. It fails unless it understands every token.
@@ -71,7 +59,10 @@ func (r *reader) caseGuard(operands []span) (g CaseGuard, ok bool) {
 		return g, false
 	}
 	otherwise := r.find(span{s.lo + 1, s.hi - 1}, "ELSE")
-	parts := r.splitAt(span{s.lo + 1, otherwise}, "WHEN")
+	parts := r.split(span{s.lo + 1, otherwise}, "WHEN")
+	if len(parts) == 0 {
+		return g, false
+	}
 	selector, _ := r.atom(r.trim(parts[0]), 0)
 	if selector.From != FromParam && selector.From != FromExcluded {
 		return g, false
