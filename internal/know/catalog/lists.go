@@ -88,7 +88,7 @@ const (
 	ClauseTakers          List = "clause-takers"          // take clauses or assignments as values
 	EntityLoaders         List = "entity-loaders"         // load their entity, although they are no reads
 	RowInitializers       List = "row-initializers"       // fill their entity from the query if there is no row
-	ForcingSaves          List = "forcing-saves"          // upsert a row that fails their condition, unless columns are selected
+	ForcingSaves          List = "forcing-saves"          // ignore their condition, unless columns are selected
 	ColumnQualifiers      List = "column-qualifiers"      // put the name of the table before a column
 	QueryOptions          List = "query-options"          // may precede the arguments of a statement
 	NameBinders           List = "name-binders"           // resolve named placeholders before a statement runs
@@ -110,7 +110,7 @@ const (
 	SessionStarters       List = "session-starters"       // return a new session
 	AtomicPipelines       List = "atomic-pipelines"       // wrap Redis commands in MULTI/EXEC
 	ReplyTypes            List = "reply-types"            // hold the reply to a Redis command
-	MemberFields          List = "member-fields"          // hold the member of a sorted set, beside its score or position
+	MemberFields          List = "member-fields"          // hold the member of a sorted set
 	GoMigrations          List = "go-migrations"          // take the up and down functions of a migration last
 	CommandSenders        List = "command-senders"        // are the methods of Redis clients that take a command as an argument
 )
