@@ -159,7 +159,7 @@ func (a *assessment) doubt(s *paths.Candidate) (why verdict.Reason, ok bool) {
 		return verdict.FirstCase(s, a.doubtPurpose, a.doubtMark), true
 	case recordOutside:
 		return verdict.FirstCase(s,
-			a.doubtPurpose, a.recordOfNextMessage, a.recordAfterMark, a.writeBesideClaim,
+			a.doubtPurpose, a.recordAfterMark, a.writeBesideClaim,
 			repeatedMail, a.mixedStore, a.checkedEffect), true
 	case stateBefore:
 		return verdict.FirstCase(s, a.resumableState, a.doubtFinalState), true

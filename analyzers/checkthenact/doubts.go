@@ -12,7 +12,6 @@ import (
 	"github.com/deliverylint/deliverylint/internal/know/heuristic"
 	"github.com/deliverylint/deliverylint/internal/know/sqltext"
 	"github.com/deliverylint/deliverylint/internal/program/store"
-	"github.com/deliverylint/deliverylint/internal/program/valueflow"
 	"github.com/deliverylint/deliverylint/internal/query/guard"
 	"github.com/deliverylint/deliverylint/internal/query/paths"
 )
@@ -91,48 +90,40 @@ func (a *assessment) hiddenTransaction(*paths.Candidate) verdict.Reason {
 	return verdict.CallerTransaction.With(a.check.Node.Text)
 }
 
-// recordOfOtherKey recognizes a write to the store of the check that does not use its key,
-// as in seen[id] and then seen["last"] = true. It may record something else.
+// recordOfOtherKey recognizes a write to the store of the check that may record something else. Either it
+// does not use its key, as in seen[id] and then seen["last"] = true, or it cannot follow the check within
+// their function. The walk then got there in another call or iteration, which has its own key.
 func (a *assessment) recordOfOtherKey(s *paths.Candidate) verdict.Reason {
 	record := s.First
 	if s.Category == recordOutside {
 		record = s.Second
 	}
-	return purposeIf(!a.recordsKey(record), "the record may have another key")
+	g, at := a.check, callInCheckFunc(a.check, record)
+	isBesideCheck := at.Func == g.Func && at.Node != g.Node && at.Node.Kind == ir.NodeCall
+	inOtherCall := isBesideCheck && !cfg.GraphOf(g.Func).Precedes(g.Node, at.Node)
+	return purposeIf(inOtherCall || !a.recordsKey(record), "the record may have another key")
 }
 
-// recordOfNextMessage recognizes a write in the function of the check that cannot follow the check:
-//
-//	if isLocal(id) { return touch(id) }
-//	if !isKnown(id) { return send(id) }
-//
-// The walk got there in another call or iteration, which is likely to handle another message.
-func (a *assessment) recordOfNextMessage(s *paths.Candidate) verdict.Reason {
-	g, record := a.check, callInCheckFunc(a.check, s.Second)
-	if record.Func != g.Func || record.Node == g.Node || record.Node.Kind != ir.NodeCall {
-		return verdict.Reason{}
-	}
-	return purposeIf(!cfg.GraphOf(g.Func).Precedes(g.Node, record.Node), "the later write may be for another message")
-}
-
-// recordAfterMark recognizes the final state of a row whose earlier state already stops a redelivery:
+// recordAfterMark recognizes the last write of a row whose earlier insert or state already stops a redelivery:
 //
 //	if job.Status != "queued" { return nil }
 //	set(job, "running"); work(job); set(job, "done")
 //
-// A crash is likely to lose the work rather than repeat it, and that is reported at the first state.
+// A crash is likely to lose the work rather than repeat it, which is judged at the first write.
 func (a *assessment) recordAfterMark(s *paths.Candidate) verdict.Reason {
-	skips := func(set valueflow.Assignment) bool {
-		return a.guards.SkipsInState(a.check, set.Name, set.Consts[0]) == ir.Yes
-	}
-	isMarked := a.has(soleGuard, func(early *paths.Candidate) bool {
-		if !alwaysPrecedes(early.First, s.First) || !slices.ContainsFunc(a.states(early.First), skips) {
+	hasState := a.has(soleGuard, func(early *paths.Candidate) bool {
+		if !alwaysPrecedes(early.First, s.First) || !slices.ContainsFunc(a.states(early.First), a.isSkipped) {
 			return false
 		}
 		why, _ := a.doubt(early)
 		return !why.IsValid()
 	})
-	return purposeIf(isMarked, "an earlier state appears to stop a redelivery")
+	hasRow := !a.store.External && a.has(markBefore, func(early *paths.Candidate) bool {
+		work := early.Second
+		return work.Leaf() == s.First.Leaf() && alwaysPrecedes(early.First, work) &&
+			a.guards.SkipsAnyRow(a.check, callInCheckFunc(a.check, work))
+	})
+	return purposeIf(hasState || hasRow, "an earlier write appears to stop a redelivery")
 }
 
 // alwaysPrecedes reports whether each path to second makes the call that leads to first.
@@ -215,11 +206,15 @@ func (a *assessment) inFlightMap(*paths.Candidate) verdict.Reason {
 //
 //	if call, ok := active[id]; ok { return extend(call) }
 //
-// It is unlikely to record messages, unless it guards a write that must not run twice.
+// It is unlikely to record messages, unless it guards a write that must not run twice. A state that is
+// computed from loaded rows is not lost by a restart in any case.
 func (a *assessment) mapOfEntities(s *paths.Candidate) verdict.Reason {
 	g, effect := a.check, effectOf(s)
 	if !a.store.Memory || a.isDedupe(g) || !g.Continues && !g.Node.DataResult && g.Form != ir.TestsState {
 		return verdict.Reason{}
+	}
+	if g.Form == ir.TestsState && a.checks.UsesLoadedData(g) {
+		return verdict.CheckPurpose.With("the map appears to hold loaded rows")
 	}
 	if len(g.Claims) > 0 || effect.Effect == nil || !paths.IsWrite(effect.Effect) {
 		return verdict.Reason{}

@@ -41,12 +41,58 @@ func TestFalseRepeats(t *testing.T) {
 				_, err := db.Exec("UPDATE t3 SET c3 = 'k3' WHERE id = $1", id)
 				return err
 			}`,
+		"row before the work": `
+			func find(id string) (*row, error) {
+				var r row
+				err := db.QueryRow("SELECT c3 FROM t4 WHERE c1 = $1 <<edit:~AND c3 = 'k2'>>", id).Scan(&r.c3)
+				if err == sql.ErrNoRows { return nil, nil }
+				return &r, err
+			}
+			func apply(id, value string) error {
+				if r, err := find(id); err != nil || r != nil { return err }
+				if _, err := db.Exec("INSERT INTO t4 (c1, c2) VALUES ($1, $2)", id, value); err != nil { return err }
+				return finish(id)
+			}
+			func finish(id string) error {
+				if err := add(db, id); err != nil { return err }
+				_, err := db.Exec("UPDATE t4 SET c3 = 'k2' WHERE c1 = $1", id)
+				return err
+			}`,
+		"job that has left its queue": `
+			func apply(id, value string) error {
+				var job string
+				if err := db.QueryRow("SELECT id FROM t3 WHERE status = 'queued' LIMIT 1").Scan(&job); err != nil { return err }
+				<<edit:~if value == "">> { db.Exec("UPDATE t3 SET status = 'running' WHERE id = $1", job) }
+				return add(db, job)
+			}`,
+		"update or else insert": `
+			const drafts = "CREATE TABLE drafts (id serial PRIMARY KEY, owner text, body text, status text)"
+			func apply(id, value string) error {
+				r, err := db.Exec("UPDATE drafts SET body = $2, status = 'k1' WHERE owner = $1 AND status = 'k1'", id, value)
+				if err != nil { return err }
+				if n, _ := r.RowsAffected(); n <<edit:==~>= >> 0 {
+					_, err = db.Exec("INSERT INTO drafts (owner, body, status) VALUES ($1, $2, 'k1')", id, value)
+				}
+				return err
+			}`,
+		"map of loaded rows": `
+			var phases = map[string]string{}
+			func phase(id string, r *row) string { return phases[id] + r.c3 }
+			func apply(id, value string) error {
+				if phase(id, <<edit:load(id)~new(row)>>) == "k1" { return nil }
+				if err := send(id); err != nil { return err }
+				phases[id] = "k1"
+				return nil
+			}`,
 		"read in a Firestore transaction": `
 			var client *firestore.Client
 			func apply(id, value string) error {
 				return client.RunTransaction(nil, func(ctx context.Context, tx *firestore.Transaction) error {
 					doc := client.Collection("receipts").Doc(id)
-					if _, err := <<edit:tx.Get(doc)~doc.Get(ctx)>>; err == nil { return nil }
+					old := client.Collection("archive").Doc(id)
+					_, err := <<edit:tx.Get(doc)~doc.Get(ctx)>>
+					_, oldErr := <<edit:tx.Get(old)~old.Get(ctx)>>
+					if exists := err == nil || oldErr == nil; exists { return nil }
 					more := []firestore.Update{{Path: "total", Value: firestore.Increment(1)}}
 					if err := tx.Update(client.Collection("cards").Doc(value), more); err != nil { return err }
 					return tx.Set(doc, map[string]string{"id": id})
@@ -57,6 +103,36 @@ func TestFalseRepeats(t *testing.T) {
 			if got := reportedRepeats(t, withBreak(src, edit)); (len(got) > 0) != want {
 				t.Errorf("%s, edited = %v: got %q", name, want, got)
 			}
+		}
+	}
+}
+
+// TestCauses checks what each program is reported for.
+func TestCauses(t *testing.T) {
+	for name, c := range map[string]struct{ src, want string }{
+		"column that is only logged": {`
+			func note(map[string]any) {}
+			func apply(id, value string) error {
+				var plan string
+				db.QueryRow("SELECT plan FROM t3 WHERE id = $1", id).Scan(&plan)
+				if plan == "k1" { add(db, id) }
+				db.Exec("UPDATE t3 SET c3 = 'k2' WHERE id = $1", id)
+				note(map[string]any{"plan": plan})
+				return nil
+			}`, "no duplicate check"},
+		"state that a sum depends on": {`
+			func apply(id, value string) error {
+				var status string
+				db.QueryRow("SELECT status FROM t3 WHERE id = $1", id).Scan(&status)
+				if status != "k1" { return nil }
+				println(len(status) + len(id))
+				add(db, id)
+				_, err := db.Exec("UPDATE t3 SET status = 'k2' WHERE id = $1", id)
+				return err
+			}`, "records the message after"},
+	} {
+		if got := reportedRepeats(t, c.src); len(got) != 1 || !strings.Contains(got[0], c.want) {
+			t.Errorf("%s: got %q, want %q", name, got, c.want)
 		}
 	}
 }

@@ -27,8 +27,13 @@ func (a *assessment) blocksRedelivery(mark paths.Witness) bool {
 		})
 	}
 	return slices.ContainsFunc(a.states(mark), func(set valueflow.Assignment) bool {
-		return a.guards.SkipsInState(g, set.Name, set.Consts[0]) == ir.Yes && !a.guards.IsStateScanned(mark.Effect.Table, set.Name, set.Consts[0])
+		return a.isSkipped(set) && !a.guards.IsStateScanned(mark.Effect.Table, set.Name, set.Consts[0])
 	})
+}
+
+// isSkipped reports whether the check is known to skip a row in the given state.
+func (a *assessment) isSkipped(state valueflow.Assignment) bool {
+	return a.guards.SkipsInState(a.check, state.Name, state.Consts[0]) == ir.Yes
 }
 
 // isIntermediate reports whether the state that mark sets is later replaced, which

@@ -198,7 +198,7 @@ func (c *checker) findRepeat(s *candidate, effects []ir.Effect) verdict.Reason {
 			all.Add(verdict.FirstCase(w, readModifyWrite))
 		}
 		if why.Code == verdict.ConditionalWrite {
-			all.Add(verdict.FirstCase(w, passableCondition))
+			all.Add(verdict.FirstCase(w, c.passableCondition))
 		}
 	}
 	if s.repeat != nil {
@@ -221,20 +221,20 @@ func outboxEvent(s statement) verdict.Reason {
 // after another message:
 //
 //	UPDATE accounts SET n = n + $2, last_event = $3 WHERE id = $1 AND last_event <> $3
-func passableCondition(s statement) verdict.Reason {
+func (c *checker) passableCondition(s statement) verdict.Reason {
 	assigned, _ := s.e.Columns()
 	totals := store.IncrementedColumns(s.e)
 	if len(totals) == 0 {
 		return verdict.Reason{}
 	}
 	var doubt verdict.Reason
-	for _, c := range store.FilterOf(s.e).Comparisons {
-		from := s.chain.Sources(c.Value)
-		admitsOlder := from.Has(ir.FromMessage) && (c.Op == "<>" || c.Op == "is not" || c.Op == ">")
+	for _, test := range store.FilterOf(s.e).Comparisons {
+		from := s.chain.Sources(test.Value)
+		admitsOlder := from.Has(ir.FromMessage) && (test.Op == "<>" || test.Op == "is not" || test.Op == ">")
 		switch {
-		case !slices.Contains(assigned, c.Name), slices.Contains(totals, c.Name), c.From == sqltext.FromNull:
-		case admitsOlder, from.Has(ir.FromNondeterministic):
-			doubt = verdict.PossibleGuard.With("the condition on " + c.Name)
+		case !slices.Contains(assigned, test.Name), slices.Contains(totals, test.Name), test.From == sqltext.FromNull:
+		case admitsOlder, from.Has(ir.FromNondeterministic), c.guards.MayPassOwnVersion(s.chain.Path, s.e, test):
+			doubt = verdict.PossibleGuard.With("the condition on " + test.Name)
 		default: // this one stops it
 			return verdict.Reason{}
 		}

@@ -9,6 +9,7 @@ import (
 	"github.com/deliverylint/deliverylint/internal/know/catalog"
 	"github.com/deliverylint/deliverylint/internal/know/heuristic"
 	"github.com/deliverylint/deliverylint/internal/program/outcome"
+	"github.com/deliverylint/deliverylint/internal/program/store"
 	"github.com/deliverylint/deliverylint/internal/program/summary"
 	"github.com/deliverylint/deliverylint/internal/program/worker"
 	"github.com/deliverylint/deliverylint/internal/query/guard"
@@ -75,8 +76,8 @@ func (s candidate) passesInserts() (passes bool) {
 
 // toleratesConflict reports whether the publish of s still runs if insert violates a unique key.
 func (s candidate) toleratesConflict(insert recovery.Query) bool {
-	varies := func(v *ir.Lineage) bool { return v != nil && (len(v.Refs) > 0 || v.Sources&^ir.FromConst != 0) }
-	if e := insert.Effect; e.Statement != nil && len(e.Statement.Set) == 0 && !slices.ContainsFunc(e.Data.Params, varies) {
+	values := &paths.Chain{Path: insert.Path, Tracer: s.tracer}
+	if insert.Effect.Statement != nil && !store.MayNameMessage(insert.Effect, values) {
 		return false // nothing ties the row to the message, so a redelivery announces a second row and not the first
 	}
 	aborts := s.Category == afterCommit && s.prog.AbortsTxOnRejection(insert.Library, insert.Effect)

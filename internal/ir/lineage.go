@@ -296,6 +296,8 @@ type Delta struct {
 	Indirect bool
 	Table    string
 	Pos      Position
+	// Offset is the integer constant that is added, or 0 if there is none.
+	Offset int
 }
 
 func Btoi(b bool) int {

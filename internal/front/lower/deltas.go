@@ -4,6 +4,7 @@ import (
 	"go/token"
 	"go/types"
 	"slices"
+	"strconv"
 
 	"golang.org/x/tools/go/ssa"
 
@@ -25,7 +26,7 @@ type pendingDelta struct {
 // if no operand can be a value that was read from a store.
 func (d *lineageBuilder) delta(v ssa.Value, pos token.Pos, parts ...ssa.Value) *ir.Lineage {
 	if _, ok := d.deltas[v]; !ok {
-		delta, pending := ir.Delta{}, pendingDelta{parts: parts, pos: pos}
+		delta, pending := ir.Delta{Offset: addedConstant(v)}, pendingDelta{parts: parts, pos: pos}
 		for i, p := range parts {
 			_, constant := p.(*ssa.Const)
 			_, phi := p.(*ssa.Phi)
@@ -58,6 +59,23 @@ func (d *lineageBuilder) delta(v ssa.Value, pos token.Pos, parts ...ssa.Value) *
 		d.out.Deltas, d.pendingDeltas = append(d.out.Deltas, delta), append(d.pendingDeltas, pending)
 	}
 	return &ir.Lineage{Refs: []ir.LineageRef{{Kind: ir.RefDelta, Index: d.deltas[v]}}}
+}
+
+// addedConstant returns k if v is x + k, -k if it is x - k, and otherwise 0.
+func addedConstant(v ssa.Value) int {
+	integer := func(operand ssa.Value) (n int) {
+		if k, ok := operand.(*ssa.Const); ok && k.Value != nil {
+			n, _ = strconv.Atoi(k.Value.ExactString())
+		}
+		return n
+	}
+	switch sum, ok := v.(*ssa.BinOp); {
+	case ok && sum.Op == token.ADD:
+		return integer(sum.X) + integer(sum.Y)
+	case ok && sum.Op == token.SUB:
+		return -integer(sum.Y)
+	}
+	return 0
 }
 
 // resolveDeltas computes the lineage of the operands of all deltas.

@@ -80,6 +80,16 @@ var MessageIDColumn = define("message-id-column", Rule{
 	examples: "event_id", counterexamples: "order_id",
 })
 
+// SharedMessageField recognizes a field in which different messages often have the same value.
+var SharedMessageField = define("shared-message-field", Rule{
+	fold: NormalizeColumn,
+	match: patterns{
+		suffix("type kind status state topic routingkey amount cents quantity version timestamp time edat"),
+		exact("at action subject queue currency"),
+	},
+	examples: "EventType Amount CreatedAt", counterexamples: "EventID Reference",
+})
+
 // UniqueMessageField recognizes a field that is worth suggesting as the ID of its message.
 var UniqueMessageField = define("unique-message-field", Rule{
 	fold:     NormalizeColumn,

@@ -45,12 +45,14 @@ func (c *conditions) pair(left, right span, op string, not bool) {
 	}
 	v := c.value(right, "")
 	v.Name, v.Op = lc.name, op
-	v.Shifted = v.From != FromNow && v.From != FromLiteral && c.shifts(c.trim(left), c.trim(right), op)
+	if v.From != FromNow && v.From != FromLiteral {
+		v.Shifted, v.Offset = c.shifts(c.trim(left), c.trim(right), op)
+	}
 	c.out = append(c.out, v)
 }
 
-// shifts computes Column.Shifted.
-func (c *conditions) shifts(column, operand span, op string) bool {
+// shifts computes Column.Shifted and Column.Offset.
+func (c *conditions) shifts(column, operand span, op string) (shifted bool, offset int) {
 	signs := 0
 	for _, s := range []span{column, operand} {
 		for i := s.lo + 1; i < s.hi; i++ {
@@ -61,10 +63,10 @@ func (c *conditions) shifts(column, operand span, op string) bool {
 		}
 	}
 	stepsByOne := func(s span, sign string) bool { return c.is(s.hi-2, sign) && c.at(s.hi-1).text == "1" }
-	if signs == 1 && op == "=" {
-		return !stepsByOne(column, "+") && !stepsByOne(operand, "-")
+	if signs == 1 && op == "=" && (stepsByOne(column, "+") || stepsByOne(operand, "-")) {
+		return false, -1
 	}
-	return signs > 0
+	return signs > 0, 0
 }
 
 // rowOf returns the values of (a, b).

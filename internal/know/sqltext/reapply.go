@@ -19,7 +19,7 @@ func holdsFor(c, value Column, all []Column) bool {
 	switch value.From {
 	case FromParam:
 		same := c.From == FromParam && c.Param == value.Param && c.ParamName == value.ParamName && (c.Param > 0 || c.ParamName != "")
-		return same && (c.Op == "=" || c.Op == "<=" || c.Op == ">=")
+		return same && c.Offset == value.Offset && (c.Op == "=" || c.Op == "<=" || c.Op == ">=")
 	case FromLiteral:
 		if c.Op == "<>" || c.Op == "not in" || c.Op == "is not" {
 			return c.From == FromNull || c.From == FromLiteral && spelling(c.Literal) != spelling(value.Literal)

@@ -100,6 +100,8 @@ type Column struct {
 	// Shifted reports whether a comparison adds to or subtracts from a side, as in version < $2 + 10.
 	// The test for the predecessor, version = $2 - 1, does not count.
 	Shifted bool
+	// Offset is -1 for that test, and 1 for the assignment version = $2 + 1. For other sums it is 0.
+	Offset int
 	// Bypass says whether an OR makes the comparison optional.
 	Bypass Bypass
 }

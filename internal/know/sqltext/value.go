@@ -46,6 +46,9 @@ func (r *reader) value(s span, own string) Column {
 	readsNoRow := len(l.cols) == 0 && !l.query && !l.gap
 	c.Settles = c.From == FromExpr && (readsNoRow || r.mergesObjects(s))
 	c.AddsParams = own != "" && readsNoRow && len(l.params) > 0 && r.find(span{s.lo + 1, s.hi}, "+", "-") < s.hi
+	if c.AddsParams && r.find(s, "+", "-", "*", "/") == s.hi-2 && r.is(s.hi-2, "+") && r.at(s.hi-1).text == "1" {
+		c.Offset = 1
+	}
 	return c
 }
 

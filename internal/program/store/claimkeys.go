@@ -79,6 +79,48 @@ func (p *Model) entityKey(e *ir.Effect, a Resolver) KeyState {
 	return KeyUnlisted
 }
 
+// KeyValues returns the columns of each known unique key of the insert e, with the values that e gives them.
+// It omits the keys of which e leaves a part to the database.
+func (p *Model) KeyValues(e *ir.Effect) (all [][]ir.FieldLineage) {
+	var keys [][]string
+	values := map[string]*ir.Lineage{}
+	switch s := e.Statement; {
+	case s != nil:
+		keys = [][]string{s.ConflictColumns}
+		if t := p.Schema().Table(s.Table); t != nil && len(s.ConflictColumns) == 0 {
+			keys = t.Keys
+		}
+		for _, c := range s.Set {
+			values[c.Name] = e.LineageOf(c)
+		}
+	case e.Entity != nil:
+		t, _ := p.tableOf(e)
+		keys = entityKeys(e, t)
+		for _, field := range e.Data.Whole.FieldNames() {
+			values[field] = e.Data.Whole.Field(field)
+		}
+	}
+	for _, key := range keys {
+		var filled []ir.FieldLineage
+		for _, name := range key {
+			if value, ok := values[name]; ok {
+				filled = append(filled, ir.FieldLineage{Name: name, Of: value})
+			}
+		}
+		if len(key) > 0 && len(filled) == len(key) {
+			all = append(all, filled)
+		}
+	}
+	return all
+}
+
+// MayNameMessage reports whether the insert e may store a value from the message or from a loaded row.
+// Otherwise its row has no key by which a redelivery could meet it.
+func MayNameMessage(e *ir.Effect, a Resolver) bool {
+	mayRepeat := func(v *ir.Lineage) bool { return a.Sources(v)&^(ir.FromConst|ir.FromNondeterministic) != 0 }
+	return slices.ContainsFunc(e.Data.All(), mayRepeat)
+}
+
 func stateOfConflict(why verdict.Reason) KeyState {
 	if why.IsSafe() {
 		return KeyStable

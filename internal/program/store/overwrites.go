@@ -84,7 +84,9 @@ func (o *Overwrite) isKey(c sqltext.Column) bool {
 	if storesEntity && isVariableID || keepsKey(c, o.ComparedWith(c), o.ValueOf(c.Name)) {
 		return true
 	}
-	return o.resolver.Sources(o.ComparedWith(c))&^ir.FromConst == ir.FromStored || c.Param > 0 && slices.ContainsFunc(o.Set, func(x sqltext.Column) bool { return x.Name == c.Name && x.Param == c.Param })
+	isLoaded := o.resolver.Sources(o.ComparedWith(c))&^ir.FromConst == ir.FromStored
+	isSame := func(x sqltext.Column) bool { return x.Name == c.Name && x.Param == c.Param && x.Offset == c.Offset }
+	return isLoaded || c.Param > 0 && slices.ContainsFunc(o.Set, isSame)
 }
 
 // onlyCopiesData reports whether o copies values from the message and sets no state,

@@ -27,9 +27,14 @@ func (a *Tracer) HasDeltaAt(path []ir.Call, o *ir.Lineage) bool {
 	return len(a.deltasOf(v, limit.NearbyFlows)) > 0 || len(a.DeltasAt(path, o)) > 0
 }
 
-// IsSumAt reports whether o depends on a sum or difference, whether or not an operand is stored data.
-func (a *Tracer) IsSumAt(path []ir.Call, o *ir.Lineage) bool {
-	return a.trace(framesOf(path), o, allCallers).hasDelta
+// SumsAt returns the nearest sums and differences that o depends on, whether or not an operand is stored data.
+func (a *Tracer) SumsAt(path []ir.Call, o *ir.Lineage) (out []*ir.Delta) {
+	a.graph.visitNearest(limit.NearbyFlows, func(v *flow) bool { return v.hasDelta }, func(v *flow) {
+		if v.delta != nil && !slices.Contains(out, v.delta) {
+			out = append(out, v.delta)
+		}
+	}, a.trace(framesOf(path), o, allCallers))
+	return out
 }
 
 // addsToStored reports whether v depends on both a delta and stored data.

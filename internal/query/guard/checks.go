@@ -127,6 +127,11 @@ func (cs *Checks) claimsLoadedRow(g *Check) bool {
 	if !isRecord || g.Tentative || !cs.prog.Handlers.Reaches(g.Func.Symbol) {
 		return false
 	}
+	return cs.UsesLoadedData(g)
+}
+
+// UsesLoadedData reports whether an argument of the call of g was read from a store.
+func (cs *Checks) UsesLoadedData(g *Check) bool {
 	return cs.tracer.OfArgs(g.Func, g.Node).Has(ir.FromStored)
 }
 

@@ -332,7 +332,7 @@ func (c *guardedCall) testsOwnChange(branch *ir.Predicate) bool {
 	case branch.Found == ir.SideEither && branch.Op == "": // nothing shows which side has the row
 		reads = slices.DeleteFunc(slices.Clone(reads), func(r valueflow.Read) bool { return r.Field == "" })
 	}
-	reads = slices.DeleteFunc(slices.Clone(reads), c.changes.leavesDocument)
+	reads = slices.DeleteFunc(slices.Clone(reads), c.changes.leaves)
 	detects := func(t *footprint) bool { return t.detectsRepeat(reads) }
 	return detects(c.changes) && c.fd.changesAfter(c.upper.Path, c.graph.BlockOfBranch(branch), detects)
 }

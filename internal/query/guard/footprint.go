@@ -78,11 +78,16 @@ func (t *footprint) detectsRepeat(reads []valueflow.Read) bool {
 	})
 }
 
-// leavesDocument reports whether r is a nested field, and the handler writes neither its row nor
-// an associated one. An assignment to a field of that name is then about something else.
-func (t *footprint) leavesDocument(r valueflow.Read) bool {
-	if t == nil || !strings.Contains(r.Field, ".") {
+// leaves reports whether no statement of the handler writes the column r or, if that is a nested field,
+// its row or an associated one. An assignment to a field of that name is then about something else,
+// such as a log entry.
+func (t *footprint) leaves(r valueflow.Read) bool {
+	if t == nil || r.Field == "" {
 		return false
+	}
+	if !strings.Contains(r.Field, ".") {
+		isColumn := r.Statement != nil && len(r.Statement.Tables) == 1 && slices.Contains(r.Statement.Origins, r.Field)
+		return isColumn && len(t.values(r)) == 0
 	}
 	written := slices.Collect(maps.Keys(t.written))
 	return !isInOneOf(r, written) && !isInOneOf(valueflow.Read{Table: r.Table, Entity: r.Entity}, written)
@@ -254,8 +259,12 @@ func maySameTable(a, b string) bool {
 	return strings.Contains(a, b) || strings.Contains(b, a)
 }
 
-// accumulates reports whether the handler adds to a column that is not a version.
+// accumulates reports whether the handler adds to a column that is not a version. Nor does a state
+// count, which a sum may depend on together with the rest of its row.
 func (t *footprint) accumulates(column string) bool {
+	if column == "" || heuristic.VersionColumn.Matches(column) || heuristic.StateColumn.Matches(column) {
+		return false
+	}
 	seen := map[string]bool{}
 	for _, f := range t.adders {
 		for _, d := range f.Deltas {
@@ -269,7 +278,7 @@ func (t *footprint) accumulates(column string) bool {
 		}
 	}
 	t.adders = nil
-	return column != "" && slices.Contains(t.totals, heuristic.NormalizeColumn(column)) && !heuristic.VersionColumn.Matches(column)
+	return slices.Contains(t.totals, heuristic.NormalizeColumn(column))
 }
 
 // accumulatesAny reports whether the handler adds to one of the values.

@@ -17,7 +17,7 @@ func TestLeavesDocument(t *testing.T) {
 		{"status", "payments", false},        // not nested
 	} {
 		handler := &footprint{written: map[string]bool{normalizeTable(test.written): true}}
-		if got := handler.leavesDocument(valueflow.Read{Table: "profiles", Field: test.field}); got != test.want {
+		if got := handler.leaves(valueflow.Read{Table: "profiles", Field: test.field}); got != test.want {
 			t.Errorf("profiles.%s with a write to %s: got %t, want %t", test.field, test.written, got, test.want)
 		}
 	}

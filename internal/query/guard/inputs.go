@@ -27,6 +27,7 @@ func (fd *Finder) IndirectGuard(chain *paths.Chain) verdict.Reason {
 	for _, e := range chain.Path[len(chain.Path)-1].Node.Effects {
 		if why := verdict.FirstCase(&repeatedWrite{fd, chain, &e, changes, fd.mayRollBack(chain)},
 			(*repeatedWrite).checkedPrecondition,
+			(*repeatedWrite).insertAfterUpdate,
 			(*repeatedWrite).conditionalSum,
 			(*repeatedWrite).changedJoinedTable,
 			(*repeatedWrite).changedOperand,
@@ -55,15 +56,54 @@ type repeatedWrite struct {
 // The handler is likely to stop if that finds no row.
 func (w *repeatedWrite) checkedPrecondition() verdict.Reason {
 	return w.fd.precondition(w.chain, w.atomic, func(x Access) bool {
-		switch {
-		case x.Op == ir.KeyGet: // a second run finds no rows
+		if x.Op == ir.KeyGet { // a second run finds no rows
 			empties := func(t *footprint) bool { return t.emptiesResult(x.Effect) }
-			return w.atomic && empties(w.changes) && w.fd.changesOnPath(w.chain.Path, empties)
-		case hasOtherOutcome(x):
-			return true
+			return w.atomic && empties(w.changes) && w.fd.changesOnPath(w.chain.Path, empties) || w.followsMove(x.Effect)
 		}
-		// Update, or else insert: a second run finds the row.
-		return x.Effect.Op == catalog.Update && w.e.Op == catalog.Insert && sameEntity(x.Effect.Table, w.e.Table)
+		return hasOtherOutcome(x)
+	})
+}
+
+// insertAfterUpdate recognizes an insert that depends on the outcome of an update of its table:
+//
+//	if update(draft) == 0 { insert(draft) }
+//
+// A second run is likely to find the row.
+func (w *repeatedWrite) insertAfterUpdate() verdict.Reason {
+	if w.e.Op != catalog.Insert {
+		return verdict.Reason{}
+	}
+	updates := func(x Access) bool {
+		return x.Effect != nil && x.Effect.Op == catalog.Update && sameEntity(x.Effect.Table, w.e.Table)
+	}
+	for _, at := range w.chain.Path {
+		for n := range at.Func.Calls() {
+			if w.fd.checks.callAccesses(at.Func, n).has(updates) && skipsIfFound(cfg.GraphOf(at.Func), n, at.Node) {
+				return atCall(verdict.PossibleGuard, n)
+			}
+		}
+	}
+	return w.fd.precondition(w.chain, w.atomic, updates)
+}
+
+// followsMove reports whether query takes any row in some state, as from a queue, and each path to the
+// write first writes that column. A second run is then likely to take another row.
+func (w *repeatedWrite) followsMove(query *ir.Effect) bool {
+	compared, _ := store.Conditions(query)
+	isKey := func(c sqltext.Column) bool {
+		return c.Op == "=" && c.From == sqltext.FromParam && !heuristic.StateColumn.Matches(c.Name)
+	}
+	i := slices.IndexFunc(compared, func(c sqltext.Column) bool { return heuristic.StateColumn.Matches(c.Name) })
+	if i < 0 || tableOf(query) == "" || slices.ContainsFunc(compared, isKey) {
+		return false
+	}
+	state := valueflow.Read{Table: tableOf(query), Field: compared[i].Name}
+	isNew := func(set valueflow.Assignment) bool { return !set.Unchanged }
+	return slices.ContainsFunc(w.chain.Path, func(at paths.Frame) bool {
+		return at.Func.Any(func(n *ir.Node) bool {
+			isEarlier := n.Kind == ir.NodeCall && cfg.GraphOf(at.Func).AlwaysPrecedes(n, at.Node)
+			return isEarlier && slices.ContainsFunc(w.fd.footprintOfCall(at.Func, n).values(state), isNew)
+		})
 	})
 }
 

@@ -14,6 +14,7 @@ import (
 	"github.com/deliverylint/deliverylint/internal/know/heuristic"
 	"github.com/deliverylint/deliverylint/internal/know/sqltext"
 	"github.com/deliverylint/deliverylint/internal/program/store"
+	"github.com/deliverylint/deliverylint/internal/program/valueflow"
 	"github.com/deliverylint/deliverylint/internal/query/paths"
 )
 
@@ -82,13 +83,14 @@ func (c *Claim) KeyDefect() Defect {
 
 // HasUntracedKey reports whether a part of the key of c may differ between two deliveries: it is
 // not traced, or combines the message with a new value. A column for the name of the consumer
-// is taken to be configured.
+// is taken to be configured. The key of an inbox must also appear to identify the message.
 func (fd *claimFinder) HasUntracedKey(c *Claim) bool {
 	values := attemptResolver{c.Chain, fd.code}
-	mayNameMessage := func(value *ir.Lineage) bool {
-		return values.Sources(value)&^(ir.FromConst|ir.FromNondeterministic) != 0
+	if c.IsInbox && !store.MayNameMessage(c.Effect, values) { // a constant, or a value of a context
+		return true
 	}
-	if c.IsInbox && !slices.ContainsFunc(c.Effect.Data.All(), mayNameMessage) { // a constant, or a value of a context
+	isUnfit := func(key []ir.FieldLineage) bool { return fd.isUnfitKey(c, key) }
+	if c.IsInbox && slices.ContainsFunc(fd.prog.Store.KeyValues(c.Effect), isUnfit) {
 		return true
 	}
 	if c.key() != store.KeyUntraced {
@@ -110,6 +112,36 @@ func (fd *claimFinder) HasUntracedKey(c *Claim) bool {
 		return from.Has(ir.FromUnknown) || from.Has(ir.FromMessage|ir.FromNondeterministic)
 	}
 	return fd.prog.Store.KeyOf(&e, values) == store.KeyUntraced && slices.ContainsFunc(e.Data.All(), mayDiffer)
+}
+
+// isUnfitKey reports whether a unique key of the inbox c may be the same for different messages, of which
+// all but the first are lost, or includes a total that the first delivery changes.
+func (fd *claimFinder) isUnfitKey(c *Claim, key []ir.FieldLineage) bool {
+	increments := fd.stepsWith(c.Chain, fd.accessing(func(x Access) bool {
+		return x.Effect != nil && !x.hasTableOf(c.Effect) && len(store.IncrementedColumns(x.Effect)) > 0
+	}))
+	key = slices.DeleteFunc(key, func(part ir.FieldLineage) bool { return c.Chain.Sources(part.Of) == ir.FromConst })
+	isShared := true
+	for _, part := range key {
+		value := operand{c.Chain.Path, part.Of}
+		fields := fd.fieldsOf(value)
+		mayIdentify := func(field string) bool { return !heuristic.SharedMessageField.Matches(field) }
+		isShared = isShared && len(fields) > 0 && !slices.ContainsFunc(fields, mayIdentify)
+
+		// All messages about an account have its ID, as in event_id = e.AccountID.
+		standsForID := len(key) == 1 && len(fields) == 1 && heuristic.MessageIDColumn.Matches(part.Name) &&
+			!heuristic.MessageIDColumn.Matches(fields[0]) && !heuristic.PrimaryKeyColumn.Matches(fields[0])
+		selectsRow := func(column rowColumn) bool { return slices.Equal(fd.fieldsOf(column.operand), fields) }
+		for _, s := range increments {
+			totals := store.IncrementedColumns(s.effect())
+			isTotal := func(r valueflow.Read) bool { return slices.Contains(totals, r.Field) }
+			namesRow := standsForID && slices.ContainsFunc(s.row(), selectsRow)
+			if namesRow || slices.ContainsFunc(c.Chain.Reads(part.Of), isTotal) {
+				return true
+			}
+		}
+	}
+	return isShared
 }
 
 // IsDeliberate reports whether the statement shows that its author expects duplicates. A plain

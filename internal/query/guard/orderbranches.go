@@ -176,6 +176,8 @@ func (c *orderedCall) checkTest(d cfg.Decision, r valueflow.Read) Ordering {
 		return unreadComparison(r.Field)
 	case c.isVersion(r.Field) && !(isEquality && c.upper.Sources(d.If.From).Has(ir.FromMessage)):
 		return unreadComparison(r.Field)
+	case c.isVersion(r.Field) && !c.finder.requiresPredecessor(c.upper.Path, d.If, c.newValue(r.Field)):
+		return unreadComparison(r.Field)
 	case c.startsFromNewState(d):
 		return unreadComparison(r.Field)
 	}
@@ -300,7 +302,7 @@ func (c *orderedCall) staysCurrent(r valueflow.Read) bool {
 		// With SKIP LOCKED, a row that another message holds looks like a missing one.
 		excludesOthers := func(lock step) bool { return !lock.effect().SkipLocked && !fd.locksOtherKey(lock, query) }
 		isLocked := slices.ContainsFunc(fd.locksOver(query, c.chain), excludesOthers)
-		return !fd.hasOtherRow(query, write) && (isLocked || c.needsNoLock())
+		return !fd.mayHaveOtherRow(query, write) && (isLocked || c.needsNoLock())
 	})
 }
 

@@ -154,7 +154,7 @@ func (q *orderingQuery) checkExpectedVersion(c store.Condition) Ordering {
 		return Ordering{}
 	case c.Operand.Has(ir.FromStored) && !c.Operand.Has(ir.FromMessage): // an optimistic lock
 		return Ordering{}
-	case q.assigns(c.Name) && (c.Operand.IsOnlyMessage() || c.Operand == ir.FromConst):
+	case q.assigns(c.Name) && (c.Operand == ir.FromConst || c.Operand.IsOnlyMessage() && q.storesSuccessor(c)):
 		return provenComparison(c.Name)
 	}
 	return unreadComparison(c.Name)

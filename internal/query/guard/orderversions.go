@@ -11,7 +11,7 @@ import (
 	"github.com/deliverylint/deliverylint/internal/query/paths"
 )
 
-// This file checks that a write stores the version which its guard compares.
+// This file checks that a write stores the version which its guard compares, or the next one.
 
 // neverStores reports whether the delivery copies data from the message, and is known to leave the
 // version column as it is.
@@ -100,13 +100,99 @@ func (q *orderingQuery) storesOperand(c store.Condition) bool {
 	return q.stores(c.Name, q.chain.Path, c.Value)
 }
 
+// storesSuccessor reports whether the write stores the version after the one that c expects.
+func (q *orderingQuery) storesSuccessor(c store.Condition) bool {
+	offset := c.Offset
+	switch own := columnIndex(q.o.Set, c.Name); {
+	case own >= 0 && q.o.Set[own].From == sqltext.FromDelta:
+		return q.o.Set[own].Successor
+	case c.From == sqltext.FromExcluded:
+		return offset == -1 || !sameField(c.Ref, c.Name) && q.isVersion(c.Ref)
+	case own >= 0:
+		offset -= q.o.Set[own].Offset
+	}
+	return q.finder.isSuccessor(q.newValue(c.Name), operand{q.chain.Path, c.Value}, offset)
+}
+
 // stores is like storesOperand for a value at the end of path.
 func (q *orderingQuery) stores(column string, path []ir.Call, value *ir.Lineage) bool {
-	values, stored := q.chain.Tracer, q.o.ValueOf(column)
-	if values.IsSumAt(path, value) != values.IsSumAt(q.chain.Path, stored) { // as e.Version+10 and e.Version
+	return q.finder.exceedsBy(0, q.newValue(column), operand{path, value})
+}
+
+// newValue returns what the write stores in column.
+func (q *orderingQuery) newValue(column string) operand {
+	return operand{q.chain.Path, q.o.ValueOf(column)}
+}
+
+// offsetOf returns the constant that x adds to its inputs. ok is false for any other sum.
+func (fd *code) offsetOf(x operand) (offset int, ok bool) {
+	sums := fd.tracer.SumsAt(x.path, x.value)
+	if len(sums) == 1 {
+		return sums[0].Offset, sums[0].Offset != 0
+	}
+	return 0, len(sums) == 0
+}
+
+// exceedsBy reports whether x is y + n.
+func (fd *code) exceedsBy(n int, x, y operand) bool {
+	if slices.Equal(fd.tracer.SumsAt(x.path, x.value), fd.tracer.SumsAt(y.path, y.value)) {
+		return n == 0 && fd.carries(x, y)
+	}
+	offsetX, knowsX := fd.offsetOf(x)
+	offsetY, knowsY := fd.offsetOf(y)
+	return knowsX && knowsY && offsetX-offsetY == n && fd.carries(x, y)
+}
+
+// isSuccessor reports whether next is the version that follows expected + offset.
+func (fd *code) isSuccessor(next, expected operand, offset int) bool {
+	switch {
+	case fd.carries(next, expected):
+		return fd.exceedsBy(offset+1, next, expected)
+	case !fd.sourcesOf(next).Has(ir.FromMessage): // the row counts its own versions
+		return len(fd.tracer.SumsAt(next.path, next.value)) > 0
+	}
+	// The message may name its predecessor.
+	return offset == 0 && heuristic.VersionColumn.Find(fd.fieldsOf(expected)...).OK()
+}
+
+// requiresPredecessor reports whether test, an equality at the end of path, requires the stored
+// version to be the one before next:
+//
+//	if e.Version != row.Version+1 { return errGap }
+func (fd *code) requiresPredecessor(path []ir.Call, test *ir.Predicate, next operand) bool {
+	// The predicate has the union of both sides.
+	stored := new(ir.Lineage)
+	expected := &ir.Lineage{Sources: test.From.Sources &^ ir.FromStored, MessageField: test.From.MessageField}
+	for _, r := range test.From.Refs {
+		if fd.tracer.At(path, &ir.Lineage{Refs: []ir.LineageRef{r}}).Has(ir.FromStored) {
+			stored.AddRef(r)
+		} else {
+			expected.AddRef(r)
+		}
+	}
+	offset, ok := fd.offsetOf(operand{path, stored})
+	return ok && fd.isSuccessor(next, operand{path, expected}, -offset)
+}
+
+// MayPassOwnVersion reports whether test, a condition of the write e at the end of path, may accept
+// the version that e stores. A correct write stores the bound of a strict inequality, or the successor
+// of the version that it expects.
+func (fd *code) MayPassOwnVersion(path []ir.Call, e *ir.Effect, test store.Comparison) bool {
+	bound := operand{path, test.Value}
+	if e.Statement == nil || !fd.sourcesOf(bound).IsOnlyMessage() {
 		return false
 	}
-	return q.finder.carries(operand{q.chain.Path, stored}, operand{path, value})
+	return slices.ContainsFunc(e.Statement.Set, func(set sqltext.Column) bool {
+		switch next := (operand{path, e.LineageOf(set)}); {
+		case set.Name != test.Name:
+			return false
+		case test.Op == "<":
+			return set.Param != test.Param && !fd.exceedsBy(0, next, bound)
+		case test.Op == "=" && heuristic.VersionColumn.Matches(test.Name):
+			return !fd.isSuccessor(next, bound, test.Offset-set.Offset)
+		}
+		return test.Op == "<="
+	})
 }
 
 // storesVersion reports whether the write stores the version or event time of the message. The sender

@@ -8,7 +8,9 @@ import (
 	"github.com/deliverylint/deliverylint/internal/ir"
 	"github.com/deliverylint/deliverylint/internal/ir/cfg"
 	"github.com/deliverylint/deliverylint/internal/know/catalog"
+	"github.com/deliverylint/deliverylint/internal/know/heuristic"
 	"github.com/deliverylint/deliverylint/internal/know/sqltext"
+	"github.com/deliverylint/deliverylint/internal/program/outcome"
 	"github.com/deliverylint/deliverylint/internal/program/store"
 	"github.com/deliverylint/deliverylint/internal/program/valueflow"
 	"github.com/deliverylint/deliverylint/internal/query/paths"
@@ -27,9 +29,7 @@ func (c *guardedCall) seesRecord(branch *ir.Predicate, reads []valueflow.Read) b
 				continue
 			}
 			records := c.recordsFor(query, r.Field)
-			if branch.Order != nil {
-				records = slices.DeleteFunc(records, func(s step) bool { return c.storesOtherBound(s, branch, r.Field) })
-			}
+			records = slices.DeleteFunc(records, func(s step) bool { return c.storesOtherBound(s, branch, r.Field) })
 			// A row that the first delivery inserts is not there to be locked.
 			hasRow := func(lock step) bool {
 				return slices.ContainsFunc(records, func(record step) bool {
@@ -61,7 +61,7 @@ func (c *guardedCall) recordsFor(query step, column string) []step {
 	var known memo.Map[*ir.Effect, bool] // each caller of a write lists it again
 	changesColumn := func(x Access) bool { return x.Effect != nil && !isLookup(x) && known.Get(x.Effect, changes) }
 	return slices.DeleteFunc(c.fd.stepsWith(c.chain, c.fd.accessing(changesColumn)), func(record step) bool {
-		return c.fd.hasOtherRow(query, record) || c.fd.areApart(record, c.chain.Path) || c.isOptional(record)
+		return c.fd.mayHaveOtherRow(query, record) || c.fd.areApart(record, c.chain.Path) || c.isOptional(record)
 	})
 }
 
@@ -81,11 +81,21 @@ func (c *guardedCall) isOptional(record step) bool {
 	})
 }
 
-// storesOtherBound reports whether record sets column to another value than the inequality branch compares it with.
+// storesOtherBound reports whether branch compares column with a variable, and record may store a value
+// there that passes again.
 func (c *guardedCall) storesOtherBound(record step, branch *ir.Predicate, column string) bool {
-	bound := operand{c.upper.Path, c.requiredOrder(branch).Greater}
 	return slices.ContainsFunc(record.assignments(), func(set rowColumn) bool {
-		return sameField(set.Name, column) && c.fd.differ(set.operand, bound)
+		switch {
+		case !sameField(set.Name, column):
+			return false
+		case branch.Order != nil:
+			return !c.fd.exceedsBy(0, set.operand, operand{c.upper.Path, c.requiredOrder(branch).Greater})
+		case branch.Kind != ir.TestsState, len(branch.Consts) > 0, !heuristic.VersionColumn.Matches(column):
+			return false
+		case isBound(branch): // a side is computed, as in e.Version < stored-1
+			return true
+		}
+		return !set.Successor && !c.fd.requiresPredecessor(c.upper.Path, branch, set.operand)
 	})
 }
 
@@ -137,13 +147,25 @@ func (c *otherCall) clearingStrength() (best Strength) {
 		prunes := slices.ContainsFunc(store.FilterOf(s.effect()).Comparisons, isRange)
 		switch follows := !runsBefore(c.n, c.Frame); {
 		case follows && prunes && write.effect().Op != catalog.Insert:
-		case follows, prunes, c.fd.hasOtherRow(s, write), anyColumn(s.row(), write.row(), haveOtherConsts):
+		case follows, prunes, c.fd.mayHaveOtherRow(s, write), anyColumn(s.row(), write.row(), haveOtherConsts):
 			best = Suspected
 		default:
 			return Proven
 		}
 	}
 	return best
+}
+
+// SkipsAnyRow reports whether g looks a row up by the message alone, and never gets to the call work
+// if it finds one, whatever the row holds.
+func (fd *code) SkipsAnyRow(g *Check, work paths.Frame) bool {
+	queries := fd.stepsBelow([]paths.Frame{{Func: g.Func, Node: g.Node}}, fd.accessing(isLookup))
+	if len(queries) != 1 || work.Func != g.Func {
+		return false
+	}
+	isFilter := func(c store.Comparison) bool { return !fd.tracer.At(queries[0], c.Value).Has(ir.FromMessage) }
+	return !slices.ContainsFunc(store.FilterOf(queries[0].effect()).Comparisons, isFilter) &&
+		fd.prog.Outcomes.After(queries[0], outcome.OneRow).Runs([]ir.Call{work}) == outcome.Never
 }
 
 // KeepsKey reports whether the key that g claims in a cache or map outlasts a successful delivery: its

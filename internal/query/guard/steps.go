@@ -6,6 +6,7 @@ import (
 
 	"github.com/deliverylint/deliverylint/internal/ir"
 	"github.com/deliverylint/deliverylint/internal/ir/cfg"
+	"github.com/deliverylint/deliverylint/internal/know/heuristic"
 	"github.com/deliverylint/deliverylint/internal/know/sqltext"
 	"github.com/deliverylint/deliverylint/internal/program/store"
 	"github.com/deliverylint/deliverylint/internal/program/valueflow"
@@ -144,16 +145,45 @@ func (fd *code) inputsOf(x operand, level int) *ir.Lineage {
 }
 
 // localsOf expresses x by the values of that function. One that decodes the message has it from no parameter.
+// A sum stands for its operands.
 func (fd *code) localsOf(x operand, level int) *ir.Lineage {
+	out := new(ir.Lineage)
 	if level == len(x.path)-1 {
-		return x.value.Flatten()
+		out.Add(x.value.Flatten())
+	} else {
+		inCallee := fd.inputsOf(x, level+1)
+		out.Sources = inCallee.Sources
+		for _, param := range inCallee.Refs {
+			out.Add(x.path[level].Node.ArgumentLineage(param).Flatten())
+		}
 	}
-	inCallee := fd.inputsOf(x, level+1)
-	out := &ir.Lineage{Sources: inCallee.Sources}
-	for _, param := range inCallee.Refs {
-		out.Add(x.path[level].Node.ArgumentLineage(param).Flatten())
+	isSum := func(r ir.LineageRef) bool { return r.Kind == ir.RefDelta && r.Index < len(x.path[level].Func.Deltas) }
+	for i := 0; i < len(out.Refs); i++ { // an operand may be a sum too
+		if isSum(out.Refs[i]) {
+			out.Add(x.path[level].Func.Deltas[out.Refs[i].Index].All)
+		}
 	}
+	out.Refs = slices.DeleteFunc(out.Refs, isSum)
 	return out
+}
+
+// fieldsOf returns the names of the fields that x is made of, in the outermost function that selects them all.
+func (fd *code) fieldsOf(x operand) []string {
+	for level := range x.path {
+		for _, local := range []*ir.Lineage{fd.inputsOf(x, level), fd.localsOf(x, level)} {
+			var names []string
+			if local.Sources.Has(ir.FromMessage) {
+				names = append(names, lastElement(local.MessageField))
+			}
+			for _, r := range local.Refs {
+				names = append(names, lastElement(r.Field))
+			}
+			if len(names) > 0 && !slices.Contains(names, "") {
+				return names
+			}
+		}
+	}
+	return nil
 }
 
 // carries reports whether, in some function on both paths, whole has all the inputs of part. It may
@@ -230,6 +260,28 @@ func (fd *code) hasOtherRow(a, b step) bool {
 		return fd.carries(rowA[0].operand, rowB[0].operand) && fd.carries(rowB[0].operand, rowA[0].operand)
 	}
 	return anyColumn(rowA, rowB, func(x, y rowColumn) bool { return fd.differ(x.operand, y.operand) })
+}
+
+// mayHaveOtherRow is like hasOtherRow, but also doubts a key that only one step takes from a constant,
+// or from a reference in a loaded row:
+//
+//	SELECT status, parent_id FROM orders WHERE id = $1
+//	UPDATE orders SET status = 'paid' WHERE id = $1 -- where $1 is parent_id
+func (fd *code) mayHaveOtherRow(first, second step) bool {
+	reads := func(c rowColumn) []valueflow.Read { return fd.tracer.ReadsAt(c.path, c.value) }
+	isReference := func(c rowColumn) bool {
+		return fd.sourcesOf(c.operand) == ir.FromStored && !slices.ContainsFunc(reads(c), func(r valueflow.Read) bool {
+			return r.Field == "" || sameField(r.Field, c.Name) || heuristic.PrimaryKeyColumn.Matches(r.Field)
+		})
+	}
+	mayDiffer := func(x, y rowColumn) bool {
+		fromX, fromY := fd.sourcesOf(x.operand), fd.sourcesOf(y.operand)
+		if isReference(y) {
+			return !slices.ContainsFunc(reads(y), func(r valueflow.Read) bool { return slices.Contains(reads(x), r) })
+		}
+		return isReference(x) && !fromY.Has(ir.FromStored) || fromX.IsOnlyMessage() && fromY == ir.FromConst
+	}
+	return fd.hasOtherRow(first, second) || anyColumn(first.row(), second.row(), mayDiffer)
 }
 
 // anyColumn reports whether a and b have a column in common whose values satisfy match.
