@@ -246,9 +246,17 @@ func (o *Lineage) Flatten() *Lineage {
 	}
 	out := &Lineage{Sources: o.Sources, Refs: slices.Clone(o.Refs), Consts: slices.Clip(o.Consts)}
 	for _, f := range o.Fields {
-		out.Add(f.Of)
+		out.Add(f.Content())
 	}
 	return out
+}
+
+// Content returns what f adds to the value of its struct. The flag of sql.NullString and its like adds no constant.
+func (f FieldLineage) Content() *Lineage {
+	if f.Name == "Valid" && f.Of != nil && f.Of.Sources == FromConst {
+		return &Lineage{Sources: FromConst}
+	}
+	return f.Of
 }
 
 // Field returns the lineage of the named field. If a struct is built only field by

@@ -263,11 +263,7 @@ func (e *evaluation) lineage(c *frame, o *ir.Lineage) {
 		e.ref(c, input{c.f, r})
 	}
 	for _, f := range o.Fields {
-		if f.Name == "Valid" && f.Of != nil && f.Of.Sources == ir.FromConst { // sql.NullString and its like
-			e.sources |= ir.FromConst
-		} else {
-			e.lineage(c, f.Of)
-		}
+		e.lineage(c, f.Content())
 	}
 }
 

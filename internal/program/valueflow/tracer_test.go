@@ -36,6 +36,22 @@ func handle(d amqp.Delivery) { sink(`+expr+`); d.Ack(false) }
 	}
 }
 
+func TestNullableConstant(t *testing.T) {
+	p := enginetest.Build(t, `
+type text struct { String string; Valid bool }
+type params struct { Status text }
+func sink(s text) { db.Exec("UPDATE orders SET status = $1", s) }
+func update(p params) { sink(p.Status) }
+func set(s string) { update(params{Status: text{String: s, Valid: true}}) }
+func pay() { set("paid") }
+`)
+	call := p.Call("p.update", "sink")
+	got := valueflow.NewTracer(p.Values).ConstsAt([]ir.Call{call}, call.Node.ArgLineage[0])
+	if !slices.Equal(got, []string{"paid"}) {
+		t.Errorf("constants = %v, want only paid", got)
+	}
+}
+
 func TestCallingContext(t *testing.T) {
 	p := enginetest.Build(t, `
 func sink(s string) { db.Exec("UPDATE orders SET status = $1", s) }
