@@ -86,6 +86,9 @@ func TestSideSteps(t *testing.T) {
 			func grant(id string) error { ` + logged + `; <<tell(id); return nil~_, err := db.Exec("DELETE FROM holds WHERE id = $1", id); return err>> }`},
 		{"error-ignored", "", consume(`if ch.Publish("", "q", false, false, amqp.Publishing{}) != nil { continue }; if <<stamp~ship>>(id) != nil { println() }`+settle) + `
 			func stamp(id string) error { _, err := db.Exec("INSERT INTO holders (id) VALUES ($1)", id); return err }`},
+		{"telemetry-name", "", consume(`if grant(id) != nil { println() }`+settle) + `func grant(id string) error {
+			_, err := db.Exec("UPDATE <<runs~heartbeats>> SET state = 'done', heartbeat = 1 WHERE id = $1", id)
+			return err }`},
 		// A commit is never optional.
 		{"ack-after-effects", "", consume(first+call) + `func grant(id string) error {
 			tx, err := db.Begin(); if err != nil { return err }

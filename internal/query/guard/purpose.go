@@ -70,8 +70,15 @@ func witnessNames(w paths.Witness) []string {
 	var names []string
 	for i, l := range w.Path {
 		names = append(names, l.Node.Text)
+		// Only the table tells the purpose of a statement. Any table may have a column such as last_heartbeat.
+		isStatement := false
+		for j := range l.Node.Effects {
+			if e := &l.Node.Effects[j]; e.Statement != nil {
+				names, isStatement = append(names, e.Table), true
+			}
+		}
 		for j, a := range l.Node.Args {
-			if a.Kind == ir.ValueConst {
+			if a.Kind == ir.ValueConst && !isStatement {
 				names = append(names, a.Name)
 			}
 			// the payload of a wrapper that takes any
