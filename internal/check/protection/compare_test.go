@@ -86,6 +86,19 @@ func handler(body string) string {
 		func on#(id string, v int) error {` + body
 }
 
+const (
+	newClaim = `<<~if _, err := db.Exec("UPDATE jobs# SET status = 'on' WHERE id = $1 AND status = 'new'", id)` +
+		check + ">>"
+	checkedSave = "if err := save#(id, 1)" + check
+	loggedSave  = "if err := save#(id, 2); err != nil { <<return err~println()>> }\n"
+)
+
+// job returns a body that acknowledges after the given steps.
+func job(steps string) string {
+	return "var d amqp.Delivery;" + steps + "return d.Ack(false) }\nfunc save#(id string, v int) error {" +
+		exec("UPDATE jobs# SET status = $2 WHERE id = $1", "id, v")
+}
+
 // In a body, <<a~b>> is a before the change and b after it. want is the rule and the new
 // state of the only loss, or "" for a harmless change.
 var changes = []struct{ name, want, body string }{
@@ -127,6 +140,13 @@ var changes = []struct{ name, want, body string }{
 	{"key respelled", "", `db.Exec("CREATE TABLE t#_inbox (event text <<PRIMARY KEY~UNIQUE>>)"); _, err := db.` + claim + "; return err"},
 
 	{"lock", "checkthenact: the lock is not taken", begin + strings.Replace(load, "FOR UPDATE", "<<FOR UPDATE~>>", 1) + ship + commit},
+	{"lock on the pool", "checkthenact: they commit separately", begin + strings.Replace(load, "tx.", "<<tx~db>>.", 1) + ship + commit},
+	{"conflict overwrites", "missinginbox: it overwrites the row",
+		exec("INSERT INTO orders# (id) VALUES ($1) ON CONFLICT (id) DO <<NOTHING~UPDATE SET total = $2>>", "id, v")},
+	{"condition becomes GREATEST", "", exec("UPDATE orders# SET version = "+
+		"<<$2 WHERE id = $1 AND version < $2~GREATEST(version, $2) WHERE id = $1>>", "id, v")},
+	{"partner's failure logged", "checkthenact: it does not (note)",
+		begin + ship + "if _, err := tx." + pay + "; err != nil { <<return err~println()>> };" + commit},
 	{"lock replaced", "", begin + strings.Replace(load, "FOR UPDATE", "<<FOR UPDATE~>>", 1) + strings.Replace(ship, "= $1", "= $1<<~ AND version < $2>>", 1) + commit},
 	{"guard gone", "checkthenact: it does not", begin + load + `<<if status != "paid" { return nil }~>>;` + ship + commit},
 	{"guard reversed", "checkthenact: it is reversed", begin + load + `if status <<!=~==>> "paid" { return nil };` + ship + commit},
@@ -243,6 +263,13 @@ var changes = []struct{ name, want, body string }{
 		"if <<~!>>seen { return nil }\n" + payInTx + commit},
 	{"failure in a flag", "", "<<if " + send + " != nil { return nil }~ok := true; if " + send + " != nil { ok = false }; if !ok { return nil }>>\n" + markRow + "return nil"},
 	{"ack after a failure", "earlyack: it does not", "var d amqp.Delivery; if _, err := db." + pay + "; err != nil { <<return err~println()>> }; return d.Ack(false)"},
+	{"start of a job becomes a claim", "earlyack: it does not (note)", job(newClaim + loggedSave + checkedSave)},
+	{"start of a job logged", "earlyack: it does not", job(loggedSave + checkedSave)},
+	{"result of a claimed job logged", "earlyack: it does not", job(newClaim + checkedSave + loggedSave)},
+	{"table renamed", "", exec("UPDATE <<orders~sales>># SET version = $2 WHERE id = $1 AND version < $2", "id, v")},
+	{"table renamed behind a guard", "", strings.ReplaceAll(method("if v <= o.Version"+refuse), "orders", "<<orders~sales>>")},
+	{"table renamed and condition gone", "assignstate: it does not",
+		exec("UPDATE <<orders~sales>># SET version = $2 WHERE id = $1<< AND version < $2~>>", "id, v")},
 	{"one branch falls through", "earlyack: it does not", "var d amqp.Delivery; if _, err := db." + pay +
 		"; err != nil { if v > 5 { return d.Nack(false, false) }; <<return d.Nack(false, true)~>> }; return d.Ack(false)"},
 	{"attempts limited", "", "var d amqp.Delivery; if _, err := db." + pay +
@@ -290,6 +317,21 @@ func TestCompare(t *testing.T) {
 	}
 	if losses := protection.Compare(t.Context(), old, revision(t, "$2", "renamed")); !slices.ContainsFunc(losses, func(l protection.Loss) bool { return l.Path[0].Function == "renamed0" }) {
 		t.Errorf("a rename hides the loss of %q", changes[0].name)
+	}
+}
+
+func TestRenamedAndExtended(t *testing.T) {
+	flows := func(name, first, update string) []protection.Flow {
+		src := "func " + name + "(id string, v int) error {" + first + exec("UPDATE orders SET "+update, "id, v") + "}"
+		return protection.Extract(t.Context(), enginetest.Build(t, src).Result)
+	}
+	const plain, guard = "version = $2 WHERE id = $1", " AND version < $2"
+	old := flows("ship", "", plain+guard)
+	for update, want := range map[string]int{plain + guard: 0, plain: 1, "note = $2 WHERE id = $1": 0} {
+		now := flows("send", `db.Exec("DELETE FROM holds");`, update)
+		if got := protection.Compare(t.Context(), old, now); len(got) != want {
+			t.Errorf("with %q: got %v, want %d losses", update, got, want)
+		}
 	}
 }
 

@@ -48,7 +48,8 @@ func Extract(ctx context.Context, p *engine.Result) []Flow {
 		case f.Synthetic, !p.IR.Targets[f.Package]:
 		case p.IsHandler(f), !x.inlined[f]:
 			flow := x.flowOf(f)
-			if flow.Unread > 0 || slices.ContainsFunc(flow.Steps, func(s Step) bool { return s.Role.isEffect() }) {
+			hasEffect := slices.ContainsFunc(flow.Steps, func(s Step) bool { return s.Role.isEffect() })
+			if hasEffect || flow.Unread > 0 || flow.Abandoned.Line > 0 {
 				flows = append(flows, flow)
 			}
 		}
@@ -127,7 +128,7 @@ type builder struct {
 func (x *extractor) flowOf(entry *ir.Func) Flow {
 	b := &builder{extractor: x, flow: Flow{Entry: ir.DeclaredName(entry.Symbol)}}
 	if b.inline(make([]ir.Call, 0, 32), entry); b.isFull() {
-		return Flow{}
+		return b.abandon(entry)
 	}
 	for _, f := range b.entered {
 		x.inlined[f] = true
@@ -168,6 +169,18 @@ func (x *extractor) flowOf(entry *ir.Func) Flow {
 		b.flow.Steps = append(b.flow.Steps, o.Step)
 	}
 	return b.flow
+}
+
+// abandon returns the flow of an entry point that is too large. Nothing is lost if it only starts other code.
+func (b *builder) abandon(entry *ir.Func) Flow {
+	if !b.Handlers.Reaches(entry.Symbol) && !entry.Any(func(n *ir.Node) bool { return n.HasEffect(paths.IsWrite) }) {
+		return Flow{}
+	}
+	lines := entry.Pos
+	for n := range entry.All() {
+		lines.EndLine = max(lines.EndLine, n.Pos.Line, n.Pos.EndLine)
+	}
+	return Flow{Abandoned: lines}
 }
 
 func (x *extractor) place(f *ir.Func, pos ir.Position) Call {

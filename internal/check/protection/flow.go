@@ -1,6 +1,7 @@
 package protection
 
 import (
+	"go/token"
 	"slices"
 
 	"github.com/deliverylint/deliverylint/internal/ir"
@@ -21,6 +22,8 @@ type Flow struct {
 	Unread int
 	// Isolated reports whether a transaction may run above read committed.
 	Isolated bool
+	// Abandoned holds the lines of an entry point that has too many steps to relate. The flow then lists none.
+	Abandoned ir.Position
 }
 
 // A Call is a place in a declared function.
@@ -29,6 +32,11 @@ type Call struct {
 	Pos               ir.Position
 	// Editable reports whether the place is in hand-written code of a target package.
 	Editable bool
+}
+
+// IsOnLine reports whether c starts on the line of pos.
+func (c Call) IsOnLine(pos token.Position) bool {
+	return c.Pos.File == pos.Filename && c.Pos.Line == pos.Line
 }
 
 // A Role is the part that a step plays in delivery.

@@ -110,13 +110,33 @@ func (c *comparison) ignoredFailure(s *Step, next Sequel) {
 		l.Rule, l.Harm = rulename.CheckThenAct, harmRepeated
 	case next.Role == ack:
 		l.Rule, l.Harm = rulename.EarlyAck, "the message is lost"
-		l.IsNote = s.Auxiliary || s.Role == inbox // the work itself is done
+		l.IsNote = s.Auxiliary || s.Role == inbox || c.isTakenOver(s) // the work itself is done
 	case next.Role == commit && len(s.Partners) > 0:
 		l.Rule, l.Harm, l.IsNote = rulename.CheckThenAct, "the rest commits without it", true
 	default:
 		return
 	}
 	c.report(s, l)
+}
+
+// isTakenOver reports whether a new write, whose failure prevents the acknowledgement, now stores a state
+// that s stores too. s may be left with details, as when a claim replaces the update that started a job.
+func (c *comparison) isTakenOver(s *Step) bool {
+	preventsAck := func(q Sequel) bool { return q.Role == ack && q.OnFailure == skipped }
+	isShared := func(k Condition) bool { return s.sets(k.Column) }
+	isClaim := func(other *Step) bool {
+		return other.Target == s.Target && slices.ContainsFunc(other.Conditions, isShared) &&
+			slices.ContainsFunc(other.Sequels, preventsAck)
+	}
+	// The last write of the row stores the result, which no claim replaces.
+	for i := len(c.now.Steps) - 1; &c.now.Steps[i] != s; i-- {
+		later := &c.now.Steps[i]
+		writesAgain := later.Target == s.Target && slices.Equal(later.Sets, s.Sets) && !slices.Contains(s.Remedies, i)
+		if writesAgain && functions(c.now, later) == functions(c.now, s) {
+			return c.gains(isClaim)
+		}
+	}
+	return false
 }
 
 func (c *comparison) gainsOutbox() bool {

@@ -3,6 +3,7 @@ package protection
 import (
 	"cmp"
 	"fmt"
+	"go/token"
 	"slices"
 
 	"github.com/deliverylint/deliverylint/internal/know/rulename"
@@ -189,4 +190,27 @@ func (c *comparison) compareLock(was, is *Step) {
 		l.Rule = rulename.OutboxRelay
 	}
 	c.report(cmp.Or(is, written), l)
+}
+
+// StoresEventWithout reports whether the call at pos stores an event only in transactions that
+// are known to write none of the tables.
+func StoresEventWithout(flows []Flow, pos token.Position, tables []string) (found bool) {
+	isAt := func(c Call) bool { return c.IsOnLine(pos) }
+	for _, f := range flows {
+		for _, event := range f.Steps {
+			if event.Role != outbox || !slices.ContainsFunc(f.callsOf(&event), isAt) {
+				continue
+			}
+			mayJoin := func(s Step) bool {
+				isUnknown := s.Table == "" && s.Role != outbox
+				mayShareTx := s.Tx == event.Tx || s.Place == paths.Undecided
+				return s.Role.writes() && mayShareTx && (isUnknown || slices.Contains(tables, s.Table))
+			}
+			if event.Place != paths.Inside || slices.ContainsFunc(f.Steps, mayJoin) {
+				return false
+			}
+			found = true
+		}
+	}
+	return found
 }

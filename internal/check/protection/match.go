@@ -2,6 +2,7 @@ package protection
 
 import (
 	"fmt"
+	"maps"
 	"slices"
 	"strings"
 )
@@ -88,6 +89,16 @@ func matchSteps(old, now *Flow) matching {
 	by(false, target, columns)
 	by(false, target, functions)
 	by(false, functions)
+	// The table was renamed.
+	withoutTable := func(f *Flow) func(int) string {
+		return func(i int) string {
+			if s := &f.Steps[i]; len(s.Sets) > 0 {
+				return s.Verb + "\n" + columns(f, s) + "\n" + functions(f, s)
+			}
+			return f.describe(i, functions)
+		}
+	}
+	m.pair(withoutTable(old), withoutTable(now), false)
 	return m
 }
 
@@ -102,7 +113,31 @@ func matchFlows(old, now []Flow) matching {
 	by(false, func(f *Flow) string { return f.Entry + f.summary(columns) })
 	by(false, func(f *Flow) string { return f.Entry })
 	by(false, func(f *Flow) string { return f.summary(columns, target) })
+	// The entry point has a new name, and also other steps. An update that no other such flow has identifies it.
+	was, is := unpairedByUpdate(old, m.forward, now), unpairedByUpdate(now, m.backward, old)
+	for _, update := range slices.Sorted(maps.Keys(was)) {
+		if i, j := was[update], is[update]; len(i) == 1 && len(j) == 1 && m.forward[i[0]] < 0 && m.backward[j[0]] < 0 {
+			m.forward[i[0]], m.backward[j[0]] = j[0], i[0]
+		}
+	}
 	return m
+}
+
+// unpairedByUpdate groups the flows that have no partner, and are no part of the others, by their updates.
+func unpairedByUpdate(flows []Flow, partners []int, others []Flow) map[string][]int {
+	groups := map[string][]int{}
+	for i, f := range flows {
+		if partners[i] >= 0 || slices.ContainsFunc(others, func(g Flow) bool { return f.isPartOf(&g) }) {
+			continue
+		}
+		for step, s := range f.Steps {
+			if s.Role == change && len(s.Sets) > 0 {
+				update := f.describe(step, target, columns)
+				groups[update] = append(groups[update], i)
+			}
+		}
+	}
+	return groups
 }
 
 // summary describes the steps of f, regardless of their order.
