@@ -77,25 +77,39 @@ func producer(options string) string {
 		"func Send(id string) error { return w.WriteMessages(nil, kafka.Message{Value: []byte(id)}) }\n"
 }
 
+const lookup = "if old, err := GetByIdempotencyKey(r.IdempotencyKey); err == nil && old != nil { return nil }\n"
+
+// request returns a function that stores a request between two other steps.
+func request(before, after string) string {
+	return "type Rental struct{ ID, IdempotencyKey string; Total int }\n" +
+		"func GetByIdempotencyKey(key string) (*Rental, error) {\nvar r Rental\n" +
+		"err := db.QueryRow(`SELECT id, total FROM @_rentals WHERE idempotency_key = $1`, key).Scan(&r.ID, &r.Total)\n" +
+		"return &r, err }\nfunc Open(r *Rental) error {\nid := r.ID\n" + before +
+		"if _, err := db.Exec(`INSERT INTO @_rentals (id, total, idempotency_key) VALUES ($1, $2, $3)`, " +
+		"id, r.Total, r.IdempotencyKey); err != nil { return err }\n" + after + "return nil }\n"
+}
+
 func TestCompare(t *testing.T) {
 	var (
-		dualWrite = fn("Open", insert, publish)
-		shared    = fn("Open", call("open")) + fn("Renew", call("open")) + fn("open", insert, publish)
-		other     = strings.NewReplacer("rentals", "fines", "opened", "fined").Replace
-		lostAck   = subscribe("func" + settle("m.Ack()"))
-		repeated  = handler + fn("OnPaid", credit)
-		guarded   = strings.NewReplacer("+ 1", "+ 1, status = 'paid'", "$1", "$1 AND status = 'pending'").Replace(credit)
-		committed = strings.Replace(outbox, "if err := enqueue(tx, id); err != nil { return err }\n", "", 1)
-		route     = fn("Route", "if id == `` { return Open(id) }\n", call("Renew"))
-		twoEvents = fn("Open", insert, publish, other(publish))
-		twoWorks  = fn("work", insert) + fn("more", other(insert))
-		doubtful  = "var n int\nif db.QueryRow(`SELECT balance FROM @_accounts WHERE id = $1`, id).Scan(&n); " +
-			"n == len(id) { return nil }\n" + credit
+		dualWrite  = fn("Open", insert, publish)
+		shared     = fn("Open", call("open")) + fn("Renew", call("open")) + fn("open", insert, publish)
+		other      = strings.NewReplacer("rentals", "fines", "opened", "fined").Replace
+		lostAck    = subscribe("func" + settle("m.Ack()"))
+		repeated   = handler + fn("OnPaid", credit)
+		guarded    = strings.NewReplacer("+ 1", "+ 1, status = 'paid'", "$1", "$1 AND status = 'pending'").Replace(credit)
+		committed  = strings.Replace(outbox, "if err := enqueue(tx, id); err != nil { return err }\n", "", 1)
+		route      = fn("Route", "if id == `` { return Open(id) }\n", call("Renew"))
+		twoEvents  = fn("Open", insert, publish, other(publish))
+		twoWorks   = fn("work", insert) + fn("more", other(insert))
 		deadLetter = "func try(m amqp.Delivery) { if work(m.MessageId) != nil { park(m) } }\n" +
 			"func park(m amqp.Delivery) { if _, err := js.Publish(`@.dlq`, m.Body); err != nil { println() } }\n"
 		checked = "var seen bool\n" +
 			"if err := db.QueryRow(`SELECT EXISTS (SELECT 1 FROM @_inbox WHERE id = $1)`, id).Scan(&seen); err != nil || seen {" +
 			"return err }\n" + credit + strings.Replace(insert, "rentals", "inbox", 1)
+		logged      = strings.Replace(publish, "return err", "println()", 1)
+		erase       = strings.Replace(credit, "UPDATE @_accounts SET balance = balance + 1", "DELETE FROM @_accounts", 1)
+		upsert      = strings.Replace(insert, "($1)", "($1) ON CONFLICT DO NOTHING", 1)
+		behindCheck = func(work string) string { return handler + fn("OnPaid", strings.Replace(checked, credit, work, 1)) }
 	)
 	// want lists the functions with a new finding, and then the status of each one that is gone.
 	cases := []struct{ name, old, now, want string }{
@@ -118,8 +132,15 @@ func TestCompare(t *testing.T) {
 			consumer(false, "if id == `` { work(id) } else { more(id) }; m.Ack(false)") + twoWorks, ""},
 		{"deadletter", consumer(false, "if work(id) != nil { println() }; m.Ack(false)") + twoWorks,
 			consumer(false, "try(m); m.Ack(false)") + twoWorks + deadLetter, ""},
-		{"precheck", handler + fn("OnPaid", doubtful), handler + fn("OnPaid", strings.Replace(checked, credit, doubtful, 1)), ""},
+		{"precheck", handler + fn("OnPaid", insert), behindCheck(insert), ""},
+		{"lostalready", handler + fn("OnPaid", logged), handler + fn("OnPaid", upsert, logged), ""},
+		{"inlinesend", request(lookup, "go func() {\n"+logged+"}()\n"), request(lookup, logged), ""},
 
+		{"lostnow", handler + fn("OnPaid", publish), handler + fn("OnPaid", upsert, logged), "OnPaid"},
+		{"newmark", request("", logged), request(lookup, logged), "Open"},
+		{"checkednew", handler + fn("OnPaid"), behindCheck(insert), "OnPaid"},
+		{"othercolumn", repeated, handler + fn("OnPaid", strings.ReplaceAll(credit, "balance", "debt"), guarded),
+			"OnPaid repaired"},
 		{"untouched", acking("Run", "work") + fn("work", call("keep")) + fn("keep", insert),
 			acking("Run", "work") + fn("work", publish) + fn("keep", insert) + acking("More", "keep"), "More$1"},
 		{"worse", consumer(false, "if work(id) != nil { println() }; m.Ack(false)") + fn("work", insert),
@@ -139,6 +160,8 @@ func TestCompare(t *testing.T) {
 		{"joined", fn("Open", strings.Replace(outbox, "tx.Exec", "db.Exec", 1)) + enqueue, fn("Open", outbox) + enqueue, "repaired"},
 		{"nak", lostAck, subscribe("func" + settle("m.Nak()")), "repaired"},
 		{"condition", repeated, handler + fn("HandlePaid", guarded), "repaired"},
+		{"selfguarded", behindCheck(credit), handler + fn("OnPaid", guarded), "repaired"},
+		{"restored", dualWrite, fn("Start", outbox) + enqueue, "repaired"},
 		{"setting", producer(""), producer("RequiredAcks: kafka.RequireAll"), "repaired"},
 		{"feature", dualWrite + fn("Renew", insert, publish), dualWrite, "removed"},
 		{"consumer", lostAck, "", "removed"},
@@ -150,10 +173,18 @@ func TestCompare(t *testing.T) {
 		{"which", twoEvents, fn("Open", outbox) + enqueue, "not-proven"},
 		{"column", repeated, handler + fn("OnPaid", strings.Replace(credit, "balance = balance + 1", "seen = true", 1)),
 			"removed"},
+		{"erased", repeated, handler + fn("OnPaid", erase), "removed"},
+		{"unchecked", handler + fn("OnPaid", checked),
+			handler + fn("OnPaid", strings.Replace(credit, "balance = balance + 1", "seen = true", 1)), "OnPaid removed"},
+		{"otherchange", dualWrite, fn("Open", other(outbox)) + enqueue, "not-proven"},
+		{"leftout", dualWrite, fn("Open", insert, other(outbox)) + enqueue, "not-proven"},
+		{"otherwork", consumer(true, "work(id)") + twoWorks,
+			consumer(false, "if more(id) != nil { m.Nack(false, true); return }; m.Ack(false)") + twoWorks, "not-proven"},
 		{"stateless", dualWrite, fn("Open", publish), "removed"},
 		{"comment", dualWrite, fn("Open", insert, "//deliverylint:ignore publishoutsidetx readers poll\n", publish), "suppressed"},
 		{"first", dualWrite, fn("Open", publish, insert), "not-proven"},
 		{"term", lostAck, subscribe("func" + settle("m.Term()")), "not-proven"},
+		{"indoubt", behindCheck(insert), handler + fn("OnPaid", insert), "OnPaid not-proven"},
 		{"unseen", handler + fn("Credit", credit), fn("Credit", credit), "not-proven"},
 		{"shaped", repeated, fn("OnPaid", credit), ""}, // it still looks like a handler
 	}

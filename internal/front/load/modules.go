@@ -36,7 +36,7 @@ func Modules(dir string) ([]string, []Error) {
 			return nil
 		case !d.IsDir():
 			return nil
-		case path != dir && skipDir(d.Name()):
+		case path != dir && holdsNoModule(path):
 			return filepath.SkipDir
 		}
 		used, err := workspaceModules(path)
@@ -54,9 +54,13 @@ func Modules(dir string) ([]string, []Error) {
 	return roots, errs
 }
 
-func skipDir(name string) bool {
-	return name == "vendor" || name == "testdata" || name == "node_modules" ||
-		strings.HasPrefix(name, ".") || strings.HasPrefix(name, "_")
+// holdsNoModule reports whether the search for modules skips dir. A service may be named vendor.
+func holdsNoModule(dir string) bool {
+	name := filepath.Base(dir)
+	if name == "vendor" {
+		return !isFile(filepath.Join(dir, "go.mod"))
+	}
+	return name == "testdata" || name == "node_modules" || strings.HasPrefix(name, ".") || strings.HasPrefix(name, "_")
 }
 
 func isFile(path string) bool {
@@ -96,10 +100,10 @@ func ModulesBelow(dir string) []string {
 	entries, _ := os.ReadDir(dir) // the go command reports unreadable directories
 	var roots []string
 	for _, e := range entries {
-		if !e.IsDir() || skipDir(e.Name()) {
+		sub := filepath.Join(dir, e.Name())
+		if !e.IsDir() || holdsNoModule(sub) {
 			continue
 		}
-		sub := filepath.Join(dir, e.Name())
 		if isFile(filepath.Join(sub, "go.mod")) {
 			roots = append(roots, sub)
 		}

@@ -112,6 +112,16 @@ func (s *Schema) Table(name string) *sqltext.Table {
 	return t
 }
 
+// DisputedKeys returns the sorted names of the keys that one history drops and another keeps.
+func (s *Schema) DisputedKeys() (names []string) {
+	s.load()
+	for _, t := range s.tables {
+		names = append(names, t.Disputed...)
+	}
+	slices.Sort(names)
+	return names
+}
+
 // Routine returns the named procedure or function if all its writes are known, and nil otherwise.
 func (s *Schema) Routine(name string) *sqltext.Routine {
 	s.load()

@@ -205,7 +205,8 @@ func (r *ddlReader) drop() {
 		}
 	case r.accept("INDEX"):
 		for more := true; more; more = r.accept(",") {
-			if t, name := r.index(); t != nil {
+			t, name := r.index()
+			if r.db.dropped = append(r.db.dropped, name); t != nil {
 				t.dropKey(name)
 			} else if isComputedName(name) {
 				r.db.dropAnyIndex()
@@ -267,7 +268,9 @@ func (r *ddlReader) alterTable(t *tableDef) {
 		case r.accept("PRIMARY"):
 			t.dropKey(primaryName)
 		case r.accept("CONSTRAINT", "INDEX", "KEY"):
-			t.dropKey(r.objectName().name)
+			name := r.objectName().name
+			r.db.dropped = append(r.db.dropped, name)
+			t.dropKey(name)
 		case !r.at("FOREIGN", "CHECK", "PARTITION"):
 			t.dropColumn(r.word())
 		}

@@ -17,6 +17,8 @@ type Table struct {
 	// Keys are the primary key and the unique ones. The columns of an expression
 	// stand for it: lower(email) is email.
 	Keys [][]string
+	// Disputed names those of the keys that another history drops.
+	Disputed []string
 	// Predicates holds the conditions of the partial indexes on each key, whose columns are
 	// joined by commas. A condition that was not understood has no comparisons. A key that
 	// covers all rows has no entry.
@@ -39,6 +41,7 @@ type Table struct {
 func Schema(histories ...[]string) map[string]*Table {
 	merged := map[string]*Table{}
 	renames, computed := map[*Table][]rename{}, map[*Table][]string{}
+	owners, dropped := map[string]*Table{}, []string(nil) // by the names of keys
 	for _, scripts := range histories {
 		db := database{tables: map[string][]*tableDef{}, routines: map[string][]token{}}
 		for _, script := range scripts {
@@ -54,7 +57,16 @@ func Schema(histories ...[]string) map[string]*Table {
 				t.merge(def)
 				renames[t] = append(renames[t], def.renames...)
 				computed[t] = append(computed[t], def.computed...)
+				for _, k := range def.keys {
+					owners[k.names[0]], db.dropped = t, removeName(db.dropped, k.names[0])
+				}
 			}
+		}
+		dropped = append(dropped, db.dropped...)
+	}
+	for _, name := range dropped {
+		if t := owners[name]; t != nil {
+			t.Disputed = addNames(t.Disputed, name)
 		}
 	}
 	for t, list := range renames {
@@ -115,6 +127,7 @@ type database struct {
 	tables   map[string][]*tableDef // by unqualified name
 	routines map[string][]token     // bodies of the routines that were not yet called
 	schema   string                 // set by USE or SET search_path
+	dropped  []string               // the names in DROP INDEX and DROP CONSTRAINT
 }
 
 // An objectName is a lower-case name. An empty schema is the default or an unknown one.

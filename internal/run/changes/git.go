@@ -78,7 +78,7 @@ func Since(ctx context.Context, dir string, environ []string, rev string) (*Chan
 // since returns the changes to the files that the pathspecs select.
 func (g git) since(ctx context.Context, tree string, pathspecs []string) (*Changes, error) {
 	patch, err := g.run(ctx, append([]string{"diff-index", "-p", "-M", "--unified=0", "--no-ext-diff", "--no-textconv", "--no-color",
-		"--ignore-submodules", "--src-prefix=a/", "--dst-prefix=b/", tree, "--"}, pathspecs...)...)
+		"--text", "--ignore-submodules", "--src-prefix=a/", "--dst-prefix=b/", tree, "--"}, pathspecs...)...)
 	if err != nil {
 		return nil, err
 	}

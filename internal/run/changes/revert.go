@@ -22,6 +22,8 @@ type Revision struct {
 	Missing []string
 	// Links lists the submodules and symbolic links that now point elsewhere. They count as unchanged too.
 	Links []string
+	// Sparse lists the changed files that a sparse checkout leaves out. Neither side has them.
+	Sparse []string
 	// Lines are the lines that have changed since.
 	Lines *Changes
 
@@ -68,7 +70,12 @@ func Revert(ctx context.Context, dir string, environ []string, rev string) (*Rev
 	var names, objects []string
 	// An entry is ":OLDMODE NEWMODE OLDOBJECT NEWOBJECT STATUS", followed by the name.
 	for entries := strings.Split(string(raw), "\x00"); len(entries) >= 2; entries = entries[2:] {
-		switch fields := strings.Fields(entries[0]); fields[0] {
+		fields := strings.Fields(entries[0])
+		if _, err := os.Lstat(g.abs(entries[1])); err != nil && fields[4] != "D" {
+			r.Sparse, pathspecs = append(r.Sparse, g.abs(entries[1])), append(pathspecs, ":(exclude,literal)"+entries[1])
+			continue
+		}
+		switch fields[0] {
 		case ":000000":
 			if fields[1] == "160000" {
 				r.Links = append(r.Links, g.abs(entries[1]))

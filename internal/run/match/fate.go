@@ -47,7 +47,11 @@ func (p Pairing) Fate(i int) (Fate, bool) {
 	successors := p.successors(old, remains)
 	for _, now := range successors {
 		fate := fateAt(now, remains)
-		if fate.Status == Repaired && p.isOutnumbered(old, successors) {
+		switch {
+		case fate.Status != Repaired:
+		case p.inv.loseWrites(old, now):
+			fate = Fate{NotProven, "the code is safe, but no longer makes the same write", now.Site}
+		case p.isOutnumbered(old, successors):
 			fate = Fate{NotProven, "the function has fewer events than it had, so this one may be gone", now.Site}
 		}
 		fates = append(fates, fate)
@@ -140,6 +144,8 @@ func (p Pairing) writesInsteadOfCheck(old *site) []*site {
 	switch {
 	case leavesWritesInDoubt(old, writes):
 		return writes
+	case !slices.ContainsFunc(writes, old.mayLiveOnIn): // the work is gone
+		return nil
 	case !slices.ContainsFunc(writes, isAltered): // what was true of them before proves no repair
 		return nil
 	case old.other == nil:
@@ -164,12 +170,19 @@ func leavesWritesInDoubt(old *site, writes []*site) bool {
 func (p Pairing) continues(old, now *site) bool {
 	switch {
 	case old.Rule == rulename.MissingInbox, old.Rule == rulename.AssignState:
-		return mayShareObject(old, now) && mayIntersect(old.Footprint.Columns, now.Footprint.Columns) &&
-			p.continuesCode(old, now)
+		return old.mayLiveOnIn(now)
 	case old.Kind == verdict.Publish:
 		return mayIntersect(old.topics(), now.topics()) && p.continuesCode(old, now)
 	}
-	return p.continuesCode(old, now)
+	return true
+}
+
+// mayLiveOnIn reports whether a write of the new revision may store what s did.
+func (s *site) mayLiveOnIn(write *site) bool {
+	if is := write.Footprint.Operations; len(is) == 1 && is[0].Verb == "delete" {
+		return slices.Contains(s.Footprint.Operations, is[0])
+	}
+	return mayShareObject(s, write) && mayIntersect(s.Footprint.Columns, write.Footprint.Columns)
 }
 
 // continuesCode reports whether the function of now may have taken over from that of old.
@@ -271,14 +284,13 @@ func fateAt(now *site, remains bool) Fate {
 	}
 	var fate Fate
 	for _, why := range now.Reasons {
-		isVacuous := why.Code == verdict.NoPriorWrite || why.Code == verdict.NoEffects
 		switch {
 		case why.Code.Basis() == verdict.Annotation:
 			return Fate{Suppressed, describe(why), now.Site}
 		case fate.Status == Repaired: // the first evidence is enough
 		case why.Code == verdict.NotRedelivered:
 			fate = Fate{NotProven, "the consumer no longer redelivers, so a failure loses the message instead", now.Site}
-		case !isVacuous:
+		case !isVacuous(why):
 			fate = Fate{Repaired, describe(why), now.Site}
 		case remains:
 			fate = Fate{NotProven, "the write remains, but the rule no longer relates it to " + now.Callee, now.Site}
@@ -287,6 +299,11 @@ func fateAt(now *site, remains bool) Fate {
 		}
 	}
 	return fate
+}
+
+// isVacuous reports whether a site is safe only because there is nothing to protect.
+func isVacuous(why verdict.Reason) bool {
+	return why.Code == verdict.NoPriorWrite || why.Code == verdict.NoEffects
 }
 
 func describe(why verdict.Reason) string { return why.String() + " [" + why.ID() + "]" }

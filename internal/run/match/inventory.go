@@ -59,6 +59,17 @@ func (inv Inventories) keepWork(s *site) bool {
 	return false
 }
 
+// loseWrites reports whether the flow that has become that of now writes none of the tables of old any more.
+func (inv Inventories) loseWrites(old, now *site) bool {
+	writes := withObjects(old.Footprint.Work)
+	mayWrite := func(function string) bool {
+		work := inv.Now[function]
+		return intersect(work, writes) || slices.Contains(work, verdict.Operation{Verb: writes[0].Verb})
+	}
+	return inv.Old.writesFrom(old.Footprint.Entries, old) &&
+		!slices.ContainsFunc(slices.Concat(old.Footprint.Entries, now.Footprint.Entries), mayWrite)
+}
+
 // writesFrom reports whether one of the entry points writes the tables that s does.
 func (inv Inventory) writesFrom(entries []string, s *site) bool {
 	writes := withObjects(s.Footprint.Work) // other work names none

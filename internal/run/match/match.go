@@ -81,7 +81,9 @@ var rounds = []round{
 	{inFunction, []test{sameVerdict, sameEffects}},
 	// The call was broken in place, which the repair of a similar one must not excuse.
 	{inFunction, []test{wasSafe, sameCall, sameEffects, hasObjects}},
-	// The statement has other columns.
+	// The statement has other columns. If it was repaired, a bug in another column is not the old one.
+	{inFunction, []test{sameVerdict, sameOperations, sharesColumn}},
+	{inFunction, []test{isRepair, sameOperations, sharesColumn}},
 	{inFunction, []test{sameVerdict, sameOperations}},
 	// The line is untouched, and only its callees do something else.
 	{inFunction, []test{sameBug, sameCall, sameLine}},
@@ -158,6 +160,10 @@ func bothOrphaned(old, now *site) bool { return old.orphaned && now.orphaned }
 func wasSafe(old, _ *site) bool        { return old.Verdict == verdict.Safe }
 func hasObjects(old, _ *site) bool     { return len(old.objects) > 0 }
 
+func isRepair(old, now *site) bool { return old.isFinding() && now.Verdict == verdict.Safe }
+func sharesColumn(old, now *site) bool {
+	return intersect(old.Footprint.Columns, now.Footprint.Columns)
+}
 func mayShareObject(old, now *site) bool { return mayIntersect(old.objects, now.objects) }
 
 // sameFlow reports whether the sites run for the same message or request.
@@ -227,7 +233,7 @@ func SameHarm(a, b string) bool {
 // joinRules finds the old twin of each new finding whose bug another rule has reported.
 func joinRules(old, now []*site) {
 	for _, n := range now {
-		isBroken := n.other != nil && n.other.Verdict == verdict.Safe
+		isBroken := n.other != nil && n.other.Verdict == verdict.Safe && !isVacuous(n.other.Reasons[0])
 		if !n.isFinding() || n.persists() || isBroken {
 			continue
 		}
@@ -246,6 +252,8 @@ func isTwin(old, now *site) bool {
 		return a.Category == category.MarkBeforeConfirm && b.Rule == rulename.PublishOutsideTx
 	}
 	switch {
+	case old.persists() && losesSameEvent(old.other, now):
+		return true
 	case !SameHarm(old.Rule, now.Rule) && !isRelay(old, now) && !isRelay(now, old):
 		return false
 	case old.persists(): // both rules report it now
@@ -254,6 +262,19 @@ func isTwin(old, now *site) bool {
 		return sameCode(old, now) && (sameCall(old, now) || sharesObject(old, now))
 	}
 	return (sameFlow(old, now) || bothUnnamed(old, now)) && sharesObject(old, now)
+}
+
+// losesSameEvent reports whether two findings of one revision say that the same publish may be lost.
+func losesSameEvent(known, added *site) bool {
+	switch {
+	case added.Category == category.DualWrite: // a repair of the acknowledgement would have the publish repeated
+		hasOtherCaller := len(added.Footprint.Entries) > 1
+		return known.Category == category.OnFailure && sameLine(known, added) && !hasOtherCaller
+	case added.Category == category.MarkBeforeEffect: // an existing check has the first half for its mark
+		return known.Category == category.DualWrite && added.other != nil && sameOperations(known, added) &&
+			slices.ContainsFunc(added.Calls, known.isOnLine)
+	}
+	return false
 }
 
 // joinRemnants finds the losses that remain of an old one after a partial repair. They are reported

@@ -10,11 +10,14 @@ import (
 	"regexp"
 	"slices"
 	"strings"
+	"sync"
 
 	"github.com/deliverylint/deliverylint/internal/base/relpath"
 	"github.com/deliverylint/deliverylint/internal/base/textfile"
 	"github.com/deliverylint/deliverylint/internal/base/verdict"
+	"github.com/deliverylint/deliverylint/internal/front/load"
 	"github.com/deliverylint/deliverylint/internal/know/migration"
+	"github.com/deliverylint/deliverylint/internal/run/changes"
 	"github.com/deliverylint/deliverylint/internal/run/match"
 	"github.com/deliverylint/deliverylint/internal/run/settings"
 )
@@ -42,15 +45,18 @@ type accountant struct {
 	now *Result
 	// settings are those of cfg.Dir, or nil if they are invalid.
 	settings *settings.Settings
+	// modules returns the roots of the modules below that of the repository.
+	modules func() []string
 }
 
 func (out *Result) account(cfg Config, c *comparison) *Account {
 	a := accountant{cfg: cfg, comparison: c, now: out}
 	a.settings, _ = cfg.Settings() // a job that needs them has reported the error
+	a.modules = sync.OnceValue(func() []string { return load.ModulesBelow(cfg.RepoPaths().Root) })
 	account := &Account{Base: c.base.Commit}
 	account.NotCompared = slices.Concat(
-		a.ignoredCode(), a.linkedCode(), a.lostHandlers(), a.unreadWrites(), a.abandonedSites())
-	for _, file := range slices.Concat(slices.Collect(maps.Keys(c.base.Files)), c.base.sharedUntracked) {
+		a.ignoredCode(), a.linkedCode(), a.lostHandlers(), a.unreadWrites(), a.abandonedCode())
+	for _, file := range a.changedFiles() {
 		if !isSource(file) {
 			continue
 		}
@@ -58,13 +64,28 @@ func (out *Result) account(cfg Config, c *comparison) *Account {
 			account.Skipped = append(account.Skipped, Omission{File: file, Reason: reason})
 		} else if reason := a.whyNotCompared(file); reason != "" {
 			account.NotCompared = append(account.NotCompared, Omission{File: file, Reason: reason})
-		} else if !slices.ContainsFunc(account.NotCompared, func(o Omission) bool { return o.File == file }) {
+		} else if !account.omits(file) {
 			account.Compared = append(account.Compared, file)
 		}
 	}
-	slices.Sort(account.Compared)
 	account.Skipped, account.NotCompared = sortOmissions(account.Skipped), sortOmissions(account.NotCompared)
 	return account
+}
+
+func (a *Account) omits(file string) bool {
+	return slices.ContainsFunc(a.NotCompared, func(o Omission) bool { return o.File == file })
+}
+
+// changedFiles returns the files that the change edits, or takes out of the build.
+func (a accountant) changedFiles() []string {
+	files := slices.Concat(slices.Collect(maps.Keys(a.base.Files)), a.base.sharedUntracked, a.base.Sparse)
+	for file, was := range a.base.facts.Files {
+		if was == fullyRead && a.now.facts.Files[file] == notLoaded && len(a.addedProblems) == 0 {
+			files = append(files, file)
+		}
+	}
+	slices.Sort(files)
+	return slices.Compact(files)
 }
 
 func sortOmissions(list []Omission) []Omission {
@@ -90,18 +111,30 @@ func (a accountant) whySkipped(file string) string {
 	switch {
 	case strings.HasSuffix(file, "_test.go"), slices.Contains(dirs, "testdata"):
 		return "tests are not linted"
-	case a.isExcluded(file):
+	case a.isExcluded(file) && (a.base.facts.Files[file] <= dependency || a.base.excludes(file)):
 		return "the settings exclude it"
 	case isRead:
 		return ""
-	case slices.Contains(dirs, "vendor"), slices.Contains(dirs, "node_modules"):
+	case isVendored(file), slices.Contains(dirs, "node_modules"):
 		return "dependencies are not linted"
-	case isGoFile(file) && CheckDir(filepath.Dir(file)) != nil:
+	case isGoFile(file) && CheckDir(filepath.Dir(file)) != nil && !slices.Contains(a.base.Sparse, file):
 		return "its package is deleted"
 	case isGoFile(file) && a.isScript(file):
 		return "no build includes it"
 	}
 	return ""
+}
+
+// isVendored reports whether file is below the vendor directory of a module or workspace.
+// Elsewhere, that may be the name of a service.
+func isVendored(file string) bool {
+	for dir := filepath.Dir(file); dir != filepath.Dir(dir); dir = filepath.Dir(dir) {
+		has := func(name string) bool { return exists(filepath.Join(filepath.Dir(dir), name)) }
+		if filepath.Base(dir) == "vendor" && (has("go.mod") || has("go.work")) {
+			return true
+		}
+	}
+	return false
 }
 
 var neverBuilt = regexp.MustCompile(`(?m)^//go:build (ignore|tools)\s*$`)
@@ -117,21 +150,27 @@ func (a accountant) isScript(file string) bool {
 }
 
 func (a accountant) isExcluded(file string) bool {
-	if a.settings != nil && a.settings.Excludes(file, ModuleRoot(a.cfg.Dir)) {
-		return true
-	}
+	return a.settings != nil && a.settings.Excludes(file, ModuleRoot(a.cfg.Dir)) || a.now.excludes(file)
+}
+
+// excludes reports whether the settings of its module exclude a file.
+func (out *Result) excludes(file string) bool {
 	module := ModuleRoot(filepath.Dir(file))
-	return slices.ContainsFunc(a.now.covered, func(c coverage) bool {
+	return slices.ContainsFunc(out.covered, func(c coverage) bool {
 		return c.Roots[module] && c.settings.Excludes(file, module)
 	})
 }
 
 // whyNotCompared returns the reason for which a break in a changed file could go unnoticed, or "".
 func (a accountant) whyNotCompared(file string) string {
-	if slices.Contains(a.base.sharedUntracked, file) {
+	switch {
+	case slices.Contains(a.base.sharedUntracked, file):
 		return "git does not track it; include it with git add -N"
-	}
-	if a.timedOut {
+	case slices.Contains(a.base.Sparse, file):
+		return "the sparse checkout lacks it"
+	case a.isExcluded(file):
+		return "the change also adds it to paths.exclude"
+	case a.timedOut:
 		return "the time ran out"
 	}
 	for _, p := range a.addedProblems {
@@ -161,6 +200,8 @@ func (a accountant) whyNotCompared(file string) string {
 		}
 	}
 	switch {
+	case state == fullyRead && a.base.hasUnread(a.base.Lines.Origin(file)):
+		return "the build of the base left it out, so it was checked as new code"
 	case state == partlyRead:
 		return "it has functions that use C, or code that does not compile"
 	case slices.Contains(a.now.facts.UnreadLocal, file):
@@ -178,26 +219,57 @@ func (a accountant) whyNotCompared(file string) string {
 // isInPatterns reports whether the run covers the directory of file.
 func (a accountant) isInPatterns(file string) bool {
 	dir := filepath.Dir(file)
-	isWholeTree := len(a.cfg.Patterns) == 0 || slices.Contains(a.cfg.Patterns, everything)
-	return isWholeTree && relpath.Within(a.cfg.Dir, dir) ||
+	return insideAny(a.cfg.trees(), dir) ||
 		slices.ContainsFunc(a.now.Analyzed, func(s Source) bool { return s.Dir == dir })
 }
 
 func (a accountant) whySQLNotCompared(file string) string {
 	isHidden := func(name string) bool { return strings.HasPrefix(name, ".") }
 	module := root(filepath.Dir(file), "go.mod")
-	isLoaded := func(j job) bool { return module == "" || slices.Contains(j.localModules(a.cfg), module) }
 	switch {
 	case slices.ContainsFunc(a.cfg.dirsOf(file), isHidden):
 		return "hidden directories are not searched for migrations"
 	case a.now.facts.Files[file] == partlyRead, a.base.facts.Files[file] == partlyRead:
 		return "it could not be read"
-	case !slices.ContainsFunc(a.jobs, isLoaded):
-		return "the package patterns do not include its module"
 	case len(a.ignored) > 0:
 		return "git ignores Go code that may be generated from it"
+	case a.isPartial(module):
+		return "the package patterns leave out code that may use it"
+	}
+	data, _ := textfile.Read(file, 32*textfile.MiB) // the change may have deleted it
+	old, now := bytes.ToLower(a.base.Files[a.base.Lines.Origin(file)]), bytes.ToLower(data)
+	for _, key := range a.now.facts.DisputedKeys {
+		if !slices.Contains(a.base.facts.DisputedKeys, key) && bytes.Contains(now, []byte(key)) {
+			return "the key " + key + " is dropped, but still counts because a separate SQL script defines it"
+		}
+	}
+	for _, name := range a.base.facts.Routines {
+		if is := routineText(now, name); is != "" && is != routineText(old, name) {
+			return "it changes the stored routine " + name + ", which is not searched for removed protections"
+		}
 	}
 	return ""
+}
+
+// routineText returns the parts of a lower-case script from each header of a routine to the next definition.
+func routineText(script []byte, name string) (text string) {
+	header := regexp.MustCompile(`\b(function|procedure)\s+\S*\b` + regexp.QuoteMeta(name) + `\b`)
+	for _, at := range header.FindAllIndex(script, -1) {
+		definition, _, _ := bytes.Cut(script[at[0]:], []byte("\ncreate "))
+		text += string(bytes.TrimSpace(definition))
+	}
+	return text
+}
+
+// isPartial reports whether the run leaves out a part of the module or, for "", of the repository.
+func (a accountant) isPartial(module string) bool {
+	modules := []string{module}
+	if module == "" {
+		modules = a.modules()
+	}
+	return slices.ContainsFunc(modules, func(module string) bool {
+		return !insideAny(a.cfg.trees(), module) && !a.isExcluded(filepath.Join(module, "go.mod"))
+	})
 }
 
 // mayAffect reports whether p is in the module or workspace of file, or may be.
@@ -299,8 +371,14 @@ func (a accountant) unreadWrites() (list []Omission) {
 	return list
 }
 
-// abandonedSites names the changed sites at which the analysis stopped at a limit.
-func (a accountant) abandonedSites() (list []Omission) {
+// abandonedCode names the changed functions and sites at which the analysis stopped at a limit.
+func (a accountant) abandonedCode() (list []Omission) {
+	for _, flow := range a.now.facts.Flows {
+		file, lines := flow.Abandoned.File, changes.Place{From: flow.Abandoned.Line, To: flow.Abandoned.EndLine}
+		if a.base.Lines.Removed(file, lines) && !a.isExcluded(file) {
+			list = append(list, Omission{file, lines.From, verdict.LimitReached.Description()})
+		}
+	}
 	for _, s := range a.now.Sites {
 		isAbandoned := s.Verdict == verdict.Unknown && s.Reasons[0].Code == verdict.LimitReached
 		if isAbandoned && !s.Suppressed && isNew(a.base.Lines, asFinding(&s)) {

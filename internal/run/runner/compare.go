@@ -141,7 +141,7 @@ func (out *Result) compare(cfg Config, c *comparison) {
 	}
 	out.Unchanged += len(out.Findings) - len(added)
 	out.Findings = added
-	out.addRemovals(c, pairs)
+	out.addRemovals(cfg, c, pairs)
 	out.noteDroppedRequirements(cfg, base.Result)
 
 	out.Warnings = slices.Clone(out.Warnings)
@@ -252,6 +252,7 @@ func (r *revision) pairWith(now *Result) match.Pairing {
 
 // addGone lists the findings of old that out lacks, those that need attention first.
 func (out *Result) addGone(old *revision, pairs match.Pairing) {
+	sites := old.comparableSites()
 	for i, f := range old.Findings {
 		fate, gone := pairs.Fate(i)
 		function, remains := out.facts.Functions[match.Function(f.Package, f.Function)]
@@ -260,6 +261,10 @@ func (out *Result) addGone(old *revision, pairs match.Pairing) {
 			continue
 		case out.turnsOff(&f):
 			fate = match.Fate{Status: match.Suppressed, Evidence: "the settings turn off the rule or exclude the file"}
+		case fate.Status == match.Removed && out.omits(old.Lines.Rename(f.Pos.Filename)):
+			fate = match.Fate{Status: match.NotProven, Evidence: "its file is no longer analyzed"}
+		case fate.Status == match.Repaired && out.leavesWriteOut(&sites[i], fate.Pos):
+			fate.Status, fate.Evidence = match.NotProven, "the event is stored in a transaction that lacks the write"
 		case fate.Status != match.NotProven:
 		case remains && !function.IsLive:
 			fate = match.SwitchedOff
@@ -270,6 +275,22 @@ func (out *Result) addGone(old *revision, pairs match.Pairing) {
 		out.Gone = append(out.Gone, Gone{f, fate})
 	}
 	slices.SortStableFunc(out.Gone, func(a, b Gone) int { return int(a.Status) - int(b.Status) })
+}
+
+// omits reports whether a file that should be linted was not loaded.
+func (out *Result) omits(file string) bool {
+	return exists(file) && out.facts.Files[file] == notLoaded && out.Account.omits(file)
+}
+
+// leavesWriteOut reports whether the outbox write at pos belongs to another change than the old publish did.
+func (out *Result) leavesWriteOut(old *verdict.Result, pos token.Position) bool {
+	var tables []string
+	for _, work := range old.Footprint.Work {
+		if work.Object != "" {
+			tables = append(tables, work.Object)
+		}
+	}
+	return old.Kind == verdict.Publish && len(tables) > 0 && protection.StoresEventWithout(out.facts.Flows, pos, tables)
 }
 
 // mayRepair reports whether the change since r edits a migration, or a file on the path of r's finding f.

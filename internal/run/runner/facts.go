@@ -25,6 +25,9 @@ type facts struct {
 	Functions map[string]functionState
 	// UnreadLocal is [load.Result.UnreadLocal] of all jobs.
 	UnreadLocal []string
+	// Routines names the stored routines that the code calls, and DisputedKeys the unique keys that
+	// one history of migrations drops and another keeps.
+	Routines, DisputedKeys []string
 }
 
 // A fileState says how much of a file was analyzed. Of several jobs, the greatest counts.
@@ -53,10 +56,27 @@ func (o *outcome) addFacts(ctx context.Context, res *load.Result, program *engin
 			o.Crashed, o.Problems = true, append(o.Problems, Problem{Message: message})
 		}
 	}()
-	o.Facts = &facts{protection.Extract(ctx, program), fileStates(res), functionStates(program), res.UnreadLocal}
+	o.Facts = &facts{
+		Flows: protection.Extract(ctx, program), Files: fileStates(res), Functions: functionStates(program),
+		UnreadLocal: res.UnreadLocal, Routines: calledRoutines(program), DisputedKeys: program.Store.Schema().DisputedKeys(),
+	}
 	for _, file := range program.Store.Schema().Skipped() {
 		o.Facts.Files[file.Path] = partlyRead
 	}
+}
+
+func calledRoutines(p *engine.Result) (names []string) {
+	for f := range p.IR.All() {
+		for n := range f.Calls() {
+			for i := range n.Effects {
+				if s := n.Effects[i].Statement; s != nil && s.RoutineName != "" {
+					names = append(names, strings.ToLower(s.RoutineName))
+				}
+			}
+		}
+	}
+	slices.Sort(names)
+	return slices.Compact(names)
 }
 
 func fileStates(res *load.Result) map[string]fileState {
@@ -106,6 +126,7 @@ func (f *facts) add(more *facts) {
 	}
 	f.Flows = append(f.Flows, more.Flows...)
 	f.UnreadLocal = append(f.UnreadLocal, more.UnreadLocal...)
+	f.Routines, f.DisputedKeys = append(f.Routines, more.Routines...), append(f.DisputedKeys, more.DisputedKeys...)
 	maps.Copy(f.Functions, more.Functions)
 	for name, state := range more.Files {
 		f.Files[name] = max(f.Files[name], state)

@@ -54,12 +54,7 @@ func withNestedModules(cfg Config) (_ Config, nested []job) {
 	if len(cfg.Patterns) == 0 {
 		cfg.Patterns = []string{everything}
 	}
-	var trees []string
-	for _, pattern := range cfg.Patterns {
-		if dir, ok := strings.CutSuffix(pattern, "/..."); ok && (isLocal(pattern) || filepath.IsAbs(pattern)) {
-			trees = append(trees, filepath.Clean(cfg.Abs(dir)))
-		}
-	}
+	trees := cfg.trees()
 	for _, module := range load.ModulesBelow(cfg.Dir) {
 		if !insideAny(trees, module) || set.Excludes(filepath.Join(module, "go.mod"), ModuleRoot(cfg.Dir)) {
 			continue
@@ -78,6 +73,19 @@ func withNestedModules(cfg Config) (_ Config, nested []job) {
 		}
 	}
 	return cfg, nested
+}
+
+// trees returns the directories that the patterns include with everything below them.
+func (cfg Config) trees() (dirs []string) {
+	if len(cfg.Patterns) == 0 {
+		return []string{cfg.Dir}
+	}
+	for _, pattern := range cfg.Patterns {
+		if dir, ok := strings.CutSuffix(pattern, "/..."); ok && (isLocal(pattern) || filepath.IsAbs(pattern)) {
+			dirs = append(dirs, filepath.Clean(cfg.Abs(dir)))
+		}
+	}
+	return dirs
 }
 
 // An inputKind says which modules a file can affect.

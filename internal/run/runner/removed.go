@@ -2,7 +2,6 @@ package runner
 
 import (
 	"fmt"
-	"go/token"
 	"path/filepath"
 	"slices"
 
@@ -25,8 +24,8 @@ type removal struct {
 }
 
 // addRemovals reports the protections of the base revision that out lacks. out must hold only the new findings.
-func (out *Result) addRemovals(c *comparison, pairs match.Pairing) {
-	if len(c.addedProblems) > 0 || c.timedOut { // the protection may be in the broken code
+func (out *Result) addRemovals(cfg Config, c *comparison, pairs match.Pairing) {
+	if c.timedOut {
 		return
 	}
 	losses, hidden := withSiteLosses(c.losses, pairs)
@@ -40,7 +39,9 @@ func (out *Result) addRemovals(c *comparison, pairs match.Pairing) {
 	ordinary := slices.Concat(out.Findings, hidden)
 	var settled, failing, notes []removal
 	for _, l := range losses {
+		mayHide := func(p Problem) bool { return p.mayAffect(cfg, l.Path[0].Pos.File) || !isGoFile(p.File) }
 		switch r := (removal{l, diff.locate(l)}); {
+		case slices.ContainsFunc(c.addedProblems, mayHide): // the protection may be in the broken code
 		case diff.accepts(r), slices.ContainsFunc(ordinary, r.isToldBy):
 			settled = append(settled, r)
 		case r.IsNote:
@@ -126,20 +127,17 @@ const (
 )
 
 func (r removal) linkTo(f finding.Finding) link {
-	isAt := func(c protection.Call, pos token.Position) bool {
-		return c.Pos.File == pos.Filename && c.Pos.Line == pos.Line
-	}
-	isSite := func(c protection.Call) bool { return isAt(c, f.Pos) }
-	isStep := func(s finding.Step) bool { return isAt(r.step(), s.Pos) || isAt(r.at, s.Pos) }
+	isSite := func(c protection.Call) bool { return c.IsOnLine(f.Pos) }
+	isStep := func(s finding.Step) bool { return r.step().IsOnLine(s.Pos) || r.at.IsOnLine(s.Pos) }
 	isAtStep := slices.ContainsFunc(f.Flow, isStep) || slices.ContainsFunc(slices.Concat(r.Path, r.Related), isSite)
 	for _, call := range slices.Concat(f.Chains...) { // the edit may be in a helper that several findings share
-		isAtStep = isAtStep || r.Rule == f.Rule && isAt(r.at, call.Pos)
+		isAtStep = isAtStep || r.Rule == f.Rule && r.at.IsOnLine(call.Pos)
 	}
 	// A broken claim is reported at the work that it protected.
 	isAtWork := match.SameHarm(r.Rule, rulename.MissingInbox) && slices.ContainsFunc(r.Partners, isSite)
 	// Without its outbox row, a change is the first half of a finding at a direct publish.
 	isFirstHalf := r.Rule == rulename.PublishOutsideTx && slices.ContainsFunc(f.Flow, func(s finding.Step) bool {
-		return slices.ContainsFunc(r.Path, func(c protection.Call) bool { return isAt(c, s.Pos) })
+		return slices.ContainsFunc(r.Path, func(c protection.Call) bool { return c.IsOnLine(s.Pos) })
 	})
 	switch {
 	case f.Category == finding.RemovedCategory && !isSite(r.at): // another edit
@@ -187,7 +185,7 @@ func (r removal) vagueness() int {
 func (r removal) repeats(other removal) bool {
 	onPath := slices.ContainsFunc(other.Path, func(c protection.Call) bool { return c.Pos.Start() == r.step().Pos.Start() })
 	sameFunc := r.at.Package == other.at.Package && r.at.Function == other.at.Function
-	sameLine := r.at.Pos.File == other.at.Pos.File && r.at.Pos.Line == other.at.Pos.Line
+	sameLine := r.at.IsOnLine(other.at.Pos.Start())
 	switch {
 	case r.InRelay && (other.InRelay || other.Rule == rulename.OutboxRelay): // every event has the same doubt
 		return true

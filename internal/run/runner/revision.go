@@ -41,7 +41,7 @@ func readRevision(ctx context.Context, cfg Config, name string) (*revision, erro
 	rev := &revision{name: name, Revision: r, Result: new(Result)}
 	for _, file := range r.Lines.Untracked {
 		switch {
-		case slices.Contains(cfg.dirsOf(file), "vendor"):
+		case isVendored(file):
 		case changes.InCommitHook(cfg.Env): // the file is no part of the commit
 			rev.sharedUntracked = append(rev.sharedUntracked, file)
 		default:
@@ -135,7 +135,7 @@ func followMovedModules(files textfile.Overlay) {
 // analyzed because the work tree lacks it.
 func (r *revision) isFromDeletedModule(file string) bool {
 	origin := r.Lines.Origin(file)
-	if !r.Files.IsFile(origin) || r.facts.Files[origin] > dependency {
+	if !r.hasUnread(origin) {
 		return false
 	}
 	for dir := filepath.Dir(origin); dir != filepath.Dir(dir); dir = filepath.Dir(dir) {
@@ -144,6 +144,11 @@ func (r *revision) isFromDeletedModule(file string) bool {
 		}
 	}
 	return false
+}
+
+// hasUnread reports whether r has a file on which its analysis did not report.
+func (r *revision) hasUnread(file string) bool {
+	return r.Files.IsFile(file) && r.facts.Files[file] <= dependency
 }
 
 func exists(file string) bool { return textfile.Overlay(nil).IsFile(file) }
