@@ -19,6 +19,7 @@ const (
 
 import (
 	"database/sql"
+	"net/http"
 
 	"github.com/nats-io/nats.go"
 	amqp "github.com/rabbitmq/amqp091-go"
@@ -30,6 +31,7 @@ var (
 	js nats.JetStreamContext
 	ch *amqp.Channel
 	_  kafka.Message
+	_  http.Client
 )
 `
 	insert  = "if _, err := db.Exec(`INSERT INTO @_rentals (id) VALUES ($1)`, id); err != nil { return err }\n"
@@ -79,12 +81,13 @@ func producer(options string) string {
 
 const lookup = "if old, err := GetByIdempotencyKey(r.IdempotencyKey); err == nil && old != nil { return nil }\n"
 
-// request returns a function that stores a request between two other steps.
+// request returns a function that calls a service and stores a request, between two other steps.
 func request(before, after string) string {
 	return "type Rental struct{ ID, IdempotencyKey string; Total int }\n" +
 		"func GetByIdempotencyKey(key string) (*Rental, error) {\nvar r Rental\n" +
 		"err := db.QueryRow(`SELECT id, total FROM @_rentals WHERE idempotency_key = $1`, key).Scan(&r.ID, &r.Total)\n" +
 		"return &r, err }\nfunc Open(r *Rental) error {\nid := r.ID\n" + before +
+		"hold, _ := http.NewRequest(`PUT`, id, nil)\nhttp.DefaultClient.Do(hold)\n" +
 		"if _, err := db.Exec(`INSERT INTO @_rentals (id, total, idempotency_key) VALUES ($1, $2, $3)`, " +
 		"id, r.Total, r.IdempotencyKey); err != nil { return err }\n" + after + "return nil }\n"
 }
@@ -133,10 +136,11 @@ func TestCompare(t *testing.T) {
 		{"deadletter", consumer(false, "if work(id) != nil { println() }; m.Ack(false)") + twoWorks,
 			consumer(false, "try(m); m.Ack(false)") + twoWorks + deadLetter, ""},
 		{"precheck", handler + fn("OnPaid", insert), behindCheck(insert), ""},
-		{"lostalready", handler + fn("OnPaid", logged), handler + fn("OnPaid", upsert, logged), ""},
+		{"lostalready", handler + fn("OnPaid", logged), handler + fn("OnPaid", "if id != `` {", upsert, "}\n", logged), ""},
 		{"inlinesend", request(lookup, "go func() {\n"+logged+"}()\n"), request(lookup, logged), ""},
 
-		{"lostnow", handler + fn("OnPaid", publish), handler + fn("OnPaid", upsert, logged), "OnPaid"},
+		{"lostnow", handler + fn("OnPaid", publish), handler + fn("OnPaid", "if id != `` {", upsert, "}\n", logged),
+			"OnPaid"},
 		{"newmark", request("", logged), request(lookup, logged), "Open"},
 		{"checkednew", handler + fn("OnPaid"), behindCheck(insert), "OnPaid"},
 		{"othercolumn", repeated, handler + fn("OnPaid", strings.ReplaceAll(credit, "balance", "debt"), guarded),

@@ -140,8 +140,9 @@ var changes = []struct{ name, want, body string }{
 	{"key respelled", "", `db.Exec("CREATE TABLE t#_inbox (event text <<PRIMARY KEY~UNIQUE>>)"); _, err := db.` + claim + "; return err"},
 
 	{"lock", "checkthenact: the lock is not taken", begin + strings.Replace(load, "FOR UPDATE", "<<FOR UPDATE~>>", 1) + ship + commit},
-	{"lock on the pool", "checkthenact: they commit separately", begin + strings.Replace(load, "tx.", "<<tx~db>>.", 1) + ship + commit},
-	{"conflict overwrites", "missinginbox: it overwrites the row",
+	{"lock on the pool", "checkthenact: they commit separately",
+		begin + strings.Replace(load, "tx.", "<<tx~db>>.", 1) + ship + commit},
+	{"conflict overwrites", "missinginbox: it overwrites it (note)",
 		exec("INSERT INTO orders# (id) VALUES ($1) ON CONFLICT (id) DO <<NOTHING~UPDATE SET total = $2>>", "id, v")},
 	{"condition becomes GREATEST", "", exec("UPDATE orders# SET version = "+
 		"<<$2 WHERE id = $1 AND version < $2~GREATEST(version, $2) WHERE id = $1>>", "id, v")},
@@ -267,7 +268,8 @@ var changes = []struct{ name, want, body string }{
 	{"start of a job logged", "earlyack: it does not", job(loggedSave + checkedSave)},
 	{"result of a claimed job logged", "earlyack: it does not", job(newClaim + checkedSave + loggedSave)},
 	{"table renamed", "", exec("UPDATE <<orders~sales>># SET version = $2 WHERE id = $1 AND version < $2", "id, v")},
-	{"table renamed behind a guard", "", strings.ReplaceAll(method("if v <= o.Version"+refuse), "orders", "<<orders~sales>>")},
+	{"table renamed behind a guard", "",
+		strings.ReplaceAll(method("if v <= o.Version"+refuse), "orders", "<<orders~sales>>")},
 	{"table renamed and condition gone", "assignstate: it does not",
 		exec("UPDATE <<orders~sales>># SET version = $2 WHERE id = $1<< AND version < $2~>>", "id, v")},
 	{"one branch falls through", "earlyack: it does not", "var d amqp.Delivery; if _, err := db." + pay +
