@@ -35,7 +35,7 @@ func (w *Chain) Sums(o *ir.Lineage) []*ir.Delta { return w.Tracer.DeltasAt(w.Pat
 func (w *Chain) HasSum(o *ir.Lineage) bool { return w.Tracer.HasDeltaAt(w.Path, o) }
 
 // IsSum reports whether o depends on any sum, even if no operand is known to be a stored field.
-func (w *Chain) IsSum(o *ir.Lineage) bool { return w.Tracer.IsSumAt(w.Path, o) }
+func (w *Chain) IsSum(o *ir.Lineage) bool { return len(w.Tracer.SumsAt(w.Path, o)) > 0 }
 
 // UpTo returns the prefix of the chain that ends in f, or a chain of f alone if f
 // is not on it.
