@@ -279,6 +279,9 @@ var changes = []struct{ name, want, body string }{
 	{"attempts limited, and a further reason to retry", "", "var d amqp.Delivery; _, err := db." + pay +
 		"\n<<~if err != nil { if v > 5 { return d.Ack(false) } }>>\n" +
 		"if err != nil <<~|| id == ``>> { return d.Nack(false, true) }; return d.Ack(false)"},
+	{"attempts limited, in work that has other errors", "", "var d amqp.Delivery; " +
+		"if err := work#(id); err != nil <<~&& v < 5>> { return d.Nack(false, true) }; return d.Ack(false) }\n" +
+		"func work#(id string) error { if _, err := db." + pay + check + "if id == `` " + refuse + "return nil"},
 	{"dead letter", "", "var d amqp.Delivery; if _, err := db." + pay + "; err != nil { <<return err~if err := " + send + check + ">> }; return d.Ack(false)"},
 	{"settled by a helper", "", "var d amqp.Delivery; _, err := db." + pay + "\n<<~return settle#(d, err) }\nfunc settle#(d amqp.Delivery, err error) error {>>" +
 		"if err != nil { return d.Nack(false, true) }; return d.Ack(false)"},

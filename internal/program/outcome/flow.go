@@ -167,9 +167,7 @@ func (s *state) startPanic(at int) {
 func (a *activation) branch(index int, in *code.Instr, s *state) {
 	succs, cond := a.blocks[index].succs, a.get(s, in.Args[0])
 	holds, bit := cond.isSet(), a.countedLoop(index)
-	if s.struck {
-		a.run.tested[choice{branch: in}] = true
-	}
+	s.meet(choice{branch: in})
 	if holds != maybe {
 		s.frame.counted |= bit
 		a.jump(s, index, succs[ir.Btoi(holds == no)])
@@ -193,12 +191,20 @@ func (a *activation) branch(index int, in *code.Instr, s *state) {
 	}
 }
 
+// meet adds a branch to run.tested. A path of the baseline that has returned an error, as for an HTTP
+// status of 500, is no success: the tests of the error handling that follows say nothing about one.
+func (s *state) meet(c choice) {
+	if s.struck && !s.erred {
+		s.run.tested[c] = true
+	}
+}
+
 // choose records that s takes a side of a branch on cond.
 func (s *state) choose(branch *code.Instr, cond *value, side bool) {
 	if !s.struck {
 		return
 	}
-	s.run.tested[choice{branch: branch, cond: cond.id}] = true
+	s.meet(choice{branch: branch, cond: cond.id})
 	c := choice{branch, cond.id, side, cond.tags&told != 0}
 	s.run.examined = s.run.examined || c.told
 	if (c.told || !s.isAtOtherItem()) && !slices.Contains(s.choices, c) {
