@@ -215,14 +215,19 @@ func (c carrier) form(wrong bool) carrier {
 // packages are those that a program may use, by name.
 var packages = map[string]string{
 	"amqp":     "github.com/rabbitmq/amqp091-go",
+	"atomic":   "sync/atomic",
+	"cmp":      "cmp",
 	"context":  "context",
 	"errgroup": "golang.org/x/sync/errgroup",
 	"errors":   "errors",
 	"fmt":      "fmt",
+	"json":     "encoding/json",
 	"kafka":    "github.com/segmentio/kafka-go",
 	"log":      "log",
 	"nsq":      "github.com/nsqio/go-nsq",
+	"slices":   "slices",
 	"sql":      "database/sql",
+	"strings":  "strings",
 	"sync":     "sync",
 	"time":     "time",
 }

@@ -15,7 +15,7 @@ import (
 type fate uint8
 
 const (
-	unrelated fate = iota // it does not follow the step
+	unrelated fate = iota // it does not follow the step, or that does not matter
 	skipped
 	narrowed // it marks a whole batch, and the outcome changes what it is given
 	mayRun
@@ -103,9 +103,23 @@ func duplicateOutcome(o *occurrence) (_ outcome.Outcome, certain bool) {
 	return outcome.NoRow, true
 }
 
-// fateOfDuplicate returns whether next runs if o takes no effect.
+// fateOfFailure returns whether next runs if o fails. An evaluation is costly, so only the pairs that
+// comparison.ignoredFailure can report are related.
+func (x *extractor) fateOfFailure(o, next *occurrence) fate {
+	switch {
+	case next.Role == ack, next.Role == commit:
+	case next.Role == mark && !o.Role.writes():
+	case o.Role == outbox && next.Role == success:
+	case o.Role == inbox && next.Role.isEffect():
+	default:
+		return unrelated
+	}
+	return x.fateOf(o, outcome.Fails, next)
+}
+
+// fateOfDuplicate returns whether next runs if o takes no effect. A duplicate may always be acknowledged.
 func (x *extractor) fateOfDuplicate(o, next *occurrence) fate {
-	if !o.appliesOnce() {
+	if !o.appliesOnce() || next.Role == ack || next.Role == success {
 		return unrelated
 	}
 	given, certain := duplicateOutcome(o)
@@ -123,26 +137,59 @@ func (b *builder) setSequels(o *occurrence) {
 	if o.appliesOnce() {
 		b.setCountUse(o)
 	}
-	for i, next := range b.steps {
-		if next == o || next.Role == read {
-			continue
-		}
-		if next.Role == reject && b.fateOf(o, outcome.Fails, next) >= mayRun {
-			o.Rejections = append(o.Rejections, i)
-		}
-		if !b.followsSuccess(o, next) && b.fateOf(o, outcome.Fails, next) >= mayRun { // the first test is the cheap one
-			o.Remedies = append(o.Remedies, i)
-		} else if next.Role == mark || next.Role == inbox || o.appliesOnce() && next.Role.isEffect() && !next.Auxiliary {
+	for _, next := range b.steps {
+		mayDepend := next.Role == mark || next.Role == inbox || o.appliesOnce() && next.Role.isEffect() && !next.Auxiliary
+		if next != o && mayDepend && !b.isRemedy(o, next) {
 			b.addSequel(o, next)
 		}
 	}
 	for _, next := range b.ends {
-		b.addSequel(o, next)
+		if next.Role != commit || b.concernsCommit(o, next) {
+			b.addSequel(o, next)
+		}
+	}
+	if slices.ContainsFunc(o.Sequels, func(q Sequel) bool { return q.OnFailure != unrelated }) {
+		b.setRemedies(o)
 	}
 }
 
+// concernsCommit reports whether it matters if the commit end follows an outcome of o.
+func (b *builder) concernsCommit(o, end *occurrence) bool {
+	switch {
+	case o.Role == outbox: // the change may be in another transaction
+		return true
+	case !o.Role.writes(): // a relay may roll its mark back
+		return slices.ContainsFunc(o.Sequels, func(q Sequel) bool { return q.Role == mark })
+	case len(o.Partners) == 0:
+		return false
+	}
+	// If a function has committed the write, the commits of its callers end other transactions.
+	outer, _ := ir.CommonPrefix(o.path, end.path)
+	return !slices.ContainsFunc(b.ends, func(other *occurrence) bool {
+		level, forks := ir.CommonPrefix(o.path, other.path)
+		return other.Role == commit && level > outer && (!forks || mayFollow(o.path[level], other.path[level]))
+	})
+}
+
+// setRemedies records the steps that may excuse a sequel which runs although o has failed.
+func (b *builder) setRemedies(o *occurrence) {
+	for i, next := range b.steps {
+		if next.Role == reject && b.fateOf(o, outcome.Fails, next) >= mayRun {
+			o.Rejections = append(o.Rejections, i)
+		}
+		if next != o && next.Role != read && b.isRemedy(o, next) {
+			o.Remedies = append(o.Remedies, i)
+		}
+	}
+}
+
+// isRemedy reports whether next runs only if o fails.
+func (x *extractor) isRemedy(o, next *occurrence) bool {
+	return !x.followsSuccess(o, next) && x.fateOf(o, outcome.Fails, next) >= mayRun // the first test is the cheap one
+}
+
 func (b *builder) addSequel(o, next *occurrence) {
-	q := Sequel{Role: next.Role, OnFailure: b.fateOf(o, outcome.Fails, next), OnDuplicate: b.fateOfDuplicate(o, next), Earlier: precedes(next, o)}
+	q := Sequel{Role: next.Role, OnFailure: b.fateOfFailure(o, next), OnDuplicate: b.fateOfDuplicate(o, next), Earlier: precedes(next, o)}
 	if q.OnFailure == unrelated && q.OnDuplicate == unrelated && !q.Earlier {
 		return
 	}

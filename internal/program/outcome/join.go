@@ -158,9 +158,15 @@ func newJoin(s, t *state, why purpose) *join {
 	live := sync.OnceValue(s.liveObjects)
 	j.out.heap = s.heap.combine(t.heap, func(slot int, x, y *value) *value {
 		switch root := s.run.objects.names[slot]; {
+		case why == trial && j.lost > 0: // the result will not be used
+			return x
+		case x == nil && !s.run.allocated[root]:
+			return j.values(root, initial(root, 0), y)
+		case y == nil && !s.run.allocated[root]:
+			return j.values(root, x, initial(root, 0))
 		case !s.run.allocated[root]:
-			return j.values(root, cmp.Or(x, initial(root, 0)), cmp.Or(y, initial(root, 0)))
-		case x == nil, y == nil, x.id == y.id, why == trial && j.lost > 0:
+			return j.values(root, x, y)
+		case x == nil, y == nil, x.id == y.id:
 			return cmp.Or(x, y)
 		case why != forced && !live()[root]:
 			return y
