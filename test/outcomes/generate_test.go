@@ -25,7 +25,7 @@ const (
 
 var kinds = map[string]kind{"pass": pass, "branch": branch, "exit": exit, "settle": settle}
 
-// A carrier is a section of testdata/carriers.txtar.
+// A carrier is a section of testdata/carriers.txtar or corners.txtar.
 type carrier struct {
 	name        string
 	kind        kind
@@ -99,14 +99,15 @@ func (p program) String() string {
 type generator struct {
 	carriers []carrier
 	parts    map[string]string
+	depth    int // the most carriers in one program
 }
 
-func newGenerator(t *testing.T) *generator {
-	g := &generator{parts: make(map[string]string)}
+func newGenerator(t *testing.T, archive string, depth int) *generator {
+	g := &generator{parts: make(map[string]string), depth: depth}
 	for _, f := range readArchive(t, "roles") {
 		g.parts[f.Name] = string(f.Data)
 	}
-	for _, f := range readArchive(t, "carriers") {
+	for _, f := range readArchive(t, archive) {
 		prefix, name, _ := strings.Cut(f.Name, "/")
 		k, ok := kinds[prefix]
 		if !ok {
@@ -126,7 +127,7 @@ func readArchive(t *testing.T, name string) []txtar.File {
 	return archive.Files
 }
 
-// draw chooses a role and one to three carriers, from the work outwards.
+// draw chooses a role and its carriers, from the work outwards.
 // The pairs take turns at the outermost carrier, so that a small sample has them all.
 func (g *generator) draw(random *rand.Rand, pair int) (role, []carrier) {
 	outer := g.carriers[pair%len(g.carriers)]
@@ -135,7 +136,7 @@ func (g *generator) draw(random *rand.Rand, pair int) (role, []carrier) {
 		r = roles[random.IntN(len(roles))]
 	}
 	var chain []carrier
-	for inner := random.IntN(3); len(chain) < inner; {
+	for inner := random.IntN(g.depth); len(chain) < inner; {
 		if c := g.carriers[random.IntN(len(g.carriers))]; c.kind == pass || c.kind == branch {
 			chain = append(chain, c)
 		}
@@ -216,15 +217,21 @@ func (c carrier) form(wrong bool) carrier {
 var packages = map[string]string{
 	"amqp":     "github.com/rabbitmq/amqp091-go",
 	"atomic":   "sync/atomic",
+	"bytes":    "bytes",
 	"cmp":      "cmp",
 	"context":  "context",
 	"errgroup": "golang.org/x/sync/errgroup",
 	"errors":   "errors",
 	"fmt":      "fmt",
+	"io":       "io",
 	"json":     "encoding/json",
 	"kafka":    "github.com/segmentio/kafka-go",
+	"list":     "container/list",
 	"log":      "log",
+	"maps":     "maps",
 	"nsq":      "github.com/nsqio/go-nsq",
+	"reflect":  "reflect",
+	"runtime":  "runtime",
 	"slices":   "slices",
 	"sql":      "database/sql",
 	"strings":  "strings",
@@ -236,7 +243,7 @@ var packages = map[string]string{
 func imports(text string) string {
 	var specs []string
 	for name, path := range packages {
-		if strings.Contains(text, name+".") {
+		if regexp.MustCompile(`\b` + name + `\.`).MatchString(text) {
 			specs = append(specs, fmt.Sprintf("%s %q", name, path))
 		}
 	}

@@ -8,8 +8,8 @@
 //
 // A program depends only on the seed and its number, so it can be repeated alone:
 //
-//	go test ./test/outcomes -v -seed 7 -programs 5000
-//	go test ./test/outcomes -v -seed 7 -first 1234 -programs 1 -keep /tmp/outcomes
+//	go test ./test/outcomes -run Verdicts -v -seed 7 -programs 5000
+//	go test ./test/outcomes -run Verdicts -v -seed 7 -first 1234 -programs 1 -keep /tmp/outcomes
 package outcomes
 
 import (
@@ -39,15 +39,30 @@ const (
 )
 
 func TestSlowVerdictsMatchExecution(t *testing.T) {
+	decided := checkPrograms(t, newGenerator(t, "carriers", 3), int(*first), int(*count))
+	if share := float64(decided) / float64(*count); *count >= minSample && share < *floor {
+		t.Errorf("the share of decided programs is %.2f, want at least %.2f", share, *floor)
+	}
+}
+
+// TestSlowCorners tries each carrier alone, since one that is unknown would hide a wrong verdict of another.
+func TestSlowCorners(t *testing.T) {
+	g := newGenerator(t, "corners", 1)
+	if decided := checkPrograms(t, g, 0, 2*len(g.carriers)); decided < len(g.carriers) {
+		t.Errorf("%d programs are decided, want at least half of %d", decided, 2*len(g.carriers))
+	}
+}
+
+// checkPrograms executes and lints count programs, and returns how many are safe or reported.
+func checkPrograms(t *testing.T, g *generator, first, count int) int {
 	binary := *linter
 	if binary == "" {
 		binary = filepath.Join(t.TempDir(), "deliverylint")
 		goCommand(t, "../..", "build", "-o", binary, "./cmd/deliverylint")
 	}
-	g := newGenerator(t)
-	programs := make([]program, *count)
+	programs := make([]program, count)
 	for i := range programs {
-		programs[i] = g.program(t, *seed, int(*first)+i)
+		programs[i] = g.program(t, *seed, first+i)
 	}
 	results := make(tally)
 	for batch := range slices.Chunk(programs, batchSize) {
@@ -60,10 +75,8 @@ func TestSlowVerdictsMatchExecution(t *testing.T) {
 		}
 	}
 	decided := results.decided()
-	t.Logf("seed %d: %d of %d programs decided\n%s", *seed, decided, *count, results)
-	if share := float64(decided) / float64(*count); *count >= minSample && share < *floor {
-		t.Errorf("the share of decided programs is %.2f, want at least %.2f", share, *floor)
-	}
+	t.Logf("seed %d: %d of %d programs decided\n%s", *seed, decided, count, results)
+	return decided
 }
 
 // moduleDir returns a new directory for the batch that starts with the named program.

@@ -5,6 +5,7 @@ import (
 	"go/constant"
 	"go/token"
 	"go/types"
+	"math"
 	"slices"
 	"strings"
 
@@ -107,7 +108,7 @@ func (f *function) operands(values ...ssa.Value) []int {
 
 func (f *function) constant(v ssa.Value) code.Instr {
 	switch v := v.(type) {
-	case nil: // the lower bound of x[:n]
+	case nil: // the absent operand of x[:n] and -x
 		return code.Instr{Op: code.Zero}
 	case *ssa.Function:
 		return code.Instr{Op: code.Function, Name: f.symbols.Get(v, ssax.FuncSymbol)}
@@ -156,21 +157,20 @@ func (f *function) translate(instr ssa.Instruction) code.Instr {
 		return simple(code.Copy, i.X)
 	case *ssa.Convert:
 		if classOf(i.Type()) == code.Int && classOf(i.X.Type()) == code.Int {
-			return simple(code.Copy, i.X)
+			return f.conversion(i)
 		}
 	case *ssa.Alloc:
 		return simple(code.Alloc)
 	case *ssa.MakeSlice:
-		return simple(code.MakeSlice, i.Len)
+		return code.Instr{Op: code.MakeSlice, N: ir.Btoi(i.Len == i.Cap), Args: f.operands(i.Len)}
 	case *ssa.MakeMap:
 		return simple(code.MakeMap)
 	case *ssa.MakeChan:
-		return simple(code.MakeChan)
+		return simple(code.MakeChan, i.Size)
 	case *ssa.MakeClosure:
 		return simple(code.Closure, slices.Concat([]ssa.Value{i.Fn}, i.Bindings)...)
 	case *ssa.MakeInterface:
-		t := i.X.Type()
-		return code.Instr{Op: code.Box, N: ir.Btoi(f.hidesMethods(t)), Name: f.typeName(t), Args: f.operands(i.X)}
+		return f.box(i.X.Type(), f.operands(i.X)[0])
 	case *ssa.TypeAssert:
 		return f.assertion(i.X, i.AssertedType)
 	case *ssa.Field:
@@ -192,7 +192,9 @@ func (f *function) translate(instr ssa.Instruction) code.Instr {
 	case *ssa.UnOp:
 		return f.unary(i)
 	case *ssa.BinOp:
-		return code.Instr{Op: code.Binary, N: int(i.Op), Args: f.operands(i.X, i.Y)}
+		if isExact(i) {
+			return code.Instr{Op: code.Binary, N: int(i.Op), Args: f.operands(i.X, i.Y)}
+		}
 	case *ssa.Range:
 		return simple(code.Range, i.X)
 	case *ssa.Next:
@@ -207,7 +209,7 @@ func (f *function) translate(instr ssa.Instruction) code.Instr {
 		return f.selection(i)
 	case *ssa.Call:
 		if op, ends := termination(i); ends {
-			return simple(op)
+			return code.Instr{Op: op, Name: ssax.CalleeName(&i.Call)}
 		}
 		return f.call(code.Call, &i.Call)
 	case *ssa.Go:
@@ -228,6 +230,36 @@ func (f *function) translate(instr ssa.Instruction) code.Instr {
 		operands = append(operands, *v)
 	}
 	return simple(code.Other, operands...)
+}
+
+// isExact reports whether op has the same result with signed 64-bit integers, which the evaluator
+// uses. It disregards overflows, other than that of an unsigned number below zero.
+func isExact(op *ssa.BinOp) bool {
+	t, ok := op.Type().Underlying().(*types.Basic)
+	switch op.Op {
+	case token.SUB:
+		return ok && t.Info()&types.IsUnsigned == 0
+	case token.QUO:
+		return ok && t.Info()&types.IsInteger != 0
+	}
+	return true
+}
+
+// conversion translates the conversion of an integer. Only the small types are likely to lose bits.
+func (f *function) conversion(i *ssa.Convert) code.Instr {
+	masked := func(mask int) code.Instr {
+		args := append(f.operands(i.X), f.add(code.Instr{Op: code.Number, N: mask}))
+		return code.Instr{Op: code.Binary, N: int(token.AND), Args: args}
+	}
+	switch i.Type().Underlying().(*types.Basic).Kind() {
+	case types.Uint8:
+		return masked(math.MaxUint8)
+	case types.Uint16:
+		return masked(math.MaxUint16)
+	case types.Int8, types.Int16:
+		return code.Instr{Op: code.Other, Args: f.operands(i.X)}
+	}
+	return code.Instr{Op: code.Copy, Args: f.operands(i.X)}
 }
 
 // termination returns Panic or Exit if call does not return.
@@ -276,6 +308,10 @@ func errorTarget(name string, c *ssa.CallCommon) types.Type {
 	return nil
 }
 
+func (f *function) box(t types.Type, operand int) code.Instr {
+	return code.Instr{Op: code.Box, N: ir.Btoi(f.hidesMethods(t)), Name: f.typeName(t), Args: []int{operand}}
+}
+
 func (f *function) assertion(x ssa.Value, t types.Type) code.Instr {
 	iface, ok := t.Underlying().(*types.Interface)
 	if !ok {
@@ -292,9 +328,14 @@ func (f *function) slice(i *ssa.Slice) code.Instr {
 	in := code.Instr{Op: code.Slice, Args: f.operands(i.X, i.Low)}
 	if i.High != nil {
 		in.Args = f.operands(i.X, i.Low, i.High)
-	} else if p, ok := i.X.Type().Underlying().(*types.Pointer); ok {
+	}
+	if p, ok := i.X.Type().Underlying().(*types.Pointer); ok {
 		if array, ok := p.Elem().Underlying().(*types.Array); ok {
-			in.Args = append(in.Args, f.add(code.Instr{Op: code.Number, N: int(array.Len())}))
+			if i.High == nil {
+				in.Args = append(in.Args, f.add(code.Instr{Op: code.Number, N: int(array.Len())}))
+			}
+			high := f.instrs[in.Args[2]]
+			in.N = ir.Btoi(high.Op == code.Number && high.N == int(array.Len()))
 		}
 	}
 	return in
@@ -306,6 +347,8 @@ func (f *function) unary(i *ssa.UnOp) code.Instr {
 		return code.Instr{Op: code.Receive, Args: f.source(i.X)}
 	case token.NOT:
 		return code.Instr{Op: code.Not, Args: f.operands(i.X)}
+	case token.SUB:
+		return code.Instr{Op: code.Binary, N: int(token.SUB), Args: f.operands(nil, i.X)}
 	case token.MUL:
 		if g, ok := i.X.(*ssa.Global); ok && f.isSentinel(g) {
 			return f.sentinel(g)
@@ -326,6 +369,14 @@ func (f *function) sentinel(g *ssa.Global) code.Instr {
 	for _, v := range f.Inits[g] {
 		if original := ssax.LoadedGlobal(v); original != nil { // var ErrMissing = sql.ErrNoRows
 			return f.sentinel(original)
+		}
+		// Unlike a pointer, a number or a struct can equal an error that is made elsewhere.
+		if boxed, ok := v.(*ssa.MakeInterface); ok && !isPointer(boxed.X.Type()) {
+			contents := code.Instr{Op: code.Opaque, Name: g.String()}
+			if c, ok := boxed.X.(*ssa.Const); ok {
+				contents = literal(c.Value)
+			}
+			return f.box(boxed.X.Type(), f.add(contents))
 		}
 		call, ok := v.(*ssa.Call)
 		if !ok || ssax.CalledFunc(&call.Call) == nil || len(call.Call.Args) == 0 {
@@ -380,7 +431,21 @@ func (c *Compiler) typeName(t types.Type) string {
 	if p, ok := types.Unalias(t).(*types.Pointer); ok {
 		return "*" + c.typeName(p.Elem())
 	}
-	return c.typeNames.Get(types.Unalias(t), types.Type.String)
+	return c.typeNames.Get(types.Unalias(t), func(t types.Type) string {
+		if named, ok := t.(*types.Named); ok && isLocal(named.Obj()) { // it may shadow a type of the package
+			return t.String() + " (local)"
+		}
+		return t.String()
+	})
+}
+
+func isPointer(t types.Type) bool {
+	_, ok := t.Underlying().(*types.Pointer)
+	return ok
+}
+
+func isLocal(obj types.Object) bool {
+	return obj.Pkg() != nil && obj.Parent() != nil && obj.Parent() != obj.Pkg().Scope()
 }
 
 func (c *Compiler) classesOf(t types.Type) (classes []code.Class) {

@@ -69,9 +69,9 @@ const (
 	Phi       // has one operand for each predecessor
 	Copy      // x
 	Alloc     // a new variable
-	MakeSlice // a new slice of length x
+	MakeSlice // a new slice of length x; N is 1 if that is its capacity
 	MakeMap
-	MakeChan
+	MakeChan  // a new channel of capacity x
 	Closure   // the function x with the bindings y...
 	Box       // x as an interface with the dynamic type Name; N is 1 if it may have methods without code
 	Assert    // x.(Name); N is 1 for an interface, and Name then lists its methods
@@ -79,7 +79,7 @@ const (
 	FieldAddr // the same for the address x
 	Index     // x[y] for an array
 	IndexAddr // &x[y]
-	Slice     // x[y:z]; z is absent for the rest of a slice
+	Slice     // x[y:z]; z is absent for the rest of a slice, and N is 1 if it has no spare capacity
 	Lookup    // x[y] for a map
 	Load      // *x
 	Not       // !x
@@ -103,7 +103,7 @@ const (
 	If // takes the first successor if x holds
 	Return
 	Panic
-	Exit // ends the program or goroutine
+	Exit // ends the program or goroutine with a call of Name
 )
 
 // A Body is the packed form of a function. The zero value means that there is no code.

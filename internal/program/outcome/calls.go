@@ -355,7 +355,7 @@ func (c *call) callees(sought int) (callees []*function) {
 func (c *call) isWorthEntering(f *ir.Func) bool {
 	s, reach := c.state, c.run.effects.Reach(f.Symbol)
 	switch {
-	case reach == 0 && len(f.Results) == 0 && heuristic.LogLevel.Matches(c.method()) && c.run.isPure(c.in.Name):
+	case c.run.isPure(c.in.Name) && c.run.onlyLogs(f):
 		return false
 	case reach == 0 && c.callee == nil && c.args[0].kind == symbol && c.onlyComputes(f): // a getter of an unknown type
 		return false
@@ -427,8 +427,20 @@ func (c *call) mayPrepare(f *ir.Func) bool {
 		return false
 	case c.isHurried(c.state): // save the rest for what follows the subject
 		return false
+	case len(f.Blocks) > limit.OutcomeTurns.Max(), c.in.Class() == code.String:
+		return false
 	}
-	return len(f.Blocks) <= limit.OutcomeTurns.Max() && (f.ErrResult < 0 || len(f.Blocks) == 1) && c.in.Class() != code.String
+	// Most functions that can fail only decode or validate.
+	return f.ErrResult < 0 || len(f.Blocks) == 1 || c.mayLinkVariables()
+}
+
+// mayLinkVariables reports whether c may return a closure, or keep a pointer in another argument or its result.
+func (c *call) mayLinkVariables() bool {
+	pointers := ir.Btoi(slices.Contains(c.in.Results, code.Ref))
+	for _, arg := range c.args {
+		pointers += ir.Btoi(arg.kind == pointer)
+	}
+	return pointers > 1 || slices.Contains(c.in.Results, code.Func)
 }
 
 // inputsOf returns the parameters and captured variables with which c enters fn.

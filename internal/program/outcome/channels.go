@@ -7,7 +7,7 @@ import (
 	"github.com/deliverylint/deliverylint/internal/know/catalog"
 )
 
-// A goroutine runs to its end where it is started, and a channel is a queue without a bound. That
+// A goroutine runs to its end where it is started, and a send never has to wait. That
 // is one of the possible schedules. Two things account for the others: a receive may take any value
 // in the queue, and what the goroutine of the subject writes is unknown until something waits for it.
 
@@ -90,6 +90,10 @@ func (a *activation) offers(s *state, at int, cases string, operands []*value) (
 		o := offer{index: i, channel: operands[2*i], value: zero, ok: one}
 		switch contents := s.load(o.channel); {
 		case o.channel == zero:
+		case direction == 's' && !blocks && contents.isFullQueue(): // it depends on whether a receiver is ready
+			o = s.send(o, operands[2*i+1])
+			o.ok, o.certain = newSymbol(s.fresh(at), told), false
+			offers = append(offers, o)
 		case direction == 's':
 			offers = append(offers, s.send(o, operands[2*i+1]))
 		case contents.kind == queue && len(contents.elems) == 0 && contents.lo == 0:
@@ -112,6 +116,8 @@ func (a *activation) offers(s *state, at int, cases string, operands []*value) (
 		a.run.abandon() // it waits for code that has not run yet
 	case !s.struck, a.isInGoroutine():
 		offers = append(offers, empty...)
+	case len(empty) > 0 && len(offers) == 0: // it is more likely that the sender was missed than that there is none
+		a.run.lost = true
 	}
 	return offers
 }
@@ -120,9 +126,19 @@ func (a *activation) isInGoroutine() bool {
 	return a.site.any(func(c *site) bool { return c.op == code.Go || c.isCallback })
 }
 
+// isFullQueue reports whether v is the contents of a channel that is known to have no room.
+func (v *value) isFullQueue() bool {
+	return v.kind == queue && less(numberOf(len(v.elems)), v.rest) == no
+}
+
+// holding returns the queue v with other elements.
+func (v *value) holding(elems []*value) *value {
+	return newValue(value{kind: queue, lo: v.lo, elems: elems, rest: v.rest})
+}
+
 func (s *state) send(o offer, v *value) offer {
 	if q := s.load(o.channel); q.kind == queue {
-		o.contents, o.certain = newValue(value{kind: queue, lo: q.lo, elems: append(slices.Clip(q.elems), v)}), true
+		o.contents, o.certain = q.holding(append(slices.Clip(q.elems), v)), true
 	} else {
 		o.contents = s.digest(0, q, v)
 		s.forget(v, o.contents)
@@ -155,7 +171,7 @@ func (a *activation) receipts(s *state, at int, o offer, element string) (offers
 	default:
 		for i, elem := range q.elems {
 			o.value, o.certain = elem, true
-			o.contents = newValue(value{kind: queue, lo: q.lo, elems: slices.Concat(q.elems[:i], q.elems[i+1:])})
+			o.contents = q.holding(slices.Concat(q.elems[:i], q.elems[i+1:]))
 			if !slices.ContainsFunc(offers, func(p offer) bool { return p.value.id == elem.id }) {
 				offers = append(offers, o)
 			}

@@ -30,7 +30,8 @@
 //   - The later calls of libraries succeed. Each of them is the subject of a question of its own.
 //   - A failure is an outage. It matches no test for a duplicate or a missing row, and a retry
 //     fails in the same way.
-//   - Pointers that come from outside the evaluated code do not alias each other.
+//   - Pointers that come from outside the evaluated code do not alias each other, and a call
+//     that is not evaluated keeps no pointer to a variable that is already in use.
 //   - The subject fails for the first item of a batch, which has at most one more, and only the
 //     evaluated code cancels a context. [Result.MayEndOtherwise] tries a later item and a shutdown.
 //   - The user's own loops are the only ones: a library calls a callback once.

@@ -82,8 +82,33 @@ func (v *value) matches(target *value) truth {
 	return v.has(unrelated)
 }
 
+// A textTest compares a message with a constant.
+type textTest struct {
+	passes func(message, s string) bool
+	// isAnywhere reports whether a message passes if a part of it does.
+	isAnywhere bool
+}
+
+var (
+	isEqual   = textTest{passes: func(message, s string) bool { return message == s }}
+	textTests = map[string]textTest{
+		"strings.Contains":  {passes: strings.Contains, isAnywhere: true},
+		"strings.HasPrefix": {passes: strings.HasPrefix},
+		"strings.HasSuffix": {passes: strings.HasSuffix},
+		"strings.EqualFold": {passes: strings.EqualFold},
+	}
+)
+
+// of applies t to a message whose case the code may have changed.
+func (t textTest) of(message, s string) truth {
+	if t.passes(message, s) {
+		return yes
+	}
+	return min(maybe, truthOf(t.passes(strings.ToLower(message), strings.ToLower(s))))
+}
+
 // hasDetail reports whether the message or code of the error v passes a test with the constant c.
-func (v *value) hasDetail(c *value, test func(message, s string) bool) truth {
+func (v *value) hasDetail(c *value, test textTest) truth {
 	switch {
 	case v.kind == fault:
 		why := causeOf(c.name)
@@ -94,16 +119,23 @@ func (v *value) hasDetail(c *value, test func(message, s string) bool) truth {
 			return maybe
 		}
 		return v.has(why)
-	case v.kind == detail:
+	case v.kind == detail, v.kind == sentinel && len(v.elems) == 1:
 		return v.elems[0].hasDetail(c, test)
-	case v.kind == sentinel && len(v.elems) == 1:
-		return truthOf(test(strings.ToLower(v.elems[0].name), strings.ToLower(c.name)))
+	case v.kind == text:
+		return test.of(v.name, c.name)
 	case v.kind != wrapper || v.lo == 1:
 		return maybe
 	}
-	found := truthOf(test(strings.ToLower(v.name), strings.ToLower(c.name)))
+	found := test.of(v.name, c.name)
+	if start, _, hasVerb := strings.Cut(v.name, "%"); hasVerb && start != "" && strings.Contains(c.name, start) {
+		found = max(found, maybe) // the constant extends into an operand
+	}
 	for _, part := range v.elems {
-		found = max(found, part.hasDetail(c, test))
+		inPart := part.hasDetail(c, test)
+		if !test.isAnywhere {
+			inPart = min(inPart, maybe)
+		}
+		found = max(found, inPart)
 	}
 	return found
 }
@@ -128,14 +160,19 @@ func (c *call) errorFunc() *value {
 	case "errors.As", "errors.AsType":
 		return c.as(err)
 	case "errors.Unwrap", "errors.Cause":
-		if chain := c.chain(err); name == "errors.Cause" || len(chain) == 2 {
+		if chain := c.chain(err); name == "errors.Cause" || len(chain) == 2 && err.name != "" { // joined errors have no name
 			return chain[len(chain)-1]
 		}
 		return derive(c.fresh(), err)
 	case "fmt.Sprintf":
 		v := c.state.digest(0, c.args...)
-		v.nonzero = strings.Trim(err.name, "%sv") != "" || v.tags&told != 0
+		operands, _ := c.state.elements(c.args[1])
+		v.nonzero = strings.Trim(err.name, "%sv") != "" || slices.ContainsFunc(operands, (*value).hasText)
 		return v
+	case "(*io.PipeWriter).CloseWithError": // the reader fails, although later calls are assumed to succeed
+		if c.args[1] != zero {
+			c.state.doubt(c.in)
+		}
 	}
 	switch class := c.in.Class(); {
 	case class == code.Error && catalog.ErrorJoiners.Has(c.in.Name):
@@ -147,7 +184,7 @@ func (c *call) errorFunc() *value {
 	case c.hasReceiver() && err.kind == detail:
 		return c.results(func(_ int, class code.Class) *value { return err.asClass(class) })
 	case c.method() == "Error" && class == code.String && (err.isError() || err.kind == boxed):
-		return detailOf(err)
+		return err.message()
 	case class == code.Bool && len(c.args) == 1 && c.class(0) == code.Error && causeOf(c.method()) != unrelated:
 		found := no // a library's predicate, such as mongo.IsDuplicateKeyError
 		for _, e := range c.chain(err) {
@@ -180,13 +217,42 @@ func (c *call) format() *value {
 			}
 			if v := operands[verb.Operand]; strings.HasSuffix(verb.Text, "w") {
 				out.elems = append(out.elems, v)
-			} else if v.isError() || v.tags&told != 0 {
-				out.elems = append(out.elems, detailOf(v))
+			} else if printed := c.run.printed(v); printed != nil {
+				out.elems = append(out.elems, detailOf(printed))
 			}
 		}
 	}
 	out.tags = derive(0, out.elems...).tags
 	return newValue(out)
+}
+
+// printed returns what the operand v adds to a message, or nil for data, which no test is likely to look for.
+func (e *Evaluator) printed(v *value) *value {
+	switch {
+	case v.isError(), v.tags&told != 0:
+		return v
+	case v.kind != boxed:
+	case e.methodOf(v, "Error") != nil, e.methodOf(v, "String") != nil && v.elems[0].isConstant():
+		return v
+	case v.elems[0].kind == text:
+		return v.elems[0]
+	case v.elems[0].kind == number:
+		return textOf(strconv.FormatInt(v.elems[0].lo, 10))
+	}
+	return nil
+}
+
+// message returns the result of the Error method of v.
+func (v *value) message() *value {
+	if v.kind == wrapper && v.name == "" && len(v.elems) == 1 && v.elems[0].kind == detail { // errors.New(text)
+		return v.elems[0].elems[0]
+	}
+	return detailOf(v)
+}
+
+// hasText reports whether v is an error or its message, and so is not printed as an empty string.
+func (v *value) hasText() bool {
+	return v.isError() || v.kind == detail || v.kind == boxed && v.elems[0].hasText()
 }
 
 // wrap returns an error that wraps those of errs that are not nil, or nil if there are none.
@@ -274,7 +340,11 @@ func (c *call) as(err *value) *value {
 	}
 	match, found := zero, zero
 	for _, e := range c.chain(err) {
-		switch v, ok := c.run.assert(e, assertion); {
+		v, ok := c.run.assert(e, assertion)
+		if ok == zero && e.kind == boxed && c.run.methodOf(e, "As") != nil {
+			v, ok = derive(0, e), newSymbol(c.fresh(), told)
+		}
+		switch {
 		case ok == zero, found == one:
 		case found == zero:
 			match, found = v, ok

@@ -18,7 +18,7 @@ func (a *activation) evaluate(at int, s *state) *value {
 	if len(in.Args) > 1 {
 		y = a.get(s, in.Args[1])
 	}
-	if x == zero && (in.Op == code.FieldAddr || in.Op == code.Load || in.Op == code.Store) {
+	if x == zero && (in.Op == code.FieldAddr || in.Op == code.Load || in.Op == code.Store || in.Op == code.MapUpdate) {
 		s.startPanic(at)
 		return nil
 	}
@@ -30,15 +30,18 @@ func (a *activation) evaluate(at int, s *state) *value {
 	case code.Copy:
 		return x
 	case code.Sentinel:
+		if assigned := s.stored(hash(0).named(in.Name)); assigned != nil {
+			return assigned
+		}
 		return newValue(value{kind: sentinel, name: in.Name, elems: a.getAll(s, in.Args)})
 	case code.Alloc:
 		return s.alloc(s.fresh(at), zero)
 	case code.MakeSlice:
-		return sliceOf(s.alloc(s.fresh(at), zero), x)
+		return sliceOf(s.alloc(s.fresh(at), zero), zero, x, in.N == 1)
 	case code.MakeMap:
 		return s.alloc(s.fresh(at), newValue(value{kind: table, rest: zero}))
 	case code.MakeChan:
-		return s.alloc(s.fresh(at), newValue(value{kind: queue}))
+		return s.alloc(s.fresh(at), newValue(value{kind: queue, rest: x}))
 	case code.Closure:
 		return newValue(value{kind: closure, name: x.name, elems: a.getAll(s, in.Args[1:])})
 	case code.Box:
@@ -48,10 +51,13 @@ func (a *activation) evaluate(at int, s *state) *value {
 		return newValue(value{kind: boxed, tags: x.tags, name: in.Name, lo: int64(in.N), elems: []*value{x}})
 	case code.Assert:
 		v, ok := a.run.assert(x, in)
-		if len(in.Results) == 1 {
-			return v
+		if len(in.Results) == 2 {
+			return tuple(v, ok)
 		}
-		return tuple(v, ok)
+		if ok == zero && x.isError() {
+			s.startPanic(at)
+		}
+		return v
 	case code.Field:
 		if x.kind == reply {
 			return x.answer(in.Name, in.Class())
@@ -76,7 +82,7 @@ func (a *activation) evaluate(at int, s *state) *value {
 		}
 		return a.take(s, at, x, y)
 	case code.Slice:
-		return s.reslice(x, a.getAll(s, in.Args[1:]))
+		return s.reslice(x, a.getAll(s, in.Args[1:]), in.N == 1)
 	case code.Lookup:
 		return s.lookup(x, y, len(in.Results) == 2)
 	case code.Load:
@@ -108,10 +114,7 @@ func (a *activation) evaluate(at int, s *state) *value {
 		s.store(x, s.load(x).with(table, []*value{y}, a.get(s, in.Args[2])))
 		return nil
 	case code.Defer:
-		if s.isAtOtherItem() && s.frame.regs[a.register[at]] != nil { // keep the call for the item that failed
-			return s.frame.regs[a.register[at]]
-		}
-		return tuple(a.getAll(s, in.Args)...)
+		return a.postpone(s, at)
 	}
 	if len(in.Results) == 0 {
 		return nil
@@ -119,16 +122,35 @@ func (a *activation) evaluate(at int, s *state) *value {
 	return s.digest(hash(in.Class()), a.getAll(s, in.Args)...)
 }
 
-func (s *state) reslice(list *value, bounds []*value) *value {
+// postpone returns the operands of a defer statement. In a loop, one of its calls stands for all.
+func (a *activation) postpone(s *state, at int) *value {
+	operands, earlier := a.getAll(s, a.instrs[at].Args), s.frame.regs[a.register[at]]
 	switch {
-	case bounds[0] != zero:
-		return derive(list.id, bounds...).ofItem(list.tags)
-	case len(bounds) == 1, list == zero:
-		return list
-	case list.kind == slice:
-		list = list.elems[0]
+	case earlier == nil:
+	case operands[0].name != earlier.part(zero).name: // it cannot stand for another function
+		a.run.lost = true
+	case s.isAtOtherItem(): // keep the call for the item that failed
+		return earlier
 	}
-	return sliceOf(list, bounds[1])
+	return tuple(operands...)
+}
+
+// reslice returns list[low:] or list[low:high], given those bounds.
+func (s *state) reslice(list *value, bounds []*value, isFull bool) *value {
+	low := bounds[0]
+	switch root, _ := list.object(); {
+	case list == zero, low == zero && len(bounds) == 1:
+		return list
+	case low != zero && s.stored(root) == nil: // nothing is known of the elements
+		return derive(0, append(bounds, list)...).ofItem(list.tags)
+	case len(bounds) == 1:
+		bounds = append(bounds, s.length(list, code.Ref))
+	}
+	length := binary(token.SUB, bounds[1], low)
+	if list.kind == slice {
+		return sliceOf(list.elems[0], binary(token.ADD, list.elems[2], low), length, false)
+	}
+	return sliceOf(list, low, length, isFull)
 }
 
 func (s *state) lookup(m, key *value, commaOK bool) *value {
@@ -181,7 +203,7 @@ func (c *call) builtin() *value {
 		return zero
 	case "close":
 		if q := s.load(args[0]); q.kind == queue {
-			s.store(args[0], newValue(value{kind: queue, lo: 1, elems: q.elems}))
+			s.store(args[0], newValue(value{kind: queue, lo: 1, elems: q.elems, rest: q.rest}))
 		} else {
 			s.store(args[0], derive(c.fresh(), q))
 		}
@@ -201,7 +223,7 @@ func (c *call) builtin() *value {
 func (c *call) append(list, more *value) *value {
 	s := c.state
 	elems, all := s.elements(more)
-	n := s.length(list, code.Ref)
+	n, offset := s.length(list, code.Ref), zero
 	switch {
 	case !all:
 		return s.digest(c.fresh(), list, more)
@@ -209,16 +231,18 @@ func (c *call) append(list, more *value) *value {
 		return list
 	case list == zero:
 		list = s.alloc(c.fresh(), zero)
+	case list.kind == slice && list.lo == 1:
+		list, offset = s.alloc(c.fresh(), s.load(list)), list.elems[2]
 	case list.kind == slice && list.elems[0].kind == pointer:
-		list = list.elems[0]
+		list, offset = list.elems[0], list.elems[2]
 	default:
 		list = s.alloc(c.fresh(), s.digest(0, list))
 	}
 	for _, elem := range elems {
-		s.store(list.address(n), elem)
+		s.store(list.address(binary(token.ADD, n, offset)), elem)
 		n = binary(token.ADD, n, one)
 	}
-	return sliceOf(list, n)
+	return sliceOf(list, offset, n, false)
 }
 
 func (s *state) delete(m, key *value) {

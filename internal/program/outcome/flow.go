@@ -141,6 +141,8 @@ func (a *activation) leave(index, at int, s *state) {
 	case code.If:
 		a.branch(index, in, s)
 	case code.Exit:
+		// Goexit runs the deferred calls, and other goroutines go on.
+		a.run.lost = a.run.lost || in.Name == "Goexit" && s.struck
 		a.run.end(s, Ending{How: Exits})
 	case code.Panic:
 		s.startPanic(at)
@@ -180,7 +182,11 @@ func (a *activation) branch(index int, in *code.Instr, s *state) {
 		return
 	}
 	endsLoop := bit != 0 || a.isLoopCondition(index)
+	isRetest := a.retestsCounter(s, index)
 	s.frame.mayEnd = s.frame.mayEnd || endsLoop && cond.tags&told == 0 && s.struck
+	if isRetest {
+		cond = newSymbol(cond.id, told)
+	}
 	for side, s := range []*state{s.clone(), s} {
 		if !endsLoop || cond.tags&told != 0 { // every loop is assumed to end
 			s.choose(in, cond, side == 0)

@@ -1,6 +1,7 @@
 package outcome
 
 import (
+	"cmp"
 	"go/token"
 	"slices"
 	"strings"
@@ -23,11 +24,10 @@ func (c *call) intrinsic() *value {
 	case pkg == "context":
 		return c.contextFunc()
 	case c.method() == "Wait" && catalog.ErrorGroups.Has(c.in.Name):
-		c.state.race = nil
-		if err := c.state.stored(groupError(c.receiver()).id); err != nil {
-			return c.withError(derive(c.fresh()), err)
-		}
-		return c.withError(derive(c.fresh()), zero)
+		return c.waitForGroup()
+	case name == "golang.org/x/sync/errgroup.WithContext":
+		group := derive(c.fresh())
+		return tuple(group, newValue(value{kind: context, root: groupContext(group), elems: c.args}))
 	case pkg == "sync":
 		return c.syncFunc()
 	case pkg == "slices", pkg == "cmp":
@@ -36,6 +36,30 @@ func (c *call) intrinsic() *value {
 		return c.textFunc()
 	}
 	return c.errorFunc()
+}
+
+// groupError returns the place in which a group of goroutines holds its first error.
+func groupError(group *value) *value { return newSymbol(group.id.named("error"), 0) }
+
+// groupContext names the object through which a group cancels its context.
+func groupContext(group *value) hash { return group.id.named("context") }
+
+// failGroup records that a goroutine of a group has returned err.
+func (s *state) failGroup(group, err *value) {
+	// Either of two errors may be the first.
+	if other := s.stored(groupError(group).id); other != nil && other.isSet() == yes && other.id != err.id {
+		err = derive(0, other, err)
+		err.nonzero = true
+	}
+	s.store(groupError(group), err)
+}
+
+func (c *call) waitForGroup() *value {
+	s, group := c.state, c.receiver()
+	s.race = nil
+	err := s.stored(groupError(group).id)
+	s.alloc(groupContext(group), cmp.Or(err, errCanceled))
+	return c.withError(derive(c.fresh()), cmp.Or(err, zero))
 }
 
 func (c *call) atomic() *value {
@@ -64,6 +88,11 @@ func (c *call) syncFunc() *value {
 	s, p := c.state, c.receiver()
 	switch c.method() {
 	case "Lock", "Unlock", "RLock", "RUnlock", "Add", "Done":
+	case "Do": // callLibrary runs the function
+		if s.load(p) != one {
+			s.store(p, one)
+			return nil
+		}
 	case "Load":
 		return s.lookup(p, c.args[1], true)
 	case "Store":
@@ -79,6 +108,8 @@ func (c *call) syncFunc() *value {
 func (c *call) search() *value {
 	elems, all := c.state.elements(c.receiver())
 	switch {
+	case c.in.Name == "slices.Clip":
+		return c.receiver()
 	case !all:
 	case c.in.Name == "slices.Contains":
 		found := no
@@ -101,25 +132,16 @@ func (c *call) search() *value {
 }
 
 func (c *call) textFunc() *value {
-	var test func(s, part string) bool
 	switch c.in.Name {
 	case "strings.ToLower", "strings.ToUpper", "strings.TrimSpace":
 		if c.args[0].kind == detail {
 			return c.args[0]
 		}
-	case "strings.Contains":
-		test = strings.Contains
-	case "strings.HasPrefix":
-		test = strings.HasPrefix
-	case "strings.HasSuffix":
-		test = strings.HasSuffix
-	case "strings.EqualFold":
-		test = strings.EqualFold
 	}
-	switch {
-	case test == nil || !c.args[1].isConstant():
+	switch test, ok := textTests[c.in.Name]; {
+	case !ok || !c.args[1].isConstant():
 	case c.args[0].isConstant():
-		return boolOf(test(c.args[0].name, c.args[1].name))
+		return boolOf(test.passes(c.args[0].name, c.args[1].name))
 	case c.args[0].kind == detail:
 		return c.args[0].elems[0].hasDetail(c.args[1], test).or(nil)
 	}

@@ -23,6 +23,11 @@ type choice struct {
 	told bool
 }
 
+func (c choice) opposite() choice {
+	c.side = !c.side
+	return c
+}
+
 // merge joins the states that are at the same instruction of a.
 func (a *activation) merge(states []*state) []*state {
 	if len(states) < 2 {
@@ -133,6 +138,8 @@ type join struct {
 	s, t, out *state
 	// widen drops the bounds that have moved, so that a loop reaches a fixpoint.
 	widen bool
+	// cause is told if the outcome may have decided between s and t.
+	cause tags
 	// lost counts the values that were worth keeping, and grown reports whether out differs from s.
 	lost  int
 	grown bool
@@ -150,6 +157,9 @@ const (
 func newJoin(s, t *state, why purpose) *join {
 	s.run.steps += 4 + (len(s.heap)+len(s.facts))/8
 	j := &join{s: s, t: t, out: new(*s), widen: why == fixpoint}
+	if slices.ContainsFunc(s.choices, func(c choice) bool { return c.told && slices.Contains(t.choices, c.opposite()) }) {
+		j.cause = told
+	}
 	j.out.frame = j.frames(s.frame, t.frame)
 	j.out.result, j.out.panic = j.values(1, s.result, t.result), j.values(2, s.panic, t.panic)
 	if why == trial && j.lost > 0 {
@@ -245,7 +255,7 @@ func (j *join) values(variable hash, x, y *value) *value {
 	if v := j.parts(variable, x, y); v != nil {
 		return v
 	}
-	v := newSymbol(variable.mix(x.id+y.id), j.s.summarize(0, x).tags|j.t.summarize(0, y).tags)
+	v := newSymbol(variable.mix(x.id+y.id), j.s.summarize(0, x).tags|j.t.summarize(0, y).tags|j.cause)
 	v.joined, v.nonzero = true, x.isSet() == yes && y.isSet() == yes
 	if x.kind <= number && y.kind <= number {
 		v.lo, v.hi = min(x.lo, y.lo), max(x.hi, y.hi)
@@ -327,9 +337,7 @@ func joinChoices(a, b []choice) []choice {
 	if extra < 0 || slices.ContainsFunc(b[extra+1:], isExtra) {
 		return b
 	}
-	opposite := b[extra]
-	opposite.side = !opposite.side
-	i := slices.Index(a, opposite)
+	i := slices.Index(a, b[extra].opposite())
 	if i < 0 || weight(a[:i])+weight(a[i+1:]) > weight(b) {
 		return b
 	}

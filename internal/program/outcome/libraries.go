@@ -81,7 +81,7 @@ func (c *call) callLibrary(sought int) []*state {
 		return c.skip()
 	}
 	place := c.place(fn, sought)
-	isNeeded := place.isOnPath || place.leadsOn
+	isNeeded := place.isOnPath || place.leadsOn || c.in.Name == "(*sync.Once).Do"
 	if !isNeeded && !startsGoroutine(c.in.Name) && !(c.state.struck && c.runsCallback()) {
 		return c.skip()
 	}
@@ -120,7 +120,7 @@ func (c *call) returnFromCallback(fn *function) {
 	s.result = s.digest(c.fresh(), returned)
 	switch {
 	case startsGoroutine(c.in.Name) && err != zero: // the group keeps the error for Wait
-		s.store(groupError(c.receiver()), err)
+		s.failGroup(c.receiver(), err)
 	case !c.runsCallback():
 		s.result.tags |= told * tags(ir.Btoi(err != zero))
 		if err == zero {
@@ -132,9 +132,6 @@ func (c *call) returnFromCallback(fn *function) {
 		s.result = c.withError(s.result, err)
 	}
 }
-
-// groupError returns the place in which a group of goroutines holds its first error.
-func groupError(group *value) *value { return newSymbol(group.id.named("error"), 0) }
 
 // errorIn returns the error among the results of f.
 func errorIn(results *value, f *ir.Func) *value {
@@ -190,8 +187,12 @@ func (c *call) succeed(operands []*value) *value {
 	} else {
 		why = why.ofItem(c.itemAt(s, c.at))
 	}
+	wrapped := c.wrappedVariable()
 	if !isPure {
 		c.forgetArguments(why, hasEffect)
+	}
+	if wrapped != nil && !hasEffect {
+		s.store(wrapped, newSymbol(why.id, told))
 	}
 	return c.results(func(i int, class code.Class) *value {
 		v := derive(hash(i), why)
@@ -211,10 +212,27 @@ func (c *call) succeed(operands []*value) *value {
 	})
 }
 
+// wrappedVariable returns an empty variable that later uses of the result of c may fill, or nil:
+//
+//	out := json.NewEncoder(&buffer)
+func (c *call) wrappedVariable() *value {
+	v := c.receiver()
+	if v.kind == boxed {
+		v = v.elems[0]
+	}
+	switch class := c.in.Class(); {
+	case class != code.Ref && class != code.Func, c.hasReceiver():
+	case (v.kind == pointer || v.kind == slice) && c.state.load(v) == zero:
+		return v
+	}
+	return nil
+}
+
 // isPure reports whether the named function leaves its arguments as they are.
 func (e *Evaluator) isPure(name string) bool {
 	return name != "" && e.pure.Get(name, func(name string) bool {
-		return catalog.PureFuncs.Has(name) || heuristic.OutputCall.Matches(name) && !strings.HasPrefix(name, "fmt.F")
+		fillsArgument := strings.HasPrefix(name, "fmt.F") || strings.HasPrefix(name, "fmt.Sscan")
+		return catalog.PureFuncs.Has(name) || heuristic.OutputCall.Matches(name) && !fillsArgument
 	})
 }
 
@@ -231,8 +249,11 @@ func (c *call) forgetArguments(why *value, hasEffect bool) {
 		case arg.kind == symbol && (hasEffect || class < code.Map):
 		case arg.kind == closure: // it may be kept and called later
 			c.state.forget(arg, newSymbol(why.id, why.tags|told*tags(ir.Btoi(!hasEffect && !c.node.ErrResult))))
+		case hasEffect:
+			c.state.forget(arg, why)
 		default:
 			c.state.forget(arg, why)
+			c.state.forgetElements(arg, why)
 		}
 	}
 }

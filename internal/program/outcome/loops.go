@@ -52,7 +52,7 @@ func (a *activation) crossLoops(s *state, from, to int) bool {
 		return true
 	}
 	if a.isAroundSubject(s, to) && !s.isAtOtherItem() {
-		s.repeated, a.run.repeats[Branch{a.Func, to}] = true, true
+		a.run.repeats[Branch{a.Func, to}] = true
 	}
 	switch this := (loop{a.site, to}); {
 	case s.stopped && (s.batch == this || a.receivesIn(to)): // the baseline has nothing more to learn
@@ -78,6 +78,26 @@ func (a *activation) crossLoops(s *state, from, to int) bool {
 		f.turns[level] = last
 	}
 	return true
+}
+
+// retestsCounter reports whether a block tests the counter of a retry after another block has done so.
+// Bounds do not show that the first test decides the second, as it does here:
+//
+//	for i := 0; i < n; i++ { ...; if i == n-1 { return err } }
+func (a *activation) retestsCounter(s *state, index int) bool {
+	head := cfg.InnermostLoop(a.Func, index)
+	switch {
+	case a.countedLoop(index) == 0, !a.isAroundSubject(s, head), s.isAtOtherItem():
+		return false
+	case !s.frame.mayEnd && int(s.frame.turns[a.loopLevel(index)]) < limit.OutcomeTurns.Max(): // it is the first test
+		return false
+	}
+	for other := range a.blocks {
+		if other != index && cfg.InnermostLoop(a.Func, other) == head && a.countedLoop(other) != 0 {
+			return true
+		}
+	}
+	return false
 }
 
 func (a *activation) isAroundSubject(s *state, head int) bool {

@@ -22,6 +22,7 @@ type Evaluator struct {
 
 	functions memo.Map[*ir.Func, *function]
 	pure      memo.Map[string, bool]
+	loggers   memo.Map[*ir.Func, bool]
 	results   memo.Map[hash, *Result]
 }
 
@@ -239,7 +240,7 @@ func (r *run) execute(root *site) *run {
 			continue
 		}
 		end := Ending{How: Returns, Err: outcomeOf(s.refined(errorIn(s.result, fn.Func)))}
-		end.outputs = s.outputs()
+		end.outputs, end.tags = s.outputs(), s.result.tags
 		if answer := max(fn.BoolResult, 0); len(fn.Results) == 1 && fn.ErrResult < 0 {
 			end.Answer = outcomeOf(s.result)
 		} else if len(fn.Results) > 1 {
@@ -258,7 +259,7 @@ func outcomeOf(v *value) ir.Outcome {
 
 func (r *run) end(s *state, e Ending) {
 	if s.struck && !s.stopped {
-		e.Marks, e.HasMovedOn, e.choices = s.marks, s.repeated, s.choices
+		e.Marks, e.HasMovedOn, e.choices = s.marks, s.items > 0, s.choices
 		r.endings = append(r.endings, e)
 	}
 }

@@ -66,6 +66,8 @@ func (e *Evaluator) onlyPrints(fn *function, in *code.Instr) bool {
 		return false
 	case heuristic.FatalFunc.Matches(method), slices.ContainsFunc(in.Args[1:], isCallback):
 		return false
+	case method == "New": // see call.wrappedVariable
+		return false
 	case n == nil:
 		return true
 	case len(n.Effects) > 0, e.entryOf(n) != nil, n.Response != ir.NoResponse:
@@ -73,8 +75,21 @@ func (e *Evaluator) onlyPrints(fn *function, in *code.Instr) bool {
 	}
 	// The user's own function may do more than its package suggests.
 	return !slices.ContainsFunc(e.calls.PossibleCallees(fn.Func, n), func(symbol string) bool {
-		isLevel := heuristic.LogLevel.Matches(method) && len(in.Results) == 0
-		return e.prog.Funcs[symbol] != nil && (!isLevel || e.effects.Reach(symbol) != 0)
+		return e.prog.Funcs[symbol] != nil && !e.onlyLogs(e.prog.Funcs[symbol])
+	})
+}
+
+// onlyLogs reports whether f is named like a log level, and keeps nothing that other code could act on.
+func (e *Evaluator) onlyLogs(f *ir.Func) bool {
+	name := f.Name[strings.LastIndexByte(f.Name, '.')+1:]
+	if len(f.Results) > 0 || !heuristic.LogLevel.Matches(name) || e.effects.Reach(f.Symbol) != 0 {
+		return false
+	}
+	return f.Code.Packed == "" || e.loggers.Get(f, func(f *ir.Func) bool {
+		fn := function{instrs: f.Code.Unpack()}
+		return !slices.ContainsFunc(fn.instrs, func(in code.Instr) bool {
+			return in.Op == code.Store && fn.instrs[fn.baseOf(in.Args[0])].Op != code.Alloc
+		})
 	})
 }
 

@@ -47,7 +47,7 @@ type Ending struct {
 	At Event
 	// Err is the state of the returned error, and Answer that of the bool or else the first result.
 	Err, Answer ir.Outcome
-	// HasMovedOn reports whether a loop around the subject has begun another iteration.
+	// HasMovedOn reports whether a loop around the subject has gone on to another item or message.
 	HasMovedOn bool
 
 	visit
@@ -103,12 +103,17 @@ func (r *Result) Ends(match func(Ending) bool) (answer Answer, best Ending) {
 	return max(answer, r.least()), best
 }
 
+func isTold(c choice) bool { return c.told }
+
 // isDoubt reports whether c has no other side that was followed.
 func isDoubt(c choice) bool { return c.told && c.cond == 0 }
 
-// IsReaction reports whether the outcome causes e. Otherwise a success ends in the same way under
+// IsReaction reports whether the outcome may cause e. Otherwise a success ends in the same way under
 // the same conditions, as with a timeout or an invalid message.
 func (r *Result) IsReaction(e Ending) bool {
+	if slices.ContainsFunc(e.choices, isTold) {
+		return true
+	}
 	return !slices.ContainsFunc(r.run.baseline().endings, func(usual Ending) bool {
 		return usual.How == e.How && usual.Marks == e.Marks && usual.Err == e.Err && slices.Equal(usual.choices, e.choices)
 	})
@@ -118,7 +123,8 @@ func (r *Result) IsReaction(e Ending) bool {
 func (r *Result) IsVisible() bool {
 	lacks := func(endings []Ending) func(Ending) bool {
 		return func(e Ending) bool {
-			return !slices.ContainsFunc(endings, func(other Ending) bool { return other.How == e.How && other.outputs == e.outputs })
+			isSame := func(other Ending) bool { return other.How == e.How && other.outputs == e.outputs }
+			return e.tags&told != 0 || !slices.ContainsFunc(endings, isSame)
 		}
 	}
 	return !r.IsComplete() || len(r.run.endings) == 0 || slices.ContainsFunc(r.run.endings, lacks(r.run.baseline().endings))

@@ -38,8 +38,6 @@ type phase struct {
 	// batch is the loop that has moved on to another item, and items counts how often.
 	batch loop
 	items uint8
-	// repeated reports whether any loop around the subject has begun another iteration.
-	repeated bool
 	// These are set only in the baseline: a function has returned an error, and the watcher is done.
 	erred, stopped bool
 }
@@ -340,6 +338,16 @@ func (s *state) forget(v, why *value) {
 	})
 	for _, p := range targets {
 		s.store(p, derive(0, why, p))
+	}
+}
+
+// forgetElements is like forget for the array of a slice, which a call such as sort.Slice changes.
+func (s *state) forgetElements(v, why *value) {
+	if v.kind == boxed {
+		v = v.elems[0]
+	}
+	if v.kind == slice {
+		s.store(v, s.digest(why.id, v))
 	}
 }
 

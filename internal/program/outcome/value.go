@@ -4,6 +4,8 @@ import (
 	"go/token"
 	"math"
 	"slices"
+
+	"github.com/deliverylint/deliverylint/internal/ir"
 )
 
 // A kind is the form of a value. The comments name the fields that it uses.
@@ -17,8 +19,8 @@ const (
 	pointer               // to the part keys of the object root
 	record                // a struct, array or tuple with elems at keys, and otherwise the parts of rest
 	table                 // the same for the contents of a map
-	queue                 // the contents of a channel: elems, and lo is 1 if it is closed
-	slice                 // the pointer elems[0] and the length elems[1]
+	queue                 // the contents of a channel: elems, with the capacity rest; lo is 1 if it is closed
+	slice                 // of the array elems[0], with a length and an offset; lo is 1 if it cannot grow in place
 	closure               // the function name with the bindings elems
 	boxed                 // elems[0] as an interface with the dynamic type name; lo is N of code.Box
 	sentinel              // the error in the variable name, with the message elems[0] if it is a plain one
@@ -153,8 +155,8 @@ func resultOf(results []*value) *value {
 	return tuple(results...)
 }
 
-func sliceOf(array, length *value) *value {
-	return newValue(value{kind: slice, elems: []*value{array, length}})
+func sliceOf(array, offset, length *value, isFull bool) *value {
+	return newValue(value{kind: slice, lo: int64(ir.Btoi(isFull)), elems: []*value{array, length, offset}})
 }
 
 // ofItem returns v as a part of the given item, or v itself for none.
@@ -243,7 +245,7 @@ func equal(x, y *value) truth {
 	case y.kind == fault:
 		return y.matches(x)
 	case y.kind == detail && x.isConstant():
-		return y.elems[0].hasDetail(x, func(message, s string) bool { return message == s })
+		return y.elems[0].hasDetail(x, isEqual)
 	case y.kind == detail:
 		return maybe
 	case x.kind == boxed && y.kind == boxed && x.name == y.name:
@@ -290,6 +292,8 @@ func binary(op token.Token, x, y *value) *value {
 		}
 	}
 	switch {
+	case op == token.SUB && y == zero:
+		return x
 	case op != token.ADD:
 	case x == zero:
 		return y
@@ -327,6 +331,8 @@ func arithmetic(op token.Token, x, y int64) (int64, bool) {
 		return x &^ y, true
 	case op == token.SHL && y >= 0:
 		return x << y, true
+	case op == token.SHR && y >= 0:
+		return x >> y, true
 	}
 	return 0, false
 }
@@ -410,6 +416,9 @@ func (v *value) object() (root hash, path []*value) {
 func (v *value) address(key *value) *value {
 	if v.kind == detail || v.kind == reply {
 		return v
+	}
+	if v.kind == slice && v.elems[2] != zero {
+		key = binary(token.ADD, key, v.elems[2])
 	}
 	root, path := v.object()
 	return newValue(value{kind: pointer, tags: v.tags, root: root, keys: append(slices.Clip(path), key)})
