@@ -67,6 +67,8 @@ func (c *checker) lostStep(w paths.Witness) (s step, ok bool) {
 	switch {
 	case !slices.ContainsFunc(w.Path, func(at paths.Frame) bool { return !isJudged(at) }):
 		return step{}, false
+	case testsShutdown(w.Path[len(w.Path)-1]): // the library may not acknowledge during a shutdown
+		return step{}, false
 	case slices.ContainsFunc(w.Path, answersOrDetaches): // these are assessed on their own
 		return step{}, false
 	case !c.settlementOf(w).isLoss():
@@ -127,7 +129,7 @@ func (s step) droppedWrite() paths.Witness {
 	case isWrite(s.failure):
 		return paths.Witness{Path: s.failure.Path[len(s.path)-1:], Effect: s.failure.Effect}
 	case hasKind(s.failure, catalog.Read) && !s.doesWork(s.Frame) && (!s.Node.ErrIgnored || testsPresence(s.Frame)):
-		return s.skippedWrite(s.failure)
+		return s.skippedWrite(s.failure, len(s.path)-1)
 	}
 	return paths.Witness{}
 }

@@ -242,7 +242,7 @@ func (c *checker) settle(path []paths.Frame, aborts bool) (s settlement) {
 		s.at = loss.At.Path()
 	}
 	mayLose := func(e outcome.Ending) bool { return e.Marks&copied == 0 && d.acks(e) != ir.No }
-	if s.lost == outcome.Never && result.MayEndOtherwise(mayLose) {
+	if s.lost == outcome.Never && (d.mayBeResumed(result) || d.mayOmitFailures(result) || result.MayEndOtherwise(mayLose)) {
 		s.lost = outcome.Unknown
 	}
 	if s.acked, _ = acked(0); s.acked == outcome.Never {
@@ -258,6 +258,31 @@ func (c *checker) settle(path []paths.Frame, aborts bool) (s settlement) {
 		s.kept = s.kept || d.acks(e) == ir.No && e.Marks&givenBack == 0 && !isCertain && !isOutOfMessages && result.IsReaction(e)
 	}
 	return s
+}
+
+// mayBeResumed reports whether the consumer returns after the failure, and a loop calls it again with
+// the same reader. That reads on, and its next commit covers the message.
+func (d delivery) mayBeResumed(result *outcome.Result) bool {
+	sharesReader := func(n *ir.Node) bool {
+		reader := n.Arg(catalog.ReceiverArg).Unwrap()
+		return receivesMessage(n) && isCumulative(d.handler, brokerOf(n)) && reader != nil && reader.Kind != ir.ValueCall
+	}
+	returns := func(e outcome.Ending) bool { return e.How == outcome.Returns && e.Marks == 0 }
+	callsAgain := func(at ir.Call) bool {
+		resets := func(n *ir.Node) bool { return n.InLoop && catalog.ConsumerResets.Has(n.Text) }
+		return at.Node.Kind == ir.NodeCall && at.Node.InLoop && !at.Func.Any(resets) &&
+			d.p.Outcomes.After([]ir.Call{at}, outcome.Fails).MovesOn(at)
+	}
+	return d.root.Any(sharesReader) && slices.ContainsFunc(result.Endings(), returns) &&
+		slices.ContainsFunc(d.p.Calls.Edges().Callers[d.root], callsAgain)
+}
+
+// mayOmitFailures reports whether a handler that lists the failures of its batch may leave the later
+// messages unhandled and unlisted, or lists only one failure. The broker deletes the others.
+func (d delivery) mayOmitFailures(result *outcome.Result) bool {
+	return d.handler.PartialBatch && d.path[0].Node.InLoop && slices.ContainsFunc(result.Endings(), func(e outcome.Ending) bool {
+		return e.How == outcome.Returns && e.Err != ir.Yes && (!e.HasMovedOn || e.Marks == 0)
+	})
 }
 
 // acks reports whether the message is acknowledged on the path that ends in e.
@@ -295,14 +320,14 @@ func (d delivery) watch(e outcome.Event, marks outcome.Marks) (_ outcome.Marks, 
 	case e.ForOtherItem:
 	case slices.ContainsFunc(d.attempts, func(at paths.Frame) bool { return slices.Contains(e.Path(), at) }):
 		return marks | refused, true // that attempt is assessed on its own
-	case e.Does(catalog.Nack) && n.HasEffect(func(e *ir.Effect) bool { return e.Drops }):
-		return marks | givenBack, true
-	case e.Does(catalog.Nack), e.Does(catalog.Requeue):
+	case e.Does(catalog.Nack):
+		return marks | rejection(e), true
+	case e.Does(catalog.Requeue):
 		return marks | refused, true
 	case n.Kind == ir.NodeReturn:
 		return returned(n, marks), false
 	case n.Response != ir.NoResponse && classify.CanRespond(d.root):
-		if slices.ContainsFunc(d.path, followsSuccessStatus) {
+		if slices.ContainsFunc(slices.Concat(d.path, e.Path()), followsSuccessStatus) {
 			return marks | forgotten, true
 		}
 		return marks | response(e), true
@@ -357,6 +382,19 @@ func (d delivery) ack(e outcome.Event, marks outcome.Marks) (_ outcome.Marks, st
 		return marks | mayBeForgotten, true
 	}
 	return marks | forgotten, true
+}
+
+// rejection returns the marks for a negative acknowledgement, which may or may not requeue.
+func rejection(e outcome.Event) outcome.Marks {
+	switch n := e.Node; {
+	case n.HasEffect(func(e *ir.Effect) bool { return e.Drops }):
+		return givenBack
+	case n.Entry == nil, n.Entry.Requeue < 0, e.IsSet(n.Entry.Requeue) == ir.Yes:
+		return refused
+	case e.IsSet(n.Entry.Requeue) == ir.No:
+		return givenBack
+	}
+	return refused | givenBack
 }
 
 // returned accounts for a result with which a handler settles its message, such as asynq.SkipRetry.
@@ -445,11 +483,15 @@ func (d delivery) isRequired(path []paths.Frame) bool {
 }
 
 // followsSuccessStatus reports whether the function of a call has already sent a status of 2xx,
-// which a later one cannot change.
+// which a later one cannot change. Writing the body sends one too.
 func followsSuccessStatus(at paths.Frame) bool {
-	return at.Func.Any(func(n *ir.Node) bool {
-		isSuccess := n.Iface == "net/http.ResponseWriter" && classify.IsSuccess(n.Response)
-		return isSuccess && cfg.GraphOf(at.Func).AlwaysPrecedes(n, at.Node)
+	f, g := at.Func, cfg.GraphOf(at.Func)
+	hasOtherStatus := func(body *ir.Node) bool {
+		return f.Any(func(n *ir.Node) bool { return n.Response != ir.NoResponse && (n == body || g.Precedes(n, body)) })
+	}
+	return f.Any(func(n *ir.Node) bool {
+		isSuccess := n.Iface == responseWriter && classify.IsSuccess(n.Response)
+		return (isSuccess || n.WritesBody() && !hasOtherStatus(n)) && g.AlwaysPrecedes(n, at.Node)
 	})
 }
 

@@ -3,6 +3,7 @@ package earlyack
 import (
 	"slices"
 
+	"github.com/deliverylint/deliverylint/internal/base/limit"
 	"github.com/deliverylint/deliverylint/internal/base/verdict"
 	"github.com/deliverylint/deliverylint/internal/ir"
 	"github.com/deliverylint/deliverylint/internal/ir/cfg"
@@ -19,37 +20,38 @@ import (
 type subjectSearch struct {
 	*checker
 	found []paths.Witness
-	// first holds the first path from each visited function. It stands for the others when the
-	// function is called again, which keeps the search linear.
-	first map[*ir.Func]paths.Witness
+	// below holds the paths from each visited function.
+	below map[*ir.Func][]paths.Witness
 }
 
 // subjectsOf returns the paths from f to the calls that do or decide the work of a message.
 func (c *checker) subjectsOf(f *ir.Func) []paths.Witness {
 	return c.subjects.Get(f, func(f *ir.Func) []paths.Witness {
-		search := subjectSearch{checker: c, first: map[*ir.Func]paths.Witness{}}
+		search := subjectSearch{checker: c, below: map[*ir.Func][]paths.Witness{}}
 		search.visit(f, nil)
 		return search.found
 	})
 }
 
 func (c *subjectSearch) visit(f *ir.Func, callers []paths.Frame) {
-	if w, seen := c.first[f]; seen {
-		if len(w.Path) > 0 {
+	if below, seen := c.below[f]; seen {
+		if len(below) > 0 && len(c.found) > limit.OutcomeSubjects.Max() { // one stands for all, so the search stays linear
+			below = below[max(slices.IndexFunc(below, isWrite), 0):][:1]
+		}
+		for _, w := range below {
 			c.found = append(c.found, paths.Witness{Path: slices.Concat(callers, w.Path), Effect: w.Effect})
 		}
 		return
 	}
-	c.first[f] = paths.Witness{}
+	c.below[f] = nil
 	start := len(c.found)
 	for n := range f.Calls() {
 		if at := (paths.Frame{Func: f, Node: n}); len(callers) > 0 || !isSetup(at) {
 			c.visitCall(at, callers)
 		}
 	}
-	if below := c.found[start:]; len(below) > 0 {
-		w := below[max(slices.IndexFunc(below, isWrite), 0)]
-		c.first[f] = paths.Witness{Path: w.Path[len(callers):], Effect: w.Effect}
+	for _, w := range c.found[start:] {
+		c.below[f] = append(c.below[f], paths.Witness{Path: w.Path[len(callers):], Effect: w.Effect})
 	}
 }
 
@@ -58,7 +60,7 @@ func (c *subjectSearch) visitCall(at paths.Frame, callers []paths.Frame) {
 	if c.onlyCleansUp(at) {
 		return
 	}
-	if e := c.effectThatMayFail(at); e != nil || writesKey(at) {
+	if e := c.effectThatMayFail(at); e != nil || writesKey(at) || testsShutdown(at) {
 		c.found = append(c.found, paths.Witness{Path: path, Effect: e})
 		return
 	}
@@ -82,6 +84,13 @@ func (c *subjectSearch) visitCall(at paths.Frame, callers []paths.Frame) {
 			c.visit(g, path)
 		}
 	}
+}
+
+// testsShutdown reports whether a call asks if a context has ended, while a message is being handled.
+func testsShutdown(at paths.Frame) bool {
+	n := at.Node
+	receivesLater := func(m *ir.Node) bool { return receivesMessage(m) && !cfg.GraphOf(at.Func).AlwaysPrecedes(m, n) }
+	return n.Iface == "context.Context" && (n.Method == "Err" || n.Method == "Done") && !at.Func.Any(receivesLater)
 }
 
 // onlyCleansUp reports whether a call is deferred and neither does work nor ends a transaction, as the
@@ -141,8 +150,10 @@ func isSetup(at paths.Frame) bool {
 // keep the message from being acknowledged.
 func (c *checker) unprovenFailure(f *ir.Func) verdict.Reason {
 	for _, w := range c.subjectsOf(f) {
-		s, onlyPrepares := c.settlementOf(w), hasKind(w, catalog.Read) || hasKind(w, catalog.Bind)
-		if s.lost == outcome.Never || onlyPrepares && c.skippedWrite(w).Effect == nil {
+		s := c.settlementOf(w)
+		isDiscarded := s.rejected && !c.p.Recovery.KeepsRejected(f).IsSafe()
+		onlyPrepares := hasKind(w, catalog.Read) || hasKind(w, catalog.Bind) || testsShutdown(w.Path[len(w.Path)-1])
+		if s.lost == outcome.Never && !isDiscarded || onlyPrepares && !c.skipsWrite(w) {
 			continue
 		}
 		code := verdict.ErrorUnfollowed
@@ -166,10 +177,19 @@ func (c *checker) dropLevel(path []paths.Frame) int {
 	return 0
 }
 
-// skippedWrite returns a write that the failure of a read prevents, in the function that drops its
-// error. It returns a zero Witness if there is none.
-func (c *checker) skippedWrite(read paths.Witness) paths.Witness {
-	level := c.dropLevel(read.Path)
+// skipsWrite reports whether the failure of a read prevents a write in any function on its path.
+func (c *checker) skipsWrite(read paths.Witness) bool {
+	for level := range slices.Backward(read.Path) {
+		if c.skippedWrite(read, level).Effect != nil {
+			return true
+		}
+	}
+	return false
+}
+
+// skippedWrite returns a write that the failure of a read prevents, in the function at the given
+// level of its path. It returns a zero Witness if there is none.
+func (c *checker) skippedWrite(read paths.Witness, level int) paths.Witness {
 	at := read.Path[level]
 	for _, w := range c.subjectsOf(at.Func) {
 		follows := w.Node() != at.Node && cfg.GraphOf(at.Func).Precedes(at.Node, w.Node()) && !cfg.OnErrorPath(w.Path)

@@ -47,6 +47,8 @@ type Details struct {
 	HTTPMethod string
 	// FailureBody reports whether a response has status 200 and a body that reports a failure.
 	FailureBody bool
+	// WritesBody reports whether the call writes to an http.ResponseWriter.
+	WritesBody bool
 	// Received are the channels that a select receives from.
 	Received []*Value
 	// Sent holds the values sent on the corresponding channels in Args.
@@ -158,6 +160,7 @@ func (n *Node) ArgTexts() [][]Text                 { return n.details().ArgTexts
 func (n *Node) Topics() []Text                     { return n.details().Topics }
 func (n *Node) ArgTypes() []string                 { return n.details().ArgTypes }
 func (n *Node) FailureBody() bool                  { return n.details().FailureBody }
+func (n *Node) WritesBody() bool                   { return n.details().WritesBody }
 func (n *Node) Channels() []ChannelUse             { return n.details().Channels }
 func (n *Node) Settings() []Setting                { return n.details().Settings }
 func (n *Node) Broker() string                     { return n.details().Broker }

@@ -216,20 +216,25 @@ func (c carrier) form(wrong bool) carrier {
 // packages are those that a program may use, by name.
 var packages = map[string]string{
 	"amqp":     "github.com/rabbitmq/amqp091-go",
+	"asynq":    "github.com/hibiken/asynq",
 	"atomic":   "sync/atomic",
 	"bytes":    "bytes",
 	"cmp":      "cmp",
 	"context":  "context",
 	"errgroup": "golang.org/x/sync/errgroup",
 	"errors":   "errors",
+	"events":   "github.com/aws/aws-lambda-go/events",
 	"fmt":      "fmt",
+	"http":     "net/http",
 	"io":       "io",
 	"json":     "encoding/json",
 	"kafka":    "github.com/segmentio/kafka-go",
+	"lambda":   "github.com/aws/aws-lambda-go/lambda",
 	"list":     "container/list",
 	"log":      "log",
 	"maps":     "maps",
 	"nsq":      "github.com/nsqio/go-nsq",
+	"pgx":      "github.com/jackc/pgx/v5",
 	"reflect":  "reflect",
 	"runtime":  "runtime",
 	"slices":   "slices",
@@ -243,7 +248,7 @@ var packages = map[string]string{
 func imports(text string) string {
 	var specs []string
 	for name, path := range packages {
-		if regexp.MustCompile(`\b` + name + `\.`).MatchString(text) {
+		if regexp.MustCompile(`\b` + name + `\.[A-Z]`).MatchString(text) {
 			specs = append(specs, fmt.Sprintf("%s %q", name, path))
 		}
 	}

@@ -55,11 +55,7 @@ func TestSlowCorners(t *testing.T) {
 
 // checkPrograms executes and lints count programs, and returns how many are safe or reported.
 func checkPrograms(t *testing.T, g *generator, first, count int) int {
-	binary := *linter
-	if binary == "" {
-		binary = filepath.Join(t.TempDir(), "deliverylint")
-		goCommand(t, "../..", "build", "-o", binary, "./cmd/deliverylint")
-	}
+	binary := linterPath(t)
 	programs := make([]program, count)
 	for i := range programs {
 		programs[i] = g.program(t, *seed, first+i)
@@ -77,6 +73,16 @@ func checkPrograms(t *testing.T, g *generator, first, count int) int {
 	decided := results.decided()
 	t.Logf("seed %d: %d of %d programs decided\n%s", *seed, decided, count, results)
 	return decided
+}
+
+// linterPath returns the binary to test.
+func linterPath(t *testing.T) string {
+	if *linter != "" {
+		return *linter
+	}
+	binary := filepath.Join(t.TempDir(), "deliverylint")
+	goCommand(t, "../..", "build", "-o", binary, "./cmd/deliverylint")
+	return binary
 }
 
 // moduleDir returns a new directory for the batch that starts with the named program.

@@ -36,6 +36,7 @@ func (b *funcBuilder) call(i ssa.CallInstruction) *ir.Node {
 	}
 	n.Response = response(c)
 	n.Edit().FailureBody = n.Response == ir.ResponseOK && slices.ContainsFunc(c.Args, isFailureBody)
+	n.Edit().WritesBody = writesBody(c)
 	n.Passes = b.passedParts(c.Args...)
 	n.Edit().HTTPMethod, n.Edit().PushBroker = b.requestMethod(c), pushBroker(c)
 	n.Edit().Annotations, n.UnderAutoAck = b.annotations.ofCallee(c), b.syntax.autoAckCalls[i.Pos()]

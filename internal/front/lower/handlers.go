@@ -86,6 +86,11 @@ func (ix *funcIndex) finalError(v ssa.Value) catalog.Kind {
 	switch v := v.(type) {
 	case *ssa.ChangeInterface:
 		return ix.finalError(v.X)
+	case *ssa.Phi: // the error is set on one path
+		isNil := func(edge ssa.Value) bool { _, ok := edge.(*ssa.Const); return ok }
+		if set := slices.DeleteFunc(slices.Clone(v.Edges), isNil); len(set) == 1 && ssax.LoadedGlobal(set[0]) != nil {
+			return ix.finalError(set[0])
+		}
 	case *ssa.UnOp:
 		if g, ok := v.X.(*ssa.Global); ok {
 			obj = g.Object()

@@ -99,6 +99,18 @@ func gatewayResponse(c *ssa.CallCommon, args []ssa.Value) ir.Response {
 	return ir.NoResponse
 }
 
+// writesBody reports whether c writes to an http.ResponseWriter, directly or through an encoder.
+func writesBody(c *ssa.CallCommon) bool {
+	to, args := ssax.ReceiverAndArgs(c)
+	if wrapsResponder(to) {
+		return ssax.CalleeName(c) == "Encode"
+	}
+	if to == nil && len(args) > 0 { // fmt.Fprint(w, text)
+		to = args[0]
+	}
+	return to != nil && types.IsInterface(to.Type()) && isResponderArg(to) && heuristic.PlainBodyWriter.Matches(ssax.CalleeName(c))
+}
+
 // isFailureBody reports whether v is a map literal with an entry such as "ok": false.
 func isFailureBody(v ssa.Value) bool {
 	body, ok := ssax.Unbox(v).(*ssa.MakeMap)

@@ -143,6 +143,7 @@ const (
 	ErrorPackages    List = "error-packages"     // are the functions of package errors and its replacements
 	ErrorGroups      List = "error-groups"       // wait for goroutines, and return any error of theirs
 	SingleRowReaders List = "single-row-readers" // fail if there is no row
+	LateFailers      List = "late-failers"       // may return no error, and a result that then reports a failure
 	RowCounters      List = "row-counters"       // store a number of rows through their last argument
 	Pipelines        List = "pipelines"          // are the interfaces whose methods only queue a command
 	PipelineRunners  List = "pipeline-runners"   // send the queued commands and return their error

@@ -150,7 +150,8 @@ conflict-errors: ["...duplicat...", "...unique...", "...conflict...", "...constr
 missing-row-errors: ["...norows...", "...no rows...", "...notfound...", "...not found...", "...nodocuments...", "...no documents...",
   "...errnil", "redis: nil", "...isredisnil", "...cachemiss"]
 outage-errors: ["...timeout...", "...timed out...", "...deadline...", "...conn...", "...deadlock...", "...unavailable...", "...temporar...",
-  "...network...", "...serializ...", "...closed...", "...broken pipe...", "...noresponders", "40", "40001", "40p01", "08...", "53...", "55p03", "57p...", "1205", "1213"]
+  "...network...", "...serializ...", "...closed...", "...broken pipe...", "...noresponders", "...txdone", "...unexpectedeof",
+  "40", "40001", "40p01", "08...", "53...", "55p03", "57p...", "1205", "1213"]
 server-errors: ["...pgconn.PgError", "...pq.Error", "...pgdriver.Error", "...mysql.MySQLError", "...sqlite3.Error", "...sqlite.Error",
   "...mssql.Error", "...mongo.WriteException", "...mongo.BulkWriteException", "...mongo.CommandError", "...kafka.Error", "...kafka-go.Error",
   "...kafka-go.WriteErrors", "...sarama.ProducerErrors", "...amqp.Error", "...amqp091-go.Error", "*net.OpError", "*net/url.Error",
@@ -162,6 +163,8 @@ error-groups: ["(*sync.WaitGroup).Wait", "(*golang.org/x/sync/errgroup.Group).Wa
 single-row-readers: ["...Row).Scan", "...Row).StructScan", "...Row).MapScan", "...canner).Scan", "....CollectOneRow", "....CollectExactlyOneRow",
   "...sqlx.DB).Get", "...sqlx.Tx).Get", "...Stmt).Get", "...sqlx.Get", "....GetContext", "...scan.Get", "...scan.ScanOne",
   "...SingleResult).Err", "...SingleResult).Decode", "...gocql.Query).Scan", "...Builder).Scan", "...Builder).ScanContext"]
+late-failers: ["...).Query", "...).Queryx", "...).QueryContext", "...).QueryxContext", "...gorm.DB).Rows",
+  "...mongo.Collection).Find", "...mongo.Collection).Aggregate", "(*net/http.Client)....", net/http.Post...]
 row-counters: ["...gorm.DB).Count"]
 pipelines: ["....Pipeliner"]
 pipeline-runners: ["....Pipeliner.Exec", "...Pipelined"]

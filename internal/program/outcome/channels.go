@@ -3,6 +3,7 @@ package outcome
 import (
 	"slices"
 
+	"github.com/deliverylint/deliverylint/internal/ir"
 	"github.com/deliverylint/deliverylint/internal/ir/code"
 	"github.com/deliverylint/deliverylint/internal/know/catalog"
 )
@@ -124,6 +125,14 @@ func (a *activation) offers(s *state, at int, cases string, operands []*value) (
 
 func (a *activation) isInGoroutine() bool {
 	return a.site.any(func(c *site) bool { return c.op == code.Go || c.isCallback })
+}
+
+// goroutineDepth returns the number of go statements that have led to a.
+func (a *activation) goroutineDepth() (n int) {
+	for c := a.site; c != nil; c = c.parent {
+		n += ir.Btoi(c.op == code.Go)
+	}
+	return n
 }
 
 // isFullQueue reports whether v is the contents of a channel that is known to have no room.

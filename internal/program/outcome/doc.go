@@ -33,7 +33,8 @@
 //   - Pointers that come from outside the evaluated code do not alias each other, and a call
 //     that is not evaluated keeps no pointer to a variable that is already in use.
 //   - The subject fails for the first item of a batch, which has at most one more, and only the
-//     evaluated code cancels a context. [Result.MayEndOtherwise] tries a later item and a shutdown.
+//     evaluated code cancels a context. [Result.MayEndOtherwise] tries a later item, a shutdown,
+//     and a failure that only the result of the subject reports.
 //   - The user's own loops are the only ones: a library calls a callback once.
 //
 // A run that exceeds its bound, or does not get to the subject, answers [Unknown].

@@ -115,7 +115,7 @@ func (v *value) hasDetail(c *value, test textTest) truth {
 		if c.kind == number {
 			why = causeOf(strconv.FormatInt(c.lo, 10))
 		}
-		if why == unrelated && (cause(v.lo) == conflict || c.kind == number) { // the name of a constraint, or a status
+		if why == unrelated && (cause(v.lo) != missingRow || c.kind == number) { // servers have many messages and codes
 			return maybe
 		}
 		return v.has(why)

@@ -44,6 +44,9 @@ func groupError(group *value) *value { return newSymbol(group.id.named("error"),
 // groupContext names the object through which a group cancels its context.
 func groupContext(group *value) hash { return group.id.named("context") }
 
+// groupChange names the goroutineDepth at which the counter of a group last changed before the subject.
+func groupChange(group *value) hash { return group.id.named("change") }
+
 // failGroup records that a goroutine of a group has returned err.
 func (s *state) failGroup(group, err *value) {
 	// Either of two errors may be the first.
@@ -56,7 +59,10 @@ func (s *state) failGroup(group, err *value) {
 
 func (c *call) waitForGroup() *value {
 	s, group := c.state, c.receiver()
-	s.race = nil
+	// Wait may not wait for a goroutine that counts itself in, or counts itself out before its work.
+	if depth := s.fact(groupChange(group)); depth == nil || int(depth.lo) <= c.goroutineDepth() {
+		s.race = nil
+	}
 	err := s.stored(groupError(group).id)
 	s.alloc(groupContext(group), cmp.Or(err, errCanceled))
 	return c.withError(derive(c.fresh()), cmp.Or(err, zero))
@@ -87,7 +93,11 @@ func (c *call) atomic() *value {
 func (c *call) syncFunc() *value {
 	s, p := c.state, c.receiver()
 	switch c.method() {
-	case "Lock", "Unlock", "RLock", "RUnlock", "Add", "Done":
+	case "Lock", "Unlock", "RLock", "RUnlock":
+	case "Add", "Done":
+		if c.isOnPath && !s.struck {
+			s.learn(groupChange(p), numberOf(c.goroutineDepth()))
+		}
 	case "Do": // callLibrary runs the function
 		if s.load(p) != one {
 			s.store(p, one)
@@ -209,7 +219,7 @@ func (s *state) cancellation(ctx *value) *value {
 			return cause
 		}
 	}
-	if s.struck && s.run.when == atShutdown && !s.run.isBaseline() {
+	if s.isShutDown {
 		return errCanceled
 	}
 	if s.cancelled {

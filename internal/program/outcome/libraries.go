@@ -85,6 +85,7 @@ func (c *call) callLibrary(sought int) []*state {
 	if !isNeeded && !startsGoroutine(c.in.Name) && !(c.state.struck && c.runsCallback()) {
 		return c.skip()
 	}
+	c.run.lost = c.run.lost || place.isOnPath && c.method() == "TryGo" // it may not start the function
 	if !c.notify(c.at, c.state, c.args, false) {
 		return nil
 	}

@@ -93,6 +93,14 @@ func (e Event) IsNew() bool {
 // ForOwnItem reports whether an operand holds data of the message or item that the subject was called for.
 func (e Event) ForOwnItem() bool { return e.visit.tags&ownItem != 0 }
 
+// IsSet returns whether the argument at a catalog index differs from the zero value.
+func (e Event) IsSet(arg int) ir.Outcome {
+	if i := arg + ir.Btoi(e.Node.Recv); arg >= 0 && i < len(e.operands)-1 { // the last operand is the callee
+		return outcomeOf(e.operands[i])
+	}
+	return ir.Unknown
+}
+
 // Numbers returns the operands that are known integers other than 0.
 func (e Event) Numbers() (numbers []int) {
 	for _, v := range e.operands {
@@ -187,6 +195,8 @@ type run struct {
 	stays         bool
 	// testsContext reports whether a path asks if a context has ended.
 	testsContext bool
+	// mayFailLate reports whether the circumstance inResult applies to the subject.
+	mayFailLate bool
 	// isInGlobal reports whether a path has put the outcome in a package-level variable.
 	isInGlobal bool
 	// tested holds each branch after the subject, and again with each condition that was not known.

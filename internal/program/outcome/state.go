@@ -35,6 +35,8 @@ type phase struct {
 	aborted bool
 	// cancelled reports whether the code has cancelled a context that is not known.
 	cancelled bool
+	// isShutDown reports whether every context has ended.
+	isShutDown bool
 	// batch is the loop that has moved on to another item, and items counts how often.
 	batch loop
 	items uint8

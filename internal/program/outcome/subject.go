@@ -1,6 +1,7 @@
 package outcome
 
 import (
+	"cmp"
 	"slices"
 	"strings"
 
@@ -67,6 +68,7 @@ func (c *call) callSubject() []*state {
 		c.run.struckAt, c.run.firstOperands = c.run.steps, operands.id
 	}
 	s.struck, c.run.struck = true, true
+	s.isShutDown = s.isShutDown || c.run.when == atShutdown && !c.run.isBaseline()
 	s.aborted = s.aborted || c.run.Aborts && outcome != c.run.success
 	s.result = c.replyWith(replyOf(outcome))
 	if holder := s.fact(resultHolder); holder != nil {
@@ -75,10 +77,14 @@ func (c *call) callSubject() []*state {
 	if outcome == Fails && catalog.Pipelines.Has(c.node.Iface) {
 		s.learn(queuedFailure, one)
 	}
+	c.run.mayFailLate = c.run.Outcome == Fails && catalog.LateFailers.Has(c.in.Name)
 	entry := c.entry()
 	switch isLibrary := entry != nil && entry.Library != "" && !entry.ByName; {
-	case outcome == Rejected:
+	case outcome == Rejected, c.run.when == inResult:
 		s.result = c.withError(s.result, zero)
+	case strings.HasPrefix(c.in.Name, "(context.Context)."): // its failure is a shutdown
+		s.isShutDown = s.isShutDown || outcome == Fails
+		s.result = cmp.Or(c.contextFunc(), s.result)
 	case (outcome == Fails || outcome == Conflicts) && isLibrary && strings.HasPrefix(c.method(), "Must"):
 		s.startPanic(c.at)
 	case outcome == Fails && !isLibrary:
@@ -194,6 +200,8 @@ func (r *value) answer(name string, class code.Class) *value {
 		return zero
 	case code.Bool, code.Int:
 		switch {
+		case outcome == Fails && name == "StatusCode":
+			return numberOf(503)
 		case outcome == Succeeds, catalog.UnrelatedAnswers.Has(name) && outcome != Rejected:
 			return open
 		case class == code.Int && outcome == Rejected:

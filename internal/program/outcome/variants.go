@@ -20,10 +20,13 @@ const (
 	//	for _, l := range o.Lines { if err = save(l); err != nil { break }; saved++ }
 	//	if saved > 0 { return nil }
 	atSecondCall
+	// inResult means that the call returns no error, and only its result tells of the failure,
+	// as with rows.Err() and the status of a response.
+	inResult
 )
 
 // MayEndOtherwise reports whether a path may have an ending that satisfies match if the outcome
-// occurs during a shutdown, or after a success. Each call evaluates those of the two that the code can tell.
+// occurs in another circumstance. Each call evaluates those that the code can tell apart.
 func (r *Result) MayEndOtherwise(match func(Ending) bool) bool {
 	mayEnd := func(when circumstance) bool {
 		q := r.run.Question
@@ -32,7 +35,14 @@ func (r *Result) MayEndOtherwise(match func(Ending) bool) bool {
 		answer, _ := variant.Ends(match)
 		return answer != Never && (variant.run.struck || variant.run.lost) // a retry makes no second call after a success
 	}
-	return r.run.testsContext && mayEnd(atShutdown) || slices.ContainsFunc(r.run.Path, r.run.loopsOverParts) && mayEnd(atSecondCall)
+	switch {
+	case r.run.testsContext && mayEnd(atShutdown):
+	case slices.ContainsFunc(r.run.Path, r.run.loopsOverParts) && mayEnd(atSecondCall):
+	case r.run.mayFailLate && mayEnd(inResult):
+	default:
+		return false
+	}
+	return true
 }
 
 // loopsOverParts reports whether c is in a loop whose items are not acknowledged on their own.
