@@ -22,7 +22,7 @@ import (
 // checkError reports the call at which the error of r is lost. If it reports nothing, it
 // returns the reason.
 func (c *checker) checkError(r route) verdict.Reason {
-	var doubt verdict.Reason
+	doubt := c.ignoredRejection(r)
 	for i, at := range slices.Backward(r.path) {
 		f, n := at.Func, at.Node
 		if n == r.Node && !n.ErrResult {
@@ -34,29 +34,101 @@ func (c *checker) checkError(r route) verdict.Reason {
 			return unclear
 		case n.ErrIgnored:
 			return c.reportError(r, i, errorDropped)
-		case f.ErrResult < 0:
-		case c.prog.Outcomes.After([]ir.Call{{Func: f, Node: n}}, outcome.Fails).Succeeds() == outcome.Never:
-			continue
-		case cfg.PropagatesError(f, n), n.ErrEscapes: // it may be returned, and a caller may still drop it
-			if c.reactionTo(f, n) != handles && !c.isRelayed(r) {
+		}
+		switch fate := c.fateOf([]ir.Call{{Func: f, Node: n}}, outcome.Fails); {
+		case fate == returned:
+		case fate == handled:
+			return cmp.Or(doubt, verdict.Confirmed.Reason())
+		case f.ErrResult >= 0 && (n.ErrEscapes || cfg.PropagatesError(f, n)): // a caller may still drop it
+			if !c.isRelayed(r) {
 				doubt = cmp.Or(doubt, unclear)
 			}
-			continue
-		}
-		switch reaction := c.reactionTo(f, n); {
-		case reaction == handles:
-			return cmp.Or(doubt, verdict.Confirmed.Reason())
-		case c.isRelayed(r) && leavesRowPending(f, n):
-			return verdict.Relay.Reason()
-		case reaction == logs && !n.ErrEscapes:
+		case !n.ErrEscapes && c.onlyLogs(f, n):
 			return c.reportError(r, i, errorLogged)
 		case n.ErrEscapes && c.isRelayed(r): // outboxrelay checks what becomes of the row
 			return verdict.Relay.Reason()
+		default:
+			return unclear
 		}
-		return unclear
 	}
 	return cmp.Or(doubt, verdict.Confirmed.Reason())
 }
+
+// ignoredRejection returns a reason if the code waits for the broker's answer, but may not act on it.
+func (c *checker) ignoredRejection(r route) verdict.Reason {
+	if !r.IsAnsweredLater() || r.Confirmation() != producer.Confirmed {
+		return verdict.Reason{}
+	}
+	for i := range slices.Backward(r.path) {
+		if c.fateOf(r.path[i:], outcome.Rejected) != mayBeLost {
+			return verdict.Reason{}
+		}
+	}
+	return verdict.ErrorUnfollowed.With("the broker's answer to " + r.Node.Text).At(r.Node.Pos.Start())
+}
+
+// A fate is what becomes of a failure in a function.
+type fate uint8
+
+const (
+	mayBeLost fate = iota
+	handled        // each path acts on it
+	returned       // each path acts on it or returns an error, and some do the latter
+)
+
+// fateOf returns what the first function of path does if the last call has the outcome o.
+func (c *checker) fateOf(path []ir.Call, o outcome.Outcome) fate {
+	watch := func(e outcome.Event, _ outcome.Marks) (outcome.Marks, bool) { return 0, c.actsOnFailure(e) }
+	after := c.prog.Outcomes.Ask(outcome.Question{Path: path, Outcome: o, Watch: watch})
+	fails := func(e outcome.Ending) bool { return e.How == outcome.Returns && e.Err == ir.Yes }
+	carriesOn := func(e outcome.Ending) bool {
+		if e.How == outcome.Exits || fails(e) && e.HasMovedOn { // a success may end like that too
+			return !after.IsReaction(e)
+		}
+		return e.How == outcome.Returns && !fails(e)
+	}
+	// A loop that never ends either retries the call, or goes on to other messages.
+	movesOnForever := len(after.Endings()) == 0 && len(cfg.RetryBlocks(path[0].Func, path[0].Node)) == 0
+	switch lost, _ := after.Ends(carriesOn); {
+	case lost != outcome.Never, movesOnForever, after.MayEndOtherwise(carriesOn):
+		if !c.keepsSource(path, o) {
+			return mayBeLost
+		}
+	case slices.ContainsFunc(after.Endings(), fails):
+		return returned
+	}
+	return handled
+}
+
+// actsOnFailure reports whether e answers a failure: it records it, or refuses the delivery or request.
+func (c *checker) actsOnFailure(e outcome.Event) bool {
+	isErrorStatus := func(status int) bool { return status >= 400 && status < 600 }
+	switch n := e.Node; {
+	case n.HasEffect(givesUp):
+		return false
+	case n.Response == ir.ResponseError, e.Does(catalog.Nack), e.Does(catalog.Requeue):
+	case n.Response != ir.NoResponse && slices.ContainsFunc(e.Numbers(), isErrorStatus):
+	case c.effects(n)&(ir.Writes|ir.WritesOutbox) == 0:
+		return false
+	}
+	return e.IsReaction()
+}
+
+// keepsSource reports whether the outcome prevents an acknowledgement, or the mark of a row that was
+// loaded. The message or row is then left for another attempt.
+func (c *checker) keepsSource(path []ir.Call, o outcome.Outcome) bool {
+	settles := ir.Receives
+	if f := path[0].Func; c.relayed()[path[0]] || c.prog.Recovery.IsPeriodic(f.Symbol) {
+		settles |= ir.Writes
+	}
+	isSettlement := func(at ir.Call) bool { return c.effects(at.Node)&settles != 0 }
+	after := c.prog.Outcomes.After(path, o)
+	dropsSource := func(at ir.Call) bool { return at.Node.HasEffect(givesUp) }
+	return after.IsComplete() && after.Prevents(isSettlement) && !after.Reacts(dropsSource)
+}
+
+// givesUp reports whether e ends the redelivery of a message.
+func givesUp(e *ir.Effect) bool { return e.Kind == catalog.Ack || e.Drops }
 
 // errorMethod returns the call that takes the error from the result of n, as Get does
 // from a future, or nil.
@@ -144,64 +216,46 @@ func (c *checker) effects(n *ir.Node) ir.Kinds {
 	return kinds
 }
 
-// A reaction is the difference that a failure makes to a function.
-type reaction uint8
-
-// The reactions, from weakest to strongest.
-const (
-	logs    reaction = iota // none, apart from output
-	differs                 // one that is not understood
-	handles                 // the function fails, retries, or has other effects
-)
-
-// reactionTo compares the code that runs only if n fails with the code that runs only if
-// it succeeds.
-func (c *checker) reactionTo(f *ir.Func, n *ir.Node) reaction {
-	if len(cfg.RetryBlocks(f, n)) > 0 {
-		return handles
+// onlyLogs reports whether a failure of n makes no difference to f, apart from output.
+func (c *checker) onlyLogs(f *ir.Func, n *ir.Node) bool {
+	mayCountFailures := n.InLoop && len(f.Results) > ir.Btoi(f.ErrResult >= 0)
+	if mayCountFailures || len(cfg.RetryBlocks(f, n)) > 0 {
+		return false
 	}
-	g, result, logged := cfg.GraphOf(f), logs, false
+	g, logged := cfg.GraphOf(f), false
 	for test, block := range f.Blocks {
 		errorSide := cfg.ErrorSide(f, test)
 		if errorSide < 0 || !block.If.TestsErrorOf(n) && !slices.ContainsFunc(block.CallTests(), func(t ir.CallTest) bool { return t.Node == n.ID }) {
 			continue
 		}
-		if block.If.RecordsFailure {
-			result = max(result, differs)
-		}
 		for b := range f.Blocks {
-			if side := g.RequiredSide(test, b); side >= 0 {
-				result = max(result, c.reactionIn(f, b, side == errorSide))
-				logged = logged || side == errorSide && cfg.HasNode(f, b, isOutput)
+			side := g.RequiredSide(test, b)
+			if block.If.RecordsFailure || side >= 0 && c.makesDifference(f, b, side == errorSide) {
+				return false
 			}
+			logged = logged || side == errorSide && cfg.HasNode(f, b, isOutput)
 		}
 	}
-	if !logged || len(f.Results) > ir.Btoi(f.ErrResult >= 0) && n.InLoop { // a result may count the failures
-		return max(result, differs)
-	}
-	return result
+	return logged
 }
 
-// reactionIn classifies a block that runs only after a failure, or only after a success.
-func (c *checker) reactionIn(f *ir.Func, block int, failed bool) reaction {
-	result := logs
-	for _, id := range f.Blocks[block].Nodes {
-		switch n := f.Nodes[id]; {
+// makesDifference reports whether a block that runs only after a failure, or only after a success,
+// may do more than output.
+func (c *checker) makesDifference(f *ir.Func, block int, failed bool) bool {
+	exits := len(f.Blocks[block].Succs) == 0 && !cfg.HasNode(f, block, isReturn)
+	return failed && exits || cfg.HasNode(f, block, func(n *ir.Node) bool {
+		switch {
 		case c.effects(n)&(ir.Writes|ir.WritesOutbox|ir.Receives) != 0, n.Response != ir.NoResponse:
-			return handles
+			return true
 		case n.Kind == ir.NodeStore, n.Kind == ir.NodeSend, n.Kind == ir.NodeBuffer, n.KeyAccess != nil:
-			result = differs
+			return true
 		case !failed && (len(c.pass.Callees(n)) == 0 || c.effects(n) != 0): // any other call may note the success
-		case n.Kind == ir.NodeReturn && (len(n.Results) > ir.Btoi(f.ErrResult >= 0) || f.ErrResult >= 0 && n.Err.Const != ir.No):
-			result = differs
-		case n.IsCall() && !isOutput(n):
-			result = differs
+			return false
+		case n.Kind == ir.NodeReturn:
+			return len(n.Results) > ir.Btoi(f.ErrResult >= 0) || f.ErrResult >= 0 && n.Err.Const != ir.No
 		}
-	}
-	if failed && len(f.Blocks[block].Succs) == 0 && !cfg.HasNode(f, block, isReturn) {
-		return handles // it panics or exits
-	}
-	return result
+		return n.IsCall() && !isOutput(n)
+	})
 }
 
 // dropsWhenFull reports whether the function of a non-blocking send has no way to pass

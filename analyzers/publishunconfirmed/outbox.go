@@ -2,7 +2,6 @@ package publishunconfirmed
 
 import (
 	"github.com/deliverylint/deliverylint/internal/ir"
-	"github.com/deliverylint/deliverylint/internal/ir/cfg"
 	"github.com/deliverylint/deliverylint/internal/know/catalog"
 	"github.com/deliverylint/deliverylint/internal/query/paths"
 )
@@ -78,12 +77,4 @@ func (c *checker) findRelayed() map[ir.Call]bool {
 		}
 	}
 	return calls
-}
-
-// leavesRowPending reports whether the relay f collects a row for marking only if n succeeds.
-func leavesRowPending(f *ir.Func, n *ir.Node) bool {
-	return f.Any(func(m *ir.Node) bool {
-		return follows(paths.Frame{Func: f, Node: n}, m) && m.InLoop && m.IsBuiltin() && f.Blocks[f.BlockOf(m)].Appends &&
-			!cfg.MayFollowError(f, n, func(next *ir.Node) bool { return next == m })
-	})
 }

@@ -223,6 +223,16 @@ func (r *Result) Reacts(match func(ir.Call) bool) bool {
 	return false
 }
 
+// Prevents reports whether a success leads to a call that satisfies match, and the outcome never does.
+func (r *Result) Prevents(match func(ir.Call) bool) bool {
+	for at := range r.run.baseline().visits {
+		if match(at.Call) && r.Runs(at.path()) == Never {
+			return true
+		}
+	}
+	return false
+}
+
 // A Branch is the branch that ends a block.
 type Branch struct {
 	Func  *ir.Func

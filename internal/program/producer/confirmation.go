@@ -73,6 +73,13 @@ func (p *Publish) Confirmation() Confirmation {
 	}
 }
 
+// IsAnsweredLater reports whether the broker's answer to p is not in its error.
+func (p *Publish) IsAnsweredLater() bool {
+	// An AMQP channel in confirm mode answers even a plain publish, on a Go channel.
+	isInConfirmMode := p.Spec != nil && len(p.Spec.Enable) > 0 && p.Confirmation() == Confirmed
+	return p.Effect.Confirm == "async" || p.Has(catalog.Asynchronous) || isInConfirmMode
+}
+
 // callConfirmation is like Confirmation but assumes that the client's options are right.
 func (p *Publish) callConfirmation() Confirmation {
 	spec, use, confirm := p.Spec, p.Node.Client, p.Effect.Confirm

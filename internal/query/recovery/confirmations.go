@@ -11,7 +11,7 @@ import (
 // It returns the zero Marking if that is in order.
 func (s *Steps) checkConfirmation(send Query, mark Statement) Marking {
 	p := s.index.producers().At(send.Library)
-	if p == nil || !isAnsweredLater(p) {
+	if p == nil || !p.IsAnsweredLater() {
 		return Marking{}
 	}
 	switch c := p.Confirmation(); {
@@ -27,13 +27,6 @@ func (s *Steps) checkConfirmation(send Query, mark Statement) Marking {
 		return Marking{Fault: MarksUnconfirmed, Mark: mark}
 	}
 	return unresolvedMarking("the broker's answer may not prevent the mark")
-}
-
-// isAnsweredLater reports whether the broker's answer to p is not in its error.
-func isAnsweredLater(p *producer.Publish) bool {
-	// An AMQP channel in confirm mode answers even a plain publish, on a Go channel.
-	isInConfirmMode := p.Spec != nil && len(p.Spec.Enable) > 0 && p.Confirmation() == producer.Confirmed
-	return p.Effect.Confirm == "async" || p.Has(catalog.Asynchronous) || isInConfirmMode
 }
 
 // discardsAnswer reports whether the caller of the asynchronous publish p cannot learn its outcome.
