@@ -63,7 +63,7 @@ func sent(id string) bool { return send(id) == nil }
 type runner interface{ Run() }
 type relay struct{}
 func (relay) Run() { ` + relay + ` }
-func main() { place("1"); r := relay{}; go r.Run() }`
+func main() { place("1"); r := relay{}; for { go r.Run() } }`
 }
 
 func results(rule string, run func(*check.Pass), p *enginetest.Program) []verdict.Result {

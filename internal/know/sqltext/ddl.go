@@ -412,6 +412,10 @@ func (r *ddlReader) column(t *tableDef) {
 	t.types[name] = strings.ToLower(r.peek(0).text)
 	constraint := ""
 	for len(r.toks) > 0 {
+		isGenerated := r.at("AS", "AUTO_INCREMENT", "SERIAL", "BIGSERIAL", "SMALLSERIAL")
+		if isGenerated || r.at("PRIMARY") || r.at("NOT") && r.peek(1).up == "NULL" {
+			t.filled = addNames(t.filled, name)
+		}
 		switch r.next().up {
 		case "(":
 			r.list()
@@ -435,9 +439,12 @@ func (r *ddlReader) column(t *tableDef) {
 	}
 }
 
-// setDefault records whether the default at the reader's position is a constant.
+// setDefault records whether there is a default at the reader's position, and whether it is a constant.
 func (r *ddlReader) setDefault(t *tableDef, column string) {
-	t.fixed = removeName(t.fixed, column)
+	t.fixed, t.filled = removeName(t.fixed, column), removeName(t.filled, column)
+	if len(r.toks) > 0 && !r.at("NULL") {
+		t.filled = append(t.filled, column)
+	}
 	if k := r.peek(0).kind; k == isString || k == isQuoted || k == isNumber || r.at("TRUE", "FALSE") {
 		t.fixed = append(t.fixed, column)
 	}

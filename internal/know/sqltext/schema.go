@@ -32,6 +32,8 @@ type Table struct {
 	Columns []string
 	// Fixed are the columns with a constant default.
 	Fixed []string
+	// Filled are the columns that have a default, are generated or cannot be NULL.
+	Filled []string
 	// Types holds the first word of each column's type, in lower case.
 	Types map[string]string
 }
@@ -81,6 +83,7 @@ func (t *Table) merge(def *tableDef) {
 	t.Created, t.Open = t.Created || def.created, t.Open || def.open
 	t.Partitioned = t.Partitioned || def.partitioned
 	t.Columns, t.Fixed = addNames(t.Columns, def.columns...), addNames(t.Fixed, def.fixed...)
+	t.Filled = addNames(t.Filled, def.filled...)
 	maps.Copy(t.Types, def.types)
 	for _, k := range def.keys {
 		name := strings.Join(k.columns, ",")
@@ -140,6 +143,7 @@ type tableDef struct {
 	mysql          bool
 	partitioned    bool
 	columns, fixed []string
+	filled         []string
 	computed       []string // the columns that are generated from others
 	types          map[string]string
 	keys           []uniqueKey
@@ -305,6 +309,7 @@ func (t *tableDef) renameKey(r rename) {
 func (t *tableDef) dropColumn(name string) {
 	t.open = t.open || isComputedName(name) && len(t.keys) > 0
 	t.columns, t.fixed = removeName(t.columns, name), removeName(t.fixed, name)
+	t.filled = removeName(t.filled, name)
 	delete(t.types, name)
 	if t.mysql {
 		for i, k := range t.keys {
@@ -323,6 +328,7 @@ func (t *tableDef) renameColumn(r rename) {
 		t.renames = append(t.renames, r)
 	}
 	t.columns, t.fixed, t.computed = r.apply(t.columns), r.apply(t.fixed), r.apply(t.computed)
+	t.filled = r.apply(t.filled)
 	if typ, ok := t.types[r.from]; ok {
 		delete(t.types, r.from)
 		t.types[r.to] = typ

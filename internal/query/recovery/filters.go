@@ -34,6 +34,8 @@ func (p *Index) returnsRow(r Query, write *ir.Effect, sets []valueflow.Assignmen
 		switch {
 		case i >= 0 && !sets[i].Unchanged:
 			return satisfies(sets[i], c.Op, asked)
+		case isNew && c.Op != "is" && p.mayLeaveNull(write, c):
+			return false
 		case c.Op == "<", c.Op == "<=": // any other column may be NULL
 			return heuristic.WriteTimeColumn.Matches(c.Name) || heuristic.AttemptCounter.Matches(c.Name)
 		case i < 0 && hasFold(written, c.Name): // by an expression that was not read
@@ -51,6 +53,21 @@ func (p *Index) returnsRow(r Query, write *ir.Effect, sets []valueflow.Assignmen
 		}
 		return len(all) > 0 && !slices.ContainsFunc(all, fails)
 	})
+}
+
+// mayLeaveNull reports whether the SQL of insert omits the column of c, which may have no default.
+// Without a schema, only a due time is suspected of that.
+func (p *Index) mayLeaveNull(insert *ir.Effect, c sqltext.Column) bool {
+	written, isComplete := insert.Columns()
+	switch table := p.prog.Store.Schema().Table(insert.Table); {
+	case insert.Statement == nil, !isComplete, hasFold(written, c.Name), heuristic.PrimaryKeyColumn.Matches(c.Name):
+		return false
+	case table != nil && table.Created:
+		return slices.Contains(table.Columns, c.Name) && !slices.Contains(table.Filled, c.Name)
+	}
+	isTime := c.From != sqltext.FromParam && c.From != sqltext.FromLiteral || strings.HasSuffix(c.Name, "_at")
+	isKept := heuristic.WriteTimeColumn.Matches(c.Name) || heuristic.AttemptCounter.Matches(c.Name)
+	return IsUpperBound(c) && isTime && !isKept
 }
 
 // alternativesOf returns the comparisons in each operand of the outermost OR in the condition of e.

@@ -92,13 +92,16 @@ func (s *Steps) mayMarkOtherItem(send Query) bool {
 // mayMarkUnsent reports whether a mark of send also follows a path that sends nothing:
 //
 //	if connected { err = publish(row) }; if err == nil { markSent(row) }
-//
-// The mark of a whole batch is not checked, since it rightly runs for an empty one.
 func (s *Steps) mayMarkUnsent(send Query) bool {
 	read := s.Reads[0]
-	marks := slices.DeleteFunc(s.completions(send), func(m Statement) bool {
-		return read.Many && !s.index.RunsPerRow(read, m.Path[0])
-	})
+	var marks []Statement
+	for _, m := range s.completions(send) {
+		if !read.Many || s.index.RunsPerRow(read, m.Path[0]) {
+			marks = append(marks, m)
+		} else if s.maySkipItem(send, m) || filtersBatch(send, m) { // it rightly follows an empty batch
+			return true
+		}
+	}
 	if len(marks) == 0 {
 		return false
 	}
@@ -120,6 +123,76 @@ func (s *Steps) mayMarkUnsent(send Query) bool {
 	after := s.index.prog.Outcomes.Ask(question)
 	endsAtMark := func(e outcome.Ending) bool { return e.How == outcome.Stops && isMark(e.At) }
 	return slices.ContainsFunc(after.Endings(), endsAtMark) || after.IsComplete() && after.MayEndOtherwise(endsAtMark)
+}
+
+// maySkipItem reports whether mark, which covers a batch, may follow an item that was not sent:
+//
+//	for _, r := range rows { if r.Held { continue }; publish(r) }; markSent(rows)
+func (s *Steps) maySkipItem(send Query, mark Statement) bool {
+	level := Fork(send, mark.Query)
+	isPerItem := false
+	for i, at := range send.Path[level:] {
+		f := at.Func
+		sends := func(n *ir.Node) bool { return n == at.Node || s.index.Reaches(ir.Publishes)(n) }
+		goesOn := func(n *ir.Node) bool {
+			if i == 0 {
+				return n == mark.Path[level].Node
+			}
+			return n.Kind == ir.NodeReturn && n.Err.Const == ir.No
+		}
+		// Find the blocks that an item gets to without a send, from the head of its loop or the entry of a helper.
+		head := cfg.InnermostLoop(f, f.BlockOf(at.Node))
+		if isPerItem == (head >= 0) { // there is no item yet, or the loop retries it
+			continue
+		}
+		isPerItem = true
+		sendsIn := func(b int) bool { return cfg.HasNode(f, b, sends) }
+		unsent := slices.DeleteFunc(slices.Collect(cfg.Reachable(func(b int) []int {
+			return slices.DeleteFunc(slices.Clone(f.Blocks[b].Succs), func(to int) bool {
+				entersLoop := to == head && !cfg.InLoop(f, b, head)
+				return sendsIn(b) || entersLoop || b == head && !cfg.InLoop(f, to, head)
+			})
+		}, max(head, 0))), sendsIn)
+		collectsSent := false
+		for b := range f.Blocks {
+			collectsSent = collectsSent || f.Blocks[b].Appends && cfg.InLoop(f, b, head) && !slices.Contains(unsent, b)
+		}
+		if !collectsSent && slices.ContainsFunc(unsent, func(b int) bool {
+			return cfg.HasNode(f, b, goesOn) || cfg.InLoop(f, b, head) && slices.Contains(f.Blocks[b].Succs, head)
+		}) {
+			return true
+		}
+	}
+	return false
+}
+
+// filtersBatch reports whether a loop collects only some items for send, and not the same ones for mark:
+//
+//	for _, r := range rows { if r.Held { continue }; batch = append(batch, r.Body) }; publish(batch); markSent(rows)
+func filtersBatch(send Query, mark Statement) bool {
+	level := Fork(send, mark.Query)
+	f, sending, marking := send.Path[level].Func, send.Path[level].Node, mark.Path[level].Node
+	g, appends := cfg.GraphOf(f), map[int]int{} // by each block that an item can skip
+	for n := range f.Calls() {
+		home := g.BlockOf(n)
+		head := cfg.InnermostLoop(f, home)
+		isAppend := f.Blocks[home].Appends && n.IsBuiltin() && n.Text == "append"
+		if !isAppend || !g.Precedes(n, sending) || cfg.InLoop(f, g.BlockOf(sending), head) {
+			continue
+		}
+		for b, block := range f.Blocks {
+			if cfg.InLoop(f, b, head) && slices.Contains(block.Succs, head) && !g.Dominates(home, b) {
+				appends[home]++
+				break
+			}
+		}
+	}
+	for _, count := range appends {
+		if count > 1 { // the message and its ID
+			return false
+		}
+	}
+	return len(appends) > 0 && !marking.UsesArgOf(sending)
 }
 
 // mayAgeOut reports whether the query ignores the rows of a certain age, or other code deletes them

@@ -7,14 +7,17 @@ import (
 	"sync"
 
 	"github.com/deliverylint/deliverylint/internal/base/verdict"
+	"github.com/deliverylint/deliverylint/internal/front/callgraph"
 	"github.com/deliverylint/deliverylint/internal/ir"
 	"github.com/deliverylint/deliverylint/internal/ir/cfg"
 	"github.com/deliverylint/deliverylint/internal/ir/classify"
 	"github.com/deliverylint/deliverylint/internal/know/catalog"
+	"github.com/deliverylint/deliverylint/internal/know/directive"
 	"github.com/deliverylint/deliverylint/internal/know/heuristic"
 	"github.com/deliverylint/deliverylint/internal/know/sqltext"
 	"github.com/deliverylint/deliverylint/internal/program/model"
 	"github.com/deliverylint/deliverylint/internal/program/store"
+	"github.com/deliverylint/deliverylint/internal/program/summary"
 	"github.com/deliverylint/deliverylint/internal/program/valueflow"
 	"github.com/deliverylint/deliverylint/internal/program/worker"
 	"github.com/deliverylint/deliverylint/internal/query/paths"
@@ -91,7 +94,8 @@ func marksRows(e *ir.Effect) bool {
 type poll struct {
 	*Index
 	Poller
-	write *ir.Effect
+	write  *ir.Effect
+	writer *ir.Func
 	// sets returns what the write assigns.
 	sets func() []valueflow.Assignment
 	// topics are those of the lost message, if they are known.
@@ -134,7 +138,7 @@ func (p *Index) pollsFor(write paths.Witness, topics []ir.Text) (polls []poll) {
 	sets := sync.OnceValue(func() []valueflow.Assignment { return store.AssignedColumns(e, p.chain(write.Path)) })
 	for _, t := range e.TableNames() {
 		for _, poller := range p.pollers()[t] {
-			x := poll{p, poller, e, sets, topics}
+			x := poll{p, poller, e, write.Path[0].Func, sets, topics}
 			if !x.readsOtherTable() && (!x.marksRows || p.recoversMessages(poller)) {
 				polls = append(polls, x)
 			}
@@ -221,7 +225,7 @@ func (x poll) recoversIf(selects bool) verdict.Reason {
 	if !selects {
 		return verdict.Reason{}
 	}
-	doubt := verdict.FirstCase(x, publishesOtherTopics, marksUnsentRow, overlooksRow)
+	doubt := verdict.FirstCase(x, publishesOtherTopics, marksUnsentRow, overlooksRow, keepsOldMark, pollsOnce)
 	return cmp.Or(doubt, verdict.Polled.With(x.write.Table))
 }
 
@@ -233,6 +237,65 @@ func overlooksRow(x poll) verdict.Reason {
 		return verdict.Reason{}
 	}
 	return verdict.PollerUnresolved.With(x.write.Table).At(x.Reads[0].Leaf().Node.Pos.Start())
+}
+
+// keepsOldMark applies if an update does not reset the poller's flag, which an earlier event may have set:
+//
+//	UPDATE orders SET state = 'paid'; SELECT ... FROM orders WHERE state IN ('new', 'paid') AND NOT told
+//
+// There is no earlier event if one state is polled, and a row enters it once.
+func keepsOldMark(x poll) verdict.Reason {
+	read, steps := x.Reads[0], x.StepsOf(x.Worker)
+	conditions, _ := store.Conditions(read.Effect)
+	var states []string
+	hasFlag := false
+	for _, c := range conditions {
+		setsColumn := func(m Statement) bool { return assigns(steps.assignments(m), c.Name) }
+		switch {
+		case !isEquality(c.Op):
+		case assigns(x.sets(), c.Name):
+			states = append(states, c.Name)
+		case slices.ContainsFunc(steps.FinalMarks(), setsColumn):
+			hasFlag = true
+		}
+	}
+	leavesState := func(m Statement) bool {
+		if !m.Changes() || slices.ContainsFunc(x.Marks(), m.Is) {
+			return false
+		}
+		sets := steps.assignments(m)
+		return assigns(sets, states[0]) && !x.returnsRow(read.Query, m.Effect, sets)
+	}
+	switch {
+	case !hasFlag, x.write.Op == catalog.Insert:
+	case len(states) == 1 && (store.IsStateTransition(x.write) || len(x.StatementsOn(x.Table, leavesState)) == 0):
+	default:
+		return verdict.PollerUnresolved.With("the row may still be marked").At(read.Leaf().Node.Pos.Start())
+	}
+	return verdict.Reason{}
+}
+
+// pollsOnce applies if a lost message has to wait for the next start of the program.
+func pollsOnce(x poll) verdict.Reason {
+	if !x.runsOnlyAtStart(x.Reads[0].Path[0], x.writer) {
+		return verdict.Reason{}
+	}
+	return verdict.PollerUnresolved.With("the poller runs only at start-up").At(x.Func.Pos.Start())
+}
+
+// runsOnlyAtStart reports whether nothing repeats the call c in the programs that contain writer.
+func (p *Index) runsOnlyAtStart(c ir.Call, writer *ir.Func) bool {
+	return !slices.ContainsFunc(append(p.Callers(c.Func), c), func(c ir.Call) bool {
+		f, callers := c.Func, p.Graph().Callers[c.Func]
+		switch {
+		case c.Node.InLoop, summary.Annotation(f, directive.Periodic) != nil, p.prog.Handlers.Reaches(f.Symbol):
+			return true
+		case isMain(f): // a separate command is taken to be a cron job
+			return p.prog.Calls.BinariesOf(f.Package).And(p.prog.Calls.BinariesOf(writer.Package)) == callgraph.BinarySet{}
+		}
+		isCallback := func(caller ir.Call) bool { return caller.Node.Static != f.Symbol && caller.Node.Iface == "" }
+		return len(callers) == 0 && !f.Synthetic || len(p.valueCallers()[f]) > 0 || slices.ContainsFunc(callers, isCallback)
+	})
 }
 
 // publishesOtherTopics applies if the poller finds the row but sends a different message.

@@ -133,7 +133,7 @@ func (p *Index) Sweeping(s *paths.Candidate, types []string) verdict.Reason {
 			sets := store.AssignedColumns(q.Effect, p.chain(q.Path))
 			switch {
 			case !p.mayReturnRow(x.read, sets):
-			case !x.mayMiss && p.returnsRow(x.read, q.Effect, sets):
+			case !x.mayMiss && p.returnsRow(x.read, q.Effect, sets) && !p.runsOnlyAtStart(x.read.Path[0], s.Func):
 				return verdict.Swept.Reason()
 			default:
 				doubt = verdict.PollerUnresolved.With(q.Effect.Table).At(x.read.Leaf().Node.Pos.Start())

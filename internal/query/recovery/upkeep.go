@@ -12,6 +12,7 @@ import (
 	"github.com/deliverylint/deliverylint/internal/ir/cfg"
 	"github.com/deliverylint/deliverylint/internal/know/catalog"
 	"github.com/deliverylint/deliverylint/internal/know/heuristic"
+	"github.com/deliverylint/deliverylint/internal/know/sqltext"
 	"github.com/deliverylint/deliverylint/internal/program/store"
 	"github.com/deliverylint/deliverylint/internal/program/worker"
 	"github.com/deliverylint/deliverylint/internal/query/paths"
@@ -38,7 +39,7 @@ func (p *Index) Pruning(m Mailbox) verdict.Reason {
 // It returns no reason if nothing in the repository reads them.
 func (p *Index) Draining(m Mailbox) verdict.Reason {
 	return verdict.FirstCase(mailbox{p, m},
-		liveRelay, declaredRole, partialProgram, unrecognizedUse, otherProgram, readInOtherFile)
+		relaysOnce, liveRelay, declaredRole, partialProgram, unrecognizedUse, otherProgram, readInOtherFile)
 }
 
 // deletedByProgram applies if reachable code deletes old rows:
@@ -106,18 +107,50 @@ func (p *Index) StartedRelays(m Mailbox) []*Relay {
 	})
 }
 
+// relaysOnce applies if a row has to wait for the next start of the program.
+func relaysOnce(m mailbox) verdict.Reason {
+	repeats := func(r *Relay) bool { return !m.runsOnlyAtStart(r.Reads[0].Path[0], m.box.Inserts[0].Leaf().Func) }
+	started := m.StartedRelays(m.box)
+	if len(m.box.Inserts) == 0 || slices.ContainsFunc(started, repeats) || !liveRelay(m).IsSafe() {
+		return verdict.Reason{}
+	}
+	return verdict.RelayUnresolved.With("the relay runs only at start-up").At(started[0].Func.Pos.Start())
+}
+
 // liveRelay applies if a relay is started, and may select the rows.
 func liveRelay(m mailbox) verdict.Reason {
 	started, publishes := m.StartedRelays(m.box), func(r *Relay) bool { return r.HasPublish }
 	if len(started) > 0 && slices.ContainsFunc(m.box.Relays, publishes) && !slices.ContainsFunc(started, publishes) {
 		return verdict.RelayUnresolved.With("another worker reads the table, but the relay that publishes is not started")
 	}
+	var doubt verdict.Reason
 	for _, r := range started {
-		if m.maySelect(r) {
+		switch column := m.nullColumn(r); {
+		case !m.maySelect(r):
+		case column != "":
+			doubt = verdict.RelayUnresolved.With("the relay skips a row whose " + column + " is NULL").At(r.Func.Pos.Start())
+		default:
 			return verdict.Relayed.With(r.Func.Name).At(r.Func.Pos.Start())
 		}
 	}
-	return verdict.Reason{}
+	return doubt
+}
+
+// nullColumn returns a column in which the query of r needs a value, and that an insert may leave NULL.
+func (m mailbox) nullColumn(r *Relay) string {
+	read := r.Reads[0]
+	conditions, _ := store.Conditions(read.Effect)
+	if slices.ContainsFunc(m.StepsOf(r).Claims, func(c Statement) bool { return Precedes(c.Query, read.Query) }) {
+		return "" // the query asks for what the claim has set
+	}
+	for _, c := range required(conditions) {
+		admitsNull := func(other sqltext.Column) bool { return other.Name == c.Name && other.Op == "is" }
+		mayOmit := func(insert Statement) bool { return m.mayLeaveNull(insert.Effect, c) }
+		if !slices.ContainsFunc(conditions, admitsNull) && slices.ContainsFunc(m.box.Inserts, mayOmit) {
+			return c.Name
+		}
+	}
+	return ""
 }
 
 // maySelect reports whether r may select some of the inserted rows.

@@ -31,7 +31,10 @@ func main() {
 	var js jetstream.JetStream
 	store(r.db.MustBegin(), nil)
 	prune(r.db, 30*24*time.Hour)
-	log.Print(r.wrongKeepsRows(ctx), r.rightPruned(ctx), r.rightPrunedByScript(ctx), consume(ctx, js, r.db))
+	log.Print(consume(ctx, js, r.db))
+	for range time.Tick(time.Second) {
+		log.Print(r.wrongKeepsRows(ctx), r.rightPruned(ctx), r.rightPrunedByScript(ctx))
+	}
 }
 
 func store(tx *sqlx.Tx, body []byte) {
