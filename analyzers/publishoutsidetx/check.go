@@ -11,6 +11,7 @@ import (
 	"github.com/deliverylint/deliverylint/internal/ir"
 	"github.com/deliverylint/deliverylint/internal/know/catalog"
 	"github.com/deliverylint/deliverylint/internal/know/finding"
+	"github.com/deliverylint/deliverylint/internal/program/outcome"
 	"github.com/deliverylint/deliverylint/internal/program/valueflow"
 	"github.com/deliverylint/deliverylint/internal/query/paths"
 	"github.com/deliverylint/deliverylint/internal/query/recovery"
@@ -67,6 +68,8 @@ type checker struct {
 	txEnds *check.Commits
 	// keepsWrites holds whether a function is a dispatcher or fills a cache.
 	keepsWrites memo.Map[*ir.Func, bool]
+	// callersCommit holds whether the callers of a function commit after it has failed.
+	callersCommit map[*ir.Func]outcome.Answer
 
 	// Searches that confirm a safe verdict.
 	reads, writes, inserts, callerTxs, unconfirmedOutboxes *check.Search
@@ -77,6 +80,7 @@ type checker struct {
 func newChecker(pass *check.Pass) *checker {
 	c := &checker{pass: pass, prog: pass.Prog, tracer: valueflow.NewTracer(pass.Prog.Values)}
 	c.withoutOutbox = map[*ir.Node]verdict.Reason{}
+	c.callersCommit = map[*ir.Func]outcome.Answer{}
 	c.brokenOutboxes = pass.NewSearch(nil, c.brokenOutbox)
 	c.reads = pass.NewSearch(nil, readsRows)
 	c.writes = pass.NewSearch(nil, c.possibleWrite)

@@ -4,9 +4,12 @@ import (
 	"slices"
 
 	"github.com/deliverylint/deliverylint/internal/base/verdict"
+	"github.com/deliverylint/deliverylint/internal/check"
 	"github.com/deliverylint/deliverylint/internal/ir"
 	"github.com/deliverylint/deliverylint/internal/ir/cfg"
 	"github.com/deliverylint/deliverylint/internal/know/catalog"
+	"github.com/deliverylint/deliverylint/internal/program/outcome"
+	"github.com/deliverylint/deliverylint/internal/program/summary"
 	"github.com/deliverylint/deliverylint/internal/query/paths"
 )
 
@@ -111,21 +114,139 @@ func repeatedJob(s candidate) verdict.Reason {
 	return recovered(s)
 }
 
+// fallibleCalls returns the first calls on the way to row: those whose failure leaves the transaction usable.
+func (c *checker) fallibleCalls(row paths.Witness) []paths.Frame {
+	switch {
+	case row.Leaf().Intercept != nil: // a failure of the generated outbox fails its unit
+		return nil
+	case !c.prog.AbortsTxOnError(row.Leaf(), row.Effect):
+		return row.Path
+	}
+	// In PostgreSQL a failed statement aborts the transaction by itself. Other steps of a helper do not.
+	for i, at := range slices.Backward(row.Path) {
+		if at.Func.Any(func(n *ir.Node) bool { return n.ID < at.Node.ID && n.ErrEscapes && len(n.Effects) == 0 }) {
+			return row.Path[:i]
+		}
+	}
+	return nil
+}
+
 // droppingCall returns the depth of the call on the way to row whose failure its function
 // discards or only logs, or -1.
 func (c *checker) droppingCall(row paths.Witness) int {
-	if row.Leaf().Intercept != nil { // a failure of the generated outbox fails its unit
-		return -1
-	}
-	// In PostgreSQL a failed statement aborts the transaction by itself. Other steps of a helper do not.
-	abortsItself := c.prog.AbortsTxOnError(row.Leaf(), row.Effect)
-	for i, at := range slices.Backward(row.Path) {
-		if dropsError(at) && !abortsItself {
+	for i, at := range slices.Backward(c.fallibleCalls(row)) {
+		if dropsError(at) {
 			return i
 		}
-		abortsItself = abortsItself && !at.Func.Any(func(n *ir.Node) bool { return n.ID < at.Node.ID && n.ErrEscapes && len(n.Effects) == 0 })
 	}
 	return -1
+}
+
+// partialCommit applies to an outbox row if its transaction may commit with only the row or the change:
+//
+//	save(tx, o); if body, err := encode(o); err == nil { outbox.Add(tx, body) }; tx.Commit()
+func partialCommit(o observation) verdict.Reason {
+	if o.Reason.Code != verdict.OutboxInTx {
+		return verdict.Reason{}
+	}
+	doubt := func(n *ir.Node) verdict.Reason {
+		return verdict.ErrorUnfollowed.With("the transaction may commit without " + n.Text).At(n.Pos.Start())
+	}
+	if path := o.fallibleCalls(o.Witness); len(path) > 0 && o.commitsDespite(path) != outcome.Never {
+		return doubt(o.Node())
+	}
+	for i, at := range o.Path {
+		if o.hasOwnSavepoint(at) {
+			return doubt(at.Node)
+		}
+		for _, n := range preparations(at) {
+			path := append(slices.Clip(o.Path[:i]), paths.Frame{Func: at.Func, Node: n})
+			followsChange := o.writes.Before(path).IsValid()
+			if followsChange && o.commitsDespite(path) == outcome.Always {
+				return doubt(at.Node)
+			}
+		}
+	}
+	if change := o.onlyChange(o.Path[0]); change != nil && o.commitsDespite(change) == outcome.Always {
+		return doubt(change[0].Node)
+	}
+	return verdict.Reason{}
+}
+
+// commitsDespite returns whether the transaction commits if the last call of path fails. A function
+// that returns no error is taken to have its caller commit.
+func (c *checker) commitsDespite(path []paths.Frame) outcome.Answer {
+	watch := func(e outcome.Event, _ outcome.Marks) (outcome.Marks, bool) {
+		isNested := e.Func.Any((*ir.Node).Savepoint) // a rollback may leave the outer transaction open
+		return 0, e.Does(catalog.Commit) || e.Does(catalog.Rollback) && !isNested
+	}
+	f := path[0].Func
+	takesTx := slices.ContainsFunc(f.Params, func(p ir.Param) bool { return p.Class == catalog.Tx })
+	ownsTx := !takesTx && c.txEnds.Begins.Within(f)
+	after := c.prog.Outcomes.Ask(outcome.Question{Path: path, Outcome: outcome.Fails, WatchesTx: true, Watch: watch})
+	answer, _ := after.Ends(func(e outcome.Ending) bool {
+		if e.How == outcome.Stops {
+			return e.At.Does(catalog.Commit)
+		}
+		return e.How == outcome.Returns && !ownsTx && e.Err != ir.Yes
+	})
+	leavesTxOpen := func(e outcome.Ending) bool { return e.How == outcome.Returns }
+	if answer != outcome.Never || ownsTx || !slices.ContainsFunc(after.Endings(), leavesTxOpen) {
+		return answer
+	}
+	// The answer for the callers does not depend on why f has failed.
+	if _, seen := c.callersCommit[f]; !seen {
+		c.callersCommit[f] = outcome.Never
+		for _, caller := range c.prog.Calls.Edges().Callers[f] {
+			switch {
+			case check.HasEffect(catalog.RunInTx)(caller) && !caller.Node.Savepoint(): // the library rolls back
+			case caller.Node.UsesClosure(f.Symbol):
+				answer = max(answer, c.commitsDespite([]paths.Frame{caller, path[0]}))
+			case f.ErrResult >= 0:
+				answer = max(answer, c.commitsDespite([]paths.Frame{caller}))
+			}
+		}
+		c.callersCommit[f] = answer
+	}
+	return c.callersCommit[f]
+}
+
+// preparations returns the calls that must succeed for row to run, and whose error is not returned.
+func preparations(row paths.Frame) (calls []*ir.Node) {
+	for _, d := range cfg.GraphOf(row.Func).Decisions(row.Node) {
+		if d.If.TestsError() && !d.RequiresError() {
+			calls = append(calls, cfg.Sources(row.Func, d.If.Key)...)
+		}
+	}
+	return slices.DeleteFunc(calls, func(n *ir.Node) bool {
+		return !row.Node.UsesResultOf(n) || cfg.PropagatesOtherErrors(row.Func, n)
+	})
+}
+
+// hasOwnSavepoint reports whether a return to a savepoint may undo row, but not the change before it.
+func (c *checker) hasOwnSavepoint(row paths.Frame) bool {
+	f, g := row.Func, cfg.GraphOf(row.Func)
+	return f.Any(func(set *ir.Node) bool {
+		return set.Savepoint() && len(set.Effects) == 0 && g.Before(set, row.Node) && !f.Any(func(n *ir.Node) bool {
+			return g.Before(set, n) && g.Before(n, row.Node) && summary.CallReaches(c.prog.Summary, n, ir.Writes)
+		})
+	})
+}
+
+// onlyChange returns the path to the one write beside row, unless its failure aborts the transaction.
+func (c *checker) onlyChange(row paths.Frame) (path []paths.Frame) {
+	for _, n := range c.siblingWrites([]paths.Frame{row}) {
+		for q := range c.prog.Recovery.EffectsUnder(row.Func, n) {
+			switch {
+			case q.Effect.Kind != catalog.Write, q.Effect.IsAuxiliary():
+			case path != nil, c.writes.Before(q.Path).IsValid(), c.prog.AbortsTxOnError(q.Leaf().Node, q.Effect):
+				return nil
+			default:
+				path = q.Path
+			}
+		}
+	}
+	return path
 }
 
 // dropsError reports whether a function carries on after any failure of the call.

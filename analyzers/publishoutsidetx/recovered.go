@@ -11,7 +11,10 @@ import (
 	"github.com/deliverylint/deliverylint/internal/know/catalog"
 	"github.com/deliverylint/deliverylint/internal/know/heuristic"
 	"github.com/deliverylint/deliverylint/internal/program/handlers"
+	"github.com/deliverylint/deliverylint/internal/program/outcome"
+	"github.com/deliverylint/deliverylint/internal/program/store"
 	"github.com/deliverylint/deliverylint/internal/program/summary"
+	"github.com/deliverylint/deliverylint/internal/program/valueflow"
 	"github.com/deliverylint/deliverylint/internal/query/guard"
 	"github.com/deliverylint/deliverylint/internal/query/paths"
 )
@@ -141,7 +144,80 @@ func redelivered(s candidate) verdict.Reason {
 	if s.Bits&inserted != 0 && s.Category != beforeWrite && !s.republishesDuplicates(s.Candidate) {
 		return verdict.ErrorUnfollowed.With("a redelivery gets past the insert, but may not send the same message")
 	}
+	for at := range cfg.Reachable(s.callersInHandler, s.Site().Path[0]) {
+		if s.givesUpDelivery(at) {
+			return verdict.ErrorUnfollowed.With("no redelivery may follow " + at.Node.Text).At(at.Node.Pos.Start())
+		}
+		if mayLoseMessage(s.Candidate) && s.testsOwnWrite(at) {
+			return verdict.ErrorUnfollowed.With("a redelivery may skip " + at.Node.Text).At(at.Node.Pos.Start())
+		}
+	}
 	return verdict.Redelivered.Reason()
+}
+
+// callersInHandler returns the calls of the function of at, unless that receives the message.
+func (c *checker) callersInHandler(at paths.Frame) []paths.Frame {
+	if _, isRoot := c.prog.Handlers.Root(at.Func.Symbol); isRoot {
+		return nil
+	}
+	return slices.DeleteFunc(slices.Clone(c.prog.Calls.Edges().Callers[at.Func]), func(caller paths.Frame) bool {
+		return !c.prog.Handlers.Reaches(caller.Func.Symbol)
+	})
+}
+
+// givesUpDelivery reports whether the message is settled before the call at, or despite each of its failures.
+func (c *checker) givesUpDelivery(at paths.Frame) bool {
+	settles := func(e *ir.Effect) bool { return e.Kind == catalog.Ack || e.Drops }
+	settlesFirst := func(n *ir.Node) bool {
+		return n.Kind == ir.NodeCall && n.HasEffect(settles) && cfg.GraphOf(at.Func).AlwaysPrecedes(n, at.Node)
+	}
+	if isSettled := at.Func.Any(settlesFirst); isSettled || !at.Node.ErrResult {
+		return isSettled
+	}
+	watch := func(e outcome.Event, _ outcome.Marks) (outcome.Marks, bool) {
+		sendsCopy := c.publishes(e.Node) && e.IsReaction()
+		return 0, sendsCopy || summary.CallReaches(c.prog.Summary, e.Node, ir.Receives)
+	}
+	after := c.prog.Outcomes.Ask(outcome.Question{Path: []paths.Frame{at}, Outcome: outcome.Fails, Watch: watch})
+	answer, _ := after.Ends(func(e outcome.Ending) bool {
+		if e.How == outcome.Stops {
+			return !e.At.ForOtherItem && e.At.Node.HasEffect(settles)
+		}
+		return at.Func.ErrResult >= 0 && e.Err == ir.No && !c.prog.Summary.Reach(at.Func.Symbol).Has(ir.Receives)
+	})
+	return answer == outcome.Always
+}
+
+// testsOwnWrite reports whether the call at depends on a column or key that the first delivery has set:
+//
+//	if o.State == "paid" { return errPaid }; setState(o, "paid"); return publish(o)
+func (s candidate) testsOwnWrite(at paths.Frame) bool {
+	f, graph := at.Func, cfg.GraphOf(at.Func)
+	isWritten := func(r valueflow.Read) bool {
+		for q := range s.prog.Recovery.EffectsBefore(s.Candidate) {
+			columns, _ := q.Effect.Columns()
+			isColumn := func(name string) bool { return store.SameColumn(name, r.Field) }
+			if q.Effect.Kind == catalog.Write && q.Effect.Table == r.Table && slices.ContainsFunc(columns, isColumn) {
+				return true
+			}
+		}
+		return false
+	}
+	readsSetKey := func(get *ir.Node) bool {
+		return get.KeyAccess != nil && get.KeyAccess.Op == ir.KeyGet && f.Any(func(set *ir.Node) bool {
+			key := set.KeyAccess
+			return key != nil && key.Op == ir.KeySet && key.Store == get.KeyAccess.Store && graph.Before(set, at.Node)
+		})
+	}
+	return slices.ContainsFunc(graph.Decisions(at.Node), func(d cfg.Decision) bool {
+		switch test := d.Block.DataTest(); {
+		case d.If.TestsError(), s.publishesOtherwise(f, d):
+			return false
+		case test != nil && slices.ContainsFunc(s.tracer.ReadsOf(f, test.From), isWritten):
+			return true
+		}
+		return cfg.HasNode(f, d.Index, readsSetKey)
+	})
 }
 
 // rejectingLookup returns a read whose result decides between the publish and giving up the

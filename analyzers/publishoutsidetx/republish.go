@@ -96,9 +96,7 @@ func checksError(f *ir.Func, n *ir.Node) bool {
 // row, which on a redelivery it has not.
 func (c *checker) skipsRepeat(s *paths.Candidate) bool {
 	graph := cfg.GraphOf(s.Func)
-	publishesOtherwise := func(d cfg.Decision) bool {
-		return s.Func.Any(func(n *ir.Node) bool { return c.publishes(n) && graph.LeadsTo(d.Index, 1-d.Side, graph.BlockOf(n)) })
-	}
+	publishesOtherwise := func(d cfg.Decision) bool { return c.publishesOtherwise(s.Func, d) }
 	for q := range c.prog.Recovery.EffectsBefore(s) {
 		if !guard.AppliesOnce(q.Effect) || q.Effect.IsAuxiliary() || q.Leaf().Node.ResultsIgnored {
 			continue
@@ -115,6 +113,12 @@ func (c *checker) skipsRepeat(s *paths.Candidate) bool {
 		}
 	}
 	return false
+}
+
+// publishesOtherwise reports whether the other side of d leads to a publish.
+func (c *checker) publishesOtherwise(f *ir.Func, d cfg.Decision) bool {
+	graph := cfg.GraphOf(f)
+	return f.Any(func(n *ir.Node) bool { return c.publishes(n) && graph.LeadsTo(d.Index, 1-d.Side, graph.BlockOf(n)) })
 }
 
 // failsWithoutRow reports whether the first call of q returns an error if its write changes no row.

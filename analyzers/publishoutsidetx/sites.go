@@ -67,7 +67,10 @@ func (c *checker) confirm(o paths.Observation) verdict.Reason {
 	if o.Effect.ByName {
 		return verdict.EffectByName.With(o.Leaf().Text).At(o.Leaf().Pos.Start())
 	}
-	if doubt := verdict.FirstCase(observation{o, c}, outboxOnlyByName, commitUnseen, changeAfterCommit, brokenRelay, wakeUpWithoutOutbox, secondMessage, relayThatWrites, missedWrite, writeAfterPublish); doubt.IsValid() {
+	doubt := verdict.FirstCase(observation{o, c},
+		outboxOnlyByName, commitUnseen, changeAfterCommit, brokenRelay, partialCommit,
+		wakeUpWithoutOutbox, secondMessage, earlyEvent, relayThatWrites, missedWrite, writeAfterPublish)
+	if doubt.IsValid() {
 		return cmp.Or(c.pass.LimitBefore(o.Path), doubt)
 	}
 	// The searches have no limits, so one in a caller cannot hide an earlier write.
@@ -145,6 +148,14 @@ func secondMessage(o observation) verdict.Reason {
 		return verdict.Reason{}
 	}
 	return o.doubtWakeUp(o.Path[0])
+}
+
+// earlyEvent applies if the stored event is also published before its transaction commits.
+func earlyEvent(o observation) verdict.Reason {
+	if o.Reason.Code != verdict.OutboxWakeUp || !o.InTx || len(o.Node().Origins) == 0 {
+		return verdict.Reason{}
+	}
+	return verdict.UnrelatedWrite.With("the transaction of the outbox row can still be rolled back")
 }
 
 // doubtWakeUp returns a reason unless a publish is given no data, the stored event itself, or
