@@ -101,7 +101,7 @@ func isRedelivered(h *handlers.Handler) bool {
 }
 
 func withoutRedelivery(chain *paths.Chain) verdict.Reason {
-	if h := chain.Handler; h.Ack == ir.AckNone || h.Ack == ir.AckAuto && h.OnError == ir.Drop {
+	if h := chain.Handler; h.Ack == ir.AckNone || h.Ack == ir.AckAuto && h.OnError == ir.Drop && !h.MayRepeat {
 		return verdict.NotRedelivered.With(h.Broker)
 	} else if h.Ack != "" {
 		return verdict.AtMostOnce.With(h.Broker)

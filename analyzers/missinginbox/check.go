@@ -21,7 +21,6 @@ const Name = "missinginbox"
 func Run(pass *check.Pass) {
 	c := &checker{pass: pass, guards: guard.NewFinder(pass.Prog.Program)}
 	c.keyedJobWrites = sync.OnceValue(c.findKeyedJobWrites)
-	c.receivesFromRedis = sync.OnceValue(func() bool { return pass.Prog.IR.Select(isRedisReceive) != nil })
 	c.guards.EachWrite(c.checkWrite)
 	c.checkJobs()
 	for f := range pass.Prog.IR.All() {
@@ -32,11 +31,10 @@ func Run(pass *check.Pass) {
 }
 
 type checker struct {
-	pass              *check.Pass
-	guards            *guard.Finder
-	keyedJobWrites    func() map[jobKind]*paths.Chain
-	receivesFromRedis func() bool
-	violations        []*candidate
+	pass           *check.Pass
+	guards         *guard.Finder
+	keyedJobWrites func() map[jobKind]*paths.Chain
+	violations     []*candidate
 }
 
 // checkWrite checks each call chain from a handler to the effect e of a call.

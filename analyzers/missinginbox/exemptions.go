@@ -23,7 +23,7 @@ import (
 // with autoAck. It is sound, because the broker has forgotten the message.
 func neverRedelivered(s *candidate) verdict.Reason {
 	h := &s.chain.Handler
-	if paths.Redelivered(h) || h.OnError != ir.Drop || h.Cumulative || h.Detached {
+	if paths.Redelivered(h) || h.OnError != ir.Drop || h.Cumulative || h.Detached || h.MayRepeat {
 		return verdict.Reason{}
 	}
 	return verdict.NotRedelivered.With(h.Broker)
@@ -271,8 +271,8 @@ func readModifyWrite(s statement) verdict.Reason {
 	return verdict.Reason{}
 }
 
-// recomputedField is readModifyWrite for a write without SQL text. It recognizes a value that combines
-// the message with what was read from the same field, or from an unknown one.
+// recomputedField is readModifyWrite for a write without SQL text. It recognizes a value that is
+// computed from what was read from the same field, or from an unknown one.
 func recomputedField(s statement) verdict.Reason {
 	var fields []ir.FieldLineage
 	if whole := s.e.Data.Whole; whole != nil {
@@ -286,7 +286,9 @@ func recomputedField(s statement) verdict.Reason {
 	for _, f := range fields {
 		name := heuristic.Unqualified(f.Name)
 		isOld := func(r valueflow.Read) bool { return r.Field == "" || store.SameColumn(r.Field, name) }
-		if s.chain.Sources(f.Of).Has(ir.FromStored|ir.FromMessage) && slices.ContainsFunc(s.chain.Reads(f.Of), isOld) {
+		from := s.chain.Sources(f.Of)
+		isComputed := from.Has(ir.FromStored) && (from.Has(ir.FromMessage) || s.chain.IsSum(f.Of))
+		if isComputed && slices.ContainsFunc(s.chain.Reads(f.Of), isOld) {
 			return verdict.ReadModifyWrite.With(name)
 		}
 	}

@@ -14,7 +14,7 @@ import (
 func (c *checker) checkUnread(f *ir.Func) {
 	for n := range f.Calls() {
 		at := paths.Frame{Func: f, Node: n}
-		library := cmp.Or(c.pass.UnreadLibrary(n), c.unconsumedEntry(n))
+		library := cmp.Or(c.pass.UnreadLibrary(n), appendedEntry(n))
 		if n.Dynamic != nil && n.Dynamic.Kind == ir.ValueCall { // such as a handler from a sync.Map
 			library = c.pass.Unresolved(at)
 		}
@@ -34,18 +34,20 @@ func (c *checker) checkUnread(f *ir.Func) {
 	}
 }
 
-// unconsumedEntry returns a reason if n appends to a list or stream of Redis, and the program receives from
-// none. The entry is then a message for another service, or else a record that a redelivery doubles.
-func (c *checker) unconsumedEntry(n *ir.Node) verdict.Reason {
+// appendedEntry returns a reason if n appends to a list or stream of Redis. The entry is
+// either a message or a record that a redelivery doubles.
+func appendedEntry(n *ir.Node) verdict.Reason {
 	appends := func(e *ir.Effect) bool {
 		return e.Kind == catalog.Publish && e.Broker == catalog.RedisBroker && !e.Transient
 	}
-	if !n.HasEffect(appends) || c.receivesFromRedis() {
+	if !n.HasEffect(appends) {
 		return verdict.Reason{}
 	}
+	if n.Entry != nil {
+		name := n.Entry.Symbol.Name
+		if catalog.CommandNamed(name).Kind != catalog.Publish && !catalog.CommandSenders.Has(name) {
+			return verdict.Reason{} // a job queue on top of Redis stores no records
+		}
+	}
 	return verdict.DuplicateEvent.With("a list or stream of Redis")
-}
-
-func isRedisReceive(n *ir.Node) bool {
-	return n.Entry != nil && n.Entry.Kind == catalog.Receive && n.Entry.Broker == catalog.RedisBroker
 }

@@ -59,6 +59,8 @@ type Operands struct {
 	Overwrites bool
 	// Upserts reports whether a document or key is created if the filter matches none.
 	Upserts bool
+	// Limited reports whether a write without SQL text may change only some of the rows that it matches.
+	Limited bool
 	// Unread names a part of the write that was not understood, or is "". Such a write is never safe.
 	Unread string
 }

@@ -43,6 +43,8 @@ func TestStrings(t *testing.T) {
 			func f() { _, s := hook.(func() (int, string))(); sink(s) }`, "a"},
 		"asserted method": {`type A struct{}; func (A) Get() {}; type B struct{}; func (B) Get() (int, string) { return 0, "a" }; var x any = A{}; func g() { x = B{} }
 			func f() { _, s := x.(interface{ Get() (int, string) }).Get(); sink(s) }`, "a"},
+		"map of settings": {`type C struct{ A, B string }; var m map[int]string; func New(c *C) { m = map[int]string{1: c.A, 2: c.B} }
+			func f(k int) { sink(m[k]) }`, "{p.C.A} {p.C.B}"},
 		"recursive path": {`func f(t *T) { for t.next != nil { t = t.next }; sink(t.S) }`, "{p.T.S}"},
 	} {
 		t.Run(name, func(t *testing.T) {

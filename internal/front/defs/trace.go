@@ -57,6 +57,8 @@ type Result struct {
 	Methods []Value
 	// Location is the key of the last field or global that the value was traced to.
 	Location string
+	// Unresolved lists the last field or global of each way that does not end in a constant.
+	Unresolved []string
 	// Keys are the constant strings by which the value was looked up in a map.
 	Keys []string
 	// Zero reports whether the value may never have been assigned.
@@ -283,9 +285,22 @@ func (w *walk) define(v Value, p *path) {
 	}
 }
 
+// locate records that the walk enters a field or global. Its result must be called on leaving it.
+func (w *walk) locate(location string) (leave func()) {
+	first, wasIncomplete := len(w.Defs), w.Incomplete
+	w.Location, w.Incomplete = location, w.isSpent()
+	return func() {
+		isVariable := func(def Value) bool { _, ok := def.SSA.(*ssa.Const); return !ok }
+		if w.Location == location && (w.Incomplete || slices.ContainsFunc(w.Defs[first:], isVariable)) {
+			w.Unresolved = append(w.Unresolved, location)
+		}
+		w.Incomplete = w.Incomplete || wasIncomplete
+	}
+}
+
 func (w *walk) selectField(v Value, index int, p *path) {
 	if p == nil {
-		w.Location = ssax.QualifiedName(v.SSA.Type()) + "." + ssax.FieldName(v.SSA.Type(), index)
+		defer w.locate(ssax.QualifiedName(v.SSA.Type()) + "." + ssax.FieldName(v.SSA.Type(), index))()
 	}
 	w.visit(v, w.index.intern(path{field: fieldOf(v.SSA.Type(), index), rest: p}))
 }
@@ -487,7 +502,7 @@ func isDirect(addr *ssa.FieldAddr) bool {
 
 func (w *walk) global(g *ssa.Global, p *path) {
 	if p == nil {
-		w.Location = g.String()
+		defer w.locate(g.String())()
 	}
 	assigned, initialized := false, false
 	for _, use := range w.index.globals[g] {

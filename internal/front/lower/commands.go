@@ -96,7 +96,7 @@ func (r *entryResolver) sentCommand(c *ssa.CallCommon) (command, bool) {
 		if list, ok := sliceLiteral(args[0]); ok {
 			return namedCommand(list)
 		}
-		if built, ok := ssax.Unbox(args[0]).(*ssa.Call); ok {
+		if built, ok := ssax.Unbox(args[0]).(*ssa.Call); ok && ssax.BuiltinName(&built.Call) == "" {
 			return builtCommand(&built.Call)
 		}
 	}

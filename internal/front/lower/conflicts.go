@@ -63,6 +63,8 @@ func (q *queryReader) conflictClause(clause defs.Value, v *ir.Operands) {
 		switch m.Field {
 		case "UpdateAll":
 			updates = true
+		case "Modifier":
+			updates = strings.Contains(strings.ToUpper(q.knownText(m.Value)), "REPLACE")
 		case "DoUpdates":
 			updates = true
 			q.conflictAssignments(m.Value, v)

@@ -145,12 +145,38 @@ func (d *lineageBuilder) arithmeticDelta(v *ssa.BinOp) *ir.Lineage {
 	case v.Op == token.ADD, v.Op == token.SUB:
 		isDelta = !startsCounter(v)
 	case v.Op == token.MUL, v.Op == token.QUO, v.Op == token.XOR: // elsewhere these convert units
-		isDelta = isCompoundAssignment(v)
+		if isDelta = isCompoundAssignment(v); !isDelta {
+			return d.possibleDelta(v, v.X, v.Y)
+		}
 	}
 	if !isDelta {
 		return nil
 	}
 	return d.delta(v, v.Pos(), v.X, v.Y)
+}
+
+// possibleDelta records the product or negation v if an operand is from a variable that a query may
+// fill, and otherwise returns nil. The delta names no old value, since v may only convert a unit.
+func (d *lineageBuilder) possibleDelta(v ssa.Value, parts ...ssa.Value) *ir.Lineage {
+	isScanned := func(p ssa.Value) bool {
+		if converted, ok := p.(*ssa.Convert); ok {
+			p = converted.X
+		}
+		variable := ssax.LoadedAddr[*ssa.Alloc](p)
+		if field := ssax.LoadedAddr[*ssa.FieldAddr](p); field != nil {
+			variable = allocOf(field.X)
+		}
+		return variable != nil && ssax.HasUse(variable, func(*ssa.MakeInterface) bool { return true })
+	}
+	if !slices.ContainsFunc(parts, isScanned) {
+		return nil
+	}
+	if _, ok := d.deltas[v]; !ok {
+		d.deltas[v] = len(d.out.Deltas)
+		d.out.Deltas = append(d.out.Deltas, ir.Delta{Pos: d.syntax.position(v.Pos())})
+		d.pendingDeltas = append(d.pendingDeltas, pendingDelta{parts: parts})
+	}
+	return d.delta(v, v.Pos())
 }
 
 // isCompoundAssignment reports whether v is stored where its first operand is from, as in x.f *= n or m[k] += n.

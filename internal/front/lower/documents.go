@@ -279,6 +279,9 @@ func (q *queryReader) updateDocument(doc defs.Value, e *catalog.Entry, v *ir.Ope
 		if name, _ := q.constant(m.Key); !catalog.SettlingOperators.Has(name) {
 			v.Unread = cmp.Or(name, "an operator of the update")
 		}
+		if slices.ContainsFunc(q.entriesOf(m.Value), func(field defs.Member) bool { return q.hasNewID(field.Key) }) {
+			v.Unread = "the name of a field"
+		}
 	}
 }
 

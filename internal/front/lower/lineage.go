@@ -151,6 +151,11 @@ func (d *lineageBuilder) derived(v ssa.Value) *ir.Lineage {
 		if v.Op == token.ARROW && d.carriesMessages(v.X) {
 			return &ir.Lineage{Sources: ir.FromMessage}
 		}
+		if v.Op == token.NOT {
+			if o := d.possibleDelta(v, v.X); o != nil {
+				return o
+			}
+		}
 		if d.isNullLiteral(v.X) {
 			return &ir.Lineage{Sources: ir.FromConst}
 		}

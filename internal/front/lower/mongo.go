@@ -10,6 +10,7 @@ import (
 	"github.com/deliverylint/deliverylint/internal/front/ssax"
 	"github.com/deliverylint/deliverylint/internal/ir"
 	"github.com/deliverylint/deliverylint/internal/know/catalog"
+	"github.com/deliverylint/deliverylint/internal/know/heuristic"
 )
 
 // This file reads the calls of the MongoDB driver whose arguments say which writes they make.
@@ -45,6 +46,13 @@ func (q *queryReader) mongoEffects(base ir.Effect, links []link) (effects []ir.E
 		}
 	}
 	return effects
+}
+
+// picksDocument reports whether e changes one document, and its filter names no ID.
+func picksDocument(e *catalog.Entry, filter []ir.Clause) bool {
+	namesID := func(c ir.Clause) bool { return heuristic.IdentifierColumn.Find(c.Keys...).OK() }
+	return e.UsesDocuments() && strings.Contains(e.Symbol.Name, "One") && e.Clause != "" &&
+		!slices.ContainsFunc(filter, namesID)
 }
 
 // collectionOf returns the name of the collection on which a chain runs, or "".

@@ -59,7 +59,10 @@ func (b *funcBuilder) recordWrites(n *ir.Node, call ssa.CallInstruction) []ir.Ef
 	keepsRecords := isOnlyStore || heuristic.RepositoryType.Matches(b.recvName())
 	sent := b.entries.commandOf(c)
 	if script := b.scriptOf(c); script != "" && keepsRecords {
-		return b.scriptWrites(script, flatArgs(c))
+		writes := b.scriptWrites(script, flatArgs(c))
+		if len(writes) > 0 || !slices.ContainsFunc(catalog.ScriptCommands(script), mayAccumulate) {
+			return writes
+		}
 	}
 	runsScript := catalog.CommandNamed(sent.name).Kind == catalog.Script ||
 		n.Entry != nil && n.Entry.Kind == catalog.Script
@@ -68,6 +71,9 @@ func (b *funcBuilder) recordWrites(n *ir.Node, call ssa.CallInstruction) []ir.Ef
 	}
 	if catalog.CommandNamed(sent.name).Opaque && isOnlyStore {
 		return unreadCommand("the result of " + sent.name)
+	}
+	if catalog.CommandSenders.Has(sent.name) && isOnlyStore {
+		return unreadCommand("the command")
 	}
 	op := sent.op()
 	if op == "" || len(sent.operands) == 0 {
@@ -98,6 +104,12 @@ func (b *funcBuilder) recordWrites(n *ir.Node, call ssa.CallInstruction) []ir.Ef
 		effects[i].WithMessage = b.commitsWithPublishes(c)
 	}
 	return effects
+}
+
+// mayAccumulate reports whether a second run of a command may change its key again.
+func mayAccumulate(call catalog.ScriptCall) bool {
+	c := catalog.CommandNamed(call.Name)
+	return c.Op == catalog.Increment || c.Kind == catalog.Publish || c.Opaque
 }
 
 // commitsWithPublishes reports whether the function publishes, and only in the MULTI/EXEC in which it queues c.

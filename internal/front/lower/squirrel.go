@@ -127,6 +127,12 @@ func (s *squirrelQuery) add(name string, l link) {
 		s.prefixes = append(s.prefixes, s.condition(arg, l.arg(1)))
 	case "Suffix", "SuffixExpr":
 		s.suffixes = append(s.suffixes, s.condition(arg, l.arg(1)))
+	case "Limit":
+		if s.verb != "SELECT" {
+			s.suffixes = append(s.suffixes, sqlClause("LIMIT 1")) // the number makes no difference
+		}
+	case "FromSelect":
+		s.partial = true
 	case "Options":
 		s.options = append(s.options, q.names(arg)...)
 		s.partial = s.partial || slices.Contains(s.options, "")

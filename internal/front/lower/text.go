@@ -37,7 +37,15 @@ type textEvaluator struct {
 // texts returns the texts that v may be.
 func (ix *funcIndex) texts(v defs.Value) []ir.Text {
 	ev := textEvaluator{funcIndex: ix, memo: map[defs.Value]ir.Text{}}
-	return ev.alternatives(ix.tracer.Trace(v))
+	r := ix.tracer.Trace(v)
+	texts := ev.alternatives(r)
+	isGap := func(t ir.Text) bool { return slices.Equal(t, ir.Text{{Unknown: true, Location: r.Location}}) }
+	if slices.ContainsFunc(texts, isGap) { // it names only one of the settings that v may be
+		for _, location := range r.Unresolved {
+			texts = ir.AddText(texts, ir.Text{{Unknown: true, Location: location}})
+		}
+	}
+	return texts
 }
 
 // constant returns the only value that v can have. A string that may be unassigned

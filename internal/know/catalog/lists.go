@@ -145,6 +145,7 @@ const (
 	SingleRowReaders List = "single-row-readers" // fail if there is no row
 	LateFailers      List = "late-failers"       // may return no error, and a result that then reports a failure
 	RowCounters      List = "row-counters"       // store a number of rows through their last argument
+	PartialRollbacks List = "partial-rollbacks"  // return to a savepoint, after which the transaction goes on
 	Pipelines        List = "pipelines"          // are the interfaces whose methods only queue a command
 	PipelineRunners  List = "pipeline-runners"   // send the queued commands and return their error
 	ResultHolders    List = "result-holders"     // return the place in which the next statement leaves its row count

@@ -166,6 +166,7 @@ single-row-readers: ["...Row).Scan", "...Row).StructScan", "...Row).MapScan", ".
 late-failers: ["...).Query", "...).Queryx", "...).QueryContext", "...).QueryxContext", "...gorm.DB).Rows",
   "...mongo.Collection).Find", "...mongo.Collection).Aggregate", "(*net/http.Client)....", net/http.Post...]
 row-counters: ["...gorm.DB).Count"]
+partial-rollbacks: ["...gorm.DB).RollbackTo"]
 pipelines: ["....Pipeliner"]
 pipeline-runners: ["....Pipeliner.Exec", "...Pipelined"]
 result-holders: [gorm.io/gorm.WithResult]

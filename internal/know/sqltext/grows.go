@@ -71,3 +71,12 @@ func (r *reader) appends(s span, own string) bool {
 	op := r.find(s, "||")
 	return op < s.hi && r.own(span{s.lo, op}, own) && !slices.ContainsFunc(r.toks[s.lo:s.hi], isJSON)
 }
+
+// operandBuildsOn reports whether an argument of the call s has both the column own and an operator.
+func (r *reader) operandBuildsOn(s span, own string) bool {
+	isOperator := func(t token) bool { return oneOf(t.up, "+", "-", "*", "/", "||", "CONCAT") }
+	isOwn := func(p path) bool { return p.name == own && !r.excluded(p.qualifier) }
+	return slices.ContainsFunc(r.commas(r.group(s.lo+1)), func(arg span) bool {
+		return slices.ContainsFunc(r.leaves(arg).cols, isOwn) && slices.ContainsFunc(r.toks[arg.lo:arg.hi], isOperator)
+	})
+}

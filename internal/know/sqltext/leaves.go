@@ -94,7 +94,7 @@ func (r *reader) interval(l *leaves, i int) int {
 func (r *reader) callLeaf(l *leaves, i int) int {
 	name, arg := r.at(i).up, r.at(i+2)
 	switch {
-	case r.at(i-1).up == ".", !isClockFunc(name) && !isTimeFunc(name) && !isConversion(name):
+	case r.at(i-1).up == ".", r.is(i, "UUID", "(", ")"), !isClockFunc(name) && !isTimeFunc(name) && !isConversion(name):
 		l.impure = cmp.Or(l.impure, strings.ToLower(name))
 	case isClockFunc(name), isTimeFunc(name) && r.readsClock(i+1):
 		l.now = true

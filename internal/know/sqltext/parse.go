@@ -81,20 +81,27 @@ func (t *text) statement(g int) Statement {
 		r.st.Routine, r.st.RoutineName, r.st.Arguments = true, r.at(end-1).text, r.arguments(end)
 	}
 	r.st.Generates = (r.st.Verb == VerbInsert || r.st.Verb == VerbSelect) && t.generates()
-	r.st.Limited = r.st.Verb == VerbDelete && r.limitsToOneRow()
+	r.st.Limited = (r.st.Verb == VerbDelete || r.st.Verb == VerbUpdate) && t.limitsRows()
+	r.st.Rereads = r.st.Writes && r.rereads()
 	if r.st.Verb != VerbDDL && r.st.Verb != VerbOther && r.st.Verb != VerbUnknown {
 		r.where()
 	}
 	return r.st
 }
 
-func (r *reader) limitsToOneRow() bool {
-	for i := r.s.lo; i < r.s.hi; i++ {
-		if r.toks[i].up == "LIMIT" && r.at(i+1).text == "1" {
+// limitsRows reports whether the text has a LIMIT other than a constant size of a batch.
+func (t *text) limitsRows() bool {
+	for i, tok := range t.toks {
+		if n := t.at(i + 1); tok.up == "LIMIT" && (n.kind != isNumber || n.text == "1") {
 			return true
 		}
 	}
 	return false
+}
+
+// rereads computes Statement.Rereads.
+func (r *reader) rereads() bool {
+	return slices.ContainsFunc(r.refs, func(x ref) bool { return x.name == r.target.name && x.at != r.target.at })
 }
 
 // verbAt returns the index of the verb. It skips WITH, parentheses and the IF NOT EXISTS

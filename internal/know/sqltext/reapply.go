@@ -52,7 +52,7 @@ func (c Column) LetsRowDecide() bool {
 
 // Commutes reports whether c keeps the greatest, the least or the first of the
 // values that it is given, so that such assignments commute.
-func (c Column) Commutes() bool { return c.SelectsOperand() && c.Ref != "coalesce" }
+func (c Column) Commutes() bool { return c.SelectsOperand() && c.Ref != "coalesce" && !c.Settles }
 
 // MentionsSerializable reports whether a statement or constant names the isolation level
 // SERIALIZABLE.

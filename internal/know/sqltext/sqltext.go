@@ -186,15 +186,18 @@ type Statement struct {
 	Writes         bool // it changes rows, itself or in a CTE
 	// Feeds reports whether the statement is a CTE whose rows another part of the text reads.
 	Feeds bool
-	// Limited reports whether a DELETE removes only one of the rows that it matches.
+	// Limited reports whether a DELETE or UPDATE changes one, or a variable number, of the rows that it matches.
 	Limited bool
+	// Rereads reports whether the text of a write names its table again, as in a subquery.
+	Rereads bool
 	// Routine reports whether the statement only runs a stored procedure or a user-defined
 	// function, whose effects are not visible.
 	Routine     bool
 	RoutineName string
 	// Arguments are the values that the routine is given.
 	Arguments []Column
-	// Generates reports whether the text draws a UUID, a random number or a sequence value.
+	// Generates reports whether the text draws a UUID, a random number or a sequence value, or
+	// selects the time.
 	Generates bool
 	// Stateful reports whether the text of the statement does more than read and write rows:
 	// it calls set_config, or holds a statement such as SET, SAVEPOINT or TRUNCATE.

@@ -40,7 +40,7 @@ func (r *reader) value(s span, own string) Column {
 			c.Ref = FillsNull
 		}
 	}
-	if c.From == FromExpr && own != "" && r.appends(s, own) {
+	if c.From == FromExpr && own != "" && (r.appends(s, own) || c.SelectsOperand() && r.operandBuildsOn(s, own)) {
 		c.Ref = Appends
 	}
 	readsNoRow := len(l.cols) == 0 && !l.query && !l.gap
@@ -93,7 +93,8 @@ func isRandomFunc(name string) bool {
 // generates reports whether the text calls a function that gives a new value each time.
 func (t *text) generates() bool {
 	for i, tok := range t.toks {
-		if name := strings.ToLower(tok.up); t.at(i+1).up == "(" && isRandomFunc(name) {
+		selectsTime := isClockFunc(tok.up) && t.at(t.parent[i]+1).up == "SELECT"
+		if t.at(i+1).up == "(" && (selectsTime || isRandomFunc(strings.ToLower(tok.up))) {
 			return true
 		}
 	}
@@ -103,7 +104,8 @@ func (t *text) generates() bool {
 // FillsNull is the Ref of COALESCE(column, x), which sets the column only while it is null.
 const FillsNull = "fill"
 
-// Appends is the Ref of column || x and CONCAT(column, x), which keep the old text.
+// Appends is the Ref of column || x and CONCAT(column, x), which keep the old text. It is also that
+// of a function such as COALESCE with an operand that builds on the old value.
 const Appends = "append"
 
 // SelectsOperand reports whether c is an expression whose result is one of its operands,

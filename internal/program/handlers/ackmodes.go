@@ -17,6 +17,10 @@ func (p *Set) configureConsumer(h *Handler, calls []ir.Call) {
 		if c.Node.Mode().Doubt == catalog.DoubtUntraced && !slices.ContainsFunc(calls, isConstructor) {
 			h.Doubt = catalog.DoubtUnresolved
 		}
+		isAlternative := func(other ir.Call) bool {
+			return other.Node.Entry.Kind == c.Node.Entry.Kind && other.Node.Mode().OnError != c.Node.Mode().OnError
+		}
+		h.MayRepeat = h.MayRepeat || slices.ContainsFunc(calls, isAlternative)
 		declaration, ambiguous := p.declarationOf(c)
 		if ambiguous {
 			h.Doubt = catalog.DoubtUnresolved
@@ -24,6 +28,21 @@ func (p *Set) configureConsumer(h *Handler, calls []ir.Call) {
 			h.configureAckMode([]ir.Call{declaration})
 		}
 	}
+}
+
+// showsRedelivery reports whether f may get a message again although the mode of h drops it.
+func (p *Set) showsRedelivery(f *ir.Func, h *Handler) bool {
+	switch acks := p.findAcks(f); {
+	case h.NoRetry != nil: // an ordered consumer reads its stream again after a restart
+		return true
+	case acks.found && (!h.AcksEarly || acks.broker != h.Broker): // it settles the messages of another consumer
+		return true
+	case h.Broker != catalog.RedisBroker || !h.AcksEarly:
+		return false
+	case h.Receive != nil && h.Receive == h.Loop && !f.Any(HasMessageArg): // it pops what another command has read
+		return true
+	}
+	return p.summary.Reach(f.Symbol).Has(ir.Publishes) // it may push a failed message back
 }
 
 // configureAckMode applies the catalog modes of the calls that configure the

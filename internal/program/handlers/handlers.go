@@ -73,6 +73,8 @@ type Handler struct {
 	// Detached reports whether Ack is [ir.AckAuto] only because the receiver of the delivery
 	// acknowledges without waiting for the function. If that ack is lost, the delivery is repeated.
 	Detached bool
+	// MayRepeat reports whether a message may come again even if the mode says that the broker forgets it.
+	MayRepeat bool
 	// Messages holds the indices of the parameters that carry the delivery. Stored
 	// holds those that are read from a store.
 	Messages, Stored []int
@@ -239,8 +241,11 @@ func (p *Set) addHandler(symbol string, h Handler) {
 		return
 	}
 	h.Symbol = symbol
-	if _, ok := p.roots[symbol]; !ok {
+	if first, ok := p.roots[symbol]; !ok {
 		p.roots[symbol] = h
+	} else if h.Subscriber != "" && h.OnError != first.OnError { // it serves subscriptions of two kinds
+		first.MayRepeat = true
+		p.roots[symbol] = first
 	}
 	if p.prog.Funcs[symbol] == nil {
 		return
@@ -278,6 +283,7 @@ func (p *Set) completeHandler(symbol string, h *Handler) {
 	} else if len(h.Messages) == 0 {
 		h.Messages = messageParams(f, h.Discovery)
 	}
+	h.MayRepeat = h.MayRepeat || h.OnError == ir.Drop && p.showsRedelivery(f, h)
 	p.refineOnError(f, h)
 	h.PartialBatch = h.Broker == "lambda" && slices.ContainsFunc(f.Results, catalog.BatchResponses.Has)
 }

@@ -146,7 +146,7 @@ func (p *Set) propagateToLoopCallees(f *ir.Func, from Handler) *Handler {
 			}
 			h.Broker = cmp.Or(h.Broker, from.Broker)
 			if from.Ack == ir.AckAuto {
-				h.Ack, h.OnError = from.Ack, from.OnError
+				h.Ack, h.OnError, h.MayRepeat = from.Ack, from.OnError, from.MayRepeat
 			}
 			h.Receive, h.Doubt, h.NoRetry = from.Receive, from.Doubt, from.NoRetry
 			p.roots[s], found = h, &h

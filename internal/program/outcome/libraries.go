@@ -164,6 +164,8 @@ func (c *call) skip() []*state {
 	case !s.struck && catalog.ResultHolders.Has(c.in.Name):
 		s.learn(resultHolder, s.result)
 	case !s.struck:
+	case catalog.PartialRollbacks.Has(c.in.Name):
+		s.result, s.aborted = c.replyWith(replyOf(Succeeds)), false
 	case c.run.does(c.node, catalog.Rollback):
 		s.learn(rolledBack, one)
 		s.aborted = false

@@ -115,6 +115,9 @@ func (p *Model) RepeatOf(e *ir.Effect, a Resolver) (*Repeat, verdict.Reason) {
 		if (why.Code == verdict.Idempotent || why.Code == verdict.UniqueKey) && addsToUntracedRead(e, a) {
 			why = verdict.ReadModifyWrite.With(e.Table)
 		}
+		if why.IsSafe() && TakesNextRow(e) {
+			why = verdict.ValueUnresolved.With("the row that a second run selects")
+		}
 		return nil, doubtInferred(e, why)
 	}
 	if e.Auxiliary.Kind == ir.LabelTransient && (out.Kind != RepeatAdd || out.Counts) {
@@ -182,9 +185,6 @@ func (p *Model) classifyRepeat(e *ir.Effect, a Resolver) (*Repeat, verdict.Reaso
 		case sqltext.VerbInsert:
 			return p.rowsRepeat(e, s, a)
 		case sqltext.VerbDelete, sqltext.VerbTruncate:
-			if s.Limited && !slices.ContainsFunc(s.Compared, selectsByID) {
-				return nil, verdict.ValueUnresolved.With("the row that LIMIT selects") // a second run may find another
-			}
 			return nil, verdict.Idempotent.Reason()
 		}
 		return nil, verdict.SQLUnresolved.Reason()
@@ -228,12 +228,20 @@ func (p *Model) operationRepeat(e *ir.Effect, a Resolver) (*Repeat, verdict.Reas
 		return nil, verdict.Idempotent.Reason()
 	case p.createsWithoutKey(e, a):
 		return &Repeat{Kind: RepeatInsert, Despite: OwnLookup}, verdict.Reason{}
+	case e.Op == catalog.Conditional && looksUpNewKey(e, a):
+		return nil, verdict.ValueUnresolved.With(e.Entity.Primary[0])
 	case e.Op == catalog.Conditional:
 		return nil, verdict.ConditionalWrite.Reason()
 	case e.Op == catalog.Insert && e.Inferred:
 		return nil, verdict.SchemaUnresolved.With(e.Table)
 	}
 	return nil, verdict.SQLUnresolved.Reason()
+}
+
+// looksUpNewKey reports whether e selects its row only by the key of its entity, which each attempt may generate.
+func looksUpNewKey(e *ir.Effect, a Resolver) bool {
+	return e.Entity != nil && len(e.Entity.Primary) > 0 && len(FilterOf(e).Comparisons) == 0 &&
+		a.Sources(e.Data.Whole.Field(e.Entity.Primary[0])).Has(ir.FromNondeterministic)
 }
 
 func selectsByID(c sqltext.Column) bool {
@@ -263,7 +271,10 @@ func savesUntracedKey(e *ir.Effect, a Resolver) bool {
 		return false
 	}
 	if a.Sources(e.Data.Whole).Has(ir.FromStored) {
-		return a.Sources(e.Data.Whole.Field(e.Entity.Primary[0])).Has(ir.FromNondeterministic)
+		key := e.Entity.Primary[0]
+		parts, _ := a.Parts(e.Data.Whole)
+		clearsKey := func(x valueflow.Assignment) bool { return x.Name == key && x.From == ir.FromConst }
+		return slices.ContainsFunc(parts, clearsKey) || a.Sources(e.Data.Whole.Field(key)).Has(ir.FromNondeterministic)
 	}
 	return stabilityOfEntityKey(e, e.Entity.Primary, a) == keyUnknown
 }
@@ -373,23 +384,18 @@ func updateRepeat(e *ir.Effect, s *sqltext.Statement, a Resolver) (*Repeat, verd
 	}
 	compared = sqltext.MayReject(set, compared)
 	compared = slices.DeleteFunc(compared, func(c sqltext.Column) bool { return isStuckVersion(e, c) })
+	r, why := assignmentRepeat(e, s, a)
 	if heuristic.ConditionPreventsRepeat(s.Set, compared) {
-		// A value that is new in each attempt, such as the time, may admit a redelivery too.
-		lasting := slices.DeleteFunc(slices.Clone(compared), func(c sqltext.Column) bool {
-			isFresh := e.Statement != nil && stabilityOfSources(a.Sources(e.LineageOf(c))) == keyFresh
-			return isFresh || mayAcceptArgument(e, c, set)
-		})
-		if slices.ContainsFunc(s.Set, isComputed) && !heuristic.ConditionPreventsRepeat(s.Set, lasting) {
-			return nil, verdict.PossibleGuard.With("the comparison with a new value")
-		}
-		if why := ConditionReason(s.Set, compared); why.IsSafe() || slices.ContainsFunc(s.Set, isComputed) {
-			return nil, why
-		}
-		return nil, verdict.Idempotent.Reason()
+		return behindCondition(e, ConditionReason(s.Set, compared), r, why, a)
 	}
 	if column := changedIncrementInput(e, s, a); column != "" {
 		return nil, verdict.PossibleGuard.With("the change of " + column)
 	}
+	return r, why
+}
+
+// assignmentRepeat classifies the update s as if it had no condition.
+func assignmentRepeat(e *ir.Effect, s *sqltext.Statement, a Resolver) (*Repeat, verdict.Reason) {
 	why := verdict.Idempotent.Reason()
 	if s.Partial || len(s.Set) == 0 {
 		why = verdict.SQLUnresolved.Reason()
@@ -410,28 +416,27 @@ func updateRepeat(e *ir.Effect, s *sqltext.Statement, a Resolver) (*Repeat, verd
 			if mayAddToColumn(e, c, a) {
 				why = verdict.ReadModifyWrite.With(c.Name)
 			}
-		case isComputed(c):
+		case c.Settles && sumRepeat(e, c, a) != nil: // one of several placeholders
+			why = verdict.ReadModifyWrite.With(c.Name)
+		case isComputed(c), copiesChangedData(s, c):
 			why = verdict.ValueUnresolved.With(c.Name)
 		}
 	}
 	return nil, why
 }
 
-// mayAcceptArgument reports whether the condition c of e may still hold once set has stored an argument in its column.
-func mayAcceptArgument(e *ir.Effect, c sqltext.Column, set []sqltext.Column) bool {
-	i := slices.IndexFunc(set, func(x sqltext.Column) bool { return x.Name == c.Name && x.From == sqltext.FromParam })
-	isSum := func(x sqltext.Column) bool {
-		value := e.LineageOf(x)
-		isDelta := func(r ir.LineageRef) bool { return r.Kind == ir.RefDelta }
-		return x.AddsParams || value != nil && slices.ContainsFunc(value.Refs, isDelta)
+// copiesChangedData reports whether c, an assignment of s, may get its value from what s itself changes:
+// from another assigned column, or from a query of the same table.
+func copiesChangedData(s *sqltext.Statement, c sqltext.Column) bool {
+	if c.From != sqltext.FromColumnRef {
+		return c.From == sqltext.FromExpr && s.Rereads && !c.SelectsOperand()
 	}
-	switch {
-	case i < 0, e.Statement == nil:
-		return false
-	case c.Op == "<", c.Op == "<=": // it compares with e.Version+10, and stores e.Version
-		return isSum(c) != isSum(set[i])
+	assigned := s.ConflictSet
+	if s.Verb == sqltext.VerbUpdate {
+		assigned = s.Set
 	}
-	return c.Op == "=" && c.Literal == "0" && !heuristic.StateColumn.Matches(c.Name) // an amount may be 0
+	isSource := func(x sqltext.Column) bool { return x.Name != c.Name && x.Name == heuristic.Unqualified(c.Ref) }
+	return s.Rereads || slices.ContainsFunc(assigned, isSource)
 }
 
 // withConstants returns columns of the statement of e, with a literal for each placeholder that has only one value.
@@ -530,6 +535,8 @@ func documentRepeat(e *ir.Effect, a Resolver) (*Repeat, verdict.Reason) {
 			return nil, verdict.ValueUnresolved.With(recomputedField(e))
 		}
 		kind = RepeatAdd
+	case slices.ContainsFunc(ops, catalog.AddingExpressions.Has): // its paths may be nested or computed
+		return nil, verdict.ValueUnresolved.With("the operands of the pipeline")
 	default:
 		return saveRepeat(e, a)
 	}

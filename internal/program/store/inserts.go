@@ -215,12 +215,19 @@ func periodKey(e *ir.Effect, s *sqltext.Statement, t *sqltext.Table, key []strin
 
 // conflictRepeat classifies what the upsert s does to an existing row. It gives a reason only if
 // a column is computed from its old value.
-func conflictRepeat(e *ir.Effect, s *sqltext.Statement, a Resolver) (_ *Repeat, why verdict.Reason) {
+func conflictRepeat(e *ir.Effect, s *sqltext.Statement, a Resolver) (*Repeat, verdict.Reason) {
+	r, why := conflictSetRepeat(e, s, a)
+	if (r != nil || why.IsValid()) && heuristic.ConditionPreventsRepeat(s.ConflictSet, s.ConflictCompared) {
+		return behindCondition(e, ConditionReason(s.ConflictSet, s.ConflictCompared), r, why, a)
+	}
+	return r, why
+}
+
+// conflictSetRepeat is like conflictRepeat, but disregards the condition.
+func conflictSetRepeat(e *ir.Effect, s *sqltext.Statement, a Resolver) (_ *Repeat, why verdict.Reason) {
 	for _, c := range s.ConflictSet {
 		switch counter := heuristic.CounterColumn.Find(c.Name); {
 		case !isComputed(c):
-		case heuristic.ConditionPreventsRepeat(s.ConflictSet, s.ConflictCompared):
-			why = ConditionReason(s.ConflictSet, s.ConflictCompared)
 		case counter.OK():
 			why = counter.Reason(verdict.AuxiliaryName)
 		case c.From == sqltext.FromDelta:
@@ -229,13 +236,20 @@ func conflictRepeat(e *ir.Effect, s *sqltext.Statement, a Resolver) (_ *Repeat, 
 			why = verdict.ValueUnresolved.With(c.Name)
 		}
 	}
+	isIncremented := func(c sqltext.Column) bool { return slices.Contains(IncrementedColumns(e), c.Name) }
 	stored := upsertColumns(s)
 	if s.Conflict == sqltext.ConflictReplace {
 		stored = s.Set
 	}
 	for _, c := range stored {
-		if c.From == sqltext.FromParam && len(s.ConflictCompared) == 0 && !heuristic.CounterColumn.Matches(c.Name) {
+		if copiesChangedData(s, c) {
+			why = verdict.ValueUnresolved.With(c.Name)
+		}
+		if c.From == sqltext.FromParam && !heuristic.CounterColumn.Matches(c.Name) {
 			if sum := sumRepeat(e, c, a); sum != nil {
+				if slices.ContainsFunc(s.ConflictCompared, isIncremented) { // the message may name that version
+					return nil, verdict.PossibleGuard.With("the condition of the upsert")
+				}
 				return sum, verdict.Reason{}
 			}
 		}
@@ -302,13 +316,17 @@ func stabilityOfKey(e *ir.Effect, s *sqltext.Statement, t *sqltext.Table, key []
 // stabilityOfQuery returns the stability of a column that an insert selects from a table or from
 // an array. It is known only if nothing in the statement is new for each attempt.
 func stabilityOfQuery(e *ir.Effect, s *sqltext.Statement, a Resolver) keyStability {
-	if s.Generates || s.Partial || stabilityOfSources(a.Sources(e.Data.Whole)) != keySame {
+	if s.Generates || s.Rereads || s.Partial || stabilityOfSources(a.Sources(e.Data.Whole)) != keySame {
 		return keyUnknown
 	}
 	return keySame
 }
 
 func stabilityOfColumn(e *ir.Effect, c sqltext.Column, a Resolver) keyStability {
+	value := Comparison{Column: c, Value: e.LineageOf(c)}
+	if heuristic.PrimaryKeyColumn.Matches(c.Name) && slices.Contains(value.constants(a), "0") {
+		return keyUnknown // MySQL generates a key in place of 0
+	}
 	switch c.From {
 	case sqltext.FromNow:
 		return keyFresh
@@ -345,7 +363,10 @@ func stabilityOfColumn(e *ir.Effect, c sqltext.Column, a Resolver) keyStability 
 func followsLastRow(e *ir.Effect, c sqltext.Column, a Resolver) bool {
 	return slices.ContainsFunc(a.Reads(e.LineageOf(c)), func(r valueflow.Read) bool {
 		s := r.Statement
-		return s != nil && r.Table == e.Table && (s.Numbers && len(s.Selected) == 1 || sumRepeat(e, c, a) != nil)
+		if s == nil || len(s.Selected) == 0 { // the query of a builder may count
+			return a.IsSum(e.LineageOf(c))
+		}
+		return r.Table == e.Table && (s.Numbers && len(s.Selected) == 1 || sumRepeat(e, c, a) != nil)
 	})
 }
 
@@ -546,6 +567,8 @@ func stabilityOfEntityKey(e *ir.Effect, key []string, a Resolver) keyStability {
 		case s == 0 && slices.Contains(e.Entity.Nullable, field) && len(a.Consts(e.Data.Whole.Field(field))) == 0:
 			return keyMissing // null conflicts with nothing
 		case s == 0 || stabilityOfSources(s) == keyUnknown, slices.Contains(e.Entity.Unreliable, field):
+			out = keyUnknown
+		case s.Has(ir.FromStored) && a.IsSum(e.Data.Whole.Field(field)): // such as the next free number
 			out = keyUnknown
 		}
 	}

@@ -338,7 +338,7 @@ func columnAssignment(c sqltext.Column, lineage func(sqltext.Column) *ir.Lineage
 // IsUnchanged reports whether the only source of o is the stored value of column.
 func IsUnchanged(column string, o *ir.Lineage, a FieldResolver) bool {
 	from := a.Sources(o)
-	return from&^ir.FromConst == ir.FromStored && readsOnly(column, o, a) && !a.HasSum(o) && (from == ir.FromStored || len(a.Consts(o)) == 0)
+	return from&^ir.FromConst == ir.FromStored && readsOnly(column, o, a) && !a.IsSum(o) && (from == ir.FromStored || len(a.Consts(o)) == 0)
 }
 
 // readsOnly reports whether column is the only stored data that o depends on.

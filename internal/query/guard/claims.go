@@ -325,7 +325,7 @@ func (c claimEffect) jobCompletion() Evidence {
 // tableNamedInbox recognizes a write to a table such as processed_events, or to one that the
 // settings list as an inbox. Neither shows that it stops a duplicate; the other cases may.
 func (c claimEffect) tableNamedInbox() Evidence {
-	if c.e.Op == catalog.Delete {
+	if c.e.Op == catalog.Delete || c.hidesConflict() {
 		return Evidence{}
 	}
 	by := byAnyResult
@@ -337,6 +337,20 @@ func (c claimEffect) tableNamedInbox() Evidence {
 		return suspected(verdict.PossibleGuard.With(c.e.Table)).signalling(by)
 	}
 	return suspected(heuristic.DedupeName.Find(c.e.Table).Reason(verdict.DedupeName)).signalling(by)
+}
+
+// hidesConflict reports whether the write is an upsert that answers a duplicate as it does the first
+// delivery, because it has no condition and returns only its key.
+func (c claimEffect) hidesConflict() bool {
+	if c.n.Entry != nil && catalog.ForcingSaves.Has(c.n.Entry.Symbol.String()) && c.e.Entity != nil {
+		return len(c.e.Entity.Columns) == len(c.e.Entity.Primary) // another column may be unique
+	}
+	s := c.e.Statement
+	if s == nil || s.Partial || s.Conflict != sqltext.ConflictUpdate || s.Filtered {
+		return false
+	}
+	mayTell := func(column string) bool { return !slices.Contains(s.ConflictColumns, column) }
+	return len(s.Origins) > 0 && !slices.ContainsFunc(s.Origins, mayTell)
 }
 
 // countedWrite recognizes a write that affects a row only for the first delivery, and says so:
@@ -360,7 +374,7 @@ func (c claimEffect) countedWrite() Evidence {
 		by &= byValue
 	}
 	mayMatchAgain := !inserts && (c.requiresLoadedValue() || store.MayMatchAgain(c.e, anyCaller(c.fd.tracer, c.f)))
-	if mayMatchAgain || inserts && (c.neverConflicts() || c.mayMissConflict()) {
+	if mayMatchAgain || !inserts && store.TakesNextRow(c.e) || inserts && (c.neverConflicts() || c.mayMissConflict()) {
 		return suspected(verdict.PossibleGuard.With(c.e.Table)).signalling(by)
 	}
 	return proven(verdict.Claimed.With(c.e.Table)).signalling(by)
