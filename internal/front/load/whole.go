@@ -2,12 +2,17 @@ package load
 
 import (
 	"context"
+	"errors"
+	"os"
 	"os/exec"
 	"path/filepath"
 	"slices"
 	"strings"
 
+	"golang.org/x/mod/modfile"
 	"golang.org/x/tools/go/packages"
+
+	"github.com/deliverylint/deliverylint/internal/base/slicex"
 )
 
 // roots lists the packages that the patterns match, with their dependencies. With
@@ -20,11 +25,62 @@ func (l *loader) roots(ctx context.Context) ([]*packages.Package, error) {
 		}
 		l.targets = nil
 	}
-	roots, err := packages.Load(l.packagesConfig(ctx), l.cfg.patterns()...)
+	roots, err := l.match(ctx, l.cfg.patterns())
 	if err != nil {
 		return nil, oneLine(err)
 	}
 	return roots, checkNonEmpty(l.cfg, roots)
+}
+
+// match lists the packages that the patterns match under the overlay.
+func (l *loader) match(ctx context.Context, patterns []string) ([]*packages.Package, error) {
+	rewritten := slicex.Map(patterns, l.cfg.underOverlay)
+	roots, err := packages.Load(l.packagesConfig(ctx), rewritten...)
+	if !slices.Equal(rewritten, patterns) { // an import path also matches the dependencies below it
+		roots = slices.DeleteFunc(roots, func(p *packages.Package) bool { return p.Module != nil && !p.Module.Main })
+	}
+	return roots, err
+}
+
+// underOverlay spells a pattern such as ./... as an import path if the overlay changes the ignore
+// directives of its module. For a directory, the go command reads those from the go.mod on disk.
+func (cfg Config) underOverlay(pattern string) string {
+	if !isLocal(pattern) || !strings.Contains(pattern, "...") {
+		return pattern
+	}
+	abs := pattern
+	if !filepath.IsAbs(abs) {
+		abs = filepath.Join(cfg.Dir, pattern)
+	}
+	root := moduleRoot(filepath.Dir(abs))
+	goMod := filepath.Join(root, "go.mod")
+	data, errRead := os.ReadFile(goMod)
+	onDisk, errOnDisk := modfile.Parse(goMod, data, nil)
+	overlaid, errOverlaid := modfile.Parse(goMod, cfg.Overlay[goMod], nil)
+	rel, errRel := filepath.Rel(root, abs)
+	samePath := func(a, b *modfile.Ignore) bool { return a.Path == b.Path }
+	switch {
+	case errors.Join(errRead, errOnDisk, errOverlaid, errRel) != nil: // the go command reports it
+		return pattern
+	case overlaid.Module == nil, slices.EqualFunc(onDisk.Ignore, overlaid.Ignore, samePath):
+		return pattern
+	}
+	return overlaid.Module.Mod.Path + "/" + filepath.ToSlash(rel)
+}
+
+// targetPaths returns the import paths that the patterns name.
+func (l *loader) targetPaths(ctx context.Context) map[string]bool {
+	if len(l.cfg.Overlay) == 0 { // this is faster, but reads only the disk
+		return l.cfg.listTargets(ctx, "{{.ImportPath}}")
+	}
+	roots, _ := l.match(ctx, l.cfg.patterns()) // without targets, roots lists again and reports the error
+	paths := map[string]bool{}
+	for _, p := range roots {
+		if p.ForTest == "" && !isTestMain(p) {
+			paths[p.PkgPath] = true
+		}
+	}
+	return paths
 }
 
 // wholeRoots loads the modules that contain the patterns. It returns nil if the patterns
@@ -36,8 +92,8 @@ func (l *loader) wholeRoots(ctx context.Context) []*packages.Package {
 		return nil
 	}
 	named := make(chan map[string]bool, 1)
-	go func() { named <- l.cfg.listTargets(ctx, "{{.ImportPath}}") }()
-	roots, err := packages.Load(l.packagesConfig(ctx), slices.Concat(patterns, more)...)
+	go func() { named <- l.targetPaths(ctx) }()
+	roots, err := l.match(ctx, slices.Concat(patterns, more))
 	l.targets = <-named
 	if err != nil {
 		return nil
