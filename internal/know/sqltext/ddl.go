@@ -231,6 +231,9 @@ func (r *ddlReader) alter() {
 		t := r.db.table(r.objectName())
 		r.skip("WITH", "CHECK", "NOCHECK")
 		for _, item := range r.list() {
+			if isComputedName(t.name) && item.at("DROP") {
+				item.dropFromAny(t.name)
+			}
 			item.alterTable(t)
 		}
 	case r.accept("INDEX"):
@@ -239,6 +242,22 @@ func (r *ddlReader) alter() {
 		}
 	case r.accept("PUBLICATION", "EXTENSION", "FUNCTION", "ROLE", "USER", "DATABASE"):
 		r.toks = nil // their DROP TABLE and SET search_path clauses are not statements
+	}
+}
+
+// dropFromAny accounts for a DROP action on a table with a computed name. The keys of a table become
+// unknown if it may have that name, and would lose one of them.
+func (r *ddlReader) dropFromAny(computed string) {
+	parts := strings.FieldsFunc(computed, func(c rune) bool { return strings.ContainsRune(gaps, c) })
+	for name, defs := range r.db.tables {
+		if slices.ContainsFunc(parts, func(part string) bool { return !strings.Contains(name, part) }) {
+			continue
+		}
+		for _, t := range defs {
+			trial, action := tableDef{keys: slices.Clone(t.keys)}, ddlReader{new(database), r.toks}
+			action.alterTable(&trial)
+			t.open = t.open || trial.open || len(trial.keys) < len(t.keys)
+		}
 	}
 }
 

@@ -136,13 +136,30 @@ func (db *database) run(toks []token, depth int) {
 			db.call(r.objectName().name, depth+1)
 		case "":
 			if dynamic && startsWithDDL(t.text) {
-				if r.at("||", "+") { // the text goes on
-					t.text += string(openGap)
-				}
-				db.runScript(t.text, depth+1)
+				db.runScript(t.text+r.appendedText(), depth+1)
 			}
 		}
 	}
+}
+
+// appendedText consumes the rest of a concatenation, and returns it with a gap for each variable or call.
+func (r *ddlReader) appendedText() string {
+	var text strings.Builder
+	for r.accept("||", "+") {
+		if t := r.next(); t.kind == isString {
+			text.WriteString(t.text)
+			continue
+		}
+		text.WriteRune(openGap)
+		for r.accept(".", "::") {
+			r.next()
+		}
+		if r.accept("(") {
+			r.list()
+			r.accept(")")
+		}
+	}
+	return text.String()
 }
 
 func startsWithDDL(text string) bool {
