@@ -96,6 +96,10 @@ func TestCases(t *testing.T) {
 		db.Exec("INSERT INTO t (id, c) VALUES <<" + v + "~($1, $2)>>", id, x)`, answered)
 	// A column records the steps of a job whatever it is called.
 	enginetest.NearMiss(t, "assignstate.stepOfOneDelivery", set("c = 'a'")+set("<<c~d>> = 'b'")+"---"+set("c = 'b'"), answered)
+	// A retry loop ends in one of two states, unless the message chooses between them.
+	enginetest.NearMiss(t, "assignstate.stepOfOneDelivery", `for i := 0; i < 5; i++ {
+		if _, err := db.Exec("DELETE FROM u"); <<err == nil~x == "k">> { println(err); `+set("status = 'a'")+` return nil }
+		time.Sleep(1) }; `+set("status = 'b'"), answered)
 	// A step is no excuse beside a state that the message reports.
 	enginetest.NearMiss(t, "assignstate.stepOfOneDelivery", set("status = 'a', <<c~payment_status>> = $2")+set("status = 'b', <<c~payment_status>> = $2"), answered)
 }

@@ -45,7 +45,17 @@ func (fd *branchFinder) EventTypes(chain *paths.Chain, level int) []string {
 // because they lie on one path or only the outcome of a call separates them.
 func SameDelivery(a, b *paths.Chain) bool {
 	return agreeAtFork(a, b, func(g *cfg.Graph, x, y *ir.Node) bool {
-		return g.OnSamePath(x, y) || separatedBy(g, x, y, func(c int) bool { return cfg.ErrorSide(g.Func, c) >= 0 })
+		testsError := func(c int) bool { return cfg.ErrorSide(g.Func, c) >= 0 }
+		return g.OnSamePath(x, y) || separatedBy(g, x, y, testsError) || endRetries(g, x, y) || endRetries(g, y, x)
+	})
+}
+
+// endRetries reports whether a success leaves a loop through done, and failures lead to givenUp after that loop.
+func endRetries(g *cfg.Graph, done, givenUp *ir.Node) bool {
+	end := g.BlockOf(givenUp)
+	return slices.ContainsFunc(g.Decisions(done), func(d cfg.Decision) bool {
+		succeeds := cfg.ErrorSide(g.Func, d.Index) == 1-d.Side
+		return succeeds && g.Follows(d.Index, end) && !g.Follows(d.Succs[d.Side], end)
 	})
 }
 
