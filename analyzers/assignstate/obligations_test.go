@@ -151,3 +151,46 @@ func OnChanged(e Pass) error {
 		}
 	}
 }
+
+// A guard proves nothing if it compares a version in another unit than the write stores.
+func TestUnits(t *testing.T) {
+	const (
+		head = `package p
+import ("database/sql"; "time")
+type Event struct { ID, Status string; Version int64; At time.Time }
+var db *sql.DB
+func millis(t time.Time) int64 { return t.UnixMilli() }
+
+//deliverylint:handler ack=return on-error=redeliver message=0
+func OnChanged(e Event) error { scaled := e.Version * 10; _ = scaled;`
+		update = `"UPDATE t SET status = $2, version = $3 WHERE id = $1`
+		inSQL  = `_, err := db.Exec(` + update + ` AND version < $4", e.ID, e.Status, %[2]s, %[1]s); return err }`
+		inGo   = `tx, _ := db.Begin(); var old int64
+			tx.QueryRow("SELECT version FROM t WHERE id = $1 FOR UPDATE", e.ID).Scan(&old)
+			if %s <= old { return nil }
+			tx.Exec(` + update + `", e.ID, e.Status, %s); return tx.Commit() }`
+	)
+	expect := func(body string, want verdict.Verdict) {
+		pass := check.NewPass(assignstate.Name, enginetest.BuildModule(t, "", map[string]string{"p": head + body}))
+		assignstate.Run(pass)
+		if got := pass.Results(); len(got) != 1 || got[0].Verdict != want {
+			t.Errorf("%s: got %v, want %v", body, got, want)
+		}
+	}
+	for _, c := range []struct {
+		compared, stored string
+		want             verdict.Verdict
+	}{
+		{"e.At.Unix()", "e.At.Unix()", verdict.Safe},
+		{"e.At.UnixMilli()", "millis(e.At)", verdict.Safe},
+		{"e.At.Unix()", "e.At.UnixMilli()", verdict.Unknown},
+		{"millis(e.At)", "e.At.Unix()", verdict.Unknown},
+		{"e.Version*1000", "e.Version", verdict.Unknown},
+		{"e.Version*1000", "scaled", verdict.Unknown},
+	} {
+		expect(fmt.Sprintf(inSQL, c.compared, c.stored), c.want)
+		expect(fmt.Sprintf(inGo, c.compared, c.stored), c.want)
+	}
+	expect(fmt.Sprintf(inSQL, "scaled", "scaled"), verdict.Safe)
+	expect(strings.Replace(fmt.Sprintf(inGo, "e.Version", "e.Version"), "<= old", "<= old/1000", 1), verdict.Unknown)
+}

@@ -1,6 +1,7 @@
 package ir
 
 import (
+	"math/bits"
 	"slices"
 	"strconv"
 	"strings"
@@ -60,6 +61,7 @@ func (o Sources) String() string {
 // the result of an unknown call depends on all arguments.
 type Lineage struct {
 	Sources Sources
+	Scaling Scaling
 	Refs    []LineageRef
 	// Fields lists the struct fields that are assigned individually. Sources and Refs
 	// apply to all fields, including these.
@@ -69,6 +71,22 @@ type Lineage struct {
 	// MessageField is the field that FromMessage in Sources stands for, or "" if it is not a single one.
 	MessageField string
 }
+
+// Scaling is a set of the operations that change the unit or precision of a number or time.
+type Scaling uint8
+
+// The members of Scaling. The first four convert between a time and a count of these units.
+const (
+	InSeconds Scaling = 1 << iota
+	InMilliseconds
+	InMicroseconds
+	InNanoseconds
+	// ByFactor is a multiplication, division or rounding, whose factor is not recorded.
+	ByFactor
+)
+
+// IsExact reports whether s determines the unit of the result.
+func (s Scaling) IsExact() bool { return s != ByFactor && bits.OnesCount8(uint8(s)) <= 1 }
 
 // RefKind is the kind of a LineageRef.
 type RefKind byte
@@ -142,6 +160,7 @@ func (o *Lineage) Add(x *Lineage) {
 		o.MessageField = ""
 	}
 	o.Sources |= x.Sources
+	o.Scaling |= x.Scaling
 	for _, r := range x.Refs {
 		o.AddRef(r)
 	}
@@ -236,7 +255,7 @@ func (o *Lineage) DependsOnCall(id int) bool {
 
 // Clone returns a copy of o that can be extended independently.
 func (o *Lineage) Clone() *Lineage {
-	return &Lineage{o.Sources, slices.Clone(o.Refs), slices.Clone(o.Fields), slices.Clip(o.Consts), o.MessageField}
+	return &Lineage{o.Sources, o.Scaling, slices.Clone(o.Refs), slices.Clone(o.Fields), slices.Clip(o.Consts), o.MessageField}
 }
 
 // Flatten returns the lineage of the value as a whole, with its fields merged in.
@@ -244,7 +263,7 @@ func (o *Lineage) Flatten() *Lineage {
 	if o == nil || len(o.Fields) == 0 {
 		return o
 	}
-	out := &Lineage{Sources: o.Sources, Refs: slices.Clone(o.Refs), Consts: slices.Clip(o.Consts)}
+	out := &Lineage{Sources: o.Sources, Scaling: o.Scaling, Refs: slices.Clone(o.Refs), Consts: slices.Clip(o.Consts)}
 	for _, f := range o.Fields {
 		out.Add(f.Content())
 	}
@@ -265,7 +284,7 @@ func (o *Lineage) Field(name string) *Lineage {
 	if o == nil {
 		return nil
 	}
-	out := &Lineage{Sources: o.Sources, Consts: slices.Clip(o.Consts)}
+	out := &Lineage{Sources: o.Sources, Scaling: o.Scaling, Consts: slices.Clip(o.Consts)}
 	if o.Sources.Has(FromMessage) {
 		out.MessageField = truncatePath(JoinNonEmpty(o.MessageField, name, "."))
 	}

@@ -19,6 +19,8 @@ type Time struct{ wall uint64 }
 type Duration int64
 func Now() Time
 func (Time) After(u Time) bool
+func (Time) Unix() int64
+func (Time) UnixMilli() int64
 func (Time) Equal(u Time) bool
 func (Time) AddDate(years, months, days int) Time
 func Sleep(d Duration)

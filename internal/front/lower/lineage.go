@@ -99,6 +99,10 @@ func (d *lineageBuilder) of(v ssa.Value) *ir.Lineage {
 		out = &ir.Lineage{}
 	}
 	out = withJobID(v, out)
+	if scaling := scalingOf(v); scaling != 0 {
+		out = out.Clone()
+		out.Scaling |= scaling
+	}
 	var stored ir.Lineage
 	if ssax.IsMap(v.Type()) && v.Referrers() != nil {
 		stored = *d.insertions(v)
@@ -112,6 +116,27 @@ func (d *lineageBuilder) of(v ssa.Value) *ir.Lineage {
 		d.memo[v] = out
 	}
 	return out
+}
+
+var timeScalings = map[string]ir.Scaling{
+	"Unix": ir.InSeconds, "UnixMilli": ir.InMilliseconds, "UnixMicro": ir.InMicroseconds, "UnixNano": ir.InNanoseconds,
+	"Truncate": ir.ByFactor, "Round": ir.ByFactor,
+}
+
+// scalingOf returns how v itself changes the unit or precision of its operand.
+func scalingOf(v ssa.Value) ir.Scaling {
+	switch v := v.(type) {
+	case *ssa.BinOp:
+		switch v.Op {
+		case token.MUL, token.QUO, token.REM, token.SHL, token.SHR:
+			return ir.ByFactor
+		}
+	case *ssa.Call:
+		if fn := v.Call.StaticCallee(); fn != nil && ssax.PackageOf(fn) == "time" {
+			return timeScalings[fn.Name()]
+		}
+	}
+	return 0
 }
 
 func (d *lineageBuilder) compute(v ssa.Value) *ir.Lineage {

@@ -37,6 +37,11 @@ func (a *Tracer) SumsAt(path []ir.Call, o *ir.Lineage) (out []*ir.Delta) {
 	return out
 }
 
+// ScalingAt returns the changes of unit that o has undergone since the first function of path was called.
+func (a *Tracer) ScalingAt(path []ir.Call, o *ir.Lineage) ir.Scaling {
+	return a.trace(framesOf(path), o, withinChain).scaling
+}
+
 // addsToStored reports whether v depends on both a delta and stored data.
 func (v *flow) addsToStored() bool { return v.hasDelta && v.sources.Has(ir.FromStored) }
 

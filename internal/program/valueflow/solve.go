@@ -14,6 +14,7 @@ import (
 // monotone equations, whose least solution is computed on demand.
 type flow struct {
 	sources ir.Sources
+	scaling ir.Scaling
 	// hasDelta, hasRead and hasGenerator report whether the flow or one of its parts has such a leaf.
 	hasDelta, hasRead, hasGenerator bool
 	// isCoarse reports whether inputs are whole parameters and variables, without fields.
@@ -159,6 +160,7 @@ func (a *Tracer) update(v *flow) {
 	e := a.newEvaluation(v)
 	v.evaluate(e)
 	e.sources |= v.sources
+	e.scaling |= v.scaling
 	e.hasRead = e.hasRead || v.hasRead || len(e.reads) > 0
 	e.hasGenerator = e.hasGenerator || v.hasGenerator || len(e.generators) > 0
 	e.isCoarse = e.isCoarse || v.isCoarse
@@ -185,7 +187,7 @@ func (a *Tracer) update(v *flow) {
 func (v *flow) extends(old *flow) bool {
 	hasNewLeaf := v.hasDelta != old.hasDelta || v.hasRead != old.hasRead || v.hasGenerator != old.hasGenerator
 	hasNewInput := v.isCoarse != old.isCoarse || len(v.inputs) != len(old.inputs)
-	return v.sources != old.sources || hasNewLeaf || hasNewInput
+	return v.sources != old.sources || v.scaling != old.scaling || hasNewLeaf || hasNewInput
 }
 
 // clone returns a copy of v that shares no list with it.
@@ -255,6 +257,7 @@ func (e *evaluation) lineage(c *frame, o *ir.Lineage) {
 		return
 	}
 	e.sources |= o.Sources
+	e.scaling |= o.Scaling
 	e.consts = append(e.consts, o.Consts...)
 	if o.Sources.Has(ir.FromNondeterministic) {
 		e.generators = append(e.generators, c.f.Symbol)
@@ -299,6 +302,7 @@ func (e *evaluation) include(p part) {
 		e.parts = append(e.parts, p)
 	}
 	e.sources |= p.sources
+	e.scaling |= p.scaling
 	e.hasDelta, e.hasRead = e.hasDelta || p.hasDelta, e.hasRead || p.hasRead
 	e.hasGenerator, e.isCoarse = e.hasGenerator || p.hasGenerator, e.isCoarse || p.isCoarse
 	for _, in := range p.inputs {

@@ -122,6 +122,7 @@ func selectField(o *ir.Lineage, name string) *ir.Lineage {
 	// Pass it one to prevent that, and drop the result for it, which comes first.
 	assigned := (&ir.Lineage{Sources: o.Sources, Fields: o.Fields, Consts: o.Consts, Refs: o.Refs[:1]}).Field(name)
 	assigned.Refs = append(assigned.Refs[1:], o.Refs...)
+	assigned.Scaling |= o.Scaling
 	return assigned
 }
 

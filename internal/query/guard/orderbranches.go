@@ -143,10 +143,11 @@ func (q *orderingQuery) orient(path []ir.Call, order *ir.Order) (out []inequalit
 	if operand.Has(ir.FromStored) || countColumns(reads) != 1 {
 		return nil
 	}
+	scalesColumn := values.ScalingAt(path, order.Less)&^values.ScalingAt(path, order.Greater) != 0
 	for _, r := range reads {
 		if q.mayReadTable(r) && !isOmitted(r) && (q.isVersion(r.Field) || q.assignmentTo(r.Field) != nil) {
 			other, isStored := q.otherField(r.Field, path, order.Greater), q.stores(r.Field, path, order.Greater)
-			out = append(out, inequality{r, operand, ifLess, other, isStored})
+			out = append(out, inequality{r, operand, ifLess, other, isStored && !scalesColumn})
 		}
 	}
 	return out

@@ -133,8 +133,18 @@ func (fd *code) offsetOf(x operand) (offset int, ok bool) {
 	return 0, len(sums) == 0
 }
 
+// shareUnit reports whether x and y, which have the same inputs, are known to scale them alike.
+func (fd *code) shareUnit(x, y operand) bool {
+	scaling := fd.tracer.ScalingAt(x.path, x.value)
+	isOneVariable := x.value == y.value
+	return scaling == fd.tracer.ScalingAt(y.path, y.value) && (scaling.IsExact() || isOneVariable)
+}
+
 // exceedsBy reports whether x is y + n.
 func (fd *code) exceedsBy(n int, x, y operand) bool {
+	if !fd.shareUnit(x, y) {
+		return false
+	}
 	if slices.Equal(fd.tracer.SumsAt(x.path, x.value), fd.tracer.SumsAt(y.path, y.value)) {
 		return n == 0 && fd.carries(x, y)
 	}
@@ -170,6 +180,7 @@ func (fd *code) requiresPredecessor(path []ir.Call, test *ir.Predicate, next ope
 			expected.AddRef(r)
 		}
 	}
+	expected.Scaling = test.From.Scaling
 	offset, ok := fd.offsetOf(operand{path, stored})
 	return ok && fd.isSuccessor(next, operand{path, expected}, -offset)
 }
