@@ -42,7 +42,11 @@ var (
 		"if err := tx.Commit(); err != nil { return err }\n"
 	enqueue = "//deliverylint:outbox\nfunc enqueue(tx *sql.Tx, id string) error {\n" +
 		"_, err := tx.Exec(`INSERT INTO @_outbox (id) VALUES ($1)`, id)\nreturn err\n}\n"
-	credit  = "if _, err := db.Exec(`UPDATE @_accounts SET balance = balance + 1 WHERE id = $1`, id); err != nil { return err }\n"
+	credit = "if _, err := db.Exec(`UPDATE @_accounts SET balance = balance + 1 WHERE id = $1`, id); err != nil { return err }\n"
+	relay  = "func Relay() { for { var id, topic string\n" +
+		"if db.QueryRow(`SELECT id, topic FROM @_outbox LIMIT 1`).Scan(&id, &topic) != nil { continue }\n" +
+		"if _, err := js.Publish(topic, []byte(id)); err != nil { continue }\n" +
+		"db.Exec(`DELETE FROM @_outbox WHERE id = $1`, id) } }\n"
 	handler = "//deliverylint:handler ack=return on-error=redeliver\n"
 )
 
@@ -109,9 +113,14 @@ func TestCompare(t *testing.T) {
 		checked = "var seen bool\n" +
 			"if err := db.QueryRow(`SELECT EXISTS (SELECT 1 FROM @_inbox WHERE id = $1)`, id).Scan(&seen); err != nil || seen {" +
 			"return err }\n" + credit + strings.Replace(insert, "rentals", "inbox", 1)
-		logged      = strings.Replace(publish, "return err", "println()", 1)
-		erase       = strings.Replace(credit, "UPDATE @_accounts SET balance = balance + 1", "DELETE FROM @_accounts", 1)
-		upsert      = strings.Replace(insert, "($1)", "($1) ON CONFLICT DO NOTHING", 1)
+		logged  = strings.Replace(publish, "return err", "println()", 1)
+		erase   = strings.Replace(credit, "UPDATE @_accounts SET balance = balance + 1", "DELETE FROM @_accounts", 1)
+		upsert  = strings.Replace(insert, "($1)", "($1) ON CONFLICT DO NOTHING", 1)
+		store   = "if err := enqueue(tx, id); err != nil { return err }\n"
+		storing = func(code string) string { return fn("Open", strings.Replace(outbox, store, code, 1)) + enqueue }
+		ifLong  = func(code string) string { return "if len(id) > 3 {\n" + code + "}\n" }
+		row     = "if _, err := tx.Exec(`INSERT INTO @_outbox (id, topic) VALUES ($1, $2)`, id, `@.opened`); " +
+			"err != nil { return err }\n"
 		behindCheck = func(work string) string { return handler + fn("OnPaid", strings.Replace(checked, credit, work, 1)) }
 	)
 	// want lists the functions with a new finding, and then the status of each one that is gone.
@@ -161,6 +170,16 @@ func TestCompare(t *testing.T) {
 		{"trade", dualWrite, fn("Open", outbox) + enqueue + fn("Renew", insert, publish), "Renew repaired"},
 
 		{"stored", dualWrite, fn("Open", outbox) + enqueue, "repaired"},
+		{"onebranch", dualWrite, storing(ifLong(store)), "not-proven"},
+		{"earlycommit", dualWrite, storing(ifLong("return tx.Commit()\n") + store), "not-proven"},
+		{"samebranch", fn("Open", insert, "if len(id) <= 3 { return nil }\n", publish), storing(ifLong(store)), "repaired"},
+		{"otherbranch", fn("Open", insert, ifLong("return nil\n"), publish), storing(ifLong(store)), "not-proven"},
+		{"bothbranches", dualWrite, storing("if id == `` {\n" + store + "} else {\n" + store + "}\n"), "repaired"},
+		{"rolledback", dualWrite, storing(ifLong("return nil\n") + store), "repaired"},
+		{"fixedtopic", dualWrite, storing(other(row)) + strings.Replace(relay, "(topic,", "(`@.opened`,", 1), "repaired"},
+		{"samename", dualWrite, storing(row) + relay, "repaired"},
+		{"othername", dualWrite, storing(other(row)) + relay, "not-proven"},
+		{"otherargument", dualWrite, storing(strings.Replace(store, "id)", "`@.fined`)", 1)), "not-proven"},
 		{"joined", fn("Open", strings.Replace(outbox, "tx.Exec", "db.Exec", 1)) + enqueue, fn("Open", outbox) + enqueue, "repaired"},
 		{"nak", lostAck, subscribe("func" + settle("m.Nak()")), "repaired"},
 		{"condition", repeated, handler + fn("HandlePaid", guarded), "repaired"},

@@ -159,6 +159,9 @@ func (x *extractor) flowOf(entry *ir.Func) Flow {
 	b.flow.Steps = make([]Step, 0, len(b.steps))
 	for _, o := range b.steps {
 		b.setSequels(o)
+		if o.isEvent() {
+			o.Names, o.Filters = b.namesOf(o), b.filtersOf(o)
+		}
 		for _, c := range o.path {
 			if _, ok := index[c]; !ok {
 				index[c] = len(b.flow.Calls)

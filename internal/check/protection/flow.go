@@ -94,6 +94,10 @@ type Step struct {
 	// Assigned lists the fields that are set before a step whose guards include an inequality.
 	Assigned []string
 
+	// Names lists the constants that may name the event of a publish or outbox write. Filters
+	// describes the branches that may leave out that event although its change is stored.
+	Names, Filters []string
+
 	// Sequels say what depends on the step's outcome. Remedies are the steps that run only if it fails.
 	Sequels  []Sequel
 	Remedies []int

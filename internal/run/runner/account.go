@@ -49,13 +49,14 @@ type accountant struct {
 	modules func() []string
 }
 
-func (out *Result) account(cfg Config, c *comparison) *Account {
+func (out *Result) account(cfg Config, c *comparison, pairs match.Pairing) *Account {
 	a := accountant{cfg: cfg, comparison: c, now: out}
 	a.settings, _ = cfg.Settings() // a job that needs them has reported the error
 	a.modules = sync.OnceValue(func() []string { return load.ModulesBelow(cfg.RepoPaths().Root) })
 	account := &Account{Base: c.base.Commit}
 	account.NotCompared = slices.Concat(
-		a.ignoredCode(), a.linkedCode(), a.lostHandlers(), a.unreadWrites(), a.abandonedCode())
+		a.ignoredCode(), a.linkedCode(), a.lostHandlers(), a.unreadWrites(), a.abandonedCode(),
+		a.deletedModules(), a.generatedBugs(pairs))
 	for _, file := range a.changedFiles() {
 		if !isSource(file) {
 			continue
@@ -204,6 +205,8 @@ func (a accountant) whyNotCompared(file string) string {
 		return "the build of the base left it out, so it was checked as new code"
 	case state == partlyRead:
 		return "it has functions that use C, or code that does not compile"
+	case slices.Contains(a.now.facts.BelowBroken, file):
+		return "code that compiles in neither revision may use it"
 	case slices.Contains(a.now.facts.UnreadLocal, file):
 		return "a module imports it through a replace directive, without reading its functions; use both in a go.work file"
 	case state == fullyRead && slices.ContainsFunc(a.jobs, func(j job) bool { return j.reportsOn(file) }):
@@ -248,7 +251,24 @@ func (a accountant) whySQLNotCompared(file string) string {
 			return "it changes the stored routine " + name + ", which is not searched for removed protections"
 		}
 	}
+	for _, user := range a.goFiles {
+		isUnread := a.now.facts.Files[user] != fullyRead && a.isInPatterns(user) && a.whySkipped(user) == ""
+		if isUnread && mayUseSQL(user, file, slices.Concat(old, now)) {
+			return a.cfg.show(user) + " may use it, but is outside the build or does not compile"
+		}
+	}
 	return ""
+}
+
+var writtenTable = regexp.MustCompile(`(?i)\binsert\s+(?:\w+\s+){0,2}into\s+(?:\S+\.)?\W*(\w+)|` +
+	`\bupdate\s+(?:\S+\.)?\W*(\w+)\W*\sset\b`)
+
+// mayUseSQL reports whether a Go file names a SQL file, or writes a table that its lower-case text mentions.
+func mayUseSQL(goFile, sqlFile string, text []byte) bool {
+	src, _ := textfile.Read(goFile, 16*textfile.MiB) // the change may have deleted it
+	isMentioned := func(m [][]byte) bool { return bytes.Contains(text, bytes.ToLower(slices.Concat(m[1], m[2]))) }
+	return bytes.Contains(src, []byte(filepath.Base(sqlFile))) ||
+		slices.ContainsFunc(writtenTable.FindAllSubmatch(src, -1), isMentioned)
 }
 
 // routineText returns the parts of a lower-case script from each header of a routine to the next definition.
@@ -300,6 +320,28 @@ func (a accountant) ignoredCode() (list []Omission) {
 		}
 		if a.whySkipped(file) == "" && slices.ContainsFunc(slices.Collect(maps.Keys(a.base.Files)), mayGenerate) {
 			list = append(list, Omission{File: file, Reason: reason})
+		}
+	}
+	return list
+}
+
+// deletedModules names the modules that only the base has. The go command cannot run in them.
+func (a accountant) deletedModules() (list []Omission) {
+	for file, old := range a.base.Files {
+		if filepath.Base(file) == "go.mod" && old != nil && !exists(file) && a.whySkipped(file) == "" {
+			list = append(list, Omission{File: file, Reason: "the change deletes this module"})
+		}
+	}
+	return list
+}
+
+// generatedBugs names the new unsafe sites in generated files, where no finding is reported.
+func (a accountant) generatedBugs(pairs match.Pairing) (list []Omission) {
+	for was, is := range pairs.All {
+		isAdded := is.Verdict == verdict.Unsafe && (was == nil || was.Verdict != verdict.Unsafe)
+		if isAdded && is.Suppressed && slices.Contains(a.now.facts.Generated, is.Site.Filename) {
+			reason := "a new " + is.Rule + "/" + is.Category + " is not reported, because the file is generated"
+			list = append(list, Omission{is.Site.Filename, is.Site.Line, reason})
 		}
 	}
 	return list

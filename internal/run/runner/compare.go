@@ -40,7 +40,9 @@ type comparison struct {
 	// baseProblems are those that only base has, and addedProblems those that only the work tree has.
 	baseProblems, addedProblems []Problem
 	// ignored lists the Go files that have effects, and that git ignores.
-	ignored  []string
+	ignored []string
+	// goFiles lists the Go files of base, including those that no build has loaded.
+	goFiles  []string
 	timedOut bool
 }
 
@@ -62,6 +64,7 @@ func (out *Result) analyzeRevisions(
 		}
 	}
 	c.base.adoptImportPaths(out)
+	c.goFiles = c.base.GoFiles(ctx, cfg.RepoPaths().Root)
 	c.baseProblems = problemsNotIn(c.base.Problems, out.Problems)
 	c.addedProblems = problemsNotIn(out.Problems, slices.Concat(c.base.Problems, out.Unmatched))
 	c.losses = protection.Compare(ctx, c.base.facts.Flows, out.facts.Flows)
@@ -116,7 +119,7 @@ func (c *comparison) analyzeMerge(ctx context.Context, cfg Config, cat *catalog.
 func (out *Result) compare(cfg Config, c *comparison) {
 	base := c.base
 	pairs := base.pairWith(out)
-	out.Account = out.account(cfg, c)
+	out.Account = out.account(cfg, c, pairs)
 	if len(c.addedProblems) == 0 && !c.timedOut { // otherwise a finding may be missing for that reason alone
 		out.addGone(base, pairs)
 	}
@@ -263,8 +266,10 @@ func (out *Result) addGone(old *revision, pairs match.Pairing) {
 			fate = match.Fate{Status: match.Suppressed, Evidence: "the settings turn off the rule or exclude the file"}
 		case fate.Status == match.Removed && out.omits(old.Lines.Rename(f.Pos.Filename)):
 			fate = match.Fate{Status: match.NotProven, Evidence: "its file is no longer analyzed"}
-		case fate.Status == match.Repaired && out.leavesWriteOut(&sites[i], fate.Pos):
-			fate.Status, fate.Evidence = match.NotProven, "the event is stored in a transaction that lacks the write"
+		case fate.Status == match.Repaired && sites[i].Kind == verdict.Publish:
+			if why := out.whyOtherEvent(old, &sites[i], fate.Pos); why != "" {
+				fate.Status, fate.Evidence = match.NotProven, why
+			}
 		case fate.Status != match.NotProven:
 		case remains && !function.IsLive:
 			fate = match.SwitchedOff
@@ -282,15 +287,18 @@ func (out *Result) omits(file string) bool {
 	return exists(file) && out.facts.Files[file] == notLoaded && out.Account.omits(file)
 }
 
-// leavesWriteOut reports whether the outbox write at pos belongs to another change than the old publish did.
-func (out *Result) leavesWriteOut(old *verdict.Result, pos token.Position) bool {
+// whyOtherEvent returns the reason for which the outbox write at pos may not replace the old publish, or "".
+func (out *Result) whyOtherEvent(base *revision, old *verdict.Result, pos token.Position) string {
 	var tables []string
 	for _, work := range old.Footprint.Work {
 		if work.Object != "" {
 			tables = append(tables, work.Object)
 		}
 	}
-	return old.Kind == verdict.Publish && len(tables) > 0 && protection.StoresEventWithout(out.facts.Flows, pos, tables)
+	if len(tables) > 0 && protection.StoresEventWithout(out.facts.Flows, pos, tables) {
+		return "the event is stored in a transaction that lacks the write"
+	}
+	return protection.EventDifference(base.facts.Flows, out.facts.Flows, old.Site, pos)
 }
 
 // mayRepair reports whether the change since r edits a migration, or a file on the path of r's finding f.

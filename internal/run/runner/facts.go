@@ -3,6 +3,7 @@ package runner
 import (
 	"context"
 	"fmt"
+	"go/ast"
 	"go/token"
 	"maps"
 	"runtime/debug"
@@ -13,6 +14,7 @@ import (
 	"github.com/deliverylint/deliverylint/internal/check/engine"
 	"github.com/deliverylint/deliverylint/internal/check/protection"
 	"github.com/deliverylint/deliverylint/internal/front/load"
+	"github.com/deliverylint/deliverylint/internal/ir/cfg"
 	"github.com/deliverylint/deliverylint/internal/run/match"
 )
 
@@ -25,6 +27,8 @@ type facts struct {
 	Functions map[string]functionState
 	// UnreadLocal is [load.Result.UnreadLocal] of all jobs.
 	UnreadLocal []string
+	// Generated lists the generated files, and BelowBroken those that a function which does not compile may use.
+	Generated, BelowBroken []string
 	// Routines names the stored routines that the code calls, and DisputedKeys the unique keys that
 	// one history of migrations drops and another keeps.
 	Routines, DisputedKeys []string
@@ -59,6 +63,10 @@ func (o *outcome) addFacts(ctx context.Context, res *load.Result, program *engin
 	o.Facts = &facts{
 		Flows: protection.Extract(ctx, program), Files: fileStates(res), Functions: functionStates(program),
 		UnreadLocal: res.UnreadLocal, Routines: calledRoutines(program), DisputedKeys: program.Store.Schema().DisputedKeys(),
+	}
+	o.Facts.BelowBroken = filesBelowBroken(res)
+	for _, p := range res.Packages {
+		o.Facts.Generated = append(o.Facts.Generated, slices.Sorted(maps.Keys(p.Generated))...)
 	}
 	for _, file := range program.Store.Schema().Skipped() {
 		o.Facts.Files[file.Path] = partlyRead
@@ -99,6 +107,57 @@ func fileStates(res *load.Result) map[string]fileState {
 	return states
 }
 
+// filesBelowBroken returns the files that declare a function, constant or variable which code that does
+// not compile may use, directly or not. That code has no types, so the search goes by names.
+func filesBelowBroken(res *load.Result) (files []string) {
+	var start []string
+	hasErrors, declarations := brokenPackages(res.Errors), map[string][]ast.Node{}
+	for _, p := range res.Packages {
+		if hasErrors[p.Path] {
+			start = slices.AppendSeq(start, maps.Keys(p.Dropped))
+		}
+	}
+	index := func(n ast.Node) bool {
+		switch n := n.(type) {
+		case *ast.FuncDecl:
+			declarations[n.Name.Name] = append(declarations[n.Name.Name], n)
+		case *ast.ValueSpec:
+			for _, name := range n.Names {
+				if len(n.Values) > 0 && name.Name != "_" {
+					declarations[name.Name] = append(declarations[name.Name], n)
+				}
+			}
+		default:
+			return true
+		}
+		return false
+	}
+	for _, p := range res.Packages {
+		for _, f := range p.Files {
+			if p.Main && len(start) > 0 {
+				ast.Inspect(f, index)
+			}
+		}
+	}
+	uses := func(name string) (names []string) {
+		for _, decl := range declarations[name] {
+			for n := range ast.Preorder(decl) {
+				if id, ok := n.(*ast.Ident); ok {
+					names = append(names, id.Name)
+				}
+			}
+		}
+		return names
+	}
+	for name := range cfg.Reachable(uses, start...) {
+		for _, decl := range declarations[name] {
+			files = append(files, res.Fset.File(decl.Pos()).Name())
+		}
+	}
+	slices.Sort(files)
+	return slices.Compact(files)
+}
+
 func functionStates(p *engine.Result) map[string]functionState {
 	states := map[string]functionState{}
 	for f := range p.IR.All() {
@@ -127,6 +186,7 @@ func (f *facts) add(more *facts) {
 	f.Flows = append(f.Flows, more.Flows...)
 	f.UnreadLocal = append(f.UnreadLocal, more.UnreadLocal...)
 	f.Routines, f.DisputedKeys = append(f.Routines, more.Routines...), append(f.DisputedKeys, more.DisputedKeys...)
+	f.Generated, f.BelowBroken = append(f.Generated, more.Generated...), append(f.BelowBroken, more.BelowBroken...)
 	maps.Copy(f.Functions, more.Functions)
 	for name, state := range more.Files {
 		f.Files[name] = max(f.Files[name], state)
