@@ -227,7 +227,7 @@ var codes = [numCodes]struct {
 	ConfirmedLater:        {"confirmed-later", Unknown, Source, "the outcome of the publish goes to other code, so the caller may continue before it is known", review},
 	NoConfirmation:        {"no-confirmation", Unknown, Catalog, "the protocol does not confirm that the message is stored", "declare the topic's `delivery` in the settings"},
 	ProducerUnresolved:    {"producer-unresolved", Unknown, Source, "the producer or one of its options could not be determined", "create the producer with constant options, or " + review},
-	ErrorUnfollowed:       {"error-unfollowed", Unknown, Source, "the handling of an error could not be determined", "return the error, or " + review},
+	ErrorUnfollowed:       {"error-unfollowed", Unknown, Source, "the handling of an error could not be determined", "return every kind of error, or " + review},
 	LoggedAfterWrite:      {"logged-after-write", Unknown, Source, "the error is only logged after a write, so publishoutsidetx decides whether the loss matters", notify},
 	StoredCopy:            {"stored-copy", Unknown, Source, "the publish error is not handled, but a stored row may make up for the message", review},
 	FaultElsewhere:        {"fault-elsewhere", Unknown, Source, "the publish has a fault in a package for which findings are not reported", "analyze that package too, or " + review},

@@ -38,7 +38,7 @@ var repairs = map[string]string{
 	category.RecordOutsideTx:  claimInTx,
 	category.MarkBeforeEffect: claimInTx,
 	category.VolatileStore:    claimInTx,
-	category.ClaimIgnored:     "claim with ON CONFLICT DO NOTHING, and stop if no row was inserted",
+	category.ClaimIgnored:     "claim with an insert on a unique key, and stop if no row was inserted",
 
 	category.Unguarded:   "write only if the message is newer than the row, or the row's state allows it",
 	category.ArrivalTime: "store the time that the message carries",

@@ -84,7 +84,7 @@ func printNextStep(w io.Writer, opts options, out *deliverylint.Report) {
 	}
 	hasQuestions := countUnknown(out, deliverylint.TriageQuestion) > 0 || slices.ContainsFunc(out.Sites, isOptional)
 	switch {
-	case len(out.Errors) > 0 && len(out.Findings) == 0:
+	case len(out.Errors) > 0:
 		fmt.Fprintln(w, "next: correct the problems above, which may hide findings")
 	case opts.unknown && hasQuestions:
 		fmt.Fprintln(w, "next:", opts.command("review"))

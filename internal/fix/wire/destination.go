@@ -290,7 +290,7 @@ func (p *planner) namePrograms(mains []*ast.FuncDecl) {
 		}
 		p.insert(main, start, fmt.Sprintf("\n\t%s.SetProgram(%q)%s", p.outboxName(main), name, p.separator(main, start)))
 		p.note(p.position(mains[0]), "several programs build a client with the same code, so each relays only its own messages, in no order with the others'. "+
-			"Give SetProgram one name in those whose clients are interchangeable.")
+			"If they use the same broker, you may pass them all one name, so that they send each other's messages.")
 	}
 }
 
