@@ -75,6 +75,9 @@ func (c *checker) lostStep(w paths.Witness) (s step, ok bool) {
 		return step{}, false
 	}
 	level := c.dropLevel(w.Path)
+	if level > 0 && hasKind(w, catalog.Read) && !c.doesWork(w.Path[level-1]) {
+		level-- // a helper that only looks a row up reports it as missing, and its caller skips the write
+	}
 	s = step{checker: c, Frame: w.Path[level], path: w.Path[:level+1], failure: w}
 	inOtherHandler := slices.ContainsFunc(s.path[1:], func(at paths.Frame) bool { return c.p.IsHandler(at.Func) })
 	return s, !isJudged(s.Frame) && !inOtherHandler && c.p.IR.Own[s.Func.Package]

@@ -9,6 +9,7 @@ import (
 	"github.com/deliverylint/deliverylint/internal/ir/classify"
 	"github.com/deliverylint/deliverylint/internal/know/catalog"
 	"github.com/deliverylint/deliverylint/internal/know/heuristic"
+	"github.com/deliverylint/deliverylint/internal/program/outcome"
 	"github.com/deliverylint/deliverylint/internal/program/store"
 	"github.com/deliverylint/deliverylint/internal/query/guard"
 	"github.com/deliverylint/deliverylint/internal/query/paths"
@@ -43,7 +44,7 @@ func (s step) isMainWork() bool {
 	isMark := s.write.Effect.SetsConstants || s.write.Effect.Op == classify.OutboxMark
 	isDone := func(g *cfg.Graph, work, _ *ir.Node) bool {
 		publishes := work.HasEffect(func(e *ir.Effect) bool { return e.Kind == catalog.Publish })
-		return g.Precedes(work, s.Node) && (!publishes || isMark)
+		return g.Precedes(work, s.Node) && (!publishes || isMark) && !isQueued(work)
 	}
 	switch {
 	case slices.ContainsFunc(s.callers(), s.isSideCall):
@@ -55,10 +56,18 @@ func (s step) isMainWork() bool {
 	}
 	takenForDuplicate := s.Node.ErrIgnored && slices.ContainsFunc(s.Func.Blocks, func(b ir.Block) bool { return guard.TestsResult(&b, s.Node) })
 	survives := func(g *cfg.Graph, work, _ *ir.Node) bool {
-		isWork := func(n *ir.Node) bool { return n == work }
-		return readsOutcome(work) && g.Precedes(s.Node, work) && cfg.MayFollowError(s.Func, s.Node, isWork)
+		return readsOutcome(work) && g.Precedes(s.Node, work) && s.goesOnTo(work)
 	}
 	return takenForDuplicate || !s.hasCheckedWork(s.Frame, survives)
+}
+
+// goesOnTo reports whether the function of s may choose to make the call n although s has failed.
+func (s step) goesOnTo(n *ir.Node) bool {
+	if !cfg.MayFollowError(s.Func, s.Node, func(next *ir.Node) bool { return next == n }) { // it has yet to test the error
+		return false
+	}
+	after := s.p.Outcomes.After(s.failure.Path[len(s.callers()):], outcome.Fails)
+	return after.Runs([]paths.Frame{{Func: s.Func, Node: n}}) != outcome.Never
 }
 
 // isSideCall reports whether a function has other work, and succeeds whatever the outcome of the call.

@@ -121,6 +121,8 @@ func (s step) describe(loss string) string {
 	treatment := "does not cause a redelivery"
 	switch hasOtherResult := len(s.Func.Results) > ir.Btoi(s.Func.ErrResult >= 0); {
 	case !s.Node.ErrIgnored && (s.Node.ErrEscapes || hasOtherResult):
+	case s.Func.Any(func(n *ir.Node) bool { return isLateRefusal(paths.Frame{Func: s.Func, Node: n}) }):
+		treatment = "comes after the status was sent"
 	case isTested(s.Frame):
 		treatment = "is only logged"
 	default:

@@ -93,3 +93,8 @@ func isCalledOnResponse(f *ir.Func, n *ir.Node) bool {
 }
 
 const responseWriter = "net/http.ResponseWriter"
+
+// isLateRefusal reports whether a call sends an error status after one of 2xx, so that it has no effect.
+func isLateRefusal(at paths.Frame) bool {
+	return at.Node.Response == ir.ResponseError && followsSuccessStatus(at)
+}

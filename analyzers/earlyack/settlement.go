@@ -38,6 +38,8 @@ const (
 	diverted
 	// listed means that it has added something to a list.
 	listed
+	// checkpointed means that it has caused a commit that appears to cover only earlier messages.
+	checkpointed
 )
 
 // A settlement is what becomes of a message after a failure.
@@ -253,6 +255,7 @@ func (c *checker) settle(path []paths.Frame, aborts bool) (s settlement) {
 	for _, e := range result.Endings() {
 		s.answered = s.answered || e.Marks&(copied|repaired) != 0
 		s.unanswered = s.unanswered || e.Marks&diverted == 0 && d.acks(e) != ir.No
+		s.kept = s.kept || e.Marks&checkpointed != 0 && e.How != outcome.Stops && !e.HasMovedOn
 		// A loop that has run out of messages says nothing about the one that failed.
 		isOutOfMessages := e.How == outcome.Returns && d.root.Any(receivesMessage) && e.Marks == 0 && e.HasMovedOn
 		s.kept = s.kept || d.acks(e) == ir.No && e.Marks&givenBack == 0 && !isCertain && !isOutOfMessages && result.IsReaction(e)
@@ -291,7 +294,7 @@ func (d delivery) acks(e outcome.Ending) ir.Outcome {
 	switch {
 	case e.Marks&forgotten != 0:
 		return ir.Yes
-	case e.Marks&mayBeForgotten != 0:
+	case e.Marks&(mayBeForgotten|checkpointed) != 0:
 		return ir.Unknown
 	case e.How != outcome.Returns, e.Marks&refused != 0, e.Err == ir.Yes:
 		return ir.No
@@ -376,12 +379,21 @@ func (d delivery) ack(e outcome.Event, marks outcome.Marks) (_ outcome.Marks, st
 		return marks, false
 	case e.Node.AcksPrefix() && !e.ForOtherItem: // it covers only the messages before this one
 		return marks, false
+	case d.isCheckpoint(e):
+		return marks | checkpointed, false
 	case e.ForOtherItem && !isCumulative(d.handler, brokerOf(e.Node)):
 		return marks, false
 	case e.ForOtherItem && marks&listed != 0, e.Told: // the code may have picked what it acknowledges
 		return marks | mayBeForgotten, true
 	}
 	return marks | forgotten, true
+}
+
+// isCheckpoint reports whether the failure causes the ack e, which is given other messages than the failed one:
+//
+//	if err != nil { r.CommitMessages(ctx, done...); return err }
+func (d delivery) isCheckpoint(e outcome.Event) bool {
+	return !e.ForOtherItem && e.LacksOwnItem() && d.passesMessage(e.Func, e.Node) && e.IsNew()
 }
 
 // rejection returns the marks for a negative acknowledgement, which may or may not requeue.
@@ -449,6 +461,8 @@ func (d delivery) answer(e outcome.Event) outcome.Marks {
 	case n.IsBuiltin():
 		return listed
 	case d.doesWork(e.Call), e.Does(catalog.Write) && n.HasEffect(addsRow), n.CallsFuncValue():
+		return repaired
+	case catalog.RequeuingClosers.Has(n.Static) && n.Kind == ir.NodeCall:
 		return repaired
 	case catalog.ConsumerResets.Has(n.Text) && isCumulative(d.handler, d.handler.Broker) && n.Kind == ir.NodeCall && !e.Told:
 		return repaired

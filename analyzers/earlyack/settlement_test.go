@@ -48,6 +48,10 @@ func TestSettlement(t *testing.T) {
 		"beforeConsumer": consume(`<<if id == "" { m.Ack(false); continue }; if save(id)`+requeue+`~backfill(id)>>`+ack) + `
 			func backfill(id string) { if ship(id) != nil { println(); return } }
 			func Start(ctx context.Context) { backfill("all"); Consume(ctx, struct{ AutoAck, Fast bool }{}) }`,
+		"readAsMissing": consume(`ok, err := exists(id); if err`+requeue+`; if ok && save(id)`+requeue+ack) + `
+			func exists(id string) (bool, error) {
+				err := db.QueryRow("SELECT id FROM orders WHERE id = $1", id).Scan(&id)
+				return err == nil, <<err~nil>> }`,
 		"failureAsResult":   consume(`if handle(id) == 1 { continue }`+ack) + `func handle(id string) int { if save(id) != nil { return <<1~0>> }; return 0 }`,
 		"requeuedElsewhere": consume(`if save(id) != nil && n < 3 { <<m.Nack(false, true); continue~println()>> }` + ack),
 	} {

@@ -237,6 +237,7 @@ var packages = map[string]string{
 	"pgx":      "github.com/jackc/pgx/v5",
 	"reflect":  "reflect",
 	"runtime":  "runtime",
+	"sarama":   "github.com/IBM/sarama",
 	"slices":   "slices",
 	"sql":      "database/sql",
 	"strings":  "strings",

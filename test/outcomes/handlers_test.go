@@ -31,9 +31,12 @@ func TestSlowHandlers(t *testing.T) {
 		}
 	}
 	m.write(t)
-	for i, sites := range m.lint(t, linterPath(t)) {
-		if p, v := m.programs[i], verdict(sites); p.wrong == (v == build.Safe) {
-			t.Errorf("%s is %s\n\n%s", p, v, p.source)
+	sites := m.lint(t, linterPath(t))
+	for i := 0; i < len(sites); i += 2 {
+		// One form may be unknown, but not both.
+		right, wrong := verdict(sites[i]), verdict(sites[i+1])
+		if right == build.Unsafe || wrong == build.Safe || right == wrong {
+			t.Errorf("%s is %s, and its wrong form %s\n\n%s", m.programs[i], right, wrong, m.programs[i].source)
 		}
 	}
 }

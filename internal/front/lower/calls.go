@@ -44,7 +44,7 @@ func (b *funcBuilder) call(i ssa.CallInstruction) *ir.Node {
 	if n.Entry = b.entries.of(c); n.Entry != nil {
 		n.Edit().Settings = b.settings(n.Entry, i)
 		n.SpecializeEntry()
-		if n.Entry.Kind == catalog.Ack && slices.ContainsFunc(c.Args, precedesCurrentItem) {
+		if n.Entry.Kind == catalog.Ack && (slices.ContainsFunc(c.Args, precedesCurrentItem) || marksOwnOffset(n.Entry, c)) {
 			n.Edit().AcksPrefix = true
 		}
 	}

@@ -4,6 +4,7 @@ import (
 	"go/constant"
 	"go/token"
 	"go/types"
+	"slices"
 
 	"golang.org/x/tools/go/ssa"
 
@@ -70,4 +71,12 @@ func successorOf(v ssa.Value) ssa.Value {
 		}
 	}
 	return nil
+}
+
+// marksOwnOffset reports whether c gives the offset of a message to an ack that expects the next one to read.
+func marksOwnOffset(e *catalog.Entry, c *ssa.CallCommon) bool {
+	return e.IsIn(catalog.NextOffsetAcks) && slices.ContainsFunc(c.Args, func(v ssa.Value) bool {
+		name, message := ssax.LoadedField(v)
+		return name == "Offset" && ssax.TypeSymbol(message.Type()).Package == e.Symbol.Package
+	})
 }

@@ -144,6 +144,7 @@ const (
 	ErrorGroups      List = "error-groups"       // wait for goroutines, and return any error of theirs
 	SingleRowReaders List = "single-row-readers" // fail if there is no row
 	LateFailers      List = "late-failers"       // may return no error, and a result that then reports a failure
+	NextOffsetAcks   List = "next-offset-acks"   // take the offset of the next message to read
 	RowCounters      List = "row-counters"       // store a number of rows through their last argument
 	PartialRollbacks List = "partial-rollbacks"  // return to a savepoint, after which the transaction goes on
 	Pipelines        List = "pipelines"          // are the interfaces whose methods only queue a command
@@ -155,6 +156,7 @@ const (
 	SuccessReports   List = "success-reports"    // are those that it yields only for an accepted one
 	CallbackRunners  List = "callback-runners"   // call the function that they are given, and return its error
 	PureFuncs        List = "pure-funcs"         // do not change their arguments
+	RequeuingClosers List = "requeuing-closers"  // return the unacknowledged messages to their queue
 	ConsumerResets   List = "consumer-resets"    // make a consumer read a message again
 )
 

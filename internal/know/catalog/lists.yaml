@@ -165,6 +165,7 @@ single-row-readers: ["...Row).Scan", "...Row).StructScan", "...Row).MapScan", ".
   "...SingleResult).Err", "...SingleResult).Decode", "...gocql.Query).Scan", "...Builder).Scan", "...Builder).ScanContext"]
 late-failers: ["...).Query", "...).Queryx", "...).QueryContext", "...).QueryxContext", "...gorm.DB).Rows",
   "...mongo.Collection).Find", "...mongo.Collection).Aggregate", "(*net/http.Client)....", net/http.Post...]
+next-offset-acks: [sarama.MarkOffset]
 row-counters: ["...gorm.DB).Count"]
 partial-rollbacks: ["...gorm.DB).RollbackTo"]
 pipelines: ["....Pipeliner"]
@@ -178,6 +179,7 @@ callback-runners: ["(*sync.Once).Do", "...singleflight.Group).Do", "github.com/c
   "github.com/sethvargo/go-retry....", "(*github.com/sony/gobreaker...", "k8s.io/client-go/util/retry....", "...retrier.Retrier).Run...",
   "...pgxpool.Pool).AcquireFunc", "...mongo.WithSession", "...mongo.Client).UseSession...", "...gorm.DB).Connection"]
 pure-funcs: [strings...., bytes...., time...., "(time....", errors...., math...., encoding/json.Marshal..., slices.Contains..., slices.Index..., "...pq.Array"]
+requeuing-closers: ["...amqp091-go.Channel).Close", "...amqp091-go.Connection).Close", "...amqp.Channel).Close", "...amqp.Connection).Close"]
 consumer-resets: ["....Close", "....Seek...", "....SetOffset...", "....Pause...", "....Assign"]
 cron-funcs:
   - (*github.com/robfig/cron.Cron).AddFunc

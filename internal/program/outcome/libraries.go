@@ -187,7 +187,8 @@ func (c *call) succeed(operands []*value) *value {
 	why := s.digest(id, operands...)
 	if hasEffect {
 		why = newSymbol(id, 0)
-	} else {
+	}
+	if !hasEffect || c.run.does(c.node, catalog.Receive) {
 		why = why.ofItem(c.itemAt(s, c.at))
 	}
 	wrapped := c.wrappedVariable()

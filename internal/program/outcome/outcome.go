@@ -93,6 +93,9 @@ func (e Event) IsNew() bool {
 // ForOwnItem reports whether an operand holds data of the message or item that the subject was called for.
 func (e Event) ForOwnItem() bool { return e.visit.tags&ownItem != 0 }
 
+// LacksOwnItem reports whether the subject was given data of its message or item, and e is given none.
+func (e Event) LacksOwnItem() bool { return e.run.firstOperands.tags&ownItem != 0 && !e.ForOwnItem() }
+
 // IsSet returns whether the argument at a catalog index differs from the zero value.
 func (e Event) IsSet(arg int) ir.Outcome {
 	if i := arg + ir.Btoi(e.Node.Recv); arg >= 0 && i < len(e.operands)-1 { // the last operand is the callee
@@ -191,7 +194,7 @@ type run struct {
 	endings        []Ending
 	visits         map[*site][]visit
 	// firstOperands is a digest of the subject's operands for the first item; see StaysAtFirstItem.
-	firstOperands hash
+	firstOperands checksum
 	stays         bool
 	// testsContext reports whether a path asks if a context has ended.
 	testsContext bool

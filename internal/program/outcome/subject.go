@@ -60,12 +60,12 @@ func (c *call) callSubject() []*state {
 	}
 	operands := s.summarize(0, c.args...)
 	if s.isAtOtherItem() {
-		c.run.stays = c.run.stays || operands.tags&anyItem == ownItem || operands.id == c.run.firstOperands
+		c.run.stays = c.run.stays || operands.tags&anyItem == ownItem || operands.id == c.run.firstOperands.id
 		outcome = c.run.success
 		c.run.batches[s.batch] = c.run.batches[s.batch] || !s.erred
 	}
 	if !c.run.struck {
-		c.run.struckAt, c.run.firstOperands = c.run.steps, operands.id
+		c.run.struckAt, c.run.firstOperands = c.run.steps, operands
 	}
 	s.struck, c.run.struck = true, true
 	s.isShutDown = s.isShutDown || c.run.when == atShutdown && !c.run.isBaseline()
