@@ -316,6 +316,8 @@ func (d delivery) acks(e outcome.Ending) ir.Outcome {
 func (d delivery) watch(e outcome.Event, marks outcome.Marks) (_ outcome.Marks, stop bool) {
 	n := e.Node
 	switch {
+	case e.Does(catalog.Receive) && e.FollowsCancel: // the consumer may have stopped itself
+		return d.readsOn(n, marks) | repaired | diverted, true
 	case n.Delivery || e.Does(catalog.Receive):
 		return d.readsOn(n, marks), true
 	case e.Does(catalog.Ack):
@@ -327,6 +329,8 @@ func (d delivery) watch(e outcome.Event, marks outcome.Marks) (_ outcome.Marks, 
 		return marks | rejection(e), true
 	case e.Does(catalog.Requeue):
 		return marks | refused, true
+	case catalog.RequeuingClosers.Has(n.Static) && n.Kind == ir.NodeCall && e.IsNew(): // it may be another channel
+		return marks | repaired | diverted, false
 	case n.Kind == ir.NodeReturn:
 		return returned(n, marks), false
 	case n.Response != ir.NoResponse && classify.CanRespond(d.root):
@@ -403,7 +407,7 @@ func rejection(e outcome.Event) outcome.Marks {
 		return givenBack
 	case n.Entry == nil, n.Entry.Requeue < 0, e.IsSet(n.Entry.Requeue) == ir.Yes:
 		return refused
-	case e.IsSet(n.Entry.Requeue) == ir.No:
+	case e.IsSet(n.Entry.Requeue) == ir.No, e.Told: // some error is never retried
 		return givenBack
 	}
 	return refused | givenBack
@@ -461,8 +465,6 @@ func (d delivery) answer(e outcome.Event) outcome.Marks {
 	case n.IsBuiltin():
 		return listed
 	case d.doesWork(e.Call), e.Does(catalog.Write) && n.HasEffect(addsRow), n.CallsFuncValue():
-		return repaired
-	case catalog.RequeuingClosers.Has(n.Static) && n.Kind == ir.NodeCall:
 		return repaired
 	case catalog.ConsumerResets.Has(n.Text) && isCumulative(d.handler, d.handler.Broker) && n.Kind == ir.NodeCall && !e.Told:
 		return repaired

@@ -151,9 +151,8 @@ func isSetup(at paths.Frame) bool {
 func (c *checker) unprovenFailure(f *ir.Func) verdict.Reason {
 	for _, w := range c.subjectsOf(f) {
 		s := c.settlementOf(w)
-		isDiscarded := s.rejected && !c.p.Recovery.KeepsRejected(f).IsSafe()
 		onlyPrepares := hasKind(w, catalog.Read) || hasKind(w, catalog.Bind) || testsShutdown(w.Path[len(w.Path)-1])
-		if s.lost == outcome.Never && !isDiscarded || onlyPrepares && !c.skipsWrite(w) {
+		if s.lost == outcome.Never && !c.mayDiscard(f, s) || onlyPrepares && !c.skipsWrite(w) {
 			continue
 		}
 		code := verdict.ErrorUnfollowed
@@ -164,6 +163,17 @@ func (c *checker) unprovenFailure(f *ir.Func) verdict.Reason {
 		return code.With(n.Text).At(n.Pos.Start())
 	}
 	return verdict.Reason{}
+}
+
+// mayDiscard reports whether f rejects a message for good, and no dead-letter queue is known to take it.
+func (c *checker) mayDiscard(f *ir.Func, s settlement) bool {
+	switch {
+	case !s.rejected, c.p.Recovery.KeepsRejected(f).IsSafe():
+		return false
+	case s.requeued: // d.Nack(false, !d.Redelivered) gives up only after a retry
+		return c.p.Store.LosesRejected()
+	}
+	return true
 }
 
 // dropLevel returns the index in path of the innermost function that does not return the failure

@@ -206,7 +206,6 @@ func (c *call) cancel() *value {
 		}
 	case c.instrs[c.in.Args[0]].Class() == code.CancelFunc:
 		s.cancelled = s.cancelled || s.struck && c.in.Op == code.Call
-		c.notify(c.at, s, c.operands(), true) // it may stop the consumer
 	default:
 		return nil
 	}

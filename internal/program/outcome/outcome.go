@@ -64,6 +64,8 @@ type Event struct {
 	Told bool
 	// IsStale reports whether it belongs to a later item, but its operands hold data of the first one only.
 	IsStale bool
+	// FollowsCancel reports whether the path has cancelled a context that it did not create.
+	FollowsCancel bool
 
 	run      *run
 	site     *site
@@ -369,11 +371,12 @@ func (a *activation) notify(at int, s *state, operands []*value, skipped bool) b
 	}
 	var stop bool
 	event := Event{
-		Call:         here.Call,
-		ForOtherItem: v.tags&anyItem == otherItem,
-		Told:         v.tags&told != 0 || s.race != nil && !a.isInGoroutine(),
-		IsStale:      s.isAtOtherItem() && s.digest(0, operands...).tags&anyItem == ownItem,
-		run:          r, site: here, visit: v, operands: operands,
+		Call:          here.Call,
+		ForOtherItem:  v.tags&anyItem == otherItem,
+		Told:          v.tags&told != 0 || s.race != nil && !a.isInGoroutine(),
+		IsStale:       s.isAtOtherItem() && s.digest(0, operands...).tags&anyItem == ownItem,
+		FollowsCancel: s.cancelled,
+		run:           r, site: here, visit: v, operands: operands,
 	}
 	if s.marks, stop = r.Watch(event, s.marks); !stop {
 		return true
