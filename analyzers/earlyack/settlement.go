@@ -263,6 +263,24 @@ func (c *checker) settle(path []paths.Frame, aborts bool) (s settlement) {
 	return s
 }
 
+// stopsCommitting reports whether a failure of the last call of path also prevents the commit of the
+// next message:
+//
+//	if save(m) != nil { c.stalled = true }; if !c.stalled { commit(m) }
+func (c *checker) stopsCommitting(path []paths.Frame) bool {
+	commits := func(o outcome.Outcome) outcome.Answer {
+		watch := func(e outcome.Event, _ outcome.Marks) (outcome.Marks, bool) { return 0, e.Does(catalog.Ack) }
+		after := c.p.Outcomes.Ask(outcome.Question{Path: path, Outcome: o, Watch: watch})
+		answer, _ := after.Ends(func(e outcome.Ending) bool { return e.How == outcome.Stops })
+		if o == outcome.Fails && !after.AssignsOutside() {
+			return outcome.Unknown
+		}
+		return answer
+	}
+	return path[0].Func.Any(receivesMessage) && commits(outcome.Fails) == outcome.Never &&
+		commits(outcome.Succeeds) == outcome.Always
+}
+
 // mayBeResumed reports whether the consumer returns after the failure, and a loop calls it again with
 // the same reader. That reads on, and its next commit covers the message.
 func (d delivery) mayBeResumed(result *outcome.Result) bool {
