@@ -81,7 +81,7 @@ func (t *text) statement(g int) Statement {
 		r.st.Routine, r.st.RoutineName, r.st.Arguments = true, r.at(end-1).text, r.arguments(end)
 	}
 	r.st.Generates = (r.st.Verb == VerbInsert || r.st.Verb == VerbSelect) && t.generates()
-	r.st.Limited = (r.st.Verb == VerbDelete || r.st.Verb == VerbUpdate) && t.limitsRows()
+	r.st.Limited = (r.st.Verb == VerbDelete || r.st.Verb == VerbUpdate) && t.limitsRows(r.st.Verb)
 	r.st.Rereads = r.st.Writes && r.rereads()
 	if r.st.Verb != VerbDDL && r.st.Verb != VerbOther && r.st.Verb != VerbUnknown {
 		r.where()
@@ -89,10 +89,10 @@ func (t *text) statement(g int) Statement {
 	return r.st
 }
 
-// limitsRows reports whether the text has a LIMIT other than a constant size of a batch.
-func (t *text) limitsRows() bool {
+// limitsRows reports whether the text has a LIMIT other than the constant size of a batch to purge.
+func (t *text) limitsRows(verb Verb) bool {
 	for i, tok := range t.toks {
-		if n := t.at(i + 1); tok.up == "LIMIT" && (n.kind != isNumber || n.text == "1") {
+		if n := t.at(i + 1); tok.up == "LIMIT" && (verb == VerbUpdate || n.kind != isNumber || n.text == "1") {
 			return true
 		}
 	}

@@ -186,7 +186,7 @@ type Statement struct {
 	Writes         bool // it changes rows, itself or in a CTE
 	// Feeds reports whether the statement is a CTE whose rows another part of the text reads.
 	Feeds bool
-	// Limited reports whether a DELETE or UPDATE changes one, or a variable number, of the rows that it matches.
+	// Limited reports whether an UPDATE has a LIMIT, or a DELETE has one of 1 or a variable.
 	Limited bool
 	// Rereads reports whether the text of a write names its table again, as in a subquery.
 	Rereads bool
