@@ -35,8 +35,6 @@ func (c *checker) keptMessage(s *paths.Candidate) verdict.Reason {
 		return verdict.AckAfterEffects.Reason()
 	case after.kept:
 		return verdict.OptionalStep.With("another path requeues the message")
-	case receivesMessage(s.Second.Leaf()) && c.stopsCommitting(s.First.Path):
-		return verdict.OptionalStep.With("the next message is not committed either")
 	case after.answered && !after.unanswered:
 		return verdict.OptionalStep.With("another effect follows the failure")
 	}

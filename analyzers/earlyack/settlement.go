@@ -10,6 +10,7 @@ import (
 	"github.com/deliverylint/deliverylint/internal/ir/cfg"
 	"github.com/deliverylint/deliverylint/internal/know/catalog"
 	"github.com/deliverylint/deliverylint/internal/program/outcome"
+	"github.com/deliverylint/deliverylint/internal/query/guard"
 	"github.com/deliverylint/deliverylint/internal/query/paths"
 )
 
@@ -44,6 +45,12 @@ func (c *checker) settlementOf(w paths.Witness) settlement {
 		fmt.Fprint(&key, at.Func.Symbol, at.Node.ID)
 	}
 	return c.settlements.Get(key.String(), func(string) settlement {
+		if i := slices.IndexFunc(w.Path, c.callsInbox); i >= 0 && i+1 < len(w.Path) {
+			// The generated inbox returns the error of its callback, unless the message is a duplicate.
+			if c.p.Outcomes.After(w.Path[i+1:], outcome.Fails).Succeeds() == outcome.Never {
+				return c.settlementOf(paths.Witness{Path: w.Path[:i+1]})
+			}
+		}
 		// Most errors are only returned. One evaluation then covers all the calls below a caller.
 		if last := len(w.Path) - 1; last > 0 {
 			if s := c.settlementOf(paths.Witness{Path: w.Path[:last]}); c.holdsFor(s, w) {
@@ -56,6 +63,10 @@ func (c *checker) settlementOf(w paths.Witness) settlement {
 		}
 		return s
 	})
+}
+
+func (c *checker) callsInbox(at paths.Frame) bool {
+	return guard.IsInboxDo(c.p.IR.Funcs[at.Node.Static])
 }
 
 // holdsFor reports whether s, the settlement after any error of the function that makes the last call
@@ -213,6 +224,8 @@ func (c *checker) settle(path []paths.Frame, aborts bool) (s settlement) {
 	if s.acked, _ = acked(0); s.acked == outcome.Never {
 		return s
 	}
+	readsOn := loss.How == outcome.Stops && receivesMessage(loss.At.Node)
+	s.kept = readsOn && result.AssignsOutside() && c.stopsCommitting(path)
 	// Only the size of a batch tells such a path from the others, as in failed == len(items).
 	isCertain := s.lost == outcome.Always && loss.IsUnconditional()
 	for _, e := range result.Endings() {
@@ -235,11 +248,7 @@ func (c *checker) stopsCommitting(path []paths.Frame) bool {
 		watch := func(e outcome.Event, _ outcome.Marks) (outcome.Marks, bool) { return 0, e.Does(catalog.Ack) }
 		after := c.p.Outcomes.Ask(outcome.Question{Path: path, Outcome: o, Watch: watch})
 		answer, _ := after.Ends(func(e outcome.Ending) bool { return e.How == outcome.Stops })
-		if o == outcome.Fails && !after.AssignsOutside() {
-			return outcome.Unknown
-		}
 		return answer
 	}
-	return path[0].Func.Any(receivesMessage) && commits(outcome.Fails) == outcome.Never &&
-		commits(outcome.Succeeds) == outcome.Always
+	return commits(outcome.Fails) == outcome.Never && commits(outcome.Succeeds) == outcome.Always
 }

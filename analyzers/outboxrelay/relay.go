@@ -39,17 +39,15 @@ func (c *checker) checkRelay(found *recovery.Relay) {
 			site.Calls = append(site.Calls, m.Path...)
 		}
 		c.pass.Add(site, why)
-	} else if marks := r.FinalMarks(); len(r.Deliveries()) == 0 && len(marks) > 0 && !r.isGenerated() {
-		c.pass.Add(siteOf(verdict.RelayStep, marks[0].Query), verdict.RelayUnresolved.With("no publish was found"))
+	} else if marks := r.FinalMarks(); len(r.Deliveries()) == 0 && len(marks) > 0 {
+		if !c.pass.Prog.IsWiredOutbox(r.Func.Package) { // that relay finds its clients in a registry
+			c.pass.Add(siteOf(verdict.RelayStep, marks[0].Query), verdict.RelayUnresolved.With("no publish was found"))
+		}
 	}
 	for _, send := range r.Deliveries() {
 		r.checkSend(send)
 	}
 }
-
-// isGenerated reports whether the user cannot edit r. The relay that scaffold writes finds its clients
-// in a registry, and must not fail -strict for that.
-func (r *relay) isGenerated() bool { return r.pass.Prog.IR.Generated[r.Func.Pos.File] }
 
 func (r *relay) checkLocks() {
 	r.pass.NewWalker(&r.timeline).WalkFunc(r.pass.Prog.IR.Outermost(r.Func).Symbol)

@@ -88,7 +88,8 @@ func (c *checker) fateOf(path []ir.Call, o outcome.Outcome) fate {
 		return e.How == outcome.Returns && !fails(e)
 	}
 	// A loop that never ends either retries the call, or goes on to other messages.
-	movesOnForever := len(after.Endings()) == 0 && len(cfg.RetryBlocks(path[0].Func, path[0].Node)) == 0
+	at := path[0]
+	movesOnForever := len(after.Endings()) == 0 && at.Node.InLoop && len(cfg.RetryBlocks(at.Func, at.Node)) == 0
 	switch lost, _ := after.Ends(carriesOn); {
 	case lost != outcome.Never, movesOnForever, after.MayEndOtherwise(carriesOn):
 		if !c.keepsSource(path, o) {

@@ -34,6 +34,7 @@ func TestProofPair(t *testing.T) {
 	succeed(t, dir, tool, "scaffold", "outbox", "-wire")
 	succeed(t, dir, tool, "scaffold", "inbox")
 	succeed(t, dir, tool, "-fix", "-unsafe-fixes", "./...")
+	succeed(t, dir, tool, "-strict", "./...")
 	succeed(t, dir, "go", "build", "-o", program)
 
 	w := newRetryWorld(t)

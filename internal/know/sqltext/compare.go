@@ -44,7 +44,7 @@ func (c *conditions) pair(left, right span, op string, not bool) {
 		return
 	}
 	v := c.value(right, "")
-	v.Name, v.Op = lc.name, op
+	v.Name, v.Op, v.InCall = lc.name, op, c.is(c.trim(left).lo+1, "(")
 	if v.From != FromNow && v.From != FromLiteral {
 		v.Shifted, v.Offset = c.shifts(c.trim(left), c.trim(right), op)
 	}

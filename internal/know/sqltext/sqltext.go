@@ -102,6 +102,8 @@ type Column struct {
 	Shifted bool
 	// Offset is -1 for that test, and 1 for the assignment version = $2 + 1. For other sums it is 0.
 	Offset int
+	// InCall reports whether a comparison applies a function to the column, as in COALESCE(run_at, now()).
+	InCall bool
 	// Bypass says whether an OR makes the comparison optional.
 	Bypass Bypass
 }
