@@ -180,7 +180,14 @@ func (c *checker) mayDiscard(f *ir.Func, s settlement) bool {
 // of the last call as an error, or 0.
 func (c *checker) dropLevel(path []paths.Frame) int {
 	for i := len(path) - 1; i > 0; i-- {
-		if f := path[i].Func; !f.Synthetic && c.p.Outcomes.After(path[i:], outcome.Fails).Succeeds() > outcome.Unknown {
+		if path[i].Func.Synthetic {
+			continue
+		}
+		after := c.p.Outcomes.After(path[i:], outcome.Fails)
+		if after.IsOutOfReach() { // its callers must not be blamed for that
+			after = c.p.Outcomes.After(path[i:i+1], outcome.Fails)
+		}
+		if after.Succeeds() > outcome.Unknown {
 			return i
 		}
 	}

@@ -81,7 +81,7 @@ func (c *call) callLibrary(sought int) []*state {
 		return c.skip()
 	}
 	place := c.place(fn, sought)
-	isNeeded := place.isOnPath || place.leadsOn || c.in.Name == "(*sync.Once).Do"
+	isNeeded := place.isOnPath || place.leadsOn || c.isFirstOfOnce()
 	if !isNeeded && !startsGoroutine(c.in.Name) && !(c.state.struck && c.runsCallback()) {
 		return c.skip()
 	}
@@ -100,6 +100,13 @@ func (c *call) callLibrary(sought int) []*state {
 		}
 	}
 	return out
+}
+
+// isFirstOfOnce reports whether c runs the function of a sync.Once that the evaluated code has created.
+// That of any other, such as the constructor of a singleton, is likely to have run long ago.
+func (c *call) isFirstOfOnce() bool {
+	root, _ := c.receiver().object()
+	return c.in.Name == "(*sync.Once).Do" && c.run.allocated[root]
 }
 
 // runsCallback reports whether c is known to call the function that it is given, and to return its error.
