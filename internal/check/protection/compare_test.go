@@ -380,6 +380,27 @@ func TestGuardOfNewMark(t *testing.T) {
 	}
 }
 
+// The marks of a later round are not those of the row that has failed.
+func TestSecondRoundOfRelay(t *testing.T) {
+	flows := func(start string) []protection.Flow {
+		return protection.Extract(t.Context(), enginetest.Build(t, `
+			func Run(once bool) { if once { `+start+` }; poll() }
+			func poll() { for range time.Tick(1) { drain(100) } }
+			func drain(n int) {
+				rows, _ := db.Query("SELECT id, body FROM outbox WHERE NOT sent LIMIT $1", n)
+				for rows.Next() {
+					var id string; var body []byte
+					rows.Scan(&id, &body)
+					if ch.Publish("", "q", false, false, amqp.Publishing{Body: body}) != nil { continue }
+					db.Exec("UPDATE outbox SET sent = true WHERE id = $1", id)
+				}
+			}`).Result)
+	}
+	if got := protection.Compare(t.Context(), flows("drain(1); return"), flows("drain(1)")); len(got) > 0 {
+		t.Errorf("got %v, want no loss", got)
+	}
+}
+
 func TestUnproven(t *testing.T) {
 	for _, c := range []struct {
 		was, is    verdict.Code

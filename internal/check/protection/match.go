@@ -82,6 +82,13 @@ func matchSteps(old, now *Flow) matching {
 	by := func(interchangeable bool, aspects ...aspect) {
 		m.pair(func(i int) string { return old.describe(i, aspects...) }, func(i int) string { return now.describe(i, aspects...) }, interchangeable)
 	}
+	// A step that has become like its neighbors must not take the partner of one of them.
+	inPlace := func(f *Flow) func(int) string {
+		return func(i int) string {
+			return fmt.Sprint(i, f.describe(i, target, columns, protections, constants, functions))
+		}
+	}
+	m.pair(inPlace(old), inPlace(now), true)
 	by(true, target, columns, protections, constants, functions)
 	by(true, target, columns, protections)
 	by(false, target, columns, constants, functions)

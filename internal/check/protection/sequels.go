@@ -49,6 +49,8 @@ func (x *extractor) fateOf(o *occurrence, given outcome.Outcome, next *occurrenc
 		return fates[x.Outcomes.After(o.path[level:], given).Succeeds()]
 	case !forks, !mayFollow(o.path[level], next.path[level]):
 		return unrelated
+	case next.Role == mark && level < next.unit: // another round of the relay reads its own rows
+		return unrelated
 	}
 	after := x.Outcomes.After(o.path[level:], given)
 	answer := after.Runs(next.path[level:])
