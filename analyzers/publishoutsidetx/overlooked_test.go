@@ -104,6 +104,7 @@ func TestReconciler(t *testing.T) {
 		{filter: "state = 'late'", body: resend, want: verdict.Finding},
 		{filter: "kind = 'trial'", body: resend, want: verdict.Finding},
 		{write: lease("now() + interval '1 minute'"), filter: expired, body: resend, want: verdict.PollerUnresolved},
+		{write: lease("NULL, state = 'paid'"), filter: "state = 'paid' AND " + expired, body: resend, want: verdict.Finding},
 		{write: lease("NULL"), filter: expired, body: resend, want: verdict.Finding},
 		{write: lease("CASE WHEN done THEN NULL ELSE lease_ends END"), filter: expired, body: resend, want: verdict.Finding},
 	} {

@@ -211,8 +211,18 @@ func resendsDueRow(x poll) verdict.Reason {
 			return (c.Op == "=" || c.Op == "in") && a.From&^ir.FromStored == ir.FromConst
 		})
 	}
+	isCleared := func(c sqltext.Column) bool {
+		return IsUpperBound(c) && slices.ContainsFunc(x.sets(), func(a valueflow.Assignment) bool {
+			return !a.Unchanged && store.SameColumn(a.Name, c.Name) && satisfies(a, "is", []string{null})
+		})
+	}
+	admitsNull := func(c sqltext.Column) bool { return c.Op == "is" || c.InCall }
 	isScheduled := func(c ir.Call) bool { return x.IsScheduled(c.Func) }
+	mayFallDue := func(all []sqltext.Column) bool {
+		return !slices.ContainsFunc(required(all), isCleared) || slices.ContainsFunc(all, admitsNull)
+	}
 	switch {
+	case !slices.ContainsFunc(alternativesOf(x.Reads[0].Effect), mayFallDue):
 	case !slices.ContainsFunc(conditions, isWritten), x.publishesTo(x.Func, x.topics) != ir.Yes:
 	case x.IsPeriodic(x.Func.Symbol), x.IsScheduled(x.Func), slices.ContainsFunc(x.Callers(x.Func), isScheduled):
 		return unresolvedFilter(x)
