@@ -35,6 +35,7 @@ func TestCommand(t *testing.T) {
 	t.Run("v3", func(t *testing.T) { runScripts(t, "testdata/v3", "testdata/v3", vars) })
 	t.Run("v4", func(t *testing.T) { runScripts(t, "testdata/v4", "testdata/v4", vars) })
 	t.Run("v5", func(t *testing.T) { runScripts(t, "testdata/v5", "testdata/v5", vars) })
+	t.Run("v6", func(t *testing.T) { runScripts(t, "testdata/v6", "testdata/v6", vars) })
 	t.Run("answers", func(t *testing.T) { runScripts(t, "testdata/answers", "testdata/answers", vars) })
 }
 
@@ -84,6 +85,7 @@ func TestActionAndHooks(t *testing.T) {
 		"v3/action.yml": "action.yml", "v3/hooks.yml": ".pre-commit-hooks.yaml",
 		"v4/action.yml": "action.yml", "v4/hooks.yml": ".pre-commit-hooks.yaml",
 		"v5/action.yml": "action.yml", "v5/hooks.yml": ".pre-commit-hooks.yaml",
+		"v6/action.yml": "action.yml", "v6/hooks.yml": ".pre-commit-hooks.yaml",
 	} {
 		want, errWant := os.ReadFile(filepath.Join("testdata", fixture))
 		got, errGot := os.ReadFile(filepath.Join("../..", current))

@@ -42,6 +42,9 @@
 // -compare HEAD -f json on them, and the comments that accept them. Its wired service
 // has two programs with a route each, and rows.sql includes rows of a rejected topic.
 //
+// The fixtures in testdata/v6 belong to commit 8b3fc48a. The report in testdata/v6/change
+// adds the files that were compared, skipped and not compared.
+//
 // testdata/answers/shop is examples/shop of commit a7e1b8de, after its declare -w. Beside it
 // is the file that each release wrote when all its questions were answered with fine.
 //
