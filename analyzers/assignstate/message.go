@@ -97,10 +97,16 @@ func target(s *candidate) string {
 
 // source describes the origin of the value.
 func source(s *candidate) string {
-	switch {
-	case len(s.set.Consts) > 0 && len(s.set.Consts) < 4 && !fromMessage(&s.set) && !slices.ContainsFunc(s.set.Consts, isNumber):
-		return "to " + strings.Join(s.set.Consts, " or ")
-	case len(s.set.Consts) > 0 && !fromMessage(&s.set):
+	var values []string
+	for _, value := range s.set.Consts {
+		if value = cmp.Or(value, `""`); !slices.Contains(values, value) {
+			values = append(values, value)
+		}
+	}
+	switch isConstant := len(values) > 0 && !fromMessage(&s.set); {
+	case isConstant && len(values) < 4 && !slices.ContainsFunc(values, isNumber):
+		return "to " + strings.Join(values, " or ")
+	case isConstant:
 		return "to a constant"
 	case s.set.At != nil && s.set.At.Value != "" && fromMessage(&s.set):
 		return "from " + s.set.At.Value
@@ -137,19 +143,19 @@ func steps(s *candidate) []finding.Step {
 		out[len(out)-1].Message = text
 	}
 	first, last := s.chain.Path[0], s.chain.Path[len(s.chain.Path)-1]
-	add(first.Node.Pos.Start(), first.Func.Name+" handles a delivery")
+	add(first.Node.Pos.Start(), check.HandlerName(first.Func)+" makes this call for a message")
 	if s.fault != nil && s.fault.Pos.IsValid() {
 		add(s.fault.Pos, "the guard compares "+s.fault.Column)
 	}
 	if s.atField() {
-		add(s.set.At.Pos.Start(), target(s)+" is set")
+		add(s.set.At.Pos.Start(), target(s)+" is set in memory")
 	} else {
 		at := s.call()
-		add(at.Node.Pos.Start(), at.Node.Text+" passes it on")
+		add(at.Node.Pos.Start(), check.CallName(at.Node)+" leads to the write below")
 	}
-	stores := last.Node.Text + " stores it"
+	stores := last.Node.Text + " overwrites " + target(s)
 	if s.lacksGuard() {
-		stores += " unconditionally"
+		stores += " without checking whether the stored value is newer"
 	}
 	add(last.Node.Pos.Start(), stores)
 	out[len(out)-1].Crash = true

@@ -129,7 +129,7 @@ const besideClaim = "%s claims the message in a transaction that %s does not use
 const marksFirst = "%s marks the message before %s: a crash or failure in between loses it, since the redelivery is skipped"
 
 func message(g *guard.Check, s violation, at, effect paths.Frame) string {
-	name, act := at.Node.Text, check.Cite(effect.Node, at.Node)
+	name, act := check.CallName(at.Node), check.Cite(effect.Node, at.Node)
 	switch s.category {
 	case checkOutside:
 		if s.Category == racyUpdate {
@@ -151,14 +151,14 @@ func message(g *guard.Check, s violation, at, effect paths.Frame) string {
 }
 
 func steps(g *guard.Check, s violation, act *ir.Node) []finding.Step {
-	gate := check.Step(g.Node, "checks whether the message is new")
+	gate := check.Step(g.Node, "checks whether the message was already handled")
 	switch {
 	case s.category == checkOutside:
 		return []finding.Step{gate, raceStep(act)}
 	case s.Category == recordOutside:
 		record := s.Second.ReportedFrame().Node
-		last := check.Crash(record.Pos, record.Text+" records it: a crash before it applies the message twice")
-		return []finding.Step{gate, check.Step(act, "applies it"), last}
+		last := check.Crash(record.Pos, check.CallName(record)+" records the message as handled: after a crash before this call, a redelivery repeats the work")
+		return []finding.Step{gate, check.Step(act, "does the work"), last}
 	}
 	mark := s.First.ReportedFrame().Node
 	if mark == g.Node {
@@ -169,12 +169,15 @@ func steps(g *guard.Check, s violation, act *ir.Node) []finding.Step {
 
 // raceStep describes an effect that two deliveries both reach.
 func raceStep(act *ir.Node) finding.Step {
-	return check.Crash(act.Pos, act.Text+" applies it, as another delivery may have")
+	return check.Crash(act.Pos, check.CallName(act)+" does the work, and so may a concurrent delivery of the same message")
 }
 
 // lossSteps describes a mark that precedes its effect.
 func lossSteps(mark, act *ir.Node) []finding.Step {
-	return []finding.Step{check.Step(mark, "marks it"), check.Crash(act.Pos, "a crash before "+act.Text+" loses it: the redelivery is skipped")}
+	return []finding.Step{
+		check.Step(mark, "marks the message as handled"),
+		check.Crash(act.Pos, check.CallName(act)+" does the work: after a failure or crash here, a redelivery finds the mark and skips the work"),
+	}
 }
 
 // claimFinding returns the finding for a candidate of claimRule.
@@ -182,7 +185,7 @@ func claimFinding(s *paths.Candidate) finding.Finding {
 	at, then := s.First.ReportedFrame(), s.Second.ReportedFrame()
 	n := at.Node
 	text := fmt.Sprintf("%s succeeds for a duplicate too, and its row count is not checked before %s: the message is applied twice", n.Text, check.Cite(then.Node, at.Node))
-	last := then.Node.Text + " applies it for a duplicate too"
+	last := then.Node.Text + " does the work, even for a duplicate"
 	if s.Category != claimIgnored {
 		text = fmt.Sprintf("%s fails on a duplicate, but %s continues in the transaction: Postgres has aborted it, so nothing is stored", n.Text, check.Cite(then.Node, at.Node))
 		last = then.Node.Text + " fails: the transaction is aborted"

@@ -35,7 +35,7 @@ func (c *checker) reportFanOuts() {
 		case f.Any(waits): // the handler may wait for it
 		default:
 			c.hasCandidate[f] = true
-			message := n.Text + " may still handle the message when the handler returns, which acks it: a crash loses it"
+			message := check.CallName(n) + " may still handle the message when the handler returns, which acks it: a crash loses it"
 			remedy := "wait for the goroutines and return their errors, or store the message before the acknowledgement"
 			c.pass.Report(check.Site{Kind: verdict.Ack, At: at}, handoffFinding(at, message, remedy))
 		}
@@ -158,8 +158,8 @@ func handoffFinding(at paths.Frame, message, remedy string) finding.Finding {
 	f := check.NewFinding(at, Name, beforeEffect, message)
 	f.Remedy = remedy
 	f.Flow = []finding.Step{
-		{Pos: f.Pos, Message: "the message is handed off"},
-		{Pos: f.Pos, Message: "the message is acked: a crash loses it", Crash: true},
+		{Pos: f.Pos, Message: "the message is handed off to another goroutine"},
+		{Pos: f.Pos, Message: ackedUnfinished, Crash: true},
 	}
 	if ack := ackAfter(at); ack != nil && at.Node.Kind == ir.NodeSend {
 		f.Flow[1].Pos = ack.Pos.Start()

@@ -22,7 +22,7 @@ func (r rule) newFinding(s *paths.Candidate) finding.Finding {
 
 // message describes s in one sentence.
 func (r rule) message(s *paths.Candidate) string {
-	name := s.ReportedFrame().Node.Text
+	name := check.CallName(s.ReportedFrame().Node)
 	then := s.Second
 	switch s.Category {
 	case beforeEffect:
@@ -77,15 +77,15 @@ func (r rule) message(s *paths.Candidate) string {
 func callAndLine(s *paths.Candidate, w paths.Witness) string {
 	n := w.Node()
 	if n.Pos.File != s.ReportedFrame().Node.Pos.File {
-		return n.Text
+		return check.CallName(n)
 	}
-	return fmt.Sprintf("%s (line %d)", n.Text, n.Pos.Line)
+	return check.Cite(n, s.ReportedFrame().Node)
 }
 
 // steps returns the two calls of s in execution order.
 func steps(s *paths.Candidate) []finding.Step {
 	first := check.Step(s.ReportedFrame().Node, "fails")
-	last := check.Crash(s.Second.Node().Pos, "the message is acked and lost")
+	last := check.Crash(s.Second.Node().Pos, "the message is not delivered again, so its work is never done")
 	switch s.Category {
 	case beforeEffect, autoAck:
 		first.Message, last.Message = earlyAckSteps(s)
@@ -94,7 +94,7 @@ func steps(s *paths.Candidate) []finding.Step {
 		}
 	case outOfOrder:
 		first = finding.Step{Pos: s.First.Node().Pos.Start(), Message: "a goroutine handles each message"}
-		last = check.Crash(s.ReportedFrame().Node.Pos, "a crash loses earlier messages that are not done")
+		last = check.Crash(s.ReportedFrame().Node.Pos, "this also acks earlier messages: a crash loses those that are unfinished")
 	}
 	if last.Pos.Line == 0 { // the return of the wrapper behind a method value
 		last.Pos = first.Pos
@@ -102,18 +102,21 @@ func steps(s *paths.Candidate) []finding.Step {
 	return []finding.Step{first, last}
 }
 
+const ackedUnfinished = "the message is acked although its work may be unfinished: a crash loses it"
+
 // earlyAckSteps returns the two step messages for an ack that precedes the work.
 func earlyAckSteps(s *paths.Candidate) (first, last string) {
-	name, kind := s.ReportedFrame().Node.Text, s.ReportedFrame().Node.Kind
+	name, kind := check.CallName(s.ReportedFrame().Node), s.ReportedFrame().Node.Kind
 	switch {
 	case s.Category == autoAck && !s.AtFirst:
-		return s.First.Node().Text + " acks", "a crash loses the queued message"
+		return check.CallName(s.First.Node()) + " acks the message", "the message waits in memory: a crash loses it"
 	case !s.AtFirst:
-		return s.First.Node().Text + " hands the message off", name + " acks: a crash loses the message"
+		return check.CallName(s.First.Node()) + " hands the message off", name + " acks the message: a crash before its work is done loses it"
 	case kind == ir.NodeBuffer || kind == ir.NodeGo || s.Second.Node().Kind == ir.NodeReturn:
-		return name + " holds the message", "the message is acked: a crash loses it"
+		return name + " keeps the message in memory", ackedUnfinished
 	}
-	return name + " acks", "a crash before " + s.Second.Node().Text + " loses the message"
+	return name + " acks the message, so it is not delivered again",
+		check.CallName(s.Second.Node()) + " does the work: a crash before it finishes loses the message"
 }
 
 // describe returns the message for a step whose dropped error causes the given loss.
@@ -128,13 +131,13 @@ func (s step) describe(loss string) string {
 	default:
 		treatment = "is ignored"
 	}
-	return fmt.Sprintf("%s may fail, and its error %s: the message is acked and %s", s.Node.Text, treatment, loss)
+	return fmt.Sprintf("%s may fail, and its error %s: the message is acked and %s", check.CallName(s.Node), treatment, loss)
 }
 
 // describeWrite is like describe for the loss of s.write.
 func (s step) describeWrite() string {
 	if skipped := s.write.Node(); s.isLookup() {
-		return fmt.Sprintf("%s may fail, which looks like a missing row: %s (line %d) is skipped, and the message is acked", s.Node.Text, skipped.Text, skipped.Pos.Line)
+		return fmt.Sprintf("%s may fail, which is treated as a missing row: %s (line %d) is skipped, and the message is acked", s.Node.Text, skipped.Text, skipped.Pos.Line)
 	}
 	if ack := s.ackInLaterLoop(); ack != nil {
 		return fmt.Sprintf("%s may fail, and a later loop still acks that message (line %d): this write is lost", s.Node.Text, ack.Pos.Line)

@@ -57,8 +57,8 @@ func (s step) reportUncommitted() {
 	text := fmt.Sprintf("%s runs in the transaction of %s (line %d), and no commit follows: the message is acked and lost", s.Node.Text, begin.Text, begin.Pos.Line)
 	f := check.NewFinding(s.Frame, Name, beforeEffect, text,
 		check.Step(begin, "begins a transaction"),
-		check.Step(s.Node, "writes in it"),
-		check.Crash(s.handler().Pos, "the message is acked without this write"))
+		check.Step(s.Node, "writes in that transaction"),
+		check.Crash(s.handler().Pos, "the handler ends without a commit: the message is acked, and the write is discarded"))
 	s.pass.Report(s.site(), f)
 	s.hasCandidate[s.handler()], s.reported[s.Func] = true, true
 }

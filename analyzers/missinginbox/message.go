@@ -13,7 +13,7 @@ import (
 
 // message describes s in one sentence.
 func message(s *candidate) string {
-	name := s.site().Node.Text
+	name := check.CallName(s.site().Node)
 	r := s.repeat
 	switch {
 	case s.retried:
@@ -96,12 +96,12 @@ func steps(s *candidate) []finding.Step {
 		out[len(out)-1].Crash = true
 		return out
 	}
-	add(first.Node, first.Func.Name+" handles a delivery")
+	add(first.Node, check.HandlerName(first.Func)+" makes this call for each delivery of a message")
 	if n := s.unheeded; n != nil {
 		add(n, "the outcome of "+n.Text+" does not stop a duplicate")
 	}
-	add(s.site().Node, s.site().Node.Text+" passes it on")
-	repeated := s.effect().Node.Text + " " + describeRepeat(s.repeat) + ": a redelivery applies it twice"
+	add(s.site().Node, check.CallName(s.site().Node)+" leads to the write below")
+	repeated := s.effect().Node.Text + " " + describeRepeat(s.repeat) + ", and does so again if the message is redelivered"
 	if s.jobWrite != nil {
 		repeated = s.effect().Node.Text + " enqueues a job: a redelivery enqueues another"
 	}

@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"github.com/deliverylint/deliverylint/internal/check"
+	"github.com/deliverylint/deliverylint/internal/ir"
 	"github.com/deliverylint/deliverylint/internal/know/finding"
 	"github.com/deliverylint/deliverylint/internal/know/heuristic"
 	"github.com/deliverylint/deliverylint/internal/query/paths"
@@ -33,7 +34,7 @@ func sentence(s *paths.Candidate, helpers int) string {
 	site, other := s.ReportedFrame(), s.Other()
 	at := other.ReportedFrame().Node
 	line := check.Cite(at, site.Node)
-	name := site.Node.Text + via(helpers, s.Site(), s.Depth())
+	name := check.CallName(site.Node) + via(helpers, s.Site(), s.Depth())
 	switch {
 	case s.Site().Effect != nil && s.Site().Effect.ByName && paths.IsWrite(s.Site().Effect):
 		name += " looks like an outbox and"
@@ -98,7 +99,7 @@ func steps(s *paths.Candidate) []finding.Step {
 		out = append(out, finding.Step{Pos: w.ReportedFrame().Node.Pos.Start(), Message: describe(s, w, w.Depth(), i == 0)})
 	}
 	if at := s.Second.Path[s.Second.GoroutineDepth()]; mayLoseMessage(s) && at != s.ReportedFrame() {
-		out[1].Message = s.ReportedFrame().Node.Text + " starts a goroutine"
+		out[1].Message = check.CallName(s.ReportedFrame().Node) + " starts a goroutine"
 		out = append(out, finding.Step{Pos: at.Node.Pos.Start(), Message: describe(s, s.Second, s.Second.GoroutineDepth(), false)})
 	}
 	last := len(out) - 1
@@ -106,21 +107,51 @@ func steps(s *paths.Candidate) []finding.Step {
 	return out
 }
 
+// describe says what one half of s does, at the given depth of its path.
 func describe(s *paths.Candidate, w paths.Witness, depth int, first bool) string {
-	text := w.Path[depth].Node.Text + via(maxVia, w, depth)
-	switch {
-	case first && s.Category == afterCommit:
-		return text + " commits"
-	case first && s.Category == dualWrite:
-		return text + " writes"
-	case s.Category == afterCommit || s.Category == dualWrite:
-		return text + " publishes: a crash before it loses the event"
-	case first && s.AtFirst && !isObligation(s):
-		return text + " publishes"
-	case s.Category == beforeWrite:
-		return text + " writes: if it fails, the event has already been sent"
+	name := check.CallName(w.Path[depth].Node) + via(maxVia, w, depth)
+	if isEvent := first == s.AtFirst; isEvent {
+		return name + " " + eventStep(s.Category)
 	}
-	return text
+	return name + " " + changeStep(s.Category, w.Effect)
+}
+
+// eventStep says what the publish or the outbox write does in a finding of the category.
+func eventStep(category string) string {
+	switch category {
+	case afterCommit, dualWrite:
+		return "publishes the event: a crash before this call loses it"
+	case insideTx:
+		return "publishes the event at once, and a rollback does not take it back"
+	case beforeWrite:
+		return "publishes the event"
+	case uncommitted:
+		return "stores the event in the transaction"
+	case errorIgnored:
+		return "fails to store the event"
+	}
+	return "stores the event separately: after a crash, only one of the two may be stored"
+}
+
+// changeStep says what the other half does, whose effect e may be nil.
+func changeStep(category string, e *ir.Effect) string {
+	writes := "writes to the database"
+	if e != nil && e.Table != "" {
+		writes = "writes to " + e.Table
+	}
+	switch category {
+	case afterCommit:
+		return "commits the transaction"
+	case insideTx:
+		return writes + " in a transaction that is not committed yet"
+	case beforeWrite:
+		return writes + ": if that fails, the event has already been sent"
+	case uncommitted:
+		return "ends the transaction without a commit"
+	case errorIgnored:
+		return "still commits the change"
+	}
+	return writes
 }
 
 func byName(s *paths.Candidate) bool {

@@ -93,7 +93,7 @@ func (p *Pass) ReportSetting(s producer.Setting, category, message string, affec
 	f.Flow = []finding.Step{{Pos: f.Pos, Message: "the producer is configured here"}}
 	for _, path := range affected {
 		at := path[len(path)-1]
-		step := finding.Step{Pos: at.Node.Pos.Start(), Message: at.Node.Text + " uses it"}
+		step := finding.Step{Pos: at.Node.Pos.Start(), Message: at.Node.Text + " publishes through that producer"}
 		if p.InScope(at.Func) && !slices.Contains(f.Flow, step) {
 			f.Flow = append(f.Flow, step)
 		}

@@ -1,9 +1,9 @@
 package check
 
 import (
-	"cmp"
 	"fmt"
 	"path/filepath"
+	"strings"
 
 	"github.com/deliverylint/deliverylint/internal/ir"
 	"github.com/deliverylint/deliverylint/internal/know/finding"
@@ -12,7 +12,7 @@ import (
 
 // Step returns the step of a finding in which the call n does what predicate says.
 func Step(n *ir.Node, predicate string) finding.Step {
-	return finding.Step{Pos: n.Pos.Start(), Message: cmp.Or(n.Text, "the handler") + " " + predicate}
+	return finding.Step{Pos: n.Pos.Start(), Message: CallName(n) + " " + predicate}
 }
 
 // Crash returns the step of a finding at which the harm is done.
@@ -46,7 +46,33 @@ func (p *Pass) Warn(s Site, category, message string, steps ...finding.Step) *fi
 func Place(f *ir.Func, pos ir.Position) string { return placeFrom(f.Pos, pos) }
 
 // Cite names the call n and its place, for a message about the call from.
-func Cite(n, from *ir.Node) string { return n.Text + " (" + placeFrom(from.Pos, n.Pos) + ")" }
+func Cite(n, from *ir.Node) string {
+	name := CallName(n)
+	if n.Text == from.Text && n.Pos != from.Pos {
+		name = "another " + strings.TrimPrefix(name, "a ")
+	}
+	return name + " (" + placeFrom(from.Pos, n.Pos) + ")"
+}
+
+// CallName names the call n in a sentence.
+func CallName(n *ir.Node) string {
+	switch n.Text {
+	case "": // a return
+		return "the handler"
+	case "func":
+		return "a closure"
+	}
+	return n.Text
+}
+
+// HandlerName names the handler f in a sentence.
+func HandlerName(f *ir.Func) string {
+	name, suffix, _ := strings.Cut(f.Name, "$")
+	if suffix != "" && suffix != "bound" {
+		return "the handler inside " + name
+	}
+	return "the handler " + name
+}
 
 func placeFrom(from, pos ir.Position) string {
 	if pos.File == from.File {

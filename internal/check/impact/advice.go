@@ -8,8 +8,8 @@ import (
 )
 
 const (
-	useOutbox   = "store the event in an outbox, in the transaction of the write"
-	claimInTx   = "record the message under a unique key, in the transaction of its effect"
+	useOutbox   = "store the event in an outbox table in the same transaction as the write, and publish it from there"
+	claimInTx   = "store the message's ID under a unique key in the same transaction as the work, and skip duplicates"
 	checkResult = "wait for the broker's result, and fail or retry if it is an error"
 	keyByEntity = "give all messages of one entity the same key, and partition by it"
 	stableKey   = "pass an idempotency key that comes from the message"
@@ -21,14 +21,14 @@ var repairs = map[string]string{
 	category.DualWrite:       useOutbox,
 	category.InsideTx:        useOutbox,
 	category.BeforeWrite:     useOutbox,
-	category.OutboxOutsideTx: "write the outbox row in the transaction of the change",
+	category.OutboxOutsideTx: "write the outbox row and the change in one transaction",
 
 	category.OutboxUncommitted:  "commit the transaction",
 	category.OutboxErrorIgnored: "return the error, so that the transaction is rolled back",
 
 	category.BeforeEffect: "acknowledge the message only after its work has succeeded",
 	category.AutoAck:      "turn automatic acknowledgement off, and acknowledge after the work has succeeded",
-	category.OnFailure:    "have a failed message redelivered, or keep it in a dead-letter queue",
+	category.OnFailure:    "make sure that a failed message is delivered again, or move it to a dead-letter queue",
 	category.GivenUp:      "requeue the failed message, or give its queue a dead-letter exchange",
 	category.OutOfOrder:   "commit an offset only when all earlier messages are done",
 
@@ -38,9 +38,9 @@ var repairs = map[string]string{
 	category.RecordOutsideTx:  claimInTx,
 	category.MarkBeforeEffect: claimInTx,
 	category.VolatileStore:    claimInTx,
-	category.ClaimIgnored:     "claim with an insert on a unique key, and stop if no row was inserted",
+	category.ClaimIgnored:     "insert the message's ID under a unique key, and skip the work if no row was inserted",
 
-	category.Unguarded:   "write only if the message is newer than the row, or the row's state allows it",
+	category.Unguarded:   "add a condition to the write: the message is newer than the row, or the row is in an expected state",
 	category.ArrivalTime: "store the time that the message carries",
 
 	category.DroppedError:  checkResult,
@@ -83,4 +83,9 @@ var repairs = map[string]string{
 }
 
 // Advice says in a few words how to repair f.
-func Advice(f *finding.Finding) string { return cmp.Or(f.Remedy, repairs[f.Category]) }
+func Advice(f *finding.Finding) string {
+	if f.Category == category.MarkBeforeEffect && f.Check != nil && !f.Check.StoredEffect { // no transaction can cover the work
+		return cmp.Or(f.Remedy, "mark the message only after the work has succeeded, and make that work safe to repeat")
+	}
+	return cmp.Or(f.Remedy, repairs[f.Category])
+}

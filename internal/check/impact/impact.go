@@ -81,7 +81,7 @@ func (s subject) redelivery() string {
 		switch h, ok := s.prog.Handlers.HandlerFor(at.Func.Symbol); {
 		case !ok, s.Retried:
 		case s.Rule == rulename.EarlyAck && paths.Redelivered(&h):
-			return "never once it is acked; until then, " + Redelivery(&h)
+			return "only until it is acked"
 		default:
 			return Redelivery(&h)
 		}
@@ -93,7 +93,7 @@ func (s subject) redelivery() string {
 func Redelivery(h *handlers.Handler) string {
 	switch {
 	case h.Ack == "":
-		return "at times that are not known for this client"
+		return "at times that are not known for this client library"
 	case !paths.Redelivered(h):
 		return "never"
 	case h.Ack == ir.AckResponse:

@@ -42,7 +42,7 @@ func (l *Linker) Link(f *finding.Finding) {
 	case slices.ContainsFunc(f.Consumers, func(c finding.Consumer) bool { return !c.Possible && c.Stores }):
 		f.Rank.Add(storingConsumerScore, "a consumer stores the message")
 	case len(f.Consumers) == 0 && slices.ContainsFunc(l.All, func(c finding.Consumer) bool { return c.Broker == f.Route.Broker }):
-		f.Rank.Add(noConsumerScore, "the handlers of this broker take other topics")
+		f.Rank.Add(noConsumerScore, "no handler in the analyzed code subscribes to this topic")
 	}
 }
 

@@ -1,6 +1,7 @@
 package impact
 
 import (
+	"fmt"
 	"path"
 	"slices"
 	"strings"
@@ -45,20 +46,25 @@ func (s subject) rank() finding.Rank {
 	}
 	s.weighCategory(&r)
 	if valuable.OK() {
-		r.Add(valuableScore, "money or stock: "+valuable.String())
+		r.Add(valuableScore, suggests(valuable, "money or stock"))
 	}
 	if m := heuristic.OptionalWorkName.Find(names...); m.OK() {
-		r.Add(optionalScore, "optional work: "+m.String())
+		r.Add(optionalScore, suggests(m, "optional work"))
 		r.Likely = false
 	}
 	if why := s.periodic(); why != "" {
-		r.Add(periodicScore, "periodic work: "+why)
+		r.Add(periodicScore, why)
 		r.Likely = false
 	}
 	if n := s.At.Node; !r.Likely && (n.ErrResult && n.ErrIgnored || n.Kind == ir.NodeGo) {
-		r.Add(ignoredScore, "the code does not ask for the result")
+		r.Add(ignoredScore, "the code ignores the result of the call")
 	}
 	return r
+}
+
+// suggests describes the evidence that a name gives.
+func suggests(m heuristic.Match, meaning string) string {
+	return fmt.Sprintf("the name %q suggests %s", m.Name, meaning)
 }
 
 // Confirmed is the reason that [Confirm] adds to a rank.
@@ -89,7 +95,7 @@ func (s subject) weighCategory(r *finding.Rank) {
 		r.Add(markedEarlyScore, "the duplicate check itself is at fault")
 	case category.ArrivalTime, category.BeforeEffect, category.GivenUp, category.OutOfOrder,
 		category.RecordOutsideTx, category.VolatileStore, category.UnstableKey:
-		r.Add(weakKindScore, "findings of this category are often accepted")
+		r.Add(weakKindScore, "teams often accept this kind of risk")
 	}
 	if s.Rule != rulename.AssignState {
 		return
@@ -97,7 +103,7 @@ func (s subject) weighCategory(r *finding.Rank) {
 	r.Add(overwriteScore, "the next message often repairs an overwrite")
 	if s.Overwrite != nil && s.Category == category.Unguarded {
 		if m := heuristic.StateColumn.Find(s.Overwrite.Column); m.OK() {
-			r.Add(stateScore, "a lifecycle state: "+m.String())
+			r.Add(stateScore, suggests(m, "a lifecycle state"))
 		}
 	}
 }
@@ -139,7 +145,7 @@ func (s subject) doesWork(f *ir.Func, n *ir.Node) bool {
 func (s subject) periodic() string {
 	f := s.At.Func
 	if m := heuristic.PeriodicWorkName.Find(f.Name, fileName(f)); m.OK() {
-		return m.String()
+		return suggests(m, "periodic work")
 	}
 	if s.prog.Handlers.Reaches(f.Symbol) { // a consumer's loop waits after an error, which repeats no message
 		return ""
@@ -151,7 +157,7 @@ func (s subject) periodic() string {
 	if len(callers) == 0 || slices.ContainsFunc(callers, isUntimed) {
 		return ""
 	}
-	return "only timer loops call " + f.Name
+	return "the work is periodic, since only timer loops call " + f.Name
 }
 
 // names returns the names that describe the work that is lost or repeated.

@@ -4,19 +4,22 @@ import (
 	"cmp"
 	"fmt"
 	"io"
+	"regexp"
 	"slices"
 	"strings"
+	"unicode"
 
 	"github.com/deliverylint/deliverylint"
 	"github.com/deliverylint/deliverylint/internal/base/slicex"
-	"github.com/deliverylint/deliverylint/internal/check/impact"
 	"github.com/deliverylint/deliverylint/internal/know/finding"
+	"github.com/deliverylint/deliverylint/internal/know/rulename"
 )
 
 // This file lays out the findings of the text report: one entry for each group.
 
 const (
-	// lineBudget is the length up to which entries are printed in full. The rest get one line each.
+	// lineBudget is the length up to which a report is printed in full. In a longer one, the later
+	// entries and those of low priority get one line each.
 	lineBudget = 160
 	// minFull is the number of entries that are printed in full whatever the length.
 	minFull = 3
@@ -34,15 +37,34 @@ func (t textWriter) writeEntries(w io.Writer, groups [][]deliverylint.Finding) {
 		}
 		return
 	}
-	used, full := 0, 0
-	for ; full < len(groups) && (full == 0 || !isLow(&groups[full][0])); full++ {
-		text := t.entry(src, groups[full])
-		if used += strings.Count(text, "\n") + 1; full >= minFull && used+len(groups)-full > lineBudget {
+	var entries []string
+	length := 0
+	for _, g := range groups {
+		if length > lineBudget && len(entries) >= minFull {
 			break
 		}
+		entries = append(entries, t.entry(src, g))
+		length += strings.Count(entries[len(entries)-1], "\n") + 1
+	}
+	if length > lineBudget {
+		entries = entries[:inFull(entries, groups)]
+	}
+	for _, text := range entries {
 		fmt.Fprintln(w, text)
 	}
-	t.writeBrief(w, groups[full:])
+	t.writeBrief(w, groups[len(entries):])
+}
+
+// inFull returns how many of the first entries a long report prints in full.
+func inFull(entries []string, groups [][]deliverylint.Finding) int {
+	used := 0
+	for i, text := range entries {
+		used += strings.Count(text, "\n") + 1
+		if i > 0 && isLow(&groups[i][0]) || i >= minFull && used+len(groups)-i > lineBudget {
+			return i
+		}
+	}
+	return len(entries)
 }
 
 func isLow(f *deliverylint.Finding) bool {
@@ -57,7 +79,7 @@ func (t textWriter) writeBrief(w io.Writer, groups [][]deliverylint.Finding) {
 		case low:
 			fmt.Fprintln(w, t.paint().bold("Less likely to do harm")+" (-full prints these in full):")
 		default:
-			fmt.Fprintln(w, t.paint().bold("Further entries")+" (-full prints these in full):")
+			fmt.Fprintln(w, t.paint().bold("Further findings")+" (-full prints these in full):")
 		}
 		fmt.Fprintln(w, t.brief(g))
 	}
@@ -66,26 +88,12 @@ func (t textWriter) writeBrief(w io.Writer, groups [][]deliverylint.Finding) {
 	}
 }
 
-// minBrief is the least part of a message that is worth printing.
-const minBrief = 24
-
-// brief returns the line for a group. The message gives way to the place and the rule.
+// brief returns the line for a group.
 func (t textWriter) brief(group []deliverylint.Finding) string {
-	f := &group[0]
-	place, more := t.place(f.Pos.Filename, f.Pos.Line, f.Pos.Column), ""
-	if len(group) > 1 {
-		more = fmt.Sprintf(" +%d", len(group)-1)
+	if len(group) == 1 {
+		return t.oneLine(&group[0])
 	}
-	room := t.opts.width() - columns(place+": "+more)
-	name := f.Name()
-	if room-len(name) < 2*minBrief {
-		name = f.Category
-	}
-	message := ""
-	if room -= len(" ()" + name); room >= minBrief/2 {
-		message = " " + Cut(Printable(f.Message), room)
-	}
-	return fmt.Sprintf("%s:%s (%s)%s", t.paint().bold(place), message, t.paint().tier(f.Tier, name), more)
+	return t.oneLine(&group[0]) + "; " + others(group)
 }
 
 // entry returns the first finding of a group in full, and the places of the others.
@@ -124,40 +132,56 @@ func (t textWriter) entry(src *source, group []deliverylint.Finding) string {
 
 // stakes returns the notes that say who misses the message of f, or when it is delivered again.
 func (t textWriter) stakes(f *deliverylint.Finding) []string {
-	if f.Redelivery != "" {
-		return []string{"redelivered: " + f.Redelivery}
-	}
-	if f.Consumers == nil {
+	switch {
+	case f.Rule == rulename.EarlyAck: // the finding says that the message is not delivered again
+		return nil
+	case f.Redelivery == "never":
+		return []string{"this handler's messages are never redelivered"}
+	case f.Redelivery != "":
+		return []string{"a message is redelivered " + f.Redelivery}
+	case f.Consumers == nil:
 		return nil
 	}
-	of := ""
-	if f.Topic != "" {
-		of = fmt.Sprintf(" of %q", finding.ShortTopic(f.Topic))
+	event := "the event"
+	if topic := finding.ShortTopic(f.Topic); hasConstantText(topic) {
+		event = fmt.Sprintf("the event on %q", topic)
 	}
 	if len(f.Consumers) == 0 {
-		return []string{"consumer" + of + ": none was found in the analyzed code"}
+		return []string{"no consumer of " + event + " was found in the analyzed code"}
 	}
-	label := "consumer"
-	if f.Consumers[0].Possible {
-		label = "possible consumer"
-	}
-	if f.Consumers[0].Possible && len(f.Consumers[0].Effects) == 0 { // the first has the most
-		return []string{"consumer" + of + ": " + impact.NoUsefulConsumer}
-	}
-	if f.Consumers[0].Possible && len(f.Consumers) > maxConsumers && !t.opts.Full { // any two would mislead
-		return []string{fmt.Sprintf("consumer%s: %s (deliverylint map traces further)", of, finding.AnyOf(len(f.Consumers)))}
+	if f.Consumers[0].Possible { // a guess would mislead
+		return nil
 	}
 	var notes []string
+	lead := event + " goes to "
 	for i, c := range f.Consumers {
 		if i == maxConsumers && !t.opts.Full {
-			notes[i-1] += fmt.Sprintf("; and %d more", len(f.Consumers)-i)
-			break
+			return append(notes, "and to "+plural(len(f.Consumers)-i, "more handler"))
 		}
-		effects := cmp.Or(strings.Join(c.Effects, ", "), "has no effect that was recognized")
-		notes = append(notes, fmt.Sprintf("%s%s: %s (%s) %s", label, of, c.Function, t.line(c.Pos), effects))
-		of = ""
+		note := fmt.Sprintf("%s%s (%s)", lead, closureTitle.ReplaceAllString(c.Function, "a handler inside "), t.line(c.Pos))
+		if len(c.Effects) > 0 {
+			note += ", which " + strings.Join(c.Effects, ", and ")
+		}
+		notes, lead = append(notes, note), "and to "
 	}
 	return notes
+}
+
+var (
+	closureTitle = regexp.MustCompile(`^func at line \d+ in `)
+	unknownPart  = regexp.MustCompile(`\{[^{}]*\}`)
+)
+
+// hasConstantText reports whether a topic has a word outside its unknown parts.
+func hasConstantText(topic string) bool {
+	return strings.ContainsFunc(unknownPart.ReplaceAllString(topic, ""), unicode.IsLetter)
+}
+
+func plural(n int, noun string) string {
+	if n == 1 {
+		return "1 " + noun
+	}
+	return fmt.Sprintf("%d %ss", n, noun)
 }
 
 // action returns the note that says what to do about f.
@@ -184,7 +208,7 @@ func (t textWriter) otherPlaces(group []deliverylint.Finding) []string {
 			places = append(places, fmt.Sprintf(":%d", f.Pos.Line))
 		}
 	}
-	label := fmt.Sprintf("%d more %s: ", len(places), Printable(shared(group[0].Group)))
+	label := others(group) + ": "
 	// Each place takes a column at least, which bounds the attempts for a large group.
 	for shown := min(len(places), maxPlaceLines*t.opts.width()); ; shown-- {
 		text := label + strings.Join(places[:shown], ", ")
@@ -201,17 +225,21 @@ func byFile(list []deliverylint.Finding) [][]deliverylint.Finding {
 	return slicex.Group(list, func(f deliverylint.Finding) string { return f.Pos.Filename })
 }
 
-// shared says what the findings of g have in common.
+// others counts the findings of a group after the first, and says what they have in common with it.
+func others(group []deliverylint.Finding) string {
+	return plural(len(group)-1, "more finding") + " " + Printable(shared(group[0].Group))
+}
+
 func shared(g deliverylint.Group) string {
 	switch g.Kind {
 	case deliverylint.GroupPublisher:
-		return "through " + finding.ShortSymbol(g.Subject)
+		return "with the publisher " + finding.ShortSymbol(g.Subject)
 	case deliverylint.GroupTopic:
-		return fmt.Sprintf("to %q", finding.ShortTopic(g.Subject))
+		return fmt.Sprintf("with the topic %q", finding.ShortTopic(g.Subject))
 	case deliverylint.GroupHandler:
-		return "under " + finding.ShortSymbol(g.Subject)
+		return "in the handler " + finding.ShortSymbol(g.Subject)
 	case deliverylint.GroupColumn:
-		return "on " + g.Subject
+		return "about " + g.Subject
 	case deliverylint.GroupRepair:
 		return "with the same repair"
 	}

@@ -35,7 +35,7 @@ func TestNothingFound(t *testing.T) {
 				t.Errorf("%s: %s", format, out)
 			}
 		case "markdown":
-			if !strings.Contains(out, "0 reported") {
+			if !strings.Contains(out, "0 findings") {
 				t.Errorf("%s: %s", format, out)
 			}
 		case "checkstyle", "junit":

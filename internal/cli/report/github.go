@@ -37,7 +37,7 @@ func (g githubWriter) Write(w io.Writer, r *deliverylint.Report) error {
 		fmt.Fprintln(buf, a.command())
 	}
 	if missing > 0 {
-		note := fmt.Sprintf("%d more have no annotation, GitHub shows %d a level and step: the log has all", missing, annotated)
+		note := fmt.Sprintf("%d more have no annotation, because GitHub shows only %d of each level; the log has all of them", missing, annotated)
 		fmt.Fprintf(buf, "::notice title=deliverylint::%s\n", escapeData(note))
 	}
 	return buf.Flush()
@@ -90,15 +90,15 @@ type annotation struct {
 // annotations returns the first finding of each group, then what could not be analyzed, and
 // then the other findings, so that one cause does not use up what GitHub shows.
 func (g githubWriter) annotations(r *deliverylint.Report) []annotation {
-	var list, others []annotation
+	var list, later []annotation
 	for _, group := range r.Groups() {
 		first := g.annotate(&group[0])
 		if len(group) > 1 {
-			first.message += fmt.Sprintf("\n%d more %s", len(group)-1, shared(group[0].Group))
+			first.message += "\n" + others(group)
 		}
 		list = append(list, first)
 		for _, f := range group[1:] {
-			others = append(others, g.annotate(&f))
+			later = append(later, g.annotate(&f))
 		}
 	}
 	for _, p := range r.Errors {
@@ -116,18 +116,18 @@ func (g githubWriter) annotations(r *deliverylint.Report) []annotation {
 			if i == 0 {
 				list = append(list, a)
 			} else {
-				others = append(others, a)
+				later = append(later, a)
 			}
 		}
 	}
 	for _, m := range remarks(r) {
 		if m.urgent {
-			others = append(others, annotation{
+			later = append(later, annotation{
 				level: notice, file: g.opts.Repo.Show(m.pos.Filename), line: m.pos.Line, title: m.label + ": " + m.rule, message: m.message,
 			})
 		}
 	}
-	return append(list, others...)
+	return append(list, later...)
 }
 
 func (g githubWriter) annotate(f *deliverylint.Finding) annotation {

@@ -27,7 +27,10 @@ func (m markdownWriter) Write(w io.Writer, r *deliverylint.Report) error {
 		items = append(items, remark{pos: token.Position{Filename: p.File, Line: p.Line}, label: "not analyzed", message: p.Message})
 	}
 	items = slices.Concat(items, omissions(r), remarks(r))
-	summary := fmt.Sprintf("Findings: %d reported, %d known", len(r.Findings), r.Unchanged+r.Baselined)
+	summary := "Result: " + plural(len(r.Findings), "finding")
+	if old := oldFindings(r); len(old) > 0 {
+		summary += " (not listed: " + strings.Join(old, ", ") + ")"
+	}
 	if r.Comparison != nil {
 		summary = "Result: " + ComparisonSummary(r)
 		for _, g := range r.Gaps {

@@ -44,10 +44,14 @@ func (t textWriter) render(r *deliverylint.Report) string {
 // writeLines prints one line for each finding, in source order.
 func (t textWriter) writeLines(w io.Writer, list []deliverylint.Finding) {
 	for _, f := range list {
-		place := t.place(f.Pos.Filename, f.Pos.Line, f.Pos.Column)
-		fmt.Fprintf(w, "%s: %s (%s)\n", t.paint().bold(place), Printable(f.Message), t.paint().tier(f.Tier, f.Name()))
+		fmt.Fprintln(w, t.oneLine(&f))
 		writeNotes(w, t.planLines(&f))
 	}
+}
+
+func (t textWriter) oneLine(f *deliverylint.Finding) string {
+	place := t.place(f.Pos.Filename, f.Pos.Line, f.Pos.Column)
+	return fmt.Sprintf("%s: %s (%s)", t.paint().bold(place), Printable(f.Message), t.paint().tier(f.Tier, f.Name()))
 }
 
 func writeNotes(w io.Writer, lines []string) {

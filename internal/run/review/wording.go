@@ -46,10 +46,10 @@ func (o *operation) predicate(rule string) string {
 		return "sets " + columnList(o.object, o.sets)
 	case slices.Contains(o.adds, "$inc"): // adds holds MongoDB's operators
 		return "applies $inc to " + table
+	case o.verb == verbInsert: // it changes no existing row, even if a value is a sum
+		return "inserts into " + table
 	case len(o.adds) > 0:
 		return o.delta + " " + columnList(o.object, o.adds)
-	case o.verb == verbInsert:
-		return "inserts into " + table
 	case o.verb == verbDelete:
 		return "deletes from " + table
 	case len(o.sets) > 0:
@@ -179,7 +179,7 @@ func (s *subject) loss(calls string) string {
 	case isEvent && s.finding != nil && isPremature(s.finding):
 		return calls + " may send an event for a change that is never stored."
 	case isEvent:
-		return "An event of " + calls + " may be lost."
+		return "The event that is sent by " + calls + " may be lost."
 	case s.finding == nil: // the site is a step or a handler, and the rest of the work may be done
 		return "After a failure or crash, the work of " + calls + " may never be done."
 	}

@@ -34,7 +34,7 @@ func (s *Sensors) Raced(ctx context.Context, c jetstream.Consumer, o Options) (j
 		done := make(chan error, 1)
 		go func() { done <- s.keep(ctx, m.Data()) }()
 		if o.AutoAck {
-			_ = m.Ack() // want before-effect "m.Ack runs while func"
+			_ = m.Ack() // want before-effect "m.Ack runs while a closure"
 		}
 		if err := <-done; err != nil {
 			_ = m.Nak()
