@@ -101,6 +101,9 @@ func (p *Plan) detect() error {
 	dbs := m.find(dbSignature)
 	maps.DeleteFunc(dbs, func(db, _ string) bool { return !slices.Contains(databases(s.Driver), db) })
 	p.guessedDB = s.DB == "" && len(dbs) != 1
+	if s.DB == "" && len(dbs) == 0 && s.Driver != "pgx" && m.questionMarks != "" && !m.rebinds {
+		return fmt.Errorf("scaffold: the SQL in %s has ? placeholders, which suggest mysql or sqlite: choose one with -db", m.questionMarks)
+	}
 	p.choose(&s.DB, "-db", dbs, "postgres")
 	drivers := m.find(driverSignature)
 	maps.DeleteFunc(drivers, func(driver, _ string) bool { return !slices.Contains(databases(driver), s.DB) })

@@ -1,12 +1,10 @@
 package scaffold
 
 import (
-	"cmp"
 	"fmt"
 	"path"
 	"path/filepath"
 	"slices"
-	"strings"
 )
 
 // addDo adds the function Do to an inbox, with the package dbtx that it needs. The inbox
@@ -38,29 +36,3 @@ func (p *Plan) addDo() error {
 
 // OldGorm reports whether the code must not refer to gorm.ErrDuplicatedKey.
 func (v view) OldGorm() bool { return v.oldGorm }
-
-const (
-	// inboxColumns matches the columns of a generated inbox's table.
-	inboxColumns = `consumer\b[^;]*message_id[^;]*processed_at`
-	// spareInboxTable is its name in a module that has a table inbox of its own.
-	spareInboxTable = "consumer_inbox"
-)
-
-// InboxTable returns the name of the table of an inbox.
-func (s Spec) InboxTable() string { return cmp.Or(s.inboxTable, "inbox") }
-
-// chooseInboxTable avoids the name of a table of the module. An existing package keeps its table.
-func (p *Plan) chooseInboxTable() {
-	hasOtherInbox := func(dir string) bool {
-		h := readHistory(dir)
-		return h.defines("inbox", "") && !h.defines("inbox", inboxColumns)
-	}
-	switch {
-	case p.spec.Kind != "inbox":
-	case strings.Contains(p.previous, spareInboxTable):
-		p.spec.inboxTable = spareInboxTable
-	case p.previous == "" && slices.ContainsFunc(p.module.sqlDirs, hasOtherInbox):
-		p.spec.inboxTable = spareInboxTable
-		p.note("The table is named " + spareInboxTable + ", because the module has a different table named inbox.")
-	}
-}

@@ -129,9 +129,12 @@ func (h history) files(title, up, down string, now time.Time) []File {
 }
 
 // defines reports whether a CREATE or ALTER statement for the table matches pattern.
-func (h history) defines(table, pattern string) bool {
+func (h history) defines(table, pattern string) bool { return defines(h.sql, table, pattern) }
+
+// defines reports whether sql has a CREATE or ALTER statement for the table that matches pattern.
+func defines(sql, table, pattern string) bool {
 	const statement = `(?i)(create|alter)\s+table\s+(if\s+(not\s+)?exists\s+)?(\S+\.)?["\x60]?`
-	return regexp.MustCompile(statement + table + `["\x60]?[\s(][^;]*` + pattern).MatchString(h.sql)
+	return regexp.MustCompile(statement + table + `["\x60]?[\s(][^;]*` + pattern).MatchString(sql)
 }
 
 // hasDownMigrations reports whether h has the marks of a tool that is not known, which plain SQL would not satisfy.
@@ -186,9 +189,9 @@ func (p *Plan) addMigration(o Options) error {
 		p.note("No migration is added: confirm the database with -db.")
 		return nil
 	}
-	table, anyVersion, current := p.spec.Kind, `aggregatetype[^;]*retry_at`, `parked_at`
-	if table == "inbox" {
-		table, anyVersion, current = p.spec.InboxTable(), inboxColumns, `varbinary`
+	table, anyVersion, current := p.spec.Table(), outboxColumns, `parked_at`
+	if p.spec.Kind == "inbox" {
+		anyVersion, current = inboxColumns, `varbinary`
 	}
 	switch ours := h.defines(table, anyVersion); {
 	case ours && p.spec.hasUpgrade() && !h.defines(table, current):

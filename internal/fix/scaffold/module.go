@@ -27,6 +27,16 @@ type module struct {
 	// selected holds the generated names that the module uses, also in tests and in its other
 	// generated packages.
 	selected []string
+	// excerpts holds the texts that may name a table like a generated one.
+	excerpts []excerpt
+	// models holds the structs with such a name, spelled as a table.
+	models []excerpt
+	// hasSingularTables is set if an ORM names a table like its model, rather than by the plural.
+	hasSingularTables bool
+	// questionMarks is a file whose SQL has the placeholder ?, or "".
+	questionMarks string
+	// rebinds is set if the module has code that converts placeholders for its database.
+	rebinds bool
 }
 
 // transactionUse has a pattern for each package that is often imported only for its
@@ -35,6 +45,12 @@ var transactionUse = map[string]*regexp.Regexp{
 	"database/sql":            regexp.MustCompile(`(?s)\bsql\.Tx\b|\bsql\.DB\b.*\.Begin(Tx)?\(`),
 	"github.com/jackc/pgx/v5": regexp.MustCompile(`\bpgx\.(Tx|Begin|Conn\b|Connect)`),
 }
+
+var (
+	singularTables  = regexp.MustCompile(`\bSingularTable\b|xorm\.io/|/beego/.*orm"`)
+	hasQuestionMark = regexp.MustCompile(`(?is)\b(select|insert|update|delete)\s.*\b(where|values|set)\b.*[\s(=]\?([\s),;]|$)`)
+	rebinds         = regexp.MustCompile(`(?i)rebind|\.Dollar\b|"(gorm\.io|xorm\.io|github\.com/(jinzhu/gorm|uptrace/bun|gocraft/dbr|upper/db))`)
+)
 
 var scriptName = regexp.MustCompile(`^(Makefile|Dockerfile|[Jj]ustfile)|\.(ya?ml|sh|ps1|bat|mk)$`)
 
@@ -55,9 +71,14 @@ func inspect(t Target) (*module, error) {
 			}
 			return fs.SkipDir
 		case !d.Type().IsRegular():
-		case strings.HasSuffix(rel, ".sql") && !slices.Contains(m.sqlDirs, filepath.Dir(path)):
-			m.sqlDirs = append(m.sqlDirs, filepath.Dir(path))
+		case schemaFile.MatchString(d.Name()):
+			m.addExcerpt(excerpt{file: path, text: readText(path)})
+			if strings.HasSuffix(rel, ".sql") && !slices.Contains(m.sqlDirs, filepath.Dir(path)) {
+				m.sqlDirs = append(m.sqlDirs, filepath.Dir(path))
+			}
+		case strings.HasPrefix(d.Name(), ".deliverylint."): // the settings may declare the generated table
 		case scriptName.MatchString(d.Name()):
+			m.addExcerpt(excerpt{file: path, text: readText(path)})
 			m.scripts = append(m.scripts, path)
 		case strings.HasSuffix(rel, "_test.go"):
 			m.addSelected(readText(path), t)
@@ -65,9 +86,15 @@ func inspect(t Target) (*module, error) {
 			source := readText(path)
 			m.addImports(source)
 			m.addSelected(source, t)
+			m.addStrings(path, source)
+			m.hasSingularTables = m.hasSingularTables || singularTables.MatchString(source)
+			m.rebinds = m.rebinds || rebinds.MatchString(source)
 		}
 		return nil
 	})
+	if m.hasSingularTables {
+		m.excerpts = append(m.excerpts, m.models...)
+	}
 	return m, err
 }
 

@@ -86,7 +86,7 @@ func NewPlan(o Options) (*Plan, error) {
 	if err := p.detect(); err != nil {
 		return nil, err
 	}
-	p.chooseInboxTable()
+	p.chooseTable()
 	if p.wired {
 		p.Files, err = renderWired(p.spec, o.Clients)
 	} else {

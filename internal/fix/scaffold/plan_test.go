@@ -145,7 +145,7 @@ func TestMigration(t *testing.T) {
 		{tree{"db/1_a.up.sql": string(v1)}, Options{}, 2, "db/2_upgrade_outbox.up.sql -- Upgrades"},
 		{tree{"db/1_a.up.sql": string(v1)}, Options{}, 2, "DROP COLUMN parked_at;"},
 		{tree{"db/1_a.up.sql": string(v1), "db/2_b.up.sql": "ALTER TABLE outbox\nADD COLUMN parked_at date;"}, Options{}, 0, ""},
-		{tree{"db/1_a.up.sql": `create table if not exists public."outbox"(id int);`}, Options{}, 0, "a different table named outbox"},
+		{tree{"db/1_a.up.sql": `create table if not exists public."outbox"(id int);`}, Options{}, 2, "CREATE TABLE IF NOT EXISTS message_outbox ("},
 		{tree{"db/1_a.up.sql": "CREATE TABLE outbox_events (id int);"}, Options{}, 2, "db/2_create"},
 		{tree{"db/1_a.up.sql": ""}, Options{Migrations: noTool}, 0, ""},
 		{tree{"a/1_a.up.sql": "", "b/1_a.up.sql": ""}, Options{}, 0, "with -migrations-dir"},

@@ -46,7 +46,7 @@ func render(s Spec, names ...string) ([]File, error) {
 		if err := set.ExecuteTemplate(&buf, name+".tmpl", view{s}); err != nil {
 			return nil, err
 		}
-		data := bytes.TrimLeft(buf.Bytes(), "\n")
+		data := s.withTable(bytes.TrimLeft(buf.Bytes(), "\n"))
 		if path.Ext(name) == ".go" {
 			if data, err = format.Source(data); err != nil {
 				return nil, fmt.Errorf("%s: %w", name, err)

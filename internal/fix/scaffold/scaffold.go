@@ -23,8 +23,8 @@ type Spec struct {
 
 	// testDriver is the driver of the generated tests, or zero for the default.
 	testDriver sqlDriver
-	// inboxTable is the name of the table of an inbox, or "" for the default.
-	inboxTable string
+	// table is the name of the table, or "" for the default.
+	table string
 	// pgx4 selects version 4 of the driver pgx.
 	pgx4 bool
 	// oldGorm is set if the driver is a version of gorm without ErrDuplicatedKey.

@@ -172,9 +172,10 @@ func Survey(in Input) (*Plan, error) {
 // insertsRows reports whether the module has its own statement that inserts into the table.
 // Such rows are relayed like those from Enqueue.
 func (p *planner) insertsRows() bool {
+	table := cmp.Or(p.outbox.Table("outbox"), "outbox")
 	for _, f := range p.prog.IR.Funcs {
 		for _, c := range callsOf(f) {
-			if p.syntaxOf(c.Node) != nil && c.Node.HasEffect(func(e *ir.Effect) bool { return e.Kind == catalog.OutboxWrite && e.Table == "outbox" }) {
+			if p.syntaxOf(c.Node) != nil && c.Node.HasEffect(func(e *ir.Effect) bool { return e.Kind == catalog.OutboxWrite && e.Table == table }) {
 				return true
 			}
 		}

@@ -137,13 +137,13 @@ func applyWrite(e *ir.Effect, s *sqltext.Statement) {
 	if s.Verb == sqltext.VerbUpdate {
 		LabelByName(e, heuristic.HeartbeatUpdate(s.Set))
 	}
-	if heuristic.OutboxTable.Matches(s.Table) && s.Table != RelayLocks {
+	if heuristic.OutboxTable.Matches(s.Table) && !IsRelayLocks(s.Table) {
 		OutboxWrite(e, "")
 	}
 }
 
-// RelayLocks is the table in which a generated outbox keeps its locks. It holds no messages.
-const RelayLocks = "outbox_relay"
+// IsRelayLocks reports whether a generated outbox keeps its locks in the table. It holds no messages.
+func IsRelayLocks(table string) bool { return strings.HasSuffix(table, "outbox_relay") }
 
 // IgnoresDuplicates reports whether an insert leaves an existing row unchanged, as
 // with ON CONFLICT DO NOTHING.

@@ -50,7 +50,7 @@ func (p *Index) findMailboxes() []Mailbox {
 		}
 	}
 	for _, s := range p.Statements() {
-		if isOwnInsert(s) && s.Table.Name != classify.RelayLocks && (s.Table.IsOutbox || p.recordsMessage(s)) {
+		if isOwnInsert(s) && !classify.IsRelayLocks(s.Table.Name) && (s.Table.IsOutbox || p.recordsMessage(s)) {
 			add(s.Table)
 		}
 	}

@@ -1,0 +1,150 @@
+package scaffold
+
+import (
+	"cmp"
+	"fmt"
+	"go/ast"
+	"go/parser"
+	"go/token"
+	"regexp"
+	"slices"
+	"strconv"
+	"strings"
+)
+
+// This file names the generated tables. A migration says IF NOT EXISTS, so generated code would
+// silently use a table of the module that has the same name. Another name costs nothing, so
+// whatever looks like the name of a table counts as one.
+
+// An excerpt is a text of the module that may name a table: a schema file, or a string in Go.
+type excerpt struct {
+	file, text string
+	inGo       bool
+}
+
+// Patterns for the columns of the generated tables, in all versions.
+const (
+	inboxColumns  = `consumer\b[^;]*message_id[^;]*processed_at`
+	outboxColumns = `aggregatetype[^;]*retry_at`
+)
+
+// lockSuffix turns the name of an outbox's table into that of its relay's locks.
+const lockSuffix = "_relay"
+
+var (
+	// schemaFile matches the files of SQL, Atlas, Prisma, Liquibase, Pop and DBML.
+	schemaFile = regexp.MustCompile(`(?i)\.(\w*sql|ddl|hcl|prisma|xml|fizz|dbml)(\.te?mpl)?$|changelog.*\.json$`)
+	// mentionsKind matches every text that can name a generated table.
+	mentionsKind = regexp.MustCompile(`(?i)(in|out)box`)
+	// insertedTable finds the table in the main file of a generated package.
+	insertedTable = regexp.MustCompile(`const insert(?:Message|Record) = .\s*INSERT (?:\w+ )*?INTO (\w+) `)
+	// outboxInSQL matches the start of the name of a table or index in the templates of an outbox.
+	outboxInSQL = regexp.MustCompile(`\b((?:FROM|INTO|UPDATE|JOIN|TABLE|EXISTS|ON|BY|KEY|INDEX)\s+\(?)outbox`)
+)
+
+// Table returns the name of the table of the inbox or outbox.
+func (s Spec) Table() string { return cmp.Or(s.table, s.Kind) }
+
+// Table returns the name of the table of the generated package in t, or "" if there is none.
+func (t Target) Table(kind string) string {
+	if match := insertedTable.FindStringSubmatch(generatedSource(t.Dir, kind)); match != nil {
+		return match[1]
+	}
+	return ""
+}
+
+// withTable renames the tables and indexes in a file of an outbox, whose templates have the default names.
+func (s Spec) withTable(file []byte) []byte {
+	if s.Kind != "outbox" || s.Table() == s.Kind {
+		return file
+	}
+	return outboxInSQL.ReplaceAll(file, []byte("${1}"+s.table))
+}
+
+// chooseTable gives a new package a table that the module does not name. An existing package keeps
+// its table, which holds its rows.
+func (p *Plan) chooseTable() {
+	s := &p.spec
+	if p.previous != "" {
+		s.table = p.target.Table(s.Kind)
+		return
+	}
+	user := p.module.userOf(*s)
+	if user == "" {
+		return
+	}
+	prefix := map[string]string{"inbox": "consumer", "outbox": "message"}[s.Kind]
+	s.table = prefix + "_" + s.Kind
+	for n := 2; p.module.userOf(*s) != ""; n++ {
+		s.table = fmt.Sprintf("%s%d_%s", prefix, n, s.Kind)
+	}
+	p.note(fmt.Sprintf("The table is named %s, because %s may use the name %s.", s.table, user, s.Kind))
+}
+
+// userOf returns a file that has another use for the name of a table of s, or "".
+func (m *module) userOf(s Spec) string {
+	name, columns := s.Table(), inboxColumns
+	if s.Kind == "outbox" {
+		name, columns = name+"("+lockSuffix+")?", outboxColumns
+	}
+	// The migration of a generated table may be there before the package, or outlast it.
+	isGenerated := slices.ContainsFunc(m.excerpts, func(e excerpt) bool { return defines(e.text, s.Table(), columns) })
+	mention := tableMention(name)
+	for _, e := range m.excerpts {
+		switch {
+		case !mention.MatchString(e.text):
+		case !isGenerated:
+			return e.file
+		case s.Kind == "inbox" && e.inGo && !defines(e.text, s.Table(), columns):
+			// The module's own inbox may have the same columns, and its check would find our row.
+			return e.file
+		}
+	}
+	return ""
+}
+
+// tableMention returns a pattern for the texts that name a table.
+func tableMention(name string) *regexp.Regexp {
+	const (
+		// SQL, and the spellings of other formats: table "t", tableName: t, create_table("t"), @@map("t").
+		keyword = `\b(from|into|update|join|references|truncate|exists|only|to|view|\w*table(_?name)?|model|map)\W+`
+		schema  = `([\w%]+\W?\.\W?)?`
+	)
+	// A string that is only a name may be passed to a query builder, or be returned by TableName.
+	return regexp.MustCompile(`(?i)` + keyword + schema + name + `\b|^\W?` + schema + name + `\W?$|\b(pg|sql):"` + schema + name + `\b`)
+}
+
+// addExcerpt records a text if it can name a generated table.
+func (m *module) addExcerpt(e excerpt) {
+	if mentionsKind.MatchString(e.text) {
+		m.excerpts = append(m.excerpts, e)
+	}
+}
+
+// addStrings records the strings of a Go file, and the names of its models.
+func (m *module) addStrings(name, source string) {
+	if !mentionsKind.MatchString(source) && !hasQuestionMark.MatchString(source) {
+		return
+	}
+	file, _ := parser.ParseFile(token.NewFileSet(), "", source, parser.SkipObjectResolution) // a part is better than nothing
+	ast.Inspect(file, func(n ast.Node) bool {
+		switch n := n.(type) {
+		case *ast.ImportSpec:
+			return false
+		case *ast.TypeSpec:
+			if _, ok := n.Type.(*ast.StructType); ok && mentionsKind.MatchString(n.Name.Name) {
+				table := strings.ToLower(wordStart.ReplaceAllString(n.Name.Name, "${1}_$2"))
+				m.models = append(m.models, excerpt{name, table, true})
+			}
+		case *ast.BasicLit:
+			text, _ := strconv.Unquote(n.Value)
+			m.addExcerpt(excerpt{name, text, true})
+			if hasQuestionMark.MatchString(text) {
+				m.questionMarks = cmp.Or(m.questionMarks, name)
+			}
+		}
+		return true
+	})
+}
+
+var wordStart = regexp.MustCompile(`([a-z0-9])([A-Z])`)
