@@ -6,6 +6,7 @@ import (
 	"path/filepath"
 	"regexp"
 	"slices"
+	"strconv"
 	"strings"
 	"testing"
 
@@ -60,6 +61,7 @@ func runScripts(t *testing.T, withVet bool) {
 			"slashes":   slashes,
 			"ids":       ids,
 			"replace":   replace,
+			"repeat":    repeat,
 			"libraries": libraries,
 		},
 	})
@@ -80,6 +82,17 @@ func exits(ts *testscript.TestScript, neg bool, args []string) {
 	if code != args[0] {
 		ts.Fatalf("exit code %s, want %s", code, args[0])
 	}
+}
+
+// repeat puts copies of a line in place of the comment "// repeat": repeat FILE COUNT LINE
+func repeat(ts *testscript.TestScript, neg bool, args []string) {
+	if neg || len(args) != 3 {
+		ts.Fatalf("usage: repeat FILE COUNT LINE")
+	}
+	n, err := strconv.Atoi(args[1])
+	ts.Check(err)
+	text := strings.Replace(ts.ReadFile(args[0]), "// repeat", strings.Repeat(args[2]+"\n", n), 1)
+	ts.Check(os.WriteFile(ts.MkAbs(args[0]), []byte(text), 0o666))
 }
 
 // slashes fails if one of the files holds the script's folder as a path.

@@ -81,7 +81,10 @@ func (p *Pass) restsOnPossibleCallee(calls []paths.Frame) bool {
 // skippedCallee returns a reason if the walk treated a call of f as having no effect.
 // The other limits of the walk drop paths, which does not weaken a path that was found.
 func (p *Pass) skippedCallee(f *ir.Func) verdict.Reason {
-	for _, l := range []limit.Limit{limit.CallDepth, limit.RecursiveWalks, limit.FunctionContexts, limit.FunctionBlocks, limit.DeferredCalls, limit.LargeCallees} {
+	if p.Prog.IR.Limits.Skipped(f.Symbol) {
+		return p.limitIn(f)
+	}
+	for _, l := range []limit.Limit{limit.CallDepth, limit.RecursiveWalks, limit.FunctionContexts, limit.DeferredCalls, limit.LargeCallees} {
 		if p.hasEffects(f) && p.Limits.Has(l, f.Symbol) {
 			return p.reached(l, f)
 		}

@@ -24,7 +24,7 @@ func (p *Pass) reached(l limit.Limit, f *ir.Func) verdict.Reason {
 
 // limitIn returns a reason if code of f was skipped that could affect a site.
 func (p *Pass) limitIn(f *ir.Func) verdict.Reason {
-	if !p.hasEffects(f) {
+	if !p.hasEffects(f) && !p.Prog.IR.Limits.Skipped(f.Symbol) {
 		return verdict.Reason{}
 	}
 	return p.limitOf(f, limit.SkipsCode)

@@ -28,6 +28,8 @@ const (
 	_ Limit = iota
 
 	// Lowering.
+	FunctionBlocks
+	FunctionCalls
 	ValueSize
 	LineageSteps
 	LineageRefs
@@ -104,7 +106,6 @@ const (
 	FunctionContexts
 	FunctionWork
 	WalkWork
-	FunctionBlocks
 	DeferredCalls
 	OpenTransactions
 	PathValueDepth
@@ -163,6 +164,8 @@ var table = [count]struct {
 	impact Impact
 	unit   string
 }{
+	FunctionBlocks:       {"function-blocks", 3000, SkipsCode, "basic blocks in a function"},
+	FunctionCalls:        {"function-calls", 750, SkipsCode, "calls in a function that may fail or have an effect"},
 	ValueSize:            {"value-size", 2000, NarrowsSearch, "terms in the expression for one handle or function value"},
 	LineageSteps:         {"lineage-steps", 1000, LosesValues, "SSA values visited for the data dependences of one value"},
 	LineageRefs:          {"lineage-refs", 128, LosesValues, "parameters and calls that one value depends on"},
@@ -229,7 +232,6 @@ var table = [count]struct {
 	FunctionContexts:    {"function-contexts", 120, SkipsCode, "calling contexts of a function"},
 	FunctionWork:        {"function-work", 15000, SkipsCode, "steps in all calling contexts of a function"},
 	WalkWork:            {"walk-work", 120, SkipsCode, "steps of a walk for each call in the functions that it has entered"},
-	FunctionBlocks:      {"function-blocks", 3000, SkipsCode, "basic blocks in a function"},
 	DeferredCalls:       {"deferred-calls", 64, SkipsCode, "defer statements in a function"}, // the width of a bit set
 	OpenTransactions:    {"open-transactions", 4, SkipsCode, "open transactions on a path"},
 	PathValueDepth:      {"path-value-depth", 6, NarrowsSearch, "nested structs and closures tracked on a path"},
@@ -293,6 +295,9 @@ func (l Limit) Max() int { return table[l].max }
 
 // Impact returns what is lost when l is reached.
 func (l Limit) Impact() Impact { return table[l].impact }
+
+// SkipsFunction reports whether the whole body of a function that reaches l is left out.
+func (l Limit) SkipsFunction() bool { return l == FunctionBlocks || l == FunctionCalls }
 
 // Unit returns what l counts, as a plural noun phrase.
 func (l Limit) Unit() string { return table[l].unit }

@@ -80,6 +80,12 @@ func (log *Log) Find(fn string, impact Impact) (Limit, bool) {
 	return 0, false
 }
 
+// Skipped reports whether the body of fn was left out because of its size.
+func (log *Log) Skipped(fn string) bool {
+	l, _ := log.Find(fn, SkipsCode) // these limits come first
+	return l.SkipsFunction()
+}
+
 // Hits returns the recorded hits, sorted by function and limit.
 func (log *Log) Hits() []Hit {
 	if log == nil {

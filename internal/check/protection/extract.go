@@ -54,6 +54,11 @@ func Extract(ctx context.Context, p *engine.Result) []Flow {
 			}
 		}
 	}
+	for f := range p.IR.All() {
+		if p.IR.Targets[f.Package] && p.IR.Limits.Skipped(f.Symbol) {
+			flows = append(flows, Flow{Abandoned: linesOf(f)})
+		}
+	}
 	return flows
 }
 
@@ -179,11 +184,15 @@ func (b *builder) abandon(entry *ir.Func) Flow {
 	if !b.Handlers.Reaches(entry.Symbol) && !entry.Any(func(n *ir.Node) bool { return n.HasEffect(paths.IsWrite) }) {
 		return Flow{}
 	}
-	lines := entry.Pos
-	for n := range entry.All() {
+	return Flow{Abandoned: linesOf(entry)}
+}
+
+func linesOf(f *ir.Func) ir.Position {
+	lines := f.Pos
+	for n := range f.All() {
 		lines.EndLine = max(lines.EndLine, n.Pos.Line, n.Pos.EndLine)
 	}
-	return Flow{Abandoned: lines}
+	return lines
 }
 
 func (x *extractor) place(f *ir.Func, pos ir.Position) Call {

@@ -51,7 +51,9 @@ func (p *Lowerer) prepare(fn *ssa.Function) *task {
 		p.observer.Scan(fn)
 		ssax.TruncateAtFatal(fn, p.abstract.isFatal)
 		b := p.newFuncBuilder(fn)
-		b.findStatementCalls()
+		if b.isSkipped = !p.Annotations.isDescribedByStatements(fn) && p.isTooLarge(fn); !b.isSkipped {
+			b.findStatementCalls()
+		}
 		t.builder = b
 	})
 	return t

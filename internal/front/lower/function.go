@@ -25,6 +25,8 @@ type funcBuilder struct {
 
 	p   *Lowerer
 	out *ir.Func
+	// isSkipped reports whether the body is too large to be lowered.
+	isSkipped bool
 	// changes holds what is done to the program when the function is committed.
 	changes []func()
 }
@@ -47,6 +49,10 @@ func (p *Lowerer) newFuncBuilder(fn *ssa.Function) *funcBuilder {
 func (b *funcBuilder) build(parent *ir.Func) {
 	if b.annotations.isDescribedByStatements(b.fn) {
 		b.buildWrapper()
+		return
+	}
+	if b.isSkipped {
+		b.buildSkipped()
 		return
 	}
 	b.out.ParentCanFail = classify.ParentCanFail(b.out, parent)

@@ -68,15 +68,20 @@ func (out *Result) finishVerdicts() {
 			out.Publishes++
 		}
 	}
+	shown := Stats{Limits: slices.DeleteFunc(slices.Clone(out.Stats.Limits), func(hit LimitHit) bool { return hit.InDriver })}
+	for _, l := range limit.All() {
+		if where := Abbreviate(shown.Reached(l)); where != "" && l.SkipsFunction() { // it may hold the only use of a broker
+			out.warn(fmt.Sprintf("analysis limit %s reached in %s; a function this large is skipped, so split it", l, where))
+		}
+	}
 	if !out.usesBroker && out.Packages > 0 {
 		if len(out.Problems) == 0 { // otherwise the client may be an import that failed
 			out.warn(noBrokerWarning(out.Sites))
 		}
 		return // the unchecked paths cannot involve a message either
 	}
-	shown := Stats{Limits: slices.DeleteFunc(slices.Clone(out.Stats.Limits), func(hit LimitHit) bool { return hit.InDriver })}
 	for _, l := range limit.All() {
-		if where := Abbreviate(shown.Reached(l)); where != "" && l.Impact() == limit.SkipsCode {
+		if where := Abbreviate(shown.Reached(l)); where != "" && l.Impact() == limit.SkipsCode && !l.SkipsFunction() {
 			out.warn(fmt.Sprintf("analysis limit %s reached in %s; some paths were not checked", l, where))
 		}
 	}
