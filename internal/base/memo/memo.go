@@ -37,3 +37,16 @@ func (m *Map[K, V]) Get(key K, compute func(K) V) V {
 	m.values[key] = value
 	return value
 }
+
+// A Once is like a [Map] for values that are costly: a caller waits for a computation in
+// progress instead of repeating it. A computation must not ask for its own key.
+type Once[K comparable, V any] struct{ values Map[K, func() V] }
+
+// Get returns the value for key, calling compute if it is the first to ask.
+func (o *Once[K, V]) Get(key K, compute func() V) V {
+	value, ok := o.values.Lookup(key)
+	if !ok {
+		value = o.values.Get(key, func(K) func() V { return sync.OnceValue(compute) })
+	}
+	return value()
+}

@@ -39,6 +39,11 @@ func (ix *abstractIndex) isStubType(t types.Type) bool {
 	if !ix.p.out.Whole || !ix.isOwn(t) || isMeantToBeBlank(t) {
 		return false
 	}
+	for method := range ssax.NamedOf(t).Methods() { // this decides most types, and is much cheaper than their method set
+		if fn := ix.p.SSA.FuncValue(method); fn == nil || !isBlank(fn) {
+			return false
+		}
+	}
 	methods := types.NewMethodSet(types.NewPointer(ssax.NamedOf(t)))
 	for m := range methods.Methods() {
 		method := m.Obj().(*types.Func)

@@ -394,12 +394,12 @@ func (c *call) isUsualWork(f *ir.Func) bool {
 		return false
 	case reach.Has(ir.Transacts) && (r.WatchesTx || r.Aborts), r.Watched[f]:
 		return false
-	case c.site.any(func(s *site) bool { return s.isAffected }):
+	case len(r.affected) > 0 && c.site.any(func(s *site) bool { return r.affected[s] }):
 		return false
 	}
 	here := c.site.child(c.function, c.at)
 	switch {
-	case here.isAffected && (r.isFinal || r.isBaseline()):
+	case r.affected[here] && (r.isFinal || r.isBaseline()):
 		return false
 	case r.isBaseline():
 		return true
@@ -407,7 +407,10 @@ func (c *call) isUsualWork(f *ir.Func) bool {
 		return false
 	}
 	if !r.isFinal && (r.isInGlobal || r.isReaction(here, visit{operands: c.state.summarize(0, c.operands()...).id})) {
-		here.isAffected, r.isTooCoarse = true, true
+		if r.affected == nil {
+			r.affected = map[*site]bool{}
+		}
+		r.affected[here] = true
 	}
 	return true
 }
@@ -491,10 +494,18 @@ func (s *state) receiverFor(v *value, method *function) *value {
 }
 
 func (a *activation) enterOrSkip(t *target) []*state {
-	out, ok := a.enter(t, false)
+	out, ok := a.runCallee(t, false)
 	if !ok {
 		for _, e := range t.entries {
 			out = append(out, e.skip()...)
+		}
+		return out
+	}
+	// The states of the entries are not used again, so the last state that returns to a frame takes it over.
+	for i, s := range out {
+		caller := s.frame.caller
+		if s.frame = caller; slices.ContainsFunc(out[i+1:], func(t *state) bool { return t.frame.caller == caller }) {
+			s.frame = caller.clone()
 		}
 	}
 	return out
@@ -502,6 +513,15 @@ func (a *activation) enterOrSkip(t *target) []*state {
 
 // enter evaluates the function of t. If that exceeds its budget, the states of the entries are unchanged.
 func (a *activation) enter(t *target, isCallback bool) (out []*state, ok bool) {
+	out, ok = a.runCallee(t, isCallback)
+	for _, s := range out {
+		s.frame = s.frame.caller.clone()
+	}
+	return out, ok
+}
+
+// runCallee is like enter, but the states that it returns still have the frames of the callee.
+func (a *activation) runCallee(t *target, isCallback bool) (out []*state, ok bool) {
 	r, first := a.run, t.entries[0]
 	if a.depth >= limit.OutcomeDepth.Max() {
 		r.lost = r.lost || t.isOnPath
@@ -509,7 +529,7 @@ func (a *activation) enter(t *target, isCallback bool) (out []*state, ok bool) {
 	}
 	callee := &activation{function: t.fn, placement: t.placement, run: r, parent: a, depth: a.depth + 1}
 	callee.site = a.site.child(a.function, first.at)
-	callee.site.isCallback = callee.site.isCallback || isCallback
+	callee.isCallback = isCallback
 	callee.deferred = first.in.Op == code.Defer || a.deferred && a.Synthetic
 	var states []*state
 	for _, e := range t.entries {
@@ -536,9 +556,6 @@ func (a *activation) enter(t *target, isCallback bool) (out []*state, ok bool) {
 	}
 	if out = callee.execute(states); r.isExhausted() {
 		return nil, false
-	}
-	for _, s := range out {
-		s.frame = s.frame.caller.clone()
 	}
 	return out, true
 }

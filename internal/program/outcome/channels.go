@@ -124,7 +124,7 @@ func (a *activation) offers(s *state, at int, cases string, operands []*value) (
 }
 
 func (a *activation) isInGoroutine() bool {
-	return a.site.any(func(c *site) bool { return c.op == code.Go || c.isCallback })
+	return a.parent != nil && (a.site.op == code.Go || a.isCallback || a.parent.isInGoroutine())
 }
 
 // goroutineDepth returns the number of go statements that have led to a.

@@ -22,7 +22,9 @@ type activation struct {
 	// site is the call that has started it, and deferred reports whether that is a defer statement.
 	site     *site
 	deferred bool
-	depth    int
+	// isCallback reports whether a library has made the call.
+	isCallback bool
+	depth      int
 	// firstStep is the number of steps that the run had taken before it.
 	firstStep int
 
@@ -47,7 +49,7 @@ func (a *activation) execute(states []*state) []*state {
 	for len(a.pending) > 0 && !a.run.isExhausted() {
 		slices.SortStableFunc(a.pending, func(x, y arrival) int { return x.rank - y.rank })
 		next := a.pending[0]
-		a.pending = a.pending[1:]
+		a.pending = slices.Delete(a.pending, 0, 1)
 		states := next.states
 		if preds := a.Blocks[next.block].Preds; len(preds) > 1 || len(preds) == 1 && a.leavesLoop(preds[0]) {
 			states = a.merge(states)
@@ -305,8 +307,10 @@ func (a *activation) jump(s *state, from, to int) {
 	if !s.struck && !a.mayLeadToSubject(to) || !a.crossLoops(s, from, to) {
 		return
 	}
-	for i, v := range a.getAll(s, a.phiOperands(from, to)) {
-		s.frame.regs[a.register[b.start+i]] = v
+	if a.instrs[b.start].Op == code.Phi {
+		for i, v := range a.getAll(s, a.phiOperands(from, to)) {
+			s.frame.regs[a.register[b.start+i]] = v
+		}
 	}
 	if !s.struck && !repeats && a.isOnPath && cfg.InLoop(a.Func, a.home, to) {
 		a.forgetEarlierMessages(s, to)

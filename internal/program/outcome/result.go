@@ -1,7 +1,9 @@
 package outcome
 
 import (
+	"iter"
 	"slices"
+	"sync"
 
 	"github.com/deliverylint/deliverylint/internal/ir"
 	"github.com/deliverylint/deliverylint/internal/ir/cfg"
@@ -27,7 +29,14 @@ const (
 func (a Answer) String() string { return [...]string{"never", "unknown", "sometimes", "always"}[a] }
 
 // A Result describes what follows the subject of a question. It is safe for concurrent use.
-type Result struct{ run *run }
+type Result struct {
+	run *run
+
+	// The guard search asks about one result for each write, so these are computed once.
+	indexOnce, visibleOnce sync.Once
+	visited                map[ir.Call][]*site
+	isVisible              bool
+}
 
 // A Manner is a way in which a path ends.
 type Manner uint8
@@ -121,6 +130,11 @@ func (r *Result) IsReaction(e Ending) bool {
 
 // IsVisible reports whether the caller of the first function may be able to tell the outcome from a success.
 func (r *Result) IsVisible() bool {
+	r.visibleOnce.Do(func() { r.isVisible = r.differsFromSuccess() })
+	return r.isVisible
+}
+
+func (r *Result) differsFromSuccess() bool {
 	lacks := func(endings []Ending) func(Ending) bool {
 		return func(e Ending) bool {
 			isSame := func(other Ending) bool { return other.How == e.How && other.outputs == e.outputs }
@@ -142,9 +156,9 @@ func (r *Result) RunsUnchanged(goal []ir.Call) Answer { return r.runs(goal, r.is
 
 func (r *Result) runs(goal []ir.Call, isCertain func(*site, visit) bool) Answer {
 	answer := r.least()
-	for at, visits := range r.run.visits {
+	for at := range r.visitedOn(goal) {
 		level := at.levelIn(goal)
-		for _, v := range visits {
+		for _, v := range r.run.visits[at] {
 			switch isGoal := level == len(goal)-1; {
 			case level < 0, !isGoal && !v.skipped, !r.concernsSubject(at, v):
 			case !isGoal && !r.isUnchanged(at, v), !isCertain(at, v):
@@ -155,6 +169,25 @@ func (r *Result) runs(goal []ir.Call, isCertain func(*site, visit) bool) Answer 
 		}
 	}
 	return answer
+}
+
+// visitedOn yields the visited sites whose calls are on path.
+func (r *Result) visitedOn(path []ir.Call) iter.Seq[*site] {
+	r.indexOnce.Do(func() {
+		r.visited = map[ir.Call][]*site{}
+		for at := range r.run.visits {
+			r.visited[at.Call] = append(r.visited[at.Call], at)
+		}
+	})
+	return func(yield func(*site) bool) {
+		for _, c := range path {
+			for _, at := range r.visited[c] {
+				if !yield(at) {
+					return
+				}
+			}
+		}
+	}
 }
 
 // levelIn returns the index of the call of c in path if c is reached along that path, or -1.
@@ -258,6 +291,10 @@ func (r *Result) Succeeds() Answer {
 
 // Commits returns whether a transaction is committed after the outcome, before any is rolled back.
 func (e *Evaluator) Commits(path []ir.Call, o Outcome) Answer {
+	return e.commits.Get(keyOf(path, o), func() Answer { return e.askCommits(path, o) })
+}
+
+func (e *Evaluator) askCommits(path []ir.Call, o Outcome) Answer {
 	watch := func(e Event, _ Marks) (Marks, bool) { return 0, e.Does(catalog.Commit) || e.Does(catalog.Rollback) }
 	result := e.Ask(Question{Path: path, Outcome: o, WatchesTx: true, Watch: watch})
 	answer, _ := result.Ends(func(e Ending) bool { return e.How == Stops && e.At.Does(catalog.Commit) })

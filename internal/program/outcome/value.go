@@ -140,9 +140,9 @@ func derive(id hash, operands ...*value) *value {
 }
 
 func tuple(elems ...*value) *value {
-	keys := make([]*value, len(elems))
-	for i := range keys {
-		keys[i] = numberOf(i)
+	keys := slices.Clip(smallNumbers[:min(len(elems), len(smallNumbers))])
+	for len(keys) < len(elems) {
+		keys = append(keys, numberOf(len(keys)))
 	}
 	return newValue(value{kind: record, keys: keys, elems: elems, rest: zero})
 }
@@ -271,20 +271,26 @@ func less(x, y *value) truth {
 
 // binary returns x op y.
 func binary(op token.Token, x, y *value) *value {
-	open := derive(hash(op), x, y)
+	open := func() *value { return derive(hash(op), x, y) }
+	test := func(t truth) *value {
+		if t == maybe {
+			return open()
+		}
+		return boolOf(t == yes)
+	}
 	switch op {
 	case token.EQL:
-		return equal(x, y).or(open)
+		return test(equal(x, y))
 	case token.NEQ:
-		return equal(x, y).not().or(open)
+		return test(equal(x, y).not())
 	case token.LSS:
-		return less(x, y).or(open)
+		return test(less(x, y))
 	case token.GTR:
-		return less(y, x).or(open)
+		return test(less(y, x))
 	case token.LEQ:
-		return less(y, x).not().or(open)
+		return test(less(y, x).not())
 	case token.GEQ:
-		return less(x, y).not().or(open)
+		return test(less(x, y).not())
 	}
 	if x.isInteger() && y.isInteger() {
 		if n, ok := arithmetic(op, x.lo, y.lo); ok {
@@ -302,11 +308,15 @@ func binary(op token.Token, x, y *value) *value {
 	case x.kind == text && y.kind == text:
 		return textOf(x.name + y.name)
 	case x.kind == text || y.kind == text:
-		open.nonzero = true
+		sum := open()
+		sum.nonzero = true
+		return sum
 	case x.kind == symbol && y.kind == number && x.lo >= 0: // a counter
-		open.lo = x.lo + y.lo
+		sum := open()
+		sum.lo = x.lo + y.lo
+		return sum
 	}
-	return open
+	return open()
 }
 
 func arithmetic(op token.Token, x, y int64) (int64, bool) {
@@ -421,5 +431,10 @@ func (v *value) address(key *value) *value {
 		key = binary(token.ADD, key, v.elems[2])
 	}
 	root, path := v.object()
-	return newValue(value{kind: pointer, tags: v.tags, root: root, keys: append(slices.Clip(path), key)})
+	if len(path) == 0 && key.isInteger() && key.lo >= 0 && key.lo < int64(len(smallNumbers)) && key == smallNumbers[key.lo] {
+		path = slices.Clip(smallNumbers[key.lo : key.lo+1]) // most paths are one field, and need no list of their own
+	} else {
+		path = append(slices.Clip(path), key)
+	}
+	return newValue(value{kind: pointer, tags: v.tags, root: root, keys: path})
 }

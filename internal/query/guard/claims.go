@@ -26,6 +26,7 @@ import (
 type claimFinder struct {
 	*code
 	claims     memo.Search[claimQuery, Evidence]
+	callClaims memo.Map[claimCall, Evidence]
 	claimIndex func() claimIndex
 	rowLookups memo.Map[*ir.Node, []*ir.Node] // by insert; see createsMissingRow
 }
@@ -48,6 +49,11 @@ type claimCall struct {
 
 // findClaim returns the first claim that n or its callees make, or no evidence.
 func (fd *claimFinder) findClaim(q claimQuery, n *ir.Node) Evidence {
+	return fd.callClaims.Get(claimCall{q, fd, n}, func(claimCall) Evidence { return fd.searchClaim(q, n) })
+}
+
+// searchClaim computes findClaim. Within findClaimIn, it lacks the claims of recursive calls.
+func (fd *claimFinder) searchClaim(q claimQuery, n *ir.Node) Evidence {
 	isKeyedRequest := func(o ir.RetryOption) bool { return o.Pos == n.Pos && !o.ByName }
 	switch {
 	case AtomicClaim([]paths.Frame{{Func: q.f, Node: n}}).IsValid(): // it guards only its callback
@@ -172,7 +178,7 @@ func (fd *claimFinder) findClaimIn(q claimQuery) Evidence {
 			if callsParameter(n) {
 				continue // it would include the closures of other callers
 			}
-			found := fd.findClaim(q, n)
+			found := fd.searchClaim(q, n)
 			if !found.IsValid() || isUnknownKey(found) && !cfg.MustCall(q.f, n) { // an optional insert is business data
 				continue
 			}

@@ -252,10 +252,10 @@ func (c lostClaim) dependsOnlyOnMessage(after *outcome.Result) bool {
 
 // undoes returns whether a duplicate rolls back what the transaction did before the claim.
 func (c lostClaim) undoes(o outcome.Outcome) reaction {
-	commits := c.after(o).Succeeds() // the caller rolls back on an error
+	var commits outcome.Answer
 	if c.path[0].Func.Any(func(n *ir.Node) bool { return n.Kind == ir.NodeCall && hasKind(n, catalog.Commit) }) {
 		commits = c.cs.prog.Outcomes.Commits(c.path, o)
-	} else if c.after(o).IsVisible() {
+	} else if commits = c.after(o).Succeeds(); c.after(o).IsVisible() { // the caller rolls back on an error
 		commits = min(commits, outcome.Unknown)
 	}
 	switch commits {
