@@ -2,6 +2,7 @@ package driver
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"io"
 	"os"
@@ -36,6 +37,11 @@ func runLint(ctx context.Context, env Env, args []string) (int, error) {
 		return exitFailed, err
 	}
 	out, err := opts.lint(ctx)
+	if format := opts.outputs.standard(); errors.Is(err, context.DeadlineExceeded) && format != "" && format != "text" {
+		// No rule has finished. A program that reads the output still gets a report, but files keep their earlier ones.
+		opts.outputs = outputs{{format: format, file: standard}}
+		err = errors.Join(err, writeOutputs(env, opts, &deliverylint.Report{Errors: []deliverylint.Error{{Message: err.Error()}}}))
+	}
 	if err != nil {
 		return exitFailed, err
 	}

@@ -32,7 +32,8 @@ func (out *Result) prepare(ctx context.Context, cfg Config) error {
 		out.baseline = known
 	}
 	if cfg.NewFrom != "" {
-		_, err := cfg.changes(ctx)
+		var err error
+		out.changed, err = cfg.changes(ctx)
 		return err
 	}
 	return nil

@@ -68,6 +68,11 @@ func TestTimeoutKeepsWhatWasDecided(t *testing.T) {
 	if !slices.Equal(problems, want) {
 		t.Errorf("problems:\n%s", strings.Join(problems, "\n"))
 	}
+	for _, f := range partial.Findings {
+		if len(f.Fixes) > 0 || f.NoFix == nil || !strings.Contains(f.NoFix.Reason, "timed out") {
+			t.Errorf("%s: %d fixes, and NoFix %v", f.Pos, len(f.Fixes), f.NoFix)
+		}
+	}
 	whole, err := Analyze(t.Context(), cfg) // nothing partial was cached
 	if err != nil {
 		t.Fatal(err)
