@@ -43,7 +43,9 @@
 // has two programs with a route each, and rows.sql includes rows of a rejected topic.
 //
 // The fixtures in testdata/v6 belong to commit 8b3fc48a. The report in testdata/v6/change
-// adds the files that were compared, skipped and not compared.
+// adds the files that were compared, skipped and not compared. Its wired service stores rows
+// with a route prefix. testdata/v6/upgraded is the wired service of v5 with a call of Enqueue,
+// after that commit regenerated it, and its rows name their owner.
 //
 // testdata/answers/shop is examples/shop of commit a7e1b8de, after its declare -w. Beside it
 // is the file that each release wrote when all its questions were answered with fine.
