@@ -10,7 +10,7 @@ import (
 	generator "github.com/deliverylint/deliverylint/internal/fix/scaffold"
 )
 
-// TestClientErrors checks which failures park a message, and which let other topics pass it.
+// TestClientErrors checks which failures park a message, and which let others pass it.
 func TestClientErrors(t *testing.T) {
 	t.Parallel()
 	onlyOrders := &server.Permissions{Publish: &server.SubjectPermission{Allow: []string{"orders"}}}

@@ -99,3 +99,11 @@ func TestOwnPublisherDeclined(t *testing.T) {
 		}
 	}
 }
+
+// TestOwnPublisherWithoutFinding checks that the command does not blame the method.
+func TestOwnPublisherWithoutFinding(t *testing.T) {
+	t.Parallel()
+	dir := ownModule(t, "")
+	replaceIn(t, filepath.Join(dir, "main.go"), "INSERT INTO orders (id) VALUES ($1)", "SELECT $1")
+	wantAll(t, lint(build(t), dir, "scaffold", "outbox", "-wire"), "wrapped only for a publishoutsidetx finding")
+}

@@ -28,6 +28,7 @@ func TestScenarios(t *testing.T) {
 		"firstBackoff = time.Second", "firstBackoff = 100 * time.Millisecond",
 		"maxBackoff   = 10 * time.Second", "maxBackoff = 400 * time.Millisecond",
 		"3 * time.Minute", "time.Second", "10 * time.Second", "7 * time.Second",
+		"= 1000", "= 20", "const maxAttempts = 0", `var maxAttempts = len(os.Getenv("STRICT"))`,
 		"const strictOrder = false", `var strictOrder = os.Getenv("STRICT") != ""`, `"time"`, `"os"; "time"`)
 	install(t, pkg, "scenarios/scenarios_test.go")
 	run(t, pkg, nil, "go", "test", "-vet=off", "-c", "-o", "scenarios")

@@ -40,7 +40,7 @@ func TestSimulation(t *testing.T) {
 	})
 	t.Run("strict", func(t *testing.T) {
 		pkg := wired(t, "strict")
-		replaceIn(t, filepath.Join(pkg, "settings.go"), append(small, "strictOrder = false", "strictOrder = true")...)
+		replaceIn(t, filepath.Join(pkg, "settings.go"), append(small, "strictOrder = false", "strictOrder = true", "maxAttempts = 0", "maxAttempts = 1")...)
 		simulate(t, pkg, "Random", 1+*schedules/3)
 	})
 	t.Run("called", func(t *testing.T) {
@@ -56,12 +56,11 @@ func TestSimulation(t *testing.T) {
 		}
 		pkg := filepath.Join(dir, version, "outbox")
 		replaceIn(t, filepath.Join(pkg, "context.go"), "example.org/wired", "example.com/written/"+version)
-		edits = append(edits, "brokerUp(", "(", "outage(", "(", "strictOrder", "false", "r.mayIgnore.Store(client.MayIgnore)", "")
-		install(t, pkg, "simulation/wired_test.go", edits...)
+		install(t, pkg, "simulation/wired_test.go", append(edits, "maxAttempts > 0", "false")...)
 		return pkg
 	}
 	t.Run("release 0.4", func(t *testing.T) {
-		simulate(t, released(t, "v4", "rejection(", "(", "r.drain()", ""), "KnownFaults", 0)
+		simulate(t, released(t, "v4", "brokerUp(", "(", "outage(", "(", "strictOrder", "false"), "KnownFaults", 0)
 	})
-	t.Run("release 0.5", func(t *testing.T) { simulate(t, released(t, "v5"), "KnownStalls", 0) })
+	t.Run("release 0.6", func(t *testing.T) { simulate(t, released(t, "v6"), "KnownStalls", 0) })
 }

@@ -1,7 +1,9 @@
 package scaffold_test
 
 import (
+	"crypto/sha256"
 	"database/sql"
+	"fmt"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -125,7 +127,7 @@ func TestUpgradeFromV5(t *testing.T) {
 	write(t, filepath.Join(dir, "cmd", "importer", "store.go"),
 		"package main\n\nimport \"example.org/wired/outbox\"\n\nfunc onlyStore() { outbox.Start(nil) }\n")
 	wantAll(t, run(t, dir, nil, build(t), "scaffold", "outbox", "-wire"), "its own routePrefix", "runs no relay")
-	wantAll(t, read(t, api), "nats.MaxReconnects(-1)", `outbox.UseNATS("api.main", js, conn)`)
+	wantAll(t, read(t, api), "nats.MaxReconnects(-1), nats.IgnoreAuthErrorAbort()", `outbox.UseNATS("api.main", js, conn)`)
 	wantAll(t, read(t, settings), "48 * time.Hour")
 
 	db, dsn := shopDatabase(t, "postgres", servers.Postgres(t))
@@ -140,13 +142,54 @@ func TestUpgradeFromV5(t *testing.T) {
 	replaceIn(t, settings, `routePrefix = ""`, `routePrefix = "shop:"`)
 	run(t, dir, env, "go", "run", "./cmd/api", "save=a3")
 	expectValue(t, db, "SELECT type FROM outbox ORDER BY position DESC LIMIT 1", "shop:app.New@api")
-	s.expect(t, "events.a=1 events.b=3 events.a=2") // rejected topics are retried independently
+	s.expect(t, "events.a=1 events.a=2 events.b=3")
 	entries := run(t, dir, nil, "redis-cli", "-s", socket, "XRANGE", "orders", "-", "+")
 	if got := strings.Join(regexp.MustCompile(`(?m)^[ia]\d$`).FindAllString(entries, -1), " "); got != "i1 i2 i3 a1 a2 a3" {
 		t.Errorf("Redis has %s", got)
 	}
 	wantAll(t, run(t, dir, nil, "redis-cli", "-s", socket, "LRANGE", "booked", "0", "-1"),
 		"b1 2027-03-15 09:00:00 +0100 CET\nb2 2027-03-15 09:00:00 +0100 CET\n")
+}
+
+// TestUpgradeFromV6 regenerates the programs that commit 8b3fc48a has wired, and those that it has
+// upgraded. Each must deliver its own rows, under the locks that its old relay takes.
+func TestUpgradeFromV6(t *testing.T) {
+	t.Parallel()
+	for name, locks := range map[string][]string{
+		"wired":    {fmt.Sprintf("%.16x", sha256.Sum256([]byte("example.org/wired/outbox:app.New@importer")))},
+		"upgraded": {"relay", fmt.Sprintf("%.16x", sha256.Sum256([]byte("app.New@importer")))},
+	} {
+		t.Run(name, func(t *testing.T) {
+			fixture, socket := "../compat/testdata/v6/"+name, redis(t)
+			if socket == "" {
+				t.Skip("Redis is not installed")
+			}
+			dir := copyFixture(t, fixture)
+			write(t, filepath.Join(dir, "app", "driver.go"), "package app\n"+importDriver)
+			run(t, dir, nil, build(t), "scaffold", "outbox", "-wire")
+			run(t, dir, nil, "go", "build", "-o", "bin/", "./cmd/...")
+
+			db, dsn := shopDatabase(t, "postgres", servers.Postgres(t))
+			_, err := db.Exec(read(t, fixture+"/migrations/0002_create_outbox.up.sql") + read(t, fixture+"/rows.sql") +
+				"UPDATE outbox SET retry_at = '2000-01-01' WHERE retry_at IS NOT NULL; SELECT setval('outbox_position_seq', 100); DELETE FROM outbox_relay")
+			must(t, err)
+			s := newEventStream(t)
+			env := []string{"DSN=" + dsn, "NATS_URL=" + s.url, "REDIS_SOCKET=" + socket}
+			run(t, dir, env, "bin/importer", "i3")
+			expectValue(t, db, "SELECT count(published_at) FROM outbox", "3")
+			expectValue(t, db, "SELECT string_agg(name, ' ' ORDER BY length(name)) FROM outbox_relay", strings.Join(locks, " "))
+
+			run(t, dir, env, "bin/api", "save=a3")
+			expectValue(t, db, "SELECT count(*) - count(published_at) FROM outbox", "0")
+			s.expect(t, "events.a=1 events.a=2 events.b=3")
+			entries := run(t, dir, nil, "redis-cli", "-s", socket, "XRANGE", "orders", "-", "+")
+			if got := strings.Join(regexp.MustCompile(`(?m)^[ia]\d$`).FindAllString(entries, -1), " "); got != "i1 i2 i3 a1 a2 a3" {
+				t.Errorf("Redis has %s", got)
+			}
+			wantAll(t, run(t, dir, nil, "redis-cli", "-s", socket, "LRANGE", "booked", "0", "-1"),
+				"b1 2027-03-15 09:00:00 +0100 CET\nb2 2027-03-15 09:00:00 +0100 CET\n")
+		})
+	}
 }
 
 // TestUpgradedServicesShareTable regenerates two services with the same routes. Neither may send a new
@@ -180,6 +223,12 @@ func TestUpgradedServicesShareTable(t *testing.T) {
 	expectValue(t, db, sent, "0")
 	run(t, dir, env, "./old")
 	expectValue(t, db, sent, "1")
+
+	// Release 0.6 stored the owner after the envelope.
+	_, err = db.Exec("DELETE FROM outbox;" + read(t, "../compat/testdata/v6/upgraded/rows.sql") + "UPDATE outbox SET retry_at = NULL")
+	must(t, err)
+	run(t, dir, env, "./other")
+	expectValue(t, db, sent, "0")
 }
 
 const importDriver = "\nimport _ \"github.com/jackc/pgx/v5/stdlib\"\n"

@@ -81,7 +81,7 @@ func NewPlan(o Options) (*Plan, error) {
 	if p.wired {
 		p.spec.Async = p.spec.Async || readText(filepath.Join(o.Dir, "async.go")) != ""
 		p.spec.DBTX = path.Dir(p.target.ImportPath) + "/dbtx"
-		p.spec.routePrefix, p.spec.rowOwner = p.target.routePrefix(), p.target.rowOwner()
+		p.spec.settings = p.target.settings()
 	}
 	if err := p.detect(); err != nil {
 		return nil, err
@@ -211,6 +211,8 @@ func (p *Plan) usage() []string {
 		return []string{
 			"Move the publishes into their transactions: " + command,
 			"Alert on the Age and Parked of BacklogByRoute, because callers no longer see the broker's errors.",
+			"Check your rates: messages that keep their order, such as all of a NATS route, go one at a time, so at most 200 a second to a broker 5 ms away.",
+			"Stay 200 bytes below the broker's size limit: the relay adds an ID, and parks a message that is then too large.",
 			"Keep the table private: it holds each message, with any password or token, for a day; see keep in settings.go.",
 			"Give the relay CPU time between requests. Without it, as on Cloud Run by default, messages wait for the next request.",
 		}

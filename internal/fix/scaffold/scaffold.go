@@ -31,10 +31,8 @@ type Spec struct {
 	oldGorm bool
 	// severalDBs is set if the module may be deployed on a database other than DB.
 	severalDBs bool
-	// routePrefix tells the rows of a wired outbox from those of other services.
-	routePrefix string
-	// rowOwner does the same for a package that began without a prefix, and is "" for any other.
-	rowOwner string
+	// settings holds the initial values of a wired outbox's settings.
+	settings settings
 	// client is set while the file of a wrapped client is rendered.
 	client Client
 }

@@ -130,37 +130,6 @@ func renderWired(s Spec, clients []Client) ([]File, error) {
 	return files, nil
 }
 
-// addNewSettings appends to the user's settings those that an earlier version did not have.
-func (p *Plan) addNewSettings() error {
-	if !p.target.IsWired() {
-		return nil
-	}
-	name := filepath.Join(p.target.Dir, settingsFile)
-	if p.spec.routePrefix == "" {
-		p.note("If another service shares the outbox table, regenerate it too, or give this one its own routePrefix in " +
-			name + ". Until then, each may send the other's messages.")
-	}
-	settings := slices.DeleteFunc(slices.Clone(p.Files), func(f File) bool { return f.Name != name })
-	return p.extend(p.target.Dir, settings, []string{"strictOrder", "routePrefix", "sendUnprefixed", "rowOwner"})
-}
-
-// routePrefix returns the initial value of that setting. A package from before the setting gets
-// none, so that its old and new relays send the same rows during a deployment.
-func (t Target) routePrefix() string {
-	if t.IsWired() && !strings.Contains(readText(filepath.Join(t.Dir, "routes.go")), "routePrefix") {
-		return ""
-	}
-	return t.ImportPath + ":"
-}
-
-// rowOwner returns the initial value of that setting, or "" if the package has always had a prefix.
-func (t Target) rowOwner() string {
-	if t.routePrefix() == "" || strings.Contains(readText(filepath.Join(t.Dir, settingsFile)), "rowOwner") {
-		return t.ImportPath
-	}
-	return ""
-}
-
 // trimWired removes the wrappers that the module does not call, and what only they need.
 func (p *Plan) trimWired() (err error) {
 	if p.complete {
@@ -218,26 +187,6 @@ func (v view) Setting(field string) string {
 		return "firstBackoff"
 	}
 	return strings.ToLower(field[:1]) + field[1:]
-}
-
-// RoutePrefix is the initial value of the setting routePrefix.
-func (v view) RoutePrefix() string { return v.routePrefix }
-
-// RowOwner is the initial value of the setting rowOwner, or "" if the package has none.
-func (v view) RowOwner() string { return v.rowOwner }
-
-// IsOwnRow continues an SQL condition, within a raw Go string, to exclude the rows of other owners.
-func (v view) IsOwnRow() string {
-	find := "instr"
-	switch {
-	case v.rowOwner == "":
-		return ""
-	case v.Postgres():
-		find = "strpos"
-	}
-	// The positions are also equal if the row has no owner.
-	position := func(text string) string { return find + "(coalesce(headers, ''), '` + " + text + " + `')" }
-	return "\n    AND " + position("anyOwner") + " = " + position("ownOwner")
 }
 
 // Client is the client whose file is being rendered.

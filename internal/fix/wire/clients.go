@@ -68,6 +68,7 @@ func names(pattern string) *regexp.Regexp { return regexp.MustCompile("^(" + pat
 const (
 	keyOrder = "consumers rely only on the order of records with one topic and key: others may change places, even within a partition or a transaction"
 	noOrder  = "consumers do not rely on the order of messages without a group or ordering key, even if they usually arrive in order today: the relay sends them concurrently"
+	fifoID   = noOrder + "; and equal bodies for a FIFO destination have distinct deduplication IDs: after an outage the relay sends them within the same five minutes"
 	coreNATS = "a subscriber is connected when the relay sends: core NATS stores nothing, and confirms only that the server has received a message"
 	natsID   = "a service that passes on the headers of a message removes Nats-Msg-Id and outbox-id, which the relay sets and by which any stream or inbox drops a repetition"
 	redisAck = "consumers ignore the field outbox-id that the relay adds to an entry, and a crash or failover of Redis may lose an entry that it has confirmed"
@@ -127,11 +128,11 @@ var clients = []*client{{
 }, {
 	template: scaffold.SQS, paths: []string{"github.com/aws/aws-sdk-go-v2/service/sqs"},
 	wrappers: map[string]string{"SendMessage": "WrapSQS"}, marker: "SendMessageInput", options: []string{},
-	constructor: names("New|NewFromConfig"), use: "UseSQS", caveat: noOrder,
+	constructor: names("New|NewFromConfig"), use: "UseSQS", caveat: fifoID,
 }, {
 	template: scaffold.SNS, paths: []string{"github.com/aws/aws-sdk-go-v2/service/sns"},
 	wrappers: map[string]string{"Publish": "WrapSNS"}, marker: "PublishInput", options: []string{},
-	constructor: names("New|NewFromConfig"), use: "UseSNS", caveat: noOrder,
+	constructor: names("New|NewFromConfig"), use: "UseSNS", caveat: fifoID,
 }, {
 	template: scaffold.PubSub, paths: []string{"cloud.google.com/go/pubsub/v2", "cloud.google.com/go/pubsub"},
 	wrappers: map[string]string{"Publish": "WrapPubSub"}, marker: "Message",

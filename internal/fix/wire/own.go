@@ -25,8 +25,12 @@ import (
 const ownCaveat = "the publisher is safe for concurrent use, reconnects after any outage, returns nil only once the broker has the message, and sends the same message for the same arguments; " +
 	"the relay cannot add an ID to it"
 
-var errUnsupported = errors.New("it is not one of the client methods that `deliverylint scaffold -h` lists, " +
-	"and no method that leads to it returns only an error and takes only data that can be stored: no interface, function or unexported field")
+const notListed = "it is not one of the client methods that `deliverylint scaffold -h` lists, "
+
+var (
+	errUnsupported = errors.New(notListed + "and no method that leads to it returns only an error and takes only data that can be stored: no interface, function or unexported field")
+	errNoFinding   = errors.New(notListed + "and a method that leads to it is wrapped only for a publishoutsidetx finding, of which there is none")
+)
 
 // ownClient returns the client that wraps the method of call, or nil if its arguments cannot be stored.
 func (m *module) ownClient(call *ast.CallExpr) *client {
@@ -84,6 +88,8 @@ type ownSearch struct {
 	*planner
 	editable   *module
 	publishing map[*ast.CallExpr]bool
+	// hasFindings is false if the search starts from the client calls, which no caller then leads to.
+	hasFindings bool
 }
 
 func (p *planner) newOwnSearch(in Input) *ownSearch {
@@ -91,7 +97,7 @@ func (p *planner) newOwnSearch(in Input) *ownSearch {
 	if len(in.Siblings) > 0 {
 		wide = &planner{module: newModule(slices.Concat(in.Packages, in.Siblings), in.Outbox), prog: p.prog, below: p.below}
 	}
-	return &ownSearch{wide, p.module, wide.publishingCalls()}
+	return &ownSearch{wide, p.module, wide.publishingCalls(), len(in.Findings) > 0}
 }
 
 // calls returns the nearest calls at or above the publish whose arguments can be stored.
@@ -128,10 +134,13 @@ func (p *ownSearch) callers(publish *ast.CallExpr, seen map[*ast.CallExpr]bool) 
 		}
 		list = append(list, more...)
 	}
-	if len(list) == 0 {
-		return nil, errUnsupported
+	switch {
+	case len(list) > 0:
+		return list, nil
+	case !p.hasFindings && len(p.module.callers[p.funcOf(publish)]) > 0:
+		return nil, errNoFinding
 	}
-	return list, nil
+	return nil, errUnsupported
 }
 
 // checkOnlySends fails unless the code that call runs would do the same later, in the relay.

@@ -11,7 +11,7 @@ import (
 )
 
 // This file gives the relay a NATS connection and keeps it alive. By default it closes for good after
-// an outage of two minutes. Callers would no longer see an error, while the relay sends nothing.
+// an outage of two minutes or two refused logins. Callers would no longer see an error, while the relay sends nothing.
 
 const natsPath = "github.com/nats-io/nats.go"
 
@@ -41,48 +41,73 @@ func (m *module) traceConnection(client ast.Expr) *trace {
 	return t
 }
 
-// keepReconnecting lifts the limit on reconnects for the connections of r, or asks the user to.
+// reconnectOptions returns the options that keep a connection open and that connect lacks. It
+// returns all if connect is nil.
+func (m *module) reconnectOptions(connect *ast.CallExpr) (options []string) {
+	if connect == nil || !m.reconnectsForever(connect) {
+		options = append(options, "MaxReconnects(-1)")
+	}
+	const name = "IgnoreAuthErrorAbort"
+	if m.outbox.Client(scaffold.NATS, natsPath).AtLeast("v1.21.0") && (connect == nil || len(m.natsOptions(connect, name)) == 0) {
+		options = append(options, name+"()")
+	}
+	return options
+}
+
+// keepReconnecting lifts the limits on reconnects for the connections of r, or asks the user to.
 func (p *planner) keepReconnecting(r *route, registrations map[ast.Expr][]statement) {
-	const why = "nats.MaxReconnects(-1), without which the relay would stop for good after a long outage."
+	explain := func(options []string) string {
+		return "nats." + strings.Join(options, " and nats.") + ", so that no outage or refused login stops the relay for good."
+	}
 	isDone := len(r.constructors) > 0
 	for _, client := range p.sorted(r.constructors) {
 		t := p.traceConnection(client)
 		isDone = isDone && t.isComplete()
 		for _, x := range p.sorted(t.constructors) {
-			switch connect := x.(*ast.CallExpr); {
-			case p.rewritten[x] != "", p.reconnectsForever(connect):
+			connect := x.(*ast.CallExpr)
+			switch options := p.reconnectOptions(connect); {
+			case p.rewritten[x] != "", len(options) == 0:
 			case len(connect.Args) == 0, p.file(x) == nil: // Options.Connect, or generated code
 				isDone = false
 			default:
-				p.addLastOption(connect, registrations[x] != nil)
-				p.note(p.position(x), "the connection now has "+why)
+				p.addLastOptions(connect, options, registrations[x] != nil)
+				p.note(p.position(x), "the connection now has "+explain(options))
 			}
 		}
 	}
 	if !isDone || p.mentions([]string{natsPath}, "NoReconnect") {
-		p.note(p.position(r.calls[0]), "make sure that the connection reconnects and has "+why)
+		p.note(p.position(r.calls[0]), "make sure that the connection reconnects and has "+explain(p.reconnectOptions(nil)))
 	}
 }
 
 // reconnectsForever reports whether the last MaxReconnects of a call of Connect is negative.
-func (m *module) reconnectsForever(connect *ast.CallExpr) (forever bool) {
+func (m *module) reconnectsForever(connect *ast.CallExpr) bool {
+	options := m.natsOptions(connect, "MaxReconnects")
+	return len(options) > 0 && strings.HasPrefix(m.constant(options[len(options)-1].Args[0]), "-")
+}
+
+// natsOptions returns the calls of the named option that a call of Connect may be given.
+func (m *module) natsOptions(connect *ast.CallExpr, name string) (options []*ast.CallExpr) {
 	scope := m.cursor(connect)
 	if connect.Ellipsis.IsValid() {
 		scope = m.cursor(enclosing[ast.Decl](scope))
 	}
 	for option := range all[*ast.CallExpr](scope) {
-		if m.isNATSCall(option, "MaxReconnects") {
-			forever = strings.HasPrefix(m.constant(option.Args[0]), "-")
+		if m.isNATSCall(option, name) {
+			options = append(options, option)
 		}
 	}
-	return forever
+	return options
 }
 
-// addLastOption appends MaxReconnects(-1), which overrides an earlier one. isFollowed reports
+// addLastOptions appends options, which override earlier ones. isFollowed reports
 // whether the call will be passed to follow, which may move it.
-func (p *planner) addLastOption(connect *ast.CallExpr, isFollowed bool) {
+func (p *planner) addLastOptions(connect *ast.CallExpr, options []string, isFollowed bool) {
 	file, last := p.file(connect), connect.Args[len(connect.Args)-1]
-	text := file.Source(last) + ", " + p.importName(connect, natsPath) + ".MaxReconnects(-1)"
+	text := file.Source(last)
+	for _, option := range options {
+		text += ", " + p.importName(connect, natsPath) + "." + option
+	}
 	if connect.Ellipsis.IsValid() {
 		text = "append(" + text + ")"
 	}

@@ -3,9 +3,9 @@ package simulation
 // A Client models a wrapped client: how it forms sequences, and what its errors tell the relay.
 type Client struct {
 	Name string
-	// MayIgnore is set if a working broker may leave a message unanswered.
-	MayIgnore bool
 
+	mayIgnore   bool // a working broker may leave a message unanswered
+	hasKeys     bool
 	oneSequence bool // all messages of a route, or of its only exchange, keep their order
 	rejects     bool // it recognizes a forbidden topic
 	answers     bool // it recognizes an error as the broker's
@@ -14,8 +14,8 @@ type Client struct {
 }
 
 var (
-	jetStream = Client{Name: "JetStream", MayIgnore: true, oneSequence: true, rejects: true, answers: true, seesOutage: true, pings: true}
-	keyed     = Client{Name: "Kafka, Redis, SQS", answers: true, seesOutage: true}
+	jetStream = Client{Name: "JetStream", mayIgnore: true, oneSequence: true, rejects: true, answers: true, seesOutage: true, pings: true}
+	keyed     = Client{Name: "Kafka, SQS", hasKeys: true, answers: true, seesOutage: true}
 )
 
 // Clients returns a model of each kind of client.
@@ -24,10 +24,10 @@ func Clients() []Client {
 		jetStream,
 		keyed,
 		{Name: "AMQP", oneSequence: true, rejects: true, answers: true, seesOutage: true},
-		{Name: "AMQP with several exchanges", rejects: true, answers: true, seesOutage: true},
+		{Name: "Redis, AMQP with several exchanges", rejects: true, answers: true, seesOutage: true},
 		{Name: "asynq, core NATS", oneSequence: true, seesOutage: true},
-		{Name: "own publisher of events", MayIgnore: true, oneSequence: true},
-		{Name: "own publisher with topics, Watermill", MayIgnore: true},
+		{Name: "own publisher of events", mayIgnore: true, oneSequence: true},
+		{Name: "own publisher with topics, Watermill", mayIgnore: true},
 	}
 }
 
@@ -36,11 +36,8 @@ func (c Client) adapt(m message) message {
 	if c.oneSequence {
 		m.sequence = ""
 	}
-	if m.nature == forbidden && !c.rejects || m.nature == unanswered && !c.MayIgnore {
+	if m.nature == forbidden && !c.rejects || m.nature == unanswered && !c.mayIgnore {
 		m.nature = poisonous
 	}
 	return m
 }
-
-// explains reports whether c can tell why a message of some nature fails.
-func (c Client) explains(n nature) bool { return c.seesOutage && (n == good || c.answers) }

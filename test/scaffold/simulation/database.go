@@ -104,12 +104,14 @@ func (c *conn) QueryContext(_ context.Context, query string, args []driver.Named
 	case c.isCutOff():
 		return nil, errConnection
 	case has("max(position)"):
-		out = c.page(number(args[len(args)-2]), number(args[len(args)-1]), has("last_error"), has("num_nulls(parked_at)"))
+		out = c.page(number(args[len(args)-2]), number(args[len(args)-1]), has)
+	case has("earlier_bytes"):
+		out = messages(c.listed(args[2]), has("num_nulls(parked_at)"))
 	case has("FOR UPDATE SKIP LOCKED"):
 		if c.lock == nil {
 			c.lock, out = c, result{{"relay"}}
 		}
-	case has("position BETWEEN"):
+	case has("position BETWEEN"): // up to release 0.6
 		for _, r := range c.listed(args[2]) {
 			if r.published || r.parked && has("num_nulls(parked_at)") {
 				continue
@@ -130,8 +132,28 @@ func (c *conn) QueryContext(_ context.Context, query string, args []driver.Named
 	return &out, nil
 }
 
-// page returns the result of selectPage.
-func (w *world) page(after, limit int64, withRejected, skipParked bool) (out result) {
+// messages returns the result of selectMessages.
+func messages(rows []*row, skipParked bool) (out result) {
+	slices.SortStableFunc(rows, func(a, b *row) int { return int(min(a.attempts, 1) - min(b.attempts, 1)) })
+	room := 2
+	for _, r := range rows {
+		if r.published || r.parked && skipParked || room == 0 {
+			continue
+		}
+		if r.isLarge {
+			room--
+		}
+		out = append(out, []driver.Value{r.position, r.attempts, r.position, r.sequence, "", "", "", false, r.topic, nil, headers})
+	}
+	return out
+}
+
+// page returns the result of selectPage. has tells its versions apart.
+func (w *world) page(after, limit int64, has func(text string) bool) (out result) {
+	skipParked, isReleased, withRejected, key := has("num_nulls(parked_at)"), !has("message_key"), has("last_error"), ""
+	if w.hasKeys() {
+		key = "key"
+	}
 	now, end := w.now(), int64(len(w.rows))
 	for end > 0 && w.rows[end-1].committed > now {
 		end--
@@ -144,7 +166,10 @@ func (w *world) page(after, limit int64, withRejected, skipParked bool) (out res
 		if r.retryAt != 0 {
 			overdue = (now - r.retryAt - time.Millisecond + 1).Milliseconds() // never rounded up
 		}
-		values := []driver.Value{r.position, r.sequence, "", r.topic, r.attempts, r.parked, r.retryAt != 0, overdue, end}
+		values := []driver.Value{r.position, r.sequence, key, "a topic", r.attempts, r.refusals, r.parked, overdue, end}
+		if isReleased {
+			values = []driver.Value{r.position, r.sequence, "", r.topic, r.attempts, r.parked, r.retryAt != 0, overdue, end}
+		}
 		if withRejected {
 			values = append(values, strings.HasPrefix(r.lastError, "topic rejected:"))
 		}

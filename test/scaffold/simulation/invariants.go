@@ -1,6 +1,8 @@
 package simulation
 
 import (
+	"context"
+	"errors"
 	"fmt"
 	"strings"
 	"time"
@@ -28,56 +30,43 @@ func (w *world) report(v Violation, r *row) {
 	}
 }
 
+// hasKeys reports whether the messages have keys.
+func (w *world) hasKeys() bool { return w.client.hasKeys || w.relay.Called }
+
+// mayStepAside reports whether a failing message may leave its sequence.
+func (w *world) mayStepAside() bool { return !w.hasKeys() && !w.relay.StrictOrder }
+
+// noteFailure records whether the result of an attempt allows the relay to try later messages.
+func (w *world) noteFailure(r *row, err error) {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	switch {
+	case err == nil, errors.Is(err, w.relay.Outage), r.attempts == 0:
+	case r.attempts < 8 && (errors.Is(err, errConnection) || errors.Is(err, context.DeadlineExceeded)):
+	default:
+		w.doubted[r.sequence] = true
+	}
+}
+
 // checkOrder reports v unless r may pass each earlier message of its sequence that has not arrived.
 func (w *world) checkOrder(r *row, v Violation) {
-	isProbe := w.mayProbe(r)
 	for e := r.previous; e != nil; e = e.previous {
 		switch {
-		case isProbe:
-			e.overtaken = e.overtaken || v == Reordered
 		case e.arrived:
 		case w.relay.Called:
 			w.report(v, r)
 		case e.parked: // checkColumns has judged that
 		case e.nature == oversized && e.turnedDown:
-		case e.topic != r.topic && !w.relay.StrictOrder && (e.nature == forbidden || w.followsBadMessage(e)):
-		case e.nature == good, !w.hasFailedForLong(e):
+		case w.mayStepAside() && w.doubted[r.sequence] && e.calls > 0 && (v == Probed || !w.keepsOrder):
+		case e.nature == good, !w.mayPark(e):
 			w.report(v, r)
 		}
 	}
 }
 
-// hasFailedForLong reports whether the relay may give up on r. A row stores no time of its first
-// failure, so the relay takes each attempt to have lasted as long as the latest. If only that one was slow,
-// just the pauses have really passed, and they are over a third of the estimate.
-func (w *world) hasFailedForLong(r *row) bool {
-	return r.calls > 0 && w.now()-r.committed >= w.relay.ParkAfter && w.now()-r.firstCall >= w.relay.ParkAfter/3
-}
-
-// mayProbe reports whether r waits for a message that has long failed for no known reason.
-func (w *world) mayProbe(r *row) bool {
-	for e := r.previous; e != nil && !w.relay.StrictOrder; e = e.previous {
-		if !e.published && !e.parked && !w.client.explains(e.nature) && w.hasFailedForLong(e) {
-			return true
-		}
-	}
-	return false
-}
-
-// followsBadMessage reports whether r's topic may count as rejected: the broker has failed a message
-// of it up to r, after the relay had given up on another.
-func (w *world) followsBadMessage(r *row) bool {
-	failedAgain := false
-	for e := r; e != nil; e = e.previous {
-		switch {
-		case e.topic != r.topic:
-		case failedAgain && e.nature != good && w.hasFailedForLong(e):
-			return true
-		case e.turnedDown, e.calls > 0 && !e.published:
-			failedAgain = true
-		}
-	}
-	return false
+// mayPark reports whether the relay may give up on r.
+func (w *world) mayPark(r *row) bool {
+	return w.relay.Parks && r.calls > 0 && w.now()-r.firstCall >= w.relay.ParkAfter
 }
 
 // checkColumns checks a row whose update has been committed.
@@ -86,9 +75,9 @@ func (w *world) checkColumns(r *row) {
 	switch {
 	case r.published && !r.arrived:
 		w.report(Lost, r)
-	case r.parked && r.nature == good && !r.overtaken:
+	case r.parked && r.nature == good:
 		w.report(ParkedGood, r)
-	case r.parked && !isRefused && !w.hasFailedForLong(r):
+	case r.parked && !isRefused && !w.mayPark(r):
 		w.report(ParkedEarly, r)
 	case isRefused && !r.parked:
 		w.report(NotParked, r)
@@ -98,16 +87,16 @@ func (w *world) checkColumns(r *row) {
 // blocker returns the earliest row that r has to wait for, or nil.
 func (w *world) blocker(r *row) (first *row) {
 	for e := r.previous; e != nil; e = e.previous {
-		otherTopicRejected := e.topic != r.topic && !w.relay.StrictOrder && w.isRejected(e)
-		if !e.published && (w.relay.Called || !e.parked && !otherTopicRejected) {
+		if !e.published && (w.relay.Called || !e.parked) {
 			first = e
 		}
 	}
 	return first
 }
 
-func (w *world) isRejected(r *row) bool {
-	return strings.Contains(r.lastError, w.relay.Rejected.Error()) || strings.HasPrefix(r.lastError, "topic rejected:")
+// holdsForGood reports whether r may keep its sequence waiting until an operator acts.
+func (w *world) holdsForGood(r *row) bool {
+	return r.parked || r.nature > oversized && !w.relay.Parks && !w.mayStepAside()
 }
 
 // deadline returns when bad messages must have stopped holding back good ones. It is generous, because
@@ -134,13 +123,13 @@ func (w *world) inspect() (over bool) {
 			continue
 		}
 		blocker := w.blocker(r)
-		if blocker != nil && blocker.parked {
+		if blocker != nil && w.holdsForGood(blocker) {
 			continue
 		}
-		if r.nature == good || w.relay.StrictOrder { // a bad message that holds back no good one may be retried for ever
+		if r.nature == good || w.relay.Parks {
 			open = r
 		}
-		needsTraffic = needsTraffic || r.turnedDown && (w.relay.Called || w.relay.StrictOrder && !w.client.answers)
+		needsTraffic = needsTraffic || r.turnedDown && w.relay.Parks && (w.relay.Called || !w.client.answers)
 		if r.nature == good && blocker != nil && blocker.nature != good && now > deadline && !needsTraffic {
 			w.report(Blocked, r)
 		}
@@ -157,7 +146,7 @@ func (w *world) inspect() (over bool) {
 	} else if now-w.served > 3*(w.relay.Hold+w.relay.Timeout) {
 		w.report(Starved, untried)
 	}
-	// Without answers and probes, only other traffic can tell a bad message from an outage.
+	// Without answers, only other traffic can tell a bad message from an outage.
 	if last := w.rows[len(w.rows)-1]; needsTraffic && last.committed < now && (last.published || len(w.rows) == len(w.messages)) {
 		w.rows = append(w.rows, &row{message: message{sequence: "traffic", topic: "traffic", committed: now}, position: last.position + 1})
 	}

@@ -27,12 +27,14 @@ const (
 	lostRequest
 	lostConfirm
 	lateConfirm // the client ignores the timeout
+	backPressure
 )
 
 // A message is one row of a schedule. Its position is its index plus one.
 type message struct {
 	sequence, topic string
 	nature          nature
+	isLarge         bool // a round has room for two
 	committed       time.Duration
 	latency         time.Duration
 	mishaps         []mishap      // of its first attempts
@@ -62,6 +64,7 @@ type Schedule struct {
 	outages      []outage
 	databaseDown period
 	processes    [][]stop
+	keepsOrder   bool // no probe may be confirmed
 }
 
 // Random returns the schedule of a seed. Its times are in proportion to the settings of r.
@@ -95,7 +98,7 @@ func Random(seed uint64, r Relay) Schedule {
 // sequence do not overlap.
 func randomMessages(rng *rand.Rand, client Client, timeout time.Duration) (list []message) {
 	upTo := func(d time.Duration) time.Duration { return 1 + time.Duration(rng.Int64N(int64(d))) }
-	sequences, hasBad := 1+rng.IntN(6), rng.IntN(3) == 0
+	sequences, hasBad, hasLarge := 1+rng.IntN(6), rng.IntN(3) == 0, rng.IntN(3) == 0
 	now, busyUntil := time.Duration(0), map[string]time.Duration{}
 	for range 2 + rng.IntN(20) {
 		m := message{sequence: fmt.Sprint("s", rng.IntN(sequences)), topic: fmt.Sprint("t", rng.IntN(3)), latency: upTo(timeout / 20)}
@@ -105,6 +108,7 @@ func randomMessages(rng *rand.Rand, client Client, timeout time.Duration) (list 
 		if rng.IntN(8) == 0 {
 			m.latency = upTo(timeout / 2)
 		}
+		m.isLarge = hasLarge && rng.IntN(2) == 0
 		m = client.adapt(m)
 		if rng.IntN(4) == 0 {
 			now += upTo(timeout)
@@ -132,7 +136,7 @@ func ForbiddenSubjects() Schedule {
 		s.messages = append(s.messages, message{topic: fmt.Sprint("forbidden.", i), nature: forbidden, latency: 9 * time.Second})
 	}
 	for i := range 60 {
-		s.messages = append(s.messages, message{topic: "good", committed: time.Duration(i) * 10 * time.Second, within: 8 * time.Minute})
+		s.messages = append(s.messages, message{topic: "good", committed: time.Duration(i) * 10 * time.Second, within: 20 * 40 * time.Second})
 	}
 	s.messages[len(s.messages)-1].mishaps = []mishap{connectionError} // its retry competes with theirs
 	return s
@@ -162,33 +166,53 @@ func DeadTopic() Schedule {
 // Stalls returns, by name, schedules in which failures must not keep good messages waiting for long.
 // Their deadlines are for the default settings.
 func Stalls() map[string]Schedule {
-	all := map[string]Schedule{"full queue": fullQueue(), "silent partition": silentPartition()}
+	all := map[string]Schedule{"frequent failures": FrequentFailures(), "burst": burst(), "silent partition": silentPartition()}
 	for _, c := range Clients() {
-		all[c.Name+": error"] = onlyTraffic(c, poisonous)
-		if c.MayIgnore {
-			all[c.Name+": silence"] = onlyTraffic(c, unanswered)
+		if !c.hasKeys {
+			all[c.Name+": error"] = onlyTraffic(c, poisonous, 5*time.Second)
+		}
+		if c.pings {
+			all[c.Name+": silence"] = onlyTraffic(c, unanswered, 30*time.Second)
+		} else if c.mayIgnore { // it looks like an outage
+			all[c.Name+": silence"] = onlyTraffic(c, unanswered, 3*time.Minute)
 		}
 	}
 	return all
 }
 
-// aboutParkAfter allows for the jitter of the retries and for the last attempts.
-const aboutParkAfter = 4 * time.Minute
-
 // onlyTraffic has one sequence, in which good messages follow a bad one.
-func onlyTraffic(c Client, bad nature) Schedule {
+func onlyTraffic(c Client, bad nature, within time.Duration) Schedule {
 	s := Schedule{client: c, processes: make([][]stop, 1), messages: []message{{topic: "t", nature: bad}}}
 	for i := range 5 {
-		s.messages = append(s.messages, message{topic: "t", committed: time.Duration(i) * time.Minute, within: aboutParkAfter})
+		s.messages = append(s.messages, message{topic: "t", committed: time.Duration(i) * time.Minute, within: within})
 	}
 	return s
 }
 
-// fullQueue has one sequence, in which every other message is for a topic that keeps failing.
-func fullQueue() Schedule {
-	s := Schedule{client: jetStream, processes: make([][]stop, 1)}
-	for range 3 {
-		s.messages = append(s.messages, message{topic: "full", nature: poisonous}, message{topic: "good", within: aboutParkAfter})
+// FrequentFailures has two relays and a message each second. Every tenth fails, with a topic of its own.
+func FrequentFailures() Schedule {
+	s := Schedule{client: jetStream, processes: make([][]stop, 2)}
+	for i := range 120 {
+		m := message{topic: "good", committed: time.Duration(i) * time.Second, within: 5 * time.Second}
+		if i%10 == 0 {
+			m.topic, m.nature, m.within = fmt.Sprint("full.", i), poisonous, 0
+		}
+		s.messages = append(s.messages, m)
+	}
+	return s
+}
+
+// burst has one sequence, in which more than a page of failing messages precede a good one.
+func burst() Schedule {
+	messages := slices.Repeat([]message{{topic: "full", nature: poisonous, latency: time.Millisecond}}, 1500)
+	return Schedule{client: jetStream, processes: make([][]stop, 1), messages: append(messages, message{topic: "good", within: 10 * time.Second})}
+}
+
+// FullStream has one sequence, all of whose messages the broker turns down for seven minutes.
+func FullStream() Schedule {
+	s := Schedule{client: jetStream, processes: make([][]stop, 1), outages: []outage{{period{0, 7 * time.Minute}, backPressure}}, keepsOrder: true}
+	for i := range 420 {
+		s.messages = append(s.messages, message{topic: fmt.Sprint("t", i%3), committed: time.Duration(i) * time.Second, latency: time.Millisecond})
 	}
 	return s
 }

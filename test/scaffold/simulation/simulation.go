@@ -20,13 +20,15 @@ import (
 // A Relay is the code under test.
 type Relay struct {
 	// Run relays until ctx is done. It passes the ID of each message to send.
-	Run func(ctx context.Context, db *sql.DB, client Client, send func(ctx context.Context, id string) error)
+	Run func(ctx context.Context, db *sql.DB, send func(ctx context.Context, id string) error)
 	// These are the errors of a client that recognizes a forbidden topic, an answer, and an outage.
 	Rejected, BrokerUp, Outage error
 	// StrictOrder is set if no message may pass one that is still retried.
 	StrictOrder bool
 	// Called is set for an outbox that is not wired. Its sequences also wait for parked messages.
 	Called bool
+	// Parks is set if a message is parked after it has failed for ParkAfter.
+	Parks bool
 
 	Timeout, Hold, ParkAfter time.Duration
 }
@@ -55,6 +57,8 @@ type world struct {
 	rows  []*row
 	lock  *conn
 	found map[Violation]string
+	// doubted holds the sequences in which a failure has given the relay a reason to probe.
+	doubted map[string]bool
 	// served is when an untried message last had no reason to complain.
 	served time.Duration
 }
@@ -73,14 +77,13 @@ type row struct {
 	calls      int
 	firstCall  time.Duration
 	arrived    bool
-	overtaken  bool // a probe has arrived before it
 	turnedDown bool // its nature has shown
 }
 
 // Run runs a schedule, and returns an example of each violation.
 func Run(t *testing.T, r Relay, s Schedule) map[Violation]string {
 	slog.SetDefault(slog.New(slog.DiscardHandler))
-	w := &world{Schedule: s, relay: r, found: map[Violation]string{}}
+	w := &world{Schedule: s, relay: r, found: map[Violation]string{}, doubted: map[string]bool{}}
 	last := map[string]*row{}
 	for i, m := range s.messages {
 		last[m.sequence] = &row{message: m, position: int64(i + 1), previous: last[m.sequence]}
@@ -128,7 +131,7 @@ func (w *world) supervise(ctx context.Context, latency time.Duration, stops []st
 		group.Go(func() {
 			db := sql.OpenDB(p)
 			defer db.Close()
-			w.relay.Run(life, db, w.client, p.send)
+			w.relay.Run(life, db, p.send)
 		})
 		waitUntil(s.from)
 		w.mu.Lock()
@@ -149,11 +152,19 @@ var (
 // send is the client's call.
 func (p *process) send(ctx context.Context, id string) error {
 	r, fate := p.attempt(id)
+	err := p.transmit(ctx, r, fate)
+	p.noteFailure(r, err)
+	return err
+}
+
+func (p *process) transmit(ctx context.Context, r *row, fate mishap) error {
 	time.Sleep(r.latency)
 	if fate == connectionError && p.client.seesOutage {
 		return p.relay.Outage
 	} else if fate == connectionError {
 		return errConnection
+	} else if fate == backPressure {
+		return p.relay.BrokerUp
 	}
 	var err error
 	if fate != lostRequest {
