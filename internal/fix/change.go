@@ -53,19 +53,18 @@ func (c *Change) validate() ([]finding.Edit, error) {
 	for _, e := range c.files {
 		var list []finding.Edit
 		for _, edit := range slices.Concat(e.file.importLines(e.imports), e.file.trimBlankLines(e.list)) {
-			if !slices.Contains(list, edit) {
+			if edit = e.file.encoding.diskEdit(edit); !slices.Contains(list, edit) {
 				list = append(list, edit)
 			}
 		}
 		sortEdits(list)
-		text, ok := apply(e.file.Text, list)
+		list = e.file.withoutUnusedImports(list)
+		text, ok := apply(e.file.disk, list)
 		if !ok || e.invalid {
 			return nil, fmt.Errorf("an edit or import does not fit package %s", e.file.Types.Name())
 		}
 		texts[e.file.Name], pkgs = text, append(pkgs, e.file.Package)
-		for _, edit := range list {
-			all = append(all, e.file.encoding.diskEdit(edit))
-		}
+		all = append(all, list...)
 	}
 	return all, checkTogether(pkgs, texts)
 }

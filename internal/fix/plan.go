@@ -121,7 +121,7 @@ func (p *Plan) addAll(list []finding.Finding) error {
 	texts := maps.Clone(p.New)
 	for file, list := range edits {
 		sortEdits(list)
-		changed, ok := apply(file.disk, list)
+		changed, ok := apply(file.disk, file.withoutUnusedImports(list)) // each fix may remove only some uses
 		if !ok {
 			return errBuild
 		}
