@@ -71,6 +71,27 @@ func (e *Edits) Before(n ast.Node, text string) { e.Between(n.Pos(), n.Pos(), te
 // Behind inserts text after a node.
 func (e *Edits) Behind(n ast.Node, text string) { e.Between(n.End(), n.End(), text) }
 
+// Surround inserts text before and after a node, and merges the edits within it into one that
+// replaces the node.
+func (e *Edits) Surround(n ast.Node, before, after string) {
+	start, end := e.file.offset(n.Pos()), e.file.offset(n.End())
+	var inside, outside []finding.Edit
+	for _, edit := range e.list {
+		if edit.Start < start || edit.End > end {
+			outside = append(outside, edit)
+			continue
+		}
+		edit.Start, edit.End = edit.Start-start, edit.End-start
+		if !slices.Contains(inside, edit) {
+			inside = append(inside, edit)
+		}
+	}
+	sortEdits(inside)
+	text, ok := apply(e.file.Text[start:end], inside)
+	e.list, e.invalid = outside, e.invalid || !ok
+	e.add(start, end, before+string(text)+after)
+}
+
 // Rewritten returns the source of a node with the given edits applied.
 func (f *File) Rewritten(n ast.Node, edit func(*Edits)) string {
 	e := f.Edits()

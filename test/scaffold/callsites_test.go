@@ -65,7 +65,7 @@ func TestCallSiteFixes(t *testing.T) {
 
 			run(t, dir, nil, tool, "scaffold", "outbox", "-wire", "-db", c.db, "-driver", c.driver, "-dir", "outbox", "-tests")
 			run(t, dir, nil, tool, "-fix", "-unsafe-fixes", "./...")
-			wantAll(t, read(t, filepath.Join(dir, "shop", "shop.go")), "dbtx.AfterCommit(", "unit.Rollback()\n\t\ts.orders.Insert(ctx, \"recorded\")")
+			wantAll(t, read(t, filepath.Join(dir, "shop", "shop.go")), "dbtx.AfterCommit(", "dbtx.UseSavepoints(ctx)")
 			run(t, dir, nil, "go", "build", "-o", "service", ".")
 			if c.driver == "sql" {
 				run(t, dir, nil, "go", "test", "-vet=off", "./shop")
@@ -124,13 +124,13 @@ func testCallSiteHazards(t *testing.T, tool string) {
 		`WithTx(ctx, tx), "first")`,
 		`WithTx(ctx, tx), "second")`,
 		" \t\th.Events.Publish(ctx, \"rejected\")",
-		"h.Insert(txCtx, announced)",
-		"UseSavepoints()\n+\tif err := h.exec(txCtx, \"DELETE FROM drafts\")",
-		"Publish(txCtx, careless)\n+\tunit.CommitOrLog()",
-		"Publish(txCtx, conditional)\n+\t}\n+\tunit.CommitOrLog()",
-		"if panicked := unit.Commit(); panicked != nil {",
-		`h.exec(txCtx, "DELETE FROM helped")`,
-		"Publish(txCtx, returned)",
+		"+\t\treturn h.Insert(ctx, announced)",
+		"UseSavepoints(ctx)\n+\t\tif err := h.Insert(ctx, \"charged\")",
+		"UseSavepoints(ctx)\n+\t\tif err := h.tryInsert(ctx, \"a\")",
+		"+\t\t\treported = true",
+		"}); panicked != nil {",
+		`+		if err := h.exec(ctx, "DELETE FROM helped")`,
+		"+\t\treturn h.Events.Publish(ctx, returned)",
 		"does not announce the write on line",
 	} {
 		if strings.Count(patch, want) != 1 {

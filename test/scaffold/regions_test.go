@@ -53,7 +53,7 @@ func TestSqlcStore(t *testing.T) {
 	}
 	wantAll(t, read(t, filepath.Join(dir, "db", "store.go")), "New(dbtx.Route[DBTX](pool))", "AfterCreate func(ctx context.Context, id string) error")
 	wantAll(t, read(t, filepath.Join(dir, "main.go")), `inbox.Do(inbox.OnDefault(ctx), "example.com/written.ship/AddShipment"`,
-		"inbox.SetDefault(pool)", "store.AddShipment(txCtx, id)", "announce(dbtx.Carry(callerCtx, ctx), id)")
+		"inbox.SetDefault(pool)", "store.AddShipment(ctx, id)", "announce(dbtx.Carry(callerCtx, ctx), id)")
 	run(t, dir, nil, "go", "vet", "./...")
 }
 
@@ -160,7 +160,7 @@ func TestDeclinedUnits(t *testing.T) {
 	dir := module(t)
 	must(t, os.CopyFS(dir, os.DirFS("testdata/regions/declined")))
 	out := lint(build(t), dir, "-plan", "-enable", "publishoutsidetx", "./...")
-	wantAll(t, out, "commits on an error path", "amqp.Dial", "connects inside the transaction")
+	wantAll(t, out, "may fail without ending the transaction", "amqp.Dial", "connects inside the transaction")
 	if strings.Count(out, "no fix: ") != 3 || countWireAdvice(out) != 0 {
 		t.Errorf("want three findings that wiring would not repair:\n%s", out)
 	}

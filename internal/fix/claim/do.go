@@ -88,7 +88,7 @@ func (c *doClaim) edit(change *fix.Change) ([]string, []finding.Fix) {
 		return nil, fix.Decline("the write is in the header of a case", nextExtract)
 	}
 	// The walk runs twice, because its edits must follow the opening of Do, which names its pool.
-	region := txregion.Region{File: s.File, Nodes: c.nodes, Context: inner, IsRelease: (&errorCheck{releases: c.releases}).isRelease}
+	region := txregion.Region{Write: s, Nodes: c.nodes, Context: inner, IsRelease: (&errorCheck{releases: c.releases}).isRelease}
 	joined, err := txregion.Join(s.Change(), region)
 	if err != nil {
 		return nil, fix.Decline(err.Error(), "run the writes in one transaction that starts with "+c.inbox.Name()+".Once")

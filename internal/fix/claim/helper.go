@@ -28,7 +28,7 @@ func InOwnTransaction(r Request) []finding.Fix {
 	if !token.IsIdentifier(ctx) {
 		return nil
 	}
-	callback := txregion.Region{File: s.File, Nodes: region.nodes, Context: ctx}
+	callback := txregion.Region{Write: s, Nodes: region.nodes, Context: ctx}
 	assumptions, err := txregion.CheckHelper(callback, helper.body, helper.field)
 	if err != nil {
 		return nil

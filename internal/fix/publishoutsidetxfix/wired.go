@@ -23,6 +23,9 @@ func declineAfter(reason, step string) []finding.Fix {
 
 // declineRegion declines because of an error from package txregion.
 func declineRegion(err error) []finding.Fix {
+	if errors.Is(err, txregion.ErrOldOutbox) {
+		return declineAfter(err.Error(), "delete package dbtx, regenerate both with `deliverylint scaffold outbox -wire`,")
+	}
 	obstacles, ok := errors.AsType[txregion.Obstacles](err)
 	if !ok {
 		return fix.Decline(err.Error(), fix.FollowPlan)
@@ -64,13 +67,16 @@ func fixWired(publish *fix.Site, f *finding.Finding, withTx *types.Func) []findi
 	candidates, given := regions(write, publish), []string(nil)
 	if helper := transactionAround(publish); helper != nil && f.Category == category.InsideTx {
 		// A unit that began in the callback would run no statement, so it goes around the helper.
+		if isPlainCall(helper) {
+			return aroundHelper(helper, withTx.Pkg())
+		}
 		publish, candidates, given = helper, checkedStatement(helper), []string{unwantedOnRollback}
 	}
 	reason := errors.New("the write and the publish are not in one sequence of statements")
 	var withSavepoints []finding.Fix // a shorter unit without them is preferred
 	for i, stmts := range candidates {
 		change := publish.Change()
-		unit, err := txregion.Enclose(change, publish.File, stmts, withTx.Pkg(), regionID(publish, stmts[0]))
+		unit, err := txregion.Enclose(change, publish.File, stmts, withTx.Pkg())
 		if err != nil {
 			reason = err
 			continue
@@ -83,7 +89,7 @@ func fixWired(publish *fix.Site, f *finding.Finding, withTx *types.Func) []findi
 			line := strconv.Itoa(publish.Fset.Position(later[0].Pos()).Line)
 			assumptions = append(assumptions, "the event does not announce the write on line "+line+", which still commits after it")
 		}
-		results := change.Unsafe("commit the change and its outbox message in one transaction", assumptions...)
+		results := change.Unsafe(commitTogether, assumptions...)
 		if !unit.Savepoints {
 			return results
 		}
@@ -97,7 +103,25 @@ func fixWired(publish *fix.Site, f *finding.Finding, withTx *types.Func) []findi
 	return declineRegion(reason)
 }
 
-const unwantedOnRollback = "the message is not wanted if the transaction rolls back"
+const (
+	commitTogether     = "commit the change and its outbox message in one transaction"
+	unwantedOnRollback = "the message is not wanted if the transaction rolls back"
+)
+
+// isPlainCall reports whether the call of s runs at once, and has only an error as its result.
+func isPlainCall(s *fix.Site) bool {
+	return fix.IsError(s.Info.TypeOf(s.Call)) && !fix.Is[*ast.GoStmt](s.Around[1]) && !fix.Is[*ast.DeferStmt](s.Around[1])
+}
+
+// aroundHelper puts one call of a transaction helper into a unit.
+func aroundHelper(helper *fix.Site, outbox *types.Package) []finding.Fix {
+	change := helper.Change()
+	unit, err := txregion.EncloseCall(change, helper, outbox)
+	if err != nil {
+		return declineRegion(err)
+	}
+	return change.Unsafe(commitTogether, append(unit.Assumptions, unwantedOnRollback)...)
+}
 
 // transactionAround returns the call that runs the function literal of s in a transaction, or nil.
 func transactionAround(s *fix.Site) *fix.Site {
@@ -390,29 +414,4 @@ func consumesError(f *fix.File, s ast.Stmt) bool {
 		return len(s.Results) > 0 && f.MentionsError(fix.Final(s.Results))
 	}
 	return false
-}
-
-// regionID returns a suffix for the variables of the region that starts at first. Regions
-// of one function get different names, so that adjacent ones compile and overlapping ones
-// conflict.
-func regionID(publish *fix.Site, first ast.Stmt) string {
-	earlier, publishes := 0, 0
-	ast.Inspect(publish.Body(), func(n ast.Node) bool {
-		call, ok := n.(*ast.CallExpr)
-		if !ok {
-			return true
-		}
-		effects := publish.EffectsOf(call)
-		if effects.Any(fix.Publishes) {
-			publishes++
-		}
-		if call.Pos() < first.Pos() && effects.Any(fix.WritesStore|fix.Transacts) {
-			earlier++
-		}
-		return false
-	})
-	if earlier == 0 || publishes == 1 {
-		return ""
-	}
-	return strconv.Itoa(earlier + 1)
 }

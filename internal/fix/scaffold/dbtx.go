@@ -34,9 +34,7 @@ func (p *Plan) addDBTx(names []string) error {
 		return fmt.Errorf("%s holds another package, or one for another driver: choose another parent directory with -dir", dir)
 	case spec == nil: // an earlier release wrote the whole package, with other internals
 		return nil
-	case !isMarked(main), !isMarked(filepath.Join(dir, files[1].Name)), p.complete:
-		return p.extend(dir, files, names)
-	case spec[1] != p.spec.DB, spec[2] != p.spec.Driver && spec[2] != "sql": // replacing it would remove functions
+	case p.complete, !p.replacesDBTx(dir):
 		return p.extend(dir, files, names)
 	}
 	if files, err = p.trimDBTx(dir, files, names); err != nil {
@@ -49,6 +47,29 @@ func (p *Plan) addDBTx(names []string) error {
 		return p.requirePgx4Types()
 	}
 	return nil
+}
+
+// OldDBTx reports whether the module keeps a package dbtx that is too old for Do.
+func (s Spec) OldDBTx() bool { return s.oldDBTx }
+
+// replacesDBTx reports whether the package dbtx in dir can be generated anew.
+func (p *Plan) replacesDBTx(dir string) bool {
+	main, driver := filepath.Join(dir, "dbtx.go"), filepath.Join(dir, "dbtx_sql.go")
+	if p.spec.Driver == "pgx" {
+		driver = filepath.Join(dir, "dbtx_pgx.go")
+	}
+	spec := generatedFor.FindStringSubmatch(readText(main))
+	if spec == nil || !isMarked(main) || !isMarked(driver) {
+		return false
+	}
+	return spec[1] == p.spec.DB && (spec[2] == p.spec.Driver || spec[2] == "sql") // or else functions would be lost
+}
+
+// keepsOldDBTx reports whether the module has a package dbtx that stays, and cannot end a unit for Do.
+func (p *Plan) keepsOldDBTx() bool {
+	dir := filepath.Join(filepath.Dir(p.target.Dir), "dbtx")
+	declared, _ := declaredIn(dir) // none if the package is new
+	return len(declared) > 0 && !declared["Unit.End"] && !p.replacesDBTx(dir)
 }
 
 // trimDBTx keeps what the names need, what the package in dir has, and what most fixes

@@ -88,6 +88,7 @@ func NewPlan(o Options) (*Plan, error) {
 	}
 	p.chooseTable()
 	if p.wired {
+		p.spec.oldDBTx = p.keepsOldDBTx()
 		p.Files, err = renderWired(p.spec, o.Clients)
 	} else {
 		p.Files, err = Render(p.spec)

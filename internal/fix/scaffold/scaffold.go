@@ -25,6 +25,8 @@ type Spec struct {
 	testDriver sqlDriver
 	// table is the name of the table, or "" for the default.
 	table string
+	// oldDBTx is set if the module keeps a package dbtx that lacks what Do of a wired outbox needs.
+	oldDBTx bool
 	// pgx4 selects version 4 of the driver pgx.
 	pgx4 bool
 	// oldGorm is set if the driver is a version of gorm without ErrDuplicatedKey.

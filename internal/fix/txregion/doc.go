@@ -8,6 +8,9 @@
 //
 //	r.db.Exec(q)   =>   dbtx.SQL(ctx, r.db).Exec(q)
 //
+// A producer's region becomes the callback of outbox.Do (closure.go), which commits whatever the
+// callback returns. No edit depends on which branch reports a success.
+//
 // A function F without a context becomes FContext and leaves a forwarding F behind, unless
 // nothing else can call F (unused.go). The edits in a callee do not depend on the region, and do nothing
 // outside a unit, so that several fixes can share them.

@@ -22,15 +22,17 @@ type failure struct {
 	name string
 	// onlyReads is set if the call changes nothing, so that it may report a missing row.
 	onlyReads bool
+	// transacts is set if the call has a transaction of its own, which any error rolls back.
+	transacts bool
 	// alone is set if the unit holds no earlier write that a rollback would undo.
 	alone bool
 }
 
 // checkFailure notes call if its error may not end the region.
 func (f *frame) checkFailure(call *ast.CallExpr, entry state, onlyReads bool) {
-	e := failure{frame: f, onlyReads: onlyReads, alone: !entry.pending}
+	e := failure{frame: f, onlyReads: onlyReads, alone: !entry.pending, transacts: !entry.inTx && f.RunsTransaction(call)}
 	if !f.releasing && !e.ends(call) {
-		f.tolerate(call, onlyReads)
+		f.tolerate(call, goesOn, onlyReads)
 	}
 }
 
@@ -38,7 +40,7 @@ func (f *frame) checkFailure(call *ast.CallExpr, entry state, onlyReads bool) {
 func (e failure) ends(call *ast.CallExpr) bool {
 	around := e.Enclosing(call).Around
 	i := 0
-	for e.exits != nil || !e.isRegion || !fix.Encloses(around[i], e.extent) || !fix.Is[ast.Expr](around[i]) {
+	for !e.isRegion || !fix.Encloses(around[i], e.extent) || !fix.Is[ast.Expr](around[i]) {
 		if !e.forwards(around[i+1]) {
 			return e.endsIn(around[i].(ast.Expr), around[i+1:])
 		}
@@ -148,6 +150,9 @@ func (e failure) isHandledAfter(around []ast.Node) bool {
 
 func (e failure) list(list []ast.Stmt) outcome {
 	for _, s := range list {
+		if e.closure != nil && s.Pos() >= e.extent.End() {
+			return continues // the callback of Do has returned nil
+		}
 		if result := e.statement(s); result != undecided {
 			return result
 		}
@@ -224,19 +229,16 @@ func (e failure) cases(s *ast.SwitchStmt) outcome {
 // branch returns the outcome of the statements that run if cond holds.
 func (e failure) branch(cond ast.Expr, block ast.Node, body []ast.Stmt) outcome {
 	switch {
-	case e.excludes(cond) && (e.exits == nil || e.onlyReads || fix.FinalReturn(body) != nil):
+	case e.excludes(cond):
 		return undecided
-	case types.ExprString(cond) == e.name+" != nil" && e.recordsFailure(block, body):
-		e.exits.recording = append(e.exits.recording, body[0])
-		return stops
 	case e.includes(cond) && e.fails(block, body):
 		return stops
 	case e.includes(cond) && e.keepsFailing(block):
 		return undecided // it logs or wraps the error
 	case !e.includes(cond) && e.fails(block, body):
 		return undecided // it maps some errors
-	case e.exits == nil && fix.EndsInError(e.Enclosing(block).Results()) && e.keepsFailing(block):
-		return undecided // a callee maps some errors after further tests, such as those of errors.As
+	case fix.EndsInError(e.Enclosing(block).Results()) && e.keepsFailing(block):
+		return undecided // it maps some errors after further tests, such as those of errors.As
 	}
 	return continues
 }
@@ -248,7 +250,10 @@ func (e failure) keepsFailing(block ast.Node) bool {
 			return false
 		}
 	}
-	return !e.EffectsOf(block).Any(unitEffects) && !e.mayReturnNil(block) && !fix.Contains(block, fix.Is[*ast.BranchStmt])
+	if e.handlerAt(block) != nil && fix.Contains(block, fix.Is[*ast.ReturnStmt]) {
+		return false
+	}
+	return !e.EffectsOf(block).Any(unitEffects) && !e.swallows(block) && !fix.Contains(block, fix.Is[*ast.BranchStmt])
 }
 
 // includes reports whether cond holds for every failure.
@@ -299,62 +304,58 @@ func (e failure) isNoFailure(x, value ast.Expr) bool {
 	switch v := e.Var(id); {
 	case v == nil:
 		return e.Info.Types[value].IsNil()
+	case e.transacts:
+		return false
 	case e.module.Declares(v): // the repository's own error for a missing row
 		return e.onlyReads && v.Kind() == types.PackageVar
 	default:
-		return v.Name() == "ErrNoRows" || v.Name() == "ErrRecordNotFound"
+		return meansNoRows(v)
 	}
 }
 
 // fails reports whether the statements of block end the region without using the unit.
 func (e failure) fails(block ast.Node, list []ast.Stmt) bool {
-	// A region that began its own unit rolls it back wherever it is left.
-	rollsBack := e.exits != nil && len(e.literals) == 0 && e.exits.leaves(list)
-	if !rollsBack && fix.FinalReturn(list) == nil {
+	h, exit := e.handlerAt(block), fix.Final(list)
+	switch {
+	case exit == nil:
 		return false
+	case h == nil && (!fix.Is[*ast.ReturnStmt](exit) || !fix.EndsInError(e.Enclosing(block).Results())):
+		return false
+	case h != nil && !h.moves(exit) && !slices.Contains(h.reported, exit):
+		return false
+	case h != nil && !e.alone && !e.closure.tellsCaller(list):
+		return false // the earlier writes would vanish without an error
+	case h.moves(exit):
+		return true
 	}
-	var failed []ast.Node
-	swallows := !fix.EndsInError(e.Enclosing(block).Results()) || fix.FinalReturn(list) == nil
-	for _, s := range list {
+	return !slices.ContainsFunc(list, func(s ast.Stmt) bool {
 		if check, ok := s.(*ast.IfStmt); ok && check.Init == nil && check.Else == nil && e.excludes(check.Cond) {
-			continue
-		}
-		if e.EffectsOf(s).Any(fix.ReadsStore|fix.WritesStore|fix.Publishes) && !e.isRelease(s) {
 			return false
 		}
-		swallows, failed = swallows || e.mayReturnNil(s) || e.commits(s), append(failed, s)
-	}
-	switch {
-	case !rollsBack:
-		return !swallows
-	case swallows && !e.alone && (e.mayReturnNil(block) || !e.exits.tellsCaller(list)):
-		return false // the earlier writes would vanish without an error
-	}
-	e.exits.failed = append(e.exits.failed, failed...)
-	return true
+		usesUnit := e.EffectsOf(s).Any(fix.ReadsStore|fix.WritesStore|fix.Publishes) && !e.isRelease(s)
+		return usesUnit || e.commits(s) || h == nil && e.swallows(s)
+	})
 }
 
-// recordsFailure reports whether an error branch of the region stores or announces the failure,
-// and does the same after a rollback of the unit:
-//
-//	if err := pay(ctx); err != nil {
-//		markFailed(ctx)
-//		return err
-//	}
-func (e failure) recordsFailure(block ast.Node, list []ast.Stmt) bool {
-	switch {
-	case e.exits == nil || len(e.literals) > 0 || !e.exits.leaves(list):
-		return false // only the region can end the unit
-	case !e.EffectsOf(block).Any(fix.WritesStore | fix.Publishes):
-		return false
-	case !e.alone, e.messages > 0:
-		return false // it may rely on earlier work, which the rollback would undo
-	case e.inTx, e.commits(block):
-		return false // it may use the code's own transaction
-	case e.mayReturnNil(block), !e.exits.tellsCaller(list):
-		return false // the caller would not learn that a part of the change is undone
+// handlerAt returns the handler of the region if n is directly in its callback, and nil otherwise.
+func (f *frame) handlerAt(n ast.Node) *handler {
+	if f.closure == nil || f.Enclosing(n).Function() != f.closure.site.Function() {
+		return nil
 	}
-	return !e.UsesVar(block, e.isHandleOfRegion)
+	return f.closure.handler
+}
+
+// swallows reports whether root may return nil after the failure. Do would return an error instead.
+func (e failure) swallows(root ast.Node) bool {
+	if e.closure == nil {
+		return e.mayReturnNil(root)
+	}
+	for ret := range fix.Own[*ast.ReturnStmt](root) {
+		if !e.ReturnsFailure(ret, e.name) {
+			return true
+		}
+	}
+	return false
 }
 
 func (e failure) mentions(root ast.Node) bool {
@@ -411,14 +412,19 @@ func callsCommit(fn *fix.Func) bool {
 		fix.Contains(fn.Node, func(call *ast.CallExpr) bool { return fn.Describe(call).Kind == catalog.Commit })
 }
 
-// checkAbandoned fails if ret reports success while the function's own transaction is open.
-// Its rollback would now undo the whole unit.
-func (f *frame) checkAbandoned(ret *ast.ReturnStmt) {
-	rollsUnitBack := f.exits != nil && !f.pending // as before, nothing is stored
-	if !f.inTx || f.enteredInTx || f.commitsOnReturn || len(f.literals) > 0 || rollsUnitBack || !f.mayReturnNil(ret) {
+// checkAbandoned notes that the function's own transaction may be rolled back at exit although
+// nothing has failed, as when there is nothing to change.
+func (f *frame) checkAbandoned(exit ast.Stmt) {
+	if !f.inTx || f.enteredInTx || f.commitsOnReturn || len(f.literals) > 0 {
 		return
 	}
-	if !slices.ContainsFunc(ret.Results, func(x ast.Expr) bool { return f.isHandle(f.Info.TypeOf(x)) }) {
-		f.fail(ret, "leaves its transaction without a commit or an error, which would roll back all statements")
+	ret, returns := exit.(*ast.ReturnStmt)
+	switch h := f.handlerAt(exit); {
+	case h != nil && slices.Contains(h.reported, exit):
+	case returns && f.ReturnsFailure(ret):
+	case returns && slices.ContainsFunc(ret.Results, func(x ast.Expr) bool { return f.isHandle(f.Info.TypeOf(x)) }):
+	case returns && len(ret.Results) > 0 && f.commits(fix.Final(ret.Results)): // a helper ends it
+	default:
+		f.tolerate(exit, "leaves its transaction without a commit or an error, which would roll back all statements", false)
 	}
 }

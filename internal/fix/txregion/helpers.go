@@ -38,8 +38,8 @@ func CheckHelper(r Region, helper *fix.Func, holder *types.Var) (assumptions []s
 	if slot == nil {
 		return nil, errors.New("the helper does not run its callback once, with a transaction in the context")
 	}
-	change := r.File.Change()
-	w := newWalker(change, r.File, joinStatements, nil)
+	change := r.Write.Change()
+	w := newWalker(change, r.Write.File, joinStatements, nil)
 	empty := types.NewPackage("", "") // without dbtx, no pool can join
 	w.dbtx, w.slot = &fix.Runtime{Types: empty, Whole: empty}, slot
 	w.walkJoined(r)

@@ -8,7 +8,8 @@ import (
 
 // A Region is code around which the caller begins a unit.
 type Region struct {
-	File  *fix.File
+	// Write is a call in the region.
+	Write *fix.Site
 	Nodes []ast.Node
 	// Context names the variable that carries the unit.
 	Context string
@@ -30,9 +31,9 @@ type Joined struct {
 // Join makes the SQL statements of a region and of its callees run in its unit. A wired outbox
 // stores the region's messages there too. The caller judges requests to other services.
 func Join(c *fix.Change, r Region) (Joined, error) {
-	w := newWalker(c, r.File, joinStatements, nil)
-	if r.File.EffectsOf(fix.SpanOf(r.Nodes)).Any(fix.Publishes) {
-		withTx := WiredOutbox(r.File)
+	w := newWalker(c, r.Write.File, joinStatements, nil)
+	if r.Write.EffectsOf(fix.SpanOf(r.Nodes)).Any(fix.Publishes) {
+		withTx := WiredOutbox(r.Write.File)
 		if withTx == nil {
 			return Joined{}, errNoMessage
 		}
@@ -55,10 +56,11 @@ func Join(c *fix.Change, r Region) (Joined, error) {
 // walkJoined walks a region whose transaction the caller has begun, and returns its frame.
 func (w *walker) walkJoined(r Region) *frame {
 	w.region, w.begun, w.release = fix.SpanOf(r.Nodes), true, r.IsRelease
-	f := w.regionFrame(r.File, w.region, r.Context)
-	f.carrier = r.File.Object(r.Context, w.region.Pos())
+	f := w.regionFrame(r.Write.File, w.region, r.Context)
+	f.carrier = r.Write.Object(r.Context, w.region.Pos())
 	for _, n := range r.Nodes {
 		f.walk(n)
 	}
+	f.checkForgiven(r.Write, w.region, map[ast.Node]bool{})
 	return f
 }

@@ -184,12 +184,15 @@ func (f *frame) apply(call *ast.CallExpr, info fix.Call) {
 		f.tolerance.reads = f.tolerance.reads || !info.Effects.Any(fix.WritesStore) || isCursor(fix.FirstType(f.Info.TypeOf(call)))
 		f.tolerance.hasDeadline = f.tolerance.hasDeadline || f.ownsContext
 	}
-	if info.Effects.Any(fix.WritesStore) && f.failing && !f.releasing {
+	if info.Effects.Any(fix.WritesStore) && f.failing && !f.releasing && !f.ownsUnit {
 		f.fail(call, "writes after an error, and that write would be rolled back")
 	}
 	switch {
 	case info.Kind == catalog.Begin, info.Kind == catalog.RunInTx:
 		f.checkOptions(call)
+		if f.ownsUnit && f.pending {
+			f.tolerate(call, rollsBack, false) // the earlier writes must outlast its rollback
+		}
 		f.inTx = f.inTx || info.Kind == catalog.Begin
 	case info.Kind == catalog.Commit:
 		f.commit()

@@ -15,6 +15,12 @@ import (
 
 var errNoMessage = errors.New("the publish does not reach a client call that the outbox intercepts")
 
+// ErrOldOutbox is the error for a generated outbox that cannot run a unit in a callback.
+var ErrOldOutbox = errors.New("the generated outbox and dbtx are from an earlier release, and have no Do")
+
+// doFunc is the function of the generated outbox that runs its callback in a unit.
+const doFunc = "Do"
+
 // WiredOutbox returns the function WithTx of an outbox that intercepts client calls and
 // that file may import, or nil.
 func WiredOutbox(file *fix.File) *types.Func {
@@ -36,31 +42,79 @@ type Unit struct {
 	Savepoints bool
 }
 
-// Enclose runs consecutive statements in a new unit, in which the outbox also stores their
-// messages. The names of the new variables end in id.
-func Enclose(c *fix.Change, file *fix.File, stmts []ast.Stmt, outbox *types.Package, id string) (Unit, error) {
-	w := newWalker(c, file, joinStatements|storeMessages, outbox)
-	if w.dbtx == nil {
-		return Unit{}, errNoRuntime
-	}
-	w.tolerance.allowed = w.dbtx.Declares("Unit."+useSavepoints) || w.dbtx.Declares(savepointHook)
-	site := file.Enclosing(stmts[0])
-	f := w.regionFrame(file, fix.SpanOf(stmts), unusedName(site, "txCtx"+id))
-	f.region, f.base = f.extent, f.baseContext(stmts)
-	f.exits = &exits{frame: f, site: site, region: stmts, unit: unusedName(site, "unit"+id)}
-	f.ownsContext = cancelsContext(file, &ast.BlockStmt{List: stmts})
-	f.checkSurroundings(site)
-	f.exits.walkRegion()
-	if err := w.result(); err != nil {
+// Enclose runs consecutive statements in a new unit, in which the outbox also stores their messages.
+func Enclose(c *fix.Change, file *fix.File, stmts []ast.Stmt, outbox *types.Package) (Unit, error) {
+	f, err := unitFrame(c, file, stmts, outbox)
+	if err != nil {
 		return Unit{}, err
 	}
-	e, unit := c.In(file), Unit{w.assumptions, len(w.tolerance.obstacles) > 0}
-	begin := f.ctx + ", " + f.exits.unit + " := " + e.Import(outbox.Path()) + ".Begin(" + f.base + ")\ndefer " + f.exits.unit + ".Rollback()"
-	if unit.Savepoints {
-		begin += "\n" + f.exits.unit + "." + useSavepoints + "()"
+	f.closure = newClosure(f, stmts)
+	f.region = f.extent
+	f.checkSurroundings()
+	f.closure.walkRegion()
+	if err := f.result(); err != nil {
+		return Unit{}, err
 	}
-	e.InsertBefore(stmts[0], begin)
-	return unit, nil
+	f.closure.edit(f.doAndOptions())
+	return f.unit()
+}
+
+// EncloseCall is like Enclose for one call, whose only result is an error. Do takes its place, so a
+// loop around it gets a unit for each attempt.
+func EncloseCall(c *fix.Change, call *fix.Site, outbox *types.Package) (Unit, error) {
+	f, err := unitFrame(c, call.File, []ast.Stmt{&ast.ExprStmt{X: call.Call}}, outbox)
+	if err != nil {
+		return Unit{}, err
+	}
+	f.extent, f.region = call.Call, call.Call
+	f.checkSurroundings()
+	f.walk(call.Call)
+	if err := f.result(); err != nil {
+		return Unit{}, err
+	}
+	e := f.edits(call.Call)
+	do, options := f.doAndOptions()
+	f.wrap(e, f.opening(e, do, "error", options)+"return ", "\n})")
+	return f.unit()
+}
+
+// unitFrame returns the frame for the walk of a new unit.
+func unitFrame(c *fix.Change, file *fix.File, stmts []ast.Stmt, outbox *types.Package) (*frame, error) {
+	w := newWalker(c, file, joinStatements|storeMessages, outbox)
+	switch {
+	case w.dbtx == nil:
+		return nil, errNoRuntime
+	case outbox.Scope().Lookup(doFunc) == nil:
+		return nil, ErrOldOutbox
+	}
+	w.ownsUnit, w.ownsContext = true, cancelsContext(file, &ast.BlockStmt{List: stmts})
+	f := w.regionFrame(file, fix.SpanOf(stmts), "")
+	f.base = f.baseContext(stmts)
+	// The parameter of the callback takes the place of the region's context variable, if it has one.
+	if v := file.Object(f.base, f.extent.Pos()); v != nil && fix.IsContext(v.Type()) {
+		f.ctx, f.carrier = f.base, v
+	} else {
+		f.ctx = unusedName(file.Enclosing(stmts[0]), "ctx")
+	}
+	return f, nil
+}
+
+// doAndOptions returns the name of Do in the region's file, and the lines with which its callback begins.
+func (f *frame) doAndOptions() (do, options string) {
+	e := f.change.In(f.File)
+	if f.needsSavepoints() {
+		options = f.use(e, useSavepoints) + "(" + f.ctx + ")\n"
+	}
+	return e.Qualified(f.outbox.Scope().Lookup(doFunc)), options
+}
+
+// unit returns the result of a walk whose edits are complete.
+func (f *frame) unit() (Unit, error) {
+	if len(f.obstacles) > 0 {
+		return Unit{}, f.obstacles
+	}
+	f.assume("the whole change should be undone if one of its statements fails or its message cannot be stored")
+	return Unit{f.assumptions, f.needsSavepoints()}, nil
 }
 
 // StoreIn makes the outbox store the messages of a call in the open transaction tx.
@@ -84,7 +138,7 @@ func StoreIn(c *fix.Change, call *fix.Site, withTx *types.Func, tx string) (assu
 
 func unusedName(site *fix.Site, name string) string {
 	for fix.Mentions(site.Function(), name) || site.Object(name, site.Around[0].Pos()) != nil {
-		name = "outbox" + strings.ToUpper(name[:1]) + name[1:]
+		name = "tx" + strings.ToUpper(name[:1]) + name[1:]
 	}
 	return name
 }
@@ -109,14 +163,13 @@ func (f *frame) baseContext(stmts []ast.Stmt) string {
 }
 
 // checkSurroundings fails if the rest of the function conflicts with a unit in the region.
-func (f *frame) checkSurroundings(site *fix.Site) {
-	if loop, ok := site.Innermost().(ast.Stmt); ok && f.isUnbounded(loop) {
-		f.fail(site.Around[0], "is in a loop that may never end, where deferred rollbacks would accumulate")
-	}
-	for n := range ast.Preorder(site.Body()) {
+func (f *frame) checkSurroundings() {
+	path := f.PathTo(f.extent.Pos())
+	for n := range ast.Preorder(path[len(path)-2]) {
 		switch n := n.(type) {
 		case *ast.CallExpr:
-			if fn, _ := typeutil.Callee(f.Info, n).(*types.Func); ssax.BeginsUnit(fn) {
+			fn, _ := typeutil.Callee(f.Info, n).(*types.Func)
+			if ssax.BeginsUnit(fn) || ssax.RunsUnit(fn) && fix.Encloses(n, f.extent) {
 				f.fail(n, "already begins a unit in this function")
 			}
 		case *ast.Ident:

@@ -14,6 +14,7 @@ import (
 	"github.com/deliverylint/deliverylint/internal/base/limit"
 	"github.com/deliverylint/deliverylint/internal/fix"
 	"github.com/deliverylint/deliverylint/internal/fix/wire"
+	"github.com/deliverylint/deliverylint/internal/front/ssax"
 	"github.com/deliverylint/deliverylint/internal/know/catalog"
 )
 
@@ -64,6 +65,9 @@ type walker struct {
 	dbtx   *fix.Runtime
 	// region is the code around which the unit begins.
 	region ast.Node
+	// ownsUnit is set if the unit is a call of outbox.Do around the region. That keeps the writes when
+	// the region returns an error of its own, while the transaction of a claim rolls them back.
+	ownsUnit bool
 	// slot is set if the module's own helper takes the place of the unit.
 	slot *slot
 	// holder is the field whose method the walk has entered last, as in s.orders.Save, or nil.
@@ -95,6 +99,7 @@ type walker struct {
 	// once the update of a cache has been postponed.
 	ownsContext, cacheLags bool
 	tolerance              tolerance
+	late                   lateErrors
 	assumptions            []string
 	obstacles              Obstacles
 }
@@ -163,8 +168,8 @@ type frame struct {
 	// enteredInTx is set if a caller's transaction is open, and commitsOnReturn after a
 	// deferred commit.
 	enteredInTx, commitsOnReturn bool
-	// exits ends the unit where control leaves the region. It may be nil.
-	exits *exits
+	// closure is set if the frame is a region whose statements become the callback of outbox.Do.
+	closure *closure
 }
 
 func (w *walker) regionFrame(file *fix.File, extent ast.Node, ctx string) *frame {
@@ -200,6 +205,8 @@ func (f *frame) visit(n ast.Node) (descend bool) {
 	case *ast.Ident:
 		if v := f.Var(n); v != nil && v.Pkg() != nil && v.Pkg().Path() == "context" { // DeadlineExceeded or Canceled
 			f.tolerance.hasDeadline = true
+		} else if v != nil {
+			f.noteSentinel(v)
 		}
 	case *ast.FuncLit: // walked where it is called or passed
 	case *ast.IfStmt:
@@ -233,6 +240,9 @@ func (f *frame) visit(n ast.Node) (descend bool) {
 		if n.Tok == token.GOTO && f.goal&joinStatements != 0 && f.EffectsOf(f.extent).Any(storeEffects) {
 			f.fail(n, "is a goto, which may repeat a statement")
 		}
+		if f.closure != nil && slices.Contains(f.closure.exits, ast.Stmt(n)) {
+			f.checkAbandoned(n)
+		}
 	case *ast.SendStmt:
 		if f.pending {
 			f.fail(n, notifies)
@@ -248,6 +258,7 @@ func (f *frame) visit(n ast.Node) (descend bool) {
 		}
 		if f.goal&joinStatements != 0 {
 			f.checkAbandoned(n)
+			f.checkRejection(n)
 		}
 		if !f.failing {
 			f.returned = f.returned.union(f.state)
@@ -295,9 +306,11 @@ func (f *frame) block(b *ast.BlockStmt) {
 }
 
 func (f *frame) statements(list []ast.Stmt) {
-	if f.exits != nil && len(f.literals) == 0 && f.exits.leaves(list) {
-		f.exits.leave(list)
-		return
+	if f.closure != nil && len(list) > 0 {
+		if f.closure.handler.moves(list[0]) {
+			return // it runs after the unit
+		}
+		f.failing = f.failing || f.closure.followsFailedChange(list)
 	}
 	for _, s := range list {
 		releasing := f.releasing
@@ -325,11 +338,7 @@ func (f *frame) branch(entry state, list []ast.Stmt, handlesError bool) state {
 func (f *frame) ifStmt(s *ast.IfStmt) {
 	f.walk(s.Init)
 	f.walk(s.Cond)
-	handlesError := testedError(f.File, s.Cond) != nil
-	then := f.branch(f.state, s.Body.List, handlesError)
-	if !handlesError && !f.MentionsError(s.Cond) {
-		f.checkRejection(s)
-	}
+	then := f.branch(f.state, s.Body.List, testedError(f.File, s.Cond) != nil)
 	var otherwise []ast.Stmt
 	if s.Else != nil {
 		otherwise = append(otherwise, s.Else)
@@ -337,46 +346,19 @@ func (f *frame) ifStmt(s *ast.IfStmt) {
 	f.state = then.union(f.branch(f.state, otherwise, false))
 }
 
-// checkRejection fails if a callee writes and then returns an error although nothing has
-// failed, as when it counts a wrong password. The error would now undo the write.
-func (f *frame) checkRejection(s *ast.IfStmt) {
-	ret := fix.FinalReturn(s.Body.List)
-	if f.exits != nil || f.failing || f.inTx || f.lastWrite == nil || ret == nil || len(ret.Results) == 0 {
-		return
-	}
-	if isNewError(f.File, fix.Final(ret.Results)) && !f.dependsOn(s.Cond, f.lastWrite, map[*types.Var]bool{}) {
-		f.fail(ret, "returns an error after a write, which would now be rolled back")
-	}
-}
-
-// dependsOn reports whether x is computed from the results of call.
-func (f *frame) dependsOn(x ast.Expr, call *ast.CallExpr, seen map[*types.Var]bool) bool {
-	for n := range ast.Preorder(x) {
-		if n == ast.Node(call) {
-			return true
-		}
-		if v := f.Var(n); v != nil && v.Kind() == types.LocalVar && !seen[v] {
-			seen[v] = true
-			if slices.ContainsFunc(f.module.Assignments(v), func(o fix.Origin) bool { return o.Expr != nil && f.dependsOn(o.Expr, call, seen) }) {
-				return true
-			}
-		}
-	}
-	return false
-}
-
 func (f *frame) deferStmt(s *ast.DeferStmt) {
 	saved, writes, messages := f.state, f.writes, f.messages
 	f.txWrote = f.inTx // by the time the call runs
-	f.pending = false
+	// A deferred call of the region runs when the callback returns, which is before the commit.
+	endsCallback := f.closure != nil && len(f.literals) == 0
+	f.pending = endsCallback
 	f.call(s.Call)
-	if f.exits != nil && len(f.literals) == 0 && (f.pending || f.writes > writes || f.messages > messages) {
-		f.fail(s, "defers a write or commit beyond the end of the transaction")
-	}
 	isCommit := func(call *ast.CallExpr) bool { return f.Describe(call).Kind == catalog.Commit }
-	if saved.inTx && !f.inTx || fix.Contains(s, isCommit) {
-		f.commitsOnReturn = true
+	commits := saved.inTx && !f.inTx || fix.Contains(s, isCommit)
+	if endsCallback && (commits || f.writes > writes || f.messages > messages) {
+		f.fail(s, "defers a write, commit or publish, whose place in the transaction is not known")
 	}
+	f.commitsOnReturn = f.commitsOnReturn || commits
 	f.state = saved
 }
 
@@ -387,6 +369,13 @@ func (f *frame) call(call *ast.CallExpr) {
 	case isOurs && fn.Name() == goFunc:
 		f.rescheduled(call)
 		return
+	case ssax.RunsUnit(fn):
+		f.fail(call, "has a transaction of its own")
+		return
+	case f.pending && !f.failing && f.goal&joinStatements != 0 && f.endsProcess(call):
+		f.fail(call, early)
+	case f.pending && !f.failing && f.isRegion && f.ownsUnit && f.panics(call):
+		f.fail(call, "would undo a write that the code has kept")
 	case isOurs && fn.Name() == afterCommitFunc:
 		f.alreadyPostponed(call)
 		return
@@ -431,7 +420,7 @@ func (f *frame) call(call *ast.CallExpr) {
 	if f.goal&joinStatements != 0 && f.isCallback(call.Fun) && f.mayFail(call) && f.EffectsOf(f.extent).Any(fix.Transacts) {
 		f.statementsRun++ // those of the callback, which is walked where it is passed
 	}
-	if f.isRegion && len(f.literals) > 0 && entry.failing && f.messages > messages {
+	if f.isRegion && (f.ownsUnit || len(f.literals) > 0) && entry.failing && f.messages > messages {
 		f.fail(call, announcesFailure)
 	}
 	ranStatements := f.statementsRun > statements
@@ -441,6 +430,7 @@ func (f *frame) call(call *ast.CallExpr) {
 	// Reading a single row reports the error of its query.
 	readsRow := f.goal&joinStatements != 0 && f.readsRow(call)
 	if ranStatements || readsRow {
+		f.late.noRows = f.late.noRows || entry.pending && f.writes == writes && len(info.Callees) == 0
 		f.checkFailure(call, entry, f.writes == writes && !f.isCallback(call.Fun))
 	}
 }
@@ -600,6 +590,20 @@ func (f *frame) external(call *ast.CallExpr, fn *types.Func, info fix.Call) {
 	}
 }
 
+// endsProcess reports whether call, which may be nil, ends the program without running deferred calls.
+func (f *frame) endsProcess(call *ast.CallExpr) bool {
+	if call == nil {
+		return false
+	}
+	fn, _ := typeutil.Callee(f.Info, call).(*types.Func)
+	return fn != nil && (fn.FullName() == "os.Exit" || strings.HasPrefix(fn.Name(), "Fatal") && fn.Signature().Results().Len() == 0)
+}
+
+// panics reports whether call, which may be nil, calls panic.
+func (f *frame) panics(call *ast.CallExpr) bool {
+	return call != nil && typeutil.Callee(f.Info, call) == types.Universe.Lookup("panic")
+}
+
 var connectors = regexp.MustCompile(`^(Dial.*|Connect|New(Sync|Async)Producer)$`)
 
 // connects reports whether fn opens a connection with a known library.
@@ -663,7 +667,7 @@ func (f *frame) callbacks(call *ast.CallExpr, fn *types.Func, entry state, info 
 			f.fail(call, "may run its argument in a goroutine, which cannot share the transaction")
 		case f.goal&joinStatements != 0 && f.EffectsOf(lit).Any(storeEffects) && !f.runsOnce(fn, info, transacts):
 			f.fail(call, "may repeat its argument or ignore its error, but the transaction cannot go on after a failed statement")
-		case transacts && !entry.inTx && f.exits == nil && f.ignoresTx(lit):
+		case transacts && !entry.inTx && !(f.isRegion && f.ownsUnit) && f.ignoresTx(lit):
 			f.assume("the statements in the callback of " + f.label(call) + " are meant to roll back with its transaction, which they do not use")
 			f.literal(lit)
 		case transacts && !entry.inTx:

@@ -38,7 +38,7 @@ func (r *entryResolver) unitEntry(fn *types.Func) *catalog.Entry {
 		if pool, _, _ := types.LookupFieldOrMethod(recv.Type(), false, nil, "Pool"); pool != nil {
 			return r.driverMethod(ssax.QualifiedName(pool.Type()), fn.Name())
 		}
-	case fn.Name() == "Commit", fn.Name() == "CommitOrLog":
+	case fn.Name() == "Commit", fn.Name() == "CommitOrLog", fn.Name() == "End":
 		e.Kind, e.Handle.Arg = catalog.Commit, catalog.ReceiverArg
 	case fn.Name() == "Rollback":
 		e.Kind, e.Handle.Arg = catalog.Rollback, catalog.ReceiverArg

@@ -17,6 +17,11 @@ func BeginsUnit(fn *types.Func) bool {
 	return unit != nil && unit.Obj().Name() == "Unit" && IsUnitPackage(unit.Obj().Pkg())
 }
 
+// RunsUnit reports whether fn is Do of a generated outbox, which runs its callback in a unit. fn may be nil.
+func RunsUnit(fn *types.Func) bool {
+	return fn != nil && fn.Name() == "Do" && fn.Signature().Recv() == nil && IsWiredOutbox(fn.Pkg())
+}
+
 // IsWiredOutbox reports whether pkg is a generated outbox that begins units.
 func IsWiredOutbox(pkg *types.Package) bool {
 	if pkg == nil {

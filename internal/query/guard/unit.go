@@ -14,10 +14,13 @@ func IsUnitCall(n *ir.Node) bool {
 	return n != nil && n.Entry != nil && n.Entry.Library == ir.UnitLibrary
 }
 
+// inboxDoParams tells Do of an inbox, which also takes a consumer and a message ID, from that of an outbox.
+const inboxDoParams = 4
+
 // IsInboxDo reports whether f is Do of a generated inbox, which makes its claim when a
 // dbtx unit begins.
 func IsInboxDo(f *ir.Func) bool {
-	return f != nil && f.Name == "Do" && f.Any(IsUnitCall)
+	return f != nil && f.Name == "Do" && len(f.Params) == inboxDoParams && f.Any(IsUnitCall)
 }
 
 // isInboxOn reports whether n calls On of a generated inbox, which is generic.

@@ -91,10 +91,20 @@ func (w *Walker) missesUnit(s *State, f *ir.Func) bool {
 	if f.Parent == "" || len(s.Txs) == 0 || slices.ContainsFunc(s.Txs, Tx.isUnit) {
 		return false
 	}
-	return w.Prog.IR.Outermost(f).Any(func(n *ir.Node) bool {
-		callee := w.Prog.IR.Funcs[n.Static]
-		return isUnitCall(n) && isBegin(n) || callee != nil && callee.Any(runsFirstStatement)
-	})
+	for outer := w.Prog.IR.Funcs[f.Parent]; outer != nil; outer = w.Prog.IR.Funcs[outer.Parent] {
+		if outer.Any(func(n *ir.Node) bool { return beginsUnit(n) || w.callsDo(n) }) {
+			return true
+		}
+	}
+	return false
+}
+
+func beginsUnit(n *ir.Node) bool { return isUnitCall(n) && isBegin(n) }
+
+// callsDo reports whether n calls Do of a generated outbox or inbox, which runs its callback in a unit.
+func (w *Walker) callsDo(n *ir.Node) bool {
+	callee := w.Prog.IR.Funcs[n.Static]
+	return callee != nil && callee.Name == "Do" && callee.Any(beginsUnit)
 }
 
 // outermost returns the transaction at index i or, if that is nested, the one that it commits with.

@@ -1,0 +1,182 @@
+package fix
+
+import (
+	"go/ast"
+	"go/token"
+	"go/types"
+	"regexp"
+	"slices"
+
+	"golang.org/x/tools/go/types/typeutil"
+)
+
+// This file finds errors that cannot be nil. Every answer errs on one side: code that it does not
+// understand may succeed.
+
+// KnownError returns an error that the branches around n prove to be non-nil there, or nil. It
+// considers only the branches within limit.
+func (f *File) KnownError(n, limit ast.Node) ast.Expr {
+	if known := f.knownErrors(n, limit); len(known) > 0 {
+		return known[0]
+	}
+	return nil
+}
+
+// knownErrors returns all such errors, starting with those of the innermost branch.
+func (f *File) knownErrors(n, limit ast.Node) (known []ast.Expr) {
+	around := f.Enclosing(n).Around
+	for i := 1; i < len(around) && Encloses(limit, around[i]) && !Is[*ast.FuncLit](around[i]); i++ {
+		var proved []ast.Expr
+		branch := around[i-1]
+		switch outer := around[i].(type) {
+		case *ast.IfStmt:
+			if branch == outer.Body || branch == outer.Else {
+				proved = f.impliedErrors(outer.Cond, branch == outer.Body)
+			}
+		case *ast.CaseClause:
+			choice, ok := around[i+2].(*ast.SwitchStmt)
+			fallsThrough := func(jump *ast.BranchStmt) bool { return jump.Tok == token.FALLTHROUGH }
+			if ok && len(outer.List) == 1 && branch != outer.List[0] && !Contains(choice, fallsThrough) {
+				cond := outer.List[0]
+				if choice.Tag != nil {
+					cond = &ast.BinaryExpr{X: choice.Tag, Op: token.EQL, Y: cond}
+				}
+				proved, branch = f.impliedErrors(cond, true), outer
+			}
+		}
+		known = append(known, slices.DeleteFunc(proved, func(err ast.Expr) bool { return f.mayClear(branch, err) })...)
+	}
+	return known
+}
+
+// impliedErrors returns the errors that are non-nil if cond has the given value.
+func (f *File) impliedErrors(cond ast.Expr, value bool) []ast.Expr {
+	isError := func(x ast.Expr) bool { return Plain(x) && IsError(f.Info.TypeOf(x)) }
+	switch x := ast.Unparen(cond).(type) {
+	case *ast.UnaryExpr:
+		if x.Op == token.NOT {
+			return f.impliedErrors(x.X, !value)
+		}
+	case *ast.CallExpr:
+		name := f.CalleeName(x)
+		if value && (name == "errors.Is" || name == "errors.As") && isError(x.Args[0]) && !f.Info.Types[Final(x.Args)].IsNil() {
+			return x.Args[:1:1]
+		}
+	case *ast.BinaryExpr:
+		isEqual := (x.Op == token.EQL) == value
+		switch {
+		case x.Op == token.LAND && value, x.Op == token.LOR && !value:
+			return slices.Concat(f.impliedErrors(x.X, value), f.impliedErrors(x.Y, value))
+		case x.Op != token.EQL && x.Op != token.NEQ, !isError(x.X):
+		case isEqual && f.isSentinel(x.Y), !isEqual && f.Info.Types[x.Y].IsNil():
+			return []ast.Expr{x.X}
+		}
+	}
+	return nil
+}
+
+// mayClear reports whether branch assigns err a value that may be nil.
+func (f *File) mayClear(branch ast.Node, err ast.Expr) bool {
+	return Contains(branch, func(s *ast.AssignStmt) bool {
+		i := slices.IndexFunc(s.Lhs, func(x ast.Expr) bool { return Root(x) != nil && Root(x).Name == Root(err).Name })
+		return i >= 0 && (len(s.Lhs) != len(s.Rhs) || !f.isNonNil(s.Rhs[i], []string{types.ExprString(err)}, 0))
+	})
+}
+
+func (f *File) isSentinel(x ast.Expr) bool {
+	if sel, ok := x.(*ast.SelectorExpr); ok {
+		x = sel.Sel
+	}
+	v := f.Var(x)
+	return v != nil && v.Kind() == types.PackageVar
+}
+
+// ReturnsFailure reports whether the error that ret returns cannot be nil. The errors spelled by
+// failed are taken to be non-nil.
+func (f *File) ReturnsFailure(ret *ast.ReturnStmt, failed ...string) bool {
+	return f.returnsFailure(ret, failed, 0)
+}
+
+func (f *File) returnsFailure(ret *ast.ReturnStmt, failed []string, depth int) bool {
+	at := f.Enclosing(ret)
+	results := at.Results()
+	if !EndsInError(results) {
+		return false
+	}
+	failed = slices.Clone(failed)
+	for _, err := range f.knownErrors(ret, at.Function()) {
+		failed = append(failed, types.ExprString(err))
+	}
+	if len(ret.Results) == 0 {
+		return slices.Contains(failed, results.At(results.Len()-1).Name())
+	}
+	return f.isNonNil(Final(ret.Results), failed, depth)
+}
+
+// errorConstructor matches the names of the library functions that make an error of a text or a code.
+var errorConstructor = regexp.MustCompile(`^(New\w*|Errorf?)$`)
+
+// helperDepth bounds how many nested helpers isNonNil reads.
+const helperDepth = 3
+
+func (f *File) isNonNil(x ast.Expr, failed []string, depth int) bool {
+	x = ast.Unparen(x)
+	switch t := f.Info.TypeOf(x); {
+	case f.Info.Types[x].IsNil():
+		return false
+	case slices.Contains(failed, types.ExprString(x)), f.isSentinel(x):
+		return true
+	case t != nil && !types.IsInterface(LastType(t)):
+		return true // even a nil pointer makes a non-nil error
+	}
+	call, ok := x.(*ast.CallExpr)
+	if !ok {
+		return false
+	}
+	wraps := func(arg ast.Expr) bool { return IsError(f.Info.TypeOf(arg)) && f.isNonNil(arg, failed, depth) }
+	fn, _ := typeutil.Callee(f.Info, call).(*types.Func)
+	switch {
+	case fn == nil:
+		return false
+	case f.Module == nil || !f.Module.Declares(fn):
+		// A method that is given an error may answer a request with it, and succeed.
+		isFunc := fn.Signature().Recv() == nil
+		return isFunc && (errorConstructor.MatchString(fn.Name()) || slices.ContainsFunc(call.Args, wraps))
+	}
+	helper := f.Module.FuncAt(f.Fset.Position(fn.Pos()))
+	if helper == nil || depth == helperDepth {
+		return false
+	}
+	var given []string
+	for i, arg := range call.Args {
+		if params := fn.Signature().Params(); i < params.Len() && wraps(arg) && !helper.mayClear(helper.Node, ast.NewIdent(params.At(i).Name())) {
+			given = append(given, params.At(i).Name())
+		}
+	}
+	return helper.alwaysFails(given, depth+1)
+}
+
+// alwaysFails reports whether fn returns an error if its parameters failed are non-nil.
+func (fn *Func) alwaysFails(failed []string, depth int) bool {
+	decl, ok := fn.Node.(*ast.FuncDecl)
+	if !ok || decl.Body == nil {
+		return false
+	}
+	for _, s := range decl.Body.List {
+		if check, ok := s.(*ast.IfStmt); ok && check.Else == nil && fn.isRuledOut(check.Cond, failed) {
+			continue // if err == nil { return nil }
+		}
+		for ret := range Own[*ast.ReturnStmt](s) {
+			if !fn.returnsFailure(ret, failed, depth) {
+				return false
+			}
+		}
+	}
+	return true
+}
+
+// isRuledOut reports whether cond is false if the errors failed are non-nil.
+func (f *File) isRuledOut(cond ast.Expr, failed []string) bool {
+	test, ok := ast.Unparen(cond).(*ast.BinaryExpr)
+	return ok && test.Op == token.EQL && f.Info.Types[test.Y].IsNil() && slices.Contains(failed, types.ExprString(test.X))
+}

@@ -1,0 +1,306 @@
+package txregion
+
+import (
+	"go/ast"
+	"go/token"
+	"go/types"
+	"slices"
+	"strconv"
+	"strings"
+
+	"github.com/deliverylint/deliverylint/internal/fix"
+)
+
+// A closure turns consecutive statements into the callback of outbox.Do:
+//
+//	if err := outbox.Do(ctx, func(ctx context.Context) error {
+//		...
+//		return nil
+//	}); err != nil {
+//		return err
+//	}
+//
+// Do commits whatever the callback returns, so no branch decides whether a write is kept. What
+// remains is to bring control to where it went before. A function that reports failures by its
+// error returns that of Do. Any other needs a branch for it; see handler.go.
+type closure struct {
+	*frame
+	site  *fix.Site
+	stmts []ast.Stmt
+	// following holds the rest of their block.
+	following []ast.Stmt
+	// exits holds the statements that leave the region.
+	exits []ast.Stmt
+	// handler is nil if the function returns the error of Do.
+	handler *handler
+}
+
+// newClosure returns the closure for stmts, which may include the return that follows them.
+func newClosure(f *frame, stmts []ast.Stmt) *closure {
+	c := &closure{frame: f, site: f.Enclosing(stmts[0])}
+	list, first := c.site.Block()
+	end := first + len(stmts)
+	c.cover(list, first, end)
+	if c.handler = c.findHandler(); c.handler == nil && c.gainsFromReturn() {
+		c.cover(list, first, end+1)
+	}
+	return c
+}
+
+// cover makes list[first:end] the region.
+func (c *closure) cover(list []ast.Stmt, first, end int) {
+	c.stmts, c.following, c.exits = list[first:end], list[end:], nil
+	c.extent = fix.SpanOf(c.stmts)
+	for s := range fix.Own[ast.Stmt](c.block()) {
+		if c.leaves(s) {
+			c.exits = append(c.exits, s)
+		}
+	}
+}
+
+func (c *closure) block() *ast.BlockStmt { return &ast.BlockStmt{List: c.stmts} }
+
+// leaves reports whether s is a return, or a jump out of the region.
+func (c *closure) leaves(s ast.Stmt) bool {
+	jump, ok := s.(*ast.BranchStmt)
+	switch {
+	case !ok || jump.Tok == token.FALLTHROUGH:
+		return fix.Is[*ast.ReturnStmt](s)
+	case jump.Label != nil:
+		return !c.covers(c.Info.Uses[jump.Label])
+	}
+	return !slices.ContainsFunc(c.Enclosing(s).Around[1:], func(n ast.Node) bool {
+		switch n.(type) {
+		case *ast.ForStmt, *ast.RangeStmt:
+			return fix.Encloses(c.extent, n)
+		case *ast.SwitchStmt, *ast.TypeSwitchStmt, *ast.SelectStmt:
+			return jump.Tok == token.BREAK && fix.Encloses(c.extent, n)
+		}
+		return false
+	})
+}
+
+// gainsFromReturn reports whether the region is followed by a return without calls, and the edit
+// is simpler if the callback includes that.
+func (c *closure) gainsFromReturn() bool {
+	if len(c.following) == 0 || !fix.Is[*ast.ReturnStmt](c.following[0]) || hasCall(c.following[0]) {
+		return false
+	}
+	results := c.site.Results()
+	return fix.EndsInError(results) && (results.Len() == 1 || c.mayReturnEarly() || fix.Contains(c.block(), fix.Is[*ast.DeferStmt]))
+}
+
+// mayReturnEarly reports whether the region may return from its function without an error.
+func (c *closure) mayReturnEarly() bool {
+	return slices.ContainsFunc(c.exits, func(s ast.Stmt) bool {
+		ret, ok := s.(*ast.ReturnStmt)
+		return ok && !c.ReturnsFailure(ret)
+	})
+}
+
+// endsFunction reports whether the function returns when the region is done.
+func (c *closure) endsFunction() bool {
+	last := fix.Final(c.stmts)
+	return alwaysReturns(last) || last == fix.Final(c.site.Body().List)
+}
+
+func alwaysReturns(s ast.Stmt) bool {
+	switch s := s.(type) {
+	case *ast.ReturnStmt:
+		return true
+	case *ast.BlockStmt:
+		return alwaysReturns(fix.Final(s.List))
+	case *ast.IfStmt:
+		return alwaysReturns(s.Body) && alwaysReturns(s.Else)
+	}
+	return false
+}
+
+func hasCall(n ast.Node) bool { return fix.Contains(n, fix.Is[*ast.CallExpr]) }
+
+// walkRegion walks the statements, and checks that they do the same in a callback.
+func (c *closure) walkRegion() {
+	c.statements(c.stmts)
+	if c.inTx && !alwaysReturns(fix.Final(c.stmts)) {
+		c.fail(fix.Final(c.stmts), "may leave a transaction open")
+	}
+	for s := range fix.Own[*ast.DeferStmt](c.block()) {
+		c.checkDefer(s)
+	}
+	switch {
+	case c.handler != nil:
+	case !fix.EndsInError(c.site.Results()):
+		c.fail(c.stmts[0], "is in a function that has no way to report a failed commit")
+	default:
+		for _, s := range c.exits {
+			c.checkReturn(s)
+		}
+	}
+}
+
+// checkDefer fails unless the deferred call may run when the callback returns.
+func (c *closure) checkDefer(s *ast.DeferStmt) {
+	handle := c.Var(receiver(s.Call))
+	cleansUp := c.EffectsOf(s) == fix.Transacts || handle != nil && c.isHandleOfRegion(handle)
+	isLeftOutside := func(v *types.Var) bool { return v.Kind() == types.ResultVar && !c.covers(v) && v != c.adoptedResult() }
+	switch {
+	case !c.endsFunction() && (!cleansUp || fix.Mentions(s, "recover")):
+		c.fail(s, "defers a call that would now run before the rest of the function")
+	case c.UsesVar(s, isLeftOutside):
+		c.fail(s, "defers a call that would now run before the results are set")
+	}
+}
+
+// adoptedResult returns the function's named error if the callback declares it as its own result,
+// so that its deferred calls see what it returns. Otherwise it returns nil.
+func (c *closure) adoptedResult() *types.Var {
+	results := c.site.Results()
+	if c.handler != nil || !c.endsFunction() || !fix.EndsInError(results) {
+		return nil
+	}
+	err := results.At(results.Len() - 1)
+	isErr := func(v *types.Var) bool { return v == err }
+	first, ok := c.stmts[0].(*ast.AssignStmt)
+	if !ok || !isErr(c.Var(fix.Final(first.Lhs))) || c.UsesVar(first.Rhs[0], isErr) {
+		return nil // the region may read the value that it had before
+	}
+	if !fix.Contains(c.block(), func(s *ast.DeferStmt) bool { return c.UsesVar(s, isErr) }) {
+		return nil
+	}
+	return err
+}
+
+// checkReturn fails unless the exit s is a return whose error can be parted from its other results.
+func (c *closure) checkReturn(s ast.Stmt) {
+	ret, ok := s.(*ast.ReturnStmt)
+	mayAssign := func(n ast.Node) bool {
+		address, ok := n.(*ast.UnaryExpr)
+		return ok && address.Op == token.AND || fix.Is[*ast.FuncLit](n)
+	}
+	switch results := c.site.Results(); {
+	case !ok:
+		c.fail(s, leavesRegion)
+	case results.Len() == 1, len(ret.Results) == 0:
+	case len(ret.Results) < results.Len(), !c.returnsOnlyError(ret) && fix.Contains(fix.Final(ret.Results), mayAssign):
+		c.fail(ret, "computes its results together with its error, which alone can leave the transaction")
+	}
+}
+
+const leavesRegion = "leaves the transaction on a path that could not report a failed commit"
+
+// returnsOnlyError reports whether the other results of ret are zero.
+func (c *closure) returnsOnlyError(ret *ast.ReturnStmt) bool {
+	results := c.site.Results()
+	for i := range results.Len() - 1 {
+		if len(ret.Results) == 0 || c.Source(ret.Results[i]) != c.File.Edits().Zero(results.At(i).Type()) {
+			return false
+		}
+	}
+	return true
+}
+
+// A frameText is the text around the callback of Do: the declarations above it, what precedes and
+// follows the call, and the last lines of the callback.
+type frameText struct {
+	above         []string
+	before, after string
+	last          []string
+}
+
+// edit replaces the region by a call of do, whose callback begins with the lines options.
+func (c *closure) edit(do, options string) {
+	e := c.edits(c.stmts[0])
+	var text frameText
+	if c.handler != nil {
+		text = c.handleError(e)
+	} else {
+		text = c.returnError(e)
+	}
+	result := "error"
+	if err := c.adoptedResult(); err != nil {
+		result = "(" + err.Name() + " error)"
+	}
+	above := slices.Concat(c.shareVariables(e), text.above, []string{text.before + c.opening(e, do, result, options)})
+	below := slices.Concat([]string{""}, text.last, []string{"})" + text.after})
+	c.wrap(e, strings.Join(above, "\n"), strings.Join(below, "\n"))
+}
+
+// opening returns the call of do, up to the first statement of the region.
+func (f *frame) opening(e *fix.Edits, do, result, options string) string {
+	return do + "(" + f.base + ", func(" + f.ctx + " " + e.Import("context") + ".Context) " + result + " {\n" + options
+}
+
+// wrap puts text around the region. It makes one edit of the whole, so that it conflicts with
+// any other fix there: no walk has seen the code that two overlapping units would cover.
+func (f *frame) wrap(e *fix.Edits, before, after string) {
+	e.Surround(f.extent, f.indented(f.extent, before), f.indented(f.extent, after))
+}
+
+// indented returns text with the indentation of n after each line break.
+func (f *frame) indented(n ast.Node, text string) string {
+	return strings.ReplaceAll(text, "\n", "\n"+f.Indentation(n.Pos()))
+}
+
+// returnError makes the function return the error of Do, with the other results of the region's returns.
+func (c *closure) returnError(e *fix.Edits) (text frameText) {
+	results := c.site.Results()
+	hasValues := slices.ContainsFunc(c.exits, func(s ast.Stmt) bool { return !c.returnsOnlyError(s.(*ast.ReturnStmt)) })
+	var values []string
+	for i := range results.Len() - 1 {
+		t := results.At(i).Type()
+		if !hasValues {
+			values = append(values, e.Zero(t))
+			continue
+		}
+		name := "result"
+		if i > 0 {
+			name += strconv.Itoa(i + 1)
+		}
+		values = append(values, unusedName(c.site, name))
+		text.above = append(text.above, "var "+values[i]+" "+e.Type(t))
+	}
+	for _, s := range c.exits {
+		c.returnFromCallback(e, s.(*ast.ReturnStmt), values)
+	}
+	returning := func(err string) string { return "return " + strings.Join(append(slices.Clone(values), err), ", ") }
+	text.before, text.after = "if err := ", "; err != nil "+fix.Braced(returning("err"))
+	switch {
+	case c.endsFunction() && !hasValues:
+		text.before, text.after = returning(""), ""
+	case c.endsFunction():
+		text.after += "\n" + returning("nil")
+	case c.mayReturnEarly(): // a nil error does not tell whether the function goes on
+		done := unusedName(c.site, "done")
+		text.above, text.last = append(text.above, "var "+done+" bool"), []string{done + " = true", "return nil"}
+		text.after = "; err != nil || !" + done + " " + fix.Braced(returning("err"))
+	default:
+		text.last = []string{"return nil"}
+	}
+	return text
+}
+
+// returnFromCallback makes ret return only its error, and assign its other results to the variables values.
+func (c *closure) returnFromCallback(e *fix.Edits, ret *ast.ReturnStmt, values []string) {
+	results, assign := c.site.Results(), strings.Join(values, ", ")+" = "
+	newline, last := "\n"+c.Indentation(ret.Pos()), len(values)
+	switch {
+	case len(ret.Results) == 0:
+		var names []string
+		for v := range results.Variables() {
+			if names = append(names, v.Name()); v.Name() == "_" {
+				names[len(names)-1] = e.Zero(v.Type())
+			}
+		}
+		text := "return " + names[last]
+		if last > 0 {
+			text = assign + strings.Join(names[:last], ", ") + newline + text
+		}
+		e.Replace(ret, text)
+	case last == 0:
+	case c.returnsOnlyError(ret):
+		e.Between(ret.Results[0].Pos(), ret.Results[last].Pos(), "")
+	default:
+		e.Between(ret.Pos(), ret.Results[0].Pos(), assign)
+		e.Between(ret.Results[last-1].End(), ret.Results[last].Pos(), newline+"return ")
+	}
+}
