@@ -6,7 +6,6 @@ import (
 	"database/sql"
 	"encoding/json"
 	"flag"
-	"go/format"
 	"math/rand/v2"
 	"os"
 	"os/exec"
@@ -27,11 +26,19 @@ var seed = flag.Uint64("seed", 1, "the seed of the programs that TestDifferentia
 // TestDifferential generates producers and handlers for each driver. One with a hazard must
 // be declined for that reason, and every other one fixed. Under concurrent and repeated
 // requests, the fixed program must then store, send and return what the original did, even if
-// it gets each message twice.
+// it gets each message twice. Each of the families then varies the control flow instead.
 func TestDifferential(t *testing.T) {
 	t.Parallel()
 	tool, postgres := build(t), servers.Postgres(t)
 	for i, d := range dialects {
+		for _, f := range families {
+			if slices.Contains(f.drivers, d.driver) {
+				t.Run(f.name+"-"+d.driver, func(t *testing.T) {
+					t.Parallel()
+					testControlFlow(t, tool, postgres, f, d, rand.New(rand.NewPCG(*seed, uint64(i))))
+				})
+			}
+		}
 		t.Run(d.driver, func(t *testing.T) {
 			t.Parallel()
 			db, dsn := shopDatabase(t, d.db, postgres)
@@ -48,7 +55,7 @@ func TestDifferential(t *testing.T) {
 			for _, f := range flows {
 				file := f.name + ".go"
 				text, reason := read(t, filepath.Join(dir, file)), reasons[file]
-				isFixed := strings.Contains(text, "outbox.Begin") || strings.Contains(text, "inbox.")
+				isFixed := strings.Contains(text, "outbox.Do") || strings.Contains(text, "inbox.")
 				if isFixed != (f.reason == "") || isFixed && reason != "" || !strings.Contains(reason, f.reason) {
 					t.Errorf("%s: the reason is %q, want %q:\n%s", f.name, reason, f.reason, text)
 				}
@@ -112,26 +119,9 @@ func flowModule(t *testing.T, d dialect, flows []flow) string {
 	install(t, filepath.Join(dir, "bus"), "callsites/bus.go")
 	files := map[string]string{"service.go": serviceFile(d, flows)}
 	for _, f := range flows {
-		imports := ""
-		for name, path := range map[string]string{"pgx.": "github.com/jackc/pgx/v5", "gorm.": "gorm.io/gorm", "sqlx.": "github.com/jmoiron/sqlx"} {
-			if strings.Contains(f.code, name) {
-				imports = "import \"" + path + "\"\n"
-			}
-		}
-		files[f.name+".go"] = flowFile(imports, f.code)
+		files[f.name+".go"] = flowFile(driverImport(f.code), f.code)
 	}
-	for name, text := range files {
-		formatted, err := format.Source([]byte(text))
-		if err != nil {
-			t.Fatalf("%v:\n%s", err, text)
-		}
-		write(t, filepath.Join(dir, name), string(formatted))
-	}
-	schema := "CREATE TABLE orders (id varchar(20) PRIMARY KEY);\nCREATE TABLE accounts (id varchar(20) PRIMARY KEY, n int);\nCREATE TABLE entries (id varchar(30));\n"
-	if d.db == "postgres" {
-		schema += "CREATE TABLE seats (id varchar(20) UNIQUE DEFERRABLE INITIALLY DEFERRED);\n"
-	}
-	write(t, filepath.Join(dir, "schema.sql"), schema)
+	writeProgram(t, dir, d, files)
 	return dir
 }
 
@@ -143,7 +133,7 @@ type flowOutcome struct {
 
 // runFlows resets the tables and runs a program until its outbox is empty.
 func runFlows(t *testing.T, program string, db *sql.DB, dsn string, flows, duplicates []string) (o flowOutcome) {
-	ctx, cancel := context.WithTimeout(t.Context(), 2*time.Minute)
+	ctx, cancel := context.WithTimeout(t.Context(), 2*time.Minute+time.Duration(len(flows))*time.Second)
 	defer cancel()
 	_, _ = db.Exec("DELETE FROM seats") // only PostgreSQL has it
 	_, err := db.Exec("DELETE FROM orders; DELETE FROM accounts; DELETE FROM entries; INSERT INTO orders VALUES ('taken');" +
@@ -167,7 +157,8 @@ func runFlows(t *testing.T, program string, db *sql.DB, dsn string, flows, dupli
 	must(t, err)
 	must(t, cmd.Start())
 	o.errors, _ = bufio.NewReader(stdout).ReadString('\n')
-	for ctx.Err() == nil && len(column(t, db, "SELECT 'waiting' FROM outbox WHERE published_at IS NULL")) > 0 {
+	_, noOutbox := db.Exec("SELECT 1 FROM outbox")
+	for noOutbox == nil && ctx.Err() == nil && len(column(t, db, "SELECT 'waiting' FROM outbox WHERE published_at IS NULL")) > 0 {
 		time.Sleep(50 * time.Millisecond)
 	}
 	stdin.Close()
