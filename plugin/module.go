@@ -16,6 +16,7 @@ import (
 	"github.com/deliverylint/deliverylint/internal/base/cache"
 	"github.com/deliverylint/deliverylint/internal/cli/report"
 	"github.com/deliverylint/deliverylint/internal/cli/shares"
+	"github.com/deliverylint/deliverylint/internal/run/changes"
 	"github.com/deliverylint/deliverylint/internal/run/runner"
 )
 
@@ -50,8 +51,19 @@ func moduleAnalyzers(ctx context.Context, dir string, lint lintRun, settings []b
 	if run.module.Notice != "" {
 		fmt.Fprintln(stderr, "deliverylint:", run.module.Notice)
 	}
+	exposeComplaints(run.module)
+	if rev := lint.newSince(); rev != "" {
+		if changed, err := changes.Since(ctx, dir, os.Environ(), rev); err == nil { // golangci-lint reports a wrong revision
+			moveToChangedLines(run.module, changed)
+		}
+	}
 	run.ledger = findLedger(run.root, userCache, lint.args)
-	return append(shares.Analyzers(run.report), stampAnalyzer(run.ledger.stamp(shareDigests(run.module)))), nil
+	// golangci-lint puts an analyzer's name before each message, unless it is the linter's own.
+	rules := &analysis.Analyzer{
+		Name: linterName, Doc: "report messages that can be lost, applied twice or overwrite newer state",
+		Run: func(pass *analysis.Pass) (any, error) { return nil, run.report(pass) },
+	}
+	return []*analysis.Analyzer{rules, nolintAnalyzer(), stampAnalyzer(run.ledger.stamp(shareDigests(run.module)))}, nil
 }
 
 func (r *moduleRun) report(pass *analysis.Pass) error {
@@ -72,7 +84,7 @@ func (r *moduleRun) report(pass *analysis.Pass) error {
 	if r.analyzedMore(files) {
 		r.ledger.discard()
 	}
-	return r.module.Report(pass, files)
+	return r.module.ReportAll(pass, files)
 }
 
 // analyzedMore reports whether the package of files was analyzed with a file that

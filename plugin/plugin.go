@@ -1,36 +1,12 @@
-// Package plugin is deliverylint as a module plugin of golangci-lint v2. The file
-// .custom-gcl.yml tells golangci-lint custom, which clones golangci-lint and builds
-// it, what to build in:
+// Package plugin is deliverylint as a module plugin of golangci-lint v2. docs/ci.md shows how
+// to build it in and turn it on.
 //
-//	version: v2.15.0
-//	name: custom-gcl
-//	plugins:
-//	  - module: github.com/deliverylint/deliverylint
-//	    import: github.com/deliverylint/deliverylint/plugin
-//	    version: latest
+// Its settings in .golangci.yml are those of .deliverylint.yml, which also applies.
+// golangci-lint lowercases keys and cuts them at dots, so the plugin reads its part of a YAML
+// or JSON file again. In TOML, write the entries of functions, types, messages, tables,
+// publishers and topics as lists, in which name takes the place of the key:
 //
-// and .golangci.yml turns it on:
-//
-//	version: "2"
-//	linters:
-//	  enable: [deliverylint]
-//	  settings:
-//	    custom:
-//	      deliverylint:
-//	        type: module
-//	        settings:
-//	          rules:
-//	            earlyack/on-failure: "off"
-//	          functions:
-//	            - {name: (example.com/shop/events.Bus).Publish, kind: publish}
-//	issues:
-//	  max-same-issues: 0
-//	  max-issues-per-linter: 0
-//	  uniq-by-line: false
-//
-// The settings are those of .deliverylint.yml, which also applies. golangci-lint
-// lowercases keys and cuts them at dots, so the entries of functions, types, messages
-// and tables are lists, in which name takes the place of the key.
+//	functions = [{name = "(example.com/shop/events.Bus).Publish", kind = "publish"}]
 //
 // Under golangci-lint run, the plugin analyzes the whole module of the working
 // directory, as the command does, and reports each package's share of the findings.
@@ -80,7 +56,11 @@ func New(conf any) (register.LinterPlugin, error) {
 	if err := s.ReadModule(""); err != nil {
 		return nil, oneLine(err)
 	}
-	text, err := document(conf)
+	dir, err := os.Getwd()
+	if err != nil {
+		return nil, oneLine(err)
+	}
+	text, err := document(conf, readRun(dir, os.Args[1:]).pluginSettings())
 	if err == nil && text != nil {
 		err = s.ReadText(text, part)
 	}
@@ -126,6 +106,7 @@ func (p plugin) analyzers(args []string, stderr io.Writer) ([]*analysis.Analyzer
 			return list, nil
 		}
 		fmt.Fprintf(stderr, "%s; analyzing one package at a time, which finds less\n", report.Printable(oneLine(err).Error()))
+		return stamped(append(p.settings.Analyzers(), nolintAnalyzer()), stamp(p.settings.Digest())), nil
 	}
 	return stamped(p.settings.Analyzers(), stamp(p.settings.Digest())), nil
 }

@@ -54,6 +54,22 @@ func TestSettingsAreStrict(t *testing.T) {
 	}
 }
 
+func TestDocumentKeepsNames(t *testing.T) {
+	entry := object{"delivery": "required"}
+	const want = `{"topics":{"Orders.Placed":{"delivery":"required"}}}`
+	changed := object{"topics": object{"orders": object{"placed": entry}}}
+	list := object{"topics": []any{object{"name": "Orders.Placed", "delivery": "required"}}}
+	for name, c := range map[string]struct{ conf, written any }{
+		"mapping":      {changed, object{"topics": object{"Orders.Placed": entry}}},
+		"list":         {list, nil},
+		"another file": {list, object{"topics": object{"Other": entry}}},
+	} {
+		if got, err := document(c.conf, c.written); err != nil || string(got) != want {
+			t.Errorf("%s: got %s, %v; want %s", name, got, err, want)
+		}
+	}
+}
+
 // TestStamp: what golangci-lint keeps results by changes with the settings and with
 // the file.
 func TestStamp(t *testing.T) {

@@ -27,6 +27,14 @@ type lintRun struct {
 			Default         string
 			Enable, Disable []string
 			FastOnly        bool `yaml:"fast-only"`
+			Settings        struct {
+				Custom map[string]struct{ Settings any }
+			}
+		}
+		Issues struct {
+			New              bool
+			NewFromRev       string `yaml:"new-from-rev"`
+			NewFromMergeBase string `yaml:"new-from-merge-base"`
 		}
 	}
 }
@@ -44,6 +52,25 @@ func readRun(dir string, args []string) lintRun {
 
 func (r lintRun) buildTags() []string {
 	return slices.Concat(r.config.Run.BuildTags, shares.FlagValues(r.args, "build-tags"))
+}
+
+// pluginSettings returns the plugin's part of the configuration as it is written, or nil.
+func (r lintRun) pluginSettings() any { return r.config.Linters.Settings.Custom[linterName].Settings }
+
+// newSince returns the revision since which a line must have changed for golangci-lint to show
+// its issues, or "" if it shows all.
+func (r lintRun) newSince() string {
+	issues := r.config.Issues
+	if branch := r.lastValue("new-from-merge-base", issues.NewFromMergeBase); branch != "" {
+		return branch + "..."
+	}
+	if rev := r.lastValue("new-from-rev", issues.NewFromRev); rev != "" {
+		return rev
+	}
+	if issues.New || slices.Contains(r.args, "--new") || slices.Contains(r.args, "-n") {
+		return "HEAD"
+	}
+	return ""
 }
 
 // timeout returns the limit of the run, or 0.

@@ -34,6 +34,8 @@ func TestPlugin(t *testing.T) {
 	t.Run("answers", r.answers)
 	t.Run("requirements", r.requirements)
 	t.Run("scope", r.scope)
+	t.Run("names with dots and capitals", r.exactNames)
+	t.Run("new-from-rev", r.newFromRev)
 }
 
 // runner is a copy of the example and the programs that run on it.
@@ -67,7 +69,7 @@ func newRunner(t *testing.T) *runner {
 const config = `version: "2"
 linters:
   default: none
-  enable: [deliverylint]
+  enable: [deliverylint, nolintlint]
   settings:
     custom:
       deliverylint:
@@ -188,8 +190,7 @@ func (r *runner) check(t *testing.T) int {
 		own[fmt.Sprintf("%s:%d %s (%s)", f.File, f.Line, f.Message, f.Rule)] = len(f.Fixes)
 	}
 	for _, i := range r.found {
-		_, text, _ := strings.Cut(i.Text, ": ") // the analyzer's name
-		fixes, ok := own[i.place()+" "+text]
+		fixes, ok := own[i.place()+" "+i.Text]
 		if !ok {
 			t.Errorf("%s %s is not found by deliverylint itself", i.place(), i.Text)
 		}
@@ -252,9 +253,9 @@ func (r *runner) settings(t *testing.T) {
 
 func (r *runner) strict(t *testing.T) {
 	for settings, want := range map[string]string{
-		"          colour: red":                        "linters.settings.custom.deliverylint.settings: unknown key colour",
-		"          rules: {publishoutsidetx: never}":   `publishoutsidetx: unknown value "never"`,
-		"          functions: {a.B.C: {kind: notify}}": "functions: a list of entries with a name is wanted",
+		"          colour: red":                      "linters.settings.custom.deliverylint.settings: unknown key colour",
+		"          rules: {publishoutsidetx: never}": `publishoutsidetx: unknown value "never"`,
+		"          functions: [{kind: notify}]":      "functions: an entry without a name",
 	} {
 		r.configure(t, "        settings:\n"+settings)
 		code, out, errs := r.run(t)
@@ -290,6 +291,7 @@ func (r *runner) nolint(t *testing.T) {
 		{"//nolint:deliverylint // readers poll", ""},
 		{"//nolint:publishoutsidetx // readers poll", ""},
 		{"//deliverylint:ignore publishoutsidetx readers poll", ""},
+		{"//nolint:deliverylint", "gives no reason"},
 		{"//nolint:publishoutsidetx", "gives no reason"},
 		{"//deliverylint:ignore publishoutsidetx", "gives no reason"},
 		{"//deliverylint:ignore publishoutsid readers poll", "names a rule that doesn't exist"},
@@ -300,6 +302,9 @@ func (r *runner) nolint(t *testing.T) {
 			if strings.HasSuffix(i.Text, "(deliverylint/directive)") {
 				complaint = i.Text
 			}
+		}
+		if strings.Contains(places(found), "is unused") && strings.HasPrefix(c.comment, "//nolint:deliverylint") {
+			t.Errorf("nolintlint would delete %s:\n%s", c.comment, places(found))
 		}
 		silent := !strings.Contains(places(found), "publishoutsidetx/after-commit")
 		if silent != !strings.Contains(c.complaint, "exist") || (complaint == "") != (c.complaint == "") || !strings.Contains(complaint, c.complaint) {

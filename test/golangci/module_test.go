@@ -34,7 +34,7 @@ func (r *runner) layered(t *testing.T) *runner {
 	if err := os.CopyFS(l.dir, files); err != nil {
 		t.Fatal(err)
 	}
-	l.write(t, ".golangci.yml", strings.Replace(fmt.Sprintf(config, ""), "[deliverylint]", "[deliverylint, ineffassign]", 1))
+	l.write(t, ".golangci.yml", strings.Replace(fmt.Sprintf(config, ""), "nolintlint]", "nolintlint, ineffassign]", 1))
 	return l
 }
 
@@ -72,8 +72,7 @@ func (r *runner) lintLines(t *testing.T, args ...string) (lines, analyzed string
 	t.Helper()
 	list, log := r.issues(t, args...)
 	for _, i := range list {
-		_, text, _ := strings.Cut(i.Text, ": ")
-		lines += fmt.Sprintf("%s:%d:%d: %s\n", i.Pos.Filename, i.Pos.Line, i.Pos.Column, text)
+		lines += fmt.Sprintf("%s:%d:%d: %s\n", i.Pos.Filename, i.Pos.Line, i.Pos.Column, i.Text)
 	}
 	return sortedLines(lines), regexp.MustCompile(`analyzing \d+/\d+`).FindString(log)
 }

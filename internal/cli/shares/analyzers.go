@@ -25,15 +25,23 @@ func Analyzers(run func(*analysis.Pass) error) []*analysis.Analyzer {
 }
 
 // Report reports the findings in files that belong to the rule of pass.
-//
-// It adds the files to pass.Fset, since the driver may have parsed only what cgo made
-// of them, and has applied their //line comments.
 func (m *Module) Report(pass *analysis.Pass, files []string) error {
+	return m.report(pass, files, func(rule string) bool { return rule == pass.Analyzer.Name })
+}
+
+// ReportAll reports the findings of every rule in files.
+func (m *Module) ReportAll(pass *analysis.Pass, files []string) error {
+	return m.report(pass, files, func(string) bool { return true })
+}
+
+// report adds the files to pass.Fset, since the driver may have parsed only what cgo made
+// of them, and has applied their //line comments.
+func (m *Module) report(pass *analysis.Pass, files []string, isWanted func(rule string) bool) error {
 	for _, name := range files {
 		var file *token.File
 		var unchanged bool
 		for _, f := range m.Findings[name] {
-			if f.Rule != pass.Analyzer.Name {
+			if !isWanted(f.Rule) {
 				continue
 			}
 			if file == nil {
