@@ -69,7 +69,8 @@ func (out *Result) Filter(ctx context.Context, cfg Config) (*Result, error) {
 		known := out.FollowMoves(out.baseline)
 		if out.reportsStale() {
 			_, met := known.Split(out.Findings)
-			stale = out.stale(cfg, slices.DeleteFunc(known.Stale(met, out.Covers), out.isSideStep))
+			isExcused := func(e baseline.Entry) bool { return out.isSideStep(e) || out.isTwin(e) }
+			stale = out.stale(cfg, slices.DeleteFunc(known.Stale(met, out.Covers), isExcused))
 		}
 		if out.comparison != nil {
 			known = out.baseline // the comparison has better evidence of what has moved

@@ -59,7 +59,7 @@ func (a *Analysis) suppress(s *settings.Settings, j job, res *load.Result, faile
 			a.optional = append(a.optional, f)
 		}
 	}
-	a.Findings = kept
+	a.Findings = a.dropTwins(s, kept, a.Findings)
 }
 
 func brokenPackages(list []load.Error) map[string]bool {

@@ -1,0 +1,56 @@
+package runner
+
+import (
+	"slices"
+
+	"github.com/deliverylint/deliverylint/internal/base/verdict"
+	"github.com/deliverylint/deliverylint/internal/know/category"
+	"github.com/deliverylint/deliverylint/internal/know/finding"
+	"github.com/deliverylint/deliverylint/internal/run/baseline"
+	"github.com/deliverylint/deliverylint/internal/run/settings"
+)
+
+// This file reports a mistake once if two rules describe it.
+//
+// If code marks a message as handled and then publishes, checkthenact sees a mark before its
+// work, and publishoutsidetx a write whose event can be lost. Only the latter is reported,
+// because its repair, an outbox, settles both.
+
+// dropTwins returns reported without the findings that repeat one of all, and suppresses their
+// sites. all includes the findings that comments hide, so one comment accepts the mistake.
+func (a *Analysis) dropTwins(s *settings.Settings, reported, all []finding.Finding) []finding.Finding {
+	return slices.DeleteFunc(reported, func(mark finding.Finding) bool {
+		if mark.Category != category.MarkBeforeEffect || mark.Check == nil {
+			return false
+		}
+		isTwin := slices.ContainsFunc(all, func(f finding.Finding) bool {
+			s.Retier(&f)
+			isLessSevere := mark.Tier == finding.Error && f.Tier != finding.Error
+			return losesEventAfter(&f, &mark) && s.Reports(&f) && !isLessSevere
+		})
+		for i, site := range a.Sites {
+			if isTwin && site.Rule == mark.Rule && site.Site == mark.Pos {
+				a.Sites[i].Suppressed = true
+			}
+		}
+		return isTwin
+	})
+}
+
+// losesEventAfter reports whether f is about the same write and publish as mark.
+func losesEventAfter(f, mark *finding.Finding) bool {
+	switch f.Category {
+	case category.DualWrite, category.AfterCommit, category.OutboxOutsideTx:
+		return f.Pos == mark.Check.Effect && len(f.Flow) > 0 && f.Flow[0].Pos == mark.Pos
+	}
+	return false
+}
+
+// isTwin reports whether e lists a finding that another now stands for. Earlier releases
+// reported both, and their entries must not fail a run.
+func (out *Result) isTwin(e baseline.Entry) bool {
+	return slices.ContainsFunc(out.Sites, func(s verdict.Result) bool {
+		f := finding.Finding{Rule: s.Rule, Category: s.Category, Package: s.Package, Function: s.Function, Callee: s.Callee}
+		return s.Suppressed && s.Category == category.MarkBeforeEffect && f.Identity().Matches(e.Fingerprint, len(out.baseline.Entries))
+	})
+}
