@@ -3,7 +3,7 @@
   description: Finds where a message can be lost, applied twice, or overwrite newer state, in the packages that a commit changes and those that import them.
   entry: deliverylint -changed
   language: golang
-  files: '(\.go|go\.mod|go\.sum|go\.work|\.deliverylint\.yml)$'
+  files: '(\.go|\.(?i:sql|pgsql|psql)|go\.mod|go\.sum|go\.work|\.deliverylint(-answers)?\.ya?ml)$'
   exclude: '(^|/)(vendor|testdata)/'
   require_serial: true
 
@@ -12,7 +12,7 @@
   description: The same, and applies the safe fixes.
   entry: deliverylint -changed -fix
   language: golang
-  files: '(\.go|go\.mod|go\.sum|go\.work|\.deliverylint\.yml)$'
+  files: '(\.go|\.(?i:sql|pgsql|psql)|go\.mod|go\.sum|go\.work|\.deliverylint(-answers)?\.ya?ml)$'
   exclude: '(^|/)(vendor|testdata)/'
   require_serial: true
 

@@ -156,7 +156,7 @@ func (cfg Config) runnerConfig() (runner.Config, error) {
 	}
 	dir, err := filepath.Abs(cfg.Dir)
 	return runner.Config{
-		Dir: dir, Patterns: cfg.Patterns, Changed: cfg.Changed,
+		Dir: runner.RepoDir(dir), Patterns: cfg.Patterns, Changed: cfg.Changed,
 		Tags: strings.Join(cfg.Tags, ","), Tests: cfg.Tests, Env: append(os.Environ(), cfg.Env...), All: cfg.AllFunctions,
 		SettingsFile: cfg.SettingsFile, Enable: cfg.Enable, Disable: cfg.Disable,
 		Baseline: cfg.Baseline, NewFrom: cfg.NewFrom, Compare: cfg.Compare, ErrorsOnly: cfg.ErrorsOnly,

@@ -93,7 +93,7 @@ func Parse(data []byte, options ...parser.Option) (bodies []ast.Node, err error)
 	}
 	file, err := parser.Parse(tokens, 0, options...)
 	if err != nil {
-		return nil, err
+		return nil, clarify(err, text)
 	}
 	for _, doc := range file.Docs {
 		if doc.Body != nil && doc.Body.Type() != ast.DirectiveType {

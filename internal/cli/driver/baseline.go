@@ -24,6 +24,7 @@ Usage:
 Flags:
   -o file           the baseline file (default %s)
   -prune            remove stale entries and add none
+  -q                print only errors
   -C, -tags, -test, -all, -enable, -disable, -config: see deliverylint lint -h
 
 Entries do not depend on line numbers. Their state is todo, or accepted with a
@@ -44,8 +45,13 @@ func runBaseline(ctx context.Context, env Env, args []string) (int, error) {
 	b.registerReading(set)
 	set.StringVar(&b.file, "o", baseline.FileName, "")
 	set.BoolVar(&b.prune, "prune", false, "")
+	set.BoolVar(&b.quiet, "q", false, "")
 	if err := b.parse(env, set, args, baselineUsage); err != nil {
 		return exitFailed, err
+	}
+	problems := env // -q does not hide why the exit code is 2
+	if b.quiet {
+		env.Stderr = io.Discard
 	}
 	old, err := b.read()
 	if err != nil {
@@ -63,7 +69,7 @@ func runBaseline(ctx context.Context, env Env, args []string) (int, error) {
 	if err := b.write(env, old, out); err != nil {
 		return exitFailed, err
 	}
-	return complain(env, b.options, out.Problems), nil
+	return complain(problems, b.options, out.Problems), nil
 }
 
 // read reads the file as it is, an empty one where there is none, and tries

@@ -146,6 +146,9 @@ func dispatch(ctx context.Context, env Env, args []string) (int, error) {
 	}
 	flags := args[:len(args)-set.NArg()]
 	c, ok := findCommand(set.Arg(0))
+	if err := foreignCommand(set.Arg(0), resolve(env.Dir, o.Dir)); err != nil {
+		return exitFailed, err
+	}
 	if meant := nearestCommand(set.Arg(0)); !ok && meant != "" {
 		code, err := runLint(ctx, env, args)
 		if err != nil && strings.HasPrefix(err.Error(), "no command or package "+set.Arg(0)) {
@@ -161,6 +164,15 @@ func dispatch(ctx context.Context, env Env, args []string) (int, error) {
 		flags = nil
 	}
 	return c.run(ctx, env, slices.Concat(flags, set.Args()[1:]))
+}
+
+// foreignCommand returns an error if word is a command of other linters, and no package in dir.
+func foreignCommand(word, dir string) error {
+	meant := map[string]string{"run": "./...", "check": "./...", "vet": "./...", "fix": "-fix ./...", "init": "config init"}[word]
+	if meant == "" || word == modulePath(dir) || runner.CheckDir(resolve(dir, word)) == nil {
+		return nil
+	}
+	return fmt.Errorf("no command %s (did you mean deliverylint %s?)", word, meant)
 }
 
 // modulePath returns the path of the module that contains dir, or "".

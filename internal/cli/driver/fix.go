@@ -52,7 +52,7 @@ func runFix(ctx context.Context, env Env, opts options, out *deliverylint.Report
 		if !opts.unsafeFixes {
 			printNextStep(env.Stderr, opts, out)
 		}
-		return exitCode(opts, out), printDiff(env, paths, patch)
+		return exitCode(opts, out), printDiff(env, opts.pipedPaths(), patch)
 	}
 	if err := patch.Write(); err != nil {
 		return exitFailed, fmt.Errorf("the fixes were not applied: %w", err)

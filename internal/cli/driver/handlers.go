@@ -117,7 +117,7 @@ func printHandlers(env Env, list []handler) {
 	fmt.Fprintln(tab, "position\thandler\tbroker\tack mode\ton error\tfound by\teffects\tsites")
 	for _, h := range list {
 		fmt.Fprintf(tab, "%s:%d\t%s\t%s\t%s\t%s\t%s\t%s\t%s\n",
-			h.File, h.Line, h.Function, dash(h.Broker), dash(h.Ack), dash(h.OnError), h.Found, dash(h.Does), h.Verdicts)
+			report.Printable(h.File), h.Line, h.Function, dash(h.Broker), dash(h.Ack), dash(h.OnError), h.Found, dash(h.Does), h.Verdicts)
 	}
 	tab.Flush()
 }
@@ -139,7 +139,7 @@ func complain(env Env, opts options, problems []runner.Problem) int {
 		if p.File != "" {
 			text = fmt.Sprintf("%s: %s", token.Position{Filename: paths.Show(p.File), Line: p.Line}, text)
 		}
-		fmt.Fprintf(env.Stderr, "%s (not analyzed)\n", text)
+		fmt.Fprintf(env.Stderr, "%s (not analyzed)\n", report.Printable(text))
 	}
 	if len(problems) > 0 {
 		return exitFailed

@@ -1,12 +1,9 @@
 package driver
 
 import (
-	"cmp"
 	"context"
 	"fmt"
 	"io"
-	"runtime/debug"
-	"slices"
 	"strings"
 
 	"github.com/deliverylint/deliverylint/internal/cli/report"
@@ -100,11 +97,6 @@ Exit codes: 0 no findings, 1 findings, 2 invalid input or incomplete analysis.
 `, strings.Join(report.Formats(), ", "))
 }
 
-const versionUsage = `Usage: deliverylint version
-
-Version prints the version of deliverylint, and that of the Go that built it.
-`
-
 // printing returns a usage function that prints text.
 func printing(text string) func(io.Writer) {
 	return func(w io.Writer) { fmt.Fprint(w, text) }
@@ -125,26 +117,4 @@ func runHelp(ctx context.Context, env Env, args []string) (int, error) {
 		return c.run(ctx, env, []string{"-h"})
 	}
 	return runExplain(ctx, env, args)
-}
-
-func runVersion(_ context.Context, env Env, args []string) (int, error) {
-	if slices.ContainsFunc(args, isHelpFlag) {
-		fmt.Fprint(env.Stdout, versionUsage)
-		return exitClean, nil
-	}
-	text := release()
-	if info, ok := debug.ReadBuildInfo(); ok {
-		text += " " + info.GoVersion
-	}
-	fmt.Fprintln(env.Stdout, "deliverylint", text)
-	return exitClean, nil
-}
-
-// release returns the version of the module, or the revision it was built from.
-func release() string {
-	info, ok := debug.ReadBuildInfo()
-	if !ok {
-		return "(unknown)"
-	}
-	return cmp.Or(info.Main.Version, "(devel)")
 }

@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"io"
 	"os"
+	"path/filepath"
 	"slices"
 
 	"github.com/deliverylint/deliverylint"
@@ -129,7 +130,14 @@ func summary(out *deliverylint.Report) string {
 		failures := slicex.Count(out.Findings, func(f deliverylint.Finding) bool { return f.Tier == deliverylint.TierError })
 		text = fmt.Sprintf("%s (%s, %s)", count(n, "finding"), count(failures, "error"), count(n-failures, "warning"))
 	}
-	text += " in " + count(out.Packages, "package")
+	switch broken := brokenPackages(out); {
+	case len(out.Errors) == 0:
+		text += " in " + count(out.Packages, "package")
+	case broken > 0:
+		text = fmt.Sprintf("incomplete: %d of %s analyzed in full; %s", max(out.Packages-broken, 0), count(out.Packages, "package"), text)
+	default: // the problem concerns a rule, a module or the settings
+		text = "incomplete: " + text + " so far"
+	}
 	if out.Baselined > 0 {
 		text += fmt.Sprintf("; %d in the baseline", out.Baselined)
 	}
@@ -140,6 +148,17 @@ func summary(out *deliverylint.Report) string {
 		text += fmt.Sprintf("; %s that kept code from being analyzed", count(n, "problem"))
 	}
 	return text
+}
+
+// brokenPackages counts the packages in whose Go files there are errors.
+func brokenPackages(out *deliverylint.Report) int {
+	dirs := map[string]bool{}
+	for _, e := range out.Errors {
+		if filepath.Ext(e.File) == ".go" {
+			dirs[filepath.Dir(e.File)] = true
+		}
+	}
+	return len(dirs)
 }
 
 func count(n int, noun string) string {

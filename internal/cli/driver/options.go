@@ -10,6 +10,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/deliverylint/deliverylint/internal/base/relpath"
 	"github.com/deliverylint/deliverylint/internal/base/spell"
 	"github.com/deliverylint/deliverylint/internal/know/finding"
 	"github.com/deliverylint/deliverylint/internal/run/runner"
@@ -34,6 +35,18 @@ type options struct {
 	version     bool
 	timeout     time.Duration
 	cache       string
+	// startDir is the working directory before -C.
+	startDir string
+}
+
+// pipedPaths formats the names of files for the next program of a pipeline, which does not
+// follow -C. If -C leaves the directory in which the command was started, they are as usual.
+func (o *options) pipedPaths() relpath.Paths {
+	paths := o.Paths()
+	if relpath.Within(o.startDir, o.Dir) {
+		paths.Dir = o.startDir
+	}
+	return paths
 }
 
 // parseOptions reads flags and patterns.
@@ -90,7 +103,7 @@ func (o *options) parse(env Env, set *flag.FlagSet, args []string, usage func(io
 	if o.Patterns, err = parseFlags(env, set, args, usage); err != nil {
 		return flagError(set, err)
 	}
-	o.Dir = resolve(env.Dir, o.Dir)
+	o.Dir, o.startDir = runner.RepoDir(resolve(env.Dir, o.Dir)), runner.RepoDir(env.Dir)
 	if o.timeout < 0 {
 		return errors.New("-timeout must not be negative")
 	}

@@ -118,8 +118,11 @@ func reportOptions(env Env, opts options, o output) report.Options {
 	if o.file == standard {
 		options.Width = env.width()
 	}
-	if o.format == "sarif" {
+	switch o.format {
+	case "sarif":
 		options.Rules = ruleTable()
+	case "rdjson":
+		options.Paths = opts.pipedPaths()
 	}
 	return options
 }

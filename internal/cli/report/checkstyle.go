@@ -49,5 +49,8 @@ func (c checkstyleWriter) Write(w io.Writer, r *deliverylint.Report) error {
 	for _, p := range r.Errors {
 		add(p.File, checkstyleError{p.Line, p.Column, "error", p.Message, notAnalysed})
 	}
+	for _, m := range omissions(r) {
+		add(m.pos.Filename, checkstyleError{max(m.pos.Line, 1), 0, "info", m.sentence(), notComparedName})
+	}
 	return writeXML(w, doc)
 }

@@ -78,6 +78,12 @@ func omissions(r *deliverylint.Report) []remark {
 	})
 }
 
+// notComparedName names an omission in the formats that know of nothing but findings.
+const notComparedName = "deliverylint/not-compared"
+
+// sentence returns m as the message of such a format.
+func (m remark) sentence() string { return m.label + ": " + m.message }
+
 // WriteOmissions names the code that was not compared, with one line for each reason.
 func WriteOmissions(w io.Writer, r *deliverylint.Report, opts Options) {
 	for _, group := range slicex.Group(omissions(r), func(m remark) string { return m.message }) {

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"crypto/sha256"
 	"encoding/hex"
+	"go/token"
 	"io"
 
 	"github.com/deliverylint/deliverylint"
@@ -40,7 +41,8 @@ const notAnalysed = "deliverylint/not-analysed"
 const noFile = "go.mod"
 
 func (g gitlabWriter) Write(w io.Writer, r *deliverylint.Report) error {
-	return WriteJSON(w, append(slicex.Map(r.Findings, g.finding), slicex.Map(r.Errors, g.problem)...))
+	issues := append(slicex.Map(r.Findings, g.finding), slicex.Map(r.Errors, g.problem)...)
+	return WriteJSON(w, append(issues, slicex.Map(omissions(r), g.omission)...))
 }
 
 func (g gitlabWriter) finding(f deliverylint.Finding) gitlabIssue {
@@ -50,13 +52,21 @@ func (g gitlabWriter) finding(f deliverylint.Finding) gitlabIssue {
 	}
 }
 
-// problem is an issue of its own.
 func (g gitlabWriter) problem(p deliverylint.Error) gitlabIssue {
-	path := cmp.Or(g.opts.Repo.Show(p.File), noFile)
-	sum := sha256.Sum256([]byte(path + "\n" + p.Message))
+	return g.unchecked(token.Position{Filename: p.File, Line: p.Line}, p.Message, notAnalysed, "critical")
+}
+
+func (g gitlabWriter) omission(m remark) gitlabIssue {
+	return g.unchecked(m.pos, m.sentence(), notComparedName, "info")
+}
+
+// unchecked returns the issue for code that was not checked.
+func (g gitlabWriter) unchecked(pos token.Position, message, name, severity string) gitlabIssue {
+	path := cmp.Or(g.opts.Repo.Show(pos.Filename), noFile)
+	sum := sha256.Sum256([]byte(path + "\n" + message))
 	return gitlabIssue{
-		Description: p.Message, CheckName: notAnalysed, Fingerprint: hex.EncodeToString(sum[:16]), Severity: "critical",
-		Location: gitlabLocation{path, gitlabLines{Begin: max(p.Line, 1)}},
+		Description: message, CheckName: name, Fingerprint: hex.EncodeToString(sum[:16]), Severity: severity,
+		Location: gitlabLocation{path, gitlabLines{Begin: max(pos.Line, 1)}},
 	}
 }
 

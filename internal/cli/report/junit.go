@@ -23,6 +23,7 @@ type junitSuite struct {
 	Tests    int         `xml:"tests,attr"`
 	Failures int         `xml:"failures,attr"`
 	Errors   int         `xml:"errors,attr"`
+	Skipped  int         `xml:"skipped,attr,omitempty"`
 	Cases    []junitCase `xml:"testcase"`
 }
 
@@ -33,6 +34,11 @@ type junitCase struct {
 	Line      int           `xml:"line,attr,omitempty"`
 	Failure   *junitFailure `xml:"failure"`
 	Error     *junitFailure `xml:"error"`
+	Skipped   *junitSkip    `xml:"skipped"`
+}
+
+type junitSkip struct {
+	Message string `xml:"message,attr"`
 }
 
 type junitFailure struct {
@@ -52,6 +58,14 @@ func (j junitWriter) Write(w io.Writer, r *deliverylint.Report) error {
 	}
 	if len(suite.Cases) == 0 {
 		suite.Cases = []junitCase{{Name: "no findings", ClassName: "deliverylint"}}
+	}
+	for _, m := range omissions(r) {
+		file := j.opts.Paths.Show(m.pos.Filename)
+		suite.Skipped++
+		suite.Cases = append(suite.Cases, junitCase{
+			Name: notComparedName + " at " + textWriter(j).line(m.pos), ClassName: "deliverylint", File: file, Line: m.pos.Line,
+			Skipped: &junitSkip{m.sentence()},
+		})
 	}
 	suite.Tests = len(suite.Cases)
 	return writeXML(w, junitSuites{Suite: suite})

@@ -74,6 +74,12 @@ func (d rdjsonWriter) Write(w io.Writer, r *deliverylint.Report) error {
 			Message: p.Message, Location: d.location(at, token.Position{}), Severity: "ERROR", Code: rdCode{notAnalysed},
 		})
 	}
+	for _, m := range omissions(r) {
+		m.pos.Line = max(m.pos.Line, 1) // a review comment needs a line
+		out.Diagnostics = append(out.Diagnostics, rdDiagnostic{
+			Message: m.sentence(), Location: d.location(m.pos, token.Position{}), Severity: "INFO", Code: rdCode{notComparedName},
+		})
+	}
 	return WriteJSON(w, out)
 }
 

@@ -37,7 +37,7 @@ func (s sarifWriter) Write(w io.Writer, r *deliverylint.Report) error {
 		}},
 		Invocations: []sarifInvocation{s.invocation(r.Errors)},
 		BaseIDs:     map[string]sarifArtifact{sarifRoot: {Description: &sarifMessage{Text: "The root of the repository."}}},
-		Results:     slicex.Map(r.Findings, s.result),
+		Results:     append(slicex.Map(r.Findings, s.result), slicex.Map(omissions(r), s.omission)...),
 		ColumnKind:  "utf16CodeUnits",
 	}
 	return WriteJSON(w, sarifLog{Schema: sarifSchema, Version: "2.1.0", Runs: []sarifRun{run}})
@@ -110,6 +110,14 @@ func (s sarifWriter) result(f deliverylint.Finding) sarifResult {
 		}
 	}
 	return out
+}
+
+func (s sarifWriter) omission(m remark) sarifResult {
+	m.pos.Line, m.pos.Column = max(m.pos.Line, 1), 1 // code hosts need a region
+	return sarifResult{
+		RuleID: notComparedName, Level: "note", Message: sarifMessage{Text: m.sentence()},
+		Locations: []sarifLocation{{Physical: s.physical(m.pos, token.Position{})}},
+	}
 }
 
 func (s sarifWriter) step(step deliverylint.Step) sarifThreadLocation {

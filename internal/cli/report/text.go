@@ -13,9 +13,6 @@ import (
 // can jump there, then the steps with their source lines.
 type textWriter struct{ opts Options }
 
-// maxErrors bounds the errors that follow the findings, which they would otherwise bury.
-const maxErrors = 10
-
 func (t textWriter) Write(w io.Writer, r *deliverylint.Report) error {
 	_, err := io.WriteString(w, t.render(r))
 	return err
@@ -31,13 +28,7 @@ func (t textWriter) render(r *deliverylint.Report) string {
 	t.writeRemarks(buf, remarks(r))
 	WriteOmissions(buf, r, t.opts)
 	t.writeVerdicts(buf, r.Sites)
-	for i, p := range r.Errors {
-		if i == maxErrors && len(r.Errors) > maxErrors+1 && t.opts.Context >= 0 {
-			fmt.Fprintf(buf, "and %d more errors (-c -1 lists them all)\n", len(r.Errors)-i)
-			break
-		}
-		fmt.Fprintf(buf, "%s\n", printableLines(t.problem(p)))
-	}
+	t.writeErrors(buf, r.Errors)
 	return buf.String()
 }
 
@@ -66,13 +57,6 @@ func steps(f *deliverylint.Finding) []deliverylint.Step {
 		return []deliverylint.Step{{Pos: f.Pos}}
 	}
 	return f.Flow
-}
-
-func (t textWriter) problem(p deliverylint.Error) string {
-	if p.File == "" {
-		return p.Message + " (not analyzed)"
-	}
-	return fmt.Sprintf("%s: %s (not analyzed)", t.place(p.File, p.Line, p.Column), p.Message)
 }
 
 func (t textWriter) place(file string, line, column int) string {

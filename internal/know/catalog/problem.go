@@ -1,13 +1,12 @@
 package catalog
 
 import (
-	"bytes"
 	"errors"
 	"fmt"
-	"regexp"
 	"strconv"
 	"strings"
-	"unicode/utf8"
+
+	"github.com/deliverylint/deliverylint/internal/base/yamlfile"
 )
 
 // Error is one mistake in a catalog or configuration file.
@@ -38,24 +37,9 @@ type problems struct {
 func (p *problems) add(line int, format string, args ...any) {
 	message := fmt.Sprintf(format, args...)
 	if len(p.errs) == 0 {
-		message += oddSpaceHint(p.data)
+		message += yamlfile.OddSpaceHint(p.data)
 	}
 	p.errs = append(p.errs, &Error{File: p.file, Line: line, Message: message})
-}
-
-// oddSpace matches a character that only looks like a space, in the indentation or around the colon
-// of a key. Text that is pasted from a web page often has no-break spaces there.
-var oddSpace = regexp.MustCompile(`(?m)^[ -]*[^\s#"']*?([\x{A0}\x{2000}-\x{200B}\x{202F}\x{3000}])`)
-
-// oddSpaceHint names the first odd space of text, which may be the invisible cause of an error.
-func oddSpaceHint(text []byte) string {
-	m := oddSpace.FindSubmatchIndex(text)
-	if m == nil {
-		return ""
-	}
-	space, _ := utf8.DecodeRune(text[m[2]:])
-	line := bytes.Count(text[:m[2]], []byte("\n")) + 1
-	return fmt.Sprintf("; line %d has the character %U, which YAML does not read as a space", line, space)
 }
 
 func (p *problems) source(line int) string {

@@ -2,6 +2,7 @@ package sqltext
 
 import (
 	"cmp"
+	"maps"
 	"slices"
 	"strings"
 
@@ -371,7 +372,9 @@ func (r *ddlReader) definition(t *tableDef) {
 		r.constraint(t, primaryKey, name)
 	case r.accept("UNIQUE"):
 		r.constraint(t, uniqueConstraint, name)
-	case r.at("LIKE", "EXCLUDE"):
+	case r.accept("LIKE"):
+		r.like(t)
+	case r.at("EXCLUDE"):
 		t.open = true
 	case r.at("CHECK", "FOREIGN", "FULLTEXT", "SPATIAL", "DEFAULT"), r.at("PERIOD") && r.peek(1).up == "FOR":
 	case r.at("KEY", "INDEX") && (r.peek(1).up == "(" || r.peek(2).up == "(" && r.peek(3).kind != isNumber):
@@ -379,6 +382,18 @@ func (r *ddlReader) definition(t *tableDef) {
 	default:
 		r.column(t)
 	}
+}
+
+// like applies the clause LIKE other of a table's definition. PostgreSQL copies the keys only
+// if an option includes them, but MySQL always does.
+func (r *ddlReader) like(t *tableDef) {
+	other := r.db.lookup(r.objectName())
+	if other == nil || other == t || !other.created || other.mysql || r.contains("ALL", "INDEXES") {
+		t.open = true
+		return
+	}
+	t.columns = addNames(t.columns, other.columns...)
+	maps.Copy(t.types, other.types)
 }
 
 func (r *ddlReader) constraint(t *tableDef, kind keyKind, name string) {

@@ -18,7 +18,7 @@ func Read(name string, data []byte) (*File, error) {
 	f := &File{Name: name, Data: data}
 	if err := f.parse(); err != nil {
 		line, message := yamlfile.Locate(err, 1)
-		return nil, fmt.Errorf("%s:%d: %s", name, line, message)
+		return nil, fmt.Errorf("%s:%d: %s%s", name, line, message, yamlfile.OddSpaceHint(data))
 	}
 	return f, nil
 }

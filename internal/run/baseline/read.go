@@ -21,13 +21,16 @@ func Read(name string, data []byte) (*File, error) {
 	r := reader{file: &File{Name: name}, seen: map[string]int{}}
 	bodies, err := yamlfile.Parse(data)
 	if err != nil {
-		return nil, r.wrap(err, 1)
+		return nil, fmt.Errorf("%w%s", r.wrap(err, 1), yamlfile.OddSpaceHint(data))
 	}
 	for _, body := range bodies {
 		r.document(body)
 	}
 	if !r.versioned && len(r.errs) == 0 {
 		r.add(1, "version: 1 is missing")
+	}
+	if len(r.errs) > 0 {
+		r.errs[0] = fmt.Errorf("%w%s", r.errs[0], yamlfile.OddSpaceHint(data))
 	}
 	if more := len(r.errs) - maxErrors; more > 0 {
 		r.errs = append(r.errs[:maxErrors], fmt.Errorf("and %d more", more))

@@ -101,8 +101,11 @@ func (g git) commit(ctx context.Context, rev string) (string, error) {
 	if rev == MergeBase {
 		return g.mergeBase(ctx)
 	}
-	branch, forked := strings.CutSuffix(rev, "...")
+	branch, end, forked := strings.Cut(rev, "...")
 	switch commit := g.resolve(ctx, branch); {
+	case end != "" && end != "HEAD", commit == "" && strings.Contains(branch, ".."):
+		from, _, _ := strings.Cut(rev, "..")
+		return "", fmt.Errorf("a range is not supported, because the other side is always the work tree: write %s...", from)
 	case commit == "":
 		return "", g.unlessShallow(ctx, branch, fmt.Errorf("git knows no revision %s", branch))
 	case !forked:

@@ -38,6 +38,11 @@ func (r *Revision) GoFiles(ctx context.Context, dir string) []string {
 	return slices.DeleteFunc(names, func(name string) bool { return filepath.Ext(name) != ".go" })
 }
 
+// IsHead reports whether the revision is the commit that is checked out.
+func (r *Revision) IsHead(ctx context.Context) bool {
+	return r.Commit != "" && r.Commit == r.git.resolve(ctx, "HEAD")
+}
+
 // Ignored returns the Go files of the work tree that git ignores, and whose history it thus lacks.
 func (r *Revision) Ignored(ctx context.Context) ([]string, error) {
 	return r.git.files(ctx, "ls-files", "--others", "--ignored", "--exclude-standard", "-z", "--", "*.go")

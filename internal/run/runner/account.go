@@ -56,7 +56,7 @@ func (out *Result) account(cfg Config, c *comparison, pairs match.Pairing) *Acco
 	account := &Account{Base: c.base.Commit}
 	account.NotCompared = slices.Concat(
 		a.ignoredCode(), a.linkedCode(), a.lostHandlers(), a.unreadWrites(), a.abandonedCode(),
-		a.deletedModules(), a.generatedBugs(pairs))
+		a.deletedModules(), a.generatedBugs(pairs), a.disabledRules())
 	for _, file := range a.changedFiles() {
 		if !isSource(file) {
 			continue
@@ -330,6 +330,23 @@ func (a accountant) deletedModules() (list []Omission) {
 	for file, old := range a.base.Files {
 		if filepath.Base(file) == "go.mod" && old != nil && !exists(file) && a.whySkipped(file) == "" {
 			list = append(list, Omission{File: file, Reason: "the change deletes this module"})
+		}
+	}
+	return list
+}
+
+// disabledRules names the settings files in which the change turns off a rule or category.
+// A change that edits no code hides nothing by that.
+func (a accountant) disabledRules() (list []Omission) {
+	if !slices.ContainsFunc(a.changedFiles(), func(file string) bool { return isSource(file) && a.whySkipped(file) == "" }) {
+		return nil
+	}
+	for _, was := range a.base.covered {
+		for _, is := range a.now.covered {
+			if names := is.settings.TurnedOffSince(was.settings); len(names) > 0 && is.sharesModule(was) {
+				reason := "the change turns off " + strings.Join(names, ", ") + ", so the changed code was not checked for that"
+				list = append(list, Omission{File: cmp.Or(is.SettingsFile, was.SettingsFile), Reason: reason})
+			}
 		}
 	}
 	return list

@@ -8,6 +8,7 @@ import (
 
 	"github.com/deliverylint/deliverylint/internal/front/load"
 	"github.com/deliverylint/deliverylint/internal/know/finding"
+	"github.com/deliverylint/deliverylint/internal/know/migration"
 )
 
 // changedJobs returns a job for each module with a changed file. The whole module is
@@ -19,14 +20,12 @@ func changedJobs(cfg Config) ([]job, error) {
 		if !filepath.IsAbs(name) {
 			name = filepath.Join(cfg.Dir, name)
 		}
-		r := root(filepath.Dir(name), "go.mod")
-		if r == "" {
-			continue // a file of no module has no findings
+		for _, r := range modulesOf(cfg, name) {
+			if files[r] == nil {
+				roots = append(roots, r)
+			}
+			files[r] = append(files[r], name)
 		}
-		if files[r] == nil {
-			roots = append(roots, r)
-		}
-		files[r] = append(files[r], name)
 	}
 	slices.Sort(roots)
 	var list []job
@@ -39,9 +38,26 @@ func changedJobs(cfg Config) ([]job, error) {
 	return list, nil
 }
 
+// modulesOf returns the roots of the modules on which a changed file bears.
+func modulesOf(cfg Config, name string) []string {
+	if r := root(filepath.Dir(name), "go.mod"); r != "" {
+		return []string{r}
+	}
+	if isModuleWide(name) { // several modules may share it
+		return load.ModulesBelow(cfg.Dir)
+	}
+	return nil
+}
+
+// isModuleWide reports whether a file is a migration, or holds settings or answers.
+func isModuleWide(name string) bool {
+	base := filepath.Base(name)
+	return migration.IsFileName(base) || strings.HasPrefix(base, ".deliverylint")
+}
+
 // affected returns the packages that contain a changed file and their transitive
-// importers. A non-Go file at the module root affects every package. The result is nil
-// if j has no changed files.
+// importers. A migration, and any file but Go code at the module root, affects every package.
+// The result is nil if j has no changed files.
 func (j job) affected(res *load.Result) map[string]bool {
 	if j.changed == nil {
 		return nil
@@ -49,8 +65,9 @@ func (j job) affected(res *load.Result) map[string]bool {
 	out := map[string]bool{}
 	for _, name := range j.changed {
 		dir := filepath.Dir(name)
+		affectsAll := isModuleWide(name) || !isGoFile(name) && dir == j.dir
 		for _, p := range res.Packages {
-			if p.Main && (p.Dir == dir || !strings.HasSuffix(name, ".go") && dir == j.dir) {
+			if p.Main && (p.Dir == dir || affectsAll) {
 				out[p.Path] = true
 			}
 		}

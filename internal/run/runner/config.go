@@ -144,6 +144,22 @@ func (cfg Config) SettingsPath(dir string) string {
 	return cfg.Abs(cfg.SettingsFile)
 }
 
+// RepoDir returns the name by which git knows dir. It resolves a symbolic link that leads into
+// a repository or around in it. A link to the whole repository stays, since the user may
+// name files through it.
+func RepoDir(dir string) string {
+	target, err := filepath.EvalSymlinks(dir)
+	if err != nil || settings.Nearest(target, ".git") == "" {
+		return dir
+	}
+	root := settings.Nearest(dir, ".git")
+	if rootTarget, err := filepath.EvalSymlinks(root); root != "" && err == nil && relpath.Within(rootTarget, target) {
+		below, _ := filepath.Rel(rootTarget, target)
+		return filepath.Join(root, below)
+	}
+	return target
+}
+
 // ModuleRoot returns the root of the module that contains dir, or else dir.
 func ModuleRoot(dir string) string {
 	if r := root(dir, "go.mod"); r != "" {

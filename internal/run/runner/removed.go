@@ -36,13 +36,16 @@ func (out *Result) addRemovals(cfg Config, c *comparison, pairs match.Pairing) {
 		})
 	}
 	diff := newDiffReader(c.base.Revision)
-	ordinary := slices.Concat(out.Findings, hidden)
 	var settled, failing, notes []removal
 	for _, l := range losses {
 		mayHide := func(p Problem) bool { return p.mayAffect(cfg, l.Path[0].Pos.File) || !isGoFile(p.File) }
 		switch r := (removal{l, diff.locate(l)}); {
 		case slices.ContainsFunc(c.addedProblems, mayHide): // the protection may be in the broken code
-		case diff.accepts(r), slices.ContainsFunc(ordinary, r.isToldBy):
+		case diff.accepts(r), slices.ContainsFunc(hidden, r.isToldBy):
+			settled = append(settled, r)
+		case r.isInSQL() && !r.IsNote: // the findings in the Go code do not name the migration
+			failing = append(failing, r)
+		case slices.ContainsFunc(out.Findings, r.isToldBy):
 			settled = append(settled, r)
 		case r.IsNote:
 			notes = append(notes, r)
@@ -71,6 +74,9 @@ func (out *Result) foldConsequences(cfg Config) {
 	for _, edit := range slicex.Group(out.removals, func(r removal) ir.Position { return r.at.Pos }) {
 		links := make([]link, len(out.Findings))
 		for i, f := range out.Findings {
+			if edit[0].isInSQL() && f.Category == finding.RemovedCategory {
+				continue // it shows the edit, and one other finding shows the harm
+			}
 			for _, r := range edit {
 				links[i] = max(links[i], r.linkTo(f))
 			}
@@ -78,7 +84,7 @@ func (out *Result) foldConsequences(cfg Config) {
 		if len(links) == 0 {
 			return
 		}
-		closest := slices.Index(links, slices.Max(links))
+		closest := representative(out.Findings, links)
 		var kept []finding.Finding
 		for i, f := range out.Findings {
 			if i == closest || links[i] == unlinked {
@@ -91,6 +97,18 @@ func (out *Result) foldConsequences(cfg Config) {
 		}
 		out.Findings = kept
 	}
+}
+
+// representative returns the index of the finding that stands for all linked ones: an error if
+// there is one, and the most closely linked among equals.
+func representative(list []finding.Finding, links []link) int {
+	best := slices.Index(links, slices.Max(links))
+	for i, f := range list {
+		if links[i] != unlinked && f.Tier == finding.Error && (list[best].Tier != finding.Error || links[i] > links[best]) {
+			best = i
+		}
+	}
+	return best
 }
 
 // withSiteLosses returns the protections that flows and sites have lost, and the new findings
@@ -112,6 +130,9 @@ func withSiteLosses(ofFlows []protection.Loss, pairs match.Pairing) (losses []pr
 	}
 	return losses, hidden
 }
+
+// isInSQL reports whether the change that caused r is in a migration.
+func (r removal) isInSQL() bool { return !isGoFile(r.at.Pos.File) }
 
 // step returns the innermost call of the step that has lost its protection.
 func (r removal) step() protection.Call { return r.Path[len(r.Path)-1] }

@@ -71,6 +71,23 @@ func ruleOf(name string) string {
 // more exact word wins: r off and r/c on leaves r/c on.
 func (s *Settings) Runs(name string) bool { return !s.optIn[name] && s.Selects(name) }
 
+// TurnedOffSince returns the rules and categories that run under old, but not under s. It leaves
+// out the requirements, which are compared one by one.
+func (s *Settings) TurnedOffSince(old *Settings) (names []string) {
+	all := Names(s.all)
+	for _, name := range all {
+		rule, _, isCategory := strings.Cut(name, "/")
+		if !isCategory || rule == rulename.Requirements || !old.Runs(name) || s.Runs(name) {
+			continue
+		}
+		if !slices.ContainsFunc(all, func(other string) bool { return strings.HasPrefix(other, rule+"/") && s.Runs(other) }) {
+			name = rule
+		}
+		names = append(names, name)
+	}
+	return slices.Compact(names)
+}
+
 // Reports is like Runs, for one finding.
 func (s *Settings) Reports(f *finding.Finding) bool {
 	isNamed := func(name string) bool { return s.only[name] || s.tier[name] != "" }
