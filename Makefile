@@ -94,32 +94,35 @@ lint: build
 	bin/deliverylint ./...
 	actionlint
 
+# $(call tool,NAME) builds a command of the side module test/tools, and runs it in the root.
+tool = $(GO) -C test/tools build -o "$(CURDIR)/bin/tools/$(1)" ./$(1) && bin/tools/$(1)
+
 # The differences between two builds on the test data and on the checkouts in
 # REPOS: make snapshot OLD=main ARGS='-parts findings,fixes'. ARGS=-h lists the flags.
 OLD ?= HEAD
 NEW ?= .
 snapshot:
-	$(GO) run ./test/snapshot -old $(OLD) -new $(NEW) $(if $(REPOS),-repos $(REPOS)) $(ARGS)
+	$(call tool,snapshot) -old $(OLD) -new $(NEW) $(if $(REPOS),-repos $(REPOS)) $(ARGS)
 
 # Time, memory, limits, unknown sites and gaps of each checkout in REPOS. ARGS='-old main'
 # adds the same for another build.
 survey:
-	$(GO) run ./test/snapshot -survey -new $(NEW) -repos $(REPOS) $(ARGS)
+	$(call tool,snapshot) -survey -new $(NEW) -repos $(REPOS) $(ARGS)
 
 # Rewrites test/corpus/witnesses.tsv: what each named case and name heuristic does in
 # the checkouts in REPOS. ARGS=-h lists the flags.
 witnesses:
-	$(GO) run ./test/witnesses -repos "$(REPOS)" $(ARGS)
+	$(call tool,witnesses) -repos "$(REPOS)" $(ARGS)
 
 # Breaks and refactors copies of the checkouts in REPOS, and prints what went unreported and why.
 # ARGS=-h lists the flags.
 mutate:
-	$(GO) run ./test/mutate -new $(NEW) -repos "$(REPOS)" $(ARGS)
+	$(call tool,mutate) -new $(NEW) -repos "$(REPOS)" $(ARGS)
 
 # Precision and recall on labelled repositories: make score REPOS=path/to/checkouts
 LABELS ?= test/corpus/labels
 score:
-	$(GO) run ./test/score -labels $(LABELS) $(if $(REPOS),-repos $(REPOS)) $(ARGS)
+	$(call tool,score) -labels $(LABELS) $(if $(REPOS),-repos $(REPOS)) $(ARGS)
 
 # CPU time and peak memory beside staticcheck: make bench TREE='path/to/module ...'.
 # ARGS=-h lists the flags.

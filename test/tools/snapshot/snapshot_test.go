@@ -25,7 +25,7 @@ func Credit(db *sql.DB, id string) error {
 // TestSnapshot compares the current build with the results that it saved for an
 // earlier state of a module.
 func TestSnapshot(t *testing.T) {
-	root, err := filepath.Abs("../..")
+	root, err := filepath.Abs("../../..")
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -2,7 +2,7 @@
 // repositories, and attributes each missed bug to a reason code. The method is
 // described in test/corpus/README.md. Run it from the root of the repository:
 //
-//	go run ./test/score -sample first-run -repos ~/checkouts -list
+//	make score REPOS=~/checkouts ARGS='-sample first-run -list'
 //
 // A rule for which the folder has no label at all is not scored.
 //

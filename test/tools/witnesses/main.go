@@ -1,7 +1,7 @@
 // Witnesses measures what each named case and name heuristic does in real services.
 // Run it from the root of the repository:
 //
-//	go run ./test/witnesses -repos ~/checkouts [owner+name/module ...]
+//	make witnesses REPOS=~/checkouts [ARGS='owner+name/module ...']
 //
 // It analyzes the named modules, or else all, and writes a table with these columns:
 //

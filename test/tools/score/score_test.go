@@ -87,7 +87,7 @@ func TestProportion(t *testing.T) {
 
 // TestCorpus checks that the labels of the repository are all scorable.
 func TestCorpus(t *testing.T) {
-	modules, err := readCorpus(filepath.Join("..", "corpus", "labels"), "")
+	modules, err := readCorpus(filepath.Join("..", "..", "corpus", "labels"), "")
 	if err != nil || len(modules) == 0 {
 		t.Fatalf("%d modules, error %v", len(modules), err)
 	}

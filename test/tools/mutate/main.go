@@ -1,7 +1,7 @@
 // Mutate measures whether deliverylint reports broken protections and accepts
 // refactorings. Run it from the root of the repository:
 //
-//	go run ./test/mutate -repos ~/checkouts -old main
+//	make mutate REPOS=~/checkouts ARGS='-old main'
 //
 // The checkouts are git repositories named owner+name, and are only read. Each mutant is
 // one change to a temporary clone. It type-checks, but is neither compiled nor run.

@@ -1,7 +1,7 @@
 // Snapshot shows the differences between two builds of deliverylint on the test
 // data and on a folder of checkouts. Run it from the root of the repository:
 //
-//	go run ./test/snapshot -old main -parts findings,fixes -repos ~/checkouts
+//	make snapshot OLD=main REPOS=~/checkouts ARGS='-parts findings,fixes'
 //
 // It prints each line that only the old build (-) or only the new build (+)
 // produces, then the totals of each part and the CPU time of each command.
@@ -14,7 +14,7 @@
 // no write of a handler was found, or a third of them could not be read. The totals count the
 // blind modules by the gaps that their reports name. If -old is given, that build gets rows too.
 //
-//	go run ./test/snapshot -survey -repos ~/checkouts
+//	make survey REPOS=~/checkouts
 //
 // The exit code is 0 if the builds agree, 1 if they differ, and 2 if a module
 // could not be compared or, in a survey, gave no complete report or has a write that

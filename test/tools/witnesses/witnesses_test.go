@@ -31,7 +31,7 @@ func Pay(id string) error { save(id); return send(id) }`)
 }
 
 func TestDeclaredNames(t *testing.T) {
-	names, err := declaredNames("../../analyzers/publishoutsidetx")
+	names, err := declaredNames("../../../analyzers/publishoutsidetx")
 	if err != nil {
 		t.Fatal(err)
 	}
