@@ -21,7 +21,7 @@ export GOFLAGS += -trimpath -gcflags=all=-dwarf=false -ldflags=-w
 # Where make services puts the programs that Debian lacks.
 export PATH := $(CURDIR)/bin/servers:$(PATH)
 
-.PHONY: all build test test-all test-modules services lint snapshot survey mutate witnesses score demo bench bench-compare bench-scale relay recipes proof docs site release clean
+.PHONY: all build test test-all test-rest test-modules services lint snapshot survey mutate witnesses score demo bench bench-compare bench-scale relay recipes proof docs site release clean
 
 all: build
 
@@ -36,16 +36,18 @@ demo: build
 # Measurements that run only on request, with a flag or an environment variable.
 MANUAL := ^TestTree$$|^TestRepositories$$|^TestThroughput$$|^TestLabelledFlows$$
 
-# The packages of the quick suite: the Go API and the rules, whose tests run every stage of the
-# analysis on real client libraries.
-QUICK := . ./analyzers/...
+# The packages of the quick suite: the Go API, the rules, whose tests run every stage of the
+# analysis on real client libraries, and the internal packages whose tests load no program.
+QUICK := . ./analyzers/... ./internal/base/... ./internal/know/... ./internal/ir ./internal/fix ./internal/check/impact \
+	./internal/run/answers ./internal/run/baseline ./internal/run/changes ./internal/run/settings ./internal/cli/report
 
 # Tests that repeat an analysis, analyze fixed code, run go vet or compile the linter again.
+# The quick suite tries the fixes of the rules that call that test TestFixesSample.
 SLOW := ^TestSlow|^TestFixes$$
 
 # The compiler and the analyses are faster with fewer collections.
-build test test-all test-modules lint: export GOGC ?= 400
-build test test-all test-modules lint: export GOMEMLIMIT ?= 3GiB
+build test test-all test-rest test-modules lint: export GOGC ?= 400
+build test test-all test-rest test-modules lint: export GOMEMLIMIT ?= 3GiB
 
 # The packages that start goroutines or are called from several.
 CONCURRENT := . ./internal/base/atomicfile ./internal/base/cache ./internal/know/catalog ./internal/front/load ./internal/front/lower ./internal/run/runner ./plugin
@@ -57,20 +59,29 @@ gotest = cd $(1) && $(GO) run $(GOTESTSUM) --format-hide-empty-pkg --jsonfile "$
 
 # The quick suite needs only Go.
 test:
-	$(GO) test -vet=off -timeout 60m -skip '$(MANUAL)|$(SLOW)' $(QUICK)
-	@echo "make test-all adds the tests of each stage, the command and its fixes, and those with servers."
+	$(GO) test -vet=off -timeout 60m -skip '$(MANUAL)|$(SLOW)' $(ARGS) $(QUICK)
+	@echo "make test-rest runs the other tests: those of each stage, the command and its fixes, and those with servers."
 
 .NOTPARALLEL:
 
 # These modules only compute and have no deadlines, so they run while the others wait for servers.
 BUSY := test/catalog test/compat test/golangci
 
-# Every test, including those of the quick suite. A missing server or tool and a skipped test are failures.
-test-all: services
+# What each target runs in the main module. Of the quick packages, only those with slow tests are linked again.
+main-test-all = ($(call gotest,.,main) -skip '$(MANUAL)' ./...) || status=1
+main-test-rest = ($(call gotest,.,main) -skip '$(MANUAL)' $(NOT_QUICK)) || status=1; \
+	($(call gotest,.,slow) -run '$(SLOW)' $(QUICK_WITH_SLOW)) || status=1
+NOT_QUICK = $(filter-out $(shell $(GO) list $(QUICK)),$(shell $(GO) list ./...))
+QUICK_WITH_SLOW = $(shell $(GO) list -f '{{.Dir}}' $(QUICK) | while read -r dir; do \
+	grep -qsE '^func Test(Slow|Fixes\b)' "$$dir"/*_test.go && $(GO) list "$$dir"; done)
+
+# test-all runs every test, and test-rest those that make test leaves out. A missing server or tool
+# and a skipped test are failures.
+test-all test-rest: services
 	@rm -rf bin/test && mkdir -p bin/test
 	@nice -n 19 $(MAKE) -s test-modules DIRS='$(BUSY)' >bin/test/busy.log 2>&1 & busy=$$!; status=0; \
 	$(MAKE) -s test-modules DIRS='$(filter-out $(BUSY),$(MODULES))' || status=1; \
-	($(call gotest,.,main) -skip '$(MANUAL)' ./...) || status=1; \
+	$(main-$@); \
 	($(call gotest,.,race) -race -skip '$(MANUAL)|$(SLOW)' $(CONCURRENT)) || status=1; \
 	wait $$busy || status=1; \
 	cat bin/test/busy.log; \

@@ -20,4 +20,4 @@ func TestSlowSameBytes(t *testing.T) { load(t).SameBytes(t, 3) }
 func TestSlowFixesWithCRLF(t *testing.T) { load(t).FixesWithCRLF(t) }
 
 // TestFixes: what is offered builds, and the finding is gone.
-func TestFixes(t *testing.T) { load(t).Fixes(t) }
+func TestFixesSample(t *testing.T) { load(t).Fixes(t) }
