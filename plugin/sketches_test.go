@@ -54,7 +54,8 @@ func checkSketches(t *testing.T, dir string, drivers ...string) {
 			}
 			for _, d := range act.Diagnostics {
 				pos := act.Package.Fset.Position(d.Pos)
-				bug := fmt.Sprintf("%s:%d %s", act.Package.Name, pos.Line, act.Analyzer.Name)
+				rule, _, _ := strings.Cut(d.Category, "/")
+				bug := fmt.Sprintf("%s:%d %s", act.Package.Name, pos.Line, rule)
 				isExpected := slices.Contains(want, bug) && strings.Contains(d.Message, "looks like") && len(d.SuggestedFixes) == 0
 				if !isExpected && !isOptional(d) {
 					t.Errorf("%s: unexpected %s: %s", name, bug, d.Message)

@@ -105,7 +105,7 @@ func (g git) commit(ctx context.Context, rev string) (string, error) {
 	switch commit := g.resolve(ctx, branch); {
 	case end != "" && end != "HEAD", commit == "" && strings.Contains(branch, ".."):
 		from, _, _ := strings.Cut(rev, "..")
-		return "", fmt.Errorf("a range is not supported, because the other side is always the work tree: write %s...", from)
+		return "", fmt.Errorf("a range is not supported, because the other side is always the work tree: write %q", from+"...")
 	case commit == "":
 		return "", g.unlessShallow(ctx, branch, fmt.Errorf("git knows no revision %s", branch))
 	case !forked:
