@@ -46,7 +46,8 @@ var (
 	relay  = "func Relay() { for { var id, topic string\n" +
 		"if db.QueryRow(`SELECT id, topic FROM @_outbox LIMIT 1`).Scan(&id, &topic) != nil { continue }\n" +
 		"if _, err := js.Publish(topic, []byte(id)); err != nil { continue }\n" +
-		"db.Exec(`DELETE FROM @_outbox WHERE id = $1`, id) } }\n"
+		"db.Exec(`DELETE FROM @_outbox WHERE id = $1`, id) } }\n" + start
+	start   = "func Start() { go Relay() }\n"
 	handler = "//deliverylint:handler ack=return on-error=redeliver\n"
 )
 
@@ -175,7 +176,8 @@ func TestCompare(t *testing.T) {
 		{"samebranch", fn("Open", insert, "if len(id) <= 3 { return nil }\n", publish), storing(ifLong(store)), "repaired"},
 		{"otherbranch", fn("Open", insert, ifLong("return nil\n"), publish), storing(ifLong(store)), "not-proven"},
 		{"bothbranches", dualWrite, storing("if id == `` {\n" + store + "} else {\n" + store + "}\n"), "repaired"},
-		{"rolledback", dualWrite, storing(ifLong("return nil\n") + store), "repaired"},
+		{"rolledback", dualWrite, storing(ifLong("return nil\n") + store), "Open not-proven"},
+		{"unstarted", dualWrite, storing(row) + strings.TrimSuffix(relay, start), "not-proven"},
 		{"fixedtopic", dualWrite, storing(other(row)) + strings.Replace(relay, "(topic,", "(`@.opened`,", 1), "repaired"},
 		{"samename", dualWrite, storing(row) + relay, "repaired"},
 		{"othername", dualWrite, storing(other(row)) + relay, "not-proven"},

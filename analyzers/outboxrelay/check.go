@@ -69,9 +69,12 @@ func (c *checker) tableSite(s recovery.Statement) check.Site {
 func (c *checker) checkOutbox(m recovery.Mailbox) {
 	draining := c.index.Draining(m)
 	for _, s := range m.Inserts {
-		if site := c.tableSite(s); draining.IsValid() {
+		switch site := c.tableSite(s); {
+		case draining.IsValid():
 			c.pass.Add(site, draining)
-		} else {
+		case !c.index.IsLinked(site.At.Func): // the programs that lack the relay do not run this insert
+			c.pass.Add(site, verdict.RelayUnresolved.With("another program may read the table"))
+		default:
 			c.reportNoRelay(site, m)
 		}
 	}

@@ -3,6 +3,7 @@ package publishoutsidetx
 import (
 	"cmp"
 	"go/token"
+	"sync"
 
 	"github.com/deliverylint/deliverylint/internal/base/memo"
 	"github.com/deliverylint/deliverylint/internal/base/verdict"
@@ -25,6 +26,7 @@ import (
 func Run(pass *check.Pass) {
 	c := newChecker(pass)
 	c.reportCandidates()
+	c.reportSkippedCommits()
 	c.addObservedSites()
 	c.addUnanalyzedSites()
 }
@@ -66,6 +68,11 @@ type checker struct {
 	brokenOutboxes *check.Search
 	// txEnds finds the transactions that are not committed.
 	txEnds *check.Commits
+	// held are the candidates of the category heldChange, and skippedCommits the functions that may
+	// not commit one.
+	held           []paths.Candidate
+	skippedCommits map[*ir.Func]verdict.Reason
+	inboxInserts   func() map[*ir.Node]bool
 	// keepsWrites holds whether a function is a dispatcher or fills a cache.
 	keepsWrites memo.Map[*ir.Func, bool]
 	// callersCommit holds whether the callers of a function commit after it has failed.
@@ -90,7 +97,16 @@ func newChecker(pass *check.Pass) *checker {
 	c.commits = pass.NewProbe(check.HasEffect(catalog.Commit))
 	c.txEnds = pass.NewCommits()
 	c.forwarders = c.prog.Recovery.Forwarders()
-	c.walker, c.candidates = pass.WalkAll(rule{c})
+	c.skippedCommits, c.inboxInserts = map[*ir.Func]verdict.Reason{}, sync.OnceValue(c.findInboxInserts)
+	var all []paths.Candidate
+	c.walker, all = pass.WalkAll(rule{c})
+	for _, s := range all {
+		if s.Category == heldChange {
+			c.held = append(c.held, s)
+		} else {
+			c.candidates = append(c.candidates, s)
+		}
+	}
 	for i := range c.candidates {
 		c.exemptions = append(c.exemptions, exemption(candidate{&c.candidates[i], c}))
 	}

@@ -82,6 +82,10 @@
 //	}
 //	return tx.Commit()
 //
+// It is also reported if a transaction with an outbox or inbox row is left to its deferred
+// rollback after a change, while the function returns no error. Commit before such a return.
+// An early return before any change, or after a claim that was lost, is correct.
+//
 // outbox-error-ignored: the transaction commits although the outbox row could not be
 // stored, so the change has no event.
 //

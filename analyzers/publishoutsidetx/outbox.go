@@ -24,15 +24,20 @@ const (
 	txTouched
 	// txAside means that a change was not shown to be in the transaction, which was open.
 	txAside
+	// txRecord means that the transaction has the inbox row of a message.
+	txRecord
 )
 
 var outbox = concern{
 	inherited: loneRow,
-	may:       loneRow | txRow | txRowFailed | txTouched | txAside,
+	may:       loneRow | txRow | txRowFailed | txTouched | txAside | txRecord,
 }
 
 // trackOutbox makes the transitions of an outbox.
-func trackOutbox(p *paths.Path, ev paths.Event, role role) {
+func (r rule) trackOutbox(p *paths.Path, ev paths.Event, role role) {
+	if ev.Kind == paths.Applied && ev.Tx >= 0 && ev.Effect.Kind == catalog.Write && r.inboxInserts()[ev.Node] {
+		p.SetTx(ev.Tx, txRecord)
+	}
 	switch {
 	case role == outboxInsert, role == jobInsert && ev.Tx >= 0:
 		trackRow(p, ev)
@@ -41,6 +46,7 @@ func trackOutbox(p *paths.Path, ev paths.Event, role role) {
 	case role == auxiliaryWrite && ev.Tx >= 0 && ev.Effect.Auxiliary.Kind == ir.LabelByName:
 		p.SetTx(ev.Tx, txTouched)
 	case role == commit:
+		holdChanges(p, ev)
 		p.SuspectAlways(errorIgnored, ev.Tx, txRowFailed)
 		if tx := &p.Txs[ev.Tx]; tx.Has(txOutboxed) && !tx.Has(txTouched|txAttempted|txAside) && !p.Has(wrote|committed) {
 			p.Move(ev.Tx, txRow, loneRow)
@@ -48,6 +54,7 @@ func trackOutbox(p *paths.Path, ev paths.Event, role role) {
 	case ev.Kind == paths.Failed && ev.Tx >= 0 && ev.Effect.Kind == catalog.OutboxWrite:
 		p.SetTx(ev.Tx, txRow|txRowFailed)
 	case ev.Kind == paths.RolledBack && ev.Effect.Kind == catalog.Rollback:
+		holdChanges(p, ev)
 		p.SuspectAlways(uncommitted, ev.Tx, txRow)
 	}
 }

@@ -121,3 +121,11 @@ func (c *checker) brokenOutbox(at paths.Frame) verdict.Reason {
 	}
 	return c.prog.Recovery.BrokenRelay([]paths.Frame{at})
 }
+
+// idleRelay returns the name of the relay for the outbox row of o if nothing in the module starts it, or "".
+func (c *checker) idleRelay(o paths.Observation) string {
+	if o.Reason.Code != verdict.OutboxInTx {
+		return ""
+	}
+	return c.prog.Recovery.IdleRelay(o.Path)
+}

@@ -49,7 +49,7 @@ func (c *checker) addObservedSites() {
 		if k := (key{o.Node(), o.Leaf()}); paired[k] || hasOutbox[k] && o.Reason.Code == verdict.NoPriorWrite {
 			c.pass.Cover(o.Path)
 		} else {
-			c.pass.Add(check.Site{Kind: verdict.Publish, At: o.ReportedFrame(), Calls: o.Path}, cmp.Or(c.declaredDelivery(o.Path), c.confirm(o)))
+			c.pass.Add(check.Site{Kind: verdict.Publish, At: o.ReportedFrame(), Calls: o.Path, IdleRelay: c.idleRelay(o)}, cmp.Or(c.declaredDelivery(o.Path), c.confirm(o)))
 		}
 	}
 }
@@ -68,7 +68,7 @@ func (c *checker) confirm(o paths.Observation) verdict.Reason {
 		return verdict.EffectByName.With(o.Leaf().Text).At(o.Leaf().Pos.Start())
 	}
 	doubt := verdict.FirstCase(observation{o, c},
-		outboxOnlyByName, commitUnseen, changeAfterCommit, brokenRelay, partialCommit,
+		outboxOnlyByName, commitUnseen, skippedCommit, changeAfterCommit, brokenRelay, partialCommit,
 		wakeUpWithoutOutbox, secondMessage, earlyEvent, relayThatWrites, missedWrite, writeAfterPublish)
 	if doubt.IsValid() {
 		return cmp.Or(c.pass.LimitBefore(o.Path), doubt)

@@ -136,6 +136,9 @@ type Result struct {
 	Verdict  Verdict
 	// Reasons all imply Verdict. There is at least one.
 	Reasons []Reason
+	// IdleRelay names the relay of the outbox row that the site stores, if nothing in the module starts it.
+	// The site can still be safe, but its event is not yet sent.
+	IdleRelay string
 	// Triage is set for an unknown site once the answers have been applied.
 	Triage Triage
 	// Suppressed reports whether a comment, a setting or a generated-file

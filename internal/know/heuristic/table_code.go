@@ -16,6 +16,12 @@ var ErrorMaker = define("error-maker", Rule{
 	examples: "echo.NewHTTPError", counterexamples: "json.Unmarshal",
 })
 
+// DryRunFlag recognizes an option that asks for work to be tried and then undone.
+var DryRunFlag = define("dry-run-flag", Rule{
+	match:    patterns{word("dry dryrun preview simulat* validateonly checkonly rollback commit")},
+	examples: "dryRun ValidateOnly", counterexamples: "notify laundry",
+})
+
 // GeneratedError recognizes the types in which the code of ent wraps the errors of a driver.
 var GeneratedError = define("generated-error", Rule{
 	match:    patterns{suffix("/ent.ConstraintError /ent.NotFoundError")},

@@ -67,6 +67,9 @@ type Ending struct {
 // IsUnconditional reports whether the path has made no choice since the subject.
 func (e Ending) IsUnconditional() bool { return len(e.choices) == 0 }
 
+// IsDoubtful reports whether the path has branched on a part of the outcome that is not known.
+func (e Ending) IsDoubtful() bool { return slices.ContainsFunc(e.choices, isTold) }
+
 // IsComplete reports whether all paths were followed.
 func (r *Result) IsComplete() bool { return r.run.struck && !r.run.lost }
 

@@ -31,7 +31,8 @@ type Index struct {
 	prog   *model.Program
 	tracer *valueflow.Tracer
 
-	faulty       memo.Map[*Relay, bool]             // see losesRows
+	faulty       memo.Map[*Relay, bool] // see losesRows
+	droppedSends memo.Map[*Relay, *ir.Node]
 	steps        memo.Map[*Relay, *Steps]           // see StepsOf
 	drainerLists memo.Map[string, []*Relay]         // see drainers
 	described    memo.Map[string, []outboxes.Relay] // see describeRelays

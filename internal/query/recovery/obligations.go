@@ -268,10 +268,79 @@ func (p *Index) brokenMailbox(m *Mailbox) verdict.Reason {
 }
 
 func (p *Index) lossyRelay(r *Relay) verdict.Reason {
-	if !p.IsStarted(r.Func) || !p.losesRows(r) {
-		return verdict.Reason{}
+	switch {
+	case !p.IsStarted(r.Func):
+	case p.losesRows(r):
+		return verdict.RelayUnresolved.With("the relay can mark a row that it has not published").At(r.Func.Pos.Start())
+	case len(r.Deliveries()) == 0:
+		if n := p.droppedSends.Get(r, p.findDroppedSend); n != nil {
+			return verdict.RelayUnresolved.With("the relay's publisher discards the error of " + n.Text).At(n.Pos.Start())
+		}
 	}
-	return verdict.RelayUnresolved.With("the relay can mark a row that it has not published").At(r.Func.Pos.Start())
+	return verdict.Reason{}
+}
+
+// findDroppedSend returns a call below r whose failure the publisher of r reports as a success, or nil.
+// It serves a relay whose own way from a row to its mark was not followed, such as a generated one:
+//
+//	outbox.PublisherFunc(func(ctx context.Context, m outbox.Message) error { bus.Publish(m); return nil })
+func (p *Index) findDroppedSend(r *Relay) *ir.Node {
+	keepsMessage := func(c ir.Call) bool { return p.Reaches(ir.Publishes | ir.Writes)(c.Node) }
+	for _, publisher := range p.publishersOf(r) {
+		for _, send := range p.Graph().PathsFrom(publisher, p.Graph().Publishes) {
+			if !send.Leaf().Node.ErrResult {
+				continue
+			}
+			after := p.prog.Outcomes.After(send.Path, outcome.Fails)
+			if after.Succeeds() >= outcome.Sometimes && !after.Reacts(keepsMessage) {
+				return send.Path[0].Node
+			}
+		}
+	}
+	return nil
+}
+
+// publishersOf returns the functions of other packages that r calls to publish, and that return an error.
+func (p *Index) publishersOf(r *Relay) (publishers []*ir.Func) {
+	isOwn := func(f *ir.Func) bool { return f.Package == r.Func.Package || f.Synthetic }
+	callees := func(f *ir.Func) (list []*ir.Func) {
+		if !isOwn(f) {
+			return nil
+		}
+		for n := range f.Calls() {
+			list = append(list, p.prog.IR.Lookup(p.prog.Calls.PossibleCallees(f, n)...)...)
+		}
+		return list
+	}
+	for f := range cfg.Reachable(callees, r.Func) {
+		if !isOwn(f) && f.ErrResult >= 0 && p.prog.Summary.Reach(f.Symbol).Has(ir.Publishes) {
+			publishers = append(publishers, f)
+		}
+	}
+	return publishers
+}
+
+// IdleRelay returns the name of a relay for the row that path stores, if nothing in the module
+// starts any of them. Otherwise it returns "". A library may leave that to its importers.
+func (p *Index) IdleRelay(path []paths.Frame) string {
+	for _, at := range path {
+		for _, use := range p.mailboxUses()[at] {
+			m := p.Mailboxes()[use.box]
+			if p.prog.IR.Whole && len(m.Relays) > 0 && !declaredRole(mailbox{p, m}).IsValid() && !slices.ContainsFunc(m.Relays, p.isLaunched) {
+				return ir.DeclaredName(m.Relays[0].Func.Name)
+			}
+		}
+	}
+	return ""
+}
+
+// isLaunched reports whether a program of the module runs r, or some code starts it in a goroutine.
+func (p *Index) isLaunched(r *Relay) bool {
+	launches := func(c ir.Call) bool {
+		isOwnWorker := c.Func.Package == r.Func.Package && waitsAfter(c) // of a relay that is already running
+		return c.Node.Kind == ir.NodeGo && !isOwnWorker
+	}
+	return p.IsStarted(r.Func) && (p.IsLinked(r.Func) || slices.ContainsFunc(p.Callers(r.Func), launches))
 }
 
 // isDetached reports whether path starts a goroutine for which none of its callers waits.

@@ -49,6 +49,8 @@ func (p Pairing) Fate(i int) (Fate, bool) {
 		fate := fateAt(now, remains)
 		switch {
 		case fate.Status != Repaired:
+		case now.IdleRelay != "":
+			fate = Fate{NotProven, "the event is stored in the outbox, but nothing in the module starts its relay", now.Site}
 		case p.inv.loseWrites(old, now):
 			fate = Fate{NotProven, "the code is safe, but no longer makes the same write", now.Site}
 		case p.isOutnumbered(old, successors):

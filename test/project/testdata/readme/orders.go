@@ -42,3 +42,5 @@ func Relay(ctx context.Context, db *pgxpool.Pool, js jetstream.JetStream) error 
 		}
 	}
 }
+
+func StartRelay(ctx context.Context, db *pgxpool.Pool, js jetstream.JetStream) { go Relay(ctx, db, js) }
