@@ -123,6 +123,8 @@ func (r settingReader) read(v defs.Value) (elements []defs.Value) {
 				if first := fn.Name() + "#0"; catalog.StreamOptions.Has(first) {
 					r.set(first, def.With(x.Call.Args[0]))
 				}
+			} else if last > 0 && ssax.IsBool(x.Call.Args[0].Type()) { // a switch and its details
+				r.set(fn.Name(), def.With(x.Call.Args[0]))
 			} else {
 				r.values[fn.Name()] = ""
 			}

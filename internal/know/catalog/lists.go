@@ -18,6 +18,7 @@ const (
 	WorkflowEngines     List = "workflow-engines"     // run activities in the order of a workflow
 	OffsetBrokers       List = "offset-brokers"       // have no acknowledgement but the commit of an offset
 	SessionBrokers      List = "session-brokers"      // pass the messages of any subscription to the handlers of the client
+	RetryFlagBrokers    List = "retry-flag-brokers"   // drop a failed message unless its handler also returns true
 	MemoryBrokers       List = "memory-brokers"       // are stores that end with the process
 	ExchangeBrokers     List = "exchange-brokers"     // route by exchange and key to queues that are bound elsewhere
 	SubscriptionBrokers List = "subscription-brokers" // have consumers that name a subscription instead of its topic

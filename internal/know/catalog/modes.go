@@ -17,6 +17,9 @@ type Mode struct {
 	// Fallback restricts Ack, OnError and Early to consumers whose receiving call
 	// leaves Ack undetermined.
 	Fallback bool
+	// Shared reports whether the mode is one of a client or router, whose handlers are not traced. It
+	// applies to all handlers of the broker in the same program.
+	Shared bool
 	// Early reports whether messages are acknowledged before their handler finishes.
 	Early bool
 	// CommitsFirst reports whether an early commit completes before the handler starts.
@@ -121,6 +124,7 @@ var modeFields = []field[Mode]{
 	wordField("ack", "", append(acks(), Undetermined), func(m *Mode) *string { return &m.Ack }),
 	wordField("on-error", "", append(onErrors(), Undetermined), func(m *Mode) *string { return &m.OnError }),
 	truthField("fallback", "", func(m *Mode) *bool { return &m.Fallback }),
+	truthField("shared", "", func(m *Mode) *bool { return &m.Shared }),
 	truthField("early", "", func(m *Mode) *bool { return &m.Early }),
 	truthField("commits-first", "", func(m *Mode) *bool { return &m.CommitsFirst }),
 	truthField("report-here", "", func(m *Mode) *bool { return &m.ReportHere }),

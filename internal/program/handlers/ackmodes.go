@@ -118,7 +118,7 @@ func messageModeSetters(f *ir.Func) []ir.Call {
 // modes differ. Which of them reach f is decided by topic filters at run time.
 func (p *Set) uniformSubscriptions(f *ir.Func, broker string) []ir.Call {
 	calls := p.prog.Select(func(n *ir.Node) bool {
-		return isConstructor(n) && n.Entry.Broker == broker && n.Mode().Ack != ""
+		return isConstructor(n) && n.Entry.Broker == broker && n.Mode().Ack != "" && !n.Mode().Shared
 	})
 	calls = slices.DeleteFunc(calls, func(c ir.Call) bool { return !p.shareProgram(f, c.Func) })
 	differs := func(c ir.Call) bool { return c.Node.Mode().OnError != calls[0].Node.Mode().OnError }
@@ -126,4 +126,12 @@ func (p *Set) uniformSubscriptions(f *ir.Func, broker string) []ir.Call {
 		return nil
 	}
 	return calls
+}
+
+// sharedModes returns the calls in the programs of f that configure all handlers of broker.
+func (p *Set) sharedModes(f *ir.Func, broker string) []ir.Call {
+	calls := p.shared.Get(broker, func(broker string) []ir.Call {
+		return p.prog.Select(func(n *ir.Node) bool { return isConstructor(n) && n.Entry.Broker == broker && n.Mode().Shared })
+	})
+	return slices.DeleteFunc(slices.Clone(calls), func(c ir.Call) bool { return !p.shareProgram(f, c.Func) })
 }

@@ -129,6 +129,9 @@ func (p *Set) refineOnError(f *ir.Func, h *Handler) {
 			h.OnError, h.AcksFailures = ir.Drop, true
 		}
 		return
+	case h.Ack == ir.AckReturn && catalog.RetryFlagBrokers.Has(h.Broker) && f.BoolResult >= 0:
+		p.applyRetryFlag(f, h)
+		return
 	case h.Ack == ir.AckReturn && h.OnError == ir.Skip && p.mayNack(f): // a nack preempts the ack at the return
 		h.OnError = ir.Redeliver
 		return
@@ -143,6 +146,26 @@ func (p *Set) refineOnError(f *ir.Func, h *Handler) {
 		h.OnError = ir.Redeliver
 	} else if on {
 		h.OnError = ir.Skip
+	}
+}
+
+// applyRetryFlag updates h for a handler f that returns (retry bool, err error).
+func (p *Set) applyRetryFlag(f *ir.Func, h *Handler) {
+	drops := func(e outcome.Ending) bool { return e.How == outcome.Returns && e.Err != ir.No && e.Answer != ir.Yes }
+	retries := func(e outcome.Ending) bool { return e.How == outcome.Returns && e.Answer != ir.No }
+	mayDrop, mayRetry := false, false
+	for n := range f.Calls() {
+		if n.Kind == ir.NodeCall && n.ErrResult && p.doesWork(f, n) {
+			after := p.outcomes.After([]ir.Call{{Func: f, Node: n}}, outcome.Fails)
+			mayDrop = mayDrop || !after.IsComplete() || slices.ContainsFunc(after.Endings(), drops)
+			mayRetry = mayRetry || !after.IsComplete() || slices.ContainsFunc(after.Endings(), retries)
+		}
+	}
+	switch {
+	case mayDrop && mayRetry:
+		h.Doubt = catalog.DoubtUnresolved
+	case mayDrop:
+		h.dropFailures()
 	}
 }
 

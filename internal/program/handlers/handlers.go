@@ -277,6 +277,9 @@ func (p *Set) completeHandler(symbol string, h *Handler) {
 	if h.Ack == "" && catalog.SessionBrokers.Has(h.Broker) {
 		h.configureAckMode(p.uniformSubscriptions(f, h.Broker))
 	}
+	if h.Ack != "" && h.OnError != ir.Drop { // no option of a client brings back what the broker has dropped
+		h.configureAckMode(p.sharedModes(f, h.Broker))
+	}
 	h.Cumulative = h.Cumulative || h.Ack == ir.AckOffset || h.Ack == ir.AckAuto && catalog.OffsetBrokers.Has(h.Broker)
 	if h.polled {
 		h.Stored = messageParams(f, h.Discovery)

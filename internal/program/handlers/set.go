@@ -49,6 +49,8 @@ type Set struct {
 	topics       func() map[string][]ir.Text
 	// providers holds the consumer constructors whose results are returned, by library.
 	providers memo.Map[string, []ir.Call]
+	// shared holds the calls with a shared mode, by broker.
+	shared memo.Map[string, []ir.Call]
 	// declarations holds the calls that configure a named consumer, by library.
 	declarations memo.Map[string, []ir.Call]
 	// individual caches AcksIndividually, which is called only once discovery has ended.

@@ -40,8 +40,7 @@ functions:
   SubscriptionMessage.Success: {kind: ack, only: [github.com/dapr/go-sdk/client]}
   SubscriptionMessage.Retry: {kind: requeue, on-error: redeliver, only: [github.com/dapr/go-sdk/client]}
   SubscriptionMessage.Drop: {kind: nack, on-error: drop, only: [github.com/dapr/go-sdk/client]}
-  # The function returns (retry bool, err error): an error without retry drops
-  # the event.
+  # The function returns (retry bool, err error); see retry-flag-brokers in lists.yaml.
   Service.AddTopicEventHandler: {kind: handler, func: 1, ack: return, on-error: redeliver, only: [github.com/dapr/go-sdk/service/common]}
   Service.AddBindingInvocationHandler: {kind: handler, func: 1, ack: return, on-error: redeliver, only: [github.com/dapr/go-sdk/service/common]}
 handlers:

@@ -10,8 +10,13 @@ types:
   Event: {class: message}
 functions:
   Stream.Publish: {kind: publish, confirm: sync, topic: 0, payload: 1}
-  # Acked on delivery unless WithAutoAck(false, ...) is given.
   Stream.Consume: {kind: receive, topic: 0, ack: explicit, on-error: redeliver}
   Event.Ack: {kind: ack}
   Event.Nack: {kind: nack, on-error: redeliver}
   Consume: {kind: receive, topic: 0, ack: explicit, on-error: redeliver}
+modes:
+  # By default an event is acknowledged on delivery, and Ack and Nack do nothing.
+  Consume:
+    - {when: [WithAutoAck=false], ack: explicit, on-error: redeliver}
+    - {when: ["WithAutoAck=|true"], ack: auto, on-error: drop, early: true}
+    - {ack: unknown, on-error: unknown}

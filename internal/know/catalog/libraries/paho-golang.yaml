@@ -20,11 +20,14 @@ functions:
   ConnectionManager.AddOnPublishReceived: {kind: handler, func: 0, only: [github.com/eclipse/paho.golang/autopaho]}
   NewStandardRouterWithDefault: {kind: handler, func: 0, only: [github.com/eclipse/paho.golang/paho]}
   NewSingleHandlerRouter: {kind: handler, func: 0, only: [github.com/eclipse/paho.golang/paho]}
+  NewClient: {kind: consumer, only: [github.com/eclipse/paho.golang/paho]}
   Client.Subscribe: {kind: consumer, only: [github.com/eclipse/paho.golang/paho]}
   ConnectionManager.Subscribe: {kind: consumer, only: [github.com/eclipse/paho.golang/autopaho]}
 handlers:
   - {interface: ClientConfig, method: OnPublishReceived, only: [github.com/eclipse/paho.golang/paho]}
 modes:
+  NewClient:
+    - {when: [EnableManualAcknowledgment=true], shared: true, ack: explicit, on-error: redeliver}
   # With QoS 0 a publish only writes to the socket. Method 1 is PublishMethod_AsyncSend,
   # whose outcome cannot be read.
   Publish PublishWithOptions:

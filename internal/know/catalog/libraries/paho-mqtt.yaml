@@ -19,9 +19,14 @@ functions:
   Client.AddRoute: {kind: handler, func: 1, topic: 0}
   ClientOptions.SetDefaultPublishHandler: {kind: handler, func: 0}
   Message.Ack: {kind: ack}
+  ClientOptions.SetAutoAckDisabled: {kind: consumer}
 handlers:
   - {interface: ClientOptions, method: DefaultPublishHandler}
 modes:
+  SetAutoAckDisabled:
+    - {when: ["#0=false"]}
+    - {when: ["#0=true"], shared: true, ack: explicit, on-error: redeliver}
+    - {shared: true, ack: unknown, on-error: unknown}
   SubscribeMultiple:
     - {ack: unknown, on-error: unknown}
   # QoS 1 is at least once. With QoS 2, a crash replays a message only to a kept session.

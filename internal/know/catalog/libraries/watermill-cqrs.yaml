@@ -22,6 +22,12 @@ functions:
   EventGroupProcessor.AddHandlersGroup: {kind: handler, func: 1, ack: return, on-error: redeliver}
   CommandProcessor.AddHandler: {kind: handler, func: 0, ack: return, on-error: redeliver}
   CommandProcessor.AddHandlers: {kind: handler, func: 0, ack: return, on-error: redeliver}
+  NewCommandProcessorWithConfig: {kind: consumer}
+modes:
+  # With this option, a command whose handler fails is acknowledged.
+  NewCommandProcessorWithConfig:
+    - {when: [AckCommandHandlingErrors=false]}
+    - {when: [AckCommandHandlingErrors], shared: true, doubt: unresolved}
 handlers:
   - {interface: EventHandler, method: Handle, ack: return, on-error: redeliver}
   - {interface: GroupEventHandler, method: Handle, ack: return, on-error: redeliver}

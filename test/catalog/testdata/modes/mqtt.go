@@ -73,3 +73,12 @@ func AsyncSend(ctx context.Context, c *paho.Client) error {
 	_, err := c.PublishWithOptions(ctx, &paho.Publish{Topic: "orders", QoS: 1}, paho.PublishOptions{Method: paho.PublishMethod_AsyncSend}) // publishunconfirmed: no-confirmation
 	return err
 }
+
+func AcksByItself() {
+	c := mqtt.NewClient(mqtt.NewClientOptions().SetCleanSession(false).SetAutoAckDisabled(true))
+	c.Subscribe("orders", 1, func(_ mqtt.Client, m mqtt.Message) {
+		if save(m.Payload()) == nil {
+			m.Ack() // earlyack: ack-after-effects
+		}
+	})
+}
