@@ -176,22 +176,11 @@ func partialCommit(o observation) verdict.Reason {
 // commitsDespite returns whether the transaction commits if the last call of path fails. A function
 // that returns no error is taken to have its caller commit.
 func (c *checker) commitsDespite(path []paths.Frame) outcome.Answer {
-	watch := func(e outcome.Event, _ outcome.Marks) (outcome.Marks, bool) {
-		isNested := e.Func.Any((*ir.Node).Savepoint) // a rollback may leave the outer transaction open
-		return 0, e.Does(catalog.Commit) || e.Does(catalog.Rollback) && !isNested
-	}
 	f := path[0].Func
 	takesTx := slices.ContainsFunc(f.Params, func(p ir.Param) bool { return p.Class == catalog.Tx })
 	ownsTx := !takesTx && c.txEnds.Begins.Within(f)
-	after := c.prog.Outcomes.Ask(outcome.Question{Path: path, Outcome: outcome.Fails, WatchesTx: true, Watch: watch})
-	answer, _ := after.Ends(func(e outcome.Ending) bool {
-		if e.How == outcome.Stops {
-			return e.At.Does(catalog.Commit)
-		}
-		return e.How == outcome.Returns && !ownsTx && e.Err != ir.Yes
-	})
-	leavesTxOpen := func(e outcome.Ending) bool { return e.How == outcome.Returns }
-	if answer != outcome.Never || ownsTx || !slices.ContainsFunc(after.Endings(), leavesTxOpen) {
+	answer, isLeftOpen := c.prog.Outcomes.Commits(path, outcome.Fails, !ownsTx)
+	if answer != outcome.Never || ownsTx || !isLeftOpen {
 		return answer
 	}
 	// The answer for the callers does not depend on why f has failed.

@@ -167,9 +167,8 @@ func (c *checker) callersInHandler(at paths.Frame) []paths.Frame {
 
 // givesUpDelivery reports whether the message is settled before the call at, or despite each of its failures.
 func (c *checker) givesUpDelivery(at paths.Frame) bool {
-	settles := func(e *ir.Effect) bool { return e.Kind == catalog.Ack || e.Drops }
 	settlesFirst := func(n *ir.Node) bool {
-		return n.Kind == ir.NodeCall && n.HasEffect(settles) && cfg.GraphOf(at.Func).AlwaysPrecedes(n, at.Node)
+		return n.Kind == ir.NodeCall && n.HasEffect((*ir.Effect).EndsRedelivery) && cfg.GraphOf(at.Func).AlwaysPrecedes(n, at.Node)
 	}
 	if isSettled := at.Func.Any(settlesFirst); isSettled || !at.Node.ErrResult {
 		return isSettled
@@ -181,7 +180,7 @@ func (c *checker) givesUpDelivery(at paths.Frame) bool {
 	after := c.prog.Outcomes.Ask(outcome.Question{Path: []paths.Frame{at}, Outcome: outcome.Fails, Watch: watch})
 	answer, _ := after.Ends(func(e outcome.Ending) bool {
 		if e.How == outcome.Stops {
-			return !e.At.ForOtherItem && e.At.Node.HasEffect(settles)
+			return !e.At.ForOtherItem && e.At.Node.HasEffect((*ir.Effect).EndsRedelivery)
 		}
 		return at.Func.ErrResult >= 0 && e.Err == ir.No && !c.prog.Summary.Reach(at.Func.Symbol).Has(ir.Receives)
 	})

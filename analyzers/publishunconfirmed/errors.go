@@ -105,7 +105,7 @@ func (c *checker) fateOf(path []ir.Call, o outcome.Outcome) fate {
 func (c *checker) actsOnFailure(e outcome.Event) bool {
 	isErrorStatus := func(status int) bool { return status >= 400 && status < 600 }
 	switch n := e.Node; {
-	case n.HasEffect(givesUp):
+	case n.HasEffect((*ir.Effect).EndsRedelivery):
 		return false
 	case n.Response == ir.ResponseError, e.Does(catalog.Nack), e.Does(catalog.Requeue):
 	case n.Response != ir.NoResponse && slices.ContainsFunc(e.Numbers(), isErrorStatus):
@@ -124,12 +124,9 @@ func (c *checker) keepsSource(path []ir.Call, o outcome.Outcome) bool {
 	}
 	isSettlement := func(at ir.Call) bool { return c.effects(at.Node)&settles != 0 }
 	after := c.prog.Outcomes.After(path, o)
-	dropsSource := func(at ir.Call) bool { return at.Node.HasEffect(givesUp) }
+	dropsSource := func(at ir.Call) bool { return at.Node.HasEffect((*ir.Effect).EndsRedelivery) }
 	return after.IsComplete() && after.Prevents(isSettlement) && !after.Reacts(dropsSource)
 }
-
-// givesUp reports whether e ends the redelivery of a message.
-func givesUp(e *ir.Effect) bool { return e.Kind == catalog.Ack || e.Drops }
 
 // errorMethod returns the call that takes the error from the result of n, as Get does
 // from a future, or nil.

@@ -189,6 +189,9 @@ const (
 	ResponseConfirmed
 )
 
+// EndsRedelivery reports whether e acknowledges or discards a message.
+func (e *Effect) EndsRedelivery() bool { return e.Kind == catalog.Ack || e.Drops }
+
 // A LabelKind is the kind of evidence behind a Label.
 type LabelKind uint8
 

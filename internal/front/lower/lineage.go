@@ -5,6 +5,7 @@ import (
 	"go/types"
 	"slices"
 	"strings"
+	"time"
 
 	"golang.org/x/tools/go/ssa"
 	"honnef.co/go/tools/go/types/typeutil"
@@ -118,9 +119,9 @@ func (d *lineageBuilder) of(v ssa.Value) *ir.Lineage {
 	return out
 }
 
-var timeScalings = map[string]ir.Scaling{
-	"Unix": ir.InSeconds, "UnixMilli": ir.InMilliseconds, "UnixMicro": ir.InMicroseconds, "UnixNano": ir.InNanoseconds,
-	"Truncate": ir.ByFactor, "Round": ir.ByFactor,
+// unitScalings has the scaling for each result of [catalog.TimeUnit].
+var unitScalings = map[time.Duration]ir.Scaling{
+	time.Second: ir.InSeconds, time.Millisecond: ir.InMilliseconds, time.Microsecond: ir.InMicroseconds, time.Nanosecond: ir.InNanoseconds,
 }
 
 // scalingOf returns how v itself changes the unit or precision of its operand.
@@ -133,7 +134,10 @@ func scalingOf(v ssa.Value) ir.Scaling {
 		}
 	case *ssa.Call:
 		if fn := v.Call.StaticCallee(); fn != nil && ssax.PackageOf(fn) == "time" {
-			return timeScalings[fn.Name()]
+			if catalog.TimeRounders.Has(fn.Name()) {
+				return ir.ByFactor
+			}
+			return unitScalings[catalog.TimeUnit(fn.Name())]
 		}
 	}
 	return 0

@@ -176,6 +176,7 @@ const (
 	NetworkProbes      List = "network-probes"      // return what another host answers, or a connection to it
 	ResolverMethods    List = "resolver-methods"    // query the DNS, also through an interface for net.Resolver
 	SocketWrites       List = "socket-writes"       // send data on a network connection
+	TimeRounders       List = "time-rounders"       // are the methods of package time that lower the precision
 	DurationFuncs      List = "duration-funcs"      // compute a time or number from the duration that they take last
 	ConnectingPackages List = "connecting-packages" // reach the network or a SQL database
 	CommonStdRoots     List = "common-std-roots"    // are the packages whose interface calls are not resolved

@@ -230,6 +230,7 @@ network-probes: [net.Lookup..., net.Dial..., "(*net.Resolver).Lookup...", "(*net
   "(*crypto/tls.Dialer).Dial...", net/smtp.Dial, net/textproto.Dial]
 resolver-methods: [LookupTXT, LookupMX, LookupNS, LookupCNAME, LookupSRV, LookupHost, LookupIPAddr, LookupNetIP]
 socket-writes: [net.Conn.Write, "(*net.conn).Write"]
+time-rounders: [Truncate, Round]
 duration-funcs: ["(time.Time).Add", "(time.Duration).Seconds"]
 connecting-packages: [net, net/http, database/sql, google.golang.org/grpc]
 common-std-roots: [io, fmt, context, net, sort, hash, crypto, encoding, reflect, log, os, sync, time, errors, database,

@@ -1,6 +1,9 @@
 package catalog
 
-import "strings"
+import (
+	"strings"
+	"time"
+)
 
 // HasStdlibForm reports whether an import path has no host, like those of the standard library.
 func HasStdlibForm(importPath string) bool {
@@ -23,3 +26,8 @@ func IsInertStdlib(importPath string) bool {
 func IsConnection(importPath, name string) bool {
 	return ConnectingPackages.Has(importPath) && oneOf(name, "Conn", "Dialer", "Client", "RoundTripper", "Transport", "ClientConn", "ClientConnInterface")
 }
+
+var timeUnits = map[string]time.Duration{"Unix": time.Second, "UnixMilli": time.Millisecond, "UnixMicro": time.Microsecond, "UnixNano": time.Nanosecond}
+
+// TimeUnit returns the unit of the count that a function of package time converts a time to or from, or 0.
+func TimeUnit(name string) time.Duration { return timeUnits[name] }

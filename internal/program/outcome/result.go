@@ -293,15 +293,32 @@ func (r *Result) Succeeds() Answer {
 }
 
 // Commits returns whether a transaction is committed after the outcome, before any is rolled back.
-func (e *Evaluator) Commits(path []ir.Call, o Outcome) Answer {
-	return e.commits.Get(keyOf(path, o), func() Answer { return e.askCommits(path, o) })
+// If byCaller is set, a return without an error counts as a commit. isLeftOpen reports whether some
+// path returns before the transaction has ended.
+func (e *Evaluator) Commits(path []ir.Call, o Outcome, byCaller bool) (answer Answer, isLeftOpen bool) {
+	end := e.commits.Get(keyOf(path, o).at(ir.Btoi(byCaller)), func() txEnd { return e.askCommits(path, o, byCaller) })
+	return end.commits, end.isLeftOpen
 }
 
-func (e *Evaluator) askCommits(path []ir.Call, o Outcome) Answer {
-	watch := func(e Event, _ Marks) (Marks, bool) { return 0, e.Does(catalog.Commit) || e.Does(catalog.Rollback) }
-	result := e.Ask(Question{Path: path, Outcome: o, WatchesTx: true, Watch: watch})
-	answer, _ := result.Ends(func(e Ending) bool { return e.How == Stops && e.At.Does(catalog.Commit) })
-	return answer
+// A txEnd holds the results of [Evaluator.Commits].
+type txEnd struct {
+	commits    Answer
+	isLeftOpen bool
+}
+
+func (e *Evaluator) askCommits(path []ir.Call, o Outcome, byCaller bool) txEnd {
+	watch := func(e Event, _ Marks) (Marks, bool) {
+		isNested := e.Func.Any((*ir.Node).Savepoint) // a rollback may leave the outer transaction open
+		return 0, e.Does(catalog.Commit) || e.Does(catalog.Rollback) && !isNested
+	}
+	after := e.Ask(Question{Path: path, Outcome: o, WatchesTx: true, Watch: watch})
+	answer, _ := after.Ends(func(e Ending) bool {
+		if e.How == Stops {
+			return e.At.Does(catalog.Commit)
+		}
+		return e.How == Returns && byCaller && e.Err != ir.Yes
+	})
+	return txEnd{answer, slices.ContainsFunc(after.Endings(), func(e Ending) bool { return e.How == Returns })}
 }
 
 // HearsRejection reports whether the evaluated code itself receives the answer to a [Rejected] publish.

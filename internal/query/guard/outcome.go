@@ -254,7 +254,7 @@ func (c lostClaim) dependsOnlyOnMessage(after *outcome.Result) bool {
 func (c lostClaim) undoes(o outcome.Outcome) reaction {
 	var commits outcome.Answer
 	if c.path[0].Func.Any(func(n *ir.Node) bool { return n.Kind == ir.NodeCall && hasKind(n, catalog.Commit) }) {
-		commits = c.cs.prog.Outcomes.Commits(c.path, o)
+		commits, _ = c.cs.prog.Outcomes.Commits(c.path, o, false)
 	} else if commits = c.after(o).Succeeds(); c.after(o).IsVisible() { // the caller rolls back on an error
 		commits = min(commits, outcome.Unknown)
 	}

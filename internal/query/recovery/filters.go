@@ -186,3 +186,6 @@ func (p *Index) constants(q Query, c sqltext.Column, operand func(sqltext.Column
 func hasFold(list []string, s string) bool {
 	return slices.ContainsFunc(list, func(x string) bool { return strings.EqualFold(x, s) })
 }
+
+// admitsNull reports whether a condition may hold for NULL, as IS NULL and coalesce(column, 0) do.
+func admitsNull(c sqltext.Column) bool { return c.Op == "is" || c.InCall }

@@ -216,7 +216,6 @@ func resendsDueRow(x poll) verdict.Reason {
 			return !a.Unchanged && store.SameColumn(a.Name, c.Name) && satisfies(a, "is", []string{null})
 		})
 	}
-	admitsNull := func(c sqltext.Column) bool { return c.Op == "is" || c.InCall }
 	isScheduled := func(c ir.Call) bool { return x.IsScheduled(c.Func) }
 	mayFallDue := func(all []sqltext.Column) bool {
 		return !slices.ContainsFunc(required(all), isCleared) || slices.ContainsFunc(all, admitsNull)

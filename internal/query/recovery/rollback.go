@@ -92,9 +92,10 @@ func (s *Steps) commitAfterFailure(send Query) outcome.Answer {
 			return outcomes.After(send.Path[depth:], outcome.Fails).Succeeds()
 		}
 	}
-	switch {
-	case outcomes.Commits(send.Path, outcome.Succeeds) != outcome.Never:
-		return outcomes.Commits(send.Path, outcome.Fails)
+	switch usually, _ := outcomes.Commits(send.Path, outcome.Succeeds, false); {
+	case usually != outcome.Never:
+		answer, _ := outcomes.Commits(send.Path, outcome.Fails, false)
+		return answer
 	case s.Func.ErrResult < 0:
 		return outcome.Unknown
 	}

@@ -144,9 +144,9 @@ func (m mailbox) nullColumn(r *Relay) string {
 		return "" // the query asks for what the claim has set
 	}
 	for _, c := range required(conditions) {
-		admitsNull := func(other sqltext.Column) bool { return other.Name == c.Name && (other.Op == "is" || other.InCall) }
+		allowsNull := func(other sqltext.Column) bool { return other.Name == c.Name && admitsNull(other) }
 		mayOmit := func(insert Statement) bool { return m.mayLeaveNull(insert.Effect, c) }
-		if !slices.ContainsFunc(conditions, admitsNull) && slices.ContainsFunc(m.box.Inserts, mayOmit) {
+		if !slices.ContainsFunc(conditions, allowsNull) && slices.ContainsFunc(m.box.Inserts, mayOmit) {
 			return c.Name
 		}
 	}

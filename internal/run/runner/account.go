@@ -17,6 +17,7 @@ import (
 	"github.com/deliverylint/deliverylint/internal/base/verdict"
 	"github.com/deliverylint/deliverylint/internal/front/load"
 	"github.com/deliverylint/deliverylint/internal/know/migration"
+	"github.com/deliverylint/deliverylint/internal/know/sqltext"
 	"github.com/deliverylint/deliverylint/internal/run/changes"
 	"github.com/deliverylint/deliverylint/internal/run/match"
 	"github.com/deliverylint/deliverylint/internal/run/settings"
@@ -260,15 +261,12 @@ func (a accountant) whySQLNotCompared(file string) string {
 	return ""
 }
 
-var writtenTable = regexp.MustCompile(`(?i)\binsert\s+(?:\w+\s+){0,2}into\s+(?:\S+\.)?\W*(\w+)|` +
-	`\bupdate\s+(?:\S+\.)?\W*(\w+)\W*\sset\b`)
-
 // mayUseSQL reports whether a Go file names a SQL file, or writes a table that its lower-case text mentions.
 func mayUseSQL(goFile, sqlFile string, text []byte) bool {
 	src, _ := textfile.Read(goFile, 16*textfile.MiB) // the change may have deleted it
-	isMentioned := func(m [][]byte) bool { return bytes.Contains(text, bytes.ToLower(slices.Concat(m[1], m[2]))) }
+	isMentioned := func(table string) bool { return bytes.Contains(text, []byte(table)) }
 	return bytes.Contains(src, []byte(filepath.Base(sqlFile))) ||
-		slices.ContainsFunc(writtenTable.FindAllSubmatch(src, -1), isMentioned)
+		slices.ContainsFunc(sqltext.WrittenTables(string(src)), isMentioned)
 }
 
 // routineText returns the parts of a lower-case script from each header of a routine to the next definition.
