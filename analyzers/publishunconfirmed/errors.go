@@ -228,7 +228,7 @@ func (c *checker) onlyLogs(f *ir.Func, n *ir.Node) bool {
 		}
 		for b := range f.Blocks {
 			side := g.RequiredSide(test, b)
-			if block.If.RecordsFailure || side >= 0 && c.makesDifference(f, b, side == errorSide) {
+			if side >= 0 && c.makesDifference(f, b, side == errorSide) {
 				return false
 			}
 			logged = logged || side == errorSide && cfg.HasNode(f, b, isOutput)

@@ -40,9 +40,6 @@ type Predicate struct {
 
 	// Found is the side taken when the data that was looked up exists.
 	Found Side
-	// RecordsFailure reports whether the side on which the subject is an error records
-	// the failure for later, for example by appending it to a slice.
-	RecordsFailure bool
 	// Selects lists the constants between which a test of an error chooses for a variable.
 	Selects []string
 

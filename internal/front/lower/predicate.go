@@ -139,8 +139,7 @@ func (b *branchBuilder) predicate(block *ssa.BasicBlock, cond ssa.Value) *ir.Pre
 	b.outcomes.setSubject(out, p)
 	b.setCase(out, p)
 	out.Calls = b.callTests(p)
-	if side := out.SideWith(ir.Yes); out.TestsError() {
-		out.RecordsFailure = b.recordsFailure(block.Succs[side]) || countsSuccess(block.Succs[1-side])
+	if out.TestsError() {
 		out.Selects = selectedConsts(block)
 	}
 	if ssax.IsContextDoneCase(cond) {

@@ -35,7 +35,7 @@ type Options struct {
 	Dispatches func(Frame) bool
 
 	// ClassifyErrors treats an error as expected if the code matches its text or
-	// code, records it, or is shutting down; by default only sentinels are. It
+	// code, or is shutting down; by default only sentinels are. It
 	// also extends error paths to deferred calls and to discarded errors.
 	ClassifyErrors bool
 

@@ -50,7 +50,7 @@ func Collect(in <-chan *envelope, strict bool) {
 func wrongFlag(batch map[string]*envelope) {
 	again := map[string]bool{}
 	for id, e := range batch {
-		if err := save(e.order); err != nil { // want on-failure "a later loop still acks"
+		if err := save(e.order); err != nil { // want on-failure "still acks"
 			log.Print(err)
 			again[id] = false
 		}
