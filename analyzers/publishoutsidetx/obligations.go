@@ -10,6 +10,7 @@ import (
 	"github.com/deliverylint/deliverylint/internal/know/catalog"
 	"github.com/deliverylint/deliverylint/internal/program/outcome"
 	"github.com/deliverylint/deliverylint/internal/program/summary"
+	"github.com/deliverylint/deliverylint/internal/query/guard"
 	"github.com/deliverylint/deliverylint/internal/query/paths"
 )
 
@@ -224,6 +225,9 @@ func (c *checker) hasOwnSavepoint(row paths.Frame) bool {
 
 // onlyChange returns the path to the one write beside row, unless its failure aborts the transaction.
 func (c *checker) onlyChange(row paths.Frame) (path []paths.Frame) {
+	if c.failsWithStatements(row.Func) {
+		return nil
+	}
 	for _, n := range c.siblingWrites([]paths.Frame{row}) {
 		for q := range c.prog.Recovery.EffectsUnder(row.Func, n) {
 			switch {
@@ -236,6 +240,18 @@ func (c *checker) onlyChange(row paths.Frame) (path []paths.Frame) {
 		}
 	}
 	return path
+}
+
+// failsWithStatements reports whether f is the callback of outbox.Do, which rolls back after any
+// failed statement unless f asks for savepoints.
+func (c *checker) failsWithStatements(f *ir.Func) bool {
+	callsUnit := func(g *ir.Func, name string) bool {
+		return g != nil && g.Any(func(n *ir.Node) bool { return guard.IsUnitCall(n) && n.Entry.Symbol.Name == name })
+	}
+	parent := c.prog.IR.Funcs[f.Parent]
+	return parent != nil && !callsUnit(f, "UseSavepoints") && parent.Any(func(n *ir.Node) bool {
+		return callsUnit(c.prog.IR.Funcs[n.Static], "End") && n.UsesClosure(f.Symbol)
+	})
 }
 
 // dropsError reports whether a function carries on after any failure of the call.
