@@ -77,7 +77,9 @@ QUICK_WITH_SLOW = $(shell $(GO) list -f '{{.Dir}}' $(QUICK) | while read -r dir;
 
 # test-all runs every test, and test-rest those that make test leaves out. A missing server or tool
 # and a skipped test are failures.
-test-all test-rest: services
+test-all: services
+test-rest: services
+test-all test-rest:
 	@rm -rf bin/test && mkdir -p bin/test
 	@nice -n 19 $(MAKE) -s test-modules DIRS='$(BUSY)' >bin/test/busy.log 2>&1 & busy=$$!; status=0; \
 	$(MAKE) -s test-modules DIRS='$(filter-out $(BUSY),$(MODULES))' || status=1; \
