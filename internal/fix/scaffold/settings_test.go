@@ -16,7 +16,7 @@ func TestSettingsOfUpgradedPackages(t *testing.T) {
 	}{
 		{"v5/wired", nil, settings{rowOwner: path, hasEarlierRows: true}},
 		{"v5/wired", []string{"3 * time.Minute", "time.Hour"}, settings{rowOwner: path, hasEarlierRows: true, maxAttempts: 1}},
-		{"v6/wired", nil, settings{routePrefix: path + ":", hasEarlierRows: true}},
+		{"v6/wired", nil, settings{routePrefix: path + ":", lockPrefix: path + ":", hasEarlierRows: true}},
 		{"v6/upgraded", nil, settings{routePrefix: path + ":", rowOwner: path, hasEarlierRows: true, hasSharedLock: true}},
 		{
 			"v6/upgraded", []string{`routePrefix = ""`, `routePrefix = "shop:"`, "sendUnprefixed = true", "sendUnprefixed = false"},
