@@ -81,6 +81,9 @@ type Func struct {
 	// StoresTx reports whether the function stores a transaction outside its local
 	// variables.
 	StoresTx bool
+	// ChangesMemory reports whether the function changes a map that outlives it, or an entity
+	// that it is given.
+	ChangesMemory bool
 	// Reassigns lists the stores that may put a handle in a field, global or captured variable
 	// after its construction.
 	Reassigns []Reassignment

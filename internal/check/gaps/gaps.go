@@ -28,6 +28,7 @@ type Kind string
 const (
 	NoHandlers   Kind = "no-handlers"   // no handler with a write was found
 	DeadHandlers Kind = "dead-handlers" // handlers were skipped because no program runs them
+	Memory       Kind = "memory"        // handlers keep their state in memory, which no rule checks
 	NoPublishes  Kind = "no-publishes"  // a producer is created, but no publish was found
 	Client       Kind = "client"        // messages are received, but their handler was not found
 	AckMode      Kind = "ack-mode"      // it is not known whether a handler's messages are redelivered
@@ -39,7 +40,7 @@ const (
 	Limit        Kind = "limit"         // the analysis stopped at a limit
 )
 
-var order = []Kind{NoHandlers, DeadHandlers, NoPublishes, Client, AckMode, Library, Callee, Statement, Schema, Value, Limit}
+var order = []Kind{NoHandlers, DeadHandlers, Memory, NoPublishes, Client, AckMode, Library, Callee, Statement, Schema, Value, Limit}
 
 // A Gap is one cause of missing verdicts.
 type Gap struct {
@@ -134,6 +135,7 @@ func Find(p *engine.Result, sites []verdict.Result, whole bool) []Gap {
 		f.addWrappedClients()
 		f.addMissingHandlers()
 		f.addDeadHandlers()
+		f.addMemoryHandlers()
 		f.addIdleProducers()
 	}
 	var list []Gap
@@ -221,6 +223,8 @@ func (f *finder) isMajor(c *cause) bool {
 	switch c.Kind {
 	case NoHandlers, DeadHandlers, NoPublishes:
 		return true
+	case Memory: // beside a database, it is likely to be a cache
+		return !f.storesData()
 	case Client: // beside a known broker, another Subscribe is likely to be a stream or a bus in memory
 		knowsBroker := len(f.handled) > ir.Btoi(f.handled[""])
 		return !c.isGuess || !knowsBroker

@@ -72,6 +72,34 @@ func (f *finder) addDeadHandlers() {
 	}
 }
 
+// addMemoryHandlers adds a gap for the handlers, and the functions that look like one, whose only
+// effect is on state in memory.
+func (f *finder) addMemoryHandlers() {
+	callees := func(fn *ir.Func) (list []*ir.Func) {
+		for n := range fn.Calls() {
+			list = append(list, f.prog.IR.Lookup(f.prog.Calls.PossibleCallees(fn, n)...)...)
+		}
+		return list
+	}
+	changesMemory := func(fn *ir.Func) bool { return fn.ChangesMemory && f.isReported(fn) }
+	const durable = ir.Writes | ir.WritesOutbox | ir.Publishes | ir.CallsExternal | ir.CallsParam
+	for fn := range f.ownFuncs() {
+		takesEvent := slices.ContainsFunc(fn.Params[ir.Btoi(fn.Method):], func(q ir.Param) bool { return q.Event })
+		looksLikeHandler := takesEvent && heuristic.ReactionFunc.Matches(heuristic.Unqualified(fn.Name))
+		switch {
+		case f.prog.Summary.Reach(fn.Symbol)&durable != 0:
+		case !f.isHandler(fn) && !looksLikeHandler:
+		case cfg.Reaches(changesMemory, callees, fn):
+			f.cause(Gap{
+				Kind: Memory, Pos: fn.Pos.Start(),
+				Advice: "if it stands in for a database, access it through an interface, or put `//deliverylint:write` above the function that changes it",
+			}, func(names, _ string) string {
+				return "state in memory is not checked for duplicates or order; it is changed by " + names
+			}).cite(explain.Title(f.prog, f.prog.IR.Outermost(fn)))
+		}
+	}
+}
+
 // addIdleProducers adds a gap if the module creates a producer, but none of its functions is seen to publish.
 func (f *finder) addIdleProducers() {
 	var created []ir.Call

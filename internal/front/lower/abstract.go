@@ -22,6 +22,10 @@ type abstractIndex struct {
 	p          *Lowerer
 	supply     func() *supply
 	interfaces memo.Map[types.Type, bool]
+	// fakes caches isFake, drained findDrained, and importedKinds findImportedKinds.
+	fakes         memo.Map[types.Type, bool]
+	drained       func() map[string]bool
+	importedKinds func() map[catalog.Kind]bool
 	// outlines and shapes hold the shapes of the calls before and after inference.
 	outlines, shapes memo.Map[*ssa.CallCommon, *shape]
 }
@@ -48,6 +52,7 @@ type supply struct {
 func newAbstractIndex(p *Lowerer) *abstractIndex {
 	ix := &abstractIndex{p: p}
 	ix.supply = sync.OnceValue(ix.findSupply)
+	ix.drained, ix.importedKinds = sync.OnceValue(ix.findDrained), sync.OnceValue(ix.findImportedKinds)
 	return ix
 }
 

@@ -67,10 +67,11 @@ func (b *funcBuilder) build(parent *ir.Func) {
 	b.out.Code = b.compiler.Compile(b.fn, b.ids)
 }
 
-// recordStores records the transactions and clients that the function
+// recordStores records the state, transactions and clients that the function
 // stores outside its local variables.
 func (b *funcBuilder) recordStores() {
 	for instr := range ssax.Instrs[ssa.Instruction](b.fn) {
+		b.out.ChangesMemory = b.out.ChangesMemory || changesMemory(instr)
 		switch s := instr.(type) {
 		case *ssa.Store:
 			if b.types.admitsTx(s.Val.Type()) && allocOf(s.Addr) == nil {

@@ -42,9 +42,10 @@ type shape struct {
 	isPlaceholder bool
 }
 
-// shapeOf returns the shape of c, or nil if it has a callee or looks like nothing.
+// shapeOf returns the shape of c, or nil if it has a callee other than a fake, or looks like nothing.
 func (p *Lowerer) shapeOf(c *ssa.CallCommon) *shape {
-	if !p.abstract.has(c) {
+	hasCallee := !p.abstract.has(c)
+	if hasCallee && !p.abstract.callsFake(c) {
 		return nil
 	}
 	return p.abstract.shapes.Get(c, func(c *ssa.CallCommon) *shape {
@@ -53,10 +54,13 @@ func (p *Lowerer) shapeOf(c *ssa.CallCommon) *shape {
 			s.inferTransaction, s.inferStatement, s.inferDelivery, s.inferOutbox, s.inferInbox, s.inferSend, s.inferAccess, s.inferWork,
 		} {
 			if infer(); s.Kind != "" {
-				return s
+				break
 			}
 		}
-		return nil
+		if s.Kind == "" || hasCallee && p.abstract.hasAdapterFor(s.Kind) {
+			return nil
+		}
+		return s
 	})
 }
 
@@ -99,7 +103,7 @@ func (s *shape) isCommand() bool {
 // hasSibling reports whether a call without a callee in the same function satisfies match.
 func (s *shape) hasSibling(match func(*shape) bool) bool {
 	for call := range ssax.Instrs[*ssa.Call](s.fn) {
-		if s.p.abstract.has(&call.Call) && match(s.p.newShape(&call.Call)) {
+		if (s.p.abstract.has(&call.Call) || s.p.abstract.callsFake(&call.Call)) && match(s.p.newShape(&call.Call)) {
 			return true
 		}
 	}
@@ -116,7 +120,7 @@ func (p *Lowerer) newShape(c *ssa.CallCommon) *shape {
 func (p *Lowerer) outline(c *ssa.CallCommon) *shape {
 	recv, args := ssax.ReceiverAndArgs(c)
 	s := &shape{Entry: catalog.NewEntry(calleeSymbol(c)), p: p, recv: cmp.Or(recv, c.Value), args: args, sig: c.Signature()}
-	s.fn, s.name = cmp.Or(c.Value.Parent(), p.abstract.supply().stubCallers[c]), variableName(s.recv)
+	s.fn, s.name = cmp.Or(c.Value.Parent(), p.abstract.supply().stubCallers[c], s.recv.Parent()), variableName(s.recv)
 	s.ByName, s.Inferred, s.Source = true, true, "inferred from names"
 	s.Library = cmp.Or(ssax.QualifiedName(s.recv.Type()), s.name)
 	if recv != nil {

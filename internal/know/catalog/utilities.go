@@ -15,6 +15,12 @@ func containsAny(s string, parts ...string) bool {
 	return slices.ContainsFunc(parts, func(part string) bool { return strings.Contains(s, part) })
 }
 
+// IsControllerType reports whether the named type is the base of controllers that a framework
+// creates for each request.
+func IsControllerType(importPath, name string) bool {
+	return name == "Controller" && containsAny(importPath, "/beego", "/revel")
+}
+
 // IsRequestType reports whether the named type is an incoming HTTP request or its context.
 func IsRequestType(importPath, name string) bool {
 	switch name {
@@ -41,6 +47,12 @@ func ReflectsOnMethods(importPath, name string) bool {
 		return oneOf(name, "Method", "MethodByName", "NumMethod")
 	}
 	return importPath == "net/rpc" || containsAny(importPath, "/beego", "/rpcx", "/gogf/")
+}
+
+// StaysInMemory reports whether the functions of a package at most compute, wait or log.
+func StaysInMemory(importPath string) bool {
+	return oneOf(importPath, "bytes", "cmp", "context", "encoding/json", "errors", "fmt", "log", "log/slog", "maps",
+		"slices", "sort", "strconv", "strings", "sync", "sync/atomic", "time", "github.com/google/uuid")
 }
 
 // OnlyPrints reports whether a function of the standard library at most logs, or builds a text or an error.
