@@ -52,6 +52,8 @@ func (r *rule) changes(s *candidate, o *store.Overwrite, set *valueflow.Assignme
 	case metadataName(set).OK():
 		return !heuristic.MetadataColumn.Matches(set.Name) && !set.From.Has(ir.FromNondeterministic) &&
 			r.ordered(s.home()).Increases(s.table, set.Name)
+	case s.chain.Handler.Declared:
+		return true
 	case table.Version != "", r.ordered(s.home()).Increases(s.table, set.Name):
 		return true
 	case (!o.Upsert || o.Loaded) && s.write.e.Op != catalog.Index:

@@ -152,6 +152,9 @@ func auditLog(s *candidate) verdict.Reason {
 	if s.repeat.Kind == store.RepeatAdd || s.repeat.Kind == store.RepeatKey || s.repeat.Despite != store.NoPrecaution {
 		return verdict.Reason{}
 	}
+	if s.chain.Handler.Declared {
+		return verdict.Reason{}
+	}
 	return guard.AuditLogName(s.chain.Path).Reason(verdict.AuxiliaryName)
 }
 

@@ -126,6 +126,8 @@ type Param struct {
 	Asserted string
 	// Request reports whether the parameter is an incoming server request.
 	Request bool
+	// Controller reports whether it is a framework's controller, whose fields hold the request.
+	Controller bool
 	// Interface reports whether the parameter has an interface type.
 	Interface bool
 	// Record reports whether the parameter is a struct declared in the analyzed code,

@@ -102,6 +102,7 @@ func (b *funcBuilder) header() *ir.Func {
 	out.Annotations = b.annotations.ofFunc(fn)
 	for i, v := range fn.Params {
 		out.Params = append(out.Params, b.param(v.Name(), v.Type()))
+		out.Params[i].Controller = ssax.IsController(v.Type())
 		out.Params[i].Asserted, out.Params[i].Event = assertedType(v), b.types.isEvent(v.Name(), v.Type())
 		if broker, ok := b.types.holdsMessages(v.Type()); ok && !(out.Method && i == 0) && !fn.Signature.Variadic() {
 			out.Params[i].HoldsMessages, out.MessageBroker = true, broker

@@ -45,6 +45,25 @@ func embedsRequest(t types.Type, outer []*types.Named) bool {
 		isWrapper && exposes(n, "Request", true) && exposes(n, "ResponseWriter", true)
 }
 
+// IsController reports whether t embeds the controller of a web framework.
+func IsController(t types.Type) bool { return embedsController(t, nil) }
+
+func embedsController(t types.Type, outer []*types.Named) bool {
+	n := NamedOf(t)
+	if n == nil || slices.Contains(outer, n.Origin()) {
+		return false
+	}
+	if s, ok := n.Underlying().(*types.Struct); ok {
+		for f := range s.Fields() {
+			if f.Embedded() && embedsController(f.Type(), append(outer, n.Origin())) {
+				return true
+			}
+		}
+	}
+	s := TypeSymbol(n)
+	return catalog.IsControllerType(s.Package, s.Name)
+}
+
 // exposes reports whether a field or accessor of n has the named type of net/http. A web
 // framework's context does so for both the request and the response, and a client's does not.
 // If wrapped is set, the type may be inside the framework's own request or response.

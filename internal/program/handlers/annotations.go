@@ -34,6 +34,12 @@ func (p *Set) addAnnotatedHandlers() {
 		if _, ok := p.roots[s]; !ok && read[f.Pos] && d.Ack != "" {
 			continue
 		}
+		if endpoints := p.endpointsOf(f); len(endpoints) > 0 {
+			for _, endpoint := range endpoints {
+				p.declareWebhook(endpoint, d)
+			}
+			continue
+		}
 		h := Handler{Discovery: ByDirective, Broker: d.Broker, Ack: d.Ack, OnError: d.OnError}
 		switch acks := p.findAcks(f); {
 		case d.Ack != "":
@@ -51,6 +57,34 @@ func (p *Set) addAnnotatedHandlers() {
 			p.declareMode(s, h)
 		}
 	}
+}
+
+// endpointsOf returns the functions that serve HTTP requests for f: f itself, or the literals
+// that it returns as an http.Handler or the like.
+func (p *Set) endpointsOf(f *ir.Func) (endpoints []*ir.Func) {
+	if p.isEndpoint(f) || isControllerMethod(f) {
+		return []*ir.Func{f}
+	}
+	for _, result := range f.Returns {
+		endpoints = append(endpoints, p.prog.Lookup(p.calls.PossibleFuncs(result, f.Symbol)...)...)
+	}
+	return slices.DeleteFunc(endpoints, func(g *ir.Func) bool { return g.Parent != f.Symbol || !takesRequest(g) })
+}
+
+// declareWebhook makes the endpoint f a webhook, with the mode of d if that has one.
+func (p *Set) declareWebhook(f *ir.Func, d *directive.Directive) {
+	_, isDiscovered := p.roots[f.Symbol]
+	p.addWebhook(f, cmp.Or(d.Broker, "http"), false)
+	h, ok := p.roots[f.Symbol]
+	if !ok || isDiscovered && d.Ack != "" { // the declare command only repeats what discovery has found
+		return
+	}
+	h.Declared, h.ByName = true, false
+	h.Ack, h.OnError = cmp.Or(d.Ack, h.Ack), cmp.Or(d.OnError, h.OnError)
+	if len(d.Message) > 0 {
+		h.Messages = shiftForReceiver(d.Message, f.Method)
+	}
+	p.roots[f.Symbol] = h
 }
 
 // dropDeniedHandlers removes the functions that are declared to be no handlers, with their

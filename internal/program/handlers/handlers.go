@@ -33,6 +33,9 @@ type Handler struct {
 	Discovery Discovery
 	// ByName reports whether only a name suggests that the function is a handler.
 	ByName bool
+	// Declared reports whether the user has said that an endpoint receives messages. Its writes
+	// then matter, whatever their names suggest.
+	Declared bool
 	// Presumed reports whether no broker was seen at all, so that the mode is an assumption too.
 	Presumed bool
 	// Unwired reports whether a presumed handler stands alone, as in an example that leaves out
@@ -297,6 +300,8 @@ func messageParams(f *ir.Func, way Discovery) []int {
 	var typed, plain []int
 	for i, q := range f.Params {
 		switch {
+		case way == ByWebhook && q.Controller:
+			plain = append(plain, i)
 		case f.Method && i == 0:
 		case q.Class == catalog.Message, q.HoldsMessages:
 			typed = append(typed, i)

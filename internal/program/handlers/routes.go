@@ -34,6 +34,33 @@ func (p *Set) findRoutes() routeTable {
 	return routes
 }
 
+// RequestParams returns the indices of the parameters in which f is sent data over HTTP, and its
+// first route if that is known. It returns no indices if f is no endpoint, or only serves GET.
+func (p *Set) RequestParams(f *ir.Func) (params []int, route *ir.Route) {
+	routes := slices.DeleteFunc(slices.Clone(p.routes[f.Symbol]), func(r *ir.Route) bool {
+		return slices.Equal(r.Methods, []string{"GET"})
+	})
+	if len(routes) > 0 {
+		route = routes[0]
+	} else if len(p.routes[f.Symbol]) > 0 {
+		return nil, nil
+	}
+	switch {
+	case takesRequest(f) && isMiddleware(f):
+		return nil, nil
+	case takesRequest(f), isControllerMethod(f):
+		return messageParams(f, ByWebhook), route
+	case p.isEndpoint(f): // the framework decodes the body
+		return messageParams(f, ByRegistration), route
+	}
+	return nil, nil
+}
+
+// IsDeclarable reports whether a declaration of the function around the endpoint f would make f a handler.
+func (p *Set) IsDeclarable(f *ir.Func) bool {
+	return slices.Contains(p.endpointsOf(p.prog.Outermost(f)), f)
+}
+
 // posts returns the paths under which fn may be sent a POST request.
 func (t routeTable) posts(fn string) (paths []string) {
 	for _, r := range t[fn] {

@@ -20,6 +20,9 @@ func takesRequest(f *ir.Func) bool {
 	return slices.ContainsFunc(f.Params, func(q ir.Param) bool { return q.Request })
 }
 
+// isControllerMethod reports whether f finds the request in its receiver.
+func isControllerMethod(f *ir.Func) bool { return f.Method && f.Params[0].Controller }
+
 // findWebhooks adds the endpoints whose sender retries a request until it gets a 2xx
 // status: those that check their sender, and those that are named as webhooks.
 func (p *Set) findWebhooks() {
@@ -40,7 +43,7 @@ func (p *Set) findWebhooks() {
 // addWebhook adds f, which responds either itself or through its error result.
 func (p *Set) addWebhook(f *ir.Func, broker string, byName bool) {
 	h := Handler{Discovery: ByWebhook, ByName: byName, Broker: broker, Ack: ir.AckResponse, OnError: ir.Redeliver}
-	if !takesRequest(f) {
+	if !takesRequest(f) && !isControllerMethod(f) {
 		h.Ack, h.Messages = ir.AckReturn, messageParams(f, ByRegistration)
 	}
 	p.addHandler(f.Symbol, h)
@@ -318,12 +321,16 @@ func (p *Set) readsBody(f *ir.Func) bool {
 }
 
 // RespondsToWebhook reports whether f responds to a provider that resends
-// unaccepted requests: a provider's library verifies them, or f is named like a
+// unaccepted requests: a provider's library verifies them, or f is declared or named like a
 // webhook. A signature check alone is not enough, since internal services sign
 // requests too.
 func (p *Set) RespondsToWebhook(f *ir.Func) bool {
 	h, ok := p.roots[f.Symbol]
-	return ok && h.Discovery == ByWebhook && h.Ack == ir.AckResponse && (h.Broker != "http" || p.webhookNames[f.Symbol] || heuristic.CallbackName.Matches(f.Symbol))
+	if !ok || h.Discovery != ByWebhook || h.Ack != ir.AckResponse {
+		return false
+	}
+	isNamed := p.webhookNames[f.Symbol] || heuristic.CallbackName.Matches(f.Symbol)
+	return h.Declared || h.Broker != "http" || isNamed
 }
 
 // calleeName returns the callee of n as written, without its qualifier.

@@ -117,6 +117,18 @@ func (w *Chain) sqlText(e *ir.Effect) (string, int) { return w.Tracer.Resolver()
 // Effects resolves e in the context of the chain, since its SQL text may come from
 // a caller. It also returns the index of the function that contains the text.
 func (w *Chain) Effects(e *ir.Effect) ([]ir.Effect, int) {
+	es, level := w.resolveEffects(e)
+	if w.Handler.Declared {
+		for i := range es {
+			if kind := es[i].Auxiliary.Kind; kind == 0 || kind == ir.LabelByName {
+				es[i].Auxiliary = ir.Label{IsState: true}
+			}
+		}
+	}
+	return es, level
+}
+
+func (w *Chain) resolveEffects(e *ir.Effect) ([]ir.Effect, int) {
 	last := len(w.Path) - 1
 	text, at := w.sqlText(e)
 	if v, level := ir.VariantOn(w.Path); v != nil && at < 0 {
