@@ -40,7 +40,8 @@ func (c *checker) checkUpdate(r catalog.Requirement, w *write) verdict.Reason {
 		return violation(fmt.Sprintf("%s is written %s: a late or concurrent write replaces newer state", r.Subject(), how))
 	}
 	u, version := w.update(), c.IR.Catalog.Table(r.Table).Version
-	isGuarded := u.isGuardedBy(r.Column) || version != "" && u.isGuardedBy(version)
+	// GREATEST protects only its own column, so the version must be in a condition.
+	isGuarded := u.isGuardedBy(r.Column) || version != "" && u.isConditionalOn(version)
 	switch found := c.ordering(r, w); {
 	case found.Fault != nil && (!isGuarded || !found.Fault.Pos.IsValid()): // a faulty test in Go does not weaken the condition
 		return unguarded("under " + faults[found.Fault.Kind])
@@ -52,6 +53,8 @@ func (c *checker) checkUpdate(r catalog.Requirement, w *write) verdict.Reason {
 		return met
 	case u.partial, u.assigns(r.Column) == ir.Unknown:
 		return verdict.SQLUnresolved.Reason()
+	case u.set(r.Column).LetsRowDecide(): // the arms of a CASE are not read
+		return verdict.PossibleGuard.With("the expression for " + r.Column)
 	case found.Code == verdict.UnlockedGuard, found.Code == verdict.PossibleGuard && found.Pos.IsValid():
 		return found.Reason
 	}
@@ -96,17 +99,22 @@ func (c *checker) ordering(r catalog.Requirement, w *write) guard.Ordering {
 // advancesWith reports whether proof is about a version of the row that the update only raises.
 func (u *update) advancesWith(proof verdict.Reason) bool {
 	return proof.Code == verdict.ConditionalWrite && slices.ContainsFunc(u.compared, func(c sqltext.Column) bool {
-		return c.Name == proof.Detail && (c.Op == "<" || c.Op == "<=") && u.isGuardedBy(c.Name)
+		return c.Name == proof.Detail && (c.Op == "<" || c.Op == "<=") && u.isConditionalOn(c.Name)
 	})
 }
 
-// isGuardedBy reports whether the stored value of a column decides whether the update takes effect.
+// isGuardedBy reports whether the stored value of a column decides whether it is replaced.
 func (u *update) isGuardedBy(column string) bool {
+	return u.set(column).Commutes() || u.isConditionalOn(column)
+}
+
+// isConditionalOn reports whether the stored value of a column decides whether the update takes effect.
+func (u *update) isConditionalOn(column string) bool {
 	set := u.set(column)
 	lacksGuard := func(conditions []sqltext.Column) bool {
 		return !slices.ContainsFunc(conditions, func(c sqltext.Column) bool { return catalog.SameName(c.Name, column) && u.restricts(c, set) })
 	}
-	return set.Commutes() || !lacksGuard(u.compared) && !slices.ContainsFunc(u.alternatives, lacksGuard)
+	return !lacksGuard(u.compared) && !slices.ContainsFunc(u.alternatives, lacksGuard)
 }
 
 // restricts reports whether the condition c keeps the assignment set from replacing a newer value.

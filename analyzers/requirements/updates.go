@@ -103,7 +103,14 @@ func (u *update) readFilters(e *ir.Effect) {
 	filter := store.FilterOf(e)
 	u.partial = filter.Unread > 0
 	for _, c := range filter.Comparisons {
-		u.compared = append(u.compared, c.Column)
+		applies := ir.Yes
+		if u.overwrite != nil {
+			applies = u.overwrite.Applies(c.Column)
+		}
+		if applies == ir.Yes {
+			u.compared = append(u.compared, c.Column)
+		}
+		u.partial = u.partial || applies == ir.Unknown
 	}
 	if u.overwrite != nil && e.Data.InRequest { // its condition is a value, which has to be traced
 		for _, c := range u.overwrite.Conditions() {

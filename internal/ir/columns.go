@@ -97,6 +97,8 @@ type Clause struct {
 	Filter *Lineage
 	// Or reports whether a condition is an alternative to those of the earlier calls.
 	Or bool
+	// Optional reports whether the clause is added only on some paths.
+	Optional bool
 }
 
 // Assignments returns the columns that the text of the clause assigns.

@@ -163,6 +163,9 @@ func (m *method) recordParam() int {
 		return i
 	}
 	return ssax.Param(m.sig, func(t types.Type) bool {
+		if columns, ok := t.Underlying().(*types.Map); ok { // Update(orm.Params{"status": s})
+			return ssax.IsString(columns.Key()) && isAny(columns.Elem())
+		}
 		_, isStruct := ssax.ElementType(t).Underlying().(*types.Struct)
 		return isStruct && m.classOf(t) == ""
 	})

@@ -29,6 +29,7 @@ func (q *queryReader) hints(links []link) []string {
 		for j, a := range args {
 			switch {
 			case l.entry.Inferred && j != l.entry.Entity: // a session or option
+			case l.entry.Inferred && ssax.IsMap(a.Type()): // the new values of some columns
 			case l.entry.Declared && l.entry.Entity >= 0 && j != l.entry.Entity:
 			case l.entry.Clause == "set", l.entry.Clause == "omit", l.entry.Clause == "select": // these name columns
 			case l.entry.Clause == "lock", ordersRows(l): // For("UPDATE"), Order("id")

@@ -231,7 +231,10 @@ func (q *queryReader) clauses(links []link, v *ir.Operands) {
 			if only := columnNames(l.entry, text.SSA); len(only) > 0 {
 				v.Only = append(v.Only, only...)
 			} else {
-				v.Clauses = append(v.Clauses, q.clause(l, text, row)...)
+				for _, cl := range q.clause(l, text, row) {
+					cl.Optional = isSkippable(links, i)
+					v.Clauses = append(v.Clauses, cl)
+				}
 			}
 		}
 	}
@@ -257,6 +260,9 @@ func (q *queryReader) clause(l link, text, row defs.Value) []ir.Clause {
 	cl.Text = strings.ReplaceAll(cl.Text, " _data.", " excluded.") // the new rows of bun's bulk update
 	if cl.Kind == "where" {
 		cl.Filter, cl.Or = q.lineage(text), catalog.IsOrMethod(ssax.CalleeName(l.call))
+		if l.entry.Inferred && len(params) > 0 {
+			cl.Text = expandLookup(cl.Text)
+		}
 		if catalog.IsNotMethod(ssax.CalleeName(l.call)) && strings.ContainsAny(cl.Text, "=<> ") {
 			cl.Text = "NOT (" + cl.Text + ")"
 		}
@@ -265,6 +271,29 @@ func (q *queryReader) clause(l link, text, row defs.Value) []ir.Clause {
 		cl.Keys, cl.Tests = q.keysOf(text), q.fieldTests(text, 0)
 	}
 	return []ir.Clause{cl}
+}
+
+// expandLookup returns the SQL for a condition that is a column with one of the [catalog.FieldLookups].
+// It returns any other condition unchanged.
+func expandLookup(condition string) string {
+	column, lookup, _ := strings.Cut(condition, "__")
+	if comparison, ok := catalog.FieldLookups[lookup]; ok && token.IsIdentifier(column) {
+		return column + " " + comparison
+	}
+	return condition
+}
+
+// isSkippable reports whether some variant of the chain lacks links[i], and has nothing in its place:
+//
+//	if from != "" { q = q.Where("status = ?", from) }
+func isSkippable(links []link, i int) bool {
+	for _, merge := range links[:i+1] {
+		resumes := func(earlier link) bool { return slices.Contains(merge.others, earlier.at) }
+		if merge.optional && slices.ContainsFunc(links[i+1:], resumes) {
+			return true
+		}
+	}
+	return false
 }
 
 // namedPlaceholder matches a placeholder with a name or number.

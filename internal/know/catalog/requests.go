@@ -38,7 +38,13 @@ var ComparisonOperators = map[string]string{
 }
 
 // IsNotMethod reports whether a query builder negates the condition of the named method.
-func IsNotMethod(name string) bool { return name == "Not" }
+func IsNotMethod(name string) bool { return name == "Not" || name == "Exclude" }
+
+// FieldLookups maps the suffixes of conditions such as Filter("stage__lt", n), which beego's ORM
+// has from Django, to SQL.
+var FieldLookups = map[string]string{
+	"": "= ?", "exact": "= ?", "in": "IN (?)", "lt": "< ?", "lte": "<= ?", "gt": "> ?", "gte": ">= ?",
+}
 
 // IsOrMethod reports whether a query builder joins the condition of the named method with OR.
 func IsOrMethod(name string) bool { return name == "Or" || name == "WhereOr" }

@@ -157,7 +157,7 @@ var SchemaMethod = define("schema-method", Rule{
 var (
 	// ConditionMethod recognizes the condition of a query.
 	ConditionMethod = define("condition-method", Rule{
-		match:    patterns{firstWord("where filter"), exact("And AndWhere")},
+		match:    patterns{firstWord("where filter"), exact("And AndWhere Exclude")},
 		examples: "WhereIn", counterexamples: "Order",
 	})
 	// ModelMethod recognizes the table or data of a query.

@@ -94,13 +94,43 @@ type Condition struct {
 	Consts  []string
 	// Value is that value if the program supplies it, and otherwise nil.
 	Value *ir.Lineage
+	// Optional reports whether the write may run without the comparison.
+	Optional bool
+}
+
+// Applies reports whether the write has the comparison c on its call chain. A query builder may
+// add it only on some paths, which an argument is taken to select:
+//
+//	if from != "" { q = q.Where("status = ?", from) }
+func (o *Overwrite) Applies(c sqltext.Column) ir.Outcome {
+	certain := *o.effect
+	certain.Data.Clauses = slices.DeleteFunc(slices.Clone(certain.Data.Clauses), func(cl ir.Clause) bool { return cl.Optional })
+	if len(certain.Data.Clauses) == len(o.effect.Data.Clauses) {
+		return ir.Yes
+	}
+	isSame := func(x Comparison) bool { return x.Name == c.Name && x.Op == c.Op }
+	if slices.ContainsFunc(FilterOf(&certain).Comparisons, isSame) {
+		return ir.Yes
+	}
+	operand := o.ComparedWith(c)
+	switch {
+	case c.From != sqltext.FromParam, o.resolver.Sources(operand)&^ir.FromConst != 0:
+		return ir.Unknown
+	case len(o.resolver.Consts(operand)) == 0: // the caller passes nothing, nil or ""
+		return ir.No
+	case slices.Contains(o.resolver.Consts(operand), "0"):
+		return ir.Unknown
+	}
+	return ir.Yes
 }
 
 // Conditions returns the comparisons of the write, except those that only select its row.
 func (o *Overwrite) Conditions() (out []Condition) {
 	for _, c := range o.Compared {
-		if !o.isKey(c) {
-			out = append(out, o.condition(c, o.ComparedWith(c)))
+		if applies := o.Applies(c); applies != ir.No && !o.isKey(c) {
+			condition := o.condition(c, o.ComparedWith(c))
+			condition.Optional = applies != ir.Yes
+			out = append(out, condition)
 		}
 	}
 	data := &o.effect.Data
@@ -120,6 +150,25 @@ func (o *Overwrite) Conditions() (out []Condition) {
 		}
 	}
 	return out
+}
+
+// Key returns the values by which the write selects its row, or nil if they are not known.
+func (o *Overwrite) Key() (key []*ir.Lineage) {
+	e := o.effect
+	if s := e.Statement; s != nil && s.Verb == sqltext.VerbInsert {
+		for _, c := range s.Set {
+			if c.From == sqltext.FromParam && slices.Contains(s.ConflictColumns, c.Name) {
+				key = append(key, e.LineageOf(c))
+			}
+		}
+		return key
+	}
+	for _, c := range FilterOf(e).Comparisons {
+		if (c.Op == "=" || c.Op == "in") && c.From == sqltext.FromParam && c.Value != nil {
+			key = append(key, c.Value)
+		}
+	}
+	return key
 }
 
 // HasConditionText reports whether the write has a condition apart from its statement or filter,

@@ -28,6 +28,8 @@ func (q *orderingQuery) checkConditions() (out []Ordering) {
 			continue
 		case found.IsSafe() && c.Shifted: // it admits some older versions, or rejects some newer ones
 			found = unreadComparison(c.Name)
+		case found.IsSafe() && c.Optional:
+			found = unreadComparison(c.Name)
 		case !found.IsSafe(), c.Bypass == sqltext.NoBypass:
 		case c.Bypass == sqltext.AnyChange && c.From != sqltext.FromNull && !slices.ContainsFunc(q.conditions, q.mayStartOver):
 			found = faulty(Bypassed, c.Name)

@@ -64,3 +64,17 @@ func (r *Repo) wrongUpdates(p *Parcel) {
 	r.db.Model(p).Updates(map[string]any{"status": "sent"})              // want unguarded-write "parcels.status"
 	r.db.Save(p)                                                         // want unguarded-write "parcels.status"
 }
+
+func (r *Repo) moveIfAsked(id, status, from string) {
+	q := r.db.Model(&Parcel{}).Where("id = ?", id)
+	if from != "" {
+		q = q.Where("status = ?", from)
+	}
+	q.Update("status", status)
+}
+
+func (r *Repo) rightAsked(id string) { r.moveIfAsked(id, "sent", "packed") }
+
+func (r *Repo) wrongNotAsked(id string) {
+	r.moveIfAsked(id, "sent", "") // want unguarded-write "parcels.status"
+}

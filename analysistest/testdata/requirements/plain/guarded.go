@@ -104,3 +104,12 @@ func (s *Store) wrongSecondUpdateOfOtherRow(id, other string) error {
 		return err
 	})
 }
+
+// wrongGreatest keeps the newest version beside whichever status came last.
+func (s *Store) wrongGreatest(id, status string, seen int) {
+	s.db.Exec("UPDATE lifts SET status = $2, seen = GREATEST(seen, $3) WHERE id = $1", id, status, seen) // want unguarded-write "lifts.status"
+}
+
+func (s *Store) rightVersion(id, status string, seen int) {
+	s.db.Exec("UPDATE lifts SET status = $2, seen = $3 WHERE id = $1 AND seen < $3", id, status, seen)
+}
