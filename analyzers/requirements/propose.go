@@ -13,10 +13,19 @@ import (
 	"github.com/deliverylint/deliverylint/internal/query/paths"
 )
 
-// Propose returns the requirements that the code appears to follow, in the order of the settings.
-// Names help to find candidates, since the user confirms them.
-func Propose(prog *engine.Result) (proposed []Use) {
+// A Proposal holds the settings that a user may want to adopt.
+type Proposal struct {
+	// Requirements are those that the code appears to follow, and guards for the columns of Routes.
+	// They are in the order of the settings.
+	Requirements []Use
+	Routes       []StatusRoute
+}
+
+// Propose returns the proposal for a program. Names help to find candidates, since the user confirms them.
+func Propose(prog *engine.Result) Proposal {
 	c := newChecker(prog)
+	routes := c.statusRoutes()
+	var proposed []Use
 	// propose adds r if it has places, of which at least the given percentage comply.
 	propose := func(r catalog.Requirement, percent int) bool {
 		u := c.assess(r).use()
@@ -43,12 +52,19 @@ func Propose(prog *engine.Result) (proposed []Use) {
 		propose(r, majority)
 	}
 	for _, r := range c.candidates(asGuarded) {
-		if !slices.ContainsFunc(outboxes, func(o catalog.Requirement) bool { return c.IR.Catalog.SameTable(o.Table, r.Table) }) {
+		hasTable := func(other catalog.Requirement) bool { return c.IR.Catalog.SameTable(other.Table, r.Table) }
+		hasColumn := func(other catalog.Requirement) bool {
+			return hasTable(other) && catalog.SameName(other.Column, r.Column)
+		}
+		switch {
+		case slices.ContainsFunc(routes, func(route StatusRoute) bool { return slices.ContainsFunc(route.Columns, hasColumn) }):
+			propose(r, 0) // a late request may revert it, above all if nothing guards it yet
+		case !slices.ContainsFunc(outboxes, hasTable):
 			propose(r, majority)
 		}
 	}
 	propose(catalog.Requirement{Kind: catalog.IdempotentHandlers}, half)
-	return proposed
+	return Proposal{proposed, routes}
 }
 
 // candidates returns the distinct requirements that the writes suggest, sorted.

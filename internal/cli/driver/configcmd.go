@@ -22,7 +22,7 @@ func configUsage(w io.Writer) {
 	fmt.Fprintf(w, `deliverylint config manages the settings in %s.
 
 Usage:
-  deliverylint config init               write a template that proposes requirements
+  deliverylint config init               write a template that proposes settings
   deliverylint config check [packages]   validate the settings against the code
   deliverylint config print              print the settings in effect
   deliverylint config schema             print a JSON Schema for editors

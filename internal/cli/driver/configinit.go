@@ -39,25 +39,28 @@ func (o *options) initConfig(ctx context.Context, env Env) (int, error) {
 		return exitFailed, fmt.Errorf("%s: %w", shown, err)
 	}
 	fmt.Fprintln(env.Stdout, shown)
-	if len(proposed) > 0 {
+	if len(proposed.Routes) > 0 {
+		fmt.Fprintln(env.Stderr, "deliverylint: the file lists routes that store a state from the request; uncomment those that receive events")
+	}
+	if len(proposed.Requirements) > 0 {
 		fmt.Fprintln(env.Stderr, "deliverylint: the file proposes requirements; uncomment those that you want")
 	}
 	return exitClean, nil
 }
 
 // proposeRequirements returns the proposals for the module or workspace, and the first problem in reading it.
-func (o *options) proposeRequirements(ctx context.Context) ([]requirements.Use, error) {
+func (o *options) proposeRequirements(ctx context.Context) (requirements.Proposal, error) {
 	reading := o.Config
 	reading.SettingsFile = "" // it is yet to be written
-	var byModule [][]requirements.Use
+	var byModule []requirements.Proposal
 	problems, err := runner.Inspect(ctx, reading, runner.ModuleRoot(o.Dir), func(m *runner.Module) {
 		byModule = append(byModule, requirements.Propose(m.Program))
 	})
 	switch {
 	case err != nil:
-		return nil, err
+		return requirements.Proposal{}, err
 	case len(byModule) != 1: // a table of the same name may have other rules in each
-		return nil, errors.New("there are several modules: run config init in each")
+		return requirements.Proposal{}, errors.New("there are several modules: run config init in each")
 	case len(problems) > 0:
 		return byModule[0], errors.New(problems[0].Message)
 	}

@@ -10,13 +10,46 @@ import (
 	"github.com/deliverylint/deliverylint/internal/know/catalog"
 )
 
-// TemplateWith returns [Template] with the proposed requirements, as comments, before its examples.
-func TemplateWith(proposed []requirements.Use) string {
-	if len(proposed) == 0 {
-		return Template
+// TemplateWith returns [Template] with the proposal, as comments, before its examples.
+func TemplateWith(p requirements.Proposal) string {
+	header, examples, _ := strings.Cut(Template, "\n\n")
+	if len(p.Routes) > 0 { // a file can have only one list of functions
+		_, examples, _ = strings.Cut(examples, "\n\n")
+	}
+	return header + "\n\n" + requireSection(p.Requirements) + routeSection(p.Routes) + examples
+}
+
+// routeSection returns the declarations of the routes as handlers, or "" if there are none.
+func routeSection(routes []requirements.StatusRoute) string {
+	if len(routes) == 0 {
+		return ""
 	}
 	var b strings.Builder
-	b.WriteString("## Requirements that the code appears to follow. Uncomment those that all code must meet.\n# require:\n")
+	b.WriteString("## These routes store a state from the request. Uncomment those whose caller reports\n" +
+		"## events and retries, so that they are checked like webhooks.\n# functions:\n")
+	for _, route := range routes {
+		var columns []string
+		for _, column := range route.Columns {
+			columns = append(columns, column.Subject())
+		}
+		what := strconv.Quote(route.Title + " sets " + strings.Join(columns, ", ")) // names from the code stay on one line
+		what = what[1 : len(what)-1]
+		if route.Function == "" {
+			fmt.Fprintf(&b, "##  %s; to declare it, move the function literal into a function\n", what)
+		} else {
+			fmt.Fprintf(&b, "#   %s: {kind: handler, func: self}  # %s\n", scalar(route.Function), what)
+		}
+	}
+	return b.String() + "\n"
+}
+
+// requireSection returns the proposed requirements, or "" if there are none.
+func requireSection(proposed []requirements.Use) string {
+	if len(proposed) == 0 {
+		return ""
+	}
+	var b strings.Builder
+	b.WriteString("## Requirements that the code appears to follow or need. Uncomment those that all code must meet.\n# require:\n")
 	var list catalog.RequirementKind // the latest one that was opened
 	item := func(kind catalog.RequirementKind, text, counts string) {
 		if list != kind {
@@ -41,8 +74,7 @@ func TemplateWith(proposed []requirements.Use) string {
 			b.WriteString(changesLine(u.Subject(), proposed))
 		}
 	}
-	header, examples, _ := strings.Cut(Template, "\n\n")
-	return header + "\n\n" + b.String() + "\n" + examples
+	return b.String() + "\n"
 }
 
 // unread mentions the places beyond the matches of u that a run will report.
