@@ -286,7 +286,17 @@ func (q *orderingQuery) testsStateIn(g *ir.Func, f *ir.Predicate) bool {
 		// Times that all come from the message or the clock only validate it.
 		return f.ComparesTimes && from.Has(ir.FromMessage|ir.FromUnknown)
 	}
-	return slices.ContainsFunc(q.finder.conditions.ReadsOf(g, f.From), func(r valueflow.Read) bool {
+	var reads []valueflow.Read
+	for _, r := range q.finder.conditions.ReadsOf(g, f.From) {
+		if reads = append(reads, r); r.Field != "" {
+			continue
+		}
+		for _, field := range selectedFields(f) { // the row is scanned apart from its query, so only the test names the column
+			r.Field = field
+			reads = append(reads, r)
+		}
+	}
+	return slices.ContainsFunc(reads, func(r valueflow.Read) bool {
 		switch set := q.assignmentTo(r.Field); {
 		case set == nil:
 			return q.otherFieldShowsAge(f, r, from)
@@ -298,4 +308,14 @@ func (q *orderingQuery) testsStateIn(g *ir.Func, f *ir.Predicate) bool {
 			return q.isState(r.Field) || isBound(f) || len(f.Consts) > 0 || !set.From.Has(ir.FromMessage)
 		}
 	})
+}
+
+// selectedFields returns the distinct fields from which the subject of test is computed.
+func selectedFields(test *ir.Predicate) (fields []string) {
+	for _, r := range test.From.Refs {
+		if r.Field != "" && !slices.Contains(fields, r.Field) {
+			fields = append(fields, r.Field)
+		}
+	}
+	return fields
 }

@@ -255,8 +255,8 @@ func (c *orderedCall) checkRead(d cfg.Decision, r valueflow.Read, compared Order
 		return Ordering{Fault: &OrderFault{Kind: kind, Column: r.Field, Pos: pos}}
 	}
 	switch {
-	case compared == Ordering{}:
-		return compared
+	case compared == Ordering{}, c.isAboutOtherEntity(r):
+		return Ordering{}
 	case !c.mayReadTable(r), r.Table == "" && !maySameTable(r.Entity, c.tableName), r == valueflow.Read{}: // another table may or may not order this one
 		return reason(verdict.PossibleGuard)
 	case compared.Fault != nil:
@@ -272,6 +272,24 @@ func (c *orderedCall) checkRead(d cfg.Decision, r valueflow.Read, compared Order
 		return fault(ComparesUnlocked)
 	}
 	return reason(verdict.UnlockedGuard)
+}
+
+// isAboutOtherEntity reports whether r is read from another table, by another part of the message
+// than selects the written row. That is how a record of the message itself is found. It stops a
+// duplicate, but an older message has a record of its own.
+func (c *orderedCall) isAboutOtherEntity(r valueflow.Read) bool {
+	if c.mayReadTable(r) || r.Statement != nil && len(r.Statement.Tables) > 1 {
+		return false
+	}
+	fd, key := c.finder, c.o.Key()
+	mayShareKey := func(query step) bool {
+		mayBeKey := func(selector rowColumn) bool {
+			return slices.ContainsFunc(key, func(part *ir.Lineage) bool { return !fd.differ(selector.operand, operand{c.chain.Path, part}) })
+		}
+		return len(query.row()) == 0 || slices.ContainsFunc(query.row(), mayBeKey)
+	}
+	queries := fd.queriesOf(c.chain, r)
+	return len(key) > 0 && len(queries) > 0 && !slices.ContainsFunc(queries, mayShareKey)
 }
 
 // branchPos returns the position of the condition of d, or of the call whose error it tests.

@@ -291,32 +291,84 @@ func (c *orderedCall) assignsIn(n *ir.Node) bool {
 	})
 }
 
-// branchInSetter recognizes a test of the stored state in a function off the chain that
-// assigns a written field, such as an entity method or an update callback:
+// branchInSetter recognizes a test of the stored state that decides whether a function off the
+// chain, such as an entity method or an update callback, assigns a written field:
 //
 //	func (o *Order) Move(s string) { if o.Status != "closed" { o.Status = s } }
 //
-// It is only likely, because the branch need not control the assignment.
+// If the write stores a state, the test must decide on that. It is only likely, because the
+// states that it admits and the lock are not examined.
 func (q *orderingQuery) branchInSetter() verdict.Reason {
-	for i := range q.o.Sets {
-		f := q.o.Sets[i].Func
-		if f == nil || paths.OnPath(q.chain.Path, f) {
+	isNewState := func(set valueflow.Assignment) bool { return !set.Unchanged && q.isState(set.Name) }
+	storesState := slices.ContainsFunc(q.o.Sets, isNewState)
+	for _, set := range q.o.Sets {
+		if set.Func == nil || paths.OnPath(q.chain.Path, set.Func) || storesState && !isNewState(set) {
 			continue
 		}
-		for c := range f.Blocks {
-			b := &f.Blocks[c]
-			if b.DataTest() == nil || len(b.Succs) != 2 || cfg.ErrorSide(f, c) >= 0 {
+		test := q.stateTestBefore(set.Func, set.At.Block)
+		for _, call := range q.callsInCallbacks(set.Func) {
+			test = cmp.Or(test, q.stateTestBefore(call.Func, call.Func.BlockOf(call.Node)))
+		}
+		if test.IsValid() {
+			return test
+		}
+	}
+	return verdict.Reason{}
+}
+
+// callsInCallbacks returns the calls of setter in the function literals that the chain creates, but does not enter.
+func (q *orderingQuery) callsInCallbacks(setter *ir.Func) (calls []ir.Call) {
+	for _, at := range q.chain.Path {
+		for _, closure := range at.Func.Closures {
+			callback := q.finder.prog.IR.Funcs[closure.Symbol]
+			if callback == nil || paths.OnPath(q.chain.Path, callback) {
 				continue
 			}
-			if q.skipsEqualVersion(&q.o.Sets[i], c) {
-				continue
+			for n := range callback.Calls() {
+				if n.Static == setter.Symbol {
+					calls = append(calls, ir.Call{Func: callback, Node: n})
+				}
 			}
-			if q.testsStateIn(f, b.DataTest()) && !q.testsNewValueIn(f, b.DataTest()) {
-				return verdict.PossibleGuard.With("in " + f.Name).At(b.If.Pos.Start())
+		}
+	}
+	return calls
+}
+
+// stateTestBefore finds a test of the stored state that has a part in deciding whether a block of f runs.
+func (q *orderingQuery) stateTestBefore(f *ir.Func, block int) verdict.Reason {
+	g := cfg.GraphOf(f)
+	decisions := g.DecisionsAt(block)
+	for i := 0; i < len(decisions); i++ {
+		d := decisions[i]
+		switch test := d.DataTest(); {
+		case test == nil, cfg.ErrorSide(f, d.Index) >= 0:
+		case test.Is(ir.TestsPresence) && len(selectedFields(test)) == 0: // the row exists, whatever its age
+		case q.skipsOnlyEqual(q.chain.UpTo(f), d), q.testsNewValueIn(f, test): // it only filters duplicates
+		case q.testsStateIn(f, test):
+			return verdict.PossibleGuard.With("in " + f.Name).At(test.Pos.Start())
+		}
+		for _, earlier := range operandTests(g, d) {
+			if !slices.ContainsFunc(decisions, func(known cfg.Decision) bool { return known.Index == earlier.Index }) {
+				decisions = append(decisions, earlier)
 			}
 		}
 	}
 	return verdict.Reason{}
+}
+
+// operandTests returns the earlier branches that have a part in the decision d: a in a && b, and
+// those that may set the flag that d tests.
+func operandTests(g *cfg.Graph, d cfg.Decision) []cfg.Decision {
+	tests := g.DecisionsAt(d.Index)
+	if d.If.TestsError() && len(d.CallTests()) > 0 || d.DataTest() != nil && !d.If.From.IsConstant() {
+		return tests
+	}
+	for i := range g.Func.Blocks {
+		if b := &g.Func.Blocks[i]; len(b.Succs) == 2 && i != d.Index && g.Follows(i, d.Index) {
+			tests = append(tests, cfg.Decision{Block: b, Index: i})
+		}
+	}
+	return tests
 }
 
 // skipsEqualVersion reports whether the given block skips the assignment set only for the stored value.
