@@ -10,7 +10,7 @@ import (
 )
 
 // arrivals finds the columns that are set to the current time although the event's
-// time matters: some code orders by the column, or another chain stores the
+// time may matter: some code orders by the column, or another chain stores the
 // message's time in it.
 func (r *rule) arrivals(seen []columnWrite) []*candidate {
 	var out []*candidate
@@ -21,18 +21,23 @@ func (r *rule) arrivals(seen []columnWrite) []*candidate {
 		if !isEventTime || !fromClock || x.final {
 			continue
 		}
-		ordered := x.candidate.table != "" && r.ordered(x.candidate.home()).Has(x.candidate.table, name)
-		if !ordered && !slices.ContainsFunc(seen, func(y columnWrite) bool {
+		storesEventTime := func(y columnWrite) bool {
 			return y.set.Name == x.set.Name && y.set.From.Has(ir.FromMessage) && !y.set.From.Has(ir.FromNondeterministic)
-		}) {
+		}
+		if !r.isCompared(x.candidate, name) && !slices.ContainsFunc(seen, storesEventTime) {
 			continue
 		}
 		s := *x.candidate
-		s.set, s.arrival, s.mixedClocks = x.set, true, !ordered
+		s.set, s.arrival = x.set, true
 		s.clock = clockLevel(&s)
 		out = append(out, &s)
 	}
 	return out
+}
+
+// isCompared reports whether some code compares a column in the table of s by order.
+func (r *rule) isCompared(s *candidate, column string) bool {
+	return s.table != "" && r.ordered(s.home()).Has(s.table, column)
 }
 
 // columnWrite is a column that one chain sets.

@@ -20,6 +20,8 @@ type candidate struct {
 	chain paths.Chain
 	set   valueflow.Assignment
 	table string
+	// overwrite is the statement that set is part of.
+	overwrite *store.Overwrite
 	// level is the index in the chain of the function that provides the statement.
 	level int
 	// write is the effect with all chains that lead to it.
@@ -41,9 +43,6 @@ type candidate struct {
 	// the chain of the function that reads it, or -1.
 	arrival bool
 	clock   int
-	// mixedClocks reports whether the only evidence is another chain that stores the
-	// message's time.
-	mixedClocks bool
 }
 
 // atField reports whether the finding points at a field assignment.
@@ -123,7 +122,7 @@ func (r *rule) unguardedEntry(path []paths.Frame, guarded []paths.Chain) *paths.
 
 // setColumn makes set, one of the assignments of o, the subject of the finding.
 func (s *candidate) setColumn(set *valueflow.Assignment, o *store.Overwrite) {
-	s.set, s.field = *set, set.At != nil && !set.At.Initializes
+	s.overwrite, s.set, s.field = o, *set, set.At != nil && !set.At.Initializes
 	s.optimistic = slices.ContainsFunc(o.Compared, func(c sqltext.Column) bool { return c.Op == "=" && heuristic.VersionColumn.Matches(c.Name) })
 }
 

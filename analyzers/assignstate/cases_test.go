@@ -45,11 +45,6 @@ func TestCases(t *testing.T) {
 		"stampBeforeDelete":    set("c = $2") + `db.Exec("DELETE FROM t WHERE id = $1", <<id~x>>)`,
 		"recordedOutcome": `s := "a"; if _, err := db.Exec("DELETE FROM u"); <<err != nil~err == nil && x == "">> { s = "b" }
 			db.Exec("UPDATE t SET status = $2 WHERE id = $1", id, s)`,
-		"recordedExpiry": `expire(id) === func expire(id string) error {
-			var until time.Time; db.QueryRow("SELECT until FROM t WHERE id = $1", id).Scan(&until)
-			if time.Now().After(until) { <<put(id)~>>; return sql.ErrNoRows }
-			<<~put(id)>>; return nil }
-			func put(id string) { db.Exec("UPDATE t SET status = 'a' WHERE id = $1", id) }`,
 		"selectedByStore": `var n int; db.QueryRow("SELECT n FROM u WHERE id = $1", id).Scan(&n)
 			if <<n > 5~x == "k">> { ` + set("status = 'a'") + ` } else { ` + set("status = 'b'") + ` }`,
 		"triggeredWrite": `=== func Tick() {

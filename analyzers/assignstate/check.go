@@ -25,9 +25,9 @@ const (
 )
 
 // Run gives a verdict to every write that a handler reaches, except outbox writes. It
-// reports a write if it overwrites a column that a late message can regress, and no guard
-// is in the way. It also reports a column that holds the time of arrival where the time
-// of the event matters.
+// reports a write if it overwrites a column, no guard is in the way, and the facts in
+// facts.go show that a late message can regress it. It also reports a column that holds
+// the time of arrival where the time of the event matters.
 func Run(pass *check.Pass) {
 	w := guard.NewFinder(pass.Prog.Program)
 	r := &rule{pass: pass, p: pass.Prog, guards: w, values: sync.OnceValue(w.StoredValues)}
@@ -62,7 +62,14 @@ func (r *rule) checkWrite(write *written) {
 			}
 		}
 	}
-	arrivals := r.arrivals(found.columns)
+	var arrivals []*candidate
+	for _, s := range r.arrivals(found.columns) {
+		if why := verdict.FirstCase(s, r.missingArrivalFact); why.IsValid() {
+			r.pass.Add(s.site(), why)
+		} else {
+			arrivals = append(arrivals, s)
+		}
+	}
 	for _, g := range found.sites {
 		for _, s := range g.unguarded {
 			if s.fault != nil && s.fault.Kind == guard.ComparesArrival && len(arrivals) > 0 {
@@ -72,7 +79,7 @@ func (r *rule) checkWrite(write *written) {
 			if len(g.guarded) > 0 {
 				s.entry = r.unguardedEntry(s.chain.Path, g.guarded)
 			}
-			if why := verdict.FirstCase(s, g.partlyGuarded); why.IsValid() {
+			if why := verdict.FirstCase(s, g.partlyGuarded, r.missingFact); why.IsValid() {
 				r.pass.Add(s.site(), why)
 			} else {
 				r.report(s)
@@ -126,7 +133,7 @@ func (r *rule) checkStatement(found *overwrites, s *candidate, e *ir.Effect, dat
 	// Does it depend on what only the user knows?
 	if s.fault == nil {
 		c := &column{candidate: s, o: w.o, set: set, state: isState(set)}
-		why = verdict.FirstCase(c, r.soleOutcome, stepOfWorkflow)
+		why = verdict.FirstCase(c, r.soleOutcome)
 	}
 	if !why.IsValid() {
 		g.unguarded = append(g.unguarded, s)

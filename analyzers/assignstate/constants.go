@@ -26,10 +26,7 @@ func (r *rule) plainConstantExemption(s *candidate, set *valueflow.Assignment) v
 	}
 	writes := r.guards.CompetingWrites(s.home(), s.table, set)
 	if s.table == "" { // only the same statement is known to have the same table
-		statement := s.chain.Path[len(s.chain.Path)-1]
-		writes = slices.DeleteFunc(slices.Clone(writes), func(w guard.ColumnWrite) bool {
-			return w.Chain == nil || w.Chain.Path[len(w.Chain.Path)-1] != statement
-		})
+		writes = r.writesOfStatement(s, set)
 	}
 	if !slices.ContainsFunc(writes, func(w guard.ColumnWrite) bool { return !w.Set.Unchanged && !slices.Equal(w.Set.Consts, set.Consts) }) {
 		if s.table == "" {
@@ -42,6 +39,23 @@ func (r *rule) plainConstantExemption(s *candidate, set *valueflow.Assignment) v
 		return why
 	}
 	return verdict.FirstCase(&column{candidate: s, set: set}, r.stepOfOneDelivery)
+}
+
+// writesOfStatement returns what the statement of s stores in the column of set on each chain from a handler.
+func (r *rule) writesOfStatement(s *candidate, set *valueflow.Assignment) []guard.ColumnWrite {
+	statement := s.chain.Path[len(s.chain.Path)-1]
+	return slices.DeleteFunc(slices.Clone(r.guards.CompetingWrites(s.home(), s.table, set)), func(w guard.ColumnWrite) bool {
+		return w.Chain == nil || w.Chain.Path[len(w.Chain.Path)-1] != statement
+	})
+}
+
+// raisesContradictedFlag reports whether set is one of several flags that together hold a state,
+// and other code raises another combination of them.
+func (r *rule) raisesContradictedFlag(s *candidate, set *valueflow.Assignment) bool {
+	if set.At == nil || set.At.Const != "true" {
+		return false
+	}
+	return r.values().Contradicted(cmp.Or(set.At.Owner, s.table), set.Func, heuristic.StateColumn.Matches, r.sharesStore(s.home()))
 }
 
 // constantExemption returns a reason unless a state is set to a constant that the
@@ -63,8 +77,7 @@ func (r *rule) constantExemption(s *candidate, set *valueflow.Assignment) verdic
 	if set.At != nil && set.At.Owner != "" {
 		owner = set.At.Owner
 	}
-	raisesFlag := set.At != nil && set.At.Const == "true"
-	if raisesFlag && r.values().Contradicted(owner, set.Func, heuristic.StateColumn.Matches, r.sharesStore(s.home())) {
+	if r.raisesContradictedFlag(s, set) {
 		return verdict.Reason{}
 	}
 	value := set.Consts[0]

@@ -25,9 +25,19 @@
 //		return err // a late "paid" replaces "shipped"
 //	}
 //
-// Saving a loaded entity counts as overwriting its columns. Handlers that set one column to
-// different constants, such as "completed" and "failed", are reported too. The handler of
-// an event that occurs only once is reported if a recurring event updates the same column.
+// A finding rests on three facts. If one is missing, "deliverylint review" asks about the write.
+//
+//   - The message selects the row.
+//   - The message decides the value. That is its data, other than the ID of the row, or a
+//     constant that other code contradicts, as "completed" and "failed" do.
+//   - Several messages can address the row. This is assumed for events. A job usually stores
+//     the result of its one run, so it is reported only if it copies a state, a version or
+//     a recurring change, if another kind of message sets the column, or if it can undo a
+//     cancellation. Jobs that enqueue each other do not compete, nor do the activities of a
+//     Temporal or Cadence workflow.
+//
+// Saving a loaded entity counts as overwriting its columns. The handler of an event that
+// occurs only once is reported if a recurring event updates the same column.
 //
 // An upsert, or a delete and insert of the same key, is reported if it sets a state, if its
 // event recurs, or if another message updates the column. Unless its event occurs only
@@ -63,9 +73,9 @@
 //	_, err := h.db.ExecContext(ctx, `UPDATE meters SET measured_at = $2
 //		WHERE id = $1 AND measured_at < $2`, e.Meter, e.MeasuredAt)
 //
-// This is reported only if other code orders rows by the column, or passes an event time to
-// the same write. A column that is only compared with the current time, such as the age of
-// a cache entry, is not reported.
+// This is reported only if a query or Go code compares the column with another
+// time. A column that is only compared with the current time, such as the age of a
+// cache entry, is not reported. Nor is the time at which a job has done its work.
 //
 // # Correct code
 //
@@ -84,7 +94,9 @@
 //   - A comparison with the value about to be written (WHERE status <> $2), even a
 //     version.
 //   - A comparison with the value that was just loaded.
-//   - A check of another state, which the handler does not change.
+//   - A check of another state, which the handler does not change, or of a row in another
+//     table that has another key, such as the record of the message.
+//   - A check that does not decide whether the state is assigned.
 //   - A check that runs only if reading the row has failed.
 //   - A check that the row exists, or that the message is valid or not a duplicate.
 //
@@ -191,7 +203,6 @@
 //
 //   - A handler stores an outcome such as "succeeded" or "expired", and no refund or
 //     other code ends the row in another way. A late "failed" is still reported.
-//   - The handler is an activity of a Temporal or Cadence workflow.
 //   - The topic is on Kafka, but no publisher in the module shows that it has keys.
 //   - Names excuse the write, but another kind of message from a broker changes the column,
 //     or the write stores a version together with a final state.

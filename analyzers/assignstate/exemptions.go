@@ -114,8 +114,7 @@ func (r *rule) ownProgress(w *statement) verdict.Reason {
 
 // currentState applies the cases in which the handler finds out for itself which constant to store.
 func (r *rule) currentState(c *column) verdict.Reason {
-	return verdict.FirstCase(c,
-		r.recordedFailure, r.recordedOutcome, r.recordedRemoteState, r.recordedExpiry, r.selectedByStore)
+	return verdict.FirstCase(c, r.recordedFailure, r.recordedOutcome, r.recordedRemoteState, r.selectedByStore)
 }
 
 // recordedFailure recognizes a state that is set because the handler's own work failed:
@@ -140,18 +139,6 @@ func (r *rule) recordedOutcome(c *column) verdict.Reason {
 		return verdict.Reason{}
 	}
 	return verdict.OwnProgress.With("the outcome of a call selects it")
-}
-
-// recordedExpiry recognizes a state with which the handler gives up because of a stored time:
-//
-//	if time.Now().After(offer.Until) { setStatus(id, "expired"); return errExpired }
-//
-// A late message reads the current row and clock, so it is likely to be right.
-func (r *rule) recordedExpiry(c *column) verdict.Reason {
-	if !r.guards.FollowsDeadline(&c.chain) {
-		return verdict.Reason{}
-	}
-	return verdict.OwnProgress.With("a stored time and the clock select it")
 }
 
 // selectedByStore recognizes states between which stored data chooses:
@@ -189,15 +176,6 @@ func (r *rule) stepOfOneDelivery(c *column) verdict.Reason {
 		}
 	}
 	return verdict.Reason{}
-}
-
-// stepOfWorkflow recognizes an activity of an engine such as Temporal. Its workflow is likely to
-// wait for it before the next one, and to be the only one for the row.
-func stepOfWorkflow(c *column) verdict.Reason {
-	if !catalog.WorkflowEngines.Has(c.chain.Handler.Broker) {
-		return verdict.Reason{}
-	}
-	return verdict.ContestedValue.With("a workflow may order its activities")
 }
 
 // partlyGuarded recognizes an unguarded chain that joins a guarded one at a call with

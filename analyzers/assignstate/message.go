@@ -20,9 +20,6 @@ const regresses = "a late message overwrites a newer state"
 
 // message describes s in one sentence.
 func message(s *candidate) string {
-	if s.arrival && s.mixedClocks {
-		return fmt.Sprintf("%s stores the time of arrival in %s, where others store event time: a late message counts as the newest", s.call().Node.Text, target(s))
-	}
 	if s.arrival {
 		return fmt.Sprintf("%s stores the time of arrival in %s, which is used for ordering: a late message counts as the newest", s.call().Node.Text, target(s))
 	}

@@ -40,7 +40,7 @@ func stories() []candidate {
 					for clock := -1; clock < depth; clock++ {
 						out = append(out, candidate{
 							chain: way(depth), set: set, table: table, level: depth - 1,
-							field: set.At != nil && !set.At.Initializes, arrival: arrival, clock: clock, mixedClocks: clock == 0,
+							field: set.At != nil && !set.At.Initializes, arrival: arrival, clock: clock,
 						})
 					}
 				}

@@ -147,6 +147,12 @@ var FailureState = define("failure-state", Rule{
 	examples: "failed", counterexamples: "paid",
 })
 
+// CancelledState recognizes a state with which a user calls off work that is under way.
+var CancelledState = define("cancelled-state", Rule{
+	match:    patterns{inflected("cancel abort withdraw revoke")},
+	examples: "CANCELED withdrawn", counterexamples: "failed",
+})
+
 // SuccessState recognizes a positive outcome.
 var SuccessState = define("success-state", Rule{
 	match:    patterns{inflected("paid confirm approve capture ship succe complete")},

@@ -8,6 +8,7 @@ import (
 	"github.com/deliverylint/deliverylint/internal/ir/cfg"
 	"github.com/deliverylint/deliverylint/internal/know/catalog"
 	"github.com/deliverylint/deliverylint/internal/know/heuristic"
+	"github.com/deliverylint/deliverylint/internal/program/valueflow"
 	"github.com/deliverylint/deliverylint/internal/query/paths"
 )
 
@@ -131,16 +132,20 @@ func (fd *branchFinder) StoredDataSeparates(a, b *paths.Chain) bool {
 	})
 }
 
-// FollowsDeadline reports whether the chain takes the way out of a comparison of stored data with
-// the clock: the side that returns an error without another decision.
-func (fd *branchFinder) FollowsDeadline(chain *paths.Chain) bool {
-	return slices.ContainsFunc(chain.Path, func(l paths.Frame) bool {
-		g := cfg.GraphOf(l.Func)
-		at := g.BlockOf(l.Node)
-		return at >= 0 && returnsError(l.Func, at) && slices.ContainsFunc(g.Decisions(l.Node), func(d cfg.Decision) bool {
-			return d.Succs[d.Side] == at && comparedSources(chain.UpTo(l.Func), d) == ir.FromStored|ir.FromNondeterministic
+// ComparesMessage reports whether a flag of the message, or its comparison with a constant, may choose the
+// value of set: it is on the chain, or in the function that assigns the field.
+func (fd *branchFinder) ComparesMessage(chain *paths.Chain, set *valueflow.Assignment) bool {
+	compares := func(f *ir.Func) bool {
+		return slices.ContainsFunc(f.Blocks, func(b ir.Block) bool {
+			test := b.DataTest()
+			if test == nil || !chain.UpTo(f).Sources(test.From).IsOnlyMessage() {
+				return false
+			}
+			isFlag := test.Op == "" && !test.Is(ir.TestsPresence) && len(test.Calls) == 0
+			return len(test.Consts) > 0 || isFlag
 		})
-	})
+	}
+	return set.Func != nil && compares(set.Func) || slices.ContainsFunc(chain.Path, func(at paths.Frame) bool { return compares(at.Func) })
 }
 
 // returnsError reports whether a block of f returns an error that is not nil. A function with

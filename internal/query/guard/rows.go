@@ -199,6 +199,43 @@ func columnIndex(columns []sqltext.Column, name string) int {
 	return slices.IndexFunc(columns, func(c sqltext.Column) bool { return c.Name == name })
 }
 
+// MaySelectRow reports whether the message may determine the row that o changes: the key comes
+// from it, or from a query that it has a part in, or is not traced.
+func (fd *writeFinder) MaySelectRow(chain *paths.Chain, o *store.Overwrite) bool {
+	const dependent = ir.FromMessage | ir.FromUnknown | ir.FromRemote
+	mayDepend := func(query step) bool {
+		filter := store.FilterOf(query.effect())
+		return filter.Unread > 0 || len(filter.Comparisons) == 0 || slices.ContainsFunc(query.effect().Data.All(), func(value *ir.Lineage) bool {
+			return fd.sourcesOf(operand{query, value})&(dependent|ir.FromStored) != 0
+		})
+	}
+	mayBeLookedUp := func(r valueflow.Read) bool {
+		queries := fd.queriesOf(chain, r)
+		return len(queries) == 0 || slices.ContainsFunc(queries, mayDepend)
+	}
+	key := o.Key()
+	return len(key) == 0 || slices.ContainsFunc(key, func(part *ir.Lineage) bool {
+		if from := chain.Sources(part); from&dependent != 0 || !from.Has(ir.FromStored) {
+			return true // the constant key of a single row is that of each message
+		}
+		reads := chain.Reads(part)
+		return len(reads) == 0 || slices.ContainsFunc(reads, mayBeLookedUp)
+	})
+}
+
+// DerivesFromKey reports whether the only parts of the message in the value of a column are IDs that select the row.
+func (fd *writeFinder) DerivesFromKey(chain *paths.Chain, o *store.Overwrite, column string) bool {
+	var ids []string
+	for _, part := range o.Key() {
+		ids = append(ids, fd.fieldsOf(operand{chain.Path, part})...)
+	}
+	isData := func(field string) bool {
+		return !heuristic.ReferenceColumn.Matches(field) || !slices.Contains(ids, field)
+	}
+	fields := fd.fieldsOf(operand{chain.Path, o.ValueOf(column)})
+	return len(fields) > 0 && !slices.ContainsFunc(fields, isData)
+}
+
 // RunsBefore reports whether one delivery may reach the end of chain a and then that of b.
 func (fd *writeFinder) RunsBefore(a, b *paths.Chain) bool { return fd.precedes(a, b) >= 0 }
 

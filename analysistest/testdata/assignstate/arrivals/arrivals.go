@@ -31,9 +31,9 @@ func (h *Handlers) rightPaid(ctx context.Context, e Paid) error {
 	return h.invoices.SetPaid(ctx, e.Invoice, e.PaidAt)
 }
 
-// wrongPaid stores when the message came, where rightPaid stores what it says.
-func (h *Handlers) wrongPaid(ctx context.Context, e Paid) error {
-	return h.invoices.SetPaid(ctx, e.Invoice, time.Now()) // want arrival-time "invoices.paid_at"
+// unprovenPaid stores when the message came, where rightPaid stores what it says. No query compares the column.
+func (h *Handlers) unprovenPaid(ctx context.Context, e Paid) error {
+	return h.invoices.SetPaid(ctx, e.Invoice, time.Now())
 }
 
 // wrongMeasured: Latest orders by the column.
@@ -113,7 +113,7 @@ func handler(ctx context.Context, handle func(context.Context, Paid) error) jets
 
 func Start(ctx context.Context, c jetstream.Consumer, h *Handlers) error {
 	for _, handle := range []func(context.Context, Paid) error{
-		h.rightPaid, h.wrongPaid, h.wrongMeasured, h.wrongNow, h.rightBookkeeping, h.rightHeartbeat, h.rightUnordered, h.rightElsewhere,
+		h.rightPaid, h.unprovenPaid, h.wrongMeasured, h.wrongNow, h.rightBookkeeping, h.rightHeartbeat, h.rightUnordered, h.rightElsewhere,
 		h.rightRetired, h.rightRemoved,
 	} {
 		if _, err := c.Consume(handler(ctx, handle)); err != nil {
