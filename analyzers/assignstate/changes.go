@@ -85,7 +85,8 @@ func (r *rule) updatedByOtherMessage(s *candidate, set *valueflow.Assignment, ma
 		if w.Chain.Path[len(w.Chain.Path)-1] == statement {
 			return frequency == recurring
 		}
-		return s.table != "" && (frequency == recurring || mayRecur && frequency == unknownFrequency)
+		recurs := frequency == recurring || mayRecur && frequency == unknownFrequency
+		return recurs && s.table != "" // in an unknown table, another statement may have a namesake
 	})
 }
 

@@ -197,7 +197,8 @@ func maySupersede(w guard.ColumnWrite, c *column) bool {
 		return ends && w.Chain.Handler.Symbol != c.chain.Handler.Symbol
 	}
 	// Events of a broker may come from services that disagree about the end.
-	return ends || !isFinal(c.set) || len(w.Set.Consts) == 0 || heuristic.FinalState.Find(others...).OK()
+	mayEndToo := ends || len(w.Set.Consts) == 0 || heuristic.FinalState.Find(others...).OK()
+	return mayEndToo || !isFinal(c.set)
 }
 
 // hasOneSender reports whether all messages of the handler of chain come from one party.

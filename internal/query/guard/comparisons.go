@@ -59,7 +59,9 @@ func (q *orderingQuery) skipsOnlyEqual(upper *paths.Chain, d cfg.Decision) bool 
 		path := t.PathFrom(upper.Path)
 		switch reads := q.asColumns(values.ReadsAt(path, t.From)); {
 		case len(reads) == 0:
-		case t.Side < 0, t.Op != [2]string{"!=", "=="}[t.Side], len(t.Consts) > 0, countColumns(reads) > 1:
+		case t.Side < 0, t.Op != [2]string{"!=", "=="}[t.Side]: // it does not go on for every other value
+			return false
+		case len(t.Consts) > 0, countColumns(reads) > 1: // the other operand is not the message alone
 			return false
 		case q.assignmentTo(reads[0].Field) == nil && !q.isVersion(reads[0].Field), !values.At(path, t.From).Has(ir.FromMessage):
 			return false
@@ -121,7 +123,9 @@ func (q *orderingQuery) ageReads(chain *paths.Chain, f *ir.Predicate, skipsIfEqu
 		return []valueflow.Read{{}}
 	}
 	return slices.DeleteFunc(reads, func(r valueflow.Read) bool {
-		if r.Field == "" || r.Keyed && q.assignmentTo(r.Field) == nil && !q.isVersion(r.Field) {
+		// A key-value store holds whole values, so only a field that matters to the write is told apart.
+		isOpaque := r.Keyed && q.assignmentTo(r.Field) == nil && !q.isVersion(r.Field)
+		if r.Field == "" || isOpaque {
 			return !q.resultShowsAge(f, r, from)
 		}
 		if set := q.assignmentTo(r.Field); set != nil {
@@ -214,7 +218,9 @@ func (q *orderingQuery) assignmentTo(field string) *valueflow.Assignment {
 // other.
 func sameField(x, y string) bool {
 	x, y = normalizeTable(x), normalizeTable(y)
-	return strings.HasSuffix("."+x, "."+y) || strings.HasSuffix("."+y, "."+x) || strings.HasPrefix(x, y+".") || strings.HasPrefix(y, x+".")
+	endsAlike := strings.HasSuffix("."+x, "."+y) || strings.HasSuffix("."+y, "."+x) // order.status and status
+	isNested := strings.HasPrefix(x, y+".") || strings.HasPrefix(y, x+".")          // data.status and data
+	return endsAlike || isNested
 }
 
 // testsNewValue reports whether branch f compares a field with the value that set
@@ -305,7 +311,8 @@ func (q *orderingQuery) testsStateIn(g *ir.Func, f *ir.Predicate) bool {
 		case q.isUnrelated(r):
 			return false
 		default: // a comparison of the old and new value of another column, such as an owner, shows no age
-			return q.isState(r.Field) || isBound(f) || len(f.Consts) > 0 || !set.From.Has(ir.FromMessage)
+			comparesOldAndNew := !isBound(f) && len(f.Consts) == 0 && set.From.Has(ir.FromMessage)
+			return q.isState(r.Field) || !comparesOldAndNew
 		}
 	})
 }

@@ -173,7 +173,9 @@ func (c *orderedCall) testedAges(d cfg.Decision) []valueflow.Read {
 func (c *orderedCall) checkTest(d cfg.Decision, r valueflow.Read) Ordering {
 	set, isEquality := c.assignmentTo(r.Field), d.If.Op == "==" || d.If.Op == "!="
 	switch {
-	case set == nil, d.If.ComparesTimes, d.If.Op != "" && !isEquality:
+	case set == nil: // the write leaves the tested column alone
+		return unreadComparison(r.Field)
+	case d.If.ComparesTimes, d.If.Op != "" && !isEquality: // an inequality that orient has not understood
 		return unreadComparison(r.Field)
 	case c.isVersion(r.Field) && !(isEquality && c.upper.Sources(d.If.From).Has(ir.FromMessage)):
 		return unreadComparison(r.Field)
@@ -257,7 +259,9 @@ func (c *orderedCall) checkRead(d cfg.Decision, r valueflow.Read, compared Order
 	switch {
 	case compared == Ordering{}, c.isAboutOtherEntity(r):
 		return Ordering{}
-	case !c.mayReadTable(r), r.Table == "" && !maySameTable(r.Entity, c.tableName), r == valueflow.Read{}: // another table may or may not order this one
+	case r == valueflow.Read{}: // the origin of the value is unread
+		return reason(verdict.PossibleGuard)
+	case !c.mayReadTable(r), r.Table == "" && !maySameTable(r.Entity, c.tableName): // another table may or may not order this one
 		return reason(verdict.PossibleGuard)
 	case compared.Fault != nil:
 		compared.Fault.Pos = pos
@@ -342,7 +346,9 @@ func (c *orderedCall) isRacy(r valueflow.Read) bool {
 	}
 	mayCompareAgain := func(x sqltext.Column) bool { return c.isVersion(x.Name) || c.isState(x.Name) }
 	switch {
-	case r.Table == "" && r.Entity == "", r.Statement != nil && r.Statement.Partial: // the read may hide a lock
+	case r.Table == "" && r.Entity == "": // the query is unknown, and may lock the row
+		return false
+	case r.Statement != nil && r.Statement.Partial: // so may the gap in its text
 		return false
 	case r.Statement != nil && r.Statement.Writes: // UPDATE ... RETURNING locks the row
 		return false

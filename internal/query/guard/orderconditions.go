@@ -156,7 +156,10 @@ func (q *orderingQuery) checkExpectedVersion(c store.Condition) Ordering {
 		return Ordering{}
 	case c.Operand.Has(ir.FromStored) && !c.Operand.Has(ir.FromMessage): // an optimistic lock
 		return Ordering{}
-	case q.assigns(c.Name) && (c.Operand == ir.FromConst || c.Operand.IsOnlyMessage() && q.storesSuccessor(c)):
+	case !q.assigns(c.Name): // the next message finds the same version
+	case c.Operand == ir.FromConst: // the version serves as a state
+		return provenComparison(c.Name)
+	case c.Operand.IsOnlyMessage() && q.storesSuccessor(c): // each message passes only after its predecessor
 		return provenComparison(c.Name)
 	}
 	return unreadComparison(c.Name)

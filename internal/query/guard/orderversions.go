@@ -38,15 +38,18 @@ func (q *orderingQuery) neverStores(column string) bool {
 // checkOperand returns the result for a sound comparison, which must be with the value that the write stores.
 func (q *orderingQuery) checkOperand(x inequality) Ordering {
 	column, other := x.stored.Field, x.other
+	showsAge := q.advances(column) || q.isState(column) || heuristic.DomainTimeColumn.Matches(column)
 	switch {
-	case q.storesVersion() && !q.advances(column) && !q.isState(column) && !heuristic.DomainTimeColumn.Matches(column):
+	case q.storesVersion() && !showsAge: // the row has a version, and the guard compares something else
 		return unreadComparison(column)
 	case other == "" && (x.isStored || q.isState(column)): // states are compared by their ranks
 		return provenComparison(column)
 	case other == "":
 		return unreadComparison(column)
-	case !q.isVersion(column), q.isVersion(other), heuristic.DomainTimeColumn.Matches(other), heuristic.WriteTimeColumn.Matches(other):
-		return unreadComparison(column) // such as the previous version, or the end of a lease
+	case !q.isVersion(column), q.isVersion(other): // the operand may be the previous version
+		return unreadComparison(column)
+	case heuristic.DomainTimeColumn.Matches(other), heuristic.WriteTimeColumn.Matches(other): // or the end of a lease
+		return unreadComparison(column)
 	}
 	return faulty(ComparesOtherValue, column)
 }

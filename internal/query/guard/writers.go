@@ -243,7 +243,8 @@ func (fd *writeFinder) OrderedByBroker(chain *paths.Chain, home, table string, s
 	constant := set.From == ir.FromConst && len(set.Consts) > 0
 	order := fd.partitions.DeliveryOrder(chain)
 	if !order.IsValid() || slices.ContainsFunc(fd.CompetingWrites(home, table, set), func(x ColumnWrite) bool {
-		return (x.Chain == nil || !SameTopic(x.Chain, chain)) && (!constant || x.Differs(set))
+		isUnordered := x.Chain == nil || !SameTopic(x.Chain, chain)
+		return isUnordered && (!constant || x.Differs(set)) // the same constant may be stored in any order
 	}) {
 		return verdict.Reason{}
 	}
