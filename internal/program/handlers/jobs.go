@@ -365,7 +365,7 @@ func (q *jobQueue) mayMarkInTx(f *ir.Func) bool {
 }
 
 func (q *jobQueue) writesBusinessData(e *ir.Effect) bool {
-	return e.Kind == catalog.Write && e.Table != "" && !classify.IsRelayLocks(e.Table) && tableOf(e) != q.table && !e.IsAuxiliary()
+	return e.Kind == catalog.Write && e.Table != "" && tableOf(e) != q.table && !e.IsAuxiliary()
 }
 
 func (q *jobQueue) isMark(e *ir.Effect) bool {
