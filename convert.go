@@ -1,6 +1,8 @@
 package deliverylint
 
 import (
+	"slices"
+
 	"github.com/deliverylint/deliverylint/internal/base/limit"
 	"github.com/deliverylint/deliverylint/internal/base/verdict"
 	"github.com/deliverylint/deliverylint/internal/check/impact"
@@ -66,10 +68,19 @@ func newPlan(p *finding.Plan) *Plan {
 }
 
 func newFix(f finding.Fix) Fix {
-	return Fix{
-		Message: f.Message, Edits: convert(f.Edits, func(e finding.Edit) Edit { return Edit(e) }),
-		Applicability: Applicability(f.Applicability.String()), Assumptions: f.Assumptions,
+	out := Fix{Message: f.Message, Applicability: Applicability(f.Applicability.String()), Assumptions: f.Assumptions}
+	for _, p := range f.Packages {
+		out.Creates = append(out.Creates, p.Dir)
 	}
+	for _, file := range f.Files {
+		out.Creates = append(out.Creates, file.Name)
+	}
+	for _, e := range f.Edits {
+		if !slices.Contains(out.Creates, e.File) {
+			out.Edits = append(out.Edits, Edit{File: e.File, Start: e.Start, End: e.End, NewText: e.NewText})
+		}
+	}
+	return out
 }
 
 func newPatch(p *fix.Plan) *Patch {
@@ -77,7 +88,7 @@ func newPatch(p *fix.Plan) *Patch {
 		Fixed:   convert(p.Fixed, newFinding),
 		Dropped: convert(p.Dropped, func(d fix.Dropped) DroppedFix { return DroppedFix{newFinding(d.Finding), d.Why} }),
 		Hidden:  convert(p.Hidden, newFinding),
-		Old:     p.Old, New: p.New,
+		Old:     p.Old, New: p.New, Steps: p.Steps,
 		Unproven: convert(p.Unproven, func(u fix.Unproven) UnprovenFix {
 			return UnprovenFix{newFinding(u.Finding), u.Why}
 		}),

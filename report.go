@@ -137,6 +137,9 @@ type Fix struct {
 	Applicability Applicability
 	// Assumptions must be checked before an unsafe fix is applied.
 	Assumptions []string
+	// Creates names the new files and package directories that the edits need. Only a
+	// [Patch] has their contents.
+	Creates []string
 }
 
 // Applicability says whether a fix may be applied without review.
@@ -188,8 +191,10 @@ type Patch struct {
 	// Hidden are the findings that were not fixed and may still apply, but are not
 	// reported for the patched code. Their positions refer to Old.
 	Hidden []Finding
-	// Old and New hold the contents of the changed files by name.
+	// Old and New hold the contents of the changed files by name. Old lacks the new files.
 	Old, New map[string][]byte
+	// Steps are sentences that say what remains to be done, such as applying a migration.
+	Steps []string
 	// After is the report on the patched code. It is nil if files change and
 	// Config.NewFrom is set, since git must see them: call Write, then Run again.
 	After *Report

@@ -48,10 +48,8 @@ func (c *Cases) Fixes(t *testing.T) {
 		}
 	}
 	fixed.offer(t, after)
-	for _, f := range after {
-		if len(f.Fixes) > 0 {
-			t.Errorf("%s:%d: after all fixes there is one more", c.rel(f.Pos.Filename), f.Pos.Line)
-		}
+	for _, f := range selfContained(after) {
+		t.Errorf("%s:%d: after all fixes there is one more", c.rel(f.Pos.Filename), f.Pos.Line)
 	}
 	t.Logf("%d of %d findings are fixed", len(plan.Fixed), len(before))
 }
@@ -61,9 +59,15 @@ func (c *Cases) Fixes(t *testing.T) {
 func (c *Cases) sharedPlan(t *testing.T) ([]finding.Finding, *fix.Plan) {
 	if c.plan == nil {
 		c.offered = c.sharedFindings(t)
-		c.plan = fix.NewPlan(c.offer(t, c.offered), c.offered)
+		c.plan = fix.NewPlan(c.offer(t, c.offered), selfContained(c.offered))
 	}
 	return c.offered, c.plan
+}
+
+// selfContained returns the findings whose fix generates no package. Such a package would change
+// the other cases of the module, so the command's tests cover those fixes.
+func selfContained(list []finding.Finding) []finding.Finding {
+	return slices.DeleteFunc(slices.Clone(list), func(f finding.Finding) bool { return len(f.Fixes) == 0 || len(f.Fixes[0].Packages) > 0 })
 }
 
 // offer gives findings the fixes of the rule, and returns what they are made on.
@@ -91,7 +95,7 @@ func (c *Cases) offer(t *testing.T, list []finding.Finding) []*fix.Package {
 	dry := dryrun.New(c.program, list)
 	for i := range list {
 		if p := byPath[list[i].Package]; p != nil && c.rule.Fix != nil {
-			if err := p.Suggest(dry.Wrap(c.rule.Fix), &list[i]); err != nil {
+			if err := p.Suggest(dry.Explain(dry.Assume(c.rule.Fix)), &list[i]); err != nil {
 				t.Errorf("%s:%d: %v", c.rel(list[i].Pos.Filename), list[i].Pos.Line, err)
 			}
 		}
@@ -197,9 +201,9 @@ func (c *Cases) FixesWithCRLF(t *testing.T) {
 	}
 	encoded := c.with(t, overlay)
 	list := encoded.sharedFindings(t)
-	got := fix.NewPlan(encoded.offer(t, list), list).New
+	got := fix.NewPlan(encoded.offer(t, list), selfContained(list)).New
 	for name, text := range plan.New {
-		if want := encode(text); !bytes.Equal(got[name], want) {
+		if want := encode(text); plan.Old[name] != nil && !bytes.Equal(got[name], want) {
 			a, b := firstDifference(want, got[name])
 			t.Errorf("%s with CRLF: the fixes give\n%q\nwant\n%q", c.rel(name), b, a)
 		}

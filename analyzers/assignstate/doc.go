@@ -102,9 +102,20 @@
 //
 // # Fixes
 //
-// A fix needs to know which of two changes to a row is the newer. Declare that in
-// .deliverylint.yml. If a declaration would lead to a fix, -plan prints the entry to fill
-// in.
+// The fix compares the version or event time of the message with that of the row:
+//
+//	UPDATE products SET name = $2, revision = $3 WHERE id = $1 AND (revision IS NULL OR revision <= $3)
+//
+// If the table lacks the column, the fix adds a migration. If the handler loads an entity,
+// changes it and saves it, the fix adds an early return, and stores the version:
+//
+//	if event.Revision < product.Revision {
+//		return nil
+//	}
+//
+// With -unsafe-fixes, the fix assumes the only field and column that look like a version or
+// an event time. Otherwise, declare which of two changes is the newer. If a declaration
+// would lead to a fix, -plan prints the entry to fill in.
 //
 //	tables:
 //	  products: {version: revision}
@@ -118,47 +129,19 @@
 //	messages:
 //	  example.com/shop/events.ProductChanged: {version: Revision, time: OccurredAt}
 //
+// The keys have these effects on the fixed statement:
+//
+//   - "version" names the column for the version or time of the last applied message.
+//   - "transitions" lists the states that may directly follow each state. The statement
+//     writes only if some sequence of them leads from the stored state to the new one, so a
+//     row can skip a state whose message is late. States in a cycle need a version.
+//   - "final" lists the stored values that no message may replace.
+//   - "increasing" keeps the greater of the two values.
+//
 // Table and column names are matched ignoring the schema, letter case and underscores. For
-// an ORM, you can give the name of the entity type. The entry "*" applies to all tables
-// that have no entry, and fixes that rely on it need -unsafe-fixes. A table with its own
-// entry is checked even if the names of its events or columns suggest that order does not
-// matter.
-//
-// The key "version" names the column that stores the version or event time of the last
-// applied message. The fixed statement leaves a row alone if its version is greater than
-// that of the message:
-//
-//	UPDATE products SET name = $2, revision = $3 WHERE id = $1 AND (revision IS NULL OR revision <= $3)
-//
-// If the statement does not set that column yet, the fix sets it from the version or time
-// that is declared under "messages". If the table lacks the column, -fix -unsafe-fixes adds
-// a migration, or prints the ALTER TABLE statement if it cannot tell where migrations go.
-// For arrival-time, the fix replaces the current time by the declared time of the message,
-// and compares it with the stored time.
-//
-// The key "transitions" lists the states that may directly follow each state. The fixed
-// statement writes only if some sequence of transitions leads from the stored state to the
-// new one. A row can thus skip a state whose message is late. States that can follow each
-// other in a cycle have no order, so use a version for them.
-//
-// The key "final" lists the stored values that no message may replace. Any other value is
-// still replaced by whichever message arrives last.
-//
-//	UPDATE orders SET status = $2 WHERE id = $1 AND (status IS NULL OR status NOT IN ('canceled', 'refunded'))
-//
-// The key "increasing" makes the fixed statement keep the greater of the two values:
-//
-//	SET last_paid_at = CASE WHEN last_paid_at > $2 THEN last_paid_at ELSE $2 END
-//
-// If the handler loads an entity under a lock, changes it and saves it, the fix adds an
-// early return:
-//
-//	if event.Revision < product.Revision {
-//		return nil
-//	}
-//
-// That fix needs -unsafe-fixes, as do those for MongoDB and gorm, and any other that prints
-// an assumption. If a finding has no fix, -plan prints why.
+// an ORM, you can give the name of the entity type. The entry "*" applies to all other
+// tables, and fixes that rely on it need -unsafe-fixes. A table with its own entry is
+// checked even if its names suggest that order does not matter.
 //
 // # Settings
 //

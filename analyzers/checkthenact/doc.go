@@ -142,26 +142,26 @@
 //
 // # Fixes
 //
-// After "deliverylint scaffold inbox", -fix -unsafe-fixes moves the check, the work and the
-// record into inbox.Do, which runs them in one transaction that first claims the message.
-// The existing check stays, because the new inbox does not know the messages that were
-// handled before the fix. The page of missinginbox describes Do, and how to declare the ID
-// of a message.
+// The fixes need -fix -unsafe-fixes. If the handler records messages in a table of its own,
+// the fix makes that INSERT the first statement of the transaction of the work, and returns
+// if it adds no row. It begins a transaction if there is none, and adds a migration if no
+// unique key is known.
 //
-// If the module has a helper that carries a transaction in the context, and the record is
-// a plain INSERT with a unique key, the three steps move into that helper instead. This
-// fix needs no generated code.
+//	res, err := tx.ExecContext(ctx, `INSERT INTO processed (id) VALUES ($1) ON CONFLICT DO NOTHING`, e.ID)
+//	if err != nil {
+//		return err
+//	}
+//	if n, err := res.RowsAffected(); err != nil || n == 0 {
+//		return err
+//	}
 //
-// If the code already claims the message with ON CONFLICT DO NOTHING or an equivalent, two
-// fixes need no generated inbox:
+// If the record or the work only uses the pool where a transaction is open, the fix passes
+// that transaction. If the module has a helper that carries a transaction in the context,
+// the check, the work and the record move into its callback.
 //
-//   - For claim-ignored, the fix makes the function return if the claim inserted no row. It
-//     needs -unsafe-fixes, because it assumes that no other message or consumer uses the
-//     same key.
-//   - For mark-before-effect, the fix moves the claim into the transaction callback that
-//     directly follows it.
-//
-// Work outside the database has no fix. If a finding has no fix, -plan prints why.
+// In other handlers, the fix generates an inbox and claims the message there, as the page of
+// missinginbox describes. The existing check stays, because the new inbox does not know the
+// messages that were handled before the fix. Work outside the database has no fix.
 //
 // # Settings
 //

@@ -134,16 +134,13 @@
 //
 // # Fixes
 //
-// All fixes of this rule need -fix -unsafe-fixes. Work that ran at most once can run again
-// after the fix, so the fix assumes that handling a message twice is harmless.
+// The fixes need -fix -unsafe-fixes, because work that ran at most once can then run again.
 //
 // The fix moves an early acknowledgement below the work. It turns off AMQP's autoAck, and
-// replaces kafka-go's ReadMessage by FetchMessage and CommitMessages. It makes every early
-// return acknowledge or reject the message. A message that cannot be decoded is still
-// dropped.
-//
-// After the fix, a failed read, write or publish is retried in the way that suits the
-// library:
+// replaces kafka-go's ReadMessage by FetchMessage and CommitMessages. If a failure is
+// dropped, it passes the error up to the handler, and skips the acknowledgement there, also
+// if that is deferred or in a helper. A message that cannot be decoded is still dropped.
+// The failure is then retried in the way that suits the library:
 //
 //   - Job queues that back off (asynq, River, NSQ and others): the handler returns the
 //     error.
@@ -152,13 +149,15 @@
 //     the 60th delivery.
 //   - Pub/Sub, Pulsar and SQS: the handler calls Nack, or leaves the SQS message undeleted.
 //     The fix assumes that a dead-letter policy limits the redeliveries.
-//   - AMQP: the delivery is requeued after one second, and rejected if the redelivery fails
-//     too. The fix assumes that the queue has a dead-letter exchange.
+//   - AMQP: the delivery is requeued after one second.
+//   - Kafka: the handler repeats the call every second, until it succeeds or the context
+//     ends. The partition waits meanwhile.
 //
-// Kafka, Watermill and other clients cannot delay a single message, so they get a fix only
-// if a failure ends the receive loop. No fix adds a retry loop, which would have to drop a
-// message that keeps failing or block the messages behind it. If a finding has no fix,
-// -plan prints why.
+// Where retries have no limit and the work can also fail for an invalid message, the fix
+// adds a function isTemporary, and retries only the errors of a database or a network.
+//
+// There is no fix if an earlier record would make the redelivery count as a duplicate, or if
+// another attempt would repeat an increment, an insert or a call to another service.
 //
 // # Settings
 //

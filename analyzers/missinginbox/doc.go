@@ -9,7 +9,7 @@
 //	_, err := db.Exec(`UPDATE accounts SET cents = cents + $1 WHERE id = $2`, e.Cents, e.Account)
 //
 // Instead, record the ID of the message in an inbox table, in the transaction of the write,
-// and skip a message that is already there. "deliverylint scaffold inbox" generates the
+// and skip a message that is already there. The fix generates the
 // table and the function Once.
 //
 //	first, err := inbox.Once(ctx, tx, "deposits", e.ID)
@@ -87,71 +87,45 @@
 //
 // # Fixes
 //
-// After "deliverylint scaffold inbox", -fix -unsafe-fixes records the message in the inbox,
-// in one transaction with the write. If the handler has a transaction, the fix calls
-// inbox.Once at its start and returns for a duplicate. Otherwise the fix moves the writes
-// into inbox.Do, which begins a transaction and passes it to your repository methods in the
-// context:
+// The fixes need -fix -unsafe-fixes. If the write is a PostgreSQL INSERT that stores the ID
+// of the message, the fix adds ON CONFLICT DO NOTHING and a migration with the unique key.
+// If it appends an ID to a list of a loaded entity, the fix skips an ID that is there.
+//
+// Otherwise the fix records the message in an inbox, which it generates if the module has
+// none. If the handler has a transaction, the fix calls inbox.Once at its start and returns
+// for a duplicate. If not, the writes move into inbox.Do, which begins a transaction and
+// passes it to your repository methods in the context:
 //
 //	return inbox.Do(ctx, "example.com/ledger.Handler.Deposit/Add", e.EventID, func(ctx context.Context) error {
 //		return h.accounts.Add(ctx, e.Account, e.Amount)
 //	})
 //
-// If the connection pool is in scope, the fixed code passes inbox.On(ctx, pool), and Do
-// skips the callback for a duplicate. Otherwise a duplicate makes the callback's first SQL
-// statement fail, which your code may log, and Do returns nil. The code after Do, such as a
-// publish or the acknowledgement, still runs for a duplicate.
+// The string names the consumer, and is stored with each ID. Keep it when you rename the
+// function, or messages that were already handled count as new. The code after Do, such as
+// a publish or the acknowledgement, still runs for a duplicate. Unless the fixed code passes
+// inbox.On(ctx, pool), a duplicate makes the callback's first SQL statement fail, which your
+// code may log, and Do returns nil. A message with an empty ID is not deduplicated.
 //
-// The callback receives a new context. So -fix changes the gomock and testify expectations
-// in the package's tests to accept any context, for the methods that the callback calls.
-// You must add the inbox table to tests that use a database, and the new statements to
-// tests that expect exact SQL.
+// Since the callback gets a new context, -fix changes the gomock and testify expectations of
+// its calls to accept any. Add the inbox table to tests that use a database, and the new
+// statements to tests that expect exact SQL.
 //
-// The fix never guesses which field identifies a message. Declare the field, getter or list
-// of fields in .deliverylint.yml. Do not use the ID of an order if one order can have two
-// such messages.
+// The fix assumes a field to be the ID only if it is the one candidate and does not select
+// the written row. If the payload has no candidate, it uses the header outbox-id of a
+// generated relay, or else the broker's ID, which detects a redelivery but not an event that
+// was published twice. To choose, declare a field, a getter or a list of fields:
 //
 //	messages:
 //	  example.com/ledger/events.Deposited: {id: EventID}
 //
-// Without such an entry, the fix uses the ID that the client library gives the message, and
-// assumes that it is unique. Examples are the MessageId of AMQP and SQS, and the position
-// in a Kafka partition. An ID that the broker assigns detects a redelivery, but not an
-// event that was published twice. The fix therefore prefers the header outbox-id, which a
-// generated outbox relay sets, unless the module copies headers from one message to
-// another. A message with an empty ID is not deduplicated, and Do logs it.
-//
-// If the payload has a field such as EventID, or the code reads such a header, the fix
-// does not settle for an ID that the broker assigns. It asks you to declare the ID
-// instead.
-//
-// The string that is passed to Do or Once names the consumer, and is stored with each
-// message ID. Keep that string when you rename the function, or messages that were already
-// handled count as new. The fix assumes that only one subscription runs the function.
-//
-// After scaffold outbox -wire, a publish that needs the result of the writes moves into Do with
-// them. The outbox stores it in the same transaction, so a duplicate sends nothing.
-//
-// In a module without an inbox, the fix can add ON CONFLICT DO NOTHING to a PostgreSQL
-// INSERT that stores the declared ID, with a migration that adds the unique key.
-//
-// The fix can call your own inbox function instead of Once, if it has this signature:
+// The fix calls your own inbox function instead of Once, if it has this signature:
 //
 //	func Once(ctx context.Context, tx pgx.Tx, consumer, messageID string) (first bool, err error)
 //
-// If the module has several such functions, name one in .deliverylint.yml:
+// If the module has several, name one:
 //
 //	inbox:
 //	  functions: [example.com/ledger/inbox.Once]
-//
-// If a write only appends an ID to a list of a loaded entity, the fix assumes that the list
-// is a set:
-//
-//	if !slices.Contains(trip.TicketIDs, id) {
-//		trip.TicketIDs = append(trip.TicketIDs, id)
-//	}
-//
-// If a finding has no fix, -plan prints why.
 //
 // # Settings
 //

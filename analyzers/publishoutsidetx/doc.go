@@ -116,19 +116,10 @@
 //
 // # Fixes
 //
-// The fix stores the event in the transaction. In a module without an outbox, run:
-//
-//	deliverylint scaffold outbox -wire
-//	deliverylint -fix -unsafe-fixes ./...
-//
-// After these commands, your publisher stores the event in the transaction of the write,
-// which it takes from the context. MongoDB and DynamoDB have no fix; their findings link to
-// an outbox that you can copy.
-//
-// If the module already has an outbox function, River or gue, the fix replaces the publish
-// by a call of it inside the transaction. An outbox function must take the same values as
-// the publish. In addition, its relay must use the same publisher, or the settings must
-// name the outbox.
+// The fix stores the event through the transaction of the change: above its commit, or at
+// the end of the callback of a transaction helper. If the write runs on a pool in the same
+// function, the fix begins a transaction. If the error of the publish was only logged, the
+// fixed code returns it, so that the change cannot commit without its event.
 //
 //	err := work.Do(ctx, func(ctx context.Context, tx *sql.Tx) error {
 //		if err := orders.Insert(ctx, tx, o); err != nil {
@@ -137,13 +128,19 @@
 //		return outbox.Add(ctx, tx, e) // was publisher.Publish(ctx, e) after work.Do
 //	})
 //
-// If the write has no transaction, the fix begins one. If the error of the publish was only
-// logged, the fixed code returns it, so that the change cannot commit without its event.
+// The fix uses the module's own outbox function, River or gue. An outbox function must take
+// the same values as the publish, and its relay must use the same publisher, unless the
+// settings name the outbox. Plain -fix applies that fix if the analysis proves that both
+// writes use one database, and that the relay sends the same message.
 //
-// Plain -fix applies the fix only if the analysis proves that the outbox uses the same
-// database as the change, and that the relay sends the same message. Otherwise the fix
-// needs -unsafe-fixes, and prints its assumptions. If a finding has no fix, -plan prints
-// why.
+// Otherwise -fix -unsafe-fixes generates an outbox, and a file relay.go beside the publish.
+// One function in that file stores the arguments of the publish, and another makes the
+// original call after the commit. The fix starts that relay where the program has both the
+// pool and the publisher. In a module without a main function, you must start it.
+//
+// If no transaction is in reach, because the write is behind a repository that commits by
+// itself, "deliverylint scaffold outbox -wire" may help; -plan says so if it does. MongoDB
+// and DynamoDB have no fix. Their findings link to an outbox that you can copy.
 //
 // # Settings
 //

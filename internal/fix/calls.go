@@ -6,6 +6,8 @@ import (
 	"go/types"
 	"slices"
 
+	"golang.org/x/tools/go/types/typeutil"
+
 	"github.com/deliverylint/deliverylint/internal/front/ssax"
 	"github.com/deliverylint/deliverylint/internal/know/catalog"
 )
@@ -29,6 +31,11 @@ type Call struct {
 	// KeyValue reports whether the call accesses a key-value store, and Responds whether
 	// it sends an HTTP response.
 	KeyValue, Responds bool
+	// Refuses reports whether that response has a status other than 2xx.
+	Refuses bool
+	// Broker is that of the catalog entry. Drops reports whether the call rejects a message for good.
+	Broker string
+	Drops  bool
 	// Outbox is the import path of the outbox that intercepts the call, or "". If it is set,
 	// Relayed reports whether the programs that contain a package relay what the call stores.
 	Outbox  string
@@ -187,4 +194,32 @@ func (p *Package) ResultsOf(call *ast.CallExpr) *types.Tuple {
 		return sig.Results()
 	}
 	return nil
+}
+
+// maxBelow bounds the functions that [File.Below] visits.
+const maxBelow = 200
+
+// Below returns root and the functions of the module that it may run. It does not follow a helper
+// into the callbacks of its other callers.
+func (f *File) Below(root ast.Node) []*Func {
+	list := []*Func{{File: f, Node: root}}
+	for i := 0; i < min(len(list), maxBelow); i++ {
+		at := list[i]
+		for call := range All[*ast.CallExpr](at.Node) {
+			if v := at.Var(call.Fun); i > 0 && v != nil && v.Kind() == types.ParamVar {
+				continue
+			}
+			callees := at.Callees(call)
+			// The analysis skips a helper that reaches no store or broker.
+			if fn := typeutil.StaticCallee(at.Info, call); fn != nil && f.Module.Declares(fn) {
+				callees = append(callees, f.Module.FuncAt(f.Fset.Position(fn.Pos())))
+			}
+			for _, callee := range callees {
+				if callee != nil && !slices.ContainsFunc(list, func(known *Func) bool { return known.Node == callee.Node }) {
+					list = append(list, callee)
+				}
+			}
+		}
+	}
+	return list
 }

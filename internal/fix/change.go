@@ -14,7 +14,11 @@ import (
 // A Change collects the edits of a fix that may span files and packages. Repeating an
 // edit has no effect, within a change or across the fixes of a [Plan]. The plan formats
 // each file that was formatted before.
-type Change struct{ files []*Edits }
+type Change struct {
+	files    []*Edits
+	packages []finding.NewPackage
+	steps    []string
+}
 
 // Change begins a fix that may edit any package of the module.
 func (*Package) Change() *Change { return &Change{} }
@@ -33,6 +37,15 @@ func (c *Change) In(f *File) *Edits {
 	return c.files[len(c.files)-1]
 }
 
+// Include makes edits part of the change. It must precede other edits of their file.
+func (c *Change) Include(e *Edits) { c.files = append(c.files, e) }
+
+// Needs makes the change generate a package.
+func (c *Change) Needs(g *Generated) { c.packages = append(c.packages, g.NewPackage) }
+
+// Leaves adds a step that remains for the user.
+func (c *Change) Leaves(step string) { c.steps = append(c.steps, step) }
+
 // Unsafe returns the change as a fix that is correct under the assumptions. It declines
 // if the result does not type-check.
 func (c *Change) Unsafe(message string, assumptions ...string) []finding.Fix {
@@ -43,7 +56,13 @@ func (c *Change) Unsafe(message string, assumptions ...string) []finding.Fix {
 	if err != nil { // its text is about code that the user cannot see
 		return Decline("the rewritten code would not compile", "")
 	}
-	return Assuming([]finding.Fix{{Message: message, Edits: edits, Applicability: finding.Unsafe}}, assumptions...)
+	fix := finding.Fix{Message: message, Edits: edits, Applicability: finding.Unsafe, Packages: c.packages, Steps: c.steps}
+	for _, e := range c.files {
+		if e.file.isNew() {
+			fix.Files = append(fix.Files, finding.NewFile{Name: e.file.Name, Text: string(e.file.Text)})
+		}
+	}
+	return Assuming([]finding.Fix{fix}, assumptions...)
 }
 
 func (c *Change) validate() ([]finding.Edit, error) {
@@ -81,7 +100,7 @@ func (f *File) importLines(paths []string) []finding.Edit {
 		return at + max(bytes.IndexByte(f.Text[at:], '\n'), 0)
 	}
 	for _, path := range slices.Sorted(slices.Values(paths)) {
-		spec := strings.TrimSpace(f.alias(path) + " " + strconv.Quote(path))
+		spec := strings.TrimSpace(f.Alias(path) + " " + strconv.Quote(path))
 		decls := f.importDecls()
 		if len(decls) == 0 {
 			insert(lineEnd(f.Syntax.Name), "\n\nimport "+spec)

@@ -1,10 +1,13 @@
 package fix
 
 import (
+	"bytes"
+	"errors"
 	"fmt"
 	"go/ast"
 	"go/parser"
 	"go/types"
+	"maps"
 	"slices"
 
 	"github.com/deliverylint/deliverylint/internal/front/ssax"
@@ -18,20 +21,42 @@ func (p *Package) Check(changed map[string][]byte) error {
 }
 
 func (p *Package) check(changed map[string][]byte, conf *types.Config) (*types.Package, error) {
-	files := make([]*ast.File, len(p.Files))
-	for i, f := range p.Files {
-		files[i] = f
+	var files, parsed []*ast.File
+	defer func() {
+		for _, f := range parsed {
+			p.Fset.RemoveFile(p.Fset.File(f.FileStart))
+		}
+	}()
+	all := slices.Clone(p.Files)
+	for _, name := range slices.Sorted(maps.Keys(p.created)) {
+		if changed[name] != nil {
+			all = append(all, p.created[name].Syntax)
+		}
+	}
+	for _, f := range all {
 		name := p.Fset.File(f.FileStart).Name()
 		if text, ok := changed[name]; ok {
 			var err error
-			if files[i], err = parser.ParseFile(p.Fset, name, text, parser.ParseComments|parser.SkipObjectResolution); err != nil {
+			if f, err = parser.ParseFile(p.Fset, name, text, parser.ParseComments|parser.SkipObjectResolution); err != nil {
 				return nil, err
 			}
-			defer p.Fset.RemoveFile(p.Fset.File(files[i].FileStart))
+			parsed = append(parsed, f)
+		}
+		files = append(files, f)
+	}
+	// A new file without edits is a template, which may import packages that are not loaded.
+	var first error
+	ignoresErrors := conf.Error != nil
+	conf.Error = func(err error) {
+		at, _ := errors.AsType[types.Error](err)
+		name := p.Fset.Position(at.Pos).Filename
+		if f := p.created[name]; first == nil && !ignoresErrors && (f == nil || !bytes.Equal(f.Text, changed[name])) {
+			first = err
 		}
 	}
 	conf.GoVersion = p.Types.GoVersion()
-	return conf.Check(p.Types.Path(), p.Fset, files, nil)
+	pkg, _ := conf.Check(p.Types.Path(), p.Fset, files, nil)
+	return pkg, first
 }
 
 // checkTogether type-checks edited packages, each against the new declarations of the others.

@@ -166,7 +166,7 @@ func (s *Site) loopsOverMessages(message types.Type) bool {
 			return false
 		}
 		entry, _ := s.Program.Catalog().Type(name.Pkg().Path(), name.Name())
-		return entry.Class == catalog.Message || ranging != nil && v.Pos() < ranging.Body.Pos() && name == NameOf(message)
+		return entry.Class == catalog.Message || ranging != nil && message != nil && v.Pos() < ranging.Body.Pos() && name == NameOf(message)
 	})
 }
 
@@ -176,3 +176,7 @@ func (s *Site) loopsOverHandlers() bool {
 	loop, ok := s.Innermost().(*ast.RangeStmt)
 	return ok && loop.Value != nil && s.Call != nil && s.Source(s.Call.Fun) == s.Source(loop.Value)
 }
+
+// InMessageLoop reports whether the innermost loop around the call has a library's message for
+// each iteration.
+func (s *Site) InMessageLoop() bool { return s.loopsOverMessages(nil) }

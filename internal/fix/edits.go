@@ -92,11 +92,19 @@ func (e *Edits) Surround(n ast.Node, before, after string) {
 	e.add(start, end, before+string(text)+after)
 }
 
+// Insert inserts text at a position where other fixes may insert too. The texts are sorted by
+// order, which must not be zero, and equal ones are inserted once.
+func (e *Edits) Insert(at token.Pos, order int, text string) {
+	e.Between(at, at, text)
+	e.list[len(e.list)-1].Order = order
+}
+
 // Rewritten returns the source of a node with the given edits applied.
 func (f *File) Rewritten(n ast.Node, edit func(*Edits)) string {
 	e := f.Edits()
 	edit(e)
 	start, end := f.offset(n.Pos()), f.offset(n.End())
+	sortEdits(e.list)
 	for i := range e.list {
 		e.list[i].Start -= start
 		e.list[i].End -= start
@@ -149,6 +157,13 @@ func (e *Edits) Move(s, below ast.Stmt) {
 func (e *Edits) InsertBefore(s ast.Stmt, text string) {
 	space := e.file.Line(s.Pos())
 	e.Above(s, strings.TrimPrefix(indent(text, space), space))
+}
+
+// InsertAbove is like [Edits.InsertBefore], but other fixes may insert there too.
+func (e *Edits) InsertAbove(s ast.Stmt, text string) {
+	if e.InsertBefore(s, text); !e.invalid {
+		e.list[len(e.list)-1].Order = 1
+	}
 }
 
 // InsertAfter inserts text on new lines below a statement and its trailing comment, at the
@@ -215,4 +230,9 @@ func (f *File) Apart(a, b ast.Stmt) string {
 		return "\n"
 	}
 	return ""
+}
+
+// Indented returns text with each line but the first indented like the line of n.
+func (f *File) Indented(n ast.Node, text string) string {
+	return strings.ReplaceAll(text, "\n", "\n"+f.Indentation(n.Pos()))
 }

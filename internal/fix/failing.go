@@ -8,61 +8,13 @@ import (
 	"strings"
 )
 
-// A Failure is the error check of a call, with its place in the code.
-type Failure struct {
-	Check
-	// List is the statement list that holds the check, and At its index.
-	List []ast.Stmt
-	At   int
-	// Cleanup holds the cleanup calls in the check that also follow it, such as span.End().
-	Cleanup []ast.Stmt
-}
-
 // Failure returns the error check of the call, or nil unless it is in the same or the next
-// statement and only logs or exits. An else branch may log the success.
-func (s *Site) Failure() *Failure {
-	c := s.FailureWithCleanup()
-	if c == nil || len(c.Cleanup) > 0 {
-		return nil
-	}
-	return c
-}
-
-// FailureWithCleanup is like [Site.Failure], but the check may also repeat cleanup calls that
-// follow it.
-func (s *Site) FailureWithCleanup() *Failure {
-	list, i := s.Block()
-	for _, at := range []int{i, i + 1} {
-		if at >= len(list) {
-			break
-		}
-		check := s.checkAt(list, at)
-		if check == nil || check.Call != s.Call {
-			continue
-		}
-		if check.If.Else != nil && (check.If.Init == nil || !s.onlyTells(check.If.Else)) {
-			return nil
-		}
-		out := &Failure{Check: *check, List: list, At: at}
-		if !s.logsOrExits(s.withoutCleanup(out)) {
-			return nil
-		}
-		return out
+// statement, has no else branch, and only logs or exits.
+func (s *Site) Failure() *Check {
+	if _, _, _, check := s.Checked(); check != nil && s.logsOrExits(check.If.Body.List) {
+		return check
 	}
 	return nil
-}
-
-// withoutCleanup returns the statements of the check other than repeated cleanup calls, which
-// it adds to c.
-func (s *Site) withoutCleanup(c *Failure) []ast.Stmt {
-	return slices.DeleteFunc(slices.Clone(c.If.Body.List), func(stmt ast.Stmt) bool {
-		below := slices.ContainsFunc(c.List[c.At+1:], func(other ast.Stmt) bool { return s.Source(other) == s.Source(stmt) })
-		if !below || !IsCleanup(stmt) {
-			return false
-		}
-		c.Cleanup = append(c.Cleanup, stmt)
-		return true
-	})
 }
 
 // IsCleanup reports whether s is a call without arguments that releases something, such as
@@ -270,4 +222,16 @@ func (s *Site) Behind() []ast.Stmt {
 		}
 	}
 	return out
+}
+
+// IsOverwritten reports whether the first use of obj at or after a position in the function of s,
+// if there is one, assigns to it.
+func (s *Site) IsOverwritten(obj types.Object, at token.Pos) bool {
+	for id := range All[*ast.Ident](s.Body()) {
+		if id.Pos() >= at && s.Info.Uses[id] == obj {
+			assign, ok := s.Enclosing(id).Around[1].(*ast.AssignStmt)
+			return ok && slices.Contains(assign.Lhs, ast.Expr(id)) && !slices.ContainsFunc(assign.Rhs, func(x ast.Expr) bool { return Mentions(x, id.Name) })
+		}
+	}
+	return true
 }

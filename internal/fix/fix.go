@@ -7,6 +7,7 @@ package fix
 
 import (
 	"bytes"
+	"cmp"
 	"errors"
 	"go/ast"
 	"go/format"
@@ -42,6 +43,7 @@ type Package struct {
 	Facts
 
 	editable map[string]*File // results of File
+	created  map[string]*File // results of Create
 }
 
 // Facts are the results of the analysis that fixers use.
@@ -86,7 +88,7 @@ func (p *Package) File(name string) *File {
 
 // open is like File but also says why a file may not be edited.
 func (p *Package) open(name string) (*File, error) {
-	if f := p.editable[name]; f != nil {
+	if f := cmp.Or(p.editable[name], p.created[name]); f != nil {
 		return f, nil
 	}
 	i := slices.IndexFunc(p.Files, func(f *ast.File) bool { return p.Fset.File(f.FileStart).Name() == name })
@@ -135,7 +137,7 @@ func (f *File) validated(message string, edits []finding.Edit) []finding.Fix {
 }
 
 func sortEdits(edits []finding.Edit) {
-	slices.SortStableFunc(edits, func(a, b finding.Edit) int { return a.Start - b.Start })
+	slices.SortStableFunc(edits, func(a, b finding.Edit) int { return cmp.Or(a.Start-b.Start, a.Order-b.Order) })
 }
 
 // holding returns the editable package that contains a file, or nil.
@@ -160,6 +162,31 @@ func ByFile(pkgs []*Package) func(file string) *Package {
 		}
 	}
 	return func(file string) *Package { return files[file] }
+}
+
+// formatted returns edits with the same result as the given ones and gofmt together. It returns
+// nil if the file was not formatted before, or if gofmt changes nothing.
+func (f *File) formatted(edits []finding.Edit) (tidy []finding.Edit) {
+	edits = slices.Clone(edits)
+	sortEdits(edits)
+	changed, ok := apply(f.Text, edits)
+	if !ok {
+		return nil
+	}
+	before, _ := format.Source(f.Text)
+	after, err := format.Source(changed)
+	if err != nil || !bytes.Equal(before, f.Text) || bytes.Equal(after, changed) {
+		return nil
+	}
+	// The imports get edits of their own, so that fixes of different functions do not overlap.
+	header := f.header()
+	imports := slices.DeleteFunc(edits, func(e finding.Edit) bool { return e.End > len(header) })
+	newHeader, _ := apply(header, imports)
+	body, ok := bytes.CutPrefix(after, newHeader)
+	if !ok {
+		return nil
+	}
+	return append(imports, f.difference(f.Text, slices.Concat(header, body)))
 }
 
 // staysFormatted reports whether gofmt would change no more lines in after than in before.

@@ -34,7 +34,8 @@ func (e *Edits) Import(importPath string) (name string) {
 		e.invalid = true
 		return ""
 	}
-	if !slices.Contains(e.imports, importPath) {
+	inTemplate := e.file.isNew() && e.file.imports(importPath)
+	if !inTemplate && !slices.Contains(e.imports, importPath) {
 		e.imports = append(e.imports, importPath)
 	}
 	return pkg.Name()
@@ -51,8 +52,8 @@ func (e *Edits) Qualified(obj types.Object) string {
 	return obj.Name()
 }
 
-// lookup returns a package-level object of p or of a known package, or nil.
-func (p *Package) lookup(importPath, name string) types.Object {
+// Lookup returns a package-level object of p or of a known package, or nil.
+func (p *Package) Lookup(importPath, name string) types.Object {
 	if importPath == p.Types.Path() {
 		return p.Types.Scope().Lookup(name)
 	}
@@ -68,6 +69,9 @@ func (p *Package) known(importPath string) *types.Package {
 		if pkg := p.Known(importPath); pkg != nil {
 			return pkg
 		}
+	}
+	if p.Module != nil && p.Module.supposed[importPath] != nil {
+		return p.Module.supposed[importPath]
 	}
 	seen := map[*types.Package]bool{}
 	var find func(from *types.Package) *types.Package
@@ -88,12 +92,7 @@ func (p *Package) known(importPath string) *types.Package {
 		}
 		return nil
 	}
-	found, stub := find(p.Types), p.stdlibStub(importPath)
-	// An indirect import holds only the declarations that other packages refer to.
-	if found == nil || stub != nil && slices.ContainsFunc(stub.Scope().Names(), func(name string) bool { return found.Scope().Lookup(name) == nil }) {
-		return stub
-	}
-	return found
+	return p.withStubs(importPath, find(p.Types))
 }
 
 // mayImport reports whether p may import pkg without breaking the rule for internal packages
@@ -165,7 +164,7 @@ func (f *File) withImports(paths []string) (finding.Edit, bool) {
 		return finding.Edit{}, false
 	}
 	for _, importPath := range paths {
-		astutil.AddNamedImport(fset, syntax, f.alias(importPath), importPath)
+		astutil.AddNamedImport(fset, syntax, f.Alias(importPath), importPath)
 	}
 	var out bytes.Buffer
 	if err := format.Node(&out, fset, syntax); err != nil {
@@ -175,9 +174,9 @@ func (f *File) withImports(paths []string) (finding.Edit, bool) {
 	return edit, bytes.HasPrefix(f.Text, clean[:edit.End])
 }
 
-// alias returns the explicit name that an import needs if its path does not end in its package
+// Alias returns the explicit name that an import needs if its path does not end in its package
 // name, or "".
-func (f *File) alias(importPath string) string {
+func (f *File) Alias(importPath string) string {
 	pkg := f.known(importPath)
 	if pkg == nil { // an import of generated code, which needs no alias
 		return ""

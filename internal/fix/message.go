@@ -54,13 +54,19 @@ func (p *Package) Select(v *types.Var, path string) (Operand, bool) {
 // call, for use in a hint. It prefers a parameter that seems to have the field, and returns "" if there is none.
 func (s *Site) MessageCandidate(field MessageField) string {
 	passed := ""
-	for _, v := range s.Vars(s.Call.Pos()) {
+	var operands []ast.Expr
+	if s.Call != nil {
+		operands = s.Call.Args
+	} else if assign, ok := s.Around[0].(*ast.AssignStmt); ok {
+		operands = assign.Rhs
+	}
+	for _, v := range s.Vars(s.Around[0].Pos()) {
 		name := TypeName(v.Type())
 		switch {
 		case !s.mayBeMessage(v):
 		case v.Kind() == types.ParamVar && slices.ContainsFunc(FieldsOf(v.Type()), field.IsLikely):
 			return name
-		case slices.ContainsFunc(s.Call.Args, func(arg ast.Expr) bool { return s.UsedBehind(arg, v, arg.Pos()) }):
+		case slices.ContainsFunc(operands, func(arg ast.Expr) bool { return s.UsedBehind(arg, v, arg.Pos()) }):
 			passed = cmp.Or(passed, name)
 		}
 	}
@@ -88,6 +94,8 @@ type MessageField struct {
 	names []*heuristic.Rule
 	// required, if not nil, matches the name of every other field that is worth offering.
 	required *heuristic.Rule
+	// only returns the candidate that an unsafe fix may assume, or nil.
+	only func(s *Site, f MessageField, typeName string, candidates []fieldPath) *fieldPath
 }
 
 // The fields.
@@ -99,18 +107,21 @@ var (
 		names:  []*heuristic.Rule{heuristic.UniqueMessageField, heuristic.IdempotencyKeyName},
 		// With a field such as Subscription, an inbox would silently drop most messages.
 		required: heuristic.ReferenceColumn,
+		only:     onlyID,
 	}
 	MessageVersion = MessageField{
 		key: "version", meaning: "orders the changes of a row",
 		caveat: "The producer must set it, and it must grow with each change. If no field does, have the producer add one.",
 		fits:   func(t types.Type) bool { return isBasic(t, types.IsInteger) || IsTime(t) },
-		names:  []*heuristic.Rule{heuristic.VersionColumn},
+		names:  []*heuristic.Rule{heuristic.VersionColumn, heuristic.EventTimeField},
+		only:   onlyVersion,
 	}
 	MessageTime = MessageField{
 		key: "time", meaning: "holds the time of the event",
 		caveat: "If the producer sets no such field, have it add one.",
 		fits:   IsTime,
-		names:  []*heuristic.Rule{heuristic.VersionColumn},
+		names:  []*heuristic.Rule{heuristic.VersionColumn, heuristic.EventTimeField},
+		only:   onlyVersion,
 	}
 )
 
@@ -166,10 +177,14 @@ const maxCandidates = 6
 // RequireField declines because a field of a message is not declared. typeName is the
 // qualified name of the type that may be the message, or "". The next step names the
 // setting only if that type has a field that could be declared.
-func (p *Package) RequireField(reason, typeName string, field MessageField) []finding.Fix {
-	candidates := field.candidates(p.fieldsOf(typeName))
+func (s *Site) RequireField(reason, typeName string, field MessageField) []finding.Fix {
+	candidates := field.candidates(s.fieldsOf(typeName))
 	if len(candidates) == 0 {
 		return Decline(reason, "")
+	}
+	only := field.only(s, field, typeName, candidates)
+	if only != nil {
+		candidates = slices.Insert(slices.DeleteFunc(candidates, func(c fieldPath) bool { return c == *only }), 0, *only)
 	}
 	fact := &finding.Fact{
 		What:    "the field that " + field.meaning,
@@ -177,29 +192,33 @@ func (p *Package) RequireField(reason, typeName string, field MessageField) []fi
 	}
 	var results []finding.Fix
 	tried := map[string]bool{}
-	for _, v := range candidates {
+	for i, v := range candidates {
 		if len(fact.Candidates) < maxCandidates {
 			fact.Candidates = append(fact.Candidates, v.path)
 		}
 		// Fields of one type behave alike, so the first stands for all.
-		if !tried[v.Type().String()] {
-			tried[v.Type().String()] = true
-			example := fmt.Sprintf("messages: {%q: {%s: %q}}", typeName, field.key, v.path)
-			results = append(results, Require(reason, fact.Next(), finding.Prerequisite{Fact: fact, Settings: example, Likely: field.IsLikely(v.Var)})...)
+		if tried[v.Type().String()] {
+			continue
 		}
+		tried[v.Type().String()] = true
+		need := finding.Prerequisite{Fact: fact, Settings: fmt.Sprintf("messages: {%q: {%s: %q}}", typeName, field.key, v.path), Likely: field.IsLikely(v.Var)}
+		if i == 0 && only != nil {
+			need.Assumption = heuristic.Unqualified(typeName) + "." + v.path + " " + field.meaning
+		}
+		results = append(results, Require(reason, fact.Next(), need)...)
 	}
 	return results
 }
 
 // SeemsToHaveID reports whether the type with a qualified name, which may be "", has no declared ID,
-// but a field whose name and type suggest one.
-func (p *Package) SeemsToHaveID(typeName string) bool {
-	candidates := MessageID.candidates(p.fieldsOf(typeName))
-	if len(candidates) == 0 || !MessageID.IsLikely(candidates[0].Var) {
+// but a field that seems to be one.
+func (s *Site) SeemsToHaveID(typeName string) bool {
+	candidates := MessageID.candidates(s.fieldsOf(typeName))
+	if len(candidates) == 0 || !MessageID.IsLikely(candidates[0].Var) && onlyID(s, MessageID, typeName, candidates) == nil {
 		return false
 	}
 	dot := strings.LastIndexByte(typeName, '.')
-	entry, _ := p.Program.Catalog().MessageType(typeName[:dot], typeName[dot+1:])
+	entry, _ := s.Program.Catalog().MessageType(typeName[:dot], typeName[dot+1:])
 	return len(entry.ID) == 0
 }
 
@@ -209,7 +228,7 @@ func (p *Package) fieldsOf(typeName string) []*types.Var {
 	if dot < 0 {
 		return nil
 	}
-	if obj := p.lookup(typeName[:dot], typeName[dot+1:]); obj != nil {
+	if obj := p.Lookup(typeName[:dot], typeName[dot+1:]); obj != nil {
 		return FieldsOf(obj.Type())
 	}
 	return nil

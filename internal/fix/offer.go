@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"fmt"
 	"slices"
+	"strings"
 
 	"github.com/deliverylint/deliverylint/internal/know/finding"
 )
@@ -13,7 +14,7 @@ import (
 type Fixer = func(p *Package, f *finding.Finding) []finding.Fix
 
 // Safe returns the edits as a fix whose preconditions the caller has proved. It
-// returns nil if the edited file is misformatted or does not type-check.
+// returns nil if the edited file cannot be formatted or does not type-check.
 func (e *Edits) Safe(message string) []finding.Fix {
 	if e.invalid {
 		return nil
@@ -26,7 +27,13 @@ func (e *Edits) Safe(message string) []finding.Fix {
 		}
 		list = append(list, edits...)
 	}
-	return e.file.validated(message, list)
+	if fixes := e.file.validated(message, list); fixes != nil {
+		return fixes
+	}
+	if tidy := e.file.formatted(list); tidy != nil {
+		return e.file.validated(message, tidy)
+	}
+	return nil
 }
 
 // Unsafe is like [Edits.Safe] for a fix that is correct only under an assumption.
@@ -85,10 +92,6 @@ const FollowPlan = "follow the steps that -plan prints"
 // and the panic is returned.
 func (p *Package) Suggest(by Fixer, f *finding.Finding) (err error) {
 	f.Fixes, f.NoFix = nil, nil
-	if f.Presumed {
-		f.NoFix = &finding.NoFix{Reason: "only names suggest what the code does", Next: FollowPlan}
-		return nil
-	}
 	defer func() {
 		if r := recover(); r != nil {
 			err = fmt.Errorf("internal error in the fix for %s: %v", f.Name(), r)
@@ -96,6 +99,9 @@ func (p *Package) Suggest(by Fixer, f *finding.Finding) (err error) {
 		}
 	}()
 	results := by(p, f)
+	if f.Presumed != "" {
+		results = Assuming(results, strings.Replace(f.Presumed, " looks like ", " is ", 1))
+	}
 	if f.Fixes = Offered(results); len(f.Fixes) > 0 {
 		return nil
 	}

@@ -45,6 +45,9 @@ type Module struct {
 	runtimes  memo.Map[*types.Package, *Runtime]
 	funcs     memo.Map[token.Position, *Func]
 	imports   memo.Map[string, bool]
+	generated map[string]*Generated     // by directory
+	supposed  map[string]*types.Package // the packages of generated, by import path
+	names     map[string][]string       // see Package.NameFor
 }
 
 // An Origin is where a value comes from: an expression that is not traced further, or a

@@ -14,10 +14,10 @@ func (p *Package) Func(w outboxes.Writer) *types.Func {
 		return nil // the outbox of another service
 	}
 	if w.Type == "" {
-		fn, _ := p.lookup(w.Package, w.Name).(*types.Func)
+		fn, _ := p.Lookup(w.Package, w.Name).(*types.Func)
 		return fn
 	}
-	name, ok := p.lookup(w.Package, strings.TrimPrefix(w.Type, "*")).(*types.TypeName)
+	name, ok := p.Lookup(w.Package, strings.TrimPrefix(w.Type, "*")).(*types.TypeName)
 	if !ok {
 		return nil
 	}

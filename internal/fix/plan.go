@@ -2,10 +2,13 @@ package fix
 
 import (
 	"bytes"
+	"cmp"
 	"errors"
 	"fmt"
 	"go/format"
 	"maps"
+	"os"
+	"path/filepath"
 	"slices"
 
 	"github.com/deliverylint/deliverylint/internal/base/atomicfile"
@@ -23,6 +26,8 @@ type Plan struct {
 	Unproven []Unproven
 	// Old and New are the bytes of the files that change.
 	Old, New map[string][]byte
+	// Steps remain for the user, such as applying a migration.
+	Steps []string
 
 	packageOf func(file string) *Package
 	included  map[string]bool // the fixes in the plan, by editsKey
@@ -46,12 +51,22 @@ type Unproven struct {
 func NewPlan(pkgs []*Package, list []finding.Finding) *Plan {
 	p := &Plan{
 		Old: map[string][]byte{}, New: map[string][]byte{},
-		packageOf: ByFile(pkgs), included: map[string]bool{}, edits: map[string][]finding.Edit{},
+		packageOf: byDir(pkgs), included: map[string]bool{}, edits: map[string][]finding.Edit{},
 	}
 	p.add(slices.DeleteFunc(shareFixes(list), func(f finding.Finding) bool {
 		return len(f.Fixes) == 0 || len(f.Fixes[0].Edits) == 0
 	}))
 	return p
+}
+
+// byDir is like [ByFile], but also finds the package of a file that a fix creates.
+func byDir(pkgs []*Package) func(file string) *Package {
+	dirs := map[string]*Package{}
+	for _, p := range pkgs {
+		dirs[p.Dir()] = p
+	}
+	existing := ByFile(pkgs)
+	return func(file string) *Package { return cmp.Or(existing(file), dirs[filepath.Dir(file)]) }
 }
 
 // Extend applies the first of fixes on top of p, and reports whether that has changed p.New.
@@ -135,7 +150,10 @@ func (p *Plan) addAll(list []finding.Finding) error {
 		return errBuild
 	}
 	for file, list := range edits {
-		p.edits[file.Name], p.Old[file.Name] = list, file.disk
+		p.edits[file.Name] = list
+		if !file.isNew() {
+			p.Old[file.Name] = file.disk
+		}
 	}
 	p.New = texts
 	maps.Copy(p.included, included)
@@ -148,10 +166,21 @@ func (p *Plan) merge(edits map[*File][]finding.Edit, fix finding.Fix) error {
 	for _, e := range fix.Edits {
 		byFile[e.File] = append(byFile[e.File], e)
 	}
+	for _, f := range fix.Files {
+		if pkg := p.packageOf(f.Name); pkg == nil || pkg.Create(filepath.Base(f.Name), f.Text) == nil {
+			return errors.New("it cannot create " + filepath.Base(f.Name))
+		}
+		byFile[f.Name] = slices.Clip(byFile[f.Name]) // a file is written even without edits
+	}
 	for _, name := range slices.Sorted(maps.Keys(byFile)) {
 		pkg := p.packageOf(name)
 		if pkg == nil {
 			return errors.New("its file is not one that may be changed")
+		}
+		for _, needed := range fix.Packages {
+			if _, err := pkg.Generate(needed); err != nil {
+				return err
+			}
 		}
 		file, err := pkg.open(name)
 		if err != nil {
@@ -163,17 +192,20 @@ func (p *Plan) merge(edits map[*File][]finding.Edit, fix finding.Fix) error {
 		n := len(edits[file])
 		fresh := slices.DeleteFunc(byFile[name], func(e finding.Edit) bool { return slices.Contains(edits[file], e) })
 		edits[file] = file.mergeImports(edits[file], fresh)
-		if anyConflict(edits[file][:n], slices.DeleteFunc(slices.Clone(edits[file][n:]), file.isOrderless)) {
+		if anyConflict(file.ordered(edits[file][:n]), file.ordered(edits[file][n:])) {
 			return errOverlap
 		}
 	}
 	return nil
 }
 
-// isOrderless reports whether e inserts an import or a declaration, which may share its
-// position with other such insertions.
-func (f *File) isOrderless(e finding.Edit) bool {
-	return e.Start == e.End && (f.encoding.textOffset(e.End) <= len(f.header()) || e.Start == len(f.disk))
+// ordered returns the edits that may not share their position with others. That leaves out the
+// insertions of imports and declarations, and those that have an order of their own.
+func (f *File) ordered(edits []finding.Edit) []finding.Edit {
+	return slices.DeleteFunc(slices.Clone(edits), func(e finding.Edit) bool {
+		isImport, isDecl := f.encoding.textOffset(e.End) <= len(f.header()), e.Start == len(f.disk)
+		return e.Start == e.End && (isImport || isDecl || e.Order != 0)
+	})
 }
 
 // reformat formats the new bytes of f, if f was formatted before.
@@ -194,8 +226,19 @@ func editsKey(fix finding.Fix) string { return fmt.Sprintf("%#v", fix.Edits) }
 // Write writes all files of the plan or, if it fails, none.
 func (p *Plan) Write() error {
 	var files []atomicfile.File
+	var made []string
 	for _, name := range slices.Sorted(maps.Keys(p.New)) {
 		files = append(files, atomicfile.File{Name: name, Data: p.New[name], Old: p.Old[name]})
+		// A directory that cannot be made is reported when its file is written.
+		if dir := filepath.Dir(name); p.Old[name] == nil && os.Mkdir(dir, 0o777) == nil {
+			made = append(made, dir)
+		}
 	}
-	return atomicfile.WriteAll(files)
+	err := atomicfile.WriteAll(files)
+	if err != nil {
+		for _, dir := range made {
+			os.Remove(dir)
+		}
+	}
+	return err
 }

@@ -18,6 +18,8 @@ type Program interface {
 	IsWhole() bool
 	// Effects returns what the calls in a source range may do, directly or through callees.
 	Effects(from, to token.Position) Effects
+	// Tables returns the tables that those calls may read and write. A key-value store counts as one table.
+	Tables(from, to token.Position) (read, written []string)
 	// Callers returns how handlers reach the first call in a source range.
 	Callers(from, to token.Position) Callers
 	// RunsInHandler reports whether a handler reaches the function in a source range.
@@ -49,6 +51,14 @@ const (
 	PartialDelta
 	// Accumulates is a write that may change the store again when it is repeated.
 	Accumulates
+	// Adds is a relative update, and Inserts adds a row without a conflict clause to a table that is
+	// no log. Both are known to do harm when they are repeated.
+	Adds
+	Inserts
+	// Changes is a write that selects existing rows.
+	Changes
+	// Claims is a write that succeeds only the first time, such as an insert that ignores duplicates.
+	Claims
 )
 
 // Any reports whether e and other intersect.
@@ -69,6 +79,8 @@ type Callers struct {
 type Handler struct {
 	Name       string
 	Redelivery Redelivery
+	// Cumulative reports whether the ack of a later message also covers a failed one, as in Kafka.
+	Cumulative bool
 	// AtMostOnce reports whether the broker is known never to redeliver to the handler.
 	AtMostOnce bool
 }
@@ -114,4 +126,9 @@ func (p *Package) EffectsOf(n ast.Node) Effects {
 // Callers returns how handlers reach the call of the site.
 func (s *Site) Callers() Callers {
 	return s.Program.Callers(s.Fset.Position(s.Call.Pos()), s.Fset.Position(s.Call.End()))
+}
+
+// TablesOf returns the tables that the calls in a node may read and write.
+func (p *Package) TablesOf(n ast.Node) (read, written []string) {
+	return p.Program.Tables(p.Fset.Position(n.Pos()), p.Fset.Position(n.End()))
 }

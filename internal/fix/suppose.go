@@ -58,7 +58,7 @@ func (p *Package) Extended(added []Source) *Module {
 	}
 	for _, original := range p.Module.Packages {
 		pkg := *original
-		pkg.editable, pkg.Module, pkg.Known, pkg.Inbox = nil, m, known, Inboxes(list)
+		pkg.editable, pkg.created, pkg.Module, pkg.Known, pkg.Inbox = nil, nil, m, known, Inboxes(list)
 		pkg.Beside = func(file string) *Package {
 			if p.holding(file) == nil {
 				return nil

@@ -2,6 +2,7 @@ package fix
 
 import (
 	"go/types"
+	"go/version"
 	"slices"
 
 	"github.com/deliverylint/deliverylint/internal/front/ssax"
@@ -96,4 +97,12 @@ func (e *Edits) Zero(t types.Type) string {
 		}
 	}
 	return "nil"
+}
+
+// Any spells the empty interface in the language version of p.
+func (p *Package) Any() string {
+	if v := p.Types.GoVersion(); v != "" && version.Compare(v, "go1.18") < 0 {
+		return "interface{}"
+	}
+	return "any"
 }

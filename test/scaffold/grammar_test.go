@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"math/rand/v2"
 	"regexp"
+	"slices"
 	"strings"
 )
 
@@ -40,6 +41,26 @@ var families = []family{
 		name: "claim", drivers: []string{"sql"}, scaffolds: []string{"inbox -dir inbox"},
 		rules: grammar{"finish": {"<append>"}, "body": {"<work>"}, "insert": {`"INSERT INTO entries (id) VALUES (?)", id`}, "store": {"s.add"}},
 		fixed: `inbox\.(Do|Once)\(`, handles: true,
+	},
+	{
+		name: "stored", drivers: []string{"pgx"},
+		rules: grammar{
+			"body":   {"<work>"},
+			"write":  slices.Concat(controlFlow["write"][2:], controlFlow["write"][3:5]),
+			"steps":  {"", "", "<step>\n"},
+			"finish": {"<publish>", controlFlow["publish"][0], controlFlow["publish"][2]},
+		},
+		fixed: `enqueue\w+\(`,
+	},
+	{
+		name: "record", drivers: []string{"sql"},
+		rules: grammar{
+			"body": {"{\nvar seen bool\nif err := ROW(\"SELECT EXISTS (SELECT 1 FROM orders WHERE id = ?)\", id).Scan(&seen); err != nil {\n<fail:err>\n}\n" +
+				"if seen {\n<success>\n}\nn := e.N\n<steps><append>\n<steps><finish>\n<success>\n}"},
+			"steps":  {"", "", "<step>\n"},
+			"finish": {"if EXEC(<insert>); err != nil {\n<fail:err>\n}"},
+		},
+		fixed: `ON CONFLICT`, handles: true,
 	},
 }
 

@@ -12,6 +12,7 @@ import (
 
 	"github.com/deliverylint/deliverylint/analyzers"
 	"github.com/deliverylint/deliverylint/internal/cli/docgen"
+	"github.com/deliverylint/deliverylint/internal/fix/repair"
 	"github.com/deliverylint/deliverylint/internal/know/finding"
 	"github.com/deliverylint/deliverylint/internal/run/settings"
 )
@@ -94,10 +95,11 @@ func explanation(name string, full bool) (string, error) {
 		return "", err
 	}
 	if full {
-		return page.Text(), nil
+		return page.Text() + "\n" + repair.Checklist(ruleName), nil
 	}
 	text := fmt.Sprintf("%s\n\n%s\n", name, page.Brief(category))
 	if category == "" {
+		text += repair.Checklist(ruleName)
 		const perLine = 4
 		var lines []string
 		for names := range slices.Chunk(slices.Sorted(maps.Keys(rules[i].Tier)), perLine) {

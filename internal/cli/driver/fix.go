@@ -52,6 +52,7 @@ func runFix(ctx context.Context, env Env, opts options, out *deliverylint.Report
 		if !opts.unsafeFixes {
 			printNextStep(env.Stderr, opts, out)
 		}
+		printRemainingSteps(env.Stderr, patch)
 		return exitCode(opts, out), printDiff(env, opts.pipedPaths(), patch)
 	}
 	if err := patch.Write(); err != nil {
@@ -60,6 +61,7 @@ func runFix(ctx context.Context, env Env, opts options, out *deliverylint.Report
 	printFixNotes(env.Stderr, paths, patch.Fixed)
 	printUnproven(env.Stderr, paths, patch)
 	printFixTotals(env.Stderr, patch)
+	defer printRemainingSteps(env.Stderr, patch) // after the report, where the user looks last
 	if patch.After != nil {
 		return printResult(env, opts, patch.After)
 	}
@@ -69,6 +71,13 @@ func runFix(ctx context.Context, env Env, opts options, out *deliverylint.Report
 		return exitFailed, err
 	}
 	return printResult(env, opts, &after)
+}
+
+// printRemainingSteps lists what the user has to do after the fixes.
+func printRemainingSteps(w io.Writer, patch *deliverylint.Patch) {
+	if len(patch.Steps) > 0 {
+		fmt.Fprintf(w, "To finish the repair:\n  - %s\n", strings.Join(patch.Steps, "\n  - "))
+	}
 }
 
 func printUnproven(w io.Writer, paths relpath.Paths, patch *deliverylint.Patch) {

@@ -54,7 +54,8 @@ New findings only:
 
 Fixes:
   -fix              apply the safe fixes and report the remaining findings
-  -unsafe-fixes     with -fix: also apply fixes that rest on assumptions
+  -unsafe-fixes     with -fix: also apply fixes that rest on assumptions, and
+                    generate the outbox, inbox and migrations that they need
   -diff             with -fix: print a patch instead of changing files
   -plan             print how to repair each finding
 

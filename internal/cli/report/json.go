@@ -80,6 +80,7 @@ type jsonFix struct {
 	Message     string     `json:"message"`
 	Assumptions []string   `json:"assumptions,omitempty"`
 	Edits       []jsonEdit `json:"edits"`
+	Creates     []string   `json:"creates,omitempty"`
 }
 
 type jsonNoFix struct {
@@ -154,7 +155,7 @@ func (j jsonWriter) finding(f deliverylint.Finding) jsonFinding {
 }
 
 func (j jsonWriter) fix(fix deliverylint.Fix) jsonFix {
-	out := jsonFix{Message: fix.Message, Assumptions: fix.Assumptions, Edits: []jsonEdit{}}
+	out := jsonFix{Message: fix.Message, Assumptions: fix.Assumptions, Edits: []jsonEdit{}, Creates: slicex.Map(fix.Creates, j.opts.Paths.Show)}
 	for _, e := range fix.Edits {
 		out.Edits = append(out.Edits, jsonEdit{File: j.opts.Paths.Show(e.File), Start: e.Start, End: e.End, NewText: e.NewText})
 	}

@@ -19,7 +19,8 @@ import (
 )
 
 // Fix guards a write against late messages. The guard compares the version column or
-// the states that the settings declare for the table.
+// the states that the settings declare for the table. Without a declaration, it proposes the
+// version or time that the message has; see requireOrder.
 func Fix(p *fix.Package, f *finding.Finding) []finding.Fix {
 	o := f.Overwrite
 	if f.Category == category.ArrivalTime && (o == nil || len(o.Calls) == 0) {
@@ -30,7 +31,7 @@ func Fix(p *fix.Package, f *finding.Finding) []finding.Fix {
 	}
 	table := p.Program.Catalog().Table(o.Table)
 	if column := table.Column(o.Column); f.Category == category.Unguarded && table.Version == "" && !column.HasStates() && !column.Increasing {
-		return requireOrder(p, o)
+		return requireOrder(p, f)
 	}
 	if len(o.Calls) > 0 {
 		return fixStatement(p, f, table)
@@ -88,14 +89,16 @@ func fixField(set *fix.Site, f *finding.Finding, table catalog.Table) []finding.
 		return declineShared()
 	}
 	e := set.Edits()
-	if !o.Optimistic && !readsWithLock(set) && !addGormLock(e, set, fix.Root(entity)) && !isSerializable(set.Package, f) {
-		return fix.Decline("the row is read without a lock, so a check could use a stale value", "read it with FOR UPDATE in the transaction of the write")
+	assumption := "a late message needs none of its changes to " + set.Source(entity) + ", and the row cannot change between the read and the write"
+	isLocked := o.Optimistic || readsWithLock(set) || addGormLock(e, set, fix.Root(entity)) || isSerializable(set.Package, f)
+	if !isLocked {
+		assumption = "a late message needs none of its changes to " + set.Source(entity) + ", and two messages for one row are never handled at once, since it is read without a lock"
 	}
 	first := slices.IndexFunc(list, func(stmt ast.Stmt) bool { return setsField(set, stmt, fix.Root(entity)) })
 	message, guard := "leave what is newer than the message alone", ""
 	declined := fix.Decline("an increasing column is guarded only in SQL statements", nextGuard)
 	if table.Version != "" {
-		guard, declined = olderCheck(set, list[first:], entity, o, table.Version)
+		guard, declined = olderCheck(e, set, list[first:], entity, o, table.Version)
 	}
 	if column := table.Column(o.Column); declined != nil && column.HasStates() {
 		message = stateMessage(column)
@@ -113,7 +116,7 @@ func fixField(set *fix.Site, f *finding.Finding, table catalog.Table) []finding.
 		return fix.Decline("an early return would skip other effects of the message too", "put only the assignments behind a check of the version or state")
 	}
 	e.InsertBefore(list[first], guard+strings.TrimPrefix(fix.Braced(ret.Text), "{"))
-	return e.Unsafe(message, "a late message needs none of its changes to "+set.Source(entity)+", and the row cannot change between the read and the write", ret.Assumptions...)
+	return e.Unsafe(message, assumption, ret.Assumptions...)
 }
 
 // accumulates reports whether a statement makes a relative update such as x.Total += n.
@@ -160,42 +163,85 @@ func goValues(e *fix.Edits, set *fix.Site, field ast.Expr, states []state) ([]st
 	return names, nil
 }
 
-// olderCheck returns the opening of a branch that is taken if the version that the
-// statements assign to the entity is older than its current one.
-func olderCheck(s *fix.Site, list []ast.Stmt, entity ast.Expr, o *finding.Overwrite, version string) (string, []finding.Fix) {
-	for _, stmt := range list {
-		if e := entityOf(stmt); e == nil || s.Source(e) != s.Source(entity) {
-			continue
-		}
-		assign := stmt.(*ast.AssignStmt)
-		to, from := assign.Lhs[0].(*ast.SelectorExpr), assign.Rhs[0]
-		if !catalog.SameName(to.Sel.Name, version) || !s.Sees(from, list[0].Pos()) {
-			continue
-		}
-		if isAutoUpdated(s, to, o.Table) {
-			return "", declineLocalVersion("the ORM", to.Sel.Name)
-		}
-		if _, declined := checkVersion(s.Package, o, version); declined != nil {
-			return "", declined
-		}
-		switch t := s.Info.TypeOf(to); {
-		case fix.IsTime(t):
-			return "if " + s.Source(from) + ".Before(" + s.Source(to) + ") {", nil
-		case isInteger(t):
-			return "if " + s.Source(from) + " < " + s.Source(to) + " {", nil
+// olderCheck returns the opening of a branch that is taken if the message's version is older
+// than that of the entity. Unless the statements store that version already, it adds an assignment.
+func olderCheck(e *fix.Edits, s *fix.Site, list []ast.Stmt, entity ast.Expr, o *finding.Overwrite, version string) (string, []finding.Fix) {
+	field := versionField(s.Info.TypeOf(entity), version)
+	switch {
+	case field == nil:
+		return "", fix.Decline(s.Source(entity)+" has no integer or time for "+version, "add one, and store the message's version in it")
+	case isAutoUpdated(s, s.Info.TypeOf(entity), field.Name(), o.Table):
+		return "", declineLocalVersion("the ORM", field.Name())
+	}
+	stored := s.Source(entity) + "." + field.Name()
+	value, declined := copiedVersion(s, list, stored, o, version)
+	if value == "" && declined == nil {
+		if value, declined = uncopiedVersion(s, field, o, version); declined == nil {
+			e.InsertAfter(s.Around[slices.IndexFunc(s.Around, fix.Is[ast.Stmt])].(ast.Stmt), stored+" = "+value)
 		}
 	}
-	return "", fix.Decline("the block does not copy an integer or a time from the message to "+version, "store the message's version in it")
+	switch {
+	case declined != nil:
+		return "", declined
+	case fix.IsTime(field.Type()):
+		return "if " + value + ".Before(" + stored + ") {", nil
+	}
+	return "if " + value + " < " + stored + " {", nil
+}
+
+// versionField returns the integer or time field of an entity that a column holds, or nil.
+func versionField(entity types.Type, column string) *types.Var {
+	for _, field := range fix.FieldsOf(entity) {
+		if catalog.SameName(field.Name(), column) && (isInteger(field.Type()) || fix.IsTime(field.Type())) {
+			return field
+		}
+	}
+	return nil
+}
+
+// copiedVersion returns the value that the statements assign to the field stored, or "" if none does.
+func copiedVersion(s *fix.Site, list []ast.Stmt, stored string, o *finding.Overwrite, version string) (string, []finding.Fix) {
+	for _, stmt := range list {
+		assign, ok := stmt.(*ast.AssignStmt)
+		if !ok || entityOf(stmt) == nil || s.Source(assign.Lhs[0]) != stored {
+			continue
+		}
+		if !s.Sees(assign.Rhs[0], list[0].Pos()) {
+			return "", fix.Decline("the block does not copy an integer or a time from the message to "+version, "store the message's version in it")
+		}
+		_, declined := checkVersion(s.Package, o, version)
+		return s.Source(assign.Rhs[0]), declined
+	}
+	return "", nil
+}
+
+// uncopiedVersion returns the version of the message, if the entity's field can hold it.
+func uncopiedVersion(s *fix.Site, field *types.Var, o *finding.Overwrite, version string) (string, []finding.Fix) {
+	isComputed := func(value fix.Origin) bool { return value.Expr == nil || fix.Is[*ast.BinaryExpr](value.Expr) }
+	switch {
+	case o.Optimistic, slices.ContainsFunc(s.Module.Assignments(field), isComputed):
+		return "", declineLocalVersion("other code", version)
+	case s.Call == nil && len(s.Program.Writes(o.Table)) > 0 && len(writersOf(s.Package, o.Table, version)) == 0:
+		return "", fix.Decline("no statement stores "+version+" when the row changes", "store the message's version in it")
+	}
+	value, declined := messageVersion(s)
+	if declined == nil && !types.Identical(value.Type, field.Type()) {
+		declined = fix.Decline(value.Text+" and "+version+" have different types", "store the message's version in it")
+	}
+	if declined == nil {
+		declined = checkWriters(s.Package, o, version)
+	}
+	return value.Text, declined
 }
 
 // isAutoUpdated reports whether an ORM replaces a field when it saves the entity. gorm,
 // pop and sqlboiler do so for UpdatedAt, and gorm and xorm for tagged fields.
-func isAutoUpdated(s *fix.Site, field *ast.SelectorExpr, table string) bool {
+func isAutoUpdated(s *fix.Site, entity types.Type, field, table string) bool {
 	var tag reflect.StructTag
-	if name := fix.NameOf(s.Info.TypeOf(field.X)); name != nil {
+	if name := fix.NameOf(entity); name != nil {
 		if fields, ok := name.Type().Underlying().(*types.Struct); ok {
 			for i := range fields.NumFields() {
-				if fields.Field(i).Name() == field.Sel.Name {
+				if fields.Field(i).Name() == field {
 					tag = reflect.StructTag(strings.ToLower(fields.Tag(i)))
 				}
 			}
@@ -208,7 +254,7 @@ func isAutoUpdated(s *fix.Site, field *ast.SelectorExpr, table string) bool {
 	case slices.Contains(xorm, "updated"), slices.Contains(xorm, "version"):
 		return true
 	}
-	return field.Sel.Name == "UpdatedAt" && !slices.ContainsFunc(s.Program.Writes(table), func(w fix.Write) bool {
+	return field == "UpdatedAt" && !slices.ContainsFunc(s.Program.Writes(table), func(w fix.Write) bool {
 		return slices.Contains(updatedColumns(w.Statement), "updated_at")
 	})
 }

@@ -3,7 +3,9 @@ package assignstatefix
 import (
 	"go/ast"
 	"go/constant"
+	"go/types"
 	"slices"
+	"strconv"
 
 	"github.com/deliverylint/deliverylint/internal/fix"
 	"github.com/deliverylint/deliverylint/internal/front/ssax"
@@ -68,12 +70,18 @@ func (u *gormUpdate) plainValue(column string) ast.Expr {
 
 // where returns the fix that adds a condition, whose placeholder stands for value.
 func (u *gormUpdate) where(message, column, condition string, value ast.Expr) []finding.Fix {
-	for _, v := range u.values {
-		if fix.Mentions(v, "Expr") {
-			return fix.Decline("the update also stores an SQL expression, which a late message may still have to apply", "split it into two updates")
-		}
+	if declined := u.checkAbsolute(); declined != nil {
+		return declined
 	}
 	return addWhere(u.site.Edits(), u.site, message, column, condition, u.site.Source(value))
+}
+
+// checkAbsolute declines if a value may be computed from the stored one.
+func (u *gormUpdate) checkAbsolute() []finding.Fix {
+	if slices.ContainsFunc(u.values, func(v ast.Expr) bool { return fix.Mentions(v, "Expr") }) {
+		return fix.Decline("the update also stores an SQL expression, which a late message may still have to apply", "split it into two updates")
+	}
+	return nil
 }
 
 // followTransitions guards an update whose new state comes from the message.
@@ -92,4 +100,48 @@ func (u *gormUpdate) skipNewer(version string) []finding.Fix {
 		return fix.Decline("the new value of "+version+" is not an integer or a time in a variable or field", nextGuard)
 	}
 	return u.where(versionMessage, version, orNull(version, " <= ?"), value)
+}
+
+// model returns the type that the chain passes to Model, or nil.
+func (u *gormUpdate) model() types.Type {
+	for call := range fix.All[*ast.CallExpr](u.site.Call) {
+		if u.site.Is(call, "gorm.io/gorm", "DB", "Model") {
+			return u.site.Info.TypeOf(call.Args[0])
+		}
+	}
+	return nil
+}
+
+// addVersion stores and compares the message's version, in a column that the model has.
+func (u *gormUpdate) addVersion(o *finding.Overwrite, name string) []finding.Fix {
+	s := u.site
+	var field *types.Var
+	if model := u.model(); model != nil {
+		field = versionField(model, name)
+	}
+	switch {
+	case field == nil:
+		return fix.Decline("the model has no integer or time for "+name, "add one, and store the message's version in it")
+	case isAutoUpdated(s, u.model(), field.Name(), o.Table):
+		return declineLocalVersion("the ORM", field.Name())
+	case len(u.columns) == 0:
+		return declineStatement()
+	}
+	value, declined := uncopiedVersion(s, field, o, name)
+	if declined == nil {
+		declined = u.checkAbsolute()
+	}
+	if declined != nil {
+		return declined
+	}
+	e, pair := s.Edits(), strconv.Quote(name)+": "+value
+	if args := s.Call.Args; len(args) == 2 {
+		e.Behind(chainOf(s.Call)[0].Sel, "s") // Updates or UpdateColumns
+		e.Replace(fix.SpanOf(args), "map[string]"+s.Any()+"{"+s.Source(args[0])+": "+s.Source(args[1])+", "+pair+"}")
+	} else if last := fix.Final(u.values); s.Fset.Position(last.End()).Line < s.Fset.Position(args[0].End()).Line {
+		e.Behind(last, ",\n"+pair)
+	} else {
+		e.Behind(last, ", "+pair)
+	}
+	return fix.Assuming(addWhere(e, s, versionMessage, name, orNull(name, " <= ?"), value), supersedes(o), name+" holds only values of "+value)
 }

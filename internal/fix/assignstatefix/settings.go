@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"fmt"
 	"slices"
+	"strings"
 
 	"github.com/deliverylint/deliverylint/internal/fix"
 	"github.com/deliverylint/deliverylint/internal/know/catalog"
@@ -14,7 +15,9 @@ import (
 
 // requireOrder declines a write for which the settings declare no order. It returns the
 // declarations that might allow a fix, best first, each with example values for a dry run.
-func requireOrder(p *fix.Package, o *finding.Overwrite) []finding.Fix {
+// A version or time of the message comes before states, because it needs no list from the user.
+func requireOrder(p *fix.Package, f *finding.Finding) []finding.Fix {
+	o := f.Overwrite
 	reason := "neither a version column nor state transitions are declared for " + cmp.Or(o.Table, "the table")
 	table := cmp.Or(o.Table, catalog.AnyTable)
 	require := func(fact finding.Fact, example string, likely bool) []finding.Fix {
@@ -33,10 +36,13 @@ func requireOrder(p *fix.Package, o *finding.Overwrite) []finding.Fix {
 		}
 		return require(fact, fmt.Sprintf("{columns: {%q: {%s}}}", column, example), false)
 	}
-
+	const grows = "Its value must grow with each change of the row."
 	var results []finding.Fix
-	if i := slices.IndexFunc(o.Copied, func(name string) bool { return heuristic.VersionColumn.Matches(name) }); i >= 0 {
-		results = version(heuristic.Unqualified(o.Copied[i]), "Its value must grow with each change of the row.")
+	if only, assumption := onlyVersionColumn(p, f); only != "" {
+		results = version(only, grows)
+		results[0].Requires.Assumption = assumption
+	} else if i := slices.IndexFunc(o.Copied, func(name string) bool { return heuristic.VersionColumn.Matches(name) }); i >= 0 {
+		results = version(heuristic.Unqualified(o.Copied[i]), grows)
 	}
 	if o.HoldsStates() {
 		written, later := exampleStates(o)
@@ -53,6 +59,73 @@ func requireOrder(p *fix.Package, o *finding.Overwrite) []finding.Fix {
 	return append(results, version("event_version", "It may be a new column, and nothing else may set it.")...)
 }
 
+// onlyVersionColumn returns the column in which an unsafe fix may keep the order of the messages,
+// and what it then assumes. It returns "" if the code leaves a choice.
+func onlyVersionColumn(p *fix.Package, f *finding.Finding) (column, assumption string) {
+	o := f.Overwrite
+	var counters, times []string
+	for _, name := range o.Copied {
+		switch name = heuristic.Unqualified(name); {
+		case catalog.SameName(name, heuristic.Unqualified(o.Column)):
+		case heuristic.ModificationTime.Matches(name) && len(writersOf(p, o.Table, name)) != 1:
+			// An ORM or another statement may set it from the local clock.
+		case heuristic.EventTimeField.Matches(name):
+			times = append(times, name)
+		case heuristic.RowVersionColumn.Matches(name):
+			counters = append(counters, name)
+		}
+	}
+	copied := counters
+	if len(copied) == 0 {
+		copied = times
+	}
+	switch len(copied) {
+	case 0:
+		column = columnForMessage(p, f)
+		return column, "only messages set " + column
+	case 1:
+		return copied[0], "the " + copied[0] + " in a message grows with each change of its row"
+	}
+	return "", ""
+}
+
+// columnForMessage returns the column for a version that the message has and the write does not
+// store, or "" if the message has none. It is the column named after the field, if that is unused.
+func columnForMessage(p *fix.Package, f *finding.Finding) string {
+	o := f.Overwrite
+	s := p.At(f.Pos)
+	if len(o.Calls) > 0 {
+		s = callAt(p, o.Calls[0])
+	}
+	if s == nil || s.Body() == nil {
+		return ""
+	}
+	var name string
+	if value, declined := messageVersion(s); declined == nil {
+		name = heuristic.Unqualified(value.Text)
+	} else if field := fix.MessageVersion.Assumed(s, s.MessageCandidate(fix.MessageVersion)); field != nil {
+		name = field.Name()
+	} else {
+		return ""
+	}
+	isCounter := heuristic.RowVersionColumn.Matches(name) && !heuristic.EventTimeField.Matches(name)
+	column := strings.Join(heuristic.Words(name), "_")
+	// A statement that writes only a greater value uses the column for the same purpose.
+	isGuard := func(c sqltext.Column) bool {
+		return catalog.SameName(c.Name, column) && strings.HasPrefix(c.Op, "<") && c.Op != "<>"
+	}
+	isUsed := slices.ContainsFunc(writersOf(p, o.Table, column), func(w fix.Write) bool { return !slices.ContainsFunc(w.Compared, isGuard) })
+	// An entity is saved whole, so the field must exist. A statement can get any column.
+	isStatement := s.Call != nil && literalSetting(s, o.Column) != nil
+	switch {
+	case !isStatement, isCounter && !isUsed:
+		return column
+	case isCounter:
+		return "event_version"
+	}
+	return "event_time"
+}
+
 // holdsTime reports whether a column of table, which may be nil, has a type for instants.
 func holdsTime(table *sqltext.Table, column string) bool {
 	return table != nil && slices.Contains([]string{"timestamp", "timestamptz", "datetime"}, table.Types[column])
@@ -63,4 +136,10 @@ func holdsTime(table *sqltext.Table, column string) bool {
 func exampleStates(o *finding.Overwrite) (written, later string) {
 	all := slices.Concat(o.Values, o.Known, []string{"1", "2"})
 	return all[0], all[slices.IndexFunc(all, func(s string) bool { return s != all[0] })]
+}
+
+// writersOf returns the SQL statements that set a column of existing rows.
+func writersOf(p *fix.Package, table, column string) []fix.Write {
+	sets := func(name string) bool { return catalog.SameName(name, column) }
+	return slices.DeleteFunc(p.Program.Writes(table), func(w fix.Write) bool { return !slices.ContainsFunc(updatedColumns(w.Statement), sets) })
 }

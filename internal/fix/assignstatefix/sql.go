@@ -339,6 +339,9 @@ func usesRowCount(p *fix.Package, calls []token.Position) bool {
 		if site == nil || site.Body() == nil {
 			return true
 		}
+		if site.Call != nil && !usesResult(site) {
+			continue // a count in that function belongs to another statement
+		}
 		for _, name := range []string{"RowsAffected", "MatchedCount", "ModifiedCount", "ErrNoRows", "ErrNoDocuments"} {
 			if fix.Mentions(site.Body(), name) {
 				return true

@@ -22,6 +22,9 @@ func guardVersion(site *fix.Site, o *finding.Overwrite, declared string, counted
 		!slices.ContainsFunc(sql.assignments(), func(c sqltext.Column) bool { return catalog.SameName(c.Name, declared) }) {
 		return addVersion(sql, o, declared)
 	}
+	if update := gormUpdateOf(site); update != nil && !counted && !slices.ContainsFunc(update.columns, func(c string) bool { return catalog.SameName(c, declared) }) {
+		return update.addVersion(o, declared)
+	}
 	version, declined := checkVersion(site.Package, o, declared)
 	if declined != nil {
 		return declined
@@ -99,15 +102,20 @@ func addVersion(sql *sqlLiteral, o *finding.Overwrite, name string) []finding.Fi
 	if exists {
 		return fix.Assuming(fixes, name+" holds only values of "+value.Text)
 	}
-	column := finding.NewColumn{Table: target, Name: name, Type: "bigint"}
+	return addingColumn(fixes, finding.NewColumn{Table: target, Name: name, MayExist: table == nil && placeholder != "?"}, value, placeholder != "?")
+}
+
+// addingColumn makes fixes add the column that stores a version.
+func addingColumn(fixes []finding.Fix, column finding.NewColumn, value fix.Operand, isPostgres bool) []finding.Fix {
 	switch {
 	case !fix.IsTime(value.Type):
-	case placeholder == "?":
-		column.Type = "datetime(6)"
-	default:
+		column.Type = "bigint"
+	case isPostgres:
 		column.Type = "timestamptz"
+	default:
+		column.Type = "datetime(6)"
 	}
-	if table != nil && len(fixes) > 0 {
+	if len(fix.Offered(fixes)) > 0 {
 		fixes[0].Column = &column
 	}
 	return fix.Assuming(fixes, "the column exists before this code runs, and no SELECT * fails on it: "+column.Add())
@@ -130,7 +138,7 @@ func messageVersion(s *fix.Site) (fix.Operand, []finding.Fix) {
 // messageField returns the field that path selects if exactly one variable has it.
 func messageField(s *fix.Site, path func(catalog.MessageType) string) (field fix.Operand, ok bool) {
 	count := 0
-	for _, v := range s.Vars(s.Call.Pos()) {
+	for _, v := range s.Vars(s.Around[0].Pos()) {
 		entry, _ := s.MessageType(v.Type())
 		if x, ok := s.Select(v, path(entry)); ok {
 			field, count = x, count+1

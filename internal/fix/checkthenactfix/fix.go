@@ -15,10 +15,14 @@ import (
 	"github.com/deliverylint/deliverylint/internal/know/sqltext"
 )
 
-// Fix repairs the code's own claim if it can, and otherwise adds a claim in the inbox.
+// Fix repairs the code's own claim or record if it can, and otherwise adds a claim in the inbox.
 func Fix(p *fix.Package, f *finding.Finding) []finding.Fix {
+	own := fixOwnTable(p, f)
+	if len(fix.Offered(own)) > 0 {
+		return own
+	}
 	if f.Check != nil && f.Check.Record == finding.BrokenClaim {
-		return fix.Decline("the handler has a claim of its own, which needs the repair", f.Remedy)
+		return append(own, fix.Decline("the handler has a claim of its own, which needs the repair", f.Remedy)...)
 	}
 	if f.Category == category.ClaimIgnored {
 		return fixOwnClaim(p, f)
@@ -28,7 +32,7 @@ func Fix(p *fix.Package, f *finding.Finding) []finding.Fix {
 			return fixes
 		}
 	}
-	return fixWithInbox(p, f)
+	return append(fixWithInbox(p, f), own...)
 }
 
 // fixOwnClaim checks the result of a claim that is ignored, or moves a claim into the
@@ -48,7 +52,7 @@ func fixOwnClaim(p *fix.Package, f *finding.Finding) []finding.Fix {
 		return fix.Decline("the claim is not a constant SQL INSERT in this function", "")
 	case insert.Conflict != sqltext.ConflictNothing:
 		return fix.Decline("the claim has no ON CONFLICT DO NOTHING, and a unique violation would abort the transaction", "")
-	case !claim.ReturnsError():
+	case !claim.ReturnsError() && claim.Results().Len() > 0:
 		return fix.Decline("the function's results for a duplicate are unknown", "move the transaction into a function that returns only an error")
 	case f.Category == category.ClaimIgnored:
 		return fixIgnored(claim, insert, keys)
@@ -98,7 +102,7 @@ func sharesKey(claim *fix.Site, insert *sqltext.Statement, keys []ast.Expr) bool
 func fixIgnored(claim *fix.Site, insert *sqltext.Statement, keys []ast.Expr) []finding.Fix {
 	_, sel := claim.Method(claim.Call)
 	failure := claim.Failure()
-	if sel == nil || failure == nil || failure.If.Else != nil || !failure.Returns() || len(failure.Made.Lhs) != 2 || claim.Source(failure.Made.Lhs[0]) != "_" {
+	if sel == nil || failure == nil || !failure.Returns() || len(failure.Made.Lhs) != 2 || claim.Source(failure.Made.Lhs[0]) != "_" {
 		return fix.Decline("the claim is not followed by a simple error check that returns", "")
 	}
 	tx := fix.Root(sel.X)
@@ -147,7 +151,7 @@ func fixIgnored(claim *fix.Site, insert *sqltext.Statement, keys []ast.Expr) []f
 
 // duplicateCheck returns a name for the claim's result and the code that runs
 // onDuplicate if the claim inserted no row. The text hasID extends that condition.
-func duplicateCheck(claim *fix.Site, failure *fix.Failure, hasID, onDuplicate string) (name, check string) {
+func duplicateCheck(claim *fix.Site, failure *fix.Check, hasID, onDuplicate string) (name, check string) {
 	results, ok := claim.Info.TypeOf(claim.Call).(*types.Tuple)
 	if !ok || results.Len() != 2 {
 		return "", ""

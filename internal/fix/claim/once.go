@@ -26,7 +26,7 @@ type onceClaim struct {
 
 func planOnce(s *fix.Site, once *types.Func, tx *types.Var, id *messageID) (*onceClaim, []finding.Fix) {
 	rest := transactionBody(s, tx)
-	if rest == nil || !s.ReturnsError() {
+	if rest == nil || !s.ReturnsError() && s.Results().Len() > 0 {
 		return nil, fix.Decline("the function cannot abandon the transaction by returning", "begin the transaction in a function that returns an error, and defer its Rollback")
 	}
 	if declined := id.checkReady(s, rest); declined != nil {
@@ -40,7 +40,7 @@ func planOnce(s *fix.Site, once *types.Func, tx *types.Var, id *messageID) (*onc
 		return nil, fix.Decline("a return leaves the transaction open, and each redelivery would wait for its claim", "defer its Rollback")
 	}
 	c := &onceClaim{Span: fix.SpanOf(rest), site: s, once: once, tx: tx, id: id, at: rest[0], skip: skip, onError: fix.Braced(skip.Rollback, "return err")}
-	if skip.Nacks {
+	if skip.Nacks || !s.ReturnsError() { // the failure is reported as that of the write is
 		_, _, _, check := s.Checked()
 		if check == nil || !check.Returns() || s.Source(check.If.Cond) != "err != nil" {
 			return nil, fix.Decline("an error of the inbox would leave the delivery unsettled", "settle the message in the caller")

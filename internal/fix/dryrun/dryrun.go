@@ -1,8 +1,12 @@
-// Package dryrun checks that the advice of a declined fix leads somewhere.
+// Package dryrun runs a fixer as if the module had what the fixer lacks.
 //
 // A fixer that lacks an inbox, an outbox or a setting declines with a [finding.Prerequisite]. This
 // package runs the fixer again as if that were met, until it offers a fix or meets an
-// obstacle in the code. The user thus learns all obstacles at once, and is asked for a
+// obstacle in the code.
+//
+// [Runner.Assume] offers the resulting fix if it needs no decision: -fix generates an inbox, and a
+// setting with only one candidate becomes an assumption. [Runner.Explain] turns the other
+// prerequisites into advice. The user thus learns all obstacles at once, and is asked for a
 // scaffold or a setting only if a fix follows.
 package dryrun
 
@@ -39,9 +43,54 @@ func New(program *engine.Result, findings []finding.Finding) *Runner {
 	return r
 }
 
-// Wrap returns a fixer like by whose reasons for declining are complete. It records in the
+// Assume returns a fixer like by that meets the prerequisites which need no decision of the user.
+func (r *Runner) Assume(by fix.Fixer) fix.Fixer {
+	return func(p *fix.Package, f *finding.Finding) []finding.Fix {
+		results := by(p, f)
+		if len(fix.Offered(results)) > 0 {
+			return results
+		}
+		if fixes := (&search{r, by, p, f}).assume(results, nil); fixes != nil {
+			return fixes
+		}
+		return results
+	}
+}
+
+// assume returns the first fix that follows from the alternatives in results, or nil. The fixer
+// has given those results with the prerequisites in met.
+func (s *search) assume(results []finding.Fix, met []finding.Prerequisite) []finding.Fix {
+	for _, r := range results {
+		need := r.Requires
+		if need == nil || need.Scaffold != finding.Inbox && need.Assumption == "" || isMet(met, *need) {
+			continue
+		}
+		more := append(slices.Clip(met), *need)
+		_, next, err := s.run(more)
+		if err != nil {
+			continue
+		}
+		fixes := fix.Offered(next)
+		if fixes == nil {
+			fixes = s.assume(next, more)
+		}
+		for i := range fixes {
+			if fixes[i].Applicability = finding.Unsafe; need.Scaffold == finding.Inbox {
+				fixes[i].Packages = append(fixes[i].Packages, s.suppose(finding.Inbox).generated)
+			} else {
+				fixes[i].Assumptions = slices.Insert(fixes[i].Assumptions, 0, need.Assumption)
+			}
+		}
+		if fixes != nil {
+			return fixes
+		}
+	}
+	return nil
+}
+
+// Explain returns a fixer like by whose reasons for declining are complete. It records in the
 // finding what a plan needs to know of the dry runs.
-func (r *Runner) Wrap(by fix.Fixer) fix.Fixer {
+func (r *Runner) Explain(by fix.Fixer) fix.Fixer {
 	return func(p *fix.Package, f *finding.Finding) []finding.Fix {
 		results := by(p, f)
 		if len(fix.Offered(results)) > 0 {
@@ -52,6 +101,7 @@ func (r *Runner) Wrap(by fix.Fixer) fix.Fixer {
 		}
 		s := &search{r, by, p, f}
 		no, route := s.follow(p, results, nil)
+		no.Reason = cmp.Or(no.Reason, results[0].Declined.Reason)
 		f.FixRoute = route
 		return fix.Decline(no.Reason, no.Next)
 	}
@@ -78,10 +128,18 @@ func (s *search) follow(pkg *fix.Package, results []finding.Fix, met []finding.P
 	}
 	var deadEnd finding.NoFix
 	for _, r := range results {
-		if r.Requires == nil || slices.ContainsFunc(met, func(m finding.Prerequisite) bool { return isSame(m, *r.Requires) }) {
+		if r.Requires == nil || isMet(met, *r.Requires) {
 			continue
 		}
 		need, next := *r.Requires, r.Declined.Next
+		if need.Scaffold == finding.Inbox {
+			rest, route := s.try(append(slices.Clip(met), need))
+			if route != nil {
+				return rest, route
+			}
+			deadEnd = cmp.Or(deadEnd, rest)
+			continue
+		}
 		if need.Scaffold != "" {
 			need.Command = s.command(need.Scaffold)
 			next = scaffoldCommand.ReplaceAllLiteralString(next, need.Command)
@@ -98,16 +156,20 @@ func (s *search) follow(pkg *fix.Package, results []finding.Fix, met []finding.P
 		}
 		deadEnd = cmp.Or(deadEnd, rest)
 	}
+	if results[0].Requires.Scaffold == finding.Inbox && deadEnd.Reason != "" {
+		return deadEnd, nil // -fix would generate the inbox, so its absence is no obstacle
+	}
 	return finding.NoFix{Reason: join(results[0].Declined.Reason, "; ", deadEnd.Reason), Next: deadEnd.Next}, nil
 }
 
-func isSame(a, b finding.Prerequisite) bool {
-	return a.Scaffold == b.Scaffold && a.Settings == b.Settings
+func isMet(met []finding.Prerequisite, need finding.Prerequisite) bool {
+	return slices.ContainsFunc(met, func(m finding.Prerequisite) bool { return m.Scaffold == need.Scaffold && m.Settings == need.Settings })
 }
 
 // newRoute returns the route to a fix. It quotes the fix unless that rests on a made-up setting.
 func newRoute(pkg *fix.Package, offered finding.Fix, needs []finding.Prerequisite) *finding.FixRoute {
-	route := &finding.FixRoute{Needs: needs}
+	isGenerated := func(need finding.Prerequisite) bool { return need.Scaffold == finding.Inbox }
+	route := &finding.FixRoute{Needs: slices.DeleteFunc(slices.Clone(needs), isGenerated)}
 	if !slices.ContainsFunc(needs, func(need finding.Prerequisite) bool { return need.Fact != nil && !need.Likely }) {
 		route.Diff = pkg.Diff(offered)
 	}
@@ -115,7 +177,7 @@ func newRoute(pkg *fix.Package, offered finding.Fix, needs []finding.Prerequisit
 }
 
 func join(a, separator, b string) string {
-	if b == "" {
+	if b == "" || b == a {
 		return a
 	}
 	return a + separator + b

@@ -2,12 +2,9 @@ package dryrun
 
 import (
 	"errors"
-	"maps"
 	"os"
-	"path"
 	"path/filepath"
 	"regexp"
-	"slices"
 	"strings"
 
 	"github.com/deliverylint/deliverylint/internal/fix"
@@ -22,23 +19,10 @@ import (
 type supposition struct {
 	module *fix.Module
 	err    error
+	// generated is set for an inbox, which -fix writes itself.
+	generated finding.NewPackage
 	// needsLines is set if the command leaves lines for the user to add.
 	needsLines bool
-}
-
-// scaffoldDir returns the directory for a generated package: beside an existing package
-// dbtx, which it shares, or else in the module's directory internal if there is one.
-func (s *search) scaffoldDir(kind finding.Scaffold) (root, dir string) {
-	target, _ := scaffold.Locate(filepath.Join(filepath.Dir(s.finding.Pos.Filename), string(kind)))
-	root = target.Root // set even if that directory is taken
-	isDir := func(elem ...string) bool {
-		info, err := os.Stat(filepath.Join(root, filepath.Join(elem...)))
-		return err == nil && info.IsDir()
-	}
-	if isDir("internal") && !isDir("dbtx") {
-		return root, filepath.Join(root, "internal", string(kind))
-	}
-	return root, filepath.Join(root, string(kind))
 }
 
 // command returns the scaffold command that the dry run supposes.
@@ -47,7 +31,7 @@ func (s *search) command(kind finding.Scaffold) string {
 	if kind == finding.Outbox {
 		command += " -wire"
 	}
-	if root, dir := s.scaffoldDir(kind); filepath.Dir(dir) != root {
+	if root, dir := s.pkg.GeneratedDir(kind); filepath.Dir(dir) != root {
 		command += " -dir internal/" + string(kind)
 	}
 	return command
@@ -57,22 +41,24 @@ var scaffoldCommand = regexp.MustCompile("deliverylint scaffold [^`]*")
 
 // suppose returns the module with a generated package.
 func (s *search) suppose(kind finding.Scaffold) supposition {
-	root, dir := s.scaffoldDir(kind)
+	root, dir := s.pkg.GeneratedDir(kind)
 	known, ok := s.supposed[dir]
 	switch {
 	case ok:
 	case root == "":
 		known.err = errors.New("it is in no module")
 	case kind == finding.Inbox:
-		known.module, known.err = s.withScaffold(scaffold.Options{Spec: scaffold.Spec{Kind: string(kind)}, Dir: dir})
+		known.generated = finding.NewPackage{Kind: kind, Dir: dir}
+		var inbox *fix.Generated
+		if inbox, known.err = s.pkg.Generate(known.generated); known.err == nil {
+			known.module = s.pkg.Extended(inbox.Sources)
+		}
 	default:
 		known = s.withOutbox(dir)
 	}
 	s.supposed[dir] = known
 	return known
 }
-
-var errNoScaffold = errors.New("none can be generated for this module")
 
 // withOutbox returns the module as scaffold outbox -wire would leave it, except that the
 // client calls are only known to be wrapped.
@@ -97,35 +83,11 @@ func (s *search) withOutbox(dir string) supposition {
 	}
 	// A fixer uses only the part of the package that is the same for all clients.
 	o := scaffold.Options{Spec: scaffold.Spec{Kind: "outbox", DB: plan.DB, Driver: plan.Driver, Parts: plan.Parts}, Dir: dir, Clients: []scaffold.Client{{Name: scaffold.CoreNATS}}}
-	module, err := s.withScaffold(o)
+	sources, err := fix.Render(o)
 	if err != nil {
 		return supposition{err: err}
 	}
+	module := s.pkg.Extended(sources)
 	module.Wiring = plan.Calls
 	return supposition{module: module, needsLines: plan.NeedsLines}
-}
-
-// withScaffold returns the module with the declarations of the packages that o generates.
-func (s *search) withScaffold(o scaffold.Options) (*fix.Module, error) {
-	o.Complete, o.Migrations = true, "none"
-	target, err := scaffold.Locate(o.Dir)
-	if err != nil {
-		return nil, errNoScaffold
-	}
-	plan, err := scaffold.NewPlan(o)
-	if err != nil {
-		return nil, errNoScaffold
-	}
-	sources := map[string][][]byte{}
-	for _, file := range plan.Files {
-		if strings.HasSuffix(file.Name, ".go") && !strings.HasSuffix(file.Name, "_test.go") {
-			importPath := path.Join(path.Dir(target.ImportPath), filepath.Base(filepath.Dir(file.Name)))
-			sources[importPath] = append(sources[importPath], file.Data)
-		}
-	}
-	var added []fix.Source
-	for _, importPath := range slices.Sorted(maps.Keys(sources)) { // dbtx before the package that imports it
-		added = append(added, fix.Source{Path: importPath, Files: sources[importPath]})
-	}
-	return s.pkg.Extended(added), nil
 }

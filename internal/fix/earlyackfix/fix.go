@@ -21,20 +21,18 @@ func Fix(p *fix.Package, f *finding.Finding) []finding.Fix {
 		return fix.Decline("where rejected messages go is part of the queue's declaration", "give the queue an x-dead-letter-exchange")
 	case f.Category == category.OutOfOrder:
 		return fix.Decline("committing in order needs a different concurrency design", "handle each partition sequentially, or wait for all goroutines before committing")
-	case f.Category == category.OnFailure && len(f.Flow) == 3: // a step fails beside other work
-		return fixDropped(p.CallAt(f.Flow[1].Pos))
+	case f.Category == category.OnFailure:
+		return fixFailure(p.CallAt(f.Pos))
 	case len(f.Flow) != 2:
 		return nil
-	case f.Category == category.OnFailure:
-		return fixFailure(p, f)
 	case f.Category == category.BeforeEffect:
 		if fixes := fixTwice(p.Site(f.Pos)); fixes != nil {
 			return fixes
 		}
 	}
-	ack, effect := p.Site(f.Flow[0].Pos), p.Site(f.Flow[1].Pos)
+	ack, effect := p.Site(f.Flow[0].Pos), p.CallAt(f.Flow[1].Pos)
 	switch {
-	case ack == nil || effect == nil || ack.Name != effect.Name:
+	case ack == nil || effect == nil || effect.Call == nil || ack.Name != effect.Name:
 		return fix.Decline("the message is handed to other code that runs after the ack", "ack it where its handling finishes")
 	case f.Category == category.BeforeEffect:
 		return fixBefore(ack, effect)
@@ -47,10 +45,6 @@ func Fix(p *fix.Package, f *finding.Finding) []finding.Fix {
 		}
 	}
 	return fix.Decline("automatic acks are part of the consumer's configuration", "")
-}
-
-func amqpPackages() []string {
-	return []string{"github.com/rabbitmq/amqp091-go", "github.com/streadway/amqp"}
 }
 
 // messageOf returns msg if stmt has the form msg, err := call, and otherwise nil.
@@ -78,7 +72,7 @@ func fixConsume(consume, effect *fix.Site) []finding.Fix {
 	}
 	loop, d := receiveLoop(consume, list, i, messageOf(consume, list[i]))
 	if loop == nil {
-		return fix.Decline("the deliveries are not read by a single range loop in the same block", "")
+		return fix.Decline("the deliveries are not read by a single range loop in the same function", "")
 	}
 	body := loop.Body.List
 	if !onlyFields(consume.Package, loop.Body, consume.Info.ObjectOf(d), depth) || !consume.Keeps(body, d) {
@@ -89,7 +83,7 @@ func fixConsume(consume, effect *fix.Site) []finding.Fix {
 	if declined := r.settleFailures(effect, body, amqpDelivery(d.Name)); declined != nil {
 		return declined
 	}
-	r.InsertAfter(body[len(body)-1], acks(consume, d.Name))
+	r.InsertAfter(body[len(body)-1], acks(effect, d.Name))
 	return r.offer("ack each delivery when it is handled")
 }
 
@@ -113,14 +107,11 @@ func receiveLoop(s *fix.Site, list []ast.Stmt, i int, msgs *ast.Ident) (*ast.Ran
 		}
 	}
 	for _, stmt := range list[i+1:] {
-		loop, ok := stmt.(*ast.RangeStmt)
-		if !ok {
-			continue
-		}
-		over, ok := loop.X.(*ast.Ident)
-		d, named := loop.Key.(*ast.Ident)
-		if ok && named && uses == 1 && s.Info.ObjectOf(over) == obj && loop.Value == nil && len(loop.Body.List) > 0 {
-			return loop, d
+		for loop := range fix.All[*ast.RangeStmt](stmt) {
+			d, named := loop.Key.(*ast.Ident)
+			if named && uses == 1 && s.Var(loop.X) == obj && len(loop.Body.List) > 0 {
+				return loop, d
+			}
 		}
 	}
 	return nil, nil
@@ -196,10 +187,6 @@ func fixBefore(ack, effect *fix.Site) []finding.Fix {
 	}
 	r.Move(list[i], between[len(between)-1])
 	return r.offer("ack the message when it is handled")
-}
-
-func ackMethods() []string {
-	return []string{"Ack", "AckSync", "DoubleAck", "CommitMessages", "CommitMessage", "CommitRecords", "MarkMessage"}
 }
 
 // isBareAck reports whether s consists of the ack and at most a check of its error.

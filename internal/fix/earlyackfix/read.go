@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"go/ast"
 	"go/token"
+	"slices"
 	"strconv"
 	"strings"
 
@@ -23,21 +24,29 @@ func fixRead(read, effect *fix.Site) []finding.Fix {
 	msg, ctx := messageOf(read, list[i]), read.Call.Args[0]
 	guard := leavesOnError(read, list[i], list[i+1])
 	rest := list[i+2:]
-	if msg == nil || guard == nil || !fix.Plain(sel.X) || !fix.Plain(ctx) || fix.IndexOf(rest, effect.Call) < 0 {
+	isStable := fix.Plain(ctx) || read.Source(ctx) == "context.Background()"
+	if msg == nil || guard == nil || !fix.Plain(sel.X) || !isStable || fix.IndexOf(rest, effect.Call) < 0 {
 		return fix.Decline("the read is not a plain assignment followed by an error check and the handling", next)
 	}
 	for _, id := range []*ast.Ident{msg, fix.Root(ctx), fix.Root(sel.X)} {
-		if !read.Keeps(list[i+1:], id) {
+		if id != nil && !read.Keeps(list[i+1:], id) {
 			return fix.Decline(id.Name+" may change before the end of the iteration", next)
 		}
 	}
 	r := newRewrite(read)
 	r.Replace(sel.Sel, "FetchMessage")
 	commit := fmt.Sprintf("%s.CommitMessages(%s, %s)", read.Source(sel.X), read.Source(ctx), msg.Name)
-	if declined := r.settleFailures(effect, rest, delivery{skip: "_ = " + commit, drop: "_ = " + commit}); declined != nil {
+	// The code may commit by itself, which ReadMessage has made pointless.
+	own := slices.IndexFunc(rest, func(stmt ast.Stmt) bool { return read.EffectsOf(stmt) == fix.Settles })
+	if own > 0 {
+		rest = rest[:own]
+	}
+	if declined := r.settleFailures(effect, rest, delivery{client: kafkaClient}); declined != nil {
 		return declined
 	}
-	r.InsertAfter(list[len(list)-1], checkedCommit(read, guard, commit))
+	if own <= 0 {
+		r.InsertAfter(list[len(list)-1], checkedCommit(read, guard, commit))
+	}
 	return r.offer("fetch the message, and commit it when it is handled")
 }
 

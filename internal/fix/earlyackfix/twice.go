@@ -52,7 +52,7 @@ func fixTwice(ack *fix.Site) []finding.Fix {
 func (r *rewrite) settleExit(exit, ack *fix.Site) bool {
 	d := deliveryOf(ack)
 	list, i := exit.Block()
-	if d.client == otherClient || list == nil || exit.Innermost() != ack.Innermost() || d.checkDeadLetters(ack) != nil {
+	if how, declined := d.retriesAt(ack); declined != nil || how == endless || list == nil || exit.Innermost() != ack.Innermost() {
 		return false
 	}
 	effects := exit.EffectsOf(fix.Span{From: list[0].Pos(), To: list[i].End()})
@@ -65,7 +65,7 @@ func (r *rewrite) settleExit(exit, ack *fix.Site) bool {
 	case effects.Any(fix.Settles):
 		return true
 	}
-	r.InsertBefore(list[i], r.redeliver(d))
+	r.InsertBefore(list[i], r.redeliver(r.Edits, d, limited))
 	return true
 }
 

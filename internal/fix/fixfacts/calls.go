@@ -46,7 +46,7 @@ func (q fixCalls) describe(end token.Position) fix.Call {
 			entry = q.prog.Calls.Resolve(n).Entry
 		}
 		if entry != nil {
-			out.Kind = entry.Kind
+			out.Kind, out.Broker = entry.Kind, entry.Broker
 			if len(n.Effects) == 0 {
 				out.Effects |= q.classify(n, &ir.Effect{Kind: entry.Kind})
 			}
@@ -56,6 +56,7 @@ func (q fixCalls) describe(end token.Position) fix.Call {
 				out.Kind = kind // through the module's own transaction interface
 			}
 			out.Effects |= q.classify(n, &n.Effects[i])
+			out.Drops = out.Drops || n.Effects[i].Drops
 			if n.Effects[i].SQLParam != nil {
 				out.Effects |= fix.WritesStore // a query may be an INSERT with a RETURNING clause
 			}
@@ -70,6 +71,7 @@ func (q fixCalls) describe(end token.Position) fix.Call {
 			out.Statements = append(out.Statements, q.suppliedBy(c)...)
 		}
 		out.Responds = n.Response != ir.NoResponse
+		out.Refuses = n.Response == ir.ResponseError || n.Response == ir.ResponseUnknown
 		if n.Intercept != nil {
 			out.Outbox = n.Intercept.Package
 			out.Relayed = func(caller string) (some, all bool) { return q.wiring().Relays(c, caller) }

@@ -10,7 +10,9 @@ import (
 	"github.com/deliverylint/deliverylint/internal/check/engine"
 	"github.com/deliverylint/deliverylint/internal/fix"
 	"github.com/deliverylint/deliverylint/internal/ir"
+	"github.com/deliverylint/deliverylint/internal/ir/classify"
 	"github.com/deliverylint/deliverylint/internal/know/catalog"
+	"github.com/deliverylint/deliverylint/internal/know/heuristic"
 	"github.com/deliverylint/deliverylint/internal/know/sqltext"
 	"github.com/deliverylint/deliverylint/internal/program/handlers"
 	"github.com/deliverylint/deliverylint/internal/program/valueflow"
@@ -94,7 +96,8 @@ func (q *fixQueries) withCallees(all directEffects) directEffects {
 		if !known || body.operations < 2 {
 			body = q.bodies.Get(f, func(f *ir.Func) directEffects { return q.directEffects(f.CallSites()) })
 		}
-		all.effects, all.delta, all.operations = all.effects|body.effects, all.delta || body.delta, min(all.operations+body.operations, 2)
+		all.effects, all.operations = all.effects|body.effects, min(all.operations+body.operations, 2)
+		all.delta = all.delta || body.delta
 		work = append(work, body.callees...)
 	}
 	all.callees = nil
@@ -127,11 +130,17 @@ func (q *fixQueries) directEffects(calls []ir.Call) directEffects {
 			if kind.Any(fix.WritesStore | fix.Publishes | fix.CallsOut) {
 				out.operations++
 			}
-			out.delta = out.delta || e.Class == catalog.Pool && e.Statement != nil &&
-				slices.ContainsFunc(slices.Concat(e.Statement.Set, e.Statement.ConflictSet), func(c sqltext.Column) bool { return c.From == sqltext.FromDelta })
+			if kind.Any(fix.WritesStore) {
+				write := kindOfWrite(e)
+				out.effects |= write
+				out.delta = out.delta || e.Class == catalog.Pool && write.Any(fix.Adds)
+			}
 		}
 		if n.KeyAccess != nil && !n.KeyAccess.Memory {
 			out.effects |= fix.WritesStore
+		}
+		if n.KeyAccess != nil && n.KeyAccess.Op == ir.KeySetIfAbsent {
+			out.effects |= fix.Claims
 		}
 		var callees []string
 		// A callback is reached from the call that passes it, not from the helper that
@@ -165,6 +174,63 @@ func (q *fixQueries) isParameter(f *ir.Func, v *ir.Value) bool {
 		return q.isParameter(parent, e.Func.Of[v.Index].Unwrap())
 	}
 	return parent != nil && parent.Any(func(n *ir.Node) bool { return n.HasEffect(passesWithParameter) })
+}
+
+// kindOfWrite returns what a second run of a write would do.
+func kindOfWrite(e *ir.Effect) fix.Effects {
+	switch {
+	case isRelative(e) && e.Auxiliary.Kind == 0:
+		return fix.Adds | fix.Changes
+	case classify.IgnoresDuplicates(e):
+		return fix.Claims
+	case e.Op != catalog.Insert:
+		return fix.Changes
+	case e.Auxiliary.Kind == 0 && !e.Data.OnConflict:
+		return fix.Inserts
+	}
+	return 0
+}
+
+// isRelative reports whether a write computes a value from the stored one.
+func isRelative(e *ir.Effect) bool {
+	var columns []sqltext.Column
+	if s := e.Statement; s != nil {
+		columns = slices.Concat(s.Set, s.ConflictSet)
+	}
+	for _, clause := range e.Data.Clauses {
+		if clause.Kind == "set" {
+			columns = append(columns, clause.Assignments()...)
+		}
+	}
+	isDelta := func(c sqltext.Column) bool { return c.From == sqltext.FromDelta }
+	return e.Op == catalog.Increment || slices.Contains(e.Data.Operators, "$inc") || slices.ContainsFunc(columns, isDelta)
+}
+
+func (q *fixQueries) Tables(from, to token.Position) (read, written []string) {
+	calls := q.callsIn(from, to)
+	seen := map[*ir.Func]bool{nil: true}
+	for work := q.directEffects(calls).callees; len(work) > 0; work = work[1:] {
+		if f := work[0]; !seen[f] {
+			seen[f], calls = true, append(calls, f.CallSites()...)
+			work = append(work, q.bodies.Get(f, func(f *ir.Func) directEffects { return q.directEffects(f.CallSites()) }).callees...)
+		}
+	}
+	for _, c := range calls {
+		if access := c.Node.KeyAccess; access != nil && access.Op == ir.KeyGet {
+			read = append(read, access.Store)
+		} else if access != nil {
+			written = append(written, access.Store)
+		}
+		for _, e := range c.Node.Effects {
+			switch e.Kind {
+			case catalog.Read:
+				read = append(read, heuristic.EntityName(e.Table))
+			case catalog.Write:
+				written = append(written, heuristic.EntityName(e.Table))
+			}
+		}
+	}
+	return read, written
 }
 
 // isRepeatable reports whether the text of a write shows that a second run changes nothing more.
@@ -219,7 +285,10 @@ func (q *fixQueries) Callers(from, to token.Position) fix.Callers {
 		}
 		if isHandler {
 			name, _, _ := strings.Cut(c.Func.Name, "$")
-			out.Handlers = append(out.Handlers, fix.Handler{Name: name, Redelivery: q.redelivery(c.Func, &h), AtMostOnce: h.Ack != "" && !paths.Redelivered(&h)})
+			out.Handlers = append(out.Handlers, fix.Handler{
+				Name: name, Redelivery: q.redelivery(c.Func, &h), AtMostOnce: h.Ack != "" && !paths.Redelivered(&h),
+				Cumulative: h.Cumulative,
+			})
 			return
 		}
 		callers := q.passing(c.Func)

@@ -24,7 +24,7 @@ func Fix(p *fix.Package, f *finding.Finding) []finding.Fix {
 		return fixes
 	}
 	statement := p.CallAt(f.Flow[len(f.Flow)-1].Pos)
-	if statement != nil && len(p.Inbox) == 0 {
+	if statement != nil && (len(p.Inbox) == 0 || p.Module.IsSupposed(p.Inbox[0].Pkg())) {
 		if fixes := fixInsert(statement); fixes != nil {
 			return fixes
 		}

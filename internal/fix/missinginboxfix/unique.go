@@ -37,7 +37,7 @@ func fixInsert(s *fix.Site) []finding.Fix {
 		}
 		text := s.Source(literal)
 		end := len(strings.TrimRight(text[:len(text)-1], " \t\n"))
-		key := finding.NewKey{Table: insert.Table, Column: column.Name}
+		key := finding.NewKey{Table: insert.Table, Columns: []string{column.Name}}
 		e := s.Edits()
 		e.Replace(literal, text[:end]+" ON CONFLICT ("+column.Name+") DO NOTHING"+text[end:])
 		fixes := e.Unsafe("insert one row for each message, by a unique key on "+column.Name,

@@ -7,6 +7,7 @@ import (
 	"slices"
 
 	"github.com/deliverylint/deliverylint/internal/fix"
+	"github.com/deliverylint/deliverylint/internal/fix/plaintx"
 	"github.com/deliverylint/deliverylint/internal/fix/txregion"
 	"github.com/deliverylint/deliverylint/internal/know/category"
 	"github.com/deliverylint/deliverylint/internal/know/finding"
@@ -20,8 +21,9 @@ const (
 
 // Fix stores the event or job in the transaction of the change.
 //
-// With an outbox that intercepts the client, see fixWired. With the module's own outbox,
-// it first finds the calls that can replace the publish (see row), then a place for the
+// With an outbox that intercepts the client, see fixWired. Otherwise it first finds the calls
+// that can replace the publish (see row): those of the module's own outbox or job queue, or
+// else of a generated outbox (see generatedRow). It then finds a place for the
 // call: where the publish stands, above the commit, at the end of the transaction's
 // function literal, or in a new transaction. Both steps add what they cannot prove to a
 // review, which decides whether the fix is safe, unsafe or declined.
@@ -34,6 +36,7 @@ func Fix(p *fix.Package, f *finding.Finding) []finding.Fix {
 	}
 	job, half := p.Site(f.Pos), otherHalf(p, f)
 	var rows []*row
+	var generated []finding.Fix
 	switch {
 	case job == nil:
 	case f.Category == category.OutboxOutsideTx:
@@ -47,6 +50,8 @@ func Fix(p *fix.Package, f *finding.Finding) []finding.Fix {
 			if results := fixWired(job, f, withTx); len(rows) == 0 || len(fix.Offered(results)) > 0 {
 				return byEvidence(f, results)
 			}
+		} else if generated = fixGenerated(job, half, f); len(fix.Offered(generated)) > 0 {
+			return byEvidence(f, generated)
 		}
 	}
 	var results []finding.Fix
@@ -64,16 +69,20 @@ func Fix(p *fix.Package, f *finding.Finding) []finding.Fix {
 	case len(rows) > 0 || f.Category == category.OutboxOutsideTx:
 		return fix.Decline("no transaction that can store the event is available here", passTx)
 	}
-	return declineUnstored(p, job)
+	results = declineUnstored(p, job)
+	if len(generated) > 0 { // its obstacle is nearer to the code
+		results[0].Declined.Reason = generated[0].Declined.Reason
+	}
+	return results
 }
 
 // declineUnstored declines a publish that no outbox function can replace. Package dryrun keeps
 // the advice to wire only if a fix follows.
 func declineUnstored(p *fix.Package, publish *fix.Site) []finding.Fix {
 	const (
-		noOutbox = "no function that writes to an outbox was found"
-		noMatch  = "no outbox function takes the same arguments as this publish"
-		wire     = "`deliverylint scaffold outbox -wire`"
+		noTx    = "no transaction of the write is in reach of the publish"
+		noMatch = "no outbox function takes the same arguments as this publish"
+		wire    = "`deliverylint scaffold outbox -wire`"
 	)
 	writers, wired := p.Outbox().Writers, finding.Prerequisite{Scaffold: finding.Outbox}
 	switch {
@@ -84,7 +93,7 @@ func declineUnstored(p *fix.Package, publish *fix.Site) []finding.Fix {
 	case len(writers) > 0:
 		return fix.Require(noMatch, "run "+wire, wired)
 	}
-	return fix.Require(noOutbox, "add one with "+wire+", or name yours under outbox.functions in .deliverylint.yml", wired)
+	return fix.Require(noTx, "run "+wire, wired)
 }
 
 // byEvidence adds an assumption to the fixes of a finding that rests on names.
@@ -101,23 +110,32 @@ func otherHalf(p *fix.Package, f *finding.Finding) *fix.Site {
 	if len(f.Flow) != 2 || f.Flow[0].Pos.Filename != f.Flow[1].Pos.Filename {
 		return nil
 	}
-	if samePlace(f.Flow[0].Pos, f.Pos) {
-		return p.Site(f.Flow[1].Pos)
+	other := f.Flow[0].Pos
+	if samePlace(other, f.Pos) {
+		other = f.Flow[1].Pos
 	}
-	return p.Site(f.Flow[0].Pos)
+	if s := p.CallAt(other); s != nil && s.Call != nil {
+		return s
+	}
+	return nil
 }
 
 // offer returns the fix that stores r together with the change half. It returns nil if
 // there is no transaction that r accepts.
 func (r *row) offer(kind string, half *fix.Site) []finding.Fix {
+	if half != nil && r.Body() != half.Body() {
+		r.spawn = spawnOf(r.Site, half)
+	}
 	switch {
-	case half == nil || r.Body() != half.Body():
+	case half == nil || r.Body() != half.Body() && r.spawn == nil:
 		return fix.Decline("the change and the event are in different functions", passTx)
 	case formOf(r.Site) == nil:
 		return fix.Decline("the result of the call is used for more than an error check", storeByHand)
 	}
 	run := literalOf(half.Call)
 	switch {
+	case r.spawn != nil && kind != category.AfterCommit && kind != category.DualWrite:
+		return fix.Decline("the publish runs in a goroutine that may outlast the transaction", storeByHand)
 	case kind == category.AfterCommit && run != nil, kind == category.OutboxOutsideTx && run != nil && half.Call.End() < r.Call.Pos():
 		return r.inLiteral(half, run)
 	case kind == category.AfterCommit:
@@ -126,7 +144,7 @@ func (r *row) offer(kind string, half *fix.Site) []finding.Fix {
 		if commit := commitBetween(half, r.Site); commit != nil {
 			return r.aboveCommit(commit)
 		}
-		if poolOf(half) != nil {
+		if plaintx.PoolOf(half.Call) != nil {
 			return append(r.inPlace(half), r.together(half)...)
 		}
 		return r.inPlace(half)

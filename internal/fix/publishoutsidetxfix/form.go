@@ -117,8 +117,7 @@ func (r *row) adapt(e *fix.Edits, f *form, text string, fails exits) {
 // checked is a call with a look at its error, in the place of a statement that looks at
 // none.
 func (r *row) checked(s ast.Stmt, text string, fails exits) string {
-	space := r.Line(s.Pos())
-	return "if " + strings.Repeat("_, ", r.results()) + "err := " + text + "; err != nil {\n" + space + "\t" + fails.with("err") + "\n" + space + "}"
+	return "if " + strings.Repeat("_, ", r.results()) + "err := " + text + "; err != nil " + r.Indented(s, fix.Braced(fails.with("err")))
 }
 
 // results counts those of the call before the error.
@@ -132,20 +131,44 @@ func (r *row) results() int {
 	return 0
 }
 
-// leave makes a look at an error end the function with it: what was logged and passed
-// by would be committed without its event.
+// leave makes the test of an error end the function with it. Otherwise the change would be
+// committed without its event.
 func (r *row) leave(e *fix.Edits, c *fix.Check, err string, fails exits) {
-	switch end := c.End.(type) {
-	case nil:
-		e.InsertAfter(fix.Final(c.If.Body.List), fails.with(err))
-	case *ast.ReturnStmt:
-		r.exit(e, end, err, fails)
+	ret, _ := c.End.(*ast.ReturnStmt)
+	switch reports := ret != nil && r.reportsFailure(c, ret); {
+	case reports && fails.other && len(ret.Results) > 0:
+		e.Replace(ret, fails.with(r.Source(fix.Final(ret.Results))))
+	case reports && !fails.other:
+		if fails.Rollback != "" && !r.EffectsOf(c.If.Body).Any(fix.Transacts) {
+			e.InsertBefore(ret, fails.Rollback)
+		}
 	default:
-		e.Replace(end, fails.with(err))
+		// A comment there explains why the code goes on, which it no longer does.
+		var kept []string
+		for _, stmt := range c.If.Body.List {
+			if stmt != c.End && !r.AnswersSuccess(stmt) {
+				kept = append(kept, r.Unindented(stmt))
+			}
+		}
+		exit := *fails.Exit
+		exit.Quiet = slices.ContainsFunc(c.If.Body.List, r.Tells)
+		e.Replace(c.If.Body, r.Indented(c.If, fix.Braced(append(kept, exit.Text(fails.edits, err, "store event"))...)))
 	}
 	if c.If.Else != nil {
 		r.unwrap(e, c.If)
 	}
+}
+
+// reportsFailure reports whether the error branch c, which ends in ret, tells the caller or the
+// client of the failure.
+func (r *row) reportsFailure(c *fix.Check, ret *ast.ReturnStmt) bool {
+	switch {
+	case r.AnswersSuccess(c.If.Body):
+		return false
+	case r.Results().Len() == 0: // a statement other than a log is the answer to a request
+		return r.spawn == nil && slices.ContainsFunc(c.If.Body.List, func(stmt ast.Stmt) bool { return stmt != ret && !r.Tells(stmt) })
+	}
+	return fix.EndsInError(r.Results()) && len(ret.Results) > 0 && !isNilLit(fix.Final(ret.Results))
 }
 
 // unwrap puts what an else tells below the check, which now ends with a return.
@@ -174,59 +197,18 @@ func (r *row) mentionsAny(n ast.Node, made ast.Stmt) bool {
 	})
 }
 
-// exit makes a return one with an error, and one of the function that it is in then.
-func (r *row) exit(e *fix.Edits, ret *ast.ReturnStmt, err string, fails exits) {
-	n := len(ret.Results)
-	switch {
-	case n == 0 || isNilLit(ret.Results[n-1]):
-		e.Replace(ret, fails.with(err))
-	case fails.other:
-		e.Replace(ret, fails.with(r.Source(ret.Results[n-1])))
-	}
-}
-
 func isNilLit(x ast.Expr) bool {
 	id, ok := x.(*ast.Ident)
 	return ok && id.Name == "nil"
 }
 
-// exits are the words that leave a function with an error.
+// exits leave the function that stores the row with an error.
 type exits struct {
-	before []string
-	// other: it is another function than the one that the publish was in.
+	*fix.Exit
+	// edits receive the imports that an exit needs.
+	edits *fix.Edits
+	// other is set if the publish was in another function, whose returns do not fit this one.
 	other bool
 }
 
-func (x exits) with(err string) string {
-	return "return " + strings.Join(append(slices.Clone(x.before), err), ", ")
-}
-
-// failing tells how a function is left with an error; false if it returns none.
-func failing(e *fix.Edits, results *types.Tuple) (x exits, ok bool) {
-	if !fix.EndsInError(results) {
-		return exits{}, false
-	}
-	for i := range results.Len() - 1 {
-		zero, ok := zeroOf(e, results.At(i).Type())
-		if !ok {
-			return exits{}, false
-		}
-		x.before = append(x.before, zero)
-	}
-	return x, true
-}
-
-func zeroOf(e *fix.Edits, t types.Type) (string, bool) {
-	switch u := t.Underlying().(type) {
-	case *types.Basic:
-		return e.Zero(t), u.Kind() != types.UnsafePointer
-	case *types.Struct, *types.Array:
-		named, ok := types.Unalias(t).(*types.Named)
-		if !ok || named.TypeArgs().Len() > 0 {
-			return "", false
-		}
-		return e.Qualified(named.Obj()) + "{}", true
-	}
-	_, isParam := types.Unalias(t).(*types.TypeParam)
-	return "nil", !isParam
-}
+func (x exits) with(err string) string { return x.Text(x.edits, err, "store event") }

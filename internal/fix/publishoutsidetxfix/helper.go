@@ -56,7 +56,7 @@ func helperRow(job *fix.Site, decl *ast.FuncDecl, inner *row, first bool) *row {
 			e.Spoil()
 			return
 		}
-		inner.adapt(e, form, text, exits{})
+		inner.adapt(e, form, text, exits{Exit: inner.ExitAt(inner.Call.Pos()), edits: e})
 		if inner.way == outboxes.ByParam {
 			addParam(e, decl.Type.Params, first, "tx "+typeText(e, inner.tx))
 		}

@@ -2,6 +2,7 @@ package publishoutsidetxfix
 
 import (
 	"go/ast"
+	"go/token"
 	"go/types"
 	"maps"
 	"slices"
@@ -22,11 +23,20 @@ type move struct {
 	top, end int
 	// rest is what is returned where the publish's error was.
 	rest string
+	// declaresErr is set if the fix declares err above what moves.
+	declaresErr bool
 }
 
 // moveOf finds what has to move, from a list of statements behind one of them; nil if
 // something there depends on the order, or keeps the publish from being reached.
 func moveOf(r *row, list []ast.Stmt, behind int) *move {
+	if r.spawn != nil { // the statements of the goroutine take its place
+		i := slices.Index(list, ast.Stmt(r.spawn))
+		if i < 0 {
+			return nil
+		}
+		list = slices.Concat(list[:i], spawned(r.Site), list[i+1:])
+	}
 	m := &move{r: r, list: list, form: formOf(r.Site), rest: "nil"}
 	m.top = fix.IndexOf(list, r.Call)
 	if m.top <= behind {
@@ -40,6 +50,13 @@ func moveOf(r *row, list []ast.Stmt, behind int) *move {
 	}
 	between := list[behind+1 : m.top]
 	need := m.names(list[m.top : m.end+1])
+	if r.absorbed != nil {
+		if fix.Final(between) != r.absorbed {
+			return nil
+		}
+		between = between[:len(between)-1]
+		maps.Copy(need, m.names([]ast.Stmt{r.absorbed}))
+	}
 	for i, s := range slices.Backward(between) {
 		c := r.CheckAt(between, i)
 		switch {
@@ -53,20 +70,30 @@ func moveOf(r *row, list []ast.Stmt, behind int) *move {
 		}
 	}
 	slices.Reverse(m.stmts)
-	if !m.apart(need) {
+	isSpawned := func(s ast.Stmt) bool { return r.spawn != nil && fix.Encloses(r.spawn, s) }
+	if !m.apart(need) || slices.ContainsFunc(m.stays, isSpawned) {
 		return nil
 	}
 	return m
 }
 
 // direct: the publish is in a statement of the list itself.
-func (m *move) direct() bool { return &m.form.list[0] == &m.list[0] }
+func (m *move) direct() bool { return m.form.list[m.form.first] == m.list[m.top] }
+
+// moved returns the statements that leave their place.
+func (m *move) moved() []ast.Stmt {
+	list := slices.Concat(m.stmts, m.list[m.top:m.end+1])
+	if m.r.absorbed != nil {
+		list = append(list, m.r.absorbed)
+	}
+	return list
+}
 
 // names are the variables of functions that statements mention.
 func (m *move) names(list []ast.Stmt) map[types.Object]bool {
 	out := map[types.Object]bool{}
 	for _, v := range m.r.VarsIn(&ast.BlockStmt{List: list}) {
-		if !v.IsField() && v.Parent() != m.r.Types.Scope() {
+		if !v.IsField() && v.Parent() != v.Pkg().Scope() {
 			out[v] = true
 		}
 	}
@@ -97,6 +124,10 @@ func (m *move) apart(need map[types.Object]bool) bool {
 		if !m.mayStay(s, need) {
 			return false
 		}
+	}
+	if check := m.form.check; check != nil && check.If == m.list[m.top] && check.If.Init != nil && check.If.Else == nil {
+		// The branch may answer a request, since the fix makes it end the function before the commit.
+		return m.r.quiet(check.If.Init, m.r.Call) && m.r.EffectsOf(check.If.Body) == 0
 	}
 	return m.r.quiet(m.list[m.top], m.r.Call)
 }
@@ -149,7 +180,7 @@ func leaves(s ast.Stmt) bool {
 // known reports whether every variable that what moves uses has its name at a place
 // too, those aside that it makes itself.
 func (m *move) known(at *place) bool {
-	moved := append(slices.Clone(m.stmts), m.list[m.top:m.end+1]...)
+	moved := m.moved()
 	ok := true
 	for obj := range m.names(moved) {
 		own := slices.ContainsFunc(moved, func(s ast.Stmt) bool { return fix.Declares(s, obj) })
@@ -161,7 +192,7 @@ func (m *move) known(at *place) bool {
 // instead is the variable of the publish's context where another is used.
 func (m *move) instead(at *place) types.Object {
 	for _, a := range m.r.Call.Args {
-		if v := m.r.Var(a); v != nil && fix.IsContext(v.Type()) && at.ctx != "" {
+		if v := m.r.Var(a); v != nil && fix.IsContext(v.Type()) && (at.ctx != "" || m.r.finish != nil) {
 			return v
 		}
 	}
@@ -176,6 +207,13 @@ func (m *move) lines(at *place, e *fix.Edits, space string, fails exits) (string
 		return "", false
 	}
 	at.review.reorders(m)
+	switch {
+	case m.r.spawn != nil: // its statements go with it
+		e.Remove(m.r.spawn)
+		e = m.r.Edits()
+	case m.r.absorbed != nil:
+		e.Remove(m.r.absorbed)
+	}
 	var parts []string
 	for i, s := range m.stmts {
 		part := m.r.Rewritten(s, func(in *fix.Edits) {
@@ -208,7 +246,12 @@ func (m *move) publish(e *fix.Edits, text string, fails exits) []string {
 		}
 		return []string{part}
 	}
-	part := m.r.Rewritten(top, func(in *fix.Edits) { m.r.adapt(in, m.inside(), text, fails) })
+	part := m.r.Rewritten(top, func(in *fix.Edits) {
+		m.r.adapt(in, m.inside(), text, fails)
+		if assign, ok := top.(*ast.AssignStmt); ok && m.declaresErr && assign.Tok == token.DEFINE && m.r.Source(fix.Final(assign.Lhs)) == "err" {
+			in.Between(assign.TokPos, assign.TokPos+2, "=")
+		}
+	})
 	parts := []string{taken(part, e, top)}
 	if m.end > m.top {
 		err := m.r.Source(m.form.lhs[len(m.form.lhs)-1])
@@ -242,4 +285,42 @@ func (m *move) inside() *form {
 	f := *m.form
 	f.apart = m.direct() && f.last > f.first
 	return &f
+}
+
+// spawnOf returns the go statement whose literal does nothing but build and publish the event of
+// job, in the function of half. Otherwise it returns nil.
+func spawnOf(job, half *fix.Site) *ast.GoStmt {
+	lit, ok := job.Function().(*ast.FuncLit)
+	if !ok || lit.Type.Params.NumFields() > 0 || lit.Type.Results != nil {
+		return nil
+	}
+	outer := job.Enclosing(lit)
+	spawn, ok := outer.Around[2].(*ast.GoStmt)
+	form, stmts := formOf(job), spawned(job)
+	if !ok || spawn.Call.Fun != lit || job.Enclosing(spawn).Body() != half.Body() || form == nil || form.list[form.last] != fix.Final(stmts) {
+		return nil
+	}
+	// Its variables move into the outer function, where they must not capture other names.
+	for id := range fix.All[*ast.Ident](&ast.BlockStmt{List: stmts}) {
+		v, _ := job.Info.Defs[id].(*types.Var)
+		isOutside := func(other *ast.Ident) bool { return other.Name == id.Name && !fix.Encloses(lit, other) }
+		if v != nil && !v.IsField() && !fix.IsError(v.Type()) && id.Name != "_" && fix.Contains(half.Function(), isOutside) {
+			return nil
+		}
+	}
+	return spawn
+}
+
+// spawned returns the statements of the function literal of job, without those that give it a
+// context of its own.
+func spawned(job *fix.Site) []ast.Stmt {
+	return slices.DeleteFunc(slices.Clone(job.Body().List), func(stmt ast.Stmt) bool {
+		switch stmt := stmt.(type) {
+		case *ast.AssignStmt:
+			return fix.IsContext(job.Info.TypeOf(stmt.Lhs[0]))
+		case *ast.DeferStmt:
+			return fix.TypeName(job.Info.TypeOf(stmt.Call.Fun)) == "context.CancelFunc"
+		}
+		return false
+	})
 }

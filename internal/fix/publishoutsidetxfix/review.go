@@ -10,6 +10,7 @@ import (
 	"golang.org/x/tools/go/types/typeutil"
 
 	"github.com/deliverylint/deliverylint/internal/fix"
+	"github.com/deliverylint/deliverylint/internal/fix/plaintx"
 	"github.com/deliverylint/deliverylint/internal/front/ssax"
 	"github.com/deliverylint/deliverylint/internal/know/finding"
 )
@@ -88,7 +89,7 @@ func wrappedHandle(call *ast.CallExpr, fn *types.Func) ast.Expr {
 	path := fn.Pkg().Path()
 	named := func(names ...string) bool { return slices.Contains(names, fn.Name()) }
 	if recv := fn.Signature().Recv(); recv != nil {
-		if _, pool := beginnerOf(recv.Type()); pool && named("Begin", "Beginx", "BeginTx", "BeginTxx", "WithContext", "Transaction", "RunInTx") {
+		if plaintx.OfPool(recv.Type()) != nil && named("Begin", "Beginx", "BeginTx", "BeginTxx", "WithContext", "Transaction", "RunInTx") {
 			return operandOf(call)
 		}
 		return nil
@@ -137,7 +138,10 @@ func (v *review) errorBranch(r *row, c *fix.Check) {
 	if c == nil {
 		return
 	}
-	if !r.quiet(c.If.Body, nil) {
+	switch effects := r.EffectsOf(c.If.Body); {
+	case r.finish != nil && effects.Any(fix.WritesStore|fix.Publishes|fix.CallsOut):
+		v.decline("a failure of "+types.ExprString(c.Call.Fun)+" triggers a fallback, which a stored event would skip", storeByHand)
+	case r.finish == nil && !r.quiet(c.If.Body, nil):
 		v.assume("the error handling of " + types.ExprString(c.Call.Fun) + " is still right when the change is rolled back")
 	}
 	if ret, ok := c.End.(*ast.ReturnStmt); ok && len(ret.Results) > 0 {

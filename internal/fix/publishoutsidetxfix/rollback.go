@@ -55,3 +55,21 @@ func onlyResults(s *fix.Site, cond ast.Expr) bool {
 func declaredIn(s *fix.Site, v *types.Var) bool {
 	return fix.Contains(s.Body(), func(d *ast.DeferStmt) bool { return fix.Declares(d, v) })
 }
+
+// rollbackFor returns the statement with which a new exit must end tx, which may be nil. It returns
+// "" if the function of s defers that.
+func rollbackFor(s *fix.Site, tx *ast.Ident) string {
+	if tx == nil || rollsBack(s, tx) {
+		return ""
+	}
+	commit := s.Enclosing(tx).Around[2]
+	call, ok := commit.(*ast.CallExpr)
+	if !ok {
+		return tx.Name + ".Rollback()"
+	}
+	text := strings.Replace(s.Discarded(call), ".Commit(", ".Rollback(", 1)
+	if !fix.IsError(s.Info.TypeOf(call)) { // gorm
+		return strings.TrimPrefix(text, "_ = ")
+	}
+	return text
+}

@@ -32,10 +32,17 @@ type row struct {
 	also func(e *fix.Edits)
 	// review checks that the row is delivered if it is stored in the database db.
 	review func(db fix.Origin) review
+	// finish turns the edits into a fix that also changes other files. It may be nil.
+	finish func(e *fix.Edits, at *place, v review) []finding.Fix
+
+	// spawn is the go statement whose function literal makes the publish, or nil.
+	spawn *ast.GoStmt
+	// absorbed is the statement above the publish that builds its argument, if call replaces that too.
+	absorbed ast.Stmt
 }
 
 // offered completes the edits and the review of the fix that stores the row at a place.
-func (r *row) offered(e *fix.Edits, at *place, where string) []finding.Fix {
+func (r *row) offered(e *fix.Edits, at *place) []finding.Fix {
 	if r.also != nil {
 		r.also(e)
 	}
@@ -43,12 +50,15 @@ func (r *row) offered(e *fix.Edits, at *place, where string) []finding.Fix {
 		at.db = poolBehind(r.Module, r.Module.OriginOf(at.Object(at.tx, at.pos)))
 	}
 	v := r.review(at.db)
-	if r.way != outboxes.ByParam {
+	if r.way != outboxes.ByParam && r.finish == nil {
 		v.assume("the outbox function finds this transaction in its context or receiver")
 	}
 	v.errorBranch(r, formOf(r.Site).check)
 	v.add(at.review)
-	return v.offer(e, r.message+where)
+	if r.finish != nil && len(v.declined) == 0 {
+		return r.finish(e, at, v)
+	}
+	return v.offer(e, r.message)
 }
 
 // place is where a row is stored: names are looked up at pos, tx and ctx are the
@@ -121,7 +131,7 @@ func writerRow(job *fix.Site, w outboxes.Writer, fn *types.Func) *row {
 	if !ok || sig.TypeParams().Len() > 0 || sig.RecvTypeParams().Len() > 0 || !onlyError(sig.Results()) || spreadsTuple(job) {
 		return nil
 	}
-	r := &row{Site: job, message: "store the event in the transaction: " + fn.Name(), way: w.Way}
+	r := &row{Site: job, message: "store the event with " + fn.Name() + " in the transaction of the change", way: w.Way}
 	skip := -1
 	if w.Way == outboxes.ByParam {
 		skip, r.tx = w.Tx, sig.Params().At(w.Tx).Type()

@@ -55,19 +55,14 @@ func twinRow(job *fix.Site) *row {
 		return nil
 	}
 	wrap, txType := adapted(job.File, to.Signature().Params().At(t.at).Type())
-	r := &row{Site: job, message: "enqueue in the transaction: " + t.name, tx: txType, blanks: -1, review: storedThrough(job, "the job queue", sel.X)}
+	r := &row{Site: job, message: "enqueue the job with " + t.name + " in the transaction of the change", tx: txType, blanks: -1, review: storedThrough(job, "the job queue", sel.X)}
 	r.call = func(_ *fix.Edits, at *place) (string, bool) {
 		text := job.Rewritten(job.Call, func(e *fix.Edits) {
 			e.Replace(sel.Sel, t.name)
 			if at.ctx != "" {
 				e.Replace(job.Call.Args[0], at.ctx)
 			}
-			tx := fmt.Sprintf(wrap, at.tx)
-			if t.at < len(job.Call.Args) {
-				e.Before(job.Call.Args[t.at], tx+", ")
-			} else {
-				e.Behind(job.Call.Args[len(job.Call.Args)-1], ", "+tx)
-			}
+			e.Behind(job.Call.Args[t.at-1], ", "+fmt.Sprintf(wrap, at.tx))
 		})
 		return text, text != ""
 	}

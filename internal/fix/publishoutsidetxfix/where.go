@@ -3,9 +3,11 @@ package publishoutsidetxfix
 import (
 	"go/ast"
 	"go/types"
+	"slices"
 	"strings"
 
 	"github.com/deliverylint/deliverylint/internal/fix"
+	"github.com/deliverylint/deliverylint/internal/fix/plaintx"
 	"github.com/deliverylint/deliverylint/internal/know/finding"
 	"github.com/deliverylint/deliverylint/internal/query/outboxes"
 )
@@ -18,32 +20,43 @@ func (r *row) inPlace(half *fix.Site) []finding.Fix {
 	if !at.open(r, r.Around, half) {
 		return nil
 	}
+	at.ctx = r.anyContext(at, half)
 	e := r.Edits()
-	fails, fallible := failing(e, r.Results())
+	exit := r.ExitAt(at.pos, half.Handling())
 	text, ok := r.call(e, at)
 	switch {
 	case !ok:
 		return nil
-	case !fallible:
+	case exit == nil:
 		return declineNoError()
 	}
-	addsReturn := f.returned == nil && (f.check == nil || !f.check.Returns())
-	if r.tx != nil && addsReturn {
-		if tx := ended(r.Site, r.tx); tx != nil && !rollsBack(r.Site, tx) {
-			return declineNoRollback(tx)
-		}
+	if r.tx != nil {
+		exit.Rollback = rollbackFor(r.Site, ended(r.Site, r.tx))
 	}
 	at.review.joinsTx(r.Site)
-	r.adapt(e, f, text, fails)
-	return r.offered(e, at, "")
+	r.adapt(e, f, text, exits{Exit: exit, edits: e})
+	if r.absorbed != nil {
+		e.Remove(r.absorbed)
+	}
+	return r.offered(e, at)
+}
+
+// anyContext returns the context for a row at a place. A generated outbox needs one even if the
+// code has no variable for it, and then gets that of the change, if there is one.
+func (r *row) anyContext(at *place, half *fix.Site) string {
+	if at.ctx != "" || r.finish == nil {
+		return at.ctx
+	}
+	for _, s := range append([]*fix.Site{half}, half.OuterCalls(half.Body(), fix.Transacts|fix.WritesStore)...) {
+		if ctx := plaintx.ContextOf(r.File, s.Call, at.pos); ctx != "" {
+			return ctx
+		}
+	}
+	return ""
 }
 
 func declineNoError() []finding.Fix {
-	return fix.Decline("the function cannot return the error of storing the event", "move the transaction and the publish into a function that returns an error")
-}
-
-func declineNoRollback(tx *ast.Ident) []finding.Fix {
-	return fix.Decline("a new early return would leave the transaction open", "defer "+tx.Name+".Rollback right after the transaction begins")
+	return fix.Decline("the function does not show how it would report a failure to store the event", "move the transaction and the publish into a function that returns an error")
 }
 
 func declineUnchecked() []finding.Fix {
@@ -57,42 +70,43 @@ func declineMove() []finding.Fix {
 // aboveCommit stores the row above the commit, where a failure rolls back.
 func (r *row) aboveCommit(commit *fix.Site) []finding.Fix {
 	fn, sel := commit.Method(commit.Call)
-	list, first, last, check := commit.Checked()
-	if fn == nil || fn.Name() != "Commit" || list == nil || r.way != outboxes.ByParam {
+	h := commit.Handling()
+	if fn == nil || fn.Name() != "Commit" || h == nil || r.way != outboxes.ByParam {
 		return nil
 	}
 	tx, ok := sel.X.(*ast.Ident)
-	if !ok {
+	if !ok || commit.Var(tx) == nil || !types.AssignableTo(commit.Var(tx).Type(), r.tx) || !seen(r.File, commit.Body(), tx, h.Stmt.Pos()) {
 		return nil
 	}
-	obj := r.Info.Uses[tx]
-	if obj == nil || !types.AssignableTo(obj.Type(), r.tx) || !seen(r.File, r.Body(), tx, list[first].Pos()) {
-		return nil
-	}
-	switch {
-	case check == nil || !check.Returns():
+	if h.Distant || h.Return != nil || h.OnSuccess != nil {
 		return declineUnchecked()
-	case !rollsBack(commit, tx):
-		return declineNoRollback(tx)
 	}
-	m := moveOf(r, list, last)
-	at := &place{File: r.File, pos: list[first].Pos(), tx: tx.Name}
+	list, _ := commit.Block()
+	m := moveOf(r, list, slices.Index(list, fix.Final(h.Stmts())))
+	at := &place{File: r.File, pos: h.Stmt.Pos(), tx: tx.Name}
 	at.ctx = at.context(r)
-	e := r.Edits()
-	fails, ok := failing(e, r.Results())
+	at.ctx = r.anyContext(at, commit)
+	models := []*fix.Handling{h}
+	for _, write := range slices.Backward(commit.OuterCalls(commit.Body(), fix.WritesStore)) {
+		models = append(models, write.Handling())
+	}
+	exit := commit.ExitAt(at.pos, models...)
 	switch {
-	case !ok:
+	case exit == nil:
 		return declineNoError()
 	case m == nil || !m.known(at):
 		return declineMove()
+	case h.End() == nil:
+		at.review.assume("the event is not wanted if the commit fails")
 	}
-	space := r.Line(list[first].Pos())
-	text, ok := m.lines(at, e, space, fails)
+	e := r.Edits()
+	exit.Rollback = rollbackFor(commit, tx)
+	text, ok := m.lines(at, e, r.Line(at.pos), exits{Exit: exit, edits: e, other: r.spawn != nil})
 	if !ok {
 		return nil
 	}
-	e.Above(list[first], text)
-	return r.offered(e, at, ", above the commit")
+	e.Above(h.Stmt, text)
+	return r.offered(e, at)
 }
 
 // inLiteral stores the row at the end of the literal that runs in the transaction.
@@ -113,20 +127,21 @@ func (r *row) inLiteral(run *fix.Site, lit *ast.FuncLit) []finding.Fix {
 	case m == nil || !m.known(at):
 		return declineMove()
 	}
+	at.ctx = r.anyContext(at, run)
 	at.review.earlyReturns(r, lit, last)
 	e := r.Edits()
 	sig, ok := r.Info.TypeOf(lit).(*types.Signature)
 	if !ok || !onlyError(sig.Results()) {
 		return nil
 	}
-	fails := exits{other: true}
+	fails := exits{Exit: r.Enclosing(last).ExitAt(last.Pos()), edits: e, other: true}
 	space := r.Line(last.Pos())
 	text, ok := m.lines(at, e, space, fails)
 	if !ok {
 		return nil
 	}
 	m.putBefore(e, at, last, text, fails)
-	return r.offered(e, at, ", where the transaction is open")
+	return r.offered(e, at)
 }
 
 // putBefore puts lines before the return of a literal, whose result they follow.

@@ -1,6 +1,11 @@
 package repair
 
-import "github.com/deliverylint/deliverylint/internal/know/rulename"
+import (
+	"strings"
+
+	"github.com/deliverylint/deliverylint/internal/know/obligation"
+	"github.com/deliverylint/deliverylint/internal/know/rulename"
+)
 
 // A guide holds what the analysis cannot check about the repair of a rule's findings.
 type guide struct {
@@ -75,4 +80,15 @@ func guideFor(rule string) guide {
 		return g
 	}
 	return guide{harmless: "the failure that the finding describes does no damage here", test: "Run your tests."}
+}
+
+// Checklist returns the advice for any repair of a rule's findings by hand.
+func Checklist(rule string) string {
+	list := func(title string, clauses []string) string {
+		if len(clauses) == 0 {
+			return ""
+		}
+		return title + "\n  - " + strings.Join(clauses, "\n  - ") + "\n\n"
+	}
+	return list("After a repair, all of this must hold:", obligation.Of(rule)) + list("Keep what works today:", guideFor(rule).keep)
 }

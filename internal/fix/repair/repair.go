@@ -2,17 +2,15 @@
 //
 // If a dry run has shown that a fix follows a scaffold or a setting, the plan lists those and
 // quotes the fix. Otherwise no fixer understands the code, so the plan prescribes no edit. It
-// states what a repair must achieve and preserve, and shows an example.
+// names what the module already has for a repair, and shows an example.
 package repair
 
 import (
 	"fmt"
-	"strings"
 
 	"github.com/deliverylint/deliverylint/internal/check/impact"
 	"github.com/deliverylint/deliverylint/internal/fix"
 	"github.com/deliverylint/deliverylint/internal/know/finding"
-	"github.com/deliverylint/deliverylint/internal/know/obligation"
 	"github.com/deliverylint/deliverylint/internal/know/rulename"
 )
 
@@ -34,7 +32,7 @@ func AddPlan(m *fix.Module, f *finding.Finding, optional bool) (err error) {
 			"and pass its client to the outbox's Use function, such as UseAMQP, with the route that the wrapped call names.", "")
 		p.applyFix()
 	default:
-		p.advise(g)
+		p.advise()
 	}
 	enable, compare := f.Rule, "deliverylint -compare HEAD"
 	if optional || f.OnRequest {
@@ -57,21 +55,13 @@ type planner struct {
 }
 
 // advise adds the steps for a repair by hand.
-func (p *planner) advise(g guide) {
+func (p *planner) advise() {
 	p.pointToExisting()
 	text := "The usual repair is to " + impact.Advice(p.f) + "."
-	must := obligation.Of(p.f.Rule)
 	if p.f.Rule == rulename.CheckThenAct && !p.needsClaim() {
 		text = "No transaction can cover an effect outside the database. Send it with an idempotency key from the message, or store it as a job in the transaction of the claim."
-		must = nil // they are those of a stored effect
 	}
-	if len(must) > 0 {
-		text += " Afterwards all of this must hold:"
-	}
-	p.stepAtFinding(text, bullets(must))
-	if len(g.keep) > 0 {
-		p.step("Keep what works today. If you cannot, leave the finding open:", bullets(g.keep))
-	}
+	p.stepAtFinding(text+" `deliverylint explain "+p.f.Rule+"` lists what a repair must achieve and preserve.", "")
 	p.showExample()
 }
 
@@ -81,11 +71,4 @@ func (p *planner) step(text, code string) {
 
 func (p *planner) stepAtFinding(text, code string) {
 	p.steps = append(p.steps, finding.PlanStep{Pos: p.f.Pos, Text: text, Code: code})
-}
-
-func bullets(clauses []string) string {
-	if len(clauses) == 0 {
-		return ""
-	}
-	return "- " + strings.Join(clauses, "\n- ")
 }

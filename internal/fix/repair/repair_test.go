@@ -48,7 +48,7 @@ func TestOnlyStoredEffectSharesTransaction(t *testing.T) {
 		if err := AddPlan(new(fix.Module), f, false); err != nil {
 			t.Fatal(err)
 		}
-		if text := fmt.Sprint(f.Plan.Steps); strings.Contains(text, "share one transaction") != stored || strings.Contains(text, "No transaction can") == stored {
+		if text := fmt.Sprint(f.Plan.Steps); strings.Contains(text, "The usual repair") != stored || strings.Contains(text, "No transaction can") == stored {
 			t.Errorf("stored: %t: got %s", stored, text)
 		}
 	}

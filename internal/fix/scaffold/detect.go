@@ -95,14 +95,17 @@ func (m *module) find(sig signature) evidence {
 }
 
 // detect fills in the fields of the spec that no flag has set.
-func (p *Plan) detect() error {
+func (p *Plan) detect(guess bool) error {
 	s, m := &p.spec, p.module
 	p.keepPrevious()
 	dbs := m.find(dbSignature)
 	maps.DeleteFunc(dbs, func(db, _ string) bool { return !slices.Contains(databases(s.Driver), db) })
 	p.guessedDB = s.DB == "" && len(dbs) != 1
 	if s.DB == "" && len(dbs) == 0 && s.Driver != "pgx" && m.questionMarks != "" && !m.rebinds {
-		return fmt.Errorf("scaffold: the SQL in %s has ? placeholders, which suggest mysql or sqlite: choose one with -db", m.questionMarks)
+		if !guess {
+			return fmt.Errorf("scaffold: the SQL in %s has ? placeholders, which suggest mysql or sqlite: choose one with -db", m.questionMarks)
+		}
+		s.DB = "mysql"
 	}
 	p.choose(&s.DB, "-db", dbs, "postgres")
 	drivers := m.find(driverSignature)

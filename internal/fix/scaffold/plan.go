@@ -26,6 +26,8 @@ type Options struct {
 	Uses []string
 	// Complete keeps the declarations that the module does not use.
 	Complete bool
+	// Guess chooses MySQL if only the placeholders of the module tell its database.
+	Guess bool
 	// Tests adds the tests of the package. Those that exist are always regenerated.
 	Tests bool
 	// Now is the version of a migration whose predecessors have timestamps.
@@ -83,7 +85,7 @@ func NewPlan(o Options) (*Plan, error) {
 		p.spec.DBTX = path.Dir(p.target.ImportPath) + "/dbtx"
 		p.spec.settings = p.target.settings()
 	}
-	if err := p.detect(); err != nil {
+	if err := p.detect(o.Guess); err != nil {
 		return nil, err
 	}
 	p.chooseTable()

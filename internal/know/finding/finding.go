@@ -108,8 +108,8 @@ type Finding struct {
 	Rule, Category string
 	Tier           Tier
 	Evidence       Evidence
-	// Presumed reports whether a handler or store is known only by its shape. No fix is offered then.
-	Presumed bool
+	// Presumed says which handler or store is known only by its shape, or is "". A fix assumes it.
+	Presumed string
 	// Pos and End delimit the call that the finding points at.
 	Pos, End token.Position
 	// Package is the import path, Function the function within it, written

@@ -1,6 +1,11 @@
 package finding
 
-import "go/token"
+import (
+	"go/token"
+	"strings"
+
+	"github.com/deliverylint/deliverylint/internal/know/heuristic"
+)
 
 // Edit replaces the bytes Start to End (0-based offsets in the file as it is on
 // disk) by NewText.
@@ -8,6 +13,8 @@ type Edit struct {
 	File       string
 	Start, End int
 	NewText    string
+	// Order sorts the insertions that several fixes make at one offset. Without one, they conflict.
+	Order int
 }
 
 // Applicability says whether a fix may be applied without review.
@@ -41,6 +48,12 @@ type Fix struct {
 	Column *NewColumn
 	// Key is a unique key that the edits need and the schema lacks, or nil.
 	Key *NewKey
+	// Packages are the generated packages that the edits call and the module lacks.
+	Packages []NewPackage
+	// Files are the source files that the fix creates. Edits may add to them.
+	Files []NewFile
+	// Steps are what the user must still do after the fix. Each is a sentence.
+	Steps []string
 	// NewContexts lists the interface calls that get a derived context, which mocks in
 	// tests may compare with the original.
 	NewContexts []MethodCall
@@ -63,12 +76,25 @@ type Prerequisite struct {
 	Settings string
 	// Likely reports whether the code suggests the values of that example.
 	Likely bool
+	// Assumption is set if the example is the only candidate. An unsafe fix may then rest on it.
+	Assumption string
 }
+
+// A NewPackage is an outbox or an inbox to generate.
+type NewPackage struct {
+	Kind Scaffold
+	Dir  string
+	// Driver is the source of its transactions, or "" to detect it.
+	Driver string
+}
+
+// A NewFile is a Go file to add to an existing package.
+type NewFile struct{ Name, Text string }
 
 // A Scaffold is a package that the scaffold command generates.
 type Scaffold string
 
-// The scaffolds. The outbox is a wired one.
+// The scaffolds. As a prerequisite, the outbox is a wired one.
 const (
 	Inbox  Scaffold = "inbox"
 	Outbox Scaffold = "outbox"
@@ -89,28 +115,49 @@ func (s Scope) Contains(f *Finding) bool {
 type MethodCall struct{ Dir, Method string }
 
 // A NewColumn is a nullable column to add to a table.
-type NewColumn struct{ Table, Name, Type string }
+type NewColumn struct {
+	Table, Name, Type string
+	// MayExist is set if the schema is not known, and the database can test for the column.
+	MayExist bool
+}
 
 // Add returns the statement that adds the column.
 func (c NewColumn) Add() string {
+	if c.MayExist {
+		return "ALTER TABLE " + c.Table + " ADD COLUMN IF NOT EXISTS " + c.Name + " " + c.Type
+	}
 	return "ALTER TABLE " + c.Table + " ADD COLUMN " + c.Name + " " + c.Type
 }
 
 // Drop returns the statement that removes the column.
 func (c NewColumn) Drop() string { return "ALTER TABLE " + c.Table + " DROP COLUMN " + c.Name }
 
-// A NewKey is a unique key of one column to add to a table in PostgreSQL.
-type NewKey struct{ Table, Column string }
+// A NewKey is a unique key to add to a table.
+type NewKey struct {
+	Table   string
+	Columns []string
+	MySQL   bool
+}
 
 // Add returns the statement that adds the key.
 func (k NewKey) Add() string {
-	return "CREATE UNIQUE INDEX " + k.name() + " ON " + k.Table + " (" + k.Column + ")"
+	return "CREATE UNIQUE INDEX " + k.name() + " ON " + k.Table + " (" + strings.Join(k.Columns, ", ") + ")"
 }
 
 // Drop returns the statement that removes the key.
-func (k NewKey) Drop() string { return "DROP INDEX " + k.name() }
+func (k NewKey) Drop() string {
+	if schema, _, ok := strings.Cut(k.Table, "."); ok && !k.MySQL {
+		return "DROP INDEX " + schema + "." + k.name()
+	}
+	if k.MySQL {
+		return "DROP INDEX " + k.name() + " ON " + k.Table
+	}
+	return "DROP INDEX " + k.name()
+}
 
-func (k NewKey) name() string { return k.Table + "_" + k.Column + "_unique" }
+func (k NewKey) name() string {
+	return heuristic.Unqualified(k.Table) + "_" + strings.Join(k.Columns, "_") + "_unique"
+}
 
 // NoFix explains why a finding has no fix. Reason and Next are lower-case clauses
 // without a final period.

@@ -122,6 +122,18 @@ var VersionColumn = define("version-column", Rule{
 	examples: "row_version OccurredAt block_height slot", counterexamples: "created_at status TDMASlot screen_height",
 })
 
+// EventTimeField recognizes the field of a message that says when its change happened, as opposed
+// to a deadline or another date of the entity.
+var EventTimeField = define("event-time-field", Rule{
+	fold: NormalizeColumn,
+	match: patterns{
+		exact("time ts at timestamp"),
+		suffix(`eventtime eventtimestamp eventat occurredat occurredon happenedat reportedat observedat recordedat measuredat
+			emittedat changedat updatedat modifiedat updatetime lastmodified lastupdated`),
+	},
+	examples: "OccurredAt reported_at Timestamp", counterexamples: "ExpiresAt CreatedAt paid_at",
+})
+
 // WriteTimeColumn recognizes the time at which a row was written.
 var WriteTimeColumn = define("write-time-column", Rule{
 	fold:     NormalizeColumn,

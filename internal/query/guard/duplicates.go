@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"iter"
 	"slices"
+	"strings"
 	"sync"
 
 	"github.com/deliverylint/deliverylint/internal/base/limit"
@@ -584,7 +585,24 @@ func (c *guardedCall) claimInEarlierLoop() Evidence {
 
 // bypasses reports whether some path reaches the call without an earlier guard.
 func (c *guardedCall) bypasses(guard *ir.Node) bool {
-	return c.graph.Before(guard, c.Node) && !c.graph.Dominates(c.graph.BlockOf(guard), c.block)
+	return c.graph.Before(guard, c.Node) && !c.graph.Dominates(c.graph.BlockOf(guard), c.block) && !c.claimsIfIDIsSet(guard)
+}
+
+// claimsIfIDIsSet reports whether n calls Once of an inbox, and only a message without an ID skips it:
+//
+//	if e.ID != "" { first, err := inbox.Once(ctx, tx, consumer, e.ID) ... }
+//
+// No guard can tell whether such a message is a duplicate, and Do lets it through too.
+func (c *guardedCall) claimsIfIDIsSet(n *ir.Node) bool {
+	if !strings.HasSuffix(n.Static, "/inbox.Once") {
+		return false
+	}
+	own := slices.DeleteFunc(c.graph.Decisions(n), func(d cfg.Decision) bool { return c.graph.RequiredSide(d.Index, c.block) >= 0 })
+	if len(own) != 1 || !c.graph.Dominates(own[0].Index, c.block) {
+		return false
+	}
+	test := own[0].If
+	return test != nil && test.Is(ir.TestsPresence, ir.TestsState) && len(test.Consts) == 0 && test.From != nil && test.From.Sources.Has(ir.FromMessage)
 }
 
 // mayBeGuardedBy reports whether the call n of the same function is worth examining.

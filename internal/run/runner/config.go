@@ -71,6 +71,8 @@ const (
 	FixesAndPlans Repairs = iota // with the next step, if there is no fix
 	OnlyFixes
 	NoRepairs
+	// onlyRoutes is for review, which asks for the settings that a fix would otherwise assume.
+	onlyRoutes
 )
 
 // A SettingsText holds settings that are not in a file, and the name that errors give them.

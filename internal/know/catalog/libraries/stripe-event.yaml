@@ -20,4 +20,4 @@ packages:
   - github.com/stripe/stripe-go/v74
   - github.com/stripe/stripe-go/v72
 messages:
-  Event: {id: ID}
+  Event: {id: ID, time: Created}

@@ -1,0 +1,123 @@
+package fix
+
+import (
+	"cmp"
+	"go/ast"
+	"go/types"
+	"slices"
+	"strings"
+
+	"github.com/deliverylint/deliverylint/internal/know/heuristic"
+)
+
+// This file decides whether a field is the only candidate for the ID or the version of a message.
+// An unsafe fix assumes such a field, and prints the assumption.
+
+// onlyID returns the field that identifies a message, or nil if the code leaves a choice. A wrong ID
+// makes an inbox drop messages, so the absence of other candidates is not enough.
+func onlyID(s *Site, f MessageField, typeName string, candidates []fieldPath) *fieldPath {
+	name := heuristic.Unqualified(typeName)
+	var named, others []fieldPath
+	for _, c := range candidates {
+		subject, _ := strings.CutSuffix(heuristic.Normalize(c.Name()), "id")
+		switch likely := f.IsLikely(c.Var); {
+		case s.selectsRows(c.Var):
+			// It identifies the row, which has many messages.
+		case likely && len(s.Program.Writes(subject+"s")) > 0:
+			// Events or requests are entities here, as in a service that sells tickets.
+		case likely:
+			named = append(named, c)
+		case heuristic.RecurringEvent.Matches(name):
+			// An entity is updated many times.
+		case subject == "":
+			others = append(others, c)
+		case slices.Contains(heuristic.Words(name+" "+s.declName()), subject):
+			others = append(others, c) // the OrderID of OrderPlaced
+		}
+	}
+	return cmp.Or(single(named), single(slices.Concat(named, others)))
+}
+
+// onlyVersion returns the field that orders the messages of an entity, or nil. A counter is exact,
+// and so is preferred to a time.
+func onlyVersion(s *Site, _ MessageField, _ string, candidates []fieldPath) *fieldPath {
+	var counters, times []fieldPath
+	for _, c := range candidates {
+		switch {
+		case s.Module.IsNeverSet(c.Var), s.Module.holdsOnlyConstants(c.Var):
+			// It does not grow. A constant is the version of the message's format.
+		case heuristic.EventTimeField.Matches(c.Name()):
+			times = append(times, c)
+		case heuristic.RowVersionColumn.Matches(c.Name()):
+			counters = append(counters, c)
+		}
+	}
+	if len(counters) > 0 {
+		return single(counters)
+	}
+	return single(times)
+}
+
+func single(list []fieldPath) *fieldPath {
+	if len(list) != 1 {
+		return nil
+	}
+	return &list[0]
+}
+
+// Assumed returns the field of a struct type that an unsafe fix may take for f, or nil.
+func (f MessageField) Assumed(s *Site, typeName string) *types.Var {
+	if only := f.only(s, f, typeName, f.candidates(s.fieldsOf(typeName))); only != nil {
+		return only.Var
+	}
+	return nil
+}
+
+// holdsOnlyConstants reports whether the module assigns to v, and always a constant.
+func (m *Module) holdsOnlyConstants(v *types.Var) bool {
+	values := m.Assignments(v)
+	varies := func(o Origin) bool { return o.Expr == nil || o.Pkg.Info.Types[o.Expr].Value == nil }
+	return len(values) > 0 && !slices.ContainsFunc(values, varies)
+}
+
+// declName returns the name of the function declaration around the site, or "".
+func (s *Site) declName() string {
+	if decl, ok := s.Around[len(s.Around)-2].(*ast.FuncDecl); ok {
+		return decl.Name.Name
+	}
+	return ""
+}
+
+// selectsRows reports whether the function of s, or one that it calls, may use a field to find
+// rows in a database. A copy in a variable may be used in that way, and is not followed.
+func (s *Site) selectsRows(field *types.Var) bool {
+	for _, fn := range s.Below(s.Body()) {
+		for id, v := range fn.VarsIn(fn.Node) {
+			if v.Origin() == field.Origin() && fn.Enclosing(id).findsRows() {
+				return true
+			}
+		}
+	}
+	return false
+}
+
+// findsRows is like selectsRows for the value at the site.
+func (s *Site) findsRows() bool {
+	isOperand := false
+	for _, n := range s.Around {
+		switch n := n.(type) {
+		case *ast.CallExpr:
+			if s.UsesDatabase(n, ReadsStore) || s.UsesDatabase(n, WritesStore) && s.EffectsOf(n).Any(Changes) {
+				return true
+			}
+			isOperand = isOperand || s.EffectsOf(n) != 0 || s.Describe(n).KeyValue
+		case *ast.KeyValueExpr:
+			isOperand = true // of a new row or message
+		case *ast.AssignStmt:
+			return !isOperand
+		case ast.Stmt:
+			return false
+		}
+	}
+	return false
+}

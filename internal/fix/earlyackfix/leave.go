@@ -1,0 +1,351 @@
+package earlyackfix
+
+import (
+	"go/ast"
+	"go/token"
+	"go/types"
+	"slices"
+	"strings"
+
+	"golang.org/x/tools/go/types/typeutil"
+
+	"github.com/deliverylint/deliverylint/internal/fix"
+	"github.com/deliverylint/deliverylint/internal/front/ssax"
+	"github.com/deliverylint/deliverylint/internal/know/finding"
+	"github.com/deliverylint/deliverylint/internal/know/heuristic"
+)
+
+// This file writes the exits that a failure takes: a return, an answer, or a skipped ack.
+
+// returnError makes the function of s return the error, and its callers pass it on.
+func (r *rewrite) returnError(s *fix.Site, h *fix.Handling) (retries, []finding.Fix) {
+	if s.Callers().Others {
+		return 0, fix.Decline("code that handles no message calls the function too, and would get a new error", "")
+	}
+	lacksResult := !fix.EndsInError(s.Results())
+	if lacksResult && !canGainError(s) {
+		return 0, fix.Decline("the function cannot be given an error result", "return the error to the code that acks the message")
+	}
+	if callers, _ := s.HandlerCalls(); slices.ContainsFunc(callers, func(c *fix.Site) bool {
+		return c.Call != nil && fix.Encloses(c.Call, s.Call) && c.RunsTransaction(c.Call)
+	}) {
+		return 0, fix.Decline("the error would roll back the transaction around the call", "")
+	}
+	how, declined := r.reportToCallers(s)
+	if declined != nil {
+		return 0, declined
+	}
+	if lacksResult {
+		return how, r.addErrorResult(s, h, how)
+	}
+	exit := s.ExitAt(s.Call.Pos())
+	return how, r.leave(s, h, how, func(e *fix.Edits, err string) string { return exit.Text(e, err, "") })
+}
+
+// canGainError reports whether the function of s has no results, and is only called by name.
+func canGainError(s *fix.Site) bool {
+	decl, ok := s.Function().(*ast.FuncDecl)
+	if !ok || s.Results().Len() > 0 || !s.Module.Complete && decl.Name.IsExported() {
+		return false
+	}
+	fn := s.Info.Defs[decl.Name].(*types.Func)
+	callers, _ := s.HandlerCalls()
+	isIndirect := func(c *fix.Site) bool { return c.Call == nil || typeutil.StaticCallee(c.Info, c.Call) != fn }
+	return len(callers) > 0 && !slices.ContainsFunc(callers, isIndirect) && s.Module.Uses(fn) == len(s.Module.CallsOf(fn))
+}
+
+// addErrorResult gives the function of s an error result. It returns the error of s, and those of
+// the other calls at which it already gives up, so that all their findings get the same edits.
+func (r *rewrite) addErrorResult(s *fix.Site, h *fix.Handling, how retries) []finding.Fix {
+	e, decl := r.change.In(s.File), s.Function().(*ast.FuncDecl)
+	exit := func(_ *fix.Edits, err string) string { return "return " + err }
+	if declined := r.leave(s, h, how, exit); declined != nil || r.fallible[decl] {
+		return declined
+	}
+	r.fallible[decl] = true
+	for _, other := range s.OuterCalls(decl.Body, work) {
+		h := other.Handling()
+		if _, done := r.reported[other.Call]; done || h == nil || !fix.Is[*ast.ReturnStmt](h.End()) || other.Innermost() != decl {
+			continue
+		}
+		if r.swallows(other, h) && checkIntent(other, h) == nil && r.checkEarlierWork(other, false) == nil && r.leave(other, h, how, exit) == nil {
+			r.reported[other.Call] = how
+		}
+	}
+	e.Behind(decl.Type.Params, " error")
+	for ret := range fix.Own[*ast.ReturnStmt](decl.Body) {
+		if !r.replaced[ret] {
+			e.Behind(ret, " nil")
+		}
+	}
+	if fix.FinalReturn(decl.Body.List) == nil {
+		e.Between(decl.Body.Rbrace, decl.Body.Rbrace, "\treturn nil\n")
+	}
+	return nil
+}
+
+// responder returns the parameter through which the function of s answers a request, or nil.
+func responder(s *fix.Site) *types.Var {
+	for v := range s.Signature().Params().Variables() {
+		if ssax.IsResponder(v.Type()) && s.Object(v.Name(), s.Call.Pos()) == v {
+			return v
+		}
+	}
+	return nil
+}
+
+// answers reports whether n sends the response to a request, itself or through a helper.
+func answers(s *fix.Site, n ast.Node) bool {
+	w := responder(s)
+	return w != nil && fix.Contains(n, func(call *ast.CallExpr) bool {
+		passesWriter := slices.ContainsFunc(call.Args, func(arg ast.Expr) bool { return s.Var(arg) == w })
+		isHelper := passesWriter && (statusOf(s, call) > 0 || s.ResultsOf(call).Len() == 0) && s.EffectsOf(call) == 0
+		return isHelper || s.Describe(call).Responds
+	})
+}
+
+// statusOf returns the HTTP status that a call sends, or 0. It is 500 for one that is not constant.
+func statusOf(s *fix.Site, call *ast.CallExpr) int64 {
+	w := responder(s)
+	if w == nil || !fix.Mentions(call, w.Name()) {
+		return 0
+	}
+	if status := s.StatusOf(call); status > 0 {
+		return status
+	}
+	if s.Describe(call).Refuses || heuristic.ErrorResponseFunc.Matches(heuristic.Unqualified(s.CalleeName(call))) {
+		return 500
+	}
+	return 0
+}
+
+// answerFailure makes the handler of a webhook answer a failure of s with status 500.
+func (r *rewrite) answerFailure(s *fix.Site, h *fix.Handling) []finding.Fix {
+	w := responder(s)
+	if !s.Callers().BackOff() {
+		return fix.Decline("the sender does not repeat a request that fails", "store the request, and handle it in a job")
+	}
+	if h.OnError != nil {
+		rest := h.OnError.List[:len(h.OnError.List)-len(tailOf(s, h))]
+		writesBody := func(stmt ast.Stmt) bool {
+			return fix.Mentions(stmt, w.Name()) && !s.Tells(stmt) && !fix.Is[*ast.IfStmt](stmt)
+		}
+		if slices.ContainsFunc(rest, writesBody) {
+			return fix.Decline("the error branch has begun the response, which fixes its status", "send status 500 first")
+		}
+	}
+	var exit func(e *fix.Edits, err string) string
+	serverError := func(e *fix.Edits) string { return "(" + e.Import("net/http") + ".StatusInternalServerError)\nreturn" }
+	switch name := fix.TypeName(w.Type()); {
+	case s.ReturnsError(): // echo and fiber answer an error with 500
+		exit = func(_ *fix.Edits, err string) string { return "return " + err }
+	case s.Results().Len() == 0 && name == "net/http.ResponseWriter":
+		exit = func(e *fix.Edits, _ string) string { return w.Name() + ".WriteHeader" + serverError(e) }
+	case s.Results().Len() == 0 && name == "github.com/gin-gonic/gin.Context":
+		exit = func(e *fix.Edits, _ string) string { return w.Name() + ".AbortWithStatus" + serverError(e) }
+	default:
+		return declineUnreached()
+	}
+	r.assume("the sender repeats a request that is answered with status 500")
+	return r.leave(s, h, limited, exit)
+}
+
+// deliveryAt returns the message that the function of s acks after s, or nil if it acks none.
+func (r *rewrite) deliveryAt(s *fix.Site) *delivery {
+	if r.pending != nil && fix.Encloses(r.acked, s.Call) {
+		return r.pending
+	}
+	for _, ack := range settlements(s) {
+		if isAfter := ack.Call.Pos() > s.Call.End(); (isAfter || isDeferred(ack)) && libraryAck(ack) != nil {
+			return new(deliveryOf(ack))
+		}
+	}
+	if isHandler(s) && isCumulative(s) && s.Innermost() != s.Function() {
+		return &delivery{client: kafkaClient} // the client commits by itself
+	}
+	return nil
+}
+
+// settlements returns the calls with which the function of s settles a message and does no work.
+func settlements(s *fix.Site) []*fix.Site {
+	return slices.DeleteFunc(s.OuterCalls(s.Body(), fix.Settles), func(c *fix.Site) bool { return c.EffectsOf(c.Call).Any(work) })
+}
+
+func isDeferred(s *fix.Site) bool { return fix.Is[*ast.DeferStmt](s.Around[1]) }
+
+// deferredAck returns the statement before s that defers the ack, or nil.
+func deferredAck(s *fix.Site) *ast.DeferStmt {
+	for _, ack := range settlements(s) {
+		if isDeferred(ack) && ack.Call.End() < s.Call.Pos() {
+			return ack.Around[1].(*ast.DeferStmt)
+		}
+	}
+	return nil
+}
+
+// skipAck leaves the message to the broker if s fails.
+func (r *rewrite) skipAck(s *fix.Site, h *fix.Handling, d delivery) (retries, []finding.Fix) {
+	how, declined := d.retriesAt(s)
+	if declined != nil {
+		return 0, declined
+	}
+	exit := "continue"
+	switch loop := s.Innermost(); {
+	case loop != s.Function():
+		if !r.acksEachIteration(s, h) {
+			return 0, fix.Decline("the call is in a loop that does not ack each of its messages", "")
+		}
+	case s.Results().Len() == 0:
+		exit = "return"
+	case s.ReturnsError():
+		exit = "return nil" // an error might stop the consumer, or settle the message again
+	default:
+		return 0, fix.Decline("the function's results for a failed message are unknown", "")
+	}
+	flag := ""
+	if deferred := deferredAck(s); deferred != nil {
+		name := s.FreeName("failed")
+		ack := s.Unindented(deferred)[len("defer "):]
+		if lit, ok := deferred.Call.Fun.(*ast.FuncLit); ok && len(lit.Body.List) != 1 || s.Innermost() != s.Function() {
+			return 0, fix.Decline("the deferred code does more than ack this message", "")
+		} else if ok {
+			ack = s.Unindented(lit.Body.List...)
+		}
+		text := name + " := false\ndefer func() " + fix.Braced("if !"+name+" "+fix.Braced(ack)) + "()"
+		r.change.In(s.File).Replace(deferred, s.Indented(deferred, text))
+		flag = name + " = true\n"
+	}
+	return how, r.leave(s, h, how, func(e *fix.Edits, _ string) string {
+		return flag + strings.TrimSpace(r.redeliver(e, d, how)+"\n"+exit)
+	})
+}
+
+// acksEachIteration reports whether the innermost loop around s acks one message in each
+// iteration, or adds it to a batch that is acked after the loop.
+func (r *rewrite) acksEachIteration(s *fix.Site, h *fix.Handling) bool {
+	loop := s.Innermost()
+	if r.pending != nil && fix.Encloses(r.acked, s.Call) {
+		return fix.Encloses(loop, r.acked)
+	}
+	return slices.ContainsFunc(settlements(s), func(ack *fix.Site) bool {
+		if ack.Innermost() == loop {
+			return true
+		}
+		return s.InMessageLoop() && slices.ContainsFunc(skipped(s, h), func(stmt ast.Stmt) bool {
+			assign, ok := stmt.(*ast.AssignStmt)
+			return ok && strings.HasPrefix(s.Source(assign.Rhs[0]), "append(") && fix.Mentions(ack.Call, s.Source(assign.Lhs[0]))
+		})
+	})
+}
+
+// skipped returns the statements that follow the handling h in its function or loop iteration, and
+// that a failure has not skipped so far.
+func skipped(s *fix.Site, h *fix.Handling) []ast.Stmt {
+	if h.End() != nil {
+		return nil
+	}
+	rest := slices.DeleteFunc(s.Behind(), func(stmt ast.Stmt) bool { return slices.Contains(h.Stmts(), stmt) })
+	if i := slices.IndexFunc(rest, fix.IsExit); i >= 0 {
+		rest = rest[:i+1]
+	}
+	return rest
+}
+
+// leave makes a failure of s take the exit that text returns, if it is worth a retry.
+func (r *rewrite) leave(s *fix.Site, h *fix.Handling, how retries, text func(e *fix.Edits, err string) string) []finding.Fix {
+	cleanup, declined := r.skippedCleanup(s, h)
+	if declined != nil {
+		return declined
+	}
+	e, err := r.change.In(s.File), "err"
+	if h.Err != nil {
+		err = s.Source(h.Err)
+	}
+	cond, declined := r.worthRetry(e, s, err, how)
+	if declined != nil {
+		return declined
+	}
+	exit := cleanup + text(e, err)
+	switch {
+	case h.Discards():
+		return checkDiscarded(e, s, h, cond, exit)
+	case h.OnError == nil && cond == "":
+		e.Behind(h.If, s.Indented(h.If, " else "+fix.Braced(exit)))
+		return nil
+	case h.OnError == nil:
+		e.Behind(h.If, s.Indented(h.If, " else if "+cond+" "+fix.Braced(exit)))
+		return nil
+	case cond != "":
+		exit = "if " + cond + " " + fix.Braced(exit)
+	}
+	switch tail := tailOf(s, h); {
+	case len(tail) == 0:
+		e.Insert(h.OnError.Rbrace, 1, s.Indented(h.If, "\t"+strings.ReplaceAll(exit, "\n", "\n\t")+"\n"))
+		if strings.TrimSpace(s.Line(h.OnError.Rbrace)) != "" {
+			e.Insert(h.OnError.Rbrace, -1, "\n")
+		}
+	case cond != "":
+		e.Insert(tail[0].Pos(), -1, s.Indented(tail[0], exit+"\n"))
+	default:
+		e.Replace(withComment(s, tail), s.Indented(tail[0], exit))
+		r.replaced[fix.Final(tail)] = true
+	}
+	return nil
+}
+
+// checkDiscarded replaces a statement that discards the error of s by a check of it.
+func checkDiscarded(e *fix.Edits, s *fix.Site, h *fix.Handling, cond, exit string) []finding.Fix {
+	if h.Made != nil && !fix.AllBlank(h.Made.Lhs...) {
+		return fix.Decline("the code goes on with the result of "+s.CalleeName(s.Call)+" whether or not it fails", "")
+	}
+	value := s.Source(s.Call)
+	if s.IsGormResult() {
+		value += ".Error"
+	}
+	blanks := strings.Repeat("_, ", max(s.ResultsOf(s.Call).Len()-1, 0))
+	test := strings.TrimSuffix("err != nil && "+cond, " && ")
+	e.Replace(h.Stmt, "if "+blanks+"err := "+value+"; "+test+" "+s.Indented(h.Stmt, fix.Braced(exit)))
+	return nil
+}
+
+// skippedCleanup returns the calls that a new exit after s must repeat, such as one that ends a
+// span or releases a lock. It declines if the exit would skip something that it cannot repeat.
+func (r *rewrite) skippedCleanup(s *fix.Site, h *fix.Handling) (text string, declined []finding.Fix) {
+	name := s.CalleeName(s.Call)
+	hasDeferredRollback := fix.Contains(s.Body(), func(d *ast.DeferStmt) bool { return s.EffectsOf(d).Any(fix.Transacts) })
+	for _, stmt := range skipped(s, h) {
+		effects := s.EffectsOf(stmt)
+		switch {
+		case fix.IsCleanup(stmt):
+			if s.Sees(fix.CallOf(stmt).Fun, s.Call.Pos()) {
+				text += s.Source(stmt) + "\n"
+			}
+		case fix.Contains(stmt, func(*ast.SendStmt) bool { return true }), fix.Contains(stmt, releasesSlot):
+			return "", fix.Decline("leaving after "+name+" would skip a channel operation", "")
+		case effects.Any(fix.Transacts) && !effects.Any(work) && !hasDeferredRollback:
+			return "", fix.Decline("leaving after "+name+" would leave the transaction open", "defer its Rollback")
+		case effects.Any(work &^ fix.ReadsStore):
+			r.assume("the work after " + name + " can wait for the next attempt")
+		}
+	}
+	return text, nil
+}
+
+// releasesSlot reports whether stmt receives from a channel and drops the value, as with a semaphore.
+func releasesSlot(stmt *ast.ExprStmt) bool {
+	x, ok := stmt.X.(*ast.UnaryExpr)
+	return ok && x.Op == token.ARROW
+}
+
+// withComment returns the span of statements with the comment above them, which would be wrong
+// once they are replaced.
+func withComment(s *fix.Site, list []ast.Stmt) fix.Span {
+	span := fix.SpanOf(list)
+	for _, group := range s.Syntax.Comments {
+		isAbove := s.Fset.Position(group.End()).Line+1 == s.Fset.Position(list[0].Pos()).Line
+		if isAbove && strings.TrimSpace(s.Line(group.Pos())) == "" {
+			span.From = group.Pos()
+		}
+	}
+	return span
+}

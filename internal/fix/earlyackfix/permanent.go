@@ -1,0 +1,201 @@
+package earlyackfix
+
+import (
+	"go/ast"
+	"go/types"
+	"slices"
+	"strings"
+
+	"golang.org/x/tools/go/types/typeutil"
+
+	"github.com/deliverylint/deliverylint/internal/base/slicex"
+	"github.com/deliverylint/deliverylint/internal/fix"
+	"github.com/deliverylint/deliverylint/internal/know/finding"
+	"github.com/deliverylint/deliverylint/internal/know/heuristic"
+)
+
+// This file tells the errors that are worth a retry from those that would occur again.
+
+// outcomes describes the errors that a call may return although its stores work.
+type outcomes struct {
+	// sentinels are the error variables that its code returns, and missingRow that of a library
+	// for a query without a result, or nil.
+	sentinels  []*types.Var
+	missingRow *types.Var
+	// invents reports whether it also makes errors that no caller can test for.
+	invents bool
+	// decodes reports whether it parses input, and streams whether it does so from a reader.
+	decodes, streams bool
+	// flattens reports whether it turns the error of a store into text.
+	flattens bool
+}
+
+// missingRowErrors names the error for a query without a result, by the package of the query.
+var missingRowErrors = map[string]string{
+	"database/sql":                         "database/sql.ErrNoRows",
+	"github.com/jmoiron/sqlx":              "database/sql.ErrNoRows",
+	"github.com/uptrace/bun":               "database/sql.ErrNoRows",
+	"github.com/jackc/pgx/v4":              "github.com/jackc/pgx/v4.ErrNoRows",
+	"github.com/jackc/pgx/v5":              "github.com/jackc/pgx/v5.ErrNoRows",
+	"gorm.io/gorm":                         "gorm.io/gorm.ErrRecordNotFound",
+	"go.mongodb.org/mongo-driver/mongo":    "go.mongodb.org/mongo-driver/mongo.ErrNoDocuments",
+	"go.mongodb.org/mongo-driver/v2/mongo": "go.mongodb.org/mongo-driver/v2/mongo.ErrNoDocuments",
+}
+
+func outcomesOf(s *fix.Site) (o outcomes) {
+	for i, fn := range s.Below(s.Call) {
+		if i > 0 && !fix.EndsInError(fn.Enclosing(fn.Node).Results()) && !fn.EffectsOf(fn.Node).Any(work) {
+			continue
+		}
+		for call := range fix.All[*ast.CallExpr](fn.Node) {
+			o.addCall(fn, call)
+		}
+		for ret := range fix.All[*ast.ReturnStmt](fn.Node) {
+			if len(ret.Results) > 0 && fix.EndsInError(fn.Enclosing(ret).Results()) {
+				o.addResult(fn, ret)
+			}
+		}
+	}
+	return o
+}
+
+// addCall notes the errors of a library call that depend on its input.
+func (o *outcomes) addCall(fn *fix.Func, call *ast.CallExpr) {
+	callee, _ := typeutil.Callee(fn.Info, call).(*types.Func)
+	if callee == nil || callee.Pkg() == nil || fn.Module.Declares(callee) {
+		return
+	}
+	symbol, isStore := missingRowErrors[callee.Pkg().Path()]
+	readsOneRow := slices.Contains([]string{"Get", "GetContext", "First", "Take", "Last", "FindOne"}, callee.Name()) ||
+		callee.Name() == "Scan" && strings.HasSuffix(fix.TypeName(callee.Signature().Recv().Type()), ".Row")
+	switch name := heuristic.Unqualified(symbol); {
+	case isStore && readsOneRow && !fix.Mentions(fn.Node, name):
+		o.missingRow, _ = fn.Lookup(strings.TrimSuffix(symbol, "."+name), name).(*types.Var)
+	case !isStore && fix.EndsInError(callee.Signature().Results()) && heuristic.ParseCall.Matches(callee.Name()):
+		o.decodes = true
+		o.streams = o.streams || callee.Name() == "Decode"
+	}
+}
+
+// addResult notes the error that a return statement makes.
+func (o *outcomes) addResult(fn *fix.Func, ret *ast.ReturnStmt) {
+	result, wraps := fix.Final(ret.Results), false
+	errorType := types.Universe.Lookup("error").Type().Underlying().(*types.Interface)
+	for _, v := range fn.VarsIn(result) {
+		if !types.Implements(v.Type(), errorType) {
+			continue
+		}
+		wraps = true
+		if isGlobal := v.Pkg() != nil && v.Parent() == v.Pkg().Scope(); isGlobal && !slices.Contains(o.sentinels, v) {
+			o.sentinels = append(o.sentinels, v)
+		}
+	}
+	call, isCall := result.(*ast.CallExpr)
+	switch {
+	case fn.Info.Types[result].IsNil(), fn.EffectsOf(result).Any(work):
+	case wraps:
+		isText := isCall && fn.CalleeName(call) == "fmt.Errorf" && !strings.Contains(fn.Source(call.Args[0]), "%w")
+		o.flattens = o.flattens || isText && followsWork(fn, ret)
+	case !isCall: // a literal of an error type
+		o.invents = true
+	default:
+		// A constructor of the module returns the error's type, or is itself among the functions.
+		isTyped := fn.ResultsOf(call).Len() == 1 && !fix.IsError(fn.Info.TypeOf(call))
+		o.invents = o.invents || isTyped || call.Args != nil && heuristic.ErrorMaker.Matches(fn.CalleeName(call))
+	}
+}
+
+// followsWork reports whether ret is in the error branch of a call that uses a store or a broker.
+func followsWork(fn *fix.Func, ret *ast.ReturnStmt) bool {
+	return slices.ContainsFunc(fn.OuterCalls(fn.Enclosing(ret).Body(), work), func(s *fix.Site) bool {
+		h := s.Handling()
+		return h != nil && h.OnError != nil && fix.Encloses(h.OnError, ret)
+	})
+}
+
+// maxExpected is the number of expected errors that a fix lists in a condition.
+const maxExpected = 2
+
+// worthRetry returns the condition under which the error err of s is retried, or "" if it always is.
+//
+// An endless retry of a message that can never succeed would hold up the others. So if such errors
+// are known to exist, only those of a database or a network are retried. If the retries are
+// limited, it is enough to leave out the errors that the callee declares, such as a missing row.
+func (r *rewrite) worthRetry(e *fix.Edits, s *fix.Site, err string, how retries) (string, []finding.Fix) {
+	name, o, effects := s.CalleeName(s.Call), outcomesOf(s), s.EffectsOf(s.Call)
+	expected, isLookup := o.sentinels, effects&work == fix.ReadsStore
+	if how == endless {
+		mayBePermanent := o.invents || o.decodes || o.missingRow != nil || len(expected) > 0 || effects.Any(fix.Inserts)
+		if mayBePermanent {
+			return r.ifTemporary(s, o, err)
+		}
+	}
+	if s.ResultsOf(s.Call).Len() == 0 {
+		return "", nil // the fix adds its error, and has chosen the failures already
+	}
+	if isLookup && o.missingRow != nil {
+		expected = append(expected, o.missingRow)
+	}
+	isHidden := func(v *types.Var) bool { return !v.Exported() && v.Pkg() != s.Types }
+	canList := len(expected) <= maxExpected && !slices.ContainsFunc(expected, isHidden)
+	switch {
+	case isLookup && (o.invents || o.flattens || !canList):
+		return "", fix.Decline("a failure of "+name+" cannot be told from a missing row", "return a sentinel error for a missing row")
+	case len(expected) == 0 || !canList:
+		r.assume("every error of " + name + " is worth a retry; none reports an expected outcome")
+		return "", nil
+	}
+	r.assume("the other errors of " + name + " are worth a retry")
+	tests := slicex.Map(expected, func(v *types.Var) string {
+		return "!" + e.Import("errors") + ".Is(" + err + ", " + e.Qualified(v) + ")"
+	})
+	return strings.Join(tests, " && "), nil
+}
+
+// ifTemporary returns a call of isTemporary, and adds that function to the package of s.
+func (r *rewrite) ifTemporary(s *fix.Site, o outcomes, err string) (string, []finding.Fix) {
+	name := s.CalleeName(s.Call)
+	switch {
+	case o.flattens:
+		return "", fix.Decline(name+" formats the error of its store as text, so an outage cannot be told from an invalid message", "wrap that error with %w")
+	case o.streams:
+		return "", fix.Decline(name+" decodes from a reader, so a short message cannot be told from a lost connection", "decode the message before the call")
+	case s.Types.Scope().Lookup("isTemporary") == nil:
+		file := s.Create("temporary.go", "package "+s.Types.Name()+"\n"+temporarySource)
+		if file == nil {
+			return "", fix.Decline("the package already has a file temporary.go", "")
+		}
+		r.change.In(file)
+	}
+	r.assume("only an error of a database or a network is worth a retry, and " + name + " wraps such errors")
+	return "isTemporary(" + err + ")", nil
+}
+
+const temporarySource = `
+import (
+	"context"
+	"database/sql/driver"
+	"errors"
+	"io"
+	"net"
+	"strings"
+)
+
+// isTemporary reports whether err comes from a database or a network that may recover, so that
+// another attempt at the same message can succeed.
+func isTemporary(err error) bool {
+	var db interface{ SQLState() string }
+	if errors.As(err, &db) {
+		// Classes 22 and 23 are invalid data and violated constraints.
+		return !strings.HasPrefix(db.SQLState(), "22") && !strings.HasPrefix(db.SQLState(), "23")
+	}
+	for _, cause := range []error{driver.ErrBadConn, io.ErrUnexpectedEOF, context.DeadlineExceeded, context.Canceled} {
+		if errors.Is(err, cause) {
+			return true
+		}
+	}
+	var network *net.OpError
+	var client interface{ Temporary() bool }
+	return errors.As(err, &network) || errors.As(err, &client) && client.Temporary()
+}
+`

@@ -1,0 +1,369 @@
+package earlyackfix
+
+import (
+	"go/ast"
+	"go/token"
+	"go/types"
+	"slices"
+	"strings"
+
+	"github.com/deliverylint/deliverylint/internal/fix"
+	"github.com/deliverylint/deliverylint/internal/front/ssax"
+	"github.com/deliverylint/deliverylint/internal/know/catalog"
+	"github.com/deliverylint/deliverylint/internal/know/finding"
+	"github.com/deliverylint/deliverylint/internal/know/heuristic"
+)
+
+// This file makes the failure of a call lead to another attempt.
+//
+// The repair depends on what the function of the call can do about a failure. If it acks the
+// message, it leaves that to the broker instead, or retries in place on Kafka. If it answers a
+// webhook, it answers 500. Any other function returns the error, for which it may first get an
+// error result. The same question then applies to each call of that function, until the error
+// reaches code or a library that already retries. All functions on the way run again, so each is
+// checked for work that must not be repeated.
+
+// fixFailure has a message handled again after the call at s has failed.
+func fixFailure(s *fix.Site) []finding.Fix {
+	if s == nil {
+		return nil
+	}
+	r := newRewrite(s)
+	if declined := r.reportFrom(s); declined != nil {
+		return declined
+	}
+	return r.offer("have the message handled again if " + s.CalleeName(s.Call) + " fails")
+}
+
+// reportFrom is like report for the call that fails first. If that call has no error, the failure
+// is that of a call inside it.
+func (r *rewrite) reportFrom(s *fix.Site) []finding.Fix {
+	name := s.CalleeName(s.Call)
+	if !fix.EndsInError(s.ResultsOf(s.Call)) && !s.IsGormResult() {
+		hidden := hiddenFailures(s)
+		if len(hidden) == 0 {
+			return fix.Decline(name+" returns no error", "return the error of its work, and handle it here")
+		}
+		for _, inner := range hidden {
+			if declined := r.reportFrom(inner); declined != nil {
+				return declined
+			}
+		}
+		return nil
+	}
+	h := s.Handling()
+	if h == nil || !r.swallows(s, h) {
+		return fix.Decline("the error of "+name+" is neither discarded nor only logged", "")
+	}
+	if declined := r.checkInside(s, false, map[ast.Node]bool{}); declined != nil {
+		return declined
+	}
+	how, declined := r.report(s)
+	if declined == nil && how == endless && r.repeatsPublish {
+		return fix.Decline("each retry would publish again what was published before the failure", "")
+	}
+	return declined
+}
+
+// hiddenFailures returns the calls whose errors the only callee of s does not pass on. A failure
+// that has its own consequences, or happens while another is handled, is left alone.
+func hiddenFailures(s *fix.Site) (hidden []*fix.Site) {
+	callees := s.Callees(s.Call)
+	if len(callees) != 1 || callees[0].ReadOnly != nil {
+		return nil
+	}
+	callee := callees[0]
+	for _, inner := range callee.OuterCalls(callee.Enclosing(callee.Node).Body(), work) {
+		switch h := inner.Handling(); {
+		case h == nil, inErrorBranch(inner):
+		case inner.ResultsOf(inner.Call).Len() == 0:
+			if inner.Function() != s.Function() && len(inner.Callees(inner.Call)) == 1 && !slices.Contains(inner.Callees(inner.Call), callee) {
+				hidden = append(hidden, inner)
+			}
+		case h.Discards(), h.OnError != nil && !inner.EffectsOf(h.OnError).Any(work|fix.Settles):
+			hidden = append(hidden, inner)
+		}
+	}
+	return hidden
+}
+
+// inErrorBranch reports whether s runs only after another call of its function has failed.
+func inErrorBranch(s *fix.Site) bool {
+	return slices.ContainsFunc(s.Around, func(n ast.Node) bool {
+		test, ok := n.(*ast.IfStmt)
+		return ok && fix.Encloses(s.Function(), test) && fix.Encloses(test.Body, s.Around[0]) && testsFailure(s, test.Cond)
+	})
+}
+
+func testsFailure(s *fix.Site, cond ast.Expr) bool {
+	return fix.Contains(cond, func(x *ast.BinaryExpr) bool { return x.Op == token.NEQ && fix.IsError(s.Info.TypeOf(x.X)) })
+}
+
+// report makes a failure of the call at s lead to another attempt, and returns how often that happens.
+func (r *rewrite) report(s *fix.Site) (how retries, declined []finding.Fix) {
+	if how, ok := r.reported[s.Call]; ok {
+		return how, nil
+	}
+	r.reported[s.Call] = limited // in case of recursion
+	defer func() { r.reported[s.Call] = how }()
+
+	h := s.Handling()
+	d := r.deliveryAt(s)
+	switch {
+	case fix.Is[*ast.GoStmt](s.Around[1]), fix.Is[*ast.DeferStmt](s.Around[1]):
+		return 0, declineUnreached()
+	case h != nil && returnsError(s, h) && d == nil:
+		if declined := r.checkEarlierWork(s, false); declined != nil {
+			return 0, declined
+		}
+		return r.reportToCallers(s)
+	case h == nil || !r.swallows(s, h):
+		return r.leaveToCode(s, h)
+	}
+	if declined := checkIntent(s, h); declined != nil {
+		return 0, declined
+	}
+	if d != nil && d.client == kafkaClient {
+		return endless, r.retryInPlace(s, h)
+	}
+	if declined := r.checkEarlierWork(s, false); declined != nil {
+		return 0, declined
+	}
+	switch {
+	case d != nil:
+		return r.skipAck(s, h, *d)
+	case s.Innermost() != s.Function():
+		return 0, fix.Decline("the call is in a loop, whose other iterations a failure would skip or repeat", "")
+	case responder(s) != nil && isHandler(s):
+		return limited, r.answerFailure(s, h)
+	}
+	return r.returnError(s, h)
+}
+
+func declineUnreached() []finding.Fix {
+	return fix.Decline("an error returned here would not have the message delivered again after a delay", "")
+}
+
+// isHandler reports whether a library calls the function of s with the message.
+func isHandler(s *fix.Site) bool {
+	callers, exclusive := s.HandlerCalls()
+	return exclusive && len(callers) == 0
+}
+
+// reportToCallers is like report for an error that the function of s returns.
+func (r *rewrite) reportToCallers(s *fix.Site) (how retries, declined []finding.Fix) {
+	callers, _ := s.HandlerCalls()
+	if len(callers) == 0 {
+		if !s.Callers().BackOff() {
+			return 0, declineUnreached()
+		}
+		return limited, nil
+	}
+	for _, caller := range callers {
+		if caller.Call == nil || fix.Encloses(caller.Call, s.Call) && !fix.EndsInError(caller.ResultsOf(caller.Call)) {
+			return 0, declineUnreached()
+		}
+		more, declined := r.report(caller)
+		if declined != nil {
+			return 0, declined
+		}
+		how = max(how, more)
+	}
+	return how, nil
+}
+
+// leaveToCode accepts a caller that already does something about a failure, unless that is known to
+// lose the message. h is nil if the code uses the error in an involved way.
+func (r *rewrite) leaveToCode(s *fix.Site, h *fix.Handling) (retries, []finding.Fix) {
+	var branch ast.Node = fix.Span{From: s.Call.End(), To: s.Body().End()}
+	if h != nil && h.End() != nil {
+		branch = h.OnError
+	}
+	keeps := s.EffectsOf(branch).Any(fix.Publishes | fix.WritesStore)
+	stops := h != nil && fix.Is[*ast.ReturnStmt](h.End()) && s.Innermost() != s.Function()
+	switch {
+	case keeps, stops:
+	case isCumulative(s), h != nil && h.End() != nil && drops(s, h.OnError):
+		return 0, declineUnreached()
+	}
+	if declined := r.checkEarlierWork(s, false); declined != nil {
+		return 0, declined
+	}
+	r.assume("the code retries or keeps a message for which " + s.CalleeName(s.Call) + " returns an error")
+	if s.EffectsOf(branch).Any(fix.Requeues) && !keeps {
+		return endless, nil
+	}
+	return limited, nil
+}
+
+func isCumulative(s *fix.Site) bool {
+	return slices.ContainsFunc(s.Callers().Handlers, func(h fix.Handler) bool { return h.Cumulative })
+}
+
+// drops reports whether a block settles the message for good or answers with a client error, and
+// never asks for it again.
+func drops(s *fix.Site, block *ast.BlockStmt) bool {
+	var final, again bool
+	for call := range fix.All[*ast.CallExpr](block) {
+		info := s.Describe(call)
+		switch status := statusOf(s, call); {
+		case info.Drops && s.Program.LacksDeadLetters(s.Fset.Position(call.Pos()), s.Fset.Position(call.End())), info.Kind == catalog.Ack:
+			final = true
+		case info.Effects.Any(fix.Settles), status >= 400:
+			again = true
+		case status > 0:
+			final = true
+		}
+	}
+	return final && !again
+}
+
+// returnsError reports whether h passes the error to the caller, alone or wrapped.
+func returnsError(s *fix.Site, h *fix.Handling) bool {
+	if h.Return != nil {
+		return true
+	}
+	ret, _ := h.End().(*ast.ReturnStmt)
+	if ret == nil || len(ret.Results) == 0 || !fix.EndsInError(s.Results()) || answers(s, ret) {
+		return false
+	}
+	// Another error, such as asynq.SkipRetry, may end the retries.
+	isOther := func(v *types.Var) bool {
+		return fix.IsError(v.Type()) && v.Pkg() != nil && !s.Module.Declares(v) && !v.IsField()
+	}
+	return !s.Info.Types[fix.Final(ret.Results)].IsNil() && !s.UsesVar(ret, isOther)
+}
+
+// swallows reports whether the code goes on after a failure of s as if the message were handled.
+func (r *rewrite) swallows(s *fix.Site, h *fix.Handling) bool {
+	switch {
+	case h.Discards():
+		return true
+	case h.Return != nil:
+		return false
+	case h.OnError == nil:
+		// The code below a branch that leaves on success is the error branch.
+		return !fix.IsExit(fix.Final(h.OnSuccess.List))
+	case s.EffectsOf(h.OnError).Any(fix.WritesStore | fix.Publishes | fix.CallsOut):
+		return false
+	}
+	tail := tailOf(s, h)
+	rest := h.OnError.List[:len(h.OnError.List)-len(tail)]
+	reacts := func(stmt ast.Stmt) bool {
+		_, isNested := stmt.(*ast.IfStmt) // it handles some errors, and the rest of the branch the others
+		return !isNested && (s.EffectsOf(stmt).Any(fix.Settles) || answers(s, stmt) || setsOuterVariable(s, h, stmt))
+	}
+	if slices.ContainsFunc(rest, reacts) {
+		return false
+	}
+	ret, _ := h.End().(*ast.ReturnStmt)
+	switch d := r.deliveryAt(s); {
+	case h.End() == nil:
+		return true
+	case !slices.Contains(tail, h.End()):
+		return false
+	case len(tail) > 1 || d == nil || d == r.pending || deferredAck(s) != nil:
+		return true
+	case d.client == kafkaClient:
+		return ret == nil || s.Innermost() == s.Function() // a later commit covers the message
+	}
+	return false // the exit skips the ack
+}
+
+// setsOuterVariable reports whether stmt records the failure in a variable that later code can test.
+func setsOuterVariable(s *fix.Site, h *fix.Handling, stmt ast.Stmt) bool {
+	assign, ok := stmt.(*ast.AssignStmt)
+	return ok && slices.ContainsFunc(assign.Lhs, func(x ast.Expr) bool {
+		v := s.Var(fix.Root(x))
+		return v != nil && !fix.Declares(h.OnError, v)
+	})
+}
+
+// tailOf returns the statements at the end of an error branch that treat the message as handled:
+// an ack or a 2xx answer, and an exit that reports no failure.
+func tailOf(s *fix.Site, h *fix.Handling) []ast.Stmt {
+	list := h.OnError.List
+	i := len(list)
+	for i > 0 && succeeds(s, list[i-1]) {
+		i--
+	}
+	return list[i:]
+}
+
+func succeeds(s *fix.Site, stmt ast.Stmt) bool {
+	if calls := s.OuterCalls(stmt, fix.Settles); len(calls) > 0 {
+		h := calls[0].Handling()
+		return libraryAck(calls[0]) != nil && h != nil && h.Stmt == stmt
+	}
+	switch stmt := stmt.(type) {
+	case *ast.BranchStmt:
+		return stmt.Tok == token.CONTINUE && stmt.Label == nil
+	case *ast.ReturnStmt:
+		if len(stmt.Results) == 0 {
+			return s.Results().Len() == 0
+		}
+		if !answers(s, stmt) {
+			return fix.EndsInError(s.Results()) && s.Info.Types[fix.Final(stmt.Results)].IsNil() && !buildsResult(stmt)
+		}
+	case *ast.IfStmt:
+		return false
+	}
+	return answers(s, stmt) && !fix.Contains(stmt, func(call *ast.CallExpr) bool { return statusOf(s, call) >= 300 })
+}
+
+// buildsResult reports whether a return builds a value beside its error, which may report the
+// failure.
+func buildsResult(ret *ast.ReturnStmt) bool {
+	return slices.ContainsFunc(ret.Results[:len(ret.Results)-1], func(x ast.Expr) bool {
+		if at, ok := x.(*ast.UnaryExpr); ok {
+			x = at.X
+		}
+		lit, ok := x.(*ast.CompositeLit)
+		return ok && len(lit.Elts) > 0
+	})
+}
+
+// checkIntent declines if the code shows that it means to ignore the error of s.
+func checkIntent(s *fix.Site, h *fix.Handling) []finding.Fix {
+	name := s.CalleeName(s.Call)
+	isBool := func(x ast.Expr) bool { return !fix.AllBlank(x) && ssax.IsBool(s.Info.TypeOf(x)) }
+	switch {
+	case isExcused(s, h):
+		return fix.Decline("a comment says that the error is ignored on purpose", "if so, add `//deliverylint:ignore earlyack <reason>`")
+	case h.Discards() && s.EffectsOf(s.Call)&(work|fix.Inserts|fix.Changes) == fix.WritesStore|fix.Inserts && s.ResultsOf(s.Call).Len() > 0:
+		return fix.Decline("the error of "+name+" may be discarded because a conflict is expected", "")
+	case h.Made != nil && slices.ContainsFunc(h.Made.Lhs, isBool):
+		return fix.Decline(name+" also returns a bool, which may say whether to retry", "")
+	case s.EffectsOf(s.Call).Any(fix.Settles):
+		return fix.Decline(name+" may settle the message too", "settle each delivery in one place")
+	case recordsHandled(s):
+		return fix.Decline(name+" appears to record finished work, which a redelivery would repeat", "record it in the transaction of that work")
+	}
+	return nil
+}
+
+// isExcused reports whether a comment at the call or in its error branch says that the error does
+// not matter, or a later one says that the sender must not retry.
+func isExcused(s *fix.Site, h *fix.Handling) bool {
+	own := fix.SpanOf(h.Stmts())
+	first, last := s.Fset.Position(own.Pos()).Line, s.Fset.Position(own.End()).Line
+	return slices.ContainsFunc(s.Syntax.Comments, func(group *ast.CommentGroup) bool {
+		text := group.Text()
+		switch line := s.Fset.Position(group.End()).Line; {
+		case line < first-1, group.Pos() > s.Body().End(), strings.HasPrefix(text, "TODO"), strings.HasPrefix(text, "FIXME"):
+			return false
+		case line <= last:
+			return heuristic.IgnoredErrorComment.Matches(text) || heuristic.RetryComment.Matches(text)
+		}
+		return responder(s) != nil && heuristic.RetryComment.Matches(text) && strings.Contains(text, "20")
+	})
+}
+
+// recordsHandled reports whether s only writes to an inbox or a cache, after other work.
+func recordsHandled(s *fix.Site) bool {
+	_, written := s.TablesOf(s.Call)
+	isRecord := s.Describe(s.Call).KeyValue || len(written) > 0 && !slices.ContainsFunc(written, func(table string) bool { return !heuristic.InboxTable.Matches(table) })
+	isMark := strings.HasPrefix(strings.ToLower(heuristic.Unqualified(s.CalleeName(s.Call))), "mark")
+	followsWork := slices.ContainsFunc(before(s), func(n ast.Node) bool { return s.EffectsOf(n).Any(work &^ fix.ReadsStore) })
+	return (isRecord || isMark) && followsWork
+}

@@ -1,0 +1,222 @@
+package earlyackfix
+
+import (
+	"go/ast"
+	"go/token"
+	"go/types"
+	"slices"
+	"strings"
+
+	"github.com/deliverylint/deliverylint/internal/fix"
+	"github.com/deliverylint/deliverylint/internal/front/ssax"
+	"github.com/deliverylint/deliverylint/internal/know/catalog"
+	"github.com/deliverylint/deliverylint/internal/know/finding"
+)
+
+// maxLoops is the number of retry loops that one fix may add.
+const maxLoops = 2
+
+// retryInPlace repeats the call at s until it succeeds or the context ends. Kafka cannot deliver
+// one message again, and the commit of a later message would cover it.
+//
+//	for err := handle(m); err != nil; err = handle(m) {
+//		log.Print(err)
+//		select {
+//		case <-ctx.Done():
+//			return ctx.Err()
+//		case <-time.After(time.Second):
+//		}
+//	}
+//
+// If some errors would occur again, only the others are retried, and the existing check follows the loop.
+func (r *rewrite) retryInPlace(s *fix.Site, h *fix.Handling) []finding.Fix {
+	if declined := r.checkRetry(s, h); declined != nil {
+		return declined
+	}
+	e := r.change.In(s.File)
+	wait, declined := waitOrStop(e, s)
+	if declined != nil {
+		return declined
+	}
+	err, targets, value := "err", strings.Repeat("_, ", max(s.ResultsOf(s.Call).Len()-1, 0))+"err", s.Source(s.Call)
+	switch {
+	case h.Err != nil:
+		err, targets, value = s.Source(h.Err), s.Source(fix.SpanOf(h.Made.Lhs)), s.Source(h.Made.Rhs[0])
+	case s.IsGormResult():
+		value += ".Error"
+	}
+	value = strings.ReplaceAll(value, "\n"+s.Line(h.Stmt.Pos()), "\n")
+	cond, declined := r.worthRetry(e, s, err, endless)
+	if declined != nil {
+		return declined
+	}
+	r.assume("the partition may wait for as long as " + s.CalleeName(s.Call) + " fails")
+	retriesAll, done := cond == "" && !h.Narrowed, "!"+cond
+	switch {
+	case retriesAll:
+		done = err + " == nil"
+	case cond == "":
+		done = "!(" + s.Source(h.If.Cond) + ")"
+	}
+	logs, stop := logsOf(s, h), "if "+done+" "+fix.Braced("break")
+	loop := func(header string, body ...string) string {
+		return s.Indented(h.Stmt, "for "+header+fix.Braced(append(body, wait)...))
+	}
+
+	// A check in one statement with the call can go if the loop leaves it nothing to do.
+	isInline := h.Discards() || h.Stmt == h.If && h.OnSuccess == nil && h.If.Else == nil
+	declare := " := "
+	if !h.Discards() {
+		declare = " " + h.Made.Tok.String() + " "
+	}
+	switch onlyLogs := h.Discards() || h.OnError != nil && len(logs) == len(h.OnError.List); {
+	case isInline && retriesAll && !strings.Contains(value, "\n"):
+		e.Replace(h.Stmt, loop(targets+declare+value+"; "+err+" != nil; "+targets+" = "+value+" ", logs...))
+	case isInline && retriesAll:
+		e.Replace(h.Stmt, loop("", append([]string{targets + declare + value, stop}, logs...)...))
+	case isInline && onlyLogs && !h.Narrowed:
+		first := []string{targets + declare + value, "if " + err + " == nil " + fix.Braced("break")}
+		e.Replace(h.Stmt, loop("", slices.Concat(first, logs, []string{stop})...))
+	default:
+		variables, ok := declarations(e, s, h)
+		if !ok {
+			return fix.Decline("the variables of the error check are used elsewhere too", "")
+		}
+		text := s.Indented(h.Stmt, variables) + loop("", append([]string{targets + " = " + value, stop}, logs...)...)
+		if h.Stmt == h.If {
+			e.Between(h.If.Pos(), h.If.Cond.Pos(), text+s.Indented(h.If, "\nif "))
+			return nil
+		}
+		e.Replace(h.Stmt, text)
+		if !retriesAll || h.Distant || h.OnSuccess != nil || h.If.Else != nil {
+			return nil
+		}
+		e.Remove(h.If)
+	}
+	if h.End() != nil {
+		r.replaced[h.End()] = true
+	}
+	return nil
+}
+
+// checkRetry declines if repeating the call at s cannot succeed, or cannot be abandoned.
+func (r *rewrite) checkRetry(s *fix.Site, h *fix.Handling) []finding.Fix {
+	const extract = "move the work for one message into a function that returns an error, and run -fix again"
+	name := s.CalleeName(s.Call)
+	hasDeadline := func(v *types.Var) bool {
+		origin := s.Module.OriginOf(v).Expr
+		return fix.IsContext(v.Type()) && !fix.Declares(s.Call, v) && origin != nil && (fix.Mentions(origin, "WithTimeout") || fix.Mentions(origin, "WithDeadline"))
+	}
+	switch r.loops++; {
+	case r.loops > maxLoops:
+		return fix.Decline("the loop has many steps that can fail, and each would need a retry of its own", extract)
+	case h.Err == nil && h.Made != nil && !fix.AllBlank(h.Made.Lhs...):
+		return fix.Decline("the code goes on with the result of "+name+" whether or not it fails", "")
+	case inTransaction(s), s.Describe(s.Call).Kind == catalog.Commit, s.UsesVar(s.Call, isTransaction):
+		return fix.Decline("a failure of "+name+" ends its transaction, so a retry would have to begin another", extract)
+	case s.UsesVar(s.Call, hasDeadline):
+		return fix.Decline("the context of "+name+" expires, after which every retry would fail", extract)
+	case deferredAck(s) != nil:
+		return fix.Decline("the deferred ack would also run when the consumer stops during a retry", "ack the message after the work, and run -fix again")
+	}
+	return nil
+}
+
+func isTransaction(v *types.Var) bool {
+	return ssax.HasMember(v.Type(), "Rollback") && !strings.HasPrefix(fix.TypeName(v.Type()), "gorm.io/")
+}
+
+// logsOf returns the statements with which an error branch logs the failure.
+func logsOf(s *fix.Site, h *fix.Handling) (logs []string) {
+	if h.OnError == nil {
+		return nil
+	}
+	for _, stmt := range h.OnError.List {
+		needsBranch := s.UsesVar(stmt, func(v *types.Var) bool { return fix.Declares(h.OnError, v) })
+		if s.Tells(stmt) && !needsBranch {
+			logs = append(logs, s.Unindented(stmt))
+		}
+	}
+	return logs
+}
+
+// declarations returns the lines that declare the variables of h, so that a loop can assign to them.
+// It reports false if later code would then see other values.
+func declarations(e *fix.Edits, s *fix.Site, h *fix.Handling) (text string, ok bool) {
+	for _, x := range h.Made.Lhs {
+		id, _ := x.(*ast.Ident)
+		if id == nil || id.Name == "_" || s.Info.Defs[id] == nil {
+			continue
+		}
+		if outer := s.Object(id.Name, h.Stmt.Pos()); outer != nil && h.Stmt == h.If {
+			isLive := s.UsedBehind(s.Body(), outer, h.If.End()) && !s.IsOverwritten(outer, h.If.End())
+			if isLive {
+				return "", false
+			}
+			if outer.Parent() == s.Info.Scopes[h.If].Parent() {
+				continue
+			}
+		}
+		text += "var " + id.Name + " " + e.Type(s.Info.Defs[id].Type()) + "\n"
+	}
+	return text, true
+}
+
+// waitOrStop returns the statement that pauses between two attempts, and leaves the function of s
+// when the consumer stops.
+func waitOrStop(e *fix.Edits, s *fix.Site) (string, []finding.Fix) {
+	second := e.Import("time") + ".Second"
+	ctx := consumerContext(s)
+	if ctx == "" {
+		if fix.Contains(s.Body(), func(*ast.SelectStmt) bool { return true }) {
+			return "", fix.Decline("there is no context that would end a retry when the consumer stops", "")
+		}
+		return e.Import("time") + ".Sleep(" + second + ")", nil // nothing stops this consumer
+	}
+	stop := ""
+	for clause := range fix.Own[*ast.CommClause](s.Body()) {
+		if ret := fix.FinalReturn(clause.Body); ret != nil && clause.Comm != nil && s.Source(clause.Comm) == "<-"+ctx+".Done()" {
+			stop = s.Source(ret)
+		}
+	}
+	switch {
+	case stop != "":
+	case s.Results().Len() == 0:
+		stop = "return"
+	case s.ReturnsError() && !token.IsIdentifier(ctx):
+		stop = "return nil" // a session ends at each rebalance, which is no error
+	case s.ReturnsError():
+		stop = "return " + ctx + ".Err()"
+	default:
+		return "", fix.Decline("the function's results for a stopped consumer are unknown", "")
+	}
+	return "select {\ncase <-" + ctx + ".Done():\n\t" + stop + "\ncase <-" + e.Import("time") + ".After(" + second + "):\n}", nil
+}
+
+// consumerContext returns the context that ends when the consumer stops, or "". One that is
+// declared for a single message may have a deadline, and does not count.
+func consumerContext(s *fix.Site) string {
+	vars, found := s.Vars(s.Call.Pos()), ""
+	for _, v := range vars {
+		ctx, hasContext := s.Select(v, "Context")
+		switch isPerMessage := fix.Declares(s.Innermost(), v) && v.Kind() != types.ParamVar; {
+		case isPerMessage:
+		case hasContext && fix.IsContext(ctx.Type) && ssax.HasMember(v.Type(), "MarkMessage"):
+			return ctx.Text
+		case fix.IsContext(v.Type()) && found == "":
+			found = v.Name()
+		}
+	}
+	for _, v := range vars {
+		for _, field := range fix.FieldsOf(v.Type()) {
+			if found == "" && v.Kind() == types.RecvVar && fix.IsContext(field.Type()) {
+				found = v.Name() + "." + field.Name()
+			}
+		}
+	}
+	isContext := func(v *types.Var) bool { return fix.IsContext(v.Type()) }
+	if i := slices.IndexFunc(vars, isContext); found == "" && i >= 0 && s.Module.OriginOf(vars[i]).Expr != nil && !fix.Mentions(s.Module.OriginOf(vars[i]).Expr, "WithTimeout") {
+		return vars[i].Name()
+	}
+	return found
+}

@@ -1,0 +1,49 @@
+package earlyackfix
+
+import (
+	"go/ast"
+
+	"github.com/deliverylint/deliverylint/internal/fix"
+	"github.com/deliverylint/deliverylint/internal/know/finding"
+)
+
+// A rewrite collects the edits and assumptions of one fix.
+type rewrite struct {
+	// Edits are those of the file in which the fix starts.
+	*fix.Edits
+	change      *fix.Change
+	assumptions []string
+
+	// reported holds the calls whose failure the fix already passes on, with what then happens.
+	reported map[*ast.CallExpr]retries
+	// fallible holds the functions to which the fix adds an error result.
+	fallible map[ast.Node]bool
+	// replaced holds the exits that the fix has rewritten.
+	replaced map[ast.Stmt]bool
+	// pending is the ack that the fix adds at the end of the code in acked, or nil.
+	pending *delivery
+	acked   fix.Span
+	// loops counts the retry loops that the fix adds.
+	loops int
+	// repeatsPublish reports whether another attempt sends a message again.
+	repeatsPublish bool
+}
+
+func newRewrite(s *fix.Site) *rewrite {
+	change := s.Change()
+	return &rewrite{
+		Edits: change.In(s.File), change: change,
+		reported: map[*ast.CallExpr]retries{}, fallible: map[ast.Node]bool{}, replaced: map[ast.Stmt]bool{},
+	}
+}
+
+func (r *rewrite) assume(assumption string) { r.assumptions = append(r.assumptions, assumption) }
+
+// offer returns the fix. It is always unsafe, because it repeats work that ran at
+// most once before.
+func (r *rewrite) offer(message string) []finding.Fix {
+	return r.change.Unsafe(message, append([]string{"handling a message twice is harmless"}, r.assumptions...)...)
+}
+
+// work is what a handler does for a message, and may fail to do.
+const work = fix.ReadsStore | fix.WritesStore | fix.Publishes | fix.CallsOut

@@ -1,0 +1,158 @@
+package fix
+
+import (
+	"go/ast"
+	"go/token"
+	"strconv"
+)
+
+// A Handling is what the code does with the error of a call: it tests it, returns it or discards it.
+type Handling struct {
+	// Stmt makes the call. It is If if the call is in its header.
+	Stmt ast.Stmt
+	// Made assigns the results, and Err then denotes the error. Both are nil if there is no variable.
+	Made *ast.AssignStmt
+	Err  ast.Expr
+
+	// If tests the error, or is nil. OnError and OnSuccess are its branches, either of which may be nil.
+	If                 *ast.IfStmt
+	OnError, OnSuccess *ast.BlockStmt
+	// Narrowed reports whether OnError runs only for some errors, as with err != nil && retry.
+	Narrowed bool
+	// Return returns the error untested, or is nil.
+	Return *ast.ReturnStmt
+	// Distant reports whether the call ends a branch, and If or Return follows all branches.
+	Distant bool
+}
+
+// Discards reports whether the code ignores the error.
+func (h *Handling) Discards() bool { return h.If == nil && h.Return == nil }
+
+// Stmts returns the statement of the call and, if it is another, the one that uses the error.
+func (h *Handling) Stmts() []ast.Stmt {
+	switch {
+	case h.If != nil && h.Stmt != h.If:
+		return []ast.Stmt{h.Stmt, h.If}
+	case h.Return != nil && h.Stmt != h.Return:
+		return []ast.Stmt{h.Stmt, h.Return}
+	}
+	return []ast.Stmt{h.Stmt}
+}
+
+// End returns the return, continue or break that ends OnError, or nil.
+func (h *Handling) End() ast.Stmt {
+	if h.OnError == nil || !IsExit(Final(h.OnError.List)) {
+		return nil
+	}
+	return Final(h.OnError.List)
+}
+
+// Handling describes how the error of the call is used, or returns nil if that is more involved.
+// The error may also be the field Error of the result, as with gorm. A call without an error
+// counts as discarding it.
+func (s *Site) Handling() *Handling {
+	list, i := s.Block()
+	if list == nil {
+		return nil
+	}
+	h := &Handling{Stmt: list[i]}
+	parent := s.Around[1]
+	if field, ok := parent.(*ast.SelectorExpr); ok && IsError(s.Info.TypeOf(field)) {
+		parent = s.Around[2]
+	}
+	switch parent := parent.(type) {
+	case *ast.ExprStmt:
+		if parent == h.Stmt {
+			return h
+		}
+	case *ast.ReturnStmt:
+		if h.Return = parent; Encloses(Final(parent.Results), s.Call) {
+			return h
+		}
+	case *ast.AssignStmt:
+		if h.Made = parent; len(parent.Rhs) == 1 && s.findUse(h) {
+			return h
+		}
+	}
+	return nil
+}
+
+// findUse completes h with the statement that uses the error that h.Made assigns.
+func (s *Site) findUse(h *Handling) bool {
+	last := Final(h.Made.Lhs)
+	if AllBlank(last) {
+		return h.Made == h.Stmt
+	}
+	name := s.Source(last)
+	if !IsError(s.Info.TypeOf(last)) {
+		name += ".Error"
+	}
+	next := h.Stmt
+	if h.Made == h.Stmt {
+		next, h.Distant = s.following()
+	}
+	switch next := next.(type) {
+	case *ast.ReturnStmt:
+		h.Return, h.Err = next, Final(next.Results)
+		return h.Err != nil && s.Source(h.Err) == name
+	case *ast.IfStmt:
+		return (next.Init == nil || next.Init == h.Made) && s.readTest(h, next, name)
+	}
+	return false
+}
+
+// following returns the statement that runs after that of the call, or nil. It is distant if it
+// follows the if or switch in which the call ends a branch.
+func (s *Site) following() (next ast.Stmt, distant bool) {
+	behind := s.Behind()
+	if len(behind) == 0 {
+		return nil, false
+	}
+	list, i := s.Block()
+	return behind[0], i == len(list)-1
+}
+
+// readTest completes h with an if statement, and reports whether that compares name with nil.
+func (s *Site) readTest(h *Handling, test *ast.IfStmt, name string) bool {
+	cond, ok := test.Cond.(*ast.BinaryExpr)
+	for ok && cond.Op == token.LAND {
+		h.Narrowed = true
+		cond, ok = cond.X.(*ast.BinaryExpr)
+	}
+	otherwise, isBlock := test.Else.(*ast.BlockStmt)
+	if !ok || s.Source(cond.X) != name || !s.Info.Types[cond.Y].IsNil() {
+		return false
+	}
+	h.If, h.Err = test, cond.X
+	if cond.Op == token.NEQ {
+		h.OnError, h.OnSuccess = test.Body, otherwise
+		return true
+	}
+	h.OnError, h.OnSuccess = otherwise, test.Body
+	return !h.Narrowed && (isBlock || test.Else == nil)
+}
+
+// IsGormResult reports whether the call has its error in the field Error of its result.
+func (s *Site) IsGormResult() bool { return TypeName(s.Info.TypeOf(s.Call)) == "gorm.io/gorm.DB" }
+
+// OuterCalls returns the sites of the calls in root that have one of the effects and are not part
+// of another such call. It does not enter function literals.
+func (f *File) OuterCalls(root ast.Node, effects Effects) (sites []*Site) {
+	ast.Inspect(root, func(n ast.Node) bool {
+		call, isCall := n.(*ast.CallExpr)
+		if isCall && f.EffectsOf(call).Any(effects) {
+			sites = append(sites, f.Enclosing(call))
+		}
+		return !isCall && !Is[*ast.FuncLit](n)
+	})
+	return sites
+}
+
+// FreeName returns name, or name with a number, such that the function of s does not mention it.
+func (s *Site) FreeName(name string) string {
+	free := name
+	for n := 2; Mentions(s.Function(), free); n++ {
+		free = name + strconv.Itoa(n)
+	}
+	return free
+}

@@ -1,0 +1,87 @@
+package plaintx
+
+import (
+	"go/ast"
+	"go/token"
+	"go/types"
+	"strings"
+
+	"github.com/deliverylint/deliverylint/internal/fix"
+)
+
+// A Driver says how a library begins and ends a transaction.
+type Driver struct {
+	// Name is the value of scaffold's -driver.
+	Name string
+	// pool and tx are qualified type names, without the major version of pgx.
+	pool, tx string
+	// begin is the call on the pool, where %s stands for the context. plain is the same without
+	// a context, or "".
+	begin, plain string
+}
+
+var drivers = []Driver{
+	{Name: "sql", pool: "database/sql.DB", tx: "database/sql.Tx", begin: "BeginTx(%s, nil)", plain: "Begin()"},
+	{Name: "sqlx", pool: "github.com/jmoiron/sqlx.DB", tx: "github.com/jmoiron/sqlx.Tx", begin: "BeginTxx(%s, nil)", plain: "Beginx()"},
+	{Name: "bun", pool: "github.com/uptrace/bun.DB", tx: "github.com/uptrace/bun.Tx", begin: "BeginTx(%s, nil)", plain: "Begin()"},
+	{Name: "gorm", pool: "gorm.io/gorm.DB", tx: "gorm.io/gorm.DB", begin: "WithContext(%s).Begin()", plain: "Begin()"},
+	{Name: "pgx", pool: "github.com/jackc/pgx/pgxpool.Pool", tx: "github.com/jackc/pgx.Tx", begin: "Begin(%s)"},
+}
+
+var pgxVersion = strings.NewReplacer("jackc/pgx/v4", "jackc/pgx", "jackc/pgx/v5", "jackc/pgx")
+
+// OfPool returns the driver whose connection pool has type t, or nil.
+func OfPool(t types.Type) *Driver {
+	if _, isPointer := types.Unalias(t).(*types.Pointer); !isPointer {
+		return nil
+	}
+	return find(t, func(d Driver) string { return d.pool })
+}
+
+// OfTx returns the driver whose transactions have type t, or nil.
+func OfTx(t types.Type) *Driver { return find(t, func(d Driver) string { return d.tx }) }
+
+func find(t types.Type, name func(Driver) string) *Driver {
+	for i, d := range drivers {
+		if name(d) == pgxVersion.Replace(fix.TypeName(t)) {
+			return &drivers[i]
+		}
+	}
+	return nil
+}
+
+// IsGorm reports whether an error is a field of a call's result, and a transaction has the type of the pool.
+func (d *Driver) IsGorm() bool { return d.Name == "gorm" }
+
+// PoolOf returns the variable or field at the root of a chain of method calls, or nil.
+func PoolOf(call *ast.CallExpr) ast.Expr {
+	sel, ok := ast.Unparen(call.Fun).(*ast.SelectorExpr)
+	if !ok {
+		return nil
+	}
+	if inner, ok := ast.Unparen(sel.X).(*ast.CallExpr); ok {
+		return PoolOf(inner)
+	}
+	if !fix.Plain(sel.X) {
+		return nil
+	}
+	return sel.X
+}
+
+// ContextOf returns the context that a chain of calls is given, if it is also available at a
+// position. Otherwise it returns "".
+func ContextOf(f *fix.File, chain *ast.CallExpr, at token.Pos) string {
+	for call := range fix.All[*ast.CallExpr](chain) {
+		if len(call.Args) == 0 || !fix.IsContext(f.Info.TypeOf(call.Args[0])) {
+			continue
+		}
+		x := call.Args[0]
+		if getter, ok := x.(*ast.CallExpr); ok && len(getter.Args) == 0 {
+			x = getter.Fun
+		}
+		if f.Sees(x, at) {
+			return f.Source(call.Args[0])
+		}
+	}
+	return ""
+}

@@ -1,0 +1,253 @@
+// Package plaintx puts the statements that one function runs on a connection pool into a
+// transaction that the same function begins and commits.
+//
+// Each statement used to commit by itself, and now commits with the last. With no fault, the two
+// differ only if the function leaves in between, since the deferred rollback then undoes the earlier
+// writes. So after the first write, the only exit allowed is the error branch of a write. That is a
+// check of the syntax, and reads no condition other than err != nil.
+package plaintx
+
+import (
+	"errors"
+	"fmt"
+	"go/ast"
+	"go/token"
+	"go/types"
+	"slices"
+
+	"github.com/deliverylint/deliverylint/internal/fix"
+	"github.com/deliverylint/deliverylint/internal/front/ssax"
+)
+
+// A Tx is a transaction that a fix can add.
+type Tx struct {
+	*Driver
+	// Name is its variable, and Context that of its statements, or "".
+	Name, Context string
+	Pool          ast.Expr
+	// Writes says how the error of each write is handled.
+	Writes []*fix.Handling
+
+	site  *fix.Site
+	stmts []ast.Stmt
+	// uses are the mentions of the pool that become the transaction.
+	uses []ast.Expr
+}
+
+// Around returns the transaction for consecutive statements of the function of s, which uses the
+// pool. It ignores the statements in skip, which the caller rewrites or has checked.
+func Around(s *fix.Site, stmts []ast.Stmt, skip ...ast.Stmt) (*Tx, error) {
+	t := &Tx{Name: s.FreeName("tx"), Pool: PoolOf(s.Call), site: s, stmts: stmts}
+	if t.Pool != nil {
+		t.Driver = OfPool(s.Info.TypeOf(t.Pool))
+	}
+	if t.Driver == nil {
+		return nil, ErrNoPool
+	}
+	first := s.Enclosing(stmts[0])
+	t.Context = ContextOf(s.File, s.Call, stmts[0].Pos())
+	switch {
+	case !s.Sees(t.Pool, stmts[0].Pos()), t.Context == "" && t.plain == "":
+		return nil, errors.New("the pool or its context is not available where the transaction would begin")
+	case first.Innermost() != first.Function():
+		return nil, errors.New("the statements are in a loop, where a deferred rollback would come too late")
+	case t.IsGorm() && t.mayBeTransaction():
+		return nil, errors.New(s.Source(t.Pool) + " may be a transaction already")
+	}
+	for _, stmt := range stmts {
+		if slices.Contains(skip, stmt) {
+			continue
+		}
+		if err := t.addCalls(stmt); err != nil {
+			return nil, err
+		}
+		if err := t.checkControl(stmt); err != nil {
+			return nil, err
+		}
+	}
+	return t, nil
+}
+
+// ErrNoPool is the error for a write that does not name its pool.
+var ErrNoPool = errors.New("the write is not a statement on a connection pool in this function")
+
+// mayBeTransaction reports whether a gorm pool is a variable that does not visibly come from a field.
+func (t *Tx) mayBeTransaction() bool {
+	s := t.site
+	v := s.Var(t.Pool)
+	if v != nil && v.Kind() == types.ParamVar {
+		origin := s.Module.OriginOf(v)
+		if call, _ := s.Module.PassedTo(origin).Call(); call != nil {
+			return true
+		}
+	}
+	return s.Program.MayBeGivenTx(s.Fset.Position(s.Call.Pos()), s.Fset.Position(s.Call.End()))
+}
+
+// addCalls records the statements in stmt, and fails if a call does not belong in a transaction.
+func (t *Tx) addCalls(stmt ast.Stmt) error {
+	s := t.site
+	for _, c := range s.OuterCalls(stmt, ^fix.Effects(0)) {
+		pool, effects := PoolOf(c.Call), s.EffectsOf(c.Call)
+		isOwn := pool != nil && s.Source(pool) == s.Source(t.Pool)
+		switch {
+		case isOwn:
+			if err := t.addStatement(c, pool); err != nil {
+				return err
+			}
+		case effects&^(fix.Settles|fix.Requeues) != 0 || !leavesAfter(c):
+			return errors.New(s.CalleeName(c.Call) + " would run inside the transaction without being part of it")
+		}
+	}
+	for call := range fix.All[*ast.CallExpr](stmt) {
+		takesContext := slices.ContainsFunc(call.Args, func(x ast.Expr) bool { return fix.IsContext(s.Info.TypeOf(x)) })
+		isRemote := takesContext && fix.EndsInError(s.ResultsOf(call)) && s.EffectsOf(call) == 0
+		isVisible := isRemote || s.Describe(call).Responds || fix.IsCleanup(&ast.ExprStmt{X: call})
+		if isVisible && !leavesAfter(s.Enclosing(call)) {
+			return errors.New(s.CalleeName(call) + " would run before the writes are committed")
+		}
+	}
+	for x := range fix.All[ast.Expr](stmt) {
+		if fix.Plain(x) && s.Info.Types[x].IsValue() && s.Source(x) == s.Source(t.Pool) && !slices.Contains(t.uses, x) {
+			return errors.New(s.Source(x) + " is passed to other code, which would not use the transaction")
+		}
+	}
+	return nil
+}
+
+// leavesAfter reports whether the block of s ends with a return.
+func leavesAfter(s *fix.Site) bool {
+	list, _ := s.Block()
+	return fix.FinalReturn(list) != nil && list[0] != s.Body().List[0]
+}
+
+// addStatement records a chain of calls on the pool.
+func (t *Tx) addStatement(c *fix.Site, pool ast.Expr) error {
+	name, effects := c.CalleeName(c.Call), c.EffectsOf(c.Call)
+	for call := range fix.All[*ast.CallExpr](c.Call) {
+		for _, statement := range c.Describe(call).Statements {
+			if statement.Form != fix.OrdinaryStatement {
+				return errors.New(name + " is not known to be an ordinary read or write")
+			}
+		}
+	}
+	switch results := c.ResultsOf(c.Call); {
+	case effects.Any(fix.Transacts | fix.Publishes | fix.CallsOut):
+		return errors.New(name + " does more than run a statement")
+	case results.Len() > 0 && (ssax.HasMember(results.At(0).Type(), "Close") || ssax.HasMember(results.At(0).Type(), "Scan")) && !c.IsGormResult():
+		return errors.New("the results of " + name + " may keep the transaction's connection busy")
+	case slices.ContainsFunc(t.Writes, func(h *fix.Handling) bool { return fix.Encloses(h.OnError, c.Call) }):
+		return errors.New(name + " runs after a write has failed, which aborts the transaction")
+	}
+	t.uses = append(t.uses, pool)
+	if !effects.Any(fix.WritesStore) {
+		return nil
+	}
+	h := c.Handling()
+	if h == nil || h.Narrowed || !fix.Is[*ast.ReturnStmt](h.End()) {
+		return errors.New("the code may go on after " + name + " has failed, which aborts the transaction")
+	}
+	// A later write may be expected to fail. Its failure must not undo what the code means to keep.
+	readsRow := fix.Mentions(c.Call, "Scan") && effects.Any(fix.Changes)
+	if (len(t.Writes) > 0 || c.Innermost() != c.Function()) && (readsRow || !c.ReportsFailure(h)) {
+		return errors.New("the code may accept a failure of " + name + ", which would roll back the earlier writes")
+	}
+	t.Writes = append(t.Writes, h)
+	return nil
+}
+
+// checkControl fails if stmt can leave after a write without a failed statement, or lets other
+// code run before the commit.
+func (t *Tx) checkControl(stmt ast.Stmt) error {
+	s := t.site
+	for n := range fix.All[ast.Node](stmt) {
+		switch n := n.(type) {
+		case *ast.GoStmt, *ast.DeferStmt, *ast.SendStmt, *ast.SelectStmt, *ast.FuncLit, *ast.ForStmt, *ast.LabeledStmt:
+			return errors.New("the statements include a goroutine, a callback, a deferred call or an open-ended loop")
+		case *ast.BranchStmt:
+			if n.Label != nil || n.Tok == token.BREAK && !t.breaksInside(n) {
+				return errors.New("a jump would skip the commit")
+			}
+		case *ast.ReturnStmt:
+			at := s.Enclosing(n)
+			isFailure := func(h *fix.Handling) bool { return fix.Encloses(h.OnError, n) }
+			mayPrecede := func(h *fix.Handling) bool {
+				return h.Stmt.Pos() < n.Pos() || at.Innermost() != at.Function() && fix.Encloses(stmt, h.Stmt)
+			}
+			if !slices.ContainsFunc(t.Writes, isFailure) && slices.ContainsFunc(t.Writes, mayPrecede) {
+				return fmt.Errorf("the return on line %d would roll back a write that it keeps today", s.Fset.Position(n.Pos()).Line)
+			}
+		}
+	}
+	return nil
+}
+
+// breaksInside reports whether the target of a break is among the statements of t.
+func (t *Tx) breaksInside(jump *ast.BranchStmt) bool {
+	return slices.ContainsFunc(t.site.Enclosing(jump).Around, func(n ast.Node) bool {
+		isTarget := fix.LoopBody(n) != nil || fix.Is[*ast.SwitchStmt](n) || fix.Is[*ast.TypeSwitchStmt](n)
+		return isTarget && fix.Encloses(fix.SpanOf(t.stmts), n)
+	})
+}
+
+// Begin returns the statements that begin t, to be placed before its first statement. It makes the
+// statements use t. Those in removed are about to be deleted.
+func (t *Tx) Begin(e *fix.Edits, exit *fix.Exit, removed ...ast.Stmt) (string, error) {
+	s := t.site
+	for _, pool := range t.uses {
+		e.Replace(pool, t.Name)
+	}
+	call := s.Source(t.Pool) + "." + t.plain
+	if t.Context != "" {
+		call = s.Source(t.Pool) + "." + fmt.Sprintf(t.begin, t.Context)
+	}
+	text := t.Name + " := " + call + "\nif err := " + t.Name + ".Error; err != nil "
+	if !t.IsGorm() {
+		text = t.Name + ", err := " + call + "\nif err != nil "
+		if err := DeclareErr(e, s, t.stmts[0], removed); err != nil {
+			return "", err
+		}
+	}
+	return text + fix.Braced(exit.Text(e, "err", "begin transaction")) + "\ndefer " + t.Name + ".Rollback(" + t.endArgument() + ")", nil
+}
+
+// Commit returns the expression that commits t and yields the error.
+func (t *Tx) Commit() string {
+	if t.IsGorm() {
+		return t.Name + ".Commit().Error"
+	}
+	return t.Name + ".Commit(" + t.endArgument() + ")"
+}
+
+func (t *Tx) endArgument() string {
+	if t.plain == "" {
+		return t.Context
+	}
+	return ""
+}
+
+// DeclareErr adapts the statements from first on to a new declaration of err before them. It fails
+// if they could notice that declaration.
+func DeclareErr(e *fix.Edits, s *fix.Site, first ast.Stmt, removed []ast.Stmt) error {
+	list, i := s.Enclosing(first).Block()
+	if old := s.Object("err", first.Pos()); old != nil {
+		isShadowed := old.Parent() != s.Types.Scope().Innermost(first.Pos()-1) && s.UsedBehind(&ast.BlockStmt{List: list}, old, first.Pos())
+		if isShadowed || !fix.IsError(old.Type()) || !s.IsOverwritten(old, first.Pos()) {
+			return errors.New("the transaction needs the variable err, whose value the code still uses")
+		}
+	}
+	for _, stmt := range list[i:] {
+		assign, ok := stmt.(*ast.AssignStmt)
+		if !ok || assign.Tok != token.DEFINE || slices.Contains(removed, stmt) {
+			continue
+		}
+		declaresOther := func(x ast.Expr) bool {
+			id := x.(*ast.Ident)
+			return id.Name != "err" && id.Name != "_" && s.Info.Defs[id] != nil
+		}
+		if !slices.ContainsFunc(assign.Lhs, declaresOther) {
+			e.Between(assign.TokPos, assign.TokPos+2, "=")
+		}
+	}
+	return nil
+}

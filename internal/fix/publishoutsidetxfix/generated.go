@@ -1,0 +1,270 @@
+package publishoutsidetxfix
+
+import (
+	"cmp"
+	"errors"
+	"go/ast"
+	"go/types"
+	"path/filepath"
+	"slices"
+	"strings"
+
+	"github.com/deliverylint/deliverylint/internal/fix"
+	"github.com/deliverylint/deliverylint/internal/fix/plaintx"
+	"github.com/deliverylint/deliverylint/internal/fix/scaffold"
+	"github.com/deliverylint/deliverylint/internal/front/ssax"
+	"github.com/deliverylint/deliverylint/internal/know/category"
+	"github.com/deliverylint/deliverylint/internal/know/finding"
+	"github.com/deliverylint/deliverylint/internal/query/outboxes"
+)
+
+// This file stores a publish in a generated outbox. The publish becomes a call of a small function
+// that stores its arguments, and a relay function makes the original call after the commit:
+//
+//	pub.Publish(ctx, topic, body)  =>  enqueuePublish(ctx, tx, topic, body)
+//
+// stored.go decides how the arguments are stored, route.go writes the two functions, and start.go
+// starts the relay.
+
+// fixGenerated returns nil if no transaction is in reach, or the module has an outbox of another kind.
+func fixGenerated(job, half *fix.Site, f *finding.Finding) []finding.Fix {
+	if half == nil || f.Category == category.BeforeWrite || twinRow(job) != nil {
+		return nil
+	}
+	driver, carriers := driverOf(job, half)
+	if driver == nil {
+		return nil
+	}
+	out, err := outboxFor(job, driver)
+	if out == nil && err == nil {
+		return nil
+	}
+	var r *row
+	if err == nil {
+		r, err = generatedRow(job, out, carriers)
+	}
+	if err != nil {
+		return fix.Decline(err.Error(), storeByHand)
+	}
+	return r.offer(f.Category, half)
+}
+
+// driverOf returns the driver of the transaction or pool that the change half uses, or nil. If a
+// context carries the transaction, it also returns the calls that put it there.
+func driverOf(job, half *fix.Site) (*plaintx.Driver, []*fix.Site) {
+	run := half
+	if helper := transactionAround(half); helper != nil {
+		run = helper
+	}
+	var handles []types.Type
+	if lit := literalOf(run.Call); lit != nil {
+		for v := range job.Info.TypeOf(lit).(*types.Signature).Params().Variables() {
+			handles = append(handles, v.Type())
+		}
+	} else {
+		for _, id := range commitReceivers(half) {
+			handles = append(handles, job.Info.TypeOf(id))
+		}
+		for x := range fix.All[ast.Expr](half.Call) {
+			if fix.Plain(x) && job.Info.Types[x].IsValue() {
+				handles = append(handles, job.Info.TypeOf(x))
+			}
+		}
+	}
+	for _, t := range handles {
+		if d := cmp.Or(plaintx.OfTx(t), plaintx.OfPool(t)); d != nil {
+			return d, nil
+		}
+	}
+	if literalOf(run.Call) == nil || !slices.ContainsFunc(handles, fix.IsContext) {
+		return nil, nil
+	}
+	return carriersOf(run)
+}
+
+// carriersOf returns the calls of context.WithValue with which the module puts a transaction into a
+// context, if the helper that run calls is among their functions.
+func carriersOf(run *fix.Site) (driver *plaintx.Driver, carriers []*fix.Site) {
+	withValue, _ := run.Lookup("context", "WithValue").(*types.Func)
+	if withValue == nil {
+		return nil, nil
+	}
+	below, isUsed := run.Below(run.Call), false
+	for _, origin := range run.Module.CallsOf(withValue) {
+		call, _ := origin.Call()
+		d := plaintx.OfTx(origin.Pkg.Info.TypeOf(call.Args[2]))
+		if d == nil {
+			continue
+		}
+		s := run.Anywhere(origin.Pkg.Fset.Position(call.Pos()))
+		if s == nil || !fix.Plain(call.Args[2]) || driver != nil && d != driver {
+			return nil, nil
+		}
+		driver, carriers = d, append(carriers, s.Enclosing(call))
+		isUsed = isUsed || slices.ContainsFunc(below, func(fn *fix.Func) bool { return fix.Encloses(fn.Node, call) })
+	}
+	if !isUsed {
+		return nil, nil
+	}
+	return driver, carriers
+}
+
+// A calledOutbox is a generated outbox that is called with a transaction.
+type calledOutbox struct {
+	*types.Package
+	driver *plaintx.Driver
+	// generated is nil if the package exists.
+	generated *fix.Generated
+}
+
+// outboxFor returns the outbox for the transactions of a driver. It returns neither an outbox nor an
+// error if the service has one of its own, beside which none is generated.
+func outboxFor(job *fix.Site, driver *plaintx.Driver) (*calledOutbox, error) {
+	for _, obj := range job.Module.Lookup("PublisherFunc") {
+		relay, enqueue := obj.Pkg().Scope().Lookup("Relay"), obj.Pkg().Scope().Lookup("Enqueue")
+		if relay == nil || enqueue == nil || !ssax.HasMember(relay.Type(), "TypePrefix") {
+			continue
+		}
+		if out := (&calledOutbox{Package: obj.Pkg(), driver: driver}); plaintx.OfTx(out.txType()) == driver {
+			return out, nil
+		}
+		return nil, errors.New("package " + obj.Pkg().Name() + " is for the transactions of another driver")
+	}
+	isRelayed := func(w outboxes.Writer) bool { return len(w.Relays) > 0 || w.Declared }
+	root, dir := job.GeneratedDir(finding.Outbox)
+	if root == "" || len(job.Relays()) > 0 || slices.ContainsFunc(job.Outbox().Writers, isRelayed) {
+		return nil, nil
+	}
+	g, err := job.Generate(finding.NewPackage{Kind: finding.Outbox, Dir: dir, Driver: driver.Name})
+	if err != nil {
+		return nil, err
+	}
+	return &calledOutbox{g.Types, driver, g}, nil
+}
+
+func (o *calledOutbox) signature(name string) *types.Signature {
+	return o.Scope().Lookup(name).Type().(*types.Signature)
+}
+
+// txType returns the type of the transactions that o takes.
+func (o *calledOutbox) txType() types.Type { return o.signature("Enqueue").Params().At(1).Type() }
+
+// poolType returns the type of the pool as the module's code has it. The transactions of sqlx, bun
+// and gorm come from a type of their own package, and not from the *sql.DB that the relay takes.
+func (o *calledOutbox) poolType() types.Type {
+	if own := fix.NameOf(o.txType()).Pkg().Scope().Lookup("DB"); own != nil {
+		return types.NewPointer(own.Type())
+	}
+	return o.signature("NewRelay").Params().At(0).Type()
+}
+
+// generatedRow returns the row that stores the publish job in out.
+func generatedRow(job *fix.Site, out *calledOutbox, carriers []*fix.Site) (*row, error) {
+	if err := checkReplayable(job); err != nil {
+		return nil, err
+	}
+	rt, err := routeOf(job, out)
+	if err != nil {
+		return nil, err
+	}
+	stored, err := storeCall(job)
+	if err != nil {
+		return nil, err
+	}
+	r := &row{Site: job, tx: out.txType(), absorbed: stored.absorbed, review: func(fix.Origin) review { return review{} }}
+	if carriers != nil {
+		r.way, r.tx = outboxes.ByContext, nil
+	}
+	name := rt.nameFor(stored, r.way)
+	r.call = func(e *fix.Edits, at *place) (string, bool) {
+		args := []string{at.ctx, at.tx}
+		if at.ctx == "" {
+			args[0] = e.Import("context") + ".Background()"
+		}
+		if r.way == outboxes.ByContext {
+			args = args[:1]
+		}
+		for _, v := range stored.values {
+			args = append(args, job.Source(v.expr))
+		}
+		return name + "(" + strings.Join(args, ", ") + ")", true
+	}
+	r.finish = func(e *fix.Edits, at *place, v review) []finding.Fix {
+		change := job.Change()
+		change.Include(e)
+		if out.generated != nil {
+			change.Needs(out.generated)
+		}
+		for _, s := range carriers {
+			in := change.In(s.File)
+			in.Before(s.Call, in.Import(out.Path())+".NewContext(")
+			in.Behind(s.Call, ", "+s.Source(s.Call.Args[2])+")")
+			at.db = databaseOf(s.Package, s.Call.Args[2])
+		}
+		if err := errors.Join(rt.add(change, name, stored, r.way), addCarrier(change, job, out, carriers)); err != nil {
+			return fix.Decline(err.Error(), storeByHand)
+		}
+		started, err := rt.start(change, at.db)
+		if err != nil {
+			return fix.Decline(err.Error(), "generate an outbox with `deliverylint scaffold outbox`, start its relay, and "+storeByHand)
+		}
+		callee := job.CalleeName(job.Call)
+		assumptions := []string{
+			"the message may arrive later or twice, and a failure to store it should fail the change",
+			callee + " is safe for concurrent use, needs no value from its context, and returns nil only once the broker has the message",
+		}
+		if stored.key == "" {
+			assumptions = append(assumptions, "these messages may overtake each other, since no key was found to order them by")
+		}
+		return change.Unsafe("store the event in an outbox, in the transaction of the change", slices.Concat(assumptions, started, v.assumptions)...)
+	}
+	return r, nil
+}
+
+// addCarrier lets an existing outbox take its transaction from a context, if there are carriers.
+func addCarrier(change *fix.Change, job *fix.Site, out *calledOutbox, carriers []*fix.Site) error {
+	if carriers == nil || out.Scope().Lookup("EnqueueContext") != nil {
+		return nil
+	}
+	home := job.Module.PackageOf(job.Fset.Position(out.Scope().Lookup("Enqueue").Pos()).Filename)
+	plan, err := scaffold.NewPlan(scaffold.Options{Spec: scaffold.Spec{Kind: "outbox", Broker: "custom"}, Dir: home.Dir(), Migrations: "none"})
+	if err != nil {
+		return err
+	}
+	carrier, err := plan.Carrier()
+	if err != nil {
+		return err
+	}
+	file := home.Create(filepath.Base(carrier.Name), string(carrier.Data))
+	if file == nil {
+		return errors.New("package " + out.Name() + " cannot take a transaction from a context")
+	}
+	change.In(file)
+	return nil
+}
+
+// checkReplayable fails unless the publish would do the same later, in the relay, and tell it of a failure.
+func checkReplayable(job *fix.Site) error {
+	name := job.CalleeName(job.Call)
+	switch {
+	case !fix.EndsInError(job.ResultsOf(job.Call)):
+		return errors.New(name + " returns no error, so a relay would not learn of a failure")
+	case job.Call.Ellipsis.IsValid() || spreadsTuple(job):
+		return errors.New("the arguments of " + name + " are not listed one by one")
+	case job.UsesDatabase(job.Call, fix.ReadsStore|fix.WritesStore|fix.Transacts), job.EffectsOf(job.Call).Any(fix.CallsOut | fix.Settles):
+		return errors.New(name + " does more than publish, which a relay would do later")
+	}
+	for _, callee := range job.Callees(job.Call) {
+		for _, fn := range callee.Below(callee.Node) {
+			publishes := func(spawn *ast.GoStmt) bool { return fn.EffectsOf(spawn).Any(fix.Publishes) }
+			if fix.Contains(fn.Node, publishes) {
+				return errors.New(name + " publishes in a goroutine, so a relay would not learn of a failure")
+			}
+			readsValue := func(call *ast.CallExpr) bool { return fn.Is(call, "context", "Context", "Value") }
+			if fix.Contains(fn.Node, readsValue) && !logs(fn.Types.Path()) && fn.Types.Name() != "log" {
+				return errors.New(name + " reads a value of its context, which a relay would not have")
+			}
+		}
+	}
+	return nil
+}

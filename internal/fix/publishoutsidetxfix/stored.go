@@ -1,0 +1,340 @@
+package publishoutsidetxfix
+
+import (
+	"cmp"
+	"fmt"
+	"go/ast"
+	"go/token"
+	"go/types"
+	"reflect"
+	"slices"
+	"strconv"
+	"strings"
+
+	"golang.org/x/tools/go/types/typeutil"
+
+	"github.com/deliverylint/deliverylint/internal/fix"
+	"github.com/deliverylint/deliverylint/internal/front/ssax"
+	"github.com/deliverylint/deliverylint/internal/know/heuristic"
+)
+
+// This file splits the arguments of a publish into values that the outbox stores and a frame that
+// the relay repeats. The frame holds the constants and what a client library builds around the
+// values, such as kafka.Message{...} or aws.String(...).
+
+// A storedCall is a publish in the form in which a relay can make it again.
+type storedCall struct {
+	*fix.Site
+	values []*value
+	// frame returns the arguments in the file of e, given the expressions for the values.
+	frame []part
+	// absorbed is the statement above the publish whose only purpose is to build an argument, or nil.
+	absorbed ast.Stmt
+	// key is the ordering key in terms of the values' names, or "".
+	key string
+}
+
+// A part is an expression of the frame.
+type part func(e *fix.Edits) string
+
+// A value is an operand that is evaluated at the publish and stored.
+type value struct {
+	expr ast.Expr
+	name string
+	typ  types.Type
+	// field is the field of the outbox's message that holds it unencoded, or "".
+	field string
+	// isRaw is set if the publisher only marshals it, and can be given the stored JSON.
+	isRaw bool
+	// restored is its expression in the relay.
+	restored string
+}
+
+func storeCall(job *fix.Site) (*storedCall, error) {
+	c := &storedCall{Site: job}
+	sig := job.Info.TypeOf(job.Call.Fun).Underlying().(*types.Signature)
+	hasExchange := slices.ContainsFunc(slices.Collect(sig.Params().Variables()), func(v *types.Var) bool { return v.Name() == "exchange" })
+	for i, arg := range job.Call.Args {
+		param := sig.Params().At(min(i, sig.Params().Len()-1))
+		name := param.Name()
+		isLeading := len(c.values) == 0 && ssax.IsString(param.Type()) && job.Info.Types[arg].Value != nil
+		if hasExchange && name == "key" || !hasExchange && isLeading && role(name) != "key" {
+			name = "topic"
+		}
+		p, err := c.split(arg, name, param.Type())
+		if err != nil {
+			return nil, err
+		}
+		c.frame = append(c.frame, p)
+	}
+	c.assignFields()
+	return c, nil
+}
+
+// split returns the frame of x, and adds its values to c. name and want describe what x is passed as.
+func (c *storedCall) split(x ast.Expr, name string, want types.Type) (part, error) {
+	x = ast.Unparen(x)
+	tv := c.Info.Types[x]
+	isTopic := role(name) == "topic" && ssax.IsString(tv.Type)
+	switch {
+	case fix.IsContext(tv.Type):
+		return func(*fix.Edits) string { return "ctx" }, nil
+	case (tv.Value != nil || tv.IsNil()) && !isTopic && c.isGlobal(x):
+		return c.qualified(x, nil), nil
+	}
+	if operands := c.operandsOf(x); operands != nil {
+		parts := map[ast.Expr]part{}
+		for _, operand := range operands {
+			p, err := c.split(operand.expr, cmp.Or(operand.name, name), operand.typ)
+			if err != nil {
+				return nil, err
+			}
+			parts[operand.expr] = p
+		}
+		return c.qualified(x, parts), nil
+	}
+	v := &value{expr: x, name: name, typ: types.Default(tv.Type)}
+	switch init := c.initializerOf(x); {
+	case init != nil && c.operandsOf(init) != nil:
+		return c.split(init, name, want)
+	case isData(v.typ, nil), c.isTextMap(x):
+	case types.IsInterface(want) && want.Underlying().(*types.Interface).Empty() && c.onlyMarshals():
+		v.typ, v.isRaw = want, true
+	default:
+		return nil, fmt.Errorf("%s cannot be stored and restored: its type has an interface, a function or a field that JSON leaves out", types.ExprString(x))
+	}
+	c.absorbed = c.absorbedBy(v)
+	c.values = append(c.values, v)
+	return func(*fix.Edits) string { return v.restored }, nil
+}
+
+// operandsOf returns the operands of an expression that only wraps them for a client library. The
+// result is nil for other expressions, and not nil but empty for a wrapper without operands.
+func (c *storedCall) operandsOf(x ast.Expr) []value {
+	ofLibrary := func(obj types.Object) bool {
+		return obj != nil && obj.Pkg() != nil && !c.Module.Declares(obj) && strings.Contains(obj.Pkg().Path(), ".")
+	}
+	operands := []value{}
+	switch x := x.(type) {
+	case *ast.UnaryExpr:
+		if x.Op == token.AND && fix.Is[*ast.CompositeLit](x.X) {
+			return c.operandsOf(x.X)
+		}
+	case *ast.CompositeLit:
+		name := fix.NameOf(ssax.ItemType(c.Info.TypeOf(x)))
+		if name == nil || !ofLibrary(name) {
+			return nil
+		}
+		for _, element := range x.Elts {
+			operand := value{expr: element}
+			if pair, ok := element.(*ast.KeyValueExpr); ok {
+				if tv := c.Info.Types[pair.Key]; tv.IsValue() && tv.Value == nil && ssax.IsMap(c.Info.TypeOf(x)) {
+					return nil
+				}
+				operand = value{expr: pair.Value, name: strings.Trim(c.Source(pair.Key), `"`)}
+			}
+			operand.typ = c.Info.TypeOf(operand.expr)
+			operands = append(operands, operand)
+		}
+		return operands
+	case *ast.CallExpr:
+		fn := typeutil.StaticCallee(c.Info, x)
+		isConversion := c.Info.Types[x.Fun].IsType() && fix.NameOf(c.Info.TypeOf(x)) != nil && ofLibrary(fix.NameOf(c.Info.TypeOf(x)))
+		_, isPointer := c.Info.TypeOf(x).(*types.Pointer)
+		isWrapper := fn != nil && ofLibrary(fn) && fn.Signature().Recv() == nil && (isPointer || !isData(c.Info.TypeOf(x), nil))
+		if !isConversion && !isWrapper || x.Ellipsis.IsValid() || c.EffectsOf(x) != 0 {
+			return nil
+		}
+		for i, arg := range x.Args {
+			operand := value{expr: arg, typ: c.Info.TypeOf(arg)}
+			if isWrapper && len(x.Args) > 1 {
+				operand.name = fn.Signature().Params().At(min(i, fn.Signature().Params().Len()-1)).Name()
+			}
+			operands = append(operands, operand)
+		}
+		return operands
+	}
+	return nil
+}
+
+// initializerOf returns the value of a variable that the statement above the publish declares for it
+// alone, or nil.
+func (c *storedCall) initializerOf(x ast.Expr) ast.Expr {
+	list, i := c.Block()
+	if v := c.Var(x); v != nil && i > 0 && c.Module.Uses(v) == 1 {
+		if assign, ok := list[i-1].(*ast.AssignStmt); ok && len(assign.Lhs) == 1 && fix.Declares(assign, v) {
+			return assign.Rhs[0]
+		}
+	}
+	return nil
+}
+
+// absorbedBy returns the statement that c absorbs once it has the value v.
+func (c *storedCall) absorbedBy(v *value) ast.Stmt {
+	if list, i := c.Block(); i > 0 && fix.Encloses(list[i-1], v.expr) {
+		return list[i-1]
+	}
+	return c.absorbed
+}
+
+// isGlobal reports whether x mentions no name of the function.
+func (c *storedCall) isGlobal(x ast.Expr) bool {
+	return !fix.Contains(x, func(id *ast.Ident) bool { return fix.Declares(c.Around[len(c.Around)-2], c.Info.Uses[id]) })
+}
+
+// qualified returns x for another file of the package, with parts in place of some operands.
+func (c *storedCall) qualified(x ast.Expr, parts map[ast.Expr]part) part {
+	return func(e *fix.Edits) string {
+		return c.Rewritten(x, func(in *fix.Edits) {
+			ast.Inspect(x, func(n ast.Node) bool {
+				operand, _ := n.(ast.Expr)
+				if p := parts[operand]; p != nil {
+					in.Replace(n, p(e))
+					return false
+				}
+				if id, ok := n.(*ast.Ident); ok {
+					if pkg, ok := c.Info.Uses[id].(*types.PkgName); ok {
+						in.Replace(id, e.Import(pkg.Imported().Path()))
+					}
+				}
+				return true
+			})
+		})
+	}
+}
+
+// isData reports whether encoding/json restores the values of t. outer holds the types that contain t.
+func isData(t types.Type, outer []types.Type) bool {
+	has := func(name string) bool { return ssax.HasMember(t, name) }
+	switch {
+	case has("MarshalJSON"):
+		return has("UnmarshalJSON") && !types.IsInterface(t)
+	case has("MarshalText"):
+		return has("UnmarshalText") && !types.IsInterface(t)
+	case slices.ContainsFunc(outer, func(o types.Type) bool { return types.Identical(o, t) }):
+		return false // it may hold a cycle
+	}
+	outer = append(slices.Clip(outer), t)
+	switch t := t.Underlying().(type) {
+	case *types.Basic:
+		return t.Info()&(types.IsBoolean|types.IsInteger|types.IsFloat|types.IsString) != 0
+	case *types.Map:
+		return ssax.IsString(t.Key()) && isData(t.Elem(), outer)
+	case interface{ Elem() types.Type }:
+		_, isChannel := t.(*types.Chan)
+		return !isChannel && isData(t.Elem(), outer)
+	case *types.Struct:
+		for i := range t.NumFields() {
+			if !t.Field(i).Exported() || reflect.StructTag(t.Tag(i)).Get("json") == "-" || !isData(t.Field(i).Type(), outer) {
+				return false
+			}
+		}
+		return true
+	}
+	return false
+}
+
+// isTextMap reports whether x is a map literal whose values JSON restores although their static type
+// is an interface. That holds for plain strings and bools, but not for numbers.
+func (c *storedCall) isTextMap(x ast.Expr) bool {
+	lit, ok := x.(*ast.CompositeLit)
+	return ok && ssax.IsMap(c.Info.TypeOf(x)) && !slices.ContainsFunc(lit.Elts, func(element ast.Expr) bool {
+		t := types.Default(c.Info.TypeOf(element.(*ast.KeyValueExpr).Value))
+		return t != types.Typ[types.String] && t != types.Typ[types.Bool]
+	})
+}
+
+// onlyMarshals reports whether the publisher turns what it is given into JSON, and never asks for its type.
+func (c *storedCall) onlyMarshals() (marshals bool) {
+	for _, callee := range c.Callees(c.Call) {
+		for _, fn := range callee.Below(callee.Node) {
+			if fix.Contains(fn.Node, func(*ast.TypeAssertExpr) bool { return true }) && !logs(fn.Types.Path()) || fix.Mentions(fn.Node, "reflect") {
+				return false
+			}
+			marshals = marshals || fix.Contains(fn.Node, func(call *ast.CallExpr) bool { return fn.CalleeName(call) == "json.Marshal" })
+		}
+	}
+	return marshals
+}
+
+// assignFields names the values, and chooses those that the message holds as they are.
+func (c *storedCall) assignFields() {
+	taken := map[string]bool{"ctx": true, "tx": true, "m": true, "err": true, "encoded": true, "db": true, "publisher": true, "args": true}
+	for _, v := range c.values {
+		isText := ssax.IsString(v.typ) || isBytes(v.typ)
+		switch {
+		case role(v.name) == "topic" && ssax.IsString(v.typ) && !taken["Topic"]:
+			v.field = "Topic"
+		case role(v.name) == "key" && isText && !taken["Key"]:
+			v.field = "Key"
+		}
+		taken[v.field] = true
+		v.name = c.paramName(v.name, taken)
+		taken[v.name] = true
+		if v.field == "Key" {
+			c.key = v.name
+		}
+	}
+	rest := c.encoded()
+	if len(rest) == 1 && (ssax.IsString(rest[0].typ) || isBytes(rest[0].typ)) {
+		rest[0].field = "Payload"
+	}
+	for _, v := range rest {
+		c.key = cmp.Or(c.key, entityKey(v))
+	}
+}
+
+// paramName returns name as that of a parameter which hides nothing.
+func (c *storedCall) paramName(name string, taken map[string]bool) string {
+	if !token.IsIdentifier(name) || name == "_" {
+		name = "value"
+	}
+	if name == strings.ToUpper(name) {
+		name = strings.ToLower(name)
+	}
+	name = strings.ToLower(name[:1]) + name[1:]
+	isImport := func(spec *ast.ImportSpec) bool {
+		return c.Info.PkgNameOf(spec) != nil && c.Info.PkgNameOf(spec).Name() == name
+	}
+	if token.IsKeyword(name) || types.Universe.Lookup(name) != nil || slices.ContainsFunc(c.Syntax.Imports, isImport) || c.Types.Scope().Lookup(name) != nil {
+		name += "Arg"
+	}
+	free := name
+	for n := 2; taken[free]; n++ {
+		free = name + strconv.Itoa(n)
+	}
+	return free
+}
+
+// encoded returns the values that no field of the message holds, and that go into its payload as JSON.
+func (c *storedCall) encoded() []*value {
+	return slices.DeleteFunc(slices.Clone(c.values), func(v *value) bool { return v.field != "" })
+}
+
+// entityKey returns the expression for the ID of the entity that v is about, or "". The messages
+// with one such ID keep their order.
+func entityKey(v *value) string {
+	isEntityID := func(name string) bool {
+		return heuristic.ReferenceColumn.Matches(name) && !heuristic.UniqueMessageField.Matches(name)
+	}
+	isComparable := func(t types.Type) bool {
+		_, isPointer := t.Underlying().(*types.Pointer)
+		return !isPointer && types.Comparable(t) && !types.IsInterface(t)
+	}
+	if isEntityID(v.name) && isComparable(v.typ) {
+		return v.name
+	}
+	if _, isPointer := v.typ.Underlying().(*types.Pointer); isPointer && !fix.Is[*ast.UnaryExpr](v.expr) {
+		return "" // it may be nil
+	}
+	for _, field := range fix.FieldsOf(v.typ) {
+		if isEntityID(field.Name()) && isComparable(field.Type()) {
+			return v.name + "." + field.Name()
+		}
+	}
+	return ""
+}
+
+func isBytes(t types.Type) bool {
+	return types.Identical(t.Underlying(), types.NewSlice(types.Typ[types.Byte]))
+}

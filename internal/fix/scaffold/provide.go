@@ -1,0 +1,186 @@
+package scaffold
+
+import (
+	"cmp"
+	"maps"
+	"path/filepath"
+	"regexp"
+	"slices"
+	"strings"
+	"time"
+)
+
+// Needs are the packages and schema changes that the fixes of one run rely on.
+type Needs struct {
+	Packages    []Options
+	Alterations []Alteration
+	// Sources are the edited files. A part of a package that none of them calls is left out.
+	Sources []string
+}
+
+// An Alteration is a statement that changes a table, and the one that reverts it.
+type Alteration struct {
+	// Dir is a directory of the module that uses the table.
+	Dir             string
+	Table, Up, Down string
+	// AddsKey distinguishes a unique key from a column.
+	AddsKey bool
+}
+
+// Provide returns the files that meet the needs, and the steps that are then left to the user.
+func Provide(needs Needs, now time.Time) (files []File, steps []string, err error) {
+	b := &batch{now: now, latest: map[string]string{}}
+	for _, o := range needs.Packages {
+		if err := b.addPackage(o, needs.Sources); err != nil {
+			return nil, nil, err
+		}
+	}
+	if err := b.addAlterations(needs.Alterations); err != nil {
+		return nil, nil, err
+	}
+	return b.files, b.steps, nil
+}
+
+// A batch collects files that are written together.
+type batch struct {
+	now   time.Time
+	files []File
+	steps []string
+	// latest holds the version of the last migration that the batch adds to each directory.
+	latest map[string]string
+}
+
+func (b *batch) addPackage(o Options, sources []string) error {
+	calls := func(name string) bool {
+		return slices.ContainsFunc(sources, func(source string) bool { return strings.Contains(source, o.Kind+"."+name+"(") })
+	}
+	o.Now = b.now
+	for _, source := range sources {
+		o.Uses = append(o.Uses, selections(source)...)
+	}
+	p, err := NewPlan(o)
+	if err != nil {
+		return err
+	}
+	if o.Kind == "outbox" && calls("EnqueueContext") {
+		carrier, err := p.Carrier()
+		if err != nil {
+			return err
+		}
+		p.Files = append(p.Files, carrier)
+	}
+	var migration []File
+	for _, f := range p.Files {
+		switch dir, name := filepath.Dir(f.Name), filepath.Base(f.Name); {
+		case dir != o.Dir && filepath.Ext(name) == ".sql":
+			migration = append(migration, f)
+		case filepath.Ext(name) == ".sql" && p.migration != "": // the migration has the same text
+		case (name == "do.go" || dir != o.Dir) && !calls("Do"): // only Do needs package dbtx
+		default:
+			b.files = append(b.files, f)
+		}
+	}
+	step := p.migrationStep()
+	if len(migration) > 0 {
+		step = strings.Replace(step, migration[0].Name, b.addMigration(migration), 1)
+	}
+	b.steps = append(b.steps, step)
+	if len(p.module.newImports(p.Files)) > 0 {
+		b.steps = append(b.steps, "Run go mod tidy.")
+	}
+	if p.guessedDB {
+		b.steps = append(b.steps, "Check that the database is "+p.spec.DB+". If not, run deliverylint scaffold "+o.Kind+" -force with -db and -dir.")
+	}
+	if o.Kind == "inbox" {
+		b.steps = append(b.steps, "Run inbox.PruneEvery with a window longer than the broker's retention, or the table grows.")
+	}
+	return nil
+}
+
+// addMigration adds the files of one migration, and returns the name of the first. It renumbers
+// them if the batch has already used their version.
+func (b *batch) addMigration(files []File) string {
+	dir := filepath.Dir(files[0].Name)
+	match := versionPrefix.FindStringSubmatch(filepath.Base(files[0].Name))
+	planned := match[1] + match[2]
+	version := planned
+	if latest := b.latest[dir]; latest != "" {
+		version = nextVersion(latest, b.now)
+	}
+	b.latest[dir] = version
+	for i, f := range files {
+		files[i].Name = filepath.Join(dir, strings.Replace(filepath.Base(f.Name), planned, version, 1))
+	}
+	b.files = append(b.files, files...)
+	return files[0].Name
+}
+
+// A script holds the alterations for one directory.
+type script struct {
+	title, up, down string
+	// isLoose is set if the directory is the root of a module, rather than one of migrations.
+	isLoose bool
+}
+
+// addAlterations adds one migration to each directory that defines an altered table. The changes
+// to other tables go into a file at the root of the module.
+func (b *batch) addAlterations(list []Alteration) error {
+	scripts := map[string]*script{}
+	for _, a := range list {
+		dir, isLoose, err := a.home()
+		if err != nil {
+			return err
+		}
+		if scripts[dir] == nil {
+			scripts[dir] = &script{title: "add_version_columns", isLoose: isLoose}
+		}
+		s := scripts[dir]
+		if a.AddsKey {
+			s.title = "guard_message_writes"
+		}
+		if !strings.Contains(s.down, a.Down+";") {
+			s.up, s.down = s.up+a.Up+";\n", s.down+a.Down+";\n"
+		}
+	}
+	for _, dir := range slices.Sorted(maps.Keys(scripts)) {
+		s := scripts[dir]
+		if s.isLoose {
+			name := filepath.Join(dir, s.title+".sql")
+			b.files = append(b.files, File{name, []byte(readText(name) + s.up)})
+			b.steps = append(b.steps, "Add "+name+" to your migrations before you deploy, or the repaired writes will fail.")
+			continue
+		}
+		h := readHistory(dir)
+		h.tool = cmp.Or(h.tool, plainFiles)
+		name := b.addMigration(h.files(s.title, s.up, s.down, b.now))
+		b.steps = append(b.steps, "Apply "+name+" before you deploy, or the repaired writes will fail.")
+	}
+	return nil
+}
+
+// home returns the only directory of migrations that defines the table, or else the module's root.
+func (a Alteration) home() (dir string, isRoot bool, err error) {
+	root, err := moduleRoot(a.Dir)
+	if err != nil {
+		return "", false, err
+	}
+	m, err := inspect(Target{Root: root})
+	if err != nil {
+		return "", false, err
+	}
+	table := regexp.QuoteMeta(strings.Trim(a.Table[strings.LastIndexByte(a.Table, '.')+1:], "\"`"))
+	dirs := slices.DeleteFunc(m.sqlDirs, func(dir string) bool { return !readHistory(dir).defines(table, "") })
+	if len(dirs) == 1 {
+		return dirs[0], false, nil
+	}
+	return root, true, nil
+}
+
+// Carrier returns the file that lets a called outbox take its transaction from a context.
+func (p *Plan) Carrier() (File, error) {
+	files, err := render(p.spec, "carried.go")
+	if err != nil {
+		return File{}, err
+	}
+	return File{filepath.Join(p.target.Dir, files[0].Name), files[0].Data}, nil
+}
