@@ -158,14 +158,16 @@ func (rt *route) skeleton() string {
 		pool = "db.DB"
 	}
 	if rt.confirms() {
-		prologue += "if err := " + rt.receiver(nil) + ".Confirm(false); err != nil {\nreturn err\n}\n"
+		prologue += "if err := publisher.Confirm(false); err != nil {\nreturn err\n}\n"
 	}
 	relay, relayCheck := "relay", ""
 	if rt.outbox.signature("NewRelay").Results().Len() == 2 {
 		relay, relayCheck = "relay, err", check
 	}
+	_, field, _ := strings.Cut(params, ", ")
+	publisher, _, _ := strings.Cut(field, " ")
 	text := fmt.Sprintf(routeSource, rt.Types.Name(), strings.Join(std, "\n"), strings.Join(others, "\n"), rt.number, rt.prefix,
-		rt.funcName("Run"), params, prologue, rt.outbox.Name(), relay, pool, relayCheck)
+		rt.funcName("Run"), params, prologue, rt.outbox.Name(), relay, pool, relayCheck, publisher, field)
 	formatted, _ := format.Source([]byte(text)) // on failure, Create rejects the empty text
 	return string(formatted)
 }
@@ -183,13 +185,18 @@ const outboxRoute%[4]s = %[5]q
 
 // %[6]s sends the stored messages until ctx is done.
 func %[6]s(ctx context.Context, %[7]s) error {
-%[8]s%[10]s := %[9]s.NewRelay(%[11]s, %[9]s.PublisherFunc(func(ctx context.Context, m %[9]s.Message) error {
+%[8]s%[10]s := %[9]s.NewRelay(%[11]s, outboxSender%[4]s{%[13]s})
+%[12]srelay.TypePrefix = outboxRoute%[4]s
+return relay.Run(ctx)
+}
+
+type outboxSender%[4]s struct{%[14]s}
+
+// Publish makes the call that m has stored.
+func (sender outboxSender%[4]s) Publish(ctx context.Context, m %[9]s.Message) error {
 switch m.Type {
 }
 return fmt.Errorf("unknown type of message: %%s", m.Type)
-}))
-%[12]srelay.TypePrefix = outboxRoute%[4]s
-return relay.Run(ctx)
 }
 `
 
@@ -203,7 +210,7 @@ func (rt *route) confirms() bool {
 // receiver returns the publisher in the relay function, whose file has the edits e.
 func (rt *route) receiver(e *fix.Edits) string {
 	if !rt.isGlobal {
-		return "publisher"
+		return "sender.publisher"
 	}
 	return (&storedCall{Site: rt.Site}).qualified(rt.publisher, nil)(e)
 }
@@ -276,7 +283,7 @@ func (rt *route) sendCase(e *fix.Edits, name string, c *storedCall) string {
 	}
 	switch others := rt.ResultsOf(rt.Call).Len() - 1; {
 	case rt.confirms():
-		lines = append(lines, "confirm, err := publisher.PublishWithDeferredConfirmWithContext(ctx, "+strings.TrimPrefix(args, "ctx, ")+")",
+		lines = append(lines, "confirm, err := sender.publisher.PublishWithDeferredConfirmWithContext(ctx, "+strings.TrimPrefix(args, "ctx, ")+")",
 			"if err != nil "+fix.Braced("return err"),
 			"if acked, err := confirm.WaitContext(ctx); !acked "+fix.Braced(`return fmt.Errorf("the broker did not confirm the message (%v)", err)`), "return nil")
 	case others > 0:

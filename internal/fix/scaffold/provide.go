@@ -75,6 +75,7 @@ func (b *batch) addPackage(o Options, sources []string) error {
 		case dir != o.Dir && filepath.Ext(name) == ".sql":
 			migration = append(migration, f)
 		case filepath.Ext(name) == ".sql" && p.migration != "": // the migration has the same text
+		case name == "parked.go": // it serves an operator, who can generate it with scaffold
 		case (name == "do.go" || dir != o.Dir) && !calls("Do"): // only Do needs package dbtx
 		default:
 			b.files = append(b.files, f)
