@@ -11,6 +11,8 @@ var load = analysistest.Once(assignstate.Name)
 
 func TestAssignState(t *testing.T) { load(t).Run(t) }
 
+func TestSlowWithoutEvaluator(t *testing.T) { load(t).WithoutEvaluator(t) }
+
 // TestWording: every message is one sentence in the words of the design.
 func TestWording(t *testing.T) { load(t).Wording(t) }
 

@@ -11,6 +11,8 @@ var load = analysistest.Once(earlyack.Name)
 
 func TestEarlyAck(t *testing.T) { load(t).Run(t) }
 
+func TestSlowWithoutEvaluator(t *testing.T) { load(t).WithoutEvaluator(t) }
+
 // TestFixes: what is offered builds, and the finding is gone.
 func TestFixes(t *testing.T) { load(t).Fixes(t) }
 

@@ -11,6 +11,8 @@ var load = analysistest.Once(outboxrelay.Name)
 
 func TestFindings(t *testing.T) { load(t).Run(t) }
 
+func TestSlowWithoutEvaluator(t *testing.T) { load(t).WithoutEvaluator(t, "publishoutsidetx") }
+
 func TestVerdicts(t *testing.T) { load(t).Verdicts(t) }
 
 func TestWording(t *testing.T) { load(t).Wording(t) }

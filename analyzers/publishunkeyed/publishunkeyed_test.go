@@ -11,6 +11,8 @@ var load = analysistest.Once(publishunkeyed.Name)
 
 func TestFindings(t *testing.T) { load(t).Run(t) }
 
+func TestSlowWithoutEvaluator(t *testing.T) { load(t).WithoutEvaluator(t) }
+
 func TestVerdicts(t *testing.T) { load(t).Verdicts(t) }
 
 func TestFixes(t *testing.T) { load(t).Fixes(t) }

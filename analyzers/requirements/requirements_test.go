@@ -11,4 +11,6 @@ var load = analysistest.Once(requirements.Name)
 
 func TestFindings(t *testing.T) { load(t).Run(t) }
 
+func TestSlowWithoutEvaluator(t *testing.T) { load(t).WithoutEvaluator(t) }
+
 func TestSlowSameBytes(t *testing.T) { load(t).SameBytes(t, 3) }

@@ -40,6 +40,14 @@ func (s *Steps) marksAfter(send Query, o outcome.Outcome, mark Statement) outcom
 	return after.RunsUnchanged(mark.Path) // as opposed to save(row, err)
 }
 
+// hasUnfollowedFailure reports whether the evaluator gives up on the failure of a send, so that
+// a fault of its mark would go unnoticed.
+func (s *Steps) hasUnfollowedFailure() bool {
+	return slices.ContainsFunc(s.Deliveries(), func(send Query) bool {
+		return !s.after(send, outcome.Fails).IsComplete() && !s.Marking(send).Reason.IsSafe()
+	})
+}
+
 // keepsCopy reports whether c sends a message or adds a row.
 func (s *Steps) keepsCopy(c ir.Call) bool {
 	for q := range s.index.EffectsUnder(c.Func, c.Node) {

@@ -272,6 +272,8 @@ func (p *Index) lossyRelay(r *Relay) verdict.Reason {
 	case !p.IsStarted(r.Func):
 	case p.losesRows(r):
 		return verdict.RelayUnresolved.With("the relay can mark a row that it has not published").At(r.Func.Pos.Start())
+	case p.StepsOf(r).hasUnfollowedFailure():
+		return verdict.RelayUnresolved.With("a failed send may not prevent the mark").At(r.Func.Pos.Start())
 	case len(r.Deliveries()) == 0:
 		if n := p.droppedSends.Get(r, p.findDroppedSend); n != nil {
 			return verdict.RelayUnresolved.With("the relay's publisher discards the error of " + n.Text).At(n.Pos.Start())
