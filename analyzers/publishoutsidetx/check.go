@@ -21,8 +21,8 @@ import (
 // Run gives a verdict to every publish and outbox write.
 //
 // The state machine of rule.go yields candidates: a write and a publish that are not atomic.
-// A candidate is a finding unless an exemption applies. Every other publish is safe unless
-// sites.go finds a doubt.
+// A candidate is a finding if it has the facts of facts.go, and no exemption applies. Every other
+// publish is safe unless sites.go finds a doubt.
 func Run(pass *check.Pass) {
 	c := newChecker(pass)
 	c.reportCandidates()
@@ -48,7 +48,9 @@ func exemption(s candidate) verdict.Reason {
 		// The code appears to accept the loss.
 		optionalMessage,
 		// Other code makes up for it.
-		recovered)
+		recovered,
+		// Nothing excuses it, but the failure is not shown either.
+		missingFact)
 }
 
 type checker struct {
@@ -126,7 +128,7 @@ func (c *checker) reportCandidates() {
 		case why.IsValid():
 			c.pass.Add(publishSite(&s), why)
 		case c.prog.IR.Own[s.ReportedFrame().Func.Package]:
-			violations = append(violations, s)
+			violations = append(violations, candidate{&s, c}.withDescribedWrite())
 			write := s.Other().ReportedFrame().Node
 			for _, at := range c.otherPublishes(&s, len(s.Site().Path)-1) {
 				c.withoutOutbox[at.Node] = verdict.UnrelatedWrite.With(write.Text).At(write.Pos.Start())

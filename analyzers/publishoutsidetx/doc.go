@@ -185,8 +185,13 @@
 // a polling loop later selects the row by the state that was just written. That is safe only if
 // the row meets every condition of the loop, and stays selected until its publish succeeds.
 //
-// The verdict is unknown if the work is likely to be repeated:
+// A finding needs a write that the message may describe: the two share a value, and the write
+// is more than an optional step whose failure is ignored. Otherwise the verdict is unknown.
 //
+// It is also unknown if the work is likely to be repeated:
+//
+//   - Only jobs and timers run it, and nothing keeps the next run from publishing. A job that
+//     drops the error is reported, and so is a write that changes what the next run selects.
 //   - A worker takes it from a table of any name, and a failed publish never leads to the write
 //     after which its query no longer selects the row. That write may set a state, delete the
 //     row or move a cursor. Any other caller must be a handler whose message is redelivered.

@@ -1,14 +1,13 @@
 package publishoutsidetx
 
 import (
-	"cmp"
 	"slices"
 
 	"github.com/deliverylint/deliverylint/internal/ir"
 	"github.com/deliverylint/deliverylint/internal/ir/cfg"
-	"github.com/deliverylint/deliverylint/internal/know/catalog"
 	"github.com/deliverylint/deliverylint/internal/know/heuristic"
 	"github.com/deliverylint/deliverylint/internal/program/summary"
+	"github.com/deliverylint/deliverylint/internal/query/guard"
 	"github.com/deliverylint/deliverylint/internal/query/paths"
 )
 
@@ -47,21 +46,8 @@ func isDispatcher(f *ir.Func) bool {
 	}
 	isEvent := func(o ir.Origin) bool { return o.Kind == ir.OriginParam && o.Index > 0 } // not the receiver
 	for n := range f.Calls() {
-		if n.InLoop && !n.DataResult && callsListener(n) && slices.ContainsFunc(n.DirectOrigins, isEvent) {
+		if n.InLoop && !n.DataResult && guard.CallsListener(n) && slices.ContainsFunc(n.DirectOrigins, isEvent) {
 			return true
-		}
-	}
-	return false
-}
-
-// callsListener reports whether n calls an element of a list that is stored in a field.
-func callsListener(n *ir.Node) bool {
-	if n.Static != "" {
-		return false
-	}
-	for v := cmp.Or(n.Dynamic, n.Arg(catalog.ReceiverArg)); v != nil && v.Kind == ir.ValueField; v = v.Of[0] {
-		if v.Name == "[]" {
-			return v.Of[0].Kind == ir.ValueField
 		}
 	}
 	return false

@@ -144,6 +144,10 @@ func redelivered(s candidate) verdict.Reason {
 	if s.Bits&inserted != 0 && s.Category != beforeWrite && !s.republishesDuplicates(s.Candidate) {
 		return verdict.ErrorUnfollowed.With("a redelivery gets past the insert, but may not send the same message")
 	}
+	if mayLoseMessage(s.Candidate) && s.dependsOnChange() {
+		write := s.Other().Node()
+		return verdict.ErrorUnfollowed.With("a redelivery may get another result from " + write.Text).At(write.Pos.Start())
+	}
 	for at := range cfg.Reachable(s.callersInHandler, s.Site().Path[0]) {
 		if s.givesUpDelivery(at) {
 			return verdict.ErrorUnfollowed.With("no redelivery may follow " + at.Node.Text).At(at.Node.Pos.Start())
@@ -303,8 +307,8 @@ func (s candidate) redeliveryRepeats() bool {
 		return false // the repeated insert fails before the publish
 	case site.Dropped, site.Async(), site.StopsRedelivery():
 		return false // the broker does not learn of the failure
-	case s.skipsRepeat(s.Candidate):
-		return false
+	case s.skipsRepeat(s.Candidate), s.skipsUnchanged():
+		return false // the redelivery finds nothing to change
 	}
 	for f := s.Func; f != nil; f = s.prog.IR.Funcs[f.Parent] {
 		if s.mayReturnEarly(f) || s.hidesFailedPublish(f) {

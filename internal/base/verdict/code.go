@@ -38,6 +38,7 @@ const (
 	TelemetryName
 	ErrorPath
 	TriggerOnly
+	FailureUnproven
 
 	// Publishes.
 	NoPriorWrite
@@ -201,6 +202,7 @@ var codes = [numCodes]struct {
 	TelemetryName:     {"telemetry-name", Unknown, Name, "a name suggests logging, telemetry, cache invalidation or a dead letter", notify},
 	ErrorPath:         {"error-path", Unknown, Source, "the call runs only after another call has failed, and such paths are not checked", review},
 	TriggerOnly:       {"trigger-only", Unknown, Source, "no use of the message was found, so the handler is assumed to be a trigger", review},
+	FailureUnproven:   {"failure-unproven", Unknown, Source, "the code has no protection, but does not show one of the facts that make up the failure", review},
 
 	NoPriorWrite:      {"no-prior-write", Safe, Source, "no database write precedes the publish", ""},
 	OutboxInTx:        {"outbox-in-tx", Safe, Source, "the event or job is stored in the transaction of the change", ""},

@@ -1,6 +1,7 @@
 package guard
 
 import (
+	"cmp"
 	"slices"
 	"strings"
 
@@ -129,6 +130,19 @@ func (cs *Checks) HasEffectfulCallee(f *ir.Func, n *ir.Node) bool {
 // that returns an error.
 func CallsNext(n *ir.Node) bool {
 	return catalog.RunsNextHTTPHandler(n.Static, n.Iface, n.Method) || (n.CallsFuncValue() && n.ErrResult)
+}
+
+// CallsListener reports whether n calls an element of a list that is stored in a field.
+func CallsListener(n *ir.Node) bool {
+	if n.Static != "" {
+		return false
+	}
+	for v := cmp.Or(n.Dynamic, n.Arg(catalog.ReceiverArg)); v != nil && v.Kind == ir.ValueField; v = v.Of[0] {
+		if v.Name == "[]" {
+			return v.Of[0].Kind == ir.ValueField
+		}
+	}
+	return false
 }
 
 // CallsWrappedHandler reports whether n passes control to a wrapped handler, as

@@ -1,0 +1,281 @@
+package publishoutsidetx
+
+import (
+	"slices"
+
+	"github.com/deliverylint/deliverylint/internal/base/verdict"
+	"github.com/deliverylint/deliverylint/internal/ir"
+	"github.com/deliverylint/deliverylint/internal/ir/cfg"
+	"github.com/deliverylint/deliverylint/internal/know/catalog"
+	"github.com/deliverylint/deliverylint/internal/program/handlers"
+	"github.com/deliverylint/deliverylint/internal/program/outcome"
+	"github.com/deliverylint/deliverylint/internal/program/valueflow"
+	"github.com/deliverylint/deliverylint/internal/program/worker"
+	"github.com/deliverylint/deliverylint/internal/query/paths"
+	"github.com/deliverylint/deliverylint/internal/query/recovery"
+)
+
+// This file holds the facts that make a write and a publish a finding. The walk shows that
+//
+//  1. one path makes both calls, and no transaction covers them.
+//
+// That is a failure only if
+//
+//  2. the message describes a write of that path (describesNoWrite), and
+//  3. in a job or on a timer, something keeps the next run from sending it (nextRunPublishes).
+//
+// Values and rows are traced imperfectly, so a fact counts as shown unless the code speaks against it.
+
+// missingFact returns a reason if s lacks one of the facts. The site is then a question, and never safe.
+func missingFact(s candidate) verdict.Reason {
+	return verdict.FirstCase(s, describesNoWrite, nextRunPublishes)
+}
+
+// describesNoWrite applies if the message has nothing to do with the writes beside it:
+//
+//	save(customer); publish(order)
+//	if remember { _ = saveDevice(user) }; publish(loggedIn(user))
+func describesNoWrite(s candidate) verdict.Reason {
+	write := s.Other().Node()
+	followsWrite := func(caller paths.Frame) bool { return s.writes.Earlier([]paths.Frame{caller}).IsValid() }
+	switch {
+	case !mayLoseMessage(s.Candidate), write == s.Site().Node():
+		return verdict.Reason{}
+	case s.describedWrite().Effect != nil:
+		return verdict.Reason{}
+	case slices.ContainsFunc(s.prog.Calls.Edges().Callers[s.Func], followsWrite): // it may describe that of a caller
+		return verdict.Reason{}
+	}
+	return s.unlessRequired(verdict.UnrelatedWrite.With(write.Text).At(write.Pos.Start()))
+}
+
+// describedWrite returns the last write before the publish of s that the message may describe,
+// or a zero Witness.
+func (s candidate) describedWrite() (last paths.Witness) {
+	writes := s.earlierWrites()
+	if len(writes) == 0 { // a caller or a closure has made the change
+		return s.Other()
+	}
+	for _, q := range writes {
+		isLater := last.Effect == nil || q.Path[0].Node.ID > last.Node().ID
+		if isLater && s.mayDescribe(q) && !s.isAside(q, writes) {
+			last = paths.Witness{Path: q.Path, Effect: q.Effect}
+		}
+	}
+	return last
+}
+
+// withDescribedWrite returns s with the write that its message describes, if the walk has named another.
+func (s candidate) withDescribedWrite() paths.Candidate {
+	out, named := *s.Candidate, recovery.Query{Path: s.First.Path, Effect: s.First.Effect}
+	if s.Category != dualWrite || named.Effect == nil || s.mayDescribe(named) {
+		return out
+	}
+	if write := s.describedWrite(); write.Effect != nil {
+		out.First = write
+	}
+	return out
+}
+
+// earlierWrites returns the changes that the function of s may make before its publish.
+func (s candidate) earlierWrites() (writes []recovery.Query) {
+	named := s.Other()
+	if named.Effect != nil && named.Effect.Kind == catalog.Write {
+		writes = append(writes, recovery.Query{Path: named.Path, Effect: named.Effect})
+	}
+	for q := range s.prog.Recovery.EffectsBefore(s.Candidate) {
+		if q.Effect.Kind == catalog.Write && !q.Effect.IsAuxiliary() && q.Path[0].Node != s.Site().Node() {
+			writes = append(writes, q)
+		}
+	}
+	return writes
+}
+
+// mayDescribe reports whether the message of s may hold a value that write is given, returns or stores.
+func (s candidate) mayDescribe(write recovery.Query) bool {
+	publish, call := s.Site().Node(), write.Path[0].Node
+	isWritten := func(r valueflow.Read) bool { return mayBeTableOf(write, r.Table) }
+	loadsRow := func(arg *ir.Lineage) bool { return slices.ContainsFunc(s.tracer.ReadsOf(s.Func, arg), isWritten) }
+	switch {
+	case mayShareValue(s.Func, publish, call):
+		return true
+	case write.Effect.Statement != nil && write.Effect.Statement.Returning: // a later call scans the row
+		return true
+	}
+	return slices.ContainsFunc(publish.ArgLineage, loadsRow)
+}
+
+// mayShareValue reports whether the arguments of two calls of f have a common source, or those of
+// one are constant or not traced.
+func mayShareValue(f *ir.Func, publish, write *ir.Node) bool {
+	sent, stored := inputsOf(f, publish), inputsOf(f, write)
+	isStored := func(r ir.LineageRef) bool {
+		return slices.ContainsFunc(stored, func(other ir.LineageRef) bool { return r == other || mayBelongTogether(f, r, other) })
+	}
+	isData := func(r ir.LineageRef) bool { // any other call may only wrap a constant
+		return r.Kind == ir.RefParam || r.Kind == ir.RefFree || r.Kind == ir.RefRead
+	}
+	isUnfollowed := func(r ir.LineageRef) bool { return r.Kind == ir.RefCapture || r.Kind == ir.RefDelta }
+	switch {
+	case publish.SharesOrigin(write), publish.UsesResultOf(write):
+		return true
+	case runsClosure(publish), runsClosure(write): // the closure has the arguments
+		return true
+	case !slices.ContainsFunc(sent, isData), !slices.ContainsFunc(stored, isData):
+		return true
+	case slices.ContainsFunc(sent, isUnfollowed), slices.ContainsFunc(stored, isUnfollowed):
+		return true
+	}
+	return slices.ContainsFunc(sent, isStored) || slices.Contains(sent, ir.LineageRef{Kind: ir.RefCall, Index: write.ID})
+}
+
+// mayBelongTogether reports whether a and b are inputs of f that its callers may take from one entity, as
+// in move(parcelID, userID). Only structs of different types are told apart.
+func mayBelongTogether(f *ir.Func, a, b ir.LineageRef) bool {
+	input := func(r ir.LineageRef) *ir.Param {
+		switch {
+		case r.Kind == ir.RefParam && r != theMessage:
+			return &f.Params[r.Index]
+		case r.Kind == ir.RefFree:
+			return &f.Free[r.Index]
+		}
+		return nil
+	}
+	x, y := input(a), input(b)
+	if x == nil || y == nil {
+		return false
+	}
+	return !x.Record || !y.Record || x.Type == y.Type
+}
+
+// theMessage stands among the inputs of a call for the delivery that its function handles.
+var theMessage = ir.LineageRef{Kind: ir.RefParam, Index: -1}
+
+// inputsOf returns the parameters, captured variables and calls of f from which the arguments of n
+// are computed. It omits the receiver, contexts and handles, which all calls share.
+func inputsOf(f *ir.Func, n *ir.Node) []ir.LineageRef {
+	isShared := func(r ir.LineageRef) bool {
+		if r.Kind != ir.RefParam {
+			return false
+		}
+		param := f.Params[r.Index]
+		isHandle := param.Class != "" && param.Class != catalog.Message
+		return f.Method && r.Index == 0 || param.Type == "Context" && !param.Request || isHandle
+	}
+	operands := func(r ir.LineageRef) (inputs []ir.LineageRef) {
+		switch {
+		case r.Kind == ir.RefRead, r.Kind == ir.RefMutation:
+			return []ir.LineageRef{{Kind: ir.RefCall, Index: r.Index}}
+		case r.Kind != ir.RefCall, f.Node(r.Index) == nil:
+			return nil
+		}
+		for _, arg := range f.Node(r.Index).ArgLineage {
+			if arg == nil {
+				continue
+			}
+			if arg = arg.Flatten(); arg.Sources.Has(ir.FromMessage) {
+				inputs = append(inputs, theMessage)
+			}
+			for _, r := range arg.Refs {
+				if !isShared(r) {
+					inputs = append(inputs, ir.LineageRef{Kind: r.Kind, Index: r.Index})
+				}
+			}
+		}
+		return inputs
+	}
+	return slices.Collect(cfg.Reachable(operands, operands(ir.LineageRef{Kind: ir.RefCall, Index: n.ID})...))
+}
+
+func runsClosure(n *ir.Node) bool {
+	return n.Dynamic.IsFunc() || slices.ContainsFunc(n.Args, (*ir.Value).IsFunc)
+}
+
+// mayBeTableOf reports whether table, which is "" if unknown, may be that of q.
+func mayBeTableOf(q recovery.Query, table string) bool {
+	isNamed := func(name string) bool { return worker.Stem(name) == worker.Stem(table) }
+	return table == "" || q.Effect.Table == "" || slices.ContainsFunc(q.Effect.TableNames(), isNamed)
+}
+
+// isAside reports whether the message of s is also sent without any of the writes, and does not
+// stand for this one when it is made.
+func (s candidate) isAside(write recovery.Query, writes []recovery.Query) bool {
+	switch {
+	case write.Path[0].Node.InLoop && !s.Site().Node().InLoop: // only an empty batch skips it
+		return false
+	case s.Site().Node().Kind == ir.NodeDefer: // it runs after the writes, wherever it is written
+		return false
+	case !s.publishesWithout(writes):
+		return false
+	case s.recordsOwnRow():
+		return true
+	case s.prog.Recovery.StartsOf(s.Site().Path[0]) == recovery.ByJob: // its failure may still end the job's work
+		return false
+	}
+	failed := s.prog.Outcomes.After(write.Path[:1], outcome.Fails)
+	return write.Path[0].Node.ErrResult && failed.Runs(s.Site().Path[:1]) == outcome.Always
+}
+
+// publishesWithout reports whether some path gets to the publish of s past all the writes.
+func (s candidate) publishesWithout(writes []recovery.Query) bool {
+	f, hasWrite := s.Func, map[int]bool{}
+	for _, q := range writes {
+		hasWrite[f.BlockOf(q.Path[0].Node)] = true
+	}
+	goal := f.BlockOf(s.Site().Node())
+	next := func(block int) []int {
+		if hasWrite[block] {
+			return nil
+		}
+		return f.Blocks[block].Succs
+	}
+	return !hasWrite[goal] && cfg.Reaches(func(block int) bool { return block == goal }, next, 0)
+}
+
+// recordsOwnRow reports whether the callee that publishes goes on to insert a row for the same
+// values. That row, rather than an earlier one, is what the message stands for:
+//
+//	func remind(id string) error { publish(id); return saveReminder(id) }
+func (s candidate) recordsOwnRow() bool {
+	for at, write := range s.siblingWrites(calleesOf(s.Site())) {
+		if cfg.GraphOf(at.Func).AlwaysPrecedes(at.Node, write) && at.Node.SharesOrigin(write) &&
+			s.inserts.At(paths.Frame{Func: at.Func, Node: write}).IsValid() {
+			return true
+		}
+	}
+	return false
+}
+
+// nextRunPublishes applies if the code runs again, and nothing shows that it then omits the publish:
+//
+//	func poll(ctx context.Context, t *asynq.Task) error { setStatus(id, "waiting"); return enqueue(id) }
+//	for range ticker.C { saveRates(fetch()); publish("rates.updated") }
+func nextRunPublishes(s candidate) verdict.Reason {
+	if !mayLoseMessage(s.Candidate) {
+		return verdict.Reason{}
+	}
+	switch starts := s.prog.Recovery.StartsOf(s.Site().Path[0]); {
+	case starts&recovery.ByOther != 0: // nothing need run it again
+	case starts&recovery.ByJob != 0 && s.dropsFailure(): // the job is done, although the message is not sent
+	case starts&recovery.ByTimer != 0 && !s.Site().PropagatesError() && len(s.earlierLookups()) == 0:
+		// The error is dropped, and the next run reads nothing from which it could rebuild the message.
+	case s.deselectsRow():
+	default:
+		return s.unlessRequired(verdict.FailureUnproven.With("the next run may send the message"))
+	}
+	return verdict.Reason{}
+}
+
+// dropsFailure reports whether the handler of s may succeed although the publish fails.
+func (s candidate) dropsFailure() bool {
+	site := s.Site()
+	switch {
+	case site.Dropped, site.Async(), site.StopsRedelivery(), s.Bits&acked != 0:
+		return true
+	case s.Func.ErrResult < 0, s.hidesFailedPublish(s.Func):
+		return true
+	case s.prog.Handlers.Context(s.Func.Symbol) != handlers.RedeliveredOnError: // a caller discards the error
+		return true
+	}
+	return cfg.Reaches(s.givesUpDelivery, s.callersInHandler, site.Path[0])
+}

@@ -1,0 +1,100 @@
+package publishoutsidetx
+
+import (
+	"strings"
+	"testing"
+
+	"github.com/deliverylint/deliverylint/internal/base/verdict"
+	"github.com/deliverylint/deliverylint/internal/check"
+	"github.com/deliverylint/deliverylint/internal/check/enginetest"
+)
+
+const factSettings = library + `  p.Work: {kind: handler, broker: river, func: 0, ack: return, on-error: redeliver}`
+
+const factDeclarations = declarations + `
+func Work(handle func(string) error)
+func send(id string) error { return ch.Publish("", "paid", false, false, amqp.Publishing{Body: []byte(id)}) }
+func set(id, state string) { db.Exec("UPDATE orders SET state = $2 WHERE id = $1", id, state) }
+func note(id string) error { _, err := db.Exec("INSERT INTO reminders (member) VALUES ($1)", id); return err }
+`
+
+// withRecords is like do for a function that takes an order o and a user u.
+func withRecords(calls ...string) string {
+	return "type order struct{ ID string }; type user struct{ ID string }" + strings.Replace(do(calls...), "id, other string", "o order, u user", 1)
+}
+
+// job returns a handler of jobs that loads the state of an order, and then runs body.
+func job(body string) string {
+	return `func Setup() { Work(handle) }
+func handle(id string) error {
+	var state string
+	if err := db.QueryRow("SELECT state FROM orders WHERE id = $1", id).Scan(&state); err != nil { return err }
+	` + body + `
+}`
+}
+
+// timer returns a loop that runs body for the orders that satisfy filter.
+func timer(loop, filter, body string) string {
+	return `func Loop(ids chan string) { for ` + loop + `; round() } }
+func round() {
+	rows, _ := db.Query("SELECT id FROM orders WHERE ` + filter + `")
+	for rows.Next() { var id string; rows.Scan(&id); ` + body + ` }
+}`
+}
+
+func TestFacts(t *testing.T) {
+	const (
+		tick  = "range time.Tick(1) {"
+		label = `db.Exec("UPDATE orders SET label = $1 WHERE id = $1", id); send(id)`
+	)
+	for name, src := range map[string]string{
+		"shared value":    withRecords("save(o.ID)", "send(<<o~u>>.ID)"),
+		"earlier write":   withRecords("save(<<o~u>>.ID)", "ship(u.ID)", "send(o.ID)"),
+		"loaded row":      withRecords("save(o.ID)", "send(state(u.ID))") + `func state(k string) (s string) { db.QueryRow("SELECT state FROM <<orders~users>> WHERE k = $1", k).Scan(&s); return s }`,
+		"optional write":  `func Do(id string, on bool) error { if on { if err := save(id); err != nil { <<return err~println()>> } }; return send(id) }`,
+		"unchecked write": `func Do(id string, on bool) error { <<~if on>> { save(id) }; return send(id) }`,
+		"row of the callee": `func remind(id string) error { if err := send(id); err != nil { return err }; return note(id) }
+			func Do(id string, on bool) error { <<~if on>> { if err := note(id); err != nil { return err } }; return remind(id) }`,
+
+		"job drops the error":    job(`if state == "done" { return nil }; set(id, "waiting"); <<send(id); return nil~return send(id)>>`),
+		"job stops at its state": job(`if state == "done" { return nil }; set(id, "<<done~waiting>>"); return send(id)`),
+		"job requires a state":   job(`if state != "new" { return nil }; set(id, "<<sent~new>>"); return send(id)`),
+		"retry conflicts": job(`if err := note(id); err != nil { return err }; return send(id)`) +
+			"\n" + `const schema = "CREATE TABLE reminders (n bigserial PRIMARY KEY, member text <<UNIQUE~>>)"`,
+
+		"timer deselects the row": timer(tick, "<<label~kind>> IS NULL", label),
+		"call before the timer":   `func Loop(id string) { <<run(id)~>>; for range time.Tick(1) { <<~run(id)>> } }` + "\n" + `func run(id string) error { save(id); return send(id) }`,
+		"loop over a channel":     timer("<<id := range ids { time.Sleep(1); println(id)~"+tick+">>", "kind IS NULL", label),
+	} {
+		enginetest.Fact(t, name, factSettings, factDeclarations+src, Name, Run)
+	}
+}
+
+// A finding names the write that its message describes, although another comes later.
+func TestNamedWrite(t *testing.T) {
+	found := check.Findings(Name, Run, enginetest.BuildWith(t, factSettings, factDeclarations+withRecords("save(o.ID)", "ship(u.ID)", "send(o.ID)")).Result, nil)
+	if len(found) != 1 || !strings.Contains(found[0].Message, "follows save ") {
+		t.Errorf("got %v, want one finding that names save", found)
+	}
+}
+
+// A redelivery finds the value unchanged, so it repeats only a publish that does not depend on that.
+func TestUnchangedValue(t *testing.T) {
+	const helper = `var shop interface{ Price(id string) (string, error) }
+func setPrice(id string) (changed bool, err error) {
+	old, err := shop.Price(id)
+	if err != nil { return false, err }
+	if old == id { return false, nil }
+	return true, save(id)
+}
+func Setup() { Work(handle) }
+`
+	for test, want := range map[string]verdict.Verdict{"if !changed { return nil }": verdict.Unsafe, "println(changed)": verdict.Safe} {
+		src := `func handle(id string) error { changed, err := setPrice(id); if err != nil { return err }; ` + test + `; return send(id) }`
+		pass := check.NewPass(Name, enginetest.BuildWith(t, factSettings, factDeclarations+helper+src).Result)
+		Run(pass)
+		if got := pass.Results(); len(got) != 1 || got[0].Verdict != want {
+			t.Errorf("%s: got %v, want %v", test, got, want)
+		}
+	}
+}

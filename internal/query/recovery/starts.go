@@ -1,0 +1,96 @@
+package recovery
+
+import (
+	"cmp"
+	"slices"
+
+	"github.com/deliverylint/deliverylint/internal/ir"
+	"github.com/deliverylint/deliverylint/internal/ir/cfg"
+	"github.com/deliverylint/deliverylint/internal/know/catalog"
+	"github.com/deliverylint/deliverylint/internal/know/directive"
+	"github.com/deliverylint/deliverylint/internal/program/summary"
+)
+
+// A Start is a set of the ways in which a run of a function may begin.
+type Start uint8
+
+// The starts.
+const (
+	// ByJob means that a job library runs it for the arguments of a job.
+	ByJob Start = 1 << iota
+	// ByTimer means that a timer or a scheduler runs it again and again, whatever became of the last run.
+	ByTimer
+	// ByOther covers requests, the messages of brokers, and callers that are not known.
+	ByOther
+)
+
+// A stage is a function on the way to some call.
+type stage struct {
+	*ir.Func
+	// inLoop reports whether it gets to the call from within a loop.
+	inLoop bool
+}
+
+// StartsOf returns the ways in which a run that makes the call c may begin. If they include
+// [ByOther], the rest may be incomplete.
+func (p *Index) StartsOf(c ir.Call) (starts Start) {
+	// Go up through the callers, and stop at each function that begins a run.
+	callers := func(at stage) (above []stage) {
+		if start := p.startAt(at); start != 0 {
+			starts |= start
+			return nil
+		}
+		repeats := func(n *ir.Node) bool { return n.InLoop && slices.Contains(p.Callees(n), at.Func) }
+		for _, g := range p.callersOf(at.Func) {
+			above = append(above, stage{g, g.Any(repeats)})
+		}
+		return above
+	}
+	cfg.Reaches(func(stage) bool { return starts&ByOther != 0 }, callers, stage{c.Func, c.Node.InLoop})
+	return cmp.Or(starts, ByOther)
+}
+
+// BeginsRun reports whether c is in the first function of a job, a request or a round of a timer.
+func (p *Index) BeginsRun(c ir.Call) bool { return p.startAt(stage{c.Func, c.Node.InLoop}) != 0 }
+
+// startAt returns the way in which a run begins in the function itself, or 0.
+func (p *Index) startAt(at stage) Start {
+	f := at.Func
+	switch h, isHandler := p.prog.Handlers.HandlerFor(f.Symbol); {
+	case isHandler && p.IsScheduled(f):
+		return ByTimer
+	case isHandler && (catalog.JobRunners.Has(h.Broker) || catalog.JobRunners.Has(h.Subscriber)):
+		return ByJob
+	case isHandler, p.prog.Handlers.ServesRequest(f):
+		return ByOther
+	case p.isTimer(at):
+		return ByTimer
+	case len(p.callersOf(f)) == 0 && !f.Synthetic:
+		return ByOther
+	}
+	return 0
+}
+
+func (p *Index) callersOf(f *ir.Func) []*ir.Func {
+	return slices.DeleteFunc(p.prog.IR.Lookup(p.prog.Calls.Callers(f.Symbol)...), func(g *ir.Func) bool { return g == f })
+}
+
+// isTimer reports whether the function is a cron job, or has a loop that waits for nothing but the time.
+func (p *Index) isTimer(at stage) bool {
+	f := at.Func
+	ticks := func(n *ir.Node) bool { return n.WaitsOnTimer && n.InLoop }
+	takesItem := func(n *ir.Node) bool { return len(n.Consumed()) > 0 }
+	schedules := func(caller *ir.Func) bool { return slices.Contains(cronJobs(caller), f.Symbol) }
+	switch {
+	case summary.Annotation(f, directive.Periodic) != nil:
+		return true
+	case !p.IsPeriodic(f.Symbol):
+		return false
+	case !at.inLoop, !f.Any(ticks):
+		return slices.ContainsFunc(p.callersOf(f), schedules)
+	case f.Any(takesItem): // no later round gets that item again
+		return false
+	}
+	// A loop that sleeps within a delivery or a request waits for one thing, or retries it.
+	return !p.prog.Handlers.Reaches(f.Symbol) && !servesRequest(p.Callers(f))
+}
