@@ -55,6 +55,10 @@ func (a *assessment) violations(outcome *verdict.Result) []violation {
 		if a.isClaimed(s) {
 			continue
 		}
+		if why := a.missingFact(); why.IsValid() {
+			outcome.Add(why)
+			continue
+		}
 		v := violation{s, a.category(s), s.Category == stateBefore && a.isIntermediate(s.First)}
 		if at := slices.IndexFunc(out, func(o violation) bool { return o.category == v.category }); at < 0 {
 			out = append(out, v)

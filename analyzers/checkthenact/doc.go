@@ -201,6 +201,9 @@
 //     or because it only fills a cache while a lock is held.
 //   - The lookup appears to be a cache, no handler reaches it, or the broker never
 //     redelivers.
+//   - The key of the check does not come from the message, or no write records what it reads.
+//   - Only jobs run the check, and its table has another use: other code accesses it, or the
+//     function returns what it has read. An inbox is always checked.
 //
 // # Limits
 //

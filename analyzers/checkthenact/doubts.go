@@ -27,15 +27,6 @@ func purposeIf(applies bool, detail string) verdict.Reason {
 	return verdict.CheckPurpose.With(detail)
 }
 
-// untracedKey recognizes a check whose key is not known to come from the message, such as
-// isProcessed(current). It may test something other than this delivery.
-func untracedKey(g *guard.Check) verdict.Reason {
-	if g.Keyed {
-		return verdict.Reason{}
-	}
-	return verdict.ValueUnresolved.With("the key of the check")
-}
-
 // severalStores recognizes a check that consults two tables, or a table and a cache. It is
 // not known which of them records the message.
 func severalStores(g *guard.Check) verdict.Reason {
@@ -88,20 +79,6 @@ func (a *assessment) hiddenTransaction(*paths.Candidate) verdict.Reason {
 		return verdict.Reason{}
 	}
 	return verdict.CallerTransaction.With(a.check.Node.Text)
-}
-
-// recordOfOtherKey recognizes a write to the store of the check that may record something else. Either it
-// does not use its key, as in seen[id] and then seen["last"] = true, or it cannot follow the check within
-// their function. The walk then got there in another call or iteration, which has its own key.
-func (a *assessment) recordOfOtherKey(s *paths.Candidate) verdict.Reason {
-	record := s.First
-	if s.Category == recordOutside {
-		record = s.Second
-	}
-	g, at := a.check, callInCheckFunc(a.check, record)
-	isBesideCheck := at.Func == g.Func && at.Node != g.Node && at.Node.Kind == ir.NodeCall
-	inOtherCall := isBesideCheck && !cfg.GraphOf(g.Func).Precedes(g.Node, at.Node)
-	return purposeIf(inOtherCall || !a.recordsKey(record), "the record may have another key")
 }
 
 // recordAfterMark recognizes the last write of a row whose earlier insert or state already stops a redelivery:
