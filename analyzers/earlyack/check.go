@@ -13,9 +13,9 @@ import (
 // Run gives a verdict to every acknowledgement, and records receives without a handler.
 //
 // The state machine in rule.go follows each delivery and yields candidates: an ack with
-// later work, or a failure with a later ack. A candidate is a finding unless an exemption
-// applies. Any other acknowledgement is safe only if package outcome shows that no failure of
-// the work leads to it, and sites.go finds no other doubt.
+// later work, or a failure with a later ack. A candidate is a finding if it has the facts of
+// facts.go, and no exemption applies. Any other acknowledgement is safe only if package outcome
+// shows that no failure of the work leads to it, and sites.go finds no other doubt.
 func Run(pass *check.Pass) {
 	c, candidates := newChecker(pass)
 	c.assessCandidates(candidates)
@@ -55,12 +55,15 @@ func exemption(s candidate) (why verdict.Reason, provisional bool) {
 			unconfirmedResponse, failureInBody,
 			// The message is given up on purpose.
 			rejectedToDeadLetter, explicitReject)
+		if !why.IsValid() { // nothing excuses it, but the loss may not be shown either
+			why = s.missingFact(s.First)
+		}
 	}
 	return why, false
 }
 
 func (c *checker) assessCandidates(candidates []paths.Candidate) {
-	calls := compensatedCalls(candidates)
+	calls := c.compensatedCalls(candidates)
 	var violations, foreign []paths.Candidate
 	for _, s := range candidates {
 		if s.Category == compensated {

@@ -11,7 +11,6 @@ import (
 	"github.com/deliverylint/deliverylint/internal/program/handlers"
 	"github.com/deliverylint/deliverylint/internal/program/outcome"
 	"github.com/deliverylint/deliverylint/internal/program/summary"
-	"github.com/deliverylint/deliverylint/internal/query/guard"
 	"github.com/deliverylint/deliverylint/internal/query/paths"
 )
 
@@ -111,6 +110,7 @@ func (d delivery) watch(e outcome.Event, marks outcome.Marks) (_ outcome.Marks, 
 	case e.ForOtherItem:
 	case slices.ContainsFunc(d.attempts, func(at paths.Frame) bool { return slices.Contains(e.Path(), at) }):
 		return marks | refused, true // that attempt is assessed on its own
+	case (e.Does(catalog.Nack) || e.Does(catalog.Requeue)) && d.ignoresFailedRequeue(e):
 	case e.Does(catalog.Nack):
 		return marks | rejection(e), true
 	case e.Does(catalog.Requeue):
@@ -132,6 +132,23 @@ func (d delivery) watch(e outcome.Event, marks outcome.Marks) (_ outcome.Marks, 
 		}
 	}
 	return marks, false
+}
+
+// ignoresFailedRequeue reports whether the message is acknowledged although the requeue e fails:
+//
+//	if err := queue.PutBack(item); err != nil { log.Print(err) }; ...; queue.Finish(batch)
+//
+// A library's own nack fails only with its connection, over which no acknowledgement gets through either.
+func (d delivery) ignoresFailedRequeue(e outcome.Event) bool {
+	if n := e.Node; !n.ErrResult || n.Entry != nil && n.Entry.Library != "" {
+		return false
+	}
+	watch := func(e outcome.Event, _ outcome.Marks) (outcome.Marks, bool) {
+		return 0, e.Node.Delivery || e.Does(catalog.Receive) || e.Does(catalog.Ack) && !e.ForOtherItem
+	}
+	after := d.p.Outcomes.Ask(outcome.Question{Path: e.Path(), Outcome: outcome.Fails, Watch: watch})
+	acked, _ := after.Ends(func(e outcome.Ending) bool { return e.How == outcome.Stops && e.At.Does(catalog.Ack) })
+	return acked != outcome.Never
 }
 
 // isInRetry reports whether e is a call that leads up to the failed one, and that a loop makes again.
@@ -266,7 +283,7 @@ func (d delivery) weigh(e outcome.Event, answer outcome.Marks) outcome.Marks {
 	case answer == listed:
 	case answer == copied:
 		return answer | diverted
-	case isUnchecked && guard.AuditLogName(path).OK(): // _ = logMessage(m)
+	case d.onlyLogs(paths.Witness{Path: path[max(ir.Fork(path, d.path), 0):]}):
 		return 0
 	case isUnchecked:
 	case e.IsNew():

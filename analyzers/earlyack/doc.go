@@ -184,13 +184,15 @@
 // So the rule accepts acknowledging a duplicate, a message that has no handler, and a
 // message for which a dead letter, a retry or a failure status was stored. It also accepts
 // a failure that ends the process, and an ignored PostgreSQL error that makes the later
-// commit fail.
+// commit fail. A log or audit record of the failure does not keep the message.
 //
 // In the following cases the loss is assumed to be intended. They are not reported, but
 // -unknown lists most of them.
 //
 //   - The code classifies or records the error, or rejects the message explicitly.
 //   - The failed step is secondary to one that succeeds, as a notification is to a write.
+//   - A job loses only a step after other work, or one of the rows that it has selected.
+//   - The step is in a subscriber of an in-process bus, and the handler publishes another topic.
 //   - The write is to a log, a cache or telemetry, judging by its name.
 //   - The job does not use its message, so its next run repeats the work.
 //   - An option selects the early acknowledgement, or the broker has none, as with core

@@ -26,10 +26,10 @@ type candidate struct {
 
 // compensatedCalls returns the calls after whose failure another effect succeeds on
 // some path. Such a call is optional, or its failure is recorded.
-func compensatedCalls(candidates []paths.Candidate) map[*ir.Node]bool {
+func (r rule) compensatedCalls(candidates []paths.Candidate) map[*ir.Node]bool {
 	calls := map[*ir.Node]bool{}
 	for _, s := range candidates {
-		if s.Category == compensated && mayCompensate(&s) {
+		if s.Category == compensated && r.mayCompensate(&s) {
 			calls[s.ReportedFrame().Node] = true
 		}
 	}
@@ -37,9 +37,11 @@ func compensatedCalls(candidates []paths.Candidate) map[*ir.Node]bool {
 }
 
 // mayCompensate reports whether the effect s.Second may make up for the failure s.First.
-func mayCompensate(s *paths.Candidate) bool {
+func (r rule) mayCompensate(s *paths.Candidate) bool {
 	failure, effect := s.First.Effect, s.Second.Effect
 	switch {
+	case r.onlyLogs(s.Second):
+		return false
 	case republishes(s.First): // a retry or dead letter has a further fallback
 		return true
 	case s.First.Dropped && s.Second.Dropped: // neither is checked, so neither answers the other

@@ -40,7 +40,7 @@ func Consume(ctx context.Context, opts struct{ AutoAck, Fast bool }) {
 // answers returns the case that exempts each candidate of src, or "" for a violation.
 func answers(t *testing.T, src string) []string {
 	c, candidates := newChecker(check.NewPass(Name, enginetest.BuildWith(t, settings, declarations+src).Result))
-	calls := compensatedCalls(candidates)
+	calls := c.compensatedCalls(candidates)
 	var cases []string
 	for _, s := range candidates {
 		if s.Category != compensated {

@@ -179,6 +179,19 @@ func (r rule) loggingName(w paths.Witness) heuristic.Match {
 	return cmp.Or(guard.AuditLogName(w.Path), guard.TelemetryName(w))
 }
 
+// onlyLogs reports whether the last call of w writes a log or an audit record. That tells of a failure,
+// but nothing does the work again from it, as from a dead letter.
+func (r rule) onlyLogs(w paths.Witness) bool {
+	isLogTable := func(e *ir.Effect) bool { return e.Op == catalog.Insert && classify.IsExpendable(e) }
+	switch leaf := w.Leaf(); {
+	case isDeadLetter(w), leaf.HasEffect(func(e *ir.Effect) bool { return e.Republishes }):
+		return false
+	case leaf.HasEffect(isLogTable):
+		return true
+	}
+	return !r.soleWork[w.Leaf()] && guard.AuditLogName(w.Path).OK()
+}
+
 // onlyMarksProcessed reports whether the handler's call does nothing but record
 // that the message was processed.
 func (r rule) onlyMarksProcessed(failed paths.Witness) bool {

@@ -1,0 +1,113 @@
+package earlyack
+
+import (
+	"slices"
+
+	"github.com/deliverylint/deliverylint/internal/base/verdict"
+	"github.com/deliverylint/deliverylint/internal/ir"
+	"github.com/deliverylint/deliverylint/internal/ir/cfg"
+	"github.com/deliverylint/deliverylint/internal/know/catalog"
+	"github.com/deliverylint/deliverylint/internal/query/paths"
+	"github.com/deliverylint/deliverylint/internal/query/recovery"
+)
+
+// This file holds the facts that make an acknowledged failure a finding. The walk or the evaluator
+// shows that
+//
+//  1. a call of the delivery fails, and the message is acknowledged all the same.
+//
+// The message is lost only if also
+//
+//  2. the message can get to that call (otherTopic), and
+//  3. the call is its work, and not a step after that (followsWork), or in a job one part of it (partOfJob).
+
+// A failure is a call that fails during a delivery.
+type failure struct {
+	rule
+	paths.Witness
+}
+
+// missingFact returns a reason if the failure w lacks one of the facts. The site is then a question,
+// and never safe.
+func (r rule) missingFact(w paths.Witness) verdict.Reason {
+	f := failure{r, w}
+	if why := verdict.FirstCase(f, otherTopic); why.IsValid() {
+		return why
+	}
+	switch {
+	case isDeadLetter(w), cfg.OnErrorPath(w.Path): // the earlier work has failed, and this is all that tells of it
+		return verdict.Reason{}
+	case r.mustDeliver(w.Path[0].Func): // the settings make every step count
+		return verdict.Reason{}
+	}
+	return verdict.FirstCase(f, followsWork, partOfJob)
+}
+
+// followsWork applies if the function has done other work on every path to the failure:
+//
+//	if err := store.Grant(o); err != nil { return err }; if err := welcome(o); err != nil { log.Print(err) }
+//
+// The walk gets there without that work only through an implementation that does nothing.
+func followsWork(f failure) verdict.Reason {
+	isDone := func(at paths.Frame) bool {
+		return f.hasCheckedWork(at, func(g *cfg.Graph, work, n *ir.Node) bool {
+			call := paths.Frame{Func: at.Func, Node: work}
+			return g.AlwaysPrecedes(work, n) && f.hasIdleImplementation(call) && f.alwaysWorks(call, map[*ir.Func]bool{})
+		})
+	}
+	if slices.ContainsFunc(f.Path[:f.Depth()+1], isDone) && !f.mayUndoWork() {
+		return verdict.OptionalStep.With("the step follows the work")
+	}
+	return verdict.Reason{}
+}
+
+// hasIdleImplementation reports whether one of the callees of an interface method does no work.
+func (r rule) hasIdleImplementation(at paths.Frame) bool {
+	isIdle := func(symbol string) bool { return r.p.Summary.Reach(symbol)&durableKinds == 0 }
+	return at.Node.Iface != "" && slices.ContainsFunc(r.p.Calls.PossibleCallees(at.Func, at.Node), isIdle)
+}
+
+// alwaysWorks reports whether a call cannot succeed without work, in the callees that do any.
+func (r rule) alwaysWorks(at paths.Frame, seen map[*ir.Func]bool) bool {
+	if requestedEffect(at) {
+		return true
+	}
+	for _, g := range r.pass.Callees(at.Node) {
+		if seen[g] || !r.work.Within(g) {
+			continue
+		}
+		seen[g] = true
+		mayBeSkipped := func(d cfg.Decision) bool { return !d.If.TestsError() || d.RequiresError() }
+		works := func(call paths.Frame) bool {
+			isCertain := !call.Node.InLoop && !slices.ContainsFunc(cfg.GraphOf(g).Decisions(call.Node), mayBeSkipped)
+			return isCertain && r.alwaysWorks(call, seen)
+		}
+		if slices.ContainsFunc(g.CallSites(), works) {
+			return true
+		}
+	}
+	return false
+}
+
+// partOfJob applies if a job loses a step after other work, or one of the rows that it has selected:
+//
+//	for _, user := range dueUsers() { if err := remind(user); err != nil { log.Print(err) } }
+//
+// Jobs are long, and a retry would repeat the rest. One of the items that the job was given does count.
+func partOfJob(f failure) verdict.Reason {
+	followsWork := func(at paths.Frame) bool { return f.hasCheckedWork(at, (*cfg.Graph).Precedes) }
+	takesSelectedRow := func(at paths.Frame) bool {
+		return at.Node.InLoop && f.tracer.OfArgs(at.Func, at.Node).Has(ir.FromStored) && !f.passesMessage(at.Func, at.Node)
+	}
+	switch calls := f.Path[:f.Depth()+1]; {
+	case f.p.Recovery.StartsOf(calls[0])&recovery.ByOther != 0:
+	case slices.ContainsFunc(calls, followsWork) && !f.mayUndoWork(), slices.ContainsFunc(calls, takesSelectedRow):
+		return verdict.FailureUnproven.With("the job loses only a part of its work")
+	}
+	return verdict.Reason{}
+}
+
+// mayUndoWork reports whether the failure may take the earlier writes of a transaction with it.
+func (f failure) mayUndoWork() bool {
+	return hasKind(f.Witness, catalog.Commit) || paths.TransactionsOf(f.p.Program).MayBeOpen(f.Path[:f.Depth()+1])
+}

@@ -1,0 +1,96 @@
+package earlyack
+
+import (
+	"strings"
+	"testing"
+
+	"github.com/deliverylint/deliverylint/internal/base/verdict"
+	"github.com/deliverylint/deliverylint/internal/check"
+	"github.com/deliverylint/deliverylint/internal/check/enginetest"
+)
+
+const factSettings = settings + `  p.Work: {kind: handler, func: 0, broker: river, ack: return, on-error: redeliver}
+  p.Take: {kind: receive, result: 0, ack: explicit, on-error: redeliver}
+  p.Finish: {kind: ack}
+  p.PutBack: {kind: requeue}
+`
+
+const factDeclarations = declarations + `
+func Work(handler func(id string) error)
+func Take() ([]string, error)
+func Finish(id string) error
+func PutBack(id string) error
+`
+
+func TestFacts(t *testing.T) {
+	const (
+		maybe = `func maybe(id string) error { if id == "" { return nil }; return save(id) }` + "\n"
+		steps = `func handle(id string) error { if err := maybe(id); err != nil { return err }; if ship(id) != nil { println() }; return nil }` + "\n"
+		keyed = `type bus struct{ to map[string][]listener }
+			var b = &bus{map[string][]listener{}}
+			func (b *bus) On(topic string, l listener) { b.to[topic] = append(b.to[topic], l) }
+			func Setup() { b.On("paid", first); b.On("left", second); Subscribe(func(id string) error { b.Emit("<<paid~left>>", id); return nil }) }
+			`
+		onFailure = `func Setup() { Subscribe(func(id string) error { if save(id) != nil { return keep(id) }; return nil }) }` + "\n"
+	)
+	for name, src := range map[string]string{
+		"part of a job": maybe + steps + `func Setup() { <<Subscribe~Work>>(handle) }`,
+		"row that a job selects": `func Setup() { Work(func(id string) error {
+				rows, err := db.Query("SELECT id FROM parcels WHERE batch = $1", id)
+				if err != nil { return err }
+				for rows.Next() { var row string; rows.Scan(&row); if ship(<<id~row>>) != nil { println() } }
+				return nil
+			}) }`,
+		"idle implementation": `var orders interface{ Grant(id string) error }
+			type offline struct{}
+			func (offline) Grant(string) error { return nil }
+			type tables struct{}
+			func (tables) Grant(id string) error { return <<maybe~save>>(id) }
+			func handle(id string) error { if err := orders.Grant(id); err != nil { return err }; if ship(id) != nil { println() }; return nil }
+			func Setup(on bool) { orders = offline{}; if on { orders = tables{} }; Subscribe(handle) }
+			` + maybe,
+
+		"topic of a function": keyed + `type listener func(id string) error
+			func (b *bus) Emit(topic, id string) { for _, l := range b.to[topic] { if l(id) != nil { println() } } }
+			func first(id string) error { return save(id) }
+			func second(id string) error { return nil }`,
+		"topic of a method": strings.NewReplacer("first", "ledger{}", "second", "screen{}").Replace(keyed) + `type listener interface{ Hear(id string) }
+			func (b *bus) Emit(topic, id string) { for _, l := range b.to[topic] { l.Hear(id) } }
+			type ledger struct{}
+			func (ledger) Hear(id string) { if save(id) != nil { println() } }
+			type screen struct{}
+			func (screen) Hear(id string) {}`,
+		"topic that the subscriber tests": `type event struct{ Kind, ID string }
+			type bus struct{ all []interface{ Hear(event) } }
+			func (b *bus) Emit(e event) { for _, l := range b.all { l.Hear(e) } }
+			type ledger struct{}
+			func (ledger) Hear(e event) { if e.Kind == "paid" && save(e.ID) != nil { println() } }
+			func Setup(b *bus) { b.all = append(b.all, ledger{}); Subscribe(func(id string) error { b.Emit(event{"<<paid~left>>", id}); return nil }) }`,
+
+		"audit table": onFailure + `func keep(id string) error { _, err := db.Exec("INSERT INTO <<audit_log~parked>> (id, note) VALUES ($1, 'failed')", id); return err }`,
+		"audit function": strings.Replace(onFailure, "keep", "<<RecordAudit~Park>>", 1) +
+			`func <<RecordAudit~Park>>(id string) error { _, err := db.Exec("INSERT INTO entries (id, note) VALUES ($1, 'failed')", id); return err }`,
+	} {
+		enginetest.Fact(t, name, factSettings, factDeclarations+src, Name, Run)
+	}
+}
+
+// A requeue keeps a message only if its own failure prevents the acknowledgement of the batch.
+func TestFailedRequeue(t *testing.T) {
+	for onFailure, want := range map[string]verdict.Verdict{"println()": verdict.Unsafe, "return err": verdict.Safe} {
+		pass := check.NewPass(Name, enginetest.BuildWith(t, factSettings, factDeclarations+`
+func Drain() error {
+	batch, err := Take()
+	if err != nil { return err }
+	for _, id := range batch {
+		if save(id) == nil { continue }
+		if err := PutBack(id); err != nil { `+onFailure+` }
+	}
+	return Finish(batch[0])
+}`).Result)
+		Run(pass)
+		if got := pass.Results(); len(got) == 0 || got[0].Verdict != want {
+			t.Errorf("%s: got %v, want %v", onFailure, got, want)
+		}
+	}
+}
