@@ -128,8 +128,26 @@ func sameBug(old, now *site) bool {
 	case rulename.Requirements, rulename.OutboxRelay, finding.DirectiveRule: // their categories are unrelated
 		return old.isFinding() && sameVerdict(old, now)
 	}
-	isWorse := now.acksFirst() && !old.acksFirst()
-	return old.isFinding() && now.isFinding() && !isWorse
+	return old.isFinding() && now.isFinding() && !failsInNewWay(old, now)
+}
+
+// failsInNewWay reports whether the finding now has a failure that old could not have. A partial
+// repair that adds one is a new bug.
+func failsInNewWay(old, now *site) bool {
+	switch {
+	case now.acksFirst() && now.Rule == old.Rule: // a crash loses the message too
+		return !old.acksFirst()
+	case now.publishesFirst() && now.Rule == old.Rule: // the event may describe a change that is never stored
+		return !old.publishesFirst()
+	case now.Category == category.MarkBeforeEffect: // the message may be lost, and not only applied twice
+		return old.Category != category.MarkBeforeEffect && old.Category != category.VolatileStore
+	}
+	return false
+}
+
+// publishesFirst reports whether s may send an event before its change is durable.
+func (s *site) publishesFirst() bool {
+	return s.Category == category.InsideTx || s.Category == category.BeforeWrite
 }
 
 // acksFirst reports whether s may acknowledge unfinished work, so that even a crash loses the message.
@@ -255,6 +273,8 @@ func isTwin(old, now *site) bool {
 	case old.persists() && losesSameEvent(old.other, now):
 		return true
 	case !SameHarm(old.Rule, now.Rule) && !isRelay(old, now) && !isRelay(now, old):
+		return false
+	case !old.persists() && failsInNewWay(old, now):
 		return false
 	case old.persists(): // both rules report it now
 		return old.other.Site == now.Site || sameCode(old.other, now) && intersect(old.other.Calls, now.Calls)
