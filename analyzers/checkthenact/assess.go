@@ -358,5 +358,9 @@ func isIdempotentRequest(w paths.Witness) bool {
 }
 
 func isDatabaseEffect(e *ir.Effect) bool {
-	return e != nil && (e.Kind == catalog.Write || e.Kind == catalog.OutboxWrite || e.Kind == catalog.Commit || e.Kind == catalog.RunInTx)
+	if e == nil {
+		return false
+	}
+	endsTransaction := e.Kind == catalog.Commit || e.Kind == catalog.RunInTx
+	return e.Kind == catalog.Write || e.Kind == catalog.OutboxWrite || endsTransaction
 }

@@ -187,7 +187,8 @@ func (a *assessment) inFlightMap(*paths.Candidate) verdict.Reason {
 // computed from loaded rows is not lost by a restart in any case.
 func (a *assessment) mapOfEntities(s *paths.Candidate) verdict.Reason {
 	g, effect := a.check, effectOf(s)
-	if !a.store.Memory || a.isDedupe(g) || !g.Continues && !g.Node.DataResult && g.Form != ir.TestsState {
+	usesValue := g.Continues || g.Node.DataResult || g.Form == ir.TestsState // a record is only asked whether it is there
+	if !a.store.Memory || a.isDedupe(g) || !usesValue {
 		return verdict.Reason{}
 	}
 	if g.Form == ir.TestsState && a.checks.UsesLoadedData(g) {

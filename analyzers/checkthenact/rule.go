@@ -232,7 +232,8 @@ func testsOnlyKey(g *guard.Check) bool {
 func mayAssign(e *ir.Effect, columns []string) bool {
 	assigned, complete := e.Columns()
 	// The fields of a request or an update document are not columns.
-	complete = complete && (e.Statement != nil || e.Op == catalog.Update && !e.Data.InRequest && len(e.Data.Operators) == 0)
+	isPlainUpdate := e.Op == catalog.Update && !e.Data.InRequest && len(e.Data.Operators) == 0
+	complete = complete && (e.Statement != nil || isPlainUpdate)
 	return !complete || len(assigned) == 0 || slices.ContainsFunc(assigned, func(c string) bool { return hasColumn(columns, c) })
 }
 

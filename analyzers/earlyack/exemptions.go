@@ -139,7 +139,8 @@ func (r rule) isTrigger(f *ir.Func) bool {
 		return false
 	}
 	usesMessage := func(n *ir.Node) bool {
-		isAccessor := n.Recv && len(n.Args) == 1 && n.Static != "" && r.p.IR.Funcs[n.Static] == nil && len(n.Effects) == 0
+		isInLibrary := n.Static != "" && r.p.IR.Funcs[n.Static] == nil
+		isAccessor := isInLibrary && n.Recv && len(n.Args) == 1 && len(n.Effects) == 0 // such as task.Type()
 		return !isAccessor && !catalog.LogFuncs.Has(n.Static) && r.passesMessage(f, n)
 	}
 	testsMessage := func(b ir.Block) bool { return b.DataTest() != nil && r.tracer.Of(f, b.If.From).Has(ir.FromMessage) }

@@ -224,19 +224,32 @@ func (c *checker) settle(path []paths.Frame, aborts bool) (s settlement) {
 	if s.acked, _ = acked(0); s.acked == outcome.Never {
 		return s
 	}
-	readsOn := loss.How == outcome.Stops && receivesMessage(loss.At.Node)
-	s.kept = readsOn && result.AssignsOutside() && c.stopsCommitting(path)
-	// Only the size of a batch tells such a path from the others, as in failed == len(items).
-	isCertain := s.lost == outcome.Always && loss.IsUnconditional()
 	for _, e := range result.Endings() {
 		s.answered = s.answered || e.Marks&(copied|repaired) != 0
 		s.unanswered = s.unanswered || e.Marks&diverted == 0 && d.acks(e) != ir.No
-		s.kept = s.kept || e.Marks&checkpointed != 0 && e.How != outcome.Stops && !e.HasMovedOn
-		// A loop that has run out of messages says nothing about the one that failed.
-		isOutOfMessages := e.How == outcome.Returns && d.root.Any(receivesMessage) && e.Marks == 0 && e.HasMovedOn
-		s.kept = s.kept || d.acks(e) == ir.No && e.Marks&givenBack == 0 && !isCertain && !isOutOfMessages && result.IsReaction(e)
 	}
+	readsOn := loss.How == outcome.Stops && receivesMessage(loss.At.Node)
+	stalls := readsOn && result.AssignsOutside() && c.stopsCommitting(path) // no later commit covers the message
+	isCertain := s.lost == outcome.Always && loss.IsUnconditional()
+	s.kept = stalls || slices.ContainsFunc(result.Endings(), func(e outcome.Ending) bool { return d.keepsMessage(result, e, isCertain) })
 	return s
+}
+
+// keepsMessage reports whether the failure causes a redelivery on the path that ends in e. isCertain
+// reports whether another path loses the message without having made any choice.
+func (d delivery) keepsMessage(result *outcome.Result, e outcome.Ending, isCertain bool) bool {
+	isOutOfMessages := e.How == outcome.Returns && e.HasMovedOn && d.root.Any(receivesMessage)
+	switch {
+	case e.Marks&checkpointed != 0 && e.How != outcome.Stops && !e.HasMovedOn: // it commits the earlier messages, and ends
+		return true
+	case d.acks(e) != ir.No, e.Marks&givenBack != 0: // the broker may forget it
+		return false
+	case isCertain: // only the size of a batch tells the paths apart, as in failed == len(items)
+		return false
+	case isOutOfMessages && e.Marks == 0: // the end of the loop says nothing about the message that failed
+		return false
+	}
+	return result.IsReaction(e)
 }
 
 // stopsCommitting reports whether a failure of the last call of path also prevents the commit of the

@@ -68,7 +68,7 @@ func (c *subjectSearch) visitCall(at paths.Frame, callers []paths.Frame) {
 	if n.CallsParameter() && slices.ContainsFunc(callers, passesClosure) {
 		return // the callback is visited from the call that passes it
 	}
-	if len(callees) == 0 && n.ErrResult && c.doesWork(at) && c.passesMessage(at.Func, n) && !c.decodes(at.Func, n) {
+	if len(callees) == 0 && c.doesWork(at) && c.isWorkCallback(at.Func, n) { // a handler that was not found
 		c.found = append(c.found, paths.Witness{Path: path})
 	}
 	for _, g := range callees {
@@ -131,7 +131,10 @@ func isQueued(n *ir.Node) bool { return n.Entry != nil && n.Entry.Symbol.Name ==
 // isWrite reports whether w is a write to the database that may be the work of a message.
 func isWrite(w paths.Witness) bool {
 	e := w.Effect
-	return e != nil && e.Kind == catalog.Write && !e.IsAuxiliary() && !e.ByName && !recordsMessageID(e)
+	if !hasKind(w, catalog.Write) || e.ByName { // only a name suggests a write
+		return false
+	}
+	return !e.IsAuxiliary() && !recordsMessageID(e)
 }
 
 func hasKind(w paths.Witness, kind catalog.Kind) bool {

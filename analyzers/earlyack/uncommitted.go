@@ -20,7 +20,11 @@ func (c *checker) reportUncommittedSteps(subjects []paths.Witness) {
 	seen := map[*ir.Node]bool{}
 	assess := func(path []paths.Frame) {
 		s := step{checker: c, Frame: path[len(path)-1], path: path}
-		if !seen[s.Node] && !c.judged[s.Node] && !c.reported[s.Func] && c.p.IR.Own[s.Func.Package] && s.isUncommitted() {
+		switch {
+		case seen[s.Node], c.judged[s.Node]: // it is assessed already
+		case c.reported[s.Func]: // one finding is enough for a function
+		case !c.p.IR.Own[s.Func.Package]: // the user cannot edit it
+		case s.isUncommitted():
 			s.reportUncommitted()
 		}
 		seen[s.Node] = true

@@ -168,8 +168,11 @@ func awaitedRequest(s candidate) verdict.Reason {
 // The write is likely to set up the database, and each iteration to have a subject of its own.
 func startupWrite(s candidate) verdict.Reason {
 	write, publish := s.Other(), s.Site()
-	isDeep := len(write.Path) > 1 && len(publish.Path) > 1
-	if s.Func.Name == "main" && isDeep && publish.Node().InLoop && !write.Node().InLoop && waitsInLoop(s.Func, publish.Node()) {
+	switch {
+	case s.Func.Name != "main":
+	case len(write.Path) == 1, len(publish.Path) == 1: // main does the work itself
+	case write.Node().InLoop, !publish.Node().InLoop: // the write is repeated with the publish
+	case waitsInLoop(s.Func, publish.Node()):
 		return verdict.UnrelatedWrite.With("the write runs once, before the main loop")
 	}
 	return verdict.Reason{}

@@ -95,6 +95,9 @@ func returnsResultOf(f *ir.Func, n *ir.Node) bool {
 func passesInputOf(f *ir.Func, write, compute *ir.Node) bool {
 	return compute.UsesArgOf(write) || slices.ContainsFunc(write.DirectOrigins, func(o ir.Origin) bool {
 		key := f.Node(o.Index)
-		return o.Kind == ir.OriginCall && key != nil && key != compute && key.SharesOrigin(compute) && !key.UsesResultOf(compute)
+		if o.Kind != ir.OriginCall || key == nil || key == compute { // no other call makes the argument
+			return false
+		}
+		return key.SharesOrigin(compute) && !key.UsesResultOf(compute)
 	})
 }
