@@ -41,7 +41,7 @@ func (w *worker) wrongTwoWrites(msgs <-chan amqp.Delivery) {
 			d.Nack(false, true)
 			continue
 		}
-		if err := w.db.Create(&ProcessedMessage{ID: d.MessageId}).Error; err != nil { // want record-outside-tx "db.Create records the message after db.Create"
+		if err := w.db.Create(&ProcessedMessage{ID: d.MessageId}).Error; err != nil { // want record-outside-tx "db.Create records the message after another db.Create"
 			d.Nack(false, true)
 			continue
 		}
