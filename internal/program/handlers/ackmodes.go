@@ -80,7 +80,8 @@ func (h *Handler) configureAckMode(calls []ir.Call) {
 // consumer, such as adding a middleware to a router.
 func (p *Set) findModeSetters() []ir.Call {
 	return p.prog.Select(func(n *ir.Node) bool {
-		return n.Entry != nil && n.Entry.Kind == catalog.Consumer && n.Recv && !n.DataResult && n.Mode().Ack != ""
+		isConsumerMethod := n.Entry != nil && n.Entry.Kind == catalog.Consumer && n.Recv
+		return isConsumerMethod && !n.DataResult && n.Mode().Ack != ""
 	})
 }
 

@@ -135,7 +135,12 @@ func (p *Set) addAnnotatedEntries() {
 	handled := p.funcPositions(maps.Keys(p.reached))
 	for f := range p.prog.All() {
 		d := summary.Annotation(f, directive.Handling)
-		if _, taken := p.HandlerFor(f.Symbol); d == nil || taken || handled[f.Pos] || p.prog.Whole && d.Reason == "" {
+		switch _, taken := p.HandlerFor(f.Symbol); {
+		case d == nil:
+			continue
+		case taken, handled[f.Pos]:
+			continue // discovery has already covered it
+		case p.prog.Whole && d.Reason == "":
 			continue
 		}
 		h := Handler{Symbol: f.Symbol, Discovery: ByDirective, Broker: d.Broker, Ack: d.Ack, OnError: d.OnError, Alone: d.Alone, Guarded: d.Guarded, Ordered: d.Ordered}

@@ -90,11 +90,14 @@ func (p *Set) hasRedeliveringSibling(s string) bool {
 	if parent == "" || len(p.prog.Funcs[s].Free) == 0 {
 		return false
 	}
+	isCaptured := func(q ir.Param) bool {
+		return slices.ContainsFunc(p.prog.Funcs[s].Free, func(r ir.Param) bool { return r.Name == q.Name && r.Type == q.Type })
+	}
 	for other, h := range p.roots {
 		f := p.prog.Funcs[other]
-		if f != nil && f.Parent == parent && h.OnError == ir.Redeliver && h.Discovery != ByWebhook && slices.ContainsFunc(f.Free, func(q ir.Param) bool {
-			return slices.ContainsFunc(p.prog.Funcs[s].Free, func(r ir.Param) bool { return r.Name == q.Name && r.Type == q.Type })
-		}) {
+		isSibling := f != nil && f.Parent == parent
+		redelivers := h.OnError == ir.Redeliver && h.Discovery != ByWebhook
+		if isSibling && redelivers && slices.ContainsFunc(f.Free, isCaptured) {
 			return true
 		}
 	}

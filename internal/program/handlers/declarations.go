@@ -62,7 +62,11 @@ func consumerName(n *ir.Node) (name string, ok bool) {
 // isDeclaration reports whether n configures a named consumer without subscribing to a topic.
 func isDeclaration(n *ir.Node) bool {
 	e := n.Entry
-	return e != nil && e.Kind == catalog.Consumer && e.Topic == catalog.NoArg && len(e.NamedBy) > 0 && len(e.Modes) > 0
+	if e == nil || e.Kind != catalog.Consumer {
+		return false
+	}
+	subscribes := e.Topic != catalog.NoArg
+	return !subscribes && len(e.NamedBy) > 0 && len(e.Modes) > 0
 }
 
 // findDeclarations returns the declarations that use the package lib.

@@ -172,7 +172,7 @@ func (d *dispatchSearch) dispatchesTo(f *ir.Func, n *ir.Node, target string) boo
 		return false // a service or a callback, as opposed to an entry of a table
 	case n.Iface == "" && !named && !returnsOnlyStatus(g) && !takesDeliveries(g):
 		return false // a decoder or lookup
-	case n.Iface != "" && !heuristic.HandlerMethod.Matches(n.Method) && !(takesDeliveries(g) && returnsOnlyStatus(g) && !heuristic.MessageUtilityMethod.Matches(n.Method)):
+	case n.Iface != "" && !heuristic.HandlerMethod.Matches(n.Method) && !hasHandlerSignature(g, n.Method):
 		return false
 	case g.Parent == "" || takesDeliveries(g):
 	case d.p.reached[g.Parent]:
@@ -319,15 +319,22 @@ func (d *dispatchSearch) followDelegates(symbol string) {
 // delivery itself and has a durable effect, or is named like a handler.
 func (d *dispatchSearch) delegatesTo(f *ir.Func, n *ir.Node, target string) bool {
 	g := d.p.prog.Funcs[target]
-	if g == nil || g.Synthetic || g.Parent != "" || n.Kind == ir.NodeDefer || d.p.isAdapter(target) {
+	isDeclared := g != nil && !g.Synthetic && g.Parent == ""
+	if !isDeclared || n.Kind == ir.NodeDefer || d.p.isAdapter(target) {
 		return false
 	}
 	name := baseName(g)
 	if heuristic.FailureHandlerFunc.Matches(name) || d.parses(g) {
 		return false
 	}
-	whole := takesDeliveries(g) && returnsOnlyStatus(g) && !heuristic.MessageUtilityMethod.Matches(name) && d.p.summary.Reach(target)&(durable|ir.CallsParam) != 0
+	whole := hasHandlerSignature(g, name) && d.p.summary.Reach(target)&(durable|ir.CallsParam) != 0
 	return (whole || heuristic.IsHandlerFuncName(name) || d.isRegistered(f, n, g)) && d.passesMessage(f, n)
+}
+
+// hasHandlerSignature reports whether g takes deliveries and returns only a status. Utilities
+// for messages have that signature too, and are recognized by name.
+func hasHandlerSignature(g *ir.Func, name string) bool {
+	return takesDeliveries(g) && returnsOnlyStatus(g) && !heuristic.MessageUtilityMethod.Matches(name)
 }
 
 // parses reports whether g only turns a part of a webhook's request into data.
@@ -372,8 +379,11 @@ func (d *dispatchSearch) switchCases(f *ir.Func) map[*ir.Node]string {
 	cases, callees := map[*ir.Node]string{}, map[string]bool{}
 	for i := range f.Blocks {
 		test := f.Blocks[i].If
-		if test == nil || len(test.Excludes) == 0 || test.TestsError() || test.From != nil && !d.a.Of(f, test.From).Has(ir.FromMessage) {
+		if test == nil || len(test.Excludes) == 0 || test.TestsError() {
 			continue
+		}
+		if test.From != nil && !d.a.Of(f, test.From).Has(ir.FromMessage) {
+			continue // a switch on something other than the message
 		}
 		graph := cfg.GraphOf(f)
 		var steps []*ir.Node
@@ -398,8 +408,15 @@ func (d *dispatchSearch) switchCases(f *ir.Func) map[*ir.Node]string {
 // mayHandleCase reports whether f is business logic that writes, and not a store or a helper
 // for failures.
 func (p *Set) mayHandleCase(f *ir.Func) bool {
-	return !f.Synthetic && f.Parent == "" && !f.IsStoreMethod() && !takesTx(f) && returnsOnlyStatus(f) && !handlesFailure(f) &&
-		p.summary.Reach(f.Symbol).Has(ir.Writes) && !heuristic.FailureHandlerFunc.Matches(baseName(f))
+	switch {
+	case f.Synthetic, f.Parent != "":
+		return false // not a declared function
+	case f.IsStoreMethod(), takesTx(f):
+		return false // one step of the work
+	case !returnsOnlyStatus(f), handlesFailure(f):
+		return false
+	}
+	return p.summary.Reach(f.Symbol).Has(ir.Writes) && !heuristic.FailureHandlerFunc.Matches(baseName(f))
 }
 
 // baseName returns the name of f without its receiver.

@@ -44,7 +44,8 @@ func (p *Set) KeepsMessage(path []ir.Call) bool {
 func (p *Set) afterFailure(next *ir.Node, path ...ir.Call) *outcome.Result {
 	watch := func(e outcome.Event, _ outcome.Marks) (outcome.Marks, bool) {
 		coversMessage := !e.ForOtherItem && e.Node.Mode().Covers != catalog.CoversMarked && !e.Node.AcksPrefix()
-		return 0, e.Node == next || e.Node.Delivery || e.Does(catalog.Receive) || e.Does(catalog.Ack) && coversMessage
+		takesNext := e.Node == next || e.Node.Delivery || e.Does(catalog.Receive)
+		return 0, takesNext || e.Does(catalog.Ack) && coversMessage
 	}
 	return p.outcomes.Ask(outcome.Question{Path: path, Outcome: outcome.Fails, Watch: watch})
 }

@@ -165,7 +165,10 @@ func (q *jobQueue) visitWorkers() {
 	claimed := slices.ContainsFunc(workers, q.handsOnClaimed)
 	for _, f := range workers {
 		marks := q.updates[f.Symbol] || len(q.received[f]) > 0 // a later stage may
-		if marks && !q.returnsRow(f) && !q.ServesRequest(f) && (len(q.claims) > 0 || q.pollsInBackground(f)) {
+		if !marks || q.returnsRow(f) || q.ServesRequest(f) {
+			continue
+		}
+		if len(q.claims) > 0 || q.pollsInBackground(f) {
 			q.visit(f, claimed)
 		}
 	}
@@ -255,7 +258,11 @@ func (q *jobQueue) visit(f *ir.Func, claimed bool) (found bool) {
 	}
 	for n := range f.Calls() {
 		for _, symbol := range q.calls.PossibleCallees(f, n) {
-			if g := q.prog.Funcs[symbol]; g != nil && n.Entry == nil && q.summary.Reach(symbol).Has(ir.Writes) && !g.IsStoreMethod() && !takesTx(g) {
+			switch g := q.prog.Funcs[symbol]; {
+			case g == nil, n.Entry != nil: // a library
+			case !q.summary.Reach(symbol).Has(ir.Writes):
+			case g.IsStoreMethod(), takesTx(g): // one step of the work
+			default:
 				found = q.visitCall(ir.Call{Func: f, Node: n}, g, claimed) || found
 			}
 		}
@@ -278,7 +285,11 @@ func (q *jobQueue) visitCall(at ir.Call, g *ir.Func, claimed bool) (found bool) 
 	}
 	var rows []int
 	for i, arg := range n.ArgLineage {
-		if i >= ir.Btoi(n.Recv) && i < len(g.Params) && (g.Params[i].Record || registered && g.Params[i].Type != "Context") && q.isRow(f, arg) {
+		if i < ir.Btoi(n.Recv) || i >= len(g.Params) {
+			continue
+		}
+		mayTakeRow := g.Params[i].Record || registered && g.Params[i].Type != "Context"
+		if mayTakeRow && q.isRow(f, arg) {
 			rows = append(rows, i)
 		}
 	}
@@ -297,7 +308,9 @@ func (q *jobQueue) visitCall(at ir.Call, g *ir.Func, claimed bool) (found bool) 
 		if !q.doesJobs(g) {
 			return false
 		}
-		q.addJobHandler(g.Symbol, rows, repeated && !q.mayMarkInTx(g) && (q.retries || q.hasAttempts || !q.marksBeforeWork(g)))
+		repeated = repeated && !q.mayMarkInTx(g) // the work may commit together with the mark
+		retried := q.retries || q.hasAttempts
+		q.addJobHandler(g.Symbol, rows, repeated && (retried || !q.marksBeforeWork(g)))
 	case polled && !registered && !q.doesJobs(g):
 		return false
 	default:

@@ -279,8 +279,11 @@ func (p *Set) processesDeliveries(f *ir.Func, acks ackInfo) bool {
 func (p *Set) passesDeliveries(f *ir.Func) bool {
 	once := singlePoll(f) != nil && p.wrappedReceive(f).Node == nil
 	return f.Any(func(n *ir.Node) bool {
-		return (n.InLoop || once) && n.IsCall() && n.Entry == nil && len(p.calls.PossibleCallees(f, n)) > 0 &&
-			HasMessageArg(n)
+		if !n.InLoop && !once {
+			return false
+		}
+		callsProgram := n.IsCall() && n.Entry == nil && len(p.calls.PossibleCallees(f, n)) > 0
+		return callsProgram && HasMessageArg(n)
 	})
 }
 
@@ -288,8 +291,11 @@ func (p *Set) passesDeliveries(f *ir.Func) bool {
 // may be a caller's handler.
 func (p *Set) callsFuncValueWithData(f *ir.Func) bool {
 	return f.Any(func(n *ir.Node) bool {
-		return n.IsCall() && n.Entry == nil && n.Dynamic != nil && n.Static == "" && !n.IsBuiltin() &&
-			slices.ContainsFunc(n.ArgLineage, func(o *ir.Lineage) bool { return !o.IsEmpty() })
+		if !n.IsCall() || n.Entry != nil {
+			return false
+		}
+		callsValue := n.Dynamic != nil && n.Static == "" && !n.IsBuiltin()
+		return callsValue && slices.ContainsFunc(n.ArgLineage, func(o *ir.Lineage) bool { return !o.IsEmpty() })
 	})
 }
 

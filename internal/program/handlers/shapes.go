@@ -130,7 +130,10 @@ func (p *Set) likelyEventParams(f *ir.Func) []int {
 // lacks the calls that a declaration describes.
 func (p *Set) isNamedInCall(f *ir.Func) bool {
 	for caller, n := range p.prog.Calls() {
-		if !caller.Synthetic && caller.Name != "main" && (n.Static == f.Symbol || f.Method && n.Method == baseName(f)) {
+		if caller.Synthetic || caller.Name == "main" {
+			continue
+		}
+		if n.Static == f.Symbol || f.Method && n.Method == baseName(f) {
 			return true
 		}
 	}
@@ -154,7 +157,8 @@ func (p *Set) eventParams(f *ir.Func) (params []int) {
 			params = append(params, i)
 		}
 	}
-	if len(params) == 0 && reacts && f == declared && heuristic.EventType.Matches(name) && !p.hasCaller(f.Symbol) { // OnPaid(id, amount)
+	namesEvent := reacts && f == declared && heuristic.EventType.Matches(name) // OnPaid(id, amount)
+	if len(params) == 0 && namesEvent && !p.hasCaller(f.Symbol) {
 		return slices.DeleteFunc(messageParams(f, ByShape), func(i int) bool { return f.Params[i].Interface })
 	}
 	return params

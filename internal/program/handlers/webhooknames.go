@@ -41,8 +41,10 @@ func (p *Set) isServedMethod(f *ir.Func) bool {
 		g := p.prog.Funcs[s]
 		return !g.Synthetic && !p.prog.Generated[g.Pos.File]
 	}
-	return isServiceMethod(f) && isWritten(f.Symbol) && p.prog.Own[f.Package] && p.summary.Reach(f.Symbol).Has(ir.Writes) &&
-		!slices.ContainsFunc(p.calls.Callers(f.Symbol), isWritten)
+	if !isServiceMethod(f) || !isWritten(f.Symbol) || !p.prog.Own[f.Package] {
+		return false
+	}
+	return p.summary.Reach(f.Symbol).Has(ir.Writes) && !slices.ContainsFunc(p.calls.Callers(f.Symbol), isWritten)
 }
 
 // isNamedWebhook reports whether names suggest that the endpoint f is a webhook. Those of its

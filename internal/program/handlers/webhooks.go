@@ -118,7 +118,12 @@ func (p *Set) nearestCallers(f *ir.Func, match func(*ir.Func) bool) []*ir.Func {
 
 // isServiceMethod reports whether f has the signature of a method of a generated RPC server.
 func isServiceMethod(f *ir.Func) bool {
-	return f.Method && !f.Synthetic && len(f.Params) == 3 && f.Params[1].Type == "Context" && heuristic.RequestTypeName.Matches(f.Params[2].Type) && f.ErrResult == 1
+	if !f.Method || f.Synthetic {
+		return false
+	}
+	// The receiver is the first parameter.
+	takesRPC := len(f.Params) == 3 && f.Params[1].Type == "Context" && heuristic.RequestTypeName.Matches(f.Params[2].Type)
+	return takesRPC && f.ErrResult == 1
 }
 
 // A senderCheck is the code by which an endpoint recognizes or authenticates its sender.
@@ -154,7 +159,11 @@ func (p *Set) findSenderCheck(f *ir.Func) senderCheck {
 // only data cannot report a failed check.
 func checksSignature(n *ir.Node) bool {
 	mayFail := n.ErrResult || n.BoolResult || !n.DataResult
-	return mayFail && heuristic.SignatureCheckFunc.Matches(n.Text) && (n.Static == "" || calleeName(n) != "Verify" || heuristic.SignatureName.Matches(n.Text))
+	if !mayFail || !heuristic.SignatureCheckFunc.Matches(n.Text) {
+		return false
+	}
+	isPlainVerify := n.Static != "" && calleeName(n) == "Verify"
+	return !isPlainVerify || heuristic.SignatureName.Matches(n.Text)
 }
 
 // isWebhook reports whether the endpoint g, which runs check, receives requests that their
@@ -176,7 +185,11 @@ func (p *Set) isWebhook(g *ir.Func, check senderCheck) bool {
 		return false
 	}
 	direct := slices.Contains(p.calls.Callers(f.Symbol), g.Symbol)
-	return p.signsBody(g, f) || mentionsSignature(g) || direct && (mentionsSignature(f) || heuristic.CallbackName.Matches(path.Base(f.Package)))
+	if p.signsBody(g, f) || mentionsSignature(g) {
+		return true
+	}
+	// The function with the check is evidence only if the endpoint itself calls it.
+	return direct && (mentionsSignature(f) || heuristic.CallbackName.Matches(path.Base(f.Package)))
 }
 
 // isSignedAPI reports whether an endpoint that authenticates its sender serves a client
@@ -233,7 +246,11 @@ func headerReadBy(n *ir.Node) string {
 func mentionsSignature(f *ir.Func) bool {
 	return f.Any(func(n *ir.Node) bool {
 		return slices.ContainsFunc(n.Args, func(v *ir.Value) bool {
-			return v != nil && v.Kind == ir.ValueConst && len(v.Name) <= limit.NameLength.Max() && heuristic.SignatureName.Matches(v.Name) && !strings.Contains(v.Name, " ")
+			if v == nil || v.Kind != ir.ValueConst {
+				return false
+			}
+			mayBeHeader := len(v.Name) <= limit.NameLength.Max() && !strings.Contains(v.Name, " ")
+			return mayBeHeader && heuristic.SignatureName.Matches(v.Name)
 		})
 	})
 }
@@ -315,8 +332,12 @@ func (p *Set) readsBody(f *ir.Func) bool {
 		return heuristic.BodyReader.Matches(calleeName(n)) || takesRequest && heuristic.ParseCall.Matches(calleeName(n))
 	}
 	return f.Any(func(n *ir.Node) bool {
+		if reads(n) {
+			return true
+		}
 		g := p.prog.Funcs[n.Static]
-		return reads(n) || g != nil && takesRequest(g) && !p.summary.Reach(g.Symbol).Has(ir.Writes) && g.Any(reads)
+		isHelper := g != nil && takesRequest(g) && !p.summary.Reach(g.Symbol).Has(ir.Writes)
+		return isHelper && g.Any(reads)
 	})
 }
 

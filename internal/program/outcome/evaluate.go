@@ -18,9 +18,12 @@ func (a *activation) evaluate(at int, s *state) *value {
 	if len(in.Args) > 1 {
 		y = a.get(s, in.Args[1])
 	}
-	if x == zero && (in.Op == code.FieldAddr || in.Op == code.Load || in.Op == code.Store || in.Op == code.MapUpdate) {
-		s.startPanic(at)
-		return nil
+	switch in.Op {
+	case code.FieldAddr, code.Load, code.Store, code.MapUpdate:
+		if x == zero { // a nil pointer or map
+			s.startPanic(at)
+			return nil
+		}
 	}
 	if s.struck && (in.Op == code.Store || in.Op == code.MapUpdate) {
 		root, _ := x.object()

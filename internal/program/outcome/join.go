@@ -103,7 +103,8 @@ func distance(s, t *state) (d int) {
 			d += ir.Btoi(x.kind != y.kind && (x.kind == pointer || y.kind == pointer))
 		case s.refined(x).isSet() != t.refined(y).isSet():
 			d += nilDistance
-		case x.kind != symbol && y.kind != symbol && (x.kind != y.kind || x.kind <= pointer || x.name != y.name):
+		case x.kind == symbol || y.kind == symbol:
+		case x.kind != y.kind, x.kind <= pointer, x.name != y.name:
 			d++
 		}
 	}
@@ -278,7 +279,11 @@ func (j *join) values(variable hash, x, y *value) *value {
 	if x.id == y.id || j.widen && x.joined {
 		v.id = x.id
 	}
-	j.grown = j.grown || v.id != x.id || v.tags&^x.tags != 0 || v.lo != x.lo || v.hi != x.hi || v.isSet() != x.isSet()
+	boundsChanged := v.lo != x.lo || v.hi != x.hi
+	gainedTags := v.tags&^x.tags != 0
+	if !j.grown {
+		j.grown = v.id != x.id || gainedTags || boundsChanged || v.isSet() != x.isSet()
+	}
 	return v
 }
 

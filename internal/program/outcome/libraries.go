@@ -283,14 +283,15 @@ func (c *call) argument(class code.Class) *value {
 func (c *call) errorFrom(open *value) *value {
 	isLibrary := c.in.Name != "" && c.run.prog.Funcs[c.node.Static] == nil && c.in.N == 0
 	onlyFails, given := len(c.in.Results) == 1, c.argument(code.Error)
+	mayMakeError := isLibrary && onlyFails
 	switch {
 	case c.node.Response != ir.NoResponse: // the error of writing the response
 		return zero
-	case isLibrary && onlyFails && given == zero: // errors.WithStack(nil)
+	case mayMakeError && given == zero: // errors.WithStack(nil)
 		return zero
-	case isLibrary && onlyFails && given != nil && given.isSet() == yes && !strings.Contains(c.method(), "Ignore"):
+	case mayMakeError && given != nil && given.isSet() == yes && !strings.Contains(c.method(), "Ignore"):
 		return unreadError(c.fresh(), given)
-	case isLibrary && onlyFails && given == nil && !c.hasReceiver() && heuristic.ErrorMaker.Matches(c.in.Name):
+	case mayMakeError && given == nil && !c.hasReceiver() && heuristic.ErrorMaker.Matches(c.in.Name):
 		return unreadError(c.fresh())
 	case given != nil && given != zero, onlyFails && open.tags&told != 0:
 		return open

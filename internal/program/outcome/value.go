@@ -431,10 +431,18 @@ func (v *value) address(key *value) *value {
 		key = binary(token.ADD, key, v.elems[2])
 	}
 	root, path := v.object()
-	if len(path) == 0 && key.isInteger() && key.lo >= 0 && key.lo < int64(len(smallNumbers)) && key == smallNumbers[key.lo] {
+	if len(path) == 0 && key.isSmallNumber() {
 		path = slices.Clip(smallNumbers[key.lo : key.lo+1]) // most paths are one field, and need no list of their own
 	} else {
 		path = append(slices.Clip(path), key)
 	}
 	return newValue(value{kind: pointer, tags: v.tags, root: root, keys: path})
+}
+
+// isSmallNumber reports whether v is one of the shared values in smallNumbers.
+func (v *value) isSmallNumber() bool {
+	if !v.isInteger() {
+		return false
+	}
+	return v.lo >= 0 && v.lo < int64(len(smallNumbers)) && v == smallNumbers[v.lo]
 }

@@ -138,7 +138,12 @@ func (p *Publish) resultConfirmation() Confirmation {
 func (p *Publish) ifVisible(fault Confirmation) Confirmation {
 	created := len(p.Clients) > 0 || len(p.Node.Client.Clients) > 0
 	hiddenOptions := p.Spec.Future && slices.ContainsFunc(p.Clients, func(c *ir.Client) bool { return c.Incomplete })
-	if len(p.Spec.Results) == 0 || !hiddenOptions && (p.Traced || created && p.index.prog.IR.Whole) {
+	switch {
+	case len(p.Spec.Results) == 0:
+		return fault
+	case hiddenOptions:
+		return Unresolved
+	case p.Traced, created && p.index.prog.IR.Whole:
 		return fault
 	}
 	return Unresolved
@@ -169,5 +174,9 @@ func Waits(n *ir.Node) bool {
 // the program never flushes.
 func (p *Publish) IsNeverFlushed() bool {
 	buffers := p.Effect.Confirm != "sync" || p.Has(catalog.Asynchronous)
-	return p.Traced && buffers && len(p.Spec.Flush) > 0 && p.Node.Client.Result != ir.ResultRead && !p.uses(p.Spec.Flush)
+	if !p.Traced {
+		return false
+	}
+	needsFlush := buffers && len(p.Spec.Flush) > 0 && p.Node.Client.Result != ir.ResultRead
+	return needsFlush && !p.uses(p.Spec.Flush)
 }

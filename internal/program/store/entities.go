@@ -96,7 +96,8 @@ func entityOverwrite(e *ir.Effect, a FieldResolver) *Overwrite {
 		out.Sets = []valueflow.Assignment{{From: whole}}
 	}
 	for _, cl := range e.Data.Clauses {
-		if cl.Kind == "set" && !strings.Contains(cl.Text, "=") && len(cl.Params) == 1 && cl.Text != "" && !e.SetsExpression(cl.Text) {
+		namesColumn := cl.Text != "" && !strings.Contains(cl.Text, "=") && len(cl.Params) == 1 // Update("state", v)
+		if cl.Kind == "set" && namesColumn && !e.SetsExpression(cl.Text) {
 			out.Sets = append(out.Sets, valueflow.Assignment{Name: cl.Text, From: a.Sources(cl.Params[0]), Consts: a.Consts(cl.Params[0])})
 		}
 	}
@@ -141,8 +142,13 @@ func withConflictValues(sets []valueflow.Assignment, e *ir.Effect, a FieldResolv
 // savesNewRow reports whether e saves a struct whose primary key is unset,
 // generated, or unrelated to the message and stored rows.
 func savesNewRow(e *ir.Effect, parts []valueflow.Assignment, whole ir.Sources) bool {
-	if e.Entity == nil || e.Data.OnConflict || e.Entity.Put || e.Entity.Document || len(e.Entity.Primary) == 0 || whole&(ir.FromStored|ir.FromMessage|ir.FromUnknown) != 0 || e.Op != catalog.Save {
+	switch {
+	case e.Op != catalog.Save, e.Entity == nil, len(e.Entity.Primary) == 0:
 		return false
+	case e.Data.OnConflict, e.Entity.Put, e.Entity.Document:
+		return false // these may replace a row whatever its key
+	case whole&(ir.FromStored|ir.FromMessage|ir.FromUnknown) != 0:
+		return false // the key may have come with the struct
 	}
 	known := false
 	for _, x := range parts {

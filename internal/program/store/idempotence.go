@@ -257,8 +257,13 @@ func insertsEntity(e *ir.Effect) bool {
 // savesWithoutKey reports whether e saves a struct whose primary key is unset or
 // newly generated, which inserts a row.
 func savesWithoutKey(e *ir.Effect, a Resolver) bool {
-	if e.Op != catalog.Save || e.Entity == nil || e.Entity.Document || len(e.Entity.Primary) == 0 || e.Data.Whole == nil || a.Sources(e.Data.Whole).Has(ir.FromStored) {
+	switch {
+	case e.Op != catalog.Save, e.Entity == nil:
 		return false
+	case e.Entity.Document, len(e.Entity.Primary) == 0:
+		return false
+	case e.Data.Whole == nil, a.Sources(e.Data.Whole).Has(ir.FromStored):
+		return false // an unknown or loaded struct may have its key
 	}
 	k := stabilityOfEntityKey(e, e.Entity.Primary, a)
 	return k == keyMissing || k == keyFresh
@@ -370,7 +375,10 @@ func replacesCompared(s, c sqltext.Column, all []sqltext.Column) bool {
 func updateRepeat(e *ir.Effect, s *sqltext.Statement, a Resolver) (*Repeat, verdict.Reason) {
 	// An optimistic lock is no guard, because a redelivery reads the row again.
 	compared := slices.DeleteFunc(slices.Clone(s.Compared), func(c sqltext.Column) bool {
-		return e.Statement != nil && c.Op == "=" && c.From == sqltext.FromParam && !heuristic.StateColumn.Matches(c.Name) && a.Sources(e.LineageOf(c))&^ir.FromConst == ir.FromStored
+		if e.Statement == nil || c.Op != "=" || c.From != sqltext.FromParam {
+			return false
+		}
+		return !heuristic.StateColumn.Matches(c.Name) && a.Sources(e.LineageOf(c))&^ir.FromConst == ir.FromStored
 	})
 	compared = slices.DeleteFunc(compared, func(c sqltext.Column) bool {
 		i := slices.IndexFunc(s.Set, func(set sqltext.Column) bool { return set.Name == c.Name })
@@ -488,8 +496,8 @@ func mayAddToColumn(e *ir.Effect, c sqltext.Column, a Resolver) bool {
 func keepsKey(c sqltext.Column, required, stored *ir.Lineage) bool {
 	isSame := c.Param > 0 && required != nil && !required.IsConstant() &&
 		reflect.DeepEqual(required.Flatten(), stored.Flatten())
-	return selectsByID(c) || c.Op == "=" && c.From == sqltext.FromParam && isSame &&
-		heuristic.IdentifierColumn.Matches(c.Name)
+	equalsParam := c.Op == "=" && c.From == sqltext.FromParam
+	return selectsByID(c) || equalsParam && isSame && heuristic.IdentifierColumn.Matches(c.Name)
 }
 
 // isComputed reports whether the database may compute c from its old value.

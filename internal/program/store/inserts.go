@@ -689,7 +689,8 @@ func (p *Model) UniqueViolation(e *ir.Effect, a Resolver) verdict.Reason {
 // so.
 func (p *Model) RegeneratedKey(a *valueflow.Tracer, path []ir.Call, e *ir.Effect) string {
 	s := e.Statement
-	if e.Kind != catalog.Write || s == nil || s.Verb != sqltext.VerbInsert || s.Partial || len(s.Tables) > 1 || bookkeepingName(e).OK() {
+	isInsert := e.Kind == catalog.Write && s != nil && s.Verb == sqltext.VerbInsert
+	if !isInsert || s.Partial || len(s.Tables) > 1 || bookkeepingName(e).OK() {
 		return ""
 	}
 	column := ""

@@ -52,8 +52,12 @@ func (o *Overwrite) ComparedWith(c sqltext.Column) *ir.Lineage { return o.lineag
 func StateOverwrite(e *ir.Effect, a FieldResolver) (*Overwrite, verdict.Reason) {
 	auxiliary := auxiliaryData(e)
 	if !auxiliary.IsValid() || !e.IsAuxiliary() && heuristic.DeliveryTable.Matches(e.Table) {
-		if o := AnyOverwrite(e, a); o != nil && (!auxiliary.IsValid() || o.copiesState() || heuristic.JobTable.Matches(e.Table) && o.onlyCopiesData()) {
+		switch o := AnyOverwrite(e, a); {
+		case o == nil:
+		case !auxiliary.IsValid():
 			return o, verdict.Reason{}
+		case o.copiesState(), heuristic.JobTable.Matches(e.Table) && o.onlyCopiesData():
+			return o, verdict.Reason{} // the table is only named like auxiliary data
 		}
 	}
 	if cannotOverwrite(e, a) {
@@ -338,7 +342,10 @@ func columnAssignment(c sqltext.Column, lineage func(sqltext.Column) *ir.Lineage
 // IsUnchanged reports whether the only source of o is the stored value of column.
 func IsUnchanged(column string, o *ir.Lineage, a FieldResolver) bool {
 	from := a.Sources(o)
-	return from&^ir.FromConst == ir.FromStored && readsOnly(column, o, a) && !a.IsSum(o) && (from == ir.FromStored || len(a.Consts(o)) == 0)
+	if from&^ir.FromConst != ir.FromStored || !readsOnly(column, o, a) || a.IsSum(o) {
+		return false
+	}
+	return from == ir.FromStored || len(a.Consts(o)) == 0 // a known constant may replace the value
 }
 
 // readsOnly reports whether column is the only stored data that o depends on.

@@ -52,8 +52,10 @@ func satisfies(e *ir.Effect, t *sqltext.Table, where []sqltext.Column, a Resolve
 			// The index leaves out deleted rows, or those without a key.
 		case wanted && leavesNull(e, t, c.Name):
 			return keyMissing
-		case !known || c.From != sqltext.FromLiteral || !wanted && c.Op != "<>" && c.Op != "not in":
+		case !known, c.From != sqltext.FromLiteral:
 			out = keyUnknown
+		case !wanted && c.Op != "<>" && c.Op != "not in":
+			out = keyUnknown // only equality and membership are evaluated
 		case listed != wanted:
 			return keyMissing
 		case heuristic.StateColumn.Matches(c.Name):

@@ -73,7 +73,7 @@ func operandWords(words []string) []string {
 			depth++
 		case word == ")":
 			depth--
-		case depth == 0 && (word == "," || word == "ADD" || word == "REMOVE" || word == "DELETE"):
+		case depth == 0 && slices.Contains([]string{",", "ADD", "REMOVE", "DELETE"}, word):
 			return words[:i]
 		}
 	}

@@ -76,7 +76,8 @@ func MayMatchAgain(e *ir.Effect, a Resolver) bool {
 		}
 		target := values(s.Set[i])
 		mayStay := s.Set[i].From == sqltext.FromExpr // as in CASE WHEN ... THEN 'done' ELSE 'open' END
-		admitsTarget := (c.Op == "=" || c.Op == "in") && (mayStay || len(target) == 1 && slices.Contains(values(c), target[0]))
+		listsTarget := func() bool { return len(target) == 1 && slices.Contains(values(c), target[0]) }
+		admitsTarget := (c.Op == "=" || c.Op == "in") && (mayStay || listsTarget())
 		return admitsTarget || c.Bypass != sqltext.NoBypass
 	})
 }

@@ -24,7 +24,8 @@ func ChannelKey(v *ir.Value) string {
 func (p *Table) ChannelPublishes(f *ir.Func, v *ir.Value) bool {
 	return slices.ContainsFunc(p.values.DefinitionsIn(f, v, valueflow.Search{}), func(d valueflow.Definition) bool {
 		n := d.Call().Node
-		return n != nil && n.Entry != nil && n.Entry.Kind == catalog.PublishChannel || !d.InContext && p.channels[ChannelKey(d.Value)]
+		belongsToClient := n != nil && n.Entry != nil && n.Entry.Kind == catalog.PublishChannel
+		return belongsToClient || !d.InContext && p.channels[ChannelKey(d.Value)]
 	})
 }
 

@@ -39,8 +39,11 @@ func (p *Table) changesRemoteService(n *ir.Node) bool {
 		return false
 	}
 	callees := p.calls.Resolve(n)
-	return err == nil && len(callees.Symbols) == 0 && callees.Entry == nil && p.prog.Whole &&
-		!p.prog.Own[symbol.Package] && !p.prog.Catalog.HasPackage(symbol.Package)
+	isOpaque := len(callees.Symbols) == 0 && callees.Entry == nil
+	if err != nil || !isOpaque || !p.prog.Whole {
+		return false
+	}
+	return !p.prog.Own[symbol.Package] && !p.prog.Catalog.HasPackage(symbol.Package)
 }
 
 // markRemoteWrites marks as side effects the remote calls whose server, which is part of the

@@ -122,7 +122,11 @@ func (a *Tracer) resolveRef(c *frame, r ir.LineageRef) []framedLineage {
 // argument returns the argument that the call of frame c passes for parameter r,
 // and whether that call is known.
 func (a *Tracer) argument(c *frame, r ir.LineageRef) (framedLineage, bool) {
-	if c.node == nil || c.caller == nil || c.node.Static != c.f.Symbol && c.caller.funcOf(c.node.Dynamic) != c.f.Symbol && !a.graph.calls.MayCall(c.caller.f, c.node, c.f.Symbol) {
+	if c.node == nil || c.caller == nil {
+		return framedLineage{}, false
+	}
+	isCertain := c.node.Static == c.f.Symbol || c.caller.funcOf(c.node.Dynamic) == c.f.Symbol
+	if !isCertain && !a.graph.calls.MayCall(c.caller.f, c.node, c.f.Symbol) {
 		return framedLineage{}, false
 	}
 	return framedLineage{c.caller, argumentOf(c.node, r)}, true

@@ -295,6 +295,10 @@ type Assignment struct {
 // replacesLoaded reports whether x changes a field that another function filled from a
 // stored row when it built the entity.
 func (x *Assignment) replacesLoaded(load *Assignment) bool {
-	return x.At != nil && load.At != nil && !x.At.Initializes && load.At.Initializes && x.Func != load.Func &&
-		load.From.Has(ir.FromStored) && !x.From.Has(ir.FromStored)
+	if x.At == nil || load.At == nil || x.Func == load.Func {
+		return false
+	}
+	isLoaded := load.At.Initializes && load.From.Has(ir.FromStored)
+	isReplaced := !x.At.Initializes && !x.From.Has(ir.FromStored)
+	return isLoaded && isReplaced
 }

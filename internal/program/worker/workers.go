@@ -165,7 +165,10 @@ func (s Statement) IsPoll() bool {
 	isGiven := func(c sqltext.Column) bool { return c.Op == "=" && !IsConstant(c) }
 	sql := s.Effect.Statement
 	takesOne := sql != nil && !s.Effect.OnlyCounts() && !slices.ContainsFunc(sql.Compared, isGiven)
-	return s.ReturnsRows() && (s.Effect.SkipLocked || (s.Many || takesOne) && !s.ComparesKey())
+	if !s.ReturnsRows() {
+		return false
+	}
+	return s.Effect.SkipLocked || (s.Many || takesOne) && !s.ComparesKey()
 }
 
 // RunsPerRow reports whether a loop makes the call c for each row of read, which starts in the same
