@@ -239,7 +239,8 @@ func (e *Effect) BuilderStatement() (*sqltext.Statement, func(sqltext.Column) *L
 			}
 		}
 	}
-	if set == "" && where == "" || e.Kind != catalog.Read && e.Op != catalog.Update && e.Op != catalog.Save {
+	takesClauses := e.Kind == catalog.Read || e.Op == catalog.Update || e.Op == catalog.Save
+	if !takesClauses || set == "" && where == "" {
 		return nil, nil
 	}
 	if set == "" {

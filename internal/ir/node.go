@@ -76,7 +76,10 @@ func (n *Node) ReceivesFromChannel() bool { return n.Kind == NodeReceive || len(
 // variable or field.
 func (n *Node) CallsFuncValue() bool {
 	v := n.Dynamic.Unwrap()
-	return n.Static == "" && v != nil && (v.Kind == ValueParam || v.Kind == ValueFree || v.Kind == ValueField)
+	if n.Static != "" || v == nil {
+		return false
+	}
+	return v.Kind == ValueParam || v.Kind == ValueFree || v.Kind == ValueField
 }
 
 // CallsParameter reports whether n calls a parameter or captured variable.

@@ -161,7 +161,15 @@ func (g *Graph) SkippingBranch(at int, match func(*ir.Predicate) bool) *ir.Predi
 // MayBeFoundSide reports whether b may take the given side because the record
 // that it tests exists.
 func MayBeFoundSide(b *ir.Predicate, side int) bool {
-	return b.Found == ir.SideEither || b.Found == ir.SideTrue && side == 0 || b.Found == ir.SideFalse && side == 1
+	switch b.Found {
+	case ir.SideEither:
+		return true
+	case ir.SideTrue:
+		return side == 0
+	case ir.SideFalse:
+		return side == 1
+	}
+	return false
 }
 
 // OnSamePath reports whether some path runs both a and b.

@@ -118,7 +118,9 @@ func (l *liveness) block(index int, live KeySet) LiveBlock {
 	for _, id := range slices.Backward(l.f.Blocks[index].Nodes) {
 		n := LiveNode{l.f.Nodes[id], live}
 		live = live.without(func(k ir.Key) bool {
-			return k == n.Key && k.Kind == ir.KeyLocal || k.Index == id && (k.Kind == ir.KeyCall || k.Kind == ir.KeyResults)
+			isAssigned := k == n.Key && k.Kind == ir.KeyLocal
+			isResult := k.Index == id && (k.Kind == ir.KeyCall || k.Kind == ir.KeyResults)
+			return isAssigned || isResult
 		})
 		if n.Kind == ir.NodeRunDefers {
 			live = live.with(l.deferred...)
