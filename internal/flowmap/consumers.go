@@ -355,7 +355,11 @@ func caseOf(f *pointsto.Frame, block *ssa.BasicBlock) (selector string, labels [
 // on an edge, if any.
 func equalityOnEdge(f *pointsto.Frame, from, to *ssa.BasicBlock) (name, value string) {
 	test, ok := ssax.Cond(from).(*ssa.BinOp)
-	if !ok || !(test.Op == token.EQL && from.Succs[0] == to || test.Op == token.NEQ && from.Succs[1] == to) {
+	if !ok {
+		return "", ""
+	}
+	isEqual := test.Op == token.EQL && from.Succs[0] == to || test.Op == token.NEQ && from.Succs[1] == to
+	if !isEqual {
 		return "", ""
 	}
 	if name = nameOf(test.X); heuristic.MessageTypeName.Matches(name) || heuristic.DestinationName.Matches(name) {

@@ -205,7 +205,12 @@ func (c *consumer) subscribesTo(name string) bool {
 // topic is dropped if another guess for that end has led to a flow.
 func (l *linker) addEnd(p *producer, r *route, t topic) {
 	if t.guessed && t.exchange != "" && slices.ContainsFunc(l.order, func(d *draft) bool {
-		return d.Producer != nil && d.Handler != nil && (p != nil && d.Producer.Place == p.Place || r != nil && d.Handler.Place == r.Place)
+		if d.Producer == nil || d.Handler == nil {
+			return false
+		}
+		sameProducer := p != nil && d.Producer.Place == p.Place
+		sameHandler := r != nil && d.Handler.Place == r.Place
+		return sameProducer || sameHandler
 	}) {
 		return
 	}

@@ -60,7 +60,8 @@ func (m *module) sends(c *pointsto.Call) bool {
 	if c.Entry != nil && c.Entry.Kind == catalog.PublishChannel {
 		return false // the send on the channel follows
 	}
-	return m.writesOutbox(c.Node) || hasKind(c.Node, ir.Publishes) || c.Entry != nil && c.Entry.Kind == catalog.Publish || catalog.TaskSchedulers.Has(c.Node.Static)
+	publishes := hasKind(c.Node, ir.Publishes) || c.Entry != nil && c.Entry.Kind == catalog.Publish
+	return m.writesOutbox(c.Node) || publishes || catalog.TaskSchedulers.Has(c.Node.Static)
 }
 
 func (m *module) addProducers() {
@@ -82,8 +83,11 @@ func (m *module) addProducers() {
 	}
 	for at := range m.pass.Nodes() {
 		site := m.publishSite(at.Node)
-		if site == nil || covered[site.Site] || !m.inScope(at.Func) || site.Kind == verdict.Call && site.Reasons[0].Code == verdict.LimitReached {
+		if site == nil || covered[site.Site] || !m.inScope(at.Func) {
 			continue
+		}
+		if site.Kind == verdict.Call && site.Reasons[0].Code == verdict.LimitReached {
+			continue // the call is not known to publish
 		}
 		p := &producer{Endpoint: m.endpoint(at.Func, at.Node.Pos, ""), topic: unresolved("")}
 		m.addSite(&p.evidence, site)

@@ -79,7 +79,9 @@ func (w *routeWalk) visitFrame(f *pointsto.Frame) []*pointsto.Frame {
 		if traced[c.Node] = true; excludes(w.calls[c], w.label) {
 			continue
 		}
-		w.resolved[c.Node] = (w.resolved[c.Node] || !w.seen[c.Node]) && len(c.Callees) > 0 && !c.Incomplete && c.Node.Static == ""
+		resolvedSoFar := w.resolved[c.Node] || !w.seen[c.Node] // the call must resolve in every frame
+		resolvedHere := len(c.Callees) > 0 && !c.Incomplete && c.Node.Static == ""
+		w.resolved[c.Node] = resolvedSoFar && resolvedHere
 		w.visitNode(f.Func, c.Node, c.Incomplete)
 		for _, callee := range c.Callees {
 			if excludes(w.frames[callee], w.label) {

@@ -149,9 +149,7 @@ func mermaidText(text string) string {
 	}
 	var out strings.Builder
 	for i, r := range runes {
-		plain := r <= unicode.MaxASCII && (unicode.IsLetter(r) || unicode.IsDigit(r)) || i > 0 && (r == '/' || r == '-' || r == '·') ||
-			(r == '.' || r == ' ') && i > 0 && !unicode.IsDigit(runes[i-1]) && !strings.HasSuffix(out.String(), "direction") && !strings.HasSuffix(out.String(), "www")
-		if plain {
+		if isPlainInMermaid(runes, i, out.String()) {
 			out.WriteRune(r)
 		} else {
 			fmt.Fprintf(&out, "#%d;", r)
@@ -161,4 +159,20 @@ func mermaidText(text string) string {
 		}
 	}
 	return out.String()
+}
+
+// isPlainInMermaid reports whether runes[i] needs no encoding after the text already written.
+func isPlainInMermaid(runes []rune, i int, written string) bool {
+	switch r := runes[i]; {
+	case r <= unicode.MaxASCII && (unicode.IsLetter(r) || unicode.IsDigit(r)):
+		return true
+	case i == 0:
+		return false // leading punctuation may start a Markdown block
+	case r == '/', r == '-', r == '·':
+		return true
+	case r == '.', r == ' ':
+		// These may complete a list number, the direction keyword or a link.
+		return !unicode.IsDigit(runes[i-1]) && !strings.HasSuffix(written, "direction") && !strings.HasSuffix(written, "www")
+	}
+	return false
 }
