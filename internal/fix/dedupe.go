@@ -126,7 +126,11 @@ func (s *Site) isRetried() bool {
 	loop := s.Innermost()
 	assign, ok := s.Around[1].(*ast.AssignStmt)
 	list, i := s.Block()
-	if !ok || list == nil || s.Call == nil || loop == s.Function() || s.Enclosing(list[i]).Around[2] != loop {
+	if !ok || list == nil || s.Call == nil {
+		return false
+	}
+	isInLoopBody := loop != s.Function() && s.Enclosing(list[i]).Around[2] == loop
+	if !isInLoopBody {
 		return false
 	}
 	for id, v := range s.VarsIn(s.Call) {
@@ -144,7 +148,8 @@ func (s *Site) isRetried() bool {
 	}
 	err := assign.Lhs[len(assign.Lhs)-1]
 	check, ok := list[i].(*ast.IfStmt)
-	if !ok || check.Else != nil || check.Init != nil && check.Init != assign || !IsError(s.Info.TypeOf(err)) {
+	mayTestCall := ok && (check.Init == nil || check.Init == assign)
+	if !mayTestCall || check.Else != nil || !IsError(s.Info.TypeOf(err)) {
 		return false
 	}
 	cond := s.Source(check.Cond)
@@ -166,7 +171,8 @@ func (s *Site) loopsOverMessages(message types.Type) bool {
 			return false
 		}
 		entry, _ := s.Program.Catalog().Type(name.Pkg().Path(), name.Name())
-		return entry.Class == catalog.Message || ranging != nil && message != nil && v.Pos() < ranging.Body.Pos() && name == NameOf(message)
+		isRangeVar := ranging != nil && v.Pos() < ranging.Body.Pos()
+		return entry.Class == catalog.Message || isRangeVar && message != nil && name == NameOf(message)
 	})
 }
 

@@ -170,7 +170,9 @@ func (w *skipWalker) checkRollback(end *ast.CallExpr) {
 	})
 	// The site itself may precede the return: it is then a claim that wrote no row.
 	before := Span{w.Body().Pos(), min(w.first.Pos(), w.Around[0].Pos())}
-	if _, sel := w.Method(end); !deferred && sel != nil && w.Sees(sel.X, w.first.Pos()) && (sel.Sel.Name == "Commit" || sel.Sel.Name == "Rollback") {
+	_, sel := w.Method(end)
+	endsTx := sel != nil && (sel.Sel.Name == "Commit" || sel.Sel.Name == "Rollback")
+	if !deferred && endsTx && w.Sees(sel.X, w.first.Pos()) {
 		w.out.Rollback = strings.Replace(w.Discarded(end), ".Commit(", ".Rollback(", 1)
 	}
 	switch {

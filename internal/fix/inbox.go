@@ -14,7 +14,8 @@ import (
 func IsInbox(fn *types.Func) bool {
 	sig := fn.Signature()
 	params, results := sig.Params(), sig.Results()
-	if sig.Recv() != nil || sig.TypeParams().Len() > 0 || params.Len() != 4 || results.Len() != 2 || !fn.Exported() {
+	isPlainFunc := sig.Recv() == nil && sig.TypeParams().Len() == 0
+	if !isPlainFunc || !fn.Exported() || params.Len() != 4 || results.Len() != 2 {
 		return false
 	}
 	text := func(i int) bool { return types.Identical(params.At(i).Type(), types.Typ[types.String]) }

@@ -59,7 +59,8 @@ func (f *File) impliedErrors(cond ast.Expr, value bool) []ast.Expr {
 		}
 	case *ast.CallExpr:
 		name := f.CalleeName(x)
-		if value && (name == "errors.Is" || name == "errors.As") && isError(x.Args[0]) && !f.Info.Types[Final(x.Args)].IsNil() {
+		isMatch := value && (name == "errors.Is" || name == "errors.As")
+		if isMatch && isError(x.Args[0]) && !f.Info.Types[Final(x.Args)].IsNil() { // errors.Is(nil, nil) is true
 			return x.Args[:1:1]
 		}
 	case *ast.BinaryExpr:

@@ -102,7 +102,8 @@ func sharesKey(claim *fix.Site, insert *sqltext.Statement, keys []ast.Expr) bool
 func fixIgnored(claim *fix.Site, insert *sqltext.Statement, keys []ast.Expr) []finding.Fix {
 	_, sel := claim.Method(claim.Call)
 	failure := claim.Failure()
-	if sel == nil || failure == nil || !failure.Returns() || len(failure.Made.Lhs) != 2 || claim.Source(failure.Made.Lhs[0]) != "_" {
+	discardsResult := func(made *ast.AssignStmt) bool { return len(made.Lhs) == 2 && claim.Source(made.Lhs[0]) == "_" }
+	if sel == nil || failure == nil || !failure.Returns() || !discardsResult(failure.Made) {
 		return fix.Decline("the claim is not followed by a simple error check that returns", "")
 	}
 	tx := fix.Root(sel.X)
@@ -190,7 +191,8 @@ func fixMark(claim, act *fix.Site) []finding.Fix {
 		return notAdjacent
 	}
 	ret, ok := list[len(list)-1].(*ast.ReturnStmt)
-	if !ok || len(ret.Results) != 1 || len(list)-i > 4 || ret.Pos() > act.Call.Pos() || act.Call.End() > ret.End() {
+	isNearReturn := ok && len(ret.Results) == 1 && len(list)-i <= 4
+	if !isNearReturn || ret.Pos() > act.Call.Pos() || act.Call.End() > ret.End() {
 		return notAdjacent
 	}
 	run, tx := transaction(claim, ret.Results[0])
@@ -305,7 +307,8 @@ func onlyTxCalls(s *fix.Site, run *ast.FuncLit) bool {
 			only = false
 		case *ast.CallExpr:
 			_, sel := s.Method(n)
-			only = only && (sel != nil && isTx(s.Info.TypeOf(sel.X)) || s.Info.Types[n.Fun].IsType() || s.CalleeName(n) == "fmt.Errorf")
+			isTxMethod := sel != nil && isTx(s.Info.TypeOf(sel.X))
+			only = only && (isTxMethod || s.Info.Types[n.Fun].IsType() || s.CalleeName(n) == "fmt.Errorf")
 		}
 		return only
 	})

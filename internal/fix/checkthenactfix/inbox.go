@@ -137,15 +137,21 @@ func callIn(fn ast.Node, s *fix.Site, seen map[*ast.CallExpr]bool) *fix.Site {
 // changes or deletes it. Otherwise it returns nil.
 func permanentKey(s *fix.Site, d *finding.DuplicateCheck, steps []ast.Node) []ast.Expr {
 	check, record := steps[0], steps[len(steps)-1]
-	if d.Table == "" || check == record && !d.MarksFirst || record == ast.Node(s.Call) || !alwaysRecords(s, check, record) ||
-		slices.ContainsFunc(s.Program.Writes(d.Table), func(w fix.Write) bool { return w.Verb != sqltext.VerbInsert || len(w.ConflictSet) > 0 }) {
+	changesRecords := func(w fix.Write) bool { return w.Verb != sqltext.VerbInsert || len(w.ConflictSet) > 0 }
+	switch {
+	case d.Table == "":
+		return nil
+	case check == record && !d.MarksFirst, record == ast.Node(s.Call): // no step of its own records the message
+		return nil
+	case !alwaysRecords(s, check, record), slices.ContainsFunc(s.Program.Writes(d.Table), changesRecords):
 		return nil
 	}
 	var key []ast.Expr
 	for call := range fix.All[*ast.CallExpr](check) {
 		for _, arg := range call.Args {
 			address, _ := arg.(*ast.UnaryExpr)
-			if tv := s.Info.Types[arg]; tv.Value == nil && !fix.IsContext(tv.Type) && (address == nil || address.Op != token.AND || s.CalleeName(call) != "Scan") {
+			isScanTarget := address != nil && address.Op == token.AND && s.CalleeName(call) == "Scan"
+			if tv := s.Info.Types[arg]; tv.Value == nil && !fix.IsContext(tv.Type) && !isScanTarget {
 				key = append(key, arg)
 			}
 		}

@@ -182,7 +182,8 @@ func (r *record) moveFirst(c *check, dropsCheck bool) []finding.Fix {
 	after := slices.Index(list, ast.Stmt(c.duplicate)) + 1
 	tx, ok := r.findTx(list)
 	usesResult := r.use.Made != nil && !r.IsGormResult() && !fix.AllBlank(r.use.Made.Lhs[0])
-	if after == 0 || after > at || !ok || r.use.Distant || usesResult {
+	followsCheck := 0 < after && after <= at
+	if !followsCheck || !ok || r.use.Distant || usesResult {
 		return nil
 	}
 	key, err := r.uniqueKey(c.key)

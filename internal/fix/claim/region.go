@@ -271,7 +271,10 @@ func sharedValue(s *fix.Site, n ast.Node, end token.Pos, id *messageID) *types.V
 	}
 	for _, v := range s.Vars(n.Pos()) {
 		value := initializer(s, v)
-		if value != nil && !fix.Plain(value) && v != id.message && !fix.IsContext(v.Type()) && s.UsedBehind(n, v, n.Pos()) && needsLater(s, v, end) {
+		switch {
+		case value == nil, fix.Plain(value): // the function does not compute it
+		case v == id.message, fix.IsContext(v.Type()): // neither holds a generated key
+		case s.UsedBehind(n, v, n.Pos()) && needsLater(s, v, end):
 			return v
 		}
 	}

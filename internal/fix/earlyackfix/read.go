@@ -25,7 +25,9 @@ func fixRead(read, effect *fix.Site) []finding.Fix {
 	guard := leavesOnError(read, list[i], list[i+1])
 	rest := list[i+2:]
 	isStable := fix.Plain(ctx) || read.Source(ctx) == "context.Background()"
-	if msg == nil || guard == nil || !fix.Plain(sel.X) || !isStable || fix.IndexOf(rest, effect.Call) < 0 {
+	isCheckedRead := msg != nil && guard != nil
+	canCommit := isCheckedRead && fix.Plain(sel.X) && isStable // the commit evaluates the reader and ctx again
+	if !canCommit || fix.IndexOf(rest, effect.Call) < 0 {
 		return fix.Decline("the read is not a plain assignment followed by an error check and the handling", next)
 	}
 	for _, id := range []*ast.Ident{msg, fix.Root(ctx), fix.Root(sel.X)} {
@@ -55,7 +57,8 @@ func fixRead(read, effect *fix.Site) []finding.Fix {
 func leavesOnError(read *fix.Site, made, check ast.Stmt) *ast.IfStmt {
 	s, ok := check.(*ast.IfStmt)
 	assign, isAssign := made.(*ast.AssignStmt)
-	if !ok || !isAssign || s.Init != nil || s.Else != nil || !fix.IsExit(fix.Final(s.Body.List)) {
+	isBareIf := ok && s.Init == nil && s.Else == nil
+	if !isAssign || !isBareIf || !fix.IsExit(fix.Final(s.Body.List)) {
 		return nil
 	}
 	cond, ok := s.Cond.(*ast.BinaryExpr)
@@ -95,7 +98,9 @@ func rewordLog(s *fix.Site, stmt ast.Stmt, err string) (string, bool) {
 		text, unquoted := strconv.Unquote(lit.Value)
 		verbs := strings.Count(text, "%")
 		last := s.Source(call.Args[len(call.Args)-1])
-		if unquoted != nil || verbs > 1 || verbs == 1 && (last != err || i+2 != len(call.Args)) || !strings.Contains(s.Source(call), err) {
+		formatsOnlyError := verbs == 1 && last == err && i+2 == len(call.Args)
+		formatsOthers := verbs > 0 && !formatsOnlyError
+		if unquoted != nil || formatsOthers || !strings.Contains(s.Source(call), err) {
 			return "", false
 		}
 		now := "commit"

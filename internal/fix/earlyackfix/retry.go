@@ -105,7 +105,10 @@ func (r *rewrite) checkRetry(s *fix.Site, h *fix.Handling) []finding.Fix {
 	name := s.CalleeName(s.Call)
 	hasDeadline := func(v *types.Var) bool {
 		origin := s.Module.OriginOf(v).Expr
-		return fix.IsContext(v.Type()) && !fix.Declares(s.Call, v) && origin != nil && (fix.Mentions(origin, "WithTimeout") || fix.Mentions(origin, "WithDeadline"))
+		if !fix.IsContext(v.Type()) || fix.Declares(s.Call, v) || origin == nil {
+			return false
+		}
+		return fix.Mentions(origin, "WithTimeout") || fix.Mentions(origin, "WithDeadline")
 	}
 	switch r.loops++; {
 	case r.loops > maxLoops:

@@ -18,7 +18,10 @@ func fixTwice(ack *fix.Site) []finding.Fix {
 	}
 	fn, _ := ack.Method(ack.Call)
 	list, first, last, check := ack.Checked()
-	if fn == nil || list == nil || !slices.Contains(ackMethods(), fn.Name()) || check != nil && !ack.LogsAndContinues(check) {
+	if fn == nil || list == nil || !slices.Contains(ackMethods(), fn.Name()) {
+		return nil
+	}
+	if check != nil && !ack.LogsAndContinues(check) { // the check is removed with the ack
 		return nil
 	}
 	if check == nil {

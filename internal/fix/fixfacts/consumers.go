@@ -67,7 +67,8 @@ func (q *fixQueries) HandlerCalls(from, to token.Position) (calls []token.Positi
 			case !q.prog.Handlers.Reaches(c.Func.Symbol):
 			case c.Node.Pos.Line > 0:
 				calls = append(calls, c.Node.Pos.Start())
-				exclusive = exclusive && (passed || c.Node.Static != "" || c.Node.Iface != "" && len(q.from.Callees(c.Func, c.Node)) == 1)
+				isDirect := passed || c.Node.Static != ""
+				exclusive = exclusive && (isDirect || c.Node.Iface != "" && len(q.from.Callees(c.Func, c.Node)) == 1)
 			case !slices.Contains(funcs, c.Func): // a synthetic wrapper
 				funcs = append(funcs, c.Func)
 			}

@@ -50,7 +50,8 @@ func relativeUpdates(s *fix.Site, lit *ast.FuncLit) (sums []*ast.AssignStmt) {
 // appended returns the operands of an assignment of the form list = append(list, value).
 func appended(s *fix.Site, assign *ast.AssignStmt) (list, value ast.Expr) {
 	call, ok := assign.Rhs[0].(*ast.CallExpr)
-	if !ok || !s.Info.Types[call.Fun].IsBuiltin() || s.Source(call.Fun) != "append" || len(call.Args) != 2 || call.Ellipsis.IsValid() {
+	isAppend := ok && s.Info.Types[call.Fun].IsBuiltin() && s.Source(call.Fun) == "append"
+	if !isAppend || len(call.Args) != 2 || call.Ellipsis.IsValid() {
 		return nil, nil
 	}
 	if s.Source(call.Args[0]) != s.Source(assign.Lhs[0]) || !fix.Plain(call.Args[0]) || !fix.Plain(call.Args[1]) {

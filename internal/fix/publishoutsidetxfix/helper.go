@@ -17,11 +17,16 @@ func helperRows(job *fix.Site) (rows []*row) {
 		return nil
 	}
 	fn, ok := job.Info.Defs[decl.Name].(*types.Func)
-	if !ok || fn.Signature().TypeParams().Len() > 0 || fn.Signature().Variadic() || !onlyError(fn.Signature().Results()) || job.Module.Uses(fn) != 1 {
+	if !ok {
+		return nil
+	}
+	sig := fn.Signature()
+	hasSimpleSignature := sig.TypeParams().Len() == 0 && !sig.Variadic() && onlyError(sig.Results())
+	if !hasSimpleSignature || job.Module.Uses(fn) != 1 {
 		return nil
 	}
 	for _, inner := range publishesIn(job, decl) {
-		if r := helperRow(job, decl, inner, contextFirst(fn.Signature())); r != nil {
+		if r := helperRow(job, decl, inner, contextFirst(sig)); r != nil {
 			rows = append(rows, r)
 		}
 	}

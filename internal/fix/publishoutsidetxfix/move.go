@@ -184,7 +184,10 @@ func (m *move) known(at *place) bool {
 	ok := true
 	for obj := range m.names(moved) {
 		own := slices.ContainsFunc(moved, func(s ast.Stmt) bool { return fix.Declares(s, obj) })
-		ok = ok && (own || fix.IsError(obj.Type()) || obj == m.instead(at) || at.Object(obj.Name(), at.pos) == obj)
+		if own || fix.IsError(obj.Type()) {
+			continue
+		}
+		ok = ok && (obj == m.instead(at) || at.Object(obj.Name(), at.pos) == obj)
 	}
 	return ok
 }
@@ -297,14 +300,19 @@ func spawnOf(job, half *fix.Site) *ast.GoStmt {
 	outer := job.Enclosing(lit)
 	spawn, ok := outer.Around[2].(*ast.GoStmt)
 	form, stmts := formOf(job), spawned(job)
-	if !ok || spawn.Call.Fun != lit || job.Enclosing(spawn).Body() != half.Body() || form == nil || form.list[form.last] != fix.Final(stmts) {
+	if !ok || spawn.Call.Fun != lit || job.Enclosing(spawn).Body() != half.Body() {
+		return nil
+	}
+	endsWithPublish := form != nil && form.list[form.last] == fix.Final(stmts)
+	if !endsWithPublish {
 		return nil
 	}
 	// Its variables move into the outer function, where they must not capture other names.
 	for id := range fix.All[*ast.Ident](&ast.BlockStmt{List: stmts}) {
 		v, _ := job.Info.Defs[id].(*types.Var)
 		isOutside := func(other *ast.Ident) bool { return other.Name == id.Name && !fix.Encloses(lit, other) }
-		if v != nil && !v.IsField() && !fix.IsError(v.Type()) && id.Name != "_" && fix.Contains(half.Function(), isOutside) {
+		mayCapture := v != nil && !v.IsField() && !fix.IsError(v.Type()) && id.Name != "_"
+		if mayCapture && fix.Contains(half.Function(), isOutside) {
 			return nil
 		}
 	}

@@ -100,7 +100,11 @@ func sameCall(s *fix.Site, t types.Type, sel *ast.SelectorExpr) bool {
 // begins reports whether a type has a method that begins transactions, and none that ends
 // them.
 func begins(t types.Type) bool {
-	return t != nil && isPool(t) && (ssax.HasMember(t, "Begin") || ssax.HasMember(t, "BeginTx")) && !ssax.HasMember(t, "Rollback")
+	if t == nil || !isPool(t) {
+		return false
+	}
+	canBegin := ssax.HasMember(t, "Begin") || ssax.HasMember(t, "BeginTx")
+	return canBegin && !ssax.HasMember(t, "Rollback")
 }
 
 // givenTx is the one transaction among the parameters of a literal, if it has the method

@@ -63,7 +63,10 @@ func (r *row) onlyLogs(s ast.Stmt) bool {
 
 func (r *row) isLog(call *ast.CallExpr) bool {
 	fn, ok := typeutil.Callee(r.Info, call).(*types.Func)
-	return ok && fn.Pkg() != nil && (fn.Pkg().Path() == "log" || !r.declared(fn) && logs(fn.Pkg().Path()))
+	if !ok || fn.Pkg() == nil {
+		return false
+	}
+	return fn.Pkg().Path() == "log" || !r.declared(fn) && logs(fn.Pkg().Path())
 }
 
 // modified returns the existing variables that a statement assigns, in whole or in part,

@@ -27,9 +27,7 @@ func undoes(s *fix.Site, d *ast.DeferStmt, tx *ast.Ident) bool {
 	ast.Inspect(d, func(n ast.Node) bool {
 		switch n := n.(type) {
 		case *ast.CallExpr:
-			sel, ok := n.Fun.(*ast.SelectorExpr)
-			id, plain := n.Fun.(*ast.Ident)
-			calls = calls || ok && strings.HasPrefix(strings.ToLower(sel.Sel.Name), "rollback") || plain && strings.HasPrefix(strings.ToLower(id.Name), "rollback")
+			calls = calls || isNamedRollback(n.Fun)
 		case *ast.Ident:
 			mentions = mentions || s.Info.Uses[n] == s.Info.Uses[tx]
 		case *ast.IfStmt:
@@ -39,6 +37,18 @@ func undoes(s *fix.Site, d *ast.DeferStmt, tx *ast.Ident) bool {
 		return !onPanic[n]
 	})
 	return calls && mentions && sure
+}
+
+// isNamedRollback reports whether the name of a function or method starts with "rollback", in any case.
+func isNamedRollback(fun ast.Expr) bool {
+	name := ""
+	switch fun := fun.(type) {
+	case *ast.SelectorExpr:
+		name = fun.Sel.Name
+	case *ast.Ident:
+		name = fun.Name
+	}
+	return strings.HasPrefix(strings.ToLower(name), "rollback")
 }
 
 // onlyResults reports whether the errors that a condition asks about are results of the

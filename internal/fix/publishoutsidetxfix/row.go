@@ -128,7 +128,8 @@ func shared(a, b string) int {
 func writerRow(job *fix.Site, w outboxes.Writer, fn *types.Func) *row {
 	sig := fn.Signature()
 	from, ok := job.Info.TypeOf(job.Call.Fun).(*types.Signature)
-	if !ok || sig.TypeParams().Len() > 0 || sig.RecvTypeParams().Len() > 0 || !onlyError(sig.Results()) || spreadsTuple(job) {
+	isGeneric := sig.TypeParams().Len() > 0 || sig.RecvTypeParams().Len() > 0
+	if !ok || isGeneric || !onlyError(sig.Results()) || spreadsTuple(job) {
 		return nil
 	}
 	r := &row{Site: job, message: "store the event with " + fn.Name() + " in the transaction of the change", way: w.Way}

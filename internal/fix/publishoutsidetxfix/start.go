@@ -177,7 +177,8 @@ func (rt *route) meetingAt(s *fix.Site, db fix.Origin) (meeting, bool) {
 	for x := range fix.Own[ast.Expr](s.Body()) {
 		call, isCall := x.(*ast.CallExpr)
 		isGetter := isCall && len(call.Args) == 0 && fix.Is[*ast.SelectorExpr](call.Fun) && s.Sees(call.Fun, m.stmt.Pos())
-		if len(pools) == 0 && s.Info.Types[x].IsValue() && types.Identical(s.Info.TypeOf(x), want) && (isGetter || s.Sees(x, m.stmt.Pos())) {
+		isPoolValue := s.Info.Types[x].IsValue() && types.Identical(s.Info.TypeOf(x), want)
+		if len(pools) == 0 && isPoolValue && (isGetter || s.Sees(x, m.stmt.Pos())) {
 			pools[s.Source(x)] = databaseOf(s.Package, x)
 		}
 	}
@@ -212,7 +213,9 @@ func (rt *route) afterSetup(programs []*fix.Package, db fix.Origin) (meetings []
 		list, ready := main.Node.(*ast.FuncDecl).Body.List, 0
 		for i, stmt := range list {
 			isCheck := i == ready && fix.Is[*ast.IfStmt](stmt) && main.MentionsError(stmt.(*ast.IfStmt).Cond)
-			if isCheck || i == ready && fix.Is[*ast.DeferStmt](stmt) || !fix.Is[*ast.DeferStmt](stmt) && setsAny(main, stmt, used) {
+			isDefer := fix.Is[*ast.DeferStmt](stmt)
+			isCleanup := i == ready && isDefer
+			if isCheck || isCleanup || !isDefer && setsAny(main, stmt, used) {
 				ready = i + 1
 			}
 		}

@@ -58,7 +58,9 @@ func storeCall(job *fix.Site) (*storedCall, error) {
 		param := sig.Params().At(min(i, sig.Params().Len()-1))
 		name := param.Name()
 		isLeading := len(c.values) == 0 && ssax.IsString(param.Type()) && job.Info.Types[arg].Value != nil
-		if hasExchange && name == "key" || !hasExchange && isLeading && role(name) != "key" {
+		isRoutingKey := hasExchange && name == "key"
+		isConstantTopic := !hasExchange && isLeading && role(name) != "key"
+		if isRoutingKey || isConstantTopic {
 			name = "topic"
 		}
 		p, err := c.split(arg, name, param.Type())
@@ -141,7 +143,8 @@ func (c *storedCall) operandsOf(x ast.Expr) []value {
 		fn := typeutil.StaticCallee(c.Info, x)
 		isConversion := c.Info.Types[x.Fun].IsType() && fix.NameOf(c.Info.TypeOf(x)) != nil && ofLibrary(fix.NameOf(c.Info.TypeOf(x)))
 		_, isPointer := c.Info.TypeOf(x).(*types.Pointer)
-		isWrapper := fn != nil && ofLibrary(fn) && fn.Signature().Recv() == nil && (isPointer || !isData(c.Info.TypeOf(x), nil))
+		isLibraryFunc := fn != nil && ofLibrary(fn) && fn.Signature().Recv() == nil
+		isWrapper := isLibraryFunc && (isPointer || !isData(c.Info.TypeOf(x), nil))
 		if !isConversion && !isWrapper || x.Ellipsis.IsValid() || c.EffectsOf(x) != 0 {
 			return nil
 		}

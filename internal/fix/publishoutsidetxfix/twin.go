@@ -51,7 +51,14 @@ func twinRow(job *fix.Site) *row {
 	obj, _, _ := types.LookupFieldOrMethod(job.Info.TypeOf(sel.X), true, fn.Pkg(), t.name)
 	to, ok := obj.(*types.Func)
 	from, isSig := job.Info.TypeOf(sel).(*types.Signature)
-	if !ok || !isSig || !types.Identical(to.Signature().Results(), from.Results()) || to.Signature().Params().Len() <= t.at || len(job.Call.Args) != from.Params().Len() {
+	switch {
+	case !ok, !isSig:
+		return nil
+	case !types.Identical(to.Signature().Results(), from.Results()): // the code around the call must still compile
+		return nil
+	case to.Signature().Params().Len() <= t.at: // the twin has no parameter for the transaction
+		return nil
+	case len(job.Call.Args) != from.Params().Len():
 		return nil
 	}
 	wrap, txType := adapted(job.File, to.Signature().Params().At(t.at).Type())

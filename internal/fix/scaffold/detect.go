@@ -101,7 +101,8 @@ func (p *Plan) detect(guess bool) error {
 	dbs := m.find(dbSignature)
 	maps.DeleteFunc(dbs, func(db, _ string) bool { return !slices.Contains(databases(s.Driver), db) })
 	p.guessedDB = s.DB == "" && len(dbs) != 1
-	if s.DB == "" && len(dbs) == 0 && s.Driver != "pgx" && m.questionMarks != "" && !m.rebinds {
+	sendsQuestionMarks := m.questionMarks != "" && !m.rebinds // PostgreSQL would reject them
+	if s.DB == "" && len(dbs) == 0 && s.Driver != "pgx" && sendsQuestionMarks {
 		if !guess {
 			return fmt.Errorf("scaffold: the SQL in %s has ? placeholders, which suggest mysql or sqlite: choose one with -db", m.questionMarks)
 		}

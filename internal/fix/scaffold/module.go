@@ -100,9 +100,13 @@ func inspect(t Target) (*module, error) {
 
 // isExcludedDir reports whether dir holds no production code of the enclosing module.
 func isExcludedDir(dir string) bool {
-	name := filepath.Base(dir)
-	return name[0] == '.' || name[0] == '_' || name == "vendor" || name == "testdata" || name == "node_modules" ||
-		readText(filepath.Join(dir, "go.mod")) != ""
+	switch name := filepath.Base(dir); {
+	case name[0] == '.', name[0] == '_', name == "testdata": // the go command ignores it
+		return true
+	case name == "vendor", name == "node_modules":
+		return true
+	}
+	return readText(filepath.Join(dir, "go.mod")) != ""
 }
 
 // isScaffolded reports whether dir holds a generated outbox, inbox or dbtx.

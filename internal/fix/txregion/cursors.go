@@ -71,7 +71,8 @@ func (f *frame) isFinished(v *types.Var, at ast.Node) (finished bool) {
 		case *ast.CallExpr:
 			method, _ := f.Method(n)
 			isSingle := fix.NameOf(v.Type()).Name() == "Row"
-			closes := method != nil && isV(receiver(n)) && (method.Name() == "Close" || isSingle && method.Name() != "Err")
+			isOnCursor := method != nil && isV(receiver(n))
+			closes := isOnCursor && (method.Name() == "Close" || isSingle && method.Name() != "Err")
 			// A function that is given the cursor, such as pgx.CollectRows, reads it.
 			if (closes || slices.ContainsFunc(n.Args, isV)) && dominates(n) {
 				finished = true
@@ -92,7 +93,11 @@ func (f *frame) checkCursor(call *ast.CallExpr) {
 // readsRow reports whether call scans the single row that a variable of the frame holds.
 func (f *frame) readsRow(call *ast.CallExpr) bool {
 	v := f.Var(receiver(call))
-	return v != nil && f.covers(v) && isCursor(v.Type()) && fix.NameOf(v.Type()).Name() == "Row" && f.mayFail(call)
+	if v == nil || !f.covers(v) {
+		return false
+	}
+	isSingleRow := isCursor(v.Type()) && fix.NameOf(v.Type()).Name() == "Row"
+	return isSingleRow && f.mayFail(call)
 }
 
 // isScan reports whether fn has the name and the type of the method that copies a row, as in

@@ -74,8 +74,12 @@ func (f *frame) checkBlocking(n ast.Node) {
 	case *ast.ForStmt, *ast.RangeStmt:
 		blocks = f.isUnbounded(n.(ast.Stmt))
 	case *ast.CallExpr:
-		name := f.syncMethod(n)
-		blocks = name == "Wait" || (name == "Lock" || name == "RLock") && (f.Types == f.spawner || f.Types.Path() == f.home)
+		switch f.syncMethod(n) {
+		case "Wait":
+			blocks = true
+		case "Lock", "RLock":
+			blocks = f.Types == f.spawner || f.Types.Path() == f.home
+		}
 	}
 	if blocks {
 		f.fail(n, "may block, so its goroutine cannot run in the transaction")
@@ -151,10 +155,16 @@ func (f *frame) assigns(root ast.Node, from token.Pos, v *types.Var) bool {
 // workAfterPublish returns the first statement below the last publish of a goroutine that does
 // more than log, or nil.
 func (f *frame) workAfterPublish(list []ast.Stmt) ast.Stmt {
+	testsError := func(s ast.Stmt) bool {
+		check, ok := s.(*ast.IfStmt)
+		return ok && check.Init == nil && f.MentionsError(check.Cond)
+	}
 	end := 0
 	for i, s := range list {
-		check, _ := s.(*ast.IfStmt)
-		if f.EffectsOf(s).Any(fix.Publishes) || i == end && (f.Tells(s) || check != nil && check.Init == nil && f.MentionsError(check.Cond)) {
+		switch {
+		case f.EffectsOf(s).Any(fix.Publishes):
+			end = i + 1
+		case i == end && (f.Tells(s) || testsError(s)): // it only reports how the publish went
 			end = i + 1
 		}
 	}

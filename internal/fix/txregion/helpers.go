@@ -85,7 +85,10 @@ func slotOf(helper *fix.Func) *slot {
 			continue
 		}
 		call, ok := helper.Enclosing(id).Around[1].(*ast.CallExpr)
-		if !ok || call.Fun != id || len(call.Args) != 1 || !fillsSlot(helper, call) && !s.isTestedFor(helper, call) {
+		if !ok || call.Fun != id || len(call.Args) != 1 {
+			return nil // the callback may be called elsewhere, with any context
+		}
+		if !fillsSlot(helper, call) && !s.isTestedFor(helper, call) {
 			return nil
 		}
 	}

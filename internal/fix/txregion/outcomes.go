@@ -64,7 +64,8 @@ func (f *frame) checkForgiven(call *fix.Site, inner ast.Node, seen map[ast.Node]
 // checkRejection fails if ret returns an error after a write although nothing has failed, as when
 // the code counts a wrong password. In the transaction of a claim, that error would undo the write.
 func (f *frame) checkRejection(ret *ast.ReturnStmt) {
-	if f.ownsUnit || f.failing || f.inTx || f.lastWrite == nil || len(ret.Results) == 0 {
+	mayUndoWrite := !f.ownsUnit && !f.inTx && f.lastWrite != nil
+	if !mayUndoWrite || f.failing || len(ret.Results) == 0 {
 		return
 	}
 	if !isNewError(f.File, fix.Final(ret.Results)) || !f.ReturnsFailure(ret) {

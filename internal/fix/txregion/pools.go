@@ -129,13 +129,15 @@ func (f *frame) statement(call *ast.CallExpr, fn *types.Func, info fix.Call) boo
 	joined := false
 	for i, arg := range call.Args {
 		params := sig.Params()
-		if f.inTx && !isLibrary && i < params.Len() && f.mayHoldTx(params.At(i).Type()) && f.Info.Types[arg].IsNil() {
+		hasParam := i < params.Len()
+		mayPassTx := f.inTx && !isLibrary && hasParam && f.mayHoldTx(params.At(i).Type())
+		if mayPassTx && f.Info.Types[arg].IsNil() {
 			f.checkBesideTx(arg) // the callee falls back on its pool
 		}
-		if isLibrary || i < params.Len() && f.isEager(params.At(i).Type()) {
+		if isLibrary || hasParam && f.isEager(params.At(i).Type()) {
 			if f.join(arg) {
 				joined = true
-				if isLibrary && i < params.Len() {
+				if isLibrary && hasParam {
 					f.enterArgumentAdapters(call, params.At(i).Type(), f.Info.TypeOf(arg))
 				}
 			}
@@ -284,9 +286,12 @@ func (f *frame) join(x ast.Expr) bool {
 	}
 	t := f.Info.TypeOf(x)
 	wrapper, field := f.wrapperFor(t)
-	if v := f.Var(x); v != nil && f.isEager(t) && f.covers(v) && f.isSingleValued(v) || f.isDerived(x) {
+	v := f.Var(x)
+	isEagerVar := v != nil && f.isEager(t)
+	switch {
+	case isEagerVar && f.covers(v) && f.isSingleValued(v), f.isDerived(x):
 		return true
-	} else if v != nil && f.isEager(t) && v.Kind() == types.ParamVar && !f.isOpenedPool(v) {
+	case isEagerVar && v.Kind() == types.ParamVar && !f.isOpenedPool(v):
 		f.fail(x, "may be a transaction of the caller")
 	}
 	if wrapper == nil {
@@ -411,7 +416,7 @@ func (f *frame) notePool(x ast.Expr) {
 		switch {
 		case varies && use.field == other.field && use.holder != other.holder: // two values of one repository type
 			f.fail(x, "may be a second pool, which cannot see the transaction")
-		case use.origin == other.origin && use.field == other.field && use.owner == other.owner || use.origin.Same(other.origin) || use.field != nil && use.field == other.field:
+		case use.isSamePool(other):
 		case siblings || use.origin.Distinct(other.origin):
 			f.fail(x, "is a second pool, which cannot see the transaction")
 		default:
@@ -421,6 +426,13 @@ func (f *frame) notePool(x ast.Expr) {
 	if !slices.Contains(f.pools, use) {
 		f.pools = append(f.pools, use)
 	}
+}
+
+// isSamePool reports whether two uses are taken to be of one pool.
+func (u poolUse) isSamePool(other poolUse) bool {
+	isSameSource := u.origin == other.origin && u.field == other.field && u.owner == other.owner
+	isSameField := u.field != nil && u.field == other.field
+	return isSameSource || u.origin.Same(other.origin) || isSameField
 }
 
 const onePool = "the statements in the transaction all use one pool"

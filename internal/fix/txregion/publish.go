@@ -194,7 +194,10 @@ func (f *frame) isUnbounded(loop ast.Stmt) bool {
 // isHandleOfRegion reports whether the region gives v a value that is tied to the unit.
 func (f *frame) isHandleOfRegion(v *types.Var) bool {
 	name := fix.NameOf(v.Type())
-	if v.Kind() != types.LocalVar || name == nil || !f.isEager(v.Type()) && name.Name() != "Stmt" && name.Name() != "Rows" && name.Name() != "Row" {
+	if v.Kind() != types.LocalVar || name == nil {
+		return false
+	}
+	if !f.isEager(v.Type()) && !slices.Contains([]string{"Stmt", "Rows", "Row"}, name.Name()) {
 		return false
 	}
 	return slices.ContainsFunc(f.module.Assignments(v), func(o fix.Origin) bool { return o.Expr != nil && fix.Encloses(f.extent, o.Expr) })

@@ -58,7 +58,10 @@ func isNewError(f *fix.File, x ast.Expr) bool {
 func isVisible(f *fix.File, n ast.Node, pos token.Pos, except string) bool {
 	for id := range fix.All[*ast.Ident](n) {
 		obj := f.Info.Uses[id]
-		if obj == nil || obj.Parent() == nil || obj.Pkg() != f.Types || id.Name == except || fix.Declares(n, obj) {
+		if obj == nil || obj.Parent() == nil || obj.Pkg() != f.Types {
+			continue // no scope of this package declares it
+		}
+		if id.Name == except || fix.Declares(n, obj) {
 			continue
 		}
 		if f.Object(id.Name, pos) != obj {

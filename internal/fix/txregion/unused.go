@@ -68,7 +68,10 @@ func isUnusedForwarder(fn *fix.Func) bool {
 func hasOneCaller(fn *fix.Func) bool {
 	decl := fn.Node.(*ast.FuncDecl)
 	_, canForward := forwarding(decl, "context")
-	return canForward && !decl.Name.IsExported() && fn.ReadOnly == nil && fn.Module.Uses(fn.Info.Defs[decl.Name]) == 1 && !hasHiddenUse(fn, decl.Name.Name)
+	if !canForward || decl.Name.IsExported() || fn.ReadOnly != nil {
+		return false
+	}
+	return fn.Module.Uses(fn.Info.Defs[decl.Name]) == 1 && !hasHiddenUse(fn, decl.Name.Name)
 }
 
 // hasHiddenUse reports whether code may use fn under one of the names without a reference that

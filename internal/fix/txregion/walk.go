@@ -53,8 +53,19 @@ type state struct {
 }
 
 func (s state) union(t state) state {
-	return state{s.begun || t.begun, s.pending || t.pending, s.inTx || t.inTx, s.txWrote || t.txWrote, s.failing, s.locked | t.locked, s.txLocked | t.txLocked}
+	return state{
+		begun:    s.begun || t.begun,
+		pending:  s.pending || t.pending,
+		inTx:     s.inTx || t.inTx,
+		txWrote:  s.txWrote || t.txWrote,
+		failing:  s.failing,
+		locked:   s.locked | t.locked,
+		txLocked: s.txLocked | t.txLocked,
+	}
 }
+
+// hasWriteToKeep reports whether a write is uncommitted on a path that handles no error.
+func (s state) hasWriteToKeep() bool { return s.pending && !s.failing }
 
 type walker struct {
 	state
@@ -372,9 +383,9 @@ func (f *frame) call(call *ast.CallExpr) {
 	case ssax.RunsUnit(fn):
 		f.fail(call, "has a transaction of its own")
 		return
-	case f.pending && !f.failing && f.goal&joinStatements != 0 && f.endsProcess(call):
+	case f.hasWriteToKeep() && f.goal&joinStatements != 0 && f.endsProcess(call):
 		f.fail(call, early)
-	case f.pending && !f.failing && f.isRegion && f.ownsUnit && f.panics(call):
+	case f.hasWriteToKeep() && f.isRegion && f.ownsUnit && f.panics(call):
 		f.fail(call, "would undo a write that the code has kept")
 	case isOurs && fn.Name() == afterCommitFunc:
 		f.alreadyPostponed(call)
@@ -420,7 +431,8 @@ func (f *frame) call(call *ast.CallExpr) {
 	if f.goal&joinStatements != 0 && f.isCallback(call.Fun) && f.mayFail(call) && f.EffectsOf(f.extent).Any(fix.Transacts) {
 		f.statementsRun++ // those of the callback, which is walked where it is passed
 	}
-	if f.isRegion && (f.ownsUnit || len(f.literals) > 0) && entry.failing && f.messages > messages {
+	sendsOnFailure := entry.failing && f.messages > messages
+	if sendsOnFailure && f.isRegion && (f.ownsUnit || len(f.literals) > 0) {
 		f.fail(call, announcesFailure)
 	}
 	ranStatements := f.statementsRun > statements
@@ -549,7 +561,7 @@ func (f *frame) external(call *ast.CallExpr, fn *types.Func, info fix.Call) {
 	switch {
 	case info.Kind == catalog.Receive && f.messages > 0:
 		f.fail(call, awaitsReply)
-	case f.goal&storeMessages != 0 && (f.spawner != nil || f.pending && !f.failing) && f.delays(call, fn):
+	case f.goal&storeMessages != 0 && (f.spawner != nil || f.hasWriteToKeep()) && f.delays(call, fn):
 		f.fail(call, "would keep the transaction open while it sleeps")
 	case f.spawner != nil && !f.failing && info.Effects.Any(fix.CallsOut):
 		f.fail(call, early)
@@ -585,9 +597,17 @@ func (f *frame) external(call *ast.CallExpr, fn *types.Func, info fix.Call) {
 	case info.Responds || info.Effects.Any(fix.WritesStore|fix.CallsOut|fix.Settles):
 		f.fail(call, early)
 	case info.Kind != "" || info.KeyValue || f.isCallback(call.Fun) || isScan(fn):
-	case f.mayFail(call) && (fn == nil || f.module.Declares(fn) || f.contextArg(call) != nil || f.isClientMethod(call, fn)):
+	case f.mayFail(call) && f.mayHaveEffects(call, fn):
 		f.fail(call, "has unknown effects and "+early)
 	}
+}
+
+// mayHaveEffects reports whether a call that the catalog does not describe may reach outside the process.
+func (f *frame) mayHaveEffects(call *ast.CallExpr, fn *types.Func) bool {
+	if fn == nil || f.module.Declares(fn) { // a function value or an interface of the module can do anything
+		return true
+	}
+	return f.contextArg(call) != nil || f.isClientMethod(call, fn)
 }
 
 // endsProcess reports whether call, which may be nil, ends the program without running deferred calls.
@@ -608,7 +628,10 @@ var connectors = regexp.MustCompile(`^(Dial.*|Connect|New(Sync|Async)Producer)$`
 
 // connects reports whether fn opens a connection with a known library.
 func connects(p *fix.Package, fn *types.Func) bool {
-	return fn != nil && fn.Pkg() != nil && connectors.MatchString(fn.Name()) && (fn.Pkg().Path() == "net" || p.Program.Catalog().HasPackage(fn.Pkg().Path()))
+	if fn == nil || fn.Pkg() == nil || !connectors.MatchString(fn.Name()) {
+		return false
+	}
+	return fn.Pkg().Path() == "net" || p.Program.Catalog().HasPackage(fn.Pkg().Path())
 }
 
 // delays reports whether call sleeps, other than between the attempts of a loop that ends
@@ -657,20 +680,21 @@ func (f *frame) callbacks(call *ast.CallExpr, fn *types.Func, entry state, info 
 			continue
 		}
 		transacts := f.RunsTransaction(call)
+		beginsTx := transacts && !entry.inTx
 		lit, ok := ast.Unparen(arg).(*ast.FuncLit)
 		switch {
 		case !ok:
 			if transacts || info.Kind == "" && f.EffectsOf(call).Any(storeEffects) {
 				f.fail(arg, "is a function value, which cannot be given the transaction")
 			}
-		case fn != nil && !f.module.Declares(fn) && info.Kind == "" && !f.mayFail(call) && f.EffectsOf(lit).Any(unitEffects):
+		case f.isUnknownLibraryFunc(fn, info) && !f.mayFail(call) && f.EffectsOf(lit).Any(unitEffects):
 			f.fail(call, "may run its argument in a goroutine, which cannot share the transaction")
 		case f.goal&joinStatements != 0 && f.EffectsOf(lit).Any(storeEffects) && !f.runsOnce(fn, info, transacts):
 			f.fail(call, "may repeat its argument or ignore its error, but the transaction cannot go on after a failed statement")
-		case transacts && !entry.inTx && !(f.isRegion && f.ownsUnit) && f.ignoresTx(lit):
+		case beginsTx && !(f.isRegion && f.ownsUnit) && f.ignoresTx(lit):
 			f.assume("the statements in the callback of " + f.label(call) + " are meant to roll back with its transaction, which they do not use")
 			f.literal(lit)
-		case transacts && !entry.inTx:
+		case beginsTx:
 			f.pending, f.inTx, f.txWrote = entry.pending, true, false
 			f.literal(lit)
 			f.commit()
@@ -678,6 +702,11 @@ func (f *frame) callbacks(call *ast.CallExpr, fn *types.Func, entry state, info 
 			f.literal(lit)
 		}
 	}
+}
+
+// isUnknownLibraryFunc reports whether fn is declared outside the module and has no kind in the catalog.
+func (f *frame) isUnknownLibraryFunc(fn *types.Func, info fix.Call) bool {
+	return fn != nil && !f.module.Declares(fn) && info.Kind == ""
 }
 
 // runsOnce reports whether a callee is known to run its callback once and return its error.

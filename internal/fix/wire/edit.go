@@ -205,7 +205,10 @@ func (m *module) host(x ast.Expr) ast.Stmt {
 // canFollow reports whether follow supports x.
 func (e *editor) canFollow(x ast.Expr) bool {
 	results, several := e.m.pkg(x).Info.TypeOf(x).(*types.Tuple)
-	return e.m.file(x) != nil && e.m.host(x) != nil && (!several || results.Len() == 2 && fix.IsError(results.At(1).Type()))
+	if e.m.file(x) == nil || e.m.host(x) == nil {
+		return false
+	}
+	return !several || results.Len() == 2 && fix.IsError(results.At(1).Type())
 }
 
 // follow adds a statement that runs when the constructor x has succeeded. The function
@@ -243,8 +246,11 @@ func (e *editor) follow(x ast.Expr, base string, statement func(variable string)
 // plainAssignment returns the statement that assigns all results of x, unconverted, or nil.
 func (m *module) plainAssignment(x ast.Expr) *ast.AssignStmt {
 	assign, ok := m.host(x).(*ast.AssignStmt)
-	if !ok || len(assign.Rhs) != 1 || assign.Rhs[0] != x || !types.Identical(m.typeOf(assign.Lhs[0]), m.typeOf(x)) ||
-		slices.ContainsFunc(assign.Lhs, func(lhs ast.Expr) bool { return types.ExprString(lhs) == "_" }) {
+	if !ok || len(assign.Rhs) != 1 || assign.Rhs[0] != x {
+		return nil
+	}
+	converts := !types.Identical(m.typeOf(assign.Lhs[0]), m.typeOf(x))
+	if converts || slices.ContainsFunc(assign.Lhs, func(lhs ast.Expr) bool { return types.ExprString(lhs) == "_" }) {
 		return nil
 	}
 	return assign
@@ -301,7 +307,8 @@ var fatalCall = names(`(?is)(.*\.)?(panic|fatal|exit)\w*\(.*`)
 // leavesOnError reports whether n is "if err != nil" with a body that does not fall through.
 func leavesOnError(n ast.Node, err string) bool {
 	branch, ok := n.(*ast.IfStmt)
-	if !ok || branch.Init != nil || branch.Else != nil || len(branch.Body.List) == 0 || types.ExprString(branch.Cond) != err+" != nil" {
+	isBareIf := ok && branch.Init == nil && branch.Else == nil
+	if !isBareIf || len(branch.Body.List) == 0 || types.ExprString(branch.Cond) != err+" != nil" {
 		return false
 	}
 	switch last := fix.Final(branch.Body.List).(type) {

@@ -75,7 +75,9 @@ func (m *module) accessorOf(t types.Type, uses map[types.Object]int, known map[s
 		}
 		a := m.accessorOf(result, uses, known)
 		a.text, a.uses = "."+member.Name()+suffix+a.text, a.uses+uses[member]
-		if a.driver != "" && (best.driver == "" || a.uses > best.uses) && (suffix == "" || m.mentions([]string{name.Pkg().Path()}, member.Name())) {
+		isBetter := a.driver != "" && (best.driver == "" || a.uses > best.uses)
+		isField := suffix == ""
+		if isBetter && (isField || m.mentions([]string{name.Pkg().Path()}, member.Name())) {
 			best = a
 		}
 	}

@@ -36,7 +36,8 @@ var (
 func (m *module) ownClient(call *ast.CallExpr) *client {
 	sel, ok := call.Fun.(*ast.SelectorExpr)
 	fn := m.callee(call)
-	if !ok || fn == nil || fn.Signature().Recv() == nil || !fn.Exported() || fix.NameOf(m.typeOf(sel.X)) == nil {
+	isExportedMethod := fn != nil && fn.Signature().Recv() != nil && fn.Exported()
+	if !ok || !isExportedMethod || fix.NameOf(m.typeOf(sel.X)) == nil {
 		return nil
 	}
 	holder := fix.NameOf(m.typeOf(sel.X)).Name()

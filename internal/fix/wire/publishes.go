@@ -64,7 +64,12 @@ func (p *planner) wirePublishes() (wrapped []*ast.CallExpr) {
 	examined := map[*ast.CallExpr]bool{} // a call has a node in each instance of a generic function
 	for _, c := range p.below {
 		call := p.syntaxOf(c.Node)
-		if call != nil && examined[call] || !p.isPublish(c) && c.Node.Intercept == nil || p.hasTxVariant(call) {
+		switch {
+		case call != nil && examined[call]:
+			continue
+		case !p.isPublish(c) && c.Node.Intercept == nil: // neither a publish nor one that is wrapped already
+			continue
+		case p.hasTxVariant(call):
 			continue
 		}
 		examined[call] = true

@@ -200,6 +200,7 @@ func (m *module) mayHoldHeaders(v *types.Var, target ast.Expr, seen map[*types.V
 func (m *module) deletes(function *ast.FuncDecl, header string) bool {
 	return function != nil && fix.Contains(function, func(call *ast.CallExpr) bool {
 		obj := m.object(call.Fun)
-		return obj != nil && (obj.Name() == "Del" || obj.Name() == "delete") && len(call.Args) > 0 && m.constant(call.Args[len(call.Args)-1]) == header
+		isDelete := obj != nil && (obj.Name() == "Del" || obj.Name() == "delete")
+		return isDelete && len(call.Args) > 0 && m.constant(call.Args[len(call.Args)-1]) == header
 	})
 }
