@@ -43,7 +43,8 @@ func (c *checker) newCall(chain *paths.Chain, level int) *call {
 			external += ir.Btoi(c.callsOut(n))
 		}
 		wraps := c.prog.Summary.Reach(callee.Symbol)&(ir.Reads|ir.Writes|ir.Receives) == 0 && (external < 2 || callee.Package != at.Func.Package)
-		if at.Node.Pos.Line > 0 && callee.Parent != at.Func.Symbol && (wraps || !c.pass.InScope(callee) || c.prog.IR.Generated[callee.Pos.File]) {
+		canBeSite := at.Node.Pos.Line > 0 && callee.Parent != at.Func.Symbol
+		if canBeSite && (wraps || !c.pass.InScope(callee) || c.prog.IR.Generated[callee.Pos.File]) {
 			break
 		}
 		level++
@@ -200,7 +201,8 @@ func (x *call) reference(calls []string) verdict.Reason {
 	for i, l := range x.Path[x.level:] {
 		g, inClient := cfg.GraphOf(l.Func), i > 0 || l.Node == x.leaf()
 		for n := range l.Func.All() {
-			if n == l.Node || inClient && n.DataResult && n.ErrResult && g.Before(n, l.Node) {
+			mayBuildRequest := inClient && n.DataResult && n.ErrResult
+			if n == l.Node || mayBuildRequest && g.Before(n, l.Node) {
 				for _, arg := range n.ArgLineage {
 					fields = append(fields, arg.FieldNames()...)
 				}
@@ -232,7 +234,10 @@ func (x *call) findKey(entry *catalog.Entry) (*ir.RetryOption, []ir.Call) {
 		}
 		g := cfg.GraphOf(l.Func)
 		for n := range l.Func.Calls() {
-			if i < x.level || !g.Before(n, l.Node) || i == x.level && !l.Node.UsesResultOf(n) && !l.Node.UsesArgOf(n) {
+			if i < x.level || !g.Before(n, l.Node) {
+				continue
+			}
+			if i == x.level && !l.Node.UsesResultOf(n) && !l.Node.UsesArgOf(n) { // n shares no data with the call
 				continue
 			}
 			for _, helper := range x.helpers(l.Func, n) {

@@ -27,7 +27,11 @@ func (c *checker) checkCursor(s recovery.Statement) {
 	}
 	columns, operand := store.Conditions(s.Effect)
 	i := slices.IndexFunc(columns, func(col sqltext.Column) bool { return col.Op == ">" && col.From == sqltext.FromParam })
-	if i < 0 || !s.Table.IsOutbox && !heuristic.EventLogTable.Matches(s.Table.Name) && !c.index.SendsRows(s) || !c.isCursor(s, operand(columns[i])) {
+	if i < 0 {
+		return
+	}
+	holdsEvents := s.Table.IsOutbox || heuristic.EventLogTable.Matches(s.Table.Name) || c.index.SendsRows(s)
+	if !holdsEvents || !c.isCursor(s, operand(columns[i])) {
 		return
 	}
 	site := c.tableSite(s)

@@ -26,7 +26,8 @@ func (c *checker) checkRepublish(chain *paths.Chain) {
 	}
 	t, names := c.triggerOf(chain), recovery.DestinationNames(chain.Tracer, chain.Path)
 	same := c.returnsToSource(chain, level)
-	if (!t.onFailure || t.level > level && len(t.causes) > 0) && !same || heuristic.ParkingTopic.Find(names...).OK() {
+	forwards := !same && (!t.onFailure || t.level > level && len(t.causes) > 0)
+	if forwards || heuristic.ParkingTopic.Find(names...).OK() {
 		return // it forwards the message, or gives it up
 	}
 	t.level = level
@@ -37,10 +38,12 @@ func (c *checker) checkRepublish(chain *paths.Chain) {
 	}
 	confirmation := c.prog.Recovery.Confirmation(chain.Path[len(chain.Path)-1].Node)
 	s, root := c.settle(chain, at)
+	isRetry := same || heuristic.RetryTopic.Find(names...).OK()
+	neverSettled := s.copied && s.before == nil && s.after == nil
 	switch intent := c.prog.HandlerIntent(at.Func.Symbol); {
-	case (same || heuristic.RetryTopic.Find(names...).OK()) && (intent.Ordered || same && keepsKey(chain) && !intent.Unordered):
+	case isRetry && (intent.Ordered || same && keepsKey(chain) && !intent.Unordered):
 		report(category.LosesPlace, "to the tail of an ordered topic: later messages with its key overtake it")
-	case s.copied && s.before == nil && s.after == nil && root.Ack == ir.AckExplicit && !root.Cumulative && c.prog.Handlers.AcksIndividually(c.prog.IR.Funcs[root.Symbol]):
+	case neverSettled && root.Ack == ir.AckExplicit && !root.Cumulative && c.prog.Handlers.AcksIndividually(c.prog.IR.Funcs[root.Symbol]):
 		report(category.RepublishNotAtomic, "and leaves the original unacknowledged: both are delivered again")
 	case intent.ToleratesLoss():
 		c.pass.Add(site, verdict.DeclaredDelivery.With(intent.Reason))

@@ -102,7 +102,8 @@ func (c *checker) permanentFailure(t trigger) (failed *ir.Node, undecodable bool
 	}
 	for _, cause := range t.causes {
 		n := cause.Node
-		arbitrary := c.prog.IR.Whole && (n.CallsFuncValue() || n.Iface != "" && heuristic.HandlerMethod.Matches(n.Method)) && len(c.guards.Callees(cause.Func, n)) == 0
+		mayRunHandler := n.CallsFuncValue() || n.Iface != "" && heuristic.HandlerMethod.Matches(n.Method)
+		arbitrary := c.prog.IR.Whole && mayRunHandler && len(c.guards.Callees(cause.Func, n)) == 0
 		if arbitrary || cfg.Reaches(c.decodesMessage, propagated, cause) {
 			return n, len(t.causes) == 1 && c.decodesMessage(cause)
 		}

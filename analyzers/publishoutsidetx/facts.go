@@ -160,7 +160,9 @@ func inputsOf(f *ir.Func, n *ir.Node) []ir.LineageRef {
 		}
 		param := f.Params[r.Index]
 		isHandle := param.Class != "" && param.Class != catalog.Message
-		return f.Method && r.Index == 0 || param.Type == "Context" && !param.Request || isHandle
+		isReceiver := f.Method && r.Index == 0
+		isContext := param.Type == "Context" && !param.Request
+		return isReceiver || isContext || isHandle
 	}
 	operands := func(r ir.LineageRef) (inputs []ir.LineageRef) {
 		switch {

@@ -261,8 +261,11 @@ func (c *checker) makesDifference(f *ir.Func, block int, failed bool) bool {
 func (c *checker) dropsWhenFull(send ir.Call) bool {
 	f := send.Func
 	return f.BoolResult < 0 && !f.Any(func(n *ir.Node) bool {
-		return follows(send, n) &&
-			(isReturn(n) && n.Err.Const == ir.Yes || n.Kind == ir.NodeBuffer || n.WaitsOnTimer || c.effects(n) != 0)
+		if !follows(send, n) {
+			return false
+		}
+		returnsError := isReturn(n) && n.Err.Const == ir.Yes
+		return returnsError || n.Kind == ir.NodeBuffer || n.WaitsOnTimer || c.effects(n) != 0
 	})
 }
 

@@ -121,7 +121,10 @@ func (c *checker) asInbox(w *write, table string) []catalog.Requirement {
 }
 
 func (c *checker) asChange(w *write, table string) []catalog.Requirement {
-	if table == "" || w.Place != paths.Inside || w.Effect.IsAuxiliary() || c.asOutbox(w, table) != nil || c.asInbox(w, table) != nil {
+	if table == "" || w.Place != paths.Inside || w.Effect.IsAuxiliary() {
+		return nil
+	}
+	if c.asOutbox(w, table) != nil || c.asInbox(w, table) != nil { // it records a message, not a change
 		return nil
 	}
 	return []catalog.Requirement{{Kind: catalog.WithEachChange, Changed: table}}
@@ -132,7 +135,10 @@ func asGuarded(w *write, table string) (list []catalog.Requirement) {
 	for _, set := range u.sets {
 		isOrdered := slices.ContainsFunc(u.compared, func(c sqltext.Column) bool { return c.Name == set.Name && isSameValue(c, set) })
 		isVersion := heuristic.VersionColumn.Matches(set.Name) || isOrdered
-		if table != "" && !strings.Contains(set.Name, ".") && (heuristic.StateColumn.Matches(set.Name) || isVersion && u.isGuardedBy(set.Name)) {
+		if table == "" || strings.Contains(set.Name, ".") {
+			continue
+		}
+		if heuristic.StateColumn.Matches(set.Name) || isVersion && u.isGuardedBy(set.Name) {
 			list = append(list, catalog.Requirement{Kind: catalog.GuardedColumn, Table: table, Column: columnName(set.Name)})
 		}
 	}
