@@ -324,7 +324,9 @@ func (cs *Checks) effectFollows(f *ir.Func, node int) bool {
 func (cs *Checks) HasEffectAfter(f *ir.Func, n *ir.Node) bool {
 	for i := range f.Blocks {
 		for _, a := range f.Blocks[i].CallTests() {
-			if (a.Node == n.ID || f.Nodes[a.Node].IsCalledOnResult(n.ID)) && a.Kind == ir.TestsSuccess && len(f.Blocks[i].Succs) == 2 && cs.outcomeOf(f, i, ir.Btoi(!a.OnTrue)).hasEffect {
+			concernsCall := a.Node == n.ID || f.Nodes[a.Node].IsCalledOnResult(n.ID)
+			branchesOnError := a.Kind == ir.TestsSuccess && len(f.Blocks[i].Succs) == 2
+			if concernsCall && branchesOnError && cs.outcomeOf(f, i, ir.Btoi(!a.OnTrue)).hasEffect {
 				return true
 			}
 		}

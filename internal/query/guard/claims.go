@@ -125,7 +125,13 @@ func (c claimCall) mayHideClaim() bool {
 		return !cs.effectFreeNode(c.f, c.n)
 	}
 	return accesses.has(func(x Access) bool {
-		return x.External || x.Op != ir.KeyGet && (x.Effect.Statement == nil || x.Effect.Statement.Partial || x.Effect.Table == "")
+		switch {
+		case x.External:
+			return true
+		case x.Op == ir.KeyGet: // a read records nothing
+			return false
+		}
+		return x.Effect.Statement == nil || x.Effect.Statement.Partial || x.Effect.Table == ""
 	})
 }
 
@@ -381,8 +387,13 @@ func (c claimEffect) countedWrite() Evidence {
 	if !inserts && c.e.Statement == nil { // a library may return the row or a count, but does not fail
 		by &= byValue
 	}
-	mayMatchAgain := !inserts && (c.requiresLoadedValue() || store.MayMatchAgain(c.e, anyCaller(c.fd.tracer, c.f)))
-	if mayMatchAgain || !inserts && store.TakesNextRow(c.e) || inserts && (c.neverConflicts() || c.mayMissConflict()) {
+	var mayApplyAgain bool
+	if inserts {
+		mayApplyAgain = c.neverConflicts() || c.mayMissConflict()
+	} else {
+		mayApplyAgain = c.requiresLoadedValue() || store.MayMatchAgain(c.e, anyCaller(c.fd.tracer, c.f)) || store.TakesNextRow(c.e)
+	}
+	if mayApplyAgain {
 		return suspected(verdict.PossibleGuard.With(c.e.Table)).signalling(by)
 	}
 	return proven(verdict.Claimed.With(c.e.Table)).signalling(by)
@@ -480,7 +491,8 @@ func (c claimEffect) uniqueInsert() Evidence {
 // unreadStatement recognizes a statement with an unknown text whose count of rows is used.
 func (c claimEffect) unreadStatement() Evidence {
 	s := c.e.Statement
-	if s == nil || s.Verb != sqltext.VerbUnknown || s.Routine || c.e.SQLParam != nil || c.n.ResultsIgnored {
+	isUnknown := s != nil && s.Verb == sqltext.VerbUnknown && !s.Routine
+	if !isUnknown || c.e.SQLParam != nil || c.n.ResultsIgnored {
 		return Evidence{}
 	}
 	return suspected(verdict.SQLUnresolved.Reason()).signalling(byValue)

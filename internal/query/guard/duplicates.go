@@ -602,7 +602,11 @@ func (c *guardedCall) claimsIfIDIsSet(n *ir.Node) bool {
 		return false
 	}
 	test := own[0].If
-	return test != nil && test.Is(ir.TestsPresence, ir.TestsState) && len(test.Consts) == 0 && test.From != nil && test.From.Sources.Has(ir.FromMessage)
+	if test == nil || test.From == nil {
+		return false
+	}
+	testsIfSet := test.Is(ir.TestsPresence, ir.TestsState) && len(test.Consts) == 0
+	return testsIfSet && test.From.Sources.Has(ir.FromMessage)
 }
 
 // mayBeGuardedBy reports whether the call n of the same function is worth examining.

@@ -430,7 +430,8 @@ func (t *footprint) changedColumns(f *ir.Func, e *ir.Effect) (names []string, al
 	names, all = e.Columns()
 	tracer := t.finder.tracer
 	if e.Statement == nil {
-		return names, all || e.Op == catalog.Save && e.Entity != nil && !e.Data.InRequest && tracer.Of(f, e.Data.Whole).Has(ir.FromStored)
+		savesEntity := e.Op == catalog.Save && e.Entity != nil && !e.Data.InRequest
+		return names, all || savesEntity && tracer.Of(f, e.Data.Whole).Has(ir.FromStored)
 	}
 	for _, c := range e.Statement.Set {
 		if e.Op != catalog.Update || c.From != sqltext.FromParam || tracer.Of(f, e.LineageOf(c)) != ir.FromStored {

@@ -176,7 +176,8 @@ func (w *repeatedWrite) changedOperand() verdict.Reason {
 			}
 			replaced := !own && w.e.Op == catalog.Update && w.changes.replaces(r)
 			isNewParent := r.Statement != nil && r.Statement.Verb == sqltext.VerbInsert && w.e.Op == catalog.Insert
-			if (w.atomic || own || isNewParent) && (replaced || w.changes.consumes(table)) {
+			changesTogether := w.atomic || own || isNewParent
+			if changesTogether && (replaced || w.changes.consumes(table)) {
 				return verdict.PossibleGuard.With("the rows of " + table)
 			}
 		}

@@ -62,7 +62,8 @@ func (cs *Checks) lostClaim(f *ir.Func, n *ir.Node, by signal, below ...ir.Call)
 
 // signalOf returns how the write e of call n tells that it took no effect.
 func (cs *Checks) signalOf(f *ir.Func, n *ir.Node, e *ir.Effect) signal {
-	isLibrary := !e.Annotated && !e.ByName && !e.Inferred && n.Entry != nil && n.Entry.Library != ""
+	fromCatalog := !e.Annotated && !e.ByName && !e.Inferred
+	isLibrary := fromCatalog && n.Entry != nil && n.Entry.Library != ""
 	switch {
 	case e.Kind == catalog.Read:
 		return byFinding

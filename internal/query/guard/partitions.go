@@ -98,7 +98,10 @@ func (fd *partitionFinder) runsConcurrently(f *ir.Func) bool {
 func (fd *partitionFinder) PoolWorkers() map[*ir.Func]bool {
 	feeds, selects := map[string]bool{}, map[string]bool{} // by package
 	for f, n := range fd.prog.IR.Nodes() {
-		if n.Kind == ir.NodeSend && len(n.Sent()) > 0 && (handlers.HasMessageArg(n) || n.Sent()[0] != nil && n.Sent()[0].Class == catalog.Message) {
+		if n.Kind != ir.NodeSend || len(n.Sent()) == 0 {
+			continue
+		}
+		if sent := n.Sent()[0]; handlers.HasMessageArg(n) || sent != nil && sent.Class == catalog.Message {
 			feeds[f.Package] = true
 			selects[f.Package] = selects[f.Package] || slices.ContainsFunc(n.Args, isSelected)
 		}
@@ -106,7 +109,8 @@ func (fd *partitionFinder) PoolWorkers() map[*ir.Func]bool {
 	out := map[*ir.Func]bool{}
 	for _, known := range []iter.Seq2[string, handlers.Handler]{fd.prog.Handlers.AllRoots(), fd.prog.Handlers.AllDelegates()} {
 		for s, h := range known {
-			if f := fd.prog.IR.Funcs[s]; f != nil && h.Loop != nil && h.Loop.Delivery && feeds[f.Package] && !selects[f.Package] {
+			takesDeliveries := h.Loop != nil && h.Loop.Delivery
+			if f := fd.prog.IR.Funcs[s]; f != nil && takesDeliveries && feeds[f.Package] && !selects[f.Package] {
 				out[f] = slices.ContainsFunc(fd.allCallers(f), func(c paths.Frame) bool {
 					// A loop that also fills a collection gives each worker its own channel.
 					return c.Node.InLoop && isSpawn(c.Node) && !fd.hasOwnConsumer(c, f) && !c.Func.Blocks[c.Func.BlockOf(c.Node)].Appends
@@ -120,15 +124,21 @@ func (fd *partitionFinder) PoolWorkers() map[*ir.Func]bool {
 // isSelected reports whether v is an element of a collection, the result of a call, or
 // a field of either.
 func isSelected(v *ir.Value) bool {
-	return v != nil && (v.Name == "[]" || v.Kind == ir.ValueCall || v.Kind == ir.ValueChoice || slices.ContainsFunc(v.Of, isSelected))
+	if v == nil {
+		return false
+	}
+	return v.Name == "[]" || v.Kind == ir.ValueCall || v.Kind == ir.ValueChoice || slices.ContainsFunc(v.Of, isSelected)
 }
 
 // hasOwnConsumer reports whether each goroutine started by c receives or creates
 // its own consumer.
 func (fd *partitionFinder) hasOwnConsumer(c paths.Frame, f *ir.Func) bool {
 	createdInLoop := func(v *ir.Value) bool {
-		return v != nil && v.Kind == ir.ValueCall && v.Class != catalog.Message && v.Type != "Context" &&
-			c.Func.Node(v.Index) != nil && c.Func.Nodes[v.Index].InLoop
+		if v == nil || v.Kind != ir.ValueCall {
+			return false
+		}
+		mayBeConsumer := v.Class != catalog.Message && v.Type != "Context"
+		return mayBeConsumer && c.Func.Node(v.Index) != nil && c.Func.Nodes[v.Index].InLoop
 	}
 	for _, a := range c.Node.Args {
 		if createdInLoop(a) || a != nil && a.Kind == ir.ValueClosure && slices.ContainsFunc(a.Of, createdInLoop) {

@@ -47,7 +47,10 @@ func (cs *Checks) effectFreeNode(f *ir.Func, n *ir.Node) bool {
 	if callees := cs.prog.Calls.PossibleCallees(f, n); len(callees) > 0 {
 		return !slices.ContainsFunc(callees, func(s string) bool { return !cs.IsEffectFreeFunc(s) })
 	}
-	return n.Static != "" && isInertStdlib(n.Static) || n.Iface == "error" || n.Iface != "" && isInertStdlib(n.Iface+".")
+	if n.Static != "" && isInertStdlib(n.Static) {
+		return true
+	}
+	return n.Iface == "error" || n.Iface != "" && isInertStdlib(n.Iface+".")
 }
 
 // isInertStdlib reports whether symbol is in a standard library package that has no
@@ -66,7 +69,8 @@ func (cs *Checks) OnlyMarksProcessed(f *ir.Func, n *ir.Node) bool {
 		return false
 	}
 	return slices.ContainsFunc(cs.In(f), func(g Check) bool {
-		return g.Keyed && g.Node != n && g.Form != ir.TestsState && len(g.Lookups) > 0 && !slices.ContainsFunc(accesses, func(t Access) bool {
+		checksKey := g.Keyed && g.Form != ir.TestsState && len(g.Lookups) > 0
+		return checksKey && g.Node != n && !slices.ContainsFunc(accesses, func(t Access) bool {
 			return (t.Op != ir.KeySet && t.Op != ir.KeySetIfAbsent) || !slices.ContainsFunc(g.Lookups, func(l Access) bool { return l.SameStore(&t) })
 		})
 	})
@@ -78,7 +82,8 @@ func (cs *Checks) MayDoWork(f *ir.Func, n *ir.Node) bool {
 	if !n.IsCall() {
 		return false
 	}
-	unread := n.Entry == nil && len(n.Effects) == 0 && n.Static != "" && cs.prog.IR.Funcs[n.Static] == nil && !isInertStdlib(n.Static)
+	isModeled := n.Entry != nil || len(n.Effects) > 0
+	unread := !isModeled && n.Static != "" && cs.prog.IR.Funcs[n.Static] == nil && !isInertStdlib(n.Static)
 	return !cs.isReadOnly(f, n) || unread && n.ErrResult && handlers.HasMessageArg(n)
 }
 
@@ -148,7 +153,14 @@ func CallsListener(n *ir.Node) bool {
 // CallsWrappedHandler reports whether n passes control to a wrapped handler, as
 // middleware does.
 func CallsWrappedHandler(n *ir.Node) bool {
-	return CallsNext(n) || n.Iface != "" && n.Recv && heuristic.HandlerMethod.Matches(n.Method) && n.Args[0] != nil && (n.Args[0].Kind == ir.ValueParam || n.Args[0].Kind == ir.ValueFree)
+	if CallsNext(n) {
+		return true
+	}
+	if n.Iface == "" || !n.Recv || !heuristic.HandlerMethod.Matches(n.Method) {
+		return false
+	}
+	recv := n.Args[0]
+	return recv != nil && (recv.Kind == ir.ValueParam || recv.Kind == ir.ValueFree)
 }
 
 // isEffectfulClosure reports whether v is a closure that writes or publishes.

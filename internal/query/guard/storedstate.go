@@ -166,10 +166,11 @@ func returnsConstructedError(g *ir.Func, block int) bool {
 		return false
 	}
 	call, ret := g.Nodes[nodes[len(nodes)-2]], g.Nodes[nodes[len(nodes)-1]]
-	if call == nil || ret == nil || ret.Kind != ir.NodeReturn || call.Static == "" || call.Recv {
+	if call == nil || ret == nil || ret.Kind != ir.NodeReturn {
 		return false
 	}
-	return ret.Err.Key == call.ErrKey() && !takesError(call)
+	callsPlainFunc := call.Static != "" && !call.Recv
+	return callsPlainFunc && ret.Err.Key == call.ErrKey() && !takesError(call)
 }
 
 // failsOnBranch reports whether g creates an error on the found side of a branch

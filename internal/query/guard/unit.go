@@ -67,7 +67,8 @@ func JoinsUnit(e *ir.Effect) bool {
 // outerHandle returns the handle of e or the pool that embeds it, as that of sqlx does.
 func outerHandle(e *ir.Effect) *ir.Value {
 	h := e.Handle
-	if h != nil && h.Unit == nil && h.Kind == ir.ValueField && len(h.Of) > 0 && h.Of[0] != nil && h.Of[0].Class == catalog.Pool {
+	isField := h != nil && h.Kind == ir.ValueField && len(h.Of) > 0
+	if isField && h.Unit == nil && h.Of[0] != nil && h.Of[0].Class == catalog.Pool {
 		return h.Of[0]
 	}
 	return h

@@ -132,7 +132,9 @@ func (w *Chain) resolveEffects(e *ir.Effect) ([]ir.Effect, int) {
 	last := len(w.Path) - 1
 	text, at := w.sqlText(e)
 	if v, level := ir.VariantOn(w.Path); v != nil && at < 0 {
-		if columns, _ := e.Columns(); len(columns) > 0 || e.Statement == nil && (len(e.Data.Operators) > 0 || len(v.Effects) == 0 || len(v.Effects[0].Data.Operators) == 0) {
+		columns, _ := e.Columns()
+		onlyCallerHasOperators := len(e.Data.Operators) == 0 && len(v.Effects) > 0 && len(v.Effects[0].Data.Operators) > 0
+		if len(columns) > 0 || e.Statement == nil && !onlyCallerHasOperators {
 			level = last // the caller only refines a write that the helper describes
 		}
 		return w.withRoles(slices.Clone(v.Effects)), w.enclosingFunc(level)

@@ -37,7 +37,10 @@ func nodeHasEffect(p *model.Program, f *ir.Func, n *ir.Node, which func(*ir.Effe
 // latestAt returns the bits for which n replaces an earlier witness. A call whose
 // error f ignores is optional work and replaces none.
 func (w *Walker) latestAt(f *ir.Func, n *ir.Node) Bits {
-	if w.opts.LatestWitness != 0 && n != nil && n.Kind == ir.NodeCall && n.ErrResult && w.IgnoresError(f, n) {
+	if w.opts.LatestWitness == 0 {
+		return 0
+	}
+	if n != nil && n.Kind == ir.NodeCall && n.ErrResult && w.IgnoresError(f, n) {
 		return 0
 	}
 	return w.opts.LatestWitness

@@ -26,10 +26,11 @@ func (w *Walker) locate(act *activation, s *State, e *ir.Effect) (int, Place) {
 	}
 	a := w.eval(act, s, e.Handle)
 	h, last := a.handle(), len(s.Txs)-1
+	onlyOuterTx := last == 0 && s.Txs[0].Outer
 	switch {
 	case a.kind == nilHandle && a.from != older:
 		return InPool, Undecided
-	case h.kind == txHandle && e.Class == catalog.Tx && last == 0 && s.Txs[0].Outer && s.Txs[0].id == h.tx:
+	case h.kind == txHandle && e.Class == catalog.Tx && onlyOuterTx && s.Txs[0].id == h.tx:
 		return 0, Inside // its type rules out the pool, and the path began no other
 	case h.kind == txHandle, h.kind == param:
 		return s.locateHandle(h)

@@ -83,7 +83,8 @@ func alternativesOf(e *ir.Effect) [][]sqltext.Column {
 // each other must be joined by OR, as in an IN list or in run_at IS NULL OR run_at < now().
 func standsFor(a, b sqltext.Column) bool {
 	isList := isEquality(a.Op) && isEquality(b.Op)
-	return a == b || a.Name == b.Name && (isList || a.Op == "is" || b.Op == "is")
+	testsNull := a.Op == "is" || b.Op == "is"
+	return a == b || a.Name == b.Name && (isList || testsNull)
 }
 
 // satisfies reports whether the value of set is shown to pass a comparison with the constants asked.

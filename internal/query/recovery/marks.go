@@ -221,7 +221,8 @@ func equalities(e *ir.Effect) (equals map[string]*ir.Lineage, hasCondition bool)
 	equals = map[string]*ir.Lineage{}
 	add := func(column, op string, bypass sqltext.Bypass, value *ir.Lineage) {
 		old, seen := equals[column]
-		if op != "=" && op != "in" || bypass != sqltext.NoBypass || seen && old == nil { // id = $1 OR id < $1
+		requiresEqual := (op == "=" || op == "in") && bypass == sqltext.NoBypass
+		if !requiresEqual || seen && old == nil { // id = $1 OR id < $1
 			value = nil
 		}
 		equals[column] = value

@@ -181,7 +181,10 @@ func (p *Index) processesRows(r *Relay) bool {
 			return false
 		}
 		for _, c := range r.Func.CallSites() {
-			if c != read.Path[0] && c != mark && mark.Node.UsesResultOf(c.Node) && takesContext(c.Node) && p.usesRows(c, read) {
+			if c == read.Path[0] || c == mark {
+				continue
+			}
+			if mark.Node.UsesResultOf(c.Node) && takesContext(c.Node) && p.usesRows(c, read) {
 				r.Work = c
 				return true
 			}

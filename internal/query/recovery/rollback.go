@@ -61,7 +61,8 @@ func (r *commitRule) Handle(p *paths.Path, ev paths.Event) {
 // RunsAt reports whether ev, an event with an effect, is the statement s.
 func RunsAt(s Statement, ev paths.Event) bool {
 	a, b := s.Effect.Statement, ev.Effect.Statement
-	return s.Library == ev.Node && (a == nil || b == nil || a.Verb == b.Verb && a.Table == b.Table)
+	mayBeSame := a == nil || b == nil || a.Verb == b.Verb && a.Table == b.Table
+	return s.Library == ev.Node && mayBeSame
 }
 
 func (s *Steps) commitState(write Statement, send Query) commitState {

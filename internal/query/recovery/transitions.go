@@ -156,6 +156,9 @@ func (s *Steps) skips(insert Statement) bool {
 	})
 	return !slices.ContainsFunc(s.Reads, func(read Statement) bool {
 		sql := read.Effect.Statement
-		return sql != nil && (sql.Partial || len(sql.Alternatives) > 0) || s.index.mayReturnRow(read.Query, sets) && !s.selectsOnlySent(read, sets)
+		if sql != nil && (sql.Partial || len(sql.Alternatives) > 0) {
+			return true // its condition is not fully known
+		}
+		return s.index.mayReturnRow(read.Query, sets) && !s.selectsOnlySent(read, sets)
 	})
 }
