@@ -64,7 +64,8 @@ func (p *Pass) restsOnPossibleCallee(calls []paths.Frame) bool {
 			effect = ir.KindOf(&n.Effects[0])
 			continue
 		}
-		if effect == 0 || i+1 == len(calls) || !n.IsCall() || n.CallsParameter() || p.IsEntry(calls[i+1].Func) {
+		leadsToEffect := effect != 0 && i+1 < len(calls) && n.IsCall()
+		if !leadsToEffect || n.CallsParameter() || p.IsEntry(calls[i+1].Func) {
 			continue
 		}
 		callees := p.Prog.Calls.PossibleCallees(at.Func, n)

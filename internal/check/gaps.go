@@ -72,7 +72,8 @@ func (p *Pass) OmittedCallees(at paths.Frame) verdict.Reason {
 // module's interfaces, or through a function value, and has no known target.
 func (p *Pass) Unresolved(at paths.Frame) verdict.Reason {
 	n, graph := at.Node, p.Prog.Calls
-	if !n.IsCall() || !n.ErrResult || n.Static != "" || hasMeaning(n) || !p.Prog.IR.Own[at.Func.Package] || len(graph.PossibleCallees(at.Func, n)) > 0 {
+	isFallibleDynamicCall := n.IsCall() && n.ErrResult && n.Static == ""
+	if !isFallibleDynamicCall || hasMeaning(n) || !p.Prog.IR.Own[at.Func.Package] || len(graph.PossibleCallees(at.Func, n)) > 0 {
 		return verdict.Reason{}
 	}
 	method := n.Iface + "." + n.Method
@@ -109,7 +110,8 @@ func hasMeaning(n *ir.Node) bool {
 // Unread returns a reason with the given code if n calls a library that is neither
 // in the catalog nor analyzed, and rule matches the symbol of the callee.
 func (p *Pass) Unread(n *ir.Node, rule *heuristic.Rule, code verdict.Code) verdict.Reason {
-	if !n.IsCall() || hasMeaning(n) || n.MediatorRequest() != "" || !n.Recv && n.DataResult && !n.ErrResult { // the last is a constructor
+	isConstructor := !n.Recv && n.DataResult && !n.ErrResult
+	if !n.IsCall() || hasMeaning(n) || n.MediatorRequest() != "" || isConstructor {
 		return verdict.Reason{}
 	}
 	name := n.Static
@@ -123,7 +125,9 @@ func (p *Pass) Unread(n *ir.Node, rule *heuristic.Rule, code verdict.Code) verdi
 		return verdict.Reason{}
 	}
 	symbol, err := catalog.ParseSymbol(name)
-	if t := p.Prog.Calls.Resolve(n); err != nil || len(t.Symbols) > 0 || t.Entry != nil || p.Prog.IR.Own[symbol.Package] || catalog.HasStdlibForm(symbol.Package) {
+	t := p.Prog.Calls.Resolve(n)
+	isResolved := len(t.Symbols) > 0 || t.Entry != nil
+	if err != nil || isResolved || p.Prog.IR.Own[symbol.Package] || catalog.HasStdlibForm(symbol.Package) {
 		return verdict.Reason{}
 	}
 	if code != verdict.UnreadPublish && p.Prog.IR.Catalog.HasPackage(symbol.Package) {

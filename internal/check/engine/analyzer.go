@@ -101,7 +101,8 @@ func touchesLibrary(pass *analysis.Pass, cat *catalog.Catalog) bool {
 			known[f.Pkg()] = is
 		}
 		inModule := f.Pkg() == pass.Pkg || strings.HasPrefix(f.Pkg().Path()+"/", moduleOf(pass)+"/")
-		if is && hasMeaning(f, cat, facts.ExportedKinds(users)) || users && inModule && isInterfaceMethod(f) {
+		inCatalog := is && hasMeaning(f, cat, facts.ExportedKinds(users))
+		if inCatalog || users && inModule && isInterfaceMethod(f) {
 			return true
 		}
 	}

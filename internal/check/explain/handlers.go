@@ -19,7 +19,13 @@ const durableKinds = ir.Writes | ir.Publishes | ir.WritesOutbox | ir.Transacts
 // callers.
 func entryAnnotation(p *model.Program, from *valueflow.Tracer, f *ir.Func) (directive.Directive, bool) {
 	d := directive.Directive{Verb: directive.Handling, Handle: directive.Receiver}
-	if _, takes := p.Handlers.HandlerFor(f.Symbol); takes || p.Summary.Reach(f.Symbol)&durableKinds == 0 || f.IsStoreMethod() || !p.Handlers.Reaches(f.Symbol) || len(p.Summary.SQLParams(f.Symbol)) > 0 {
+	if _, takes := p.Handlers.HandlerFor(f.Symbol); takes {
+		return d, false
+	}
+	if p.Summary.Reach(f.Symbol)&durableKinds == 0 || f.IsStoreMethod() {
+		return d, false // it has no findings of its own
+	}
+	if !p.Handlers.Reaches(f.Symbol) || len(p.Summary.SQLParams(f.Symbol)) > 0 {
 		return d, false
 	}
 	calls := handlerCallsOf(p, from, f)
@@ -35,7 +41,8 @@ func entryAnnotation(p *model.Program, from *valueflow.Tracer, f *ir.Func) (dire
 	d.Broker, d.Ack, d.OnError = h.Broker, h.Ack, h.OnError
 	any := classifyParams(p, from, f, calls, &d)
 	alone := p.Handlers.Context(f.Symbol) == handlers.RedeliveredOnError
-	if alone && len(calls) == 1 && len(d.Message) > 0 && onlyDelegates(p, calls[0]) && f.ErrResult >= 0 {
+	hasHandlerShape := len(d.Message) > 0 && f.ErrResult >= 0
+	if alone && hasHandlerShape && len(calls) == 1 && onlyDelegates(p, calls[0]) {
 		d.Verb, d.Stored = directive.Handler, nil
 		return d, true
 	}
@@ -103,7 +110,8 @@ func classifyParams(p *model.Program, from *valueflow.Tracer, f *ir.Func, calls 
 		for _, c := range calls {
 			if i < len(c.Node.ArgLineage) {
 				made := from.Of(c.Func, c.Node.ArgLineage[i])
-				message = message || made.Has(ir.FromMessage) && !made.Has(ir.FromStored) && (!f.Params[i].Interface || !made.Has(ir.FromUnknown))
+				mayBeAnything := f.Params[i].Interface && made.Has(ir.FromUnknown)
+				message = message || made.Has(ir.FromMessage) && !made.Has(ir.FromStored) && !mayBeAnything
 				any = any || made.Has(ir.FromMessage) && f.Params[i].Type != "Context"
 				stored = stored || made.Has(ir.FromStored)
 			}

@@ -46,7 +46,8 @@ func (l *Package) Export(to *Fact, effects *summary.Table, kinds ir.Kinds) error
 		}
 	}
 	h := x.header()
-	if len(funcs) == 0 && len(h.Types) == 0 && len(h.Funcs) == 0 && len(h.Live) == 0 && len(h.Channels) == 0 && len(h.Annotations) == 0 {
+	headerEntries := len(h.Types) + len(h.Funcs) + len(h.Live) + len(h.Channels) + len(h.Annotations)
+	if len(funcs) == 0 && headerEntries == 0 {
 		return nil
 	}
 	t, err := pack(l.source.Types.Path(), h, funcs)
@@ -180,7 +181,8 @@ func (x *exporter) isRelevant(n *ir.Node) bool {
 // mayBeFunc reports whether v may be or contain a function.
 func mayBeFunc(v *ir.Value) bool {
 	return v.Contains(func(x *ir.Value) bool {
-		return x.IsFunc() || (x.Kind == ir.ValueParam || x.Kind == ir.ValueFree) && x.Class == "" && x.Type == ""
+		isInput := x.Kind == ir.ValueParam || x.Kind == ir.ValueFree
+		return x.IsFunc() || isInput && x.Class == "" && x.Type == ""
 	})
 }
 

@@ -150,8 +150,12 @@ func (f *finder) ownBrokers() map[string]bool {
 // isDrained reports whether n returns a channel of a framework, such as Watermill, whose messages
 // have a handler. That handler names the framework as its broker, and not the one behind it.
 func (f *finder) isDrained(n *ir.Node) bool {
+	if !n.ReturnsChan {
+		return false
+	}
 	for broker := range f.handled {
-		if n.ReturnsChan && broker != "" && strings.Contains(calleeOf(n).Package, "/"+broker) && (n.Entry == nil || n.Entry.Broker != broker) {
+		isFramework := broker != "" && strings.Contains(calleeOf(n).Package, "/"+broker)
+		if isFramework && (n.Entry == nil || n.Entry.Broker != broker) {
 			return true
 		}
 	}

@@ -203,7 +203,8 @@ func (b *builder) isFull() bool { return len(b.entered)+len(b.steps) > limit.Flo
 
 // inline adds the steps of f, which is called through callers.
 func (b *builder) inline(callers []ir.Call, f *ir.Func) {
-	if f == nil || len(f.Blocks) == 0 || b.isFull() || !b.hasEffects(f.Symbol) || isActive(callers, f) {
+	hasBody := f != nil && len(f.Blocks) > 0
+	if !hasBody || b.isFull() || !b.hasEffects(f.Symbol) || isActive(callers, f) {
 		return
 	}
 	b.entered = append(b.entered, f)
@@ -320,7 +321,8 @@ func (x *extractor) registers(c ir.Call) bool {
 // once for a transaction and once for the pool.
 func (b *builder) isUnusedFallback(o *occurrence) bool {
 	isCopy := func(other *occurrence) bool {
-		return other != o && other.Verb == o.Verb && other.Target == o.Target && !precedes(o, other) && !precedes(other, o)
+		sameStatement := other.Verb == o.Verb && other.Target == o.Target
+		return other != o && sameStatement && !precedes(o, other) && !precedes(other, o)
 	}
 	return o.effect != nil && o.Role.writes() && slices.ContainsFunc(b.steps, isCopy) &&
 		len(paths.TransactionsOf(b.Program).Feasible(o.path)) < len(o.path)

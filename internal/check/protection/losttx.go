@@ -82,7 +82,10 @@ func (c *comparison) sharesWithLike(s, other *Step) bool {
 // mayHaveMoved reports whether a step that is missing may live on in another form, or in unread code.
 func (c *comparison) mayHaveMoved(was *Step) bool {
 	for j, i := range c.backward {
-		if s := &c.now.Steps[j]; i < 0 && (s.Role == was.Role || s.Role.writes() && (s.Verb == was.Verb || s.Table == "")) {
+		if i >= 0 {
+			continue // the step is not new
+		}
+		if s := &c.now.Steps[j]; s.Role == was.Role || s.Role.writes() && (s.Verb == was.Verb || s.Table == "") {
 			return true
 		}
 	}
@@ -126,7 +129,10 @@ func (c *comparison) isMerged(was, changed *Step) bool {
 
 // missingClaim reports a claim that is gone while the work that it guarded remains.
 func (c *comparison) missingClaim(was *Step) {
-	if !was.isClaim() || c.mayHaveMoved(was) || c.gainsClaim() || c.gainsExclusion() || c.gains((*Step).appliesOnce) {
+	if !was.isClaim() || c.mayHaveMoved(was) {
+		return
+	}
+	if c.gainsClaim() || c.gainsExclusion() || c.gains((*Step).appliesOnce) { // another guard may replace it
 		return
 	}
 	guarded := c.remaining(func(s *Step) bool {

@@ -140,7 +140,8 @@ func (b *builder) setSequels(o *occurrence) {
 		b.setCountUse(o)
 	}
 	for _, next := range b.steps {
-		mayDepend := next.Role == mark || next.Role == inbox || o.appliesOnce() && next.Role.isEffect() && !next.Auxiliary
+		isRecord := next.Role == mark || next.Role == inbox
+		mayDepend := isRecord || o.appliesOnce() && next.Role.isEffect() && !next.Auxiliary
 		if next != o && mayDepend && !b.isRemedy(o, next) {
 			b.addSequel(o, next)
 		}
