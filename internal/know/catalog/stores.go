@@ -85,7 +85,10 @@ func (e *Entry) UsesDocuments() bool { return e != nil && e.Library == "mongo-dr
 
 // TakesUpdateOperators reports whether the entity of e may hold operators such as $set and $inc.
 func (e *Entry) TakesUpdateOperators() bool {
-	return e.Library == "mongo-driver" && e.Op == Update || e.Inferred && e.Documents && (e.Op == Update || e.Op == Upsert)
+	if e.Inferred && e.Documents {
+		return e.Op == Update || e.Op == Upsert
+	}
+	return e.Library == "mongo-driver" && e.Op == Update
 }
 
 // IsDocumentType reports whether the type with the qualified name is a MongoDB document

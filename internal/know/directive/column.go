@@ -107,6 +107,10 @@ func value(s string) (Value, bool) {
 // Plain reports whether a constant can be written in a comment.
 func Plain(s string) bool {
 	return len(s) <= 40 && !strings.ContainsFunc(s, func(r rune) bool {
-		return r != '_' && r != '-' && r != '.' && (r < '0' || r > '9') && (r < 'a' || r > 'z') && (r < 'A' || r > 'Z')
+		switch {
+		case '0' <= r && r <= '9', 'a' <= r && r <= 'z', 'A' <= r && r <= 'Z':
+			return false
+		}
+		return !strings.ContainsRune("_-.", r)
 	})
 }

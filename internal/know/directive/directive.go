@@ -281,7 +281,8 @@ func (d Directive) String() string {
 
 // Detailed: the comment says what is written or read.
 func (d Directive) Detailed() bool {
-	return d.Verb == Read || d.Verb == Write && (len(d.Tables) > 0 || d.Op != "" || len(d.Set)+len(d.Add)+len(d.Where)+len(d.Entity) > 0)
+	hasDetails := len(d.Tables) > 0 || d.Op != "" || len(d.Set)+len(d.Add)+len(d.Where)+len(d.Entity) > 0
+	return d.Verb == Read || d.Verb == Write && hasDetails
 }
 
 // Table is the one that is written or read, "" where it is not told.

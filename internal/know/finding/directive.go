@@ -37,7 +37,8 @@ func (d *directive) silences(f *Finding) string {
 	}
 	for _, name := range d.names {
 		// An unknown site has no category, so any category of its rule accepts it.
-		if name == DirectiveRule || name == f.Rule || name == f.Name() || f.Category == "" && strings.HasPrefix(name, f.Rule+"/") {
+		byAnyCategory := f.Category == "" && strings.HasPrefix(name, f.Rule+"/")
+		if name == DirectiveRule || name == f.Rule || name == f.Name() || byAnyCategory {
 			return name
 		}
 	}

@@ -77,5 +77,8 @@ func IsInboxRecord(columns []string) bool {
 func MayBeKeyOf(name, table string) bool {
 	entity, isID := strings.CutSuffix(Normalize(name), "id")
 	isOwnID := isID && strings.HasSuffix(EntityName(table), entity)
-	return name == "" || isOwnID || strings.HasSuffix(entity, "key") || MessageIDColumn.Matches(name) || GuardedWrite.Matches(name)
+	if name == "" {
+		return true
+	}
+	return isOwnID || strings.HasSuffix(entity, "key") || MessageIDColumn.Matches(name) || GuardedWrite.Matches(name)
 }

@@ -117,7 +117,10 @@ func isBoundary(name string, i int) bool {
 	before, _ := utf8.DecodeLastRuneInString(name[:i])
 	at, size := utf8.DecodeRuneInString(name[i:])
 	after, _ := utf8.DecodeRuneInString(name[i+size:])
-	return !unicode.IsLetter(before) || !unicode.IsLetter(at) || unicode.IsUpper(at) && (!unicode.IsUpper(before) || unicode.IsLower(after))
+	if !unicode.IsLetter(before) || !unicode.IsLetter(at) {
+		return true
+	}
+	return unicode.IsUpper(at) && (!unicode.IsUpper(before) || unicode.IsLower(after))
 }
 
 // camelPrefix matches a name that is a word, or a word followed by a capital.
@@ -174,7 +177,8 @@ func startsPhrase(name, word string) bool {
 func logWord(name, _ string) string {
 	for run := range strings.FieldsFuncSeq(name, func(r rune) bool { return !unicode.IsLetter(r) }) {
 		i := strings.Index(run, "Log")
-		if startsPhrase(run, "log") || i >= 0 && startsPhrase(run[i:], "Log") || i > 0 && (run[i:] == "Log" || run[i:] == "Logs") {
+		isLastWord := i > 0 && (run[i:] == "Log" || run[i:] == "Logs")
+		if startsPhrase(run, "log") || i >= 0 && startsPhrase(run[i:], "Log") || isLastWord {
 			return "log"
 		}
 	}

@@ -43,7 +43,8 @@ func KeepWhere(s, column, condition string, isTimestamp func(column string) bool
 		}
 	}
 	for i := range a.toks[:a.last("WHERE")] {
-		if !a.top(i) || a.toks[i].kind != isWord || !strings.EqualFold(a.toks[i].text, column) || a.up(i+1) != "=" || i+3 >= len(a.toks) {
+		namesColumn := a.top(i) && a.toks[i].kind == isWord && strings.EqualFold(a.toks[i].text, column)
+		if !namesColumn || a.up(i+1) != "=" || i+3 >= len(a.toks) {
 			continue
 		}
 		if next := a.up(i + 3); next != "," && next != "WHERE" || a.toks[i+2].kind != isParam {

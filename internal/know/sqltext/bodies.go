@@ -134,7 +134,8 @@ func writesIn(toks []token) (writes []Statement, ok bool) {
 			before = toks[i-1].up
 		}
 		locks := before == "FOR" || before == "KEY"
-		isVerb := (isWriteVerb(t.up) || t.up == "TRUNCATE") && !locks && (i+1 == len(toks) || toks[i+1].up != "(")
+		isFuncCall := i+1 < len(toks) && toks[i+1].up == "("
+		isVerb := (isWriteVerb(t.up) || t.up == "TRUNCATE") && !locks && !isFuncCall
 		mayWrite = mayWrite || isVerb
 		startsStatement := isVerb || t.up == "WITH" || t.up == "SELECT"
 		if startsStatement && slices.Contains([]string{"BEGIN", "ATOMIC", "THEN", "ELSE", "LOOP", "QUERY"}, before) {

@@ -83,7 +83,8 @@ func (r *ddlReader) list() []*ddlReader {
 	depth, start, i := 0, 0, 0
 	for ; i < len(r.toks); i++ {
 		up := r.toks[i].up
-		if up == ";" || depth == 0 && (up == ")" || up == "CREATE" || up == "EXEC" || r.peek(i+1).up == "TABLE") {
+		endsList := up == ")" || up == "CREATE" || up == "EXEC" || r.peek(i+1).up == "TABLE"
+		if up == ";" || depth == 0 && endsList {
 			break
 		}
 		switch {
@@ -388,7 +389,8 @@ func (r *ddlReader) definition(t *tableDef) {
 // if an option includes them, but MySQL always does.
 func (r *ddlReader) like(t *tableDef) {
 	other := r.db.lookup(r.objectName())
-	if other == nil || other == t || !other.created || other.mysql || r.contains("ALL", "INDEXES") {
+	isKnown := other != nil && other != t && other.created
+	if !isKnown || other.mysql || r.contains("ALL", "INDEXES") {
 		t.open = true
 		return
 	}

@@ -41,7 +41,9 @@ func quotesWithBrackets(src string) bool {
 		for body := src[i+1:]; n < len(body) && (nameByte(body[n]) || body[n] == ' '); {
 			n++
 		}
-		if end := i + 1 + n; n > 0 && end < len(src) && src[end] == ']' && (src[i+1] < '0' || src[i+1] > '9') {
+		end := i + 1 + n
+		isClosed := n > 0 && end < len(src) && src[end] == ']'
+		if isClosed && (src[i+1] < '0' || src[i+1] > '9') { // a digit starts a subscript
 			return true
 		}
 		i += n

@@ -94,7 +94,8 @@ func nameArgs(toks []token) []token {
 	out := toks[:0]
 	for i := 0; i < len(toks); i++ {
 		t := toks[i]
-		if i+5 < len(toks) && (t.up == "SQLC" || t.up == "PGGEN") && toks[i+1].up == "." && toks[i+3].up == "(" && toks[i+5].up == ")" {
+		mayBeMacro := (t.up == "SQLC" || t.up == "PGGEN") && i+5 < len(toks)
+		if mayBeMacro && toks[i+1].up == "." && toks[i+3].up == "(" && toks[i+5].up == ")" {
 			t = token{kind: isParam, up: "@", text: toks[i+4].text, off: t.off}
 			i += 5
 		}

@@ -35,7 +35,8 @@ func (r *reader) mayHideClause(i int) bool {
 	case "VALUES":
 		return after.up != "ON"
 	case "=", "<>", "!=", "<", "<=", ">", ">=", "+", "-", "*", "/":
-		return after.up != "AND" && after.up != "OR" && after.up != "," && !isArithmetic(after.up) && !r.clauseAt(i+1)
+		continues := after.up == "AND" || after.up == "OR" || after.up == "," || isArithmetic(after.up)
+		return !continues && !r.clauseAt(i+1)
 	case ",":
 		return after.up != "," && after.up != "FROM" && after.up != "=" && !r.listed(i)
 	}

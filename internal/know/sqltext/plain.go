@@ -96,7 +96,7 @@ func (r *reader) truncate(i int) {
 	_, _, end := r.qualified(r.skipModifiers(i + 1))
 	switch up := r.at(end).up; {
 	case ok && (end >= r.s.hi || r.is(i+1, "TABLE") || hasGap(up)):
-	case ok && (up == "," || up == "RESTART" || up == "CONTINUE" || up == "CASCADE" || up == "RESTRICT"):
+	case ok && slices.Contains([]string{",", "RESTART", "CONTINUE", "CASCADE", "RESTRICT"}, up):
 	default:
 		r.reject()
 		return

@@ -18,8 +18,10 @@ func MayReject(set, compared []Column) []Column {
 func holdsFor(c, value Column, all []Column) bool {
 	switch value.From {
 	case FromParam:
-		same := c.From == FromParam && c.Param == value.Param && c.ParamName == value.ParamName && (c.Param > 0 || c.ParamName != "")
-		return same && c.Offset == value.Offset && (c.Op == "=" || c.Op == "<=" || c.Op == ">=")
+		isIdentified := c.Param > 0 || c.ParamName != ""
+		same := c.From == FromParam && isIdentified && c.Param == value.Param && c.ParamName == value.ParamName
+		acceptsEqual := c.Op == "=" || c.Op == "<=" || c.Op == ">="
+		return same && c.Offset == value.Offset && acceptsEqual
 	case FromLiteral:
 		if c.Op == "<>" || c.Op == "not in" || c.Op == "is not" {
 			return c.From == FromNull || c.From == FromLiteral && spelling(c.Literal) != spelling(value.Literal)

@@ -20,7 +20,8 @@ func (r *reader) callsRoutine(i int) (int, bool) {
 		start = from + 1
 	}
 	_, name, end := r.qualified(start)
-	return end, r.at(start).name() && !isReserved(r.at(start).up) && r.at(end).up == "(" && !r.group(end).empty() && !isBuiltin(name)
+	isIdentifier := r.at(start).name() && !isReserved(r.at(start).up)
+	return end, isIdentifier && r.at(end).up == "(" && !r.group(end).empty() && !isBuiltin(name)
 }
 
 // arguments returns the values in the parentheses at i. It returns nil if one is passed by name.

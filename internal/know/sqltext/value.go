@@ -40,7 +40,8 @@ func (r *reader) value(s span, own string) Column {
 			c.Ref = FillsNull
 		}
 	}
-	if c.From == FromExpr && own != "" && (r.appends(s, own) || c.SelectsOperand() && r.operandBuildsOn(s, own)) {
+	assignsExpr := c.From == FromExpr && own != ""
+	if assignsExpr && (r.appends(s, own) || c.SelectsOperand() && r.operandBuildsOn(s, own)) {
 		c.Ref = Appends
 	}
 	readsNoRow := len(l.cols) == 0 && !l.query && !l.gap
@@ -111,7 +112,11 @@ const Appends = "append"
 // SelectsOperand reports whether c is an expression whose result is one of its operands,
 // so that assigning it again changes nothing.
 func (c Column) SelectsOperand() bool {
-	return c.From == FromExpr && (c.Ref == "coalesce" || c.Ref == FillsNull || c.Ref == "greatest" || c.Ref == "least")
+	switch c.Ref {
+	case "coalesce", FillsNull, "greatest", "least":
+		return c.From == FromExpr
+	}
+	return false
 }
 
 // fallback reads a COALESCE as its first operand if that is a placeholder followed by no

@@ -19,8 +19,11 @@ func (r *reader) where() {
 		if r.toks[i].up != "WHERE" || i == r.skipped || i+1 >= r.s.hi {
 			continue
 		}
-		if g != r.paren && (g < 0 || r.level[i] > limit.SQLNesting.Max() || r.data[g] != data || !r.sameTable(g)) {
-			continue
+		if g != r.paren {
+			readsSameTable := g >= 0 && r.level[i] <= limit.SQLNesting.Max() && r.data[g] == data && r.sameTable(g)
+			if !readsSameTable {
+				continue
+			}
 		}
 		s := r.clause(span{i + 1, r.group(g).hi})
 		found := r.compared(s)
