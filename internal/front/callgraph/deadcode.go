@@ -39,7 +39,11 @@ func (p *Graph) isBelow(least usage, f *ir.Func, found bool) bool {
 	f = p.prog.Outermost(f)
 	symbol, _, _ := strings.Cut(f.Symbol, "$") // of a method's value, and of a package-level one's literal
 	name, _, _ := strings.Cut(symbol, "#")     // of several init functions
-	if !p.prog.Whole || strings.ContainsRune(symbol, '[') || name == f.Package+".init" || p.isLibraryPackage(f.Package) || len(f.Annotations) > 0 {
+	isGeneric, isInit := strings.ContainsRune(symbol, '['), name == f.Package+".init"
+	if !p.prog.Whole || isGeneric || isInit {
+		return false
+	}
+	if p.isLibraryPackage(f.Package) || len(f.Annotations) > 0 { // its callers may be elsewhere
 		return false
 	}
 	live := p.live()

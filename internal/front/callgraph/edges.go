@@ -48,7 +48,8 @@ func (p *Graph) addEdges(f *ir.Func, n *ir.Node) {
 // function, such as a retry helper, or the reader of a channel.
 func (p *Graph) HandedOver(f *ir.Func, n *ir.Node) (funcs []string) {
 	values := n.Sent()
-	if n.IsCall() && n.Entry == nil && !n.IsBuiltin() && !n.ReturnsFunc && len(p.PossibleCallees(f, n)) == 0 {
+	mayRunArgs := n.IsCall() && n.Entry == nil && !n.IsBuiltin() && !n.ReturnsFunc
+	if mayRunArgs && len(p.PossibleCallees(f, n)) == 0 {
 		values = n.Args
 	}
 	for _, v := range values {

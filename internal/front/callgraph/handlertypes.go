@@ -27,7 +27,11 @@ func (p *Linker) linkHandlers() {
 				continue
 			}
 			obj, ok := sel.Obj().(*types.Func)
-			if !ok || generic && !hasParamFrom(obj, h.Package) || !generic && !implementsHandler(t, obj, iface, h.Param) {
+			if !ok {
+				continue
+			}
+			matchesType := generic && hasParamFrom(obj, h.Package) || !generic && implementsHandler(t, obj, iface, h.Param)
+			if !matchesType {
 				continue
 			}
 			if fn := p.lowerer.SSA.MethodValue(sel); fn != nil && len(fn.Blocks) > 0 && !seen[ssax.FuncSymbol(fn)] {

@@ -427,7 +427,8 @@ func (w *walk) parameter(v Value, param *ssa.Parameter, p *path) {
 		return
 	}
 	w.Unbound = w.Unbound || !v.Shared
-	if !v.Shared && (p == nil || p == everyMember) || p != nil && w.index.owns(p.field) {
+	wantsWhole := p == nil || p == everyMember
+	if !v.Shared && wantsWhole || p != nil && w.index.owns(p.field) {
 		w.define(v, p)
 		return
 	}

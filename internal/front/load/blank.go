@@ -42,7 +42,10 @@ func declarations(src []byte) []byte {
 
 func startsFunc(src []byte, i int) bool {
 	rest := src[i:]
-	return (i == 0 || src[i-1] == '\n') && len(rest) > 5 && string(rest[:4]) == "func" && (rest[4] == ' ' || rest[4] == '(')
+	if i > 0 && src[i-1] != '\n' {
+		return false // not the start of a line
+	}
+	return len(rest) > 5 && string(rest[:4]) == "func" && (rest[4] == ' ' || rest[4] == '(')
 }
 
 // funcBody returns the range between the braces of the function whose signature

@@ -23,7 +23,11 @@ func (l *loader) markSiblingBodies() {
 // sharesModule reports whether a and b belong to one dependency that has the owner of a
 // main package.
 func (l *loader) sharesModule(a, b *node) bool {
-	return !a.main && !b.main && a.meta.Module != nil && b.meta.Module != nil && a.meta.Module.Path == b.meta.Module.Path && l.hasMainOwner(a)
+	if a.main || b.main {
+		return false
+	}
+	sameModule := a.meta.Module != nil && b.meta.Module != nil && a.meta.Module.Path == b.meta.Module.Path
+	return sameModule && l.hasMainOwner(a)
 }
 
 // hasMainOwner reports whether a package belongs to the owner of a main package: the

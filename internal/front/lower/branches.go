@@ -35,7 +35,11 @@ func (b *branchBuilder) branch(p predicate) *ir.Predicate {
 	case p.kind == ir.TestsErrorKind:
 		return b.existenceBranch(p)
 	case list != nil && p.k != nil:
-		return b.newBranch(side(p.onTrue && p.testsZero() || !p.testsZero() && p.op != token.LSS && p.op != token.LEQ), false, list)
+		nonEmptyOnTrue := p.op != token.LSS && p.op != token.LEQ
+		if p.testsZero() {
+			nonEmptyOnTrue = p.onTrue
+		}
+		return b.newBranch(side(nonEmptyOnTrue), false, list)
 	case list != nil, lenOperand(p.y) != nil:
 		return nil
 	case p.testsZero() && p.isEquality() && (!named || ssax.IsNil(p.y)): // the zero of an enumeration is a state

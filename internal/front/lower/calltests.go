@@ -34,7 +34,8 @@ func (a *callTestFinder) test(p predicate) {
 		}
 	case *ssa.Call:
 		recv, args := ssax.ReceiverAndArgs(&x.Call)
-		if p.kind == ir.TestsBool && recv != nil && len(args) == 0 && !a.entries.has(x) && !a.types.mayBeStore(recv.Type()) { // order.Paid()
+		testsGetter := p.kind == ir.TestsBool && recv != nil && len(args) == 0 // order.Paid()
+		if testsGetter && !a.entries.has(x) && !a.types.mayBeStore(recv.Type()) {
 			a.trace(recv, ir.TestsState, p.onTrue)
 		}
 	}

@@ -282,10 +282,12 @@ func (d *lineageBuilder) callDelta(v *ssa.Call) *ir.Lineage {
 	if extendsTime(v) {
 		return d.delta(v, v.Pos(), c.Args...)
 	}
-	if fn != nil && len(c.Args) == 3 && ssax.PackageOf(fn) == "math/big" && (fn.Name() == "Add" || fn.Name() == "Sub") {
+	isBigOperation := fn != nil && len(c.Args) == 3 && ssax.PackageOf(fn) == "math/big"
+	if isBigOperation && (fn.Name() == "Add" || fn.Name() == "Sub") {
 		return d.delta(v, v.Pos(), c.Args[1:]...) // the receiver only takes the result
 	}
-	if fn == nil || fn.Signature.Recv() == nil || len(c.Args) != 2 || len(fn.Blocks) > 0 && !combinesValues(fn.Signature) {
+	isBinaryMethod := fn != nil && fn.Signature.Recv() != nil && len(c.Args) == 2
+	if !isBinaryMethod || len(fn.Blocks) > 0 && !combinesValues(fn.Signature) {
 		return nil
 	}
 	if name := fn.Name(); name != "Add" && name != "Sub" && name != "Subtract" || isTime(c.Args[0]) {
@@ -299,7 +301,8 @@ func isTime(v ssa.Value) bool { return ssax.TypeName(v.Type()) == "Time" }
 // extendsTime reports whether v adds to a time that is not read from the clock on the spot.
 func extendsTime(v *ssa.Call) bool {
 	fn := v.Common().StaticCallee()
-	if fn == nil || fn.Signature.Recv() == nil || !isTime(v) || fn.Name() != "Add" && fn.Name() != "AddDate" {
+	returnsTime := fn != nil && fn.Signature.Recv() != nil && isTime(v)
+	if !returnsTime || fn.Name() != "Add" && fn.Name() != "AddDate" {
 		return false
 	}
 	from, isCall := v.Common().Args[0].(*ssa.Call)

@@ -278,7 +278,10 @@ func sameValue(a, b ssa.Value) bool {
 	}
 	x, ok := a.(*ssa.Const)
 	y, ok2 := b.(*ssa.Const)
-	return ok && ok2 && x.Value != nil && y.Value != nil && constant.Compare(x.Value, token.EQL, y.Value)
+	if !ok || !ok2 {
+		return false
+	}
+	return x.Value != nil && y.Value != nil && constant.Compare(x.Value, token.EQL, y.Value)
 }
 
 // labelHeartbeat labels a query-builder update that sets only heartbeat times or

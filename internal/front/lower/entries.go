@@ -104,7 +104,11 @@ func (r *entryResolver) ofInterfaceCall(c *ssa.CallCommon) *catalog.Entry {
 // which mention no type of a driver.
 func scansIntoDest(sig *types.Signature) bool {
 	p := sig.Params()
-	return sig.Variadic() && p.Len() == 4 && ssax.IsContext(p.At(0).Type()) && types.IsInterface(p.At(1).Type()) && ssax.IsString(p.At(2).Type()) && returnsOnlyError(sig)
+	if !sig.Variadic() || p.Len() != 4 {
+		return false
+	}
+	ctx, dest, text := p.At(0).Type(), p.At(1).Type(), p.At(2).Type()
+	return ssax.IsContext(ctx) && types.IsInterface(dest) && ssax.IsString(text) && returnsOnlyError(sig)
 }
 
 func (r *entryResolver) has(c *ssa.Call) bool { return r.of(c.Common()) != nil }

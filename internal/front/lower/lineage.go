@@ -535,7 +535,8 @@ func isRemoteCall(c *ssa.CallCommon) bool {
 	if fn != nil && catalog.NetworkProbes.Has(ssax.FuncSymbol(fn)) {
 		return true
 	}
-	if fn == nil || len(fn.Blocks) != 0 || !strings.Contains(ssax.PackageOf(fn), ".") || params.Len() == 0 || results.Len() < 2 || !ssax.CanFail(c.Signature()) {
+	isThirdParty := fn != nil && len(fn.Blocks) == 0 && strings.Contains(ssax.PackageOf(fn), ".")
+	if !isThirdParty || params.Len() == 0 || results.Len() < 2 || !ssax.CanFail(c.Signature()) {
 		return false
 	}
 	switch recv, first := fn.Signature.Recv(), params.At(0); {

@@ -226,7 +226,8 @@ func errorEscapes(call *ssa.Call) bool {
 				}
 				next = use.Map
 			}
-			if next != nil && (i > 0 || !tuple || ssax.IsError(next.Type())) && !slices.Contains(values, next) {
+			mayHoldError := next != nil && (i > 0 || !tuple || ssax.IsError(next.Type()))
+			if mayHoldError && !slices.Contains(values, next) {
 				values = append(values, next)
 			}
 		}

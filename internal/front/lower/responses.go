@@ -55,7 +55,8 @@ func response(c *ssa.CallCommon) ir.Response {
 // wrapsResponder reports whether v is made from nothing but a response writer, as in render.New(w).
 func wrapsResponder(v ssa.Value) bool {
 	made, ok := v.(*ssa.Call)
-	return ok && !made.Call.IsInvoke() && made.Call.Signature().Recv() == nil && len(made.Call.Args) == 1 && isResponderArg(made.Call.Args[0])
+	callsPlainFunc := ok && !made.Call.IsInvoke() && made.Call.Signature().Recv() == nil
+	return callsPlainFunc && len(made.Call.Args) == 1 && isResponderArg(made.Call.Args[0])
 }
 
 // setsErrorStatusOfRequest reports whether c notes an error status in the request, where the next

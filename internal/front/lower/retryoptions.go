@@ -120,7 +120,8 @@ func (b *funcBuilder) setOption(name catalog.Symbol, value ssa.Value, instr ssa.
 // testOption records v if it is an attempt count that may affect a decision.
 func (b *funcBuilder) testOption(name catalog.Symbol, v ssa.Value) {
 	o, known := catalog.FindRetryOption(name.Package, name.Name)
-	if (o.Purpose == catalog.AttemptCount || !known && mayBeCount(name, v) && heuristic.AttemptCounter.Matches(name.Name)) && mayDecide(v) {
+	countsAttempts := o.Purpose == catalog.AttemptCount || !known && mayBeCount(name, v) && heuristic.AttemptCounter.Matches(name.Name)
+	if countsAttempts && mayDecide(v) {
 		b.out.RetryOptions = append(b.out.RetryOptions, ir.RetryOption{
 			Purpose: catalog.AttemptCount, Broker: o.Broker, Name: name.Name, ByName: !known, Pos: b.syntax.position(v.Pos()),
 		})

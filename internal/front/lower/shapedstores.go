@@ -202,7 +202,10 @@ func (s *shape) isStore() bool {
 	mayRead := slices.ContainsFunc(s.methods, func(m *types.Func) bool { // Get(id), or Level(id) beside SetLevel
 		return heuristic.ReadVerb.Matches(m.Name()) || m.Signature().Params().Len() > 0 && ssax.HasMember(s.recv.Type(), "Set"+m.Name())
 	})
-	return s.hasMethod(heuristic.SaveVerb) || s.hasMethod(heuristic.DeltaVerb) || mayWrite && (mayRead || s.ownerIs(heuristic.CollectionRole))
+	if s.hasMethod(heuristic.SaveVerb) || s.hasMethod(heuristic.DeltaVerb) {
+		return true // such a method suffices alone
+	}
+	return mayWrite && (mayRead || s.ownerIs(heuristic.CollectionRole))
 }
 
 // hasChange reports whether the receiver has a method that is named like a write, or the call is given an amount.

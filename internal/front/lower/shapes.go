@@ -250,7 +250,8 @@ func (s *shape) isPort(t types.Type) bool {
 func (s *shape) inferStatement() {
 	text := ssax.Param(s.sig, ssax.IsString)
 	runs := heuristic.ExecuteVerb.Matches(s.name) || heuristic.ReadVerb.Matches(s.name)
-	if runs && s.sig.Variadic() && text >= 0 && (s.isNamedStore() || heuristic.StatementParam.Matches(s.paramName(text))) {
+	takesTextAndArgs := s.sig.Variadic() && text >= 0
+	if runs && takesTextAndArgs && (s.isNamedStore() || heuristic.StatementParam.Matches(s.paramName(text))) {
 		s.Kind, s.SQL = catalog.SQL, text
 	}
 }

@@ -185,7 +185,8 @@ func IsNil(v ssa.Value) bool {
 func dominatedByNilTest(block *ssa.BasicBlock, err ssa.Value, op token.Token) bool {
 	for _, from := range block.Parent().Blocks {
 		x, ok := Cond(from).(*ssa.BinOp)
-		if !ok || x.X != err || !IsNil(x.Y) || x.Op != token.EQL && x.Op != token.NEQ {
+		comparesWithNil := ok && x.X == err && IsNil(x.Y)
+		if !comparesWithNil || x.Op != token.EQL && x.Op != token.NEQ {
 			continue
 		}
 		to := from.Succs[0]

@@ -116,7 +116,8 @@ func constantCondition(cond ssa.Value) (holds, ok bool) {
 	case *ssa.BinOp:
 		x, _ := cond.X.(*ssa.Const)
 		y, _ := cond.Y.(*ssa.Const)
-		if cond.Op == token.EQL && x != nil && y != nil && x.Value != nil && y.Value != nil && x.Value.Kind() == y.Value.Kind() {
+		bothConstant := x != nil && y != nil && x.Value != nil && y.Value != nil
+		if cond.Op == token.EQL && bothConstant && x.Value.Kind() == y.Value.Kind() {
 			return constant.Compare(x.Value, token.EQL, y.Value), true
 		}
 	}
