@@ -116,7 +116,13 @@ func withoutColumns(list []directive.Directive) []directive.Directive {
 
 // isGenerated reports whether the declare command may have written d.
 func isGenerated(d directive.Directive) bool {
-	return d.Verb == directive.Handling || d.Verb == directive.Mixed || d.Verb == directive.Polled || d.Verb == directive.Handler && d.Ack != ""
+	switch d.Verb {
+	case directive.Handling, directive.Mixed, directive.Polled:
+		return true
+	case directive.Handler:
+		return d.Ack != ""
+	}
+	return false
 }
 
 // sites returns the declarations that can be annotated, including the given

@@ -12,7 +12,9 @@ import (
 // printComparison ends a run with -compare. Whatever the format, it names the base and what was not compared.
 func printComparison(w io.Writer, opts options, out *deliverylint.Report) {
 	format := opts.outputs.standard()
-	if opts.strict && unresolved(out.Sites) > 0 || format != "json" && (opts.unknown || opts.sites || opts.stats) {
+	failsStrict := opts.strict && unresolved(out.Sites) > 0
+	wantsTotals := opts.unknown || opts.sites || opts.stats
+	if failsStrict || format != "json" && wantsTotals {
 		printTotals(w, opts, out)
 	}
 	switch format {

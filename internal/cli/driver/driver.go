@@ -156,8 +156,13 @@ func dispatch(ctx context.Context, env Env, args []string) (int, error) {
 		}
 		return code, err
 	}
+	if !ok {
+		return runLint(ctx, env, args)
+	}
 	// A module may be named like a command; its path is a package pattern here.
-	if !ok || (len(flags) > 0 || c.name == "lint" || (c.name == "cache" || c.name == "map" || c.name == "review") && set.NArg() == 1) && c.name == modulePath(resolve(env.Dir, o.Dir)) {
+	isBareCommand := set.NArg() == 1 && slices.Contains([]string{"cache", "map", "review"}, c.name)
+	mayBePattern := len(flags) > 0 || c.name == "lint" || isBareCommand
+	if mayBePattern && c.name == modulePath(resolve(env.Dir, o.Dir)) {
 		return runLint(ctx, env, args)
 	}
 	if c.name == "help" || c.name == "explain" {

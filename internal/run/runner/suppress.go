@@ -46,7 +46,8 @@ func (a *Analysis) suppress(s *settings.Settings, j job, res *load.Result, faile
 	complete := j.whole && len(a.Errors) == 0 && len(a.Unfinished) == 0
 	found = append(found, ignores.Complaints(func(name, file string) bool {
 		p := files[file]
-		return complete && s.Whole(name) && p != nil && !broken[p.Path] && len(p.Broken) == 0
+		hasNoErrors := p != nil && !broken[p.Path] && len(p.Broken) == 0
+		return complete && s.Whole(name) && hasNoErrors
 	})...)
 	var kept []finding.Finding
 	for _, f := range found {
