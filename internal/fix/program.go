@@ -49,8 +49,6 @@ const (
 	// PartialDelta is a relative update outside a transaction together with another
 	// operation that can fail. Repeating such code may apply the update again.
 	PartialDelta
-	// Accumulates is a write that may change the store again when it is repeated.
-	Accumulates
 	// Adds is a relative update, and Inserts adds a row without a conflict clause to a table that is
 	// no log. Both are known to do harm when they are repeated.
 	Adds

@@ -25,55 +25,6 @@ func (c Check) Returns() bool {
 	return ok
 }
 
-// Continues reports whether the check ends with an unlabeled continue.
-func (c Check) Continues() bool {
-	b, ok := c.End.(*ast.BranchStmt)
-	return ok && b.Tok == token.CONTINUE && b.Label == nil
-}
-
-// Straight reports whether the statements run in sequence unless a call fails. Each error must
-// be tested, in the statement of its call or the next, by a check that allow accepts, and
-// there may be no other exit, defer or go statement.
-func (f *File) Straight(list []ast.Stmt, allow func(Check) bool) bool {
-	for i, s := range list {
-		if check := f.CheckAt(list, i); check != nil {
-			if !allow(*check) {
-				return false
-			}
-			continue
-		}
-		if !f.straight(list, i, s, allow) {
-			return false
-		}
-	}
-	return true
-}
-
-func (f *File) straight(list []ast.Stmt, i int, s ast.Stmt, allow func(Check) bool) bool {
-	inner := func(c Check) bool {
-		_, branch := c.End.(*ast.BranchStmt)
-		return !branch && allow(c)
-	}
-	switch s := s.(type) {
-	case *ast.DeclStmt, *ast.IncDecStmt, *ast.EmptyStmt:
-		return true
-	case *ast.ExprStmt:
-		return !f.mayFail(s.X)
-	case *ast.AssignStmt:
-		return f.isCheckedAssign(list, i, s)
-	case *ast.BlockStmt:
-		return f.Straight(s.List, inner)
-	case *ast.IfStmt:
-		if s.Init != nil && !f.straight(nil, 0, s.Init, allow) || f.MentionsError(s.Cond) {
-			return false
-		}
-		return f.Straight(s.Body.List, inner) && (s.Else == nil || f.straight(nil, 0, s.Else, inner))
-	case *ast.RangeStmt:
-		return !f.isChannel(s.X) && f.Straight(s.Body.List, inner)
-	}
-	return false
-}
-
 // CheckAt returns list[i] as an error check without an else branch, or nil.
 func (f *File) CheckAt(list []ast.Stmt, i int) *Check {
 	if s, ok := list[i].(*ast.IfStmt); !ok || s.Else != nil {
@@ -178,24 +129,6 @@ func isSimpleStmt(s ast.Stmt) bool {
 	return false
 }
 
-// isCheckedAssign reports whether an assignment yields no error, or one that the next
-// statement tests.
-func (f *File) isCheckedAssign(list []ast.Stmt, i int, s *ast.AssignStmt) bool {
-	for _, rhs := range s.Rhs {
-		if !f.mayFail(rhs) {
-			continue
-		}
-		if len(s.Rhs) > 1 || i+1 >= len(list) {
-			return false
-		}
-		next, ok := list[i+1].(*ast.IfStmt)
-		if !ok || next.Init != nil || f.CheckAt(list, i+1) == nil {
-			return false
-		}
-	}
-	return true
-}
-
 // mayFail reports whether x is a call that returns an error. Calls of package fmt do not
 // count.
 func (f *File) mayFail(x ast.Expr) bool {
@@ -214,15 +147,6 @@ func (f *File) mayFail(x ast.Expr) bool {
 // MentionsError reports whether x contains an expression of type error.
 func (f *File) MentionsError(x ast.Expr) bool {
 	return Contains(x, func(e ast.Expr) bool { return IsError(f.Info.TypeOf(e)) })
-}
-
-func (f *File) isChannel(x ast.Expr) bool {
-	t := f.Info.TypeOf(x)
-	if t == nil {
-		return true
-	}
-	_, ok := t.Underlying().(*types.Chan)
-	return ok
 }
 
 // Plain reports whether x is an identifier or a chain of field selections on one, such as

@@ -124,9 +124,6 @@ func (q *fixQueries) directEffects(calls []ir.Call) directEffects {
 			e := &effects[i]
 			kind := q.classify(n, e)
 			out.effects |= kind
-			if kind.Any(fix.WritesStore) && !isRepeatable(e) {
-				out.effects |= fix.Accumulates
-			}
 			if kind.Any(fix.WritesStore | fix.Publishes | fix.CallsOut) {
 				out.operations++
 			}
@@ -231,20 +228,6 @@ func (q *fixQueries) Tables(from, to token.Position) (read, written []string) {
 		}
 	}
 	return read, written
-}
-
-// isRepeatable reports whether the text of a write shows that a second run changes nothing more.
-func isRepeatable(e *ir.Effect) bool {
-	s := e.Statement
-	switch {
-	case e.Op == catalog.Delete:
-		return true
-	case s == nil:
-		return e.Op == catalog.Update && e.SetsConstants
-	case slices.ContainsFunc(slices.Concat(s.Set, s.ConflictSet), func(c sqltext.Column) bool { return c.From == sqltext.FromDelta }):
-		return false
-	}
-	return s.Verb == sqltext.VerbUpdate
 }
 
 func (*fixQueries) classify(n *ir.Node, e *ir.Effect) fix.Effects {
