@@ -27,7 +27,7 @@ type candidate struct {
 	// write is the effect with all chains that lead to it.
 	write *written
 	// entry is the call that only this chain makes, if others reach its site guarded.
-	entry *paths.Frame
+	entry *ir.Call
 	// fault is the obligation that the guard of the write fails, if it has one.
 	fault *guard.OrderFault
 	// evidence is what has overruled an exemption of the write, or nil.
@@ -52,7 +52,7 @@ func (s *candidate) atField() bool { return s.field && !s.arrival }
 func (s *candidate) lacksGuard() bool { return s.arrival || s.fault == nil }
 
 // call returns the call that the finding points at, unless atField holds.
-func (s *candidate) call() paths.Frame {
+func (s *candidate) call() ir.Call {
 	if s.arrival && s.clock >= 0 {
 		return s.chain.Path[s.clock]
 	}
@@ -69,7 +69,7 @@ func (s *candidate) home() string { return s.chain.Path[s.level].Func.Package }
 func (s *candidate) site() check.Site {
 	site := check.Site{Kind: verdict.Write, At: s.call(), Calls: s.chain.Path}
 	if field := s.set.At; s.atField() {
-		site.At = paths.Frame{Func: s.set.Func, Node: &ir.Node{Pos: field.Pos, Text: field.Owner + "." + field.Field}}
+		site.At = ir.Call{Func: s.set.Func, Node: &ir.Node{Pos: field.Pos, Text: field.Owner + "." + field.Field}}
 	}
 	return site
 }
@@ -102,7 +102,7 @@ func (gs *groups) of(s *candidate) *group {
 // unguardedEntry returns the call by which path joins the guarded chains. It returns
 // nil if that call has several possible callees, because one of them may be a guarding
 // decorator that is always installed.
-func (r *rule) unguardedEntry(path []paths.Frame, guarded []paths.Chain) *paths.Frame {
+func (r *rule) unguardedEntry(path []ir.Call, guarded []paths.Chain) *ir.Call {
 	at := len(path) - 2
 	for _, g := range guarded {
 		i, j := len(path)-1, len(g.Path)-1

@@ -33,7 +33,7 @@ func Run(pass *check.Pass) {
 	r := &rule{pass: pass, p: pass.Prog, guards: w, values: sync.OnceValue(w.StoredValues)}
 	w.EachWrite(func(f *ir.Func, n *ir.Node, e *ir.Effect) {
 		if e.Kind != catalog.OutboxWrite || e.SQLParam != nil {
-			r.checkWrite(&written{e, pass.ChainsTo(w.Chains, paths.Frame{Func: f, Node: n}, e)})
+			r.checkWrite(&written{e, pass.ChainsTo(w.Chains, ir.Call{Func: f, Node: n}, e)})
 		}
 	})
 }

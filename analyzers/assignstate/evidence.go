@@ -24,7 +24,7 @@ type evidence struct {
 	set *valueflow.Assignment
 	// version is the column of a storedVersion, and other the write behind the other kinds.
 	version string
-	other   paths.Frame
+	other   ir.Call
 }
 
 type evidenceKind uint8

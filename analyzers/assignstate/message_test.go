@@ -79,7 +79,7 @@ func way(depth int) paths.Chain {
 	var w paths.Chain
 	for i := range depth {
 		f := &ir.Func{Symbol: string(rune('a' + i)), Name: "(*T" + string(rune('a'+i)) + ").Do"}
-		w.Path = append(w.Path, paths.Frame{Func: f, Node: &ir.Node{Text: "t.Do", Pos: ir.Position{Line: 10 + i}}})
+		w.Path = append(w.Path, ir.Call{Func: f, Node: &ir.Node{Text: "t.Do", Pos: ir.Position{Line: 10 + i}}})
 	}
 	return w
 }

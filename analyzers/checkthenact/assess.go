@@ -96,7 +96,7 @@ func (a *assessment) isClaimed(s *paths.Candidate) bool {
 	if s.Category == recordOutside && guard.AtomicClaim(effect.Path).IsValid() {
 		return true
 	}
-	return !a.store.External && !a.store.Memory && a.guards.AlwaysClaimed(paths.Frame{Func: a.check.Func, Node: a.check.Node})
+	return !a.store.External && !a.store.Memory && a.guards.AlwaysClaimed(ir.Call{Func: a.check.Func, Node: a.check.Node})
 }
 
 // category returns the category under which s is reported.
@@ -255,9 +255,9 @@ func (a *assessment) expiresWithin(x guard.Access, d time.Duration) (soon, known
 	if access == nil || access.TTL == nil {
 		return false, false
 	}
-	path := []paths.Frame{{Func: x.Func, Node: x.Node}}
+	path := []ir.Call{{Func: x.Func, Node: x.Node}}
 	if slices.Contains(a.guards.Callees(g.Func, g.Node), x.Func) {
-		path = slices.Insert(path, 0, paths.Frame{Func: g.Func, Node: g.Node})
+		path = slices.Insert(path, 0, ir.Call{Func: g.Func, Node: g.Node})
 	}
 	ttls := a.guards.FromFrames(path).Consts(access.TTL)
 	return slices.ContainsFunc(ttls, func(text string) bool {
@@ -322,14 +322,14 @@ func insertsRow(e *ir.Effect) bool {
 }
 
 // callInCheckFunc returns the call of w in the function of g or an enclosing one,
-// or the zero Frame.
-func callInCheckFunc(g *guard.Check, w paths.Witness) paths.Frame {
+// or the zero Call.
+func callInCheckFunc(g *guard.Check, w paths.Witness) ir.Call {
 	for _, l := range slices.Backward(w.Path) {
 		if l.Func == g.Func || strings.HasPrefix(g.Func.Symbol, l.Func.Symbol+"$") {
 			return l
 		}
 	}
-	return paths.Frame{}
+	return ir.Call{}
 }
 
 // returnsData reports whether f returns more than an error, so its lookup may be a

@@ -63,7 +63,7 @@ func (c *checker) claimWithoutKey(g *guard.Check) verdict.Reason {
 
 // disregardedWrite returns a reason if a name keeps the walk from treating an update
 // as an effect. An insert into such a table is usually the record of the message.
-func disregardedWrite(at paths.Frame) verdict.Reason {
+func disregardedWrite(at ir.Call) verdict.Reason {
 	for _, e := range at.Node.Effects {
 		if e.Kind == catalog.Write && (e.Op == catalog.Update || e.Op == classify.OutboxMark) {
 			return cmp.Or(e.Auxiliary.Match, heuristic.OutboxTable.Find(e.Table)).Reason(verdict.AuxiliaryName)
@@ -121,7 +121,7 @@ func (a *assessment) markOnNewRow(s *paths.Candidate) verdict.Reason {
 	}
 	switch g := a.check; {
 	case g.FailsOnConflict():
-		return a.claimOfNewRow(paths.Frame{Func: g.Func, Node: g.Node})
+		return a.claimOfNewRow(ir.Call{Func: g.Func, Node: g.Node})
 	case insertsRow(mark.Effect): // a lookup finds the row by its other columns
 		return verdict.Reason{}
 	}
@@ -131,13 +131,13 @@ func (a *assessment) markOnNewRow(s *paths.Candidate) verdict.Reason {
 const rowIsNew = "the row is new in each delivery"
 
 // claimOfNewRow is markOnNewRow for a call that only makes a claim, itself or in its callee.
-func (c *checker) claimOfNewRow(call paths.Frame) verdict.Reason {
+func (c *checker) claimOfNewRow(call ir.Call) verdict.Reason {
 	accesses := c.checks.Accesses(call.Func, call.Node)
 	if len(accesses) != 1 {
 		return verdict.Reason{}
 	}
 	claim := accesses[0]
-	path := slices.Compact([]paths.Frame{call, {Func: claim.Func, Node: claim.Node}})
+	path := slices.Compact([]ir.Call{call, {Func: claim.Func, Node: claim.Node}})
 	isDirect := len(path) == 1 || slices.Contains(c.guards.Callees(call.Func, call.Node), claim.Func)
 	return purposeIf(isDirect && c.guards.WritesNewRow(path, claim.Effect), rowIsNew)
 }
@@ -396,7 +396,7 @@ func (a *assessment) harmlessRace(s *paths.Candidate) verdict.Reason {
 // serializedDeliveries recognizes what may keep two deliveries from running the check at
 // the same time. The order of a partition only separates different messages.
 func (a *assessment) serializedDeliveries(s *paths.Candidate) verdict.Reason {
-	at := paths.Frame{Func: a.check.Func, Node: a.check.Node}
+	at := ir.Call{Func: a.check.Func, Node: a.check.Node}
 	if s.Category == racyUpdate {
 		return a.guards.Serialization(at, a.guards.PartitionOrder, a.guards.EnclosingLock)
 	}

@@ -32,13 +32,13 @@ func (a *assessment) missingFact() verdict.Reason {
 	if a.isInbox() {
 		return verdict.Reason{}
 	}
-	return verdict.FirstCase(storeTest{a.checker, paths.Frame{Func: g.Func, Node: g.Node}}, storeWithOtherUse)
+	return verdict.FirstCase(storeTest{a.checker, ir.Call{Func: g.Func, Node: g.Node}}, storeWithOtherUse)
 }
 
 // A storeTest is a call whose result may skip an effect.
 type storeTest struct {
 	*checker
-	paths.Frame
+	ir.Call
 }
 
 // missingFact is like [assessment.missingFact] for a test that is found from the write behind it.
@@ -61,7 +61,7 @@ func untracedKey(g *guard.Check) verdict.Reason {
 //	if !enabled("alerts") { return nil }
 func keyOfOtherOrigin(t storeTest) verdict.Reason {
 	hasOnlyConstants := len(t.Node.Origins) == 0 && !t.checks.CallUsesMessage(t.Func, t.Node) && len(t.checks.Accesses(t.Func, t.Node)) > 0
-	if hasOnlyConstants || t.p.Recovery.StartsOf(t.Frame) == recovery.ByTimer {
+	if hasOnlyConstants || t.p.Recovery.StartsOf(t.Call) == recovery.ByTimer {
 		return verdict.FailureUnproven.With("the key of " + t.Node.Text + " does not come from the message")
 	}
 	return verdict.Reason{}
@@ -88,7 +88,7 @@ func (a *assessment) recordOfOtherKey(s *paths.Candidate) verdict.Reason {
 //
 // A job library gives a job to one worker at a time, and such a test is usually part of the work.
 func storeWithOtherUse(t storeTest) verdict.Reason {
-	if t.p.Recovery.StartsOf(t.Frame)&recovery.ByOther != 0 || !t.p.Handlers.Reaches(t.Func.Symbol) {
+	if t.p.Recovery.StartsOf(t.Call)&recovery.ByOther != 0 || !t.p.Handlers.Reaches(t.Func.Symbol) {
 		return verdict.Reason{}
 	}
 	isOutsideJobs := func(x guard.Access) bool { // any table may be pruned

@@ -38,7 +38,7 @@ func (c *checker) report(g *guard.Check, v violation) {
 			f.Check.Record = finding.Status
 		}
 	}
-	calls := slices.Concat([]paths.Frame{{Func: g.Func, Node: g.Node}}, v.First.Path, v.Second.Path)
+	calls := slices.Concat([]ir.Call{{Func: g.Func, Node: g.Node}}, v.First.Path, v.Second.Path)
 	r := &report{site: check.Site{Kind: verdict.DuplicateCheck, At: at, Calls: calls}, finding: f, harm: c.harmOf(v)}
 	r.cite = func(_ *paths.Chain, found guard.Evidence) bool {
 		if v.endsInCommit() && isTestOf(g, found) { // the message names the commit, so the trace adds the write
@@ -68,7 +68,7 @@ func isTestOf(g *guard.Check, found guard.Evidence) bool {
 }
 
 // alsoAffects reports whether another effect lies on the same side of the mark or record at as that of v.
-func (v violation) alsoAffects(at, other paths.Frame) bool {
+func (v violation) alsoAffects(at, other ir.Call) bool {
 	switch g := cfg.GraphOf(at.Func); {
 	case other.Func != at.Func:
 		return false
@@ -92,8 +92,8 @@ func (c *checker) harmOf(v violation) guard.Harm {
 
 // site returns the call that the finding points at: the check, the mark or the late
 // record. If the effect is a callback, it is the call that passes it.
-func site(p *engine.Result, g *guard.Check, s *paths.Candidate, category string) paths.Frame {
-	at := paths.Frame{Func: g.Func, Node: g.Node}
+func site(p *engine.Result, g *guard.Check, s *paths.Candidate, category string) ir.Call {
+	at := ir.Call{Func: g.Func, Node: g.Node}
 	switch category {
 	case recordOutside:
 		at = s.Second.ReportedFrame()
@@ -128,7 +128,7 @@ const besideClaim = "%s claims the message in a transaction that %s does not use
 
 const marksFirst = "%s marks the message before %s: a crash or failure in between loses it, since the redelivery is skipped"
 
-func message(g *guard.Check, s violation, at, effect paths.Frame) string {
+func message(g *guard.Check, s violation, at, effect ir.Call) string {
 	name, act := check.CallName(at.Node), check.Cite(effect.Node, at.Node)
 	switch s.category {
 	case checkOutside:

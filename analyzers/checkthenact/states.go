@@ -20,7 +20,7 @@ func (a *assessment) blocksRedelivery(mark paths.Witness) bool {
 	at := callInCheckFunc(g, mark)
 	if at.Node == g.Node { // the check itself moves the row to the state
 		return len(g.Claims) > 0 && !slices.ContainsFunc(g.Claims, func(x guard.Access) bool {
-			claim := paths.Witness{Path: []paths.Frame{{Func: x.Func, Node: x.Node}}, Effect: x.Effect}
+			claim := paths.Witness{Path: []ir.Call{{Func: x.Func, Node: x.Node}}, Effect: x.Effect}
 			return x.Effect == nil || !store.IsStateTransition(x.Effect) || slices.ContainsFunc(a.states(claim), func(set valueflow.Assignment) bool {
 				return a.guards.IsStateScanned(x.Effect.Table, set.Name, set.Consts[0])
 			})
@@ -148,7 +148,7 @@ func (a *assessment) assignsIn(f *ir.Func, column string) []ir.Assign {
 
 // runsBefore reports whether some path runs the assignment a and then the call at, within
 // one iteration of their loops.
-func runsBefore(a *ir.Assign, at paths.Frame) bool {
+func runsBefore(a *ir.Assign, at ir.Call) bool {
 	g := cfg.GraphOf(at.Func)
 	block := g.BlockOf(at.Node)
 	if a.Block == block { // an assignment is not a node, so only its position orders it

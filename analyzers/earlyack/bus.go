@@ -9,7 +9,6 @@ import (
 	"github.com/deliverylint/deliverylint/internal/ir/cfg"
 	"github.com/deliverylint/deliverylint/internal/know/heuristic"
 	"github.com/deliverylint/deliverylint/internal/query/guard"
-	"github.com/deliverylint/deliverylint/internal/query/paths"
 )
 
 // This file follows a message through a bus in the process. The call graph leads from a bus to all
@@ -33,7 +32,7 @@ func otherTopic(f failure) verdict.Reason {
 func (f failure) subscribesElsewhere(level int) bool {
 	bus := f.p.IR.Outermost(f.Path[level].Func)
 	isMethodOfBus := func(g *ir.Func) bool { return g.Method && g.Package == bus.Package && g.Receiver() == bus.Receiver() }
-	entry := slices.IndexFunc(f.Path, func(at paths.Frame) bool { return isMethodOfBus(at.Func) })
+	entry := slices.IndexFunc(f.Path, func(at ir.Call) bool { return isMethodOfBus(at.Func) })
 	if entry <= 0 {
 		return false
 	}
@@ -76,7 +75,7 @@ func passesSubscriber(n *ir.Node) bool {
 }
 
 // maySubscribeFailure reports whether call may register the subscriber that fails below the given level of the path.
-func (f failure) maySubscribeFailure(call paths.Frame, level int) bool {
+func (f failure) maySubscribeFailure(call ir.Call, level int) bool {
 	last := len(call.Node.Args) - 1
 	var subscribers []*ir.Func
 	for _, symbol := range f.p.Calls.PossibleFuncs(call.Node.Args[last], call.Func.Symbol) {

@@ -115,9 +115,9 @@ type checker struct {
 	commits            *check.Commits
 	subjects           memo.Map[*ir.Func, []paths.Witness]
 	settlements        memo.Map[string, settlement] // by path
-	returnedErrors     memo.Map[paths.Frame, bool]
+	returnedErrors     memo.Map[ir.Call, bool]
 	// steps counts the work of the evaluator below each call of a handler.
-	steps map[paths.Frame]int
+	steps map[ir.Call]int
 }
 
 // newChecker walks the program and returns the candidates.
@@ -128,7 +128,7 @@ func newChecker(pass *check.Pass) (*checker, []paths.Candidate) {
 		t.Steps = slices.DeleteFunc(t.Steps, func(s paths.Step) bool { return !r.p.Handlers.Reaches(s.Path[0].Func.Symbol) })
 	}
 	c := &checker{rule: r, walker: w, hasCandidate: map[*ir.Func]bool{}, reported: map[*ir.Func]bool{}, judged: map[*ir.Node]bool{}}
-	c.steps = map[paths.Frame]int{}
+	c.steps = map[ir.Call]int{}
 	c.unchecked = pass.NewSearch(c.awaitedWorker, c.uncheckedEffect)
 	c.hidden = pass.NewSearch(nil, c.hiddenEffect)
 	c.keyWrites = pass.NewProbe(writesKey)

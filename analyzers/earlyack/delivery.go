@@ -43,9 +43,9 @@ type delivery struct {
 	rule
 	root    *ir.Func
 	handler handlers.Handler
-	path    []paths.Frame
+	path    []ir.Call
 	// attempts holds the work whose failure the path answers, if a loop repeats that without a limit.
-	attempts []paths.Frame
+	attempts []ir.Call
 }
 
 // mayBeResumed reports whether the consumer returns after the failure, and a loop calls it again with
@@ -108,7 +108,7 @@ func (d delivery) watch(e outcome.Event, marks outcome.Marks) (_ outcome.Marks, 
 	case e.Does(catalog.Ack):
 		return d.ack(e, marks)
 	case e.ForOtherItem:
-	case slices.ContainsFunc(d.attempts, func(at paths.Frame) bool { return slices.Contains(e.Path(), at) }):
+	case slices.ContainsFunc(d.attempts, func(at ir.Call) bool { return slices.Contains(e.Path(), at) }):
 		return marks | refused, true // that attempt is assessed on its own
 	case (e.Does(catalog.Nack) || e.Does(catalog.Requeue)) && d.ignoresFailedRequeue(e):
 	case e.Does(catalog.Nack):
@@ -278,7 +278,7 @@ func (d delivery) answer(e outcome.Event) outcome.Marks {
 // weigh returns the marks for e, which answers the failure in the given way.
 func (d delivery) weigh(e outcome.Event, answer outcome.Marks) outcome.Marks {
 	path := e.Path()
-	isUnchecked := slices.ContainsFunc(path, func(at paths.Frame) bool { return at.Node.ErrIgnored })
+	isUnchecked := slices.ContainsFunc(path, func(at ir.Call) bool { return at.Node.ErrIgnored })
 	switch {
 	case answer == listed:
 	case answer == copied:
@@ -295,15 +295,15 @@ func (d delivery) weigh(e outcome.Event, answer outcome.Marks) outcome.Marks {
 }
 
 // isRequired reports whether a failure of the last call of path rejects the message or fails the handler.
-func (d delivery) isRequired(path []paths.Frame) bool {
+func (d delivery) isRequired(path []ir.Call) bool {
 	after := d.p.Outcomes.After(path, outcome.Fails)
-	isRejection := func(at paths.Frame) bool { return at.Node.HasEffect(rejects) }
+	isRejection := func(at ir.Call) bool { return at.Node.HasEffect(rejects) }
 	return after.Reacts(isRejection) || d.root.ErrResult >= 0 && after.Succeeds() == outcome.Never
 }
 
 // followsSuccessStatus reports whether the function of a call has already sent a status of 2xx,
 // which a later one cannot change. Writing the body sends one too.
-func followsSuccessStatus(at paths.Frame) bool {
+func followsSuccessStatus(at ir.Call) bool {
 	f, g := at.Func, cfg.GraphOf(at.Func)
 	hasOtherStatus := func(body *ir.Node) bool {
 		return f.Any(func(n *ir.Node) bool { return n.Response != ir.NoResponse && (n == body || g.Precedes(n, body)) })

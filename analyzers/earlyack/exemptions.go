@@ -105,7 +105,7 @@ func removalFromList(s candidate) verdict.Reason {
 // The loss is only likely to be intended: the option is recognized by its name. A goroutine
 // loses the message in either mode, so it is not excused.
 func autoAckOption(s candidate) verdict.Reason {
-	underOption := func(at paths.Frame) bool { return at.Node.UnderAutoAck }
+	underOption := func(at ir.Call) bool { return at.Node.UnderAutoAck }
 	if s.First.Leaf().Kind != ir.NodeGo && slices.ContainsFunc(slices.Concat(s.First.Path, s.Second.Path), underOption) {
 		return verdict.AckOption.Reason()
 	}
@@ -121,7 +121,7 @@ func triggerOnly(s candidate) verdict.Reason {
 	if s.Second.Node().Kind != ir.NodeReturn {
 		return verdict.Reason{}
 	}
-	inTrigger := func(at paths.Frame) bool { return s.p.IsHandler(at.Func) && s.isTrigger(at.Func) }
+	inTrigger := func(at ir.Call) bool { return s.p.IsHandler(at.Func) && s.isTrigger(at.Func) }
 	if s.isTrigger(s.Second.Path[0].Func) || slices.ContainsFunc(s.First.Path, inTrigger) {
 		return verdict.TriggerOnly.Reason()
 	}
@@ -217,10 +217,10 @@ func (r rule) addsInBackground(spawn paths.Witness) bool {
 // The commits are then in order. An ack that precedes the work is a candidate of its own.
 func sequentialAck(s candidate) verdict.Reason {
 	spawn := s.First.Leaf()
-	isPerDelivery := func(at paths.Frame) bool {
+	isPerDelivery := func(at ir.Call) bool {
 		return at.Node.InLoop || takesMessage(s.p, at.Func) || s.p.Handlers.Reaches(at.Func.Symbol)
 	}
-	acksInside := slices.ContainsFunc(s.Second.Path, func(at paths.Frame) bool { return at.Node == spawn })
+	acksInside := slices.ContainsFunc(s.Second.Path, func(at ir.Call) bool { return at.Node == spawn })
 	if !spawn.Delivery && (!acksInside || !slices.ContainsFunc(s.First.Path, isPerDelivery)) {
 		return verdict.AckAfterEffects.With("one goroutine acknowledges all messages")
 	}
@@ -242,7 +242,7 @@ func handoffBesideWork(s candidate) verdict.Reason {
 	if spawn.Node.Kind != ir.NodeGo || !isHelper || s.addsInBackground(s.First) {
 		return verdict.Reason{}
 	}
-	besideWork := func(at paths.Frame) bool { return s.hasCheckedWork(at, (*cfg.Graph).OnSamePath) }
+	besideWork := func(at ir.Call) bool { return s.hasCheckedWork(at, (*cfg.Graph).OnSamePath) }
 	if slices.ContainsFunc(s.First.Path, besideWork) {
 		return verdict.OptionalStep.With("a helper runs it in the background")
 	}

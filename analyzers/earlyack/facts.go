@@ -49,9 +49,9 @@ func (r rule) missingFact(w paths.Witness) verdict.Reason {
 //
 // The walk gets there without that work only through an implementation that does nothing.
 func followsWork(f failure) verdict.Reason {
-	isDone := func(at paths.Frame) bool {
+	isDone := func(at ir.Call) bool {
 		return f.hasCheckedWork(at, func(g *cfg.Graph, work, n *ir.Node) bool {
-			call := paths.Frame{Func: at.Func, Node: work}
+			call := ir.Call{Func: at.Func, Node: work}
 			return g.AlwaysPrecedes(work, n) && f.hasIdleImplementation(call) && f.alwaysWorks(call, map[*ir.Func]bool{})
 		})
 	}
@@ -62,13 +62,13 @@ func followsWork(f failure) verdict.Reason {
 }
 
 // hasIdleImplementation reports whether one of the callees of an interface method does no work.
-func (r rule) hasIdleImplementation(at paths.Frame) bool {
+func (r rule) hasIdleImplementation(at ir.Call) bool {
 	isIdle := func(symbol string) bool { return r.p.Summary.Reach(symbol)&durableKinds == 0 }
 	return at.Node.Iface != "" && slices.ContainsFunc(r.p.Calls.PossibleCallees(at.Func, at.Node), isIdle)
 }
 
 // alwaysWorks reports whether a call cannot succeed without work, in the callees that do any.
-func (r rule) alwaysWorks(at paths.Frame, seen map[*ir.Func]bool) bool {
+func (r rule) alwaysWorks(at ir.Call, seen map[*ir.Func]bool) bool {
 	if requestedEffect(at) {
 		return true
 	}
@@ -78,7 +78,7 @@ func (r rule) alwaysWorks(at paths.Frame, seen map[*ir.Func]bool) bool {
 		}
 		seen[g] = true
 		mayBeSkipped := func(d cfg.Decision) bool { return !d.If.TestsError() || d.RequiresError() }
-		works := func(call paths.Frame) bool {
+		works := func(call ir.Call) bool {
 			isCertain := !call.Node.InLoop && !slices.ContainsFunc(cfg.GraphOf(g).Decisions(call.Node), mayBeSkipped)
 			return isCertain && r.alwaysWorks(call, seen)
 		}
@@ -95,8 +95,8 @@ func (r rule) alwaysWorks(at paths.Frame, seen map[*ir.Func]bool) bool {
 //
 // Jobs are long, and a retry would repeat the rest. One of the items that the job was given does count.
 func partOfJob(f failure) verdict.Reason {
-	followsWork := func(at paths.Frame) bool { return f.hasCheckedWork(at, (*cfg.Graph).Precedes) }
-	takesSelectedRow := func(at paths.Frame) bool {
+	followsWork := func(at ir.Call) bool { return f.hasCheckedWork(at, (*cfg.Graph).Precedes) }
+	takesSelectedRow := func(at ir.Call) bool {
 		return at.Node.InLoop && f.tracer.OfArgs(at.Func, at.Node).Has(ir.FromStored) && !f.passesMessage(at.Func, at.Node)
 	}
 	switch calls := f.Path[:f.Depth()+1]; {

@@ -73,7 +73,7 @@ func discardedError(s candidate) verdict.Reason {
 //
 //	func main() { backfill(); consumer.Run(ctx) }
 func failedSetup(s candidate) verdict.Reason {
-	isInDelivery := func(at paths.Frame) bool { return s.p.IsHandler(at.Func) || at.Func.Any(receivesMessage) }
+	isInDelivery := func(at ir.Call) bool { return s.p.IsHandler(at.Func) || at.Func.Any(receivesMessage) }
 	switch root := s.First.Path[0]; {
 	case slices.ContainsFunc(s.First.Path, isInDelivery), s.p.Handlers.Reaches(root.Func.Symbol):
 	case slices.ContainsFunc(s.Second.Path, isInDelivery):
@@ -150,7 +150,7 @@ func unusedRead(s candidate) verdict.Reason {
 	if read.Effect == nil || read.Effect.Kind != catalog.Read {
 		return verdict.Reason{}
 	}
-	leadsToEffect := func(at paths.Frame) bool { return s.checks.HasEffectAfter(at.Func, at.Node) }
+	leadsToEffect := func(at ir.Call) bool { return s.checks.HasEffectAfter(at.Func, at.Node) }
 	if read.Depth() == 0 && read.Node().CallsParameter() && !s.handlesMissingRow(read.ReportedFrame()) {
 		return verdict.Reason{} // the handler has returned the error, so it needed the result
 	}
@@ -162,10 +162,10 @@ func unusedRead(s candidate) verdict.Reason {
 
 // handlesMissingRow reports whether the function tests for a kind of error of the read, and
 // does work on its error path. A missing row may then be what the walk took for a failure.
-func (r rule) handlesMissingRow(read paths.Frame) bool {
+func (r rule) handlesMissingRow(read ir.Call) bool {
 	f := read.Func
 	return r.checks.TestsErrorKind(f, read.Node) && f.Any(func(n *ir.Node) bool {
-		return r.doesWork(paths.Frame{Func: f, Node: n}) && handlesErrorOf(read, n)
+		return r.doesWork(ir.Call{Func: f, Node: n}) && handlesErrorOf(read, n)
 	})
 }
 
@@ -184,7 +184,7 @@ func optionalHelper(s candidate) verdict.Reason {
 
 // handlesErrorOf reports whether n runs only if the call has failed, or in a branch that this
 // failure shares with others.
-func handlesErrorOf(call paths.Frame, n *ir.Node) bool {
+func handlesErrorOf(call ir.Call, n *ir.Node) bool {
 	f, g := call.Func, cfg.GraphOf(call.Func)
 	requiresError := func(d cfg.Decision) bool { return d.RequiresError() && mayTestErrorOf(d.If, call) }
 	sharesBranch := func(b ir.Block) bool {
@@ -300,6 +300,6 @@ func hasEffect(f *ir.Func, which func(*ir.Effect) bool) bool {
 }
 
 // mayTestErrorOf reports whether test is of an error that may come from the call.
-func mayTestErrorOf(test *ir.Predicate, call paths.Frame) bool {
+func mayTestErrorOf(test *ir.Predicate, call ir.Call) bool {
 	return test.TestsError() && slices.Contains(cfg.Sources(call.Func, test.Key), call.Node)
 }

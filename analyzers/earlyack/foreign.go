@@ -49,7 +49,7 @@ func (c *checker) handlersFedBy(s *paths.Candidate) []*ir.Func {
 		return c.readersOf(last.Func)
 	}
 	var start []*ir.Func
-	if i := slices.IndexFunc(work.Path, func(at paths.Frame) bool { return c.p.IR.Own[at.Func.Package] && at.Func != s.Func }); i >= 0 {
+	if i := slices.IndexFunc(work.Path, func(at ir.Call) bool { return c.p.IR.Own[at.Func.Package] && at.Func != s.Func }); i >= 0 {
 		start = []*ir.Func{work.Path[i].Func}
 	} else if work.Effect == nil { // the call of a stored handler
 		start = c.possibleCallees(last.Func, last.Node)
@@ -89,9 +89,9 @@ func (c *checker) readersOf(feeder *ir.Func) (readers []*ir.Func) {
 }
 
 // firstWork returns the first call of f that does what a message requests.
-func (c *checker) firstWork(f *ir.Func) (first paths.Frame, ok bool) {
+func (c *checker) firstWork(f *ir.Func) (first ir.Call, ok bool) {
 	for n := range f.Calls() {
-		at := paths.Frame{Func: f, Node: n}
+		at := ir.Call{Func: f, Node: n}
 		if c.doesWork(at) && !onErrorPath(at) && (!ok || n.Pos.Line < first.Node.Pos.Line) {
 			first, ok = at, true
 		}
@@ -100,7 +100,7 @@ func (c *checker) firstWork(f *ir.Func) (first paths.Frame, ok bool) {
 }
 
 // mayFail reports whether a call may return an error. One whose callees always return nil cannot.
-func (c *checker) mayFail(at paths.Frame) bool {
+func (c *checker) mayFail(at ir.Call) bool {
 	returnsError := func(f *ir.Func) bool {
 		return f.Any(func(n *ir.Node) bool { return cfg.MayReturnError(f, n) })
 	}
@@ -108,7 +108,7 @@ func (c *checker) mayFail(at paths.Frame) bool {
 	return callee == nil || returnsError(callee)
 }
 
-func foreignFinding(s *paths.Candidate, work paths.Frame) finding.Finding {
+func foreignFinding(s *paths.Candidate, work ir.Call) finding.Finding {
 	f, loop := check.NewFinding(work, Name, s.Category, ""), s.ReportedFrame().Func
 	consumer := fmt.Sprintf("%s of %s", loop.Name, loop.Package)
 	if s.Category == onFailure {

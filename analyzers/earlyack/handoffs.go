@@ -30,7 +30,7 @@ func (c *checker) reportFanOuts() {
 		case !c.returnAcks(f): // returning early acknowledges nothing
 		case c.declaredLoss(f).IsValid(): // the settings accept the loss
 		case !c.passesMessage(f, n), !c.doesWork(at): // the goroutine does no work for the message
-		case c.loggingName(paths.Witness{Path: []paths.Frame{at}}).OK(): // it is named like a log
+		case c.loggingName(paths.Witness{Path: []ir.Call{at}}).OK(): // it is named like a log
 		case c.hasCheckedWork(at, (*cfg.Graph).OnSamePath): // another call is likely the main work
 		case f.Any(waits): // the handler may wait for it
 		default:
@@ -71,12 +71,12 @@ func (c *checker) reportForwarders() {
 
 // worksOnDelivery reports whether the function of at does work during the same delivery. If a loop
 // around at receives the messages, the code outside it is setup, such as the start of the workers.
-func (c *checker) worksOnDelivery(at paths.Frame) bool {
+func (c *checker) worksOnDelivery(at ir.Call) bool {
 	f := at.Func
 	for _, head := range f.Blocks[f.BlockOf(at.Node)].Loops {
 		inLoop := func(n *ir.Node) bool { return cfg.InLoop(f, f.BlockOf(n), head) }
 		if f.Any(func(n *ir.Node) bool { return receivesMessage(n) && inLoop(n) }) {
-			return f.Any(func(n *ir.Node) bool { return n.IsCall() && inLoop(n) && c.doesWork(paths.Frame{Func: f, Node: n}) })
+			return f.Any(func(n *ir.Node) bool { return n.IsCall() && inLoop(n) && c.doesWork(ir.Call{Func: f, Node: n}) })
 		}
 	}
 	return c.work.Within(f)
@@ -117,7 +117,7 @@ func (c *checker) ackedFuncs() map[*ir.Func]bool {
 			if n.Kind != ir.NodeCall || !n.CallsFuncValue() || !c.passesMessage(f, n) {
 				continue
 			}
-			if at := (paths.Frame{Func: f, Node: n}); !waitsAfter(at) && (c.returnAcks(f) || ackAfter(at) != nil) {
+			if at := (ir.Call{Func: f, Node: n}); !waitsAfter(at) && (c.returnAcks(f) || ackAfter(at) != nil) {
 				for _, callback := range c.possibleCallees(f, n) {
 					acked[callback] = true
 				}
@@ -129,7 +129,7 @@ func (c *checker) ackedFuncs() map[*ir.Func]bool {
 
 // ackAfter returns an acknowledgement that follows a node in its function, or nil. One in a branch
 // after a send does not count: a select may take it for the messages that it drops.
-func ackAfter(at paths.Frame) *ir.Node {
+func ackAfter(at ir.Call) *ir.Node {
 	graph := cfg.GraphOf(at.Func)
 	for n := range at.Func.All() {
 		if !n.HasEffect(acks) || !graph.Before(at.Node, n) {
@@ -143,7 +143,7 @@ func ackAfter(at paths.Frame) *ir.Node {
 }
 
 // waitsAfter reports whether the function of a node may go on to wait for another goroutine.
-func waitsAfter(at paths.Frame) bool {
+func waitsAfter(at ir.Call) bool {
 	return at.Func.Any(func(n *ir.Node) bool {
 		return n != at.Node && waits(n) && cfg.GraphOf(at.Func).Precedes(at.Node, n)
 	})
@@ -154,7 +154,7 @@ func waits(n *ir.Node) bool {
 	return !n.Delivery && (n.ReceivesFromChannel() || heuristic.WaitCall.Matches(n.Text))
 }
 
-func handoffFinding(at paths.Frame, message, remedy string) finding.Finding {
+func handoffFinding(at ir.Call, message, remedy string) finding.Finding {
 	f := check.NewFinding(at, Name, beforeEffect, message)
 	f.Remedy = remedy
 	f.Flow = []finding.Step{

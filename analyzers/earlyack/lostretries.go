@@ -19,7 +19,7 @@ import (
 // A lostRetry describes a request for a redelivery that has no effect.
 type lostRetry struct {
 	// asks reports whether the function of a call answers its failure with the request.
-	asks          func(paths.Frame) bool
+	asks          func(ir.Call) bool
 	cause, remedy string
 }
 
@@ -29,7 +29,7 @@ func (c *checker) reportLostRetries() {
 	reported := map[*ir.Func]bool{}
 	report := func(handler, f *ir.Func, retry lostRetry) {
 		for n := range f.Calls() {
-			at, owner := paths.Frame{Func: f, Node: n}, c.p.IR.Outermost(f)
+			at, owner := ir.Call{Func: f, Node: n}, c.p.IR.Outermost(f)
 			isCheckedWork := n.ErrResult && !n.ErrIgnored && c.doesWork(at)
 			if isCheckedWork && !reported[owner] && !onErrorPath(at) && retry.asks(at) {
 				reported[owner], c.hasCandidate[handler] = true, true
@@ -44,7 +44,7 @@ func (c *checker) reportLostRetries() {
 		h, _ := c.p.Handlers.Root(f.Symbol)
 		switch consumer := c.withoutAcks(f); {
 		case h.NoRetry != nil && len(h.NoRetry.Ignores) > 0:
-			asks := func(call paths.Frame) bool { return cfg.MayFollowError(call.Func, call.Node, isIgnoredBy(h.NoRetry)) }
+			asks := func(call ir.Call) bool { return cfg.MayFollowError(call.Func, call.Node, isIgnoredBy(h.NoRetry)) }
 			for _, g := range c.resultFuncs(f) {
 				report(f, g, lostRetry{asks, h.NoRetry.Cause, h.NoRetry.Remedy})
 			}
@@ -94,7 +94,7 @@ func isIgnoredBy(consumer *catalog.NoRetry) func(*ir.Node) bool {
 	return func(n *ir.Node) bool { return slices.Contains(consumer.Ignores, n.RetryResult()) }
 }
 
-func asksForRequeue(call paths.Frame) bool {
+func asksForRequeue(call ir.Call) bool {
 	return cfg.MayFollowError(call.Func, call.Node, func(n *ir.Node) bool {
 		return n.HasEffect(func(e *ir.Effect) bool { return e.Kind == catalog.Requeue })
 	})
@@ -118,20 +118,20 @@ func (c *checker) abandonsPending() bool {
 
 // leavesPending reports whether a Redis acknowledgement follows the call only if it succeeds,
 // and nothing else keeps the message.
-func (c *checker) leavesPending(call paths.Frame) bool {
+func (c *checker) leavesPending(call ir.Call) bool {
 	f := call.Func
 	acksEntry := func(e *ir.Effect) bool { return acks(e) && e.Broker == "redis" }
 	wrapsAck := func(n *ir.Node) bool {
-		return !c.doesWork(paths.Frame{Func: f, Node: n}) && slices.ContainsFunc(c.pass.Callees(n), func(g *ir.Func) bool { return settles(c.p, g, acksEntry) })
+		return !c.doesWork(ir.Call{Func: f, Node: n}) && slices.ContainsFunc(c.pass.Callees(n), func(g *ir.Func) bool { return settles(c.p, g, acksEntry) })
 	}
 	isAck := func(n *ir.Node) bool { return n != call.Node && (n.HasEffect(acksEntry) || wrapsAck(n)) }
 	follows := func(n *ir.Node) bool { return isAck(n) && cfg.GraphOf(f).Before(call.Node, n) }
-	path := []paths.Frame{call}
+	path := []ir.Call{call}
 	return f.Any(follows) && c.settlementOf(paths.Witness{Path: path}).acked == outcome.Never &&
 		!c.p.Outcomes.After(path, outcome.Fails).Reacts(c.doesWork)
 }
 
-func (r lostRetry) finding(at paths.Frame) finding.Finding {
+func (r lostRetry) finding(at ir.Call) finding.Finding {
 	f := check.NewFinding(at, Name, onFailure, at.Node.Text+" may fail, and "+r.cause+": the message is lost",
 		check.Step(at.Node, "fails"), check.Crash(at.Node.Pos, "the message is not delivered again"))
 	f.Remedy = r.remedy

@@ -51,14 +51,14 @@ func (s step) isMainWork() bool {
 		return false
 	case s.skipsCommitOnFailure():
 		return true // the earlier work is rolled back too
-	case s.hasCheckedWork(s.Frame, isDone):
+	case s.hasCheckedWork(s.Call, isDone):
 		return false
 	}
 	takenForDuplicate := s.Node.ErrIgnored && slices.ContainsFunc(s.Func.Blocks, func(b ir.Block) bool { return guard.TestsResult(&b, s.Node) })
 	survives := func(g *cfg.Graph, work, _ *ir.Node) bool {
 		return readsOutcome(work) && g.Precedes(s.Node, work) && s.goesOnTo(work)
 	}
-	return takenForDuplicate || !s.hasCheckedWork(s.Frame, survives)
+	return takenForDuplicate || !s.hasCheckedWork(s.Call, survives)
 }
 
 // goesOnTo reports whether the function of s may choose to make the call n although s has failed.
@@ -67,12 +67,12 @@ func (s step) goesOnTo(n *ir.Node) bool {
 		return false
 	}
 	after := s.p.Outcomes.After(s.failure.Path[len(s.callers()):], outcome.Fails)
-	return after.Runs([]paths.Frame{{Func: s.Func, Node: n}}) != outcome.Never
+	return after.Runs([]ir.Call{{Func: s.Func, Node: n}}) != outcome.Never
 }
 
 // isSideCall reports whether a function has other work, and succeeds whatever the outcome of the call.
-func (c *checker) isSideCall(at paths.Frame) bool {
-	isHeeded := readsOutcome(at.Node) && (!at.Node.ErrResult || !c.settlementOf(paths.Witness{Path: []paths.Frame{at}}).isLoss())
+func (c *checker) isSideCall(at ir.Call) bool {
+	isHeeded := readsOutcome(at.Node) && (!at.Node.ErrResult || !c.settlementOf(paths.Witness{Path: []ir.Call{at}}).isLoss())
 	return !isHeeded && (c.hasCheckedWork(at, (*cfg.Graph).Precedes) || c.hasCheckedWork(at, after))
 }
 
@@ -87,7 +87,7 @@ func readsOutcome(n *ir.Node) bool {
 // lostWork says what is lost because the error of s is dropped, other than a single write, or returns "".
 func (s step) lostWork() string {
 	const transaction, work = "the transaction's writes are lost", "its work is lost"
-	at, callers := s.Frame, s.callers()
+	at, callers := s.Call, s.callers()
 	commits := hasKind(s.failure, catalog.Commit) && s.onlyDoes(at, catalog.Commit) && slices.ContainsFunc(s.path, s.commitsWork)
 	begins := hasKind(s.failure, catalog.Begin) && s.onlyDoes(at, catalog.Begin) && s.hasWork(at, after)
 	switch {
@@ -112,12 +112,12 @@ func (s step) lostWork() string {
 }
 
 // isTested reports whether the function of a call branches on its error.
-func isTested(at paths.Frame) bool {
+func isTested(at ir.Call) bool {
 	return slices.ContainsFunc(at.Func.Blocks, func(b ir.Block) bool { return mayTestErrorOf(b.If, at) })
 }
 
 // onlyDoes reports whether a call has an effect of the given kind, directly or through a wrapper without work of its own.
-func (c *checker) onlyDoes(at paths.Frame, kind catalog.Kind) bool {
+func (c *checker) onlyDoes(at ir.Call, kind catalog.Kind) bool {
 	isKind := func(e *ir.Effect) bool { return e.Kind == kind }
 	wraps := func(g *ir.Func) bool {
 		return hasEffect(g, isKind) && c.p.Summary.Reach(g.Symbol)&(durableKinds|ir.Reads|ir.CallsParam) == 0
@@ -126,7 +126,7 @@ func (c *checker) onlyDoes(at paths.Frame, kind catalog.Kind) bool {
 }
 
 // commitsWork reports whether a call commits the work of its function.
-func (c *checker) commitsWork(at paths.Frame) bool {
+func (c *checker) commitsWork(at ir.Call) bool {
 	if !c.onlyDoes(at, catalog.Commit) || onErrorPath(at) {
 		return false
 	}
@@ -137,7 +137,7 @@ func (c *checker) commitsWork(at paths.Frame) bool {
 }
 
 // hasWork is like hasCheckedWork, but also counts the callback of a helper that runs a transaction.
-func (c *checker) hasWork(at paths.Frame, related func(g *cfg.Graph, other, at *ir.Node) bool) bool {
+func (c *checker) hasWork(at ir.Call, related func(g *cfg.Graph, other, at *ir.Node) bool) bool {
 	return c.hasCheckedWork(at, related) || at.Func.Any(func(n *ir.Node) bool {
 		return n.CallsParameter() && n.ErrResult && related(cfg.GraphOf(at.Func), n, at.Node)
 	})

@@ -124,9 +124,9 @@ func (s step) describe(loss string) string {
 	treatment := "does not cause a redelivery"
 	switch hasOtherResult := len(s.Func.Results) > ir.Btoi(s.Func.ErrResult >= 0); {
 	case !s.Node.ErrIgnored && (s.Node.ErrEscapes || hasOtherResult):
-	case s.Func.Any(func(n *ir.Node) bool { return isLateRefusal(paths.Frame{Func: s.Func, Node: n}) }):
+	case s.Func.Any(func(n *ir.Node) bool { return isLateRefusal(ir.Call{Func: s.Func, Node: n}) }):
 		treatment = "comes after the status was sent"
-	case isTested(s.Frame):
+	case isTested(s.Call):
 		treatment = "is only logged"
 	default:
 		treatment = "is ignored"

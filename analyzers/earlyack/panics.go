@@ -3,14 +3,13 @@ package earlyack
 import (
 	"github.com/deliverylint/deliverylint/internal/ir"
 	"github.com/deliverylint/deliverylint/internal/ir/cfg"
-	"github.com/deliverylint/deliverylint/internal/query/paths"
 )
 
 // This file finds recovered panics that look like success. The walk does not model panics.
 
 // hidesPanic reports whether at defers a function that recovers from a panic in durable work,
 // and tells neither its caller nor the broker.
-func (r rule) hidesPanic(at paths.Frame) bool {
+func (r rule) hidesPanic(at ir.Call) bool {
 	g := r.p.IR.Funcs[at.Node.Static]
 	if at.Node.Kind != ir.NodeDefer || g == nil || !g.Any(callsRecover) {
 		return false

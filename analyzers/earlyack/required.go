@@ -4,7 +4,6 @@ import (
 	"github.com/deliverylint/deliverylint/internal/base/verdict"
 	"github.com/deliverylint/deliverylint/internal/check"
 	"github.com/deliverylint/deliverylint/internal/ir"
-	"github.com/deliverylint/deliverylint/internal/query/paths"
 )
 
 // reportRequired reports the first work of a handler that gets no redelivery, if the settings
@@ -16,7 +15,7 @@ func (a implicitAck) reportRequired() bool {
 	acksFirst := a.handler.Ack == ir.AckAuto || a.handler.Ack == ir.AckNone
 	for n := range a.f.Calls() {
 		// A failure that the handler keeps to itself may be retried or stored.
-		if at := (paths.Frame{Func: a.f, Node: n}); a.doesWork(at) && (acksFirst || n.ErrEscapes) {
+		if at := (ir.Call{Func: a.f, Node: n}); a.doesWork(at) && (acksFirst || n.ErrEscapes) {
 			retry := lostRetry{
 				cause:  "the consumer does not redeliver, although the settings require delivery",
 				remedy: "acknowledge only after the work has succeeded, or declare the topic best-effort",

@@ -73,7 +73,7 @@ func (r rule) returnsResponse(f *ir.Func, ret *ir.Node) bool {
 		return false
 	}
 	isOther := func(n *ir.Node) bool {
-		writesBody := n.Response == ir.NoResponse && isCalledOnResponse(f, n) && !r.doesWork(paths.Frame{Func: f, Node: n})
+		writesBody := n.Response == ir.NoResponse && isCalledOnResponse(f, n) && !r.doesWork(ir.Call{Func: f, Node: n})
 		return !classify.IsSuccess(n.Response) && !writesBody
 	}
 	sources := cfg.Sources(f, ret.Err.Key)
@@ -95,6 +95,6 @@ func isCalledOnResponse(f *ir.Func, n *ir.Node) bool {
 const responseWriter = "net/http.ResponseWriter"
 
 // isLateRefusal reports whether a call sends an error status after one of 2xx, so that it has no effect.
-func isLateRefusal(at paths.Frame) bool {
+func isLateRefusal(at ir.Call) bool {
 	return at.Node.Response == ir.ResponseError && followsSuccessStatus(at)
 }

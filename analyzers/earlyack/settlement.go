@@ -65,7 +65,7 @@ func (c *checker) settlementOf(w paths.Witness) settlement {
 	})
 }
 
-func (c *checker) callsInbox(at paths.Frame) bool {
+func (c *checker) callsInbox(at ir.Call) bool {
 	return guard.IsInboxDo(c.p.IR.Funcs[at.Node.Static])
 }
 
@@ -86,7 +86,7 @@ func (c *checker) holdsFor(s settlement, w paths.Witness) bool {
 }
 
 // onlyReturnsError reports whether a failure of the call at has no other result than that its caller fails.
-func (c *checker) onlyReturnsError(caller, at paths.Frame) bool {
+func (c *checker) onlyReturnsError(caller, at ir.Call) bool {
 	f := at.Func
 	switch {
 	case f.Parent != "", f.ErrResult < 0, f.BoolResult >= 0, caller.Node.Kind != ir.NodeCall:
@@ -96,8 +96,8 @@ func (c *checker) onlyReturnsError(caller, at paths.Frame) bool {
 	case f.Any(func(n *ir.Node) bool { return n.FinalError() != "" || n.Response != ir.NoResponse }):
 		return false
 	}
-	return c.returnedErrors.Get(at, func(at paths.Frame) bool {
-		after := c.p.Outcomes.After([]paths.Frame{at}, outcome.Fails)
+	return c.returnedErrors.Get(at, func(at ir.Call) bool {
+		after := c.p.Outcomes.After([]ir.Call{at}, outcome.Fails)
 		isOther := func(e outcome.Ending) bool { return e.Err != ir.Yes || e.Answer == ir.Yes }
 		other, _ := after.Ends(isOther)
 		return other == outcome.Never && !after.AssignsOutside() && !after.MayEndOtherwise(isOther)
@@ -107,7 +107,7 @@ func (c *checker) onlyReturnsError(caller, at paths.Frame) bool {
 // endlessAttempts computes delivery.attempts:
 //
 //	for { if work(m) == nil || deadLetter(m) == nil { return nil } }
-func (c *checker) endlessAttempts(path []paths.Frame) (attempts []paths.Frame) {
+func (c *checker) endlessAttempts(path []ir.Call) (attempts []ir.Call) {
 	for _, at := range path {
 		if !at.Node.InLoop || mayGiveUp(at) || at.Func.Any(receivesMessage) {
 			continue
@@ -126,7 +126,7 @@ func (c *checker) endlessAttempts(path []paths.Frame) (attempts []paths.Frame) {
 
 // loopsWhileFailing reports whether the first test of the loop around n ends it once work succeeds.
 // That test is the condition of the loop, and so is not among the decisions for n.
-func loopsWhileFailing(work paths.Frame, n *ir.Node) bool {
+func loopsWhileFailing(work ir.Call, n *ir.Node) bool {
 	f := work.Func
 	head := cfg.InnermostLoop(f, f.BlockOf(n))
 	if head < 0 || head == f.BlockOf(n) || !mayTestErrorOf(f.Blocks[head].If, work) {
@@ -137,7 +137,7 @@ func loopsWhileFailing(work paths.Frame, n *ir.Node) bool {
 }
 
 // mayGiveUp reports whether the loop around a call can end other than by the outcome of a call or a shutdown.
-func mayGiveUp(at paths.Frame) bool {
+func mayGiveUp(at ir.Call) bool {
 	f := at.Func
 	head := cfg.InnermostLoop(f, f.BlockOf(at.Node))
 	leaves := func(to int) bool {
@@ -159,12 +159,12 @@ func (c *checker) abortsOpenTx(w paths.Witness) bool {
 
 // fromSettler extends path upwards while its first function may tell its caller of a failure in
 // another way than by an error.
-func (c *checker) fromSettler(path []paths.Frame) []paths.Frame {
+func (c *checker) fromSettler(path []ir.Call) []ir.Call {
 	for {
 		f := path[0].Func
 		h, isRoot := c.p.Handlers.Root(f.Symbol)
 		onlyFails := len(f.Results) == 1 && f.ErrResult == 0
-		var callers []paths.Frame
+		var callers []ir.Call
 		switch {
 		case isRoot && isCumulative(h, h.Broker) && h.Loop == nil && h.Receive == nil: // its caller may read on
 			callers = slices.DeleteFunc(slices.Clone(c.p.Calls.Edges().Callers[f]), func(at ir.Call) bool {
@@ -183,7 +183,7 @@ func (c *checker) fromSettler(path []paths.Frame) []paths.Frame {
 }
 
 // innermostHandler returns the last call of path that a handler makes, or else the first.
-func (c *checker) innermostHandler(path []paths.Frame) paths.Frame {
+func (c *checker) innermostHandler(path []ir.Call) ir.Call {
 	for _, at := range slices.Backward(path) {
 		if c.p.IsHandler(at.Func) {
 			return at
@@ -193,7 +193,7 @@ func (c *checker) innermostHandler(path []paths.Frame) paths.Frame {
 }
 
 // settle evaluates a failure of the last call of path, which aborts the open transaction if aborts is set.
-func (c *checker) settle(path []paths.Frame, aborts bool) (s settlement) {
+func (c *checker) settle(path []ir.Call, aborts bool) (s settlement) {
 	outOfReach := settlement{acked: outcome.Unknown, lost: outcome.Unknown, isOutOfReach: true}
 	handler := c.innermostHandler(path)
 	if c.p.IR.Limits.Exceeds(limit.OutcomeHandlerSteps, c.steps[handler], handler.Func.Symbol) {
@@ -256,7 +256,7 @@ func (d delivery) keepsMessage(result *outcome.Result, e outcome.Ending, isCerta
 // next message:
 //
 //	if save(m) != nil { c.stalled = true }; if !c.stalled { commit(m) }
-func (c *checker) stopsCommitting(path []paths.Frame) bool {
+func (c *checker) stopsCommitting(path []ir.Call) bool {
 	commits := func(o outcome.Outcome) outcome.Answer {
 		watch := func(e outcome.Event, _ outcome.Marks) (outcome.Marks, bool) { return 0, e.Does(catalog.Ack) }
 		after := c.p.Outcomes.Ask(outcome.Question{Path: path, Outcome: o, Watch: watch})

@@ -11,7 +11,6 @@ import (
 	"github.com/deliverylint/deliverylint/internal/ir/cfg"
 	"github.com/deliverylint/deliverylint/internal/know/catalog"
 	"github.com/deliverylint/deliverylint/internal/know/finding"
-	"github.com/deliverylint/deliverylint/internal/query/paths"
 )
 
 // This file checks the consumers without an effect that the walk follows. A write to a socket
@@ -51,7 +50,7 @@ func (c *checker) soleWrite(at ir.Call) *ir.Node {
 		return nil
 	}
 	for n := range f.Calls() {
-		writes := catalog.SocketWrites.Has(cmp.Or(n.Static, n.Iface+"."+n.Method)) || c.isSoleScript(paths.Frame{Func: f, Node: n})
+		writes := catalog.SocketWrites.Has(cmp.Or(n.Static, n.Iface+"."+n.Method)) || c.isSoleScript(ir.Call{Func: f, Node: n})
 		if writes && c.passesMessage(f, n) && cfg.GraphOf(f).Precedes(at.Node, n) {
 			return n
 		}
@@ -61,9 +60,9 @@ func (c *checker) soleWrite(at ir.Call) *ir.Node {
 
 // isSoleScript reports whether a call runs a script, and its function has no other effect.
 // A script that releases a lock, for one, follows the claim of a key.
-func (c *checker) isSoleScript(at paths.Frame) bool {
+func (c *checker) isSoleScript(at ir.Call) bool {
 	isOtherWrite := func(n *ir.Node) bool {
-		return n != at.Node && n.IsCall() && c.keyWrites.At(paths.Frame{Func: at.Func, Node: n})
+		return n != at.Node && n.IsCall() && c.keyWrites.At(ir.Call{Func: at.Func, Node: n})
 	}
 	if at.Node.Kind != ir.NodeCall || c.p.Summary.Reach(at.Func.Symbol)&(durableKinds|ir.CallsParam) != 0 {
 		return false
@@ -83,7 +82,7 @@ func (c *checker) takersOf(f *ir.Func) []ir.Call {
 // whatever its caller does comes too late:
 //
 //	func take() Message { m := receive(); m.Ack(); return m }
-func (c *checker) ackedForCaller(ack paths.Frame) verdict.Reason {
+func (c *checker) ackedForCaller(ack ir.Call) verdict.Reason {
 	if len(c.takersOf(ack.Func)) > 0 && !onErrorPath(ack) {
 		return verdict.AtMostOnce.With("the message is acknowledged before its function returns it")
 	}

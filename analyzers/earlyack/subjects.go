@@ -33,7 +33,7 @@ func (c *checker) subjectsOf(f *ir.Func) []paths.Witness {
 	})
 }
 
-func (c *subjectSearch) visit(f *ir.Func, callers []paths.Frame) {
+func (c *subjectSearch) visit(f *ir.Func, callers []ir.Call) {
 	if below, seen := c.below[f]; seen {
 		if len(below) > 0 && len(c.found) > limit.OutcomeSubjects.Max() { // one stands for all, so the search stays linear
 			below = below[max(slices.IndexFunc(below, isWrite), 0):][:1]
@@ -46,7 +46,7 @@ func (c *subjectSearch) visit(f *ir.Func, callers []paths.Frame) {
 	c.below[f] = nil
 	start := len(c.found)
 	for n := range f.Calls() {
-		if at := (paths.Frame{Func: f, Node: n}); len(callers) > 0 || !isSetup(at) {
+		if at := (ir.Call{Func: f, Node: n}); len(callers) > 0 || !isSetup(at) {
 			c.visitCall(at, callers)
 		}
 	}
@@ -55,7 +55,7 @@ func (c *subjectSearch) visit(f *ir.Func, callers []paths.Frame) {
 	}
 }
 
-func (c *subjectSearch) visitCall(at paths.Frame, callers []paths.Frame) {
+func (c *subjectSearch) visitCall(at ir.Call, callers []ir.Call) {
 	n, path := at.Node, append(slices.Clip(callers), at)
 	if c.onlyCleansUp(at) {
 		return
@@ -87,7 +87,7 @@ func (c *subjectSearch) visitCall(at paths.Frame, callers []paths.Frame) {
 }
 
 // testsShutdown reports whether a call asks if a context has ended, while a message is being handled.
-func testsShutdown(at paths.Frame) bool {
+func testsShutdown(at ir.Call) bool {
 	n := at.Node
 	receivesLater := func(m *ir.Node) bool { return receivesMessage(m) && !cfg.GraphOf(at.Func).AlwaysPrecedes(m, n) }
 	return n.Iface == "context.Context" && (n.Method == "Err" || n.Method == "Done") && !at.Func.Any(receivesLater)
@@ -95,16 +95,16 @@ func testsShutdown(at paths.Frame) bool {
 
 // onlyCleansUp reports whether a call is deferred and neither does work nor ends a transaction, as the
 // release of a lock.
-func (c *checker) onlyCleansUp(at paths.Frame) bool {
+func (c *checker) onlyCleansUp(at ir.Call) bool {
 	n := at.Node
 	return n.Kind == ir.NodeDefer && len(n.Effects) == 0 && !c.doesWork(at) &&
 		!c.p.Summary.AnyReaches(c.p.Calls.PossibleCallees(at.Func, n), durableKinds|ir.Transacts|ir.CallsParam)
 }
 
-func passesClosure(at paths.Frame) bool { return slices.ContainsFunc(at.Node.Args, (*ir.Value).IsFunc) }
+func passesClosure(at ir.Call) bool { return slices.ContainsFunc(at.Node.Args, (*ir.Value).IsFunc) }
 
 // effectThatMayFail returns an effect of the call that changes or reads durable state, or nil.
-func (c *checker) effectThatMayFail(at paths.Frame) *ir.Effect {
+func (c *checker) effectThatMayFail(at ir.Call) *ir.Effect {
 	n := at.Node
 	if !n.ErrResult && !n.DataResult && !n.BoolResult {
 		return nil
@@ -142,7 +142,7 @@ func hasKind(w paths.Witness, kind catalog.Kind) bool {
 }
 
 // isSetup reports whether a call runs before the receive loop of its function.
-func isSetup(at paths.Frame) bool {
+func isSetup(at ir.Call) bool {
 	receivesLater := func(n *ir.Node) bool {
 		return n.InLoop && receivesMessage(n) && cfg.GraphOf(at.Func).Before(at.Node, n)
 	}
@@ -181,7 +181,7 @@ func (c *checker) mayDiscard(f *ir.Func, s settlement) bool {
 
 // dropLevel returns the index in path of the innermost function that does not return the failure
 // of the last call as an error, or 0.
-func (c *checker) dropLevel(path []paths.Frame) int {
+func (c *checker) dropLevel(path []ir.Call) int {
 	for i := len(path) - 1; i > 0; i-- {
 		if path[i].Func.Synthetic {
 			continue

@@ -20,12 +20,12 @@ import (
 // A call is the subject of the cases in this file.
 type call struct {
 	*checker
-	paths.Frame
+	ir.Call
 }
 
 // uncheckedEffect returns a reason if a call may have an effect whose loss the walk
 // does not detect.
-func (c *checker) uncheckedEffect(at paths.Frame) verdict.Reason {
+func (c *checker) uncheckedEffect(at ir.Call) verdict.Reason {
 	if guard.IsInboxDo(at.Func) { // it discards only the errors of a duplicate
 		return verdict.Reason{}
 	}
@@ -52,7 +52,7 @@ func (c *checker) awaitedWorker(f *ir.Func) verdict.Reason {
 //
 //	defer func() { if v := recover(); v != nil { log.Print(v) } }()
 func recoveredPanic(c call) verdict.Reason {
-	if c.hidesPanic(c.Frame) {
+	if c.hidesPanic(c.Call) {
 		return verdict.ErrorIgnored.With("a recovered panic")
 	}
 	return verdict.Reason{}
@@ -61,7 +61,7 @@ func recoveredPanic(c call) verdict.Reason {
 // ungatedEffect applies if the call or its callees have an effect that the walk disregards,
 // and the ack does not wait for its success.
 func ungatedEffect(c call) verdict.Reason {
-	why := c.hiddenEffect(c.Frame)
+	why := c.hiddenEffect(c.Call)
 	for _, f := range c.pass.Callees(c.Node) {
 		why = cmp.Or(why, c.hidden.Within(f))
 	}
@@ -73,12 +73,12 @@ func ungatedEffect(c call) verdict.Reason {
 }
 
 // writesKey reports whether a call may set or claim a key outside the process.
-func writesKey(at paths.Frame) bool {
+func writesKey(at ir.Call) bool {
 	return check.SetsDurableKey(at.Node) || claimsKey(at.Node) || runsScript(at)
 }
 
 // runsScript reports whether a call runs a script in a key-value store.
-func runsScript(at paths.Frame) bool {
+func runsScript(at ir.Call) bool {
 	return at.Node.KeyAccess != nil && at.Node.KeyAccess.Op == ir.KeyScript
 }
 
@@ -95,14 +95,14 @@ func (c call) gatesAck() bool {
 	switch {
 	case n.Kind != ir.NodeCall, !n.ErrResult:
 		return false
-	case c.settlementOf(paths.Witness{Path: []paths.Frame{c.Frame}}).acked != outcome.Never:
+	case c.settlementOf(paths.Witness{Path: []ir.Call{c.Call}}).acked != outcome.Never:
 		return false
 	}
 	return !f.Any(func(m *ir.Node) bool { return mayAck(m) && cfg.GraphOf(f).Before(m, n) })
 }
 
 // hiddenEffect returns a reason if a call may have an effect that the walk disregards.
-func (c *checker) hiddenEffect(at paths.Frame) verdict.Reason {
+func (c *checker) hiddenEffect(at ir.Call) verdict.Reason {
 	return verdict.FirstCase(call{c, at}, telemetryFunc, skippedEffect, unknownWrite, unfollowedCall)
 }
 
@@ -124,7 +124,7 @@ func skippedEffect(c call) verdict.Reason { return c.skipped[c.Node] }
 // unknownWrite applies if the call may write, or change another service, through code that was
 // not analyzed.
 func unknownWrite(c call) verdict.Reason {
-	return cmp.Or(c.pass.UnknownWrite(c.Frame), c.pass.UnreadService(c.Node))
+	return cmp.Or(c.pass.UnknownWrite(c.Call), c.pass.UnreadService(c.Node))
 }
 
 // unfollowedCall applies if a stored function may have a durable effect that the summary

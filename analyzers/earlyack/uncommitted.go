@@ -18,8 +18,8 @@ import (
 // reportUncommittedSteps reports the calls on the way to the subjects that satisfy isUncommitted.
 func (c *checker) reportUncommittedSteps(subjects []paths.Witness) {
 	seen := map[*ir.Node]bool{}
-	assess := func(path []paths.Frame) {
-		s := step{checker: c, Frame: path[len(path)-1], path: path}
+	assess := func(path []ir.Call) {
+		s := step{checker: c, Call: path[len(path)-1], path: path}
 		switch {
 		case seen[s.Node], c.judged[s.Node]: // it is assessed already
 		case c.reported[s.Func]: // one finding is enough for a function
@@ -44,22 +44,22 @@ func (c *checker) reportUncommittedSteps(subjects []paths.Witness) {
 // isUncommitted reports whether s writes in a transaction that nothing commits, and the message is
 // still acknowledged.
 func (s step) isUncommitted() bool {
-	mayEndIt := func(caller paths.Frame) bool { // through a unit of work that both share
-		return caller.Func.Any(func(n *ir.Node) bool { return s.onlyDoes(paths.Frame{Func: caller.Func, Node: n}, catalog.Commit) })
+	mayEndIt := func(caller ir.Call) bool { // through a unit of work that both share
+		return caller.Func.Any(func(n *ir.Node) bool { return s.onlyDoes(ir.Call{Func: caller.Func, Node: n}, catalog.Commit) })
 	}
 	switch callers := s.callers(); {
-	case !s.mayWrite(s.Frame), !s.commits.Missing(s.Frame), slices.ContainsFunc(callers, mayEndIt):
+	case !s.mayWrite(s.Call), !s.commits.Missing(s.Call), slices.ContainsFunc(callers, mayEndIt):
 		return false
-	case s.Node.CallsParameter() && slices.ContainsFunc(callers, func(at paths.Frame) bool { return s.commits.MayCommit(at.Func, at.Node) }):
+	case s.Node.CallsParameter() && slices.ContainsFunc(callers, func(at ir.Call) bool { return s.commits.MayCommit(at.Func, at.Node) }):
 		return false // the callback may commit
 	}
-	return s.succeedsUncommitted(s.Frame, func(*ir.Block) bool { return true }) && paths.TransactionsOf(s.p.Program).Place(s.path) == paths.Inside
+	return s.succeedsUncommitted(s.Call, func(*ir.Block) bool { return true }) && paths.TransactionsOf(s.p.Program).Place(s.path) == paths.Inside
 }
 
 func (s step) reportUncommitted() {
-	begin := s.commits.Pending(s.Frame)
+	begin := s.commits.Pending(s.Call)
 	text := fmt.Sprintf("%s runs in the transaction of %s (line %d), and no commit follows: the message is acked and lost", s.Node.Text, begin.Text, begin.Pos.Line)
-	f := check.NewFinding(s.Frame, Name, beforeEffect, text,
+	f := check.NewFinding(s.Call, Name, beforeEffect, text,
 		check.Step(begin, "begins a transaction"),
 		check.Step(s.Node, "writes in that transaction"),
 		check.Crash(s.handler().Pos, "the handler ends without a commit: the message is acked, and the write is discarded"))
@@ -70,7 +70,7 @@ func (s step) reportUncommitted() {
 // skipsCommitOnFailure reports whether the function of s commits its transaction only if s succeeds.
 func (s step) skipsCommitOnFailure() bool {
 	commits := func(n *ir.Node) bool { return s.commits.MayCommit(s.Func, n) }
-	return s.commits.Pending(s.Frame) != nil && !s.commits.Missing(s.Frame) && !cfg.MayFollowError(s.Func, s.Node, commits)
+	return s.commits.Pending(s.Call) != nil && !s.commits.Missing(s.Call) && !cfg.MayFollowError(s.Func, s.Node, commits)
 }
 
 // skippedCommit applies if a function can succeed without committing a write:
@@ -79,21 +79,21 @@ func (s step) skipsCommitOnFailure() bool {
 //
 // A branch on the result of a call does not count, since it may show that there was nothing to change.
 func skippedCommit(c call) verdict.Reason {
-	begin := c.commits.Pending(c.Frame)
-	if begin == nil || !c.mayWrite(c.Frame) || handlesErrorOf(paths.Frame{Func: c.Func, Node: begin}, c.Node) {
+	begin := c.commits.Pending(c.Call)
+	if begin == nil || !c.mayWrite(c.Call) || handlesErrorOf(ir.Call{Func: c.Func, Node: begin}, c.Node) {
 		return verdict.Reason{}
 	}
 	testsInput := func(b *ir.Block) bool {
 		return b.DataTest() != nil && len(b.If.Calls) == 0 && !c.tracer.Of(c.Func, b.If.From).Has(ir.FromStored)
 	}
-	if c.commits.Missing(c.Frame) || c.succeedsUncommitted(c.Frame, testsInput) {
+	if c.commits.Missing(c.Call) || c.succeedsUncommitted(c.Call, testsInput) {
 		return verdict.OptionalStep.With(c.Node.Text + " may not be committed")
 	}
 	return verdict.Reason{}
 }
 
 // mayWrite reports whether a call may store the work of a message.
-func (c *checker) mayWrite(at paths.Frame) bool {
+func (c *checker) mayWrite(at ir.Call) bool {
 	if at.Node.CallsParameter() {
 		return c.pass.CallbackMayWrite(at.Func, at.Node)
 	}
@@ -102,7 +102,7 @@ func (c *checker) mayWrite(at paths.Frame) bool {
 
 // succeedsUncommitted reports whether a path without a failure or a commit leads from the call to an
 // ack or a normal return. It passes only the branches that follows accepts.
-func (c *checker) succeedsUncommitted(at paths.Frame, follows func(*ir.Block) bool) bool {
+func (c *checker) succeedsUncommitted(at ir.Call, follows func(*ir.Block) bool) bool {
 	f := at.Func
 	settles := func(block int) bool {
 		return cfg.HasNode(f, block, func(n *ir.Node) bool { return c.commits.MayCommit(f, n) || n.HasEffect(rejects) })

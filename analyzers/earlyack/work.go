@@ -47,7 +47,7 @@ func (r rule) isResponsible(w paths.Witness, depth int) bool {
 
 // hasCheckedWork reports whether a call in the given relation to at does work and returns an
 // error that is used. That call may be the purpose of the function.
-func (r rule) hasCheckedWork(at paths.Frame, related func(g *cfg.Graph, other, at *ir.Node) bool) bool {
+func (r rule) hasCheckedWork(at ir.Call, related func(g *cfg.Graph, other, at *ir.Node) bool) bool {
 	if guard.IsInboxDo(at.Func) {
 		return false
 	}
@@ -55,7 +55,7 @@ func (r rule) hasCheckedWork(at paths.Frame, related func(g *cfg.Graph, other, a
 		if n == at.Node || n.Kind != ir.NodeCall || n.ErrIgnored {
 			continue
 		}
-		other := paths.Frame{Func: at.Func, Node: n}
+		other := ir.Call{Func: at.Func, Node: n}
 		if r.doesWork(other) && related(cfg.GraphOf(at.Func), n, at.Node) && !onErrorPath(other) {
 			return true
 		}
@@ -64,19 +64,19 @@ func (r rule) hasCheckedWork(at paths.Frame, related func(g *cfg.Graph, other, a
 }
 
 // doesWork reports whether a call may do what a message requests.
-func (r rule) doesWork(at paths.Frame) bool {
+func (r rule) doesWork(at ir.Call) bool {
 	return r.work.At(at) || at.Node.ErrResult && paths.IsHandlerCallback(r.p.Program, at.Func, at.Node)
 }
 
 // requestedEffect reports whether a call has a durable effect other than a log or cache.
-func requestedEffect(at paths.Frame) bool {
+func requestedEffect(at ir.Call) bool {
 	return at.Node.HTTPMethod() != "GET" && at.Node.HasEffect(func(e *ir.Effect) bool {
 		return ir.KindOf(e)&durableKinds != 0 && !classify.IsExpendable(e) && !recordsMessageID(e)
 	})
 }
 
 // requestedIncrement is like requestedEffect, for a write that adds to a column.
-func requestedIncrement(at paths.Frame) bool {
+func requestedIncrement(at ir.Call) bool {
 	adds := func(e *ir.Effect) bool { return e.Kind == catalog.Write && len(store.IncrementedColumns(e)) > 0 }
 	return at.Node.HasEffect(adds) && requestedEffect(at)
 }
@@ -141,7 +141,7 @@ func findSoleWork(pass *check.Pass) map[*ir.Node]bool {
 	isLog := func(e *ir.Effect) bool {
 		return e.Kind == catalog.Write && e.Op == catalog.Insert && e.Auxiliary.Kind == ir.LabelByName && !heuristic.InboxTable.Matches(e.Table)
 	}
-	otherWork := pass.NewProbe(func(at paths.Frame) bool {
+	otherWork := pass.NewProbe(func(at ir.Call) bool {
 		unresolvedNext := guard.CallsNext(at.Node) && len(pass.Callees(at.Node)) == 0
 		return unresolvedNext || at.Node.HasEffect(func(e *ir.Effect) bool { return ir.KindOf(e)&durableKinds != 0 && !isLog(e) })
 	})
@@ -195,7 +195,7 @@ func (r rule) onlyLogs(w paths.Witness) bool {
 // onlyMarksProcessed reports whether the handler's call does nothing but record
 // that the message was processed.
 func (r rule) onlyMarksProcessed(failed paths.Witness) bool {
-	return slices.ContainsFunc(failed.Path, func(l paths.Frame) bool {
+	return slices.ContainsFunc(failed.Path, func(l ir.Call) bool {
 		return takesMessage(r.p, l.Func) && r.checks.OnlyMarksProcessed(l.Func, l.Node)
 	})
 }
@@ -205,7 +205,7 @@ func republishes(w paths.Witness) bool {
 	return w.Effect != nil && w.Effect.Kind == catalog.Publish && !w.Effect.Transient && slices.ContainsFunc(w.Path, onErrorPath)
 }
 
-func onErrorPath(at paths.Frame) bool { return cfg.GraphOf(at.Func).OnErrorPath(at.Node) }
+func onErrorPath(at ir.Call) bool { return cfg.GraphOf(at.Func).OnErrorPath(at.Node) }
 
 // after reports whether some path runs a after b.
 func after(g *cfg.Graph, a, b *ir.Node) bool { return g.Before(b, a) }

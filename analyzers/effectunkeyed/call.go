@@ -254,7 +254,7 @@ func (x *call) findKey(entry *catalog.Entry) (*ir.RetryOption, []ir.Call) {
 
 // belongsTo reports whether the call at carries key, or may do so because it follows key
 // and no call of its kind is known to carry it.
-func belongsTo(key ir.RetryOption, at paths.Frame, sameKind func(*ir.Node) bool) bool {
+func belongsTo(key ir.RetryOption, at ir.Call, sameKind func(*ir.Node) bool) bool {
 	return slices.Contains(key.CarriedBy, at.Node.ID) || slices.Contains(key.Before, at.Node.ID) &&
 		!slices.ContainsFunc(key.CarriedBy, func(id int) bool { return at.Func.Nodes[id] != nil && sameKind(at.Func.Nodes[id]) })
 }
@@ -267,7 +267,7 @@ func (x *call) opaqueGuard() verdict.Reason {
 				continue
 			}
 			for _, n := range cfg.Sources(l.Func, d.If.Key) {
-				if x.pass.Unresolved(paths.Frame{Func: l.Func, Node: n}).IsValid() {
+				if x.pass.Unresolved(ir.Call{Func: l.Func, Node: n}).IsValid() {
 					return verdict.PossibleGuard.With(n.Text).At(n.Pos.Start())
 				}
 			}

@@ -31,7 +31,7 @@ func Run(pass *check.Pass) {
 			continue
 		}
 		for n := range f.Calls() {
-			if at := (paths.Frame{Func: f, Node: n}); c.isExternal(at) {
+			if at := (ir.Call{Func: f, Node: n}); c.isExternal(at) {
 				c.eachChain(at, c.checkHandler)
 			} else if len(f.RetryOptions) > 0 && summary.CallReaches(c.prog.Summary, n, ir.Publishes) {
 				c.eachChain(at, c.checkCommand)
@@ -47,7 +47,7 @@ type checker struct {
 	checks *guard.Checks
 }
 
-func (c *checker) isExternal(at paths.Frame) bool {
+func (c *checker) isExternal(at ir.Call) bool {
 	return slices.ContainsFunc(c.prog.Recovery.EffectsOf(at), func(e ir.Effect) bool { return e.Kind == catalog.SideEffect && !e.ByName }) || c.isGeneratedPost(at.Node)
 }
 
@@ -56,7 +56,7 @@ func (c *checker) isGeneratedPost(n *ir.Node) bool {
 	return n.Entry == nil && heuristic.GeneratedPost.Matches(n.Text) && !c.callsOut(n)
 }
 
-func (c *checker) eachChain(at paths.Frame, visit func(*paths.Chain)) {
+func (c *checker) eachChain(at ir.Call, visit func(*paths.Chain)) {
 	chains, exceeded := c.guards.Search(at.Func, at.Node)
 	if exceeded != 0 {
 		c.pass.Add(check.Site{Kind: verdict.ExternalCall, At: at}, verdict.Reached(exceeded, at.Func.Name))
@@ -190,7 +190,7 @@ func (c *checker) checkTransaction(s *paths.Candidate) {
 		x.add(why)
 	case slices.ContainsFunc(c.prog.Recovery.Relays(), func(r *recovery.Relay) bool { return paths.OnPath(s.First.Path, r.Func) }):
 		c.pass.Add(x.site, verdict.RelayUnresolved.With("a relay sends at least once, and the receiver may drop duplicates"))
-	case key != nil && retries && !slices.ContainsFunc(x.Path[1:], func(l paths.Frame) bool { return slices.Contains(x.generators, l.Func.Symbol) }):
+	case key != nil && retries && !slices.ContainsFunc(x.Path[1:], func(l ir.Call) bool { return slices.Contains(x.generators, l.Func.Symbol) }):
 		c.pass.Add(x.site, verdict.StableKey.With("generated before the transaction").At(key.Pos.Start()))
 	case key != nil && retries:
 		x.reportKey(key, "retry")

@@ -53,14 +53,14 @@ func (s *candidate) outranks(other *candidate) bool {
 }
 
 // site returns the call that the finding points at.
-func (s *candidate) site() paths.Frame {
+func (s *candidate) site() ir.Call {
 	if s.retried {
 		return s.effect()
 	}
 	return s.chain.Site(s.level)
 }
 
-func (s *candidate) effect() paths.Frame { return s.chain.Path[len(s.chain.Path)-1] }
+func (s *candidate) effect() ir.Call { return s.chain.Path[len(s.chain.Path)-1] }
 
 // checkedSite returns the site that receives the verdict on s.
 func (s *candidate) checkedSite() check.Site {

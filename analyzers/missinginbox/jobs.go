@@ -49,7 +49,7 @@ type jobHandler struct {
 	keyed *paths.Chain
 	// repeating lists the writes that are not idempotent, and claims the calls that lead to a claim of the ID.
 	repeating []*paths.Chain
-	claims    []paths.Frame
+	claims    []ir.Call
 }
 
 // findKeyedJobWrites returns, for each kind of job, a write that only the job's ID protects.
@@ -100,7 +100,7 @@ func (c *checker) addJobWrite(h *jobHandler, chain, data *paths.Chain, e *ir.Eff
 // writeBehindID returns a write of h that nothing but the job's ID keeps from running twice, or nil.
 func (c *checker) writeBehindID(h *jobHandler) *paths.Chain {
 	isOtherGuard := func(found guard.Evidence) bool {
-		return !slices.ContainsFunc(h.claims, func(at paths.Frame) bool { return at.Node.Pos.Start() == found.Pos })
+		return !slices.ContainsFunc(h.claims, func(at ir.Call) bool { return at.Node.Pos.Start() == found.Pos })
 	}
 	if h.keyed != nil || len(h.claims) == 0 {
 		return h.keyed

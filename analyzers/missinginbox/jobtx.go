@@ -8,7 +8,6 @@ import (
 	"github.com/deliverylint/deliverylint/internal/ir/cfg"
 	"github.com/deliverylint/deliverylint/internal/know/catalog"
 	"github.com/deliverylint/deliverylint/internal/program/valueflow"
-	"github.com/deliverylint/deliverylint/internal/query/paths"
 )
 
 // commitsWithJob applies if the write is in the transaction that locks its job, and only
@@ -36,7 +35,7 @@ func isJobTx(d valueflow.Definition) bool {
 
 // mayFailAfter reports whether a function may return an error after a call has succeeded,
 // other than that of a statement in a transaction.
-func mayFailAfter(at paths.Frame) bool {
+func mayFailAfter(at ir.Call) bool {
 	f, g := at.Func, cfg.GraphOf(at.Func)
 	aborts := func(n *ir.Node) bool {
 		return n == at.Node || n.HasEffect(func(e *ir.Effect) bool { return e.Class == catalog.Tx })

@@ -7,7 +7,6 @@ import (
 	"github.com/deliverylint/deliverylint/internal/know/heuristic"
 	"github.com/deliverylint/deliverylint/internal/know/sqltext"
 	"github.com/deliverylint/deliverylint/internal/program/store"
-	"github.com/deliverylint/deliverylint/internal/query/paths"
 )
 
 // keylessInsert returns the repeat of an insert of an unwired handler without a schema, if neither its
@@ -36,6 +35,6 @@ func (c *checker) keylessInsert(w statement) *store.Repeat {
 }
 
 // inspectsErrors reports whether a call that yields a bool may tell a unique violation from other errors.
-func inspectsErrors(at paths.Frame) bool {
+func inspectsErrors(at ir.Call) bool {
 	return at.Func.Any(func(n *ir.Node) bool { return n.IsCall() && n.BoolResult && !n.ErrResult && !n.DataResult })
 }

@@ -6,14 +6,13 @@ import (
 	"github.com/deliverylint/deliverylint/internal/base/verdict"
 	"github.com/deliverylint/deliverylint/internal/ir"
 	"github.com/deliverylint/deliverylint/internal/know/catalog"
-	"github.com/deliverylint/deliverylint/internal/query/paths"
 )
 
 // checkUnread records the calls in f that a handler reaches, and that may write although no
 // write was found: those of an unread library, and queries whose text is unknown.
 func (c *checker) checkUnread(f *ir.Func) {
 	for n := range f.Calls() {
-		at := paths.Frame{Func: f, Node: n}
+		at := ir.Call{Func: f, Node: n}
 		library := cmp.Or(c.pass.UnreadLibrary(n), appendedEntry(n))
 		if n.Dynamic != nil && n.Dynamic.Kind == ir.ValueCall { // such as a handler from a sync.Map
 			library = c.pass.Unresolved(at)

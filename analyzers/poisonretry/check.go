@@ -28,7 +28,7 @@ func Run(pass *check.Pass) {
 			continue
 		}
 		for n := range f.All() {
-			switch at := (paths.Frame{Func: f, Node: n}); {
+			switch at := (ir.Call{Func: f, Node: n}); {
 			case requeues(at):
 				c.eachChain(at, c.checkRequeue)
 			case !n.IsCall():
@@ -50,10 +50,10 @@ type checker struct {
 }
 
 // eachChain visits the chains from handlers to at, or at alone if there are none.
-func (c *checker) eachChain(at paths.Frame, visit func(*paths.Chain)) {
+func (c *checker) eachChain(at ir.Call, visit func(*paths.Chain)) {
 	chains := c.guards.To(at.Func, at.Node)
 	if len(chains) == 0 {
-		chains = append(chains, *c.guards.FromFrames([]paths.Frame{at}))
+		chains = append(chains, *c.guards.FromFrames([]ir.Call{at}))
 	}
 	for _, chain := range chains {
 		visit(&chain)
@@ -61,7 +61,7 @@ func (c *checker) eachChain(at paths.Frame, visit func(*paths.Chain)) {
 }
 
 // requeues reports whether a call or return statement may ask for a redelivery.
-func requeues(at paths.Frame) bool {
+func requeues(at ir.Call) bool {
 	n := at.Node
 	if n.Kind == ir.NodeReturn {
 		return slices.ContainsFunc(at.Func.RetryOptions, func(o ir.RetryOption) bool { return o.Purpose == catalog.RequeueResult && o.Pos == n.Pos })
@@ -132,7 +132,7 @@ func (c *checker) checkBound(chain *paths.Chain, t trigger, limit verdict.Reason
 }
 
 // checkLoop checks a loop that repeats the call at until it succeeds.
-func (c *checker) checkLoop(at paths.Frame) {
+func (c *checker) checkLoop(at ir.Call) {
 	f, site := at.Func, check.Site{Kind: verdict.Retry, At: at}
 	head := cfg.InnermostLoop(f, f.BlockOf(at.Node))
 	for i, b := range f.Blocks {
@@ -151,7 +151,7 @@ func (c *checker) checkLoop(at paths.Frame) {
 			return // the loop can give up
 		}
 	}
-	if failed, _ := c.permanentFailure(trigger{causes: []paths.Frame{at}}); failed == nil {
+	if failed, _ := c.permanentFailure(trigger{causes: []ir.Call{at}}); failed == nil {
 		c.pass.Add(site, verdict.ConditionalRetry.Reason())
 		return
 	}

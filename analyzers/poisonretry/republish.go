@@ -93,7 +93,7 @@ func (c *checker) returnsToSource(chain *paths.Chain, level int) bool {
 // keepsKey reports whether the copy has the partition key or message group of the original,
 // which shows that their order matters.
 func keepsKey(chain *paths.Chain) bool {
-	return slices.ContainsFunc(chain.Path, func(l paths.Frame) bool { return l.Node.Passes&ir.MessageKey != 0 })
+	return slices.ContainsFunc(chain.Path, func(l ir.Call) bool { return l.Node.Passes&ir.MessageKey != 0 })
 }
 
 // The bits of a path.
@@ -106,7 +106,7 @@ const (
 
 // A settlement records how a handler settles a message around the publish of its copy.
 type settlement struct {
-	copy paths.Frame
+	copy ir.Call
 	// before and after are acknowledgements that precede and follow the publish on some path.
 	before, after *ir.Node
 	latest        *ir.Node // the acknowledgement that was walked last
@@ -115,7 +115,7 @@ type settlement struct {
 }
 
 // settle walks the handlers at and above the start of the chain, and returns the outermost.
-func (c *checker) settle(chain *paths.Chain, at paths.Frame) (*settlement, handlers.Handler) {
+func (c *checker) settle(chain *paths.Chain, at ir.Call) (*settlement, handlers.Handler) {
 	s := &settlement{copy: at}
 	var root handlers.Handler
 	f, walker := chain.Path[0].Func, c.pass.NewWalker(s)

@@ -17,7 +17,7 @@ type trigger struct {
 	// level is the index of the frame that decides to retry.
 	level int
 	// causes are the calls whose failure, or other result, leads to the retry.
-	causes []paths.Frame
+	causes []ir.Call
 	// onFailure and onShutdown report whether it requires an error, or a canceled context.
 	onFailure, onShutdown bool
 	// conditional reports whether it requires a kind of error or a comparison of numbers.
@@ -28,9 +28,9 @@ type trigger struct {
 
 func (c *checker) triggerOf(chain *paths.Chain) trigger {
 	t := trigger{level: len(chain.Path) - 1}
-	var results []paths.Frame // the calls whose results are compared with constants
+	var results []ir.Call // the calls whose results are compared with constants
 	for level, l := range slices.Backward(chain.Path) {
-		var failed []paths.Frame
+		var failed []ir.Call
 		for _, d := range cfg.GraphOf(l.Func).Decisions(l.Node) {
 			switch isError := d.If.TestsError(); {
 			case testsShutdown(l.Func, d.Block):
@@ -42,7 +42,7 @@ func (c *checker) triggerOf(chain *paths.Chain) trigger {
 				// After a second failure, such as that of a dead letter, a requeue is the last resort.
 				t.conditional, t.onFailure, failed = t.conditional || len(failed) > 0, true, nil
 				for _, n := range cfg.Sources(l.Func, d.If.Key) {
-					failed = append(failed, paths.Frame{Func: l.Func, Node: n})
+					failed = append(failed, ir.Call{Func: l.Func, Node: n})
 				}
 			case isError:
 			default:
@@ -54,7 +54,7 @@ func (c *checker) triggerOf(chain *paths.Chain) trigger {
 				} else if b != nil && b.Op == "==" && d.Side == 1 { // the default of a switch
 					for _, test := range d.CallTests() {
 						if n := l.Func.Nodes[test.Node]; n != nil && n.CallsFuncValue() {
-							results = append(results, paths.Frame{Func: l.Func, Node: n})
+							results = append(results, ir.Call{Func: l.Func, Node: n})
 						}
 					}
 				} else if b != nil && b.Op == "==" {
@@ -90,11 +90,11 @@ func testsShutdown(f *ir.Func, b *ir.Block) bool {
 // permanentFailure returns a cause of t that can fail in every attempt, or nil: it decodes the
 // message, or runs an arbitrary handler. The second result reports that it only decodes.
 func (c *checker) permanentFailure(t trigger) (failed *ir.Node, undecodable bool) {
-	propagated := func(at paths.Frame) (next []paths.Frame) {
+	propagated := func(at ir.Call) (next []ir.Call) {
 		for _, g := range c.guards.Callees(at.Func, at.Node) {
 			for n := range g.All() {
 				if cfg.PropagatesError(g, n) && !cfg.MayFollowError(g, n, c.terminates) {
-					next = append(next, paths.Frame{Func: g, Node: n})
+					next = append(next, ir.Call{Func: g, Node: n})
 				}
 			}
 		}
@@ -112,11 +112,11 @@ func (c *checker) permanentFailure(t trigger) (failed *ir.Node, undecodable bool
 }
 
 // terminates reports whether n or its callees may end the redeliveries of a message.
-func (c *checker) terminates(n *ir.Node) bool { return c.terminations.At(paths.Frame{Node: n}) }
+func (c *checker) terminates(n *ir.Node) bool { return c.terminations.At(ir.Call{Node: n}) }
 
-func termination(at paths.Frame) bool { return check.HasEffect(catalog.Nack)(at) && !requeues(at) }
+func termination(at ir.Call) bool { return check.HasEffect(catalog.Nack)(at) && !requeues(at) }
 
-func (c *checker) decodesMessage(at paths.Frame) bool {
+func (c *checker) decodesMessage(at ir.Call) bool {
 	n := at.Node
 	if !heuristic.ParseCall.Matches(path.Ext("."+n.Text)) || c.prog.Summary.AnyReaches(c.prog.Calls.Resolve(n).Symbols, ir.Reads|ir.Writes|ir.CallsExternal) {
 		return false

@@ -62,8 +62,8 @@ func (s candidate) earlierLookups() (reads []recovery.Query) {
 }
 
 // callsOfRun returns the publish of s, and the calls that lead to its function within one run.
-func (s candidate) callsOfRun() []paths.Frame {
-	callers := func(at paths.Frame) []paths.Frame {
+func (s candidate) callsOfRun() []ir.Call {
+	callers := func(at ir.Call) []ir.Call {
 		if s.prog.Recovery.BeginsRun(at) {
 			return nil
 		}
@@ -146,7 +146,7 @@ func (s candidate) dependsOnChange() bool {
 
 // maySkipAfterLookup reports whether a function may succeed without the call at, because of a test that
 // follows a lookup. The lookup may be in a library that is not known, so any call that can fail counts.
-func maySkipAfterLookup(at paths.Frame) bool {
+func maySkipAfterLookup(at ir.Call) bool {
 	f, graph := at.Func, cfg.GraphOf(at.Func)
 	return !cfg.MustCall(f, at.Node) && slices.ContainsFunc(graph.Decisions(at.Node), func(d cfg.Decision) bool {
 		looksUp := func(n *ir.Node) bool {

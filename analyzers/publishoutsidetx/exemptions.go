@@ -151,7 +151,7 @@ func reply(s candidate) verdict.Reason {
 //
 // Like any call of another service, it is not the event of the write.
 func awaitedRequest(s candidate) verdict.Reason {
-	waits := func(at paths.Frame) bool {
+	waits := func(at ir.Call) bool {
 		return at.Func.Any(func(n *ir.Node) bool { return n.ReceivesFromChannel() && cfg.GraphOf(at.Func).Before(at.Node, n) })
 	}
 	site := s.Site()
@@ -221,7 +221,7 @@ func outboxInLoop(s candidate) verdict.Reason {
 	storesEvents := func(n *ir.Node) bool {
 		return n.InLoop && n.HasEffect(func(e *ir.Effect) bool { return e.Kind == catalog.OutboxWrite })
 	}
-	if mayLoseMessage(s.Candidate) && slices.ContainsFunc(calleesOf(s.Other()), func(at paths.Frame) bool { return at.Func.Any(storesEvents) }) {
+	if mayLoseMessage(s.Candidate) && slices.ContainsFunc(calleesOf(s.Other()), func(at ir.Call) bool { return at.Func.Any(storesEvents) }) {
 		path := s.Site().Path
 		return cmp.Or(s.unconfirmedOutboxes.Before(path), s.doubtWakeUp(path[0]), verdict.OutboxWakeUp.Reason())
 	}
@@ -241,11 +241,11 @@ func firstAttempt(s candidate) verdict.Reason {
 }
 
 // calleesOf returns the calls of w below the reported one.
-func calleesOf(w paths.Witness) []paths.Frame { return w.Path[w.Depth()+1:] }
+func calleesOf(w paths.Witness) []ir.Call { return w.Path[w.Depth()+1:] }
 
 // siblingWrites yields each call of path with each other call of its function that writes.
-func (c *checker) siblingWrites(path []paths.Frame) iter.Seq2[paths.Frame, *ir.Node] {
-	return func(yield func(paths.Frame, *ir.Node) bool) {
+func (c *checker) siblingWrites(path []ir.Call) iter.Seq2[ir.Call, *ir.Node] {
+	return func(yield func(ir.Call, *ir.Node) bool) {
 		for _, at := range path {
 			for n := range at.Func.Calls() {
 				if n != at.Node && summary.CallReaches(c.prog.Summary, n, ir.Writes) && !yield(at, n) {

@@ -37,7 +37,7 @@ func missingFact(s candidate) verdict.Reason {
 //	if remember { _ = saveDevice(user) }; publish(loggedIn(user))
 func describesNoWrite(s candidate) verdict.Reason {
 	write := s.Other().Node()
-	followsWrite := func(caller paths.Frame) bool { return s.writes.Earlier([]paths.Frame{caller}).IsValid() }
+	followsWrite := func(caller ir.Call) bool { return s.writes.Earlier([]ir.Call{caller}).IsValid() }
 	switch {
 	case !mayLoseMessage(s.Candidate), write == s.Site().Node():
 		return verdict.Reason{}
@@ -241,7 +241,7 @@ func (s candidate) publishesWithout(writes []recovery.Query) bool {
 func (s candidate) recordsOwnRow() bool {
 	for at, write := range s.siblingWrites(calleesOf(s.Site())) {
 		if cfg.GraphOf(at.Func).AlwaysPrecedes(at.Node, write) && at.Node.SharesOrigin(write) &&
-			s.inserts.At(paths.Frame{Func: at.Func, Node: write}).IsValid() {
+			s.inserts.At(ir.Call{Func: at.Func, Node: write}).IsValid() {
 			return true
 		}
 	}

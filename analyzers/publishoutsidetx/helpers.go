@@ -17,11 +17,11 @@ import (
 // otherPublishes returns the further calls that publish in the helpers of s,
 // down to the given depth. It omits those that may follow an outbox write in
 // their function, and those whose loss the settings accept.
-func (c *checker) otherPublishes(s *paths.Candidate, depth int) []paths.Frame {
+func (c *checker) otherPublishes(s *paths.Candidate, depth int) []ir.Call {
 	if !mayLoseMessage(s) {
 		return nil
 	}
-	var out []paths.Frame
+	var out []ir.Call
 	path := s.Site().Path
 	for i := depth; i > s.Depth(); i-- {
 		at := path[i]
@@ -35,7 +35,7 @@ func (c *checker) otherPublishes(s *paths.Candidate, depth int) []paths.Frame {
 			outboxed := at.Func.Any(func(w *ir.Node) bool {
 				return w.Kind == ir.NodeCall && summary.CallReaches(c.prog.Summary, w, ir.WritesOutbox) && (w == n || graph.Before(w, n))
 			})
-			other, budget := append(slices.Clip(path[:i]), paths.Frame{Func: at.Func, Node: n}), limit.TraceSteps.Max()
+			other, budget := append(slices.Clip(path[:i]), ir.Call{Func: at.Func, Node: n}), limit.TraceSteps.Max()
 			if !outboxed && !c.allDeclared(other, &budget) {
 				out = append(out, other[i])
 			}

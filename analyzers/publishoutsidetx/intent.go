@@ -15,17 +15,17 @@ import (
 // This file connects publishes with the topics, publishers and tables settings.
 
 // topics returns the topics of the publish at the end of path.
-func (c *checker) topics(path []paths.Frame) []ir.Text {
+func (c *checker) topics(path []ir.Call) []ir.Text {
 	return model.Topics(c.tracer, path)
 }
 
-func (c *checker) intent(path []paths.Frame) catalog.Intent {
+func (c *checker) intent(path []ir.Call) catalog.Intent {
 	return c.prog.PublishIntent(c.tracer, path)
 }
 
 // declaredDelivery returns a reason if the settings accept the loss of the publish at
 // the end of path.
-func (c *checker) declaredDelivery(path []paths.Frame) verdict.Reason {
+func (c *checker) declaredDelivery(path []ir.Call) verdict.Reason {
 	if intent := c.intent(path); intent.ToleratesLoss() {
 		return verdict.DeclaredDelivery.With(intent.Reason)
 	}
@@ -35,7 +35,7 @@ func (c *checker) declaredDelivery(path []paths.Frame) verdict.Reason {
 // allDeclared reports whether the settings accept the loss of every message that the
 // last call of path may publish. A candidate represents only one of them. The
 // answer is false if there are more calls to follow than *budget.
-func (c *checker) allDeclared(path []paths.Frame, budget *int) bool {
+func (c *checker) allDeclared(path []ir.Call, budget *int) bool {
 	if !c.prog.IR.Catalog.HasIntents() {
 		return false
 	}
@@ -49,7 +49,7 @@ func (c *checker) allDeclared(path []paths.Frame, budget *int) bool {
 			continue
 		}
 		for n := range f.All() {
-			if *budget < 0 || !c.allDeclared(append(slices.Clip(path), paths.Frame{Func: f, Node: n}), budget) {
+			if *budget < 0 || !c.allDeclared(append(slices.Clip(path), ir.Call{Func: f, Node: n}), budget) {
 				return false
 			}
 		}

@@ -40,7 +40,7 @@ func witness(e *ir.Effect, depth int, file string) paths.Witness {
 	for i := range depth {
 		f := &ir.Func{Symbol: fmt.Sprintf("p.(*T).Helper%d", i), Name: fmt.Sprintf("(*T).Helper%d", i)}
 		n := &ir.Node{Text: fmt.Sprintf("t.Helper%d", i+1), Pos: ir.Position{File: file, Line: 100 + i}}
-		w.Path = append(w.Path, paths.Frame{Func: f, Node: n})
+		w.Path = append(w.Path, ir.Call{Func: f, Node: n})
 	}
 	return w
 }

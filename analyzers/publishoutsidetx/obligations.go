@@ -116,7 +116,7 @@ func repeatedJob(s candidate) verdict.Reason {
 }
 
 // fallibleCalls returns the first calls on the way to row: those whose failure leaves the transaction usable.
-func (c *checker) fallibleCalls(row paths.Witness) []paths.Frame {
+func (c *checker) fallibleCalls(row paths.Witness) []ir.Call {
 	switch {
 	case row.Leaf().Intercept != nil: // a failure of the generated outbox fails its unit
 		return nil
@@ -161,7 +161,7 @@ func partialCommit(o observation) verdict.Reason {
 			return doubt(at.Node)
 		}
 		for _, n := range preparations(at) {
-			path := append(slices.Clip(o.Path[:i]), paths.Frame{Func: at.Func, Node: n})
+			path := append(slices.Clip(o.Path[:i]), ir.Call{Func: at.Func, Node: n})
 			followsChange := o.writes.Before(path).IsValid()
 			if followsChange && o.commitsDespite(path) == outcome.Always {
 				return doubt(at.Node)
@@ -176,7 +176,7 @@ func partialCommit(o observation) verdict.Reason {
 
 // commitsDespite returns whether the transaction commits if the last call of path fails. A function
 // that returns no error is taken to have its caller commit.
-func (c *checker) commitsDespite(path []paths.Frame) outcome.Answer {
+func (c *checker) commitsDespite(path []ir.Call) outcome.Answer {
 	f := path[0].Func
 	takesTx := slices.ContainsFunc(f.Params, func(p ir.Param) bool { return p.Class == catalog.Tx })
 	ownsTx := !takesTx && c.txEnds.Begins.Within(f)
@@ -191,9 +191,9 @@ func (c *checker) commitsDespite(path []paths.Frame) outcome.Answer {
 			switch {
 			case check.HasEffect(catalog.RunInTx)(caller) && !caller.Node.Savepoint(): // the library rolls back
 			case caller.Node.UsesClosure(f.Symbol):
-				answer = max(answer, c.commitsDespite([]paths.Frame{caller, path[0]}))
+				answer = max(answer, c.commitsDespite([]ir.Call{caller, path[0]}))
 			case f.ErrResult >= 0:
-				answer = max(answer, c.commitsDespite([]paths.Frame{caller}))
+				answer = max(answer, c.commitsDespite([]ir.Call{caller}))
 			}
 		}
 		c.callersCommit[f] = answer
@@ -202,7 +202,7 @@ func (c *checker) commitsDespite(path []paths.Frame) outcome.Answer {
 }
 
 // preparations returns the calls that must succeed for row to run, and whose error is not returned.
-func preparations(row paths.Frame) (calls []*ir.Node) {
+func preparations(row ir.Call) (calls []*ir.Node) {
 	for _, d := range cfg.GraphOf(row.Func).Decisions(row.Node) {
 		if d.If.TestsError() && !d.RequiresError() {
 			calls = append(calls, cfg.Sources(row.Func, d.If.Key)...)
@@ -214,7 +214,7 @@ func preparations(row paths.Frame) (calls []*ir.Node) {
 }
 
 // hasOwnSavepoint reports whether a return to a savepoint may undo row, but not the change before it.
-func (c *checker) hasOwnSavepoint(row paths.Frame) bool {
+func (c *checker) hasOwnSavepoint(row ir.Call) bool {
 	f, g := row.Func, cfg.GraphOf(row.Func)
 	return f.Any(func(set *ir.Node) bool {
 		return set.Savepoint() && len(set.Effects) == 0 && g.Before(set, row.Node) && !f.Any(func(n *ir.Node) bool {
@@ -224,11 +224,11 @@ func (c *checker) hasOwnSavepoint(row paths.Frame) bool {
 }
 
 // onlyChange returns the path to the one write beside row, unless its failure aborts the transaction.
-func (c *checker) onlyChange(row paths.Frame) (path []paths.Frame) {
+func (c *checker) onlyChange(row ir.Call) (path []ir.Call) {
 	if c.failsWithStatements(row.Func) {
 		return nil
 	}
-	for _, n := range c.siblingWrites([]paths.Frame{row}) {
+	for _, n := range c.siblingWrites([]ir.Call{row}) {
 		for q := range c.prog.Recovery.EffectsUnder(row.Func, n) {
 			switch {
 			case q.Effect.Kind != catalog.Write, q.Effect.IsAuxiliary():
@@ -255,7 +255,7 @@ func (c *checker) failsWithStatements(f *ir.Func) bool {
 }
 
 // dropsError reports whether a function carries on after any failure of the call.
-func dropsError(at paths.Frame) bool {
+func dropsError(at ir.Call) bool {
 	switch f, n := at.Func, at.Node; {
 	case n.Kind != ir.NodeCall:
 		return false

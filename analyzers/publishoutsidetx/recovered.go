@@ -160,17 +160,17 @@ func redelivered(s candidate) verdict.Reason {
 }
 
 // callersInHandler returns the calls of the function of at, unless that receives the message.
-func (c *checker) callersInHandler(at paths.Frame) []paths.Frame {
+func (c *checker) callersInHandler(at ir.Call) []ir.Call {
 	if _, isRoot := c.prog.Handlers.Root(at.Func.Symbol); isRoot {
 		return nil
 	}
-	return slices.DeleteFunc(slices.Clone(c.prog.Calls.Edges().Callers[at.Func]), func(caller paths.Frame) bool {
+	return slices.DeleteFunc(slices.Clone(c.prog.Calls.Edges().Callers[at.Func]), func(caller ir.Call) bool {
 		return !c.prog.Handlers.Reaches(caller.Func.Symbol)
 	})
 }
 
 // givesUpDelivery reports whether the message is settled before the call at, or despite each of its failures.
-func (c *checker) givesUpDelivery(at paths.Frame) bool {
+func (c *checker) givesUpDelivery(at ir.Call) bool {
 	settlesFirst := func(n *ir.Node) bool {
 		return n.Kind == ir.NodeCall && n.HasEffect((*ir.Effect).EndsRedelivery) && cfg.GraphOf(at.Func).AlwaysPrecedes(n, at.Node)
 	}
@@ -181,7 +181,7 @@ func (c *checker) givesUpDelivery(at paths.Frame) bool {
 		sendsCopy := c.publishes(e.Node) && e.IsReaction()
 		return 0, sendsCopy || summary.CallReaches(c.prog.Summary, e.Node, ir.Receives)
 	}
-	after := c.prog.Outcomes.Ask(outcome.Question{Path: []paths.Frame{at}, Outcome: outcome.Fails, Watch: watch})
+	after := c.prog.Outcomes.Ask(outcome.Question{Path: []ir.Call{at}, Outcome: outcome.Fails, Watch: watch})
 	answer, _ := after.Ends(func(e outcome.Ending) bool {
 		if e.How == outcome.Stops {
 			return !e.At.ForOtherItem && e.At.Node.HasEffect((*ir.Effect).EndsRedelivery)
@@ -194,7 +194,7 @@ func (c *checker) givesUpDelivery(at paths.Frame) bool {
 // testsOwnWrite reports whether the call at depends on a column or key that the first delivery has set:
 //
 //	if o.State == "paid" { return errPaid }; setState(o, "paid"); return publish(o)
-func (s candidate) testsOwnWrite(at paths.Frame) bool {
+func (s candidate) testsOwnWrite(at ir.Call) bool {
 	f, graph := at.Func, cfg.GraphOf(at.Func)
 	isWritten := func(r valueflow.Read) bool {
 		for q := range s.prog.Recovery.EffectsBefore(s.Candidate) {
@@ -363,7 +363,7 @@ func (c *checker) rejectsOnFailure(s *paths.Candidate) bool {
 // publisher, and the publisher reads nothing that could make it skip the message.
 func (c *checker) alwaysPublishes(s *paths.Candidate) bool {
 	site := s.Site()
-	return cfg.MustCall(s.Func, site.Node()) && !slices.ContainsFunc(site.Path[1:], func(l paths.Frame) bool { return c.prog.Summary.Reach(l.Func.Symbol).Has(ir.Reads) })
+	return cfg.MustCall(s.Func, site.Node()) && !slices.ContainsFunc(site.Path[1:], func(l ir.Call) bool { return c.prog.Summary.Reach(l.Func.Symbol).Has(ir.Reads) })
 }
 
 // hidesFailure reports whether f may return nil or acknowledge the message after

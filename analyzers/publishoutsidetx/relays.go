@@ -115,11 +115,11 @@ func brokenRelay(o observation) verdict.Reason {
 }
 
 // brokenOutbox returns a reason if a call writes to an outbox whose relay fails an obligation.
-func (c *checker) brokenOutbox(at paths.Frame) verdict.Reason {
+func (c *checker) brokenOutbox(at ir.Call) verdict.Reason {
 	if !at.Node.HasEffect(func(e *ir.Effect) bool { return ir.KindOf(e)&(ir.Writes|ir.WritesOutbox) != 0 }) {
 		return verdict.Reason{}
 	}
-	return c.prog.Recovery.BrokenRelay([]paths.Frame{at})
+	return c.prog.Recovery.BrokenRelay([]ir.Call{at})
 }
 
 // idleRelay returns the name of the relay for the outbox row of o if nothing in the module starts it, or "".

@@ -23,7 +23,7 @@ import (
 
 // isSite reports whether a call that publishes is a site. It is not if its function
 // merely wraps the publisher, in which case each caller has its own site.
-func (c *checker) isSite(at paths.Frame) bool {
+func (c *checker) isSite(at ir.Call) bool {
 	return !at.Node.CallsParameter() && !c.isWrapper(at.Func)
 }
 
@@ -113,7 +113,7 @@ func changeAfterCommit(o observation) verdict.Reason {
 			return n.UsesClosure(row.Func.Symbol)
 		}
 		isCallback := n == row.Node && check.HasEffect(catalog.RunInTx)(row)
-		return isCallback || n.Kind == ir.NodeCall && o.commits.At(paths.Frame{Func: f, Node: n}) && g.Precedes(row.Node, n)
+		return isCallback || n.Kind == ir.NodeCall && o.commits.At(ir.Call{Func: f, Node: n}) && g.Precedes(row.Node, n)
 	}
 	for n := range f.Calls() {
 		reaches := func(kind ir.Kinds) bool { return summary.CallReaches(o.prog.Summary, n, kind) }
@@ -122,7 +122,7 @@ func changeAfterCommit(o observation) verdict.Reason {
 		case g.OnErrorPath(n), o.walker.IgnoresError(f, n):
 		case !n.ErrResult && !n.ErrField && !n.DataResult: // no result, not even a row to scan, can report a failure
 		case f.Any(func(commit *ir.Node) bool { return commit != n && commitsRow(commit) && g.Before(commit, n) }):
-			if o.writes.At(paths.Frame{Func: f, Node: n}).Code == verdict.UnrelatedWrite {
+			if o.writes.At(ir.Call{Func: f, Node: n}).Code == verdict.UnrelatedWrite {
 				return verdict.UnrelatedWrite.With(n.Text).At(n.Pos.Start())
 			}
 		}
@@ -160,7 +160,7 @@ func earlyEvent(o observation) verdict.Reason {
 
 // doubtWakeUp returns a reason unless a publish is given no data, the stored event itself, or
 // only what the insert of its row has returned. Sharing values with the row proves nothing.
-func (c *checker) doubtWakeUp(publish paths.Frame) verdict.Reason {
+func (c *checker) doubtWakeUp(publish ir.Call) verdict.Reason {
 	sent := publish.Node
 	if len(sent.Origins) == 0 {
 		return verdict.Reason{}
@@ -233,7 +233,7 @@ func writeAfterPublish(o observation) verdict.Reason {
 	g := cfg.GraphOf(at.Func)
 	for n := range at.Func.Calls() {
 		if g.Before(at.Node, n) && summary.CallReaches(o.prog.Summary, n, ir.Writes) {
-			if why := o.writes.At(paths.Frame{Func: at.Func, Node: n}); why.IsValid() {
+			if why := o.writes.At(ir.Call{Func: at.Func, Node: n}); why.IsValid() {
 				return why
 			}
 		}
@@ -242,7 +242,7 @@ func writeAfterPublish(o observation) verdict.Reason {
 }
 
 // readsRows returns a reason if a call yields rows that a relay could publish.
-func readsRows(at paths.Frame) verdict.Reason {
+func readsRows(at ir.Call) verdict.Reason {
 	if at.Node.HasEffect(func(e *ir.Effect) bool { return e.Kind == catalog.Read || e.Statement != nil && e.Statement.Returning }) {
 		return verdict.Relay.Reason()
 	}
@@ -251,7 +251,7 @@ func readsRows(at paths.Frame) verdict.Reason {
 
 // insertsRow returns a reason if a call inserts a row. A relay does not insert rows
 // before it publishes.
-func insertsRow(at paths.Frame) verdict.Reason {
+func insertsRow(at ir.Call) verdict.Reason {
 	if at.Node.HasEffect(func(e *ir.Effect) bool { return e.Kind == catalog.Write && e.Op == catalog.Insert && !e.IsAuxiliary() }) {
 		return verdict.UnrelatedWrite.With(at.Node.Text)
 	}
@@ -260,7 +260,7 @@ func insertsRow(at paths.Frame) verdict.Reason {
 
 // possibleWrite returns a reason if a call may write. The reason explains why the
 // walk would not pair that write with a later publish.
-func (c *checker) possibleWrite(at paths.Frame) verdict.Reason {
+func (c *checker) possibleWrite(at ir.Call) verdict.Reason {
 	n := at.Node
 	for i := range n.Effects {
 		switch e := &n.Effects[i]; {
@@ -315,7 +315,7 @@ func (c *checker) unresolvedCaller(f *ir.Func) verdict.Reason {
 
 // unconfirmedOutbox returns a reason if a call writes to a table that is an outbox
 // only by its name.
-func (c *checker) unconfirmedOutbox(at paths.Frame) verdict.Reason {
+func (c *checker) unconfirmedOutbox(at ir.Call) verdict.Reason {
 	n := at.Node
 	for i := range n.Effects {
 		e := &n.Effects[i]
@@ -355,14 +355,14 @@ func (c *checker) addUnanalyzedSites() {
 		if why.IsValid() {
 			c.pass.Add(check.Site{Kind: verdict.Call, At: at}, why)
 		} else if isUnconfirmedNotify(at.Node) {
-			c.pass.Add(check.Site{Kind: verdict.Publish, At: at}, cmp.Or(c.declaredDelivery([]paths.Frame{at}), verdict.BestEffort.Reason()))
+			c.pass.Add(check.Site{Kind: verdict.Publish, At: at}, cmp.Or(c.declaredDelivery([]ir.Call{at}), verdict.BestEffort.Reason()))
 		}
 	}
 	c.pass.AddUnvisited(verdict.Publish, catalog.Publish)
 }
 
 // skippedPublish returns a reason if at would be a site, had the walk followed it.
-func (c *checker) skippedPublish(at paths.Frame) verdict.Reason {
+func (c *checker) skippedPublish(at ir.Call) verdict.Reason {
 	if heuristic.LibraryPublish.Matches(at.Node.Text) {
 		if why := c.pass.Unresolved(at); why.IsValid() {
 			return why
@@ -370,7 +370,7 @@ func (c *checker) skippedPublish(at paths.Frame) verdict.Reason {
 	}
 	for _, f := range c.pass.Callees(at.Node) {
 		if c.prog.Summary.Reach(f.Symbol).Has(ir.Publishes) && c.isWrapper(f) && c.isSite(at) && c.prog.Calls.MayCall(at.Func, at.Node, f.Symbol) {
-			return cmp.Or(c.pass.LimitWithin(f), c.pass.LimitBefore([]paths.Frame{at}))
+			return cmp.Or(c.pass.LimitWithin(f), c.pass.LimitBefore([]ir.Call{at}))
 		}
 	}
 	return verdict.Reason{}

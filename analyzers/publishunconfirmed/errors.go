@@ -145,7 +145,7 @@ func (c *checker) reportError(r route, i int, f fault) verdict.Reason {
 	if why := c.acceptsLoss(r, i, f); why.IsValid() {
 		return why
 	}
-	c.pass.ReportShared(check.PublishSite(r.path[i:]), f.finding(r.path[i:]), [][]paths.Frame{r.path})
+	c.pass.ReportShared(check.PublishSite(r.path[i:]), f.finding(r.path[i:]), [][]ir.Call{r.path})
 	return verdict.Reason{}
 }
 
@@ -162,20 +162,20 @@ func (c *checker) acceptsLoss(r route, i int, f fault) verdict.Reason {
 		return verdict.StoredCopy.With("the failure is also written to the database")
 	case c.repeatsOnTimer(r.path[i]):
 		return verdict.ErrorUnfollowed.With("a timer repeats the call")
-	case f == errorLogged && slices.ContainsFunc(r.path, func(at paths.Frame) bool { return c.writesAround(at, precedes) }):
+	case f == errorLogged && slices.ContainsFunc(r.path, func(at ir.Call) bool { return c.writesAround(at, precedes) }):
 		return verdict.LoggedAfterWrite.Reason()
 	}
 	return cmp.Or(c.storedCopies.Before(r.path), guard.NotificationName(w).Reason(verdict.NotificationName))
 }
 
 // repeatsOnTimer reports whether at is in a loop that a timer drives, rather than messages.
-func (c *checker) repeatsOnTimer(at paths.Frame) bool {
+func (c *checker) repeatsOnTimer(at ir.Call) bool {
 	return at.Node.InLoop && !c.prog.Summary.Reach(at.Func.Symbol).Has(ir.Receives) &&
 		at.Func.Any(func(n *ir.Node) bool { return n.InLoop && n.WaitsOnTimer })
 }
 
 // storedCopy returns a reason if a call writes a row that a relay or poller publishes.
-func (c *checker) storedCopy(at paths.Frame) verdict.Reason {
+func (c *checker) storedCopy(at ir.Call) verdict.Reason {
 	if at.Node.HasEffect(func(e *ir.Effect) bool {
 		return e.Kind == catalog.OutboxWrite || e.Kind == catalog.Write && c.isPolled(at, e)
 	}) {
@@ -186,21 +186,21 @@ func (c *checker) storedCopy(at paths.Frame) verdict.Reason {
 
 // isPolled reports whether a poller may find the row of a write. If none of its columns is
 // known, there is no evidence for that.
-func (c *checker) isPolled(at paths.Frame, write *ir.Effect) bool {
-	path := []paths.Frame{at}
+func (c *checker) isPolled(at ir.Call, write *ir.Effect) bool {
+	path := []ir.Call{at}
 	return c.prog.Recovery.Polling(paths.Witness{Path: path, Effect: write}).IsValid() &&
 		(write.Statement != nil || len(store.AssignedColumns(write, &paths.Chain{Path: path, Tracer: c.tracer})) > 0)
 }
 
 // writesAround reports whether a call in the given relation to at may write.
-func (c *checker) writesAround(at paths.Frame, related func(paths.Frame, *ir.Node) bool) bool {
+func (c *checker) writesAround(at ir.Call, related func(ir.Call, *ir.Node) bool) bool {
 	return at.Func.Any(func(n *ir.Node) bool { return c.effects(n).Has(ir.Writes) && related(at, n) })
 }
 
-func follows(at paths.Frame, n *ir.Node) bool {
+func follows(at ir.Call, n *ir.Node) bool {
 	return n != nil && cfg.GraphOf(at.Func).Before(at.Node, n)
 }
-func precedes(at paths.Frame, n *ir.Node) bool { return cfg.GraphOf(at.Func).Before(n, at.Node) }
+func precedes(at ir.Call, n *ir.Node) bool { return cfg.GraphOf(at.Func).Before(n, at.Node) }
 
 // effects returns the kinds of effect of n and its callees.
 func (c *checker) effects(n *ir.Node) ir.Kinds {

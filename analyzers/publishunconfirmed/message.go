@@ -2,11 +2,11 @@ package publishunconfirmed
 
 import (
 	"github.com/deliverylint/deliverylint/internal/check"
+	"github.com/deliverylint/deliverylint/internal/ir"
 	"github.com/deliverylint/deliverylint/internal/know/catalog"
 	"github.com/deliverylint/deliverylint/internal/know/category"
 	"github.com/deliverylint/deliverylint/internal/know/finding"
 	"github.com/deliverylint/deliverylint/internal/program/producer"
-	"github.com/deliverylint/deliverylint/internal/query/paths"
 )
 
 // A fault is a way in which a call loses messages. Its text follows the name of the callee.
@@ -33,7 +33,7 @@ var callFaults = map[producer.Confirmation]fault{
 }
 
 // finding describes the fault at the first call of a path to the library.
-func (ft fault) finding(path []paths.Frame) finding.Finding {
+func (ft fault) finding(path []ir.Call) finding.Finding {
 	at, leaf := path[0], path[len(path)-1].Node
 	f := check.NewFinding(at, Name, ft.category, at.Node.Text+" "+ft.text, check.Crash(leaf.Pos, leaf.Text+" fails to deliver the message"))
 	if len(path) > 1 {

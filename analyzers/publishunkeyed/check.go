@@ -14,7 +14,6 @@ import (
 	"github.com/deliverylint/deliverylint/internal/know/heuristic"
 	"github.com/deliverylint/deliverylint/internal/program/producer"
 	"github.com/deliverylint/deliverylint/internal/program/valueflow"
-	"github.com/deliverylint/deliverylint/internal/query/paths"
 )
 
 const (
@@ -50,13 +49,13 @@ type checker struct {
 	// changed holds the tables whose updates or deletes are published.
 	changed map[string]bool
 	// ignored holds the call paths whose keys a client ignores.
-	ignored map[*ir.Client][][]paths.Frame
+	ignored map[*ir.Client][][]ir.Call
 }
 
 func newChecker(pass *check.Pass) *checker {
 	return &checker{
 		pass: pass, prog: pass.Prog, tracer: valueflow.NewTracer(pass.Prog.Values),
-		changed: map[string]bool{}, ignored: map[*ir.Client][][]paths.Frame{},
+		changed: map[string]bool{}, ignored: map[*ir.Client][][]ir.Call{},
 	}
 }
 
@@ -70,7 +69,7 @@ type site struct {
 
 // A route is a call path through a site.
 type route struct {
-	path   []paths.Frame
+	path   []ir.Call
 	topics []ir.Text
 	intent catalog.Intent
 	// writes are those that the message may announce.
@@ -180,5 +179,5 @@ func (c *checker) report(s *site, r route, category, problem string, e evidence)
 	step := finding.Step{Pos: s.At.Node.Pos.Start(), Message: s.At.Node.Text + " " + problem}
 	f := check.NewFinding(s.At, Name, category, step.Message+consequence, e.Step, step)
 	f.Evidence = e.basis
-	c.pass.ReportShared(s.Site, f, [][]paths.Frame{r.path})
+	c.pass.ReportShared(s.Site, f, [][]ir.Call{r.path})
 }

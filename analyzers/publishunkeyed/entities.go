@@ -45,9 +45,9 @@ func (r route) inserts() bool {
 // announcedWrites returns the writes that always precede the first call of path and share
 // data with it. There are none if a wrapper collects that data in a buffer, because one
 // message may then cover many rows.
-func (c *checker) announcedWrites(path []paths.Frame) []write {
+func (c *checker) announcedWrites(path []ir.Call) []write {
 	buffers := func(n *ir.Node) bool { return n.Kind == ir.NodeBuffer }
-	if slices.ContainsFunc(path[1:], func(at paths.Frame) bool { return at.Func.Any(buffers) }) {
+	if slices.ContainsFunc(path[1:], func(at ir.Call) bool { return at.Func.Any(buffers) }) {
 		return nil
 	}
 	var out []write

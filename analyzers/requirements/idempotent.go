@@ -81,7 +81,7 @@ func (c *checker) handlerOf(s check.Site) *ir.Func {
 }
 
 func (c *checker) isDeclaredIdempotent(s check.Site) bool {
-	return slices.ContainsFunc(append(slices.Clip(s.Calls), s.At), func(at paths.Frame) bool {
+	return slices.ContainsFunc(append(slices.Clip(s.Calls), s.At), func(at ir.Call) bool {
 		return summary.Annotation(c.IR.Outermost(at.Func), directive.Idempotent) != nil
 	})
 }

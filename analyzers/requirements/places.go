@@ -9,7 +9,6 @@ import (
 	"github.com/deliverylint/deliverylint/internal/ir"
 	"github.com/deliverylint/deliverylint/internal/know/finding"
 	"github.com/deliverylint/deliverylint/internal/know/heuristic"
-	"github.com/deliverylint/deliverylint/internal/query/paths"
 )
 
 // This file decides where an outcome is reported.
@@ -30,7 +29,7 @@ func violation(message string) verdict.Reason { return verdict.Finding.With(mess
 
 // isEditable reports whether a comment can be put at the call. That does not depend on the
 // packages that a run reports on.
-func (c *checker) isEditable(at paths.Frame) bool {
+func (c *checker) isEditable(at ir.Call) bool {
 	return at.Node.Pos.Line > 0 && c.IR.Own[at.Func.Package] && !c.IR.Generated[at.Node.Pos.File]
 }
 
@@ -76,11 +75,11 @@ func (c *checker) merge(places []place) (merged []place) {
 }
 
 // isTestSupport reports whether a call is in code that no rule reports on.
-func isTestSupport(at paths.Frame) bool { return heuristic.TestSupportFile.Matches(at.Func.Pos.File) }
+func isTestSupport(at ir.Call) bool { return heuristic.TestSupportFile.Matches(at.Func.Pos.File) }
 
 // declarationOf returns a site that stands for f as a whole.
 func declarationOf(f *ir.Func) check.Site {
-	return check.Site{Kind: verdict.Call, At: paths.Frame{Func: f, Node: &ir.Node{Pos: f.Pos, Text: f.Name}}}
+	return check.Site{Kind: verdict.Call, At: ir.Call{Func: f, Node: &ir.Node{Pos: f.Pos, Text: f.Name}}}
 }
 
 func (p place) finding(category, message string) finding.Finding {
@@ -95,4 +94,4 @@ func (p place) finding(category, message string) finding.Finding {
 	return f
 }
 
-func last(path []paths.Frame) paths.Frame { return path[len(path)-1] }
+func last(path []ir.Call) ir.Call { return path[len(path)-1] }

@@ -6,7 +6,6 @@ import (
 	"github.com/deliverylint/deliverylint/internal/ir"
 	"github.com/deliverylint/deliverylint/internal/ir/cfg"
 	"github.com/deliverylint/deliverylint/internal/know/catalog"
-	"github.com/deliverylint/deliverylint/internal/query/paths"
 )
 
 // This file finds the paths on which a change commits without its record.
@@ -35,14 +34,14 @@ func (c *checker) alwaysRunsWith(change *write, records []*write) bool {
 // mayFailAlone reports whether the transaction can go on after record has failed, because a call
 // from the given level down discards or only logs the error.
 func (c *checker) mayFailAlone(record *write, level int) bool {
-	return !c.AbortsTxOnError(last(record.Path).Node, record.Effect) && slices.ContainsFunc(record.Path[level:], func(at paths.Frame) bool {
+	return !c.AbortsTxOnError(last(record.Path).Node, record.Effect) && slices.ContainsFunc(record.Path[level:], func(at ir.Call) bool {
 		return at.Node.ErrIgnored || !at.Node.ErrEscapes && cfg.ContinuesAfterError(at.Func, at.Node)
 	})
 }
 
 // maySkip reports whether a path through the call change succeeds without any of the calls records.
 // A loop over events is taken to have one.
-func (c *checker) maySkip(change paths.Frame, records []*ir.Node) bool {
+func (c *checker) maySkip(change ir.Call, records []*ir.Node) bool {
 	f, g := change.Func, cfg.GraphOf(change.Func)
 	home := g.BlockOf(change.Node)
 	var stops []int

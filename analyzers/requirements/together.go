@@ -20,7 +20,7 @@ func (c *checker) isRecord(r catalog.Requirement, w *write) bool {
 	if r.Table != "" {
 		return c.isOn(w, r.Table) && w.mayInsert()
 	}
-	return slices.ContainsFunc(w.Path, func(at paths.Frame) bool {
+	return slices.ContainsFunc(w.Path, func(at ir.Call) bool {
 		n := at.Node
 		return denotes(at.Func.Symbol, r.Function) || denotes(n.Static, r.Function) ||
 			denotes("("+n.Iface+")."+n.Method, r.Function) || n.Entry != nil && n.Entry.Symbol == r.Function

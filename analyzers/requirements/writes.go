@@ -89,10 +89,10 @@ func (w *write) isPassedTx() bool {
 func (w *write) entry() *ir.Func { return w.Path[0].Func }
 
 // statement returns the call that spells out the statement.
-func (w *write) statement() paths.Frame { return w.chain.Path[w.chain.InnermostClosure(w.level)] }
+func (w *write) statement() ir.Call { return w.chain.Path[w.chain.InnermostClosure(w.level)] }
 
 // caller returns the call of the store's method.
-func (w *write) caller() paths.Frame {
+func (w *write) caller() ir.Call {
 	at, inner := w.chain.Site(w.level), w.statement().Func
 	if !inner.Method && at.Func.Package == inner.Package && at.Func.IsStoreMethod() { // it delegates to a function
 		return w.chain.Site(slices.Index(w.chain.Path, at))
@@ -102,7 +102,7 @@ func (w *write) caller() paths.Frame {
 
 // at returns the outcome why at one of the calls of w. The methods of a store get their handle
 // and table in the same way, so a doubt about those has the store as its cause.
-func (w *write) at(call paths.Frame, why verdict.Reason) place {
+func (w *write) at(call ir.Call, why verdict.Reason) place {
 	cause := ownerOf(w.statement().Func)
 	if why.Code == verdict.CallerTransaction { // accepting one caller says nothing about the next
 		cause = w.entry().Symbol

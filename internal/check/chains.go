@@ -3,16 +3,16 @@ package check
 import (
 	"cmp"
 
+	"github.com/deliverylint/deliverylint/internal/ir"
 	"github.com/deliverylint/deliverylint/internal/know/catalog"
 	"github.com/deliverylint/deliverylint/internal/know/finding"
-	"github.com/deliverylint/deliverylint/internal/query/paths"
 )
 
 // Chains returns the call chains of s. A site may list several chains in a row, each of
 // which starts in the same function.
 func (p *Pass) Chains(s Site) [][]finding.Call {
 	var out [][]finding.Call
-	for _, frames := range [][]paths.Frame{s.Calls, s.Related} {
+	for _, frames := range [][]ir.Call{s.Calls, s.Related} {
 		for _, at := range frames {
 			if at.Func == frames[0].Func {
 				out = append(out, nil)
@@ -25,7 +25,7 @@ func (p *Pass) Chains(s Site) [][]finding.Call {
 	return out
 }
 
-func (p *Pass) describeCall(at paths.Frame) finding.Call {
+func (p *Pass) describeCall(at ir.Call) finding.Call {
 	n := at.Node
 	c := finding.Call{Pos: n.Pos.Start()}
 	if h, ok := p.Prog.Handlers.HandlerFor(at.Func.Symbol); ok {

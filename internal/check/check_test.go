@@ -13,7 +13,7 @@ import (
 	"github.com/deliverylint/deliverylint/internal/base/verdict"
 	"github.com/deliverylint/deliverylint/internal/check"
 	"github.com/deliverylint/deliverylint/internal/check/enginetest"
-	"github.com/deliverylint/deliverylint/internal/query/paths"
+	"github.com/deliverylint/deliverylint/internal/ir"
 )
 
 func run(t *testing.T, rule, src string) *check.Pass {
@@ -70,14 +70,14 @@ func b(n int) { a(n - 1) }
 		"site() }; func caller() { mark(); F(0)":    true,
 	} {
 		p := enginetest.Build(t, decls+"func F(n int) { "+body+" }")
-		search := check.NewPass("", p.Result).NewSearch(nil, func(at paths.Frame) verdict.Reason {
+		search := check.NewPass("", p.Result).NewSearch(nil, func(at ir.Call) verdict.Reason {
 			if at.Node.Static == "p.mark" {
 				return verdict.UnrelatedWrite.Reason()
 			}
 			return verdict.Reason{}
 		})
 		search.Within(p.Func("p.a")) // visits b while a is unfinished
-		if got := search.Before([]paths.Frame{p.Call("p.F", "site")}).IsValid(); got != want {
+		if got := search.Before([]ir.Call{p.Call("p.F", "site")}).IsValid(); got != want {
 			t.Errorf("%s: got %t, want %t", body, got, want)
 		}
 	}

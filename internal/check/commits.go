@@ -6,7 +6,6 @@ import (
 	"github.com/deliverylint/deliverylint/internal/ir"
 	"github.com/deliverylint/deliverylint/internal/ir/cfg"
 	"github.com/deliverylint/deliverylint/internal/know/catalog"
-	"github.com/deliverylint/deliverylint/internal/query/paths"
 )
 
 // Commits finds the transactions that a function begins and does not commit.
@@ -23,7 +22,7 @@ func (p *Pass) NewCommits() *Commits {
 
 // Pending returns the begin, up to the call at, of a transaction that only a later call of the same
 // function can commit, or nil.
-func (c *Commits) Pending(at paths.Frame) *ir.Node {
+func (c *Commits) Pending(at ir.Call) *ir.Node {
 	f := at.Func
 	if f.StoresTx || !c.Begins.Within(f) {
 		return nil
@@ -39,7 +38,7 @@ func (c *Commits) Pending(at paths.Frame) *ir.Node {
 			return g.Before(begin, n) && g.Before(n, at.Node) && c.MayCommit(f, n)
 		}
 		switch {
-		case !begin.DataResult && begin.Entry == nil, !c.Begins.At(paths.Frame{Func: f, Node: begin}):
+		case !begin.DataResult && begin.Entry == nil, !c.Begins.At(ir.Call{Func: f, Node: begin}):
 		case begin != at.Node && !g.Precedes(begin, at.Node):
 		case slices.ContainsFunc(f.Returns, holds): // the caller commits
 		case c.MayCommit(f, begin), c.MayCommit(f, at.Node), f.Any(commitsOutOfOrder), f.Any(hasCommitted):
@@ -51,7 +50,7 @@ func (c *Commits) Pending(at paths.Frame) *ir.Node {
 }
 
 // Missing reports whether a transaction is pending at the call, and no commit can follow.
-func (c *Commits) Missing(at paths.Frame) bool {
+func (c *Commits) Missing(at ir.Call) bool {
 	return c.Pending(at) != nil && !at.Func.Any(func(n *ir.Node) bool {
 		return c.MayCommit(at.Func, n) && (at.Node.Kind == ir.NodeDefer || cfg.GraphOf(at.Func).Precedes(at.Node, n))
 	})
@@ -59,11 +58,11 @@ func (c *Commits) Missing(at paths.Frame) bool {
 
 // MayCommit reports whether the node n of f may lead to a commit.
 func (c *Commits) MayCommit(f *ir.Func, n *ir.Node) bool {
-	return n.IsCall() && c.possible.At(paths.Frame{Func: f, Node: n})
+	return n.IsCall() && c.possible.At(ir.Call{Func: f, Node: n})
 }
 
 // mayCommit reports whether a call commits, or is out of sight and may do so.
-func (p *Pass) mayCommit(at paths.Frame) bool {
+func (p *Pass) mayCommit(at ir.Call) bool {
 	isTx := func(v *ir.Value) bool { return v != nil && v.Class == catalog.Tx }
 	switch n := at.Node; {
 	case n.Method == "Commit": // behind an interface

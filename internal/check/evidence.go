@@ -46,7 +46,7 @@ func (p *Pass) Findings() []finding.Finding {
 // restsOnName reports whether an effect of s, or the handler of a consumer's site,
 // was inferred from a name.
 func (p *Pass) restsOnName(s Site) bool {
-	return slices.ContainsFunc(slices.Concat(s.Calls, s.Related), func(at paths.Frame) bool {
+	return slices.ContainsFunc(slices.Concat(s.Calls, s.Related), func(at ir.Call) bool {
 		h, _ := p.Prog.Handlers.HandlerFor(at.Func.Symbol)
 		return h.ByName && s.Kind != verdict.Publish || at.Node.HasEffect(func(e *ir.Effect) bool { return e.ByName || e.Inferred })
 	})
@@ -56,7 +56,7 @@ func (p *Pass) restsOnName(s Site) bool {
 // that cannot have the effect to which the call leads. calls is a sequence of call
 // paths, each of which ends in an effect. A dispatcher runs all of its handlers in
 // turn, and a callback is determined by its caller, so neither is in doubt.
-func (p *Pass) restsOnPossibleCallee(calls []paths.Frame) bool {
+func (p *Pass) restsOnPossibleCallee(calls []ir.Call) bool {
 	var effect ir.Kinds
 	for i, at := range slices.Backward(calls) {
 		n := at.Node

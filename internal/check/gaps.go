@@ -12,7 +12,6 @@ import (
 	"github.com/deliverylint/deliverylint/internal/ir/cfg"
 	"github.com/deliverylint/deliverylint/internal/know/catalog"
 	"github.com/deliverylint/deliverylint/internal/know/heuristic"
-	"github.com/deliverylint/deliverylint/internal/query/paths"
 )
 
 // This file finds the gaps in the analysis: limits, unresolved calls and libraries
@@ -47,20 +46,20 @@ func (p *Pass) limitOf(f *ir.Func, impact limit.Impact) verdict.Reason {
 }
 
 // lostValues returns a reason if value flow is incomplete in one of the functions.
-func (p *Pass) lostValues(calls []paths.Frame) verdict.Reason {
-	return first(calls, func(c paths.Frame) verdict.Reason { return p.limitOf(c.Func, limit.LosesValues) })
+func (p *Pass) lostValues(calls []ir.Call) verdict.Reason {
+	return first(calls, func(c ir.Call) verdict.Reason { return p.limitOf(c.Func, limit.LosesValues) })
 }
 
 // LimitBefore returns a reason if a limit was reached on the way to the last call of
 // path. Like LimitWithin, it must not be called before the rule's last walk.
-func (p *Pass) LimitBefore(path []paths.Frame) verdict.Reason { return p.limited.Before(path) }
+func (p *Pass) LimitBefore(path []ir.Call) verdict.Reason { return p.limited.Before(path) }
 
 // LimitWithin returns a reason if a limit was reached in f or its callees.
 func (p *Pass) LimitWithin(f *ir.Func) verdict.Reason { return p.limited.Within(f) }
 
 // OmittedCallees returns a reason if a call has too many callees to follow and one
 // of them writes or publishes. A parameter is resolved by the walk instead.
-func (p *Pass) OmittedCallees(at paths.Frame) verdict.Reason {
+func (p *Pass) OmittedCallees(at ir.Call) verdict.Reason {
 	n := at.Node
 	if len(n.Effects) > 0 || n.CallsParameter() || !p.Prog.Summary.AnyReaches(p.Prog.Calls.Omitted(at.Func, n), ir.Writes|ir.Publishes|ir.WritesOutbox) {
 		return verdict.Reason{}
@@ -70,7 +69,7 @@ func (p *Pass) OmittedCallees(at paths.Frame) verdict.Reason {
 
 // Unresolved returns a reason if a call that can fail goes through one of the
 // module's interfaces, or through a function value, and has no known target.
-func (p *Pass) Unresolved(at paths.Frame) verdict.Reason {
+func (p *Pass) Unresolved(at ir.Call) verdict.Reason {
 	n, graph := at.Node, p.Prog.Calls
 	isFallibleDynamicCall := n.IsCall() && n.ErrResult && n.Static == ""
 	if !isFallibleDynamicCall || hasMeaning(n) || !p.Prog.IR.Own[at.Func.Package] || len(graph.PossibleCallees(at.Func, n)) > 0 {
@@ -139,7 +138,7 @@ func (p *Pass) Unread(n *ir.Node, rule *heuristic.Rule, code verdict.Code) verdi
 }
 
 // UnknownWrite returns a reason if a call may write without the analysis seeing it.
-func (p *Pass) UnknownWrite(at paths.Frame) verdict.Reason {
+func (p *Pass) UnknownWrite(at ir.Call) verdict.Reason {
 	n := at.Node
 	if n.HasEffect(func(e *ir.Effect) bool { return e.IsUnreadQuery() && e.SQLParam == nil }) {
 		return verdict.SQLUnresolved.With(n.Text)
@@ -171,7 +170,7 @@ func (p *Pass) CallbackMayWrite(f *ir.Func, n *ir.Node) bool {
 
 // WrapsWrite reports whether a call runs a stored function or an adapter that writes only
 // through a function that it wraps, as middleware does. The walk may not know which one.
-func (p *Pass) WrapsWrite(at paths.Frame) bool {
+func (p *Pass) WrapsWrite(at ir.Call) bool {
 	n := at.Node
 	isAdapter := func(symbol string) bool { return len(p.Prog.Calls.IndirectFuncsIn(ir.ParamKey(symbol, 0))) > 0 }
 	if n.Static != "" || n.CallsParameter() {
@@ -189,7 +188,7 @@ func (p *Pass) WrapsWrite(at paths.Frame) bool {
 func (p *Pass) AddUnvisited(kind verdict.Kind, effect catalog.Kind) {
 	for at := range p.Nodes() {
 		if at.Node.HasEffect(func(e *ir.Effect) bool { return e.Kind == effect }) && !p.Covers(at.Node) && !p.Prog.Handlers.IsDeadCode(at.Func) {
-			p.Add(Site{Kind: kind, At: at}, cmp.Or(p.LimitBefore([]paths.Frame{at}), verdict.NotVisited.Reason()))
+			p.Add(Site{Kind: kind, At: at}, cmp.Or(p.LimitBefore([]ir.Call{at}), verdict.NotVisited.Reason()))
 		}
 	}
 }

@@ -20,8 +20,8 @@ import (
 // PublishPaths extends start, which ends in a publish, through the callers of the
 // functions that only wrap it. There is at least one result. If there are too many,
 // the reason says so.
-func (p *Pass) PublishPaths(start ...ir.Call) (all [][]paths.Frame, truncated verdict.Reason) {
-	for queue := [][]paths.Frame{start}; len(queue) > 0; queue = queue[1:] {
+func (p *Pass) PublishPaths(start ...ir.Call) (all [][]ir.Call, truncated verdict.Reason) {
+	for queue := [][]ir.Call{start}; len(queue) > 0; queue = queue[1:] {
 		path, f, before := queue[0], queue[0][0].Func, len(queue)
 		for _, caller := range p.Prog.Calls.Edges().Callers[f] {
 			switch {
@@ -33,7 +33,7 @@ func (p *Pass) PublishPaths(start ...ir.Call) (all [][]paths.Frame, truncated ve
 				p.Limits.Record(limit.PublishPaths, f.Symbol)
 				truncated = p.reached(limit.PublishPaths, start[0].Func)
 			default:
-				queue = append(queue, append([]paths.Frame{caller}, path...))
+				queue = append(queue, append([]ir.Call{caller}, path...))
 			}
 		}
 		if len(queue) == before {
@@ -55,7 +55,7 @@ func passesOtherType(outer, call *ir.Node, method *ir.Func) bool {
 
 // wrapsPublish reports whether the function of a publishing call acts on behalf of its
 // callers, rather than for a change, message, request or timer of its own.
-func (p *Pass) wrapsPublish(at paths.Frame) bool {
+func (p *Pass) wrapsPublish(at ir.Call) bool {
 	f := at.Func
 	if f.Synthetic || !p.Prog.IR.Own[f.Package] {
 		return true
@@ -66,7 +66,7 @@ func (p *Pass) wrapsPublish(at paths.Frame) bool {
 
 // NonEvent returns a reason if the names on a call path, or those of all its topics,
 // suggest that the message is a log entry or telemetry.
-func NonEvent(path []paths.Frame, topics []ir.Text) verdict.Reason {
+func NonEvent(path []ir.Call, topics []ir.Text) verdict.Reason {
 	var m heuristic.Match
 	for _, t := range topics {
 		if m = cmp.Or(heuristic.TelemetryName.Find(t.String()), heuristic.LogName.Find(t.String())); !m.OK() {
@@ -82,12 +82,12 @@ func NonEvent(path []paths.Frame, topics []ir.Text) verdict.Reason {
 // SettingSite returns the site of a producer's setting.
 func (p *Pass) SettingSite(s producer.Setting) Site {
 	f := cmp.Or(p.Prog.IR.Funcs[s.Func], p.Prog.IR.Funcs[s.Client.Func])
-	return Site{Kind: verdict.Producer, At: paths.Frame{Func: f, Node: &ir.Node{Pos: s.Pos, Text: s.Name}}}
+	return Site{Kind: verdict.Producer, At: ir.Call{Func: f, Node: &ir.Node{Pos: s.Pos, Text: s.Name}}}
 }
 
 // ReportSetting reports a setting once for all the publishes that it affects. Each
 // element of affected is a call path to one of them.
-func (p *Pass) ReportSetting(s producer.Setting, category, message string, affected [][]paths.Frame) {
+func (p *Pass) ReportSetting(s producer.Setting, category, message string, affected [][]ir.Call) {
 	site := p.SettingSite(s)
 	f := NewFinding(site.At, p.rule, category, message)
 	f.Flow = []finding.Step{{Pos: f.Pos, Message: "the producer is configured here"}}
@@ -106,7 +106,7 @@ func (p *Pass) ReportSetting(s producer.Setting, category, message string, affec
 
 // ReportShared reports a violation that several call paths share. If its site is out of
 // scope, each path is recorded as unknown instead.
-func (p *Pass) ReportShared(s Site, f finding.Finding, affected [][]paths.Frame) {
+func (p *Pass) ReportShared(s Site, f finding.Finding, affected [][]ir.Call) {
 	p.Report(s, f)
 	for _, path := range affected {
 		if s.Calls = path; p.result(s) == nil {
@@ -116,6 +116,6 @@ func (p *Pass) ReportShared(s Site, f finding.Finding, affected [][]paths.Frame)
 }
 
 // PublishSite returns the site at the start of a call path to a publish.
-func PublishSite(path []paths.Frame) Site {
+func PublishSite(path []ir.Call) Site {
 	return Site{Kind: verdict.Publish, At: path[0], Calls: path}
 }

@@ -50,7 +50,7 @@ func (p *Pass) IsEntry(f *ir.Func) bool {
 type Search struct {
 	pass   *Pass
 	inFunc func(*ir.Func) verdict.Reason
-	atCall func(paths.Frame) verdict.Reason
+	atCall func(ir.Call) verdict.Reason
 
 	within, above memo.Search[*ir.Func, verdict.Reason]
 }
@@ -58,12 +58,12 @@ type Search struct {
 // NewSearch returns a search for a function or call for which inFunc or atCall
 // returns a reason. Either may be nil. Their results must not change once the
 // search is in use.
-func (p *Pass) NewSearch(inFunc func(*ir.Func) verdict.Reason, atCall func(paths.Frame) verdict.Reason) *Search {
+func (p *Pass) NewSearch(inFunc func(*ir.Func) verdict.Reason, atCall func(ir.Call) verdict.Reason) *Search {
 	if inFunc == nil {
 		inFunc = func(*ir.Func) verdict.Reason { return verdict.Reason{} }
 	}
 	if atCall == nil {
-		atCall = func(paths.Frame) verdict.Reason { return verdict.Reason{} }
+		atCall = func(ir.Call) verdict.Reason { return verdict.Reason{} }
 	}
 	return &Search{pass: p, inFunc: inFunc, atCall: atCall}
 }
@@ -74,24 +74,24 @@ func (s *Search) Within(f *ir.Func) verdict.Reason {
 }
 
 // At searches the function of a call, that call and its transitive callees.
-func (s *Search) At(call paths.Frame) verdict.Reason {
+func (s *Search) At(call ir.Call) verdict.Reason {
 	return s.nodes(call.Func, []*ir.Node{call.Node})
 }
 
 // Before searches the functions of a call path and everything that may run before
 // its last call, back to the start of the enclosing handler or request.
-func (s *Search) Before(path []paths.Frame) verdict.Reason {
+func (s *Search) Before(path []ir.Call) verdict.Reason {
 	f := path[0].Func
 	if r := s.Earlier(path); r.IsValid() || s.pass.IsEntry(f) {
 		return r
 	}
 	return s.above.Visit(f, func() verdict.Reason {
-		return first(s.pass.Prog.Calls.Edges().Callers[f], func(c ir.Call) verdict.Reason { return s.Before([]paths.Frame{c}) })
+		return first(s.pass.Prog.Calls.Edges().Callers[f], func(c ir.Call) verdict.Reason { return s.Before([]ir.Call{c}) })
 	})
 }
 
 // Earlier is like Before but does not search the callers of the path.
-func (s *Search) Earlier(path []paths.Frame) verdict.Reason {
+func (s *Search) Earlier(path []ir.Call) verdict.Reason {
 	for _, at := range slices.Backward(path) {
 		if r := s.nodes(at.Func, predecessors(at)); r.IsValid() {
 			return r
@@ -109,7 +109,7 @@ func (s *Search) nodes(f *ir.Func, nodes []*ir.Node) verdict.Reason {
 		if n == nil || !n.IsCall() {
 			return verdict.Reason{}
 		}
-		if r := s.atCall(paths.Frame{Func: f, Node: n}); r.IsValid() {
+		if r := s.atCall(ir.Call{Func: f, Node: n}); r.IsValid() {
 			return r.At(n.Pos.Start())
 		}
 		return first(s.pass.Callees(n), s.Within)
@@ -128,7 +128,7 @@ func first[E *ir.Node | *ir.Func | ir.Call](list []E, reason func(E) verdict.Rea
 
 // predecessors returns the calls that may run before at in its function, including
 // goroutines that it may have awaited. Earlier iterations of the loops around at do not count.
-func predecessors(at paths.Frame) []*ir.Node {
+func predecessors(at ir.Call) []*ir.Node {
 	f := at.Func
 	home := f.BlockOf(at.Node)
 	if home < 0 {

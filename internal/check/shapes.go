@@ -10,21 +10,20 @@ import (
 	"github.com/deliverylint/deliverylint/internal/know/catalog"
 	"github.com/deliverylint/deliverylint/internal/know/heuristic"
 	"github.com/deliverylint/deliverylint/internal/know/rulename"
-	"github.com/deliverylint/deliverylint/internal/query/paths"
 )
 
 // This file weighs the handlers and calls that are known only by their shape. They can
 // support a warning, but never make a site safe.
 
 // shapedCall returns a reason if the meaning of a call was inferred from its shape.
-func shapedCall(at paths.Frame) verdict.Reason {
+func shapedCall(at ir.Call) verdict.Reason {
 	if e := at.Node.Entry; e == nil || !e.ByName {
 		return verdict.Reason{}
 	}
 	return verdict.EffectByName.With(at.Node.Text).At(at.Node.Pos.Start())
 }
 
-func (s Site) frames() []paths.Frame { return slices.Concat(s.Calls, s.Related, []paths.Frame{s.At}) }
+func (s Site) frames() []ir.Call { return slices.Concat(s.Calls, s.Related, []ir.Call{s.At}) }
 
 // presumedHandler returns the function that s matters only as part of, if that merely looks
 // like a handler. Otherwise it returns nil.

@@ -7,7 +7,6 @@ import (
 
 	"github.com/deliverylint/deliverylint/internal/ir"
 	"github.com/deliverylint/deliverylint/internal/know/finding"
-	"github.com/deliverylint/deliverylint/internal/query/paths"
 )
 
 // Step returns the step of a finding in which the call n does what predicate says.
@@ -21,7 +20,7 @@ func Crash(pos ir.Position, message string) finding.Step {
 }
 
 // NewFinding returns a proven warning at a call. The rule may change either attribute.
-func NewFinding(at paths.Frame, rule, category, message string, flow ...finding.Step) finding.Finding {
+func NewFinding(at ir.Call, rule, category, message string, flow ...finding.Step) finding.Finding {
 	return finding.Finding{
 		Rule: rule, Category: category, Tier: finding.Warning, Evidence: finding.Proven,
 		Pos: at.Node.Pos.Start(), End: at.Node.Pos.End(),

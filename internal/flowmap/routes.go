@@ -10,7 +10,6 @@ import (
 	"github.com/deliverylint/deliverylint/internal/know/catalog"
 	"github.com/deliverylint/deliverylint/internal/know/heuristic"
 	"github.com/deliverylint/deliverylint/internal/know/rulename"
-	"github.com/deliverylint/deliverylint/internal/query/paths"
 )
 
 // This file collects the verdicts on the code that handles a message.
@@ -24,7 +23,7 @@ type routeWalk struct {
 	label string
 	top   *pointsto.Frame
 
-	nodes    []paths.Frame
+	nodes    []ir.Call
 	funcs    []*ir.Func
 	reached  map[string]bool   // by symbol
 	resolved map[*ir.Node]bool // calls whose callees all have frames
@@ -125,7 +124,7 @@ func (w *routeWalk) reach(f *ir.Func) {
 // visitNode records n and, if its frames may be incomplete, its callees in the call graph.
 func (w *routeWalk) visitNode(f *ir.Func, n *ir.Node, incomplete bool) {
 	if !w.seen[n] {
-		w.seen[n], w.nodes = true, append(w.nodes, paths.Frame{Func: f, Node: n})
+		w.seen[n], w.nodes = true, append(w.nodes, ir.Call{Func: f, Node: n})
 	}
 	if !n.IsCall() || !incomplete && n.MediatorRequest() == "" {
 		return

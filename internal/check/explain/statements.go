@@ -40,13 +40,13 @@ type describer struct {
 	incomplete bool
 }
 
-func (d *describer) visit(path []paths.Frame, f *ir.Func) {
+func (d *describer) visit(path []ir.Call, f *ir.Func) {
 	if f == nil || d.seen[f.Symbol] {
 		return
 	}
 	d.seen[f.Symbol] = true
 	for n := range f.Calls() {
-		way := paths.Chain{Path: append(slices.Clone(path), paths.Frame{Func: f, Node: n}), Tracer: d.w.From}
+		way := paths.Chain{Path: append(slices.Clone(path), ir.Call{Func: f, Node: n}), Tracer: d.w.From}
 		for i := range n.Effects {
 			d.effect(&way, &n.Effects[i])
 		}

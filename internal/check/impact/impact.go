@@ -23,9 +23,9 @@ import (
 
 // A Site is the code of a finding.
 type Site struct {
-	At paths.Frame
+	At ir.Call
 	// Calls lead to At and from there to the library. Related lead to the other effect.
-	Calls, Related []paths.Frame
+	Calls, Related []ir.Call
 }
 
 // A subject is a finding with its code.
@@ -115,7 +115,7 @@ func (s subject) group() finding.Group {
 	}
 	// The paths of a consumer's finding start in the function that has the ack or the check.
 	owner := s.At.Func
-	if i := slices.IndexFunc(s.Calls, func(at paths.Frame) bool { return !at.Func.Synthetic }); i >= 0 {
+	if i := slices.IndexFunc(s.Calls, func(at ir.Call) bool { return !at.Func.Synthetic }); i >= 0 {
 		owner = s.Calls[i].Func
 	}
 	switch {

@@ -12,7 +12,7 @@ import (
 
 // AtomicClaim returns a reason if one of the calls is declared to claim the message and
 // run its callback in one transaction, as Do of a generated inbox is.
-func AtomicClaim(calls []paths.Frame) verdict.Reason {
+func AtomicClaim(calls []ir.Call) verdict.Reason {
 	for _, call := range calls {
 		if call.Node != nil && slices.ContainsFunc(call.Node.Annotations(), func(d directive.Directive) bool { return d.Atomic }) {
 			return atCall(verdict.Claimed, call.Node)
@@ -22,7 +22,7 @@ func AtomicClaim(calls []paths.Frame) verdict.Reason {
 }
 
 // AlwaysClaimed reports whether handlers reach a call only through an [AtomicClaim].
-func (fd *lockFinder) AlwaysClaimed(call paths.Frame) bool {
+func (fd *lockFinder) AlwaysClaimed(call ir.Call) bool {
 	chains := fd.To(call.Func, call.Node)
 	return len(chains) > 0 && !slices.ContainsFunc(chains, func(c paths.Chain) bool { return !AtomicClaim(c.Path).IsValid() })
 }
@@ -56,12 +56,12 @@ func (fd *lockFinder) isLockedAbove(chain *paths.Chain, level int) bool {
 
 // locksAroundClosure reports whether the first call of path takes a lock for the closure that comes
 // next, as WithLock does. A lock within the closure does not count: it may come too late.
-func (fd *lockFinder) locksAroundClosure(path []paths.Frame) bool {
+func (fd *lockFinder) locksAroundClosure(path []ir.Call) bool {
 	return len(path) > 1 && path[1].Func.Parent == path[0].Func.Symbol && fd.takesLockBeside(path[0].Func, path[0].Node, path[1].Func)
 }
 
 // follows reports whether a call that satisfies match may precede the call at.
-func (fd *lockFinder) follows(at paths.Frame, match func(*ir.Func, *ir.Node) bool) bool {
+func (fd *lockFinder) follows(at ir.Call, match func(*ir.Func, *ir.Node) bool) bool {
 	return at.Func.Any(func(n *ir.Node) bool {
 		return n != at.Node && n.Kind == ir.NodeCall && cfg.GraphOf(at.Func).Before(n, at.Node) && match(at.Func, n)
 	})
@@ -69,7 +69,7 @@ func (fd *lockFinder) follows(at paths.Frame, match func(*ir.Func, *ir.Node) boo
 
 // MayRunInTransaction reports whether a transaction may be open when f is called.
 func (fd *lockFinder) MayRunInTransaction(f *ir.Func) bool {
-	return paths.TransactionsOf(fd.prog).MayBeOpen([]paths.Frame{{Func: f}})
+	return paths.TransactionsOf(fd.prog).MayBeOpen([]ir.Call{{Func: f}})
 }
 
 // mayRollBack reports whether the last call of the chain may run in a transaction.

@@ -7,8 +7,8 @@ import (
 
 	"github.com/deliverylint/deliverylint/internal/base/limit"
 	"github.com/deliverylint/deliverylint/internal/check/enginetest"
+	"github.com/deliverylint/deliverylint/internal/ir"
 	"github.com/deliverylint/deliverylint/internal/query/guard"
-	"github.com/deliverylint/deliverylint/internal/query/paths"
 )
 
 // TestOtherCasesDoNotCount checks that a handler for many kinds of events is searched for the
@@ -54,7 +54,7 @@ func Inner(id string) error { db.Exec("UPDATE accounts SET n = n + 1 WHERE id = 
 		for n, want := range map[int]limit.Limit{l.Max() - 10: 0, l.Max() + 10: l} {
 			p := enginetest.Build(t, generate(n))
 			finder := guard.NewFinder(p.Program)
-			chain := finder.FromFrames([]paths.Frame{p.Call("p.Inner", "Exec")})
+			chain := finder.FromFrames([]ir.Call{p.Call("p.Inner", "Exec")})
 			if got := finder.StrongestGuard(chain); got.Limit != want {
 				t.Errorf("%s with %d: got %v", l, n, got)
 			}

@@ -85,7 +85,7 @@ func agreeAtFork(a, b *paths.Chain, agree func(g *cfg.Graph, x, y *ir.Node) bool
 // call that does more than read, or its handler then fails in any case. A write there
 // records the outcome of the handler's own attempt.
 func (fd *branchFinder) RecordsFailure(chain *paths.Chain) bool {
-	return alwaysFailsAfter(chain.Path[0]) || slices.ContainsFunc(chain.Path, func(l paths.Frame) bool {
+	return alwaysFailsAfter(chain.Path[0]) || slices.ContainsFunc(chain.Path, func(l ir.Call) bool {
 		return slices.ContainsFunc(cfg.GraphOf(l.Func).Decisions(l.Node), func(d cfg.Decision) bool {
 			return d.Dominates && d.Side == cfg.ErrorSide(l.Func, d.Index) && fd.isWorkOutcome(l.Func, d.If.Key)
 		})
@@ -93,7 +93,7 @@ func (fd *branchFinder) RecordsFailure(chain *paths.Chain) bool {
 }
 
 // alwaysFailsAfter reports whether every path from a call returns a new error.
-func alwaysFailsAfter(at paths.Frame) bool {
+func alwaysFailsAfter(at ir.Call) bool {
 	f := at.Func
 	succs := func(block int) []int { return f.Blocks[block].Succs }
 	// The error that is returned may be a field of a library's result, as in db.Save(row).Error.
@@ -111,7 +111,7 @@ func alwaysFailsAfter(at paths.Frame) bool {
 // RecordsOutcome reports whether the success or failure of a call on the chain that does more
 // than read chooses between all of the given constants.
 func (fd *branchFinder) RecordsOutcome(chain *paths.Chain, consts []string) bool {
-	return slices.ContainsFunc(chain.Path, func(l paths.Frame) bool {
+	return slices.ContainsFunc(chain.Path, func(l ir.Call) bool {
 		return slices.ContainsFunc(l.Func.Blocks, func(b ir.Block) bool {
 			isOther := func(c string) bool { return !slices.Contains(b.If.Selects, c) }
 			return b.If.TestsError() && !slices.ContainsFunc(consts, isOther) && fd.isWorkOutcome(l.Func, b.If.Key)
@@ -145,7 +145,7 @@ func (fd *branchFinder) ComparesMessage(chain *paths.Chain, set *valueflow.Assig
 			return len(test.Consts) > 0 || isFlag
 		})
 	}
-	return set.Func != nil && compares(set.Func) || slices.ContainsFunc(chain.Path, func(at paths.Frame) bool { return compares(at.Func) })
+	return set.Func != nil && compares(set.Func) || slices.ContainsFunc(chain.Path, func(at ir.Call) bool { return compares(at.Func) })
 }
 
 // returnsError reports whether a block of f returns an error that is not nil. A function with
@@ -167,7 +167,7 @@ func comparedSources(chain *paths.Chain, d cfg.Decision) ir.Sources {
 // service's response. The state written there is current however late the message
 // is.
 func (fd *branchFinder) BranchesOnRemoteState(chain *paths.Chain) bool {
-	return slices.ContainsFunc(chain.Path, func(l paths.Frame) bool {
+	return slices.ContainsFunc(chain.Path, func(l ir.Call) bool {
 		return slices.ContainsFunc(cfg.GraphOf(l.Func).Decisions(l.Node), func(d cfg.Decision) bool {
 			return d.DataTest() != nil && comparesState(d.If) && chain.UpTo(l.Func).Sources(d.If.From).Has(ir.FromRemote)
 		})

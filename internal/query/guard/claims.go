@@ -56,7 +56,7 @@ func (fd *claimFinder) findClaim(q claimQuery, n *ir.Node) Evidence {
 func (fd *claimFinder) searchClaim(q claimQuery, n *ir.Node) Evidence {
 	isKeyedRequest := func(o ir.RetryOption) bool { return o.Pos == n.Pos && !o.ByName }
 	switch {
-	case AtomicClaim([]paths.Frame{{Func: q.f, Node: n}}).IsValid(): // it guards only its callback
+	case AtomicClaim([]ir.Call{{Func: q.f, Node: n}}).IsValid(): // it guards only its callback
 		return Evidence{}
 	case fd.isInboxOn(n): // it only names the pool of such a claim
 		return Evidence{}
@@ -243,7 +243,7 @@ func (fd *claimFinder) signalToCallers(f *ir.Func, n *ir.Node, by signal) signal
 }
 
 // stoppingClaim returns a claim by n that may keep a duplicate from making the call at.
-func (fd *claimFinder) stoppingClaim(at paths.Frame, n *ir.Node, table string) Evidence {
+func (fd *claimFinder) stoppingClaim(at ir.Call, n *ir.Node, table string) Evidence {
 	found := fd.findClaim(claimQuery{at.Func, table, Suspected}, n)
 	if found.Code == verdict.DedupeName { // a name must not hide the claim behind it
 		if sound := fd.findClaim(claimQuery{at.Func, table, Proven}, n); sound.IsValid() {
@@ -573,7 +573,7 @@ func (fd *claimFinder) lookupsThatSkip(g *cfg.Graph, n *ir.Node) (lookups []*ir.
 
 // anyCaller returns a resolver for the values of f across all of its callers. It traces no sums.
 func anyCaller(tracer *valueflow.Tracer, f *ir.Func) store.Resolver {
-	return withoutSums{&paths.Chain{Path: []paths.Frame{{Func: f}}, Tracer: tracer}}
+	return withoutSums{&paths.Chain{Path: []ir.Call{{Func: f}}, Tracer: tracer}}
 }
 
 type withoutSums struct{ store.Resolver }

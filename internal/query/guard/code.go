@@ -28,8 +28,8 @@ type code struct {
 
 // transitiveCallers yields the calls that lead to f, nearest first, each with its
 // callee.
-func (fd *code) transitiveCallers(f *ir.Func, callers func(*ir.Func) []paths.Frame) iter.Seq2[paths.Frame, *ir.Func] {
-	return func(yield func(paths.Frame, *ir.Func) bool) {
+func (fd *code) transitiveCallers(f *ir.Func, callers func(*ir.Func) []ir.Call) iter.Seq2[ir.Call, *ir.Func] {
+	return func(yield func(ir.Call, *ir.Func) bool) {
 		queue, seen := []*ir.Func{f}, map[*ir.Func]bool{f: true}
 		for i := 0; i < len(queue); i++ {
 			for _, call := range callers(queue[i]) {
@@ -55,12 +55,12 @@ func normalizeTable(s string) string {
 
 // allCallers returns the calls of f and, for a closure, the calls that it is passed
 // to.
-func (fd *code) allCallers(f *ir.Func) []paths.Frame {
-	var out []paths.Frame
+func (fd *code) allCallers(f *ir.Func) []ir.Call {
+	var out []ir.Call
 	if parent := fd.prog.IR.Funcs[f.Parent]; parent != nil {
 		for n := range parent.Calls() {
 			if n.UsesClosure(f.Symbol) {
-				out = append(out, paths.Frame{Func: parent, Node: n})
+				out = append(out, ir.Call{Func: parent, Node: n})
 			}
 		}
 	}
@@ -69,7 +69,7 @@ func (fd *code) allCallers(f *ir.Func) []paths.Frame {
 
 // FromFrames returns the chain for path without a handler, so that any caller of
 // its first function is considered.
-func (fd *code) FromFrames(path []paths.Frame) *paths.Chain {
+func (fd *code) FromFrames(path []ir.Call) *paths.Chain {
 	return &paths.Chain{Path: path, Tracer: fd.tracer}
 }
 
@@ -81,7 +81,7 @@ func (fd *code) Guards(g *Check, n *ir.Node) bool {
 
 // CheckBefore returns a duplicate check that satisfies match and skips the call l,
 // or nil.
-func (fd *code) CheckBefore(l paths.Frame, match func(*Check) bool) *Check {
+func (fd *code) CheckBefore(l ir.Call, match func(*Check) bool) *Check {
 	for _, check := range fd.checks.In(l.Func) {
 		if check.Node != l.Node && fd.Guards(&check, l.Node) && match(&check) {
 			return &check

@@ -56,7 +56,7 @@ func (fd *Finder) DuplicateGuards(chain *paths.Chain) iter.Seq[Evidence] {
 
 // searchFrame yields the guards of the last call of path within its function. It reports
 // whether the consumer wants more.
-func (q *duplicateQuery) searchFrame(path []paths.Frame, yield func(Evidence) bool) bool {
+func (q *duplicateQuery) searchFrame(path []ir.Call, yield func(Evidence) bool) bool {
 	at := q.frame(path)
 	if !offer(yield, at,
 		(*guardedCall).declaredWrapper,
@@ -114,7 +114,7 @@ func (fd *Finder) GuardedByCallers(f *ir.Func) bool {
 	stop := func(Evidence) bool { return false }
 	above := fd.middlewareOf(f)
 	for _, call := range above.calls {
-		if !heuristic.DedupeName.Matches(call.Node.Text) && !q.searchFrame([]paths.Frame{call}, stop) {
+		if !heuristic.DedupeName.Matches(call.Node.Text) && !q.searchFrame([]ir.Call{call}, stop) {
 			return true
 		}
 	}
@@ -232,14 +232,14 @@ func (q *duplicateQuery) claimInStatement() Evidence {
 // A guardedCall is a call that leads to the write, in a function that may guard it.
 type guardedCall struct {
 	*duplicateQuery
-	paths.Frame
+	ir.Call
 	graph *cfg.Graph
 	block int
 	// upper is the chain that ends in the call. It also traces conditions.
 	upper *paths.Chain
 }
 
-func (q *duplicateQuery) frame(path []paths.Frame) *guardedCall {
+func (q *duplicateQuery) frame(path []ir.Call) *guardedCall {
 	at := path[len(path)-1]
 	g := cfg.GraphOf(at.Func)
 	return &guardedCall{q, at, g, g.BlockOf(at.Node), &paths.Chain{Handler: q.chain.Handler, Path: path, Tracer: q.fd.conditions}}
@@ -410,7 +410,7 @@ func (c *guardedCall) testedCall(branch *ir.Predicate) *ir.Node {
 func (c *guardedCall) tested(n *ir.Node, s Strength, why verdict.Reason) Evidence {
 	usesResult := slices.ContainsFunc(c.Func.Blocks, func(b ir.Block) bool { return TestsResult(&b, n) })
 	inCallee := n != c.Node && n.Entry == nil && !usesResult
-	return Evidence{Reason: why, Strength: s, Test: paths.Frame{Func: c.Func, Node: n}, Guarded: c.Frame, InCallee: inCallee}
+	return Evidence{Reason: why, Strength: s, Test: ir.Call{Func: c.Func, Node: n}, Guarded: c.Call, InCallee: inCallee}
 }
 
 // readsUnderLock reports whether a lock is taken before the last store access that branch tests.
@@ -487,7 +487,7 @@ func (c *guardedCall) checkForOwnRow() Evidence {
 
 // checkBefore returns a check that satisfies match and stops every duplicate before the call, or nil.
 func (c *guardedCall) checkBefore(match func(*Check) bool) *Check {
-	return c.fd.CheckBefore(c.Frame, func(check *Check) bool {
+	return c.fd.CheckBefore(c.Call, func(check *Check) bool {
 		return match(check) && !c.fd.isAvoidable(c.upper, check.Block, selectsKind) && !c.fd.isReleasedLock(c.Func, check.Node)
 	})
 }
@@ -576,7 +576,7 @@ func (c *guardedCall) claimInEarlierLoop() Evidence {
 		if c.fd.createsMissingRow(c.graph, n, c.Node) || c.fd.isReleasedLock(c.Func, n) {
 			continue
 		}
-		if c.fd.reactionTo(n, claim.by, c.Frame, claim.below()...) == stops {
+		if c.fd.reactionTo(n, claim.by, c.Call, claim.below()...) == stops {
 			return suspected(atCall(verdict.PossibleGuard, n))
 		}
 	}
@@ -664,7 +664,7 @@ func (c *otherCall) provenClaim() Evidence {
 
 // regrade returns what a claim by the call is worth to the write.
 func (c *otherCall) regrade(claim Evidence) Evidence {
-	precedes := runsBefore(c.n, c.Frame)
+	precedes := runsBefore(c.n, c.Call)
 	switch {
 	case !claim.IsValid():
 		return claim
@@ -683,7 +683,7 @@ func (c *otherCall) regrade(claim Evidence) Evidence {
 		}
 	}
 	p, inTable := c.intactClaim(c.n)
-	r := c.fd.checks.lostClaim(c.Func, c.n, claim.by, claim.below()...).reactionTo(onward(c.Frame, c.chain)...)
+	r := c.fd.checks.lostClaim(c.Func, c.n, claim.by, claim.below()...).reactionTo(onward(c.Call, c.chain)...)
 	if claim.by&byAbort != 0 && !c.autocommit {
 		r = max(r, mayStop)
 	}
@@ -746,7 +746,7 @@ func (c *otherCall) rejectingCall() Evidence {
 	if !c.graph.Before(c.n, c.Node) || !c.fd.mayReject(c.Func, c.n, c.changes) {
 		return Evidence{}
 	}
-	if c.fd.reactionTo(c.n, byAnyResult, c.Frame) == proceeds {
+	if c.fd.reactionTo(c.n, byAnyResult, c.Call) == proceeds {
 		return Evidence{}
 	}
 	why := atCall(verdict.PossibleGuard, c.n)

@@ -3,7 +3,6 @@ package guard
 import (
 	"github.com/deliverylint/deliverylint/internal/base/verdict"
 	"github.com/deliverylint/deliverylint/internal/ir"
-	"github.com/deliverylint/deliverylint/internal/query/paths"
 )
 
 // A Strength says how much the code shows about a guard.
@@ -39,7 +38,7 @@ type Evidence struct {
 	Strength Strength
 	// Test is the call whose result an Incidental, Racy or Unlocked guard tests, and Guarded the
 	// call of the same function that leads to the write.
-	Test, Guarded paths.Frame
+	Test, Guarded ir.Call
 	// InCallee reports whether the decision is made inside Test, whose caller only checks the error.
 	InCallee bool
 	// CommitsFirst reports whether an Unlocked claim is known to be durable before the write runs.

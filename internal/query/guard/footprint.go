@@ -26,7 +26,7 @@ type footprintFinder struct {
 	*code
 	footprints        memo.Map[*ir.Func, *footprint]
 	callFootprints    memo.Map[*ir.Node, *footprint]
-	partialFootprints memo.Map[[3]paths.Frame, *footprint] // see footprintAlong
+	partialFootprints memo.Map[[3]ir.Call, *footprint] // see footprintAlong
 	statementSets     memo.Map[statement, []valueflow.Assignment]
 }
 
@@ -108,7 +108,7 @@ func (t *footprint) changesSelection(r valueflow.Read) bool {
 		inserts := e.Op == catalog.Insert || e.Op == catalog.Upsert || IsClaimingInsert(e)
 		return (inserts || e.Op == catalog.Delete) && sameEntity(table, tableOf(e))
 	}
-	if slices.ContainsFunc(t.statements, func(at paths.Frame) bool { return at.Node.HasEffect(addsOrRemoves) }) {
+	if slices.ContainsFunc(t.statements, func(at ir.Call) bool { return at.Node.HasEffect(addsOrRemoves) }) {
 		return true
 	}
 	return r.Statement != nil && slices.ContainsFunc(r.Statement.Compared, func(c sqltext.Column) bool {
@@ -136,7 +136,7 @@ func (t *footprint) onlyAccumulates(table string) bool {
 	assigns := func(e *ir.Effect) bool {
 		return paths.IsWrite(e) && maySameTable(e.Table, table) && !store.OnlyIncrements(e)
 	}
-	return !slices.ContainsFunc(t.statements, func(at paths.Frame) bool { return at.Node.HasEffect(assigns) })
+	return !slices.ContainsFunc(t.statements, func(at ir.Call) bool { return at.Node.HasEffect(assigns) })
 }
 
 // stillPasses reports whether branch compares a column with a constant, and no value
@@ -183,7 +183,7 @@ func (t *footprint) ownValues(r valueflow.Read) []valueflow.Assignment {
 	}
 	return t.ownStored.Get(r, func(r valueflow.Read) []valueflow.Assignment {
 		return t.collectValues(r, func(w statement) (sets []valueflow.Assignment) {
-			for _, chain := range t.chainsTo(w.Frame) {
+			for _, chain := range t.chainsTo(w.Call) {
 				sets = append(sets, setsOf(w.effect, &chain)...)
 			}
 			return sets
@@ -193,7 +193,7 @@ func (t *footprint) ownValues(r valueflow.Read) []valueflow.Assignment {
 
 // A statement is one effect of a call.
 type statement struct {
-	paths.Frame
+	ir.Call
 	effect *ir.Effect
 }
 
@@ -224,7 +224,7 @@ func (t *footprint) collectValues(r valueflow.Read, assignments func(statement) 
 // assignmentsOf returns what w sets in an existing row, for any caller.
 func (fd *footprintFinder) assignmentsOf(w statement) []valueflow.Assignment {
 	return fd.statementSets.Get(w, func(w statement) []valueflow.Assignment {
-		return setsOf(w.effect, fd.FromFrames([]paths.Frame{w.Frame}))
+		return setsOf(w.effect, fd.FromFrames([]ir.Call{w.Call}))
 	})
 }
 
@@ -238,11 +238,11 @@ func setsOf(e *ir.Effect, chain *paths.Chain) []valueflow.Assignment {
 // chainsTo returns the call chains from the root of t to one of its statements, so that the
 // arguments of other callers do not count. If they are not all known, it returns one chain that
 // stands for any caller.
-func (t *footprint) chainsTo(at paths.Frame) []paths.Chain {
+func (t *footprint) chainsTo(at ir.Call) []paths.Chain {
 	chains, exceeded := t.finder.Search(at.Func, at.Node)
 	chains = slices.DeleteFunc(chains, func(c paths.Chain) bool { return !paths.OnPath(c.Path, t.root) })
 	if len(chains) == 0 || exceeded != 0 {
-		return []paths.Chain{*t.finder.FromFrames([]paths.Frame{at})}
+		return []paths.Chain{*t.finder.FromFrames([]ir.Call{at})}
 	}
 	return chains
 }
@@ -338,7 +338,7 @@ type footprint struct {
 	totals []string
 	adders []*ir.Func
 	// statements lists the calls that write, and stored and ownStored cache values and ownValues.
-	statements        []paths.Frame
+	statements        []ir.Call
 	stored, ownStored memo.Map[valueflow.Read, []valueflow.Assignment]
 	// filtered lists the reads and deletes, and consumed caches the result of consumes.
 	filtered []*ir.Effect
@@ -389,7 +389,7 @@ func (t *footprint) addCall(f *ir.Func, n *ir.Node) {
 		t.effect(f, &n.Effects[i])
 	}
 	if n.HasEffect(paths.IsWrite) {
-		t.statements = append(t.statements, paths.Frame{Func: f, Node: n})
+		t.statements = append(t.statements, ir.Call{Func: f, Node: n})
 	}
 	if callsParameter(n) && f != t.root {
 		return // it would include the closures of other callers

@@ -23,7 +23,7 @@ const (
 )
 
 // HarmOf returns the harm of repeating e at the end of path. r may be nil.
-func HarmOf(e *ir.Effect, r *store.Repeat, path []paths.Frame) Harm {
+func HarmOf(e *ir.Effect, r *store.Repeat, path []ir.Call) Harm {
 	switch {
 	case e == nil:
 		return NoHarm

@@ -99,7 +99,7 @@ func (w *repeatedWrite) followsMove(query *ir.Effect) bool {
 	}
 	state := valueflow.Read{Table: tableOf(query), Field: compared[i].Name}
 	isNew := func(set valueflow.Assignment) bool { return !set.Unchanged }
-	return slices.ContainsFunc(w.chain.Path, func(at paths.Frame) bool {
+	return slices.ContainsFunc(w.chain.Path, func(at ir.Call) bool {
 		return at.Func.Any(func(n *ir.Node) bool {
 			isEarlier := n.Kind == ir.NodeCall && cfg.GraphOf(at.Func).AlwaysPrecedes(n, at.Node)
 			return isEarlier && slices.ContainsFunc(w.fd.footprintOfCall(at.Func, n).values(state), isNew)
@@ -229,7 +229,7 @@ func (fd *Finder) precondition(chain *paths.Chain, rollsBack bool, match func(Ac
 	for _, at := range chain.Path {
 		g := cfg.GraphOf(at.Func)
 		for n := range at.Func.Calls() {
-			if n == at.Node || AtomicClaim([]paths.Frame{{Func: at.Func, Node: n}}).IsValid() { // it guards only its callback
+			if n == at.Node || AtomicClaim([]ir.Call{{Func: at.Func, Node: n}}).IsValid() { // it guards only its callback
 				continue
 			}
 			inTime := g.AlwaysPrecedes(n, at.Node) || (rollsBack && g.Before(at.Node, n))
@@ -242,7 +242,7 @@ func (fd *Finder) precondition(chain *paths.Chain, rollsBack bool, match func(Ac
 }
 
 // mayHeed reports whether the outcome of an access below n that satisfies match may stop the call at.
-func (fd *Finder) mayHeed(at paths.Frame, n *ir.Node, match func(Access) bool) bool {
+func (fd *Finder) mayHeed(at ir.Call, n *ir.Node, match func(Access) bool) bool {
 	// Only a direct callee is examined for what it passes on.
 	passesOn := func(x Access) bool {
 		if !match(x) || x.Op == ir.KeyGet || !slices.Contains(fd.Callees(at.Func, n), x.Func) {

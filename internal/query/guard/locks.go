@@ -108,16 +108,16 @@ func (fd *lockFinder) takesLockIn(g *ir.Func) bool {
 
 // locksOutsideTx reports whether the last call of path only locks a row outside any transaction.
 // Such a lock ends with its statement.
-func (fd *lockFinder) locksOutsideTx(path []paths.Frame) bool {
+func (fd *lockFinder) locksOutsideTx(path []ir.Call) bool {
 	at := path[len(path)-1]
 	if at.Node.HasEffect(func(e *ir.Effect) bool { return e.Kind == catalog.Read && tableOf(e) != "" }) {
 		return paths.TransactionsOf(fd.prog).Place(path) == paths.Outside
 	}
-	var locks []paths.Frame
+	var locks []ir.Call
 	for _, g := range fd.Callees(at.Func, at.Node) {
 		for n := range g.Calls() {
 			if fd.takesLock(g, n) {
-				locks = append(locks, paths.Frame{Func: g, Node: n})
+				locks = append(locks, ir.Call{Func: g, Node: n})
 			}
 		}
 	}

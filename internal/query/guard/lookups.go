@@ -17,7 +17,7 @@ import (
 // UnlockedLookup finds a lookup of the row that e inserts and the call in the same
 // function that leads to the insert. It fails if a lock, claim or unique insert on
 // the chain would separate concurrent deliveries.
-func (fd *Finder) UnlockedLookup(chain *paths.Chain, e *ir.Effect) (look, insert paths.Frame, ok bool) {
+func (fd *Finder) UnlockedLookup(chain *paths.Chain, e *ir.Effect) (look, insert ir.Call, ok bool) {
 	for _, l := range chain.Path {
 		g := cfg.GraphOf(l.Func)
 		for n := range l.Func.Calls() {
@@ -25,10 +25,10 @@ func (fd *Finder) UnlockedLookup(chain *paths.Chain, e *ir.Effect) (look, insert
 				continue
 			}
 			if fd.mayLock(chain.UpTo(l.Func), n) || fd.stoppingClaim(l, n, normalizeTable(e.Table)).IsValid() {
-				return paths.Frame{}, paths.Frame{}, false
+				return ir.Call{}, ir.Call{}, false
 			}
 			if g.Before(n, l.Node) && fd.looksUpRow(l.Func, n, e) && skipsIfFound(g, n, l.Node) {
-				look, insert = paths.Frame{Func: l.Func, Node: n}, l
+				look, insert = ir.Call{Func: l.Func, Node: n}, l
 			}
 		}
 	}
@@ -113,7 +113,7 @@ func skipsIfFound(r *cfg.Graph, on, to *ir.Node) bool {
 //
 // Two deliveries can both get the answer no. It fails if a lock or a unique key on the columns
 // of the test would separate them, or if the keys of the table are unknown.
-func (fd *Finder) FlaggingLookup(chain *paths.Chain, e *ir.Effect) (look, insert paths.Frame, ok bool) {
+func (fd *Finder) FlaggingLookup(chain *paths.Chain, e *ir.Effect) (look, insert ir.Call, ok bool) {
 	for _, at := range chain.Path {
 		for n := range at.Func.Calls() {
 			if !n.BoolResult || n == at.Node || !cfg.GraphOf(at.Func).Before(n, at.Node) {
@@ -121,7 +121,7 @@ func (fd *Finder) FlaggingLookup(chain *paths.Chain, e *ir.Effect) (look, insert
 			}
 			isStored := slices.ContainsFunc(at.Node.ArgLineage, func(arg *ir.Lineage) bool { return arg.DependsOnCall(n.ID) })
 			if isStored && fd.looksUpRow(at.Func, n, e) && fd.lacksKeyFor(at.Func, n, e.Table) {
-				look, insert = paths.Frame{Func: at.Func, Node: n}, at
+				look, insert = ir.Call{Func: at.Func, Node: n}, at
 			}
 		}
 	}

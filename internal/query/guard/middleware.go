@@ -13,7 +13,7 @@ import (
 
 // A middleware holds the calls by which other handlers lead to a function, nearest first.
 type middleware struct {
-	calls []paths.Frame
+	calls []ir.Call
 	// truncated is valid if there are more calls, any of which may be guarded.
 	truncated verdict.Reason
 }
@@ -55,7 +55,7 @@ func (q *duplicateQuery) guardsInMiddleware() []Evidence {
 			return found.Strength != Proven
 		}
 		for _, call := range above.calls {
-			if !q.searchFrame([]paths.Frame{call}, untilProven) {
+			if !q.searchFrame([]ir.Call{call}, untilProven) {
 				return all
 			}
 			if len(q.fd.checks.In(call.Func)) == 0 {
@@ -63,7 +63,7 @@ func (q *duplicateQuery) guardsInMiddleware() []Evidence {
 			}
 			outer := *q // middleware keeps its own record of the message
 			outer.changes = q.fd.footprintOf(call.Func)
-			if !outer.changes.isTruncated() && !outer.searchFrame([]paths.Frame{call}, untilProven) {
+			if !outer.changes.isTruncated() && !outer.searchFrame([]ir.Call{call}, untilProven) {
 				return all
 			}
 		}
@@ -78,15 +78,15 @@ func (q *duplicateQuery) guardsInMiddleware() []Evidence {
 // given. A call chain omits those frames, but a guard may be among them:
 //
 //	once(id, func(tx *sql.Tx) error { return credit(tx) })
-func (fd *code) callbackPaths(at paths.Frame, closure *ir.Func) (found [][]paths.Frame) {
+func (fd *code) callbackPaths(at ir.Call, closure *ir.Func) (found [][]ir.Call) {
 	if closure.Parent != at.Func.Symbol || at.Node.Entry != nil {
 		return nil
 	}
 	// A helper may hand the closure on, or call it within one of its own.
 	passesFunc := func(v *ir.Value) bool { return v != nil && (v.Kind == ir.ValueClosure || v.Kind == ir.ValueParam) }
 	seen := map[*ir.Func]bool{closure: true}
-	var visit func(path []paths.Frame)
-	visit = func(path []paths.Frame) {
+	var visit func(path []ir.Call)
+	visit = func(path []ir.Call) {
 		last := path[len(path)-1]
 		for _, g := range fd.Callees(last.Func, last.Node) {
 			if seen[g] || g.Parent == "" && !fd.prog.Summary.Reach(g.Symbol).Has(ir.CallsParam) && len(g.Closures) == 0 {
@@ -94,7 +94,7 @@ func (fd *code) callbackPaths(at paths.Frame, closure *ir.Func) (found [][]paths
 			}
 			seen[g] = true
 			for n := range g.Calls() {
-				next := append(slices.Clip(path), paths.Frame{Func: g, Node: n})
+				next := append(slices.Clip(path), ir.Call{Func: g, Node: n})
 				if n.CallsParameter() && slices.Contains(fd.Callees(g, n), closure) {
 					found = append(found, next[1:])
 				} else if !n.CallsParameter() && slices.ContainsFunc(n.Args, passesFunc) {
@@ -103,13 +103,13 @@ func (fd *code) callbackPaths(at paths.Frame, closure *ir.Func) (found [][]paths
 			}
 		}
 	}
-	visit([]paths.Frame{at})
+	visit([]ir.Call{at})
 	return found
 }
 
 // guardedPaths returns each prefix of the path of chain, and after it the paths through the
 // helper that runs the next function as a callback.
-func (fd *code) guardedPaths(chain *paths.Chain) (all [][]paths.Frame) {
+func (fd *code) guardedPaths(chain *paths.Chain) (all [][]ir.Call) {
 	for i, at := range chain.Path {
 		upper := slices.Clip(chain.Path[:i+1])
 		all = append(all, upper)
@@ -126,6 +126,6 @@ func (fd *code) guardedPaths(chain *paths.Chain) (all [][]paths.Frame) {
 }
 
 // withMiddleware returns the guardedPaths of chain, and then a path for each call above its handler.
-func (fd *code) withMiddleware(chain *paths.Chain) [][]paths.Frame {
+func (fd *code) withMiddleware(chain *paths.Chain) [][]ir.Call {
 	return slices.AppendSeq(fd.guardedPaths(chain), slices.Chunk(fd.middlewareOf(chain.Path[0].Func).calls, 1))
 }

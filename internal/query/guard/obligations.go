@@ -156,7 +156,7 @@ func isPlainInsert(e *ir.Effect) bool {
 type Protection struct {
 	*Claim
 	// At and Work are the calls of one function that lead to the claim and to the effect.
-	At, Work paths.Frame
+	At, Work ir.Call
 	// Precedes reports whether the claim comes first.
 	Precedes bool
 	// Outcome is Unheeded, Reversed or NoDefect.
@@ -281,7 +281,7 @@ func (fd *claimFinder) BrokenClaim(chain *paths.Chain) (Protection, bool) {
 
 // protectionsBy returns the protections by the claims in and below n, a call in the last function
 // of upper. That path leads to the effect of chain, or is a call in its middleware.
-func (fd *claimFinder) protectionsBy(n *ir.Node, upper []paths.Frame, chain *paths.Chain) (all []Protection) {
+func (fd *claimFinder) protectionsBy(n *ir.Node, upper []ir.Call, chain *paths.Chain) (all []Protection) {
 	claims, work := fd.claimIndex().byCall[n], upper[len(upper)-1]
 	g := cfg.GraphOf(work.Func)
 	if len(claims) == 0 || n == work.Node || !g.Precedes(n, work.Node) && !g.Precedes(work.Node, n) {
@@ -292,7 +292,7 @@ func (fd *claimFinder) protectionsBy(n *ir.Node, upper []paths.Frame, chain *pat
 		return paths.TransactionsOf(fd.prog).Share(endingIn(fd.FromFrames(upper), n).Path, upper)
 	})
 	for _, c := range claims {
-		p := Protection{Claim: c, At: paths.Frame{Func: work.Func, Node: n}, Work: work, Precedes: runsBefore(n, work), Sharing: paths.MayShare}
+		p := Protection{Claim: c, At: ir.Call{Func: work.Func, Node: n}, Work: work, Precedes: runsBefore(n, work), Sharing: paths.MayShare}
 		level := slices.Index(c.Chain.Path, p.At)
 		if startsChain(upper, chain) {
 			if !slices.Equal(c.Chain.Path[:level], upper[:len(upper)-1]) {
@@ -310,7 +310,7 @@ func (fd *claimFinder) protectionsBy(n *ir.Node, upper []paths.Frame, chain *pat
 }
 
 // startsChain reports whether upper begins in the handler of chain, rather than in its middleware.
-func startsChain(upper []paths.Frame, chain *paths.Chain) bool {
+func startsChain(upper []ir.Call, chain *paths.Chain) bool {
 	return len(chain.Path) > 0 && upper[0] == chain.Path[0]
 }
 
@@ -356,7 +356,7 @@ func (fd *claimFinder) IsLookedUp(c *Claim) bool {
 
 // ReversedLookup finds a query of the table of c that lets a delivery make the claim only if it is
 // there already. It returns that call and the one that leads to the claim.
-func (fd *claimFinder) ReversedLookup(c *Claim) (lookup, claim paths.Frame, ok bool) {
+func (fd *claimFinder) ReversedLookup(c *Claim) (lookup, claim ir.Call, ok bool) {
 	for _, at := range c.Chain.Path {
 		for n := range at.Func.Calls() {
 			accesses := fd.checks.callAccesses(at.Func, n)
@@ -364,7 +364,7 @@ func (fd *claimFinder) ReversedLookup(c *Claim) (lookup, claim paths.Frame, ok b
 				continue
 			}
 			if fd.checks.claimBelow(at.Func, n, accesses[0]).isRequiredFor(at) {
-				return paths.Frame{Func: at.Func, Node: n}, at, true
+				return ir.Call{Func: at.Func, Node: n}, at, true
 			}
 		}
 	}

@@ -311,7 +311,7 @@ func (c *orderedCall) isSerialized(d cfg.Decision) bool {
 	locksFirst := func(f *ir.Func, n *ir.Node) bool {
 		return c.graph.Follows(f.BlockOf(n), d.Index) && fd.keepsLock(c.upper, n)
 	}
-	if fd.isLockedAbove(c.upper, len(c.upper.Path)-1) || fd.follows(c.Frame, locksFirst) {
+	if fd.isLockedAbove(c.upper, len(c.upper.Path)-1) || fd.follows(c.Call, locksFirst) {
 		return true
 	}
 	return c.needsNoLock()
@@ -342,7 +342,7 @@ func (c *orderedCall) isRacy(r valueflow.Read) bool {
 	fd := c.finder
 	mayHoldLock := func(at *orderedCall) bool {
 		locks := func(_ *ir.Func, n *ir.Node) bool { return fd.mayLock(at.upper, n) }
-		return heuristic.LockFunc.Matches(at.Node.Text) || fd.follows(at.Frame, locks)
+		return heuristic.LockFunc.Matches(at.Node.Text) || fd.follows(at.Call, locks)
 	}
 	mayCompareAgain := func(x sqltext.Column) bool { return c.isVersion(x.Name) || c.isState(x.Name) }
 	switch {
@@ -366,7 +366,7 @@ func (c *orderedCall) isRacy(r valueflow.Read) bool {
 // readsOtherRow reports whether each query for r in the function selects its row by another parameter than
 // the write does.
 func (c *orderedCall) readsOtherRow(r valueflow.Read) bool {
-	level := slices.Index(c.chain.Path, c.Frame)
+	level := slices.Index(c.chain.Path, c.Call)
 	if r.Statement == nil || level < 0 {
 		return false
 	}

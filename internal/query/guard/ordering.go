@@ -212,7 +212,7 @@ func (q *orderingQuery) guardOnChain() verdict.Reason {
 // An orderedCall is a call that leads to the write, in a function that may guard it.
 type orderedCall struct {
 	*orderingQuery
-	paths.Frame
+	ir.Call
 	graph *cfg.Graph
 	// upper is the chain that ends in the call.
 	upper *paths.Chain
@@ -242,7 +242,7 @@ func (q *orderingQuery) maySelectState(test *ir.Predicate) bool {
 // stopsLateMessage reports whether the outcome of the earlier call n may skip the call.
 func (c *orderedCall) stopsLateMessage(n *ir.Node) bool {
 	usesResult := n.DataResult && c.Node.UsesResultOf(n)
-	return usesResult || c.finder.reactionTo(n, byAnyResult, c.Frame) != proceeds
+	return usesResult || c.finder.reactionTo(n, byAnyResult, c.Call) != proceeds
 }
 
 // readFilteredByState recognizes an earlier call n that loads rows in a given state:

@@ -31,7 +31,7 @@ func (q *orderingQuery) neverStores(column string) bool {
 	}
 	write := q.chain.Path[len(q.chain.Path)-1]
 	return !q.finder.changesOnPath(q.chain.Path, func(t *footprint) bool {
-		return slices.ContainsFunc(t.statements, func(at paths.Frame) bool { return at != write && at.Node.HasEffect(mayStore) })
+		return slices.ContainsFunc(t.statements, func(at ir.Call) bool { return at != write && at.Node.HasEffect(mayStore) })
 	})
 }
 

@@ -74,7 +74,7 @@ func (fd *partitionFinder) sameProgram(f, g *ir.Func) bool {
 // crossesGoroutine reports whether the chain starts a goroutine, which the next
 // message does not wait for.
 func crossesGoroutine(chain *paths.Chain) bool {
-	return slices.ContainsFunc(chain.Path, func(l paths.Frame) bool { return isSpawn(l.Node) })
+	return slices.ContainsFunc(chain.Path, func(l ir.Call) bool { return isSpawn(l.Node) })
 }
 
 func isSpawn(n *ir.Node) bool {
@@ -111,7 +111,7 @@ func (fd *partitionFinder) PoolWorkers() map[*ir.Func]bool {
 		for s, h := range known {
 			takesDeliveries := h.Loop != nil && h.Loop.Delivery
 			if f := fd.prog.IR.Funcs[s]; f != nil && takesDeliveries && feeds[f.Package] && !selects[f.Package] {
-				out[f] = slices.ContainsFunc(fd.allCallers(f), func(c paths.Frame) bool {
+				out[f] = slices.ContainsFunc(fd.allCallers(f), func(c ir.Call) bool {
 					// A loop that also fills a collection gives each worker its own channel.
 					return c.Node.InLoop && isSpawn(c.Node) && !fd.hasOwnConsumer(c, f) && !c.Func.Blocks[c.Func.BlockOf(c.Node)].Appends
 				})
@@ -132,7 +132,7 @@ func isSelected(v *ir.Value) bool {
 
 // hasOwnConsumer reports whether each goroutine started by c receives or creates
 // its own consumer.
-func (fd *partitionFinder) hasOwnConsumer(c paths.Frame, f *ir.Func) bool {
+func (fd *partitionFinder) hasOwnConsumer(c ir.Call, f *ir.Func) bool {
 	createdInLoop := func(v *ir.Value) bool {
 		if v == nil || v.Kind != ir.ValueCall {
 			return false

@@ -15,10 +15,10 @@ import (
 
 // AuditLogName finds a name on the call path that suggests a log or audit entry. There is
 // none if the word belongs to the domain, as in CreateFlightLog(e FlightLogChanged).
-func AuditLogName(path []paths.Frame) heuristic.Match {
+func AuditLogName(path []ir.Call) heuristic.Match {
 	isDomainEvent := func(p ir.Param) bool { return heuristic.LogSubject(p.Type) != "" }
 	writesState := func(e *ir.Effect) bool { return e.Auxiliary.IsState }
-	if slices.ContainsFunc(path, func(l paths.Frame) bool {
+	if slices.ContainsFunc(path, func(l ir.Call) bool {
 		return slices.ContainsFunc(l.Func.Params, isDomainEvent) || l.Node.HasEffect(writesState)
 	}) {
 		return heuristic.Match{}
@@ -56,7 +56,7 @@ func IsTelemetryFunc(f *ir.Func) bool {
 // CannotReportError reports whether the reported function or one below it has no
 // result that could signal failure.
 func CannotReportError(w paths.Witness) bool {
-	return slices.ContainsFunc(w.Path[w.Depth():], func(l paths.Frame) bool { return !classify.CanReportFailure(l.Func) })
+	return slices.ContainsFunc(w.Path[w.Depth():], func(l ir.Call) bool { return !classify.CanReportFailure(l.Func) })
 }
 
 // DeadLetterName finds a name on the call path that suggests a dead letter.

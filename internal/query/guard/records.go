@@ -145,7 +145,7 @@ func (c *otherCall) clearingStrength() (best Strength) {
 	}
 	for _, s := range c.fd.stepsBelow(endingIn(c.upper, c.n).Path, c.fd.accessing(deletes)) {
 		prunes := slices.ContainsFunc(store.FilterOf(s.effect()).Comparisons, isRange)
-		switch follows := !runsBefore(c.n, c.Frame); {
+		switch follows := !runsBefore(c.n, c.Call); {
 		case follows && prunes && write.effect().Op != catalog.Insert:
 		case follows, prunes, c.fd.mayHaveOtherRow(s, write), anyColumn(s.row(), write.row(), haveOtherConsts):
 			best = Suspected
@@ -158,8 +158,8 @@ func (c *otherCall) clearingStrength() (best Strength) {
 
 // SkipsAnyRow reports whether g looks a row up by the message alone, and never gets to the call work
 // if it finds one, whatever the row holds.
-func (fd *code) SkipsAnyRow(g *Check, work paths.Frame) bool {
-	queries := fd.stepsBelow([]paths.Frame{{Func: g.Func, Node: g.Node}}, fd.accessing(isLookup))
+func (fd *code) SkipsAnyRow(g *Check, work ir.Call) bool {
+	queries := fd.stepsBelow([]ir.Call{{Func: g.Func, Node: g.Node}}, fd.accessing(isLookup))
 	if len(queries) != 1 || work.Func != g.Func {
 		return false
 	}
@@ -171,14 +171,14 @@ func (fd *code) SkipsAnyRow(g *Check, work paths.Frame) bool {
 // KeepsKey reports whether the key that g claims in a cache or map outlasts a successful delivery: its
 // function deletes only other keys, or this one only after a failure. Callers are not examined.
 func (fd *code) KeepsKey(g *Check) bool {
-	claims := fd.stepsBelow([]paths.Frame{{Func: g.Func, Node: g.Node}}, fd.accessing(isAtomicClaim))
+	claims := fd.stepsBelow([]ir.Call{{Func: g.Func, Node: g.Node}}, fd.accessing(isAtomicClaim))
 	if len(claims) != 1 || claims[0].node().KeyAccess == nil {
 		return false
 	}
 	key := operand{claims[0], claims[0].node().KeyAccess.Key}
 	deletes := fd.accessing(func(x Access) bool { return x.Op == ir.KeyDelete && g.Uses(&x) })
 	for n := range g.Func.All() {
-		for _, s := range fd.stepsBelow([]paths.Frame{{Func: g.Func, Node: n}}, deletes) {
+		for _, s := range fd.stepsBelow([]ir.Call{{Func: g.Func, Node: n}}, deletes) {
 			access := s.node().KeyAccess
 			if !cfg.OnErrorPath(s) && (access == nil || !fd.differ(key, operand{s, access.Key})) {
 				return false

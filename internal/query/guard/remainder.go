@@ -5,7 +5,6 @@ import (
 
 	"github.com/deliverylint/deliverylint/internal/ir"
 	"github.com/deliverylint/deliverylint/internal/ir/cfg"
-	"github.com/deliverylint/deliverylint/internal/query/paths"
 )
 
 // This file narrows the footprint of a handler to a part of one delivery. The whole
@@ -14,16 +13,16 @@ import (
 
 // footprintAlong returns the footprint of the first function of path. If that is truncated, as
 // for a switch over hundreds of events, it omits the calls that cannot run together with path.
-func (fd *footprintFinder) footprintAlong(path []paths.Frame) *footprint {
+func (fd *footprintFinder) footprintAlong(path []ir.Call) *footprint {
 	whole := fd.footprintOf(path[0].Func)
-	end := slices.IndexFunc(path, func(at paths.Frame) bool { return !fd.footprintOf(at.Func).isTruncated() })
+	end := slices.IndexFunc(path, func(at ir.Call) bool { return !fd.footprintOf(at.Func).isTruncated() })
 	if end == 0 {
 		return fd.withCallbacks(whole, path)
 	}
 	if end < 0 || slices.ContainsFunc(path[:end], fd.hasLargeNeighbor) {
 		return whole
 	}
-	return fd.partialFootprints.Get([3]paths.Frame{path[0], path[end-1], {Func: path[end].Func}}, func([3]paths.Frame) *footprint {
+	return fd.partialFootprints.Get([3]ir.Call{path[0], path[end-1], {Func: path[end].Func}}, func([3]ir.Call) *footprint {
 		t := fd.newFootprint(path[0].Func)
 		for _, at := range path[:end] {
 			t.addLocals(at.Func)
@@ -41,12 +40,12 @@ func (fd *footprintFinder) footprintAlong(path []paths.Frame) *footprint {
 
 // withCallbacks returns whole, the footprint of the first function of path, together with the
 // function on path that a helper calls through a parameter. A footprint omits those.
-func (fd *footprintFinder) withCallbacks(whole *footprint, path []paths.Frame) *footprint {
+func (fd *footprintFinder) withCallbacks(whole *footprint, path []ir.Call) *footprint {
 	for i := len(path) - 2; i > 0; i-- {
 		if !callsParameter(path[i].Node) {
 			continue
 		}
-		return fd.partialFootprints.Get([3]paths.Frame{{Func: path[0].Func}, path[i], {Func: path[i+1].Func}}, func([3]paths.Frame) *footprint {
+		return fd.partialFootprints.Get([3]ir.Call{{Func: path[0].Func}, path[i], {Func: path[i+1].Func}}, func([3]ir.Call) *footprint {
 			return fd.newFootprint(path[0].Func).finish(path[0].Func, path[i+1].Func)
 		})
 	}
@@ -54,7 +53,7 @@ func (fd *footprintFinder) withCallbacks(whole *footprint, path []paths.Frame) *
 }
 
 // hasLargeNeighbor reports whether another call on the path of at has a truncated footprint.
-func (fd *footprintFinder) hasLargeNeighbor(at paths.Frame) bool {
+func (fd *footprintFinder) hasLargeNeighbor(at ir.Call) bool {
 	isLarge := func(g *ir.Func) bool { return fd.footprintOf(g).isTruncated() }
 	for n := range at.Func.Calls() {
 		if n != at.Node && cfg.GraphOf(at.Func).OnSamePath(n, at.Node) && slices.ContainsFunc(fd.Callees(at.Func, n), isLarge) {
@@ -67,7 +66,7 @@ func (fd *footprintFinder) hasLargeNeighbor(at paths.Frame) bool {
 // changesAfter reports whether a part of the delivery that follows a test satisfies changes.
 // The test ends the given block of the last function of path. A call counts only if it may run
 // together with the last call of path, and without a failure in between.
-func (fd *footprintFinder) changesAfter(path []paths.Frame, block int, changes func(*footprint) bool) bool {
+func (fd *footprintFinder) changesAfter(path []ir.Call, block int, changes func(*footprint) bool) bool {
 	for i, at := range slices.Backward(path) {
 		g := cfg.GraphOf(at.Func)
 		from := block
@@ -96,8 +95,8 @@ func (fd *footprintFinder) changesAfter(path []paths.Frame, block int, changes f
 
 // changesOnPath reports whether a call that may run in the same delivery as the last call of
 // path satisfies changes.
-func (fd *footprintFinder) changesOnPath(path []paths.Frame, changes func(*footprint) bool) bool {
-	return slices.ContainsFunc(path, func(at paths.Frame) bool {
+func (fd *footprintFinder) changesOnPath(path []ir.Call, changes func(*footprint) bool) bool {
+	return slices.ContainsFunc(path, func(at ir.Call) bool {
 		g := cfg.GraphOf(at.Func)
 		here := g.BlockOf(at.Node)
 		onPath := func(block int) bool { return g.Follows(here, block) || g.Follows(block, here) }

@@ -12,7 +12,7 @@ import (
 
 // Retry is a write inside a retried call. Path runs from that call to the write.
 type Retry struct {
-	Path   []paths.Frame
+	Path   []ir.Call
 	Effect *ir.Effect
 	finder *Finder
 }
@@ -38,7 +38,7 @@ func (fd *Finder) Retries(f *ir.Func) []Retry {
 			continue
 		}
 		if isRetriedOnAnyError(f, n) || catalog.RetriesCallback(n.Static) {
-			fd.writesBelow([]paths.Frame{{Func: f, Node: n}}, map[*ir.Func]bool{f: true}, func(path []paths.Frame, e *ir.Effect) {
+			fd.writesBelow([]ir.Call{{Func: f, Node: n}}, map[*ir.Func]bool{f: true}, func(path []ir.Call, e *ir.Effect) {
 				out = append(out, Retry{path, e, fd})
 			})
 		}
@@ -46,7 +46,7 @@ func (fd *Finder) Retries(f *ir.Func) []Retry {
 	return out
 }
 
-func (fd *Finder) writesBelow(path []paths.Frame, seen map[*ir.Func]bool, do func([]paths.Frame, *ir.Effect)) {
+func (fd *Finder) writesBelow(path []ir.Call, seen map[*ir.Func]bool, do func([]ir.Call, *ir.Effect)) {
 	last := path[len(path)-1]
 	for _, g := range fd.Callees(last.Func, last.Node) {
 		if seen[g] || fd.prog.Summary.Reach(g.Symbol)&(ir.Writes|ir.WritesOutbox) == 0 {
@@ -54,7 +54,7 @@ func (fd *Finder) writesBelow(path []paths.Frame, seen map[*ir.Func]bool, do fun
 		}
 		seen[g] = true
 		for n := range g.Calls() {
-			next := append(slices.Clone(path), paths.Frame{Func: g, Node: n})
+			next := append(slices.Clone(path), ir.Call{Func: g, Node: n})
 			for i := range n.Effects {
 				if paths.IsWrite(&n.Effects[i]) {
 					do(next, &n.Effects[i])

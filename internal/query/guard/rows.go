@@ -112,7 +112,7 @@ func (fd *writeFinder) followsOwnInsert(chain *paths.Chain, o *store.Overwrite, 
 
 // RequiresChangeOf reports whether the update o at the given call runs only if an earlier statement
 // of its function, first, has changed the row with the same ID.
-func (fd *writeFinder) RequiresChangeOf(first *ir.Node, changed *store.Overwrite, at paths.Frame, o *store.Overwrite) bool {
+func (fd *writeFinder) RequiresChangeOf(first *ir.Node, changed *store.Overwrite, at ir.Call, o *store.Overwrite) bool {
 	keyOf := func(o *store.Overwrite) *ir.Lineage {
 		for _, c := range o.Compared {
 			if c.Op == "=" && heuristic.PrimaryKeyColumn.Matches(c.Name) {
@@ -144,7 +144,7 @@ func (fd *writeFinder) updatesCreatedEntity(chain *paths.Chain, o *store.Overwri
 }
 
 // namesEntity reports whether the call at saves entity, or is made on a builder that was given it.
-func namesEntity(at paths.Frame, entity ir.Origin) bool {
+func namesEntity(at ir.Call, entity ir.Origin) bool {
 	for n := at.Node; n != nil; {
 		selectsRow := n != at.Node || n.HasEffect(func(e *ir.Effect) bool { return e.Op == catalog.Save })
 		if selectsRow && len(n.DirectOrigins) > 0 && n.DirectOrigins[0] == entity {
@@ -159,7 +159,7 @@ func namesEntity(at paths.Frame, entity ir.Origin) bool {
 	return false
 }
 
-func mayTolerateConflict(at paths.Frame) bool {
+func mayTolerateConflict(at ir.Call) bool {
 	return at.Node.ErrIgnored || slices.ContainsFunc(at.Func.Blocks, func(b ir.Block) bool {
 		return slices.ContainsFunc(b.CallTests(), func(t ir.CallTest) bool { return t.Kind != ir.TestsSuccess || t.Node != at.Node.ID })
 	})
@@ -167,7 +167,7 @@ func mayTolerateConflict(at paths.Frame) bool {
 
 // requiresResult reports whether every path to the call at passes a test of one of
 // the given kinds on the result of n.
-func (fd *writeFinder) requiresResult(at paths.Frame, n *ir.Node, kinds ...ir.TestKind) bool {
+func (fd *writeFinder) requiresResult(at ir.Call, n *ir.Node, kinds ...ir.TestKind) bool {
 	goal := cfg.GraphOf(at.Func).BlockOf(at.Node)
 	return !cfg.Reaches(func(i int) bool { return i == goal }, func(i int) []int {
 		b := &at.Func.Blocks[i]
@@ -265,7 +265,7 @@ func (fd *writeFinder) followsInsert(chain *paths.Chain) bool {
 }
 
 // publishesBefore reports whether a publish may precede the call l in its function.
-func (fd *writeFinder) publishesBefore(l paths.Frame) bool {
+func (fd *writeFinder) publishesBefore(l ir.Call) bool {
 	g := cfg.GraphOf(l.Func)
 	return l.Func.Any(func(n *ir.Node) bool {
 		return n != l.Node && n.IsCall() && g.Before(n, l.Node) && summary.CallReaches(fd.prog.Summary, n, ir.Publishes)
@@ -292,7 +292,7 @@ func generatesKey(w *paths.Chain, key *ir.Lineage) bool {
 
 // WritesNewRow reports whether the statement e, at the end of path, is about a row that each
 // delivery creates under a new ID: it updates that row, or has the ID in each of its unique keys.
-func (fd *writeFinder) WritesNewRow(path []paths.Frame, e *ir.Effect) bool {
+func (fd *writeFinder) WritesNewRow(path []ir.Call, e *ir.Effect) bool {
 	if e == nil || e.Statement == nil {
 		return false
 	}

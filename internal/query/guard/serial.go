@@ -19,10 +19,10 @@ import (
 // Serialization returns the first reason that the cases give why two deliveries may be
 // unable to run a call at the same time. It tries each chain from a handler to the call.
 // The cases are [Finder.PartitionOrder] and [Finder.EnclosingLock].
-func (fd *Finder) Serialization(at paths.Frame, cases ...verdict.Case[*paths.Chain]) verdict.Reason {
+func (fd *Finder) Serialization(at ir.Call, cases ...verdict.Case[*paths.Chain]) verdict.Reason {
 	chains := fd.To(at.Func, at.Node)
 	if len(chains) == 0 {
-		chains = append(chains, *fd.FromFrames([]paths.Frame{at}))
+		chains = append(chains, *fd.FromFrames([]ir.Call{at}))
 	}
 	for i := range chains {
 		if why := verdict.FirstCase(&chains[i], cases...); why.IsValid() {
@@ -108,7 +108,7 @@ func (fd *Finder) RaceGuard(chain *paths.Chain, racy Evidence) verdict.Reason {
 
 // isolatedRead recognizes a test that reads through an open transaction of a store such as Firestore,
 // which aborts one of two that conflict. It is only likely, because the record may be written elsewhere.
-func (fd *Finder) isolatedRead(test paths.Frame) verdict.Reason {
+func (fd *Finder) isolatedRead(test ir.Call) verdict.Reason {
 	isIsolated := func(x Access) bool {
 		readsTx := isLookup(x) && x.Effect != nil && x.Effect.Class == catalog.Tx
 		return readsTx && x.Node.Entry != nil && x.Node.Entry.DetectsWriteConflicts()
@@ -127,5 +127,5 @@ func (fd *Finder) mayHaveReadVersion(chain *paths.Chain) bool {
 		return fd.checks.callAccesses(f, n).has(func(x Access) bool { return isLookup(x) && !isInboxAccess(x) })
 	}
 	test := chain.Path[len(chain.Path)-1]
-	return reads(test.Func, test.Node) || slices.ContainsFunc(chain.Path, func(at paths.Frame) bool { return fd.follows(at, reads) })
+	return reads(test.Func, test.Node) || slices.ContainsFunc(chain.Path, func(at ir.Call) bool { return fd.follows(at, reads) })
 }

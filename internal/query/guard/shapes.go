@@ -8,7 +8,6 @@ import (
 	"github.com/deliverylint/deliverylint/internal/know/catalog"
 	"github.com/deliverylint/deliverylint/internal/know/heuristic"
 	"github.com/deliverylint/deliverylint/internal/program/outcome"
-	"github.com/deliverylint/deliverylint/internal/query/paths"
 )
 
 // This file decides whether a branch on a store access is a duplicate check.
@@ -128,7 +127,7 @@ func (t storeTest) failsForDuplicate(x *Access) bool {
 	}
 	if x.Node != t.Node {
 		inCallee := slices.Contains(cs.tracer.Callees(t.Func, t.Node), x.Func.Symbol)
-		if !inCallee || mayTolerateConflict(paths.Frame{Func: x.Func, Node: x.Node}) {
+		if !inCallee || mayTolerateConflict(ir.Call{Func: x.Func, Node: x.Node}) {
 			return false
 		}
 	}

@@ -17,7 +17,7 @@ import (
 // whether they are about the same row.
 
 // A step is a call of a library, given by the path that leads to it.
-type step []paths.Frame
+type step []ir.Call
 
 func (s step) node() *ir.Node { return s[len(s)-1].Node }
 
@@ -38,7 +38,7 @@ func (fd *code) accessing(match func(Access) bool) callFilter {
 }
 
 // stepsBelow returns the selected steps that the last call of path makes. It enters each function once.
-func (fd *code) stepsBelow(path []paths.Frame, selects callFilter) (found []step) {
+func (fd *code) stepsBelow(path []ir.Call, selects callFilter) (found []step) {
 	seen := map[*ir.Func]bool{}
 	var visit func(s step)
 	visit = func(s step) {
@@ -54,7 +54,7 @@ func (fd *code) stepsBelow(path []paths.Frame, selects callFilter) (found []step
 				}
 				seen[g], isLast = true, false
 				if !callsParameter(n) { // a callback is entered where it is passed
-					visit(append(slices.Clip(s), paths.Frame{Func: g, Node: n}))
+					visit(append(slices.Clip(s), ir.Call{Func: g, Node: n}))
 				}
 			}
 		}
@@ -70,8 +70,8 @@ func (fd *code) stepsBelow(path []paths.Frame, selects callFilter) (found []step
 
 // Changes returns the accesses other than lookups that a call makes. Unlike [Checks.Accesses], it
 // omits the callbacks that other calls pass to the same helper.
-func (fd *code) Changes(at paths.Frame) (changes []Access) {
-	for _, s := range fd.stepsBelow([]paths.Frame{at}, fd.accessing(func(x Access) bool { return !isLookup(x) })) {
+func (fd *code) Changes(at ir.Call) (changes []Access) {
+	for _, s := range fd.stepsBelow([]ir.Call{at}, fd.accessing(func(x Access) bool { return !isLookup(x) })) {
 		changes = append(changes, fd.checks.Accesses(s[len(s)-1].Func, s.node())...)
 	}
 	return slices.DeleteFunc(changes, isLookup)
@@ -132,7 +132,7 @@ func (fd *code) areApart(a, b step) bool {
 
 // An operand is a value in the last function of a path.
 type operand struct {
-	path  []paths.Frame
+	path  []ir.Call
 	value *ir.Lineage
 }
 

@@ -160,12 +160,12 @@ func (fd *code) testsReleasedLock(f *ir.Func, branch *ir.Predicate) bool {
 
 // reactionTo returns what the function of at does about its call when the call n has given the
 // signal, through the calls below.
-func (fd *code) reactionTo(n *ir.Node, by signal, at paths.Frame, below ...ir.Call) reaction {
+func (fd *code) reactionTo(n *ir.Node, by signal, at ir.Call, below ...ir.Call) reaction {
 	return fd.checks.lostClaim(at.Func, n, by, below...).reactionTo(at)
 }
 
 // onward returns the calls that lead from at to the end of chain, or only at if it is in middleware.
-func onward(at paths.Frame, chain *paths.Chain) []ir.Call {
+func onward(at ir.Call, chain *paths.Chain) []ir.Call {
 	if i := slices.Index(chain.Path, at); i >= 0 {
 		return chain.Path[i:]
 	}

@@ -12,7 +12,7 @@ import (
 func TestHandlerGroupSharesTopic(t *testing.T) {
 	const cqrs = "github.com/ThreeDotsLabs/watermill/components/cqrs."
 	chain := func(subscriber, from string) *paths.Chain {
-		return &paths.Chain{Handler: handlers.Handler{Subscriber: cqrs + subscriber, From: from}, Path: []paths.Frame{{Func: new(ir.Func)}}}
+		return &paths.Chain{Handler: handlers.Handler{Subscriber: cqrs + subscriber, From: from}, Path: []ir.Call{{Func: new(ir.Func)}}}
 	}
 	for _, test := range []struct {
 		subscriber, from string

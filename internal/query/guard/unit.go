@@ -32,8 +32,8 @@ func (fd *code) isInboxOn(n *ir.Node) bool {
 
 // bypassesUnit reports whether the calls lead through Do of a generated inbox to a write that the
 // claim does not cover: one on a pool that dbtx does not wrap, or in a transaction of the program's own.
-func (fd *code) bypassesUnit(calls []paths.Frame) bool {
-	i := slices.IndexFunc(calls, func(at paths.Frame) bool { return IsInboxDo(fd.prog.IR.Funcs[at.Node.Static]) })
+func (fd *code) bypassesUnit(calls []ir.Call) bool {
+	i := slices.IndexFunc(calls, func(at ir.Call) bool { return IsInboxDo(fd.prog.IR.Funcs[at.Node.Static]) })
 	if i < 0 {
 		return false
 	}
@@ -45,7 +45,7 @@ func (fd *code) bypassesUnit(calls []paths.Frame) bool {
 		if !IsUnitCall(n) || n.Entry.Kind != catalog.Commit {
 			return false
 		}
-		commit := append(slices.Clone(calls[:i+1]), paths.Frame{Func: do, Node: n})
+		commit := append(slices.Clone(calls[:i+1]), ir.Call{Func: do, Node: n})
 		return paths.TransactionsOf(fd.prog).Share(commit, calls) == paths.Apart
 	})
 }

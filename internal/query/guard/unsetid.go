@@ -24,9 +24,9 @@ func (fd *Finder) DoubtUnsetID(chain *paths.Chain, why verdict.Reason) verdict.R
 	for _, id := range fd.prog.IR.UnsetIDs {
 		claims := func(n *ir.Node) bool {
 			return slices.Contains(id.Calls, n.Pos) &&
-				(AtomicClaim([]paths.Frame{{Node: n}}).IsValid() || IsDeclaredDedupe(n) || summary.CallReaches(fd.prog.Summary, n, ir.Writes))
+				(AtomicClaim([]ir.Call{{Node: n}}).IsValid() || IsDeclaredDedupe(n) || summary.CallReaches(fd.prog.Summary, n, ir.Writes))
 		}
-		if slices.ContainsFunc(chain.Path, func(at paths.Frame) bool { return at.Func.Any(claims) }) {
+		if slices.ContainsFunc(chain.Path, func(at ir.Call) bool { return at.Func.Any(claims) }) {
 			return verdict.MessageIDUnset.With(id.Field).At(id.Producer.Start())
 		}
 	}

@@ -34,10 +34,10 @@ type ColumnWrite struct {
 }
 
 // Statement returns the library call that makes the write.
-func (x *ColumnWrite) Statement() paths.Frame { return x.write.data.Path[len(x.write.data.Path)-1] }
+func (x *ColumnWrite) Statement() ir.Call { return x.write.data.Path[len(x.write.data.Path)-1] }
 
 // Site returns the call by which a finding would refer to the write.
-func (x *ColumnWrite) Site() paths.Frame { return x.write.data.Site(len(x.write.data.Path) - 1) }
+func (x *ColumnWrite) Site() ir.Call { return x.write.data.Site(len(x.write.data.Path) - 1) }
 
 // IsGuarded reports whether x depends on a comparison of the stored state or version.
 func (fd *Finder) IsGuarded(x *ColumnWrite) bool {
@@ -129,12 +129,12 @@ func (fd *writeFinder) assignments(w *indexedWrite, column string) []valueflow.A
 func (fd *writeFinder) indexWrites() *writeIndex {
 	out := &writeIndex{byEntity: map[string]paths.ServiceIndex{}, rows: map[string]paths.ServiceIndex{}}
 	fd.VisitWrites(true, func(f *ir.Func, n *ir.Node, e *ir.Effect) {
-		var others [][]paths.Frame // as with handlers, the nearest calls distinguish chains
+		var others [][]ir.Call // as with handlers, the nearest calls distinguish chains
 		for _, chain := range fd.To(f, n) {
 			fd.indexWrite(out, chain, e, &chain)
 			for other := range fd.NonHandlerChains(&chain, len(chain.Path)-1) {
 				nearest := other.Path[max(len(other.Path)-limit.CallChainContext.Max(), 0):]
-				if !slices.ContainsFunc(others, func(path []paths.Frame) bool { return slices.Equal(path, nearest) }) {
+				if !slices.ContainsFunc(others, func(path []ir.Call) bool { return slices.Equal(path, nearest) }) {
 					others = append(others, nearest)
 					fd.indexWrite(out, other, e, nil)
 				}
@@ -145,7 +145,7 @@ func (fd *writeFinder) indexWrites() *writeIndex {
 		}
 	})
 	fd.VisitWrites(false, func(f *ir.Func, n *ir.Node, e *ir.Effect) {
-		fd.indexWrite(out, paths.Chain{Path: []paths.Frame{{Func: f, Node: n}}, Tracer: fd.tracer}, e, nil)
+		fd.indexWrite(out, paths.Chain{Path: []ir.Call{{Func: f, Node: n}}, Tracer: fd.tracer}, e, nil)
 	})
 	return out
 }

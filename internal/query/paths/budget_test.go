@@ -7,6 +7,7 @@ import (
 
 	"github.com/deliverylint/deliverylint/internal/base/limit"
 	"github.com/deliverylint/deliverylint/internal/check/enginetest"
+	"github.com/deliverylint/deliverylint/internal/ir"
 	"github.com/deliverylint/deliverylint/internal/query/paths"
 )
 
@@ -117,7 +118,7 @@ func TestSharedTransactionHelper(t *testing.T) {
 		if !strings.HasPrefix(f.Name, "use") || f.Parent == "" {
 			continue
 		}
-		path := []paths.Frame{p.IR.Funcs[f.Parent].CallSites()[0], f.CallSites()[0]}
+		path := []ir.Call{p.IR.Funcs[f.Parent].CallSites()[0], f.CallSites()[0]}
 		if paths.TransactionsOf(p).Place(path) == paths.Inside {
 			inside++
 		}

@@ -26,9 +26,9 @@ type codeCache struct {
 	variants        memo.Map[callEdge, *variant]
 	runs            memo.Map[*ir.Func, [][]*ir.Func] // by node ID; see Chains.Callees
 	statements      memo.Map[statementKey, []ir.Effect]
-	callers         memo.Map[*ir.Func, []Frame]
+	callers         memo.Map[*ir.Func, []ir.Call]
 	otherCallers    memo.Map[*ir.Func, []ir.Call] // those that no handler reaches
-	chains          memo.Map[Frame, chainSet]
+	chains          memo.Map[ir.Call, chainSet]
 }
 
 // A funcSlice holds the parts of a function that a walk visits.

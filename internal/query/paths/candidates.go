@@ -39,7 +39,7 @@ func (s *Candidate) Other() Witness {
 func (s *Candidate) Depth() int { return s.Site().Depth() }
 
 // ReportedFrame returns the call that the finding points at.
-func (s *Candidate) ReportedFrame() Frame { return s.Site().Path[s.Depth()] }
+func (s *Candidate) ReportedFrame() ir.Call { return s.Site().Path[s.Depth()] }
 
 // MixesCallbacks reports whether the two events need one parameter to hold different functions:
 //
@@ -117,7 +117,7 @@ func Innermost(candidates, all []Candidate) []Candidate {
 		reported.add(&candidates[i])
 	}
 	return slices.DeleteFunc(candidates, func(s Candidate) bool {
-		return slices.ContainsFunc(s.Site().Path[s.Depth()+1:], func(l Frame) bool { return reported[s.leaf()][l.Node] })
+		return slices.ContainsFunc(s.Site().Path[s.Depth()+1:], func(l ir.Call) bool { return reported[s.leaf()][l.Node] })
 	})
 }
 
@@ -129,7 +129,7 @@ func (s *Candidate) recordsOutcomeOf(o Candidate) bool {
 	if o.AtFirst || o.leaf() != s.leaf() || o.ReportedFrame().Node == here {
 		return false
 	}
-	if !slices.ContainsFunc(o.Site().Path, func(l Frame) bool { return l.Node == here }) {
+	if !slices.ContainsFunc(o.Site().Path, func(l ir.Call) bool { return l.Node == here }) {
 		return false
 	}
 	a, b := o.Other().Effect, s.Other().Effect

@@ -20,7 +20,7 @@ import (
 // an interface call yields one for each implementation.
 type Chain struct {
 	Handler handlers.Handler
-	Path    []Frame
+	Path    []ir.Call
 	Tracer  *valueflow.Tracer
 }
 
@@ -40,10 +40,10 @@ func (w *Chain) IsSum(o *ir.Lineage) bool { return len(w.Tracer.SumsAt(w.Path, o
 // UpTo returns the prefix of the chain that ends in f, or a chain of f alone if f
 // is not on it.
 func (w *Chain) UpTo(f *ir.Func) *Chain {
-	if i := slices.IndexFunc(w.Path, func(l Frame) bool { return l.Func == f }); i >= 0 {
+	if i := slices.IndexFunc(w.Path, func(l ir.Call) bool { return l.Func == f }); i >= 0 {
 		return &Chain{w.Handler, w.Path[:i+1], w.Tracer}
 	}
-	return &Chain{w.Handler, []Frame{{Func: f}}, w.Tracer}
+	return &Chain{w.Handler, []ir.Call{{Func: f}}, w.Tracer}
 }
 
 // Parts returns the individually assigned fields of struct o and the sources of the
@@ -94,7 +94,7 @@ func (w *Chains) NonHandlerChains(chain *Chain, level int) iter.Seq[Chain] {
 				continue
 			}
 			for _, c := range w.cache.otherCallers.Get(f, w.From.NonHandlerCallers) {
-				if !OnPath(chain.Path[i:], c.Func) && !yield(Chain{chain.Handler, append([]Frame{c}, chain.Path[i:]...), w.From}) {
+				if !OnPath(chain.Path[i:], c.Func) && !yield(Chain{chain.Handler, append([]ir.Call{c}, chain.Path[i:]...), w.From}) {
 					return
 				}
 			}
@@ -190,7 +190,7 @@ func NewChains(p *model.Program) *Chains {
 // IsCertain reports whether every call of the chain has exactly one possible
 // callee.
 func (w *Chains) IsCertain(chain *Chain) bool {
-	return !slices.ContainsFunc(chain.Path[:len(chain.Path)-1], func(l Frame) bool {
+	return !slices.ContainsFunc(chain.Path[:len(chain.Path)-1], func(l ir.Call) bool {
 		return !l.Node.IsCall() || l.Node.Static == "" && len(w.Prog.Calls.Resolve(l.Node).Symbols) != 1
 	})
 }
@@ -228,7 +228,7 @@ func (w *Chains) To(f *ir.Func, n *ir.Node) []Chain {
 
 // Search is like To but also returns the limit that was exceeded, if any.
 func (w *Chains) Search(f *ir.Func, n *ir.Node) ([]Chain, limit.Limit) {
-	set := w.cache.chains.Get(Frame{Func: f, Node: n}, w.search)
+	set := w.cache.chains.Get(ir.Call{Func: f, Node: n}, w.search)
 	var out []Chain
 	for _, path := range set.paths {
 		if h, _ := w.Prog.Handlers.HandlerFor(path[0].Func.Symbol); !h.Settles(n) {
@@ -239,21 +239,21 @@ func (w *Chains) Search(f *ir.Func, n *ir.Node) ([]Chain, limit.Limit) {
 }
 
 // OnlySettles reports whether handlers reach a call, but only to mark or remove their own job.
-func (w *Chains) OnlySettles(at Frame) bool {
+func (w *Chains) OnlySettles(at ir.Call) bool {
 	return len(w.cache.chains.Get(at, w.search).paths) > 0 && len(w.To(at.Func, at.Node)) == 0
 }
 
 // A chainSet holds the call paths from handlers to one call.
 type chainSet struct {
-	paths    [][]Frame
+	paths    [][]ir.Call
 	exceeded limit.Limit
 }
 
 // search runs a breadth-first search over the callers of to. Among the paths that
 // share their last [limit.CallChainContext] calls, it visits each function once.
-func (w *Chains) search(to Frame) (set chainSet) {
+func (w *Chains) search(to ir.Call) (set chainSet) {
 	type partial struct {
-		call   Frame
+		call   ir.Call
 		callee int    // the index in work of the rest of the path, or -1
 		tree   string // the innermost internalTree on the path
 		seen   map[*ir.Func]bool
@@ -262,7 +262,7 @@ func (w *Chains) search(to Frame) (set chainSet) {
 		return set
 	}
 	work := []partial{{call: to, callee: -1, tree: internalTree(to.Func.Package)}}
-	extended := []Frame{{}} // a caller, followed by the current path
+	extended := []ir.Call{{}} // a caller, followed by the current path
 	for i := 0; i < len(work); i++ {
 		extended = extended[:1]
 		for at := i; at >= 0; at = work[at].callee {
@@ -301,14 +301,14 @@ func (w *Chains) search(to Frame) (set chainSet) {
 }
 
 // isWired reports whether the wiring of the module's programs lets the call run.
-func (w *Chains) isWired(at Frame) bool {
+func (w *Chains) isWired(at ir.Call) bool {
 	field, _ := w.Prog.Calls.UnwiredBy(at.Func, at.Node)
 	return field == nil
 }
 
 // acceptsArguments reports whether the constants and concrete types that the first call
 // of path supplies can reach its end.
-func acceptsArguments(path []Frame) bool {
+func acceptsArguments(path []ir.Call) bool {
 	params := path[0].Node.Arguments(nil)
 	for i, at := range path[1:] {
 		if len(params) == 0 || at.Func.Parent == path[i].Func.Symbol && path[i].Node.Static != at.Func.Symbol {
@@ -324,7 +324,7 @@ func acceptsArguments(path []Frame) bool {
 
 // passesCallbacks reports whether each function value called on path can be the
 // next function of path. A shared helper runs only the callback of its own caller.
-func (w *Chains) passesCallbacks(path []Frame) bool {
+func (w *Chains) passesCallbacks(path []ir.Call) bool {
 	for i, frame := range path[:len(path)-1] {
 		next := path[i+1].Func
 		if next.Parent == frame.Func.Symbol {
@@ -338,19 +338,19 @@ func (w *Chains) passesCallbacks(path []Frame) bool {
 }
 
 // OnPath reports whether path has a frame in f.
-func OnPath(path []Frame, f *ir.Func) bool {
-	return slices.ContainsFunc(path, func(l Frame) bool { return l.Func == f })
+func OnPath(path []ir.Call, f *ir.Func) bool {
+	return slices.ContainsFunc(path, func(l ir.Call) bool { return l.Func == f })
 }
 
 // HandlerCallers returns the calls through which handlers reach f. A closure
 // created while handling a delivery is attributed to the call that receives it.
 // The result must not be modified.
-func (w *Chains) HandlerCallers(f *ir.Func) []Frame {
+func (w *Chains) HandlerCallers(f *ir.Func) []ir.Call {
 	return slices.Clip(w.cache.callers.Get(f, w.handlerCallers))
 }
 
-func (w *Chains) handlerCallers(f *ir.Func) []Frame {
-	var out []Frame
+func (w *Chains) handlerCallers(f *ir.Func) []ir.Call {
+	var out []ir.Call
 	helpers := map[string]bool{}
 	if parent := w.Prog.IR.Funcs[f.Parent]; parent != nil {
 		for n := range parent.Calls() {
@@ -358,7 +358,7 @@ func (w *Chains) handlerCallers(f *ir.Func) []Frame {
 				continue
 			}
 			if w.Prog.Handlers.Reaches(f.Parent) {
-				out = append(out, Frame{Func: parent, Node: n})
+				out = append(out, ir.Call{Func: parent, Node: n})
 			}
 			for _, g := range w.From.Callees(parent, n) {
 				helpers[g] = true
@@ -452,7 +452,7 @@ func IsWrite(e *ir.Effect) bool {
 // Site returns the call to report for a statement issued at the given level. That
 // is the call of the store method, or the statement itself if it is in the
 // handler's own code. One in a sibling module gives way to the call that enters that module.
-func (w *Chain) Site(level int) Frame {
+func (w *Chain) Site(level int) ir.Call {
 	site := w.storeCall(level)
 	for _, at := range slices.Backward(w.Path[:slices.Index(w.Path, site)]) {
 		if site.Func.Sibling && !at.Func.Sibling && at.Node.Pos.Line > 0 {
@@ -462,7 +462,7 @@ func (w *Chain) Site(level int) Frame {
 	return site
 }
 
-func (w *Chain) storeCall(level int) Frame {
+func (w *Chain) storeCall(level int) ir.Call {
 	at := level - 1
 	for at > 0 && (w.Path[at].Node.Pos.Line == 0 || w.wrapsStore(at, level)) { // skip synthetic and store wrappers
 		at--

@@ -26,7 +26,7 @@ type activation struct {
 	// live holds the keys that the rest of the function may read.
 	live cfg.KeySet
 	// here is the call path of the latest event, which the states at its node share.
-	here     []Frame
+	here     []ir.Call
 	pendings []pending
 	done     map[*ir.Node]bool
 	pendSeen map[pendingKey]bool

@@ -16,7 +16,7 @@ func (w *Walker) emit(act *activation, s *State, n *ir.Node, ev Event) {
 		ev.Tx = InPool
 	}
 	if len(act.here) == 0 || act.here[0].Node != n {
-		act.here = []Frame{{Func: act.f, Node: n}}
+		act.here = []ir.Call{{Func: act.f, Node: n}}
 	}
 	p := &w.event
 	*p = Path{State: s, w: w, act: act, now: Witness{Path: act.here, Effect: ev.Effect, Dropped: n.ErrIgnored}}
@@ -106,7 +106,7 @@ func (w *Walker) keyAccess(act *activation, s *State, n *ir.Node) []*State {
 // callback interprets a call of an unresolved handler callback.
 func (w *Walker) callback(act *activation, s *State, n *ir.Node) []*State {
 	var entered []*State
-	if w.opts.Dispatches != nil && w.opts.Dispatches(Frame{Func: act.f, Node: n}) {
+	if w.opts.Dispatches != nil && w.opts.Dispatches(ir.Call{Func: act.f, Node: n}) {
 		for _, t := range inTree(w.symbolTargets(w.Prog.Calls.PossibleCallees(act.f, n)), act.tree) {
 			if w.relevant(t.f) {
 				entered = append(entered, w.enter(act, s, n, t)...)

@@ -11,7 +11,7 @@ import (
 // MayFollowError reports whether an effect matching which may run after the call
 // fails, either directly in the same function or in a deferred call. Later loop
 // iterations do not count.
-func MayFollowError(p *model.Program, l Frame, which func(*ir.Effect) bool) bool {
+func MayFollowError(p *model.Program, l ir.Call, which func(*ir.Effect) bool) bool {
 	return cfg.MayFollowError(l.Func, l.Node, func(n *ir.Node) bool { return nodeHasEffect(p, l.Func, n, which) })
 }
 
@@ -55,11 +55,11 @@ func (w *Walker) IgnoresError(f *ir.Func, n *ir.Node) bool {
 // PropagatesError reports whether every function on w's call path returns an error
 // when the effect fails. It returns false if that is unknown.
 func (w Witness) PropagatesError() bool {
-	return len(w.Path) > 0 && !w.Dropped && !slices.ContainsFunc(w.Path, func(l Frame) bool { return !cfg.PropagatesError(l.Func, l.Node) })
+	return len(w.Path) > 0 && !w.Dropped && !slices.ContainsFunc(w.Path, func(l ir.Call) bool { return !cfg.PropagatesError(l.Func, l.Node) })
 }
 
 // StopsRedelivery reports whether a function on w's call path tells the library not
 // to retry when the effect fails.
 func (w Witness) StopsRedelivery() bool {
-	return slices.ContainsFunc(w.Path, func(l Frame) bool { return cfg.StopsRedelivery(l.Func, l.Node) })
+	return slices.ContainsFunc(w.Path, func(l ir.Call) bool { return cfg.StopsRedelivery(l.Func, l.Node) })
 }

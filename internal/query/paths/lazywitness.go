@@ -11,7 +11,7 @@ import (
 // from call, or the union of inner and other. Few witnesses are ever read, so sets and
 // paths are built on demand.
 type lazyWitness struct {
-	call         Frame // the outermost call of the first member
+	call         ir.Call // the outermost call of the first member
 	inner, other *lazyWitness
 	outer        *lazyWitness    // the latest result of seenFrom
 	built        *Witness        // cache of get
@@ -67,7 +67,7 @@ func isSubset(a, b *big.Int) bool {
 }
 
 // seenFrom returns the members of l, prefixed with a call of their function.
-func (l *lazyWitness) seenFrom(call Frame) *lazyWitness {
+func (l *lazyWitness) seenFrom(call ir.Call) *lazyWitness {
 	if l.outer == nil || l.outer.call != call {
 		l.outer = &lazyWitness{call: call, inner: l, sites: l.sites}
 	}

@@ -93,7 +93,7 @@ func (w *Walker) liftObservations(act *activation, s *State, n *ir.Node, callee 
 			if act.observations.seen[o.keyAt(n)] {
 				continue // without the cost of extending its path
 			}
-			o.Witness = o.calledFrom(Frame{Func: act.f, Node: n})
+			o.Witness = o.calledFrom(ir.Call{Func: act.f, Node: n})
 		}
 		w.observe(act, o)
 	}

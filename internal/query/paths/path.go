@@ -31,8 +31,8 @@ func (p *Path) Set(b Bits) {
 func (p *Path) Regard(e *ir.Effect) { p.now.Effect = e }
 
 // SetAt sets b on the path with the call at as its witness.
-func (p *Path) SetAt(b Bits, at Frame) {
-	p.set(-1, b, Witness{Path: []Frame{at}}, p.w.opts.LatestWitness)
+func (p *Path) SetAt(b Bits, at ir.Call) {
+	p.set(-1, b, Witness{Path: []ir.Call{at}}, p.w.opts.LatestWitness)
 }
 
 // SetTx sets a bit of a transaction.

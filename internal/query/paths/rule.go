@@ -32,7 +32,7 @@ type Options struct {
 	Ignore func(*ir.Func) bool
 	// Dispatches selects the handler callbacks whose possible callees are walked too, such
 	// as the entries of a registry. It requires Handoffs.
-	Dispatches func(Frame) bool
+	Dispatches func(ir.Call) bool
 
 	// ClassifyErrors treats an error as expected if the code matches its text or
 	// code, or is shutting down; by default only sentinels are. It
@@ -84,7 +84,7 @@ type Options struct {
 
 	// IsSite reports whether an observation stays at a call instead of moving up
 	// to the callers of its function. Rules that call Path.Observe must set it.
-	IsSite func(Frame) bool
+	IsSite func(ir.Call) bool
 
 	// Names describes the bits in a Trace.
 	Names map[Bits]string

@@ -305,7 +305,7 @@ func (w *Walker) closeLeaks(act *activation, e *exit) {
 func (w *Walker) resolvePending(act *activation, s *State, n *ir.Node, t target, r *funcSummary) {
 	for i, p := range r.pendings {
 		if p.each {
-			p.second, p.lifted = r.secondAt(i, Frame{Func: act.f, Node: n}), Witness{}
+			p.second, p.lifted = r.secondAt(i, ir.Call{Func: act.f, Node: n}), Witness{}
 			w.resolveEach(act, s, p)
 			continue
 		}
@@ -322,7 +322,7 @@ func (w *Walker) resolvePending(act *activation, s *State, n *ir.Node, t target,
 		if tx >= len(s.Txs) {
 			continue
 		}
-		switch at := (Frame{Func: act.f, Node: n}); {
+		switch at := (ir.Call{Func: act.f, Node: n}); {
 		case s.local(tx)&p.bit != 0:
 			first, _ := s.witnessOf(tx, p.bit)
 			w.report(act, p.category, first, r.secondAt(i, at), p.atFirst, p.bits|s.Local)
@@ -333,7 +333,7 @@ func (w *Walker) resolvePending(act *activation, s *State, n *ir.Node, t target,
 }
 
 // secondAt returns the event of pending pair i, prefixed with a call of its function.
-func (r *funcSummary) secondAt(i int, call Frame) Witness {
+func (r *funcSummary) secondAt(i int, call ir.Call) Witness {
 	p := &r.pendings[i]
 	if p.lifted.Node() != call.Node {
 		p.lifted = p.second.calledFrom(call)
@@ -444,9 +444,9 @@ func (w *Walker) importWitnesses(out *State, act *activation, n *ir.Node, id, in
 		switch k := (scopedBit{int32(id), x.bit}); {
 		case int(x.tx) != innerID:
 		case x.bit&replaced != 0:
-			out.witness = append(out.witness, bitWitness{k, x.seenFrom(Frame{Func: act.f, Node: n})})
+			out.witness = append(out.witness, bitWitness{k, x.seenFrom(ir.Call{Func: act.f, Node: n})})
 		case x.bit&merged != 0:
-			out.witness.put(k, out.witness.find(k).union(x.seenFrom(Frame{Func: act.f, Node: n})), merged)
+			out.witness.put(k, out.witness.find(k).union(x.seenFrom(ir.Call{Func: act.f, Node: n})), merged)
 		}
 	}
 }

@@ -45,7 +45,7 @@ func (w *Walker) targets(act *activation, s *State, n *ir.Node) []target {
 		return s.agedLike(fn, slices.DeleteFunc(possible, func(t target) bool { return w.missesUnit(s, t.f) }))
 	}
 	if act.resolved != n {
-		act.resolved, act.callees = n, w.cache.callees.Get(callInTree{Frame{Func: act.f, Node: n}, act.tree}, w.declaredTargets)
+		act.resolved, act.callees = n, w.cache.callees.Get(callInTree{ir.Call{Func: act.f, Node: n}, act.tree}, w.declaredTargets)
 	}
 	out := act.callees
 	if n.Iface != "" && len(out) > 1 && len(n.Args) > 0 {
@@ -67,7 +67,7 @@ func (w *Walker) isDispatch(f *ir.Func) bool {
 }
 
 type callInTree struct {
-	Frame
+	ir.Call
 	tree string
 }
 

@@ -191,7 +191,7 @@ func (t *Trace) lift(act *activation, s *State, n *ir.Node, r *funcSummary) {
 	}
 	for _, inner := range t.done[r] {
 		out := inner
-		out.Witness = inner.calledFrom(Frame{Func: act.f, Node: n})
+		out.Witness = inner.calledFrom(ir.Call{Func: act.f, Node: n})
 		out.Before = nil
 		for _, f := range inner.Before {
 			out.Before = append(out.Before, f.lift(act, s, n))
@@ -220,7 +220,7 @@ func (f Fact) lift(act *activation, s *State, n *ir.Node) Fact {
 		f.tx = s.Txs[f.tx].id
 	}
 	if len(f.Where.Path) > 0 {
-		f.Where = f.Where.calledFrom(Frame{Func: act.f, Node: n})
+		f.Where = f.Where.calledFrom(ir.Call{Func: act.f, Node: n})
 	} else if f.tx != gone {
 		f.Where, _ = s.witnessOf(index, f.bit)
 	}

@@ -68,7 +68,7 @@ func TransactionsOf(p *model.Program) *Transactions {
 }
 
 // Of returns the place of a statement and, if that is Inside, its transaction.
-func (t *Transactions) Of(path []Frame) (TxID, Place) {
+func (t *Transactions) Of(path []ir.Call) (TxID, Place) {
 	if all := t.inAllContexts(path); len(all) == 1 {
 		return all[0].tx, all[0].place
 	}
@@ -76,7 +76,7 @@ func (t *Transactions) Of(path []Frame) (TxID, Place) {
 }
 
 // Place returns the place of a statement. Unlike in Of, its transaction may depend on the context.
-func (t *Transactions) Place(path []Frame) Place {
+func (t *Transactions) Place(path []ir.Call) Place {
 	all := t.inAllContexts(path)
 	if len(all) == 0 {
 		return Undecided
@@ -85,7 +85,7 @@ func (t *Transactions) Place(path []Frame) Place {
 }
 
 // Share reports whether two statements, whose paths start in the same function, commit together.
-func (t *Transactions) Share(a, b []Frame) Sharing {
+func (t *Transactions) Share(a, b []ir.Call) Sharing {
 	if len(a) == 0 || len(b) == 0 || a[0].Func != b[0].Func {
 		return MayShare
 	}
@@ -135,7 +135,7 @@ func (ps placements) are(place Place) bool {
 
 // MayBeOpen reports whether a transaction may be open at the last call, whether or not that uses it.
 // If the last Node is nil, it reports on the entry of the function.
-func (t *Transactions) MayBeOpen(path []Frame) bool {
+func (t *Transactions) MayBeOpen(path []ir.Call) bool {
 	runs, last := t.runs[path[0].Func], path[len(path)-1]
 	for i, at := range path[1:] {
 		runs = t.entered(runs, path[i].Node, at.Func)
@@ -150,7 +150,7 @@ func (t *Transactions) MayBeOpen(path []Frame) bool {
 
 // Feasible returns the part of path that some caller lets run. It omits, for example, the fallback
 // to a pool in a function that is always given a transaction.
-func (t *Transactions) Feasible(path []Frame) []Frame {
+func (t *Transactions) Feasible(path []ir.Call) []ir.Call {
 	runs := t.runs[path[0].Func]
 	for i, at := range path {
 		if len(runs) > 0 && !slices.ContainsFunc(runs, func(r *run) bool { return r.steps[at.Node] != nil }) {
@@ -163,7 +163,7 @@ func (t *Transactions) Feasible(path []Frame) []Frame {
 	return path
 }
 
-func (t *Transactions) inAllContexts(path []Frame) (all placements) {
+func (t *Transactions) inAllContexts(path []ir.Call) (all placements) {
 	if len(path) > 0 {
 		place := t.placements(path)
 		for _, r := range t.runs[path[0].Func] {
@@ -174,7 +174,7 @@ func (t *Transactions) inAllContexts(path []Frame) (all placements) {
 }
 
 // placements returns a function that places the statement at the end of path, given a run of its first function.
-func (t *Transactions) placements(path []Frame) func(*run) placements {
+func (t *Transactions) placements(path []ir.Call) func(*run) placements {
 	type position struct {
 		run   *run
 		depth int

@@ -6,13 +6,10 @@ import (
 	"github.com/deliverylint/deliverylint/internal/ir"
 )
 
-// Frame is one call on a call path, with the function that contains it.
-type Frame = ir.Call
-
 // Witness records where a bit was set, as the call path from the current function
 // to the library call.
 type Witness struct {
-	Path   []Frame
+	Path   []ir.Call
 	Effect *ir.Effect
 	// Dropped reports whether a call on the path discards its error.
 	Dropped bool
@@ -96,7 +93,7 @@ func mayBeClosure(v *ir.Value, literal string) bool {
 }
 
 // ReportedFrame returns the call that a finding about w points at.
-func (w Witness) ReportedFrame() Frame { return w.Path[w.Depth()] }
+func (w Witness) ReportedFrame() ir.Call { return w.Path[w.Depth()] }
 
 // ReportedAt returns w with the frame at the given depth as the one to report.
 func (w Witness) ReportedAt(depth int) Witness {
@@ -114,12 +111,12 @@ func (w Witness) Leaf() *ir.Node {
 
 // Async reports whether the call path includes a go statement.
 func (w Witness) Async() bool {
-	return slices.ContainsFunc(w.Path, func(l Frame) bool { return l.Node.Kind == ir.NodeGo })
+	return slices.ContainsFunc(w.Path, func(l ir.Call) bool { return l.Node.Kind == ir.NodeGo })
 }
 
 // calledFrom returns w prefixed with the caller's frame l.
-func (w Witness) calledFrom(l Frame) Witness {
-	w.Path = append(append(make([]Frame, 0, len(w.Path)+1), l), w.Path...)
+func (w Witness) calledFrom(l ir.Call) Witness {
+	w.Path = append(append(make([]ir.Call, 0, len(w.Path)+1), l), w.Path...)
 	w.Dropped = w.Dropped || l.Node.ErrIgnored
 	return w
 }
@@ -201,6 +198,6 @@ func (ws *witnesses) drop(gone func(scopedBit) bool) {
 // syntheticPrefix returns the number of leading frames without a source position,
 // such as method value wrappers.
 func (w Witness) syntheticPrefix() int {
-	n := slices.IndexFunc(w.Path, func(l Frame) bool { return l.Node.Pos.Line > 0 })
+	n := slices.IndexFunc(w.Path, func(l ir.Call) bool { return l.Node.Pos.Line > 0 })
 	return max(n, 0)
 }

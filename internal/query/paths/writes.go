@@ -10,7 +10,7 @@ import (
 // A Write is a statement as one call path runs it. The path starts at an entry point, or in a
 // function that no entry point reaches.
 type Write struct {
-	Path   []Frame
+	Path   []ir.Call
 	Effect *ir.Effect
 	// Place and Tx give its transaction. Tx is zero if that comes from above the path.
 	Place Place
@@ -68,7 +68,7 @@ type writeLister struct {
 }
 
 // list adds the writes of r, which is reached through path and the corresponding calls.
-func (l *writeLister) list(r *run, path []Frame, calls []runCall, holder int) {
+func (l *writeLister) list(r *run, path []ir.Call, calls []runCall, holder int) {
 	inherited := 0
 	if len(calls) > 0 {
 		inherited = len(calls[len(calls)-1].open)
@@ -87,7 +87,7 @@ func (l *writeLister) list(r *run, path []Frame, calls []runCall, holder int) {
 		if at == nil {
 			continue
 		}
-		here := append(slices.Clip(path), Frame{Func: r.f, Node: n})
+		here := append(slices.Clip(path), ir.Call{Func: r.f, Node: n})
 		for _, w := range at.writes {
 			for _, call := range slices.Backward(calls) {
 				w.at = call.lift(placements{w.at})[0]

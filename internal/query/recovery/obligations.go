@@ -13,7 +13,6 @@ import (
 	"github.com/deliverylint/deliverylint/internal/program/outcome"
 	"github.com/deliverylint/deliverylint/internal/program/producer"
 	"github.com/deliverylint/deliverylint/internal/program/valueflow"
-	"github.com/deliverylint/deliverylint/internal/query/paths"
 )
 
 // This file checks that a relay marks a row only after a successful publish, or rolls the mark back.
@@ -219,7 +218,7 @@ func (p *Index) losesRows(r *Relay) bool {
 
 // BrokenRelay returns a reason if path stores a row in an outbox, or relays one, and the
 // relay fails an obligation.
-func (p *Index) BrokenRelay(path []paths.Frame) verdict.Reason {
+func (p *Index) BrokenRelay(path []ir.Call) verdict.Reason {
 	var uses []mailboxUse
 	for _, at := range path {
 		uses = slices.Concat(uses, p.mailboxUses()[at], p.mailboxUses()[ir.Call{Func: at.Func}])
@@ -324,7 +323,7 @@ func (p *Index) publishersOf(r *Relay) (publishers []*ir.Func) {
 
 // IdleRelay returns the name of a relay for the row that path stores, if nothing in the module
 // starts any of them. Otherwise it returns "". A library may leave that to its importers.
-func (p *Index) IdleRelay(path []paths.Frame) string {
+func (p *Index) IdleRelay(path []ir.Call) string {
 	for _, at := range path {
 		for _, use := range p.mailboxUses()[at] {
 			m := p.Mailboxes()[use.box]

@@ -25,7 +25,7 @@ import (
 // Repeating returns a reason if the publish at the end of path is made for the rows of a table, and
 // is repeated until it succeeds. Any other caller must be a handler whose message is redelivered.
 // The reason is not safe, since the code may skip the publish when it finds its earlier writes.
-func (p *Index) Repeating(path []paths.Frame) (why verdict.Reason) {
+func (p *Index) Repeating(path []ir.Call) (why verdict.Reason) {
 	budget := limit.RetriedCallers.Max()
 	var isRetried func(path []ir.Call) bool
 	isRetried = func(path []ir.Call) bool {
