@@ -30,11 +30,16 @@ func pages(t *testing.T) map[string]string {
 	if err != nil {
 		t.Fatal(err)
 	}
+	contributing, err := filepath.Glob("docs/contributing/*.md")
+	if err != nil {
+		t.Fatal(err)
+	}
+	names = append(names, contributing...)
 	for _, r := range analyzers.All() {
 		names = append(names, "docs/rules/"+r.Name+".md")
 	}
 	texts := map[string]string{}
-	for _, name := range append(names, "README.md", "CHANGELOG.md", "CONTRIBUTING.md") {
+	for _, name := range append(names, "README.md", "CHANGELOG.md", "CONTRIBUTING.md", "test/proof/README.md") {
 		data, err := os.ReadFile(name)
 		if err != nil {
 			t.Fatal(err)

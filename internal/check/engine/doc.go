@@ -3,7 +3,7 @@
 //
 // The stages are lower, callgraph, summary, handlers, valueflow, store and
 // recovery. Rules query the [Result] through the packages paths and guard.
-// See docs/architecture.md for an overview.
+// See docs/contributing/architecture.md for an overview.
 //
 // [Build] analyzes a whole module. [Analyzer] runs the same stages on a single
 // package and the facts of its imports, for drivers such as nogo; it sees
