@@ -171,7 +171,7 @@ proof:
 # Regenerates the rule pages, the library list, the reason codes, the JSON Schema
 # and the help in the command reference.
 docs:
-	$(GO) test ./internal/cli/docgen ./internal/base/verdict -update
+	$(GO) test ./internal/cli/docgen -update
 	$(GO) test ./internal/run/settings -run Schema -update
 	$(GO) test ./test/project -run CommandReference -update
 

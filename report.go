@@ -282,7 +282,7 @@ type Reason struct {
 }
 
 // A ReasonCode is the stable name of a reason, such as "outbox-in-tx" or
-// "limit/path-states". The codes are listed in docs/verdicts.md.
+// "limit/path-states". "deliverylint explain CODE" describes a code.
 type ReasonCode string
 
 // A Basis is the kind of evidence behind a reason.

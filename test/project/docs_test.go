@@ -132,8 +132,8 @@ func TestDocumentedCommands(t *testing.T) {
 				t.Errorf("%s: unknown command %s", name, args[0])
 			}
 			if args[0] == "explain" && len(args) == 2 {
-				if err := settings.CheckName(analyzers.All(), args[1]); err != nil && args[1] != "RULE" {
-					t.Errorf("%s: %v", name, err)
+				if out, ok := runCommand(t, args...); !ok && args[1] != "RULE" && args[1] != "CODE" {
+					t.Errorf("%s: %s", name, out)
 				}
 			} else if out, ok := commandHelp(t, args...); !ok {
 				t.Errorf("%s: deliverylint %s: %s", name, m[1], out)

@@ -323,6 +323,20 @@ func Codes() []Code {
 	return all
 }
 
+// Lookup returns the code with the given name. It also accepts the name of a
+// limit as a report prints it, such as "limit/call-depth".
+func Lookup(name string) (Code, bool) {
+	if strings.HasPrefix(name, LimitReached.String()+"/") {
+		return LimitReached, true
+	}
+	for _, c := range Codes() {
+		if c.String() == name {
+			return c, true
+		}
+	}
+	return 0, false
+}
+
 // String returns the stable name of c, such as "outbox-in-tx".
 func (c Code) String() string { return codes[c].name }
 
@@ -334,6 +348,10 @@ func (c Code) Basis() Basis { return codes[c].basis }
 
 // Description returns the meaning of c as a lower-case clause.
 func (c Code) Description() string { return codes[c].description }
+
+// Remedy returns the advice for c with its placeholders RULE and SYMBOL, which
+// [Reason.Advice] fills in. It is empty unless the verdict of c is unknown.
+func (c Code) Remedy() string { return codes[c].advice }
 
 // Reason returns a reason with code c and no detail.
 func (c Code) Reason() Reason { return Reason{Code: c} }

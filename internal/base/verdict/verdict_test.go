@@ -1,17 +1,12 @@
 package verdict
 
 import (
-	"flag"
 	"fmt"
-	"os"
 	"slices"
-	"strings"
 	"testing"
 
 	"github.com/deliverylint/deliverylint/internal/base/limit"
 )
-
-var update = flag.Bool("update", false, "rewrite the table of codes in docs/verdicts.md")
 
 func TestCodes(t *testing.T) {
 	seen := map[string]bool{}
@@ -55,53 +50,5 @@ func TestAdd(t *testing.T) {
 			}
 			slices.Reverse(test.add)
 		}
-	}
-}
-
-// codeTable returns a titled table of the codes with a verdict and basis, or "" if there is none.
-func codeTable(v Verdict, b Basis) string {
-	var rows strings.Builder
-	for _, c := range Codes() {
-		if c.Verdict() != v || c.Basis() != b {
-			continue
-		}
-		name := c.String()
-		if c == LimitReached {
-			name += "/NAME"
-		}
-		fmt.Fprintf(&rows, "| `%s` | %s |\n", name, c.Description())
-	}
-	if rows.Len() == 0 {
-		return ""
-	}
-	return fmt.Sprintf("\n### Verdict `%s`, basis `%s`\n\n| Code | Meaning |\n|---|---|\n%s", v, b, &rows)
-}
-
-// TestDocs checks the last section of the manual page against the table of codes.
-func TestDocs(t *testing.T) {
-	const page, heading = "../../../docs/verdicts.md", "\n## Reason codes\n"
-	var bases []Basis
-	for _, c := range Codes() {
-		if !slices.Contains(bases, c.Basis()) {
-			bases = append(bases, c.Basis())
-		}
-	}
-	var want strings.Builder
-	for _, v := range []Verdict{Unsafe, Unknown, Safe} {
-		for _, b := range bases {
-			want.WriteString(codeTable(v, b))
-		}
-	}
-	data, err := os.ReadFile(page)
-	if err != nil {
-		t.Fatal(err)
-	}
-	prose, table, _ := strings.Cut(string(data), heading)
-	if *update {
-		if err := os.WriteFile(page, []byte(prose+heading+want.String()), 0o644); err != nil {
-			t.Fatal(err)
-		}
-	} else if table != want.String() {
-		t.Errorf("%s is out of date: run go test ./internal/base/verdict -update", page)
 	}
 }

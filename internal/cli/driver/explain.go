@@ -11,17 +11,21 @@ import (
 	"strings"
 
 	"github.com/deliverylint/deliverylint/analyzers"
+	"github.com/deliverylint/deliverylint/internal/base/verdict"
 	"github.com/deliverylint/deliverylint/internal/cli/docgen"
 	"github.com/deliverylint/deliverylint/internal/fix/repair"
 	"github.com/deliverylint/deliverylint/internal/know/finding"
 	"github.com/deliverylint/deliverylint/internal/run/settings"
 )
 
-const explainUsage = `Usage: deliverylint explain [-full] [RULE | RULE/CATEGORY]
+const explainUsage = `Usage: deliverylint explain [-full] [RULE | RULE/CATEGORY | CODE]
 
 Explain shows a bug, why it matters, and the corrected code. Give it the name
 that a finding has in parentheses, such as missinginbox/no-dedupe.
 Without a name, it lists all rules and categories with their default tiers.
+
+Given a reason code that -sites or -unknown prints, such as schema-unresolved,
+it shows the verdict, what the code means, and how to settle an unknown site.
 
   -full   print the rule's whole page, with its fixes, settings and limits
 `
@@ -74,10 +78,13 @@ func runExplain(_ context.Context, env Env, args []string) (int, error) {
 	return exitClean, nil
 }
 
-// explanation returns the text for a rule or rule/category pair.
+// explanation returns the text for a rule, a rule/category pair or a reason code.
 func explanation(name string, full bool) (string, error) {
 	rules := analyzers.All()
 	if err := settings.CheckName(rules, name); err != nil {
+		if code, ok := verdict.Lookup(name); ok {
+			return codePage(name, code), nil
+		}
 		return "", err
 	}
 	ruleName, category, _ := strings.Cut(name, "/")
@@ -108,6 +115,15 @@ func explanation(name string, full bool) (string, error) {
 		text += "Categories: " + strings.Join(lines, ",\n  ") + "\n"
 	}
 	return text + "More: deliverylint explain -full " + ruleName + "\n", nil
+}
+
+// codePage explains a reason code.
+func codePage(name string, code verdict.Code) string {
+	text := fmt.Sprintf("%s\n\nVerdict: %s\nMeaning: %s\n", name, code.Verdict(), code.Description())
+	if remedy := code.Remedy(); remedy != "" {
+		text += "Remedy:  " + remedy + "\n"
+	}
+	return text
 }
 
 // printRules lists the rules with the default tier of each category.
