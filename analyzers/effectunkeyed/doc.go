@@ -76,12 +76,9 @@
 //
 // # Not reported
 //
-// GET, PUT and DELETE requests, uploads and cancellations are safe to repeat. These calls
-// have the verdict unknown, and are not reported:
-//
-//   - a PATCH, or a POST that appears to be a query or an update
-//   - a request with a field such as Reference, by which the service may detect a duplicate
-//   - a call that runs only after an error, or that an outbox relay makes
+// GET, PUT and DELETE requests, uploads and cancellations are safe to repeat. The verdict is
+// unknown for a PATCH, a POST that appears to be a query, and a request with a field such as
+// Reference, by which the service may detect a duplicate.
 //
 // # Limits
 //

@@ -34,18 +34,8 @@
 //	account.Balance += e.Cents
 //	return h.accounts.Save(ctx, account)
 //
-// So do extending a deadline, and inserting under a generated ID into a table or search
-// index. A primary key counts as generated if any path generates it. ON CONFLICT and GORM's
-// FirstOrCreate are reported if the table lacks the unique key that they rely on.
-//
-// The finding is an error if the write changes money or stock and no condition may skip it.
-// Otherwise it is a warning. If one call makes several writes, the finding names the most
-// harmful.
-//
-// A condition counts as a duplicate check if it is on every path to the write, depends on
-// which message this is, and reads something that the first delivery changed permanently.
-// An upper limit, a get-or-create helper, a map of messages in progress, and a conflict
-// that is only logged do not count.
+// So do extending a deadline, and inserting under a generated ID. The finding is an error if
+// the write changes money or stock and no condition may skip it.
 //
 // unstable-key: a unique key gets a new value in each attempt. A duplicate therefore never
 // conflicts with the first row, and is inserted too.
@@ -146,36 +136,18 @@
 //
 //	UPDATE orders SET status = 'paid', total = total + $2 WHERE id = $1 AND status = 'pending'
 //
-// The same holds for absolute values, deletes, and inserts with a unique key from the
-// message. A write behind a duplicate check is not reported by this rule either; the rule
-// checkthenact verifies that the check is atomic.
-//
 // Nor is there a finding in these cases:
 //
+//   - The write is behind a duplicate check, which the rule checkthenact verifies.
 //   - The broker never redelivers: core NATS, Redis channels and AMQP with autoAck. Kafka
-//     handlers are reported in every commit mode, because a crash replays the messages
-//     since the last commit.
-//   - The write depends on data that the first delivery changed, such as rows that it
-//     consumed. The verdict is then unknown.
+//     redelivers in every commit mode.
 //   - Names suggest a log, a metric, or a counter of attempts or views.
-//   - The write takes the next number of a sequence, or stores an outbox row in a handler
-//     that is not a webhook.
-//   - A loop retries only after specific errors. An attempt that fails with such an error
-//     is assumed to have stored nothing.
 //
 // # Limits
 //
-// An insert is reported only if the table's keys are known: from migrations, DDL strings,
-// an ORM's struct tags, or the type of a DynamoDB item. In a document store only _id is
-// known, so inserts are not reported if the code creates a unique index. A value that
-// cannot be traced produces no finding.
-//
-// A duplicate check that asks another service, tests the broker's redelivery flag, or
-// filters a list before the loop that writes is not recognized, so the write is reported.
-// DynamoDB's ADD to a set is reported although it is idempotent.
-//
-// Files, calls to other services and Redis keys that appear to be a cache are not checked.
-//
-// Job IDs are checked for River, asynq and gocraft/work. In a retry loop, an insert is
-// checked only if its key is named like an ID.
+//   - An insert is reported only if the table's keys are known, from migrations or an ORM's
+//     struct tags. Files, caches and calls to other services are not checked.
+//   - A duplicate check that asks another service, tests the broker's redelivery flag, or
+//     filters a list before the loop that writes is not recognized, so the write is reported.
+//   - DynamoDB's ADD to a set is reported although it is idempotent.
 package missinginbox

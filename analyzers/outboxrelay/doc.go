@@ -36,11 +36,8 @@
 //	db.ExecContext(ctx, `UPDATE outbox SET status = 'sending' WHERE id = $1`, id) // never reset
 //	err := writer.WriteMessages(ctx, msg)
 //
-// This covers a row that is marked before the publish, after a failed publish, during an
-// asynchronous publish, or by a statement that marks all rows. It also covers a relay that
-// ignores the broker's refusal, or stops waiting for its answer. A row is lost too if it is
-// reserved with no expiry, or in a state that the query does not select after the expiry.
-// The mark may come first if a failed publish rolls it back.
+// The mark may come first only if a failed publish rolls it back. A row is also lost if it is
+// reserved with no expiry.
 //
 // cursor-gap: a reader resumes after the last ID or time that it saw, and so can skip rows.
 // IDs and times are assigned before the commit, so row 7 can appear after row 8 has been
@@ -102,27 +99,13 @@
 //
 // # Not reported
 //
-// The verdict is unknown if a caller may hold a lock or be the leader, or if another file of
-// the repository may read or prune the table. Tables of job libraries, and pagination within
-// one pass over a table, are not checked. A client that never confirms its publishes is
-// reported by publishunconfirmed.
-//
-// Marking a row after a failed publish has the verdict unknown if it may be deliberate.
-// That is so if the mark follows a test for a particular error, the last attempt or a dead
-// letter, or if it stores the outcome of the publish. The verdict is also unknown if a row
-// can be marked without any publish, is set aside after its first failure, or is deleted or no
-// longer selected once it reaches a certain age.
-//
-// A mark is safe only if it compares a key of the table with the value that the query has read
-// from that column, or if an ORM takes the key from the row. Without a schema, the key must be
-// named like id, outbox_id or event_id. Any other mark has the verdict unknown. So has a
-// reservation that may never expire, or that another job only lists or sets aside.
+//   - A caller may hold a lock or be the leader, or another file may read or prune the table.
+//   - A mark after a failed publish may be deliberate, as after the last attempt.
+//   - The table belongs to a job library.
 //
 // # Limits
 //
 // Deployments and other repositories are not read. If only one instance ever runs, or an
-// external job prunes the table, say so in an ignore comment.
-//
-// Under tools that analyze one package at a time, such as Bazel's nogo, the rule does not
-// report no-relay, no-prune or a reservation that is never released.
+// external job prunes the table, say so in an ignore comment. A mark is safe only if it is
+// traced to the key of the selected row, so keep the table's migration in the repository.
 package outboxrelay

@@ -88,16 +88,11 @@
 //
 // # Not reported
 //
-// The verdict is unknown, and nothing is reported, if a limit may be set outside the Go
-// code. That is so for SQS, Pub/Sub and libraries that hide the broker, for a queue that
-// the program consumes without declaring it, and if a configuration file of the repository
-// mentions a limit. The verdict is also unknown if only some kinds of error are retried, or
-// only the errors of a database or another service.
+// The verdict is unknown if a limit may be set outside the Go code, as with SQS and Pub/Sub,
+// or if only some kinds of error are retried.
 //
 // # Limits
 //
-// If the module neither subscribes an AMQP handler nor links it into a program, the handler
-// is assumed to read a classic queue, which has no delivery limit. Handlers that retry by
-// returning an error or by not acknowledging are not checked. A copy is recognized only if
-// it has the unchanged body of the original.
+// Handlers that retry by returning an error or by not acknowledging are not checked. A copy is
+// recognized only if it has the unchanged body of the original.
 package poisonretry

@@ -149,23 +149,12 @@
 // These publishes have the verdict unknown, and -unknown lists them:
 //
 //   - Core NATS, Redis Pub/Sub, MQTT with QoS 0 and other sends that cannot be confirmed.
-//   - Messages whose names suggest logs or telemetry, and notifications whose error is
-//     ignored.
-//   - A publish whose error is ignored, if a relay, a polling loop or a timer sends the
-//     message again.
-//   - A dead letter whose error is ignored, if the failure is also written to the database.
-//   - A publish that follows a database write and whose error is logged. The rule
-//     publishoutsidetx checks it.
+//   - Messages whose names suggest logs or telemetry, or that a relay or a timer sends again.
+//   - A publish after a database write whose error is logged, which publishoutsidetx checks.
 //
 // # Limits
 //
-// A returned error is followed through the callers, up to the first one that uses a
-// database or handles a message or request. The verdict is unknown if the results go to a
-// callback or a shared channel, if the client's options are not constants, or if an AMQP
-// message has a ReplyTo address. The rule does not check the broker's own durability, such
-// as replica counts or persistent queues.
-//
-// Under tools that analyze one package at a time, such as Bazel's nogo, no-confirms,
-// unread-results and no-flush are reported only if the package that publishes also creates
-// the client.
+// The verdict is unknown if the results go to a callback or a shared channel, or if the
+// client's options are not constants. The rule does not check the broker's own durability,
+// such as replica counts or persistent queues.
 package publishunconfirmed

@@ -56,28 +56,12 @@
 //
 // # Not reported
 //
-// A missing or random key is reported only if there is evidence that order matters:
-//
-//   - The settings declare the topic as ordered, or the key is missing and the destination
-//     ends in .fifo.
-//   - The publish follows an update or delete with which it shares data.
-//   - The publish follows an insert into a table whose updates or deletes are published
-//     too.
-//   - The publish relays the events of an outbox.
-//   - The name of the topic or publishing function suggests a change, such as "updated".
-//
-// Without such evidence, the verdict is unknown. It is also unknown for dead letters,
-// notifications, logs, telemetry, custom partitioners and standard SQS queues. A constant
-// key is safe, because it orders the whole topic. Publishes to brokers without ordering
-// keys, such as RabbitMQ and NATS, are not checked.
+// A missing or random key is reported only if order seems to matter, for example because the
+// topic is declared as ordered, or the publish follows an update or relays an outbox. Brokers
+// without ordering keys, such as RabbitMQ and NATS, are not checked.
 //
 // # Limits
 //
 // A key that is taken from the program's data is assumed to identify the entity. The rule does
-// not know the number of partitions or whether handlers tolerate late messages, and does not
-// check order across topics.
-//
-// Under tools that analyze one package at a time, such as Bazel's nogo, a publish is
-// checked only if its key and its producer are created in the package that calls the
-// library.
+// not know the number of partitions, or whether handlers tolerate late messages.
 package publishunkeyed

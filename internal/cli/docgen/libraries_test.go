@@ -10,7 +10,6 @@ import (
 	"testing"
 
 	"github.com/goccy/go-yaml"
-	"golang.org/x/tools/txtar"
 
 	"github.com/deliverylint/deliverylint/internal/know/catalog"
 )
@@ -152,46 +151,5 @@ func TestLibrariesPageIsFresh(t *testing.T) {
 		slices.Sort(rows[i])
 		fmt.Fprintf(page, "\n## %s\n\n| Module | Recognized |\n|---|---|\n%s", s.title, strings.Join(rows[i], ""))
 	}
-	writeConformance(t, page)
 	compare(t, "../../../docs/libraries.md", page.Bytes())
-}
-
-const conformanceIntro = `
-## Tested ways to write
-
-[A test](../test/catalog/stores) writes the same consumer bugs in the idioms of each library. Each cell says how many
-are reported. The others are [unknown](review.md#verdicts), and none is called safe. Each bug has a correct twin, such as
-a guarded write, which is not reported. The idioms are model-written and were used in development, so the table shows
-what is covered, not a rate to expect. Other stores have fewer tests, and more of their writes are unknown.
-
-| Library | Add to a value | Insert a row | Insert several | Overwrite unguarded | Check, then mark | Ignore a claim |
-|---|---|---|---|---|---|---|
-`
-
-// writeConformance counts the idioms whose results test/catalog/stores asserts.
-func writeConformance(t *testing.T, page *bytes.Buffer) {
-	page.WriteString(conformanceIntro)
-	names, _ := filepath.Glob("../../../test/catalog/stores/testdata/*.txtar")
-	for _, name := range names {
-		archive, err := txtar.ParseFile(name)
-		if err != nil {
-			t.Fatal(err)
-		}
-		all, reported := map[string]int{}, map[string]int{}
-		for _, f := range archive.Files {
-			operation, _, _ := strings.Cut(f.Name, "/")
-			if all[operation]++; !strings.HasSuffix(f.Name, " unknown") {
-				reported[operation]++
-			}
-		}
-		fmt.Fprintf(page, "| %s |", strings.TrimSuffix(filepath.Base(name), ".txtar"))
-		for _, operation := range []string{"add", "insert", "insert-many", "overwrite", "check", "claim"} {
-			if all[operation] == 0 {
-				page.WriteString(" not tested |")
-			} else {
-				fmt.Fprintf(page, " %d of %d |", reported[operation], all[operation])
-			}
-		}
-		page.WriteString("\n")
-	}
 }

@@ -1,4 +1,4 @@
-# The options that govern redelivery, by broker. See "Redelivery" in docs/adding-a-library.md.
+# The options that govern redelivery, by broker. See "Redelivery" in docs/contributing/catalog.md.
 amqp:
   after-nack: immediate
   default: unlimited

@@ -24,7 +24,7 @@ var rules = map[string][]string{
 }
 
 // TestConformance checks that each bug is reported, or unknown where its idiom says so, and that no twin
-// is reported. The table in docs/libraries.md counts the same idioms.
+// is reported.
 func TestConformance(t *testing.T) {
 	dir := cmp.Or(*keep, t.TempDir())
 	idioms := writeModule(t, dir)
