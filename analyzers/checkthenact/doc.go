@@ -39,10 +39,6 @@
 //		return setDone(ctx, tx, evt.ID)
 //	})
 //
-// The check may be any lookup whose result decides whether the handler writes, such as a
-// test of a status that the work changes. It may also be a lookup whose result is stored in
-// the new row to flag a duplicate.
-//
 // record-outside-tx: the message is recorded after its effect has committed. After a
 // crash in between, the redelivery applies it again.
 //
@@ -61,21 +57,8 @@
 //	}
 //	return accounts.Credit(ctx, evt) // if this fails, the redelivery is skipped
 //
-// Nor does a short expiry help if the handler keeps the key after a failure and treats the
-// retry as a duplicate. A message that is recorded although its work has failed is reported
-// too.
-//
-// Any write that may make the handler skip the redelivery counts as a mark, if an increment
-// or an insert without a unique key follows it. Deleting a row counts if the handler stops
-// when it finds no row.
-//
-// A row that is keyed by the ID of the message is a mark even if it also holds the payload,
-// or a status that nothing reads. Another row, such as an order, counts if the handler
-// fails when the later work does.
-//
-// The category also covers work that uses the connection pool while the transaction of its
-// claim is open. If the claim is rolled back, the work stays, and the redelivery repeats
-// it.
+// A message that is recorded although its work has failed is reported too, and so is work
+// that uses the connection pool while the transaction of its claim is open.
 //
 // A status that makes the handler skip the row is also a mark, even if a method sets it:
 //
@@ -187,32 +170,14 @@
 //
 // Nor is there a finding in these cases:
 //
-//   - The database stops the second delivery, because the message is recorded in the
-//     transaction of the work, the row is locked before the check, or the isolation level
-//     is above read committed.
-//   - An early mark is temporary: it is deleted after success, expires within 15 minutes,
-//     or is a status from which a redelivery or a periodic job resumes the work. A key must
-//     also be deleted after a failure, unless it expires within 45 seconds or a duplicate
-//     gets an error.
+//   - The database stops the second delivery, by a unique key, a row lock or an isolation level
+//     above read committed.
+//   - An early mark is temporary: it expires soon, or a periodic job resumes the work.
 //   - The work is outside the database, so the code must risk either a duplicate or a loss.
-//     Examples are sending mail before the message is recorded, and calling a service after
-//     a final status is stored.
-//   - The write cannot stop a redelivery, because its row gets a new ID in each delivery,
-//     or because it only fills a cache while a lock is held.
-//   - The lookup appears to be a cache, no handler reaches it, or the broker never
-//     redelivers.
-//   - The key of the check does not come from the message, or no write records what it reads.
-//   - Only jobs run the check, and its table has another use: other code accesses it, or the
-//     function returns what it has read. An inbox is always checked.
 //
 // # Limits
 //
-// A record inserted in the transaction of the effect is assumed to have a unique key. A
-// lookup followed by an insert is reported only if all keys of the table are known.
-//
-// The isolation level is assumed to be read committed unless the Go code sets it. If a
-// check uses an interface value that may hold either a pool or a transaction, its verdict
-// may be unknown, and it is then not reported.
-//
-// Redis scripts are assumed to read, set and delete keys.
+//   - A record inserted in the transaction of the effect is assumed to have a unique key.
+//   - A lookup followed by an insert is reported only if all keys of the table are known.
+//   - The isolation level is assumed to be read committed unless the Go code sets it.
 package checkthenact

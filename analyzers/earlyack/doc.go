@@ -69,27 +69,9 @@
 //	}
 //	session.MarkMessage(msg, "")
 //
-// These also count as acknowledging a failure:
-//
-//   - returning nil to a framework that acknowledges for you
-//   - acknowledging a batch in which some messages failed
-//   - ignoring the error of a publish to a retry or dead-letter queue
-//   - answering a webhook with a 2xx status
-//   - answering a request with 201 or 202 when its only message was not published
-//   - reading on after a failure, if a later Kafka commit or AMQP Ack(true) covers all
-//     earlier messages
-//
-// An ignored failure is reported for the handler's main work, and for beginning or
-// committing a transaction. That includes treating any failed lookup as a missing row, or
-// any failed update as a duplicate.
-//
-// A write is secondary rather than main work if the handler has other work whose error it
-// checks. An ignored failure of such a write is reported only if its topic is declared with
-// "delivery: required"; otherwise "deliverylint review" asks about it.
-//
-// Some requests for a redelivery have no effect. Core NATS ignores a Nak. A Redis stream
-// keeps an entry that is not acknowledged, but a consumer group that reads only new entries
-// (">") and never claims pending ones does not get it again.
+// Returning nil to a framework that acknowledges for you also counts, and so does answering a
+// webhook with a 2xx status. An ignored failure of a secondary write is reported only if its
+// topic is declared with "delivery: required".
 //
 // given-up: a failed AMQP message is rejected without requeueing, and its queue has no
 // dead-letter exchange. The broker then discards the message.
@@ -181,43 +163,17 @@
 //		return msg.Ack() // it would fail again
 //	}
 //
-// So the rule accepts acknowledging a duplicate, a message that has no handler, and a
-// message for which a dead letter, a retry or a failure status was stored. It also accepts
-// a failure that ends the process, and an ignored PostgreSQL error that makes the later
-// commit fail. A log or audit record of the failure does not keep the message.
+// Nor is there a finding in these cases:
 //
-// In the following cases the loss is assumed to be intended. They are not reported, but
-// -unknown lists most of them.
-//
-//   - The code classifies or records the error, or rejects the message explicitly.
-//   - The failed step is secondary to one that succeeds, as a notification is to a write.
-//   - A job loses only a step after other work, or one of the rows that it has selected.
-//   - The step is in a subscriber of an in-process bus, and the handler publishes another topic.
-//   - The write is to a log, a cache or telemetry, judging by its name.
-//   - The job does not use its message, so its next run repeats the work.
-//   - An option selects the early acknowledgement, or the broker has none, as with core
-//     NATS.
-//   - A webhook reports the failure in its body, as payment gateways expect.
+//   - The message is a duplicate, or a dead letter, a retry or a failure status was stored.
+//   - The code classifies the error, or rejects the message explicitly.
+//   - The failed step is secondary, as a notification is, or is named like a log or a cache.
 //
 // # Limits
 //
-// The acknowledgement mode is known only if the consumer's options can be traced to
-// constants; "deliverylint handlers" shows it. GitHub does not resend a webhook by itself,
-// so its handlers never get the verdict safe. If the receive loop is in another module, the
-// finding is placed at the work of each handler.
-//
-// A failure is followed through results, fields, lists, closures, wrapped errors and the
-// goroutines that the handler starts. The verdict is unknown, and nothing is reported, if a
-// handler waits for a shared pool of workers, recovers from a panic, acknowledges a failure
-// only during a shutdown, or leaves the acknowledgement of a batch to another loop.
-//
-// If the code retries only some kinds of error, the rule checks what it does in an outage,
-// but not what it does with the other kinds.
-//
-// A row inserted before the acknowledgement is assumed to hold the message and to be
-// processed later.
-//
-// These are not checked: asynchronous producers other than kafka-go's, a handler's list of
-// failed batch items, and worker pools that select a channel for each message. The category
-// given-up sees only the queues that the module declares.
+//   - The acknowledgement mode is known only if the consumer's options can be traced to
+//     constants; "deliverylint handlers" shows it.
+//   - The verdict is unknown if a handler waits for a shared pool of workers, recovers from a
+//     panic, or leaves the acknowledgement of a batch to another loop.
+//   - A row inserted before the acknowledgement is assumed to hold the message for later.
 package earlyack

@@ -84,7 +84,6 @@
 //
 // It is also reported if a transaction with an outbox or inbox row is left to its deferred
 // rollback after a change, while the function returns no error. Commit before such a return.
-// An early return before any change, or after a claim that was lost, is correct.
 //
 // outbox-error-ignored: the transaction commits although the outbox row could not be
 // stored, so the change has no event.
@@ -99,9 +98,7 @@
 //	}
 //	return tx.Commit()
 //
-// An ignored error of a PostgreSQL statement is not reported, because PostgreSQL aborts the
-// transaction and the commit then fails too. That does not hold below a savepoint, or if the
-// client can fail first, in a hook or while it encodes a struct or an interface value.
+// This is not reported if PostgreSQL aborts the transaction, since the commit then fails too.
 //
 // # Correct code
 //
@@ -169,63 +166,20 @@
 //	}
 //	return events.Publish(ctx, OrderPaid{e.Order}) // a failure brings the message back
 //
-// The publish is reported if that may not happen: its error is dropped, the message is
-// already acknowledged, the broker drops failed messages, or the program also runs the
-// function outside a handler. It is also reported if the redelivery would stop before the
-// publish, for example at a duplicate check, or at an insert whose row now exists. If the
-// handler skips that insert or ignores its failure, the publish is not reported.
-//
-// The category inside-tx and the three outbox categories are reported in handlers as in any
-// other code.
+// The publish is reported if that may not happen, for example because its error is dropped, or
+// because the redelivery would stop at a duplicate check.
 //
 // # Not reported
 //
-// A lost message does no harm if other code sends it again. So the rule does not report the
-// publish of a relay, or a publish that only wakes a relay. Nor does it report a publish if
-// a polling loop later selects the row by the state that was just written. That is safe only if
-// the row meets every condition of the loop, and stays selected until its publish succeeds.
-//
-// A finding needs a write that the message may describe: the two share a value, and the write
-// is more than an optional step whose failure is ignored. Otherwise the verdict is unknown.
-//
-// It is also unknown if the work is likely to be repeated:
-//
-//   - Only jobs and timers run it, and nothing keeps the next run from publishing. A job that
-//     drops the error is reported, and so is a write that changes what the next run selects.
-//   - A worker takes it from a table of any name, and a failed publish never leads to the write
-//     after which its query no longer selects the row. That write may set a state, delete the
-//     row or move a cursor. Any other caller must be a handler whose message is redelivered.
-//   - The write stores a state, a due time or the end of a lease, and a periodic job selects rows
-//     by it and sends them to the same topic, or enqueues the same kind of job for them.
-//
-// In the following cases the loss is assumed to be intended. They are not reported, but
-// -unknown lists most of them.
-//
-//   - The name of the table or function suggests that the write is no business data, but a
-//     log, audit entry, counter, cache, token or heartbeat.
-//   - The message appears to be optional: telemetry, a cache invalidation, a dead letter,
-//     or a notification that can be requested again.
-//   - The broker does not persist the message, and its subscribers only display it.
-//   - The publish runs only after another call has failed, and so usually announces that
-//     failure.
-//   - The message does not describe the write, as with a reply, or a request whose answer
-//     the code waits for.
+//   - Other code sends the message again: a relay, a polling loop or the next run of a job.
+//   - Names suggest that the write is a log or a cache, or that the message is optional, such
+//     as telemetry. Declare the topic with "delivery: required" if it is not.
+//   - The message does not describe the write, as with a reply.
 //
 // # Limits
 //
-// A transaction is followed through arguments, contexts, repositories that are built around
-// it, setters and functional options. If it is passed in another way, such as in a map, the
-// verdict is unknown and nothing is reported.
-//
-// If an interface has no implementation in the module, its effect is inferred from its
-// name. The finding then says "looks like".
-//
-// Polling loops and relays are found only in the same module. A table counts as an outbox
-// if a relay publishes its rows or the settings declare it. If a table is only named like
-// an outbox, an insert into it outside the transaction has the verdict unknown.
-//
-// If a helper publishes in a goroutine, the finding is at each caller that wrote to the
-// database. If the write is in a goroutine that the function waits for, a later publish has
-// the verdict unknown. A topic whose name cannot be determined is assumed to match every
-// subscriber.
+//   - If a transaction is passed in an unusual way, such as in a map, the verdict is unknown.
+//   - If an interface has no implementation in the module, its effect is inferred from its
+//     name. The finding then says "looks like".
+//   - Polling loops and relays are found only in the same module. Declare any others.
 package publishoutsidetx

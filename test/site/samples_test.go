@@ -13,7 +13,6 @@ import (
 	"github.com/magiconair/properties"
 	sitter "github.com/smacker/go-tree-sitter"
 	"github.com/smacker/go-tree-sitter/groovy"
-	starlark "go.starlark.net/syntax"
 	shell "mvdan.cc/sh/v3/syntax"
 )
 
@@ -28,7 +27,6 @@ var sampleParsers = map[string]sampleParser{
 	"groovy":     {parseGroovy, "stage('a') { steps {\n"},
 	"properties": {parseProperties, "transforms\n"},
 	"sh":         {parseShell, "go vet $(which\n"},
-	"starlark":   {parseStarlark, "nogo(name = )\n"},
 }
 
 // otherLanguages are not configuration, or are tested by test/project, test/tools/editors or
@@ -101,10 +99,5 @@ func parseProperties(text string) error {
 
 func parseShell(text string) error {
 	_, err := shell.NewParser().Parse(strings.NewReader(text), "")
-	return err
-}
-
-func parseStarlark(text string) error {
-	_, err := new(starlark.FileOptions).Parse("sample", text, 0)
 	return err
 }
