@@ -34,6 +34,9 @@
 // second delivery is one test for all of them (stops.go), which follows the outcome of a
 // claim through helpers to the branch that acts on it (outcome.go).
 //
+// A case sees a branch as an ir.Predicate, whose lineage does not reliably name the field of
+// the message. To recognize one, add a property to Predicate and set it in lower/branches.go.
+//
 // [Finder.DuplicateGuards] yields all the [Evidence] that it finds, and the rule decides
 // which [Strength] is enough. A guard is proven only together with a transaction or
 // lock (atomic.go). The other searches return the first reason, whose code is safe

@@ -62,4 +62,12 @@
 //   - Joining states as the rule allows, or loop iterations, hides no candidate.
 //   - Packages under unrelated internal directories do not call each other.
 //   - No analysis limit was reached.
+//
+// # Design
+//
+// The state of a path holds an error only if the code tests it, since tracking every call
+// would double the states at each line. Loop iterations are separate, or a consumer's loop
+// would pair the write for one message with the publish for the next. A dispatcher's call is
+// not followed into the handlers of a shared registry, or their goroutines and failures would
+// be attributed to the dispatcher.
 package paths

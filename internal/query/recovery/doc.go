@@ -30,5 +30,7 @@
 // Recovery is over-approximated within the analyzed code. Tables are matched by
 // name, and an unresolved topic is assumed to match. An unresolved condition makes the
 // answer unknown.
+// A poller or relay in a command of its own is assumed to be run regularly. Without a schema,
+// each column but a due time is assumed to have a default.
 // Recovery in another module, or by change data capture, is not seen.
 package recovery

@@ -14,6 +14,10 @@
 // before. The comparison reports it if -compare HEAD fails with a finding of such a rule,
 // or of a rule that the plain run does not report.
 //
+// Some mutants break nothing, for example because a second protection remains, so read an
+// unreported one before you treat it as a miss. To replay mutants with two builds, store
+// them with "-list -write FILE", and then pass "-read FILE -old main".
+//
 // The exit code is 2 if a service or a mutant could not be analyzed, and otherwise 0.
 package main
 
