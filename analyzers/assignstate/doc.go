@@ -31,7 +31,6 @@
 //
 // A guard that does not work is reported too, and the finding says why. For example, the
 // comparison is reversed, or Go code compares a row that it has not locked.
-//     compared in Go code always needs the lock.
 //
 // arrival-time: the time of delivery is stored where the time of the event is needed. A
 // late message then looks like the newest.

@@ -69,9 +69,9 @@
 //	}
 //	session.MarkMessage(msg, "")
 //
-// Returning nil to a framework that acknowledges for you also counts, and so does answering a
-// webhook with a 2xx status. An ignored failure of a secondary write is reported only if its
-// topic is declared with "delivery: required".
+// Returning nil to a framework that acknowledges for you counts as an acknowledgement, and so
+// does answering a webhook with a 2xx status. An ignored failure of a secondary write is
+// reported only if its topic is declared with "delivery: required".
 //
 // given-up: a failed AMQP message is rejected without requeueing, and its queue has no
 // dead-letter exchange. The broker then discards the message.

@@ -99,6 +99,8 @@
 //
 // # Not reported
 //
+// There is no finding in these cases:
+//
 //   - A caller may hold a lock or be the leader, or another file may read or prune the table.
 //   - A mark after a failed publish may be deliberate, as after the last attempt.
 //   - The table belongs to a job library.
