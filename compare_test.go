@@ -147,11 +147,11 @@ func TestCompare(t *testing.T) {
 			consumer(false, "try(m); m.Ack(false)") + twoWorks + deadLetter, ""},
 		{"precheck", handler + fn("OnPaid", insert), behindCheck(insert), ""},
 		{"lostalready", handler + fn("OnPaid", logged), handler + fn("OnPaid", "if id != `` {", upsert, "}\n", logged), ""},
+		{"newmark", request("", logged), request(lookup, logged), ""}, // the same event is lost, and is reported once
 		{"inlinesend", request(lookup, "go func() {\n"+logged+"}()\n"), request(lookup, logged), ""},
 
 		{"lostnow", handler + fn("OnPaid", publish), handler + fn("OnPaid", "if id != `` {", upsert, "}\n", logged),
 			"OnPaid"},
-		{"newmark", request("", logged), request(lookup, logged), "Open"},
 		{"checkednew", handler + fn("OnPaid"), behindCheck(insert), "OnPaid"},
 		{"othercolumn", repeated, handler + fn("OnPaid", strings.ReplaceAll(credit, "balance", "debt"), guarded),
 			"OnPaid repaired"},

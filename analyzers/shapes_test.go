@@ -33,7 +33,7 @@ func HandleAndPublish(e Paid) error {
 		}
 		pass := check.NewPass(rule.Name, p.Result)
 		rule.Run(pass)
-		if found := pass.Findings(); len(found) != count || count > 0 && found[0].Presumed && found[0].Tier != finding.Warning {
+		if found := pass.Findings(); len(found) != count || count > 0 && found[0].Presumed != "" && found[0].Tier != finding.Warning {
 			t.Errorf("%s: got %v, want %d warnings", rule.Name, found, count)
 		}
 		for _, site := range pass.Results() {

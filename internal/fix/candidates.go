@@ -21,6 +21,7 @@ func onlyID(s *Site, f MessageField, typeName string, candidates []fieldPath) *f
 	for _, c := range candidates {
 		subject, _ := strings.CutSuffix(heuristic.Normalize(c.Name()), "id")
 		switch likely := f.IsLikely(c.Var); {
+		case s.isLeftOut(c.Var):
 		case s.selectsRows(c.Var):
 			// It identifies the row, which has many messages.
 		case likely && len(s.Program.Writes(subject+"s")) > 0:
@@ -44,7 +45,7 @@ func onlyVersion(s *Site, _ MessageField, _ string, candidates []fieldPath) *fie
 	var counters, times []fieldPath
 	for _, c := range candidates {
 		switch {
-		case s.Module.IsNeverSet(c.Var), s.Module.holdsOnlyConstants(c.Var):
+		case s.isLeftOut(c.Var), s.Module.IsNeverSet(c.Var), s.Module.holdsOnlyConstants(c.Var):
 			// It does not grow. A constant is the version of the message's format.
 		case heuristic.EventTimeField.Matches(c.Name()):
 			times = append(times, c)
@@ -78,6 +79,25 @@ func (m *Module) holdsOnlyConstants(v *types.Var) bool {
 	values := m.Assignments(v)
 	varies := func(o Origin) bool { return o.Expr == nil || o.Pkg.Info.Types[o.Expr].Value == nil }
 	return len(values) > 0 && !slices.ContainsFunc(values, varies)
+}
+
+// isLeftOut reports whether a handler builds a value of the field's struct without the field. That
+// struct is a row or a command, and the field holds nothing from the message.
+func (s *Site) isLeftOut(field *types.Var) bool {
+	for _, p := range s.Module.Packages {
+		omits := func(lit *ast.CompositeLit) bool {
+			hasField := len(lit.Elts) > 0 && Is[*ast.KeyValueExpr](lit.Elts[0]) && slices.Contains(FieldsOf(p.Info.TypeOf(lit)), field)
+			return hasField && !slices.ContainsFunc(lit.Elts, func(x ast.Expr) bool { return p.Var(x.(*ast.KeyValueExpr).Key) == field })
+		}
+		for _, file := range p.Files {
+			for _, decl := range file.Decls {
+				if Contains(decl, omits) && s.Program.RunsInHandler(p.Fset.Position(decl.Pos()), p.Fset.Position(decl.End())) {
+					return true
+				}
+			}
+		}
+	}
+	return false
 }
 
 // declName returns the name of the function declaration around the site, or "".

@@ -24,7 +24,7 @@ func (p *Package) withStubs(importPath string, partial *types.Package) *types.Pa
 	case importPath == "encoding/json":
 		text = "package json\ntype RawMessage []byte\nfunc Marshal(any) ([]byte, error)\nfunc Unmarshal([]byte, any) error\n"
 	case importPath == "time":
-		text = "package time\nconst Second = 1e9\nfunc Sleep(int64)\nfunc After(int64) <-chan int\n"
+		text = "package time\ntype Duration int64\nconst Second Duration = 1e9\nfunc Sleep(Duration)\nfunc After(Duration) <-chan int\n"
 	case importPath == "log":
 		text = "package log\nfunc Print(...any)\n"
 	case importPath == "net":

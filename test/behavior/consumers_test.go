@@ -106,9 +106,9 @@ func TestConsumerFixes(t *testing.T) {
 		{"amqpfailure", rabbitMQ, unsafe, acks},
 		{"amqpfirst", rabbitMQ, unsafe, acks},
 		{"amqpdeadline", rabbitMQ, unsafe, acks},
-		{"kafkaread", kafkaBroker, declined, []scenario{poison}},
-		{"kafkaskip", kafkaBroker, declined, []scenario{poison}},
-		{"saramanewest", kafkaBroker, declined, []scenario{poison}},
+		{"kafkaread", kafkaBroker, unsafe, []scenario{transient, poison}},
+		{"kafkaskip", kafkaBroker, unsafe, []scenario{transient, poison}},
+		{"saramanewest", kafkaBroker, unsafe, []scenario{transient, poison}},
 		{"natsfailure", jetStream, unsafe, []scenario{healthy, transient, slowPoison}},
 		{"natsfirst", jetStream, unsafe, []scenario{healthy, transient, slowPoison}},
 		{"natstwice", jetStream, unsafe, []scenario{healthy, transient, slowPoison}},
@@ -156,7 +156,7 @@ func TestConsumerFixes(t *testing.T) {
 		{"gormfinal", jetStream, unsafe, finals},
 		{"statestep", jetStream, declined, []scenario{unchanged("no fault", status, "shipped", change("payment_completed", 1), change("shipped", 2))}},
 		{"stateread", jetStream, declined, []scenario{unchanged("no fault", status, "read", change("delivered", 1), change("read", 2))}},
-		{"statefirmware", jetStream, declined, []scenario{inOrder}},
+		{"statefirmware", jetStream, unsafe, []scenario{inOrder, expect("late", status, "old", "new", change("new", 2), change("old", 1))}},
 		{"gormclock", jetStream, declined, []scenario{inOrder}},
 	} {
 		slots <- struct{}{}

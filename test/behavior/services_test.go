@@ -91,8 +91,9 @@ func TestServices(t *testing.T) {
 		})
 	}
 
-	// If its work begins no transaction, the check of parking is repaired without generated code.
-	t.Run("own helper", func(t *testing.T) {
+	// One command repairs the handlers of parking without settings. If its work begins no
+	// transaction, the check moves into the helper of the service.
+	t.Run("one command", func(t *testing.T) {
 		t.Parallel()
 		dir, sc := copyService(t, "parking")
 		const work = "o.store.AddTakings(ctx, e.LotID, e.Cents)"
@@ -100,7 +101,7 @@ func TestServices(t *testing.T) {
 		name := filepath.Join(dir, "internal", "garage", "operator.go")
 		check(t, os.WriteFile(name, []byte(strings.Replace(readFile(t, name), inHelper, work, 1)), 0o666))
 		command(t, dir, 1, tool, "-fix", "-unsafe-fixes", "./...")
-		deploy(t, dir, sc, postgres, rabbitMQ).provoke(t, map[bugKind]bool{checkThenAct: true})
+		deploy(t, dir, sc, postgres, rabbitMQ).provoke(t, map[bugKind]bool{checkThenAct: true, duplicate: true, lateMessage: true})
 	})
 }
 

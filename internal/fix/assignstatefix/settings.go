@@ -81,12 +81,28 @@ func onlyVersionColumn(p *fix.Package, f *finding.Finding) (column, assumption s
 	}
 	switch len(copied) {
 	case 0:
+		if hasUnguardedRival(p, o) {
+			return "", ""
+		}
 		column = columnForMessage(p, f)
 		return column, "only messages set " + column
 	case 1:
 		return copied[0], "the " + copied[0] + " in a message grows with each change of its row"
 	}
 	return "", ""
+}
+
+// hasUnguardedRival reports whether handlers overwrite the column with several statements. A guard on
+// a new version protects nothing unless all of them store it, which one fix cannot ensure.
+func hasUnguardedRival(p *fix.Package, o *finding.Overwrite) bool {
+	column := heuristic.Unqualified(o.Column)
+	isGuard := func(c sqltext.Column) bool { return c.Op != "=" || catalog.SameName(c.Name, column) }
+	unguarded := slices.DeleteFunc(writersOf(p, o.Table, column), func(w fix.Write) bool {
+		at := p.Anywhere(w.Pos)
+		isInHandler := at != nil && at.Body() != nil && p.Program.RunsInHandler(p.Fset.Position(at.Body().Pos()), p.Fset.Position(at.Body().End()))
+		return !isInHandler || slices.ContainsFunc(slices.Concat(w.Compared, w.ConflictCompared), isGuard)
+	})
+	return len(unguarded) > 1
 }
 
 // columnForMessage returns the column for a version that the message has and the write does not

@@ -139,6 +139,8 @@ func failsInNewWay(old, now *site) bool {
 		return !old.acksFirst()
 	case now.publishesFirst() && now.Rule == old.Rule: // the event may describe a change that is never stored
 		return !old.publishesFirst()
+	case now.Category == category.OutboxUncommitted: // the change is lost, and not only its event
+		return old.Category != category.OutboxUncommitted
 	case now.Category == category.MarkBeforeEffect: // the message may be lost, and not only applied twice
 		return old.Category != category.MarkBeforeEffect && old.Category != category.VolatileStore
 	}
