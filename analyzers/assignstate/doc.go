@@ -69,6 +69,7 @@
 //
 //	UPDATE products SET name = $2, revision = $3 WHERE id = $1 AND (revision IS NULL OR revision <= $3)
 //
+// Of two messages with the same version or time, the later delivery wins.
 // If the table lacks the column, the fix adds a migration. If the handler loads an entity,
 // changes it and saves it, the fix adds an early return, and stores the version:
 //

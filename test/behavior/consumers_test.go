@@ -58,6 +58,7 @@ func TestConsumerFixes(t *testing.T) {
 	a, b := document("a"), document("b")
 	healthy := unchanged("no fault", documents, "a b", a, a, b)
 	transient := expect("transient", documents, "a b", "a b flaky", document("flaky"), a, b)
+	busy := expect("busy", documents, "a b", "a b busy", document("busy"), a, b)
 	poison := unchanged("poison", documents, "a", `{"Text": 1}`, document("poison"), a)
 	slowPoison := poison
 	slowPoison.pending = true
@@ -106,9 +107,9 @@ func TestConsumerFixes(t *testing.T) {
 		{"amqpfailure", rabbitMQ, unsafe, acks},
 		{"amqpfirst", rabbitMQ, unsafe, acks},
 		{"amqpdeadline", rabbitMQ, unsafe, acks},
-		{"kafkaread", kafkaBroker, unsafe, []scenario{transient, poison}},
-		{"kafkaskip", kafkaBroker, unsafe, []scenario{transient, poison}},
-		{"saramanewest", kafkaBroker, unsafe, []scenario{transient, poison}},
+		{"kafkaread", kafkaBroker, unsafe, []scenario{busy, poison}},
+		{"kafkaskip", kafkaBroker, unsafe, []scenario{busy, poison}},
+		{"saramanewest", kafkaBroker, unsafe, []scenario{busy, poison}},
 		{"natsfailure", jetStream, unsafe, []scenario{healthy, transient, slowPoison}},
 		{"natsfirst", jetStream, unsafe, []scenario{healthy, transient, slowPoison}},
 		{"natstwice", jetStream, unsafe, []scenario{healthy, transient, slowPoison}},

@@ -1,8 +1,15 @@
--- Writing the value 'poison' always fails, and writing 'flaky' fails once.
+-- Writing the value 'poison' always fails, and writing 'flaky' or 'busy' fails once. Only
+-- the error for 'busy' says that it is temporary.
 CREATE SEQUENCE poison;
 CREATE SEQUENCE flaky;
+CREATE SEQUENCE busy;
+CREATE FUNCTION is_idle() RETURNS boolean LANGUAGE plpgsql AS $$
+BEGIN
+    IF nextval('busy') = 1 THEN RAISE serialization_failure; END IF;
+    RETURN true;
+END $$;
 CREATE FUNCTION accepts(value text) RETURNS boolean LANGUAGE sql AS $$
-    SELECT CASE value WHEN 'poison' THEN nextval('poison') < 0 WHEN 'flaky' THEN nextval('flaky') > 1 ELSE true END
+    SELECT CASE value WHEN 'poison' THEN nextval('poison') < 0 WHEN 'flaky' THEN nextval('flaky') > 1 WHEN 'busy' THEN is_idle() ELSE true END
 $$;
 
 CREATE TABLE documents (body text PRIMARY KEY CHECK (accepts(body)));
@@ -21,6 +28,7 @@ CREATE TABLE entities (
     status           text,
     firmware_version int DEFAULT 7,
     occurred_at      timestamptz,
+    event_time       timestamptz, -- a fix adds it to devices, which is a view here
     last_paid_at     timestamptz,
     updated_at       timestamptz
 );
