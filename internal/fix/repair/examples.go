@@ -78,7 +78,7 @@ func (p *planner) showOutbox() {
 	default:
 		p.step("For an SQL database, generate an outbox and apply its migration. A module has only one, so if another plan asks for a wired one, follow that first.",
 			"deliverylint scaffold outbox -broker custom -driver "+cmp.Or(s.example, "sql")+"\ngo mod tidy")
-		p.showForStore("Here send is your publisher, which must wait for the broker and return its error.", "placeOrder", "relay")
+		p.showForStore("Here send is your publisher, which must wait for the broker and return its error. Pass on any headers that it sends today.", "placeOrder", "relay")
 	}
 }
 
