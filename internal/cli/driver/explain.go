@@ -106,7 +106,6 @@ func explanation(name string, full bool) (string, error) {
 	}
 	text := fmt.Sprintf("%s\n\n%s\n", name, page.Brief(category))
 	if category == "" {
-		text += repair.Checklist(ruleName)
 		const perLine = 4
 		var lines []string
 		for names := range slices.Chunk(slices.Sorted(maps.Keys(rules[i].Tier)), perLine) {

@@ -61,7 +61,7 @@ func (p *planner) advise() {
 	if p.f.Rule == rulename.CheckThenAct && !p.needsClaim() {
 		text = "No transaction can cover an effect outside the database. Send it with an idempotency key from the message, or store it as a job in the transaction of the claim."
 	}
-	p.stepAtFinding(text+" `deliverylint explain "+p.f.Rule+"` lists what a repair must achieve and preserve.", "")
+	p.stepAtFinding(text+" `deliverylint explain -full "+p.f.Rule+"` lists what a repair must achieve and preserve.", "")
 	p.showExample()
 }
 
