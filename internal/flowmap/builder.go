@@ -211,6 +211,10 @@ func (m *module) addFinding(f *finding.Finding, optIn bool) {
 		out.Trace = append(out.Trace, Step{m.place(s.Pos), s.Message, s.Crash})
 	}
 	for _, fix := range f.Fixes {
+		if len(fix.Packages) > 0 { // the map could show only a part of it
+			out.NoFix = "the repair needs generated code; run `deliverylint -fix -unsafe-fixes`"
+			continue
+		}
 		out.Fixes = append(out.Fixes, Fix{fix.Message, fix.Applicability == finding.Safe, fix.Assumptions, m.diff(fix.Edits)})
 	}
 	if f.NoFix != nil {

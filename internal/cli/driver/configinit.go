@@ -54,7 +54,7 @@ func (o *options) proposeRequirements(ctx context.Context) (requirements.Proposa
 	reading.SettingsFile = "" // it is yet to be written
 	var byModule []requirements.Proposal
 	problems, err := runner.Inspect(ctx, reading, runner.ModuleRoot(o.Dir), func(m *runner.Module) {
-		byModule = append(byModule, requirements.Propose(m.Program))
+		byModule = append(byModule, requirements.ProposalFor(m.Program))
 	})
 	switch {
 	case err != nil:

@@ -30,7 +30,7 @@ func notesAbovePlan(f *deliverylint.Finding) []string {
 
 // planLines returns the repair plan of f as text, if the options ask for plans.
 func (t textWriter) planLines(f *deliverylint.Finding) []string {
-	if !t.opts.Plans || f.Plan == nil {
+	if !t.opts.Plans || f.Plan == nil || len(f.Fixes) > 0 {
 		return nil
 	}
 	lines := []string{"plan:"}

@@ -25,6 +25,8 @@ func AddPlan(m *fix.Module, f *finding.Finding, optional bool) (err error) {
 	p, g := &planner{module: m, f: f}, guideFor(f.Rule)
 	p.stepAtFinding("If "+g.harmless+", put this comment above the line and skip the other steps.", "//deliverylint:ignore "+f.Rule+" <your reason>")
 	switch {
+	case len(f.Fixes) > 0:
+		p.applyFix()
 	case f.FixRoute != nil:
 		p.followRoute()
 	case f.NoFix != nil && f.NoFix.LacksStartup:
