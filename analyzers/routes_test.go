@@ -172,7 +172,7 @@ var undecided = map[string][]string{
 func TestRoutes(t *testing.T) {
 	for _, c := range cargoes {
 		for _, r := range routes {
-			// docs/limits.md describes what is assumed of handles that are stored through a pointer.
+			// A handle that is stored through a pointer is not followed.
 			if r.static && c.local || r.name == "output parameter" && (c.name == "handle" || c.name == "deliveries") {
 				continue
 			}

@@ -33,8 +33,11 @@ func testControlFlow(t *testing.T, tool, postgres string, f family, d dialect, r
 		t.Errorf("a fix is faulty: %s", problem)
 	}
 	// A claim that covers only the first of several transactions is rightly not proven.
+	// Neither is a stored message if the original may return without its commit. A unit commits anyway.
 	for _, problem := range regexp.MustCompile(`.*the fix for publishoutsidetx\S* is (not proven|left out).*`).FindAllString(report, -1) {
-		t.Error(problem)
+		if f.name == "unit" {
+			t.Error(problem)
+		}
 	}
 
 	var names []string

@@ -61,7 +61,7 @@ func TestRepairSize(t *testing.T) {
 	run(t, dir, nil, tool, "scaffold", "outbox", "-wire")
 	wired := countLines(t, dir) - before
 	runtime := countLines(t, filepath.Join(dir, "dbtx"))
-	lint(tool, dir, "-fix", "-unsafe-fixes", "./...")
+	lint(tool, dir, "-enable", "publishoutsidetx", "-fix", "-unsafe-fixes", "./...")
 	if t.Logf("%d lines after wiring", wired); wired >= maxLines {
 		t.Error("that is too much")
 	}

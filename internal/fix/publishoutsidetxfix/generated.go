@@ -253,6 +253,10 @@ func checkReplayable(job *fix.Site) error {
 		return errors.New("the arguments of " + name + " are not listed one by one")
 	case job.UsesDatabase(job.Call, fix.ReadsStore|fix.WritesStore|fix.Transacts), job.EffectsOf(job.Call).Any(fix.CallsOut | fix.Settles):
 		return errors.New(name + " does more than publish, which a relay would do later")
+	case job.Module.Imports("github.com/aws/aws-lambda-go/lambda"):
+		return errors.New("the module has a Lambda function, whose relay would be frozen between invocations")
+	case mayRejectDuplicates(job):
+		return errors.New("the code relies on asynq to reject a duplicate task, which a relay would learn only after the commit")
 	}
 	for _, callee := range job.Callees(job.Call) {
 		for _, fn := range callee.Below(callee.Node) {
@@ -267,4 +271,17 @@ func checkReplayable(job *fix.Site) error {
 		}
 	}
 	return nil
+}
+
+// mayRejectDuplicates reports whether job uses asynq in a module that makes some tasks unique. The
+// option may be part of a task that is built anywhere.
+func mayRejectDuplicates(job *fix.Site) bool {
+	const asynq = "github.com/hibiken/asynq"
+	enqueues := slices.ContainsFunc(job.Below(job.Call), func(fn *fix.Func) bool {
+		return fix.Contains(fn.Node, func(call *ast.CallExpr) bool { return fn.Is(call, asynq, "Client", "Enqueue", "EnqueueContext") })
+	})
+	return enqueues && slices.ContainsFunc([]string{"TaskID", "Unique"}, func(name string) bool {
+		option, _ := job.Lookup(asynq, name).(*types.Func)
+		return option != nil && job.Module.Uses(option) > 0
+	})
 }

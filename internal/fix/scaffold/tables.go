@@ -38,6 +38,8 @@ var (
 	mentionsKind = regexp.MustCompile(`(?i)(in|out)box`)
 	// insertedTable finds the table in the main file of a generated package.
 	insertedTable = regexp.MustCompile(`const insert(?:Message|Record) = .\s*INSERT (?:\w+ )*?INTO (\w+) `)
+	// insertsGeneratedRow matches an INSERT with the columns of a generated outbox.
+	insertsGeneratedRow = regexp.MustCompile(`(?i)\binsert\s+into\s+outbox\s*\(id, aggregatetype, aggregateid, type, payload\b`)
 	// outboxInSQL matches the start of the name of a table or index in the templates of an outbox.
 	outboxInSQL = regexp.MustCompile(`\b((?:FROM|INTO|UPDATE|JOIN|TABLE|EXISTS|ON|BY|KEY|INDEX)\s+\(?)outbox`)
 )
@@ -93,6 +95,8 @@ func (m *module) userOf(s Spec) string {
 	for _, e := range m.excerpts {
 		switch {
 		case !mention.MatchString(e.text):
+		case s.Kind == "outbox" && e.inGo && insertsGeneratedRow.MatchString(e.text):
+			// It is written for the generated table. A schema that defines another still counts.
 		case !isGenerated:
 			return e.file
 		case s.Kind == "inbox" && e.inGo && !defines(e.text, s.Table(), columns):

@@ -88,7 +88,7 @@ func (c *conn) ExecContext(_ context.Context, query string, args []driver.NamedV
 			r.retryAt = c.now() + time.Duration(number(args[1]))*time.Millisecond
 			c.checkColumns(r)
 		})
-	case has("set_config"), has("INSERT INTO outbox_relay"), has("DELETE FROM outbox"):
+	case has("set_config"), has("_relay (name) VALUES"), has("DELETE FROM "):
 	default:
 		panic("unknown statement: " + query)
 	}
@@ -173,7 +173,10 @@ func (w *world) page(after, limit int64, has func(text string) bool) (out result
 		if withRejected {
 			values = append(values, strings.HasPrefix(r.lastError, "topic rejected:"))
 		}
-		out = append(out, append(values, true))
+		if values = append(values, true); has(`envelope"', type`) {
+			values = append(values, "a type")
+		}
+		out = append(out, values)
 	}
 	return out
 }
