@@ -61,7 +61,7 @@ func (f *File) impliedErrors(cond ast.Expr, value bool) []ast.Expr {
 		name := f.CalleeName(x)
 		isMatch := value && (name == "errors.Is" || name == "errors.As")
 		if isMatch && isError(x.Args[0]) && !f.Info.Types[Final(x.Args)].IsNil() { // errors.Is(nil, nil) is true
-			return x.Args[:1:1]
+			return []ast.Expr{x.Args[0]}
 		}
 	case *ast.BinaryExpr:
 		isEqual := (x.Op == token.EQL) == value
