@@ -136,7 +136,7 @@ func ForbiddenSubjects() Schedule {
 		s.messages = append(s.messages, message{topic: fmt.Sprint("forbidden.", i), nature: forbidden, latency: 9 * time.Second})
 	}
 	for i := range 60 {
-		s.messages = append(s.messages, message{topic: "good", committed: time.Duration(i) * 10 * time.Second, within: 20 * 90 * time.Second})
+		s.messages = append(s.messages, message{topic: "good", committed: time.Duration(i) * 10 * time.Second, within: 8 * time.Minute})
 	}
 	s.messages[len(s.messages)-1].mishaps = []mishap{connectionError} // its retry competes with theirs
 	return s
