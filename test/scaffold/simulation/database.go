@@ -81,7 +81,7 @@ func (c *conn) ExecContext(_ context.Context, query string, args []driver.NamedV
 			refusals += r.refusals
 		}
 		c.updates = append(c.updates, func() {
-			if has("attempts <= $6") && r.attempts > number(args[5]) {
+			if has("attempts <= $6") && (r.attempts > number(args[5]) || r.parked && has("$7 AND")) {
 				return
 			}
 			r.attempts, r.refusals, r.lastError, r.parked = attempts, refusals, args[0].Value.(string), r.parked || args[3].Value.(bool)
