@@ -46,6 +46,10 @@ func TestUpgradeFromV2(t *testing.T) {
 			run(t, dir, nil, "go", "build", "-o", "new", "./orders")
 			_, err = db.Exec("UPDATE outbox SET retry_at = NULL") // in place of waiting for the retry
 			must(t, err)
+			if kind == "sqlite" { // the old program may have exited with a lease, which lasts most of a minute
+				_, err = db.Exec("UPDATE outbox_relay SET expires_at = 0")
+				must(t, err)
+			}
 			run(t, dir, env, "./new", "events.a=3")
 			s.expect(t, "events.a=1 events.b=2 events.a=3")
 			expectValue(t, db, "SELECT count(parked_at) FROM outbox", "1")
