@@ -74,26 +74,6 @@ func ReturnedError(f *ir.Func, n *ir.Node) ir.OutcomeSource {
 	return err
 }
 
-// AlwaysFollowsError reports whether every path after a failure of n passes a node that satisfies
-// match before it returns or joins the path of a success.
-func AlwaysFollowsError(f *ir.Func, n *ir.Node, match func(*ir.Node) bool) bool {
-	g := GraphOf(f)
-	return !slices.ContainsFunc(errorBlocks(f, n), func(start int) bool {
-		if start < 0 || start == f.BlockOf(n) || len(f.Blocks[start].Preds) != 1 { // a failure has no branch of its own
-			return true
-		}
-		escapes := func(b int) bool {
-			return !g.Dominates(start, b) || len(f.Blocks[b].Succs) == 0 && !HasNode(f, b, match)
-		}
-		return Reaches(escapes, func(b int) []int {
-			if HasNode(f, b, match) {
-				return nil
-			}
-			return f.Blocks[b].Succs
-		}, start)
-	})
-}
-
 // HasErrorOfKnownKind reports whether the error that a block tests can only be nil or of a kind that
 // an earlier test has selected, as in the second statement of:
 //
@@ -135,23 +115,6 @@ func ContinuesAfterError(f *ir.Func, n *ir.Node) bool {
 		}
 	}
 	return false
-}
-
-// OverwritesError reports whether n is in a loop that keeps only the error of its last
-// iteration. A loop that retries n does not count.
-func OverwritesError(f *ir.Func, n *ir.Node) bool {
-	if !n.InLoop || len(RetryBlocks(f, n)) > 0 {
-		return false
-	}
-	head := InnermostLoop(f, f.BlockOf(n))
-	return head >= 0 && slices.ContainsFunc(f.Blocks[head].Phis, func(phi ir.Phi) bool {
-		for i, pred := range f.Blocks[head].Preds {
-			if InLoop(f, pred, head) && phi.From[i].Key != n.ErrKey() {
-				return false
-			}
-		}
-		return true
-	})
 }
 
 // MayFollowError reports whether a node that satisfies match may run after call n

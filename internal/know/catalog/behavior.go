@@ -9,9 +9,6 @@ import "strings"
 // that read and then update the same record, even without a lock.
 func (e *Entry) DetectsWriteConflicts() bool { return conflictDetectors.Has(e.Library) }
 
-// RejectMethods returns the names of the methods with which client libraries reject a message.
-func RejectMethods() []string { return []string{"Term", "TermWithReason", "Reject", "Nack"} }
-
 // WatermillTransport returns the broker for which the function with the given symbol
 // creates a Watermill subscriber, or "".
 func WatermillTransport(symbol string) string {
