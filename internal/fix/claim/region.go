@@ -28,15 +28,11 @@ func (g *region) open(e *fix.Edits, s *fix.Site, call, ctx string) {
 	if g.blanks != nil {
 		e.Replace(g.blanks, "")
 	}
-	e.Before(g, g.indented(s, g.before+call+"func("+ctx+" "+e.Import("context")+".Context) error {\n\t"+g.first))
+	e.Before(g, s.Indented(g, g.before+call+"func("+ctx+" "+e.Import("context")+".Context) error {\n\t"+g.first))
 }
 
 // close inserts the end of the callback and of the call.
-func (g *region) close(e *fix.Edits, s *fix.Site) { e.Behind(g, g.indented(s, g.last+"\n})"+g.after)) }
-
-func (g *region) indented(s *fix.Site, text string) string {
-	return strings.ReplaceAll(text, "\n", "\n"+s.Indentation(g.Pos()))
-}
+func (g *region) close(e *fix.Edits, s *fix.Site) { e.Behind(g, s.Indented(g, g.last+"\n})"+g.after)) }
 
 const nextExtract = "move the writes for one message into a function that returns only an error"
 

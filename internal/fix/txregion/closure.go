@@ -233,12 +233,7 @@ func (f *frame) opening(e *fix.Edits, do, result, options string) string {
 // wrap puts text around the region. It makes one edit of the whole, so that it conflicts with
 // any other fix there: no walk has seen the code that two overlapping units would cover.
 func (f *frame) wrap(e *fix.Edits, before, after string) {
-	e.Surround(f.extent, f.indented(f.extent, before), f.indented(f.extent, after))
-}
-
-// indented returns text with the indentation of n after each line break.
-func (f *frame) indented(n ast.Node, text string) string {
-	return strings.ReplaceAll(text, "\n", "\n"+f.Indentation(n.Pos()))
+	e.Surround(f.extent, f.Indented(f.extent, before), f.Indented(f.extent, after))
 }
 
 // returnError makes the function return the error of Do, with the other results of the region's returns.

@@ -164,7 +164,7 @@ func (c *closure) followsFailedChange(list []ast.Stmt) bool {
 func (c *closure) handleError(e *fix.Edits) frameText {
 	h := c.handler
 	for _, check := range h.moved {
-		e.Between(check.Body.Lbrace+1, check.Body.Rbrace, c.indented(check, "\n\treturn "+c.Source(testedError(c.File, check.Cond))+"\n"))
+		e.Between(check.Body.Lbrace+1, check.Body.Rbrace, c.Indented(check, "\n\treturn "+c.Source(testedError(c.File, check.Cond))+"\n"))
 	}
 	for _, s := range h.skips {
 		e.Replace(s, "return nil")
@@ -175,7 +175,7 @@ func (c *closure) handleError(e *fix.Edits) frameText {
 	if len(h.reported) > 0 {
 		flag := unusedName(c.site, "reported")
 		for _, s := range h.reported {
-			e.Replace(s, c.indented(s, flag+" = true\nreturn "+c.Source(c.KnownError(s, c.extent))))
+			e.Replace(s, c.Indented(s, flag+" = true\nreturn "+c.Source(c.KnownError(s, c.extent))))
 		}
 		text.above = []string{"var " + flag + " bool"}
 		text.after = "; " + flag + " " + fix.Braced(c.Source(h.reported[0])) + " else if " + test
