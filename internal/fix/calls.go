@@ -8,6 +8,7 @@ import (
 
 	"golang.org/x/tools/go/types/typeutil"
 
+	"github.com/deliverylint/deliverylint/internal/base/limit"
 	"github.com/deliverylint/deliverylint/internal/front/ssax"
 	"github.com/deliverylint/deliverylint/internal/know/catalog"
 )
@@ -196,14 +197,11 @@ func (p *Package) ResultsOf(call *ast.CallExpr) *types.Tuple {
 	return nil
 }
 
-// maxBelow bounds the functions that [File.Below] visits.
-const maxBelow = 200
-
 // Below returns root and the functions of the module that it may run. It does not follow a helper
 // into the callbacks of its other callers.
 func (f *File) Below(root ast.Node) []*Func {
 	list := []*Func{{File: f, Node: root}}
-	for i := 0; i < min(len(list), maxBelow); i++ {
+	for i := 0; i < min(len(list), limit.FixCallees.Max()); i++ {
 		at := list[i]
 		for call := range All[*ast.CallExpr](at.Node) {
 			if v := at.Var(call.Fun); i > 0 && v != nil && v.Kind() == types.ParamVar {

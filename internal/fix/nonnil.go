@@ -8,40 +8,42 @@ import (
 	"slices"
 
 	"golang.org/x/tools/go/types/typeutil"
+
+	"github.com/deliverylint/deliverylint/internal/base/limit"
 )
 
 // This file finds errors that cannot be nil. Every answer errs on one side: code that it does not
 // understand may succeed.
 
 // KnownError returns an error that the branches around n prove to be non-nil there, or nil. It
-// considers only the branches within limit.
-func (f *File) KnownError(n, limit ast.Node) ast.Expr {
-	if known := f.knownErrors(n, limit); len(known) > 0 {
+// considers only the branches within outer.
+func (f *File) KnownError(n, outer ast.Node) ast.Expr {
+	if known := f.knownErrors(n, outer); len(known) > 0 {
 		return known[0]
 	}
 	return nil
 }
 
 // knownErrors returns all such errors, starting with those of the innermost branch.
-func (f *File) knownErrors(n, limit ast.Node) (known []ast.Expr) {
+func (f *File) knownErrors(n, outer ast.Node) (known []ast.Expr) {
 	around := f.Enclosing(n).Around
-	for i := 1; i < len(around) && Encloses(limit, around[i]) && !Is[*ast.FuncLit](around[i]); i++ {
+	for i := 1; i < len(around) && Encloses(outer, around[i]) && !Is[*ast.FuncLit](around[i]); i++ {
 		var proved []ast.Expr
 		branch := around[i-1]
-		switch outer := around[i].(type) {
+		switch parent := around[i].(type) {
 		case *ast.IfStmt:
-			if branch == outer.Body || branch == outer.Else {
-				proved = f.impliedErrors(outer.Cond, branch == outer.Body)
+			if branch == parent.Body || branch == parent.Else {
+				proved = f.impliedErrors(parent.Cond, branch == parent.Body)
 			}
 		case *ast.CaseClause:
 			choice, ok := around[i+2].(*ast.SwitchStmt)
 			fallsThrough := func(jump *ast.BranchStmt) bool { return jump.Tok == token.FALLTHROUGH }
-			if ok && len(outer.List) == 1 && branch != outer.List[0] && !Contains(choice, fallsThrough) {
-				cond := outer.List[0]
+			if ok && len(parent.List) == 1 && branch != parent.List[0] && !Contains(choice, fallsThrough) {
+				cond := parent.List[0]
 				if choice.Tag != nil {
 					cond = &ast.BinaryExpr{X: choice.Tag, Op: token.EQL, Y: cond}
 				}
-				proved, branch = f.impliedErrors(cond, true), outer
+				proved, branch = f.impliedErrors(cond, true), parent
 			}
 		}
 		known = append(known, slices.DeleteFunc(proved, func(err ast.Expr) bool { return f.mayClear(branch, err) })...)
@@ -117,9 +119,6 @@ func (f *File) returnsFailure(ret *ast.ReturnStmt, failed []string, depth int) b
 // errorConstructor matches the names of the library functions that make an error of a text or a code.
 var errorConstructor = regexp.MustCompile(`^(New\w*|Errorf?)$`)
 
-// helperDepth bounds how many nested helpers isNonNil reads.
-const helperDepth = 3
-
 func (f *File) isNonNil(x ast.Expr, failed []string, depth int) bool {
 	x = ast.Unparen(x)
 	switch t := f.Info.TypeOf(x); {
@@ -145,7 +144,7 @@ func (f *File) isNonNil(x ast.Expr, failed []string, depth int) bool {
 		return isFunc && (errorConstructor.MatchString(fn.Name()) || slices.ContainsFunc(call.Args, wraps))
 	}
 	helper := f.Module.FuncAt(f.Fset.Position(fn.Pos()))
-	if helper == nil || depth == helperDepth {
+	if helper == nil || depth == limit.ErrorHelperDepth.Max() {
 		return false
 	}
 	var given []string

@@ -154,6 +154,8 @@ const (
 
 	// Fixes.
 	RegionCallees
+	FixCallees
+	ErrorHelperDepth
 
 	count
 )
@@ -275,7 +277,9 @@ var table = [count]struct {
 	CheckRoots:          {"check-roots", 12, SkipsCode, "handlers from which a duplicate check is analyzed"},
 	LeaseSeconds:        {"lease-seconds", 15 * 60, NarrowsSearch, "seconds until a claim expires that counts as a lock on work in progress"},
 
-	RegionCallees: {"region-callees", 500, NarrowsSearch, "visits of functions below one call that a fix moves into a transaction"},
+	RegionCallees:    {"region-callees", 500, NarrowsSearch, "visits of functions below one call that a fix moves into a transaction"},
+	FixCallees:       {"fix-callees", 200, NarrowsSearch, "functions below one call that a fix reads"},
+	ErrorHelperDepth: {"error-helper-depth", 3, NarrowsSearch, "nested helpers read to show that an error is not nil"},
 }
 
 // All returns every limit, in the order of declaration.

@@ -10,6 +10,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/deliverylint/deliverylint/internal/base/limit"
 	"github.com/deliverylint/deliverylint/internal/fix"
 	"github.com/deliverylint/deliverylint/internal/front/ssax"
 )
@@ -168,7 +169,7 @@ func (rt *route) meetingAt(s *fix.Site, db fix.Origin) (meeting, bool) {
 		}
 	}
 	// A variable is preferred to a field, which may not be set yet.
-	for depth := 0; depth <= 2 && len(pools) == 0; depth++ {
+	for depth := 0; depth <= limit.FixFieldDepth.Max() && len(pools) == 0; depth++ {
 		for _, v := range s.Vars(m.stmt.Pos()) {
 			look(v.Name(), v, depth)
 		}
