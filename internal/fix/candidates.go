@@ -22,6 +22,7 @@ func onlyID(s *Site, f MessageField, typeName string, candidates []fieldPath) *f
 		subject, _ := strings.CutSuffix(heuristic.Normalize(c.Name()), "id")
 		switch likely := f.IsLikely(c.Var); {
 		case s.isLeftOut(c.Var):
+			// It is empty in every message.
 		case s.selectsRows(c.Var):
 			// It identifies the row, which has many messages.
 		case likely && len(s.Program.Writes(subject+"s")) > 0:
@@ -46,7 +47,7 @@ func onlyVersion(s *Site, _ MessageField, _ string, candidates []fieldPath) *fie
 	for _, c := range candidates {
 		switch {
 		case s.isLeftOut(c.Var), s.Module.IsNeverSet(c.Var), s.Module.holdsOnlyConstants(c.Var):
-			// It does not grow. A constant is the version of the message's format.
+			// It is empty or constant. A constant is the version of the message's format.
 		case heuristic.EventTimeField.Matches(c.Name()):
 			times = append(times, c)
 		case heuristic.RowVersionColumn.Matches(c.Name()):

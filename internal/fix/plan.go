@@ -192,16 +192,16 @@ func (p *Plan) merge(edits map[*File][]finding.Edit, fix finding.Fix) error {
 		n := len(edits[file])
 		fresh := slices.DeleteFunc(byFile[name], func(e finding.Edit) bool { return slices.Contains(edits[file], e) })
 		edits[file] = file.mergeImports(edits[file], fresh)
-		if anyConflict(file.ordered(edits[file][:n]), file.ordered(edits[file][n:])) {
+		if anyConflict(file.exclusive(edits[file][:n]), file.exclusive(edits[file][n:])) {
 			return errOverlap
 		}
 	}
 	return nil
 }
 
-// ordered returns the edits that may not share their position with others. That leaves out the
+// exclusive returns the edits that may not share their position with others. That leaves out the
 // insertions of imports and declarations, and those that have an order of their own.
-func (f *File) ordered(edits []finding.Edit) []finding.Edit {
+func (f *File) exclusive(edits []finding.Edit) []finding.Edit {
 	return slices.DeleteFunc(slices.Clone(edits), func(e finding.Edit) bool {
 		isImport, isDecl := f.encoding.textOffset(e.End) <= len(f.header()), e.Start == len(f.disk)
 		return e.Start == e.End && (isImport || isDecl || e.Order != 0)

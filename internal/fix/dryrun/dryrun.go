@@ -62,7 +62,10 @@ func (r *Runner) Assume(by fix.Fixer) fix.Fixer {
 func (s *search) assume(results []finding.Fix, met []finding.Prerequisite) []finding.Fix {
 	for _, r := range results {
 		need := r.Requires
-		if need == nil || need.Scaffold != finding.Inbox && need.Assumption == "" || isMet(met, *need) {
+		if need == nil || isMet(met, *need) {
+			continue
+		}
+		if needsDecision := need.Scaffold != finding.Inbox && need.Assumption == ""; needsDecision {
 			continue
 		}
 		more := append(slices.Clip(met), *need)
@@ -75,7 +78,8 @@ func (s *search) assume(results []finding.Fix, met []finding.Prerequisite) []fin
 			fixes = s.assume(next, more)
 		}
 		for i := range fixes {
-			if fixes[i].Applicability = finding.Unsafe; need.Scaffold == finding.Inbox {
+			fixes[i].Applicability = finding.Unsafe
+			if need.Scaffold == finding.Inbox {
 				fixes[i].Packages = append(fixes[i].Packages, s.suppose(finding.Inbox).generated)
 			} else {
 				fixes[i].Assumptions = slices.Insert(fixes[i].Assumptions, 0, need.Assumption)

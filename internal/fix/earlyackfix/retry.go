@@ -30,6 +30,7 @@ const maxLoops = 2
 //
 // If some errors would occur again, only the others are retried, and the existing check follows the loop.
 func (r *rewrite) retryInPlace(s *fix.Site, h *fix.Handling) []finding.Fix {
+	r.loops++
 	if declined := r.checkRetry(s, h); declined != nil {
 		return declined
 	}
@@ -110,7 +111,7 @@ func (r *rewrite) checkRetry(s *fix.Site, h *fix.Handling) []finding.Fix {
 		}
 		return fix.Mentions(origin, "WithTimeout") || fix.Mentions(origin, "WithDeadline")
 	}
-	switch r.loops++; {
+	switch {
 	case r.loops > maxLoops:
 		return fix.Decline("the loop has many steps that can fail, and each would need a retry of its own", extract)
 	case h.Err == nil && h.Made != nil && !fix.AllBlank(h.Made.Lhs...):
