@@ -38,8 +38,8 @@ MANUAL := ^TestTree$$|^TestRepositories$$|^TestThroughput$$|^TestLabelledFlows$$
 
 # The packages of the quick suite: the Go API, the rules, whose tests run every stage of the
 # analysis on real client libraries, and the internal packages whose tests load no program.
-QUICK := . ./analyzers/... ./internal/base/... ./internal/know/... ./internal/ir ./internal/fix ./internal/check/impact \
-	./internal/run/answers ./internal/run/baseline ./internal/run/changes ./internal/run/settings ./internal/cli/report
+QUICK := . ./analyzers/... ./internal/base/... ./internal/know/... ./internal/result/... ./internal/ir ./internal/fix ./internal/check/impact \
+	./internal/run/answers ./internal/run/baseline ./internal/compare/changes ./internal/run/settings ./internal/cli/report
 
 # Tests that repeat an analysis, analyze fixed code, run go vet or compile the linter again.
 # The quick suite tries the fixes of the rules that call that test TestFixesSample.

@@ -4,8 +4,8 @@ import (
 	"go/token"
 	"strings"
 
-	"github.com/deliverylint/deliverylint/internal/know/obligation"
-	"github.com/deliverylint/deliverylint/internal/run/match"
+	"github.com/deliverylint/deliverylint/internal/compare/match"
+	"github.com/deliverylint/deliverylint/internal/result/obligation"
 	"github.com/deliverylint/deliverylint/internal/run/runner"
 )
 

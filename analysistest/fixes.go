@@ -18,7 +18,7 @@ import (
 	"github.com/deliverylint/deliverylint/internal/fix/dryrun"
 	"github.com/deliverylint/deliverylint/internal/fix/fixfacts"
 	"github.com/deliverylint/deliverylint/internal/front/load"
-	"github.com/deliverylint/deliverylint/internal/know/finding"
+	"github.com/deliverylint/deliverylint/internal/result/finding"
 )
 
 var updateGolden = flag.Bool("update-golden", false, "write the files beside those in testdata that say what fixes make of them")

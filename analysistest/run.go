@@ -9,7 +9,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/deliverylint/deliverylint/internal/know/finding"
+	"github.com/deliverylint/deliverylint/internal/result/finding"
 )
 
 var updateKnown = flag.Bool("update-known", false, "write testdata/known.txt anew, keeping the reasons of lines that stay")

@@ -7,8 +7,8 @@ import (
 	"slices"
 
 	"github.com/deliverylint/deliverylint/internal/cli/shares"
-	"github.com/deliverylint/deliverylint/internal/know/finding"
-	"github.com/deliverylint/deliverylint/internal/run/changes"
+	"github.com/deliverylint/deliverylint/internal/compare/changes"
+	"github.com/deliverylint/deliverylint/internal/result/finding"
 )
 
 // moveToChangedLines serves a run that shows only new issues. golangci-lint then drops an issue

@@ -5,8 +5,8 @@ import (
 	"testing"
 
 	"github.com/deliverylint/deliverylint/internal/ir"
-	"github.com/deliverylint/deliverylint/internal/know/finding"
 	"github.com/deliverylint/deliverylint/internal/query/paths"
+	"github.com/deliverylint/deliverylint/internal/result/finding"
 )
 
 // TestMessages looks at every sentence that the rule can say.

@@ -8,7 +8,7 @@ import (
 	"github.com/deliverylint/deliverylint/analyzers/publishunconfirmed"
 	"github.com/deliverylint/deliverylint/internal/check"
 	"github.com/deliverylint/deliverylint/internal/check/enginetest"
-	"github.com/deliverylint/deliverylint/internal/know/finding"
+	"github.com/deliverylint/deliverylint/internal/result/finding"
 )
 
 func TestInterceptedPublish(t *testing.T) {

@@ -6,7 +6,7 @@ import (
 	"strings"
 
 	"github.com/deliverylint/deliverylint/internal/ir"
-	"github.com/deliverylint/deliverylint/internal/know/finding"
+	"github.com/deliverylint/deliverylint/internal/result/finding"
 )
 
 // Step returns the step of a finding in which the call n does what predicate says.

@@ -1,6 +1,6 @@
 package fix
 
-import "github.com/deliverylint/deliverylint/internal/know/finding"
+import "github.com/deliverylint/deliverylint/internal/result/finding"
 
 // Apart keeps only the safe fixes that overlap no earlier one, because some drivers
 // apply no fix at all in a file where two overlap.

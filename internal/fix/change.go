@@ -8,7 +8,7 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/deliverylint/deliverylint/internal/know/finding"
+	"github.com/deliverylint/deliverylint/internal/result/finding"
 )
 
 // A Change collects the edits of a fix that may span files and packages. Repeating an

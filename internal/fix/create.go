@@ -15,7 +15,7 @@ import (
 	"time"
 
 	"github.com/deliverylint/deliverylint/internal/fix/scaffold"
-	"github.com/deliverylint/deliverylint/internal/know/finding"
+	"github.com/deliverylint/deliverylint/internal/result/finding"
 )
 
 // This file lets a fix add files and generated packages to a module.

@@ -8,8 +8,8 @@ import (
 	"strings"
 
 	"github.com/deliverylint/deliverylint/internal/know/catalog"
-	"github.com/deliverylint/deliverylint/internal/know/finding"
 	"github.com/deliverylint/deliverylint/internal/know/sqltext"
+	"github.com/deliverylint/deliverylint/internal/result/finding"
 )
 
 // ConsumerQueries is the part of [Program] that only the fixes for handlers use.

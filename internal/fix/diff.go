@@ -8,7 +8,7 @@ import (
 
 	"github.com/rogpeppe/go-internal/diff"
 
-	"github.com/deliverylint/deliverylint/internal/know/finding"
+	"github.com/deliverylint/deliverylint/internal/result/finding"
 )
 
 // Diff returns a fix for p as a unified diff for a reader, or "" if it has no edits.

@@ -7,7 +7,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/deliverylint/deliverylint/internal/know/finding"
+	"github.com/deliverylint/deliverylint/internal/result/finding"
 )
 
 // Edits collects the edits of one fix. If one of them is impossible, no fix is offered.

@@ -6,7 +6,7 @@ import (
 	"sort"
 	"strings"
 
-	"github.com/deliverylint/deliverylint/internal/know/finding"
+	"github.com/deliverylint/deliverylint/internal/result/finding"
 )
 
 // encoding maps between a file's bytes on disk and its normalized text, which has LF

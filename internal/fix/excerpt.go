@@ -9,7 +9,7 @@ import (
 	"slices"
 	"sort"
 
-	"github.com/deliverylint/deliverylint/internal/know/finding"
+	"github.com/deliverylint/deliverylint/internal/result/finding"
 )
 
 // validInExcerpt reports whether sorted edits can be shown to be well formatted and well

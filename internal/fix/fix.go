@@ -18,8 +18,8 @@ import (
 	"strings"
 
 	"github.com/deliverylint/deliverylint/internal/front/generated"
-	"github.com/deliverylint/deliverylint/internal/know/finding"
 	"github.com/deliverylint/deliverylint/internal/query/outboxes"
+	"github.com/deliverylint/deliverylint/internal/result/finding"
 )
 
 // Package is a type-checked package without errors, as it is on disk.

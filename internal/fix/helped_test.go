@@ -5,7 +5,7 @@ import (
 	"testing"
 
 	"github.com/deliverylint/deliverylint/internal/base/verdict"
-	"github.com/deliverylint/deliverylint/internal/know/finding"
+	"github.com/deliverylint/deliverylint/internal/result/finding"
 )
 
 func TestUnhelpfulBlamesThePackageOfAMovedFinding(t *testing.T) {

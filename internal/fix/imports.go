@@ -14,7 +14,7 @@ import (
 
 	"golang.org/x/tools/go/ast/astutil"
 
-	"github.com/deliverylint/deliverylint/internal/know/finding"
+	"github.com/deliverylint/deliverylint/internal/result/finding"
 )
 
 // Import returns the name of a package in the file, and adds an import if necessary. If the

@@ -12,7 +12,7 @@ import (
 	"slices"
 
 	"github.com/deliverylint/deliverylint/internal/base/atomicfile"
-	"github.com/deliverylint/deliverylint/internal/know/finding"
+	"github.com/deliverylint/deliverylint/internal/result/finding"
 )
 
 // A Plan is the combined result of the fixes of several findings.

@@ -7,7 +7,7 @@ import (
 	"go/token"
 	"slices"
 
-	"github.com/deliverylint/deliverylint/internal/know/finding"
+	"github.com/deliverylint/deliverylint/internal/result/finding"
 )
 
 // withoutUnusedImports returns sorted edits of the file on disk, together with those that delete the

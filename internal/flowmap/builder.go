@@ -20,8 +20,8 @@ import (
 	"github.com/deliverylint/deliverylint/internal/flowmap/deployment"
 	"github.com/deliverylint/deliverylint/internal/flowmap/pointsto"
 	"github.com/deliverylint/deliverylint/internal/ir"
-	"github.com/deliverylint/deliverylint/internal/know/finding"
 	"github.com/deliverylint/deliverylint/internal/program/handlers"
+	"github.com/deliverylint/deliverylint/internal/result/finding"
 )
 
 // Input is an analyzed module or workspace.

@@ -6,7 +6,7 @@ import (
 	"strings"
 
 	"github.com/deliverylint/deliverylint/internal/base/verdict"
-	"github.com/deliverylint/deliverylint/internal/know/rulename"
+	"github.com/deliverylint/deliverylint/internal/result/rulename"
 )
 
 // This file assigns the verdicts of the rules to the questions, and answers these.

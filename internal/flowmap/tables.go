@@ -7,8 +7,8 @@ import (
 
 	"github.com/deliverylint/deliverylint/internal/base/verdict"
 	"github.com/deliverylint/deliverylint/internal/flowmap/pointsto"
-	"github.com/deliverylint/deliverylint/internal/know/rulename"
 	"github.com/deliverylint/deliverylint/internal/query/recovery"
+	"github.com/deliverylint/deliverylint/internal/result/rulename"
 )
 
 // A table is an outbox or inbox with the verdicts on the code that maintains it.

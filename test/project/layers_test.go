@@ -18,8 +18,8 @@ const module = "github.com/deliverylint/deliverylint"
 // groups lists the folders in pipeline order. A package may import its own group
 // and earlier ones.
 var groups = []string{
-	"internal/base", "internal/know", "internal/ir", "internal/front", "internal/program", "internal/query",
-	"internal/check", "internal/fix", "analyzers", "internal/flowmap", "internal/run", ".", "internal/cli",
+	"internal/base", "internal/know", "internal/result", "internal/ir", "internal/front", "internal/program", "internal/query",
+	"internal/check", "internal/fix", "analyzers", "internal/flowmap", "internal/compare", "internal/run", ".", "internal/cli",
 	"analysistest", "plugin", "cmd", "test",
 }
 

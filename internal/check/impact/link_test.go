@@ -3,7 +3,7 @@ package impact
 import (
 	"testing"
 
-	"github.com/deliverylint/deliverylint/internal/know/finding"
+	"github.com/deliverylint/deliverylint/internal/result/finding"
 )
 
 func TestReaches(t *testing.T) {

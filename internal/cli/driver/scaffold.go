@@ -13,7 +13,7 @@ import (
 	"time"
 
 	"github.com/deliverylint/deliverylint/internal/fix/scaffold"
-	"github.com/deliverylint/deliverylint/internal/know/rulename"
+	"github.com/deliverylint/deliverylint/internal/result/rulename"
 )
 
 // scaffoldUsage prints the help text of scaffold.

@@ -14,7 +14,7 @@ import (
 	"github.com/deliverylint/deliverylint/internal/base/atomicfile"
 	"github.com/deliverylint/deliverylint/internal/fix/scaffold"
 	"github.com/deliverylint/deliverylint/internal/fix/wire"
-	"github.com/deliverylint/deliverylint/internal/know/rulename"
+	"github.com/deliverylint/deliverylint/internal/result/rulename"
 	"github.com/deliverylint/deliverylint/internal/run/runner"
 )
 

@@ -7,7 +7,7 @@ import (
 	"strings"
 
 	"github.com/deliverylint/deliverylint/internal/fix"
-	"github.com/deliverylint/deliverylint/internal/know/finding"
+	"github.com/deliverylint/deliverylint/internal/result/finding"
 )
 
 // guardBuilder adds the condition on final states to a gorm chain or a MongoDB filter.

@@ -8,8 +8,8 @@ import (
 	"strings"
 
 	"github.com/deliverylint/deliverylint/internal/fix"
-	"github.com/deliverylint/deliverylint/internal/know/finding"
 	"github.com/deliverylint/deliverylint/internal/know/sqltext"
+	"github.com/deliverylint/deliverylint/internal/result/finding"
 )
 
 // A sqlLiteral is a statement in a string literal without escapes, and its arguments.

@@ -5,7 +5,7 @@ import (
 	"go/types"
 
 	"github.com/deliverylint/deliverylint/internal/fix"
-	"github.com/deliverylint/deliverylint/internal/know/finding"
+	"github.com/deliverylint/deliverylint/internal/result/finding"
 )
 
 // isSerializable reports whether the entity is read and stored in a callback of a serializable

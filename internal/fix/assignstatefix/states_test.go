@@ -4,7 +4,7 @@ import (
 	"slices"
 	"testing"
 
-	"github.com/deliverylint/deliverylint/internal/know/finding"
+	"github.com/deliverylint/deliverylint/internal/result/finding"
 )
 
 func TestFinalStates(t *testing.T) {

@@ -8,7 +8,7 @@ import (
 	"strings"
 
 	"github.com/deliverylint/deliverylint/internal/fix"
-	"github.com/deliverylint/deliverylint/internal/know/finding"
+	"github.com/deliverylint/deliverylint/internal/result/finding"
 )
 
 // A region is an expression or consecutive statements that become a callback:

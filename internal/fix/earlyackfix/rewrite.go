@@ -4,7 +4,7 @@ import (
 	"go/ast"
 
 	"github.com/deliverylint/deliverylint/internal/fix"
-	"github.com/deliverylint/deliverylint/internal/know/finding"
+	"github.com/deliverylint/deliverylint/internal/result/finding"
 )
 
 // A rewrite collects the edits and assumptions of one fix.

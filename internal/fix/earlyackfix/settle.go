@@ -5,7 +5,7 @@ import (
 	"go/token"
 
 	"github.com/deliverylint/deliverylint/internal/fix"
-	"github.com/deliverylint/deliverylint/internal/know/finding"
+	"github.com/deliverylint/deliverylint/internal/result/finding"
 )
 
 // settleFailures prepares statements for an ack that will follow them. A failure of their work leads

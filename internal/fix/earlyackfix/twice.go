@@ -7,7 +7,7 @@ import (
 	"slices"
 
 	"github.com/deliverylint/deliverylint/internal/fix"
-	"github.com/deliverylint/deliverylint/internal/know/finding"
+	"github.com/deliverylint/deliverylint/internal/result/finding"
 )
 
 // fixTwice removes an ack that runs concurrently with the work, if the same ack follows the

@@ -4,7 +4,7 @@ package missinginboxfix
 import (
 	"github.com/deliverylint/deliverylint/internal/fix"
 	"github.com/deliverylint/deliverylint/internal/fix/claim"
-	"github.com/deliverylint/deliverylint/internal/know/finding"
+	"github.com/deliverylint/deliverylint/internal/result/finding"
 )
 
 // Fix claims the message in the module's inbox, in one transaction with the write. If

@@ -8,8 +8,8 @@ import (
 	"strings"
 
 	"github.com/deliverylint/deliverylint/internal/fix"
-	"github.com/deliverylint/deliverylint/internal/know/finding"
 	"github.com/deliverylint/deliverylint/internal/know/sqltext"
+	"github.com/deliverylint/deliverylint/internal/result/finding"
 )
 
 // fixInsert gives a unique key to the column in which an insert stores the declared ID of

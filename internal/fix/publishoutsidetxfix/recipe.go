@@ -4,7 +4,7 @@ import (
 	"strings"
 
 	"github.com/deliverylint/deliverylint/internal/fix"
-	"github.com/deliverylint/deliverylint/internal/know/finding"
+	"github.com/deliverylint/deliverylint/internal/result/finding"
 )
 
 const recipes = "https://github.com/deliverylint/deliverylint/blob/main/docs/recipes.md"

@@ -8,8 +8,8 @@ import (
 
 	"github.com/deliverylint/deliverylint/internal/fix"
 	"github.com/deliverylint/deliverylint/internal/fix/plaintx"
-	"github.com/deliverylint/deliverylint/internal/know/finding"
 	"github.com/deliverylint/deliverylint/internal/query/outboxes"
+	"github.com/deliverylint/deliverylint/internal/result/finding"
 )
 
 // inPlace stores the row where the publish stands, with the transaction that is open

@@ -3,8 +3,8 @@ package repair
 import (
 	"strings"
 
-	"github.com/deliverylint/deliverylint/internal/know/obligation"
-	"github.com/deliverylint/deliverylint/internal/know/rulename"
+	"github.com/deliverylint/deliverylint/internal/result/obligation"
+	"github.com/deliverylint/deliverylint/internal/result/rulename"
 )
 
 // A guide holds what the analysis cannot check about the repair of a rule's findings.

@@ -3,7 +3,7 @@ package repair
 import (
 	"strings"
 
-	"github.com/deliverylint/deliverylint/internal/know/finding"
+	"github.com/deliverylint/deliverylint/internal/result/finding"
 )
 
 // followRoute plans the repair of a finding whose fix lacks only scaffolds and settings.

@@ -1,8 +1,8 @@
 package review
 
 import (
-	"github.com/deliverylint/deliverylint/internal/know/category"
-	"github.com/deliverylint/deliverylint/internal/know/rulename"
+	"github.com/deliverylint/deliverylint/internal/result/category"
+	"github.com/deliverylint/deliverylint/internal/result/rulename"
 )
 
 // A Concern is the kind of failure that a question is about.

@@ -7,7 +7,7 @@ import (
 	"strings"
 
 	"github.com/deliverylint/deliverylint/internal/check/gaps"
-	"github.com/deliverylint/deliverylint/internal/know/finding"
+	"github.com/deliverylint/deliverylint/internal/result/finding"
 	"github.com/deliverylint/deliverylint/internal/run/answers"
 )
 

@@ -4,7 +4,7 @@ import (
 	"go/token"
 
 	"github.com/deliverylint/deliverylint/internal/check/gaps"
-	"github.com/deliverylint/deliverylint/internal/know/finding"
+	"github.com/deliverylint/deliverylint/internal/result/finding"
 	"github.com/deliverylint/deliverylint/internal/run/answers"
 )
 

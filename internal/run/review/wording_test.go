@@ -3,8 +3,8 @@ package review
 import (
 	"testing"
 
-	"github.com/deliverylint/deliverylint/internal/know/rulename"
 	"github.com/deliverylint/deliverylint/internal/know/sqltext"
+	"github.com/deliverylint/deliverylint/internal/result/rulename"
 )
 
 func TestDeltaVerb(t *testing.T) {

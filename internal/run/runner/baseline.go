@@ -5,9 +5,9 @@ import (
 	"strings"
 
 	"github.com/deliverylint/deliverylint/internal/base/verdict"
-	"github.com/deliverylint/deliverylint/internal/know/finding"
+	"github.com/deliverylint/deliverylint/internal/compare/match"
+	"github.com/deliverylint/deliverylint/internal/result/finding"
 	"github.com/deliverylint/deliverylint/internal/run/baseline"
-	"github.com/deliverylint/deliverylint/internal/run/match"
 )
 
 // FollowMoves returns a copy of a baseline in which the entries of refactored code have their

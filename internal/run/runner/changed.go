@@ -7,8 +7,8 @@ import (
 	"strings"
 
 	"github.com/deliverylint/deliverylint/internal/front/load"
-	"github.com/deliverylint/deliverylint/internal/know/finding"
 	"github.com/deliverylint/deliverylint/internal/know/migration"
+	"github.com/deliverylint/deliverylint/internal/result/finding"
 )
 
 // changedJobs returns a job for each module with a changed file. The whole module is

@@ -10,9 +10,9 @@ import (
 
 	"github.com/deliverylint/deliverylint/internal/base/textfile"
 	"github.com/deliverylint/deliverylint/internal/base/yamlfile"
-	"github.com/deliverylint/deliverylint/internal/know/finding"
+	"github.com/deliverylint/deliverylint/internal/compare/changes"
+	"github.com/deliverylint/deliverylint/internal/result/finding"
 	"github.com/deliverylint/deliverylint/internal/run/baseline"
-	"github.com/deliverylint/deliverylint/internal/run/changes"
 )
 
 // prepare reads the baseline and resolves the revision, so that mistakes in them are

@@ -6,8 +6,8 @@ import (
 	"github.com/deliverylint/deliverylint/internal/base/verdict"
 	"github.com/deliverylint/deliverylint/internal/check/engine"
 	"github.com/deliverylint/deliverylint/internal/check/gaps"
-	"github.com/deliverylint/deliverylint/internal/know/rulename"
-	"github.com/deliverylint/deliverylint/internal/run/changes"
+	"github.com/deliverylint/deliverylint/internal/compare/changes"
+	"github.com/deliverylint/deliverylint/internal/result/rulename"
 	"github.com/deliverylint/deliverylint/internal/run/settings"
 )
 

@@ -2,7 +2,7 @@ package runner
 
 import (
 	"github.com/deliverylint/deliverylint/internal/front/load"
-	"github.com/deliverylint/deliverylint/internal/know/finding"
+	"github.com/deliverylint/deliverylint/internal/result/finding"
 )
 
 // completeGroups limits each group to its module, and gives one to the findings about comments.

@@ -18,7 +18,7 @@ import (
 	"github.com/deliverylint/deliverylint/internal/flowmap"
 	"github.com/deliverylint/deliverylint/internal/front/load"
 	"github.com/deliverylint/deliverylint/internal/front/ssax"
-	"github.com/deliverylint/deliverylint/internal/know/finding"
+	"github.com/deliverylint/deliverylint/internal/result/finding"
 )
 
 // Map returns the delivery map of the modules that the patterns reach, including nested

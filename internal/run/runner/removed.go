@@ -7,12 +7,12 @@ import (
 
 	"github.com/deliverylint/deliverylint/internal/base/slicex"
 	"github.com/deliverylint/deliverylint/internal/base/verdict"
-	"github.com/deliverylint/deliverylint/internal/check/protection"
+	"github.com/deliverylint/deliverylint/internal/compare/match"
+	"github.com/deliverylint/deliverylint/internal/compare/protection"
 	"github.com/deliverylint/deliverylint/internal/ir"
-	"github.com/deliverylint/deliverylint/internal/know/category"
-	"github.com/deliverylint/deliverylint/internal/know/finding"
-	"github.com/deliverylint/deliverylint/internal/know/rulename"
-	"github.com/deliverylint/deliverylint/internal/run/match"
+	"github.com/deliverylint/deliverylint/internal/result/category"
+	"github.com/deliverylint/deliverylint/internal/result/finding"
+	"github.com/deliverylint/deliverylint/internal/result/rulename"
 )
 
 // This file turns the protections that a change has removed into findings.

@@ -12,11 +12,11 @@ import (
 	"strings"
 
 	"github.com/deliverylint/deliverylint/internal/base/textfile"
-	"github.com/deliverylint/deliverylint/internal/check/protection"
+	"github.com/deliverylint/deliverylint/internal/compare/changes"
+	"github.com/deliverylint/deliverylint/internal/compare/protection"
 	"github.com/deliverylint/deliverylint/internal/ir"
-	"github.com/deliverylint/deliverylint/internal/know/finding"
 	"github.com/deliverylint/deliverylint/internal/know/migration"
-	"github.com/deliverylint/deliverylint/internal/run/changes"
+	"github.com/deliverylint/deliverylint/internal/result/finding"
 )
 
 // A diffReader finds the changed line that has removed a protection, and the comments that accept that.

@@ -6,8 +6,8 @@ import (
 	"go/token"
 	"slices"
 
-	"github.com/deliverylint/deliverylint/internal/know/rulename"
 	"github.com/deliverylint/deliverylint/internal/query/paths"
+	"github.com/deliverylint/deliverylint/internal/result/rulename"
 )
 
 // This file finds split transactions, and outbox rows, claims and locks that are gone.

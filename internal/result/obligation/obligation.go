@@ -1,7 +1,7 @@
 // Package obligation says in words what a repair has to show, for plans and for -compare.
 package obligation
 
-import "github.com/deliverylint/deliverylint/internal/know/rulename"
+import "github.com/deliverylint/deliverylint/internal/result/rulename"
 
 var claim = []string{
 	"the key of the claim is the same in each delivery of a message, and differs between messages",

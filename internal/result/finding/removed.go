@@ -4,7 +4,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/deliverylint/deliverylint/internal/know/rulename"
+	"github.com/deliverylint/deliverylint/internal/result/rulename"
 )
 
 // RemovedCategory names the findings about a protection that a change has removed. Only a

@@ -3,7 +3,7 @@ package protection
 import (
 	"slices"
 
-	"github.com/deliverylint/deliverylint/internal/know/rulename"
+	"github.com/deliverylint/deliverylint/internal/result/rulename"
 )
 
 // A located is a step with its flow.

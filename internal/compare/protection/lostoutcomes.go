@@ -5,8 +5,8 @@ import (
 	"slices"
 
 	"github.com/deliverylint/deliverylint/internal/know/heuristic"
-	"github.com/deliverylint/deliverylint/internal/know/rulename"
 	"github.com/deliverylint/deliverylint/internal/know/sqltext"
+	"github.com/deliverylint/deliverylint/internal/result/rulename"
 )
 
 // This file finds errors and row counts that no longer decide, and steps that have changed places.

@@ -9,7 +9,7 @@ import (
 
 	"github.com/deliverylint/deliverylint/internal/base/verdict"
 	"github.com/deliverylint/deliverylint/internal/check/enginetest"
-	"github.com/deliverylint/deliverylint/internal/check/protection"
+	"github.com/deliverylint/deliverylint/internal/compare/protection"
 )
 
 // The fragments of the test programs. # stands for the number of the case, which keeps the
