@@ -31,8 +31,9 @@ type Module struct {
 	// CopiedHeaders caches, by name, whether the code passes a received header on to other messages.
 	CopiedHeaders memo.Map[string, bool]
 
-	assigned  map[*types.Var][]Origin // the expressions assigned to each variable
-	inLiteral map[*types.Var]bool     // the untagged fields of the structs that have a literal with elements
+	assigned  map[*types.Var][]Origin   // the expressions assigned to each variable
+	inLiteral map[*types.Var]bool       // the untagged fields of the structs that have a literal with elements
+	omittedIn map[*types.Var][]ast.Node // the declarations with a literal that leaves out each field
 	params    map[*types.Var]parameter
 	calls     map[types.Object][]Origin // the calls of each function or func variable
 	uses      map[types.Object]int
@@ -228,6 +229,7 @@ func (m *Module) index() {
 	}
 	m.assigned, m.params, m.origins = map[*types.Var][]Origin{}, map[*types.Var]parameter{}, map[*types.Var]Origin{}
 	m.calls, m.uses, m.inLiteral = map[types.Object][]Origin{}, map[types.Object]int{}, map[*types.Var]bool{}
+	m.omittedIn = map[*types.Var][]ast.Node{}
 	for _, p := range m.Packages {
 		for _, f := range p.Files {
 			ast.PreorderStack(f, nil, func(n ast.Node, stack []ast.Node) bool {
@@ -267,6 +269,7 @@ func (m *Module) indexNode(p *Package, n ast.Node, stack []ast.Node) {
 		}
 	case *ast.CompositeLit:
 		m.indexFields(p, n)
+		m.indexOmissions(p, n, stack[1]) // below the file
 	case *ast.CallExpr:
 		callee := typeutil.Callee(p.Info, n)
 		m.calls[callee] = append(m.calls[callee], Origin{Pkg: p, Expr: n})

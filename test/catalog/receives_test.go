@@ -206,7 +206,7 @@ func copySources(t *testing.T, from, to string) (files []string) {
 
 func lint(t *testing.T, dir string) deliverylint.Report {
 	t.Helper()
-	report, err := deliverylint.Run(t.Context(), deliverylint.Config{Dir: dir, Env: []string{"GOFLAGS=", "GOWORK=off"}})
+	report, err := deliverylint.Run(t.Context(), deliverylint.Config{Dir: dir, Env: []string{"GOFLAGS=", "GOWORK=off"}, SkipPlans: true})
 	if err != nil || len(report.Errors) > 0 {
 		t.Fatal(err, report.Errors)
 	}

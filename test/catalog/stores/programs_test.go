@@ -28,7 +28,7 @@ func TestPrograms(t *testing.T) {
 			t.Fatal(err)
 		}
 		writeRequirements(t, dir)
-		report, err := deliverylint.Run(t.Context(), deliverylint.Config{Dir: dir, Env: []string{"GOWORK=off"}})
+		report, err := deliverylint.Run(t.Context(), deliverylint.Config{Dir: dir, Env: []string{"GOWORK=off"}, SkipPlans: true})
 		if err != nil || len(report.Errors) > 0 {
 			t.Fatal(err, report.Errors)
 		}

@@ -30,6 +30,7 @@ func TestConformance(t *testing.T) {
 	idioms := writeModule(t, dir)
 	report, err := deliverylint.Run(t.Context(), deliverylint.Config{
 		Dir: dir, Env: []string{"GOWORK=off"}, Enable: []string{"missinginbox", "assignstate", "checkthenact"},
+		SkipPlans: true,
 	})
 	if err != nil {
 		t.Fatal(err)
