@@ -31,6 +31,8 @@ type Fate struct {
 	// Evidence is the reason for the status, and Pos its place in the new revision, if any.
 	Evidence string
 	Pos      token.Position
+	// Code is that of the reason which Evidence quotes, if it quotes one.
+	Code verdict.Code
 }
 
 // SwitchedOff is the fate of a finding in code that has become dead.
@@ -50,26 +52,50 @@ func (p Pairing) Fate(i int) (Fate, bool) {
 		switch {
 		case fate.Status != Repaired:
 		case now.IdleRelay != "":
-			fate = Fate{NotProven, "the event is stored in the outbox, but nothing in the module starts its relay", now.Site}
+			fate = now.fate(NotProven, "the event is stored in the outbox, but nothing in the module starts its relay")
 		case p.inv.loseWrites(old, now):
-			fate = Fate{NotProven, "the code is safe, but no longer makes the same write", now.Site}
+			fate = now.fate(NotProven, "the code is safe, but no longer makes the same write")
 		case p.isOutnumbered(old, successors):
-			fate = Fate{NotProven, "the function has fewer events than it had, so this one may be gone", now.Site}
+			fate = now.fate(NotProven, "the function has fewer events than it had, so this one may be gone")
 		}
 		fates = append(fates, fate)
 	}
+	if len(fates) == 0 {
+		return p.fateWithoutSuccessor(old, remains), true
+	}
+	return slices.MinFunc(fates, func(a, b Fate) int { return int(a.Status) - int(b.Status) }), true
+}
+
+// fateWithoutSuccessor returns the fate of a finding that no new site decides. That alone does
+// not show that its code is gone.
+func (p Pairing) fateWithoutSuccessor(old *site, remains bool) Fate {
 	switch {
-	case len(fates) > 0:
-		return slices.MinFunc(fates, func(a, b Fate) int { return int(a.Status) - int(b.Status) }), true
 	case remains && old.other == nil && !p.hasSibling(old):
-		return Fate{Status: NotProven, Evidence: "the work remains, but is no longer checked"}, true
+		return Fate{Status: NotProven, Evidence: "the work remains, but is no longer checked"}
+	case old.Rule == rulename.CheckThenAct && p.keepsWrite(old): // a repair often deletes the check or its mark
+		return Fate{Status: NotProven, Evidence: "the check has changed and a write remains, but nothing shows that this repairs it"}
+	case remains && old.isUntouched(): // a sibling does the same work, but this call is there too
+		return Fate{Status: NotProven, Evidence: old.Callee + " remains, but is no longer checked"}
+	case old.Kind == verdict.Publish, len(old.Footprint.Operations) == 0: // the write before a publish may remain
+		return Fate{Status: Removed, Evidence: old.Callee + " is gone"}
 	}
-	evidence := old.Callee + " is gone"
-	operations := slicex.Map(old.Footprint.Operations, verdict.Operation.String)
-	if old.Kind != verdict.Publish && len(operations) > 0 { // the write before a publish may remain
-		evidence = "the code is gone (" + strings.Join(operations, ", ") + ")"
+	gone := slices.DeleteFunc(slices.Clone(old.Footprint.Operations), func(o verdict.Operation) bool {
+		return p.inv.Now.writes(old.function, o.Object)
+	})
+	if len(gone) == 0 {
+		return Fate{Status: Removed, Evidence: "this write is gone, although the function still writes to its table"}
 	}
-	return Fate{Status: Removed, Evidence: evidence}, true
+	return Fate{Status: Removed, Evidence: "the code is gone (" + strings.Join(slicex.Map(gone, verdict.Operation.String), ", ") + ")"}
+}
+
+// keepsWrite reports whether the function of a duplicate check still makes one of its writes.
+func (p Pairing) keepsWrite(check *site) bool {
+	if !slices.ContainsFunc(check.objects, func(table string) bool { return p.inv.Now.writes(check.function, table) }) {
+		return false
+	}
+	// Only the writes of a handler are sites, and show their columns.
+	writes := p.near(check, rulename.MissingInbox, sharesObject)
+	return len(writes) == 0 || slices.ContainsFunc(writes, check.mayLiveOnIn)
 }
 
 // near returns the new sites of a rule that are in the flow of old and satisfy keep.
@@ -276,28 +302,28 @@ func (p Pairing) hasSibling(old *site) bool {
 func fateAt(now *site, remains bool) Fate {
 	switch {
 	case now.Suppressed:
-		return Fate{Suppressed, "a comment, setting or answer hides the site", now.Site}
+		return now.fate(Suppressed, "a comment, setting or answer hides the site")
 	case now.Verdict == verdict.Unsafe:
-		return Fate{NotProven, "the code is now reported as " + now.Rule + "/" + now.Category, now.Site}
+		return now.fate(NotProven, "the code is now reported as "+now.Rule+"/"+now.Category)
 	case now.Reasons[0].Code == verdict.Unreachable:
 		return SwitchedOff
 	case now.Verdict == verdict.Unknown:
-		return Fate{NotProven, describe(now.Reasons[0]), now.Site}
+		return now.fateFor(NotProven, now.Reasons[0])
 	}
 	var fate Fate
 	for _, why := range now.Reasons {
 		switch {
 		case why.Code.Basis() == verdict.Annotation:
-			return Fate{Suppressed, describe(why), now.Site}
+			return now.fateFor(Suppressed, why)
 		case fate.Status == Repaired: // the first evidence is enough
 		case why.Code == verdict.NotRedelivered:
-			fate = Fate{NotProven, "the consumer no longer redelivers, so a failure loses the message instead", now.Site}
+			fate = now.fate(NotProven, "the consumer no longer redelivers, so a failure loses the message instead")
 		case !isVacuous(why):
-			fate = Fate{Repaired, describe(why), now.Site}
+			fate = now.fateFor(Repaired, why)
 		case remains:
-			fate = Fate{NotProven, "the write remains, but the rule no longer relates it to " + now.Callee, now.Site}
+			fate = now.fate(NotProven, "the write remains, but the rule no longer relates it to "+now.Callee)
 		default:
-			fate = Fate{Removed, describe(why), now.Site}
+			fate = now.fateFor(Removed, why)
 		}
 	}
 	return fate
@@ -308,4 +334,12 @@ func isVacuous(why verdict.Reason) bool {
 	return why.Code == verdict.NoPriorWrite || why.Code == verdict.NoEffects
 }
 
-func describe(why verdict.Reason) string { return why.String() + " [" + why.ID() + "]" }
+// fate returns a fate whose evidence is at s.
+func (s *site) fate(status Status, evidence string) Fate {
+	return Fate{Status: status, Evidence: evidence, Pos: s.Site}
+}
+
+// fateFor returns a fate whose evidence is one of the reasons of s.
+func (s *site) fateFor(status Status, why verdict.Reason) Fate {
+	return Fate{Status: status, Evidence: why.String() + " [" + why.ID() + "]", Pos: s.Site, Code: why.Code}
+}

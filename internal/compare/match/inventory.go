@@ -1,10 +1,12 @@
 package match
 
 import (
+	"go/token"
 	"slices"
 
 	"github.com/deliverylint/deliverylint/internal/base/verdict"
 	"github.com/deliverylint/deliverylint/internal/ir"
+	"github.com/deliverylint/deliverylint/internal/know/catalog"
 )
 
 // An Inventory has a key for each declared function of the user's, with the durable work that
@@ -25,6 +27,25 @@ func (inv Inventory) mayRename(entry string) bool {
 
 func (inv Inventory) does(function string, work []verdict.Operation) bool {
 	return !slices.ContainsFunc(work, func(w verdict.Operation) bool { return !slices.Contains(inv[function], w) })
+}
+
+// writes reports whether a function writes to a table.
+func (inv Inventory) writes(function, table string) bool {
+	return slices.ContainsFunc(inv[function], func(w verdict.Operation) bool { return sameTable(w.Object, table) })
+}
+
+// sameTable reports whether two revisions mean one table. One may name the row type of an ORM, as
+// in Account, where the other has SQL and names its default table, accounts.
+func sameTable(a, b string) bool {
+	if token.IsExported(b) {
+		a, b = b, a
+	}
+	if !token.IsExported(a) {
+		return a != "" && a == b
+	}
+	rows := catalog.RowTypes{}
+	rows.Add(a, "")
+	return new(catalog.Catalog).WithRowTypes(rows).SameTable(a, b)
 }
 
 // Inventories are those of the two revisions.
@@ -63,8 +84,8 @@ func (inv Inventories) keepWork(s *site) bool {
 func (inv Inventories) loseWrites(old, now *site) bool {
 	writes := withObjects(old.Footprint.Work)
 	mayWrite := func(function string) bool {
-		work := inv.Now[function]
-		return intersect(work, writes) || slices.Contains(work, verdict.Operation{Verb: writes[0].Verb})
+		isKept := func(w verdict.Operation) bool { return inv.Now.writes(function, w.Object) }
+		return slices.ContainsFunc(writes, isKept) || slices.Contains(inv.Now[function], verdict.Operation{Verb: writes[0].Verb})
 	}
 	return inv.Old.writesFrom(old.Footprint.Entries, old) &&
 		!slices.ContainsFunc(slices.Concat(old.Footprint.Entries, now.Footprint.Entries), mayWrite)
