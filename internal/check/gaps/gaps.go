@@ -226,8 +226,7 @@ func (f *finder) isMajor(c *cause) bool {
 	case Memory: // beside a database, it is likely to be a cache
 		return !f.storesData()
 	case Client: // beside a known broker, another Subscribe is likely to be a stream or a bus in memory
-		knowsBroker := len(f.handled) > ir.Btoi(f.handled[""])
-		return !c.isGuess || !knowsBroker
+		return !c.isGuess || !f.knowsBroker()
 	case AckMode:
 		return c.Command == "" // otherwise it is a question about single sites
 	case Library:

@@ -83,16 +83,19 @@ func (f *finder) addMemoryHandlers() {
 	}
 	changesMemory := func(fn *ir.Func) bool { return fn.ChangesMemory && f.isReported(fn) }
 	const durable = ir.Writes | ir.WritesOutbox | ir.Publishes | ir.CallsExternal | ir.CallsParam
+	isService := f.knowsBroker() || f.storesData()
 	for fn := range f.ownFuncs() {
 		takesEvent := slices.ContainsFunc(fn.Params[ir.Btoi(fn.Method):], func(q ir.Param) bool { return q.Event })
 		looksLikeHandler := takesEvent && heuristic.ReactionFunc.Matches(heuristic.Unqualified(fn.Name))
 		switch {
 		case f.prog.Summary.Reach(fn.Symbol)&durable != 0:
 		case !f.isHandler(fn) && !looksLikeHandler:
+		case !f.isHandler(fn) && !isService && f.prog.Calls.IsLinked(fn.Package):
+			// A whole program without a broker or a database has events of its own, as a parser does.
 		case cfg.Reaches(changesMemory, callees, fn):
 			f.cause(Gap{
 				Kind: Memory, Pos: fn.Pos.Start(),
-				Advice: "if it stands in for a database, access it through an interface, or put `//deliverylint:write` above the function that changes it",
+				Advice: "if that state stands in for a database, put `//deliverylint:write` above the function that changes it; a cache needs no action",
 			}, func(names, _ string) string {
 				return "state in memory is not checked for duplicates or order; it is changed by " + names
 			}).cite(explain.Title(f.prog, f.prog.IR.Outermost(fn)))
@@ -146,6 +149,9 @@ func (f *finder) ownBrokers() map[string]bool {
 	}
 	return brokers
 }
+
+// knowsBroker reports whether a handler in the module gets its messages from a known broker.
+func (f *finder) knowsBroker() bool { return len(f.handled) > ir.Btoi(f.handled[""]) }
 
 // isDrained reports whether n returns a channel of a framework, such as Watermill, whose messages
 // have a handler. That handler names the framework as its broker, and not the one behind it.

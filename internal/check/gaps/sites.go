@@ -342,7 +342,7 @@ func (f *finder) unknownCallee(s *verdict.Result, why verdict.Reason) *cause {
 	iface := ir.WithoutTypeArgs(call.Node.Iface)
 	g.Subject = iface
 	c := f.cause(g, func(names, sites string) string {
-		return "no implementation of " + iface + " was found, which leaves " + sites + " undecided: " + names
+		return "no implementation of " + iface + " was found (mocks, fakes and stubs are skipped), which leaves " + sites + " undecided: " + names
 	})
 	c.cite(call.Node.Method)
 	c.suggest(changeSetting(calleeOf(call.Node), recordArgument(call.Node)), g.Pos)

@@ -35,12 +35,10 @@ func briefAdvice(g deliverylint.Gap) string {
 		return g.Command
 	case g.Settings != "":
 		return "add the settings that -unknown prints to .deliverylint.yml"
-	case g.Kind == deliverylint.GapDeadHandlers, g.Kind == deliverylint.GapNoPublishes:
-		return g.Advice
 	case g.Kind == deliverylint.GapNoHandlers, g.Kind == deliverylint.GapClient:
 		return "put `//deliverylint:handler` above each handler; -unknown lists its options"
 	}
-	return "follow the advice that -unknown prints"
+	return g.Advice
 }
 
 func writeGapsInFull(w io.Writer, list []deliverylint.Gap, opts Options) {
