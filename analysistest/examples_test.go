@@ -47,6 +47,7 @@ var exampleFuncs = []struct{ name, args, rule, line string }{
 	{"relay", "ctx", "", ""},
 	{"consume", "ctx", "earlyack", `Ack\(|CommitMessages`},
 	{"credit", "", "missinginbox", "balance"}, // a function without arguments here is a handler
+	{"settle", "", "missinginbox", "balance"},
 	{"setStatus", "", "assignstate", "event_version|UpdateItem"},
 }
 

@@ -136,9 +136,9 @@ func message(g *guard.Check, s violation, at, effect ir.Call) string {
 			return fmt.Sprintf("%s does not lock the row until %s: two deliveries both pass and the second replaces the first", name, act)
 		}
 		if s.Bits&passed == 0 {
-			return fmt.Sprintf("%s does not lock the row until %s: two deliveries both pass and are applied twice", name, act)
+			return fmt.Sprintf("%s does not lock the row until %s: two deliveries both pass and both do the work", name, act)
 		}
-		return fmt.Sprintf("%s is not in the transaction of %s: two deliveries both pass and are applied twice", name, act)
+		return fmt.Sprintf("%s is not in the transaction of %s: two deliveries both pass and both do the work", name, act)
 	case recordOutside:
 		return fmt.Sprintf("%s records the message after %s: a crash in between applies it twice", name, act)
 	case markBefore:

@@ -8,11 +8,12 @@ import (
 )
 
 const (
-	useOutbox   = "store the event in an outbox table in the same transaction as the write, and publish it from there"
-	claimInTx   = "store the message's ID under a unique key in the same transaction as the work, and skip duplicates"
-	checkResult = "wait for the broker's result, and fail or retry if it is an error"
-	keyByEntity = "give all messages of one entity the same key, and partition by it"
-	stableKey   = "pass an idempotency key that comes from the message"
+	useOutbox     = "store the event in an outbox table in the same transaction as the write, and publish it from there"
+	claimInTx     = "store the message's ID under a unique key in the same transaction as the work, and skip duplicates"
+	claimByStatus = "change the status with a conditional update in the transaction of the work, and skip the work if no row changed"
+	checkResult   = "wait for the broker's result, and fail or retry if it is an error"
+	keyByEntity   = "give all messages of one entity the same key, and partition by it"
+	stableKey     = "pass an idempotency key that comes from the message"
 )
 
 // repairs holds the usual repair for each category.
@@ -87,5 +88,14 @@ func Advice(f *finding.Finding) string {
 	if f.Category == category.MarkBeforeEffect && f.Check != nil && !f.Check.StoredEffect { // no transaction can cover the work
 		return cmp.Or(f.Remedy, "mark the message only after the work has succeeded, and make that work safe to repeat")
 	}
+	if ClaimsByStatus(f) {
+		return cmp.Or(f.Remedy, claimByStatus)
+	}
 	return cmp.Or(f.Remedy, repairs[f.Category])
+}
+
+// ClaimsByStatus reports whether f is about a duplicate check that tests a status. An inbox would
+// leave that test as it is, so the change of the status must become the claim.
+func ClaimsByStatus(f *finding.Finding) bool {
+	return f.Check != nil && f.Check.StoredEffect && (f.Check.Record == finding.Status || f.Check.Record == finding.Outcome)
 }

@@ -25,13 +25,29 @@ func printComparison(w io.Writer, opts options, out *deliverylint.Report) {
 		report.WriteOmissions(w, out, report.Options{Paths: opts.Paths()})
 	}
 	fmt.Fprintln(w, report.ComparisonSummary(out))
-	if len(out.Findings) > 0 && format == "text" && opts.context >= 0 {
-		fmt.Fprintln(w, "next: repair each finding, or accept it with the comment shown under it")
+	if step := stepAfterComparison(opts, out); step != "" && format == "text" && opts.context >= 0 {
+		fmt.Fprintln(w, "next:", step)
 	}
 }
 
+// stepAfterComparison returns the most urgent thing to do, or "".
+func stepAfterComparison(opts options, out *deliverylint.Report) string {
+	switch unproven := slices.IndexFunc(out.Gone, isUnproven); {
+	case len(out.Findings) > 0:
+		return "repair each finding, or accept it with the comment shown under it"
+	case len(out.Errors) > 0:
+		return "correct the problems above, which may hide findings"
+	case unproven >= 0:
+		return "check what is not proven by hand; `deliverylint explain -full " + out.Gone[unproven].Rule + "` lists what must hold"
+	case len(out.Gaps) > 0 && !opts.unknown:
+		return "add -unknown to see the new code that was not read"
+	}
+	return ""
+}
+
+func isUnproven(g deliverylint.GoneFinding) bool { return g.Status == deliverylint.GoneNotProven }
+
 // isInconclusive reports whether a comparison has left out code, or could not prove a repair.
 func isInconclusive(out *deliverylint.Report) bool {
-	isUnproven := func(g deliverylint.GoneFinding) bool { return g.Status == deliverylint.GoneNotProven }
 	return out.Comparison != nil && len(out.Comparison.NotCompared) > 0 || slices.ContainsFunc(out.Gone, isUnproven)
 }

@@ -88,6 +88,8 @@ func printNextStep(w io.Writer, opts options, out *deliverylint.Report) {
 		fmt.Fprintln(w, "next: correct the problems above, which may hide findings")
 	case opts.unknown && hasQuestions:
 		fmt.Fprintln(w, "next:", opts.command("review"))
+	case opts.plan && manual > 0 && safe+unsafe == 0:
+		fmt.Fprintln(w, "next: follow the numbered steps under each finding")
 	case safe > 0 && opts.diff:
 		fmt.Fprintf(w, "next: run without -diff to fix %s\n", count(safe, "finding"))
 	case safe > 0:

@@ -35,6 +35,9 @@ func ComparisonSummary(r *deliverylint.Report) string {
 	default:
 		text = "nothing analyzed: no module changed since " + base
 	}
+	if len(r.Errors) > 0 { // it must not begin like a pass
+		text = "incomplete: " + text
+	}
 	if details := oldFindings(r); len(details) > 0 {
 		text += " (" + strings.Join(details, ", ") + ")"
 	}

@@ -155,6 +155,9 @@ func (t textWriter) stakes(f *deliverylint.Finding) []string {
 	var notes []string
 	lead := event + " goes to "
 	for i, c := range f.Consumers {
+		if i > 0 && len(c.Effects) == 0 && !t.opts.Full { // these come last, and are usually wrappers of a client
+			break
+		}
 		if i == maxConsumers && !t.opts.Full {
 			return append(notes, "and to "+plural(len(f.Consumers)-i, "more handler"))
 		}

@@ -13,7 +13,7 @@ import (
 	"github.com/deliverylint/deliverylint/internal/result/finding"
 )
 
-const versionMessage = "write only what is not older than the row"
+const versionMessage = "skip the write if the message is older than the row"
 
 // guardVersion makes a statement skip rows with a newer version. If the statement does
 // not store the version yet, it is taken from the message.

@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/deliverylint/deliverylint/internal/check/impact"
 	"github.com/deliverylint/deliverylint/internal/result/category"
 	"github.com/deliverylint/deliverylint/internal/result/rulename"
 )
@@ -55,10 +56,12 @@ func (p *planner) showExample() {
 	switch rule := p.f.Rule; {
 	case rule == rulename.PublishOutsideTx:
 		p.showOutbox()
+	case impact.ClaimsByStatus(p.f) && !p.store().isNoSQL:
+		p.showForStore("Its first statement replaces the handler's other changes of the status, including one to a state such as processing.", "settle")
 	case p.needsClaim():
 		p.showClaim()
 	case rule == rulename.AssignState:
-		p.showForStore("Without a version or time, test that the stored state is none of those that can only come later.", "setStatus")
+		p.showForStore("If the message has no version or time, exclude the states that can only come later instead, as in `AND status NOT IN ('shipped', 'refunded')`.", "setStatus")
 	case rule == rulename.EarlyAck && p.f.Category != category.OutOfOrder:
 		p.show("An example, for a consumer that has no way to retry yet.", p.broker(), "consume")
 	default:
@@ -76,18 +79,22 @@ func (p *planner) showOutbox() {
 	case s.isNoSQL:
 		p.showForStore("The outbox must be in the store of the write.", "placeOrder", "relay")
 	default:
-		p.step("For an SQL database, generate an outbox and apply its migration. A module has only one, so if another plan asks for a wired one, follow that first.",
+		p.step("For an SQL database, generate an outbox and apply its migration. A module has only one, so if the plan of another finding runs scaffold with -wire, follow that plan first.",
 			"deliverylint scaffold outbox -broker custom -driver "+cmp.Or(s.example, "sql")+"\ngo mod tidy")
-		p.showForStore("Here send is your publisher, which must wait for the broker and return its error. Pass on any headers that it sends today.", "placeOrder", "relay")
+		p.showForStore("Here send is your publisher, which must wait for the broker and return its error. Pass on any headers and options that it sends today. "+
+			"Delete the direct publish, and any code that undoes the write if it fails.", "placeOrder", "relay")
 	}
 }
 
 func (p *planner) showClaim() {
-	const withoutTable = "The write can also be its own claim: an insert that skips an existing unique key from the message, or an update on condition of the previous status."
-	p.showForStore(withoutTable, "credit")
+	remark := "Here e.MessageID is the ID that the sender gave the event. If there is none, use the ID of the thing that must happen only once, such as a payment."
+	if p.f.Rule == rulename.CheckThenAct {
+		remark += " The claim replaces today's check and mark. If those have a table of their own, keep using it, since it knows the earlier messages."
+	}
+	p.showForStore(remark, "credit")
 	if !p.store().isNoSQL {
 		schema, _ := examples.ReadFile("_examples/schema.sql")
-		p.step("Put the unique key in a migration, where -compare can read it. The example's is:", strings.TrimSpace(string(schema)))
+		p.step("Unless the table has its unique key already, add a migration. Any .sql file in the repository is read. The example's is:", strings.TrimSpace(string(schema)))
 	}
 }
 

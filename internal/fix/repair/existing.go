@@ -4,6 +4,7 @@ import (
 	"go/types"
 	"slices"
 
+	"github.com/deliverylint/deliverylint/internal/check/impact"
 	"github.com/deliverylint/deliverylint/internal/fix"
 	"github.com/deliverylint/deliverylint/internal/front/ssax"
 	"github.com/deliverylint/deliverylint/internal/query/paths"
@@ -29,6 +30,9 @@ func (p *planner) pointToExisting() {
 		if lib := p.outboxLibrary(); lib != nil {
 			p.step(lib.advice, "")
 		}
+	}
+	if impact.ClaimsByStatus(p.f) { // it needs no inbox
+		return
 	}
 	if pkg := p.module.PackageOf(p.f.Pos.Filename); p.needsClaim() && pkg != nil && len(pkg.Inbox) > 0 {
 		p.step("The module has an inbox. In its database, claim the message with "+pkg.Inbox[0].FullName()+" rather than in a new table.", "")

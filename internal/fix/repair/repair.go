@@ -60,8 +60,14 @@ type planner struct {
 func (p *planner) advise() {
 	p.pointToExisting()
 	text := "The usual repair is to " + impact.Advice(p.f) + "."
-	if p.f.Rule == rulename.CheckThenAct && !p.needsClaim() {
-		text = "No transaction can cover an effect outside the database. Send it with an idempotency key from the message, or store it as a job in the transaction of the claim."
+	switch {
+	case p.needsClaim(), p.needsOutbox():
+		text += " If a repository hides the transaction, give it one method that makes all of these writes."
+	case p.f.Rule == rulename.CheckThenAct:
+		text = "No transaction can cover an effect outside the database. Send it with an idempotency key from the message, and mark the message as handled only after that has succeeded. " +
+			"If the receiver takes no such key, store the effect as a job in the transaction of the mark."
+	case p.f.Rule == rulename.AssignState:
+		text += " A late message then changes no row: treat that as success, and skip what follows from the change."
 	}
 	p.stepAtFinding(text+" `deliverylint explain -full "+p.f.Rule+"` lists what a repair must achieve and preserve.", "")
 	p.showExample()

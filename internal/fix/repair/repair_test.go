@@ -53,3 +53,16 @@ func TestOnlyStoredEffectSharesTransaction(t *testing.T) {
 		}
 	}
 }
+
+func TestStatusIsItsOwnClaim(t *testing.T) {
+	for record, needsTable := range map[finding.RecordKind]bool{finding.Row: true, finding.Status: false, finding.Outcome: false} {
+		check := &finding.DuplicateCheck{StoredEffect: true, Record: record}
+		f := &finding.Finding{Rule: rulename.CheckThenAct, Category: category.MarkBeforeEffect, Check: check}
+		if err := AddPlan(new(fix.Module), f, false); err != nil {
+			t.Fatal(err)
+		}
+		if text := fmt.Sprint(f.Plan.Steps); strings.Contains(text, "CREATE TABLE") != needsTable || strings.Contains(text, "AND status =") == needsTable {
+			t.Errorf("record %d: got %s", record, text)
+		}
+	}
+}

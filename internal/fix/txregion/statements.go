@@ -29,7 +29,7 @@ func (w *walker) tableSetOf(name string) tableSet {
 
 const (
 	notOrdinary = "is not an ordinary read or write, and may depend on its session or transaction"
-	locksTwice  = "locks rows of a table that an earlier statement has locked; in one transaction, two requests could deadlock"
+	locksTwice  = "locks rows of a table that an earlier statement has locked, so with both in one transaction two requests could deadlock"
 )
 
 // checkStatements accepts the ordinary reads and writes that call runs.

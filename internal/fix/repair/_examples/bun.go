@@ -39,6 +39,20 @@ func credit(ctx context.Context, e Event) error {
 	})
 }
 
+func settle(ctx context.Context, e Event) error {
+	return db.RunInTx(ctx, nil, func(ctx context.Context, tx bun.Tx) error {
+		claim, err := tx.ExecContext(ctx, "UPDATE orders SET status = 'paid' WHERE id = ? AND status = 'pending'", e.Order)
+		if err != nil {
+			return err
+		}
+		if n, err := claim.RowsAffected(); err != nil || n == 0 {
+			return err // nil for a duplicate
+		}
+		_, err = tx.NewUpdate().Table("accounts").Set("balance = balance + ?", e.Amount).Where("id = ?", e.Account).Exec(ctx)
+		return err
+	})
+}
+
 // The column event_version is NOT NULL DEFAULT 0. A late message changes no row.
 func setStatus(ctx context.Context, e Event) error {
 	_, err := db.NewUpdate().Table("orders").Set("status = ?", e.Status).Set("event_version = ?", e.Version).

@@ -39,6 +39,16 @@ func credit(ctx context.Context, e Event) error {
 	})
 }
 
+func settle(ctx context.Context, e Event) error {
+	return db.WithContext(ctx).Transaction(func(tx *gorm.DB) error {
+		claim := tx.Exec("UPDATE orders SET status = 'paid' WHERE id = ? AND status = 'pending'", e.Order)
+		if claim.Error != nil || claim.RowsAffected == 0 {
+			return claim.Error // nil for a duplicate
+		}
+		return tx.Table("accounts").Where("id = ?", e.Account).Update("balance", gorm.Expr("balance + ?", e.Amount)).Error
+	})
+}
+
 // The column event_version is NOT NULL DEFAULT 0. A late message changes no row.
 // Do not use Save, which inserts if no row matches.
 func setStatus(ctx context.Context, e Event) error {

@@ -37,6 +37,17 @@ func credit(ctx context.Context, e Event) error {
 	})
 }
 
+func settle(ctx context.Context, e Event) error {
+	return pgx.BeginFunc(ctx, db, func(tx pgx.Tx) error {
+		claim, err := tx.Exec(ctx, "UPDATE orders SET status = 'paid' WHERE id = $1 AND status = 'pending'", e.Order)
+		if err != nil || claim.RowsAffected() == 0 {
+			return err // nil for a duplicate
+		}
+		_, err = tx.Exec(ctx, "UPDATE accounts SET balance = balance + $1 WHERE id = $2", e.Amount, e.Account)
+		return err
+	})
+}
+
 // The column event_version is NOT NULL DEFAULT 0. A late message changes no row.
 func setStatus(ctx context.Context, e Event) error {
 	_, err := db.Exec(ctx, "UPDATE orders SET status = $1, event_version = $2 WHERE id = $3 AND event_version <= $2", e.Status, e.Version, e.Order)

@@ -50,6 +50,25 @@ func credit(ctx context.Context, e Event) error {
 	return tx.Commit()
 }
 
+func settle(ctx context.Context, e Event) error {
+	tx, err := db.BeginTx(ctx, nil)
+	if err != nil {
+		return err
+	}
+	defer tx.Rollback()
+	claim, err := tx.ExecContext(ctx, "UPDATE orders SET status = 'paid' WHERE id = $1 AND status = 'pending'", e.Order)
+	if err != nil {
+		return err
+	}
+	if n, err := claim.RowsAffected(); err != nil || n == 0 {
+		return err // nil for a duplicate
+	}
+	if _, err := tx.ExecContext(ctx, "UPDATE accounts SET balance = balance + $1 WHERE id = $2", e.Amount, e.Account); err != nil {
+		return err
+	}
+	return tx.Commit()
+}
+
 // The column event_version is NOT NULL DEFAULT 0. A late message changes no row.
 func setStatus(ctx context.Context, e Event) error {
 	_, err := db.ExecContext(ctx, "UPDATE orders SET status = $1, event_version = $2 WHERE id = $3 AND event_version <= $2", e.Status, e.Version, e.Order)
