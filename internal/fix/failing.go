@@ -8,15 +8,6 @@ import (
 	"strings"
 )
 
-// Failure returns the error check of the call, or nil unless it is in the same or the next
-// statement, has no else branch, and only logs or exits.
-func (s *Site) Failure() *Check {
-	if _, _, _, check := s.Checked(); check != nil && s.logsOrExits(check.If.Body.List) {
-		return check
-	}
-	return nil
-}
-
 // IsCleanup reports whether s is a call without arguments that releases something, such as
 // cancel() or span.End(). It judges by name.
 func IsCleanup(s ast.Stmt) bool {
@@ -33,19 +24,16 @@ func IsCleanup(s ast.Stmt) bool {
 	return false
 }
 
-// LogsAndContinues reports whether an error check only logs the error and falls through.
-func (f *File) LogsAndContinues(c *Check) bool { return c.End == nil && f.logsOrExits(c.If.Body.List) }
-
-// logsOrExits reports whether each statement writes to a log or a metric, or is a return or
+// LogsOrExits reports whether each statement writes to a log or a metric, or is a return or
 // branch.
-func (f *File) logsOrExits(list []ast.Stmt) bool {
+func (f *File) LogsOrExits(list []ast.Stmt) bool {
 	return !slices.ContainsFunc(list, func(s ast.Stmt) bool { return !IsExit(s) && !f.Tells(s) })
 }
 
 // onlyTells reports whether s is a block that only writes to logs and metrics.
 func (f *File) onlyTells(s ast.Stmt) bool {
 	block, ok := s.(*ast.BlockStmt)
-	return ok && f.logsOrExits(block.List) && !slices.ContainsFunc(block.List, IsExit)
+	return ok && f.LogsOrExits(block.List) && !slices.ContainsFunc(block.List, IsExit)
 }
 
 // Tells reports whether s only writes to a log or a metric, so that it may be repeated or

@@ -3,11 +3,13 @@ package fix
 import (
 	"go/ast"
 	"go/token"
+	"slices"
 	"strconv"
 )
 
 // A Handling is what the code does with the error of a call: it tests it, returns it or discards it.
 type Handling struct {
+	Call *ast.CallExpr
 	// Stmt makes the call. It is If if the call is in its header.
 	Stmt ast.Stmt
 	// Made assigns the results, and Err then denotes the error. Both are nil if there is no variable.
@@ -47,6 +49,50 @@ func (h *Handling) End() ast.Stmt {
 	return Final(h.OnError.List)
 }
 
+// Returns reports whether OnError ends with a return.
+func (h *Handling) Returns() bool { return Is[*ast.ReturnStmt](h.End()) }
+
+// isPlainCheck reports whether h, which may be nil, is `if err != nil` right after the call, with a
+// branch that has no control flow before its end. A fix can move or copy such a check.
+func (h *Handling) isPlainCheck() bool {
+	switch {
+	case h == nil || h.If == nil || h.OnError != h.If.Body:
+		return false
+	case h.Narrowed, h.Distant, !Is[*ast.Ident](h.Err):
+		return false
+	}
+	branches := func(stmt ast.Stmt) bool { return stmt != h.End() && !isSimpleStmt(stmt) }
+	return len(h.OnError.List) > 0 && !slices.ContainsFunc(h.OnError.List, branches)
+}
+
+// PlainCheck returns the handling of the call if it is a plain error check without an else branch, or nil.
+func (s *Site) PlainCheck() *Handling {
+	if h := s.Handling(); h.isPlainCheck() && h.If.Else == nil {
+		return h
+	}
+	return nil
+}
+
+// CheckOrTell is like PlainCheck, but allows an else branch that logs the success.
+func (s *Site) CheckOrTell() *Handling {
+	if h := s.Handling(); h.isPlainCheck() && h.End() == nil && s.onlyTells(h.If.Else) {
+		return h
+	}
+	return s.PlainCheck()
+}
+
+// CheckAt returns the plain check that list[i] makes of a call in it or in list[i-1], or nil.
+func (f *File) CheckAt(list []ast.Stmt, i int) *Handling {
+	for _, stmt := range list[max(i-1, 0) : i+1] {
+		for call := range Own[*ast.CallExpr](stmt) {
+			if h := f.Enclosing(call).PlainCheck(); h != nil && h.If == list[i] {
+				return h
+			}
+		}
+	}
+	return nil
+}
+
 // Handling describes how the error of the call is used, or returns nil if that is more involved.
 // The error may also be the field Error of the result, as with gorm. A call without an error
 // counts as discarding it.
@@ -55,7 +101,7 @@ func (s *Site) Handling() *Handling {
 	if list == nil {
 		return nil
 	}
-	h := &Handling{Stmt: list[i]}
+	h := &Handling{Call: s.Call, Stmt: list[i]}
 	parent := s.Around[1]
 	if field, ok := parent.(*ast.SelectorExpr); ok && IsError(s.Info.TypeOf(field)) {
 		parent = s.Around[2]

@@ -101,9 +101,10 @@ func sharesKey(claim *fix.Site, insert *sqltext.Statement, keys []ast.Expr) bool
 // fixIgnored returns early if the claim inserts no row.
 func fixIgnored(claim *fix.Site, insert *sqltext.Statement, keys []ast.Expr) []finding.Fix {
 	_, sel := claim.Method(claim.Call)
-	failure := claim.Failure()
+	failure := claim.PlainCheck()
 	discardsResult := func(made *ast.AssignStmt) bool { return len(made.Lhs) == 2 && claim.Source(made.Lhs[0]) == "_" }
-	if sel == nil || failure == nil || !failure.Returns() || !discardsResult(failure.Made) {
+	onlyReturns := failure != nil && failure.Returns() && claim.LogsOrExits(failure.OnError.List)
+	if sel == nil || !onlyReturns || !discardsResult(failure.Made) {
 		return fix.Decline("the claim is not followed by a simple error check that returns", "")
 	}
 	tx := fix.Root(sel.X)
@@ -136,7 +137,7 @@ func fixIgnored(claim *fix.Site, insert *sqltext.Statement, keys []ast.Expr) []f
 	}
 	e := claim.Edits()
 	e.Replace(failure.Made.Lhs[0], name)
-	switch err := claim.Object(failure.Err.Name, failure.If.Pos()); {
+	switch err := claim.Object(claim.Source(failure.Err), failure.If.Pos()); {
 	case failure.If.Init != nil:
 		e.Behind(failure.If, " else "+strings.ReplaceAll(answer, "\n", "\n"+claim.Line(failure.If.Pos())))
 	case failure.Made.Tok == token.DEFINE:
@@ -152,7 +153,7 @@ func fixIgnored(claim *fix.Site, insert *sqltext.Statement, keys []ast.Expr) []f
 
 // duplicateCheck returns a name for the claim's result and the code that runs
 // onDuplicate if the claim inserted no row. The text hasID extends that condition.
-func duplicateCheck(claim *fix.Site, failure *fix.Check, hasID, onDuplicate string) (name, check string) {
+func duplicateCheck(claim *fix.Site, failure *fix.Handling, hasID, onDuplicate string) (name, check string) {
 	results, ok := claim.Info.TypeOf(claim.Call).(*types.Tuple)
 	if !ok || results.Len() != 2 {
 		return "", ""
@@ -165,7 +166,7 @@ func duplicateCheck(claim *fix.Site, failure *fix.Check, hasID, onDuplicate stri
 	if rows.Signature().Results().Len() == 1 {
 		return "tag", "if tag.RowsAffected() == 0" + hasID + " " + fix.Braced(onDuplicate)
 	}
-	err, onError := failure.Err.Name, claim.Unindented(failure.If.Body.List...)
+	err, onError := claim.Source(failure.Err), claim.Unindented(failure.If.Body.List...)
 	return "res", "if n, " + err + " := res.RowsAffected(); " + err + " != nil " + fix.Braced(onError) + " else if n == 0" + hasID + " " + fix.Braced(onDuplicate)
 }
 

@@ -41,7 +41,7 @@ func planOnce(s *fix.Site, once *types.Func, tx *types.Var, id *messageID) (*onc
 	}
 	c := &onceClaim{Span: fix.SpanOf(rest), site: s, once: once, tx: tx, id: id, at: rest[0], skip: skip, onError: fix.Braced(skip.Rollback, "return err")}
 	if skip.Nacks || !s.ReturnsError() { // the failure is reported as that of the write is
-		_, _, _, check := s.Checked()
+		check := s.PlainCheck()
 		if check == nil || !check.Returns() || s.Source(check.If.Cond) != "err != nil" {
 			return nil, fix.Decline("an error of the inbox would leave the delivery unsettled", "settle the message in the caller")
 		}

@@ -197,8 +197,8 @@ func isBareAck(ack *fix.Site, s ast.Stmt) bool {
 	case *ast.AssignStmt:
 		return len(s.Lhs) == 1 && fix.AllBlank(s.Lhs...) && s.Rhs[0] == ast.Expr(ack.Call)
 	case *ast.IfStmt:
-		check := ack.CheckAt([]ast.Stmt{s}, 0)
-		return check != nil && check.Call == ack.Call && check.Returns()
+		check := ack.PlainCheck()
+		return check != nil && check.Returns()
 	}
 	return false
 }

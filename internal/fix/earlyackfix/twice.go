@@ -17,18 +17,18 @@ func fixTwice(ack *fix.Site) []finding.Fix {
 		return nil
 	}
 	fn, _ := ack.Method(ack.Call)
-	list, first, last, check := ack.Checked()
+	list, i := ack.Block()
 	if fn == nil || list == nil || !slices.Contains(ackMethods(), fn.Name()) {
 		return nil
 	}
-	if check != nil && !ack.LogsAndContinues(check) { // the check is removed with the ack
-		return nil
-	}
-	if check == nil {
-		last = first
+	out := list[i : i+1]
+	if check := ack.PlainCheck(); check != nil { // it is removed with the ack
+		if check.End() != nil || !ack.LogsOrExits(check.OnError.List) {
+			return nil
+		}
+		out = check.Stmts()
 	}
 	r := newRewrite(ack)
-	out := list[first : last+1]
 	if branch := onlyIn(ack, list, out); branch != nil {
 		out = []ast.Stmt{branch}
 		r.assume("no subscriber relies on the early ack when " + types.ExprString(branch.Cond))

@@ -15,7 +15,7 @@ type form struct {
 	// first and last are the statements of it: of "err = publish" the look at err too.
 	first, last int
 	// check is the look at the error, nil where there is none.
-	check *fix.Check
+	check *fix.Handling
 	// lhs take the results, up to the error.
 	lhs []ast.Expr
 	// apart: the look at the error is in a statement of its own.
@@ -33,7 +33,7 @@ func formOf(s *fix.Site) *form {
 	f := &form{list: list, first: i, last: i}
 	switch st := list[i].(type) {
 	case *ast.IfStmt:
-		if f.check = s.CheckOrTell(list, i); f.check == nil || f.check.Call != s.Call || st.Init == nil {
+		if f.check = s.CheckOrTell(); f.check == nil {
 			return nil
 		}
 		f.lhs = f.check.Made.Lhs
@@ -54,7 +54,7 @@ func formOf(s *fix.Site) *form {
 			f.lhs, f.last, f.returned = st.Lhs, i+1, ret
 			break
 		}
-		if f.check = s.CheckOrTell(list, i+1); f.check == nil || f.check.Call != s.Call || f.check.If.Init != nil {
+		if f.check = s.CheckOrTell(); f.check == nil {
 			return nil
 		}
 		f.lhs, f.last = st.Lhs, i+1
@@ -133,8 +133,8 @@ func (r *row) results() int {
 
 // leave makes the test of an error end the function with it. Otherwise the change would be
 // committed without its event.
-func (r *row) leave(e *fix.Edits, c *fix.Check, err string, fails exits) {
-	ret, _ := c.End.(*ast.ReturnStmt)
+func (r *row) leave(e *fix.Edits, c *fix.Handling, err string, fails exits) {
+	ret, _ := c.End().(*ast.ReturnStmt)
 	switch reports := ret != nil && r.reportsFailure(c, ret); {
 	case reports && fails.other && len(ret.Results) > 0:
 		e.Replace(ret, fails.with(r.Source(fix.Final(ret.Results))))
@@ -146,7 +146,7 @@ func (r *row) leave(e *fix.Edits, c *fix.Check, err string, fails exits) {
 		// A comment there explains why the code goes on, which it no longer does.
 		var kept []string
 		for _, stmt := range c.If.Body.List {
-			if stmt != c.End && !r.AnswersSuccess(stmt) {
+			if stmt != c.End() && !r.AnswersSuccess(stmt) {
 				kept = append(kept, r.Unindented(stmt))
 			}
 		}
@@ -161,7 +161,7 @@ func (r *row) leave(e *fix.Edits, c *fix.Check, err string, fails exits) {
 
 // reportsFailure reports whether the error branch c, which ends in ret, tells the caller or the
 // client of the failure.
-func (r *row) reportsFailure(c *fix.Check, ret *ast.ReturnStmt) bool {
+func (r *row) reportsFailure(c *fix.Handling, ret *ast.ReturnStmt) bool {
 	switch {
 	case r.AnswersSuccess(c.If.Body):
 		return false

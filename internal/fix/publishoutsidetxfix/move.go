@@ -144,7 +144,7 @@ func (m *move) mayMove(i int) bool {
 	switch check := m.r.CheckAt(m.stmts, i); {
 	case check == nil, i == 0:
 		return false // it does not test the error of a call that moves with it
-	case check.End == nil:
+	case check.End() == nil:
 		return true
 	default:
 		return check.Returns() // a break or continue would skip the commit
@@ -166,7 +166,7 @@ func (m *move) alone() bool {
 		case *ast.FuncLit, *ast.GoStmt, *ast.DeferStmt, *ast.SelectStmt, *ast.SendStmt:
 			return true
 		case *ast.ReturnStmt, *ast.BranchStmt:
-			return m.form.check == nil || m.form.check.End != n
+			return m.form.check == nil || m.form.check.End() != n
 		}
 		return false
 	})
@@ -221,7 +221,7 @@ func (m *move) lines(at *place, e *fix.Edits, space string, fails exits) (string
 	for i, s := range m.stmts {
 		part := m.r.Rewritten(s, func(in *fix.Edits) {
 			if c := m.r.CheckAt(m.stmts, i); c != nil && c.Returns() {
-				m.r.leave(in, c, c.Err.Name, fails)
+				m.r.leave(in, c, m.r.Source(c.Err), fails)
 			}
 		})
 		parts = append(parts, taken(part, e, s))

@@ -134,7 +134,7 @@ func (v *review) joinsTx(s *fix.Site) {
 }
 
 // errorBranch checks a branch that will run inside the transaction and must abort it.
-func (v *review) errorBranch(r *row, c *fix.Check) {
+func (v *review) errorBranch(r *row, c *fix.Handling) {
 	if c == nil {
 		return
 	}
@@ -144,7 +144,7 @@ func (v *review) errorBranch(r *row, c *fix.Check) {
 	case r.finish == nil && !r.quiet(c.If.Body, nil):
 		v.assume("the error handling of " + types.ExprString(c.Call.Fun) + " is still right when the change is rolled back")
 	}
-	if ret, ok := c.End.(*ast.ReturnStmt); ok && len(ret.Results) > 0 {
+	if ret, ok := c.End().(*ast.ReturnStmt); ok && len(ret.Results) > 0 {
 		if err := fix.Final(ret.Results); !isNilLit(err) && !isFailure(r.File, err, c.If) {
 			v.assume(types.ExprString(err) + " is never nil")
 		}
@@ -220,7 +220,7 @@ func (v *review) reorders(m *move) {
 		c := m.r.CheckAt(m.stmts, i)
 		v.errorBranch(m.r, c)
 		if c != nil && c.Returns() {
-			if results := c.End.(*ast.ReturnStmt).Results; len(results) == 0 || isNilLit(results[len(results)-1]) {
+			if results := c.End().(*ast.ReturnStmt).Results; len(results) == 0 || isNilLit(results[len(results)-1]) {
 				v.assume("an error of " + types.ExprString(c.Call.Fun) + ", ignored so far, should roll back the change")
 			}
 		}

@@ -111,7 +111,7 @@ func (r *row) aboveCommit(commit *fix.Site) []finding.Fix {
 
 // inLiteral stores the row at the end of the literal that runs in the transaction.
 func (r *row) inLiteral(run *fix.Site, lit *ast.FuncLit) []finding.Fix {
-	list, _, i, check := run.Checked()
+	check := run.PlainCheck()
 	last := fix.FinalReturn(lit.Body.List)
 	switch {
 	case last == nil || len(last.Results) != 1:
@@ -119,6 +119,7 @@ func (r *row) inLiteral(run *fix.Site, lit *ast.FuncLit) []finding.Fix {
 	case check == nil || !check.Returns():
 		return declineUnchecked()
 	}
+	list, i := run.Enclosing(check.If.Cond).Block()
 	m := moveOf(r, list, i)
 	at := &place{File: r.File, pos: last.Pos()}
 	switch {
