@@ -94,8 +94,8 @@ func Random(seed uint64, r Relay) Schedule {
 	return s
 }
 
-// randomMessages returns bursts of messages. Some transactions commit late, but those of one
-// sequence do not overlap.
+// randomMessages returns bursts of messages. Some transactions commit late or store several
+// messages, but those of one sequence do not overlap.
 func randomMessages(rng *rand.Rand, client Client, timeout time.Duration) (list []message) {
 	upTo := func(d time.Duration) time.Duration { return 1 + time.Duration(rng.Int64N(int64(d))) }
 	sequences, hasBad, hasLarge := 1+rng.IntN(6), rng.IntN(3) == 0, rng.IntN(3) == 0
@@ -113,9 +113,13 @@ func randomMessages(rng *rand.Rand, client Client, timeout time.Duration) (list 
 		if rng.IntN(4) == 0 {
 			now += upTo(timeout)
 		}
-		now = max(now, busyUntil[m.sequence])
-		if m.committed = now; rng.IntN(6) == 0 {
-			m.committed += upTo(timeout)
+		if isOpen := busyUntil[m.sequence] > now; isOpen && rng.IntN(2) == 0 {
+			m.committed = busyUntil[m.sequence]
+		} else {
+			now = max(now, busyUntil[m.sequence])
+			if m.committed = now; rng.IntN(6) == 0 {
+				m.committed += upTo(timeout)
+			}
 		}
 		busyUntil[m.sequence] = m.committed
 		if m.nature == forbidden {
@@ -160,6 +164,18 @@ func DeadTopic() Schedule {
 	for i := range 60 {
 		s.messages = append(s.messages, message{topic: "good", committed: time.Duration(i) * 10 * time.Second, within: time.Minute})
 	}
+	return s
+}
+
+// StraddlingCommit has a transaction with two messages of one sequence, between which others have
+// stored more than a page. It commits while the relay sends the first page.
+func StraddlingCommit() Schedule {
+	late := message{sequence: "late", topic: "t", committed: time.Second}
+	s := Schedule{client: keyed, processes: make([][]stop, 1), messages: []message{late}}
+	for i := range 1100 {
+		s.messages = append(s.messages, message{sequence: fmt.Sprint(i), topic: "t", latency: 100 * time.Millisecond})
+	}
+	s.messages[1050] = late
 	return s
 }
 
