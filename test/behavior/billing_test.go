@@ -33,13 +33,7 @@ func TestBilling(t *testing.T) {
 				t.Errorf("fixed %v, want %v; left: %v", fixed, strings.Fields(want), findings)
 			}
 
-			var schema string
-			migrations, err := filepath.Glob(filepath.Join(dir, "migrations", "*.up.sql"))
-			check(t, err)
-			for _, file := range migrations {
-				schema += readFile(t, file)
-			}
-			_, url := newSchema(t, postgres, schema)
+			_, url := newSchema(t, postgres, readMigrations(t, dir))
 			probe := filepath.Join(dir, "cmd", "billing", "probe.go")
 			check(t, os.Rename(probe+".txt", probe))
 			if out := command(t, dir, 0, "go", append([]string{"run", "./cmd/billing", url}, fixed...)...); out != "" {

@@ -262,7 +262,7 @@ func (c *storedCall) onlyMarshals() (marshals bool) {
 
 // assignFields names the values, and chooses those that the message holds as they are.
 func (c *storedCall) assignFields() {
-	taken := map[string]bool{"ctx": true, "tx": true, "m": true, "err": true, "encoded": true, "db": true, "publisher": true, "args": true}
+	taken := map[string]bool{"ctx": true, "tx": true, "m": true, "err": true, "encoded": true, "db": true, "publisher": true, "sender": true, "confirm": true, "args": true}
 	for _, v := range c.values {
 		isText := ssax.IsString(v.typ) || isBytes(v.typ)
 		switch {

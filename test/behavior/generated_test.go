@@ -1,0 +1,75 @@
+package behavior
+
+import (
+	"path/filepath"
+	"slices"
+	"strings"
+	"testing"
+
+	amqp "github.com/rabbitmq/amqp091-go"
+
+	"github.com/deliverylint/deliverylint/test/servers"
+)
+
+// TestGeneratedOutbox runs services for which -fix generates the outbox, its migration and its relay.
+func TestGeneratedOutbox(t *testing.T) {
+	postgres, rabbitMQ := servers.Postgres(t), rabbitMQBroker(t)
+	s := buildSuite(t, "generated")
+	ddl := readMigrations(t, s.dir)
+	for _, service := range []string{"channel", "carried"} {
+		s.checkFix(t, service, unsafe)
+		for _, test := range []struct{ name, program, outage, want string }{
+			{"no fault/before", s.before, "", "a b c"},
+			{"no fault/after", s.after, "", "a b c"},
+			{"outage/before", s.before, "yes", "c"},
+			{"outage/after", s.after, "yes", "a b c"},
+		} {
+			t.Run(service+"/"+test.name, func(t *testing.T) {
+				db, url := newSchema(t, postgres, ddl)
+				name := uniqueName()
+				address := rabbitMQ(t, name, db).address
+				place := func(orders, outage string) {
+					log := startService(t, test.program, service, "DATABASE="+url, "BROKER="+address, "QUEUE="+name, "ORDERS="+orders, "OUTAGE="+outage)
+					eventually(t, "orders placed", true, func() bool { return strings.Contains(readFile(t, log), "done") })
+				}
+				place("a a b", test.outage) // the second order fails at its commit
+				place("c", "")
+				eventually(t, "unsent rows", "0", func() string { return queryValue(t, db, "SELECT count(*) - count(published_at) FROM outbox") })
+				eventually(t, "messages", test.want, collect(t, address, name))
+				if got := queryValue(t, db, "SELECT string_agg(id, ' ' ORDER BY id) FROM orders"); got != "a b c" {
+					t.Errorf("stored orders: %s", got)
+				}
+			})
+		}
+	}
+}
+
+// readMigrations returns the statements of all migrations of the module in dir.
+func readMigrations(t *testing.T, dir string) (ddl string) {
+	files, err := filepath.Glob(filepath.Join(dir, "migrations", "*.up.sql"))
+	check(t, err)
+	for _, file := range files {
+		ddl += readFile(t, file)
+	}
+	return ddl
+}
+
+// collect returns a function that returns the sorted bodies that have reached a RabbitMQ queue so far.
+func collect(t *testing.T, address, queue string) func() string {
+	conn, err := amqp.Dial(address)
+	check(t, err)
+	t.Cleanup(func() { _ = conn.Close() })
+	ch, err := conn.Channel()
+	check(t, err)
+	var bodies []string
+	return func() string {
+		for {
+			m, ok, err := ch.Get(queue, true)
+			if check(t, err); !ok {
+				slices.Sort(bodies)
+				return strings.Join(bodies, " ")
+			}
+			bodies = append(bodies, string(m.Body))
+		}
+	}
+}

@@ -1,0 +1,31 @@
+// Package channel publishes on an AMQP channel after the commit.
+package channel
+
+import (
+	"context"
+	"database/sql"
+
+	amqp "github.com/rabbitmq/amqp091-go"
+)
+
+type Service struct {
+	db *sql.DB
+	ch *amqp.Channel
+}
+
+func New(db *sql.DB, ch *amqp.Channel) *Service { return &Service{db: db, ch: ch} }
+
+func (s *Service) Place(ctx context.Context, queue, id string) error {
+	tx, err := s.db.BeginTx(ctx, nil)
+	if err != nil {
+		return err
+	}
+	defer tx.Rollback()
+	if _, err := tx.ExecContext(ctx, "INSERT INTO orders (id) VALUES ($1)", id); err != nil {
+		return err
+	}
+	if err := tx.Commit(); err != nil {
+		return err
+	}
+	return s.ch.PublishWithContext(ctx, "", queue, false, false, amqp.Publishing{Body: []byte(id)})
+}

@@ -1,0 +1,49 @@
+// Command generated places the orders in $ORDERS through a service that has no outbox. If $OUTAGE is
+// set, the service has lost its channel.
+package main
+
+import (
+	"context"
+	"database/sql"
+	"log"
+	"os"
+	"strings"
+
+	_ "github.com/jackc/pgx/v5/stdlib"
+	amqp "github.com/rabbitmq/amqp091-go"
+
+	"example.com/services/carried"
+	"example.com/services/channel"
+)
+
+func main() {
+	ctx := context.Background()
+	db, err := sql.Open("pgx", os.Getenv("DATABASE"))
+	check(err)
+	conn, err := amqp.Dial(os.Getenv("BROKER"))
+	check(err)
+	ch, err := conn.Channel()
+	check(err)
+	other, err := conn.Channel()
+	check(err)
+	if os.Getenv("OUTAGE") != "" {
+		check(conn.Close())
+	}
+	direct := channel.New(db, ch)
+	layered := carried.New(db, other)
+	for _, id := range strings.Fields(os.Getenv("ORDERS")) {
+		if os.Args[1] == "channel" {
+			log.Println(direct.Place(ctx, os.Getenv("QUEUE"), id))
+		} else {
+			log.Println(layered.Place(ctx, os.Getenv("QUEUE"), id))
+		}
+	}
+	log.Println("done")
+	select {}
+}
+
+func check(err error) {
+	if err != nil {
+		log.Fatal(err)
+	}
+}
