@@ -135,8 +135,9 @@
 //   - Kafka: the handler repeats the call every second, until it succeeds or the context
 //     ends. The partition waits meanwhile.
 //
-// Where retries have no limit and the work can also fail for an invalid message, the fix
-// adds a function isTemporary, and retries only the errors of a database or a network.
+// A lookup that finds no row is not retried. If no error stands for that case, or if retries
+// have no limit and the work can also fail for an invalid message, the fix adds a function
+// isTemporary, and retries only the errors of a database or a network.
 //
 // There is no fix if an earlier record would make the redelivery count as a duplicate, or if
 // another attempt would repeat an increment, an insert or a call to another service.

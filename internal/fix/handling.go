@@ -21,6 +21,8 @@ type Handling struct {
 	OnError, OnSuccess *ast.BlockStmt
 	// Narrowed reports whether OnError runs only for some errors, as with err != nil && retry.
 	Narrowed bool
+	// Widened reports whether OnError also runs without an error, as with err != nil || row == nil.
+	Widened bool
 	// Return returns the error untested, or is nil.
 	Return *ast.ReturnStmt
 	// Distant reports whether the call ends a branch, and If or Return follows all branches.
@@ -97,6 +99,14 @@ func (f *File) CheckAt(list []ast.Stmt, i int) *Handling {
 // The error may also be the field Error of the result, as with gorm. A call without an error
 // counts as discarding it.
 func (s *Site) Handling() *Handling {
+	if h := s.WideHandling(); h != nil && !h.Widened {
+		return h
+	}
+	return nil
+}
+
+// WideHandling is like Handling, for a fix that allows for [Handling.Widened].
+func (s *Site) WideHandling() *Handling {
 	list, i := s.Block()
 	if list == nil {
 		return nil
@@ -161,6 +171,10 @@ func (s *Site) following() (next ast.Stmt, distant bool) {
 // readTest completes h with an if statement, and reports whether that compares name with nil.
 func (s *Site) readTest(h *Handling, test *ast.IfStmt, name string) bool {
 	cond, ok := test.Cond.(*ast.BinaryExpr)
+	for ok && cond.Op == token.LOR {
+		h.Widened = true
+		cond, ok = cond.X.(*ast.BinaryExpr)
+	}
 	for ok && cond.Op == token.LAND {
 		h.Narrowed = true
 		cond, ok = cond.X.(*ast.BinaryExpr)
@@ -172,9 +186,10 @@ func (s *Site) readTest(h *Handling, test *ast.IfStmt, name string) bool {
 	h.If, h.Err = test, cond.X
 	if cond.Op == token.NEQ {
 		h.OnError, h.OnSuccess = test.Body, otherwise
-		return true
+		return !h.Widened || !h.Narrowed
 	}
 	h.OnError, h.OnSuccess = otherwise, test.Body
+	h.Narrowed, h.Widened = h.Widened, h.Narrowed // the condition is that of the success
 	return !h.Narrowed && (isBlock || test.Else == nil)
 }
 

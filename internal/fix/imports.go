@@ -2,6 +2,7 @@ package fix
 
 import (
 	"bytes"
+	"go/ast"
 	"go/format"
 	"go/parser"
 	"go/token"
@@ -37,6 +38,23 @@ func (e *Edits) Import(importPath string) (name string) {
 	inTemplate := e.file.isNew() && e.file.imports(importPath)
 	if !inTemplate && !slices.Contains(e.imports, importPath) {
 		e.imports = append(e.imports, importPath)
+	}
+	return e.file.importName(pkg)
+}
+
+// importName returns the name under which a fix imports pkg. Many modules have a package errors of
+// their own, which a fix may need together with the standard one.
+func (f *File) importName(pkg *types.Package) string {
+	isOtherErrors := func(spec *ast.ImportSpec) bool {
+		name := f.Info.PkgNameOf(spec)
+		return name != nil && name.Name() == "errors" && name.Imported().Path() != "errors"
+	}
+	switch {
+	case pkg.Name() != "errors":
+	case pkg.Path() != "errors":
+		return "apperrors"
+	case slices.ContainsFunc(f.Syntax.Imports, isOtherErrors):
+		return "stderrors"
 	}
 	return pkg.Name()
 }
@@ -181,7 +199,7 @@ func (f *File) Alias(importPath string) string {
 	if pkg == nil { // an import of generated code, which needs no alias
 		return ""
 	}
-	name := pkg.Name()
+	name := f.importName(pkg)
 	base := path.Base(importPath)
 	if majorVersion.MatchString(base) {
 		base = path.Base(path.Dir(importPath))

@@ -4,6 +4,11 @@ import (
 	"context"
 	"database/sql"
 	"encoding/json"
+	"net"
+	"net/http"
+	"os"
+	"path/filepath"
+	"strings"
 	"sync/atomic"
 	"testing"
 
@@ -53,6 +58,28 @@ func rabbitMQBroker(t *testing.T) broker {
 			}
 		}}
 	}
+}
+
+// webhookSender posts each message to the service's socket until it is answered with status 200.
+func webhookSender(t *testing.T, _ string, _ *sql.DB) queue {
+	dir, err := os.MkdirTemp("", "hook") // t.TempDir is too long for a socket
+	check(t, err)
+	t.Cleanup(func() { _ = os.RemoveAll(dir) })
+	socket := filepath.Join(dir, "socket")
+	dial := func(context.Context, string, string) (net.Conn, error) { return net.Dial("unix", socket) }
+	client := http.Client{Transport: &http.Transport{DialContext: dial}}
+	return queue{address: socket, send: func(bodies []string) {
+		for _, body := range bodies {
+			eventually(t, "answer", "200 OK", func() string {
+				answer, err := client.Post("http://localhost/webhooks/documents", "application/json", strings.NewReader(body))
+				if err != nil {
+					return err.Error()
+				}
+				defer answer.Body.Close()
+				return answer.Status
+			})
+		}
+	}}
 }
 
 func jetStreamBroker(t *testing.T) broker {

@@ -63,6 +63,13 @@ func TestConsumerFixes(t *testing.T) {
 	slowPoison := poison
 	slowPoison.pending = true
 	acks := []scenario{healthy, transient, poison}
+	var lookups []scenario
+	for _, way := range []string{"break", "and", "masked", "or", "blank", "text"} {
+		by := func(author string) string { return fmt.Sprintf(`{"ID": %q, "Text": %q}`, way, author) }
+		lookups = append(lookups,
+			unchanged(way+", missing row", documents, "a", by("nobody"), by("a")),
+			expect(way+", busy", documents, "a", "a busy", by("busy"), by("a")))
+	}
 
 	a1, a2, b3 := credit("1", "a"), credit("2", "a"), credit("3", "b")
 	long := credit(strings.Repeat("1", 300), "a")
@@ -111,9 +118,11 @@ func TestConsumerFixes(t *testing.T) {
 		{"kafkaskip", kafkaBroker, unsafe, []scenario{busy, poison}},
 		{"saramanewest", kafkaBroker, unsafe, []scenario{busy, poison}},
 		{"natsfailure", jetStream, unsafe, []scenario{healthy, transient, slowPoison}},
+		{"natsdeferred", jetStream, unsafe, []scenario{healthy, transient, slowPoison}},
 		{"natsfirst", jetStream, unsafe, []scenario{healthy, transient, slowPoison}},
 		{"natstwice", jetStream, unsafe, []scenario{healthy, transient, slowPoison}},
 		{"pubsubfailure", pubSubBroker, unsafe, []scenario{healthy, transient, slowPoison}},
+		{"hooklookup", webhookSender, unsafe, lookups},
 		{"jobfailure", riverBroker, unsafe, acks},
 
 		{"inboxtwo", jetStream, unsafe, []scenario{bothConsumers, expect("duplicate", accounts, "a=2/2", "a=1/1", a1, a1)}},
@@ -154,6 +163,7 @@ func TestConsumerFixes(t *testing.T) {
 		{"statefinal", jetStream, safe, finals},
 		{"statelatest", jetStream, safe, []scenario{unchanged("no fault", status, "02", inOrder.messages...), expect("late", status, "01", "02", change("", 2), change("", 1))}},
 		{"gormversion", jetStream, unsafe, versions},
+		{"gormaddversion", jetStream, unsafe, versions},
 		{"gormfinal", jetStream, unsafe, finals},
 		{"statestep", jetStream, declined, []scenario{unchanged("no fault", status, "shipped", change("payment_completed", 1), change("shipped", 2))}},
 		{"stateread", jetStream, declined, []scenario{unchanged("no fault", status, "read", change("delivered", 1), change("read", 2))}},

@@ -64,7 +64,7 @@ func (r *rewrite) addErrorResult(s *fix.Site, h *fix.Handling, how retries) []fi
 	}
 	r.fallible[decl] = true
 	for _, other := range s.OuterCalls(decl.Body, work) {
-		h := other.Handling()
+		h := other.WideHandling()
 		if _, done := r.reported[other.Call]; done || h == nil || !fix.Is[*ast.ReturnStmt](h.End()) || other.Innermost() != decl {
 			continue
 		}
@@ -241,7 +241,9 @@ func (r *rewrite) acksEachIteration(s *fix.Site, h *fix.Handling) bool {
 // skipped returns the statements that follow the handling h in its function or loop iteration, and
 // that a failure has not skipped so far.
 func skipped(s *fix.Site, h *fix.Handling) []ast.Stmt {
-	if h.End() != nil {
+	if choice := switchLeftBy(s, h.End()); choice != nil {
+		s = choice
+	} else if h.End() != nil {
 		return nil
 	}
 	rest := slices.DeleteFunc(s.Behind(), func(stmt ast.Stmt) bool { return slices.Contains(h.Stmts(), stmt) })
@@ -260,15 +262,23 @@ func (r *rewrite) leave(s *fix.Site, h *fix.Handling, how retries, text func(e *
 	e, err := r.change.In(s.File), "err"
 	if h.Err != nil {
 		err = s.Source(h.Err)
+	} else if keepsResult(h) {
+		err = errorName(s, h)
 	}
 	cond, declined := r.worthRetry(e, s, err, how)
 	if declined != nil {
 		return declined
 	}
+	if h.Discards() || h.Widened {
+		cond = strings.TrimSuffix(err+" != nil && "+cond, " && ")
+	}
 	exit := cleanup + text(e, err)
 	switch {
+	case keepsResult(h):
+		return checkLookup(e, s, h, err, "if "+cond+" "+fix.Braced(exit))
 	case h.Discards():
-		return checkDiscarded(e, s, h, cond, exit)
+		checkDiscarded(e, s, h, cond, exit)
+		return nil
 	case h.OnError == nil && cond == "":
 		e.Behind(h.If, s.Indented(h.If, " else "+fix.Braced(exit)))
 		return nil
@@ -294,17 +304,42 @@ func (r *rewrite) leave(s *fix.Site, h *fix.Handling, how retries, text func(e *
 }
 
 // checkDiscarded replaces a statement that discards the error of s by a check of it.
-func checkDiscarded(e *fix.Edits, s *fix.Site, h *fix.Handling, cond, exit string) []finding.Fix {
-	if h.Made != nil && !fix.AllBlank(h.Made.Lhs...) {
-		return fix.Decline("the code goes on with the result of "+s.CalleeName(s.Call)+" whether or not it fails", "")
-	}
+func checkDiscarded(e *fix.Edits, s *fix.Site, h *fix.Handling, cond, exit string) {
 	value := s.Source(s.Call)
 	if s.IsGormResult() {
 		value += ".Error"
 	}
 	blanks := strings.Repeat("_, ", max(s.ResultsOf(s.Call).Len()-1, 0))
-	test := strings.TrimSuffix("err != nil && "+cond, " && ")
-	e.Replace(h.Stmt, "if "+blanks+"err := "+value+"; "+test+" "+s.Indented(h.Stmt, fix.Braced(exit)))
+	e.Replace(h.Stmt, "if "+blanks+"err := "+value+"; "+cond+" "+s.Indented(h.Stmt, fix.Braced(exit)))
+}
+
+// keepsResult reports whether h has the form row, _ := find().
+func keepsResult(h *fix.Handling) bool {
+	return h.Discards() && h.Made != nil && !fix.AllBlank(h.Made.Lhs...)
+}
+
+// errorName returns a name for the error that h discards, which hides and changes no other variable.
+func errorName(s *fix.Site, h *fix.Handling) string {
+	if s.Object("err", h.Stmt.Pos()) == nil && s.Types.Scope().Innermost(h.Stmt.Pos()).Lookup("err") == nil {
+		return "err"
+	}
+	return s.FreeName("lookupErr")
+}
+
+// checkLookup names the discarded error of a lookup err, and adds its check. It declines unless the
+// next statement tests the result, since the code may otherwise do without it on purpose.
+func checkLookup(e *fix.Edits, s *fix.Site, h *fix.Handling, err, check string) []finding.Fix {
+	isTested := false
+	if rest := s.Behind(); len(rest) > 0 {
+		test, ok := rest[0].(*ast.IfStmt)
+		isTested = ok && fix.Mentions(test.Cond, s.Source(h.Made.Lhs[0]))
+	}
+	isLookup := s.EffectsOf(s.Call)&work == fix.ReadsStore && s.UsesDatabase(s.Call, fix.ReadsStore)
+	if !isLookup || !isTested || h.Made.Tok != token.DEFINE {
+		return fix.Decline("the code goes on with the result of "+s.CalleeName(s.Call)+" whether or not it fails", "")
+	}
+	e.Replace(fix.Final(h.Made.Lhs), err)
+	e.InsertAfter(h.Stmt, check)
 	return nil
 }
 

@@ -22,11 +22,13 @@ type outcomes struct {
 	// for a query without a result, or nil.
 	sentinels  []*types.Var
 	missingRow *types.Var
+	// failures are the error variables that stand for a failed write, and so are not expected.
+	failures []*types.Var
 	// invents reports whether it also makes errors that no caller can test for.
 	invents bool
 	// decodes reports whether it parses input, and streams whether it does so from a reader.
 	decodes, streams bool
-	// flattens reports whether it turns the error of a store into text.
+	// flattens reports whether it turns the error of a store into text, or replaces it.
 	flattens bool
 }
 
@@ -56,6 +58,7 @@ func outcomesOf(s *fix.Site) (o outcomes) {
 			}
 		}
 	}
+	o.sentinels = slices.DeleteFunc(o.sentinels, func(v *types.Var) bool { return slices.Contains(o.failures, v) })
 	return o
 }
 
@@ -67,35 +70,66 @@ func (o *outcomes) addCall(fn *fix.Func, call *ast.CallExpr) {
 	}
 	symbol, isStore := missingRowErrors[callee.Pkg().Path()]
 	readsOneRow := slices.Contains([]string{"Get", "GetContext", "First", "Take", "Last", "FindOne"}, callee.Name()) ||
-		callee.Name() == "Scan" && strings.HasSuffix(fix.TypeName(callee.Signature().Recv().Type()), ".Row")
+		isStore && scansOneRow(callee)
 	switch name := heuristic.Unqualified(symbol); {
-	case isStore && readsOneRow && !fix.Mentions(fn.Node, name):
+	case isStore && readsOneRow && !replacesError(fn, name):
 		o.missingRow, _ = fn.Lookup(strings.TrimSuffix(symbol, "."+name), name).(*types.Var)
+	case !isStore && fn.Describe(call).Effects.Any(fix.ReadsStore) && !strings.HasSuffix(callee.Pkg().Path(), "/pgxpool"):
+		o.invents = true // the library's error for a missing row is not known
 	case !isStore && fix.EndsInError(callee.Signature().Results()) && heuristic.ParseCall.Matches(callee.Name()):
 		o.decodes = true
 		o.streams = o.streams || callee.Name() == "Decode"
 	}
 }
 
+// scansOneRow reports whether a function of a database library scans a result that may have no row.
+func scansOneRow(fn *types.Func) bool {
+	recv := fn.Signature().Recv()
+	if recv == nil || !strings.HasSuffix(fn.Name(), "Scan") {
+		return false
+	}
+	name := heuristic.Unqualified(fix.TypeName(recv.Type()))
+	return name == "Row" || name == "SelectQuery"
+}
+
+// replacesError reports whether fn tests for the error with the given name, and does not return it then.
+func replacesError(fn *fix.Func, name string) bool {
+	isLocalError := func(v *types.Var) bool { return fix.IsError(v.Type()) && fix.Declares(fn.Node, v) }
+	passesOn := func(test *ast.IfStmt) bool {
+		ret := fix.FinalReturn(test.Body.List)
+		excludes := strings.Contains(fn.Source(test.Cond), "!") // the branch is for the other errors
+		return fix.Mentions(test.Cond, name) && !excludes && ret != nil && fn.UsesVar(ret, isLocalError)
+	}
+	return fix.Mentions(fn.Node, name) && !fix.Contains(fn.Node, passesOn)
+}
+
 // addResult notes the error that a return statement makes.
 func (o *outcomes) addResult(fn *fix.Func, ret *ast.ReturnStmt) {
 	result, wraps := fix.Final(ret.Results), false
+	h := failedWork(fn, ret)
+	standsForFailure := h != nil && h.End() == ret && !fn.Info.Types[result].IsNil() // whatever the error was
 	errorType := types.Universe.Lookup("error").Type().Underlying().(*types.Interface)
 	for _, v := range fn.VarsIn(result) {
 		if !types.Implements(v.Type(), errorType) {
 			continue
 		}
 		wraps = true
-		if isGlobal := v.Pkg() != nil && v.Parent() == v.Pkg().Scope(); isGlobal && !slices.Contains(o.sentinels, v) {
+		switch isGlobal := v.Pkg() != nil && v.Parent() == v.Pkg().Scope(); {
+		case !isGlobal:
+		case standsForFailure && fn.EffectsOf(h.Call).Any(work&^fix.ReadsStore):
+			o.failures = append(o.failures, v)
+		case !slices.Contains(o.sentinels, v):
 			o.sentinels = append(o.sentinels, v)
 		}
 	}
 	call, isCall := result.(*ast.CallExpr)
 	switch {
 	case fn.Info.Types[result].IsNil(), fn.EffectsOf(result).Any(work):
+	case standsForFailure && !fn.UsesVar(result, func(v *types.Var) bool { return v == fn.Var(fix.Root(h.Err)) || fix.Declares(h.OnError, v) }):
+		o.flattens, o.invents = true, true
 	case wraps:
 		isText := isCall && fn.CalleeName(call) == "fmt.Errorf" && !strings.Contains(fn.Source(call.Args[0]), "%w")
-		o.flattens = o.flattens || isText && followsWork(fn, ret)
+		o.flattens = o.flattens || isText && h != nil
 	case !isCall: // a literal of an error type
 		o.invents = true
 	default:
@@ -105,12 +139,14 @@ func (o *outcomes) addResult(fn *fix.Func, ret *ast.ReturnStmt) {
 	}
 }
 
-// followsWork reports whether ret is in the error branch of a call that uses a store or a broker.
-func followsWork(fn *fix.Func, ret *ast.ReturnStmt) bool {
-	return slices.ContainsFunc(fn.OuterCalls(fn.Enclosing(ret).Body(), work), func(s *fix.Site) bool {
-		h := s.Handling()
-		return h != nil && h.OnError != nil && fix.Encloses(h.OnError, ret)
-	})
+// failedWork returns the handling of the call to a store or a broker whose error branch contains ret, or nil.
+func failedWork(fn *fix.Func, ret *ast.ReturnStmt) *fix.Handling {
+	for _, s := range fn.OuterCalls(fn.Enclosing(ret).Body(), work) {
+		if h := s.WideHandling(); h != nil && h.OnError != nil && fix.Encloses(h.OnError, ret) {
+			return h
+		}
+	}
+	return nil
 }
 
 // maxExpected is the number of expected errors that a fix lists in a condition.
@@ -138,9 +174,10 @@ func (r *rewrite) worthRetry(e *fix.Edits, s *fix.Site, err string, how retries)
 	}
 	isHidden := func(v *types.Var) bool { return !v.Exported() && v.Pkg() != s.Types }
 	canList := len(expected) <= maxExpected && !slices.ContainsFunc(expected, isHidden)
+	hidesMissingRow := o.flattens && o.missingRow != nil
 	switch {
-	case isLookup && (o.invents || o.flattens || !canList):
-		return "", fix.Decline("a failure of "+name+" cannot be told from a missing row", "return a sentinel error for a missing row")
+	case isLookup && (o.invents || hidesMissingRow || !canList):
+		return r.ifTemporary(s, o, err) // no error stands for a missing row
 	case len(expected) == 0 || !canList:
 		r.assume("every error of " + name + " is worth a retry; none reports an expected outcome")
 		return "", nil
@@ -157,7 +194,7 @@ func (r *rewrite) ifTemporary(s *fix.Site, o outcomes, err string) (string, []fi
 	name := s.CalleeName(s.Call)
 	switch {
 	case o.flattens:
-		return "", fix.Decline(name+" formats the error of its store as text, so an outage cannot be told from an invalid message", "wrap that error with %w")
+		return "", fix.Decline(name+" does not wrap the error of its store, so an outage cannot be told from an invalid message or a missing row", "wrap that error with %w")
 	case o.streams:
 		return "", fix.Decline(name+" decodes from a reader, so a short message cannot be told from a lost connection", "decode the message before the call")
 	case s.Types.Scope().Lookup("isTemporary") == nil:

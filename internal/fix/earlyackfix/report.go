@@ -51,7 +51,7 @@ func (r *rewrite) reportFrom(s *fix.Site) []finding.Fix {
 		}
 		return nil
 	}
-	h := s.Handling()
+	h := s.WideHandling()
 	if h == nil || !r.swallows(s, h) {
 		return fix.Decline("the error of "+name+" is neither discarded nor only logged", "")
 	}
@@ -74,7 +74,7 @@ func hiddenFailures(s *fix.Site) (hidden []*fix.Site) {
 	}
 	callee := callees[0]
 	for _, inner := range callee.OuterCalls(callee.Enclosing(callee.Node).Body(), work) {
-		switch h := inner.Handling(); {
+		switch h := inner.WideHandling(); {
 		case h == nil, inErrorBranch(inner):
 		case inner.ResultsOf(inner.Call).Len() == 0:
 			if inner.Function() != s.Function() && len(inner.Callees(inner.Call)) == 1 && !slices.Contains(inner.Callees(inner.Call), callee) {
@@ -107,7 +107,7 @@ func (r *rewrite) report(s *fix.Site) (how retries, declined []finding.Fix) {
 	r.reported[s.Call] = limited // in case of recursion
 	defer func() { r.reported[s.Call] = how }()
 
-	h := s.Handling()
+	h := s.WideHandling()
 	d := r.deliveryAt(s)
 	switch {
 	case fix.Is[*ast.GoStmt](s.Around[1]), fix.Is[*ast.DeferStmt](s.Around[1]):
@@ -262,8 +262,12 @@ func (r *rewrite) swallows(s *fix.Site, h *fix.Handling) bool {
 		return true
 	case !slices.Contains(tail, h.End()):
 		return false
+	case slices.ContainsFunc(skipped(s, h), func(stmt ast.Stmt) bool { return s.UsedBehind(stmt, s.Var(fix.Root(h.Err)), stmt.Pos()) }):
+		return false // the code after a break looks at the error
 	case len(tail) > 1 || d == nil || d == r.pending || deferredAck(s) != nil:
 		return true
+	case slices.ContainsFunc(skipped(s, h), func(stmt ast.Stmt) bool { return s.EffectsOf(stmt).Any(fix.Settles) }):
+		return true // a break goes on to the ack
 	case d.client == kafkaClient:
 		return ret == nil || s.Innermost() == s.Function() // a later commit covers the message
 	}
@@ -297,7 +301,7 @@ func succeeds(s *fix.Site, stmt ast.Stmt) bool {
 	}
 	switch stmt := stmt.(type) {
 	case *ast.BranchStmt:
-		return stmt.Tok == token.CONTINUE && stmt.Label == nil
+		return stmt.Tok == token.CONTINUE && stmt.Label == nil || switchLeftBy(s, stmt) != nil
 	case *ast.ReturnStmt:
 		if len(stmt.Results) == 0 {
 			return s.Results().Len() == 0
@@ -309,6 +313,22 @@ func succeeds(s *fix.Site, stmt ast.Stmt) bool {
 		return false
 	}
 	return answers(s, stmt) && !fix.Contains(stmt, func(call *ast.CallExpr) bool { return statusOf(s, call) >= 300 })
+}
+
+// switchLeftBy returns the site of the switch that stmt breaks out of, or nil.
+func switchLeftBy(s *fix.Site, stmt ast.Stmt) *fix.Site {
+	if jump, ok := stmt.(*ast.BranchStmt); !ok || jump.Tok != token.BREAK || jump.Label != nil {
+		return nil
+	}
+	for _, n := range s.Enclosing(stmt).Around {
+		switch n.(type) {
+		case *ast.SwitchStmt, *ast.TypeSwitchStmt:
+			return s.Enclosing(n)
+		case *ast.ForStmt, *ast.RangeStmt, *ast.SelectStmt:
+			return nil
+		}
+	}
+	return nil
 }
 
 // buildsResult reports whether a return builds a value beside its error, which may report the

@@ -114,7 +114,9 @@ func (r *rewrite) checkRetry(s *fix.Site, h *fix.Handling) []finding.Fix {
 	switch {
 	case r.loops > maxLoops:
 		return fix.Decline("the loop has many steps that can fail, and each would need a retry of its own", extract)
-	case h.Err == nil && h.Made != nil && !fix.AllBlank(h.Made.Lhs...):
+	case h.Widened:
+		return fix.Decline("the error of "+name+" is tested together with another condition", "test it by itself, and run -fix again")
+	case keepsResult(h):
 		return fix.Decline("the code goes on with the result of "+name+" whether or not it fails", "")
 	case inTransaction(s), s.Describe(s.Call).Kind == catalog.Commit, s.UsesVar(s.Call, isTransaction):
 		return fix.Decline("a failure of "+name+" ends its transaction, so a retry would have to begin another", extract)

@@ -6,6 +6,7 @@ tables:
   members: {columns: {last_paid_at: {increasing: true}}}
   parcels: {version: occurred_at}
   Shipment: {version: updated_at}
+  Tour: {version: occurred_at}
   Trip: {version: occurred_at}
   entities: {version: occurred_at}
   tickets: {columns: {status: {transitions: {open: [paid], paid: [used]}}}}

@@ -21,9 +21,11 @@ import (
 	"example.com/services/claimtwo"
 	"example.com/services/claimviolation"
 	"example.com/services/env"
+	"example.com/services/gormaddversion"
 	"example.com/services/gormclock"
 	"example.com/services/gormfinal"
 	"example.com/services/gormversion"
+	"example.com/services/hooklookup"
 	"example.com/services/inboxack"
 	"example.com/services/inboxdispatch"
 	"example.com/services/inboxentity"
@@ -47,6 +49,7 @@ import (
 	"example.com/services/markrow"
 	"example.com/services/markstatus"
 	"example.com/services/markswap"
+	"example.com/services/natsdeferred"
 	"example.com/services/natsfailure"
 	"example.com/services/natsfirst"
 	"example.com/services/natstwice"
@@ -76,6 +79,9 @@ func main() {
 		"gormclock":        gormclock.Run,
 		"gormfinal":        gormfinal.Run,
 		"gormversion":      gormversion.Run,
+		"hooklookup":       hooklookup.Run,
+		"natsdeferred":     natsdeferred.Run,
+		"gormaddversion":   gormaddversion.Run,
 		"inboxack":         inboxack.Run,
 		"inboxentity":      inboxentity.Run,
 		"inboxlines":       inboxlines.Run,

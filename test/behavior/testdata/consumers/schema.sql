@@ -15,6 +15,8 @@ $$;
 CREATE TABLE documents (body text PRIMARY KEY CHECK (accepts(body)));
 CREATE TABLE processed_events (event_id text PRIMARY KEY CHECK (accepts(event_id)));
 INSERT INTO processed_events VALUES ('earlier');
+CREATE TABLE authors (name text PRIMARY KEY);
+INSERT INTO authors VALUES ('a'), ('busy');
 CREATE TABLE lists (id text PRIMARY KEY, data jsonb);
 INSERT INTO lists VALUES ('a', '{}');
 
@@ -41,6 +43,7 @@ CREATE VIEW orders AS SELECT * FROM entities;
 CREATE VIEW parcels AS SELECT * FROM entities;
 CREATE VIEW rides AS SELECT * FROM entities;
 CREATE VIEW shipments AS SELECT * FROM entities;
+CREATE VIEW tours AS SELECT * FROM entities;
 CREATE VIEW trips AS SELECT * FROM entities;
 
 CREATE TYPE ticket_status AS ENUM ('open', 'paid', 'used');
