@@ -17,7 +17,7 @@ import (
 
 // reportUncommittedSteps reports the calls on the way to the subjects that satisfy isUncommitted.
 func (c *checker) reportUncommittedSteps(subjects []paths.Witness) {
-	seen := map[*ir.Node]bool{}
+	seen, searched := map[*ir.Node]bool{}, map[*ir.Func]bool{}
 	assess := func(path []ir.Call) {
 		s := step{checker: c, Call: path[len(path)-1], path: path}
 		switch {
@@ -32,6 +32,10 @@ func (c *checker) reportUncommittedSteps(subjects []paths.Witness) {
 	for _, w := range subjects {
 		for i, at := range w.Path {
 			assess(w.Path[:i+1])
+			if searched[at.Func] {
+				continue
+			}
+			searched[at.Func] = true
 			for _, callback := range at.Func.CallSites() { // a helper may run the work in its transaction
 				if callback.Node.CallsParameter() {
 					assess(append(w.Path[:i:i], callback))

@@ -4,6 +4,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/deliverylint/deliverylint/internal/base/memo"
 	"github.com/deliverylint/deliverylint/internal/know/catalog"
 	"github.com/deliverylint/deliverylint/internal/know/heuristic"
 	"github.com/deliverylint/deliverylint/internal/know/sqltext"
@@ -103,7 +104,7 @@ type Clause struct {
 
 // Assignments returns the columns that the text of the clause assigns.
 func (cl Clause) Assignments() []sqltext.Column {
-	return sqltext.ParseText("UPDATE t SET " + cl.Text)[0].Set
+	return parseUpdate(cl.Text).Set
 }
 
 // LineageOf returns the value of the placeholder in c, a part of the clause, or nil.
@@ -249,9 +250,9 @@ func (e *Effect) BuilderStatement() (*sqltext.Statement, func(sqltext.Column) *L
 	if where != "" {
 		where = " WHERE " + where
 	}
-	s := sqltext.ParseText("UPDATE t SET " + set + where)
+	s := parseUpdate(set + where)
 	params := append(sets, wheres...)
-	return &s[0], func(c sqltext.Column) *Lineage {
+	return &s, func(c sqltext.Column) *Lineage {
 		if c.Param > 0 && c.Param <= len(params) {
 			return params[c.Param-1]
 		}
@@ -272,4 +273,16 @@ func JoinNonEmpty(list, s, sep string) string {
 		return s
 	}
 	return list + sep + s
+}
+
+// parsedUpdates caches parseUpdate. The rules read the clauses of a write once for each call chain.
+var parsedUpdates memo.Map[string, *sqltext.Statement]
+
+// parseUpdate parses the part of an UPDATE that follows SET.
+func parseUpdate(clauses string) sqltext.Statement {
+	s := *parsedUpdates.Get(clauses, func(clauses string) *sqltext.Statement {
+		return &sqltext.ParseText("UPDATE t SET " + clauses)[0]
+	})
+	s.Set, s.Compared = slices.Clone(s.Set), slices.Clone(s.Compared) // callers may edit these
+	return s
 }

@@ -146,7 +146,12 @@ func (f *Func) BlockOf(n *Node) int {
 	if n == nil || f.Node(n.ID) != n {
 		return -1
 	}
-	return slices.IndexFunc(f.Blocks, func(b Block) bool { return slices.Contains(b.Nodes, n.ID) })
+	for i := range f.Blocks {
+		if slices.Contains(f.Blocks[i].Nodes, n.ID) {
+			return i
+		}
+	}
+	return -1
 }
 
 // Block is a basic block.

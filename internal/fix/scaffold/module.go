@@ -87,8 +87,7 @@ func inspect(t Target) (*module, error) {
 			m.addImports(source)
 			m.addSelected(source, t)
 			m.addStrings(path, source)
-			m.hasSingularTables = m.hasSingularTables || singularTables.MatchString(source)
-			m.rebinds = m.rebinds || rebinds.MatchString(source)
+			m.addConventions(source)
 		}
 		return nil
 	})
@@ -96,6 +95,22 @@ func inspect(t Target) (*module, error) {
 		m.excerpts = append(m.excerpts, m.models...)
 	}
 	return m, err
+}
+
+// addConventions records what a Go file shows about table names and placeholders.
+func (m *module) addConventions(source string) {
+	if !m.hasSingularTables && containsAny(source, "SingularTable", "xorm", "beego") {
+		m.hasSingularTables = singularTables.MatchString(source)
+	}
+	if !m.rebinds && containsAny(strings.ToLower(source), "rebind", ".dollar", "gorm", "xorm", "/bun", "/dbr", "upper/db") {
+		m.rebinds = rebinds.MatchString(source)
+	}
+}
+
+// containsAny reports whether text has one of the parts. It selects the files that are worth a
+// regular expression, which takes seconds to scan a large module.
+func containsAny(text string, parts ...string) bool {
+	return slices.ContainsFunc(parts, func(part string) bool { return strings.Contains(text, part) })
 }
 
 // isExcludedDir reports whether dir holds no production code of the enclosing module.
@@ -131,7 +146,7 @@ func (m *module) addImports(source string) {
 func (m *module) addSelected(source string, t Target) {
 	// A file that only calls the methods of a unit imports the outbox, which may not be t.
 	signs := []string{`/dbtx"`, strconv.Quote(t.ImportPath), ".CommitOrLog(", ".UseSavepoints("}
-	if slices.ContainsFunc(signs, func(sign string) bool { return strings.Contains(source, sign) }) {
+	if containsAny(source, signs...) {
 		m.selected = append(m.selected, selections(source)...)
 	}
 }

@@ -34,8 +34,6 @@ const lockSuffix = "_relay"
 var (
 	// schemaFile matches the files of SQL, Atlas, Prisma, Liquibase, Pop and DBML.
 	schemaFile = regexp.MustCompile(`(?i)\.(\w*sql|ddl|hcl|prisma|xml|fizz|dbml)(\.te?mpl)?$|changelog.*\.json$`)
-	// mentionsKind matches every text that can name a generated table.
-	mentionsKind = regexp.MustCompile(`(?i)(in|out)box`)
 	// insertedTable finds the table in the main file of a generated package.
 	insertedTable = regexp.MustCompile(`const insert(?:Message|Record) = .\s*INSERT (?:\w+ )*?INTO (\w+) `)
 	// insertsGeneratedRow matches an INSERT with the columns of a generated outbox.
@@ -118,16 +116,24 @@ func tableMention(name string) *regexp.Regexp {
 	return regexp.MustCompile(`(?i)` + keyword + schema + name + `\b|^\W?` + schema + name + `\W?$|\b(pg|sql):"` + schema + name + `\b`)
 }
 
+// mentionsKind reports whether text can name a generated table.
+func mentionsKind(text string) bool { return containsAny(strings.ToLower(text), "inbox", "outbox") }
+
+// isFirstQuestionMark reports whether text has SQL with the placeholder ?, and no earlier text had.
+func (m *module) isFirstQuestionMark(text string) bool {
+	return m.questionMarks == "" && containsAny(text, " ?", "\t?", "\n?", "(?", "=?") && hasQuestionMark.MatchString(text)
+}
+
 // addExcerpt records a text if it can name a generated table.
 func (m *module) addExcerpt(e excerpt) {
-	if mentionsKind.MatchString(e.text) {
+	if mentionsKind(e.text) {
 		m.excerpts = append(m.excerpts, e)
 	}
 }
 
 // addStrings records the strings of a Go file, and the names of its models.
 func (m *module) addStrings(name, source string) {
-	if !mentionsKind.MatchString(source) && !hasQuestionMark.MatchString(source) {
+	if !mentionsKind(source) && !m.isFirstQuestionMark(source) {
 		return
 	}
 	file, _ := parser.ParseFile(token.NewFileSet(), "", source, parser.SkipObjectResolution) // a part is better than nothing
@@ -136,15 +142,15 @@ func (m *module) addStrings(name, source string) {
 		case *ast.ImportSpec:
 			return false
 		case *ast.TypeSpec:
-			if _, ok := n.Type.(*ast.StructType); ok && mentionsKind.MatchString(n.Name.Name) {
+			if _, ok := n.Type.(*ast.StructType); ok && mentionsKind(n.Name.Name) {
 				table := strings.ToLower(wordStart.ReplaceAllString(n.Name.Name, "${1}_$2"))
 				m.models = append(m.models, excerpt{name, table, true})
 			}
 		case *ast.BasicLit:
 			text, _ := strconv.Unquote(n.Value)
 			m.addExcerpt(excerpt{name, text, true})
-			if hasQuestionMark.MatchString(text) {
-				m.questionMarks = cmp.Or(m.questionMarks, name)
+			if m.isFirstQuestionMark(text) {
+				m.questionMarks = name
 			}
 		}
 		return true

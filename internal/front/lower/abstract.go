@@ -22,8 +22,9 @@ type abstractIndex struct {
 	p          *Lowerer
 	supply     func() *supply
 	interfaces memo.Map[types.Type, bool]
-	// fakes caches isFake, drained findDrained, and importedKinds findImportedKinds.
+	// fakes caches isFake, keepers findKeeper, drained findDrained, and importedKinds findImportedKinds.
 	fakes         memo.Map[types.Type, bool]
+	keepers       memo.Map[*types.Named, *keeper]
 	drained       func() map[string]bool
 	importedKinds func() map[catalog.Kind]bool
 	// outlines and shapes hold the shapes of the calls before and after inference.

@@ -65,8 +65,13 @@ func (ix *abstractIndex) keeperOf(t types.Type) *keeper {
 	if !ix.isOwn(t) || types.IsInterface(t) {
 		return nil
 	}
+	// Each method has a pointer type of its own for its receiver, so the key is the named type.
+	return ix.keepers.Get(ssax.NamedOf(t), ix.findKeeper)
+}
+
+func (ix *abstractIndex) findKeeper(t *types.Named) *keeper {
 	k, seen := new(keeper), map[*ssa.Function]bool{}
-	for m := range types.NewMethodSet(types.NewPointer(ssax.NamedOf(t))).Methods() {
+	for m := range types.NewMethodSet(types.NewPointer(t)).Methods() {
 		method := m.Obj().(*types.Func)
 		isDeclared := len(ix.p.Annotations.Callees[ssax.FuncKey(method)]) > 0 ||
 			ix.p.entries.lookup(ssax.CatalogSymbols(method, t)) != nil

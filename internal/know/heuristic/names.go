@@ -6,11 +6,18 @@ import (
 	"slices"
 	"strings"
 	"unicode"
+
+	"github.com/deliverylint/deliverylint/internal/base/memo"
 )
 
 // Normalize lowers the case of name and removes its underscores, so that
 // order_id and OrderID are equal.
-func Normalize(name string) string { return strings.ToLower(strings.ReplaceAll(name, "_", "")) }
+func Normalize(name string) string {
+	return normalized.Get(name, func(name string) string { return strings.ToLower(strings.ReplaceAll(name, "_", "")) })
+}
+
+// normalized caches Normalize. The rules compare the same few columns millions of times.
+var normalized memo.Map[string, string]
 
 // withoutAt turns a normalized timestamp name such as paidat into its state.
 func withoutAt(name string) string { return strings.TrimSuffix(name, "at") }

@@ -46,7 +46,8 @@ func (fd *lockFinder) holdsLock(chain *paths.Chain) bool {
 // isLockedAbove is like holdsLock for the frames of the chain before the given level.
 func (fd *lockFinder) isLockedAbove(chain *paths.Chain, level int) bool {
 	for i, l := range chain.Path[:level] {
-		locks := func(f *ir.Func, n *ir.Node) bool { return fd.keepsLock(chain.UpTo(f), n) }
+		upper := chain.UpTo(l.Func)
+		locks := func(_ *ir.Func, n *ir.Node) bool { return fd.keepsLock(upper, n) }
 		if fd.locksAroundClosure(chain.Path[i:]) || fd.follows(l, locks) {
 			return true
 		}

@@ -21,6 +21,7 @@ type Checks struct {
 	shared     map[accessKey]accessList
 	merges     int // counts the calls of mergeAccesses
 	callMemo   memo.Map[ir.Call, accessList]
+	bypasses   memo.Map[ir.Call, [][]ir.Call] // see bypassingLookups
 	effectful  memo.Search[*ir.Func, bool]
 	checkMemo  memo.Map[*ir.Func, []Check]
 }

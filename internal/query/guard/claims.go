@@ -27,6 +27,7 @@ type claimFinder struct {
 	*code
 	claims     memo.Search[claimQuery, Evidence]
 	callClaims memo.Map[claimCall, Evidence]
+	mereClaims memo.Map[ir.Call, bool] // see onlyClaims
 	claimIndex func() claimIndex
 	rowLookups memo.Map[*ir.Node, []*ir.Node] // by insert; see createsMissingRow
 }

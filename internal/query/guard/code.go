@@ -9,6 +9,7 @@ import (
 	"github.com/deliverylint/deliverylint/internal/base/verdict"
 	"github.com/deliverylint/deliverylint/internal/ir"
 	"github.com/deliverylint/deliverylint/internal/ir/cfg"
+	"github.com/deliverylint/deliverylint/internal/know/heuristic"
 	"github.com/deliverylint/deliverylint/internal/program/model"
 	"github.com/deliverylint/deliverylint/internal/program/valueflow"
 	"github.com/deliverylint/deliverylint/internal/query/paths"
@@ -23,6 +24,7 @@ type code struct {
 	tracer, conditions *valueflow.Tracer
 	checks             *Checks
 	tests              memo.Map[cfg.Decision, []Test]
+	releasedLocks      memo.Map[ir.Call, bool]
 	middleware         memo.Map[*ir.Func, middleware]
 }
 
@@ -50,7 +52,7 @@ func atCall(code verdict.Code, n *ir.Node) verdict.Reason { return code.With(n.T
 
 // normalizeTable lowercases a table name and removes underscores and a plural s.
 func normalizeTable(s string) string {
-	return strings.TrimSuffix(strings.ToLower(strings.ReplaceAll(s, "_", "")), "s")
+	return strings.TrimSuffix(heuristic.Normalize(s), "s")
 }
 
 // allCallers returns the calls of f and, for a closure, the calls that it is passed

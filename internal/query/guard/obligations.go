@@ -291,8 +291,9 @@ func (fd *claimFinder) protectionsBy(n *ir.Node, upper []ir.Call, chain *paths.C
 	ofCalls := sync.OnceValue(func() paths.Sharing {
 		return paths.TransactionsOf(fd.prog).Share(endingIn(fd.FromFrames(upper), n).Path, upper)
 	})
+	precedes := runsBefore(n, work)
 	for _, c := range claims {
-		p := Protection{Claim: c, At: ir.Call{Func: work.Func, Node: n}, Work: work, Precedes: runsBefore(n, work), Sharing: paths.MayShare}
+		p := Protection{Claim: c, At: ir.Call{Func: work.Func, Node: n}, Work: work, Precedes: precedes, Sharing: paths.MayShare}
 		level := slices.Index(c.Chain.Path, p.At)
 		if startsChain(upper, chain) {
 			if !slices.Equal(c.Chain.Path[:level], upper[:len(upper)-1]) {
@@ -383,12 +384,25 @@ var negation = regexp.MustCompile(`(?i)\b(not|null|case)\b|=\s*0|<`)
 // isBrokenClaim reports whether n makes only claims that fail an obligation. Such a call is no guard,
 // whatever its name and however its result is tested.
 func (c *guardedCall) isBrokenClaim(n *ir.Node) bool {
+	if !c.fd.onlyClaims(ir.Call{Func: c.Func, Node: n}) { // this spares the evaluation of most large callees
+		return false
+	}
 	claims := c.fd.protectionsBy(n, c.upper.Path, c.chain)
 	mayGuard := func(x Access) bool {
 		return !slices.ContainsFunc(claims, func(p Protection) bool { return p.Chain.Path[len(p.Chain.Path)-1].Node == x.Node })
 	}
 	isIntact := func(p Protection) bool { return p.Defect() == NoDefect }
 	return len(claims) > 0 && !slices.ContainsFunc(claims, isIntact) && !c.fd.checks.callAccesses(c.Func, n).has(mayGuard)
+}
+
+// onlyClaims reports whether a call makes claims, and accesses no store in any other way.
+func (fd *claimFinder) onlyClaims(at ir.Call) bool {
+	claims := fd.claimIndex().byCall[at.Node]
+	return len(claims) > 0 && fd.mereClaims.Get(at, func(at ir.Call) bool {
+		return !fd.checks.callAccesses(at.Func, at.Node).has(func(x Access) bool {
+			return !slices.ContainsFunc(claims, func(c *Claim) bool { return c.Chain.Path[len(c.Chain.Path)-1].Node == x.Node })
+		})
+	})
 }
 
 // testsBrokenClaim reports whether branch depends only on calls that satisfy isBrokenClaim.

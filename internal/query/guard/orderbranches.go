@@ -308,8 +308,8 @@ func (c *orderedCall) branchPos(d cfg.Decision) token.Position {
 // the write, because of an earlier lock, an optimistic lock or the order of a partition.
 func (c *orderedCall) isSerialized(d cfg.Decision) bool {
 	fd := c.finder
-	locksFirst := func(f *ir.Func, n *ir.Node) bool {
-		return c.graph.Follows(f.BlockOf(n), d.Index) && fd.keepsLock(c.upper, n)
+	locksFirst := func(_ *ir.Func, n *ir.Node) bool {
+		return c.graph.Follows(c.graph.BlockOf(n), d.Index) && fd.keepsLock(c.upper, n)
 	}
 	if fd.isLockedAbove(c.upper, len(c.upper.Path)-1) || fd.follows(c.Call, locksFirst) {
 		return true

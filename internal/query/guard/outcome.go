@@ -189,22 +189,28 @@ func (c lostClaim) reactionTo(work ...ir.Call) (best reaction) {
 // the last call of work without making the claim.
 func (c lostClaim) isBypassedFor(work []ir.Call) bool {
 	for level := 1; level < len(c.path); level++ {
-		f, insert := c.path[level].Func, c.path[level].Node
-		for n := range f.Calls() {
-			reads := c.cs.callAccesses(f, n)
-			if len(reads) != 1 || !isLookup(*reads[0]) || !skipsIfFound(cfg.GraphOf(f), n, insert) {
-				continue
-			}
-			if !slices.ContainsFunc(c.cs.callAccesses(f, insert), reads[0].SameStore) {
-				continue
-			}
-			lookup := slices.Concat(c.path[:level], c.cs.claimBelow(f, n, reads[0]).path)
-			if c.cs.prog.Outcomes.After(lookup, outcome.OneRow).Runs(work) == outcome.Always {
+		for _, below := range c.cs.bypasses.Get(c.path[level], c.cs.bypassingLookups) {
+			if c.cs.prog.Outcomes.After(slices.Concat(c.path[:level], below), outcome.OneRow).Runs(work) == outcome.Always {
 				return true
 			}
 		}
 	}
 	return false
+}
+
+// bypassingLookups returns the paths to the lookups that skip an insert of the same function if they find its row.
+func (cs *Checks) bypassingLookups(insert ir.Call) (lookups [][]ir.Call) {
+	f := insert.Func
+	for n := range f.Calls() {
+		reads := cs.callAccesses(f, n)
+		if len(reads) != 1 || !isLookup(*reads[0]) || !skipsIfFound(cfg.GraphOf(f), n, insert.Node) {
+			continue
+		}
+		if slices.ContainsFunc(cs.callAccesses(f, insert.Node), reads[0].SameStore) {
+			lookups = append(lookups, cs.claimBelow(f, n, reads[0]).path)
+		}
+	}
+	return lookups
 }
 
 // runsBefore reports whether the call n may run before the call at of the same function.

@@ -110,6 +110,11 @@ func (fd *code) isReleasedLock(f *ir.Func, n *ir.Node) bool {
 	if len(taken) == 0 || !taken[0].External {
 		return false
 	}
+	return fd.releasedLocks.Get(ir.Call{Func: f, Node: n}, func(ir.Call) bool { return fd.releases(f, n, taken) })
+}
+
+// releases computes isReleasedLock, given the accesses of n.
+func (fd *code) releases(f *ir.Func, n *ir.Node, taken accessList) bool {
 	lock := taken[0]
 	isElsewhere := func(x Access) bool { return !x.SameStore(lock) }
 	// A map has one purpose. One Redis holds both locks and records, which a lookup may be for.
