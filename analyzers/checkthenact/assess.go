@@ -275,7 +275,7 @@ func (a *assessment) dropsRetry(s *paths.Candidate) bool {
 	const firstRetry = 45 * time.Second // the longest that Asynq waits before it; most brokers wait less
 	g, work := a.check, s.Second.Path
 	isPlainClaim := hasExternalClaim(g) && len(g.Claims) == 1 && len(g.Lookups) == 0 && !g.Tentative
-	if !isPlainClaim || !a.p.Handlers.Reaches(g.Func.Symbol) || !isRequired(s.Second) {
+	if !isPlainClaim || !a.p.Handlers.Reaches(g.Func.Symbol) || !a.isRequired(s.Second) {
 		return false
 	}
 	if soon, _ := a.expiresWithin(g.Claims[0], firstRetry); soon {

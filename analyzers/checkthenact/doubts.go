@@ -236,25 +236,25 @@ func (a *assessment) businessRow(s *paths.Candidate) verdict.Reason {
 	case g.Tentative && !a.awaitsResult(s): // the check may be validation
 		return verdict.CheckPurpose.With(detail)
 	}
-	return purposeIf(!isRequired(s.Second), detail)
+	return purposeIf(!a.isRequired(s.Second), detail)
 }
 
 // isRequired reports whether a failure of w ends the delivery: each function on its path returns
 // the error, except that a handler may test it, answer with a failure or a nack, and stop.
-func isRequired(w paths.Witness) bool {
+func (c *checker) isRequired(w paths.Witness) bool {
 	for len(w.Path) > 1 && w.Path[0].Node.Kind == ir.NodeCall && w.Path[0].Func.ErrResult < 0 && len(w.Path[1].Func.Results) == 0 {
 		w.Path = w.Path[1:] // the callee may send the response itself
 	}
 	if len(w.Path) == 0 || w.Path[0].Func.ErrResult >= 0 {
-		return w.PropagatesError()
+		return w.PropagatesError(c.p.Program)
 	}
 	f, n := w.Path[0].Func, w.Path[0].Node
 	stops := n.ErrResult && !n.ErrIgnored && !cfg.ContinuesAfterError(f, n)
-	answers := cfg.MayFollowError(f, n, func(m *ir.Node) bool {
+	answers := c.p.Outcomes.FailureOf(f, n).LeadsTo(func(m *ir.Node) bool {
 		nacks := m.HasEffect(func(e *ir.Effect) bool { return e.Kind == catalog.Nack })
 		return nacks || m.Response != 0 && !classify.IsSuccess(m.Response)
 	})
-	return stops && answers && (len(w.Path) == 1 || paths.Witness{Path: w.Path[1:]}.PropagatesError())
+	return stops && answers && (len(w.Path) == 1 || paths.Witness{Path: w.Path[1:]}.PropagatesError(c.p.Program))
 }
 
 // releasedMark recognizes a mark that is deleted after success too, or that a script
@@ -331,8 +331,8 @@ func (a *assessment) resumableState(s *paths.Candidate) verdict.Reason {
 
 // intendedAtMostOnce recognizes a state that is set before an external call, such as
 // 'notified' before a request. The author is likely to prefer a loss to a duplicate.
-func intendedAtMostOnce(s *paths.Candidate) verdict.Reason {
-	optional := s.First.Effect == nil && !s.Second.PropagatesError()
+func (c *checker) intendedAtMostOnce(s *paths.Candidate) verdict.Reason {
+	optional := s.First.Effect == nil && !s.Second.PropagatesError(c.p.Program)
 	return purposeIf(!isDatabaseEffect(s.Second.Effect) || optional, "at-most-once processing may be intended")
 }
 

@@ -44,13 +44,15 @@ func (c *checker) reportLostRetries() {
 		h, _ := c.p.Handlers.Root(f.Symbol)
 		switch consumer := c.withoutAcks(f); {
 		case h.NoRetry != nil && len(h.NoRetry.Ignores) > 0:
-			asks := func(call ir.Call) bool { return cfg.MayFollowError(call.Func, call.Node, isIgnoredBy(h.NoRetry)) }
+			asks := func(call ir.Call) bool {
+				return c.p.Outcomes.FailureOf(call.Func, call.Node).LeadsTo(isIgnoredBy(h.NoRetry))
+			}
 			for _, g := range c.resultFuncs(f) {
 				report(f, g, lostRetry{asks, h.NoRetry.Cause, h.NoRetry.Remedy})
 			}
 		case !c.p.Summary.Reach(f.Symbol).Has(ir.Receives):
 		case consumer != nil:
-			report(f, f, lostRetry{asksForRequeue, consumer.Cause + ", even after a Nak", consumer.Remedy})
+			report(f, f, lostRetry{c.asksForRequeue, consumer.Cause + ", even after a Nak", consumer.Remedy})
 		case abandonsPending:
 			report(f, f, lostRetry{c.leavesPending, "nothing reads the stream's pending entries again", `claim idle entries with XAutoClaim, or read with the ID "0" before ">"`})
 		}
@@ -94,8 +96,8 @@ func isIgnoredBy(consumer *catalog.NoRetry) func(*ir.Node) bool {
 	return func(n *ir.Node) bool { return slices.Contains(consumer.Ignores, n.RetryResult()) }
 }
 
-func asksForRequeue(call ir.Call) bool {
-	return cfg.MayFollowError(call.Func, call.Node, func(n *ir.Node) bool {
+func (c *checker) asksForRequeue(call ir.Call) bool {
+	return c.p.Outcomes.FailureOf(call.Func, call.Node).LeadsTo(func(n *ir.Node) bool {
 		return n.HasEffect(func(e *ir.Effect) bool { return e.Kind == catalog.Requeue })
 	})
 }

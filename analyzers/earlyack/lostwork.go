@@ -63,7 +63,7 @@ func (s step) isMainWork() bool {
 
 // goesOnTo reports whether the function of s may choose to make the call n although s has failed.
 func (s step) goesOnTo(n *ir.Node) bool {
-	if !cfg.MayFollowError(s.Func, s.Node, func(next *ir.Node) bool { return next == n }) { // it has yet to test the error
+	if !s.p.Outcomes.FailureOf(s.Func, s.Node).MayLeadTo(func(next *ir.Node) bool { return next == n }) { // it has yet to test the error
 		return false
 	}
 	after := s.p.Outcomes.After(s.failure.Path[len(s.callers()):], outcome.Fails)

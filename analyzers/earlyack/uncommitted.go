@@ -74,7 +74,7 @@ func (s step) reportUncommitted() {
 // skipsCommitOnFailure reports whether the function of s commits its transaction only if s succeeds.
 func (s step) skipsCommitOnFailure() bool {
 	commits := func(n *ir.Node) bool { return s.commits.MayCommit(s.Func, n) }
-	return s.commits.Pending(s.Call) != nil && !s.commits.Missing(s.Call) && !cfg.MayFollowError(s.Func, s.Node, commits)
+	return s.commits.Pending(s.Call) != nil && !s.commits.Missing(s.Call) && !s.p.Outcomes.FailureOf(s.Func, s.Node).MayLeadTo(commits)
 }
 
 // skippedCommit applies if a function can succeed without committing a write:

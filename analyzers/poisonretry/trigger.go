@@ -93,7 +93,7 @@ func (c *checker) permanentFailure(t trigger) (failed *ir.Node, undecodable bool
 	propagated := func(at ir.Call) (next []ir.Call) {
 		for _, g := range c.guards.Callees(at.Func, at.Node) {
 			for n := range g.All() {
-				if cfg.PropagatesError(g, n) && !cfg.MayFollowError(g, n, c.terminates) {
+				if c.prog.Outcomes.PropagatesError(g, n) && !c.prog.Outcomes.FailureOf(g, n).MayLeadTo(c.terminates) {
 					next = append(next, ir.Call{Func: g, Node: n})
 				}
 			}

@@ -259,7 +259,7 @@ func nextRunPublishes(s candidate) verdict.Reason {
 	switch starts := s.prog.Recovery.StartsOf(s.Site().Path[0]); {
 	case starts&recovery.ByOther != 0: // nothing need run it again
 	case starts&recovery.ByJob != 0 && s.dropsFailure(): // the job is done, although the message is not sent
-	case starts&recovery.ByTimer != 0 && !s.Site().PropagatesError() && len(s.earlierLookups()) == 0:
+	case starts&recovery.ByTimer != 0 && !s.Site().PropagatesError(s.prog.Program) && len(s.earlierLookups()) == 0:
 		// The error is dropped, and the next run reads nothing from which it could rebuild the message.
 	case s.deselectsRow():
 	default:
@@ -272,7 +272,7 @@ func nextRunPublishes(s candidate) verdict.Reason {
 func (s candidate) dropsFailure() bool {
 	site := s.Site()
 	switch {
-	case site.Dropped, site.Async(), site.StopsRedelivery(), s.Bits&acked != 0:
+	case site.Dropped, site.Async(), site.StopsRedelivery(s.prog.Program), s.Bits&acked != 0:
 		return true
 	case s.Func.ErrResult < 0, s.hidesFailedPublish(s.Func):
 		return true

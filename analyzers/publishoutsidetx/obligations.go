@@ -136,7 +136,7 @@ func (c *checker) fallibleCalls(row paths.Witness) []ir.Call {
 // discards or only logs, or -1.
 func (c *checker) droppingCall(row paths.Witness) int {
 	for i, at := range slices.Backward(c.fallibleCalls(row)) {
-		if dropsError(at) {
+		if c.dropsError(at) {
 			return i
 		}
 	}
@@ -160,7 +160,7 @@ func partialCommit(o observation) verdict.Reason {
 		if o.hasOwnSavepoint(at) {
 			return doubt(at.Node)
 		}
-		for _, n := range preparations(at) {
+		for _, n := range o.preparations(at) {
 			path := append(slices.Clip(o.Path[:i]), ir.Call{Func: at.Func, Node: n})
 			followsChange := o.writes.Before(path).IsValid()
 			if followsChange && o.commitsDespite(path) == outcome.Always {
@@ -202,14 +202,14 @@ func (c *checker) commitsDespite(path []ir.Call) outcome.Answer {
 }
 
 // preparations returns the calls that must succeed for row to run, and whose error is not returned.
-func preparations(row ir.Call) (calls []*ir.Node) {
+func (c *checker) preparations(row ir.Call) (calls []*ir.Node) {
 	for _, d := range cfg.GraphOf(row.Func).Decisions(row.Node) {
 		if d.If.TestsError() && !d.RequiresError() {
 			calls = append(calls, cfg.Sources(row.Func, d.If.Key)...)
 		}
 	}
 	return slices.DeleteFunc(calls, func(n *ir.Node) bool {
-		return !row.Node.UsesResultOf(n) || cfg.PropagatesOtherErrors(row.Func, n)
+		return !row.Node.UsesResultOf(n) || c.prog.Outcomes.PropagatesOutage(row.Func, n)
 	})
 }
 
@@ -255,15 +255,15 @@ func (c *checker) failsWithStatements(f *ir.Func) bool {
 }
 
 // dropsError reports whether a function carries on after any failure of the call.
-func dropsError(at ir.Call) bool {
+func (c *checker) dropsError(at ir.Call) bool {
 	switch f, n := at.Func, at.Node; {
 	case n.Kind != ir.NodeCall:
 		return false
 	case n.ErrIgnored:
 		return true
-	case n.ErrEscapes, len(cfg.RetryBlocks(f, n)) > 0, cfg.PropagatesOtherErrors(f, n):
+	case n.ErrEscapes, len(cfg.RetryBlocks(f, n)) > 0, c.prog.Outcomes.PropagatesOutage(f, n):
 		return false
 	default:
-		return cfg.ContinuesAfterError(f, n) || succeedsWithout(f, n)
+		return cfg.ContinuesAfterError(f, n) || c.succeedsWithout(f, n)
 	}
 }

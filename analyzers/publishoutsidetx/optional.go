@@ -3,7 +3,6 @@ package publishoutsidetx
 import (
 	"github.com/deliverylint/deliverylint/internal/base/verdict"
 	"github.com/deliverylint/deliverylint/internal/ir"
-	"github.com/deliverylint/deliverylint/internal/ir/cfg"
 	"github.com/deliverylint/deliverylint/internal/ir/classify"
 	"github.com/deliverylint/deliverylint/internal/know/heuristic"
 	"github.com/deliverylint/deliverylint/internal/query/guard"
@@ -66,7 +65,7 @@ func withholdsFailure(site paths.Witness) bool {
 func uncheckedNotification(s candidate) verdict.Reason {
 	site := s.Site()
 	m := guard.NotificationName(site)
-	if !m.OK() || returnsNotificationError(site) {
+	if !m.OK() || s.returnsNotificationError(site) {
 		return verdict.Reason{}
 	}
 	if site.Dropped || guard.CannotReportError(site) || s.walker.MaySucceedWith(s.Func.Symbol, publishFailed, 0, false) {
@@ -77,9 +76,9 @@ func uncheckedNotification(s candidate) verdict.Reason {
 
 // returnsNotificationError reports whether the function fails if the call that is named like a
 // notification does. It then needs the message, even if that callee or another publish hides an error.
-func returnsNotificationError(site paths.Witness) bool {
+func (c *checker) returnsNotificationError(site paths.Witness) bool {
 	for _, at := range site.Path {
-		if !cfg.PropagatesError(at.Func, at.Node) {
+		if !c.prog.Outcomes.PropagatesError(at.Func, at.Node) {
 			return false
 		}
 		if heuristic.NotificationName.Matches(at.Node.Text) {

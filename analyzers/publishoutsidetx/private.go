@@ -58,14 +58,14 @@ func isDispatcher(f *ir.Func) bool {
 //	text := translate(key); _ = cache.Set(key, text); return text
 func (c *checker) fillsCache(f *ir.Func) bool {
 	writes := func(n *ir.Node) bool { return n.IsCall() && summary.CallReaches(c.prog.Summary, n, ir.Writes) }
-	isFill := func(n *ir.Node) bool { return succeedsWithout(f, n) && storesResultByKey(f, n) }
+	isFill := func(n *ir.Node) bool { return storesResultByKey(f, n) && c.succeedsWithout(f, n) }
 	return f.Any(writes) && !f.Any(func(n *ir.Node) bool { return writes(n) && !isFill(n) })
 }
 
 // succeedsWithout reports whether f discards the error of n, or only logs it.
-func succeedsWithout(f *ir.Func, n *ir.Node) bool {
+func (c *checker) succeedsWithout(f *ir.Func, n *ir.Node) bool {
 	succeeds := func(m *ir.Node) bool { return m.Kind == ir.NodeReturn && !cfg.MayReturnError(f, m) }
-	return n.ErrIgnored || !n.ErrEscapes && cfg.MayFollowError(f, n, succeeds)
+	return n.ErrIgnored || !n.ErrEscapes && c.prog.Outcomes.FailureOf(f, n).LeadsTo(succeeds)
 }
 
 // storesResultByKey reports whether write is passed a result of f, and separately an input of

@@ -156,6 +156,13 @@ func redelivered(s candidate) verdict.Reason {
 			return verdict.ErrorUnfollowed.With("a redelivery may skip " + at.Node.Text).At(at.Node.Pos.Start())
 		}
 	}
+	for i, at := range s.Site().Path {
+		// Only these functions can reject the delivery, or tell the library not to retry.
+		mayGiveUp := i == 0 || at.Func.Any(func(n *ir.Node) bool { return n.FinalError() != "" })
+		if mayGiveUp && !s.prog.Outcomes.FailureOf(at.Func, at.Node).IsComplete() {
+			return verdict.ErrorUnfollowed.With("no redelivery may follow " + at.Node.Text).At(at.Node.Pos.Start())
+		}
+	}
 	return verdict.Redelivered.Reason()
 }
 
@@ -279,7 +286,8 @@ func (s candidate) deferredDelete() *ir.Node {
 // It is only likely that the message is kept and replayed.
 func deadLettered(s candidate) verdict.Reason {
 	rejectsAMQP := func(e *ir.Effect) bool { return e.Drops && e.Broker == "amqp" }
-	if !s.rejectsOnFailure(s.Candidate) || !paths.MayFollowError(s.prog.Program, s.Site().Path[0], rejectsAMQP) {
+	at := s.Site().Path[0]
+	if !s.rejectsOnFailure(s.Candidate) || !s.prog.Outcomes.FailureOf(at.Func, at.Node).Causes(rejectsAMQP) {
 		return verdict.Reason{}
 	}
 	if s.redeliveryRepeats() && !s.prog.Store.LosesRejected() {
@@ -305,7 +313,7 @@ func (s candidate) redeliveryRepeats() bool {
 		return false // the broker has already forgotten the message
 	case s.Bits&inserted != 0 && !s.republishesDuplicates(s.Candidate) && !s.passesInserts():
 		return false // the repeated insert fails before the publish
-	case site.Dropped, site.Async(), site.StopsRedelivery():
+	case site.Dropped, site.Async(), site.StopsRedelivery(s.prog.Program):
 		return false // the broker does not learn of the failure
 	case s.skipsRepeat(s.Candidate), s.skipsUnchanged():
 		return false // the redelivery finds nothing to change
@@ -322,7 +330,7 @@ func (s candidate) redeliveryRepeats() bool {
 // and returns the error. A redelivery then repairs its loss as it does that of a publish.
 func (s candidate) enqueuesAfterWrite() bool {
 	site := s.Site()
-	return site.Effect != nil && site.Effect.Broker != "" && s.Bits&(wrote|committed) != 0 && site.PropagatesError()
+	return site.Effect != nil && site.Effect.Broker != "" && s.Bits&(wrote|committed) != 0 && site.PropagatesError(s.prog.Program)
 }
 
 // mayReturnEarly reports whether f, which is or encloses the function of s, may skip the
@@ -338,13 +346,15 @@ func (s candidate) mayReturnEarly(f *ir.Func) bool {
 	case s.alwaysPublishes(s.Candidate):
 		return false
 	}
-	return stopsAfter(triedInsert) || (!cfg.MustSucceed(f, s.Other().Node()) && stopsAfterRead())
+	write := s.Other().Node()
+	mustWrite := !cfg.MayBypass(f, write) && s.prog.Outcomes.PropagatesError(f, write)
+	return stopsAfter(triedInsert) || (!mustWrite && stopsAfterRead())
 }
 
 // hidesFailedPublish reports whether f, which is or encloses the function of s, may
 // acknowledge the message after this publish fails.
 func (s candidate) hidesFailedPublish(f *ir.Func) bool {
-	if f == s.Func && s.Site().PropagatesError() {
+	if f == s.Func && s.Site().PropagatesError(s.prog.Program) {
 		return s.walker.MayReturnWith(f.Symbol, ackedAfterFailure) // any hidden error is that of another publish
 	}
 	return s.hidesFailure(f, publishFailed)
@@ -355,8 +365,11 @@ func (s candidate) hidesFailedPublish(f *ir.Func) bool {
 func (c *checker) rejectsOnFailure(s *paths.Candidate) bool {
 	requeues := func(e *ir.Effect) bool { return e.Kind == catalog.Requeue || (e.Kind == catalog.Nack && !e.Drops) }
 	at := s.Site().Path[0]
-	return mayLoseMessage(s) && !paths.MayFollowError(c.prog.Program, at, requeues) &&
-		paths.MayFollowError(c.prog.Program, at, func(e *ir.Effect) bool { return e.Drops })
+	if !mayLoseMessage(s) || !c.prog.Summary.Reach(at.Func.Symbol).Has(ir.Receives) {
+		return false
+	}
+	after := c.prog.Outcomes.FailureOf(at.Func, at.Node)
+	return after.IsComplete() && !after.Causes(requeues) && after.Causes(func(e *ir.Effect) bool { return e.Drops })
 }
 
 // alwaysPublishes reports whether every successful path of the function calls the

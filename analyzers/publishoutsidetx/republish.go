@@ -35,7 +35,7 @@ func (c *checker) republishesDuplicates(s *paths.Candidate) bool {
 		return false
 	}
 	for n := range f.All() {
-		if c.publishes(n) && !((sendsSame(n, site) || c.resendsStored(n, site)) && checksError(f, n)) {
+		if c.publishes(n) && !((sendsSame(n, site) || c.resendsStored(n, site)) && c.checksError(f, n)) {
 			return false
 		}
 	}
@@ -88,8 +88,8 @@ func (s candidate) toleratesConflict(insert recovery.Query) bool {
 }
 
 // checksError reports whether f waits for the call n and returns its error, if f can.
-func checksError(f *ir.Func, n *ir.Node) bool {
-	return n.Kind == ir.NodeCall && !n.ErrIgnored && (f.ErrResult < 0 || cfg.PropagatesError(f, n))
+func (c *checker) checksError(f *ir.Func, n *ir.Node) bool {
+	return n.Kind == ir.NodeCall && !n.ErrIgnored && (f.ErrResult < 0 || c.prog.Outcomes.PropagatesError(f, n))
 }
 
 // skipsRepeat reports whether the publish of s runs only if an earlier write has changed a
@@ -101,7 +101,7 @@ func (c *checker) skipsRepeat(s *paths.Candidate) bool {
 		if !guard.AppliesOnce(q.Effect) || q.Effect.IsAuxiliary() || q.Leaf().Node.ResultsIgnored {
 			continue
 		}
-		call, fails := q.Path[0].Node, failsWithoutRow(q)
+		call, fails := q.Path[0].Node, c.failsWithoutRow(q)
 		decisions := slices.DeleteFunc(graph.Decisions(s.Site().Node()), func(d cfg.Decision) bool {
 			if d.If.TestsError() {
 				return !fails || !slices.Contains(cfg.Sources(s.Func, d.If.Key), call) && !guard.TestsResult(d.Block, call)
@@ -122,9 +122,9 @@ func (c *checker) publishesOtherwise(f *ir.Func, d cfg.Decision) bool {
 }
 
 // failsWithoutRow reports whether the first call of q returns an error if its write changes no row.
-func failsWithoutRow(q recovery.Query) bool {
+func (c *checker) failsWithoutRow(q recovery.Query) bool {
 	propagate := func(calls []ir.Call) bool {
-		return !slices.ContainsFunc(calls, func(at ir.Call) bool { return !cfg.PropagatesError(at.Func, at.Node) })
+		return !slices.ContainsFunc(calls, func(at ir.Call) bool { return !c.prog.Outcomes.PropagatesError(at.Func, at.Node) })
 	}
 	if s := q.Effect.Statement; s != nil && s.Returning && q.Library.Entry != nil && heuristic.SingleRowRead.Matches(q.Library.Entry.Symbol.Name) {
 		return propagate(q.Path[1:])
@@ -157,7 +157,7 @@ func (c *checker) resendsStored(n, site *ir.Node) bool {
 		sameCallee := m.IsCall() && m.Static == site.Static && m.Iface == site.Iface && m.Method == site.Method
 		sameTexts := len(m.ArgTexts()) == 0 || slices.EqualFunc(m.ArgTexts(), site.ArgTexts(), agree)
 		sameMessage := sameTexts && agree(m.Topics(), site.Topics()) && slices.Equal(m.ArgTypes(), site.ArgTypes())
-		return sameCallee && sameMessage && checksError(helper, m) && cfg.MustCall(helper, m)
+		return sameCallee && sameMessage && c.checksError(helper, m) && cfg.MustCall(helper, m)
 	})
 }
 
@@ -191,10 +191,11 @@ func (c *checker) detectsDuplicates(s *paths.Candidate) bool {
 
 // survivesError reports whether the function may succeed or publish after the call fails.
 func (c *checker) survivesError(at ir.Call) bool {
+	after := c.prog.Outcomes.FailureOf(at.Func, at.Node)
 	if at.Func.ErrResult < 0 {
-		return cfg.MayFollowError(at.Func, at.Node, c.publishes)
+		return after.LeadsTo(c.publishes)
 	}
-	return at.Node.ErrResult && !cfg.PropagatesError(at.Func, at.Node)
+	return at.Node.ErrResult && after.Succeeds()
 }
 
 // testsInsert reports whether n inserts a row only if it is absent, and uses the result.

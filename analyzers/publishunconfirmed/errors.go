@@ -39,7 +39,7 @@ func (c *checker) checkError(r route) verdict.Reason {
 		case fate == returned:
 		case fate == handled:
 			return cmp.Or(doubt, verdict.Confirmed.Reason())
-		case f.ErrResult >= 0 && (n.ErrEscapes || cfg.PropagatesError(f, n)): // a caller may still drop it
+		case f.ErrResult >= 0 && (n.ErrEscapes || c.prog.Outcomes.PropagatesError(f, n)): // a caller may still drop it
 			if !c.isRelayed(r) {
 				doubt = cmp.Or(doubt, unclear)
 			}

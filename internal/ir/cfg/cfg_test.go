@@ -13,10 +13,18 @@ import (
 // build analyzes a function with the given body and returns its calls of a and b.
 func build(t *testing.T, body string) (f *ir.Func, a, b *ir.Node) {
 	t.Helper()
-	p := enginetest.Build(t, `
+	return callsIn(program(t, body))
+}
+
+func program(t *testing.T, body string) *enginetest.Program {
+	t.Helper()
+	return enginetest.Build(t, `
 func a() error { _, err := db.Exec("DELETE FROM a"); return err }
 func b() error { _, err := db.Exec("DELETE FROM b"); return err }
 func f(x bool, n int) (err error) {`+body+`}`)
+}
+
+func callsIn(p *enginetest.Program) (f *ir.Func, a, b *ir.Node) {
 	return p.Func("p.f"), p.Call("p.f", "a").Node, p.Call("p.f", "b").Node
 }
 
@@ -75,19 +83,24 @@ func TestErrorHandling(t *testing.T) {
 		{"after another check", `if err := b(); err != nil { return err }; return a()`,
 			answers{propagates: true, mustCall: true}},
 		{"retried", `for { if a() == nil { return nil }; b() }`,
-			answers{mustCall: true, retries: true, bFollows: true}},
+			answers{propagates: true, mustCall: true, mustSucceed: true, retries: true, bFollows: true}},
+		{"carried by a number", `if a() != nil { n = 1 } else { n = 0 }; if n == 1 { return sql.ErrNoRows }; return b()`,
+			answers{propagates: true, mustCall: true, mustSucceed: true, continues: true}},
+		{"one kind is expected", `if err := a(); err != nil && err != sql.ErrNoRows { return err }; return b()`,
+			answers{mustCall: true, continues: true, bFollows: true}},
 		{"item skipped", `for i := 0; i < n; i++ { if a() != nil { continue }; b() }; return nil`,
 			answers{}},
 	} {
 		t.Run(test.name, func(t *testing.T) {
-			f, a, b := build(t, test.body)
+			p := program(t, test.body)
+			f, a, b := callsIn(p)
 			got := answers{
-				propagates:  cfg.PropagatesError(f, a),
+				propagates:  p.Outcomes.PropagatesError(f, a),
 				mustCall:    cfg.MustCall(f, a),
-				mustSucceed: cfg.MustSucceed(f, a),
+				mustSucceed: p.Outcomes.PropagatesError(f, a) && !cfg.MayBypass(f, a),
 				continues:   cfg.ContinuesAfterError(f, a),
 				retries:     len(cfg.RetryBlocks(f, a)) > 0,
-				bFollows:    cfg.MayFollowError(f, a, func(n *ir.Node) bool { return n == b }),
+				bFollows:    p.Outcomes.FailureOf(f, a).LeadsTo(func(n *ir.Node) bool { return n == b }),
 			}
 			if got != test.want {
 				t.Errorf("got  %+v\nwant %+v", got, test.want)

@@ -6,11 +6,8 @@ import (
 	"github.com/deliverylint/deliverylint/internal/ir"
 )
 
-// MustSucceed reports whether f returns without an error only after call n has
-// succeeded. Before n, only newly created errors count as errors.
-func MustSucceed(f *ir.Func, n *ir.Node) bool {
-	return PropagatesError(f, n) && !maySucceedWithout(f, n, successors(f))
-}
+// MayBypass reports whether f may return without making call n, other than with a newly created error.
+func MayBypass(f *ir.Func, n *ir.Node) bool { return maySucceedWithout(f, n, successors(f)) }
 
 // MustCall reports whether f returns without an error only after making call n.
 func MustCall(f *ir.Func, n *ir.Node) bool {
@@ -115,71 +112,6 @@ func ContinuesAfterError(f *ir.Func, n *ir.Node) bool {
 		}
 	}
 	return false
-}
-
-// MayFollowError reports whether a node that satisfies match may run after call n
-// fails. Code after an enclosing loop counts, but its later iterations do not.
-func MayFollowError(f *ir.Func, n *ir.Node, match func(*ir.Node) bool) bool {
-	next := func(block int) (out []int) {
-		for _, succ := range f.Blocks[block].Succs {
-			if !InLoop(f, block, succ) {
-				out = append(out, succ)
-				continue
-			}
-			for _, exit := range f.Blocks[succ].Succs {
-				if !InLoop(f, exit, succ) {
-					out = append(out, exit)
-				}
-			}
-		}
-		return out
-	}
-	return Reaches(func(b int) bool { return HasNode(f, b, match) }, next, without(errorBlocks(f, n), -1)...)
-}
-
-// StopsRedelivery reports whether f answers every failure of call n with an error
-// that tells the library not to retry.
-func StopsRedelivery(f *ir.Func, n *ir.Node) bool {
-	final := func(m *ir.Node) bool { return m != nil && m.FinalError() != "" }
-	return n.ErrResult && f.Any(final) && MayFollowError(f, n, final) &&
-		!MayFollowError(f, n, func(m *ir.Node) bool { return m.Kind == ir.NodeReturn && !final(m) })
-}
-
-// errorBlocks returns the blocks in which f continues after n fails, or the block
-// of n if the error is not tested.
-func errorBlocks(f *ir.Func, n *ir.Node) []int {
-	var out []int
-	for i := range f.Blocks {
-		for _, a := range f.Blocks[i].CallTests() {
-			if m := f.Nodes[a.Node]; m != n && !holdsErrorFor(n, m) && !holdsErrorFor(m, n) || len(f.Blocks[i].Succs) != 2 {
-				continue
-			}
-			switch a.Kind {
-			case ir.TestsSuccess:
-				out = append(out, f.Blocks[i].Succs[ir.Btoi(a.OnTrue)])
-			case ir.TestsErrorKind:
-				out = append(out, i)
-			}
-		}
-	}
-	if len(out) > 0 {
-		return out
-	}
-	for _, b := range f.Blocks { // CallTests holds only the calls that may look something up
-		if b.If.TestsErrorOf(n) && b.If.SideWith(ir.Yes) >= 0 {
-			out = append(out, b.Succs[b.If.SideWith(ir.Yes)])
-		}
-	}
-	if len(out) == 0 {
-		out = append(out, f.BlockOf(n))
-	}
-	return out
-}
-
-// holdsErrorFor reports whether call returns its error inside its result, from which
-// accessor takes it, as in rdb.Get(key).Err().
-func holdsErrorFor(call, accessor *ir.Node) bool {
-	return call != nil && !call.ErrResult && accessor.IsCalledOnResult(call.ID)
 }
 
 // ErrorSide returns the side of block on which an error is non-nil, or -1 if the

@@ -109,7 +109,7 @@ func (p *Set) hasRedeliveringSibling(s string) bool {
 func (p *Set) calleesWithDroppedError(s string) []string {
 	var out []string
 	for n := range p.prog.Funcs[s].All() {
-		if n.Kind != ir.NodeCall || n.Entry != nil || !n.ErrIgnored && !cfg.StopsRedelivery(p.prog.Funcs[s], n) {
+		if n.Kind != ir.NodeCall || n.Entry != nil || !n.ErrIgnored && !p.outcomes.StopsRedelivery(p.prog.Funcs[s], n) {
 			continue
 		}
 		for _, c := range p.calls.Resolve(n).Symbols {

@@ -260,7 +260,7 @@ func (d *dispatchSearch) markWithParams(symbol string, path []ir.Call, messages 
 	d.mark(symbol)
 	if h, ok := d.into[symbol]; ok && !before {
 		h.Messages = messages
-		d.into[symbol] = h.behind(path)
+		d.into[symbol] = d.p.behind(h, path)
 	}
 }
 

@@ -13,12 +13,12 @@ import (
 // a delivery.
 
 // behind returns the description of a handler to which h passes its deliveries along path.
-func (h Handler) behind(path []ir.Call) Handler {
+func (p *Set) behind(h Handler, path []ir.Call) Handler {
 	for _, at := range path {
 		switch {
 		case detaches(at) && (h.Ack == ir.AckReturn || h.Ack == ir.AckResponse):
 			h.Ack = ir.AckAuto // the caller returns, whatever becomes of the work
-		case cfg.StopsRedelivery(at.Func, at.Node):
+		case p.outcomes.StopsRedelivery(at.Func, at.Node):
 			h.dropFailures()
 		case len(cfg.RetryBlocks(at.Func, at.Node)) > 0 && h.OnError == ir.Drop && !h.AcksFailures:
 			h.OnError = ir.Redeliver // by the process itself
@@ -49,7 +49,7 @@ func detaches(at ir.Call) bool {
 func (p *Set) findDroppingMiddleware() (installs []ir.Call) {
 	var dropping []string
 	for f, n := range p.prog.Calls() {
-		if callsCaptured(n) && cfg.StopsRedelivery(f, n) {
+		if callsCaptured(n) && p.outcomes.StopsRedelivery(f, n) {
 			dropping = append(dropping, f.Parent)
 		}
 	}

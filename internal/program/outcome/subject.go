@@ -87,7 +87,8 @@ func (c *call) callSubject() []*state {
 		s.result = cmp.Or(c.contextFunc(), s.result)
 	case (outcome == Fails || outcome == Conflicts) && isLibrary && strings.HasPrefix(c.method(), "Must"):
 		s.startPanic(c.at)
-	case outcome == Fails && !isLibrary:
+	case c.run.when == inOutage: // that is the error of the reply
+	case outcome == Fails && (!isLibrary || c.run.when == forAnyCause):
 		s.result = c.withError(s.result, faultOf(anyCause))
 	}
 	return []*state{s}

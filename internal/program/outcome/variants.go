@@ -23,6 +23,10 @@ const (
 	// inResult means that the call returns no error, and only its result tells of the failure,
 	// as with rows.Err() and the status of a response.
 	inResult
+	// forAnyCause means that the error may also be a conflict or a missing row, and inOutage that it
+	// is neither. Otherwise a library has an outage, and any other function may fail for any cause.
+	forAnyCause
+	inOutage
 )
 
 // MayEndOtherwise reports whether a path may have an ending that satisfies match if the outcome
