@@ -233,7 +233,7 @@ var table = [count]struct {
 	FunctionSteps:       {"function-steps", 3000, SkipsCode, "basic blocks visited in one call of a function"},
 	FunctionContexts:    {"function-contexts", 120, SkipsCode, "calling contexts of a function"},
 	FunctionWork:        {"function-work", 15000, SkipsCode, "steps in all calling contexts of a function"},
-	WalkWork:            {"walk-work", 120, SkipsCode, "steps of a walk for each call in the functions that it has entered"},
+	WalkWork:            {"walk-work", 120, SkipsCode, "steps from one root for each call in the functions that it has entered"},
 	DeferredCalls:       {"deferred-calls", 64, SkipsCode, "defer statements in a function"}, // the width of a bit set
 	OpenTransactions:    {"open-transactions", 4, SkipsCode, "open transactions on a path"},
 	PathValueDepth:      {"path-value-depth", 6, NarrowsSearch, "nested structs and closures tracked on a path"},
@@ -245,7 +245,7 @@ var table = [count]struct {
 	ExactStates:          {"exact-states", 8, NarrowsSearch, "states that a program point keeps apart before it joins them"},
 	CostlyFunctionStates: {"costly-function-states", 16, NarrowsSearch, "states at each point of a function that has used its steps"},
 	FunctionWorkCeiling:  {"function-work-ceiling", 30000, NarrowsSearch, "steps after which a function is not walked in new contexts"},
-	WalkAllowance:        {"walk-allowance", 60000, NarrowsSearch, "steps of a walk beyond those that its functions earn"},
+	WalkAllowance:        {"walk-allowance", 60000, NarrowsSearch, "steps from one root beyond those that its functions earn"},
 
 	CallChains:       {"call-chains", 400, SkipsCode, "call chains from handlers to a write"},
 	FlowSize:         {"flow-size", 1000, NarrowsSearch, "functions and effects below one entry point that -compare relates"},

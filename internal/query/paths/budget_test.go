@@ -127,3 +127,31 @@ func TestSharedTransactionHelper(t *testing.T) {
 		t.Errorf("%d of %d writes are known to be in a transaction", inside, users)
 	}
 }
+
+// TestRootsAreIndependent checks that a function has the same candidates whichever roots were
+// walked before it, even if those have used up every budget.
+func TestRootsAreIndependent(t *testing.T) {
+	p := enginetest.Build(t, layered(3, false)+`
+		func both() { save(); send() }
+		func nested() { save(); run(send) }
+		func ifNoPool(pool *sql.DB) { if pool == nil { save(); send() } }
+		func passesPool() { ifNoPool(db) }
+		func costly(n int) { layer0(n); both() }
+	`).Program
+	pairs := map[string]int{"p.both": 1, "p.nested": 1, "p.ifNoPool": 1, "p.passesPool": 0}
+	for _, roots := range [][]string{
+		{"p.both"}, {"p.nested"}, {"p.ifNoPool"}, {"p.passesPool"},
+		{"p.both", "p.nested", "p.ifNoPool", "p.passesPool", "p.costly"},
+		{"p.costly", "p.passesPool", "p.ifNoPool", "p.nested", "p.both"},
+	} {
+		got := map[string]int{}
+		for _, c := range paths.NewWalker(p, toggles{}).WalkFunc(roots...) {
+			got[c.Func.Symbol]++
+		}
+		for _, root := range roots {
+			if want, ok := pairs[root]; ok && got[root] != want {
+				t.Errorf("roots %v: %d candidates in %s, want %d", roots, got[root], root, want)
+			}
+		}
+	}
+}
