@@ -11,6 +11,7 @@ import (
 	"github.com/deliverylint/deliverylint/internal/ir"
 	"github.com/deliverylint/deliverylint/internal/ir/cfg"
 	"github.com/deliverylint/deliverylint/internal/know/catalog"
+	"github.com/deliverylint/deliverylint/internal/program/outcome"
 	"github.com/deliverylint/deliverylint/internal/program/valueflow"
 	"github.com/deliverylint/deliverylint/internal/query/guard"
 	"github.com/deliverylint/deliverylint/internal/query/paths"
@@ -27,15 +28,22 @@ type extractor struct {
 	relays  map[*ir.Func][]*recovery.Relay
 	calls   memo.Map[*ir.Func, []ir.Call]
 	tested  memo.Map[ir.Call, []guard.Test]
+	inputs  *outcome.Inputs
+	known   map[Digest]*Flow
 	// occurrences are large, so each builder reuses those of the previous one.
 	occurrences []*occurrence
 }
 
-// Extract returns the flows of p. It stops early if ctx is done.
-func Extract(ctx context.Context, p *engine.Result) []Flow {
+// Extract returns the flows of p. It stops early if ctx is done. The known flows, of any
+// revision, only save time.
+func Extract(ctx context.Context, p *engine.Result, known ...Flow) []Flow {
 	x := &extractor{
 		Result: p, values: valueflow.NewTracer(p.Values), tests: valueflow.NewConditionTracer(p.Values),
 		guards: guard.NewFinder(p.Program), inlined: map[*ir.Func]bool{}, relays: map[*ir.Func][]*recovery.Relay{},
+		inputs: p.Outcomes.Inputs(), known: map[Digest]*Flow{},
+	}
+	for i := range known {
+		x.known[known[i].Digest] = &known[i]
 	}
 	for _, r := range p.Recovery.Relays() {
 		x.relays[r.Func] = append(x.relays[r.Func], r)
@@ -160,10 +168,10 @@ func (x *extractor) flowOf(entry *ir.Func) Flow {
 	}
 	b.setTransactions()
 	b.setGuards()
+	b.setOutcomes()
 	index := map[ir.Call]int{}
 	b.flow.Steps = make([]Step, 0, len(b.steps))
 	for _, o := range b.steps {
-		b.setSequels(o)
 		if o.isEvent() {
 			o.Names, o.Filters = b.namesOf(o), b.filtersOf(o)
 		}

@@ -24,6 +24,8 @@ type Flow struct {
 	Isolated bool
 	// Abandoned holds the lines of an entry point that has too many steps to relate. The flow then lists none.
 	Abandoned ir.Position
+	// Digest is set if the flow has steps.
+	Digest Digest
 }
 
 // A Call is a place in a declared function.
@@ -98,6 +100,13 @@ type Step struct {
 	// describes the branches that may leave out that event although its change is stored.
 	Names, Filters []string
 
+	Outcomes
+
+	index *guardIndex `cache:"-"` // built on first use
+}
+
+// Outcomes holds what the evaluator says about a step.
+type Outcomes struct {
 	// Sequels say what depends on the step's outcome. Remedies are the steps that run only if it fails.
 	Sequels  []Sequel
 	Remedies []int
@@ -106,8 +115,6 @@ type Step struct {
 	// NoRowFails reports whether changing no row leads to an error, and CountDropped whether
 	// the row count is discarded.
 	NoRowFails, CountDropped bool
-
-	index *guardIndex `cache:"-"` // built on first use
 }
 
 // String returns a noun phrase such as "the update of orders".

@@ -36,7 +36,9 @@ type Sequel struct {
 	OnFailure, OnDuplicate fate
 	// Earlier reports whether such an operation may run before the step.
 	Earlier bool
-	At      Call
+	// At is the place of Fork.
+	Fork *Fork
+	At   Call
 }
 
 func (q Sequel) is(r Sequel) bool { return q.Name == r.Name && q.Detail == r.Detail }
@@ -197,11 +199,9 @@ func (b *builder) addSequel(o, next *occurrence) {
 		return
 	}
 	q.Name, q.Detail = next.String(), strings.Join(next.Sets, ",")
-	if level, forks := ir.CommonPrefix(o.path, next.path); forks {
-		q.At = b.place(next.path[level].Func, next.path[level].Node.Pos)
-	}
 	i := slices.IndexFunc(o.Sequels, q.is)
 	if i < 0 {
+		q.Fork = forkOf(o, next)
 		o.Sequels = append(o.Sequels, q)
 		return
 	}
