@@ -115,7 +115,7 @@ func (c *checker) preferProvenGuard(s *candidate, why verdict.Reason) verdict.Re
 	if why.IsSafe() {
 		return why
 	}
-	if found := c.guards.StrongestGuard(&s.chain); found.Strength == guard.Proven {
+	if found := c.guards.ProvenGuard(&s.chain); found.IsValid() {
 		return found.Reason
 	}
 	return why

@@ -97,7 +97,7 @@ func (s candidate) mayDescribe(write recovery.Query) bool {
 	isWritten := func(r valueflow.Read) bool { return mayBeTableOf(write, r.Table) }
 	loadsRow := func(arg *ir.Lineage) bool { return slices.ContainsFunc(s.tracer.ReadsOf(s.Func, arg), isWritten) }
 	switch {
-	case mayShareValue(s.Func, publish, call):
+	case s.mayShareValue(s.Func, publish, call):
 		return true
 	case write.Effect.Statement != nil && write.Effect.Statement.Returning: // a later call scans the row
 		return true
@@ -107,8 +107,9 @@ func (s candidate) mayDescribe(write recovery.Query) bool {
 
 // mayShareValue reports whether the arguments of two calls of f have a common source, or those of
 // one are constant or not traced.
-func mayShareValue(f *ir.Func, publish, write *ir.Node) bool {
-	sent, stored := inputsOf(f, publish), inputsOf(f, write)
+func (c *checker) mayShareValue(f *ir.Func, publish, write *ir.Node) bool {
+	find := func(n *ir.Node) []ir.LineageRef { return inputsOf(f, n) }
+	sent, stored := c.inputs.Get(publish, find), c.inputs.Get(write, find)
 	isStored := func(r ir.LineageRef) bool {
 		return slices.ContainsFunc(stored, func(other ir.LineageRef) bool { return r == other || mayBelongTogether(f, r, other) })
 	}

@@ -44,15 +44,14 @@ func (a *Tracer) InputsAt(path []ir.Call, o *ir.Lineage) Inputs {
 }
 
 func framesOf(path []ir.Call) *frame {
-	c := &frame{}
+	frames := make([]frame, max(len(path), 1))
 	for i, l := range path {
-		next := &frame{f: l.Func}
+		frames[i].f = l.Func
 		if i > 0 {
-			next.caller, next.node = c, path[i-1].Node
+			frames[i].caller, frames[i].node = &frames[i-1], path[i-1].Node
 		}
-		c = next
 	}
-	return c
+	return &frames[len(frames)-1]
 }
 
 // CalleesAt returns the callees of the last call of path, given the functions

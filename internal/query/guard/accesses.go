@@ -77,7 +77,7 @@ func (cs *Checks) callAccesses(f *ir.Func, n *ir.Node) accessList {
 	if n == nil {
 		return nil
 	}
-	return cs.callMemo.Get(ir.Call{Func: f, Node: n}, func(ir.Call) accessList { return cs.findAccesses(f, n) })
+	return cs.callMemo.Get(n, func(*ir.Node) accessList { return cs.findAccesses(f, n) })
 }
 
 // findAccesses computes callAccesses. Within funcAccesses, it lacks the accesses of recursive calls.

@@ -20,7 +20,7 @@ type Checks struct {
 	accessMemo map[string]accessList
 	shared     map[accessKey]accessList
 	merges     int // counts the calls of mergeAccesses
-	callMemo   memo.Map[ir.Call, accessList]
+	callMemo   memo.Map[*ir.Node, accessList]
 	bypasses   memo.Map[ir.Call, [][]ir.Call] // see bypassingLookups
 	effectful  memo.Search[*ir.Func, bool]
 	checkMemo  memo.Map[*ir.Func, []Check]

@@ -28,8 +28,12 @@ import (
 //
 // The search is lazy, so a rule can stop at the first guard that is strong enough.
 func (fd *Finder) DuplicateGuards(chain *paths.Chain) iter.Seq[Evidence] {
+	return (&duplicateQuery{fd: fd, chain: chain}).guards()
+}
+
+func (q *duplicateQuery) guards() iter.Seq[Evidence] {
+	fd, chain := q.fd, q.chain
 	return func(yield func(Evidence) bool) {
-		q := &duplicateQuery{fd: fd, chain: chain}
 		if !offer(yield, q, (*duplicateQuery).declaredHandler, (*duplicateQuery).inboxTransaction) {
 			return
 		}
@@ -95,15 +99,30 @@ func (fd *Finder) DuplicateGuard(chain *paths.Chain) verdict.Reason {
 
 // StrongestGuard returns the first of the strongest [Finder.DuplicateGuards], or none.
 func (fd *Finder) StrongestGuard(chain *paths.Chain) (best Evidence) {
-	for found := range fd.DuplicateGuards(chain) {
+	q := &duplicateQuery{fd: fd, chain: chain}
+	for found := range q.guards() {
 		if found.Strength > best.Strength {
 			best = found
+		}
+		if best.Strength >= Suspected { // weaker evidence is also ranked by its details
+			q.floor = best.Strength
 		}
 		if best.Strength == Proven {
 			break
 		}
 	}
 	return best
+}
+
+// ProvenGuard returns the first of [Finder.DuplicateGuards] that is proven, or none.
+func (fd *Finder) ProvenGuard(chain *paths.Chain) Evidence {
+	q := &duplicateQuery{fd: fd, chain: chain, floor: Unlocked}
+	for found := range q.guards() {
+		if found.Strength == Proven {
+			return found
+		}
+	}
+	return Evidence{}
 }
 
 // GuardedByCallers reports whether any function between a handler and f may contain
@@ -125,6 +144,8 @@ func (fd *Finder) GuardedByCallers(f *ir.Func) bool {
 type duplicateQuery struct {
 	fd    *Finder
 	chain *paths.Chain
+	// floor is the strength that a guard must exceed to be of use. A costly case that cannot is skipped.
+	floor Strength
 	// statements are the effects of the write, with the SQL text that the chain supplies.
 	statements []ir.Effect
 	// table is the table of the write, "" if it is not known.
@@ -260,6 +281,9 @@ func (c *guardedCall) declaredWrapper() Evidence {
 //
 // It is sound if a lock precedes it; without one, two deliveries can both pass.
 func (c *guardedCall) branchOnOwnChange() Evidence {
+	if c.floor >= Racy && !c.locked() {
+		return Evidence{}
+	}
 	detects := func(branch *ir.Predicate) bool {
 		return c.fd.mayDetectRepeat(c.upper, c.graph, c.block, c.changes, branch) && c.testsOwnChange(branch) && c.stopsEvery(branch)
 	}
@@ -373,6 +397,9 @@ func (c *guardedCall) testsKeyStore(branch *ir.Predicate) bool {
 // A key in a cache or map is likely to record the message, and a lock suggests that the
 // author thought of duplicates. Otherwise the branch is no evidence.
 func (c *guardedCall) branchOnStoredState() Evidence {
+	if c.floor >= Suspected {
+		return Evidence{}
+	}
 	branch := c.fd.storedStateBranch(c.upper, c.graph, c.block, c.changes)
 	if branch == nil || c.testsBrokenClaim(branch) {
 		return Evidence{}
@@ -668,6 +695,8 @@ func (c *otherCall) regrade(claim Evidence) Evidence {
 	switch {
 	case !claim.IsValid():
 		return claim
+	case claim.Strength <= c.floor: // it can only get weaker
+		return Evidence{}
 	case !precedes && (c.autocommit || !c.maySpan(c.n)): // a later claim only helps by a rollback
 		return Evidence{}
 	case isUnknownKey(claim) && c.bypasses(c.n): // an optional insert is business data
@@ -740,6 +769,9 @@ func isUnknownKey(claim Evidence) bool {
 //
 // It is never proven, because the failure may have nothing to do with a duplicate.
 func (c *otherCall) rejectingCall() Evidence {
+	if c.floor >= Suspected {
+		return Evidence{}
+	}
 	if c.changes != nil && !c.changes.readsOwnWrites {
 		return Evidence{}
 	}

@@ -19,7 +19,11 @@ import (
 // A lockFinder answers which locks and transactions surround a call.
 type lockFinder struct {
 	*code
-	locking memo.Search[*ir.Func, bool]
+	locking  memo.Search[*ir.Func, bool]
+	ownLocks memo.Map[*ir.Node, bool] // see locksByItself
+	// lastLocks holds the locks around lastPath. A search asks for them once for each query that it finds.
+	lastPath  []ir.Call
+	lastLocks []step
 }
 
 // LocksRows reports whether fn, its closures or their callees contain a locking
@@ -78,6 +82,17 @@ func (fd *lockFinder) takesLock(f *ir.Func, n *ir.Node) bool { return fd.takesLo
 
 // takesLockBeside is like takesLock, but disregards the locks of closure, which may be nil.
 func (fd *lockFinder) takesLockBeside(f *ir.Func, n *ir.Node, closure *ir.Func) bool {
+	if fd.ownLocks.Get(n, locksByItself) {
+		return true
+	}
+	if n.Entry != nil {
+		return false
+	}
+	return slices.ContainsFunc(fd.Callees(f, n), func(g *ir.Func) bool { return g != closure && fd.takesLockIn(g) })
+}
+
+// locksByItself reports whether n takes a lock other than through a callee.
+func locksByItself(n *ir.Node) bool {
 	if n.KeyAccess != nil && n.KeyAccess.Op == ir.KeySetIfAbsent && !n.KeyAccess.Memory {
 		return true
 	}
@@ -86,15 +101,9 @@ func (fd *lockFinder) takesLockBeside(f *ir.Func, n *ir.Node, closure *ir.Func) 
 	}) {
 		return true
 	}
-	if slices.ContainsFunc(n.Args, func(v *ir.Value) bool {
+	return slices.ContainsFunc(n.Args, func(v *ir.Value) bool {
 		return v != nil && (v.Kind == ir.ValueConst || v.Kind == ir.ValueSQL) && sqltext.MentionsSerializable(v.Name)
-	}) {
-		return true
-	}
-	if n.Entry != nil {
-		return false
-	}
-	return slices.ContainsFunc(fd.Callees(f, n), func(g *ir.Func) bool { return g != closure && fd.takesLockIn(g) })
+	})
 }
 
 func (fd *lockFinder) takesLockIn(g *ir.Func) bool {
@@ -126,7 +135,10 @@ func (fd *lockFinder) locksOutsideTx(path []ir.Call) bool {
 
 // locksOver returns the locks that may be held from query until the write that ends chain commits.
 func (fd *lockFinder) locksOver(query step, chain *paths.Chain) []step {
-	locks := fd.stepsWith(chain, fd.takesLock)
+	if !slices.Equal(fd.lastPath, chain.Path) {
+		fd.lastPath, fd.lastLocks = slices.Clone(chain.Path), fd.stepsWith(chain, fd.takesLock)
+	}
+	locks := slices.Clone(fd.lastLocks)
 	for i, at := range chain.Path {
 		if at.Node.Entry != nil && fd.locksAroundClosure(chain.Path[i:]) { // an isolated transaction
 			locks = append(locks, chain.Path[:i+1])

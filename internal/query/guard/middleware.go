@@ -50,6 +50,8 @@ func (q *duplicateQuery) guardsInMiddleware() []Evidence {
 	}
 	key := middlewareQuery{handler, q.table, q.autocommit, q.atomic(), q.locked()}
 	return q.fd.middlewareGuards.Get(key, func(middlewareQuery) (all []Evidence) {
+		q := new(*q)
+		q.floor = 0 // other queries share the answer
 		untilProven := func(found Evidence) bool {
 			all = append(all, found)
 			return found.Strength != Proven

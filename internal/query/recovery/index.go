@@ -38,6 +38,8 @@ type Index struct {
 	described    memo.Map[string, []outboxes.Relay] // see describeRelays
 	workers      memo.Map[*ir.Func, []*Relay]       // see workersAt
 	swept        memo.Map[string, []sweeper]        // see selectSweepers
+	sentTopics   memo.Map[*ir.Func, []ir.Text]      // see topicsSentBy
+	onlyResends  memo.Map[*ir.Func, bool]           // see recoversMessages
 	brokenBoxes  memo.Map[*Mailbox, verdict.Reason] // see brokenMailbox
 
 	periodic     func() map[string]bool // see IsPeriodic

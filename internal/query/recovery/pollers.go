@@ -352,9 +352,10 @@ func (p *Index) recoversMessages(x Poller) bool {
 		}
 		return p.prog.IR.Outermost(c.Func) != p.prog.IR.Outermost(x.Func) && before(ir.Reads) && before(ir.Writes)
 	}
-	sends := p.Graph().PathsFrom(x.Func, p.Graph().Publishes)
-	return x.Reads[0].Effect.SkipLocked ||
-		!slices.ContainsFunc(sends, func(q Query) bool { return slices.ContainsFunc(q.Path, isOperation) })
+	return x.Reads[0].Effect.SkipLocked || p.onlyResends.Get(x.Func, func(f *ir.Func) bool {
+		sends := p.Graph().PathsFrom(f, p.Graph().Publishes)
+		return !slices.ContainsFunc(sends, func(q Query) bool { return slices.ContainsFunc(q.Path, isOperation) })
+	})
 }
 
 // Destinations returns the topics of the publish at the end of path, or the kind of job that it enqueues.
@@ -374,18 +375,28 @@ func (p *Index) publishesTo(f *ir.Func, topics []ir.Text) ir.Outcome {
 	if len(topics) == 0 || slices.ContainsFunc(topics, isVariable) {
 		answer = ir.Unknown
 	}
-	for _, q := range p.Graph().PathsFrom(f, p.Graph().Publishes) {
-		for _, sent := range p.Destinations(q.Path) {
-			isNamed := !isVariable(sent) || len(sent) > 0 && sent[len(sent)-1].Location != ""
-			switch {
-			case isNamed && slices.ContainsFunc(topics, func(t ir.Text) bool { return route(t) == route(sent) }):
-				return ir.Yes
-			case isVariable(sent):
-				answer = ir.Unknown
-			}
+	for _, sent := range p.sentTopics.Get(f, p.topicsSentBy) {
+		isNamed := !isVariable(sent) || len(sent) > 0 && sent[len(sent)-1].Location != ""
+		switch {
+		case isNamed && slices.ContainsFunc(topics, func(t ir.Text) bool { return route(t) == route(sent) }):
+			return ir.Yes
+		case isVariable(sent):
+			answer = ir.Unknown
 		}
 	}
 	return answer
+}
+
+// topicsSentBy returns the distinct destinations of the publishes in and below f.
+func (p *Index) topicsSentBy(f *ir.Func) (topics []ir.Text) {
+	for _, q := range p.Graph().PathsFrom(f, p.Graph().Publishes) {
+		for _, sent := range p.Destinations(q.Path) {
+			if !slices.ContainsFunc(topics, func(t ir.Text) bool { return slices.Equal(t, sent) }) {
+				topics = append(topics, sent)
+			}
+		}
+	}
+	return topics
 }
 
 func isVariable(t ir.Text) bool { _, known := t.Const(); return !known }
