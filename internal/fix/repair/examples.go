@@ -8,6 +8,7 @@ import (
 
 	"github.com/deliverylint/deliverylint/internal/check/impact"
 	"github.com/deliverylint/deliverylint/internal/result/category"
+	"github.com/deliverylint/deliverylint/internal/result/finding"
 	"github.com/deliverylint/deliverylint/internal/result/rulename"
 )
 
@@ -61,7 +62,11 @@ func (p *planner) showExample() {
 	case p.needsClaim():
 		p.showClaim()
 	case rule == rulename.AssignState:
-		p.showForStore("If the message has no version or time, exclude the states that can only come later instead, as in `AND status NOT IN ('shipped', 'refunded')`.", "setStatus")
+		remark := "If the message has no version or time, exclude the states that can only come later instead."
+		if !p.store().isNoSQL {
+			remark += " Such a condition is `status NOT IN ('shipped', 'refunded')`. In an upsert, it goes in a WHERE after DO UPDATE SET."
+		}
+		p.showForStore(remark, "setStatus")
 	case rule == rulename.EarlyAck && p.f.Category != category.OutOfOrder:
 		p.show("An example, for a consumer that has no way to retry yet.", p.broker(), "consume")
 	default:
@@ -91,10 +96,13 @@ func (p *planner) showClaim() {
 	if p.f.Rule == rulename.CheckThenAct {
 		remark += " The claim replaces today's check and mark. If those have a table of their own, keep using it, since it knows the earlier messages."
 	}
+	if p.f.Check != nil && p.f.Check.Record == finding.Row && p.f.Check.Table == "" {
+		remark += " If the mark is a status or flag, no new table is needed: claim with an update that sets it on condition of its previous value."
+	}
 	p.showForStore(remark, "credit")
 	if !p.store().isNoSQL {
 		schema, _ := examples.ReadFile("_examples/schema.sql")
-		p.step("Unless the table has its unique key already, add a migration. Any .sql file in the repository is read. The example's is:", strings.TrimSpace(string(schema)))
+		p.step("If the claim is an insert and its table lacks the unique key, add a migration. Any .sql file in the repository is read. The example's is:", strings.TrimSpace(string(schema)))
 	}
 }
 

@@ -67,7 +67,8 @@ func (p *planner) advise() {
 		text = "No transaction can cover an effect outside the database. Send it with an idempotency key from the message, and mark the message as handled only after that has succeeded. " +
 			"If the receiver takes no such key, store the effect as a job in the transaction of the mark."
 	case p.f.Rule == rulename.AssignState:
-		text += " A late message then changes no row: treat that as success, and skip what follows from the change."
+		text += " A late message then changes no row: treat that as success, and skip what follows from the change." +
+			" If code that handles no message shares the write, guard a copy that only the handlers use."
 	}
 	p.stepAtFinding(text+" `deliverylint explain -full "+p.f.Rule+"` lists what a repair must achieve and preserve.", "")
 	p.showExample()
