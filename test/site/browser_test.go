@@ -64,7 +64,8 @@ func open(t *testing.T, ctx context.Context, out, name string, widths []int64) {
 	for _, width := range widths {
 		var got look
 		err := chromedp.Do(ctx, chromedp.EmulateViewport(width, 800))
-		for err == nil && got.Window != width { // until the page has the new size
+		for pause := time.Duration(0); err == nil && got.Window != width; pause = 20 * time.Millisecond { // until the page has the new size
+			time.Sleep(pause)
 			got, err = chromedp.Run(ctx, chromedp.Evaluate[look](ask))
 		}
 		if err != nil {
@@ -84,10 +85,11 @@ func open(t *testing.T, ctx context.Context, out, name string, widths []int64) {
 // follow goes from the first page to a rule's and back.
 func follow(t *testing.T, ctx context.Context, out string) {
 	step := func(click, wait string) string {
-		err := chromedp.Do(ctx,
-			chromedp.Click(chromedp.CSS(click), chromedp.NodeVisible),
-			chromedp.WaitVisible(chromedp.CSS(wait)),
-		)
+		// Until the page has loaded, its links may move, and the next click would miss.
+		_, err := chromedp.RunResponse(ctx, chromedp.Click(chromedp.CSS(click), chromedp.NodeVisible))
+		if err == nil {
+			err = chromedp.Do(ctx, chromedp.WaitVisible(chromedp.CSS(wait)))
+		}
 		if err != nil {
 			t.Fatalf("%s: %v", click, err)
 		}
@@ -170,15 +172,24 @@ func browser(t *testing.T) (context.Context, *events) {
 		t.Skip("no Chromium is installed (.ci/services installs it)")
 	}
 	options := append(chromedp.DefaultExecAllocatorOptions[:], chromedp.ExecPath(program))
+	// Emulating a GPU, and keeping each page in a process of its own, would only take time.
+	options = append(options, chromedp.DisableGPU, chromedp.Flag("disable-software-rasterizer", true), chromedp.Flag("disable-back-forward-cache", true))
 	if os.Getuid() == 0 {
 		options = append(options, chromedp.NoSandbox)
 	}
-	ctx, cancel := context.WithTimeout(t.Context(), 5*time.Minute)
+	ctx, cancel := chromedp.NewExecAllocator(t.Context(), options...)
 	t.Cleanup(cancel)
-	ctx, cancel = chromedp.NewExecAllocator(ctx, options...)
-	t.Cleanup(cancel)
+	// A busy machine makes the browser slow, so give up only if it stops loading pages.
+	const patience = 5 * time.Minute
+	watchdog := time.AfterFunc(patience, cancel)
+	t.Cleanup(func() { watchdog.Stop() })
 	seen := &events{}
-	ctx, cancel = chromedp.NewContext(ctx, chromedp.WithListener(seen.take))
+	ctx, cancel = chromedp.NewContext(ctx, chromedp.WithListener(func(event any) {
+		if _, ok := event.(*network.EventRequestWillBeSent); ok {
+			watchdog.Reset(patience)
+		}
+		seen.take(event)
+	}))
 	t.Cleanup(cancel)
 	if err := chromedp.Do(ctx); err != nil {
 		t.Fatalf("%s doesn't start: %v", program, err)
