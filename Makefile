@@ -39,7 +39,7 @@ MANUAL := ^TestTree$$|^TestRepositories$$|^TestThroughput$$|^TestLabelledFlows$$
 # The packages of the quick suite: the Go API, the rules, whose tests run every stage of the
 # analysis on real client libraries, and the internal packages whose tests load no program.
 QUICK := . ./analyzers/... ./internal/base/... ./internal/know/... ./internal/result/... ./internal/ir ./internal/fix ./internal/check/impact \
-	./internal/run/answers ./internal/run/baseline ./internal/compare/changes ./internal/run/settings ./internal/cli/report
+	./internal/run/answers ./internal/run/baseline ./internal/compare/changes ./internal/compare/match ./internal/run/settings ./internal/cli/report
 
 # Tests that repeat an analysis, analyze fixed code, run go vet or compile the linter again.
 # The quick suite tries the fixes of the rules that call that test TestFixesSample.
@@ -51,6 +51,10 @@ build test test-all test-rest test-modules lint: export GOMEMLIMIT ?= 3GiB
 
 # The packages that start goroutines or are called from several.
 CONCURRENT := . ./internal/base/atomicfile ./internal/base/cache ./internal/know/catalog ./internal/front/load ./internal/front/lower ./internal/run/runner ./plugin
+
+# These run only without the race detector. They take long with it, and TestSketches
+# and TestCompareUsesCache start the same goroutines.
+NOT_RACED := ^TestWholeSketches$$|^TestCompare$$|^TestRegionCalleesAreBounded$$
 
 # $(call gotest,DIR,LOG) is go test in DIR. It lists the skipped tests with their
 # reasons, and writes the results and durations to bin/test/LOG.jsonl.
@@ -84,7 +88,7 @@ test-all test-rest:
 	@nice -n 19 $(MAKE) -s test-modules DIRS='$(BUSY)' >bin/test/busy.log 2>&1 & busy=$$!; status=0; \
 	$(MAKE) -s test-modules DIRS='$(filter-out $(BUSY),$(MODULES))' || status=1; \
 	$(main-$@); \
-	($(call gotest,.,race) -race -skip '$(MANUAL)|$(SLOW)' $(CONCURRENT)) || status=1; \
+	($(call gotest,.,race) -race -skip '$(MANUAL)|$(SLOW)|$(NOT_RACED)' $(CONCURRENT)) || status=1; \
 	wait $$busy || status=1; \
 	cat bin/test/busy.log; \
 	if grep -h '"Action":"skip".*"Test":' bin/test/*.jsonl; then echo "FAIL: the tests above were skipped"; status=1; fi; \
