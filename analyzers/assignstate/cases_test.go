@@ -42,7 +42,6 @@ func TestCases(t *testing.T) {
 		"keyedByMessage":       `db.Exec("UPDATE t SET status = $2 WHERE <<message_id~id>> = $1", id, x)`,
 		"recordedFailure":      `if _, err := db.Exec("DELETE FROM u"); err <<!=~==>> nil { ` + set("status = 'a'") + ` }`,
 		"stepOfOneDelivery":    set("status = 'a'") + "\n<<~--->>\n" + set("status = 'b'"),
-		"stampBeforeDelete":    set("c = $2") + `db.Exec("DELETE FROM t WHERE id = $1", <<id~x>>)`,
 		"recordedOutcome": `s := "a"; if _, err := db.Exec("DELETE FROM u"); <<err != nil~err == nil && x == "">> { s = "b" }
 			db.Exec("UPDATE t SET status = $2 WHERE id = $1", id, s)`,
 		"selectedByStore": `var n int; db.QueryRow("SELECT n FROM u WHERE id = $1", id).Scan(&n)

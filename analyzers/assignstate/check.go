@@ -112,7 +112,7 @@ func (r *rule) checkStatement(found *overwrites, s *candidate, e *ir.Effect, dat
 	found.addColumns(s, w.o)
 
 	// Can a late message regress one of its columns?
-	if why := verdict.FirstCase(w, keyedByMessage, r.stampBeforeDelete, r.ownProgress); why.IsValid() {
+	if why := verdict.FirstCase(w, keyedByMessage, r.ownProgress); why.IsValid() {
 		return r.overrule(found, s, w.o, why)
 	}
 	set, why := r.pickColumn(s, w.o)

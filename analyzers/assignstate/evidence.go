@@ -58,7 +58,7 @@ func yieldsToEvidence(why verdict.Reason) bool {
 
 // findEvidence returns the strongest evidence about the overwrite o of s, or nil.
 func (r *rule) findEvidence(s *candidate, o *store.Overwrite) *evidence {
-	if verdict.FirstCase(&statement{candidate: s, o: o}, keyedByMessage, r.stampBeforeDelete).IsValid() {
+	if verdict.FirstCase(&statement{candidate: s, o: o}, keyedByMessage).IsValid() {
 		return nil // no other message has this row
 	}
 	var columns []*column

@@ -77,18 +77,6 @@ func keyedByMessage(w *statement) verdict.Reason {
 	return verdict.Reason{}
 }
 
-// stampBeforeDelete recognizes an update of rows that the function then deletes:
-//
-//	UPDATE codes SET deleted_by = $2 WHERE id = $1; DELETE FROM codes WHERE id = $1
-//
-// Even if the delete only marks them, they are likely to have no newer state.
-func (r *rule) stampBeforeDelete(w *statement) verdict.Reason {
-	if !r.guards.PrecedesOwnDelete(&w.chain, w.o, w.table) {
-		return verdict.Reason{}
-	}
-	return verdict.OwnProgress.With("the rows are then deleted")
-}
-
 // ownProgress applies the cases for a constant state that records how the handling of
 // this message went, rather than what the message says. They do not apply if the statement also
 // stores a state that the message reports.

@@ -36,7 +36,7 @@ func Run(pass *check.Pass) {
 // exemption returns the reason why s is not reported, if there is one. It is provisional if it only
 // guesses from the surrounding code that the step is optional; assessSteps then has the last word.
 func exemption(s candidate) (why verdict.Reason, provisional bool) {
-	if why := verdict.FirstCase(s, removalFromList, autoAckOption, triggerOnly); why.IsValid() {
+	if why := verdict.FirstCase(s, autoAckOption, triggerOnly); why.IsValid() {
 		return why, false
 	}
 	switch s.Category {

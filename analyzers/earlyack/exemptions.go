@@ -83,21 +83,6 @@ func (c *checker) declaredLoss(f *ir.Func) verdict.Reason {
 	return verdict.Reason{}
 }
 
-// removalFromList applies to a Redis command that acknowledges only in a consumer, if no
-// handler of the module reaches it:
-//
-//	rdb.LRem(ctx, "rotation", 0, id); save(id)
-//
-// The list is likely not a queue.
-func removalFromList(s candidate) verdict.Reason {
-	e := s.First.Effect
-	removes := e != nil && acks(e) && e.Broker == "redis" && !s.p.Handlers.Reaches(s.Func.Symbol)
-	if removes && s.p.IR.Whole && s.Func.Message < 0 {
-		return verdict.NoHandler.Reason()
-	}
-	return verdict.Reason{}
-}
-
 // autoAckOption applies if an option selects the early ack:
 //
 //	if opts.AutoAck { m.Ack() }

@@ -58,8 +58,6 @@ func TestExemptions(t *testing.T) {
 		requeue = ` != nil { m.Nack(false, true); continue }`
 	)
 	for name, src := range map[string]string{
-		"removalFromList": `func Drop(id string) error { Remove(id); return save(id) }
-			func Setup() { <<~Subscribe(Drop)>> }`,
 		"autoAckOption": consume(`if opts.<<AutoAck~Fast>> { m.Ack(false) }; if save(id) != nil { return }`),
 		"triggerOnly":   `func Setup() { Subscribe(func(id string) error { if err := save(<<"all"~id>>); err != nil { println() }; return nil }) }`,
 		"triggerOnly/wrapped": `func Setup() { Subscribe(job); Subscribe(func(id string) error { if id == "" { return nil }; return job(id) }) }

@@ -38,10 +38,6 @@ func TestCases(t *testing.T) {
 		"unlockedLookup": apply(`if has(id) { return nil }; db.Exec("INSERT INTO u (ref, n) VALUES ($1, 1)", id)`) + `
 			const schema = "CREATE TABLE u (ref text, n int, active bool DEFAULT true)"
 			func has(id string) (ok bool) { db.QueryRow("SELECT active FROM <<u~v>> WHERE ref = $1", id).Scan(&ok); return }`,
-		"lockedLookup": apply(`<<Lock(id)~>>; if has(id) { return nil }; db.Exec("INSERT INTO u (ref, n) VALUES ($1, 1)", id)`) + `
-			const schema = "CREATE TABLE u (ref text, n int, active bool DEFAULT true)"
-			func Lock(string) {}
-			func has(id string) (ok bool) { db.QueryRow("SELECT active FROM u WHERE ref = $1", id).Scan(&ok); return }`,
 		"drawnNumber": apply(`db.Exec("UPDATE v SET pos = $2 WHERE id = $1", id, next(id))`) + `
 			func next(id string) (n int) { db.QueryRow("UPDATE u SET n = n <<+~->> 1 WHERE id = $1 RETURNING n", id).Scan(&n); return }`,
 		"partlyGuarded": apply(`steps[n].do(id)`) + `

@@ -97,19 +97,6 @@ func (c *checker) unlockedLookup(s *candidate) verdict.Reason {
 	return leaveToCheckThenAct(s, verdict.UnlockedGuard.With(look.Node.Text).At(look.Node.Pos.Start()))
 }
 
-// lockedLookup recognizes an insert that follows a lookup of its row and a lock. Nothing shows
-// that the lock covers both, or that they have the same key.
-func (c *checker) lockedLookup(s *candidate) verdict.Reason {
-	if !s.repeat.AddsRow() {
-		return verdict.Reason{}
-	}
-	look := c.guards.LockedLookup(&s.chain, s.repeated)
-	if look == nil {
-		return verdict.Reason{}
-	}
-	return verdict.PossibleGuard.With(look.Text).At(look.Pos.Start())
-}
-
 // preferProvenGuard returns a proven guard of s if why leaves a doubt, and otherwise why.
 func (c *checker) preferProvenGuard(s *candidate, why verdict.Reason) verdict.Reason {
 	if why.IsSafe() {

@@ -34,13 +34,13 @@ func Run(pass *check.Pass) {
 // exemption returns the reason why s is not reported, if there is one.
 func exemption(s candidate) verdict.Reason {
 	if isObligation(s.Candidate) { // whoever wrote an outbox wants it to work, so no guess excuses it
-		return verdict.FirstCase(s, declaredLoss, forwarderPair, undrainedTable, untracedHandle, startupWrite, parallelTasks, repeatedJob)
+		return verdict.FirstCase(s, declaredLoss, forwarderPair, undrainedTable, untracedHandle, startupWrite, repeatedJob)
 	}
 	return verdict.FirstCase(s,
 		// The settings, or the shape of a relay, settle it.
 		declaredLoss, forwarderPair, capturedChange,
 		// The message does not describe this write.
-		unrelatedLaterWrite, logWrite, nonEvent, reply, awaitedRequest, startupWrite, parallelTasks,
+		unrelatedLaterWrite, logWrite, nonEvent, reply, awaitedRequest, startupWrite,
 		// The transaction is not where the walk assumes.
 		calleeTransaction, jobInCallerTransaction,
 		// The event is durable in another way.

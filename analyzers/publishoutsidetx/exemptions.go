@@ -186,23 +186,6 @@ func waitsInLoop(f *ir.Func, n *ir.Node) bool {
 	})
 }
 
-// parallelTasks applies if the two calls start goroutines of one group, and the one that
-// publishes also writes:
-//
-//	g.Go(relayOrders); g.Go(relayRefunds)
-//
-// Each is likely a worker with changes and events of its own.
-func parallelTasks(s candidate) verdict.Reason {
-	write, publish := s.Other().Node(), s.Site().Node()
-	if write == publish || !heuristic.GoroutineCall.Matches(write.Text) || !heuristic.GoroutineCall.Matches(publish.Text) {
-		return verdict.Reason{}
-	}
-	if slices.ContainsFunc(s.pass.Callees(publish), func(f *ir.Func) bool { return s.prog.Summary.Reach(f.Symbol).Has(ir.Writes) }) {
-		return verdict.UnrelatedWrite.With("the calls run concurrently")
-	}
-	return verdict.Reason{}
-}
-
 // unlessRequired discards a guess that the message may be lost if the settings require it.
 func (s candidate) unlessRequired(guess verdict.Reason) verdict.Reason {
 	if guess.IsValid() && s.intent(s.Site().Path).Delivery == catalog.Required {

@@ -169,11 +169,7 @@ func TestExemptions(t *testing.T) {
 			func sweep() { for _, o := range paid() { process(o) } }
 			func Loop() { for range time.Tick(1) { sweep() } }
 			func Consume() { in, _ := ch.Consume("paid", "", true, false, false, false, nil); for m := range in { process(Order{m.MessageId}) } }` + do("save(id)", "announce(Order{id})")},
-		{own + "parallelTasks", "", `func relay(id string) error { <<if id == "" { return ship(id) }~>>; return send(id) }
-			func Do(id string) { var g errgroup.Group; g.Go(func() error { return save(id) }); g.Go(func() error { return relay(id) }) }`},
 		{own + "redelivered", "", consume("save", "<<m.Nack(false, true); continue~println()>>")},
-		{own + "deadLettered", "", consume("<<save~add>>", "m.Nack(false, false); continue") +
-			`func add(id string) error { _, err := db.Exec("INSERT INTO orders (id) VALUES ($1)", id); return err }`},
 	} {
 		enginetest.NearMiss(t, test.name, test.settings+"\f"+test.src, func(t *testing.T, both string) []string {
 			settings, src, _ := strings.Cut(both, "\f")

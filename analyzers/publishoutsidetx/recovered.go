@@ -37,7 +37,7 @@ func recovered(s candidate) verdict.Reason {
 	if swept.IsSafe() {
 		return swept
 	}
-	return cmp.Or(verdict.FirstCase(s, redelivered, deadLettered), swept, polled, verdict.FirstCase(s, pendingRow, leasedRow))
+	return cmp.Or(verdict.FirstCase(s, redelivered), swept, polled, verdict.FirstCase(s, pendingRow, leasedRow))
 }
 
 // pendingRow applies if a poller does the work for a row that it marks only after the publish:
@@ -276,24 +276,6 @@ func (s candidate) deferredDelete() *ir.Node {
 		}
 	}
 	return nil
-}
-
-// deadLettered applies if a failed publish rejects an AMQP delivery, and the module does not
-// show that its queue lacks a dead-letter exchange:
-//
-//	if err := publish(o); err != nil { d.Reject(false) }
-//
-// It is only likely that the message is kept and replayed.
-func deadLettered(s candidate) verdict.Reason {
-	rejectsAMQP := func(e *ir.Effect) bool { return e.Drops && e.Broker == "amqp" }
-	at := s.Site().Path[0]
-	if !s.rejectsOnFailure(s.Candidate) || !s.prog.Outcomes.FailureOf(at.Func, at.Node).Causes(rejectsAMQP) {
-		return verdict.Reason{}
-	}
-	if s.redeliveryRepeats() && !s.prog.Store.LosesRejected() {
-		return verdict.Rejected.With(s.Site().Node().Text)
-	}
-	return verdict.Reason{}
 }
 
 // redeliveryRepeats reports whether a failure leads to a second delivery that reaches the

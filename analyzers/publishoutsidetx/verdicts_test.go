@@ -199,7 +199,7 @@ func Do(id string) {
 func TestRejectedAfterFailedPublish(t *testing.T) {
 	for answer, want := range map[string]verdict.Code{
 		`m.Nack(false, true)`:  verdict.Redelivered,
-		`m.Nack(false, false)`: verdict.Rejected,
+		`m.Nack(false, false)`: verdict.Finding,
 		`if len(m.Body) > 9 { m.Nack(false, false) } else { m.Nack(false, true) }`: verdict.Redelivered,
 	} {
 		pass := check.NewPass(publishoutsidetx.Name, enginetest.Build(t, `

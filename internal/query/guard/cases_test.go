@@ -49,7 +49,6 @@ func TestDuplicateCases(t *testing.T) {
 		<<defer db.Exec("INSERT INTO inbox (event_id) VALUES ($1)", id)~>>`,
 		"branchOnOwnChange": skipIf("status", `v == "<<paid~cancelled>>"`),
 		"checkForOwnRow":    strings.Replace(lookup, "orders", "<<orders~users>>", 1),
-		"checkThatSetsKey":  `if known(id) { return nil } --- --- var done = map[string]bool{}; func known(id string) bool { ok := done[id]; <<done[id] = true;~>> return ok }`,
 		"rejectingCall": `if err := open(id); err != nil { return err } --- ---
 			type paid struct{}; func (paid) Error() string { return "" }
 			func open(id string) error { var v string; db.QueryRow("SELECT <<status~region>> FROM orders WHERE id = $1", id).Scan(&v); if v == "paid" { return paid{} }; return nil }`,
@@ -67,7 +66,6 @@ func TestDuplicateCases(t *testing.T) {
 			func exec(q string, args ...any) error { _, err := db.Exec(q, args...); return err };` + schema,
 
 		"checkedPrecondition": `if db.QueryRow("UPDATE carts SET c = 'b' WHERE id = $1 <<AND c < 'b'~>> RETURNING c", id).Scan(new(string)) != nil { return nil }`,
-		"changedJoinedTable":  `db.Exec("DELETE FROM <<holds~carts>>") --- UPDATE orders SET total = total + $2 WHERE id IN (SELECT id FROM holds)`,
 		"changedOperand": begin + `var n string; db.QueryRow("SELECT n FROM holds WHERE id = $1", id).Scan(&n)
 			db.Exec("UPDATE holds SET <<n~d>> = 0"); value = n`,
 	} {

@@ -67,7 +67,6 @@ func (q *duplicateQuery) searchFrame(path []ir.Call, yield func(Evidence) bool) 
 		(*guardedCall).branchOnOwnChange,
 		(*guardedCall).branchOnStoredState,
 		(*guardedCall).checkForOwnRow,
-		(*guardedCall).checkThatSetsKey,
 		(*guardedCall).checkInHelper,
 		(*guardedCall).claimInEarlierLoop,
 	) {
@@ -545,21 +544,6 @@ func (c *guardedCall) maySpan(n *ir.Node) bool {
 		n = c.Node
 	}
 	return paths.TransactionsOf(c.fd.prog).MayBeOpen(endingIn(c.upper, n).Path)
-}
-
-// checkThatSetsKey recognizes a branch on a helper that looks a key up and then sets it:
-//
-//	func seen(id string) bool { ok := done[id]; done[id] = true; return ok }
-//
-// It is only likely, because the two steps are not atomic. checkthenact assesses it.
-func (c *guardedCall) checkThatSetsKey() Evidence {
-	check := c.checkBefore(func(check *Check) bool {
-		return check.Keyed && len(check.Claims) > 0 && check.Claims[0].Op == ir.KeySet
-	})
-	if check == nil {
-		return Evidence{}
-	}
-	return suspected(atCall(verdict.PossibleGuard, check.Node))
 }
 
 // checkInHelper recognizes a branch on a helper that looks the message up in an inbox and also does

@@ -72,25 +72,6 @@ func (fd *writeFinder) AsReplacement(chain *paths.Chain, e *ir.Effect) *ir.Effec
 	return e
 }
 
-// PrecedesOwnDelete reports whether the function of o goes on to delete from table, with a
-// condition on the same columns.
-func (fd *writeFinder) PrecedesOwnDelete(chain *paths.Chain, o *store.Overwrite, table string) bool {
-	return len(o.Compared) > 0 && slices.ContainsFunc(fd.rowWrites(chain, table, catalog.Delete), func(w rowWrite) bool {
-		key, operand := store.Conditions(w.effect)
-		sameRows := slices.EqualFunc(key, o.Compared, func(x, y sqltext.Column) bool {
-			return x.Name == y.Name && x.Op == y.Op && reflect.DeepEqual(operand(x), o.ComparedWith(y))
-		})
-		if !sameRows || len(w.chain.Path) != len(chain.Path) || fd.precedes(chain, w.chain) != len(chain.Path)-1 {
-			return false
-		}
-		at := chain.Path[len(chain.Path)-1]
-		g := cfg.GraphOf(at.Func)
-		return !slices.ContainsFunc(g.Decisions(w.chain.Path[len(chain.Path)-1].Node), func(d cfg.Decision) bool {
-			return !d.If.TestsError() && g.RequiredSide(d.Index, g.BlockOf(at.Node)) != d.Side // the delete is optional
-		})
-	})
-}
-
 // followsOwnInsert reports whether o runs only after the delivery has inserted the
 // row that it updates.
 func (fd *writeFinder) followsOwnInsert(chain *paths.Chain, o *store.Overwrite, table string) bool {
