@@ -42,6 +42,10 @@ func TestSettlement(t *testing.T) {
 		"statusByString": `type Context struct { Request *http.Request; Writer http.ResponseWriter }
 			func (*Context) String(status int, body string)
 			func PaymentWebhook(c *Context) { if save(c.Request.FormValue("id")) != nil { c.String(<<500~200>>, "done"); return }; c.String(200, "done") }`,
+		"statusInFramework": `func review(id string) error { save(id); return sql.ErrNoRows }
+			func PaymentWebhook(c *teamqueue.Context) error {
+				if review(c.Request.FormValue("id")) != nil { return c.Status(<<500~200>>).Send("done") }
+				return c.Status(200).Send("done") }`,
 		"statusInRequest": `func Status(r *http.Request, status int)
 			func fail(w http.ResponseWriter, r *http.Request) { <<Status(r, 500)~println()>> }
 			func PaymentWebhook(w http.ResponseWriter, r *http.Request) { if save(r.FormValue("id")) != nil { fail(w, r) } }`,

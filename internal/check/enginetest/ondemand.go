@@ -30,7 +30,10 @@ type Config struct{}`,
 func Unmarshal(data []byte, into any) error`,
 
 	wrapperPath: `package teamqueue
-import "github.com/streadway/amqp"
+import ("net/http"; "github.com/streadway/amqp")
+type Context struct { Request *http.Request; Writer http.ResponseWriter; status int }
+func (c *Context) Status(status int) *Context { c.status = status; return c }
+func (c *Context) Send(body string) error { return nil }
 func Early(ch *amqp.Channel, handle func(string) error) {
 	in, _ := ch.Consume("in", "", true, false, false, false, nil)
 	for m := range in { if handle(m.MessageId) != nil { println() } }

@@ -346,6 +346,10 @@ func (c *call) callees(sought int) (callees []*function) {
 		if f == nil || f.Code.Packed == "" || sought == 0 && !c.isWorthEntering(f) {
 			return nil
 		}
+		// The source of a web framework only sets a field, in which no watcher would see the response.
+		if c.node.Response != ir.NoResponse && f.Method && !c.run.prog.Own[f.Package] {
+			return nil
+		}
 		callees = append(callees, c.run.function(f))
 	}
 	return callees
