@@ -55,7 +55,7 @@ func (a *assessment) violations(outcome *verdict.Result) []violation {
 		if a.isClaimed(s) {
 			continue
 		}
-		if why := a.missingFact(); why.IsValid() {
+		if why := a.missingFact(s); why.IsValid() {
 			outcome.Add(why)
 			continue
 		}

@@ -172,6 +172,8 @@
 //
 //   - The database stops the second delivery, by a unique key, a row lock or an isolation level
 //     above read committed.
+//   - The handler is not seen to write the column that it tests, as in a check that an account is enabled.
+//   - The record comes late, but an earlier mark or the effect's own guard stops a redelivery.
 //   - An early mark is temporary: it expires soon, or a periodic job resumes the work.
 //   - The work is outside the database, so the code must risk either a duplicate or a loss.
 //

@@ -81,34 +81,6 @@ func (a *assessment) hiddenTransaction(*paths.Candidate) verdict.Reason {
 	return verdict.CallerTransaction.With(a.check.Node.Text)
 }
 
-// recordAfterMark recognizes the last write of a row whose earlier insert or state already stops a redelivery:
-//
-//	if job.Status != "queued" { return nil }
-//	set(job, "running"); work(job); set(job, "done")
-//
-// A crash is likely to lose the work rather than repeat it, which is judged at the first write.
-func (a *assessment) recordAfterMark(s *paths.Candidate) verdict.Reason {
-	hasState := a.has(soleGuard, func(early *paths.Candidate) bool {
-		if !alwaysPrecedes(early.First, s.First) || !slices.ContainsFunc(a.states(early.First), a.isSkipped) {
-			return false
-		}
-		why, _ := a.doubt(early)
-		return !why.IsValid()
-	})
-	hasRow := !a.store.External && a.has(markBefore, func(early *paths.Candidate) bool {
-		work := early.Second
-		return work.Leaf() == s.First.Leaf() && alwaysPrecedes(early.First, work) &&
-			a.guards.SkipsAnyRow(a.check, callInCheckFunc(a.check, work))
-	})
-	return purposeIf(hasState || hasRow, "an earlier write appears to stop a redelivery")
-}
-
-// alwaysPrecedes reports whether each path to second makes the call that leads to first.
-func alwaysPrecedes(first, second paths.Witness) bool {
-	i := ir.Fork(first.Path, second.Path)
-	return i >= 0 && cfg.GraphOf(first.Path[i].Func).AlwaysPrecedes(first.Path[i].Node, second.Path[i].Node)
-}
-
 // markOnNewRow recognizes a write that only completes a row which the delivery has just created:
 //
 //	id := uuid.New(); insertAlert(id); assignAlert(id, user)

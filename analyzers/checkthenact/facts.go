@@ -20,15 +20,21 @@ import (
 // Most such tests are ordinary logic. One is a finding only if also
 //
 //  2. its key comes from the message (untracedKey, keyOfOtherOrigin),
-//  3. a record writes what it reads (recordOfOtherKey, and guard.Racy for a test that the walk has not seen), and
-//  4. in a job, its store has no other use (storeWithOtherUse).
+//  3. a record writes what it reads (recordOfOtherKey, unwrittenColumn),
+//  4. in a job, its store has no other use (storeWithOtherUse), and
+//  5. if the record comes too late, a redelivery repeats the effect (stoppedByMark, checkedEffect, guardedEffect).
 //
 // A claim that fails an obligation needs no such facts, since its author has stated its purpose.
 
 // missingFact returns a reason if the check of a walk lacks one of the facts. The site is then
 // a question, and never safe. The walk starts only at a check with a traced key.
-func (a *assessment) missingFact() verdict.Reason {
+func (a *assessment) missingFact(s *paths.Candidate) verdict.Reason {
 	g := a.check
+	if s.Category == recordOutside {
+		if why := verdict.FirstCase(s, a.stoppedByMark, a.checkedEffect, a.guardedEffect); why.IsValid() {
+			return why
+		}
+	}
 	if a.isInbox() {
 		return verdict.Reason{}
 	}
@@ -81,6 +87,17 @@ func (a *assessment) recordOfOtherKey(s *paths.Candidate) verdict.Reason {
 	return purposeIf(inOtherCall || !a.recordsKey(record), "the record may have another key")
 }
 
+// unwrittenColumn recognizes a test of a column that the handler is not known to write. One of the same
+// name in another table records nothing for it:
+//
+//	if merchant.Status != active { return errDisabled }
+func unwrittenColumn(found guard.Evidence) verdict.Reason {
+	if !found.LacksRecord {
+		return verdict.Reason{}
+	}
+	return verdict.FailureUnproven.With("the handler is not seen to write what " + found.Test.Node.Text + " reads")
+}
+
 // storeWithOtherUse recognizes a job's test of a table that is more than a record of jobs:
 //
 //	if rate, err := loadRate(currency); err == nil { return rate }
@@ -125,4 +142,53 @@ func (t storeTest) returnsStoredData(x guard.Access) bool {
 		}
 	}
 	return false
+}
+
+// stoppedByMark recognizes the last write of a row whose earlier insert or state already stops a redelivery:
+//
+//	if job.Status != "queued" { return nil }
+//	set(job, "running"); work(job); set(job, "done")
+//
+// A crash is likely to lose the work rather than repeat it, which is judged at the first write.
+func (a *assessment) stoppedByMark(s *paths.Candidate) verdict.Reason {
+	precedesWork := func(early *paths.Candidate) bool {
+		isSameWork := early.Second.Leaf() == s.First.Leaf() || early.Second.Node() == s.First.Node()
+		return isSameWork && alwaysPrecedes(early.First, early.Second)
+	}
+	setsBlockingState := func(early *paths.Candidate) bool {
+		work := callInCheckFunc(a.check, early.Second)
+		blocks := func(state valueflow.Assignment) bool { // any test on the way to the work may refuse the state
+			return a.isSkipped(state) || work.Node != nil && !a.guards.RunsInState(work, state.Name, state.Consts[0])
+		}
+		return precedesWork(early) && slices.ContainsFunc(a.states(early.First), blocks)
+	}
+	hasState := a.has(soleGuard, setsBlockingState) || a.has(stateBefore, setsBlockingState)
+	hasRow := !a.store.External && a.has(markBefore, func(early *paths.Candidate) bool {
+		return precedesWork(early) && a.guards.SkipsAnyRow(a.check, callInCheckFunc(a.check, early.Second))
+	})
+	return purposeIf(hasState || hasRow, "an earlier write appears to stop a redelivery")
+}
+
+// alwaysPrecedes reports whether each path to second makes the call that leads to first.
+func alwaysPrecedes(first, second paths.Witness) bool {
+	i := ir.Fork(first.Path, second.Path)
+	return i >= 0 && cfg.GraphOf(first.Path[i].Func).AlwaysPrecedes(first.Path[i].Node, second.Path[i].Node)
+}
+
+// guardedEffect recognizes an effect that a redelivery may skip without the record, because it has a guard
+// of its own:
+//
+//	if moved := transition(order, "open", "paid"); moved { addPurchase(order) }
+//	if _, err := findInvoice(period); err == errMissing { addInvoice(period) }
+func (a *assessment) guardedEffect(s *paths.Candidate) verdict.Reason {
+	if !isDatabaseEffect(s.First.Effect) {
+		return verdict.Reason{}
+	}
+	isOfCheck := func(at ir.Call) bool {
+		return slices.ContainsFunc(a.checks.Accesses(at.Func, at.Node), func(x guard.Access) bool { return a.check.Uses(&x) })
+	}
+	if own := a.guards.OwnGuard(s.First, isOfCheck); own != nil {
+		return verdict.PossibleGuard.With(own.Text).At(own.Pos.Start())
+	}
+	return verdict.Reason{}
 }

@@ -1,9 +1,13 @@
 package checkthenact
 
 import (
+	"fmt"
+	"slices"
 	"testing"
 
+	"github.com/deliverylint/deliverylint/internal/check"
 	"github.com/deliverylint/deliverylint/internal/check/enginetest"
+	"github.com/deliverylint/deliverylint/internal/result/finding"
 )
 
 const factSettings = `functions:
@@ -28,6 +32,12 @@ func TestFacts(t *testing.T) {
 		"other use in a job": handle + `<<~` + create + `>>func Setup() { Work(handle) }`,
 		"broker or job":      handle + create + `func Setup() { <<Listen~Work>>(handle) }`,
 		"key":                `func handle(id string) error { if load(<<id~"all">>) == "done" { return nil }; ` + work + `func Setup() { Listen(handle) }`,
+		"table of the record": `func Setup() { Listen(handle) }
+			func handle(id string) error {
+				if load(id) != "open" { return sql.ErrNoRows }
+				db.Exec("UPDATE <<exports~daily_export_runs>> SET state = 'done' WHERE id = $1", id)
+				return add(id)
+			}`,
 		"returned value": `func Setup() { Work(func(id string) error { _, err := quote(id); return err }) }
 			func quote(id string) (string, error) {
 				state := load(id)
@@ -37,5 +47,33 @@ func TestFacts(t *testing.T) {
 			}`,
 	} {
 		enginetest.Fact(t, name, factSettings, factDeclarations+src, Name, Run)
+	}
+}
+
+// A late record is reported only if nothing else keeps a redelivery from the effect.
+func TestRepeatedEffect(t *testing.T) {
+	const helpers = `
+const schema = "CREATE TABLE bills (n bigserial PRIMARY KEY, export text)"
+func Setup() { Listen(handle) }
+func billed(id string) (ok bool) { db.QueryRow("SELECT EXISTS (SELECT 1 FROM bills WHERE export = $1)", id).Scan(&ok); return ok }
+func pay(id string) bool {
+	r, _ := db.Exec("UPDATE orders SET phase = 'paid' WHERE id = $1 AND phase = 'open'", id)
+	n, _ := r.RowsAffected()
+	return n == 1
+}
+`
+	for _, test := range []struct{ name, work, guard string }{
+		{"claim", `if %s { add(id) }`, "pay(id)"},
+		{"lookup", `if %s { db.Exec("INSERT INTO bills (export) VALUES ($1)", id) }`, "!billed(id)"},
+		{"second test", `if %s { return nil }; db.Exec("UPDATE exports SET state = 'busy' WHERE id = $1", id); add(id)`, `state == "busy"`},
+	} {
+		for condition, want := range map[string]bool{test.guard: false, "len(id) > 9": true} {
+			src := `func handle(id string) error { state := load(id); if state == "done" { return nil }; ` +
+				fmt.Sprintf(test.work, condition) + `; return finish(id) }`
+			found := check.Findings(Name, Run, enginetest.BuildWith(t, factSettings, factDeclarations+helpers+src).Result, nil)
+			if got := slices.ContainsFunc(found, func(f finding.Finding) bool { return f.Category == recordOutside }); got != want {
+				t.Errorf("%s, if %s: reported = %v, want %v", test.name, condition, got, want)
+			}
+		}
 	}
 }

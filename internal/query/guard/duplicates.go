@@ -100,7 +100,8 @@ func (fd *Finder) DuplicateGuard(chain *paths.Chain) verdict.Reason {
 func (fd *Finder) StrongestGuard(chain *paths.Chain) (best Evidence) {
 	q := &duplicateQuery{fd: fd, chain: chain}
 	for found := range q.guards() {
-		if found.Strength > best.Strength {
+		isBetterShown := found.Strength == best.Strength && best.LacksRecord && !found.LacksRecord
+		if found.Strength > best.Strength || isBetterShown {
 			best = found
 		}
 		if best.Strength >= Suspected { // weaker evidence is also ranked by its details
@@ -300,8 +301,14 @@ func (c *guardedCall) branchOnOwnChange() Evidence {
 			n := c.testedCall(b)
 			return b != branch && n != c.Node && detects(b) && c.fd.EnclosingLock(endingIn(c.upper, n)).IsValid()
 		}
-		branch = cmp.Or(c.graph.SkippingBranch(c.block, repeatsUnderLock), branch) // the first test is then a shortcut
-		return c.tested(c.testedCall(branch), Racy, c.atBranch(verdict.StoredStateCheck, branch))
+		hasRecord := func(b *ir.Predicate) bool {
+			return detects(b) && slices.ContainsFunc(c.upper.Reads(b.From), c.changes.writesOwnTable)
+		}
+		// Before a test under a lock, the first one is only a shortcut.
+		branch = cmp.Or(c.graph.SkippingBranch(c.block, repeatsUnderLock), c.graph.SkippingBranch(c.block, hasRecord), branch)
+		found := c.tested(c.testedCall(branch), Racy, c.atBranch(verdict.StoredStateCheck, branch))
+		found.LacksRecord = !hasRecord(branch)
+		return found
 	}
 	return Evidence{}
 }

@@ -41,6 +41,8 @@ type Evidence struct {
 	Test, Guarded ir.Call
 	// InCallee reports whether the decision is made inside Test, whose caller only checks the error.
 	InCallee bool
+	// LacksRecord reports whether a Racy test reads a column of which the handler may only write a namesake.
+	LacksRecord bool
 	// CommitsFirst reports whether an Unlocked claim is known to be durable before the write runs.
 	CommitsFirst bool
 	// by is how a claim tells of a duplicate, and inHelper is the claim if a callee makes it.

@@ -78,6 +78,19 @@ func (t *footprint) detectsRepeat(reads []valueflow.Read) bool {
 	})
 }
 
+// writesOwnTable is like detectsRepeat for one value. If its table is known, neither a write to an
+// unknown table counts, nor one to a table that is only named after it.
+func (t *footprint) writesOwnTable(r valueflow.Read) bool {
+	read := heuristic.EntityName(normalizeTable(cmp.Or(r.Table, r.Entity)))
+	if read == "" || r.Field == "" || strings.Contains(r.Field, ".") {
+		return t.detectsRepeat([]valueflow.Read{r})
+	}
+	return slices.ContainsFunc(t.columns[heuristic.NormalizeColumn(r.Field)], func(name string) bool {
+		written := heuristic.EntityName(name) // a table may have a prefix that its type lacks
+		return written != "" && (strings.HasSuffix(written, read) || strings.HasSuffix(read, written))
+	})
+}
+
 // leaves reports whether no statement of the handler writes the column r or, if that is a nested field,
 // its row or an associated one. An assignment to a field of that name is then about something else,
 // such as a log entry.

@@ -57,6 +57,27 @@ func (fd *Finder) LockedLookup(chain *paths.Chain, e *ir.Effect) (look *ir.Node)
 	return look
 }
 
+// OwnGuard returns a call that may keep the write w from running again once it has run, or nil. That is a
+// lookup of a row that is inserted with it, or a claim that does not satisfy exclude.
+func (fd *Finder) OwnGuard(w paths.Witness, exclude func(ir.Call) bool) *ir.Node {
+	for _, at := range w.Path {
+		g := cfg.GraphOf(at.Func)
+		for n := range at.Func.Calls() {
+			testsResult := func(d cfg.Decision) bool { return TestsResult(d.Block, n) }
+			isLookedUp := func(x Access) bool { return !x.External && x.Inserts() && fd.looksUpRow(at.Func, n, x.Effect) }
+			switch {
+			case !g.Before(n, at.Node):
+			case skipsIfFound(g, n, at.Node) && fd.checks.callAccesses(at.Func, at.Node).has(isLookedUp):
+				return n
+			case !slices.ContainsFunc(g.Decisions(at.Node), testsResult), exclude(ir.Call{Func: at.Func, Node: n}):
+			case fd.stoppingClaim(at, n, normalizeTable(w.Effect.Table)).IsValid():
+				return n
+			}
+		}
+	}
+	return nil
+}
+
 // looksUpRow reports whether n reads the table of e by a key from the message and
 // changes nothing. A sum is about many rows.
 func (fd *code) looksUpRow(f *ir.Func, n *ir.Node, e *ir.Effect) bool {

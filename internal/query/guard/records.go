@@ -156,14 +156,17 @@ func (c *otherCall) clearingStrength() (best Strength) {
 	return best
 }
 
-// SkipsAnyRow reports whether g looks a row up by the message alone, and never gets to the call work
-// if it finds one, whatever the row holds.
+// SkipsAnyRow reports whether g looks a row up by its key alone, and never gets to the call work
+// if it finds one.
 func (fd *code) SkipsAnyRow(g *Check, work ir.Call) bool {
 	queries := fd.stepsBelow([]ir.Call{{Func: g.Func, Node: g.Node}}, fd.accessing(isLookup))
 	if len(queries) != 1 || work.Func != g.Func {
 		return false
 	}
-	isFilter := func(c store.Comparison) bool { return !fd.tracer.At(queries[0], c.Value).Has(ir.FromMessage) }
+	isFilter := func(c store.Comparison) bool {
+		isScope := c.Op == "=" && heuristic.ReferenceColumn.Matches(c.Name) // such as the tenant
+		return !isScope && !fd.tracer.At(queries[0], c.Value).Has(ir.FromMessage)
+	}
 	return !slices.ContainsFunc(store.FilterOf(queries[0].effect()).Comparisons, isFilter) &&
 		fd.prog.Outcomes.After(queries[0], outcome.OneRow).Runs([]ir.Call{work}) == outcome.Never
 }

@@ -84,6 +84,12 @@ func (fd *stateFinder) SkipsInState(g *Check, column, value string) ir.Outcome {
 	return ir.Unknown
 }
 
+// RunsInState reports whether the function of at may make that call when a stored column has the given value.
+func (fd *stateFinder) RunsInState(at ir.Call, column, value string) bool {
+	goal := at.Func.BlockOf(at.Node)
+	return rowState{finder: fd, column: column, value: value}.reaches(at.Func, func(i int) bool { return i == goal })
+}
+
 // A rowState evaluates branches on the assumption that a stored column has a value.
 type rowState struct {
 	finder        *stateFinder
