@@ -77,8 +77,8 @@ type checker struct {
 	inboxInserts   func() map[*ir.Node]bool
 	// keepsWrites holds whether a function is a dispatcher or fills a cache.
 	keepsWrites memo.Map[*ir.Func, bool]
-	// inputs holds the results of inputsOf.
-	inputs memo.Map[*ir.Node, []ir.LineageRef]
+	// inputs holds the results of dataOf.
+	inputs memo.Map[*ir.Node, callData]
 	// callersCommit holds whether the callers of a function commit after it has failed.
 	callersCommit map[*ir.Func]outcome.Answer
 

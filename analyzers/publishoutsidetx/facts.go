@@ -97,7 +97,7 @@ func (s candidate) mayDescribe(write recovery.Query) bool {
 	isWritten := func(r valueflow.Read) bool { return mayBeTableOf(write, r.Table) }
 	loadsRow := func(arg *ir.Lineage) bool { return slices.ContainsFunc(s.tracer.ReadsOf(s.Func, arg), isWritten) }
 	switch {
-	case s.mayShareValue(s.Func, publish, call):
+	case s.mayShareValue(publish, call):
 		return true
 	case write.Effect.Statement != nil && write.Effect.Statement.Returning: // a later call scans the row
 		return true
@@ -105,89 +105,53 @@ func (s candidate) mayDescribe(write recovery.Query) bool {
 	return slices.ContainsFunc(publish.ArgLineage, loadsRow)
 }
 
-// mayShareValue reports whether the arguments of two calls of f have a common source, or those of
+// mayShareValue reports whether the arguments of two calls have a common source, or those of
 // one are constant or not traced.
-func (c *checker) mayShareValue(f *ir.Func, publish, write *ir.Node) bool {
-	find := func(n *ir.Node) []ir.LineageRef { return inputsOf(f, n) }
-	sent, stored := c.inputs.Get(publish, find), c.inputs.Get(write, find)
-	isStored := func(r ir.LineageRef) bool {
-		return slices.ContainsFunc(stored, func(other ir.LineageRef) bool { return r == other || mayBelongTogether(f, r, other) })
-	}
-	isData := func(r ir.LineageRef) bool { // any other call may only wrap a constant
-		return r.Kind == ir.RefParam || r.Kind == ir.RefFree || r.Kind == ir.RefRead
-	}
-	isUnfollowed := func(r ir.LineageRef) bool { return r.Kind == ir.RefCapture || r.Kind == ir.RefDelta }
+func (s candidate) mayShareValue(publish, write *ir.Node) bool {
 	switch {
 	case publish.SharesOrigin(write), publish.UsesResultOf(write):
 		return true
 	case runsClosure(publish), runsClosure(write): // the closure has the arguments
 		return true
-	case !slices.ContainsFunc(sent, isData), !slices.ContainsFunc(stored, isData):
-		return true
-	case slices.ContainsFunc(sent, isUnfollowed), slices.ContainsFunc(stored, isUnfollowed):
+	}
+	sent, stored := s.inputs.Get(publish, s.dataOf), s.inputs.Get(write, s.dataOf)
+	isUntraced := func(d callData) bool { return len(d.params) == 0 && d.from&(ir.FromMessage|ir.FromStored) == 0 }
+	if isUntraced(sent) || isUntraced(stored) || sent.from&stored.from&^ir.FromConst != 0 {
 		return true
 	}
-	return slices.ContainsFunc(sent, isStored) || slices.Contains(sent, ir.LineageRef{Kind: ir.RefCall, Index: write.ID})
+	// A caller may take two parameters from one entity, as in move(parcelID, userID). Only structs
+	// of different types are told apart.
+	return slices.ContainsFunc(sent.params, func(x *ir.Param) bool {
+		return slices.ContainsFunc(stored.params, func(y *ir.Param) bool { return !x.Record || !y.Record || x.Type == y.Type })
+	})
 }
 
-// mayBelongTogether reports whether a and b are inputs of f that its callers may take from one entity, as
-// in move(parcelID, userID). Only structs of different types are told apart.
-func mayBelongTogether(f *ir.Func, a, b ir.LineageRef) bool {
-	input := func(r ir.LineageRef) *ir.Param {
-		switch {
-		case r.Kind == ir.RefParam && r != theMessage:
-			return &f.Params[r.Index]
-		case r.Kind == ir.RefFree:
-			return &f.Free[r.Index]
-		}
-		return nil
-	}
-	x, y := input(a), input(b)
-	if x == nil || y == nil {
-		return false
-	}
-	return !x.Record || !y.Record || x.Type == y.Type
+// callData holds the parameters and other sources from which the arguments of a call are computed.
+type callData struct {
+	params []*ir.Param
+	from   ir.Sources
 }
 
-// theMessage stands among the inputs of a call for the delivery that its function handles.
-var theMessage = ir.LineageRef{Kind: ir.RefParam, Index: -1}
-
-// inputsOf returns the parameters, captured variables and calls of f from which the arguments of n
-// are computed. It omits the receiver, contexts and handles, which all calls share.
-func inputsOf(f *ir.Func, n *ir.Node) []ir.LineageRef {
-	isShared := func(r ir.LineageRef) bool {
-		if r.Kind != ir.RefParam {
-			return false
+// dataOf traces the arguments of n. It omits the receiver,
+// contexts and handles, which all calls share.
+func (s candidate) dataOf(n *ir.Node) (d callData) {
+	f := s.Func
+	for i, arg := range n.ArgLineage {
+		if i == 0 && n.Recv && n.Entry == nil { // that of a library may be a query with its operands
+			continue
 		}
-		param := f.Params[r.Index]
-		isHandle := param.Class != "" && param.Class != catalog.Message
-		isReceiver := f.Method && r.Index == 0
-		isContext := param.Type == "Context" && !param.Request
-		return isReceiver || isContext || isHandle
+		inputs := s.tracer.InputsAt([]ir.Call{{Func: f}}, arg)
+		d.from |= inputs.Rest
+		for _, r := range inputs.Params {
+			switch param := &f.Params[r.Index]; {
+			case f.Method && r.Index == 0:
+			case param.Type == "Context" && !param.Request:
+			case param.Class == "", param.Class == catalog.Message:
+				d.params = append(d.params, param)
+			}
+		}
 	}
-	operands := func(r ir.LineageRef) (inputs []ir.LineageRef) {
-		switch {
-		case r.Kind == ir.RefRead, r.Kind == ir.RefMutation:
-			return []ir.LineageRef{{Kind: ir.RefCall, Index: r.Index}}
-		case r.Kind != ir.RefCall, f.Node(r.Index) == nil:
-			return nil
-		}
-		for _, arg := range f.Node(r.Index).ArgLineage {
-			if arg == nil {
-				continue
-			}
-			if arg = arg.Flatten(); arg.Sources.Has(ir.FromMessage) {
-				inputs = append(inputs, theMessage)
-			}
-			for _, r := range arg.Refs {
-				if !isShared(r) {
-					inputs = append(inputs, ir.LineageRef{Kind: r.Kind, Index: r.Index})
-				}
-			}
-		}
-		return inputs
-	}
-	return slices.Collect(cfg.Reachable(operands, operands(ir.LineageRef{Kind: ir.RefCall, Index: n.ID})...))
+	return d
 }
 
 func runsClosure(n *ir.Node) bool {

@@ -98,3 +98,23 @@ func Setup() { Work(handle) }
 		}
 	}
 }
+
+// A failed publish that requeues its delivery is repeated, whatever becomes of another publish.
+func TestRequeuedBesideLostPublish(t *testing.T) {
+	for answer, want := range map[string]int{"m.Nack(false, true); return": 1, "if len(id) > 9 { m.Nack(false, true); return }": 2} {
+		src := `func Run() { in, _ := ch.Consume("in", "", false, false, false, false, nil); for m := range in { handle(m, m.MessageId) } }
+func handle(m amqp.Delivery, id string) {
+	if len(m.Body) > 0 {
+		set(id, "waiting")
+		if err := send(id); err != nil { ` + answer + ` }
+	} else {
+		set(id, "failed")
+		if err := send(id); err != nil { println() }
+	}
+	m.Ack(false)
+}`
+		if found := check.Findings(Name, Run, enginetest.BuildWith(t, factSettings, factDeclarations+src).Result, nil); len(found) != want {
+			t.Errorf("%s: got %d findings, want %d", answer, len(found), want)
+		}
+	}
+}

@@ -336,16 +336,37 @@ func (s candidate) mayReturnEarly(f *ir.Func) bool {
 // hidesFailedPublish reports whether f, which is or encloses the function of s, may
 // acknowledge the message after this publish fails.
 func (s candidate) hidesFailedPublish(f *ir.Func) bool {
+	if f == s.Func && s.requeuesOnFailure() { // whatever it does after another failure
+		return false
+	}
 	if f == s.Func && s.Site().PropagatesError(s.prog.Program) {
 		return s.walker.MayReturnWith(f.Symbol, ackedAfterFailure) // any hidden error is that of another publish
 	}
 	return s.hidesFailure(f, publishFailed)
 }
 
+// requeuesOnFailure reports whether every failure of the publish of s leads to a request for a redelivery.
+func (s candidate) requeuesOnFailure() bool {
+	if !s.Func.Any(func(n *ir.Node) bool { return n.HasEffect(requeues) }) {
+		return false
+	}
+	watch := func(e outcome.Event, _ outcome.Marks) (outcome.Marks, bool) {
+		return 0, e.Node.Delivery || summary.CallReaches(s.prog.Summary, e.Node, ir.Receives)
+	}
+	after := s.prog.Outcomes.Ask(outcome.Question{Path: s.Site().Path, Outcome: outcome.Fails, Watch: watch})
+	otherwise, _ := after.Ends(func(e outcome.Ending) bool {
+		return e.How != outcome.Stops || e.At.ForOtherItem || !e.At.Node.HasEffect(requeues)
+	})
+	return otherwise == outcome.Never
+}
+
+func requeues(e *ir.Effect) bool {
+	return e.Kind == catalog.Requeue || (e.Kind == catalog.Nack && !e.Drops)
+}
+
 // rejectsOnFailure reports whether the function of s answers a failed publish by rejecting
 // the delivery, and never by requeueing it.
 func (c *checker) rejectsOnFailure(s *paths.Candidate) bool {
-	requeues := func(e *ir.Effect) bool { return e.Kind == catalog.Requeue || (e.Kind == catalog.Nack && !e.Drops) }
 	at := s.Site().Path[0]
 	if !mayLoseMessage(s) || !c.prog.Summary.Reach(at.Func.Symbol).Has(ir.Receives) {
 		return false
