@@ -22,8 +22,8 @@ var proofs = map[verdict.Code]string{
 // unprotected lists the reasons for which a site is unknown although its code was read and has
 // no protection. Only the harm is in doubt, and the old protection shows that it matters.
 var unprotected = []verdict.Code{
-	verdict.AutoAckReplay, verdict.BestEffort, verdict.CategoryOff, verdict.DuplicateEvent, verdict.MessageIDUnset,
-	verdict.NotificationName, verdict.OrderAssumed, verdict.OwnProgress, verdict.ReadModifyWrite,
+	verdict.AutoAckReplay, verdict.BestEffort, verdict.CategoryOff, verdict.DuplicateEvent, verdict.FailureUnproven,
+	verdict.MessageIDUnset, verdict.NotificationName, verdict.OrderAssumed, verdict.OwnProgress, verdict.ReadModifyWrite,
 	verdict.RecreatedRow, verdict.StableValueName, verdict.UnrelatedWrite,
 }
 
