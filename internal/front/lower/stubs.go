@@ -21,8 +21,17 @@ func (ix *abstractIndex) isStub(fn *ssa.Function) bool {
 		return false
 	case fn.Signature.Recv() != nil:
 		return ix.isStubType(fn.Signature.Recv().Type())
+	case isConstructor(fn):
+		return false
 	}
 	return isBlank(fn) && namesAccess(fn.Name())
+}
+
+// isConstructor reports whether the only result of fn is a struct, or a pointer to one. Returning
+// a literal is all that such a function is meant to do.
+func isConstructor(fn *ssa.Function) bool {
+	results := fn.Signature.Results()
+	return results.Len() == 1 && ssax.StructOf(results.At(0).Type()) != nil
 }
 
 // namesAccess reports whether a function is named like an operation of a store, inbox or broker.

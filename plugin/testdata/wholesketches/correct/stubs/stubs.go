@@ -27,3 +27,15 @@ func Pay(db *DB, q *Queue, p *Payment) error {
 	}
 	return nil
 }
+
+type Date struct{ Of string }
+
+// PublishDate is a constructor, and no stub of a publisher.
+func PublishDate(of string) Date { return Date{Of: of} }
+
+func Schedule(db *DB, p *Payment) (Date, error) {
+	if err := db.Transaction(func(tx *Tx) error { return tx.Save(p) }); err != nil {
+		return Date{}, err
+	}
+	return PublishDate(p.ID), nil
+}
