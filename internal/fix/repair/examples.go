@@ -84,7 +84,7 @@ func (p *planner) showOutbox() {
 	case s.isNoSQL:
 		p.showForStore("The outbox must be in the store of the write.", "placeOrder", "relay")
 	default:
-		p.step("For an SQL database, generate an outbox and apply its migration. A module has only one, so if the plan of another finding runs scaffold with -wire, follow that plan first.",
+		p.step("For an SQL database, generate an outbox and apply its migration. A module has only one, so if the plan of another finding generates a wired outbox, follow that plan first.",
 			"deliverylint scaffold outbox -broker custom -driver "+cmp.Or(s.example, "sql")+"\ngo mod tidy")
 		p.showForStore("Here send is your publisher, which must wait for the broker and return its error. Pass on any headers and options that it sends today. "+
 			"Delete the direct publish, and any code that undoes the write if it fails.", "placeOrder", "relay")
