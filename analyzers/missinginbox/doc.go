@@ -140,8 +140,7 @@
 //
 //   - The write is behind a duplicate check, which the rule checkthenact verifies.
 //   - The broker never redelivers: core NATS, Redis channels and AMQP with autoAck. Kafka
-//     redelivers unless the offset is committed first, as by kafka-go's ReadMessage without
-//     a CommitInterval.
+//     redelivers in every commit mode.
 //   - Only unreachable code creates the Asynq task.
 //   - Names suggest a log, a metric, or a counter of attempts or views.
 //

@@ -40,8 +40,6 @@ func noRepeatedChange(s *candidate) verdict.Reason { return s.harmless }
 // one whose acknowledgement mode comes from a configuration file. The write may be unsafe.
 func uncertainRedelivery(s *candidate) verdict.Reason {
 	switch h := &s.chain.Handler; {
-	case h.ModeCall.Node.Mode().CommitsFirst: // only its producer can repeat a message; earlyack reports the loss
-		return verdict.AutoAckReplay.With(h.Broker)
 	case guard.MayBeRedelivered(h):
 		return verdict.Reason{}
 	case h.Ack == "":
