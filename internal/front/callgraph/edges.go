@@ -28,7 +28,7 @@ func (p *Graph) Edges() Edges {
 
 func (p *Graph) addEdges(f *ir.Func, n *ir.Node) {
 	var symbols []string
-	if !n.CallsParameter() {
+	if !n.CallsParameter() || slices.Contains(p.soleAdapters, n.Dynamic.LocationKey(f.Symbol)) {
 		symbols = slices.Concat(p.PossibleCallees(f, n), p.Omitted(f, n))
 	}
 	for _, arg := range n.Args {

@@ -21,6 +21,7 @@ func (p *Linker) linkFuncs() {
 		}
 	}
 	p.bindWrapperArgs()
+	p.bindSoleAdapters()
 	for _, key := range p.flow.locations() {
 		if p.flow.holdsReceiver(key) {
 			continue
@@ -40,6 +41,20 @@ func (p *Linker) linkFuncs() {
 		}
 	}
 	p.lowerer.Drain()
+}
+
+// bindSoleAdapters makes the call in the method of an adapter type direct if the whole program
+// converts only one function to that type. It then joins no unrelated callers.
+func (p *Linker) bindSoleAdapters() {
+	if !p.out.prog.Whole {
+		return
+	}
+	for _, receiver := range slices.Compact(slices.Sorted(slices.Values(p.adapters))) {
+		if found := p.flow.search(allEdges).location(receiver); !found.open && len(found.funcs) == 1 {
+			p.flow.assign(receiver, found.funcs[0])
+			p.out.soleAdapters = append(p.out.soleAdapters, receiver)
+		}
+	}
 }
 
 // bindWrapperArgs records the functions that are passed to function values:

@@ -30,6 +30,8 @@ type Graph struct {
 	// soleFuncs holds the callee of each called value that has one definition and no
 	// entry in funcsIn.
 	soleFuncs map[*ir.Value]string
+	// soleAdapters holds the location keys of the receivers that can be only one function.
+	soleAdapters []string
 	// products holds the callees of each other called value that a call returns.
 	products map[*ir.Value][]string
 

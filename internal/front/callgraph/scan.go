@@ -152,6 +152,8 @@ func (p *Linker) scanAdapter(v ssa.Value) {
 			if key = AdapterKey(pkg.Path(), fn.Name()); pkg.Path() == "net/http" {
 				continue
 			}
+		} else {
+			p.adapters = append(p.adapters, key)
 		}
 		p.flow.merge(key, v)
 	}

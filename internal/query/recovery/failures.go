@@ -16,7 +16,26 @@ func (s *Steps) after(send Query, o outcome.Outcome) *outcome.Result {
 	if o == outcome.Fails && send.Effect != nil && send.Effect.Confirm == "async" && !send.Library.ErrResult {
 		o = outcome.Rejected // queueing the message cannot fail
 	}
-	return s.index.prog.Outcomes.After(send.Path, o)
+	result := s.index.prog.Outcomes.After(send.Path, o)
+	if o == outcome.Fails && !result.IsComplete() {
+		return s.index.prog.Outcomes.After(s.withoutPublisher(send.Path), o)
+	}
+	return result
+}
+
+// withoutPublisher shortens the path of a send by the functions that write nothing and always return
+// its error. A relay and its publisher may be too much to evaluate together.
+func (s *Steps) withoutPublisher(path []ir.Call) []ir.Call {
+	prog := s.index.prog
+	for len(path) > 1 {
+		caller, last := path[len(path)-2], path[len(path)-1]
+		getsError := caller.Node.Kind == ir.NodeCall && caller.Node.ErrResult && slices.Contains(prog.Calls.PossibleCallees(caller.Func, caller.Node), last.Func.Symbol)
+		if !getsError || prog.Summary.Reach(last.Func.Symbol).Has(ir.Writes) || !prog.Outcomes.PropagatesError(last.Func, last.Node) {
+			break
+		}
+		path = path[:len(path)-1]
+	}
+	return path
 }
 
 // afterFailure returns whether mark covers a row whose send has failed.

@@ -267,13 +267,14 @@ func (p *Index) brokenMailbox(m *Mailbox) verdict.Reason {
 }
 
 func (p *Index) lossyRelay(r *Relay) verdict.Reason {
+	isUnproven := func(send Query) bool { return !p.StepsOf(r).Marking(send).Reason.IsSafe() }
 	switch {
 	case !p.IsStarted(r.Func):
 	case p.losesRows(r):
 		return verdict.RelayUnresolved.With("the relay can mark a row that it has not published").At(r.Func.Pos.Start())
 	case p.StepsOf(r).hasUnfollowedFailure():
 		return verdict.RelayUnresolved.With("a failed send may not prevent the mark").At(r.Func.Pos.Start())
-	case len(r.Deliveries()) == 0:
+	case len(r.Deliveries()) == 0, slices.ContainsFunc(r.Deliveries(), isUnproven):
 		if n := p.droppedSends.Get(r, p.findDroppedSend); n != nil {
 			return verdict.RelayUnresolved.With("the relay's publisher discards the error of " + n.Text).At(n.Pos.Start())
 		}
@@ -282,7 +283,7 @@ func (p *Index) lossyRelay(r *Relay) verdict.Reason {
 }
 
 // findDroppedSend returns a call below r whose failure the publisher of r reports as a success, or nil.
-// It serves a relay whose own way from a row to its mark was not followed, such as a generated one:
+// It serves a relay whose own way from a row to its mark was not proved, such as a generated one:
 //
 //	outbox.PublisherFunc(func(ctx context.Context, m outbox.Message) error { bus.Publish(m); return nil })
 func (p *Index) findDroppedSend(r *Relay) *ir.Node {
