@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"math"
 	"slices"
-	"sync"
 
 	"github.com/deliverylint/deliverylint/internal/base/limit"
 	"github.com/deliverylint/deliverylint/internal/ir"
@@ -155,9 +154,9 @@ const (
 	fixpoint
 )
 
-func newJoin(s, t *state, why purpose) *join {
+func newJoin(s, t *state, why purpose) join {
 	s.run.steps += 4 + (len(s.heap)+len(s.facts))/8
-	j := &join{s: s, t: t, out: new(*s), widen: why == fixpoint}
+	j := join{s: s, t: t, out: new(*s), widen: why == fixpoint}
 	if slices.ContainsFunc(s.choices, func(c choice) bool { return c.told && slices.Contains(t.choices, c.opposite()) }) {
 		j.cause = told
 	}
@@ -166,7 +165,13 @@ func newJoin(s, t *state, why purpose) *join {
 	if why == trial && j.lost > 0 {
 		return j
 	}
-	live := sync.OnceValue(s.liveObjects)
+	var live map[hash]bool
+	isLive := func(root hash) bool {
+		if live == nil {
+			live = s.liveObjects()
+		}
+		return live[root]
+	}
 	j.out.heap = s.heap.combine(t.heap, func(slot int, x, y *value) *value {
 		switch root := s.run.objects.names[slot]; {
 		case why == trial && j.lost > 0: // the result will not be used
@@ -179,12 +184,15 @@ func newJoin(s, t *state, why purpose) *join {
 			return j.values(root, x, y)
 		case x == nil, y == nil, x.id == y.id:
 			return cmp.Or(x, y)
-		case why != forced && !live()[root]:
+		case why != forced && !isLive(root):
 			return y
 		default:
 			return j.values(root, x, y)
 		}
 	})
+	if why == trial && j.lost > 0 {
+		return j
+	}
 	j.out.facts = s.facts.combine(t.facts, func(_ int, x, y *value) *value {
 		if x != nil && (y == nil || x.id != y.id || !sameBounds(x, y)) {
 			j.grown = true
@@ -196,9 +204,10 @@ func newJoin(s, t *state, why purpose) *join {
 	return j
 }
 
-// liveObjects returns the objects that s can still refer to.
+// liveObjects returns the objects that s can still refer to. The next call reuses the map.
 func (s *state) liveObjects() map[hash]bool {
-	live := map[hash]bool{}
+	live := s.run.live
+	clear(live)
 	var mark func(values ...*value)
 	mark = func(values ...*value) {
 		for _, v := range values {
@@ -302,7 +311,7 @@ func (j *join) parts(variable hash, x, y *value) *value {
 		return nil
 	}
 	out := *x
-	out.tags, out.elems = x.tags|y.tags, nil
+	out.tags, out.elems = x.tags|y.tags, make([]*value, 0, len(x.elems))
 	switch x.kind {
 	case record:
 		for _, key := range y.keys {

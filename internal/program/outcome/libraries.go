@@ -193,7 +193,7 @@ func (c *call) succeed(operands []*value) *value {
 	}
 	why := s.digest(id, operands...)
 	if hasEffect {
-		why = newSymbol(id, 0)
+		why.id, why.tags = id, 0
 	}
 	if !hasEffect || c.run.does(c.node, catalog.Receive) {
 		why = why.ofItem(c.itemAt(s, c.at))

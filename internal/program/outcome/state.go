@@ -101,6 +101,9 @@ func (m memory) get(slot int) *value {
 }
 
 func (m memory) with(slot int, v *value) memory {
+	if v != nil && m.get(slot) == v {
+		return m
+	}
 	p := new(page)
 	i := slot / len(p)
 	if old := m.page(i); old != nil {
@@ -195,12 +198,25 @@ func (s *state) load(p *value) *value {
 	root, path := p.object()
 	v := s.stored(root)
 	if v == nil {
-		v = initial(root, p.tags)
+		return s.refined(initialPart(root, path, p.tags))
 	}
 	for _, key := range path {
 		v = v.part(key)
 	}
 	return s.refined(v.ofItem(p.tags))
+}
+
+// initialPart returns a part of the initial contents of an object, as loaded through a pointer
+// with the tags t. It is the most frequent load, so it builds one symbol rather than one for each key.
+func initialPart(root hash, path []*value, t tags) *value {
+	v := initial(root, t)
+	for _, key := range path { // as in value.lookup
+		v.id, v.tags = hash(0).mix(v.id).mix(key.id), v.tags|key.tags
+	}
+	if item := t & anyItem; item != 0 {
+		v.tags = v.tags&^anyItem | item
+	}
+	return v
 }
 
 func (s *state) store(p, v *value) {

@@ -127,12 +127,19 @@ func (s *State) clone() *State { return new(State).assign(s) }
 func (s *State) assign(t *State) *State {
 	s.Local, s.Inherited, s.defers = t.Local, t.Inherited, t.defers
 	s.failed, s.expected, s.appends = t.failed, t.expected, t.appends
-	s.Txs = append(s.Txs[:0], t.Txs...)
-	s.outcomes = append(s.outcomes[:0], t.outcomes...)
-	s.vals = append(s.vals[:0], t.vals...)
-	s.loops = append(s.loops[:0], t.loops...)
-	s.witness = append(s.witness[:0], t.witness...)
+	overwrite(&s.Txs, t.Txs)
+	overwrite(&s.outcomes, t.outcomes)
+	overwrite(&s.vals, t.vals)
+	overwrite(&s.loops, t.loops)
+	overwrite(&s.witness, t.witness)
 	return s
+}
+
+// overwrite makes *to a copy of from. Most lists of a state are empty, and cost nothing here.
+func overwrite[S ~[]E, E any](to *S, from S) {
+	if *to = (*to)[:0]; len(from) > 0 {
+		*to = append(*to, from...)
+	}
 }
 
 // set sets a bit of the path (tx -1) or of the transaction at an index.
