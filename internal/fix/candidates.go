@@ -119,14 +119,31 @@ func (s *Site) declName() string {
 // selectsRows reports whether the function of s, or one that it calls, may use a field to find
 // rows in a database. A copy in a variable may be used in that way, and is not followed.
 func (s *Site) selectsRows(field *types.Var) bool {
-	for _, fn := range s.Below(s.Body()) {
-		for id, v := range fn.VarsIn(fn.Node) {
-			if v.Origin() == field.Origin() && fn.Enclosing(id).findsRows() {
-				return true
-			}
+	for _, use := range s.Module.fieldUses.Get(s.Body(), s.fieldUsesBelow)[field.Origin()] {
+		if use.fn.Enclosing(use.id).findsRows() {
+			return true
 		}
 	}
 	return false
+}
+
+// A fieldUse is a mention of a field in a function.
+type fieldUse struct {
+	fn *Func
+	id *ast.Ident
+}
+
+// fieldUsesBelow returns the uses of each field in body and in the functions that it calls.
+func (s *Site) fieldUsesBelow(body ast.Node) map[*types.Var][]fieldUse {
+	uses := map[*types.Var][]fieldUse{}
+	for _, fn := range s.Below(body) {
+		for id, v := range fn.VarsIn(fn.Node) {
+			if v.IsField() {
+				uses[v.Origin()] = append(uses[v.Origin()], fieldUse{fn, id})
+			}
+		}
+	}
+	return uses
 }
 
 // findsRows is like selectsRows for the value at the site.

@@ -28,6 +28,7 @@ type claimFinder struct {
 	claims     memo.Search[claimQuery, Evidence]
 	callClaims memo.Map[claimCall, Evidence]
 	mereClaims memo.Map[ir.Call, bool] // see onlyClaims
+	tables     claimTables
 	claimIndex func() claimIndex
 	rowLookups memo.Map[*ir.Node, []*ir.Node] // by insert; see createsMissingRow
 }
@@ -50,6 +51,7 @@ type claimCall struct {
 
 // findClaim returns the first claim that n or its callees make, or no evidence.
 func (fd *claimFinder) findClaim(q claimQuery, n *ir.Node) Evidence {
+	q = fd.generalized(q)
 	return fd.callClaims.Get(claimCall{q, fd, n}, func(claimCall) Evidence { return fd.searchClaim(q, n) })
 }
 
@@ -182,6 +184,7 @@ func (c claimCall) claimInCallee() Evidence {
 // findClaimIn returns the first claim among the calls of q.f whose outcome its callers can learn,
 // with the signal that they get.
 func (fd *claimFinder) findClaimIn(q claimQuery) Evidence {
+	q = fd.generalized(q)
 	return fd.claims.Visit(q, func() Evidence {
 		for n := range q.f.Calls() {
 			if callsParameter(n) {
@@ -517,6 +520,7 @@ func handlesConflict(e *ir.Effect) bool {
 }
 
 // isOnGuardedTable reports whether the effect and the guarded write have the same table.
+// findTableUse must list each effect for which that matters.
 func (c claimEffect) isOnGuardedTable() bool {
 	return c.table != "" && normalizeTable(c.e.Table) == c.table
 }
