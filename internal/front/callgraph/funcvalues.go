@@ -43,8 +43,9 @@ func (p *Linker) linkFuncs() {
 	p.lowerer.Drain()
 }
 
-// bindSoleAdapters makes the call in the method of an adapter type direct if the whole program
-// converts only one function to that type. It then joins no unrelated callers.
+// bindSoleAdapters makes the call in the PublisherFunc of a generated outbox direct, if the whole
+// program converts only one function to that type. Other adapters stay indirect: they dispatch to
+// handlers or wrap middleware, which must not be walked as part of every caller of their interface.
 func (p *Linker) bindSoleAdapters() {
 	if !p.out.prog.Whole {
 		return

@@ -33,7 +33,7 @@ type Linker struct {
 	ifaceArgs map[string][]funcArgument
 	// wrapperCalls holds the calls of function values that are passed a function.
 	wrapperCalls []*ssa.CallCommon
-	// adapters holds the location keys of the receivers of the module's adapter types.
+	// adapters holds the location keys of the receivers of PublisherFunc in generated outboxes.
 	adapters []string
 	// factories holds the scanned functions that return a function, by symbol.
 	factories map[string]*ssa.Function

@@ -152,11 +152,17 @@ func (p *Linker) scanAdapter(v ssa.Value) {
 			if key = AdapterKey(pkg.Path(), fn.Name()); pkg.Path() == "net/http" {
 				continue
 			}
-		} else {
+		} else if isOutboxPublisher(v.Type()) {
 			p.adapters = append(p.adapters, key)
 		}
 		p.flow.merge(key, v)
 	}
+}
+
+// isOutboxPublisher reports whether t is the adapter type of a generated outbox.
+func isOutboxPublisher(t types.Type) bool {
+	named := ssax.NamedOf(t)
+	return named != nil && named.Obj().Name() == "PublisherFunc" && named.Obj().Pkg().Scope().Lookup("NewRelay") != nil
 }
 
 // AdapterKey returns the location key of the functions converted to a library's
