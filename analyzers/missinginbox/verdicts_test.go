@@ -57,6 +57,7 @@ func TestGuardVerdicts(t *testing.T) {
 		"rows consumed without a transaction":   {take, add, verdict.Finding},
 		"rows that stay":                        {begin + amount, add, verdict.Finding},
 		"difference to the stored value":        {begin + `var old int;` + strings.Replace(amount, "&n", "&old", 1) + `db.Exec("UPDATE t SET m = $2 WHERE id = $1", id, n); n -= old`, add, verdict.PossibleGuard},
+		"join with consumed rows":               {begin + `db.Exec("DELETE FROM t WHERE id = $1", id)`, add + " AND EXISTS (SELECT 1 FROM t WHERE t.id = $1)", verdict.PossibleGuard},
 		"upsert that tells whether it inserted": {begin + `var fresh bool; db.QueryRow("INSERT INTO t (id) VALUES ($1) ON CONFLICT (id) DO UPDATE SET id = $1 RETURNING xmax = 0", id).Scan(&fresh); if !fresh { return nil }`, add, verdict.PossibleGuard},
 		"claim in the statement":                {"", "WITH c AS (INSERT INTO v (id) VALUES ($1) ON CONFLICT DO NOTHING RETURNING id) " + add + " AND EXISTS (SELECT 1 FROM c)", verdict.PossibleGuard},
 		"version from the message":              {"", "UPDATE u SET n = n + 1, version = version + 1 WHERE id = $1 AND version = $2", verdict.PossibleGuard},

@@ -66,6 +66,7 @@ func TestDuplicateCases(t *testing.T) {
 			func exec(q string, args ...any) error { _, err := db.Exec(q, args...); return err };` + schema,
 
 		"checkedPrecondition": `if db.QueryRow("UPDATE carts SET c = 'b' WHERE id = $1 <<AND c < 'b'~>> RETURNING c", id).Scan(new(string)) != nil { return nil }`,
+		"changedJoinedTable":  `db.Exec("DELETE FROM <<holds~carts>>") --- UPDATE orders SET total = total + $2 WHERE id IN (SELECT id FROM holds)`,
 		"changedOperand": begin + `var n string; db.QueryRow("SELECT n FROM holds WHERE id = $1", id).Scan(&n)
 			db.Exec("UPDATE holds SET <<n~d>> = 0"); value = n`,
 	} {

@@ -29,6 +29,7 @@ func (fd *Finder) IndirectGuard(chain *paths.Chain) verdict.Reason {
 			(*repeatedWrite).checkedPrecondition,
 			(*repeatedWrite).insertAfterUpdate,
 			(*repeatedWrite).conditionalSum,
+			(*repeatedWrite).changedJoinedTable,
 			(*repeatedWrite).changedOperand,
 		); why.IsValid() {
 			return why
@@ -129,6 +130,27 @@ func (w *repeatedWrite) conditionalSum() verdict.Reason {
 			if branch := w.fd.storedStateBranch(upper, cfg.GraphOf(set.Func), set.At.Block, w.changes); branch != nil {
 				return verdict.PossibleGuard.With("in " + set.Func.Name).At(branch.Pos.Start())
 			}
+		}
+	}
+	return verdict.Reason{}
+}
+
+// changedJoinedTable recognizes a statement that reads another table which the handler
+// writes:
+//
+//	UPDATE stock SET n = n + 1 WHERE id IN (SELECT item FROM holds)
+//	DELETE FROM holds
+//
+// A second run is likely to select other rows, or none.
+func (w *repeatedWrite) changedJoinedTable() verdict.Reason {
+	s := w.e.Statement
+	if s == nil {
+		return verdict.Reason{}
+	}
+	for _, table := range s.Tables {
+		changed := table != w.e.Table && w.changes.written[normalizeTable(table)]
+		if changed && (w.atomic || slices.Contains(s.Consulted, table)) {
+			return verdict.PossibleGuard.With("the rows of " + table)
 		}
 	}
 	return verdict.Reason{}
