@@ -45,6 +45,20 @@ func (c *checker) claimOfUnseenWork(g *guard.Check) verdict.Reason {
 	return purposeIf(hasExternalClaim(g) && c.p.Handlers.Reaches(g.Func.Symbol), "no effect was found behind the claim")
 }
 
+// unseenEndpoint recognizes HTTP middleware whose check precedes an endpoint that the walk does not see:
+//
+//	tx.Exec("INSERT INTO requests ..."); c.Next(); tx.Commit()
+//
+// Nothing shows that the endpoint writes in the transaction of the claim.
+func (c *checker) unseenEndpoint(check ir.Call) verdict.Reason {
+	for n := range check.Func.Calls() {
+		if catalog.RunsNextHTTPHandler(n.Static, n.Iface, n.Method) && c.callsUnseenHandler(check.Func, n) {
+			return verdict.HandleUnresolved.With("the writes behind " + n.Text + " were not followed").At(n.Pos.Start())
+		}
+	}
+	return verdict.Reason{}
+}
+
 // claimWithoutKey recognizes a plain insert whose error is tested, although the schema shows no unique key
 // that both deliveries fill alike. The test is then about another failure, and stops no duplicate.
 func (c *checker) claimWithoutKey(g *guard.Check) verdict.Reason {

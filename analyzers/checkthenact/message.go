@@ -201,6 +201,7 @@ func (c *checker) describeCheck(g *guard.Check, v violation) *finding.DuplicateC
 	d := &finding.DuplicateCheck{
 		Effect:       effect.ReportedFrame().Node.Pos.Start(),
 		StoredEffect: isDatabaseEffect(effect.Effect),
+		UnseenEffect: effect.Effect == nil,
 		MarksFirst:   v.Category == markBefore || v.Category == stateBefore,
 	}
 	switch {

@@ -85,7 +85,7 @@ var repairs = map[string]string{
 
 // Advice says in a few words how to repair f.
 func Advice(f *finding.Finding) string {
-	if f.Category == category.MarkBeforeEffect && f.Check != nil && !f.Check.StoredEffect { // no transaction can cover the work
+	if f.Category == category.MarkBeforeEffect && f.Check != nil && f.Check.IsOutsideDatabase() { // no transaction can cover the work
 		return cmp.Or(f.Remedy, "mark the message only after the work has succeeded, and make that work safe to repeat")
 	}
 	if ClaimsByStatus(f) {

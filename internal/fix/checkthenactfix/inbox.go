@@ -19,6 +19,8 @@ import (
 func fixWithInbox(p *fix.Package, f *finding.Finding) []finding.Fix {
 	d := f.Check
 	switch {
+	case d.UnseenEffect:
+		return fix.Decline("the work is in a handler that the analysis did not follow", "record the message in the transaction of that work")
 	case !d.StoredEffect:
 		return fix.Decline("the effect is outside the database, so no transaction can cover it", "give the effect an idempotency key that comes from the message")
 	case d.Record == finding.Status:

@@ -50,7 +50,7 @@ func (p *planner) needsOutbox() bool {
 // needsClaim reports whether the finding is about a repeated effect that a transaction can cover.
 func (p *planner) needsClaim() bool {
 	if p.f.Check != nil {
-		return p.f.Check.StoredEffect
+		return !p.f.Check.IsOutsideDatabase()
 	}
 	return p.f.Rule == rulename.MissingInbox || p.f.Rule == rulename.CheckThenAct
 }

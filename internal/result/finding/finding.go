@@ -76,10 +76,15 @@ type DuplicateCheck struct {
 	// StoredEffect reports whether the effect is a write to a database, and MarksFirst
 	// whether the record precedes it.
 	StoredEffect, MarksFirst bool
-	Record                   RecordKind
+	// UnseenEffect reports whether the effect is a call of a handler that was not followed.
+	UnseenEffect bool
+	Record       RecordKind
 	// Table is set if the check only tests whether a row with its key exists there.
 	Table string
 }
+
+// IsOutsideDatabase reports whether the effect is known to be one that no transaction can cover.
+func (c *DuplicateCheck) IsOutsideDatabase() bool { return !c.StoredEffect && !c.UnseenEffect }
 
 // A RecordKind says how code notes that it has handled a message.
 type RecordKind uint8
