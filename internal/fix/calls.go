@@ -124,7 +124,7 @@ func (m *Module) findFunc(pos token.Position) *Func {
 		}
 		file, err := p.open(pos.Filename)
 		if err != nil {
-			file = &File{Package: p, Name: pos.Filename, Syntax: syntax, tokens: tokens}
+			file = m.readOnly.Get(syntax, p.forReading)
 		}
 		for _, n := range file.PathTo(tokens.LineStart(pos.Line) + token.Pos(pos.Column-1)) {
 			switch n.(type) {

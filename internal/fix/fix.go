@@ -102,17 +102,35 @@ func (p *Package) open(name string) (*File, error) {
 	case slices.ContainsFunc(p.Files, importsC):
 		return nil, errors.New("the package uses cgo")
 	}
-	f := &File{Package: p, Name: name, Syntax: p.Files[i], tokens: p.Fset.File(p.Files[i].FileStart)}
-	var err error
-	if f.disk, err = p.Read(name); err != nil || len(f.disk) != f.tokens.Size() {
-		return nil, errors.New("the file has changed since it was read")
+	f, err := p.withText(p.Files[i])
+	if err != nil {
+		return nil, err
 	}
-	f.Text, f.encoding = normalize(f.disk)
 	if p.editable == nil {
 		p.editable = map[string]*File{}
 	}
 	p.editable[name] = f
 	return f, nil
+}
+
+// withText returns a file of the package, whether or not it may be edited.
+func (p *Package) withText(syntax *ast.File) (f *File, err error) {
+	tokens := p.Fset.File(syntax.FileStart)
+	f = &File{Package: p, Name: tokens.Name(), Syntax: syntax, tokens: tokens}
+	if f.disk, err = p.Read(f.Name); err != nil || len(f.disk) != tokens.Size() {
+		return nil, errors.New("the file has changed since it was read")
+	}
+	f.Text, f.encoding = normalize(f.disk)
+	return f, nil
+}
+
+// forReading returns a file that may not be edited. Its text is blank if it cannot be read.
+func (p *Package) forReading(syntax *ast.File) *File {
+	if f, err := p.withText(syntax); err == nil {
+		return f
+	}
+	tokens := p.Fset.File(syntax.FileStart)
+	return &File{Package: p, Name: tokens.Name(), Syntax: syntax, tokens: tokens, Text: bytes.Repeat([]byte(" "), tokens.Size())}
 }
 
 func importsC(f *ast.File) bool {

@@ -45,6 +45,7 @@ type Module struct {
 	named     memo.Map[string, []types.Object]
 	runtimes  memo.Map[*types.Package, *Runtime]
 	funcs     memo.Map[token.Position, *Func]
+	readOnly  memo.Map[*ast.File, *File]                    // the files of funcs that may not be edited
 	fieldUses memo.Map[ast.Node, map[*types.Var][]fieldUse] // see fieldUsesBelow
 	imports   memo.Map[string, bool]
 	generated map[string]*Generated     // by directory

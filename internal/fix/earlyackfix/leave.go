@@ -189,6 +189,9 @@ func (r *rewrite) skipAck(s *fix.Site, h *fix.Handling, d delivery) (retries, []
 	if declined != nil {
 		return 0, declined
 	}
+	if declined := r.checkCallers(s, map[*ast.CallExpr]bool{}); declined != nil {
+		return 0, declined
+	}
 	exit := "continue"
 	switch loop := s.Innermost(); {
 	case loop != s.Function():

@@ -47,6 +47,43 @@ func (r *rewrite) checkEarlierWork(s *fix.Site, inTx bool) []finding.Fix {
 	return nil
 }
 
+// checkCallers is like checkEarlierWork for the calls that lead from a handler to the function of s.
+// That function settles the message, and a redelivery starts again at the handler.
+func (r *rewrite) checkCallers(s *fix.Site, seen map[*ast.CallExpr]bool) []finding.Fix {
+	for _, caller := range callsWithMessage(s) {
+		if caller.Call == nil || seen[caller.Call] {
+			continue
+		}
+		seen[caller.Call] = true
+		if keepsMessage := s.EffectsOf(s.Call).Any(fix.Publishes); inErrorBranch(caller) && !keepsMessage {
+			return fix.Decline(caller.CalleeName(caller.Call)+" decides what becomes of a failed message, and a redelivery would overrule it", "")
+		}
+		if declined := r.checkEarlierWork(caller, false); declined != nil {
+			return declined
+		}
+		if declined := r.checkCallers(caller, seen); declined != nil {
+			return declined
+		}
+	}
+	return nil
+}
+
+// callsWithMessage returns the calls that pass a message to the function of s. A helper that settles
+// its parameter can count as a handler itself, so those calls are also looked up by name.
+func callsWithMessage(s *fix.Site) []*fix.Site {
+	calls, _ := s.HandlerCalls()
+	decl, isDeclared := s.Function().(*ast.FuncDecl)
+	if !isDeclared || s.Innermost() != decl { // a loop receives its own messages
+		return nil
+	}
+	for _, origin := range s.Module.CallsOf(s.Info.Defs[decl.Name].(*types.Func)) {
+		if call := s.CallAt(s.Fset.Position(origin.Expr.Pos())); call != nil && call.Call != nil && len(call.Callers().Handlers) > 0 {
+			calls = append(calls, call)
+		}
+	}
+	return calls
+}
+
 // checkInside is like checkEarlierWork for each call below s whose failure s may report.
 func (r *rewrite) checkInside(s *fix.Site, inTx bool, seen map[ast.Node]bool) []finding.Fix {
 	inTx = inTx || inTransaction(s)

@@ -122,10 +122,36 @@ func (r *rewrite) checkRetry(s *fix.Site, h *fix.Handling) []finding.Fix {
 		return fix.Decline("a failure of "+name+" ends its transaction, so a retry would have to begin another", extract)
 	case s.UsesVar(s.Call, hasDeadline):
 		return fix.Decline("the context of "+name+" expires, after which every retry would fail", extract)
+	case stopsAfterLatePoll(s):
+		return fix.Decline("a retry that outlasts max.poll.interval.ms makes the next ReadMessage fail, which ends this consumer", "read on after an error that is not fatal, and run -fix again")
 	case deferredAck(s) != nil:
 		return fix.Decline("the deferred ack would also run when the consumer stops during a retry", "ack the message after the work, and run -fix again")
 	}
 	return nil
+}
+
+// stopsAfterLatePoll reports whether the function of s returns if ReadMessage of the Confluent client
+// fails with an error that is not fatal. That client leaves its group while nobody polls it, and
+// reports so with such an error.
+func stopsAfterLatePoll(s *fix.Site) bool {
+	for call := range fix.Own[*ast.CallExpr](s.Body()) {
+		fn, _ := s.Method(call)
+		if fn == nil || fn.Name() != "ReadMessage" || !strings.Contains(fn.Pkg().Path(), "confluent-kafka-go") {
+			continue
+		}
+		h := s.Enclosing(call).WideHandling()
+		if h == nil || h.OnError == nil {
+			continue
+		}
+		for _, stmt := range h.OnError.List {
+			test, isTest := stmt.(*ast.IfStmt)
+			isOtherCause := isTest && (fix.Mentions(test.Cond, "IsFatal") || fix.Mentions(test.Cond, "Err")) // as in ctx.Err()
+			if !isOtherCause && fix.Contains(stmt, func(*ast.ReturnStmt) bool { return true }) {
+				return true
+			}
+		}
+	}
+	return false
 }
 
 func isTransaction(v *types.Var) bool {
