@@ -16,6 +16,7 @@ import (
 	"github.com/deliverylint/deliverylint/internal/program/handlers"
 	"github.com/deliverylint/deliverylint/internal/program/model"
 	"github.com/deliverylint/deliverylint/internal/program/valueflow"
+	"github.com/deliverylint/deliverylint/internal/query/guard"
 	"github.com/deliverylint/deliverylint/internal/query/paths"
 	"github.com/deliverylint/deliverylint/internal/result/finding"
 	"github.com/deliverylint/deliverylint/internal/result/rulename"
@@ -94,9 +95,9 @@ func Redelivery(h *handlers.Handler) string {
 	switch {
 	case h.Ack == "":
 		return "at times that are not known for this client library"
-	case !paths.Redelivered(h):
+	case !guard.MayBeRedelivered(h):
 		return "never"
-	case h.Ack == ir.AckResponse:
+	case h.Ack == ir.AckResponse, !paths.Redelivered(h): // a webhook, or a worker that it hands its requests to
 		return "whenever the sender gets no 2xx response in time"
 	case h.Cumulative && h.OnError == ir.Redeliver:
 		return "after a failure, a crash or a rebalance"
