@@ -51,16 +51,16 @@ func Open(spec, saveDir string) (*Build, error) {
 	if err != nil {
 		return nil, err
 	}
-	help, err := stdout(binary, "help")
-	if err != nil {
+	if _, err := stdout(binary, "help"); err != nil {
 		return nil, err
 	}
+	_, errSites := stdout(binary, "-sites", "-h") // the short help does not list every flag
 	digest := fmt.Sprintf("%.8x", sha256.Sum256(data))
 	return &Build{
 		results:  cmp.Or(saveDir, filepath.Join(cacheDir, "results-"+digest)),
 		binary:   binary,
 		digest:   digest,
-		hasSites: bytes.Contains(help, []byte(" -sites")),
+		hasSites: errSites == nil,
 	}, nil
 }
 

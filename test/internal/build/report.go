@@ -39,7 +39,7 @@ type Finding struct {
 	Rule, Tier, Evidence           string
 	Function, Message, Fingerprint string
 	Flow                           []Note
-	Fixes                          []json.RawMessage
+	Fixes, UnsafeFixes             []json.RawMessage
 }
 
 // Totals are the numbers of sites with each verdict.

@@ -89,7 +89,7 @@ func messages(r *build.Report) (lines []string) {
 
 func fixes(r *build.Report) (lines []string) {
 	for _, f := range r.Findings {
-		for _, fix := range f.Fixes {
+		for _, fix := range slices.Concat(f.Fixes, f.UnsafeFixes) {
 			lines = append(lines, heading(f)+" "+oneLine(string(fix)))
 		}
 	}

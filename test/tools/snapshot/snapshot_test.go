@@ -84,6 +84,10 @@ func TestSnapshot(t *testing.T) {
 		}
 	}
 
+	if strings.Contains(out, "verdicts: 0 same") {
+		t.Errorf("no verdict was compared:\n%s", out)
+	}
+
 	// Two builds that both fail do not count as agreeing.
 	if err := os.WriteFile("repos/a/shop/.deliverylint.yml", []byte("colour: red\n"), 0o666); err != nil {
 		t.Fatal(err)
