@@ -32,6 +32,8 @@ func (r rule) message(s *paths.Candidate) string {
 				return fmt.Sprintf("%s holds the message in memory when the handler returns, which acks it: a crash loses it", name)
 			case kept:
 				return fmt.Sprintf("%s holds the message in memory when %s acks it: a crash loses it", name, callAndLine(s, then))
+			case then.Node().Kind == ir.NodeReturn && s.ReportedFrame().Node.Kind == ir.NodeSend:
+				return fmt.Sprintf("after the %s, a worker may still handle the message when the handler returns, which acks it: a crash loses it", name)
 			case then.Node().Kind == ir.NodeReturn:
 				return fmt.Sprintf("%s may still handle the message when the handler returns, which acks it: a crash loses it", name)
 			}
