@@ -36,13 +36,7 @@ func (f *File) knownErrors(n, outer ast.Node) (known []ast.Expr) {
 				proved = f.impliedErrors(parent.Cond, branch == parent.Body)
 			}
 		case *ast.CaseClause:
-			choice, ok := around[i+2].(*ast.SwitchStmt)
-			fallsThrough := func(jump *ast.BranchStmt) bool { return jump.Tok == token.FALLTHROUGH }
-			if ok && len(parent.List) == 1 && branch != parent.List[0] && !Contains(choice, fallsThrough) {
-				cond := parent.List[0]
-				if choice.Tag != nil {
-					cond = &ast.BinaryExpr{X: choice.Tag, Op: token.EQL, Y: cond}
-				}
+			if cond := conditionOf(parent, around[i+2]); cond != nil && branch != parent.List[0] {
 				proved, branch = f.impliedErrors(cond, true), parent
 			}
 		}
@@ -163,16 +157,57 @@ func (fn *Func) alwaysFails(failed []string, depth int) bool {
 		return false
 	}
 	for _, s := range decl.Body.List {
-		if check, ok := s.(*ast.IfStmt); ok && check.Else == nil && fn.isRuledOut(check.Cond, failed) {
-			continue // if err == nil { return nil }
-		}
 		for ret := range Own[*ast.ReturnStmt](s) {
-			if !fn.returnsFailure(ret, failed, depth) {
+			if !fn.needsSuccess(ret, failed) && !fn.returnsFailure(ret, failed, depth) {
 				return false
 			}
 		}
+		if fn.returnsOnFailure(s, failed) {
+			break
+		}
 	}
 	return true
+}
+
+// needsSuccess reports whether ret is in a branch for err == nil, where err is one of failed.
+func (f *File) needsSuccess(ret *ast.ReturnStmt, failed []string) bool {
+	around := f.Enclosing(ret).Around
+	for i := 1; i < len(around); i++ {
+		switch branch := around[i].(type) {
+		case *ast.IfStmt:
+			if around[i-1] == branch.Body && f.isRuledOut(branch.Cond, failed) {
+				return true
+			}
+		case *ast.CaseClause:
+			if f.isRuledOut(conditionOf(branch, around[i+2]), failed) {
+				return true
+			}
+		}
+	}
+	return false
+}
+
+// conditionOf returns the one condition under which a clause of the statement choice runs, or nil.
+func conditionOf(clause *ast.CaseClause, choice ast.Node) ast.Expr {
+	s, ok := choice.(*ast.SwitchStmt)
+	fallsThrough := func(jump *ast.BranchStmt) bool { return jump.Tok == token.FALLTHROUGH }
+	switch {
+	case !ok || len(clause.List) != 1 || Contains(s, fallsThrough):
+		return nil
+	case s.Tag != nil:
+		return &ast.BinaryExpr{X: s.Tag, Op: token.EQL, Y: clause.List[0]}
+	}
+	return clause.List[0]
+}
+
+// returnsOnFailure reports whether s is `if err != nil { ...; return }`, where err is one of failed.
+func (f *File) returnsOnFailure(s ast.Stmt, failed []string) bool {
+	check, ok := s.(*ast.IfStmt)
+	if !ok || check.Init != nil || FinalReturn(check.Body.List) == nil || Contains(check, Is[*ast.BranchStmt]) {
+		return false
+	}
+	test, ok := ast.Unparen(check.Cond).(*ast.BinaryExpr)
+	return ok && test.Op == token.NEQ && f.isRuledOut(&ast.BinaryExpr{X: test.X, Op: token.EQL, Y: test.Y}, failed)
 }
 
 // isRuledOut reports whether cond is false if the errors failed are non-nil.

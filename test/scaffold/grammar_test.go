@@ -122,10 +122,21 @@ var controlFlow = grammar{
 		"if err := s.<refusal>(ctx, id, <cond>); <stops> {\n<leave:err>\n}",
 		"if err := s.<refusal>(ctx, id, <cond>); err != nil && !errors.Is(err, errSkip) {\n<fail:err>\n}",
 		"<append>",
-		"if EXEC(\"INSERT INTO orders (id) VALUES ('taken')\"); err != nil {\nn++\n}",
+		"if EXEC(<duplicate>); err != nil {\nn++\n}",
 		"defer func() { s.trace(id, n) }()",
+		"<taken>", "<taken>",
 	},
-	"sentinel": {"errSkip", "errDenied", `errors.New("invalid")`},
+	// The key is always a duplicate, which a branch, a filter or a callee forgives.
+	"taken": {
+		"if EXEC(<duplicate>); err != nil {\n<leave:ignoreDuplicate(err)>\n}",
+		"if EXEC(<duplicate>); err != nil {\nif isDuplicate(err) {\n<success>\n}\n<fail:err>\n}",
+		"if err := ignoreDuplicate(s.take(ctx)); err != nil {\n<fail:err>\n}",
+		"if err := s.<forgiver>(ctx); err != nil {\n<fail:err>\n}",
+		"if err := s.<forgiver>(ctx); err != nil {\n<fail:err>\n}",
+	},
+	"duplicate": {`"INSERT INTO orders (id) VALUES ('taken')"`},
+	"forgiver":  {"takeFiltered", "takeReassigned", "takeDeferred", "takeByPointer"},
+	"sentinel":  {"errSkip", "errDenied", `errors.New("invalid")`},
 	// The key is present for some inputs.
 	"lookup":  {`ROW("SELECT id FROM orders WHERE id = ?", e.Key).Scan(new(string))`},
 	"refusal": {"countAndRefuse", "abandon", "decline"},
@@ -161,7 +172,7 @@ type signature struct {
 
 const clearsSkip = "defer func() {\nif errors.Is(err, errSkip) {\nerr = nil\n}\n}()\n"
 
-// The first two signatures are those of handlers.
+// The first three signatures are those of handlers.
 var signatures = []signature{
 	{"error", grammar{
 		"success": {"return nil"}, "fail": {"return @"}, "leave": {"return @"},
@@ -170,6 +181,11 @@ var signatures = []signature{
 	{"(err error)", grammar{
 		"success": {"return nil"}, "fail": {"return @"}, "leave": {"return @"},
 		"prologue": {"", clearsSkip, clearsSkip},
+	}, "fmt.Sprint(s.NAME(ctx, e))"},
+	{"(err error)", grammar{
+		"success": {"return nil"}, "fail": {"return @"}, "leave": {"return @"},
+		"prologue": {"defer clearDuplicate(&err)\n"},
+		"step":     {"if err := s.take(ctx); err != nil {\nreturn err\n}", "if EXEC(<duplicate>); err != nil {\nreturn err\n}", "<append>"},
 	}, "fmt.Sprint(s.NAME(ctx, e))"},
 	{"(int, error)", grammar{
 		"success": {"return e.N, nil", "return 0, nil"}, "fail": {"return 0, @", "return -1, @"}, "leave": {"return e.N, @", "return 0, @"},
@@ -218,7 +234,7 @@ func (d dialect) spellAll(text string) string {
 func (f family) generate(r *rand.Rand, d dialect, n int) (flows []flow) {
 	choices, doc := signatures, ""
 	if f.handles {
-		choices, doc = signatures[:2], "//deliverylint:handler broker=amqp ack=return on-error=redeliver message=1\n"
+		choices, doc = signatures[:3], "//deliverylint:handler broker=amqp ack=return on-error=redeliver message=1\n"
 	}
 	for i := range n {
 		name, sig := fmt.Sprint("f", i), choices[i%len(choices)]
@@ -267,6 +283,32 @@ return len(id), err
 func (s *Service) note(ctx context.Context, id string) error {
 EXEC("INSERT INTO entries (id) VALUES (?)", id + "/noted")
 return err
+}
+
+func (s *Service) take(ctx context.Context) error {
+EXEC("INSERT INTO orders (id) VALUES ('taken')")
+return err
+}
+
+func (s *Service) takeFiltered(ctx context.Context) error {
+err := s.take(ctx)
+return ignoreDuplicate(err)
+}
+
+func (s *Service) takeReassigned(ctx context.Context) error {
+err := s.take(ctx)
+err = ignoreDuplicate(err)
+return err
+}
+
+func (s *Service) takeDeferred(ctx context.Context) (err error) {
+defer func() { err = ignoreDuplicate(err) }()
+return s.take(ctx)
+}
+
+func (s *Service) takeByPointer(ctx context.Context) (err error) {
+defer clearDuplicate(&err)
+return s.take(ctx)
 }
 
 // countAndRefuse keeps its write, even if it returns an error.

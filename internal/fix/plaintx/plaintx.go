@@ -149,7 +149,9 @@ func (t *Tx) addStatement(c *fix.Site, pool ast.Expr) error {
 	}
 	// A later write may be expected to fail. Its failure must not undo what the code means to keep.
 	readsRow := fix.Mentions(c.Call, "Scan") && effects.Any(fix.Changes)
-	if (len(t.Writes) > 0 || c.Innermost() != c.Function()) && (readsRow || !c.ReportsFailure(h)) {
+	followsWrite := len(t.Writes) > 0 || c.Innermost() != c.Function()
+	isForgiven := c.Forgives(h.OnError, c.Source(h.Err)) || c.DeferredForgiver() != nil
+	if followsWrite && (readsRow || isForgiven || !c.ReportsFailure(h)) {
 		return errors.New("the code may accept a failure of " + name + ", which would roll back the earlier writes")
 	}
 	t.Writes = append(t.Writes, h)

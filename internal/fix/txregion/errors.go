@@ -28,12 +28,30 @@ type failure struct {
 	alone bool
 }
 
-// checkFailure notes call if its error may not end the region.
-func (f *frame) checkFailure(call *ast.CallExpr, entry state, onlyReads bool) {
+// checkFailure notes call if its error may not end the region. The call has moved the given
+// number of writes into the unit.
+func (f *frame) checkFailure(call *ast.CallExpr, entry state, writes int) {
+	onlyReads := writes == 0 && !f.isCallback(call.Fun)
 	e := failure{frame: f, onlyReads: onlyReads, alone: !entry.pending, transacts: !entry.inTx && f.RunsTransaction(call)}
-	if !f.releasing && !e.ends(call) {
+	switch {
+	case f.releasing:
+	case !e.ends(call):
 		f.tolerate(call, goesOn, onlyReads)
+	case e.isForgivenLater(call, writes):
+		f.tolerate(call, forgiven, onlyReads)
 	}
+}
+
+// isForgivenLater reports whether a deferred call may turn the error into a success, and the unit
+// would then go on, or have lost a write that the original code keeps.
+func (e failure) isForgivenLater(call *ast.CallExpr, writes int) bool {
+	switch forgiver := e.Enclosing(call).DeferredForgiver(); {
+	case forgiver == nil:
+		return false
+	case fix.Encloses(e.extent, forgiver):
+		return true // it runs within the unit
+	}
+	return !e.alone || writes > 1
 }
 
 // ends reports whether the error of call ends the region.
@@ -41,7 +59,7 @@ func (e failure) ends(call *ast.CallExpr) bool {
 	around := e.Enclosing(call).Around
 	i := 0
 	for !e.isRegion || !fix.Encloses(around[i], e.extent) || !fix.Is[ast.Expr](around[i]) {
-		if !e.forwards(around[i+1]) {
+		if !e.forwards(around[i+1], around[i]) {
 			return e.endsIn(around[i].(ast.Expr), around[i+1:])
 		}
 		i++
@@ -51,7 +69,7 @@ func (e failure) ends(call *ast.CallExpr) bool {
 
 // forwards reports whether n passes the outcome of its operand on, as in
 // wrap(db.QueryRow(q).Scan(&x)).
-func (e failure) forwards(n ast.Node) bool {
+func (e failure) forwards(n, operand ast.Node) bool {
 	switch n := n.(type) {
 	case *ast.ParenExpr:
 		return true
@@ -59,6 +77,9 @@ func (e failure) forwards(n ast.Node) bool {
 		_, isMethod := e.Info.TypeOf(n).(*types.Signature)
 		return isMethod || fix.IsError(e.Info.TypeOf(n))
 	case *ast.CallExpr:
+		if x, ok := operand.(ast.Expr); ok && fix.IsError(e.Info.TypeOf(x)) && e.Filters(n, types.ExprString(x)) {
+			return false
+		}
 		return errorPath(fix.LastType(e.Info.TypeOf(n))) != noError || isCursor(e.Info.TypeOf(n))
 	}
 	return false
@@ -164,7 +185,7 @@ func (e failure) statement(s ast.Stmt) outcome {
 	switch s := s.(type) {
 	case *ast.ReturnStmt:
 		isBare := len(s.Results) == 0 && e.isNamedResult(s)
-		if isBare || len(s.Results) > 0 && e.isPassedOn(fix.Final(s.Results)) {
+		if isBare || len(s.Results) > 0 && e.isPassedOn(fix.Final(s.Results)) && !e.Forgives(s, e.name) {
 			return stops
 		}
 		return continues
@@ -183,7 +204,7 @@ func (e failure) statement(s ast.Stmt) outcome {
 			return continues
 		}
 	}
-	if e.EffectsOf(s).Any(unitEffects) || e.mayReturnNil(s) || fix.Contains(s, fix.Is[*ast.BranchStmt]) {
+	if e.EffectsOf(s).Any(unitEffects) || e.mayReturnNil(s) || e.Forgives(s, e.name) || fix.Contains(s, fix.Is[*ast.BranchStmt]) {
 		return continues
 	}
 	return undecided
@@ -245,10 +266,8 @@ func (e failure) branch(cond ast.Expr, block ast.Node, body []ast.Stmt) outcome 
 
 // keepsFailing reports whether block neither uses the unit nor discards the error.
 func (e failure) keepsFailing(block ast.Node) bool {
-	for assign := range fix.All[*ast.AssignStmt](block) {
-		if types.ExprString(assign.Lhs[len(assign.Lhs)-1]) == e.name && e.Info.Types[assign.Rhs[len(assign.Rhs)-1]].IsNil() {
-			return false
-		}
+	if e.Forgives(block, e.name) {
+		return false
 	}
 	if e.handlerAt(block) != nil && fix.Contains(block, fix.Is[*ast.ReturnStmt]) {
 		return false
@@ -317,13 +336,13 @@ func (e failure) isNoFailure(x, value ast.Expr) bool {
 func (e failure) fails(block ast.Node, list []ast.Stmt) bool {
 	h, exit := e.handlerAt(block), fix.Final(list)
 	switch {
-	case exit == nil:
+	case exit == nil, e.Forgives(block, e.name):
 		return false
 	case h == nil && (!fix.Is[*ast.ReturnStmt](exit) || !fix.EndsInError(e.Enclosing(block).Results())):
 		return false
 	case h != nil && !h.moves(exit) && !slices.Contains(h.reported, exit):
 		return false
-	case h != nil && !e.alone && !e.closure.tellsCaller(list):
+	case h != nil && !e.alone && !e.closure.alwaysTellsCaller(block, list):
 		return false // the earlier writes would vanish without an error
 	case h.moves(exit):
 		return true

@@ -134,6 +134,17 @@ func (c *closure) skipsRest(s ast.Stmt) bool {
 	return c.site.Results().Len() == 0 && c.endsFunction()
 }
 
+// alwaysTellsCaller reports whether each path through an error branch, which is block with the
+// statements list, reports the failure.
+func (c *closure) alwaysTellsCaller(block ast.Node, list []ast.Stmt) bool {
+	for ret := range fix.Own[*ast.ReturnStmt](block) {
+		if path, _ := c.Enclosing(ret).Block(); !c.tellsCaller(path) {
+			return false
+		}
+	}
+	return c.tellsCaller(list) && !c.site.AnswersSuccess(block)
+}
+
 // tellsCaller reports whether an error branch returns an error or answers a request.
 func (c *closure) tellsCaller(list []ast.Stmt) bool {
 	if ret := fix.FinalReturn(list); ret != nil && c.ReturnsFailure(ret) {

@@ -61,7 +61,7 @@ func (f *frame) findsHelpersTx(x ast.Expr) bool {
 	if !ok || f.contextArg(call) == nil || f.Calls.Class(f.Info.TypeOf(call)) == "" {
 		return false
 	}
-	lookup := staticCallee(f.Package, call)
+	lookup := f.StaticCallee(call)
 	if lookup == nil || !f.slot.isFoundBy(lookup) {
 		return false
 	}
@@ -179,28 +179,20 @@ func callsNear(fn *fix.Func, root ast.Node, name string) (calls []nearCall) {
 	}
 	search(fn, root)
 	for call := range fix.All[*ast.CallExpr](root) {
-		if callee := staticCallee(fn.Package, call); callee != nil {
+		if callee := fn.StaticCallee(call); callee != nil {
 			search(callee, callee.Node)
 		}
 	}
 	return calls
 }
 
-// staticCallee returns the function of the module that a call names, or nil.
-func staticCallee(p *fix.Package, call *ast.CallExpr) *fix.Func {
-	if fn := typeutil.StaticCallee(p.Info, call); fn != nil {
-		return p.Module.FuncAt(p.Fset.Position(fn.Pos()))
-	}
-	return nil
-}
-
 // noteFallback notes the pool on which the lookup x falls back, and reports whether there is one.
 func (f *frame) noteFallback(x ast.Expr) (found bool) {
 	call, ok := x.(*ast.CallExpr)
-	if !ok || staticCallee(f.Package, call) == nil {
+	if !ok || f.StaticCallee(call) == nil {
 		return false
 	}
-	lookup := f.calleeFrame(staticCallee(f.Package, call))
+	lookup := f.calleeFrame(f.StaticCallee(call))
 	for ret := range fix.All[*ast.ReturnStmt](lookup.Node) {
 		found = lookup.notePoolFields(ret) || found
 	}

@@ -68,6 +68,8 @@ func (f *frame) label(n ast.Node) string {
 		subject = shortName(n.Fun)
 	case *ast.ForStmt, *ast.RangeStmt:
 		subject = "the loop"
+	case *ast.DeferStmt:
+		subject = "the defer statement"
 	case ast.Expr:
 		subject = shortName(n)
 	}

@@ -165,6 +165,7 @@ func (f *frame) baseContext(stmts []ast.Stmt) string {
 // checkSurroundings fails if the rest of the function conflicts with a unit in the region.
 func (f *frame) checkSurroundings() {
 	path := f.PathTo(f.extent.Pos())
+	f.checkHiddenRollback(&fix.Site{File: f.File, Around: path})
 	for n := range ast.Preorder(path[len(path)-2]) {
 		switch n := n.(type) {
 		case *ast.CallExpr:
@@ -178,6 +179,37 @@ func (f *frame) checkSurroundings() {
 			}
 		}
 	}
+}
+
+// checkHiddenRollback fails if a deferred call around the region, which starts at site, would report
+// a success after Do has rolled back for a panic or for the error of a context.
+func (f *frame) checkHiddenRollback(site *fix.Site) {
+	results := site.Results()
+	if !fix.EndsInError(results) {
+		return
+	}
+	isResult := func(v *types.Var) bool { return v == results.At(results.Len()-1) }
+	for s := range fix.Own[*ast.DeferStmt](site.Body()) {
+		if s.Pos() >= f.extent.Pos() {
+			break // it runs in the unit, or is not reached
+		}
+		reports := f.UsesVar(s, isResult) || f.deferredMentions(s, "panic")
+		expectsContext := f.deferredMentions(s, "Canceled") || f.deferredMentions(s, "DeadlineExceeded")
+		switch {
+		case f.deferredMentions(s, "recover") && !reports:
+			f.fail(s, "recovers from a panic without returning an error, which would hide the rollback of the change")
+		case expectsContext && s == site.DeferredForgiver():
+			f.fail(s, "clears the error of a context, which would hide the rollback of the change")
+		}
+	}
+}
+
+// deferredMentions reports whether s, or a function that it calls directly, has an identifier of that name.
+func (f *frame) deferredMentions(s *ast.DeferStmt, name string) bool {
+	return fix.Mentions(s, name) || fix.Contains(s, func(call *ast.CallExpr) bool {
+		callee := f.StaticCallee(call)
+		return callee != nil && fix.Mentions(callee.Node, name)
+	})
 }
 
 func (f *frame) isUnbounded(loop ast.Stmt) bool {

@@ -443,7 +443,7 @@ func (f *frame) call(call *ast.CallExpr) {
 	readsRow := f.goal&joinStatements != 0 && f.readsRow(call)
 	if ranStatements || readsRow {
 		f.late.noRows = f.late.noRows || entry.pending && f.writes == writes && len(info.Callees) == 0
-		f.checkFailure(call, entry, f.writes == writes && !f.isCallback(call.Fun))
+		f.checkFailure(call, entry, f.writes-writes)
 	}
 }
 
