@@ -83,7 +83,8 @@ func (b *batch) addPackage(o Options, sources []string) error {
 	}
 	step := p.migrationStep()
 	if len(migration) > 0 {
-		step = strings.Replace(step, migration[0].Name, b.addMigration(migration), 1)
+		planned := migration[0].Name // addMigration may renumber it
+		step = strings.Replace(step, planned, b.addMigration(migration), 1)
 	}
 	b.steps = append(b.steps, step)
 	if len(p.module.newImports(p.Files)) > 0 {
