@@ -44,7 +44,7 @@ func (r rule) message(s *paths.Candidate) string {
 		if !s.AtFirst {
 			return fmt.Sprintf("%s hands the message off after %s has acked it automatically: a crash loses it", name, callAndLine(s, s.First))
 		}
-		return fmt.Sprintf("%s acks messages automatically before %s: a crash or a failure loses them", name, callAndLine(s, then))
+		return fmt.Sprintf("%s acks messages automatically before %s has handled them: a crash or a failure loses them", name, callAndLine(s, then))
 	case outOfOrder:
 		if s.First.Leaf().Delivery {
 			return fmt.Sprintf("%s runs in one of several workers: acking one message also acks earlier, unfinished ones", name)
@@ -114,6 +114,8 @@ func earlyAckSteps(s *paths.Candidate) (first, last string) {
 		return check.CallName(s.First.Node()) + " acks the message", "the message waits in memory: a crash loses it"
 	case !s.AtFirst:
 		return check.CallName(s.First.Node()) + " hands the message off", name + " acks the message: a crash before its work is done loses it"
+	case kind == ir.NodeSend && s.Second.Node().Kind == ir.NodeReturn:
+		return "the " + name + " leaves the message in memory", ackedUnfinished
 	case kind == ir.NodeBuffer || kind == ir.NodeGo || s.Second.Node().Kind == ir.NodeReturn:
 		return name + " keeps the message in memory", ackedUnfinished
 	}

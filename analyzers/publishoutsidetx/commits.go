@@ -87,7 +87,7 @@ func (c *checker) reportSkippedCommits() {
 			reported[s.Func] = true
 			c.pass.Warn(check.Site{Kind: verdict.Publish, At: at, Calls: h.change.Path}, uncommitted,
 				fmt.Sprintf("%s is rolled back if the function returns at %s: the change is lost, and the caller gets no error", at.Node.Text, check.Place(at.Func, exit.Pos)),
-				check.Step(at.Node, "writes in the transaction"), check.Crash(exit.Pos, "returns no error, and has not committed"))
+				check.Step(at.Node, "writes in the transaction"), check.Crash(exit.Pos, "the function returns here without an error, and without a commit"))
 		}
 	}
 }

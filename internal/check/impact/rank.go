@@ -64,7 +64,9 @@ func (s subject) rank() finding.Rank {
 
 // suggests describes the evidence that a name gives.
 func suggests(m heuristic.Match, meaning string) string {
-	return fmt.Sprintf("the name %q suggests %s", m.Name, meaning)
+	name, _, _ := strings.Cut(m.Name, "$") // a closure has the name of its function, and a number
+	name = strings.TrimSuffix(name, ".")   // a table without a column
+	return fmt.Sprintf("the name %q suggests %s", name, meaning)
 }
 
 // Confirmed is the reason that [Confirm] adds to a rank.

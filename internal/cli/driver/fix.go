@@ -18,13 +18,19 @@ import (
 )
 
 // printFixNotes prints the assumptions of the findings that have only unsafe fixes, and
-// the reasons of those that have none.
+// the reasons of those that have none. It does not repeat a list of assumptions, so that a new one stands out.
 func printFixNotes(w io.Writer, paths relpath.Paths, list []deliverylint.Finding) {
+	var previous []string
 	for _, f := range list {
-		if len(f.FixesOf(deliverylint.ApplicabilitySafe)) == 0 {
-			fmt.Fprintf(w, "%s:%d:%d: %s: %s\n", paths.Show(f.Pos.Filename), f.Pos.Line, f.Pos.Column,
-				f.Name(), strings.Join(report.FixNotes(&f), "\n    "))
+		if len(f.FixesOf(deliverylint.ApplicabilitySafe)) > 0 {
+			continue
 		}
+		notes := report.FixNotes(&f)
+		isRepeated := len(f.Fixes) == 1 && len(f.Fixes[0].Assumptions) > 1 && slices.Equal(notes, previous)
+		if previous = notes; isRepeated {
+			notes = []string{notes[0] + ", with the same assumptions as above"}
+		}
+		fmt.Fprintf(w, "%s:%d:%d: %s: %s\n", paths.Show(f.Pos.Filename), f.Pos.Line, f.Pos.Column, f.Name(), strings.Join(notes, "\n    "))
 	}
 }
 

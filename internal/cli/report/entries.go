@@ -163,7 +163,7 @@ func (t textWriter) stakes(f *deliverylint.Finding) []string {
 		}
 		note := fmt.Sprintf("%s%s (%s)", lead, closureTitle.ReplaceAllString(c.Function, "a handler inside "), t.line(c.Pos))
 		if len(c.Effects) > 0 {
-			note += ", which " + strings.Join(c.Effects, ", and ")
+			note += ", which " + strings.Replace(strings.Join(c.Effects, ", and "), "writes ", "writes to ", 1)
 		}
 		notes, lead = append(notes, note), "and to "
 	}

@@ -21,7 +21,7 @@ func WriteGaps(w io.Writer, list []deliverylint.Gap, opts Options) {
 	}
 	list = slices.DeleteFunc(slices.Clone(list), func(g deliverylint.Gap) bool { return !g.Major })
 	for _, g := range list[:min(len(list), maxBriefGaps)] {
-		fmt.Fprintf(w, "%s\n    to close it: %s\n", Printable(gapHeading(g, opts)), Printable(briefAdvice(g)))
+		fmt.Fprintf(w, "%s\n    to do: %s\n", Printable(gapHeading(g, opts)), Printable(briefAdvice(g)))
 	}
 }
 
@@ -50,12 +50,12 @@ func writeGapsInFull(w io.Writer, list []deliverylint.Gap, opts Options) {
 		wrap(gapHeading(g, opts), "")
 		switch {
 		case g.Command != "": // a wrapped command could not be pasted
-			wrap("to close it: "+strings.TrimSuffix(g.Advice, " `"+g.Command+"`"), "    ")
+			wrap("to do: "+strings.TrimSuffix(g.Advice, " `"+g.Command+"`"), "    ")
 			fmt.Fprintln(w, "      "+Printable(g.Command))
 		case g.Settings == "":
-			wrap("to close it: "+g.Advice, "    ")
+			wrap("to do: "+g.Advice, "    ")
 		default:
-			wrap("to close it, merge this into "+target+"; "+g.Advice+":", "    ")
+			wrap("to do: merge this into "+target+"; "+g.Advice+":", "    ")
 			target = ".deliverylint.yml, which can have only one `functions:` line"
 			for line := range strings.SplitSeq(strings.TrimSuffix(g.Settings, "\n"), "\n") {
 				fmt.Fprintln(w, "      "+Printable(line))

@@ -70,7 +70,7 @@ const (
 	noOrder  = "consumers do not rely on the order of messages without a group or ordering key, even if they usually arrive in order today: the relay sends them concurrently"
 	fifoID   = noOrder + "; and equal bodies for a FIFO destination have distinct deduplication IDs: after an outage the relay sends them within the same five minutes"
 	coreNATS = "a subscriber is connected when the relay sends: core NATS stores nothing, and confirms only that the server has received a message"
-	natsID   = "a service that passes on the headers of a message removes Nats-Msg-Id and outbox-id, which the relay sets and by which any stream or inbox drops a repetition"
+	natsID   = "no service copies the relay's headers Nats-Msg-Id and outbox-id into a new message: a stream or inbox would drop it as a duplicate"
 	redisAck = "consumers ignore the field outbox-id that the relay adds to an entry, and a crash or failover of Redis may lose an entry that it has confirmed"
 )
 

@@ -74,7 +74,7 @@ func (c *Consumer) wrong(ctx context.Context, e Chargeback) error {
 		return err
 	}
 	if d == nil {
-		return c.store.open(ctx, e) // want claim-ignored "store.open follows store.find"
+		return c.store.open(ctx, e) // want claim-ignored "store.open inserts a row if store.find"
 	}
 	return nil
 }
@@ -109,7 +109,7 @@ func (c *Consumer) wrongTogether(ctx context.Context, e Chargeback) error {
 		if err := tx.QueryRow(ctx, `SELECT count(*) FROM disputes WHERE order_id = $1`, e.Order).Scan(&n); err != nil || n > 0 {
 			return err
 		}
-		_, err := tx.Exec(ctx, `INSERT INTO disputes (id, order_id, reason) VALUES ($1, $2, $3)`, uuid.NewString(), e.Order, e.Reason) // want claim-ignored "tx.Exec follows tx.QueryRow"
+		_, err := tx.Exec(ctx, `INSERT INTO disputes (id, order_id, reason) VALUES ($1, $2, $3)`, uuid.NewString(), e.Order, e.Reason) // want claim-ignored "tx.Exec inserts a row if tx.QueryRow"
 		return err
 	})
 }
