@@ -124,7 +124,7 @@ var controlFlow = grammar{
 		"<append>",
 		"if EXEC(<duplicate>); err != nil {\nn++\n}",
 		"defer func() { s.trace(id, n) }()",
-		"<taken>", "<taken>",
+		"<taken>",
 	},
 	// The key is always a duplicate, which a branch, a filter or a callee forgives.
 	"taken": {
@@ -234,7 +234,8 @@ func (d dialect) spellAll(text string) string {
 func (f family) generate(r *rand.Rand, d dialect, n int) (flows []flow) {
 	choices, doc := signatures, ""
 	if f.handles {
-		choices, doc = signatures[:3], "//deliverylint:handler broker=amqp ack=return on-error=redeliver message=1\n"
+		// Most handlers with the third signature must be declined, so it comes less often.
+		choices, doc = slices.Concat(signatures[:2], signatures[:3]), "//deliverylint:handler broker=amqp ack=return on-error=redeliver message=1\n"
 	}
 	for i := range n {
 		name, sig := fmt.Sprint("f", i), choices[i%len(choices)]
