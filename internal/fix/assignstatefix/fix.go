@@ -101,8 +101,9 @@ func fixField(set *fix.Site, f *finding.Finding, table catalog.Table) []finding.
 		guard, declined = olderCheck(e, set, list[first:], entity, o, table.Version)
 	}
 	if column := table.Column(o.Column); declined != nil && column.HasStates() {
-		message = stateMessage(column)
-		guard, declined = stateCheck(e, set, list[first], list[i].(*ast.AssignStmt), o, column)
+		assign, order := list[i].(*ast.AssignStmt), declaredOrder(column)
+		message = stateMessage(order)
+		guard, declined = stateCheck(e, set, list[first], assign.Lhs[0], assign.Rhs[0], o, order)
 	}
 	if declined != nil {
 		return declined

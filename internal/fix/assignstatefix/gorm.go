@@ -9,7 +9,6 @@ import (
 
 	"github.com/deliverylint/deliverylint/internal/fix"
 	"github.com/deliverylint/deliverylint/internal/front/ssax"
-	"github.com/deliverylint/deliverylint/internal/know/catalog"
 	"github.com/deliverylint/deliverylint/internal/result/finding"
 )
 
@@ -85,7 +84,7 @@ func (u *gormUpdate) checkAbsolute() []finding.Fix {
 }
 
 // followTransitions guards an update whose new state comes from the message.
-func (u *gormUpdate) followTransitions(column string, c catalog.Column) []finding.Fix {
+func (u *gormUpdate) followTransitions(column string, c stateOrder) []finding.Fix {
 	value := u.plainValue(column)
 	if value == nil || !ssax.IsString(u.site.Info.TypeOf(value)) {
 		return fix.Decline("the new value of "+column+" is not a string in a variable or field", nextGuard)

@@ -54,7 +54,7 @@ func guardStatement(site *fix.Site, o *finding.Overwrite, table catalog.Table) [
 		fixes = guardVersion(site, o, table.Version, counted)
 	}
 	if len(fix.Offered(fixes)) == 0 && column.HasStates() {
-		fixes = guardStates(site, o, column, counted)
+		fixes = guardStates(site, o, declaredOrder(column), counted)
 	}
 	if !site.Program.IsWhole() {
 		return fix.Assuming(fixes, "other packages run the statement only to handle messages")

@@ -12,28 +12,45 @@ import (
 
 const transitionMessage = "write a state only if the stored one leads to it"
 
+// A stateOrder says which stored states of a column a message must not replace.
+type stateOrder struct {
+	// final holds the states that no message replaces.
+	final []string
+	// protected returns the states that a value must not replace, and states lists the values that
+	// it knows. Both are nil if there are only final states.
+	protected func(value string) []string
+	states    []string
+}
+
+func declaredOrder(c catalog.Column) stateOrder {
+	if len(c.Transitions) == 0 {
+		return stateOrder{final: c.Final}
+	}
+	return stateOrder{c.Final, c.Protected, c.States()}
+}
+
 // protectedStates returns the stored states that the write must keep. It reports false
 // if they depend on the message.
-func protectedStates(o *finding.Overwrite, c catalog.Column) ([]string, bool) {
+func protectedStates(o *finding.Overwrite, c stateOrder) ([]string, bool) {
 	switch {
-	case len(c.Transitions) == 0:
-		return c.Final, true
+	case c.protected == nil:
+		return c.final, true
 	case !o.Open && len(o.Values) == 1:
-		return c.Protected(o.Values[0]), true
+		return c.protected(o.Values[0]), true
 	}
 	return nil, false
 }
 
-func stateMessage(c catalog.Column) string {
-	if len(c.Transitions) > 0 {
+func stateMessage(c stateOrder) string {
+	if c.protected != nil {
 		return transitionMessage
 	}
 	return keptMessage
 }
 
 // restrictedStates returns the new states that some stored state rules out.
-func restrictedStates(c catalog.Column) []string {
-	return slices.DeleteFunc(c.States(), func(value string) bool { return len(c.Protected(value)) == 0 })
+func restrictedStates(c stateOrder) []string {
+	return slices.DeleteFunc(slices.Clone(c.states), func(value string) bool { return len(c.protected(value)) == 0 })
 }
 
 func literalStates(values ...string) []state {
@@ -45,7 +62,7 @@ func literalStates(values ...string) []state {
 }
 
 // guardStates makes a write follow the declared final states and transitions.
-func guardStates(site *fix.Site, o *finding.Overwrite, c catalog.Column, counted bool) []finding.Fix {
+func guardStates(site *fix.Site, o *finding.Overwrite, c stateOrder, counted bool) []finding.Fix {
 	if keep, ok := protectedStates(o, c); ok {
 		fixes := guardFinal(site, o, keep, counted)
 		if len(fix.Offered(fixes)) > 0 {
@@ -61,7 +78,7 @@ func guardStates(site *fix.Site, o *finding.Overwrite, c catalog.Column, counted
 		return declineStatement()
 	case counted:
 		return declineCounted()
-	case slices.ContainsFunc(append(c.States(), c.Final...), func(s string) bool { return !plainState.MatchString(s) }):
+	case slices.ContainsFunc(slices.Concat(c.states, c.final), func(s string) bool { return !plainState.MatchString(s) }):
 		return fix.Decline("a declared state of "+o.Column+" would need escaping", nextGuard)
 	}
 	var fixes []finding.Fix
@@ -71,7 +88,7 @@ func guardStates(site *fix.Site, o *finding.Overwrite, c catalog.Column, counted
 		fixes = sql.offer(transitionMessage)
 	}
 	for _, value := range o.Values {
-		if !slices.Contains(c.States(), value) && !slices.Contains(c.Final, value) {
+		if !slices.Contains(c.states, value) && !slices.Contains(c.final, value) {
 			fixes = fix.Assuming(fixes, sqlValue(value)+", which the code writes but the settings do not list, may replace any state that is not final")
 		}
 	}
@@ -80,25 +97,24 @@ func guardStates(site *fix.Site, o *finding.Overwrite, c catalog.Column, counted
 
 // transitionCondition returns the SQL condition that the stored state may become value. It
 // uses value once if that is "?".
-func transitionCondition(c catalog.Column, stored, value string) string {
+func transitionCondition(c stateOrder, stored, value string) string {
 	text := "(" + stored + " IS NULL OR "
 	if value != "?" { // gives the parameter the column's type in PostgreSQL
 		text += stored + " = " + value + " OR "
 	}
 	text += "CASE " + value
 	for _, s := range restrictedStates(c) {
-		text += " WHEN " + sqlValue(s) + " THEN " + stored + quoted(literalStates(c.Protected(s)...)).not
+		text += " WHEN " + sqlValue(s) + " THEN " + stored + quoted(literalStates(c.protected(s)...)).not
 	}
-	if len(c.Final) > 0 {
-		return text + " ELSE " + stored + quoted(literalStates(c.Final...)).not + " END)"
+	if len(c.final) > 0 {
+		return text + " ELSE " + stored + quoted(literalStates(c.final...)).not + " END)"
 	}
 	return text + " ELSE TRUE END)"
 }
 
 // stateCheck returns the opening of a branch that is taken if the declared states rule
-// out an assignment. The branch precedes the statement first.
-func stateCheck(e *fix.Edits, set *fix.Site, first ast.Stmt, assign *ast.AssignStmt, o *finding.Overwrite, c catalog.Column) (string, []finding.Fix) {
-	field, value := assign.Lhs[0], assign.Rhs[0]
+// out that value replaces the state in field. The branch precedes the statement first.
+func stateCheck(e *fix.Edits, set *fix.Site, first ast.Stmt, field, value ast.Expr, o *finding.Overwrite, c stateOrder) (string, []finding.Fix) {
 	if keep, ok := protectedStates(o, c); ok {
 		return finalCheck(e, set, field, o, keep)
 	}
@@ -107,7 +123,7 @@ func stateCheck(e *fix.Edits, set *fix.Site, first ast.Stmt, assign *ast.AssignS
 	}
 	var cases []string
 	for _, s := range restrictedStates(c) {
-		names, declined := goValues(e, set, field, finalStates(o, append([]string{s}, c.Protected(s)...), enumConstants(set.Fset, set.Info.TypeOf(field))))
+		names, declined := goValues(e, set, field, finalStates(o, append([]string{s}, c.protected(s)...), enumConstants(set.Fset, set.Info.TypeOf(field))))
 		if declined != nil {
 			return "", declined
 		}
