@@ -8,13 +8,15 @@ import (
 
 	"golang.org/x/tools/go/types/typeutil"
 
+	"github.com/deliverylint/deliverylint/internal/front/ssax"
+	"github.com/deliverylint/deliverylint/internal/know/heuristic"
 	"github.com/deliverylint/deliverylint/internal/result/finding"
 )
 
 // An EarlyReturn is a successful return that a fix inserts into a handler to skip a
 // duplicate or outdated message.
 type EarlyReturn struct {
-	// Text is the code to insert. It acks the message if the skipped code does.
+	// Text is the code to insert. It acks the message, or answers the request, if the skipped code does.
 	Text string
 	// Rollback is the statement with which Text ends the transaction, or "" if the
 	// function defers that.
@@ -41,7 +43,7 @@ func (s *Site) ReturnEarly(rest []ast.Stmt, entity *ast.Ident) (*EarlyReturn, []
 	}
 	w := &skipWalker{Site: s, first: rest[0], out: EarlyReturn{Text: text}}
 	for _, stmt := range rest {
-		if !w.ack(stmt) {
+		if !w.ack(stmt) && !w.answer(stmt) {
 			ast.Inspect(stmt, w.visit)
 		}
 	}
@@ -50,6 +52,11 @@ func (s *Site) ReturnEarly(rest []ast.Stmt, entity *ast.Ident) (*EarlyReturn, []
 		return nil, w.declined
 	case w.out.Nacks && !w.out.Acks:
 		return nil, Decline("an early return would leave the delivery unsettled", "ack the message in the caller, or once at the end of this function")
+	}
+	if w.answers != nil && FinalReturn(w.answers) == nil {
+		w.out.Text = s.Unindented(w.answers...) + "\n" + w.out.Text
+	} else if w.answers != nil {
+		w.out.Text = s.Unindented(w.answers...)
 	}
 	w.out.Text = strings.TrimSpace(w.out.Rollback + "\n" + w.out.Text)
 	return &w.out, nil
@@ -60,8 +67,11 @@ type skipWalker struct {
 	*Site
 	first     ast.Stmt
 	committed bool
-	out       EarlyReturn
-	declined  []finding.Fix
+	// answers are the statements that send the response. returned is set once the code has returned.
+	answers  []ast.Stmt
+	returned bool
+	out      EarlyReturn
+	declined []finding.Fix
 }
 
 // ack reports whether stmt is an unconditional ack, and if so repeats it in the return.
@@ -93,6 +103,38 @@ func (w *skipWalker) ack(stmt ast.Stmt) bool {
 		w.out.Text = w.Discarded(call) + "\n" + w.out.Text
 	}
 	return true
+}
+
+// answer reports whether stmt sends the successful response to a request, and if so repeats it in
+// the return. Some senders deliver again unless they get that very body.
+func (w *skipWalker) answer(stmt ast.Stmt) bool {
+	isReached, isReturn := !w.returned, Is[*ast.ReturnStmt](stmt)
+	w.returned = w.returned || isReturn
+	isHidden := func(v *types.Var) bool {
+		return Declares(w.Function(), v) && !v.IsField() && w.Object(v.Name(), w.first.Pos()) != v
+	}
+	switch {
+	case !isReached, !isReturn && !isSimpleStmt(stmt):
+		return false
+	case !Contains(stmt, w.sendsSuccess), w.EffectsOf(stmt) != 0, w.UsesVar(stmt, isHidden):
+		return false
+	}
+	w.answers = append(w.answers, stmt)
+	return true
+}
+
+// sendsSuccess reports whether call sends a 2xx status or a plain body, itself or through a helper.
+func (w *skipWalker) sendsSuccess(call *ast.CallExpr) bool {
+	if info := w.Describe(call); info.Responds {
+		return !info.Refuses
+	}
+	operands := call.Args
+	if _, sel := w.Method(call); sel != nil {
+		operands = append([]ast.Expr{sel.X}, operands...)
+	}
+	hasResponder := slices.ContainsFunc(operands, func(x ast.Expr) bool { return ssax.IsResponder(w.Info.TypeOf(x)) })
+	isBody := heuristic.PlainBodyWriter.Matches(heuristic.Unqualified(w.CalleeName(call)))
+	return hasResponder && (isBody || w.StatusOf(call)/100 == 2)
 }
 
 func (w *skipWalker) visit(n ast.Node) bool {
