@@ -78,8 +78,13 @@
 //	}
 //
 // With -unsafe-fixes, the fix assumes the only field and column that look like a version or
-// an event time. Otherwise, declare which of two changes is the newer. If a declaration
-// would lead to a fix, -plan prints the entry to fill in.
+// an event time. If the message has neither, and the row is a payment, an order or a job, it
+// assumes the usual order of states such as "failed", "paid" and "refunded", and prints it:
+//
+//	UPDATE payments SET status = 'failed' WHERE id = $1 AND (status IS NULL OR status NOT IN ('paid', 'refunded'))
+//
+// If the handler has loaded the row, the test may be in Go code instead. Otherwise, declare which
+// of two changes is the newer. If a declaration would lead to a fix, -plan prints the entry to fill in.
 //
 //	tables:
 //	  products: {version: revision}

@@ -33,7 +33,7 @@ func onlyID(s *Site, f MessageField, typeName string, candidates []fieldPath) *f
 			// An entity is updated many times.
 		case subject == "":
 			others = append(others, c)
-		case slices.Contains(heuristic.Words(name+" "+s.declName()), subject):
+		case slices.Contains(heuristic.Words(name+" "+s.DeclName()), subject):
 			others = append(others, c) // the OrderID of OrderPlaced
 		}
 	}
@@ -108,8 +108,8 @@ func (m *Module) indexOmissions(p *Package, lit *ast.CompositeLit, decl ast.Node
 	}
 }
 
-// declName returns the name of the function declaration around the site, or "".
-func (s *Site) declName() string {
+// DeclName returns the name of the function declaration around the site, or "".
+func (s *Site) DeclName() string {
 	if decl, ok := s.Around[len(s.Around)-2].(*ast.FuncDecl); ok {
 		return decl.Name.Name
 	}

@@ -212,6 +212,20 @@ func (s *Site) Behind() []ast.Stmt {
 	return out
 }
 
+// Ahead returns the statements that precede the call in each enclosing list of its function.
+func (s *Site) Ahead() []ast.Stmt {
+	var out []ast.Stmt
+	for up := 1; up < len(s.Around) && s.Around[up] != s.Function(); up++ {
+		list := Statements(s.Around[up])
+		for i, stmt := range list {
+			if stmt == s.Around[up-1] && !isClause(stmt) {
+				out = append(slices.Clone(list[:i]), out...)
+			}
+		}
+	}
+	return out
+}
+
 // IsOverwritten reports whether the first use of obj at or after a position in the function of s,
 // if there is one, assigns to it.
 func (s *Site) IsOverwritten(obj types.Object, at token.Pos) bool {

@@ -24,6 +24,7 @@ type scenario struct {
 const (
 	documents = "SELECT string_agg(body, ' ' ORDER BY body) FROM documents"
 	accounts  = "SELECT string_agg(format('%s=%s/%s', id, balance, points), ' ' ORDER BY id) FROM accounts WHERE balance + points > 0"
+	heldSeats = "SELECT status || ' ' || (SELECT count(*) FROM seat_holds) FROM card_payments"
 	tickets   = "SELECT data->>'Tickets' FROM lists"
 	status    = "SELECT coalesce(status, to_char(last_paid_at, 'SS')) FROM entities"
 )
@@ -161,6 +162,17 @@ func TestConsumerFixes(t *testing.T) {
 			expect("late", "SELECT status FROM tickets", "paid", "used", change("used", 2), change("paid", 1)),
 		}},
 		{"statefinal", jetStream, safe, finals},
+		{"statenamed", jetStream, unsafe, []scenario{
+			unchanged("NULL state", status, "failed", change("failed", 1)),
+			unchanged("no fault", status, "paid", change("failed", 1), change("paid", 2)),
+			expect("late", status, "failed", "paid", change("paid", 2), change("failed", 1)),
+		}},
+		{"stateloaded", jetStream, unsafe, []scenario{
+			unchanged("failure", heldSeats, "failed 0", change("failed", 1)),
+			unchanged("refund", heldSeats, "refunded 1", change("paid", 1), change("refunded", 2)),
+			expect("late failure", heldSeats, "failed 0", "paid 1", change("paid", 2), change("failed", 1)),
+			expect("late success", heldSeats, "paid 1", "refunded 1", change("paid", 1), change("refunded", 2), change("paid", 1)),
+		}},
 		{"statelatest", jetStream, safe, []scenario{unchanged("no fault", status, "02", inOrder.messages...), expect("late", status, "01", "02", change("", 2), change("", 1))}},
 		{"gormversion", jetStream, unsafe, versions},
 		{"gormaddversion", jetStream, unsafe, versions},

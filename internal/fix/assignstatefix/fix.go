@@ -20,7 +20,8 @@ import (
 
 // Fix guards a write against late messages. The guard compares the version column or
 // the states that the settings declare for the table. Without a declaration, it proposes the
-// version or time that the message has; see requireOrder.
+// version or time that the message has (see requireOrder), or else follows the usual order
+// of the column's states (see followLifeCycle).
 func Fix(p *fix.Package, f *finding.Finding) []finding.Fix {
 	o := f.Overwrite
 	if f.Category == category.ArrivalTime && (o == nil || len(o.Calls) == 0) {
@@ -31,7 +32,11 @@ func Fix(p *fix.Package, f *finding.Finding) []finding.Fix {
 	}
 	table := p.Program.Catalog().Table(o.Table)
 	if column := table.Column(o.Column); f.Category == category.Unguarded && table.Version == "" && !column.HasStates() && !column.Increasing {
-		return requireOrder(p, f)
+		results := requireOrder(p, f)
+		if hasVersion := results[0].Requires.Assumption != ""; !hasVersion {
+			return append(followLifeCycle(p, f), results...)
+		}
+		return results
 	}
 	if len(o.Calls) > 0 {
 		return fixStatement(p, f, table)
@@ -103,7 +108,7 @@ func fixField(set *fix.Site, f *finding.Finding, table catalog.Table) []finding.
 	if column := table.Column(o.Column); declined != nil && column.HasStates() {
 		assign, order := list[i].(*ast.AssignStmt), declaredOrder(column)
 		message = stateMessage(order)
-		guard, declined = stateCheck(e, set, list[first], assign.Lhs[0], assign.Rhs[0], o, order)
+		guard, declined = stateCheck(e, set, list[first], stateFieldOf(set, operandOf(set, assign.Lhs[0]), o, assign), assign.Rhs[0], o, order)
 	}
 	if declined != nil {
 		return declined
@@ -127,12 +132,11 @@ func accumulates(stmt ast.Stmt) bool {
 }
 
 // finalCheck returns the opening of a branch that is taken if field is in a final state.
-func finalCheck(e *fix.Edits, set *fix.Site, field ast.Expr, o *finding.Overwrite, final []string) (string, []finding.Fix) {
-	t := set.Info.TypeOf(field)
-	if types.Identical(t.Underlying(), types.Typ[types.Bool]) && slices.Equal(final, []string{"true"}) {
-		return "if " + set.Source(field) + " {", nil
+func finalCheck(e *fix.Edits, field stateField, o *finding.Overwrite, final []string) (string, []finding.Fix) {
+	if types.Identical(field.Type.Underlying(), types.Typ[types.Bool]) && slices.Equal(final, []string{"true"}) {
+		return "if " + field.Text + " {", nil
 	}
-	names, declined := goValues(e, set, field, finalStates(o, final, enumConstants(set.Fset, t)))
+	names, declined := goValues(e, field, finalStates(o, final, field.listed))
 	if declined != nil {
 		return "", declined
 	}
@@ -140,25 +144,27 @@ func finalCheck(e *fix.Edits, set *fix.Site, field ast.Expr, o *finding.Overwrit
 	case 0:
 		return "", declineNothingProtected(o)
 	case 1:
-		return "if " + set.Source(field) + " == " + names[0] + " {", nil
+		return "if " + field.Text + " == " + names[0] + " {", nil
 	}
-	return "switch " + set.Source(field) + " {\ncase " + strings.Join(names, ", ") + ":", nil
+	return "switch " + field.Text + " {\ncase " + strings.Join(names, ", ") + ":", nil
 }
 
 // goValues returns states as expressions that field can be compared with.
-func goValues(e *fix.Edits, set *fix.Site, field ast.Expr, states []state) ([]string, []finding.Fix) {
-	t := set.Info.TypeOf(field)
+func goValues(e *fix.Edits, field stateField, states []state) ([]string, []finding.Fix) {
+	t := field.Type
 	var names []string
 	for _, s := range states {
 		switch _, err := strconv.Atoi(s.value); {
-		case s.constant != nil:
+		case s.constant != nil && types.AssignableTo(s.constant.Type(), t):
 			names = append(names, e.Qualified(s.constant))
+		case s.constant != nil && ssax.IsString(t):
+			names = append(names, e.Type(t)+"("+e.Qualified(s.constant)+")")
 		case ssax.IsString(t):
 			names = append(names, strconv.Quote(s.value))
 		case isInteger(t) && err == nil:
 			names = append(names, s.value)
 		default:
-			return nil, fix.Decline("the state "+strconv.Quote(s.value)+" is not a value of "+set.Source(field), "declare the values as they are stored")
+			return nil, fix.Decline("the state "+strconv.Quote(s.value)+" is not a value of "+field.Text, "declare the values as they are stored")
 		}
 	}
 	return names, nil

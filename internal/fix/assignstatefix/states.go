@@ -2,11 +2,15 @@ package assignstatefix
 
 import (
 	"cmp"
+	"go/ast"
 	"go/constant"
 	"go/token"
 	"go/types"
 	"slices"
+	"strings"
 
+	"github.com/deliverylint/deliverylint/internal/fix"
+	"github.com/deliverylint/deliverylint/internal/know/heuristic"
 	"github.com/deliverylint/deliverylint/internal/result/finding"
 )
 
@@ -77,4 +81,35 @@ func enumConstants(fset *token.FileSet, t types.Type) []*types.Const {
 		return cmp.Or(cmp.Compare(x.Filename, y.Filename), cmp.Compare(x.Offset, y.Offset))
 	})
 	return out
+}
+
+// constantsNear returns the constants of the module that go with the first one in n which names a
+// state of o. They have its type and the start of its name, as StatusPaid has for StatusFailed.
+func constantsNear(s *fix.Site, n ast.Node, o *finding.Overwrite) (list []*types.Const) {
+	for id := range fix.All[*ast.Ident](n) {
+		c, ok := s.Info.Uses[id].(*types.Const)
+		if !ok || !s.Module.Declares(c) || !slices.Contains(o.Known, stringOf(c.Val())) {
+			continue
+		}
+		prefix, ok := strings.CutSuffix(heuristic.Normalize(c.Name()), heuristic.Normalize(stringOf(c.Val())))
+		for _, name := range c.Pkg().Scope().Names() {
+			other, isConst := c.Pkg().Scope().Lookup(name).(*types.Const)
+			if !ok || !isConst || !types.Identical(other.Type(), c.Type()) {
+				continue
+			}
+			if heuristic.Normalize(name) == prefix+heuristic.Normalize(stringOf(other.Val())) && other.Exported() == c.Exported() {
+				list = append(list, other)
+			}
+		}
+		return list
+	}
+	return nil
+}
+
+// stringOf returns a constant, which may be nil, if it is a string. Otherwise it returns "".
+func stringOf(value constant.Value) string {
+	if value == nil || value.Kind() != constant.String {
+		return ""
+	}
+	return constant.StringVal(value)
 }

@@ -2,9 +2,11 @@ package assignstatefix
 
 import (
 	"go/ast"
+	"go/types"
 	"slices"
 	"strings"
 
+	"github.com/deliverylint/deliverylint/internal/base/slicex"
 	"github.com/deliverylint/deliverylint/internal/fix"
 	"github.com/deliverylint/deliverylint/internal/know/catalog"
 	"github.com/deliverylint/deliverylint/internal/result/finding"
@@ -112,30 +114,62 @@ func transitionCondition(c stateOrder, stored, value string) string {
 	return text + " ELSE TRUE END)"
 }
 
-// stateCheck returns the opening of a branch that is taken if the declared states rule
-// out that value replaces the state in field. The branch precedes the statement first.
-func stateCheck(e *fix.Edits, set *fix.Site, first ast.Stmt, field, value ast.Expr, o *finding.Overwrite, c stateOrder) (string, []finding.Fix) {
-	if keep, ok := protectedStates(o, c); ok {
-		return finalCheck(e, set, field, o, keep)
+// A lateGroup holds new states that must not replace the same stored ones.
+type lateGroup struct{ values, kept []string }
+
+func lateGroups(c stateOrder) []lateGroup {
+	kept := func(value string) string { return strings.Join(c.protected(value), "\n") }
+	return slicex.Map(slicex.Group(restrictedStates(c), kept), func(values []string) lateGroup {
+		return lateGroup{values, c.protected(values[0])}
+	})
+}
+
+// A stateField is a stored state in Go code, with the constants that name its values.
+type stateField struct {
+	fix.Operand
+	listed []*types.Const
+}
+
+// stateFieldOf returns the state in x. Its constants are those of its type, or else those that go with one in near.
+func stateFieldOf(s *fix.Site, x fix.Operand, o *finding.Overwrite, near ast.Node) stateField {
+	if listed := enumConstants(s.Fset, x.Type); listed != nil {
+		return stateField{x, listed}
 	}
-	if !set.Sees(value, first.Pos()) {
+	return stateField{x, constantsNear(s, near, o)}
+}
+
+func operandOf(s *fix.Site, x ast.Expr) fix.Operand {
+	return fix.Operand{Text: s.Source(x), Type: s.Info.TypeOf(x)}
+}
+
+// stateCheck returns the opening of a branch that is taken if the order rules out that value
+// replaces the state in field. The branch precedes the statement first.
+func stateCheck(e *fix.Edits, set *fix.Site, first ast.Stmt, field stateField, value ast.Expr, o *finding.Overwrite, c stateOrder) (string, []finding.Fix) {
+	if keep, ok := protectedStates(o, c); ok {
+		return finalCheck(e, field, o, keep)
+	}
+	if value == nil || !set.Sees(value, first.Pos()) {
 		return "", fix.Decline("the new state is not in a variable or field before the entity is changed", nextGuard)
 	}
 	var cases []string
-	for _, s := range restrictedStates(c) {
-		names, declined := goValues(e, set, field, finalStates(o, append([]string{s}, c.protected(s)...), enumConstants(set.Fset, set.Info.TypeOf(field))))
+	for _, g := range lateGroups(c) {
+		names, declined := goValues(e, field, finalStates(o, slices.Concat(g.values, g.kept), field.listed))
 		if declined != nil {
 			return "", declined
 		}
-		is := set.Source(field) + " == "
-		stored := is + strings.Join(names[1:], " || "+is)
-		if len(names) > 2 {
-			stored = "(" + stored + ")"
-		}
-		cases = append(cases, set.Source(value)+" == "+names[0]+" && "+stored)
+		cases = append(cases, isOneOf(set.Source(value), names[:len(g.values)])+" && "+isOneOf(field.Text, names[len(g.values):]))
 	}
 	if len(cases) == 0 {
 		return "", declineNothingProtected(o)
 	}
 	return "if " + strings.Join(cases, " ||\n\t") + " {", nil
+}
+
+// isOneOf returns a comparison of x with each of the values, as an operand of &&.
+func isOneOf(x string, values []string) string {
+	text := x + " == " + strings.Join(values, " || "+x+" == ")
+	if len(values) > 1 {
+		return "(" + text + ")"
+	}
+	return text
 }

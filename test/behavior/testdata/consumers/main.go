@@ -59,6 +59,8 @@ import (
 	"example.com/services/statefinal"
 	"example.com/services/statefirmware"
 	"example.com/services/statelatest"
+	"example.com/services/stateloaded"
+	"example.com/services/statenamed"
 	"example.com/services/stateread"
 	"example.com/services/statestep"
 	"example.com/services/statetime"
@@ -110,6 +112,8 @@ func main() {
 		"statefinal":       statefinal.Run,
 		"statefirmware":    statefirmware.Run,
 		"statelatest":      statelatest.Run,
+		"stateloaded":      stateloaded.Run,
+		"statenamed":       statenamed.Run,
 		"stateread":        stateread.Run,
 		"statestep":        statestep.Run,
 		"statetime":        statetime.Run,

@@ -35,6 +35,7 @@ CREATE TABLE entities (
     updated_at       timestamptz
 );
 INSERT INTO entities (id) VALUES ('a');
+CREATE VIEW bank_payments AS SELECT * FROM entities;
 CREATE VIEW bookings AS SELECT * FROM entities;
 CREATE VIEW chats AS SELECT * FROM entities;
 CREATE VIEW devices AS SELECT * FROM entities;
@@ -49,6 +50,11 @@ CREATE VIEW trips AS SELECT * FROM entities;
 CREATE TYPE ticket_status AS ENUM ('open', 'paid', 'used');
 CREATE TABLE tickets (id text PRIMARY KEY, status ticket_status);
 INSERT INTO tickets VALUES ('a', 'open');
+
+CREATE TABLE card_payments (id text PRIMARY KEY, status text);
+INSERT INTO card_payments VALUES ('a', 'pending');
+CREATE TABLE seat_holds (id text PRIMARY KEY);
+INSERT INTO seat_holds VALUES ('a');
 
 CREATE TABLE invoices (id text PRIMARY KEY, status text DEFAULT 'open');
 INSERT INTO invoices (id) VALUES ('a'), ('b'), ('flaky');

@@ -1,0 +1,115 @@
+// Package lifecycles stores states whose order only their names show.
+package lifecycles
+
+import (
+	"context"
+	"database/sql"
+	"encoding/json"
+	"net/http"
+
+	"example.org/testdata/assignstate/lifecycles/payments"
+)
+
+type Notice struct {
+	ID, Reason string
+	Status     payments.Status
+}
+
+type Store struct {
+	db    *sql.DB
+	cards *payments.Repo
+}
+
+func (s *Store) Correct(w http.ResponseWriter, r *http.Request) {
+	if err := s.cards.SetStatus(r.Context(), r.FormValue("id"), payments.Status(r.FormValue("status"))); err != nil {
+		w.WriteHeader(http.StatusInternalServerError)
+	}
+}
+
+func (s *Store) release(ctx context.Context, id string) error {
+	_, err := s.db.ExecContext(ctx, `DELETE FROM seat_holds WHERE payment_id = $1`, id)
+	return err
+}
+
+func (s *Store) book(ctx context.Context, id string) error {
+	_, err := s.db.ExecContext(ctx, `INSERT INTO takings (payment_id) VALUES ($1) ON CONFLICT DO NOTHING`, id)
+	return err
+}
+
+// Paid has a duplicate check, which the fix widens.
+//
+//deliverylint:handler
+func (s *Store) Paid(ctx context.Context, n Notice) error {
+	p, err := s.cards.Find(ctx, n.ID)
+	if err != nil {
+		return err
+	}
+	if p.Status == payments.StatusPaid {
+		return nil
+	}
+	return s.cards.SetStatus(ctx, p.ID, payments.StatusPaid) // want unguarded
+}
+
+// Failed must not release the seats of a payment that is paid.
+//
+//deliverylint:handler
+func (s *Store) Failed(ctx context.Context, n Notice) error {
+	p, err := s.cards.Find(ctx, n.ID)
+	if err != nil {
+		return err
+	}
+	if err := s.cards.SetStatus(ctx, p.ID, payments.StatusFailed); err != nil { // want unguarded
+		return err
+	}
+	return s.release(ctx, p.ID)
+}
+
+// Callback copies the state, and its sender expects an answer.
+//
+//deliverylint:handler
+func (s *Store) Callback(w http.ResponseWriter, r *http.Request) {
+	var n Notice
+	if err := json.NewDecoder(r.Body).Decode(&n); err != nil {
+		w.WriteHeader(http.StatusBadRequest)
+		return
+	}
+	p, err := s.cards.Find(r.Context(), n.ID)
+	if err != nil {
+		w.WriteHeader(http.StatusInternalServerError)
+		return
+	}
+	if err := s.cards.SetStatus(r.Context(), p.ID, n.Status); err != nil { // want unguarded
+		w.WriteHeader(http.StatusInternalServerError)
+		return
+	}
+	_, _ = w.Write([]byte("accepted"))
+}
+
+// Unread has no row to compare, and shares its statement.
+//
+//deliverylint:handler
+func (s *Store) Unread(ctx context.Context, n Notice) error {
+	return s.cards.SetStatus(ctx, n.ID, payments.StatusFailed) // want unguarded
+}
+
+// RefundReversed takes the payment back from refunded on purpose.
+//
+//deliverylint:handler
+func (s *Store) RefundReversed(ctx context.Context, n Notice) error {
+	p, err := s.cards.Find(ctx, n.ID)
+	if err != nil {
+		return err
+	}
+	return s.cards.SetStatus(ctx, p.ID, payments.StatusPaid) // want unguarded
+}
+
+// Lapsed may end a period that was paid.
+//
+//deliverylint:handler
+func (s *Store) Lapsed(ctx context.Context, n Notice) error {
+	p, err := s.cards.Find(ctx, n.ID)
+	if err != nil {
+		return err
+	}
+	return s.cards.SetStatus(ctx, p.ID, payments.StatusExpired) // want unguarded
+}

@@ -1,0 +1,145 @@
+package assignstatefix
+
+import (
+	"go/ast"
+	"go/types"
+	"path/filepath"
+	"slices"
+	"strconv"
+	"strings"
+
+	"github.com/deliverylint/deliverylint/internal/base/slicex"
+	"github.com/deliverylint/deliverylint/internal/fix"
+	"github.com/deliverylint/deliverylint/internal/know/heuristic"
+	"github.com/deliverylint/deliverylint/internal/result/finding"
+)
+
+// This file assumes an order of states that the settings do not declare. Most messages have no
+// version, but nearly every service means the same by "paid" and "failed". An unsafe fix may rest on
+// such names, and prints the pairs of states that it has taken from them.
+
+// A lifeCycle maps a stage to the later ones, which do not lead back to it. It omits each pair that
+// some services need: a failed payment may be tried again, and a cancelled order may still be paid.
+type lifeCycle map[heuristic.Stage][]heuristic.Stage
+
+var (
+	collected = []heuristic.Stage{heuristic.StageConfirmed, heuristic.StagePaid, heuristic.StageSucceeded, heuristic.StageCompleted, heuristic.StageRefunded}
+	refunded  = []heuristic.Stage{heuristic.StageRefunded}
+
+	ofPayment = lifeCycle{
+		heuristic.StageWaiting: collected, heuristic.StageRunning: collected,
+		heuristic.StageFailed: collected, heuristic.StageExpired: collected,
+		heuristic.StageConfirmed: refunded, heuristic.StagePaid: refunded,
+		heuristic.StageSucceeded: refunded, heuristic.StageCompleted: refunded,
+	}
+
+	fulfilled = []heuristic.Stage{heuristic.StageShipped, heuristic.StageDelivered, heuristic.StageCompleted, heuristic.StageRefunded}
+	paidFor   = append([]heuristic.Stage{heuristic.StagePaid, heuristic.StageSucceeded}, fulfilled...)
+	ended     = append([]heuristic.Stage{heuristic.StageCancelled}, fulfilled...)
+
+	// ofPaidOrder is for the messages about the payment of an order.
+	ofPaidOrder = lifeCycle{
+		heuristic.StageWaiting: paidFor, heuristic.StageFailed: paidFor, heuristic.StageExpired: paidFor,
+		heuristic.StageRunning: fulfilled, heuristic.StageConfirmed: fulfilled,
+		heuristic.StagePaid: fulfilled, heuristic.StageSucceeded: fulfilled,
+	}
+	// ofOrder is for its other messages. They can make it fail after it is paid.
+	ofOrder = lifeCycle{
+		heuristic.StageRunning: ended, heuristic.StageConfirmed: ended, heuristic.StagePaid: fulfilled,
+		heuristic.StageShipped: fulfilled[1:],
+	}
+
+	ofWork = lifeCycle{
+		heuristic.StageRunning: {heuristic.StageSucceeded, heuristic.StageCompleted, heuristic.StageCancelled},
+		heuristic.StageFailed:  {heuristic.StageSucceeded, heuristic.StageCompleted},
+	}
+)
+
+// lifeCycleOf returns the life cycle of the column that the write at site sets, or nil.
+func lifeCycleOf(site *fix.Site, o *finding.Overwrite) lifeCycle {
+	table := heuristic.Unqualified(o.Table)
+	isPayment, isOrder := heuristic.PaymentEntity.Matches(table), heuristic.OrderEntity.Matches(table)
+	switch {
+	case stepsBack(site), isRecurring(site, table):
+		return nil
+	case heuristic.PaymentStateColumn.Matches(o.Column) && (isPayment || isOrder):
+		return ofPayment
+	case !heuristic.OwnStateColumn.Matches(o.Column):
+		return nil
+	case isPayment:
+		return ofPayment
+	case isOrder && reportsPayment(site):
+		return ofPaidOrder
+	case isOrder:
+		return ofOrder
+	case heuristic.WorkEntity.Matches(table):
+		return ofWork
+	}
+	return nil
+}
+
+// reportsPayment reports whether the write at site stores the outcome of a payment. One in an error
+// branch stores the outcome of the handler's own work.
+func reportsPayment(site *fix.Site) bool {
+	isNamed := heuristic.PaymentName.Find(site.DeclName(), filepath.Base(site.Name), site.Types.Name()).OK()
+	return isNamed && site.KnownError(site.Around[0], site.Body()) == nil
+}
+
+// stepsBack reports whether the function of site, or a case that leads to it there, is named after an
+// event such as the reversal of a refund.
+func stepsBack(site *fix.Site) bool {
+	names := []string{site.DeclName()}
+	for _, n := range site.Around {
+		if clause, ok := n.(*ast.CaseClause); ok {
+			names = append(names, slicex.Map(clause.List, types.ExprString)...)
+		}
+	}
+	return heuristic.BackwardStep.Find(names...).OK()
+}
+
+// isRecurring reports whether the table, or its row type, has a column for a schedule or a renewal.
+func isRecurring(site *fix.Site, table string) bool {
+	var columns []string
+	if t := site.Program.Table(table); t != nil {
+		columns = slices.Clone(t.Columns)
+	}
+	for _, obj := range site.Module.Lookup(table) {
+		columns = append(columns, slicex.Map(fix.FieldsOf(obj.Type()), (*types.Var).Name)...)
+	}
+	return heuristic.RecurrenceColumn.Find(columns...).OK()
+}
+
+// assumeOrder returns the order that the names of the states suggest for the write at site. listed
+// holds the constants for the column. It reports false if the write could replace no later state.
+func assumeOrder(site *fix.Site, o *finding.Overwrite, listed []*types.Const) (stateOrder, bool) {
+	known := slices.Concat(o.Known, slicex.Map(statesOf(listed), func(s state) string { return s.value }))
+	slices.Sort(known)
+	known = slices.Compact(known)
+	cycle := lifeCycleOf(site, o)
+	if slices.ContainsFunc(known, func(s string) bool { return heuristic.StageOf(s) == heuristic.StageAlternating }) {
+		return stateOrder{}, false
+	}
+	order := stateOrder{states: o.Values}
+	if o.Open {
+		order.states = known
+	}
+	order.protected = func(value string) []string {
+		// A write that stores nothing else may start the row again on purpose, or end a paid period.
+		stage := heuristic.StageOf(value)
+		if isConstant(o) && (stage == heuristic.StageWaiting || stage == heuristic.StageExpired) {
+			return nil
+		}
+		return slices.DeleteFunc(slices.Clone(known), func(s string) bool { return !slices.Contains(cycle[stage], heuristic.StageOf(s)) })
+	}
+	return order, len(restrictedStates(order)) > 0
+}
+
+// isConstant reports whether all messages make the write store the same state.
+func isConstant(o *finding.Overwrite) bool { return !o.Open && len(o.Values) == 1 }
+
+// describeOrder returns what a fix assumes if it follows an order from assumeOrder.
+func describeOrder(o *finding.Overwrite, order stateOrder) string {
+	list := func(states []string) string { return strings.Join(slicex.Map(states, strconv.Quote), " or ") }
+	pairs := slicex.Map(lateGroups(order), func(g lateGroup) string { return "from " + list(g.kept) + " to " + list(g.values) })
+	return o.Table + "." + o.Column + " never goes " + strings.Join(pairs, ", or ") + ", as these names suggest"
+}
