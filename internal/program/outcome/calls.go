@@ -82,9 +82,9 @@ func (c *call) hasReceiver() bool { return strings.HasPrefix(c.in.Name, "(") && 
 
 // by returns the same call by another state.
 func (c *call) by(s *state) *call {
-	d := *c
+	d := c.run.arena.calls.new(*c)
 	d.state = s
-	return &d
+	return d
 }
 
 // A target is a function that some states are about to enter.
@@ -115,7 +115,7 @@ func (a *activation) call(at int, states []*state) (out []*state) {
 		if at == s.frame.route && a.isPastBatch(s) {
 			continue
 		}
-		c := &call{activation: a, state: s, at: at, in: in, node: cmp.Or(a.Node(in.Node), noNode)}
+		c := a.run.arena.calls.new(call{activation: a, state: s, at: at, in: in, node: cmp.Or(a.Node(in.Node), noNode)})
 		if in.Op == code.Defer {
 			for i := range in.Args {
 				c.args = append(c.args, s.refined(s.frame.regs[a.register[at]].part(numberOf(i))))
@@ -509,7 +509,7 @@ func (a *activation) enterOrSkip(t *target) []*state {
 	for i, s := range out {
 		caller := s.frame.caller
 		if s.frame = caller; slices.ContainsFunc(out[i+1:], func(t *state) bool { return t.frame.caller == caller }) {
-			s.frame = caller.clone()
+			s.frame = a.run.arena.cloneFrame(caller)
 		}
 	}
 	return out
@@ -519,7 +519,7 @@ func (a *activation) enterOrSkip(t *target) []*state {
 func (a *activation) enter(t *target, isCallback bool) (out []*state, ok bool) {
 	out, ok = a.runCallee(t, isCallback)
 	for _, s := range out {
-		s.frame = s.frame.caller.clone()
+		s.frame = a.run.arena.cloneFrame(s.frame.caller)
 	}
 	return out, ok
 }
@@ -537,11 +537,11 @@ func (a *activation) runCallee(t *target, isCallback bool) (out []*state, ok boo
 	callee.deferred = first.in.Op == code.Defer || a.deferred && a.Synthetic
 	var states []*state
 	for _, e := range t.entries {
-		s := *e.state
-		s.frame = &frame{caller: s.frame, regs: make([]*value, t.fn.registers), seed: e.fresh()}
+		s := r.arena.states.new(*e.state)
+		s.frame = r.arena.frames.new(frame{caller: s.frame, regs: r.arena.lists.make(t.fn.registers), seed: e.fresh()})
 		copy(s.frame.regs, e.inputs)
-		r.record(callee.site, &s, nil, false)
-		states = append(states, &s)
+		r.record(callee.site, s, nil, false)
+		states = append(states, s)
 	}
 	if deadline := r.deadline; !t.isOnPath && !t.leadsOn {
 		budget := limit.OutcomeHelperSteps.Max()

@@ -76,7 +76,7 @@ func (a *activation) evaluate(at int, s *state) *value {
 		if x.kind == reply {
 			return newValue(value{kind: reply, tags: told, lo: x.lo, name: in.Name})
 		}
-		return x.address(numberOf(in.N))
+		return s.run.arena.address(x, numberOf(in.N))
 	case code.Index:
 		return x.part(y)
 	case code.IndexAddr:
@@ -167,7 +167,7 @@ func (s *state) lookup(m, key *value, commaOK bool) *value {
 // next advances an iterator, which holds a map, its contents and a position. Two loops over one
 // map are taken to visit it in the same order.
 func (a *activation) next(s *state, at int, iterator *value) *value {
-	position := iterator.address(numberOf(2))
+	position := s.run.arena.address(iterator, numberOf(2))
 	m, contents, i := s.load(iterator).part(zero), s.load(iterator).part(one), s.load(position)
 	s.store(position, binary(token.ADD, i, one))
 	item := a.take(s, at, m, i).tags
@@ -242,7 +242,7 @@ func (c *call) append(list, more *value) *value {
 		list = s.alloc(c.fresh(), s.digest(0, list))
 	}
 	for _, elem := range elems {
-		s.store(list.address(binary(token.ADD, n, offset)), elem)
+		s.store(s.run.arena.address(list, binary(token.ADD, n, offset)), elem)
 		n = binary(token.ADD, n, one)
 	}
 	return sliceOf(list, offset, n, false)

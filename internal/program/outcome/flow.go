@@ -130,7 +130,7 @@ func (a *activation) get(s *state, operand int) *value {
 }
 
 func (a *activation) getAll(s *state, operands []int) []*value {
-	values := make([]*value, len(operands))
+	values := a.run.arena.lists.make(len(operands))
 	for i, operand := range operands {
 		values[i] = a.get(s, operand)
 	}

@@ -156,7 +156,7 @@ const (
 
 func newJoin(s, t *state, why purpose) join {
 	s.run.steps += 4 + (len(s.heap)+len(s.facts))/8
-	j := join{s: s, t: t, out: new(*s), widen: why == fixpoint}
+	j := join{s: s, t: t, out: s.run.arena.states.new(*s), widen: why == fixpoint}
 	if slices.ContainsFunc(s.choices, func(c choice) bool { return c.told && slices.Contains(t.choices, c.opposite()) }) {
 		j.cause = told
 	}
@@ -172,14 +172,14 @@ func newJoin(s, t *state, why purpose) join {
 		}
 		return live[root]
 	}
-	j.out.heap = s.heap.combine(t.heap, func(slot int, x, y *value) *value {
+	j.out.heap = s.heap.combine(s.run.arena, t.heap, func(slot int, x, y *value) *value {
 		switch root := s.run.objects.names[slot]; {
 		case why == trial && j.lost > 0: // the result will not be used
 			return x
 		case x == nil && !s.run.allocated[root]:
-			return j.values(root, initial(root, 0), y)
+			return j.values(root, s.initial(root, 0), y)
 		case y == nil && !s.run.allocated[root]:
-			return j.values(root, x, initial(root, 0))
+			return j.values(root, x, s.initial(root, 0))
 		case !s.run.allocated[root]:
 			return j.values(root, x, y)
 		case x == nil, y == nil, x.id == y.id:
@@ -193,7 +193,7 @@ func newJoin(s, t *state, why purpose) join {
 	if why == trial && j.lost > 0 {
 		return j
 	}
-	j.out.facts = s.facts.combine(t.facts, func(_ int, x, y *value) *value {
+	j.out.facts = s.facts.combine(s.run.arena, t.facts, func(_ int, x, y *value) *value {
 		if x != nil && (y == nil || x.id != y.id || !sameBounds(x, y)) {
 			j.grown = true
 			return nil
@@ -239,7 +239,7 @@ func (j *join) frames(f, g *frame) *frame {
 	if f == g {
 		return f
 	}
-	out := f.clone()
+	out := j.s.run.arena.cloneFrame(f)
 	out.caller = j.frames(f.caller, g.caller)
 	for i, v := range f.regs {
 		if v != g.regs[i] {
@@ -265,7 +265,7 @@ func (j *join) values(variable hash, x, y *value) *value {
 	if v := j.parts(variable, x, y); v != nil {
 		return v
 	}
-	v := newSymbol(variable.mix(x.id+y.id), j.s.summarize(0, x).tags|j.t.summarize(0, y).tags|j.cause)
+	v := j.s.run.arena.symbol(variable.mix(x.id+y.id), j.s.summarize(0, x).tags|j.t.summarize(0, y).tags|j.cause)
 	v.joined, v.nonzero = true, x.isSet() == yes && y.isSet() == yes
 	if x.kind <= number && y.kind <= number {
 		v.lo, v.hi = min(x.lo, y.lo), max(x.hi, y.hi)
@@ -311,7 +311,7 @@ func (j *join) parts(variable hash, x, y *value) *value {
 		return nil
 	}
 	out := *x
-	out.tags, out.elems = x.tags|y.tags, make([]*value, 0, len(x.elems))
+	out.tags, out.elems = x.tags|y.tags, j.s.run.arena.lists.make(len(x.elems))[:0]
 	switch x.kind {
 	case record:
 		for _, key := range y.keys {
@@ -336,7 +336,7 @@ func (j *join) parts(variable hash, x, y *value) *value {
 	default:
 		return nil
 	}
-	return newValue(out)
+	return j.s.run.arena.value(out)
 }
 
 // joinChoices returns choices that suffice to get here, given that either a or b does.

@@ -32,7 +32,7 @@ func (e *Evaluator) does(n *ir.Node, kind catalog.Kind) bool {
 
 // results returns the value of c, given a function that computes each result.
 func (c *call) results(result func(i int, class code.Class) *value) *value {
-	values := make([]*value, len(c.in.Results))
+	values := c.run.arena.lists.make(len(c.in.Results))
 	for i, class := range c.in.Results {
 		values[i] = result(i, class)
 	}
@@ -206,7 +206,7 @@ func (c *call) succeed(operands []*value) *value {
 		s.store(wrapped, newSymbol(why.id, told))
 	}
 	return c.results(func(i int, class code.Class) *value {
-		v := derive(hash(i), why)
+		v := s.run.arena.derive(hash(i), why)
 		switch {
 		case class == code.Context:
 			v.tags = 0

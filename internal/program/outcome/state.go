@@ -62,17 +62,11 @@ type frame struct {
 	route int
 }
 
-func (f *frame) clone() *frame {
-	g := *f
-	g.regs = slices.Clone(f.regs)
-	return &g
-}
-
 func (s *state) clone() *state {
 	s.run.steps += len(s.frame.regs) / 64
-	t := *s
-	t.frame = s.frame.clone()
-	return &t
+	t := s.run.arena.states.new(*s)
+	t.frame = s.run.arena.cloneFrame(s.frame)
+	return t
 }
 
 // fresh returns a name for what the instruction at creates in this call and iteration.
@@ -100,24 +94,24 @@ func (m memory) get(slot int) *value {
 	return nil
 }
 
-func (m memory) with(slot int, v *value) memory {
+func (m memory) with(a *arena, slot int, v *value) memory {
 	if v != nil && m.get(slot) == v {
 		return m
 	}
-	p := new(page)
+	p := &a.pages.make(1)[0]
 	i := slot / len(p)
 	if old := m.page(i); old != nil {
 		*p = *old
 	}
-	out := make(memory, max(len(m), i+1))
+	out := a.memories.make(max(len(m), i+1))
 	copy(out, m)
 	p[slot%len(p)], out[i] = v, p
 	return out
 }
 
 // combine returns m with the result of merge in each slot in which other differs.
-func (m memory) combine(other memory, merge func(slot int, x, y *value) *value) memory {
-	out := make(memory, max(len(m), len(other)))
+func (m memory) combine(a *arena, other memory, merge func(slot int, x, y *value) *value) memory {
+	out := a.memories.make(max(len(m), len(other)))
 	copy(out, m)
 	for i, own := range out {
 		theirs := other.page(i)
@@ -136,7 +130,7 @@ func (m memory) combine(other memory, merge func(slot int, x, y *value) *value) 
 		case theirs != nil && p == *theirs, p == page{} && theirs == nil:
 			out[i] = theirs
 		default:
-			out[i] = new(p)
+			out[i] = a.pages.new(p)
 		}
 	}
 	return out
@@ -160,7 +154,7 @@ func (d *directory) slot(name hash) int {
 
 func (s *state) fact(name hash) *value { return s.facts.get(s.run.symbols.slots[name]) }
 
-func (s *state) learn(name hash, v *value) { s.facts = s.facts.with(s.run.symbols.slot(name), v) }
+func (s *state) learn(name hash, v *value) { s.facts = s.facts.with(s.run.arena, s.run.symbols.slot(name), v) }
 
 // refined returns v with what the path has shown about it.
 func (s *state) refined(v *value) *value {
@@ -175,8 +169,8 @@ func (s *state) refined(v *value) *value {
 // alloc returns a pointer to a new object.
 func (s *state) alloc(root hash, contents *value) *value {
 	s.run.allocated[root] = true
-	s.heap = s.heap.with(s.run.objects.slot(root), contents)
-	return newValue(value{kind: pointer, root: root})
+	s.heap = s.heap.with(s.run.arena, s.run.objects.slot(root), contents)
+	return s.run.arena.value(value{kind: pointer, root: root})
 }
 
 // stored returns what the evaluated code has put in an object, or nil.
@@ -189,7 +183,7 @@ func (s *state) stored(root hash) *value {
 }
 
 // initial returns the contents of an object that the evaluated code has not changed.
-func initial(root hash, t tags) *value { return newSymbol(root.named("*"), t&told) }
+func (s *state) initial(root hash, t tags) *value { return s.run.arena.symbol(root.named("*"), t&told) }
 
 func (s *state) load(p *value) *value {
 	if p == zero || p.kind == detail || p.kind == reply {
@@ -198,7 +192,7 @@ func (s *state) load(p *value) *value {
 	root, path := p.object()
 	v := s.stored(root)
 	if v == nil {
-		return s.refined(initialPart(root, path, p.tags))
+		return s.refined(s.initialPart(root, path, p.tags))
 	}
 	for _, key := range path {
 		v = v.part(key)
@@ -208,8 +202,8 @@ func (s *state) load(p *value) *value {
 
 // initialPart returns a part of the initial contents of an object, as loaded through a pointer
 // with the tags t. It is the most frequent load, so it builds one symbol rather than one for each key.
-func initialPart(root hash, path []*value, t tags) *value {
-	v := initial(root, t)
+func (s *state) initialPart(root hash, path []*value, t tags) *value {
+	v := s.initial(root, t)
 	for _, key := range path { // as in value.lookup
 		v.id, v.tags = hash(0).mix(v.id).mix(key.id), v.tags|key.tags
 	}
@@ -224,14 +218,14 @@ func (s *state) store(p, v *value) {
 	slot := s.run.objects.slot(root)
 	old := s.heap.get(slot)
 	if old == nil {
-		old = initial(root, p.tags)
+		old = s.initial(root, p.tags)
 	}
-	s.heap = s.heap.with(slot, old.with(record, path, v))
+	s.heap = s.heap.with(s.run.arena, slot, old.with(record, path, v))
 }
 
 // element returns a pointer to an element of a slice or array.
 func (s *state) element(list, index *value) *value {
-	p := list.address(index)
+	p := s.run.arena.address(list, index)
 	if tagged := s.fact(p.id); tagged != nil { // see activation.take
 		return tagged
 	}
@@ -310,7 +304,7 @@ func (s *state) inspect(v *value, visit func(*value)) {
 // digest returns a symbol that depends on everything that the values hold or refer to.
 func (s *state) digest(id hash, values ...*value) *value {
 	sum := s.summarize(id, values...)
-	return newSymbol(sum.id, sum.tags)
+	return s.run.arena.symbol(sum.id, sum.tags)
 }
 
 // A checksum holds the name and tags of a digest.
@@ -355,7 +349,7 @@ func (s *state) forget(v, why *value) {
 		}
 	})
 	for _, p := range targets {
-		s.store(p, derive(0, why, p))
+		s.store(p, s.run.arena.derive(0, why, p))
 	}
 }
 

@@ -79,6 +79,11 @@ func (h hash) named(s string) hash {
 
 // newValue returns v with its id.
 func newValue(v value) *value {
+	v.identify()
+	return &v
+}
+
+func (v *value) identify() {
 	v.id = v.root.at(int(v.kind)).mix(hash(v.lo)).named(v.name)
 	for _, key := range v.keys {
 		v.id = v.id.mix(key.id)
@@ -89,7 +94,6 @@ func newValue(v value) *value {
 	if v.rest != nil {
 		v.id = v.id.mix(v.rest.id)
 	}
-	return &v
 }
 
 var (
@@ -126,17 +130,21 @@ func textOf(s string) *value {
 	return newValue(value{kind: text, name: s})
 }
 
-func newSymbol(id hash, t tags) *value {
-	return &value{id: id, tags: t, lo: math.MinInt64, hi: math.MaxInt64}
+func newSymbol(id hash, t tags) *value { return new(symbolOf(id, t)) }
+
+func symbolOf(id hash, t tags) value {
+	return value{id: id, tags: t, lo: math.MinInt64, hi: math.MaxInt64}
 }
 
 // derive returns the symbol for the result of the operation id.
-func derive(id hash, operands ...*value) *value {
+func derive(id hash, operands ...*value) *value { return newSymbol(derivation(id, operands)) }
+
+func derivation(id hash, operands []*value) (hash, tags) {
 	var t tags
 	for _, v := range operands {
 		id, t = id.mix(v.id), t|v.tags
 	}
-	return newSymbol(id, t)
+	return id, t
 }
 
 func tuple(elems ...*value) *value {
@@ -423,7 +431,7 @@ func (v *value) object() (root hash, path []*value) {
 }
 
 // address returns a pointer to the part key of what v refers to.
-func (v *value) address(key *value) *value {
+func (a *arena) address(v, key *value) *value {
 	if v.kind == detail || v.kind == reply {
 		return v
 	}
@@ -436,7 +444,7 @@ func (v *value) address(key *value) *value {
 	} else {
 		path = append(slices.Clip(path), key)
 	}
-	return newValue(value{kind: pointer, tags: v.tags, root: root, keys: path})
+	return a.value(value{kind: pointer, tags: v.tags, root: root, keys: path})
 }
 
 // isSmallNumber reports whether v is one of the shared values in smallNumbers.
