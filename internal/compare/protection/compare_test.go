@@ -9,6 +9,7 @@ import (
 	"testing"
 
 	"github.com/deliverylint/deliverylint/internal/base/verdict"
+	"github.com/deliverylint/deliverylint/internal/check/engine"
 	"github.com/deliverylint/deliverylint/internal/check/enginetest"
 	"github.com/deliverylint/deliverylint/internal/compare/protection"
 )
@@ -290,52 +291,28 @@ var changes = []struct{ name, want, body string }{
 
 var edit = regexp.MustCompile(`(?s)<<(.*?)~(.*?)>>`)
 
-// revision returns the flows of all cases, with the given side of each edit.
-func revision(t *testing.T, side, name string, known ...protection.Flow) []protection.Flow {
+// program returns all cases, with the given side of each edit.
+func program(t *testing.T, side, name string) *engine.Result {
 	var src strings.Builder
 	for i, c := range changes {
 		text := "func " + name + "#(id string, v int, at time.Time) error {\n" + edit.ReplaceAllString(c.body, side) + "\n}\n"
 		src.WriteString(strings.ReplaceAll(text, "#", strconv.Itoa(i)))
 	}
-	return protection.Extract(t.Context(), enginetest.Build(t, src.String()).Result, known...)
+	return enginetest.Build(t, src.String()).Result
 }
 
-func TestKnownFlowsChangeNothing(t *testing.T) {
-	old := revision(t, "$1", "f")
-	if !reflect.DeepEqual(revision(t, "$2", "f", old...), revision(t, "$2", "f")) {
-		t.Error("the flows depend on those of the old revision")
-	}
+// revision returns the flows of [program].
+func revision(t *testing.T, side, name string) []protection.Flow {
+	return protection.Extract(t.Context(), program(t, side, name))
 }
 
-func TestDigest(t *testing.T) {
-	const src = `
-		type busy struct{ error }
-		func (b busy) Unwrap() error { return b.error }
-		func wrap(err error) error { if err == nil { return nil }; return busy{err} }
-		func other() int { return 1 }
-		func f(d amqp.Delivery) error {
-			_, err := db.Exec("UPDATE orders SET paid = true")
-			if wrap(err) != nil { return err }
-			return d.Ack(false)
-		}`
-	old := protection.Extract(t.Context(), enginetest.Build(t, src).Result)
-	for _, test := range []struct {
-		from, to string
-		isReused bool
-	}{
-		{"return 1", "\n\nreturn 2", true},
-		{"return busy{err}", "return nil", false},
-		{"return b.error", "return nil", false},
-		{"paid = true", "paid = true WHERE status = 'open'", false},
-	} {
-		p := enginetest.Build(t, strings.Replace(src, test.from, test.to, 1)).Result
-		got := protection.Extract(t.Context(), p, old...)
-		if isReused := got[0].Digest == old[0].Digest; isReused != test.isReused {
-			t.Errorf("%q to %q: reused = %t", test.from, test.to, isReused)
-		}
-		if !reflect.DeepEqual(got, protection.Extract(t.Context(), p)) {
-			t.Errorf("%q to %q: the flows differ from those of a full extraction", test.from, test.to)
-		}
+func TestTranscriptChangesNoFlow(t *testing.T) {
+	old, now := program(t, "$1", "f"), program(t, "$2", "f")
+	old.Outcomes.Transcribe(nil)
+	protection.Extract(t.Context(), old)
+	now.Outcomes.Transcribe(old.Outcomes.Transcript())
+	if !reflect.DeepEqual(protection.Extract(t.Context(), now), revision(t, "$2", "f")) {
+		t.Error("the flows depend on the answers for the old revision")
 	}
 }
 

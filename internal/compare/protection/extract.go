@@ -11,7 +11,6 @@ import (
 	"github.com/deliverylint/deliverylint/internal/ir"
 	"github.com/deliverylint/deliverylint/internal/ir/cfg"
 	"github.com/deliverylint/deliverylint/internal/know/catalog"
-	"github.com/deliverylint/deliverylint/internal/program/outcome"
 	"github.com/deliverylint/deliverylint/internal/program/valueflow"
 	"github.com/deliverylint/deliverylint/internal/query/guard"
 	"github.com/deliverylint/deliverylint/internal/query/paths"
@@ -24,26 +23,20 @@ type extractor struct {
 	values, tests *valueflow.Tracer
 	guards        *guard.Finder
 	// inlined holds the functions that are part of some flow.
-	inlined map[*ir.Func]bool
-	relays  map[*ir.Func][]*recovery.Relay
-	calls   memo.Map[*ir.Func, []ir.Call]
-	tested  memo.Map[ir.Call, []guard.Test]
-	inputs  *outcome.Inputs
-	known   map[Digest]*Flow
+	inlined      map[*ir.Func]bool
+	relays       map[*ir.Func][]*recovery.Relay
+	calls        memo.Map[*ir.Func, []ir.Call]
+	tested       memo.Map[ir.Call, []guard.Test]
+	stateChanges memo.Map[*ir.Func, []ir.Assign]
 	// occurrences are large, so each builder reuses those of the previous one.
 	occurrences []*occurrence
 }
 
-// Extract returns the flows of p. It stops early if ctx is done. The known flows, of any
-// revision, only save time.
-func Extract(ctx context.Context, p *engine.Result, known ...Flow) []Flow {
+// Extract returns the flows of p. It stops early if ctx is done.
+func Extract(ctx context.Context, p *engine.Result) []Flow {
 	x := &extractor{
 		Result: p, values: valueflow.NewTracer(p.Values), tests: valueflow.NewConditionTracer(p.Values),
 		guards: guard.NewFinder(p.Program), inlined: map[*ir.Func]bool{}, relays: map[*ir.Func][]*recovery.Relay{},
-		inputs: p.Outcomes.Inputs(), known: map[Digest]*Flow{},
-	}
-	for i := range known {
-		x.known[known[i].Digest] = &known[i]
 	}
 	for _, r := range p.Recovery.Relays() {
 		x.relays[r.Func] = append(x.relays[r.Func], r)
@@ -168,7 +161,9 @@ func (x *extractor) flowOf(entry *ir.Func) Flow {
 	}
 	b.setTransactions()
 	b.setGuards()
-	b.setOutcomes()
+	for _, o := range b.steps {
+		b.setSequels(o)
+	}
 	index := map[ir.Call]int{}
 	b.flow.Steps = make([]Step, 0, len(b.steps))
 	for _, o := range b.steps {

@@ -24,8 +24,6 @@ type Flow struct {
 	Isolated bool
 	// Abandoned holds the lines of an entry point that has too many steps to relate. The flow then lists none.
 	Abandoned ir.Position
-	// Digest is set if the flow has steps.
-	Digest Digest
 }
 
 // A Call is a place in a declared function.

@@ -98,8 +98,8 @@ func (x *extractor) guardsAt(path []ir.Call) *guardSet {
 func (x *extractor) testsBefore(c ir.Call) []guard.Test {
 	g := cfg.GraphOf(c.Func)
 	decisions := g.Decisions(c.Node)
-	for _, a := range c.Func.Assigns {
-		if changesState(a) && g.Follows(a.Block, g.BlockOf(c.Node)) {
+	for _, a := range x.stateChangesOf(c.Func) {
+		if g.Follows(a.Block, g.BlockOf(c.Node)) {
 			decisions = append(decisions, g.DecisionsAt(a.Block)...)
 		}
 	}
@@ -115,7 +115,7 @@ func (x *extractor) testsBefore(c ir.Call) []guard.Test {
 		}
 	}
 	for n := range c.Func.Calls() {
-		if helper := x.IR.Funcs[n.Static]; helper != nil && g.Before(n, c.Node) && prepares(helper, n, c.Node) {
+		if helper := x.IR.Funcs[n.Static]; helper != nil && g.Before(n, c.Node) && x.prepares(helper, n, c.Node) {
 			tests = append(tests, x.guards.TestsBelow(ir.Call{Func: c.Func, Node: n})...)
 		}
 	}
@@ -139,11 +139,21 @@ func testsNote(d cfg.Decision) bool {
 	return d.If != nil && d.If.Key.Kind == ir.KeyPhi || d.DataTest() == nil && d.If.Is(ir.TestsBool, ir.TestsState, ir.TestsPresence)
 }
 
-func changesState(a ir.Assign) bool { return !a.Initializes && isStateOrVersion(a.Field) }
+// stateChangesOf returns the assignments of f that change a state or version.
+func (x *extractor) stateChangesOf(f *ir.Func) []ir.Assign {
+	return x.stateChanges.Get(f, func(f *ir.Func) (changes []ir.Assign) {
+		for _, a := range f.Assigns {
+			if !a.Initializes && isStateOrVersion(a.Field) {
+				changes = append(changes, a)
+			}
+		}
+		return changes
+	})
+}
 
 // prepares reports whether the call n of helper may decide what a later call stores.
-func prepares(helper *ir.Func, n, later *ir.Node) bool {
-	return later.UsesResultOf(n) || slices.ContainsFunc(helper.Assigns, changesState)
+func (x *extractor) prepares(helper *ir.Func, n, later *ir.Node) bool {
+	return later.UsesResultOf(n) || len(x.stateChangesOf(helper)) > 0
 }
 
 // guardsOf returns a guard for each stored value that t, in the last function of path, tests.
@@ -164,7 +174,7 @@ func (x *extractor) guardsOf(path []ir.Call, t guard.Test) (guards []Guard) {
 			continue
 		}
 		x.describeTest(&g, path, t, r)
-		switch side := passingSide(t, g); {
+		switch side := x.passingSide(t, g); {
 		case side < 0, g.Column != "" && !x.singlesOut(path, t, r):
 			g.Requires = 0
 		case t.TestsError() && t.Outcome(side) == ir.Yes: // the lookup must have failed
@@ -217,7 +227,7 @@ func (x *extractor) describeTest(g *Guard, path []ir.Call, t guard.Test, r value
 
 // passingSide returns the side of t on which the work goes on, or -1. Where no error or bool shows it,
 // it is the side that changes the state, or that does not return at once from a test of the version.
-func passingSide(t guard.Test, g Guard) int {
+func (x *extractor) passingSide(t guard.Test, g Guard) int {
 	graph := cfg.GraphOf(t.Func)
 	block := graph.BlockOfBranch(t.Predicate)
 	if t.Side >= 0 || block < 0 {
@@ -225,7 +235,7 @@ func passingSide(t guard.Test, g Guard) int {
 	}
 	var assigns, continues [2]bool
 	for side, to := range t.Func.Blocks[block].Succs {
-		assigns[side] = slices.ContainsFunc(t.Func.Assigns, func(a ir.Assign) bool { return changesState(a) && graph.Follows(to, a.Block) })
+		assigns[side] = slices.ContainsFunc(x.stateChangesOf(t.Func), func(a ir.Assign) bool { return graph.Follows(to, a.Block) })
 		continues[side] = len(t.Func.Blocks[to].Succs) > 0
 	}
 	switch comparesVersions := g.Literal == "" && heuristic.VersionColumn.Matches(g.Column); {

@@ -36,9 +36,8 @@ type Sequel struct {
 	OnFailure, OnDuplicate fate
 	// Earlier reports whether such an operation may run before the step.
 	Earlier bool
-	// At is the place of Fork.
-	Fork *Fork
-	At   Call
+	// At is the call at which the path of the first such operation leaves that of the step, if any.
+	At Call
 }
 
 func (q Sequel) is(r Sequel) bool { return q.Name == r.Name && q.Detail == r.Detail }
@@ -201,7 +200,9 @@ func (b *builder) addSequel(o, next *occurrence) {
 	q.Name, q.Detail = next.String(), strings.Join(next.Sets, ",")
 	i := slices.IndexFunc(o.Sequels, q.is)
 	if i < 0 {
-		q.Fork = forkOf(o, next)
+		if level, forks := ir.CommonPrefix(o.path, next.path); forks {
+			q.At = b.place(next.path[level].Func, next.path[level].Node.Pos)
+		}
 		o.Sequels = append(o.Sequels, q)
 		return
 	}

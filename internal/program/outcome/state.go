@@ -154,7 +154,9 @@ func (d *directory) slot(name hash) int {
 
 func (s *state) fact(name hash) *value { return s.facts.get(s.run.symbols.slots[name]) }
 
-func (s *state) learn(name hash, v *value) { s.facts = s.facts.with(s.run.arena, s.run.symbols.slot(name), v) }
+func (s *state) learn(name hash, v *value) {
+	s.facts = s.facts.with(s.run.arena, s.run.symbols.slot(name), v)
+}
 
 // refined returns v with what the path has shown about it.
 func (s *state) refined(v *value) *value {
