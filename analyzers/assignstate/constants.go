@@ -7,7 +7,6 @@ import (
 
 	"github.com/deliverylint/deliverylint/internal/base/verdict"
 	"github.com/deliverylint/deliverylint/internal/ir"
-	"github.com/deliverylint/deliverylint/internal/know/catalog"
 	"github.com/deliverylint/deliverylint/internal/know/heuristic"
 	"github.com/deliverylint/deliverylint/internal/program/valueflow"
 	"github.com/deliverylint/deliverylint/internal/query/guard"
@@ -202,10 +201,4 @@ func maySupersede(w guard.ColumnWrite, c *column) bool {
 }
 
 // hasOneSender reports whether all messages of the handler of chain come from one party.
-func hasOneSender(chain *paths.Chain) bool { return isWebhook(chain) || isJob(chain) }
-
-// isJob reports whether the messages of chain ask for work, rather than report an event.
-func isJob(chain *paths.Chain) bool {
-	h := &chain.Handler
-	return catalog.JobRunners.Has(h.Broker) || catalog.JobRunners.Has(h.Subscriber)
-}
+func hasOneSender(chain *paths.Chain) bool { return isWebhook(chain) || chain.Handler.RunsJobs() }

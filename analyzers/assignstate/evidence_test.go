@@ -15,7 +15,8 @@ import (
 	"github.com/deliverylint/deliverylint/internal/result/finding"
 )
 
-// ingresses holds, for each kind of handler, an import and the code that calls apply.
+// ingresses holds, for each kind of handler, an import and the code that calls apply. A task
+// has a method in its place.
 var ingresses = map[string][2]string{
 	"webhook": {"net/http", `func init() { http.HandleFunc("POST /webhook", webhook) }
 		func webhook(w http.ResponseWriter, r *http.Request) {
@@ -29,6 +30,8 @@ var ingresses = map[string][2]string{
 		for { m, _ := r.FetchMessage(ctx); if apply(decode(m.Value)) != nil { return }; r.CommitMessages(ctx, m) } }`},
 	"job": {"github.com/hibiken/asynq", `func Run(mux *asynq.ServeMux) { mux.HandleFunc("t", work) }
 		func work(_ context.Context, t *asynq.Task) error { return apply(decode(t.Payload())) }`},
+	"task": {"github.com/hibiken/asynq", `type Worker struct{}
+		func Run(mux *asynq.ServeMux) { mux.Handle("t", Worker{}) }`},
 }
 
 const evidenceProgram = `package p; import ("context"; "crypto/tls"; "database/sql"; "encoding/json"; %q); %s

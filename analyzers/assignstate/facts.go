@@ -151,7 +151,7 @@ func (r *rule) asksForWork(c *column) bool {
 
 // isQueued reports whether the messages of chain come from a job queue.
 func isQueued(chain *paths.Chain) bool {
-	return isJob(chain) || chain.Handler.Discovery == handlers.ByJobTable
+	return chain.Handler.RunsJobs() || chain.Handler.Discovery == handlers.ByJobTable
 }
 
 // missingArrivalFact is like missingFact for a column that holds the time of arrival:

@@ -45,6 +45,8 @@ type Handler struct {
 	From string
 	// Subscriber is the library function with which it is registered, as the settings name it, or "".
 	Subscriber string
+	// library is the package whose handler interface it implements, or "".
+	library string
 	// Queue identifies the table from which a [ByJobTable] handler gets its jobs.
 	Queue string
 	// Broker, Ack and OnError are "" where they are not known.
@@ -106,6 +108,11 @@ func (h *Handler) Settles(n *ir.Node) bool {
 	return h.Queue != "" && len(n.Effects) > 0 && !n.HasEffect(func(e *ir.Effect) bool { return tableOf(e) != h.Queue || e.Op == catalog.Insert })
 }
 
+// RunsJobs reports whether a job library calls h, so that its messages ask for work rather than report an event.
+func (h *Handler) RunsJobs() bool {
+	return slices.ContainsFunc([]string{h.Broker, h.Subscriber, h.library}, catalog.JobRunners.Has)
+}
+
 // ReadsOwnJobs reports whether h takes its jobs from a table or collection itself. Their fields
 // are then traced as stored data, and not as those of a message.
 func (h *Handler) ReadsOwnJobs() bool { return h.Discovery == ByJobTable && len(h.Messages) == 0 }
@@ -152,7 +159,7 @@ func (p *Set) markHandlers(types []catalog.HandlerType) {
 // addInterfaceHandlers adds the implementations of handler interface t, uncalled
 // methods with a matching signature, functions converted by an adapter, and those in a callback field.
 func (p *Set) addInterfaceHandlers(t catalog.HandlerType) {
-	h := Handler{Discovery: ByInterface, Broker: t.Broker, Ack: t.Ack, OnError: t.OnError}
+	h := Handler{Discovery: ByInterface, library: t.Package, Broker: t.Broker, Ack: t.Ack, OnError: t.OnError}
 	for _, s := range p.calls.HandlerMethods(callgraph.HandlerKey(t)) {
 		p.addHandler(s, h)
 	}

@@ -6,7 +6,6 @@ import (
 
 	"github.com/deliverylint/deliverylint/internal/ir"
 	"github.com/deliverylint/deliverylint/internal/ir/cfg"
-	"github.com/deliverylint/deliverylint/internal/know/catalog"
 	"github.com/deliverylint/deliverylint/internal/know/directive"
 	"github.com/deliverylint/deliverylint/internal/program/summary"
 )
@@ -59,7 +58,7 @@ func (p *Index) startAt(at stage) Start {
 	switch h, isHandler := p.prog.Handlers.HandlerFor(f.Symbol); {
 	case isHandler && p.IsScheduled(f):
 		return ByTimer
-	case isHandler && (catalog.JobRunners.Has(h.Broker) || catalog.JobRunners.Has(h.Subscriber)):
+	case isHandler && h.RunsJobs():
 		return ByJob
 	case isHandler, p.prog.Handlers.ServesRequest(f):
 		return ByOther
