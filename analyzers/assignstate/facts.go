@@ -21,9 +21,10 @@ import (
 //  2. The message decides the value: it is the message's data, or a constant that other code
 //     contradicts (carriesValue, isContradicted).
 //  3. Several messages can address the row, in any order (isOneOfSeveral).
+//  4. A newer state can follow the one that it stores (endsRow).
 //
 // An event reports what has happened elsewhere, and its sender is seldom in the module, so the
-// last fact is assumed for it. A job asks for work, usually once for a row, and what it stores
+// third fact is assumed for it. A job asks for work, usually once for a row, and what it stores
 // is the result of that work. For a job, the code must show that another message competes.
 //
 // A guard with a fault needs no facts, since its author expects late messages.
@@ -40,6 +41,8 @@ func (r *rule) missingFact(s *candidate) verdict.Reason {
 		return verdict.ContestedValue.With("no other message is seen to change " + c.set.Name)
 	case !r.isOneOfSeveral(c):
 		return verdict.ContestedValue.With("the row may get only one job at a time")
+	case r.endsRow(c):
+		return verdict.ContestedValue.With("this may be the last change of the row")
 	}
 	return verdict.Reason{}
 }

@@ -106,6 +106,16 @@ func EntityName(name string) string {
 	return strings.TrimSuffix(s, "s")
 }
 
+// DeletedSubject returns the [EntityName] of what a [DeletionEvent] is about: "subscription" for
+// customer.subscription.deleted. For another name it returns "".
+func DeletedSubject(event string) string {
+	words := Words(event)
+	if i := slices.Index(words, DeletionEvent.Find(event).Word); i > 0 {
+		return EntityName(words[i-1])
+	}
+	return ""
+}
+
 // LogSubject returns the [EntityName] of the subject of an event type, if the subject is named like
 // a log: "flightlog" for FlightLogChanged. Otherwise it returns "". A program announces changes to
 // its state, not to its logs, so the word belongs to the domain.

@@ -141,6 +141,12 @@ var MilestoneEvent = define("milestone-event", Rule{
 	examples: "OrderShipped", counterexamples: "Updated",
 })
 
+// DeletionEvent recognizes an event after which its subject no longer exists.
+var DeletionEvent = define("deletion-event", Rule{
+	match:    patterns{anyWord("deleted")},
+	examples: "customer.subscription.deleted OnUserDeleted", counterexamples: "DeleteUser member.removed",
+})
+
 // FailureState recognizes a negative outcome.
 var FailureState = define("failure-state", Rule{
 	match:    patterns{inflected("cancel fail reject declin expire")},

@@ -204,6 +204,33 @@ func (fd *writeFinder) MaySelectRow(chain *paths.Chain, o *store.Overwrite) bool
 	})
 }
 
+// MessageKeys returns the columns of table in which the write that ends chain looks for a part of the
+// message. If there are none, it returns those of the delivery's lookups in that table.
+func (fd *writeFinder) MessageKeys(chain *paths.Chain, table string) []string {
+	keys := fd.messageKeysOf(chain.Path)
+	if len(keys) > 0 || table == "" {
+		return keys
+	}
+	for _, query := range fd.queriesOf(chain, valueflow.Read{Table: table}) {
+		if sameEntity(tableOf(query.effect()), table) {
+			keys = append(keys, fd.messageKeysOf(query)...)
+		}
+	}
+	return keys
+}
+
+func (fd *writeFinder) messageKeysOf(s step) (keys []string) {
+	statement := s.effect().Statement
+	inserts := statement != nil && statement.Verb == sqltext.VerbInsert
+	for _, c := range s.row() {
+		isKey := !inserts || slices.Contains(statement.ConflictColumns, c.Name)
+		if isKey && fd.sourcesOf(c.operand).IsOnlyMessage() {
+			keys = append(keys, c.Name)
+		}
+	}
+	return keys
+}
+
 // DerivesFromKey reports whether the only parts of the message in the value of a column are IDs that select the row.
 func (fd *writeFinder) DerivesFromKey(chain *paths.Chain, o *store.Overwrite, column string) bool {
 	var ids []string
