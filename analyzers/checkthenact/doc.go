@@ -174,6 +174,8 @@
 //     above read committed.
 //   - The handler is not seen to write the column that it tests, as in a check that an account is enabled.
 //   - The record comes late, but an earlier mark or the effect's own guard stops a redelivery.
+//   - The lookup is for a value that differs in each delivery, such as one with the current time.
+//   - An early mark may be part of a transaction that is still open during the work.
 //   - An early mark is temporary: it expires soon, or a periodic job resumes the work.
 //   - The work is outside the database, so the code must risk either a duplicate or a loss.
 //

@@ -1,11 +1,13 @@
 package checkthenact
 
 import (
+	"cmp"
 	"slices"
 
 	"github.com/deliverylint/deliverylint/internal/base/verdict"
 	"github.com/deliverylint/deliverylint/internal/ir"
 	"github.com/deliverylint/deliverylint/internal/ir/cfg"
+	"github.com/deliverylint/deliverylint/internal/program/store"
 	"github.com/deliverylint/deliverylint/internal/program/valueflow"
 	"github.com/deliverylint/deliverylint/internal/query/guard"
 	"github.com/deliverylint/deliverylint/internal/query/paths"
@@ -19,10 +21,11 @@ import (
 //
 // Most such tests are ordinary logic. One is a finding only if also
 //
-//  2. its key comes from the message (untracedKey, keyOfOtherOrigin),
+//  2. its key comes from the message (untracedKey, keyOfOtherOrigin, keyOfAttempt),
 //  3. a record writes what it reads (recordOfOtherKey, unwrittenColumn),
-//  4. in a job, its store has no other use (storeWithOtherUse), and
-//  5. if the record comes too late, a redelivery repeats the effect (stoppedByMark, checkedEffect, guardedEffect).
+//  4. in a job, its store has no other use (storeWithOtherUse),
+//  5. if the record comes too late, a redelivery repeats the effect (stoppedByMark, checkedEffect, guardedEffect), and
+//  6. if it comes too early, it is durable by then (uncommittedMark).
 //
 // A claim that fails an obligation needs no such facts, since its author has stated its purpose.
 
@@ -30,13 +33,15 @@ import (
 // a question, and never safe. The walk starts only at a check with a traced key.
 func (a *assessment) missingFact(s *paths.Candidate) verdict.Reason {
 	g := a.check
-	if s.Category == recordOutside {
-		if why := verdict.FirstCase(s, a.stoppedByMark, a.checkedEffect, a.guardedEffect); why.IsValid() {
-			return why
-		}
+	why := verdict.FirstCase(g, a.keyOfAttempt)
+	switch s.Category {
+	case recordOutside:
+		why = cmp.Or(why, verdict.FirstCase(s, a.stoppedByMark, a.checkedEffect, a.guardedEffect))
+	case markBefore, stateBefore, soleGuard:
+		why = cmp.Or(why, verdict.FirstCase(s, a.uncommittedMark))
 	}
-	if a.isInbox() {
-		return verdict.Reason{}
+	if why.IsValid() || a.isInbox() {
+		return why
 	}
 	return verdict.FirstCase(storeTest{a.checker, ir.Call{Func: g.Func, Node: g.Node}}, storeWithOtherUse)
 }
@@ -69,6 +74,30 @@ func keyOfOtherOrigin(t storeTest) verdict.Reason {
 	hasOnlyConstants := len(t.Node.Origins) == 0 && !t.checks.CallUsesMessage(t.Func, t.Node) && len(t.checks.Accesses(t.Func, t.Node)) > 0
 	if hasOnlyConstants || t.p.Recovery.StartsOf(t.Call) == recovery.ByTimer {
 		return verdict.FailureUnproven.With("the key of " + t.Node.Text + " does not come from the message")
+	}
+	return verdict.Reason{}
+}
+
+// keyOfAttempt recognizes a lookup for a value that differs between deliveries:
+//
+//	findInvoice(e.User + time.Now().Format(layout))
+//
+// It does not find the row of an earlier delivery, so it skips nothing.
+func (a *assessment) keyOfAttempt(g *guard.Check) verdict.Reason {
+	tracer := valueflow.NewTracer(a.p.Values)
+	if len(g.Lookups) != 1 || len(g.Claims) > 0 || g.Lookups[0].Effect == nil {
+		return verdict.Reason{}
+	}
+	lookup := g.Lookups[0]
+	path := slices.Compact([]ir.Call{{Func: g.Func, Node: g.Node}, {Func: lookup.Func, Node: lookup.Node}})
+	if len(path) > 1 && !slices.Contains(a.guards.Callees(g.Func, g.Node), lookup.Func) {
+		return verdict.Reason{}
+	}
+	for _, c := range store.FilterOf(lookup.Effect).Comparisons {
+		from := tracer.At(path, c.Value)
+		if c.Op == "=" && from.Has(ir.FromNondeterministic) && !from.Has(ir.FromStored) {
+			return verdict.FailureUnproven.With(c.Name + " may differ in each delivery")
+		}
 	}
 	return verdict.Reason{}
 }
@@ -191,4 +220,22 @@ func (a *assessment) guardedEffect(s *paths.Candidate) verdict.Reason {
 		return verdict.PossibleGuard.With(own.Text).At(own.Pos.Start())
 	}
 	return verdict.Reason{}
+}
+
+// uncommittedMark recognizes a mark that may be part of a transaction which its function has opened:
+//
+//	if pool != nil { q = q.WithTx(begin(pool)) }
+//	q.SetPaid(id); settle(id); commit()
+//
+// The walk also takes the path without the transaction, which is likely to serve only tests.
+func (a *assessment) uncommittedMark(s *paths.Candidate) verdict.Reason {
+	mark, txs := s.First, paths.TransactionsOf(a.p.Program)
+	if mark.Effect == nil || !paths.IsWrite(mark.Effect) || txs.Place(mark.Path) != paths.Undecided {
+		return verdict.Reason{}
+	}
+	entry := []ir.Call{{Func: mark.Path[0].Func}}
+	if txs.MayBeOpen(entry) || !txs.MayBeOpen(mark.Path) { // hiddenTransaction is about that of a caller
+		return verdict.Reason{}
+	}
+	return verdict.CallerTransaction.With(mark.Node().Text)
 }

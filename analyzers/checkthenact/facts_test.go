@@ -38,6 +38,28 @@ func TestFacts(t *testing.T) {
 				db.Exec("UPDATE <<exports~daily_export_runs>> SET state = 'done' WHERE id = $1", id)
 				return add(id)
 			}`,
+		"same key in each delivery": `func Setup() { Listen(handle) }
+			func handle(id string) error {
+				key, found := id + string(rune(<<1~time.Now().Unix()>>)), false
+				db.QueryRow("SELECT EXISTS (SELECT 1 FROM bills WHERE number = $1)", key).Scan(&found)
+				if found { return nil }
+				if _, err := db.Exec("INSERT INTO bills (number) VALUES ($1) ON CONFLICT DO NOTHING", key); err != nil { return err }
+				_, err := db.Exec("UPDATE totals SET owner = $1 WHERE id = 1", id)
+				return err
+			}`,
+		"durable mark": `func Setup() { Listen(handle) }
+			type executor interface{ Exec(string, ...any) (sql.Result, error) }
+			var pool *sql.DB
+			func handle(id string) error {
+				if load(id) == "done" { return nil }
+				var x executor = db
+				var tx *sql.Tx
+				if pool != nil { tx, _ = pool.Begin(); <<~x = tx>> }
+				if _, err := x.Exec("UPDATE exports SET state = 'done' WHERE id = $1", id); err != nil { return err }
+				if _, err := db.Exec("UPDATE totals SET owner = $1 WHERE id = 1", id); err != nil { return err }
+				if tx != nil { return tx.Commit() }
+				return nil
+			}`,
 		"returned value": `func Setup() { Work(func(id string) error { _, err := quote(id); return err }) }
 			func quote(id string) (string, error) {
 				state := load(id)
@@ -74,6 +96,29 @@ func pay(id string) bool {
 			if got := slices.ContainsFunc(found, func(f finding.Finding) bool { return f.Category == recordOutside }); got != want {
 				t.Errorf("%s, if %s: reported = %v, want %v", test.name, condition, got, want)
 			}
+		}
+	}
+}
+
+// A test races with an increment only if it decides whether that runs.
+func TestIncrementBesideTest(t *testing.T) {
+	const program = `func Setup() { Listen(handle) }
+		func handle(id string) error {
+			state := load(id)
+			if %s {
+				db.Exec("UPDATE exports SET misses = misses + 1, state = 'up' WHERE id = $1", id)
+			} else if %s {
+				db.Exec("UPDATE exports SET misses = 0, state = 'up' WHERE id = $1", id)
+			}
+			db.Exec("UPDATE exports SET seen = now() WHERE id = $1", id)
+			return nil
+		}`
+	const stored, other = `state == "down"`, "len(id) > 9"
+	for conditions, want := range map[[2]string]bool{{stored, other}: true, {other, stored}: false} {
+		src := factDeclarations + fmt.Sprintf(program, conditions[0], conditions[1])
+		found := check.Findings(Name, Run, enginetest.BuildWith(t, factSettings, src).Result, nil)
+		if got := len(found) > 0; got != want {
+			t.Errorf("increment if %s: reported = %v, want %v", conditions[0], got, want)
 		}
 	}
 }

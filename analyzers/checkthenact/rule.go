@@ -199,7 +199,8 @@ func (r *rule) onWrite(p *paths.Path, ev paths.Event, a *guard.Access) {
 	if racy {
 		p.Pair(racyRecord, -1, checked, false)
 	}
-	increments := bit == stateSet && !a.Inserts() && r.repeats(ev)
+	isGuarded := !p.Has(bypassed) // otherwise no outcome of the check skips the write
+	increments := bit == stateSet && isGuarded && !a.Inserts() && r.repeats(ev)
 	switch {
 	case ev.Tx >= 0:
 		if !racy {
