@@ -16,7 +16,7 @@ func TestGeneratedOutbox(t *testing.T) {
 	postgres, rabbitMQ := servers.Postgres(t), rabbitMQBroker(t)
 	s := buildSuite(t, "generated")
 	ddl := readMigrations(t, s.dir)
-	for _, service := range []string{"channel", "carried"} {
+	for _, service := range []string{"channel", "carried", "spawned"} {
 		s.checkFix(t, service, unsafe)
 		for _, test := range []struct{ name, program, outage, want string }{
 			{"no fault/before", s.before, "", "a b c"},

@@ -23,7 +23,7 @@ type move struct {
 	top, end int
 	// rest is what is returned where the publish's error was.
 	rest string
-	// declaresErr is set if the fix declares err above what moves.
+	// declaresErr is set if err is declared where the statements go, by the fix or by the code.
 	declaresErr bool
 }
 
@@ -44,7 +44,7 @@ func moveOf(r *row, list []ast.Stmt, behind int) *move {
 	}
 	m.end = m.top
 	if m.direct() {
-		m.end = m.form.last
+		m.end += m.form.last - m.form.first // the form counts within a goroutine
 	} else if m.form.returned != nil || !m.alone() {
 		return nil
 	}
@@ -214,6 +214,9 @@ func (m *move) lines(at *place, e *fix.Edits, space string, fails exits) (string
 	case m.r.spawn != nil: // its statements go with it
 		e.Remove(m.r.spawn)
 		e = m.r.Edits()
+		if err := at.Object("err", at.pos); err != nil && err.Parent() == at.Types.Scope().Innermost(at.pos-1) {
+			m.declaresErr = true
+		}
 	case m.r.absorbed != nil:
 		e.Remove(m.r.absorbed)
 	}

@@ -45,6 +45,8 @@ func (r *row) quietCall(call *ast.CallExpr) bool {
 	switch {
 	case logs(path) || sig.Recv() != nil && logs(fn.FullName()):
 		return true
+	case sig.Params().Len() == 0 && fix.IsContext(r.Info.TypeOf(call)): // as in r.Context()
+		return true
 	case !strings.Contains(strings.SplitN(path, "/", 2)[0], ".") && !r.declared(fn):
 		return catalog.IsInertStdlib(path)
 	case r.Quiet != nil && r.Quiet(fn), asText(fn):

@@ -79,7 +79,7 @@ func (c *storedCall) split(x ast.Expr, name string, want types.Type) (part, erro
 	tv := c.Info.Types[x]
 	isTopic := role(name) == "topic" && ssax.IsString(tv.Type)
 	switch {
-	case fix.IsContext(tv.Type):
+	case fix.IsContext(tv.Type), fix.IsContext(want): // that of a web framework has a type of its own
 		return func(*fix.Edits) string { return "ctx" }, nil
 	case (tv.Value != nil || tv.IsNil()) && !isTopic && c.isGlobal(x):
 		return c.qualified(x, nil), nil

@@ -14,6 +14,7 @@ import (
 
 	"example.com/services/carried"
 	"example.com/services/channel"
+	"example.com/services/spawned"
 )
 
 func main() {
@@ -26,15 +27,21 @@ func main() {
 	check(err)
 	other, err := conn.Channel()
 	check(err)
+	third, err := conn.Channel()
+	check(err)
 	if os.Getenv("OUTAGE") != "" {
 		check(conn.Close())
 	}
 	direct := channel.New(db, ch)
 	layered := carried.New(db, other)
+	background := spawned.New(db, third)
 	for _, id := range strings.Fields(os.Getenv("ORDERS")) {
-		if os.Args[1] == "channel" {
+		switch os.Args[1] {
+		case "channel":
 			log.Println(direct.Place(ctx, os.Getenv("QUEUE"), id))
-		} else {
+		case "spawned":
+			log.Println(background.Place(ctx, os.Getenv("QUEUE"), id))
+		default:
 			log.Println(layered.Place(ctx, os.Getenv("QUEUE"), id))
 		}
 	}
