@@ -8,6 +8,7 @@ import (
 	"github.com/deliverylint/deliverylint/internal/ir"
 	"github.com/deliverylint/deliverylint/internal/ir/cfg"
 	"github.com/deliverylint/deliverylint/internal/program/store"
+	"github.com/deliverylint/deliverylint/internal/program/summary"
 	"github.com/deliverylint/deliverylint/internal/program/valueflow"
 	"github.com/deliverylint/deliverylint/internal/query/guard"
 	"github.com/deliverylint/deliverylint/internal/query/paths"
@@ -222,7 +223,7 @@ func (a *assessment) guardedEffect(s *paths.Candidate) verdict.Reason {
 	return verdict.Reason{}
 }
 
-// uncommittedMark recognizes a mark that may be part of a transaction which its function has opened:
+// uncommittedMark recognizes a mark that may be part of a transaction which was begun on the way to it:
 //
 //	if pool != nil { q = q.WithTx(begin(pool)) }
 //	q.SetPaid(id); settle(id); commit()
@@ -233,8 +234,12 @@ func (a *assessment) uncommittedMark(s *paths.Candidate) verdict.Reason {
 	if mark.Effect == nil || !paths.IsWrite(mark.Effect) || txs.Place(mark.Path) != paths.Undecided {
 		return verdict.Reason{}
 	}
-	entry := []ir.Call{{Func: mark.Path[0].Func}}
-	if txs.MayBeOpen(entry) || !txs.MayBeOpen(mark.Path) { // hiddenTransaction is about that of a caller
+	followsBegin := func(at ir.Call) bool { // hiddenTransaction is about the transaction of a caller
+		return at.Func.Any(func(n *ir.Node) bool {
+			return n.Kind == ir.NodeCall && summary.CallReaches(a.p.Summary, n, ir.Transacts) && cfg.GraphOf(at.Func).Before(n, at.Node)
+		})
+	}
+	if !slices.ContainsFunc(mark.Path, followsBegin) || !txs.MayBeOpen(mark.Path) {
 		return verdict.Reason{}
 	}
 	return verdict.CallerTransaction.With(mark.Node().Text)
