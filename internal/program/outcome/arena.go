@@ -3,7 +3,7 @@ package outcome
 import "sync"
 
 // An arena holds what a run creates at nearly every step, and needs no longer once it has ended.
-// The next run reuses the memory, which spares a third of all allocation in a large module.
+// The next run reuses the memory, which spares a fifth of all allocation in a large module.
 // Nothing that outlives [run.execute] may therefore refer to a state, a frame or a value.
 type arena struct {
 	states   slab[state]
@@ -13,9 +13,15 @@ type arena struct {
 	values   slab[value]
 	memories slab[*page]
 	lists    slab[*value]
+
+	objects, symbols directory
+	// allocated holds the objects that the evaluated code has created.
+	allocated map[hash]bool
 }
 
-var arenas = sync.Pool{New: func() any { return new(arena) }}
+var arenas = sync.Pool{New: func() any {
+	return &arena{objects: newDirectory(), symbols: newDirectory(), allocated: map[hash]bool{}}
+}}
 
 // release gives a to a later run.
 func (a *arena) release() {
@@ -26,6 +32,9 @@ func (a *arena) release() {
 	a.values.reset()
 	a.memories.reset()
 	a.lists.reset()
+	a.objects.reset()
+	a.symbols.reset()
+	clear(a.allocated)
 	arenas.Put(a)
 }
 
@@ -85,6 +94,13 @@ func (a *arena) value(v value) *value {
 
 // derive is like the function [derive].
 func (a *arena) derive(id hash, operands ...*value) *value { return a.symbol(derivation(id, operands)) }
+
+// append returns a copy of list with v at its end.
+func (a *arena) append(list []*value, v *value) []*value {
+	out := a.lists.make(len(list) + 1)
+	out[copy(out, list)] = v
+	return out
+}
 
 func (a *arena) cloneFrame(f *frame) *frame {
 	g := a.frames.new(*f)

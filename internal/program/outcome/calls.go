@@ -420,7 +420,7 @@ func (c *call) isUsualWork(f *ir.Func) bool {
 }
 
 // operands returns the arguments of c and the function value that it calls.
-func (c *call) operands() []*value { return append(slices.Clip(c.args), cmp.Or(c.callee, zero)) }
+func (c *call) operands() []*value { return c.run.arena.append(c.args, cmp.Or(c.callee, zero)) }
 
 const work = ir.Reads | ir.Writes | ir.Publishes | ir.CallsExternal
 

@@ -27,7 +27,7 @@ func (a *activation) evaluate(at int, s *state) *value {
 	}
 	if s.struck && (in.Op == code.Store || in.Op == code.MapUpdate) {
 		root, _ := x.object()
-		a.run.assignsOutside = a.run.assignsOutside || !a.run.allocated[root]
+		a.run.assignsOutside = a.run.assignsOutside || !a.run.arena.allocated[root]
 	}
 	switch in.Op {
 	case code.Copy:
@@ -114,7 +114,7 @@ func (a *activation) evaluate(at int, s *state) *value {
 		s.store(x, y)
 		return nil
 	case code.MapUpdate:
-		s.store(x, s.load(x).with(table, []*value{y}, a.get(s, in.Args[2])))
+		s.store(x, s.run.arena.with(s.load(x), table, []*value{y}, a.get(s, in.Args[2])))
 		return nil
 	case code.Defer:
 		return a.postpone(s, at)

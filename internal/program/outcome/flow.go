@@ -274,9 +274,9 @@ func (s *state) assumeEqual(x, y *value, holds bool) {
 	case !holds && y.isInteger() && x.lo == y.lo:
 		s.bound(x, x.lo+1, x.hi)
 	case !holds && y == zero, holds && y.isSet() == yes:
-		set := *x
+		set := s.run.arena.values.new(*x)
 		set.nonzero = true
-		s.learn(x.id, &set)
+		s.learn(x.id, set)
 	}
 }
 

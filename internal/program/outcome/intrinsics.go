@@ -106,7 +106,7 @@ func (c *call) syncFunc() *value {
 	case "Load":
 		return s.lookup(p, c.args[1], true)
 	case "Store":
-		s.store(p, s.load(p).with(table, c.args[1:2], c.args[2]))
+		s.store(p, s.run.arena.with(s.load(p), table, c.args[1:2], c.args[2]))
 	case "Delete":
 		s.delete(p, c.args[1])
 	default:

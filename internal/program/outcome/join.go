@@ -173,14 +173,14 @@ func newJoin(s, t *state, why purpose) join {
 		return live[root]
 	}
 	j.out.heap = s.heap.combine(s.run.arena, t.heap, func(slot int, x, y *value) *value {
-		switch root := s.run.objects.names[slot]; {
+		switch root := s.run.arena.objects.names[slot]; {
 		case why == trial && j.lost > 0: // the result will not be used
 			return x
-		case x == nil && !s.run.allocated[root]:
+		case x == nil && !s.run.arena.allocated[root]:
 			return j.values(root, s.initial(root, 0), y)
-		case y == nil && !s.run.allocated[root]:
+		case y == nil && !s.run.arena.allocated[root]:
 			return j.values(root, x, s.initial(root, 0))
-		case !s.run.allocated[root]:
+		case !s.run.arena.allocated[root]:
 			return j.values(root, x, y)
 		case x == nil, y == nil, x.id == y.id:
 			return cmp.Or(x, y)
@@ -216,7 +216,7 @@ func (s *state) liveObjects() map[hash]bool {
 			}
 			s.run.steps++
 			live[v.id], live[v.root] = true, true
-			mark(s.heap.get(s.run.objects.slots[v.root]))
+			mark(s.heap.get(s.run.arena.objects.slots[v.root]))
 			mark(v.elems...)
 			mark(v.keys...)
 		}
@@ -225,8 +225,8 @@ func (s *state) liveObjects() map[hash]bool {
 	for f := s.frame; f != nil; f = f.caller {
 		mark(f.regs...)
 	}
-	for slot, root := range s.run.objects.names {
-		if v := s.heap.get(slot); v != nil && v.kind > text && !s.run.allocated[root] {
+	for slot, root := range s.run.arena.objects.names {
+		if v := s.heap.get(slot); v != nil && v.kind > text && !s.run.arena.allocated[root] {
 			mark(v)
 		}
 	}

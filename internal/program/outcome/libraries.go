@@ -106,7 +106,7 @@ func (c *call) callLibrary(sought int) []*state {
 // That of any other, such as the constructor of a singleton, is likely to have run long ago.
 func (c *call) isFirstOfOnce() bool {
 	root, _ := c.receiver().object()
-	return c.in.Name == "(*sync.Once).Do" && c.run.allocated[root]
+	return c.in.Name == "(*sync.Once).Do" && c.run.arena.allocated[root]
 }
 
 // runsCallback reports whether c is known to call the function that it is given, and to return its error.

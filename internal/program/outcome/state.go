@@ -142,20 +142,26 @@ type directory struct {
 	names []hash
 }
 
-func (d *directory) slot(name hash) int {
-	if d.slots == nil {
-		d.slots, d.names = map[hash]int{}, []hash{0}
-	}
-	if d.slots[name] == 0 {
-		d.slots[name], d.names = len(d.names), append(d.names, name)
-	}
-	return d.slots[name]
+func newDirectory() directory { return directory{map[hash]int{}, []hash{0}} }
+
+func (d *directory) reset() {
+	clear(d.slots)
+	d.names = d.names[:1]
 }
 
-func (s *state) fact(name hash) *value { return s.facts.get(s.run.symbols.slots[name]) }
+func (d *directory) slot(name hash) int {
+	slot := d.slots[name]
+	if slot == 0 {
+		slot = len(d.names)
+		d.slots[name], d.names = slot, append(d.names, name)
+	}
+	return slot
+}
+
+func (s *state) fact(name hash) *value { return s.facts.get(s.run.arena.symbols.slots[name]) }
 
 func (s *state) learn(name hash, v *value) {
-	s.facts = s.facts.with(s.run.arena, s.run.symbols.slot(name), v)
+	s.facts = s.facts.with(s.run.arena, s.run.arena.symbols.slot(name), v)
 }
 
 // refined returns v with what the path has shown about it.
@@ -170,14 +176,14 @@ func (s *state) refined(v *value) *value {
 
 // alloc returns a pointer to a new object.
 func (s *state) alloc(root hash, contents *value) *value {
-	s.run.allocated[root] = true
-	s.heap = s.heap.with(s.run.arena, s.run.objects.slot(root), contents)
+	s.run.arena.allocated[root] = true
+	s.heap = s.heap.with(s.run.arena, s.run.arena.objects.slot(root), contents)
 	return s.run.arena.value(value{kind: pointer, root: root})
 }
 
 // stored returns what the evaluated code has put in an object, or nil.
 func (s *state) stored(root hash) *value {
-	slot := s.run.objects.slots[root]
+	slot := s.run.arena.objects.slots[root]
 	if s.race != nil && s.race.before.get(slot) != s.race.after.get(slot) {
 		return newSymbol(root.named("race"), told) // the goroutine may not have written it yet
 	}
@@ -217,12 +223,12 @@ func (s *state) initialPart(root hash, path []*value, t tags) *value {
 
 func (s *state) store(p, v *value) {
 	root, path := p.object()
-	slot := s.run.objects.slot(root)
+	slot := s.run.arena.objects.slot(root)
 	old := s.heap.get(slot)
 	if old == nil {
 		old = s.initial(root, p.tags)
 	}
-	s.heap = s.heap.with(s.run.arena, slot, old.with(record, path, v))
+	s.heap = s.heap.with(s.run.arena, slot, s.run.arena.with(old, record, path, v))
 }
 
 // element returns a pointer to an element of a slice or array.
@@ -322,7 +328,7 @@ func (s *state) summarize(id hash, values ...*value) checksum {
 		s.inspect(v, func(v *value) {
 			t |= v.tags
 			// The address of a temporary, such as the list of a variadic call, is not part of the data.
-			if root, _ := v.object(); !s.run.allocated[root] {
+			if root, _ := v.object(); !s.run.arena.allocated[root] {
 				id = id.mix(v.id)
 			} else {
 				id = id.at(int(v.kind))
@@ -368,8 +374,8 @@ func (s *state) forgetElements(v, why *value) {
 // outputs returns a digest of the result of the first function, and of what it has left in its caller's memory.
 func (s *state) outputs() hash {
 	id := s.summarize(0, s.result).id
-	for slot, root := range s.run.objects.names {
-		if v := s.heap.get(slot); v != nil && !s.run.allocated[root] {
+	for slot, root := range s.run.arena.objects.names {
+		if v := s.heap.get(slot); v != nil && !s.run.arena.allocated[root] {
 			id += s.summarize(root, v).id // the order of the slots depends on the run
 		}
 	}

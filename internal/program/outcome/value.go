@@ -395,7 +395,7 @@ func (v *value) indexOf(key *value) int {
 }
 
 // with returns v with x at the given path. If v has no parts yet, the result has the kind k.
-func (v *value) with(k kind, path []*value, x *value) *value {
+func (a *arena) with(v *value, k kind, path []*value, x *value) *value {
 	if len(path) == 0 {
 		return x
 	}
@@ -404,10 +404,10 @@ func (v *value) with(k kind, path []*value, x *value) *value {
 		out = v.without(path[0])
 	}
 	if len(path) > 1 {
-		x = v.part(path[0]).with(record, path[1:], x)
+		x = a.with(v.part(path[0]), record, path[1:], x)
 	}
-	out.keys, out.elems = append(slices.Clip(out.keys), path[0]), append(slices.Clip(out.elems), x)
-	return newValue(out)
+	out.keys, out.elems = a.append(out.keys, path[0]), a.append(out.elems, x)
+	return a.value(out)
 }
 
 // without returns a copy of the record or table v that lacks key.

@@ -132,7 +132,7 @@ func (w *Walker) applySetter(s *State, n *ir.Node, t target, args []value) *Stat
 // keptTx returns the transaction that was assigned to the field or global v, if any.
 func (w *Walker) keptTx(act *activation, s *State, v *ir.Value) value {
 	isLocation := v.Kind == ir.ValueField || v.Kind == ir.ValueGlobal
-	if len(s.Txs) == 0 || !isLocation || !v.AdmitsTx() {
+	if len(s.Txs) == 0 || !isLocation || !v.AdmitsTx() || len(w.setters().bits) == 0 {
 		return value{}
 	}
 	key := v.LocationKey("")
