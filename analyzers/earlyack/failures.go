@@ -33,12 +33,25 @@ func (c *checker) keptMessage(s *paths.Candidate) verdict.Reason {
 		return verdict.OptionalStep.With("another path requeues the message")
 	case after.acked == outcome.Never:
 		return verdict.AckAfterEffects.Reason()
-	case after.kept:
+	case after.kept, after.lost == outcome.Unknown && c.keepsSomeErrors(s):
 		return verdict.OptionalStep.With("another path requeues the message")
 	case after.answered && !after.unanswered:
 		return verdict.OptionalStep.With("another effect follows the failure")
 	}
 	return verdict.Reason{}
+}
+
+// keepsSomeErrors reports whether some errors of the call that a finding would name cause a
+// redelivery. That takes no evaluation of its callees, which may be too large:
+//
+//	if err := handle(m); isTemporary(err) { m.Nack(); return }; m.Ack()
+func (c *checker) keepsSomeErrors(s *paths.Candidate) bool {
+	i := slices.Index(s.First.Path, s.ReportedFrame())
+	if i < 0 {
+		return false
+	}
+	after := c.settlementOf(paths.Witness{Path: s.First.Path[:i+1]})
+	return after.kept || after.rejected && after.requeued
 }
 
 // compensatedFailure applies if another effect succeeds after the failure on some path:

@@ -1,6 +1,7 @@
 package earlyack
 
 import (
+	"strings"
 	"testing"
 
 	"github.com/deliverylint/deliverylint/internal/check"
@@ -23,6 +24,11 @@ func TestSettlement(t *testing.T) {
 		"retriedInPlace/hidden": consume(`settle(m)`) + `func isFinal(error) bool
 			func attempt(id string) error { if err := save(id); err != nil { return <<err~nil>> }; return nil }
 			func settle(m amqp.Delivery) { for { var err error; if m.MessageId != "" { err = attempt(m.MessageId) }; if err != nil && !isFinal(err) { continue } else if err != nil { println() }; m.Ack(false); return } }`,
+		"retriedInPlace/large": consume(`var err error; <<for~>> { err = attempt(id); <<if !isTemporary(err) { break }~>> }; if err != nil { println() }`+ack) + `
+			func isTemporary(error) bool
+			func attempt(id string) error { if err := save(id); err != nil { ` + strings.Repeat(`err = wrap(err); `, 200) + `return err }; return nil }
+			func wrap(err error) error { ` + strings.Repeat(`err = same(err); `, 200) + `return err }
+			func same(err error) error { if err == nil { return nil }; return err }`,
 		"reportedFailure": consume(`if step(id)`+requeue+ack) + `func tell(failure error) error { return ch.Publish("", "saga", false, false, amqp.Publishing{}) }
 			func step(id string) error {
 				failure := save(id)
