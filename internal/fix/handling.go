@@ -27,6 +27,9 @@ type Handling struct {
 	Return *ast.ReturnStmt
 	// Distant reports whether the call ends a branch, and If or Return follows all branches.
 	Distant bool
+	// Between holds the code that runs after the call and before If, such as cancel() or a test
+	// for one kind of error.
+	Between []ast.Stmt
 }
 
 // Discards reports whether the code ignores the error.
@@ -99,13 +102,13 @@ func (f *File) CheckAt(list []ast.Stmt, i int) *Handling {
 // The error may also be the field Error of the result, as with gorm. A call without an error
 // counts as discarding it.
 func (s *Site) Handling() *Handling {
-	if h := s.WideHandling(); h != nil && !h.Widened {
+	if h := s.WideHandling(); h != nil && !h.Widened && h.Between == nil {
 		return h
 	}
 	return nil
 }
 
-// WideHandling is like Handling, for a fix that allows for [Handling.Widened].
+// WideHandling is like Handling, for a fix that allows for [Handling.Widened] and [Handling.Between].
 func (s *Site) WideHandling() *Handling {
 	list, i := s.Block()
 	if list == nil {
@@ -152,7 +155,45 @@ func (s *Site) findUse(h *Handling) bool {
 		h.Return, h.Err = next, Final(next.Results)
 		return h.Err != nil && s.Source(h.Err) == name
 	case *ast.IfStmt:
-		return (next.Init == nil || next.Init == h.Made) && s.readTest(h, next, name)
+		if test := *h; (next.Init == nil || next.Init == h.Made) && s.readTest(&test, next, name) {
+			*h = test
+			return true
+		}
+	}
+	return !h.Distant && s.findLaterTest(h, name)
+}
+
+// findLaterTest completes h with a test of the error that other code precedes in the same block.
+func (s *Site) findLaterTest(h *Handling, name string) bool {
+	list, i := s.Block()
+	if h.Made == h.Stmt {
+		i++
+	}
+	err := Root(Final(h.Made.Lhs))
+	for _, stmt := range list[i:] {
+		test, isTest := stmt.(*ast.IfStmt)
+		if !isTest && (!isSimpleStmt(stmt) && !Is[*ast.DeferStmt](stmt) || s.EffectsOf(stmt) != 0 || !s.Keeps([]ast.Stmt{stmt}, err)) {
+			return false
+		}
+		for ; test != nil; test, _ = test.Else.(*ast.IfStmt) {
+			if err == nil || test.Init != nil && test.Init != h.Made || !Mentions(test.Cond, err.Name) {
+				return false
+			}
+			if later := *h; s.readTest(&later, test, name) {
+				*h = later
+				return h.OnError == test.Body
+			}
+			if Is[*ast.BlockStmt](test.Else) || !s.Keeps(test.Body.List, err) {
+				return false
+			}
+			h.Between = append(h.Between, test)
+		}
+		if stmt == h.Stmt { // the variable ends with its if statement
+			return false
+		}
+		if !isTest {
+			h.Between = append(h.Between, stmt)
+		}
 	}
 	return false
 }

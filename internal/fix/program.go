@@ -57,6 +57,8 @@ const (
 	Changes
 	// Claims is a write that succeeds only the first time, such as an insert that ignores duplicates.
 	Claims
+	// Commands is a request to another service that is not known to be idempotent, as a GET is.
+	Commands
 )
 
 // Any reports whether e and other intersect.

@@ -116,8 +116,8 @@ func (q *fixQueries) directEffects(calls []ir.Call) directEffects {
 	var out directEffects
 	for _, call := range calls {
 		f, n := call.Func, call.Node
-		effects := n.Effects
-		if entry := q.prog.Calls.Resolve(n).Entry; entry != nil && len(effects) == 0 {
+		effects, entry := n.Effects, q.prog.Calls.Resolve(n).Entry
+		if entry != nil && len(effects) == 0 {
 			effects = []ir.Effect{{Kind: entry.Kind}}
 		}
 		for i := range effects {
@@ -126,6 +126,9 @@ func (q *fixQueries) directEffects(calls []ir.Call) directEffects {
 			out.effects |= kind
 			if kind.Any(fix.WritesStore | fix.Publishes | fix.CallsOut) {
 				out.operations++
+			}
+			if kind.Any(fix.CallsOut) && !isRepeatable(n, entry) {
+				out.effects |= fix.Commands
 			}
 			if kind.Any(fix.WritesStore) {
 				write := kindOfWrite(e)
@@ -171,6 +174,12 @@ func (q *fixQueries) isParameter(f *ir.Func, v *ir.Value) bool {
 		return q.isParameter(parent, e.Func.Of[v.Index].Unwrap())
 	}
 	return parent != nil && parent.Any(func(n *ir.Node) bool { return n.HasEffect(passesWithParameter) })
+}
+
+// isRepeatable reports whether a second request to another service has no further effect.
+func isRepeatable(n *ir.Node, resolved *catalog.Entry) bool {
+	entry := cmp.Or(n.Entry, resolved)
+	return n.HTTPMethod() == "GET" || entry != nil && entry.Action == catalog.ActionIdempotent
 }
 
 // kindOfWrite returns what a second run of a write would do.
