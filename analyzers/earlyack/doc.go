@@ -119,10 +119,10 @@
 // The fixes need -fix -unsafe-fixes, because work that ran at most once can then run again.
 //
 // The fix moves an early acknowledgement below the work. It turns off AMQP's autoAck, and
-// replaces kafka-go's ReadMessage by FetchMessage and CommitMessages. If a failure is
-// dropped, it passes the error up to the handler, and skips the acknowledgement there, also
-// if that is deferred or in a helper. A message that cannot be decoded is still dropped.
-// The failure is then retried in the way that suits the library:
+// replaces kafka-go's ReadMessage by FetchMessage and CommitMessages, also in a wrapper. If a
+// failure is dropped, it passes the error up to the handler, and skips the acknowledgement
+// there, also if that is deferred or in a helper. A message that cannot be decoded is still
+// dropped. The failure is then retried in the way that suits the library:
 //
 //   - Job queues that back off (asynq, River, NSQ and others): the handler returns the
 //     error.
@@ -133,14 +133,18 @@
 //     The fix assumes that a dead-letter policy limits the redeliveries.
 //   - AMQP: the delivery is requeued after one second.
 //   - Kafka: the handler repeats the call every second, until it succeeds or the context
-//     ends. The partition waits meanwhile.
+//     ends. The partition waits meanwhile. Each attempt gets its own deadline.
 //
 // A lookup that finds no row is not retried. If no error stands for that case, or if retries
 // have no limit and the work can also fail for an invalid message, the fix adds a function
-// isTemporary, and retries only the errors of a database or a network.
+// isTemporary, and retries only the errors of a database or a network. It does the same if the
+// code has its own reaction to a failure: it rejects an AMQP delivery, skips one item of a
+// message, or has a comment on retries. A callee that hides such an error is changed to pass it on.
 //
 // There is no fix if an earlier record would make the redelivery count as a duplicate, or if
-// another attempt would repeat an increment, an insert or a call to another service.
+// another attempt would repeat an increment, an insert or a call to another service that is
+// not known to be idempotent. Nor is an acknowledgement moved below an increment that has no
+// duplicate check.
 //
 // # Settings
 //

@@ -198,6 +198,44 @@ func TestConsumerFixes(t *testing.T) {
 	wg.Wait()
 }
 
+// TestOutageFixes covers consumers whose reaction to a failure is wrong only in an outage. They
+// have a module of their own, since its queue is known to lack a dead-letter exchange.
+func TestOutageFixes(t *testing.T) {
+	postgres := servers.Postgres(t, "fsync=off")
+	if postgres == "" {
+		t.Skip("PostgreSQL is not installed")
+	}
+	s := buildSuite(t, "outages")
+	ddl := readFile(t, filepath.Join("testdata", "consumers", "schema.sql")) + `
+		CREATE TABLE audit_log (text text);
+		CREATE TABLE known (name text);
+		INSERT INTO known VALUES ('a'), ('b'), ('busy');`
+	rabbitMQ := rabbitMQBroker(t)
+	a, b := document("a"), document("b")
+	scenarios := []scenario{
+		unchanged("no fault", documents, "a b", a, a, b),
+		expect("busy", documents, "a b", "a b busy", document("busy"), a, b),
+		unchanged("poison", documents, "a", `{"Text": 1}`, document("poison"), a),
+	}
+	for _, c := range []struct {
+		service string
+		broker  broker
+	}{
+		{"amqpreject", rabbitMQ}, {"amqpselect", rabbitMQ},
+		{"kafkadeadline", kafkaBroker}, {"kafkawrapped", kafkaBroker},
+		{"hookitems", webhookSender}, {"hookmissing", webhookSender},
+	} {
+		t.Run(c.service, func(t *testing.T) {
+			s.checkFix(t, c.service, unsafe)
+			for _, sc := range scenarios {
+				run := consumerRun{postgres, ddl, c.service, c.broker, sc}
+				t.Run(sc.name+"/before", func(t *testing.T) { run.check(t, s.before, sc.before) })
+				t.Run(sc.name+"/after", func(t *testing.T) { run.check(t, s.after, sc.after) })
+			}
+		})
+	}
+}
+
 // TestClaimWithOutbox covers a handler that publishes the result of its write.
 func TestClaimWithOutbox(t *testing.T) {
 	postgres := servers.Postgres(t, "fsync=off")

@@ -2,9 +2,7 @@
 package earlyackfix
 
 import (
-	"fmt"
 	"go/ast"
-	"go/types"
 	"slices"
 
 	"github.com/deliverylint/deliverylint/internal/fix"
@@ -17,11 +15,9 @@ func Fix(p *fix.Package, f *finding.Finding) []finding.Fix {
 	switch {
 	case f.Remedy != "":
 		return fix.Decline("the repair changes how messages are received or passed on", f.Remedy)
-	case f.Category == category.GivenUp:
-		return fix.Decline("where rejected messages go is part of the queue's declaration", "give the queue an x-dead-letter-exchange")
 	case f.Category == category.OutOfOrder:
 		return fix.Decline("committing in order needs a different concurrency design", "handle each partition sequentially, or wait for all goroutines before committing")
-	case f.Category == category.OnFailure:
+	case f.Category == category.OnFailure, f.Category == category.GivenUp:
 		return fixFailure(p.CallAt(f.Pos))
 	case len(f.Flow) != 2:
 		return nil
@@ -30,136 +26,22 @@ func Fix(p *fix.Package, f *finding.Finding) []finding.Fix {
 			return fixes
 		}
 	}
-	ack, effect := p.Site(f.Flow[0].Pos), p.CallAt(f.Flow[1].Pos)
+	ack, effect := p.CallAt(f.Flow[0].Pos), p.CallAt(f.Flow[1].Pos)
 	switch {
-	case ack == nil || effect == nil || effect.Call == nil || ack.Name != effect.Name:
-		return fix.Decline("the message is handed to other code that runs after the ack", "ack it where its handling finishes")
+	case ack == nil || effect == nil:
+		return declineHandedOver()
 	case f.Category == category.BeforeEffect:
 		return fixBefore(ack, effect)
-	case ack.Is(ack.Call, "github.com/segmentio/kafka-go", "Reader", "ReadMessage"):
-		return fixRead(ack, effect)
-	}
-	for _, pkg := range amqpPackages() {
-		if ack.Is(ack.Call, pkg, "Channel", "Consume", "ConsumeWithContext") {
-			return fixConsume(ack, effect)
-		}
+	case isConsume(ack):
+		return fixConsume(ack)
+	case isRead(ack), wrappedRead(ack) != nil:
+		return fixRead(ack)
 	}
 	return fix.Decline("automatic acks are part of the consumer's configuration", "")
 }
 
-// messageOf returns msg if stmt has the form msg, err := call, and otherwise nil.
-func messageOf(s *fix.Site, stmt ast.Stmt) *ast.Ident {
-	assign, ok := stmt.(*ast.AssignStmt)
-	if !ok || len(assign.Lhs) != 2 || len(assign.Rhs) != 1 || ast.Unparen(assign.Rhs[0]) != ast.Expr(s.Call) {
-		return nil
-	}
-	id, ok := assign.Lhs[0].(*ast.Ident)
-	if !ok || id.Name == "_" {
-		return nil
-	}
-	return id
-}
-
-// fixConsume turns off AMQP's autoAck and settles each delivery in the receive loop.
-func fixConsume(consume, effect *fix.Site) []finding.Fix {
-	at := 2
-	if fn, _ := consume.Method(consume.Call); fn.Name() == "ConsumeWithContext" {
-		at = 3
-	}
-	list, i := consume.Block()
-	if len(consume.Call.Args) != at+5 || consume.Source(consume.Call.Args[at]) != "true" || list == nil {
-		return fix.Decline("the autoAck argument is not the literal true", "")
-	}
-	loop, d := receiveLoop(consume, list, i, messageOf(consume, list[i]))
-	if loop == nil {
-		return fix.Decline("the deliveries are not read by a single range loop in the same function", "")
-	}
-	body := loop.Body.List
-	if !onlyFields(consume.Package, loop.Body, consume.Info.ObjectOf(d), depth) || !consume.Keeps(body, d) {
-		return fix.Decline("the delivery is passed to code that may settle it", "")
-	}
-	r := newRewrite(consume)
-	r.Replace(consume.Call.Args[at], "false")
-	if declined := r.settleFailures(effect, body, amqpDelivery(d.Name)); declined != nil {
-		return declined
-	}
-	r.InsertAfter(body[len(body)-1], acks(effect, d.Name))
-	return r.offer("ack each delivery when it is handled")
-}
-
-func acks(s *fix.Site, d string) string {
-	if s.ReturnsError() {
-		return fmt.Sprintf("if err := %s.Ack(false); err != nil {\n\treturn err\n}", d)
-	}
-	return fmt.Sprintf("_ = %s.Ack(false)", d)
-}
-
-// receiveLoop returns the range loop that is the only use of the channel msgs after list[i],
-// and its loop variable.
-func receiveLoop(s *fix.Site, list []ast.Stmt, i int, msgs *ast.Ident) (*ast.RangeStmt, *ast.Ident) {
-	if msgs == nil {
-		return nil, nil
-	}
-	obj, uses := s.Info.ObjectOf(msgs), 0
-	for id, used := range s.Info.Uses {
-		if used == obj && id != msgs {
-			uses++
-		}
-	}
-	for _, stmt := range list[i+1:] {
-		for loop := range fix.All[*ast.RangeStmt](stmt) {
-			d, named := loop.Key.(*ast.Ident)
-			if named && uses == 1 && s.Var(loop.X) == obj && len(loop.Body.List) > 0 {
-				return loop, d
-			}
-		}
-	}
-	return nil, nil
-}
-
-// depth limits the number of calls through which a delivery is followed.
-const depth = 4
-
-// onlyFields reports whether body and the package functions that it passes obj to only read
-// its fields, and so cannot ack it.
-func onlyFields(p *fix.Package, body *ast.BlockStmt, obj types.Object, depth int) bool {
-	known := map[*ast.Ident]bool{}
-	only := true
-	ast.Inspect(body, func(n ast.Node) bool {
-		switch n := n.(type) {
-		case *ast.SelectorExpr:
-			if x, ok := n.X.(*ast.Ident); ok {
-				v, isVar := p.Info.Uses[n.Sel].(*types.Var)
-				known[x] = isVar && v.Name() != "Acknowledger"
-			}
-		case *ast.CallExpr:
-			for i, arg := range n.Args {
-				if x, ok := arg.(*ast.Ident); ok && p.Info.Uses[x] == obj {
-					known[x] = depth > 0 && takesFields(p, n, i, depth-1)
-				}
-			}
-		case *ast.Ident:
-			if p.Info.Uses[n] == obj && !known[n] {
-				only = false
-			}
-		}
-		return only
-	})
-	return only
-}
-
-// takesFields reports whether a call is one of a function that only reads the fields
-// of an argument.
-func takesFields(p *fix.Package, call *ast.CallExpr, i, depth int) bool {
-	fn := p.Decl(call)
-	if fn == nil {
-		return false
-	}
-	params := p.Info.Defs[fn.Name].(*types.Func).Signature().Params()
-	if i >= params.Len() || params.Len() != len(call.Args) {
-		return false
-	}
-	return onlyFields(p, fn.Body, params.At(i), depth)
+func declineHandedOver() []finding.Fix {
+	return fix.Decline("the message is handed to other code that runs after the ack", "ack it where its handling finishes")
 }
 
 // fixBefore moves an ack to the end of the block that it shares with the effect.
@@ -167,6 +49,9 @@ func fixBefore(ack, effect *fix.Site) []finding.Fix {
 	const next = "ack the message after it is handled, and settle it on each error path"
 	fn, sel := ack.Method(ack.Call)
 	list, i := ack.Block()
+	if ack.Name != effect.Name {
+		return declineHandedOver()
+	}
 	if fn == nil || !slices.Contains(ackMethods(), fn.Name()) {
 		return fix.Decline("moving "+ack.CalleeName(ack.Call)+" is not supported", next)
 	}
@@ -181,8 +66,11 @@ func fixBefore(ack, effect *fix.Site) []finding.Fix {
 		last--
 	}
 	between := list[i+1 : last]
+	if fix.IndexOf(between, effect.Call) < 0 || effect.Function() != ack.Function() {
+		return fix.Decline("the message is handled outside the block that receives or acks it", "")
+	}
 	r := newRewrite(ack)
-	if declined := r.settleFailures(effect, between, deliveryOf(ack)); declined != nil {
+	if declined := r.settleFailures(ack.File, between, deliveryOf(ack)); declined != nil {
 		return declined
 	}
 	r.Move(list[i], between[len(between)-1])

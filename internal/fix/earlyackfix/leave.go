@@ -26,11 +26,6 @@ func (r *rewrite) returnError(s *fix.Site, h *fix.Handling) (retries, []finding.
 	if lacksResult && !canGainError(s) {
 		return 0, fix.Decline("the function cannot be given an error result", "return the error to the code that acks the message")
 	}
-	if callers, _ := s.HandlerCalls(); slices.ContainsFunc(callers, func(c *fix.Site) bool {
-		return c.Call != nil && fix.Encloses(c.Call, s.Call) && c.RunsTransaction(c.Call)
-	}) {
-		return 0, fix.Decline("the error would roll back the transaction around the call", "")
-	}
 	how, declined := r.reportToCallers(s)
 	if declined != nil {
 		return 0, declined
@@ -205,6 +200,9 @@ func (r *rewrite) skipAck(s *fix.Site, h *fix.Handling, d delivery) (retries, []
 	default:
 		return 0, fix.Decline("the function's results for a failed message are unknown", "")
 	}
+	if ret, ok := h.End().(*ast.ReturnStmt); ok && s.EffectsOf(ret) == 0 && rejects(s, tailOf(s, h)[0]) {
+		exit = s.Source(ret)
+	}
 	flag := ""
 	if deferred := deferredAck(s); deferred != nil {
 		name := s.FreeName("failed")
@@ -249,7 +247,7 @@ func skipped(s *fix.Site, h *fix.Handling) []ast.Stmt {
 	} else if h.End() != nil {
 		return nil
 	}
-	rest := slices.DeleteFunc(s.Behind(), func(stmt ast.Stmt) bool { return slices.Contains(h.Stmts(), stmt) })
+	rest := slices.DeleteFunc(s.Behind(), func(stmt ast.Stmt) bool { return stmt.Pos() < fix.Final(h.Stmts()).End() })
 	if i := slices.IndexFunc(rest, fix.IsExit); i >= 0 {
 		rest = rest[:i+1]
 	}
@@ -262,20 +260,21 @@ func (r *rewrite) leave(s *fix.Site, h *fix.Handling, how retries, text func(e *
 	if declined != nil {
 		return declined
 	}
+	r.exits++
 	e, err := r.change.In(s.File), "err"
 	if h.Err != nil {
 		err = s.Source(h.Err)
 	} else if keepsResult(h) {
 		err = errorName(s, h)
 	}
-	cond, declined := r.worthRetry(e, s, err, how)
+	cond, declined := r.worthRetry(e, s, h, err, how)
 	if declined != nil {
 		return declined
 	}
-	if h.Discards() || h.Widened {
+	if (h.Discards() || h.Widened) && !strings.HasPrefix(cond, "isTemporary(") {
 		cond = strings.TrimSuffix(err+" != nil && "+cond, " && ")
 	}
-	exit := cleanup + text(e, err)
+	exit := laterLogs(s, h) + cleanup + text(e, err)
 	switch {
 	case keepsResult(h):
 		return checkLookup(e, s, h, err, "if "+cond+" "+fix.Braced(exit))
@@ -298,12 +297,26 @@ func (r *rewrite) leave(s *fix.Site, h *fix.Handling, how retries, text func(e *
 			e.Insert(h.OnError.Rbrace, -1, "\n")
 		}
 	case cond != "":
-		e.Insert(tail[0].Pos(), -1, s.Indented(tail[0], exit+"\n"))
+		e.Insert(withComment(s, tail).Pos(), -1, s.Indented(tail[0], exit+"\n"))
 	default:
 		e.Replace(withComment(s, tail), s.Indented(tail[0], exit))
 		r.replaced[fix.Final(tail)] = true
 	}
 	return nil
+}
+
+// laterLogs returns the lines with which an error branch logs the failure after it has settled the
+// message. A new exit comes before them, and so repeats them.
+func laterLogs(s *fix.Site, h *fix.Handling) (text string) {
+	if h.OnError == nil {
+		return ""
+	}
+	for _, stmt := range tailOf(s, h) {
+		if s.Tells(stmt) && s.MentionsError(fix.CallOf(stmt)) {
+			text += s.Unindented(stmt) + "\n"
+		}
+	}
+	return text
 }
 
 // checkDiscarded replaces a statement that discards the error of s by a check of it.
@@ -337,8 +350,7 @@ func checkLookup(e *fix.Edits, s *fix.Site, h *fix.Handling, err, check string) 
 		test, ok := rest[0].(*ast.IfStmt)
 		isTested = ok && fix.Mentions(test.Cond, s.Source(h.Made.Lhs[0]))
 	}
-	isLookup := s.EffectsOf(s.Call)&work == fix.ReadsStore && s.UsesDatabase(s.Call, fix.ReadsStore)
-	if !isLookup || !isTested || h.Made.Tok != token.DEFINE {
+	if !isLookup(s) || !isTested || h.Made.Tok != token.DEFINE {
 		return fix.Decline("the code goes on with the result of "+s.CalleeName(s.Call)+" whether or not it fails", "")
 	}
 	e.Replace(fix.Final(h.Made.Lhs), err)
@@ -350,23 +362,35 @@ func checkLookup(e *fix.Edits, s *fix.Site, h *fix.Handling, err, check string) 
 // span or releases a lock. It declines if the exit would skip something that it cannot repeat.
 func (r *rewrite) skippedCleanup(s *fix.Site, h *fix.Handling) (text string, declined []finding.Fix) {
 	name := s.CalleeName(s.Call)
-	hasDeferredRollback := fix.Contains(s.Body(), func(d *ast.DeferStmt) bool { return s.EffectsOf(d).Any(fix.Transacts) })
-	for _, stmt := range skipped(s, h) {
+	rest := skipped(s, h)
+	if inItemLoops(s) && r.deliveryAt(s) == nil && !h.Returns() {
+		for at := s; at.Innermost() != s.Function(); {
+			at = at.Enclosing(at.Innermost())
+			rest = append(rest, at.Behind()...)
+		}
+	}
+	for _, stmt := range rest {
 		effects := s.EffectsOf(stmt)
 		switch {
-		case fix.IsCleanup(stmt):
+		case fix.IsCleanup(stmt), cancels(s, stmt):
 			if s.Sees(fix.CallOf(stmt).Fun, s.Call.Pos()) {
 				text += s.Source(stmt) + "\n"
 			}
 		case fix.Contains(stmt, func(*ast.SendStmt) bool { return true }), fix.Contains(stmt, releasesSlot):
 			return "", fix.Decline("leaving after "+name+" would skip a channel operation", "")
-		case effects.Any(fix.Transacts) && !effects.Any(work) && !hasDeferredRollback:
+		case effects.Any(fix.Transacts) && !effects.Any(work) && !defersRollback(s):
 			return "", fix.Decline("leaving after "+name+" would leave the transaction open", "defer its Rollback")
 		case effects.Any(work &^ fix.ReadsStore):
 			r.assume("the work after " + name + " can wait for the next attempt")
 		}
 	}
 	return text, nil
+}
+
+// cancels reports whether stmt cancels a context.
+func cancels(s *fix.Site, stmt ast.Stmt) bool {
+	call := fix.CallOf(stmt)
+	return call != nil && fix.TypeName(s.Info.TypeOf(call.Fun)) == "context.CancelFunc"
 }
 
 // releasesSlot reports whether stmt receives from a channel and drops the value, as with a semaphore.

@@ -28,8 +28,8 @@ type outcomes struct {
 	invents bool
 	// decodes reports whether it parses input, and streams whether it does so from a reader.
 	decodes, streams bool
-	// flattens reports whether it turns the error of a store into text, or replaces it.
-	flattens bool
+	// flattened holds the returns that turn the error of a store into text, or replace it.
+	flattened []flattening
 }
 
 // missingRowErrors names the error for a query without a result, by the package of the query.
@@ -78,9 +78,12 @@ func (o *outcomes) addCall(fn *fix.Func, call *ast.CallExpr) {
 		o.invents = true // the library's error for a missing row is not known
 	case !isStore && fix.EndsInError(callee.Signature().Results()) && heuristic.ParseCall.Matches(callee.Name()):
 		o.decodes = true
-		o.streams = o.streams || callee.Name() == "Decode"
+		o.streams = o.streams || callee.Name() == "Decode" && !fn.UsesVar(call, isResponse)
 	}
 }
+
+// isResponse reports whether v is an HTTP response, which ends early only if the connection is lost.
+func isResponse(v *types.Var) bool { return fix.TypeName(v.Type()) == "net/http.Response" }
 
 // scansOneRow reports whether a function of a database library scans a result that may have no row.
 func scansOneRow(fn *types.Func) bool {
@@ -126,10 +129,11 @@ func (o *outcomes) addResult(fn *fix.Func, ret *ast.ReturnStmt) {
 	switch {
 	case fn.Info.Types[result].IsNil(), fn.EffectsOf(result).Any(work):
 	case standsForFailure && !fn.UsesVar(result, func(v *types.Var) bool { return v == fn.Var(fix.Root(h.Err)) || fix.Declares(h.OnError, v) }):
-		o.flattens, o.invents = true, true
+		o.flattened, o.invents = append(o.flattened, flattening{fn, h, ret}), true
 	case wraps:
-		isText := isCall && fn.CalleeName(call) == "fmt.Errorf" && !strings.Contains(fn.Source(call.Args[0]), "%w")
-		o.flattens = o.flattens || isText && h != nil
+		if h != nil && textVerb(fn, h, result) != nil {
+			o.flattened = append(o.flattened, flattening{fn, h, ret})
+		}
 	case !isCall: // a literal of an error type
 		o.invents = true
 	default:
@@ -157,12 +161,16 @@ const maxExpected = 2
 // An endless retry of a message that can never succeed would hold up the others. So if such errors
 // are known to exist, only those of a database or a network are retried. If the retries are
 // limited, it is enough to leave out the errors that the callee declares, such as a missing row.
-func (r *rewrite) worthRetry(e *fix.Edits, s *fix.Site, err string, how retries) (string, []finding.Fix) {
-	name, o, effects := s.CalleeName(s.Call), outcomesOf(s), s.EffectsOf(s.Call)
+func (r *rewrite) worthRetry(e *fix.Edits, s *fix.Site, h *fix.Handling, err string, how retries) (string, []finding.Fix) {
+	name, o, effects := s.CalleeName(s.Call), outcomesOf(s), effectsOf(s)
+	if r.keepsReaction(s, h) {
+		return r.ifTemporary(s, o, err)
+	}
 	expected, isLookup := o.sentinels, effects&work == fix.ReadsStore
 	if how == endless {
 		mayBePermanent := o.invents || o.decodes || o.missingRow != nil || len(expected) > 0 || effects.Any(fix.Inserts)
-		if mayBePermanent {
+		mayViolateConstraint := effects.Any(fix.Changes|fix.Claims) && o.flattened == nil
+		if mayBePermanent || mayViolateConstraint {
 			return r.ifTemporary(s, o, err)
 		}
 	}
@@ -174,7 +182,7 @@ func (r *rewrite) worthRetry(e *fix.Edits, s *fix.Site, err string, how retries)
 	}
 	isHidden := func(v *types.Var) bool { return !v.Exported() && v.Pkg() != s.Types }
 	canList := len(expected) <= maxExpected && !slices.ContainsFunc(expected, isHidden)
-	hidesMissingRow := o.flattens && o.missingRow != nil
+	hidesMissingRow := o.flattened != nil && o.missingRow != nil
 	switch {
 	case isLookup && (o.invents || hidesMissingRow || !canList):
 		return r.ifTemporary(s, o, err) // no error stands for a missing row
@@ -189,23 +197,52 @@ func (r *rewrite) worthRetry(e *fix.Edits, s *fix.Site, err string, how retries)
 	return strings.Join(tests, " && "), nil
 }
 
+// keepsReaction reports whether the code has chosen what becomes of a message for which s fails. The
+// fix then makes an exception only for an outage.
+func (r *rewrite) keepsReaction(s *fix.Site, h *fix.Handling) bool {
+	inBranch := func(match func(*fix.Site, ast.Stmt) bool) bool {
+		return h.OnError != nil && slices.ContainsFunc(h.OnError.List, func(stmt ast.Stmt) bool { return match(s, stmt) })
+	}
+	switch {
+	case discussesRetries(s, h):
+		r.assume("the comment on retries is about messages that cannot succeed, not about an outage")
+	case inBranch(rejects), inBranch(onlyWrites):
+	case inItemLoops(s) && r.deliveryAt(s) == nil: // one bad item does not hold up the others
+	case inTransactionCallback(s): // the other writes are still committed
+	case slices.ContainsFunc(h.Between, func(stmt ast.Stmt) bool { return fix.Is[*ast.IfStmt](stmt) }) && isCumulative(s):
+		// A retry in place comes before the tests for expected errors.
+	default:
+		return false
+	}
+	return true
+}
+
 // ifTemporary returns a call of isTemporary, and adds that function to the package of s.
 func (r *rewrite) ifTemporary(s *fix.Site, o outcomes, err string) (string, []finding.Fix) {
 	name := s.CalleeName(s.Call)
-	switch {
-	case o.flattens:
-		return "", fix.Decline(name+" does not wrap the error of its store, so an outage cannot be told from an invalid message or a missing row", "wrap that error with %w")
-	case o.streams:
+	if o.streams {
 		return "", fix.Decline(name+" decodes from a reader, so a short message cannot be told from a lost connection", "decode the message before the call")
-	case s.Types.Scope().Lookup("isTemporary") == nil:
-		file := s.Create("temporary.go", "package "+s.Types.Name()+"\n"+temporarySource)
-		if file == nil {
-			return "", fix.Decline("the package already has a file temporary.go", "")
-		}
-		r.change.In(file)
+	}
+	if !r.unflatten(o.flattened) {
+		return "", fix.Decline(name+" does not wrap the error of its store, so an outage cannot be told from an invalid message or a missing row", "wrap that error with %w")
+	}
+	if !r.addIsTemporary(s.File) {
+		return "", fix.Decline("the package already has a file temporary.go", "")
 	}
 	r.assume("only an error of a database or a network is worth a retry, and " + name + " wraps such errors")
 	return "isTemporary(" + err + ")", nil
+}
+
+// addIsTemporary gives the package of f the function isTemporary, and reports whether it could.
+func (r *rewrite) addIsTemporary(f *fix.File) bool {
+	if f.Types.Scope().Lookup("isTemporary") != nil {
+		return true
+	}
+	file := f.Create("temporary.go", "package "+f.Types.Name()+"\n"+temporarySource)
+	if file != nil {
+		r.change.In(file)
+	}
+	return file != nil
 }
 
 const temporarySource = `

@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"go/ast"
 	"go/token"
+	"go/types"
 	"slices"
 	"strconv"
 	"strings"
@@ -12,72 +13,90 @@ import (
 	"github.com/deliverylint/deliverylint/internal/result/finding"
 )
 
-// fixRead replaces ReadMessage of kafka-go by FetchMessage, and commits the message
-// at the end of the iteration.
-func fixRead(read, effect *fix.Site) []finding.Fix {
-	const next = "call FetchMessage instead, and CommitMessages after the message is handled"
+// This file repairs kafka-go's ReadMessage, which commits a message as it returns it.
+
+const useFetch = "call FetchMessage instead, and CommitMessages after the message is handled"
+
+func isRead(s *fix.Site) bool {
+	return s.Is(s.Call, "github.com/segmentio/kafka-go", "Reader", "ReadMessage")
+}
+
+// fixRead fetches the message without committing it, and commits it at the end of the iteration.
+// The call at read is ReadMessage or a method that wraps it.
+func fixRead(read *fix.Site) []finding.Fix {
 	_, sel := read.Method(read.Call)
 	list, i := read.Block()
-	if !read.EndsIteration() || len(read.Call.Args) != 1 || i+2 >= len(list) {
-		return fix.Decline("the message is not handled in the loop that reads it", next)
+	if !read.EndsIteration() {
+		return fix.Decline("the message is not handled in the loop that reads it", useFetch)
 	}
-	msg, ctx := messageOf(read, list[i]), read.Call.Args[0]
-	guard := leavesOnError(read, list[i], list[i+1])
-	rest := list[i+2:]
-	isStable := fix.Plain(ctx) || read.Source(ctx) == "context.Background()"
-	isCheckedRead := msg != nil && guard != nil
-	canCommit := isCheckedRead && fix.Plain(sel.X) && isStable // the commit evaluates the reader and ctx again
-	if !canCommit || fix.IndexOf(rest, effect.Call) < 0 {
-		return fix.Decline("the read is not a plain assignment followed by an error check and the handling", next)
+	h := read.WideHandling()
+	isChecked := h != nil && h.End() != nil && h.Stmt == h.Made && !h.Narrowed && h.If.Else == nil && slices.Contains(list, ast.Stmt(h.If))
+	if !isChecked || !fix.Is[*ast.Ident](h.Made.Lhs[0]) || fix.AllBlank(h.Made.Lhs[0]) || !fix.Plain(sel.X) {
+		return fix.Decline("the read is not a plain assignment followed by an error check and the handling", useFetch)
 	}
-	for _, id := range []*ast.Ident{msg, fix.Root(ctx), fix.Root(sel.X)} {
-		if id != nil && !read.Keeps(list[i+1:], id) {
-			return fix.Decline(id.Name+" may change before the end of the iteration", next)
+	for _, id := range []*ast.Ident{fix.Root(h.Made.Lhs[0]), fix.Root(sel.X)} {
+		if isReassigned(read, list[i+1:], id.Name) {
+			return fix.Decline(id.Name+" may change before the end of the iteration", useFetch)
 		}
 	}
 	r := newRewrite(read)
-	r.Replace(sel.Sel, "FetchMessage")
-	commit := fmt.Sprintf("%s.CommitMessages(%s, %s)", read.Source(sel.X), read.Source(ctx), msg.Name)
+	msg := read.Source(h.Made.Lhs[0])
+	if isRead(read) {
+		r.Replace(sel.Sel, "FetchMessage")
+	} else {
+		var declined []finding.Fix
+		if msg, declined = r.fetchInWrapper(read, h); declined != nil {
+			return declined
+		}
+	}
+	commit := fmt.Sprintf("%s.CommitMessages(%s, %s)", read.Source(sel.X), r.commitContext(read, list[i+1:]), msg)
+	rest := list[slices.Index(list, ast.Stmt(h.If))+1:]
 	// The code may commit by itself, which ReadMessage has made pointless.
 	own := slices.IndexFunc(rest, func(stmt ast.Stmt) bool { return read.EffectsOf(stmt) == fix.Settles })
 	if own > 0 {
 		rest = rest[:own]
 	}
-	if declined := r.settleFailures(effect, rest, delivery{client: kafkaClient}); declined != nil {
+	if declined := r.settleFailures(read.File, rest, delivery{client: kafkaClient, skip: "_ = " + commit, drop: "_ = " + commit}); declined != nil {
 		return declined
 	}
 	if own <= 0 {
-		r.InsertAfter(list[len(list)-1], checkedCommit(read, guard, commit))
+		r.settleAtEnd(read.File, list, checkedCommit(read, h, commit))
 	}
 	return r.offer("fetch the message, and commit it when it is handled")
 }
 
-// leavesOnError returns the error check of a read if it leaves the iteration or the loop, or
-// nil.
-func leavesOnError(read *fix.Site, made, check ast.Stmt) *ast.IfStmt {
-	s, ok := check.(*ast.IfStmt)
-	assign, isAssign := made.(*ast.AssignStmt)
-	isBareIf := ok && s.Init == nil && s.Else == nil
-	if !isAssign || !isBareIf || !fix.IsExit(fix.Final(s.Body.List)) {
-		return nil
+// isReassigned reports whether the statements assign to a name or declare it again.
+func isReassigned(s *fix.Site, list []ast.Stmt, name string) bool {
+	return fix.Contains(&ast.BlockStmt{List: list}, func(id *ast.Ident) bool {
+		if id.Name != name {
+			return false
+		}
+		assign, ok := s.Enclosing(id).Around[1].(*ast.AssignStmt)
+		v, isDeclared := s.Info.Defs[id].(*types.Var)
+		return ok && slices.Contains(assign.Lhs, ast.Expr(id)) || isDeclared && v.Kind() == types.LocalVar
+	})
+}
+
+// commitContext returns a context that is still good after the statements that follow a read.
+func (r *rewrite) commitContext(read *fix.Site, rest []ast.Stmt) string {
+	for _, arg := range read.Call.Args {
+		if fix.IsContext(read.Info.TypeOf(arg)) && fix.Plain(arg) && !usesDeadline(read, arg) && !isReassigned(read, rest, fix.Root(arg).Name) {
+			return read.Source(arg)
+		}
 	}
-	cond, ok := s.Cond.(*ast.BinaryExpr)
-	if !ok || cond.Op != token.NEQ || read.Source(cond.X) != read.Source(assign.Lhs[len(assign.Lhs)-1]) || read.Source(cond.Y) != "nil" {
-		return nil
-	}
-	return s
+	return r.Import("context") + ".Background()"
 }
 
 // checkedCommit returns the commit statement. It handles its error as the read does, if that
 // only logs or returns.
-func checkedCommit(read *fix.Site, guard *ast.IfStmt, commit string) string {
+func checkedCommit(read *fix.Site, h *fix.Handling, commit string) string {
 	if read.ReturnsError() {
 		return "if err := " + commit + "; err != nil {\n\treturn err\n}"
 	}
-	cond, _ := guard.Cond.(*ast.BinaryExpr)
-	for _, stmt := range guard.Body.List {
-		if text, ok := rewordLog(read, stmt, read.Source(cond.X)); ok {
-			return "if " + read.Source(cond.X) + " := " + commit + "; " + read.Source(cond.X) + " != nil {\n\t" + text + "\n}"
+	err := read.Source(h.Err)
+	for _, stmt := range h.OnError.List {
+		if text, ok := rewordLog(read, stmt, err); ok {
+			return "if " + err + " := " + commit + "; " + err + " != nil {\n\t" + text + "\n}"
 		}
 	}
 	return "_ = " + commit

@@ -2,12 +2,14 @@ package earlyackfix
 
 import (
 	"go/ast"
+	"go/constant"
 	"go/token"
 	"go/types"
 	"slices"
 	"strings"
 
 	"github.com/deliverylint/deliverylint/internal/fix"
+	"github.com/deliverylint/deliverylint/internal/front/ssax"
 	"github.com/deliverylint/deliverylint/internal/know/catalog"
 	"github.com/deliverylint/deliverylint/internal/result/finding"
 )
@@ -20,12 +22,13 @@ import (
 func (r *rewrite) checkEarlierWork(s *fix.Site, inTx bool) []finding.Fix {
 	name := s.CalleeName(s.Call)
 	var written, tested []string
+	isAccumulated := false
 	for _, earlier := range before(s) {
 		effects := s.EffectsOf(earlier)
 		if call := fix.CallOf(earlier); call != nil && (s.Describe(call).Responds || effects&(work|fix.Settles) == fix.Settles && r.pending == nil) {
 			return fix.Decline("the message is acknowledged before "+name, "")
 		}
-		if effects.Any(fix.CallsOut) {
+		if effects.Any(fix.Commands) {
 			return fix.Decline("another attempt would repeat the call to another service before "+name, "give that call an idempotency key")
 		}
 		r.repeatsPublish = r.repeatsPublish || effects.Any(fix.Publishes)
@@ -33,14 +36,17 @@ func (r *rewrite) checkEarlierWork(s *fix.Site, inTx bool) []finding.Fix {
 		if decidesExit(s, earlier) {
 			tested = slices.Concat(tested, read, writes)
 		}
+		isAccumulated = isAccumulated || accumulates(s, earlier)
 		if inTx || sharesTransaction(s, earlier) {
 			continue
 		}
-		written = append(written, writes...)
+		if !setsOtherState(s, earlier) {
+			written = append(written, writes...)
+		}
 		switch {
 		case effects.Any(fix.Claims) && decidesExit(s, earlier), slices.ContainsFunc(written, func(table string) bool { return slices.Contains(tested, table) }):
 			return fix.Decline("the message is recorded before "+name+", so another attempt would be skipped as a duplicate", "record it in the transaction of the work")
-		case effects.Any(fix.Adds | fix.Inserts):
+		case effects.Any(fix.Adds | fix.Inserts), isAccumulated && effects.Any(fix.WritesStore):
 			return fix.Decline("another attempt would apply the write before "+name+" again", "make the writes in one transaction with an inbox; see `deliverylint explain missinginbox`")
 		}
 	}
@@ -102,14 +108,14 @@ func (r *rewrite) checkInside(s *fix.Site, inTx bool, seen map[ast.Node]bool) []
 		}
 		seen[fn.Node] = true
 		for _, inner := range fn.OuterCalls(fn.Enclosing(fn.Node).Body(), work) {
-			if h := inner.Handling(); h != nil && !returnsError(inner, h) {
+			if h := inner.Handling(); h != nil && !returnsError(inner, h) || fix.Is[*ast.GoStmt](inner.Around[1]) {
 				continue
 			}
 			if declined := r.checkEarlierWork(inner, inTx); declined != nil {
 				return declined
 			}
-			if inner.Innermost() != inner.Function() && !inTx && !inTransaction(inner) && inner.EffectsOf(inner.Innermost()).Any(fix.Adds|fix.Inserts|fix.CallsOut) {
-				return fix.Decline("another attempt would repeat the earlier iterations of the loop around "+inner.CalleeName(inner.Call), "make the writes in one transaction")
+			if declined := checkIterations(inner, inTx); declined != nil {
+				return declined
 			}
 			if declined := r.checkInside(inner, inTx, seen); declined != nil {
 				return declined
@@ -117,6 +123,95 @@ func (r *rewrite) checkInside(s *fix.Site, inTx bool, seen map[ast.Node]bool) []
 		}
 	}
 	return nil
+}
+
+// checkIterations declines if s is in a loop whose earlier iterations must not run again.
+func checkIterations(s *fix.Site, inTx bool) []finding.Fix {
+	for at := s; at.Innermost() != s.Function() && !inTx; at = at.Enclosing(at.Innermost()) {
+		loop := at.Innermost()
+		effects := s.EffectsOf(loop)
+		isHarmful := effects.Any(fix.Adds|fix.Inserts|fix.Commands) || effects.Any(fix.WritesStore) && accumulates(s, loop)
+		if isHarmful && !sharesTransaction(s, loop) {
+			return fix.Decline("another attempt would repeat the earlier iterations of the loop around "+s.CalleeName(s.Call), "make the writes in one transaction")
+		}
+	}
+	return nil
+}
+
+// checkRedelivery declines if the handling in block makes a relative update and shows no duplicate
+// check. With a later ack, each crash or rebalance could apply that update twice.
+func checkRedelivery(f *fix.File, block *ast.BlockStmt) []finding.Fix {
+	calls := workIn(f, block)
+	i := slices.IndexFunc(calls, func(s *fix.Site) bool {
+		return effectsOf(s).Any(fix.Adds) || effectsOf(s).Any(fix.WritesStore) && accumulates(s, s.Call)
+	})
+	if i < 0 || slices.ContainsFunc(f.Below(block), maySkipDuplicates) {
+		return nil
+	}
+	return fix.Decline("a redelivery would apply the relative update in "+calls[i].CalleeName(calls[i].Call)+" again",
+		"add a duplicate check first; see `deliverylint explain missinginbox`")
+}
+
+// maySkipDuplicates reports whether fn has a write that succeeds only once, or ends successfully
+// between two calls of its stores.
+func maySkipDuplicates(fn *fix.Func) bool {
+	if fn.EffectsOf(fn.Node).Any(fix.Claims) {
+		return true
+	}
+	calls := workIn(fn.File, fn.Node)
+	if lit, ok := fn.Node.(*ast.FuncLit); ok {
+		calls = workIn(fn.File, lit.Body)
+	}
+	if len(calls) < 2 {
+		return false
+	}
+	first, last := calls[0], calls[len(calls)-1]
+	return slices.ContainsFunc(earlyExits(last), func(test *ast.IfStmt) bool {
+		return test.End() > first.Call.End() && succeeds(last, fix.Final(test.Body.List))
+	})
+}
+
+// accumulates reports whether n or its callees add to a field of an entity, as in stock.Count -= n.
+// Saving that entity is a relative update, although the statement shows none.
+func accumulates(s *fix.Site, n ast.Node) bool {
+	return slices.ContainsFunc(s.Below(n), func(fn *fix.Func) bool {
+		return fix.Contains(fn.Node, func(stmt ast.Stmt) bool {
+			field, ok := addedTo(fn, stmt).(*ast.SelectorExpr)
+			if !ok {
+				return false
+			}
+			owner := fn.Var(fix.Root(field))
+			isCounter := owner != nil && (owner.Kind() == types.PackageVar || owner.Kind() == types.RecvVar && fn.EffectsOf(fn.Enclosing(stmt).Body()).Any(work))
+			return !isCounter
+		})
+	})
+}
+
+// addedTo returns the operand that stmt increases or decreases, or nil.
+func addedTo(fn *fix.Func, stmt ast.Stmt) ast.Expr {
+	switch stmt := stmt.(type) {
+	case *ast.IncDecStmt:
+		return stmt.X
+	case *ast.AssignStmt:
+		sum, ok := stmt.Rhs[0].(*ast.BinaryExpr)
+		isSpelledOut := ok && (sum.Op == token.ADD || sum.Op == token.SUB) && fn.Source(sum.X) == fn.Source(stmt.Lhs[0])
+		isMethod := fix.Contains(fn.Node, func(sel *ast.SelectorExpr) bool { // of a decimal or a time
+			return slices.Contains([]string{"Add", "AddDate", "Sub"}, sel.Sel.Name) && fn.Source(sel.X) == fn.Source(stmt.Lhs[0])
+		})
+		if isSpelledOut || isMethod || stmt.Tok == token.ADD_ASSIGN || stmt.Tok == token.SUB_ASSIGN {
+			return stmt.Lhs[0]
+		}
+	}
+	return nil
+}
+
+// inTransactionCallback reports whether the function of s is a literal that a helper runs in a transaction.
+func inTransactionCallback(s *fix.Site) bool {
+	if !fix.Is[*ast.FuncLit](s.Function()) {
+		return false
+	}
+	call, ok := s.Enclosing(s.Function()).Around[1].(*ast.CallExpr)
+	return ok && call.Fun != s.Function() && s.RunsTransaction(call)
 }
 
 // inTransaction reports whether the function of s has begun a transaction that is still open at s.
@@ -127,14 +222,40 @@ func inTransaction(s *fix.Site) bool { return sharesTransaction(s, s.Call) }
 func sharesTransaction(s *fix.Site, earlier ast.Node) bool {
 	var begins, commits bool
 	for call := range fix.Own[*ast.CallExpr](s.Body()) {
-		switch s.Describe(call).Kind {
-		case catalog.Begin:
+		switch kind := s.Describe(call).Kind; {
+		case kind == catalog.Begin, beginsInHelper(s, call) && s.UsesVar(earlier, canRollBack):
 			begins = begins || call.End() <= earlier.Pos()
-		case catalog.Commit:
+		case kind == catalog.Commit:
+			commits = commits || call.Pos() >= s.Call.Pos()
+		case commitsInHelper(s, call):
 			commits = commits || call.Pos() >= s.Call.Pos()
 		}
 	}
-	return begins && commits
+	return begins && commits || inTransactionCallback(s) && s.UsesVar(earlier, func(v *types.Var) bool {
+		return v.Kind() == types.ParamVar && fix.Declares(s.Function(), v)
+	})
+}
+
+// beginsInHelper reports whether a call returns a new transaction, which the function of s rolls back
+// when it fails.
+func beginsInHelper(s *fix.Site, call *ast.CallExpr) bool {
+	results := s.ResultsOf(call)
+	if results.Len() == 0 || !canRollBack(results.At(0)) || s.EffectsOf(call) != fix.Transacts {
+		return false
+	}
+	h := s.WideHandling()
+	return defersRollback(s) || h != nil && h.OnError != nil && s.EffectsOf(h.OnError).Any(fix.Transacts)
+}
+
+// commitsInHelper reports whether a call may end a transaction that the function of s would otherwise roll back.
+func commitsInHelper(s *fix.Site, call *ast.CallExpr) bool {
+	return len(s.Callees(call)) > 0 && s.EffectsOf(call).Any(fix.Transacts) && s.UsesVar(call, canRollBack) && defersRollback(s)
+}
+
+func canRollBack(v *types.Var) bool { return !v.IsField() && ssax.HasMember(v.Type(), "Rollback") }
+
+func defersRollback(s *fix.Site) bool {
+	return fix.Contains(s.Body(), func(d *ast.DeferStmt) bool { return s.EffectsOf(d).Any(fix.Transacts) })
 }
 
 // decidesExit reports whether the outcome of earlier makes the function of s end successfully before s,
@@ -146,18 +267,55 @@ func decidesExit(s *fix.Site, earlier ast.Node) bool {
 		isOutput := s.Info.Defs[id] != nil || isAssigned(s, id)
 		results[v] = results[v] || v != nil && isOutput
 	}
+	return slices.ContainsFunc(earlyExits(s), func(test *ast.IfStmt) bool {
+		usesResult := s.UsesVar(test.Cond, func(v *types.Var) bool { return results[v] })
+		return test.End() > earlier.Pos() && (usesResult || fix.Encloses(earlier, test.Cond) && s.EffectsOf(test.Cond) != 0)
+	})
+}
+
+// setsOtherState reports whether earlier stores a state that is none of those for which the function
+// of s ends early:
+//
+//	if job.Status == "done" { return nil }; setStatus(job, "running")
+func setsOtherState(s *fix.Site, earlier ast.Node) bool {
+	isState := func(x ast.Expr) bool {
+		return s.Info.Types[x].Value != nil && s.Info.Types[x].Value.Kind() == constant.String
+	}
+	var stored []string
+	for _, call := range s.OuterCalls(earlier, fix.WritesStore) {
+		if len(s.Callees(call.Call)) == 0 || len(call.Call.Args) == 0 || !isState(fix.Final(call.Call.Args)) {
+			return false
+		}
+		stored = append(stored, s.Info.Types[fix.Final(call.Call.Args)].Value.ExactString())
+	}
+	var excludes func(cond ast.Expr) bool
+	excludes = func(cond ast.Expr) bool {
+		x, ok := ast.Unparen(cond).(*ast.BinaryExpr)
+		switch {
+		case !ok:
+			return false
+		case x.Op == token.LOR:
+			return excludes(x.X) && excludes(x.Y)
+		}
+		return x.Op == token.EQL && isState(x.Y) && !slices.Contains(stored, s.Info.Types[x.Y].Value.ExactString())
+	}
+	return stored != nil && !slices.ContainsFunc(earlyExits(s), func(test *ast.IfStmt) bool { return !excludes(test.Cond) })
+}
+
+// earlyExits returns the tests before s that end its function or iteration for another reason than a
+// failure or a missing row.
+func earlyExits(s *fix.Site) (tests []*ast.IfStmt) {
 	for test := range fix.Own[*ast.IfStmt](s.Body()) {
-		if test.End() <= earlier.Pos() || test.End() > s.Call.Pos() || !fix.IsExit(fix.Final(test.Body.List)) {
+		if test.End() > s.Call.Pos() || !fix.IsExit(fix.Final(test.Body.List)) {
 			continue
 		}
 		isPlainCheck := fix.Is[*ast.BinaryExpr](test.Cond) && test.Cond.(*ast.BinaryExpr).Op == token.NEQ && testsFailure(s, test.Cond)
-		dependsOn := s.UsesVar(test.Cond, func(v *types.Var) bool { return results[v] }) || fix.Encloses(earlier, test.Cond) && s.EffectsOf(test.Cond) != 0
-		isNilTest := strings.HasSuffix(s.Source(test.Cond), " == nil") && !s.MentionsError(test.Cond) // a missing row
-		if dependsOn && !isPlainCheck && !isNilTest {
-			return true
+		isNilTest := strings.HasSuffix(s.Source(test.Cond), " == nil") && !s.MentionsError(test.Cond)
+		if !isPlainCheck && !isNilTest {
+			tests = append(tests, test)
 		}
 	}
-	return false
+	return tests
 }
 
 // isAssigned reports whether id is the target of an assignment or has its address taken.

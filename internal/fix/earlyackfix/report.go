@@ -39,7 +39,7 @@ func fixFailure(s *fix.Site) []finding.Fix {
 // is that of a call inside it.
 func (r *rewrite) reportFrom(s *fix.Site) []finding.Fix {
 	name := s.CalleeName(s.Call)
-	if !fix.EndsInError(s.ResultsOf(s.Call)) && !s.IsGormResult() {
+	if !canFail(s) {
 		hidden := hiddenFailures(s)
 		if len(hidden) == 0 {
 			return fix.Decline(name+" returns no error", "return the error of its work, and handle it here")
@@ -52,17 +52,26 @@ func (r *rewrite) reportFrom(s *fix.Site) []finding.Fix {
 		return nil
 	}
 	h := s.WideHandling()
-	if h == nil || !r.swallows(s, h) {
-		return fix.Decline("the error of "+name+" is neither discarded nor only logged", "")
+	if h == nil || !r.swallows(s, h) && !returnsError(s, h) {
+		return declineHandled(s)
 	}
 	if declined := r.checkInside(s, false, map[ast.Node]bool{}); declined != nil {
 		return declined
 	}
 	how, declined := r.report(s)
-	if declined == nil && how == endless && r.repeatsPublish {
+	switch {
+	case declined != nil:
+		return declined
+	case r.loops+r.exits == 0: // each caller already does something about the error
+		return declineHandled(s)
+	case how == endless && r.repeatsPublish:
 		return fix.Decline("each retry would publish again what was published before the failure", "")
 	}
-	return declined
+	return nil
+}
+
+func declineHandled(s *fix.Site) []finding.Fix {
+	return fix.Decline("the error of "+s.CalleeName(s.Call)+" is neither discarded nor only logged", "")
 }
 
 // hiddenFailures returns the calls whose errors the only callee of s does not pass on. A failure
@@ -75,11 +84,12 @@ func hiddenFailures(s *fix.Site) (hidden []*fix.Site) {
 	callee := callees[0]
 	for _, inner := range callee.OuterCalls(callee.Enclosing(callee.Node).Body(), work) {
 		switch h := inner.WideHandling(); {
-		case h == nil, inErrorBranch(inner):
+		case h == nil, inErrorBranch(inner), isOptional(inner, h):
 		case inner.ResultsOf(inner.Call).Len() == 0:
 			if inner.Function() != s.Function() && len(inner.Callees(inner.Call)) == 1 && !slices.Contains(inner.Callees(inner.Call), callee) {
 				hidden = append(hidden, inner)
 			}
+		case !canFail(inner):
 		case h.Discards(), h.OnError != nil && !inner.EffectsOf(h.OnError).Any(work|fix.Settles):
 			hidden = append(hidden, inner)
 		}
@@ -132,12 +142,32 @@ func (r *rewrite) report(s *fix.Site) (how retries, declined []finding.Fix) {
 	switch {
 	case d != nil:
 		return r.skipAck(s, h, *d)
-	case s.Innermost() != s.Function():
+	case s.Innermost() != s.Function() && !inItemLoops(s):
 		return 0, fix.Decline("the call is in a loop, whose other iterations a failure would skip or repeat", "")
+	}
+	switch declined := checkIterations(s, false); {
+	case declined != nil:
+		return 0, declined
 	case responder(s) != nil && isHandler(s):
 		return limited, r.answerFailure(s, h)
 	}
 	return r.returnError(s, h)
+}
+
+// inItemLoops reports whether s is in loops, and all of them range over the parts of one message.
+func inItemLoops(s *fix.Site) bool {
+	for at := s; at.Innermost() != s.Function(); at = at.Enclosing(at.Innermost()) {
+		loop, ok := at.Innermost().(*ast.RangeStmt)
+		if !ok || at.InMessageLoop() {
+			return false
+		}
+		switch s.Info.TypeOf(loop.X).Underlying().(type) {
+		case *types.Slice, *types.Array, *types.Map:
+		default:
+			return false
+		}
+	}
+	return s.Innermost() != s.Function()
 }
 
 func declineUnreached() []finding.Fix {
@@ -244,12 +274,13 @@ func (r *rewrite) swallows(s *fix.Site, h *fix.Handling) bool {
 	case h.OnError == nil:
 		// The code below a branch that leaves on success is the error branch.
 		return !fix.IsExit(fix.Final(h.OnSuccess.List))
-	case s.EffectsOf(h.OnError).Any(fix.WritesStore | fix.Publishes | fix.CallsOut):
-		return false
 	}
 	tail := tailOf(s, h)
 	rest := h.OnError.List[:len(h.OnError.List)-len(tail)]
 	reacts := func(stmt ast.Stmt) bool {
+		if s.EffectsOf(stmt).Any(fix.WritesStore | fix.Publishes | fix.CallsOut) {
+			return true
+		}
 		_, isNested := stmt.(*ast.IfStmt) // it handles some errors, and the rest of the branch the others
 		return !isNested && (s.EffectsOf(stmt).Any(fix.Settles) || answers(s, stmt) || setsOuterVariable(s, h, stmt))
 	}
@@ -264,7 +295,7 @@ func (r *rewrite) swallows(s *fix.Site, h *fix.Handling) bool {
 		return false
 	case slices.ContainsFunc(skipped(s, h), func(stmt ast.Stmt) bool { return s.UsedBehind(stmt, s.Var(fix.Root(h.Err)), stmt.Pos()) }):
 		return false // the code after a break looks at the error
-	case len(tail) > 1 || d == nil || d == r.pending || deferredAck(s) != nil:
+	case len(tail) > 1 || rejects(s, tail[0]) || d == nil || d == r.pending || deferredAck(s) != nil:
 		return true
 	case slices.ContainsFunc(skipped(s, h), func(stmt ast.Stmt) bool { return s.EffectsOf(stmt).Any(fix.Settles) }):
 		return true // a break goes on to the ack
@@ -284,20 +315,55 @@ func setsOuterVariable(s *fix.Site, h *fix.Handling, stmt ast.Stmt) bool {
 }
 
 // tailOf returns the statements at the end of an error branch that treat the message as handled:
-// an ack or a 2xx answer, and an exit that reports no failure.
+// an ack, a final reject or a 2xx answer, and an exit that reports no failure. After a lookup, they
+// include the writes that are meant for a missing row.
 func tailOf(s *fix.Site, h *fix.Handling) []ast.Stmt {
 	list := h.OnError.List
-	i := len(list)
-	for i > 0 && succeeds(s, list[i-1]) {
-		i--
+	start := len(list)
+	for i := len(list) - 1; i >= 0; i-- {
+		switch stmt := list[i]; {
+		case succeeds(s, stmt), isLookup(s) && onlyWrites(s, stmt):
+			start = i
+		case s.Tells(stmt):
+		case fix.Is[*ast.ReturnStmt](stmt) && i > 0 && rejects(s, list[i-1]):
+		default:
+			return list[start:]
+		}
 	}
-	return list[i:]
+	return list[start:]
+}
+
+// isLookup reports whether the call at s only reads from a database.
+func isLookup(s *fix.Site) bool {
+	return s.EffectsOf(s.Call)&work == fix.ReadsStore && s.UsesDatabase(s.Call, fix.ReadsStore)
+}
+
+// onlyWrites reports whether stmt writes to a store, and does nothing about the message or the transaction.
+func onlyWrites(s *fix.Site, stmt ast.Stmt) bool {
+	effects := s.EffectsOf(stmt) &^ fix.ReadsStore
+	return effects&(work|fix.Settles|fix.Transacts) == fix.WritesStore && !fix.IsExit(stmt)
+}
+
+// rejects reports whether stmt only rejects an AMQP delivery, which the broker then discards.
+func rejects(s *fix.Site, stmt ast.Stmt) bool {
+	calls := s.OuterCalls(stmt, fix.Settles)
+	if len(calls) != 1 || s.EffectsOf(stmt) != fix.Settles {
+		return false
+	}
+	if h := calls[0].Handling(); h == nil || h.Stmt != stmt {
+		return false
+	}
+	discards := func(fn *fix.Func) bool {
+		return fix.Contains(fn.Node, func(call *ast.CallExpr) bool { return fn.Describe(call).Drops && fn.Describe(call).Broker == "amqp" })
+	}
+	return slices.ContainsFunc(s.Below(stmt), discards) && s.Program.LacksDeadLetters(s.Fset.Position(stmt.Pos()), s.Fset.Position(stmt.End()))
 }
 
 func succeeds(s *fix.Site, stmt ast.Stmt) bool {
 	if calls := s.OuterCalls(stmt, fix.Settles); len(calls) > 0 {
 		h := calls[0].Handling()
-		return libraryAck(calls[0]) != nil && h != nil && h.Stmt == stmt
+		onlyAcks := libraryAck(calls[0]) != nil && h != nil && h.Stmt == stmt && !s.EffectsOf(stmt).Any(work)
+		return onlyAcks || rejects(s, stmt)
 	}
 	switch stmt := stmt.(type) {
 	case *ast.BranchStmt:
@@ -348,13 +414,13 @@ func checkIntent(s *fix.Site, h *fix.Handling) []finding.Fix {
 	name := s.CalleeName(s.Call)
 	isBool := func(x ast.Expr) bool { return !fix.AllBlank(x) && ssax.IsBool(s.Info.TypeOf(x)) }
 	switch {
-	case isExcused(s, h):
+	case hasComment(s, h, heuristic.IgnoredErrorComment.Matches):
 		return fix.Decline("a comment says that the error is ignored on purpose", "if so, add `//deliverylint:ignore earlyack <reason>`")
 	case h.Discards() && s.EffectsOf(s.Call)&(work|fix.Inserts|fix.Changes) == fix.WritesStore|fix.Inserts && s.ResultsOf(s.Call).Len() > 0:
 		return fix.Decline("the error of "+name+" may be discarded because a conflict is expected", "")
 	case h.Made != nil && slices.ContainsFunc(h.Made.Lhs, isBool):
 		return fix.Decline(name+" also returns a bool, which may say whether to retry", "")
-	case s.EffectsOf(s.Call).Any(fix.Settles):
+	case effectsOf(s).Any(fix.Settles):
 		return fix.Decline(name+" may settle the message too", "settle each delivery in one place")
 	case recordsHandled(s):
 		return fix.Decline(name+" appears to record finished work, which a redelivery would repeat", "record it in the transaction of that work")
@@ -362,21 +428,30 @@ func checkIntent(s *fix.Site, h *fix.Handling) []finding.Fix {
 	return nil
 }
 
-// isExcused reports whether a comment at the call or in its error branch says that the error does
-// not matter, or a later one says that the sender must not retry.
-func isExcused(s *fix.Site, h *fix.Handling) bool {
+// isOptional reports whether the message counts as handled without the call at s. A fix that is
+// about other calls leaves its failure alone.
+func isOptional(s *fix.Site, h *fix.Handling) bool {
+	return hasComment(s, h, heuristic.IgnoredErrorComment.Matches) || recordsHandled(s)
+}
+
+// hasComment reports whether a comment at the call or in its error branch matches.
+func hasComment(s *fix.Site, h *fix.Handling, matches func(string) bool) bool {
 	own := fix.SpanOf(h.Stmts())
 	first, last := s.Fset.Position(own.Pos()).Line, s.Fset.Position(own.End()).Line
 	return slices.ContainsFunc(s.Syntax.Comments, func(group *ast.CommentGroup) bool {
-		text := group.Text()
-		switch line := s.Fset.Position(group.End()).Line; {
-		case line < first-1, group.Pos() > s.Body().End(), strings.HasPrefix(text, "TODO"), strings.HasPrefix(text, "FIXME"):
-			return false
-		case line <= last:
-			return heuristic.IgnoredErrorComment.Matches(text) || heuristic.RetryComment.Matches(text)
-		}
-		return responder(s) != nil && heuristic.RetryComment.Matches(text) && strings.Contains(text, "20")
+		text, line := group.Text(), s.Fset.Position(group.End()).Line
+		isPlan := strings.HasPrefix(text, "TODO") || strings.HasPrefix(text, "FIXME")
+		return first-1 <= line && line <= last && !isPlan && matches(text)
 	})
+}
+
+// discussesRetries reports whether a comment at the call or at a later 2xx answer is about retries.
+func discussesRetries(s *fix.Site, h *fix.Handling) bool {
+	atAnswer := func(group *ast.CommentGroup) bool {
+		text := group.Text()
+		return s.Call.End() < group.Pos() && group.Pos() < s.Body().End() && heuristic.RetryComment.Matches(text) && strings.Contains(text, "20")
+	}
+	return hasComment(s, h, heuristic.RetryComment.Matches) || responder(s) != nil && slices.ContainsFunc(s.Syntax.Comments, atAnswer)
 }
 
 // recordsHandled reports whether s only writes to an inbox or a cache, after other work.

@@ -47,7 +47,7 @@ func (r *rewrite) retryInPlace(s *fix.Site, h *fix.Handling) []finding.Fix {
 		value += ".Error"
 	}
 	value = strings.ReplaceAll(value, "\n"+s.Line(h.Stmt.Pos()), "\n")
-	cond, declined := r.worthRetry(e, s, err, endless)
+	cond, declined := r.worthRetry(e, s, h, err, endless)
 	if declined != nil {
 		return declined
 	}
@@ -60,6 +60,8 @@ func (r *rewrite) retryInPlace(s *fix.Site, h *fix.Handling) []finding.Fix {
 		done = "!(" + s.Source(h.If.Cond) + ")"
 	}
 	logs, stop := logsOf(s, h), "if "+done+" "+fix.Braced("break")
+	setup, cancel := r.moveDeadline(e, s)
+	attempt := func(assign string) []string { return slices.Concat(setup, []string{targets + assign + value}, cancel) }
 	loop := func(header string, body ...string) string {
 		return s.Indented(h.Stmt, "for "+header+fix.Braced(append(body, wait)...))
 	}
@@ -71,25 +73,25 @@ func (r *rewrite) retryInPlace(s *fix.Site, h *fix.Handling) []finding.Fix {
 		declare = " " + h.Made.Tok.String() + " "
 	}
 	switch onlyLogs := h.Discards() || h.OnError != nil && len(logs) == len(h.OnError.List); {
-	case isInline && retriesAll && !strings.Contains(value, "\n"):
+	case isInline && retriesAll && setup == nil && !strings.Contains(value, "\n"):
 		e.Replace(h.Stmt, loop(targets+declare+value+"; "+err+" != nil; "+targets+" = "+value+" ", logs...))
-	case isInline && retriesAll:
-		e.Replace(h.Stmt, loop("", append([]string{targets + declare + value, stop}, logs...)...))
+	case isInline && (retriesAll || onlyLogs && logs == nil):
+		e.Replace(h.Stmt, loop("", slices.Concat(attempt(declare), []string{stop}, logs)...))
 	case isInline && onlyLogs && !h.Narrowed:
-		first := []string{targets + declare + value, "if " + err + " == nil " + fix.Braced("break")}
+		first := append(attempt(declare), "if "+err+" == nil "+fix.Braced("break"))
 		e.Replace(h.Stmt, loop("", slices.Concat(first, logs, []string{stop})...))
 	default:
 		variables, ok := declarations(e, s, h)
 		if !ok {
 			return fix.Decline("the variables of the error check are used elsewhere too", "")
 		}
-		text := s.Indented(h.Stmt, variables) + loop("", append([]string{targets + " = " + value, stop}, logs...)...)
+		text := s.Indented(h.Stmt, variables) + loop("", slices.Concat(attempt(" = "), []string{stop}, logs)...)
 		if h.Stmt == h.If {
 			e.Between(h.If.Pos(), h.If.Cond.Pos(), text+s.Indented(h.If, "\nif "))
 			return nil
 		}
 		e.Replace(h.Stmt, text)
-		if !retriesAll || h.Distant || h.OnSuccess != nil || h.If.Else != nil {
+		if !retriesAll || h.Distant || h.Between != nil || h.OnSuccess != nil || h.If.Else != nil {
 			return nil
 		}
 		e.Remove(h.If)
@@ -104,13 +106,6 @@ func (r *rewrite) retryInPlace(s *fix.Site, h *fix.Handling) []finding.Fix {
 func (r *rewrite) checkRetry(s *fix.Site, h *fix.Handling) []finding.Fix {
 	const extract = "move the work for one message into a function that returns an error, and run -fix again"
 	name := s.CalleeName(s.Call)
-	hasDeadline := func(v *types.Var) bool {
-		origin := s.Module.OriginOf(v).Expr
-		if !fix.IsContext(v.Type()) || fix.Declares(s.Call, v) || origin == nil {
-			return false
-		}
-		return fix.Mentions(origin, "WithTimeout") || fix.Mentions(origin, "WithDeadline")
-	}
 	switch {
 	case r.loops > maxLoops:
 		return fix.Decline("the loop has many steps that can fail, and each would need a retry of its own", extract)
@@ -120,7 +115,9 @@ func (r *rewrite) checkRetry(s *fix.Site, h *fix.Handling) []finding.Fix {
 		return fix.Decline("the code goes on with the result of "+name+" whether or not it fails", "")
 	case inTransaction(s), s.Describe(s.Call).Kind == catalog.Commit, s.UsesVar(s.Call, isTransaction):
 		return fix.Decline("a failure of "+name+" ends its transaction, so a retry would have to begin another", extract)
-	case s.UsesVar(s.Call, hasDeadline):
+	case h.Between != nil && h.Stmt != h.Made:
+		return fix.Decline("the error of "+name+" is tested in several branches of its own statement", "")
+	case usesDeadline(s, s.Call) && deadlineOf(s) == nil:
 		return fix.Decline("the context of "+name+" expires, after which every retry would fail", extract)
 	case stopsAfterLatePoll(s):
 		return fix.Decline("a retry that outlasts max.poll.interval.ms makes the next ReadMessage fail, which ends this consumer", "read on after an error that is not fatal, and run -fix again")
@@ -164,8 +161,8 @@ func logsOf(s *fix.Site, h *fix.Handling) (logs []string) {
 		return nil
 	}
 	for _, stmt := range h.OnError.List {
-		needsBranch := s.UsesVar(stmt, func(v *types.Var) bool { return fix.Declares(h.OnError, v) })
-		if s.Tells(stmt) && !needsBranch {
+		isLater := s.UsesVar(stmt, func(v *types.Var) bool { return v.Pos() > s.Call.End() && fix.Declares(s.Function(), v) })
+		if s.Tells(stmt) && !isLater {
 			logs = append(logs, s.Unindented(stmt))
 		}
 	}
@@ -200,6 +197,9 @@ func waitOrStop(e *fix.Edits, s *fix.Site) (string, []finding.Fix) {
 	second := e.Import("time") + ".Second"
 	ctx := consumerContext(s)
 	if ctx == "" {
+		if stop := stopClause(s); stop != nil {
+			return "select {\n" + s.Unindented(stop) + "\ncase <-" + e.Import("time") + ".After(" + second + "):\n}", nil
+		}
 		if fix.Contains(s.Body(), func(*ast.SelectStmt) bool { return true }) {
 			return "", fix.Decline("there is no context that would end a retry when the consumer stops", "")
 		}
@@ -223,6 +223,21 @@ func waitOrStop(e *fix.Edits, s *fix.Site) (string, []finding.Fix) {
 		return "", fix.Decline("the function's results for a stopped consumer are unknown", "")
 	}
 	return "select {\ncase <-" + ctx + ".Done():\n\t" + stop + "\ncase <-" + e.Import("time") + ".After(" + second + "):\n}", nil
+}
+
+// stopClause returns the case with which a select around s ends the consumer, or nil.
+func stopClause(s *fix.Site) *ast.CommClause {
+	for clause := range fix.Own[*ast.CommClause](s.Body()) {
+		isSibling := fix.Encloses(s.Enclosing(clause).Around[1], s.Call) && !fix.Encloses(clause, s.Call)
+		if !isSibling || clause.Comm == nil || fix.Is[*ast.SendStmt](clause.Comm) || fix.FinalReturn(clause.Body) == nil {
+			continue
+		}
+		isTimer := fix.Contains(clause.Comm, func(x *ast.UnaryExpr) bool { return fix.IsTime(s.Info.TypeOf(x)) })
+		if !isTimer && s.EffectsOf(clause) == 0 {
+			return clause
+		}
+	}
+	return nil
 }
 
 // consumerContext returns the context that ends when the consumer stops, or "". One that is

@@ -23,8 +23,8 @@ type rewrite struct {
 	// pending is the ack that the fix adds at the end of the code in acked, or nil.
 	pending *delivery
 	acked   fix.Span
-	// loops counts the retry loops that the fix adds.
-	loops int
+	// loops counts the retry loops that the fix adds, and exits the failures that it gives a new exit.
+	loops, exits int
 	// repeatsPublish reports whether another attempt sends a message again.
 	repeatsPublish bool
 }
@@ -47,3 +47,28 @@ func (r *rewrite) offer(message string) []finding.Fix {
 
 // work is what a handler does for a message, and may fail to do.
 const work = fix.ReadsStore | fix.WritesStore | fix.Publishes | fix.CallsOut
+
+// effectsOf returns what the call at s may do. Unlike EffectsOf, it includes the functions that are
+// passed for a parameter, such as the handlers of a generic consumer.
+func effectsOf(s *fix.Site) fix.Effects {
+	effects := s.EffectsOf(s.Call)
+	for _, fn := range s.Callees(s.Call) {
+		effects |= fn.EffectsOf(fn.Node)
+	}
+	return effects
+}
+
+// workIn returns the calls in root that do work and are not part of another call.
+func workIn(f *fix.File, root ast.Node) (sites []*fix.Site) {
+	ast.Inspect(root, func(n ast.Node) bool {
+		call, isCall := n.(*ast.CallExpr)
+		if isCall && effectsOf(f.Enclosing(call)).Any(work) {
+			sites = append(sites, f.Enclosing(call))
+		}
+		return !isCall && !fix.Is[*ast.FuncLit](n)
+	})
+	return sites
+}
+
+// canFail reports whether the call at s has an error.
+func canFail(s *fix.Site) bool { return fix.EndsInError(s.ResultsOf(s.Call)) || s.IsGormResult() }

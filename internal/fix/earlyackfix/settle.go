@@ -3,6 +3,9 @@ package earlyackfix
 import (
 	"go/ast"
 	"go/token"
+	"go/types"
+	"slices"
+	"strings"
 
 	"github.com/deliverylint/deliverylint/internal/fix"
 	"github.com/deliverylint/deliverylint/internal/result/finding"
@@ -10,45 +13,115 @@ import (
 
 // settleFailures prepares statements for an ack that will follow them. A failure of their work leads
 // to another attempt, and every other path that leaves them early settles the message as before.
-func (r *rewrite) settleFailures(effect *fix.Site, list []ast.Stmt, d delivery) []finding.Fix {
-	if fix.IndexOf(list, effect.Call) < 0 || effect.Function() != effect.Enclosing(list[0]).Function() {
+func (r *rewrite) settleFailures(f *fix.File, list []ast.Stmt, d delivery) []finding.Fix {
+	if len(list) == 0 || len(workIn(f, &ast.BlockStmt{List: list})) == 0 {
 		return fix.Decline("the message is handled outside the block that receives or acks it", "")
 	}
 	block := &ast.BlockStmt{Lbrace: list[0].Pos(), List: list, Rbrace: fix.Final(list).End() - 1}
 	r.pending, r.acked = &d, fix.SpanOf(list)
 	switch {
-	case effect.EffectsOf(block).Any(fix.Settles):
+	case f.EffectsOf(block).Any(fix.Settles):
 		return fix.Decline("the code that handles the message may settle it too", "settle each delivery in one place")
-	case fix.Contains(block, func(stmt ast.Stmt) bool { return escapes(effect, stmt) }):
+	case fix.Contains(block, func(stmt ast.Stmt) bool { return escapes(f, stmt) }):
 		return fix.Decline("the handling defers or hands over work, or jumps, so not every path could be made to settle the message",
 			"move the handling into a function that returns an error")
+	case fix.Contains(block, func(stmt ast.Stmt) bool { return endsProcess(f, stmt) }):
+		return fix.Decline("the handling may end the process, which the same message would then do after each restart", "")
 	}
-	for _, s := range effect.OuterCalls(block, work) {
+	if declined := checkRedelivery(f, block); declined != nil {
+		return declined
+	}
+	for _, s := range workIn(f, block) {
 		if declined := r.settleFailure(s, d); declined != nil {
 			return declined
 		}
 	}
-	scope := effect.Enclosing(list[0]).Innermost()
+	e := r.change.In(f)
 	for exit := range fix.Own[ast.Stmt](block) {
-		at := effect.Enclosing(exit)
-		jump, isJump := exit.(*ast.BranchStmt)
+		if !fix.IsExit(exit) || r.replaced[exit] {
+			continue
+		}
+		at := f.Enclosing(exit)
+		text := d.skip
+		if inErrorBranch(at) {
+			text = d.drop
+		}
 		switch {
-		case !fix.IsExit(exit), r.replaced[exit], d.skip == "":
-		case isJump && (jump.Tok != token.CONTINUE || at.Innermost() != scope): // it stays in the handling
-		case inErrorBranch(at):
-			r.Before(exit, at.Indented(exit, d.drop+"\n"))
+		case text == "", fix.Encloses(block, targetOf(at)):
+		case d.client == kafkaClient && !leavesLoop(at): // the commit of the next message covers it
+		case d.client == kafkaClient && !dependsOnMessage(at, block): // it is read again after a restart
 		default:
-			r.Before(exit, at.Indented(exit, d.skip+"\n"))
+			e.Before(exit, at.Indented(exit, text+"\n"))
 		}
 	}
 	return nil
 }
 
+// settleAtEnd adds the statement that settles a message to the end of its handling, unless an exit ends that.
+func (r *rewrite) settleAtEnd(f *fix.File, list []ast.Stmt, text string) {
+	if last := fix.Final(list); !fix.IsExit(last) {
+		r.change.In(f).InsertAfter(last, text)
+	} else if r.pending.client == kafkaClient && !leavesLoop(f.Enclosing(last)) {
+		r.change.In(f).InsertBefore(last, text)
+	}
+}
+
+// targetOf returns the function, loop, switch or select that the exit at s leaves or continues.
+func targetOf(s *fix.Site) ast.Node {
+	jump, ok := s.Around[0].(*ast.BranchStmt)
+	if !ok {
+		return s.Function()
+	}
+	for _, n := range s.Around {
+		isChoice := fix.Is[*ast.SwitchStmt](n) || fix.Is[*ast.TypeSwitchStmt](n) || fix.Is[*ast.SelectStmt](n)
+		if n == s.Innermost() || isChoice && jump.Tok != token.CONTINUE {
+			return n
+		}
+	}
+	return nil
+}
+
+// leavesLoop reports whether the exit at s returns, or breaks out of a loop.
+func leavesLoop(s *fix.Site) bool {
+	jump, ok := s.Around[0].(*ast.BranchStmt)
+	return !ok || jump.Tok == token.BREAK && targetOf(s) == s.Innermost()
+}
+
+// dependsOnMessage reports whether the exit at s would be taken for the same message again. One that
+// follows a select, or a test or a call that involves a context, has another cause.
+func dependsOnMessage(s *fix.Site, block *ast.BlockStmt) bool {
+	usesContext := func(n ast.Node) bool { return s.UsesVar(n, func(v *types.Var) bool { return fix.IsContext(v.Type()) }) }
+	for call := range fix.Own[*ast.CallExpr](block) {
+		h := s.Enclosing(call).WideHandling()
+		if h != nil && h.OnError != nil && fix.Encloses(h.OnError, s.Around[0]) && (usesContext(call) || effectsOf(s.Enclosing(call)) != 0) {
+			return false
+		}
+	}
+	return !slices.ContainsFunc(s.Around, func(n ast.Node) bool {
+		test, isTest := n.(*ast.IfStmt)
+		return fix.Encloses(block, n) && (fix.Is[*ast.SelectStmt](n) || isTest && usesContext(test.Cond))
+	})
+}
+
+// endsProcess reports whether stmt panics or exits. Without an earlier ack, the message that causes
+// this would do so again after each restart.
+func endsProcess(f *fix.File, stmt ast.Stmt) bool {
+	call := fix.CallOf(stmt)
+	if call == nil {
+		return false
+	}
+	name := f.CalleeName(call)
+	isFatal := func(id *ast.Ident) bool {
+		return strings.HasPrefix(id.Name, "Fatal") || strings.HasPrefix(id.Name, "Panic")
+	}
+	return name == "panic" || name == "os.Exit" || fix.Contains(call.Fun, isFatal)
+}
+
 // escapes reports whether stmt makes work outlast the handling, or leaves it in an unusual way.
-func escapes(s *fix.Site, stmt ast.Stmt) bool {
+func escapes(f *fix.File, stmt ast.Stmt) bool {
 	switch stmt := stmt.(type) {
 	case *ast.GoStmt, *ast.DeferStmt:
-		return s.EffectsOf(stmt).Any(work)
+		return f.EffectsOf(stmt).Any(work)
 	case *ast.SendStmt:
 		return true
 	case *ast.BranchStmt:
@@ -59,15 +132,15 @@ func escapes(s *fix.Site, stmt ast.Stmt) bool {
 
 // settleFailure makes the failure of one call among those of settleFailures lead to another attempt.
 func (r *rewrite) settleFailure(s *fix.Site, d delivery) []finding.Fix {
-	h := s.Handling()
+	h := s.WideHandling()
 	switch {
 	case inErrorBranch(s):
 		return nil
-	case s.ResultsOf(s.Call).Len() == 0 && len(hiddenFailures(s)) == 0:
+	case !canFail(s) && len(hiddenFailures(s)) == 0, h != nil && r.swallows(s, h) && isOptional(s, h):
 		return r.checkInside(s, false, map[ast.Node]bool{})
-	case s.ResultsOf(s.Call).Len() == 0, h != nil && r.swallows(s, h):
+	case !canFail(s), h != nil && r.swallows(s, h):
 		return r.reportFrom(s)
-	case h == nil || !returnsError(s, h) || h.Return != nil:
+	case h == nil || h.Widened || !returnsError(s, h) || h.Return != nil:
 		return fix.Decline("the error of "+s.CalleeName(s.Call)+" is neither returned nor only logged", "move the handling into a function that returns an error")
 	}
 	// The function returns the error, and must now say what becomes of the message.
@@ -89,9 +162,10 @@ func (r *rewrite) settleFailure(s *fix.Site, d delivery) []finding.Fix {
 	if declined != nil {
 		return declined
 	}
-	text := r.redeliver(r.Edits, d, how)
+	e := r.change.In(s.File)
+	text := r.redeliver(e, d, how)
 	if how == endless {
-		cond, declined := r.worthRetry(r.Edits, s, s.Source(h.Err), how)
+		cond, declined := r.worthRetry(e, s, h, s.Source(h.Err), how)
 		if declined != nil {
 			return declined
 		}
@@ -100,7 +174,7 @@ func (r *rewrite) settleFailure(s *fix.Site, d delivery) []finding.Fix {
 		}
 	}
 	if text != "" {
-		r.InsertBefore(h.End(), text)
+		e.InsertBefore(h.End(), text)
 	}
 	return nil
 }

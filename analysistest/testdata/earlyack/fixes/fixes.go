@@ -91,7 +91,7 @@ func (s *Store) ReadsOn(ctx context.Context) error {
 	}
 }
 
-// Shadows has another ctx in the loop.
+// Shadows has another ctx in the loop, which the commit must not use.
 func (s *Store) Shadows(ctx context.Context) error {
 	r := reader()
 	for {
