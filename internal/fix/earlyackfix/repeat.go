@@ -178,12 +178,34 @@ func accumulates(s *fix.Site, n ast.Node) bool {
 		return fix.Contains(fn.Node, func(stmt ast.Stmt) bool {
 			field, ok := addedTo(fn, stmt).(*ast.SelectorExpr)
 			if !ok {
-				return false
+				return storesSum(fn, stmt)
 			}
 			owner := fn.Var(fix.Root(field))
 			isCounter := owner != nil && (owner.Kind() == types.PackageVar || owner.Kind() == types.RecvVar && fn.EffectsOf(fn.Enclosing(stmt).Body()).Any(work))
 			return !isCounter
 		})
+	})
+}
+
+// storesSum reports whether stmt adds to a field of a row that fn has read, and a write uses the result:
+//
+//	db.First(&user); balance := user.Balance - amount; db.Model(&user).Update("balance", balance)
+func storesSum(fn *fix.Func, stmt ast.Stmt) bool {
+	assign, ok := stmt.(*ast.AssignStmt)
+	if !ok || len(assign.Lhs) != 1 {
+		return false
+	}
+	sum, ok := assign.Rhs[0].(*ast.BinaryExpr)
+	if !ok || sum.Op != token.ADD && sum.Op != token.SUB || !fix.Is[*ast.SelectorExpr](sum.X) || fix.Root(sum.X) == nil {
+		return false
+	}
+	isRead := fix.Contains(fn.Node, func(id *ast.Ident) bool {
+		at := fn.Enclosing(id)
+		list, i := at.Block()
+		return id.Name == fix.Root(sum.X).Name && list != nil && isAssigned(at, id) && fn.EffectsOf(list[i]).Any(fix.ReadsStore)
+	})
+	return isRead && fix.Contains(fn.Node, func(call *ast.CallExpr) bool {
+		return call.Pos() > stmt.End() && fn.EffectsOf(call).Any(fix.Changes) && fix.Mentions(call, fn.Source(assign.Lhs[0]))
 	})
 }
 

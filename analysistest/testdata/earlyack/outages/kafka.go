@@ -132,6 +132,20 @@ func (h *Hotel) Counted(ctx context.Context) {
 	}
 }
 
+// Released would release one twice.
+func (h *Hotel) Released(ctx context.Context) {
+	r := newReader()
+	for {
+		m, err := r.ReadMessage(ctx) // want auto-ack
+		if err != nil {
+			return
+		}
+		if err := h.release(ctx, string(m.Value)); err != nil {
+			log.Print(err)
+		}
+	}
+}
+
 // CountedOnce would not.
 func (h *Hotel) CountedOnce(ctx context.Context) {
 	r := newReader()

@@ -52,6 +52,16 @@ func (h *Hotel) take(ctx context.Context, id string) error {
 	return h.saveRoom(ctx, r)
 }
 
+// release computes the new count in a variable.
+func (h *Hotel) release(ctx context.Context, id string) error {
+	r, err := h.room(ctx, id)
+	if err != nil {
+		return err
+	}
+	free := r.free + 1
+	return h.saveRoom(ctx, room{id: id, free: free})
+}
+
 func (h *Hotel) takeOnce(ctx context.Context, id string) error {
 	r, err := h.room(ctx, id)
 	if err != nil {
