@@ -18,6 +18,19 @@ func addsToColumn(d *ir.Delta, e *ir.Effect, column string) bool {
 	return sameTable && heuristic.Normalize(d.Field) == heuristic.Normalize(column)
 }
 
+// addsInDocument reports whether c holds a serialized entity, one of whose fields is the sum d.
+func addsInDocument(d *ir.Delta, e *ir.Effect, c sqltext.Column, a Resolver) bool {
+	switch {
+	case d.Indirect, !heuristic.DocumentColumn.Matches(c.Name), heuristic.CounterColumn.Matches(d.Field):
+		return false
+	case !heuristic.StateColumn.Matches(c.Name):
+		return true
+	}
+	// A column named state may as well hold a status, which only depends on a sum.
+	parts, _ := a.Parts(e.LineageOf(c))
+	return slices.ContainsFunc(parts, func(part valueflow.Assignment) bool { return part.Name != "" && mayHold(part, d.Field) })
+}
+
 // addsToUntracedRead reports whether e overwrites a value with a sum of stored data whose table and
 // column are not known, as those of a reply in a batch are not. That data may be the old value.
 func addsToUntracedRead(e *ir.Effect, a Resolver) bool {

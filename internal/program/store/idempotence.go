@@ -518,7 +518,7 @@ func sumRepeat(e *ir.Effect, c sqltext.Column, a Resolver) *Repeat {
 		if s.Indirect && heuristic.StateColumn.Matches(c.Name) {
 			continue // a sum, such as a score, may select a state, but the state is no total
 		}
-		if addsToColumn(s, e, c.Name) || !s.Indirect && heuristic.DocumentColumn.Matches(c.Name) && !heuristic.CounterColumn.Matches(s.Field) {
+		if addsToColumn(s, e, c.Name) || addsInDocument(s, e, c, a) {
 			return &Repeat{Kind: RepeatAdd, Column: c.Name}
 		}
 	}
