@@ -2,10 +2,14 @@ package fix
 
 import (
 	"go/ast"
+	"go/token"
 	"go/types"
 	"slices"
+	"strings"
 
 	"golang.org/x/tools/go/types/typeutil"
+
+	"github.com/deliverylint/deliverylint/internal/base/limit"
 )
 
 // This file finds code that turns an error into a success without a branch at the failed call. A
@@ -66,4 +70,106 @@ func (p *Package) StaticCallee(call *ast.CallExpr) *Func {
 		return p.Module.FuncAt(p.Fset.Position(fn.Pos()))
 	}
 	return nil
+}
+
+// ForgivingCaller returns a call that gets the error of the function of s, perhaps through other
+// functions, and takes some errors of a failed statement for a success. It returns nil if there is none.
+func (s *Site) ForgivingCaller() *Site { return s.forgivingCaller(map[ast.Node]bool{}) }
+
+// ForgivenAt is like ForgivingCaller for the error of the call of s, which may itself be the result.
+func (s *Site) ForgivenAt() *Site { return s.forgivenAt(map[ast.Node]bool{}) }
+
+func (s *Site) forgivenAt(seen map[ast.Node]bool) *Site {
+	switch r := reactionTo(s); {
+	case r.forgives(), r.passesUp && s.DeferredForgiver() != nil:
+		return s
+	case r.passesUp:
+		return s.forgivingCaller(seen)
+	}
+	return nil
+}
+
+func (s *Site) forgivingCaller(seen map[ast.Node]bool) *Site {
+	if s.Module == nil || seen[s.Function()] || !EndsInError(s.Results()) {
+		return nil
+	}
+	seen[s.Function()] = true
+	calls := s.callsOfFunction()
+	// The error of a callback comes back from the call that receives it, not from all calls of that helper.
+	if outer, isCallback := s.Enclosing(s.Function()).Around[1].(*ast.CallExpr); isCallback && EndsInError(s.ResultsOf(outer)) {
+		if i := slices.IndexFunc(calls, func(call *Site) bool { return reactionTo(call).forgives() }); i >= 0 {
+			return calls[i]
+		}
+		calls = []*Site{s.Enclosing(outer)}
+	}
+	for _, call := range calls {
+		if found := call.forgivenAt(seen); found != nil {
+			return found
+		}
+	}
+	return nil
+}
+
+// MeansNoRows reports whether v is a library's error for a missing row.
+func MeansNoRows(v *types.Var) bool {
+	return v.Name() == "ErrNoRows" || v.Name() == "ErrRecordNotFound"
+}
+
+// mayMeanFailedStatement reports whether the call of s may return the package-level error v because
+// the database has rejected a statement.
+func (s *Site) mayMeanFailedStatement(v *types.Var) bool {
+	if !s.Module.Declares(v) {
+		domain, _, _ := strings.Cut(v.Pkg().Path(), "/")
+		return strings.Contains(domain, ".") && !MeansNoRows(v) // not io.EOF or context.Canceled
+	}
+	below, isExplained := s.Below(s.Call), false
+	for _, fn := range below {
+		for id, used := range fn.VarsIn(fn.Node) {
+			if used != v {
+				continue
+			}
+			if fn.Enclosing(id).mayFollowFailure() {
+				return true
+			}
+			isExplained = true
+		}
+	}
+	return !isExplained || len(below) >= limit.FixCallees.Max()
+}
+
+// mayFollowFailure reports whether s may be reached because of an error other than a missing row.
+func (s *Site) mayFollowFailure() bool {
+	isError := func(v *types.Var) bool { return IsError(v.Type()) }
+	if sig := s.Signature(); sig == nil || slices.ContainsFunc(slices.Collect(sig.Params().Variables()), isError) {
+		return true // it translates errors
+	}
+	inBranch := false
+	for i, n := range s.Around[:slices.Index(s.Around, s.Function())] {
+		switch n := n.(type) {
+		case *ast.IfStmt:
+			if s.Around[i-1] == n.Body && s.UsesVar(n.Cond, MeansNoRows) && !Contains(n.Cond, isNegationOrChoice) {
+				return false
+			}
+			if s.UsesVar(n.Cond, isError) || n.Init != nil && s.UsesVar(n.Init, isError) {
+				return true
+			}
+			inBranch = true
+		case *ast.SwitchStmt, *ast.TypeSwitchStmt:
+			if s.UsesVar(n, func(v *types.Var) bool { return isError(v) && v.Kind() != types.PackageVar }) {
+				return true
+			}
+			inBranch = true
+		}
+	}
+	return !inBranch
+}
+
+func isNegationOrChoice(x ast.Expr) bool {
+	switch x := x.(type) {
+	case *ast.UnaryExpr:
+		return x.Op == token.NOT
+	case *ast.BinaryExpr:
+		return x.Op == token.NEQ || x.Op == token.LOR
+	}
+	return false
 }

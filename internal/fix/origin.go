@@ -36,6 +36,7 @@ type Module struct {
 	omittedIn map[*types.Var][]ast.Node // the declarations with a literal that leaves out each field
 	params    map[*types.Var]parameter
 	calls     map[types.Object][]Origin // the calls of each function or func variable
+	indirect  map[ast.Node][]Origin     // see indirectCalls
 	uses      map[types.Object]int
 	origins   map[*types.Var]Origin
 

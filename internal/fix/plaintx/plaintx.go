@@ -13,6 +13,7 @@ import (
 	"go/ast"
 	"go/token"
 	"go/types"
+	"path/filepath"
 	"slices"
 
 	"github.com/deliverylint/deliverylint/internal/fix"
@@ -153,6 +154,12 @@ func (t *Tx) addStatement(c *fix.Site, pool ast.Expr) error {
 	isForgiven := c.Forgives(h.OnError, c.Source(h.Err)) || c.DeferredForgiver() != nil
 	if followsWrite && (readsRow || isForgiven || !c.ReportsFailure(h)) {
 		return errors.New("the code may accept a failure of " + name + ", which would roll back the earlier writes")
+	}
+	if followsWrite {
+		if caller := c.ForgivingCaller(); caller != nil {
+			pos := caller.Fset.Position(caller.Call.Pos())
+			return fmt.Errorf("the caller at %s:%d may take a failure of %s for a success, which would hide the rollback of the earlier writes", filepath.Base(pos.Filename), pos.Line, name)
+		}
 	}
 	t.Writes = append(t.Writes, h)
 	return nil

@@ -54,6 +54,23 @@ func (e failure) isForgivenLater(call *ast.CallExpr, writes int) bool {
 	return !e.alone || writes > 1
 }
 
+// checkCallers fails if the failure of a write would undo an earlier one, and the code that gets the
+// error of the region may take it for a success. first is the region's first node.
+func (f *frame) checkCallers(first ast.Node) {
+	if f.laterWrite == "" {
+		return
+	}
+	site := f.Enclosing(first)
+	find := site.ForgivingCaller
+	if site.Call != nil {
+		find = site.ForgivenAt
+	}
+	if caller := find(); caller != nil {
+		at := f.regionFrame(caller.File, caller.Call, "").label(caller.Call)
+		f.obstacles = f.obstacles.with(f.laterWrite, "may fail with an error that the caller of "+at+" takes for a success, which would hide the rollback of the earlier writes")
+	}
+}
+
 // ends reports whether the error of call ends the region.
 func (e failure) ends(call *ast.CallExpr) bool {
 	around := e.Enclosing(call).Around
@@ -328,7 +345,7 @@ func (e failure) isNoFailure(x, value ast.Expr) bool {
 	case e.module.Declares(v): // the repository's own error for a missing row
 		return e.onlyReads && v.Kind() == types.PackageVar
 	default:
-		return meansNoRows(v)
+		return fix.MeansNoRows(v)
 	}
 }
 

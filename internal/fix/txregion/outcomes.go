@@ -20,11 +20,7 @@ type lateErrors struct {
 }
 
 func (l lateErrors) contains(v *types.Var) bool {
-	return slices.Contains(l.sentinels, v) || l.noRows && meansNoRows(v)
-}
-
-func meansNoRows(v *types.Var) bool {
-	return v.Name() == "ErrNoRows" || v.Name() == "ErrRecordNotFound"
+	return slices.Contains(l.sentinels, v) || l.noRows && fix.MeansNoRows(v)
 }
 
 // noteSentinel records v if it is an error that the code may return in place of keeping a write.

@@ -201,6 +201,9 @@ func (f *frame) apply(call *ast.CallExpr, info fix.Call) {
 	case info.Kind == catalog.SQL && info.Effects.Any(fix.Transacts):
 		f.fail(call, "controls a transaction in SQL")
 	case info.Effects.Any(fix.WritesStore):
+		if f.pending && !f.adapting && f.laterWrite == "" {
+			f.laterWrite = f.label(call)
+		}
 		f.writes++
 		f.txWrote, f.pending = f.inTx, f.pending || !f.inTx
 	}

@@ -52,6 +52,7 @@ func Enclose(c *fix.Change, file *fix.File, stmts []ast.Stmt, outbox *types.Pack
 	f.region = f.extent
 	f.checkSurroundings()
 	f.closure.walkRegion()
+	f.checkCallers(stmts[0])
 	if err := f.result(); err != nil {
 		return Unit{}, err
 	}
@@ -69,6 +70,7 @@ func EncloseCall(c *fix.Change, call *fix.Site, outbox *types.Package) (Unit, er
 	f.extent, f.region = call.Call, call.Call
 	f.checkSurroundings()
 	f.walk(call.Call)
+	f.checkCallers(call.Call)
 	if err := f.result(); err != nil {
 		return Unit{}, err
 	}

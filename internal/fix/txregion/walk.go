@@ -98,6 +98,8 @@ type walker struct {
 	// statementsRun, writes and messages count the operations moved into the transaction so far.
 	statementsRun, writes, messages int
 	tables                          []string
+	// laterWrite labels the first write whose failure would undo one that the original code keeps, or is "".
+	laterWrite string
 	// adapting is set in a method that mirrors a driver's, and releasing in a statement that
 	// satisfies release, which may be nil.
 	adapting, releasing bool
