@@ -54,7 +54,7 @@ func (p *Set) findTopics() map[string][]ir.Text {
 	for f, n := range p.prog.Nodes() {
 		switch {
 		case n.Entry != nil && n.Entry.Kind == catalog.Handler:
-			add(p.consumerConfigCalls(f, n), p.funcsRegisteredBy(f, n)...)
+			add(p.consumerConfigCalls(f, n), slices.Concat(p.funcsRegisteredBy(f, n), p.jobMethodsRegisteredBy(f, n))...)
 		case len(loops[n]) > 0:
 			config := p.consumerConfigCalls(f, n)
 			for _, c := range config { // a channel may come from a subscription that has the topic
@@ -76,6 +76,40 @@ func (p *Set) findTopics() map[string][]ir.Text {
 // funcsRegisteredBy returns the functions that n registers with a library.
 func (p *Set) funcsRegisteredBy(f *ir.Func, n *ir.Node) []string {
 	return slices.Concat(p.registeredFuncs(f, n.Arg(n.Entry.Func)), p.calls.RegisteredFuncs(f, n))
+}
+
+// jobMethodsRegisteredBy returns the handlers of the objects that n registers for a kind of job:
+//
+//	mux.Handle("mail:send", logged(NewMailer(db)))
+func (p *Set) jobMethodsRegisteredBy(f *ir.Func, n *ir.Node) (methods []string) {
+	if !catalog.JobRunners.Has(n.Static) || len(n.Topics()) != 1 {
+		return nil
+	}
+	types := p.constructedFor(ir.Call{Func: f, Node: n})
+	for symbol, h := range sorted(p.roots) {
+		if g := p.prog.Funcs[symbol]; g != nil && h.Discovery == ByInterface && slices.Contains(types, g.Package+"."+g.Receiver()) {
+			methods = append(methods, symbol)
+		}
+	}
+	return methods
+}
+
+// constructedFor returns the types whose constructors supply an argument of c, also through middleware.
+func (p *Set) constructedFor(c ir.Call) (types []string) {
+	sources := func(n *ir.Node) (calls []*ir.Node) {
+		for _, origin := range n.DirectOrigins {
+			if m := c.Func.Node(origin.Index); origin.Kind == ir.OriginCall && m != nil {
+				calls = append(calls, m)
+			}
+		}
+		return calls
+	}
+	for n := range cfg.Reachable(sources, c.Node) {
+		if g := p.prog.Funcs[n.Static]; g != nil && len(g.Results) > 0 {
+			types = append(types, g.Package+"."+g.Results[0])
+		}
+	}
+	return types
 }
 
 // RegistersEndpoint reports whether n registers a function that serves synchronous

@@ -7,7 +7,6 @@ import (
 	"github.com/deliverylint/deliverylint/internal/base/limit"
 	"github.com/deliverylint/deliverylint/internal/base/verdict"
 	"github.com/deliverylint/deliverylint/internal/ir"
-	"github.com/deliverylint/deliverylint/internal/ir/cfg"
 	"github.com/deliverylint/deliverylint/internal/know/catalog"
 	"github.com/deliverylint/deliverylint/internal/know/heuristic"
 	"github.com/deliverylint/deliverylint/internal/know/sqltext"
@@ -191,9 +190,6 @@ func (p *Index) IsScheduled(f *ir.Func) bool {
 	if len(p.scheduled()) == 0 {
 		return false
 	}
-	if p.scheduled()[f.Package+"."+f.Receiver()] {
-		return true
-	}
 	topics := p.prog.Handlers.Topics(f.Symbol)
 	return len(topics) > 0 && !slices.ContainsFunc(topics, func(topic ir.Text) bool {
 		kind, _ := topic.Const()
@@ -201,7 +197,7 @@ func (p *Index) IsScheduled(f *ir.Func) bool {
 	})
 }
 
-// findScheduled returns the scheduled kinds of job, and the types of the objects that are registered only for them.
+// findScheduled returns the scheduled kinds of job.
 func (p *Index) findScheduled() map[string]bool {
 	kinds := map[string]bool{}
 	for _, n := range p.prog.IR.Calls() {
@@ -209,33 +205,5 @@ func (p *Index) findScheduled() map[string]bool {
 			kinds[n.NewJob()] = true
 		}
 	}
-	for f, n := range p.prog.IR.Calls() {
-		if len(kinds) == 0 || n.Entry == nil || n.Entry.Kind != catalog.Handler || len(n.Topics()) != 1 {
-			continue
-		}
-		kind, _ := n.Topics()[0].Const()
-		for _, t := range p.constructedFor(ir.Call{Func: f, Node: n}) {
-			only, seen := kinds[t]
-			kinds[t] = kinds[kind] && (only || !seen)
-		}
-	}
 	return kinds
-}
-
-// constructedFor returns the types whose constructors supply an argument of c, also through middleware.
-func (p *Index) constructedFor(c ir.Call) (types []string) {
-	sources := func(n *ir.Node) (calls []*ir.Node) {
-		for _, origin := range n.DirectOrigins {
-			if m := c.Func.Node(origin.Index); origin.Kind == ir.OriginCall && m != nil {
-				calls = append(calls, m)
-			}
-		}
-		return calls
-	}
-	for n := range cfg.Reachable(sources, c.Node) {
-		if g := p.prog.IR.Funcs[n.Static]; g != nil && len(g.Results) > 0 {
-			types = append(types, g.Package+"."+g.Results[0])
-		}
-	}
-	return types
 }
