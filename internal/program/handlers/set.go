@@ -47,7 +47,7 @@ type Set struct {
 	valueCallers func() map[string][]string // see indirectCallers
 	channelEnds  func() []channelEnd
 	topics       func() map[string][]ir.Text
-	unsent       func() map[string]bool // see findUnsent
+	unsent       func() map[string]UnsentJob // see findUnsent
 	// providers holds the consumer constructors whose results are returned, by library.
 	providers memo.Map[string, []ir.Call]
 	// shared holds the calls with a shared mode, by broker.

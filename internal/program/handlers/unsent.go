@@ -1,52 +1,110 @@
 package handlers
 
 import (
-	"maps"
 	"slices"
 	"strings"
 
 	"github.com/deliverylint/deliverylint/internal/ir"
+	"github.com/deliverylint/deliverylint/internal/ir/cfg"
 	"github.com/deliverylint/deliverylint/internal/know/catalog"
+	"github.com/deliverylint/deliverylint/internal/program/valueflow"
 )
 
-// UnsentJob returns a kind of job that reaches f, if only such jobs do and no program of the module
-// creates them. Otherwise it returns "".
-func (p *Set) UnsentJob(f *ir.Func) (kind string) {
-	if len(p.unsent()) == 0 {
-		return ""
-	}
-	for _, topic := range p.Topics(f.Symbol) {
-		if kind, _ = topic.Const(); !p.unsent()[kind] {
-			return ""
-		}
-	}
-	return kind
+// An UnsentJob is a kind of job that the module handles, and that none of its programs creates.
+type UnsentJob struct {
+	Kind string
+	// Library is the import path of the package that creates such jobs.
+	Library string
+	// IsAbandoned reports whether dead code creates it. Otherwise another module may be its producer.
+	IsAbandoned bool
 }
 
-// findUnsent returns the kinds of job that only dead code creates. A kind that no code creates is not
-// among them, because its producer is likely to be in another module.
-func (p *Set) findUnsent() map[string]bool {
-	unsent := map[string]bool{}
-	var sent []string
+// UnsentJob returns a kind of job that reaches f, if only unsent ones do.
+func (p *Set) UnsentJob(f *ir.Func) (job UnsentJob, ok bool) {
+	if len(p.unsent()) == 0 {
+		return UnsentJob{}, false
+	}
+	for _, topic := range p.Topics(f.Symbol) {
+		kind, _ := topic.Const()
+		other, isUnsent := p.unsent()[kind]
+		if !isUnsent {
+			return UnsentJob{}, false
+		}
+		if !ok || job.IsAbandoned {
+			job, ok = other, true
+		}
+	}
+	return job, ok
+}
+
+// findUnsent returns the unsent jobs by kind. In a module that takes no requests for jobs, only
+// abandoned ones count.
+func (p *Set) findUnsent() map[string]UnsentJob {
+	var sent, abandoned []string
+	library, isProducer := "", false
 	for f, n := range p.prog.Calls() {
 		if !catalog.JobConstructors.Has(n.Static) {
 			continue
 		}
-		switch kind, isDead := n.Args[0], p.IsDeadCode(f); {
-		case kind.Kind != ir.ValueConst && !isDead: // it may create any kind
+		kinds, complete := p.kindsCreatedBy(f, n)
+		switch {
+		case p.IsDeadCode(f):
+			abandoned = append(abandoned, kinds...)
+		case !complete: // it may create any kind
 			return nil
-		case kind.Kind != ir.ValueConst:
-		case isDead:
-			unsent[kind.Name] = true
 		default:
-			sent = append(sent, kind.Name)
+			sent, library = append(sent, kinds...), n.Static[:strings.LastIndex(n.Static, ".")]
+			isProducer = isProducer || p.runsForRequest(f)
 		}
 	}
-	if len(sent) == 0 { // the module is only a worker
+	if len(sent) == 0 {
 		return nil
 	}
-	maps.DeleteFunc(unsent, func(pattern string, _ bool) bool { // a handler gets every kind that starts with its own
-		return slices.ContainsFunc(sent, func(kind string) bool { return strings.HasPrefix(kind, pattern) })
-	})
+	unsent := map[string]UnsentJob{}
+	for _, pattern := range p.routedKinds(library) {
+		// A handler gets every kind that starts with its own.
+		isSent := slices.ContainsFunc(sent, func(kind string) bool { return strings.HasPrefix(kind, pattern) })
+		if job := (UnsentJob{pattern, library, slices.Contains(abandoned, pattern)}); !isSent && (job.IsAbandoned || isProducer) {
+			unsent[pattern] = job
+		}
+	}
 	return unsent
+}
+
+// kindsCreatedBy returns the kinds that live code passes to the constructor n, and whether all are known.
+func (p *Set) kindsCreatedBy(f *ir.Func, n *ir.Node) (kinds []string, complete bool) {
+	isLive := func(call ir.Call, _ *ir.Func) bool { return !p.IsDeadCode(call.Func) }
+	definitions := p.values.DefinitionsIn(f, n.Args[0], valueflow.Search{Everywhere: true, Admits: isLive})
+	for _, d := range definitions {
+		if d.Kind == ir.ValueConst {
+			kinds = append(kinds, d.Name)
+		}
+	}
+	return kinds, len(kinds) > 0 && len(kinds) == len(definitions)
+}
+
+// runsForRequest reports whether a program may run f to serve a request. Even a mere worker creates jobs
+// at its start, on a schedule and to follow up others.
+func (p *Set) runsForRequest(f *ir.Func) bool {
+	serves := func(symbol string) bool {
+		g := p.prog.Funcs[symbol]
+		return g != nil && p.ServesRequest(g) && !p.IsDeadCode(g)
+	}
+	return p.prog.Whole && p.calls.IsLinked(f.Package) && cfg.Reaches(serves, p.calls.Callers, f.Symbol)
+}
+
+// routedKinds returns the kinds of job for which a program of the module registers a handler with the library.
+func (p *Set) routedKinds(library string) (kinds []string) {
+	tracer := valueflow.NewTracer(p.values)
+	for f, n := range p.prog.Calls() {
+		if e := n.Entry; e == nil || e.Kind != catalog.Handler || e.Symbol.Package != library || !p.calls.IsLinked(f.Package) {
+			continue
+		}
+		for _, topic := range tracer.TextsAt([]ir.Call{{Func: f, Node: n}}, n.Topics()) {
+			if kind, ok := topic.Const(); ok {
+				kinds = append(kinds, kind)
+			}
+		}
+	}
+	return kinds
 }
