@@ -40,8 +40,10 @@ func exemption(s candidate) (why verdict.Reason, provisional bool) {
 		return why, false
 	}
 	switch s.Category {
+	case autoAck:
+		why = verdict.FirstCase(s, caughtUpAfterCrash)
 	case beforeEffect:
-		why = verdict.FirstCase(s, ackedByFlush, readOnlyGoroutine, backgroundHelper, handoffBesideWork, inProcessAlternative)
+		why = verdict.FirstCase(s, ackedByFlush, readOnlyGoroutine, backgroundHelper, handoffBesideWork, inProcessAlternative, caughtUpAfterCrash)
 	case outOfOrder:
 		why = verdict.FirstCase(s, sequentialAck)
 	case onFailure, givenUp:

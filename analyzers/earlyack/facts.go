@@ -18,8 +18,11 @@ import (
 //
 // The message is lost only if also
 //
-//  2. the message can get to that call (otherTopic), and
-//  3. the call is its work, and not a step after that (followsWork), or in a job one part of it (partOfJob).
+//  2. the message can get to that call (otherTopic),
+//  3. the call is its work, and not a step after that (followsWork), or in a job one part of it (partOfJob), and
+//  4. no timer has that work done later (caughtUp).
+//
+// The last is also required of an early acknowledgement (caughtUpAfterCrash).
 
 // A failure is a call that fails during a delivery.
 type failure struct {
@@ -40,7 +43,23 @@ func (r rule) missingFact(w paths.Witness) verdict.Reason {
 	case r.mustDeliver(w.Path[0].Func): // the settings make every step count
 		return verdict.Reason{}
 	}
-	return verdict.FirstCase(f, followsWork, partOfJob)
+	return verdict.FirstCase(f, followsWork, partOfJob, caughtUp)
+}
+
+// caughtUp applies if the failure leaves a row waiting, and a timer passes such rows to the same work:
+//
+//	if err := deliver(m.ID); err != nil { log.Print(err) } // and elsewhere:
+//	for range ticker.C { for _, id := range pending() { deliver(id) } }
+func caughtUp(f failure) verdict.Reason {
+	return f.p.Recovery.CatchingUp(recovery.Loss{Path: f.Path, Fails: true})
+}
+
+// caughtUpAfterCrash is like caughtUp for work that follows the acknowledgement.
+func caughtUpAfterCrash(s candidate) verdict.Reason {
+	if s.mustDeliver(s.Func) {
+		return verdict.Reason{}
+	}
+	return s.p.Recovery.CatchingUp(recovery.Loss{Path: s.Second.Path})
 }
 
 // followsWork applies if the function has done other work on every path to the failure:

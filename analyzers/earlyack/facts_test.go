@@ -75,6 +75,73 @@ func TestFacts(t *testing.T) {
 	}
 }
 
+func TestCaughtUp(t *testing.T) {
+	const (
+		topics = `  p.Listen: {kind: handler, topic: 0, func: 1, broker: jobs, ack: return, on-error: redeliver}
+  p.Send: {kind: publish, broker: jobs, topic: 0, payload: 1}
+`
+		work = `func Listen(topic string, handler func(id string) error)
+			func Send(topic, id string) error
+			func set(id, state string) error { _, err := db.Exec("UPDATE mails SET state = $2 WHERE id = $1", id, state); return err }
+			func deliver(id string) error { return set(id, "sent") }
+			`
+		dropsError = `func Setup() { Listen("mail", func(id string) error { if deliver(id) != nil { println() }; return nil }) }`
+		acksFirst  = `func Run() { in, _ := ch.Consume("mail", "", true, false, false, false, nil); for m := range in { start(m.MessageId) } }`
+	)
+	sweep := func(loop, filter, body string) string {
+		return `
+			func Sweep() { ` + loop + ` { round() } }
+			func round() {
+				rows, _ := db.Query("SELECT id FROM mails WHERE ` + filter + `")
+				for rows.Next() { var id string; rows.Scan(&id); ` + body + ` }
+			}
+			`
+	}
+	const tick, pending = "for range time.Tick(1)", "state = 'pending'"
+	for name, src := range map[string]string{
+		"no timer":        dropsError + sweep("<<~"+tick+">>", pending, "deliver(id)"),
+		"other work":      dropsError + sweep(tick, pending, `<<set(id, "expired")~deliver(id)>>`),
+		"other column":    dropsError + sweep(tick, "<<kind~state>> = 'pending'", "deliver(id)"),
+		"other topic":     dropsError + sweep(tick, pending, `Send("<<report~mail>>", id)`),
+		"relay":           dropsError + sweep(tick, pending, `Send("mail", id); <<set(id, "queued")~>>`),
+		"row has left it": acksFirst + sweep(tick, pending, "start(id)") + `func start(id string) { <<set(id, "running");~>> ship(id); deliver(id) }`,
+	} {
+		enginetest.Fact(t, name, factSettings+topics, factDeclarations+work+src, Name, Run)
+	}
+}
+
+// The walk does not follow a list of errors, and the evaluator cannot get through a long handler.
+func TestCollectedErrorInLongHandler(t *testing.T) {
+	enginetest.Fact(t, "returned", factSettings, factDeclarations+`
+func Setup() { Subscribe(handle) }
+func handle(id string) error {
+	err := saveAll(id, len(id))
+	if err == nil { return nil }
+	`+strings.Repeat("err = relay(err); ", 100)+`
+	return err
+}
+func relay(err error) error { `+strings.Repeat("err = same(err); ", 100)+`return err }
+func same(err error) error { return err }
+func saveAll(id string, n int) error {
+	var errs []error
+	for range n { if err := save(id); err != nil { errs = append(errs, err) } }
+	if len(errs) > 0 { <<println()~return errs[0]>> }
+	return nil
+}`, Name, Run)
+}
+
+// The record of a processed message may be written by a function that gets the decoded message.
+func TestFailedRecordInHelper(t *testing.T) {
+	enginetest.Fact(t, "checked", factSettings, factDeclarations+`
+func Setup() { Subscribe(func(id string) error { if id == "" { return nil }; return apply(id, len(id)) }) }
+func apply(id string, size int) error {
+	<<~if seen(id) { return nil }>>
+	if size > 9 { if err := save(id); err != nil { return err } }
+	if err := mark(id); err != nil { println() }
+	return nil
+}`, Name, Run)
+}
+
 // A requeue keeps a message only if its own failure prevents the acknowledgement of the batch.
 func TestFailedRequeue(t *testing.T) {
 	for onFailure, want := range map[string]verdict.Verdict{"println()": verdict.Unsafe, "return err": verdict.Safe} {

@@ -8,6 +8,7 @@ import (
 	"github.com/deliverylint/deliverylint/internal/check/engine"
 	"github.com/deliverylint/deliverylint/internal/ir"
 	"github.com/deliverylint/deliverylint/internal/ir/cfg"
+	"github.com/deliverylint/deliverylint/internal/ir/classify"
 	"github.com/deliverylint/deliverylint/internal/know/catalog"
 	"github.com/deliverylint/deliverylint/internal/program/outcome"
 	"github.com/deliverylint/deliverylint/internal/query/guard"
@@ -37,6 +38,8 @@ func (c *checker) keptMessage(s *paths.Candidate) verdict.Reason {
 		return verdict.OptionalStep.With("another path requeues the message")
 	case after.answered && !after.unanswered:
 		return verdict.OptionalStep.With("another effect follows the failure")
+	case after.isOutOfReach && c.returnsFailure(s.ReportedFrame()):
+		return verdict.FailureUnproven.With(s.ReportedFrame().Func.Name + " returns the error")
 	}
 	return verdict.Reason{}
 }
@@ -52,6 +55,16 @@ func (c *checker) keepsSomeErrors(s *paths.Candidate) bool {
 	}
 	after := c.settlementOf(paths.Witness{Path: s.First.Path[:i+1]})
 	return after.kept || after.rejected && after.requeued
+}
+
+// returnsFailure reports whether the function that appears to drop the error of a call always fails
+// after it, and leaves the message to its callers. The walk does not follow an error through a list.
+func (c *checker) returnsFailure(at ir.Call) bool {
+	f := at.Func
+	if f.ErrResult < 0 || c.p.Summary.Reach(f.Symbol).Has(ir.Receives) || classify.CanRespond(f) {
+		return false
+	}
+	return c.p.Outcomes.After([]ir.Call{at}, outcome.Fails).Succeeds() == outcome.Never
 }
 
 // compensatedFailure applies if another effect succeeds after the failure on some path:

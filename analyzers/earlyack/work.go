@@ -196,7 +196,7 @@ func (r rule) onlyLogs(w paths.Witness) bool {
 // that the message was processed.
 func (r rule) onlyMarksProcessed(failed paths.Witness) bool {
 	return slices.ContainsFunc(failed.Path, func(l ir.Call) bool {
-		return takesMessage(r.p, l.Func) && r.checks.OnlyMarksProcessed(l.Func, l.Node)
+		return r.p.Handlers.Reaches(l.Func.Symbol) && r.checks.OnlyMarksProcessed(l.Func, l.Node)
 	})
 }
 

@@ -14,6 +14,7 @@
 // see [Index.Polling] and [Index.Sweeping]. The constants that the
 // write assigns are compared with those in the query's condition. The answer is a reason,
 // which is safe only if the row meets every comparison and stays selected after a failure.
+// [Index.CatchingUp] asks the same for work that a consumer loses.
 // The package also recognizes non-persistent messages
 // whose subscribers only display them, which need no recovery.
 //

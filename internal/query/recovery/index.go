@@ -45,10 +45,11 @@ type Index struct {
 	periodic     func() map[string]bool // see IsPeriodic
 	scheduled    func() map[string]bool // see IsScheduled
 	valueCallers func() map[*ir.Func][]ir.Call
-	// relays, forwarders and pollers are selected from the workers.
+	// relays, forwarders, pollers and rounds are selected from the workers.
 	relays      func() []*Relay
 	forwarders  func() *Forwarders
 	pollers     func() map[string][]Poller
+	rounds      func() []round
 	mailboxes   func() []Mailbox
 	mailboxUses func() map[ir.Call][]mailboxUse
 	// streams reports whether the module uses NATS streams, which retain messages.
@@ -70,6 +71,7 @@ func Find(prog *model.Program) *Index {
 	p.relays = sync.OnceValue(p.selectRelays)
 	p.forwarders = sync.OnceValue(p.selectForwarders)
 	p.pollers = sync.OnceValue(p.selectPollers)
+	p.rounds = sync.OnceValue(p.findRounds)
 	p.mailboxes = sync.OnceValue(p.findMailboxes)
 	p.mailboxUses = sync.OnceValue(p.findMailboxUses)
 	p.streams = sync.OnceValue(p.usesJetStream)
