@@ -52,6 +52,9 @@ func (s *candidate) outranks(other *candidate) bool {
 	return s.category() == other.category() && harm(s) > harm(other)
 }
 
+// addsAmount reports whether a second run adds to a total again, other than by a constant.
+func (s *candidate) addsAmount() bool { return s.repeat.Kind == store.RepeatAdd && !s.repeat.Counts }
+
 // site returns the call that the finding points at.
 func (s *candidate) site() ir.Call {
 	if s.retried {

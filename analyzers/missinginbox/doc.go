@@ -140,8 +140,10 @@
 //
 //   - The write is behind a duplicate check, which the rule checkthenact verifies.
 //   - The broker never redelivers: core NATS, Redis channels and AMQP with autoAck. Kafka
-//     redelivers in every commit mode.
-//   - Only unreachable code creates the Asynq task.
+//     redelivers in every commit mode, but if the offset is committed first, as by kafka-go's
+//     ReadMessage without a CommitInterval, only a write that adds an amount is reported.
+//   - Only unreachable code creates the Asynq task, or the module enqueues other tasks for its
+//     requests but never this one.
 //   - Names suggest a log, a metric, or a counter of attempts or views.
 //
 // # Limits

@@ -40,6 +40,9 @@ func noRepeatedChange(s *candidate) verdict.Reason { return s.harmless }
 // one whose acknowledgement mode comes from a configuration file. The write may be unsafe.
 func uncertainRedelivery(s *candidate) verdict.Reason {
 	switch h := &s.chain.Handler; {
+	case h.ModeCall.Node.Mode().CommitsFirst && !s.addsAmount():
+		// Only its producer can repeat a message. That is rare, but too costly where an amount is added.
+		return verdict.AutoAckReplay.With(h.Broker)
 	case guard.MayBeRedelivered(h):
 		return verdict.Reason{}
 	case h.Ack == "":

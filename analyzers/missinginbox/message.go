@@ -76,7 +76,7 @@ func newFinding(s *candidate) finding.Finding {
 		f.Message += ", unless an earlier test stops it"
 	}
 	// A repeated insert or count is often a harmless statistic, but a repeated amount is a wrong total.
-	f.AddsAmount = s.repeat.Kind == store.RepeatAdd && !s.repeat.Counts && !s.incidental.IsValid()
+	f.AddsAmount = s.addsAmount() && !s.incidental.IsValid()
 	return f
 }
 

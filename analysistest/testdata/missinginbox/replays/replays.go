@@ -72,3 +72,16 @@ func (b *Bridge) rightStampedClaim(ctx context.Context, id, plate string) error 
 	_, err = b.docs.Collection("drivers").UpdateOne(ctx, bson.M{"_id": plate}, bson.M{"$inc": bson.M{"owed": 200}})
 	return err
 }
+
+// Count has no CommitInterval, so ReadMessage returns only messages that are committed.
+func (b *Bridge) Count(ctx context.Context) error {
+	r := kafka.NewReader(kafka.ReaderConfig{GroupID: "count"})
+	for {
+		m, err := r.ReadMessage(ctx)
+		if err != nil {
+			return err
+		}
+		b.orm.Exec("UPDATE lanes SET cars = cars + 1 WHERE id = ?", string(m.Key))            // verdict auto-ack-replay
+		b.orm.Exec("UPDATE lanes SET tolls = tolls + ? WHERE id = ?", m.Value, string(m.Key)) // want no-dedupe "adds to"
+	}
+}
