@@ -27,19 +27,30 @@ func (s candidate) deselectsRow() bool {
 		switch {
 		case guard.AppliesOnce(write.Effect) && !write.Leaf().Node.ResultsIgnored: // it finds no row the second time
 			return true
-		case write.Effect.Op == catalog.Insert && s.mayConflict(write):
+		case slices.ContainsFunc(lookups, changesResult):
 			return true
-		case slices.ContainsFunc(lookups, changesResult), s.changesTestedColumn(write):
+		case write.Effect.Op == catalog.Insert: // it changes no column of a row that was loaded
+			if s.conflicts(write) {
+				return true
+			}
+		case s.changesTestedColumn(write):
 			return true
 		}
 	}
 	return false
 }
 
-// mayConflict reports whether the next run may fail at the insert, because the row is already there.
-func (s candidate) mayConflict(insert recovery.Query) bool {
-	key := s.prog.Store.KeyOf(insert.Effect, &paths.Chain{Path: insert.Path, Tracer: s.tracer})
-	return key != store.KeyAbsent && key != store.KeyUnstable
+// conflicts reports whether the next run is known to fail at the insert, because the row is already there.
+func (s candidate) conflicts(insert recovery.Query) bool {
+	switch s.prog.Store.KeyOf(insert.Effect, &paths.Chain{Path: insert.Path, Tracer: s.tracer}) {
+	case store.KeyStable:
+		return true
+	case store.KeyAbsent, store.KeyUnstable:
+		return false
+	}
+	checks := guard.NewChecks(s.prog.Program)
+	expectsDuplicate := func(at ir.Call) bool { return checks.TestsErrorKind(at.Func, at.Node) }
+	return slices.ContainsFunc(insert.Path, expectsDuplicate)
 }
 
 // earlierLookups returns the queries that a run may make before the publish of s, also in the
@@ -75,11 +86,13 @@ func (s candidate) callsOfRun() []ir.Call {
 // changesResult reports whether write may change which rows read finds.
 func (s candidate) changesResult(write, read recovery.Query) bool {
 	isWritten := func(table string) bool { return mayBeTableOf(write, table) }
-	isFiltered := func(column string) bool { return mayAssign(write.Effect, column) }
+	isFiltered := func(column string) bool { return s.mayAssign(write, column) }
 	switch tables := read.Effect.TableNames(); {
 	case read.Effect.Table != "" && !slices.ContainsFunc(tables, isWritten):
 		return false
-	case write.Effect.Op != catalog.Update: // it adds or removes a row
+	case read.Effect.Statement == nil && len(tables) > 0 && !slices.ContainsFunc(tables, isWritten): // it loads another entity
+		return false
+	case write.Effect.Op != catalog.Update && s.changesToLoadedRow(write) == nil: // it adds or removes a row
 		return true
 	case read.Effect.Statement != nil && read.Effect.Statement.Partial: // a condition may be hidden
 		return true
@@ -87,9 +100,26 @@ func (s candidate) changesResult(write, read recovery.Query) bool {
 	return slices.ContainsFunc(store.ConditionColumns(read.Effect), isFiltered)
 }
 
-// mayAssign reports whether e may set column, which is "" if unknown.
-func mayAssign(e *ir.Effect, column string) bool {
-	columns, all := e.Columns()
+// changesToLoadedRow returns the fields that write changes, if it stores a row that was loaded before.
+// Otherwise it returns nil.
+func (s candidate) changesToLoadedRow(write recovery.Query) (fields []string) {
+	if o := store.AnyOverwrite(write.Effect, &paths.Chain{Path: write.Path, Tracer: s.tracer}); o != nil && o.Loaded {
+		for _, set := range o.Sets {
+			if !set.Unchanged {
+				fields = append(fields, set.Name)
+			}
+		}
+	}
+	return fields
+}
+
+// mayAssign reports whether write may set column, which is "" if unknown.
+func (s candidate) mayAssign(write recovery.Query, column string) bool {
+	columns, all := write.Effect.Columns()
+	if !all {
+		columns = s.changesToLoadedRow(write)
+		all = columns != nil
+	}
 	isColumn := func(name string) bool { return store.SameColumn(name, column) }
 	return column == "" || !all || slices.ContainsFunc(columns, isColumn)
 }
@@ -104,7 +134,10 @@ func (s candidate) changesTestedColumn(write recovery.Query) bool {
 				continue
 			}
 			for _, r := range s.tracer.ReadsOf(at.Func, test.From) {
-				if mayBeTableOf(write, r.Table) && mayAssign(write.Effect, r.Field) && !s.passes(write, r.Field, d) {
+				if r.Field == "" && test.Is(ir.TestsPresence) && s.changesToLoadedRow(write) != nil {
+					continue // the row is still there
+				}
+				if mayBeTableOf(write, r.Table) && s.mayAssign(write, r.Field) && !s.passes(write, r.Field, d) {
 					return true
 				}
 			}

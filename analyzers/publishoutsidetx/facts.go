@@ -1,6 +1,7 @@
 package publishoutsidetx
 
 import (
+	"cmp"
 	"slices"
 
 	"github.com/deliverylint/deliverylint/internal/base/verdict"
@@ -21,14 +22,26 @@ import (
 //
 // That is a failure only if
 //
-//  2. the message describes a write of that path (describesNoWrite), and
+//  2. the message describes a write of that path (passesOnFailure, describesNoWrite), and
 //  3. in a job or on a timer, something keeps the next run from sending it (nextRunPublishes).
 //
 // Values and rows are traced imperfectly, so a fact counts as shown unless the code speaks against it.
 
 // missingFact returns a reason if s lacks one of the facts. The site is then a question, and never safe.
 func missingFact(s candidate) verdict.Reason {
-	return verdict.FirstCase(s, describesNoWrite, nextRunPublishes)
+	return verdict.FirstCase(s, passesOnFailure, describesNoWrite, nextRunPublishes)
+}
+
+// passesOnFailure applies if the message is the delivery itself, on its way to another attempt:
+//
+//	if err := handle(d); err != nil { release(d.MessageId); publish("retry", d.Body) }
+//
+// It describes no write. earlyack reports a copy whose failure loses the delivery.
+func passesOnFailure(s candidate) verdict.Reason {
+	if site := s.Site(); mayLoseMessage(s.Candidate) && site.Effect != nil && site.Effect.Republishes && cfg.OnErrorPath(site.Path) {
+		return s.unlessRequired(verdict.UnrelatedWrite.With("the message is a copy of the failed delivery"))
+	}
+	return verdict.Reason{}
 }
 
 // describesNoWrite applies if the message has nothing to do with the writes beside it:
@@ -97,12 +110,33 @@ func (s candidate) mayDescribe(write recovery.Query) bool {
 	isWritten := func(r valueflow.Read) bool { return mayBeTableOf(write, r.Table) }
 	loadsRow := func(arg *ir.Lineage) bool { return slices.ContainsFunc(s.tracer.ReadsOf(s.Func, arg), isWritten) }
 	switch {
+	case s.isSeparatePass(write):
+		return false
 	case s.mayShareValue(publish, call):
 		return true
 	case write.Effect.Statement != nil && write.Effect.Statement.Returning: // a later call scans the row
 		return true
 	}
 	return slices.ContainsFunc(publish.ArgLineage, loadsRow)
+}
+
+// isSeparatePass reports whether write is given no data, and the message consists of rows of other tables:
+//
+//	expireRuns(); for _, account := range stuckAccounts() { publish(account) }
+func (s candidate) isSeparatePass(write recovery.Query) bool {
+	publish, call := s.Site().Node(), write.Path[0].Node
+	sent, stored := s.inputs.Get(publish, s.dataOf), s.inputs.Get(call, s.dataOf)
+	switch {
+	case len(stored.params) > 0, stored.from&(ir.FromMessage|ir.FromStored) != 0, runsClosure(call):
+		return false
+	case len(sent.params) > 0, publish.UsesResultOf(call), publish.SharesOrigin(call):
+		return false
+	}
+	var reads []valueflow.Read
+	for _, arg := range publish.ArgLineage {
+		reads = append(reads, s.tracer.ReadsOf(s.Func, arg)...)
+	}
+	return len(reads) > 0 && !slices.ContainsFunc(reads, func(r valueflow.Read) bool { return mayBeTableOf(write, cmp.Or(r.Table, r.Entity)) })
 }
 
 // mayShareValue reports whether the arguments of two calls have a common source, or those of

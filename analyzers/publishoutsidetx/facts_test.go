@@ -55,12 +55,26 @@ func TestFacts(t *testing.T) {
 		"unchecked write": `func Do(id string, on bool) error { <<~if on>> { save(id) }; return send(id) }`,
 		"row of the callee": `func remind(id string) error { if err := send(id); err != nil { return err }; return note(id) }
 			func Do(id string, on bool) error { <<~if on>> { if err := note(id); err != nil { return err } }; return remind(id) }`,
+		"separate pass": `func Recover() {
+			db.Exec("UPDATE <<orders~runs>> SET state = 'stuck' WHERE state = 'running'")
+			rows, _ := db.Query("SELECT id FROM orders WHERE late")
+			for rows.Next() { var id string; rows.Scan(&id); send(id) }
+		}`,
+		"copy of a failed delivery": `func Run() {
+			in, _ := ch.Consume("in", "", false, false, false, false, nil)
+			for m := range in {
+				if err := ship(m.MessageId); err != nil { note(m.MessageId); ch.Publish("", "next", false, false, amqp.Publishing{Body: <<[]byte(m.MessageId)~m.Body>>}) }
+				m.Ack(false)
+			}
+		}`,
 
 		"job drops the error":    job(`if state == "done" { return nil }; set(id, "waiting"); <<send(id); return nil~return send(id)>>`),
 		"job stops at its state": job(`if state == "done" { return nil }; set(id, "<<done~waiting>>"); return send(id)`),
 		"job requires a state":   job(`if state != "new" { return nil }; set(id, "<<sent~new>>"); return send(id)`),
 		"retry conflicts": job(`if err := note(id); err != nil { return err }; return send(id)`) +
 			"\n" + `const schema = "CREATE TABLE reminders (n bigserial PRIMARY KEY, member text <<UNIQUE~>>)"`,
+		"key is not known": job(`if err := note(id); err != nil { return err }; return send(id)`) +
+			"\n" + `const schema = "CREATE TABLE <<reminders~others>> (n bigserial PRIMARY KEY, member text UNIQUE)"`,
 
 		"timer deselects the row": timer(tick, "<<label~kind>> IS NULL", label),
 		"call before the timer":   `func Loop(id string) { <<run(id)~>>; for range time.Tick(1) { <<~run(id)>> } }` + "\n" + `func run(id string) error { save(id); return send(id) }`,
@@ -68,6 +82,29 @@ func TestFacts(t *testing.T) {
 	} {
 		enginetest.Fact(t, name, factSettings, factDeclarations+src, Name, Run)
 	}
+}
+
+// A job that saves a whole row changes only the fields that it assigns.
+func TestSavedRow(t *testing.T) {
+	enginetest.Fact(t, "tested field", factSettings, factDeclarations+`
+type Task struct { ID, Stage string; Draft *string }
+var orm *gorm.DB
+func find(id string) (*Task, error) { var t Task; if err := orm.First(&t, id).Error; err != nil { return nil, err }; return &t, nil }
+func store(t *Task) error { return orm.Save(t).Error }
+func advance(id string) error {
+	t, err := find(id)
+	if err != nil { return err }
+	<<t.Draft = &id~t.Stage = "images">>
+	return store(t)
+}
+func Setup() { Work(handle) }
+func handle(id string) error {
+	t, err := find(id)
+	if err != nil { return err }
+	if t == nil || t.Draft != nil { return nil }
+	if err := advance(id); err != nil { return err }
+	return send(id)
+}`, Name, Run)
 }
 
 // A finding names the write that its message describes, although another comes later.
