@@ -94,11 +94,8 @@ func (a *assessment) keyOfAttempt(g *guard.Check) verdict.Reason {
 	if len(path) > 1 && !slices.Contains(a.guards.Callees(g.Func, g.Node), lookup.Func) {
 		return verdict.Reason{}
 	}
-	for _, c := range store.FilterOf(lookup.Effect).Comparisons {
-		from := tracer.At(path, c.Value)
-		if c.Op == "=" && from.Has(ir.FromNondeterministic) && !from.Has(ir.FromStored) {
-			return verdict.FailureUnproven.With(c.Name + " may differ in each delivery")
-		}
+	if column := store.FilterOf(lookup.Effect).FreshKey(tracer, path); column != "" {
+		return verdict.FailureUnproven.With(column + " may differ in each delivery")
 	}
 	return verdict.Reason{}
 }

@@ -27,6 +27,8 @@ type Program interface {
 	// MayBeGivenTx reports whether a caller or middleware may pass a transaction of its own to the
 	// function of the first call in a source range.
 	MayBeGivenTx(from, to token.Position) bool
+	// LooksUpFreshKey reports whether a call in a source range itself looks for a value that differs in each run.
+	LooksUpFreshKey(from, to token.Position) bool
 	// Writes returns the SQL statements that change a table.
 	Writes(table string) []Write
 }

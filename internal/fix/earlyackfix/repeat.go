@@ -145,7 +145,14 @@ func checkRedelivery(f *fix.File, block *ast.BlockStmt) []finding.Fix {
 	i := slices.IndexFunc(calls, func(s *fix.Site) bool {
 		return effectsOf(s).Any(fix.Adds) || effectsOf(s).Any(fix.WritesStore) && accumulates(s, s.Call)
 	})
-	if i < 0 || slices.ContainsFunc(f.Below(block), maySkipDuplicates) {
+	if i < 0 {
+		return nil
+	}
+	// A check by a key that is generated for each delivery recognizes no duplicate.
+	hasFreshKey := func(fn *fix.Func) bool {
+		return f.Program.LooksUpFreshKey(f.Fset.Position(fn.Node.Pos()), f.Fset.Position(fn.Node.End()))
+	}
+	if below := f.Below(block); slices.ContainsFunc(below, maySkipDuplicates) && !slices.ContainsFunc(below, hasFreshKey) {
 		return nil
 	}
 	return fix.Decline("a redelivery would apply the relative update in "+calls[i].CalleeName(calls[i].Call)+" again",

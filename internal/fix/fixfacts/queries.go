@@ -15,6 +15,7 @@ import (
 	"github.com/deliverylint/deliverylint/internal/know/heuristic"
 	"github.com/deliverylint/deliverylint/internal/know/sqltext"
 	"github.com/deliverylint/deliverylint/internal/program/handlers"
+	"github.com/deliverylint/deliverylint/internal/program/store"
 	"github.com/deliverylint/deliverylint/internal/program/valueflow"
 	"github.com/deliverylint/deliverylint/internal/query/paths"
 )
@@ -298,6 +299,14 @@ func (q *fixQueries) Callers(from, to token.Position) fix.Callers {
 		visit(calls[0])
 	}
 	return out
+}
+
+func (q *fixQueries) LooksUpFreshKey(from, to token.Position) bool {
+	return slices.ContainsFunc(q.callsIn(from, to), func(c ir.Call) bool {
+		return c.Node.HasEffect(func(e *ir.Effect) bool {
+			return e.Kind == catalog.Read && store.FilterOf(e).FreshKey(q.from, []ir.Call{c}) != ""
+		})
+	})
 }
 
 func (q *fixQueries) MayBeGivenTx(from, to token.Position) bool {

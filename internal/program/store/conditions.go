@@ -10,6 +10,7 @@ import (
 	"github.com/deliverylint/deliverylint/internal/know/catalog"
 	"github.com/deliverylint/deliverylint/internal/know/heuristic"
 	"github.com/deliverylint/deliverylint/internal/know/sqltext"
+	"github.com/deliverylint/deliverylint/internal/program/valueflow"
 )
 
 // A Filter is the condition of a read or write, in one form for SQL, query builders and documents.
@@ -286,4 +287,16 @@ func (o *Overwrite) CaseGuards() []sqltext.CaseGuard {
 		}
 		return lineage(c).IsEmpty() || !reflect.DeepEqual(lineage(c), o.ValueOf(c.Name))
 	})
+}
+
+// FreshKey returns a column in which the statement at the end of path looks for a value that differs
+// in each run, such as a new UUID, or "". Such a lookup finds no row of an earlier delivery.
+func (f Filter) FreshKey(tracer *valueflow.Tracer, path []ir.Call) string {
+	for _, c := range f.Comparisons {
+		from := tracer.At(path, c.Value)
+		if c.Op == "=" && from.Has(ir.FromNondeterministic) && !from.Has(ir.FromStored) {
+			return c.Name
+		}
+	}
+	return ""
 }
