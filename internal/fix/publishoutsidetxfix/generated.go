@@ -213,12 +213,22 @@ func generatedRow(job *fix.Site, out *calledOutbox, carriers []*fix.Site) (*row,
 			"the message may arrive later or twice, and a failure to store it should fail the change",
 			callee + " is safe for concurrent use, needs no value from its context, and returns nil only once the broker has the message",
 		}
+		if usesChannel(job) {
+			assumptions = append(assumptions, "the program reopens a closed AMQP channel or restarts; until then the messages wait, and callers see no error")
+		}
 		if stored.key == "" {
 			assumptions = append(assumptions, "these messages may overtake each other, since no key was found to order them by")
 		}
 		return change.Unsafe("store the event in an outbox, in the transaction of the change", slices.Concat(assumptions, started, v.assumptions)...)
 	}
 	return r, nil
+}
+
+// usesChannel reports whether job publishes on an AMQP channel, which does not reconnect by itself.
+func usesChannel(job *fix.Site) bool {
+	return slices.ContainsFunc(job.Below(job.Call), func(fn *fix.Func) bool {
+		return fix.Contains(fn.Node, func(call *ast.CallExpr) bool { return fn.Describe(call).Broker == "amqp" })
+	})
 }
 
 // addCarrier lets an existing outbox take its transaction from a context, if there are carriers.
