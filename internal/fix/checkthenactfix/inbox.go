@@ -23,6 +23,8 @@ func fixWithInbox(p *fix.Package, f *finding.Finding) []finding.Fix {
 		return fix.Decline("the work is in a handler that the analysis did not follow", "record the message in the transaction of that work")
 	case !d.StoredEffect:
 		return fix.Decline("the effect is outside the database, so no transaction can cover it", "give the effect an idempotency key that comes from the message")
+	case d.Record == finding.Status && !d.MarksFirst: // the finding shows only the test and the work
+		return fix.Decline("the code does not show which write makes the test fail for a duplicate", "replace the test by a conditional UPDATE, or an INSERT under a unique key, in the transaction of the work")
 	case d.Record == finding.Status:
 		return fix.Decline("the record is a status that other code may read or change", "change the status with a conditional UPDATE, and let an intermediate status expire")
 	case d.Record == finding.CacheEntry && d.MarksFirst:
