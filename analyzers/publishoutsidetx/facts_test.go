@@ -78,7 +78,9 @@ func TestFacts(t *testing.T) {
 
 		"timer deselects the row": timer(tick, "<<label~kind>> IS NULL", label),
 		"call before the timer":   `func Loop(id string) { <<run(id)~>>; for range time.Tick(1) { <<~run(id)>> } }` + "\n" + `func run(id string) error { save(id); return send(id) }`,
-		"loop over a channel":     timer("<<id := range ids { time.Sleep(1); println(id)~"+tick+">>", "kind IS NULL", label),
+		"loop before the timer": `func Loop(ids []string) { <<for _, id := range ids { run(id) }~>>; for { <<~for _, id := range ids { run(id) }>>; time.Sleep(1) } }` +
+			"\n" + `func run(id string) error { if err := note(id); err != nil { return err }; return send(id) }`,
+		"loop over a channel": timer("<<id := range ids { time.Sleep(1); println(id)~"+tick+">>", "kind IS NULL", label),
 	} {
 		enginetest.Fact(t, name, factSettings, factDeclarations+src, Name, Run)
 	}

@@ -26,8 +26,20 @@ const (
 // A stage is a function on the way to some call.
 type stage struct {
 	*ir.Func
-	// inLoop reports whether it gets to the call from within a loop.
-	inLoop bool
+	// onTick reports whether it gets to the call from within a loop that waits on a timer.
+	onTick bool
+}
+
+func stageOf(c ir.Call) stage { return stage{c.Func, inTimerLoop(c.Func, c.Node)} }
+
+// inTimerLoop reports whether a loop around n waits on a timer. Another loop of f does not repeat n:
+//
+//	for _, id := range ids { place(id) }
+//	for { relay(); time.Sleep(pause) }
+func inTimerLoop(f *ir.Func, n *ir.Node) bool {
+	return n.InLoop && slices.ContainsFunc(f.Blocks[f.BlockOf(n)].Loops, func(head int) bool {
+		return f.Any(func(m *ir.Node) bool { return m.WaitsOnTimer && m.InLoop && cfg.InLoop(f, f.BlockOf(m), head) })
+	})
 }
 
 // StartsOf returns the ways in which a run that makes the call c may begin. If they include
@@ -39,18 +51,18 @@ func (p *Index) StartsOf(c ir.Call) (starts Start) {
 			starts |= start
 			return nil
 		}
-		repeats := func(n *ir.Node) bool { return n.InLoop && slices.Contains(p.Callees(n), at.Func) }
 		for _, g := range p.callersOf(at.Func) {
+			repeats := func(n *ir.Node) bool { return n.InLoop && slices.Contains(p.Callees(n), at.Func) && inTimerLoop(g, n) }
 			above = append(above, stage{g, g.Any(repeats)})
 		}
 		return above
 	}
-	cfg.Reaches(func(stage) bool { return starts&ByOther != 0 }, callers, stage{c.Func, c.Node.InLoop})
+	cfg.Reaches(func(stage) bool { return starts&ByOther != 0 }, callers, stageOf(c))
 	return cmp.Or(starts, ByOther)
 }
 
 // BeginsRun reports whether c is in the first function of a job, a request or a round of a timer.
-func (p *Index) BeginsRun(c ir.Call) bool { return p.startAt(stage{c.Func, c.Node.InLoop}) != 0 }
+func (p *Index) BeginsRun(c ir.Call) bool { return p.startAt(stageOf(c)) != 0 }
 
 // startAt returns the way in which a run begins in the function itself, or 0.
 func (p *Index) startAt(at stage) Start {
@@ -77,7 +89,6 @@ func (p *Index) callersOf(f *ir.Func) []*ir.Func {
 // isTimer reports whether the function is a cron job, or has a loop that waits for nothing but the time.
 func (p *Index) isTimer(at stage) bool {
 	f := at.Func
-	ticks := func(n *ir.Node) bool { return n.WaitsOnTimer && n.InLoop }
 	takesItem := func(n *ir.Node) bool { return len(n.Consumed()) > 0 }
 	schedules := func(caller *ir.Func) bool { return slices.Contains(cronJobs(caller), f.Symbol) }
 	switch {
@@ -85,7 +96,7 @@ func (p *Index) isTimer(at stage) bool {
 		return true
 	case !p.IsPeriodic(f.Symbol):
 		return false
-	case !at.inLoop, !f.Any(ticks):
+	case !at.onTick:
 		return slices.ContainsFunc(p.callersOf(f), schedules)
 	case f.Any(takesItem): // no later round gets that item again
 		return false
