@@ -67,7 +67,7 @@ func stories() []story {
 		{name: "ackbefore", rule: "earlyack/before-effect", takes: jetStream, message: parcel, applied: kept, fix: "-fix: acknowledge after the work"},
 		{name: "autoack", rule: "earlyack/auto-ack", takes: rabbitMQ, message: parcel, applied: kept, replaysRejected: true, fix: "-fix: manual acks"},
 		{name: "onfailure", rule: "earlyack/on-failure", takes: jetStream, message: parcel, applied: kept, fix: "-fix: a delayed nack"},
-		{name: "givenup", rule: "earlyack/given-up", takes: rabbitMQ, message: parcel, applied: kept},
+		{name: "givenup", rule: "earlyack/given-up", takes: rabbitMQ, message: parcel, applied: kept, fix: "-fix: a requeue of temporary errors"},
 		{name: "outoforder", rule: "earlyack/out-of-order", takes: kafka, message: parcel, applied: kept},
 	}
 }
