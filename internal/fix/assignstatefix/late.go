@@ -282,6 +282,9 @@ func (w *lateWrite) returnEarly() []finding.Fix {
 	if at := slices.IndexFunc(list[:i], func(stmt ast.Stmt) bool { return setsField(w.Site, stmt, row) }); at >= 0 {
 		first = at
 	}
+	if value != nil && w.Source(value) == stored.Text || w.isAssignedBefore(stored.Text, list[first]) {
+		return nil // the field holds the new state
+	}
 	e := w.Edits()
 	guard, declined := stateCheck(e, w.Site, list[first], field, value, w.o, order)
 	if declined != nil {
@@ -296,6 +299,15 @@ func (w *lateWrite) returnEarly() []finding.Fix {
 	skipped := slices.Compact(slicex.Map(ret.Skipped, w.CalleeName))
 	assumptions := append([]string{"a late message needs none of the calls that it then skips: " + strings.Join(skipped, ", ")}, ret.Assumptions...)
 	return assumingUnlocked(w.Site, e.Unsafe(lateMessage, describeOrder(w.o, order), assumptions...))
+}
+
+// isAssignedBefore reports whether the function assigns to field somewhere above stmt.
+func (w *lateWrite) isAssignedBefore(field string, stmt ast.Stmt) bool {
+	return slices.ContainsFunc(w.Enclosing(stmt).Ahead(), func(earlier ast.Stmt) bool {
+		return fix.Contains(earlier, func(assign *ast.AssignStmt) bool {
+			return slices.ContainsFunc(assign.Lhs, func(x ast.Expr) bool { return w.Source(x) == field })
+		})
+	})
 }
 
 // operands returns the loaded row that stmt overwrites, its state, and the new state if that is an
@@ -360,12 +372,12 @@ func (w *lateWrite) maySkip(ret *fix.EarlyReturn, order stateOrder) bool {
 	switch {
 	case len(ret.Skipped) == 0: // a caller saves the row
 		return false
+	case slices.ContainsFunc(w.Ahead(), w.isLasting): // part of the late message would be applied
+		return false
 	case startsWork(w.o) && len(ret.Assumptions) > 0: // the other calls may be work that is wanted again
 		return false
 	case len(ret.Skipped) == 1 && !w.EffectsOf(ret.Skipped[0]).Any(fix.Publishes|fix.CallsOut):
 		return true
-	case slices.ContainsFunc(w.Ahead(), w.isLasting): // the message is about another row
-		return false
 	}
 	// What follows a failure undoes the order or announces the failure, which is wrong once it is paid.
 	// What follows a success, such as an entry in a ledger, is still due unless the money is returned.

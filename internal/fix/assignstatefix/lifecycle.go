@@ -85,16 +85,82 @@ func reportsPayment(site *fix.Site) bool {
 	return isNamed && site.KnownError(site.Around[0], site.Body()) == nil
 }
 
-// stepsBack reports whether the function of site, or a case that leads to it there, is named after an
-// event such as the reversal of a refund.
+// withCallers returns site and the calls through which handlers reach it.
+func withCallers(site *fix.Site) []*fix.Site {
+	sites := []*fix.Site{site}
+	if site.Call == nil { // an assignment has the callers of the calls beside it
+		sites = append(sites, site.OuterCalls(site.Body(), fix.WritesStore)...)
+	}
+	for i := 0; i < len(sites); i++ {
+		if sites[i].Call == nil {
+			continue
+		}
+		callers, _ := sites[i].HandlerCalls()
+		for _, caller := range callers {
+			if !slices.ContainsFunc(sites, func(s *fix.Site) bool { return s.Call == caller.Call }) {
+				sites = append(sites, caller)
+			}
+		}
+	}
+	return sites
+}
+
+// stepsBack reports whether a function or a case that leads to site is named after an event such as the
+// reversal of a refund.
 func stepsBack(site *fix.Site) bool {
-	names := []string{site.DeclName()}
-	for _, n := range site.Around {
-		if clause, ok := n.(*ast.CaseClause); ok {
-			names = append(names, slicex.Map(clause.List, types.ExprString)...)
+	var names []string
+	for _, s := range withCallers(site) {
+		names = append(names, s.DeclName())
+		for _, n := range s.Around {
+			if clause, ok := n.(*ast.CaseClause); ok {
+				names = append(names, slicex.Map(clause.List, types.ExprString)...)
+			}
 		}
 	}
 	return heuristic.BackwardStep.Find(names...).OK()
+}
+
+// takesReversalForFailure reports whether the handlers of site treat a cancellation or a refund like a
+// failure. Those can follow a success, so the state "failed" then can too:
+//
+//	case "deny", "cancel", "expire": markFailed(id)
+func takesReversalForFailure(site *fix.Site, o *finding.Overwrite) bool {
+	isReversal := func(name string) bool {
+		return heuristic.CancelledState.Matches(name) || heuristic.ReversedState.Matches(name)
+	}
+	isFailure := func(name string) bool {
+		return !isReversal(name) && (heuristic.FailureState.Matches(name) || heuristic.StageOf(name) == heuristic.StageFailed)
+	}
+	merges := func(f *fix.File) func(ast.Node) bool {
+		return func(n ast.Node) bool {
+			names := testedConstants(f, n)
+			return slices.ContainsFunc(names, isReversal) && slices.ContainsFunc(names, isFailure)
+		}
+	}
+	return slices.ContainsFunc(withCallers(site), func(s *fix.Site) bool {
+		if isConstant(o) || s.Body() == nil {
+			return slices.ContainsFunc(s.Around, merges(s.File))
+		}
+		// Any branch or helper may compute the state.
+		return slices.ContainsFunc(s.Below(s.Body()), func(fn *fix.Func) bool { return fix.Contains(fn.Node, merges(fn.File)) })
+	})
+}
+
+// testedConstants returns the string constants in the condition of n, if that is an if statement or a case.
+func testedConstants(f *fix.File, n ast.Node) (names []string) {
+	var tests []ast.Expr
+	switch n := n.(type) {
+	case *ast.IfStmt:
+		tests = []ast.Expr{n.Cond}
+	case *ast.CaseClause:
+		tests = n.List
+	}
+	for _, test := range tests {
+		for x := range fix.All[ast.Expr](test) {
+			names = append(names, stringOf(f.Info.Types[x].Value))
+		}
+	}
+	return names
 }
 
 // isRecurring reports whether the table, or its row type, has a column for a schedule or a renewal.
@@ -122,6 +188,10 @@ func assumeOrder(site *fix.Site, o *finding.Overwrite, listed []*types.Const) (s
 	order := stateOrder{states: o.Values}
 	if o.Open {
 		order.states = known
+	}
+	mayFail := slices.ContainsFunc(order.states, func(s string) bool { return heuristic.StageOf(s) == heuristic.StageFailed })
+	if cycle == nil || mayFail && takesReversalForFailure(site, o) {
+		return stateOrder{}, false
 	}
 	order.protected = func(value string) []string {
 		// A write that stores nothing else may start the row again on purpose, or end a paid period.

@@ -113,3 +113,43 @@ func (s *Store) Lapsed(ctx context.Context, n Notice) error {
 	}
 	return s.cards.SetStatus(ctx, p.ID, payments.StatusExpired) // want unguarded
 }
+
+// Voided stores "failed" for a cancellation too, which can follow the payment.
+//
+//deliverylint:handler
+func (s *Store) Voided(ctx context.Context, n Notice) error {
+	p, err := s.cards.Find(ctx, n.ID)
+	if err != nil {
+		return err
+	}
+	if n.Reason == "deny" || n.Reason == "cancel" {
+		return s.cards.SetStatus(ctx, p.ID, payments.StatusFailed) // want unguarded
+	}
+	return nil
+}
+
+// Assigned passes the new state in the field that had the stored one.
+//
+//deliverylint:handler
+func (s *Store) Assigned(ctx context.Context, n Notice) error {
+	p, err := s.cards.Find(ctx, n.ID)
+	if err != nil {
+		return err
+	}
+	p.Status = payments.StatusFailed
+	return s.cards.SetStatus(ctx, p.ID, p.Status) // want unguarded
+}
+
+// Released has acted on the message before it stores the state.
+//
+//deliverylint:handler
+func (s *Store) Released(ctx context.Context, n Notice) error {
+	p, err := s.cards.Find(ctx, n.ID)
+	if err != nil {
+		return err
+	}
+	if err := s.release(ctx, p.ID); err != nil {
+		return err
+	}
+	return s.cards.SetStatus(ctx, p.ID, payments.StatusFailed) // want unguarded
+}
