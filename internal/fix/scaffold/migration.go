@@ -22,6 +22,11 @@ const (
 	dbmate        MigrationTool = "dbmate"
 	flyway        MigrationTool = "flyway"
 	noTool        MigrationTool = "none"
+	// The remaining tools are only detected.
+	sqlMigrate MigrationTool = "sql-migrate"
+	tern       MigrationTool = "tern"
+	// pairedFiles end in _up.sql and _down.sql.
+	pairedFiles MigrationTool = "paired SQL"
 	// plainFiles are numbered files that a script or the database's image runs.
 	plainFiles MigrationTool = "plain SQL"
 )
@@ -32,12 +37,22 @@ func MigrationTools() []string {
 }
 
 var (
-	versionPrefix = regexp.MustCompile(`^(?:V(\d+(?:[._]\d+)*)__|(\d+)[_.-])`)
-	digits        = regexp.MustCompile(`\d+`)
-	gooseMarker   = regexp.MustCompile(`(?i)--\s*\+goose up`)
-	downMarker    = regexp.MustCompile(`(?im)^--.*\b(down|drop below|rollback|changeset)\b`)
-	dbmateMarker  = regexp.MustCompile(`--\s*migrate:up`)
+	versionPrefix    = regexp.MustCompile(`^(?:V(\d+(?:[._]\d+)*)__|(\d+)[_.-])`)
+	digits           = regexp.MustCompile(`\d+`)
+	gooseMarker      = regexp.MustCompile(`(?i)--\s*\+goose up`)
+	downMarker       = regexp.MustCompile(`(?im)^--\W*(\w+\W+)?(down|undo|rollback|changeset)\b`)
+	dbmateMarker     = regexp.MustCompile(`--\s*migrate:up`)
+	sqlMigrateMarker = regexp.MustCompile(`(?i)--\s*\+migrate up`)
 )
+
+const ternMarker = "---- create above / drop below ----"
+
+// dialectMarker matches SQL that only one of the databases accepts.
+var dialectMarker = map[string]*regexp.Regexp{
+	"postgres": regexp.MustCompile(`(?i)\b(jsonb|timestamptz|bigserial|bytea|gen_random_uuid|create extension)\b`),
+	"mysql":    regexp.MustCompile(`(?i)\b(auto_increment|engine\s*=\s*innodb)\b`),
+	"sqlite":   regexp.MustCompile(`(?i)\bautoincrement\b`),
+}
 
 // A history is a directory of migrations.
 type history struct {
@@ -67,21 +82,28 @@ func readHistory(dir string) history {
 		text := readText(filepath.Join(dir, e.Name()))
 		sql.WriteString(text + "\n")
 		h.names = append(h.names, e.Name())
-		h.tool = cmp.Or(h.tool, toolOf(e.Name(), text))
+		h.tool = cmp.Or(h.tool, toolOf(e.Name(), text, h.names))
 	}
 	h.sql = sql.String()
 	return h
 }
 
-// toolOf returns the tool of a file whose name starts with a version, or "".
-func toolOf(name, text string) MigrationTool {
+// toolOf returns the tool of a file whose name starts with a version, or "". The names are those
+// of the files up to it, in order.
+func toolOf(name, text string, names []string) MigrationTool {
 	switch {
 	case gooseMarker.MatchString(text):
 		return goose
 	case dbmateMarker.MatchString(text):
 		return dbmate
+	case sqlMigrateMarker.MatchString(text) && !strings.HasSuffix(name, ".up.sql"):
+		return sqlMigrate
+	case strings.Contains(text, ternMarker):
+		return tern
 	case strings.HasSuffix(name, ".up.sql"):
 		return golangMigrate
+	case strings.HasSuffix(name, "_up.sql") && slices.Contains(names, strings.TrimSuffix(name, "up.sql")+"down.sql"):
+		return pairedFiles
 	case name[0] == 'V':
 		return flyway
 	}
@@ -120,6 +142,12 @@ func (h history) files(title, up, down string, now time.Time) []File {
 		return []File{{base + ".sql", []byte("-- +goose Up\n" + up + "\n-- +goose Down\n" + down)}}
 	case dbmate:
 		return []File{{base + ".sql", []byte("-- migrate:up\n" + up + "\n-- migrate:down\n" + down)}}
+	case sqlMigrate:
+		return []File{{base + ".sql", []byte("-- +migrate Up\n" + up + "\n-- +migrate Down\n" + down)}}
+	case tern:
+		return []File{{base + ".sql", []byte(up + "\n" + ternMarker + "\n\n" + down)}}
+	case pairedFiles:
+		return []File{{base + "_up.sql", []byte(up)}, {base + "_down.sql", []byte(down)}}
 	case plainFiles: // every file of the directory may be run, so there is no down migration
 		return []File{{base + ".sql", []byte(up)}}
 	case flyway:
@@ -185,7 +213,7 @@ func (p *Plan) addMigration(o Options) error {
 	if err != nil || h.tool == "" {
 		return err
 	}
-	if p.guessedDB {
+	if marker := dialectMarker[p.spec.DB]; p.guessedDB && (marker == nil || !marker.MatchString(h.sql)) {
 		p.note("No migration is added: confirm the database with -db.")
 		return nil
 	}

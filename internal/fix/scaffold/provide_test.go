@@ -29,3 +29,34 @@ func TestProvideNumbersMigrations(t *testing.T) {
 		}
 	}
 }
+
+func TestProvideFollowsStyle(t *testing.T) {
+	const create = "CREATE TABLE a (id bigint);\n"
+	pgx := importing("github.com/jackc/pgx/v5/pgxpool")
+	for style, test := range map[string]struct {
+		module       tree
+		name, marker string
+	}{
+		"sql-migrate":   {tree{"a.go": pgx, "db/001_a.sql": "-- +migrate Up\n" + create + "-- +migrate Down\n"}, "db/002_create_inbox.sql", "\n-- +migrate Down\n"},
+		"tern":          {tree{"a.go": pgx, "db/001_a.sql": create + ternMarker}, "db/002_create_inbox.sql", ternMarker},
+		"pairs":         {tree{"a.go": pgx, "db/1_a_up.sql": create, "db/1_a_down.sql": ""}, "db/2_create_inbox_up.sql", "CREATE"},
+		"no pair":       {tree{"a.go": pgx, "db/1_sign_up.sql": create}, "db/2_create_inbox.sql", "CREATE"},
+		"prose":         {tree{"a.go": pgx, "db/1_a.sql": "-- Kept while the broker is down.\n" + create}, "db/2_create_inbox.sql", "CREATE"},
+		"unknown marks": {tree{"a.go": pgx, "db/1_a.sql": create + "-- Down\n"}, "inbox/inbox.up.sql", "CREATE"},
+		"dialect":       {tree{"a.go": importing("fmt"), "db/1_a.up.sql": "CREATE TABLE a (b jsonb);"}, "db/2_create_inbox.up.sql", "CREATE"},
+		"other dialect": {tree{"a.go": importing("fmt"), "db/1_a.up.sql": "CREATE TABLE a (b int AUTO_INCREMENT);"}, "inbox/inbox.up.sql", "CREATE"},
+	} {
+		o := test.module.options(t, Options{})
+		root := filepath.Dir(o.Dir)
+		inbox := Options{Spec: Spec{Kind: "inbox"}, Dir: filepath.Join(root, "inbox"), Guess: true}
+		files, _, err := Provide(Needs{Packages: []Options{inbox}}, o.Now)
+		if err != nil {
+			t.Fatal(err)
+		}
+		if !slices.ContainsFunc(files, func(f File) bool {
+			return f.Name == filepath.Join(root, test.name) && strings.Contains(string(f.Data), test.marker)
+		}) {
+			t.Errorf("%s: no %s with %q", style, test.name, test.marker)
+		}
+	}
+}
