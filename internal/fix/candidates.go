@@ -5,7 +5,6 @@ import (
 	"go/ast"
 	"go/types"
 	"slices"
-	"strings"
 
 	"github.com/deliverylint/deliverylint/internal/know/heuristic"
 )
@@ -16,10 +15,14 @@ import (
 // onlyID returns the field that identifies a message, or nil if the code leaves a choice. A wrong ID
 // makes an inbox drop messages, so the absence of other candidates is not enough.
 func onlyID(s *Site, f MessageField, typeName string, candidates []fieldPath) *fieldPath {
-	name := heuristic.Unqualified(typeName)
+	if len(candidates) == 0 || !s.receives(typeName, map[ast.Node]bool{}) {
+		return nil
+	}
+	name, fields := heuristic.Unqualified(typeName), s.fieldsOf(typeName)
+	event, handler := parseEventName(name), parseEventName(s.DeclName())
 	var named, others []fieldPath
 	for _, c := range candidates {
-		subject, _ := strings.CutSuffix(heuristic.Normalize(c.Name()), "id")
+		subject := subjectOf(c.Var)
 		switch likely := f.IsLikely(c.Var); {
 		case s.isLeftOut(c.Var):
 			// It is empty in every message.
@@ -27,14 +30,16 @@ func onlyID(s *Site, f MessageField, typeName string, candidates []fieldPath) *f
 			// It identifies the row, which has many messages.
 		case likely && len(s.Program.Writes(subject+"s")) > 0:
 			// Events or requests are entities here, as in a service that sells tickets.
+		case likely && event.verb != "" && heuristic.Words(name)[0] == subject && !heuristic.OnceVerb.Matches(event.verb):
+			// So is the message of MessageEdited, or the delivery of DeliveryAssigned.
 		case likely:
 			named = append(named, c)
 		case heuristic.RecurringEvent.Matches(name):
 			// An entity is updated many times.
-		case subject == "":
+		case subject == "" && event.ownsPlainID(name, fields), event.occursOnceFor(subject, fields):
 			others = append(others, c)
-		case slices.Contains(heuristic.Words(name+" "+s.DeclName()), subject):
-			others = append(others, c) // the OrderID of OrderPlaced
+		case event.leavesOpen(subject) && handler.occursOnceFor(subject, fields):
+			others = append(others, c) // the OrderID of the payload of handleOrderPlaced
 		}
 	}
 	return cmp.Or(single(named), single(slices.Concat(named, others)))

@@ -100,6 +100,8 @@ type planner struct {
 	candidate string
 	// payload is the outermost such type that seems to have an ID, which is not declared.
 	payload string
+	// payloadSite is where a value of that type is in scope.
+	payloadSite *fix.Site
 }
 
 // place plans a claim in the function of r.Write or in each of its callers, and reports
@@ -175,20 +177,20 @@ func (p *planner) chooseID(r Request) (*messageID, []finding.Fix) {
 	s := r.Write
 	for _, name := range []string{s.MessageCandidate(fix.MessageID), decodedType(s)} {
 		if s.SeemsToHaveID(name) {
-			p.payload = name
+			p.payload, p.payloadSite = name, s
 		}
 	}
 	const tooWeak = " an ID, and that of the broker would not stop an event that is published twice"
 	id, declined := findID(s, r.Key)
 	switch {
 	case declined != nil && p.payload != "":
-		return nil, s.RequireField(declined[0].Declined.Reason, p.payload, fix.MessageID)
+		return nil, p.payloadSite.RequireField(declined[0].Declined.Reason, p.payload, fix.MessageID)
 	case id == nil, !id.isFromBroker:
 		return id, declined
 	case len(r.Include) > 0: // the code's own check stops the second event
 		return id, nil
 	case p.payload != "":
-		return nil, s.RequireField("the payload seems to have"+tooWeak, p.payload, fix.MessageID)
+		return nil, p.payloadSite.RequireField("the payload seems to have"+tooWeak, p.payload, fix.MessageID)
 	}
 	if header := likelyIDHeader(s.Package, id.message.Type()); header != "" {
 		return nil, fix.Decline("the header "+header+" seems to hold"+tooWeak,
