@@ -143,8 +143,9 @@
 //
 // There is no fix if an earlier record would make the redelivery count as a duplicate, or if
 // another attempt would repeat an increment, an insert or a call to another service that is
-// not known to be idempotent. Nor is an acknowledgement moved below an increment that has no
-// duplicate check.
+// not known to be idempotent. Nor is an acknowledgement moved below such work if it has no
+// duplicate check, or below a handler whose code is not found. A function gets no new error if
+// its caller would lose it.
 //
 // # Settings
 //

@@ -63,7 +63,11 @@ func (r *rewrite) addErrorResult(s *fix.Site, h *fix.Handling, how retries) []fi
 		if _, done := r.reported[other.Call]; done || h == nil || !fix.Is[*ast.ReturnStmt](h.End()) || other.Innermost() != decl {
 			continue
 		}
-		if r.swallows(other, h) && checkIntent(other, h) == nil && r.checkEarlierWork(other, false) == nil && r.leave(other, h, how, exit) == nil {
+		if !r.swallows(other, h) || checkIntent(other, h) != nil {
+			continue
+		}
+		isRepeatable := r.checkEarlierWork(other, false) == nil && r.checkInside(other, false, map[ast.Node]bool{}) == nil
+		if isRepeatable && r.leave(other, h, how, exit) == nil {
 			r.reported[other.Call] = how
 		}
 	}

@@ -8,6 +8,8 @@ import (
 	"slices"
 	"strings"
 
+	"golang.org/x/tools/go/types/typeutil"
+
 	"github.com/deliverylint/deliverylint/internal/fix"
 	"github.com/deliverylint/deliverylint/internal/front/ssax"
 	"github.com/deliverylint/deliverylint/internal/know/catalog"
@@ -138,33 +140,85 @@ func checkIterations(s *fix.Site, inTx bool) []finding.Fix {
 	return nil
 }
 
-// checkRedelivery declines if the handling in block makes a relative update and shows no duplicate
-// check. With a later ack, each crash or rebalance could apply that update twice.
+// checkRedelivery declines if the handling in block does work that must not be repeated, and shows
+// no duplicate check. With a later ack, each crash or rebalance could do that work twice.
 func checkRedelivery(f *fix.File, block *ast.BlockStmt) []finding.Fix {
-	calls := workIn(f, block)
-	i := slices.IndexFunc(calls, func(s *fix.Site) bool {
-		return effectsOf(s).Any(fix.Adds) || effectsOf(s).Any(fix.WritesStore) && accumulates(s, s.Call)
-	})
-	if i < 0 {
-		return nil
+	if name := unknownHandler(f, block); name != "" {
+		return fix.Decline("what "+name+" does is unknown, and a redelivery would run it again", "")
 	}
-	// A check by a key that is generated for each delivery recognizes no duplicate.
-	hasFreshKey := func(fn *fix.Func) bool {
-		return f.Program.LooksUpFreshKey(f.Fset.Position(fn.Node.Pos()), f.Fset.Position(fn.Node.End()))
+	for _, s := range workIn(f, block) {
+		// The check of one handler does not protect the others that the call may run.
+		handlers := s.Callees(s.Call)
+		if len(handlers) == 0 || typeutil.StaticCallee(s.Info, s.Call) != nil {
+			handlers = []*fix.Func{{File: f, Node: s.Call}}
+		}
+		for _, handler := range handlers {
+			if what := unrepeatable(handler); what != "" && !checksDuplicates(&fix.Func{File: f, Node: block}, handler) {
+				return fix.Decline("a redelivery would "+what+" in "+s.CalleeName(s.Call)+" again",
+					"add a duplicate check first; see `deliverylint explain missinginbox`")
+			}
+		}
 	}
-	if below := f.Below(block); slices.ContainsFunc(below, maySkipDuplicates) && !slices.ContainsFunc(below, hasFreshKey) {
-		return nil
-	}
-	return fix.Decline("a redelivery would apply the relative update in "+calls[i].CalleeName(calls[i].Call)+" again",
-		"add a duplicate check first; see `deliverylint explain missinginbox`")
+	return nil
 }
 
-// maySkipDuplicates reports whether fn has a write that succeeds only once, or ends successfully
-// between two calls of its stores.
-func maySkipDuplicates(fn *fix.Func) bool {
-	if fn.EffectsOf(fn.Node).Any(fix.Claims) {
-		return true
+// unknownHandler returns the name of a parameter or field that holds a function which block may run
+// with the message, and whose code is not found. It returns "" if there is none.
+func unknownHandler(f *fix.File, block *ast.BlockStmt) string {
+	for call := range fix.All[*ast.CallExpr](block) {
+		values := call.Args
+		if len(f.Callees(call)) == 0 {
+			values = append([]ast.Expr{call.Fun}, values...)
+		}
+		for _, x := range values {
+			if sel, ok := x.(*ast.SelectorExpr); ok {
+				x = sel.Sel
+			}
+			v := f.Var(x)
+			if v == nil || v.Kind() != types.ParamVar && !v.IsField() {
+				continue
+			}
+			// A variadic function is taken for a logger.
+			if sig, ok := v.Type().Underlying().(*types.Signature); ok && sig.Params().Len() > 0 && !sig.Variadic() {
+				return v.Name()
+			}
+		}
 	}
+	return ""
+}
+
+// unrepeatable describes the work of fn that does harm when it is done twice, or returns "".
+func unrepeatable(fn *fix.Func) string {
+	switch effects := fn.EffectsOf(fn.Node); {
+	case effects.Any(fix.Adds), effects.Any(fix.WritesStore) && accumulates(fn.Enclosing(fn.Node), fn.Node):
+		return "apply the relative update"
+	case effects.Any(fix.Inserts):
+		return "run the insert"
+	case effects.Any(fix.Commands):
+		return "call the other service"
+	}
+	return ""
+}
+
+// checksDuplicates reports whether handler, or the handling around its call, may recognize a duplicate.
+func checksDuplicates(handling, handler *fix.Func) bool {
+	_, around := handling.TablesOf(handling.Node)
+	_, inside := handler.TablesOf(handler.Node)
+	written := slices.Concat(around, inside)
+	skips := func(fn *fix.Func) bool { return skipsRecorded(fn, written) }
+	// A check by a key that is generated for each delivery recognizes no duplicate.
+	hasFreshKey := func(fn *fix.Func) bool {
+		return fn.Program.LooksUpFreshKey(fn.Fset.Position(fn.Node.Pos()), fn.Fset.Position(fn.Node.End()))
+	}
+	// A write that succeeds only once protects the handler that makes it, but not the calls beside that.
+	hasCheck := handler.EffectsOf(handler.Node).Any(fix.Claims) || skips(handling) || slices.ContainsFunc(handler.Below(handler.Node), skips)
+	return hasCheck && !slices.ContainsFunc(handling.Below(handling.Node), hasFreshKey)
+}
+
+// skipsRecorded reports whether fn may end successfully between two calls of its stores. The earlier
+// calls must use one of the written tables, since a lookup finds no duplicate unless the first
+// delivery leaves a record.
+func skipsRecorded(fn *fix.Func, written []string) bool {
 	calls := workIn(fn.File, fn.Node)
 	if lit, ok := fn.Node.(*ast.FuncLit); ok {
 		calls = workIn(fn.File, lit.Body)
@@ -174,7 +228,11 @@ func maySkipDuplicates(fn *fix.Func) bool {
 	}
 	first, last := calls[0], calls[len(calls)-1]
 	return slices.ContainsFunc(earlyExits(last), func(test *ast.IfStmt) bool {
-		return test.End() > first.Call.End() && succeeds(last, fix.Final(test.Body.List))
+		if test.End() <= first.Call.End() || !succeeds(last, fix.Final(test.Body.List)) {
+			return false
+		}
+		read, writes := fn.TablesOf(fix.Span{From: first.Call.Pos(), To: test.End()})
+		return slices.ContainsFunc(slices.Concat(read, writes), func(table string) bool { return slices.Contains(written, table) })
 	})
 }
 

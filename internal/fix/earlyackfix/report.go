@@ -133,6 +133,10 @@ func (r *rewrite) report(s *fix.Site) (how retries, declined []finding.Fix) {
 	if declined := checkIntent(s, h); declined != nil {
 		return 0, declined
 	}
+	// From now on every failure of s leads to another attempt, not only the one that the fix is about.
+	if declined := r.checkInside(s, false, map[ast.Node]bool{}); declined != nil {
+		return 0, declined
+	}
 	if d != nil && d.client == kafkaClient {
 		return endless, r.retryInPlace(s, h)
 	}
@@ -205,6 +209,9 @@ func (r *rewrite) reportToCallers(s *fix.Site) (how retries, declined []finding.
 // leaveToCode accepts a caller that already does something about a failure, unless that is known to
 // lose the message. h is nil if the code uses the error in an involved way.
 func (r *rewrite) leaveToCode(s *fix.Site, h *fix.Handling) (retries, []finding.Fix) {
+	if losesError(s, h) {
+		return 0, fix.Decline("the caller of "+s.CalleeName(s.Call)+" discards or only logs its error, so a new one would skip work for good", "handle that error first, and run -fix again")
+	}
 	var branch ast.Node = fix.Span{From: s.Call.End(), To: s.Body().End()}
 	if h != nil && h.End() != nil {
 		branch = h.OnError
@@ -224,6 +231,63 @@ func (r *rewrite) leaveToCode(s *fix.Site, h *fix.Handling) (retries, []finding.
 		return endless, nil
 	}
 	return limited, nil
+}
+
+// losesError reports whether the error of s is at most logged, in a form that the fix cannot rewrite.
+func losesError(s *fix.Site, h *fix.Handling) bool {
+	if h != nil {
+		// Below a branch that leaves on success, the function may just log and succeed too.
+		reacts := func(stmt ast.Stmt) bool { return !s.Tells(stmt) && !succeeds(s, stmt) }
+		isBelow := h.If != nil && h.OnError == nil && s.Innermost() == s.Function()
+		return isBelow && len(settlements(s)) == 0 && !slices.ContainsFunc(s.Behind(), reacts)
+	}
+	assign, ok := s.Around[1].(*ast.AssignStmt)
+	if !ok {
+		return isOnlyLogged(s)
+	}
+	name, _ := fix.Final(assign.Lhs).(*ast.Ident)
+	err, _ := s.Info.ObjectOf(name).(*types.Var)
+	if err == nil || !fix.Declares(s.Body(), err) { // a result, or a variable that outlives the function
+		return fix.AllBlank(fix.Final(assign.Lhs))
+	}
+	end := s.Body().End()
+	for _, stmt := range s.Behind() {
+		if next, ok := stmt.(*ast.AssignStmt); ok && slices.ContainsFunc(next.Lhs, func(x ast.Expr) bool { return s.Var(x) == err }) {
+			end = next.End()
+			break
+		}
+	}
+	return !fix.Contains(s.Body(), func(id *ast.Ident) bool {
+		if s.Info.Uses[id] != err {
+			return false
+		}
+		use := s.Enclosing(id)
+		target, isAssignment := use.Around[1].(*ast.AssignStmt)
+		if isAssignment && (slices.Contains(target.Lhs, ast.Expr(id)) || fix.AllBlank(target.Lhs...)) {
+			return false
+		}
+		mayFollow := s.Call.End() <= id.Pos() && id.Pos() < end || use.Function() != s.Function()
+		return mayFollow && !isOnlyLogged(use)
+	})
+}
+
+// isOnlyLogged reports whether the expression at s is part of a statement that logs, or chooses
+// between branches that do nothing else.
+func isOnlyLogged(s *fix.Site) bool {
+	var onlyLogs func(stmt ast.Stmt) bool
+	onlyLogs = func(stmt ast.Stmt) bool {
+		switch stmt := stmt.(type) {
+		case *ast.IfStmt:
+			return onlyLogs(stmt.Body) && (stmt.Else == nil || onlyLogs(stmt.Else))
+		case *ast.SwitchStmt:
+			return onlyLogs(stmt.Body)
+		case *ast.BlockStmt, *ast.CaseClause:
+			return !slices.ContainsFunc(fix.Statements(stmt), func(inner ast.Stmt) bool { return !onlyLogs(inner) })
+		}
+		return s.Tells(stmt)
+	}
+	i := slices.IndexFunc(s.Around, func(n ast.Node) bool { return fix.Is[ast.Stmt](n) })
+	return i >= 0 && onlyLogs(s.Around[i].(ast.Stmt))
 }
 
 func isCumulative(s *fix.Site) bool {

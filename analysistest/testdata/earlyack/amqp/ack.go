@@ -14,7 +14,7 @@ import (
 type Parcels struct{ db *sql.DB }
 
 func (p *Parcels) keep(ctx context.Context, body []byte) error {
-	_, err := p.db.ExecContext(ctx, `INSERT INTO parcels (body) VALUES ($1)`, body)
+	_, err := p.db.ExecContext(ctx, `INSERT INTO parcels (body) VALUES ($1) ON CONFLICT DO NOTHING`, body)
 	return err
 }
 

@@ -12,7 +12,7 @@ import (
 type Seats struct{ pool *pgxpool.Pool }
 
 func (s *Seats) keep(ctx context.Context, data []byte) error {
-	_, err := s.pool.Exec(ctx, `INSERT INTO seats (data) VALUES ($1)`, data)
+	_, err := s.pool.Exec(ctx, `INSERT INTO seats (data) VALUES ($1) ON CONFLICT DO NOTHING`, data)
 	return err
 }
 

@@ -20,7 +20,7 @@ type Store struct{ db *sql.DB }
 type event struct{ ID, State string }
 
 func (s *Store) keep(ctx context.Context, id string) error {
-	_, err := s.db.ExecContext(ctx, `INSERT INTO events (id) VALUES ($1)`, id)
+	_, err := s.db.ExecContext(ctx, `INSERT INTO events (id) VALUES ($1) ON CONFLICT DO NOTHING`, id)
 	return err
 }
 

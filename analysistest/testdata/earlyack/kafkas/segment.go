@@ -14,7 +14,7 @@ import (
 type Meters struct{ pool *pgxpool.Pool }
 
 func (m *Meters) keep(ctx context.Context, value []byte) error {
-	_, err := m.pool.Exec(ctx, `INSERT INTO readings (value) VALUES ($1)`, value)
+	_, err := m.pool.Exec(ctx, `INSERT INTO readings (value) VALUES ($1) ON CONFLICT DO NOTHING`, value)
 	return err
 }
 

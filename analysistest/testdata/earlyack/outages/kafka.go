@@ -174,7 +174,7 @@ func consume(ctx context.Context, handle func(context.Context, string) error) {
 }
 
 // Generic passes its handler to a loop.
-func (h *Hotel) Generic(ctx context.Context) { consume(ctx, h.checkIn) }
+func (h *Hotel) Generic(ctx context.Context) { consume(ctx, h.billOnce) }
 
 type feed struct{ reader *kafka.Reader }
 
