@@ -33,6 +33,9 @@ func Consumers(p *engine.Result) []finding.Consumer {
 			if f == nil || f.Synthetic || !p.IR.Own[f.Package] || h.Discovery == handlers.ByWebhook {
 				continue
 			}
+			if p.Handlers.IsDeadCode(f) { // no program starts it
+				continue
+			}
 			effects, tables, dispatches := effectsOf(p, f)
 			if dispatches || listed[f.Pos.Start()] {
 				continue
