@@ -17,8 +17,10 @@ func Fix(p *fix.Package, f *finding.Finding) []finding.Fix {
 		return fix.Decline("the repair changes how messages are received or passed on", f.Remedy)
 	case f.Category == category.OutOfOrder:
 		return fix.Decline("committing in order needs a different concurrency design", "handle each partition sequentially, or wait for all goroutines before committing")
-	case f.Category == category.OnFailure, f.Category == category.GivenUp:
+	case f.Category == category.OnFailure:
 		return fixFailure(p.CallAt(f.Pos))
+	case f.Category == category.GivenUp:
+		return fixGivenUp(p.CallAt(f.Pos))
 	case len(f.Flow) != 2:
 		return nil
 	case f.Category == category.BeforeEffect:
@@ -107,4 +109,18 @@ func movable(ack *fix.Site, sel *ast.SelectorExpr, below []ast.Stmt) bool {
 
 func returnsNil(s *fix.Site, ret *ast.ReturnStmt) bool {
 	return !slices.ContainsFunc(ret.Results, func(x ast.Expr) bool { return !s.Info.Types[x].IsNil() })
+}
+
+// fixGivenUp requeues a message that the code rejects. The error of a lost connection does not say
+// whether a write has committed, and the author has chosen not to repeat it, so the work must bear that.
+func fixGivenUp(s *fix.Site) []finding.Fix {
+	fixes := fixFailure(s)
+	if len(fix.Offered(fixes)) == 0 {
+		return fixes
+	}
+	block := s.Around[slices.IndexFunc(s.Around, fix.Is[*ast.BlockStmt])].(*ast.BlockStmt)
+	if declined := checkRedelivery(s.File, block); declined != nil {
+		return declined
+	}
+	return fixes
 }

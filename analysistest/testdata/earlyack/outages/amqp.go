@@ -132,3 +132,14 @@ func (h *Hotel) Fatal(ctx context.Context, ch *amqp.Channel) {
 		}
 	}
 }
+
+// RejectInserted would insert a second stay if the connection broke after the commit.
+func (h *Hotel) RejectInserted(ctx context.Context, msgs <-chan amqp.Delivery) {
+	for d := range msgs {
+		if err := h.checkIn(ctx, string(d.Body)); err != nil { // want given-up
+			_ = d.Reject(false)
+			continue
+		}
+		_ = d.Ack(false)
+	}
+}

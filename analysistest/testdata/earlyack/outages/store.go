@@ -76,7 +76,7 @@ func (h *Hotel) takeOnce(ctx context.Context, id string) error {
 
 // addGuest turns the error of the database into text.
 func (h *Hotel) addGuest(ctx context.Context, name string) error {
-	if _, err := h.db.ExecContext(ctx, `INSERT INTO guests (name) VALUES ($1)`, name); err != nil {
+	if _, err := h.db.ExecContext(ctx, `INSERT INTO guests (name) VALUES ($1) ON CONFLICT DO NOTHING`, name); err != nil {
 		return fmt.Errorf("add guest %q: %v", name, err)
 	}
 	return nil
