@@ -8,14 +8,12 @@ import (
 
 	"golang.org/x/tools/go/types/typeutil"
 
+	"github.com/deliverylint/deliverylint/internal/base/limit"
 	"github.com/deliverylint/deliverylint/internal/fix"
 	"github.com/deliverylint/deliverylint/internal/result/finding"
 )
 
 // This file repairs AMQP's autoAck.
-
-// depth limits the number of calls through which a delivery or its channel is followed.
-const depth = 4
 
 // maxReceivers is the number of consumers that one fix may change.
 const maxReceivers = 3
@@ -33,6 +31,7 @@ func fixConsume(consume *fix.Site) []finding.Fix {
 	if len(consume.Call.Args) != at+5 || consume.Source(consume.Call.Args[at]) != "true" {
 		return fix.Decline("the autoAck argument is not the literal true", "")
 	}
+	depth := limit.FixDeliveryDepth.Max()
 	receivers := receiversOfCall(consume, depth)
 	if len(receivers) == 0 {
 		return fix.Decline("not all code that receives the deliveries was found", "")
