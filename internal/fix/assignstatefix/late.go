@@ -80,11 +80,12 @@ func suitsAllCallers(o *finding.Overwrite, sites ...*fix.Site) bool {
 	return isConstant(o) && !startsWork(o) && slices.ContainsFunc(sites, hasState)
 }
 
+// startsWork reports whether the write always stores a state such as "processing".
 func startsWork(o *finding.Overwrite) bool {
 	return isConstant(o) && heuristic.StageOf(o.Values[0]) == heuristic.StageRunning
 }
 
-// widenDuplicateCheck treats a later state like the written one, where the code skips a row that has that:
+// widenDuplicateCheck extends a test that skips the write for a row in the new state to the later states:
 //
 //	if order.Status == Paid || order.Status == Refunded { return nil }
 func (w *lateWrite) widenDuplicateCheck() []finding.Fix {
@@ -103,12 +104,12 @@ func (w *lateWrite) widenDuplicateCheck() []finding.Fix {
 		}
 		e := s.Edits()
 		names, declined := goValues(e, field, finalStates(w.o, order.protected(w.o.Values[0]), field.listed))
+		if declined != nil {
+			return nil
+		}
 		glue := " || " + field.Text + " == "
 		if test.Op == token.NEQ {
 			glue = " && " + field.Text + " != "
-		}
-		if declined != nil {
-			return nil
 		}
 		e.Behind(test, glue+strings.Join(names, glue))
 		return assumingUnlocked(s, e.Unsafe(lateMessage, describeOrder(w.o, order)))
@@ -146,8 +147,8 @@ func mayRace(s *fix.Site) bool {
 	return (isInCallback || fix.Contains(s.Body(), begins)) && !readsWithLock(s)
 }
 
-// duplicateCheck returns the comparison by which the function of s skips it for a row that has the
-// written state already, or nil.
+// duplicateCheck returns the comparison that skips the write at s if the row already has the new
+// state, or nil.
 func duplicateCheck(s *fix.Site, o *finding.Overwrite) *ast.BinaryExpr {
 	var find func(cond ast.Expr, op, glue token.Token) *ast.BinaryExpr
 	find = func(cond ast.Expr, op, glue token.Token) *ast.BinaryExpr {
@@ -227,8 +228,9 @@ func (w *lateWrite) addCondition() []finding.Fix {
 	if !ok || !slices.ContainsFunc(restrictedStates(order), func(value string) bool { return w.o.Open || slices.Contains(w.o.Values, value) }) {
 		return nil
 	}
-	// Work that starts again goes on to store its outcome. What follows an outcome is meant for a row that has it.
-	if !startsWork(w.o) && (hasSequel(w.Site) || hasSequel(s)) {
+	// The code after a write assumes that the row has changed, as when it releases the stock of a failed
+	// order. Work that follows "processing" does not depend on that, and stores its own outcome.
+	if !startsWork(w.o) && (hasLaterEffect(w.Site) || hasLaterEffect(s)) {
 		return nil
 	}
 	fixes := fix.Offered(guardStates(s, o, order, usesRowCount(s.Package, o.Calls) || usesResult(s)))
@@ -240,8 +242,8 @@ func (w *lateWrite) addCondition() []finding.Fix {
 	return fixes
 }
 
-// hasSequel reports whether the function of s goes on to another write, a publish or a request.
-func hasSequel(s *fix.Site) bool {
+// hasLaterEffect reports whether the function of s goes on to another write, a publish or a request.
+func hasLaterEffect(s *fix.Site) bool {
 	if list, i := s.Block(); list != nil && fix.Is[*ast.ReturnStmt](list[i]) {
 		return false
 	}
@@ -282,8 +284,9 @@ func (w *lateWrite) returnEarly() []finding.Fix {
 	if at := slices.IndexFunc(list[:i], func(stmt ast.Stmt) bool { return setsField(w.Site, stmt, row) }); at >= 0 {
 		first = at
 	}
-	if value != nil && w.Source(value) == stored.Text || w.isAssignedBefore(stored.Text, list[first]) {
-		return nil // the field holds the new state
+	passesField := value != nil && w.Source(value) == stored.Text
+	if passesField || w.isAssignedBefore(stored.Text, list[first]) {
+		return nil // the field holds the new state, not the stored one
 	}
 	e := w.Edits()
 	guard, declined := stateCheck(e, w.Site, list[first], field, value, w.o, order)

@@ -46,7 +46,7 @@ var (
 	// ofOrder is for its other messages. They can make it fail after it is paid.
 	ofOrder = lifeCycle{
 		heuristic.StageRunning: ended, heuristic.StageConfirmed: ended, heuristic.StagePaid: fulfilled,
-		heuristic.StageShipped: fulfilled[1:],
+		heuristic.StageShipped: {heuristic.StageDelivered, heuristic.StageCompleted, heuristic.StageRefunded},
 	}
 
 	ofWork = lifeCycle{
@@ -60,6 +60,8 @@ func lifeCycleOf(site *fix.Site, o *finding.Overwrite) lifeCycle {
 	table := heuristic.Unqualified(o.Table)
 	isPayment, isOrder := heuristic.PaymentEntity.Matches(table), heuristic.OrderEntity.Matches(table)
 	switch {
+	case !isPayment && !isOrder && !heuristic.WorkEntity.Matches(table):
+		return nil
 	case stepsBack(site), isRecurring(site, table):
 		return nil
 	case heuristic.PaymentStateColumn.Matches(o.Column) && (isPayment || isOrder):
@@ -72,10 +74,8 @@ func lifeCycleOf(site *fix.Site, o *finding.Overwrite) lifeCycle {
 		return ofPaidOrder
 	case isOrder:
 		return ofOrder
-	case heuristic.WorkEntity.Matches(table):
-		return ofWork
 	}
-	return nil
+	return ofWork
 }
 
 // reportsPayment reports whether the write at site stores the outcome of a payment. One in an error
