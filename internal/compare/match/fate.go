@@ -49,8 +49,10 @@ func (p Pairing) Fate(i int) (Fate, bool) {
 	successors := p.successors(old, remains)
 	for _, now := range successors {
 		fate := fateAt(now, remains)
-		switch {
+		switch ack := p.ackAfterFailure(old, now); {
 		case fate.Status != Repaired:
+		case ack != nil:
+			fate = ack.fate(NotProven, "the mark no longer outlasts a failure, but the message may still be acknowledged when "+ack.Callee+" fails")
 		case now.IdleRelay != "":
 			fate = now.fate(NotProven, "the event is stored in the outbox, but nothing in the module starts its relay")
 		case p.inv.loseWrites(old, now):
@@ -64,6 +66,28 @@ func (p Pairing) Fate(i int) (Fate, bool) {
 		return p.fateWithoutSuccessor(old, remains), true
 	}
 	return slices.MinFunc(fates, func(a, b Fate) int { return int(a.Status) - int(b.Status) }), true
+}
+
+// ackAfterFailure returns a new site at which the message may be acknowledged although the code of now
+// has failed, or nil. That matters if old lost the message by marking it, since a mark that is rolled
+// back helps only a redelivery. A site that the user has accepted does not count.
+func (p Pairing) ackAfterFailure(old, now *site) *site {
+	if old.Category != category.MarkBeforeEffect {
+		return nil
+	}
+	goesOn := func(why verdict.Reason) bool {
+		return why.Code == verdict.ErrorIgnored || why.Code == verdict.OptionalStep
+	}
+	for _, ack := range p.now {
+		if ack.Rule != rulename.EarlyAck || ack.Suppressed {
+			continue
+		}
+		followsFailure := ack.Category == category.OnFailure || ack.Category == category.GivenUp || slices.ContainsFunc(ack.Reasons, goesOn)
+		if followsFailure && (slices.Contains(ack.Calls, now.Site) || slices.Contains(now.Calls, ack.Site)) {
+			return ack
+		}
+	}
+	return nil
 }
 
 // fateWithoutSuccessor returns the fate of a finding that no new site decides. That alone does
