@@ -4,6 +4,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/deliverylint/deliverylint/internal/base/verdict"
 	"github.com/deliverylint/deliverylint/internal/check"
 	"github.com/deliverylint/deliverylint/internal/check/enginetest"
 )
@@ -72,5 +73,33 @@ func TestSettlement(t *testing.T) {
 			}
 			return []string{name}
 		})
+	}
+}
+
+// A controller of beego does not return from an abort, and sends the status that the call names.
+func TestAbortedWebhook(t *testing.T) {
+	for onError, want := range map[string]verdict.Verdict{
+		`c.Abort("500")`:              verdict.Safe,
+		`c.CustomAbort(503, "later")`: verdict.Safe,
+		`c.Ctx.Abort(500, "later")`:   verdict.Safe,
+		`c.fail()`:                    verdict.Safe,
+		`c.Abort("dbError")`:          verdict.Unknown,
+		`c.Abort("200")`:              verdict.Unsafe,
+		`c.CustomAbort(200, "later")`: verdict.Unsafe,
+		`println()`:                   verdict.Unsafe,
+	} {
+		pass := check.NewPass(Name, enginetest.BuildWith(t, settings, declarations+`
+type Payments struct{ beego.Controller }
+func (c *Payments) fail() { c.Abort("500") }
+//deliverylint:handler
+func (c *Payments) PaymentWebhook() { if save(c.GetString("id")) != nil { `+onError+` } }`).Result)
+		Run(pass)
+		var worst verdict.Result
+		for _, r := range pass.Results() {
+			worst.Add(r.Reasons[0])
+		}
+		if worst.Verdict != want || len(worst.Reasons) == 0 {
+			t.Errorf("%s: got %v %v, want %v", onError, worst.Verdict, worst.Reasons, want)
+		}
 	}
 }

@@ -118,6 +118,15 @@ type Handler interface{ ServeHTTP(ResponseWriter, *Request) }
 func Handle(pattern string, handler Handler)
 func HandleFunc(pattern string, handler func(ResponseWriter, *Request))`,
 
+	"github.com/astaxie/beego": `package beego
+import "net/http"
+type Context struct { Request *http.Request; ResponseWriter http.ResponseWriter }
+type Controller struct{ Ctx *Context }
+func (*Context) Abort(status int, body string)
+func (*Controller) Abort(code string)
+func (*Controller) CustomAbort(status int, body string)
+func (*Controller) GetString(key string) string`,
+
 	"example.com/acme/webkit": `package webkit
 import "net/http"
 type (

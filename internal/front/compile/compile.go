@@ -271,7 +271,7 @@ func termination(call *ssa.Call) (op code.Op, ends bool) {
 	case *ssa.Panic:
 		ends = fn != nil && ssax.NoReturn(fn)
 	}
-	if ends && strings.Contains(ssax.CalleeName(&call.Call), "Panic") {
+	if ends && (strings.Contains(ssax.CalleeName(&call.Call), "Panic") || ssax.AbortsRequest(&call.Call)) {
 		return code.Panic, true
 	}
 	return code.Exit, ends

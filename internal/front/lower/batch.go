@@ -49,7 +49,7 @@ func (p *Lowerer) prepare(fn *ssa.Function) *task {
 	t := &task{fn: fn}
 	p.inFunc(fn, func(fn *ssa.Function) {
 		p.observer.Scan(fn)
-		ssax.TruncateAtFatal(fn, p.abstract.isFatal)
+		ssax.TruncateAtFatal(fn, p.abstract.endsInFailure)
 		b := p.newFuncBuilder(fn)
 		if b.isSkipped = !p.Annotations.isDescribedByStatements(fn) && p.isTooLarge(fn); !b.isSkipped {
 			b.findStatementCalls()

@@ -8,12 +8,19 @@ import (
 	"golang.org/x/tools/go/ssa"
 
 	"github.com/deliverylint/deliverylint/internal/front/ssax"
+	"github.com/deliverylint/deliverylint/internal/ir"
 	"github.com/deliverylint/deliverylint/internal/ir/cfg"
 	"github.com/deliverylint/deliverylint/internal/know/heuristic"
 )
 
 // This file finds the calls of a logger that end the program from behind a wrapper, an
-// interface or a variable.
+// interface or a variable, and the calls that end a request with an error.
+
+// endsInFailure reports whether call gives up the work of its goroutine. An abort with another status
+// does not return either, but the end of a path would hide that it may acknowledge a webhook.
+func (ix *abstractIndex) endsInFailure(call *ssa.Call) bool {
+	return ix.isFatal(call) || ssax.AbortsRequest(&call.Call) && abortResponse(&call.Call) == ir.ResponseError
+}
 
 // isFatal reports whether call logs and does not return. The name selects the calls whose
 // callees are examined, and decides for those that cannot be read.

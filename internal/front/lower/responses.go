@@ -4,6 +4,7 @@ import (
 	"go/constant"
 	"go/types"
 	"slices"
+	"strconv"
 
 	"golang.org/x/tools/go/ssa"
 
@@ -15,6 +16,9 @@ import (
 // response classifies the HTTP status that c sends, using a constant passed to or
 // along with a response writer.
 func response(c *ssa.CallCommon) ir.Response {
+	if ssax.AbortsRequest(c) {
+		return abortResponse(c)
+	}
 	recv, args := ssax.ReceiverAndArgs(c)
 	wrapped := wrapsResponder(recv)
 	through := wrapped || recv != nil && ssax.IsResponder(recv.Type())
@@ -28,12 +32,8 @@ func response(c *ssa.CallCommon) ir.Response {
 		return r
 	}
 	for _, a := range args {
-		if status, ok := statusOf(a); ok && (status == 201 || status == 202) {
-			return ir.ResponseAccepted
-		} else if ok && status < 300 {
-			return ir.ResponseOK
-		} else if ok && status < 600 {
-			return ir.ResponseError
+		if status, ok := statusOf(a); ok && status < 600 {
+			return responseWith(status)
 		}
 	}
 	name := ssax.CalleeName(c)
@@ -50,6 +50,32 @@ func response(c *ssa.CallCommon) ir.Response {
 		return ir.ResponseUnknown // the helper may set any status
 	}
 	return ir.NoResponse
+}
+
+// responseWith classifies an HTTP status.
+func responseWith(status int64) ir.Response {
+	switch {
+	case status == 201, status == 202:
+		return ir.ResponseAccepted
+	case status < 300:
+		return ir.ResponseOK
+	}
+	return ir.ResponseError
+}
+
+// abortResponse classifies a call such as Abort("500") or CustomAbort(500, body).
+func abortResponse(c *ssa.CallCommon) ir.Response {
+	_, args := ssax.ReceiverAndArgs(c)
+	if len(args) == 0 {
+		return ir.NoResponse
+	}
+	if status, ok := statusOf(args[0]); ok {
+		return responseWith(status)
+	}
+	if status, err := strconv.ParseInt(ssax.ConstText(args[0]), 10, 64); err == nil {
+		return responseWith(status)
+	}
+	return ir.ResponseUnknown // another text names an error page, which may set any status
 }
 
 // wrapsResponder reports whether v is made from nothing but a response writer, as in render.New(w).

@@ -44,6 +44,16 @@ func IsFatalLog(call *ssa.Call) bool {
 	}
 }
 
+// AbortsRequest reports whether c calls a method that satisfies [catalog.AbortsRequest].
+func AbortsRequest(c *ssa.CallCommon) bool {
+	fn := CalledFunc(c)
+	if fn == nil || fn.Signature().Recv() == nil {
+		return false
+	}
+	owner := TypeSymbol(fn.Signature().Recv().Type())
+	return catalog.AbortsRequest(catalog.Symbol{Package: owner.Package, Type: owner.Name, Name: fn.Name()})
+}
+
 // isLogEntryMethod reports whether fn is a method of a chained log entry.
 func isLogEntryMethod(fn *ssa.Function) bool {
 	recv := fn.Signature.Recv()

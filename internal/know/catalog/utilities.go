@@ -21,6 +21,12 @@ func IsControllerType(importPath, name string) bool {
 	return name == "Controller" && containsAny(importPath, "/beego", "/revel")
 }
 
+// AbortsRequest reports whether a method sends the status in its first argument, which may be a
+// string, and then ends the handler by a panic that the framework recovers.
+func AbortsRequest(method Symbol) bool {
+	return oneOf(method.Name, "Abort", "CustomAbort") && oneOf(method.Type, "Controller", "Context") && strings.Contains(method.Package, "/beego")
+}
+
 // IsRequestType reports whether the named type is an incoming HTTP request or its context.
 func IsRequestType(importPath, name string) bool {
 	switch name {
