@@ -42,6 +42,12 @@ func round() {
 }`
 }
 
+// repeated returns a for statement, in which run writes and then publishes.
+func repeated(loop string) string {
+	return `func Loop(id string, ids []string) { for ` + loop + ` }
+func run(id string) error { if err := note(id); err != nil { return err }; return send(id) }`
+}
+
 func TestFacts(t *testing.T) {
 	const (
 		tick  = "range time.Tick(1) {"
@@ -80,6 +86,9 @@ func TestFacts(t *testing.T) {
 		"call before the timer":   `func Loop(id string) { <<run(id)~>>; for range time.Tick(1) { <<~run(id)>> } }` + "\n" + `func run(id string) error { save(id); return send(id) }`,
 		"loop before the timer": `func Loop(ids []string) { <<for _, id := range ids { run(id) }~>>; for { <<~for _, id := range ids { run(id) }>>; time.Sleep(1) } }` +
 			"\n" + `func run(id string) error { if err := note(id); err != nil { return err }; return send(id) }`,
+		"list with pauses":    repeated("<<_, id := range ids~range time.Tick(1)>> { run(id); time.Sleep(1) }"),
+		"bounded retry":       repeated("<<try := 0; try < 3; try++~>> { <<if run(id) == nil { return }~run(id)>>; time.Sleep(1) }"),
+		"endless retry":       repeated("{ if run(id) == nil { <<return~println()>> }; time.Sleep(1) }"),
 		"loop over a channel": timer("<<id := range ids { time.Sleep(1); println(id)~"+tick+">>", "kind IS NULL", label),
 	} {
 		enginetest.Fact(t, name, factSettings, factDeclarations+src, Name, Run)

@@ -170,8 +170,7 @@ func (c *checker) acceptsLoss(r route, i int, f fault) verdict.Reason {
 
 // repeatsOnTimer reports whether at is in a loop that a timer drives, rather than messages.
 func (c *checker) repeatsOnTimer(at ir.Call) bool {
-	return at.Node.InLoop && !c.prog.Summary.Reach(at.Func.Symbol).Has(ir.Receives) &&
-		at.Func.Any(func(n *ir.Node) bool { return n.InLoop && n.WaitsOnTimer })
+	return c.prog.Recovery.InTimerLoop(at.Func, at.Node) && !c.prog.Summary.Reach(at.Func.Symbol).Has(ir.Receives)
 }
 
 // storedCopy returns a reason if a call writes a row that a relay or poller publishes.

@@ -153,9 +153,7 @@ func (s subject) periodic() string {
 		return ""
 	}
 	callers := s.prog.Calls.Edges().Callers[f]
-	isUntimed := func(c ir.Call) bool {
-		return !c.Node.InLoop || !c.Func.Any(func(n *ir.Node) bool { return n.WaitsOnTimer && n.InLoop })
-	}
+	isUntimed := func(c ir.Call) bool { return !s.prog.Recovery.InTimerLoop(c.Func, c.Node) }
 	if len(callers) == 0 || slices.ContainsFunc(callers, isUntimed) {
 		return ""
 	}

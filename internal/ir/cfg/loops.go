@@ -45,6 +45,20 @@ func InnermostLoop(f *ir.Func, block int) int {
 // from block to head is then a back edge.
 func InLoop(f *ir.Func, block, head int) bool { return slices.Contains(f.Blocks[block].Loops, head) }
 
+// Repeats reports whether the loop with the given head can complete a round if it takes only the
+// edges that satisfy takes. An edge is a block and an index into its successors.
+func Repeats(f *ir.Func, head int, takes func(block, side int) bool) bool {
+	next := func(block int) (succs []int) {
+		for side, to := range f.Blocks[block].Succs {
+			if InLoop(f, to, head) && takes(block, side) {
+				succs = append(succs, to)
+			}
+		}
+		return succs
+	}
+	return Reaches(func(block int) bool { return block == head }, next, next(head)...)
+}
+
 // EndsLoop reports whether the edge from block from to head sets the loop's
 // condition variable to false.
 func EndsLoop(f *ir.Func, head, from int) bool {

@@ -55,6 +55,10 @@ func ReflectsOnMethods(importPath, name string) bool {
 	return importPath == "net/rpc" || containsAny(importPath, "/beego", "/rpcx", "/gogf/")
 }
 
+// AdvancesCursor reports whether the method with the given full name, if it returns a bool, moves to
+// the next row of a result. database/sql, pgx and MongoDB's driver agree on its name.
+func AdvancesCursor(method string) bool { return strings.HasSuffix(method, ").Next") }
+
 // StaysInMemory reports whether the functions of a package at most compute, wait or log.
 func StaysInMemory(importPath string) bool {
 	return oneOf(importPath, "bytes", "cmp", "context", "encoding/json", "errors", "fmt", "log", "log/slog", "maps",

@@ -175,22 +175,69 @@ func (fn *function) isLoopCondition(index int) bool {
 // countedLoop returns the bit of frame.counted if a block ends its loop depending on a counter or
 // an iterator, and otherwise 0.
 func (fn *function) countedLoop(index int) uint8 {
-	var counts func(at int) bool
-	counts = func(at int) bool {
-		switch in := &fn.instrs[at]; in.Op {
-		case code.Phi:
-			return fn.blockAt(at) == cfg.InnermostLoop(fn.Func, index) && (in.Class() == code.Int || in.Class() == code.Ref)
-		case code.Field:
-			return in.N == 0 && fn.instrs[in.Args[0]].Op == code.Next
-		case code.Binary, code.Load, code.Copy, code.If:
-			return slices.ContainsFunc(in.Args, counts)
-		}
-		return false
-	}
-	if !fn.leavesLoop(index) || !counts(fn.blocks[index].end-1) {
+	head := cfg.InnermostLoop(fn.Func, index)
+	if !fn.leavesLoopBy(index, func(at int) bool { return fn.isLoopVariable(at, head) }) {
 		return 0
 	}
 	return 1 << fn.loopLevel(index)
+}
+
+// isLoopVariable reports whether the instruction at is a number or a pointer that changes from one round
+// of a loop to the next, or tells whether a range has another element.
+func (fn *function) isLoopVariable(at, head int) bool {
+	switch in := &fn.instrs[at]; in.Op {
+	case code.Phi:
+		return fn.blockAt(at) == head && (in.Class() == code.Int || in.Class() == code.Ref)
+	case code.Field:
+		return in.N == 0 && fn.instrs[in.Args[0]].Op == code.Next
+	}
+	return false
+}
+
+// leavesLoopBy reports whether a block can leave its loop depending on an instruction that satisfies match.
+func (fn *function) leavesLoopBy(index int, match func(at int) bool) bool {
+	var depends func(at int) bool
+	depends = func(at int) bool {
+		switch in := &fn.instrs[at]; in.Op {
+		case code.Binary, code.Load, code.Copy, code.If:
+			return slices.ContainsFunc(in.Args, depends)
+		}
+		return match(at)
+	}
+	return fn.leavesLoop(index) && depends(fn.blocks[index].end-1)
+}
+
+// CountsRounds reports whether each round of the loop with the given head tests a counter or an
+// iterator, which ends the loop when it runs out.
+func (e *Evaluator) CountsRounds(f *ir.Func, head int) bool {
+	if f.Code.Packed == "" {
+		return false
+	}
+	fn := e.functions.Get(f, e.unpack)
+	runsOut := func(at int) bool {
+		if in := &fn.instrs[at]; in.Op == code.Call {
+			return catalog.AdvancesCursor(in.Name)
+		}
+		return fn.isLoopVariable(at, head) && !fn.mayStall(at, head)
+	}
+	return !cfg.Repeats(f, head, func(block, _ int) bool {
+		return cfg.InnermostLoop(f, block) != head || !fn.leavesLoopBy(block, runsOut)
+	})
+}
+
+// mayStall reports whether the loop variable at is a number that a round may keep or reset, such as a
+// count of consecutive failures.
+func (fn *function) mayStall(at, head int) bool {
+	in := &fn.instrs[at]
+	if in.Class() != code.Int {
+		return false
+	}
+	for i, from := range fn.Blocks[head].Preds {
+		if cfg.InLoop(fn.Func, from, head) && fn.instrs[in.Args[i]].Op != code.Binary {
+			return true
+		}
+	}
+	return false
 }
 
 // itemAt returns the item that the instruction at may take from a batch, or 0. A call counts only

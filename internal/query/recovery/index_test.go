@@ -41,6 +41,37 @@ func start() { time.Sleep(1); once() }
 	}
 }
 
+func TestTimerLoops(t *testing.T) {
+	const pause = "time.Sleep(1)"
+	for loop, want := range map[string]bool{
+		"for { work(); " + pause + " }":                                                         true,
+		"for ctx.Err() == nil { work(); " + pause + " }":                                        true,
+		"for { if work() != nil { " + pause + " } }":                                            true,
+		"for { if work() != nil { return }; " + pause + " }":                                    true,
+		"for { for range ids { work(); " + pause + " } }":                                       true,
+		"for round := 0; ; round++ { if work() != nil && round > 3 { return }; " + pause + " }": true,
+		"for failed := 0; failed < 3; { if work() != nil { failed++ }; " + pause + " }":         true,
+		"for { if n > 0 && work() == nil { return }; " + pause + " }":                           true,
+
+		"for range ids { work(); " + pause + " }":                                    false,
+		"for range byID { work(); " + pause + " }":                                   false,
+		"for range n { work(); <-time.Tick(1) }":                                     false,
+		"for rows.Next() { work(); " + pause + " }":                                  false,
+		"for left := n; left > 0; left-- { work(); " + pause + " }":                  false,
+		"for try := 1; ; try++ { work(); if try == n { return }; " + pause + " }":    false,
+		"for i := 0; i < n; i++ { go func() { println(i) }(); " + pause + " }":       false,
+		"for work() != nil { " + pause + " }":                                        false,
+		"for { if work() == nil && work() == nil { break }; " + pause + " }; work()": false,
+	} {
+		p := enginetest.Build(t, `
+func work() error
+func run(ctx context.Context, n int, ids []string, byID map[string]int, rows *sql.Rows) { `+loop+` }`)
+		if got := p.Recovery.IsPeriodic("p.run"); got != want {
+			t.Errorf("%s\nis a timer loop: %v, want %v", loop, got, want)
+		}
+	}
+}
+
 func TestPollerMarksThroughSharedHelpers(t *testing.T) {
 	for mark, want := range map[string]int{"setNote(id)": 1, "finish(id)": 1, "annotate(id)": 0} {
 		p := enginetest.Build(t, `

@@ -26,21 +26,11 @@ const (
 // A stage is a function on the way to some call.
 type stage struct {
 	*ir.Func
-	// onTick reports whether it gets to the call from within a loop that waits on a timer.
+	// onTick reports whether it gets to the call from within a timer loop.
 	onTick bool
 }
 
-func stageOf(c ir.Call) stage { return stage{c.Func, inTimerLoop(c.Func, c.Node)} }
-
-// inTimerLoop reports whether a loop around n waits on a timer. Another loop of f does not repeat n:
-//
-//	for _, id := range ids { place(id) }
-//	for { relay(); time.Sleep(pause) }
-func inTimerLoop(f *ir.Func, n *ir.Node) bool {
-	return n.InLoop && slices.ContainsFunc(f.Blocks[f.BlockOf(n)].Loops, func(head int) bool {
-		return f.Any(func(m *ir.Node) bool { return m.WaitsOnTimer && m.InLoop && cfg.InLoop(f, f.BlockOf(m), head) })
-	})
-}
+func (p *Index) stageOf(c ir.Call) stage { return stage{c.Func, p.InTimerLoop(c.Func, c.Node)} }
 
 // StartsOf returns the ways in which a run that makes the call c may begin. If they include
 // [ByOther], the rest may be incomplete.
@@ -52,17 +42,19 @@ func (p *Index) StartsOf(c ir.Call) (starts Start) {
 			return nil
 		}
 		for _, g := range p.callersOf(at.Func) {
-			repeats := func(n *ir.Node) bool { return n.InLoop && slices.Contains(p.Callees(n), at.Func) && inTimerLoop(g, n) }
+			repeats := func(n *ir.Node) bool {
+				return n.InLoop && slices.Contains(p.Callees(n), at.Func) && p.InTimerLoop(g, n)
+			}
 			above = append(above, stage{g, g.Any(repeats)})
 		}
 		return above
 	}
-	cfg.Reaches(func(stage) bool { return starts&ByOther != 0 }, callers, stageOf(c))
+	cfg.Reaches(func(stage) bool { return starts&ByOther != 0 }, callers, p.stageOf(c))
 	return cmp.Or(starts, ByOther)
 }
 
 // BeginsRun reports whether c is in the first function of a job, a request or a round of a timer.
-func (p *Index) BeginsRun(c ir.Call) bool { return p.startAt(stageOf(c)) != 0 }
+func (p *Index) BeginsRun(c ir.Call) bool { return p.startAt(p.stageOf(c)) != 0 }
 
 // startAt returns the way in which a run begins in the function itself, or 0.
 func (p *Index) startAt(at stage) Start {

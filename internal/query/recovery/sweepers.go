@@ -72,15 +72,15 @@ func hasRecordParam(f *ir.Func, rowType string) bool {
 	return slices.ContainsFunc(f.Params[min(ir.Btoi(f.Method), len(f.Params)):], isRow)
 }
 
-// IsPeriodic reports whether a loop in the function or in its callers waits on a
-// timer, or one of them is a cron job or is declared periodic.
+// IsPeriodic reports whether the function or one of its callers has a timer loop, is a cron job,
+// or is declared periodic.
 func (p *Index) IsPeriodic(symbol string) bool { return p.periodic()[symbol] }
 
 func (p *Index) findPeriodic() map[string]bool {
 	var timers []string
 	callees := map[string][]string{}
 	for symbol, f := range p.prog.IR.Funcs {
-		if f.Any(func(n *ir.Node) bool { return n.WaitsOnTimer && n.InLoop }) || summary.Annotation(f, directive.Periodic) != nil {
+		if p.HasTimerLoop(f) || summary.Annotation(f, directive.Periodic) != nil {
 			timers = append(timers, symbol)
 		}
 		timers = append(timers, cronJobs(f)...)
