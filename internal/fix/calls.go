@@ -34,6 +34,8 @@ type Call struct {
 	KeyValue, Responds bool
 	// Refuses reports whether that response has a status other than 2xx.
 	Refuses bool
+	// WritesBody reports whether the call writes to an http.ResponseWriter, directly or through an encoder.
+	WritesBody bool
 	// Broker is that of the catalog entry. Drops reports whether the call rejects a message for good.
 	Broker string
 	Drops  bool

@@ -2,12 +2,14 @@ package fix
 
 import (
 	"go/ast"
+	"go/token"
 	"go/types"
 	"slices"
 	"strings"
 
 	"golang.org/x/tools/go/types/typeutil"
 
+	"github.com/deliverylint/deliverylint/internal/base/slicex"
 	"github.com/deliverylint/deliverylint/internal/front/ssax"
 	"github.com/deliverylint/deliverylint/internal/know/heuristic"
 	"github.com/deliverylint/deliverylint/internal/result/finding"
@@ -53,12 +55,11 @@ func (s *Site) ReturnEarly(rest []ast.Stmt, entity *ast.Ident) (*EarlyReturn, []
 	case w.out.Nacks && !w.out.Acks:
 		return nil, Decline("an early return would leave the delivery unsettled", "ack the message in the caller, or once at the end of this function")
 	}
-	if w.answers != nil && FinalReturn(w.answers) == nil {
-		w.out.Text = s.Unindented(w.answers...) + "\n" + w.out.Text
-	} else if w.answers != nil {
-		w.out.Text = s.Unindented(w.answers...)
+	lines := slicex.Map(w.answers, w.repeated)
+	if w.answers == nil || FinalReturn(w.answers) == nil {
+		lines = append(lines, w.out.Text)
 	}
-	w.out.Text = strings.TrimSpace(w.out.Rollback + "\n" + w.out.Text)
+	w.out.Text = strings.TrimSpace(w.out.Rollback + "\n" + strings.Join(lines, "\n"))
 	return &w.out, nil
 }
 
@@ -105,28 +106,66 @@ func (w *skipWalker) ack(stmt ast.Stmt) bool {
 	return true
 }
 
-// answer reports whether stmt sends the successful response to a request, and if so repeats it in
-// the return. Some senders deliver again unless they get that very body.
+const computedResponse = "the sender of a skipped message does not need the part of the response that the skipped code computes"
+
+// answer reports whether stmt sends a part of the successful response to a request, and if so repeats it
+// in the return. Some senders deliver again unless they get that very body.
 func (w *skipWalker) answer(stmt ast.Stmt) bool {
 	isReached, isReturn := !w.returned, Is[*ast.ReturnStmt](stmt)
 	w.returned = w.returned || isReturn
 	isHidden := func(v *types.Var) bool {
-		return Declares(w.Function(), v) && !v.IsField() && w.Object(v.Name(), w.first.Pos()) != v
+		return Declares(w.Function(), v) && !Declares(stmt, v) && !v.IsField() && w.Object(v.Name(), w.first.Pos()) != v
+	}
+	sender := stmt
+	if check, ok := stmt.(*ast.IfStmt); ok && check.Init != nil && check.Else == nil && w.EffectsOf(check) == 0 {
+		sender = check.Init // the body handles the error of sending
 	}
 	switch {
-	case !isReached, !isReturn && !isSimpleStmt(stmt):
+	case !isReached, !isReturn && !isSimpleStmt(sender):
 		return false
-	case !Contains(stmt, w.sendsSuccess), w.EffectsOf(stmt) != 0, w.UsesVar(stmt, isHidden):
+	case !Contains(sender, w.sendsSuccess) && !Contains(sender, w.setsHeader), w.EffectsOf(stmt) != 0:
+		return false
+	case w.UsesVar(stmt, isHidden):
+		if !slices.Contains(w.out.Assumptions, computedResponse) {
+			w.out.Assumptions = append(w.out.Assumptions, computedResponse)
+		}
 		return false
 	}
 	w.answers = append(w.answers, stmt)
 	return true
 }
 
-// sendsSuccess reports whether call sends a 2xx status or a plain body, itself or through a helper.
+// repeated returns the text of an answer for the return, where no code uses the variables that it declares.
+func (w *skipWalker) repeated(answer ast.Stmt) string {
+	if assign, ok := answer.(*ast.AssignStmt); ok && assign.Tok == token.DEFINE && len(assign.Rhs) == 1 {
+		if call, ok := assign.Rhs[0].(*ast.CallExpr); ok {
+			return w.Discarded(call)
+		}
+	}
+	return w.Unindented(answer)
+}
+
+// setsHeader reports whether call has the form w.Header().Set(name, value), for a response writer w.
+func (w *skipWalker) setsHeader(call *ast.CallExpr) bool {
+	if !w.Is(call, "net/http", "Header", "Set", "Add") {
+		return false
+	}
+	_, sel := w.Method(call)
+	header, ok := sel.X.(*ast.CallExpr)
+	if !ok {
+		return false
+	}
+	_, writer := w.Method(header)
+	return writer != nil && ssax.IsResponder(w.Info.TypeOf(writer.X))
+}
+
+// sendsSuccess reports whether call sends a 2xx status or a body, itself or through a helper.
 func (w *skipWalker) sendsSuccess(call *ast.CallExpr) bool {
-	if info := w.Describe(call); info.Responds {
+	switch info := w.Describe(call); {
+	case info.Responds:
 		return !info.Refuses
+	case info.WritesBody:
+		return true
 	}
 	operands := call.Args
 	if _, sel := w.Method(call); sel != nil {

@@ -4,6 +4,7 @@ import (
 	"context"
 	"database/sql"
 	"encoding/json"
+	"io"
 	"net"
 	"net/http"
 	"os"
@@ -61,7 +62,20 @@ func rabbitMQBroker(t *testing.T) broker {
 }
 
 // webhookSender posts each message to the service's socket until it is answered with status 200.
-func webhookSender(t *testing.T, _ string, _ *sql.DB) queue {
+var webhookSender = senderAwaiting(answer{status: 200})
+
+// An answer is the response to a webhook.
+type answer struct {
+	status            int
+	contentType, body string
+}
+
+// senderAwaiting returns a sender that posts each message until it gets the given answer.
+func senderAwaiting(want answer) broker {
+	return func(t *testing.T, _ string, _ *sql.DB) queue { return newSender(t, want) }
+}
+
+func newSender(t *testing.T, want answer) queue {
 	dir, err := os.MkdirTemp("", "hook") // t.TempDir is too long for a socket
 	check(t, err)
 	t.Cleanup(func() { _ = os.RemoveAll(dir) })
@@ -70,13 +84,15 @@ func webhookSender(t *testing.T, _ string, _ *sql.DB) queue {
 	client := http.Client{Transport: &http.Transport{DialContext: dial}}
 	return queue{address: socket, send: func(bodies []string) {
 		for _, body := range bodies {
-			eventually(t, "answer", "200 OK", func() string {
-				answer, err := client.Post("http://localhost/webhooks/documents", "application/json", strings.NewReader(body))
+			eventually(t, "answer", want, func() answer {
+				got, err := client.Post("http://localhost/webhooks/documents", "application/json", strings.NewReader(body))
 				if err != nil {
-					return err.Error()
+					return answer{body: err.Error()}
 				}
-				defer answer.Body.Close()
-				return answer.Status
+				defer got.Body.Close()
+				text, err := io.ReadAll(got.Body)
+				check(t, err)
+				return answer{got.StatusCode, got.Header.Get("Content-Type"), strings.TrimSpace(string(text))}
 			})
 		}
 	}}

@@ -26,6 +26,7 @@ const (
 	accounts  = "SELECT string_agg(format('%s=%s/%s', id, balance, points), ' ' ORDER BY id) FROM accounts WHERE balance + points > 0"
 	heldSeats = "SELECT status || ' ' || (SELECT count(*) FROM seat_holds) FROM card_payments"
 	tickets   = "SELECT data->>'Tickets' FROM lists"
+	payment   = "SELECT status FROM card_payments"
 	status    = "SELECT coalesce(status, to_char(last_paid_at, 'SS')) FROM entities"
 )
 
@@ -101,6 +102,12 @@ func TestConsumerFixes(t *testing.T) {
 		unchanged("no fault", status, "cancelled", change("confirmed", 1), change("cancelled", 2)),
 		expect("late", status, "confirmed", "cancelled", change("cancelled", 2), change("confirmed", 1)),
 	}
+	copied := []scenario{
+		unchanged("no fault", payment, "refunded", change("failed", 1), change("pending", 2), change("paid", 3), change("refunded", 4)),
+		unchanged("unlisted state", payment, "disputed", change("paid", 1), change("disputed", 2)),
+		expect("late failure", payment, "failed", "paid", change("paid", 2), change("failed", 1)),
+		expect("late success", payment, "paid", "refunded", change("refunded", 2), change("paid", 1)),
+	}
 
 	// Runs mostly wait, so more of them run at once than -parallel would allow.
 	var wg sync.WaitGroup
@@ -173,6 +180,9 @@ func TestConsumerFixes(t *testing.T) {
 			expect("late failure", heldSeats, "failed 0", "paid 1", change("paid", 2), change("failed", 1)),
 			expect("late success", heldSeats, "paid 1", "refunded 1", change("paid", 1), change("refunded", 2), change("paid", 1)),
 		}},
+		{"statecopied", jetStream, unsafe, copied},
+		{"hookbody", senderAwaiting(answer{200, "text/plain; charset=utf-8", "success"}), unsafe, copied},
+		{"hookjson", senderAwaiting(answer{202, "application/json", `{"received":true}`}), unsafe, copied},
 		{"statelatest", jetStream, safe, []scenario{unchanged("no fault", status, "02", inOrder.messages...), expect("late", status, "01", "02", change("", 2), change("", 1))}},
 		{"gormversion", jetStream, unsafe, versions},
 		{"gormaddversion", jetStream, unsafe, versions},

@@ -72,6 +72,7 @@ func (q fixCalls) describe(end token.Position) fix.Call {
 		}
 		out.Responds = n.Response != ir.NoResponse
 		out.Refuses = n.Response == ir.ResponseError || n.Response == ir.ResponseUnknown
+		out.WritesBody = n.WritesBody()
 		if n.Intercept != nil {
 			out.Outbox = n.Intercept.Package
 			out.Relayed = func(caller string) (some, all bool) { return q.wiring().Relays(c, caller) }

@@ -82,7 +82,33 @@ func (s *Store) Callback(w http.ResponseWriter, r *http.Request) {
 		w.WriteHeader(http.StatusInternalServerError)
 		return
 	}
-	_, _ = w.Write([]byte("accepted"))
+	_, unsent := w.Write([]byte("accepted"))
+	if unsent != nil {
+		println(unsent)
+	}
+}
+
+// Receipt answers with data that does not exist yet where the fix returns.
+//
+//deliverylint:handler
+func (s *Store) Receipt(w http.ResponseWriter, r *http.Request) {
+	var n Notice
+	if err := json.NewDecoder(r.Body).Decode(&n); err != nil {
+		w.WriteHeader(http.StatusBadRequest)
+		return
+	}
+	p, err := s.cards.Find(r.Context(), n.ID)
+	if err != nil {
+		w.WriteHeader(http.StatusInternalServerError)
+		return
+	}
+	if err := s.cards.SetStatus(r.Context(), p.ID, n.Status); err != nil { // want unguarded
+		w.WriteHeader(http.StatusInternalServerError)
+		return
+	}
+	receipt := map[string]string{"id": p.ID}
+	w.Header().Set("Content-Type", "application/json")
+	_ = json.NewEncoder(w).Encode(receipt)
 }
 
 // Unread has no row to compare, and shares its statement.

@@ -25,6 +25,8 @@ import (
 	"example.com/services/gormclock"
 	"example.com/services/gormfinal"
 	"example.com/services/gormversion"
+	"example.com/services/hookbody"
+	"example.com/services/hookjson"
 	"example.com/services/hooklookup"
 	"example.com/services/inboxack"
 	"example.com/services/inboxdispatch"
@@ -55,6 +57,7 @@ import (
 	"example.com/services/natstwice"
 	"example.com/services/pubsubfailure"
 	"example.com/services/saramanewest"
+	"example.com/services/statecopied"
 	"example.com/services/stateenum"
 	"example.com/services/statefinal"
 	"example.com/services/statefirmware"
@@ -81,6 +84,9 @@ func main() {
 		"gormclock":        gormclock.Run,
 		"gormfinal":        gormfinal.Run,
 		"gormversion":      gormversion.Run,
+		"hookbody":         hookbody.Run,
+		"hookjson":         hookjson.Run,
+		"statecopied":      statecopied.Run,
 		"hooklookup":       hooklookup.Run,
 		"natsdeferred":     natsdeferred.Run,
 		"gormaddversion":   gormaddversion.Run,

@@ -53,6 +53,8 @@ INSERT INTO tickets VALUES ('a', 'open');
 
 CREATE TABLE card_payments (id text PRIMARY KEY, status text);
 INSERT INTO card_payments VALUES ('a', 'pending');
+CREATE VIEW cash_payments AS SELECT * FROM card_payments;
+CREATE VIEW wallet_payments AS SELECT * FROM card_payments;
 CREATE TABLE seat_holds (id text PRIMARY KEY);
 INSERT INTO seat_holds VALUES ('a');
 
