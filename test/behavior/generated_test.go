@@ -16,23 +16,27 @@ func TestGeneratedOutbox(t *testing.T) {
 	postgres, rabbitMQ := servers.Postgres(t), rabbitMQBroker(t)
 	s := buildSuite(t, "generated")
 	ddl := readMigrations(t, s.dir)
-	for _, service := range []string{"channel", "carried", "spawned"} {
+	for _, service := range []string{"channel", "carried", "spawned", "request"} {
 		s.checkFix(t, service, unsafe)
-		for _, test := range []struct{ name, program, outage, want string }{
-			{"no fault/before", s.before, "", "a b c"},
-			{"no fault/after", s.after, "", "a b c"},
-			{"outage/before", s.before, "yes", "c"},
-			{"outage/after", s.after, "yes", "a b c"},
+		for _, test := range []struct{ name, program, outage, want, statuses string }{
+			{"no fault/before", s.before, "", "a b c", "201 409 201"},
+			{"no fault/after", s.after, "", "a b c", "201 409 201"},
+			{"outage/before", s.before, "yes", "c", "502 409 502"},
+			{"outage/after", s.after, "yes", "a b c", "201 409 201"},
 		} {
 			t.Run(service+"/"+test.name, func(t *testing.T) {
 				db, url := newSchema(t, postgres, ddl)
 				name := uniqueName()
 				address := rabbitMQ(t, name, db).address
-				place := func(orders, outage string) {
+				place := func(orders, outage string) (output string) {
 					log := startService(t, test.program, service, "DATABASE="+url, "BROKER="+address, "QUEUE="+name, "ORDERS="+orders, "OUTAGE="+outage)
 					eventually(t, "orders placed", true, func() bool { return strings.Contains(readFile(t, log), "done") })
+					return readFile(t, log)
 				}
-				place("a a b", test.outage) // the second order fails at its commit
+				output := place("a a b", test.outage) // the second order fails at its commit
+				if got := statusesIn(output); service == "request" && got != test.statuses {
+					t.Errorf("answered with %s, want %s", got, test.statuses)
+				}
 				place("c", "")
 				eventually(t, "unsent rows", "0", func() string { return queryValue(t, db, "SELECT count(*) - count(published_at) FROM outbox") })
 				eventually(t, "messages", test.want, collect(t, address, name))
@@ -42,6 +46,17 @@ func TestGeneratedOutbox(t *testing.T) {
 			})
 		}
 	}
+}
+
+// statusesIn returns the HTTP statuses that a service has logged.
+func statusesIn(log string) string {
+	var statuses []string
+	for line := range strings.Lines(log) {
+		if _, status, ok := strings.Cut(line, " status "); ok {
+			statuses = append(statuses, strings.TrimSpace(status))
+		}
+	}
+	return strings.Join(statuses, " ")
 }
 
 // readMigrations returns the statements of all migrations of the module in dir.

@@ -6,6 +6,8 @@ import (
 	"context"
 	"database/sql"
 	"log"
+	"net/http"
+	"net/http/httptest"
 	"os"
 	"strings"
 
@@ -14,6 +16,7 @@ import (
 
 	"example.com/services/carried"
 	"example.com/services/channel"
+	"example.com/services/request"
 	"example.com/services/spawned"
 )
 
@@ -29,24 +32,39 @@ func main() {
 	check(err)
 	third, err := conn.Channel()
 	check(err)
+	fourth, err := conn.Channel()
+	check(err)
 	if os.Getenv("OUTAGE") != "" {
 		check(conn.Close())
 	}
 	direct := channel.New(db, ch)
 	layered := carried.New(db, other)
 	background := spawned.New(db, third)
+	endpoint := request.New(db, fourth)
+	http.HandleFunc("POST /orders", endpoint.Place)
 	for _, id := range strings.Fields(os.Getenv("ORDERS")) {
 		switch os.Args[1] {
 		case "channel":
 			log.Println(direct.Place(ctx, os.Getenv("QUEUE"), id))
 		case "spawned":
 			log.Println(background.Place(ctx, os.Getenv("QUEUE"), id))
+		case "request":
+			log.Println("status", post("/orders?id="+id+"&queue="+os.Getenv("QUEUE")))
 		default:
 			log.Println(layered.Place(ctx, os.Getenv("QUEUE"), id))
 		}
 	}
 	log.Println("done")
 	select {}
+}
+
+// post serves a request and returns its status. Like a server, it then cancels the request's context.
+func post(target string) int {
+	ctx, cancel := context.WithCancel(context.Background())
+	defer cancel()
+	w := httptest.NewRecorder()
+	http.DefaultServeMux.ServeHTTP(w, httptest.NewRequestWithContext(ctx, "POST", target, nil))
+	return w.Code
 }
 
 func check(err error) {
