@@ -17,7 +17,7 @@ import (
 func (p *Linker) Scan(fn *ssa.Function) {
 	for result := range fn.Signature.Results().Variables() {
 		if holdsFunc(result.Type()) {
-			p.factories[ssax.FuncSymbol(fn)] = fn
+			p.factories[p.lowerer.SymbolOf(fn)] = fn
 		}
 	}
 	var buf [8]*ssa.Value
@@ -147,7 +147,7 @@ func (p *Linker) scanAdapter(v ssa.Value) {
 		if fn == nil {
 			continue
 		}
-		key := ir.ParamKey(ssax.FuncSymbol(fn), 0)
+		key := ir.ParamKey(p.lowerer.SymbolOf(fn), 0)
 		if pkg := set.At(i).Obj().Pkg(); len(fn.Blocks) == 0 && pkg != nil {
 			if key = AdapterKey(pkg.Path(), fn.Name()); pkg.Path() == "net/http" {
 				continue
@@ -202,7 +202,7 @@ func (p *Linker) scanClosure(i *ssa.MakeClosure) {
 	}
 	for at, v := range i.Bindings {
 		if isCallable(typeutil.Dereference(v.Type())) {
-			record(ir.FreeKey(ssax.FuncSymbol(fn), at), v)
+			record(ir.FreeKey(p.lowerer.SymbolOf(fn), at), v)
 		}
 	}
 }
@@ -225,9 +225,9 @@ func (p *Linker) scanCall(c *ssa.CallCommon) {
 			p.ifaceArgs[key] = append(p.ifaceArgs[key], funcArgument{i + 1, a})
 		case fn == nil || !isCallable(a.Type()):
 		case isContainer(a.Type()):
-			p.flow.merge(ir.ParamKey(ssax.FuncSymbol(fn), i), a)
+			p.flow.merge(ir.ParamKey(p.lowerer.SymbolOf(fn), i), a)
 		default:
-			p.flow.assign(ir.ParamKey(ssax.FuncSymbol(fn), i), a)
+			p.flow.assign(ir.ParamKey(p.lowerer.SymbolOf(fn), i), a)
 		}
 	}
 }

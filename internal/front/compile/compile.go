@@ -8,6 +8,7 @@ import (
 	"math"
 	"slices"
 	"strings"
+	"sync"
 
 	"golang.org/x/tools/go/ssa"
 
@@ -28,15 +29,24 @@ type Compiler struct {
 	symbols   memo.Map[*ssa.Function, string]
 	funcNames memo.Map[*types.Func, string]
 	typeNames memo.Map[types.Type, string]
-	classes   memo.Map[types.Type, []code.Class]
+	classes   memo.Map[*types.Named, code.Class]
 }
 
 // A function is the translation of one SSA function.
 type function struct {
 	*Compiler
-	instrs []code.Instr
-	index  map[ssa.Value]int
+	*scratch
+	index map[ssa.Value]int
 }
+
+// A scratch holds the instructions of a function until they are packed. They are large, so
+// the next function reuses it.
+type scratch struct {
+	instrs []code.Instr
+	args   []int // the storage of their Args
+}
+
+var scratches = sync.Pool{New: func() any { return new(scratch) }}
 
 // Compile returns the code of fn. nodes holds the IDs of the nodes of its effect graph.
 func (c *Compiler) Compile(fn *ssa.Function, nodes map[ssa.Instruction]int) code.Body {
@@ -44,7 +54,9 @@ func (c *Compiler) Compile(fn *ssa.Function, nodes map[ssa.Instruction]int) code
 	for _, b := range fn.Blocks {
 		size += 1 + len(b.Instrs)
 	}
-	f := &function{c, make([]code.Instr, 0, size+size/2), make(map[ssa.Value]int, size)}
+	f := &function{c, scratches.Get().(*scratch), make(map[ssa.Value]int, size)}
+	defer scratches.Put(f.scratch)
+	f.instrs, f.args = f.instrs[:0], f.args[:0]
 	for _, v := range fn.Params {
 		f.index[v] = f.add(code.Instr{Op: code.Param, Results: f.classesOf(v.Type())})
 	}
@@ -94,16 +106,16 @@ func (f *function) add(in code.Instr) int {
 
 // operands returns the indices of the values, and adds those that are constants.
 func (f *function) operands(values ...ssa.Value) []int {
-	indices := make([]int, len(values))
-	for i, v := range values {
+	start := len(f.args)
+	for _, v := range values {
 		at, ok := f.index[v]
 		if !ok {
 			at = f.add(f.constant(v))
 			f.index[v] = at
 		}
-		indices[i] = at
+		f.args = append(f.args, at)
 	}
-	return indices
+	return slices.Clip(f.args[start:])
 }
 
 func (f *function) constant(v ssa.Value) code.Instr {
@@ -113,7 +125,7 @@ func (f *function) constant(v ssa.Value) code.Instr {
 	case *ssa.Function:
 		return code.Instr{Op: code.Function, Name: f.symbols.Get(v, ssax.FuncSymbol)}
 	case *ssa.Global:
-		return code.Instr{Op: code.Global, Name: v.String(), Results: []code.Class{code.Ref}}
+		return code.Instr{Op: code.Global, Name: v.String(), Results: single[code.Ref]}
 	case *ssa.Const:
 		in := literal(v.Value)
 		in.Results = f.classesOf(v.Type())
@@ -225,11 +237,7 @@ func (f *function) translate(instr ssa.Instruction) code.Instr {
 	case *ssa.Panic:
 		return simple(code.Panic, i.X)
 	}
-	var operands []ssa.Value
-	for _, v := range instr.Operands(nil) {
-		operands = append(operands, *v)
-	}
-	return simple(code.Other, operands...)
+	return simple(code.Other, ssax.AppendOperands(nil, instr)...)
 }
 
 // isExact reports whether op has the same result with signed 64-bit integers, which the evaluator
@@ -278,7 +286,7 @@ func termination(call *ssa.Call) (op code.Op, ends bool) {
 }
 
 func (f *function) call(op code.Op, c *ssa.CallCommon) code.Instr {
-	in := code.Instr{Op: op, N: ir.Btoi(c.IsInvoke()), Args: append(f.operands(c.Value), f.operands(c.Args...)...)}
+	in := code.Instr{Op: op, N: ir.Btoi(c.IsInvoke()), Args: f.operands(append(append(make([]ssa.Value, 0, 8), c.Value), c.Args...)...)}
 	called := c.Method
 	switch callee := c.Value.(type) {
 	case *ssa.Builtin:
@@ -456,10 +464,18 @@ func (c *Compiler) classesOf(t types.Type) (classes []code.Class) {
 		}
 		return classes
 	case *types.Named:
-		return c.classes.Get(t, func(t types.Type) []code.Class { return []code.Class{classOf(t)} })
+		return single[c.classes.Get(t, func(t *types.Named) code.Class { return classOf(t) })]
 	}
-	return []code.Class{classOf(t)}
+	return single[classOf(t)]
 }
+
+// single holds, for each class, the list that consists of it.
+var single = func() (lists [code.Ref + 1][]code.Class) {
+	for class := range lists {
+		lists[class] = []code.Class{code.Class(class)}
+	}
+	return lists
+}()
 
 func classOf(t types.Type) code.Class {
 	switch u := t.Underlying().(type) {

@@ -14,14 +14,13 @@ import (
 // a value is a copy of; it is usually a refinement of [CopiedFrom].
 func CopyChains(sources func(ssa.Value) []ssa.Value, roots ...ssa.Value) [][]ssa.Value {
 	var chains [][]ssa.Value
-	seen := map[ssa.Value]bool{}
+	var seen valueSet
 	var visit func(chain, values []ssa.Value)
 	visit = func(chain, values []ssa.Value) {
 		for _, v := range values {
-			if seen[v] {
+			if !seen.add(v) {
 				continue
 			}
-			seen[v] = true
 			if from := sources(v); len(from) > 0 {
 				visit(append(chain, v), from)
 			} else {

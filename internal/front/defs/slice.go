@@ -34,7 +34,7 @@ const (
 // Slice walks the backward slice of roots within their function, depth first. It
 // calls visit once for each value, and follows the edges that visit returns.
 func Slice(visit func(ssa.Value) Edges, roots ...ssa.Value) {
-	s := slicer{visit, map[ssa.Value]bool{}}
+	s := slicer{visit: visit}
 	s.values(roots...)
 }
 
@@ -52,13 +52,12 @@ func Find(v ssa.Value, edges Edges, match func(ssa.Value) bool) (found ssa.Value
 
 type slicer struct {
 	visit func(ssa.Value) Edges
-	seen  map[ssa.Value]bool
+	seen  valueSet
 }
 
 func (s *slicer) values(values ...ssa.Value) {
 	for _, v := range values {
-		if v != nil && !s.seen[v] {
-			s.seen[v] = true
+		if v != nil && s.seen.add(v) {
 			if edges := s.visit(v); edges != 0 {
 				s.follow(v, edges)
 			}
@@ -86,9 +85,9 @@ func (s *slicer) follow(v ssa.Value, edges Edges) {
 		first = Elements
 	}
 	if instr, ok := v.(ssa.Instruction); ok && edges&(first|rest) != 0 {
-		for _, operand := range instr.Operands(make([]*ssa.Value, 0, 4)) {
+		for _, operand := range ssax.AppendOperands(make([]ssa.Value, 0, 8), instr) {
 			if edges&first != 0 {
-				s.values(*operand)
+				s.values(operand)
 			}
 			first = rest
 		}

@@ -49,8 +49,10 @@ func (l *loader) checkBodies(n *node) {
 		n.pkg, n.types = nil, nil
 		return
 	}
-	if pos := dropIllTyped(p, hard); pos.IsValid() && len(hard) == 0 {
-		l.addRootCause(n, pos)
+	if n.mayBeIllTyped {
+		if pos := dropIllTyped(p, hard); pos.IsValid() && len(hard) == 0 {
+			l.addRootCause(n, pos)
+		}
 	}
 	if len(hard) > 0 {
 		dropUndeclared(p)
@@ -95,14 +97,15 @@ func dropFakeImports(pkg *types.Package) {
 
 func (l *loader) checkInto(n *node, p *Package, report func(error)) {
 	p.Types = types.NewPackage(p.Path, p.Name)
+	lines := n.linesWithBodies() // gives low estimates of the sizes, which spare the maps most of their growth
 	p.Info = &types.Info{
-		Types:        map[ast.Expr]types.TypeAndValue{},
-		Defs:         map[*ast.Ident]types.Object{},
-		Uses:         map[*ast.Ident]types.Object{},
+		Types:        make(map[ast.Expr]types.TypeAndValue, 2*lines),
+		Defs:         make(map[*ast.Ident]types.Object, lines/3),
+		Uses:         make(map[*ast.Ident]types.Object, 2*lines),
 		Implicits:    map[ast.Node]types.Object{},
 		Instances:    map[*ast.Ident]types.Instance{},
-		Scopes:       map[ast.Node]*types.Scope{},
-		Selections:   map[*ast.SelectorExpr]*types.Selection{},
+		Scopes:       make(map[ast.Node]*types.Scope, lines/5),
+		Selections:   make(map[*ast.SelectorExpr]*types.Selection, lines/5),
 		FileVersions: map[*ast.File]string{},
 	}
 	l.runChecker(n, p.Types, p.Files, p.Info, report)

@@ -79,6 +79,21 @@ func (c *cReplacer) replace(e *ast.Expr) {
 	}
 }
 
+// refersToC reports whether the code of n that was kept has a name of C, whose type is unknown.
+func (n *node) refersToC() bool {
+	for _, f := range n.files {
+		if !importsC(f.syntax) {
+			continue
+		}
+		for x := range ast.Preorder(f.syntax) {
+			if x, ok := x.(ast.Expr); ok && cName(x) != "" {
+				return true
+			}
+		}
+	}
+	return false
+}
+
 // cName returns x if e is C.x, and otherwise "".
 func cName(e ast.Expr) string {
 	if x, ok := e.(*ast.SelectorExpr); ok {

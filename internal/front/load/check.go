@@ -7,6 +7,7 @@ import (
 	"go/types"
 	"go/version"
 	"runtime"
+	"slices"
 	"sync"
 	"sync/atomic"
 )
@@ -73,6 +74,7 @@ func (l *loader) check(n *node) {
 	if len(n.files) == 0 {
 		return
 	}
+	n.mayBeIllTyped = n.failed != nil || n.refersToC() || slices.ContainsFunc(n.sortedDeps(), func(dep *node) bool { return dep.mayBeIllTyped })
 	if n.bodies {
 		l.checkBodies(n)
 		return
@@ -107,8 +109,9 @@ func (l *loader) runChecker(n *node, pkg *types.Package, files []*ast.File, info
 		Importer:         n,
 		Sizes:            l.sizes,
 	}
-	// The error is the first of those reported.
-	_ = types.NewChecker(&conf, l.res.Fset, pkg, info).Files(files)
+	if types.NewChecker(&conf, l.res.Fset, pkg, info).Files(files) != nil { // the first of the reported errors
+		n.mayBeIllTyped = true
+	}
 }
 
 // goVersion is the language version of a package, at most our own.

@@ -27,7 +27,10 @@ func (f invalidFinder) find(root ast.Node) token.Pos {
 func (f invalidFinder) node(n ast.Node) bool {
 	switch n := n.(type) {
 	case *ast.Ident:
-		return f.object(f.info.Uses[n]) || f.object(f.info.Defs[n])
+		if used := f.info.Uses[n]; used != nil { // an embedded field that it defines has the same type
+			return f.object(used)
+		}
+		return f.object(f.info.Defs[n])
 	case *ast.BadExpr, *ast.BadStmt, *ast.BadDecl:
 		return true
 	case *ast.RangeStmt:
@@ -74,6 +77,12 @@ func (f invalidFinder) object(obj types.Object) bool {
 // structs and interfaces do not count, so that code using only their valid members
 // is still analyzed.
 func (f invalidFinder) invalid(t types.Type) bool {
+	switch t := t.(type) { // these are too many and too simple for the memo
+	case *types.Basic:
+		return t.Kind() == types.Invalid
+	case *types.Pointer:
+		return f.invalid(t.Elem())
+	}
 	result, seen := f.memo[t]
 	if seen {
 		return result

@@ -152,7 +152,11 @@ func (g Graph) Load(ctx context.Context) (*Result, error) {
 	if err := l.parseAll(ctx); err != nil {
 		return nil, err
 	}
-	pacer.Expect(heapPerLine * l.linesWithBodies())
+	lines := 0
+	for _, n := range l.needed {
+		lines += n.linesWithBodies()
+	}
+	pacer.Expect(heapPerLine * uint64(lines))
 	if err := l.checkAll(ctx); err != nil {
 		return nil, err
 	}
@@ -163,13 +167,11 @@ func (g Graph) Load(ctx context.Context) (*Result, error) {
 const heapPerLine = 8500
 
 // linesWithBodies counts the lines of the function bodies that will be analyzed.
-func (l *loader) linesWithBodies() (lines uint64) {
-	for _, n := range l.needed {
-		for _, f := range n.files {
-			for _, decl := range f.syntax.Decls {
-				if fn, ok := decl.(*ast.FuncDecl); ok && n.bodies && fn.Body != nil {
-					lines += uint64(max(f.tokens.Line(fn.Body.Rbrace)-f.tokens.Line(fn.Body.Lbrace), 0))
-				}
+func (n *node) linesWithBodies() (lines int) {
+	for _, f := range n.files {
+		for _, decl := range f.syntax.Decls {
+			if fn, ok := decl.(*ast.FuncDecl); ok && n.bodies && fn.Body != nil {
+				lines += max(f.tokens.Line(fn.Body.Rbrace)-f.tokens.Line(fn.Body.Lbrace), 0)
 			}
 		}
 	}

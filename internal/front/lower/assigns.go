@@ -173,13 +173,13 @@ func overwritingStore(load *ssa.UnOp) *ssa.Store {
 		if _, selects := instr.(*ssa.FieldAddr); selects {
 			continue
 		}
-		for _, operand := range instr.Operands(nil) {
-			other, _ := (*operand).(*ssa.FieldAddr)
+		for _, operand := range ssax.AppendOperands(make([]ssa.Value, 0, 8), instr) {
+			other, _ := operand.(*ssa.FieldAddr)
 			sameField := other != nil && other.X == field.X && other.Field == field.Field
 			if store, ok := instr.(*ssa.Store); ok && sameField && store.Addr == other {
 				return store
 			}
-			if _, reads := instr.(*ssa.UnOp); !reads && (sameField || *operand == field.X) {
+			if _, reads := instr.(*ssa.UnOp); !reads && (sameField || operand == field.X) {
 				return nil
 			}
 		}

@@ -133,7 +133,7 @@ func (b *funcBuilder) register(key string, values ...ssa.Value) {
 
 // recordInterfaceCall is [Lowerer.RecordInterfaceCall] for a builder.
 func (b *funcBuilder) recordInterfaceCall(t types.Type, m *types.Func) string {
-	name := interfaceName(t)
+	name := b.interfaceNames.Get(t, interfaceName)
 	b.later(func() { b.p.addInterfaceMethod(name, t, m) })
 	return name
 }

@@ -16,9 +16,11 @@ import (
 // call lowers a call, go or defer instruction.
 func (b *funcBuilder) call(i ssa.CallInstruction) *ir.Node {
 	c := i.Common()
-	n := &ir.Node{Pos: b.syntax.position(callPos(i)), Text: b.syntax.calleeText(i.Pos(), c)}
+	n := b.newNode(callPos(i))
+	n.Text = b.syntax.calleeText(i.Pos(), c)
 	b.setCallee(n, c)
 	operands := ssax.OperandsOf(c)
+	n.Args = slices.Grow(n.Args, len(operands))
 	for _, a := range operands {
 		n.Args = append(n.Args, b.values.of(a))
 	}
@@ -120,7 +122,7 @@ func (b *funcBuilder) setCallee(n *ir.Node, c *ssa.CallCommon) {
 	}
 	if fn := c.StaticCallee(); fn != nil {
 		b.enqueue(fn)
-		n.Static = b.symbols.Get(fn, ssax.FuncSymbol)
+		n.Static = b.symbolOf(fn)
 		n.WaitsOnTimer = n.Static == "time.Sleep"
 		n.Recv = fn.Signature.Recv() != nil
 		n.Edit().MediatorRequest = mediatorRequestType(fn)

@@ -1,6 +1,7 @@
 package lower
 
 import (
+	"go/token"
 	"go/types"
 
 	"golang.org/x/tools/go/ssa"
@@ -27,6 +28,8 @@ type funcBuilder struct {
 	out *ir.Func
 	// isSkipped reports whether the body is too large to be lowered.
 	isSkipped bool
+	// spare is an empty Details that no node uses, or nil.
+	spare *ir.Details
 	// changes holds what is done to the program when the function is committed.
 	changes []func()
 }
@@ -95,7 +98,7 @@ func (b *funcBuilder) header() *ir.Func {
 	}
 	out.Uninstantiated = ssax.IsUninstantiated(fn)
 	if fn.Parent() != nil {
-		out.Parent = ssax.FuncSymbol(fn.Parent())
+		out.Parent = b.symbolOf(fn.Parent())
 	}
 	out.ORMHook, out.Route = isGormHook(fn), taggedRoute(fn)
 	out.Sibling = b.p.siblings[out.Package]
@@ -131,7 +134,7 @@ func (b *funcBuilder) header() *ir.Func {
 }
 
 func (b *funcBuilder) param(name string, t types.Type) ir.Param {
-	return ir.Param{Name: name, Type: ssax.TypeName(t), Class: b.types.Of(t), Request: ssax.IsRequest(t), Interface: types.IsInterface(t), Record: b.types.isRecord(t)}
+	return ir.Param{Name: name, Type: ssax.TypeName(t), Class: b.types.Of(t), Request: b.types.isRequest(t), Interface: types.IsInterface(t), Record: b.types.isRecord(t)}
 }
 
 // assertedType computes Param.Asserted.
@@ -173,12 +176,27 @@ func (b *funcBuilder) block(block *ssa.BasicBlock) {
 			for _, op := range ssax.ChanOps(instr) {
 				b.recordChannelOrigins(n, op)
 			}
-			n.Compact()
+			b.compact(n)
 			b.out.Nodes[id] = n
 			out.Nodes = append(out.Nodes, id)
 		}
 	}
 	b.out.Blocks = append(b.out.Blocks, out)
+}
+
+// newNode returns a node at pos that is likely to be edited.
+func (b *funcBuilder) newNode(pos token.Pos) *ir.Node {
+	n := &ir.Node{Pos: b.syntax.position(pos), Details: b.spare}
+	b.spare = nil
+	return n
+}
+
+// compact takes the details from n if they are empty, as most are, and keeps them for the next node.
+func (b *funcBuilder) compact(n *ir.Node) {
+	details := n.Details
+	if n.Compact(); details != nil && n.Details == nil {
+		b.spare = details
+	}
 }
 
 func (b *funcBuilder) node(instr ssa.Instruction, kind ir.NodeKind) *ir.Node {
@@ -211,7 +229,7 @@ func (b *funcBuilder) returnNode(i *ssa.Return) *ir.Node {
 	if syntax := b.fn.Syntax(); !pos.IsValid() && syntax != nil {
 		pos = syntax.End() - 1 // the function ends without a return
 	}
-	n := &ir.Node{Pos: b.syntax.position(pos)}
+	n := b.newNode(pos)
 	for r, v := range i.Results {
 		n.Results = append(n.Results, b.values.of(v))
 		switch r {

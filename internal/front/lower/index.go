@@ -46,7 +46,7 @@ func newFuncIndex(prog *programIndex, fn *ssa.Function, limits *limit.Log) *func
 	ix := &funcIndex{
 		programIndex: prog,
 		fn:           fn,
-		symbol:       prog.symbols.Get(fn, ssax.FuncSymbol),
+		symbol:       prog.symbolOf(fn),
 		limits:       limits,
 		nilness:      ssax.NewNilness(),
 		ids:          map[ssa.Instruction]int{},

@@ -373,9 +373,9 @@ func (d *lineageBuilder) call(v *ssa.Call, result int) *ir.Lineage {
 		if heuristic.MarshalFunc.Matches(ssax.CalleeName(c)) && len(c.Args) > 0 {
 			return d.union(c.Args) // serialization preserves the fields
 		}
-		return withRemote(isRemoteCall(c), d.union(c.Args).Flatten())
+		return withRemote(d.isRemoteCall(c), d.union(c.Args).Flatten())
 	}
-	return withRemote(isRemoteCall(c), &ir.Lineage{Refs: []ir.LineageRef{{Kind: ir.RefCall, Index: d.nodeID(v), Result: result}}})
+	return withRemote(d.isRemoteCall(c), &ir.Lineage{Refs: []ir.LineageRef{{Kind: ir.RefCall, Index: d.nodeID(v), Result: result}}})
 }
 
 // fetchesMessage reports whether v is a function that receives a message and returns data.
@@ -436,7 +436,7 @@ func (d *lineageBuilder) closureIndex(m *ssa.MakeClosure) int {
 	if !ok {
 		i = len(d.out.Closures)
 		d.closures[m] = i
-		d.out.Closures = append(d.out.Closures, ir.Closure{Symbol: ssax.FuncSymbol(m.Fn.(*ssa.Function))})
+		d.out.Closures = append(d.out.Closures, ir.Closure{Symbol: d.symbolOf(m.Fn.(*ssa.Function))})
 	}
 	return i
 }
@@ -523,16 +523,18 @@ func returnsResponse(c *ssa.CallCommon) bool {
 // isRemoteCall reports whether c appears to call another service: it takes call options,
 // probes a host, or is a third-party function that returns a value and an error and
 // is a method that takes a context, an HTTP client's method that takes an ID, or named like a lookup.
-func isRemoteCall(c *ssa.CallCommon) bool {
+func (ix *programIndex) isRemoteCall(c *ssa.CallCommon) bool {
 	params, results := c.Signature().Params(), c.Signature().Results()
-	if c.Signature().Variadic() && catalog.RPCOptions.Has(params.At(params.Len()-1).Type().String()) {
-		return true
+	if c.Signature().Variadic() {
+		if options := params.At(params.Len() - 1).Type(); ssax.NamedOf(options) != nil && catalog.RPCOptions.Has(options.String()) {
+			return true
+		}
 	}
 	if c.IsInvoke() {
 		return catalog.ResolverMethods.Has(c.Method.Name())
 	}
 	fn := c.StaticCallee()
-	if fn != nil && catalog.NetworkProbes.Has(ssax.FuncSymbol(fn)) {
+	if fn != nil && catalog.NetworkProbes.Has(ix.symbolOf(fn)) {
 		return true
 	}
 	isThirdParty := fn != nil && len(fn.Blocks) == 0 && strings.Contains(ssax.PackageOf(fn), ".")

@@ -35,7 +35,7 @@ func local(t *Table)    { t.Balance("") }`
 	}
 	for name, want := range map[string]bool{"request": true, "decode": false, "local": false} {
 		call := pkg.Func(name).Blocks[0].Instrs[0].(*ssa.Call)
-		if got := isRemoteCall(call.Common()); got != want {
+		if got := new(programIndex).isRemoteCall(call.Common()); got != want {
 			t.Errorf("%s: got %t, want %t", name, got, want)
 		}
 	}

@@ -80,6 +80,8 @@ type programIndex struct {
 	types       *typeInfo
 	inits       globalInits
 	symbols     memo.Map[*ssa.Function, string]
+	// interfaceNames caches interfaceName.
+	interfaceNames memo.Map[types.Type, string]
 	// plainValues holds one Value for each constant and untraced type.
 	plainValues memo.Map[plainValue, *ir.Value]
 	defs        *defs.Index
@@ -88,6 +90,9 @@ type programIndex struct {
 	statements  *statementIndex
 	fedChannels []*ssa.MakeChan // see findFedChannels
 }
+
+// symbolOf is [ssax.FuncSymbol].
+func (ix *programIndex) symbolOf(fn *ssa.Function) string { return ix.symbols.Get(fn, ssax.FuncSymbol) }
 
 // An Observer collects facts from the SSA form while it is being lowered.
 type Observer interface {
@@ -244,6 +249,9 @@ func (p *Lowerer) recordDDL(l *ast.BasicLit) {
 	if l.Kind != token.STRING || len(l.Value) < len("create table a") {
 		return
 	}
+	if !strings.Contains(l.Value, " ") { // as in most literals
+		return
+	}
 	upper := strings.ToUpper(l.Value)
 	if !strings.Contains(upper, "CREATE TABLE") && !strings.Contains(upper, "UNIQUE INDEX") && !strings.Contains(upper, "ALTER TABLE") {
 		return
@@ -335,6 +343,9 @@ func (p *Lowerer) methods(t types.Type) []*ssa.Function {
 func (p *Lowerer) SoleFunc(v ssa.Value) *ssa.Function {
 	return p.defs.NewTracer(func() {}).SoleFunc(defs.InAnyCall(v))
 }
+
+// SymbolOf is like [ssax.FuncSymbol], but caches its result.
+func (p *Lowerer) SymbolOf(fn *ssa.Function) string { return p.symbolOf(fn) }
 
 // IsAnalyzed reports whether pkg is one of the units.
 func (p *Lowerer) IsAnalyzed(pkg *types.Package) bool { return p.types.analyzed[pkg] }

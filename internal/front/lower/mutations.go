@@ -31,7 +31,7 @@ func (d *lineageBuilder) addMutations(v ssa.Value, out *ir.Lineage) {
 	if refs != nil && isReflected(v.Type()) {
 		d.addReflectedMutations(v, out)
 	}
-	if refs == nil || !isMutable(v) || d.types.hasNoLineage(v.Type()) || ssax.IsRequest(v.Type()) { // writing a response does not change the request's data
+	if refs == nil || !isMutable(v) || d.types.hasNoLineage(v.Type()) || d.types.isRequest(v.Type()) { // writing a response does not change the request's data
 		return
 	}
 	for _, r := range *refs {

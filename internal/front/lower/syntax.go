@@ -74,14 +74,19 @@ func (ix *syntaxIndex) position(pos token.Pos) ir.Position {
 	if !pos.IsValid() {
 		return ir.Position{}
 	}
-	start, end := pos, pos
-	if c := ix.calls[pos]; c != nil {
-		start, end = c.Pos(), c.End()
-		if s, ok := c.Fun.(*ast.SelectorExpr); ok && ix.fset.Position(start).Line != ix.fset.Position(s.Sel.Pos()).Line {
-			start = s.Sel.Pos()
+	var a, z token.Position
+	if c := ix.calls[pos]; c == nil {
+		a = ix.fset.Position(pos)
+		z = a
+	} else {
+		file := ix.fset.File(pos) // the set remembers only one, and other goroutines are in other files
+		a, z = file.Position(c.Pos()), file.Position(c.End())
+		if s, ok := c.Fun.(*ast.SelectorExpr); ok && a.Line != z.Line {
+			if name := file.Position(s.Sel.Pos()); name.Line != a.Line {
+				a = name
+			}
 		}
 	}
-	a, z := ix.fset.Position(start), ix.fset.Position(end)
 	return ir.Position{File: filepath.ToSlash(a.Filename), Line: a.Line, Col: a.Column, EndLine: z.Line, EndCol: z.Column}
 }
 

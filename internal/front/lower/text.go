@@ -102,7 +102,7 @@ func (ev *textEvaluator) alternatives(r defs.Result) []ir.Text {
 // text returns the one text of v, which is a gap if there are several.
 func (ev *textEvaluator) text(v defs.Value) ir.Text {
 	c, ok := v.SSA.(*ssa.Call)
-	if ok && hasBody(c) && catalog.CopyRenderers.Has(ssax.FuncSymbol(c.Call.StaticCallee())) {
+	if ok && hasBody(c) && catalog.CopyRenderers.Has(ev.symbolOf(c.Call.StaticCallee())) {
 		return ev.definition(v) // the tracer would enter its body
 	}
 	r := ev.tracer.Trace(v)
@@ -179,7 +179,7 @@ func (ev *textEvaluator) definition(def defs.Value) ir.Text {
 			t = ir.ConstText(strconv.FormatBool(!b))
 		}
 	case *ssa.Parameter:
-		t = ir.Text{{Unknown: true, Func: ssax.FuncSymbol(x.Parent()), Param: slices.Index(x.Parent().Params, x)}}
+		t = ir.Text{{Unknown: true, Func: ev.symbolOf(x.Parent()), Param: slices.Index(x.Parent().Params, x)}}
 		if _, basic := x.Type().Underlying().(*types.Basic); !basic { // a pointer or an interface, for which callers record no text
 			t = ev.text(defs.InAnyCall(x))
 		}

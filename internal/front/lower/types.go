@@ -18,16 +18,25 @@ type typeInfo struct {
 	cat       *catalog.Catalog
 	analyzed  map[*types.Package]bool
 	envelopes map[*types.Named]string // the broker of each
-	data      memo.Map[typeKey, bool] // cache of isData
+	// These cache isData, hasNoLineage and isRequest.
+	data, noLineage, requests typeTest
 	// isUnknownMessage is [Lowerer.isUnknownMessage].
 	isUnknownMessage func(types.Type) bool
 }
 
-// A typeKey stands for a type or for all pointers to it, of which SSA creates one for
-// each address.
-type typeKey struct {
-	base    types.Type
-	pointer bool
+// A typeTest caches a test for named types and for pointers to them. Other types are quick
+// to test, and SSA creates a new one for each address and tuple.
+type typeTest struct{ named, pointers memo.Map[*types.Named, bool] }
+
+func (c *typeTest) get(t types.Type, test func(types.Type) bool) bool {
+	results, base := &c.named, t
+	if p, ok := t.(*types.Pointer); ok {
+		results, base = &c.pointers, p.Elem()
+	}
+	if n, ok := base.(*types.Named); ok {
+		return results.Get(n, func(*types.Named) bool { return test(t) })
+	}
+	return test(t)
 }
 
 func newTypeInfo(cat *catalog.Catalog, units []*Unit) *typeInfo {
@@ -125,13 +134,7 @@ func (ti *typeInfo) isMessageChan(t types.Type) bool {
 
 // isData reports whether t can be part of a message or row. Handles, contexts,
 // errors, bools, functions and services cannot.
-func (ti *typeInfo) isData(t types.Type) bool {
-	key := typeKey{base: t}
-	if p, ok := t.(*types.Pointer); ok {
-		key = typeKey{p.Elem(), true}
-	}
-	return ti.data.Get(key, func(typeKey) bool { return ti.computeData(t) })
-}
+func (ti *typeInfo) isData(t types.Type) bool { return ti.data.get(t, ti.computeData) }
 
 func (ti *typeInfo) computeData(t types.Type) bool {
 	if ssax.IsContext(t) || ssax.IsError(t) || ssax.IsBool(t) {
@@ -178,7 +181,9 @@ func (ti *typeInfo) isService(t types.Type) bool {
 
 // hasNoLineage reports whether t is a context, error, handle or function type, none
 // of which carries data.
-func (ti *typeInfo) hasNoLineage(t types.Type) bool {
+func (ti *typeInfo) hasNoLineage(t types.Type) bool { return ti.noLineage.get(t, ti.computeNoLineage) }
+
+func (ti *typeInfo) computeNoLineage(t types.Type) bool {
 	if ssax.IsContext(t) || ssax.IsError(t) {
 		return true
 	}
@@ -188,6 +193,9 @@ func (ti *typeInfo) hasNoLineage(t types.Type) bool {
 	}
 	return ssax.IsFunc(t)
 }
+
+// isRequest is [ssax.IsRequest].
+func (ti *typeInfo) isRequest(t types.Type) bool { return ti.requests.get(t, ssax.IsRequest) }
 
 // mayBeStore reports whether a method of t may query a store rather than inspect
 // its receiver.

@@ -155,7 +155,7 @@ func (b *valueBuilder) translate(v ssa.Value) *ir.Value {
 		return &ir.Value{Kind: ir.ValueGlobal, Name: v.String()}
 	case *ssa.Function:
 		b.enqueue(v)
-		return &ir.Value{Kind: ir.ValueFunc, Name: ssax.FuncSymbol(v), Params: len(v.Params)}
+		return &ir.Value{Kind: ir.ValueFunc, Name: b.symbolOf(v), Params: len(v.Params)}
 	case *ssa.MakeClosure:
 		return b.closure(v)
 	case *ssa.Call:
@@ -210,7 +210,7 @@ func (b *valueBuilder) element(selector string, container ssa.Value) *ir.Value {
 func (b *valueBuilder) closure(v *ssa.MakeClosure) *ir.Value {
 	fn := v.Fn.(*ssa.Function)
 	b.enqueue(fn)
-	out := &ir.Value{Kind: ir.ValueClosure, Name: ssax.FuncSymbol(fn), Params: len(fn.Params)}
+	out := &ir.Value{Kind: ir.ValueClosure, Name: b.symbolOf(fn), Params: len(fn.Params)}
 	for _, x := range v.Bindings {
 		out.Of = append(out.Of, b.of(x))
 	}

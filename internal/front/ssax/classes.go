@@ -19,8 +19,8 @@ import (
 // types. It caches its results and is safe for concurrent use.
 type Classifier struct {
 	cat         *catalog.Catalog
-	classes     memo.Map[types.Type, catalog.Class] // cache of Of
-	holdsHandle memo.Map[types.Type, bool]          // cache of MayHoldHandle
+	classes     memo.Map[*types.Named, catalog.Class] // cache of Of
+	holdsHandle memo.Map[types.Type, bool]            // cache of MayHoldHandle
 
 	mu     sync.Mutex // guards search
 	search memo.Search[types.Type, bool]
@@ -33,13 +33,15 @@ func NewClassifier(cat *catalog.Catalog) *Classifier {
 
 // Of returns the class of t, or "" if it has none.
 func (c *Classifier) Of(t types.Type) catalog.Class {
-	switch p := types.Unalias(t).(type) {
-	case nil, *types.Basic, *types.Slice, *types.Array, *types.Tuple:
-		return ""
+	switch t := types.Unalias(t).(type) {
+	case *types.Named:
+		return c.classes.Get(t, func(t *types.Named) catalog.Class { return c.compute(t, map[types.Type]bool{}) })
 	case *types.Pointer:
-		return c.Of(p.Elem()) // not cached: SSA creates a pointer type for each address
+		return c.Of(t.Elem())
+	case *types.Interface, *types.TypeParam:
+		return c.ofInterface(t.Underlying().(*types.Interface))
 	}
-	return c.classes.Get(t, func(t types.Type) catalog.Class { return c.compute(t, map[types.Type]bool{}) })
+	return ""
 }
 
 // compute classifies t unless it has been seen, because embedding can be cyclic.
@@ -167,10 +169,17 @@ func IsTime(t types.Type) bool { return TypeSymbol(t) == catalog.Symbol{Package:
 // MayHoldHandle reports whether a value of type t can be or contain a handle,
 // channel or function.
 func (c *Classifier) MayHoldHandle(t types.Type) bool {
-	if p, ok := t.(*types.Pointer); ok { // pointer types are too many to cache
-		return c.MayHoldHandle(p.Elem())
+	switch t := t.(type) { // these types are too many to cache
+	case nil, *types.Basic:
+		return false
+	case *types.Pointer:
+		return c.MayHoldHandle(t.Elem())
+	case *types.Slice:
+		return c.MayHoldHandle(t.Elem())
+	case *types.Array:
+		return c.MayHoldHandle(t.Elem())
 	}
-	return t != nil && c.holdsHandle.Get(t, func(t types.Type) bool {
+	return c.holdsHandle.Get(t, func(t types.Type) bool {
 		c.mu.Lock()
 		defer c.mu.Unlock()
 		return c.reachesHandle(t)

@@ -211,7 +211,50 @@ func IsZero(c *ssa.Const) bool {
 }
 
 // FirstOperand returns the first operand of v, which must be an instruction.
-func FirstOperand(v ssa.Value) ssa.Value { return *v.(ssa.Instruction).Operands(nil)[0] }
+func FirstOperand(v ssa.Value) ssa.Value {
+	return AppendOperands(make([]ssa.Value, 0, 4), v.(ssa.Instruction))[0]
+}
+
+// AppendOperands appends the operands of instr to list. Unlike instr.Operands, it lets list
+// stay on the stack, and allocates nothing for the common instructions.
+func AppendOperands(list []ssa.Value, instr ssa.Instruction) []ssa.Value {
+	switch i := instr.(type) {
+	case *ssa.Alloc:
+		return list
+	case *ssa.UnOp:
+		return append(list, i.X)
+	case *ssa.FieldAddr:
+		return append(list, i.X)
+	case *ssa.Field:
+		return append(list, i.X)
+	case *ssa.MakeInterface:
+		return append(list, i.X)
+	case *ssa.ChangeInterface:
+		return append(list, i.X)
+	case *ssa.ChangeType:
+		return append(list, i.X)
+	case *ssa.Convert:
+		return append(list, i.X)
+	case *ssa.Extract:
+		return append(list, i.Tuple)
+	case *ssa.BinOp:
+		return append(list, i.X, i.Y)
+	case *ssa.IndexAddr:
+		return append(list, i.X, i.Index)
+	case *ssa.Store:
+		return append(list, i.Addr, i.Val)
+	case *ssa.Slice:
+		return append(list, i.X, i.Low, i.High, i.Max)
+	case *ssa.Phi:
+		return append(list, i.Edges...)
+	case *ssa.Call:
+		return append(append(list, i.Call.Value), i.Call.Args...)
+	}
+	for _, operand := range instr.Operands(nil) {
+		list = append(list, *operand)
+	}
+	return list
+}
 
 // CallOf returns the call of which v is a result, or nil, and the index of that result.
 func CallOf(v ssa.Value) (call *ssa.Call, index int) {
