@@ -18,7 +18,7 @@ func (s *Site) callsOfFunction() (sites []*Site) {
 		fn, _ := s.Info.Defs[decl.Name].(*types.Func)
 		calls = m.CallsOf(fn)
 	}
-	for _, o := range slices.Concat(calls, m.indirectCalls()[s.Function()]) {
+	for _, o := range slices.Concat(calls, m.own(m.indirectCalls()[s.Function()]...)) {
 		pos := o.Pkg.Fset.Position(o.Expr.(*ast.CallExpr).Lparen)
 		if caller := m.FuncAt(pos); caller != nil && !strings.HasSuffix(pos.Filename, "_test.go") {
 			sites = append(sites, caller.Enclosing(o.Expr))
@@ -28,7 +28,11 @@ func (s *Site) callsOfFunction() (sites []*Site) {
 }
 
 // indirectCalls returns, by callee, the calls with an error result that [Module.CallsOf] does not list.
+// Like [Module.index], it shares the result of a base module.
 func (m *Module) indirectCalls() map[ast.Node][]Origin {
+	if m.base != nil {
+		return m.base.indirectCalls()
+	}
 	if m.indirect != nil {
 		return m.indirect
 	}
@@ -37,8 +41,10 @@ func (m *Module) indirectCalls() map[ast.Node][]Origin {
 		for _, f := range p.Files {
 			for call := range All[*ast.CallExpr](f) {
 				fn := typeutil.StaticCallee(p.Info, call)
-				isDirect := fn != nil && fn == fn.Origin()
-				if t := p.Info.TypeOf(call); isDirect || t == nil || !IsError(LastType(t)) {
+				if isDirect := fn != nil && fn == fn.Origin(); isDirect {
+					continue
+				}
+				if t := p.Info.TypeOf(call); t == nil || !IsError(LastType(t)) {
 					continue
 				}
 				for _, callee := range p.Callees(call) {

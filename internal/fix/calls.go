@@ -5,6 +5,7 @@ import (
 	"go/token"
 	"go/types"
 	"slices"
+	"sort"
 
 	"golang.org/x/tools/go/types/typeutil"
 
@@ -128,7 +129,7 @@ func (m *Module) findFunc(pos token.Position) *Func {
 		if err != nil {
 			file = m.readOnly.Get(syntax, p.forReading)
 		}
-		for _, n := range file.PathTo(tokens.LineStart(pos.Line) + token.Pos(pos.Column-1)) {
+		for _, n := range file.around(tokens.LineStart(pos.Line) + token.Pos(pos.Column-1)) {
 			switch n.(type) {
 			case *ast.FuncDecl, *ast.FuncLit:
 				return &Func{file, err, n}
@@ -139,25 +140,39 @@ func (m *Module) findFunc(pos token.Position) *Func {
 }
 
 // CallsOf returns the static calls of a function.
-func (m *Module) CallsOf(fn *types.Func) []Origin {
-	m.index()
-	return m.calls[fn]
-}
+func (m *Module) CallsOf(fn *types.Func) []Origin { return m.own(m.index().calls[fn]...) }
 
 // Assignments returns the values assigned to a variable. Unknown ones have no Expr.
 func (m *Module) Assignments(v *types.Var) []Origin {
-	m.index()
-	return m.assigned[v.Origin()]
+	return m.own(m.index().assigned[v.Origin()]...)
 }
 
 // Enclosing returns the site of a node of the file.
 func (f *File) Enclosing(n ast.Node) *Site {
-	path := f.PathTo(n.Pos())
+	path := f.around(n.Pos())
 	for len(path) > 1 && path[0] != n {
 		path = path[1:]
 	}
 	call, _ := n.(*ast.CallExpr)
 	return &Site{f, call, path}
+}
+
+// around returns the nodes whose range includes pos, from the innermost to the file. Unlike
+// [File.PathTo], it attributes no white space to a node, which makes it much faster.
+func (f *File) around(pos token.Pos) []ast.Node {
+	path, decls := []ast.Node{f.Syntax}, f.Syntax.Decls
+	if i := sort.Search(len(decls), func(i int) bool { return decls[i].End() > pos }); i < len(decls) {
+		ast.PreorderStack(decls[i], []ast.Node{f.Syntax}, func(n ast.Node, stack []ast.Node) bool {
+			// Of siblings, the first counts: the type of a declared function overlaps its receiver and name.
+			isInside := len(stack) == len(path) && n.Pos() <= pos && pos < n.End()
+			if isInside {
+				path = append(path, n)
+			}
+			return isInside
+		})
+	}
+	slices.Reverse(path)
+	return path
 }
 
 // Callees returns the functions of the module that a call may run.
@@ -202,24 +217,33 @@ func (p *Package) ResultsOf(call *ast.CallExpr) *types.Tuple {
 // Below returns root and the functions of the module that it may run. It does not follow a helper
 // into the callbacks of its other callers.
 func (f *File) Below(root ast.Node) []*Func {
-	list := []*Func{{File: f, Node: root}}
-	for i := 0; i < min(len(list), limit.FixCallees.Max()); i++ {
-		at := list[i]
-		for call := range All[*ast.CallExpr](at.Node) {
-			if v := at.Var(call.Fun); i > 0 && v != nil && v.Kind() == types.ParamVar {
-				continue
-			}
-			callees := at.Callees(call)
-			// The analysis skips a helper that reaches no store or broker.
-			if fn := typeutil.StaticCallee(at.Info, call); fn != nil && f.Module.Declares(fn) {
-				callees = append(callees, f.Module.FuncAt(f.Fset.Position(fn.Pos())))
-			}
-			for _, callee := range callees {
-				if callee != nil && !slices.ContainsFunc(list, func(known *Func) bool { return known.Node == callee.Node }) {
-					list = append(list, callee)
-				}
+	list, isListed := []*Func{{File: f, Node: root}}, map[ast.Node]bool{root: true}
+	add := func(callees []*Func) {
+		for _, callee := range callees {
+			if !isListed[callee.Node] {
+				list, isListed[callee.Node] = append(list, callee), true
 			}
 		}
 	}
+	add(f.calledIn(root, true))
+	for i := 1; i < min(len(list), limit.FixCallees.Max()); i++ {
+		add(f.Module.called.Get(list[i].Node, func(n ast.Node) []*Func { return list[i].calledIn(n, false) }))
+	}
 	return list
+}
+
+// calledIn returns the functions of the module that the calls in root may run. It leaves out those
+// that a parameter holds unless withCallbacks is set.
+func (p *Package) calledIn(root ast.Node, withCallbacks bool) (callees []*Func) {
+	for call := range All[*ast.CallExpr](root) {
+		if v := p.Var(call.Fun); !withCallbacks && v != nil && v.Kind() == types.ParamVar {
+			continue
+		}
+		callees = append(callees, p.Callees(call)...)
+		// The analysis skips a helper that reaches no store or broker.
+		if fn := typeutil.StaticCallee(p.Info, call); fn != nil && p.Module.Declares(fn) {
+			callees = append(callees, p.Module.FuncAt(p.Fset.Position(fn.Pos())))
+		}
+	}
+	return slices.DeleteFunc(callees, func(callee *Func) bool { return callee == nil })
 }

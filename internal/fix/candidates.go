@@ -90,27 +90,9 @@ func (m *Module) holdsOnlyConstants(v *types.Var) bool {
 // isLeftOut reports whether a handler builds a value of the field's struct without the field. That
 // struct is a row or a command, and the field holds nothing from the message.
 func (s *Site) isLeftOut(field *types.Var) bool {
-	s.Module.index()
-	return slices.ContainsFunc(s.Module.omittedIn[field], func(decl ast.Node) bool {
+	return slices.ContainsFunc(s.Module.index().omittedIn[field], func(decl ast.Node) bool {
 		return s.Program.RunsInHandler(s.Fset.Position(decl.Pos()), s.Fset.Position(decl.End()))
 	})
-}
-
-// indexOmissions records the fields that a keyed struct literal in the declaration decl does not set.
-func (m *Module) indexOmissions(p *Package, lit *ast.CompositeLit, decl ast.Node) {
-	if len(lit.Elts) == 0 || !Is[*ast.KeyValueExpr](lit.Elts[0]) || p.Info.TypeOf(lit) == nil {
-		return
-	}
-	for _, field := range FieldsOf(p.Info.TypeOf(lit)) {
-		sets := func(x ast.Expr) bool {
-			pair, ok := x.(*ast.KeyValueExpr)
-			return ok && p.Var(pair.Key) == field
-		}
-		list := m.omittedIn[field]
-		if isRecorded := len(list) > 0 && list[len(list)-1] == decl; !isRecorded && !slices.ContainsFunc(lit.Elts, sets) {
-			m.omittedIn[field] = append(list, decl)
-		}
-	}
 }
 
 // DeclName returns the name of the function declaration around the site, or "".

@@ -124,8 +124,8 @@ func (s *Site) mayMeanFailedStatement(v *types.Var) bool {
 	}
 	below, isExplained := s.Below(s.Call), false
 	for _, fn := range below {
-		for id, used := range fn.VarsIn(fn.Node) {
-			if used != v {
+		for id := range All[*ast.Ident](fn.Node) {
+			if id.Name != v.Name() || fn.Var(id) != v {
 				continue
 			}
 			if fn.Enclosing(id).mayFollowFailure() {

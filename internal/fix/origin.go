@@ -31,14 +31,13 @@ type Module struct {
 	// CopiedHeaders caches, by name, whether the code passes a received header on to other messages.
 	CopiedHeaders memo.Map[string, bool]
 
-	assigned  map[*types.Var][]Origin   // the expressions assigned to each variable
-	inLiteral map[*types.Var]bool       // the untagged fields of the structs that have a literal with elements
-	omittedIn map[*types.Var][]ast.Node // the declarations with a literal that leaves out each field
-	params    map[*types.Var]parameter
-	calls     map[types.Object][]Origin // the calls of each function or func variable
-	indirect  map[ast.Node][]Origin     // see indirectCalls
-	uses      map[types.Object]int
-	origins   map[*types.Var]Origin
+	// base is the module that this one extends, or nil. copies maps its packages to those of this one.
+	base   *Module
+	copies map[*Package]*Package
+
+	indexed  *index
+	indirect map[ast.Node][]Origin // see indirectCalls
+	origins  map[*types.Var]Origin
 
 	packageOf func(file string) *Package
 	paths     map[string]*Package
@@ -46,6 +45,7 @@ type Module struct {
 	named     memo.Map[string, []types.Object]
 	runtimes  memo.Map[*types.Package, *Runtime]
 	funcs     memo.Map[token.Position, *Func]
+	called    memo.Map[ast.Node, []*Func]                   // see Below
 	readOnly  memo.Map[*ast.File, *File]                    // the files of funcs that may not be edited
 	fieldUses memo.Map[ast.Node, map[*types.Var][]fieldUse] // see fieldUsesBelow
 	imports   memo.Map[string, bool]
@@ -106,7 +106,6 @@ func (o Origin) Distinct(other Origin) bool {
 
 // Origin returns the origin of an expression of p.
 func (m *Module) Origin(p *Package, x ast.Expr) Origin {
-	m.index()
 	switch x := ast.Unparen(x).(type) {
 	case nil:
 		return Origin{}
@@ -127,7 +126,6 @@ func (m *Module) Origin(p *Package, x ast.Expr) Origin {
 
 // OriginOf returns the origin of a variable, parameter or field.
 func (m *Module) OriginOf(obj types.Object) Origin {
-	m.index()
 	v, ok := obj.(*types.Var)
 	if !ok {
 		return Origin{}
@@ -137,11 +135,14 @@ func (m *Module) OriginOf(obj types.Object) Origin {
 	if ok {
 		return o
 	}
+	if m.origins == nil {
+		m.origins = map[*types.Var]Origin{}
+	}
 	m.origins[v] = Origin{} // a cycle is unknown
-	switch param, isParam := m.params[v]; {
+	switch param, isParam := m.index().params[v]; {
 	case !isParam && m.seesAllUses(v):
-		o = m.common(m.assigned[v])
-	case isParam && len(m.assigned[v]) == 0:
+		o = m.common(m.Assignments(v))
+	case isParam && len(m.Assignments(v)) == 0:
 		if o = m.common(m.arguments(param)); o == (Origin{}) {
 			o = Origin{Param: v}
 		}
@@ -152,8 +153,7 @@ func (m *Module) OriginOf(obj types.Object) Origin {
 
 // Arguments returns the expressions that are passed for the parameter v, or nil unless all are known.
 func (m *Module) Arguments(v *types.Var) []Origin {
-	m.index()
-	return m.arguments(m.params[v.Origin()])
+	return m.arguments(m.index().params[v.Origin()])
 }
 
 // PassedTo returns the call that receives the function literal whose parameter o is.
@@ -161,18 +161,15 @@ func (m *Module) PassedTo(o Origin) Origin {
 	if o.fields != "" {
 		return Origin{}
 	}
-	return m.params[o.Param].passedTo
+	return m.own(m.index().params[o.Param].passedTo)[0]
 }
 
 // Uses returns the number of references to an object.
-func (m *Module) Uses(obj types.Object) int {
-	m.index()
-	return m.uses[obj]
-}
+func (m *Module) Uses(obj types.Object) int { return m.index().uses[obj] }
 
 // IsNeverSet reports whether the module builds the struct of a field, but assigns the field nowhere.
 func (m *Module) IsNeverSet(field *types.Var) bool {
-	return len(m.Assignments(field)) == 0 && m.inLiteral[field.Origin()] && m.seesAllUses(field)
+	return len(m.Assignments(field)) == 0 && m.index().inLiteral[field.Origin()] && m.seesAllUses(field)
 }
 
 // Declares reports whether an object belongs to one of the module's packages.
@@ -207,7 +204,7 @@ func (m *Module) arguments(param parameter) []Origin {
 	} else if param.of != nil {
 		callee = param.of
 	}
-	if callee == nil || !m.seesAllUses(callee) || m.uses[callee] != len(m.calls[callee]) {
+	if callee == nil || !m.seesAllUses(callee) || m.Uses(callee) != len(m.index().calls[callee]) {
 		return nil
 	}
 	sig, ok := callee.Type().Underlying().(*types.Signature)
@@ -215,7 +212,7 @@ func (m *Module) arguments(param parameter) []Origin {
 		return nil
 	}
 	var args []Origin
-	for _, site := range m.calls[callee] {
+	for _, site := range m.own(m.index().calls[callee]...) {
 		call, _ := site.Call()
 		if len(call.Args) <= param.index {
 			return nil
@@ -223,134 +220,6 @@ func (m *Module) arguments(param parameter) []Origin {
 		args = append(args, Origin{Pkg: site.Pkg, Expr: call.Args[param.index]})
 	}
 	return args
-}
-
-// index records all assignments and calls, on first use.
-func (m *Module) index() {
-	if m.origins != nil {
-		return
-	}
-	m.assigned, m.params, m.origins = map[*types.Var][]Origin{}, map[*types.Var]parameter{}, map[*types.Var]Origin{}
-	m.calls, m.uses, m.inLiteral = map[types.Object][]Origin{}, map[types.Object]int{}, map[*types.Var]bool{}
-	m.omittedIn = map[*types.Var][]ast.Node{}
-	for _, p := range m.Packages {
-		for _, f := range p.Files {
-			ast.PreorderStack(f, nil, func(n ast.Node, stack []ast.Node) bool {
-				m.indexNode(p, n, stack)
-				return true
-			})
-		}
-	}
-}
-
-func (m *Module) indexNode(p *Package, n ast.Node, stack []ast.Node) {
-	switch n := n.(type) {
-	case *ast.Ident:
-		m.uses[p.Info.Uses[n]]++
-	case *ast.AssignStmt:
-		for i, lhs := range n.Lhs {
-			if m.assign(p, lhs, assignedValue(p, n.Rhs, i)); n.Tok != token.ASSIGN && n.Tok != token.DEFINE {
-				m.assign(p, lhs, Origin{})
-			}
-		}
-	case *ast.ValueSpec:
-		for i, name := range n.Names {
-			if len(n.Values) > 0 {
-				m.assign(p, name, assignedValue(p, n.Values, i))
-			}
-		}
-	case *ast.IncDecStmt:
-		m.assign(p, n.X, Origin{})
-	case *ast.RangeStmt:
-		m.assign(p, n.Key, Origin{})
-		m.assign(p, n.Value, Origin{})
-	case *ast.UnaryExpr:
-		if n.Op == token.AND {
-			call, i := enclosingCall(p, n, stack)
-			call.Index, call.Out = i, call.Expr != nil
-			m.assign(p, n.X, call)
-		}
-	case *ast.CompositeLit:
-		m.indexFields(p, n)
-		m.indexOmissions(p, n, stack[1]) // below the file
-	case *ast.CallExpr:
-		callee := typeutil.Callee(p.Info, n)
-		m.calls[callee] = append(m.calls[callee], Origin{Pkg: p, Expr: n})
-	case *ast.FuncDecl:
-		if fn, ok := p.Info.Defs[n.Name].(*types.Func); ok && n.Recv == nil {
-			m.indexParams(fn.Signature(), parameter{of: fn})
-		} else if ok { // a method may also be called through an interface
-			m.params[fn.Signature().Recv()] = parameter{}
-			m.indexParams(fn.Signature(), parameter{})
-		}
-	case *ast.FuncLit:
-		if sig, ok := p.Info.TypeOf(n).(*types.Signature); ok {
-			call, i := enclosingCall(p, n, stack)
-			m.indexParams(sig, parameter{passedTo: call, arg: i})
-		}
-	}
-}
-
-func (m *Module) indexParams(sig *types.Signature, param parameter) {
-	for param.index = range sig.Params().Len() {
-		m.params[sig.Params().At(param.index)] = param
-	}
-}
-
-func (m *Module) indexFields(p *Package, lit *ast.CompositeLit) {
-	t := p.Info.TypeOf(lit)
-	if t == nil {
-		return
-	}
-	if ptr, ok := t.Underlying().(*types.Pointer); ok {
-		t = ptr.Elem()
-	}
-	s, ok := t.Underlying().(*types.Struct)
-	if !ok {
-		return
-	}
-	for i := range s.NumFields() {
-		if len(lit.Elts) > 0 && s.Tag(i) == "" { // otherwise a container may inject the field
-			m.inLiteral[s.Field(i).Origin()] = true
-		}
-	}
-	for i, elt := range lit.Elts {
-		if kv, ok := elt.(*ast.KeyValueExpr); ok {
-			m.assign(p, kv.Key, Origin{Pkg: p, Expr: kv.Value})
-		} else {
-			field := s.Field(i).Origin()
-			m.assigned[field] = append(m.assigned[field], Origin{Pkg: p, Expr: elt})
-		}
-	}
-}
-
-func (m *Module) assign(p *Package, lhs ast.Expr, value Origin) {
-	switch lhs := ast.Unparen(lhs).(type) {
-	case *ast.SelectorExpr:
-		m.assign(p, lhs.Sel, value)
-	case *ast.IndexExpr:
-		m.assign(p, lhs.X, Origin{})
-	case *ast.Ident:
-		if v, ok := p.Info.ObjectOf(lhs).(*types.Var); ok {
-			m.assigned[v.Origin()] = append(m.assigned[v.Origin()], value)
-		}
-	}
-}
-
-// assignedValue returns the value that the right side of an assignment gives operand i.
-func assignedValue(p *Package, rhs []ast.Expr, i int) Origin {
-	if len(rhs) == 1 {
-		return Origin{Pkg: p, Expr: ast.Unparen(rhs[0]), Index: i}
-	}
-	return Origin{Pkg: p, Expr: rhs[i]}
-}
-
-// enclosingCall returns the call that has x as an argument, and the argument's index.
-func enclosingCall(p *Package, x ast.Expr, stack []ast.Node) (Origin, int) {
-	if call, ok := stack[len(stack)-1].(*ast.CallExpr); ok && call.Fun != x {
-		return Origin{Pkg: p, Expr: call}, slices.Index(call.Args, x)
-	}
-	return Origin{}, 0
 }
 
 // Site finds the call at a position in any package of the module; see [Package.Site].

@@ -41,7 +41,7 @@ type Source struct {
 // Extended returns a copy of the module of p that also has the declarations of the added
 // packages, and uses the inbox among them. Each may import those before it.
 func (p *Package) Extended(added []Source) *Module {
-	m := &Module{Complete: p.Module.Complete}
+	m := &Module{Complete: p.Module.Complete, base: p.Module, copies: map[*Package]*Package{}}
 	declared := map[string]*types.Package{}
 	known := func(path string) *types.Package {
 		if declared[path] != nil || p.Known == nil {
@@ -65,7 +65,7 @@ func (p *Package) Extended(added []Source) *Module {
 			}
 			return m.PackageOf(file)
 		}
-		m.Packages = append(m.Packages, &pkg)
+		m.Packages, m.copies[original] = append(m.Packages, &pkg), &pkg
 	}
 	return m
 }

@@ -44,7 +44,10 @@ func Contains[N ast.Node](root ast.Node, match func(N) bool) bool {
 
 // Var returns the variable or field that n uses if it is an identifier, or nil.
 func (p *Package) Var(n ast.Node) *types.Var {
-	id, _ := n.(*ast.Ident)
+	id, ok := n.(*ast.Ident)
+	if !ok {
+		return nil
+	}
 	v, _ := p.Info.Uses[id].(*types.Var)
 	return v
 }

@@ -101,12 +101,13 @@ func (p *Plan) detect(guess bool) error {
 	dbs := m.find(dbSignature)
 	maps.DeleteFunc(dbs, func(db, _ string) bool { return !slices.Contains(databases(s.Driver), db) })
 	p.guessedDB = s.DB == "" && len(dbs) != 1
-	sendsQuestionMarks := m.questionMarks != "" && !m.rebinds // PostgreSQL would reject them
-	if s.DB == "" && len(dbs) == 0 && s.Driver != "pgx" && sendsQuestionMarks {
-		if !guess {
-			return fmt.Errorf("scaffold: the SQL in %s has ? placeholders, which suggest mysql or sqlite: choose one with -db", m.questionMarks)
+	if s.DB == "" && len(dbs) == 0 && s.Driver != "pgx" {
+		if file := m.sendsQuestionMarks(); file != "" { // PostgreSQL would reject them
+			if !guess {
+				return fmt.Errorf("scaffold: the SQL in %s has ? placeholders, which suggest mysql or sqlite: choose one with -db", file)
+			}
+			s.DB = "mysql"
 		}
-		s.DB = "mysql"
 	}
 	p.choose(&s.DB, "-db", dbs, "postgres")
 	drivers := m.find(driverSignature)

@@ -157,12 +157,14 @@ func (h history) files(title, up, down string, now time.Time) []File {
 }
 
 // defines reports whether a CREATE or ALTER statement for the table matches pattern.
-func (h history) defines(table, pattern string) bool { return defines(h.sql, table, pattern) }
+func (h history) defines(table, pattern string) bool {
+	return definition(table, pattern).MatchString(h.sql)
+}
 
-// defines reports whether sql has a CREATE or ALTER statement for the table that matches pattern.
-func defines(sql, table, pattern string) bool {
+// definition returns an expression for the CREATE and ALTER statements for the table that match pattern.
+func definition(table, pattern string) *regexp.Regexp {
 	const statement = `(?i)(create|alter)\s+table\s+(if\s+(not\s+)?exists\s+)?(\S+\.)?["\x60]?`
-	return regexp.MustCompile(statement + table + `["\x60]?[\s(][^;]*` + pattern).MatchString(sql)
+	return regexp.MustCompile(statement + table + `["\x60]?[\s(][^;]*` + pattern)
 }
 
 // hasDownMigrations reports whether h has the marks of a tool that is not known, which plain SQL would not satisfy.

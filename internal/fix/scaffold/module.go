@@ -1,6 +1,7 @@
 package scaffold
 
 import (
+	"bytes"
 	"go/parser"
 	"go/token"
 	"io/fs"
@@ -20,6 +21,8 @@ type module struct {
 	file *modfile.File
 	// imports holds the import paths of the non-test files.
 	imports map[string]bool
+	// goFiles lists those files.
+	goFiles []string
 	// sqlDirs lists the directories that contain SQL files.
 	sqlDirs []string
 	// scripts lists the files that may run migrations, such as a Makefile or a Compose file.
@@ -33,10 +36,6 @@ type module struct {
 	models []excerpt
 	// hasSingularTables is set if an ORM names a table like its model, rather than by the plural.
 	hasSingularTables bool
-	// questionMarks is a file whose SQL has the placeholder ?, or "".
-	questionMarks string
-	// rebinds is set if the module has code that converts placeholders for its database.
-	rebinds bool
 }
 
 // transactionUse has a pattern for each package that is often imported only for its
@@ -67,7 +66,7 @@ func inspect(t Target) (*module, error) {
 		case d.IsDir() && isScaffolded(path):
 			// Generated code uses database/sql beside gorm and sqlx, which would make the driver ambiguous.
 			for _, name := range []string{"do.go", "async.go"} {
-				m.addSelected(readText(filepath.Join(path, name)), t)
+				m.addSelected(readBytes(filepath.Join(path, name)), t)
 			}
 			return fs.SkipDir
 		case !d.Type().IsRegular():
@@ -81,13 +80,14 @@ func inspect(t Target) (*module, error) {
 			m.addExcerpt(excerpt{file: path, text: readText(path)})
 			m.scripts = append(m.scripts, path)
 		case strings.HasSuffix(rel, "_test.go"):
-			m.addSelected(readText(path), t)
+			m.addSelected(readBytes(path), t)
 		case strings.HasSuffix(rel, ".go"):
-			source := readText(path)
+			source := readBytes(path)
+			m.goFiles = append(m.goFiles, path)
 			m.addImports(source)
 			m.addSelected(source, t)
 			m.addStrings(path, source)
-			m.addConventions(source)
+			m.hasSingularTables = m.hasSingularTables || containsAny(source, "SingularTable", "xorm", "beego") && singularTables.Match(source)
 		}
 		return nil
 	})
@@ -97,20 +97,34 @@ func inspect(t Target) (*module, error) {
 	return m, err
 }
 
-// addConventions records what a Go file shows about table names and placeholders.
-func (m *module) addConventions(source string) {
-	if !m.hasSingularTables && containsAny(source, "SingularTable", "xorm", "beego") {
-		m.hasSingularTables = singularTables.MatchString(source)
+// sendsQuestionMarks returns the first file whose SQL has the placeholder ?. It returns "" if there is
+// none, or if the module has code that converts placeholders for its database.
+func (m *module) sendsQuestionMarks() (first string) {
+	hasMark := func(text []byte) bool {
+		return containsAny(text, " ?", "\t?", "\n?", "(?", "=?") && hasQuestionMark.Match(text)
 	}
-	if !m.rebinds && containsAny(strings.ToLower(source), "rebind", ".dollar", "gorm", "xorm", "/bun", "/dbr", "upper/db") {
-		m.rebinds = rebinds.MatchString(source)
+	for _, name := range m.goFiles {
+		source := readBytes(name)
+		if containsAny(bytes.ToLower(source), "rebind", ".dollar", "gorm", "xorm", "/bun", "/dbr", "upper/db") && rebinds.Match(source) {
+			return ""
+		}
+		if first != "" || !hasMark(source) {
+			continue
+		}
+		for n := range nodesOf(source) {
+			if hasMark([]byte(stringOf(n))) {
+				first = name
+				break
+			}
+		}
 	}
+	return first
 }
 
 // containsAny reports whether text has one of the parts. It selects the files that are worth a
 // regular expression, which takes seconds to scan a large module.
-func containsAny(text string, parts ...string) bool {
-	return slices.ContainsFunc(parts, func(part string) bool { return strings.Contains(text, part) })
+func containsAny(text []byte, parts ...string) bool {
+	return slices.ContainsFunc(parts, func(part string) bool { return bytes.Contains(text, []byte(part)) })
 }
 
 // isExcludedDir reports whether dir holds no production code of the enclosing module.
@@ -129,7 +143,7 @@ func isScaffolded(dir string) bool {
 	return generatedSource(dir, "outbox") != "" || generatedSource(dir, "inbox") != "" || readText(filepath.Join(dir, "dbtx_sql.go")) != ""
 }
 
-func (m *module) addImports(source string) {
+func (m *module) addImports(source []byte) {
 	paths := importsOf(source)
 	// Migrations written in Go take a *sql.Tx whichever driver the service uses.
 	isMigration := slices.ContainsFunc(paths, func(p string) bool { return within(p, "github.com/pressly/goose") })
@@ -137,17 +151,17 @@ func (m *module) addImports(source string) {
 		if m.imports[path] {
 			continue
 		}
-		if use := transactionUse[path]; use == nil || !isMigration && use.MatchString(source) {
+		if use := transactionUse[path]; use == nil || !isMigration && use.Match(source) {
 			m.imports[path] = true
 		}
 	}
 }
 
-func (m *module) addSelected(source string, t Target) {
+func (m *module) addSelected(source []byte, t Target) {
 	// A file that only calls the methods of a unit imports the outbox, which may not be t.
 	signs := []string{`/dbtx"`, strconv.Quote(t.ImportPath), ".CommitOrLog(", ".UseSavepoints("}
 	if containsAny(source, signs...) {
-		m.selected = append(m.selected, selections(source)...)
+		m.selected = append(m.selected, selections(string(source))...)
 	}
 }
 
@@ -162,7 +176,7 @@ func selections(source string) (names []string) {
 	return names
 }
 
-func importsOf(source string) []string {
+func importsOf[T string | []byte](source T) []string {
 	file, err := parser.ParseFile(token.NewFileSet(), "", source, parser.ImportsOnly)
 	if err != nil {
 		return nil
@@ -175,9 +189,11 @@ func importsOf(source string) []string {
 }
 
 // readText returns the content of a file, or "" if it cannot be read.
-func readText(name string) string {
+func readText(name string) string { return string(readBytes(name)) }
+
+func readBytes(name string) []byte {
 	data, _ := os.ReadFile(name)
-	return string(data)
+	return data
 }
 
 // within reports whether path is root or lies below it.
@@ -200,7 +216,7 @@ func (m *module) requirement(pkg string) *modfile.Require {
 func (m *module) newImports(files []File) []string {
 	var paths []string
 	for _, f := range files {
-		for _, path := range importsOf(string(f.Data)) {
+		for _, path := range importsOf(f.Data) {
 			if host, _, _ := strings.Cut(path, "/"); strings.Contains(host, ".") && !within(path, m.file.Module.Mod.Path) && m.requirement(path) == nil {
 				paths = append(paths, path)
 			}

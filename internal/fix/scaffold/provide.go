@@ -162,7 +162,7 @@ func (b *batch) addAlterations(list []Alteration) error {
 
 // home returns the only directory of migrations that defines the table, or else the module's root.
 func (a Alteration) home() (dir string, isRoot bool, err error) {
-	root, err := moduleRoot(a.Dir)
+	root, err := ModuleRoot(a.Dir)
 	if err != nil {
 		return "", false, err
 	}

@@ -6,6 +6,7 @@ import (
 	"go/ast"
 	"go/parser"
 	"go/token"
+	"iter"
 	"regexp"
 	"slices"
 	"strconv"
@@ -88,7 +89,8 @@ func (m *module) userOf(s Spec) string {
 		name, columns = name+"("+lockSuffix+")?", outboxColumns
 	}
 	// The migration of a generated table may be there before the package, or outlast it.
-	isGenerated := slices.ContainsFunc(m.excerpts, func(e excerpt) bool { return defines(e.text, s.Table(), columns) })
+	generated := definition(s.Table(), columns)
+	isGenerated := slices.ContainsFunc(m.excerpts, func(e excerpt) bool { return generated.MatchString(e.text) })
 	mention := tableMention(name)
 	for _, e := range m.excerpts {
 		switch {
@@ -97,7 +99,7 @@ func (m *module) userOf(s Spec) string {
 			// It is written for the generated table. A schema that defines another still counts.
 		case !isGenerated:
 			return e.file
-		case s.Kind == "inbox" && e.inGo && !defines(e.text, s.Table(), columns):
+		case s.Kind == "inbox" && e.inGo && !generated.MatchString(e.text):
 			// The module's own inbox may have the same columns, and its check would find our row.
 			return e.file
 		}
@@ -117,11 +119,17 @@ func tableMention(name string) *regexp.Regexp {
 }
 
 // mentionsKind reports whether text can name a generated table.
-func mentionsKind(text string) bool { return containsAny(strings.ToLower(text), "inbox", "outbox") }
-
-// isFirstQuestionMark reports whether text has SQL with the placeholder ?, and no earlier text had.
-func (m *module) isFirstQuestionMark(text string) bool {
-	return m.questionMarks == "" && containsAny(text, " ?", "\t?", "\n?", "(?", "=?") && hasQuestionMark.MatchString(text)
+func mentionsKind[T string | []byte](text T) bool {
+	for end := len("inbox"); end <= len(text); end++ { // lowering all of a module's source would take much longer
+		if last := text[end-1]; last != 'x' && last != 'X' {
+			continue
+		}
+		word := strings.ToLower(string(text[max(end-len("outbox"), 0):end]))
+		if word == "outbox" || strings.HasSuffix(word, "inbox") {
+			return true
+		}
+	}
+	return false
 }
 
 // addExcerpt records a text if it can name a generated table.
@@ -132,29 +140,37 @@ func (m *module) addExcerpt(e excerpt) {
 }
 
 // addStrings records the strings of a Go file, and the names of its models.
-func (m *module) addStrings(name, source string) {
-	if !mentionsKind(source) && !m.isFirstQuestionMark(source) {
+func (m *module) addStrings(name string, source []byte) {
+	if !mentionsKind(source) {
 		return
 	}
-	file, _ := parser.ParseFile(token.NewFileSet(), "", source, parser.SkipObjectResolution) // a part is better than nothing
-	ast.Inspect(file, func(n ast.Node) bool {
-		switch n := n.(type) {
-		case *ast.ImportSpec:
-			return false
-		case *ast.TypeSpec:
-			if _, ok := n.Type.(*ast.StructType); ok && mentionsKind(n.Name.Name) {
-				table := strings.ToLower(wordStart.ReplaceAllString(n.Name.Name, "${1}_$2"))
+	for n := range nodesOf(source) {
+		m.addExcerpt(excerpt{name, stringOf(n), true})
+		if spec, ok := n.(*ast.TypeSpec); ok {
+			if _, isStruct := spec.Type.(*ast.StructType); isStruct && mentionsKind(spec.Name.Name) {
+				table := strings.ToLower(wordStart.ReplaceAllString(spec.Name.Name, "${1}_$2"))
 				m.models = append(m.models, excerpt{name, table, true})
 			}
-		case *ast.BasicLit:
-			text, _ := strconv.Unquote(n.Value)
-			m.addExcerpt(excerpt{name, text, true})
-			if m.isFirstQuestionMark(text) {
-				m.questionMarks = name
-			}
 		}
-		return true
+	}
+}
+
+// nodesOf yields the syntax of a Go file, without the imports.
+func nodesOf(source []byte) iter.Seq[ast.Node] {
+	file, _ := parser.ParseFile(token.NewFileSet(), "", source, parser.SkipObjectResolution) // a part is better than nothing
+	file.Decls = slices.DeleteFunc(file.Decls, func(d ast.Decl) bool {
+		gen, ok := d.(*ast.GenDecl)
+		return ok && gen.Tok == token.IMPORT
 	})
+	return ast.Preorder(file)
+}
+
+// stringOf returns the text of n if it is a literal, and otherwise "".
+func stringOf(n ast.Node) (text string) {
+	if lit, ok := n.(*ast.BasicLit); ok {
+		text, _ = strconv.Unquote(lit.Value)
+	}
+	return text
 }
 
 var wordStart = regexp.MustCompile(`([a-z0-9])([A-Z])`)

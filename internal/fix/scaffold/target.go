@@ -33,7 +33,7 @@ type Target struct {
 // Locate finds the module that dir lies in and names the package.
 func Locate(dir string) (Target, error) {
 	t := Target{Dir: dir, Package: filepath.Base(dir)}
-	root, err := moduleRoot(dir)
+	root, err := ModuleRoot(dir)
 	if err != nil {
 		return t, err
 	}
@@ -82,8 +82,8 @@ func (t Target) InfersFromMethods() bool {
 	return version.Compare("go"+t.modFile.Go.Version, "go1.21") >= 0
 }
 
-// moduleRoot is the folder at or above dir that has a go.mod.
-func moduleRoot(dir string) (string, error) {
+// ModuleRoot is the folder at or above dir that has a go.mod.
+func ModuleRoot(dir string) (string, error) {
 	for at := dir; ; at = filepath.Dir(at) {
 		if info, err := os.Stat(filepath.Join(at, "go.mod")); err == nil && info.Mode().IsRegular() {
 			return at, nil

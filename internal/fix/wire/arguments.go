@@ -101,7 +101,7 @@ func (m *module) usesOnlyMarshal(v *types.Var, seen map[*types.Var]bool) bool {
 		return true
 	}
 	seen[v] = true
-	for id := range all[*ast.Ident](m.files[m.fset.File(v.Pos())]) {
+	for id := range all[*ast.Ident](m.fileCursor(v.Pos())) {
 		if m.pkg(id).Info.Uses[id] == v && !m.isLogged(id) && !m.reachesOnlyMarshal(id, seen) {
 			return false
 		}

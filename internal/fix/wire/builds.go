@@ -256,7 +256,7 @@ func (s *buildSearch) isRedial(n ast.Node) bool {
 func (s *buildSearch) buildHolder(redial build) {
 	method := s.funcOf(redial.path[len(redial.path)-1])
 	holder, found := fix.TypeName(method.Signature().Recv().Type()), false
-	for lit := range all[*ast.CompositeLit](s.root) {
+	for lit := range every[*ast.CompositeLit](s.module) {
 		if fix.TypeName(s.typeOf(lit)) != holder {
 			continue
 		}

@@ -61,7 +61,7 @@ func (p *planner) sendBeforeCloses() {
 	for owner := range p.stoppers {
 		search.relaying = search.relaying.Or(p.programs(owner))
 	}
-	for method := range all[*ast.SelectorExpr](p.root) {
+	for method := range every[*ast.SelectorExpr](p.module) {
 		if !isClose(method) || p.file(method) == nil || !p.closesHeld(method) || !search.mayPrecedeStop(method, map[ast.Expr]bool{}) {
 			continue
 		}

@@ -62,8 +62,10 @@ func (p *planner) originsOf(r *route) []ast.Expr {
 	}
 	var origins []ast.Expr
 	receiver := p.typeOf(r.calls[0].Fun.(*ast.SelectorExpr).X)
-	for at := range p.root.Preorder((*ast.CallExpr)(nil), (*ast.CompositeLit)(nil)) {
-		x := at.Node().(ast.Expr)
+	for x := range every[ast.Expr](p.module) {
+		if !fix.Is[*ast.CallExpr](x) && !fix.Is[*ast.CompositeLit](x) {
+			continue
+		}
 		if fn := p.callee(x); fn != nil && p.declares(fn) || !p.constructs(r.client, x) {
 			continue
 		}
@@ -103,7 +105,7 @@ func (m *module) copiesOf(t types.Type) []ast.Expr {
 			copies[x] = true
 		}
 	}
-	for star := range all[*ast.StarExpr](m.root) {
+	for star := range every[*ast.StarExpr](m) {
 		if m.variable(star.X) != nil {
 			add(star)
 		}
@@ -116,7 +118,7 @@ func (m *module) copiesOf(t types.Type) []ast.Expr {
 			}
 		}
 	}
-	for address := range all[*ast.UnaryExpr](m.root) { // a value receiver is a copy
+	for address := range every[*ast.UnaryExpr](m) { // a value receiver is a copy
 		if v := m.variable(address.X); v != nil && v.Kind() == types.RecvVar {
 			add(address.X)
 		}
@@ -140,7 +142,7 @@ func (m *module) isInDeriver(x ast.Expr, t types.Type) bool {
 // hasLaterAssignment reports whether a field of a t is assigned outside its constructors.
 func (m *module) hasLaterAssignment(t types.Type) bool {
 	isField := func(sel *ast.SelectorExpr) bool { return sameName(m.typeOf(sel.X), t) }
-	for assign := range all[*ast.AssignStmt](m.root) {
+	for assign := range every[*ast.AssignStmt](m) {
 		for _, target := range assign.Lhs {
 			if fix.Contains(target, isField) && !m.isPartOfConstructor(target, t) {
 				return true

@@ -47,8 +47,8 @@ func (m *module) findWrittenCalls() map[string][]writtenCall {
 }
 
 func (m *module) importsOf(path string) (list []*ast.ImportSpec) {
-	for file := range m.root.Children() {
-		for _, spec := range file.Node().(*ast.File).Imports {
+	for _, file := range m.syntax {
+		for _, spec := range file.Imports {
 			if spec.Path.Value == strconv.Quote(path) {
 				list = append(list, spec)
 			}

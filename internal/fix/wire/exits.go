@@ -45,7 +45,7 @@ func (p *planner) stopBeforeExits() {
 	if len(p.stoppers) == 0 {
 		return // the user has to start the relay
 	}
-	for stmt := range all[*ast.ExprStmt](p.root) {
+	for stmt := range every[*ast.ExprStmt](p.module) {
 		if !p.isExit(stmt.X) || p.file(stmt) == nil || p.host(stmt.X) != stmt || p.followsStop(stmt) {
 			continue
 		}

@@ -29,7 +29,7 @@ func (p *planner) startHeld(t *trace, programs callgraph.BinarySet) bool {
 	}
 	var holder *ast.AssignStmt
 	var pool accessor
-	for assign := range all[*ast.AssignStmt](p.root) {
+	for assign := range every[*ast.AssignStmt](p.module) {
 		x := assign.Rhs[0]
 		if fn := p.callee(x); fn == nil || p.declares(fn) || fn.Signature().Recv() != nil {
 			continue

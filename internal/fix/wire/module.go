@@ -24,31 +24,35 @@ import (
 type module struct {
 	fset     *token.FileSet
 	outbox   scaffold.Target
-	root     inspector.Cursor
 	packages map[*token.File]*fix.Package
-	files    map[*token.File]inspector.Cursor
-	mains    []*ast.FuncDecl
+	// syntax holds the files, sorted by name, and nodes all that is in them, in source order.
+	syntax []*ast.File
+	nodes  []ast.Node
+	// trees holds the files by position, and byName by their names with slashes.
+	trees  map[*token.File]*ast.File
+	byName map[string]*token.File
+	// cursors caches fileCursor. Few files need one.
+	cursors memo.Map[*ast.File, inspector.Cursor]
+	mains   []*ast.FuncDecl
 	// funcs holds the declared functions and methods by name.
 	funcs   map[string][]*types.Func
 	callers map[*types.Func][]*ast.CallExpr
 	// implementations caches the callees of each interface method.
 	implementations memo.Map[*types.Func, []*types.Func]
-	// mentioned caches mentions by its arguments.
-	mentioned memo.Map[string, bool]
 	// copies caches headerCopies.
 	copies memo.Map[string, []ast.Expr]
 	// byPackage holds the calls by the import path of their callee.
 	byPackage map[string][]*ast.CallExpr
 	// written holds the calls of the outbox by name, including those in functions with errors.
 	written map[string][]writtenCall
-	// byEnd holds each call under the position of its end, without an offset.
-	byEnd map[token.Position]*ast.CallExpr
+	// byEnd holds each call under the position of its end.
+	byEnd map[token.Pos]*ast.CallExpr
 	// assigned holds the values of each variable, field, parameter and result.
 	assigned map[*types.Var][]value
 	// providers are the functions that are used as values, as by dependency injection.
 	providers []*types.Func
-	// uses is the index of usesOf.
-	uses map[types.Object][]*ast.Ident
+	// idents is the index of identsNamed.
+	idents map[string][]*ast.Ident
 }
 
 // Packages returns the packages that were analyzed, without the outbox.
@@ -74,22 +78,24 @@ func packagesOf(res *load.Result, match func(*load.Package) bool) []*fix.Package
 func newModule(packages []*fix.Package, outbox scaffold.Target) *module {
 	m := &module{
 		outbox: outbox, packages: map[*token.File]*fix.Package{}, funcs: map[string][]*types.Func{},
-		callers: map[*types.Func][]*ast.CallExpr{}, byEnd: map[token.Position]*ast.CallExpr{}, assigned: map[*types.Var][]value{},
-		byPackage: map[string][]*ast.CallExpr{},
+		callers: map[*types.Func][]*ast.CallExpr{}, byEnd: map[token.Pos]*ast.CallExpr{}, assigned: map[*types.Var][]value{},
+		byPackage: map[string][]*ast.CallExpr{}, trees: map[*token.File]*ast.File{}, byName: map[string]*token.File{},
 	}
-	var files []*ast.File
+	size := 0
 	for _, pkg := range packages {
-		m.fset = pkg.Fset
+		m.fset, m.syntax = pkg.Fset, append(m.syntax, pkg.Files...)
 		for _, f := range pkg.Files {
-			m.packages[m.fset.File(f.FileStart)], files = pkg, append(files, f)
+			tokens := m.fset.File(f.FileStart)
+			m.packages[tokens], m.trees[tokens], m.byName[filepath.ToSlash(tokens.Name())] = pkg, f, tokens
+			size += tokens.Size()
 		}
 	}
-	slices.SortFunc(files, func(a, b *ast.File) int { return cmp.Compare(m.position(a).Filename, m.position(b).Filename) })
-	m.root, m.files = inspector.New(files).Root(), map[*token.File]inspector.Cursor{}
-	for file := range m.root.Children() {
-		m.files[m.fset.File(file.Node().Pos())] = file
+	slices.SortFunc(m.syntax, func(a, b *ast.File) int { return cmp.Compare(m.position(a).Filename, m.position(b).Filename) })
+	m.nodes = make([]ast.Node, 0, size/bytesPerNode)
+	for _, f := range m.syntax {
+		m.nodes = slices.AppendSeq(m.nodes, ast.Preorder(f))
 	}
-	for decl := range all[*ast.FuncDecl](m.root) {
+	for decl := range every[*ast.FuncDecl](m) {
 		if fn := m.funcOf(decl); fn != nil {
 			m.funcs[fn.Name()] = append(m.funcs[fn.Name()], fn)
 			if fn.Name() == "main" && fn.Pkg().Name() == "main" && decl.Recv == nil {
@@ -97,10 +103,8 @@ func newModule(packages []*fix.Package, outbox scaffold.Target) *module {
 			}
 		}
 	}
-	for call := range all[*ast.CallExpr](m.root) {
-		end := m.fset.Position(call.End())
-		end.Filename, end.Offset = filepath.ToSlash(end.Filename), 0
-		m.byEnd[end] = call
+	for call := range every[*ast.CallExpr](m) {
+		m.byEnd[call.End()] = call
 		if fn := m.callee(call); fn != nil {
 			m.byPackage[fn.Pkg().Path()] = append(m.byPackage[fn.Pkg().Path()], call)
 		}
@@ -108,6 +112,20 @@ func newModule(packages []*fix.Package, outbox scaffold.Target) *module {
 	m.indexAssignments()
 	m.written = m.findWrittenCalls()
 	return m
+}
+
+// bytesPerNode is a low estimate of the source text for each node of its syntax.
+const bytesPerNode = 6
+
+// every yields the nodes of type N in m, in source order.
+func every[N ast.Node](m *module) iter.Seq[N] {
+	return func(yield func(N) bool) {
+		for _, n := range m.nodes {
+			if n, ok := n.(N); ok && !yield(n) {
+				return
+			}
+		}
+	}
 }
 
 // all yields the nodes of the concrete type N below c. Unlike [fix.All], it skips most of the tree.
@@ -131,12 +149,23 @@ func enclosing[N ast.Node](c inspector.Cursor) (none N) {
 	return none
 }
 
-func (m *module) cursor(n ast.Node) inspector.Cursor {
-	within, ok := m.files[m.fset.File(n.Pos())] // FindNode is a linear search
-	if !ok {
-		within = m.root
+// fileCursor returns the cursor of the file that contains pos, or the zero Cursor if m has none.
+func (m *module) fileCursor(pos token.Pos) inspector.Cursor {
+	file := m.trees[m.fset.File(pos)]
+	if file == nil {
+		return inspector.Cursor{}
 	}
-	c, _ := within.FindNode(n)
+	return m.cursors.Get(file, func(*ast.File) inspector.Cursor {
+		c, _ := inspector.New([]*ast.File{file}).Root().FirstChild()
+		return c
+	})
+}
+
+// cursor returns the cursor of n, or the zero Cursor if it is not in m.
+func (m *module) cursor(n ast.Node) (c inspector.Cursor) {
+	if file := m.fileCursor(n.Pos()); file != c {
+		c, _ = file.FindNode(n)
+	}
 	return c
 }
 
@@ -150,7 +179,11 @@ func (m *module) file(n ast.Node) *fix.File { return m.pkg(n).File(m.fset.File(n
 
 // syntaxOf returns the expression of a call, or nil if it is not in the module.
 func (m *module) syntaxOf(n *ir.Node) *ast.CallExpr {
-	return m.byEnd[token.Position{Filename: n.Pos.File, Line: n.Pos.EndLine, Column: n.Pos.EndCol}]
+	file := m.byName[n.Pos.File]
+	if file == nil || n.Pos.EndLine < 1 || n.Pos.EndLine > file.LineCount() {
+		return nil
+	}
+	return m.byEnd[file.LineStart(n.Pos.EndLine)+token.Pos(n.Pos.EndCol-1)]
 }
 
 // funcOf returns the declared function that is or contains n, or nil.
@@ -169,15 +202,21 @@ func (m *module) funcOf(n ast.Node) *types.Func {
 func (m *module) signatures(c inspector.Cursor) iter.Seq[*types.Signature] {
 	return func(yield func(*types.Signature) bool) {
 		for at := range c.Enclosing((*ast.FuncDecl)(nil), (*ast.FuncLit)(nil)) {
-			x, ok := at.Node().(ast.Expr)
-			if !ok {
-				x = at.Node().(*ast.FuncDecl).Name
-			}
-			if sig, ok := m.typeOf(x).(*types.Signature); !ok || !yield(sig) {
+			if sig := m.signatureOf(at.Node()); sig == nil || !yield(sig) {
 				return
 			}
 		}
 	}
+}
+
+// signatureOf returns the signature of a function declaration or literal, or nil if it has errors.
+func (m *module) signatureOf(function ast.Node) *types.Signature {
+	x, ok := function.(ast.Expr)
+	if !ok {
+		x = function.(*ast.FuncDecl).Name
+	}
+	sig, _ := m.typeOf(x).(*types.Signature)
+	return sig
 }
 
 // typeOf returns the type of x, or of its first result. It is never nil.
@@ -226,19 +265,34 @@ func receiverImplements(fn *types.Func, iface types.Type) bool {
 }
 
 // usesOf returns the references to a function or variable.
-func (m *module) usesOf(obj types.Object) []*ast.Ident {
-	if m.uses == nil {
-		m.uses = map[types.Object][]*ast.Ident{}
-		for id := range all[*ast.Ident](m.root) {
-			switch used := m.pkg(id).Info.Uses[id].(type) {
-			case *types.Func:
-				m.uses[used.Origin()] = append(m.uses[used.Origin()], id)
-			case *types.Var:
-				m.uses[used.Origin()] = append(m.uses[used.Origin()], id)
+func (m *module) usesOf(obj types.Object) (uses []*ast.Ident) {
+	if obj == nil {
+		return nil
+	}
+	for _, id := range m.identsNamed(obj.Name()) {
+		switch used := m.pkg(id).Info.Uses[id].(type) {
+		case *types.Func:
+			if used.Origin() == obj {
+				uses = append(uses, id)
+			}
+		case *types.Var:
+			if used.Origin() == obj {
+				uses = append(uses, id)
 			}
 		}
 	}
-	return m.uses[obj]
+	return uses
+}
+
+// identsNamed returns the identifiers with a name, in source order.
+func (m *module) identsNamed(name string) []*ast.Ident {
+	if m.idents == nil {
+		m.idents = map[string][]*ast.Ident{}
+		for id := range every[*ast.Ident](m) {
+			m.idents[id.Name] = append(m.idents[id.Name], id)
+		}
+	}
+	return m.idents[name]
 }
 
 // outboxCalls returns the calls of a function of the outbox.

@@ -196,7 +196,7 @@ func (m *module) bodyReadsContext(fn *types.Func, seen map[*types.Func]bool) boo
 		return false
 	}
 	seen[fn] = true
-	name, _ := m.files[m.fset.File(fn.Pos())].FindByPos(fn.Pos(), fn.Pos()+1)
+	name, _ := m.fileCursor(fn.Pos()).FindByPos(fn.Pos(), fn.Pos()+1)
 	return fix.Contains(enclosing[*ast.FuncDecl](name), func(call *ast.CallExpr) bool { return m.readsContext(call, seen) })
 }
 

@@ -218,16 +218,11 @@ func (m *module) valueUse(x ast.Expr, seen map[*ast.CallExpr]bool) ast.Node {
 
 // mentions reports whether the module refers to one of the names in one of the packages.
 func (m *module) mentions(paths []string, names ...string) bool {
-	return m.mentioned.Get(fmt.Sprint(paths, names), func(string) bool {
-		for id := range all[*ast.Ident](m.root) {
-			if slices.Contains(names, id.Name) {
-				if obj := m.object(id); obj != nil && obj.Pkg() != nil && slices.Contains(paths, obj.Pkg().Path()) {
-					return true
-				}
-			}
-		}
-		return false
-	})
+	isInPaths := func(id *ast.Ident) bool {
+		obj := m.object(id)
+		return obj != nil && obj.Pkg() != nil && slices.Contains(paths, obj.Pkg().Path())
+	}
+	return slices.ContainsFunc(names, func(name string) bool { return slices.ContainsFunc(m.identsNamed(name), isInPaths) })
 }
 
 // checkSettings fails if the relay would send through a client that confirms nothing.
@@ -264,7 +259,7 @@ func (m *module) checkConfirms(c *client, constructor ast.Expr) error {
 			return errors.New("the relay needs a client that waits for all in-sync replicas, without transactions, manual flushing or a forced topic")
 		}
 	case scaffold.Confluent:
-		for lit := range all[*ast.BasicLit](m.root) {
+		for lit := range every[*ast.BasicLit](m) {
 			key, value := m.constant(lit), ""
 			if key != "acks" && key != "request.required.acks" && key != "delivery.report.only.error" && key != "go.delivery.reports" {
 				continue

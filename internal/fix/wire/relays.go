@@ -168,7 +168,7 @@ func (p *planner) choosePools(t *trace, programs callgraph.BinarySet) []ast.Expr
 	}
 	pools := slices.DeleteFunc(p.sorted(t.constructors), isOther)
 	if len(pools) == 0 {
-		for x := range all[*ast.CallExpr](p.root) {
+		for x := range every[*ast.CallExpr](p.module) {
 			if !isOther(x) {
 				pools = append(pools, x)
 			}

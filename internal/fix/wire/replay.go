@@ -77,11 +77,11 @@ func (m *module) headerCopies(header string) (messages []ast.Expr) {
 			messages = append(messages, message)
 		}
 	}
-	for at := range m.root.Preorder((*ast.KeyValueExpr)(nil), (*ast.AssignStmt)(nil), (*ast.CallExpr)(nil)) {
-		switch n := at.Node().(type) {
+	for _, n := range m.nodes {
+		switch n := n.(type) {
 		case *ast.KeyValueExpr: // Msg{Header: h}
 			if m.isHeaders(n.Key) {
-				add(at.Parent().Node().(ast.Expr), n.Value)
+				add(m.parent(n).(ast.Expr), n.Value)
 			}
 		case *ast.AssignStmt: // out.Header = h, or out.Header[k] = v
 			add(m.ownerOfHeaders(n.Lhs[0]), n.Rhs...)

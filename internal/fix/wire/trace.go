@@ -16,8 +16,11 @@ type value struct {
 
 // indexAssignments fills in m.assigned, m.callers and m.providers.
 func (m *module) indexAssignments() {
-	for c := range m.root.Preorder() {
-		switch n := c.Node().(type) {
+	var begun []ast.Node // the functions so far, of which some have ended
+	for _, n := range m.nodes {
+		switch n := n.(type) {
+		case *ast.FuncDecl, *ast.FuncLit:
+			begun = append(begun, n)
 		case *ast.AssignStmt:
 			m.assign(variables(m, n.Lhs), n.Rhs)
 		case *ast.ValueSpec:
@@ -27,9 +30,11 @@ func (m *module) indexAssignments() {
 				m.assign([]*types.Var{m.variable(n.Value)}, []ast.Expr{n.X})
 			}
 		case *ast.ReturnStmt:
-			for sig := range m.signatures(c) {
+			for fix.Final(begun).End() <= n.Pos() {
+				begun = begun[:len(begun)-1]
+			}
+			if sig := m.signatureOf(fix.Final(begun)); sig != nil {
 				m.assign(slices.Collect(sig.Results().Variables()), n.Results)
-				break
 			}
 		case *ast.CompositeLit:
 			m.assignFields(n)
@@ -51,7 +56,7 @@ func (m *module) indexAssignments() {
 // assignCallbackParams passes the arguments of each call of a variable to the literals that it
 // holds, as in withChannel(func(ch *amqp.Channel) error { ... }).
 func (m *module) assignCallbackParams() {
-	for call := range all[*ast.CallExpr](m.root) {
+	for call := range every[*ast.CallExpr](m) {
 		for _, v := range m.assigned[m.variable(call.Fun)] {
 			lit, _ := v.expr.(*ast.FuncLit)
 			if lit == nil {

@@ -175,7 +175,7 @@ func (p *planner) insertsRows() bool {
 	table := cmp.Or(p.outbox.Table("outbox"), "outbox")
 	for _, f := range p.prog.IR.Funcs {
 		for _, c := range callsOf(f) {
-			if p.syntaxOf(c.Node) != nil && c.Node.HasEffect(func(e *ir.Effect) bool { return e.Kind == catalog.OutboxWrite && e.Table == table }) {
+			if c.Node.HasEffect(func(e *ir.Effect) bool { return e.Kind == catalog.OutboxWrite && e.Table == table }) && p.syntaxOf(c.Node) != nil {
 				return true
 			}
 		}
