@@ -1,9 +1,12 @@
 package load
 
-import "bytes"
+import (
+	"bytes"
+	"regexp"
+)
 
-// declarations returns a copy of src without line comments and without the bodies
-// of the functions that start a line. Line numbers and build constraints are kept.
+// declarations returns a copy of src without line comments, and without the bodies of the functions
+// and the elements of the tables that start a line. Line numbers and build constraints are kept.
 // Malformed code is left to the parser.
 func declarations(src []byte) []byte {
 	out := make([]byte, 0, len(src)/4)
@@ -34,10 +37,34 @@ func declarations(src []byte) []byte {
 				omit(start, end)
 				i = end
 			}
+		case 'v':
+			if open := tableStart(src, i); depth == 0 && open >= 0 {
+				if end := closingBrace(src, open); end < len(src) {
+					omit(open+1, end)
+					i = end
+				}
+			}
 		}
 		i++
 	}
 	return append(out, src[copied:]...)
+}
+
+// table matches the first line of a variable whose value is a literal of a slice, a map, or an array
+// with a given length. Its type does not depend on the elements.
+var table = regexp.MustCompile(`^var \w+ = (\[\w*\]|map\[)[\w.*\[\]]+\{$`)
+
+// tableStart returns the index of the opening brace of the table that starts a line at i, or -1.
+func tableStart(src []byte, i int) int {
+	if i > 0 && src[i-1] != '\n' || !bytes.HasPrefix(src[i:], []byte("var ")) {
+		return -1
+	}
+	line := bytes.TrimSpace(src[i:after(src, i, "\n")])
+	opensType := bytes.HasSuffix(line, []byte("struct{")) || bytes.HasSuffix(line, []byte("interface{"))
+	if opensType || !table.Match(line) {
+		return -1
+	}
+	return i + len(line) - 1
 }
 
 func startsFunc(src []byte, i int) bool {

@@ -20,7 +20,12 @@ func TestBlankBodies(t *testing.T) {
 		{"func f[T interface{ ~int }](x T) { y / z // }\n}", "func f[T interface{ ~int }](x T) {\n}"},
 		{"func f() chan struct\t{}\nvar x = func() { y }", "func f() chan struct\t{}\nvar x = func() { y }"},
 		{"func asm(x int)\nvar s = `\nfunc f() { x }\n`", "func asm(x int)\nvar s = `\nfunc f() { x }\n`"},
-		{"var x = []int{\nfunc() int { y }(),\n}", "var x = []int{\nfunc() int { y }(),\n}"},
+		{"var x = [...]int{\nfunc() int { y }(),\n}", "var x = [...]int{\nfunc() int { y }(),\n}"},
+		{"var x = [2][n]uint8{\n{1, '}'},\n}\nvar y int", "var x = [2][n]uint8{\n\n}\nvar y int"},
+		{"var x = map[string]*p.T{\r\n\"a\": {},\r\n}[k]", "var x = map[string]*p.T{\n\n}[k]"},
+		{"var x = []struct{\na int\n}{{1}}", "var x = []struct{\na int\n}{{1}}"},
+		{"var x = []interface{\nM()\n}{nil}", "var x = []interface{\nM()\n}{nil}"},
+		{"var x = []int{\nnever closed", "var x = []int{\nnever closed"},
 		{"func (r *R) f( // {\n) { '\\'' }", "func (r *R) f( // {\n) {}"},
 		{"func f() { never closed", "func f() { never closed"},
 		{"func", "func"},
@@ -58,7 +63,7 @@ func TestBlankStandardLibrary(t *testing.T) {
 	}
 }
 
-// outline lists the positions of all that is not in a function's body.
+// outline lists the positions of all that importers can see.
 func outline(t *testing.T, src []byte, wantEmpty bool) []int {
 	fset := token.NewFileSet()
 	f, err := parser.ParseFile(fset, "", src, parser.SkipObjectResolution)
@@ -74,6 +79,7 @@ func outline(t *testing.T, src []byte, wantEmpty bool) []int {
 			}
 			fn.Body = nil
 		}
+		trimDecl(decl)
 		ast.Inspect(decl, func(n ast.Node) bool {
 			if n != nil {
 				list = append(list, fset.Position(n.Pos()).Line, fset.Position(n.Pos()).Column)

@@ -40,10 +40,9 @@ func Print() {}
 
 func TestBodies(t *testing.T) {
 	var asked []string
-	res := mustLoad(t, withLibrary, Config{Bodies: func(path string, imports []string, files []*ast.File) bool {
+	res := mustLoad(t, withLibrary, Config{Bodies: func(path string, imports []string, sources [][]byte) bool {
 		asked = append(asked, path+" "+strings.Join(imports, " "))
-		body := files[0].Decls[len(files[0].Decls)-1].(*ast.FuncDecl)
-		return len(body.Body.List) > 0 && body.Doc == nil
+		return strings.Contains(string(sources[0]), "sql.Open")
 	}})
 	wantClean(t, res)
 	wantStrings(t, "asked", asked, "example.com/lib database/sql example.com/lib/log", "example.com/lib/log ")
@@ -52,6 +51,10 @@ func TestBodies(t *testing.T) {
 	if lib.Main || lib.Target || lib.Module != "example.com/lib" || lib.Info == nil {
 		t.Errorf("lib: %+v", lib)
 	}
+	decls := lib.Files[0].Decls
+	if save := decls[len(decls)-1].(*ast.FuncDecl); len(save.Body.List) != 2 || save.Doc != nil {
+		t.Errorf("Save has %d statements and the comment %v, want 2 and none", len(save.Body.List), save.Doc)
+	}
 }
 
 func TestCandidate(t *testing.T) {
@@ -59,7 +62,7 @@ func TestCandidate(t *testing.T) {
 		Candidate: func(path string, imports []string) bool {
 			return !slices.Contains(imports, "database/sql")
 		},
-		Bodies: func(path string, _ []string, _ []*ast.File) bool {
+		Bodies: func(path string, _ []string, _ [][]byte) bool {
 			t.Errorf("asked for %s", path)
 			return true
 		},
@@ -131,7 +134,7 @@ type Kind int
 func TestSharedLibrary(t *testing.T) {
 	res := mustLoad(t, withSharedLibrary, Config{
 		Candidate: func(path string, imports []string) bool { return slices.Contains(imports, "database/sql") },
-		Bodies:    func(string, []string, []*ast.File) bool { return true },
+		Bodies:    func(string, []string, [][]byte) bool { return true },
 	})
 	wantClean(t, res)
 	wantStrings(t, "packages", ids(res), "example.com/others/tools", "example.com/shop/events/stream", "example.com/shop/events/broker", "example.com/shop/orders")

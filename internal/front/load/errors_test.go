@@ -2,7 +2,6 @@ package load
 
 import (
 	"context"
-	"go/ast"
 	"path/filepath"
 	"strings"
 	"testing"
@@ -404,7 +403,7 @@ func TestCanceled(t *testing.T) {
 
 func TestPanic(t *testing.T) {
 	dir := write(t, withLibrary)
-	res, err := Load(t.Context(), offline(Config{Dir: dir, Bodies: func(string, []string, []*ast.File) bool { panic("oops") }}))
+	res, err := Load(t.Context(), offline(Config{Dir: dir, Bodies: func(string, []string, [][]byte) bool { panic("oops") }}))
 	if err != nil {
 		t.Fatal(err)
 	}

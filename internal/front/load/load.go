@@ -34,10 +34,10 @@ type Config struct {
 	// Env is appended to the process's environment.
 	Env []string
 	// Bodies reports whether a package outside the main module and the standard
-	// library is read with function bodies. imports are its direct imports, files
-	// its parsed files without comments. Calls may be concurrent. If nil, none is.
-	Bodies func(importPath string, imports []string, files []*ast.File) bool
-	// Candidate is a cheap filter that needs no syntax. If it is not nil, Bodies
+	// library is read with function bodies. imports are its direct imports, sources
+	// the texts of its files. Calls may be concurrent. If nil, none is.
+	Bodies func(importPath string, imports []string, sources [][]byte) bool
+	// Candidate is a cheap filter that needs no source. If it is not nil, Bodies
 	// is called only for the packages that it accepts.
 	Candidate func(importPath string, imports []string) bool
 	// Cache, if not nil, holds the summaries of dependencies. BodiesKey must differ

@@ -57,11 +57,13 @@ func (l *loader) parse(n *node) {
 func (l *loader) readSources(n *node, use func(name string, src []byte)) {
 	buf := l.buffers.Get().(*bytes.Buffer)
 	defer l.buffers.Put(buf)
+	room := n.limit - n.base // the positions that are left for its files
 	for _, name := range n.sources {
-		if err := l.readFile(buf, name, n.limit-n.nextBase()-1); err != nil {
+		if err := l.readFile(buf, name, room-1); err != nil {
 			n.errors = append(n.errors, Error{Pos: token.Position{Filename: name}, Package: n.meta.PkgPath, Message: err.Error()})
 			continue
 		}
+		room -= buf.Len() + 1
 		use(name, buf.Bytes())
 	}
 }

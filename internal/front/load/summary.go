@@ -25,22 +25,41 @@ func (l *loader) parseDependency(n *node) {
 		return
 	}
 	var s summary
-	ask := l.mayHaveBodies(n)
-	l.readSources(n, func(name string, src []byte) {
-		decls := declarations(src)
-		s.Files = append(s.Files, decls)
-		if !ask {
-			src = decls
-		}
-		n.addFile(name, src, 0)
-	})
-	if ask && !n.importsC() {
-		n.bodies = l.cfg.Bodies(n.meta.PkgPath, sortedImports(n), n.syntax())
+	add := func(name string, src []byte) {
+		s.Files = append(s.Files, declarations(src))
+		n.addFile(name, s.Files[len(s.Files)-1], 0)
+	}
+	if l.mayHaveBodies(n) {
+		l.parseCandidate(n, add)
+	} else {
+		l.readSources(n, add)
 	}
 	failed := len(n.errors) > 0 || slices.ContainsFunc(n.files, func(f *file) bool { return len(f.errors) > 0 })
 	// The key differs if a file was edited while it was read.
 	if !n.bodies && !failed && key == l.summaryKey(n) {
 		cache.Put(l.cfg.Cache, key, &s)
+	}
+}
+
+// parseCandidate parses n with its bodies if Config.Bodies asks for them. Otherwise, it passes each
+// file to addDeclarations.
+func (l *loader) parseCandidate(n *node, addDeclarations func(name string, src []byte)) {
+	var names []string
+	var sources [][]byte
+	l.readSources(n, func(name string, src []byte) {
+		names, sources = append(names, name), append(sources, slices.Clone(src))
+	})
+	if l.cfg.Bodies(n.meta.PkgPath, n.metaImports(), sources) {
+		for i, src := range sources {
+			n.addFile(names[i], src, 0)
+		}
+		if n.bodies = !n.importsC(); n.bodies {
+			return
+		}
+		n.files = nil
+	}
+	for i, src := range sources {
+		addDeclarations(names[i], src)
 	}
 }
 

@@ -2,7 +2,6 @@ package load
 
 import (
 	"errors"
-	"go/ast"
 	"os"
 	"runtime"
 	"strings"
@@ -23,7 +22,7 @@ func TestTree(t *testing.T) {
 	start, before := time.Now(), cpu()
 	cfg := Config{Dir: dir, Patterns: []string{"./..."}, Tests: os.Getenv("LOAD_TESTS") != ""}
 	if os.Getenv("LOAD_BODIES") != "" {
-		cfg.Bodies = func(string, []string, []*ast.File) bool { return true }
+		cfg.Bodies = func(string, []string, [][]byte) bool { return true }
 	}
 	res, err := Load(t.Context(), cfg)
 	if err != nil {

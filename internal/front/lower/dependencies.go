@@ -1,8 +1,12 @@
 package lower
 
 import (
+	"bytes"
 	"go/ast"
+	"go/parser"
+	"go/token"
 	"slices"
+	"unicode"
 
 	"github.com/deliverylint/deliverylint/internal/know/catalog"
 	"github.com/deliverylint/deliverylint/internal/know/heuristic"
@@ -11,8 +15,8 @@ import (
 // NeedsBodies returns a predicate that reports whether the function bodies of a
 // dependency must be loaded. That is so if it calls functions in the catalog, as a
 // shared in-house library does.
-func NeedsBodies(cat *catalog.Catalog) func(importPath string, imports []string, files []*ast.File) bool {
-	return func(importPath string, imports []string, files []*ast.File) bool {
+func NeedsBodies(cat *catalog.Catalog) func(importPath string, imports []string, sources [][]byte) bool {
+	return func(importPath string, imports []string, sources [][]byte) bool {
 		if cat.HasPackage(importPath) {
 			return false
 		}
@@ -22,10 +26,12 @@ func NeedsBodies(cat *catalog.Catalog) func(importPath string, imports []string,
 				continue
 			}
 			for _, n := range cat.MethodNames(imp) {
-				names[n] = true
+				if !heuristic.CommonMethod.Matches(n) {
+					names[n] = true
+				}
 			}
 		}
-		return len(names) > 0 && callsAny(files, names)
+		return len(names) > 0 && slices.ContainsFunc(sources, func(src []byte) bool { return mayCallAny(src, names) && callsAny(src, names) })
 	}
 }
 
@@ -37,16 +43,28 @@ func MayNeedBodies(cat *catalog.Catalog) func(importPath string, imports []strin
 	}
 }
 
-// callsAny reports whether the files call a function or method with one of the
-// names. Very common method names are ignored.
-func callsAny(files []*ast.File, names map[string]bool) bool {
-	for _, f := range files {
-		for n := range ast.Preorder(f) {
-			if c, ok := n.(*ast.CallExpr); ok {
-				if s, ok := c.Fun.(*ast.SelectorExpr); ok && names[s.Sel.Name] && !heuristic.CommonMethod.Matches(s.Sel.Name) {
-					return true
-				}
+// callsAny reports whether a file calls a method or an imported function with one of the names.
+func callsAny(src []byte, names map[string]bool) bool {
+	f, _ := parser.ParseFile(token.NewFileSet(), "", src, parser.SkipObjectResolution) // the loader reports errors
+	for n := range ast.Preorder(f) {
+		if c, ok := n.(*ast.CallExpr); ok {
+			if s, ok := c.Fun.(*ast.SelectorExpr); ok && names[s.Sel.Name] {
+				return true
 			}
+		}
+	}
+	return false
+}
+
+// mayCallAny over-approximates callsAny from the word before each parenthesis. Most candidates
+// merely import net/http, and this spares parsing their bodies.
+func mayCallAny(src []byte, names map[string]bool) bool {
+	inName := func(r rune) bool { return unicode.IsLetter(r) || unicode.IsDigit(r) || r == '_' }
+	for before := range bytes.SplitSeq(src, []byte("(")) {
+		before = bytes.TrimRight(before, " \t\r")
+		word := before[len(bytes.TrimRightFunc(before, inName)):]
+		if names[string(word)] || bytes.HasSuffix(before, []byte("*/")) { // a comment may follow the name
+			return true
 		}
 	}
 	return false

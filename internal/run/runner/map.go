@@ -4,7 +4,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"go/ast"
 	"os"
 	"path/filepath"
 	"slices"
@@ -114,8 +113,8 @@ func (cfg Config) withSiblings(c load.Config) load.Config {
 	}
 	candidate, bodies := c.Candidate, c.Bodies
 	c.Candidate = func(path string, imports []string) bool { return isSibling(path) || candidate(path, imports) }
-	c.Bodies = func(path string, imports []string, files []*ast.File) bool {
-		return isSibling(path) || bodies(path, imports, files)
+	c.Bodies = func(path string, imports []string, sources [][]byte) bool {
+		return isSibling(path) || bodies(path, imports, sources)
 	}
 	c.BodiesKey += fmt.Sprint(cfg.siblings)
 	return c
