@@ -160,11 +160,15 @@ func (f *File) Enclosing(n ast.Node) *Site {
 // around returns the nodes whose range includes pos, from the innermost to the file. Unlike
 // [File.PathTo], it attributes no white space to a node, which makes it much faster.
 func (f *File) around(pos token.Pos) []ast.Node {
-	path, decls := []ast.Node{f.Syntax}, f.Syntax.Decls
+	const usualDepth = 16
+	path, decls := append(make([]ast.Node, 0, usualDepth), f.Syntax), f.Syntax.Decls
 	if i := sort.Search(len(decls), func(i int) bool { return decls[i].End() > pos }); i < len(decls) {
-		ast.PreorderStack(decls[i], []ast.Node{f.Syntax}, func(n ast.Node, stack []ast.Node) bool {
-			// Of siblings, the first counts: the type of a declared function overlaps its receiver and name.
-			isInside := len(stack) == len(path) && n.Pos() <= pos && pos < n.End()
+		isComplete := false
+		ast.Inspect(decls[i], func(n ast.Node) bool {
+			// The walk leaves the innermost node first. Later ones may overlap it: the type of a
+			// declared function includes its receiver and name.
+			isComplete = isComplete || n == nil
+			isInside := !isComplete && n.Pos() <= pos && pos < n.End()
 			if isInside {
 				path = append(path, n)
 			}

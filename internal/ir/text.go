@@ -25,7 +25,12 @@ type TextPart struct {
 }
 
 // ConstText returns the Text of the constant s.
-func ConstText(s string) Text { return Text{}.Concat(Text{{Value: s}}) }
+func ConstText(s string) Text {
+	if s == "" {
+		return Text{}
+	}
+	return Text{{Value: s}}
+}
 
 // UnknownText returns a Text that is one gap.
 func UnknownText() Text { return Text{{Unknown: true}} }
@@ -67,6 +72,9 @@ func (t Text) prefix() (s string, isWhole bool) {
 
 // String returns t with each gap shown as its location in braces, or as {?}.
 func (t Text) String() string {
+	if len(t) == 1 && !t[0].Unknown {
+		return t[0].Value
+	}
 	var b strings.Builder
 	for _, part := range t {
 		if part.Unknown {

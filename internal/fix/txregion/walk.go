@@ -573,7 +573,7 @@ func (f *frame) external(call *ast.CallExpr, fn *types.Func, info fix.Call) {
 		if info.Kind == catalog.Commit {
 			f.fail(call, "may end the transaction before the message is stored")
 		}
-	case fn != nil && (fn.FullName() == "(*sync.Mutex).Unlock" || fn.FullName() == "(*sync.RWMutex).Unlock"):
+	case fn != nil && fn.Name() == "Unlock" && (fn.FullName() == "(*sync.Mutex).Unlock" || fn.FullName() == "(*sync.RWMutex).Unlock"):
 		if f.unlock = call; f.isRegion && f.pending {
 			f.fail(call, early)
 		}

@@ -147,6 +147,10 @@ func (ev *textEvaluator) namedQuery(r defs.Result) string {
 	if text := ev.statements.named[r.Location]; text != "" {
 		return text
 	}
+	isCall := func(def defs.Value) bool { _, ok := def.SSA.(*ssa.Call); return ok }
+	if len(r.Keys) == 0 && !slices.ContainsFunc(r.Defs, isCall) {
+		return "" // there is no name, so the files need not be read
+	}
 	queries := ev.statements.visibleIn(ev.fn)
 	if len(queries) == 0 {
 		return ""

@@ -120,9 +120,8 @@ func (ev *textEvaluator) text(v defs.Value) ir.Text {
 		return texts[0]
 	case ev.sql && r.Location == "" && !v.Shared && !slices.ContainsFunc(r.Defs, func(d defs.Value) bool { return d.Shared }):
 		best := fullestVariant(texts)
-		ev.omitsStatement = ev.omitsStatement || slices.ContainsFunc(texts, func(t ir.Text) bool {
-			return verbOf(t) != verbOf(best)
-		})
+		verb := verbOf(best)
+		ev.omitsStatement = ev.omitsStatement || slices.ContainsFunc(texts, func(t ir.Text) bool { return verbOf(t) != verb })
 		return best
 	}
 	return ir.Text{{Unknown: true, Location: r.Location}}
@@ -130,10 +129,12 @@ func (ev *textEvaluator) text(v defs.Value) ir.Text {
 
 // verbOf returns the first word of t if that is a statement, or "".
 func verbOf(t ir.Text) string {
-	if !looksLikeSQL(t.SQL()) {
-		return ""
+	if looksLikeSQL(t.SQL()) {
+		for word := range strings.FieldsSeq(t.String()) {
+			return strings.ToUpper(word)
+		}
 	}
-	return strings.ToUpper(strings.Fields(t.String())[0])
+	return ""
 }
 
 // arithmetic matches the assignment of a sum or difference.

@@ -124,12 +124,20 @@ func Pack(instrs []Instr) Body {
 		}
 	}
 	names := map[string]int{}
-	for _, in := range instrs {
-		if in.Name != "" && names[in.Name] == 0 {
-			body.Names = append(body.Names, in.Name)
-			names[in.Name] = len(body.Names)
+	number := func(name string) int {
+		if name == "" {
+			return 0
 		}
-		put(int(in.Op), in.N, in.Node, names[in.Name], len(in.Args))
+		n, ok := names[name]
+		if !ok {
+			body.Names = append(body.Names, name)
+			n, names[name] = len(body.Names), len(body.Names)
+		}
+		return n
+	}
+	for i := range instrs {
+		in := &instrs[i]
+		put(int(in.Op), in.N, in.Node, number(in.Name), len(in.Args))
 		put(in.Args...)
 		put(len(in.Results))
 		for _, class := range in.Results {

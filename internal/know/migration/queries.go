@@ -3,6 +3,7 @@ package migration
 import (
 	"iter"
 	"path/filepath"
+	"regexp"
 	"strings"
 
 	"github.com/deliverylint/deliverylint/internal/base/limit"
@@ -44,9 +45,12 @@ func endings(file string) iter.Seq[string] {
 	}
 }
 
+// startsWithDDL matches most migrations, which are not worth parsing as queries.
+var startsWithDDL = regexp.MustCompile(`(?i)^(\s|--.*\n)*(create|alter|drop)\s+(table|(unique\s+)?index)\s`)
+
 // isOneQuery reports whether a script is a single statement that reads or changes rows.
 func isOneQuery(script string) bool {
-	if len(script) > limit.TextBytes.Max() {
+	if len(script) > limit.TextBytes.Max() || startsWithDDL.MatchString(script) {
 		return false
 	}
 	statements := sqltext.ParseText(script)

@@ -47,7 +47,8 @@ type lexer struct {
 }
 
 func lex(src string) []token {
-	l := &lexer{src: src, dialect: detectDialect(src)}
+	const bytesPerToken = 5 // in typical statements
+	l := &lexer{src: src, dialect: detectDialect(src), out: make([]token, 0, len(src)/bytesPerToken)}
 	for l.pos < len(src) {
 		l.step()
 	}

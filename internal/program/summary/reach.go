@@ -53,8 +53,11 @@ func (p *Table) markCallbackWrappers() {
 	for changed := true; changed; {
 		changed = false
 		for _, s := range slices.Backward(p.prog.Order) { // closures first
+			if p.reach[s].Has(ir.CallsParam) {
+				continue
+			}
 			for n := range p.prog.Funcs[s].Calls() {
-				if !p.reach[s].Has(ir.CallsParam) && n.Kind != ir.NodeGo &&
+				if n.Kind != ir.NodeGo &&
 					(callsGiven(n.Dynamic) || slices.ContainsFunc(n.Args, callsGiven) && p.AnyReaches(p.calls.Resolve(n).Symbols, ir.CallsParam)) {
 					p.reach[s], changed = p.reach[s]|ir.CallsParam, true
 				}
