@@ -18,8 +18,10 @@ func (w *Walker) withAge(act *activation, s *State, v *ir.Value, a value) value 
 	if !w.knowsTxs(s) || a.hasTx() || a.kind == session || isData(v) {
 		return a
 	}
-	if q := (ageQuery{w: w, act: act, s: s}); a.from != older && !q.isOlder(v) {
-		return a
+	if a.from != older {
+		if w.aging = (ageQuery{w: w, act: act, s: s, seen: w.aging.seen[:0]}); !w.aging.isOlder(v) {
+			return a
+		}
 	}
 	a.from = older
 	switch {
@@ -68,7 +70,7 @@ func (q *ageQuery) isOlder(v *ir.Value) bool {
 	case ir.ValueParam:
 		return q.isOlderInput(v, q.act.params)
 	case ir.ValueFree:
-		return q.isOlderInput(v, q.act.free) && !q.w.setters().isUntracked(v.LocationKey(q.act.f.Symbol))
+		return q.isOlderInput(v, q.act.free) && !q.w.setters().isUntrackedVariable(q.act.f, v)
 	case ir.ValueGlobal:
 		return !q.w.setters().isUntracked(v.Name) && !slices.ContainsFunc(q.s.Txs, Tx.adoptsHandles)
 	case ir.ValueField:

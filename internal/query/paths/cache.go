@@ -13,8 +13,10 @@ import (
 // A codeCache memoizes properties of the code that depend on neither a path nor a
 // rule. All walkers and chain searches of a program share one.
 type codeCache struct {
-	slices          memo.Map[sliceKey, funcSlice]
+	slices          memo.Map[sliceKey, *funcSlice]
 	poolFields      memo.Map[*ir.Value, bool]
+	channelKeys     memo.Map[*ir.Value, string]
+	callNames       memo.Map[*ir.Node, callName]
 	choosers        memo.Map[*ir.Func, bool]
 	setters         setterIndex
 	workers         memo.Map[*ir.Func, bool]
@@ -36,6 +38,17 @@ type funcSlice struct {
 	blocks  []cfg.LiveBlock
 	order   []int // see cfg.Order
 	unwired []cfg.Edge
+	// defers lists the defer statements. The bits of State.defers have the same order.
+	defers []*ir.Node
+	loops  map[int]loopFacts // by head
+}
+
+type loopFacts struct {
+	// receive and broker are the results of loopReceive.
+	receive *ir.Node
+	broker  string
+	// appends reports whether a block of the loop appends to a slice or map.
+	appends bool
 }
 
 type sliceKey struct {
@@ -44,11 +57,15 @@ type sliceKey struct {
 }
 
 // slice returns the blocks of f without the calls that cannot change a state.
-func (w *Walker) slice(f *ir.Func) funcSlice {
-	return w.cache.slices.Get(sliceKey{f, f == w.opts.Watch}, func(key sliceKey) funcSlice {
+func (w *Walker) slice(f *ir.Func) *funcSlice {
+	return w.cache.slices.Get(sliceKey{f, f == w.opts.Watch}, func(key sliceKey) *funcSlice {
 		observable := make([]bool, len(f.Nodes))
-		for i, n := range f.Nodes {
-			observable[i] = n != nil && (key.watched || w.isObservable(n))
+		var defers []*ir.Node
+		for n := range f.All() {
+			observable[n.ID] = key.watched || w.isObservable(n)
+			if n.Kind == ir.NodeDefer {
+				defers = append(defers, n)
+			}
 		}
 		blocks := cfg.Liveness(f, func(n cfg.LiveNode) bool {
 			if n.Out.Has(n.BoolKey()) && w.anyCallee(n.Node, w.choosesHandle) {
@@ -57,8 +74,27 @@ func (w *Walker) slice(f *ir.Func) funcSlice {
 			isUsed := n.Out.Has(cfg.ResultsKey(n.ID)) || !n.DataResult && n.Out.Has(n.ErrKey())
 			return observable[n.ID] || isUsed && len(w.Prog.Calls.Resolve(n.Node).Symbols) > 0
 		})
-		return funcSlice{blocks, cfg.Order(f), w.Prog.Calls.UnwiredEdges(f)}
+		return &funcSlice{blocks, cfg.Order(f), w.Prog.Calls.UnwiredEdges(f), defers, w.loopsOf(f)}
 	})
+}
+
+// loopsOf describes the loops of f, by their heads.
+func (w *Walker) loopsOf(f *ir.Func) map[int]loopFacts {
+	var loops map[int]loopFacts
+	for i := range f.Blocks {
+		for _, head := range f.Blocks[i].Loops {
+			l, ok := loops[head]
+			if !ok {
+				l.receive, l.broker = w.loopReceive(f, head)
+			}
+			if loops == nil {
+				loops = map[int]loopFacts{}
+			}
+			l.appends = l.appends || f.Blocks[i].Appends
+			loops[head] = l
+		}
+	}
+	return loops
 }
 
 // isObservable reports whether n may produce an event under some options.
@@ -79,6 +115,20 @@ func (w *Walker) isObservable(n *ir.Node) bool {
 			heuristic.GoroutineCall.Matches(n.Text) || heuristic.CallbackRunner.Matches(n.Text)
 	}
 	return callees.Entry != nil || w.Prog.Summary.AnyReaches(callees.Symbols, ^ir.Kinds(0)) || slices.ContainsFunc(callees.Symbols, w.Prog.Summary.IsRelevant)
+}
+
+// A callName holds what the name of a call suggests that it does, if its callee is out of sight.
+type callName struct{ waits, runsCallback, startsGoroutine, submitsToPool bool }
+
+func (w *Walker) nameOf(n *ir.Node) callName {
+	return w.cache.callNames.Get(n, func(n *ir.Node) callName {
+		return callName{
+			waits:           heuristic.WaitCall.Matches(n.Text),
+			runsCallback:    heuristic.CallbackRunner.Matches(n.Text),
+			startsGoroutine: heuristic.GoroutineCall.Matches(n.Text),
+			submitsToPool:   heuristic.PoolSubmitCall.Matches(n.Text),
+		}
+	})
 }
 
 // resolve returns the functions that n may call. One that the program lacks is nil.

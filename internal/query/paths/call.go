@@ -9,7 +9,6 @@ import (
 	"github.com/deliverylint/deliverylint/internal/ir/cfg"
 	"github.com/deliverylint/deliverylint/internal/ir/classify"
 	"github.com/deliverylint/deliverylint/internal/know/catalog"
-	"github.com/deliverylint/deliverylint/internal/know/heuristic"
 )
 
 // node runs one node on a state.
@@ -20,7 +19,7 @@ func (w *Walker) node(act *activation, s *State, n *ir.Node) []*State {
 	case ir.NodeGo:
 		w.goCall(act, s, n)
 	case ir.NodeDefer:
-		if i := deferIndex(act.f, n); !w.Limits.Exceeds(limit.DeferredCalls, i+1, act.f.Symbol) {
+		if i := slices.Index(act.record.code.defers, n); !w.Limits.Exceeds(limit.DeferredCalls, i+1, act.f.Symbol) {
 			s.defers |= 1 << i
 		}
 	case ir.NodeRunDefers:
@@ -37,31 +36,18 @@ func (w *Walker) node(act *activation, s *State, n *ir.Node) []*State {
 	return w.lists.of(s)
 }
 
-func deferIndex(f *ir.Func, n *ir.Node) int {
-	i := 0
-	for _, m := range f.Nodes[:n.ID] {
-		if m != nil && m.Kind == ir.NodeDefer {
-			i++
-		}
-	}
-	return i
-}
-
 // runDefers runs the calls deferred on this path in reverse order.
 func (w *Walker) runDefers(act *activation, s *State, run *ir.Node) []*State {
-	if ret := returnAfter(act.f, run); w.opts.ClassifyErrors && ret != nil && s.source(ret.Err) == ir.Yes && !s.failed {
-		s.failed, s.expected = true, false // the function is returning an error
+	if w.opts.ClassifyErrors && !s.failed {
+		if ret := returnAfter(act.f, run); ret != nil && s.source(ret.Err) == ir.Yes {
+			s.failed, s.expected = true, false // the function is returning an error
+		}
 	}
 	states := w.lists.of(s)
 	if s.defers == 0 {
 		return states
 	}
-	for id := len(act.f.Nodes) - 1; id >= 0; id-- {
-		n := act.f.Nodes[id]
-		if n == nil || n.Kind != ir.NodeDefer {
-			continue
-		}
-		i := deferIndex(act.f, n)
+	for i, n := range slices.Backward(act.record.code.defers) {
 		if i >= limit.DeferredCalls.Max() {
 			continue
 		}
@@ -74,14 +60,16 @@ func (w *Walker) runDefers(act *activation, s *State, run *ir.Node) []*State {
 			s.defers &^= 1 << i
 			next = append(next, w.call(act, s, n)...)
 		}
+		w.used = append(append(w.used[:0], states...), next...)
 		states = w.mergeStates(next)
+		w.pool.release(slices.DeleteFunc(w.used, func(t *State) bool { return t == s }), states) // s belongs to the caller
 	}
 	return states
 }
 
 // returnAfter returns the return node that ends the block of run, or nil.
 func returnAfter(f *ir.Func, run *ir.Node) *ir.Node {
-	at := f.BlockOf(run)
+	at := cfg.GraphOf(f).BlockOf(run)
 	if at < 0 {
 		return nil
 	}
@@ -124,7 +112,7 @@ func (w *Walker) call(act *activation, s *State, n *ir.Node) []*State {
 		if w.opts.Handoffs && len(n.ArgLineage) > 0 && IsHandlerCallback(w.Prog, act.f, n) {
 			return w.callback(act, s, n)
 		}
-		if w.opts.Handoffs && heuristic.WaitCall.Matches(n.Text) {
+		if w.opts.Handoffs && w.nameOf(n).waits {
 			w.emit(act, s, n, Event{Kind: Waited})
 		}
 		return w.unknownCall(act, s, n)
@@ -267,7 +255,8 @@ func typedArgument(n *ir.Node, callee *ir.Func, i int) value {
 // invoke walks a callee with given arguments.
 func (w *Walker) invoke(act *activation, s *State, n *ir.Node, t target, args []value) []*State {
 	s = w.applySetter(s, n, t, args)
-	if !w.relevant(t.f) {
+	record := w.recordOf(t.f)
+	if !record.isRelevant {
 		if w.isGetter(t.f, args) || w.knowsTxs(s) && w.choosesHandle(t.f) {
 			return w.walkGetter(act, s, n, t, args)
 		}
@@ -282,14 +271,14 @@ func (w *Walker) invoke(act *activation, s *State, n *ir.Node, t target, args []
 	for i, c := range t.cells {
 		bindCell(s, entry, c, i)
 	}
-	r := w.walkCall(act, t, entry, args, ids)
+	r := w.walkCall(act, t, record, entry, args, ids)
 	act.used |= r.used
 	act.run.addCall(s, n, r.run)
 	if r.losesTx && n.DataResult { // the result may hold it
 		act.losesTx, w.seesAllTxs = true, false
 	}
 	w.resolvePending(act, s, n, t, r)
-	w.liftObservations(act, s, n, t.f, r)
+	w.liftObservations(act, s, n, record, r)
 	w.trace.lift(act, s, n, r)
 	out := w.lists.push(len(r.returns))
 	for i := range r.returns {
@@ -317,11 +306,11 @@ func renameAll(in []value, ids renaming) []value {
 
 // walkCall returns the summary of a call of t in act. It renumbers the transactions in
 // args according to ids.
-func (w *Walker) walkCall(act *activation, t target, entry *State, args []value, ids renaming) *funcSummary {
+func (w *Walker) walkCall(act *activation, t target, record *funcRecord, entry *State, args []value, ids renaming) *funcSummary {
 	defer w.stack.cut(len(w.stack))
 	params := w.stack.push(len(t.f.Params))
 	w.bindParams(params, t.f, args, ids)
-	return w.walk(t, entry, params, renameAll(t.free, ids), false, act.async, narrowTree(act.tree, t.f.Package))
+	return w.walk(t, record, entry, params, renameAll(t.free, ids), false, act.async, narrowTree(act.tree, record.tree))
 }
 
 // bindParams sets out, the parameters of f, to args.
@@ -352,7 +341,7 @@ func (w *Walker) unknownCall(act *activation, s *State, n *ir.Node) []*State {
 	case n.ReturnsFunc: // an adapter, such as gin.WrapF, leaves the call to its result
 	case w.handsOff(act, s, n):
 		w.goCall(act, s, n)
-	case heuristic.CallbackRunner.Matches(n.Text):
+	case w.nameOf(n).runsCallback:
 		return w.runCallback(act, s, n)
 	case act.async && w.startsGoroutine(act, s, n): // the path has already left its caller
 		return w.runCallback(act, s, n)

@@ -12,6 +12,7 @@ import (
 // activation is the walk of one function from one entry state.
 type activation struct {
 	f      *ir.Func
+	record *funcRecord
 	params []value
 	free   []value
 	root   bool
@@ -34,12 +35,14 @@ type activation struct {
 	// resolved is the latest call whose declared targets were looked up, and callees holds them.
 	resolved *ir.Node
 	callees  []target
+	// indirect is the storage for the target of a function value, of which there is usually one.
+	indirect [1]target
 
 	// used holds the inherited bits of the path that the walk has read or cleared.
 	used Bits
 
-	// spent counts the steps of all walks of this specialization.
-	spent *int
+	// account is shared by all walks of this specialization.
+	account *account
 
 	observations localObservations
 	// iterations holds the joined states of each loop; see widen.
@@ -201,7 +204,7 @@ func orClass(a value, c catalog.Class, kept bool) value {
 
 func (w *Walker) evalField(act *activation, s *State, v *ir.Value) value {
 	if v.Name == "<-" {
-		if got := act.received(v.Of[0]); got.known() {
+		if got := w.received(act, v.Of[0]); got.known() {
 			return got
 		}
 	}

@@ -51,14 +51,7 @@ func (w *Walker) emitAll(act *activation, states []*State, n *ir.Node, kind Even
 }
 
 // relevant reports whether f may produce an event that the rule observes.
-func (w *Walker) relevant(f *ir.Func) bool {
-	is, ok := w.relevance[f]
-	if !ok {
-		is = w.hasEvents(f) && (w.opts.Ignore == nil || !w.opts.Ignore(f))
-		w.relevance[f] = is
-	}
-	return is
-}
+func (w *Walker) relevant(f *ir.Func) bool { return w.recordOf(f).isRelevant }
 
 // hasEvents reports whether f may produce an event that the options enable.
 func (w *Walker) hasEvents(f *ir.Func) bool {
@@ -165,13 +158,10 @@ func (w *Walker) emitSpawn(act *activation, s *State, n *ir.Node) {
 	w.emit(act, s, n, ev)
 }
 
-// emitNextDelivery notifies the rule if the edge is the back edge of a receive loop.
-func (w *Walker) emitNextDelivery(act *activation, s *State, from, to int) {
-	if !w.opts.Control || !slices.Contains(act.f.Blocks[from].Loops, to) || cfg.EndsLoop(act.f, to, from) {
-		return
-	}
-	if n, broker := w.loopReceive(act.f, to); n != nil {
-		w.emit(act, s, n, Event{Kind: NextDelivery, Broker: broker})
+// emitNextDelivery notifies the rule if the back edge from a block repeats a receive loop.
+func (w *Walker) emitNextDelivery(act *activation, s *State, from, head int) {
+	if l := act.record.code.loops[head]; w.opts.Control && l.receive != nil && !cfg.EndsLoop(act.f, head, from) {
+		w.emit(act, s, l.receive, Event{Kind: NextDelivery, Broker: l.broker})
 	}
 }
 

@@ -130,7 +130,7 @@ func (w *Walker) walkGetter(act *activation, s *State, n *ir.Node, t target, arg
 	for i, tx := range s.Txs {
 		back.set(i, tx.id)
 	}
-	r := w.walkCall(act, t, entry, args, ids)
+	r := w.walkCall(act, t, w.recordOf(t.f), entry, args, ids)
 	var out []*State
 	for _, e := range r.returns {
 		o := w.pool.clone(s)

@@ -5,7 +5,6 @@ import (
 
 	"github.com/deliverylint/deliverylint/internal/ir"
 	"github.com/deliverylint/deliverylint/internal/ir/cfg"
-	"github.com/deliverylint/deliverylint/internal/know/heuristic"
 	"github.com/deliverylint/deliverylint/internal/program/summary"
 )
 
@@ -29,7 +28,8 @@ func (w *Walker) goCall(act *activation, s *State, n *ir.Node) {
 // startsGoroutine reports whether the library call n runs its argument in another goroutine.
 func (w *Walker) startsGoroutine(act *activation, s *State, n *ir.Node) bool {
 	isFunc := func(a *ir.Value) bool { return len(w.funcTargets(w.eval(act, s, a))) > 0 }
-	return heuristic.GoroutineCall.Matches(n.Text) || heuristic.PoolSubmitCall.Matches(n.Text) && slices.ContainsFunc(n.Args, isFunc)
+	name := w.nameOf(n)
+	return name.startsGoroutine || name.submitsToPool && slices.ContainsFunc(n.Args, isFunc)
 }
 
 // spawnWorker walks a worker loop that is passed to a function such as
@@ -126,7 +126,7 @@ func (w *Walker) delegate(act *activation, s *State, n *ir.Node) []*State {
 		return nil
 	}
 	for i, v := range n.Sent() {
-		key := summary.ChannelKey(n.Args[i])
+		key := w.channelKey(n.Args[i])
 		takers := w.Prog.Summary.Receivers(key)
 		if key == "" || len(takers) == 0 {
 			continue
@@ -147,6 +147,10 @@ func (w *Walker) delegate(act *activation, s *State, n *ir.Node) []*State {
 		}
 	}
 	return nil
+}
+
+func (w *Walker) channelKey(channel *ir.Value) string {
+	return w.cache.channelKeys.Get(channel, summary.ChannelKey)
 }
 
 // receivesAfter reports whether f receives from a channel after n.
@@ -173,11 +177,11 @@ func (a value) holdsFunc() bool {
 
 // received returns the value that delegate sent on channel. It is stored after the
 // captured variables.
-func (act *activation) received(channel *ir.Value) value {
+func (w *Walker) received(act *activation, channel *ir.Value) value {
 	if len(act.free) <= len(act.f.Free) {
 		return value{}
 	}
-	if got := act.free[len(act.f.Free)]; got.name() == summary.ChannelKey(channel) {
+	if got := act.free[len(act.f.Free)]; got.name() == w.channelKey(channel) {
 		return got.elems()[0]
 	}
 	return value{}

@@ -35,12 +35,11 @@ func (l *loop) trackTxs(txs []Tx) {
 // dropSkippedItem clears per-witness bits at the end of an iteration that did not
 // append to the list that other iterations append to. The failed item was left out
 // of the batch.
-func (w *Walker) dropSkippedItem(act *activation, s *State, from, to int) {
-	if w.opts.AllWitnesses == 0 || !slices.Contains(act.f.Blocks[from].Loops, to) {
+func (w *Walker) dropSkippedItem(act *activation, s *State, head int) {
+	if w.opts.AllWitnesses == 0 {
 		return
 	}
-	adds := slices.ContainsFunc(act.f.Blocks, func(b ir.Block) bool { return b.Appends && slices.Contains(b.Loops, to) })
-	if adds && !s.appends {
+	if !s.appends && act.record.code.loops[head].appends {
 		act.clear(s, s.Local&w.opts.AllWitnesses)
 	}
 	s.appends = false

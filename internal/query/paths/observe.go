@@ -40,9 +40,8 @@ func (o *Observation) keyAt(site *ir.Node) observationKey {
 
 // observationSet holds the observations of a whole walk.
 type observationSet struct {
-	final   []Observation
-	roots   []rootObservations
-	callers map[*ir.Func]map[*ir.Func]bool // the call edges that were walked
+	final []Observation
+	roots []rootObservations
 }
 
 // rootObservations count only if the function turns out to have no caller.
@@ -79,14 +78,14 @@ func (w *Walker) observe(act *activation, o Observation) {
 }
 
 // liftObservations adds the open observations of callee, called at n, to act.
-func (w *Walker) liftObservations(act *activation, s *State, n *ir.Node, callee *ir.Func, r *funcSummary) {
+func (w *Walker) liftObservations(act *activation, s *State, n *ir.Node, callee *funcRecord, r *funcSummary) {
 	if w.opts.IsSite == nil {
 		return
 	}
-	if w.observed.callers[callee] == nil {
-		w.observed.callers[callee] = map[*ir.Func]bool{}
+	if callee.callers == nil {
+		callee.callers = map[*ir.Func]bool{}
 	}
-	w.observed.callers[callee][act.f] = true
+	callee.callers[act.f] = true
 	for _, o := range r.observations {
 		if !o.atSite {
 			o.OnErrorPath = o.OnErrorPath || s.onErrorPath()
@@ -107,10 +106,10 @@ func (s *observationSet) addRoot(f *ir.Func, r *funcSummary) {
 
 // isCalled reports whether another function in the source calls f, possibly through
 // synthetic wrappers.
-func (s *observationSet) isCalled(f *ir.Func, seen map[*ir.Func]bool) bool {
+func (w *Walker) isCalled(f *ir.Func, seen map[*ir.Func]bool) bool {
 	seen[f] = true
-	for caller := range s.callers[f] {
-		if !seen[caller] && (!caller.Synthetic || s.isCalled(caller, seen)) {
+	for caller := range w.records[f].callers {
+		if !seen[caller] && (!caller.Synthetic || w.isCalled(caller, seen)) {
 			return true
 		}
 	}
@@ -121,7 +120,7 @@ func (s *observationSet) isCalled(f *ir.Func, seen map[*ir.Func]bool) bool {
 func (w *Walker) Observations() []Observation {
 	all := slices.Clone(w.observed.final)
 	for _, root := range w.observed.roots {
-		if !w.observed.isCalled(root.f, map[*ir.Func]bool{}) {
+		if !w.isCalled(root.f, map[*ir.Func]bool{}) {
 			all = append(all, root.list...)
 		}
 	}

@@ -4,14 +4,13 @@ import (
 	"testing"
 
 	"github.com/deliverylint/deliverylint/internal/base/limit"
-	"github.com/deliverylint/deliverylint/internal/ir"
 )
 
 func TestLargeRecursionIsAbandoned(t *testing.T) {
 	for _, recursive := range []bool{false, true} {
 		var table summaryTable
-		f := new(ir.Func)
-		entry := func() *summaryEntry { return &summaryEntry{f: f, value: new(funcSummary), index: -1} }
+		record := new(funcRecord)
+		entry := func() *summaryEntry { return &summaryEntry{record: record, value: new(funcSummary), index: -1} }
 		root := entry()
 		table.solve(root, func() *funcSummary {
 			for range limit.RecursiveWalks.Max() + 1 {
@@ -24,8 +23,8 @@ func TestLargeRecursionIsAbandoned(t *testing.T) {
 			}
 			return new(funcSummary)
 		})
-		if table.abandoned[f] != recursive {
-			t.Errorf("recursive = %v, abandoned = %v", recursive, table.abandoned[f])
+		if record.isAbandoned != recursive {
+			t.Errorf("recursive = %v, abandoned = %v", recursive, record.isAbandoned)
 		}
 	}
 }

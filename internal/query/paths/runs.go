@@ -229,7 +229,7 @@ func recordRuns(p *model.Program, trustsHandlers bool) *recorder {
 			if hasTrusted && rec.escapes {
 				return
 			}
-			if !w.summaries.visited[f] && selects(f) { // its callers are out of sight
+			if !w.isVisited(f) && selects(f) { // its callers are out of sight
 				_, isDeclared := p.Handlers.Declared(f.Symbol)
 				w.seesAllTxs = seesAllTxs && p.IR.Whole && !isDeclared
 				w.walkRoot(f, nil)

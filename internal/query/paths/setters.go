@@ -59,6 +59,11 @@ func (index *setterIndex) isUntrackedField(v *ir.Value) bool {
 	return index.holders[v.Owner] && index.untracked[v.FieldKey()]
 }
 
+// isUntrackedVariable is isUntracked for a variable that f has captured. Only f itself is recorded as assigning it.
+func (index *setterIndex) isUntrackedVariable(f *ir.Func, v *ir.Value) bool {
+	return len(f.Reassigns) > 0 && index.untracked[v.LocationKey(f.Symbol)]
+}
+
 // isSetter reports whether f may assign a transaction to a location.
 func (index *setterIndex) isSetter(f *ir.Func) bool {
 	return slices.ContainsFunc(f.Reassigns, func(r ir.Reassignment) bool { return index.bits[r.Key] != 0 })

@@ -12,10 +12,19 @@ func (s *stack[E]) push(n int) []E {
 }
 
 // of is like push, but copies the given elements.
-func (s *stack[E]) of(elems ...E) []E { return s.concat(nil, elems) }
+func (s *stack[E]) of(elems ...E) []E {
+	start := len(*s)
+	for _, e := range elems {
+		*s = append(*s, e)
+	}
+	return (*s)[start:len(*s):len(*s)]
+}
 
-// concat is like push, but copies the elements of a and b.
+// concat returns the elements of a and b. Unless a is empty, it copies them to a new list.
 func (s *stack[E]) concat(a, b []E) []E {
+	if len(a) == 0 {
+		return b
+	}
 	start := len(*s)
 	*s = append(append(*s, a...), b...)
 	return (*s)[start:len(*s):len(*s)]

@@ -50,26 +50,12 @@ type scopedBit struct {
 	bit Bits
 }
 
-// An outcome is the known state of a key. States hold many, so it is smaller than an [ir.Key].
-type outcome struct {
-	index  int32
-	kind   ir.KeyKind
-	isBool bool
-	out    ir.Outcome
-}
-
-func newOutcome(k ir.Key, out ir.Outcome) outcome {
-	return outcome{int32(k.Index), k.Kind, k.Bool, out}
-}
-
-func (o outcome) key() ir.Key { return ir.Key{Kind: o.kind, Bool: o.isBool, Index: int(o.index)} }
-
 // State is the abstract state of one path through a function. Local bits were set
 // in the function or its callees, and Inherited bits before it was entered.
 type State struct {
 	Local, Inherited Bits
 	Txs              []Tx
-	outcomes         []outcome
+	outcomes         outcomes
 	defers           uint64
 	vals             []nodeVals
 	loops            []loop
@@ -135,10 +121,15 @@ func (s *State) assign(t *State) *State {
 	return s
 }
 
-// overwrite makes *to a copy of from. Most lists of a state are empty, and cost nothing here.
+// overwrite makes *to a copy of from. The lists of a state are so short that a loop beats the built-in copy.
 func overwrite[S ~[]E, E any](to *S, from S) {
-	if *to = (*to)[:0]; len(from) > 0 {
-		*to = append(*to, from...)
+	if cap(*to) < len(from) {
+		*to = slices.Clone(from)
+		return
+	}
+	*to = (*to)[:len(from)]
+	for i := range *to {
+		(*to)[i] = from[i]
 	}
 }
 
@@ -231,9 +222,11 @@ func (s *State) witnessOf(tx int, b Bits) (Witness, bool) {
 	return Witness{}, false
 }
 
-func (s *State) txIndex(id int) int {
-	for i := range s.Txs {
-		if s.Txs[i].id == id {
+func (s *State) txIndex(id int) int { return indexOfTx(s.Txs, id) }
+
+func indexOfTx(txs []Tx, id int) int {
+	for i := range txs {
+		if txs[i].id == id {
 			return i
 		}
 	}
@@ -291,30 +284,16 @@ func (s *State) close(tx int) {
 	s.witness.drop(func(k scopedBit) bool { return int(k.tx) == id })
 }
 
-func (s *State) outcomeOf(k ir.Key) ir.Outcome {
-	for _, o := range s.outcomes {
-		if o.key() == k {
-			return o.out
-		}
-	}
-	return ir.Unknown
-}
+func (s *State) outcomeOf(k ir.Key) ir.Outcome { return s.outcomes.of(k) }
 
-func (s *State) setOutcome(k ir.Key, o ir.Outcome) {
-	switch i, found := s.findOutcome(k); {
-	case found && o == ir.Unknown:
-		s.outcomes = slices.Delete(s.outcomes, i, i+1)
-	case found:
-		s.outcomes[i].out = o
-	case o != ir.Unknown && k.IsTracked():
-		s.outcomes = slices.Insert(s.outcomes, i, newOutcome(k, o))
-	}
-}
+func (s *State) setOutcome(k ir.Key, o ir.Outcome) { s.outcomes.set(k, o) }
 
 // dropDead drops the outcomes and call results that are not live.
 func (s *State) dropDead(live cfg.KeySet) {
-	s.outcomes = slices.DeleteFunc(s.outcomes, func(o outcome) bool { return !live.Has(o.key()) })
-	s.vals = slices.DeleteFunc(s.vals, func(v nodeVals) bool { return !live.Has(cfg.ResultsKey(v.node)) })
+	s.outcomes.keep(func(k ir.Key) bool { return live.Has(k) })
+	if len(s.vals) > 0 {
+		s.vals = slices.DeleteFunc(s.vals, func(v nodeVals) bool { return !live.Has(cfg.ResultsKey(v.node)) })
+	}
 }
 
 func (s *State) val(node, result int) value {
@@ -327,27 +306,36 @@ func (s *State) val(node, result int) value {
 }
 
 func (s *State) setVals(node int, of []value) {
-	s.vals = slices.DeleteFunc(s.vals, func(v nodeVals) bool { return v.node == node })
-	if slices.ContainsFunc(of, value.isInformative) {
-		i, _ := slices.BinarySearchFunc(s.vals, node, func(v nodeVals, node int) int { return v.node - node })
+	i := 0
+	for i < len(s.vals) && s.vals[i].node < node {
+		i++
+	}
+	switch isSet := i < len(s.vals) && s.vals[i].node == node; {
+	case !slices.ContainsFunc(of, value.isInformative):
+		if isSet {
+			s.vals = slices.Delete(s.vals, i, i+1)
+		}
+	case isSet:
+		s.vals[i].of = of
+	default:
 		s.vals = slices.Insert(s.vals, i, nodeVals{node, of})
 	}
 }
 
-// keyCode returns a number that identifies k.
-func keyCode(k ir.Key) int { return k.Index<<9 | int(k.Kind)<<1 | ir.Btoi(k.Bool) }
-
-// key returns the digest of s without its witnesses and the ignored bits.
+// key returns the digest of s without its witnesses and the ignored bits. It is computed for
+// each state at each step, so small fields share a word.
 func (s *State) key(ignored Bits) digest {
-	d := digest(0).bits(s.Local&^ignored, s.Inherited&^ignored).add(s.defers).flags(s.failed, s.expected, s.appends)
-	d = d.int(len(s.Txs)<<16 | len(s.loops)<<8 | len(s.vals))
-	for _, t := range s.Txs {
-		d = d.int(t.id).int(t.nested).flags(t.Outer, t.implicit, t.inNewSession, t.onConn, t.mayNest)
-		d = d.bits(t.Local&^ignored, t.Inherited&^ignored)
-		d = d.add(uint64(t.keptIn)<<32 | uint64(t.mayBeKeptIn)).add(uint64(t.begun)).int(int(t.unit))
+	d := digest(0).bits(s.Local&^ignored, s.Inherited&^ignored).add(s.defers)
+	d = d.int(len(s.vals)<<16 | len(s.loops)<<8 | len(s.Txs)<<3 | ir.Btoi(s.failed)<<2 | ir.Btoi(s.expected)<<1 | ir.Btoi(s.appends))
+	for i := range s.Txs {
+		t := &s.Txs[i]
+		flags := ir.Btoi(t.Outer)<<4 | ir.Btoi(t.implicit)<<3 | ir.Btoi(t.inNewSession)<<2 | ir.Btoi(t.onConn)<<1 | ir.Btoi(t.mayNest)
+		d = d.int(t.id<<24|t.nested<<16|int(t.unit)<<8|flags).bits(t.Local&^ignored, t.Inherited&^ignored)
+		d = d.add(uint64(t.keptIn)<<32 | uint64(t.mayBeKeptIn)).add(uint64(t.begun))
 	}
-	for _, l := range s.loops {
-		d = d.int(l.head).bits(l.before&^ignored, l.earlier&^ignored).int(len(l.txs))
+	for i := range s.loops {
+		l := &s.loops[i]
+		d = d.int(l.head<<8|len(l.txs)).bits(l.before&^ignored, l.earlier&^ignored)
 		for _, t := range l.txs {
 			d = d.int(t.id).bits(t.before&^ignored, t.earlier&^ignored)
 		}
@@ -356,7 +344,7 @@ func (s *State) key(ignored Bits) digest {
 		d = d.int(v.node).values(v.of)
 	}
 	for _, o := range s.outcomes {
-		d = d.int(keyCode(o.key())<<2 | int(o.out))
+		d = d.int(o.code()<<2 | int(o.out))
 	}
 	return d
 }
@@ -366,7 +354,7 @@ func (s *State) key(ignored Bits) digest {
 // Comparisons are forgotten on back edges.
 func (s *State) assumeMatch(b *ir.Block, succ int) bool {
 	if slices.Contains(b.Loops, b.Succs[succ]) {
-		s.outcomes = slices.DeleteFunc(s.outcomes, func(o outcome) bool { return o.kind == ir.KeyCase })
+		s.outcomes.keep(func(k ir.Key) bool { return k.Kind != ir.KeyCase })
 	}
 	if b.If == nil || len(b.If.Excludes) == 0 || succ != b.If.CaseSide {
 		return true
@@ -378,11 +366,6 @@ func (s *State) assumeMatch(b *ir.Block, succ int) bool {
 		s.setOutcome(k, ir.No)
 	}
 	return true
-}
-
-// findOutcome returns the index at which k is or belongs in s.outcomes, and whether it is there.
-func (s *State) findOutcome(k ir.Key) (int, bool) {
-	return slices.BinarySearchFunc(s.outcomes, k, func(x outcome, k ir.Key) int { return keyCode(x.key()) - keyCode(k) })
 }
 
 func (s *State) source(src ir.OutcomeSource) ir.Outcome {
@@ -401,8 +384,11 @@ func (s *State) source(src ir.OutcomeSource) ir.Outcome {
 
 // assignPhis performs the phi assignments of b, in parallel, for the edge from pred.
 func (s *State) assignPhis(b *ir.Block, pred int) {
+	if len(b.Phis) == 0 {
+		return
+	}
 	edge := slices.Index(b.Preds, pred)
-	if edge < 0 || len(b.Phis) == 0 {
+	if edge < 0 {
 		return
 	}
 	outcomes := make([]ir.Outcome, len(b.Phis))

@@ -21,41 +21,31 @@ func specialization(d digest, values []value) digest {
 	return d
 }
 
-// A summaryKey identifies a function with its abstract arguments.
-type summaryKey struct {
-	f       *ir.Func
-	context digest
-}
-
-// A summaryTable memoizes function summaries.
+// A summaryTable computes the summaries, which the records of their functions hold.
 //
 // Recursive functions are solved by iteration. A call of a summary in progress uses
 // its previous value, initially one without exits. The strongly connected components
 // of summaries are found as in Tarjan's algorithm, and each is walked again until
 // none of the values that it used in this way grows.
 type summaryTable struct {
-	memo     map[summaryKey]*summaryList
-	contexts map[summaryKey]int // number of entries, by specialization
-	visited  map[*ir.Func]bool
-	// buildsTrees holds the functions that have exceeded [limit.ResultShapes].
-	buildsTrees map[*ir.Func]bool
-
 	depth    int             // walks in progress
 	unsolved []*summaryEntry // Tarjan's stack
 	low      int             // the lowest index in unsolved that the current walk has used
 
-	recursiveWalks int               // counted since the outermost walk began
-	abandoned      map[*ir.Func]bool // functions for which no more summaries are computed
+	recursiveWalks int // counted since the outermost walk began
 }
 
-// A summaryList holds the summaries of one summaryKey for different entry states.
+// A summaryList holds the summaries of a function with the same abstract arguments, for different entry states.
 type summaryList struct {
 	inputs  stateSet
 	entries []*summaryEntry
 }
 
 type summaryEntry struct {
-	f      *ir.Func
+	// inherited holds the bits of input, and used those that matter: all of them until it is solved.
+	inherited, used Bits
+
+	record *funcRecord
 	input  *State
 	value  *funcSummary
 	solved bool
@@ -84,11 +74,10 @@ func (e *summaryEntry) recordExits(r *funcSummary) (grown bool) {
 // function does not use, or nil.
 func (l *summaryList) find(s *State) *summaryEntry {
 	for _, e := range l.entries {
-		in, used := e.input, allBits
-		if e.solved {
-			used = e.value.used
+		if (e.inherited^s.Inherited)&e.used != 0 {
+			continue
 		}
-		if (in.Inherited^s.Inherited)&used == 0 && in.Local == s.Local && slices.Equal(in.Txs, s.Txs) && slices.Equal(in.outcomes, s.outcomes) {
+		if in := e.input; in.Local == s.Local && slices.Equal(in.Txs, s.Txs) && slices.Equal(in.outcomes, s.outcomes) {
 			return e
 		}
 	}
@@ -113,7 +102,9 @@ func (t *summaryTable) solve(e *summaryEntry, walk func() *funcSummary) *funcSum
 			component := t.unsolved[index:]
 			solved := !slices.ContainsFunc(component, func(e *summaryEntry) bool { return e.outdated })
 			for _, member := range component {
-				member.solved, member.index = solved, -1
+				if member.solved, member.index = solved, -1; solved {
+					member.used = member.value.used
+				}
 			}
 			t.unsolved = t.unsolved[:index]
 		}
@@ -134,11 +125,8 @@ func (t *summaryTable) isUnsolved(r *funcSummary) bool {
 func (t *summaryTable) countWalk(recursive bool) {
 	switch {
 	case t.recursiveWalks >= limit.RecursiveWalks.Max():
-		if t.abandoned == nil {
-			t.abandoned = map[*ir.Func]bool{}
-		}
 		for _, e := range t.unsolved {
-			t.abandoned[e.f] = true
+			e.record.isAbandoned = true
 		}
 		t.recursiveWalks = 0
 	case t.depth >= limit.CallDepth.Max():
@@ -155,7 +143,7 @@ type funcSummary struct {
 	input   *State
 	exits   []exit // nil once the walk is complete
 	returns []exitSummary
-	endings []ending
+	endings []ending // only of a root
 	// skipsLatest reports whether a successful exit has none of the bits whose latest
 	// witness is kept.
 	skipsLatest  bool
@@ -171,6 +159,14 @@ type ending struct {
 	local            Bits
 	err              ir.Outcome
 	failed, expected bool
+}
+
+func endingsOf(exits []exit) []ending {
+	endings := make([]ending, len(exits))
+	for i, e := range exits {
+		endings[i] = ending{e.state.Local, e.err, e.failed, e.expected}
+	}
+	return endings
 }
 
 // exit is one abstract state in which a function returns.
@@ -198,9 +194,11 @@ type exitSummary struct {
 
 type exitDetails struct {
 	txs   []Tx
-	cells []outcome // of the captured variables
+	cells outcomes // of the captured variables
 	vals  []value
 }
+
+var noDetails = new(exitDetails)
 
 // describe reports whether d holds the details of e.
 func (d *exitDetails) describe(e exit) bool {
@@ -210,11 +208,11 @@ func (d *exitDetails) describe(e exit) bool {
 // summarize returns the summaries of exits.
 func summarize(exits ...exit) []exitSummary {
 	out := make([]exitSummary, len(exits))
-	var details *exitDetails
+	details := noDetails
 	var witness witnesses
 	for i, e := range exits {
 		s := e.state
-		if details == nil || !details.describe(e) {
+		if !details.describe(e) {
 			details = &exitDetails{slices.Clone(s.Txs), slices.Clone(s.outcomes), e.vals}
 		}
 		if !slices.Equal(witness, s.witness) {
@@ -246,11 +244,11 @@ func (w *Walker) widenResult(act *activation, a value) value {
 	if a.kind != record || a.depth() < 2 || a.holdsTx() || a.handle().known() {
 		return a
 	}
-	if !w.summaries.buildsTrees[act.f] && !slices.Contains(act.shapes, a.digest()) {
+	if !act.record.buildsTrees && !slices.Contains(act.shapes, a.digest()) {
 		act.shapes = append(act.shapes, a.digest())
-		w.summaries.buildsTrees[act.f] = w.Limits.Exceeds(limit.ResultShapes, len(act.shapes), act.f.Symbol)
+		act.record.buildsTrees = w.Limits.Exceeds(limit.ResultShapes, len(act.shapes), act.f.Symbol)
 	}
-	if w.summaries.buildsTrees[act.f] {
+	if act.record.buildsTrees {
 		return value{}
 	}
 	return a
@@ -268,7 +266,7 @@ func (w *Walker) exit(act *activation, s *State, n *ir.Node, r *funcSummary, see
 	s.vals, s.defers, s.loops = s.vals[:0], 0, s.loops[:0]
 	w.closeLeaks(act, &e)
 	// The function that created a closure reads its captured variables.
-	s.outcomes = slices.DeleteFunc(s.outcomes, func(o outcome) bool { return o.kind != ir.KeyFree })
+	s.outcomes.keep(func(k ir.Key) bool { return k.Kind == ir.KeyFree })
 	switch i, grown := seen.add(s, e.results().flags(e.failed, e.expected), &w.opts); {
 	case !grown:
 		r.exits[i].state.witness.merge(s.witness, w.opts.AllWitnesses)
@@ -375,13 +373,13 @@ func (w *Walker) applyExit(act *activation, s *State, n *ir.Node, cells []*ir.Va
 	w.importWitnesses(out, act, n, -1, -1, e, s.Local, kept)
 	var back renaming
 	for i, tx := range s.Txs {
-		j := e.state().txIndex(i)
+		j := indexOfTx(e.txs, i)
 		k := out.txIndex(tx.id)
 		if j < 0 {
 			out.close(k)
 			continue
 		}
-		in := e.txs[j]
+		in := &e.txs[j]
 		lost := r.input.Txs[i].Inherited &^ in.Inherited
 		out.Txs[k].Local, out.Txs[k].Inherited = tx.Local&^lost|in.Local&^kept, tx.Inherited&^lost
 		out.Txs[k].keptIn, out.Txs[k].mayBeKeptIn = in.keptIn, in.mayBeKeptIn
@@ -389,12 +387,13 @@ func (w *Walker) applyExit(act *activation, s *State, n *ir.Node, cells []*ir.Va
 		back.set(i, tx.id)
 		w.importWitnesses(out, act, n, tx.id, i, e, tx.Local, kept)
 	}
-	for _, in := range e.txs {
+	for i := range e.txs {
+		in := &e.txs[i]
 		if in.id < len(s.Txs) {
 			continue
 		}
 		k := w.openTx(act, out, in.Outer)
-		begun := in
+		begun := *in
 		begun.id, begun.nested = out.Txs[k].id, 0
 		if act.run != nil && !in.Outer {
 			if w.summaries.isUnsolved(r) { // each round of a recursion would add a call, and it would never converge
@@ -414,7 +413,7 @@ func (w *Walker) applyExit(act *activation, s *State, n *ir.Node, cells []*ir.Va
 	}
 	out.setOutcome(n.ErrKey(), e.err)
 	out.setOutcome(n.BoolKey(), e.bool)
-	returnCells(out, cells, e.state())
+	returnCells(out, cells, e.cells)
 	return out
 }
 
@@ -427,6 +426,9 @@ func (w *Walker) importWitnesses(out *State, act *activation, n *ir.Node, id, in
 		if int(x.tx) == innerID {
 			offered |= x.bit &^ kept
 		}
+	}
+	if offered == 0 {
+		return
 	}
 	if id < 0 {
 		merged = offered & w.opts.AllWitnesses
@@ -452,10 +454,10 @@ func (w *Walker) importWitnesses(out *State, act *activation, n *ir.Node, id, in
 }
 
 // returnCells carries what a closure assigned to captured variables back.
-func returnCells(out *State, cells []*ir.Value, in *State) {
+func returnCells(out *State, cells []*ir.Value, in outcomes) {
 	for i, c := range cells {
 		for _, isBool := range []bool{false, true} {
-			o := in.outcomeOf(ir.Key{Kind: ir.KeyFree, Index: i, Bool: isBool})
+			o := in.of(ir.Key{Kind: ir.KeyFree, Index: i, Bool: isBool})
 			out.setOutcome(c.VariableKey(isBool), o)
 		}
 	}
@@ -471,14 +473,12 @@ func (w *Walker) privateBits(f *ir.Func, local Bits, r *funcSummary) Bits {
 
 // summarizeExits replaces the exits of r with the smaller forms that outlive its walk.
 func (w *Walker) summarizeExits(f *ir.Func, r *funcSummary) {
-	r.endings = make([]ending, 0, len(r.exits))
 	for _, e := range r.exits {
 		bits := e.state.Local
 		for _, t := range e.state.Txs {
 			bits |= t.Local
 		}
 		r.skipsLatest = r.skipsLatest || e.err != ir.Yes && !e.failed && bits&w.opts.LatestWitness == 0
-		r.endings = append(r.endings, ending{e.state.Local, e.err, e.failed, e.expected})
 	}
 	r.returns, r.exits = summarize(w.exitsForCallers(f, r)...), nil
 }

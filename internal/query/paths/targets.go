@@ -24,30 +24,24 @@ type target struct {
 	variant *variant
 }
 
+// targets returns the callees of n. The list must not be modified, and is valid until the next call for act.
 func (w *Walker) targets(act *activation, s *State, n *ir.Node) []target {
 	if n.Dynamic != nil {
+		buffer := act.indirect[:0]
 		if n.Dynamic.Kind == ir.ValueClosure {
 			a := w.eval(act, s, n.Dynamic)
 			if f := w.Prog.IR.Funcs[a.name()]; f != nil {
-				return []target{{f: f, free: a.elems(), cells: n.Dynamic.Of}}
+				return append(buffer, target{f: f, free: a.elems(), cells: n.Dynamic.Of})
 			}
 		}
 		fn := w.eval(act, s, n.Dynamic)
-		if t := w.funcTargets(fn); len(t) > 0 {
+		if t := w.appendFuncTargets(buffer, fn); len(t) > 0 {
 			return s.agedLike(fn, t)
 		}
-		var possible []target
-		if f := w.Prog.Calls.SoleFunc(n.Dynamic); f != nil && !w.isDispatch(f) {
-			possible = []target{{f: f}}
-		} else {
-			possible = inTree(w.symbolTargets(w.Prog.Calls.DirectFuncs(n.Dynamic, act.f.Symbol)), act.tree)
-		}
+		possible := append(buffer, w.declaredAt(act, n)...)
 		return s.agedLike(fn, slices.DeleteFunc(possible, func(t target) bool { return w.missesUnit(s, t.f) }))
 	}
-	if act.resolved != n {
-		act.resolved, act.callees = n, w.cache.callees.Get(callInTree{ir.Call{Func: act.f, Node: n}, act.tree}, w.declaredTargets)
-	}
-	out := act.callees
+	out := w.declaredAt(act, n)
 	if n.Iface != "" && len(out) > 1 && len(n.Args) > 0 {
 		recv := w.eval(act, s, n.Args[0])
 		out = filterByHandle(filterByType(out, recv), recv)
@@ -71,8 +65,22 @@ type callInTree struct {
 	tree string
 }
 
-// declaredTargets returns the callees of a static or interface call.
+// declaredAt is like declaredTargets, but remembers its results.
+func (w *Walker) declaredAt(act *activation, n *ir.Node) []target {
+	if act.resolved != n {
+		act.resolved, act.callees = n, w.cache.callees.Get(callInTree{ir.Call{Func: act.f, Node: n}, act.tree}, w.declaredTargets)
+	}
+	return act.callees
+}
+
+// declaredTargets returns the callees that a call has on any path.
 func (w *Walker) declaredTargets(call callInTree) []target {
+	if fn := call.Node.Dynamic; fn != nil {
+		if f := w.Prog.Calls.SoleFunc(fn); f != nil && !w.isDispatch(f) {
+			return []target{{f: f}}
+		}
+		return inTree(w.symbolTargets(w.Prog.Calls.DirectFuncs(fn, call.Func.Symbol)), call.tree)
+	}
 	r := w.Prog.Calls.Resolve(call.Node)
 	out := w.symbolTargets(r.Symbols)
 	for i := range out {
@@ -151,11 +159,11 @@ func internalTree(pkg string) string {
 	return pkg[:strings.LastIndex(pkg, dir)]
 }
 
-// narrowTree returns the internal tree of a path after it enters pkg. A path stays
-// in its service while it passes through shared packages.
-func narrowTree(tree, pkg string) string {
-	if t := internalTree(pkg); isWithin(t, tree) || tree == "" {
-		return t
+// narrowTree returns the internal tree of a path after it enters a package of the tree next.
+// A path stays in its service while it passes through shared packages.
+func narrowTree(tree, next string) string {
+	if isWithin(next, tree) || tree == "" {
+		return next
 	}
 	return tree
 }
@@ -237,20 +245,20 @@ func (w *Walker) reaches(t target, k ir.Kinds) bool {
 	return ir.KindOf(t.effect).Has(k)
 }
 
-func (w *Walker) funcTargets(a value) []target {
+func (w *Walker) funcTargets(a value) []target { return w.appendFuncTargets(nil, a) }
+
+func (w *Walker) appendFuncTargets(out []target, a value) []target {
 	switch a.kind {
 	case closure:
 		if f := w.Prog.IR.Funcs[a.name()]; f != nil {
-			return []target{{f: f, free: a.elems()}}
+			out = append(out, target{f: f, free: a.elems()})
 		}
 	case oneOf:
-		var out []target
 		for _, x := range a.elems() {
-			out = append(out, w.funcTargets(x)...)
+			out = w.appendFuncTargets(out, x)
 		}
-		return out
 	}
-	return nil
+	return out
 }
 
 // SameService reports whether packages a and b may belong to one service, judging

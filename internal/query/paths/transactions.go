@@ -97,17 +97,17 @@ func (t *Transactions) Share(a, b []ir.Call) Sharing {
 		runs = t.entered(runs, a[0].Node, a[1].Func)
 		a, b = a[1:], b[1:]
 	}
-	found := map[Sharing]bool{}
-	placeA, placeB := t.placements(a), t.placements(b)
+	var found [Apart + 1]bool
+	placerA, placerB := t.placerOf(a), t.placerOf(b)
 	for _, r := range runs {
-		if x, y := placeA(r), placeB(r); len(x) > 0 && len(y) > 0 {
+		if x, y := placerA.in(r), placerB.in(r); len(x) > 0 && len(y) > 0 {
 			found[compare(x, y)] = true
 		}
 	}
 	switch {
 	case found[Apart] && !found[Together]:
 		return Apart
-	case found[Together] && len(found) == 1:
+	case found[Together] && !found[Apart] && !found[MayShare]:
 		return Together
 	}
 	return MayShare
@@ -165,50 +165,64 @@ func (t *Transactions) Feasible(path []ir.Call) []ir.Call {
 
 func (t *Transactions) inAllContexts(path []ir.Call) (all placements) {
 	if len(path) > 0 {
-		place := t.placements(path)
+		p := t.placerOf(path)
 		for _, r := range t.runs[path[0].Func] {
-			all.add(place(r)...)
+			all.add(p.in(r)...)
 		}
 	}
 	return all
 }
 
-// placements returns a function that places the statement at the end of path, given a run of its first function.
-func (t *Transactions) placements(path []ir.Call) func(*run) placements {
-	type position struct {
-		run   *run
-		depth int
-	}
-	known := map[position]placements{}
-	var from func(r *run, depth int) placements
-	from = func(r *run, depth int) placements {
-		out, ok := known[position{r, depth}]
-		at := r.steps[path[depth].Node]
-		switch {
-		case ok, at == nil:
-			return out
-		case depth == len(path)-1 && len(at.commits) > 0:
-			return at.commits
-		case depth == len(path)-1:
-			return at.own
-		}
-		for _, route := range t.routes(at, path[depth+1].Func) {
-			inner := from(route[len(route)-1].callee, depth+1)
-			for i := len(route) - 1; i >= 0; i-- {
-				inner = route[i].lift(inner)
-			}
-			out.add(inner...)
-		}
-		known[position{r, depth}] = out
-		return out
-	}
-	var calls digest
+// A placer places the statement at the end of a path.
+type placer struct {
+	*Transactions
+	path  []ir.Call
+	calls digest // of path
+	known map[position]placements
+}
+
+// A position is a run of the function at some depth of a path.
+type position struct {
+	run   *run
+	depth int
+}
+
+func (t *Transactions) placerOf(path []ir.Call) placer {
+	p := placer{Transactions: t, path: path}
 	for _, at := range path {
-		calls = calls.add(maphash.Comparable(hashSeed, at))
+		p.calls = p.calls.add(maphash.Comparable(hashSeed, at))
 	}
-	return func(r *run) placements {
-		return t.knownPlaces.Get(pathKey{r, calls}, func(pathKey) placements { return from(r, 0) })
+	return p
+}
+
+// in returns the placements of the statement, given a run of the first function.
+func (p *placer) in(r *run) placements {
+	return p.knownPlaces.Get(pathKey{r, p.calls}, func(pathKey) placements { return p.from(r, 0) })
+}
+
+func (p *placer) from(r *run, depth int) placements {
+	out, ok := p.known[position{r, depth}]
+	at := r.steps[p.path[depth].Node]
+	switch {
+	case ok, at == nil:
+		return out
+	case depth == len(p.path)-1 && len(at.commits) > 0:
+		return at.commits
+	case depth == len(p.path)-1:
+		return at.own
 	}
+	for _, route := range p.routes(at, p.path[depth+1].Func) {
+		inner := p.from(route[len(route)-1].callee, depth+1)
+		for i := len(route) - 1; i >= 0; i-- {
+			inner = route[i].lift(inner)
+		}
+		out.add(inner...)
+	}
+	if p.known == nil {
+		p.known = map[position]placements{}
+	}
+	p.known[position{r, depth}] = out
+	return out
 }
 
 // entered returns the runs of f that n leads to from runs.

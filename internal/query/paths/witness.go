@@ -192,7 +192,17 @@ func (ws witnesses) all(bit Bits) []*lazyWitness {
 }
 
 func (ws *witnesses) drop(gone func(scopedBit) bool) {
-	*ws = slices.DeleteFunc(*ws, func(x bitWitness) bool { return gone(x.scopedBit) })
+	n := 0
+	for i, x := range *ws {
+		if gone(x.scopedBit) {
+			continue
+		}
+		if n < i {
+			(*ws)[n] = x
+		}
+		n++
+	}
+	*ws = (*ws)[:n]
 }
 
 // syntheticPrefix returns the number of leading frames without a source position,
