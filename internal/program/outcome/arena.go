@@ -6,21 +6,25 @@ import "sync"
 // The next run reuses the memory, which spares a fifth of all allocation in a large module.
 // Nothing that outlives [run.execute] may therefore refer to a state, a frame or a value.
 type arena struct {
-	states   slab[state]
-	frames   slab[frame]
-	calls    slab[call]
-	pages    slab[page]
-	values   slab[value]
-	memories slab[*page]
-	lists    slab[*value]
+	states      slab[state]
+	frames      slab[frame]
+	calls       slab[call]
+	activations slab[activation]
+	pages       slab[page]
+	values      slab[value]
+	memories    slab[*page]
+	lists       slab[*value]
+	stateLists  slab[*state]
+	arrivals    slab[arrival]
 
+	// objects and symbols assign the slots of state.heap and state.facts.
 	objects, symbols directory
-	// allocated holds the objects that the evaluated code has created.
-	allocated map[hash]bool
+	// allocated holds the objects that the evaluated code has created, and live the result of liveObjects.
+	allocated, live directory
 }
 
 var arenas = sync.Pool{New: func() any {
-	return &arena{objects: newDirectory(), symbols: newDirectory(), allocated: map[hash]bool{}}
+	return &arena{objects: newDirectory(), symbols: newDirectory(), allocated: newDirectory(), live: newDirectory()}
 }}
 
 // release gives a to a later run.
@@ -28,62 +32,75 @@ func (a *arena) release() {
 	a.states.reset()
 	a.frames.reset()
 	a.calls.reset()
+	a.activations.reset()
 	a.pages.reset()
 	a.values.reset()
 	a.memories.reset()
 	a.lists.reset()
+	a.stateLists.reset()
+	a.arrivals.reset()
 	a.objects.reset()
 	a.symbols.reset()
-	clear(a.allocated)
+	a.allocated.reset()
 	arenas.Put(a)
 }
 
 // A slab allocates elements of one type from chunks.
 type slab[T any] struct {
-	// The first used chunks have been handed out, except for free.
 	chunks [][]T
-	used   int
-	free   []T
+	// The first used chunks have been handed out. The last of them is current, and is free from next on.
+	used, next int
+	current    []T
 }
 
-// make returns n zero elements.
-func (s *slab[T]) make(n int) []T {
+// take returns n elements that may still hold the data of an earlier run. Most are overwritten
+// at once, so clearing them would be wasted.
+func (s *slab[T]) take(n int) []T {
 	const chunkLen = 512
 	if n > chunkLen {
 		return make([]T, n)
 	}
-	if n > len(s.free) {
+	if s.next+n > len(s.current) {
 		if s.used == len(s.chunks) {
 			s.chunks = append(s.chunks, make([]T, chunkLen))
 		}
-		s.free = s.chunks[s.used]
+		s.current, s.next = s.chunks[s.used], 0
 		s.used++
 	}
-	list := s.free[:n:n]
-	s.free = s.free[n:]
+	s.next += n
+	return s.current[s.next-n : s.next : s.next]
+}
+
+// make returns n elements, of which the first are those of prefix and the others are zero.
+func (s *slab[T]) make(n int, prefix ...T) []T {
+	list := s.take(n)
+	clear(list[copy(list, prefix):])
 	return list
 }
 
 // new returns a copy of x.
 func (s *slab[T]) new(x T) *T {
-	p := &s.make(1)[0]
+	p := &s.take(1)[0]
 	*p = x
 	return p
 }
 
 // reset makes all elements free again.
-func (s *slab[T]) reset() {
-	for i, chunk := range s.chunks[:s.used] {
-		if i == s.used-1 {
-			chunk = chunk[:len(chunk)-len(s.free)]
-		}
-		clear(chunk)
-	}
-	s.used, s.free = 0, nil
+func (s *slab[T]) reset() { s.used, s.next, s.current = 0, 0, nil }
+
+// only returns the list of the one state s.
+func (a *arena) only(s *state) []*state {
+	list := a.stateLists.take(1)
+	list[0] = s
+	return list
 }
 
 // symbol is like [newSymbol].
-func (a *arena) symbol(id hash, t tags) *value { return a.values.new(symbolOf(id, t)) }
+func (a *arena) symbol(id hash, t tags) *value {
+	v := &a.values.take(1)[0]
+	*v = symbolOf(id, t)
+	return v
+}
 
 // value is like [newValue].
 func (a *arena) value(v value) *value {
@@ -97,14 +114,14 @@ func (a *arena) derive(id hash, operands ...*value) *value { return a.symbol(der
 
 // append returns a copy of list with v at its end.
 func (a *arena) append(list []*value, v *value) []*value {
-	out := a.lists.make(len(list) + 1)
+	out := a.lists.take(len(list) + 1)
 	out[copy(out, list)] = v
 	return out
 }
 
 func (a *arena) cloneFrame(f *frame) *frame {
 	g := a.frames.new(*f)
-	g.regs = a.lists.make(len(f.regs))
+	g.regs = a.lists.take(len(f.regs))
 	copy(g.regs, f.regs)
 	return g
 }

@@ -111,6 +111,7 @@ func (a *activation) call(at int, states []*state) (out []*state) {
 	in := &a.instrs[at]
 	before, wasStruck := states[0].heap, slices.ContainsFunc(states, func(s *state) bool { return s.struck })
 	var targets []*target
+	out = a.run.arena.stateLists.take(len(states))[:0]
 	for _, s := range states {
 		if at == s.frame.route && a.isPastBatch(s) {
 			continue
@@ -118,7 +119,7 @@ func (a *activation) call(at int, states []*state) (out []*state) {
 		c := a.run.arena.calls.new(call{activation: a, state: s, at: at, in: in, node: cmp.Or(a.Node(in.Node), noNode)})
 		if in.Op == code.Defer {
 			for i := range in.Args {
-				c.args = append(c.args, s.refined(s.frame.regs[a.register[at]].part(numberOf(i))))
+				c.args = append(c.args, s.refined(s.part(s.frame.regs[a.register[at]], numberOf(i))))
 			}
 			s.frame.regs[a.register[at]] = nil
 		} else {
@@ -156,7 +157,7 @@ func (c *call) dispatch(targets *[]*target) []*state {
 		return c.callSubject()
 	}
 	if s.result = c.intrinsic(); s.result != nil {
-		return []*state{s}
+		return c.run.arena.only(s)
 	}
 	sought := 0
 	if level >= 0 {
@@ -171,7 +172,7 @@ func (c *call) dispatch(targets *[]*target) []*state {
 	if c.in.N == 1 && s.struck && heuristic.FatalFunc.Matches(c.method()) {
 		s.doubt(c.in) // an implementation that returns is more likely a test double than the one in use
 	}
-	for i, s := range s.alternatives(len(callees), c.in, derive(0, cmp.Or(c.callee, c.receiver()))) {
+	for i, s := range s.alternatives(len(callees), c.in, c.run.arena.derive(0, cmp.Or(c.callee, c.receiver()))) {
 		fn, e := callees[i], entry{call: c.by(s)}
 		place := c.place(fn, sought)
 		place.leadsOn = place.leadsOn || !place.isOnPath && level >= 0
@@ -332,12 +333,14 @@ func (c *call) callees(sought int) (callees []*function) {
 	case c.node != noNode:
 		symbols = c.run.calls.PossibleCallees(c.Func, c.node)
 	}
-	for _, symbol := range symbols {
-		if f := c.run.prog.Funcs[symbol]; sought > 0 && c.levelOf(f, sought) >= 0 {
-			return []*function{c.run.function(f)}
+	if sought > 0 {
+		for _, symbol := range symbols {
+			if f := c.run.prog.Funcs[symbol]; c.levelOf(f, sought) >= 0 {
+				return []*function{c.run.function(f)}
+			}
 		}
 	}
-	isDescribed := len(c.node.Effects) > 0 || c.node.Entry.ReplacesBody() || c.entry() != nil && c.callee == nil
+	isDescribed := len(c.node.Effects) > 0 || c.node.Entry.ReplacesBody() || c.callee == nil && c.entry() != nil
 	if isDescribed || len(symbols) > limit.OutcomeCallees.Max() {
 		return nil
 	}
@@ -452,7 +455,7 @@ func (c *call) mayLinkVariables() bool {
 
 // inputsOf returns the parameters and captured variables with which c enters fn.
 func (c *call) inputsOf(fn *function) []*value {
-	args := slices.Clone(c.args)
+	args := c.run.arena.lists.make(len(c.args), c.args...)
 	if c.callee == nil {
 		args[0] = c.state.receiverFor(args[0], fn)
 	}
@@ -531,15 +534,14 @@ func (a *activation) runCallee(t *target, isCallback bool) (out []*state, ok boo
 		r.lost = r.lost || t.isOnPath
 		return nil, false
 	}
-	callee := &activation{function: t.fn, placement: t.placement, run: r, parent: a, depth: a.depth + 1}
+	callee := r.arena.activations.new(activation{function: t.fn, placement: t.placement, run: r, parent: a, depth: a.depth + 1})
 	callee.site = a.site.child(a.function, first.at)
 	callee.isCallback = isCallback
 	callee.deferred = first.in.Op == code.Defer || a.deferred && a.Synthetic
-	var states []*state
+	states := r.arena.stateLists.take(len(t.entries))[:0]
 	for _, e := range t.entries {
 		s := r.arena.states.new(*e.state)
-		s.frame = r.arena.frames.new(frame{caller: s.frame, regs: r.arena.lists.make(t.fn.registers), seed: e.fresh()})
-		copy(s.frame.regs, e.inputs)
+		s.frame = r.arena.frames.new(frame{caller: s.frame, regs: r.arena.lists.make(t.fn.registers, e.inputs...), seed: e.fresh()})
 		r.record(callee.site, s, nil, false)
 		states = append(states, s)
 	}

@@ -10,7 +10,7 @@ import (
 
 // evaluate executes an instruction that neither calls nor branches, and returns its value.
 func (a *activation) evaluate(at int, s *state) *value {
-	in := &a.instrs[at]
+	in, arena := &a.instrs[at], a.run.arena
 	var x, y *value
 	if len(in.Args) > 0 {
 		x = a.get(s, in.Args[0])
@@ -27,7 +27,7 @@ func (a *activation) evaluate(at int, s *state) *value {
 	}
 	if s.struck && (in.Op == code.Store || in.Op == code.MapUpdate) {
 		root, _ := x.object()
-		a.run.assignsOutside = a.run.assignsOutside || !a.run.arena.allocated[root]
+		a.run.assignsOutside = a.run.assignsOutside || !arena.allocated.has(root)
 	}
 	switch in.Op {
 	case code.Copy:
@@ -36,22 +36,22 @@ func (a *activation) evaluate(at int, s *state) *value {
 		if assigned := s.stored(hash(0).named(in.Name)); assigned != nil {
 			return assigned
 		}
-		return newValue(value{kind: sentinel, name: in.Name, elems: a.getAll(s, in.Args)})
+		return arena.value(value{kind: sentinel, name: in.Name, elems: a.getAll(s, in.Args)})
 	case code.Alloc:
 		return s.alloc(s.fresh(at), zero)
 	case code.MakeSlice:
-		return sliceOf(s.alloc(s.fresh(at), zero), zero, x, in.N == 1)
+		return s.sliceOf(s.alloc(s.fresh(at), zero), zero, x, in.N == 1)
 	case code.MakeMap:
-		return s.alloc(s.fresh(at), newValue(value{kind: table, rest: zero}))
+		return s.alloc(s.fresh(at), arena.value(value{kind: table, rest: zero}))
 	case code.MakeChan:
-		return s.alloc(s.fresh(at), newValue(value{kind: queue, rest: x}))
+		return s.alloc(s.fresh(at), arena.value(value{kind: queue, rest: x}))
 	case code.Closure:
-		return newValue(value{kind: closure, name: x.name, elems: a.getAll(s, in.Args[1:])})
+		return arena.value(value{kind: closure, name: x.name, elems: a.getAll(s, in.Args[1:])})
 	case code.Box:
 		if x.isError() || x.kind == reply {
 			return x
 		}
-		return newValue(value{kind: boxed, tags: x.tags, name: in.Name, lo: int64(in.N), elems: []*value{x}})
+		return arena.value(value{kind: boxed, tags: x.tags, name: in.Name, lo: int64(in.N), elems: arena.append(nil, x)})
 	case code.Assert:
 		v, ok := a.run.assert(x, in)
 		if len(in.Results) == 2 {
@@ -68,17 +68,17 @@ func (a *activation) evaluate(at int, s *state) *value {
 		if x.kind == detail {
 			return x.asClass(in.Class())
 		}
-		return x.part(numberOf(in.N))
+		return s.part(x, numberOf(in.N))
 	case code.FieldAddr:
 		if a.run.Outcome == Rejected && x.kind == pointer && s.load(x).kind == reply { // c := <-confirms; c.Ack
 			x = s.load(x)
 		}
 		if x.kind == reply {
-			return newValue(value{kind: reply, tags: told, lo: x.lo, name: in.Name})
+			return arena.value(value{kind: reply, tags: told, lo: x.lo, name: in.Name})
 		}
-		return s.run.arena.address(x, numberOf(in.N))
+		return arena.address(x, numberOf(in.N))
 	case code.Index:
-		return x.part(y)
+		return s.part(x, y)
 	case code.IndexAddr:
 		if in.Args[1] >= a.size { // a constant index selects no item
 			return s.element(x, y)
@@ -97,9 +97,9 @@ func (a *activation) evaluate(at int, s *state) *value {
 		}
 		return s.load(x)
 	case code.Not:
-		return binary(token.EQL, x, zero)
+		return arena.binary(token.EQL, x, zero)
 	case code.Binary:
-		return binary(token.Token(in.N), x, y)
+		return arena.binary(token.Token(in.N), x, y)
 	case code.Range:
 		return s.alloc(s.fresh(at), tuple(x, s.load(x), zero))
 	case code.Next:
@@ -114,7 +114,7 @@ func (a *activation) evaluate(at int, s *state) *value {
 		s.store(x, y)
 		return nil
 	case code.MapUpdate:
-		s.store(x, s.run.arena.with(s.load(x), table, []*value{y}, a.get(s, in.Args[2])))
+		s.store(x, arena.with(s.load(x), table, []*value{y}, a.get(s, in.Args[2])))
 		return nil
 	case code.Defer:
 		return a.postpone(s, at)
@@ -130,7 +130,7 @@ func (a *activation) postpone(s *state, at int) *value {
 	operands, earlier := a.getAll(s, a.instrs[at].Args), s.frame.regs[a.register[at]]
 	switch {
 	case earlier == nil:
-	case operands[0].name != earlier.part(zero).name: // it cannot stand for another function
+	case operands[0].name != s.part(earlier, zero).name: // it cannot stand for another function
 		a.run.lost = true
 	case s.isAtOtherItem(): // keep the call for the item that failed
 		return earlier
@@ -149,15 +149,15 @@ func (s *state) reslice(list *value, bounds []*value, isFull bool) *value {
 	case len(bounds) == 1:
 		bounds = append(bounds, s.length(list, code.Ref))
 	}
-	length := binary(token.SUB, bounds[1], low)
+	length := s.run.arena.binary(token.SUB, bounds[1], low)
 	if list.kind == slice {
-		return sliceOf(list.elems[0], binary(token.ADD, list.elems[2], low), length, false)
+		return s.sliceOf(list.elems[0], s.run.arena.binary(token.ADD, list.elems[2], low), length, false)
 	}
-	return sliceOf(list, low, length, isFull)
+	return s.sliceOf(list, low, length, isFull)
 }
 
 func (s *state) lookup(m, key *value, commaOK bool) *value {
-	v, found := s.load(m).lookup(key)
+	v, found := s.run.arena.lookup(s.load(m), key)
 	if commaOK {
 		return tuple(v, found.or(derive(1, v)))
 	}
@@ -168,8 +168,8 @@ func (s *state) lookup(m, key *value, commaOK bool) *value {
 // map are taken to visit it in the same order.
 func (a *activation) next(s *state, at int, iterator *value) *value {
 	position := s.run.arena.address(iterator, numberOf(2))
-	m, contents, i := s.load(iterator).part(zero), s.load(iterator).part(one), s.load(position)
-	s.store(position, binary(token.ADD, i, one))
+	m, contents, i := s.part(s.load(iterator), zero), s.part(s.load(iterator), one), s.load(position)
+	s.store(position, s.run.arena.binary(token.ADD, i, one))
 	item := a.take(s, at, m, i).tags
 	if contents == zero || contents.kind == table && contents.rest == zero && i.isInteger() {
 		if !i.isInteger() || int(i.lo) >= len(contents.keys) {
@@ -178,7 +178,7 @@ func (a *activation) next(s *state, at int, iterator *value) *value {
 		return tuple(one, contents.keys[i.lo].ofItem(item), contents.elems[i.lo].ofItem(item))
 	}
 	key := s.digest(i.id, contents).ofItem(item)
-	return tuple(derive(1, key), key, contents.part(key).ofItem(item))
+	return tuple(derive(1, key), key, s.part(contents, key).ofItem(item))
 }
 
 // builtin returns the result of a call of a built-in function, or nil if c is none.
@@ -242,15 +242,15 @@ func (c *call) append(list, more *value) *value {
 		list = s.alloc(c.fresh(), s.digest(0, list))
 	}
 	for _, elem := range elems {
-		s.store(s.run.arena.address(list, binary(token.ADD, n, offset)), elem)
-		n = binary(token.ADD, n, one)
+		s.store(s.run.arena.address(list, s.run.arena.binary(token.ADD, n, offset)), elem)
+		n = s.run.arena.binary(token.ADD, n, one)
 	}
-	return sliceOf(list, offset, n, false)
+	return s.sliceOf(list, offset, n, false)
 }
 
 func (s *state) delete(m, key *value) {
 	contents := s.load(m)
-	if _, found := contents.lookup(key); found == maybe || found == yes && contents.indexOf(key) < 0 {
+	if _, found := s.run.arena.lookup(contents, key); found == maybe || found == yes && contents.indexOf(key) < 0 {
 		s.store(m, s.digest(key.id, contents))
 	} else if found == yes {
 		s.store(m, newValue(contents.without(key)))

@@ -45,7 +45,8 @@ type arrival struct {
 
 // execute runs the function for states that have a frame for it, and returns those at its end.
 func (a *activation) execute(states []*state) []*state {
-	a.pending, a.firstStep = []arrival{{states: states}}, a.run.steps
+	a.pending, a.firstStep = a.run.arena.arrivals.take(4)[:0], a.run.steps
+	a.pending = append(a.pending, arrival{states: states})
 	for len(a.pending) > 0 && !a.run.isExhausted() {
 		slices.SortStableFunc(a.pending, func(x, y arrival) int { return x.rank - y.rank })
 		next := a.pending[0]
@@ -130,7 +131,7 @@ func (a *activation) get(s *state, operand int) *value {
 }
 
 func (a *activation) getAll(s *state, operands []int) []*value {
-	values := a.run.arena.lists.make(len(operands))
+	values := a.run.arena.lists.take(len(operands))
 	for i, operand := range operands {
 		values[i] = a.get(s, operand)
 	}
@@ -154,7 +155,7 @@ func (a *activation) leave(index, at int, s *state) {
 		a.unwind([]*state{s})
 	case code.Return:
 		results := a.getAll(s, in.Args)
-		s.result = resultOf(results)
+		s.result = s.resultOf(results)
 		if a.run.isBaseline() && s.struck && a.isOnPath && a.ErrResult >= 0 {
 			s.erred = s.erred || results[a.ErrResult].isSet() == yes
 		}
@@ -171,7 +172,7 @@ func (s *state) startPanic(at int) {
 func (a *activation) branch(index int, in *code.Instr, s *state) {
 	succs, cond := a.blocks[index].succs, a.get(s, in.Args[0])
 	holds, bit := cond.isSet(), a.countedLoop(index)
-	s.meet(choice{branch: in})
+	s.meet(test{branch: in})
 	if holds != maybe {
 		s.frame.counted |= bit
 		a.jump(s, index, succs[ir.Btoi(holds == no)])
@@ -187,23 +188,32 @@ func (a *activation) branch(index int, in *code.Instr, s *state) {
 	isRetest := a.retestsCounter(s, index)
 	s.frame.mayEnd = s.frame.mayEnd || endsLoop && cond.tags&told == 0 && s.struck
 	if isRetest {
-		cond = newSymbol(cond.id, told)
+		cond = a.run.arena.symbol(cond.id, told)
+	}
+	isChoice := !endsLoop || cond.tags&told != 0 // every loop is assumed to end
+	if isChoice && !a.run.isBaseline() {
+		a.run.open[in] = Branch{a.Func, index}
 	}
 	for side, s := range []*state{s.clone(), s} {
-		if !endsLoop || cond.tags&told != 0 { // every loop is assumed to end
+		if isChoice {
 			s.choose(in, cond, side == 0)
-			a.run.open[in] = Branch{a.Func, index}
 		}
 		a.assume(s, index, in.Args[0], side == 0)
 		a.jump(s, index, succs[side])
 	}
 }
 
+// A test is a branch, with its condition or with none.
+type test struct {
+	branch *code.Instr
+	cond   hash
+}
+
 // meet adds a branch to run.tested. A path of the baseline that has returned an error, as for an HTTP
 // status of 500, is no success: the tests of the error handling that follows say nothing about one.
-func (s *state) meet(c choice) {
+func (s *state) meet(t test) {
 	if s.struck && !s.erred {
-		s.run.tested[c] = true
+		s.run.tested[t] = true
 	}
 }
 
@@ -212,7 +222,9 @@ func (s *state) choose(branch *code.Instr, cond *value, side bool) {
 	if !s.struck {
 		return
 	}
-	s.meet(choice{branch: branch, cond: cond.id})
+	if s.run.isBaseline() {
+		s.meet(test{branch, cond.id})
+	}
 	c := choice{branch, cond.id, side, cond.tags&told != 0}
 	s.run.examined = s.run.examined || c.told
 	if (c.told || !s.isAtOtherItem()) && !slices.Contains(s.choices, c) {
@@ -228,9 +240,10 @@ func (s *state) doubt(in *code.Instr) {
 }
 
 // alternatives returns n states that each take one way out of the instruction in.
-func (s *state) alternatives(n int, in *code.Instr, cond *value) (states []*state) {
+func (s *state) alternatives(n int, in *code.Instr, cond *value) []*state {
+	states := s.run.arena.stateLists.take(n)[:0]
 	for i := range n - 1 {
-		t, takesThis := s.clone(), derive(hash(i), cond)
+		t, takesThis := s.clone(), s.run.arena.derive(hash(i), cond)
 		t.choose(in, takesThis, true)
 		s.choose(in, takesThis, false)
 		states = append(states, t)
@@ -294,7 +307,7 @@ func (s *state) assumeLess(x, y *value, holds bool) {
 }
 
 func (s *state) bound(x *value, lo, hi int64) {
-	bounded := new(*x)
+	bounded := s.run.arena.values.new(*x)
 	if bounded.lo, bounded.hi = lo, hi; lo == hi {
 		bounded = numberOf(lo)
 	}
@@ -335,7 +348,7 @@ func (a *activation) schedule(s *state, index int, repeats bool) {
 	if repeats { // of two loops that end in the same block, the inner one goes first
 		rank = gap*(a.blocks[index].last+1) - 1 - a.loopLevel(index)
 	}
-	a.pending = append(a.pending, arrival{index, rank, repeats, []*state{s}})
+	a.pending = append(a.pending, arrival{index, rank, repeats, a.run.arena.only(s)})
 }
 
 // runDefers makes the deferred calls, the last one first.
@@ -359,6 +372,9 @@ func (a *activation) runDefers(states []*state) []*state {
 
 // unwind ends the function for the states that have panicked, and returns the others.
 func (a *activation) unwind(states []*state) []*state {
+	if !slices.ContainsFunc(states, func(s *state) bool { return s.unwinding }) {
+		return states
+	}
 	var panicked []*state
 	states = slices.DeleteFunc(states, func(s *state) bool {
 		if s.unwinding && s.struck {

@@ -3,6 +3,7 @@ package outcome
 import (
 	"math/big"
 	"slices"
+	"sort"
 
 	"github.com/deliverylint/deliverylint/internal/ir"
 	"github.com/deliverylint/deliverylint/internal/ir/code"
@@ -128,8 +129,7 @@ func (fn *function) phiOperands(from, to int) (operands []int) {
 
 // blockAt returns the index of the block that contains the instruction at.
 func (fn *function) blockAt(at int) int {
-	index, _ := slices.BinarySearchFunc(fn.blocks, at, func(b block, at int) int { return b.end - 1 - at })
-	return index
+	return sort.Search(len(fn.blocks), func(i int) bool { return fn.blocks[i].end > at })
 }
 
 // onlyReads reports whether a closure does nothing with its captured variable i but load it.

@@ -76,7 +76,7 @@ func (c *call) atomic() *value {
 	case strings.HasPrefix(method, "Store"), strings.HasPrefix(method, "Swap"):
 		s.store(p, last)
 	case strings.HasPrefix(method, "Add"):
-		s.store(p, binary(token.ADD, old, last))
+		s.store(p, s.run.arena.binary(token.ADD, old, last))
 		return s.load(p)
 	case strings.HasPrefix(method, "CompareAndSwap") && equal(old, c.args[1]) != maybe:
 		if equal(old, c.args[1]) == no {

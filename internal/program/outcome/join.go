@@ -27,14 +27,14 @@ func (c choice) opposite() choice {
 	return c
 }
 
-// merge joins the states that are at the same instruction of a.
+// merge joins the states that are at the same instruction of a. It reuses the list.
 func (a *activation) merge(states []*state) []*state {
 	if len(states) < 2 {
 		return states
 	}
 	// The sides of an inner branch must meet before those of the branch around it.
 	slices.SortStableFunc(states, func(s, t *state) int { return len(t.choices) - len(s.choices) })
-	var out []*state
+	out := states[:0]
 	for _, s := range states {
 		out = a.add(out, s)
 	}
@@ -165,22 +165,22 @@ func newJoin(s, t *state, why purpose) join {
 	if why == trial && j.lost > 0 {
 		return j
 	}
-	var live map[hash]bool
+	var live *directory
 	isLive := func(root hash) bool {
 		if live == nil {
 			live = s.liveObjects()
 		}
-		return live[root]
+		return live.has(root)
 	}
 	j.out.heap = s.heap.combine(s.run.arena, t.heap, func(slot int, x, y *value) *value {
 		switch root := s.run.arena.objects.names[slot]; {
 		case why == trial && j.lost > 0: // the result will not be used
 			return x
-		case x == nil && !s.run.arena.allocated[root]:
+		case x == nil && !s.run.arena.allocated.has(root):
 			return j.values(root, s.initial(root, 0), y)
-		case y == nil && !s.run.arena.allocated[root]:
+		case y == nil && !s.run.arena.allocated.has(root):
 			return j.values(root, x, s.initial(root, 0))
-		case !s.run.arena.allocated[root]:
+		case !s.run.arena.allocated.has(root):
 			return j.values(root, x, y)
 		case x == nil, y == nil, x.id == y.id:
 			return cmp.Or(x, y)
@@ -204,19 +204,20 @@ func newJoin(s, t *state, why purpose) join {
 	return j
 }
 
-// liveObjects returns the objects that s can still refer to. The next call reuses the map.
-func (s *state) liveObjects() map[hash]bool {
-	live := s.run.live
-	clear(live)
+// liveObjects returns the objects that s can still refer to. The next call reuses the directory.
+func (s *state) liveObjects() *directory {
+	live := &s.run.arena.live
+	live.reset()
 	var mark func(values ...*value)
 	mark = func(values ...*value) {
 		for _, v := range values {
-			if v == nil || v.kind <= text || live[v.id] {
+			if v == nil || v.kind <= text || live.has(v.id) {
 				continue
 			}
 			s.run.steps++
-			live[v.id], live[v.root] = true, true
-			mark(s.heap.get(s.run.arena.objects.slots[v.root]))
+			live.add(v.id)
+			live.add(v.root)
+			mark(s.heap.get(s.run.arena.objects.find(v.root)))
 			mark(v.elems...)
 			mark(v.keys...)
 		}
@@ -226,7 +227,7 @@ func (s *state) liveObjects() map[hash]bool {
 		mark(f.regs...)
 	}
 	for slot, root := range s.run.arena.objects.names {
-		if v := s.heap.get(slot); v != nil && v.kind > text && !s.run.arena.allocated[root] {
+		if v := s.heap.get(slot); v != nil && v.kind > text && !s.run.arena.allocated.has(root) {
 			mark(v)
 		}
 	}
@@ -303,7 +304,7 @@ func (j *join) parts(variable hash, x, y *value) *value {
 	}
 	asRecord := func(v, other *value) *value {
 		if other.kind == record && (v == zero || v.id == other.rest.id) {
-			return &value{kind: record, rest: v}
+			return j.s.run.arena.values.new(value{kind: record, rest: v})
 		}
 		return v
 	}
@@ -311,7 +312,7 @@ func (j *join) parts(variable hash, x, y *value) *value {
 		return nil
 	}
 	out := *x
-	out.tags, out.elems = x.tags|y.tags, j.s.run.arena.lists.make(len(x.elems))[:0]
+	out.tags, out.elems = x.tags|y.tags, j.s.run.arena.lists.take(len(x.elems))[:0]
 	switch x.kind {
 	case record:
 		for _, key := range y.keys {
@@ -323,7 +324,7 @@ func (j *join) parts(variable hash, x, y *value) *value {
 			return nil
 		}
 		for _, key := range out.keys {
-			out.elems = append(out.elems, j.values(variable.mix(key.id), x.part(key), y.part(key)))
+			out.elems = append(out.elems, j.values(variable.mix(key.id), j.s.part(x, key), j.s.part(y, key)))
 		}
 		out.rest = j.values(variable, x.rest, y.rest)
 	case slice, closure, boxed, wrapper:

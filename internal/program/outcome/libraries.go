@@ -25,18 +25,19 @@ func (e *Evaluator) entryOf(n *ir.Node) *catalog.Entry {
 // does reports whether the call n itself has an effect of the given kind.
 func (e *Evaluator) does(n *ir.Node, kind catalog.Kind) bool {
 	if len(n.Effects) == 0 && n.Entry == nil {
-		return e.entryOf(n) != nil && e.entryOf(n).Kind == kind
+		entry := e.entryOf(n)
+		return entry != nil && entry.Kind == kind
 	}
 	return n.HasEffect(func(effect *ir.Effect) bool { return effect.Kind == kind })
 }
 
 // results returns the value of c, given a function that computes each result.
 func (c *call) results(result func(i int, class code.Class) *value) *value {
-	values := c.run.arena.lists.make(len(c.in.Results))
+	values := c.run.arena.lists.take(len(c.in.Results))
 	for i, class := range c.in.Results {
 		values[i] = result(i, class)
 	}
-	return resultOf(values)
+	return c.state.resultOf(values)
 }
 
 // withError returns the result v of c with another error.
@@ -48,7 +49,7 @@ func (c *call) withError(v, err *value) *value {
 		case len(c.in.Results) == 1:
 			return v
 		}
-		return v.part(numberOf(i))
+		return c.state.part(v, numberOf(i))
 	})
 }
 
@@ -106,7 +107,7 @@ func (c *call) callLibrary(sought int) []*state {
 // That of any other, such as the constructor of a singleton, is likely to have run long ago.
 func (c *call) isFirstOfOnce() bool {
 	root, _ := c.receiver().object()
-	return c.in.Name == "(*sync.Once).Do" && c.run.arena.allocated[root]
+	return c.in.Name == "(*sync.Once).Do" && c.run.arena.allocated.has(root)
 }
 
 // runsCallback reports whether c is known to call the function that it is given, and to return its error.
@@ -119,7 +120,7 @@ func (c *call) runsCallback() bool {
 // returnFromCallback turns the result of the callback fn into that of c.
 func (c *call) returnFromCallback(fn *function) {
 	s, returned := c.state, c.state.result
-	err := errorIn(returned, fn.Func)
+	err := s.errorIn(returned, fn.Func)
 	if c.run.does(c.node, catalog.RunInTx) && s.aborted {
 		if s.aborted = false; err == zero {
 			err = faultOf(outage)
@@ -142,21 +143,21 @@ func (c *call) returnFromCallback(fn *function) {
 }
 
 // errorIn returns the error among the results of f.
-func errorIn(results *value, f *ir.Func) *value {
+func (s *state) errorIn(results *value, f *ir.Func) *value {
 	switch {
 	case f.ErrResult < 0:
 		return zero
 	case len(f.Results) == 1:
 		return results
 	}
-	return results.part(numberOf(f.ErrResult))
+	return s.part(results, numberOf(f.ErrResult))
 }
 
 // skip completes a call without evaluating any code. Its results depend on all that it is given.
 func (c *call) skip() []*state {
 	s := c.state
 	operands := c.operands()
-	if ctx := c.argument(code.Context); ctx != nil && c.entry() != nil && s.cancellation(ctx) != zero {
+	if ctx := c.argument(code.Context); ctx != nil && s.cancellation(ctx) != zero && c.entry() != nil {
 		s.doubt(c.in) // most libraries refuse the call
 	}
 	if !c.notify(c.at, s, operands, true) {
@@ -176,10 +177,10 @@ func (c *call) skip() []*state {
 	case c.run.does(c.node, catalog.Rollback):
 		s.learn(rolledBack, one)
 		s.aborted = false
-	case c.run.does(c.node, catalog.Commit) && (s.aborted || s.fact(rolledBack) != nil):
+	case (s.aborted || s.fact(rolledBack) != nil) && c.run.does(c.node, catalog.Commit):
 		s.result, s.aborted = c.withError(s.result, faultOf(outage)), false
 	}
-	return []*state{s}
+	return c.run.arena.only(s)
 }
 
 // succeed returns the results of a call that does not fail by itself, and forgets what it may change.

@@ -247,8 +247,8 @@ func (r *Result) certainty(choices []choice) Answer {
 		switch {
 		case c.told:
 			return Unknown
-		case r.run().baseline().tested[choice{branch: c.branch, cond: c.cond}]: // a success faces the same choice
-		case r.run().baseline().tested[choice{branch: c.branch}]: // a success changes the condition
+		case r.run().baseline().tested[test{c.branch, c.cond}]: // a success faces the same choice
+		case r.run().baseline().tested[test{branch: c.branch}]: // a success changes the condition
 			return Unknown
 		default:
 			answer = Sometimes
@@ -300,7 +300,7 @@ type Branch struct {
 // Conditions returns the branches because of which an answer may be [Sometimes], in no particular order.
 func (r *Result) Conditions() (branches []Branch) {
 	for in, b := range r.run().open {
-		if key := (choice{branch: in}); r.run().tested[key] && !r.run().baseline().tested[key] {
+		if key := (test{branch: in}); r.run().tested[key] && !r.run().baseline().tested[key] {
 			branches = append(branches, b)
 		}
 	}

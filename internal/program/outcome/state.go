@@ -1,6 +1,7 @@
 package outcome
 
 import (
+	"cmp"
 	"slices"
 
 	"github.com/deliverylint/deliverylint/internal/base/limit"
@@ -80,6 +81,8 @@ type memory []*page
 
 type page [16]*value
 
+var emptyPage page
+
 func (m memory) page(i int) *page {
 	if i >= len(m) {
 		return nil
@@ -98,36 +101,31 @@ func (m memory) with(a *arena, slot int, v *value) memory {
 	if v != nil && m.get(slot) == v {
 		return m
 	}
-	p := &a.pages.make(1)[0]
+	p := &a.pages.take(1)[0]
 	i := slot / len(p)
-	if old := m.page(i); old != nil {
-		*p = *old
-	}
-	out := a.memories.make(max(len(m), i+1))
-	copy(out, m)
+	*p = *cmp.Or(m.page(i), &emptyPage)
+	out := a.memories.make(max(len(m), i+1), m...)
 	p[slot%len(p)], out[i] = v, p
 	return out
 }
 
 // combine returns m with the result of merge in each slot in which other differs.
 func (m memory) combine(a *arena, other memory, merge func(slot int, x, y *value) *value) memory {
-	out := a.memories.make(max(len(m), len(other)))
-	copy(out, m)
+	out := a.memories.make(max(len(m), len(other)), m...)
 	for i, own := range out {
 		theirs := other.page(i)
 		if own == theirs {
 			continue
 		}
-		var p page
-		for k := range p {
-			slot := i*len(p) + k
-			if p[k] = m.get(slot); p[k] != other.get(slot) {
-				p[k] = merge(slot, p[k], other.get(slot))
+		p := *cmp.Or(own, &emptyPage)
+		for k, y := range cmp.Or(theirs, &emptyPage) {
+			if p[k] != y {
+				p[k] = merge(i*len(p)+k, p[k], y)
 			}
 		}
 		switch {
 		case own != nil && p == *own:
-		case theirs != nil && p == *theirs, p == page{} && theirs == nil:
+		case theirs != nil && p == *theirs, theirs == nil && p == emptyPage:
 			out[i] = theirs
 		default:
 			out[i] = a.pages.new(p)
@@ -136,32 +134,10 @@ func (m memory) combine(a *arena, other memory, merge func(slot int, x, y *value
 	return out
 }
 
-// A directory assigns the slots of a memory. Slot 0 is always empty.
-type directory struct {
-	slots map[hash]int
-	names []hash
-}
-
-func newDirectory() directory { return directory{map[hash]int{}, []hash{0}} }
-
-func (d *directory) reset() {
-	clear(d.slots)
-	d.names = d.names[:1]
-}
-
-func (d *directory) slot(name hash) int {
-	slot := d.slots[name]
-	if slot == 0 {
-		slot = len(d.names)
-		d.slots[name], d.names = slot, append(d.names, name)
-	}
-	return slot
-}
-
-func (s *state) fact(name hash) *value { return s.facts.get(s.run.arena.symbols.slots[name]) }
+func (s *state) fact(name hash) *value { return s.facts.get(s.run.arena.symbols.find(name)) }
 
 func (s *state) learn(name hash, v *value) {
-	s.facts = s.facts.with(s.run.arena, s.run.arena.symbols.slot(name), v)
+	s.facts = s.facts.with(s.run.arena, s.run.arena.symbols.add(name), v)
 }
 
 // refined returns v with what the path has shown about it.
@@ -176,14 +152,14 @@ func (s *state) refined(v *value) *value {
 
 // alloc returns a pointer to a new object.
 func (s *state) alloc(root hash, contents *value) *value {
-	s.run.arena.allocated[root] = true
-	s.heap = s.heap.with(s.run.arena, s.run.arena.objects.slot(root), contents)
+	s.run.arena.allocated.add(root)
+	s.heap = s.heap.with(s.run.arena, s.run.arena.objects.add(root), contents)
 	return s.run.arena.value(value{kind: pointer, root: root})
 }
 
 // stored returns what the evaluated code has put in an object, or nil.
 func (s *state) stored(root hash) *value {
-	slot := s.run.arena.objects.slots[root]
+	slot := s.run.arena.objects.find(root)
 	if s.race != nil && s.race.before.get(slot) != s.race.after.get(slot) {
 		return newSymbol(root.named("race"), told) // the goroutine may not have written it yet
 	}
@@ -203,7 +179,7 @@ func (s *state) load(p *value) *value {
 		return s.refined(s.initialPart(root, path, p.tags))
 	}
 	for _, key := range path {
-		v = v.part(key)
+		v = s.part(v, key)
 	}
 	return s.refined(v.ofItem(p.tags))
 }
@@ -212,7 +188,7 @@ func (s *state) load(p *value) *value {
 // with the tags t. It is the most frequent load, so it builds one symbol rather than one for each key.
 func (s *state) initialPart(root hash, path []*value, t tags) *value {
 	v := s.initial(root, t)
-	for _, key := range path { // as in value.lookup
+	for _, key := range path { // as in arena.lookup
 		v.id, v.tags = hash(0).mix(v.id).mix(key.id), v.tags|key.tags
 	}
 	if item := t & anyItem; item != 0 {
@@ -223,7 +199,7 @@ func (s *state) initialPart(root hash, path []*value, t tags) *value {
 
 func (s *state) store(p, v *value) {
 	root, path := p.object()
-	slot := s.run.arena.objects.slot(root)
+	slot := s.run.arena.objects.add(root)
 	old := s.heap.get(slot)
 	if old == nil {
 		old = s.initial(root, p.tags)
@@ -266,7 +242,7 @@ func (s *state) length(v *value, class code.Class) *value {
 	case v.kind == queue, v.kind == table && v.rest == zero:
 		return numberOf(len(v.elems))
 	}
-	n := derive(hash(0).named("len"), v)
+	n := s.run.arena.derive(hash(0).named("len"), v)
 	n.lo = 0
 	if v.kind == table && len(v.keys) > 0 || class == code.String && v.isSet() == yes {
 		n.lo = 1
@@ -328,7 +304,7 @@ func (s *state) summarize(id hash, values ...*value) checksum {
 		s.inspect(v, func(v *value) {
 			t |= v.tags
 			// The address of a temporary, such as the list of a variadic call, is not part of the data.
-			if root, _ := v.object(); !s.run.arena.allocated[root] {
+			if root, _ := v.object(); !s.run.arena.allocated.has(root) {
 				id = id.mix(v.id)
 			} else {
 				id = id.at(int(v.kind))
@@ -375,7 +351,7 @@ func (s *state) forgetElements(v, why *value) {
 func (s *state) outputs() hash {
 	id := s.summarize(0, s.result).id
 	for slot, root := range s.run.arena.objects.names {
-		if v := s.heap.get(slot); v != nil && !s.run.arena.allocated[root] {
+		if v := s.heap.get(slot); v != nil && !s.run.arena.allocated.has(root) {
 			id += s.summarize(root, v).id // the order of the slots depends on the run
 		}
 	}

@@ -147,24 +147,27 @@ func derivation(id hash, operands []*value) (hash, tags) {
 	return id, t
 }
 
-func tuple(elems ...*value) *value {
+func tuple(elems ...*value) *value { return newValue(tupleOf(elems)) }
+
+func tupleOf(elems []*value) value {
 	keys := slices.Clip(smallNumbers[:min(len(elems), len(smallNumbers))])
 	for len(keys) < len(elems) {
 		keys = append(keys, numberOf(len(keys)))
 	}
-	return newValue(value{kind: record, keys: keys, elems: elems, rest: zero})
+	return value{kind: record, keys: keys, elems: elems, rest: zero}
 }
 
 // resultOf returns the value of a call with the given results.
-func resultOf(results []*value) *value {
+func (s *state) resultOf(results []*value) *value {
 	if len(results) == 1 {
 		return results[0]
 	}
-	return tuple(results...)
+	return s.run.arena.value(tupleOf(results))
 }
 
-func sliceOf(array, offset, length *value, isFull bool) *value {
-	return newValue(value{kind: slice, lo: int64(ir.Btoi(isFull)), elems: []*value{array, length, offset}})
+func (s *state) sliceOf(array, offset, length *value, isFull bool) *value {
+	a := s.run.arena
+	return a.value(value{kind: slice, lo: int64(ir.Btoi(isFull)), elems: a.lists.make(3, array, length, offset)})
 }
 
 // ofItem returns v as a part of the given item, or v itself for none.
@@ -278,8 +281,8 @@ func less(x, y *value) truth {
 }
 
 // binary returns x op y.
-func binary(op token.Token, x, y *value) *value {
-	open := func() *value { return derive(hash(op), x, y) }
+func (a *arena) binary(op token.Token, x, y *value) *value {
+	open := func() *value { return a.derive(hash(op), x, y) }
 	test := func(t truth) *value {
 		if t == maybe {
 			return open()
@@ -364,7 +367,7 @@ func sameKey(x, y *value) truth {
 }
 
 // lookup returns the part of v at key, and whether a map has that key.
-func (v *value) lookup(key *value) (*value, truth) {
+func (a *arena) lookup(v, key *value) (*value, truth) {
 	switch v.kind {
 	case zeroValue:
 		return zero, no
@@ -376,17 +379,17 @@ func (v *value) lookup(key *value) (*value, truth) {
 			case yes:
 				return v.elems[i].partOf(v), yes
 			case maybe:
-				return derive(v.id, append([]*value{key}, v.elems...)...), maybe
+				return a.derive(v.id, append([]*value{key}, v.elems...)...), maybe
 			}
 		}
-		part, found := v.rest.lookup(key)
+		part, found := a.lookup(v.rest, key)
 		return part.partOf(v), found
 	}
-	return derive(0, v, key), maybe
+	return a.derive(0, v, key), maybe
 }
 
-func (v *value) part(key *value) *value {
-	part, _ := v.lookup(key)
+func (s *state) part(v, key *value) *value {
+	part, _ := s.run.arena.lookup(v, key)
 	return part
 }
 
@@ -404,7 +407,8 @@ func (a *arena) with(v *value, k kind, path []*value, x *value) *value {
 		out = v.without(path[0])
 	}
 	if len(path) > 1 {
-		x = a.with(v.part(path[0]), record, path[1:], x)
+		part, _ := a.lookup(v, path[0])
+		x = a.with(part, record, path[1:], x)
 	}
 	out.keys, out.elems = a.append(out.keys, path[0]), a.append(out.elems, x)
 	return a.value(out)
@@ -436,13 +440,13 @@ func (a *arena) address(v, key *value) *value {
 		return v
 	}
 	if v.kind == slice && v.elems[2] != zero {
-		key = binary(token.ADD, key, v.elems[2])
+		key = a.binary(token.ADD, key, v.elems[2])
 	}
 	root, path := v.object()
 	if len(path) == 0 && key.isSmallNumber() {
 		path = slices.Clip(smallNumbers[key.lo : key.lo+1]) // most paths are one field, and need no list of their own
 	} else {
-		path = append(slices.Clip(path), key)
+		path = a.append(path, key)
 	}
 	return a.value(value{kind: pointer, tags: v.tags, root: root, keys: path})
 }
