@@ -40,6 +40,7 @@ func FilterOf(e *ir.Effect) Filter {
 }
 
 func (f *Filter) addSQL(compared []sqltext.Column, lineage func(sqltext.Column) *ir.Lineage) {
+	f.Comparisons, f.Names = slices.Grow(f.Comparisons, len(compared)), slices.Grow(f.Names, len(compared))
 	for _, c := range compared {
 		f.Comparisons, f.Names = append(f.Comparisons, Comparison{Column: c, Value: lineage(c)}),
 			append(f.Names, c.Name)

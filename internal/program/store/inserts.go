@@ -635,8 +635,9 @@ func storedSources(e *ir.Effect, field string, a Resolver) (ir.Sources, bool) {
 func entityFields(t *ir.Entity, columns []string) []string {
 	out := slices.Clone(columns)
 	for i, c := range out {
+		c = heuristic.Normalize(c)
 		for _, x := range t.Columns {
-			if heuristic.Normalize(x.Column) == heuristic.Normalize(c) {
+			if heuristic.Normalize(x.Column) == c {
 				out[i] = x.Field
 			}
 		}

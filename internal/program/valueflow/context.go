@@ -9,7 +9,7 @@ import (
 // At returns the sources of o, a lineage in the last function of path. Parameters
 // are resolved along path, and over all callers above its first function.
 func (a *Tracer) At(path []ir.Call, o *ir.Lineage) ir.Sources {
-	return a.query(framesOf(path), o)
+	return a.traceAt(path, o, allCallers).sources
 }
 
 // find returns the innermost frame of the named function among c and its callers, or nil.
@@ -31,7 +31,7 @@ type Inputs struct {
 // InputsAt resolves o along path without considering the callers of its first
 // function.
 func (a *Tracer) InputsAt(path []ir.Call, o *ir.Lineage) Inputs {
-	v := a.trace(framesOf(path), o, withinChain)
+	v := a.traceAt(path, o, withinChain)
 	out := Inputs{Consts: a.graph.consts(v), Rest: v.sources}
 	for _, in := range v.inputs {
 		if in.f == path[0].Func && in.ref.Kind == ir.RefParam {
@@ -275,7 +275,7 @@ func (a *Tracer) branchInputs(c *frame) []framedLineage {
 // SourcesWithin returns the sources of o at the end of path, without following the
 // parameters of the path's first function to their callers.
 func (a *Tracer) SourcesWithin(path []ir.Call, o *ir.Lineage) ir.Sources {
-	v := a.trace(framesOf(path), o, withinChain)
+	v := a.traceAt(path, o, withinChain)
 	if len(v.inputs) > 0 {
 		return v.sources | ir.FromUnknown
 	}

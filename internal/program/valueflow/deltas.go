@@ -10,7 +10,7 @@ import (
 // DeltasAt returns the deltas of stored fields that o depends on at the end of path.
 // The caller must not modify them.
 func (a *Tracer) DeltasAt(path []ir.Call, o *ir.Lineage) []*ir.Delta {
-	v := a.trace(framesOf(path), o, allCallers)
+	v := a.traceAt(path, o, allCallers)
 	if !v.addsToStored() {
 		return nil
 	}
@@ -20,7 +20,7 @@ func (a *Tracer) DeltasAt(path []ir.Call, o *ir.Lineage) []*ir.Delta {
 // HasDeltaAt reports whether [Tracer.DeltasAt] has a result. It is much cheaper for a value
 // that depends on most of a large program, since one of the nearest flows then has a delta.
 func (a *Tracer) HasDeltaAt(path []ir.Call, o *ir.Lineage) bool {
-	v := a.trace(framesOf(path), o, allCallers)
+	v := a.traceAt(path, o, allCallers)
 	if !v.addsToStored() {
 		return false
 	}
@@ -33,13 +33,13 @@ func (a *Tracer) SumsAt(path []ir.Call, o *ir.Lineage) (out []*ir.Delta) {
 		if v.delta != nil && !slices.Contains(out, v.delta) {
 			out = append(out, v.delta)
 		}
-	}, a.trace(framesOf(path), o, allCallers))
+	}, a.traceAt(path, o, allCallers))
 	return out
 }
 
 // ScalingAt returns the changes of unit that o has undergone since the first function of path was called.
 func (a *Tracer) ScalingAt(path []ir.Call, o *ir.Lineage) ir.Scaling {
-	return a.trace(framesOf(path), o, withinChain).scaling
+	return a.traceAt(path, o, withinChain).scaling
 }
 
 // addsToStored reports whether v depends on both a delta and stored data.

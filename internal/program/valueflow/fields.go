@@ -3,7 +3,6 @@ package valueflow
 import (
 	"math"
 	"slices"
-	"strconv"
 	"strings"
 
 	"github.com/deliverylint/deliverylint/internal/base/limit"
@@ -30,13 +29,12 @@ type Read struct {
 // FieldsAt returns the individually assigned fields of the struct o at the end of
 // path, and the sources of the rest of it.
 func (a *Tracer) FieldsAt(path []ir.Call, o *ir.Lineage) ([]Assignment, ir.Sources) {
-	frames := framesOf(path)
 	a.graph.mu.Lock()
-	key := framedLineage{a.graph.intern(frames), o}
+	key := framedLineage{a.graph.internPath(path), a.graph.internLineage(o)}
 	a.graph.mu.Unlock()
 	found := a.fieldLists.Get(key, func(framedLineage) fieldList {
 		p := &fieldWalk{a: a, seen: map[activeRef]bool{}, steps: new(int)}
-		p.visit(frames, o, "")
+		p.visit(framesOf(path), o, "")
 		for i := range p.fields {
 			p.fields[i].Consts = slices.Clip(p.fields[i].Consts)
 		}
@@ -53,11 +51,7 @@ type fieldList struct {
 
 // ConstsAt returns the constants that o may be at the end of path.
 func (a *Tracer) ConstsAt(path []ir.Call, o *ir.Lineage) []string {
-	return a.constsOf(framesOf(path), o)
-}
-
-func (a *Tracer) constsOf(c *frame, o *ir.Lineage) []string {
-	return a.graph.consts(a.trace(c, o, allCallers))
+	return a.graph.consts(a.traceAt(path, o, allCallers))
 }
 
 func (g *Graph) consts(v *flow) []string {
@@ -74,7 +68,7 @@ func (g *Graph) consts(v *flow) []string {
 
 // ReadsAt returns the reads that o depends on at the end of path.
 func (a *Tracer) ReadsAt(path []ir.Call, o *ir.Lineage) []Read {
-	return a.readLists.Get(a.trace(framesOf(path), o, allCallers), func(v *flow) (out []Read) {
+	return a.readLists.Get(a.traceAt(path, o, allCallers), func(v *flow) (out []Read) {
 		a.graph.eachRead(limit.StoredFlows, func(read *markedRead) { out = append(out, read.Read) }, v)
 		return slices.Clip(out)
 	})
@@ -88,11 +82,11 @@ func (a *Tracer) ReadsOf(f *ir.Func, o *ir.Lineage) []Read {
 // NondeterminismAt returns the symbols of the functions that generate the
 // nondeterministic inputs of o.
 func (a *Tracer) NondeterminismAt(path []ir.Call, o *ir.Lineage) []string {
-	return a.generatorsOf(framesOf(path), o)
+	return a.generatorsOf(a.traceAt(path, o, allCallers))
 }
 
-func (a *Tracer) generatorsOf(c *frame, o *ir.Lineage) []string {
-	return a.generatorLists.Get(a.trace(c, o, allCallers), func(v *flow) (out []string) {
+func (a *Tracer) generatorsOf(v *flow) []string {
+	return a.generatorLists.Get(v, func(v *flow) (out []string) {
 		hasGenerator := func(part *flow) bool { return part.hasGenerator }
 		a.graph.visitNearest(limit.StoredFlows, hasGenerator, func(part *flow) { out = append(out, part.generators...) }, v)
 		return slices.Clip(out)
@@ -199,7 +193,7 @@ func (p *fieldWalk) visit(c *frame, o *ir.Lineage, want string) {
 		}
 		field := r.Field
 		base := r
-		if _, err := strconv.Atoi(field); err == nil && r.Kind == ir.RefParam {
+		if r.Kind == ir.RefParam && isIndex(field) {
 			field = "" // an element of a variadic parameter is an argument of its own
 		} else {
 			base.Field = ""
@@ -214,6 +208,9 @@ func (p *fieldWalk) visit(c *frame, o *ir.Lineage, want string) {
 		}
 	}
 }
+
+// isIndex reports whether the name of a field is a number.
+func isIndex(field string) bool { return field != "" && strings.Trim(field, "0123456789") == "" }
 
 // addCopied handles a field that is initialized from a field of a loaded entity, as
 // in a struct of sqlc parameters. The assignments to the entity then count instead.
@@ -238,10 +235,10 @@ func (p *fieldWalk) add(c *frame, f ir.FieldLineage) {
 		return
 	}
 	if part.From == ir.FromConst {
-		part.Consts = p.a.constsOf(c, f.Of)
+		part.Consts = p.a.graph.consts(p.a.trace(c, f.Of, allCallers))
 	}
 	if part.From.Has(ir.FromNondeterministic) {
-		part.Fresh = p.a.generatorsOf(c, f.Of)
+		part.Fresh = p.a.generatorsOf(p.a.trace(c, f.Of, allCallers))
 	}
 	if f.At > 0 && f.At <= len(c.f.Assigns) {
 		part.Func, part.At = c.f, &c.f.Assigns[f.At-1]

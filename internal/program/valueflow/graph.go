@@ -18,7 +18,8 @@ type Graph struct {
 	treeWalks memo.Map[*ir.Func, map[*ir.Node]bool]
 
 	mu        sync.Mutex // guards the following fields
-	frames    map[frame]*frame
+	frames    map[frameKey]*frame
+	lineages  map[uint64]*ir.Lineage // by hash; see internLineage
 	summaries map[summaryKey]*flow
 	reads     map[Read]*markedRead
 	mark      int               // counts the traversals
@@ -52,7 +53,9 @@ type Handlers interface {
 
 // NewGraph returns the value-flow graph of prog.
 func NewGraph(prog *ir.Program, calls *callgraph.Graph, effects Effects, handlers Handlers) *Graph {
-	return &Graph{Resolver: NewResolver(prog, calls), summary: effects, handlers: handlers, reads: map[Read]*markedRead{}, frames: map[frame]*frame{}, summaries: map[summaryKey]*flow{}}
+	g := &Graph{Resolver: NewResolver(prog, calls), summary: effects, handlers: handlers}
+	g.DropCaches()
+	return g
 }
 
 // Seal declares that all handlers are known, so that the tracers created from now on
@@ -61,7 +64,8 @@ func (g *Graph) Seal() { g.answers = map[bool]*answers{false: newAnswers(), true
 
 // DropCaches frees the results of all queries on a sealed graph. None may be in progress.
 func (g *Graph) DropCaches() {
-	g.reads, g.frames, g.summaries = map[Read]*markedRead{}, map[frame]*frame{}, map[summaryKey]*flow{}
+	g.reads, g.summaries = map[Read]*markedRead{}, map[summaryKey]*flow{}
+	g.frames, g.lineages = map[frameKey]*frame{}, map[uint64]*ir.Lineage{}
 	g.unsolved, g.stale, g.collected, g.idle = nil, nil, nil, nil
 	for _, shared := range g.answers {
 		*shared = *newAnswers()

@@ -102,7 +102,7 @@ func (g *Graph) internRead(r Read) *markedRead {
 	return read
 }
 
-// A query is a lineage in a canonical frame.
+// A query is a canonical lineage in a canonical frame.
 type query struct {
 	c     *frame
 	o     *ir.Lineage
@@ -122,13 +122,26 @@ func (a *Tracer) trace(c *frame, o *ir.Lineage, r reach) *flow {
 	g := a.graph
 	g.mu.Lock()
 	defer g.mu.Unlock()
-	q := query{g.intern(c), o, r}
+	return a.solve(query{g.intern(c), g.internLineage(o), r})
+}
+
+// traceAt is like trace for the last function of path.
+func (a *Tracer) traceAt(path []ir.Call, o *ir.Lineage, r reach) *flow {
+	g := a.graph
+	g.mu.Lock()
+	defer g.mu.Unlock()
+	return a.solve(query{g.internPath(path), g.internLineage(o), r})
+}
+
+// solve returns the flow for q. The caller must hold Graph.mu.
+func (a *Tracer) solve(q query) *flow {
 	if v := a.queries[q]; v != nil {
 		return v
 	}
+	g := a.graph
 	v := g.newFlow(func(e *evaluation) {
-		e.reach = r
-		e.lineage(q.c, o)
+		e.reach = q.reach
+		e.lineage(q.c, q.o)
 	})
 	a.queries[q] = v
 	a.update(v)
@@ -347,21 +360,6 @@ func (a *Tracer) fromCallers(in framedInput) *flow {
 	return v
 }
 
-// intern returns the canonical frame with the call chain of c.
-func (g *Graph) intern(c *frame) *frame {
-	if c == nil {
-		return nil
-	}
-	if c.canonical == nil {
-		key := frame{f: c.f, node: c.node, caller: g.intern(c.caller)}
-		if c.canonical = g.frames[key]; c.canonical == nil {
-			c.canonical = new(key)
-			c.canonical.canonical, g.frames[key] = c.canonical, c.canonical
-		}
-	}
-	return c.canonical
-}
-
 // arguments adds the values that callers supply for in.
 func (e *evaluation) arguments(in framedInput) {
 	e.reach = allCallers
@@ -438,7 +436,7 @@ func (g *Graph) setScope(c *frame) {
 	if c.scope != nil {
 		return
 	}
-	key := frame{f: c.f}
+	key := frameKey{f: c.f}
 	c.base = c
 	if c.caller != nil {
 		g.setScope(c.caller)
@@ -446,7 +444,7 @@ func (g *Graph) setScope(c *frame) {
 			key.node, key.caller, c.base = c.node, up, c.caller.base
 		}
 	}
-	c.scope = g.intern(&key)
+	c.scope = g.internFrame(key)
 }
 
 // takesFuncFrom reports whether c may capture or be passed a function known in caller.

@@ -56,7 +56,7 @@ func (g *Graph) newTracer(controlDeps bool) *Tracer {
 // Of returns the sources of o, a lineage in f, over the call sites that Callers
 // returns.
 func (a *Tracer) Of(f *ir.Func, o *ir.Lineage) ir.Sources {
-	return a.query(&frame{f: f}, o)
+	return a.At([]ir.Call{{Func: f}}, o)
 }
 
 // Local returns the sources of o in f without consulting the callers of f.
