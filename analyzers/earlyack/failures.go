@@ -215,7 +215,7 @@ func handlesErrorOf(call ir.Call, n *ir.Node) bool {
 	requiresError := func(d cfg.Decision) bool { return d.RequiresError() && mayTestErrorOf(d.If, call) }
 	sharesBranch := func(b ir.Block) bool {
 		side := b.If.SideWith(ir.Yes)
-		return mayTestErrorOf(b.If, call) && side >= 0 && isSharedFailureBranch(f, b.Succs[side]) && g.Dominates(b.Succs[side], g.BlockOf(n))
+		return side >= 0 && isSharedFailureBranch(f, b.Succs[side]) && g.Dominates(b.Succs[side], g.BlockOf(n)) && mayTestErrorOf(b.If, call)
 	}
 	return slices.ContainsFunc(g.Decisions(n), requiresError) || slices.ContainsFunc(f.Blocks, sharesBranch)
 }

@@ -1,9 +1,8 @@
 package earlyack
 
 import (
-	"fmt"
 	"slices"
-	"strings"
+	"strconv"
 
 	"github.com/deliverylint/deliverylint/internal/base/limit"
 	"github.com/deliverylint/deliverylint/internal/ir"
@@ -40,11 +39,11 @@ func (s settlement) isLoss() bool {
 
 // settlementOf returns what becomes of the message if the last call of w fails.
 func (c *checker) settlementOf(w paths.Witness) settlement {
-	var key strings.Builder
+	key := make([]byte, 0, 1024) // on the stack
 	for _, at := range w.Path {
-		fmt.Fprint(&key, at.Func.Symbol, at.Node.ID)
+		key = strconv.AppendInt(append(append(key, at.Func.Symbol...), ' '), int64(at.Node.ID), 10)
 	}
-	return c.settlements.Get(key.String(), func(string) settlement {
+	return c.settlements.Get(string(key), func(string) settlement {
 		if i := slices.IndexFunc(w.Path, c.callsInbox); i >= 0 && i+1 < len(w.Path) {
 			// The generated inbox returns the error of its callback, unless the message is a duplicate.
 			if c.p.Outcomes.After(w.Path[i+1:], outcome.Fails).Succeeds() == outcome.Never {

@@ -77,7 +77,19 @@ func (cs *Checks) callAccesses(f *ir.Func, n *ir.Node) accessList {
 	if n == nil {
 		return nil
 	}
-	return cs.callMemo.Get(n, func(*ir.Node) accessList { return cs.findAccesses(f, n) })
+	return cs.callMemo.get(f, n, func() accessList { return cs.findAccesses(f, n) })
+}
+
+// inboxLookups returns those of callAccesses that look up a table which is named like an inbox.
+func (cs *Checks) inboxLookups(f *ir.Func, n *ir.Node) accessList {
+	return cs.inboxMemo.Get(n, func(n *ir.Node) (found accessList) {
+		for _, x := range cs.callAccesses(f, n) {
+			if isLookup(*x) && isInboxAccess(*x) {
+				found = append(found, x)
+			}
+		}
+		return found
+	})
 }
 
 // findAccesses computes callAccesses. Within funcAccesses, it lacks the accesses of recursive calls.

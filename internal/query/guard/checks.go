@@ -20,7 +20,8 @@ type Checks struct {
 	accessMemo map[string]accessList
 	shared     map[accessKey]accessList
 	merges     int // counts the calls of mergeAccesses
-	callMemo   memo.Map[*ir.Node, accessList]
+	callMemo   nodeMemo[accessList]
+	inboxMemo  memo.Map[*ir.Node, accessList] // see inboxLookups
 	bypasses   memo.Map[ir.Call, [][]ir.Call] // see bypassingLookups
 	effectful  memo.Search[*ir.Func, bool]
 	checkMemo  memo.Map[*ir.Func, []Check]

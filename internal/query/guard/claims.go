@@ -30,7 +30,7 @@ type claimFinder struct {
 	mereClaims memo.Map[ir.Call, bool] // see onlyClaims
 	tables     claimTables
 	claimIndex func() claimIndex
-	rowLookups memo.Map[*ir.Node, []*ir.Node] // by insert; see createsMissingRow
+	rowLookups nodeMemo[[]*ir.Node] // by insert; see createsMissingRow
 }
 
 // A claimQuery is a search for a claim in and below f.
@@ -201,7 +201,7 @@ func (fd *claimFinder) findClaimIn(q claimQuery) Evidence {
 				continue
 			}
 			if lost := fd.checks.lostClaim(q.f, n, fd.signalToCallers(q.f, n, found.by), found.below()...); lost.isPassedOn() {
-				found.by, found.inHelper = lost.by, &lost
+				found.by, found.inHelper = lost.by, lost
 				return found
 			}
 		}
@@ -538,7 +538,7 @@ func (fd *claimFinder) StopsDuplicate(f *ir.Func, n *ir.Node, e *ir.Effect) bool
 // the call next, which may be nil, runs either way. A redelivery skips such an insert
 // instead of failing on it.
 func (fd *claimFinder) createsMissingRow(g *cfg.Graph, n, next *ir.Node) bool {
-	lookups := fd.rowLookups.Get(n, func(n *ir.Node) []*ir.Node { return fd.lookupsThatSkip(g, n) })
+	lookups := fd.rowLookups.get(g.Func, n, func() []*ir.Node { return fd.lookupsThatSkip(g, n) })
 	return slices.ContainsFunc(lookups, func(lookup *ir.Node) bool { return next == nil || !skipsIfFound(g, lookup, next) })
 }
 

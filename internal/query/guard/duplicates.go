@@ -72,15 +72,20 @@ func (q *duplicateQuery) searchFrame(path []ir.Call, yield func(Evidence) bool) 
 	) {
 		return false
 	}
+	other := &otherCall{guardedCall: at}
 	for n := range at.Func.Calls() {
 		if !at.mayBeGuardedBy(n) {
 			continue
 		}
-		other := &otherCall{guardedCall: at, n: n}
+		other.n = n
 		if !offer(yield, other, (*otherCall).ignoredClaim) {
 			return false
 		}
-		if !at.isBrokenClaim(n) && !offer(yield, other, (*otherCall).firstClaim, (*otherCall).provenClaim, (*otherCall).rejectingCall) {
+		if at.isBrokenClaim(n) {
+			continue
+		}
+		other.first = q.fd.findClaim(claimQuery{at.Func, q.table, Suspected}, n)
+		if !offer(yield, other, (*otherCall).firstClaim, (*otherCall).provenClaim, (*otherCall).rejectingCall) {
 			return false
 		}
 	}
@@ -482,9 +487,10 @@ func (c *guardedCall) locksMissingRow(n *ir.Node) bool {
 	if len(accesses) != 1 || !isLookup(*accesses[0]) || len(c.chain.Path) == 0 {
 		return false
 	}
-	return slices.ContainsFunc(c.fd.Protections(c.chain), func(p Protection) bool {
+	isInbox := func(claim *Claim) bool { return claim.IsInbox && accesses[0].hasTableOf(claim.Effect) }
+	return slices.ContainsFunc(c.fd.Claims(), isInbox) && slices.ContainsFunc(c.fd.Protections(c.chain), func(p Protection) bool {
 		insertsFirst := p.At.Func != c.Func || c.graph.Before(p.At.Node, n)
-		return p.IsInbox && accesses[0].hasTableOf(p.Effect) && !insertsFirst
+		return isInbox(p.Claim) && !insertsFirst
 	})
 }
 
@@ -561,12 +567,12 @@ func (c *guardedCall) maySpan(n *ir.Node) bool {
 // It is only likely, because the record is not known to be atomic with the write.
 func (c *guardedCall) checkInHelper() Evidence {
 	isRecorded := func(x Access) bool {
-		return isLookup(x) && isInboxAccess(x) && c.fd.changesOnPath(c.chain.Path, func(t *footprint) bool { return t.writes(x) })
+		return c.fd.changesOnPath(c.chain.Path, func(t *footprint) bool { return t.writes(x) })
 	}
 	for _, d := range c.graph.Decisions(c.Node) {
 		for _, t := range d.CallTests() {
 			n := c.Func.Nodes[t.Node]
-			if d.If.TestsError() || !c.fd.checks.callAccesses(c.Func, n).has(isRecorded) {
+			if d.If.TestsError() || !c.fd.checks.inboxLookups(c.Func, n).has(isRecorded) {
 				continue
 			}
 			if !c.upper.Sources(d.If.From).Has(ir.FromStored) {
@@ -652,6 +658,8 @@ func (c *guardedCall) clearsInLoop(n *ir.Node) bool {
 type otherCall struct {
 	*guardedCall
 	n *ir.Node
+	// first is the first claim in or below n.
+	first Evidence
 }
 
 // ignoredClaim recognizes an earlier insert of nothing but keys whose row count is dropped:
@@ -667,14 +675,12 @@ func (c *otherCall) ignoredClaim() Evidence {
 }
 
 // firstClaim recognizes the first claim in or below the call; claims.go has the cases.
-func (c *otherCall) firstClaim() Evidence {
-	return c.regrade(c.fd.findClaim(claimQuery{c.Func, c.table, Suspected}, c.n))
-}
+func (c *otherCall) firstClaim() Evidence { return c.regrade(c.first) }
 
 // provenClaim recognizes a sound claim behind a weaker one, such as the insert within a
 // function that is named markProcessed.
 func (c *otherCall) provenClaim() Evidence {
-	if first := c.fd.findClaim(claimQuery{c.Func, c.table, Suspected}, c.n); !first.IsValid() || first.Strength == Proven {
+	if !c.first.IsValid() || c.first.Strength == Proven {
 		return Evidence{}
 	}
 	return c.regrade(c.fd.findClaim(claimQuery{c.Func, c.table, Proven}, c.n))
@@ -682,10 +688,11 @@ func (c *otherCall) provenClaim() Evidence {
 
 // regrade returns what a claim by the call is worth to the write.
 func (c *otherCall) regrade(claim Evidence) Evidence {
+	if !claim.IsValid() {
+		return claim
+	}
 	precedes := runsBefore(c.n, c.Call)
 	switch {
-	case !claim.IsValid():
-		return claim
 	case claim.Strength <= c.floor: // it can only get weaker
 		return Evidence{}
 	case !precedes && (c.autocommit || !c.maySpan(c.n)): // a later claim only helps by a rollback
@@ -702,7 +709,6 @@ func (c *otherCall) regrade(claim Evidence) Evidence {
 			return Evidence{}
 		}
 	}
-	p, inTable := c.intactClaim(c.n)
 	r := c.fd.checks.lostClaim(c.Func, c.n, claim.by, claim.below()...).reactionTo(onward(c.Call, c.chain)...)
 	if claim.by&byAbort != 0 && !c.autocommit {
 		r = max(r, mayStop)
@@ -717,7 +723,9 @@ func (c *otherCall) regrade(claim Evidence) Evidence {
 		return suspected(claim.Reason)
 	case claim.Strength < Unlocked:
 		return claim
-	case claim.Code == verdict.DeclaredGuard && (!inTable || p.Sharing != paths.Apart): // its transaction may be out of sight
+	}
+	p, inTable := c.intactClaim(c.n)
+	if claim.Code == verdict.DeclaredGuard && (!inTable || p.Sharing != paths.Apart) { // its transaction may be out of sight
 		return claim
 	}
 	isAtomic := claim.Strength == Proven && !c.bypasses(c.n) && c.commitsWith(c.n)

@@ -28,6 +28,8 @@ type footprintFinder struct {
 	callFootprints    memo.Map[*ir.Node, *footprint]
 	partialFootprints memo.Map[[3]ir.Call, *footprint] // see footprintAlong
 	statementSets     memo.Map[statement, []valueflow.Assignment]
+	ownSets           memo.Map[statementBelow, []valueflow.Assignment]
+	assigns           memo.Map[*ir.Func, []fieldAssignment]
 }
 
 // footprintOf returns the tables and columns that f and its callees read and write.
@@ -73,7 +75,7 @@ func (t *footprint) detectsRepeat(reads []valueflow.Read) bool {
 		if r.Table == "" && r.Entity == "" { // any table may have a column of that name
 			return t.setsConstant(r)
 		}
-		tables := slices.DeleteFunc(slices.Clone(t.columns[heuristic.NormalizeColumn(r.Field)]), func(name string) bool { return isChildTable(name, r) })
+		tables := slices.DeleteFunc(slices.Clone(t.tablesOf(heuristic.NormalizeColumn(r.Field))), func(name string) bool { return isChildTable(name, r) })
 		return len(tables) > 0 && isInOneOf(r, tables) && !t.accumulates(r.Field)
 	})
 }
@@ -85,7 +87,7 @@ func (t *footprint) writesOwnTable(r valueflow.Read) bool {
 	if read == "" || r.Field == "" || strings.Contains(r.Field, ".") {
 		return t.detectsRepeat([]valueflow.Read{r})
 	}
-	return slices.ContainsFunc(t.columns[heuristic.NormalizeColumn(r.Field)], func(name string) bool {
+	return slices.ContainsFunc(t.tablesOf(heuristic.NormalizeColumn(r.Field)), func(name string) bool {
 		written := heuristic.EntityName(name) // a table may have a prefix that its type lacks
 		return written != "" && (strings.HasSuffix(written, read) || strings.HasSuffix(read, written))
 	})
@@ -194,13 +196,22 @@ func (t *footprint) ownValues(r valueflow.Read) []valueflow.Assignment {
 	if !slices.ContainsFunc(t.values(r), hasChoice) {
 		return t.values(r)
 	}
-	return t.ownStored.Get(r, func(r valueflow.Read) []valueflow.Assignment {
-		return t.collectValues(r, func(w statement) (sets []valueflow.Assignment) {
-			for _, chain := range t.chainsTo(w.Call) {
-				sets = append(sets, setsOf(w.effect, &chain)...)
-			}
-			return sets
-		})
+	return t.ownStored.Get(r, func(r valueflow.Read) []valueflow.Assignment { return t.collectValues(r, t.ownAssignmentsOf) })
+}
+
+// A statementBelow is a statement as one function leads to it.
+type statementBelow struct {
+	statement
+	root *ir.Func
+}
+
+// ownAssignmentsOf is like assignmentsOf, for the callers below the root of t.
+func (t *footprint) ownAssignmentsOf(w statement) []valueflow.Assignment {
+	return t.finder.ownSets.Get(statementBelow{w, t.root}, func(statementBelow) (sets []valueflow.Assignment) {
+		for _, chain := range t.chainsTo(w.Call) {
+			sets = append(sets, setsOf(w.effect, &chain)...)
+		}
+		return sets
 	})
 }
 
@@ -316,7 +327,7 @@ func (t *footprint) writes(x Access) bool {
 // mayChange reports whether the handler sets the column of r or unknown columns of
 // its table.
 func (t *footprint) mayChange(r valueflow.Read) bool {
-	return isInOneOf(r, t.columns[heuristic.NormalizeColumn(r.Field)]) || isInOneOf(r, t.columns[""])
+	return isInOneOf(r, t.tablesOf(heuristic.NormalizeColumn(r.Field))) || isInOneOf(r, t.tablesOf(""))
 }
 
 // isInOneOf reports whether the table of r may be one of the given normalized tables.
@@ -346,6 +357,8 @@ type footprint struct {
 	// columns maps each assigned column to its tables. The key "" stands for unknown
 	// columns.
 	columns map[string][]string
+	// hasBlock, if set, replaces columns: t holds only the assignments in those blocks of root.
+	hasBlock func(int) bool
 	// totals lists the columns that the handler adds to. adders holds the functions
 	// whose arithmetic is yet to be traced for it.
 	totals []string
@@ -389,8 +402,8 @@ func (t *footprint) addLocals(f *ir.Func) {
 	if len(f.Deltas) > 0 {
 		t.adders = append(t.adders, f)
 	}
-	for _, a := range f.Assigns {
-		t.set(a.Field, a.Owner)
+	for _, a := range t.finder.assignsOf(f) {
+		t.addColumn(a.column, a.table)
 	}
 }
 
@@ -459,10 +472,46 @@ func (t *footprint) changedColumns(f *ir.Func, e *ir.Effect) (names []string, al
 }
 
 func (t *footprint) set(column, table string) {
-	column, table = heuristic.NormalizeColumn(column), normalizeTable(table)
-	if !slices.Contains(t.columns[column], table) {
-		t.columns[column] = append(t.columns[column], table)
+	t.addColumn(heuristic.NormalizeColumn(column), normalizeTable(table))
+}
+
+// addColumn is like set for normalized names.
+func (t *footprint) addColumn(column, table string) {
+	if tables := t.columns[column]; !slices.Contains(tables, table) {
+		t.columns[column] = append(tables, table)
 	}
+}
+
+// tablesOf returns the tables in which a normalized column is assigned. The caller must not modify them.
+func (t *footprint) tablesOf(column string) (tables []string) {
+	if t.hasBlock == nil {
+		return t.columns[column]
+	}
+	for _, a := range t.finder.assignsOf(t.root) {
+		if a.column == column && t.hasBlock(a.block) {
+			tables = append(tables, a.table)
+		}
+	}
+	return tables
+}
+
+// A fieldAssignment is an [ir.Assign] with normalized names.
+type fieldAssignment struct {
+	column, table string
+	block         int
+}
+
+func (fd *footprintFinder) assignsOf(f *ir.Func) []fieldAssignment {
+	if len(f.Assigns) == 0 {
+		return nil
+	}
+	return fd.assigns.Get(f, func(f *ir.Func) []fieldAssignment {
+		all := make([]fieldAssignment, len(f.Assigns))
+		for i, a := range f.Assigns {
+			all[i] = fieldAssignment{heuristic.NormalizeColumn(a.Field), normalizeTable(a.Owner), a.Block}
+		}
+		return all
+	})
 }
 
 // ReadsDisjointTables reports whether f and its callees read only tables that they

@@ -20,7 +20,7 @@ import (
 type lockFinder struct {
 	*code
 	locking  memo.Search[*ir.Func, bool]
-	ownLocks memo.Map[*ir.Node, bool] // see locksByItself
+	ownLocks nodeMemo[bool] // see locksByItself
 	// lastLocks holds the locks around lastPath. A search asks for them once for each query that it finds.
 	lastPath  []ir.Call
 	lastLocks []step
@@ -82,7 +82,7 @@ func (fd *lockFinder) takesLock(f *ir.Func, n *ir.Node) bool { return fd.takesLo
 
 // takesLockBeside is like takesLock, but disregards the locks of closure, which may be nil.
 func (fd *lockFinder) takesLockBeside(f *ir.Func, n *ir.Node, closure *ir.Func) bool {
-	if fd.ownLocks.Get(n, locksByItself) {
+	if fd.ownLocks.get(f, n, func() bool { return locksByItself(n) }) {
 		return true
 	}
 	if n.Entry != nil {

@@ -106,14 +106,15 @@ func (t *Access) hasTableOf(e *ir.Effect) bool {
 // skipsIfFound reports whether the call to is skipped when the lookup on finds a
 // record.
 func skipsIfFound(r *cfg.Graph, on, to *ir.Node) bool {
-	for _, d := range r.Decisions(to) {
+	decisions := r.Decisions(to)
+	for _, d := range decisions {
 		for _, t := range d.CallTests() {
 			if t.Node == on.ID && t.Kind == ir.TestsPresence && t.OnTrue == (d.Side == 0) {
 				return false // it needs the record, even if an earlier test tolerates a missing one
 			}
 		}
 	}
-	return slices.ContainsFunc(r.Decisions(to), func(d cfg.Decision) bool {
+	return slices.ContainsFunc(decisions, func(d cfg.Decision) bool {
 		return slices.ContainsFunc(d.CallTests(), func(t ir.CallTest) bool {
 			switch isRequired := t.OnTrue == (d.Side == 0); t.Kind {
 			case ir.TestsSuccess, ir.TestsPresence, ir.TestsBool:

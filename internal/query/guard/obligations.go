@@ -3,11 +3,11 @@ package guard
 import (
 	"cmp"
 	"fmt"
+	"iter"
 	"regexp"
 	"slices"
 	"sync"
 
-	"github.com/deliverylint/deliverylint/internal/base/memo"
 	"github.com/deliverylint/deliverylint/internal/ir"
 	"github.com/deliverylint/deliverylint/internal/ir/cfg"
 	"github.com/deliverylint/deliverylint/internal/know/catalog"
@@ -33,7 +33,7 @@ type Claim struct {
 	// IsInbox reports whether the row has no other purpose than to record the message.
 	IsInbox bool
 	key     func() store.KeyState
-	signals memo.Map[int, signal] // see signalAt
+	lost    []*lostClaim // by level; see lostAt
 }
 
 // A Defect is the way in which a claim fails to stop a duplicate.
@@ -263,7 +263,9 @@ func (fd *claimFinder) isInboxRow(e *ir.Effect) bool {
 func (fd *claimFinder) Protections(chain *paths.Chain) (all []Protection) {
 	for _, upper := range fd.withMiddleware(chain) {
 		for n := range upper[len(upper)-1].Func.Calls() {
-			all = append(all, fd.protectionsBy(n, upper, chain)...)
+			for p := range fd.claimsBy(n, upper, chain) {
+				all = append(all, fd.withOutcome(p, chain))
+			}
 		}
 	}
 	return all
@@ -279,35 +281,52 @@ func (fd *claimFinder) BrokenClaim(chain *paths.Chain) (Protection, bool) {
 	return Protection{}, false
 }
 
-// protectionsBy returns the protections by the claims in and below n, a call in the last function
-// of upper. That path leads to the effect of chain, or is a call in its middleware.
-func (fd *claimFinder) protectionsBy(n *ir.Node, upper []ir.Call, chain *paths.Chain) (all []Protection) {
-	claims, work := fd.claimIndex().byCall[n], upper[len(upper)-1]
-	g := cfg.GraphOf(work.Func)
-	if len(claims) == 0 || n == work.Node || !g.Precedes(n, work.Node) && !g.Precedes(work.Node, n) {
-		return nil
-	}
-	// A chain may pass through an implementation that these calls never run.
-	ofCalls := sync.OnceValue(func() paths.Sharing {
-		return paths.TransactionsOf(fd.prog).Share(endingIn(fd.FromFrames(upper), n).Path, upper)
-	})
-	precedes := runsBefore(n, work)
-	for _, c := range claims {
-		p := Protection{Claim: c, At: ir.Call{Func: work.Func, Node: n}, Work: work, Precedes: precedes, Sharing: paths.MayShare}
-		level := slices.Index(c.Chain.Path, p.At)
-		if startsChain(upper, chain) {
-			if !slices.Equal(c.Chain.Path[:level], upper[:len(upper)-1]) {
-				continue
+// claimsBy yields the protections by the claims in and below n, a call in the last function
+// of upper. That path leads to the effect of chain, or is a call in its middleware. They lack
+// Outcome and Stops, which are costly; see withOutcome.
+func (fd *claimFinder) claimsBy(n *ir.Node, upper []ir.Call, chain *paths.Chain) iter.Seq[Protection] {
+	return func(yield func(Protection) bool) {
+		claims, work := fd.claimIndex().byCall[n], upper[len(upper)-1]
+		g := cfg.GraphOf(work.Func)
+		if len(claims) == 0 || n == work.Node || !g.Precedes(n, work.Node) && !g.Precedes(work.Node, n) {
+			return
+		}
+		// A chain may pass through an implementation that these calls never run.
+		var ofCalls lazy[paths.Sharing]
+		shareCalls := func() paths.Sharing {
+			return paths.TransactionsOf(fd.prog).Share(endingIn(fd.FromFrames(upper), n).Path, upper)
+		}
+		precedes := runsBefore(n, work)
+		for _, c := range claims {
+			p := Protection{Claim: c, At: ir.Call{Func: work.Func, Node: n}, Work: work, Precedes: precedes, Sharing: paths.MayShare}
+			if startsChain(upper, chain) {
+				if level := slices.Index(c.Chain.Path, p.At); !slices.Equal(c.Chain.Path[:level], upper[:len(upper)-1]) {
+					continue
+				}
+				if p.Sharing = paths.TransactionsOf(fd.prog).Share(c.Chain.Path, chain.Path); p.Sharing == paths.MayShare {
+					p.Sharing = ofCalls.get(shareCalls)
+				}
 			}
-			if p.Sharing = paths.TransactionsOf(fd.prog).Share(c.Chain.Path, chain.Path); p.Sharing == paths.MayShare {
-				p.Sharing = ofCalls()
+			if !yield(p) {
+				return
 			}
 		}
-		by := c.signals.Get(level, func(int) signal { return fd.signalAt(c, level) })
-		p.Outcome, p.Stops = outcomeFor(p, lostClaim{fd.checks, c.Chain.Path[level:], by}, onward(work, chain))
-		all = append(all, p)
 	}
-	return all
+}
+
+// withOutcome completes p, which claimsBy has yielded for chain.
+func (fd *claimFinder) withOutcome(p Protection, chain *paths.Chain) Protection {
+	lost, work := fd.lostAt(p.Claim, slices.Index(p.Chain.Path, p.At)), onward(p.Work, chain)
+	switch r := lost.reactionTo(work...); {
+	case r != proceeds:
+		p.Stops = r == stops
+	case lost.by&byAbort != 0 && p.Sharing != paths.Apart:
+	case lost.isRequiredFor(work...):
+		p.Outcome = Reversed
+	default:
+		p.Outcome = Unheeded
+	}
+	return p
 }
 
 // startsChain reports whether upper begins in the handler of chain, rather than in its middleware.
@@ -315,27 +334,21 @@ func startsChain(upper []ir.Call, chain *paths.Chain) bool {
 	return len(chain.Path) > 0 && upper[0] == chain.Path[0]
 }
 
-// signalAt returns how the call at the given level of the chain of c tells of a duplicate.
-func (fd *claimFinder) signalAt(c *Claim, level int) signal {
-	leaf := c.Chain.Path[len(c.Chain.Path)-1]
-	by := fd.checks.signalOf(leaf.Func, leaf.Node, c.Effect)
-	for _, at := range slices.Backward(c.Chain.Path[level+1:]) {
-		by = fd.signalToCallers(at.Func, at.Node, by)
+// lostAt returns how the call at the given level of the chain of c tells of a duplicate.
+func (fd *claimFinder) lostAt(c *Claim, level int) *lostClaim {
+	path := c.Chain.Path
+	if c.lost == nil {
+		c.lost = make([]*lostClaim, len(path))
 	}
-	return by
-}
-
-// outcomeFor returns the Outcome and Stops of p, given the paths to its claim and its effect.
-func outcomeFor(p Protection, lost lostClaim, work []ir.Call) (Defect, bool) {
-	switch r := lost.reactionTo(work...); {
-	case r != proceeds:
-		return NoDefect, r == stops
-	case lost.by&byAbort != 0 && p.Sharing != paths.Apart:
-		return NoDefect, false
-	case lost.isRequiredFor(work...):
-		return Reversed, false
+	if c.lost[level] == nil {
+		leaf := path[len(path)-1]
+		by := fd.checks.signalOf(leaf.Func, leaf.Node, c.Effect)
+		for _, at := range slices.Backward(path[level+1:]) {
+			by = fd.signalToCallers(at.Func, at.Node, by)
+		}
+		c.lost[level] = &lostClaim{cs: fd.checks, path: path[level:], by: by}
 	}
-	return Unheeded, false
+	return c.lost[level]
 }
 
 // IsLookedUp reports whether a function on the chain of c branches on a query of its table, which
@@ -387,12 +400,24 @@ func (c *guardedCall) isBrokenClaim(n *ir.Node) bool {
 	if !c.fd.onlyClaims(ir.Call{Func: c.Func, Node: n}) { // this spares the evaluation of most large callees
 		return false
 	}
-	claims := c.fd.protectionsBy(n, c.upper.Path, c.chain)
-	mayGuard := func(x Access) bool {
-		return !slices.ContainsFunc(claims, func(p Protection) bool { return p.Chain.Path[len(p.Chain.Path)-1].Node == x.Node })
+	var broken []*ir.Node
+	for p := range c.fd.claimsBy(n, c.upper.Path, c.chain) {
+		if c.isIntact(&p) {
+			return false
+		}
+		broken = append(broken, p.Chain.Path[len(p.Chain.Path)-1].Node)
 	}
-	isIntact := func(p Protection) bool { return p.Defect() == NoDefect }
-	return len(claims) > 0 && !slices.ContainsFunc(claims, isIntact) && !c.fd.checks.callAccesses(c.Func, n).has(mayGuard)
+	mayGuard := func(x Access) bool { return !slices.Contains(broken, x.Node) }
+	return len(broken) > 0 && !c.fd.checks.callAccesses(c.Func, n).has(mayGuard)
+}
+
+// isIntact reports whether p, which claimsBy has yielded, has no defect. If so, it has completed p.
+func (c *guardedCall) isIntact(p *Protection) bool {
+	if p.KeyDefect() != NoDefect {
+		return false
+	}
+	*p = c.fd.withOutcome(*p, c.chain)
+	return p.Outcome == NoDefect
 }
 
 // onlyClaims reports whether a call makes claims, and accesses no store in any other way.
@@ -416,8 +441,8 @@ func (c *guardedCall) intactClaim(n *ir.Node) (best Protection, ok bool) {
 	shown := func(p Protection) int {
 		return ir.Btoi(p.Sharing == paths.Together) + ir.Btoi(p.key() != store.KeyUnlisted)
 	}
-	for _, p := range c.fd.protectionsBy(n, c.upper.Path, c.chain) {
-		if p.Defect() == NoDefect && (!ok || shown(p) > shown(best)) {
+	for p := range c.fd.claimsBy(n, c.upper.Path, c.chain) {
+		if (!ok || shown(p) > shown(best)) && c.isIntact(&p) {
 			best, ok = p, true
 		}
 	}

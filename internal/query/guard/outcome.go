@@ -53,11 +53,21 @@ type lostClaim struct {
 	cs   *Checks
 	path []ir.Call
 	by   signal
+	// known holds what has been found out about each outcome. The claim of a [Protection] is asked
+	// about every effect of its delivery.
+	known [outcome.NotFound + 1]consequence
+}
+
+// A consequence holds what follows one outcome of a claim, whatever the work is.
+type consequence struct {
+	after    *outcome.Result
+	isHidden lazy[bool]
+	undoes   lazy[reaction]
 }
 
 // lostClaim returns the claim of the call n of f, which makes it through the calls below.
-func (cs *Checks) lostClaim(f *ir.Func, n *ir.Node, by signal, below ...ir.Call) lostClaim {
-	return lostClaim{cs, append([]ir.Call{{Func: f, Node: n}}, below...), by}
+func (cs *Checks) lostClaim(f *ir.Func, n *ir.Node, by signal, below ...ir.Call) *lostClaim {
+	return &lostClaim{cs: cs, path: append([]ir.Call{{Func: f, Node: n}}, below...), by: by}
 }
 
 // signalOf returns how the write e of call n tells that it took no effect.
@@ -102,7 +112,7 @@ func conditionalSignal(n *ir.Node, e *ir.Effect) signal {
 
 // claimBelow returns the claim or lookup x, which is in or below the call n of f. It has no signal
 // if that is not known. outer lists the functions that lead to f.
-func (cs *Checks) claimBelow(f *ir.Func, n *ir.Node, x *Access, outer ...*ir.Func) lostClaim {
+func (cs *Checks) claimBelow(f *ir.Func, n *ir.Node, x *Access, outer ...*ir.Func) *lostClaim {
 	switch {
 	case x.Effect == nil || slices.Contains(outer, f):
 		return cs.lostClaim(f, n, 0)
@@ -122,7 +132,7 @@ func (cs *Checks) claimBelow(f *ir.Func, n *ir.Node, x *Access, outer ...*ir.Fun
 }
 
 // outcomes returns the outcomes of which a duplicate gets one.
-func (c lostClaim) outcomes() (all []outcome.Outcome) {
+func (c *lostClaim) outcomes() (all []outcome.Outcome) {
 	n := c.path[len(c.path)-1].Node
 	switch {
 	case c.by&byError == 0:
@@ -144,24 +154,29 @@ func (c lostClaim) outcomes() (all []outcome.Outcome) {
 	return all
 }
 
-func (c lostClaim) after(o outcome.Outcome) *outcome.Result {
-	return c.cs.prog.Outcomes.After(c.path, o)
+func (c *lostClaim) after(o outcome.Outcome) *outcome.Result {
+	if c.known[o].after == nil {
+		c.known[o].after = c.cs.prog.Outcomes.After(c.path, o)
+	}
+	return c.known[o].after
 }
 
 // isHidden reports whether some helper on the path neither tells its caller of the outcome nor acts
 // on it. This spares the evaluation of the callers, which are often large.
-func (c lostClaim) isHidden(o outcome.Outcome) bool {
-	for level := len(c.path) - 1; level > 0; level-- {
-		if after := c.cs.prog.Outcomes.After(c.path[level:], o); !after.IsVisible() {
-			return !after.Reacts(func(ir.Call) bool { return true })
+func (c *lostClaim) isHidden(o outcome.Outcome) bool {
+	return c.known[o].isHidden.get(func() bool {
+		for level := len(c.path) - 1; level > 0; level-- {
+			if after := c.cs.prog.Outcomes.After(c.path[level:], o); !after.IsVisible() {
+				return !after.Reacts(func(ir.Call) bool { return true })
+			}
 		}
-	}
-	return false
+		return false
+	})
 }
 
 // reactionTo returns what a duplicate does about the last call of work, which starts in the same
 // function as c: it skips a later call, and may roll back an earlier one.
-func (c lostClaim) reactionTo(work ...ir.Call) (best reaction) {
+func (c *lostClaim) reactionTo(work ...ir.Call) (best reaction) {
 	switch {
 	case c.by&byItself != 0:
 		return stops
@@ -176,7 +191,7 @@ func (c lostClaim) reactionTo(work ...ir.Call) (best reaction) {
 		case runsBefore(c.path[0].Node, work[0]):
 			best = max(best, c.skips(o, work))
 		default:
-			best = max(best, c.undoes(o))
+			best = max(best, c.known[o].undoes.get(func() reaction { return c.undoes(o) }))
 		}
 		if best == stops {
 			break
@@ -187,7 +202,7 @@ func (c lostClaim) reactionTo(work ...ir.Call) (best reaction) {
 
 // isBypassedFor reports whether a duplicate finds its row in a get-or-create helper, and so gets to
 // the last call of work without making the claim.
-func (c lostClaim) isBypassedFor(work []ir.Call) bool {
+func (c *lostClaim) isBypassedFor(work []ir.Call) bool {
 	for level := 1; level < len(c.path); level++ {
 		for _, below := range c.cs.bypasses.Get(c.path[level], c.cs.bypassingLookups) {
 			if c.cs.prog.Outcomes.After(slices.Concat(c.path[:level], below), outcome.OneRow).Runs(work) == outcome.Always {
@@ -222,7 +237,7 @@ func runsBefore(n *ir.Node, at ir.Call) bool {
 	return g.Precedes(n, at.Node)
 }
 
-func (c lostClaim) skips(o outcome.Outcome, work []ir.Call) reaction {
+func (c *lostClaim) skips(o outcome.Outcome, work []ir.Call) reaction {
 	after := c.after(o)
 	rollsBack := func(at ir.Call) bool { return at.Node.Kind == ir.NodeCall && hasKind(at.Node, catalog.Rollback) }
 	switch runs := after.Runs(work); {
@@ -247,7 +262,7 @@ func hasKind(n *ir.Node, kind catalog.Kind) bool {
 // dependsOnlyOnMessage reports whether the contents of a duplicate decide if it gets through:
 //
 //	if n == 0 && e.Amount > 100 { return nil }
-func (c lostClaim) dependsOnlyOnMessage(after *outcome.Result) bool {
+func (c *lostClaim) dependsOnlyOnMessage(after *outcome.Result) bool {
 	for _, b := range after.Conditions() {
 		test := b.Func.Blocks[b.Block].DataTest()
 		if test == nil || test.Op == "" && !selectsKind(test) || !c.cs.tracer.Of(b.Func, test.From).IsOnlyMessage() {
@@ -258,7 +273,7 @@ func (c lostClaim) dependsOnlyOnMessage(after *outcome.Result) bool {
 }
 
 // undoes returns whether a duplicate rolls back what the transaction did before the claim.
-func (c lostClaim) undoes(o outcome.Outcome) reaction {
+func (c *lostClaim) undoes(o outcome.Outcome) reaction {
 	var commits outcome.Answer
 	if c.path[0].Func.Any(func(n *ir.Node) bool { return n.Kind == ir.NodeCall && hasKind(n, catalog.Commit) }) {
 		commits, _ = c.cs.prog.Outcomes.Commits(c.path, o, false)
@@ -275,7 +290,7 @@ func (c lostClaim) undoes(o outcome.Outcome) reaction {
 }
 
 // isRequiredFor reports whether only a delivery that loses the claim gets to the last call of work.
-func (c lostClaim) isRequiredFor(work ...ir.Call) bool {
+func (c *lostClaim) isRequiredFor(work ...ir.Call) bool {
 	duplicate, first := outcome.NoRow, outcome.OneRow
 	switch c.by & byAnyResult {
 	case byNoRow:
@@ -291,13 +306,13 @@ func (c lostClaim) isRequiredFor(work ...ir.Call) bool {
 }
 
 // isPassedOn reports whether the callers of the first function may learn of a duplicate.
-func (c lostClaim) isPassedOn() bool {
+func (c *lostClaim) isPassedOn() bool {
 	isVisible := func(o outcome.Outcome) bool { return c.after(o).IsVisible() }
 	return c.by&(byItself|byAbort|byState) != 0 || slices.ContainsFunc(c.outcomes(), isVisible)
 }
 
 // answer returns the state of the bool, or else the count, that the first call gives a duplicate.
-func (c lostClaim) answer() ir.Outcome {
+func (c *lostClaim) answer() ir.Outcome {
 	switch outcomes := c.outcomes(); {
 	case len(outcomes) != 1:
 	case len(c.path) == 1 && c.by&byNoRow != 0 && c.path[0].Node.BoolResult:

@@ -108,13 +108,7 @@ func (fd *footprintFinder) changesOnPath(path []ir.Call, changes func(*footprint
 // partChanges reports whether one of the selected calls of f, or the assignments in its
 // selected blocks, satisfy changes.
 func (fd *footprintFinder) partChanges(f *ir.Func, hasCall func(*ir.Node) bool, hasBlock func(int) bool, changes func(*footprint) bool) bool {
-	assigned := fd.newFootprint(f)
-	for _, a := range f.Assigns {
-		if hasBlock(a.Block) {
-			assigned.set(a.Field, a.Owner)
-		}
-	}
-	if changes(assigned) {
+	if changes(&footprint{finder: fd, root: f, hasBlock: hasBlock}) {
 		return true
 	}
 	for n := range f.Calls() {

@@ -31,9 +31,9 @@ func (cs *Checks) classify(g Check, skipsOnYes bool) (Check, bool) {
 	switch {
 	case t.countsDeletedRows():
 		return t.claimByDelete()
-	case t.setsKeyItTests() && len(t.with(isPlainSet)) > 0:
+	case t.setsKeyItTests() && slices.ContainsFunc(t.accesses, isPlainSet):
 		return t.testAndSet()
-	case len(t.with(isAtomicClaim)) > 0:
+	case slices.ContainsFunc(t.accesses, isAtomicClaim):
 		return t.atomicClaim()
 	}
 	return t.plainLookup()
