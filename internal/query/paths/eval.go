@@ -149,9 +149,9 @@ func (w *Walker) evalKind(act *activation, s *State, v *ir.Value) value {
 			return value{kind: nilHandle}
 		}
 	case ir.ValueSQL:
-		return newValue(sqlText, v.Name, nil, nil)
+		return w.valueOf(v, sqlText, nil)
 	case ir.ValueFunc:
-		return newValue(closure, v.Name, nil, nil)
+		return w.valueOf(v, closure, nil)
 	case ir.ValueClosure:
 		return w.evalClosure(act, s, v)
 	case ir.ValueChoice:
@@ -240,14 +240,32 @@ func (w *Walker) evalField(act *activation, s *State, v *ir.Value) value {
 }
 
 func (w *Walker) evalClosure(act *activation, s *State, v *ir.Value) value {
-	of := evalAll(v.Of, func(x *ir.Value) value {
-		a := w.eval(act, s, x)
-		if a.kind == assumedPool || a.kind == pool && len(s.Txs) == 0 {
-			return value{} // it bypasses no transaction, and omitting it lets more summaries be shared
+	defer w.stack.cut(len(w.stack))
+	captured := w.stack.push(len(v.Of))
+	for i, x := range v.Of {
+		switch a := w.eval(act, s, x); {
+		case !a.isInformative():
+		case a.kind == assumedPool, a.kind == pool && len(s.Txs) == 0:
+			// It bypasses no transaction, and omitting it lets more summaries be shared.
+		default:
+			captured[i] = a
 		}
-		return a
-	})
-	return w.bounded(act, newValue(closure, v.Name, nil, of))
+	}
+	if !slices.ContainsFunc(captured, value.isInformative) {
+		captured = nil
+	}
+	return w.bounded(act, w.valueOf(v, closure, captured))
+}
+
+// valueOf returns the function or text that v names, with a copy of the given elements. Most
+// states give it the same ones, and share a value.
+func (w *Walker) valueOf(v *ir.Value, kind valueKind, elems []value) value {
+	a := w.latestValues[v]
+	if !a.known() || !slices.Equal(a.elems(), elems) {
+		a = newValue(kind, v.Name, nil, slices.Clone(elems))
+		w.latestValues[v] = a
+	}
+	return a
 }
 
 func (w *Walker) evalStruct(act *activation, s *State, v *ir.Value) value {
