@@ -551,8 +551,9 @@ func (fd *claimFinder) followsMissedUpdate(f *ir.Func, n *ir.Node) bool {
 	updatesRow := func(x Access) bool {
 		return x.Op == ir.KeySet && x.SameStore(insert[0]) && x.Effect.Op == catalog.Update
 	}
+	decisions := cfg.GraphOf(f).Decisions(n)
 	return f.Any(func(m *ir.Node) bool {
-		return m.IsCall() && skipsIfFound(cfg.GraphOf(f), m, n) && fd.checks.callAccesses(f, m).has(updatesRow)
+		return m.IsCall() && requiresMiss(decisions, m) && fd.checks.callAccesses(f, m).has(updatesRow)
 	})
 }
 
@@ -561,11 +562,12 @@ func (fd *claimFinder) lookupsThatSkip(g *cfg.Graph, n *ir.Node) (lookups []*ir.
 	if !summary.CallReaches(fd.prog.Summary, n, ir.Writes) {
 		return nil
 	}
+	decisions := g.Decisions(n)
 	for lookup := range g.Func.Calls() {
-		if lookup == n || lookup.Kind != ir.NodeCall || !summary.CallReaches(fd.prog.Summary, lookup, ir.Reads) {
+		if lookup == n || lookup.Kind != ir.NodeCall || !requiresMiss(decisions, lookup) {
 			continue
 		}
-		if !skipsIfFound(g, lookup, n) {
+		if !summary.CallReaches(fd.prog.Summary, lookup, ir.Reads) {
 			continue
 		}
 		doesMore := func(a Access) bool { return !a.Inserts() || !fd.looksUpRow(g.Func, lookup, a.Effect) }

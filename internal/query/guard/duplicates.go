@@ -488,10 +488,15 @@ func (c *guardedCall) locksMissingRow(n *ir.Node) bool {
 		return false
 	}
 	isInbox := func(claim *Claim) bool { return claim.IsInbox && accesses[0].hasTableOf(claim.Effect) }
-	return slices.ContainsFunc(c.fd.Claims(), isInbox) && slices.ContainsFunc(c.fd.Protections(c.chain), func(p Protection) bool {
-		insertsFirst := p.At.Func != c.Func || c.graph.Before(p.At.Node, n)
-		return isInbox(p.Claim) && !insertsFirst
-	})
+	if !slices.ContainsFunc(c.fd.Claims(), isInbox) {
+		return false
+	}
+	for p := range c.fd.Protections(c.chain) {
+		if insertsFirst := p.At.Func != c.Func || c.graph.Before(p.At.Node, n); isInbox(p.Claim) && !insertsFirst {
+			return true
+		}
+	}
+	return false
 }
 
 // checkForOwnRow recognizes a lookup of a row that the handler writes:

@@ -105,8 +105,10 @@ func (t *Access) hasTableOf(e *ir.Effect) bool {
 
 // skipsIfFound reports whether the call to is skipped when the lookup on finds a
 // record.
-func skipsIfFound(r *cfg.Graph, on, to *ir.Node) bool {
-	decisions := r.Decisions(to)
+func skipsIfFound(r *cfg.Graph, on, to *ir.Node) bool { return requiresMiss(r.Decisions(to), on) }
+
+// requiresMiss is like skipsIfFound, given the decisions that lead to the call.
+func requiresMiss(decisions []cfg.Decision, on *ir.Node) bool {
 	for _, d := range decisions {
 		for _, t := range d.CallTests() {
 			if t.Node == on.ID && t.Kind == ir.TestsPresence && t.OnTrue == (d.Side == 0) {

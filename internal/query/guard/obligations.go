@@ -1,7 +1,6 @@
 package guard
 
 import (
-	"cmp"
 	"fmt"
 	"iter"
 	"regexp"
@@ -159,16 +158,41 @@ type Protection struct {
 	At, Work ir.Call
 	// Precedes reports whether the claim comes first.
 	Precedes bool
-	// Outcome is Unheeded, Reversed or NoDefect.
-	Outcome Defect
-	// Stops reports whether a delivery that loses the claim is known to skip or undo the effect.
-	Stops bool
 	// Sharing says whether the claim and the effect commit together.
 	Sharing paths.Sharing
+
+	fd       *claimFinder
+	toEffect *paths.Chain
+}
+
+// Outcome returns Unheeded, Reversed or NoDefect. Like Stops, it may have to evaluate the code, so
+// test the other properties first.
+func (p Protection) Outcome() Defect {
+	switch lost, work := p.lostClaim(), onward(p.Work, p.toEffect); {
+	case lost.by&byAbort != 0 && p.Sharing != paths.Apart, lost.reactionTo(work...) != proceeds:
+		return NoDefect
+	case lost.isRequiredFor(work...):
+		return Reversed
+	}
+	return Unheeded
+}
+
+// Stops reports whether a delivery that loses the claim is known to skip or undo the effect.
+func (p Protection) Stops() bool {
+	return p.lostClaim().reactionTo(onward(p.Work, p.toEffect)...) == stops
+}
+
+func (p Protection) lostClaim() *lostClaim {
+	return p.fd.lostAt(p.Claim, slices.Index(p.Chain.Path, p.At))
 }
 
 // Defect returns the first reason why p does not stop a duplicate.
-func (p Protection) Defect() Defect { return cmp.Or(p.KeyDefect(), p.Outcome) }
+func (p Protection) Defect() Defect {
+	if d := p.KeyDefect(); d != NoDefect {
+		return d
+	}
+	return p.Outcome()
+}
 
 // A claimIndex holds the claims that handlers make.
 type claimIndex struct {
@@ -259,32 +283,34 @@ func (fd *claimFinder) isInboxRow(e *ir.Effect) bool {
 	return IsClaimingInsert(e) && namesMessage && heuristic.IsInboxRecord(columns) && !isLink
 }
 
-// Protections returns what each claim of the same delivery does for the effect that ends chain.
-func (fd *claimFinder) Protections(chain *paths.Chain) (all []Protection) {
-	for _, upper := range fd.withMiddleware(chain) {
-		for n := range upper[len(upper)-1].Func.Calls() {
-			for p := range fd.claimsBy(n, upper, chain) {
-				all = append(all, fd.withOutcome(p, chain))
+// Protections yields what each claim of the same delivery does for the effect that ends chain.
+func (fd *claimFinder) Protections(chain *paths.Chain) iter.Seq[Protection] {
+	return func(yield func(Protection) bool) {
+		for _, upper := range fd.withMiddleware(chain) {
+			for n := range upper[len(upper)-1].Func.Calls() {
+				for p := range fd.protectionsBy(n, upper, chain) {
+					if !yield(p) {
+						return
+					}
+				}
 			}
 		}
 	}
-	return all
 }
 
 // BrokenClaim returns a deliberate claim that lets a duplicate repeat the effect that ends chain.
 func (fd *claimFinder) BrokenClaim(chain *paths.Chain) (Protection, bool) {
-	for _, p := range fd.Protections(chain) {
-		if p.IsDeliberate() && p.Defect() != NoDefect && (p.Precedes || p.Sharing == paths.Together) {
+	for p := range fd.Protections(chain) {
+		if p.IsDeliberate() && (p.Precedes || p.Sharing == paths.Together) && p.Defect() != NoDefect {
 			return p, true
 		}
 	}
 	return Protection{}, false
 }
 
-// claimsBy yields the protections by the claims in and below n, a call in the last function
-// of upper. That path leads to the effect of chain, or is a call in its middleware. They lack
-// Outcome and Stops, which are costly; see withOutcome.
-func (fd *claimFinder) claimsBy(n *ir.Node, upper []ir.Call, chain *paths.Chain) iter.Seq[Protection] {
+// protectionsBy yields the protections by the claims in and below n, a call in the last function
+// of upper. That path leads to the effect of chain, or is a call in its middleware.
+func (fd *claimFinder) protectionsBy(n *ir.Node, upper []ir.Call, chain *paths.Chain) iter.Seq[Protection] {
 	return func(yield func(Protection) bool) {
 		claims, work := fd.claimIndex().byCall[n], upper[len(upper)-1]
 		g := cfg.GraphOf(work.Func)
@@ -298,7 +324,7 @@ func (fd *claimFinder) claimsBy(n *ir.Node, upper []ir.Call, chain *paths.Chain)
 		}
 		precedes := runsBefore(n, work)
 		for _, c := range claims {
-			p := Protection{Claim: c, At: ir.Call{Func: work.Func, Node: n}, Work: work, Precedes: precedes, Sharing: paths.MayShare}
+			p := Protection{Claim: c, At: ir.Call{Func: work.Func, Node: n}, Work: work, Precedes: precedes, Sharing: paths.MayShare, fd: fd, toEffect: chain}
 			if startsChain(upper, chain) {
 				if level := slices.Index(c.Chain.Path, p.At); !slices.Equal(c.Chain.Path[:level], upper[:len(upper)-1]) {
 					continue
@@ -312,21 +338,6 @@ func (fd *claimFinder) claimsBy(n *ir.Node, upper []ir.Call, chain *paths.Chain)
 			}
 		}
 	}
-}
-
-// withOutcome completes p, which claimsBy has yielded for chain.
-func (fd *claimFinder) withOutcome(p Protection, chain *paths.Chain) Protection {
-	lost, work := fd.lostAt(p.Claim, slices.Index(p.Chain.Path, p.At)), onward(p.Work, chain)
-	switch r := lost.reactionTo(work...); {
-	case r != proceeds:
-		p.Stops = r == stops
-	case lost.by&byAbort != 0 && p.Sharing != paths.Apart:
-	case lost.isRequiredFor(work...):
-		p.Outcome = Reversed
-	default:
-		p.Outcome = Unheeded
-	}
-	return p
 }
 
 // startsChain reports whether upper begins in the handler of chain, rather than in its middleware.
@@ -401,23 +412,14 @@ func (c *guardedCall) isBrokenClaim(n *ir.Node) bool {
 		return false
 	}
 	var broken []*ir.Node
-	for p := range c.fd.claimsBy(n, c.upper.Path, c.chain) {
-		if c.isIntact(&p) {
+	for p := range c.fd.protectionsBy(n, c.upper.Path, c.chain) {
+		if p.Defect() == NoDefect {
 			return false
 		}
 		broken = append(broken, p.Chain.Path[len(p.Chain.Path)-1].Node)
 	}
 	mayGuard := func(x Access) bool { return !slices.Contains(broken, x.Node) }
 	return len(broken) > 0 && !c.fd.checks.callAccesses(c.Func, n).has(mayGuard)
-}
-
-// isIntact reports whether p, which claimsBy has yielded, has no defect. If so, it has completed p.
-func (c *guardedCall) isIntact(p *Protection) bool {
-	if p.KeyDefect() != NoDefect {
-		return false
-	}
-	*p = c.fd.withOutcome(*p, c.chain)
-	return p.Outcome == NoDefect
 }
 
 // onlyClaims reports whether a call makes claims, and accesses no store in any other way.
@@ -441,8 +443,8 @@ func (c *guardedCall) intactClaim(n *ir.Node) (best Protection, ok bool) {
 	shown := func(p Protection) int {
 		return ir.Btoi(p.Sharing == paths.Together) + ir.Btoi(p.key() != store.KeyUnlisted)
 	}
-	for p := range c.fd.claimsBy(n, c.upper.Path, c.chain) {
-		if (!ok || shown(p) > shown(best)) && c.isIntact(&p) {
+	for p := range c.fd.protectionsBy(n, c.upper.Path, c.chain) {
+		if (!ok || shown(p) > shown(best)) && p.Defect() == NoDefect {
 			best, ok = p, true
 		}
 	}
