@@ -253,7 +253,7 @@ func callees(f *pointsto.Frame) []*pointsto.Frame {
 
 func receivedChannels(fn *ssa.Function) []ssa.Value {
 	var out []ssa.Value
-	for instr := range ssax.Instrs[ssa.Instruction](fn) {
+	for instr := range ssax.AllInstrs(fn) {
 		for _, op := range ssax.ChanOps(instr) {
 			if op.Dir == types.RecvOnly {
 				out = append(out, op.Chan)

@@ -94,7 +94,7 @@ func (c *Call) Param(i int) *types.Var {
 
 // run generates the constraints of the instructions that have side effects.
 func (f *Frame) run() {
-	for instr := range ssax.Instrs[ssa.Instruction](f.SSA) {
+	for instr := range ssax.AllInstrs(f.SSA) {
 		switch instr := instr.(type) {
 		case *ssa.Store:
 			f.store(instr)

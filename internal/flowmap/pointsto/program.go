@@ -88,7 +88,7 @@ func Analyze(prog *model.Program, lowerer *lower.Lowerer, settings *deployment.F
 		if f.Symbol == f.Package+".main" && fn.Pkg.Pkg.Name() == "main" {
 			mains = append(mains, fn)
 		}
-		for instr := range ssax.Instrs[ssa.Instruction](fn) {
+		for instr := range ssax.AllInstrs(fn) {
 			if name := createdType(instr); name != nil && m.declares(name.Type()) {
 				m.creators[name] = append(m.creators[name], fn)
 			}
@@ -146,7 +146,7 @@ func (m *Module) newProgram() *Program {
 // Common returns the SSA form of the call n in f, or nil.
 func (m *Module) Common(f *ir.Func, n *ir.Node) *ssa.CallCommon {
 	if fn := m.funcs[f.Symbol]; fn != nil {
-		for call := range ssax.Instrs[ssa.CallInstruction](fn) {
+		for call := range ssax.Calls(fn) {
 			if m.callNode(f, call) == n {
 				return call.Common()
 			}

@@ -21,7 +21,7 @@ func (p *Linker) Scan(fn *ssa.Function) {
 		}
 	}
 	var buf [8]*ssa.Value
-	for instr := range ssax.Instrs[ssa.Instruction](fn) {
+	for instr := range ssax.AllInstrs(fn) {
 		// The cases remove the operands that do not escape.
 		operands := instr.Operands(buf[:0])
 		p.fields.instruction(instr, operands)

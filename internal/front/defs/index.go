@@ -83,7 +83,7 @@ func NewIndex(funcs []*ssa.Function, analyzed map[*types.Package]bool, isLibrary
 			continue
 		}
 		seen[queue[0]] = true
-		for instr := range ssax.Instrs[ssa.Instruction](queue[0]) {
+		for instr := range ssax.AllInstrs(queue[0]) {
 			ix.add(instr)
 			operands = instr.Operands(operands[:0])
 			for _, op := range operands {

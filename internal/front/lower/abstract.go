@@ -240,7 +240,7 @@ func (ix *abstractIndex) findSupply() *supply {
 		if ix.p.InTest(fn.Pos()) {
 			continue
 		}
-		for instr := range ssax.Instrs[ssa.Instruction](fn) {
+		for instr := range ssax.AllInstrs(fn) {
 			switch i := instr.(type) {
 			case *ssa.MakeInterface, *ssa.ChangeInterface, *ssa.ChangeType:
 				add(ssax.FirstOperand(i.(ssa.Value)).Type())

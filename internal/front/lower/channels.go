@@ -115,7 +115,7 @@ func channelOrigins(tracer *defs.Tracer, ch ssa.Value) (origins []*ssa.MakeChan)
 // findFedChannels records the channels on which fn sends a body, a batch or other data of a
 // message. Unlike that of an envelope, their type does not show it.
 func (p *Lowerer) findFedChannels(fn *ssa.Function) {
-	for instr := range ssax.Instrs[ssa.Instruction](fn) {
+	for instr := range ssax.AllInstrs(fn) {
 		for _, op := range ssax.ChanOps(instr) {
 			if op.Send == nil || p.types.hasNoLineage(op.Send.Type()) || isSignalChan(op.Chan) {
 				continue

@@ -243,7 +243,7 @@ func removesMember(name string) bool {
 func (b *funcBuilder) packageRemovesMembers() bool {
 	var removes func(*ssa.Function) bool
 	removes = func(fn *ssa.Function) bool {
-		for call := range ssax.Instrs[ssa.CallInstruction](fn) {
+		for call := range ssax.Calls(fn) {
 			if c := call.Common(); b.entries.callsRedis(c) && removesMember(b.entries.commandOf(c).name) {
 				return true
 			}

@@ -145,7 +145,7 @@ func (b *funcBuilder) rebind(e *ir.Effect, links []link) {
 			continue
 		}
 		e.Handle, e.Class = &ir.Value{Kind: ir.ValueUnknown}, catalog.Either
-		for run := range ssax.Instrs[ssa.CallInstruction](b.fn) {
+		for run := range ssax.Calls(b.fn) {
 			if run.Common() == links[0].call && l.at.In(b.fn) && alwaysPrecedes(l.at.SSA.(*ssa.Call), run) {
 				e.Handle = b.values.of(handle)
 			}
@@ -263,7 +263,7 @@ func (b *funcBuilder) setsExpiry(topic ssa.Value) bool {
 	if topic == nil {
 		return false
 	}
-	for call := range ssax.Instrs[ssa.CallInstruction](b.fn) {
+	for call := range ssax.Calls(b.fn) {
 		if e := b.entries.of(call.Common()); e != nil && e.Kind == catalog.Ignore && sameValue(argAt(call.Common(), e.Expires), topic) {
 			return true
 		}

@@ -38,7 +38,7 @@ func withClosures(fn *ssa.Function) []*ssa.Function {
 }
 
 func (p *Lowerer) findEnvelopesIn(fn *ssa.Function) {
-	for instr := range ssax.Instrs[ssa.Instruction](fn) {
+	for instr := range ssax.AllInstrs(fn) {
 		for _, op := range ssax.ChanOps(instr) {
 			if op.Dir == types.SendOnly {
 				p.recordEnvelope(fn, op.Send)

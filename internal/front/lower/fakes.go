@@ -97,7 +97,7 @@ func (k *keeper) add(fn *ssa.Function, seen map[*ssa.Function]bool) bool {
 		return catalog.StaysInMemory(ssax.PackageOf(fn))
 	}
 	seen[fn] = true
-	for instr := range ssax.Instrs[ssa.Instruction](fn) {
+	for instr := range ssax.AllInstrs(fn) {
 		if !k.addInstruction(instr, seen) {
 			return false
 		}

@@ -73,7 +73,7 @@ func (b *funcBuilder) build(parent *ir.Func) {
 // recordStores records the state, transactions and clients that the function
 // stores outside its local variables.
 func (b *funcBuilder) recordStores() {
-	for instr := range ssax.Instrs[ssa.Instruction](b.fn) {
+	for instr := range ssax.AllInstrs(b.fn) {
 		b.out.ChangesMemory = b.out.ChangesMemory || changesMemory(instr)
 		switch s := instr.(type) {
 		case *ssa.Store:

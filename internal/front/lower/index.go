@@ -56,7 +56,7 @@ func newFuncIndex(prog *programIndex, fn *ssa.Function, limits *limit.Log) *func
 		loops:        ssax.LoopHeaders(fn),
 	}
 	ix.tracer = prog.defs.NewTracer(func() { limits.Record(limit.DefinitionSteps, ix.symbol) })
-	for instr := range ssax.Instrs[ssa.Instruction](fn) {
+	for instr := range ssax.AllInstrs(fn) {
 		switch i := instr.(type) {
 		case *ssa.Store:
 			ix.indexStore(i)

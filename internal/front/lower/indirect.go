@@ -15,7 +15,7 @@ import (
 // bindLibraryFuncs rewrites each call in fn through a field or global that holds only one
 // library function, such as json.Marshal or time.Now, to a call of that function.
 func (p *Lowerer) bindLibraryFuncs(fn *ssa.Function) {
-	for call := range ssax.Instrs[ssa.CallInstruction](fn) {
+	for call := range ssax.Calls(fn) {
 		if c := call.Common(); !c.IsInvoke() && ssax.LoadedLocation(c.Value) != "" {
 			if callee := p.soleLibraryFunc(c.Value); callee != nil {
 				c.Value = callee

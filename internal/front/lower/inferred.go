@@ -44,7 +44,7 @@ func (b *funcBuilder) unlistedCallee(c *ssa.CallCommon) *types.Func {
 
 // findStatementCalls gives an entry to each call that passes a SQL statement to an unlisted library.
 func (b *funcBuilder) findStatementCalls() {
-	for call := range ssax.Instrs[ssa.CallInstruction](b.fn) {
+	for call := range ssax.Calls(b.fn) {
 		c := call.Common()
 		callee := b.unlistedCallee(c)
 		if e := b.entries.of(c); callee == nil || e != nil && (!e.Inferred || e.Kind == catalog.SQL) {

@@ -38,7 +38,7 @@ func (w *wiring) role(fn *ssa.Function) directive.Role {
 // unwrap rewrites the wrapped client calls of fn.
 func (w *wiring) unwrap(fn *ssa.Function) {
 	var dead []ssa.Instruction
-	for call := range ssax.Instrs[ssa.CallInstruction](fn) {
+	for call := range ssax.Calls(fn) {
 		dead = append(dead, w.unwrapCall(call)...)
 	}
 	for _, instr := range dead {

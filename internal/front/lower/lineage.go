@@ -444,7 +444,7 @@ func (d *lineageBuilder) closureIndex(m *ssa.MakeClosure) int {
 // recordOutflows records the data that leaves the function through results,
 // parameters, captured variables and closures.
 func (d *lineageBuilder) recordOutflows() {
-	for instr := range ssax.Instrs[ssa.Instruction](d.fn) {
+	for instr := range ssax.AllInstrs(d.fn) {
 		switch i := instr.(type) {
 		case *ssa.MakeClosure:
 			at := d.closureIndex(i)

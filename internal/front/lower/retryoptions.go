@@ -20,7 +20,7 @@ import (
 // recordRetryOptions sets Func.RetryOptions. Options are found by the field, key or
 // function that sets them. Only idempotency keys are followed to the calls that use them.
 func (b *funcBuilder) recordRetryOptions() {
-	for instr := range ssax.Instrs[ssa.Instruction](b.fn) {
+	for instr := range ssax.AllInstrs(b.fn) {
 		switch i := instr.(type) {
 		case *ssa.Store:
 			if field, ok := i.Addr.(*ssa.FieldAddr); ok {

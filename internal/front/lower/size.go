@@ -18,7 +18,7 @@ import (
 // isTooLarge reports whether fn is to be skipped, and records the limit if so.
 func (p *Lowerer) isTooLarge(fn *ssa.Function) bool {
 	var calls []*ssa.CallCommon
-	for instr := range ssax.Instrs[ssa.CallInstruction](fn) {
+	for instr := range ssax.Calls(fn) {
 		if _, isBuiltin := instr.Common().Value.(*ssa.Builtin); !isBuiltin {
 			calls = append(calls, instr.Common())
 		}

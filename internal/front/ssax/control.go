@@ -11,7 +11,31 @@ import (
 	"github.com/deliverylint/deliverylint/internal/ir/cfg"
 )
 
-// Instrs yields the instructions of fn that have type T.
+// AllInstrs yields the instructions of fn.
+func AllInstrs(fn *ssa.Function) iter.Seq[ssa.Instruction] {
+	return func(yield func(ssa.Instruction) bool) {
+		for _, block := range fn.Blocks {
+			for _, instr := range block.Instrs {
+				if !yield(instr) {
+					return
+				}
+			}
+		}
+	}
+}
+
+// Calls yields the call, go and defer instructions of fn.
+func Calls(fn *ssa.Function) iter.Seq[ssa.CallInstruction] {
+	return func(yield func(ssa.CallInstruction) bool) {
+		for instr := range AllInstrs(fn) {
+			if call, ok := instr.(ssa.CallInstruction); ok && !yield(call) {
+				return
+			}
+		}
+	}
+}
+
+// Instrs yields the instructions of fn that have type T. It is slow if T is an interface.
 func Instrs[T ssa.Instruction](fn *ssa.Function) iter.Seq[T] {
 	return func(yield func(T) bool) {
 		for _, block := range fn.Blocks {
