@@ -102,6 +102,45 @@ const PartitionAny = "must stay excluded"
 	wantStrings(t, "broken", brokenNames(find(t, res, "example.com/m/own")), "Next", "Uses", "wrong")
 }
 
+// TestCgoBelowImport checks that a type of C is noticed where neither the package nor its import uses C.
+func TestCgoBelowImport(t *testing.T) {
+	res := mustLoad(t, `
+-- go.mod --
+module example.com/m
+go 1.24
+require example.com/lib v0.0.0
+replace example.com/lib => ./lib
+-- a.go --
+package a
+
+import "example.com/lib"
+
+func Handle() any { return lib.Open().Handle }
+
+func Name() string { return lib.Open().Name }
+-- lib/go.mod --
+module example.com/lib
+go 1.24
+-- lib/lib.go --
+package lib
+
+import "example.com/lib/native"
+
+func Open() *native.Conn { return nil }
+-- lib/native/native.go --
+package native
+
+import "C"
+
+type Conn struct {
+	Handle *C.conn
+	Name   string
+}
+`, Config{})
+	wantStrings(t, "errors", messages(res))
+	wantStrings(t, "broken", brokenNames(find(t, res, "example.com/m")), "Handle")
+}
+
 func TestTags(t *testing.T) {
 	archive := `
 -- go.mod --
