@@ -56,15 +56,16 @@ func namesOf(g *guard.Check) []string {
 // otherAccesses returns the accesses to the store of g in the rest of its function
 // and in the enclosing ones.
 func (c *checker) otherAccesses(g *guard.Check) []guard.Access {
+	isElsewhere := func(a guard.Access) bool { return !g.Uses(&a) }
 	var out []guard.Access
 	for f := g.Func; f != nil; f = c.p.IR.Funcs[f.Parent] {
 		for n := range f.All() {
 			if n != g.Node {
-				out = append(out, c.checks.Accesses(f, n)...)
+				out = append(out, slices.DeleteFunc(c.checks.Accesses(f, n), isElsewhere)...)
 			}
 		}
 	}
-	return slices.DeleteFunc(out, func(a guard.Access) bool { return !g.Uses(&a) })
+	return out
 }
 
 // hasAccess reports whether one of the otherAccesses has one of ops.

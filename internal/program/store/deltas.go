@@ -14,8 +14,10 @@ import (
 
 // addsToColumn reports whether d is computed from the column of the table that e writes.
 func addsToColumn(d *ir.Delta, e *ir.Effect, column string) bool {
-	sameTable := d.Table == "" || e.Table == "" || heuristic.EntityName(d.Table) == heuristic.EntityName(e.Table)
-	return sameTable && heuristic.Normalize(d.Field) == heuristic.Normalize(column)
+	if heuristic.Normalize(d.Field) != heuristic.Normalize(column) {
+		return false
+	}
+	return d.Table == "" || e.Table == "" || heuristic.EntityName(d.Table) == heuristic.EntityName(e.Table)
 }
 
 // addsInDocument reports whether c holds a serialized entity, one of whose fields is the sum d.

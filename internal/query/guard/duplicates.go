@@ -508,7 +508,7 @@ func (c *guardedCall) checkForOwnRow() Evidence {
 	check := c.checkBefore(func(check *Check) bool {
 		testsValue := check.Form == ir.TestsState || check.Form == ir.TestsBool // see branchOnOwnChange
 		records := func(t *footprint) bool {
-			return slices.ContainsFunc(slices.Concat(check.Lookups, check.Claims), t.writes)
+			return slices.ContainsFunc(check.Lookups, t.writes) || slices.ContainsFunc(check.Claims, t.writes)
 		}
 		if testsValue || len(check.Lookups) == 0 || !records(c.changes) {
 			return false
