@@ -127,7 +127,10 @@ func (x *tableIndex[V]) add(t Table, v V) {
 }
 
 // find returns the values whose table may be t, in the order in which they were added.
-func (x *tableIndex[V]) find(t Table) []V {
+func (x *tableIndex[V]) find(t Table) []V { return x.findFunc(t, func(V) bool { return true }) }
+
+// findFunc is like find, but returns only the values that satisfy match.
+func (x *tableIndex[V]) findFunc(t Table, match func(V) bool) []V {
 	var indices []int
 	for _, key := range t.lookupKeys() {
 		indices = append(indices, x.byKey[key]...)
@@ -135,7 +138,7 @@ func (x *tableIndex[V]) find(t Table) []V {
 	slices.Sort(indices)
 	var out []V
 	for _, i := range slices.Compact(indices) {
-		if x.tables[i].Is(t) {
+		if x.tables[i].Is(t) && match(x.values[i]) {
 			out = append(out, x.values[i])
 		}
 	}
@@ -392,8 +395,26 @@ func (p *Set) Statements() []Statement { return p.Graph().statements.values }
 
 // StatementsOn returns the reads and writes of t that satisfy match.
 func (p *Set) StatementsOn(t Table, match func(Statement) bool) []Statement {
-	return slices.DeleteFunc(p.Graph().statements.find(t), func(s Statement) bool { return !match(s) })
+	return p.Graph().statements.findFunc(t, match)
 }
+
+// A Selection holds the statements that satisfy a condition. Many statements may match every
+// outbox, so it is cheaper than [Set.StatementsOn] if the condition is the same for all tables.
+type Selection struct{ statements tableIndex[Statement] }
+
+// SelectStatements returns the reads and writes that satisfy match.
+func (p *Set) SelectStatements(match func(Statement) bool) *Selection {
+	selected := new(Selection)
+	for _, s := range p.Statements() {
+		if match(s) {
+			selected.statements.add(s.Table, s)
+		}
+	}
+	return selected
+}
+
+// On returns the selected statements on t.
+func (s *Selection) On(t Table) []Statement { return s.statements.find(t) }
 
 // Callers returns the calls that lead to f, directly or not.
 func (p *Set) Callers(f *ir.Func) []ir.Call {

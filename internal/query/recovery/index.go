@@ -41,6 +41,7 @@ type Index struct {
 	sentTopics   memo.Map[*ir.Func, []ir.Text]      // see topicsSentBy
 	onlyResends  memo.Map[*ir.Func, bool]           // see recoversMessages
 	brokenBoxes  memo.Map[*Mailbox, verdict.Reason] // see brokenMailbox
+	idleRelays   memo.Map[*Mailbox, string]         // see idleRelayOf
 
 	periodic     func() map[string]bool // see IsPeriodic
 	scheduled    func() map[string]bool // see IsScheduled
@@ -52,6 +53,7 @@ type Index struct {
 	rounds      func() []round
 	mailboxes   func() []Mailbox
 	mailboxUses func() map[ir.Call][]mailboxUse
+	expiries    func() *worker.Selection // see expiresRows
 	// streams reports whether the module uses NATS streams, which retain messages.
 	streams func() bool
 	// pruners holds what the files of the repository delete or let expire.
@@ -74,6 +76,7 @@ func Find(prog *model.Program) *Index {
 	p.rounds = sync.OnceValue(p.findRounds)
 	p.mailboxes = sync.OnceValue(p.findMailboxes)
 	p.mailboxUses = sync.OnceValue(p.findMailboxUses)
+	p.expiries = sync.OnceValue(func() *worker.Selection { return p.SelectStatements(p.expiresRows) })
 	p.streams = sync.OnceValue(p.usesJetStream)
 	p.brokerOptions = sync.OnceValue(p.findBrokerOptions)
 	p.subscriptions = sync.OnceValue(prog.Handlers.Subscriptions)

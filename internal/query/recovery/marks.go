@@ -202,12 +202,17 @@ func (s *Steps) mayAgeOut() bool {
 	isRecent := func(c sqltext.Column) bool {
 		return (c.Op == ">" || c.Op == ">=") && heuristic.WriteTimeColumn.Matches(c.Name)
 	}
-	expires := func(m Statement) bool {
-		tests, _ := store.Conditions(m.Effect)
-		isByAge := len(tests) == 1 && IsUpperBound(tests[0]) && heuristic.WriteTimeColumn.Matches(tests[0].Name)
-		return m.Deletes() && isByAge && s.index.IsStarted(m.Leaf().Func)
+	return slices.ContainsFunc(required(columns), isRecent) || len(s.index.expiries().On(s.Table)) > 0
+}
+
+// expiresRows reports whether a program runs m, and it deletes rows by their age alone.
+func (p *Index) expiresRows(m Statement) bool {
+	if !m.Deletes() {
+		return false
 	}
-	return slices.ContainsFunc(required(columns), isRecent) || len(s.index.StatementsOn(s.Table, expires)) > 0
+	tests, _ := store.Conditions(m.Effect)
+	isByAge := len(tests) == 1 && IsUpperBound(tests[0]) && heuristic.WriteTimeColumn.Matches(tests[0].Name)
+	return isByAge && p.IsStarted(m.Leaf().Func)
 }
 
 // deletesByKey reports whether m deletes a given row, whatever its state.

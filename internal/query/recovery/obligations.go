@@ -327,11 +327,18 @@ func (p *Index) publishersOf(r *Relay) (publishers []*ir.Func) {
 func (p *Index) IdleRelay(path []ir.Call) string {
 	for _, at := range path {
 		for _, use := range p.mailboxUses()[at] {
-			m := p.Mailboxes()[use.box]
-			if p.prog.IR.Whole && len(m.Relays) > 0 && !declaredRole(mailbox{p, m}).IsValid() && !slices.ContainsFunc(m.Relays, p.isLaunched) {
-				return ir.DeclaredName(m.Relays[0].Func.Name)
+			if name := p.idleRelays.Get(&p.Mailboxes()[use.box], p.idleRelayOf); name != "" {
+				return name
 			}
 		}
+	}
+	return ""
+}
+
+// idleRelayOf returns the name of the first relay of m if none of them is started, or "".
+func (p *Index) idleRelayOf(m *Mailbox) string {
+	if p.prog.IR.Whole && len(m.Relays) > 0 && !declaredRole(mailbox{p, *m}).IsValid() && !slices.ContainsFunc(m.Relays, p.isLaunched) {
+		return ir.DeclaredName(m.Relays[0].Func.Name)
 	}
 	return ""
 }
