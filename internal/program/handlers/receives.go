@@ -3,6 +3,7 @@ package handlers
 import (
 	"slices"
 
+	"github.com/deliverylint/deliverylint/internal/front/callgraph"
 	"github.com/deliverylint/deliverylint/internal/ir"
 	"github.com/deliverylint/deliverylint/internal/ir/cfg"
 	"github.com/deliverylint/deliverylint/internal/know/catalog"
@@ -16,20 +17,76 @@ import (
 // IsFollowed reports whether the messages that a call receives or subscribes to were followed
 // to the code that processes them.
 func (p *Set) IsFollowed(at ir.Call) bool {
-	var takers []*ir.Func
+	index, n := p.takers(), at.Node
+	if slices.ContainsFunc(index.declared, func(t *taker) bool { return isDeclaredFor(t.f, t.h, at.Func, n.Entry.Broker) }) {
+		return true
+	}
+	var registered []string
+	if n.Entry.Kind == catalog.Handler {
+		registered = p.funcsRegisteredBy(at.Func, n)
+	}
+	return slices.ContainsFunc(p.possibleTakers(at, registered), func(t *taker) bool {
+		return p.mayTake(t.f, t.h, at, registered) && !p.losesTrack(t.f)
+	})
+}
+
+// A taker is a handler with its function.
+type taker struct {
+	f *ir.Func
+	h Handler
+}
+
+// A takerIndex finds the handlers that may get the messages of a call, without trying them all.
+type takerIndex struct {
+	declared   []*taker // by a directive
+	bySymbol   map[string][]*taker
+	byReceive  map[*ir.Node][]*taker
+	byBinaries map[callgraph.BinarySet][]*taker
+	binaries   []callgraph.BinarySet // the keys of byBinaries, in a fixed order
+}
+
+func (p *Set) indexTakers() *takerIndex {
+	index := &takerIndex{bySymbol: map[string][]*taker{}, byReceive: map[*ir.Node][]*taker{}, byBinaries: map[callgraph.BinarySet][]*taker{}}
 	for _, known := range []map[string]Handler{p.roots, p.delegates, p.viewers} {
-		for symbol, h := range known {
-			f := p.prog.Funcs[symbol]
-			switch {
-			case f == nil:
-			case isDeclaredFor(f, h, at.Func, at.Node.Entry.Broker):
-				return true
-			case p.mayTake(f, h, at):
-				takers = append(takers, f)
+		for symbol, h := range sorted(known) {
+			if f := p.prog.Funcs[symbol]; f != nil {
+				index.add(&taker{f, h}, p.calls.BinariesOf(f.Package))
 			}
 		}
 	}
-	return slices.ContainsFunc(takers, func(f *ir.Func) bool { return !p.losesTrack(f) })
+	return index
+}
+
+func (x *takerIndex) add(t *taker, in callgraph.BinarySet) {
+	if t.h.Discovery == ByDirective {
+		x.declared = append(x.declared, t)
+	}
+	if x.byBinaries[in] == nil {
+		x.binaries = append(x.binaries, in)
+	}
+	x.byBinaries[in] = append(x.byBinaries[in], t)
+	x.bySymbol[t.f.Symbol] = append(x.bySymbol[t.f.Symbol], t)
+	x.byReceive[t.h.Receive] = append(x.byReceive[t.h.Receive], t)
+}
+
+// possibleTakers returns all handlers for which mayTake can hold, some more than once: those that
+// the call registers, or else those that make the call or share a program with it.
+func (p *Set) possibleTakers(at ir.Call, registered []string) []*taker {
+	index := p.takers()
+	if len(registered) > 0 {
+		var takers []*taker
+		for _, symbol := range registered {
+			takers = append(takers, index.bySymbol[symbol]...)
+		}
+		return takers
+	}
+	takers, own := slices.Concat(index.byReceive[at.Node], index.bySymbol[at.Func.Symbol]), p.calls.BinariesOf(at.Func.Package)
+	for _, in := range index.binaries {
+		if in.Intersects(own) {
+			takers = append(takers, index.byBinaries[in]...)
+		}
+	}
+	return takers
 }
 
 // IsDeclaredFor reports whether the user has named a handler for what receiver takes from a broker.
@@ -46,12 +103,11 @@ func isDeclaredFor(f *ir.Func, h Handler, receiver *ir.Func, broker string) bool
 	return h.Discovery == ByDirective && (h.Broker == broker || f.Package == receiver.Package)
 }
 
-// mayTake reports whether the handler h of f may get the messages of a call.
-func (p *Set) mayTake(f *ir.Func, h Handler, at ir.Call) bool {
+// mayTake reports whether the handler h of f may get the messages of a call, which registers the given functions.
+func (p *Set) mayTake(f *ir.Func, h Handler, at ir.Call, registered []string) bool {
 	n := at.Node
 	mayBelong := h.Broker == n.Entry.Broker && p.shareProgram(f, at.Func)
 	if n.Entry.Kind == catalog.Handler {
-		registered := p.funcsRegisteredBy(at.Func, n)
 		switch arg := n.Arg(n.Entry.Func); {
 		case len(registered) > 0:
 			return slices.Contains(registered, f.Symbol)

@@ -48,6 +48,7 @@ type Set struct {
 	channelEnds  func() []channelEnd
 	topics       func() map[string][]ir.Text
 	unsent       func() map[string]UnsentJob // see findUnsent
+	takers       func() *takerIndex
 	// providers holds the consumer constructors whose results are returned, by library.
 	providers memo.Map[string, []ir.Call]
 	// shared holds the calls with a shared mode, by broker.
@@ -82,7 +83,7 @@ func Find(prog *ir.Program, calls *callgraph.Graph, effects *summary.Table, outc
 	p.workers = worker.Find(prog, calls, effects, p.values.Resolver)
 	p.topics, p.presumed = sync.OnceValue(p.findTopics), sync.OnceValue(p.findPresumed)
 	p.valueCallers, p.channelEnds = sync.OnceValue(p.indirectCallers), sync.OnceValue(p.findChannelEnds)
-	p.unsent = sync.OnceValue(p.findUnsent)
+	p.unsent, p.takers = sync.OnceValue(p.findUnsent), sync.OnceValue(p.indexTakers)
 	p.markHandlers(types)
 	p.reach = nil
 	p.propagateContexts()
