@@ -6,6 +6,7 @@ import (
 	"regexp"
 	"slices"
 	"strings"
+	"sync"
 
 	"github.com/deliverylint/deliverylint/internal/base/memo"
 	"github.com/deliverylint/deliverylint/internal/know/catalog"
@@ -28,6 +29,9 @@ const (
 type Linker struct {
 	All     []finding.Consumer
 	byRoute memo.Map[string, []finding.Consumer]
+	// groups holds the indices of the consumers that take the same messages. See alike.
+	groups    [][]int
+	isGrouped sync.Once
 }
 
 // Link gives a producer's finding the consumers that receive its messages or, if there are
@@ -36,7 +40,7 @@ func (l *Linker) Link(f *finding.Finding) {
 	if f.Route == nil {
 		return
 	}
-	receivers := l.byRoute.Get(fmt.Sprintf("%q", *f.Route), func(string) []finding.Consumer { return Receivers(*f.Route, l.All) })
+	receivers := l.byRoute.Get(fmt.Sprintf("%q", *f.Route), func(string) []finding.Consumer { return l.Receivers(*f.Route) })
 	f.Consumers = slices.Clone(receivers)
 	switch {
 	case slices.ContainsFunc(f.Consumers, func(c finding.Consumer) bool { return !c.Possible && c.Stores }):
@@ -48,23 +52,47 @@ func (l *Linker) Link(f *finding.Finding) {
 
 // Receivers returns the consumers that surely receive the messages of a route or, if there are
 // none, those that may. The ones that do most come first.
-func Receivers(route finding.Route, all []finding.Consumer) []finding.Consumer {
-	found := map[match][]finding.Consumer{}
-	for _, c := range all {
-		if m := reaches(route, c); m != never {
-			c.Possible = m == perhaps
-			found[m] = append(found[m], c)
+func (l *Linker) Receivers(route finding.Route) []finding.Consumer {
+	l.isGrouped.Do(func() { l.groups = alike(l.All) })
+	best, found := perhaps, []int(nil)
+	for _, group := range l.groups {
+		switch m := reaches(route, l.All[group[0]]); {
+		case m > best:
+			best, found = m, append(found[:0], group...)
+		case m == best:
+			found = append(found, group...)
 		}
 	}
-	list := found[surely]
-	if len(list) == 0 {
-		list = found[perhaps]
+	slices.SortFunc(found, func(i, j int) int { return cmp.Or(len(l.All[j].Effects)-len(l.All[i].Effects), i-j) })
+	if best == perhaps {
+		found = found[:min(len(found), finding.MaxPossibleConsumers)]
 	}
-	slices.SortStableFunc(list, func(a, b finding.Consumer) int { return cmp.Compare(len(b.Effects), len(a.Effects)) })
-	if len(list) > finding.MaxPossibleConsumers && list[0].Possible {
-		return slices.Clone(list[:finding.MaxPossibleConsumers])
+	var list []finding.Consumer
+	for _, i := range found {
+		c := l.All[i]
+		c.Possible = best == perhaps
+		list = append(list, c)
 	}
 	return list
+}
+
+// alike groups the indices of consumers that [reaches] cannot tell apart. In a monorepo, many
+// subscribe to a topic that is not known, and such a topic is the costliest to compare.
+func alike(consumers []finding.Consumer) (groups [][]int) {
+	type subscription struct {
+		broker, topics string
+		count          int // of the topics
+		possible       bool
+	}
+	places := map[subscription]int{}
+	for i, c := range consumers {
+		key := subscription{c.Broker, strings.Join(c.Topics, "\x00"), len(c.Topics), c.Possible}
+		if _, ok := places[key]; !ok {
+			places[key], groups = len(groups), append(groups, nil)
+		}
+		groups[places[key]] = append(groups[places[key]], i)
+	}
+	return groups
 }
 
 // NoUsefulConsumer replaces the names of possible consumers if none has an effect. They are

@@ -42,11 +42,35 @@ func TestOnlyPossibleReceiversAreBounded(t *testing.T) {
 	for i := range all {
 		all[i].Route = finding.Route{Broker: "kafka", Topics: []string{"orders"}}
 	}
-	if got := Receivers(all[0].Route, all); len(got) != len(all) {
+	linker := Linker{All: all}
+	if got := linker.Receivers(all[0].Route); len(got) != len(all) {
 		t.Errorf("got %d sure consumers, want %d", len(got), len(all))
 	}
-	possible := Receivers(finding.Route{Broker: "kafka", Topics: []string{"{?}"}}, all)
+	possible := linker.Receivers(finding.Route{Broker: "kafka", Topics: []string{"{?}"}})
 	if got, want := finding.AnyOf(len(possible)), "not known; it may be any of 50 or more handlers"; got != want {
 		t.Errorf("got %q, want %q", got, want)
+	}
+}
+
+func TestReceiversKeepTheirOrder(t *testing.T) {
+	consumer := func(name, topic string, effects ...string) finding.Consumer {
+		return finding.Consumer{Function: name, Route: finding.Route{Broker: "nats", Topics: []string{topic}}, Effects: effects}
+	}
+	dispatched := consumer("dispatched", "orders.paid")
+	dispatched.Possible = true
+	linker := Linker{All: []finding.Consumer{
+		consumer("unknown", "{?}"), dispatched, consumer("first", "orders.paid"), consumer("wildcard", "orders.*"),
+		consumer("other", "users.new"), consumer("second", "orders.paid"), consumer("busy", "orders.*", "publishes"),
+	}}
+	for topic, want := range map[string]string{"orders.paid": " busy first wildcard second", "stock.low": " unknown?"} {
+		got := ""
+		for _, c := range linker.Receivers(finding.Route{Broker: "nats", Topics: []string{topic}}) {
+			if got += " " + c.Function; c.Possible {
+				got += "?"
+			}
+		}
+		if got != want {
+			t.Errorf("the receivers of %s are %q, want %q", topic, got, want)
+		}
 	}
 }

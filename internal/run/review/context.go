@@ -146,7 +146,7 @@ func (q *Question) Link(consumers []finding.Consumer) {
 		return
 	}
 	route.Topics = names(route.Topics)
-	receivers := impact.Receivers(route, consumers)
+	receivers := linker.Receivers(route)
 	switch {
 	case len(receivers) == 0:
 		q.addFact(Fact{Kind: Consumer, Text: "none was found in the analyzed code"})
