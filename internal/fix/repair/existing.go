@@ -75,8 +75,13 @@ func (p *planner) ownOutboxes() (steps []finding.PlanStep) {
 		return nil
 	}
 	relays := p.module.Packages[0].Relays()
-	isForeign := func(r fix.Relay) bool { return !paths.SameService(r.Package, p.f.Package) }
-	if own := slices.DeleteFunc(slices.Clone(relays), isForeign); len(own) > 0 {
+	var own []fix.Relay
+	for _, r := range relays {
+		if paths.SameService(r.Package, p.f.Package) {
+			own = append(own, r)
+		}
+	}
+	if len(own) > 0 {
 		relays = own
 	}
 	for _, relay := range relays {
