@@ -32,7 +32,7 @@ func (c *checker) isWrapper(f *ir.Func) bool {
 		return true // the user cannot edit it
 	}
 	usesDatabase := c.prog.Summary.Reach(f.Symbol)&(ir.Writes|ir.Reads|ir.Transacts) != 0
-	return !usesDatabase && !c.pass.IsEntry(f)
+	return !usesDatabase && !c.pass.Prog.IsEntry(f)
 }
 
 func (c *checker) addObservedSites() {

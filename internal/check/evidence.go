@@ -65,7 +65,7 @@ func (p *Pass) restsOnPossibleCallee(calls []ir.Call) bool {
 			continue
 		}
 		leadsToEffect := effect != 0 && i+1 < len(calls) && n.IsCall()
-		if !leadsToEffect || n.CallsParameter() || p.IsEntry(calls[i+1].Func) {
+		if !leadsToEffect || n.CallsParameter() || p.Prog.IsEntry(calls[i+1].Func) {
 			continue
 		}
 		callees := p.Prog.Calls.PossibleCallees(at.Func, n)

@@ -61,7 +61,7 @@ func (p *Pass) wrapsPublish(at ir.Call) bool {
 		return true
 	}
 	isWorker := at.Node.InLoop && f.Any(func(n *ir.Node) bool { return n.InLoop && len(n.Consumed()) > 0 && n.ID < at.Node.ID })
-	return p.Prog.Summary.Reach(f.Symbol)&(ir.Writes|ir.Reads|ir.Receives) == 0 && !isWorker && !p.IsEntry(f)
+	return p.Prog.Summary.Reach(f.Symbol)&(ir.Writes|ir.Reads|ir.Receives) == 0 && !isWorker && !p.Prog.IsEntry(f)
 }
 
 // NonEvent returns a reason if the names on a call path, or those of all its topics,

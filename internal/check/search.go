@@ -35,16 +35,6 @@ func (p *Pass) callers(f *ir.Func) (callers []*ir.Func) {
 	return callers
 }
 
-// IsEntry reports whether f starts a unit of work: it handles a message or a request,
-// or only generated code, such as an RPC stub, calls it.
-func (p *Pass) IsEntry(f *ir.Func) bool {
-	handwritten := func(c ir.Call) bool { return !p.Prog.IR.Generated[c.Func.Pos.File] }
-	if callers := p.Prog.Calls.Edges().Callers[f]; len(callers) > 0 && !p.Prog.IR.Generated[f.Pos.File] && !slices.ContainsFunc(callers, handwritten) {
-		return true
-	}
-	return p.Prog.IsHandler(f) || f.Parent == "" && p.Prog.Handlers.ServesRequest(f) || slices.ContainsFunc(f.Params, func(q ir.Param) bool { return q.Request })
-}
-
 // A Search finds a function or call with some property around a site. It follows
 // control flow and calls to any depth, but ignores branch conditions.
 type Search struct {
@@ -82,7 +72,7 @@ func (s *Search) At(call ir.Call) verdict.Reason {
 // its last call, back to the start of the enclosing handler or request.
 func (s *Search) Before(path []ir.Call) verdict.Reason {
 	f := path[0].Func
-	if r := s.Earlier(path); r.IsValid() || s.pass.IsEntry(f) {
+	if r := s.Earlier(path); r.IsValid() || s.pass.Prog.IsEntry(f) {
 		return r
 	}
 	return s.above.Visit(f, func() verdict.Reason {

@@ -129,7 +129,7 @@ func (c *code) callerNames(f *ir.Func) []string {
 // entriesOf names the nearest entry points that reach f.
 func (c *code) entriesOf(pass *check.Pass, f *ir.Func) []string {
 	upward := func(g *ir.Func) []*ir.Func {
-		if pass.IsEntry(g) {
+		if pass.Prog.IsEntry(g) {
 			return nil
 		}
 		return c.sourceCallersOf(g)
