@@ -11,19 +11,13 @@ import (
 	"github.com/deliverylint/deliverylint/internal/result/finding"
 )
 
-// A report is a finding with the site that it describes.
-type report struct {
-	site    Site
-	finding finding.Finding
-}
-
 // Findings returns the reported findings in source order. A finding is an error only
 // if no step rests on a name, on a merely possible callee, or on a limit.
 func (p *Pass) Findings() []finding.Finding {
 	skipped := p.NewSearch(p.skippedCallee, p.OmittedCallees)
 	var out []finding.Finding
 	for _, r := range p.reports {
-		f, s := r.finding, r.site
+		f, s := *r.finding, r.site
 		f.Chains = p.Chains(s)
 		impact.Assess(p.Prog, &f, impact.Site{At: s.At, Calls: s.Calls, Related: s.Related})
 		calls := s.frames()

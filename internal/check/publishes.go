@@ -109,7 +109,8 @@ func (p *Pass) ReportSetting(s producer.Setting, category, message string, affec
 func (p *Pass) ReportShared(s Site, f finding.Finding, affected [][]ir.Call) {
 	p.Report(s, f)
 	for _, path := range affected {
-		if s.Calls = path; p.result(s) == nil {
+		s.Calls = path
+		if p.decide(decision{site: s}); !p.InScope(s.At.Func) {
 			p.Add(PublishSite(path), verdict.FaultElsewhere.With(f.Message))
 		}
 	}

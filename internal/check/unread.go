@@ -48,9 +48,8 @@ func (p *Pass) addLibraryWrite(s Site) {
 	}
 	for i := slices.Index(s.Calls, s.At); i > 0; i-- {
 		if entry := s.Calls[i-1]; own[entry.Func.Package] && entry.Node.Pos.Line > 0 {
-			if r := p.result(Site{Kind: s.Kind, At: entry, Calls: s.Calls}); r != nil {
-				r.Add(libraryUnresolved(entry.Node, ir.WithoutTypeArgs(s.Calls[i].Func.Symbol)))
-			}
+			why := libraryUnresolved(entry.Node, ir.WithoutTypeArgs(s.Calls[i].Func.Symbol))
+			p.decide(decision{site: Site{Kind: s.Kind, At: entry, Calls: s.Calls}, reason: why})
 			return
 		}
 	}
