@@ -63,16 +63,3 @@ func TestOtherRootsChangeNoVerdict(t *testing.T) {
 		}
 	}
 }
-
-func TestOnlyHiddenSitesAreOmitted(t *testing.T) {
-	p := buildConsumers(t, 1)
-	want := consumerVerdicts(p, "")
-	p.Shown = map[string]bool{"p": true}
-	if got := consumerVerdicts(p, ""); !slices.Equal(got, want) {
-		t.Errorf("shown: got %v, want %v", got, want)
-	}
-	p.Shown = map[string]bool{"other": true}
-	if got := consumerVerdicts(p, ""); len(got) >= len(want) {
-		t.Errorf("hidden: got %v, want fewer sites", got)
-	}
-}

@@ -8,7 +8,6 @@ import (
 	"github.com/deliverylint/deliverylint/internal/ir"
 	"github.com/deliverylint/deliverylint/internal/ir/cfg"
 	"github.com/deliverylint/deliverylint/internal/program/model"
-	"github.com/deliverylint/deliverylint/internal/query/paths"
 )
 
 // Focus returns a value for paths.Options.Ignore that confines a walk from roots to
@@ -67,10 +66,4 @@ func (p *Pass) relevantCallees(f *ir.Func) []*ir.Func {
 		}
 		return slices.DeleteFunc(callees, func(g *ir.Func) bool { return p.Prog.Summary.Reach(g.Symbol) == 0 })
 	})
-}
-
-// Shows reports whether the verdict of a site on one of the chains may be used.
-func (p *Pass) Shows(chains []paths.Chain) bool {
-	isShown := func(at ir.Call) bool { return p.Prog.Shown == nil || p.Prog.Shown[at.Func.Package] }
-	return slices.ContainsFunc(chains, func(c paths.Chain) bool { return slices.ContainsFunc(c.Path, isShown) })
 }

@@ -31,8 +31,6 @@ import (
 type Result struct {
 	*model.Program
 	Recovery *recovery.Index
-	// Shown, if not nil, holds the only packages whose sites are used. A rule may omit the others.
-	Shown map[string]bool
 	// Sites returns the declarations that can be annotated. It is nil unless the
 	// whole module was analyzed.
 	Sites func() []explain.Site

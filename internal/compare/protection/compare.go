@@ -3,6 +3,7 @@ package protection
 import (
 	"context"
 	"fmt"
+	"reflect"
 	"slices"
 	"strings"
 )
@@ -69,6 +70,7 @@ func Compare(ctx context.Context, old, now []Flow) []Loss {
 		switch {
 		case j < 0:
 			losses = append(losses, compareWithCaller(&old[i], now)...)
+		case reflect.DeepEqual(&old[i], &now[j]): // most flows are as they were, and matching their steps is costly
 		case !now[j].isPartOf(&old[i]):
 			c := &comparison{old: &old[i], now: &now[j], matching: matchSteps(&old[i], &now[j])}
 			for step := range c.old.Steps {
