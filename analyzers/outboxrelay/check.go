@@ -23,7 +23,7 @@ const Name = "outboxrelay"
 // follows a cursor, and to every outbox and inbox table.
 func Run(pass *check.Pass) {
 	c := &checker{pass: pass, index: pass.Prog.Recovery, guards: guard.NewFinder(pass.Prog.Program), commits: pass.NewCommits()}
-	c.election, c.drained = sync.OnceValue(c.guards.ElectionLibrary), map[drainedInsert]bool{}
+	c.election = sync.OnceValue(c.guards.ElectionLibrary)
 	if !pass.SkipOptional {
 		for _, s := range c.index.Statements() {
 			c.checkCursor(s)
@@ -47,7 +47,6 @@ type checker struct {
 	guards   *guard.Finder
 	commits  *check.Commits
 	election func() verdict.Reason
-	drained  map[drainedInsert]bool // see isRepeated
 }
 
 // siteOf returns the site of q: its call in the outermost function or in a closure of it.
@@ -70,9 +69,6 @@ func (c *checker) tableSite(s recovery.Statement) check.Site {
 func (c *checker) checkOutbox(m recovery.Mailbox) {
 	draining := c.index.Draining(m)
 	for _, s := range m.Inserts {
-		if draining.IsValid() && c.isRepeated(s, draining) {
-			continue
-		}
 		switch site := c.tableSite(s); {
 		case draining.IsValid():
 			c.pass.Add(site, draining)
@@ -100,22 +96,6 @@ func (c *checker) checkOutbox(m recovery.Mailbox) {
 	if len(marks) > 0 && len(site) > 0 {
 		c.checkPruning(c.tableSite(site[0]), m, marks)
 	}
-}
-
-// A drainedInsert is the path of an insert, with the part of a reason by which a site tells reasons apart.
-type drainedInsert struct {
-	start  *ir.Call
-	length int
-	why    verdict.Reason
-}
-
-// isRepeated reports whether an earlier outbox gave the insert s a reason like why. An insert
-// without SQL text may belong to every outbox, and its site keeps only the first reason of a kind.
-func (c *checker) isRepeated(s recovery.Statement, why verdict.Reason) bool {
-	key := drainedInsert{&s.Path[0], len(s.Path), verdict.Reason{Code: why.Code, Limit: why.Limit}}
-	isKnown := c.drained[key]
-	c.drained[key] = true
-	return isKnown && c.pass.Observe == nil // an observer gets every reason
 }
 
 func (c *checker) reportNoRelay(site check.Site, m recovery.Mailbox) {
