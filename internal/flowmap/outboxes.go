@@ -25,7 +25,9 @@ func (m *module) inferOutboxes() {
 	marked := map[*pointsto.Frame]string{}
 	for _, leaf := range m.callsWhere(func(c *pointsto.Call) bool { return m.sends(c) && !m.writesOutbox(c.Node) }) {
 		stack := slices.Collect(leaf.Stack())
-		if slices.ContainsFunc(stack, func(c *pointsto.Call) bool { return m.relayOf[c.Frame.Func] != nil || m.pass.Prog.IsEntry(c.Frame.Func) }) {
+		if slices.ContainsFunc(stack, func(c *pointsto.Call) bool {
+			return m.relayOf[c.Frame.Func] != nil || m.pass.Prog.IsEntry(c.Frame.Func)
+		}) {
 			continue
 		}
 		for _, c := range stack {

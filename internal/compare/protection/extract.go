@@ -7,8 +7,8 @@ import (
 
 	"github.com/deliverylint/deliverylint/internal/base/limit"
 	"github.com/deliverylint/deliverylint/internal/base/memo"
-	"github.com/deliverylint/deliverylint/internal/check/engine"
 	"github.com/deliverylint/deliverylint/internal/check/affected"
+	"github.com/deliverylint/deliverylint/internal/check/engine"
 	"github.com/deliverylint/deliverylint/internal/ir"
 	"github.com/deliverylint/deliverylint/internal/ir/cfg"
 	"github.com/deliverylint/deliverylint/internal/know/catalog"
