@@ -74,7 +74,8 @@ func (l *loader) check(n *node) {
 	if len(n.files) == 0 {
 		return
 	}
-	n.mayBeIllTyped = n.failed != nil || n.refersToC() || slices.ContainsFunc(n.sortedDeps(), func(dep *node) bool { return dep.mayBeIllTyped })
+	hasSyntaxError := slices.ContainsFunc(n.files, func(f *file) bool { return len(f.errors) > 0 }) // the checker is silent on bad nodes
+	n.mayBeIllTyped = n.failed != nil || hasSyntaxError || n.refersToC() || slices.ContainsFunc(n.sortedDeps(), func(dep *node) bool { return dep.mayBeIllTyped })
 	if n.bodies {
 		l.checkBodies(n)
 		return
