@@ -147,12 +147,8 @@ func (j *journal) merge() ([]decision, bool) {
 		}
 	}
 	renewed := slices.DeleteFunc(j.decisions, func(d decision) bool { return !j.isRenewed(d.site) || j.region.IsSetup(d.site.At.Func) })
-	record, index := newRecord(renewed, nil), 0
-	for i, d := range renewed {
-		if key := record.keyOf(&record.Decisions[i]); len(vacated[key]) > 0 {
-			index, vacated[key] = vacated[key][0], vacated[key][1:]
-		}
-		all = append(all, placed{d, index}) // a new decision follows its predecessor
+	for i, index := range places(newRecord(renewed, nil), vacated) {
+		all = append(all, placed{renewed[i], index})
 	}
 	slices.SortStableFunc(all, func(a, b placed) int { return cmp.Compare(a.index, b.index) })
 	merged := make([]decision, len(all))
@@ -160,4 +156,18 @@ func (j *journal) merge() ([]decision, bool) {
 		merged[i] = all[i].decision
 	}
 	return merged, true
+}
+
+// places returns an ascending index for each of the renewed decisions. They fill the places that their
+// earlier forms have vacated, and a new one follows its predecessor.
+func places(renewed *Record, vacated map[decisionKey][]int) (indices []int) {
+	index := 0
+	for i := range renewed.Decisions {
+		if key := renewed.keyOf(&renewed.Decisions[i]); len(vacated[key]) > 0 {
+			index, vacated[key] = vacated[key][0], vacated[key][1:]
+		}
+		indices = append(indices, index)
+	}
+	slices.Sort(indices) // keys are not unique, and must not reorder the decisions
+	return indices
 }
