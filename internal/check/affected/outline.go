@@ -78,9 +78,8 @@ func NewRevision(p *engine.Result) *Revision {
 	r := &Revision{
 		Outline: &Outline{Funcs: make(map[string]function, len(p.IR.Funcs)), Subjects: map[subject]Digest{}},
 		prog:    p, tracer: valueflow.NewTracer(p.Values), recoverers: p.Recovery.Recoverers(),
-		dependents: map[subject][]*ir.Func{}, written: map[*ir.Func][]string{},
+		viewers: map[string]bool{}, dependents: map[subject][]*ir.Func{}, written: map[*ir.Func][]string{},
 	}
-	r.viewers = map[string]bool{}
 	for symbol := range p.Handlers.AllViewers() {
 		r.viewers[symbol] = true
 	}

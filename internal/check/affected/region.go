@@ -39,17 +39,34 @@ func (r *Revision) Since(earlier *Outline) *Region {
 		}
 	}
 	g, edited := newGraph(r.prog), s.edited.list()
+	seeds := slices.Clone(edited)
+	for _, x := range r.changedSubjects(earlier, g, edited, recalled) {
+		if x.Kind != states {
+			seeds = append(seeds, r.dependents[x]...)
+			continue
+		}
+		for _, f := range r.dependents[x] {
+			s.rivals[f] = true
+		}
+	}
+	s.addFlows(g, seeds, recalled)
+	return s
+}
 
-	// The subjects that differ, and those that the edited code may use differently through other functions.
+// changedSubjects returns the subjects that differ from those of earlier, and those that the edited code
+// may treat differently through other functions.
+func (r *Revision) changedSubjects(earlier *Outline, g *graph, edited, recalled []*ir.Func) []subject {
 	changed := map[subject]bool{}
 	for x := range r.dependents {
-		changed[x] = r.Subjects[x] != earlier.Subjects[x]
+		if r.Subjects[x] != earlier.Subjects[x] {
+			changed[x] = true
+		}
 	}
-	given := slices.Concat(edited, recalled)
+	suppliers := slices.Concat(edited, recalled) // of the values that their callees store
 	for _, f := range edited {
-		given = append(given, g.dependentStarts(f, true)...)
+		suppliers = append(suppliers, g.dependentStarts(f, true)...)
 	}
-	for f := range g.below(given) {
+	for f := range g.below(suppliers) {
 		for _, table := range r.written[f] {
 			changed[subject{states, table}] = true
 		}
@@ -59,24 +76,10 @@ func (r *Revision) Since(earlier *Outline) *Region {
 			changed[x] = true
 		}
 	}
-
-	seeds := edited
-	for x, hasChanged := range changed {
-		switch {
-		case !hasChanged:
-		case x.Kind == states:
-			for _, f := range r.dependents[x] {
-				s.rivals[f] = true
-			}
-		default:
-			seeds = append(seeds, r.dependents[x]...)
-		}
-	}
-	s.addFlows(g, seeds, recalled)
-	return s
+	return slices.Collect(maps.Keys(changed))
 }
 
-// addFlows sets the flows and members of s.
+// addFlows sets the flows, members and setup of s. The seeds are the affected functions.
 func (s *Region) addFlows(g *graph, seeds, recalled []*ir.Func) {
 	s.flows = g.above(seeds)
 
