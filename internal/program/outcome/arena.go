@@ -23,12 +23,26 @@ type arena struct {
 	allocated, live directory
 }
 
-var arenas = sync.Pool{New: func() any {
-	return &arena{objects: newDirectory(), symbols: newDirectory(), allocated: newDirectory(), live: newDirectory()}
-}}
+// An arenaPool holds the idle arenas of one evaluator. They still point into its program, which a
+// global pool would keep in memory while the next module is analyzed.
+type arenaPool struct {
+	mu   sync.Mutex
+	idle []*arena
+}
 
-// release gives a to a later run.
-func (a *arena) release() {
+func (p *arenaPool) get() *arena {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	if len(p.idle) == 0 {
+		return &arena{objects: newDirectory(), symbols: newDirectory(), allocated: newDirectory(), live: newDirectory()}
+	}
+	a := p.idle[len(p.idle)-1]
+	p.idle = p.idle[:len(p.idle)-1]
+	return a
+}
+
+// put gives a to a later run.
+func (p *arenaPool) put(a *arena) {
 	a.states.reset()
 	a.frames.reset()
 	a.calls.reset()
@@ -42,7 +56,9 @@ func (a *arena) release() {
 	a.objects.reset()
 	a.symbols.reset()
 	a.allocated.reset()
-	arenas.Put(a)
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	p.idle = append(p.idle, a)
 }
 
 // A slab allocates elements of one type from chunks.
