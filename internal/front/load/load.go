@@ -164,7 +164,7 @@ func (g Graph) Load(ctx context.Context) (*Result, error) {
 }
 
 // heapPerLine is a low estimate of the peak heap of a run, in bytes for each line of code.
-const heapPerLine = 8500
+const heapPerLine = 7500
 
 // linesWithBodies counts the lines of the function bodies that will be analyzed.
 func (n *node) linesWithBodies() (lines int) {
