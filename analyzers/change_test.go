@@ -69,6 +69,14 @@ var changes = []struct{ name, in, src string }{
 		}
 		func notify(id string) error { db.QueryRow("SELECT name FROM users WHERE id = $1", id); return send(id) }
 		` + send},
+	{"consumer whose helper runs the handler", "consume", `func consume(handle func(amqp.Delivery) error) {
+			all, _ := ch.Consume("q", "", false, false, false, false, nil)
+			for d := range all { <<~d.Ack(false);>> if deliver(d, handle) == nil { <<d.Ack(false)~>> } }
+		}
+		func deliver(d amqp.Delivery, handle func(amqp.Delivery) error) error { return handle(d) }
+		func Run() { consume(stock) }
+		func stock(d amqp.Delivery) error { return add(d.MessageId) }
+		` + statement("add", "id string", "UPDATE stock SET n = n + 1 WHERE id = $1", "id")},
 	{"last caller of a wrapper", "send", send + `func Remind(id string) { db.QueryRow("SELECT name FROM users WHERE id = $1", id); <<send(id)~>> }`},
 	{"helper that another flow gives a transaction", "Remind", `type execer interface{ Exec(string, ...any) (sql.Result, error) }
 		func Pay(id string) error { tx, _ := db.Begin(); store(tx, id); return tx.Commit() }

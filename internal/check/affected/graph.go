@@ -15,14 +15,18 @@ import (
 // Otherwise main would connect all flows.
 type graph struct {
 	prog             *engine.Result
-	callees, callers map[*ir.Func][]*ir.Func
-	starts, starters map[*ir.Func][]*ir.Func
+	callees, callers edges
+	starts, starters edges
+	// dispatches holds the starts that are part of a delivery: the handler is the work of its dispatcher.
+	dispatches edges
 }
+
+type edges map[*ir.Func][]*ir.Func
 
 type funcSet map[*ir.Func]bool
 
 func newGraph(p *engine.Result) *graph {
-	g := &graph{p, map[*ir.Func][]*ir.Func{}, map[*ir.Func][]*ir.Func{}, map[*ir.Func][]*ir.Func{}, map[*ir.Func][]*ir.Func{}}
+	g := &graph{p, edges{}, edges{}, edges{}, edges{}, edges{}}
 	for f := range p.IR.All() {
 		if parent := p.IR.Funcs[f.Parent]; parent != nil {
 			g.link(parent, f, false)
@@ -64,6 +68,9 @@ func (g *graph) link(f, callee *ir.Func, isCertain bool) {
 	h, _ := g.prog.Handlers.HandlerFor(callee.Symbol)
 	if h.Loop != nil || !isCertain && g.isEntry(callee) {
 		g.starts[f], g.starters[callee] = append(g.starts[f], callee), append(g.starters[callee], f)
+		if h.Loop == nil && g.runsForDelivery(f) {
+			g.dispatches[f] = append(g.dispatches[f], callee)
+		}
 	} else {
 		g.callees[f], g.callers[callee] = append(g.callees[f], callee), append(g.callers[callee], f)
 	}
@@ -101,9 +108,9 @@ func (g *graph) above(funcs []*ir.Func) funcSet { return reachable(funcs, g.call
 // below returns funcs and all that they call.
 func (g *graph) below(funcs []*ir.Func) funcSet { return reachable(funcs, g.callees) }
 
-func reachable(start []*ir.Func, edges ...map[*ir.Func][]*ir.Func) funcSet {
+func reachable(start []*ir.Func, kinds ...edges) funcSet {
 	next := func(f *ir.Func) (list []*ir.Func) {
-		for _, e := range edges {
+		for _, e := range kinds {
 			list = append(list, e[f]...)
 		}
 		return list

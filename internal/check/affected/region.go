@@ -90,7 +90,7 @@ func (s *Region) addFlows(g *graph, seeds, recalled []*ir.Func) {
 	maps.Copy(s.flows, reachable(started, g.starts))
 
 	starters := reachable(s.flows.list(), g.callers, g.starters)
-	s.members = g.below(slices.Concat(s.flows.list(), recalled))
+	s.members = reachable(slices.Concat(s.flows.list(), recalled), g.callees, g.dispatches)
 	for f := range s.members {
 		if g.isEntry(f) {
 			s.flows[f] = true
