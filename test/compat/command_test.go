@@ -36,6 +36,7 @@ func TestCommand(t *testing.T) {
 	t.Run("v4", func(t *testing.T) { runScripts(t, "testdata/v4", "testdata/v4", vars) })
 	t.Run("v5", func(t *testing.T) { runScripts(t, "testdata/v5", "testdata/v5", vars) })
 	t.Run("v6", func(t *testing.T) { runScripts(t, "testdata/v6", "testdata/v6", vars) })
+	t.Run("v7", func(t *testing.T) { runScripts(t, "testdata/v7", "testdata/v7", vars) })
 	t.Run("answers", func(t *testing.T) { runScripts(t, "testdata/answers", "testdata/answers", vars) })
 }
 
@@ -86,6 +87,7 @@ func TestActionAndHooks(t *testing.T) {
 		"v4/action.yml": "action.yml", "v4/hooks.yml": ".pre-commit-hooks.yaml",
 		"v5/action.yml": "action.yml", "v5/hooks.yml": ".pre-commit-hooks.yaml",
 		"v6/action.yml": "action.yml", "v6/hooks.yml": ".pre-commit-hooks.yaml",
+		"v7/action.yml": "action.yml", "v7/hooks.yml": ".pre-commit-hooks.yaml",
 	} {
 		want, errWant := os.ReadFile(filepath.Join("testdata", fixture))
 		got, errGot := os.ReadFile(filepath.Join("../..", current))

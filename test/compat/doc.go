@@ -47,6 +47,10 @@
 // with a route prefix. testdata/v6/upgraded is the wired service of v5 with a call of Enqueue,
 // after that commit regenerated it, and its rows name their owner.
 //
+// The fixtures in testdata/v7 belong to commit 03ace513. Its wired service is the upgraded one
+// of v6, regenerated. testdata/v7/called is a service after -fix -unsafe-fixes, which generated
+// its outbox and orders/relay.go. The types of its rows start with "outbox-call:".
+//
 // testdata/answers/shop is examples/shop of commit a7e1b8de, after its declare -w. Beside it
 // is the file that each release wrote when all its questions were answered with fine.
 //
