@@ -1,6 +1,13 @@
 package deliverylint
 
-import "github.com/deliverylint/deliverylint/internal/run/runner"
+import (
+	"go/token"
+	"strings"
+
+	"github.com/deliverylint/deliverylint/internal/compare/match"
+	"github.com/deliverylint/deliverylint/internal/result/obligation"
+	"github.com/deliverylint/deliverylint/internal/run/runner"
+)
 
 // A Comparison accounts for the Go and SQL files that have changed since Config.Compare.
 // Each is in one of its lists, which are sorted by file.
@@ -29,4 +36,44 @@ func newComparison(a *runner.Account) *Comparison {
 	}
 	omission := func(o runner.Omission) Omission { return Omission(o) }
 	return &Comparison{a.Base, a.Compared, convert(a.Skipped, omission), convert(a.NotCompared, omission)}
+}
+
+// A GoneFinding says what became of a finding that only the revision Config.Compare has.
+type GoneFinding struct {
+	// Rule, Category, Pos, Function, Message and Fingerprint are those of the [Finding] in that revision.
+	Rule, Category                 string
+	Pos                            token.Position
+	Function, Message, Fingerprint string
+
+	Status GoneStatus
+	// Reason is the evidence for the status. Site is its position in the present code, if it has one.
+	Reason string
+	Site   token.Position
+	// Obligation is what the code has yet to show. It is set only for [GoneNotProven].
+	Obligation string
+}
+
+// Name returns rule/category.
+func (g GoneFinding) Name() string { return g.Rule + "/" + g.Category }
+
+// A GoneStatus says why a finding is no longer reported.
+type GoneStatus string
+
+const (
+	GoneRepaired   GoneStatus = "repaired"   // the code shows that the operation is safe
+	GoneRemoved    GoneStatus = "removed"    // the operation was deleted
+	GoneSuppressed GoneStatus = "suppressed" // a comment, setting or answer hides it
+	GoneNotProven  GoneStatus = "not-proven" // the operation remains, and is not known to be safe
+)
+
+func newGone(g runner.Gone) GoneFinding {
+	f := g.Finding
+	out := GoneFinding{
+		Rule: f.Rule, Category: f.Category, Pos: f.Pos, Function: f.Function, Message: f.Message, Fingerprint: f.Fingerprint,
+		Status: GoneStatus(g.Status.String()), Reason: g.Evidence, Site: g.Pos,
+	}
+	if g.Status == match.NotProven {
+		out.Obligation = strings.Join(obligation.Of(f.Rule), "; ")
+	}
+	return out
 }

@@ -1,12 +1,14 @@
 package deliverylint
 
 import (
+	"cmp"
 	"fmt"
 	"go/token"
 	"slices"
 	"time"
 
 	"github.com/deliverylint/deliverylint/internal/base/verdict"
+	"github.com/deliverylint/deliverylint/internal/check/gaps"
 	"github.com/deliverylint/deliverylint/internal/fix"
 )
 
@@ -342,4 +344,122 @@ type Phase struct {
 	// CPU is the time that the whole process and its subprocesses used meanwhile.
 	// It is measured only on Unix.
 	CPU time.Duration
+}
+
+// A Group identifies the findings that one decision or one repair settles.
+type Group struct {
+	// ID is the same for all findings of the group, and does not depend on line numbers.
+	ID   string
+	Kind GroupKind
+	// Subject names the publisher, topic, handler, column or function, or describes the repair.
+	Subject string
+}
+
+// A GroupKind says what the findings of a group share.
+type GroupKind string
+
+const (
+	GroupPublisher GroupKind = "publisher" // the function that sends their messages
+	GroupTopic     GroupKind = "topic"     // the destination of their messages
+	GroupHandler   GroupKind = "handler"   // the function that acknowledges, or that needs a duplicate check
+	GroupColumn    GroupKind = "column"    // the column that they overwrite
+	GroupRepair    GroupKind = "repair"    // a change elsewhere, as in a library or a subscription
+	GroupFunction  GroupKind = "function"  // the function that contains them
+)
+
+// A Priority estimates whether a finding is worth acting on. One of low priority may still be a serious bug.
+type Priority string
+
+const (
+	PriorityHigh   Priority = "high"   // of a kind that nearly always does harm, or confirmed in a review
+	PriorityMedium Priority = "medium" // the harm depends on intent
+	PriorityLow    Priority = "low"    // of a kind, or with names, that teams often accept
+)
+
+// A Rank is the static evidence that a finding does harm.
+type Rank struct {
+	Priority Priority
+	// Score orders the findings of one priority, highest first. Its scale may change.
+	Score int
+	// Reasons describe the evidence, including each name that counted.
+	Reasons []string
+}
+
+// A Consumer is a handler that receives the messages of a producer's finding.
+type Consumer struct {
+	Function string
+	Pos      token.Position
+	// Effects are phrases such as "writes orders" or "sends mail".
+	Effects []string
+	// Possible reports whether the topics are too uncertain to show that it receives them.
+	Possible bool
+}
+
+// Groups returns the findings of r by group. The groups, and the findings of each, are
+// ordered by their likely harm: errors first, then by priority and score.
+func (r Report) Groups() [][]Finding {
+	ranked := slices.Clone(r.Findings)
+	tiers, priorities := map[Tier]int{TierError: 1}, map[Priority]int{PriorityHigh: 1, PriorityLow: -1}
+	slices.SortStableFunc(ranked, func(a, b Finding) int {
+		return cmp.Or(tiers[b.Tier]-tiers[a.Tier], priorities[b.Rank.Priority]-priorities[a.Rank.Priority], b.Rank.Score-a.Rank.Score)
+	})
+	var groups [][]Finding
+	index := map[string]int{}
+	for _, f := range ranked {
+		i, ok := index[f.Group.ID]
+		if !ok || f.Group.ID == "" {
+			i, groups = len(groups), append(groups, nil)
+			index[f.Group.ID] = i
+		}
+		groups[i] = append(groups[i], f)
+	}
+	return groups
+}
+
+// A Gap is one reason why code could not be read. Bugs in that code have no findings.
+type Gap struct {
+	Kind GapKind
+	// Subject is the package, function or broker at fault, or "" for the whole module.
+	Subject string
+	// Message says what was not read, and Advice how to close the gap.
+	Message, Advice string
+	// Command is the command line that ends Advice, or "".
+	Command string
+	// Major reports whether the gap hides a whole publisher, handler or store.
+	Major bool
+	// Pos is the first place that was not read.
+	Pos token.Position
+	// Sites is the number of sites that the gap leaves unknown. It is 0 if their handler is missing.
+	Sites int
+	// Settings is YAML for the settings file that would close the gap, or "". It is guessed
+	// from names and arguments, and lists the most used function first.
+	Settings string
+}
+
+// A GapKind is the general cause of a [Gap].
+type GapKind string
+
+// The kinds of gap. More may be added.
+const (
+	GapNoHandlers   = GapKind(gaps.NoHandlers)   // no handler with a write was found
+	GapDeadHandlers = GapKind(gaps.DeadHandlers) // handlers were skipped because no program runs them
+	GapNoPublishes  = GapKind(gaps.NoPublishes)  // a producer is created, but no publish was found
+	GapClient       = GapKind(gaps.Client)       // messages are received, but their handler was not found
+	GapAckMode      = GapKind(gaps.AckMode)      // it is not known whether messages are redelivered
+	GapLibrary      = GapKind(gaps.Library)      // calls of a library were not understood
+	GapCallee       = GapKind(gaps.Callee)       // an interface or function value has no known implementation
+	GapStatement    = GapKind(gaps.Statement)    // statements could not be determined
+	GapSchema       = GapKind(gaps.Schema)       // the unique keys of tables are not known
+	GapValue        = GapKind(gaps.Value)        // keys or values could not be traced to the message
+	GapLimit        = GapKind(gaps.Limit)        // the analysis stopped at a limit
+)
+
+func newGap(g gaps.Gap) Gap {
+	if g.Command != "" {
+		g.Advice += " in `" + g.Command + "`"
+	}
+	return Gap{
+		Kind: GapKind(g.Kind), Subject: g.Subject, Message: g.Message, Advice: g.Advice,
+		Pos: g.Pos, Sites: len(g.Sites), Settings: g.YAML(), Command: g.Command, Major: g.Major,
+	}
 }
