@@ -80,8 +80,7 @@ Coverage (a site is a place that a rule checks):
                     or a changed file is not compared
 
 Running:
-  -cache on|off     reuse the results of earlier runs, so that a run on a
-                    change analyzes only the affected flows (default on)
+  -cache on|off     reuse the results of earlier runs (default on)
   -timeout d        stop after a time such as 5m, report, and exit with 2
 
 Output:

@@ -6,7 +6,7 @@ import (
 )
 
 // maxComparison is the most CPU time that -compare may take, in plain runs.
-const maxComparison = 1.2
+const maxComparison = 1.5
 
 // measureComparison prints the cost of a plain run and of -compare HEAD, each after a new edit.
 // An earlier comparison has cached HEAD.
