@@ -6,7 +6,7 @@ import (
 	"github.com/deliverylint/deliverylint/internal/base/limit"
 	"github.com/deliverylint/deliverylint/internal/base/verdict"
 	"github.com/deliverylint/deliverylint/internal/check/impact"
-	"github.com/deliverylint/deliverylint/internal/fix"
+	"github.com/deliverylint/deliverylint/internal/fix/edit"
 	"github.com/deliverylint/deliverylint/internal/result/finding"
 	"github.com/deliverylint/deliverylint/internal/run/runner"
 )
@@ -83,13 +83,13 @@ func newFix(f finding.Fix) Fix {
 	return out
 }
 
-func newPatch(p *fix.Plan) *Patch {
+func newPatch(p *edit.Plan) *Patch {
 	return &Patch{
 		Fixed:   convert(p.Fixed, newFinding),
-		Dropped: convert(p.Dropped, func(d fix.Dropped) DroppedFix { return DroppedFix{newFinding(d.Finding), d.Why} }),
+		Dropped: convert(p.Dropped, func(d edit.Dropped) DroppedFix { return DroppedFix{newFinding(d.Finding), d.Why} }),
 		Hidden:  convert(p.Hidden, newFinding),
 		Old:     p.Old, New: p.New, Steps: p.Steps,
-		Unproven: convert(p.Unproven, func(u fix.Unproven) UnprovenFix {
+		Unproven: convert(p.Unproven, func(u edit.Unproven) UnprovenFix {
 			return UnprovenFix{newFinding(u.Finding), u.Why}
 		}),
 	}

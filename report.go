@@ -9,7 +9,7 @@ import (
 
 	"github.com/deliverylint/deliverylint/internal/base/verdict"
 	"github.com/deliverylint/deliverylint/internal/check/gaps"
-	"github.com/deliverylint/deliverylint/internal/fix"
+	"github.com/deliverylint/deliverylint/internal/fix/edit"
 )
 
 // A Report is the result of [Run]. It is plain data that holds no syntax or type
@@ -217,7 +217,7 @@ type DroppedFix struct {
 // Write changes all files of the patch or none. It fails if one of them was
 // modified after the analysis. It catches termination signals while it runs.
 func (p *Patch) Write() error {
-	return (&fix.Plan{Old: p.Old, New: p.New}).Write()
+	return (&edit.Plan{Old: p.Old, New: p.New}).Write()
 }
 
 // A Site is an operation that a rule checked, with the rule's verdict.

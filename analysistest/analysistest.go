@@ -34,7 +34,7 @@ import (
 
 	"github.com/deliverylint/deliverylint/analyzers"
 	"github.com/deliverylint/deliverylint/internal/check/engine"
-	"github.com/deliverylint/deliverylint/internal/fix"
+	"github.com/deliverylint/deliverylint/internal/fix/edit"
 	"github.com/deliverylint/deliverylint/internal/front/load"
 	"github.com/deliverylint/deliverylint/internal/know/catalog"
 	"github.com/deliverylint/deliverylint/internal/result/finding"
@@ -58,7 +58,7 @@ type Cases struct {
 	encoded []byte
 	// offered and plan are the results of sharedPlan, or nil.
 	offered []finding.Finding
-	plan    *fix.Plan
+	plan    *edit.Plan
 }
 
 // Once returns what loads the cases of a rule for its tests, when the first asks.

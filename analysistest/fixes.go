@@ -16,7 +16,8 @@ import (
 
 	"github.com/deliverylint/deliverylint/internal/fix"
 	"github.com/deliverylint/deliverylint/internal/fix/dryrun"
-	"github.com/deliverylint/deliverylint/internal/fix/fixfacts"
+	"github.com/deliverylint/deliverylint/internal/fix/edit"
+	"github.com/deliverylint/deliverylint/internal/fix/facts"
 	"github.com/deliverylint/deliverylint/internal/front/load"
 	"github.com/deliverylint/deliverylint/internal/result/finding"
 )
@@ -56,10 +57,10 @@ func (c *Cases) Fixes(t *testing.T) {
 
 // sharedPlan returns the findings with their fixes, and the plan that applies them all.
 // They are computed once, so tests must not change them.
-func (c *Cases) sharedPlan(t *testing.T) ([]finding.Finding, *fix.Plan) {
+func (c *Cases) sharedPlan(t *testing.T) ([]finding.Finding, *edit.Plan) {
 	if c.plan == nil {
 		c.offered = c.sharedFindings(t)
-		c.plan = fix.NewPlan(c.offer(t, c.offered), selfContained(c.offered))
+		c.plan = edit.NewPlan(c.offer(t, c.offered), selfContained(c.offered))
 	}
 	return c.offered, c.plan
 }
@@ -71,31 +72,31 @@ func selfContained(list []finding.Finding) []finding.Finding {
 }
 
 // offer gives findings the fixes of the rule, and returns what they are made on.
-func (c *Cases) offer(t *testing.T, list []finding.Finding) []*fix.Package {
-	facts := fixfacts.Of(c.program)
+func (c *Cases) offer(t *testing.T, list []finding.Finding) []*edit.Package {
 	var main []*types.Package
 	for _, p := range c.res.Packages {
 		if p.Target {
 			main = append(main, p.Types)
 		}
 	}
-	inbox := fix.Inboxes(main)
-	var pkgs []*fix.Package
-	byPath := map[string]*fix.Package{}
+	inbox := edit.Inboxes(main)
+	var pkgs []*edit.Package
+	byPath := map[string]*edit.Package{}
 	for _, p := range c.res.Packages {
 		if p.Target && len(p.Broken) == 0 {
-			byPath[p.Path] = &fix.Package{Fset: c.res.Fset, Files: p.Files, Types: p.Types, Info: p.Info, Read: c.read, Known: c.knownPackage, Facts: facts, Inbox: inbox}
+			byPath[p.Path] = &edit.Package{Fset: c.res.Fset, Files: p.Files, Types: p.Types, Info: p.Info, Read: c.read, Known: c.knownPackage, Inbox: inbox}
 			pkgs = append(pkgs, byPath[p.Path])
 		}
 	}
-	beside, module := fix.ByFile(pkgs), &fix.Module{Packages: pkgs, Complete: true}
+	beside, module := edit.ByFile(pkgs), &edit.Module{Packages: pkgs, Complete: true}
+	facts.Attach(module, c.program)
 	for _, p := range pkgs {
 		p.Beside, p.Module = beside, module
 	}
 	dry := dryrun.New(c.program, list)
 	for i := range list {
 		if p := byPath[list[i].Package]; p != nil && c.rule.Fix != nil {
-			if err := p.Suggest(dry.Explain(dry.Assume(c.rule.Fix)), &list[i]); err != nil {
+			if err := fix.Suggest(p, dry.Explain(dry.Assume(c.rule.Fix)), &list[i]); err != nil {
 				t.Errorf("%s:%d: %v", c.rel(list[i].Pos.Filename), list[i].Pos.Line, err)
 			}
 		}
@@ -131,7 +132,7 @@ func (c *Cases) with(t *testing.T, overlay map[string][]byte) *Cases {
 	return changed
 }
 
-func (c *Cases) compareGolden(t *testing.T, plan *fix.Plan) {
+func (c *Cases) compareGolden(t *testing.T, plan *edit.Plan) {
 	t.Helper()
 	for _, name := range slices.Sorted(maps.Keys(plan.New)) {
 		file := name + golden
@@ -201,7 +202,7 @@ func (c *Cases) FixesWithCRLF(t *testing.T) {
 	}
 	encoded := c.with(t, overlay)
 	list := encoded.sharedFindings(t)
-	got := fix.NewPlan(encoded.offer(t, list), selfContained(list)).New
+	got := edit.NewPlan(encoded.offer(t, list), selfContained(list)).New
 	for name, text := range plan.New {
 		if want := encode(text); plan.Old[name] != nil && !bytes.Equal(got[name], want) {
 			a, b := firstDifference(want, got[name])

@@ -1,259 +1,82 @@
-// Package fix builds, validates and applies the changes that rules suggest.
+// Package fix defines what a fixer is, and judges whether its edits have helped.
 //
-// A [Fixer] collects [Edits] and returns them as a safe or an unsafe fix, or declines
-// with a reason. A fix is offered only if the package type-checks with it and the file
-// stays as well formatted as it was. A [Plan] combines the fixes of a run.
+// The packages below it form layers. Package edit changes source text, package facts answers
+// questions about the code from the analysis and the schema, and package rewrite holds the
+// transformations. Each rule has a fixer, which matches a shape of code, calls rewrites, and
+// states what it assumes.
 package fix
 
 import (
-	"bytes"
 	"cmp"
-	"errors"
-	"go/ast"
-	"go/format"
-	"go/token"
-	"go/types"
-	"path/filepath"
-	"slices"
+	"fmt"
 	"strings"
 
-	"github.com/deliverylint/deliverylint/internal/front/generated"
-	"github.com/deliverylint/deliverylint/internal/query/outboxes"
+	"github.com/deliverylint/deliverylint/internal/fix/edit"
 	"github.com/deliverylint/deliverylint/internal/result/finding"
 )
 
-// Package is a type-checked package without errors, as it is on disk.
-type Package struct {
-	Fset  *token.FileSet
-	Files []*ast.File
-	Types *types.Package
-	Info  *types.Info
-	// Read reads a file.
-	Read func(name string) ([]byte, error)
-	// Known returns a fully loaded package by its path, even if this one does not import it. It
-	// is nil in drivers that know only the imports.
-	Known func(path string) *types.Package
-	// Beside returns the editable package that contains a file. It is nil in drivers that see
-	// one package.
-	Beside func(file string) *Package
-	// Inbox are the functions that record that a message was handled.
-	Inbox []*types.Func
-	// Module holds this package and the others whose syntax is available.
-	Module *Module
-	Facts
+// Package is the package that a [Fixer] edits. The rules' public API names it so.
+type Package = edit.Package
 
-	editable map[string]*File // results of File
-	created  map[string]*File // results of Create
+// A Fixer generates the fixes for a finding in a package. It returns the result of
+// [edit.Edits.Safe], [edit.Edits.Unsafe] or [Decline], or nil if it does not recognize the code.
+type Fixer = func(p *Package, f *finding.Finding) []finding.Fix
+
+// Decline returns the result of a Fixer that has no fix, with the reason and the
+// step that the user should take next. The result is not empty; see [Offered].
+func Decline(reason, next string) []finding.Fix {
+	return []finding.Fix{{Declined: &finding.NoFix{Reason: reason, Next: next}}}
 }
 
-// Facts are the results of the analysis that fixers use.
-type Facts struct {
-	Program Program
-	Calls   Calls
-	// Outbox describes the outboxes of the program. Quiet reports whether a function has no
-	// observable effect.
-	Outbox func() outboxes.Outbox
-	Quiet  func(fn *types.Func) bool
-	// Locks reports whether a function, or what it calls, reads rows that it locks.
-	Locks func(fn *types.Func) bool
-	// Relays returns a relay of each outbox table.
-	Relays func() []Relay
+// Require is like [Decline] if the next step is to provide a prerequisite. A fixer may
+// concatenate several results as alternatives; package dryrun selects one that works.
+func Require(reason, next string, need finding.Prerequisite) []finding.Fix {
+	results := Decline(reason, next)
+	results[0].Requires = &need
+	return results
 }
 
-// A Relay is a function that drains an outbox.
-type Relay struct {
-	Table, Package string
-	Pos            token.Position
-}
+// NoForm is the reason for a finding whose fixer returns nothing.
+const NoForm = "the code has no form that can be rewritten automatically"
 
-// File is a file of a package with its bytes.
-type File struct {
-	*Package
-	Name   string
-	Syntax *ast.File
-	// Text has LF line endings and no byte order mark, whatever is on disk.
-	Text []byte
-
-	disk       []byte
-	encoding   encoding
-	tokens     *token.File
-	importUses map[string]int // by import name; computed on demand
-}
-
-// File returns the named file of the package, or nil if it may not be edited.
-func (p *Package) File(name string) *File {
-	f, _ := p.open(name)
-	return f
-}
-
-// open is like File but also says why a file may not be edited.
-func (p *Package) open(name string) (*File, error) {
-	if f := cmp.Or(p.editable[name], p.created[name]); f != nil {
-		return f, nil
-	}
-	i := slices.IndexFunc(p.Files, func(f *ast.File) bool { return p.Fset.File(f.FileStart).Name() == name })
-	switch {
-	case i < 0:
-		return nil, errors.New("the file is preprocessed by cgo or has a //line directive")
-	case strings.Contains(filepath.ToSlash(name), "/vendor/"):
-		return nil, errors.New("the file is vendored")
-	case generated.ByOtherTool(p.Files[i]):
-		return nil, errors.New("the file is generated")
-	case slices.ContainsFunc(p.Files, importsC):
-		return nil, errors.New("the package uses cgo")
-	}
-	f, err := p.withText(p.Files[i])
-	if err != nil {
-		return nil, err
-	}
-	if p.editable == nil {
-		p.editable = map[string]*File{}
-	}
-	p.editable[name] = f
-	return f, nil
-}
-
-// withText returns a file of the package, whether or not it may be edited.
-func (p *Package) withText(syntax *ast.File) (f *File, err error) {
-	tokens := p.Fset.File(syntax.FileStart)
-	f = &File{Package: p, Name: tokens.Name(), Syntax: syntax, tokens: tokens}
-	if f.disk, err = p.Read(f.Name); err != nil || len(f.disk) != tokens.Size() {
-		return nil, errors.New("the file has changed since it was read")
-	}
-	f.Text, f.encoding = normalize(f.disk)
-	return f, nil
-}
-
-// forReading returns a file that may not be edited. Its text is blank if it cannot be read.
-func (p *Package) forReading(syntax *ast.File) *File {
-	if f, err := p.withText(syntax); err == nil {
-		return f
-	}
-	tokens := p.Fset.File(syntax.FileStart)
-	return &File{Package: p, Name: tokens.Name(), Syntax: syntax, tokens: tokens, Text: bytes.Repeat([]byte(" "), tokens.Size())}
-}
-
-func importsC(f *ast.File) bool {
-	return slices.ContainsFunc(f.Imports, func(spec *ast.ImportSpec) bool { return spec.Path.Value == `"C"` })
-}
-
-// validated returns edits of f.Text as a safe fix, or nil if they change nothing, overlap,
-// are misformatted or do not type-check.
-func (f *File) validated(message string, edits []finding.Edit) []finding.Fix {
-	edits = slices.Clone(edits)
-	sortEdits(edits)
-	if !f.validInExcerpt(edits) {
-		changed, ok := apply(f.Text, edits)
-		if !ok || bytes.Equal(changed, f.Text) || !staysFormatted(f.Text, changed) || f.Check(map[string][]byte{f.Name: changed}) != nil {
-			return nil
+// Offered returns the results of a Fixer without those made by [Decline].
+func Offered(results []finding.Fix) []finding.Fix {
+	var out []finding.Fix
+	for _, fix := range results {
+		if fix.Declined == nil {
+			out = append(out, fix)
 		}
 	}
-	for i, e := range edits {
-		edits[i] = f.encoding.diskEdit(e)
-	}
-	return []finding.Fix{{Message: message, Edits: edits, Applicability: finding.Safe}}
+	return out
 }
 
-func sortEdits(edits []finding.Edit) {
-	slices.SortStableFunc(edits, func(a, b finding.Edit) int { return cmp.Or(a.Start-b.Start, a.Order-b.Order) })
-}
+// FollowPlan is the next step for a finding that must be repaired manually.
+const FollowPlan = "follow the steps that -plan prints"
 
-// holding returns the editable package that contains a file, or nil.
-func (p *Package) holding(file string) *Package {
-	for _, f := range p.Files {
-		if p.Fset.File(f.FileStart).Name() == file {
-			return p
+// Suggest runs a fixer and sets either f.Fixes or f.NoFix. If the fixer declines
+// more than once, the first reason is kept. If it panics, the finding stays valid,
+// and the panic is returned.
+func Suggest(p *Package, by Fixer, f *finding.Finding) (err error) {
+	f.Fixes, f.NoFix = nil, nil
+	defer func() {
+		if r := recover(); r != nil {
+			err = fmt.Errorf("internal error in the fix for %s: %v", f.Name(), r)
+			f.NoFix = &finding.NoFix{Reason: "the search for one failed", Next: FollowPlan}
 		}
+	}()
+	results := by(p, f)
+	if f.Presumed != "" {
+		results = edit.Assuming(results, strings.Replace(f.Presumed, " looks like ", " is ", 1))
 	}
-	if p.Beside == nil {
+	if f.Fixes = Offered(results); len(f.Fixes) > 0 {
 		return nil
 	}
-	return p.Beside(file)
-}
-
-// ByFile returns a function that maps a file name to its package among pkgs.
-func ByFile(pkgs []*Package) func(file string) *Package {
-	files := map[string]*Package{}
-	for _, p := range pkgs {
-		for _, f := range p.Files {
-			files[p.Fset.File(f.FileStart).Name()] = p
-		}
+	f.NoFix = &finding.NoFix{Reason: NoForm}
+	if _, err := p.Open(f.Pos.Filename); err != nil {
+		f.NoFix.Reason = err.Error()
+	} else if len(results) > 0 {
+		*f.NoFix = *results[0].Declined
 	}
-	return func(file string) *Package { return files[file] }
-}
-
-// formatted returns edits with the same result as the given ones and gofmt together. It returns
-// nil if the file was not formatted before, or if gofmt changes nothing.
-func (f *File) formatted(edits []finding.Edit) (tidy []finding.Edit) {
-	edits = slices.Clone(edits)
-	sortEdits(edits)
-	changed, ok := apply(f.Text, edits)
-	if !ok {
-		return nil
-	}
-	before, _ := format.Source(f.Text)
-	after, err := format.Source(changed)
-	if err != nil || !bytes.Equal(before, f.Text) || bytes.Equal(after, changed) {
-		return nil
-	}
-	// The imports get edits of their own, so that fixes of different functions do not overlap.
-	header := f.header()
-	imports := slices.DeleteFunc(edits, func(e finding.Edit) bool { return e.End > len(header) })
-	newHeader, _ := apply(header, imports)
-	body, ok := bytes.CutPrefix(after, newHeader)
-	if !ok {
-		return nil
-	}
-	return append(imports, f.difference(f.Text, slices.Concat(header, body)))
-}
-
-// staysFormatted reports whether gofmt would change no more lines in after than in before.
-func staysFormatted(before, after []byte) bool {
-	old, ok := unformattedLines(before)
-	left, parses := unformattedLines(after)
-	if !ok || !parses {
-		return false
-	}
-	for line, n := range left {
-		if n > max(old[line], 0) {
-			return false
-		}
-	}
-	return true
-}
-
-// unformattedLines counts the lines that gofmt would change. It reports false if text does not
-// parse.
-func unformattedLines(text []byte) (map[string]int, bool) {
-	clean, err := format.Source(text)
-	if err != nil {
-		return nil, false
-	}
-	lines := map[string]int{}
-	if bytes.Equal(clean, text) {
-		return lines, true
-	}
-	for line := range bytes.Lines(text) {
-		lines[string(line)]++
-	}
-	for line := range bytes.Lines(clean) {
-		lines[string(line)]--
-	}
-	return lines, true
-}
-
-// apply applies sorted edits, and reports false if two overlap. Insertions at one offset keep
-// their order.
-func apply(text []byte, edits []finding.Edit) ([]byte, bool) {
-	var out []byte
-	at := 0
-	for _, e := range edits {
-		if e.Start < at || e.End < e.Start || e.End > len(text) {
-			return nil, false
-		}
-		out = append(out, text[at:e.Start]...)
-		out = append(out, e.NewText...)
-		at = e.End
-	}
-	return append(out, text[at:]...), true
+	f.NoFix.Next = cmp.Or(f.NoFix.Next, FollowPlan)
+	return nil
 }

@@ -47,3 +47,25 @@ func TestHidden(t *testing.T) {
 		}
 	}
 }
+
+func TestUnhelpful(t *testing.T) {
+	at := func(function, callee, print string) finding.Finding {
+		return finding.Finding{Rule: "r", Category: "c", Package: "p", Function: function, Callee: callee, Fingerprint: print}
+	}
+	one, two, three := at("f", "x", "1"), at("f", "x", "2"), at("g", "y", "3")
+	before := []finding.Finding{one, two, three}
+	for _, test := range []struct {
+		fixed, after []finding.Finding
+		want         int
+	}{
+		{[]finding.Finding{one}, []finding.Finding{two, three}, 0},
+		{[]finding.Finding{one}, []finding.Finding{one, three}, 0}, // the other of two alike
+		{[]finding.Finding{one, three}, []finding.Finding{two, three}, 1},
+		{[]finding.Finding{one, three}, []finding.Finding{two, at("h", "z", "4")}, 2},
+		{[]finding.Finding{one}, []finding.Finding{two, three, at("f", "z", "4")}, 1},
+	} {
+		if got := Unhelpful(test.fixed, before, test.after); len(got) != test.want {
+			t.Errorf("%v: %v", test, got)
+		}
+	}
+}

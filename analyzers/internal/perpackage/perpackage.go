@@ -12,7 +12,8 @@ import (
 
 	"github.com/deliverylint/deliverylint/internal/check/engine"
 	"github.com/deliverylint/deliverylint/internal/fix"
-	"github.com/deliverylint/deliverylint/internal/fix/fixfacts"
+	"github.com/deliverylint/deliverylint/internal/fix/edit"
+	"github.com/deliverylint/deliverylint/internal/fix/facts"
 	"github.com/deliverylint/deliverylint/internal/result/finding"
 )
 
@@ -47,15 +48,16 @@ func NewRule(name, doc string, effects *analysis.Analyzer, check Checker, fixes 
 			}
 			found := check(p, nil)
 			if fixes != nil && len(found) > 0 {
-				sources := fix.Package{Fset: pass.Fset, Files: pass.Files, Types: pass.Pkg, Info: pass.TypesInfo, Read: pass.ReadFile, Facts: fixfacts.Of(p), Inbox: fix.Inboxes(slices.Concat(pass.Pkg.Imports(), []*types.Package{pass.Pkg}))}
-				sources.Module = &fix.Module{Packages: []*fix.Package{&sources}}
+				sources := edit.Package{Fset: pass.Fset, Files: pass.Files, Types: pass.Pkg, Info: pass.TypesInfo, Read: pass.ReadFile, Inbox: edit.Inboxes(slices.Concat(pass.Pkg.Imports(), []*types.Package{pass.Pkg}))}
+				sources.Module = &edit.Module{Packages: []*edit.Package{&sources}}
+				facts.Attach(sources.Module, p)
 				for i := range found {
-					if err := sources.Suggest(fixes, &found[i]); err != nil {
+					if err := fix.Suggest(&sources, fixes, &found[i]); err != nil {
 						// Returning the error would discard the package's findings.
 						found[i].Message += "; " + err.Error()
 					}
 				}
-				fix.Apart(found)
+				edit.Apart(found)
 			}
 			finding.Report(pass, found)
 			return nil, nil

@@ -28,6 +28,11 @@ var builtin = sync.OnceValues(catalog.Builtin)
 // A Program is an analyzed test program.
 type Program struct {
 	*engine.Result
+	// Unit is the package p, and Source the text of its file.
+	Unit   *engine.Unit
+	Source string
+	Files  *token.FileSet
+
 	t testing.TB
 }
 
@@ -74,7 +79,7 @@ func BuildWith(t testing.TB, settings, src string) *Program {
 	if len(failures) > 0 {
 		t.Fatal(failures)
 	}
-	return &Program{Result: result, t: t}
+	return &Program{Result: result, Unit: unit, Source: header + src, Files: l.fset, t: t}
 }
 
 // Func returns the function with the given symbol, such as "p.f" or "(*p.T).M".

@@ -16,7 +16,7 @@ import (
 	"slices"
 
 	"github.com/deliverylint/deliverylint/internal/cli/report"
-	"github.com/deliverylint/deliverylint/internal/fix"
+	"github.com/deliverylint/deliverylint/internal/fix/edit"
 	"github.com/deliverylint/deliverylint/internal/result/finding"
 	"github.com/deliverylint/deliverylint/internal/run/runner"
 )
@@ -58,7 +58,7 @@ func Analyze(ctx context.Context, cfg runner.Config) (*Module, error) {
 		})
 	}
 	for list := range maps.Values(m.Findings) {
-		fix.Apart(list)
+		edit.Apart(list)
 	}
 	m.Problems, m.Notice = res.Problems, notice(cfg, res.Problems)
 	return m, nil

@@ -6,13 +6,13 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/deliverylint/deliverylint/internal/fix"
+	"github.com/deliverylint/deliverylint/internal/fix/edit"
 	"github.com/deliverylint/deliverylint/internal/result/finding"
 )
 
 // guardBuilder adds the condition on final states to a gorm chain or a MongoDB filter.
-func guardBuilder(site *fix.Site, name string, keep []state) []finding.Fix {
-	for _, guard := range []func(*fix.Site, string, []state) []finding.Fix{guardGorm, guardMongo} {
+func guardBuilder(site *edit.Site, name string, keep []state) []finding.Fix {
+	for _, guard := range []func(*edit.Site, string, []state) []finding.Fix{guardGorm, guardMongo} {
 		if fixes := guard(site, name, keep); fixes != nil {
 			return fixes
 		}
@@ -38,7 +38,7 @@ func chainOf(x ast.Expr) []*ast.SelectorExpr {
 }
 
 // guardGorm adds a Where on the state to a gorm update that has one already.
-func guardGorm(site *fix.Site, name string, keep []state) []finding.Fix {
+func guardGorm(site *edit.Site, name string, keep []state) []finding.Fix {
 	if !isGuardable(site) || !containsString(site.Call, name) {
 		return nil
 	}
@@ -52,7 +52,7 @@ func hasCall(chain []*ast.SelectorExpr, name string) bool {
 
 // containsString reports whether x contains a string literal with the given value.
 func containsString(x ast.Expr, name string) bool {
-	return fix.Contains(x, func(lit *ast.BasicLit) bool {
+	return edit.Contains(x, func(lit *ast.BasicLit) bool {
 		text, err := strconv.Unquote(lit.Value)
 		return err == nil && text == name
 	})
@@ -60,7 +60,7 @@ func containsString(x ast.Expr, name string) bool {
 
 // addWhere returns the fix that inserts a condition on a column before the last call of a gorm
 // chain, on its own line if that call is.
-func addWhere(e *fix.Edits, site *fix.Site, message, column, condition, value string) []finding.Fix {
+func addWhere(e *edit.Edits, site *edit.Site, message, column, condition, value string) []finding.Fix {
 	last, dot := chainOf(site.Call)[0], "."
 	if site.Fset.Position(last.Sel.Pos()).Line > site.Fset.Position(last.X.End()).Line {
 		dot = ".\n" + site.Indentation(last.Sel.Pos())
@@ -71,7 +71,7 @@ func addWhere(e *fix.Edits, site *fix.Site, message, column, condition, value st
 
 // sliceLiteral returns a Go slice literal of the states, using their constants if they have
 // any.
-func sliceLiteral(e *fix.Edits, keep []state) string {
+func sliceLiteral(e *edit.Edits, keep []state) string {
 	var list []string
 	typ := "string"
 	for _, s := range keep {
@@ -83,7 +83,7 @@ func sliceLiteral(e *fix.Edits, keep []state) string {
 			list = append(list, strconv.Quote(s.value))
 			continue
 		}
-		named := fix.NameOf(s.constant.Type())
+		named := edit.NameOf(s.constant.Type())
 		typ = e.Qualified(named)
 		list = append(list, e.Qualified(s.constant))
 	}
@@ -92,7 +92,7 @@ func sliceLiteral(e *fix.Edits, keep []state) string {
 
 // guardMongo adds the condition to the filter of a MongoDB update. An update with options may
 // be an upsert, and is left alone.
-func guardMongo(site *fix.Site, name string, keep []state) []finding.Fix {
+func guardMongo(site *edit.Site, name string, keep []state) []finding.Fix {
 	if !isMongo(site) || len(site.Call.Args) != 3 {
 		return nil
 	}
@@ -101,7 +101,7 @@ func guardMongo(site *fix.Site, name string, keep []state) []finding.Fix {
 		return nil
 	}
 	typ, ok := lit.Type.(*ast.SelectorExpr)
-	if !ok || !fix.Plain(typ) {
+	if !ok || !edit.Plain(typ) {
 		return nil
 	}
 	e := site.Edits()
@@ -125,11 +125,11 @@ func guardMongo(site *fix.Site, name string, keep []state) []finding.Fix {
 }
 
 func keyed(lit *ast.CompositeLit) bool {
-	return len(lit.Elts) > 0 && fix.Is[*ast.KeyValueExpr](lit.Elts[0])
+	return len(lit.Elts) > 0 && edit.Is[*ast.KeyValueExpr](lit.Elts[0])
 }
 
 // isMongo reports whether the call is UpdateOne or UpdateMany of a MongoDB collection.
-func isMongo(site *fix.Site) bool {
+func isMongo(site *edit.Site) bool {
 	for _, pkg := range []string{"go.mongodb.org/mongo-driver/mongo", "go.mongodb.org/mongo-driver/v2/mongo"} {
 		if site.Is(site.Call, pkg, "Collection", "UpdateOne", "UpdateMany") {
 			return true

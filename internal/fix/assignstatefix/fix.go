@@ -11,6 +11,9 @@ import (
 	"strings"
 
 	"github.com/deliverylint/deliverylint/internal/fix"
+	"github.com/deliverylint/deliverylint/internal/fix/edit"
+	"github.com/deliverylint/deliverylint/internal/fix/facts"
+	"github.com/deliverylint/deliverylint/internal/fix/rewrite"
 	"github.com/deliverylint/deliverylint/internal/front/ssax"
 	"github.com/deliverylint/deliverylint/internal/know/catalog"
 	"github.com/deliverylint/deliverylint/internal/know/sqltext"
@@ -22,7 +25,7 @@ import (
 // the states that the settings declare for the table. Without a declaration, it proposes the
 // version or time that the message has (see requireOrder), or else follows the usual order
 // of the column's states (see followLifeCycle).
-func Fix(p *fix.Package, f *finding.Finding) []finding.Fix {
+func Fix(p *edit.Package, f *finding.Finding) []finding.Fix {
 	o := f.Overwrite
 	if f.Category == category.ArrivalTime && (o == nil || len(o.Calls) == 0) {
 		return fix.Decline("the time is not stored by a SQL statement", "store the event's own time from the message")
@@ -30,7 +33,7 @@ func Fix(p *fix.Package, f *finding.Finding) []finding.Fix {
 	if o == nil {
 		return nil
 	}
-	table := p.Program.Catalog().Table(o.Table)
+	table := facts.Of(p).Catalog().Table(o.Table)
 	if column := table.Column(o.Column); f.Category == category.Unguarded && table.Version == "" && !column.HasStates() && !column.Increasing {
 		results := requireOrder(p, f)
 		if hasVersion := results[0].Requires.Assumption != ""; !hasVersion {
@@ -57,7 +60,7 @@ func declineNothingProtected(o *finding.Overwrite) []finding.Fix {
 
 // checkVersion returns the write's name for the declared version column. It declines
 // unless the column holds only values from messages.
-func checkVersion(p *fix.Package, o *finding.Overwrite, declared string) (string, []finding.Fix) {
+func checkVersion(p *edit.Package, o *finding.Overwrite, declared string) (string, []finding.Fix) {
 	i := slices.IndexFunc(o.Copied, func(name string) bool { return catalog.SameName(name, declared) })
 	if i < 0 {
 		return "", fix.Decline("the write does not set "+declared+" from the message", "store the message's version in it")
@@ -66,8 +69,8 @@ func checkVersion(p *fix.Package, o *finding.Overwrite, declared string) (string
 }
 
 // checkWriters declines if a statement generates values for the version column.
-func checkWriters(p *fix.Package, o *finding.Overwrite, declared string) []finding.Fix {
-	for _, w := range p.Program.Writes(o.Table) {
+func checkWriters(p *edit.Package, o *finding.Overwrite, declared string) []finding.Fix {
+	for _, w := range facts.Of(p).Writes(o.Table) {
 		for _, c := range slices.Concat(w.Set, w.ConflictSet) {
 			if catalog.SameName(c.Name, declared) && (c.From == sqltext.FromNow || c.From == sqltext.FromDelta) {
 				return declineLocalVersion("another statement", declared)
@@ -83,23 +86,23 @@ func declineLocalVersion(writer, column string) []finding.Fix {
 
 // fixField returns before a loaded entity is changed if the message is older than the
 // entity or the entity is in a final state.
-func fixField(set *fix.Site, f *finding.Finding, table catalog.Table) []finding.Fix {
+func fixField(set *edit.Site, f *finding.Finding, table catalog.Table) []finding.Fix {
 	o := f.Overwrite
 	list, i := set.Block()
-	if list == nil || entityOf(list[i]) == nil || !isLoaded(set, fix.Root(entityOf(list[i]))) {
+	if list == nil || entityOf(list[i]) == nil || !isLoaded(set, edit.Root(entityOf(list[i]))) {
 		return fix.Decline("the entity is not loaded in the function that changes it", "compare its version or state after loading it")
 	}
 	entity := entityOf(list[i])
-	if set.Program.Callers(set.Fset.Position(set.Body().Pos()), set.Fset.Position(set.Body().End())).Others {
+	if facts.Of(set.Package).Callers(set.Fset.Position(set.Body().Pos()), set.Fset.Position(set.Body().End())).Others {
 		return declineShared()
 	}
 	e := set.Edits()
 	assumption := "a late message needs none of its changes to " + set.Source(entity) + ", and the row cannot change between the read and the write"
-	isLocked := o.Optimistic || readsWithLock(set) || addGormLock(e, set, fix.Root(entity)) || isSerializable(set.Package, f)
+	isLocked := o.Optimistic || readsWithLock(set) || addGormLock(e, set, edit.Root(entity)) || isSerializable(set.Package, f)
 	if !isLocked {
 		assumption = "a late message needs none of its changes to " + set.Source(entity) + ", and two messages for one row are never handled at once, since it is read without a lock"
 	}
-	first := slices.IndexFunc(list, func(stmt ast.Stmt) bool { return setsField(set, stmt, fix.Root(entity)) })
+	first := slices.IndexFunc(list, func(stmt ast.Stmt) bool { return setsField(set, stmt, edit.Root(entity)) })
 	message, guard := "leave what is newer than the message alone", ""
 	declined := fix.Decline("an increasing column is guarded only in SQL statements", nextGuard)
 	if table.Version != "" {
@@ -114,25 +117,25 @@ func fixField(set *fix.Site, f *finding.Finding, table catalog.Table) []finding.
 		return declined
 	}
 	rest := slices.Concat(list[first:i+1], set.Behind())
-	ret, declined := set.ReturnEarly(rest, fix.Root(entity))
+	ret, declined := rewrite.ReturnEarly(set, rest, edit.Root(entity))
 	if declined != nil {
 		return declined
 	}
-	if len(ret.Skipped) > 1 || len(ret.Skipped) == 1 && set.EffectsOf(ret.Skipped[0]).Any(fix.Publishes|fix.CallsOut) || slices.ContainsFunc(rest, accumulates) {
+	if len(ret.Skipped) > 1 || len(ret.Skipped) == 1 && facts.EffectsOf(set.Package, ret.Skipped[0]).Any(facts.Publishes|facts.CallsOut) || slices.ContainsFunc(rest, accumulates) {
 		return fix.Decline("an early return would skip other effects of the message too", "put only the assignments behind a check of the version or state")
 	}
-	e.InsertBefore(list[first], guard+strings.TrimPrefix(fix.Braced(ret.Text), "{"))
+	e.InsertBefore(list[first], guard+strings.TrimPrefix(edit.Braced(ret.Text), "{"))
 	return e.Unsafe(message, assumption, ret.Assumptions...)
 }
 
 // accumulates reports whether a statement makes a relative update such as x.Total += n.
 func accumulates(stmt ast.Stmt) bool {
 	assign, ok := stmt.(*ast.AssignStmt)
-	return ok && (assign.Tok != token.ASSIGN && assign.Tok != token.DEFINE || fix.Mentions(assign, "append"))
+	return ok && (assign.Tok != token.ASSIGN && assign.Tok != token.DEFINE || edit.Mentions(assign, "append"))
 }
 
 // finalCheck returns the opening of a branch that is taken if field is in a final state.
-func finalCheck(e *fix.Edits, field stateField, o *finding.Overwrite, final []string) (string, []finding.Fix) {
+func finalCheck(e *edit.Edits, field stateField, o *finding.Overwrite, final []string) (string, []finding.Fix) {
 	if types.Identical(field.Type.Underlying(), types.Typ[types.Bool]) && slices.Equal(final, []string{"true"}) {
 		return "if " + field.Text + " {", nil
 	}
@@ -150,7 +153,7 @@ func finalCheck(e *fix.Edits, field stateField, o *finding.Overwrite, final []st
 }
 
 // goValues returns states as expressions that field can be compared with.
-func goValues(e *fix.Edits, field stateField, states []state) ([]string, []finding.Fix) {
+func goValues(e *edit.Edits, field stateField, states []state) ([]string, []finding.Fix) {
 	t := field.Type
 	var names []string
 	for _, s := range states {
@@ -172,7 +175,7 @@ func goValues(e *fix.Edits, field stateField, states []state) ([]string, []findi
 
 // olderCheck returns the opening of a branch that is taken if the message's version is older
 // than that of the entity. Unless the statements store that version already, it adds an assignment.
-func olderCheck(e *fix.Edits, s *fix.Site, list []ast.Stmt, entity ast.Expr, o *finding.Overwrite, version string) (string, []finding.Fix) {
+func olderCheck(e *edit.Edits, s *edit.Site, list []ast.Stmt, entity ast.Expr, o *finding.Overwrite, version string) (string, []finding.Fix) {
 	field := versionField(s.Info.TypeOf(entity), version)
 	switch {
 	case field == nil:
@@ -184,13 +187,13 @@ func olderCheck(e *fix.Edits, s *fix.Site, list []ast.Stmt, entity ast.Expr, o *
 	value, declined := copiedVersion(s, list, stored, o, version)
 	if value == "" && declined == nil {
 		if value, declined = uncopiedVersion(s, field, o, version); declined == nil {
-			e.InsertAfter(s.Around[slices.IndexFunc(s.Around, fix.Is[ast.Stmt])].(ast.Stmt), stored+" = "+value)
+			e.InsertAfter(s.Around[slices.IndexFunc(s.Around, edit.Is[ast.Stmt])].(ast.Stmt), stored+" = "+value)
 		}
 	}
 	switch {
 	case declined != nil:
 		return "", declined
-	case fix.IsTime(field.Type()):
+	case edit.IsTime(field.Type()):
 		return "if " + value + ".Before(" + stored + ") {", nil
 	}
 	return "if " + value + " < " + stored + " {", nil
@@ -198,8 +201,8 @@ func olderCheck(e *fix.Edits, s *fix.Site, list []ast.Stmt, entity ast.Expr, o *
 
 // versionField returns the integer or time field of an entity that a column holds, or nil.
 func versionField(entity types.Type, column string) *types.Var {
-	for _, field := range fix.FieldsOf(entity) {
-		if catalog.SameName(field.Name(), column) && (isInteger(field.Type()) || fix.IsTime(field.Type())) {
+	for _, field := range edit.FieldsOf(entity) {
+		if catalog.SameName(field.Name(), column) && (isInteger(field.Type()) || edit.IsTime(field.Type())) {
 			return field
 		}
 	}
@@ -207,7 +210,7 @@ func versionField(entity types.Type, column string) *types.Var {
 }
 
 // copiedVersion returns the value that the statements assign to the field stored, or "" if none does.
-func copiedVersion(s *fix.Site, list []ast.Stmt, stored string, o *finding.Overwrite, version string) (string, []finding.Fix) {
+func copiedVersion(s *edit.Site, list []ast.Stmt, stored string, o *finding.Overwrite, version string) (string, []finding.Fix) {
 	for _, stmt := range list {
 		assign, ok := stmt.(*ast.AssignStmt)
 		if !ok || entityOf(stmt) == nil || s.Source(assign.Lhs[0]) != stored {
@@ -223,12 +226,12 @@ func copiedVersion(s *fix.Site, list []ast.Stmt, stored string, o *finding.Overw
 }
 
 // uncopiedVersion returns the version of the message, if the entity's field can hold it.
-func uncopiedVersion(s *fix.Site, field *types.Var, o *finding.Overwrite, version string) (string, []finding.Fix) {
-	isComputed := func(value fix.Origin) bool { return value.Expr == nil || fix.Is[*ast.BinaryExpr](value.Expr) }
+func uncopiedVersion(s *edit.Site, field *types.Var, o *finding.Overwrite, version string) (string, []finding.Fix) {
+	isComputed := func(value facts.Origin) bool { return value.Expr == nil || edit.Is[*ast.BinaryExpr](value.Expr) }
 	switch {
-	case o.Optimistic, slices.ContainsFunc(s.Module.Assignments(field), isComputed):
+	case o.Optimistic, slices.ContainsFunc(facts.Assignments(s.Module, field), isComputed):
 		return "", declineLocalVersion("other code", version)
-	case s.Call == nil && len(s.Program.Writes(o.Table)) > 0 && len(writersOf(s.Package, o.Table, version)) == 0:
+	case s.Call == nil && len(facts.Of(s.Package).Writes(o.Table)) > 0 && len(writersOf(s.Package, o.Table, version)) == 0:
 		return "", fix.Decline("no statement stores "+version+" when the row changes", "store the message's version in it")
 	}
 	value, declined := messageVersion(s)
@@ -243,9 +246,9 @@ func uncopiedVersion(s *fix.Site, field *types.Var, o *finding.Overwrite, versio
 
 // isAutoUpdated reports whether an ORM replaces a field when it saves the entity. gorm,
 // pop and sqlboiler do so for UpdatedAt, and gorm and xorm for tagged fields.
-func isAutoUpdated(s *fix.Site, entity types.Type, field, table string) bool {
+func isAutoUpdated(s *edit.Site, entity types.Type, field, table string) bool {
 	var tag reflect.StructTag
-	if name := fix.NameOf(entity); name != nil {
+	if name := edit.NameOf(entity); name != nil {
 		if fields, ok := name.Type().Underlying().(*types.Struct); ok {
 			for i := range fields.NumFields() {
 				if fields.Field(i).Name() == field {
@@ -261,18 +264,18 @@ func isAutoUpdated(s *fix.Site, entity types.Type, field, table string) bool {
 	case slices.Contains(xorm, "updated"), slices.Contains(xorm, "version"):
 		return true
 	}
-	return field == "UpdatedAt" && !slices.ContainsFunc(s.Program.Writes(table), func(w fix.Write) bool {
+	return field == "UpdatedAt" && !slices.ContainsFunc(facts.Of(s.Package).Writes(table), func(w facts.Write) bool {
 		return slices.Contains(updatedColumns(w.Statement), "updated_at")
 	})
 }
 
 // readsWithLock reports whether the enclosing function declaration locks the rows that it
 // reads.
-func readsWithLock(s *fix.Site) bool {
+func readsWithLock(s *edit.Site) bool {
 	for _, n := range s.Around {
 		if decl, ok := n.(*ast.FuncDecl); ok {
 			fn, ok := s.Info.Defs[decl.Name].(*types.Func)
-			return ok && s.Locks != nil && s.Locks(fn)
+			return ok && facts.Of(s.Package).Locks != nil && facts.Of(s.Package).Locks(fn)
 		}
 	}
 	return false
@@ -280,16 +283,16 @@ func readsWithLock(s *fix.Site) bool {
 
 // addGormLock makes the gorm query that loads the entity in a transaction callback lock its
 // row, and reports whether the row is then locked.
-func addGormLock(e *fix.Edits, s *fix.Site, entity *ast.Ident) bool {
+func addGormLock(e *edit.Edits, s *edit.Site, entity *ast.Ident) bool {
 	lit, ok := s.Function().(*ast.FuncLit)
 	if !ok {
 		return false
 	}
-	for call := range fix.All[*ast.CallExpr](lit.Body) {
+	for call := range edit.All[*ast.CallExpr](lit.Body) {
 		if call.Pos() > s.Around[0].Pos() || !s.Is(call, "gorm.io/gorm", "DB", "First", "Take", "Last") || !takesAddress(s, call, entity) {
 			continue
 		}
-		if fix.Mentions(call, "Locking") {
+		if edit.Mentions(call, "Locking") {
 			return true // already locked
 		}
 		chain := chainOf(call)
@@ -303,7 +306,7 @@ func addGormLock(e *fix.Edits, s *fix.Site, entity *ast.Ident) bool {
 }
 
 // takesAddress reports whether the address of entity is an argument of the call.
-func takesAddress(s *fix.Site, call *ast.CallExpr, entity *ast.Ident) bool {
+func takesAddress(s *edit.Site, call *ast.CallExpr, entity *ast.Ident) bool {
 	return slices.ContainsFunc(call.Args, func(arg ast.Expr) bool {
 		at, ok := arg.(*ast.UnaryExpr)
 		return ok && at.Op == token.AND && s.Var(at.X) == s.Info.ObjectOf(entity)
@@ -311,8 +314,8 @@ func takesAddress(s *fix.Site, call *ast.CallExpr, entity *ast.Ident) bool {
 }
 
 // isGormTxParam reports whether root is the parameter of a callback of gorm's Transaction.
-func isGormTxParam(s *fix.Site, lit *ast.FuncLit, root *ast.Ident) bool {
-	if !fix.Declares(lit.Type, s.Info.ObjectOf(root)) {
+func isGormTxParam(s *edit.Site, lit *ast.FuncLit, root *ast.Ident) bool {
+	if !edit.Declares(lit.Type, s.Info.ObjectOf(root)) {
 		return false
 	}
 	for _, n := range s.Around {
@@ -330,7 +333,7 @@ func entityOf(s ast.Stmt) ast.Expr {
 		return nil
 	}
 	to, ok := assign.Lhs[0].(*ast.SelectorExpr)
-	if !ok || !fix.Plain(to) {
+	if !ok || !edit.Plain(to) {
 		return nil
 	}
 	return to.X
@@ -338,9 +341,9 @@ func entityOf(s ast.Stmt) ast.Expr {
 
 // isLoaded reports whether entity is a parameter of a callback, or gets its only value from a
 // call that returns it with an error or takes its address.
-func isLoaded(s *fix.Site, entity *ast.Ident) bool {
+func isLoaded(s *edit.Site, entity *ast.Ident) bool {
 	obj, loads, others, at := s.Info.ObjectOf(entity), 0, 0, s.Around[0].Pos()
-	if lit, ok := s.Function().(*ast.FuncLit); ok && fix.Declares(lit.Type, obj) {
+	if lit, ok := s.Function().(*ast.FuncLit); ok && edit.Declares(lit.Type, obj) {
 		return true
 	}
 	is := func(x ast.Expr) bool {
@@ -372,10 +375,10 @@ func isLoaded(s *fix.Site, entity *ast.Ident) bool {
 }
 
 // setsField reports whether stmt assigns to a field of the entity.
-func setsField(s *fix.Site, stmt ast.Stmt, entity *ast.Ident) bool {
+func setsField(s *edit.Site, stmt ast.Stmt, entity *ast.Ident) bool {
 	assign, ok := stmt.(*ast.AssignStmt)
 	return ok && slices.ContainsFunc(assign.Lhs, func(x ast.Expr) bool {
-		return fix.Is[*ast.SelectorExpr](x) && s.Info.ObjectOf(fix.Root(x)) == s.Info.ObjectOf(entity)
+		return edit.Is[*ast.SelectorExpr](x) && s.Info.ObjectOf(edit.Root(x)) == s.Info.ObjectOf(entity)
 	})
 }
 

@@ -8,13 +8,14 @@ import (
 	"strconv"
 
 	"github.com/deliverylint/deliverylint/internal/fix"
+	"github.com/deliverylint/deliverylint/internal/fix/edit"
 	"github.com/deliverylint/deliverylint/internal/front/ssax"
 	"github.com/deliverylint/deliverylint/internal/result/finding"
 )
 
 // A gormUpdate is a chain such as db.Model(&Order{}).Where("id = ?", id).UpdateColumn("status", s).
 type gormUpdate struct {
-	site *fix.Site
+	site *edit.Site
 	// columns and values are the assignments, which name their columns by constants.
 	columns []string
 	values  []ast.Expr
@@ -24,14 +25,14 @@ type gormUpdate struct {
 // must have a Where: without one gorm refuses to update a model whose key is zero, and a
 // guard would turn that error into an update of all rows. Or and Clauses could change what
 // an added condition means.
-func isGuardable(site *fix.Site) bool {
+func isGuardable(site *edit.Site) bool {
 	chain := chainOf(site.Call)
 	return site.Is(site.Call, "gorm.io/gorm", "DB", "Update", "UpdateColumn", "Updates", "UpdateColumns") &&
 		hasCall(chain, "Where") && !hasCall(chain, "Or") && !hasCall(chain, "Clauses")
 }
 
 // gormUpdateOf returns the guardable update of named columns that a site makes, or nil.
-func gormUpdateOf(site *fix.Site) *gormUpdate {
+func gormUpdateOf(site *edit.Site) *gormUpdate {
 	if !isGuardable(site) {
 		return nil
 	}
@@ -61,7 +62,7 @@ func gormUpdateOf(site *fix.Site) *gormUpdate {
 // plainValue returns the value of a column if it is a variable or field, which a condition
 // can evaluate again, or else nil.
 func (u *gormUpdate) plainValue(column string) ast.Expr {
-	if i := slices.Index(u.columns, column); i >= 0 && fix.Plain(u.values[i]) {
+	if i := slices.Index(u.columns, column); i >= 0 && edit.Plain(u.values[i]) {
 		return u.values[i]
 	}
 	return nil
@@ -77,7 +78,7 @@ func (u *gormUpdate) where(message, column, condition string, value ast.Expr) []
 
 // checkAbsolute declines if a value may be computed from the stored one.
 func (u *gormUpdate) checkAbsolute() []finding.Fix {
-	if slices.ContainsFunc(u.values, func(v ast.Expr) bool { return fix.Mentions(v, "Expr") }) {
+	if slices.ContainsFunc(u.values, func(v ast.Expr) bool { return edit.Mentions(v, "Expr") }) {
 		return fix.Decline("the update also stores an SQL expression, which a late message may still have to apply", "split it into two updates")
 	}
 	return nil
@@ -95,7 +96,7 @@ func (u *gormUpdate) followTransitions(column string, c stateOrder) []finding.Fi
 // skipNewer guards an update that stores the version of the message.
 func (u *gormUpdate) skipNewer(version string) []finding.Fix {
 	value := u.plainValue(version)
-	if value == nil || !isInteger(u.site.Info.TypeOf(value)) && !fix.IsTime(u.site.Info.TypeOf(value)) {
+	if value == nil || !isInteger(u.site.Info.TypeOf(value)) && !edit.IsTime(u.site.Info.TypeOf(value)) {
 		return fix.Decline("the new value of "+version+" is not an integer or a time in a variable or field", nextGuard)
 	}
 	return u.where(versionMessage, version, orNull(version, " <= ?"), value)
@@ -103,7 +104,7 @@ func (u *gormUpdate) skipNewer(version string) []finding.Fix {
 
 // model returns the type that the chain passes to Model, or nil.
 func (u *gormUpdate) model() types.Type {
-	for call := range fix.All[*ast.CallExpr](u.site.Call) {
+	for call := range edit.All[*ast.CallExpr](u.site.Call) {
 		if u.site.Is(call, "gorm.io/gorm", "DB", "Model") {
 			return u.site.Info.TypeOf(call.Args[0])
 		}
@@ -136,11 +137,11 @@ func (u *gormUpdate) addVersion(o *finding.Overwrite, name string) []finding.Fix
 	e, pair := s.Edits(), strconv.Quote(name)+": "+value
 	if args := s.Call.Args; len(args) == 2 {
 		e.Behind(chainOf(s.Call)[0].Sel, "s") // Updates or UpdateColumns
-		e.Replace(fix.SpanOf(args), "map[string]"+s.Any()+"{"+s.Source(args[0])+": "+s.Source(args[1])+", "+pair+"}")
-	} else if last := fix.Final(u.values); s.Fset.Position(last.End()).Line < s.Fset.Position(args[0].End()).Line {
+		e.Replace(edit.SpanOf(args), "map[string]"+s.Any()+"{"+s.Source(args[0])+": "+s.Source(args[1])+", "+pair+"}")
+	} else if last := edit.Final(u.values); s.Fset.Position(last.End()).Line < s.Fset.Position(args[0].End()).Line {
 		e.Behind(last, ",\n"+pair)
 	} else {
 		e.Behind(last, ", "+pair)
 	}
-	return fix.Assuming(addWhere(e, s, versionMessage, name, orNull(name, " <= ?"), value), supersedes(o), name+" holds only values of "+value)
+	return edit.Assuming(addWhere(e, s, versionMessage, name, orNull(name, " <= ?"), value), supersedes(o), name+" holds only values of "+value)
 }

@@ -9,6 +9,9 @@ import (
 
 	"github.com/deliverylint/deliverylint/internal/base/slicex"
 	"github.com/deliverylint/deliverylint/internal/fix"
+	"github.com/deliverylint/deliverylint/internal/fix/edit"
+	"github.com/deliverylint/deliverylint/internal/fix/facts"
+	"github.com/deliverylint/deliverylint/internal/fix/rewrite"
 	"github.com/deliverylint/deliverylint/internal/know/catalog"
 	"github.com/deliverylint/deliverylint/internal/know/heuristic"
 	"github.com/deliverylint/deliverylint/internal/result/finding"
@@ -23,17 +26,17 @@ const (
 
 // A lateWrite is the assignment or call of a finding.
 type lateWrite struct {
-	*fix.Site
+	*edit.Site
 	// o has only the state that this site stores, if that is a constant.
 	o *finding.Overwrite
 	// statement runs the SQL or the ORM's update. It is nil for an assignment, and in generated code.
-	statement *fix.Site
+	statement *edit.Site
 	// all describes the statement, with the states that each of its callers stores.
 	all *finding.Overwrite
 }
 
 // followLifeCycle returns the smallest edit that applies, or nil.
-func followLifeCycle(p *fix.Package, f *finding.Finding) []finding.Fix {
+func followLifeCycle(p *edit.Package, f *finding.Finding) []finding.Fix {
 	w := &lateWrite{o: f.Overwrite, all: f.Overwrite}
 	if len(w.o.Calls) > 0 {
 		w.Site, w.statement = p.CallAt(f.Pos), callAt(p, w.o.Calls[0])
@@ -59,9 +62,9 @@ func followLifeCycle(p *fix.Package, f *finding.Finding) []finding.Fix {
 }
 
 // statesIn returns those of the states that the call or assignment at s has as a constant, or in its SQL.
-func statesIn(s *fix.Site, states []string) []string {
+func statesIn(s *edit.Site, states []string) []string {
 	var texts []string
-	for x := range fix.All[ast.Expr](s.Around[0]) {
+	for x := range edit.All[ast.Expr](s.Around[0]) {
 		texts = append(texts, stringOf(s.Info.Types[x].Value))
 	}
 	if s.Call != nil && sqlLiteralOf(s) != nil {
@@ -75,8 +78,8 @@ func statesIn(s *fix.Site, states []string) []string {
 // suitsAllCallers reports whether a guard at s is also right for code that handles no message. That
 // holds if s always stores the same outcome. A general setter is also used to correct a row, and
 // a state such as "processing" to start it again.
-func suitsAllCallers(o *finding.Overwrite, sites ...*fix.Site) bool {
-	hasState := func(s *fix.Site) bool { return s != nil && len(statesIn(s, o.Values)) == 1 }
+func suitsAllCallers(o *finding.Overwrite, sites ...*edit.Site) bool {
+	hasState := func(s *edit.Site) bool { return s != nil && len(statesIn(s, o.Values)) == 1 }
 	return isConstant(o) && !startsWork(o) && slices.ContainsFunc(sites, hasState)
 }
 
@@ -89,7 +92,7 @@ func startsWork(o *finding.Overwrite) bool {
 //
 //	if order.Status == Paid || order.Status == Refunded { return nil }
 func (w *lateWrite) widenDuplicateCheck() []finding.Fix {
-	for _, s := range []*fix.Site{w.Site, w.statement} {
+	for _, s := range []*edit.Site{w.Site, w.statement} {
 		if s == nil || s.Body() == nil || !isConstant(w.o) || mayRace(s) {
 			continue
 		}
@@ -119,37 +122,37 @@ func (w *lateWrite) widenDuplicateCheck() []finding.Fix {
 
 // enumOf returns the constants of field if they are the values of an enumeration. Other
 // constants may belong to another column, and only spell the states that the code stores.
-func enumOf(s *fix.Site, field stateField) []*types.Const {
+func enumOf(s *edit.Site, field stateField) []*types.Const {
 	if len(field.listed) == 0 {
 		return nil
 	}
 	return enumConstants(s.Fset, field.listed[0].Type())
 }
 
-func assumingUnlocked(s *fix.Site, fixes []finding.Fix) []finding.Fix {
+func assumingUnlocked(s *edit.Site, fixes []finding.Fix) []finding.Fix {
 	if readsWithLock(s) {
 		return fixes
 	}
-	return fix.Assuming(fixes, unlockedRead)
+	return edit.Assuming(fixes, unlockedRead)
 }
 
 // mayRace reports whether s is in a transaction that does not lock what it reads. Its author expects
 // other writers, against which a check in Go code does not help.
-func mayRace(s *fix.Site) bool {
-	earlier := fix.Span{From: s.Around[len(s.Around)-2].Pos(), To: s.Around[0].Pos()}
+func mayRace(s *edit.Site) bool {
+	earlier := edit.Span{From: s.Around[len(s.Around)-2].Pos(), To: s.Around[0].Pos()}
 	isInCallback := slices.ContainsFunc(s.Around[1:], func(n ast.Node) bool {
 		call, ok := n.(*ast.CallExpr)
-		return ok && s.RunsTransaction(call)
+		return ok && facts.RunsTransaction(s.Package, call)
 	})
 	begins := func(call *ast.CallExpr) bool {
-		return fix.Encloses(earlier, call) && s.EffectsOf(call).Any(fix.Transacts) && !s.EffectsOf(call).Any(fix.WritesStore)
+		return edit.Encloses(earlier, call) && facts.EffectsOf(s.Package, call).Any(facts.Transacts) && !facts.EffectsOf(s.Package, call).Any(facts.WritesStore)
 	}
-	return (isInCallback || fix.Contains(s.Body(), begins)) && !readsWithLock(s)
+	return (isInCallback || edit.Contains(s.Body(), begins)) && !readsWithLock(s)
 }
 
 // duplicateCheck returns the comparison that skips the write at s if the row already has the new
 // state, or nil.
-func duplicateCheck(s *fix.Site, o *finding.Overwrite) *ast.BinaryExpr {
+func duplicateCheck(s *edit.Site, o *finding.Overwrite) *ast.BinaryExpr {
 	var find func(cond ast.Expr, op, glue token.Token) *ast.BinaryExpr
 	find = func(cond ast.Expr, op, glue token.Token) *ast.BinaryExpr {
 		test, ok := ast.Unparen(cond).(*ast.BinaryExpr)
@@ -168,7 +171,7 @@ func duplicateCheck(s *fix.Site, o *finding.Overwrite) *ast.BinaryExpr {
 	}
 	for _, stmt := range s.Ahead() {
 		check, ok := stmt.(*ast.IfStmt)
-		if !ok || !fix.IsExit(fix.Final(check.Body.List)) || s.EffectsOf(check.Body).Any(lastingEffects) {
+		if !ok || !edit.IsExit(edit.Final(check.Body.List)) || facts.EffectsOf(s.Package, check.Body).Any(lastingEffects) {
 			continue
 		}
 		if test := find(check.Cond, token.EQL, token.LOR); test != nil {
@@ -176,7 +179,7 @@ func duplicateCheck(s *fix.Site, o *finding.Overwrite) *ast.BinaryExpr {
 		}
 	}
 	for _, n := range s.Around {
-		if check, ok := n.(*ast.IfStmt); ok && check.Else == nil && fix.Encloses(check.Body, s.Around[0]) {
+		if check, ok := n.(*ast.IfStmt); ok && check.Else == nil && edit.Encloses(check.Body, s.Around[0]) {
 			if test := find(check.Cond, token.NEQ, token.LAND); test != nil {
 				return test
 			}
@@ -185,10 +188,10 @@ func duplicateCheck(s *fix.Site, o *finding.Overwrite) *ast.BinaryExpr {
 	return nil
 }
 
-const lastingEffects = fix.WritesStore | fix.Publishes | fix.CallsOut
+const lastingEffects = facts.WritesStore | facts.Publishes | facts.CallsOut
 
 // isStoredState reports whether x is the column of o in a loaded row, or a variable that it is scanned into.
-func isStoredState(s *fix.Site, x ast.Expr, o *finding.Overwrite) bool {
+func isStoredState(s *edit.Site, x ast.Expr, o *finding.Overwrite) bool {
 	if field, ok := x.(*ast.SelectorExpr); ok {
 		return catalog.SameName(field.Sel.Name, heuristic.Unqualified(o.Column)) && isLoadedFrom(s.Package, s.Var(field.X), o.Table)
 	}
@@ -197,25 +200,25 @@ func isStoredState(s *fix.Site, x ast.Expr, o *finding.Overwrite) bool {
 }
 
 // isLoadedFrom reports whether v, which may be nil, gets each of its values from a call that only reads a table.
-func isLoadedFrom(p *fix.Package, v *types.Var, table string) bool {
+func isLoadedFrom(p *edit.Package, v *types.Var, table string) bool {
 	if v == nil {
 		return false
 	}
-	isOther := func(value fix.Origin) bool {
+	isOther := func(value facts.Origin) bool {
 		call, _ := value.Call()
-		if call == nil || value.Pkg.EffectsOf(call)&(fix.ReadsStore|fix.WritesStore) != fix.ReadsStore {
+		if call == nil || facts.EffectsOf(value.Pkg, call)&(facts.ReadsStore|facts.WritesStore) != facts.ReadsStore {
 			return true
 		}
-		read, _ := value.Pkg.TablesOf(call)
+		read, _ := facts.TablesOf(value.Pkg, call)
 		return !isRowType(v.Type(), table) && !slices.Contains(read, heuristic.EntityName(table))
 	}
-	values := p.Module.Assignments(v)
+	values := facts.Assignments(p.Module, v)
 	return len(values) > 0 && !slices.ContainsFunc(values, isOther)
 }
 
 // isRowType reports whether t, or what it points to, is named after a table.
 func isRowType(t types.Type, table string) bool {
-	return fix.NameOf(t) != nil && heuristic.EntityName(fix.NameOf(t).Name()) == heuristic.EntityName(table)
+	return edit.NameOf(t) != nil && heuristic.EntityName(edit.NameOf(t).Name()) == heuristic.EntityName(table)
 }
 
 // addCondition guards the statement, unless the handler would go on as if the row had changed.
@@ -243,15 +246,15 @@ func (w *lateWrite) addCondition() []finding.Fix {
 }
 
 // hasLaterEffect reports whether the function of s goes on to another write, a publish or a request.
-func hasLaterEffect(s *fix.Site) bool {
-	if list, i := s.Block(); list != nil && fix.Is[*ast.ReturnStmt](list[i]) {
+func hasLaterEffect(s *edit.Site) bool {
+	if list, i := s.Block(); list != nil && edit.Is[*ast.ReturnStmt](list[i]) {
 		return false
 	}
 	for _, stmt := range s.Behind() {
-		if s.EffectsOf(stmt).Any(lastingEffects) {
+		if facts.EffectsOf(s.Package, stmt).Any(lastingEffects) {
 			return true
 		}
-		if fix.IsExit(stmt) {
+		if edit.IsExit(stmt) {
 			break
 		}
 	}
@@ -261,7 +264,7 @@ func hasLaterEffect(s *fix.Site) bool {
 // returnEarly leaves the function before the write if a row that it has loaded is in a later state.
 func (w *lateWrite) returnEarly() []finding.Fix {
 	list, i := w.Block()
-	if list == nil || mayRace(w.Site) || w.KnownError(w.Around[0], w.Body()) != nil {
+	if list == nil || mayRace(w.Site) || facts.KnownError(w.File, w.Around[0], w.Body()) != nil {
 		return nil
 	}
 	row, stored, value := w.operands(list[i])
@@ -269,7 +272,7 @@ func (w *lateWrite) returnEarly() []finding.Fix {
 		return nil
 	}
 	body := w.Body()
-	if w.Program.Callers(w.Fset.Position(body.Pos()), w.Fset.Position(body.End())).Others && !suitsAllCallers(w.o, w.Site, w.statement) {
+	if facts.Of(w.Package).Callers(w.Fset.Position(body.Pos()), w.Fset.Position(body.End())).Others && !suitsAllCallers(w.o, w.Site, w.statement) {
 		return nil
 	}
 	field := stateFieldOf(w.Site, stored, w.o, body)
@@ -294,11 +297,11 @@ func (w *lateWrite) returnEarly() []finding.Fix {
 		return nil
 	}
 	rest := slices.Concat(list[first:i+1], w.Behind())
-	ret, declined := w.ReturnEarly(rest, row)
+	ret, declined := rewrite.ReturnEarly(w.Site, rest, row)
 	if declined != nil || slices.ContainsFunc(rest, accumulates) || !w.maySkip(ret, order) {
 		return nil
 	}
-	e.InsertBefore(list[first], guard+strings.TrimPrefix(fix.Braced(ret.Text), "{"))
+	e.InsertBefore(list[first], guard+strings.TrimPrefix(edit.Braced(ret.Text), "{"))
 	skipped := slices.Compact(slicex.Map(ret.Skipped, w.CalleeName))
 	assumptions := append([]string{"a late message needs none of the calls that it then skips: " + strings.Join(skipped, ", ")}, ret.Assumptions...)
 	return assumingUnlocked(w.Site, e.Unsafe(lateMessage, describeOrder(w.o, order), assumptions...))
@@ -307,7 +310,7 @@ func (w *lateWrite) returnEarly() []finding.Fix {
 // isAssignedBefore reports whether the function assigns to field somewhere above stmt.
 func (w *lateWrite) isAssignedBefore(field string, stmt ast.Stmt) bool {
 	return slices.ContainsFunc(w.Enclosing(stmt).Ahead(), func(earlier ast.Stmt) bool {
-		return fix.Contains(earlier, func(assign *ast.AssignStmt) bool {
+		return edit.Contains(earlier, func(assign *ast.AssignStmt) bool {
 			return slices.ContainsFunc(assign.Lhs, func(x ast.Expr) bool { return w.Source(x) == field })
 		})
 	})
@@ -315,7 +318,7 @@ func (w *lateWrite) isAssignedBefore(field string, stmt ast.Stmt) bool {
 
 // operands returns the loaded row that stmt overwrites, its state, and the new state if that is an
 // operand of stmt. The row is nil unless stmt itself selects a field of it, which shows that it exists.
-func (w *lateWrite) operands(stmt ast.Stmt) (row *ast.Ident, stored fix.Operand, value ast.Expr) {
+func (w *lateWrite) operands(stmt ast.Stmt) (row *ast.Ident, stored facts.Operand, value ast.Expr) {
 	if w.Call == nil {
 		row, _ = entityOf(stmt).(*ast.Ident)
 		if row == nil || !w.isRow(w.Var(row)) {
@@ -324,14 +327,14 @@ func (w *lateWrite) operands(stmt ast.Stmt) (row *ast.Ident, stored fix.Operand,
 		assign := stmt.(*ast.AssignStmt)
 		return row, operandOf(w.Site, assign.Lhs[0]), assign.Rhs[0]
 	}
-	for key := range fix.Own[*ast.SelectorExpr](w.Call) {
+	for key := range edit.Own[*ast.SelectorExpr](w.Call) {
 		v := w.Var(key.X)
 		if v == nil || !w.isRow(v) {
 			continue
 		}
-		for _, field := range fix.FieldsOf(v.Type()) {
+		for _, field := range edit.FieldsOf(v.Type()) {
 			if catalog.SameName(field.Name(), heuristic.Unqualified(w.o.Column)) {
-				row, stored = key.X.(*ast.Ident), fix.Operand{Text: v.Name() + "." + field.Name(), Type: field.Type()}
+				row, stored = key.X.(*ast.Ident), facts.Operand{Text: v.Name() + "." + field.Name(), Type: field.Type()}
 			}
 		}
 	}
@@ -339,7 +342,7 @@ func (w *lateWrite) operands(stmt ast.Stmt) (row *ast.Ident, stored fix.Operand,
 		return nil, stored, nil
 	}
 	values := slices.DeleteFunc(slices.Clone(w.Call.Args), func(x ast.Expr) bool {
-		return !fix.Plain(x) || !types.Identical(w.Info.TypeOf(x), stored.Type) || !heuristic.StateColumn.Matches(w.Source(x))
+		return !edit.Plain(x) || !types.Identical(w.Info.TypeOf(x), stored.Type) || !heuristic.StateColumn.Matches(w.Source(x))
 	})
 	if len(values) == 1 {
 		value = values[0]
@@ -362,16 +365,16 @@ func (w *lateWrite) isRow(v *types.Var) bool {
 		return false
 	}
 	fn := w.Info.Defs[decl.Name].(*types.Func)
-	i, calls := slices.Index(slices.Collect(fn.Signature().Params().Variables()), v), w.Module.CallsOf(fn)
-	passesOther := func(at fix.Origin) bool {
+	i, calls := slices.Index(slices.Collect(fn.Signature().Params().Variables()), v), facts.CallsOf(w.Module, fn)
+	passesOther := func(at facts.Origin) bool {
 		call, _ := at.Call()
 		return i >= len(call.Args) || !isLoadedFrom(at.Pkg, at.Pkg.Var(call.Args[i]), w.o.Table)
 	}
-	return !fn.Exported() && len(calls) > 0 && len(calls) == w.Module.Uses(fn) && !slices.ContainsFunc(calls, passesOther)
+	return !fn.Exported() && len(calls) > 0 && len(calls) == facts.Uses(w.Module, fn) && !slices.ContainsFunc(calls, passesOther)
 }
 
 // maySkip reports whether a late message needs none of the calls that ret skips.
-func (w *lateWrite) maySkip(ret *fix.EarlyReturn, order stateOrder) bool {
+func (w *lateWrite) maySkip(ret *rewrite.EarlyReturn, order stateOrder) bool {
 	switch {
 	case len(ret.Skipped) == 0: // a caller saves the row
 		return false
@@ -379,7 +382,7 @@ func (w *lateWrite) maySkip(ret *fix.EarlyReturn, order stateOrder) bool {
 		return false
 	case startsWork(w.o) && len(ret.Assumptions) > 0: // the other calls may be work that is wanted again
 		return false
-	case len(ret.Skipped) == 1 && !w.EffectsOf(ret.Skipped[0]).Any(fix.Publishes|fix.CallsOut):
+	case len(ret.Skipped) == 1 && !facts.EffectsOf(w.Package, ret.Skipped[0]).Any(facts.Publishes|facts.CallsOut):
 		return true
 	}
 	// What follows a failure undoes the order or announces the failure, which is wrong once it is paid.
@@ -395,8 +398,8 @@ func (w *lateWrite) maySkip(ret *fix.EarlyReturn, order stateOrder) bool {
 
 // isLasting reports whether stmt has an effect and lets the function go on.
 func (w *lateWrite) isLasting(stmt ast.Stmt) bool {
-	if check, ok := stmt.(*ast.IfStmt); ok && check.Else == nil && fix.IsExit(fix.Final(check.Body.List)) {
-		return w.EffectsOf(fix.Span{From: check.Pos(), To: check.Body.Pos()}).Any(lastingEffects)
+	if check, ok := stmt.(*ast.IfStmt); ok && check.Else == nil && edit.IsExit(edit.Final(check.Body.List)) {
+		return facts.EffectsOf(w.Package, edit.Span{From: check.Pos(), To: check.Body.Pos()}).Any(lastingEffects)
 	}
-	return w.EffectsOf(stmt).Any(lastingEffects)
+	return facts.EffectsOf(w.Package, stmt).Any(lastingEffects)
 }

@@ -9,7 +9,8 @@ import (
 	"strings"
 
 	"github.com/deliverylint/deliverylint/internal/base/slicex"
-	"github.com/deliverylint/deliverylint/internal/fix"
+	"github.com/deliverylint/deliverylint/internal/fix/edit"
+	"github.com/deliverylint/deliverylint/internal/fix/facts"
 	"github.com/deliverylint/deliverylint/internal/know/heuristic"
 	"github.com/deliverylint/deliverylint/internal/result/finding"
 )
@@ -56,7 +57,7 @@ var (
 )
 
 // lifeCycleOf returns the life cycle of the column that the write at site sets, or nil.
-func lifeCycleOf(site *fix.Site, o *finding.Overwrite) lifeCycle {
+func lifeCycleOf(site *edit.Site, o *finding.Overwrite) lifeCycle {
 	table := heuristic.Unqualified(o.Table)
 	isPayment, isOrder := heuristic.PaymentEntity.Matches(table), heuristic.OrderEntity.Matches(table)
 	switch {
@@ -80,24 +81,24 @@ func lifeCycleOf(site *fix.Site, o *finding.Overwrite) lifeCycle {
 
 // reportsPayment reports whether the write at site stores the outcome of a payment. One in an error
 // branch stores the outcome of the handler's own work.
-func reportsPayment(site *fix.Site) bool {
-	isNamed := heuristic.PaymentName.Find(site.DeclName(), filepath.Base(site.Name), site.Types.Name()).OK()
-	return isNamed && site.KnownError(site.Around[0], site.Body()) == nil
+func reportsPayment(site *edit.Site) bool {
+	isNamed := heuristic.PaymentName.Find(facts.DeclName(site), filepath.Base(site.Name), site.Types.Name()).OK()
+	return isNamed && facts.KnownError(site.File, site.Around[0], site.Body()) == nil
 }
 
 // withCallers returns site and the calls through which handlers reach it.
-func withCallers(site *fix.Site) []*fix.Site {
-	sites := []*fix.Site{site}
+func withCallers(site *edit.Site) []*edit.Site {
+	sites := []*edit.Site{site}
 	if site.Call == nil { // an assignment has the callers of the calls beside it
-		sites = append(sites, site.OuterCalls(site.Body(), fix.WritesStore)...)
+		sites = append(sites, facts.OuterCalls(site.File, site.Body(), facts.WritesStore)...)
 	}
 	for i := 0; i < len(sites); i++ {
 		if sites[i].Call == nil {
 			continue
 		}
-		callers, _ := sites[i].HandlerCalls()
+		callers, _ := facts.HandlerCalls(sites[i])
 		for _, caller := range callers {
-			if !slices.ContainsFunc(sites, func(s *fix.Site) bool { return s.Call == caller.Call }) {
+			if !slices.ContainsFunc(sites, func(s *edit.Site) bool { return s.Call == caller.Call }) {
 				sites = append(sites, caller)
 			}
 		}
@@ -107,10 +108,10 @@ func withCallers(site *fix.Site) []*fix.Site {
 
 // stepsBack reports whether a function or a case that leads to site is named after an event such as the
 // reversal of a refund.
-func stepsBack(site *fix.Site) bool {
+func stepsBack(site *edit.Site) bool {
 	var names []string
 	for _, s := range withCallers(site) {
-		names = append(names, s.DeclName())
+		names = append(names, facts.DeclName(s))
 		for _, n := range s.Around {
 			if clause, ok := n.(*ast.CaseClause); ok {
 				names = append(names, slicex.Map(clause.List, types.ExprString)...)
@@ -124,30 +125,30 @@ func stepsBack(site *fix.Site) bool {
 // failure. Those can follow a success, so the state "failed" then can too:
 //
 //	case "deny", "cancel", "expire": markFailed(id)
-func takesReversalForFailure(site *fix.Site, o *finding.Overwrite) bool {
+func takesReversalForFailure(site *edit.Site, o *finding.Overwrite) bool {
 	isReversal := func(name string) bool {
 		return heuristic.CancelledState.Matches(name) || heuristic.ReversedState.Matches(name)
 	}
 	isFailure := func(name string) bool {
 		return !isReversal(name) && (heuristic.FailureState.Matches(name) || heuristic.StageOf(name) == heuristic.StageFailed)
 	}
-	merges := func(f *fix.File) func(ast.Node) bool {
+	merges := func(f *edit.File) func(ast.Node) bool {
 		return func(n ast.Node) bool {
 			names := testedConstants(f, n)
 			return slices.ContainsFunc(names, isReversal) && slices.ContainsFunc(names, isFailure)
 		}
 	}
-	return slices.ContainsFunc(withCallers(site), func(s *fix.Site) bool {
+	return slices.ContainsFunc(withCallers(site), func(s *edit.Site) bool {
 		if isConstant(o) || s.Body() == nil {
 			return slices.ContainsFunc(s.Around, merges(s.File))
 		}
 		// Any branch or helper may compute the state.
-		return slices.ContainsFunc(s.Below(s.Body()), func(fn *fix.Func) bool { return fix.Contains(fn.Node, merges(fn.File)) })
+		return slices.ContainsFunc(facts.Below(s.File, s.Body()), func(fn *edit.Func) bool { return edit.Contains(fn.Node, merges(fn.File)) })
 	})
 }
 
 // testedConstants returns the string constants in the condition of n, if that is an if statement or a case.
-func testedConstants(f *fix.File, n ast.Node) (names []string) {
+func testedConstants(f *edit.File, n ast.Node) (names []string) {
 	var tests []ast.Expr
 	switch n := n.(type) {
 	case *ast.IfStmt:
@@ -156,7 +157,7 @@ func testedConstants(f *fix.File, n ast.Node) (names []string) {
 		tests = n.List
 	}
 	for _, test := range tests {
-		for x := range fix.All[ast.Expr](test) {
+		for x := range edit.All[ast.Expr](test) {
 			names = append(names, stringOf(f.Info.Types[x].Value))
 		}
 	}
@@ -164,20 +165,20 @@ func testedConstants(f *fix.File, n ast.Node) (names []string) {
 }
 
 // isRecurring reports whether the table, or its row type, has a column for a schedule or a renewal.
-func isRecurring(site *fix.Site, table string) bool {
+func isRecurring(site *edit.Site, table string) bool {
 	var columns []string
-	if t := site.Program.Table(table); t != nil {
+	if t := facts.Of(site.Package).Table(table); t != nil {
 		columns = slices.Clone(t.Columns)
 	}
 	for _, obj := range site.Module.Lookup(table) {
-		columns = append(columns, slicex.Map(fix.FieldsOf(obj.Type()), (*types.Var).Name)...)
+		columns = append(columns, slicex.Map(edit.FieldsOf(obj.Type()), (*types.Var).Name)...)
 	}
 	return heuristic.RecurrenceColumn.Find(columns...).OK()
 }
 
 // assumeOrder returns the order that the names of the states suggest for the write at site. listed
 // holds the constants for the column. It reports false if the write could replace no later state.
-func assumeOrder(site *fix.Site, o *finding.Overwrite, listed []*types.Const) (stateOrder, bool) {
+func assumeOrder(site *edit.Site, o *finding.Overwrite, listed []*types.Const) (stateOrder, bool) {
 	known := slices.Concat(o.Known, slicex.Map(statesOf(listed), func(s state) string { return s.value }))
 	slices.Sort(known)
 	known = slices.Compact(known)

@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"github.com/deliverylint/deliverylint/internal/fix"
+	"github.com/deliverylint/deliverylint/internal/fix/edit"
 	"github.com/deliverylint/deliverylint/internal/know/sqltext"
 	"github.com/deliverylint/deliverylint/internal/result/finding"
 )
@@ -15,7 +16,7 @@ import (
 // A sqlLiteral is a statement in a string literal without escapes, and its arguments.
 // A fix changes text and args, and then calls offer.
 type sqlLiteral struct {
-	site *fix.Site
+	site *edit.Site
 	lit  *ast.BasicLit
 	text string
 	// query is the argument that holds the statement. It is nil, and args is empty,
@@ -31,7 +32,7 @@ type argument struct {
 }
 
 // literalSetting returns the statement of a call if it sets the column, or nil.
-func literalSetting(site *fix.Site, column string) *sqlLiteral {
+func literalSetting(site *edit.Site, column string) *sqlLiteral {
 	lit := sqlLiteralOf(site)
 	if lit == nil {
 		return nil
@@ -88,7 +89,7 @@ func (s *sqlLiteral) compare(name string, condition func(stored, value string) s
 		case c.From == sqltext.FromExcluded && c.Ref == name:
 			value = "EXCLUDED." + name
 		case c.From == sqltext.FromParam && c.Param > 0 && s.nextPlaceholder() == "?" && sqltext.Placeholder(s.text, name) == "?":
-			if arg := s.args[c.Param-1]; arg.expr == nil || fix.Plain(arg.expr) || arg.text != s.site.Source(arg.expr) {
+			if arg := s.args[c.Param-1]; arg.expr == nil || edit.Plain(arg.expr) || arg.text != s.site.Source(arg.expr) {
 				value, s.args = "?", append(s.args, argument{text: arg.text})
 			}
 		}

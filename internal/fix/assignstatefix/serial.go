@@ -4,13 +4,13 @@ import (
 	"go/ast"
 	"go/types"
 
-	"github.com/deliverylint/deliverylint/internal/fix"
+	"github.com/deliverylint/deliverylint/internal/fix/edit"
 	"github.com/deliverylint/deliverylint/internal/result/finding"
 )
 
 // isSerializable reports whether the entity is read and stored in a callback of a serializable
 // transaction, which protects it as a lock would.
-func isSerializable(p *fix.Package, f *finding.Finding) bool {
+func isSerializable(p *edit.Package, f *finding.Finding) bool {
 	write := callAt(p, f.Flow[len(f.Flow)-1].Pos)
 	if write == nil {
 		return false
@@ -32,7 +32,7 @@ func isSerializable(p *fix.Package, f *finding.Finding) bool {
 // isolation level.
 func requestsSerializable(call *ast.CallExpr) bool {
 	for _, a := range call.Args {
-		if _, lit := a.(*ast.FuncLit); !lit && (fix.Mentions(a, "LevelSerializable") || fix.Mentions(a, "Serializable")) {
+		if _, lit := a.(*ast.FuncLit); !lit && (edit.Mentions(a, "LevelSerializable") || edit.Mentions(a, "Serializable")) {
 			return true
 		}
 	}
@@ -41,12 +41,12 @@ func requestsSerializable(call *ast.CallExpr) bool {
 
 // readsWithin reports whether the callback passes its transaction on, and each function that
 // receives it uses it.
-func readsWithin(s *fix.Site, lit *ast.FuncLit) bool {
+func readsWithin(s *edit.Site, lit *ast.FuncLit) bool {
 	reads, all := false, true
-	for call := range fix.All[*ast.CallExpr](lit.Body) {
+	for call := range edit.All[*ast.CallExpr](lit.Body) {
 		for i, a := range call.Args {
 			id, ok := a.(*ast.Ident)
-			if !ok || !fix.Declares(lit.Type, s.Info.Uses[id]) || fix.IsContext(s.Info.TypeOf(id)) {
+			if !ok || !edit.Declares(lit.Type, s.Info.Uses[id]) || edit.IsContext(s.Info.TypeOf(id)) {
 				continue
 			}
 			decl := s.Decl(call)
@@ -56,7 +56,7 @@ func readsWithin(s *fix.Site, lit *ast.FuncLit) bool {
 	return reads && all
 }
 
-func usesParam(s *fix.Site, decl *ast.FuncDecl, i int) bool {
+func usesParam(s *edit.Site, decl *ast.FuncDecl, i int) bool {
 	fn, ok := s.Info.Defs[decl.Name].(*types.Func)
 	if !ok || i >= fn.Signature().Params().Len() {
 		return false

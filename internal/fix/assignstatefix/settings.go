@@ -7,6 +7,8 @@ import (
 	"strings"
 
 	"github.com/deliverylint/deliverylint/internal/fix"
+	"github.com/deliverylint/deliverylint/internal/fix/edit"
+	"github.com/deliverylint/deliverylint/internal/fix/facts"
 	"github.com/deliverylint/deliverylint/internal/know/catalog"
 	"github.com/deliverylint/deliverylint/internal/know/heuristic"
 	"github.com/deliverylint/deliverylint/internal/know/sqltext"
@@ -16,7 +18,7 @@ import (
 // requireOrder declines a write for which the settings declare no order. It returns the
 // declarations that might allow a fix, best first, each with example values for a dry run.
 // A version or time of the message comes before states, because it needs no list from the user.
-func requireOrder(p *fix.Package, f *finding.Finding) []finding.Fix {
+func requireOrder(p *edit.Package, f *finding.Finding) []finding.Fix {
 	o := f.Overwrite
 	reason := "neither a version column nor state transitions are declared for " + cmp.Or(o.Table, "the table")
 	table := cmp.Or(o.Table, catalog.AnyTable)
@@ -51,7 +53,7 @@ func requireOrder(p *fix.Package, f *finding.Finding) []finding.Fix {
 			states("the final states", "final: [<state>]", fmt.Sprintf("final: [%q]", later)))
 	}
 	for _, name := range o.Copied {
-		if len(o.Sets) > 1 && holdsTime(p.Program.Table(o.Table), name) {
+		if len(o.Sets) > 1 && holdsTime(facts.Of(p).Table(o.Table), name) {
 			const caveat = "It must be the time at which the change happened, not a deadline or another date of the row."
 			results = append(results, version(heuristic.Unqualified(name), caveat)...)
 		}
@@ -61,7 +63,7 @@ func requireOrder(p *fix.Package, f *finding.Finding) []finding.Fix {
 
 // onlyVersionColumn returns the column in which an unsafe fix may keep the order of the messages,
 // and what it then assumes. It returns "" if the code leaves a choice.
-func onlyVersionColumn(p *fix.Package, f *finding.Finding) (column, assumption string) {
+func onlyVersionColumn(p *edit.Package, f *finding.Finding) (column, assumption string) {
 	o := f.Overwrite
 	var counters, times []string
 	for _, name := range o.Copied {
@@ -94,12 +96,12 @@ func onlyVersionColumn(p *fix.Package, f *finding.Finding) (column, assumption s
 
 // hasUnguardedRival reports whether handlers overwrite the column with several statements. A guard on
 // a new version protects nothing unless all of them store it, which one fix cannot ensure.
-func hasUnguardedRival(p *fix.Package, o *finding.Overwrite) bool {
+func hasUnguardedRival(p *edit.Package, o *finding.Overwrite) bool {
 	column := heuristic.Unqualified(o.Column)
 	isGuard := func(c sqltext.Column) bool { return c.Op != "=" || catalog.SameName(c.Name, column) }
-	unguarded := slices.DeleteFunc(writersOf(p, o.Table, column), func(w fix.Write) bool {
+	unguarded := slices.DeleteFunc(writersOf(p, o.Table, column), func(w facts.Write) bool {
 		at := p.Anywhere(w.Pos)
-		isInHandler := at != nil && at.Body() != nil && p.Program.RunsInHandler(p.Fset.Position(at.Body().Pos()), p.Fset.Position(at.Body().End()))
+		isInHandler := at != nil && at.Body() != nil && facts.Of(p).RunsInHandler(p.Fset.Position(at.Body().Pos()), p.Fset.Position(at.Body().End()))
 		return !isInHandler || slices.ContainsFunc(slices.Concat(w.Compared, w.ConflictCompared), isGuard)
 	})
 	return len(unguarded) > 1
@@ -107,7 +109,7 @@ func hasUnguardedRival(p *fix.Package, o *finding.Overwrite) bool {
 
 // columnForMessage returns the column for a version that the message has and the write does not
 // store, or "" if the message has none. It is the column named after the field, if that is unused.
-func columnForMessage(p *fix.Package, f *finding.Finding) string {
+func columnForMessage(p *edit.Package, f *finding.Finding) string {
 	o := f.Overwrite
 	s := p.At(f.Pos)
 	if len(o.Calls) > 0 {
@@ -119,7 +121,7 @@ func columnForMessage(p *fix.Package, f *finding.Finding) string {
 	var name string
 	if value, declined := messageVersion(s); declined == nil {
 		name = heuristic.Unqualified(value.Text)
-	} else if field := fix.MessageVersion.Assumed(s, s.MessageCandidate(fix.MessageVersion)); field != nil {
+	} else if field := facts.MessageVersion.Assumed(s, facts.MessageCandidate(s, facts.MessageVersion)); field != nil {
 		name = field.Name()
 	} else {
 		return ""
@@ -130,7 +132,7 @@ func columnForMessage(p *fix.Package, f *finding.Finding) string {
 	isGuard := func(c sqltext.Column) bool {
 		return catalog.SameName(c.Name, column) && strings.HasPrefix(c.Op, "<") && c.Op != "<>"
 	}
-	isUsed := slices.ContainsFunc(writersOf(p, o.Table, column), func(w fix.Write) bool { return !slices.ContainsFunc(w.Compared, isGuard) })
+	isUsed := slices.ContainsFunc(writersOf(p, o.Table, column), func(w facts.Write) bool { return !slices.ContainsFunc(w.Compared, isGuard) })
 	// An entity is saved whole, so the field must exist. A statement can get any column.
 	isStatement := s.Call != nil && literalSetting(s, o.Column) != nil
 	switch {
@@ -155,7 +157,7 @@ func exampleStates(o *finding.Overwrite) (written, later string) {
 }
 
 // writersOf returns the SQL statements that set a column of existing rows.
-func writersOf(p *fix.Package, table, column string) []fix.Write {
+func writersOf(p *edit.Package, table, column string) []facts.Write {
 	sets := func(name string) bool { return catalog.SameName(name, column) }
-	return slices.DeleteFunc(p.Program.Writes(table), func(w fix.Write) bool { return !slices.ContainsFunc(updatedColumns(w.Statement), sets) })
+	return slices.DeleteFunc(facts.Of(p).Writes(table), func(w facts.Write) bool { return !slices.ContainsFunc(updatedColumns(w.Statement), sets) })
 }

@@ -10,6 +10,8 @@ import (
 	"strings"
 
 	"github.com/deliverylint/deliverylint/internal/fix"
+	"github.com/deliverylint/deliverylint/internal/fix/edit"
+	"github.com/deliverylint/deliverylint/internal/fix/facts"
 	"github.com/deliverylint/deliverylint/internal/front/ssax"
 	"github.com/deliverylint/deliverylint/internal/know/catalog"
 	"github.com/deliverylint/deliverylint/internal/know/heuristic"
@@ -24,7 +26,7 @@ const (
 )
 
 // fixStatement adds a guard to the statement or filter of a write.
-func fixStatement(p *fix.Package, f *finding.Finding, table catalog.Table) []finding.Fix {
+func fixStatement(p *edit.Package, f *finding.Finding, table catalog.Table) []finding.Fix {
 	o := f.Overwrite
 	site := callAt(p, o.Calls[0])
 	if site == nil || site.Call == nil || site.Body() == nil {
@@ -35,12 +37,12 @@ func fixStatement(p *fix.Package, f *finding.Finding, table catalog.Table) []fin
 	}
 	fixes := guardStatement(site, o, table)
 	if !catalog.SameName(table.Name, o.Table) {
-		fixes = fix.Assuming(fixes, "the default table settings apply to this table")
+		fixes = edit.Assuming(fixes, "the default table settings apply to this table")
 	}
 	return fixes
 }
 
-func guardStatement(site *fix.Site, o *finding.Overwrite, table catalog.Table) []finding.Fix {
+func guardStatement(site *edit.Site, o *finding.Overwrite, table catalog.Table) []finding.Fix {
 	column := table.Column(o.Column)
 	if column.Increasing {
 		return keepGreater(site, o.Column)
@@ -56,25 +58,25 @@ func guardStatement(site *fix.Site, o *finding.Overwrite, table catalog.Table) [
 	if len(fix.Offered(fixes)) == 0 && column.HasStates() {
 		fixes = guardStates(site, o, declaredOrder(column), counted)
 	}
-	if !site.Program.IsWhole() {
-		return fix.Assuming(fixes, "other packages run the statement only to handle messages")
+	if !facts.Of(site.Package).IsWhole() {
+		return edit.Assuming(fixes, "other packages run the statement only to handle messages")
 	}
 	return fixes
 }
 
 // usesResult reports whether the code keeps a result of the call other than its error.
-func usesResult(s *fix.Site) bool {
+func usesResult(s *edit.Site) bool {
 	switch parent := s.Around[1].(type) {
 	case *ast.ExprStmt:
 		return false
 	case *ast.SelectorExpr:
-		return !fix.IsError(s.Info.TypeOf(parent))
+		return !edit.IsError(s.Info.TypeOf(parent))
 	case *ast.AssignStmt:
 		if s.Source(parent.Lhs[0]) == "_" {
 			return false
 		}
 	}
-	return !fix.IsError(s.Info.TypeOf(s.Call))
+	return !edit.IsError(s.Info.TypeOf(s.Call))
 }
 
 func declineCounted() []finding.Fix {
@@ -90,7 +92,7 @@ func orNull(column, condition string) string {
 var plainState = regexp.MustCompile(`^[\pL\pN_ ./-]+$`)
 
 // guardFinal makes a write skip rows in a final state.
-func guardFinal(site *fix.Site, o *finding.Overwrite, final []string, counted bool) []finding.Fix {
+func guardFinal(site *edit.Site, o *finding.Overwrite, final []string, counted bool) []finding.Fix {
 	keep := finalStates(o, final, argumentEnum(site, o))
 	if len(keep) == 0 {
 		return declineNothingProtected(o)
@@ -113,7 +115,7 @@ func guardFinal(site *fix.Site, o *finding.Overwrite, final []string, counted bo
 	case counted && (sql == nil || !strings.Contains(sql.text, "$1")):
 		return declineCounted()
 	case sql == nil:
-		return fix.Assuming(guardBuilder(site, o.Column, keep), assumptions...)
+		return edit.Assuming(guardBuilder(site, o.Column, keep), assumptions...)
 	}
 	in, ok := sqltext.AndWhere(sql.text, func(table string) string { return orNull(column(table, o.Column), list.not) })
 	if counted {
@@ -124,11 +126,11 @@ func guardFinal(site *fix.Site, o *finding.Overwrite, final []string, counted bo
 	if !ok {
 		return declineStatement()
 	}
-	return fix.Assuming(sql.amend(in, keptMessage), assumptions...)
+	return edit.Assuming(sql.amend(in, keptMessage), assumptions...)
 }
 
 // isOrderedArgument reports whether a column is set from an integer or a time.Time.
-func isOrderedArgument(site *fix.Site, s *sqltext.Statement, column string) bool {
+func isOrderedArgument(site *edit.Site, s *sqltext.Statement, column string) bool {
 	args := site.Call.Args
 	text := slices.IndexFunc(args, func(x ast.Expr) bool { return ssax.IsString(site.Info.TypeOf(x)) })
 	return slices.ContainsFunc(s.Set, func(c sqltext.Column) bool {
@@ -136,7 +138,7 @@ func isOrderedArgument(site *fix.Site, s *sqltext.Statement, column string) bool
 			return false
 		}
 		t := site.Info.TypeOf(args[text+c.Param])
-		return fix.IsTime(t) || isInteger(t)
+		return edit.IsTime(t) || isInteger(t)
 	})
 }
 
@@ -158,7 +160,7 @@ func updatedColumns(s *sqltext.Statement) []string {
 }
 
 // keepGreater makes a statement keep a stored value that is greater than the new one.
-func keepGreater(site *fix.Site, column string) []finding.Fix {
+func keepGreater(site *edit.Site, column string) []finding.Fix {
 	if sql := literalSetting(site, column); sql != nil && sql.placeholder(column) != "" {
 		if in, ok := sqltext.KeepWhere(sql.text, column, column+" > "+sql.placeholder(column), heuristic.ModificationTime.Matches); ok {
 			return sql.amend(in, "keep the greater value")
@@ -169,10 +171,10 @@ func keepGreater(site *fix.Site, column string) []finding.Fix {
 
 // argumentEnum returns the constants of the one enumeration type that the call uses for the
 // written values, or nil.
-func argumentEnum(site *fix.Site, o *finding.Overwrite) []*types.Const {
+func argumentEnum(site *edit.Site, o *finding.Overwrite) []*types.Const {
 	var found []*types.Const
 	var of types.Type
-	for x := range fix.All[ast.Expr](site.Call) {
+	for x := range edit.All[ast.Expr](site.Call) {
 		t := site.Info.TypeOf(x)
 		if t == nil || of != nil && types.Identical(t, of) {
 			continue
@@ -239,7 +241,7 @@ func sqlValue(state string) string {
 
 // callAt returns the call at a position. In a chain over several lines, the position is that
 // of the method name.
-func callAt(p *fix.Package, pos token.Position) *fix.Site {
+func callAt(p *edit.Package, pos token.Position) *edit.Site {
 	s := p.Anywhere(pos)
 	if s == nil || s.Call != nil || len(s.Around) < 3 {
 		return s
@@ -249,12 +251,12 @@ func callAt(p *fix.Package, pos token.Position) *fix.Site {
 	if !ok || !called || call.Fun != ast.Expr(sel) {
 		return nil
 	}
-	return &fix.Site{File: s.File, Call: call, Around: s.Around[2:]}
+	return &edit.Site{File: s.File, Call: call, Around: s.Around[2:]}
 }
 
 // sqlLiteralOf returns the only SQL literal that a call is given, directly, through another
 // call or by name, or nil.
-func sqlLiteralOf(s *fix.Site) *ast.BasicLit {
+func sqlLiteralOf(s *edit.Site) *ast.BasicLit {
 	var found *ast.BasicLit
 	several := false
 	add := func(lit *ast.BasicLit) {
@@ -283,7 +285,7 @@ func sqlLiteralOf(s *fix.Site) *ast.BasicLit {
 
 // literalOf returns the literal that x is, or that initializes an unexported name which only x
 // uses.
-func literalOf(s *fix.Site, x ast.Expr) *ast.BasicLit {
+func literalOf(s *edit.Site, x ast.Expr) *ast.BasicLit {
 	switch x := ast.Unparen(x).(type) {
 	case *ast.BasicLit:
 		return x
@@ -298,7 +300,7 @@ func literalOf(s *fix.Site, x ast.Expr) *ast.BasicLit {
 }
 
 // hasOtherUses reports whether obj is used other than exactly once.
-func hasOtherUses(s *fix.Site, obj types.Object) bool {
+func hasOtherUses(s *edit.Site, obj types.Object) bool {
 	n := 0
 	for _, other := range s.Info.Uses {
 		if other == obj {
@@ -309,7 +311,7 @@ func hasOtherUses(s *fix.Site, obj types.Object) bool {
 }
 
 // initialLiteral returns the literal that initializes obj in the file of s, or nil.
-func initialLiteral(s *fix.Site, obj types.Object) *ast.BasicLit {
+func initialLiteral(s *edit.Site, obj types.Object) *ast.BasicLit {
 	var found *ast.BasicLit
 	ast.Inspect(s.Syntax, func(n ast.Node) bool {
 		switch n := n.(type) {
@@ -333,7 +335,7 @@ func initialLiteral(s *fix.Site, obj types.Object) *ast.BasicLit {
 
 // usesRowCount reports whether a function on the way to the library may test how many rows
 // were changed.
-func usesRowCount(p *fix.Package, calls []token.Position) bool {
+func usesRowCount(p *edit.Package, calls []token.Position) bool {
 	for _, pos := range calls {
 		site := callAt(p, pos)
 		if site == nil || site.Body() == nil {
@@ -343,7 +345,7 @@ func usesRowCount(p *fix.Package, calls []token.Position) bool {
 			continue // a count in that function belongs to another statement
 		}
 		for _, name := range []string{"RowsAffected", "MatchedCount", "ModifiedCount", "ErrNoRows", "ErrNoDocuments"} {
-			if fix.Mentions(site.Body(), name) {
+			if edit.Mentions(site.Body(), name) {
 				return true
 			}
 		}

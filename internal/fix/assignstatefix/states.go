@@ -9,7 +9,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/deliverylint/deliverylint/internal/fix"
+	"github.com/deliverylint/deliverylint/internal/fix/edit"
 	"github.com/deliverylint/deliverylint/internal/know/heuristic"
 	"github.com/deliverylint/deliverylint/internal/result/finding"
 )
@@ -85,8 +85,8 @@ func enumConstants(fset *token.FileSet, t types.Type) []*types.Const {
 
 // constantsNear returns the constants of the module that go with the first one in n which names a
 // state of o. They have its type and the start of its name, as StatusPaid has for StatusFailed.
-func constantsNear(s *fix.Site, n ast.Node, o *finding.Overwrite) (list []*types.Const) {
-	for id := range fix.All[*ast.Ident](n) {
+func constantsNear(s *edit.Site, n ast.Node, o *finding.Overwrite) (list []*types.Const) {
+	for id := range edit.All[*ast.Ident](n) {
 		c, ok := s.Info.Uses[id].(*types.Const)
 		if !ok || !s.Module.Declares(c) || !slices.Contains(o.Known, stringOf(c.Val())) {
 			continue

@@ -8,6 +8,8 @@ import (
 
 	"github.com/deliverylint/deliverylint/internal/base/slicex"
 	"github.com/deliverylint/deliverylint/internal/fix"
+	"github.com/deliverylint/deliverylint/internal/fix/edit"
+	"github.com/deliverylint/deliverylint/internal/fix/facts"
 	"github.com/deliverylint/deliverylint/internal/know/catalog"
 	"github.com/deliverylint/deliverylint/internal/result/finding"
 )
@@ -64,7 +66,7 @@ func literalStates(values ...string) []state {
 }
 
 // guardStates makes a write follow the declared final states and transitions.
-func guardStates(site *fix.Site, o *finding.Overwrite, c stateOrder, counted bool) []finding.Fix {
+func guardStates(site *edit.Site, o *finding.Overwrite, c stateOrder, counted bool) []finding.Fix {
 	if keep, ok := protectedStates(o, c); ok {
 		fixes := guardFinal(site, o, keep, counted)
 		if len(fix.Offered(fixes)) > 0 {
@@ -91,10 +93,10 @@ func guardStates(site *fix.Site, o *finding.Overwrite, c stateOrder, counted boo
 	}
 	for _, value := range o.Values {
 		if !slices.Contains(c.states, value) && !slices.Contains(c.final, value) {
-			fixes = fix.Assuming(fixes, sqlValue(value)+", which the code writes but the settings do not list, may replace any state that is not final")
+			fixes = edit.Assuming(fixes, sqlValue(value)+", which the code writes but the settings do not list, may replace any state that is not final")
 		}
 	}
-	return fix.Assuming(fixes, "the declared states are valid values of "+o.Column+", and a late message needs no other column of the write")
+	return edit.Assuming(fixes, "the declared states are valid values of "+o.Column+", and a late message needs no other column of the write")
 }
 
 // transitionCondition returns the SQL condition that the stored state may become value. It
@@ -126,25 +128,25 @@ func lateGroups(c stateOrder) []lateGroup {
 
 // A stateField is a stored state in Go code, with the constants that name its values.
 type stateField struct {
-	fix.Operand
+	facts.Operand
 	listed []*types.Const
 }
 
 // stateFieldOf returns the state in x. Its constants are those of its type, or else those that go with one in near.
-func stateFieldOf(s *fix.Site, x fix.Operand, o *finding.Overwrite, near ast.Node) stateField {
+func stateFieldOf(s *edit.Site, x facts.Operand, o *finding.Overwrite, near ast.Node) stateField {
 	if listed := enumConstants(s.Fset, x.Type); listed != nil {
 		return stateField{x, listed}
 	}
 	return stateField{x, constantsNear(s, near, o)}
 }
 
-func operandOf(s *fix.Site, x ast.Expr) fix.Operand {
-	return fix.Operand{Text: s.Source(x), Type: s.Info.TypeOf(x)}
+func operandOf(s *edit.Site, x ast.Expr) facts.Operand {
+	return facts.Operand{Text: s.Source(x), Type: s.Info.TypeOf(x)}
 }
 
 // stateCheck returns the opening of a branch that is taken if the order rules out that value
 // replaces the state in field. The branch precedes the statement first.
-func stateCheck(e *fix.Edits, set *fix.Site, first ast.Stmt, field stateField, value ast.Expr, o *finding.Overwrite, c stateOrder) (string, []finding.Fix) {
+func stateCheck(e *edit.Edits, set *edit.Site, first ast.Stmt, field stateField, value ast.Expr, o *finding.Overwrite, c stateOrder) (string, []finding.Fix) {
 	if keep, ok := protectedStates(o, c); ok {
 		return finalCheck(e, field, o, keep)
 	}

@@ -8,6 +8,8 @@ import (
 	"golang.org/x/tools/go/types/typeutil"
 
 	"github.com/deliverylint/deliverylint/internal/fix"
+	"github.com/deliverylint/deliverylint/internal/fix/edit"
+	"github.com/deliverylint/deliverylint/internal/fix/facts"
 	"github.com/deliverylint/deliverylint/internal/know/catalog"
 	"github.com/deliverylint/deliverylint/internal/know/sqltext"
 	"github.com/deliverylint/deliverylint/internal/result/finding"
@@ -17,7 +19,7 @@ const versionMessage = "skip the write if the message is older than the row"
 
 // guardVersion makes a statement skip rows with a newer version. If the statement does
 // not store the version yet, it is taken from the message.
-func guardVersion(site *fix.Site, o *finding.Overwrite, declared string, counted bool) []finding.Fix {
+func guardVersion(site *edit.Site, o *finding.Overwrite, declared string, counted bool) []finding.Fix {
 	if sql := literalSetting(site, o.Column); sql != nil && !counted &&
 		!slices.ContainsFunc(sql.assignments(), func(c sqltext.Column) bool { return catalog.SameName(c.Name, declared) }) {
 		return addVersion(sql, o, declared)
@@ -36,20 +38,20 @@ func guardVersion(site *fix.Site, o *finding.Overwrite, declared string, counted
 	case counted:
 		return declineCounted()
 	case sql == nil:
-		return fix.Assuming(update.skipNewer(version), supersedes(o))
+		return edit.Assuming(update.skipNewer(version), supersedes(o))
 	}
 	own := sql.parsed()
 	if declined := sql.skipNewer(version); declined != nil {
 		return declined
 	}
 	fixes := sql.offer(versionMessage)
-	for _, w := range site.Program.Writes(o.Table) {
+	for _, w := range facts.Of(site.Package).Writes(o.Table) {
 		if other := updatedColumns(w.Statement); slices.Contains(other, version) && !slices.Equal(other, updatedColumns(own)) {
-			fixes = fix.Assuming(fixes, supersedes(o))
+			fixes = edit.Assuming(fixes, supersedes(o))
 		}
 	}
 	if !isOrderedArgument(site, own, version) {
-		fixes = fix.Assuming(fixes, "the message's "+version+" is never NULL and is compared as a number or a time")
+		fixes = edit.Assuming(fixes, "the message's "+version+" is never NULL and is compared as a number or a time")
 	}
 	return fixes
 }
@@ -78,7 +80,7 @@ func addVersion(sql *sqlLiteral, o *finding.Overwrite, name string) []finding.Fi
 	if declined != nil {
 		return declined
 	}
-	table, exists := site.Program.Table(o.Table), false
+	table, exists := facts.Of(site.Package).Table(o.Table), false
 	if table != nil {
 		i := slices.IndexFunc(table.Columns, func(c string) bool { return catalog.SameName(c, name) })
 		if exists = i >= 0; exists {
@@ -98,17 +100,17 @@ func addVersion(sql *sqlLiteral, o *finding.Overwrite, name string) []finding.Fi
 	if declined := sql.skipNewer(name); declined != nil {
 		return declined
 	}
-	fixes := fix.Assuming(sql.offer(versionMessage), supersedes(o))
+	fixes := edit.Assuming(sql.offer(versionMessage), supersedes(o))
 	if exists {
-		return fix.Assuming(fixes, name+" holds only values of "+value.Text)
+		return edit.Assuming(fixes, name+" holds only values of "+value.Text)
 	}
 	return addingColumn(fixes, finding.NewColumn{Table: target, Name: name, MayExist: table == nil && placeholder != "?"}, value, placeholder != "?")
 }
 
 // addingColumn makes fixes add the column that stores a version.
-func addingColumn(fixes []finding.Fix, column finding.NewColumn, value fix.Operand, isPostgres bool) []finding.Fix {
+func addingColumn(fixes []finding.Fix, column finding.NewColumn, value facts.Operand, isPostgres bool) []finding.Fix {
 	switch {
-	case !fix.IsTime(value.Type):
+	case !edit.IsTime(value.Type):
 		column.Type = "bigint"
 	case isPostgres:
 		column.Type = "timestamptz"
@@ -118,29 +120,29 @@ func addingColumn(fixes []finding.Fix, column finding.NewColumn, value fix.Opera
 	if len(fix.Offered(fixes)) > 0 {
 		fixes[0].Column = &column
 	}
-	return fix.Assuming(fixes, "the column exists before this code runs, and no SELECT * fails on it: "+column.Add())
+	return edit.Assuming(fixes, "the column exists before this code runs, and no SELECT * fails on it: "+column.Add())
 }
 
 // messageVersion returns the declared version, or else the event time, of the message
 // that is in scope.
-func messageVersion(s *fix.Site) (fix.Operand, []finding.Fix) {
+func messageVersion(s *edit.Site) (facts.Operand, []finding.Fix) {
 	value, ok := messageField(s, func(m catalog.MessageType) string { return m.Version })
 	if !ok {
 		value, ok = messageField(s, func(m catalog.MessageType) string { return m.Time })
 	}
-	if !ok || !isInteger(value.Type) && !fix.IsTime(value.Type) {
-		return value, s.RequireField("the write stores no version, and no single message with a declared integer version or time is in scope",
-			s.MessageCandidate(fix.MessageVersion), fix.MessageVersion)
+	if !ok || !isInteger(value.Type) && !edit.IsTime(value.Type) {
+		return value, facts.RequireField(s, "the write stores no version, and no single message with a declared integer version or time is in scope",
+			facts.MessageCandidate(s, facts.MessageVersion), facts.MessageVersion)
 	}
 	return value, nil
 }
 
 // messageField returns the field that path selects if exactly one variable has it.
-func messageField(s *fix.Site, path func(catalog.MessageType) string) (field fix.Operand, ok bool) {
+func messageField(s *edit.Site, path func(catalog.MessageType) string) (field facts.Operand, ok bool) {
 	count := 0
 	for _, v := range s.Vars(s.Around[0].Pos()) {
-		entry, _ := s.MessageType(v.Type())
-		if x, ok := s.Select(v, path(entry)); ok {
+		entry, _ := facts.MessageType(s.Package, v.Type())
+		if x, ok := facts.Select(s.Package, v, path(entry)); ok {
 			field, count = x, count+1
 		}
 	}
@@ -149,11 +151,11 @@ func messageField(s *fix.Site, path func(catalog.MessageType) string) (field fix
 
 // fixArrival stores the declared time of the event instead of the current time, and
 // compares it with the stored one unless the statement does so already.
-func fixArrival(site *fix.Site, o *finding.Overwrite) []finding.Fix {
+func fixArrival(site *edit.Site, o *finding.Overwrite) []finding.Fix {
 	const next = "store the event's own time from the message"
 	at, ok := messageField(site, func(m catalog.MessageType) string { return m.Time })
-	if !ok || !fix.IsTime(at.Type) {
-		return site.RequireField("no single message with a declared time.Time of its event is in scope", site.MessageCandidate(fix.MessageTime), fix.MessageTime)
+	if !ok || !edit.IsTime(at.Type) {
+		return facts.RequireField(site, "no single message with a declared time.Time of its event is in scope", facts.MessageCandidate(site, facts.MessageTime), facts.MessageTime)
 	}
 	sql := literalSetting(site, o.Column)
 	switch {
@@ -171,7 +173,7 @@ func fixArrival(site *fix.Site, o *finding.Overwrite) []finding.Fix {
 			return declined
 		}
 	}
-	return fix.Assuming(sql.offer("store the time of the event"),
+	return edit.Assuming(sql.offer("store the time of the event"),
 		at.Text+" is always set, and the arrival times already in "+o.Column+" are older than any event still to be handled")
 }
 
@@ -196,7 +198,7 @@ func (s *sqlLiteral) replaceClock(column, value string) bool {
 		if now == nil {
 			return false
 		}
-		arg.text = s.site.Rewritten(arg.expr, func(e *fix.Edits) { e.Replace(now, value) })
+		arg.text = s.site.Rewritten(arg.expr, func(e *edit.Edits) { e.Replace(now, value) })
 	}
 	placeholder := s.nextPlaceholder()
 	if text := sqltext.ReplaceClock(s.text, column, placeholder); placeholder != "" && placeholder != "?" && text != s.text {
@@ -208,8 +210,8 @@ func (s *sqlLiteral) replaceClock(column, value string) bool {
 }
 
 // clockCall returns the call of time.Now in x, or nil.
-func clockCall(s *fix.Site, x ast.Expr) *ast.CallExpr {
-	for call := range fix.All[*ast.CallExpr](x) {
+func clockCall(s *edit.Site, x ast.Expr) *ast.CallExpr {
+	for call := range edit.All[*ast.CallExpr](x) {
 		if fn, ok := typeutil.Callee(s.Info, call).(*types.Func); ok && fn.FullName() == "time.Now" {
 			return call
 		}

@@ -10,13 +10,16 @@ import (
 	"strings"
 
 	"github.com/deliverylint/deliverylint/internal/fix"
+	"github.com/deliverylint/deliverylint/internal/fix/edit"
+	"github.com/deliverylint/deliverylint/internal/fix/facts"
+	"github.com/deliverylint/deliverylint/internal/fix/rewrite"
 	"github.com/deliverylint/deliverylint/internal/know/sqltext"
 	"github.com/deliverylint/deliverylint/internal/result/category"
 	"github.com/deliverylint/deliverylint/internal/result/finding"
 )
 
 // Fix repairs the code's own claim or record if it can, and otherwise adds a claim in the inbox.
-func Fix(p *fix.Package, f *finding.Finding) []finding.Fix {
+func Fix(p *edit.Package, f *finding.Finding) []finding.Fix {
 	own := fixOwnTable(p, f)
 	if len(fix.Offered(own)) > 0 {
 		return own
@@ -37,7 +40,7 @@ func Fix(p *fix.Package, f *finding.Finding) []finding.Fix {
 
 // fixOwnClaim checks the result of a claim that is ignored, or moves a claim into the
 // transaction that follows it.
-func fixOwnClaim(p *fix.Package, f *finding.Finding) []finding.Fix {
+func fixOwnClaim(p *edit.Package, f *finding.Finding) []finding.Fix {
 	if len(f.Flow) > 0 && f.Flow[0].Pos != f.Pos {
 		return fix.Decline("only a unique key keeps two messages from inserting the same row",
 			"remove the existing duplicates, add the key, and insert with ON CONFLICT DO NOTHING; RETURNING yields no row after a conflict, so read the existing row if the code needs it")
@@ -64,7 +67,7 @@ func fixOwnClaim(p *fix.Package, f *finding.Finding) []finding.Fix {
 }
 
 // insertOf returns the INSERT that a call runs, or nil, and its arguments.
-func insertOf(s *fix.Site) (*sqltext.Statement, []ast.Expr) {
+func insertOf(s *edit.Site) (*sqltext.Statement, []ast.Expr) {
 	for i, arg := range s.Call.Args {
 		if v := s.Info.Types[arg].Value; v != nil && v.Kind() == constant.String {
 			if all := sqltext.ParseText(constant.StringVal(v)); len(all) == 1 && all[0].Verb == sqltext.VerbInsert {
@@ -77,8 +80,8 @@ func insertOf(s *fix.Site) (*sqltext.Statement, []ast.Expr) {
 
 // sharesKey reports whether another statement claims the same constants and message
 // fields in the same table. Only one of the two would then handle a message.
-func sharesKey(claim *fix.Site, insert *sqltext.Statement, keys []ast.Expr) bool {
-	return slices.ContainsFunc(claim.Program.Writes(insert.Table), func(w fix.Write) bool {
+func sharesKey(claim *edit.Site, insert *sqltext.Statement, keys []ast.Expr) bool {
+	return slices.ContainsFunc(facts.Of(claim.Package).Writes(insert.Table), func(w facts.Write) bool {
 		if !slices.Equal(w.Set, insert.Set) {
 			return false
 		}
@@ -99,15 +102,15 @@ func sharesKey(claim *fix.Site, insert *sqltext.Statement, keys []ast.Expr) bool
 }
 
 // fixIgnored returns early if the claim inserts no row.
-func fixIgnored(claim *fix.Site, insert *sqltext.Statement, keys []ast.Expr) []finding.Fix {
+func fixIgnored(claim *edit.Site, insert *sqltext.Statement, keys []ast.Expr) []finding.Fix {
 	_, sel := claim.Method(claim.Call)
-	failure := claim.PlainCheck()
+	failure := facts.PlainCheck(claim)
 	discardsResult := func(made *ast.AssignStmt) bool { return len(made.Lhs) == 2 && claim.Source(made.Lhs[0]) == "_" }
 	onlyReturns := failure != nil && failure.Returns() && claim.LogsOrExits(failure.OnError.List)
 	if sel == nil || !onlyReturns || !discardsResult(failure.Made) {
 		return fix.Decline("the claim is not followed by a simple error check that returns", "")
 	}
-	tx := fix.Root(sel.X)
+	tx := edit.Root(sel.X)
 	if tx == nil || !isTx(claim.Info.TypeOf(sel.X)) || usedBefore(claim, tx) {
 		return fix.Decline("the claim is not the first statement of a transaction", "")
 	}
@@ -117,9 +120,9 @@ func fixIgnored(claim *fix.Site, insert *sqltext.Statement, keys []ast.Expr) []f
 	var message types.Type
 	hasID := ""
 	for _, key := range keys {
-		if field, ok := key.(*ast.SelectorExpr); ok && fix.Plain(field) {
-			entry, _ := claim.MessageType(claim.Info.TypeOf(field.X))
-			message = claim.Info.TypeOf(fix.Root(field))
+		if field, ok := key.(*ast.SelectorExpr); ok && edit.Plain(field) {
+			entry, _ := facts.MessageType(claim.Package, claim.Info.TypeOf(field.X))
+			message = claim.Info.TypeOf(edit.Root(field))
 			// Messages without an ID are not duplicates of each other.
 			if (len(keys) == 1 || slices.Contains(entry.ID, field.Sel.Name)) && types.Identical(claim.Info.TypeOf(key).Underlying(), types.Typ[types.String]) {
 				hasID = " && " + claim.Source(key) + ` != ""`
@@ -127,7 +130,7 @@ func fixIgnored(claim *fix.Site, insert *sqltext.Statement, keys []ast.Expr) []f
 		}
 	}
 	rest := slices.DeleteFunc(claim.Behind(), func(s ast.Stmt) bool { return s == failure.If })
-	ret, declined := claim.SkipDuplicate(rest, message)
+	ret, declined := rewrite.SkipDuplicate(claim, rest, message)
 	if declined != nil {
 		return declined
 	}
@@ -143,7 +146,7 @@ func fixIgnored(claim *fix.Site, insert *sqltext.Statement, keys []ast.Expr) []f
 	case failure.Made.Tok == token.DEFINE:
 		e.InsertAfter(failure.If, answer)
 	case err != nil && err.Parent() == claim.Types.Scope().Innermost(failure.Made.Pos()):
-		e.Replace(fix.Span{From: failure.Made.TokPos, To: failure.Made.TokPos + 1}, ":=")
+		e.Replace(edit.Span{From: failure.Made.TokPos, To: failure.Made.TokPos + 1}, ":=")
 		e.InsertAfter(failure.If, answer)
 	default:
 		return nil
@@ -153,7 +156,7 @@ func fixIgnored(claim *fix.Site, insert *sqltext.Statement, keys []ast.Expr) []f
 
 // duplicateCheck returns a name for the claim's result and the code that runs
 // onDuplicate if the claim inserted no row. The text hasID extends that condition.
-func duplicateCheck(claim *fix.Site, failure *fix.Handling, hasID, onDuplicate string) (name, check string) {
+func duplicateCheck(claim *edit.Site, failure *facts.Handling, hasID, onDuplicate string) (name, check string) {
 	results, ok := claim.Info.TypeOf(claim.Call).(*types.Tuple)
 	if !ok || results.Len() != 2 {
 		return "", ""
@@ -164,27 +167,27 @@ func duplicateCheck(claim *fix.Site, failure *fix.Handling, hasID, onDuplicate s
 		return "", ""
 	}
 	if rows.Signature().Results().Len() == 1 {
-		return "tag", "if tag.RowsAffected() == 0" + hasID + " " + fix.Braced(onDuplicate)
+		return "tag", "if tag.RowsAffected() == 0" + hasID + " " + edit.Braced(onDuplicate)
 	}
 	err, onError := claim.Source(failure.Err), claim.Unindented(failure.If.Body.List...)
-	return "res", "if n, " + err + " := res.RowsAffected(); " + err + " != nil " + fix.Braced(onError) + " else if n == 0" + hasID + " " + fix.Braced(onDuplicate)
+	return "res", "if n, " + err + " := res.RowsAffected(); " + err + " != nil " + edit.Braced(onError) + " else if n == 0" + hasID + " " + edit.Braced(onDuplicate)
 }
 
 // isTx reports whether the name of t suggests a transaction.
 func isTx(t types.Type) bool {
-	n := fix.NameOf(t)
+	n := edit.NameOf(t)
 	return n != nil && strings.HasSuffix(n.Name(), "Tx")
 }
 
 // usedBefore reports whether tx is used before the claim, other than by a deferred rollback.
-func usedBefore(claim *fix.Site, tx *ast.Ident) bool {
+func usedBefore(claim *edit.Site, tx *ast.Ident) bool {
 	return slices.ContainsFunc(claim.Body().List, func(s ast.Stmt) bool {
-		return s.End() <= claim.Call.Pos() && !fix.Is[*ast.DeferStmt](s) && claim.UsedBehind(s, claim.Info.ObjectOf(tx), s.Pos())
+		return s.End() <= claim.Call.Pos() && !edit.Is[*ast.DeferStmt](s) && claim.UsedBehind(s, claim.Info.ObjectOf(tx), s.Pos())
 	})
 }
 
 // fixMark moves the claim to the start of the transaction.
-func fixMark(claim, act *fix.Site) []finding.Fix {
+func fixMark(claim, act *edit.Site) []finding.Fix {
 	notAdjacent := fix.Decline("the claim and its checks are not directly followed by the return of a transaction callback", "")
 	_, sel := claim.Method(claim.Call)
 	list, i := claim.Block()
@@ -204,10 +207,10 @@ func fixMark(claim, act *fix.Site) []finding.Fix {
 	if declined != nil {
 		return declined
 	}
-	moved := claim.Rewritten(fix.Span{From: list[i].Pos(), To: list[len(list)-2].End()}, func(e *fix.Edits) { e.Replace(sel.X, tx) })
-	inner := claim.Rewritten(run.Body, func(e *fix.Edits) {
+	moved := claim.Rewritten(edit.Span{From: list[i].Pos(), To: list[len(list)-2].End()}, func(e *edit.Edits) { e.Replace(sel.X, tx) })
+	inner := claim.Rewritten(run.Body, func(e *edit.Edits) {
 		text := "\n\t" + strings.ReplaceAll(moved, "\n", "\n\t")
-		first, last := run.Body.List[0], fix.Final(run.Body.List)
+		first, last := run.Body.List[0], edit.Final(run.Body.List)
 		space := claim.Line(list[i].Pos())
 		ownLine := strings.TrimSpace(claim.Line(first.Pos())) == ""
 		if ownLine {
@@ -228,12 +231,12 @@ func fixMark(claim, act *fix.Site) []finding.Fix {
 		e.Remove(s)
 	}
 	e.Replace(run.Body, trimOneLine(inner))
-	return fix.Assuming(e.Safe("claim the message in the transaction of its effect"), assumptions...)
+	return edit.Assuming(e.Safe("claim the message in the transaction of its effect"), assumptions...)
 }
 
 // reuseVariables turns := into = where a statement of body declares only variables
 // that the moved claim now declares.
-func reuseVariables(e *fix.Edits, s *fix.Site, claim ast.Stmt, body *ast.BlockStmt) {
+func reuseVariables(e *edit.Edits, s *edit.Site, claim ast.Stmt, body *ast.BlockStmt) {
 	moved, ok := claim.(*ast.AssignStmt)
 	if !ok || moved.Tok != token.DEFINE {
 		return
@@ -250,20 +253,20 @@ func reuseVariables(e *fix.Edits, s *fix.Site, claim ast.Stmt, body *ast.BlockSt
 
 // checkMove returns the assumptions under which a claim through pool can move into
 // the callback run, which is an argument of the call that ret returns.
-func checkMove(claim *fix.Site, pool ast.Expr, ret *ast.ReturnStmt, run *ast.FuncLit) (assumptions []string, declined []finding.Fix) {
+func checkMove(claim *edit.Site, pool ast.Expr, ret *ast.ReturnStmt, run *ast.FuncLit) (assumptions []string, declined []finding.Fix) {
 	runner := ast.Unparen(ret.Results[0]).(*ast.CallExpr)
-	if claim.EffectsOf(fix.Span{From: claim.Call.End(), To: ret.Pos()}) != 0 {
+	if facts.EffectsOf(claim.Package, edit.Span{From: claim.Call.End(), To: ret.Pos()}) != 0 {
 		return nil, fix.Decline("the checks of the claim have effects that must stay outside the transaction", "")
 	}
 	samePool := false
-	for x := range fix.All[ast.Expr](runner) {
-		if !fix.Encloses(run, x) && claim.Info.Types[x].IsValue() && types.Identical(claim.Info.TypeOf(x), claim.Info.TypeOf(pool)) {
+	for x := range edit.All[ast.Expr](runner) {
+		if !edit.Encloses(run, x) && claim.Info.Types[x].IsValue() && types.Identical(claim.Info.TypeOf(x), claim.Info.TypeOf(pool)) {
 			if samePool = claim.Source(x) == claim.Source(pool); !samePool {
 				return nil, fix.Decline("the claim uses "+types.ExprString(pool)+" but the transaction uses "+types.ExprString(x), "keep the claims in the database of the effect")
 			}
 		}
 	}
-	if !samePool || !claim.EffectsOf(runner).Any(fix.Transacts) {
+	if !samePool || !facts.EffectsOf(claim.Package, runner).Any(facts.Transacts) {
 		assumptions = append(assumptions, claim.CalleeName(runner)+" runs a transaction in the database of "+types.ExprString(pool))
 	}
 	more, declined := checkRetries(claim)
@@ -271,8 +274,8 @@ func checkMove(claim *fix.Site, pool ast.Expr, ret *ast.ReturnStmt, run *ast.Fun
 		return nil, declined
 	}
 	assumptions = append(assumptions, more...)
-	switch effects := claim.EffectsOf(runner); {
-	case effects.Any(fix.Publishes | fix.CallsOut | fix.PartialDelta):
+	switch effects := facts.EffectsOf(claim.Package, runner); {
+	case effects.Any(facts.Publishes | facts.CallsOut | facts.PartialDelta):
 		return nil, fix.Decline("the transaction has effects that a rollback does not undo, and each redelivery would repeat them", "store them in an outbox first")
 	case !onlyTxCalls(claim, run):
 		assumptions = append(assumptions, "a rollback undoes everything that the callback does")
@@ -282,10 +285,10 @@ func checkMove(claim *fix.Site, pool ast.Expr, ret *ast.ReturnStmt, run *ast.Fun
 
 // checkRetries examines the consumer of an early claim. That claim ends the retries of a
 // failed message; once it is rolled back, only the consumer's own policy does.
-func checkRetries(claim *fix.Site) (assumptions []string, declined []finding.Fix) {
-	callers := claim.Callers()
+func checkRetries(claim *edit.Site) (assumptions []string, declined []finding.Fix) {
+	callers := facts.CallersOf(claim)
 	for _, h := range callers.Handlers {
-		if h.Redelivery == fix.Immediate {
+		if h.Redelivery == facts.Immediate {
 			return nil, fix.Decline("the handler in "+h.Name+" requeues failures without delay, so a message that always fails would loop once its claim is rolled back",
 				"delay and limit redeliveries, then move the claim into the transaction")
 		}
@@ -298,7 +301,7 @@ func checkRetries(claim *fix.Site) (assumptions []string, declined []finding.Fix
 
 // onlyTxCalls reports whether a callback only logs, builds errors, and calls methods
 // of its transaction.
-func onlyTxCalls(s *fix.Site, run *ast.FuncLit) bool {
+func onlyTxCalls(s *edit.Site, run *ast.FuncLit) bool {
 	only := true
 	ast.Inspect(run.Body, func(n ast.Node) bool {
 		switch n := n.(type) {
@@ -327,7 +330,7 @@ func trimOneLine(body string) string {
 
 // transaction returns the callback that x runs in a transaction, and the name of its
 // transaction parameter.
-func transaction(f *fix.Site, x ast.Expr) (*ast.FuncLit, string) {
+func transaction(f *edit.Site, x ast.Expr) (*ast.FuncLit, string) {
 	call, ok := ast.Unparen(x).(*ast.CallExpr)
 	if !ok {
 		return nil, ""
@@ -347,7 +350,7 @@ func transaction(f *fix.Site, x ast.Expr) (*ast.FuncLit, string) {
 }
 
 // onlyChecks reports whether statements do nothing but return.
-func onlyChecks(f *fix.Site, list []ast.Stmt) bool {
+func onlyChecks(f *edit.Site, list []ast.Stmt) bool {
 	for _, s := range list {
 		check, ok := s.(*ast.IfStmt)
 		if !ok || check.Else != nil || len(check.Body.List) == 0 {

@@ -8,6 +8,8 @@ import (
 
 	"github.com/deliverylint/deliverylint/internal/fix"
 	"github.com/deliverylint/deliverylint/internal/fix/claim"
+	"github.com/deliverylint/deliverylint/internal/fix/edit"
+	"github.com/deliverylint/deliverylint/internal/fix/facts"
 	"github.com/deliverylint/deliverylint/internal/know/sqltext"
 	"github.com/deliverylint/deliverylint/internal/result/finding"
 )
@@ -16,7 +18,7 @@ import (
 // claims the message in the inbox. The existing check stays, because only it knows the
 // messages that were handled before the fix. A cache stays outside the transaction.
 // If the module's own record and transaction helper suffice, it adds no claim.
-func fixWithInbox(p *fix.Package, f *finding.Finding) []finding.Fix {
+func fixWithInbox(p *edit.Package, f *finding.Finding) []finding.Fix {
 	d := f.Check
 	switch {
 	case d.UnseenEffect:
@@ -35,7 +37,7 @@ func fixWithInbox(p *fix.Package, f *finding.Finding) []finding.Fix {
 	switch {
 	case write == nil:
 		return fix.Decline("the function of the check does not reach the effect and the record through one call each", "")
-	case d.Record == finding.Outcome && write.EffectsOf(fix.Span{From: steps[0].Pos(), To: write.Call.End()}).Any(fix.CallsOut):
+	case d.Record == finding.Outcome && facts.EffectsOf(write.Package, edit.Span{From: steps[0].Pos(), To: write.Call.End()}).Any(facts.CallsOut):
 		return fix.Decline("the status also keeps a call to another service from repeating, which a rollback would allow", "give that call an idempotency key, and let the status expire")
 	case d.Record == finding.CacheEntry:
 		r.Exclude = steps
@@ -47,7 +49,7 @@ func fixWithInbox(p *fix.Package, f *finding.Finding) []finding.Fix {
 		assumptions = append(assumptions, "two different messages never pass the check for the same row at once")
 	}
 	if d.MarksFirst {
-		for _, w := range p.Program.Writes(d.Table) {
+		for _, w := range facts.Of(p).Writes(d.Table) {
 			if w.Verb == sqltext.VerbDelete {
 				r.Releases = append(r.Releases, w.Pos)
 			}
@@ -63,13 +65,13 @@ func fixWithInbox(p *fix.Package, f *finding.Finding) []finding.Fix {
 			return fixes
 		}
 	}
-	return fix.Assuming(claim.Fix(r), assumptions...)
+	return edit.Assuming(claim.Fix(r), assumptions...)
 }
 
 // rejectsDuplicates reports whether each insert into a table fails if its n arguments were stored
 // before. Of two concurrent deliveries that pass the check, the second then rolls back.
-func rejectsDuplicates(p *fix.Package, name string, n int) bool {
-	table, inserts := p.Program.Table(name), p.Program.Writes(name)
+func rejectsDuplicates(p *edit.Package, name string, n int) bool {
+	table, inserts := facts.Of(p).Table(name), facts.Of(p).Writes(name)
 	if table == nil || len(table.Predicates) > 0 {
 		return false
 	}
@@ -92,7 +94,7 @@ func rejectsDuplicates(p *fix.Package, name string, n int) bool {
 
 // callsBesideCheck returns the call in the check's function that leads to the effect, or
 // nil. The steps are the check and the code there that leads to the record.
-func callsBesideCheck(p *fix.Package, f *finding.Finding) (write *fix.Site, steps []ast.Node) {
+func callsBesideCheck(p *edit.Package, f *finding.Finding) (write *edit.Site, steps []ast.Node) {
 	var fn ast.Node
 	flow := slices.Clone(f.Flow)
 	if len(flow) > 1 && !slices.ContainsFunc(flow, func(step finding.Step) bool { return step.Pos == f.Check.Effect }) {
@@ -116,7 +118,7 @@ func callsBesideCheck(p *fix.Package, f *finding.Finding) (write *fix.Site, step
 }
 
 // callIn returns s if it is in fn, or else the only call in fn that leads to it, or nil.
-func callIn(fn ast.Node, s *fix.Site, seen map[*ast.CallExpr]bool) *fix.Site {
+func callIn(fn ast.Node, s *edit.Site, seen map[*ast.CallExpr]bool) *edit.Site {
 	switch {
 	case s == nil || s.Function() == fn:
 		return s
@@ -124,8 +126,8 @@ func callIn(fn ast.Node, s *fix.Site, seen map[*ast.CallExpr]bool) *fix.Site {
 		return nil
 	}
 	seen[s.Call] = true
-	var found *fix.Site
-	callers, _ := s.HandlerCalls()
+	var found *edit.Site
+	callers, _ := facts.HandlerCalls(s)
 	for _, caller := range callers {
 		call := callIn(fn, caller, seen)
 		if call != nil && found != nil && call.Call != found.Call {
@@ -139,23 +141,23 @@ func callIn(fn ast.Node, s *fix.Site, seen map[*ast.CallExpr]bool) *fix.Site {
 // permanentKey returns the arguments of the check if the code already skips every later
 // message that has the same ones: success always inserts the record, and nothing
 // changes or deletes it. Otherwise it returns nil.
-func permanentKey(s *fix.Site, d *finding.DuplicateCheck, steps []ast.Node) []ast.Expr {
+func permanentKey(s *edit.Site, d *finding.DuplicateCheck, steps []ast.Node) []ast.Expr {
 	check, record := steps[0], steps[len(steps)-1]
-	changesRecords := func(w fix.Write) bool { return w.Verb != sqltext.VerbInsert || len(w.ConflictSet) > 0 }
+	changesRecords := func(w facts.Write) bool { return w.Verb != sqltext.VerbInsert || len(w.ConflictSet) > 0 }
 	switch {
 	case d.Table == "":
 		return nil
 	case check == record && !d.MarksFirst, record == ast.Node(s.Call): // no step of its own records the message
 		return nil
-	case !alwaysRecords(s, check, record), slices.ContainsFunc(s.Program.Writes(d.Table), changesRecords):
+	case !alwaysRecords(s, check, record), slices.ContainsFunc(facts.Of(s.Package).Writes(d.Table), changesRecords):
 		return nil
 	}
 	var key []ast.Expr
-	for call := range fix.All[*ast.CallExpr](check) {
+	for call := range edit.All[*ast.CallExpr](check) {
 		for _, arg := range call.Args {
 			address, _ := arg.(*ast.UnaryExpr)
 			isScanTarget := address != nil && address.Op == token.AND && s.CalleeName(call) == "Scan"
-			if tv := s.Info.Types[arg]; tv.Value == nil && !fix.IsContext(tv.Type) && !isScanTarget {
+			if tv := s.Info.Types[arg]; tv.Value == nil && !edit.IsContext(tv.Type) && !isScanTarget {
 				key = append(key, arg)
 			}
 		}
@@ -165,14 +167,14 @@ func permanentKey(s *fix.Site, d *finding.DuplicateCheck, steps []ast.Node) []as
 
 // alwaysRecords reports whether the check and the record are unconditional, and only
 // failures and one branch for duplicates return between them.
-func alwaysRecords(s *fix.Site, check, record ast.Node) bool {
+func alwaysRecords(s *edit.Site, check, record ast.Node) bool {
 	exits := 0
 	for _, stmt := range s.Body().List {
-		if fix.Contains(stmt, func(b *ast.BlockStmt) bool { return fix.Encloses(b, check) || fix.Encloses(b, record) }) {
+		if edit.Contains(stmt, func(b *ast.BlockStmt) bool { return edit.Encloses(b, check) || edit.Encloses(b, record) }) {
 			return false
 		}
 		if stmt.End() > check.Pos() && stmt.End() < record.Pos() {
-			exits += s.SuccessfulReturns(stmt)
+			exits += facts.SuccessfulReturns(s, stmt)
 		}
 	}
 	return exits <= 1

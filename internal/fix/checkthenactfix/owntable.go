@@ -8,7 +8,10 @@ import (
 	"slices"
 
 	"github.com/deliverylint/deliverylint/internal/fix"
+	"github.com/deliverylint/deliverylint/internal/fix/edit"
+	"github.com/deliverylint/deliverylint/internal/fix/facts"
 	"github.com/deliverylint/deliverylint/internal/fix/plaintx"
+	"github.com/deliverylint/deliverylint/internal/fix/rewrite"
 	"github.com/deliverylint/deliverylint/internal/result/category"
 	"github.com/deliverylint/deliverylint/internal/result/finding"
 )
@@ -29,7 +32,7 @@ const (
 )
 
 // fixOwnTable returns nil unless the function of the finding runs the record's statement itself.
-func fixOwnTable(p *fix.Package, f *finding.Finding) []finding.Fix {
+func fixOwnTable(p *edit.Package, f *finding.Finding) []finding.Fix {
 	if len(f.Flow) < 2 || f.Category == category.ClaimIgnored {
 		return nil
 	}
@@ -63,16 +66,16 @@ func (r *record) findTx(list []ast.Stmt) (tx *ownTx, ok bool) {
 	tx = new(ownTx)
 	var begins int
 	for _, stmt := range list {
-		for _, c := range r.OuterCalls(stmt, fix.Transacts) {
+		for _, c := range facts.OuterCalls(r.File, stmt, facts.Transacts) {
 			pool := plaintx.PoolOf(c.Call)
-			switch h := c.Handling(); {
+			switch h := facts.HandlingOf(c); {
 			case pool == nil:
 				return nil, false
-			case fix.Is[*ast.DeferStmt](stmt):
+			case edit.Is[*ast.DeferStmt](stmt):
 				tx.rollback = stmt
-			case fix.Mentions(c.Call, "Commit") && h != nil && h.Stmt == stmt && tx.commit == nil:
-				tx.commit, tx.name = fix.Final(h.Stmts()), r.Source(pool)
-			case fix.Is[*ast.AssignStmt](stmt) && r.sharesPool(c):
+			case edit.Mentions(c.Call, "Commit") && h != nil && h.Stmt == stmt && tx.commit == nil:
+				tx.commit, tx.name = edit.Final(h.Stmts()), r.Source(pool)
+			case edit.Is[*ast.AssignStmt](stmt) && r.sharesPool(c):
 				begins++
 			default:
 				return nil, false
@@ -86,10 +89,10 @@ func (r *record) findTx(list []ast.Stmt) (tx *ownTx, ok bool) {
 }
 
 // sharesPool reports whether begin uses the pool of the record, or begins the record's transaction.
-func (r *record) sharesPool(begin *fix.Site) bool {
+func (r *record) sharesPool(begin *edit.Site) bool {
 	own := plaintx.PoolOf(r.Call)
 	list, i := begin.Block()
-	isItsTx := r.Var(own) != nil && fix.Declares(list[i], r.Var(own))
+	isItsTx := r.Var(own) != nil && edit.Declares(list[i], r.Var(own))
 	return isItsTx || r.Source(plaintx.PoolOf(begin.Call)) == r.Source(own)
 }
 
@@ -97,7 +100,7 @@ func (r *record) sharesPool(begin *fix.Site) bool {
 func (r *record) joinWork() []finding.Fix {
 	list, i := r.Block()
 	tx, ok := r.findTx(list)
-	if !r.ignoresDuplicates() || !ok || r.use.Made == nil || fix.AllBlank(r.use.Made.Lhs[0]) {
+	if !r.ignoresDuplicates() || !ok || r.use.Made == nil || edit.AllBlank(r.use.Made.Lhs[0]) {
 		return nil
 	}
 	assumptions, declined := checkRetries(r.Site)
@@ -108,7 +111,7 @@ func (r *record) joinWork() []finding.Fix {
 	e := change.In(r.File)
 	last := i
 	for j := i + 1; j < len(list); j++ {
-		if r.EffectsOf(list[j]).Any(fix.WritesStore | fix.Publishes | fix.CallsOut) {
+		if facts.EffectsOf(r.Package, list[j]).Any(facts.WritesStore | facts.Publishes | facts.CallsOut) {
 			last = j
 		}
 	}
@@ -119,12 +122,12 @@ func (r *record) joinWork() []finding.Fix {
 		e.Replace(plaintx.PoolOf(r.Call), tx.name)
 		return change.Unsafe("record the message in the transaction that is open here", append(assumptions, "a message for which the transaction is not committed may be handled again")...)
 	}
-	if writes := r.OuterCalls(list[last], fix.WritesStore); len(writes) > 0 && writes[len(writes)-1].Handling() != nil {
-		last = max(last, fix.IndexOf(list, fix.Final(writes[len(writes)-1].Handling().Stmts())))
+	if writes := facts.OuterCalls(r.File, list[last], facts.WritesStore); len(writes) > 0 && facts.HandlingOf(writes[len(writes)-1]) != nil {
+		last = max(last, edit.IndexOf(list, edit.Final(facts.HandlingOf(writes[len(writes)-1]).Stmts())))
 	}
 	// The branch for a duplicate has nothing to keep, since no row was inserted.
 	skip := slices.Clone(r.use.Stmts())
-	next := fix.IndexOf(list, fix.Final(skip)) + 1
+	next := edit.IndexOf(list, edit.Final(skip)) + 1
 	for ; next < last && r.testsCount(list, next); next++ {
 		skip = append(skip, list[next])
 	}
@@ -132,7 +135,7 @@ func (r *record) joinWork() []finding.Fix {
 	if err != nil {
 		return fix.Decline(err.Error(), moveByHand)
 	}
-	exit := r.ExitAt(list[i].Pos(), append([]*fix.Handling{r.use}, newTx.Writes...)...)
+	exit := rewrite.ExitAt(r.Site, list[i].Pos(), append([]*facts.Handling{r.use}, newTx.Writes...)...)
 	if exit == nil || len(newTx.Writes) == 0 || r.skipsSuccessfully(list[next:last+1]) {
 		return nil
 	}
@@ -142,26 +145,26 @@ func (r *record) joinWork() []finding.Fix {
 	}
 	e.InsertBefore(list[i], begin)
 	e.Replace(plaintx.PoolOf(r.Call), newTx.Name)
-	e.InsertAfter(list[last], "if err := "+newTx.Commit()+"; err != nil "+fix.Braced(exit.Text(e, "err", "commit transaction")))
+	e.InsertAfter(list[last], "if err := "+newTx.Commit()+"; err != nil "+edit.Braced(exit.Text(e, "err", "commit transaction")))
 	return change.Unsafe("record the message in the transaction of its work", assumptions...)
 }
 
 // testsCount reports whether list[i] reads a row count, or tests what such a statement has just declared.
 func (r *record) testsCount(list []ast.Stmt, i int) bool {
-	if r.EffectsOf(list[i]).Any(fix.ReadsStore | fix.WritesStore | fix.Publishes | fix.CallsOut) {
+	if facts.EffectsOf(r.Package, list[i]).Any(facts.ReadsStore | facts.WritesStore | facts.Publishes | facts.CallsOut) {
 		return false
 	}
 	test, isTest := list[i].(*ast.IfStmt)
 	isCount := func(v *types.Var) bool {
-		return slices.ContainsFunc(list[max(i-2, 0):i], func(stmt ast.Stmt) bool { return fix.Mentions(stmt, "RowsAffected") && fix.Mentions(stmt, v.Name()) })
+		return slices.ContainsFunc(list[max(i-2, 0):i], func(stmt ast.Stmt) bool { return edit.Mentions(stmt, "RowsAffected") && edit.Mentions(stmt, v.Name()) })
 	}
-	return fix.Mentions(list[i], "RowsAffected") || isTest && r.UsesVar(test.Cond, isCount)
+	return edit.Mentions(list[i], "RowsAffected") || isTest && r.UsesVar(test.Cond, isCount)
 }
 
 // skipsSuccessfully reports whether the statements can return other than after an error, which
 // would roll back a record that stays today.
 func (r *record) skipsSuccessfully(list []ast.Stmt) bool {
-	return fix.Contains(&ast.BlockStmt{List: list}, func(ret *ast.ReturnStmt) bool {
+	return edit.Contains(&ast.BlockStmt{List: list}, func(ret *ast.ReturnStmt) bool {
 		test, ok := r.Enclosing(ret).Around[2].(*ast.IfStmt)
 		return !ok || !r.MentionsError(test.Cond)
 	})
@@ -170,8 +173,8 @@ func (r *record) skipsSuccessfully(list []ast.Stmt) bool {
 // usesOtherStore reports whether the statements have effects that a rollback of tx does not undo.
 func (r *record) usesOtherStore(list []ast.Stmt, tx string) bool {
 	return slices.ContainsFunc(list, func(stmt ast.Stmt) bool {
-		return slices.ContainsFunc(r.OuterCalls(stmt, fix.WritesStore|fix.Publishes|fix.CallsOut), func(c *fix.Site) bool {
-			return c.Call != r.Call && (c.EffectsOf(c.Call).Any(fix.Publishes|fix.CallsOut) || !fix.Mentions(c.Call, tx))
+		return slices.ContainsFunc(facts.OuterCalls(r.File, stmt, facts.WritesStore|facts.Publishes|facts.CallsOut), func(c *edit.Site) bool {
+			return c.Call != r.Call && (facts.EffectsOf(c.Package, c.Call).Any(facts.Publishes|facts.CallsOut) || !edit.Mentions(c.Call, tx))
 		})
 	})
 }
@@ -181,7 +184,7 @@ func (r *record) moveFirst(c *check, dropsCheck bool) []finding.Fix {
 	list, at := r.Block()
 	after := slices.Index(list, ast.Stmt(c.duplicate)) + 1
 	tx, ok := r.findTx(list)
-	usesResult := r.use.Made != nil && !r.IsGormResult() && !fix.AllBlank(r.use.Made.Lhs[0])
+	usesResult := r.use.Made != nil && !facts.IsGormResult(r.Site) && !edit.AllBlank(r.use.Made.Lhs[0])
 	followsCheck := 0 < after && after <= at
 	if !followsCheck || !ok || r.use.Distant || usesResult {
 		return nil
@@ -219,7 +222,7 @@ func (r *record) moveFirst(c *check, dropsCheck bool) []finding.Fix {
 type mover struct {
 	*record
 	check *check
-	edits *fix.Edits
+	edits *edit.Edits
 	// removed are the statements that the fix deletes.
 	removed    []ast.Stmt
 	dropsCheck bool
@@ -231,7 +234,7 @@ func (m *mover) intoOwnTx(tx *ownTx, rest []ast.Stmt) error {
 	switch {
 	case begun < 0:
 		return errors.New("the transaction begins before the check")
-	case m.EffectsOf(fix.SpanOf(rest[:begun+1])).Any(fix.WritesStore | fix.Publishes | fix.CallsOut),
+	case facts.EffectsOf(m.Package, edit.SpanOf(rest[:begun+1])).Any(facts.WritesStore | facts.Publishes | facts.CallsOut),
 		m.usesOtherStore(rest[begun+1:max(committed, recorded)], tx.name):
 		return errors.New("a part of the work is outside the transaction")
 	case recorded > committed && slices.ContainsFunc(rest[committed+1:recorded], hasExit):
@@ -250,7 +253,7 @@ func (m *mover) intoOwnTx(tx *ownTx, rest []ast.Stmt) error {
 	return m.replaceRecord("")
 }
 
-func hasExit(stmt ast.Stmt) bool { return fix.Contains(stmt, fix.IsExit) }
+func hasExit(stmt ast.Stmt) bool { return edit.Contains(stmt, edit.IsExit) }
 
 // intoNewTx begins a transaction for the record and the work, and commits it where the record was.
 func (m *mover) intoNewTx(work []ast.Stmt) error {
@@ -274,34 +277,36 @@ func (m *mover) intoNewTx(work []ast.Stmt) error {
 		return err
 	}
 	if m.dropsCheck {
-		m.edits.Replace(fix.SpanOf(m.check.stmts), m.Indented(work[0], begin+"\n"+claim))
+		m.edits.Replace(edit.SpanOf(m.check.stmts), m.Indented(work[0], begin+"\n"+claim))
 	} else {
 		m.edits.InsertAfter(m.check.duplicate, begin+"\n"+claim)
 	}
 	if m.use.Return != nil && m.ReturnsError() {
 		return m.replaceRecord("return " + tx.Commit())
 	}
-	return m.replaceRecord("if err := " + tx.Commit() + "; err != nil " + fix.Braced(exit.Text(m.edits, "err", "commit transaction")))
+	return m.replaceRecord("if err := " + tx.Commit() + "; err != nil " + edit.Braced(exit.Text(m.edits, "err", "commit transaction")))
 }
 
 // exit returns how new code before a statement reports a failure.
-func (m *mover) exit(before ast.Stmt, others ...*fix.Handling) *fix.Exit {
-	return m.ExitAt(before.Pos(), append([]*fix.Handling{m.use, m.check.Handling()}, others...)...)
+func (m *mover) exit(before ast.Stmt, others ...*facts.Handling) *rewrite.Exit {
+	return rewrite.ExitAt(m.Site, before.Pos(), append([]*facts.Handling{m.use, facts.HandlingOf(m.check.Site)}, others...)...)
 }
 
 // claimText returns the record and the test of its row count, for a place before the statement next.
-func (m *mover) claimText(tx string, next ast.Stmt, others ...*fix.Handling) (string, error) {
-	between := fix.Span{From: next.Pos(), To: m.Call.Pos()}
+func (m *mover) claimText(tx string, next ast.Stmt, others ...*facts.Handling) (string, error) {
+	between := edit.Span{From: next.Pos(), To: m.Call.Pos()}
 	list, _ := m.Block()
-	skipped := slices.DeleteFunc(slices.Clone(list), func(stmt ast.Stmt) bool { return !fix.Encloses(between, stmt) })
+	skipped := slices.DeleteFunc(slices.Clone(list), func(stmt ast.Stmt) bool { return !edit.Encloses(between, stmt) })
 	for id, v := range m.VarsIn(m.Call) {
-		isHandle := id == fix.Root(plaintx.PoolOf(m.Call))
+		isHandle := id == edit.Root(plaintx.PoolOf(m.Call))
 		if !v.IsField() && !isHandle && (m.Object(id.Name, next.Pos()) != v || !m.Keeps(skipped, id)) {
 			return "", errors.New("the record stores " + id.Name + ", which the work produces")
 		}
 	}
 	exit := m.exit(next, others...)
-	if exit == nil || m.UsesVar(m.check.duplicate.Body, func(v *types.Var) bool { return fix.Declares(fix.SpanOf(m.check.stmts), v) && !fix.IsError(v.Type()) }) {
+	if exit == nil || m.UsesVar(m.check.duplicate.Body, func(v *types.Var) bool {
+		return edit.Declares(edit.SpanOf(m.check.stmts), v) && !edit.IsError(v.Type())
+	}) {
 		return "", errors.New("the function does not show how it reports a failure or skips a duplicate")
 	}
 	call, err := m.claim(m.edits, tx, m.check.key)
@@ -312,9 +317,9 @@ func (m *mover) claimText(tx string, next ast.Stmt, others ...*fix.Handling) (st
 	if duplicate == "return err" {
 		duplicate = "return nil"
 	}
-	failure := func(err string) string { return fix.Braced(exit.Text(m.edits, err, "record message")) }
-	if m.IsGormResult() {
-		return fmt.Sprintf("%s := %s\nif %[1]s.Error != nil %[3]s\nif %[1]s.RowsAffected == 0 %[4]s", res, call, failure(res+".Error"), fix.Braced(duplicate)), nil
+	failure := func(err string) string { return edit.Braced(exit.Text(m.edits, err, "record message")) }
+	if facts.IsGormResult(m.Site) {
+		return fmt.Sprintf("%s := %s\nif %[1]s.Error != nil %[3]s\nif %[1]s.RowsAffected == 0 %[4]s", res, call, failure(res+".Error"), edit.Braced(duplicate)), nil
 	}
 	text := fmt.Sprintf("%s, err := %s\nif err != nil %s\n", res, call, failure("err"))
 	count, _, _ := types.LookupFieldOrMethod(m.ResultsOf(m.Call).At(0).Type(), true, m.Types, "RowsAffected")
@@ -322,11 +327,11 @@ func (m *mover) claimText(tx string, next ast.Stmt, others ...*fix.Handling) (st
 	case rows == nil:
 		return "", errors.New("the record has no row count")
 	case rows.Signature().Results().Len() == 1:
-		return text + "if " + res + ".RowsAffected() == 0 " + fix.Braced(duplicate), nil
+		return text + "if " + res + ".RowsAffected() == 0 " + edit.Braced(duplicate), nil
 	case duplicate == "return nil":
-		return text + "if n, err := " + res + ".RowsAffected(); err != nil || n == 0 " + fix.Braced("return err"), nil
+		return text + "if n, err := " + res + ".RowsAffected(); err != nil || n == 0 " + edit.Braced("return err"), nil
 	}
-	return text + "if n, err := " + res + ".RowsAffected(); err != nil " + failure("err") + " else if n == 0 " + fix.Braced(duplicate), nil
+	return text + "if n, err := " + res + ".RowsAffected(); err != nil " + failure("err") + " else if n == 0 " + edit.Braced(duplicate), nil
 }
 
 // replaceRecord replaces the statements of the record by text. If that is "", it only keeps their return.
@@ -343,6 +348,6 @@ func (m *mover) replaceRecord(text string) error {
 		}
 		return nil
 	}
-	m.edits.Replace(fix.SpanOf(stmts), m.Indented(stmts[0], text))
+	m.edits.Replace(edit.SpanOf(stmts), m.Indented(stmts[0], text))
 	return nil
 }

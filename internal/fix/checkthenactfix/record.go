@@ -13,7 +13,8 @@ import (
 	"strings"
 
 	"github.com/deliverylint/deliverylint/internal/base/slicex"
-	"github.com/deliverylint/deliverylint/internal/fix"
+	"github.com/deliverylint/deliverylint/internal/fix/edit"
+	"github.com/deliverylint/deliverylint/internal/fix/facts"
 	"github.com/deliverylint/deliverylint/internal/fix/plaintx"
 	"github.com/deliverylint/deliverylint/internal/front/ssax"
 	"github.com/deliverylint/deliverylint/internal/know/heuristic"
@@ -25,8 +26,8 @@ import (
 
 // A record is the insert that marks a message as handled.
 type record struct {
-	*fix.Site
-	use   *fix.Handling
+	*edit.Site
+	use   *facts.Handling
 	table string
 	// insert is its statement and literal holds the text. Both are nil if gorm builds it.
 	insert  *sqltext.Statement
@@ -37,7 +38,7 @@ type record struct {
 
 // A check is the query that looks for the record.
 type check struct {
-	*fix.Site
+	*edit.Site
 	// key lists the columns that it compares.
 	key []string
 	// stmts run the query, and end with duplicate, which skips a message that has a record.
@@ -47,26 +48,26 @@ type check struct {
 
 // findRecord returns the record of a finding and the query for it, if the handler runs both
 // itself. The query is nil if there is none.
-func findRecord(p *fix.Package, f *finding.Finding) (r *record, query *fix.Site) {
+func findRecord(p *edit.Package, f *finding.Finding) (r *record, query *edit.Site) {
 	first := p.CallAt(f.Flow[0].Pos)
 	if first == nil || first.Call == nil || first.Body() == nil || tableOf(first) == "" {
 		return nil, nil
 	}
 	table := tableOf(first)
-	var writes, reads []*fix.Site
-	for _, s := range first.OuterCalls(first.Body(), fix.ReadsStore|fix.WritesStore) {
+	var writes, reads []*edit.Site
+	for _, s := range facts.OuterCalls(first.File, first.Body(), facts.ReadsStore|facts.WritesStore) {
 		switch {
 		case tableOf(s) != table:
-		case s.EffectsOf(s.Call).Any(fix.WritesStore):
+		case facts.EffectsOf(s.Package, s.Call).Any(facts.WritesStore):
 			writes = append(writes, s)
 		default:
 			reads = append(reads, s)
 		}
 	}
-	if len(writes) != 1 || len(reads) > 1 || writes[0].Handling() == nil {
+	if len(writes) != 1 || len(reads) > 1 || facts.HandlingOf(writes[0]) == nil {
 		return nil, nil
 	}
-	r = &record{Site: writes[0], use: writes[0].Handling(), table: table, values: map[string]string{}}
+	r = &record{Site: writes[0], use: facts.HandlingOf(writes[0]), table: table, values: map[string]string{}}
 	if !r.readSQL() && !r.readGorm() {
 		return nil, nil
 	}
@@ -77,10 +78,10 @@ func findRecord(p *fix.Package, f *finding.Finding) (r *record, query *fix.Site)
 }
 
 // tableOf returns the table of the only statement that a chain of calls runs itself, or "".
-func tableOf(s *fix.Site) string {
-	var statements []fix.Statement
-	for call := range fix.All[*ast.CallExpr](s.Call) {
-		statements = append(statements, s.Describe(call).Statements...)
+func tableOf(s *edit.Site) string {
+	var statements []facts.Statement
+	for call := range edit.All[*ast.CallExpr](s.Call) {
+		statements = append(statements, facts.Describe(s.Package, call).Statements...)
 	}
 	if len(statements) != 1 {
 		return ""
@@ -89,9 +90,9 @@ func tableOf(s *fix.Site) string {
 }
 
 // statementOf returns the statement in a literal that a chain of calls runs, and its arguments.
-func statementOf(s *fix.Site) (*ast.BasicLit, *sqltext.Statement, []ast.Expr) {
-	for call := range fix.All[*ast.CallExpr](s.Call) {
-		i := slices.IndexFunc(call.Args, fix.IsStringLiteral)
+func statementOf(s *edit.Site) (*ast.BasicLit, *sqltext.Statement, []ast.Expr) {
+	for call := range edit.All[*ast.CallExpr](s.Call) {
+		i := slices.IndexFunc(call.Args, edit.IsStringLiteral)
 		if i < 0 || call.Ellipsis.IsValid() {
 			continue
 		}
@@ -103,7 +104,7 @@ func statementOf(s *fix.Site) (*ast.BasicLit, *sqltext.Statement, []ast.Expr) {
 }
 
 // valueOf returns the source of the value that a statement gives a column or compares it with, or "".
-func valueOf(s *fix.Site, c sqltext.Column, args []ast.Expr) string {
+func valueOf(s *edit.Site, c sqltext.Column, args []ast.Expr) string {
 	if c.From == sqltext.FromParam && 0 < c.Param && c.Param <= len(args) {
 		return s.Source(args[c.Param-1])
 	}
@@ -122,7 +123,7 @@ func (r *record) readSQL() bool {
 	for _, c := range insert.Set {
 		r.values[heuristic.Normalize(c.Name)] = valueOf(r.Site, c, args)
 	}
-	return !r.IsGormResult()
+	return !facts.IsGormResult(r.Site)
 }
 
 // readGorm reads a call such as db.Create(&Processed{ID: id}).
@@ -131,7 +132,7 @@ func (r *record) readGorm() bool {
 		return false
 	}
 	address, _ := r.Call.Args[0].(*ast.UnaryExpr)
-	if address == nil || !fix.Is[*ast.CompositeLit](address.X) {
+	if address == nil || !edit.Is[*ast.CompositeLit](address.X) {
 		return false
 	}
 	for _, element := range address.X.(*ast.CompositeLit).Elts {
@@ -143,16 +144,18 @@ func (r *record) readGorm() bool {
 }
 
 // ignoresDuplicates reports whether the record has a conflict clause already.
-func (r *record) ignoresDuplicates() bool { return r.EffectsOf(r.Call).Any(fix.Claims) }
+func (r *record) ignoresDuplicates() bool {
+	return facts.EffectsOf(r.Package, r.Call).Any(facts.Claims)
+}
 
 // testsExistence matches a query whose result says only whether there is a row.
 var testsExistence = regexp.MustCompile(`(?i)^.\s*select\s+(exists|count|1\b)`)
 
 // readCheck returns the check that a query makes, or nil unless it skips exactly the messages for
 // which r has stored a row.
-func (r *record) readCheck(query *fix.Site, f *finding.Finding) *check {
+func (r *record) readCheck(query *edit.Site, f *finding.Finding) *check {
 	literal, statement, args := statementOf(query)
-	isExistence := f.Check != nil && f.Check.Table != "" || fix.Mentions(query.Call, "Count")
+	isExistence := f.Check != nil && f.Check.Table != "" || edit.Mentions(query.Call, "Count")
 	if statement != nil {
 		isExistence = isExistence || testsExistence.MatchString(literal.Value)
 	} else {
@@ -176,10 +179,10 @@ func (r *record) readCheck(query *fix.Site, f *finding.Finding) *check {
 }
 
 // gormCondition returns the only Where of a gorm query as a statement, and its arguments.
-func gormCondition(s *fix.Site) (statement *sqltext.Statement, args []ast.Expr) {
-	for call := range fix.All[*ast.CallExpr](s.Call) {
+func gormCondition(s *edit.Site) (statement *sqltext.Statement, args []ast.Expr) {
+	for call := range edit.All[*ast.CallExpr](s.Call) {
 		switch {
-		case s.Is(call, "gorm.io/gorm", "DB", "Where") && statement == nil && fix.IsStringLiteral(call.Args[0]):
+		case s.Is(call, "gorm.io/gorm", "DB", "Where") && statement == nil && edit.IsStringLiteral(call.Args[0]):
 			statement, args = &sqltext.ParseText("SELECT 1 FROM t WHERE " + constant.StringVal(s.Info.Types[call.Args[0]].Value))[0], call.Args[1:]
 		case s.Is(call, "gorm.io/gorm", "DB", "Where", "Or", "Not", "Joins", "Scopes"):
 			return nil, nil
@@ -196,18 +199,18 @@ func (c *check) findBranch() bool {
 		return false
 	}
 	first := i
-	if i > 0 && fix.Is[*ast.DeclStmt](list[i-1]) && c.UsesVar(c.Call, func(v *types.Var) bool { return fix.Declares(list[i-1], v) }) {
+	if i > 0 && edit.Is[*ast.DeclStmt](list[i-1]) && c.UsesVar(c.Call, func(v *types.Var) bool { return edit.Declares(list[i-1], v) }) {
 		first--
 	}
 	for last := i; last < min(i+3, len(list)); last++ {
 		test, ok := list[last].(*ast.IfStmt)
 		switch {
 		case !ok && last == i:
-		case !ok, test.Else != nil, fix.FinalReturn(test.Body.List) == nil:
+		case !ok, test.Else != nil, edit.FinalReturn(test.Body.List) == nil:
 			return false
 		case c.meansFound(test.Cond):
 			c.stmts, c.duplicate = list[first:last+1], test
-			return !c.EffectsOf(test.Body).Any(fix.ReadsStore | fix.WritesStore | fix.Publishes | fix.CallsOut)
+			return !facts.EffectsOf(c.Package, test.Body).Any(facts.ReadsStore | facts.WritesStore | facts.Publishes | facts.CallsOut)
 		}
 	}
 	return false
@@ -217,7 +220,7 @@ func (c *check) findBranch() bool {
 func (c *check) meansFound(cond ast.Expr) bool {
 	isResult := func(x ast.Expr) bool {
 		v := c.Var(x)
-		return v != nil && fix.Contains(c.Call, func(address *ast.UnaryExpr) bool { return address.Op == token.AND && c.Var(address.X) == v })
+		return v != nil && edit.Contains(c.Call, func(address *ast.UnaryExpr) bool { return address.Op == token.AND && c.Var(address.X) == v })
 	}
 	x, ok := cond.(*ast.BinaryExpr)
 	switch {
@@ -229,8 +232,8 @@ func (c *check) meansFound(cond ast.Expr) bool {
 		return isResult(x.X) && c.Source(x.Y) == "0"
 	}
 	// A query for the row itself fails if there is none.
-	isCount := fix.Mentions(c.Call, "Count") || fix.Contains(c.Call, func(lit *ast.BasicLit) bool { return countsRows.MatchString(lit.Value) })
-	return x.Op == token.EQL && fix.IsError(c.Info.TypeOf(x.X)) && c.Info.Types[x.Y].IsNil() && !isCount
+	isCount := edit.Mentions(c.Call, "Count") || edit.Contains(c.Call, func(lit *ast.BasicLit) bool { return countsRows.MatchString(lit.Value) })
+	return x.Op == token.EQL && edit.IsError(c.Info.TypeOf(x.X)) && c.Info.Types[x.Y].IsNil() && !isCount
 }
 
 var countsRows = regexp.MustCompile(`(?i)select\s+(exists|count)`)
@@ -240,7 +243,7 @@ var countsRows = regexp.MustCompile(`(?i)select\s+(exists|count)`)
 func (r *record) uniqueKey(columns []string) (*finding.NewKey, error) {
 	sorted := slices.Sorted(slices.Values(columns))
 	isKey := func(key []string) bool { return slices.Equal(slices.Sorted(slices.Values(key)), sorted) }
-	table := r.Program.Table(r.table)
+	table := facts.Of(r.Package).Table(r.table)
 	switch {
 	case r.insert == nil && r.hasTaggedKey(columns):
 		return nil, nil
@@ -255,10 +258,10 @@ func (r *record) uniqueKey(columns []string) (*finding.NewKey, error) {
 	case table != nil && slices.ContainsFunc(table.Keys, isKey):
 		return nil, nil
 	}
-	for _, w := range r.Program.Writes(r.table) {
+	for _, w := range facts.Of(r.Package).Writes(r.table) {
 		other := r.Anywhere(w.Pos)
 		switch {
-		case w.Verb != sqltext.VerbInsert, other != nil && other.Call != nil && fix.Encloses(r.Call, other.Call):
+		case w.Verb != sqltext.VerbInsert, other != nil && other.Call != nil && edit.Encloses(r.Call, other.Call):
 		case isKey(w.ConflictColumns): // that statement fails without the key
 			return nil, nil
 		case w.Conflict == sqltext.ConflictNothing && len(w.ConflictColumns) == 0:
@@ -293,12 +296,12 @@ func (r *record) isMySQL() bool {
 }
 
 // claim returns the call that makes the record in tx, and inserts no row for a duplicate.
-func (r *record) claim(e *fix.Edits, tx string, key []string) (string, error) {
+func (r *record) claim(e *edit.Edits, tx string, key []string) (string, error) {
 	literal, err := "", error(nil)
 	if r.literal != nil {
 		literal, err = r.ignoringLiteral(key)
 	}
-	text := r.Rewritten(r.Call, func(in *fix.Edits) {
+	text := r.Rewritten(r.Call, func(in *edit.Edits) {
 		in.Replace(plaintx.PoolOf(r.Call), tx)
 		if r.literal != nil {
 			in.Replace(r.literal, literal)
@@ -333,8 +336,8 @@ func (r *record) ignoringLiteral(key []string) (string, error) {
 }
 
 // expectsFailure reports whether the error branch of an insert looks for a unique violation.
-func expectsFailure(insert *fix.Site) bool {
-	h := insert.Handling()
+func expectsFailure(insert *edit.Site) bool {
+	h := facts.HandlingOf(insert)
 	return h != nil && h.OnError != nil && uniqueViolation.MatchString(insert.Source(h.OnError))
 }
 

@@ -22,12 +22,14 @@ import (
 	"golang.org/x/tools/go/types/typeutil"
 
 	"github.com/deliverylint/deliverylint/internal/fix"
+	"github.com/deliverylint/deliverylint/internal/fix/edit"
+	"github.com/deliverylint/deliverylint/internal/fix/facts"
 	"github.com/deliverylint/deliverylint/internal/result/finding"
 )
 
 // A Request describes the code that must take effect once.
 type Request struct {
-	Write *fix.Site
+	Write *edit.Site
 	// Include holds the duplicate check and the record in the function of Write, if they
 	// belong in the transaction. Exclude holds them if they must stay outside it.
 	Include, Exclude []ast.Node
@@ -43,7 +45,7 @@ type Request struct {
 func Fix(r Request) []finding.Fix {
 	inboxes := r.Write.Inbox
 	switch {
-	case !r.Write.EffectsOf(r.Write.Call).Any(fix.WritesStore | fix.Transacts):
+	case !facts.EffectsOf(r.Write.Package, r.Write.Call).Any(facts.WritesStore | facts.Transacts):
 		return fix.Decline("the effect is not a write to a database", "give it an idempotency key that comes from the message")
 	case len(inboxes) == 0:
 		const reason = "the module has no inbox function that keeps a record for each consumer"
@@ -54,7 +56,7 @@ func Fix(r Request) []finding.Fix {
 	p := &planner{once: inboxes[0], visited: map[*ast.CallExpr]bool{}}
 	if !p.place(r) {
 		if p.declined == nil {
-			return r.Write.RequireField("no message with a known ID is in scope", cmp.Or(p.payload, p.candidate), fix.MessageID)
+			return facts.RequireField(r.Write, "no message with a known ID is in scope", cmp.Or(p.payload, p.candidate), facts.MessageID)
 		}
 		return p.declined
 	}
@@ -65,7 +67,7 @@ func Fix(r Request) []finding.Fix {
 	for _, c := range p.claims {
 		if do, ok := c.(*doClaim); ok {
 			mocked = append(mocked, do.interfaceCalls()...)
-			if s := do.site; s.EffectsOf(do).Any(fix.Publishes) {
+			if s := do.site; facts.EffectsOf(s.Package, do).Any(facts.Publishes) {
 				repairs = append(repairs, finding.Scope{Rule: "publishoutsidetx", From: s.Fset.Position(do.Pos()), To: s.Fset.Position(do.End())})
 			}
 		}
@@ -86,7 +88,7 @@ func Fix(r Request) []finding.Fix {
 type placement interface {
 	// Node is the code that the claim guards.
 	ast.Node
-	edit(*fix.Change) (assumptions []string, declined []finding.Fix)
+	edit(*edit.Change) (assumptions []string, declined []finding.Fix)
 }
 
 type planner struct {
@@ -101,7 +103,7 @@ type planner struct {
 	// payload is the outermost such type that seems to have an ID, which is not declared.
 	payload string
 	// payloadSite is where a value of that type is in scope.
-	payloadSite *fix.Site
+	payloadSite *edit.Site
 }
 
 // place plans a claim in the function of r.Write or in each of its callers, and reports
@@ -113,7 +115,7 @@ func (p *planner) place(r Request) (covered bool) {
 	}
 	p.visited[s.Call] = false // in case of recursion
 	defer func() { p.visited[s.Call] = covered }()
-	if slices.ContainsFunc(p.claims, func(c placement) bool { return fix.Encloses(c, s.Call) }) {
+	if slices.ContainsFunc(p.claims, func(c placement) bool { return edit.Encloses(c, s.Call) }) {
 		return true
 	}
 	if do := p.once.Pkg().Scope().Lookup("Do"); do != nil && typeutil.Callee(s.Info, s.Call) == do {
@@ -128,14 +130,14 @@ func (p *planner) place(r Request) (covered bool) {
 	case declined != nil:
 		p.declined = declined
 	default:
-		p.candidate = cmp.Or(decodedType(s), s.MessageCandidate(fix.MessageID), p.candidate)
+		p.candidate = cmp.Or(decodedType(s), facts.MessageCandidate(s, facts.MessageID), p.candidate)
 	}
-	callers, exclusive := s.HandlerCalls()
-	callers = slices.DeleteFunc(callers, func(c *fix.Site) bool { return c.Callers().AtMostOnce() })
+	callers, exclusive := facts.HandlerCalls(s)
+	callers = slices.DeleteFunc(callers, func(c *edit.Site) bool { return facts.CallersOf(c).AtMostOnce() })
 	if !exclusive || len(callers) == 0 || len(r.Exclude) > 0 {
 		return false
 	}
-	return !slices.ContainsFunc(callers, func(caller *fix.Site) bool {
+	return !slices.ContainsFunc(callers, func(caller *edit.Site) bool {
 		up := Request{Write: caller, Releases: r.Releases}
 		if len(r.Include) > 0 {
 			up.Include = []ast.Node{caller.Call}
@@ -175,8 +177,8 @@ func (p *planner) placeHere(r Request) (placement, []finding.Fix) {
 // chooseID is like findID, but does not settle for the broker's ID if the producer seems to send one.
 func (p *planner) chooseID(r Request) (*messageID, []finding.Fix) {
 	s := r.Write
-	for _, name := range []string{s.MessageCandidate(fix.MessageID), decodedType(s)} {
-		if s.SeemsToHaveID(name) {
+	for _, name := range []string{facts.MessageCandidate(s, facts.MessageID), decodedType(s)} {
+		if facts.SeemsToHaveID(s, name) {
 			p.payload, p.payloadSite = name, s
 		}
 	}
@@ -184,13 +186,13 @@ func (p *planner) chooseID(r Request) (*messageID, []finding.Fix) {
 	id, declined := findID(s, r.Key)
 	switch {
 	case declined != nil && p.payload != "":
-		return nil, p.payloadSite.RequireField(declined[0].Declined.Reason, p.payload, fix.MessageID)
+		return nil, facts.RequireField(p.payloadSite, declined[0].Declined.Reason, p.payload, facts.MessageID)
 	case id == nil, !id.isFromBroker:
 		return id, declined
 	case len(r.Include) > 0: // the code's own check stops the second event
 		return id, nil
 	case p.payload != "":
-		return nil, p.payloadSite.RequireField("the payload seems to have"+tooWeak, p.payload, fix.MessageID)
+		return nil, facts.RequireField(p.payloadSite, "the payload seems to have"+tooWeak, p.payload, facts.MessageID)
 	}
 	if header := likelyIDHeader(s.Package, id.message.Type()); header != "" {
 		return nil, fix.Decline("the header "+header+" seems to hold"+tooWeak,
@@ -201,9 +203,9 @@ func (p *planner) chooseID(r Request) (*messageID, []finding.Fix) {
 
 // contextFor returns a context that is available before at, or "". It prefers the one
 // that the site's call takes.
-func contextFor(s *fix.Site, at ast.Node) string {
+func contextFor(s *edit.Site, at ast.Node) string {
 	arg := ""
-	if args := s.Call.Args; len(args) > 0 && fix.IsContext(s.Info.TypeOf(args[0])) {
+	if args := s.Call.Args; len(args) > 0 && edit.IsContext(s.Info.TypeOf(args[0])) {
 		x := args[0]
 		if getter, ok := x.(*ast.CallExpr); ok && len(getter.Args) == 0 {
 			x = getter.Fun
@@ -213,7 +215,7 @@ func contextFor(s *fix.Site, at ast.Node) string {
 		}
 	}
 	for _, v := range s.Vars(at.Pos()) {
-		if arg == "" && fix.IsContext(v.Type()) {
+		if arg == "" && edit.IsContext(v.Type()) {
 			return v.Name()
 		}
 	}
@@ -221,7 +223,7 @@ func contextFor(s *fix.Site, at ast.Node) string {
 }
 
 // insertBefore inserts statements before stmt, which need not start its line.
-func insertBefore(e *fix.Edits, s *fix.Site, stmt ast.Stmt, text string) {
+func insertBefore(e *edit.Edits, s *edit.Site, stmt ast.Stmt, text string) {
 	if strings.TrimSpace(s.Line(stmt.Pos())) == "" {
 		e.InsertBefore(stmt, text)
 	} else {

@@ -6,12 +6,14 @@ import (
 	"slices"
 
 	"github.com/deliverylint/deliverylint/internal/fix"
+	"github.com/deliverylint/deliverylint/internal/fix/edit"
+	"github.com/deliverylint/deliverylint/internal/fix/facts"
 	"github.com/deliverylint/deliverylint/internal/result/finding"
 )
 
 // checkUnshared declines if a claim at s would run more than once for a message, or for
 // several consumers, which would then skip each other's work.
-func checkUnshared(s *fix.Site, id *messageID) []finding.Fix {
+func checkUnshared(s *edit.Site, id *messageID) []finding.Fix {
 	const next = "claim the message in each handler, with a consumer name for each"
 	if dispatches(s, id) {
 		return fix.Decline(s.CalleeName(s.Call)+" passes the message to several handlers, which cannot share a claim", next)
@@ -19,7 +21,7 @@ func checkUnshared(s *fix.Site, id *messageID) []finding.Fix {
 	if fn := sharedSubscriber(s); fn != nil {
 		return fix.Decline(fn.Name()+" runs this code for several subscriptions, which cannot share a claim", next)
 	}
-	declined := s.RunsOnce(id.message.Type())
+	declined := facts.RunsOnce(s, id.message.Type())
 	if declined != nil && id.source == settings && isRegisteredOnce(s) {
 		return nil
 	}
@@ -27,25 +29,25 @@ func checkUnshared(s *fix.Site, id *messageID) []finding.Fix {
 }
 
 // dispatches reports whether the call passes the message to one of several functions that write.
-func dispatches(s *fix.Site, id *messageID) bool {
+func dispatches(s *edit.Site, id *messageID) bool {
 	if !s.UsedBehind(s.Call, id.message, s.Call.Lparen) {
 		return false
 	}
 	writers := map[ast.Node]bool{}
-	for _, callee := range s.Callees(s.Call) {
-		if callee.EffectsOf(callee.Node).Any(fix.WritesStore) {
+	for _, callee := range facts.Callees(s.Package, s.Call) {
+		if facts.EffectsOf(callee.Package, callee.Node).Any(facts.WritesStore) {
 			writers[callee.Node] = true
 		}
 	}
-	isMessage := func(arg ast.Expr) bool { return fix.NameOf(s.Info.TypeOf(arg)) == fix.NameOf(id.message.Type()) }
+	isMessage := func(arg ast.Expr) bool { return edit.NameOf(s.Info.TypeOf(arg)) == edit.NameOf(id.message.Type()) }
 	return len(writers) > 1 && (id.source == library || slices.ContainsFunc(s.Call.Args, isMessage))
 }
 
 // sharedSubscriber returns the function that receives the messages of s if it is called with
 // different arguments and always leads to s. Otherwise it returns nil.
-func sharedSubscriber(s *fix.Site) *types.Func {
+func sharedSubscriber(s *edit.Site) *types.Func {
 	for seen := map[ast.Node]bool{}; ; {
-		callers, exclusive := s.HandlerCalls()
+		callers, exclusive := facts.HandlerCalls(s)
 		if !exclusive || len(callers) > 1 || seen[s.Function()] {
 			return nil
 		}
@@ -59,7 +61,7 @@ func sharedSubscriber(s *fix.Site) *types.Func {
 		return nil
 	}
 	fn := s.Info.Defs[decl.Name].(*types.Func)
-	calls := s.Module.CallsOf(fn)
+	calls := facts.CallsOf(s.Module, fn)
 	if len(calls) > 1 && slices.ContainsFunc(calls, calls[0].Distinct) {
 		return fn
 	}
@@ -72,19 +74,19 @@ func sharedSubscriber(s *fix.Site) *types.Func {
 // The call graph connects such a method to every subscription that uses the dispatcher.
 // But the method gets nothing except the message, so a second call with the same ID can
 // only repeat the first.
-func isRegisteredOnce(s *fix.Site) bool {
+func isRegisteredOnce(s *edit.Site) bool {
 	handler := receiverType(s)
 	if handler == nil || !s.Module.Complete {
 		return false
 	}
 	for seen := map[ast.Node]bool{}; !seen[s.Function()]; {
 		seen[s.Function()] = true
-		callers, exclusive := s.HandlerCalls()
+		callers, exclusive := facts.HandlerCalls(s)
 		switch {
 		case receiverType(s) != handler || !takesOneValue(s.Signature()):
 			return false
 		case !exclusive:
-			return !slices.ContainsFunc(callers, func(c *fix.Site) bool { return receiverType(c) == handler }) &&
+			return !slices.ContainsFunc(callers, func(c *edit.Site) bool { return receiverType(c) == handler }) &&
 				isUsedOnce(onlyValue(s.Module, handler), map[ast.Node]bool{})
 		case len(callers) != 1 || callers[0].Innermost() != callers[0].Function():
 			return false
@@ -95,9 +97,9 @@ func isRegisteredOnce(s *fix.Site) bool {
 }
 
 // receiverType returns the type whose method contains s, or nil.
-func receiverType(s *fix.Site) *types.TypeName {
+func receiverType(s *edit.Site) *types.TypeName {
 	if sig := s.Signature(); sig != nil && sig.Recv() != nil {
-		return fix.NameOf(sig.Recv().Type())
+		return edit.NameOf(sig.Recv().Type())
 	}
 	return nil
 }
@@ -105,17 +107,17 @@ func receiverType(s *fix.Site) *types.TypeName {
 // takesOneValue reports whether sig has one parameter apart from a context.
 func takesOneValue(sig *types.Signature) bool {
 	params := sig.Params()
-	return params.Len() == 1 || params.Len() == 2 && fix.IsContext(params.At(0).Type())
+	return params.Len() == 1 || params.Len() == 2 && edit.IsContext(params.At(0).Type())
 }
 
 // onlyValue returns the module's only composite literal or new of type t, or nil.
-func onlyValue(m *fix.Module, t *types.TypeName) *fix.Site {
-	var found []*fix.Site
+func onlyValue(m *edit.Module, t *types.TypeName) *edit.Site {
+	var found []*edit.Site
 	for _, p := range m.Packages {
 		for x, tv := range p.Info.Types {
 			_, isLiteral := x.(*ast.CompositeLit)
 			call, _ := x.(*ast.CallExpr)
-			if (isLiteral || call != nil && p.Info.Types[call.Fun].IsBuiltin()) && fix.NameOf(tv.Type) == t {
+			if (isLiteral || call != nil && p.Info.Types[call.Fun].IsBuiltin()) && edit.NameOf(tv.Type) == t {
 				found = append(found, siteOf(p, x))
 			}
 		}
@@ -127,7 +129,7 @@ func onlyValue(m *fix.Module, t *types.TypeName) *fix.Site {
 }
 
 // siteOf returns the site of n, or nil if its file cannot be edited.
-func siteOf(p *fix.Package, n ast.Node) *fix.Site {
+func siteOf(p *edit.Package, n ast.Node) *edit.Site {
 	if file := p.File(p.Fset.Position(n.Pos()).Filename); file != nil {
 		return file.Enclosing(n)
 	}
@@ -136,13 +138,13 @@ func siteOf(p *fix.Package, n ast.Node) *fix.Site {
 
 // isUsedOnce follows the value at s, and any value that wraps it, through results and local
 // variables. It reports whether that leads to a single call, which presumably registers it.
-func isUsedOnce(s *fix.Site, seen map[ast.Node]bool) bool {
+func isUsedOnce(s *edit.Site, seen map[ast.Node]bool) bool {
 	if s == nil || seen[s.Around[0]] || s.Innermost() != s.Function() {
 		return false
 	}
 	seen[s.Around[0]] = true
 	decl, ok := s.Function().(*ast.FuncDecl)
-	if !ok || s.Module.Uses(s.Info.Defs[decl.Name]) > 1 {
+	if !ok || facts.Uses(s.Module, s.Info.Defs[decl.Name]) > 1 {
 		return false
 	}
 	for _, n := range s.Around {
@@ -150,12 +152,12 @@ func isUsedOnce(s *fix.Site, seen map[ast.Node]bool) bool {
 		case *ast.ExprStmt:
 			return true
 		case *ast.ReturnStmt:
-			calls := s.Module.CallsOf(s.Info.Defs[decl.Name].(*types.Func))
+			calls := facts.CallsOf(s.Module, s.Info.Defs[decl.Name].(*types.Func))
 			return s.ReturnsError() || len(calls) == 1 && isUsedOnce(siteOf(calls[0].Pkg, calls[0].Expr), seen)
 		case *ast.AssignStmt:
 			name, _ := n.Lhs[0].(*ast.Ident)
 			v, _ := s.Info.ObjectOf(name).(*types.Var)
-			return len(n.Rhs) == 1 && v != nil && (fix.IsError(v.Type()) || isUsedOnce(onlyUse(s, v), seen))
+			return len(n.Rhs) == 1 && v != nil && (edit.IsError(v.Type()) || isUsedOnce(onlyUse(s, v), seen))
 		case ast.Stmt:
 			return false
 		}
@@ -164,9 +166,9 @@ func isUsedOnce(s *fix.Site, seen map[ast.Node]bool) bool {
 }
 
 // onlyUse returns the only use of v, or nil unless that is in the function of s.
-func onlyUse(s *fix.Site, v *types.Var) *fix.Site {
-	for id := range fix.All[*ast.Ident](s.Body()) {
-		if s.Info.Uses[id] == v && s.Module.Uses(v) == 1 {
+func onlyUse(s *edit.Site, v *types.Var) *edit.Site {
+	for id := range edit.All[*ast.Ident](s.Body()) {
+		if s.Info.Uses[id] == v && facts.Uses(s.Module, v) == 1 {
 			return s.Enclosing(id)
 		}
 	}

@@ -11,6 +11,8 @@ import (
 	"strings"
 
 	"github.com/deliverylint/deliverylint/internal/fix"
+	"github.com/deliverylint/deliverylint/internal/fix/edit"
+	"github.com/deliverylint/deliverylint/internal/fix/facts"
 	"github.com/deliverylint/deliverylint/internal/fix/txregion"
 	"github.com/deliverylint/deliverylint/internal/result/finding"
 )
@@ -18,7 +20,7 @@ import (
 // A doClaim moves a region into a callback of Do.
 type doClaim struct {
 	*region
-	site  *fix.Site
+	site  *edit.Site
 	inbox *types.Package
 	id    *messageID
 	// releases are those of the request.
@@ -30,7 +32,7 @@ func planDo(r Request, inbox *types.Package, id *messageID) (*doClaim, []finding
 	if _, ok := inbox.Scope().Lookup("Do").(*types.Func); !ok {
 		return nil, fix.Decline("the writes need a transaction, and package "+inbox.Name()+" has no Do to begin one", "begin a transaction, and call "+inbox.Name()+".Once at its start")
 	}
-	if !fix.Declares(s.Function(), id.message) {
+	if !edit.Declares(s.Function(), id.message) {
 		return nil, fix.Decline("the write is in a callback that may run more than once for a message", nextExtract)
 	}
 	if inCallerTransaction(s, map[ast.Node]bool{}) {
@@ -52,31 +54,31 @@ func planDo(r Request, inbox *types.Package, id *messageID) (*doClaim, []finding
 
 // inCallerTransaction reports whether a transaction may be open when the function of s
 // is called.
-func inCallerTransaction(s *fix.Site, seen map[ast.Node]bool) bool {
+func inCallerTransaction(s *edit.Site, seen map[ast.Node]bool) bool {
 	if seen[s.Function()] {
 		return false
 	}
 	seen[s.Function()] = true
-	callers, _ := s.HandlerCalls()
-	return slices.ContainsFunc(callers, func(c *fix.Site) bool {
-		return fix.Encloses(c.Call, s.Call) && c.EffectsOf(c.Call).Any(fix.Transacts) || inOwnTransaction(c, c.Call) || inCallerTransaction(c, seen)
+	callers, _ := facts.HandlerCalls(s)
+	return slices.ContainsFunc(callers, func(c *edit.Site) bool {
+		return edit.Encloses(c.Call, s.Call) && facts.EffectsOf(c.Package, c.Call).Any(facts.Transacts) || inOwnTransaction(c, c.Call) || inCallerTransaction(c, seen)
 	})
 }
 
 // inOwnTransaction reports whether the function of s begins a transaction before n.
 // A call that also writes has ended its transaction when it returns.
-func inOwnTransaction(s *fix.Site, n ast.Node) bool {
-	return fix.Contains(s.Body(), func(assign *ast.AssignStmt) bool {
-		return assign.End() <= n.Pos() && s.EffectsOf(assign) == fix.Transacts
+func inOwnTransaction(s *edit.Site, n ast.Node) bool {
+	return edit.Contains(s.Body(), func(assign *ast.AssignStmt) bool {
+		return assign.End() <= n.Pos() && facts.EffectsOf(s.Package, assign) == facts.Transacts
 	})
 }
 
-func (c *doClaim) edit(change *fix.Change) ([]string, []finding.Fix) {
+func (c *doClaim) edit(change *edit.Change) ([]string, []finding.Fix) {
 	s, e := c.site, change.In(c.site.File)
 	outer := contextFor(s, c)
 	inner := outer
 	if !token.IsIdentifier(outer) {
-		for inner = "ctx"; fix.Mentions(s.Function(), inner); {
+		for inner = "ctx"; edit.Mentions(s.Function(), inner); {
 			inner = "tx" + strings.ToUpper(inner[:1]) + inner[1:]
 		}
 	}
@@ -106,7 +108,7 @@ func (c *doClaim) edit(change *fix.Change) ([]string, []finding.Fix) {
 	c.open(e, s, fmt.Sprintf("%s(%s, %q, %s, ", do, outer, consumer, id.expr(e, scope.Lookup("ID"))), inner)
 	_, _ = txregion.Join(change, region)
 	c.close(e, s)
-	if s.EffectsOf(c).Any(fix.CallsOut) {
+	if facts.EffectsOf(s.Package, c).Any(facts.CallsOut) {
 		assumptions = append(assumptions, "its calls to other services may repeat, and do not need its writes to be committed")
 	}
 	return append(assumptions, c.id.assumptions()...), nil
@@ -114,7 +116,7 @@ func (c *doClaim) edit(change *fix.Change) ([]string, []finding.Fix) {
 
 // onPool returns the context ctx with the pool of the writes, so that Do can claim the message
 // before it runs them. If the handler cannot name that pool, the program's startup code does.
-func (c *doClaim) onPool(change *fix.Change, ctx string, joined txregion.Joined) (string, []finding.Fix) {
+func (c *doClaim) onPool(change *edit.Change, ctx string, joined txregion.Joined) (string, []finding.Fix) {
 	e, scope := change.In(c.site.File), c.inbox.Scope()
 	on, onDefault, setDefault := scope.Lookup("On"), scope.Lookup("OnDefault"), scope.Lookup("SetDefault")
 	switch {
@@ -144,8 +146,8 @@ func (c *doClaim) interfaceCalls() []finding.MethodCall {
 	var calls []finding.MethodCall
 	s, work := c.site, slices.Clone(c.nodes)
 	for i := 0; i < len(work); i++ {
-		for call := range fix.All[*ast.CallExpr](work[i]) {
-			if len(call.Args) == 0 || !fix.IsContext(s.Info.TypeOf(call.Args[0])) {
+		for call := range edit.All[*ast.CallExpr](work[i]) {
+			if len(call.Args) == 0 || !edit.IsContext(s.Info.TypeOf(call.Args[0])) {
 				continue
 			}
 			if method, sel := s.Method(call); method != nil && types.IsInterface(s.Info.TypeOf(sel.X)) {
@@ -162,15 +164,15 @@ func (c *doClaim) interfaceCalls() []finding.MethodCall {
 // region that writes, with a number if the function has made such a call before.
 func (c *doClaim) label() string {
 	s, counts := c.site, map[string]int{}
-	for call := range fix.All[*ast.CallExpr](s.Body()) {
-		if !s.EffectsOf(call).Any(fix.WritesStore) {
+	for call := range edit.All[*ast.CallExpr](s.Body()) {
+		if !facts.EffectsOf(s.Package, call).Any(facts.WritesStore) {
 			continue
 		}
 		name := s.CalleeName(call)
 		name = "/" + name[strings.LastIndexByte(name, '.')+1:]
 		counts[name]++
 		switch {
-		case !fix.Encloses(c, call):
+		case !edit.Encloses(c, call):
 		case counts[name] > 1:
 			return name + "#" + strconv.Itoa(counts[name])
 		default:

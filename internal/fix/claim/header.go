@@ -7,7 +7,8 @@ import (
 	"go/types"
 	"strings"
 
-	"github.com/deliverylint/deliverylint/internal/fix"
+	"github.com/deliverylint/deliverylint/internal/fix/edit"
+	"github.com/deliverylint/deliverylint/internal/fix/facts"
 	"github.com/deliverylint/deliverylint/internal/fix/wire"
 	"github.com/deliverylint/deliverylint/internal/front/ssax"
 	"github.com/deliverylint/deliverylint/internal/know/catalog"
@@ -25,12 +26,12 @@ type idHeader struct {
 
 // findIDHeader returns the header at a path such as Headers.outbox-id in message, or nil if the
 // headers have no known form, or if the module may give one value to several messages.
-func findIDHeader(s *fix.Site, message *types.Var, path string) *idHeader {
+func findIDHeader(s *edit.Site, message *types.Var, path string) *idHeader {
 	dot := strings.LastIndexByte(path, '.')
 	if dot < 0 {
 		return nil
 	}
-	headers, ok := s.Select(message, path[:dot])
+	headers, ok := facts.Select(s.Package, message, path[:dot])
 	if !ok {
 		return nil
 	}
@@ -39,14 +40,14 @@ func findIDHeader(s *fix.Site, message *types.Var, path string) *idHeader {
 		return nil
 	}
 	ifSet := func(value, zero, deref string) *idHeader {
-		return &idHeader{name, "if own := " + value + "; own != " + zero + " " + fix.Braced("%s = "+deref+"own")}
+		return &idHeader{name, "if own := " + value + "; own != " + zero + " " + edit.Braced("%s = "+deref+"own")}
 	}
 	entry := fmt.Sprintf("%s[%q]", headers.Text, name)
 	switch t := headers.Type.Underlying().(type) {
 	case *types.Slice: // as in Kafka
 		if ssax.HasMember(t.Elem(), "Key") && ssax.HasMember(t.Elem(), "Value") {
-			match := fmt.Sprintf("if string(h.Key) == %q %s", name, fix.Braced("%s = string(h.Value)"))
-			return &idHeader{name, "for _, h := range " + headers.Text + " " + fix.Braced(match)}
+			match := fmt.Sprintf("if string(h.Key) == %q %s", name, edit.Braced("%s = string(h.Value)"))
+			return &idHeader{name, "for _, h := range " + headers.Text + " " + edit.Braced(match)}
 		}
 	case *types.Map:
 		_, isStruct := t.Elem().Underlying().(*types.Struct)
@@ -64,12 +65,12 @@ func findIDHeader(s *fix.Site, message *types.Var, path string) *idHeader {
 
 // likelyIDHeader returns a header that is named like an ID and that p reads from a message of the
 // given type, or "".
-func likelyIDHeader(p *fix.Package, message types.Type) string {
+func likelyIDHeader(p *edit.Package, message types.Type) string {
 	isHeaders := func(x *ast.SelectorExpr) bool {
-		return catalog.HeaderFields.Has(x.Sel.Name) && fix.NameOf(p.Info.TypeOf(x.X)) == fix.NameOf(message)
+		return catalog.HeaderFields.Has(x.Sel.Name) && edit.NameOf(p.Info.TypeOf(x.X)) == edit.NameOf(message)
 	}
 	for _, file := range p.Files {
-		for x := range fix.All[ast.Expr](file) {
+		for x := range edit.All[ast.Expr](file) {
 			var key constant.Value
 			switch x := x.(type) {
 			case *ast.IndexExpr:
@@ -84,7 +85,7 @@ func likelyIDHeader(p *fix.Package, message types.Type) string {
 			}
 			name := constant.StringVal(key)
 			words := strings.ReplaceAll(strings.TrimPrefix(strings.ToLower(name), "x-"), "-", "_")
-			if heuristic.UniqueMessageField.Matches(words) && fix.Contains(x, isHeaders) {
+			if heuristic.UniqueMessageField.Matches(words) && edit.Contains(x, isHeaders) {
 				return name
 			}
 		}

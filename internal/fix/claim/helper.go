@@ -8,6 +8,8 @@ import (
 	"golang.org/x/tools/go/types/typeutil"
 
 	"github.com/deliverylint/deliverylint/internal/fix"
+	"github.com/deliverylint/deliverylint/internal/fix/edit"
+	"github.com/deliverylint/deliverylint/internal/fix/facts"
 	"github.com/deliverylint/deliverylint/internal/fix/txregion"
 	"github.com/deliverylint/deliverylint/internal/result/finding"
 )
@@ -21,7 +23,7 @@ func InOwnTransaction(r Request) []finding.Fix {
 	}
 	region, declined := chooseRegion(r, id)
 	helpers := helpersAt(s)
-	if declined != nil || len(helpers) != 1 || s.EffectsOf(region).Any(fix.CallsOut) {
+	if declined != nil || len(helpers) != 1 || facts.EffectsOf(s.Package, region).Any(facts.CallsOut) {
 		return nil
 	}
 	helper, ctx := helpers[0], contextFor(s, region)
@@ -46,18 +48,18 @@ func InOwnTransaction(r Request) []finding.Fix {
 // A helper is a method of the module that runs a callback in a transaction.
 type helper struct {
 	name string // with its receiver
-	body *fix.Func
+	body *edit.Func
 	// field holds the receiver, or is nil.
 	field *types.Var
 }
 
 // helpersAt returns the helpers of the variable through which s writes, and of its fields.
-func helpersAt(s *fix.Site) (list []helper) {
-	root := s.Var(fix.Root(s.Call.Fun))
+func helpersAt(s *edit.Site) (list []helper) {
+	root := s.Var(edit.Root(s.Call.Fun))
 	if root == nil {
 		return nil
 	}
-	add := func(recv fix.Operand, field *types.Var) {
+	add := func(recv facts.Operand, field *types.Var) {
 		for _, selection := range typeutil.IntuitiveMethodSet(recv.Type, nil) {
 			method := selection.Obj().(*types.Func)
 			if body := helperBody(s.Module, method); body != nil {
@@ -65,9 +67,9 @@ func helpersAt(s *fix.Site) (list []helper) {
 			}
 		}
 	}
-	add(fix.Operand{Text: root.Name(), Type: root.Type()}, nil)
-	for _, field := range fix.FieldsOf(root.Type()) {
-		if x, ok := s.Select(root, field.Name()); ok && !field.Embedded() && !s.Module.IsNeverSet(field) {
+	add(facts.Operand{Text: root.Name(), Type: root.Type()}, nil)
+	for _, field := range edit.FieldsOf(root.Type()) {
+		if x, ok := facts.Select(s.Package, root, field.Name()); ok && !field.Embedded() && !facts.IsNeverSet(s.Module, field) {
 			add(x, field)
 		}
 	}
@@ -76,13 +78,13 @@ func helpersAt(s *fix.Site) (list []helper) {
 
 // helperBody returns the only implementation of a method that the module calls to run a callback
 // in a transaction that may write, or nil.
-func helperBody(m *fix.Module, method *types.Func) *fix.Func {
-	for _, site := range m.CallsOf(method) {
+func helperBody(m *edit.Module, method *types.Func) *edit.Func {
+	for _, site := range facts.CallsOf(m, method) {
 		call, _ := site.Call()
-		if len(call.Args) != 2 || !fix.Is[*ast.FuncLit](call.Args[1]) || !site.Pkg.RunsTransaction(call) {
+		if len(call.Args) != 2 || !edit.Is[*ast.FuncLit](call.Args[1]) || !facts.RunsTransaction(site.Pkg, call) {
 			continue
 		}
-		if callees := site.Pkg.Callees(call); len(callees) == 1 && site.Pkg.EffectsOf(call).Any(fix.WritesStore) {
+		if callees := facts.Callees(site.Pkg, call); len(callees) == 1 && facts.EffectsOf(site.Pkg, call).Any(facts.WritesStore) {
 			return callees[0]
 		}
 	}

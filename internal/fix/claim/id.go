@@ -12,13 +12,15 @@ import (
 	"strings"
 
 	"github.com/deliverylint/deliverylint/internal/fix"
+	"github.com/deliverylint/deliverylint/internal/fix/edit"
+	"github.com/deliverylint/deliverylint/internal/fix/facts"
 	"github.com/deliverylint/deliverylint/internal/result/finding"
 )
 
 // A messageID is the ID of the message that a variable holds.
 type messageID struct {
 	message *types.Var
-	parts   []fix.Operand
+	parts   []facts.Operand
 	source  idSource
 	// isFromBroker reports whether each publish gets a new ID.
 	isFromBroker bool
@@ -44,13 +46,13 @@ const (
 // findID returns the ID that is in scope at s, or nil. It prefers the key of the code's own
 // duplicate check, then an ID from the settings, then the producer's in a header, and only
 // then the one that the broker assigns.
-func findID(s *fix.Site, key []ast.Expr) (*messageID, []finding.Fix) {
+func findID(s *edit.Site, key []ast.Expr) (*messageID, []finding.Fix) {
 	if id := keyID(s, key); id != nil {
 		return id, nil
 	}
 	var found, builtin []*types.Var
 	for _, v := range s.Vars(s.Call.Pos()) {
-		switch entry, _ := s.MessageType(v.Type()); {
+		switch entry, _ := facts.MessageType(s.Package, v.Type()); {
 		case len(entry.ID) == 0 || mayBeOutgoing(s, v):
 		case entry.Library == "":
 			found = append(found, v)
@@ -67,8 +69,8 @@ func findID(s *fix.Site, key []ast.Expr) (*messageID, []finding.Fix) {
 	case len(found) > 1:
 		return nil, fix.Decline("both "+found[0].Name()+" and "+found[1].Name()+" have a message ID", "")
 	}
-	entry, _ := s.MessageType(found[0].Type())
-	if producer, ok := s.Program.ProducerWithoutID(entry); ok {
+	entry, _ := facts.MessageType(s.Package, found[0].Type())
+	if producer, ok := facts.Of(s.Package).ProducerWithoutID(entry); ok {
 		at := fmt.Sprintf("%s:%d", filepath.Base(producer.Filename), producer.Line)
 		return nil, fix.Decline("the producer ("+at+") never sets "+entry.ID[0]+", so an inbox would recognize no duplicate",
 			"set "+entry.ID[0]+" at "+at+" to a value that is unique to each message")
@@ -93,44 +95,44 @@ func findID(s *fix.Site, key []ast.Expr) (*messageID, []finding.Fix) {
 
 // HasDeclaredID reports whether a message whose ID the settings declare is in scope at s,
 // and s does not merely dispatch it.
-func HasDeclaredID(s *fix.Site) bool {
+func HasDeclaredID(s *edit.Site) bool {
 	id, _ := findID(s, nil)
 	return id != nil && id.source == settings && !dispatches(s, id)
 }
 
 // selectPart returns the value at a path in the message. The path may start with a getter
 // that can fail, and end in a pointer.
-func (id *messageID) selectPart(s *fix.Site, path string) (fix.Operand, bool) {
+func (id *messageID) selectPart(s *edit.Site, path string) (facts.Operand, bool) {
 	from := id.message
 	name, rest, _ := strings.Cut(path, ".")
 	obj, _, _ := types.LookupFieldOrMethod(from.Type(), true, s.Types, name)
 	if fn, ok := obj.(*types.Func); ok && fn.Signature().Results().Len() == 2 {
 		getter, result := from.Name()+"."+name+"()", fn.Signature().Results().At(0).Type()
 		if id.getter != "" && id.getter != getter {
-			return fix.Operand{}, false
+			return facts.Operand{}, false
 		}
 		if _, isPointer := result.(*types.Pointer); isPointer && id.getter == "" {
 			id.pointers = append(id.pointers, metadataVar)
 		}
 		id.getter, from, path = getter, types.NewVar(token.NoPos, s.Types, metadataVar, result), rest
 	}
-	part, ok := s.Select(from, path)
+	part, ok := facts.Select(s.Package, from, path)
 	if pointer, isPointer := part.Type.(*types.Pointer); isPointer {
 		id.pointers = append(id.pointers, part.Text)
-		part = fix.Operand{Text: "*" + part.Text, Type: pointer.Elem()}
+		part = facts.Operand{Text: "*" + part.Text, Type: pointer.Elem()}
 	}
 	return part, ok
 }
 
 // decodedType returns the name of a struct type of the module that the function fills
 // through a pointer before it uses a store, or "". It serves as a hint.
-func decodedType(s *fix.Site) string {
+func decodedType(s *edit.Site) string {
 	for _, stmt := range s.Body().List {
-		if s.EffectsOf(stmt).Any(fix.ReadsStore | fix.WritesStore) {
+		if facts.EffectsOf(s.Package, stmt).Any(facts.ReadsStore | facts.WritesStore) {
 			break
 		}
 		for _, v := range outputs(s, stmt) {
-			name := fix.NameOf(v.Type())
+			name := edit.NameOf(v.Type())
 			_, isStruct := v.Type().Underlying().(*types.Struct)
 			if isStruct && name != nil && s.Module.Declares(name) && isFilled(s.Module, v) {
 				return name.Pkg().Path() + "." + name.Name()
@@ -141,24 +143,24 @@ func decodedType(s *fix.Site) string {
 }
 
 // isFilled reports whether obj gets its first value from a call that takes its address.
-func isFilled(m *fix.Module, obj types.Object) bool {
+func isFilled(m *edit.Module, obj types.Object) bool {
 	v, ok := obj.(*types.Var)
-	return ok && len(m.Assignments(v)) > 0 && m.Assignments(v)[0].Out
+	return ok && len(facts.Assignments(m, v)) > 0 && facts.Assignments(m, v)[0].Out
 }
 
 // keyID returns the ID made of key, or nil unless all its parts are variables or fields.
 // The variable that is declared last stands for the message.
-func keyID(s *fix.Site, key []ast.Expr) *messageID {
+func keyID(s *edit.Site, key []ast.Expr) *messageID {
 	id := &messageID{}
 	for _, x := range key {
-		v, ok := s.Info.Uses[fix.Root(x)].(*types.Var)
-		if !ok || !fix.Declares(s.Function(), v) || zeroOf(s.Info.TypeOf(x)) == "" {
+		v, ok := s.Info.Uses[edit.Root(x)].(*types.Var)
+		if !ok || !edit.Declares(s.Function(), v) || zeroOf(s.Info.TypeOf(x)) == "" {
 			return nil
 		}
 		if id.message == nil || v.Pos() > id.message.Pos() {
 			id.message = v
 		}
-		id.parts = append(id.parts, fix.Operand{Text: s.Source(x), Type: s.Info.TypeOf(x)})
+		id.parts = append(id.parts, facts.Operand{Text: s.Source(x), Type: s.Info.TypeOf(x)})
 	}
 	if id.message == nil {
 		return nil
@@ -168,7 +170,7 @@ func keyID(s *fix.Site, key []ast.Expr) *messageID {
 
 // mayBeOutgoing reports whether the function builds the message in v. Receiving and
 // decoding can fail, so a call with one result is taken to be a constructor.
-func mayBeOutgoing(s *fix.Site, v *types.Var) bool {
+func mayBeOutgoing(s *edit.Site, v *types.Var) bool {
 	x := initializer(s, v)
 	if address, ok := x.(*ast.UnaryExpr); ok && address.Op == token.AND {
 		x = address.X
@@ -184,8 +186,8 @@ func mayBeOutgoing(s *fix.Site, v *types.Var) bool {
 }
 
 // initializer returns the right side of the := that declares v, or nil.
-func initializer(s *fix.Site, v *types.Var) ast.Expr {
-	for assign := range fix.All[*ast.AssignStmt](s.Around[len(s.Around)-2]) {
+func initializer(s *edit.Site, v *types.Var) ast.Expr {
+	for assign := range edit.All[*ast.AssignStmt](s.Around[len(s.Around)-2]) {
 		if i := slices.IndexFunc(assign.Lhs, func(x ast.Expr) bool { return x.Pos() == v.Pos() }); i >= 0 {
 			return assign.Rhs[min(i, len(assign.Rhs)-1)]
 		}
@@ -194,9 +196,9 @@ func initializer(s *fix.Site, v *types.Var) ast.Expr {
 }
 
 // checkReady declines if the statements declare, assign or decode the message.
-func (id *messageID) checkReady(s *fix.Site, list []ast.Stmt) []finding.Fix {
+func (id *messageID) checkReady(s *edit.Site, list []ast.Stmt) []finding.Fix {
 	for _, stmt := range list {
-		decodes := (fix.Mentions(stmt, "Unmarshal") || fix.Mentions(stmt, "Decode")) && id.message.Kind() != types.ParamVar && s.UsedBehind(stmt, id.message, stmt.Pos())
+		decodes := (edit.Mentions(stmt, "Unmarshal") || edit.Mentions(stmt, "Decode")) && id.message.Kind() != types.ParamVar && s.UsedBehind(stmt, id.message, stmt.Pos())
 		if decodes || slices.Contains(outputs(s, stmt), types.Object(id.message)) {
 			return fix.Decline(id.message.Name()+" is assigned after the transaction is first used", "decode the message before the transaction")
 		}
@@ -229,7 +231,7 @@ func (id *messageID) assumptions() []string {
 
 // load returns the ID in a form that can be used in stmt. An ID that a message may lack, or have
 // in a header, is first read into a variable.
-func (id *messageID) load(e *fix.Edits, s *fix.Site, stmt ast.Stmt) *messageID {
+func (id *messageID) load(e *edit.Edits, s *edit.Site, stmt ast.Stmt) *messageID {
 	var conditions []string
 	if id.getter != "" {
 		conditions = append(conditions, metadataVar+", err := "+id.getter+"; err == nil")
@@ -242,29 +244,29 @@ func (id *messageID) load(e *fix.Edits, s *fix.Site, stmt ast.Stmt) *messageID {
 	}
 	// Each earlier write in the block may get such a variable from another fix.
 	name, n := "messageID", 1
-	for _, earlier := range fix.Statements(s.Enclosing(stmt).Around[1]) {
-		if earlier.Pos() < stmt.Pos() && s.EffectsOf(earlier).Any(fix.WritesStore) {
+	for _, earlier := range edit.Statements(s.Enclosing(stmt).Around[1]) {
+		if earlier.Pos() < stmt.Pos() && facts.EffectsOf(s.Package, earlier).Any(facts.WritesStore) {
 			n++
 			name = "messageID" + strconv.Itoa(n)
 		}
 	}
-	for fix.Mentions(s.Function(), name) {
+	for edit.Mentions(s.Function(), name) {
 		name = "inbox" + strings.ToUpper(name[:1]) + name[1:]
 	}
 	text := name + " := " + id.expr(e, nil)
 	if len(conditions) > 0 {
-		text = "var " + name + " string\nif " + strings.Join(conditions, " && ") + " " + fix.Braced(name+" = "+id.expr(e, nil))
+		text = "var " + name + " string\nif " + strings.Join(conditions, " && ") + " " + edit.Braced(name+" = "+id.expr(e, nil))
 	}
 	if id.header != nil {
 		text += "\n" + fmt.Sprintf(id.header.assign, name)
 	}
 	insertBefore(e, s, stmt, text)
-	return &messageID{parts: []fix.Operand{{Text: name, Type: types.Typ[types.String]}}}
+	return &messageID{parts: []facts.Operand{{Text: name, Type: types.Typ[types.String]}}}
 }
 
 // expr returns the ID as an expression of type string. A single value is converted by
 // format, or by fmt.Sprint if that is nil.
-func (id *messageID) expr(e *fix.Edits, format types.Object) string {
+func (id *messageID) expr(e *edit.Edits, format types.Object) string {
 	switch {
 	case len(id.parts) > 1:
 		var verbs []string
@@ -316,7 +318,7 @@ const maxConsumerName = 128
 // consumerName returns a name that is unique to the site's function: its full name,
 // with a number for a function literal. The fix writes it as a string literal, so
 // renaming the function later does not reset the inbox.
-func consumerName(s *fix.Site, suffix string) string {
+func consumerName(s *edit.Site, suffix string) string {
 	scope, name := ast.Node(s.Syntax), s.Types.Path()+"."+filepath.Base(s.Name)
 	for _, n := range s.Around {
 		if decl, ok := n.(*ast.FuncDecl); ok && decl.Name.Name != "init" {
@@ -324,7 +326,7 @@ func consumerName(s *fix.Site, suffix string) string {
 		}
 	}
 	literals := 0
-	for lit := range fix.All[*ast.FuncLit](scope) {
+	for lit := range edit.All[*ast.FuncLit](scope) {
 		if literals++; lit == s.Function() {
 			name += ".func" + strconv.Itoa(literals)
 		}
@@ -343,8 +345,8 @@ func consumerName(s *fix.Site, suffix string) string {
 	}
 }
 
-func hasLiteral(p *fix.Package, text string) bool {
+func hasLiteral(p *edit.Package, text string) bool {
 	return slices.ContainsFunc(p.Files, func(file *ast.File) bool {
-		return fix.Contains(file, func(lit *ast.BasicLit) bool { return lit.Value == text })
+		return edit.Contains(file, func(lit *ast.BasicLit) bool { return lit.Value == text })
 	})
 }

@@ -8,6 +8,8 @@ import (
 	"strings"
 
 	"github.com/deliverylint/deliverylint/internal/fix"
+	"github.com/deliverylint/deliverylint/internal/fix/edit"
+	"github.com/deliverylint/deliverylint/internal/fix/facts"
 	"github.com/deliverylint/deliverylint/internal/result/finding"
 )
 
@@ -15,7 +17,7 @@ import (
 //
 //	<before>Do(..., func(ctx) error { <first><nodes><last> })<after>
 type region struct {
-	fix.Span
+	edit.Span
 	nodes                      []ast.Node
 	before, first, last, after string
 	// blanks are the blank identifiers that the assignment around the region loses, or nil.
@@ -24,7 +26,7 @@ type region struct {
 
 // open inserts the start of the call, which ends before its last argument, and of the callback,
 // whose parameter is named ctx.
-func (g *region) open(e *fix.Edits, s *fix.Site, call, ctx string) {
+func (g *region) open(e *edit.Edits, s *edit.Site, call, ctx string) {
 	if g.blanks != nil {
 		e.Replace(g.blanks, "")
 	}
@@ -32,7 +34,9 @@ func (g *region) open(e *fix.Edits, s *fix.Site, call, ctx string) {
 }
 
 // close inserts the end of the callback and of the call.
-func (g *region) close(e *fix.Edits, s *fix.Site) { e.Behind(g, s.Indented(g, g.last+"\n})"+g.after)) }
+func (g *region) close(e *edit.Edits, s *edit.Site) {
+	e.Behind(g, s.Indented(g, g.last+"\n})"+g.after))
+}
 
 const nextExtract = "move the writes for one message into a function that returns only an error"
 
@@ -45,7 +49,7 @@ func chooseRegion(r Request, id *messageID) (*region, []finding.Fix) {
 		return nil, fix.Decline(id.message.Name()+" is declared in the statement of the write", nextExtract)
 	}
 	call := callRegion(s)
-	if loop := s.Innermost(); loop != s.Function() && !fix.Declares(loop, id.message) || isCompensated(s) {
+	if loop := s.Innermost(); loop != s.Function() && !edit.Declares(loop, id.message) || isCompensated(s) {
 		call = nil
 	}
 	obstacle := r.checkEffects(s.Call)
@@ -74,19 +78,19 @@ func chooseRegion(r Request, id *messageID) (*region, []finding.Fix) {
 func writingStatements(r Request, id *messageID) (block []ast.Stmt, first, last int) {
 	s := r.Write
 	belongs := func(stmt ast.Stmt) bool {
-		holds := func(n ast.Node) bool { return fix.Encloses(stmt, n) }
+		holds := func(n ast.Node) bool { return edit.Encloses(stmt, n) }
 		return holds(s.Call) || slices.ContainsFunc(r.Include, holds) ||
-			stmt.Pos() > id.message.Pos() && !slices.ContainsFunc(r.Exclude, holds) && s.EffectsOf(stmt).Any(fix.WritesStore|fix.Transacts)
+			stmt.Pos() > id.message.Pos() && !slices.ContainsFunc(r.Exclude, holds) && facts.EffectsOf(s.Package, stmt).Any(facts.WritesStore|facts.Transacts)
 	}
 	inLoop := false
-	for i := 1; s.Around[i] != s.Function() && !fix.Declares(s.Around[i-1], id.message); i++ {
+	for i := 1; s.Around[i] != s.Function() && !edit.Declares(s.Around[i-1], id.message); i++ {
 		switch s.Around[i-1].(type) {
 		case *ast.CaseClause, *ast.CommClause:
 			continue // the other clauses do not run
 		case *ast.ForStmt, *ast.RangeStmt:
 			inLoop = true
 		}
-		list := fix.Statements(s.Around[i])
+		list := edit.Statements(s.Around[i])
 		from, to := slices.IndexFunc(list, belongs), len(list)-1
 		for to > from && !belongs(list[to]) {
 			to--
@@ -100,15 +104,15 @@ func writingStatements(r Request, id *messageID) (block []ast.Stmt, first, last 
 
 // isCompensated reports whether a later error branch writes. If it undoes the write of s,
 // a claim that stays would keep the redelivery from repeating that write.
-func isCompensated(s *fix.Site) bool {
+func isCompensated(s *edit.Site) bool {
 	return slices.ContainsFunc(errorBranches(s.File, s.Body()), func(body *ast.BlockStmt) bool {
-		return body.Pos() > s.Call.End() && s.EffectsOf(body).Any(fix.WritesStore)
+		return body.Pos() > s.Call.End() && facts.EffectsOf(s.Package, body).Any(facts.WritesStore)
 	})
 }
 
 // callRegion returns the call as a region, or nil unless exactly its error is used.
-func callRegion(s *fix.Site) *region {
-	r := &region{Span: fix.Span{From: s.Call.Pos(), To: s.Call.End()}, nodes: []ast.Node{s.Call}, first: "return "}
+func callRegion(s *edit.Site) *region {
+	r := &region{Span: edit.Span{From: s.Call.Pos(), To: s.Call.End()}, nodes: []ast.Node{s.Call}, first: "return "}
 	result := s.Info.TypeOf(s.Call)
 	switch parent := s.Around[1].(type) {
 	case *ast.GoStmt, *ast.DeferStmt, *ast.ExprStmt: // a failed commit would go unnoticed
@@ -121,22 +125,22 @@ func callRegion(s *fix.Site) *region {
 		if s.Source(parent.Lhs[n]) == "_" {
 			return nil
 		}
-		if ok && fix.AllBlank(parent.Lhs[:n]...) {
-			r.blanks, result = fix.Span{From: parent.Pos(), To: parent.Lhs[n].Pos()}, tuple.At(n).Type()
+		if ok && edit.AllBlank(parent.Lhs[:n]...) {
+			r.blanks, result = edit.Span{From: parent.Pos(), To: parent.Lhs[n].Pos()}, tuple.At(n).Type()
 			r.first, r.last = strings.Repeat("_, ", n)+"err := ", "\n\treturn err"
 		}
 	}
-	if !fix.IsError(result) || slices.ContainsFunc(outputs(s, s.Call), func(v types.Object) bool { return needsLater(s, v, s.Call.End()) }) {
+	if !edit.IsError(result) || slices.ContainsFunc(outputs(s, s.Call), func(v types.Object) bool { return needsLater(s, v, s.Call.End()) }) {
 		return nil
 	}
 	return r
 }
 
 // outputs returns the variables that n declares, assigns or passes by address.
-func outputs(s *fix.Site, n ast.Node) []types.Object {
+func outputs(s *edit.Site, n ast.Node) []types.Object {
 	var out []types.Object
 	add := func(x ast.Expr) {
-		if v, ok := s.Info.ObjectOf(fix.Root(x)).(*types.Var); ok {
+		if v, ok := s.Info.ObjectOf(edit.Root(x)).(*types.Var); ok {
 			out = append(out, v)
 		}
 	}
@@ -162,7 +166,7 @@ func outputs(s *fix.Site, n ast.Node) []types.Object {
 }
 
 // needsLater reports whether code after pos uses v, other than to log it.
-func needsLater(s *fix.Site, v types.Object, pos token.Pos) bool {
+func needsLater(s *edit.Site, v types.Object, pos token.Pos) bool {
 	used := false
 	ast.Inspect(s.Body(), func(n ast.Node) bool {
 		id, _ := n.(*ast.Ident)
@@ -170,13 +174,13 @@ func needsLater(s *fix.Site, v types.Object, pos token.Pos) bool {
 		stmt, _ := n.(ast.Stmt)
 		return !s.Tells(stmt)
 	})
-	return used && !fix.IsError(v.Type())
+	return used && !edit.IsError(v.Type())
 }
 
 // statementRegion returns a region with at least the first n statements of list. It
 // grows until the rest of the function does not depend on it.
-func statementRegion(s *fix.Site, list []ast.Stmt, n int, id *messageID) (*region, []finding.Fix) {
-	if results := s.Results(); results.Len() != 1 || !fix.IsError(results.At(0).Type()) {
+func statementRegion(s *edit.Site, list []ast.Stmt, n int, id *messageID) (*region, []finding.Fix) {
+	if results := s.Results(); results.Len() != 1 || !edit.IsError(results.At(0).Type()) {
 		return nil, fix.Decline("the function's results for a duplicate are unknown", nextExtract)
 	}
 	for n < len(list) && !isSeparable(s, list[:n]) {
@@ -186,15 +190,15 @@ func statementRegion(s *fix.Site, list []ast.Stmt, n int, id *messageID) (*regio
 		n++
 	}
 	list = list[:n]
-	r := &region{Span: fix.SpanOf(list), before: "return "}
-	if fix.FinalReturn(list) == nil {
+	r := &region{Span: edit.SpanOf(list), before: "return "}
+	if edit.FinalReturn(list) == nil {
 		if !isSeparable(s, list) {
 			return nil, fix.Decline("the rest of the function depends on the outcome of the writes", nextExtract)
 		}
 		r.before, r.last, r.after = "if err := ", "\n\treturn nil", "; err != nil {\n\treturn err\n}"
 		if err := s.Object("err", r.To); err != nil && s.UsedBehind(s.Body(), err, r.To) {
 			r.before, r.after = "err = ", "\nif err != nil {\n\treturn err\n}"
-			if fix.Declares(r, err) {
+			if edit.Declares(r, err) {
 				r.before = "err := "
 			}
 		}
@@ -206,7 +210,7 @@ func statementRegion(s *fix.Site, list []ast.Stmt, n int, id *messageID) (*regio
 			case *ast.GoStmt, *ast.SendStmt:
 				return nil, fix.Decline("a goroutine or a channel send would run before the commit", nextExtract)
 			case *ast.DeferStmt:
-				if !s.ReturnsError() || s.EffectsOf(x) != fix.Transacts {
+				if !s.ReturnsError() || facts.EffectsOf(s.Package, x) != facts.Transacts {
 					return nil, fix.Decline("a deferred call would run before the commit", nextExtract)
 				}
 			}
@@ -217,24 +221,24 @@ func statementRegion(s *fix.Site, list []ast.Stmt, n int, id *messageID) (*regio
 
 // isSeparable reports whether the statements end the function, or else return only
 // errors and compute nothing that is used after them.
-func isSeparable(s *fix.Site, list []ast.Stmt) bool {
-	if fix.FinalReturn(list) != nil {
+func isSeparable(s *edit.Site, list []ast.Stmt) bool {
+	if edit.FinalReturn(list) != nil {
 		return true
 	}
-	span := fix.SpanOf(list)
+	span := edit.SpanOf(list)
 	check, _ := list[len(list)-1].(*ast.IfStmt)
 	isNeeded := func(v types.Object) bool {
-		isNil := v.Name() == "err" && check != nil && s.Source(check.Cond) == "err != nil" && fix.FinalReturn(check.Body.List) != nil
+		isNil := v.Name() == "err" && check != nil && s.Source(check.Cond) == "err != nil" && edit.FinalReturn(check.Body.List) != nil
 		return !isNil && s.UsedBehind(s.Body(), v, span.To)
 	}
 	return !slices.ContainsFunc(list, func(stmt ast.Stmt) bool {
-		return s.SuccessfulReturns(stmt) > 0 || slices.ContainsFunc(outputs(s, stmt), isNeeded)
+		return facts.SuccessfulReturns(s, stmt) > 0 || slices.ContainsFunc(outputs(s, stmt), isNeeded)
 	})
 }
 
 // check declines unless the region satisfies the request and can run in a transaction.
 func (g *region) check(r Request, id *messageID) []finding.Fix {
-	inside := func(n ast.Node) bool { return fix.Encloses(g, n) }
+	inside := func(n ast.Node) bool { return edit.Encloses(g, n) }
 	switch s := r.Write; {
 	case slices.ContainsFunc(r.Exclude, inside), slices.ContainsFunc(r.Include, func(n ast.Node) bool { return !inside(n) }):
 		return fix.Decline("the writes cannot be separated from the code around them", nextExtract)
@@ -258,18 +262,18 @@ func (g *region) check(r Request, id *messageID) []finding.Fix {
 
 // sharedValue returns a variable that the function computes, n uses, and later effects may
 // use too, or nil. It may hold a generated key, or get one from the write.
-func sharedValue(s *fix.Site, n ast.Node, end token.Pos, id *messageID) *types.Var {
+func sharedValue(s *edit.Site, n ast.Node, end token.Pos, id *messageID) *types.Var {
 	rest := slices.DeleteFunc(s.Behind(), func(stmt ast.Stmt) bool { return stmt.Pos() < end })
 	if s.Results().Len() < 2 && !slices.ContainsFunc(rest, func(stmt ast.Stmt) bool {
-		return s.EffectsOf(stmt).Any(fix.WritesStore | fix.Publishes | fix.CallsOut)
+		return facts.EffectsOf(s.Package, stmt).Any(facts.WritesStore | facts.Publishes | facts.CallsOut)
 	}) {
 		return nil
 	}
 	for _, v := range s.Vars(n.Pos()) {
 		value := initializer(s, v)
 		switch {
-		case value == nil, fix.Plain(value): // the function does not compute it
-		case v == id.message, fix.IsContext(v.Type()): // neither holds a generated key
+		case value == nil, edit.Plain(value): // the function does not compute it
+		case v == id.message, edit.IsContext(v.Type()): // neither holds a generated key
 		case s.UsedBehind(n, v, n.Pos()) && needsLater(s, v, end):
 			return v
 		}
@@ -278,10 +282,10 @@ func sharedValue(s *fix.Site, n ast.Node, end token.Pos, id *messageID) *types.V
 }
 
 func (r Request) checkEffects(n ast.Node) []finding.Fix {
-	switch effects := r.Write.EffectsOf(n); {
-	case effects.Any(fix.Settles):
+	switch effects := facts.EffectsOf(r.Write.Package, n); {
+	case effects.Any(facts.Settles):
 		return fix.Decline("the message would be settled before the commit", nextExtract)
-	case effects.Any(fix.Publishes) && !r.storesMessages:
+	case effects.Any(facts.Publishes) && !r.storesMessages:
 		return fix.Decline("a publish depends on the writes, and would run before the commit", "store the event in an outbox, in one transaction with the inbox")
 	}
 	return nil

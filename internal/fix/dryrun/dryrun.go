@@ -19,6 +19,8 @@ import (
 
 	"github.com/deliverylint/deliverylint/internal/check/engine"
 	"github.com/deliverylint/deliverylint/internal/fix"
+	"github.com/deliverylint/deliverylint/internal/fix/edit"
+	"github.com/deliverylint/deliverylint/internal/fix/facts"
 	"github.com/deliverylint/deliverylint/internal/fix/wire"
 	"github.com/deliverylint/deliverylint/internal/result/finding"
 )
@@ -45,7 +47,7 @@ func New(program *engine.Result, findings []finding.Finding) *Runner {
 
 // Assume returns a fixer like by that meets the prerequisites which need no decision of the user.
 func (r *Runner) Assume(by fix.Fixer) fix.Fixer {
-	return func(p *fix.Package, f *finding.Finding) []finding.Fix {
+	return func(p *edit.Package, f *finding.Finding) []finding.Fix {
 		results := by(p, f)
 		if len(fix.Offered(results)) > 0 {
 			return results
@@ -95,7 +97,7 @@ func (s *search) assume(results []finding.Fix, met []finding.Prerequisite) []fin
 // Explain returns a fixer like by whose reasons for declining are complete. It records in the
 // finding what a plan needs to know of the dry runs.
 func (r *Runner) Explain(by fix.Fixer) fix.Fixer {
-	return func(p *fix.Package, f *finding.Finding) []finding.Fix {
+	return func(p *edit.Package, f *finding.Finding) []finding.Fix {
 		results := by(p, f)
 		if len(fix.Offered(results)) > 0 {
 			return results
@@ -114,14 +116,14 @@ func (r *Runner) Explain(by fix.Fixer) fix.Fixer {
 type search struct {
 	*Runner
 	fixer   fix.Fixer
-	pkg     *fix.Package
+	pkg     *edit.Package
 	finding *finding.Finding
 }
 
 // follow explains the results that the fixer gives in pkg once the prerequisites in met hold.
 // If further ones lead to a fix, it returns the route. Several results are alternatives, in
 // order of preference. If all are dead ends, the first one is explained.
-func (s *search) follow(pkg *fix.Package, results []finding.Fix, met []finding.Prerequisite) (finding.NoFix, *finding.FixRoute) {
+func (s *search) follow(pkg *edit.Package, results []finding.Fix, met []finding.Prerequisite) (finding.NoFix, *finding.FixRoute) {
 	switch offered := fix.Offered(results); {
 	case len(offered) > 0:
 		return finding.NoFix{}, newRoute(pkg, offered[0], met)
@@ -171,7 +173,7 @@ func isMet(met []finding.Prerequisite, need finding.Prerequisite) bool {
 }
 
 // newRoute returns the route to a fix. It quotes the fix unless that rests on a made-up setting.
-func newRoute(pkg *fix.Package, offered finding.Fix, needs []finding.Prerequisite) *finding.FixRoute {
+func newRoute(pkg *edit.Package, offered finding.Fix, needs []finding.Prerequisite) *finding.FixRoute {
 	isGenerated := func(need finding.Prerequisite) bool { return need.Scaffold == finding.Inbox }
 	route := &finding.FixRoute{Needs: slices.DeleteFunc(slices.Clone(needs), isGenerated)}
 	if !slices.ContainsFunc(needs, func(need finding.Prerequisite) bool { return need.Fact != nil && !need.Likely }) {
@@ -197,8 +199,8 @@ func (s *search) try(met []finding.Prerequisite) (finding.NoFix, *finding.FixRou
 }
 
 // run returns the package as it would be with the prerequisites, and the fixer's results for it.
-func (s *search) run(met []finding.Prerequisite) (*fix.Package, []finding.Fix, error) {
-	pkg, cat := s.pkg, s.pkg.Program.Catalog()
+func (s *search) run(met []finding.Prerequisite) (*edit.Package, []finding.Fix, error) {
+	pkg, cat := s.pkg, facts.Of(s.pkg).Catalog()
 	for _, need := range met {
 		if need.Scaffold != "" {
 			supposed := s.suppose(need.Scaffold)
@@ -213,8 +215,8 @@ func (s *search) run(met []finding.Prerequisite) (*fix.Package, []finding.Fix, e
 			return nil, nil, errors.New("the settings cannot describe this code")
 		}
 	}
-	if cat != pkg.Program.Catalog() {
-		defer pkg.Module.UseCatalog(cat)()
+	if cat != facts.Of(pkg).Catalog() {
+		defer facts.UseCatalog(pkg.Module, cat)()
 	}
 	return pkg, s.fixer(pkg, s.finding), nil
 }

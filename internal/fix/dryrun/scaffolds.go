@@ -7,7 +7,7 @@ import (
 	"regexp"
 	"strings"
 
-	"github.com/deliverylint/deliverylint/internal/fix"
+	"github.com/deliverylint/deliverylint/internal/fix/edit"
 	"github.com/deliverylint/deliverylint/internal/fix/scaffold"
 	"github.com/deliverylint/deliverylint/internal/fix/wire"
 	"github.com/deliverylint/deliverylint/internal/result/finding"
@@ -17,7 +17,7 @@ import (
 
 // A supposition is the result of a scaffold command: a module, or the reason why it refuses.
 type supposition struct {
-	module *fix.Module
+	module *edit.Module
 	err    error
 	// generated is set for an inbox, which -fix writes itself.
 	generated finding.NewPackage
@@ -49,7 +49,7 @@ func (s *search) suppose(kind finding.Scaffold) supposition {
 		known.err = errors.New("it is in no module")
 	case kind == finding.Inbox:
 		known.generated = finding.NewPackage{Kind: kind, Dir: dir}
-		var inbox *fix.Generated
+		var inbox *edit.Generated
 		if inbox, known.err = s.pkg.Generate(known.generated); known.err == nil {
 			known.module = s.pkg.Extended(inbox.Sources)
 		}
@@ -83,7 +83,7 @@ func (s *search) withOutbox(dir string) supposition {
 	}
 	// A fixer uses only the part of the package that is the same for all clients.
 	o := scaffold.Options{Spec: scaffold.Spec{Kind: "outbox", DB: plan.DB, Driver: plan.Driver, Parts: plan.Parts}, Dir: dir, Clients: []scaffold.Client{{Name: scaffold.CoreNATS}}}
-	sources, err := fix.Render(o)
+	sources, err := edit.Render(o)
 	if err != nil {
 		return supposition{err: err}
 	}

@@ -10,6 +10,8 @@ import (
 
 	"github.com/deliverylint/deliverylint/internal/base/limit"
 	"github.com/deliverylint/deliverylint/internal/fix"
+	"github.com/deliverylint/deliverylint/internal/fix/edit"
+	"github.com/deliverylint/deliverylint/internal/fix/facts"
 	"github.com/deliverylint/deliverylint/internal/result/finding"
 )
 
@@ -18,12 +20,12 @@ import (
 // maxReceivers is the number of consumers that one fix may change.
 const maxReceivers = 3
 
-func isConsume(s *fix.Site) bool {
+func isConsume(s *edit.Site) bool {
 	return slices.ContainsFunc(amqpPackages(), func(pkg string) bool { return s.Is(s.Call, pkg, "Channel", "Consume", "ConsumeWithContext") })
 }
 
 // fixConsume turns off autoAck, and settles each delivery wherever one is received.
-func fixConsume(consume *fix.Site) []finding.Fix {
+func fixConsume(consume *edit.Site) []finding.Fix {
 	at := 2
 	if fn, _ := consume.Method(consume.Call); fn.Name() == "ConsumeWithContext" {
 		at = 3
@@ -51,7 +53,7 @@ func fixConsume(consume *fix.Site) []finding.Fix {
 		}
 		ack := "_ = " + rc.delivery.Name + ".Ack(false)"
 		if rc.Enclosing(rc.delivery).ReturnsError() {
-			ack = "if err := " + rc.delivery.Name + ".Ack(false); err != nil " + fix.Braced("return err")
+			ack = "if err := " + rc.delivery.Name + ".Ack(false); err != nil " + edit.Braced("return err")
 		}
 		r.settleAtEnd(rc.File, rc.handling, ack)
 	}
@@ -60,14 +62,14 @@ func fixConsume(consume *fix.Site) []finding.Fix {
 
 // A receiver is the code that takes one delivery from a channel and handles it.
 type receiver struct {
-	*fix.File
+	*edit.File
 	delivery *ast.Ident
 	handling []ast.Stmt
 }
 
 // receiversOfCall returns all receivers of the channel that the call at s returns first, or nil if
 // some may be missing.
-func receiversOfCall(s *fix.Site, depth int) []receiver {
+func receiversOfCall(s *edit.Site, depth int) []receiver {
 	switch parent := s.Around[1].(type) {
 	case *ast.ReturnStmt:
 		return receiversOfResult(s, depth)
@@ -82,7 +84,7 @@ func receiversOfCall(s *fix.Site, depth int) []receiver {
 }
 
 // receiversOfResult is like receiversOfCall for the first result of the function of s.
-func receiversOfResult(s *fix.Site, depth int) (all []receiver) {
+func receiversOfResult(s *edit.Site, depth int) (all []receiver) {
 	calls, complete := callsOf(s)
 	if !complete || depth == 0 {
 		return nil
@@ -98,7 +100,7 @@ func receiversOfResult(s *fix.Site, depth int) (all []receiver) {
 }
 
 // variableOf returns the variable or field that x names, or nil.
-func variableOf(s *fix.Site, x ast.Expr) *types.Var {
+func variableOf(s *edit.Site, x ast.Expr) *types.Var {
 	if sel, ok := x.(*ast.SelectorExpr); ok {
 		x = sel.Sel
 	}
@@ -108,8 +110,8 @@ func variableOf(s *fix.Site, x ast.Expr) *types.Var {
 }
 
 // receiversOfVar is like receiversOfCall for a variable or a field that holds no other channel.
-func receiversOfVar(f *fix.File, v *types.Var, depth int) (all []receiver) {
-	if v == nil || v.Exported() || v.Pkg() != f.Types || len(f.Module.Assignments(v)) > 1 {
+func receiversOfVar(f *edit.File, v *types.Var, depth int) (all []receiver) {
+	if v == nil || v.Exported() || v.Pkg() != f.Types || len(facts.Assignments(f.Module, v)) > 1 {
 		return nil
 	}
 	for _, syntax := range f.Files {
@@ -122,7 +124,7 @@ func receiversOfVar(f *fix.File, v *types.Var, depth int) (all []receiver) {
 				return nil
 			}
 			use := file.Enclosing(id)
-			if v.IsField() && fix.Is[*ast.SelectorExpr](use.Around[1]) {
+			if v.IsField() && edit.Is[*ast.SelectorExpr](use.Around[1]) {
 				use = file.Enclosing(use.Around[1])
 			}
 			if isTarget(use) {
@@ -139,7 +141,7 @@ func receiversOfVar(f *fix.File, v *types.Var, depth int) (all []receiver) {
 }
 
 // isTarget reports whether the expression at s gets a value, in an assignment or a literal.
-func isTarget(s *fix.Site) bool {
+func isTarget(s *edit.Site) bool {
 	switch parent := s.Around[1].(type) {
 	case *ast.AssignStmt:
 		return slices.Contains(parent.Lhs, s.Around[0].(ast.Expr))
@@ -150,7 +152,7 @@ func isTarget(s *fix.Site) bool {
 }
 
 // receiversAt is like receiversOfCall for the expression at s.
-func receiversAt(s *fix.Site, depth int) []receiver {
+func receiversAt(s *edit.Site, depth int) []receiver {
 	switch parent := s.Around[1].(type) {
 	case *ast.RangeStmt:
 		if d, ok := parent.Key.(*ast.Ident); ok {
@@ -179,12 +181,12 @@ func receiversAt(s *fix.Site, depth int) []receiver {
 }
 
 // receiverAfter returns the receiver that begins with d := <-deliveries, alone or as a case of a select.
-func receiverAfter(s *fix.Site, assign *ast.AssignStmt) []receiver {
+func receiverAfter(s *edit.Site, assign *ast.AssignStmt) []receiver {
 	d, ok := assign.Lhs[0].(*ast.Ident)
 	if !ok || d.Name == "_" || s.Innermost() == s.Function() {
 		return nil
 	}
-	rest := fix.Statements(s.Around[1])
+	rest := edit.Statements(s.Around[1])
 	if clause, ok := s.Around[1].(*ast.CommClause); !ok || clause.Comm != ast.Stmt(assign) {
 		rest = rest[slices.Index(rest, ast.Stmt(assign))+1:]
 	}
@@ -202,7 +204,7 @@ func receiverAfter(s *fix.Site, assign *ast.AssignStmt) []receiver {
 }
 
 // receiversOfArgument is like receiversAt for an argument of a function that has no other caller.
-func receiversOfArgument(s *fix.Site, call *ast.CallExpr, depth int) []receiver {
+func receiversOfArgument(s *edit.Site, call *ast.CallExpr, depth int) []receiver {
 	callee := typeutil.StaticCallee(s.Info, call)
 	if callee == nil || depth == 0 || callee.Signature().Variadic() {
 		return nil
@@ -220,7 +222,7 @@ func receiversOfArgument(s *fix.Site, call *ast.CallExpr, depth int) []receiver 
 
 // onlyFields reports whether body and the functions that it passes obj to only read its fields,
 // and so cannot ack it.
-func onlyFields(f *fix.File, body ast.Node, obj types.Object, depth int) bool {
+func onlyFields(f *edit.File, body ast.Node, obj types.Object, depth int) bool {
 	for id, v := range f.VarsIn(body) {
 		if v != obj {
 			continue
@@ -242,12 +244,12 @@ func onlyFields(f *fix.File, body ast.Node, obj types.Object, depth int) bool {
 }
 
 // takesFields reports whether the callees of a call are known, and only read the fields of an argument.
-func takesFields(f *fix.File, call *ast.CallExpr, i, depth int) bool {
-	callees := f.Callees(call)
+func takesFields(f *edit.File, call *ast.CallExpr, i, depth int) bool {
+	callees := facts.Callees(f.Package, call)
 	if fn := typeutil.StaticCallee(f.Info, call); fn != nil && f.Module.Declares(fn) {
-		callees = []*fix.Func{f.Module.FuncAt(f.Fset.Position(fn.Pos()))}
+		callees = []*edit.Func{f.Module.FuncAt(f.Fset.Position(fn.Pos()))}
 	}
-	return len(callees) > 0 && !slices.ContainsFunc(callees, func(fn *fix.Func) bool {
+	return len(callees) > 0 && !slices.ContainsFunc(callees, func(fn *edit.Func) bool {
 		if fn == nil {
 			return true
 		}

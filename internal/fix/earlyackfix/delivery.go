@@ -8,6 +8,8 @@ import (
 	"strings"
 
 	"github.com/deliverylint/deliverylint/internal/fix"
+	"github.com/deliverylint/deliverylint/internal/fix/edit"
+	"github.com/deliverylint/deliverylint/internal/fix/facts"
 	"github.com/deliverylint/deliverylint/internal/know/catalog"
 	"github.com/deliverylint/deliverylint/internal/result/finding"
 )
@@ -55,12 +57,12 @@ func ackMethods() []string {
 }
 
 // clientOf returns the client whose ack a call is.
-func clientOf(ack *fix.Site) client {
+func clientOf(ack *edit.Site) client {
 	fn, _ := ack.Method(ack.Call)
 	if fn == nil || fn.Pkg() == nil {
 		return otherClient
 	}
-	switch path, info := fn.Pkg().Path(), ack.Describe(ack.Call); {
+	switch path, info := fn.Pkg().Path(), facts.Describe(ack.Package, ack.Call); {
 	case catalog.OffsetBrokers.Has(info.Broker):
 		return kafkaClient
 	case strings.HasPrefix(path, "github.com/aws/aws-sdk-go") && strings.HasPrefix(fn.Name(), "DeleteMessage"):
@@ -81,7 +83,7 @@ func clientOf(ack *fix.Site) client {
 }
 
 // deliveryOf returns the delivery that a call acks, itself or through helpers.
-func deliveryOf(ack *fix.Site) delivery {
+func deliveryOf(ack *edit.Site) delivery {
 	d := delivery{skip: ack.Discarded(ack.Call), drop: ack.Discarded(ack.Call)}
 	inner := libraryAck(ack)
 	if inner == nil {
@@ -107,13 +109,13 @@ func deliveryOf(ack *fix.Site) delivery {
 
 // libraryAck returns the library call through which the call at s acks a message. It returns nil
 // if there is none, or if the call may also settle the message in another way.
-func libraryAck(s *fix.Site) (ack *fix.Site) {
-	for _, fn := range s.Below(s.Call) {
-		for call := range fix.All[*ast.CallExpr](fn.Node) {
-			switch info := fn.Describe(call); {
+func libraryAck(s *edit.Site) (ack *edit.Site) {
+	for _, fn := range facts.Below(s.File, s.Call) {
+		for call := range edit.All[*ast.CallExpr](fn.Node) {
+			switch info := facts.Describe(fn.Package, call); {
 			case info.Kind == catalog.Ack:
 				ack = fn.Enclosing(call)
-			case info.Effects.Any(fix.Settles):
+			case info.Effects.Any(facts.Settles):
 				return nil
 			}
 		}
@@ -123,13 +125,13 @@ func libraryAck(s *fix.Site) (ack *fix.Site) {
 
 // operand returns how the function of outer names the operand x of inner, or "". If inner is in a
 // helper, that is the argument of the same type.
-func operand(outer, inner *fix.Site, x ast.Expr) string {
+func operand(outer, inner *edit.Site, x ast.Expr) string {
 	candidates := outer.Call.Args
-	if fix.Encloses(outer.Call, inner.Call) {
+	if edit.Encloses(outer.Call, inner.Call) {
 		candidates = []ast.Expr{x}
 	}
 	for _, c := range candidates {
-		if fix.Plain(c) && types.Identical(outer.Info.TypeOf(c), inner.Info.TypeOf(x)) {
+		if edit.Plain(c) && types.Identical(outer.Info.TypeOf(c), inner.Info.TypeOf(x)) {
 			return outer.Source(c)
 		}
 	}
@@ -147,8 +149,8 @@ const (
 )
 
 // retriesAt returns how the failure of s would be retried, or declines if it would not be.
-func (d delivery) retriesAt(s *fix.Site) (retries, []finding.Fix) {
-	lacksDeadLetters := s.Program.LacksDeadLetters(s.Fset.Position(s.Call.Pos()), s.Fset.Position(s.Call.End()))
+func (d delivery) retriesAt(s *edit.Site) (retries, []finding.Fix) {
+	lacksDeadLetters := facts.Of(s.Package).LacksDeadLetters(s.Fset.Position(s.Call.Pos()), s.Fset.Position(s.Call.End()))
 	switch {
 	case d.client == otherClient:
 		return 0, fix.Decline("no way to have this one message delivered again was found", "")
@@ -161,13 +163,13 @@ func (d delivery) retriesAt(s *fix.Site) (retries, []finding.Fix) {
 }
 
 // claimsPending reports whether a module reads the entries of a Redis stream that lack an ack.
-func claimsPending(m *fix.Module) bool {
-	claims := func(file *ast.File) bool { return fix.Mentions(file, "XAutoClaim") || fix.Mentions(file, "XClaim") }
-	return slices.ContainsFunc(m.Packages, func(p *fix.Package) bool { return slices.ContainsFunc(p.Files, claims) })
+func claimsPending(m *edit.Module) bool {
+	claims := func(file *ast.File) bool { return edit.Mentions(file, "XAutoClaim") || edit.Mentions(file, "XClaim") }
+	return slices.ContainsFunc(m.Packages, func(p *edit.Package) bool { return slices.ContainsFunc(p.Files, claims) })
 }
 
 // redeliver returns the statements that have the message delivered again after a delay.
-func (r *rewrite) redeliver(e *fix.Edits, d delivery, how retries) string {
+func (r *patch) redeliver(e *edit.Edits, d delivery, how retries) string {
 	sleep := func() string { return e.Import("time") + ".Sleep(" + e.Import("time") + ".Second)\n" }
 	switch {
 	case d.client == amqpClient && how == endless:
@@ -178,7 +180,7 @@ func (r *rewrite) redeliver(e *fix.Edits, d delivery, how retries) string {
 	case d.client == natsClient:
 		r.assume(fmt.Sprintf("a message may be dropped after %d deliveries a second apart, and may be overtaken meanwhile", maxDeliveries))
 		return fmt.Sprintf("if meta, _ := %s.Metadata(); meta != nil && meta.NumDelivered >= %d %s else %s", d.recv, maxDeliveries,
-			fix.Braced("_ = "+d.recv+".Term()"), fix.Braced("_ = "+d.recv+".NakWithDelay("+e.Import("time")+".Second)"))
+			edit.Braced("_ = "+d.recv+".Term()"), edit.Braced("_ = "+d.recv+".NakWithDelay("+e.Import("time")+".Second)"))
 	case how == limited:
 		r.assume("the broker has a dead-letter policy for messages that always fail")
 	}

@@ -6,12 +6,14 @@ import (
 	"slices"
 
 	"github.com/deliverylint/deliverylint/internal/fix"
+	"github.com/deliverylint/deliverylint/internal/fix/edit"
+	"github.com/deliverylint/deliverylint/internal/fix/facts"
 	"github.com/deliverylint/deliverylint/internal/result/category"
 	"github.com/deliverylint/deliverylint/internal/result/finding"
 )
 
 // Fix acks a message only after it is handled, and has it redelivered if that fails.
-func Fix(p *fix.Package, f *finding.Finding) []finding.Fix {
+func Fix(p *edit.Package, f *finding.Finding) []finding.Fix {
 	switch {
 	case f.Remedy != "":
 		return fix.Decline("the repair changes how messages are received or passed on", f.Remedy)
@@ -47,7 +49,7 @@ func declineHandedOver() []finding.Fix {
 }
 
 // fixBefore moves an ack to the end of the block that it shares with the effect.
-func fixBefore(ack, effect *fix.Site) []finding.Fix {
+func fixBefore(ack, effect *edit.Site) []finding.Fix {
 	const next = "ack the message after it is handled, and settle it on each error path"
 	fn, sel := ack.Method(ack.Call)
 	list, i := ack.Block()
@@ -68,7 +70,7 @@ func fixBefore(ack, effect *fix.Site) []finding.Fix {
 		last--
 	}
 	between := list[i+1 : last]
-	if fix.IndexOf(between, effect.Call) < 0 || effect.Function() != ack.Function() {
+	if edit.IndexOf(between, effect.Call) < 0 || effect.Function() != ack.Function() {
 		return fix.Decline("the message is handled outside the block that receives or acks it", "")
 	}
 	r := newRewrite(ack)
@@ -80,45 +82,45 @@ func fixBefore(ack, effect *fix.Site) []finding.Fix {
 }
 
 // isBareAck reports whether s consists of the ack and at most a check of its error.
-func isBareAck(ack *fix.Site, s ast.Stmt) bool {
+func isBareAck(ack *edit.Site, s ast.Stmt) bool {
 	switch s := s.(type) {
 	case *ast.ExprStmt:
 		return s.X == ast.Expr(ack.Call)
 	case *ast.AssignStmt:
-		return len(s.Lhs) == 1 && fix.AllBlank(s.Lhs...) && s.Rhs[0] == ast.Expr(ack.Call)
+		return len(s.Lhs) == 1 && edit.AllBlank(s.Lhs...) && s.Rhs[0] == ast.Expr(ack.Call)
 	case *ast.IfStmt:
-		check := ack.PlainCheck()
+		check := facts.PlainCheck(ack)
 		return check != nil && check.Returns()
 	}
 	return false
 }
 
 // movable reports whether the names in an ack mean the same at the end of the block.
-func movable(ack *fix.Site, sel *ast.SelectorExpr, below []ast.Stmt) bool {
-	if !fix.Plain(sel.X) || !ack.Keeps(below[1:], fix.Root(sel.X)) {
+func movable(ack *edit.Site, sel *ast.SelectorExpr, below []ast.Stmt) bool {
+	if !edit.Plain(sel.X) || !ack.Keeps(below[1:], edit.Root(sel.X)) {
 		return false
 	}
 	for _, arg := range ack.Call.Args {
 		_, literal := arg.(*ast.BasicLit)
-		if !literal && (!fix.Plain(arg) || !ack.Keeps(below[1:], fix.Root(arg))) {
+		if !literal && (!edit.Plain(arg) || !ack.Keeps(below[1:], edit.Root(arg))) {
 			return false
 		}
 	}
 	return true
 }
 
-func returnsNil(s *fix.Site, ret *ast.ReturnStmt) bool {
+func returnsNil(s *edit.Site, ret *ast.ReturnStmt) bool {
 	return !slices.ContainsFunc(ret.Results, func(x ast.Expr) bool { return !s.Info.Types[x].IsNil() })
 }
 
 // fixGivenUp requeues a message that the code rejects. The error of a lost connection does not say
 // whether a write has committed, and the author has chosen not to repeat it, so the work must bear that.
-func fixGivenUp(s *fix.Site) []finding.Fix {
+func fixGivenUp(s *edit.Site) []finding.Fix {
 	fixes := fixFailure(s)
 	if len(fix.Offered(fixes)) == 0 {
 		return fixes
 	}
-	block := s.Around[slices.IndexFunc(s.Around, fix.Is[*ast.BlockStmt])].(*ast.BlockStmt)
+	block := s.Around[slices.IndexFunc(s.Around, edit.Is[*ast.BlockStmt])].(*ast.BlockStmt)
 	if declined := checkRedelivery(s.File, block); declined != nil {
 		return declined
 	}

@@ -8,7 +8,9 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/deliverylint/deliverylint/internal/fix"
+	"github.com/deliverylint/deliverylint/internal/fix/edit"
+	"github.com/deliverylint/deliverylint/internal/fix/facts"
+	"github.com/deliverylint/deliverylint/internal/fix/rewrite"
 )
 
 // This file makes functions pass on the error of a store, so that isTemporary can see it.
@@ -18,8 +20,8 @@ const maxFlattenings = 3
 
 // A flattening is a return that hides the error of a failed call.
 type flattening struct {
-	fn     *fix.Func
-	failed *fix.Handling
+	fn     *edit.Func
+	failed *facts.Handling
 	ret    *ast.ReturnStmt
 }
 
@@ -27,7 +29,7 @@ var formatVerb = regexp.MustCompile(`%[^a-zA-Z%]*[a-zA-Z%]`)
 
 // textVerb returns the verb with which result, a call of fmt.Errorf, prints the error of h without
 // wrapping it. The span is empty if that verb was not found, and nil if the error is not printed so.
-func textVerb(fn *fix.Func, h *fix.Handling, result ast.Expr) *fix.Span {
+func textVerb(fn *edit.Func, h *facts.Handling, result ast.Expr) *edit.Span {
 	call, ok := result.(*ast.CallExpr)
 	if !ok || fn.CalleeName(call) != "fmt.Errorf" {
 		return nil
@@ -36,27 +38,27 @@ func textVerb(fn *fix.Func, h *fix.Handling, result ast.Expr) *fix.Span {
 	verbs := slices.DeleteFunc(formatVerb.FindAllStringIndex(format, -1), func(at []int) bool { return format[at[1]-1] == '%' })
 	i := slices.IndexFunc(call.Args[1:], func(arg ast.Expr) bool { return fn.Source(arg) == fn.Source(h.Err) })
 	switch {
-	case i >= 0 && len(verbs) == len(call.Args)-1 && fix.IsStringLiteral(call.Args[0]):
+	case i >= 0 && len(verbs) == len(call.Args)-1 && edit.IsStringLiteral(call.Args[0]):
 		if format[verbs[i][1]-1] == 'w' {
 			return nil
 		}
-		return &fix.Span{From: call.Args[0].Pos() + token.Pos(verbs[i][0]), To: call.Args[0].Pos() + token.Pos(verbs[i][1])}
+		return &edit.Span{From: call.Args[0].Pos() + token.Pos(verbs[i][0]), To: call.Args[0].Pos() + token.Pos(verbs[i][1])}
 	case strings.Contains(format, "%w"):
 		return nil
 	}
-	return &fix.Span{}
+	return &edit.Span{}
 }
 
 // unflatten makes each of the returns keep the error of an outage, and reports whether it could.
-func (r *rewrite) unflatten(list []flattening) bool {
+func (r *patch) unflatten(list []flattening) bool {
 	return len(list) <= maxFlattenings && !slices.ContainsFunc(list, func(f flattening) bool {
 		return f.fn.ReadOnly != nil || !r.wrap(f) && !r.returnOutage(f)
 	})
 }
 
 // wrap replaces %v by %w, which leaves the text of the error as it is.
-func (r *rewrite) wrap(f flattening) bool {
-	result := fix.Final(f.ret.Results)
+func (r *patch) wrap(f flattening) bool {
+	result := edit.Final(f.ret.Results)
 	verb := textVerb(f.fn, f.failed, result)
 	if verb == nil || !verb.From.IsValid() || !slices.Contains([]string{"%v", "%s"}, f.fn.Source(verb)) {
 		return false
@@ -70,12 +72,12 @@ func (r *rewrite) wrap(f flattening) bool {
 }
 
 // returnOutage adds a return of the original error in an outage. Only code that handles messages may get it.
-func (r *rewrite) returnOutage(f flattening) bool {
+func (r *patch) returnOutage(f flattening) bool {
 	s := f.fn.Enclosing(f.failed.Call)
-	if s.Callers().Others || f.failed.End() != f.ret || !r.addIsTemporary(s.File) {
+	if facts.CallersOf(s).Others || f.failed.End() != f.ret || !r.addIsTemporary(s.File) {
 		return false
 	}
 	e, err := r.change.In(s.File), s.Source(f.failed.Err)
-	e.InsertBefore(f.ret, "if isTemporary("+err+") "+fix.Braced(s.ExitAt(f.ret.Pos()).Text(e, err, "")))
+	e.InsertBefore(f.ret, "if isTemporary("+err+") "+edit.Braced(rewrite.ExitAt(s, f.ret.Pos()).Text(e, err, "")))
 	return true
 }

@@ -10,6 +10,8 @@ import (
 
 	"github.com/deliverylint/deliverylint/internal/base/slicex"
 	"github.com/deliverylint/deliverylint/internal/fix"
+	"github.com/deliverylint/deliverylint/internal/fix/edit"
+	"github.com/deliverylint/deliverylint/internal/fix/facts"
 	"github.com/deliverylint/deliverylint/internal/know/heuristic"
 	"github.com/deliverylint/deliverylint/internal/result/finding"
 )
@@ -44,16 +46,16 @@ var missingRowErrors = map[string]string{
 	"go.mongodb.org/mongo-driver/v2/mongo": "go.mongodb.org/mongo-driver/v2/mongo.ErrNoDocuments",
 }
 
-func outcomesOf(s *fix.Site) (o outcomes) {
-	for i, fn := range s.Below(s.Call) {
-		if i > 0 && !fix.EndsInError(fn.Enclosing(fn.Node).Results()) && !fn.EffectsOf(fn.Node).Any(work) {
+func outcomesOf(s *edit.Site) (o outcomes) {
+	for i, fn := range facts.Below(s.File, s.Call) {
+		if i > 0 && !edit.EndsInError(fn.Enclosing(fn.Node).Results()) && !facts.EffectsOf(fn.Package, fn.Node).Any(work) {
 			continue
 		}
-		for call := range fix.All[*ast.CallExpr](fn.Node) {
+		for call := range edit.All[*ast.CallExpr](fn.Node) {
 			o.addCall(fn, call)
 		}
-		for ret := range fix.All[*ast.ReturnStmt](fn.Node) {
-			if len(ret.Results) > 0 && fix.EndsInError(fn.Enclosing(ret).Results()) {
+		for ret := range edit.All[*ast.ReturnStmt](fn.Node) {
+			if len(ret.Results) > 0 && edit.EndsInError(fn.Enclosing(ret).Results()) {
 				o.addResult(fn, ret)
 			}
 		}
@@ -63,7 +65,7 @@ func outcomesOf(s *fix.Site) (o outcomes) {
 }
 
 // addCall notes the errors of a library call that depend on its input.
-func (o *outcomes) addCall(fn *fix.Func, call *ast.CallExpr) {
+func (o *outcomes) addCall(fn *edit.Func, call *ast.CallExpr) {
 	callee, _ := typeutil.Callee(fn.Info, call).(*types.Func)
 	if callee == nil || callee.Pkg() == nil || fn.Module.Declares(callee) {
 		return
@@ -74,16 +76,16 @@ func (o *outcomes) addCall(fn *fix.Func, call *ast.CallExpr) {
 	switch name := heuristic.Unqualified(symbol); {
 	case isStore && readsOneRow && !replacesError(fn, name):
 		o.missingRow, _ = fn.Lookup(strings.TrimSuffix(symbol, "."+name), name).(*types.Var)
-	case !isStore && fn.Describe(call).Effects.Any(fix.ReadsStore) && !strings.HasSuffix(callee.Pkg().Path(), "/pgxpool"):
+	case !isStore && facts.Describe(fn.Package, call).Effects.Any(facts.ReadsStore) && !strings.HasSuffix(callee.Pkg().Path(), "/pgxpool"):
 		o.invents = true // the library's error for a missing row is not known
-	case !isStore && fix.EndsInError(callee.Signature().Results()) && heuristic.ParseCall.Matches(callee.Name()):
+	case !isStore && edit.EndsInError(callee.Signature().Results()) && heuristic.ParseCall.Matches(callee.Name()):
 		o.decodes = true
 		o.streams = o.streams || callee.Name() == "Decode" && !fn.UsesVar(call, isResponse)
 	}
 }
 
 // isResponse reports whether v is an HTTP response, which ends early only if the connection is lost.
-func isResponse(v *types.Var) bool { return fix.TypeName(v.Type()) == "net/http.Response" }
+func isResponse(v *types.Var) bool { return edit.TypeName(v.Type()) == "net/http.Response" }
 
 // scansOneRow reports whether a function of a database library scans a result that may have no row.
 func scansOneRow(fn *types.Func) bool {
@@ -91,24 +93,24 @@ func scansOneRow(fn *types.Func) bool {
 	if recv == nil || !strings.HasSuffix(fn.Name(), "Scan") {
 		return false
 	}
-	name := heuristic.Unqualified(fix.TypeName(recv.Type()))
+	name := heuristic.Unqualified(edit.TypeName(recv.Type()))
 	return name == "Row" || name == "SelectQuery"
 }
 
 // replacesError reports whether fn tests for the error with the given name, and does not return it then.
-func replacesError(fn *fix.Func, name string) bool {
-	isLocalError := func(v *types.Var) bool { return fix.IsError(v.Type()) && fix.Declares(fn.Node, v) }
+func replacesError(fn *edit.Func, name string) bool {
+	isLocalError := func(v *types.Var) bool { return edit.IsError(v.Type()) && edit.Declares(fn.Node, v) }
 	passesOn := func(test *ast.IfStmt) bool {
-		ret := fix.FinalReturn(test.Body.List)
+		ret := edit.FinalReturn(test.Body.List)
 		excludes := strings.Contains(fn.Source(test.Cond), "!") // the branch is for the other errors
-		return fix.Mentions(test.Cond, name) && !excludes && ret != nil && fn.UsesVar(ret, isLocalError)
+		return edit.Mentions(test.Cond, name) && !excludes && ret != nil && fn.UsesVar(ret, isLocalError)
 	}
-	return fix.Mentions(fn.Node, name) && !fix.Contains(fn.Node, passesOn)
+	return edit.Mentions(fn.Node, name) && !edit.Contains(fn.Node, passesOn)
 }
 
 // addResult notes the error that a return statement makes.
-func (o *outcomes) addResult(fn *fix.Func, ret *ast.ReturnStmt) {
-	result, wraps := fix.Final(ret.Results), false
+func (o *outcomes) addResult(fn *edit.Func, ret *ast.ReturnStmt) {
+	result, wraps := edit.Final(ret.Results), false
 	h := failedWork(fn, ret)
 	standsForFailure := h != nil && h.End() == ret && !fn.Info.Types[result].IsNil() // whatever the error was
 	errorType := types.Universe.Lookup("error").Type().Underlying().(*types.Interface)
@@ -119,7 +121,7 @@ func (o *outcomes) addResult(fn *fix.Func, ret *ast.ReturnStmt) {
 		wraps = true
 		switch isGlobal := v.Pkg() != nil && v.Parent() == v.Pkg().Scope(); {
 		case !isGlobal:
-		case standsForFailure && fn.EffectsOf(h.Call).Any(work&^fix.ReadsStore):
+		case standsForFailure && facts.EffectsOf(fn.Package, h.Call).Any(work&^facts.ReadsStore):
 			o.failures = append(o.failures, v)
 		case !slices.Contains(o.sentinels, v):
 			o.sentinels = append(o.sentinels, v)
@@ -127,8 +129,8 @@ func (o *outcomes) addResult(fn *fix.Func, ret *ast.ReturnStmt) {
 	}
 	call, isCall := result.(*ast.CallExpr)
 	switch {
-	case fn.Info.Types[result].IsNil(), fn.EffectsOf(result).Any(work):
-	case standsForFailure && !fn.UsesVar(result, func(v *types.Var) bool { return v == fn.Var(fix.Root(h.Err)) || fix.Declares(h.OnError, v) }):
+	case fn.Info.Types[result].IsNil(), facts.EffectsOf(fn.Package, result).Any(work):
+	case standsForFailure && !fn.UsesVar(result, func(v *types.Var) bool { return v == fn.Var(edit.Root(h.Err)) || edit.Declares(h.OnError, v) }):
 		o.flattened, o.invents = append(o.flattened, flattening{fn, h, ret}), true
 	case wraps:
 		if h != nil && textVerb(fn, h, result) != nil {
@@ -138,15 +140,15 @@ func (o *outcomes) addResult(fn *fix.Func, ret *ast.ReturnStmt) {
 		o.invents = true
 	default:
 		// A constructor of the module returns the error's type, or is itself among the functions.
-		isTyped := fn.ResultsOf(call).Len() == 1 && !fix.IsError(fn.Info.TypeOf(call))
+		isTyped := fn.ResultsOf(call).Len() == 1 && !edit.IsError(fn.Info.TypeOf(call))
 		o.invents = o.invents || isTyped || call.Args != nil && heuristic.ErrorMaker.Matches(fn.CalleeName(call))
 	}
 }
 
 // failedWork returns the handling of the call to a store or a broker whose error branch contains ret, or nil.
-func failedWork(fn *fix.Func, ret *ast.ReturnStmt) *fix.Handling {
-	for _, s := range fn.OuterCalls(fn.Enclosing(ret).Body(), work) {
-		if h := s.WideHandling(); h != nil && h.OnError != nil && fix.Encloses(h.OnError, ret) {
+func failedWork(fn *edit.Func, ret *ast.ReturnStmt) *facts.Handling {
+	for _, s := range facts.OuterCalls(fn.File, fn.Enclosing(ret).Body(), work) {
+		if h := facts.WideHandling(s); h != nil && h.OnError != nil && edit.Encloses(h.OnError, ret) {
 			return h
 		}
 	}
@@ -161,15 +163,15 @@ const maxExpected = 2
 // An endless retry of a message that can never succeed would hold up the others. So if such errors
 // are known to exist, only those of a database or a network are retried. If the retries are
 // limited, it is enough to leave out the errors that the callee declares, such as a missing row.
-func (r *rewrite) worthRetry(e *fix.Edits, s *fix.Site, h *fix.Handling, err string, how retries) (string, []finding.Fix) {
+func (r *patch) worthRetry(e *edit.Edits, s *edit.Site, h *facts.Handling, err string, how retries) (string, []finding.Fix) {
 	name, o, effects := s.CalleeName(s.Call), outcomesOf(s), effectsOf(s)
 	if r.keepsReaction(s, h) {
 		return r.ifTemporary(s, o, err)
 	}
-	expected, isLookup := o.sentinels, effects&work == fix.ReadsStore
+	expected, isLookup := o.sentinels, effects&work == facts.ReadsStore
 	if how == endless {
-		mayBePermanent := o.invents || o.decodes || o.missingRow != nil || len(expected) > 0 || effects.Any(fix.Inserts)
-		mayViolateConstraint := effects.Any(fix.Changes|fix.Claims) && o.flattened == nil
+		mayBePermanent := o.invents || o.decodes || o.missingRow != nil || len(expected) > 0 || effects.Any(facts.Inserts)
+		mayViolateConstraint := effects.Any(facts.Changes|facts.Claims) && o.flattened == nil
 		if mayBePermanent || mayViolateConstraint {
 			return r.ifTemporary(s, o, err)
 		}
@@ -199,8 +201,8 @@ func (r *rewrite) worthRetry(e *fix.Edits, s *fix.Site, h *fix.Handling, err str
 
 // keepsReaction reports whether the code has chosen what becomes of a message for which s fails. The
 // fix then makes an exception only for an outage.
-func (r *rewrite) keepsReaction(s *fix.Site, h *fix.Handling) bool {
-	inBranch := func(match func(*fix.Site, ast.Stmt) bool) bool {
+func (r *patch) keepsReaction(s *edit.Site, h *facts.Handling) bool {
+	inBranch := func(match func(*edit.Site, ast.Stmt) bool) bool {
 		return h.OnError != nil && slices.ContainsFunc(h.OnError.List, func(stmt ast.Stmt) bool { return match(s, stmt) })
 	}
 	switch {
@@ -209,7 +211,7 @@ func (r *rewrite) keepsReaction(s *fix.Site, h *fix.Handling) bool {
 	case inBranch(rejects), inBranch(onlyWrites):
 	case inItemLoops(s) && r.deliveryAt(s) == nil: // one bad item does not hold up the others
 	case inTransactionCallback(s): // the other writes are still committed
-	case slices.ContainsFunc(h.Between, func(stmt ast.Stmt) bool { return fix.Is[*ast.IfStmt](stmt) }) && isCumulative(s):
+	case slices.ContainsFunc(h.Between, func(stmt ast.Stmt) bool { return edit.Is[*ast.IfStmt](stmt) }) && isCumulative(s):
 		// A retry in place comes before the tests for expected errors.
 	default:
 		return false
@@ -218,7 +220,7 @@ func (r *rewrite) keepsReaction(s *fix.Site, h *fix.Handling) bool {
 }
 
 // ifTemporary returns a call of isTemporary, and adds that function to the package of s.
-func (r *rewrite) ifTemporary(s *fix.Site, o outcomes, err string) (string, []finding.Fix) {
+func (r *patch) ifTemporary(s *edit.Site, o outcomes, err string) (string, []finding.Fix) {
 	name := s.CalleeName(s.Call)
 	if o.streams {
 		return "", fix.Decline(name+" decodes from a reader, so a short message cannot be told from a lost connection", "decode the message before the call")
@@ -234,7 +236,7 @@ func (r *rewrite) ifTemporary(s *fix.Site, o outcomes, err string) (string, []fi
 }
 
 // addIsTemporary gives the package of f the function isTemporary, and reports whether it could.
-func (r *rewrite) addIsTemporary(f *fix.File) bool {
+func (r *patch) addIsTemporary(f *edit.File) bool {
 	if f.Types.Scope().Lookup("isTemporary") != nil {
 		return true
 	}

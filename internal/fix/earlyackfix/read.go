@@ -10,6 +10,8 @@ import (
 	"strings"
 
 	"github.com/deliverylint/deliverylint/internal/fix"
+	"github.com/deliverylint/deliverylint/internal/fix/edit"
+	"github.com/deliverylint/deliverylint/internal/fix/facts"
 	"github.com/deliverylint/deliverylint/internal/result/finding"
 )
 
@@ -17,24 +19,24 @@ import (
 
 const useFetch = "call FetchMessage instead, and CommitMessages after the message is handled"
 
-func isRead(s *fix.Site) bool {
+func isRead(s *edit.Site) bool {
 	return s.Is(s.Call, "github.com/segmentio/kafka-go", "Reader", "ReadMessage")
 }
 
 // fixRead fetches the message without committing it, and commits it at the end of the iteration.
 // The call at read is ReadMessage or a method that wraps it.
-func fixRead(read *fix.Site) []finding.Fix {
+func fixRead(read *edit.Site) []finding.Fix {
 	_, sel := read.Method(read.Call)
 	list, i := read.Block()
 	if !read.EndsIteration() {
 		return fix.Decline("the message is not handled in the loop that reads it", useFetch)
 	}
-	h := read.WideHandling()
+	h := facts.WideHandling(read)
 	isChecked := h != nil && h.End() != nil && h.Stmt == h.Made && !h.Narrowed && h.If.Else == nil && slices.Contains(list, ast.Stmt(h.If))
-	if !isChecked || !fix.Is[*ast.Ident](h.Made.Lhs[0]) || fix.AllBlank(h.Made.Lhs[0]) || !fix.Plain(sel.X) {
+	if !isChecked || !edit.Is[*ast.Ident](h.Made.Lhs[0]) || edit.AllBlank(h.Made.Lhs[0]) || !edit.Plain(sel.X) {
 		return fix.Decline("the read is not a plain assignment followed by an error check and the handling", useFetch)
 	}
-	for _, id := range []*ast.Ident{fix.Root(h.Made.Lhs[0]), fix.Root(sel.X)} {
+	for _, id := range []*ast.Ident{edit.Root(h.Made.Lhs[0]), edit.Root(sel.X)} {
 		if isReassigned(read, list[i+1:], id.Name) {
 			return fix.Decline(id.Name+" may change before the end of the iteration", useFetch)
 		}
@@ -52,7 +54,7 @@ func fixRead(read *fix.Site) []finding.Fix {
 	commit := fmt.Sprintf("%s.CommitMessages(%s, %s)", read.Source(sel.X), r.commitContext(read, list[i+1:]), msg)
 	rest := list[slices.Index(list, ast.Stmt(h.If))+1:]
 	// The code may commit by itself, which ReadMessage has made pointless.
-	own := slices.IndexFunc(rest, func(stmt ast.Stmt) bool { return read.EffectsOf(stmt) == fix.Settles })
+	own := slices.IndexFunc(rest, func(stmt ast.Stmt) bool { return facts.EffectsOf(read.Package, stmt) == facts.Settles })
 	if own > 0 {
 		rest = rest[:own]
 	}
@@ -66,8 +68,8 @@ func fixRead(read *fix.Site) []finding.Fix {
 }
 
 // isReassigned reports whether the statements assign to a name or declare it again.
-func isReassigned(s *fix.Site, list []ast.Stmt, name string) bool {
-	return fix.Contains(&ast.BlockStmt{List: list}, func(id *ast.Ident) bool {
+func isReassigned(s *edit.Site, list []ast.Stmt, name string) bool {
+	return edit.Contains(&ast.BlockStmt{List: list}, func(id *ast.Ident) bool {
 		if id.Name != name {
 			return false
 		}
@@ -78,9 +80,9 @@ func isReassigned(s *fix.Site, list []ast.Stmt, name string) bool {
 }
 
 // commitContext returns a context that is still good after the statements that follow a read.
-func (r *rewrite) commitContext(read *fix.Site, rest []ast.Stmt) string {
+func (r *patch) commitContext(read *edit.Site, rest []ast.Stmt) string {
 	for _, arg := range read.Call.Args {
-		if fix.IsContext(read.Info.TypeOf(arg)) && fix.Plain(arg) && !usesDeadline(read, arg) && !isReassigned(read, rest, fix.Root(arg).Name) {
+		if edit.IsContext(read.Info.TypeOf(arg)) && edit.Plain(arg) && !usesDeadline(read, arg) && !isReassigned(read, rest, edit.Root(arg).Name) {
 			return read.Source(arg)
 		}
 	}
@@ -89,7 +91,7 @@ func (r *rewrite) commitContext(read *fix.Site, rest []ast.Stmt) string {
 
 // checkedCommit returns the commit statement. It handles its error as the read does, if that
 // only logs or returns.
-func checkedCommit(read *fix.Site, h *fix.Handling, commit string) string {
+func checkedCommit(read *edit.Site, h *facts.Handling, commit string) string {
 	if read.ReturnsError() {
 		return "if err := " + commit + "; err != nil {\n\treturn err\n}"
 	}
@@ -104,8 +106,8 @@ func checkedCommit(read *fix.Site, h *fix.Handling, commit string) string {
 
 // rewordLog returns a statement that logs one string and the error, with that string reworded
 // for the commit.
-func rewordLog(s *fix.Site, stmt ast.Stmt, err string) (string, bool) {
-	call := fix.CallOf(stmt)
+func rewordLog(s *edit.Site, stmt ast.Stmt, err string) (string, bool) {
+	call := edit.CallOf(stmt)
 	if call == nil || !s.Tells(stmt) || len(call.Args) == 0 || strings.Contains(s.Source(call), "\n") {
 		return "", false
 	}
@@ -126,7 +128,7 @@ func rewordLog(s *fix.Site, stmt ast.Stmt, err string) (string, bool) {
 		if verbs == 1 {
 			now += ": " + text[strings.Index(text, "%"):][:2] + strings.Repeat("\n", strings.Count(text, "\n"))
 		}
-		return s.Rewritten(call, func(e *fix.Edits) { e.Replace(lit, strconv.Quote(now)) }), true
+		return s.Rewritten(call, func(e *edit.Edits) { e.Replace(lit, strconv.Quote(now)) }), true
 	}
 	return "", false
 }

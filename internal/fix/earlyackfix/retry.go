@@ -8,6 +8,8 @@ import (
 	"strings"
 
 	"github.com/deliverylint/deliverylint/internal/fix"
+	"github.com/deliverylint/deliverylint/internal/fix/edit"
+	"github.com/deliverylint/deliverylint/internal/fix/facts"
 	"github.com/deliverylint/deliverylint/internal/front/ssax"
 	"github.com/deliverylint/deliverylint/internal/know/catalog"
 	"github.com/deliverylint/deliverylint/internal/result/finding"
@@ -29,7 +31,7 @@ const maxLoops = 2
 //	}
 //
 // If some errors would occur again, only the others are retried, and the existing check follows the loop.
-func (r *rewrite) retryInPlace(s *fix.Site, h *fix.Handling) []finding.Fix {
+func (r *patch) retryInPlace(s *edit.Site, h *facts.Handling) []finding.Fix {
 	r.loops++
 	if declined := r.checkRetry(s, h); declined != nil {
 		return declined
@@ -42,8 +44,8 @@ func (r *rewrite) retryInPlace(s *fix.Site, h *fix.Handling) []finding.Fix {
 	err, targets, value := "err", strings.Repeat("_, ", max(s.ResultsOf(s.Call).Len()-1, 0))+"err", s.Source(s.Call)
 	switch {
 	case h.Err != nil:
-		err, targets, value = s.Source(h.Err), s.Source(fix.SpanOf(h.Made.Lhs)), s.Source(h.Made.Rhs[0])
-	case s.IsGormResult():
+		err, targets, value = s.Source(h.Err), s.Source(edit.SpanOf(h.Made.Lhs)), s.Source(h.Made.Rhs[0])
+	case facts.IsGormResult(s):
 		value += ".Error"
 	}
 	value = strings.ReplaceAll(value, "\n"+s.Line(h.Stmt.Pos()), "\n")
@@ -59,11 +61,11 @@ func (r *rewrite) retryInPlace(s *fix.Site, h *fix.Handling) []finding.Fix {
 	case cond == "":
 		done = "!(" + s.Source(h.If.Cond) + ")"
 	}
-	logs, stop := logsOf(s, h), "if "+done+" "+fix.Braced("break")
+	logs, stop := logsOf(s, h), "if "+done+" "+edit.Braced("break")
 	setup, cancel := r.moveDeadline(e, s)
 	attempt := func(assign string) []string { return slices.Concat(setup, []string{targets + assign + value}, cancel) }
 	loop := func(header string, body ...string) string {
-		return s.Indented(h.Stmt, "for "+header+fix.Braced(append(body, wait)...))
+		return s.Indented(h.Stmt, "for "+header+edit.Braced(append(body, wait)...))
 	}
 
 	// A check in one statement with the call can go if the loop leaves it nothing to do.
@@ -78,7 +80,7 @@ func (r *rewrite) retryInPlace(s *fix.Site, h *fix.Handling) []finding.Fix {
 	case isInline && (retriesAll || onlyLogs && logs == nil):
 		e.Replace(h.Stmt, loop("", slices.Concat(attempt(declare), []string{stop}, logs)...))
 	case isInline && onlyLogs && !h.Narrowed:
-		first := append(attempt(declare), "if "+err+" == nil "+fix.Braced("break"))
+		first := append(attempt(declare), "if "+err+" == nil "+edit.Braced("break"))
 		e.Replace(h.Stmt, loop("", slices.Concat(first, logs, []string{stop})...))
 	default:
 		variables, ok := declarations(e, s, h)
@@ -103,7 +105,7 @@ func (r *rewrite) retryInPlace(s *fix.Site, h *fix.Handling) []finding.Fix {
 }
 
 // checkRetry declines if repeating the call at s cannot succeed, or cannot be abandoned.
-func (r *rewrite) checkRetry(s *fix.Site, h *fix.Handling) []finding.Fix {
+func (r *patch) checkRetry(s *edit.Site, h *facts.Handling) []finding.Fix {
 	const extract = "move the work for one message into a function that returns an error, and run -fix again"
 	name := s.CalleeName(s.Call)
 	switch {
@@ -113,7 +115,7 @@ func (r *rewrite) checkRetry(s *fix.Site, h *fix.Handling) []finding.Fix {
 		return fix.Decline("the error of "+name+" is tested together with another condition", "test it by itself, and run -fix again")
 	case keepsResult(h):
 		return fix.Decline("the code goes on with the result of "+name+" whether or not it fails", "")
-	case inTransaction(s), s.Describe(s.Call).Kind == catalog.Commit, s.UsesVar(s.Call, isTransaction):
+	case inTransaction(s), facts.Describe(s.Package, s.Call).Kind == catalog.Commit, s.UsesVar(s.Call, isTransaction):
 		return fix.Decline("a failure of "+name+" ends its transaction, so a retry would have to begin another", extract)
 	case h.Between != nil && h.Stmt != h.Made:
 		return fix.Decline("the error of "+name+" is tested in several branches of its own statement", "")
@@ -130,20 +132,20 @@ func (r *rewrite) checkRetry(s *fix.Site, h *fix.Handling) []finding.Fix {
 // stopsAfterLatePoll reports whether the function of s returns if ReadMessage of the Confluent client
 // fails with an error that is not fatal. That client leaves its group while nobody polls it, and
 // reports so with such an error.
-func stopsAfterLatePoll(s *fix.Site) bool {
-	for call := range fix.Own[*ast.CallExpr](s.Body()) {
+func stopsAfterLatePoll(s *edit.Site) bool {
+	for call := range edit.Own[*ast.CallExpr](s.Body()) {
 		fn, _ := s.Method(call)
 		if fn == nil || fn.Name() != "ReadMessage" || !strings.Contains(fn.Pkg().Path(), "confluent-kafka-go") {
 			continue
 		}
-		h := s.Enclosing(call).WideHandling()
+		h := facts.WideHandling(s.Enclosing(call))
 		if h == nil || h.OnError == nil {
 			continue
 		}
 		for _, stmt := range h.OnError.List {
 			test, isTest := stmt.(*ast.IfStmt)
-			isOtherCause := isTest && (fix.Mentions(test.Cond, "IsFatal") || fix.Mentions(test.Cond, "Err")) // as in ctx.Err()
-			if !isOtherCause && fix.Contains(stmt, func(*ast.ReturnStmt) bool { return true }) {
+			isOtherCause := isTest && (edit.Mentions(test.Cond, "IsFatal") || edit.Mentions(test.Cond, "Err")) // as in ctx.Err()
+			if !isOtherCause && edit.Contains(stmt, func(*ast.ReturnStmt) bool { return true }) {
 				return true
 			}
 		}
@@ -152,16 +154,16 @@ func stopsAfterLatePoll(s *fix.Site) bool {
 }
 
 func isTransaction(v *types.Var) bool {
-	return ssax.HasMember(v.Type(), "Rollback") && !strings.HasPrefix(fix.TypeName(v.Type()), "gorm.io/")
+	return ssax.HasMember(v.Type(), "Rollback") && !strings.HasPrefix(edit.TypeName(v.Type()), "gorm.io/")
 }
 
 // logsOf returns the statements with which an error branch logs the failure.
-func logsOf(s *fix.Site, h *fix.Handling) (logs []string) {
+func logsOf(s *edit.Site, h *facts.Handling) (logs []string) {
 	if h.OnError == nil {
 		return nil
 	}
 	for _, stmt := range h.OnError.List {
-		isLater := s.UsesVar(stmt, func(v *types.Var) bool { return v.Pos() > s.Call.End() && fix.Declares(s.Function(), v) })
+		isLater := s.UsesVar(stmt, func(v *types.Var) bool { return v.Pos() > s.Call.End() && edit.Declares(s.Function(), v) })
 		if s.Tells(stmt) && !isLater {
 			logs = append(logs, s.Unindented(stmt))
 		}
@@ -171,7 +173,7 @@ func logsOf(s *fix.Site, h *fix.Handling) (logs []string) {
 
 // declarations returns the lines that declare the variables of h, so that a loop can assign to them.
 // It reports false if later code would then see other values.
-func declarations(e *fix.Edits, s *fix.Site, h *fix.Handling) (text string, ok bool) {
+func declarations(e *edit.Edits, s *edit.Site, h *facts.Handling) (text string, ok bool) {
 	for _, x := range h.Made.Lhs {
 		id, _ := x.(*ast.Ident)
 		if id == nil || id.Name == "_" || s.Info.Defs[id] == nil {
@@ -193,21 +195,21 @@ func declarations(e *fix.Edits, s *fix.Site, h *fix.Handling) (text string, ok b
 
 // waitOrStop returns the statement that pauses between two attempts, and leaves the function of s
 // when the consumer stops.
-func waitOrStop(e *fix.Edits, s *fix.Site) (string, []finding.Fix) {
+func waitOrStop(e *edit.Edits, s *edit.Site) (string, []finding.Fix) {
 	second := e.Import("time") + ".Second"
 	ctx := consumerContext(s)
 	if ctx == "" {
 		if stop := stopClause(s); stop != nil {
 			return "select {\n" + s.Unindented(stop) + "\ncase <-" + e.Import("time") + ".After(" + second + "):\n}", nil
 		}
-		if fix.Contains(s.Body(), func(*ast.SelectStmt) bool { return true }) {
+		if edit.Contains(s.Body(), func(*ast.SelectStmt) bool { return true }) {
 			return "", fix.Decline("there is no context that would end a retry when the consumer stops", "")
 		}
 		return e.Import("time") + ".Sleep(" + second + ")", nil // nothing stops this consumer
 	}
 	stop := ""
-	for clause := range fix.Own[*ast.CommClause](s.Body()) {
-		if ret := fix.FinalReturn(clause.Body); ret != nil && clause.Comm != nil && s.Source(clause.Comm) == "<-"+ctx+".Done()" {
+	for clause := range edit.Own[*ast.CommClause](s.Body()) {
+		if ret := edit.FinalReturn(clause.Body); ret != nil && clause.Comm != nil && s.Source(clause.Comm) == "<-"+ctx+".Done()" {
 			stop = s.Source(ret)
 		}
 	}
@@ -226,14 +228,14 @@ func waitOrStop(e *fix.Edits, s *fix.Site) (string, []finding.Fix) {
 }
 
 // stopClause returns the case with which a select around s ends the consumer, or nil.
-func stopClause(s *fix.Site) *ast.CommClause {
-	for clause := range fix.Own[*ast.CommClause](s.Body()) {
-		isSibling := fix.Encloses(s.Enclosing(clause).Around[1], s.Call) && !fix.Encloses(clause, s.Call)
-		if !isSibling || clause.Comm == nil || fix.Is[*ast.SendStmt](clause.Comm) || fix.FinalReturn(clause.Body) == nil {
+func stopClause(s *edit.Site) *ast.CommClause {
+	for clause := range edit.Own[*ast.CommClause](s.Body()) {
+		isSibling := edit.Encloses(s.Enclosing(clause).Around[1], s.Call) && !edit.Encloses(clause, s.Call)
+		if !isSibling || clause.Comm == nil || edit.Is[*ast.SendStmt](clause.Comm) || edit.FinalReturn(clause.Body) == nil {
 			continue
 		}
-		isTimer := fix.Contains(clause.Comm, func(x *ast.UnaryExpr) bool { return fix.IsTime(s.Info.TypeOf(x)) })
-		if !isTimer && s.EffectsOf(clause) == 0 {
+		isTimer := edit.Contains(clause.Comm, func(x *ast.UnaryExpr) bool { return edit.IsTime(s.Info.TypeOf(x)) })
+		if !isTimer && facts.EffectsOf(s.Package, clause) == 0 {
 			return clause
 		}
 	}
@@ -242,27 +244,27 @@ func stopClause(s *fix.Site) *ast.CommClause {
 
 // consumerContext returns the context that ends when the consumer stops, or "". One that is
 // declared for a single message may have a deadline, and does not count.
-func consumerContext(s *fix.Site) string {
+func consumerContext(s *edit.Site) string {
 	vars, found := s.Vars(s.Call.Pos()), ""
 	for _, v := range vars {
-		ctx, hasContext := s.Select(v, "Context")
-		switch isPerMessage := fix.Declares(s.Innermost(), v) && v.Kind() != types.ParamVar; {
+		ctx, hasContext := facts.Select(s.Package, v, "Context")
+		switch isPerMessage := edit.Declares(s.Innermost(), v) && v.Kind() != types.ParamVar; {
 		case isPerMessage:
-		case hasContext && fix.IsContext(ctx.Type) && ssax.HasMember(v.Type(), "MarkMessage"):
+		case hasContext && edit.IsContext(ctx.Type) && ssax.HasMember(v.Type(), "MarkMessage"):
 			return ctx.Text
-		case fix.IsContext(v.Type()) && found == "":
+		case edit.IsContext(v.Type()) && found == "":
 			found = v.Name()
 		}
 	}
 	for _, v := range vars {
-		for _, field := range fix.FieldsOf(v.Type()) {
-			if found == "" && v.Kind() == types.RecvVar && fix.IsContext(field.Type()) {
+		for _, field := range edit.FieldsOf(v.Type()) {
+			if found == "" && v.Kind() == types.RecvVar && edit.IsContext(field.Type()) {
 				found = v.Name() + "." + field.Name()
 			}
 		}
 	}
-	isContext := func(v *types.Var) bool { return fix.IsContext(v.Type()) }
-	if i := slices.IndexFunc(vars, isContext); found == "" && i >= 0 && s.Module.OriginOf(vars[i]).Expr != nil && !fix.Mentions(s.Module.OriginOf(vars[i]).Expr, "WithTimeout") {
+	isContext := func(v *types.Var) bool { return edit.IsContext(v.Type()) }
+	if i := slices.IndexFunc(vars, isContext); found == "" && i >= 0 && facts.OriginOfVar(s.Module, vars[i]).Expr != nil && !edit.Mentions(facts.OriginOfVar(s.Module, vars[i]).Expr, "WithTimeout") {
 		return vars[i].Name()
 	}
 	return found

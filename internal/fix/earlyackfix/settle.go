@@ -8,24 +8,26 @@ import (
 	"strings"
 
 	"github.com/deliverylint/deliverylint/internal/fix"
+	"github.com/deliverylint/deliverylint/internal/fix/edit"
+	"github.com/deliverylint/deliverylint/internal/fix/facts"
 	"github.com/deliverylint/deliverylint/internal/result/finding"
 )
 
 // settleFailures prepares statements for an ack that will follow them. A failure of their work leads
 // to another attempt, and every other path that leaves them early settles the message as before.
-func (r *rewrite) settleFailures(f *fix.File, list []ast.Stmt, d delivery) []finding.Fix {
+func (r *patch) settleFailures(f *edit.File, list []ast.Stmt, d delivery) []finding.Fix {
 	if len(list) == 0 || len(workIn(f, &ast.BlockStmt{List: list})) == 0 {
 		return fix.Decline("the message is handled outside the block that receives or acks it", "")
 	}
-	block := &ast.BlockStmt{Lbrace: list[0].Pos(), List: list, Rbrace: fix.Final(list).End() - 1}
-	r.pending, r.acked = &d, fix.SpanOf(list)
+	block := &ast.BlockStmt{Lbrace: list[0].Pos(), List: list, Rbrace: edit.Final(list).End() - 1}
+	r.pending, r.acked = &d, edit.SpanOf(list)
 	switch {
-	case f.EffectsOf(block).Any(fix.Settles):
+	case facts.EffectsOf(f.Package, block).Any(facts.Settles):
 		return fix.Decline("the code that handles the message may settle it too", "settle each delivery in one place")
-	case fix.Contains(block, func(stmt ast.Stmt) bool { return escapes(f, stmt) }):
+	case edit.Contains(block, func(stmt ast.Stmt) bool { return escapes(f, stmt) }):
 		return fix.Decline("the handling defers or hands over work, or jumps, so not every path could be made to settle the message",
 			"move the handling into a function that returns an error")
-	case fix.Contains(block, func(stmt ast.Stmt) bool { return endsProcess(f, stmt) }):
+	case edit.Contains(block, func(stmt ast.Stmt) bool { return endsProcess(f, stmt) }):
 		return fix.Decline("the handling may end the process, which the same message would then do after each restart", "")
 	}
 	if declined := checkRedelivery(f, block); declined != nil {
@@ -37,8 +39,8 @@ func (r *rewrite) settleFailures(f *fix.File, list []ast.Stmt, d delivery) []fin
 		}
 	}
 	e := r.change.In(f)
-	for exit := range fix.Own[ast.Stmt](block) {
-		if !fix.IsExit(exit) || r.replaced[exit] {
+	for exit := range edit.Own[ast.Stmt](block) {
+		if !edit.IsExit(exit) || r.replaced[exit] {
 			continue
 		}
 		at := f.Enclosing(exit)
@@ -47,7 +49,7 @@ func (r *rewrite) settleFailures(f *fix.File, list []ast.Stmt, d delivery) []fin
 			text = d.drop
 		}
 		switch {
-		case text == "", fix.Encloses(block, targetOf(at)):
+		case text == "", edit.Encloses(block, targetOf(at)):
 		case d.client == kafkaClient && !leavesLoop(at): // the commit of the next message covers it
 		case d.client == kafkaClient && !dependsOnMessage(at, block): // it is read again after a restart
 		default:
@@ -58,8 +60,8 @@ func (r *rewrite) settleFailures(f *fix.File, list []ast.Stmt, d delivery) []fin
 }
 
 // settleAtEnd adds the statement that settles a message to the end of its handling, unless an exit ends that.
-func (r *rewrite) settleAtEnd(f *fix.File, list []ast.Stmt, text string) {
-	if last := fix.Final(list); !fix.IsExit(last) {
+func (r *patch) settleAtEnd(f *edit.File, list []ast.Stmt, text string) {
+	if last := edit.Final(list); !edit.IsExit(last) {
 		r.change.In(f).InsertAfter(last, text)
 	} else if r.pending.client == kafkaClient && !leavesLoop(f.Enclosing(last)) {
 		r.change.In(f).InsertBefore(last, text)
@@ -67,13 +69,13 @@ func (r *rewrite) settleAtEnd(f *fix.File, list []ast.Stmt, text string) {
 }
 
 // targetOf returns the function, loop, switch or select that the exit at s leaves or continues.
-func targetOf(s *fix.Site) ast.Node {
+func targetOf(s *edit.Site) ast.Node {
 	jump, ok := s.Around[0].(*ast.BranchStmt)
 	if !ok {
 		return s.Function()
 	}
 	for _, n := range s.Around {
-		isChoice := fix.Is[*ast.SwitchStmt](n) || fix.Is[*ast.TypeSwitchStmt](n) || fix.Is[*ast.SelectStmt](n)
+		isChoice := edit.Is[*ast.SwitchStmt](n) || edit.Is[*ast.TypeSwitchStmt](n) || edit.Is[*ast.SelectStmt](n)
 		if n == s.Innermost() || isChoice && jump.Tok != token.CONTINUE {
 			return n
 		}
@@ -82,31 +84,33 @@ func targetOf(s *fix.Site) ast.Node {
 }
 
 // leavesLoop reports whether the exit at s returns, or breaks out of a loop.
-func leavesLoop(s *fix.Site) bool {
+func leavesLoop(s *edit.Site) bool {
 	jump, ok := s.Around[0].(*ast.BranchStmt)
 	return !ok || jump.Tok == token.BREAK && targetOf(s) == s.Innermost()
 }
 
 // dependsOnMessage reports whether the exit at s would be taken for the same message again. One that
 // follows a select, or a test or a call that involves a context, has another cause.
-func dependsOnMessage(s *fix.Site, block *ast.BlockStmt) bool {
-	usesContext := func(n ast.Node) bool { return s.UsesVar(n, func(v *types.Var) bool { return fix.IsContext(v.Type()) }) }
-	for call := range fix.Own[*ast.CallExpr](block) {
-		h := s.Enclosing(call).WideHandling()
-		if h != nil && h.OnError != nil && fix.Encloses(h.OnError, s.Around[0]) && (usesContext(call) || effectsOf(s.Enclosing(call)) != 0) {
+func dependsOnMessage(s *edit.Site, block *ast.BlockStmt) bool {
+	usesContext := func(n ast.Node) bool {
+		return s.UsesVar(n, func(v *types.Var) bool { return edit.IsContext(v.Type()) })
+	}
+	for call := range edit.Own[*ast.CallExpr](block) {
+		h := facts.WideHandling(s.Enclosing(call))
+		if h != nil && h.OnError != nil && edit.Encloses(h.OnError, s.Around[0]) && (usesContext(call) || effectsOf(s.Enclosing(call)) != 0) {
 			return false
 		}
 	}
 	return !slices.ContainsFunc(s.Around, func(n ast.Node) bool {
 		test, isTest := n.(*ast.IfStmt)
-		return fix.Encloses(block, n) && (fix.Is[*ast.SelectStmt](n) || isTest && usesContext(test.Cond))
+		return edit.Encloses(block, n) && (edit.Is[*ast.SelectStmt](n) || isTest && usesContext(test.Cond))
 	})
 }
 
 // endsProcess reports whether stmt panics or exits. Without an earlier ack, the message that causes
 // this would do so again after each restart.
-func endsProcess(f *fix.File, stmt ast.Stmt) bool {
-	call := fix.CallOf(stmt)
+func endsProcess(f *edit.File, stmt ast.Stmt) bool {
+	call := edit.CallOf(stmt)
 	if call == nil {
 		return false
 	}
@@ -114,14 +118,14 @@ func endsProcess(f *fix.File, stmt ast.Stmt) bool {
 	isFatal := func(id *ast.Ident) bool {
 		return strings.HasPrefix(id.Name, "Fatal") || strings.HasPrefix(id.Name, "Panic")
 	}
-	return name == "panic" || name == "os.Exit" || fix.Contains(call.Fun, isFatal)
+	return name == "panic" || name == "os.Exit" || edit.Contains(call.Fun, isFatal)
 }
 
 // escapes reports whether stmt makes work outlast the handling, or leaves it in an unusual way.
-func escapes(f *fix.File, stmt ast.Stmt) bool {
+func escapes(f *edit.File, stmt ast.Stmt) bool {
 	switch stmt := stmt.(type) {
 	case *ast.GoStmt, *ast.DeferStmt:
-		return f.EffectsOf(stmt).Any(work)
+		return facts.EffectsOf(f.Package, stmt).Any(work)
 	case *ast.SendStmt:
 		return true
 	case *ast.BranchStmt:
@@ -131,8 +135,8 @@ func escapes(f *fix.File, stmt ast.Stmt) bool {
 }
 
 // settleFailure makes the failure of one call among those of settleFailures lead to another attempt.
-func (r *rewrite) settleFailure(s *fix.Site, d delivery) []finding.Fix {
-	h := s.WideHandling()
+func (r *patch) settleFailure(s *edit.Site, d delivery) []finding.Fix {
+	h := facts.WideHandling(s)
 	switch {
 	case inErrorBranch(s):
 		return nil
@@ -170,7 +174,7 @@ func (r *rewrite) settleFailure(s *fix.Site, d delivery) []finding.Fix {
 			return declined
 		}
 		if cond != "" {
-			text = "if " + cond + " " + fix.Braced(text) + " else " + fix.Braced(d.drop)
+			text = "if " + cond + " " + edit.Braced(text) + " else " + edit.Braced(d.drop)
 		}
 	}
 	if text != "" {

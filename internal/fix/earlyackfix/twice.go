@@ -7,12 +7,14 @@ import (
 	"slices"
 
 	"github.com/deliverylint/deliverylint/internal/fix"
+	"github.com/deliverylint/deliverylint/internal/fix/edit"
+	"github.com/deliverylint/deliverylint/internal/fix/facts"
 	"github.com/deliverylint/deliverylint/internal/result/finding"
 )
 
 // fixTwice removes an ack that runs concurrently with the work, if the same ack follows the
 // wait for that work.
-func fixTwice(ack *fix.Site) []finding.Fix {
+func fixTwice(ack *edit.Site) []finding.Fix {
 	if ack == nil {
 		return nil
 	}
@@ -22,7 +24,7 @@ func fixTwice(ack *fix.Site) []finding.Fix {
 		return nil
 	}
 	out := list[i : i+1]
-	if check := ack.PlainCheck(); check != nil { // it is removed with the ack
+	if check := facts.PlainCheck(ack); check != nil { // it is removed with the ack
 		if check.End() != nil || !ack.LogsOrExits(check.OnError.List) {
 			return nil
 		}
@@ -40,9 +42,9 @@ func fixTwice(ack *fix.Site) []finding.Fix {
 	for _, s := range out {
 		r.Remove(s)
 	}
-	between := fix.Span{From: out[len(out)-1].End(), To: again.Pos()}
-	for n := range fix.All[ast.Stmt](ack.Body()) {
-		if fix.IsExit(n) && fix.Encloses(between, n) && !r.settleExit(ack.At(ack.Fset.Position(n.Pos())), ack) {
+	between := edit.Span{From: out[len(out)-1].End(), To: again.Pos()}
+	for n := range edit.All[ast.Stmt](ack.Body()) {
+		if edit.IsExit(n) && edit.Encloses(between, n) && !r.settleExit(ack.At(ack.Fset.Position(n.Pos())), ack) {
 			return fix.Decline("without the first ack, a failed message would stay unsettled or be requeued without delay", "")
 		}
 	}
@@ -52,20 +54,20 @@ func fixTwice(ack *fix.Site) []finding.Fix {
 // settleExit has the message redelivered after a delay when the code leaves at exit.
 // It replaces an immediate requeue, which had no effect after the ack, and reports
 // whether the exit settles the message.
-func (r *rewrite) settleExit(exit, ack *fix.Site) bool {
+func (r *patch) settleExit(exit, ack *edit.Site) bool {
 	d := deliveryOf(ack)
 	list, i := exit.Block()
 	if how, declined := d.retriesAt(ack); declined != nil || how == endless || list == nil || exit.Innermost() != ack.Innermost() {
 		return false
 	}
-	effects := exit.EffectsOf(fix.Span{From: list[0].Pos(), To: list[i].End()})
+	effects := facts.EffectsOf(exit.Package, edit.Span{From: list[0].Pos(), To: list[i].End()})
 	switch {
-	case effects.Any(fix.Requeues):
-		if i == 0 || exit.EffectsOf(list[i-1]) != fix.Settles|fix.Requeues {
+	case effects.Any(facts.Requeues):
+		if i == 0 || facts.EffectsOf(exit.Package, list[i-1]) != facts.Settles|facts.Requeues {
 			return false
 		}
 		r.Remove(list[i-1])
-	case effects.Any(fix.Settles):
+	case effects.Any(facts.Settles):
 		return true
 	}
 	r.InsertBefore(list[i], r.redeliver(r.Edits, d, limited))
@@ -73,7 +75,7 @@ func (r *rewrite) settleExit(exit, ack *fix.Site) bool {
 }
 
 // onlyIn returns the if statement whose body consists of exactly the given statements, or nil.
-func onlyIn(ack *fix.Site, list, out []ast.Stmt) *ast.IfStmt {
+func onlyIn(ack *edit.Site, list, out []ast.Stmt) *ast.IfStmt {
 	if len(list) != len(out) {
 		return nil
 	}
@@ -89,9 +91,9 @@ func onlyIn(ack *fix.Site, list, out []ast.Stmt) *ast.IfStmt {
 }
 
 // repeated returns the same ack after s and after a channel receive, or nil.
-func repeated(ack *fix.Site, s ast.Stmt) (again *ast.CallExpr) {
+func repeated(ack *edit.Site, s ast.Stmt) (again *ast.CallExpr) {
 	waits := false
-	for n := range fix.Own[ast.Expr](ack.Body()) {
+	for n := range edit.Own[ast.Expr](ack.Body()) {
 		switch n := n.(type) {
 		case *ast.UnaryExpr:
 			waits = waits || n.Pos() > s.End() && n.Op == token.ARROW

@@ -10,6 +10,8 @@ import (
 	"strings"
 
 	"github.com/deliverylint/deliverylint/internal/fix"
+	"github.com/deliverylint/deliverylint/internal/fix/edit"
+	"github.com/deliverylint/deliverylint/internal/fix/facts"
 	"github.com/deliverylint/deliverylint/internal/know/catalog"
 	"github.com/deliverylint/deliverylint/internal/result/category"
 	"github.com/deliverylint/deliverylint/internal/result/finding"
@@ -17,7 +19,7 @@ import (
 
 // Fix derives an idempotency key from the ID of the message, for an HTTP request or for
 // parameters with a SetIdempotencyKey method that the handler builds itself.
-func Fix(p *fix.Package, f *finding.Finding) []finding.Fix {
+func Fix(p *edit.Package, f *finding.Finding) []finding.Fix {
 	s := p.Site(f.Pos)
 	if s == nil || f.Category == category.KeyPerAttempt {
 		return nil
@@ -33,7 +35,7 @@ func Fix(p *fix.Package, f *finding.Finding) []finding.Fix {
 	}
 	id := messageID(s, list[i].Pos())
 	if id == "" {
-		return s.RequireField("no single message with a string ID is in scope", s.MessageCandidate(fix.MessageID), fix.MessageID)
+		return facts.RequireField(s, "no single message with a string ID is in scope", facts.MessageCandidate(s, facts.MessageID), facts.MessageID)
 	}
 	// The prefix separates the requests that one message causes.
 	prefix := strings.NewReplacer("(", "", ")", "", "*", "").Replace(s.Types.Name()+"."+f.Function) + "/" + strconv.Itoa(ordinal(s)) + "/"
@@ -44,7 +46,7 @@ func Fix(p *fix.Package, f *finding.Finding) []finding.Fix {
 
 // keySetter returns the format of a statement that sets the key of the call's request to
 // the sum of two operands, or "".
-func keySetter(s *fix.Site) string {
+func keySetter(s *edit.Site) string {
 	list, i := s.Block()
 	for _, arg := range s.Call.Args {
 		name, ok := arg.(*ast.Ident)
@@ -69,10 +71,10 @@ func keySetter(s *fix.Site) string {
 }
 
 // messageID returns the ID field of the only message parameter, or "".
-func messageID(s *fix.Site, at token.Pos) string {
+func messageID(s *edit.Site, at token.Pos) string {
 	var ids []string
 	for _, v := range s.Vars(at) {
-		entry, ok := s.MessageType(v.Type())
+		entry, ok := facts.MessageType(s.Package, v.Type())
 		if !ok || len(entry.ID) != 1 || v.Kind() != types.ParamVar && entry.Library != "" {
 			continue
 		}
@@ -88,7 +90,7 @@ func messageID(s *fix.Site, at token.Pos) string {
 }
 
 // ordinal returns the number of calls in the function up to and including the site.
-func ordinal(s *fix.Site) int {
+func ordinal(s *edit.Site) int {
 	count := 0
 	for n := range ast.Preorder(s.Body()) {
 		if _, ok := n.(*ast.CallExpr); ok && n.Pos() <= s.Call.Pos() {

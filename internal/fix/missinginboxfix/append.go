@@ -6,13 +6,13 @@ import (
 	"go/types"
 	"strings"
 
-	"github.com/deliverylint/deliverylint/internal/fix"
+	"github.com/deliverylint/deliverylint/internal/fix/edit"
 	"github.com/deliverylint/deliverylint/internal/result/finding"
 )
 
 // fixAppend appends an ID to a list only if it is absent. The append must be the only relative
 // update in the callback of the effect.
-func fixAppend(effect *fix.Site) []finding.Fix {
+func fixAppend(effect *edit.Site) []finding.Fix {
 	var sums []*ast.AssignStmt
 	for _, arg := range effect.Call.Args {
 		if lit, ok := arg.(*ast.FuncLit); ok {
@@ -34,8 +34,8 @@ func fixAppend(effect *fix.Site) []finding.Fix {
 }
 
 // relativeUpdates returns the assignments in lit that may compute a field from its old value.
-func relativeUpdates(s *fix.Site, lit *ast.FuncLit) (sums []*ast.AssignStmt) {
-	for assign := range fix.All[*ast.AssignStmt](lit.Body) {
+func relativeUpdates(s *edit.Site, lit *ast.FuncLit) (sums []*ast.AssignStmt) {
+	for assign := range edit.All[*ast.AssignStmt](lit.Body) {
 		if len(assign.Lhs) != 1 || len(assign.Rhs) != 1 {
 			continue
 		}
@@ -48,25 +48,25 @@ func relativeUpdates(s *fix.Site, lit *ast.FuncLit) (sums []*ast.AssignStmt) {
 }
 
 // appended returns the operands of an assignment of the form list = append(list, value).
-func appended(s *fix.Site, assign *ast.AssignStmt) (list, value ast.Expr) {
+func appended(s *edit.Site, assign *ast.AssignStmt) (list, value ast.Expr) {
 	call, ok := assign.Rhs[0].(*ast.CallExpr)
 	isAppend := ok && s.Info.Types[call.Fun].IsBuiltin() && s.Source(call.Fun) == "append"
 	if !isAppend || len(call.Args) != 2 || call.Ellipsis.IsValid() {
 		return nil, nil
 	}
-	if s.Source(call.Args[0]) != s.Source(assign.Lhs[0]) || !fix.Plain(call.Args[0]) || !fix.Plain(call.Args[1]) {
+	if s.Source(call.Args[0]) != s.Source(assign.Lhs[0]) || !edit.Plain(call.Args[0]) || !edit.Plain(call.Args[1]) {
 		return nil, nil
 	}
 	return call.Args[0], call.Args[1]
 }
 
 // isID reports whether the name or type of x suggests an identifier.
-func isID(s *fix.Site, x ast.Expr) bool {
+func isID(s *edit.Site, x ast.Expr) bool {
 	t := s.Info.TypeOf(x)
 	if t == nil || !types.Comparable(t) {
 		return false
 	}
-	if named := fix.NameOf(t); named != nil && (named.Name() == "UUID" || strings.HasSuffix(named.Name(), "ID")) {
+	if named := edit.NameOf(t); named != nil && (named.Name() == "UUID" || strings.HasSuffix(named.Name(), "ID")) {
 		return true
 	}
 	name := s.Source(x)

@@ -4,13 +4,14 @@ package missinginboxfix
 import (
 	"github.com/deliverylint/deliverylint/internal/fix"
 	"github.com/deliverylint/deliverylint/internal/fix/claim"
+	"github.com/deliverylint/deliverylint/internal/fix/edit"
 	"github.com/deliverylint/deliverylint/internal/result/finding"
 )
 
 // Fix claims the message in the module's inbox, in one transaction with the write. If
 // the write only appends an ID to a list, Fix skips an ID that is already there. In a module
 // without an inbox, an insert that stores the message's ID gets a unique key.
-func Fix(p *fix.Package, f *finding.Finding) []finding.Fix {
+func Fix(p *edit.Package, f *finding.Finding) []finding.Fix {
 	write := p.CallAt(f.Pos)
 	switch {
 	case f.Retried:

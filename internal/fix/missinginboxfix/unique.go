@@ -7,7 +7,8 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/deliverylint/deliverylint/internal/fix"
+	"github.com/deliverylint/deliverylint/internal/fix/edit"
+	"github.com/deliverylint/deliverylint/internal/fix/facts"
 	"github.com/deliverylint/deliverylint/internal/know/sqltext"
 	"github.com/deliverylint/deliverylint/internal/result/finding"
 )
@@ -15,15 +16,15 @@ import (
 // fixInsert gives a unique key to the column in which an insert stores the declared ID of
 // the message, and makes the insert ignore a conflict on it. It returns nil unless that is
 // all the table's rows need: one statement inserts them, once for each message.
-func fixInsert(s *fix.Site) []finding.Fix {
+func fixInsert(s *edit.Site) []finding.Fix {
 	literal, insert, args := plainInsert(s)
 	if insert == nil || !ignoresResult(s) {
 		return nil
 	}
-	if table := s.Program.Table(insert.Table); table == nil || table.Partitioned {
+	if table := facts.Of(s.Package).Table(insert.Table); table == nil || table.Partitioned {
 		return nil // a unique key would have to include the partition key
 	}
-	inserts := slices.DeleteFunc(s.Program.Writes(insert.Table), func(w fix.Write) bool { return w.Verb != sqltext.VerbInsert })
+	inserts := slices.DeleteFunc(facts.Of(s.Package).Writes(insert.Table), func(w facts.Write) bool { return w.Verb != sqltext.VerbInsert })
 	if len(inserts) != 1 {
 		return nil
 	}
@@ -32,7 +33,7 @@ func fixInsert(s *fix.Site) []finding.Fix {
 			continue
 		}
 		message := messageWithID(s, args[column.Param-1], map[*ast.CallExpr]bool{})
-		if message == nil || s.RunsOnce(message) != nil {
+		if message == nil || facts.RunsOnce(s, message) != nil {
 			continue
 		}
 		text := s.Source(literal)
@@ -54,7 +55,7 @@ func fixInsert(s *fix.Site) []finding.Fix {
 // plainInsert returns the literal, statement and arguments of a call that inserts one row
 // into PostgreSQL, with unquoted names and no clause after its values. Otherwise the
 // statement is nil.
-func plainInsert(s *fix.Site) (*ast.BasicLit, *sqltext.Statement, []ast.Expr) {
+func plainInsert(s *edit.Site) (*ast.BasicLit, *sqltext.Statement, []ast.Expr) {
 	i := slices.IndexFunc(s.Call.Args, func(arg ast.Expr) bool { _, ok := arg.(*ast.BasicLit); return ok })
 	if i < 0 || s.Call.Ellipsis.IsValid() {
 		return nil, nil, nil
@@ -74,17 +75,17 @@ func plainInsert(s *fix.Site) (*ast.BasicLit, *sqltext.Statement, []ast.Expr) {
 }
 
 // ignoresResult reports whether the code discards the row count, as in _, err := db.Exec(q).
-func ignoresResult(s *fix.Site) bool {
+func ignoresResult(s *edit.Site) bool {
 	assign, ok := s.Around[1].(*ast.AssignStmt)
 	return ok && len(assign.Lhs) == 2 && s.Source(assign.Lhs[0]) == "_"
 }
 
 // messageWithID returns the type of the message whose declared ID x is, or nil. It follows
 // an unchanged parameter to the only call that handlers make.
-func messageWithID(s *fix.Site, x ast.Expr, seen map[*ast.CallExpr]bool) types.Type {
+func messageWithID(s *edit.Site, x ast.Expr, seen map[*ast.CallExpr]bool) types.Type {
 	for _, v := range s.Vars(s.Call.Pos()) {
-		if entry, _ := s.MessageType(v.Type()); entry.Library == "" && len(entry.ID) == 1 {
-			if id, ok := s.Select(v, entry.ID[0]); ok && id.Text == s.Source(x) {
+		if entry, _ := facts.MessageType(s.Package, v.Type()); entry.Library == "" && len(entry.ID) == 1 {
+			if id, ok := facts.Select(s.Package, v, entry.ID[0]); ok && id.Text == s.Source(x) {
 				return v.Type()
 			}
 		}
@@ -96,7 +97,7 @@ func messageWithID(s *fix.Site, x ast.Expr, seen map[*ast.CallExpr]bool) types.T
 	seen[s.Call] = true
 	params := slices.Collect(s.Signature().Params().Variables())
 	i := slices.IndexFunc(params, func(v *types.Var) bool { return v == s.Info.Uses[name] })
-	callers, exclusive := s.HandlerCalls()
+	callers, exclusive := facts.HandlerCalls(s)
 	if i < 0 || !exclusive || len(callers) != 1 || len(callers[0].Call.Args) != len(params) {
 		return nil
 	}

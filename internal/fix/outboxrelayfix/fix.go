@@ -9,6 +9,7 @@ import (
 	"strings"
 
 	"github.com/deliverylint/deliverylint/internal/fix"
+	"github.com/deliverylint/deliverylint/internal/fix/edit"
 	"github.com/deliverylint/deliverylint/internal/know/sqltext"
 	"github.com/deliverylint/deliverylint/internal/result/category"
 	"github.com/deliverylint/deliverylint/internal/result/finding"
@@ -16,7 +17,7 @@ import (
 
 // Fix locks the rows of a relay that already selects, publishes and marks them in one
 // transaction.
-func Fix(p *fix.Package, f *finding.Finding) []finding.Fix {
+func Fix(p *edit.Package, f *finding.Finding) []finding.Fix {
 	if f.Category != category.NotLocked {
 		return nil
 	}

@@ -6,7 +6,7 @@ import (
 	"go/types"
 	"strings"
 
-	"github.com/deliverylint/deliverylint/internal/fix"
+	"github.com/deliverylint/deliverylint/internal/fix/edit"
 )
 
 // A Driver says how a library begins and ends a transaction.
@@ -43,7 +43,7 @@ func OfTx(t types.Type) *Driver { return find(t, func(d Driver) string { return 
 
 func find(t types.Type, name func(Driver) string) *Driver {
 	for i, d := range drivers {
-		if name(d) == pgxVersion.Replace(fix.TypeName(t)) {
+		if name(d) == pgxVersion.Replace(edit.TypeName(t)) {
 			return &drivers[i]
 		}
 	}
@@ -62,7 +62,7 @@ func PoolOf(call *ast.CallExpr) ast.Expr {
 	if inner, ok := ast.Unparen(sel.X).(*ast.CallExpr); ok {
 		return PoolOf(inner)
 	}
-	if !fix.Plain(sel.X) {
+	if !edit.Plain(sel.X) {
 		return nil
 	}
 	return sel.X
@@ -70,9 +70,9 @@ func PoolOf(call *ast.CallExpr) ast.Expr {
 
 // ContextOf returns the context that a chain of calls is given, if it is also available at a
 // position. Otherwise it returns "".
-func ContextOf(f *fix.File, chain *ast.CallExpr, at token.Pos) string {
-	for call := range fix.All[*ast.CallExpr](chain) {
-		if len(call.Args) == 0 || !fix.IsContext(f.Info.TypeOf(call.Args[0])) {
+func ContextOf(f *edit.File, chain *ast.CallExpr, at token.Pos) string {
+	for call := range edit.All[*ast.CallExpr](chain) {
+		if len(call.Args) == 0 || !edit.IsContext(f.Info.TypeOf(call.Args[0])) {
 			continue
 		}
 		x := call.Args[0]

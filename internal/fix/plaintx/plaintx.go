@@ -16,7 +16,9 @@ import (
 	"path/filepath"
 	"slices"
 
-	"github.com/deliverylint/deliverylint/internal/fix"
+	"github.com/deliverylint/deliverylint/internal/fix/edit"
+	"github.com/deliverylint/deliverylint/internal/fix/facts"
+	"github.com/deliverylint/deliverylint/internal/fix/rewrite"
 	"github.com/deliverylint/deliverylint/internal/front/ssax"
 )
 
@@ -27,9 +29,9 @@ type Tx struct {
 	Name, Context string
 	Pool          ast.Expr
 	// Writes says how the error of each write is handled.
-	Writes []*fix.Handling
+	Writes []*facts.Handling
 
-	site  *fix.Site
+	site  *edit.Site
 	stmts []ast.Stmt
 	// uses are the mentions of the pool that become the transaction.
 	uses []ast.Expr
@@ -37,7 +39,7 @@ type Tx struct {
 
 // Around returns the transaction for consecutive statements of the function of s, which uses the
 // pool. It ignores the statements in skip, which the caller rewrites or has checked.
-func Around(s *fix.Site, stmts []ast.Stmt, skip ...ast.Stmt) (*Tx, error) {
+func Around(s *edit.Site, stmts []ast.Stmt, skip ...ast.Stmt) (*Tx, error) {
 	t := &Tx{Name: s.FreeName("tx"), Pool: PoolOf(s.Call), site: s, stmts: stmts}
 	if t.Pool != nil {
 		t.Driver = OfPool(s.Info.TypeOf(t.Pool))
@@ -77,39 +79,39 @@ func (t *Tx) mayBeTransaction() bool {
 	s := t.site
 	v := s.Var(t.Pool)
 	if v != nil && v.Kind() == types.ParamVar {
-		origin := s.Module.OriginOf(v)
-		if call, _ := s.Module.PassedTo(origin).Call(); call != nil {
+		origin := facts.OriginOfVar(s.Module, v)
+		if call, _ := facts.PassedTo(s.Module, origin).Call(); call != nil {
 			return true
 		}
 	}
-	return s.Program.MayBeGivenTx(s.Fset.Position(s.Call.Pos()), s.Fset.Position(s.Call.End()))
+	return facts.Of(s.Package).MayBeGivenTx(s.Fset.Position(s.Call.Pos()), s.Fset.Position(s.Call.End()))
 }
 
 // addCalls records the statements in stmt, and fails if a call does not belong in a transaction.
 func (t *Tx) addCalls(stmt ast.Stmt) error {
 	s := t.site
-	for _, c := range s.OuterCalls(stmt, ^fix.Effects(0)) {
-		pool, effects := PoolOf(c.Call), s.EffectsOf(c.Call)
+	for _, c := range facts.OuterCalls(s.File, stmt, ^facts.Effects(0)) {
+		pool, effects := PoolOf(c.Call), facts.EffectsOf(s.Package, c.Call)
 		isOwn := pool != nil && s.Source(pool) == s.Source(t.Pool)
 		switch {
 		case isOwn:
 			if err := t.addStatement(c, pool); err != nil {
 				return err
 			}
-		case effects&^(fix.Settles|fix.Requeues) != 0 || !leavesAfter(c):
+		case effects&^(facts.Settles|facts.Requeues) != 0 || !leavesAfter(c):
 			return errors.New(s.CalleeName(c.Call) + " would run inside the transaction without being part of it")
 		}
 	}
-	for call := range fix.All[*ast.CallExpr](stmt) {
-		takesContext := slices.ContainsFunc(call.Args, func(x ast.Expr) bool { return fix.IsContext(s.Info.TypeOf(x)) })
-		isRemote := takesContext && fix.EndsInError(s.ResultsOf(call)) && s.EffectsOf(call) == 0
-		isVisible := isRemote || s.Describe(call).Responds || fix.IsCleanup(&ast.ExprStmt{X: call})
+	for call := range edit.All[*ast.CallExpr](stmt) {
+		takesContext := slices.ContainsFunc(call.Args, func(x ast.Expr) bool { return edit.IsContext(s.Info.TypeOf(x)) })
+		isRemote := takesContext && edit.EndsInError(s.ResultsOf(call)) && facts.EffectsOf(s.Package, call) == 0
+		isVisible := isRemote || facts.Describe(s.Package, call).Responds || edit.IsCleanup(&ast.ExprStmt{X: call})
 		if isVisible && !leavesAfter(s.Enclosing(call)) {
 			return errors.New(s.CalleeName(call) + " would run before the writes are committed")
 		}
 	}
-	for x := range fix.All[ast.Expr](stmt) {
-		if fix.Plain(x) && s.Info.Types[x].IsValue() && s.Source(x) == s.Source(t.Pool) && !slices.Contains(t.uses, x) {
+	for x := range edit.All[ast.Expr](stmt) {
+		if edit.Plain(x) && s.Info.Types[x].IsValue() && s.Source(x) == s.Source(t.Pool) && !slices.Contains(t.uses, x) {
 			return errors.New(s.Source(x) + " is passed to other code, which would not use the transaction")
 		}
 	}
@@ -117,46 +119,46 @@ func (t *Tx) addCalls(stmt ast.Stmt) error {
 }
 
 // leavesAfter reports whether the block of s ends with a return.
-func leavesAfter(s *fix.Site) bool {
+func leavesAfter(s *edit.Site) bool {
 	list, _ := s.Block()
-	return fix.FinalReturn(list) != nil && list[0] != s.Body().List[0]
+	return edit.FinalReturn(list) != nil && list[0] != s.Body().List[0]
 }
 
 // addStatement records a chain of calls on the pool.
-func (t *Tx) addStatement(c *fix.Site, pool ast.Expr) error {
-	name, effects := c.CalleeName(c.Call), c.EffectsOf(c.Call)
-	for call := range fix.All[*ast.CallExpr](c.Call) {
-		for _, statement := range c.Describe(call).Statements {
-			if statement.Form != fix.OrdinaryStatement {
+func (t *Tx) addStatement(c *edit.Site, pool ast.Expr) error {
+	name, effects := c.CalleeName(c.Call), facts.EffectsOf(c.Package, c.Call)
+	for call := range edit.All[*ast.CallExpr](c.Call) {
+		for _, statement := range facts.Describe(c.Package, call).Statements {
+			if statement.Form != facts.OrdinaryStatement {
 				return errors.New(name + " is not known to be an ordinary read or write")
 			}
 		}
 	}
 	switch results := c.ResultsOf(c.Call); {
-	case effects.Any(fix.Transacts | fix.Publishes | fix.CallsOut):
+	case effects.Any(facts.Transacts | facts.Publishes | facts.CallsOut):
 		return errors.New(name + " does more than run a statement")
-	case results.Len() > 0 && (ssax.HasMember(results.At(0).Type(), "Close") || ssax.HasMember(results.At(0).Type(), "Scan")) && !c.IsGormResult():
+	case results.Len() > 0 && (ssax.HasMember(results.At(0).Type(), "Close") || ssax.HasMember(results.At(0).Type(), "Scan")) && !facts.IsGormResult(c):
 		return errors.New("the results of " + name + " may keep the transaction's connection busy")
-	case slices.ContainsFunc(t.Writes, func(h *fix.Handling) bool { return fix.Encloses(h.OnError, c.Call) }):
+	case slices.ContainsFunc(t.Writes, func(h *facts.Handling) bool { return edit.Encloses(h.OnError, c.Call) }):
 		return errors.New(name + " runs after a write has failed, which aborts the transaction")
 	}
 	t.uses = append(t.uses, pool)
-	if !effects.Any(fix.WritesStore) {
+	if !effects.Any(facts.WritesStore) {
 		return nil
 	}
-	h := c.Handling()
-	if h == nil || h.Narrowed || !fix.Is[*ast.ReturnStmt](h.End()) {
+	h := facts.HandlingOf(c)
+	if h == nil || h.Narrowed || !edit.Is[*ast.ReturnStmt](h.End()) {
 		return errors.New("the code may go on after " + name + " has failed, which aborts the transaction")
 	}
 	// A later write may be expected to fail. Its failure must not undo what the code means to keep.
-	readsRow := fix.Mentions(c.Call, "Scan") && effects.Any(fix.Changes)
+	readsRow := edit.Mentions(c.Call, "Scan") && effects.Any(facts.Changes)
 	followsWrite := len(t.Writes) > 0 || c.Innermost() != c.Function()
-	isForgiven := c.Forgives(h.OnError, c.Source(h.Err)) || c.DeferredForgiver() != nil
-	if followsWrite && (readsRow || isForgiven || !c.ReportsFailure(h)) {
+	isForgiven := facts.Forgives(c.File, h.OnError, c.Source(h.Err)) || facts.DeferredForgiver(c) != nil
+	if followsWrite && (readsRow || isForgiven || !facts.ReportsFailure(c, h)) {
 		return errors.New("the code may accept a failure of " + name + ", which would roll back the earlier writes")
 	}
 	if followsWrite {
-		if caller := c.ForgivingCaller(); caller != nil {
+		if caller := facts.ForgivingCaller(c); caller != nil {
 			pos := caller.Fset.Position(caller.Call.Pos())
 			return fmt.Errorf("the caller at %s:%d may take a failure of %s for a success, which would hide the rollback of the earlier writes", filepath.Base(pos.Filename), pos.Line, name)
 		}
@@ -169,7 +171,7 @@ func (t *Tx) addStatement(c *fix.Site, pool ast.Expr) error {
 // code run before the commit.
 func (t *Tx) checkControl(stmt ast.Stmt) error {
 	s := t.site
-	for n := range fix.All[ast.Node](stmt) {
+	for n := range edit.All[ast.Node](stmt) {
 		switch n := n.(type) {
 		case *ast.GoStmt, *ast.DeferStmt, *ast.SendStmt, *ast.SelectStmt, *ast.FuncLit, *ast.ForStmt, *ast.LabeledStmt:
 			return errors.New("the statements include a goroutine, a callback, a deferred call or an open-ended loop")
@@ -179,9 +181,9 @@ func (t *Tx) checkControl(stmt ast.Stmt) error {
 			}
 		case *ast.ReturnStmt:
 			at := s.Enclosing(n)
-			isFailure := func(h *fix.Handling) bool { return fix.Encloses(h.OnError, n) }
-			mayPrecede := func(h *fix.Handling) bool {
-				return h.Stmt.Pos() < n.Pos() || at.Innermost() != at.Function() && fix.Encloses(stmt, h.Stmt)
+			isFailure := func(h *facts.Handling) bool { return edit.Encloses(h.OnError, n) }
+			mayPrecede := func(h *facts.Handling) bool {
+				return h.Stmt.Pos() < n.Pos() || at.Innermost() != at.Function() && edit.Encloses(stmt, h.Stmt)
 			}
 			if !slices.ContainsFunc(t.Writes, isFailure) && slices.ContainsFunc(t.Writes, mayPrecede) {
 				return fmt.Errorf("the return on line %d would roll back a write that it keeps today", s.Fset.Position(n.Pos()).Line)
@@ -194,14 +196,14 @@ func (t *Tx) checkControl(stmt ast.Stmt) error {
 // breaksInside reports whether the target of a break is among the statements of t.
 func (t *Tx) breaksInside(jump *ast.BranchStmt) bool {
 	return slices.ContainsFunc(t.site.Enclosing(jump).Around, func(n ast.Node) bool {
-		isTarget := fix.LoopBody(n) != nil || fix.Is[*ast.SwitchStmt](n) || fix.Is[*ast.TypeSwitchStmt](n)
-		return isTarget && fix.Encloses(fix.SpanOf(t.stmts), n)
+		isTarget := edit.LoopBody(n) != nil || edit.Is[*ast.SwitchStmt](n) || edit.Is[*ast.TypeSwitchStmt](n)
+		return isTarget && edit.Encloses(edit.SpanOf(t.stmts), n)
 	})
 }
 
 // Begin returns the statements that begin t, to be placed before its first statement. It makes the
 // statements use t. Those in removed are about to be deleted.
-func (t *Tx) Begin(e *fix.Edits, exit *fix.Exit, removed ...ast.Stmt) (string, error) {
+func (t *Tx) Begin(e *edit.Edits, exit *rewrite.Exit, removed ...ast.Stmt) (string, error) {
 	s := t.site
 	for _, pool := range t.uses {
 		e.Replace(pool, t.Name)
@@ -217,7 +219,7 @@ func (t *Tx) Begin(e *fix.Edits, exit *fix.Exit, removed ...ast.Stmt) (string, e
 			return "", err
 		}
 	}
-	return text + fix.Braced(exit.Text(e, "err", "begin transaction")) + "\ndefer " + t.Name + ".Rollback(" + t.endArgument() + ")", nil
+	return text + edit.Braced(exit.Text(e, "err", "begin transaction")) + "\ndefer " + t.Name + ".Rollback(" + t.endArgument() + ")", nil
 }
 
 // Commit returns the expression that commits t and yields the error.
@@ -237,11 +239,11 @@ func (t *Tx) endArgument() string {
 
 // DeclareErr adapts the statements from first on to a new declaration of err before them. It fails
 // if they could notice that declaration.
-func DeclareErr(e *fix.Edits, s *fix.Site, first ast.Stmt, removed []ast.Stmt) error {
+func DeclareErr(e *edit.Edits, s *edit.Site, first ast.Stmt, removed []ast.Stmt) error {
 	list, i := s.Enclosing(first).Block()
 	if old := s.Object("err", first.Pos()); old != nil {
 		isShadowed := old.Parent() != s.Types.Scope().Innermost(first.Pos()-1) && s.UsedBehind(&ast.BlockStmt{List: list}, old, first.Pos())
-		if isShadowed || !fix.IsError(old.Type()) || !s.IsOverwritten(old, first.Pos()) {
+		if isShadowed || !edit.IsError(old.Type()) || !s.IsOverwritten(old, first.Pos()) {
 			return errors.New("the transaction needs the variable err, whose value the code still uses")
 		}
 	}

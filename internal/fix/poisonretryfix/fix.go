@@ -7,6 +7,8 @@ import (
 	"slices"
 
 	"github.com/deliverylint/deliverylint/internal/fix"
+	"github.com/deliverylint/deliverylint/internal/fix/edit"
+	"github.com/deliverylint/deliverylint/internal/fix/facts"
 	"github.com/deliverylint/deliverylint/internal/front/ssax"
 	"github.com/deliverylint/deliverylint/internal/ir"
 	"github.com/deliverylint/deliverylint/internal/know/catalog"
@@ -15,7 +17,7 @@ import (
 )
 
 // Fix rejects a message that cannot be decoded, instead of requeuing it.
-func Fix(p *fix.Package, f *finding.Finding) []finding.Fix {
+func Fix(p *edit.Package, f *finding.Finding) []finding.Fix {
 	if f.Category != category.Unbounded {
 		return nil
 	}
@@ -43,9 +45,9 @@ func Fix(p *fix.Package, f *finding.Finding) []finding.Fix {
 }
 
 // entryOf returns the catalog entry of a method, or the zero Entry.
-func entryOf(s *fix.Site, method *types.Func, receiver types.Type) catalog.Entry {
+func entryOf(s *edit.Site, method *types.Func, receiver types.Type) catalog.Entry {
 	for _, symbol := range ssax.CatalogSymbols(method, receiver) {
-		if e, ok := s.Program.Catalog().Function(symbol); ok {
+		if e, ok := facts.Of(s.Package).Catalog().Function(symbol); ok {
 			return e
 		}
 	}
@@ -53,7 +55,7 @@ func entryOf(s *fix.Site, method *types.Func, receiver types.Type) catalog.Entry
 }
 
 // terminator returns the name of the first method of a message that ends its redelivery, or "".
-func terminator(s *fix.Site, message types.Type) string {
+func terminator(s *edit.Site, message types.Type) string {
 	for method := range types.NewMethodSet(message).Methods() {
 		if e := entryOf(s, method.Obj().(*types.Func), message); e.Kind == catalog.Nack && e.OnError == ir.Skip {
 			return e.Symbol.Name

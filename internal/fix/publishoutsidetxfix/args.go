@@ -6,7 +6,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/deliverylint/deliverylint/internal/fix"
+	"github.com/deliverylint/deliverylint/internal/fix/edit"
 )
 
 // args spells the arguments of a writer: the transaction for the parameter tx, the context, and
@@ -17,7 +17,7 @@ func (r *row) args(at *place, sig *types.Signature, tx int, given func(param int
 		switch {
 		case i == tx:
 			args = append(args, at.tx)
-		case fix.IsContext(sig.Params().At(i).Type()):
+		case edit.IsContext(sig.Params().At(i).Type()):
 			if at.ctx == "" {
 				return "", false
 			}
@@ -48,7 +48,7 @@ func (r *row) given(i int) []ast.Expr {
 // besides are the indices of the parameters that are neither a context nor skipped.
 func besides(sig *types.Signature, skip int) (list []int) {
 	for i := range sig.Params().Len() {
-		if i != skip && !fix.IsContext(sig.Params().At(i).Type()) {
+		if i != skip && !edit.IsContext(sig.Params().At(i).Type()) {
 			list = append(list, i)
 		}
 	}

@@ -5,13 +5,13 @@ import (
 	"go/types"
 
 	"github.com/deliverylint/deliverylint/internal/base/limit"
-	"github.com/deliverylint/deliverylint/internal/fix"
+	"github.com/deliverylint/deliverylint/internal/fix/edit"
 	"github.com/deliverylint/deliverylint/internal/query/outboxes"
 )
 
 // callee is how a writer is called at a place: a function by its name, a method on a
 // value that is at hand there.
-func (r *row) callee(e *fix.Edits, at *place, w outboxes.Writer, fn *types.Func) (string, bool) {
+func (r *row) callee(e *edit.Edits, at *place, w outboxes.Writer, fn *types.Func) (string, bool) {
 	if fn.Signature().Recv() == nil {
 		if fn.Pkg() != r.Types && !fn.Exported() {
 			return "", false
@@ -58,7 +58,7 @@ func (h *holders) look(text string, t types.Type, depth int) {
 		}
 		return
 	}
-	for _, f := range fix.FieldsOf(t) {
+	for _, f := range edit.FieldsOf(t) {
 		if depth > 0 && (f.Exported() || f.Pkg() == h.from) {
 			h.look(text+"."+f.Name(), f.Type(), depth-1)
 		}

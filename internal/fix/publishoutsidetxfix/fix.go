@@ -7,6 +7,8 @@ import (
 	"slices"
 
 	"github.com/deliverylint/deliverylint/internal/fix"
+	"github.com/deliverylint/deliverylint/internal/fix/edit"
+	"github.com/deliverylint/deliverylint/internal/fix/facts"
 	"github.com/deliverylint/deliverylint/internal/fix/plaintx"
 	"github.com/deliverylint/deliverylint/internal/fix/txregion"
 	"github.com/deliverylint/deliverylint/internal/query/outboxes"
@@ -27,7 +29,7 @@ const (
 // call: where the publish stands, above the commit, at the end of the transaction's
 // function literal, or in a new transaction. Both steps add what they cannot prove to a
 // review, which decides whether the fix is safe, unsafe or declined.
-func Fix(p *fix.Package, f *finding.Finding) []finding.Fix {
+func Fix(p *edit.Package, f *finding.Finding) []finding.Fix {
 	switch f.Category {
 	case category.OutboxUncommitted:
 		return fix.Decline("the code does not show where the work is complete", "commit the transaction by hand")
@@ -78,13 +80,13 @@ func Fix(p *fix.Package, f *finding.Finding) []finding.Fix {
 
 // declineUnstored declines a publish that no outbox function can replace. Package dryrun keeps
 // the advice to wire only if a fix follows.
-func declineUnstored(p *fix.Package, publish *fix.Site) []finding.Fix {
+func declineUnstored(p *edit.Package, publish *edit.Site) []finding.Fix {
 	const (
 		noTx    = "no transaction of the write is in reach of the publish"
 		noMatch = "no outbox function takes the same arguments as this publish"
 		wire    = "`deliverylint scaffold outbox -wire`"
 	)
-	writers, wired := p.Outbox().Writers, finding.Prerequisite{Scaffold: finding.Outbox}
+	writers, wired := facts.Of(p).Outbox().Writers, finding.Prerequisite{Scaffold: finding.Outbox}
 	switch {
 	case slices.ContainsFunc(writers, func(w outboxes.Writer) bool { return len(w.Relays) > 0 }):
 		return fix.Decline(noMatch, storeByHand) // wiring would add a second outbox
@@ -99,14 +101,14 @@ func declineUnstored(p *fix.Package, publish *fix.Site) []finding.Fix {
 // byEvidence adds an assumption to the fixes of a finding that rests on names.
 func byEvidence(f *finding.Finding, fixes []finding.Fix) []finding.Fix {
 	if f.Evidence == finding.ByName {
-		return fix.Assuming(fixes, "the calls recognized only by name do write and publish")
+		return edit.Assuming(fixes, "the calls recognized only by name do write and publish")
 	}
 	return fixes
 }
 
 // otherHalf returns the write or commit that a finding pairs with its site, or nil if
 // that is not a call in the same file.
-func otherHalf(p *fix.Package, f *finding.Finding) *fix.Site {
+func otherHalf(p *edit.Package, f *finding.Finding) *edit.Site {
 	if len(f.Flow) != 2 || f.Flow[0].Pos.Filename != f.Flow[1].Pos.Filename {
 		return nil
 	}
@@ -122,7 +124,7 @@ func otherHalf(p *fix.Package, f *finding.Finding) *fix.Site {
 
 // offer returns the fix that stores r together with the change half. It returns nil if
 // there is no transaction that r accepts.
-func (r *row) offer(kind string, half *fix.Site) []finding.Fix {
+func (r *row) offer(kind string, half *edit.Site) []finding.Fix {
 	if half != nil && r.Body() != half.Body() {
 		r.spawn = spawnOf(r.Site, half)
 	}
@@ -158,9 +160,9 @@ func (r *row) offer(kind string, half *fix.Site) []finding.Fix {
 
 // commitBetween is the commit, of the transaction that the function ends, that stands
 // between a change and what follows it: the change itself may be one.
-func commitBetween(half, job *fix.Site) *fix.Site {
-	var found *fix.Site
-	for call := range fix.All[*ast.CallExpr](job.Body()) {
+func commitBetween(half, job *edit.Site) *edit.Site {
+	var found *edit.Site
+	for call := range edit.All[*ast.CallExpr](job.Body()) {
 		isBetween := half.Call.Pos() <= call.Pos() && call.Pos() <= job.Call.Pos()
 		if sel, ok := call.Fun.(*ast.SelectorExpr); ok && isBetween && sel.Sel.Name == "Commit" {
 			found = job.Package.Site(job.Fset.Position(call.Pos()))

@@ -6,7 +6,9 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/deliverylint/deliverylint/internal/fix"
+	"github.com/deliverylint/deliverylint/internal/fix/edit"
+	"github.com/deliverylint/deliverylint/internal/fix/facts"
+	"github.com/deliverylint/deliverylint/internal/fix/rewrite"
 )
 
 // form is how a statement uses a publish.
@@ -15,7 +17,7 @@ type form struct {
 	// first and last are the statements of it: of "err = publish" the look at err too.
 	first, last int
 	// check is the look at the error, nil where there is none.
-	check *fix.Handling
+	check *facts.Handling
 	// lhs take the results, up to the error.
 	lhs []ast.Expr
 	// apart: the look at the error is in a statement of its own.
@@ -25,7 +27,7 @@ type form struct {
 }
 
 // formOf reads the statement of a call; nil for one that does more with it.
-func formOf(s *fix.Site) *form {
+func formOf(s *edit.Site) *form {
 	list, i := s.Block()
 	if list == nil {
 		return nil
@@ -33,7 +35,7 @@ func formOf(s *fix.Site) *form {
 	f := &form{list: list, first: i, last: i}
 	switch st := list[i].(type) {
 	case *ast.IfStmt:
-		if f.check = s.CheckOrTell(); f.check == nil {
+		if f.check = facts.CheckOrTell(s); f.check == nil {
 			return nil
 		}
 		f.lhs = f.check.Made.Lhs
@@ -41,8 +43,8 @@ func formOf(s *fix.Site) *form {
 		if len(st.Rhs) != 1 || st.Rhs[0] != ast.Expr(s.Call) {
 			return nil
 		}
-		if fix.AllBlank(st.Lhs[len(st.Lhs)-1]) {
-			if !fix.AllBlank(st.Lhs...) {
+		if edit.AllBlank(st.Lhs[len(st.Lhs)-1]) {
+			if !edit.AllBlank(st.Lhs...) {
 				return nil
 			}
 			return f
@@ -54,7 +56,7 @@ func formOf(s *fix.Site) *form {
 			f.lhs, f.last, f.returned = st.Lhs, i+1, ret
 			break
 		}
-		if f.check = s.CheckOrTell(); f.check == nil {
+		if f.check = facts.CheckOrTell(s); f.check == nil {
 			return nil
 		}
 		f.lhs, f.last = st.Lhs, i+1
@@ -67,14 +69,14 @@ func formOf(s *fix.Site) *form {
 			return nil
 		}
 	case *ast.ReturnStmt:
-		if len(st.Results) == 0 || fix.Final(st.Results) != ast.Expr(s.Call) || !fix.IsError(s.Info.TypeOf(s.Call)) {
+		if len(st.Results) == 0 || edit.Final(st.Results) != ast.Expr(s.Call) || !edit.IsError(s.Info.TypeOf(s.Call)) {
 			return nil
 		}
 		f.returned = st
 	default:
 		return nil
 	}
-	if !fix.AllBlank(f.lhs[:max(len(f.lhs)-1, 0)]...) {
+	if !edit.AllBlank(f.lhs[:max(len(f.lhs)-1, 0)]...) {
 		return nil
 	}
 	return f
@@ -82,14 +84,14 @@ func formOf(s *fix.Site) *form {
 
 // returnsIt is the return of the error that an assignment has taken, nil if the
 // statement is another.
-func returnsIt(s *fix.Site, from *ast.AssignStmt, next ast.Stmt) *ast.ReturnStmt {
+func returnsIt(s *edit.Site, from *ast.AssignStmt, next ast.Stmt) *ast.ReturnStmt {
 	ret, ok := next.(*ast.ReturnStmt)
 	if !ok || len(ret.Results) == 0 {
 		return nil
 	}
 	err, ok := from.Lhs[len(from.Lhs)-1].(*ast.Ident)
-	out, same := fix.Final(ret.Results).(*ast.Ident)
-	if !ok || !same || s.Info.ObjectOf(err) != s.Info.ObjectOf(out) || !fix.IsError(s.Info.TypeOf(out)) {
+	out, same := edit.Final(ret.Results).(*ast.Ident)
+	if !ok || !same || s.Info.ObjectOf(err) != s.Info.ObjectOf(out) || !edit.IsError(s.Info.TypeOf(out)) {
 		return nil
 	}
 	return ret
@@ -97,7 +99,7 @@ func returnsIt(s *fix.Site, from *ast.AssignStmt, next ast.Stmt) *ast.ReturnStmt
 
 // adapt makes the statement store the row; a failure leaves the function by fails, of
 // which the argument is the name of the error.
-func (r *row) adapt(e *fix.Edits, f *form, text string, fails exits) {
+func (r *row) adapt(e *edit.Edits, f *form, text string, fails exits) {
 	if f.check == nil && f.returned == nil {
 		e.Replace(f.list[f.first], r.checked(f.list[f.first], text, fails))
 		return
@@ -117,7 +119,7 @@ func (r *row) adapt(e *fix.Edits, f *form, text string, fails exits) {
 // checked is a call with a look at its error, in the place of a statement that looks at
 // none.
 func (r *row) checked(s ast.Stmt, text string, fails exits) string {
-	return "if " + strings.Repeat("_, ", r.results()) + "err := " + text + "; err != nil " + r.Indented(s, fix.Braced(fails.with("err")))
+	return "if " + strings.Repeat("_, ", r.results()) + "err := " + text + "; err != nil " + r.Indented(s, edit.Braced(fails.with("err")))
 }
 
 // results counts those of the call before the error.
@@ -133,26 +135,26 @@ func (r *row) results() int {
 
 // leave makes the test of an error end the function with it. Otherwise the change would be
 // committed without its event.
-func (r *row) leave(e *fix.Edits, c *fix.Handling, err string, fails exits) {
+func (r *row) leave(e *edit.Edits, c *facts.Handling, err string, fails exits) {
 	ret, _ := c.End().(*ast.ReturnStmt)
 	switch reports := ret != nil && r.reportsFailure(c, ret); {
 	case reports && fails.other && len(ret.Results) > 0:
-		e.Replace(ret, fails.with(r.Source(fix.Final(ret.Results))))
+		e.Replace(ret, fails.with(r.Source(edit.Final(ret.Results))))
 	case reports && !fails.other:
-		if fails.Rollback != "" && !r.EffectsOf(c.If.Body).Any(fix.Transacts) {
+		if fails.Rollback != "" && !facts.EffectsOf(r.Package, c.If.Body).Any(facts.Transacts) {
 			e.InsertBefore(ret, fails.Rollback)
 		}
 	default:
 		// A comment there explains why the code goes on, which it no longer does.
 		var kept []string
 		for _, stmt := range c.If.Body.List {
-			if stmt != c.End() && !r.AnswersSuccess(stmt) {
+			if stmt != c.End() && !facts.AnswersSuccess(r.File, stmt) {
 				kept = append(kept, r.Unindented(stmt))
 			}
 		}
 		exit := *fails.Exit
 		exit.Quiet = slices.ContainsFunc(c.If.Body.List, r.Tells)
-		e.Replace(c.If.Body, r.Indented(c.If, fix.Braced(append(kept, exit.Text(fails.edits, err, "store event"))...)))
+		e.Replace(c.If.Body, r.Indented(c.If, edit.Braced(append(kept, exit.Text(fails.edits, err, "store event"))...)))
 	}
 	if c.If.Else != nil {
 		r.unwrap(e, c.If)
@@ -161,25 +163,25 @@ func (r *row) leave(e *fix.Edits, c *fix.Handling, err string, fails exits) {
 
 // reportsFailure reports whether the error branch c, which ends in ret, tells the caller or the
 // client of the failure.
-func (r *row) reportsFailure(c *fix.Handling, ret *ast.ReturnStmt) bool {
+func (r *row) reportsFailure(c *facts.Handling, ret *ast.ReturnStmt) bool {
 	switch {
-	case r.AnswersSuccess(c.If.Body):
+	case facts.AnswersSuccess(r.File, c.If.Body):
 		return false
 	case r.Results().Len() == 0: // a statement other than a log is the answer to a request
 		return r.spawn == nil && slices.ContainsFunc(c.If.Body.List, func(stmt ast.Stmt) bool { return stmt != ret && !r.Tells(stmt) })
 	}
-	return fix.EndsInError(r.Results()) && len(ret.Results) > 0 && !isNilLit(fix.Final(ret.Results))
+	return edit.EndsInError(r.Results()) && len(ret.Results) > 0 && !isNilLit(edit.Final(ret.Results))
 }
 
 // unwrap puts what an else tells below the check, which now ends with a return.
-func (r *row) unwrap(e *fix.Edits, s *ast.IfStmt) {
+func (r *row) unwrap(e *edit.Edits, s *ast.IfStmt) {
 	otherwise := s.Else.(*ast.BlockStmt)
 	if s.Init != nil && r.mentionsAny(otherwise, s.Init) || len(otherwise.List) == 0 {
 		e.Spoil()
 		return
 	}
 	inner := r.Line(otherwise.List[0].Pos())
-	text := r.Source(fix.SpanOf(otherwise.List))
+	text := r.Source(edit.SpanOf(otherwise.List))
 	if strings.TrimSpace(inner) != "" || strings.Contains(text, "`") {
 		e.Spoil()
 		return
@@ -193,7 +195,7 @@ func (r *row) mentionsAny(n ast.Node, made ast.Stmt) bool {
 	assign, ok := made.(*ast.AssignStmt)
 	return !ok || slices.ContainsFunc(assign.Lhs, func(x ast.Expr) bool {
 		id, ok := x.(*ast.Ident)
-		return !ok || id.Name != "_" && fix.Mentions(n, id.Name)
+		return !ok || id.Name != "_" && edit.Mentions(n, id.Name)
 	})
 }
 
@@ -204,9 +206,9 @@ func isNilLit(x ast.Expr) bool {
 
 // exits leave the function that stores the row with an error.
 type exits struct {
-	*fix.Exit
+	*rewrite.Exit
 	// edits receive the imports that an exit needs.
-	edits *fix.Edits
+	edits *edit.Edits
 	// other is set if the publish was in another function, whose returns do not fit this one.
 	other bool
 }

@@ -10,6 +10,8 @@ import (
 	"strings"
 
 	"github.com/deliverylint/deliverylint/internal/fix"
+	"github.com/deliverylint/deliverylint/internal/fix/edit"
+	"github.com/deliverylint/deliverylint/internal/fix/facts"
 	"github.com/deliverylint/deliverylint/internal/fix/plaintx"
 	"github.com/deliverylint/deliverylint/internal/fix/scaffold"
 	"github.com/deliverylint/deliverylint/internal/front/ssax"
@@ -27,7 +29,7 @@ import (
 // starts the relay.
 
 // fixGenerated returns nil if no transaction is in reach, or the module has an outbox of another kind.
-func fixGenerated(job, half *fix.Site, f *finding.Finding) []finding.Fix {
+func fixGenerated(job, half *edit.Site, f *finding.Finding) []finding.Fix {
 	if half == nil || f.Category == category.BeforeWrite || twinRow(job) != nil {
 		return nil
 	}
@@ -51,7 +53,7 @@ func fixGenerated(job, half *fix.Site, f *finding.Finding) []finding.Fix {
 
 // driverOf returns the driver of the transaction or pool that the change half uses, or nil. If a
 // context carries the transaction, it also returns the calls that put it there.
-func driverOf(job, half *fix.Site) (*plaintx.Driver, []*fix.Site) {
+func driverOf(job, half *edit.Site) (*plaintx.Driver, []*edit.Site) {
 	run := half
 	if helper := transactionAround(half); helper != nil {
 		run = helper
@@ -65,8 +67,8 @@ func driverOf(job, half *fix.Site) (*plaintx.Driver, []*fix.Site) {
 		for _, id := range commitReceivers(half) {
 			handles = append(handles, job.Info.TypeOf(id))
 		}
-		for x := range fix.All[ast.Expr](half.Call) {
-			if fix.Plain(x) && job.Info.Types[x].IsValue() {
+		for x := range edit.All[ast.Expr](half.Call) {
+			if edit.Plain(x) && job.Info.Types[x].IsValue() {
 				handles = append(handles, job.Info.TypeOf(x))
 			}
 		}
@@ -76,7 +78,7 @@ func driverOf(job, half *fix.Site) (*plaintx.Driver, []*fix.Site) {
 			return d, nil
 		}
 	}
-	if literalOf(run.Call) == nil || !slices.ContainsFunc(handles, fix.IsContext) {
+	if literalOf(run.Call) == nil || !slices.ContainsFunc(handles, edit.IsContext) {
 		return nil, nil
 	}
 	return carriersOf(run)
@@ -84,24 +86,24 @@ func driverOf(job, half *fix.Site) (*plaintx.Driver, []*fix.Site) {
 
 // carriersOf returns the calls of context.WithValue with which the module puts a transaction into a
 // context, if the helper that run calls is among their functions.
-func carriersOf(run *fix.Site) (driver *plaintx.Driver, carriers []*fix.Site) {
+func carriersOf(run *edit.Site) (driver *plaintx.Driver, carriers []*edit.Site) {
 	withValue, _ := run.Lookup("context", "WithValue").(*types.Func)
 	if withValue == nil {
 		return nil, nil
 	}
-	below, isUsed := run.Below(run.Call), false
-	for _, origin := range run.Module.CallsOf(withValue) {
+	below, isUsed := facts.Below(run.File, run.Call), false
+	for _, origin := range facts.CallsOf(run.Module, withValue) {
 		call, _ := origin.Call()
 		d := plaintx.OfTx(origin.Pkg.Info.TypeOf(call.Args[2]))
 		if d == nil {
 			continue
 		}
 		s := run.Anywhere(origin.Pkg.Fset.Position(call.Pos()))
-		if s == nil || !fix.Plain(call.Args[2]) || driver != nil && d != driver {
+		if s == nil || !edit.Plain(call.Args[2]) || driver != nil && d != driver {
 			return nil, nil
 		}
 		driver, carriers = d, append(carriers, s.Enclosing(call))
-		isUsed = isUsed || slices.ContainsFunc(below, func(fn *fix.Func) bool { return fix.Encloses(fn.Node, call) })
+		isUsed = isUsed || slices.ContainsFunc(below, func(fn *edit.Func) bool { return edit.Encloses(fn.Node, call) })
 	}
 	if !isUsed {
 		return nil, nil
@@ -114,12 +116,12 @@ type calledOutbox struct {
 	*types.Package
 	driver *plaintx.Driver
 	// generated is nil if the package exists.
-	generated *fix.Generated
+	generated *edit.Generated
 }
 
 // outboxFor returns the outbox for the transactions of a driver. It returns neither an outbox nor an
 // error if the service has one of its own, beside which none is generated.
-func outboxFor(job *fix.Site, driver *plaintx.Driver) (*calledOutbox, error) {
+func outboxFor(job *edit.Site, driver *plaintx.Driver) (*calledOutbox, error) {
 	for _, obj := range job.Module.Lookup("PublisherFunc") {
 		relay, enqueue := obj.Pkg().Scope().Lookup("Relay"), obj.Pkg().Scope().Lookup("Enqueue")
 		if relay == nil || enqueue == nil || !ssax.HasMember(relay.Type(), "TypePrefix") {
@@ -132,7 +134,7 @@ func outboxFor(job *fix.Site, driver *plaintx.Driver) (*calledOutbox, error) {
 	}
 	isRelayed := func(w outboxes.Writer) bool { return len(w.Relays) > 0 || w.Declared }
 	root, dir := job.GeneratedDir(finding.Outbox)
-	if root == "" || len(job.Relays()) > 0 || slices.ContainsFunc(job.Outbox().Writers, isRelayed) {
+	if root == "" || len(facts.Of(job.Package).Relays()) > 0 || slices.ContainsFunc(facts.Of(job.Package).Outbox().Writers, isRelayed) {
 		return nil, nil
 	}
 	g, err := job.Generate(finding.NewPackage{Kind: finding.Outbox, Dir: dir, Driver: driver.Name})
@@ -152,14 +154,14 @@ func (o *calledOutbox) txType() types.Type { return o.signature("Enqueue").Param
 // poolType returns the type of the pool as the module's code has it. The transactions of sqlx, bun
 // and gorm come from a type of their own package, and not from the *sql.DB that the relay takes.
 func (o *calledOutbox) poolType() types.Type {
-	if own := fix.NameOf(o.txType()).Pkg().Scope().Lookup("DB"); own != nil {
+	if own := edit.NameOf(o.txType()).Pkg().Scope().Lookup("DB"); own != nil {
 		return types.NewPointer(own.Type())
 	}
 	return o.signature("NewRelay").Params().At(0).Type()
 }
 
 // generatedRow returns the row that stores the publish job in out.
-func generatedRow(job *fix.Site, out *calledOutbox, carriers []*fix.Site) (*row, error) {
+func generatedRow(job *edit.Site, out *calledOutbox, carriers []*edit.Site) (*row, error) {
 	if err := checkReplayable(job); err != nil {
 		return nil, err
 	}
@@ -171,12 +173,12 @@ func generatedRow(job *fix.Site, out *calledOutbox, carriers []*fix.Site) (*row,
 	if err != nil {
 		return nil, err
 	}
-	r := &row{Site: job, tx: out.txType(), absorbed: stored.absorbed, review: func(fix.Origin) review { return review{} }}
+	r := &row{Site: job, tx: out.txType(), absorbed: stored.absorbed, review: func(facts.Origin) review { return review{} }}
 	if carriers != nil {
 		r.way, r.tx = outboxes.ByContext, nil
 	}
 	name := rt.nameFor(stored, r.way)
-	r.call = func(e *fix.Edits, at *place) (string, bool) {
+	r.call = func(e *edit.Edits, at *place) (string, bool) {
 		args := []string{at.ctx, at.tx}
 		if at.ctx == "" {
 			args[0] = e.Import("context") + ".Background()"
@@ -189,7 +191,7 @@ func generatedRow(job *fix.Site, out *calledOutbox, carriers []*fix.Site) (*row,
 		}
 		return name + "(" + strings.Join(args, ", ") + ")", true
 	}
-	r.finish = func(e *fix.Edits, at *place, v review) []finding.Fix {
+	r.finish = func(e *edit.Edits, at *place, v review) []finding.Fix {
 		change := job.Change()
 		change.Include(e)
 		if out.generated != nil {
@@ -225,14 +227,14 @@ func generatedRow(job *fix.Site, out *calledOutbox, carriers []*fix.Site) (*row,
 }
 
 // usesChannel reports whether job publishes on an AMQP channel, which does not reconnect by itself.
-func usesChannel(job *fix.Site) bool {
-	return slices.ContainsFunc(job.Below(job.Call), func(fn *fix.Func) bool {
-		return fix.Contains(fn.Node, func(call *ast.CallExpr) bool { return fn.Describe(call).Broker == "amqp" })
+func usesChannel(job *edit.Site) bool {
+	return slices.ContainsFunc(facts.Below(job.File, job.Call), func(fn *edit.Func) bool {
+		return edit.Contains(fn.Node, func(call *ast.CallExpr) bool { return facts.Describe(fn.Package, call).Broker == "amqp" })
 	})
 }
 
 // addCarrier lets an existing outbox take its transaction from a context, if there are carriers.
-func addCarrier(change *fix.Change, job *fix.Site, out *calledOutbox, carriers []*fix.Site) error {
+func addCarrier(change *edit.Change, job *edit.Site, out *calledOutbox, carriers []*edit.Site) error {
 	if carriers == nil || out.Scope().Lookup("EnqueueContext") != nil {
 		return nil
 	}
@@ -254,28 +256,28 @@ func addCarrier(change *fix.Change, job *fix.Site, out *calledOutbox, carriers [
 }
 
 // checkReplayable fails unless the publish would do the same later, in the relay, and tell it of a failure.
-func checkReplayable(job *fix.Site) error {
+func checkReplayable(job *edit.Site) error {
 	name := job.CalleeName(job.Call)
 	switch {
-	case !fix.EndsInError(job.ResultsOf(job.Call)):
+	case !edit.EndsInError(job.ResultsOf(job.Call)):
 		return errors.New(name + " returns no error, so a relay would not learn of a failure")
 	case job.Call.Ellipsis.IsValid() || spreadsTuple(job):
 		return errors.New("the arguments of " + name + " are not listed one by one")
-	case job.UsesDatabase(job.Call, fix.ReadsStore|fix.WritesStore|fix.Transacts), job.EffectsOf(job.Call).Any(fix.CallsOut | fix.Settles):
+	case facts.UsesDatabase(job.File, job.Call, facts.ReadsStore|facts.WritesStore|facts.Transacts), facts.EffectsOf(job.Package, job.Call).Any(facts.CallsOut | facts.Settles):
 		return errors.New(name + " does more than publish, which a relay would do later")
 	case job.Module.Imports("github.com/aws/aws-lambda-go/lambda"):
 		return errors.New("the module has a Lambda function, whose relay would be frozen between invocations")
 	case mayRejectDuplicates(job):
 		return errors.New("the code relies on asynq to reject a duplicate task, which a relay would learn only after the commit")
 	}
-	for _, callee := range job.Callees(job.Call) {
-		for _, fn := range callee.Below(callee.Node) {
-			publishes := func(spawn *ast.GoStmt) bool { return fn.EffectsOf(spawn).Any(fix.Publishes) }
-			if fix.Contains(fn.Node, publishes) {
+	for _, callee := range facts.Callees(job.Package, job.Call) {
+		for _, fn := range facts.Below(callee.File, callee.Node) {
+			publishes := func(spawn *ast.GoStmt) bool { return facts.EffectsOf(fn.Package, spawn).Any(facts.Publishes) }
+			if edit.Contains(fn.Node, publishes) {
 				return errors.New(name + " publishes in a goroutine, so a relay would not learn of a failure")
 			}
 			readsValue := func(call *ast.CallExpr) bool { return fn.Is(call, "context", "Context", "Value") }
-			if fix.Contains(fn.Node, readsValue) && !logs(fn.Types.Path()) && fn.Types.Name() != "log" {
+			if edit.Contains(fn.Node, readsValue) && !logs(fn.Types.Path()) && fn.Types.Name() != "log" {
 				return errors.New(name + " reads a value of its context, which a relay would not have")
 			}
 		}
@@ -285,13 +287,13 @@ func checkReplayable(job *fix.Site) error {
 
 // mayRejectDuplicates reports whether job uses asynq in a module that makes some tasks unique. The
 // option may be part of a task that is built anywhere.
-func mayRejectDuplicates(job *fix.Site) bool {
+func mayRejectDuplicates(job *edit.Site) bool {
 	const asynq = "github.com/hibiken/asynq"
-	enqueues := slices.ContainsFunc(job.Below(job.Call), func(fn *fix.Func) bool {
-		return fix.Contains(fn.Node, func(call *ast.CallExpr) bool { return fn.Is(call, asynq, "Client", "Enqueue", "EnqueueContext") })
+	enqueues := slices.ContainsFunc(facts.Below(job.File, job.Call), func(fn *edit.Func) bool {
+		return edit.Contains(fn.Node, func(call *ast.CallExpr) bool { return fn.Is(call, asynq, "Client", "Enqueue", "EnqueueContext") })
 	})
 	return enqueues && slices.ContainsFunc([]string{"TaskID", "Unique"}, func(name string) bool {
 		option, _ := job.Lookup(asynq, name).(*types.Func)
-		return option != nil && job.Module.Uses(option) > 0
+		return option != nil && facts.Uses(job.Module, option) > 0
 	})
 }

@@ -5,13 +5,15 @@ import (
 	"go/token"
 	"go/types"
 
-	"github.com/deliverylint/deliverylint/internal/fix"
+	"github.com/deliverylint/deliverylint/internal/fix/edit"
+	"github.com/deliverylint/deliverylint/internal/fix/facts"
+	"github.com/deliverylint/deliverylint/internal/fix/rewrite"
 	"github.com/deliverylint/deliverylint/internal/query/outboxes"
 )
 
 // helperRows are calls of a function of the file that does nothing but publish what it
 // makes, and that nobody else calls: it gets the transaction, and stores the row.
-func helperRows(job *fix.Site) (rows []*row) {
+func helperRows(job *edit.Site) (rows []*row) {
 	decl := job.Decl(job.Call)
 	if decl == nil || ast.IsExported(decl.Name.Name) || job.Fset.File(decl.Pos()) != job.Fset.File(job.Call.Pos()) {
 		return nil
@@ -22,7 +24,7 @@ func helperRows(job *fix.Site) (rows []*row) {
 	}
 	sig := fn.Signature()
 	hasSimpleSignature := sig.TypeParams().Len() == 0 && !sig.Variadic() && onlyError(sig.Results())
-	if !hasSimpleSignature || job.Module.Uses(fn) != 1 {
+	if !hasSimpleSignature || facts.Uses(job.Module, fn) != 1 {
 		return nil
 	}
 	for _, inner := range publishesIn(job, decl) {
@@ -34,40 +36,40 @@ func helperRows(job *fix.Site) (rows []*row) {
 }
 
 // helperRow is the call of a helper that stores the inner row.
-func helperRow(job *fix.Site, decl *ast.FuncDecl, inner *row, first bool) *row {
+func helperRow(job *edit.Site, decl *ast.FuncDecl, inner *row, first bool) *row {
 	if inner.way == outboxes.ByReceiver || !inner.quiet(decl.Body, inner.Call) {
 		return nil
 	}
 	form := formOf(inner.Site)
 	at := &place{File: job.File, pos: inner.Call.Pos(), tx: "tx"}
 	at.ctx = at.context(inner)
-	if form == nil || inner.way == outboxes.ByParam && fix.Mentions(decl, "tx") {
+	if form == nil || inner.way == outboxes.ByParam && edit.Mentions(decl, "tx") {
 		return nil
 	}
 	// A context of the helper's own holds no transaction.
-	if inner.way == outboxes.ByContext && !fix.Declares(decl.Type.Params, at.Object(at.ctx, at.pos)) {
+	if inner.way == outboxes.ByContext && !edit.Declares(decl.Type.Params, at.Object(at.ctx, at.pos)) {
 		return nil
 	}
 	r := &row{Site: job, message: inner.message, tx: inner.tx, way: inner.way}
-	r.review = func(db fix.Origin) review {
+	r.review = func(db facts.Origin) review {
 		v := inner.review(db)
 		v.errorBranch(inner, form.check)
 		v.assume(decl.Name.Name + " can run before the commit and has no callers in tests or behind build tags")
 		return v
 	}
-	r.also = func(e *fix.Edits) {
+	r.also = func(e *edit.Edits) {
 		text, ok := inner.call(e, at)
 		if !ok {
 			e.Spoil()
 			return
 		}
-		inner.adapt(e, form, text, exits{Exit: inner.ExitAt(inner.Call.Pos()), edits: e})
+		inner.adapt(e, form, text, exits{Exit: rewrite.ExitAt(inner.Site, inner.Call.Pos()), edits: e})
 		if inner.way == outboxes.ByParam {
 			addParam(e, decl.Type.Params, first, "tx "+typeText(e, inner.tx))
 		}
 	}
-	r.call = func(_ *fix.Edits, at *place) (string, bool) {
-		text := job.Rewritten(job.Call, func(e *fix.Edits) {
+	r.call = func(_ *edit.Edits, at *place) (string, bool) {
+		text := job.Rewritten(job.Call, func(e *edit.Edits) {
 			if first && at.ctx != "" {
 				e.Replace(job.Call.Args[0], at.ctx)
 			}
@@ -82,8 +84,8 @@ func helperRow(job *fix.Site, decl *ast.FuncDecl, inner *row, first bool) *row {
 
 // publishesIn are the rows that can take the place of the one call in a function that
 // rows can take the place of.
-func publishesIn(job *fix.Site, decl *ast.FuncDecl) (found []*row) {
-	for call := range fix.All[*ast.CallExpr](decl.Body) {
+func publishesIn(job *edit.Site, decl *ast.FuncDecl) (found []*row) {
+	for call := range edit.All[*ast.CallExpr](decl.Body) {
 		if site := job.Package.Site(job.Fset.Position(call.Pos())); site != nil && site.Call == call {
 			rows := directRows(site)
 			if len(rows) > 0 && len(found) > 0 {
@@ -96,11 +98,11 @@ func publishesIn(job *fix.Site, decl *ast.FuncDecl) (found []*row) {
 }
 
 func contextFirst(sig *types.Signature) bool {
-	return sig.Params().Len() > 0 && fix.IsContext(sig.Params().At(0).Type())
+	return sig.Params().Len() > 0 && edit.IsContext(sig.Params().At(0).Type())
 }
 
 // addParam puts a parameter behind the context, or first.
-func addParam(e *fix.Edits, list *ast.FieldList, behind bool, text string) {
+func addParam(e *edit.Edits, list *ast.FieldList, behind bool, text string) {
 	switch {
 	case behind && len(list.List[0].Names) == 1:
 		e.Behind(list.List[0], ", "+text)
@@ -113,7 +115,7 @@ func addParam(e *fix.Edits, list *ast.FieldList, behind bool, text string) {
 	}
 }
 
-func addArg(e *fix.Edits, call *ast.CallExpr, behind bool, text string) {
+func addArg(e *edit.Edits, call *ast.CallExpr, behind bool, text string) {
 	switch {
 	case behind:
 		e.Behind(call.Args[0], ", "+text)
@@ -125,7 +127,7 @@ func addArg(e *fix.Edits, call *ast.CallExpr, behind bool, text string) {
 }
 
 // typeText is a type as the file writes it.
-func typeText(e *fix.Edits, t types.Type) string {
+func typeText(e *edit.Edits, t types.Type) string {
 	switch t := types.Unalias(t).(type) {
 	case *types.Pointer:
 		return "*" + typeText(e, t.Elem())

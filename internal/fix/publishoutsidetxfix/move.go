@@ -8,7 +8,8 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/deliverylint/deliverylint/internal/fix"
+	"github.com/deliverylint/deliverylint/internal/fix/edit"
+	"github.com/deliverylint/deliverylint/internal/fix/facts"
 )
 
 // move is what goes with a publish to where the transaction is open: the statements
@@ -38,7 +39,7 @@ func moveOf(r *row, list []ast.Stmt, behind int) *move {
 		list = slices.Concat(list[:i], spawned(r.Site), list[i+1:])
 	}
 	m := &move{r: r, list: list, form: formOf(r.Site), rest: "nil"}
-	m.top = fix.IndexOf(list, r.Call)
+	m.top = edit.IndexOf(list, r.Call)
 	if m.top <= behind {
 		return nil
 	}
@@ -51,14 +52,14 @@ func moveOf(r *row, list []ast.Stmt, behind int) *move {
 	between := list[behind+1 : m.top]
 	need := m.names(list[m.top : m.end+1])
 	if r.absorbed != nil {
-		if fix.Final(between) != r.absorbed {
+		if edit.Final(between) != r.absorbed {
 			return nil
 		}
 		between = between[:len(between)-1]
 		maps.Copy(need, m.names([]ast.Stmt{r.absorbed}))
 	}
 	for i, s := range slices.Backward(between) {
-		c := r.CheckAt(between, i)
+		c := facts.CheckAt(r.File, between, i)
 		switch {
 		case c != nil && c.If.Init == nil && i > 0 && m.makes(between[i-1], need):
 			m.stmts = append(m.stmts, s)
@@ -70,7 +71,7 @@ func moveOf(r *row, list []ast.Stmt, behind int) *move {
 		}
 	}
 	slices.Reverse(m.stmts)
-	isSpawned := func(s ast.Stmt) bool { return r.spawn != nil && fix.Encloses(r.spawn, s) }
+	isSpawned := func(s ast.Stmt) bool { return r.spawn != nil && edit.Encloses(r.spawn, s) }
 	if !m.apart(need) || slices.ContainsFunc(m.stays, isSpawned) {
 		return nil
 	}
@@ -104,11 +105,11 @@ func (m *move) names(list []ast.Stmt) map[types.Object]bool {
 // which every call gives.
 func (m *move) makes(s ast.Stmt, need map[types.Object]bool) bool {
 	isNeeded := func(x ast.Expr) bool {
-		obj := m.r.Info.ObjectOf(fix.Root(x))
-		return need[obj] && !fix.IsError(obj.Type())
+		obj := m.r.Info.ObjectOf(edit.Root(x))
+		return need[obj] && !edit.IsError(obj.Type())
 	}
-	return fix.Contains(s, func(assign *ast.AssignStmt) bool { return slices.ContainsFunc(assign.Lhs, isNeeded) }) ||
-		fix.Contains(s, func(spec *ast.ValueSpec) bool {
+	return edit.Contains(s, func(assign *ast.AssignStmt) bool { return slices.ContainsFunc(assign.Lhs, isNeeded) }) ||
+		edit.Contains(s, func(spec *ast.ValueSpec) bool {
 			return slices.ContainsFunc(spec.Names, func(id *ast.Ident) bool { return need[m.r.Info.Defs[id]] })
 		})
 }
@@ -127,7 +128,7 @@ func (m *move) apart(need map[types.Object]bool) bool {
 	}
 	if check := m.form.check; check != nil && check.If == m.list[m.top] && check.If.Init != nil && check.If.Else == nil {
 		// The branch may answer a request, since the fix makes it end the function before the commit.
-		return m.r.quiet(check.If.Init, m.r.Call) && m.r.EffectsOf(check.If.Body) == 0
+		return m.r.quiet(check.If.Init, m.r.Call) && facts.EffectsOf(m.r.Package, check.If.Body) == 0
 	}
 	return m.r.quiet(m.list[m.top], m.r.Call)
 }
@@ -141,7 +142,7 @@ func (m *move) mayMove(i int) bool {
 	if _, isIf := s.(*ast.IfStmt); !isIf {
 		return !leaves(s) // only the exit of an error check is rewritten
 	}
-	switch check := m.r.CheckAt(m.stmts, i); {
+	switch check := facts.CheckAt(m.r.File, m.stmts, i); {
 	case check == nil, i == 0:
 		return false // it does not test the error of a call that moves with it
 	case check.End() == nil:
@@ -154,14 +155,14 @@ func (m *move) mayMove(i int) bool {
 // mayStay reports whether the publish can move above s. That needs an s that always
 // reaches the publish, and changes none of the variables that it needs.
 func (m *move) mayStay(s ast.Stmt, need map[types.Object]bool) bool {
-	isNeeded := func(obj types.Object) bool { return need[obj] && !fix.IsError(obj.Type()) }
+	isNeeded := func(obj types.Object) bool { return need[obj] && !edit.IsError(obj.Type()) }
 	return !leaves(s) && !slices.ContainsFunc(m.r.modified(s), isNeeded)
 }
 
 // alone reports whether the statement around the publish has no way out but that of
 // its failure.
 func (m *move) alone() bool {
-	return !fix.Contains(m.list[m.top], func(n ast.Node) bool {
+	return !edit.Contains(m.list[m.top], func(n ast.Node) bool {
 		switch n.(type) {
 		case *ast.FuncLit, *ast.GoStmt, *ast.DeferStmt, *ast.SelectStmt, *ast.SendStmt:
 			return true
@@ -174,7 +175,7 @@ func (m *move) alone() bool {
 
 // leaves reports whether a statement may end the function, or a loop around it.
 func leaves(s ast.Stmt) bool {
-	return slices.ContainsFunc(slices.Collect(fix.Own[ast.Stmt](s)), fix.IsExit)
+	return slices.ContainsFunc(slices.Collect(edit.Own[ast.Stmt](s)), edit.IsExit)
 }
 
 // known reports whether every variable that what moves uses has its name at a place
@@ -183,8 +184,8 @@ func (m *move) known(at *place) bool {
 	moved := m.moved()
 	ok := true
 	for obj := range m.names(moved) {
-		own := slices.ContainsFunc(moved, func(s ast.Stmt) bool { return fix.Declares(s, obj) })
-		if own || fix.IsError(obj.Type()) {
+		own := slices.ContainsFunc(moved, func(s ast.Stmt) bool { return edit.Declares(s, obj) })
+		if own || edit.IsError(obj.Type()) {
 			continue
 		}
 		ok = ok && (obj == m.instead(at) || at.Object(obj.Name(), at.pos) == obj)
@@ -195,7 +196,7 @@ func (m *move) known(at *place) bool {
 // instead is the variable of the publish's context where another is used.
 func (m *move) instead(at *place) types.Object {
 	for _, a := range m.r.Call.Args {
-		if v := m.r.Var(a); v != nil && fix.IsContext(v.Type()) && (at.ctx != "" || m.r.finish != nil) {
+		if v := m.r.Var(a); v != nil && edit.IsContext(v.Type()) && (at.ctx != "" || m.r.finish != nil) {
 			return v
 		}
 	}
@@ -204,7 +205,7 @@ func (m *move) instead(at *place) types.Object {
 
 // lines is the text of what moves, as it stands under an indentation, and takes it
 // out where it is. Raw strings of several lines can't be moved.
-func (m *move) lines(at *place, e *fix.Edits, space string, fails exits) (string, bool) {
+func (m *move) lines(at *place, e *edit.Edits, space string, fails exits) (string, bool) {
 	text, ok := m.r.call(e, at)
 	if !ok {
 		return "", false
@@ -222,8 +223,8 @@ func (m *move) lines(at *place, e *fix.Edits, space string, fails exits) (string
 	}
 	var parts []string
 	for i, s := range m.stmts {
-		part := m.r.Rewritten(s, func(in *fix.Edits) {
-			if c := m.r.CheckAt(m.stmts, i); c != nil && c.Returns() {
+		part := m.r.Rewritten(s, func(in *edit.Edits) {
+			if c := facts.CheckAt(m.r.File, m.stmts, i); c != nil && c.Returns() {
 				m.r.leave(in, c, m.r.Source(c.Err), fails)
 			}
 		})
@@ -242,33 +243,33 @@ func (m *move) lines(at *place, e *fix.Edits, space string, fails exits) (string
 
 // publish is the text of the statements that publish, made to store the row. A result
 // that was the publish's is none then.
-func (m *move) publish(e *fix.Edits, text string, fails exits) []string {
+func (m *move) publish(e *edit.Edits, text string, fails exits) []string {
 	top := m.list[m.top]
 	if ret := m.form.returned; ret != nil {
 		part := m.r.checked(top, text, fails)
-		e.Replace(fix.Final(ret.Results), m.rest)
+		e.Replace(edit.Final(ret.Results), m.rest)
 		if m.end > m.top {
 			part = taken(part, e, top)
 		}
 		return []string{part}
 	}
-	part := m.r.Rewritten(top, func(in *fix.Edits) {
+	part := m.r.Rewritten(top, func(in *edit.Edits) {
 		m.r.adapt(in, m.inside(), text, fails)
-		if assign, ok := top.(*ast.AssignStmt); ok && m.declaresErr && assign.Tok == token.DEFINE && m.r.Source(fix.Final(assign.Lhs)) == "err" {
+		if assign, ok := top.(*ast.AssignStmt); ok && m.declaresErr && assign.Tok == token.DEFINE && m.r.Source(edit.Final(assign.Lhs)) == "err" {
 			in.Between(assign.TokPos, assign.TokPos+2, "=")
 		}
 	})
 	parts := []string{taken(part, e, top)}
 	if m.end > m.top {
 		err := m.r.Source(m.form.lhs[len(m.form.lhs)-1])
-		part := m.r.Rewritten(m.list[m.end], func(in *fix.Edits) { m.r.leave(in, m.form.check, err, fails) })
+		part := m.r.Rewritten(m.list[m.end], func(in *edit.Edits) { m.r.leave(in, m.form.check, err, fails) })
 		parts = append(parts, taken(part, e, m.list[m.end]))
 	}
 	return parts
 }
 
 // taken takes a statement out and puts its comments to the text that stands for it.
-func taken(text string, e *fix.Edits, s ast.Stmt) string {
+func taken(text string, e *edit.Edits, s ast.Stmt) string {
 	above, comment := e.Remove(s)
 	if text == "" {
 		e.Spoil()
@@ -295,7 +296,7 @@ func (m *move) inside() *form {
 
 // spawnOf returns the go statement whose literal does nothing but build and publish the event of
 // job, in the function of half. Otherwise it returns nil.
-func spawnOf(job, half *fix.Site) *ast.GoStmt {
+func spawnOf(job, half *edit.Site) *ast.GoStmt {
 	lit, ok := job.Function().(*ast.FuncLit)
 	if !ok || lit.Type.Params.NumFields() > 0 || lit.Type.Results != nil {
 		return nil
@@ -306,16 +307,16 @@ func spawnOf(job, half *fix.Site) *ast.GoStmt {
 	if !ok || spawn.Call.Fun != lit || job.Enclosing(spawn).Body() != half.Body() {
 		return nil
 	}
-	endsWithPublish := form != nil && form.list[form.last] == fix.Final(stmts)
+	endsWithPublish := form != nil && form.list[form.last] == edit.Final(stmts)
 	if !endsWithPublish {
 		return nil
 	}
 	// Its variables move into the outer function, where they must not capture other names.
-	for id := range fix.All[*ast.Ident](&ast.BlockStmt{List: stmts}) {
+	for id := range edit.All[*ast.Ident](&ast.BlockStmt{List: stmts}) {
 		v, _ := job.Info.Defs[id].(*types.Var)
-		isOutside := func(other *ast.Ident) bool { return other.Name == id.Name && !fix.Encloses(lit, other) }
-		mayCapture := v != nil && !v.IsField() && !fix.IsError(v.Type()) && id.Name != "_"
-		if mayCapture && fix.Contains(half.Function(), isOutside) {
+		isOutside := func(other *ast.Ident) bool { return other.Name == id.Name && !edit.Encloses(lit, other) }
+		mayCapture := v != nil && !v.IsField() && !edit.IsError(v.Type()) && id.Name != "_"
+		if mayCapture && edit.Contains(half.Function(), isOutside) {
 			return nil
 		}
 	}
@@ -324,13 +325,13 @@ func spawnOf(job, half *fix.Site) *ast.GoStmt {
 
 // spawned returns the statements of the function literal of job, without those that give it a
 // context of its own.
-func spawned(job *fix.Site) []ast.Stmt {
+func spawned(job *edit.Site) []ast.Stmt {
 	return slices.DeleteFunc(slices.Clone(job.Body().List), func(stmt ast.Stmt) bool {
 		switch stmt := stmt.(type) {
 		case *ast.AssignStmt:
-			return fix.IsContext(job.Info.TypeOf(stmt.Lhs[0]))
+			return edit.IsContext(job.Info.TypeOf(stmt.Lhs[0]))
 		case *ast.DeferStmt:
-			return fix.TypeName(job.Info.TypeOf(stmt.Call.Fun)) == "context.CancelFunc"
+			return edit.TypeName(job.Info.TypeOf(stmt.Call.Fun)) == "context.CancelFunc"
 		}
 		return false
 	})

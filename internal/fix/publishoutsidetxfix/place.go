@@ -8,13 +8,13 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/deliverylint/deliverylint/internal/fix"
+	"github.com/deliverylint/deliverylint/internal/fix/edit"
 	"github.com/deliverylint/deliverylint/internal/query/outboxes"
 )
 
 // open finds the transaction of a place, and the context: what the literal is given
 // that runs in it, or what the function commits, or what the change goes through.
-func (at *place) open(r *row, around []ast.Node, half *fix.Site) bool {
+func (at *place) open(r *row, around []ast.Node, half *edit.Site) bool {
 	for _, n := range around {
 		switch n := n.(type) {
 		case *ast.FuncLit:
@@ -40,8 +40,8 @@ func (at *place) open(r *row, around []ast.Node, half *fix.Site) bool {
 
 // through reports whether a change goes through what the literal is given, so that the
 // transaction is known to come with that.
-func (at *place) through(half *fix.Site) bool {
-	return slices.ContainsFunc(at.params, func(v *types.Var) bool { return fix.Mentions(half.Call, v.Name()) })
+func (at *place) through(half *edit.Site) bool {
+	return slices.ContainsFunc(at.params, func(v *types.Var) bool { return edit.Mentions(half.Call, v.Name()) })
 }
 
 // given takes the transaction and the context from the parameters of a literal.
@@ -50,7 +50,7 @@ func (at *place) given(r *row, lit *ast.FuncLit) bool {
 	inner := ""
 	for _, v := range at.params {
 		switch {
-		case fix.IsContext(v.Type()):
+		case edit.IsContext(v.Type()):
 			inner = v.Name()
 		case r.tx != nil && types.AssignableTo(v.Type(), r.tx):
 			at.tx = v.Name()
@@ -67,7 +67,7 @@ func (at *place) given(r *row, lit *ast.FuncLit) bool {
 }
 
 // visibleParams returns the parameters of lit that can be named at pos.
-func visibleParams(f *fix.File, lit *ast.FuncLit, pos token.Pos) []*types.Var {
+func visibleParams(f *edit.File, lit *ast.FuncLit, pos token.Pos) []*types.Var {
 	params := slices.Collect(f.Info.TypeOf(lit).(*types.Signature).Params().Variables())
 	return slices.DeleteFunc(params, func(v *types.Var) bool { return f.Object(v.Name(), pos) != v })
 }
@@ -76,26 +76,26 @@ func visibleParams(f *fix.File, lit *ast.FuncLit, pos token.Pos) []*types.Var {
 // a name, or the one that is called ctx.
 func (at *place) context(r *row) string {
 	for _, a := range r.Call.Args {
-		if v := r.Var(a); v != nil && fix.IsContext(v.Type()) && at.Object(v.Name(), at.pos) == v {
+		if v := r.Var(a); v != nil && edit.IsContext(v.Type()) && at.Object(v.Name(), at.pos) == v {
 			return v.Name()
 		}
 	}
-	if obj := at.Object("ctx", at.pos); obj != nil && fix.IsContext(obj.Type()) {
+	if obj := at.Object("ctx", at.pos); obj != nil && edit.IsContext(obj.Type()) {
 		return "ctx"
 	}
 	return ""
 }
 
 // txOf is the one variable that a call names and that a parameter of a type takes.
-func txOf(s *fix.Site, want types.Type) *ast.Ident {
-	return oneOf(s, slices.Collect(fix.Own[*ast.Ident](s.Call)), func(v *types.Var) bool {
-		return !v.IsField() && !fix.IsContext(v.Type()) && !isPool(v.Type()) && types.AssignableTo(v.Type(), want)
+func txOf(s *edit.Site, want types.Type) *ast.Ident {
+	return oneOf(s, slices.Collect(edit.Own[*ast.Ident](s.Call)), func(v *types.Var) bool {
+		return !v.IsField() && !edit.IsContext(v.Type()) && !isPool(v.Type()) && types.AssignableTo(v.Type(), want)
 	})
 }
 
 // isPool reports whether a type is one that begins transactions, by its name.
 func isPool(t types.Type) bool {
-	name := fix.NameOf(t)
+	name := edit.NameOf(t)
 	if name == nil || name.Pkg() == nil || strings.HasPrefix(name.Pkg().Path(), "gorm.io/") {
 		return false
 	}
@@ -104,13 +104,13 @@ func isPool(t types.Type) bool {
 
 // ended is the one variable whose Commit the function calls, where a parameter of
 // a type takes it.
-func ended(s *fix.Site, want types.Type) *ast.Ident {
+func ended(s *edit.Site, want types.Type) *ast.Ident {
 	return oneOf(s, commitReceivers(s), func(v *types.Var) bool { return types.AssignableTo(v.Type(), want) })
 }
 
 // commitReceivers returns each x of an x.Commit in the function of s.
-func commitReceivers(s *fix.Site) (names []*ast.Ident) {
-	for sel := range fix.All[*ast.SelectorExpr](s.Body()) {
+func commitReceivers(s *edit.Site) (names []*ast.Ident) {
+	for sel := range edit.All[*ast.SelectorExpr](s.Body()) {
 		if id, ok := sel.X.(*ast.Ident); ok && sel.Sel.Name == "Commit" {
 			names = append(names, id)
 		}
@@ -119,7 +119,7 @@ func commitReceivers(s *fix.Site) (names []*ast.Ident) {
 }
 
 // oneOf returns one of names whose variable fits, or nil unless exactly one variable does.
-func oneOf(s *fix.Site, names []*ast.Ident, fits func(*types.Var) bool) (found *ast.Ident) {
+func oneOf(s *edit.Site, names []*ast.Ident, fits func(*types.Var) bool) (found *ast.Ident) {
 	for _, id := range names {
 		if v := s.Var(id); v != nil && fits(v) {
 			if found != nil && s.Var(found) != v {
@@ -133,12 +133,12 @@ func oneOf(s *fix.Site, names []*ast.Ident, fits func(*types.Var) bool) (found *
 
 // seen reports whether a variable has its name at a place too, and is given its value
 // once.
-func seen(f *fix.File, body ast.Node, id *ast.Ident, pos token.Pos) bool {
+func seen(f *edit.File, body ast.Node, id *ast.Ident, pos token.Pos) bool {
 	v := f.Var(id)
 	if v == nil || v.Parent() == f.Types.Scope() || f.Object(id.Name, pos) != v {
 		return false
 	}
-	return !fix.Contains(body, func(assign *ast.AssignStmt) bool {
+	return !edit.Contains(body, func(assign *ast.AssignStmt) bool {
 		return slices.ContainsFunc(assign.Lhs, func(x ast.Expr) bool { return f.Var(x) == v })
 	})
 }

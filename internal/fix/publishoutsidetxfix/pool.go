@@ -8,18 +8,20 @@ import (
 	"strings"
 
 	"github.com/deliverylint/deliverylint/internal/fix"
+	"github.com/deliverylint/deliverylint/internal/fix/edit"
+	"github.com/deliverylint/deliverylint/internal/fix/facts"
 	"github.com/deliverylint/deliverylint/internal/front/ssax"
 	"github.com/deliverylint/deliverylint/internal/result/finding"
 )
 
 // throughTx makes a call of a pool one of the transaction that is open where it stands: the
 // one that a literal is given to run in, or the one that the function has begun.
-func throughTx(s *fix.Site) []finding.Fix {
+func throughTx(s *edit.Site) []finding.Fix {
 	if s == nil {
 		return nil
 	}
 	fn, sel := s.Method(s.Call)
-	if fn == nil || !fix.Plain(sel.X) || !begins(s.Info.TypeOf(sel.X)) {
+	if fn == nil || !edit.Plain(sel.X) || !begins(s.Info.TypeOf(sel.X)) {
 		return nil
 	}
 	for _, n := range s.Around {
@@ -35,14 +37,14 @@ func throughTx(s *fix.Site) []finding.Fix {
 	return nil
 }
 
-func throughNamed(s *fix.Site, sel *ast.SelectorExpr, tx string) []finding.Fix {
+func throughNamed(s *edit.Site, sel *ast.SelectorExpr, tx string) []finding.Fix {
 	if tx == "" {
 		return nil
 	}
 	e := s.Edits()
 	e.Replace(sel.X, tx)
 	var v review
-	v.sameDatabase("the table", databaseOf(s.Package, sel.X), poolBehind(s.Module, s.Module.OriginOf(s.Object(tx, s.Call.Pos()))))
+	v.sameDatabase("the table", databaseOf(s.Package, sel.X), poolBehind(s.Module, facts.OriginOfVar(s.Module, s.Object(tx, s.Call.Pos()))))
 	v.joinsTx(s)
 	if f := formOf(s); f == nil || f.returned == nil && (f.check == nil || !f.check.Returns()) {
 		v.assume("a failure of this statement may abort the transaction")
@@ -56,22 +58,22 @@ func throughNamed(s *fix.Site, sel *ast.SelectorExpr, tx string) []finding.Fix {
 
 // untilCommit checks the code after a write that used to be visible and durable at once
 // and now waits for the commit of tx.
-func (v *review) untilCommit(s *fix.Site, tx string) {
-	commits := fix.Mentions(s.Body(), "Commit")
+func (v *review) untilCommit(s *edit.Site, tx string) {
+	commits := edit.Mentions(s.Body(), "Commit")
 	for n := range ast.Preorder(s.Body()) {
 		if n.Pos() < s.Call.End() {
 			continue
 		}
 		switch n := n.(type) {
 		case *ast.ReturnStmt:
-			if commits && (len(n.Results) == 0 || isNilLit(fix.Final(n.Results))) {
+			if commits && (len(n.Results) == 0 || isNilLit(edit.Final(n.Results))) {
 				v.assume("the write may be rolled back when the function returns without committing")
 			}
 		case *ast.CallExpr:
 			if types.ExprString(n.Fun) == tx+".Commit" {
 				return
 			}
-			if !fix.Mentions(n, tx) && s.EffectsOf(n).Any(fix.ReadsStore|fix.WritesStore|fix.CallsOut) {
+			if !edit.Mentions(n, tx) && facts.EffectsOf(s.Package, n).Any(facts.ReadsStore|facts.WritesStore|facts.CallsOut) {
 				v.assume("later calls outside the transaction do not read or lock the uncommitted row")
 			}
 		}
@@ -80,7 +82,7 @@ func (v *review) untilCommit(s *fix.Site, tx string) {
 
 // openTx is the one transaction that the function ends, if it is begun above the call and
 // committed only below it.
-func openTx(s *fix.Site, sel *ast.SelectorExpr) string {
+func openTx(s *edit.Site, sel *ast.SelectorExpr) string {
 	commits := commitReceivers(s)
 	below := !slices.ContainsFunc(commits, func(id *ast.Ident) bool { return id.Pos() <= s.Call.End() })
 	tx := oneOf(s, commits, func(v *types.Var) bool { return ssax.HasMember(v.Type(), "Rollback") && sameCall(s, v.Type(), sel) })
@@ -91,7 +93,7 @@ func openTx(s *fix.Site, sel *ast.SelectorExpr) string {
 }
 
 // sameCall reports whether a type has the method that is called, which takes and gives the same.
-func sameCall(s *fix.Site, t types.Type, sel *ast.SelectorExpr) bool {
+func sameCall(s *edit.Site, t types.Type, sel *ast.SelectorExpr) bool {
 	obj, _, _ := types.LookupFieldOrMethod(t, true, s.Types, sel.Sel.Name)
 	fn, ok := obj.(*types.Func)
 	return ok && types.Identical(fn.Type(), s.Info.TypeOf(sel)) // it ignores receivers
@@ -109,7 +111,7 @@ func begins(t types.Type) bool {
 
 // givenTx is the one transaction among the parameters of a literal, if it has the method
 // that is called.
-func givenTx(s *fix.Site, lit *ast.FuncLit, sel *ast.SelectorExpr) string {
+func givenTx(s *edit.Site, lit *ast.FuncLit, sel *ast.SelectorExpr) string {
 	txs := slices.DeleteFunc(visibleParams(s.File, lit, s.Call.Pos()), func(v *types.Var) bool { return !ssax.HasMember(v.Type(), "Rollback") })
 	if len(txs) != 1 || !sameCall(s, txs[0].Type(), sel) {
 		return ""

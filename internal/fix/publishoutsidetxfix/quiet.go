@@ -9,7 +9,8 @@ import (
 
 	"golang.org/x/tools/go/types/typeutil"
 
-	"github.com/deliverylint/deliverylint/internal/fix"
+	"github.com/deliverylint/deliverylint/internal/fix/edit"
+	"github.com/deliverylint/deliverylint/internal/fix/facts"
 	"github.com/deliverylint/deliverylint/internal/front/ssax"
 	"github.com/deliverylint/deliverylint/internal/know/catalog"
 )
@@ -17,7 +18,7 @@ import (
 // quiet reports whether a statement, a call aside, does nothing that others could see
 // but log, and reads nothing that they write.
 func (r *row) quiet(s ast.Stmt, but *ast.CallExpr) bool {
-	return !fix.Contains(s, func(n ast.Node) bool {
+	return !edit.Contains(s, func(n ast.Node) bool {
 		switch n := n.(type) {
 		case *ast.FuncLit, *ast.DeferStmt, *ast.SendStmt, *ast.SelectStmt:
 			return true
@@ -45,21 +46,21 @@ func (r *row) quietCall(call *ast.CallExpr) bool {
 	switch {
 	case logs(path) || sig.Recv() != nil && logs(fn.FullName()):
 		return true
-	case sig.Params().Len() == 0 && fix.IsContext(r.Info.TypeOf(call)): // as in r.Context()
+	case sig.Params().Len() == 0 && edit.IsContext(r.Info.TypeOf(call)): // as in r.Context()
 		return true
 	case !strings.Contains(strings.SplitN(path, "/", 2)[0], ".") && !r.declared(fn):
 		return catalog.IsInertStdlib(path)
-	case r.Quiet != nil && r.Quiet(fn), asText(fn):
+	case facts.Of(r.Package).Quiet != nil && facts.Of(r.Package).Quiet(fn), asText(fn):
 		return true
 	case r.declared(fn) || sig.Recv() != nil && types.IsInterface(sig.Recv().Type()):
 		return false
 	}
-	return sig.Recv() == nil && ssax.Param(sig, fix.IsContext) == catalog.NoArg
+	return sig.Recv() == nil && ssax.Param(sig, edit.IsContext) == catalog.NoArg
 }
 
 // onlyLogs reports whether a statement is a call of a logger without other effects.
 func (r *row) onlyLogs(s ast.Stmt) bool {
-	call := fix.CallOf(s)
+	call := edit.CallOf(s)
 	return call != nil && r.isLog(call) && r.quiet(s, nil) && !r.mayMutate(s)
 }
 
@@ -114,7 +115,7 @@ func (r *row) mayMutate(s ast.Stmt) bool {
 		_, basic := r.Info.TypeOf(x).Underlying().(*types.Basic)
 		return !basic
 	}
-	for call := range fix.All[*ast.CallExpr](s) {
+	for call := range edit.All[*ast.CallExpr](s) {
 		if call == r.Call || r.isLog(call) {
 			continue
 		}
@@ -126,7 +127,7 @@ func (r *row) mayMutate(s ast.Stmt) bool {
 			return true
 		}
 	}
-	return slices.ContainsFunc(r.modified(s), func(obj types.Object) bool { return !fix.IsError(obj.Type()) })
+	return slices.ContainsFunc(r.modified(s), func(obj types.Object) bool { return !edit.IsError(obj.Type()) })
 }
 
 // asText: a value as a string or as bytes, which is its own.

@@ -10,6 +10,8 @@ import (
 	"golang.org/x/tools/go/types/typeutil"
 
 	"github.com/deliverylint/deliverylint/internal/fix"
+	"github.com/deliverylint/deliverylint/internal/fix/edit"
+	"github.com/deliverylint/deliverylint/internal/fix/facts"
 	"github.com/deliverylint/deliverylint/internal/fix/plaintx"
 	"github.com/deliverylint/deliverylint/internal/front/ssax"
 	"github.com/deliverylint/deliverylint/internal/result/finding"
@@ -41,19 +43,19 @@ func (v review) better(other review) bool {
 }
 
 // offer returns the edits as a safe or an unsafe fix, or the reasons to decline.
-func (v review) offer(e *fix.Edits, message string) []finding.Fix {
+func (v review) offer(e *edit.Edits, message string) []finding.Fix {
 	if len(v.declined) > 0 {
 		return v.declined
 	}
 	if fixes := e.Safe(message); fixes != nil {
-		return fix.Assuming(fixes, v.assumptions...)
+		return edit.Assuming(fixes, v.assumptions...)
 	}
 	return fix.Decline("the rewritten code would not compile or would need reformatting", storeByHand)
 }
 
 // sameDatabase checks that a store, which uses the pool own, can be written through a
 // transaction of the pool db.
-func (v *review) sameDatabase(store string, own, db fix.Origin) {
+func (v *review) sameDatabase(store string, own, db facts.Origin) {
 	switch {
 	case own.Distinct(db):
 		v.decline(store+" and the transaction use different connection pools", "use one pool if they share a database; otherwise add an outbox to the transaction's database")
@@ -63,20 +65,20 @@ func (v *review) sameDatabase(store string, own, db fix.Origin) {
 }
 
 // databaseOf returns the origin of the pool behind a pool, transaction or queue client.
-func databaseOf(p *fix.Package, x ast.Expr) fix.Origin {
-	return poolBehind(p.Module, p.Module.Origin(p, x))
+func databaseOf(p *edit.Package, x ast.Expr) facts.Origin {
+	return poolBehind(p.Module, facts.OriginOf(p.Module, p, x))
 }
 
-func poolBehind(m *fix.Module, o fix.Origin) fix.Origin {
-	for seen := map[fix.Origin]bool{}; !seen[o]; {
+func poolBehind(m *edit.Module, o facts.Origin) facts.Origin {
+	for seen := map[facts.Origin]bool{}; !seen[o]; {
 		seen[o] = true
 		from := o
 		if o.Param != nil {
-			from = m.PassedTo(o)
+			from = facts.PassedTo(m, o)
 		}
 		if call, fn := from.Call(); fn != nil && fn.Pkg() != nil && !from.Out {
 			if x := wrappedHandle(call, fn); x != nil {
-				o = m.Origin(from.Pkg, x)
+				o = facts.OriginOf(m, from.Pkg, x)
 			}
 		}
 	}
@@ -112,7 +114,7 @@ func operandOf(call *ast.CallExpr) ast.Expr {
 }
 
 // joinsTx checks that a call can run in the open transaction where it stands.
-func (v *review) joinsTx(s *fix.Site) {
+func (v *review) joinsTx(s *edit.Site) {
 	for _, n := range s.Around {
 		if loop, ok := n.(*ast.ForStmt); ok {
 			if call, ok := loop.Cond.(*ast.CallExpr); ok && operandOf(call) != nil && ssax.HasMember(s.Info.TypeOf(operandOf(call)), "Scan") {
@@ -122,7 +124,7 @@ func (v *review) joinsTx(s *fix.Site) {
 		if n == s.Body() {
 			break
 		}
-		if last := fix.Final(fix.Statements(n)); last != nil && leaves(last) && last.Pos() > s.Call.End() {
+		if last := edit.Final(edit.Statements(n)); last != nil && leaves(last) && last.Pos() > s.Call.End() {
 			v.assume("the transaction is committed on the branch that contains this call")
 		}
 	}
@@ -134,18 +136,18 @@ func (v *review) joinsTx(s *fix.Site) {
 }
 
 // errorBranch checks a branch that will run inside the transaction and must abort it.
-func (v *review) errorBranch(r *row, c *fix.Handling) {
+func (v *review) errorBranch(r *row, c *facts.Handling) {
 	if c == nil {
 		return
 	}
-	switch effects := r.EffectsOf(c.If.Body); {
-	case r.finish != nil && effects.Any(fix.WritesStore|fix.Publishes|fix.CallsOut):
+	switch effects := facts.EffectsOf(r.Package, c.If.Body); {
+	case r.finish != nil && effects.Any(facts.WritesStore|facts.Publishes|facts.CallsOut):
 		v.decline("a failure of "+types.ExprString(c.Call.Fun)+" triggers a fallback, which a stored event would skip", storeByHand)
 	case r.finish == nil && !r.quiet(c.If.Body, nil):
 		v.assume("the error handling of " + types.ExprString(c.Call.Fun) + " is still right when the change is rolled back")
 	}
 	if ret, ok := c.End().(*ast.ReturnStmt); ok && len(ret.Results) > 0 {
-		if err := fix.Final(ret.Results); !isNilLit(err) && !isFailure(r.File, err, c.If) {
+		if err := edit.Final(ret.Results); !isNilLit(err) && !isFailure(r.File, err, c.If) {
 			v.assume(types.ExprString(err) + " is never nil")
 		}
 	}
@@ -153,7 +155,7 @@ func (v *review) errorBranch(r *row, c *fix.Handling) {
 
 // isFailure reports whether an error returned directly in the body of guard, which may be
 // nil, is known to be non-nil.
-func isFailure(f *fix.File, err ast.Expr, guard *ast.IfStmt) bool {
+func isFailure(f *edit.File, err ast.Expr, guard *ast.IfStmt) bool {
 	switch err := ast.Unparen(err).(type) {
 	case *ast.UnaryExpr:
 		return err.Op == token.AND
@@ -174,7 +176,7 @@ func isFailure(f *fix.File, err ast.Expr, guard *ast.IfStmt) bool {
 			return true // a sentinel
 		}
 	}
-	if guard == nil || !f.Keeps(guard.Body.List, fix.Root(err)) {
+	if guard == nil || !f.Keeps(guard.Body.List, edit.Root(err)) {
 		return false
 	}
 	cond, ok := guard.Cond.(*ast.BinaryExpr)
@@ -199,7 +201,7 @@ func (v *review) earlyReturns(r *row, lit *ast.FuncLit, last *ast.ReturnStmt) {
 		}
 		switch {
 		case len(ret.Results) == 1 && isFailure(r.File, ret.Results[0], guard):
-		case len(ret.Results) == 1 && !fix.Plain(ret.Results[0]) && r.quiet(ret, nil):
+		case len(ret.Results) == 1 && !edit.Plain(ret.Results[0]) && r.quiet(ret, nil):
 			v.assume(types.ExprString(ret.Results[0]) + " is never nil")
 		default:
 			v.decline("the transaction can succeed at an early return, which would skip the event", "store the event before each successful return")
@@ -217,7 +219,7 @@ func (v *review) reorders(m *move) {
 		}
 	}
 	for i := range m.stmts {
-		c := m.r.CheckAt(m.stmts, i)
+		c := facts.CheckAt(m.r.File, m.stmts, i)
 		v.errorBranch(m.r, c)
 		if c != nil && c.Returns() {
 			if results := c.End().(*ast.ReturnStmt).Results; len(results) == 0 || isNilLit(results[len(results)-1]) {

@@ -6,19 +6,19 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/deliverylint/deliverylint/internal/fix"
+	"github.com/deliverylint/deliverylint/internal/fix/edit"
 )
 
 // rollsBack reports whether the function rolls the transaction back however it ends: in
 // what it defers, if not under a condition on an error that a return may not set.
-func rollsBack(s *fix.Site, tx *ast.Ident) bool {
-	deferred := slices.Collect(fix.Own[*ast.DeferStmt](s.Body()))
+func rollsBack(s *edit.Site, tx *ast.Ident) bool {
+	deferred := slices.Collect(edit.Own[*ast.DeferStmt](s.Body()))
 	return slices.ContainsFunc(deferred, func(d *ast.DeferStmt) bool { return undoes(s, d, tx) })
 }
 
 // undoes reports whether a deferred call rolls a transaction back, itself or by a
 // function that is named for it.
-func undoes(s *fix.Site, d *ast.DeferStmt, tx *ast.Ident) bool {
+func undoes(s *edit.Site, d *ast.DeferStmt, tx *ast.Ident) bool {
 	calls, mentions, sure := false, false, true
 	for _, arg := range d.Call.Args {
 		sure = sure && onlyResults(s, arg)
@@ -32,7 +32,7 @@ func undoes(s *fix.Site, d *ast.DeferStmt, tx *ast.Ident) bool {
 			mentions = mentions || s.Info.Uses[n] == s.Info.Uses[tx]
 		case *ast.IfStmt:
 			sure = sure && onlyResults(s, n.Cond)
-			onPanic[n.Body] = fix.Mentions(d, "recover") && !s.MentionsError(n.Cond)
+			onPanic[n.Body] = edit.Mentions(d, "recover") && !s.MentionsError(n.Cond)
 		}
 		return !onPanic[n]
 	})
@@ -53,22 +53,22 @@ func isNamedRollback(fun ast.Expr) bool {
 
 // onlyResults reports whether the errors that a condition asks about are results of the
 // function, which every return sets, or are got there.
-func onlyResults(s *fix.Site, cond ast.Expr) bool {
+func onlyResults(s *edit.Site, cond ast.Expr) bool {
 	results := slices.Collect(s.Results().Variables())
 	return !s.UsesVar(cond, func(v *types.Var) bool {
-		isOwnError := fix.IsError(v.Type()) && v.Parent() != nil && v.Pkg() == s.Types
+		isOwnError := edit.IsError(v.Type()) && v.Parent() != nil && v.Pkg() == s.Types
 		return isOwnError && !slices.Contains(results, v) && !declaredIn(s, v)
 	})
 }
 
 // declaredIn reports whether a variable is one of a literal that the function defers.
-func declaredIn(s *fix.Site, v *types.Var) bool {
-	return fix.Contains(s.Body(), func(d *ast.DeferStmt) bool { return fix.Declares(d, v) })
+func declaredIn(s *edit.Site, v *types.Var) bool {
+	return edit.Contains(s.Body(), func(d *ast.DeferStmt) bool { return edit.Declares(d, v) })
 }
 
 // rollbackFor returns the statement with which a new exit must end tx, which may be nil. It returns
 // "" if the function of s defers that.
-func rollbackFor(s *fix.Site, tx *ast.Ident) string {
+func rollbackFor(s *edit.Site, tx *ast.Ident) string {
 	if tx == nil || rollsBack(s, tx) {
 		return ""
 	}
@@ -78,7 +78,7 @@ func rollbackFor(s *fix.Site, tx *ast.Ident) string {
 		return tx.Name + ".Rollback()"
 	}
 	text := strings.Replace(s.Discarded(call), ".Commit(", ".Rollback(", 1)
-	if !fix.IsError(s.Info.TypeOf(call)) { // gorm
+	if !edit.IsError(s.Info.TypeOf(call)) { // gorm
 		return strings.TrimPrefix(text, "_ = ")
 	}
 	return text

@@ -15,7 +15,7 @@ import (
 	"golang.org/x/tools/go/types/typeutil"
 
 	"github.com/deliverylint/deliverylint/internal/base/slicex"
-	"github.com/deliverylint/deliverylint/internal/fix"
+	"github.com/deliverylint/deliverylint/internal/fix/edit"
 	"github.com/deliverylint/deliverylint/internal/front/ssax"
 	"github.com/deliverylint/deliverylint/internal/know/heuristic"
 	"github.com/deliverylint/deliverylint/internal/query/outboxes"
@@ -24,7 +24,7 @@ import (
 // A route is the relay function of one publisher in one package, with the functions that store its
 // messages. Each route sends only its own rows, so that routes and programs can share the table.
 type route struct {
-	*fix.Site
+	*edit.Site
 	outbox *calledOutbox
 	// publisher is the receiver of the publish, or nil for a function. isGlobal reports whether the
 	// relay can name it, and otherwise takes it as a parameter.
@@ -33,26 +33,26 @@ type route struct {
 	// prefix starts the Type of its messages. number tells its names from those of the package's other routes.
 	prefix, number string
 	// file holds its functions. exists reports whether an earlier fix has written and started them.
-	file   *fix.File
+	file   *edit.File
 	exists bool
 }
 
-func routeOf(job *fix.Site, out *calledOutbox) (*route, error) {
+func routeOf(job *edit.Site, out *calledOutbox) (*route, error) {
 	rt := &route{Site: job, outbox: out}
 	fn, sel := job.Method(job.Call)
 	var owner string
 	switch static := typeutil.StaticCallee(job.Info, job.Call); {
 	case fn == nil && static != nil:
 		rt.isGlobal, owner = true, static.Pkg().Name()
-	case fn == nil || !fix.Plain(sel.X) || variableOf(job.Package, sel.X) == nil:
+	case fn == nil || !edit.Plain(sel.X) || variableOf(job.Package, sel.X) == nil:
 		return nil, errors.New("the publisher is not a variable or a field, so a relay could not be given it")
 	default:
 		rt.publisher, owner = sel.X, variableOf(job.Package, sel.X).Name()
-		root := job.Info.Uses[fix.Root(sel.X)]
+		root := job.Info.Uses[edit.Root(sel.X)]
 		_, isImported := root.(*types.PkgName)
 		rt.isGlobal = isImported || root.Parent() == job.Types.Scope()
-		if field, ok := sel.X.(*ast.SelectorExpr); ok && fix.NameOf(job.Info.TypeOf(field.X)) != nil {
-			owner = fix.NameOf(job.Info.TypeOf(field.X)).Name() + "." + owner
+		if field, ok := sel.X.(*ast.SelectorExpr); ok && edit.NameOf(job.Info.TypeOf(field.X)) != nil {
+			owner = edit.NameOf(job.Info.TypeOf(field.X)).Name() + "." + owner
 		} else if decl, ok := job.Around[len(job.Around)-2].(*ast.FuncDecl); ok && !rt.isGlobal {
 			owner = decl.Name.Name + "." + owner
 		}
@@ -70,7 +70,7 @@ func routeOf(job *fix.Site, out *calledOutbox) (*route, error) {
 }
 
 // variableOf returns the variable or field that x ends in, or nil.
-func variableOf(p *fix.Package, x ast.Expr) *types.Var {
+func variableOf(p *edit.Package, x ast.Expr) *types.Var {
 	if sel, ok := x.(*ast.SelectorExpr); ok {
 		x = sel.Sel
 	}
@@ -91,8 +91,8 @@ var publishWords = regexp.MustCompile(`^(?i:publish|enqueue|send|write|emit|prod
 // nameFor returns the name of the function that stores a call. Calls of one form share it.
 func (rt *route) nameFor(c *storedCall, way outboxes.Way) string {
 	subject := cmp.Or(publishWords.ReplaceAllString(heuristic.Unqualified(rt.CalleeName(rt.Call)), "$2"), "Message")
-	if encoded := c.encoded(); len(encoded) == 1 && fix.NameOf(encoded[0].typ) != nil && ssax.StructOf(encoded[0].typ) != nil {
-		subject = fix.NameOf(encoded[0].typ).Name()
+	if encoded := c.encoded(); len(encoded) == 1 && edit.NameOf(encoded[0].typ) != nil && ssax.StructOf(encoded[0].typ) != nil {
+		subject = edit.NameOf(encoded[0].typ).Name()
 	}
 	scratch := rt.Edits()
 	purpose := fmt.Sprint(rt.prefix, way, rt.storeFunc(scratch, "", c, way), rt.sendCase(scratch, "", c))
@@ -100,7 +100,7 @@ func (rt *route) nameFor(c *storedCall, way outboxes.Way) string {
 }
 
 // add adds to the route the function name, which stores c, and the case that sends it.
-func (rt *route) add(change *fix.Change, name string, c *storedCall, way outboxes.Way) error {
+func (rt *route) add(change *edit.Change, name string, c *storedCall, way outboxes.Way) error {
 	for _, base := range []string{"relay", "outbox_relay"} {
 		if rt.file == nil && !rt.exists {
 			rt.file = rt.Create(base+rt.number+".go", rt.skeleton())
@@ -110,7 +110,7 @@ func (rt *route) add(change *fix.Change, name string, c *storedCall, way outboxe
 	if file == nil {
 		return errors.New("the package has no free file name for a relay")
 	}
-	for dispatch := range fix.All[*ast.SwitchStmt](file.Syntax) {
+	for dispatch := range edit.All[*ast.SwitchStmt](file.Syntax) {
 		if dispatch.Tag != nil && file.Source(dispatch.Tag) == "m.Type" {
 			e := change.In(file)
 			e.Insert(dispatch.Body.Rbrace, 1, rt.sendCase(e, name, c)+"\n")
@@ -208,7 +208,7 @@ func (rt *route) confirms() bool {
 }
 
 // receiver returns the publisher in the relay function, whose file has the edits e.
-func (rt *route) receiver(e *fix.Edits) string {
+func (rt *route) receiver(e *edit.Edits) string {
 	if !rt.isGlobal {
 		return "sender.publisher"
 	}
@@ -221,7 +221,7 @@ func (rt *route) messageType(name string) string {
 }
 
 // storeFunc returns the declaration of the function that stores c.
-func (rt *route) storeFunc(e *fix.Edits, name string, c *storedCall, way outboxes.Way) string {
+func (rt *route) storeFunc(e *edit.Edits, name string, c *storedCall, way outboxes.Way) string {
 	outbox := e.Import(rt.outbox.Path())
 	params, enqueue := []string{"ctx context.Context"}, outbox+".EnqueueContext(ctx, "
 	if way == outboxes.ByParam {
@@ -243,16 +243,16 @@ func (rt *route) storeFunc(e *fix.Edits, name string, c *storedCall, way outboxe
 		if len(encoded) > 1 {
 			operand = argsType(e, encoded, false) + "{" + strings.Join(slicex.Map(encoded, func(v *value) string { return v.name }), ", ") + "}"
 		}
-		encode = "encoded, err := " + e.Import("encoding/json") + ".Marshal(" + operand + ")\nif err != nil " + fix.Braced("return err")
+		encode = "encoded, err := " + e.Import("encoding/json") + ".Marshal(" + operand + ")\nif err != nil " + edit.Braced("return err")
 		fields = append(fields, "Payload: encoded")
 	}
 	return fmt.Sprintf("// %s stores a call of %s in the transaction. %s makes it after the commit.\nfunc %[1]s(%[4]s) error %s",
 		name, heuristic.Unqualified(rt.CalleeName(rt.Call)), rt.funcName("Run"), strings.Join(params, ", "),
-		fix.Braced(encode, "return "+enqueue+outbox+".Message{"+strings.Join(fields, ", ")+"})"))
+		edit.Braced(encode, "return "+enqueue+outbox+".Message{"+strings.Join(fields, ", ")+"})"))
 }
 
 // sendCase returns the case of the relay function that makes the call c.
-func (rt *route) sendCase(e *fix.Edits, name string, c *storedCall) string {
+func (rt *route) sendCase(e *edit.Edits, name string, c *storedCall) string {
 	lines, encoded := []string{"case " + rt.messageType(name) + ":"}, c.encoded()
 	for _, v := range c.values {
 		switch {
@@ -267,7 +267,7 @@ func (rt *route) sendCase(e *fix.Edits, name string, c *storedCall) string {
 		}
 	}
 	decode := func(variable, typ string) {
-		lines = append(lines, "var "+variable+" "+typ, "if err := "+e.Import("encoding/json")+".Unmarshal(m.Payload, &"+variable+"); err != nil "+fix.Braced("return err"))
+		lines = append(lines, "var "+variable+" "+typ, "if err := "+e.Import("encoding/json")+".Unmarshal(m.Payload, &"+variable+"); err != nil "+edit.Braced("return err"))
 	}
 	if len(encoded) > 1 {
 		decode("args", argsType(e, encoded, true))
@@ -284,8 +284,8 @@ func (rt *route) sendCase(e *fix.Edits, name string, c *storedCall) string {
 	switch others := rt.ResultsOf(rt.Call).Len() - 1; {
 	case rt.confirms():
 		lines = append(lines, "confirm, err := sender.publisher.PublishWithDeferredConfirmWithContext(ctx, "+strings.TrimPrefix(args, "ctx, ")+")",
-			"if err != nil "+fix.Braced("return err"),
-			"if acked, err := confirm.WaitContext(ctx); !acked "+fix.Braced(`return fmt.Errorf("the broker did not confirm the message (%v)", err)`), "return nil")
+			"if err != nil "+edit.Braced("return err"),
+			"if acked, err := confirm.WaitContext(ctx); !acked "+edit.Braced(`return fmt.Errorf("the broker did not confirm the message (%v)", err)`), "return nil")
 	case others > 0:
 		result := strings.Repeat("_, ", others) + "err := "
 		lines = append(lines, result+callee+"("+args+")", "return err")
@@ -296,8 +296,8 @@ func (rt *route) sendCase(e *fix.Edits, name string, c *storedCall) string {
 }
 
 // argsType returns the struct type that holds several values, as they are stored or restored.
-func argsType(e *fix.Edits, values []*value, restored bool) string {
-	return "struct " + fix.Braced(slicex.Map(values, func(v *value) string {
+func argsType(e *edit.Edits, values []*value, restored bool) string {
+	return "struct " + edit.Braced(slicex.Map(values, func(v *value) string {
 		if v.isRaw && restored {
 			return exported(v.name) + " " + e.Import("encoding/json") + ".RawMessage"
 		}
@@ -316,7 +316,7 @@ func fieldType(field string) types.Type {
 }
 
 // convert returns the expression x of type from as one of type to.
-func convert(e *fix.Edits, x string, from, to types.Type) string {
+func convert(e *edit.Edits, x string, from, to types.Type) string {
 	if types.Identical(from, to) {
 		return x
 	}

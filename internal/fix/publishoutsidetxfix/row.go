@@ -9,7 +9,8 @@ import (
 
 	"golang.org/x/tools/go/types/typeutil"
 
-	"github.com/deliverylint/deliverylint/internal/fix"
+	"github.com/deliverylint/deliverylint/internal/fix/edit"
+	"github.com/deliverylint/deliverylint/internal/fix/facts"
 	"github.com/deliverylint/deliverylint/internal/query/outboxes"
 	"github.com/deliverylint/deliverylint/internal/result/finding"
 )
@@ -17,7 +18,7 @@ import (
 // row is the call that stores an event, or a job, in a transaction, in the place of
 // one that publishes it.
 type row struct {
-	*fix.Site
+	*edit.Site
 	message string
 	// tx is the type of the transaction that it takes, nil where that comes with the
 	// context or the receiver.
@@ -27,13 +28,13 @@ type row struct {
 	// publish.
 	blanks int
 	// call is its text at a place; false if something that it needs is not at hand.
-	call func(e *fix.Edits, at *place) (string, bool)
+	call func(e *edit.Edits, at *place) (string, bool)
 	// also is what else changes, nil for nothing.
-	also func(e *fix.Edits)
+	also func(e *edit.Edits)
 	// review checks that the row is delivered if it is stored in the database db.
-	review func(db fix.Origin) review
+	review func(db facts.Origin) review
 	// finish turns the edits into a fix that also changes other files. It may be nil.
-	finish func(e *fix.Edits, at *place, v review) []finding.Fix
+	finish func(e *edit.Edits, at *place, v review) []finding.Fix
 
 	// spawn is the go statement whose function literal makes the publish, or nil.
 	spawn *ast.GoStmt
@@ -42,12 +43,12 @@ type row struct {
 }
 
 // offered completes the edits and the review of the fix that stores the row at a place.
-func (r *row) offered(e *fix.Edits, at *place) []finding.Fix {
+func (r *row) offered(e *edit.Edits, at *place) []finding.Fix {
 	if r.also != nil {
 		r.also(e)
 	}
-	if at.db == (fix.Origin{}) {
-		at.db = poolBehind(r.Module, r.Module.OriginOf(at.Object(at.tx, at.pos)))
+	if at.db == (facts.Origin{}) {
+		at.db = poolBehind(r.Module, facts.OriginOfVar(r.Module, at.Object(at.tx, at.pos)))
 	}
 	v := r.review(at.db)
 	if r.way != outboxes.ByParam && r.finish == nil {
@@ -64,21 +65,21 @@ func (r *row) offered(e *fix.Edits, at *place) []finding.Fix {
 // place is where a row is stored: names are looked up at pos, tx and ctx are the
 // names to use there.
 type place struct {
-	*fix.File
+	*edit.File
 	pos     token.Pos
 	tx, ctx string
 	// params are those of the literal that runs in the transaction: what is made on it
 	// comes from there.
 	params []*types.Var
 	// db is the pool of the transaction.
-	db fix.Origin
+	db facts.Origin
 	// review holds what was not proved about storing the row here.
 	review review
 }
 
 // rowsOf are the calls that may take the place of a publish, which may be in a function
 // of its own.
-func rowsOf(job *fix.Site) []*row {
+func rowsOf(job *edit.Site) []*row {
 	if rows := directRows(job); len(rows) > 0 {
 		return rows
 	}
@@ -87,14 +88,14 @@ func rowsOf(job *fix.Site) []*row {
 
 // directRows are the calls that may take the place of a publish. Of several writers
 // those count that are nearest to the package.
-func directRows(job *fix.Site) []*row {
+func directRows(job *edit.Site) []*row {
 	if r := twinRow(job); r != nil {
 		return []*row{r}
 	}
 	var rows []*row
 	near := 0
-	for _, w := range job.Outbox().Writers {
-		fn := job.Func(w)
+	for _, w := range facts.Of(job.Package).Outbox().Writers {
+		fn := facts.WriterFunc(job.Package, w)
 		if fn == nil {
 			continue
 		}
@@ -125,7 +126,7 @@ func shared(a, b string) int {
 
 // writerRow is a call of a writer with what a publish is given: the same values in
 // the same order, of the same names where their types tell nothing.
-func writerRow(job *fix.Site, w outboxes.Writer, fn *types.Func) *row {
+func writerRow(job *edit.Site, w outboxes.Writer, fn *types.Func) *row {
 	sig := fn.Signature()
 	from, ok := job.Info.TypeOf(job.Call.Fun).(*types.Signature)
 	isGeneric := sig.TypeParams().Len() > 0 || sig.RecvTypeParams().Len() > 0
@@ -157,7 +158,7 @@ func writerRow(job *fix.Site, w outboxes.Writer, fn *types.Func) *row {
 		}
 		args = func(param int) []ast.Expr { return []ast.Expr{given[param]} }
 	}
-	r.call = func(e *fix.Edits, at *place) (string, bool) {
+	r.call = func(e *edit.Edits, at *place) (string, bool) {
 		callee, ok := r.callee(e, at, w, fn)
 		if !ok {
 			return "", false
@@ -170,10 +171,10 @@ func writerRow(job *fix.Site, w outboxes.Writer, fn *types.Func) *row {
 
 // selfRows are the calls of the writer that stores a row already, with the transaction
 // for what it is given now.
-func selfRows(job *fix.Site) []*row {
+func selfRows(job *edit.Site) []*row {
 	var rows []*row
-	for _, w := range job.Outbox().Writers {
-		fn := job.Func(w)
+	for _, w := range facts.Of(job.Package).Outbox().Writers {
+		fn := facts.WriterFunc(job.Package, w)
 		if fn == nil || w.Tx >= len(job.Call.Args) || !calls(job, fn) || spreadsTuple(job) {
 			continue
 		}
@@ -187,12 +188,12 @@ func selfRows(job *fix.Site) []*row {
 		}
 		r.tx = fn.Signature().Params().At(w.Tx).Type()
 		r.review = storedThrough(job, "the outbox", job.Call.Args[w.Tx])
-		r.call = func(_ *fix.Edits, at *place) (string, bool) {
-			text := job.Rewritten(job.Call, func(e *fix.Edits) {
+		r.call = func(_ *edit.Edits, at *place) (string, bool) {
+			text := job.Rewritten(job.Call, func(e *edit.Edits) {
 				for i, a := range job.Call.Args {
 					if i == w.Tx {
 						e.Replace(a, at.tx)
-					} else if fix.IsContext(job.Info.TypeOf(a)) && at.ctx != "" {
+					} else if edit.IsContext(job.Info.TypeOf(a)) && at.ctx != "" {
 						e.Replace(a, at.ctx)
 					}
 				}
@@ -206,15 +207,15 @@ func selfRows(job *fix.Site) []*row {
 
 // storedThrough returns the review of a row that job already writes to a store, through
 // handle. A nil handle is unknown.
-func storedThrough(job *fix.Site, store string, handle ast.Expr) func(fix.Origin) review {
-	return func(db fix.Origin) (v review) {
+func storedThrough(job *edit.Site, store string, handle ast.Expr) func(facts.Origin) review {
+	return func(db facts.Origin) (v review) {
 		v.sameDatabase(store, databaseOf(job.Package, handle), db)
 		return v
 	}
 }
 
 // spreadsTuple reports whether a call has the form f(g()), where g has several results.
-func spreadsTuple(s *fix.Site) bool {
+func spreadsTuple(s *edit.Site) bool {
 	return slices.ContainsFunc(s.Call.Args, func(arg ast.Expr) bool {
 		_, ok := s.Info.TypeOf(arg).(*types.Tuple)
 		return ok
@@ -223,7 +224,7 @@ func spreadsTuple(s *fix.Site) bool {
 
 // calls reports whether a call is one of a function, or of the method of an interface
 // that it implements.
-func calls(job *fix.Site, fn *types.Func) bool {
+func calls(job *edit.Site, fn *types.Func) bool {
 	callee, ok := typeutil.Callee(job.Info, job.Call).(*types.Func)
 	if !ok {
 		return false
@@ -239,4 +240,4 @@ func calls(job *fix.Site, fn *types.Func) bool {
 	return ok && types.Implements(fn.Signature().Recv().Type(), i)
 }
 
-func onlyError(t *types.Tuple) bool { return t.Len() == 1 && fix.IsError(t.At(0).Type()) }
+func onlyError(t *types.Tuple) bool { return t.Len() == 1 && edit.IsError(t.At(0).Type()) }

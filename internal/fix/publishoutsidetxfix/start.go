@@ -11,7 +11,8 @@ import (
 	"strings"
 
 	"github.com/deliverylint/deliverylint/internal/base/limit"
-	"github.com/deliverylint/deliverylint/internal/fix"
+	"github.com/deliverylint/deliverylint/internal/fix/edit"
+	"github.com/deliverylint/deliverylint/internal/fix/facts"
 	"github.com/deliverylint/deliverylint/internal/front/ssax"
 )
 
@@ -23,7 +24,7 @@ import (
 
 // A meeting is a statement before which a relay can start.
 type meeting struct {
-	*fix.Site
+	*edit.Site
 	stmt ast.Stmt
 	// publisher is nil if the relay takes none.
 	publisher ast.Expr
@@ -36,7 +37,7 @@ type meeting struct {
 
 // start adds the statements that start rt, and returns what they assume. db is the pool of the
 // transaction that stores the message.
-func (rt *route) start(change *fix.Change, db fix.Origin) (assumptions []string, err error) {
+func (rt *route) start(change *edit.Change, db facts.Origin) (assumptions []string, err error) {
 	programs := rt.programs()
 	switch {
 	case rt.exists:
@@ -72,8 +73,8 @@ func (rt *route) start(change *fix.Change, db fix.Origin) (assumptions []string,
 }
 
 // programs returns the main packages that contain the package of rt.
-func (rt *route) programs() []*fix.Package {
-	return slices.DeleteFunc(slices.Clone(rt.Module.Packages), func(p *fix.Package) bool {
+func (rt *route) programs() []*edit.Package {
+	return slices.DeleteFunc(slices.Clone(rt.Module.Packages), func(p *edit.Package) bool {
 		return p.Types.Name() != "main" || p.Types.Scope().Lookup("main") == nil || !links(p.Types, rt.Types, map[*types.Package]bool{})
 	})
 }
@@ -87,7 +88,7 @@ func links(from, to *types.Package, seen map[*types.Package]bool) bool {
 }
 
 // trace returns the meetings for the publisher at s, or nil unless each way to it has one.
-func (rt *route) trace(s *fix.Site, db fix.Origin, seen map[ast.Node]bool) []meeting {
+func (rt *route) trace(s *edit.Site, db facts.Origin, seen map[ast.Node]bool) []meeting {
 	x, _ := s.Around[0].(ast.Expr)
 	if x == nil || seen[x] || s.Function() == nil {
 		return nil
@@ -101,11 +102,11 @@ func (rt *route) trace(s *fix.Site, db fix.Origin, seen map[ast.Node]bool) []mee
 			return []meeting{m}
 		}
 	}
-	var sources []fix.Origin
+	var sources []facts.Origin
 	if isParam {
-		sources = s.Module.Arguments(v)
+		sources = facts.Arguments(s.Module, v)
 	} else if v != nil && v.IsField() {
-		sources = s.Module.Assignments(v)
+		sources = facts.Assignments(s.Module, v)
 	}
 	var all []meeting
 	for _, source := range sources {
@@ -130,39 +131,39 @@ func (rt *route) trace(s *fix.Site, db fix.Origin, seen map[ast.Node]bool) []mee
 
 // isStartup reports whether the code at s runs once, when the program starts. That is taken to hold
 // unless it, or a static caller, is in a loop or serves a request or a message.
-func isStartup(s *fix.Site, seen map[ast.Node]bool) bool {
+func isStartup(s *edit.Site, seen map[ast.Node]bool) bool {
 	decl, ok := s.Around[len(s.Around)-2].(*ast.FuncDecl)
 	servesRequest := slices.ContainsFunc(s.Vars(s.Around[0].Pos()), func(v *types.Var) bool { return v.Kind() == types.ParamVar && ssax.IsResponder(v.Type()) })
 	switch body := s.Body(); {
-	case s.Innermost() != s.Function(), servesRequest, s.Program.RunsInHandler(s.Fset.Position(body.Pos()), s.Fset.Position(body.End())):
+	case s.Innermost() != s.Function(), servesRequest, facts.Of(s.Package).RunsInHandler(s.Fset.Position(body.Pos()), s.Fset.Position(body.End())):
 		return false
 	case !ok || seen[decl]:
 		return true
 	}
 	seen[decl] = true
-	calls := s.Module.CallsOf(s.Info.Defs[decl.Name].(*types.Func))
+	calls := facts.CallsOf(s.Module, s.Info.Defs[decl.Name].(*types.Func))
 	isMain := decl.Name.Name == "main" || s.Types.Name() == "main"
-	return (isMain || len(calls) > 0) && !slices.ContainsFunc(calls, func(call fix.Origin) bool {
+	return (isMain || len(calls) > 0) && !slices.ContainsFunc(calls, func(call facts.Origin) bool {
 		caller := s.Module.Site(call.Pkg.Fset.Position(call.Expr.Pos()))
 		return caller == nil || caller.Function() != nil && !isStartup(caller, seen)
 	})
 }
 
 // meetingAt returns the meeting before the statement of s, if a pool is at hand there.
-func (rt *route) meetingAt(s *fix.Site, db fix.Origin) (meeting, bool) {
+func (rt *route) meetingAt(s *edit.Site, db facts.Origin) (meeting, bool) {
 	list, i := s.Block()
 	if list == nil {
 		return meeting{}, false
 	}
 	m := meeting{Site: s, stmt: list[i]}
-	want, pools := rt.outbox.poolType(), map[string]fix.Origin{}
+	want, pools := rt.outbox.poolType(), map[string]facts.Origin{}
 	var look func(text string, v *types.Var, depth int)
 	look = func(text string, v *types.Var, depth int) {
 		if types.Identical(v.Type(), want) {
-			pools[text] = poolBehind(s.Module, s.Module.OriginOf(v))
+			pools[text] = poolBehind(s.Module, facts.OriginOfVar(s.Module, v))
 			return
 		}
-		for _, field := range fix.FieldsOf(v.Type()) {
+		for _, field := range edit.FieldsOf(v.Type()) {
 			if depth > 0 && s.Module.Declares(field) && (field.Exported() || field.Pkg() == s.Types) {
 				look(text+"."+field.Name(), field, depth-1)
 			}
@@ -175,9 +176,9 @@ func (rt *route) meetingAt(s *fix.Site, db fix.Origin) (meeting, bool) {
 		}
 	}
 	// The function may also name a global pool, or get one from a method.
-	for x := range fix.Own[ast.Expr](s.Body()) {
+	for x := range edit.Own[ast.Expr](s.Body()) {
 		call, isCall := x.(*ast.CallExpr)
-		isGetter := isCall && len(call.Args) == 0 && fix.Is[*ast.SelectorExpr](call.Fun) && s.Sees(call.Fun, m.stmt.Pos())
+		isGetter := isCall && len(call.Args) == 0 && edit.Is[*ast.SelectorExpr](call.Fun) && s.Sees(call.Fun, m.stmt.Pos())
 		isPoolValue := s.Info.Types[x].IsValue() && types.Identical(s.Info.TypeOf(x), want)
 		if len(pools) == 0 && isPoolValue && (isGetter || s.Sees(x, m.stmt.Pos())) {
 			pools[s.Source(x)] = databaseOf(s.Package, x)
@@ -194,10 +195,10 @@ func (rt *route) meetingAt(s *fix.Site, db fix.Origin) (meeting, bool) {
 
 // afterSetup returns a meeting in each main function, after the last statement that sets a global
 // variable which the publish uses, or that has the type of the pool.
-func (rt *route) afterSetup(programs []*fix.Package, db fix.Origin) (meetings []meeting) {
+func (rt *route) afterSetup(programs []*edit.Package, db facts.Origin) (meetings []meeting) {
 	var pool *types.Var
 	used := map[*types.Var]bool{}
-	for _, fn := range append(rt.Below(rt.Call), &fix.Func{File: rt.File, Node: rt.Body()}) {
+	for _, fn := range append(facts.Below(rt.File, rt.Call), &edit.Func{File: rt.File, Node: rt.Body()}) {
 		for _, v := range fn.VarsIn(fn.Node) {
 			isGlobal := rt.Module.Declares(v) && v.Parent() == v.Pkg().Scope()
 			if isGlobal && types.Identical(v.Type(), rt.outbox.poolType()) {
@@ -213,8 +214,8 @@ func (rt *route) afterSetup(programs []*fix.Package, db fix.Origin) (meetings []
 		}
 		list, ready := main.Node.(*ast.FuncDecl).Body.List, 0
 		for i, stmt := range list {
-			isCheck := i == ready && fix.Is[*ast.IfStmt](stmt) && main.MentionsError(stmt.(*ast.IfStmt).Cond)
-			isDefer := fix.Is[*ast.DeferStmt](stmt)
+			isCheck := i == ready && edit.Is[*ast.IfStmt](stmt) && main.MentionsError(stmt.(*ast.IfStmt).Cond)
+			isDefer := edit.Is[*ast.DeferStmt](stmt)
 			isCleanup := i == ready && isDefer
 			if isCheck || isCleanup || !isDefer && setsAny(main, stmt, used) {
 				ready = i + 1
@@ -238,9 +239,9 @@ func (rt *route) afterSetup(programs []*fix.Package, db fix.Origin) (meetings []
 }
 
 // setsAny reports whether stmt, or code that it runs, assigns to one of the variables.
-func setsAny(in *fix.Func, stmt ast.Stmt, vars map[*types.Var]bool) bool {
-	return slices.ContainsFunc(in.Below(stmt), func(fn *fix.Func) bool {
-		return fix.Contains(fn.Node, func(assign *ast.AssignStmt) bool {
+func setsAny(in *edit.Func, stmt ast.Stmt, vars map[*types.Var]bool) bool {
+	return slices.ContainsFunc(facts.Below(in.File, stmt), func(fn *edit.Func) bool {
+		return edit.Contains(fn.Node, func(assign *ast.AssignStmt) bool {
 			return slices.ContainsFunc(assign.Lhs, func(x ast.Expr) bool { return vars[variableOf(fn.Package, x)] })
 		})
 	})
@@ -248,7 +249,7 @@ func setsAny(in *fix.Func, stmt ast.Stmt, vars map[*types.Var]bool) bool {
 
 // startAt starts the relay at a meeting. In main it also stops it, so that a command sends what it
 // has stored before it exits.
-func (rt *route) startAt(change *fix.Change, m meeting) {
+func (rt *route) startAt(change *edit.Change, m meeting) {
 	e, args := change.In(m.File), m.pool
 	if m.global != nil {
 		args = e.Qualified(m.global)
@@ -256,7 +257,7 @@ func (rt *route) startAt(change *fix.Change, m meeting) {
 	var lines []string
 	switch {
 	case m.publisher == nil:
-	case fix.Plain(m.publisher):
+	case edit.Plain(m.publisher):
 		args += ", " + m.Source(m.publisher)
 	default: // the relay and the service share one value
 		name := m.FreeName(m.NameFor("publisher", fmt.Sprint(m.publisher.Pos())))
@@ -274,7 +275,7 @@ func (rt *route) startAt(change *fix.Change, m meeting) {
 }
 
 // addStart adds the function that runs the relay in the background.
-func (rt *route) addStart(change *fix.Change) {
+func (rt *route) addStart(change *edit.Change) {
 	e, args := change.In(rt.file), "db"
 	if !rt.isGlobal {
 		args += ", publisher"

@@ -13,7 +13,8 @@ import (
 
 	"golang.org/x/tools/go/types/typeutil"
 
-	"github.com/deliverylint/deliverylint/internal/fix"
+	"github.com/deliverylint/deliverylint/internal/fix/edit"
+	"github.com/deliverylint/deliverylint/internal/fix/facts"
 	"github.com/deliverylint/deliverylint/internal/front/ssax"
 	"github.com/deliverylint/deliverylint/internal/know/heuristic"
 )
@@ -24,7 +25,7 @@ import (
 
 // A storedCall is a publish in the form in which a relay can make it again.
 type storedCall struct {
-	*fix.Site
+	*edit.Site
 	values []*value
 	// frame returns the arguments in the file of e, given the expressions for the values.
 	frame []part
@@ -35,7 +36,7 @@ type storedCall struct {
 }
 
 // A part is an expression of the frame.
-type part func(e *fix.Edits) string
+type part func(e *edit.Edits) string
 
 // A value is an operand that is evaluated at the publish and stored.
 type value struct {
@@ -50,7 +51,7 @@ type value struct {
 	restored string
 }
 
-func storeCall(job *fix.Site) (*storedCall, error) {
+func storeCall(job *edit.Site) (*storedCall, error) {
 	c := &storedCall{Site: job}
 	sig := job.Info.TypeOf(job.Call.Fun).Underlying().(*types.Signature)
 	hasExchange := slices.ContainsFunc(slices.Collect(sig.Params().Variables()), func(v *types.Var) bool { return v.Name() == "exchange" })
@@ -79,8 +80,8 @@ func (c *storedCall) split(x ast.Expr, name string, want types.Type) (part, erro
 	tv := c.Info.Types[x]
 	isTopic := role(name) == "topic" && ssax.IsString(tv.Type)
 	switch {
-	case fix.IsContext(tv.Type), fix.IsContext(want): // that of a web framework has a type of its own
-		return func(*fix.Edits) string { return "ctx" }, nil
+	case edit.IsContext(tv.Type), edit.IsContext(want): // that of a web framework has a type of its own
+		return func(*edit.Edits) string { return "ctx" }, nil
 	case (tv.Value != nil || tv.IsNil()) && !isTopic && c.isGlobal(x):
 		return c.qualified(x, nil), nil
 	}
@@ -107,7 +108,7 @@ func (c *storedCall) split(x ast.Expr, name string, want types.Type) (part, erro
 	}
 	c.absorbed = c.absorbedBy(v)
 	c.values = append(c.values, v)
-	return func(*fix.Edits) string { return v.restored }, nil
+	return func(*edit.Edits) string { return v.restored }, nil
 }
 
 // operandsOf returns the operands of an expression that only wraps them for a client library. The
@@ -119,11 +120,11 @@ func (c *storedCall) operandsOf(x ast.Expr) []value {
 	operands := []value{}
 	switch x := x.(type) {
 	case *ast.UnaryExpr:
-		if x.Op == token.AND && fix.Is[*ast.CompositeLit](x.X) {
+		if x.Op == token.AND && edit.Is[*ast.CompositeLit](x.X) {
 			return c.operandsOf(x.X)
 		}
 	case *ast.CompositeLit:
-		name := fix.NameOf(ssax.ItemType(c.Info.TypeOf(x)))
+		name := edit.NameOf(ssax.ItemType(c.Info.TypeOf(x)))
 		if name == nil || !ofLibrary(name) {
 			return nil
 		}
@@ -141,11 +142,11 @@ func (c *storedCall) operandsOf(x ast.Expr) []value {
 		return operands
 	case *ast.CallExpr:
 		fn := typeutil.StaticCallee(c.Info, x)
-		isConversion := c.Info.Types[x.Fun].IsType() && fix.NameOf(c.Info.TypeOf(x)) != nil && ofLibrary(fix.NameOf(c.Info.TypeOf(x)))
+		isConversion := c.Info.Types[x.Fun].IsType() && edit.NameOf(c.Info.TypeOf(x)) != nil && ofLibrary(edit.NameOf(c.Info.TypeOf(x)))
 		_, isPointer := c.Info.TypeOf(x).(*types.Pointer)
 		isLibraryFunc := fn != nil && ofLibrary(fn) && fn.Signature().Recv() == nil
 		isWrapper := isLibraryFunc && (isPointer || !isData(c.Info.TypeOf(x), nil))
-		if !isConversion && !isWrapper || x.Ellipsis.IsValid() || c.EffectsOf(x) != 0 {
+		if !isConversion && !isWrapper || x.Ellipsis.IsValid() || facts.EffectsOf(c.Package, x) != 0 {
 			return nil
 		}
 		for i, arg := range x.Args {
@@ -164,8 +165,8 @@ func (c *storedCall) operandsOf(x ast.Expr) []value {
 // alone, or nil.
 func (c *storedCall) initializerOf(x ast.Expr) ast.Expr {
 	list, i := c.Block()
-	if v := c.Var(x); v != nil && i > 0 && c.Module.Uses(v) == 1 {
-		if assign, ok := list[i-1].(*ast.AssignStmt); ok && len(assign.Lhs) == 1 && fix.Declares(assign, v) {
+	if v := c.Var(x); v != nil && i > 0 && facts.Uses(c.Module, v) == 1 {
+		if assign, ok := list[i-1].(*ast.AssignStmt); ok && len(assign.Lhs) == 1 && edit.Declares(assign, v) {
 			return assign.Rhs[0]
 		}
 	}
@@ -174,7 +175,7 @@ func (c *storedCall) initializerOf(x ast.Expr) ast.Expr {
 
 // absorbedBy returns the statement that c absorbs once it has the value v.
 func (c *storedCall) absorbedBy(v *value) ast.Stmt {
-	if list, i := c.Block(); i > 0 && fix.Encloses(list[i-1], v.expr) {
+	if list, i := c.Block(); i > 0 && edit.Encloses(list[i-1], v.expr) {
 		return list[i-1]
 	}
 	return c.absorbed
@@ -182,13 +183,13 @@ func (c *storedCall) absorbedBy(v *value) ast.Stmt {
 
 // isGlobal reports whether x mentions no name of the function.
 func (c *storedCall) isGlobal(x ast.Expr) bool {
-	return !fix.Contains(x, func(id *ast.Ident) bool { return fix.Declares(c.Around[len(c.Around)-2], c.Info.Uses[id]) })
+	return !edit.Contains(x, func(id *ast.Ident) bool { return edit.Declares(c.Around[len(c.Around)-2], c.Info.Uses[id]) })
 }
 
 // qualified returns x for another file of the package, with parts in place of some operands.
 func (c *storedCall) qualified(x ast.Expr, parts map[ast.Expr]part) part {
-	return func(e *fix.Edits) string {
-		return c.Rewritten(x, func(in *fix.Edits) {
+	return func(e *edit.Edits) string {
+		return c.Rewritten(x, func(in *edit.Edits) {
 			ast.Inspect(x, func(n ast.Node) bool {
 				operand, _ := n.(ast.Expr)
 				if p := parts[operand]; p != nil {
@@ -249,12 +250,12 @@ func (c *storedCall) isTextMap(x ast.Expr) bool {
 
 // onlyMarshals reports whether the publisher turns what it is given into JSON, and never asks for its type.
 func (c *storedCall) onlyMarshals() (marshals bool) {
-	for _, callee := range c.Callees(c.Call) {
-		for _, fn := range callee.Below(callee.Node) {
-			if fix.Contains(fn.Node, func(*ast.TypeAssertExpr) bool { return true }) && !logs(fn.Types.Path()) || fix.Mentions(fn.Node, "reflect") {
+	for _, callee := range facts.Callees(c.Package, c.Call) {
+		for _, fn := range facts.Below(callee.File, callee.Node) {
+			if edit.Contains(fn.Node, func(*ast.TypeAssertExpr) bool { return true }) && !logs(fn.Types.Path()) || edit.Mentions(fn.Node, "reflect") {
 				return false
 			}
-			marshals = marshals || fix.Contains(fn.Node, func(call *ast.CallExpr) bool { return fn.CalleeName(call) == "json.Marshal" })
+			marshals = marshals || edit.Contains(fn.Node, func(call *ast.CallExpr) bool { return fn.CalleeName(call) == "json.Marshal" })
 		}
 	}
 	return marshals
@@ -327,10 +328,10 @@ func entityKey(v *value) string {
 	if isEntityID(v.name) && isComparable(v.typ) {
 		return v.name
 	}
-	if _, isPointer := v.typ.Underlying().(*types.Pointer); isPointer && !fix.Is[*ast.UnaryExpr](v.expr) {
+	if _, isPointer := v.typ.Underlying().(*types.Pointer); isPointer && !edit.Is[*ast.UnaryExpr](v.expr) {
 		return "" // it may be nil
 	}
-	for _, field := range fix.FieldsOf(v.typ) {
+	for _, field := range edit.FieldsOf(v.typ) {
 		if isEntityID(field.Name()) && isComparable(field.Type()) {
 			return v.name + "." + field.Name()
 		}

@@ -7,7 +7,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/deliverylint/deliverylint/internal/fix"
+	"github.com/deliverylint/deliverylint/internal/fix/edit"
 )
 
 const (
@@ -39,7 +39,7 @@ func twinOf(fn *types.Func) (twin, bool) {
 
 // twinRow is the call of the twin of a method that enqueues a job, nil if that is no
 // such method.
-func twinRow(job *fix.Site) *row {
+func twinRow(job *edit.Site) *row {
 	fn, sel := job.Method(job.Call)
 	if fn == nil || fn.Pkg() == nil || job.Call.Ellipsis.IsValid() {
 		return nil
@@ -63,8 +63,8 @@ func twinRow(job *fix.Site) *row {
 	}
 	wrap, txType := adapted(job.File, to.Signature().Params().At(t.at).Type())
 	r := &row{Site: job, message: "enqueue the job with " + t.name + " in the transaction of the change", tx: txType, blanks: -1, review: storedThrough(job, "the job queue", sel.X)}
-	r.call = func(_ *fix.Edits, at *place) (string, bool) {
-		text := job.Rewritten(job.Call, func(e *fix.Edits) {
+	r.call = func(_ *edit.Edits, at *place) (string, bool) {
+		text := job.Rewritten(job.Call, func(e *edit.Edits) {
 			e.Replace(sel.Sel, t.name)
 			if at.ctx != "" {
 				e.Replace(job.Call.Args[0], at.ctx)
@@ -78,7 +78,7 @@ func twinRow(job *fix.Site) *row {
 
 // adapted is how a transaction becomes one of gue's, by the one adapter that the file
 // imports, and its type; any other is taken as it is.
-func adapted(f *fix.File, want types.Type) (wrap string, inner types.Type) {
+func adapted(f *edit.File, want types.Type) (wrap string, inner types.Type) {
 	named, ok := types.Unalias(want).(*types.Named)
 	if !ok || named.Obj().Pkg() == nil || !strings.HasPrefix(named.Obj().Pkg().Path(), guePrefix) {
 		return "%s", want

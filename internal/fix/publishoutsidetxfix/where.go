@@ -7,14 +7,17 @@ import (
 	"strings"
 
 	"github.com/deliverylint/deliverylint/internal/fix"
+	"github.com/deliverylint/deliverylint/internal/fix/edit"
+	"github.com/deliverylint/deliverylint/internal/fix/facts"
 	"github.com/deliverylint/deliverylint/internal/fix/plaintx"
+	"github.com/deliverylint/deliverylint/internal/fix/rewrite"
 	"github.com/deliverylint/deliverylint/internal/query/outboxes"
 	"github.com/deliverylint/deliverylint/internal/result/finding"
 )
 
 // inPlace stores the row where the publish stands, with the transaction that is open
 // there.
-func (r *row) inPlace(half *fix.Site) []finding.Fix {
+func (r *row) inPlace(half *edit.Site) []finding.Fix {
 	f := formOf(r.Site)
 	at := &place{File: r.File, pos: r.Call.Pos()}
 	if !at.open(r, r.Around, half) {
@@ -22,7 +25,7 @@ func (r *row) inPlace(half *fix.Site) []finding.Fix {
 	}
 	at.ctx = r.anyContext(at, half)
 	e := r.Edits()
-	exit := r.ExitAt(at.pos, half.Handling())
+	exit := rewrite.ExitAt(r.Site, at.pos, facts.HandlingOf(half))
 	text, ok := r.call(e, at)
 	switch {
 	case !ok:
@@ -43,11 +46,11 @@ func (r *row) inPlace(half *fix.Site) []finding.Fix {
 
 // anyContext returns the context for a row at a place. A generated outbox needs one even if the
 // code has no variable for it, and then gets that of the change, if there is one.
-func (r *row) anyContext(at *place, half *fix.Site) string {
+func (r *row) anyContext(at *place, half *edit.Site) string {
 	if at.ctx != "" || r.finish == nil {
 		return at.ctx
 	}
-	for _, s := range append([]*fix.Site{half}, half.OuterCalls(half.Body(), fix.Transacts|fix.WritesStore)...) {
+	for _, s := range append([]*edit.Site{half}, facts.OuterCalls(half.File, half.Body(), facts.Transacts|facts.WritesStore)...) {
 		if ctx := plaintx.ContextOf(r.File, s.Call, at.pos); ctx != "" {
 			return ctx
 		}
@@ -68,9 +71,9 @@ func declineMove() []finding.Fix {
 }
 
 // aboveCommit stores the row above the commit, where a failure rolls back.
-func (r *row) aboveCommit(commit *fix.Site) []finding.Fix {
+func (r *row) aboveCommit(commit *edit.Site) []finding.Fix {
 	fn, sel := commit.Method(commit.Call)
-	h := commit.Handling()
+	h := facts.HandlingOf(commit)
 	if fn == nil || fn.Name() != "Commit" || h == nil || r.way != outboxes.ByParam {
 		return nil
 	}
@@ -82,15 +85,15 @@ func (r *row) aboveCommit(commit *fix.Site) []finding.Fix {
 		return declineUnchecked()
 	}
 	list, _ := commit.Block()
-	m := moveOf(r, list, slices.Index(list, fix.Final(h.Stmts())))
+	m := moveOf(r, list, slices.Index(list, edit.Final(h.Stmts())))
 	at := &place{File: r.File, pos: h.Stmt.Pos(), tx: tx.Name}
 	at.ctx = at.context(r)
 	at.ctx = r.anyContext(at, commit)
-	models := []*fix.Handling{h}
-	for _, write := range slices.Backward(commit.OuterCalls(commit.Body(), fix.WritesStore)) {
-		models = append(models, write.Handling())
+	models := []*facts.Handling{h}
+	for _, write := range slices.Backward(facts.OuterCalls(commit.File, commit.Body(), facts.WritesStore)) {
+		models = append(models, facts.HandlingOf(write))
 	}
-	exit := commit.ExitAt(at.pos, models...)
+	exit := rewrite.ExitAt(commit, at.pos, models...)
 	switch {
 	case exit == nil:
 		return declineNoError()
@@ -110,9 +113,9 @@ func (r *row) aboveCommit(commit *fix.Site) []finding.Fix {
 }
 
 // inLiteral stores the row at the end of the literal that runs in the transaction.
-func (r *row) inLiteral(run *fix.Site, lit *ast.FuncLit) []finding.Fix {
-	check := run.PlainCheck()
-	last := fix.FinalReturn(lit.Body.List)
+func (r *row) inLiteral(run *edit.Site, lit *ast.FuncLit) []finding.Fix {
+	check := facts.PlainCheck(run)
+	last := edit.FinalReturn(lit.Body.List)
 	switch {
 	case last == nil || len(last.Results) != 1:
 		return fix.Decline("the transaction's function does not end by returning one error", storeByHand)
@@ -135,7 +138,7 @@ func (r *row) inLiteral(run *fix.Site, lit *ast.FuncLit) []finding.Fix {
 	if !ok || !onlyError(sig.Results()) {
 		return nil
 	}
-	fails := exits{Exit: r.Enclosing(last).ExitAt(last.Pos()), edits: e, other: true}
+	fails := exits{Exit: rewrite.ExitAt(r.Enclosing(last), last.Pos()), edits: e, other: true}
 	space := r.Line(last.Pos())
 	text, ok := m.lines(at, e, space, fails)
 	if !ok {
@@ -146,7 +149,7 @@ func (r *row) inLiteral(run *fix.Site, lit *ast.FuncLit) []finding.Fix {
 }
 
 // putBefore puts lines before the return of a literal, whose result they follow.
-func (m *move) putBefore(e *fix.Edits, at *place, last *ast.ReturnStmt, text string, fails exits) {
+func (m *move) putBefore(e *edit.Edits, at *place, last *ast.ReturnStmt, text string, fails exits) {
 	space := m.r.Line(last.Pos())
 	tail := "return nil"
 	if m.form.check == nil && m.direct() && m.r.blanks == 0 {

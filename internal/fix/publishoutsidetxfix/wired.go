@@ -10,6 +10,8 @@ import (
 	"strings"
 
 	"github.com/deliverylint/deliverylint/internal/fix"
+	"github.com/deliverylint/deliverylint/internal/fix/edit"
+	"github.com/deliverylint/deliverylint/internal/fix/facts"
 	"github.com/deliverylint/deliverylint/internal/fix/txregion"
 	"github.com/deliverylint/deliverylint/internal/know/catalog"
 	"github.com/deliverylint/deliverylint/internal/result/category"
@@ -51,7 +53,7 @@ func declineRegion(err error) []finding.Fix {
 
 // fixWired leaves the publish where it is and gives it a context that carries the
 // transaction of the change, so that the outbox stores the message.
-func fixWired(publish *fix.Site, f *finding.Finding, withTx *types.Func) []finding.Fix {
+func fixWired(publish *edit.Site, f *finding.Finding, withTx *types.Func) []finding.Fix {
 	write := pairedCall(publish, f)
 	publish = spawningCall(publish, write)
 	switch {
@@ -109,12 +111,12 @@ const (
 )
 
 // isPlainCall reports whether the call of s runs at once, and has only an error as its result.
-func isPlainCall(s *fix.Site) bool {
-	return fix.IsError(s.Info.TypeOf(s.Call)) && !fix.Is[*ast.GoStmt](s.Around[1]) && !fix.Is[*ast.DeferStmt](s.Around[1])
+func isPlainCall(s *edit.Site) bool {
+	return edit.IsError(s.Info.TypeOf(s.Call)) && !edit.Is[*ast.GoStmt](s.Around[1]) && !edit.Is[*ast.DeferStmt](s.Around[1])
 }
 
 // aroundHelper puts one call of a transaction helper into a unit.
-func aroundHelper(helper *fix.Site, outbox *types.Package) []finding.Fix {
+func aroundHelper(helper *edit.Site, outbox *types.Package) []finding.Fix {
 	change := helper.Change()
 	unit, err := txregion.EncloseCall(change, helper, outbox)
 	if err != nil {
@@ -124,24 +126,24 @@ func aroundHelper(helper *fix.Site, outbox *types.Package) []finding.Fix {
 }
 
 // transactionAround returns the call that runs the function literal of s in a transaction, or nil.
-func transactionAround(s *fix.Site) *fix.Site {
+func transactionAround(s *edit.Site) *edit.Site {
 	lit, ok := s.Function().(*ast.FuncLit)
 	if !ok {
 		return nil
 	}
 	call, ok := s.Enclosing(lit).Around[1].(*ast.CallExpr)
-	if !ok || literalOf(call) != lit || !s.RunsTransaction(call) {
+	if !ok || literalOf(call) != lit || !facts.RunsTransaction(s.Package, call) {
 		return nil
 	}
 	return s.Enclosing(call)
 }
 
 // checkedStatement returns, as the only region, the statement of s and the one that tests its error.
-func checkedStatement(s *fix.Site) [][]ast.Stmt {
+func checkedStatement(s *edit.Site) [][]ast.Stmt {
 	switch list, i := s.Block(); {
 	case list == nil:
 		return nil
-	case i+1 < len(list) && fix.Is[*ast.AssignStmt](list[i]) && consumesError(s.File, list[i+1]):
+	case i+1 < len(list) && edit.Is[*ast.AssignStmt](list[i]) && consumesError(s.File, list[i+1]):
 		return [][]ast.Stmt{list[i : i+2]}
 	default:
 		return [][]ast.Stmt{list[i : i+1]}
@@ -149,14 +151,14 @@ func checkedStatement(s *fix.Site) [][]ast.Stmt {
 }
 
 // trailingWrites returns the statements below last that write, unless a publish follows too.
-func trailingWrites(f *fix.File, last ast.Stmt) (writes []ast.Stmt) {
+func trailingWrites(f *edit.File, last ast.Stmt) (writes []ast.Stmt) {
 	list, i := f.Enclosing(last).Block()
 	for _, s := range list[min(i+1, len(list)):] {
 		effects := mainEffects(f, s)
-		if effects.Any(fix.Publishes) {
+		if effects.Any(facts.Publishes) {
 			return nil
 		}
-		if effects.Any(fix.WritesStore) {
+		if effects.Any(facts.WritesStore) {
 			writes = append(writes, s)
 		}
 	}
@@ -165,19 +167,19 @@ func trailingWrites(f *fix.File, last ast.Stmt) (writes []ast.Stmt) {
 
 // announces reports whether publish seems to be about a later write: it passes a variable
 // that the later write uses and the earlier one does not.
-func announces(publish *fix.Site, earlier, later ast.Stmt) bool {
+func announces(publish *edit.Site, earlier, later ast.Stmt) bool {
 	return slices.ContainsFunc(publish.Call.Args, func(arg ast.Expr) bool {
-		v, ok := publish.Info.Uses[fix.Root(arg)].(*types.Var)
-		return ok && !fix.IsContext(v.Type()) && fix.Mentions(later, v.Name()) && !fix.Mentions(earlier, v.Name())
+		v, ok := publish.Info.Uses[edit.Root(arg)].(*types.Var)
+		return ok && !edit.IsContext(v.Type()) && edit.Mentions(later, v.Name()) && !edit.Mentions(earlier, v.Name())
 	})
 }
 
 // pairedCall returns the write or commit that f pairs with its publish, or nil if that is
 // not a call in the same declaration.
-func pairedCall(publish *fix.Site, f *finding.Finding) *fix.Site {
+func pairedCall(publish *edit.Site, f *finding.Finding) *edit.Site {
 	decl := publish.Around[len(publish.Around)-2]
 	for _, step := range f.Flow {
-		if s := publish.Package.At(step.Pos); s != nil && !samePlace(step.Pos, f.Pos) && fix.Encloses(decl, s.Around[0]) {
+		if s := publish.Package.At(step.Pos); s != nil && !samePlace(step.Pos, f.Pos) && edit.Encloses(decl, s.Around[0]) {
 			return s
 		}
 	}
@@ -186,7 +188,7 @@ func pairedCall(publish *fix.Site, f *finding.Finding) *fix.Site {
 
 // spawningCall returns the call of the outermost go statement that contains publish but not
 // write, or else publish.
-func spawningCall(publish, write *fix.Site) *fix.Site {
+func spawningCall(publish, write *edit.Site) *edit.Site {
 	for _, n := range slices.Backward(publish.Around) {
 		if spawn, ok := n.(*ast.GoStmt); ok && write != nil && !slices.Contains(write.Around, n) {
 			return publish.Enclosing(spawn.Call)
@@ -197,7 +199,7 @@ func spawningCall(publish, write *fix.Site) *fix.Site {
 
 // txInScope returns the only transaction that the function of a publish uses and that is in
 // scope there, or nil.
-func txInScope(publish *fix.Site, txType types.Type) *types.Var {
+func txInScope(publish *edit.Site, txType types.Type) *types.Var {
 	var found *types.Var
 	for _, v := range publish.VarsIn(publish.Body()) {
 		if v == found || !types.AssignableTo(v.Type(), txType) || publish.Object(v.Name(), publish.Call.Pos()) != v || !isAlwaysTx(publish.Package, v) {
@@ -212,19 +214,19 @@ func txInScope(publish *fix.Site, txType types.Type) *types.Var {
 }
 
 // isAlwaysTx reports whether v holds a transaction, by its type or else by its origin.
-func isAlwaysTx(p *fix.Package, v *types.Var) bool {
-	if p.Calls.Class(v.Type()) == catalog.Tx {
+func isAlwaysTx(p *edit.Package, v *types.Var) bool {
+	if facts.Of(p).Class(v.Type()) == catalog.Tx {
 		return true
 	}
-	origin := p.Module.OriginOf(v)
+	origin := facts.OriginOfVar(p.Module, v)
 	if origin.Param != nil {
-		origin = p.Module.PassedTo(origin)
+		origin = facts.PassedTo(p.Module, origin)
 	}
 	call, _ := origin.Call()
-	return call != nil && origin.Pkg.EffectsOf(call).Any(fix.Transacts)
+	return call != nil && facts.EffectsOf(origin.Pkg, call).Any(facts.Transacts)
 }
 
-func storeInOpenTx(publish *fix.Site, withTx *types.Func, tx *types.Var) []finding.Fix {
+func storeInOpenTx(publish *edit.Site, withTx *types.Func, tx *types.Var) []finding.Fix {
 	if mayHaveEnded(publish, tx) {
 		return fix.Decline("the transaction may have ended before the publish", fix.FollowPlan)
 	}
@@ -247,14 +249,14 @@ func storeInOpenTx(publish *fix.Site, withTx *types.Func, tx *types.Var) []findi
 }
 
 // mayBeNil reports whether tx is the only result of a function of the module that may return nil.
-func mayBeNil(publish *fix.Site, tx *types.Var) bool {
-	origin := publish.Module.OriginOf(tx)
+func mayBeNil(publish *edit.Site, tx *types.Var) bool {
+	origin := facts.OriginOfVar(publish.Module, tx)
 	call, _ := origin.Call()
 	if call == nil {
 		return false
 	}
-	for _, callee := range origin.Pkg.Callees(call) {
-		for ret := range fix.All[*ast.ReturnStmt](callee.Node) {
+	for _, callee := range facts.Callees(origin.Pkg, call) {
+		for ret := range edit.All[*ast.ReturnStmt](callee.Node) {
 			if len(ret.Results) == 1 && isNilLit(ret.Results[0]) && callee.Enclosing(ret).Function() == callee.Node {
 				return true
 			}
@@ -266,9 +268,9 @@ func mayBeNil(publish *fix.Site, tx *types.Var) bool {
 // alternatives returns the publishes in the other cases of the switch around publish. If the
 // write follows the switch, only one case is reported at a time. Cases that leave the switch
 // early or handle an error may announce a rollback, and are left out.
-func alternatives(publish *fix.Site) (others []*fix.Site) {
-	i := slices.IndexFunc(publish.Around, fix.Is[*ast.CaseClause])
-	if i < 0 || !fix.Encloses(publish.Body(), publish.Around[i]) {
+func alternatives(publish *edit.Site) (others []*edit.Site) {
+	i := slices.IndexFunc(publish.Around, edit.Is[*ast.CaseClause])
+	if i < 0 || !edit.Encloses(publish.Body(), publish.Around[i]) {
 		return nil
 	}
 	var visit func(ast.Node) bool
@@ -288,12 +290,12 @@ func alternatives(publish *fix.Site) (others []*fix.Site) {
 		case *ast.FuncLit:
 			return false
 		case *ast.CallExpr:
-			if publish.EffectsOf(n).Any(fix.Publishes) {
+			if facts.EffectsOf(publish.Package, n).Any(facts.Publishes) {
 				others = append(others, publish.Enclosing(n))
 			}
 			return false
 		}
-		return !slices.ContainsFunc(fix.Statements(n), fix.IsExit)
+		return !slices.ContainsFunc(edit.Statements(n), edit.IsExit)
 	}
 	ast.Inspect(publish.Around[i+1], visit)
 	return others
@@ -301,18 +303,18 @@ func alternatives(publish *fix.Site) (others []*fix.Site) {
 
 // mayHaveEnded reports whether a commit or rollback can run between the declaration of tx
 // and the publish.
-func mayHaveEnded(publish *fix.Site, tx *types.Var) bool {
+func mayHaveEnded(publish *edit.Site, tx *types.Var) bool {
 	ended := false
 	ast.Inspect(publish.Body(), func(n ast.Node) bool {
 		switch n := n.(type) {
 		case *ast.DeferStmt:
-			ended = ended || fix.Encloses(n, publish.Call)
+			ended = ended || edit.Encloses(n, publish.Call)
 			return false
 		case *ast.BlockStmt:
-			return fix.Encloses(n, publish.Call) || !slices.ContainsFunc(n.List, func(s ast.Stmt) bool { _, ok := s.(*ast.ReturnStmt); return ok })
+			return edit.Encloses(n, publish.Call) || !slices.ContainsFunc(n.List, func(s ast.Stmt) bool { _, ok := s.(*ast.ReturnStmt); return ok })
 		case *ast.CallExpr:
 			if tx.Pos() < n.Pos() && n.End() < publish.Call.Pos() {
-				kind := publish.Describe(n).Kind
+				kind := facts.Describe(publish.Package, n).Kind
 				ended = ended || kind == catalog.Commit || kind == catalog.Rollback
 			}
 		}
@@ -325,7 +327,7 @@ func mayHaveEnded(publish *fix.Site, tx *types.Var) bool {
 // Each ends with the last publish before the next write, so that the findings for one
 // change have the same fix, or with the last write that the publish announces. They differ
 // in how many earlier writes they include.
-func regions(write, publish *fix.Site) [][]ast.Stmt {
+func regions(write, publish *edit.Site) [][]ast.Stmt {
 	from, to := transactionSpan(write)
 	list, first, last := commonBlock(publish, from, max(to, publish.Call.Pos()))
 	if list == nil || first == last && !isInIfHeader(list[first], from) {
@@ -333,10 +335,10 @@ func regions(write, publish *fix.Site) [][]ast.Stmt {
 	}
 	for i := last + 1; i < len(list); i++ {
 		effects := mainEffects(publish.File, list[i])
-		if effects.Any(fix.WritesStore) {
+		if effects.Any(facts.WritesStore) {
 			break
 		}
-		if effects.Any(fix.Publishes) || i == last+1 && consumesError(publish.File, list[i]) {
+		if effects.Any(facts.Publishes) || i == last+1 && consumesError(publish.File, list[i]) {
 			last = i
 		}
 	}
@@ -349,9 +351,9 @@ func regions(write, publish *fix.Site) [][]ast.Stmt {
 		}
 	}
 	out := [][]ast.Stmt{list[first : last+1]}
-	for i := first - 1; i >= 0 && !mainEffects(publish.File, list[i]).Any(fix.Publishes); i-- {
+	for i := first - 1; i >= 0 && !mainEffects(publish.File, list[i]).Any(facts.Publishes); i-- {
 		// The use of a cache counts as a write, but gains nothing from the transaction.
-		if mainEffects(publish.File, list[i]).Any(fix.WritesStore) && publish.UsesDatabase(list[i], fix.WritesStore) {
+		if mainEffects(publish.File, list[i]).Any(facts.WritesStore) && facts.UsesDatabase(publish.File, list[i], facts.WritesStore) {
 			out = append(out, list[i:last+1])
 		}
 	}
@@ -366,15 +368,15 @@ func isInIfHeader(s ast.Stmt, pos token.Pos) bool {
 
 // transactionSpan returns where the function of write begins the transaction of write,
 // and where it last uses it. Without such a transaction, both are the position of write.
-func transactionSpan(write *fix.Site) (from, to token.Pos) {
+func transactionSpan(write *edit.Site) (from, to token.Pos) {
 	at := write.Around[0].Pos()
 	from, to = at, at
 	for id, v := range write.VarsIn(write.Body()) {
-		if id.Pos() < at || v.Kind() != types.LocalVar || !write.IsHandle(v.Type()) {
+		if id.Pos() < at || v.Kind() != types.LocalVar || !facts.IsHandle(write.Package, v.Type()) {
 			continue
 		}
-		for _, value := range write.Module.Assignments(v) {
-			if call, _ := value.Call(); call != nil && call.Pos() < at && write.EffectsOf(call).Any(fix.Transacts) {
+		for _, value := range facts.Assignments(write.Module, v) {
+			if call, _ := value.Call(); call != nil && call.Pos() < at && facts.EffectsOf(write.Package, call).Any(facts.Transacts) {
 				from, to = min(from, call.Pos()), id.Pos()
 			}
 		}
@@ -384,9 +386,9 @@ func transactionSpan(write *fix.Site) (from, to token.Pos) {
 
 // commonBlock returns the innermost statement list around a site that contains two
 // positions, and their indices. The list is nil if the site's function has none.
-func commonBlock(s *fix.Site, from, to token.Pos) (list []ast.Stmt, first, last int) {
+func commonBlock(s *edit.Site, from, to token.Pos) (list []ast.Stmt, first, last int) {
 	for up := range slices.Index(s.Around, ast.Node(s.Body())) {
-		list, _ = (&fix.Site{File: s.File, Around: s.Around[up:]}).Block()
+		list, _ = (&edit.Site{File: s.File, Around: s.Around[up:]}).Block()
 		index := func(pos token.Pos) int {
 			return slices.IndexFunc(list, func(s ast.Stmt) bool { return s.Pos() <= pos && pos < s.End() })
 		}
@@ -398,20 +400,20 @@ func commonBlock(s *fix.Site, from, to token.Pos) (list []ast.Stmt, first, last 
 }
 
 // mainEffects returns the effects of s without those of its error handling.
-func mainEffects(f *fix.File, s ast.Stmt) fix.Effects {
+func mainEffects(f *edit.File, s ast.Stmt) facts.Effects {
 	if check, ok := s.(*ast.IfStmt); ok && f.MentionsError(check.Cond) && check.Else == nil {
-		return f.EffectsOf(fix.Span{From: s.Pos(), To: check.Body.Pos()})
+		return facts.EffectsOf(f.Package, edit.Span{From: s.Pos(), To: check.Body.Pos()})
 	}
-	return f.EffectsOf(s)
+	return facts.EffectsOf(f.Package, s)
 }
 
 // consumesError reports whether s tests or returns the error of the preceding statement.
-func consumesError(f *fix.File, s ast.Stmt) bool {
+func consumesError(f *edit.File, s ast.Stmt) bool {
 	switch s := s.(type) {
 	case *ast.IfStmt:
 		return s.Init == nil && f.MentionsError(s.Cond)
 	case *ast.ReturnStmt:
-		return len(s.Results) > 0 && f.MentionsError(fix.Final(s.Results))
+		return len(s.Results) > 0 && f.MentionsError(edit.Final(s.Results))
 	}
 	return false
 }

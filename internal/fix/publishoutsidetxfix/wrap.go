@@ -7,13 +7,16 @@ import (
 	"slices"
 
 	"github.com/deliverylint/deliverylint/internal/fix"
+	"github.com/deliverylint/deliverylint/internal/fix/edit"
+	"github.com/deliverylint/deliverylint/internal/fix/facts"
 	"github.com/deliverylint/deliverylint/internal/fix/plaintx"
+	"github.com/deliverylint/deliverylint/internal/fix/rewrite"
 	"github.com/deliverylint/deliverylint/internal/query/outboxes"
 	"github.com/deliverylint/deliverylint/internal/result/finding"
 )
 
 // together begins a transaction for writes that have none, and stores the row in it.
-func (r *row) together(write *fix.Site) []finding.Fix {
+func (r *row) together(write *edit.Site) []finding.Fix {
 	list, first, top := commonBlock(write, write.Call.Pos(), r.Call.Pos())
 	if list == nil || first >= top || r.way != outboxes.ByParam {
 		return nil
@@ -21,10 +24,10 @@ func (r *row) together(write *fix.Site) []finding.Fix {
 	// The transaction ends with the last statement that uses the database before the publish.
 	last := first
 	for i := first; i < top; i++ {
-		for _, s := range r.OuterCalls(list[i], fix.ReadsStore|fix.WritesStore) {
-			if h := s.Handling(); r.UsesDatabase(s.Call, fix.ReadsStore|fix.WritesStore) {
+		for _, s := range facts.OuterCalls(r.File, list[i], facts.ReadsStore|facts.WritesStore) {
+			if h := facts.HandlingOf(s); facts.UsesDatabase(r.File, s.Call, facts.ReadsStore|facts.WritesStore) {
 				if last = max(last, i); h != nil {
-					last = max(last, fix.IndexOf(list, fix.Final(h.Stmts())))
+					last = max(last, edit.IndexOf(list, edit.Final(h.Stmts())))
 				}
 			}
 		}
@@ -44,7 +47,7 @@ func (r *row) together(write *fix.Site) []finding.Fix {
 		at.review.assume(r.Source(tx.Pool) + " is not already a transaction")
 	}
 	m := moveOf(r, list, last)
-	exit := write.ExitAt(list[first].Pos(), tx.Writes...)
+	exit := rewrite.ExitAt(write, list[first].Pos(), tx.Writes...)
 	switch {
 	case exit == nil:
 		return declineNoError()
@@ -58,7 +61,7 @@ func (r *row) together(write *fix.Site) []finding.Fix {
 	if err != nil {
 		return fix.Decline(err.Error(), "begin a transaction and "+storeByHand)
 	}
-	commit := "\nif err := " + tx.Commit() + "; err != nil " + fix.Braced(exit.Text(e, "err", "commit transaction"))
+	commit := "\nif err := " + tx.Commit() + "; err != nil " + edit.Braced(exit.Text(e, "err", "commit transaction"))
 	if m.form.returned != nil && r.Results().Len() == 1 && len(m.stays) == 0 && r.spawn == nil {
 		m.rest, commit = tx.Commit(), ""
 	}
@@ -73,10 +76,10 @@ func (r *row) together(write *fix.Site) []finding.Fix {
 }
 
 // takes reports whether a parameter of type want, such as an interface, accepts the transaction tx.
-func takes(want types.Type, s *fix.Site, tx *plaintx.Tx) bool {
+func takes(want types.Type, s *edit.Site, tx *plaintx.Tx) bool {
 	for _, name := range []string{"BeginTxx", "BeginTx", "Begin"} {
 		if method, _, _ := types.LookupFieldOrMethod(s.Info.TypeOf(tx.Pool), true, s.Types, name); method != nil {
-			return want != nil && types.AssignableTo(fix.FirstType(method.Type().(*types.Signature).Results()), want)
+			return want != nil && types.AssignableTo(edit.FirstType(method.Type().(*types.Signature).Results()), want)
 		}
 	}
 	return false

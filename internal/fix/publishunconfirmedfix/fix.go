@@ -3,6 +3,8 @@ package publishunconfirmedfix
 
 import (
 	"github.com/deliverylint/deliverylint/internal/fix"
+	"github.com/deliverylint/deliverylint/internal/fix/edit"
+	"github.com/deliverylint/deliverylint/internal/fix/rewrite"
 	"github.com/deliverylint/deliverylint/internal/result/category"
 	"github.com/deliverylint/deliverylint/internal/result/finding"
 )
@@ -19,12 +21,12 @@ var nextSteps = map[string]string{
 }
 
 // Fix makes a Kafka producer wait for all in-sync replicas.
-func Fix(p *fix.Package, f *finding.Finding) []finding.Fix {
+func Fix(p *edit.Package, f *finding.Finding) []finding.Fix {
 	if f.Category != category.NoAcks {
 		return fix.Decline("the code does not show how a failed publish is to be handled", nextSteps[f.Category])
 	}
 	const message = "wait for all in-sync replicas"
-	switch edits := p.SetOption(f, fix.Last); {
+	switch edits := rewrite.SetOption(p, f, rewrite.Last); {
 	case edits == nil:
 		return fix.Decline("the producer is not configured by a literal or a single assignment", "require acknowledgements from all in-sync replicas")
 	case f.Option.Default:

@@ -3,16 +3,18 @@ package publishunkeyedfix
 
 import (
 	"github.com/deliverylint/deliverylint/internal/fix"
+	"github.com/deliverylint/deliverylint/internal/fix/edit"
+	"github.com/deliverylint/deliverylint/internal/fix/rewrite"
 	"github.com/deliverylint/deliverylint/internal/result/category"
 	"github.com/deliverylint/deliverylint/internal/result/finding"
 )
 
 // Fix makes a producer choose the partition by the hash of the key.
-func Fix(p *fix.Package, f *finding.Finding) []finding.Fix {
+func Fix(p *edit.Package, f *finding.Finding) []finding.Fix {
 	if f.Category != category.KeyIgnored {
 		return fix.Decline("the code does not show which value identifies the entity", "use the entity's ID, and nothing else, as the key")
 	}
-	edits := p.SetOption(f, fix.First)
+	edits := rewrite.SetOption(p, f, rewrite.First)
 	if edits == nil {
 		return fix.Decline("the producer is not configured by a literal or a single assignment", "give it a balancer that hashes the key")
 	}

@@ -5,7 +5,7 @@ import (
 	"slices"
 
 	"github.com/deliverylint/deliverylint/internal/check/impact"
-	"github.com/deliverylint/deliverylint/internal/fix"
+	"github.com/deliverylint/deliverylint/internal/fix/facts"
 	"github.com/deliverylint/deliverylint/internal/front/ssax"
 	"github.com/deliverylint/deliverylint/internal/query/paths"
 	"github.com/deliverylint/deliverylint/internal/result/category"
@@ -74,8 +74,8 @@ func (p *planner) ownOutboxes() (steps []finding.PlanStep) {
 	if len(p.module.Packages) == 0 {
 		return nil
 	}
-	relays := p.module.Packages[0].Relays()
-	var own []fix.Relay
+	relays := facts.Of(p.module.Packages[0]).Relays()
+	var own []facts.Relay
 	for _, r := range relays {
 		if paths.SameService(r.Package, p.f.Package) {
 			own = append(own, r)

@@ -9,14 +9,14 @@ import (
 	"fmt"
 
 	"github.com/deliverylint/deliverylint/internal/check/impact"
-	"github.com/deliverylint/deliverylint/internal/fix"
+	"github.com/deliverylint/deliverylint/internal/fix/edit"
 	"github.com/deliverylint/deliverylint/internal/result/finding"
 	"github.com/deliverylint/deliverylint/internal/result/rulename"
 )
 
 // AddPlan sets f.Plan. optional reports whether the category of f is off by default.
 // A panic, as in the search for relays, leaves f without a plan and is returned as an error.
-func AddPlan(m *fix.Module, f *finding.Finding, optional bool) (err error) {
+func AddPlan(m *edit.Module, f *finding.Finding, optional bool) (err error) {
 	defer func() {
 		if r := recover(); r != nil {
 			err = fmt.Errorf("internal error in the plan for %s: %v", f.Name(), r)
@@ -51,7 +51,7 @@ func AddPlan(m *fix.Module, f *finding.Finding, optional bool) (err error) {
 }
 
 type planner struct {
-	module *fix.Module
+	module *edit.Module
 	f      *finding.Finding
 	steps  []finding.PlanStep
 }

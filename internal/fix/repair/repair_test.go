@@ -6,7 +6,8 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/deliverylint/deliverylint/internal/fix"
+	"github.com/deliverylint/deliverylint/internal/fix/edit"
+	"github.com/deliverylint/deliverylint/internal/fix/facts"
 	"github.com/deliverylint/deliverylint/internal/result/category"
 	"github.com/deliverylint/deliverylint/internal/result/finding"
 	"github.com/deliverylint/deliverylint/internal/result/rulename"
@@ -22,10 +23,10 @@ func TestOutboxAdvice(t *testing.T) {
 		{"mongo-driver", "github.com/riverqueue/river", "The usual repair", "outbox.Drain"},
 		{"go-redis", "fmt", "The usual repair", "deliverylint explain"},
 	} {
-		pkg := &fix.Package{Types: types.NewPackage("p", "p"), Facts: fix.Facts{Relays: func() []fix.Relay { return nil }}}
+		pkg := withRelays(func() []facts.Relay { return nil })
 		pkg.Types.SetImports([]*types.Package{types.NewPackage(test.imports, "q")})
 		f := &finding.Finding{Rule: rulename.PublishOutsideTx, Category: category.DualWrite, Store: test.store}
-		if err := AddPlan(&fix.Module{Packages: []*fix.Package{pkg}}, f, false); err != nil {
+		if err := AddPlan(pkg.Module, f, false); err != nil {
 			t.Fatal(err)
 		}
 		if steps := f.Plan.Steps; !strings.Contains(steps[1].Text, test.first) || !strings.Contains(fmt.Sprint(steps), test.example) {
@@ -35,9 +36,9 @@ func TestOutboxAdvice(t *testing.T) {
 }
 
 func TestCrashLeavesNoPlan(t *testing.T) {
-	pkg := &fix.Package{Types: types.NewPackage("p", "p"), Facts: fix.Facts{Relays: func() []fix.Relay { panic("broken") }}}
+	pkg := withRelays(func() []facts.Relay { panic("broken") })
 	f := &finding.Finding{Rule: rulename.PublishOutsideTx, Category: category.DualWrite}
-	if err := AddPlan(&fix.Module{Packages: []*fix.Package{pkg}}, f, false); !strings.Contains(fmt.Sprint(err), "broken") || f.Plan != nil {
+	if err := AddPlan(pkg.Module, f, false); !strings.Contains(fmt.Sprint(err), "broken") || f.Plan != nil {
 		t.Errorf("got %v and the plan %v", err, f.Plan)
 	}
 }
@@ -45,7 +46,7 @@ func TestCrashLeavesNoPlan(t *testing.T) {
 func TestOnlyStoredEffectSharesTransaction(t *testing.T) {
 	for _, stored := range []bool{false, true} {
 		f := &finding.Finding{Rule: rulename.CheckThenAct, Category: category.MarkBeforeEffect, Check: &finding.DuplicateCheck{StoredEffect: stored}}
-		if err := AddPlan(new(fix.Module), f, false); err != nil {
+		if err := AddPlan(new(edit.Module), f, false); err != nil {
 			t.Fatal(err)
 		}
 		if text := fmt.Sprint(f.Plan.Steps); strings.Contains(text, "The usual repair") != stored || strings.Contains(text, "No transaction can") == stored {
@@ -58,11 +59,19 @@ func TestStatusIsItsOwnClaim(t *testing.T) {
 	for record, needsTable := range map[finding.RecordKind]bool{finding.Row: true, finding.Status: false, finding.Outcome: false} {
 		check := &finding.DuplicateCheck{StoredEffect: true, Record: record}
 		f := &finding.Finding{Rule: rulename.CheckThenAct, Category: category.MarkBeforeEffect, Check: check}
-		if err := AddPlan(new(fix.Module), f, false); err != nil {
+		if err := AddPlan(new(edit.Module), f, false); err != nil {
 			t.Fatal(err)
 		}
 		if text := fmt.Sprint(f.Plan.Steps); strings.Contains(text, "CREATE TABLE") != needsTable || strings.Contains(text, "AND status =") == needsTable {
 			t.Errorf("record %d: got %s", record, text)
 		}
 	}
+}
+
+// withRelays returns an empty package whose module has the given relays.
+func withRelays(relays func() []facts.Relay) *edit.Package {
+	pkg := &edit.Package{Types: types.NewPackage("p", "p")}
+	pkg.Module = &edit.Module{Packages: []*edit.Package{pkg}}
+	facts.Of(pkg).Relays = relays
+	return pkg
 }

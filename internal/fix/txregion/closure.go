@@ -8,7 +8,8 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/deliverylint/deliverylint/internal/fix"
+	"github.com/deliverylint/deliverylint/internal/fix/edit"
+	"github.com/deliverylint/deliverylint/internal/fix/facts"
 )
 
 // A closure turns consecutive statements into the callback of outbox.Do:
@@ -25,7 +26,7 @@ import (
 // error returns that of Do. Any other needs a branch for it; see handler.go.
 type closure struct {
 	*frame
-	site  *fix.Site
+	site  *edit.Site
 	stmts []ast.Stmt
 	// following holds the rest of their block.
 	following []ast.Stmt
@@ -50,8 +51,8 @@ func newClosure(f *frame, stmts []ast.Stmt) *closure {
 // cover makes list[first:end] the region.
 func (c *closure) cover(list []ast.Stmt, first, end int) {
 	c.stmts, c.following, c.exits = list[first:end], list[end:], nil
-	c.extent = fix.SpanOf(c.stmts)
-	for s := range fix.Own[ast.Stmt](c.block()) {
+	c.extent = edit.SpanOf(c.stmts)
+	for s := range edit.Own[ast.Stmt](c.block()) {
 		if c.leaves(s) {
 			c.exits = append(c.exits, s)
 		}
@@ -65,16 +66,16 @@ func (c *closure) leaves(s ast.Stmt) bool {
 	jump, ok := s.(*ast.BranchStmt)
 	switch {
 	case !ok || jump.Tok == token.FALLTHROUGH:
-		return fix.Is[*ast.ReturnStmt](s)
+		return edit.Is[*ast.ReturnStmt](s)
 	case jump.Label != nil:
 		return !c.covers(c.Info.Uses[jump.Label])
 	}
 	return !slices.ContainsFunc(c.Enclosing(s).Around[1:], func(n ast.Node) bool {
 		switch n.(type) {
 		case *ast.ForStmt, *ast.RangeStmt:
-			return fix.Encloses(c.extent, n)
+			return edit.Encloses(c.extent, n)
 		case *ast.SwitchStmt, *ast.TypeSwitchStmt, *ast.SelectStmt:
-			return jump.Tok == token.BREAK && fix.Encloses(c.extent, n)
+			return jump.Tok == token.BREAK && edit.Encloses(c.extent, n)
 		}
 		return false
 	})
@@ -83,25 +84,25 @@ func (c *closure) leaves(s ast.Stmt) bool {
 // gainsFromReturn reports whether the region is followed by a return without calls, and the edit
 // is simpler if the callback includes that.
 func (c *closure) gainsFromReturn() bool {
-	if len(c.following) == 0 || !fix.Is[*ast.ReturnStmt](c.following[0]) || hasCall(c.following[0]) {
+	if len(c.following) == 0 || !edit.Is[*ast.ReturnStmt](c.following[0]) || hasCall(c.following[0]) {
 		return false
 	}
 	results := c.site.Results()
-	return fix.EndsInError(results) && (results.Len() == 1 || c.mayReturnEarly() || fix.Contains(c.block(), fix.Is[*ast.DeferStmt]))
+	return edit.EndsInError(results) && (results.Len() == 1 || c.mayReturnEarly() || edit.Contains(c.block(), edit.Is[*ast.DeferStmt]))
 }
 
 // mayReturnEarly reports whether the region may return from its function without an error.
 func (c *closure) mayReturnEarly() bool {
 	return slices.ContainsFunc(c.exits, func(s ast.Stmt) bool {
 		ret, ok := s.(*ast.ReturnStmt)
-		return ok && !c.ReturnsFailure(ret)
+		return ok && !facts.ReturnsFailure(c.File, ret)
 	})
 }
 
 // endsFunction reports whether the function returns when the region is done.
 func (c *closure) endsFunction() bool {
-	last := fix.Final(c.stmts)
-	return alwaysReturns(last) || last == fix.Final(c.site.Body().List)
+	last := edit.Final(c.stmts)
+	return alwaysReturns(last) || last == edit.Final(c.site.Body().List)
 }
 
 func alwaysReturns(s ast.Stmt) bool {
@@ -109,27 +110,27 @@ func alwaysReturns(s ast.Stmt) bool {
 	case *ast.ReturnStmt:
 		return true
 	case *ast.BlockStmt:
-		return alwaysReturns(fix.Final(s.List))
+		return alwaysReturns(edit.Final(s.List))
 	case *ast.IfStmt:
 		return alwaysReturns(s.Body) && alwaysReturns(s.Else)
 	}
 	return false
 }
 
-func hasCall(n ast.Node) bool { return fix.Contains(n, fix.Is[*ast.CallExpr]) }
+func hasCall(n ast.Node) bool { return edit.Contains(n, edit.Is[*ast.CallExpr]) }
 
 // walkRegion walks the statements, and checks that they do the same in a callback.
 func (c *closure) walkRegion() {
 	c.statements(c.stmts)
-	if c.inTx && !alwaysReturns(fix.Final(c.stmts)) {
-		c.fail(fix.Final(c.stmts), "may leave a transaction open")
+	if c.inTx && !alwaysReturns(edit.Final(c.stmts)) {
+		c.fail(edit.Final(c.stmts), "may leave a transaction open")
 	}
-	for s := range fix.Own[*ast.DeferStmt](c.block()) {
+	for s := range edit.Own[*ast.DeferStmt](c.block()) {
 		c.checkDefer(s)
 	}
 	switch {
 	case c.handler != nil:
-	case !fix.EndsInError(c.site.Results()):
+	case !edit.EndsInError(c.site.Results()):
 		c.fail(c.stmts[0], "is in a function that has no way to report a failed commit")
 	default:
 		for _, s := range c.exits {
@@ -141,10 +142,10 @@ func (c *closure) walkRegion() {
 // checkDefer fails unless the deferred call may run when the callback returns.
 func (c *closure) checkDefer(s *ast.DeferStmt) {
 	handle := c.Var(receiver(s.Call))
-	cleansUp := c.EffectsOf(s) == fix.Transacts || handle != nil && c.isHandleOfRegion(handle)
+	cleansUp := facts.EffectsOf(c.Package, s) == facts.Transacts || handle != nil && c.isHandleOfRegion(handle)
 	isLeftOutside := func(v *types.Var) bool { return v.Kind() == types.ResultVar && !c.covers(v) && v != c.adoptedResult() }
 	switch {
-	case !c.endsFunction() && (!cleansUp || fix.Mentions(s, "recover")):
+	case !c.endsFunction() && (!cleansUp || edit.Mentions(s, "recover")):
 		c.fail(s, "defers a call that would now run before the rest of the function")
 	case c.UsesVar(s, isLeftOutside):
 		c.fail(s, "defers a call that would now run before the results are set")
@@ -155,16 +156,16 @@ func (c *closure) checkDefer(s *ast.DeferStmt) {
 // so that its deferred calls see what it returns. Otherwise it returns nil.
 func (c *closure) adoptedResult() *types.Var {
 	results := c.site.Results()
-	if c.handler != nil || !c.endsFunction() || !fix.EndsInError(results) {
+	if c.handler != nil || !c.endsFunction() || !edit.EndsInError(results) {
 		return nil
 	}
 	err := results.At(results.Len() - 1)
 	isErr := func(v *types.Var) bool { return v == err }
 	first, ok := c.stmts[0].(*ast.AssignStmt)
-	if !ok || !isErr(c.Var(fix.Final(first.Lhs))) || c.UsesVar(first.Rhs[0], isErr) {
+	if !ok || !isErr(c.Var(edit.Final(first.Lhs))) || c.UsesVar(first.Rhs[0], isErr) {
 		return nil // the region may read the value that it had before
 	}
-	if !fix.Contains(c.block(), func(s *ast.DeferStmt) bool { return c.UsesVar(s, isErr) }) {
+	if !edit.Contains(c.block(), func(s *ast.DeferStmt) bool { return c.UsesVar(s, isErr) }) {
 		return nil
 	}
 	return err
@@ -175,13 +176,13 @@ func (c *closure) checkReturn(s ast.Stmt) {
 	ret, ok := s.(*ast.ReturnStmt)
 	mayAssign := func(n ast.Node) bool {
 		address, ok := n.(*ast.UnaryExpr)
-		return ok && address.Op == token.AND || fix.Is[*ast.FuncLit](n)
+		return ok && address.Op == token.AND || edit.Is[*ast.FuncLit](n)
 	}
 	switch results := c.site.Results(); {
 	case !ok:
 		c.fail(s, leavesRegion)
 	case results.Len() == 1, len(ret.Results) == 0:
-	case len(ret.Results) < results.Len(), !c.returnsOnlyError(ret) && fix.Contains(fix.Final(ret.Results), mayAssign):
+	case len(ret.Results) < results.Len(), !c.returnsOnlyError(ret) && edit.Contains(edit.Final(ret.Results), mayAssign):
 		c.fail(ret, "computes its results together with its error, which alone can leave the transaction")
 	}
 }
@@ -226,18 +227,18 @@ func (c *closure) edit(do, options string) {
 }
 
 // opening returns the call of do, up to the first statement of the region.
-func (f *frame) opening(e *fix.Edits, do, result, options string) string {
+func (f *frame) opening(e *edit.Edits, do, result, options string) string {
 	return do + "(" + f.base + ", func(" + f.ctx + " " + e.Import("context") + ".Context) " + result + " {\n" + options
 }
 
 // wrap puts text around the region. It makes one edit of the whole, so that it conflicts with
 // any other fix there: no walk has seen the code that two overlapping units would cover.
-func (f *frame) wrap(e *fix.Edits, before, after string) {
+func (f *frame) wrap(e *edit.Edits, before, after string) {
 	e.Surround(f.extent, f.Indented(f.extent, before), f.Indented(f.extent, after))
 }
 
 // returnError makes the function return the error of Do, with the other results of the region's returns.
-func (c *closure) returnError(e *fix.Edits) (text frameText) {
+func (c *closure) returnError(e *edit.Edits) (text frameText) {
 	results := c.site.Results()
 	hasValues := slices.ContainsFunc(c.exits, func(s ast.Stmt) bool { return !c.returnsOnlyError(s.(*ast.ReturnStmt)) })
 	var values []string
@@ -258,7 +259,7 @@ func (c *closure) returnError(e *fix.Edits) (text frameText) {
 		c.returnFromCallback(e, s.(*ast.ReturnStmt), values)
 	}
 	returning := func(err string) string { return "return " + strings.Join(append(slices.Clone(values), err), ", ") }
-	text.before, text.after = "if err := ", "; err != nil "+fix.Braced(returning("err"))
+	text.before, text.after = "if err := ", "; err != nil "+edit.Braced(returning("err"))
 	switch {
 	case c.endsFunction() && !hasValues:
 		text.before, text.after = returning(""), ""
@@ -267,7 +268,7 @@ func (c *closure) returnError(e *fix.Edits) (text frameText) {
 	case c.mayReturnEarly(): // a nil error does not tell whether the function goes on
 		done := unusedName(c.site, "done")
 		text.above, text.last = append(text.above, "var "+done+" bool"), []string{done + " = true", "return nil"}
-		text.after = "; err != nil || !" + done + " " + fix.Braced(returning("err"))
+		text.after = "; err != nil || !" + done + " " + edit.Braced(returning("err"))
 	default:
 		text.last = []string{"return nil"}
 	}
@@ -275,7 +276,7 @@ func (c *closure) returnError(e *fix.Edits) (text frameText) {
 }
 
 // returnFromCallback makes ret return only its error, and assign its other results to the variables values.
-func (c *closure) returnFromCallback(e *fix.Edits, ret *ast.ReturnStmt, values []string) {
+func (c *closure) returnFromCallback(e *edit.Edits, ret *ast.ReturnStmt, values []string) {
 	results, assign := c.site.Results(), strings.Join(values, ", ")+" = "
 	newline, last := "\n"+c.Indentation(ret.Pos()), len(values)
 	switch {

@@ -7,7 +7,8 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/deliverylint/deliverylint/internal/fix"
+	"github.com/deliverylint/deliverylint/internal/fix/edit"
+	"github.com/deliverylint/deliverylint/internal/fix/facts"
 )
 
 // suffix ends the name of the variant of a function that takes a context.
@@ -15,20 +16,20 @@ const suffix = "Context"
 
 // calleeFrame prepares the walk of a function. Its context is its first such parameter,
 // or a new one.
-func (w *walker) calleeFrame(fn *fix.Func) *frame {
+func (w *walker) calleeFrame(fn *edit.Func) *frame {
 	f := &frame{walker: w, Func: fn, extent: fn.Node, ctx: "ctx"}
 	if field := contextParam(fn); field != nil && len(field.Names) > 0 && field.Names[0].Name != "_" {
 		f.ctx, f.carrier = field.Names[0].Name, fn.Info.Defs[field.Names[0]]
-	} else if fix.Mentions(fn.Node, f.ctx) {
+	} else if edit.Mentions(fn.Node, f.ctx) {
 		f.ctx = "callerCtx"
 	}
 	return f
 }
 
-func contextParam(fn *fix.Func) *ast.Field {
+func contextParam(fn *edit.Func) *ast.Field {
 	sig, _ := signatureAndBody(fn.Node)
 	for _, field := range sig.Params.List {
-		if fix.IsContext(fn.Info.TypeOf(field.Type)) {
+		if edit.IsContext(fn.Info.TypeOf(field.Type)) {
 			return field
 		}
 	}
@@ -46,7 +47,7 @@ func (f *frame) nameContext() {
 func (f *frame) contextArg(call *ast.CallExpr) ast.Expr {
 	if sig, ok := f.Info.TypeOf(call.Fun).Underlying().(*types.Signature); ok {
 		for i := range min(sig.Params().Len(), len(call.Args)) {
-			if fix.IsContext(sig.Params().At(i).Type()) {
+			if edit.IsContext(sig.Params().At(i).Type()) {
 				return call.Args[i]
 			}
 		}
@@ -75,7 +76,7 @@ func (f *frame) carries(x ast.Expr, assumed []*types.Var) bool {
 
 // detaches reports whether a function of the module builds its context from scratch.
 func (f *frame) detaches(call *ast.CallExpr) bool {
-	return slices.ContainsFunc(f.Callees(call), func(fn *fix.Func) bool { return fix.Mentions(fn.Node, "Background") })
+	return slices.ContainsFunc(facts.Callees(f.Package, call), func(fn *edit.Func) bool { return edit.Mentions(fn.Node, "Background") })
 }
 
 func (f *frame) varCarries(v *types.Var, assumed []*types.Var) bool {
@@ -85,15 +86,15 @@ func (f *frame) varCarries(v *types.Var, assumed []*types.Var) bool {
 	if v != f.carrier && (!f.covers(v) || v.Kind() == types.ParamVar && !f.isRelayedParam(v, assumed)) {
 		return false
 	}
-	return !slices.ContainsFunc(f.module.Assignments(v), func(o fix.Origin) bool {
-		return o.Expr == nil || fix.Encloses(f.extent, o.Expr) && !f.carries(o.Expr, append(assumed, v))
+	return !slices.ContainsFunc(facts.Assignments(f.module, v), func(o facts.Origin) bool {
+		return o.Expr == nil || edit.Encloses(f.extent, o.Expr) && !f.carries(o.Expr, append(assumed, v))
 	})
 }
 
 // isRelayedParam reports whether v is the parameter of a callback whose runner receives
 // the frame's context.
 func (f *frame) isRelayedParam(v *types.Var, assumed []*types.Var) bool {
-	runner, _ := f.module.PassedTo(fix.Origin{Param: v}).Call()
+	runner, _ := facts.PassedTo(f.module, facts.Origin{Param: v}).Call()
 	if runner == nil {
 		return false
 	}
@@ -117,12 +118,12 @@ func (f *frame) pass(x ast.Expr) {
 }
 
 // thread passes the context from call to the callees that need it.
-func (f *frame) thread(call *ast.CallExpr, fn *types.Func, callees []*fix.Func) {
+func (f *frame) thread(call *ast.CallExpr, fn *types.Func, callees []*edit.Func) {
 	if ctx := f.contextArg(call); ctx != nil {
 		f.pass(ctx)
 		return
 	}
-	if fn == nil || slices.ContainsFunc(callees, func(c *fix.Func) bool { _, ok := c.Node.(*ast.FuncLit); return ok }) {
+	if fn == nil || slices.ContainsFunc(callees, func(c *edit.Func) bool { _, ok := c.Node.(*ast.FuncLit); return ok }) {
 		f.threadField(call, callees)
 		return
 	}
@@ -159,7 +160,7 @@ func (f *frame) argumentSeparator(call *ast.CallExpr) string {
 }
 
 // existingVariant returns the variant to which fn only forwards, or else fn.
-func existingVariant(fn *fix.Func) *fix.Func {
+func existingVariant(fn *edit.Func) *edit.Func {
 	decl, ok := fn.Node.(*ast.FuncDecl)
 	if !ok || decl.Body == nil || len(decl.Body.List) != 1 || fn.ReadOnly != nil {
 		return fn
@@ -167,7 +168,7 @@ func existingVariant(fn *fix.Func) *fix.Func {
 	if forward, ok := forwarding(decl, "context"); !ok || fn.Source(decl.Body.List[0]) != forward {
 		return fn
 	}
-	for call := range fix.All[*ast.CallExpr](decl.Body) {
+	for call := range edit.All[*ast.CallExpr](decl.Body) {
 		if fn.Decl(call) != nil {
 			return fn.Module.FuncAt(fn.Fset.Position(fn.Decl(call).Name.Pos()))
 		}
@@ -233,7 +234,7 @@ func (f *frame) addVariant() {
 	if !ok || f.ReadOnly != nil {
 		return
 	}
-	header := f.Rewritten(fix.Span{From: decl.Pos(), To: decl.Body.Lbrace}, func(e *fix.Edits) {
+	header := f.Rewritten(edit.Span{From: decl.Pos(), To: decl.Body.Lbrace}, func(e *edit.Edits) {
 		i := 0
 		for _, field := range inputs(decl) {
 			for _, input := range field.Names {
@@ -256,8 +257,8 @@ func (f *frame) addContextParam() {
 // addDispatcher declares, beside the interface of method, a function that prefers the
 // variant of method. The interface stays as it is, so that its mocks still implement it.
 // The result is the function's name in the file of user.
-func (f *frame) addDispatcher(user *fix.Edits, call *ast.CallExpr, method *types.Func) string {
-	iface := fix.NameOf(method.Signature().Recv().Type())
+func (f *frame) addDispatcher(user *edit.Edits, call *ast.CallExpr, method *types.Func) string {
+	iface := edit.NameOf(method.Signature().Recv().Type())
 	file := f.fileOf(method)
 	if iface == nil || file == nil {
 		f.fail(call, "has no context parameter, and its interface cannot be edited")
@@ -277,7 +278,7 @@ func (f *frame) addDispatcher(user *fix.Edits, call *ast.CallExpr, method *types
 // addPromoted gives the variant of method to the implementations that get method from an
 // embedded interface. It fails if an implementation would inherit a variant that bypasses
 // its own method.
-func (f *frame) addPromoted(call *ast.CallExpr, method *types.Func, callees []*fix.Func) {
+func (f *frame) addPromoted(call *ast.CallExpr, method *types.Func, callees []*edit.Func) {
 	lookup := func(t types.Type, name string) (*types.Func, []int) {
 		obj, path, _ := types.LookupFieldOrMethod(t, true, method.Pkg(), name)
 		fn, _ := obj.(*types.Func)
@@ -285,12 +286,12 @@ func (f *frame) addPromoted(call *ast.CallExpr, method *types.Func, callees []*f
 	}
 	getsVariant := func(t types.Type) bool {
 		fn, _ := lookup(t, method.Name())
-		return fn != nil && slices.ContainsFunc(callees, func(c *fix.Func) bool { return c.Node.(*ast.FuncDecl).Name.Pos() == fn.Pos() })
+		return fn != nil && slices.ContainsFunc(callees, func(c *edit.Func) bool { return c.Node.(*ast.FuncDecl).Name.Pos() == fn.Pos() })
 	}
 	for _, t := range f.implementations(call) {
 		impl, path := lookup(t.Type(), method.Name())
 		variant, _ := lookup(t.Type(), method.Name()+suffix)
-		fields := fix.FieldsOf(t.Type())
+		fields := edit.FieldsOf(t.Type())
 		switch {
 		case getsVariant(t.Type()):
 		case slices.ContainsFunc(fields, func(v *types.Var) bool { return v.Embedded() && getsVariant(v.Type()) }):
@@ -318,7 +319,7 @@ func (f *frame) addPromoted(call *ast.CallExpr, method *types.Func, callees []*f
 }
 
 // fileOf returns the file that declares obj, or nil if it cannot be edited.
-func (f *frame) fileOf(obj types.Object) *fix.File {
+func (f *frame) fileOf(obj types.Object) *edit.File {
 	name := f.Fset.Position(obj.Pos()).Filename
 	if pkg := f.module.PackageOf(name); pkg != nil {
 		return pkg.File(name)
@@ -327,7 +328,7 @@ func (f *frame) fileOf(obj types.Object) *fix.File {
 }
 
 // spell returns the parts of a signature as they follow a first parameter in the file of e.
-func spell(e *fix.Edits, sig *types.Signature) (params, paramTypes, args, results string) {
+func spell(e *edit.Edits, sig *types.Signature) (params, paramTypes, args, results string) {
 	for i := range sig.Params().Len() {
 		v := sig.Params().At(i)
 		arg, typ := v.Name(), e.Type(v.Type())
@@ -342,7 +343,7 @@ func spell(e *fix.Edits, sig *types.Signature) (params, paramTypes, args, result
 	return params, paramTypes, args, strings.TrimPrefix(e.Type(types.NewSignatureType(nil, nil, nil, nil, sig.Results(), false)), "func()")
 }
 
-func dispatcher(e *fix.Edits, name string, iface *types.TypeName, method *types.Func) string {
+func dispatcher(e *edit.Edits, name string, iface *types.TypeName, method *types.Func) string {
 	params, paramTypes, args, results := spell(e, method.Signature())
 	variant, ctxType := method.Name()+suffix, e.Import("context")+".Context"
 	preferred, fallback := "impl."+variant+"(ctx"+args+")", "impl."+method.Name()+"("+strings.TrimPrefix(args, ", ")+")"

@@ -6,7 +6,8 @@ import (
 	"go/types"
 	"slices"
 
-	"github.com/deliverylint/deliverylint/internal/fix"
+	"github.com/deliverylint/deliverylint/internal/fix/edit"
+	"github.com/deliverylint/deliverylint/internal/fix/facts"
 	"github.com/deliverylint/deliverylint/internal/front/ssax"
 	"github.com/deliverylint/deliverylint/internal/know/catalog"
 )
@@ -17,7 +18,7 @@ const whileReading = "may run while the rows of an earlier query are open, which
 
 // isCursor reports whether t is a result that is read from the connection on demand.
 func isCursor(t types.Type) bool {
-	name := fix.NameOf(t)
+	name := edit.NameOf(t)
 	if name == nil || !slices.Contains([]string{"Rows", "Row", "BatchResults"}, name.Name()) {
 		return false
 	}
@@ -33,8 +34,8 @@ func (f *frame) hasOpenCursor(n ast.Node) bool {
 
 // sharesConnection reports whether the cursor v may use the transaction's connection at n.
 func (f *frame) sharesConnection(v *types.Var, n ast.Node) bool {
-	values := f.module.Assignments(v)
-	return len(values) == 0 || slices.ContainsFunc(values, func(o fix.Origin) bool {
+	values := facts.Assignments(f.module, v)
+	return len(values) == 0 || slices.ContainsFunc(values, func(o facts.Origin) bool {
 		call, _ := o.Call()
 		switch {
 		case call == nil || receiver(call) == nil:
@@ -42,9 +43,9 @@ func (f *frame) sharesConnection(v *types.Var, n ast.Node) bool {
 		case call.End() > n.Pos(): // it is assigned here or later
 			return false
 		case f.goal&joinStatements != 0:
-			return fix.Encloses(f.extent, call)
+			return edit.Encloses(f.extent, call)
 		}
-		return f.Calls.Class(f.Info.TypeOf(receiver(call))) != catalog.Pool
+		return facts.Of(f.Package).Class(f.Info.TypeOf(receiver(call))) != catalog.Pool
 	})
 }
 
@@ -52,8 +53,8 @@ func (f *frame) sharesConnection(v *types.Var, n ast.Node) bool {
 func (f *frame) isFinished(v *types.Var, at ast.Node) (finished bool) {
 	around := f.Enclosing(at).Around
 	dominates := func(n ast.Node) bool {
-		block := slices.IndexFunc(f.Enclosing(n).Around[1:], func(outer ast.Node) bool { return fix.Statements(outer) != nil })
-		return n.End() <= at.Pos() && fix.Encloses(f.Enclosing(n).Around[block+1], at)
+		block := slices.IndexFunc(f.Enclosing(n).Around[1:], func(outer ast.Node) bool { return edit.Statements(outer) != nil })
+		return n.End() <= at.Pos() && edit.Encloses(f.Enclosing(n).Around[block+1], at)
 	}
 	isV := func(x ast.Expr) bool { return f.Var(x) == v }
 	ast.Inspect(around[len(around)-2], func(n ast.Node) bool {
@@ -70,7 +71,7 @@ func (f *frame) isFinished(v *types.Var, at ast.Node) (finished bool) {
 			}
 		case *ast.CallExpr:
 			method, _ := f.Method(n)
-			isSingle := fix.NameOf(v.Type()).Name() == "Row"
+			isSingle := edit.NameOf(v.Type()).Name() == "Row"
 			isOnCursor := method != nil && isV(receiver(n))
 			closes := isOnCursor && (method.Name() == "Close" || isSingle && method.Name() != "Err")
 			// A function that is given the cursor, such as pgx.CollectRows, reads it.
@@ -96,7 +97,7 @@ func (f *frame) readsRow(call *ast.CallExpr) bool {
 	if v == nil || !f.covers(v) {
 		return false
 	}
-	isSingleRow := isCursor(v.Type()) && fix.NameOf(v.Type()).Name() == "Row"
+	isSingleRow := isCursor(v.Type()) && edit.NameOf(v.Type()).Name() == "Row"
 	return isSingleRow && f.mayFail(call)
 }
 
@@ -112,5 +113,5 @@ func isScan(fn *types.Func) bool {
 
 // breaks reports whether root has a break or goto statement.
 func breaks(root ast.Node) bool {
-	return fix.Contains(root, func(jump *ast.BranchStmt) bool { return jump.Tok == token.BREAK || jump.Tok == token.GOTO })
+	return edit.Contains(root, func(jump *ast.BranchStmt) bool { return jump.Tok == token.BREAK || jump.Tok == token.GOTO })
 }

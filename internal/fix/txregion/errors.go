@@ -8,7 +8,8 @@ import (
 
 	"golang.org/x/tools/go/types/typeutil"
 
-	"github.com/deliverylint/deliverylint/internal/fix"
+	"github.com/deliverylint/deliverylint/internal/fix/edit"
+	"github.com/deliverylint/deliverylint/internal/fix/facts"
 	"github.com/deliverylint/deliverylint/internal/know/catalog"
 )
 
@@ -32,7 +33,7 @@ type failure struct {
 // number of writes into the unit.
 func (f *frame) checkFailure(call *ast.CallExpr, entry state, writes int) {
 	onlyReads := writes == 0 && !f.isCallback(call.Fun)
-	e := failure{frame: f, onlyReads: onlyReads, alone: !entry.pending, transacts: !entry.inTx && f.RunsTransaction(call)}
+	e := failure{frame: f, onlyReads: onlyReads, alone: !entry.pending, transacts: !entry.inTx && facts.RunsTransaction(f.Package, call)}
 	switch {
 	case f.releasing:
 	case !e.ends(call):
@@ -45,10 +46,10 @@ func (f *frame) checkFailure(call *ast.CallExpr, entry state, writes int) {
 // isForgivenLater reports whether a deferred call may turn the error into a success, and the unit
 // would then go on, or have lost a write that the original code keeps.
 func (e failure) isForgivenLater(call *ast.CallExpr, writes int) bool {
-	switch forgiver := e.Enclosing(call).DeferredForgiver(); {
+	switch forgiver := facts.DeferredForgiver(e.Enclosing(call)); {
 	case forgiver == nil:
 		return false
-	case fix.Encloses(e.extent, forgiver):
+	case edit.Encloses(e.extent, forgiver):
 		return true // it runs within the unit
 	}
 	return !e.alone || writes > 1
@@ -61,11 +62,11 @@ func (f *frame) checkCallers(first ast.Node) {
 		return
 	}
 	site := f.Enclosing(first)
-	find := site.ForgivingCaller
+	find := facts.ForgivingCaller
 	if site.Call != nil {
-		find = site.ForgivenAt
+		find = facts.ForgivenAt
 	}
-	if caller := find(); caller != nil {
+	if caller := find(site); caller != nil {
 		at := f.regionFrame(caller.File, caller.Call, "").label(caller.Call)
 		f.obstacles = f.obstacles.with(f.laterWrite, "may fail with an error that the caller of "+at+" takes for a success, which would hide the rollback of the earlier writes")
 	}
@@ -75,7 +76,7 @@ func (f *frame) checkCallers(first ast.Node) {
 func (e failure) ends(call *ast.CallExpr) bool {
 	around := e.Enclosing(call).Around
 	i := 0
-	for !e.isRegion || !fix.Encloses(around[i], e.extent) || !fix.Is[ast.Expr](around[i]) {
+	for !e.isRegion || !edit.Encloses(around[i], e.extent) || !edit.Is[ast.Expr](around[i]) {
 		if !e.forwards(around[i+1], around[i]) {
 			return e.endsIn(around[i].(ast.Expr), around[i+1:])
 		}
@@ -92,12 +93,12 @@ func (e failure) forwards(n, operand ast.Node) bool {
 		return true
 	case *ast.SelectorExpr:
 		_, isMethod := e.Info.TypeOf(n).(*types.Signature)
-		return isMethod || fix.IsError(e.Info.TypeOf(n))
+		return isMethod || edit.IsError(e.Info.TypeOf(n))
 	case *ast.CallExpr:
-		if x, ok := operand.(ast.Expr); ok && fix.IsError(e.Info.TypeOf(x)) && e.Filters(n, types.ExprString(x)) {
+		if x, ok := operand.(ast.Expr); ok && edit.IsError(e.Info.TypeOf(x)) && facts.Filters(e.File, n, types.ExprString(x)) {
 			return false
 		}
-		return errorPath(fix.LastType(e.Info.TypeOf(n))) != noError || isCursor(e.Info.TypeOf(n))
+		return errorPath(edit.LastType(e.Info.TypeOf(n))) != noError || isCursor(e.Info.TypeOf(n))
 	}
 	return false
 }
@@ -105,7 +106,7 @@ func (e failure) forwards(n, operand ast.Node) bool {
 // endsIn reports whether the statement around[0] makes the error of x end the region.
 func (e failure) endsIn(x ast.Expr, around []ast.Node) bool {
 	t := e.Info.TypeOf(x)
-	path := errorPath(fix.LastType(t))
+	path := errorPath(edit.LastType(t))
 	switch s := around[0].(type) {
 	case *ast.ReturnStmt:
 		return path != noError || isCursor(t)
@@ -115,7 +116,7 @@ func (e failure) endsIn(x ast.Expr, around []ast.Node) bool {
 		}
 		target := types.ExprString(s.Lhs[len(s.Lhs)-1])
 		switch {
-		case isCursor(fix.FirstType(t)) && (path == noError || target == "_"):
+		case isCursor(edit.FirstType(t)) && (path == noError || target == "_"):
 			return true // reading the cursor reports the error
 		case path == noError || target == "_":
 			return false
@@ -141,9 +142,9 @@ func errorPath(t types.Type) errorAccess {
 	switch {
 	case t == nil:
 		return noError
-	case fix.IsError(t):
+	case edit.IsError(t):
 		return errorValue
-	case slices.ContainsFunc(fix.FieldsOf(t), func(v *types.Var) bool { return v.Name() == "Error" && fix.IsError(v.Type()) }):
+	case slices.ContainsFunc(edit.FieldsOf(t), func(v *types.Var) bool { return v.Name() == "Error" && edit.IsError(v.Type()) }):
 		return errorField
 	}
 	return noError
@@ -175,7 +176,7 @@ func (e failure) isHandledAfter(around []ast.Node) bool {
 			}
 		default:
 			if _, isClause := inner.(*ast.CaseClause); !isClause {
-				list := fix.Statements(outer)
+				list := edit.Statements(outer)
 				result = e.list(list[slices.Index(list, inner.(ast.Stmt))+1:])
 			}
 		}
@@ -202,7 +203,7 @@ func (e failure) statement(s ast.Stmt) outcome {
 	switch s := s.(type) {
 	case *ast.ReturnStmt:
 		isBare := len(s.Results) == 0 && e.isNamedResult(s)
-		if isBare || len(s.Results) > 0 && e.isPassedOn(fix.Final(s.Results)) && !e.Forgives(s, e.name) {
+		if isBare || len(s.Results) > 0 && e.isPassedOn(edit.Final(s.Results)) && !facts.Forgives(e.File, s, e.name) {
 			return stops
 		}
 		return continues
@@ -221,7 +222,7 @@ func (e failure) statement(s ast.Stmt) outcome {
 			return continues
 		}
 	}
-	if e.EffectsOf(s).Any(unitEffects) || e.mayReturnNil(s) || e.Forgives(s, e.name) || fix.Contains(s, fix.Is[*ast.BranchStmt]) {
+	if facts.EffectsOf(e.Package, s).Any(unitEffects) || e.mayReturnNil(s) || facts.Forgives(e.File, s, e.name) || edit.Contains(s, edit.Is[*ast.BranchStmt]) {
 		return continues
 	}
 	return undecided
@@ -275,7 +276,7 @@ func (e failure) branch(cond ast.Expr, block ast.Node, body []ast.Stmt) outcome 
 		return undecided // it logs or wraps the error
 	case !e.includes(cond) && e.fails(block, body):
 		return undecided // it maps some errors
-	case fix.EndsInError(e.Enclosing(block).Results()) && e.keepsFailing(block):
+	case edit.EndsInError(e.Enclosing(block).Results()) && e.keepsFailing(block):
 		return undecided // it maps some errors after further tests, such as those of errors.As
 	}
 	return continues
@@ -283,13 +284,13 @@ func (e failure) branch(cond ast.Expr, block ast.Node, body []ast.Stmt) outcome 
 
 // keepsFailing reports whether block neither uses the unit nor discards the error.
 func (e failure) keepsFailing(block ast.Node) bool {
-	if e.Forgives(block, e.name) {
+	if facts.Forgives(e.File, block, e.name) {
 		return false
 	}
-	if e.handlerAt(block) != nil && fix.Contains(block, fix.Is[*ast.ReturnStmt]) {
+	if e.handlerAt(block) != nil && edit.Contains(block, edit.Is[*ast.ReturnStmt]) {
 		return false
 	}
-	return !e.EffectsOf(block).Any(unitEffects) && !e.swallows(block) && !fix.Contains(block, fix.Is[*ast.BranchStmt])
+	return !facts.EffectsOf(e.Package, block).Any(unitEffects) && !e.swallows(block) && !edit.Contains(block, edit.Is[*ast.BranchStmt])
 }
 
 // includes reports whether cond holds for every failure.
@@ -345,17 +346,17 @@ func (e failure) isNoFailure(x, value ast.Expr) bool {
 	case e.module.Declares(v): // the repository's own error for a missing row
 		return e.onlyReads && v.Kind() == types.PackageVar
 	default:
-		return fix.MeansNoRows(v)
+		return facts.MeansNoRows(v)
 	}
 }
 
 // fails reports whether the statements of block end the region without using the unit.
 func (e failure) fails(block ast.Node, list []ast.Stmt) bool {
-	h, exit := e.handlerAt(block), fix.Final(list)
+	h, exit := e.handlerAt(block), edit.Final(list)
 	switch {
-	case exit == nil, e.Forgives(block, e.name):
+	case exit == nil, facts.Forgives(e.File, block, e.name):
 		return false
-	case h == nil && (!fix.Is[*ast.ReturnStmt](exit) || !fix.EndsInError(e.Enclosing(block).Results())):
+	case h == nil && (!edit.Is[*ast.ReturnStmt](exit) || !edit.EndsInError(e.Enclosing(block).Results())):
 		return false
 	case h != nil && !h.moves(exit) && !slices.Contains(h.reported, exit):
 		return false
@@ -368,7 +369,7 @@ func (e failure) fails(block ast.Node, list []ast.Stmt) bool {
 		if check, ok := s.(*ast.IfStmt); ok && check.Init == nil && check.Else == nil && e.excludes(check.Cond) {
 			return false
 		}
-		usesUnit := e.EffectsOf(s).Any(fix.ReadsStore|fix.WritesStore|fix.Publishes) && !e.isRelease(s)
+		usesUnit := facts.EffectsOf(e.Package, s).Any(facts.ReadsStore|facts.WritesStore|facts.Publishes) && !e.isRelease(s)
 		return usesUnit || e.commits(s) || h == nil && e.swallows(s)
 	})
 }
@@ -386,8 +387,8 @@ func (e failure) swallows(root ast.Node) bool {
 	if e.closure == nil {
 		return e.mayReturnNil(root)
 	}
-	for ret := range fix.Own[*ast.ReturnStmt](root) {
-		if !e.ReturnsFailure(ret, e.name) {
+	for ret := range edit.Own[*ast.ReturnStmt](root) {
+		if !facts.ReturnsFailure(e.File, ret, e.name) {
 			return true
 		}
 	}
@@ -395,25 +396,25 @@ func (e failure) swallows(root ast.Node) bool {
 }
 
 func (e failure) mentions(root ast.Node) bool {
-	return fix.Contains(root, func(x ast.Expr) bool { return fix.Plain(x) && types.ExprString(x) == e.name })
+	return edit.Contains(root, func(x ast.Expr) bool { return edit.Plain(x) && types.ExprString(x) == e.name })
 }
 
 // isPassedOn reports whether the result x is made from the error, or is the value that holds it.
 func (e failure) isPassedOn(x ast.Expr) bool {
-	return types.ExprString(x)+".Error" == e.name || fix.IsError(e.Info.TypeOf(x)) && e.mentions(x) && !e.EffectsOf(x).Any(unitEffects)
+	return types.ExprString(x)+".Error" == e.name || edit.IsError(e.Info.TypeOf(x)) && e.mentions(x) && !facts.EffectsOf(e.Package, x).Any(unitEffects)
 }
 
 // isNamedResult reports whether the error is the last result of the function of ret.
 func (e failure) isNamedResult(ret *ast.ReturnStmt) bool {
 	results := e.Enclosing(ret).Results()
-	return fix.EndsInError(results) && results.At(results.Len()-1).Name() == e.name
+	return edit.EndsInError(results) && results.At(results.Len()-1).Name() == e.name
 }
 
 // mayReturnNil reports whether root has a return statement with nil as its error.
 func (f *frame) mayReturnNil(root ast.Node) (found bool) {
-	for ret := range fix.Own[*ast.ReturnStmt](root) {
-		if len(ret.Results) > 0 && fix.EndsInError(f.Enclosing(ret).Results()) {
-			result := fix.Final(ret.Results)
+	for ret := range edit.Own[*ast.ReturnStmt](root) {
+		if len(ret.Results) > 0 && edit.EndsInError(f.Enclosing(ret).Results()) {
+			result := edit.Final(ret.Results)
 			found = found || f.Info.Types[result].IsNil() || f.mayYieldNil(result)
 		}
 	}
@@ -431,21 +432,21 @@ func (f *frame) mayYieldNil(x ast.Expr) bool {
 		return false
 	}
 	callee := f.module.FuncAt(f.Fset.Position(fn.Pos()))
-	return callee != nil && fix.Contains(callee.Node, func(ret *ast.ReturnStmt) bool {
+	return callee != nil && edit.Contains(callee.Node, func(ret *ast.ReturnStmt) bool {
 		return len(ret.Results) == 1 && callee.Info.Types[ret.Results[0]].IsNil()
 	})
 }
 
 // commits reports whether root commits a transaction, also in a function that it hands one to.
 func (f *frame) commits(root ast.Node) bool {
-	return fix.Contains(root, func(call *ast.CallExpr) bool {
-		return f.Describe(call).Kind == catalog.Commit || slices.ContainsFunc(f.Callees(call), callsCommit)
+	return edit.Contains(root, func(call *ast.CallExpr) bool {
+		return facts.Describe(f.Package, call).Kind == catalog.Commit || slices.ContainsFunc(facts.Callees(f.Package, call), callsCommit)
 	})
 }
 
-func callsCommit(fn *fix.Func) bool {
-	return fn.EffectsOf(fn.Node)&unitEffects == fix.Transacts &&
-		fix.Contains(fn.Node, func(call *ast.CallExpr) bool { return fn.Describe(call).Kind == catalog.Commit })
+func callsCommit(fn *edit.Func) bool {
+	return facts.EffectsOf(fn.Package, fn.Node)&unitEffects == facts.Transacts &&
+		edit.Contains(fn.Node, func(call *ast.CallExpr) bool { return facts.Describe(fn.Package, call).Kind == catalog.Commit })
 }
 
 // checkAbandoned notes that the function's own transaction may be rolled back at exit although
@@ -457,9 +458,9 @@ func (f *frame) checkAbandoned(exit ast.Stmt) {
 	ret, returns := exit.(*ast.ReturnStmt)
 	switch h := f.handlerAt(exit); {
 	case h != nil && slices.Contains(h.reported, exit):
-	case returns && f.ReturnsFailure(ret):
+	case returns && facts.ReturnsFailure(f.File, ret):
 	case returns && slices.ContainsFunc(ret.Results, func(x ast.Expr) bool { return f.isHandle(f.Info.TypeOf(x)) }):
-	case returns && len(ret.Results) > 0 && f.commits(fix.Final(ret.Results)): // a helper ends it
+	case returns && len(ret.Results) > 0 && f.commits(edit.Final(ret.Results)): // a helper ends it
 	default:
 		f.tolerate(exit, "leaves its transaction without a commit or an error, which would roll back all statements", false)
 	}

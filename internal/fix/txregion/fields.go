@@ -9,13 +9,14 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/deliverylint/deliverylint/internal/fix"
+	"github.com/deliverylint/deliverylint/internal/fix/edit"
+	"github.com/deliverylint/deliverylint/internal/fix/facts"
 )
 
 // threadField passes the context to a callback in a struct field, such as
 // params.AfterCreate(user). It adds a parameter to the field's type and to each function
 // literal in it, so it needs to see every use of the field.
-func (f *frame) threadField(call *ast.CallExpr, needy []*fix.Func) {
+func (f *frame) threadField(call *ast.CallExpr, needy []*edit.Func) {
 	field := objectOf(f.Package, call.Fun)
 	if field == nil || !field.IsField() || !f.module.Declares(field) {
 		f.fail(call, "is a function value without a context parameter")
@@ -27,7 +28,7 @@ func (f *frame) threadField(call *ast.CallExpr, needy []*fix.Func) {
 	case declared == nil:
 		f.fail(call, "is a callback without a context parameter, whose type other code may share")
 		return
-	case literals == nil || !f.module.Complete || f.module.Uses(field) != len(literals)+1+f.nilTests(field):
+	case literals == nil || !f.module.Complete || facts.Uses(f.module, field) != len(literals)+1+f.nilTests(field):
 		f.fail(call, "is a callback without a context parameter, and its field is not only given function literals and called here")
 		return
 	case f.testsMention(field.Name()):
@@ -37,7 +38,7 @@ func (f *frame) threadField(call *ast.CallExpr, needy []*fix.Func) {
 	addFirstParam(f.change.In(file), declared.Params, "ctx")
 	for _, lit := range literals {
 		name := "_"
-		if slices.ContainsFunc(needy, func(fn *fix.Func) bool { return fn.Node == lit.Node }) {
+		if slices.ContainsFunc(needy, func(fn *edit.Func) bool { return fn.Node == lit.Node }) {
 			name = f.calleeFrame(lit).ctx
 		}
 		params := lit.Node.(*ast.FuncLit).Type.Params
@@ -51,7 +52,7 @@ func (f *frame) threadField(call *ast.CallExpr, needy []*fix.Func) {
 }
 
 // addFirstParam adds a context to a parameter list. It has a name unless the others have none.
-func addFirstParam(e *fix.Edits, params *ast.FieldList, name string) {
+func addFirstParam(e *edit.Edits, params *ast.FieldList, name string) {
 	typ := e.Import("context") + ".Context"
 	switch {
 	case len(params.List) == 0:
@@ -64,12 +65,12 @@ func addFirstParam(e *fix.Edits, params *ast.FieldList, name string) {
 }
 
 // fieldType returns the function type that is spelled out for field alone, or nil.
-func (f *frame) fieldType(field *types.Var) (*fix.File, *ast.FuncType) {
+func (f *frame) fieldType(field *types.Var) (*edit.File, *ast.FuncType) {
 	file := f.fileOf(field)
 	if file == nil {
 		return nil, nil
 	}
-	for decl := range fix.All[*ast.Field](file.Syntax) {
+	for decl := range edit.All[*ast.Field](file.Syntax) {
 		if len(decl.Names) == 1 && decl.Names[0].Pos() == field.Pos() {
 			typ, _ := decl.Type.(*ast.FuncType)
 			return file, typ
@@ -79,8 +80,8 @@ func (f *frame) fieldType(field *types.Var) (*fix.File, *ast.FuncType) {
 }
 
 // literalsIn returns the values of a field, or nil unless all are literals that can be edited.
-func (f *frame) literalsIn(field *types.Var) (list []*fix.Func) {
-	for _, value := range f.module.Assignments(field) {
+func (f *frame) literalsIn(field *types.Var) (list []*edit.Func) {
+	for _, value := range facts.Assignments(f.module, field) {
 		lit, ok := value.Expr.(*ast.FuncLit)
 		if !ok {
 			return nil
@@ -96,7 +97,7 @@ func (f *frame) literalsIn(field *types.Var) (list []*fix.Func) {
 
 // nilTests counts the comparisons of field in the frame's file. A function can be compared only with nil.
 func (f *frame) nilTests(field *types.Var) (count int) {
-	for test := range fix.All[*ast.BinaryExpr](f.Syntax) {
+	for test := range edit.All[*ast.BinaryExpr](f.Syntax) {
 		if objectOf(f.Package, test.X) == field {
 			count++
 		}

@@ -7,7 +7,8 @@ import (
 	"go/version"
 	"slices"
 
-	"github.com/deliverylint/deliverylint/internal/fix"
+	"github.com/deliverylint/deliverylint/internal/fix/edit"
+	"github.com/deliverylint/deliverylint/internal/fix/facts"
 )
 
 // goFunc is the function of the generated outbox that runs a goroutine at once in a transaction.
@@ -16,9 +17,9 @@ const goFunc = "Go"
 const startsGoroutine = "starts a goroutine, which cannot share the transaction"
 
 func (f *frame) goStmt(s *ast.GoStmt) {
-	switch effects := f.EffectsOf(s); {
+	switch effects := facts.EffectsOf(f.Package, s); {
 	case f.failing && !f.mentionsContext(s): // it only reports a failure
-	case effects.Any(fix.Publishes) && f.canReschedule():
+	case effects.Any(facts.Publishes) && f.canReschedule():
 		f.inline(s)
 	case f.pending || effects.Any(unitEffects):
 		f.fail(s, startsGoroutine)
@@ -56,7 +57,7 @@ func (f *frame) synchronously(at, body ast.Node, walk func()) {
 	f.spawner = f.Types
 	walk()
 	f.spawner = outer
-	if f.writes > writes || f.goal&joinStatements == 0 && f.EffectsOf(body).Any(storeEffects) {
+	if f.writes > writes || f.goal&joinStatements == 0 && facts.EffectsOf(f.Package, body).Any(storeEffects) {
 		f.fail(at, "starts a goroutine that does more than publish")
 	}
 	f.assume("the caller can wait while the goroutine at " + f.place(at) + " builds its messages")
@@ -114,12 +115,12 @@ func (f *frame) checkOperands(s *ast.GoStmt) {
 func (f *frame) isStable(root ast.Node) bool {
 	around := f.Enclosing(root).Around
 	for _, v := range f.VarsIn(root) {
-		if v.IsField() || fix.Declares(root, v) {
+		if v.IsField() || edit.Declares(root, v) {
 			continue
 		}
 		from := root.Pos()
 		for _, outer := range around {
-			body := fix.LoopBody(outer)
+			body := edit.LoopBody(outer)
 			switch {
 			case body == nil || v.Pos() > body.Pos():
 			case v.Pos() < outer.Pos():
@@ -162,7 +163,7 @@ func (f *frame) workAfterPublish(list []ast.Stmt) ast.Stmt {
 	end := 0
 	for i, s := range list {
 		switch {
-		case f.EffectsOf(s).Any(fix.Publishes):
+		case facts.EffectsOf(f.Package, s).Any(facts.Publishes):
 			end = i + 1
 		case i == end && (f.Tells(s) || testsError(s)): // it only reports how the publish went
 			end = i + 1

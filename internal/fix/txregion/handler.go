@@ -7,7 +7,8 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/deliverylint/deliverylint/internal/fix"
+	"github.com/deliverylint/deliverylint/internal/fix/edit"
+	"github.com/deliverylint/deliverylint/internal/fix/facts"
 )
 
 // A handler is the branch for a failed write, in code that does not simply return the error. It
@@ -36,9 +37,9 @@ type handler struct {
 // findHandler returns the handler of the region. It returns nil if the function can return the
 // error of Do, or if no handler fits.
 func (c *closure) findHandler() *handler {
-	canReturn := fix.EndsInError(c.site.Results()) && !slices.ContainsFunc(c.exits, isJump)
+	canReturn := edit.EndsInError(c.site.Results()) && !slices.ContainsFunc(c.exits, isJump)
 	for _, check := range c.writeChecks() {
-		if ret := fix.FinalReturn(check.Body.List); canReturn && (ret == nil || c.ReturnsFailure(ret)) {
+		if ret := edit.FinalReturn(check.Body.List); canReturn && (ret == nil || facts.ReturnsFailure(c.File, ret)) {
 			return nil
 		}
 		if h := c.handlerOf(check); h != nil {
@@ -60,10 +61,10 @@ func (c *closure) writeChecks() []*ast.IfStmt {
 		if tested == nil {
 			tested = c.stmts[i-1]
 		}
-		switch effects := c.EffectsOf(tested); {
-		case effects.Any(fix.WritesStore):
+		switch effects := facts.EffectsOf(c.Package, tested); {
+		case effects.Any(facts.WritesStore):
 			writes = append(writes, check)
-		case effects.Any(fix.Transacts):
+		case effects.Any(facts.Transacts):
 			others = append(others, check)
 		}
 	}
@@ -78,7 +79,7 @@ func (c *closure) plainCheck(s ast.Stmt) *ast.IfStmt {
 	}
 	err, ok := testedError(c.File, check.Cond).(*ast.Ident)
 	staysInRegion := func(jump *ast.BranchStmt) bool { return !c.leaves(jump) }
-	if !ok || !isVisible(c.File, check.Body, c.extent.Pos(), err.Name) || fix.Contains(check.Body, staysInRegion) {
+	if !ok || !isVisible(c.File, check.Body, c.extent.Pos(), err.Name) || edit.Contains(check.Body, staysInRegion) {
 		return nil
 	}
 	return check
@@ -87,9 +88,9 @@ func (c *closure) plainCheck(s ast.Stmt) *ast.IfStmt {
 // handlerOf returns the handler that uses the branch of check, or nil if some exit does not fit it.
 func (c *closure) handlerOf(check *ast.IfStmt) *handler {
 	h, body := &handler{check: check}, check.Body.List
-	switch last := fix.Final(body); {
-	case c.leaves(last), c.endsProcess(fix.CallOf(last)), c.panics(fix.CallOf(last)):
-		for other := range fix.Own[*ast.IfStmt](c.block()) {
+	switch last := edit.Final(body); {
+	case c.leaves(last), c.endsProcess(edit.CallOf(last)), c.panics(edit.CallOf(last)):
+		for other := range edit.Own[*ast.IfStmt](c.block()) {
 			if c.plainCheck(other) != nil && c.Unindented(other.Body.List...) == c.Unindented(body...) && !h.moves(other) {
 				h.moved = append(h.moved, other)
 			}
@@ -102,7 +103,7 @@ func (c *closure) handlerOf(check *ast.IfStmt) *handler {
 		case h.moves(s):
 		case !isVisible(c.File, s, c.extent.Pos(), "") || hasCall(s):
 			return nil // it cannot be repeated below Do
-		case c.KnownError(s, c.extent) != nil && (h.reported == nil || c.Source(s) == c.Source(h.reported[0])):
+		case facts.KnownError(c.File, s, c.extent) != nil && (h.reported == nil || c.Source(s) == c.Source(h.reported[0])):
 			h.reported = append(h.reported, s)
 		case c.skipsRest(s):
 			h.skips = append(h.skips, s)
@@ -118,10 +119,10 @@ func (c *closure) handlerOf(check *ast.IfStmt) *handler {
 
 // moves reports whether n is in a branch that moves below Do. h may be nil.
 func (h *handler) moves(n ast.Node) bool {
-	return h != nil && slices.ContainsFunc(h.moved, func(check *ast.IfStmt) bool { return fix.Encloses(check.Body, n) })
+	return h != nil && slices.ContainsFunc(h.moved, func(check *ast.IfStmt) bool { return edit.Encloses(check.Body, n) })
 }
 
-func isJump(s ast.Stmt) bool { return fix.Is[*ast.BranchStmt](s) }
+func isJump(s ast.Stmt) bool { return edit.Is[*ast.BranchStmt](s) }
 
 // skipsRest reports whether the exit s leads to the same place as the end of the region.
 func (c *closure) skipsRest(s ast.Stmt) bool {
@@ -137,42 +138,42 @@ func (c *closure) skipsRest(s ast.Stmt) bool {
 // alwaysTellsCaller reports whether each path through an error branch, which is block with the
 // statements list, reports the failure.
 func (c *closure) alwaysTellsCaller(block ast.Node, list []ast.Stmt) bool {
-	for ret := range fix.Own[*ast.ReturnStmt](block) {
+	for ret := range edit.Own[*ast.ReturnStmt](block) {
 		if path, _ := c.Enclosing(ret).Block(); !c.tellsCaller(path) {
 			return false
 		}
 	}
-	return c.tellsCaller(list) && !c.site.AnswersSuccess(block)
+	return c.tellsCaller(list) && !facts.AnswersSuccess(c.site.File, block)
 }
 
 // tellsCaller reports whether an error branch returns an error or answers a request.
 func (c *closure) tellsCaller(list []ast.Stmt) bool {
-	if ret := fix.FinalReturn(list); ret != nil && c.ReturnsFailure(ret) {
+	if ret := edit.FinalReturn(list); ret != nil && facts.ReturnsFailure(c.File, ret) {
 		return true
 	}
 	block := &ast.BlockStmt{List: list}
-	return fix.Contains(block, func(call *ast.CallExpr) bool { return c.Describe(call).Responds }) ||
+	return edit.Contains(block, func(call *ast.CallExpr) bool { return facts.Describe(c.Package, call).Responds }) ||
 		c.UsesVar(block, func(v *types.Var) bool { return v.Type().String() == "net/http.ResponseWriter" })
 }
 
 // followsFailedChange reports whether list leaves the region because a write or publish has
 // returned an error, although perhaps only a particular one.
 func (c *closure) followsFailedChange(list []ast.Stmt) bool {
-	exit := fix.Final(list)
+	exit := edit.Final(list)
 	if !slices.Contains(c.exits, exit) {
 		return false
 	}
-	err, failed := c.KnownError(exit, c.extent), false
-	for s := range fix.Own[*ast.AssignStmt](c.block()) {
-		if err != nil && s.End() <= list[0].Pos() && types.ExprString(fix.Final(s.Lhs)) == fix.Root(err).Name {
-			failed = c.EffectsOf(s).Any(fix.WritesStore | fix.Publishes)
+	err, failed := facts.KnownError(c.File, exit, c.extent), false
+	for s := range edit.Own[*ast.AssignStmt](c.block()) {
+		if err != nil && s.End() <= list[0].Pos() && types.ExprString(edit.Final(s.Lhs)) == edit.Root(err).Name {
+			failed = facts.EffectsOf(c.Package, s).Any(facts.WritesStore | facts.Publishes)
 		}
 	}
 	return failed
 }
 
 // handleError makes the handler follow Do, and the exits return from the callback.
-func (c *closure) handleError(e *fix.Edits) frameText {
+func (c *closure) handleError(e *edit.Edits) frameText {
 	h := c.handler
 	for _, check := range h.moved {
 		e.Between(check.Body.Lbrace+1, check.Body.Rbrace, c.Indented(check, "\n\treturn "+c.Source(testedError(c.File, check.Cond))+"\n"))
@@ -186,12 +187,12 @@ func (c *closure) handleError(e *fix.Edits) frameText {
 	if len(h.reported) > 0 {
 		flag := unusedName(c.site, "reported")
 		for _, s := range h.reported {
-			e.Replace(s, c.Indented(s, flag+" = true\nreturn "+c.Source(c.KnownError(s, c.extent))))
+			e.Replace(s, c.Indented(s, flag+" = true\nreturn "+c.Source(facts.KnownError(c.File, s, c.extent))))
 		}
 		text.above = []string{"var " + flag + " bool"}
-		text.after = "; " + flag + " " + fix.Braced(c.Source(h.reported[0])) + " else if " + test
+		text.after = "; " + flag + " " + edit.Braced(c.Source(h.reported[0])) + " else if " + test
 	}
-	if !slices.Contains(c.exits, fix.Final(c.stmts)) {
+	if !slices.Contains(c.exits, edit.Final(c.stmts)) {
 		text.last = []string{"return nil"}
 	}
 	return text

@@ -8,7 +8,8 @@ import (
 
 	"golang.org/x/tools/go/types/typeutil"
 
-	"github.com/deliverylint/deliverylint/internal/fix"
+	"github.com/deliverylint/deliverylint/internal/fix/edit"
+	"github.com/deliverylint/deliverylint/internal/fix/facts"
 	"github.com/deliverylint/deliverylint/internal/know/catalog"
 )
 
@@ -33,7 +34,7 @@ const (
 
 // CheckHelper returns an error unless a region, as it stands, would run in the transaction of a
 // helper whose callback it became. The helper is a method of the field holder, unless that is nil.
-func CheckHelper(r Region, helper *fix.Func, holder *types.Var) (assumptions []string, err error) {
+func CheckHelper(r Region, helper *edit.Func, holder *types.Var) (assumptions []string, err error) {
 	slot := slotOf(helper)
 	if slot == nil {
 		return nil, errors.New("the helper does not run its callback once, with a transaction in the context")
@@ -41,7 +42,7 @@ func CheckHelper(r Region, helper *fix.Func, holder *types.Var) (assumptions []s
 	change := r.Write.Change()
 	w := newWalker(change, r.Write.File, joinStatements, nil)
 	empty := types.NewPackage("", "") // without dbtx, no pool can join
-	w.dbtx, w.slot = &fix.Runtime{Types: empty, Whole: empty}, slot
+	w.dbtx, w.slot = &edit.Runtime{Types: empty, Whole: empty}, slot
 	w.walkJoined(r)
 	w.holder = holder
 	w.calleeFrame(helper).notePoolFields(helper.Node) // or the statements could move to another database
@@ -54,14 +55,14 @@ func CheckHelper(r Region, helper *fix.Func, holder *types.Var) (assumptions []s
 // findsHelpersTx reports whether the handle x is a lookup of the helper's transaction, or a
 // variable that holds nothing else.
 func (f *frame) findsHelpersTx(x ast.Expr) bool {
-	if v := f.Var(x); v != nil && v.Kind() == types.LocalVar && f.covers(v) && len(f.module.Assignments(v)) == 1 {
-		x = f.module.Assignments(v)[0].Expr
+	if v := f.Var(x); v != nil && v.Kind() == types.LocalVar && f.covers(v) && len(facts.Assignments(f.module, v)) == 1 {
+		x = facts.Assignments(f.module, v)[0].Expr
 	}
 	call, ok := x.(*ast.CallExpr)
-	if !ok || f.contextArg(call) == nil || f.Calls.Class(f.Info.TypeOf(call)) == "" {
+	if !ok || f.contextArg(call) == nil || facts.Of(f.Package).Class(f.Info.TypeOf(call)) == "" {
 		return false
 	}
-	lookup := f.StaticCallee(call)
+	lookup := facts.StaticCallee(f.Package, call)
 	if lookup == nil || !f.slot.isFoundBy(lookup) {
 		return false
 	}
@@ -71,9 +72,9 @@ func (f *frame) findsHelpersTx(x ast.Expr) bool {
 }
 
 // slotOf returns the slot of a helper that runs its callback once, and always with a transaction, or nil.
-func slotOf(helper *fix.Func) *slot {
+func slotOf(helper *edit.Func) *slot {
 	stores := callsNear(helper, helper.Node, withValue)
-	mayRetry := fix.Contains(helper.Node, fix.Is[*ast.ForStmt]) || fix.Contains(helper.Node, fix.Is[*ast.RangeStmt])
+	mayRetry := edit.Contains(helper.Node, edit.Is[*ast.ForStmt]) || edit.Contains(helper.Node, edit.Is[*ast.RangeStmt])
 	sig, body := signatureAndBody(helper.Node)
 	names := sig.Params.List[len(sig.Params.List)-1].Names
 	if len(stores) != 1 || len(stores[0].Args) != 3 || mayRetry || len(names) != 1 {
@@ -96,15 +97,15 @@ func slotOf(helper *fix.Func) *slot {
 }
 
 // fillsSlot reports whether a helper has stored its transaction in the context that call passes on.
-func fillsSlot(helper *fix.Func, call *ast.CallExpr) bool {
+func fillsSlot(helper *edit.Func, call *ast.CallExpr) bool {
 	ctx := call.Args[0]
 	if v := helper.Var(ctx); v != nil {
-		values := helper.Module.Assignments(v)
+		values := facts.Assignments(helper.Module, v)
 		if len(values) != 1 || values[0].Expr == nil {
 			return false
 		}
 		ctx = values[0].Expr
-		if list, i := helper.Enclosing(ctx).Block(); list == nil || !fix.Encloses(fix.SpanOf(list[i:]), call) {
+		if list, i := helper.Enclosing(ctx).Block(); list == nil || !edit.Encloses(edit.SpanOf(list[i:]), call) {
 			return false
 		}
 	}
@@ -112,14 +113,14 @@ func fillsSlot(helper *fix.Func, call *ast.CallExpr) bool {
 }
 
 // isTestedFor reports whether a helper makes call only if s already holds a caller's transaction.
-func (s *slot) isTestedFor(helper *fix.Func, call *ast.CallExpr) bool {
-	return fix.Contains(helper.Node, func(test *ast.IfStmt) bool {
-		return fix.Encloses(test.Body, call) && s.decides(helper, test.Cond)
+func (s *slot) isTestedFor(helper *edit.Func, call *ast.CallExpr) bool {
+	return edit.Contains(helper.Node, func(test *ast.IfStmt) bool {
+		return edit.Encloses(test.Body, call) && s.decides(helper, test.Cond)
 	})
 }
 
 // decides reports whether the value of x, which is in fn, depends only on what s holds.
-func (s *slot) decides(fn *fix.Func, x ast.Expr) bool {
+func (s *slot) decides(fn *edit.Func, x ast.Expr) bool {
 	switch x := ast.Unparen(x).(type) {
 	case *ast.BinaryExpr:
 		return s.decides(fn, x.X) && s.decides(fn, x.Y)
@@ -127,7 +128,7 @@ func (s *slot) decides(fn *fix.Func, x ast.Expr) bool {
 		return s.decides(fn, x.X)
 	case *ast.Ident:
 		if v := fn.Var(x); v != nil && v.Kind() == types.LocalVar {
-			values := fn.Module.Assignments(v)
+			values := facts.Assignments(fn.Module, v)
 			return len(values) == 1 && values[0].Expr != nil && len(s.readsIn(fn, values[0].Expr)) > 0
 		}
 		return fn.Info.Types[x].IsNil()
@@ -136,16 +137,16 @@ func (s *slot) decides(fn *fix.Func, x ast.Expr) bool {
 }
 
 // isFoundBy reports whether a lookup reads s, expects the type that s holds, and tests nothing else.
-func (s *slot) isFoundBy(lookup *fix.Func) bool {
+func (s *slot) isFoundBy(lookup *edit.Func) bool {
 	reads := s.readsIn(lookup, lookup.Node)
 	for _, read := range reads {
-		for _, fn := range []*fix.Func{lookup, read.in} {
+		for _, fn := range []*edit.Func{lookup, read.in} {
 			testsMore := func(test *ast.IfStmt) bool { return !s.decides(fn, test.Cond) }
 			misses := func(x *ast.TypeAssertExpr) bool {
 				return x.Type == nil || !types.AssignableTo(s.value, fn.Info.TypeOf(x.Type))
 			}
-			if fix.Contains(fn.Node, testsMore) || fix.Contains(fn.Node, fix.Is[*ast.SwitchStmt]) ||
-				fix.Contains(fn.Node, misses) {
+			if edit.Contains(fn.Node, testsMore) || edit.Contains(fn.Node, edit.Is[*ast.SwitchStmt]) ||
+				edit.Contains(fn.Node, misses) {
 				return false
 			}
 		}
@@ -153,14 +154,14 @@ func (s *slot) isFoundBy(lookup *fix.Func) bool {
 	return len(reads) > 0
 }
 
-func (s *slot) readsIn(fn *fix.Func, root ast.Node) []nearCall {
+func (s *slot) readsIn(fn *edit.Func, root ast.Node) []nearCall {
 	return slices.DeleteFunc(callsNear(fn, root, contextValue), func(c nearCall) bool { return c.key(0) != s.key })
 }
 
 // A nearCall is a call together with the function that makes it.
 type nearCall struct {
 	*ast.CallExpr
-	in *fix.Func
+	in *edit.Func
 }
 
 func (c nearCall) key(arg int) contextKey {
@@ -169,17 +170,17 @@ func (c nearCall) key(arg int) contextKey {
 
 // callsNear returns the calls of the named function in root, which is a part of fn, and in the
 // functions that root calls directly.
-func callsNear(fn *fix.Func, root ast.Node, name string) (calls []nearCall) {
-	search := func(fn *fix.Func, root ast.Node) {
-		for call := range fix.All[*ast.CallExpr](root) {
+func callsNear(fn *edit.Func, root ast.Node, name string) (calls []nearCall) {
+	search := func(fn *edit.Func, root ast.Node) {
+		for call := range edit.All[*ast.CallExpr](root) {
 			if callee, ok := typeutil.Callee(fn.Info, call).(*types.Func); ok && callee.FullName() == name {
 				calls = append(calls, nearCall{call, fn})
 			}
 		}
 	}
 	search(fn, root)
-	for call := range fix.All[*ast.CallExpr](root) {
-		if callee := fn.StaticCallee(call); callee != nil {
+	for call := range edit.All[*ast.CallExpr](root) {
+		if callee := facts.StaticCallee(fn.Package, call); callee != nil {
 			search(callee, callee.Node)
 		}
 	}
@@ -189,11 +190,11 @@ func callsNear(fn *fix.Func, root ast.Node, name string) (calls []nearCall) {
 // noteFallback notes the pool on which the lookup x falls back, and reports whether there is one.
 func (f *frame) noteFallback(x ast.Expr) (found bool) {
 	call, ok := x.(*ast.CallExpr)
-	if !ok || f.StaticCallee(call) == nil {
+	if !ok || facts.StaticCallee(f.Package, call) == nil {
 		return false
 	}
-	lookup := f.calleeFrame(f.StaticCallee(call))
-	for ret := range fix.All[*ast.ReturnStmt](lookup.Node) {
+	lookup := f.calleeFrame(facts.StaticCallee(f.Package, call))
+	for ret := range edit.All[*ast.ReturnStmt](lookup.Node) {
 		found = lookup.notePoolFields(ret) || found
 	}
 	return found
@@ -201,7 +202,7 @@ func (f *frame) noteFallback(x ast.Expr) (found bool) {
 
 // notePoolFields notes the pools that root reads from fields, and reports whether there is one.
 func (f *frame) notePoolFields(root ast.Node) (found bool) {
-	for field := range fix.All[*ast.SelectorExpr](root) {
+	for field := range edit.All[*ast.SelectorExpr](root) {
 		if v := f.Var(field.Sel); v != nil && f.isPoolType(v.Type()) {
 			f.notePool(field)
 			found = true
@@ -211,5 +212,5 @@ func (f *frame) notePoolFields(root ast.Node) (found bool) {
 }
 
 func (f *frame) isPoolType(t types.Type) bool {
-	return f.Calls.Class(t) == catalog.Pool || f.isConcretePool(t)
+	return facts.Of(f.Package).Class(t) == catalog.Pool || f.isConcretePool(t)
 }

@@ -3,19 +3,20 @@ package txregion
 import (
 	"go/ast"
 
-	"github.com/deliverylint/deliverylint/internal/fix"
+	"github.com/deliverylint/deliverylint/internal/fix/edit"
+	"github.com/deliverylint/deliverylint/internal/fix/facts"
 )
 
 // A Region is code around which the caller begins a unit.
 type Region struct {
 	// Write is a call in the region.
-	Write *fix.Site
+	Write *edit.Site
 	Nodes []ast.Node
 	// Context names the variable that carries the unit.
 	Context string
 	// IsRelease reports whether a statement only undoes a write after an error, as the
 	// rollback now does.
-	IsRelease func(*fix.File, ast.Stmt) bool
+	IsRelease func(*edit.File, ast.Stmt) bool
 }
 
 // Joined describes a region that runs in a unit.
@@ -30,9 +31,9 @@ type Joined struct {
 
 // Join makes the SQL statements of a region and of its callees run in its unit. A wired outbox
 // stores the region's messages there too. The caller judges requests to other services.
-func Join(c *fix.Change, r Region) (Joined, error) {
+func Join(c *edit.Change, r Region) (Joined, error) {
 	w := newWalker(c, r.Write.File, joinStatements, nil)
-	if r.Write.EffectsOf(fix.SpanOf(r.Nodes)).Any(fix.Publishes) {
+	if facts.EffectsOf(r.Write.Package, edit.SpanOf(r.Nodes)).Any(facts.Publishes) {
 		withTx := WiredOutbox(r.Write.File)
 		if withTx == nil {
 			return Joined{}, errNoMessage
@@ -55,7 +56,7 @@ func Join(c *fix.Change, r Region) (Joined, error) {
 
 // walkJoined walks a region whose transaction the caller has begun, and returns its frame.
 func (w *walker) walkJoined(r Region) *frame {
-	w.region, w.begun, w.release = fix.SpanOf(r.Nodes), true, r.IsRelease
+	w.region, w.begun, w.release = edit.SpanOf(r.Nodes), true, r.IsRelease
 	f := w.regionFrame(r.Write.File, w.region, r.Context)
 	f.carrier = r.Write.Object(r.Context, w.region.Pos())
 	for _, n := range r.Nodes {

@@ -5,7 +5,7 @@ import (
 	"go/types"
 	"slices"
 
-	"github.com/deliverylint/deliverylint/internal/fix"
+	"github.com/deliverylint/deliverylint/internal/fix/edit"
 )
 
 // loop walks the parts of a loop twice, since they also follow their own writes.
@@ -28,7 +28,7 @@ func (f *frame) loop(loop ast.Stmt, parts ...ast.Node) {
 
 // visitsEachElement reports whether loop runs once for each element of a collection, unless it fails.
 func (f *frame) visitsEachElement(loop ast.Stmt) bool {
-	if body := fix.LoopBody(loop); breaks(body) || f.mayReturnNil(body) {
+	if body := edit.LoopBody(loop); breaks(body) || f.mayReturnNil(body) {
 		return false
 	}
 	switch loop := loop.(type) {
@@ -41,7 +41,7 @@ func (f *frame) visitsEachElement(loop ast.Stmt) bool {
 		if next, ok := loop.Cond.(*ast.CallExpr); ok {
 			return isCursor(f.Info.TypeOf(receiver(next)))
 		}
-		return loop.Cond != nil && loop.Post != nil && fix.Mentions(loop.Cond, "len")
+		return loop.Cond != nil && loop.Post != nil && edit.Mentions(loop.Cond, "len")
 	}
 	return false
 }

@@ -8,7 +8,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/deliverylint/deliverylint/internal/fix"
+	"github.com/deliverylint/deliverylint/internal/fix/edit"
 )
 
 // An Obstacle is code that prevents the rewrite.
@@ -83,7 +83,7 @@ func (f *frame) place(n ast.Node) string {
 }
 
 func shortName(x ast.Expr) string {
-	if sel, ok := x.(*ast.SelectorExpr); ok && !fix.Plain(x) {
+	if sel, ok := x.(*ast.SelectorExpr); ok && !edit.Plain(x) {
 		return sel.Sel.Name
 	}
 	return types.ExprString(x)

@@ -5,7 +5,8 @@ import (
 	"go/types"
 	"slices"
 
-	"github.com/deliverylint/deliverylint/internal/fix"
+	"github.com/deliverylint/deliverylint/internal/fix/edit"
+	"github.com/deliverylint/deliverylint/internal/fix/facts"
 )
 
 // The transaction of a claim rolls back on any error, so that the message can be delivered again.
@@ -20,13 +21,13 @@ type lateErrors struct {
 }
 
 func (l lateErrors) contains(v *types.Var) bool {
-	return slices.Contains(l.sentinels, v) || l.noRows && fix.MeansNoRows(v)
+	return slices.Contains(l.sentinels, v) || l.noRows && facts.MeansNoRows(v)
 }
 
 // noteSentinel records v if it is an error that the code may return in place of keeping a write.
 func (f *frame) noteSentinel(v *types.Var) {
 	switch {
-	case !f.pending, v.Kind() != types.PackageVar, !fix.IsError(v.Type()):
+	case !f.pending, v.Kind() != types.PackageVar, !edit.IsError(v.Type()):
 	case f.writes == 1 && f.lastWrite != nil && !f.late.noRows:
 		// It tells that the only write has changed nothing, or else checkRejection declines it.
 	default:
@@ -36,22 +37,22 @@ func (f *frame) noteSentinel(v *types.Var) {
 
 // checkForgiven fails if the function of call, or one between it and its handler, tests for a late
 // error after the code inner has returned it.
-func (f *frame) checkForgiven(call *fix.Site, inner ast.Node, seen map[ast.Node]bool) {
+func (f *frame) checkForgiven(call *edit.Site, inner ast.Node, seen map[ast.Node]bool) {
 	if seen[call.Call] {
 		return
 	}
 	seen[call.Call] = true
 	for id, v := range call.VarsIn(call.Body()) {
-		if !f.late.contains(v) || fix.Encloses(inner, id) {
+		if !f.late.contains(v) || edit.Encloses(inner, id) {
 			continue
 		}
 		around := call.Enclosing(id).Around
-		runsLater := id.Pos() > inner.Pos() || slices.ContainsFunc(around, fix.Is[*ast.DeferStmt])
-		if runsLater && !slices.ContainsFunc(around[:3], fix.Is[*ast.ReturnStmt]) {
+		runsLater := id.Pos() > inner.Pos() || slices.ContainsFunc(around, edit.Is[*ast.DeferStmt])
+		if runsLater && !slices.ContainsFunc(around[:3], edit.Is[*ast.ReturnStmt]) {
 			f.fail(id, "may follow a write and is handled as an outcome, but would now roll that write back")
 		}
 	}
-	callers, _ := call.HandlerCalls()
+	callers, _ := facts.HandlerCalls(call)
 	for _, caller := range callers {
 		f.checkForgiven(caller, caller.Call, seen)
 	}
@@ -64,7 +65,7 @@ func (f *frame) checkRejection(ret *ast.ReturnStmt) {
 	if !mayUndoWrite || f.failing || len(ret.Results) == 0 {
 		return
 	}
-	if !isNewError(f.File, fix.Final(ret.Results)) || !f.ReturnsFailure(ret) {
+	if !isNewError(f.File, edit.Final(ret.Results)) || !facts.ReturnsFailure(f.File, ret) {
 		return
 	}
 	// A test of the write's own outcome shows that it has failed, or has changed nothing.
@@ -98,7 +99,7 @@ func (f *frame) dependsOn(x ast.Expr, call *ast.CallExpr, seen map[*types.Var]bo
 		}
 		if v := f.Var(n); v != nil && v.Kind() == types.LocalVar && !seen[v] {
 			seen[v] = true
-			if slices.ContainsFunc(f.module.Assignments(v), func(o fix.Origin) bool { return o.Expr != nil && f.dependsOn(o.Expr, call, seen) }) {
+			if slices.ContainsFunc(facts.Assignments(f.module, v), func(o facts.Origin) bool { return o.Expr != nil && f.dependsOn(o.Expr, call, seen) }) {
 				return true
 			}
 		}

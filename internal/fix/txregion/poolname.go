@@ -6,7 +6,8 @@ import (
 	"slices"
 
 	"github.com/deliverylint/deliverylint/internal/base/limit"
-	"github.com/deliverylint/deliverylint/internal/fix"
+	"github.com/deliverylint/deliverylint/internal/fix/edit"
+	"github.com/deliverylint/deliverylint/internal/fix/facts"
 )
 
 // This file finds the pool of a region, on which its caller must begin the transaction.
@@ -15,15 +16,15 @@ import (
 // It prefers the shortest path of fields, and needs that to be unique.
 func (f *frame) poolName(nodes []ast.Node) string {
 	type candidate struct {
-		fix.Operand
+		facts.Operand
 		// variable is the variable or the last field of the operand.
 		variable types.Object
 	}
 	var level []candidate
 	for _, root := range nodes {
-		for x := range fix.All[ast.Expr](root) {
-			if fix.Plain(x) && f.Info.Types[x].IsValue() && f.isSetBefore(x, nodes) {
-				level = append(level, candidate{fix.Operand{Text: types.ExprString(x), Type: f.Info.TypeOf(x)}, objectOf(f.Package, x)})
+		for x := range edit.All[ast.Expr](root) {
+			if edit.Plain(x) && f.Info.Types[x].IsValue() && f.isSetBefore(x, nodes) {
+				level = append(level, candidate{facts.Operand{Text: types.ExprString(x), Type: f.Info.TypeOf(x)}, objectOf(f.Package, x)})
 			}
 		}
 	}
@@ -34,9 +35,9 @@ func (f *frame) poolName(nodes []ast.Node) string {
 			if f.isConcretePool(c.Type) && f.isJoined(c.variable) && !slices.Contains(names, c.Text) {
 				names = append(names, c.Text)
 			}
-			for _, field := range fix.FieldsOf(c.Type) {
+			for _, field := range edit.FieldsOf(c.Type) {
 				if f.module.Declares(field) && (field.Exported() || field.Pkg() == f.Types) {
-					next = append(next, candidate{fix.Operand{Text: c.Text + "." + field.Name(), Type: field.Type()}, field})
+					next = append(next, candidate{facts.Operand{Text: c.Text + "." + field.Name(), Type: field.Type()}, field})
 				}
 			}
 		}
@@ -51,7 +52,7 @@ func (f *frame) poolName(nodes []ast.Node) string {
 }
 
 // objectOf returns the variable or field that x names, or nil.
-func objectOf(p *fix.Package, x ast.Expr) *types.Var {
+func objectOf(p *edit.Package, x ast.Expr) *types.Var {
 	if sel, ok := ast.Unparen(x).(*ast.SelectorExpr); ok {
 		return p.Var(sel.Sel)
 	}
@@ -60,14 +61,14 @@ func objectOf(p *fix.Package, x ast.Expr) *types.Var {
 
 // isSetBefore reports whether the operand x has its value before nodes run.
 func (f *frame) isSetBefore(x ast.Expr, nodes []ast.Node) bool {
-	root := f.Var(fix.Root(x))
+	root := f.Var(edit.Root(x))
 	return root != nil && !root.IsField() && !f.covers(root) && !slices.ContainsFunc(nodes, func(n ast.Node) bool { return f.assigns(n, n.Pos(), root) })
 }
 
 // isJoined reports whether v holds a pool that the walk has joined.
 func (f *frame) isJoined(v types.Object) bool {
 	return slices.ContainsFunc(f.pools, func(use poolUse) bool {
-		return v == use.field || v == objectOf(use.pkg, use.expr) || use.origin.Same(f.module.OriginOf(v))
+		return v == use.field || v == objectOf(use.pkg, use.expr) || use.origin.Same(facts.OriginOfVar(f.module, v))
 	})
 }
 
@@ -79,7 +80,7 @@ func (f *frame) isConcretePool(t types.Type) bool {
 
 // A Handover is a statement at which a program holds the pool while it starts.
 type Handover struct {
-	File *fix.File
+	File *edit.File
 	Stmt ast.Stmt
 	// Pool spells the pool before Stmt or, if After is set, after it.
 	Pool  string
@@ -90,7 +91,7 @@ type Handover struct {
 func (f *frame) handovers() (list []Handover) {
 	sources := f.routed
 	if len(f.pools) > 0 {
-		sources = []fix.Origin{{Pkg: f.pools[0].pkg, Expr: f.pools[0].expr}}
+		sources = []facts.Origin{{Pkg: f.pools[0].pkg, Expr: f.pools[0].expr}}
 	}
 	seen := map[*types.Var]bool{}
 	for _, source := range sources {
@@ -100,7 +101,7 @@ func (f *frame) handovers() (list []Handover) {
 }
 
 // handoversOf returns the outermost places at which the value of an expression is passed on.
-func (f *frame) handoversOf(value fix.Origin, seen map[*types.Var]bool) (list []Handover) {
+func (f *frame) handoversOf(value facts.Origin, seen map[*types.Var]bool) (list []Handover) {
 	v := objectOf(value.Pkg, value.Expr)
 	if v == nil || seen[v] {
 		return nil
@@ -110,10 +111,10 @@ func (f *frame) handoversOf(value fix.Origin, seen map[*types.Var]bool) (list []
 	if atStartup && v.Kind() == types.LocalVar {
 		return []Handover{here}
 	}
-	for _, source := range slices.Concat(f.module.Assignments(v), f.module.Arguments(v)) {
+	for _, source := range slices.Concat(facts.Assignments(f.module, v), facts.Arguments(f.module, v)) {
 		switch {
 		case source.Expr == nil:
-		case fix.Plain(source.Expr):
+		case edit.Plain(source.Expr):
 			list = append(list, f.handoversOf(source, seen)...)
 		case v.Kind() != types.ParamVar:
 			list = append(list, f.afterAssignment(source, v)...)
@@ -127,7 +128,7 @@ func (f *frame) handoversOf(value fix.Origin, seen map[*types.Var]bool) (list []
 
 // afterAssignment returns the place after a statement such as s.db, err = open(), which
 // gives v the result of a call.
-func (f *frame) afterAssignment(call fix.Origin, v *types.Var) []Handover {
+func (f *frame) afterAssignment(call facts.Origin, v *types.Var) []Handover {
 	file := call.Pkg.File(f.Fset.Position(call.Expr.Pos()).Filename)
 	if file == nil {
 		return nil
@@ -150,14 +151,14 @@ func (f *frame) afterAssignment(call fix.Origin, v *types.Var) []Handover {
 
 // handoverAt returns the place before the statement of at, if pool is a pool there and the
 // statement may run at startup: outside handlers, callbacks, loops and transactions.
-func (f *frame) handoverAt(at fix.Origin, pool ast.Expr) (Handover, bool) {
+func (f *frame) handoverAt(at facts.Origin, pool ast.Expr) (Handover, bool) {
 	file := at.Pkg.File(f.Fset.Position(at.Expr.Pos()).Filename)
 	if file == nil {
 		return Handover{}, false
 	}
 	site := file.Enclosing(at.Expr)
 	decl, ok := site.Function().(*ast.FuncDecl)
-	if !ok || site.Innermost() != site.Function() || !fix.Plain(pool) {
+	if !ok || site.Innermost() != site.Function() || !edit.Plain(pool) {
 		return Handover{}, false
 	}
 	wrapper, embedded := f.wrapperFor(file.Info.TypeOf(pool))
@@ -165,12 +166,12 @@ func (f *frame) handoverAt(at fix.Origin, pool ast.Expr) (Handover, bool) {
 	if wrapper == nil || wrapper.Name() == "Join" || list == nil || !isVisible(file, pool, list[i].Pos(), "") {
 		return Handover{}, false
 	}
-	for _, source := range f.module.Assignments(objectOf(at.Pkg, pool)) {
-		if source.Expr != nil && source.Pkg.EffectsOf(source.Expr) == fix.Transacts {
+	for _, source := range facts.Assignments(f.module, objectOf(at.Pkg, pool)) {
+		if source.Expr != nil && facts.EffectsOf(source.Pkg, source.Expr) == facts.Transacts {
 			return Handover{}, false
 		}
 	}
-	if file.Program.RunsInHandler(f.Fset.Position(decl.Pos()), f.Fset.Position(decl.End())) {
+	if facts.Of(file.Package).RunsInHandler(f.Fset.Position(decl.Pos()), f.Fset.Position(decl.End())) {
 		return Handover{}, false
 	}
 	return Handover{File: file, Stmt: list[i], Pool: types.ExprString(pool) + embedded}, true

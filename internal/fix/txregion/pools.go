@@ -9,14 +9,15 @@ import (
 
 	"golang.org/x/tools/go/types/typeutil"
 
-	"github.com/deliverylint/deliverylint/internal/fix"
+	"github.com/deliverylint/deliverylint/internal/fix/edit"
+	"github.com/deliverylint/deliverylint/internal/fix/facts"
 	"github.com/deliverylint/deliverylint/internal/front/generated"
 	"github.com/deliverylint/deliverylint/internal/front/ssax"
 	"github.com/deliverylint/deliverylint/internal/know/catalog"
 )
 
 // runtimeFor returns a generated package dbtx that file may import, or nil.
-func runtimeFor(file *fix.File) *fix.Runtime {
+func runtimeFor(file *edit.File) *edit.Runtime {
 	for _, unit := range file.Module.Lookup("Unit") {
 		if ssax.IsUnitPackage(unit.Pkg()) && file.Edits().Import(unit.Pkg().Path()) != "" {
 			return file.Module.Runtime(unit.Pkg())
@@ -26,7 +27,7 @@ func runtimeFor(file *fix.File) *fix.Runtime {
 }
 
 // isPlumbing reports whether fn belongs to dbtx or to the generated outbox.
-func isPlumbing(fn *types.Func, dbtx *fix.Runtime) bool {
+func isPlumbing(fn *types.Func, dbtx *edit.Runtime) bool {
 	if fn.Pkg() == nil || fn.Signature().Recv() != nil {
 		return false
 	}
@@ -38,7 +39,7 @@ func isPlumbing(fn *types.Func, dbtx *fix.Runtime) bool {
 func (f *frame) plumbing(call *ast.CallExpr, fn *types.Func) {
 	if ctx := f.contextArg(call); ctx != nil && (fn.Pkg() == f.dbtx.Types || ssax.BeginsUnit(fn)) {
 		f.pass(ctx)
-		f.derived[call] = !fix.IsContext(f.Info.TypeOf(call))
+		f.derived[call] = !edit.IsContext(f.Info.TypeOf(call))
 		pool := call.Args[len(call.Args)-1]
 		if wrapper, _ := f.wrapperFor(f.Info.TypeOf(pool)); wrapper != nil && wrapper.Name() == fn.Name() { // joined by an earlier fix
 			f.checkCallersTx(pool)
@@ -48,7 +49,7 @@ func (f *frame) plumbing(call *ast.CallExpr, fn *types.Func) {
 }
 
 // use returns the name of a function of dbtx in the file of e, and has it added if necessary.
-func (w *walker) use(e *fix.Edits, name string) string {
+func (w *walker) use(e *edit.Edits, name string) string {
 	w.needs = append(w.needs, name)
 	return e.Import(w.dbtx.Types.Path()) + "." + name
 }
@@ -68,10 +69,10 @@ func (f *frame) wrapperFor(t types.Type) (wrapper types.Object, field string) {
 		if types.Identical(t, pool) {
 			return fn, ""
 		}
-		if types.IsInterface(t) && f.Calls.Class(t) != catalog.Tx && sharesStatement(t, pool) {
+		if types.IsInterface(t) && facts.Of(f.Package).Class(t) != catalog.Tx && sharesStatement(t, pool) {
 			return f.dbtx.Whole.Scope().Lookup("Join"), ""
 		}
-		for _, v := range fix.FieldsOf(t) {
+		for _, v := range edit.FieldsOf(t) {
 			if v.Embedded() && types.Identical(v.Type(), pool) {
 				return fn, "." + v.Name()
 			}
@@ -103,7 +104,7 @@ func (f *frame) yieldsHandle(call *ast.CallExpr) bool {
 	return slices.ContainsFunc(slices.Collect(f.ResultsOf(call).Variables()), func(v *types.Var) bool { return f.isHandle(v.Type()) })
 }
 
-func (f *frame) isHandle(t types.Type) bool { return f.IsHandle(t) || fix.IsContext(t) }
+func (f *frame) isHandle(t types.Type) bool { return facts.IsHandle(f.Package, t) || edit.IsContext(t) }
 
 func (f *frame) define(values []ast.Expr) {
 	for _, x := range values {
@@ -116,7 +117,7 @@ func (f *frame) define(values []ast.Expr) {
 
 // statement joins the handles that call uses. It reports whether call is an operation of
 // a SQL library or of generated query code, which needs no further visit.
-func (f *frame) statement(call *ast.CallExpr, fn *types.Func, info fix.Call) bool {
+func (f *frame) statement(call *ast.CallExpr, fn *types.Func, info facts.Call) bool {
 	sig, ok := f.Info.TypeOf(call.Fun).Underlying().(*types.Signature)
 	if !ok {
 		return false
@@ -141,7 +142,7 @@ func (f *frame) statement(call *ast.CallExpr, fn *types.Func, info fix.Call) boo
 					f.enterArgumentAdapters(call, params.At(i).Type(), f.Info.TypeOf(arg))
 				}
 			}
-		} else if f.Calls.Class(f.Info.TypeOf(arg)) == catalog.Pool {
+		} else if facts.Of(f.Package).Class(f.Info.TypeOf(arg)) == catalog.Pool {
 			f.notePool(arg) // the callee knows it only as a parameter
 		}
 	}
@@ -156,10 +157,10 @@ func (f *frame) statement(call *ast.CallExpr, fn *types.Func, info fix.Call) boo
 		}
 	}
 	if isGenerated {
-		info.Effects = f.EffectsOf(call)
+		info.Effects = facts.EffectsOf(f.Package, call)
 	}
 	if joined {
-		f.derived[call] = !fix.IsError(f.Info.TypeOf(call))
+		f.derived[call] = !edit.IsError(f.Info.TypeOf(call))
 		f.apply(call, info)
 	}
 	return joined
@@ -171,7 +172,7 @@ func (f *frame) isGenerated(fn *types.Func) bool {
 }
 
 // generatedMethod returns the method that fn declares in a generated file, or nil.
-func generatedMethod(fn *fix.Func) *types.Func {
+func generatedMethod(fn *edit.Func) *types.Func {
 	if decl, ok := fn.Node.(*ast.FuncDecl); ok && decl.Recv != nil && generated.ByOtherTool(fn.Syntax) {
 		return fn.Info.Defs[decl.Name].(*types.Func)
 	}
@@ -179,14 +180,14 @@ func generatedMethod(fn *fix.Func) *types.Func {
 }
 
 // apply updates the state for an operation that runs in the unit.
-func (f *frame) apply(call *ast.CallExpr, info fix.Call) {
+func (f *frame) apply(call *ast.CallExpr, info facts.Call) {
 	f.checkStatements(call, info.Statements)
-	if info.Effects.Any(fix.ReadsStore | fix.WritesStore) {
+	if info.Effects.Any(facts.ReadsStore | facts.WritesStore) {
 		f.statementsRun++
-		f.tolerance.reads = f.tolerance.reads || !info.Effects.Any(fix.WritesStore) || isCursor(fix.FirstType(f.Info.TypeOf(call)))
+		f.tolerance.reads = f.tolerance.reads || !info.Effects.Any(facts.WritesStore) || isCursor(edit.FirstType(f.Info.TypeOf(call)))
 		f.tolerance.hasDeadline = f.tolerance.hasDeadline || f.ownsContext
 	}
-	if info.Effects.Any(fix.WritesStore) && f.failing && !f.releasing && !f.ownsUnit {
+	if info.Effects.Any(facts.WritesStore) && f.failing && !f.releasing && !f.ownsUnit {
 		f.fail(call, "writes after an error, and that write would be rolled back")
 	}
 	switch {
@@ -198,9 +199,9 @@ func (f *frame) apply(call *ast.CallExpr, info fix.Call) {
 		f.inTx = f.inTx || info.Kind == catalog.Begin
 	case info.Kind == catalog.Commit:
 		f.commit()
-	case info.Kind == catalog.SQL && info.Effects.Any(fix.Transacts):
+	case info.Kind == catalog.SQL && info.Effects.Any(facts.Transacts):
 		f.fail(call, "controls a transaction in SQL")
-	case info.Effects.Any(fix.WritesStore):
+	case info.Effects.Any(facts.WritesStore):
 		if f.pending && !f.adapting && f.laterWrite == "" {
 			f.laterWrite = f.label(call)
 		}
@@ -213,11 +214,11 @@ func (f *frame) apply(call *ast.CallExpr, info fix.Call) {
 // checkOptions fails if a transaction has options that the unit cannot adopt.
 func (f *frame) checkOptions(begin *ast.CallExpr) {
 	for _, arg := range begin.Args {
-		name := fix.NameOf(f.Info.TypeOf(arg))
+		name := edit.NameOf(f.Info.TypeOf(arg))
 		if name == nil || name.Name() != "TxOptions" || f.Info.Types[arg].IsNil() || strings.HasSuffix(types.ExprString(arg), "{}") {
 			continue
 		}
-		if f.begun || fix.Mentions(arg, "ReadOnly") {
+		if f.begun || edit.Mentions(arg, "ReadOnly") {
 			f.fail(begin, "has options that cannot apply to part of a transaction")
 		}
 		f.assume("nothing relies on retrying the transaction when its commit fails")
@@ -255,7 +256,7 @@ func (f *frame) enterAdapters(call *ast.CallExpr, method *types.Func, t types.Ty
 func (f *frame) enterArgumentAdapters(call *ast.CallExpr, param, t types.Type) {
 	if iface, ok := param.Underlying().(*types.Interface); ok {
 		for method := range iface.Methods() {
-			if params := method.Signature().Params(); params.Len() > 0 && fix.IsContext(params.At(0).Type()) {
+			if params := method.Signature().Params(); params.Len() > 0 && edit.IsContext(params.At(0).Type()) {
 				f.enterAdapters(call, method, t)
 			}
 		}
@@ -263,7 +264,7 @@ func (f *frame) enterArgumentAdapters(call *ast.CallExpr, param, t types.Type) {
 }
 
 func (f *frame) holdsPool(t types.Type) bool {
-	return slices.ContainsFunc(fix.FieldsOf(t), func(v *types.Var) bool {
+	return slices.ContainsFunc(edit.FieldsOf(t), func(v *types.Var) bool {
 		wrapper, _ := f.wrapperFor(v.Type())
 		return wrapper != nil
 	})
@@ -272,9 +273,9 @@ func (f *frame) holdsPool(t types.Type) bool {
 // isOpenedPool reports whether every value of v is the result of one call that opens a pool:
 // a function that begins no transaction, and is given nothing that could hold one.
 func (f *frame) isOpenedPool(v *types.Var) bool {
-	origin := f.module.OriginOf(v)
+	origin := facts.OriginOfVar(f.module, v)
 	call, fn := origin.Call()
-	if fn == nil || fn.Signature().Recv() != nil || origin.Pkg.EffectsOf(call).Any(fix.Transacts) {
+	if fn == nil || fn.Signature().Recv() != nil || facts.EffectsOf(origin.Pkg, call).Any(facts.Transacts) {
 		return false
 	}
 	return !slices.ContainsFunc(call.Args, func(arg ast.Expr) bool { return f.isHandle(origin.Pkg.Info.TypeOf(arg)) })
@@ -298,7 +299,7 @@ func (f *frame) join(x ast.Expr) bool {
 		f.fail(x, "may be a transaction of the caller")
 	}
 	if wrapper == nil {
-		return f.inTx && t != nil && f.Calls.Class(t) == catalog.Tx
+		return f.inTx && t != nil && facts.Of(f.Package).Class(t) == catalog.Tx
 	}
 	if lookup, ok := x.(*ast.CallExpr); f.inTx && (!ok || f.contextArg(lookup) == nil) {
 		if f.isRegion && !f.pending && f.onlyReads(x) {
@@ -322,17 +323,17 @@ func (f *frame) join(x ast.Expr) bool {
 // checkCallersTx fails if the handle x is looked up by a call, which may find a transaction that
 // was open before the region. dbtx leaves such a handle as it is.
 func (f *frame) checkCallersTx(x ast.Expr) {
-	if f.goal&joinStatements == 0 || !fix.Is[*ast.CallExpr](x) || !f.isEager(f.Info.TypeOf(x)) {
+	if f.goal&joinStatements == 0 || !edit.Is[*ast.CallExpr](x) || !f.isEager(f.Info.TypeOf(x)) {
 		return
 	}
-	if f.Program.MayBeGivenTx(f.Fset.Position(f.region.Pos()), f.Fset.Position(f.region.End())) {
+	if facts.Of(f.Package).MayBeGivenTx(f.Fset.Position(f.region.Pos()), f.Fset.Position(f.region.End())) {
 		f.fail(x, "may be a transaction that a caller has begun, in which a new one would have no part")
 	}
 }
 
 // isSingleValued reports whether v gets only values that define can wrap.
 func (f *frame) isSingleValued(v *types.Var) bool {
-	return !slices.ContainsFunc(f.module.Assignments(v), func(o fix.Origin) bool {
+	return !slices.ContainsFunc(facts.Assignments(f.module, v), func(o facts.Origin) bool {
 		return o.Expr == nil || !f.isEager(f.Info.TypeOf(o.Expr)) && !f.inTx
 	})
 }
@@ -341,8 +342,8 @@ func (f *frame) isSingleValued(v *types.Var) bool {
 // prepared statement is.
 func (f *frame) isDerived(x ast.Expr) bool {
 	if v := f.Var(x); v != nil && v.Kind() == types.LocalVar && f.covers(v) {
-		return slices.ContainsFunc(f.module.Assignments(v), func(o fix.Origin) bool {
-			return o.Index == 0 && !o.Out && f.derived[o.Expr] && f.Calls.Class(v.Type()) != ""
+		return slices.ContainsFunc(facts.Assignments(f.module, v), func(o facts.Origin) bool {
+			return o.Index == 0 && !o.Out && f.derived[o.Expr] && facts.Of(f.Package).Class(v.Type()) != ""
 		})
 	}
 	return f.derived[x]
@@ -356,7 +357,9 @@ func (f *frame) checkBesideTx(x ast.Expr) {
 	}
 }
 
-func (f *frame) mayHoldTx(t types.Type) bool { return f.isEager(t) || f.Calls.Class(t) == catalog.Tx }
+func (f *frame) mayHoldTx(t types.Type) bool {
+	return f.isEager(t) || facts.Of(f.Package).Class(t) == catalog.Tx
+}
 
 // prefersCallersTx reports whether the function is called in a transaction, and looks for that in
 // a parameter or in its context. It then uses its pool only if it finds none.
@@ -369,7 +372,7 @@ func (f *frame) prefersCallersTx() bool {
 		call, ok := x.X.(*ast.CallExpr)
 		return ok && x.Type != nil && f.Is(call, "context", "Context", "Value") && f.mayHoldTx(f.Info.TypeOf(x.Type))
 	}
-	return f.enteredInTx && (fix.Contains(f.extent, testsParameter) || fix.Contains(f.extent, readsContext))
+	return f.enteredInTx && (edit.Contains(f.extent, testsParameter) || edit.Contains(f.extent, readsContext))
 }
 
 // onlyReads reports whether the expression around the handle x is a complete query that
@@ -382,14 +385,14 @@ func (f *frame) onlyReads(x ast.Expr) bool {
 		}
 		use = n
 	}
-	return f.EffectsOf(use)&storeEffects == fix.ReadsStore
+	return facts.EffectsOf(f.Package, use)&storeEffects == facts.ReadsStore
 }
 
 // A poolUse is a pool that the region uses.
 type poolUse struct {
-	pkg    *fix.Package
+	pkg    *edit.Package
 	expr   ast.Expr
-	origin fix.Origin
+	origin facts.Origin
 	// field is set if the pool is read from a field of owner.
 	field types.Object
 	owner types.Type
@@ -402,10 +405,10 @@ func (f *frame) notePool(x ast.Expr) {
 	if f.noteFallback(x) {
 		return
 	}
-	use := poolUse{pkg: f.Package, expr: x, origin: f.module.Origin(f.Package, x), holder: f.holder}
+	use := poolUse{pkg: f.Package, expr: x, origin: facts.OriginOf(f.module, f.Package, x), holder: f.holder}
 	source := x
-	if v := f.Var(x); v != nil && v.Kind() == types.LocalVar && len(f.module.Assignments(v)) == 1 {
-		source = f.module.Assignments(v)[0].Expr
+	if v := f.Var(x); v != nil && v.Kind() == types.LocalVar && len(facts.Assignments(f.module, v)) == 1 {
+		source = facts.Assignments(f.module, v)[0].Expr
 	}
 	if sel, ok := source.(*ast.SelectorExpr); ok && f.Info.Selections[sel] != nil {
 		use.field, use.owner = f.Info.Uses[sel.Sel], f.Info.TypeOf(sel.X)
@@ -445,22 +448,22 @@ func (f *frame) holdsDistinctPools(v *types.Var) bool {
 	if v == nil || !v.IsField() {
 		return false
 	}
-	var origins []fix.Origin
-	for _, value := range f.module.Assignments(v) {
+	var origins []facts.Origin
+	for _, value := range facts.Assignments(f.module, v) {
 		if value.Expr == nil {
 			continue
 		}
-		sources := []fix.Origin{value}
+		sources := []facts.Origin{value}
 		if param := value.Pkg.Var(value.Expr); param != nil && param.Kind() == types.ParamVar { // of a constructor
-			sources = f.module.Arguments(param)
+			sources = facts.Arguments(f.module, param)
 		}
 		for _, source := range sources {
 			if source.Expr != nil && f.isPoolType(source.Pkg.Info.TypeOf(source.Expr)) {
-				origins = append(origins, f.module.Origin(source.Pkg, source.Expr))
+				origins = append(origins, facts.OriginOf(f.module, source.Pkg, source.Expr))
 			}
 		}
 	}
-	return slices.ContainsFunc(origins, func(o fix.Origin) bool { return slices.ContainsFunc(origins, o.Distinct) })
+	return slices.ContainsFunc(origins, func(o facts.Origin) bool { return slices.ContainsFunc(origins, o.Distinct) })
 }
 
 // generatedQuery handles a call into generated code that keeps its handle in a struct, as
@@ -490,7 +493,7 @@ func (f *frame) generatedQuery(call *ast.CallExpr, fn *types.Func) bool {
 		f.pass(ctx)
 		f.route(call, constructor)
 	}
-	f.apply(call, fix.Call{Effects: f.EffectsOf(call)})
+	f.apply(call, facts.Call{Effects: facts.EffectsOf(f.Package, call)})
 	return true
 }
 
@@ -511,8 +514,8 @@ func (f *frame) isMadeFromTx(x ast.Expr, queries types.Type) bool {
 
 // route wraps the pool in every call of constructor.
 func (f *frame) route(query *ast.CallExpr, constructor *types.Func) {
-	sites := f.module.CallsOf(constructor)
-	if len(sites) == 0 || len(sites) != f.module.Uses(constructor) {
+	sites := facts.CallsOf(f.module, constructor)
+	if len(sites) == 0 || len(sites) != facts.Uses(f.module, constructor) {
 		f.fail(query, "is generated code whose pool is set in an unknown place")
 	}
 	for _, site := range sites {
@@ -520,13 +523,13 @@ func (f *frame) route(query *ast.CallExpr, constructor *types.Func) {
 		pool := call.Args[0]
 		t := site.Pkg.Info.TypeOf(pool)
 		if inner, ok := pool.(*ast.CallExpr); ok && f.isRoute(site.Pkg, inner) {
-			f.routed = append(f.routed, fix.Origin{Pkg: site.Pkg, Expr: inner.Args[0]})
+			f.routed = append(f.routed, facts.Origin{Pkg: site.Pkg, Expr: inner.Args[0]})
 			continue
 		}
-		if f.Calls.Class(t) == catalog.Tx {
+		if facts.Of(f.Package).Class(t) == catalog.Tx {
 			continue
 		}
-		f.routed = append(f.routed, fix.Origin{Pkg: site.Pkg, Expr: pool})
+		f.routed = append(f.routed, facts.Origin{Pkg: site.Pkg, Expr: pool})
 		file := site.Pkg.File(f.Fset.Position(call.Pos()).Filename)
 		wrapper, field := f.wrapperFor(t)
 		if file == nil || wrapper == nil {
@@ -540,7 +543,7 @@ func (f *frame) route(query *ast.CallExpr, constructor *types.Func) {
 }
 
 // isRoute reports whether call, which is in p, calls dbtx.Route.
-func (f *frame) isRoute(p *fix.Package, call *ast.CallExpr) bool {
+func (f *frame) isRoute(p *edit.Package, call *ast.CallExpr) bool {
 	fn := typeutil.StaticCallee(p.Info, call)
 	return fn != nil && fn.Pkg() == f.dbtx.Types && fn.Name() == "Route"
 }

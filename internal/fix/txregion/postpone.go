@@ -6,7 +6,8 @@ import (
 	"go/types"
 	"slices"
 
-	"github.com/deliverylint/deliverylint/internal/fix"
+	"github.com/deliverylint/deliverylint/internal/fix/edit"
+	"github.com/deliverylint/deliverylint/internal/fix/facts"
 )
 
 // This file moves work that used to follow a durable write to the commit of the unit:
@@ -49,10 +50,10 @@ func (f *frame) mayPostpone() bool {
 func (f *frame) needsCommit(s ast.Stmt) bool {
 	switch s.(type) {
 	case *ast.GoStmt:
-		return !f.EffectsOf(s).Any(fix.Publishes | fix.Settles)
+		return !facts.EffectsOf(f.Package, s).Any(facts.Publishes | facts.Settles)
 	case *ast.ExprStmt, *ast.AssignStmt, *ast.IfStmt:
-		effects := f.EffectsOf(s)
-		return effects.Any(fix.WritesStore|fix.CallsOut) && !effects.Any(fix.Publishes|fix.Settles) && !f.UsesDatabase(s, storeEffects)
+		effects := facts.EffectsOf(f.Package, s)
+		return effects.Any(facts.WritesStore|facts.CallsOut) && !effects.Any(facts.Publishes|facts.Settles) && !facts.UsesDatabase(f.File, s, storeEffects)
 	}
 	return false
 }
@@ -60,7 +61,7 @@ func (f *frame) needsCommit(s ast.Stmt) bool {
 // standsAlone reports whether s does the same in a closure that runs later, and the code after
 // it does not depend on it.
 func (f *frame) standsAlone(s ast.Stmt) bool {
-	if !slices.Contains(fix.Statements(f.Enclosing(s).Around[1]), s) || !f.isStable(s) || f.isPostponed(s) {
+	if !slices.Contains(edit.Statements(f.Enclosing(s).Around[1]), s) || !f.isStable(s) || f.isPostponed(s) {
 		return false
 	}
 	if f.synchronizes(s) || f.sharesObject(s) {
@@ -70,7 +71,7 @@ func (f *frame) standsAlone(s ast.Stmt) bool {
 	case *ast.GoStmt:
 		return true
 	case *ast.AssignStmt:
-		if !fix.AllBlank(s.Lhs...) {
+		if !edit.AllBlank(s.Lhs...) {
 			return false
 		}
 	}
@@ -79,11 +80,11 @@ func (f *frame) standsAlone(s ast.Stmt) bool {
 		case *ast.ReturnStmt, *ast.BranchStmt, *ast.DeferStmt, *ast.SendStmt:
 			return false
 		case *ast.UnaryExpr:
-			if v := f.Var(fix.Root(n.X)); n.Op == token.AND && v != nil && v.Pos() < s.Pos() {
+			if v := f.Var(edit.Root(n.X)); n.Op == token.AND && v != nil && v.Pos() < s.Pos() {
 				return false // the call may fill the variable
 			}
 		case *ast.ExprStmt:
-			if f.EffectsOf(n) == 0 && !f.Tells(n) {
+			if facts.EffectsOf(f.Package, n) == 0 && !f.Tells(n) {
 				return false // it may answer the request, or change what later code reads
 			}
 		}
@@ -94,15 +95,15 @@ func (f *frame) standsAlone(s ast.Stmt) bool {
 // sharesObject reports whether s uses a local variable on which its function calls a method
 // later or in a defer, such as a connection that it closes.
 func (f *frame) sharesObject(s ast.Stmt) bool {
-	for call := range fix.All[*ast.CallExpr](f.Enclosing(s).Body()) {
-		if fix.Encloses(s, call) {
+	for call := range edit.All[*ast.CallExpr](f.Enclosing(s).Body()) {
+		if edit.Encloses(s, call) {
 			continue
 		}
 		v := f.Var(receiver(call))
-		if v == nil || v.Kind() != types.LocalVar || fix.IsError(v.Type()) || !f.UsedBehind(s, v, s.Pos()) {
+		if v == nil || v.Kind() != types.LocalVar || edit.IsError(v.Type()) || !f.UsedBehind(s, v, s.Pos()) {
 			continue
 		}
-		isDeferred := slices.ContainsFunc(f.Enclosing(call).Around, fix.Is[*ast.DeferStmt])
+		isDeferred := slices.ContainsFunc(f.Enclosing(call).Around, edit.Is[*ast.DeferStmt])
 		if isDeferred || call.Pos() > s.End() && !f.mayOnlyRead(call) {
 			return true
 		}
@@ -118,19 +119,19 @@ func (f *frame) mayOnlyRead(call *ast.CallExpr) bool {
 // synchronizes reports whether the function of s uses a channel or package sync. It may then
 // hold a lock for s, or wait for a goroutine that s starts.
 func (f *frame) synchronizes(s ast.Stmt) bool {
-	return fix.Contains(f.Enclosing(s).Body(), func(x ast.Expr) bool {
+	return edit.Contains(f.Enclosing(s).Body(), func(x ast.Expr) bool {
 		t := f.Info.TypeOf(x)
 		if t == nil {
 			return false
 		}
 		_, isChan := t.Underlying().(*types.Chan)
-		name := fix.NameOf(t)
+		name := edit.NameOf(t)
 		return isChan || name != nil && name.Pkg() != nil && name.Pkg().Path() == "sync"
 	})
 }
 
 // isPostponed reports whether s holds a call that postpone has written.
-func (f *frame) isPostponed(s ast.Stmt) bool { return fix.Mentions(s, afterCommitFunc) }
+func (f *frame) isPostponed(s ast.Stmt) bool { return edit.Mentions(s, afterCommitFunc) }
 
 // alreadyPostponed handles a call that postpone has written.
 func (f *frame) alreadyPostponed(call *ast.CallExpr) {
@@ -142,14 +143,14 @@ func (f *frame) alreadyPostponed(call *ast.CallExpr) {
 }
 
 func (f *frame) notePostponed(n ast.Node) {
-	f.cacheLags = f.cacheLags || f.EffectsOf(n).Any(fix.WritesStore)
+	f.cacheLags = f.cacheLags || facts.EffectsOf(f.Package, n).Any(facts.WritesStore)
 	f.assume("the code at " + f.place(n) + ", which now runs after the commit, is not needed after a rollback, and the message may be delivered before it")
 }
 
 // cancelsContext reports whether root derives a context that it can cancel.
-func cancelsContext(file *fix.File, root ast.Node) bool {
-	for call := range fix.All[*ast.CallExpr](root) {
-		if results, ok := file.Info.TypeOf(call).(*types.Tuple); ok && results.Len() == 2 && fix.IsContext(results.At(0).Type()) {
+func cancelsContext(file *edit.File, root ast.Node) bool {
+	for call := range edit.All[*ast.CallExpr](root) {
+		if results, ok := file.Info.TypeOf(call).(*types.Tuple); ok && results.Len() == 2 && edit.IsContext(results.At(0).Type()) {
 			if _, isCancel := results.At(1).Type().Underlying().(*types.Signature); isCancel {
 				return true
 			}

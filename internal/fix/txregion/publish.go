@@ -9,7 +9,8 @@ import (
 
 	"golang.org/x/tools/go/types/typeutil"
 
-	"github.com/deliverylint/deliverylint/internal/fix"
+	"github.com/deliverylint/deliverylint/internal/fix/edit"
+	"github.com/deliverylint/deliverylint/internal/fix/facts"
 	"github.com/deliverylint/deliverylint/internal/front/ssax"
 )
 
@@ -23,8 +24,8 @@ const doFunc = "Do"
 
 // WiredOutbox returns the function WithTx of an outbox that intercepts client calls and
 // that file may import, or nil.
-func WiredOutbox(file *fix.File) *types.Func {
-	if !file.Program.IsWhole() {
+func WiredOutbox(file *edit.File) *types.Func {
+	if !facts.Of(file.Package).IsWhole() {
 		return nil
 	}
 	for _, obj := range file.Module.Lookup("WithTx") {
@@ -43,7 +44,7 @@ type Unit struct {
 }
 
 // Enclose runs consecutive statements in a new unit, in which the outbox also stores their messages.
-func Enclose(c *fix.Change, file *fix.File, stmts []ast.Stmt, outbox *types.Package) (Unit, error) {
+func Enclose(c *edit.Change, file *edit.File, stmts []ast.Stmt, outbox *types.Package) (Unit, error) {
 	f, err := unitFrame(c, file, stmts, outbox)
 	if err != nil {
 		return Unit{}, err
@@ -62,7 +63,7 @@ func Enclose(c *fix.Change, file *fix.File, stmts []ast.Stmt, outbox *types.Pack
 
 // EncloseCall is like Enclose for one call, whose only result is an error. Do takes its place, so a
 // loop around it gets a unit for each attempt.
-func EncloseCall(c *fix.Change, call *fix.Site, outbox *types.Package) (Unit, error) {
+func EncloseCall(c *edit.Change, call *edit.Site, outbox *types.Package) (Unit, error) {
 	f, err := unitFrame(c, call.File, []ast.Stmt{&ast.ExprStmt{X: call.Call}}, outbox)
 	if err != nil {
 		return Unit{}, err
@@ -81,7 +82,7 @@ func EncloseCall(c *fix.Change, call *fix.Site, outbox *types.Package) (Unit, er
 }
 
 // unitFrame returns the frame for the walk of a new unit.
-func unitFrame(c *fix.Change, file *fix.File, stmts []ast.Stmt, outbox *types.Package) (*frame, error) {
+func unitFrame(c *edit.Change, file *edit.File, stmts []ast.Stmt, outbox *types.Package) (*frame, error) {
 	w := newWalker(c, file, joinStatements|storeMessages, outbox)
 	switch {
 	case w.dbtx == nil:
@@ -90,10 +91,10 @@ func unitFrame(c *fix.Change, file *fix.File, stmts []ast.Stmt, outbox *types.Pa
 		return nil, ErrOldOutbox
 	}
 	w.ownsUnit, w.ownsContext = true, cancelsContext(file, &ast.BlockStmt{List: stmts})
-	f := w.regionFrame(file, fix.SpanOf(stmts), "")
+	f := w.regionFrame(file, edit.SpanOf(stmts), "")
 	f.base = f.baseContext(stmts)
 	// The parameter of the callback takes the place of the region's context variable, if it has one.
-	if v := file.Object(f.base, f.extent.Pos()); v != nil && fix.IsContext(v.Type()) {
+	if v := file.Object(f.base, f.extent.Pos()); v != nil && edit.IsContext(v.Type()) {
 		f.ctx, f.carrier = f.base, v
 	} else {
 		f.ctx = unusedName(file.Enclosing(stmts[0]), "ctx")
@@ -121,7 +122,7 @@ func (f *frame) unit() (Unit, error) {
 
 // StoreIn makes the outbox store the messages of a call in the open transaction tx.
 // withTx is the outbox's function that adds a transaction to a context.
-func StoreIn(c *fix.Change, call *fix.Site, withTx *types.Func, tx string) (assumptions []string, err error) {
+func StoreIn(c *edit.Change, call *edit.Site, withTx *types.Func, tx string) (assumptions []string, err error) {
 	w := newWalker(c, call.File, storeMessages, withTx.Pkg())
 	if w.dbtx == nil {
 		return nil, errNoRuntime
@@ -138,8 +139,8 @@ func StoreIn(c *fix.Change, call *fix.Site, withTx *types.Func, tx string) (assu
 	return w.assumptions, w.result()
 }
 
-func unusedName(site *fix.Site, name string) string {
-	for fix.Mentions(site.Function(), name) || site.Object(name, site.Around[0].Pos()) != nil {
+func unusedName(site *edit.Site, name string) string {
+	for edit.Mentions(site.Function(), name) || site.Object(name, site.Around[0].Pos()) != nil {
 		name = "tx" + strings.ToUpper(name[:1]) + name[1:]
 	}
 	return name
@@ -148,7 +149,7 @@ func unusedName(site *fix.Site, name string) string {
 // baseContext returns the first context that stmts pass on, if it can be evaluated before
 // them with the same result, and an empty context otherwise.
 func (f *frame) baseContext(stmts []ast.Stmt) string {
-	for call := range fix.All[*ast.CallExpr](&ast.BlockStmt{List: stmts}) {
+	for call := range edit.All[*ast.CallExpr](&ast.BlockStmt{List: stmts}) {
 		if f.contextArg(call) == nil {
 			continue
 		}
@@ -157,7 +158,7 @@ func (f *frame) baseContext(stmts []ast.Stmt) string {
 		if getter, ok := ctx.(*ast.CallExpr); ok && len(getter.Args) == 0 {
 			root = getter.Fun
 		}
-		if f.Sees(root, stmts[0].Pos()) && f.Keeps(stmts, fix.Root(root)) {
+		if f.Sees(root, stmts[0].Pos()) && f.Keeps(stmts, edit.Root(root)) {
 			return types.ExprString(ctx)
 		}
 	}
@@ -167,12 +168,12 @@ func (f *frame) baseContext(stmts []ast.Stmt) string {
 // checkSurroundings fails if the rest of the function conflicts with a unit in the region.
 func (f *frame) checkSurroundings() {
 	path := f.PathTo(f.extent.Pos())
-	f.checkHiddenRollback(&fix.Site{File: f.File, Around: path})
+	f.checkHiddenRollback(&edit.Site{File: f.File, Around: path})
 	for n := range ast.Preorder(path[len(path)-2]) {
 		switch n := n.(type) {
 		case *ast.CallExpr:
 			fn, _ := typeutil.Callee(f.Info, n).(*types.Func)
-			if ssax.BeginsUnit(fn) || ssax.RunsUnit(fn) && fix.Encloses(n, f.extent) {
+			if ssax.BeginsUnit(fn) || ssax.RunsUnit(fn) && edit.Encloses(n, f.extent) {
 				f.fail(n, "already begins a unit in this function")
 			}
 		case *ast.Ident:
@@ -185,13 +186,13 @@ func (f *frame) checkSurroundings() {
 
 // checkHiddenRollback fails if a deferred call around the region, which starts at site, would report
 // a success after Do has rolled back for a panic or for the error of a context.
-func (f *frame) checkHiddenRollback(site *fix.Site) {
+func (f *frame) checkHiddenRollback(site *edit.Site) {
 	results := site.Results()
-	if !fix.EndsInError(results) {
+	if !edit.EndsInError(results) {
 		return
 	}
 	isResult := func(v *types.Var) bool { return v == results.At(results.Len()-1) }
-	for s := range fix.Own[*ast.DeferStmt](site.Body()) {
+	for s := range edit.Own[*ast.DeferStmt](site.Body()) {
 		if s.Pos() >= f.extent.Pos() {
 			break // it runs in the unit, or is not reached
 		}
@@ -200,7 +201,7 @@ func (f *frame) checkHiddenRollback(site *fix.Site) {
 		switch {
 		case f.deferredMentions(s, "recover") && !reports:
 			f.fail(s, "recovers from a panic without returning an error, which would hide the rollback of the change")
-		case expectsContext && s == site.DeferredForgiver():
+		case expectsContext && s == facts.DeferredForgiver(site):
 			f.fail(s, "clears the error of a context, which would hide the rollback of the change")
 		}
 	}
@@ -208,9 +209,9 @@ func (f *frame) checkHiddenRollback(site *fix.Site) {
 
 // deferredMentions reports whether s, or a function that it calls directly, has an identifier of that name.
 func (f *frame) deferredMentions(s *ast.DeferStmt, name string) bool {
-	return fix.Mentions(s, name) || fix.Contains(s, func(call *ast.CallExpr) bool {
-		callee := f.StaticCallee(call)
-		return callee != nil && fix.Mentions(callee.Node, name)
+	return edit.Mentions(s, name) || edit.Contains(s, func(call *ast.CallExpr) bool {
+		callee := facts.StaticCallee(f.Package, call)
+		return callee != nil && edit.Mentions(callee.Node, name)
 	})
 }
 
@@ -227,12 +228,12 @@ func (f *frame) isUnbounded(loop ast.Stmt) bool {
 
 // isHandleOfRegion reports whether the region gives v a value that is tied to the unit.
 func (f *frame) isHandleOfRegion(v *types.Var) bool {
-	name := fix.NameOf(v.Type())
+	name := edit.NameOf(v.Type())
 	if v.Kind() != types.LocalVar || name == nil {
 		return false
 	}
 	if !f.isEager(v.Type()) && !slices.Contains([]string{"Stmt", "Rows", "Row"}, name.Name()) {
 		return false
 	}
-	return slices.ContainsFunc(f.module.Assignments(v), func(o fix.Origin) bool { return o.Expr != nil && fix.Encloses(f.extent, o.Expr) })
+	return slices.ContainsFunc(facts.Assignments(f.module, v), func(o facts.Origin) bool { return o.Expr != nil && edit.Encloses(f.extent, o.Expr) })
 }

@@ -7,7 +7,8 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/deliverylint/deliverylint/internal/fix"
+	"github.com/deliverylint/deliverylint/internal/fix/edit"
+	"github.com/deliverylint/deliverylint/internal/fix/facts"
 	"github.com/deliverylint/deliverylint/internal/know/catalog"
 )
 
@@ -33,14 +34,14 @@ const (
 )
 
 // checkStatements accepts the ordinary reads and writes that call runs.
-func (f *frame) checkStatements(call *ast.CallExpr, list []fix.Statement) {
+func (f *frame) checkStatements(call *ast.CallExpr, list []facts.Statement) {
 	for _, s := range list {
 		switch {
-		case s.Form == fix.UnknownStatement && f.adapting, s.Form == fix.SuppliedStatement && !f.isRegion:
+		case s.Form == facts.UnknownStatement && f.adapting, s.Form == facts.SuppliedStatement && !f.isRegion:
 			continue // checked at the call of the adapter or helper
-		case s.Form == fix.UnknownStatement, s.Form == fix.SuppliedStatement:
+		case s.Form == facts.UnknownStatement, s.Form == facts.SuppliedStatement:
 			f.fail(call, "runs a procedure, or SQL whose text is not known there")
-		case s.Form == fix.StatefulStatement, s.Form == fix.AdvisoryLock:
+		case s.Form == facts.StatefulStatement, s.Form == facts.AdvisoryLock:
 			f.fail(call, notOrdinary)
 		case s.Deferred:
 			f.fail(call, "writes to "+s.Table+", whose deferred constraint would now fail at a later commit")
@@ -68,14 +69,14 @@ func (f *frame) lock(call *ast.CallExpr, table tableSet) {
 }
 
 // statementsIn calls yield for the statements that n runs, also in its callees.
-func statementsIn(file *fix.File, n ast.Node, seen map[token.Position]bool, yield func(*fix.File, *ast.CallExpr, fix.Statement)) {
-	for call := range fix.All[*ast.CallExpr](n) {
-		info := file.Describe(call)
+func statementsIn(file *edit.File, n ast.Node, seen map[token.Position]bool, yield func(*edit.File, *ast.CallExpr, facts.Statement)) {
+	for call := range edit.All[*ast.CallExpr](n) {
+		info := facts.Describe(file.Package, call)
 		for _, s := range info.Statements {
 			yield(file, call, s)
 		}
 		for _, pos := range info.Callees {
-			if callee := file.Module.FuncAt(pos); callee != nil && !seen[pos] && !callsParameter(file, call) && callee.EffectsOf(callee.Node).Any(storeEffects) {
+			if callee := file.Module.FuncAt(pos); callee != nil && !seen[pos] && !callsParameter(file, call) && facts.EffectsOf(callee.Package, callee.Node).Any(storeEffects) {
 				seen[pos] = true
 				statementsIn(callee.File, callee.Node, seen, yield)
 			}
@@ -84,17 +85,17 @@ func statementsIn(file *fix.File, n ast.Node, seen map[token.Position]bool, yiel
 }
 
 // callsParameter reports whether call runs a parameter, whose callees include those of other callers.
-func callsParameter(file *fix.File, call *ast.CallExpr) bool {
+func callsParameter(file *edit.File, call *ast.CallExpr) bool {
 	v := file.Var(call.Fun)
 	return v != nil && v.Kind() == types.ParamVar
 }
 
 // checkSettings fails if the function of a publish may have changed a setting of its
 // transaction, such as the role or the search path, which the outbox's insert would inherit.
-func (f *frame) checkSettings(publish *fix.Site) {
+func (f *frame) checkSettings(publish *edit.Site) {
 	before := publish.Call.Pos()
-	statementsIn(f.File, publish.Around[len(publish.Around)-2], map[token.Position]bool{}, func(file *fix.File, call *ast.CallExpr, s fix.Statement) {
-		if s.Form == fix.StatefulStatement && (file != f.File || call.Pos() < before || !fix.Encloses(publish.Body(), call)) {
+	statementsIn(f.File, publish.Around[len(publish.Around)-2], map[token.Position]bool{}, func(file *edit.File, call *ast.CallExpr, s facts.Statement) {
+		if s.Form == facts.StatefulStatement && (file != f.File || call.Pos() < before || !edit.Encloses(publish.Body(), call)) {
 			f.regionFrame(file, call, "").fail(call, notOrdinary)
 		}
 	})
@@ -106,13 +107,13 @@ var routedMethods = strings.Fields("Exec Query QueryRow CopyFrom ExecContext Que
 // checkGenerated accepts a generated query whose statements dbtx.Route redirects.
 func (f *frame) checkGenerated(call *ast.CallExpr, query *types.Func, handle types.Type) {
 	decl := f.module.FuncAt(f.Fset.Position(query.Pos()))
-	for sel := range fix.All[*ast.SelectorExpr](decl.Node) {
+	for sel := range edit.All[*ast.SelectorExpr](decl.Node) {
 		if decl.Info.Selections[sel] != nil && types.Identical(decl.Info.TypeOf(sel.X), handle) && !slices.Contains(routedMethods, sel.Sel.Name) {
 			f.fail(call, "uses "+sel.Sel.Name+", which would bypass the transaction")
 		}
 	}
-	var list []fix.Statement
-	statementsIn(decl.File, decl.Node, map[token.Position]bool{}, func(_ *fix.File, _ *ast.CallExpr, s fix.Statement) { list = append(list, s) })
+	var list []facts.Statement
+	statementsIn(decl.File, decl.Node, map[token.Position]bool{}, func(_ *edit.File, _ *ast.CallExpr, s facts.Statement) { list = append(list, s) })
 	f.checkStatements(call, list)
 }
 
@@ -155,16 +156,16 @@ func (f *frame) checkPlugins(handle types.Type) {
 		if method == nil {
 			continue
 		}
-		for _, site := range f.module.CallsOf(method) {
-			if call, _ := site.Call(); len(call.Args) == 1 && isObserver(f.module.Origin(site.Pkg, call.Args[0])) {
+		for _, site := range facts.CallsOf(f.module, method) {
+			if call, _ := site.Call(); len(call.Args) == 1 && isObserver(facts.OriginOf(f.module, site.Pkg, call.Args[0])) {
 				continue
 			}
-			f.regionFrame(&fix.File{Package: site.Pkg}, site.Expr, "").fail(site.Expr, "installs a gorm plugin, which may move statements out of the transaction")
+			f.regionFrame(&edit.File{Package: site.Pkg}, site.Expr, "").fail(site.Expr, "installs a gorm plugin, which may move statements out of the transaction")
 		}
 	}
 }
 
-func isObserver(plugin fix.Origin) bool {
+func isObserver(plugin facts.Origin) bool {
 	_, constructor := plugin.Call()
 	return constructor != nil && constructor.Pkg() != nil && catalog.GormObservers.Has(constructor.Pkg().Path())
 }

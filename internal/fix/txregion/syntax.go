@@ -5,7 +5,8 @@ import (
 	"go/token"
 	"go/types"
 
-	"github.com/deliverylint/deliverylint/internal/fix"
+	"github.com/deliverylint/deliverylint/internal/fix/edit"
+	"github.com/deliverylint/deliverylint/internal/fix/facts"
 )
 
 // receiver returns the operand from which call selects its function, or nil.
@@ -25,19 +26,19 @@ func signatureAndBody(fn ast.Node) (*ast.FuncType, *ast.BlockStmt) {
 }
 
 // testedError returns the error that cond proves to be non-nil, or nil if there is none.
-func testedError(f *fix.File, cond ast.Expr) ast.Expr {
+func testedError(f *edit.File, cond ast.Expr) ast.Expr {
 	test, ok := ast.Unparen(cond).(*ast.BinaryExpr)
 	switch {
 	case ok && test.Op == token.LAND:
 		return testedError(f, test.X)
-	case ok && test.Op == token.NEQ && fix.IsError(f.Info.TypeOf(test.X)) && f.Info.Types[test.Y].IsNil():
+	case ok && test.Op == token.NEQ && edit.IsError(f.Info.TypeOf(test.X)) && f.Info.Types[test.Y].IsNil():
 		return test.X
 	}
 	return nil
 }
 
 // errorCheck returns s if it is an if statement that tests an error, and nil otherwise.
-func errorCheck(f *fix.File, s ast.Node) *ast.IfStmt {
+func errorCheck(f *edit.File, s ast.Node) *ast.IfStmt {
 	if check, ok := s.(*ast.IfStmt); ok && testedError(f, check.Cond) != nil {
 		return check
 	}
@@ -46,22 +47,22 @@ func errorCheck(f *fix.File, s ast.Node) *ast.IfStmt {
 
 // isNewError reports whether x is an error that does not pass on the outcome of earlier
 // work or of a store or broker call.
-func isNewError(f *fix.File, x ast.Expr) bool {
-	if !fix.IsError(f.Info.TypeOf(x)) || f.Info.Types[x].IsNil() || f.EffectsOf(x).Any(unitEffects) {
+func isNewError(f *edit.File, x ast.Expr) bool {
+	if !edit.IsError(f.Info.TypeOf(x)) || f.Info.Types[x].IsNil() || facts.EffectsOf(f.Package, x).Any(unitEffects) {
 		return false
 	}
-	return !f.UsesVar(x, func(v *types.Var) bool { return v.Kind() != types.PackageVar && fix.IsError(v.Type()) })
+	return !f.UsesVar(x, func(v *types.Var) bool { return v.Kind() != types.PackageVar && edit.IsError(v.Type()) })
 }
 
 // isVisible reports whether each name that n takes from its surroundings, other than
 // except, has the same meaning at pos.
-func isVisible(f *fix.File, n ast.Node, pos token.Pos, except string) bool {
-	for id := range fix.All[*ast.Ident](n) {
+func isVisible(f *edit.File, n ast.Node, pos token.Pos, except string) bool {
+	for id := range edit.All[*ast.Ident](n) {
 		obj := f.Info.Uses[id]
 		if obj == nil || obj.Parent() == nil || obj.Pkg() != f.Types {
 			continue // no scope of this package declares it
 		}
-		if id.Name == except || fix.Declares(n, obj) {
+		if id.Name == except || edit.Declares(n, obj) {
 			continue
 		}
 		if f.Object(id.Name, pos) != obj {

@@ -13,6 +13,8 @@ import (
 	"strings"
 
 	"github.com/deliverylint/deliverylint/internal/fix"
+	"github.com/deliverylint/deliverylint/internal/fix/edit"
+	"github.com/deliverylint/deliverylint/internal/fix/facts"
 	"github.com/deliverylint/deliverylint/internal/result/finding"
 )
 
@@ -20,8 +22,8 @@ import (
 
 // MergeVariants returns a fix that deletes each such F, and gives its name to FContext. It returns
 // nil if there is none. No single fix can do this, since it may need several to move all callers.
-func MergeVariants(pkgs []*fix.Package) []finding.Fix {
-	change, forwarders := new(fix.Change), map[types.Object]*ast.FuncDecl{} // by their variants
+func MergeVariants(pkgs []*edit.Package) []finding.Fix {
+	change, forwarders := new(edit.Change), map[types.Object]*ast.FuncDecl{} // by their variants
 	for _, p := range pkgs {
 		for _, syntax := range p.Files {
 			for i := 1; i < len(syntax.Decls); i++ {
@@ -45,7 +47,7 @@ func MergeVariants(pkgs []*fix.Package) []finding.Fix {
 	for _, p := range pkgs {
 		for id, obj := range p.Info.Uses {
 			fn, ok := obj.(*types.Func)
-			if !ok || forwarders[fn.Origin()] == nil || fix.Encloses(forwarders[fn.Origin()], id) {
+			if !ok || forwarders[fn.Origin()] == nil || edit.Encloses(forwarders[fn.Origin()], id) {
 				continue
 			}
 			file := p.File(p.Fset.File(id.Pos()).Name())
@@ -59,24 +61,24 @@ func MergeVariants(pkgs []*fix.Package) []finding.Fix {
 }
 
 // isUnusedForwarder reports whether fn only calls its variant, and nothing can call fn.
-func isUnusedForwarder(fn *fix.Func) bool {
+func isUnusedForwarder(fn *edit.Func) bool {
 	name := fn.Node.(*ast.FuncDecl).Name
-	return existingVariant(fn) != fn && fn.Module.Uses(fn.Info.Defs[name]) == 0 && !hasHiddenUse(fn, name.Name, name.Name+suffix)
+	return existingVariant(fn) != fn && facts.Uses(fn.Module, fn.Info.Defs[name]) == 0 && !hasHiddenUse(fn, name.Name, name.Name+suffix)
 }
 
 // hasOneCaller reports whether a forwarding function in place of fn would be unused.
-func hasOneCaller(fn *fix.Func) bool {
+func hasOneCaller(fn *edit.Func) bool {
 	decl := fn.Node.(*ast.FuncDecl)
 	_, canForward := forwarding(decl, "context")
 	if !canForward || decl.Name.IsExported() || fn.ReadOnly != nil {
 		return false
 	}
-	return fn.Module.Uses(fn.Info.Defs[decl.Name]) == 1 && !hasHiddenUse(fn, decl.Name.Name)
+	return facts.Uses(fn.Module, fn.Info.Defs[decl.Name]) == 1 && !hasHiddenUse(fn, decl.Name.Name)
 }
 
 // hasHiddenUse reports whether code may use fn under one of the names without a reference that
 // the module has indexed.
-func hasHiddenUse(fn *fix.Func, names ...string) bool {
+func hasHiddenUse(fn *edit.Func, names ...string) bool {
 	decl, dir := fn.Node.(*ast.FuncDecl), filepath.Dir(fn.Name)
 	internal := strings.LastIndex(fn.Types.Path()+"/", "/internal/")
 	switch {
@@ -107,7 +109,7 @@ func hasHiddenUse(fn *fix.Func, names ...string) bool {
 }
 
 // hasInterfaceMethod reports whether an interface in p declares a method with the name.
-func hasInterfaceMethod(p *fix.Package, name string) bool {
+func hasInterfaceMethod(p *edit.Package, name string) bool {
 	for id, obj := range p.Info.Defs {
 		if fn, ok := obj.(*types.Func); ok && id.Name == name && fn.Signature().Recv() != nil && types.IsInterface(fn.Signature().Recv().Type()) {
 			return true

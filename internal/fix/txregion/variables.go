@@ -6,7 +6,7 @@ import (
 	"go/types"
 	"slices"
 
-	"github.com/deliverylint/deliverylint/internal/fix"
+	"github.com/deliverylint/deliverylint/internal/fix/edit"
 )
 
 // This file keeps the variables that a region shares with its function outside the callback:
@@ -17,7 +17,7 @@ import (
 
 // shareVariables turns the region's declarations of shared variables into assignments, and returns
 // the declarations to put above it.
-func (c *closure) shareVariables(e *fix.Edits) (declarations []string) {
+func (c *closure) shareVariables(e *edit.Edits) (declarations []string) {
 	var moved []types.Object
 	isShared := func(x ast.Expr) bool {
 		id := x.(*ast.Ident)
@@ -29,7 +29,7 @@ func (c *closure) shareVariables(e *fix.Edits) (declarations []string) {
 	for _, s := range c.stmts {
 		switch s := s.(type) {
 		case *ast.DeclStmt:
-			for id := range fix.All[*ast.Ident](s) {
+			for id := range edit.All[*ast.Ident](s) {
 				if c.isUsedLater(c.Info.Defs[id]) {
 					c.fail(id, "is declared in the transaction and used after it")
 				}
@@ -69,14 +69,14 @@ func (c *closure) mayShadow(v *types.Var) bool {
 	switch {
 	case v == c.adoptedResult():
 		return true
-	case !fix.IsError(v.Type()), c.isUsedLater(v):
+	case !edit.IsError(v.Type()), c.isUsedLater(v):
 		return false
 	}
 	isObserved := false
 	ast.Inspect(c.site.Body(), func(n ast.Node) bool {
 		switch n := n.(type) {
 		case *ast.DeferStmt:
-			if isResult && !fix.Encloses(c.extent, n) {
+			if isResult && !edit.Encloses(c.extent, n) {
 				return false // it sees what the function returns
 			}
 		case *ast.ReturnStmt:

@@ -12,15 +12,16 @@ import (
 	"golang.org/x/tools/go/types/typeutil"
 
 	"github.com/deliverylint/deliverylint/internal/base/limit"
-	"github.com/deliverylint/deliverylint/internal/fix"
+	"github.com/deliverylint/deliverylint/internal/fix/edit"
+	"github.com/deliverylint/deliverylint/internal/fix/facts"
 	"github.com/deliverylint/deliverylint/internal/fix/wire"
 	"github.com/deliverylint/deliverylint/internal/front/ssax"
 	"github.com/deliverylint/deliverylint/internal/know/catalog"
 )
 
 const (
-	storeEffects = fix.ReadsStore | fix.WritesStore | fix.Transacts
-	unitEffects  = storeEffects | fix.Publishes
+	storeEffects = facts.ReadsStore | facts.WritesStore | facts.Transacts
+	unitEffects  = storeEffects | facts.Publishes
 )
 
 var (
@@ -70,10 +71,10 @@ func (s state) hasWriteToKeep() bool { return s.pending && !s.failing }
 type walker struct {
 	state
 	goal   goal
-	change *fix.Change
-	module *fix.Module
+	change *edit.Change
+	module *edit.Module
 	home   string // the import path of the region
-	dbtx   *fix.Runtime
+	dbtx   *edit.Runtime
 	// region is the code around which the unit begins.
 	region ast.Node
 	// ownsUnit is set if the unit is a call of outbox.Do around the region. That keeps the writes when
@@ -88,7 +89,7 @@ type walker struct {
 	// needs holds the names in dbtx that the edits use.
 	needs []string
 	// routed holds the pools that generated queries are built from.
-	routed []fix.Origin
+	routed []facts.Origin
 	visits map[visit]*summary
 	// entered counts the visits below the current call of the region.
 	entered int
@@ -103,7 +104,7 @@ type walker struct {
 	// adapting is set in a method that mirrors a driver's, and releasing in a statement that
 	// satisfies release, which may be nil.
 	adapting, releasing bool
-	release             func(*fix.File, ast.Stmt) bool
+	release             func(*edit.File, ast.Stmt) bool
 	// outbox stores the messages. It is nil unless that is a goal.
 	outbox *types.Package
 	// spawner is the package of the go statement whose goroutine is being inlined, or nil.
@@ -150,7 +151,7 @@ type summary struct {
 	exit                            state
 }
 
-func newWalker(c *fix.Change, file *fix.File, g goal, outbox *types.Package) *walker {
+func newWalker(c *edit.Change, file *edit.File, g goal, outbox *types.Package) *walker {
 	return &walker{goal: g, outbox: outbox, change: c, module: file.Module, home: file.Types.Path(), dbtx: runtimeFor(file), visits: map[visit]*summary{}, derived: map[ast.Expr]bool{}}
 }
 
@@ -163,7 +164,7 @@ func (w *walker) assume(text string) {
 // A frame is the walk of the region or of one callee.
 type frame struct {
 	*walker
-	*fix.Func
+	*edit.Func
 	// extent is the code that the walk covers.
 	extent   ast.Node
 	isRegion bool
@@ -185,12 +186,12 @@ type frame struct {
 	closure *closure
 }
 
-func (w *walker) regionFrame(file *fix.File, extent ast.Node, ctx string) *frame {
-	return &frame{walker: w, Func: &fix.Func{File: file}, extent: extent, isRegion: true, ctx: ctx}
+func (w *walker) regionFrame(file *edit.File, extent ast.Node, ctx string) *frame {
+	return &frame{walker: w, Func: &edit.Func{File: file}, extent: extent, isRegion: true, ctx: ctx}
 }
 
 // edits returns the edits of the frame's file, for a change at n.
-func (f *frame) edits(n ast.Node) *fix.Edits {
+func (f *frame) edits(n ast.Node) *edit.Edits {
 	if f.ReadOnly != nil {
 		f.fail(n, "needs the transaction, but "+f.ReadOnly.Error())
 	}
@@ -240,7 +241,7 @@ func (f *frame) visit(n ast.Node) (descend bool) {
 	case *ast.GoStmt:
 		f.goStmt(n)
 	case *ast.TypeAssertExpr:
-		if !f.isRegion && f.goal&storeMessages != 0 && f.carries(n.X, nil) && fix.IsContext(f.Info.TypeOf(n.X)) {
+		if !f.isRegion && f.goal&storeMessages != 0 && f.carries(n.X, nil) && edit.IsContext(f.Info.TypeOf(n.X)) {
 			f.fail(n, "depends on the type of the context, which the transaction would wrap")
 		}
 		return true
@@ -250,7 +251,7 @@ func (f *frame) visit(n ast.Node) (descend bool) {
 		}
 		return true
 	case *ast.BranchStmt:
-		if n.Tok == token.GOTO && f.goal&joinStatements != 0 && f.EffectsOf(f.extent).Any(storeEffects) {
+		if n.Tok == token.GOTO && f.goal&joinStatements != 0 && facts.EffectsOf(f.Package, f.extent).Any(storeEffects) {
 			f.fail(n, "is a goto, which may repeat a statement")
 		}
 		if f.closure != nil && slices.Contains(f.closure.exits, ast.Stmt(n)) {
@@ -291,12 +292,12 @@ func (f *frame) mayBeReply(t types.Type) bool {
 	if !ok || types.Identical(ch.Elem(), types.NewStruct(nil, nil)) {
 		return false
 	}
-	name := fix.NameOf(ch.Elem())
-	return name == nil || f.module.Declares(name) || f.Calls.Class(ch.Elem()) == catalog.Message
+	name := edit.NameOf(ch.Elem())
+	return name == nil || f.module.Declares(name) || facts.Of(f.Package).Class(ch.Elem()) == catalog.Message
 }
 
 func (f *frame) mentionsContext(root ast.Node) bool {
-	return f.UsesVar(root, func(v *types.Var) bool { return fix.IsContext(v.Type()) })
+	return f.UsesVar(root, func(v *types.Var) bool { return edit.IsContext(v.Type()) })
 }
 
 func (f *frame) block(b *ast.BlockStmt) {
@@ -341,7 +342,7 @@ func (f *frame) branch(entry state, list []ast.Stmt, handlesError bool) state {
 	f.state = entry
 	f.failing = f.failing || handlesError
 	f.statements(list)
-	if fix.FinalReturn(list) != nil {
+	if edit.FinalReturn(list) != nil {
 		return state{failing: entry.failing}
 	}
 	f.failing = entry.failing
@@ -366,8 +367,8 @@ func (f *frame) deferStmt(s *ast.DeferStmt) {
 	endsCallback := f.closure != nil && len(f.literals) == 0
 	f.pending = endsCallback
 	f.call(s.Call)
-	isCommit := func(call *ast.CallExpr) bool { return f.Describe(call).Kind == catalog.Commit }
-	commits := saved.inTx && !f.inTx || fix.Contains(s, isCommit)
+	isCommit := func(call *ast.CallExpr) bool { return facts.Describe(f.Package, call).Kind == catalog.Commit }
+	commits := saved.inTx && !f.inTx || edit.Contains(s, isCommit)
 	if endsCallback && (commits || f.writes > writes || f.messages > messages) {
 		f.fail(s, "defers a write, commit or publish, whose place in the transaction is not known")
 	}
@@ -400,7 +401,7 @@ func (f *frame) call(call *ast.CallExpr) {
 	if tv := f.Info.Types[call.Fun]; tv.IsType() || tv.IsBuiltin() {
 		return
 	}
-	info, entry := f.Describe(call), f.state
+	info, entry := facts.Describe(f.Package, call), f.state
 	statements, writes, messages := f.statementsRun, f.writes, f.messages
 	refusal, supposed := f.module.Wiring[f.endOf(call)]
 	switch {
@@ -408,7 +409,7 @@ func (f *frame) call(call *ast.CallExpr) {
 		f.plumbing(call, fn)
 	case supposed:
 		f.supposePublish(call, refusal)
-	case info.Outbox != "", info.Effects.Any(fix.Publishes) && (info.Kind != "" || len(info.Callees) == 0):
+	case info.Outbox != "", info.Effects.Any(facts.Publishes) && (info.Kind != "" || len(info.Callees) == 0):
 		f.publish(call, info)
 	case f.goal&joinStatements != 0 && f.statement(call, fn, info):
 	case len(info.Callees) > 0:
@@ -421,7 +422,7 @@ func (f *frame) call(call *ast.CallExpr) {
 		f.enter(call, fn, info.Callees)
 		for i := known; f.isRegion && i < len(f.obstacles); i++ {
 			f.obstacles[i].InRegion = f.label(call)
-			f.obstacles[i].InUnit = f.writes > writes || f.EffectsOf(call).Any(fix.Publishes)
+			f.obstacles[i].InUnit = f.writes > writes || facts.EffectsOf(f.Package, call).Any(facts.Publishes)
 		}
 	default:
 		f.external(call, fn, info)
@@ -430,7 +431,7 @@ func (f *frame) call(call *ast.CallExpr) {
 	if f.writes > writes && f.pending {
 		f.lastWrite = call
 	}
-	if f.goal&joinStatements != 0 && f.isCallback(call.Fun) && f.mayFail(call) && f.EffectsOf(f.extent).Any(fix.Transacts) {
+	if f.goal&joinStatements != 0 && f.isCallback(call.Fun) && f.mayFail(call) && facts.EffectsOf(f.Package, f.extent).Any(facts.Transacts) {
 		f.statementsRun++ // those of the callback, which is walked where it is passed
 	}
 	sendsOnFailure := entry.failing && f.messages > messages
@@ -470,7 +471,7 @@ func (f *frame) supposePublish(call *ast.CallExpr, refusal error) {
 	f.edits(call)
 }
 
-func (f *frame) publish(call *ast.CallExpr, info fix.Call) {
+func (f *frame) publish(call *ast.CallExpr, info facts.Call) {
 	if f.goal&storeMessages == 0 {
 		return
 	}
@@ -481,7 +482,7 @@ func (f *frame) publish(call *ast.CallExpr, info fix.Call) {
 	case f.outbox.Path() != info.Outbox:
 		f.fail(call, "goes through a second outbox")
 	default:
-		if some, all := info.Relayed(f.home); !some && !f.Program.Catalog().OutboxTable("outbox") {
+		if some, all := info.Relayed(f.home); !some && !facts.Of(f.Package).Catalog().OutboxTable("outbox") {
 			f.fail(call, lacksRelay)
 		} else if !all {
 			f.assume("every program that runs this code starts the outbox; others keep publishing directly")
@@ -510,7 +511,7 @@ func (f *frame) checkInProcess(call *ast.CallExpr) {
 	}
 	for _, t := range f.implementations(call) {
 		impl, _, _ := types.LookupFieldOrMethod(t.Type(), true, method.Pkg(), method.Name())
-		if f.sends(f.Fset.Position(impl.Pos()), map[token.Position]bool{}) && f.EffectsOf(call).Any(fix.Publishes) {
+		if f.sends(f.Fset.Position(impl.Pos()), map[token.Position]bool{}) && facts.EffectsOf(f.Package, call).Any(facts.Publishes) {
 			f.fail(call, "may use "+t.Name()+", which "+notifies)
 		}
 	}
@@ -520,10 +521,10 @@ func (f *frame) checkInProcess(call *ast.CallExpr) {
 // leaves nil. The call panics, and in a unit that would roll back the write before it.
 func (f *frame) checkPublisherSet(call *ast.CallExpr) {
 	holder, ok := receiver(call).(*ast.SelectorExpr)
-	if !ok || f.goal&storeMessages == 0 || !f.pending || !f.EffectsOf(call).Any(fix.Publishes) {
+	if !ok || f.goal&storeMessages == 0 || !f.pending || !facts.EffectsOf(f.Package, call).Any(facts.Publishes) {
 		return
 	}
-	if field := f.Var(holder.Sel); field != nil && types.IsInterface(field.Type()) && f.module.IsNeverSet(field) {
+	if field := f.Var(holder.Sel); field != nil && types.IsInterface(field.Type()) && facts.IsNeverSet(f.module, field) {
 		f.fail(holder, "is never set, so the publish panics, which would now roll back the write")
 	}
 }
@@ -559,13 +560,13 @@ func (f *frame) sends(pos token.Position, seen map[token.Position]bool) bool {
 }
 
 // external checks a call that neither has a body in the module nor can join the unit.
-func (f *frame) external(call *ast.CallExpr, fn *types.Func, info fix.Call) {
+func (f *frame) external(call *ast.CallExpr, fn *types.Func, info facts.Call) {
 	switch {
 	case info.Kind == catalog.Receive && f.messages > 0:
 		f.fail(call, awaitsReply)
 	case f.goal&storeMessages != 0 && (f.spawner != nil || f.hasWriteToKeep()) && f.delays(call, fn):
 		f.fail(call, "would keep the transaction open while it sleeps")
-	case f.spawner != nil && !f.failing && info.Effects.Any(fix.CallsOut):
+	case f.spawner != nil && !f.failing && info.Effects.Any(facts.CallsOut):
 		f.fail(call, early)
 	case info.KeyValue && f.cacheLags && !f.failing:
 		f.fail(call, "would use the cache before its update, which waits for the commit")
@@ -577,26 +578,26 @@ func (f *frame) external(call *ast.CallExpr, fn *types.Func, info fix.Call) {
 		if f.unlock = call; f.isRegion && f.pending {
 			f.fail(call, early)
 		}
-	case f.inTx && info.Effects&^(fix.ReadsStore|fix.WritesStore) == 0 && slices.ContainsFunc(call.Args, func(x ast.Expr) bool { return f.Calls.Class(f.Info.TypeOf(x)) == catalog.Tx }):
+	case f.inTx && info.Effects&^(facts.ReadsStore|facts.WritesStore) == 0 && slices.ContainsFunc(call.Args, func(x ast.Expr) bool { return facts.Of(f.Package).Class(f.Info.TypeOf(x)) == catalog.Tx }):
 		f.assume(shortName(call.Fun) + " uses only the transaction that it is given")
 		f.apply(call, info)
 	case info.Effects.Any(storeEffects) && !info.KeyValue:
-		if f.pending || info.Effects.Any(fix.WritesStore|fix.Transacts) {
+		if f.pending || info.Effects.Any(facts.WritesStore|facts.Transacts) {
 			f.fail(call, "uses a store or driver that cannot join the transaction")
 		}
 	case f.failing:
 	case f.goal&storeMessages == 0:
 		// A cache would show an uncommitted state, and its outage would roll back a write that the original code keeps.
-		if f.pending && info.KeyValue && info.Effects.Any(fix.WritesStore) {
+		if f.pending && info.KeyValue && info.Effects.Any(facts.WritesStore) {
 			f.fail(call, early)
 		}
 	case !f.pending:
-		if f.begun && !f.inTx && info.Effects.Any(fix.CallsOut) {
+		if f.begun && !f.inTx && info.Effects.Any(facts.CallsOut) {
 			f.assume("the transaction may hold its connection during " + f.label(call))
 		}
 	case connects(f.Package, fn):
 		f.fail(call, "connects inside the transaction, so an outage of the broker would still fail the change")
-	case info.Responds || info.Effects.Any(fix.WritesStore|fix.CallsOut|fix.Settles):
+	case info.Responds || info.Effects.Any(facts.WritesStore|facts.CallsOut|facts.Settles):
 		f.fail(call, early)
 	case info.Kind != "" || info.KeyValue || f.isCallback(call.Fun) || isScan(fn):
 	case f.mayFail(call) && f.mayHaveEffects(call, fn):
@@ -629,11 +630,11 @@ func (f *frame) panics(call *ast.CallExpr) bool {
 var connectors = regexp.MustCompile(`^(Dial.*|Connect|New(Sync|Async)Producer)$`)
 
 // connects reports whether fn opens a connection with a known library.
-func connects(p *fix.Package, fn *types.Func) bool {
+func connects(p *edit.Package, fn *types.Func) bool {
 	if fn == nil || fn.Pkg() == nil || !connectors.MatchString(fn.Name()) {
 		return false
 	}
-	return fn.Pkg().Path() == "net" || p.Program.Catalog().HasPackage(fn.Pkg().Path())
+	return fn.Pkg().Path() == "net" || facts.Of(p).Catalog().HasPackage(fn.Pkg().Path())
 }
 
 // delays reports whether call sleeps, other than between the attempts of a loop that ends
@@ -643,10 +644,10 @@ func (f *frame) delays(call *ast.CallExpr, fn *types.Func) bool {
 		return false
 	}
 	loop, ok := f.Enclosing(call).Innermost().(ast.Stmt)
-	if !ok || fix.LoopBody(loop) == nil || !fix.Encloses(f.extent, loop) {
+	if !ok || edit.LoopBody(loop) == nil || !edit.Encloses(f.extent, loop) {
 		return true
 	}
-	return !f.failing && !slices.ContainsFunc(fix.LoopBody(loop).List, func(s ast.Stmt) bool {
+	return !f.failing && !slices.ContainsFunc(edit.LoopBody(loop).List, func(s ast.Stmt) bool {
 		check, ok := s.(*ast.IfStmt)
 		return ok && f.MentionsError(check.Cond) && testedError(f.File, check.Cond) == nil
 	})
@@ -656,14 +657,14 @@ func (f *frame) delays(call *ast.CallExpr, fn *types.Func) bool {
 // refers to, as is usual for the client of a service.
 func (f *frame) isClientMethod(call *ast.CallExpr, fn *types.Func) bool {
 	holder, ok := receiver(call).(*ast.SelectorExpr)
-	if !ok || f.Info.Selections[holder] == nil || catalog.IsInertStdlib(fn.Pkg().Path()) || f.Program.Catalog().HasPackage(fn.Pkg().Path()) {
+	if !ok || f.Info.Selections[holder] == nil || catalog.IsInertStdlib(fn.Pkg().Path()) || facts.Of(f.Package).Catalog().HasPackage(fn.Pkg().Path()) {
 		return false
 	}
 	_, isPointer := f.Info.TypeOf(holder).Underlying().(*types.Pointer)
 	return isPointer || types.IsInterface(f.Info.TypeOf(holder))
 }
 
-func (f *frame) mayFail(call *ast.CallExpr) bool { return fix.EndsInError(f.ResultsOf(call)) }
+func (f *frame) mayFail(call *ast.CallExpr) bool { return edit.EndsInError(f.ResultsOf(call)) }
 
 // isCallback reports whether x is a parameter of a callee. Its value is walked where it
 // is passed.
@@ -673,25 +674,25 @@ func (f *frame) isCallback(x ast.Expr) bool {
 }
 
 // covers reports whether obj is declared in the code that the frame walks.
-func (f *frame) covers(obj types.Object) bool { return fix.Declares(f.extent, obj) }
+func (f *frame) covers(obj types.Object) bool { return edit.Declares(f.extent, obj) }
 
 // callbacks walks the functions that call receives. entry is the state before the call.
-func (f *frame) callbacks(call *ast.CallExpr, fn *types.Func, entry state, info fix.Call) {
+func (f *frame) callbacks(call *ast.CallExpr, fn *types.Func, entry state, info facts.Call) {
 	for _, arg := range call.Args {
 		if _, ok := f.Info.TypeOf(arg).Underlying().(*types.Signature); !ok || f.isCallback(arg) {
 			continue
 		}
-		transacts := f.RunsTransaction(call)
+		transacts := facts.RunsTransaction(f.Package, call)
 		beginsTx := transacts && !entry.inTx
 		lit, ok := ast.Unparen(arg).(*ast.FuncLit)
 		switch {
 		case !ok:
-			if transacts || info.Kind == "" && f.EffectsOf(call).Any(storeEffects) {
+			if transacts || info.Kind == "" && facts.EffectsOf(f.Package, call).Any(storeEffects) {
 				f.fail(arg, "is a function value, which cannot be given the transaction")
 			}
-		case f.isUnknownLibraryFunc(fn, info) && !f.mayFail(call) && f.EffectsOf(lit).Any(unitEffects):
+		case f.isUnknownLibraryFunc(fn, info) && !f.mayFail(call) && facts.EffectsOf(f.Package, lit).Any(unitEffects):
 			f.fail(call, "may run its argument in a goroutine, which cannot share the transaction")
-		case f.goal&joinStatements != 0 && f.EffectsOf(lit).Any(storeEffects) && !f.runsOnce(fn, info, transacts):
+		case f.goal&joinStatements != 0 && facts.EffectsOf(f.Package, lit).Any(storeEffects) && !f.runsOnce(fn, info, transacts):
 			f.fail(call, "may repeat its argument or ignore its error, but the transaction cannot go on after a failed statement")
 		case beginsTx && !(f.isRegion && f.ownsUnit) && f.ignoresTx(lit):
 			f.assume("the statements in the callback of " + f.label(call) + " are meant to roll back with its transaction, which they do not use")
@@ -707,13 +708,13 @@ func (f *frame) callbacks(call *ast.CallExpr, fn *types.Func, entry state, info 
 }
 
 // isUnknownLibraryFunc reports whether fn is declared outside the module and has no kind in the catalog.
-func (f *frame) isUnknownLibraryFunc(fn *types.Func, info fix.Call) bool {
+func (f *frame) isUnknownLibraryFunc(fn *types.Func, info facts.Call) bool {
 	return fn != nil && !f.module.Declares(fn) && info.Kind == ""
 }
 
 // runsOnce reports whether a callee is known to run its callback once and return its error.
 // The walk of a transaction helper of the module has checked that.
-func (f *frame) runsOnce(fn *types.Func, info fix.Call, transacts bool) bool {
+func (f *frame) runsOnce(fn *types.Func, info facts.Call, transacts bool) bool {
 	if info.Kind == catalog.RunInTx && fn != nil && !f.module.Declares(fn) {
 		// The helpers of other libraries, such as crdb, retry.
 		return strings.HasPrefix(fn.Pkg().Path(), "github.com/jackc/pgx") || fn.Pkg().Path() == "gorm.io/gorm"
@@ -724,7 +725,7 @@ func (f *frame) runsOnce(fn *types.Func, info fix.Call, transacts bool) bool {
 // ignoresTx reports whether the only parameter of a callback is a transaction that it never uses.
 func (f *frame) ignoresTx(lit *ast.FuncLit) bool {
 	params := f.Info.TypeOf(lit).(*types.Signature).Params()
-	return params.Len() == 1 && f.Calls.Class(params.At(0).Type()) == catalog.Tx && f.module.Uses(params.At(0)) == 0
+	return params.Len() == 1 && facts.Of(f.Package).Class(params.At(0).Type()) == catalog.Tx && facts.Uses(f.module, params.At(0)) == 0
 }
 
 func (f *frame) literal(lit *ast.FuncLit) {
@@ -754,16 +755,16 @@ func (f *frame) enter(call *ast.CallExpr, fn *types.Func, callees []token.Positi
 		f.holder = f.Var(field.Sel)
 	}
 	entry, exit := f.state, state{failing: f.failing}
-	var needy []*fix.Func
+	var needy []*edit.Func
 	for _, pos := range callees {
 		f.state = entry
 		callee := f.module.FuncAt(pos)
 		if callee == nil {
-			if f.goal&storeMessages != 0 && f.EffectsOf(call).Any(fix.Publishes) {
+			if f.goal&storeMessages != 0 && facts.EffectsOf(f.Package, call).Any(facts.Publishes) {
 				f.fail(call, "publishes in code that cannot be edited")
 			}
-			f.external(call, fn, fix.Call{Effects: f.EffectsOf(call)})
-		} else if lit, ok := callee.Node.(*ast.FuncLit); ok && fix.Encloses(f.extent, lit) {
+			f.external(call, fn, facts.Call{Effects: facts.EffectsOf(f.Package, call)})
+		} else if lit, ok := callee.Node.(*ast.FuncLit); ok && edit.Encloses(f.extent, lit) {
 			f.literal(lit)
 		} else if query := generatedMethod(callee); query != nil && f.goal&joinStatements != 0 && f.generatedQuery(call, query) {
 			// The call reaches it through an interface.
@@ -779,11 +780,11 @@ func (f *frame) enter(call *ast.CallExpr, fn *types.Func, callees []token.Positi
 }
 
 // function walks a callee and reports whether it needs the context.
-func (f *frame) function(call *ast.CallExpr, callee *fix.Func) bool {
+func (f *frame) function(call *ast.CallExpr, callee *edit.Func) bool {
 	key := visit{callee.Node, f.state, f.spawner, f.ownsContext, f.cacheLags}
 	sum := f.visits[key]
 	if sum != nil {
-		if !sum.done && callee.EffectsOf(callee.Node).Any(unitEffects) {
+		if !sum.done && facts.EffectsOf(callee.Package, callee.Node).Any(unitEffects) {
 			if !f.delegates(call, callee) {
 				f.fail(call, "is recursive")
 			}
@@ -825,7 +826,7 @@ func (f *frame) function(call *ast.CallExpr, callee *fix.Func) bool {
 // delegates reports whether call passes the work of the method callee on to another value
 // behind the same interface, as a decorator or a router does. The callee is among the targets
 // of that call only because it implements the interface too.
-func (f *frame) delegates(call *ast.CallExpr, callee *fix.Func) bool {
+func (f *frame) delegates(call *ast.CallExpr, callee *edit.Func) bool {
 	method, sel := f.Method(call)
 	decl, isDeclared := callee.Node.(*ast.FuncDecl)
 	return method != nil && isDeclared && decl.Name.Name == method.Name() && types.IsInterface(f.Info.TypeOf(sel.X))

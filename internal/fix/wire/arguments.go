@@ -7,7 +7,7 @@ import (
 	"go/types"
 	"slices"
 
-	"github.com/deliverylint/deliverylint/internal/fix"
+	"github.com/deliverylint/deliverylint/internal/fix/edit"
 	"github.com/deliverylint/deliverylint/internal/fix/scaffold"
 	"github.com/deliverylint/deliverylint/internal/front/ssax"
 )
@@ -132,7 +132,7 @@ func (m *module) reachesOnlyMarshal(x ast.Expr, seen map[*types.Var]bool) bool {
 // fieldAssignment returns a value that the code below call assigns to a field of the struct that
 // t points to, or nil.
 func (p *planner) fieldAssignment(call *ast.CallExpr, t types.Type) ast.Expr {
-	fields := fix.FieldsOf(t)
+	fields := edit.FieldsOf(t)
 	if _, isPointer := t.Underlying().(*types.Pointer); !isPointer || len(fields) == 0 {
 		return nil
 	}

@@ -6,7 +6,7 @@ import (
 	"go/types"
 	"slices"
 
-	"github.com/deliverylint/deliverylint/internal/fix"
+	"github.com/deliverylint/deliverylint/internal/fix/edit"
 	"github.com/deliverylint/deliverylint/internal/fix/scaffold"
 	"github.com/deliverylint/deliverylint/internal/front/callgraph"
 	"github.com/deliverylint/deliverylint/internal/know/catalog"
@@ -203,7 +203,7 @@ func (m *module) parameterFor(call *ast.CallExpr, arg ast.Expr) *types.Var {
 // isGlobalOnce reports whether call is Do of a package's sync.Once.
 func (m *module) isGlobalOnce(call *ast.CallExpr) bool {
 	method, ok := call.Fun.(*ast.SelectorExpr)
-	return ok && fix.TypeName(m.typeOf(method.X)) == "sync.Once" && m.variable(method.X) != nil && m.variable(method.X).Kind() == types.PackageVar
+	return ok && edit.TypeName(m.typeOf(method.X)) == "sync.Once" && m.variable(method.X) != nil && m.variable(method.X).Kind() == types.PackageVar
 }
 
 // isAlternative reports whether a run of a function that evaluates a does not go on to evaluate b,
@@ -233,7 +233,7 @@ func (s *buildSearch) isRedial(n ast.Node) bool {
 		return false
 	}
 	for param := range fn.Signature().Params().Variables() {
-		if !fix.IsContext(param.Type()) {
+		if !edit.IsContext(param.Type()) {
 			return false
 		}
 	}
@@ -242,9 +242,9 @@ func (s *buildSearch) isRedial(n ast.Node) bool {
 			return false // it may dial several brokers
 		}
 	}
-	for assign := range fix.All[*ast.AssignStmt](enclosing[*ast.FuncDecl](s.cursor(n))) {
+	for assign := range edit.All[*ast.AssignStmt](enclosing[*ast.FuncDecl](s.cursor(n))) {
 		field, ok := assign.Lhs[0].(*ast.SelectorExpr)
-		if ok && s.variable(field.X) == fn.Signature().Recv() && slices.ContainsFunc(s.client.paths, func(path string) bool { return fix.TypeName(s.typeOf(field)) == path+".Connection" }) {
+		if ok && s.variable(field.X) == fn.Signature().Recv() && slices.ContainsFunc(s.client.paths, func(path string) bool { return edit.TypeName(s.typeOf(field)) == path+".Connection" }) {
 			return true
 		}
 	}
@@ -255,9 +255,9 @@ func (s *buildSearch) isRedial(n ast.Node) bool {
 // constructor of that value has made the first connection, which is counted already.
 func (s *buildSearch) buildHolder(redial build) {
 	method := s.funcOf(redial.path[len(redial.path)-1])
-	holder, found := fix.TypeName(method.Signature().Recv().Type()), false
+	holder, found := edit.TypeName(method.Signature().Recv().Type()), false
 	for lit := range every[*ast.CompositeLit](s.module) {
-		if fix.TypeName(s.typeOf(lit)) != holder {
+		if edit.TypeName(s.typeOf(lit)) != holder {
 			continue
 		}
 		found = true

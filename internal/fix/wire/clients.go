@@ -8,7 +8,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/deliverylint/deliverylint/internal/fix"
+	"github.com/deliverylint/deliverylint/internal/fix/edit"
 	"github.com/deliverylint/deliverylint/internal/fix/scaffold"
 )
 
@@ -158,7 +158,7 @@ func (m *module) clientOf(call *ast.CallExpr) (*client, string) {
 		if c.wrappers[method.Sel.Name] == "" {
 			continue
 		}
-		if c.receiver != "" && c.receiver != fix.TypeName(fn.Signature().Recv().Type()) && !m.holdsOnly(c, method) {
+		if c.receiver != "" && c.receiver != edit.TypeName(fn.Signature().Recv().Type()) && !m.holdsOnly(c, method) {
 			continue
 		}
 		if path := c.pathIn(m.typeOf(method)); path != "" {
@@ -216,7 +216,7 @@ func (m *module) constructs(c *client, x ast.Expr) bool {
 		x = address.X
 	}
 	_, literal := x.(*ast.CompositeLit)
-	return literal && c.template == scaffold.KafkaGo && fix.TypeName(m.typeOf(x)) == kafkaGoWriter
+	return literal && c.template == scaffold.KafkaGo && edit.TypeName(m.typeOf(x)) == kafkaGoWriter
 }
 
 // traceClient returns the origins of the receiver of a publishing method.

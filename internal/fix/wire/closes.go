@@ -6,7 +6,7 @@ import (
 	"go/types"
 	"slices"
 
-	"github.com/deliverylint/deliverylint/internal/fix"
+	"github.com/deliverylint/deliverylint/internal/fix/edit"
 	"github.com/deliverylint/deliverylint/internal/front/callgraph"
 	"github.com/deliverylint/deliverylint/internal/front/ssax"
 )
@@ -78,7 +78,7 @@ func (p *planner) sendBeforeCloses() {
 	}
 }
 
-func (m *module) isDeferred(call *ast.CallExpr) bool { return fix.Is[*ast.DeferStmt](m.parent(call)) }
+func (m *module) isDeferred(call *ast.CallExpr) bool { return edit.Is[*ast.DeferStmt](m.parent(call)) }
 
 // closesHeld reports whether method closes a value that the relay needs, rather than a wrapper of it.
 func (p *planner) closesHeld(method *ast.SelectorExpr) bool {
@@ -131,7 +131,7 @@ func (s closeSearch) mayPrecedeStop(x ast.Expr, seen map[ast.Expr]bool) bool {
 func (m *module) followsSend(x ast.Expr) bool {
 	runsLast := enclosing[*ast.DeferStmt](m.cursor(x)) != nil
 	return slices.ContainsFunc(slices.Concat(m.outboxCalls("Stop"), m.outboxCalls("SendWaiting")), func(call *ast.CallExpr) bool {
-		if !fix.Encloses(m.parent(m.parent(call)), x) {
+		if !edit.Encloses(m.parent(m.parent(call)), x) {
 			return false
 		}
 		if m.isDeferred(call) {
@@ -145,7 +145,7 @@ func (m *module) followsSend(x ast.Expr) bool {
 func (m *module) handlesError(x ast.Expr) bool {
 	for at := range m.cursor(x).Enclosing((*ast.IfStmt)(nil)) {
 		branch := at.Node().(*ast.IfStmt)
-		if test, ok := branch.Cond.(*ast.BinaryExpr); ok && test.Op == token.NEQ && fix.IsError(m.typeOf(test.X)) && fix.Encloses(branch.Body, x) {
+		if test, ok := branch.Cond.(*ast.BinaryExpr); ok && test.Op == token.NEQ && edit.IsError(m.typeOf(test.X)) && edit.Encloses(branch.Body, x) {
 			return true
 		}
 	}

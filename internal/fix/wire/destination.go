@@ -9,7 +9,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/deliverylint/deliverylint/internal/fix"
+	"github.com/deliverylint/deliverylint/internal/fix/edit"
 	"github.com/deliverylint/deliverylint/internal/fix/scaffold"
 	"github.com/deliverylint/deliverylint/internal/front/ssax"
 )
@@ -63,7 +63,7 @@ func (p *planner) originsOf(r *route) []ast.Expr {
 	var origins []ast.Expr
 	receiver := p.typeOf(r.calls[0].Fun.(*ast.SelectorExpr).X)
 	for x := range every[ast.Expr](p.module) {
-		if !fix.Is[*ast.CallExpr](x) && !fix.Is[*ast.CompositeLit](x) {
+		if !edit.Is[*ast.CallExpr](x) && !edit.Is[*ast.CompositeLit](x) {
 			continue
 		}
 		if fn := p.callee(x); fn != nil && p.declares(fn) || !p.constructs(r.client, x) {
@@ -84,7 +84,7 @@ func (p *planner) changedCopy(r *route) ast.Expr {
 	}
 	for _, origin := range p.originsOf(r) {
 		t := p.typeOf(origin)
-		if fix.NameOf(t) == nil {
+		if edit.NameOf(t) == nil {
 			continue
 		}
 		for _, copied := range p.copiesOf(t) {
@@ -127,7 +127,7 @@ func (m *module) copiesOf(t types.Type) []ast.Expr {
 }
 
 // sameName reports whether a and b are, or point to, the same named type.
-func sameName(a, b types.Type) bool { return fix.NameOf(a) == fix.NameOf(b) }
+func sameName(a, b types.Type) bool { return edit.NameOf(a) == edit.NameOf(b) }
 
 // isInDeriver reports whether x is in a function that returns a t, as a method With does.
 func (m *module) isInDeriver(x ast.Expr, t types.Type) bool {
@@ -144,7 +144,7 @@ func (m *module) hasLaterAssignment(t types.Type) bool {
 	isField := func(sel *ast.SelectorExpr) bool { return sameName(m.typeOf(sel.X), t) }
 	for assign := range every[*ast.AssignStmt](m) {
 		for _, target := range assign.Lhs {
-			if fix.Contains(target, isField) && !m.isPartOfConstructor(target, t) {
+			if edit.Contains(target, isField) && !m.isPartOfConstructor(target, t) {
 				return true
 			}
 		}
@@ -159,7 +159,7 @@ func (p *planner) laterSetting(r *route) ast.Expr {
 	switch {
 	case r.client.form == constructorFunc: // the relay evaluates the constructor again
 		for _, x := range p.sorted(r.constructors) {
-			for id := range fix.All[*ast.Ident](x) {
+			for id := range edit.All[*ast.Ident](x) {
 				changes = append(changes, p.reassignments(p.variable(id), func(y ast.Expr) bool { return p.funcOf(y) == p.funcOf(x) && y.Pos() > x.End() })...)
 			}
 		}
@@ -236,7 +236,7 @@ func (m *module) isSetting(t types.Type) bool {
 	case *types.Signature:
 		return u.Results().Len() > 0 && isText(u.Results().At(0).Type())
 	case *types.Struct:
-		return slices.ContainsFunc(fix.FieldsOf(t), func(f *types.Var) bool {
+		return slices.ContainsFunc(edit.FieldsOf(t), func(f *types.Var) bool {
 			return m.declares(f) && m.isSetting(f.Type())
 		})
 	}
@@ -256,8 +256,8 @@ func (p *planner) receiverFields(call *ast.CallExpr) (fields []*ast.SelectorExpr
 			continue
 		}
 		seen[decl] = true
-		for field := range fix.All[*ast.SelectorExpr](decl) {
-			if root := fix.Root(field); root != nil && p.variable(root) != nil && p.variable(root).Kind() == types.RecvVar {
+		for field := range edit.All[*ast.SelectorExpr](decl) {
+			if root := edit.Root(field); root != nil && p.variable(root) != nil && p.variable(root).Kind() == types.RecvVar {
 				fields = append(fields, field)
 			}
 		}

@@ -15,7 +15,7 @@ import (
 	"strings"
 
 	"github.com/deliverylint/deliverylint/internal/base/atomicfile"
-	"github.com/deliverylint/deliverylint/internal/fix"
+	"github.com/deliverylint/deliverylint/internal/fix/edit"
 )
 
 // An editor collects edits of the module's files. Unlike those of a fix, they import a
@@ -33,14 +33,14 @@ type editedFile struct {
 	syntax *ast.File
 	tokens *token.File
 	old    []byte
-	edits  []edit
+	edits  []replacement
 	// imports holds the names of the added imports by path.
 	imports map[string]string
 	// locals holds the names of the added variables.
 	locals map[string]bool
 }
 
-type edit struct {
+type replacement struct {
 	start, end int
 	text       string
 }
@@ -72,12 +72,12 @@ func cachedReader() func(string) ([]byte, error) {
 // insert adds text at pos, in the file of n.
 func (e *editor) insert(n ast.Node, pos token.Pos, text string) {
 	f := e.edited(n)
-	f.edits = append(f.edits, edit{f.tokens.Offset(pos), f.tokens.Offset(pos), text})
+	f.edits = append(f.edits, replacement{f.tokens.Offset(pos), f.tokens.Offset(pos), text})
 }
 
 func (e *editor) replace(n ast.Node, text string) {
 	f := e.edited(n)
-	f.edits = append(f.edits, edit{f.tokens.Offset(n.Pos()), f.tokens.Offset(n.End()), text})
+	f.edits = append(f.edits, replacement{f.tokens.Offset(n.Pos()), f.tokens.Offset(n.End()), text})
 }
 
 // restOfLine returns the text from pos to the line ending, in the file of n.
@@ -123,7 +123,7 @@ func (e *editor) importName(n ast.Node, importPath string) string {
 	}
 	if f.imports[importPath] == "" {
 		name := unusedName(path.Base(importPath), func(name string) bool {
-			return fix.Mentions(f.syntax, name) || pkg.Types.Scope().Lookup(name) != nil
+			return edit.Mentions(f.syntax, name) || pkg.Types.Scope().Lookup(name) != nil
 		})
 		f.imports[importPath] = name
 		spec := strconv.Quote(importPath)
@@ -208,7 +208,7 @@ func (e *editor) canFollow(x ast.Expr) bool {
 	if e.m.file(x) == nil || e.m.host(x) == nil {
 		return false
 	}
-	return !several || results.Len() == 2 && fix.IsError(results.At(1).Type())
+	return !several || results.Len() == 2 && edit.IsError(results.At(1).Type())
 }
 
 // follow adds a statement that runs when the constructor x has succeeded. The function
@@ -281,7 +281,7 @@ func (e *editor) shareArgs(call *ast.CallExpr, bases ...string) []string {
 func (e *editor) newLocal(x ast.Node, base string) string {
 	f, function := e.edited(x), enclosing[ast.Decl](e.m.cursor(x))
 	variable := unusedName(base, func(name string) bool {
-		return f.locals[name] || fix.Mentions(function, name) || fix.Mentions(function, name+"Err")
+		return f.locals[name] || edit.Mentions(function, name) || edit.Mentions(function, name+"Err")
 	})
 	f.locals[variable] = true
 	return variable
@@ -311,7 +311,7 @@ func leavesOnError(n ast.Node, err string) bool {
 	if !isBareIf || len(branch.Body.List) == 0 || types.ExprString(branch.Cond) != err+" != nil" {
 		return false
 	}
-	switch last := fix.Final(branch.Body.List).(type) {
+	switch last := edit.Final(branch.Body.List).(type) {
 	case *ast.ReturnStmt, *ast.BranchStmt:
 		return true
 	case *ast.ExprStmt:
@@ -333,7 +333,7 @@ func (e *editor) changedFiles() []atomicfile.File {
 // apply returns the new content. It keeps the line endings, and formats only a file that
 // was formatted.
 func (f *editedFile) apply() []byte {
-	slices.SortStableFunc(f.edits, func(a, b edit) int { return cmp.Or(a.start-b.start, a.end-b.end) })
+	slices.SortStableFunc(f.edits, func(a, b replacement) int { return cmp.Or(a.start-b.start, a.end-b.end) })
 	var data []byte
 	done := 0
 	for _, e := range f.edits {

@@ -8,7 +8,7 @@ import (
 	"slices"
 	"strconv"
 
-	"github.com/deliverylint/deliverylint/internal/fix"
+	"github.com/deliverylint/deliverylint/internal/fix/edit"
 )
 
 // This file handles the calls that a user writes for a publish that cannot be wrapped: Enqueue,
@@ -35,7 +35,7 @@ func (m *module) findWrittenCalls() map[string][]writtenCall {
 			continue
 		}
 		file, _ := parser.ParseFile(fset, name, source, parser.SkipObjectResolution) // the loader reports the errors
-		for call := range fix.All[*ast.CallExpr](file) {
+		for call := range edit.All[*ast.CallExpr](file) {
 			if fun, ok := call.Fun.(*ast.SelectorExpr); ok {
 				if pkg, ok := fun.X.(*ast.Ident); ok && pkg.Name == qualifier {
 					calls[fun.Sel.Name] = append(calls[fun.Sel.Name], writtenCall{call, fset.Position(call.Pos()), file})
@@ -87,7 +87,7 @@ func (p *planner) checkEnqueues() error {
 // mayNameRoute reports whether a message may have its Route set. Enqueue itself rejects one that has not.
 func (m *module) mayNameRoute(message ast.Expr) bool {
 	if _, isLiteral := message.(*ast.CompositeLit); isLiteral {
-		return fix.Mentions(message, "Route")
+		return edit.Mentions(message, "Route")
 	}
-	return slices.ContainsFunc(m.written["Enqueue"], func(c writtenCall) bool { return fix.Mentions(c.file, "Route") })
+	return slices.ContainsFunc(m.written["Enqueue"], func(c writtenCall) bool { return edit.Mentions(c.file, "Route") })
 }

@@ -5,7 +5,7 @@ import (
 	"go/ast"
 	"slices"
 
-	"github.com/deliverylint/deliverylint/internal/fix"
+	"github.com/deliverylint/deliverylint/internal/fix/edit"
 	"github.com/deliverylint/deliverylint/internal/ir"
 )
 
@@ -19,8 +19,8 @@ func (m *module) isExit(n ast.Node) bool {
 
 // neverReturns reports whether decl ends in a call of os.Exit and has no return statement.
 func (m *module) neverReturns(decl *ast.FuncDecl) bool {
-	last, ok := fix.Final(decl.Body.List).(*ast.ExprStmt)
-	return ok && m.isExit(last.X) && !fix.Contains(decl, fix.Is[*ast.ReturnStmt])
+	last, ok := edit.Final(decl.Body.List).(*ast.ExprStmt)
+	return ok && m.isExit(last.X) && !edit.Contains(decl, edit.Is[*ast.ReturnStmt])
 }
 
 // deferringStop returns the functions that already defer Stop.
@@ -37,7 +37,7 @@ func (m *module) deferringStop() map[*ast.FuncDecl]bool {
 // followsStop reports whether the statement before stmt calls Stop.
 func (m *module) followsStop(stmt ast.Stmt) bool {
 	previous, ok := m.cursor(stmt).PrevSibling()
-	return ok && slices.Contains(m.outboxCalls("Stop"), fix.CallOf(previous.Node()))
+	return ok && slices.Contains(m.outboxCalls("Stop"), edit.CallOf(previous.Node()))
 }
 
 // stopBeforeExits adds Stop to the calls of os.Exit that may leave messages unsent.
@@ -79,12 +79,12 @@ func (p *planner) publishesBefore(decl *ast.FuncDecl, stmt ast.Stmt) bool {
 // excludes reports whether a and b are in different branches of an if or switch statement.
 func (m *module) excludes(a, b ast.Node) bool {
 	for at := range m.cursor(a).Enclosing() {
-		if !fix.Encloses(at.Node(), b) {
+		if !edit.Encloses(at.Node(), b) {
 			continue
 		}
 		switch common := at.Node().(type) {
 		case *ast.IfStmt:
-			return fix.Encloses(common.Body, a) && common.Else != nil && fix.Encloses(common.Else, b)
+			return edit.Encloses(common.Body, a) && common.Else != nil && edit.Encloses(common.Else, b)
 		case *ast.BlockStmt:
 			_, isSwitch := common.List[0].(*ast.CaseClause)
 			return isSwitch

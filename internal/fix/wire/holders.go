@@ -6,7 +6,7 @@ import (
 	"go/types"
 	"slices"
 
-	"github.com/deliverylint/deliverylint/internal/fix"
+	"github.com/deliverylint/deliverylint/internal/fix/edit"
 	"github.com/deliverylint/deliverylint/internal/front/callgraph"
 )
 
@@ -60,7 +60,7 @@ func (p *planner) startHeld(t *trace, programs callgraph.BinarySet) bool {
 // accessorOf returns the accessor of t that the writes use most, or the zero value. It stays in
 // the package of t, and calls only methods that the module already uses.
 func (m *module) accessorOf(t types.Type, uses map[types.Object]int, known map[string]accessor) accessor {
-	key, name := fix.TypeName(t), fix.NameOf(t)
+	key, name := edit.TypeName(t), edit.NameOf(t)
 	if _, isPointer := t.(*types.Pointer); poolDrivers[key] != "" && isPointer {
 		return accessor{driver: poolDrivers[key]}
 	}
@@ -70,7 +70,7 @@ func (m *module) accessorOf(t types.Type, uses map[types.Object]int, known map[s
 	}
 	known[key] = best
 	try := func(member types.Object, result types.Type, suffix string) {
-		if inner := fix.NameOf(result); !member.Exported() || inner == nil || inner.Pkg() != name.Pkg() && poolDrivers[fix.TypeName(result)] == "" {
+		if inner := edit.NameOf(result); !member.Exported() || inner == nil || inner.Pkg() != name.Pkg() && poolDrivers[edit.TypeName(result)] == "" {
 			return
 		}
 		a := m.accessorOf(result, uses, known)
@@ -100,15 +100,15 @@ func (m *module) accessorOf(t types.Type, uses map[types.Object]int, known map[s
 // endOfSetup returns the statement before the first that passes on the result of assign, or nil
 // if none does. Until then, the code may still be waiting for the connection.
 func (m *module) endOfSetup(assign *ast.AssignStmt) ast.Stmt {
-	holder, list := m.variable(assign.Lhs[0]), fix.Statements(m.parent(assign))
+	holder, list := m.variable(assign.Lhs[0]), edit.Statements(m.parent(assign))
 	for i := slices.Index(list, ast.Stmt(assign)) + 1; holder != nil && i < len(list); i++ {
-		for id := range fix.All[*ast.Ident](list[i]) {
+		for id := range edit.All[*ast.Ident](list[i]) {
 			if m.variable(id) != holder {
 				continue
 			}
 			// A method that returns no handle checks or configures the connection.
 			call, ok := m.parent(m.parent(id)).(*ast.CallExpr)
-			if !ok || call.Fun != m.parent(id) || fix.TypeName(m.typeOf(call)) != "" {
+			if !ok || call.Fun != m.parent(id) || edit.TypeName(m.typeOf(call)) != "" {
 				return list[i-1]
 			}
 		}

@@ -14,7 +14,7 @@ import (
 	"golang.org/x/tools/go/types/typeutil"
 
 	"github.com/deliverylint/deliverylint/internal/base/memo"
-	"github.com/deliverylint/deliverylint/internal/fix"
+	"github.com/deliverylint/deliverylint/internal/fix/edit"
 	"github.com/deliverylint/deliverylint/internal/fix/scaffold"
 	"github.com/deliverylint/deliverylint/internal/front/load"
 	"github.com/deliverylint/deliverylint/internal/ir"
@@ -24,7 +24,7 @@ import (
 type module struct {
 	fset     *token.FileSet
 	outbox   scaffold.Target
-	packages map[*token.File]*fix.Package
+	packages map[*token.File]*edit.Package
 	// syntax holds the files, sorted by name, and nodes all that is in them, in source order.
 	syntax []*ast.File
 	nodes  []ast.Node
@@ -56,28 +56,28 @@ type module struct {
 }
 
 // Packages returns the packages that were analyzed, without the outbox.
-func Packages(res *load.Result, outbox scaffold.Target) []*fix.Package {
+func Packages(res *load.Result, outbox scaffold.Target) []*edit.Package {
 	return packagesOf(res, func(p *load.Package) bool { return p.Target && p.Path != outbox.ImportPath })
 }
 
 // Siblings returns the analyzed packages that belong to other modules of the project.
-func Siblings(res *load.Result) []*fix.Package {
+func Siblings(res *load.Result) []*edit.Package {
 	return packagesOf(res, func(p *load.Package) bool { return p.Sibling && p.ForTest == "" })
 }
 
-func packagesOf(res *load.Result, match func(*load.Package) bool) []*fix.Package {
-	var packages []*fix.Package
+func packagesOf(res *load.Result, match func(*load.Package) bool) []*edit.Package {
+	var packages []*edit.Package
 	for _, p := range res.Packages {
 		if p.Info != nil && match(p) {
-			packages = append(packages, &fix.Package{Fset: res.Fset, Files: p.Files, Types: p.Types, Info: p.Info, Read: cachedReader()})
+			packages = append(packages, &edit.Package{Fset: res.Fset, Files: p.Files, Types: p.Types, Info: p.Info, Read: cachedReader()})
 		}
 	}
 	return packages
 }
 
-func newModule(packages []*fix.Package, outbox scaffold.Target) *module {
+func newModule(packages []*edit.Package, outbox scaffold.Target) *module {
 	m := &module{
-		outbox: outbox, packages: map[*token.File]*fix.Package{}, funcs: map[string][]*types.Func{},
+		outbox: outbox, packages: map[*token.File]*edit.Package{}, funcs: map[string][]*types.Func{},
 		callers: map[*types.Func][]*ast.CallExpr{}, byEnd: map[token.Pos]*ast.CallExpr{}, assigned: map[*types.Var][]value{},
 		byPackage: map[string][]*ast.CallExpr{}, trees: map[*token.File]*ast.File{}, byName: map[string]*token.File{},
 	}
@@ -171,11 +171,11 @@ func (m *module) cursor(n ast.Node) (c inspector.Cursor) {
 
 func (m *module) parent(n ast.Node) ast.Node         { return m.cursor(n).Parent().Node() }
 func (m *module) position(n ast.Node) token.Position { return m.fset.Position(n.Pos()) }
-func (m *module) pkg(n ast.Node) *fix.Package        { return m.packages[m.fset.File(n.Pos())] }
+func (m *module) pkg(n ast.Node) *edit.Package       { return m.packages[m.fset.File(n.Pos())] }
 func (m *module) declares(obj types.Object) bool     { return m.packages[m.fset.File(obj.Pos())] != nil }
 
 // file returns the file of n, or nil if it may not be edited.
-func (m *module) file(n ast.Node) *fix.File { return m.pkg(n).File(m.fset.File(n.Pos()).Name()) }
+func (m *module) file(n ast.Node) *edit.File { return m.pkg(n).File(m.fset.File(n.Pos()).Name()) }
 
 // syntaxOf returns the expression of a call, or nil if it is not in the module.
 func (m *module) syntaxOf(n *ir.Node) *ast.CallExpr {
@@ -222,7 +222,7 @@ func (m *module) signatureOf(function ast.Node) *types.Signature {
 // typeOf returns the type of x, or of its first result. It is never nil.
 func (m *module) typeOf(x ast.Expr) types.Type {
 	if t := m.pkg(x).Info.TypeOf(x); t != nil {
-		return fix.FirstType(t)
+		return edit.FirstType(t)
 	}
 	return types.Typ[types.Invalid]
 }

@@ -9,7 +9,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/deliverylint/deliverylint/internal/fix"
+	"github.com/deliverylint/deliverylint/internal/fix/edit"
 	"github.com/deliverylint/deliverylint/internal/fix/scaffold"
 	"github.com/deliverylint/deliverylint/internal/front/ssax"
 	"github.com/deliverylint/deliverylint/internal/ir"
@@ -37,10 +37,10 @@ func (m *module) ownClient(call *ast.CallExpr) *client {
 	sel, ok := call.Fun.(*ast.SelectorExpr)
 	fn := m.callee(call)
 	isExportedMethod := fn != nil && fn.Signature().Recv() != nil && fn.Exported()
-	if !ok || !isExportedMethod || fix.NameOf(m.typeOf(sel.X)) == nil {
+	if !ok || !isExportedMethod || edit.NameOf(m.typeOf(sel.X)) == nil {
 		return nil
 	}
-	holder := fix.NameOf(m.typeOf(sel.X)).Name()
+	holder := edit.NameOf(m.typeOf(sel.X)).Name()
 	c := clientFor(strings.ToUpper(holder[:1])+holder[1:]+fn.Name(), fn.Name(), m.typeOf(sel).(*types.Signature))
 	switch {
 	case c == nil:
@@ -54,7 +54,7 @@ func (m *module) ownClient(call *ast.CallExpr) *client {
 
 // clientFor returns the client for a method, or nil if its arguments cannot be stored.
 func clientFor(title, name string, sig *types.Signature) *client {
-	if sig.Variadic() || sig.Results().Len() != 1 || !fix.IsError(sig.Results().At(0).Type()) || !token.IsExported(title) {
+	if sig.Variadic() || sig.Results().Len() != 1 || !edit.IsError(sig.Results().At(0).Type()) || !token.IsExported(title) {
 		return nil
 	}
 	method := scaffold.Method{Title: title, Name: name}
@@ -177,7 +177,7 @@ func (p *planner) nodesOf(call *ast.CallExpr) (list []ir.Call) {
 // that can only be after its values, since it cannot fail, as a trace propagator does.
 func (m *module) readsContext(call *ast.CallExpr, seen map[*types.Func]bool) bool {
 	fn := m.callee(call)
-	takesContext := slices.ContainsFunc(call.Args, func(arg ast.Expr) bool { return fix.IsContext(m.typeOf(arg)) })
+	takesContext := slices.ContainsFunc(call.Args, func(arg ast.Expr) bool { return edit.IsContext(m.typeOf(arg)) })
 	switch {
 	case fn == nil:
 		return false
@@ -188,7 +188,7 @@ func (m *module) readsContext(call *ast.CallExpr, seen map[*types.Func]bool) boo
 	case slices.ContainsFunc(clients, func(c *client) bool { return slices.Contains(c.paths, fn.Pkg().Path()) }):
 		return false // an option, such as nats.Context
 	}
-	return !fix.EndsInError(fn.Signature().Results()) && !m.isLogged(call) && takesContext
+	return !edit.EndsInError(fn.Signature().Results()) && !m.isLogged(call) && takesContext
 }
 
 func (m *module) bodyReadsContext(fn *types.Func, seen map[*types.Func]bool) bool {
@@ -197,7 +197,7 @@ func (m *module) bodyReadsContext(fn *types.Func, seen map[*types.Func]bool) boo
 	}
 	seen[fn] = true
 	name, _ := m.fileCursor(fn.Pos()).FindByPos(fn.Pos(), fn.Pos()+1)
-	return fix.Contains(enclosing[*ast.FuncDecl](name), func(call *ast.CallExpr) bool { return m.readsContext(call, seen) })
+	return edit.Contains(enclosing[*ast.FuncDecl](name), func(call *ast.CallExpr) bool { return m.readsContext(call, seen) })
 }
 
 // buildsOwn reports whether x builds a value that has the method of c. A method of the module

@@ -10,7 +10,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/deliverylint/deliverylint/internal/fix"
+	"github.com/deliverylint/deliverylint/internal/fix/edit"
 	"github.com/deliverylint/deliverylint/internal/fix/scaffold"
 	"github.com/deliverylint/deliverylint/internal/front/callgraph"
 	"github.com/deliverylint/deliverylint/internal/front/ssax"
@@ -102,8 +102,8 @@ func (m *module) checkRecordUse(c *client, call *ast.CallExpr, function ast.Node
 		}
 	}
 	for _, reader := range readers {
-		for field := range fix.All[*ast.SelectorExpr](reader) {
-			isPlace := (field.Sel.Name == "Offset" || field.Sel.Name == "Partition") && fix.TypeName(m.typeOf(field.X)) == c.paths[0]+".Record"
+		for field := range edit.All[*ast.SelectorExpr](reader) {
+			isPlace := (field.Sel.Name == "Offset" || field.Sel.Name == "Partition") && edit.TypeName(m.typeOf(field.X)) == c.paths[0]+".Record"
 			if isPlace && (reader != function || field.Pos() > call.Lparen) && !m.isLogged(field) {
 				return unknownResult(m.position(field))
 			}
@@ -152,7 +152,7 @@ func (m *module) awaitsBroker(c *client, call *ast.CallExpr, function ast.Node) 
 	if c.template == scaffold.AMQP {
 		return m.mentions(c.paths, "NotifyPublish", "NotifyConfirm")
 	}
-	return fix.Contains(function, func(x *ast.CallExpr) bool {
+	return edit.Contains(function, func(x *ast.CallExpr) bool {
 		fn := m.callee(x)
 		return fn != nil && fn.Name() == "Events" && x.Pos() > call.Pos()
 	})
@@ -160,7 +160,7 @@ func (m *module) awaitsBroker(c *client, call *ast.CallExpr, function ast.Node) 
 
 // resultUse returns a use of a result of call other than its error, or nil. Logging does not count.
 func (m *module) resultUse(call *ast.CallExpr, seen map[*ast.CallExpr]bool) ast.Node {
-	if seen[call] || fix.IsError(m.typeOf(call)) {
+	if seen[call] || edit.IsError(m.typeOf(call)) {
 		return nil
 	}
 	seen[call] = true
@@ -170,13 +170,13 @@ func (m *module) resultUse(call *ast.CallExpr, seen map[*ast.CallExpr]bool) ast.
 	}
 	for _, lhs := range assign.Lhs {
 		v := m.variable(lhs)
-		if v == nil || v.Name() == "_" || fix.IsError(v.Type()) {
+		if v == nil || v.Name() == "_" || edit.IsError(v.Type()) {
 			continue
 		}
 		if v.Kind() != types.LocalVar {
 			return lhs
 		}
-		for id := range fix.All[*ast.Ident](enclosing[ast.Decl](m.cursor(call))) {
+		for id := range edit.All[*ast.Ident](enclosing[ast.Decl](m.cursor(call))) {
 			if id.Pos() > call.End() && m.variable(id) == v {
 				if use := m.valueUse(id, seen); use != nil {
 					return use
@@ -191,7 +191,7 @@ func (m *module) resultUse(call *ast.CallExpr, seen map[*ast.CallExpr]bool) ast.
 var future = names(`.*/pubsub(/v2)?\.PublishResult|.*redis/v\d\.StringCmd`)
 
 func (m *module) valueUse(x ast.Expr, seen map[*ast.CallExpr]bool) ast.Node {
-	isFuture := future.MatchString(fix.TypeName(m.typeOf(x)))
+	isFuture := future.MatchString(edit.TypeName(m.typeOf(x)))
 	switch parent := m.parent(x).(type) {
 	case *ast.ExprStmt, *ast.GoStmt, *ast.DeferStmt:
 		return nil

@@ -11,7 +11,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/deliverylint/deliverylint/internal/fix"
+	"github.com/deliverylint/deliverylint/internal/fix/edit"
 	"github.com/deliverylint/deliverylint/internal/fix/scaffold"
 	"github.com/deliverylint/deliverylint/internal/front/ssax"
 	"github.com/deliverylint/deliverylint/internal/ir"
@@ -373,7 +373,7 @@ func (m *module) roleOf(x ast.Expr) string {
 // registration returns the call that already registers the result of a constructor, or nil.
 func (m *module) registration(c *client, constructor ast.Expr) *ast.CallExpr {
 	uses := m.outboxCalls(c.use)
-	for x := range fix.All[ast.Expr](enclosing[ast.Decl](m.cursor(constructor))) {
+	for x := range edit.All[ast.Expr](enclosing[ast.Decl](m.cursor(constructor))) {
 		if x.Pos() < constructor.End() {
 			continue
 		}
@@ -415,7 +415,7 @@ func addressOf(t types.Type) string {
 func (p *planner) context(call *ast.CallExpr) string {
 	for sig := range p.signatures(p.cursor(call)) {
 		for param := range sig.Params().Variables() {
-			if visible := p.file(call).Object(param.Name(), call.Pos()); visible != nil && fix.IsContext(visible.Type()) {
+			if visible := p.file(call).Object(param.Name(), call.Pos()); visible != nil && edit.IsContext(visible.Type()) {
 				return param.Name()
 			}
 		}

@@ -6,7 +6,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/deliverylint/deliverylint/internal/fix"
+	"github.com/deliverylint/deliverylint/internal/fix/edit"
 	"github.com/deliverylint/deliverylint/internal/fix/scaffold"
 )
 
@@ -142,7 +142,7 @@ func (p *planner) connectionArgs(c *client, constructor ast.Expr) []string {
 	} else {
 		conn = call.Args[0]
 	}
-	if fix.Contains(conn, func(*ast.CallExpr) bool { return true }) {
+	if edit.Contains(conn, func(*ast.CallExpr) bool { return true }) {
 		p.note(p.position(constructor), "pass the connection to "+c.use+" as a last argument, "+
 			"or each forbidden subject holds back its route for minutes.")
 		return nil

@@ -9,7 +9,7 @@ import (
 	"regexp"
 	"slices"
 
-	"github.com/deliverylint/deliverylint/internal/fix"
+	"github.com/deliverylint/deliverylint/internal/fix/edit"
 	"github.com/deliverylint/deliverylint/internal/fix/scaffold"
 	"github.com/deliverylint/deliverylint/internal/front/callgraph"
 	"github.com/deliverylint/deliverylint/internal/ir"
@@ -25,7 +25,7 @@ var poolDrivers = map[string]string{
 const pgx4Pool = "github.com/jackc/pgx/v4/pgxpool.Pool"
 
 func (m *module) driverOf(x ast.Expr) string {
-	name := fix.TypeName(m.typeOf(x))
+	name := edit.TypeName(m.typeOf(x))
 	if name == pgx4Pool && m.mentions([]string{"github.com/jackc/pgx/v5/pgxpool"}, "Pool", "New", "NewWithConfig") {
 		return "" // the outbox is generated for the newer version
 	}
@@ -203,7 +203,7 @@ func (m *module) mayOutlive(x ast.Expr) bool {
 	}
 	result := fn.Signature().Results().At(0).Type()
 	_, isStatus := result.Underlying().(*types.Basic)
-	return !isStatus && !fix.IsError(result)
+	return !isStatus && !edit.IsError(result)
 }
 
 var dialects = map[string]*regexp.Regexp{"postgres": names(".*(postgres|pgx|pgdialect).*"), "mysql": names(".*mysql.*"), "sqlite": names(".*sqlite.*")}
@@ -309,7 +309,7 @@ func (m *module) inLoop(x ast.Expr) bool {
 // deferredClose returns the operand that stmt closes if it is a defer statement, or nil.
 func (m *module) deferredClose(stmt ast.Stmt) ast.Expr {
 	if _, ok := stmt.(*ast.DeferStmt); ok {
-		for method := range fix.All[*ast.SelectorExpr](stmt) {
+		for method := range edit.All[*ast.SelectorExpr](stmt) {
 			if isClose(method) {
 				return method.X
 			}

@@ -8,7 +8,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/deliverylint/deliverylint/internal/fix"
+	"github.com/deliverylint/deliverylint/internal/fix/edit"
 	"github.com/deliverylint/deliverylint/internal/fix/scaffold"
 	"github.com/deliverylint/deliverylint/internal/know/catalog"
 )
@@ -25,7 +25,7 @@ func (m *module) checkReplay(c *client, call *ast.CallExpr) error {
 		return errors.New("the module makes messages depend on the last one of their stream, which may have changed when the relay sends")
 	}
 	for _, to := range m.copies.Get("Nats-Msg-Id", m.headerCopies) {
-		if fix.TypeName(m.typeOf(to)) == natsPath+".Msg" {
+		if edit.TypeName(m.typeOf(to)) == natsPath+".Msg" {
 			return fmt.Errorf("the headers of a received message are passed on at %s, and a stream would drop all but one message with the relay's ID; delete Nats-Msg-Id there", place(m.position(to)))
 		}
 	}
@@ -62,9 +62,9 @@ func (m *module) traceLiterals(x ast.Expr) *trace {
 
 // CopiesHeader reports whether packages may pass a header of a received message on to another
 // message, so that several messages have the same value.
-func CopiesHeader(packages []*fix.Package, header string) bool {
+func CopiesHeader(packages []*edit.Package, header string) bool {
 	// The relay of a wired outbox replaces the header.
-	packages = slices.DeleteFunc(slices.Clone(packages), func(p *fix.Package) bool { return p.Types.Scope().Lookup("envelopeHeader") != nil })
+	packages = slices.DeleteFunc(slices.Clone(packages), func(p *edit.Package) bool { return p.Types.Scope().Lookup("envelopeHeader") != nil })
 	return len(newModule(packages, scaffold.Target{}).headerCopies(header)) > 0
 }
 
@@ -142,7 +142,7 @@ func (m *module) redirects(field *ast.SelectorExpr) bool {
 
 // isReceived reports whether x is a message that the module may not have built.
 func (m *module) isReceived(x ast.Expr) bool {
-	return catalog.ReceivedTypes.Has(fix.TypeName(m.typeOf(x))) && !m.traceLiterals(x).isComplete()
+	return catalog.ReceivedTypes.Has(edit.TypeName(m.typeOf(x))) && !m.traceLiterals(x).isComplete()
 }
 
 // holdsReceivedHeaders reports whether x may be computed from all headers of a received message
@@ -176,7 +176,7 @@ func (m *module) holdsReceivedHeaders(x, target ast.Expr, seen map[*types.Var]bo
 
 // mayHoldHeaders is like holdsReceivedHeaders for a variable, which may be nil.
 func (m *module) mayHoldHeaders(v *types.Var, target ast.Expr, seen map[*types.Var]bool) bool {
-	if v == nil || seen[v] || !m.declares(v) || fix.IsContext(v.Type()) { // a context takes only the trace from them
+	if v == nil || seen[v] || !m.declares(v) || edit.IsContext(v.Type()) { // a context takes only the trace from them
 		return false
 	}
 	seen[v] = true
@@ -198,7 +198,7 @@ func (m *module) mayHoldHeaders(v *types.Var, target ast.Expr, seen map[*types.V
 
 // deletes reports whether a function deletes the named header.
 func (m *module) deletes(function *ast.FuncDecl, header string) bool {
-	return function != nil && fix.Contains(function, func(call *ast.CallExpr) bool {
+	return function != nil && edit.Contains(function, func(call *ast.CallExpr) bool {
 		obj := m.object(call.Fun)
 		isDelete := obj != nil && (obj.Name() == "Del" || obj.Name() == "delete")
 		return isDelete && len(call.Args) > 0 && m.constant(call.Args[len(call.Args)-1]) == header

@@ -6,7 +6,7 @@ import (
 	"go/types"
 	"slices"
 
-	"github.com/deliverylint/deliverylint/internal/fix"
+	"github.com/deliverylint/deliverylint/internal/fix/edit"
 	"github.com/deliverylint/deliverylint/internal/fix/scaffold"
 )
 
@@ -18,13 +18,13 @@ func (m *module) isRetry(loop, n ast.Node) bool {
 	if m.variesIn(loop, n) {
 		return false
 	}
-	if endless, ok := loop.(*ast.ForStmt); ok && endless.Cond == nil && fix.Mentions(endless.Body, "NotifyClose") {
+	if endless, ok := loop.(*ast.ForStmt); ok && endless.Cond == nil && edit.Mentions(endless.Body, "NotifyClose") {
 		return true
 	}
 	for at := range m.cursor(n).Enclosing() {
-		list := fix.Statements(at.Node())
-		if i := fix.IndexOf(list, n); i >= 0 {
-			a := attempt{module: m, loop: loop, build: n, results: map[*types.Var]bool{}, mayExit: at.Node() == fix.LoopBody(loop)}
+		list := edit.Statements(at.Node())
+		if i := edit.IndexOf(list, n); i >= 0 {
+			a := attempt{module: m, loop: loop, build: n, results: map[*types.Var]bool{}, mayExit: at.Node() == edit.LoopBody(loop)}
 			return a.endsLoop(list[i:])
 		}
 	}
@@ -56,7 +56,7 @@ var addressFuncs = names(`fmt\.Sprintf?|net\.JoinHostPort|os\.Getenv|strconv\.It
 
 // isFixed reports whether x has the same value each time that one run of scope evaluates it.
 func (m *module) isFixed(scope ast.Node, x ast.Expr) bool {
-	return !fix.Contains(x, func(part ast.Expr) bool {
+	return !edit.Contains(x, func(part ast.Expr) bool {
 		switch part := part.(type) {
 		case *ast.CallExpr:
 			return m.callee(part) == nil || !addressFuncs.MatchString(m.callee(part).FullName())
@@ -93,7 +93,7 @@ func (m *module) mayChange(scope ast.Node, v *types.Var) bool {
 		}
 		// Only the code of the same function is known not to run meanwhile.
 		isElsewhere := m.funcOf(id) != m.funcOf(scope) || enclosing[*ast.FuncLit](m.cursor(id)) != nil
-		if isWrite && (isElsewhere || fix.Encloses(scope, id)) {
+		if isWrite && (isElsewhere || edit.Encloses(scope, id)) {
 			return true
 		}
 	}
@@ -111,21 +111,21 @@ func (m *module) mayChange(scope ast.Node, v *types.Var) bool {
 // variesIn reports whether n may get other operands in each round of a loop.
 func (m *module) variesIn(loop, n ast.Node) bool {
 	over, isRange := loop.(*ast.RangeStmt)
-	if isRange && over.Value != nil && fix.TypeName(m.typeOf(over.Value)) != "time.Duration" { // not a list of delays
+	if isRange && over.Value != nil && edit.TypeName(m.typeOf(over.Value)) != "time.Duration" { // not a list of delays
 		return true
 	}
 	counters := map[*types.Var]bool{}
-	for step := range fix.All[*ast.IncDecStmt](loop) {
+	for step := range edit.All[*ast.IncDecStmt](loop) {
 		counters[m.variable(step.X)] = true
 	}
 	return m.usesVariable(n, func(v *types.Var) bool {
-		isOfRound := loop.Pos() < v.Pos() && v.Pos() < n.Pos() && !fix.IsContext(v.Type())
-		return isOfRound || counters[v] || len(m.reassignments(v, func(x ast.Expr) bool { return fix.Encloses(loop, x) })) > 0
+		isOfRound := loop.Pos() < v.Pos() && v.Pos() < n.Pos() && !edit.IsContext(v.Type())
+		return isOfRound || counters[v] || len(m.reassignments(v, func(x ast.Expr) bool { return edit.Encloses(loop, x) })) > 0
 	})
 }
 
 func (m *module) usesVariable(n ast.Node, match func(*types.Var) bool) bool {
-	return fix.Contains(n, func(id *ast.Ident) bool {
+	return edit.Contains(n, func(id *ast.Ident) bool {
 		v := m.variable(id)
 		return v != nil && match(v)
 	})
@@ -165,7 +165,7 @@ func (a attempt) endsLoop(list []ast.Stmt) bool {
 			}
 		}
 		a.track(stmt)
-		if fix.Contains(stmt, func(jump *ast.BranchStmt) bool { return !a.breaksLoop(jump) }) {
+		if edit.Contains(stmt, func(jump *ast.BranchStmt) bool { return !a.breaksLoop(jump) }) {
 			return false
 		}
 	}
@@ -178,7 +178,7 @@ func (a attempt) track(stmt ast.Stmt) {
 	if !ok {
 		return
 	}
-	isResult := fix.Encloses(assign, a.build) || a.usesVariable(assign.Rhs[0], func(v *types.Var) bool { return a.results[v] })
+	isResult := edit.Encloses(assign, a.build) || a.usesVariable(assign.Rhs[0], func(v *types.Var) bool { return a.results[v] })
 	for _, v := range variables(a.module, assign.Lhs) {
 		a.results[v] = isResult
 	}
@@ -187,10 +187,10 @@ func (a attempt) track(stmt ast.Stmt) {
 // compares reports whether cond compares an error of the attempt with nil, by op.
 func (a attempt) compares(cond ast.Expr, op token.Token) bool {
 	test, ok := cond.(*ast.BinaryExpr)
-	if !ok || test.Op != op || !fix.IsError(a.typeOf(test.X)) || !a.pkg(test).Info.Types[test.Y].IsNil() {
+	if !ok || test.Op != op || !edit.IsError(a.typeOf(test.X)) || !a.pkg(test).Info.Types[test.Y].IsNil() {
 		return false
 	}
-	return fix.Encloses(test.X, a.build) || a.usesVariable(test.X, func(v *types.Var) bool { return a.results[v] })
+	return edit.Encloses(test.X, a.build) || a.usesVariable(test.X, func(v *types.Var) bool { return a.results[v] })
 }
 
 // breaksLoop reports whether jump ends the loop, rather than a statement within it.

@@ -5,7 +5,7 @@ import (
 	"go/types"
 	"slices"
 
-	"github.com/deliverylint/deliverylint/internal/fix"
+	"github.com/deliverylint/deliverylint/internal/fix/edit"
 )
 
 // A value is an expression, or one result of a call.
@@ -30,10 +30,10 @@ func (m *module) indexAssignments() {
 				m.assign([]*types.Var{m.variable(n.Value)}, []ast.Expr{n.X})
 			}
 		case *ast.ReturnStmt:
-			for fix.Final(begun).End() <= n.Pos() {
+			for edit.Final(begun).End() <= n.Pos() {
 				begun = begun[:len(begun)-1]
 			}
-			if sig := m.signatureOf(fix.Final(begun)); sig != nil {
+			if sig := m.signatureOf(edit.Final(begun)); sig != nil {
 				m.assign(slices.Collect(sig.Results().Variables()), n.Results)
 			}
 		case *ast.CompositeLit:
@@ -258,7 +258,7 @@ func (m *module) embeddedFields(method *ast.SelectorExpr) []*types.Var {
 	var fields []*types.Var
 	t, path := selection.Recv(), selection.Index()
 	for _, i := range path[:len(path)-1] {
-		field := fix.FieldsOf(t)[i]
+		field := edit.FieldsOf(t)[i]
 		fields, t = append(fields, field), field.Type()
 	}
 	return fields

@@ -31,7 +31,7 @@ import (
 	"sync"
 
 	"github.com/deliverylint/deliverylint/internal/base/atomicfile"
-	"github.com/deliverylint/deliverylint/internal/fix"
+	"github.com/deliverylint/deliverylint/internal/fix/edit"
 	"github.com/deliverylint/deliverylint/internal/fix/scaffold"
 	"github.com/deliverylint/deliverylint/internal/ir"
 	"github.com/deliverylint/deliverylint/internal/know/catalog"
@@ -44,9 +44,9 @@ import (
 
 // Input is an analyzed module.
 type Input struct {
-	Packages []*fix.Package
+	Packages []*edit.Package
 	// Siblings are the analyzed packages of other modules. They are only read.
-	Siblings []*fix.Package
+	Siblings []*edit.Package
 	Program  *model.Program
 	// Findings are the positions of the reported publishes. If there are none and nothing
 	// is wired yet, all publishes are wired.

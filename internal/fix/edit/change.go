@@ -1,0 +1,123 @@
+package edit
+
+import (
+	"bytes"
+	"fmt"
+	"go/ast"
+	"slices"
+	"strconv"
+	"strings"
+
+	"github.com/deliverylint/deliverylint/internal/result/finding"
+)
+
+// A Change collects the edits of a fix that may span files and packages. Repeating an
+// edit has no effect, within a change or across the fixes of a [Plan]. The plan formats
+// each file that was formatted before.
+type Change struct {
+	files    []*Edits
+	packages []finding.NewPackage
+	steps    []string
+}
+
+// Change begins a fix that may edit any package of the module.
+func (*Package) Change() *Change { return &Change{} }
+
+// IsEmpty reports whether no file has been opened for edits.
+func (c *Change) IsEmpty() bool { return len(c.files) == 0 }
+
+// In returns the edits of one file.
+func (c *Change) In(f *File) *Edits {
+	for _, e := range c.files {
+		if e.file == f {
+			return e
+		}
+	}
+	c.files = append(c.files, f.Edits())
+	return c.files[len(c.files)-1]
+}
+
+// Include makes edits part of the change. It must precede other edits of their file.
+func (c *Change) Include(e *Edits) { c.files = append(c.files, e) }
+
+// Needs makes the change generate a package.
+func (c *Change) Needs(g *Generated) { c.packages = append(c.packages, g.NewPackage) }
+
+// Leaves adds a step that remains for the user.
+func (c *Change) Leaves(step string) { c.steps = append(c.steps, step) }
+
+// Unsafe returns the change as a fix that is correct under the assumptions. It declines
+// if the result does not type-check.
+func (c *Change) Unsafe(message string, assumptions ...string) []finding.Fix {
+	if len(c.files) > 0 && c.files[0].file.Module != nil && c.files[0].file.Module.Wiring != nil {
+		return []finding.Fix{{Message: message}} // the edits are incomplete without those of wiring
+	}
+	edits, err := c.validate()
+	if err != nil { // its text is about code that the user cannot see
+		return []finding.Fix{{Declined: &finding.NoFix{Reason: "the rewritten code would not compile"}}}
+	}
+	fix := finding.Fix{Message: message, Edits: edits, Applicability: finding.Unsafe, Packages: c.packages, Steps: c.steps}
+	for _, e := range c.files {
+		if e.file.isNew() {
+			fix.Files = append(fix.Files, finding.NewFile{Name: e.file.Name, Text: string(e.file.Text)})
+		}
+	}
+	return Assuming([]finding.Fix{fix}, assumptions...)
+}
+
+func (c *Change) validate() ([]finding.Edit, error) {
+	var all []finding.Edit
+	var pkgs []*Package
+	texts := map[string][]byte{}
+	for _, e := range c.files {
+		var list []finding.Edit
+		for _, edit := range slices.Concat(e.file.importLines(e.imports), e.file.trimBlankLines(e.list)) {
+			if edit = e.file.encoding.diskEdit(edit); !slices.Contains(list, edit) {
+				list = append(list, edit)
+			}
+		}
+		SortEdits(list)
+		list = e.file.withoutUnusedImports(list)
+		text, ok := Apply(e.file.disk, list)
+		if !ok || e.invalid {
+			return nil, fmt.Errorf("an edit or import does not fit package %s", e.file.Types.Name())
+		}
+		texts[e.file.Name], pkgs = text, append(pkgs, e.file.Package)
+		all = append(all, list...)
+	}
+	return all, checkTogether(pkgs, texts)
+}
+
+// importLines returns insertions that import paths. Unlike those of importEdits, they
+// always combine with the imports of other changes.
+func (f *File) importLines(paths []string) []finding.Edit {
+	var edits []finding.Edit
+	insert := func(at int, text string) {
+		edits = append(edits, finding.Edit{File: f.Name, Start: at, End: at, NewText: text})
+	}
+	lineEnd := func(n ast.Node) int {
+		at := f.Offset(n.End())
+		return at + max(bytes.IndexByte(f.Text[at:], '\n'), 0)
+	}
+	for _, path := range slices.Sorted(slices.Values(paths)) {
+		spec := strings.TrimSpace(f.Alias(path) + " " + strconv.Quote(path))
+		decls := f.importDecls()
+		if len(decls) == 0 {
+			insert(lineEnd(f.Syntax.Name), "\n\nimport "+spec)
+			continue
+		}
+		decl := decls[0].(*ast.GenDecl)
+		if !decl.Lparen.IsValid() {
+			insert(f.Offset(decl.Specs[0].Pos()), "(\n\t")
+			insert(lineEnd(decl), "\n\t"+spec)
+			insert(lineEnd(decl)+1, ")\n")
+		} else if edit, ok := f.withImports([]string{path}); ok && edit.Start == edit.End {
+			edits = append(edits, edit)
+		} else if n := len(decl.Specs); n > 0 && strings.Contains(path, "/") {
+			insert(lineEnd(decl.Specs[n-1]), "\n\t"+spec)
+		} else {
+			insert(f.Offset(decl.Lparen)+1, "\n\t"+spec)
+		}
+	}
+	return edits
+}

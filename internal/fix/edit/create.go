@@ -1,0 +1,204 @@
+package edit
+
+import (
+	"errors"
+	"go/parser"
+	"go/types"
+	"io/fs"
+	"maps"
+	"os"
+	"path"
+	"path/filepath"
+	"slices"
+	"strconv"
+	"strings"
+	"time"
+
+	"github.com/deliverylint/deliverylint/internal/fix/scaffold"
+	"github.com/deliverylint/deliverylint/internal/result/finding"
+)
+
+// This file lets a fix add files and generated packages to a module.
+
+// Create returns a new file of p with the given text, to which edits may add. It returns nil if
+// the package has a file of that name.
+func (p *Package) Create(base, text string) *File {
+	name := filepath.Join(p.Dir(), base)
+	if f := p.created[name]; f != nil && string(f.Text) == text {
+		return f
+	}
+	if _, err := p.Read(name); !errors.Is(err, fs.ErrNotExist) || p.created[name] != nil {
+		return nil
+	}
+	syntax, err := parser.ParseFile(p.Fset, name, text, parser.ParseComments|parser.SkipObjectResolution)
+	if err != nil {
+		return nil
+	}
+	if p.created == nil {
+		p.created = map[string]*File{}
+	}
+	p.created[name] = &File{Package: p, Name: name, Syntax: syntax, Text: []byte(text), disk: []byte(text), tokens: p.Fset.File(syntax.FileStart)}
+	return p.created[name]
+}
+
+func (f *File) isNew() bool { return f.created[f.Name] == f }
+
+// Dir returns the directory of p, or "" if it is only supposed.
+func (p *Package) Dir() string {
+	if len(p.Files) == 0 {
+		return ""
+	}
+	return filepath.Dir(p.Fset.File(p.Files[0].FileStart).Name())
+}
+
+// NameFor returns a name for a new declaration of p. It is name, with a number if that is taken.
+// Fixes that pass the same purpose get the same name, and can share the declaration.
+func (p *Package) NameFor(name, purpose string) string {
+	m, key := p.Module, p.Types.Path()+"."+name
+	if m.names == nil {
+		m.names = map[string][]string{}
+	}
+	if !slices.Contains(m.names[key], purpose) {
+		m.names[key] = append(m.names[key], purpose)
+	}
+	skip := slices.Index(m.names[key], purpose)
+	for candidate, n := name, 2; ; candidate, n = name+strconv.Itoa(n), n+1 {
+		if p.Types.Scope().Lookup(candidate) != nil {
+			continue
+		}
+		if skip == 0 {
+			return candidate
+		}
+		skip--
+	}
+}
+
+// A Generated is a package that is written if a fix that calls it is applied.
+type Generated struct {
+	finding.NewPackage
+	Types *types.Package
+	// Sources holds the package, after the generated ones that it imports.
+	Sources []Source
+	err     error
+}
+
+// GeneratedDir returns the root of the module of p, or "", and the directory for a generated package.
+// That is beside an existing package dbtx, which it shares, or else in internal if the module has one.
+func (p *Package) GeneratedDir(kind finding.Scaffold) (root, dir string) {
+	root, _ = scaffold.ModuleRoot(filepath.Join(p.Dir(), string(kind)))
+	isDir := func(name string) bool {
+		info, err := os.Stat(filepath.Join(root, name))
+		return err == nil && info.IsDir()
+	}
+	if isDir("internal") && !isDir("dbtx") {
+		return root, filepath.Join(root, "internal", string(kind))
+	}
+	return root, filepath.Join(root, string(kind))
+}
+
+// Generate makes the declarations of a generated package known to the module of p, without
+// writing anything. A directory gets one package, so the first request decides its driver.
+func (p *Package) Generate(want finding.NewPackage) (*Generated, error) {
+	m := p.Module
+	if m.generated == nil {
+		m.generated, m.supposed = map[string]*Generated{}, map[string]*types.Package{}
+	}
+	g := m.generated[want.Dir]
+	if g == nil {
+		g = &Generated{NewPackage: want}
+		g.Sources, g.err = Render(scaffoldOptions(want))
+		m.generated[want.Dir] = g
+		for _, source := range g.Sources {
+			g.Types = p.declare(source)
+			m.supposed[source.Path] = g.Types
+		}
+	}
+	if g.NewPackage != want {
+		return nil, errors.New("the generated " + string(want.Kind) + " is for the transactions of another driver")
+	}
+	return g, g.err
+}
+
+func scaffoldOptions(p finding.NewPackage) scaffold.Options {
+	o := scaffold.Options{Spec: scaffold.Spec{Kind: string(p.Kind), Driver: p.Driver}, Dir: p.Dir, Guess: true}
+	if p.Kind == finding.Outbox {
+		o.Broker = "custom"
+	}
+	return o
+}
+
+// Render returns the packages that o generates, each after those that it imports.
+func Render(o scaffold.Options) ([]Source, error) {
+	if entries, _ := os.ReadDir(o.Dir); len(entries) > 0 {
+		return nil, errors.New("the directory for a generated " + o.Kind + " is taken")
+	}
+	cannot := errors.New("no " + o.Kind + " can be generated for this module")
+	o.Complete, o.Migrations = true, "none"
+	target, err := scaffold.Locate(o.Dir)
+	if err != nil {
+		return nil, cannot
+	}
+	plan, err := scaffold.NewPlan(o)
+	if err != nil {
+		return nil, cannot
+	}
+	if carrier, err := plan.Carrier(); err == nil && o.Kind == "outbox" && len(o.Clients) == 0 {
+		plan.Files = append(plan.Files, carrier)
+	}
+	files := map[string][][]byte{}
+	for _, file := range plan.Files {
+		if strings.HasSuffix(file.Name, ".go") && !strings.HasSuffix(file.Name, "_test.go") {
+			importPath := path.Join(path.Dir(target.ImportPath), filepath.Base(filepath.Dir(file.Name)))
+			files[importPath] = append(files[importPath], file.Data)
+		}
+	}
+	var sources []Source
+	for _, importPath := range slices.Sorted(maps.Keys(files)) { // dbtx before the package that imports it
+		sources = append(sources, Source{Path: importPath, Files: files[importPath]})
+	}
+	return sources, nil
+}
+
+// AddGenerated adds to p the packages and migrations that its fixes need, and the steps that
+// then remain for the user.
+func (p *Plan) AddGenerated(now time.Time) error {
+	var needs scaffold.Needs
+	var packages []finding.NewPackage
+	for _, f := range p.Fixed {
+		fix, dir := f.Fixes[0], filepath.Dir(f.Pos.Filename)
+		if c := fix.Column; c != nil {
+			needs.Alterations = append(needs.Alterations, scaffold.Alteration{Dir: dir, Table: c.Table, Up: c.Add(), Down: c.Drop()})
+		}
+		if k := fix.Key; k != nil {
+			needs.Alterations = append(needs.Alterations, scaffold.Alteration{Dir: dir, Table: k.Table, Up: k.Add(), Down: k.Drop(), AddsKey: true})
+		}
+		for _, pkg := range fix.Packages {
+			if !slices.Contains(packages, pkg) {
+				packages, needs.Packages = append(packages, pkg), append(needs.Packages, scaffoldOptions(pkg))
+			}
+		}
+		for _, step := range fix.Steps {
+			if !slices.Contains(p.Steps, step) {
+				p.Steps = append(p.Steps, step)
+			}
+		}
+	}
+	for _, name := range slices.Sorted(maps.Keys(p.New)) {
+		needs.Sources = append(needs.Sources, string(p.New[name]))
+	}
+	files, steps, err := scaffold.Provide(needs, now)
+	for _, file := range files {
+		if old, err := os.ReadFile(file.Name); err == nil {
+			p.Old[file.Name] = old
+		}
+		p.New[file.Name] = file.Data
+	}
+	p.Steps = append(steps, p.Steps...)
+	return err
+}
+
+// IsSupposed reports whether pkg is part of m only in a dry run.
+func (m *Module) IsSupposed(pkg *types.Package) bool {
+	p := m.byPath(pkg.Path())
+	return p != nil && len(p.Files) == 0
+}

@@ -1,0 +1,239 @@
+package edit
+
+import (
+	"go/ast"
+	"go/token"
+	"go/types"
+	"slices"
+	"strings"
+)
+
+// IsCleanup reports whether s is a call without arguments that releases something, such as
+// cancel() or span.End(). It judges by name.
+func IsCleanup(s ast.Stmt) bool {
+	call := CallOf(s)
+	if call == nil || len(call.Args) > 0 {
+		return false
+	}
+	switch fun := call.Fun.(type) {
+	case *ast.Ident:
+		return fun.Name == "cancel"
+	case *ast.SelectorExpr:
+		return Plain(fun.X) && slices.Contains([]string{"End", "Finish", "Close", "Stop", "Done", "Unlock", "RUnlock"}, fun.Sel.Name)
+	}
+	return false
+}
+
+// LogsOrExits reports whether each statement writes to a log or a metric, or is a return or
+// branch.
+func (f *File) LogsOrExits(list []ast.Stmt) bool {
+	return !slices.ContainsFunc(list, func(s ast.Stmt) bool { return !IsExit(s) && !f.Tells(s) })
+}
+
+// OnlyTells reports whether s is a block that only writes to logs and metrics.
+func (f *File) OnlyTells(s ast.Stmt) bool {
+	block, ok := s.(*ast.BlockStmt)
+	return ok && f.LogsOrExits(block.List) && !slices.ContainsFunc(block.List, IsExit)
+}
+
+// Tells reports whether s only writes to a log or a metric, so that it may be repeated or
+// skipped. It judges by name. Incrementing a variable does not count, since the code may
+// branch on it.
+func (f *File) Tells(s ast.Stmt) bool {
+	x, ok := s.(*ast.ExprStmt)
+	if !ok {
+		return false
+	}
+	call, ok := ast.Unparen(x.X).(*ast.CallExpr)
+	if !ok || f.mayFail(call) {
+		return false
+	}
+	for {
+		name, on := f.CalleeWords(call)
+		if name == "" {
+			return false
+		}
+		if isLogCall(name, on) || isMetricCall(name) {
+			return true
+		}
+		// In a zerolog chain, the first call identifies the logger.
+		sel, ok := call.Fun.(*ast.SelectorExpr)
+		if !ok {
+			return false
+		}
+		if call, ok = ast.Unparen(sel.X).(*ast.CallExpr); !ok {
+			return false
+		}
+	}
+}
+
+// CalleeWords returns the name of the called function and that of its receiver or package.
+func (f *File) CalleeWords(call *ast.CallExpr) (name, on string) {
+	switch fun := ast.Unparen(call.Fun).(type) {
+	case *ast.Ident:
+		return fun.Name, ""
+	case *ast.SelectorExpr:
+		switch x := ast.Unparen(fun.X).(type) {
+		case *ast.Ident:
+			on = x.Name
+			if pkg, ok := f.Info.Uses[x].(*types.PkgName); ok {
+				on = pkg.Imported().Path()
+			}
+		case *ast.SelectorExpr:
+			on = x.Sel.Name
+		case *ast.CallExpr:
+			on, _ = f.CalleeWords(x)
+		}
+		return fun.Sel.Name, on
+	}
+	return "", ""
+}
+
+func isLogCall(name, on string) bool {
+	name, on = strings.ToLower(name), strings.ToLower(on)
+	if strings.Contains(on, "log") || on == "l" || on == "fmt" {
+		for _, verb := range []string{"print", "error", "warn", "info", "debug", "log", "trace", "notice", "err", "with"} {
+			if strings.HasPrefix(name, verb) {
+				return true
+			}
+		}
+	}
+	return strings.HasPrefix(name, "log") || strings.HasSuffix(name, "recorderror") || strings.HasSuffix(name, "spanerror") || name == "captureexception"
+}
+
+func isMetricCall(name string) bool {
+	switch name {
+	case "Inc", "Observe", "Incr", "Increment", "SetStatus", "AddEvent":
+		return true
+	}
+	return false
+}
+
+// Object returns the object that name denotes at a position, or nil.
+func (f *File) Object(name string, at token.Pos) types.Object {
+	scope := f.Types.Scope().Innermost(at)
+	if scope == nil {
+		return nil
+	}
+	_, obj := scope.LookupParent(name, at)
+	return obj
+}
+
+// Sees reports whether x is a name or selector that denotes the same variable at another
+// position.
+func (f *File) Sees(x ast.Expr, at token.Pos) bool {
+	id := Root(x)
+	return id != nil && Plain(x) && f.Object(id.Name, at) == f.Info.ObjectOf(id)
+}
+
+// UsedBehind reports whether n uses obj at or after a position.
+func (f *File) UsedBehind(n ast.Node, obj types.Object, at token.Pos) bool {
+	return Contains(n, func(id *ast.Ident) bool { return id.Pos() >= at && f.Info.Uses[id] == obj })
+}
+
+// EndsIteration reports whether the next iteration of a loop starts when the statement list of
+// the call ends. The list may be in a select or switch at the end of the loop body.
+func (s *Site) EndsIteration() bool {
+	for up := 1; up+1 < len(s.Around); up++ {
+		switch outer := s.Around[up+1]; {
+		case Statements(s.Around[up]) == nil:
+		case LoopBody(outer) != nil:
+			return true
+		case outer == s.Function(), !s.isLastInParent(up):
+			return false
+		}
+	}
+	return false
+}
+
+// isLastInParent reports whether the statement that holds the list s.Around[up] is the last of
+// its own list.
+func (s *Site) isLastInParent(up int) bool {
+	for above := up + 1; above < len(s.Around); above++ {
+		if outer := Statements(s.Around[above]); outer != nil && !isClause(s.Around[above-1]) {
+			return Final(outer) == s.Around[above-1]
+		}
+	}
+	return false
+}
+
+// isClause reports whether n is a case of a switch or select, after which the others do not run.
+func isClause(n ast.Node) bool { return Is[*ast.CaseClause](n) || Is[*ast.CommClause](n) }
+
+// Innermost returns the innermost loop or function around the call, which is the target of a
+// continue or return there.
+func (s *Site) Innermost() (loop ast.Node) {
+	for _, n := range s.Around[1:] {
+		switch n.(type) {
+		case *ast.ForStmt, *ast.RangeStmt, *ast.FuncDecl, *ast.FuncLit:
+			return n
+		}
+	}
+	return nil
+}
+
+// Function returns the innermost function declaration or literal around the call.
+func (s *Site) Function() ast.Node {
+	for _, n := range s.Around {
+		switch n.(type) {
+		case *ast.FuncDecl, *ast.FuncLit:
+			return n
+		}
+	}
+	return nil
+}
+
+// Signature returns the signature of the enclosing function, or nil.
+func (s *Site) Signature() *types.Signature {
+	switch n := s.Function().(type) {
+	case *ast.FuncLit:
+		sig, _ := s.Info.TypeOf(n).(*types.Signature)
+		return sig
+	case *ast.FuncDecl:
+		if fn, ok := s.Info.Defs[n.Name].(*types.Func); ok {
+			return fn.Signature()
+		}
+	}
+	return nil
+}
+
+// Behind returns the statements that follow the call in each enclosing list, up to the end
+// of the function or loop iteration.
+func (s *Site) Behind() []ast.Stmt {
+	var out []ast.Stmt
+	for up := 1; up < len(s.Around) && s.Around[up] != s.Innermost(); up++ {
+		list := Statements(s.Around[up])
+		for i, stmt := range list {
+			if stmt == s.Around[up-1] && !isClause(stmt) {
+				out = append(out, list[i+1:]...)
+			}
+		}
+	}
+	return out
+}
+
+// Ahead returns the statements that precede the call in each enclosing list of its function.
+func (s *Site) Ahead() []ast.Stmt {
+	var out []ast.Stmt
+	for up := 1; up < len(s.Around) && s.Around[up] != s.Function(); up++ {
+		list := Statements(s.Around[up])
+		for i, stmt := range list {
+			if stmt == s.Around[up-1] && !isClause(stmt) {
+				out = append(slices.Clone(list[:i]), out...)
+			}
+		}
+	}
+	return out
+}
+
+// IsOverwritten reports whether the first use of obj at or after a position in the function of s,
+// if there is one, assigns to it.
+func (s *Site) IsOverwritten(obj types.Object, at token.Pos) bool {
+	for id := range All[*ast.Ident](s.Body()) {
+		if id.Pos() >= at && s.Info.Uses[id] == obj {
+			assign, ok := s.Enclosing(id).Around[1].(*ast.AssignStmt)
+			return ok && slices.Contains(assign.Lhs, ast.Expr(id)) && !slices.ContainsFunc(assign.Rhs, func(x ast.Expr) bool { return Mentions(x, id.Name) })
+		}
+	}
+	return true
+}

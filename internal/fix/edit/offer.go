@@ -1,0 +1,50 @@
+package edit
+
+import (
+	"slices"
+
+	"github.com/deliverylint/deliverylint/internal/result/finding"
+)
+
+// Safe returns the edits as a fix whose preconditions the caller has proved. It
+// returns nil if the edited file cannot be formatted or does not type-check.
+func (e *Edits) Safe(message string) []finding.Fix {
+	if e.invalid {
+		return nil
+	}
+	list := e.file.trimBlankLines(e.list)
+	if len(e.imports) > 0 {
+		edits, ok := e.file.importEdits(e.imports)
+		if !ok {
+			return nil
+		}
+		list = append(list, edits...)
+	}
+	if fixes := e.file.validated(message, list); fixes != nil {
+		return fixes
+	}
+	if tidy := e.file.formatted(list); tidy != nil {
+		return e.file.validated(message, tidy)
+	}
+	return nil
+}
+
+// Unsafe is like [Edits.Safe] for a fix that is correct only under an assumption.
+func (e *Edits) Unsafe(message, assumption string, more ...string) []finding.Fix {
+	return Assuming(e.Safe(message), append([]string{assumption}, more...)...)
+}
+
+// Assuming adds assumptions to fixes, which makes them unsafe. Without assumptions
+// the fixes are unchanged.
+func Assuming(fixes []finding.Fix, assumptions ...string) []finding.Fix {
+	for i := range fixes {
+		fix := &fixes[i]
+		for _, a := range assumptions {
+			if fix.Declined == nil && !slices.Contains(fix.Assumptions, a) {
+				fix.Applicability = finding.Unsafe
+				fix.Assumptions = append(fix.Assumptions, a)
+			}
+		}
+	}
+	return fixes
+}

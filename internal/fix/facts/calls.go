@@ -1,0 +1,172 @@
+package facts
+
+import (
+	"go/ast"
+	"go/token"
+	"go/types"
+	"slices"
+
+	"golang.org/x/tools/go/types/typeutil"
+
+	"github.com/deliverylint/deliverylint/internal/base/limit"
+	"github.com/deliverylint/deliverylint/internal/fix/edit"
+	"github.com/deliverylint/deliverylint/internal/front/ssax"
+	"github.com/deliverylint/deliverylint/internal/know/catalog"
+)
+
+// A Call is what the analysis knows about one call expression.
+type Call struct {
+	// Kind is that of the callee's catalog entry, or "".
+	Kind catalog.Kind
+	// Effects excludes those of the callees.
+	Effects Effects
+	// Callees holds a position in each function that the call may run.
+	Callees []token.Position
+	// KeyValue reports whether the call accesses a key-value store, and Responds whether
+	// it sends an HTTP response.
+	KeyValue, Responds bool
+	// Refuses reports whether that response has a status other than 2xx.
+	Refuses bool
+	// WritesBody reports whether the call writes to an http.ResponseWriter, directly or through an encoder.
+	WritesBody bool
+	// Broker is that of the catalog entry. Drops reports whether the call rejects a message for good.
+	Broker string
+	Drops  bool
+	// Outbox is the import path of the outbox that intercepts the call, or "". If it is set,
+	// Relayed reports whether the programs that contain a package relay what the call stores.
+	Outbox  string
+	Relayed func(caller string) (some, all bool)
+	// Statements holds what the call itself runs on a database, or passes to a helper as text.
+	Statements []Statement
+}
+
+// A Statement is a SQL statement or an operation of an ORM.
+type Statement struct {
+	Form StatementForm
+	// Table is "" if it is not known.
+	Table string
+	// Locks reports whether the statement locks existing rows, and Deferred whether it
+	// writes to a table with a constraint that is checked at the commit.
+	Locks, Deferred bool
+}
+
+// A StatementForm says whether a statement can move from one transaction to another.
+type StatementForm uint8
+
+// The forms of statement.
+const (
+	// An OrdinaryStatement only reads or writes rows.
+	OrdinaryStatement StatementForm = iota
+	// A StatefulStatement controls the session, the transaction or the schema.
+	StatefulStatement
+	// An AdvisoryLock changes no setting, but is held until its session or transaction ends.
+	AdvisoryLock
+	// An UnknownStatement has no constant text, or runs a procedure.
+	UnknownStatement
+	// A SuppliedStatement has its text in a parameter. The calls of its function describe it.
+	SuppliedStatement
+)
+
+// Describe returns what is known about a call in the package.
+func Describe(p *edit.Package, call *ast.CallExpr) Call {
+	return Of(p).Call(p.Fset.Position(call.End()))
+}
+
+// UsesDatabase reports whether the calls in root, or their callees, may have one of the
+// effects on a store other than a key-value store.
+func UsesDatabase(f *edit.File, root ast.Node, effects Effects) bool {
+	return usesDatabase(f, root, effects, map[ast.Node]bool{})
+}
+
+func usesDatabase(f *edit.File, root ast.Node, effects Effects, seen map[ast.Node]bool) bool {
+	if seen[root] || !EffectsOf(f.Package, root).Any(effects) {
+		return false
+	}
+	seen[root] = true
+	for call := range edit.All[*ast.CallExpr](root) {
+		info := Describe(f.Package, call)
+		if info.Effects.Any(effects) && !info.KeyValue {
+			return true
+		}
+		for _, pos := range info.Callees {
+			callee := f.Module.FuncAt(pos)
+			if callee == nil && EffectsOf(f.Package, call).Any(effects) || callee != nil && usesDatabase(callee.File, callee.Node, effects, seen) {
+				return true
+			}
+		}
+	}
+	return false
+}
+
+// CallsOf returns the static calls of a function.
+func CallsOf(m *edit.Module, fn *types.Func) []Origin { return ownOrigins(m, indexOf(m).calls[fn]...) }
+
+// Assignments returns the values assigned to a variable. Unknown ones have no Expr.
+func Assignments(m *edit.Module, v *types.Var) []Origin {
+	return ownOrigins(m, indexOf(m).assigned[v.Origin()]...)
+}
+
+// Callees returns the functions of the module that a call may run.
+func Callees(p *edit.Package, call *ast.CallExpr) (list []*edit.Func) {
+	for _, pos := range Describe(p, call).Callees {
+		if fn := p.Module.FuncAt(pos); fn != nil {
+			list = append(list, fn)
+		}
+	}
+	return list
+}
+
+// IsHandle reports whether t is a library's handle, or a unit of work: a type that keeps a
+// transaction in a field, or an interface of one.
+func IsHandle(p *edit.Package, t types.Type) bool {
+	if Of(p).Class(t) != "" {
+		return true
+	}
+	isTx := func(field types.Type) bool { return Of(p).Class(field) == catalog.Tx }
+	if iface, ok := t.Underlying().(*types.Interface); ok && iface.NumMethods() > 0 && !edit.IsError(t) {
+		return slices.ContainsFunc(p.Module.Implementations(iface), func(impl *types.TypeName) bool {
+			return ssax.HasField(impl.Type(), isTx)
+		})
+	}
+	return ssax.HasField(t, isTx)
+}
+
+// RunsTransaction reports whether the callee of call controls a transaction, whatever its arguments do.
+func RunsTransaction(p *edit.Package, call *ast.CallExpr) bool {
+	transacts := func(callee *edit.Func) bool { return EffectsOf(callee.Package, callee.Node).Any(Transacts) }
+	return Describe(p, call).Kind == catalog.RunInTx || slices.ContainsFunc(Callees(p, call), transacts)
+}
+
+// Below returns root and the functions of the module that it may run. It does not follow a helper
+// into the callbacks of its other callers.
+func Below(f *edit.File, root ast.Node) []*edit.Func {
+	list, isListed := []*edit.Func{{File: f, Node: root}}, map[ast.Node]bool{root: true}
+	add := func(callees []*edit.Func) {
+		for _, callee := range callees {
+			if !isListed[callee.Node] {
+				list, isListed[callee.Node] = append(list, callee), true
+			}
+		}
+	}
+	add(calledIn(f.Package, root, true))
+	for i := 1; i < min(len(list), limit.FixCallees.Max()); i++ {
+		add(cachesOf(f.Module).called.Get(list[i].Node, func(n ast.Node) []*edit.Func { return calledIn(list[i].Package, n, false) }))
+	}
+	return list
+}
+
+// calledIn returns the functions of the module that the calls in root may run. It leaves out those
+// that a parameter holds unless withCallbacks is set.
+func calledIn(p *edit.Package, root ast.Node, withCallbacks bool) (callees []*edit.Func) {
+	for call := range edit.All[*ast.CallExpr](root) {
+		if v := p.Var(call.Fun); !withCallbacks && v != nil && v.Kind() == types.ParamVar {
+			continue
+		}
+		callees = append(callees, Callees(p, call)...)
+		// The analysis skips a helper that reaches no store or broker.
+		if fn := typeutil.StaticCallee(p.Info, call); fn != nil && p.Module.Declares(fn) {
+			callees = append(callees, p.Module.FuncAt(p.Fset.Position(fn.Pos())))
+		}
+	}
+	return slices.DeleteFunc(callees, func(callee *edit.Func) bool { return callee == nil })
+}

@@ -1,0 +1,138 @@
+package facts
+
+import (
+	"go/ast"
+	"go/token"
+	"go/types"
+	"slices"
+	"strings"
+
+	"github.com/deliverylint/deliverylint/internal/fix"
+	"github.com/deliverylint/deliverylint/internal/fix/edit"
+	"github.com/deliverylint/deliverylint/internal/know/catalog"
+	"github.com/deliverylint/deliverylint/internal/result/finding"
+)
+
+// HandlerCalls is like [ConsumerQueries.HandlerCalls] for the site's function. The calls
+// are not exclusive if one of them cannot be edited.
+func HandlerCalls(s *edit.Site) (calls []*edit.Site, exclusive bool) {
+	positions, exclusive := Of(s.Package).HandlerCalls(s.Fset.Position(s.Call.Pos()), s.Fset.Position(s.Call.End()))
+	for _, pos := range positions {
+		if call := s.CallAt(pos); call != nil {
+			calls = append(calls, call)
+		}
+	}
+	return calls, exclusive && len(calls) == len(positions)
+}
+
+// SuccessfulReturns counts the returns in stmt whose error may be nil.
+func SuccessfulReturns(s *edit.Site, stmt ast.Stmt) int {
+	count, failures := 0, map[ast.Stmt]bool{}
+	for check := range edit.Own[*ast.IfStmt](stmt) {
+		if name, ok := strings.CutSuffix(s.Source(check.Cond), " != nil"); ok {
+			for _, inner := range check.Body.List {
+				failures[inner] = s.Source(inner) == "return "+name
+			}
+		}
+	}
+	for ret := range edit.Own[*ast.ReturnStmt](stmt) {
+		text := s.Source(ret)
+		if !failures[ret] && !strings.HasPrefix(text, "return fmt.Errorf(") && !strings.HasPrefix(text, "return errors.New(") {
+			count++
+		}
+	}
+	return count
+}
+
+// RunsOnce declines unless the site's function runs once for each message of the given
+// type. To a duplicate check in that function, a second run looks like a duplicate.
+func RunsOnce(s *edit.Site, message types.Type) (declined []finding.Fix) {
+	callers := CallersOf(s)
+	switch {
+	case len(callers.Handlers) > 1:
+		return fix.Decline("the function is reached on several paths, which would share one duplicate check and skip each other's work",
+			"begin the transaction in each handler and check there, with a consumer name for each")
+	case callers.Others && len(callers.Handlers) > 0:
+		return fix.Decline("code that handles no message calls the function too", "begin the transaction in the handler and check for duplicates there")
+	}
+	for _, pos := range callers.InLoops {
+		call := s.Anywhere(pos)
+		if call != nil && isRetried(call) {
+			if call = call.Enclosing(call.Innermost()); call.Innermost() == call.Function() {
+				continue
+			}
+		}
+		if call == nil || call.Function() != s.Function() && !loopsOverMessages(call, message) && !loopsOverHandlers(call) {
+			return fix.Decline("the write runs in a loop for one message, so a duplicate check would skip every iteration but the first",
+				"use one transaction around the loop and check for duplicates at its start")
+		}
+	}
+	return nil
+}
+
+// isRetried reports whether the innermost loop repeats the call with the same arguments,
+// and ends as soon as it succeeds.
+func isRetried(s *edit.Site) bool {
+	loop := s.Innermost()
+	assign, ok := s.Around[1].(*ast.AssignStmt)
+	list, i := s.Block()
+	if !ok || list == nil || s.Call == nil {
+		return false
+	}
+	isInLoopBody := loop != s.Function() && s.Enclosing(list[i]).Around[2] == loop
+	if !isInLoopBody {
+		return false
+	}
+	for id, v := range s.VarsIn(s.Call) {
+		if !v.IsField() && !edit.IsContext(v.Type()) &&
+			(s.Object(id.Name, loop.Pos()) != v || !s.Keeps([]ast.Stmt{loop.(ast.Stmt)}, id)) {
+			return false
+		}
+	}
+	if list[i] == assign && i+1 < len(list) {
+		i++
+	}
+	leaves := func(list []ast.Stmt) bool {
+		ends := edit.FinalReturn(list) != nil || len(list) > 0 && s.Source(edit.Final(list)) == "break"
+		return ends && !slices.ContainsFunc(list, hasContinue)
+	}
+	err := assign.Lhs[len(assign.Lhs)-1]
+	check, ok := list[i].(*ast.IfStmt)
+	mayTestCall := ok && (check.Init == nil || check.Init == assign)
+	if !mayTestCall || check.Else != nil || !edit.IsError(s.Info.TypeOf(err)) {
+		return false
+	}
+	cond := s.Source(check.Cond)
+	return cond == s.Source(err)+" == nil" && leaves(check.Body.List) || cond == s.Source(err)+" != nil" && leaves(list[i+1:])
+}
+
+func hasContinue(stmt ast.Stmt) bool {
+	return edit.Contains(stmt, func(branch *ast.BranchStmt) bool { return branch.Tok == token.CONTINUE })
+}
+
+// loopsOverMessages reports whether each iteration of the innermost loop has its own
+// message: a library's delivery, or a range variable of the given type.
+func loopsOverMessages(s *edit.Site, message types.Type) bool {
+	loop := s.Innermost()
+	ranging, _ := loop.(*ast.RangeStmt)
+	return slices.ContainsFunc(s.Vars(s.Around[0].Pos()), func(v *types.Var) bool {
+		name := edit.NameOf(v.Type())
+		if v.Pos() < loop.Pos() || loop == s.Function() || name == nil || name.Pkg() == nil {
+			return false
+		}
+		entry, _ := Of(s.Package).Catalog().Type(name.Pkg().Path(), name.Name())
+		isRangeVar := ranging != nil && v.Pos() < ranging.Body.Pos()
+		return entry.Class == catalog.Message || isRangeVar && message != nil && name == edit.NameOf(message)
+	})
+}
+
+// loopsOverHandlers reports whether the call is of the innermost loop's range variable,
+// so that each iteration calls another function.
+func loopsOverHandlers(s *edit.Site) bool {
+	loop, ok := s.Innermost().(*ast.RangeStmt)
+	return ok && loop.Value != nil && s.Call != nil && s.Source(s.Call.Fun) == s.Source(loop.Value)
+}
+
+// InMessageLoop reports whether the innermost loop around the call has a library's message for
+// each iteration.
+func InMessageLoop(s *edit.Site) bool { return loopsOverMessages(s, nil) }

@@ -1,0 +1,92 @@
+package facts
+
+import (
+	"go/token"
+	"go/types"
+	"path/filepath"
+	"slices"
+
+	"github.com/deliverylint/deliverylint/internal/ir"
+	"github.com/deliverylint/deliverylint/internal/know/catalog"
+)
+
+// Class returns the class of a type, or "" if it is no handle.
+func (q *Program) Class(t types.Type) catalog.Class { return q.classes.Of(t) }
+
+// Call describes the call that ends at a position.
+func (q *Program) Call(end token.Position) Call { return q.described.Get(end, q.describe) }
+
+func (q *Program) describe(end token.Position) Call {
+	var out Call
+	// A generic function has one node for each instance.
+	for _, c := range q.callsInFile(filepath.ToSlash(end.Filename)) {
+		n := c.Node
+		if n.Pos.EndLine != end.Line || n.Pos.EndCol != end.Column {
+			continue
+		}
+		entry := n.Entry
+		if entry == nil {
+			entry = q.prog.Calls.Resolve(n).Entry
+		}
+		if entry != nil {
+			out.Kind, out.Broker = entry.Kind, entry.Broker
+			if len(n.Effects) == 0 {
+				out.Effects |= q.classify(n, &ir.Effect{Kind: entry.Kind})
+			}
+		}
+		for i := range n.Effects {
+			if kind := n.Effects[i].Kind; out.Kind == "" && (kind == catalog.Commit || kind == catalog.Rollback) {
+				out.Kind = kind // through the module's own transaction interface
+			}
+			out.Effects |= q.classify(n, &n.Effects[i])
+			out.Drops = out.Drops || n.Effects[i].Drops
+			if n.Effects[i].SQLParam != nil {
+				out.Effects |= WritesStore // a query may be an INSERT with a RETURNING clause
+			}
+		}
+		if access := n.KeyAccess; access != nil && !access.Memory {
+			if out.KeyValue = true; access.Op != ir.KeyGet {
+				out.Effects |= WritesStore
+			}
+		}
+		out.Statements = append(out.Statements, q.statementsOf(n, entry)...)
+		if entry == nil && len(n.Effects) == 0 {
+			out.Statements = append(out.Statements, q.suppliedBy(c)...)
+		}
+		out.Responds = n.Response != ir.NoResponse
+		out.Refuses = n.Response == ir.ResponseError || n.Response == ir.ResponseUnknown
+		out.WritesBody = n.WritesBody()
+		if n.Intercept != nil {
+			out.Outbox = n.Intercept.Package
+			out.Relayed = func(caller string) (some, all bool) { return q.wiring().Relays(c, caller) }
+		}
+		q.addCallees(&out, c, map[string]bool{})
+	}
+	return out
+}
+
+func (q *Program) possibleCallees(c ir.Call) []string {
+	return slices.Concat(q.from.Callees(c.Func, c.Node), q.prog.Calls.Omitted(c.Func, c.Node))
+}
+
+// addCallees adds the functions that c may run, looking through method wrappers.
+func (q *Program) addCallees(out *Call, c ir.Call, seen map[string]bool) {
+	for _, symbol := range q.possibleCallees(c) {
+		f := q.prog.IR.Funcs[symbol]
+		if f == nil || seen[symbol] {
+			continue
+		}
+		seen[symbol] = true
+		if f.Synthetic {
+			for _, inner := range f.CallSites() {
+				q.addCallees(out, inner, seen)
+			}
+			continue
+		}
+		pos := f.Pos.Start()
+		pos.Filename = filepath.FromSlash(pos.Filename)
+		if !slices.Contains(out.Callees, pos) {
+			out.Callees = append(out.Callees, pos)
+		}
+	}
+}

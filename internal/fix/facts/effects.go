@@ -1,0 +1,112 @@
+package facts
+
+import (
+	"go/ast"
+	"go/token"
+	"slices"
+
+	"github.com/deliverylint/deliverylint/internal/fix/edit"
+	"github.com/deliverylint/deliverylint/internal/know/sqltext"
+)
+
+// Effects is a set of operations that code may perform.
+type Effects uint16
+
+// The members of Effects.
+const (
+	ReadsStore Effects = 1 << iota
+	WritesStore
+	Transacts
+	Publishes
+	// CallsOut is a request to another service, such as an HTTP call or an email.
+	CallsOut
+	// Settles is an ack or a nack.
+	Settles
+	// Requeues is a nack after which the broker redelivers without delay.
+	Requeues
+	// PartialDelta is a relative update outside a transaction together with another
+	// operation that can fail. Repeating such code may apply the update again.
+	PartialDelta
+	// Adds is a relative update, and Inserts adds a row without a conflict clause to a table that is
+	// no log. Both are known to do harm when they are repeated.
+	Adds
+	Inserts
+	// Changes is a write that selects existing rows.
+	Changes
+	// Claims is a write that succeeds only the first time, such as an insert that ignores duplicates.
+	Claims
+	// Commands is a request to another service that is not known to be idempotent, as a GET is.
+	Commands
+)
+
+// Any reports whether e and other intersect.
+func (e Effects) Any(other Effects) bool { return e&other != 0 }
+
+// Callers describes the call chains that lead from handlers to a call.
+type Callers struct {
+	// Handlers has one element for each call chain.
+	Handlers []Handler
+	// InLoops lists the calls on those chains that are in a loop other than the
+	// handler's receive loop.
+	InLoops []token.Position
+	// Others reports whether code that handles no message reaches the call too.
+	Others bool
+}
+
+// A Handler is a function that receives messages.
+type Handler struct {
+	Name       string
+	Redelivery Redelivery
+	// Cumulative reports whether the ack of a later message also covers a failed one, as in Kafka.
+	Cumulative bool
+	// AtMostOnce reports whether the broker is known never to redeliver to the handler.
+	AtMostOnce bool
+}
+
+// Redelivery is what happens to a message whose handler returns an error.
+type Redelivery int
+
+// The kinds of redelivery.
+const (
+	UnknownRedelivery Redelivery = iota
+	// Immediate redelivery has no delay, so a poison message causes a hot loop.
+	Immediate
+	// Backoff redelivery is delayed, and other messages are handled meanwhile.
+	Backoff
+)
+
+// BackOff reports whether there are handlers and all of them redeliver with backoff.
+func (c Callers) BackOff() bool {
+	for _, h := range c.Handlers {
+		if h.Redelivery != Backoff {
+			return false
+		}
+	}
+	return len(c.Handlers) > 0
+}
+
+// AtMostOnce reports whether there are handlers and none of them gets redeliveries.
+func (c Callers) AtMostOnce() bool {
+	return len(c.Handlers) > 0 && !slices.ContainsFunc(c.Handlers, func(h Handler) bool { return !h.AtMostOnce })
+}
+
+// A Write is a SQL statement and the position of the call that runs it.
+type Write struct {
+	Pos token.Position
+	*sqltext.Statement
+}
+
+// EffectsOf returns what the calls in a node may do.
+func EffectsOf(p *edit.Package, n ast.Node) Effects {
+	return Of(p).Effects(p.Fset.Position(n.Pos()), p.Fset.Position(n.End()))
+}
+
+// CallersOf returns how handlers reach the call of the site.
+func CallersOf(s *edit.Site) Callers {
+	return Of(s.Package).Callers(s.Fset.Position(s.Call.Pos()), s.Fset.Position(s.Call.End()))
+}
+
+// TablesOf returns the tables that the calls in a node may read and write.
+func TablesOf(p *edit.Package, n ast.Node) (read, written []string) {
+	return Of(p).Tables(p.Fset.Position(n.Pos()), p.Fset.Position(n.End()))
+}

@@ -1,0 +1,408 @@
+package facts
+
+import (
+	"cmp"
+	"go/token"
+	"go/types"
+	"slices"
+	"strings"
+	"sync"
+
+	"github.com/deliverylint/deliverylint/internal/base/memo"
+	"github.com/deliverylint/deliverylint/internal/check/engine"
+	"github.com/deliverylint/deliverylint/internal/fix/edit"
+	"github.com/deliverylint/deliverylint/internal/front/ssax"
+	"github.com/deliverylint/deliverylint/internal/ir"
+	"github.com/deliverylint/deliverylint/internal/ir/classify"
+	"github.com/deliverylint/deliverylint/internal/know/catalog"
+	"github.com/deliverylint/deliverylint/internal/know/heuristic"
+	"github.com/deliverylint/deliverylint/internal/know/sqltext"
+	"github.com/deliverylint/deliverylint/internal/program/handlers"
+	"github.com/deliverylint/deliverylint/internal/program/store"
+	"github.com/deliverylint/deliverylint/internal/program/valueflow"
+	"github.com/deliverylint/deliverylint/internal/query/guard"
+	"github.com/deliverylint/deliverylint/internal/query/outboxes"
+	"github.com/deliverylint/deliverylint/internal/query/paths"
+	"github.com/deliverylint/deliverylint/internal/query/recovery"
+)
+
+// A Program gives access to the results of the analysis, by source position. It is not safe for concurrent use.
+type Program struct {
+	// Outbox describes the outboxes of the program.
+	Outbox func() outboxes.Outbox
+	// Relays returns a relay of each outbox table.
+	Relays func() []Relay
+
+	catalog *catalog.Catalog
+	classes *ssax.Classifier
+	wiring  func() recovery.Wiring
+	prog    *engine.Result
+	from    *valueflow.Tracer
+	// byFile indexes the calls, and writes the statements by table. Both are built on first use.
+	byFile map[string][]ir.Call
+	writes map[string][]Write
+	bodies memo.Map[*ir.Func, directEffects]
+	// closures holds the result of withCallees for single functions.
+	closures memo.Map[*ir.Func, directEffects]
+	effects  memo.Map[[2]token.Position, Effects]
+	// described caches Call. The fixes of many findings walk the same callees.
+	described memo.Map[token.Position, Call]
+}
+
+// Attach makes p the analysis that answers the questions about m, and about the modules that extend it.
+func Attach(m *edit.Module, p *engine.Result) {
+	q := edit.Shared[Program](m)
+	q.prog, q.from = p, valueflow.NewTracer(p.Values)
+	q.catalog, q.classes = p.IR.Catalog, ssax.NewClassifier(p.IR.Catalog)
+	q.wiring = sync.OnceValue(func() recovery.Wiring { return recovery.FindWiring(p.IR, p.Calls) })
+	q.Outbox, q.Relays = sync.OnceValue(p.Recovery.Outbox), sync.OnceValue(q.relays)
+}
+
+// Of returns the analysis of the module of p.
+func Of(p *edit.Package) *Program { return edit.Shared[Program](p.Module.Original()) }
+
+// UseCatalog makes the fixers of m see other settings, until restore is called. The results of the
+// analysis stay the same.
+func UseCatalog(m *edit.Module, cat *catalog.Catalog) (restore func()) {
+	q := edit.Shared[Program](m.Original())
+	old := q.catalog
+	q.catalog = cat
+	return func() { q.catalog = old }
+}
+
+// Quiet reports whether a function has no observable effect.
+func (q *Program) Quiet(fn *types.Func) bool { return q.prog.Recovery.IsPure(fn) }
+
+// Locks reports whether a function, or what it calls, reads rows that it locks.
+func (q *Program) Locks(fn *types.Func) bool { return guard.LocksRows(q.prog.Program, fn) }
+
+// Catalog returns the library metadata and the user's declarations.
+func (q *Program) Catalog() *catalog.Catalog { return q.catalog }
+
+// IsWhole reports whether packages that import the current one were analyzed too.
+func (q *Program) IsWhole() bool { return q.prog.IR.Whole }
+
+// callsIn returns the calls in a source range, those of enclosing functions first.
+func (q *Program) callsIn(from, to token.Position) []ir.Call {
+	var out []ir.Call
+	for _, c := range q.callsInFile(from.Filename) {
+		at := c.Node.Pos
+		if cmp.Or(at.Line-from.Line, at.Col-from.Column) >= 0 && cmp.Or(at.Line-to.Line, at.Col-to.Column) < 0 {
+			out = append(out, c)
+		}
+	}
+	return out
+}
+
+// callsInFile returns the calls in a file. The caller must not modify them.
+func (q *Program) callsInFile(name string) []ir.Call {
+	if q.byFile == nil {
+		q.byFile = map[string][]ir.Call{}
+		for f := range q.prog.IR.All() {
+			for _, c := range f.CallSites() {
+				q.byFile[c.Node.Pos.File] = append(q.byFile[c.Node.Pos.File], c)
+			}
+		}
+	}
+	return q.byFile[name]
+}
+
+// Effects returns what the calls in a source range may do, directly or through callees.
+func (q *Program) Effects(from, to token.Position) Effects {
+	return q.effects.Get([2]token.Position{from, to}, func([2]token.Position) Effects { return q.reachable(q.callsIn(from, to)) })
+}
+
+// reachable returns the effects of the calls and of everything that they call.
+func (q *Program) reachable(calls []ir.Call) Effects {
+	own := q.directEffects(calls)
+	for _, f := range own.callees {
+		q.closures.Get(f, func(f *ir.Func) directEffects { return q.withCallees(directEffects{callees: []*ir.Func{f}}) })
+	}
+	all := q.withCallees(own)
+	if all.delta && all.operations > 1 {
+		all.effects |= PartialDelta
+	}
+	return all.effects
+}
+
+// withCallees adds the effects of the transitive callees of all. The number of operations
+// is exact only up to two, which lets it reuse the result for a large call tree.
+func (q *Program) withCallees(all directEffects) directEffects {
+	seen := map[*ir.Func]bool{nil: true}
+	for work := slices.Clip(all.callees); len(work) > 0; work = work[1:] {
+		f := work[0]
+		if seen[f] {
+			continue
+		}
+		seen[f] = true
+		body, known := q.closures.Lookup(f)
+		if !known || body.operations < 2 {
+			body = q.bodies.Get(f, func(f *ir.Func) directEffects { return q.directEffects(f.CallSites()) })
+		}
+		all.effects, all.operations = all.effects|body.effects, min(all.operations+body.operations, 2)
+		all.delta = all.delta || body.delta
+		work = append(work, body.callees...)
+	}
+	all.callees = nil
+	return all
+}
+
+// directEffects describes what some calls do themselves, without their callees.
+type directEffects struct {
+	effects    Effects
+	delta      bool // a statement outside a transaction adds to a column
+	operations int  // writes, publishes and external calls
+	callees    []*ir.Func
+}
+
+func (q *Program) directEffects(calls []ir.Call) directEffects {
+	var out directEffects
+	for _, call := range calls {
+		f, n := call.Func, call.Node
+		effects, entry := n.Effects, q.prog.Calls.Resolve(n).Entry
+		if entry != nil && len(effects) == 0 {
+			effects = []ir.Effect{{Kind: entry.Kind}}
+		}
+		for i := range effects {
+			e := &effects[i]
+			kind := q.classify(n, e)
+			out.effects |= kind
+			if kind.Any(WritesStore | Publishes | CallsOut) {
+				out.operations++
+			}
+			if kind.Any(CallsOut) && !isRepeatable(n, entry) {
+				out.effects |= Commands
+			}
+			if kind.Any(WritesStore) {
+				write := kindOfWrite(e)
+				out.effects |= write
+				out.delta = out.delta || e.Class == catalog.Pool && write.Any(Adds)
+			}
+		}
+		if n.KeyAccess != nil && !n.KeyAccess.Memory {
+			out.effects |= WritesStore
+		}
+		if n.KeyAccess != nil && n.KeyAccess.Op == ir.KeySetIfAbsent {
+			out.effects |= Claims
+		}
+		var callees []string
+		// A callback is reached from the call that passes it, not from the helper that
+		// runs it, which would add the callbacks of all other callers.
+		if !q.isParameter(f, n.Dynamic) {
+			callees = slices.Clone(q.from.Callees(f, n))
+		}
+		for _, arg := range n.Args {
+			callees = append(callees, q.prog.Calls.DirectFuncs(arg, f.Symbol)...)
+		}
+		for _, symbol := range callees {
+			out.callees = append(out.callees, q.prog.IR.Funcs[symbol])
+		}
+	}
+	return out
+}
+
+// isParameter reports whether v, which may be nil, is a parameter of f, or one that f has captured
+// from a function that passes f on at once:
+//
+//	return pgx.BeginFunc(ctx, pool, func(tx pgx.Tx) error { return fn(withTx(ctx, tx)) })
+func (q *Program) isParameter(f *ir.Func, v *ir.Value) bool {
+	if v == nil || v.Kind != ir.ValueFree {
+		return v != nil && v.Kind == ir.ValueParam
+	}
+	parent := q.prog.IR.Funcs[f.Parent]
+	passesWithParameter := func(e *ir.Effect) bool {
+		if e.Kind != catalog.RunInTx || e.Func == nil || e.Func.Name != f.Symbol || v.Index >= len(e.Func.Of) {
+			return false
+		}
+		return q.isParameter(parent, e.Func.Of[v.Index].Unwrap())
+	}
+	return parent != nil && parent.Any(func(n *ir.Node) bool { return n.HasEffect(passesWithParameter) })
+}
+
+// isRepeatable reports whether a second request to another service has no further effect.
+func isRepeatable(n *ir.Node, resolved *catalog.Entry) bool {
+	entry := cmp.Or(n.Entry, resolved)
+	return n.HTTPMethod() == "GET" || entry != nil && entry.Action == catalog.ActionIdempotent
+}
+
+// kindOfWrite returns what a second run of a write would do.
+func kindOfWrite(e *ir.Effect) Effects {
+	switch {
+	case isRelative(e) && e.Auxiliary.Kind == 0:
+		return Adds | Changes
+	case classify.IgnoresDuplicates(e):
+		return Claims
+	case e.Op != catalog.Insert:
+		return Changes
+	case e.Auxiliary.Kind == 0 && !e.Data.OnConflict:
+		return Inserts
+	}
+	return 0
+}
+
+// isRelative reports whether a write computes a value from the stored one.
+func isRelative(e *ir.Effect) bool {
+	var columns []sqltext.Column
+	if s := e.Statement; s != nil {
+		columns = slices.Concat(s.Set, s.ConflictSet)
+	}
+	for _, clause := range e.Data.Clauses {
+		if clause.Kind == "set" {
+			columns = append(columns, clause.Assignments()...)
+		}
+	}
+	isDelta := func(c sqltext.Column) bool { return c.From == sqltext.FromDelta }
+	return e.Op == catalog.Increment || slices.Contains(e.Data.Operators, "$inc") || slices.ContainsFunc(columns, isDelta)
+}
+
+// Tables returns the tables that those calls may read and write. A key-value store counts as one table.
+func (q *Program) Tables(from, to token.Position) (read, written []string) {
+	calls := q.callsIn(from, to)
+	seen := map[*ir.Func]bool{nil: true}
+	for work := q.directEffects(calls).callees; len(work) > 0; work = work[1:] {
+		if f := work[0]; !seen[f] {
+			seen[f], calls = true, append(calls, f.CallSites()...)
+			work = append(work, q.bodies.Get(f, func(f *ir.Func) directEffects { return q.directEffects(f.CallSites()) }).callees...)
+		}
+	}
+	for _, c := range calls {
+		if access := c.Node.KeyAccess; access != nil && access.Op == ir.KeyGet {
+			read = append(read, access.Store)
+		} else if access != nil {
+			written = append(written, access.Store)
+		}
+		for _, e := range c.Node.Effects {
+			switch e.Kind {
+			case catalog.Read:
+				read = append(read, heuristic.EntityName(e.Table))
+			case catalog.Write:
+				written = append(written, heuristic.EntityName(e.Table))
+			}
+		}
+	}
+	return read, written
+}
+
+func (*Program) classify(n *ir.Node, e *ir.Effect) Effects {
+	switch e.Kind {
+	case catalog.Read:
+		return ReadsStore
+	case catalog.Write, catalog.OutboxWrite, catalog.SQL:
+		return WritesStore
+	case catalog.Begin, catalog.Commit, catalog.Rollback, catalog.RunInTx:
+		return Transacts
+	case catalog.Publish, catalog.PublishChannel:
+		return Publishes
+	case catalog.SideEffect:
+		return CallsOut
+	case catalog.Ack:
+		return Settles
+	case catalog.Nack, catalog.Requeue:
+		if !e.Drops && !strings.HasSuffix(n.Text, "WithDelay") && catalog.RedeliveryOf(e.Broker).AfterNack == catalog.NoDelay {
+			return Settles | Requeues
+		}
+		return Settles
+	}
+	return 0
+}
+
+// Callers returns how handlers reach the first call in a source range.
+func (q *Program) Callers(from, to token.Position) Callers {
+	var out Callers
+	// Each call is visited at most twice, which is enough to tell one chain from several.
+	visits := map[*ir.Node]int{}
+	var visit func(c ir.Call)
+	visit = func(c ir.Call) {
+		if visits[c.Node]++; visits[c.Node] > 2 {
+			return
+		}
+		h, isHandler := q.prog.Handlers.Root(c.Func.Symbol)
+		if q.loopDepth(c.Func, c.Node) > q.loopDepth(c.Func, h.Loop) {
+			out.InLoops = append(out.InLoops, c.Node.Pos.Start())
+		}
+		if isHandler {
+			name, _, _ := strings.Cut(c.Func.Name, "$")
+			out.Handlers = append(out.Handlers, Handler{
+				Name: name, Redelivery: q.redelivery(c.Func, &h), AtMostOnce: h.Ack != "" && !paths.Redelivered(&h),
+				Cumulative: h.Cumulative,
+			})
+			return
+		}
+		callers := q.passing(c.Func)
+		if len(callers) == 0 {
+			callers = q.from.Callers(c.Func)
+			out.Others = out.Others || slices.ContainsFunc(q.from.NonHandlerCallers(c.Func), func(o ir.Call) bool { return !o.Func.Synthetic })
+		}
+		for _, caller := range callers {
+			if q.prog.Handlers.Reaches(caller.Func.Symbol) {
+				visit(caller)
+			}
+		}
+	}
+	if calls := q.callsIn(from, to); len(calls) > 0 {
+		visit(calls[0])
+	}
+	return out
+}
+
+// LooksUpFreshKey reports whether a call in a source range itself looks for a value that differs in each run.
+func (q *Program) LooksUpFreshKey(from, to token.Position) bool {
+	return slices.ContainsFunc(q.callsIn(from, to), func(c ir.Call) bool {
+		return c.Node.HasEffect(func(e *ir.Effect) bool {
+			return e.Kind == catalog.Read && store.FilterOf(e).FreshKey(q.from, []ir.Call{c}) != ""
+		})
+	})
+}
+
+// MayBeGivenTx reports whether a caller or middleware may pass a transaction of its own to the
+// function of the first call in a source range.
+func (q *Program) MayBeGivenTx(from, to token.Position) bool {
+	txs, calls := paths.TransactionsOf(q.prog.Program), q.callsIn(from, to)
+	return txs.Escapes() || len(calls) > 0 && txs.IsGivenTx(calls[0].Func)
+}
+
+// passing returns the calls that take the closure f as an argument while a message
+// is being handled.
+func (q *Program) passing(f *ir.Func) []ir.Call {
+	if !q.prog.Handlers.Reaches(f.Parent) {
+		return nil
+	}
+	return slices.DeleteFunc(q.prog.IR.Funcs[f.Parent].CallSites(), func(c ir.Call) bool {
+		return !slices.ContainsFunc(c.Node.Args, func(v *ir.Value) bool { return slices.Contains(q.prog.Calls.DirectFuncs(v, f.Parent), f.Symbol) })
+	})
+}
+
+func (*Program) loopDepth(f *ir.Func, n *ir.Node) int {
+	if b := f.BlockOf(n); b >= 0 {
+		return len(f.Blocks[b].Loops)
+	}
+	return 0
+}
+
+func (q *Program) redelivery(f *ir.Func, h *handlers.Handler) Redelivery {
+	delay := catalog.RedeliveryOf(h.Broker).AfterError
+	switch {
+	case h.Broker == "github": // it does not send a failed delivery again
+	case h.Ack == ir.AckResponse, h.Ack == ir.AckReturn && delay == catalog.Backoff:
+		return Backoff
+	case h.Ack == ir.AckReturn && delay == catalog.NoDelay, q.reachable(f.CallSites()).Any(Requeues):
+		return Immediate
+	}
+	return UnknownRedelivery
+}
+
+// Writes returns the SQL statements that change a table.
+func (q *Program) Writes(table string) []Write {
+	if q.writes == nil {
+		q.writes = map[string][]Write{}
+		for _, n := range q.prog.IR.Calls() {
+			for i := range n.Effects {
+				if s := n.Effects[i].Statement; s != nil && s.Writes && s.Table != "" {
+					name := catalog.BareName(s.Table)
+					q.writes[name] = append(q.writes[name], Write{Pos: n.Pos.Start(), Statement: s})
+				}
+			}
+		}
+	}
+	return slices.Clone(q.writes[catalog.BareName(table)])
+}

@@ -1,0 +1,81 @@
+package facts
+
+import (
+	"go/ast"
+	"go/types"
+	"slices"
+
+	"github.com/deliverylint/deliverylint/internal/fix/edit"
+	"github.com/deliverylint/deliverylint/internal/know/heuristic"
+)
+
+// This file tells a message from a value that its handler loads or builds.
+
+// receives reports whether the handlers that reach s get a value of the named type as their message,
+// or decode one.
+func receives(s *edit.Site, typeName string, seen map[ast.Node]bool) bool {
+	if seen[s.Around[0]] {
+		return true // the first visit decides
+	}
+	seen[s.Around[0]] = true
+	isParameter := false
+	for _, v := range s.Vars(s.Around[0].Pos()) {
+		switch {
+		case !mayHold(v.Type(), typeName):
+		case v.Kind() == types.ParamVar:
+			isParameter = true
+		case isDecoded(s, v):
+			return true
+		case edit.TypeName(v.Type()) == typeName:
+			return false
+		}
+	}
+	if s.Call == nil {
+		return isParameter
+	}
+	callers, _ := HandlerCalls(s)
+	if len(callers) == 0 {
+		return isParameter
+	}
+	return !slices.ContainsFunc(callers, func(c *edit.Site) bool { return !passesUntyped(c, typeName) && !receives(c, typeName, seen) })
+}
+
+// mayHold reports whether t is the named type, or an envelope with a field of that type.
+func mayHold(t types.Type, typeName string) bool {
+	return edit.TypeName(t) == typeName || slices.ContainsFunc(edit.FieldsOf(t), func(v *types.Var) bool { return edit.TypeName(v.Type()) == typeName })
+}
+
+// passesUntyped reports whether the call is that of a dispatcher, which passes on a message of any type.
+func passesUntyped(s *edit.Site, typeName string) bool {
+	return slices.ContainsFunc(s.Call.Args, func(arg ast.Expr) bool {
+		t := s.Info.TypeOf(arg)
+		if pointer, ok := t.(*types.Pointer); ok {
+			t = pointer.Elem()
+		}
+		_, isGeneric := t.(*types.TypeParam)
+		return isGeneric || edit.Is[*ast.TypeAssertExpr](arg) && edit.TypeName(t) == typeName
+	})
+}
+
+// isDecoded reports whether the local variable v is filled by a decoder, or from an untyped message.
+func isDecoded(s *edit.Site, v *types.Var) bool {
+	if slices.ContainsFunc(s.Around, func(n ast.Node) bool { return s.Info.Implicits[n] == v }) {
+		return true // of a type switch
+	}
+	namesDecoder := func(n ast.Node) bool {
+		return edit.Contains(n, func(id *ast.Ident) bool { return heuristic.DecodeFunc.Matches(id.Name) && id.Name != "Scan" })
+	}
+	decodes := func(call *ast.CallExpr) bool {
+		return !EffectsOf(s.Package, call).Any(ReadsStore|WritesStore|CallsOut) &&
+			(namesDecoder(call.Fun) || slices.ContainsFunc(Below(s.File, call), func(fn *edit.Func) bool { return namesDecoder(fn.Node) }))
+	}
+	for _, value := range Assignments(s.Module, v) {
+		if call, ok := value.Expr.(*ast.CallExpr); ok && decodes(call) || edit.Is[*ast.TypeAssertExpr](value.Expr) {
+			return true
+		}
+	}
+	// A pointer is passed as it is.
+	return edit.Contains(s.Around[len(s.Around)-2], func(call *ast.CallExpr) bool {
+		return slices.ContainsFunc(call.Args, func(arg ast.Expr) bool { return s.Var(arg) == v }) && namesDecoder(call.Fun) && decodes(call)
+	})
+}

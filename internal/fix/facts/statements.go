@@ -1,0 +1,83 @@
+package facts
+
+import (
+	"slices"
+
+	"github.com/deliverylint/deliverylint/internal/ir"
+	"github.com/deliverylint/deliverylint/internal/ir/classify"
+	"github.com/deliverylint/deliverylint/internal/know/catalog"
+	"github.com/deliverylint/deliverylint/internal/know/sqltext"
+)
+
+// statementsOf returns the statements that n runs. Its entry may be nil.
+func (q *Program) statementsOf(n *ir.Node, entry *catalog.Entry) []Statement {
+	switch {
+	case entry == nil || entry.Kind != catalog.SQL:
+		return q.statementsWith(n.Effects)
+	case n.HasEffect(func(e *ir.Effect) bool { return isParam(e.SQLParam) && formOf(e) == UnknownStatement }):
+		return []Statement{{Form: SuppliedStatement}}
+	}
+	return q.textStatements(n.Effects)
+}
+
+func isParam(v *ir.Value) bool {
+	return v != nil && v.Kind == ir.ValueParam && v.Type == classify.StringType
+}
+
+// suppliedBy returns the statements whose text c passes to a helper that runs it.
+func (q *Program) suppliedBy(c ir.Call) (list []Statement) {
+	callees := q.possibleCallees(c)
+	for i, arg := range c.Node.Args {
+		switch {
+		case !slices.ContainsFunc(callees, func(callee string) bool { return q.prog.Summary.SQLParams(callee)[i] }):
+		case isParam(arg) && q.prog.Summary.SQLParams(c.Func.Symbol)[arg.Index]:
+			list = append(list, Statement{Form: SuppliedStatement})
+		case arg != nil && arg.Kind == ir.ValueSQL:
+			list = append(list, q.textStatements(classify.EffectsOfSQL(c.Node, new(ir.Effect), arg.Name))...)
+		default:
+			list = append(list, Statement{Form: UnknownStatement})
+		}
+	}
+	return list
+}
+
+// textStatements is like statementsWith for SQL text, of which SET, SAVEPOINT, LOCK and DDL have no effects.
+func (q *Program) textStatements(effects []ir.Effect) []Statement {
+	if len(effects) == 0 {
+		return []Statement{{Form: StatefulStatement}}
+	}
+	return q.statementsWith(effects)
+}
+
+// statementsWith returns the statements that have the given effects.
+func (q *Program) statementsWith(effects []ir.Effect) (list []Statement) {
+	for i := range effects {
+		e := &effects[i]
+		writes := e.Kind == catalog.Write || e.Kind == catalog.OutboxWrite
+		if e.Statement == nil && !writes && e.Kind != catalog.Read {
+			continue
+		}
+		inserts := e.Op == catalog.Insert || classify.IgnoresDuplicates(e)
+		list = append(list, Statement{
+			Form:     formOf(e),
+			Table:    e.Table,
+			Locks:    writes && !inserts || e.Kind == catalog.Read && e.Lock,
+			Deferred: writes && q.prog.Store.Schema().Defers(e.Table),
+		})
+	}
+	return list
+}
+
+func formOf(e *ir.Effect) StatementForm {
+	switch s := e.Statement; {
+	case s == nil: // an ORM builds it
+		return OrdinaryStatement
+	case s.Verb == sqltext.VerbUnknown:
+		return UnknownStatement
+	case s.Stateful:
+		return StatefulStatement
+	case s.Lock == sqltext.LockAdvisory:
+		return AdvisoryLock
+	}
+	return OrdinaryStatement
+}

@@ -1,0 +1,301 @@
+package rewrite
+
+import (
+	"go/ast"
+	"go/token"
+	"go/types"
+	"slices"
+	"strings"
+
+	"golang.org/x/tools/go/types/typeutil"
+
+	"github.com/deliverylint/deliverylint/internal/base/slicex"
+	"github.com/deliverylint/deliverylint/internal/fix"
+	"github.com/deliverylint/deliverylint/internal/fix/edit"
+	"github.com/deliverylint/deliverylint/internal/fix/facts"
+	"github.com/deliverylint/deliverylint/internal/front/ssax"
+	"github.com/deliverylint/deliverylint/internal/know/heuristic"
+	"github.com/deliverylint/deliverylint/internal/result/finding"
+)
+
+// An EarlyReturn is a successful return that a fix inserts into a handler to skip a
+// duplicate or outdated message.
+type EarlyReturn struct {
+	// Text is the code to insert. It acks the message, or answers the request, if the skipped code does.
+	Text string
+	// Rollback is the statement with which Text ends the transaction, or "" if the
+	// function defers that.
+	Rollback string
+	// Skipped lists the skipped calls that write, publish or call another service.
+	Skipped []*ast.CallExpr
+	// Acks reports whether the skipped code acks the message, and Nacks whether it
+	// also settles the message on its error paths.
+	Acks, Nacks bool
+	Assumptions []string
+}
+
+// ReturnEarly plans a return before rest, the statements that run until the end of
+// the site's function. The results may mention entity, which can be nil. If the
+// return would break the function, ReturnEarly returns the result of [Decline].
+func ReturnEarly(s *edit.Site, rest []ast.Stmt, entity *ast.Ident) (*EarlyReturn, []finding.Fix) {
+	const extract = "move the handling of one message into a function that returns an error"
+	if loop := s.Innermost(); loop != s.Function() && (len(rest) == 0 || loop.Pos() < rest[0].Pos()) {
+		return nil, fix.Decline("the write is in a loop, and an early return would skip the remaining iterations", extract)
+	}
+	text, ok := SuccessReturn(s, entity)
+	if !ok || len(rest) == 0 {
+		return nil, fix.Decline("the function's results for a skipped message are unknown", extract)
+	}
+	w := &skipWalker{Site: s, first: rest[0], out: EarlyReturn{Text: text}}
+	for _, stmt := range rest {
+		if !w.ack(stmt) && !w.answer(stmt) {
+			ast.Inspect(stmt, w.visit)
+		}
+	}
+	switch {
+	case w.declined != nil:
+		return nil, w.declined
+	case w.out.Nacks && !w.out.Acks:
+		return nil, fix.Decline("an early return would leave the delivery unsettled", "ack the message in the caller, or once at the end of this function")
+	}
+	lines := slicex.Map(w.answers, w.repeated)
+	if w.answers == nil || edit.FinalReturn(w.answers) == nil {
+		lines = append(lines, w.out.Text)
+	}
+	w.out.Text = strings.TrimSpace(w.out.Rollback + "\n" + strings.Join(lines, "\n"))
+	return &w.out, nil
+}
+
+// A skipWalker inspects the code that an early return skips, in source order.
+type skipWalker struct {
+	*edit.Site
+	first     ast.Stmt
+	committed bool
+	// answers are the statements that send the response. returned is set once the code has returned.
+	answers  []ast.Stmt
+	returned bool
+	out      EarlyReturn
+	declined []finding.Fix
+}
+
+// ack reports whether stmt is an unconditional ack, and if so repeats it in the return.
+func (w *skipWalker) ack(stmt ast.Stmt) bool {
+	if check, ok := stmt.(*ast.IfStmt); ok {
+		stmt = check.Init
+	}
+	var x ast.Expr
+	switch stmt := stmt.(type) {
+	case *ast.ExprStmt:
+		x = stmt.X
+	case *ast.DeferStmt:
+		x = stmt.Call
+	case *ast.AssignStmt:
+		x = stmt.Rhs[0]
+	case *ast.ReturnStmt:
+		if len(stmt.Results) == 1 {
+			x = stmt.Results[0]
+		}
+	}
+	call, ok := x.(*ast.CallExpr)
+	if !ok || w.out.Acks || facts.EffectsOf(w.Package, call) != facts.Settles {
+		return false
+	}
+	w.out.Acks = true
+	if w.ReturnsError() && edit.IsError(w.Info.TypeOf(call)) {
+		w.out.Text = "return " + w.Source(call)
+	} else {
+		w.out.Text = w.Discarded(call) + "\n" + w.out.Text
+	}
+	return true
+}
+
+const computedResponse = "the sender of a skipped message does not need the part of the response that the skipped code computes"
+
+// answer reports whether stmt sends a part of the successful response to a request, and if so repeats it
+// in the return. Some senders deliver again unless they get that very body.
+func (w *skipWalker) answer(stmt ast.Stmt) bool {
+	isReached, isReturn := !w.returned, edit.Is[*ast.ReturnStmt](stmt)
+	w.returned = w.returned || isReturn
+	isHidden := func(v *types.Var) bool {
+		return edit.Declares(w.Function(), v) && !edit.Declares(stmt, v) && !v.IsField() && w.Object(v.Name(), w.first.Pos()) != v
+	}
+	sender := stmt
+	if check, ok := stmt.(*ast.IfStmt); ok && check.Init != nil && check.Else == nil && facts.EffectsOf(w.Package, check) == 0 {
+		sender = check.Init // the body handles the error of sending
+	}
+	switch {
+	case !isReached, !isReturn && !edit.IsSimpleStmt(sender):
+		return false
+	case !edit.Contains(sender, w.sendsSuccess) && !edit.Contains(sender, w.setsHeader), facts.EffectsOf(w.Package, stmt) != 0:
+		return false
+	case w.UsesVar(stmt, isHidden):
+		if !slices.Contains(w.out.Assumptions, computedResponse) {
+			w.out.Assumptions = append(w.out.Assumptions, computedResponse)
+		}
+		return false
+	}
+	w.answers = append(w.answers, stmt)
+	return true
+}
+
+// repeated returns the text of an answer for the return, where no code uses the variables that it declares.
+func (w *skipWalker) repeated(answer ast.Stmt) string {
+	if assign, ok := answer.(*ast.AssignStmt); ok && assign.Tok == token.DEFINE && len(assign.Rhs) == 1 {
+		if call, ok := assign.Rhs[0].(*ast.CallExpr); ok {
+			return w.Discarded(call)
+		}
+	}
+	return w.Unindented(answer)
+}
+
+// setsHeader reports whether call has the form w.Header().Set(name, value), for a response writer w.
+func (w *skipWalker) setsHeader(call *ast.CallExpr) bool {
+	if !w.Is(call, "net/http", "Header", "Set", "Add") {
+		return false
+	}
+	_, sel := w.Method(call)
+	header, ok := sel.X.(*ast.CallExpr)
+	if !ok {
+		return false
+	}
+	_, writer := w.Method(header)
+	return writer != nil && ssax.IsResponder(w.Info.TypeOf(writer.X))
+}
+
+// sendsSuccess reports whether call sends a 2xx status or a body, itself or through a helper.
+func (w *skipWalker) sendsSuccess(call *ast.CallExpr) bool {
+	switch info := facts.Describe(w.Package, call); {
+	case info.Responds:
+		return !info.Refuses
+	case info.WritesBody:
+		return true
+	}
+	operands := call.Args
+	if _, sel := w.Method(call); sel != nil {
+		operands = append([]ast.Expr{sel.X}, operands...)
+	}
+	hasResponder := slices.ContainsFunc(operands, func(x ast.Expr) bool { return ssax.IsResponder(w.Info.TypeOf(x)) })
+	isBody := heuristic.PlainBodyWriter.Matches(heuristic.Unqualified(w.CalleeName(call)))
+	return hasResponder && (isBody || facts.StatusOf(w.File, call)/100 == 2)
+}
+
+func (w *skipWalker) visit(n ast.Node) bool {
+	if w.declined != nil {
+		return false
+	}
+	switch n := n.(type) {
+	case *ast.GoStmt, *ast.SendStmt:
+		w.declined = fix.Decline("an early return would skip a goroutine or a channel send", "move the transaction into its own function")
+	case *ast.DeferStmt:
+		if facts.EffectsOf(w.Package, n).Any(facts.WritesStore | facts.Publishes | facts.CallsOut | facts.Settles) {
+			w.declined = fix.Decline("an early return would skip a deferred write, publish or ack", "move the transaction into its own function")
+		}
+		return false
+	case *ast.AssignStmt:
+		for _, lhs := range n.Lhs {
+			if id := edit.Root(lhs); id != nil && w.isCaptured(id) && !edit.IsError(w.Info.TypeOf(id)) {
+				w.declined = fix.Decline("an early return would leave "+w.Source(lhs)+" unset for the code that runs afterwards", "")
+			}
+		}
+	case *ast.ExprStmt:
+		if edit.IsCleanup(n) && w.isAcquiredEarlier(n) {
+			w.declined = fix.Decline("an early return would skip "+w.Source(n), "defer that call")
+		}
+		return !w.Tells(n)
+	case *ast.CallExpr:
+		return w.call(n)
+	}
+	return true
+}
+
+func (w *skipWalker) isCaptured(id *ast.Ident) bool {
+	obj := w.Info.Uses[id]
+	return obj != nil && !edit.Encloses(w.Function(), edit.Span{obj.Pos(), obj.Pos()})
+}
+
+// isAcquiredEarlier reports whether a call such as mu.Unlock() releases a value that
+// already exists at the return.
+func (w *skipWalker) isAcquiredEarlier(release *ast.ExprStmt) bool {
+	call, ok := release.X.(*ast.CallExpr)
+	return ok && w.Sees(call.Fun, w.first.Pos())
+}
+
+// call records a skipped call and reports whether to inspect its operands.
+func (w *skipWalker) call(call *ast.CallExpr) bool {
+	name := w.CalleeName(call)
+	switch effects := facts.EffectsOf(w.Package, call); {
+	case effects.Any(facts.WritesStore | facts.Publishes | facts.CallsOut):
+		if w.committed || effects.Any(facts.Transacts) && effects.Any(facts.Publishes|facts.CallsOut) {
+			w.declined = fix.Decline(name+" runs after the commit and relies on redelivery when it fails, but the redelivery would return early",
+				"move it into the transaction; store a publish in an outbox")
+		}
+		w.out.Nacks = w.out.Nacks || effects.Any(facts.Settles)
+		w.out.Skipped = append(w.out.Skipped, call)
+	case effects.Any(facts.Settles):
+		w.out.Nacks = true
+	case effects.Any(facts.Transacts):
+		w.committed = w.committed || !strings.HasSuffix(name, "Rollback")
+		w.checkRollback(call)
+	case effects == 0:
+		if !w.isStandard(call) {
+			w.out.Assumptions = append(w.out.Assumptions, name+" need not run for a skipped message")
+		}
+		return true
+	}
+	return false
+}
+
+// checkRollback declines unless the return rolls back a transaction without writes.
+// The call is a skipped commit or rollback of that transaction.
+func (w *skipWalker) checkRollback(end *ast.CallExpr) {
+	deferred := slices.ContainsFunc(w.Body().List, func(stmt ast.Stmt) bool {
+		_, ok := stmt.(*ast.DeferStmt)
+		return ok && stmt.Pos() < w.first.Pos() && facts.EffectsOf(w.Package, stmt).Any(facts.Transacts)
+	})
+	// The site itself may precede the return: it is then a claim that wrote no row.
+	before := edit.Span{w.Body().Pos(), min(w.first.Pos(), w.Around[0].Pos())}
+	_, sel := w.Method(end)
+	endsTx := sel != nil && (sel.Sel.Name == "Commit" || sel.Sel.Name == "Rollback")
+	if !deferred && endsTx && w.Sees(sel.X, w.first.Pos()) {
+		w.out.Rollback = strings.Replace(w.Discarded(end), ".Commit(", ".Rollback(", 1)
+	}
+	switch {
+	case !deferred && w.out.Rollback == "":
+		w.declined = fix.Decline("an early return would leave the transaction open", "defer its Rollback")
+	case facts.EffectsOf(w.Package, before).Any(facts.WritesStore):
+		w.declined = fix.Decline("the function writes before the point of the check, and an early return would repeat or roll back that write", "")
+	}
+}
+
+// isStandard reports whether a call is a conversion or calls a built-in or the
+// standard library.
+func (w *skipWalker) isStandard(call *ast.CallExpr) bool {
+	if tv := w.Info.Types[call.Fun]; tv.IsType() || tv.IsBuiltin() {
+		return true
+	}
+	fn, ok := typeutil.Callee(w.Info, call).(*types.Func)
+	if !ok || fn.Pkg() == nil {
+		return ok
+	}
+	root, _, _ := strings.Cut(fn.Pkg().Path(), "/")
+	own, _, _ := strings.Cut(w.Types.Path(), "/")
+	return root != own && !strings.Contains(root, ".")
+}
+
+// SkipDuplicate is like [Site.ReturnEarly] for a duplicate check whose key is taken
+// from a value of type message, which may be nil.
+func SkipDuplicate(s *edit.Site, rest []ast.Stmt, message types.Type) (*EarlyReturn, []finding.Fix) {
+	if declined := facts.RunsOnce(s, message); declined != nil {
+		return nil, declined
+	}
+	ret, declined := ReturnEarly(s, rest, nil)
+	if declined != nil {
+		return nil, declined
+	}
+	for _, call := range ret.Skipped {
+		if facts.EffectsOf(s.Package, call).Any(facts.Publishes | facts.CallsOut) {
+			ret.Assumptions = append(ret.Assumptions, s.CalleeName(call)+" need not be repeated once the transaction has committed")
+		}
+	}
+	return ret, nil
+}

@@ -1,0 +1,106 @@
+package rewrite
+
+import (
+	"go/ast"
+	"go/token"
+	"go/types"
+	"regexp"
+	"slices"
+	"strconv"
+	"strings"
+
+	"github.com/deliverylint/deliverylint/internal/base/slicex"
+	"github.com/deliverylint/deliverylint/internal/fix/edit"
+	"github.com/deliverylint/deliverylint/internal/fix/facts"
+)
+
+// An Exit leaves a function after a call that a fix adds has failed. It does so in the way that
+// the function handles the failure of a call of its own.
+type Exit struct {
+	site *edit.Site
+	// model is the handling to copy, or nil if the error is simply returned.
+	model *facts.Handling
+	// Rollback is a statement that must run first, or "".
+	Rollback string
+	// Quiet leaves out the model's log statements, for a branch that has its own.
+	Quiet bool
+}
+
+// ExitAt returns the exit for new code at a position in the function of s. It copies the first of
+// the models that fits there, any of which may be nil. It returns nil if none does and the
+// function has no error result.
+func ExitAt(s *edit.Site, at token.Pos, models ...*facts.Handling) *Exit {
+	for _, h := range models {
+		if h != nil && isModel(s, h, at) {
+			return &Exit{site: s, model: h}
+		}
+	}
+	if edit.EndsInError(s.Results()) {
+		return &Exit{site: s}
+	}
+	return nil
+}
+
+// isModel reports whether the error branch of h can be copied to at.
+func isModel(s *edit.Site, h *facts.Handling, at token.Pos) bool {
+	if h.Narrowed || h.If == nil || s.Enclosing(h.If).Function() != s.Function() || !facts.ReportsFailure(s, h) {
+		return false
+	}
+	isHidden := func(v *types.Var) bool {
+		isLocal := edit.Declares(s.Function(), v) && !v.IsField() && !edit.Declares(h.OnError, v)
+		return isLocal && v != s.Var(edit.Root(h.Err)) && s.Object(v.Name(), at) != v
+	}
+	return !s.UsesVar(h.OnError, isHidden)
+}
+
+// Text returns the statements that report the error err. what names the step, as in "store event".
+func (x *Exit) Text(e *edit.Edits, err, what string) string {
+	s := x.site
+	var lines []string
+	if x.model == nil {
+		results := slices.Collect(s.Results().Variables())
+		values := slicex.Map(results[:len(results)-1], func(v *types.Var) string { return e.Zero(v.Type()) })
+		lines = []string{"return " + strings.Join(append(values, err), ", ")}
+	} else {
+		for _, stmt := range x.model.OnError.List {
+			isRepeated := x.Rollback != "" && facts.EffectsOf(s.Package, stmt).Any(facts.Transacts) || x.Quiet && s.Tells(stmt)
+			if !isRepeated {
+				lines = append(lines, x.reworded(stmt, err, what))
+			}
+		}
+	}
+	return strings.TrimSpace(x.Rollback + "\n" + strings.Join(lines, "\n"))
+}
+
+// reworded returns a statement of the model for another error and another step.
+func (x *Exit) reworded(stmt ast.Stmt, err, what string) string {
+	s, old := x.site, x.site.Source(x.model.Err)
+	text := s.Rewritten(stmt, func(e *edit.Edits) {
+		ast.Inspect(stmt, func(n ast.Node) bool {
+			switch n := n.(type) {
+			case *ast.CallExpr:
+				if s.CalleeName(n) == "fmt.Errorf" && s.Source(edit.Final(n.Args)) == old {
+					e.Replace(n, "fmt.Errorf("+strconv.Quote(leadIn.FindString(s.Source(n.Args[0])[1:])+what+": %w")+", "+err+")")
+					return false
+				}
+			case *ast.BasicLit:
+				e.Replace(n, rewordMessage(n.Value, what))
+			case *ast.Ident, *ast.SelectorExpr:
+				if s.Source(n) == old {
+					e.Replace(n, err)
+					return false
+				}
+			}
+			return true
+		})
+	})
+	return strings.ReplaceAll(text, "\n"+s.Line(stmt.Pos()), "\n")
+}
+
+var (
+	leadIn       = regexp.MustCompile(`(?i)^(failed to|could not|cannot|unable to) `)
+	commitPhrase = regexp.MustCompile(`(?i)\bcommit(ting)?( the| db)?( transaction| tx)?\b`)
+)
+
+// rewordMessage returns a literal that speaks of the step what instead of a commit.
+func rewordMessage(literal, what string) string { return commitPhrase.ReplaceAllString(literal, what) }
