@@ -196,6 +196,38 @@ func TestUpgradeFromV6(t *testing.T) {
 	}
 }
 
+// TestUpgradeFromV7 regenerates the outboxes that commit 03ace513 has written, and puts the rows of
+// both in one table. Each program must deliver its own rows.
+func TestUpgradeFromV7(t *testing.T) {
+	t.Parallel()
+	const fixture = "../compat/testdata/v7/"
+	socket := redis(t)
+	if socket == "" {
+		t.Skip("Redis is not installed")
+	}
+	called, wired := copyFixture(t, fixture+"called"), copyFixture(t, fixture+"wired")
+	write(t, filepath.Join(called, "driver.go"), "package main\n"+importDriver)
+	write(t, filepath.Join(wired, "app", "driver.go"), "package app\n"+importDriver)
+	run(t, called, nil, build(t), "scaffold", "outbox", "-force", "-db", "postgres", "-broker", "custom")
+	run(t, wired, nil, build(t), "scaffold", "outbox", "-wire")
+
+	db, dsn := shopDatabase(t, "postgres", servers.Postgres(t))
+	_, err := db.Exec(read(t, fixture+"called/outbox/outbox.up.sql") + read(t, fixture+"called/rows.sql") +
+		"SELECT setval('outbox_position_seq', 100); UPDATE outbox SET position = DEFAULT;" + // both dumps start at 1
+		read(t, fixture+"wired/rows.sql") + "UPDATE outbox SET retry_at = '2000-01-01' WHERE retry_at IS NOT NULL")
+	must(t, err)
+	env := []string{"DSN=" + dsn, "REDIS_SOCKET=" + socket}
+
+	run(t, wired, env, "go", "run", "./cmd/importer")
+	expectValue(t, db, "SELECT count(published_at) FROM outbox", "2")
+	wantAll(t, run(t, wired, nil, "redis-cli", "-s", socket, "XRANGE", "orders", "-", "+"), "i1", "i2")
+
+	run(t, called, env, "go", "run", ".")
+	expectValue(t, db, "SELECT count(published_at) FROM outbox", "4")
+	wantAll(t, run(t, called, nil, "redis-cli", "-s", socket, "XRANGE", "booked", "-", "+"),
+		"b1 2027-03-15T09:00:00+01:00 [4 5]", "b2 2027-03-15T09:00:00+01:00 [4 5]")
+}
+
 // TestUpgradedServicesShareTable regenerates two services with the same routes. Neither may send a new
 // row of the other, but the earlier release must send it after a rollback.
 func TestUpgradedServicesShareTable(t *testing.T) {
