@@ -36,6 +36,22 @@ func Require(reason, next string, need finding.Prerequisite) []finding.Fix {
 	return results
 }
 
+// A Proposal is a guess about identity or order. No fix rests on it until the user has put it into
+// the settings.
+type Proposal struct {
+	Fact finding.Fact
+	// Value is the guess for the entry of Fact, in YAML, such as {id: OrderID}.
+	Value string
+	// Likely reports whether the code suggests that value. A plan then quotes the fix that it leads to.
+	Likely bool
+}
+
+// Propose is like [Require] for a setting.
+func Propose(reason string, p Proposal) []finding.Fix {
+	settings := fmt.Sprintf("%s: {%q: %s}", p.Fact.Section, p.Fact.Key, p.Value)
+	return Require(reason, p.Fact.Next(), finding.Prerequisite{Fact: &p.Fact, Settings: settings, Likely: p.Likely})
+}
+
 // NoForm is the reason for a finding whose fixer returns nothing.
 const NoForm = "the code has no form that can be rewritten automatically"
 

@@ -22,6 +22,8 @@ type Fact struct {
 	Candidates []string
 	// Caveat is a sentence about how to choose.
 	Caveat string
+	// Cost is a lower-case clause that says what a wrong answer would do.
+	Cost string
 }
 
 // Entry returns the key and the value as they stand in the section.
@@ -38,13 +40,20 @@ func (f *Fact) Next() string {
 	if len(f.Candidates) > 0 {
 		text += " (candidates: " + strings.Join(f.Candidates, ", ") + ")"
 	}
+	if f.Cost != "" {
+		text += "; " + f.Cost
+	}
 	return text
 }
 
 // Hint returns the sentences that help to choose the value.
 func (f *Fact) Hint() string {
-	if len(f.Candidates) == 0 {
-		return f.Caveat
+	text := f.Caveat
+	if len(f.Candidates) > 0 {
+		text = "Candidates: " + strings.Join(f.Candidates, ", ") + ". " + text
 	}
-	return "Candidates: " + strings.Join(f.Candidates, ", ") + ". " + f.Caveat
+	if f.Cost != "" {
+		text = strings.TrimSpace(text) + " " + strings.ToUpper(f.Cost[:1]) + f.Cost[1:] + "."
+	}
+	return strings.TrimSpace(text)
 }
