@@ -10,7 +10,6 @@ import (
 	"github.com/deliverylint/deliverylint/internal/fix"
 	"github.com/deliverylint/deliverylint/internal/fix/edit"
 	"github.com/deliverylint/deliverylint/internal/fix/facts"
-	"github.com/deliverylint/deliverylint/internal/fix/plaintx"
 	"github.com/deliverylint/deliverylint/internal/fix/rewrite"
 	"github.com/deliverylint/deliverylint/internal/result/category"
 	"github.com/deliverylint/deliverylint/internal/result/finding"
@@ -37,7 +36,7 @@ func fixOwnTable(p *edit.Package, f *finding.Finding) []finding.Fix {
 		return nil
 	}
 	r, query := findRecord(p, f)
-	if r == nil || plaintx.PoolOf(r.Call) == nil {
+	if r == nil || rewrite.PoolOf(r.Call) == nil {
 		return nil
 	}
 	if query == nil {
@@ -67,7 +66,7 @@ func (r *record) findTx(list []ast.Stmt) (tx *ownTx, ok bool) {
 	var begins int
 	for _, stmt := range list {
 		for _, c := range facts.OuterCalls(r.File, stmt, facts.Transacts) {
-			pool := plaintx.PoolOf(c.Call)
+			pool := rewrite.PoolOf(c.Call)
 			switch h := facts.HandlingOf(c); {
 			case pool == nil:
 				return nil, false
@@ -90,10 +89,10 @@ func (r *record) findTx(list []ast.Stmt) (tx *ownTx, ok bool) {
 
 // sharesPool reports whether begin uses the pool of the record, or begins the record's transaction.
 func (r *record) sharesPool(begin *edit.Site) bool {
-	own := plaintx.PoolOf(r.Call)
+	own := rewrite.PoolOf(r.Call)
 	list, i := begin.Block()
 	isItsTx := r.Var(own) != nil && edit.Declares(list[i], r.Var(own))
-	return isItsTx || r.Source(plaintx.PoolOf(begin.Call)) == r.Source(own)
+	return isItsTx || r.Source(rewrite.PoolOf(begin.Call)) == r.Source(own)
 }
 
 // joinWork repairs a record that already comes first and decides, but commits before the work.
@@ -119,7 +118,7 @@ func (r *record) joinWork() []finding.Fix {
 		if tx.rollback.Pos() > r.Call.Pos() || tx.commit.Pos() < list[last].Pos() || r.usesOtherStore(list[i+1:last+1], tx.name) {
 			return nil
 		}
-		e.Replace(plaintx.PoolOf(r.Call), tx.name)
+		e.Replace(rewrite.PoolOf(r.Call), tx.name)
 		return change.Unsafe("record the message in the transaction that is open here", append(assumptions, "a message for which the transaction is not committed may be handled again")...)
 	}
 	if writes := facts.OuterCalls(r.File, list[last], facts.WritesStore); len(writes) > 0 && facts.HandlingOf(writes[len(writes)-1]) != nil {
@@ -131,7 +130,7 @@ func (r *record) joinWork() []finding.Fix {
 	for ; next < last && r.testsCount(list, next); next++ {
 		skip = append(skip, list[next])
 	}
-	newTx, err := plaintx.Around(r.Site, list[i:last+1], skip...)
+	newTx, err := rewrite.WrapInTx(r.Site, list[i:last+1], skip...)
 	if err != nil {
 		return fix.Decline(err.Error(), moveByHand)
 	}
@@ -144,7 +143,7 @@ func (r *record) joinWork() []finding.Fix {
 		return fix.Decline(err.Error(), moveByHand)
 	}
 	e.InsertBefore(list[i], begin)
-	e.Replace(plaintx.PoolOf(r.Call), newTx.Name)
+	e.Replace(rewrite.PoolOf(r.Call), newTx.Name)
 	e.InsertAfter(list[last], "if err := "+newTx.Commit()+"; err != nil "+edit.Braced(exit.Text(e, "err", "commit transaction")))
 	return change.Unsafe("record the message in the transaction of its work", assumptions...)
 }
@@ -260,7 +259,7 @@ func (m *mover) intoNewTx(work []ast.Stmt) error {
 	if len(work) == 0 {
 		return errors.New("no work lies between the check and the record")
 	}
-	tx, err := plaintx.Around(m.Site, work)
+	tx, err := rewrite.WrapInTx(m.Site, work)
 	if err != nil {
 		return err
 	}
@@ -298,7 +297,7 @@ func (m *mover) claimText(tx string, next ast.Stmt, others ...*facts.Handling) (
 	list, _ := m.Block()
 	skipped := slices.DeleteFunc(slices.Clone(list), func(stmt ast.Stmt) bool { return !edit.Encloses(between, stmt) })
 	for id, v := range m.VarsIn(m.Call) {
-		isHandle := id == edit.Root(plaintx.PoolOf(m.Call))
+		isHandle := id == edit.Root(rewrite.PoolOf(m.Call))
 		if !v.IsField() && !isHandle && (m.Object(id.Name, next.Pos()) != v || !m.Keeps(skipped, id)) {
 			return "", errors.New("the record stores " + id.Name + ", which the work produces")
 		}

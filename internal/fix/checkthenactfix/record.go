@@ -15,7 +15,7 @@ import (
 	"github.com/deliverylint/deliverylint/internal/base/slicex"
 	"github.com/deliverylint/deliverylint/internal/fix/edit"
 	"github.com/deliverylint/deliverylint/internal/fix/facts"
-	"github.com/deliverylint/deliverylint/internal/fix/plaintx"
+	"github.com/deliverylint/deliverylint/internal/fix/rewrite"
 	"github.com/deliverylint/deliverylint/internal/front/ssax"
 	"github.com/deliverylint/deliverylint/internal/know/heuristic"
 	"github.com/deliverylint/deliverylint/internal/know/sqltext"
@@ -302,7 +302,7 @@ func (r *record) claim(e *edit.Edits, tx string, key []string) (string, error) {
 		literal, err = r.ignoringLiteral(key)
 	}
 	text := r.Rewritten(r.Call, func(in *edit.Edits) {
-		in.Replace(plaintx.PoolOf(r.Call), tx)
+		in.Replace(rewrite.PoolOf(r.Call), tx)
 		if r.literal != nil {
 			in.Replace(r.literal, literal)
 		} else if !r.ignoresDuplicates() {

@@ -9,7 +9,7 @@ import (
 	"github.com/deliverylint/deliverylint/internal/fix"
 	"github.com/deliverylint/deliverylint/internal/fix/edit"
 	"github.com/deliverylint/deliverylint/internal/fix/facts"
-	"github.com/deliverylint/deliverylint/internal/fix/plaintx"
+	"github.com/deliverylint/deliverylint/internal/fix/rewrite"
 	"github.com/deliverylint/deliverylint/internal/fix/txregion"
 	"github.com/deliverylint/deliverylint/internal/query/outboxes"
 	"github.com/deliverylint/deliverylint/internal/result/category"
@@ -146,7 +146,7 @@ func (r *row) offer(kind string, half *edit.Site) []finding.Fix {
 		if commit := commitBetween(half, r.Site); commit != nil {
 			return r.aboveCommit(commit)
 		}
-		if plaintx.PoolOf(half.Call) != nil {
+		if rewrite.PoolOf(half.Call) != nil {
 			return append(r.inPlace(half), r.together(half)...)
 		}
 		return r.inPlace(half)

@@ -12,7 +12,7 @@ import (
 	"github.com/deliverylint/deliverylint/internal/fix"
 	"github.com/deliverylint/deliverylint/internal/fix/edit"
 	"github.com/deliverylint/deliverylint/internal/fix/facts"
-	"github.com/deliverylint/deliverylint/internal/fix/plaintx"
+	"github.com/deliverylint/deliverylint/internal/fix/rewrite"
 	"github.com/deliverylint/deliverylint/internal/fix/scaffold"
 	"github.com/deliverylint/deliverylint/internal/front/ssax"
 	"github.com/deliverylint/deliverylint/internal/query/outboxes"
@@ -53,7 +53,7 @@ func fixGenerated(job, half *edit.Site, f *finding.Finding) []finding.Fix {
 
 // driverOf returns the driver of the transaction or pool that the change half uses, or nil. If a
 // context carries the transaction, it also returns the calls that put it there.
-func driverOf(job, half *edit.Site) (*plaintx.Driver, []*edit.Site) {
+func driverOf(job, half *edit.Site) (*rewrite.Driver, []*edit.Site) {
 	run := half
 	if helper := transactionAround(half); helper != nil {
 		run = helper
@@ -74,7 +74,7 @@ func driverOf(job, half *edit.Site) (*plaintx.Driver, []*edit.Site) {
 		}
 	}
 	for _, t := range handles {
-		if d := cmp.Or(plaintx.OfTx(t), plaintx.OfPool(t)); d != nil {
+		if d := cmp.Or(rewrite.DriverOfTx(t), rewrite.DriverOfPool(t)); d != nil {
 			return d, nil
 		}
 	}
@@ -86,7 +86,7 @@ func driverOf(job, half *edit.Site) (*plaintx.Driver, []*edit.Site) {
 
 // carriersOf returns the calls of context.WithValue with which the module puts a transaction into a
 // context, if the helper that run calls is among their functions.
-func carriersOf(run *edit.Site) (driver *plaintx.Driver, carriers []*edit.Site) {
+func carriersOf(run *edit.Site) (driver *rewrite.Driver, carriers []*edit.Site) {
 	withValue, _ := run.Lookup("context", "WithValue").(*types.Func)
 	if withValue == nil {
 		return nil, nil
@@ -94,7 +94,7 @@ func carriersOf(run *edit.Site) (driver *plaintx.Driver, carriers []*edit.Site) 
 	below, isUsed := facts.Below(run.File, run.Call), false
 	for _, origin := range facts.CallsOf(run.Module, withValue) {
 		call, _ := origin.Call()
-		d := plaintx.OfTx(origin.Pkg.Info.TypeOf(call.Args[2]))
+		d := rewrite.DriverOfTx(origin.Pkg.Info.TypeOf(call.Args[2]))
 		if d == nil {
 			continue
 		}
@@ -114,20 +114,20 @@ func carriersOf(run *edit.Site) (driver *plaintx.Driver, carriers []*edit.Site) 
 // A calledOutbox is a generated outbox that is called with a transaction.
 type calledOutbox struct {
 	*types.Package
-	driver *plaintx.Driver
+	driver *rewrite.Driver
 	// generated is nil if the package exists.
 	generated *edit.Generated
 }
 
 // outboxFor returns the outbox for the transactions of a driver. It returns neither an outbox nor an
 // error if the service has one of its own, beside which none is generated.
-func outboxFor(job *edit.Site, driver *plaintx.Driver) (*calledOutbox, error) {
+func outboxFor(job *edit.Site, driver *rewrite.Driver) (*calledOutbox, error) {
 	for _, obj := range job.Module.Lookup("PublisherFunc") {
 		relay, enqueue := obj.Pkg().Scope().Lookup("Relay"), obj.Pkg().Scope().Lookup("Enqueue")
 		if relay == nil || enqueue == nil || !ssax.HasMember(relay.Type(), "TypePrefix") {
 			continue
 		}
-		if out := (&calledOutbox{Package: obj.Pkg(), driver: driver}); plaintx.OfTx(out.txType()) == driver {
+		if out := (&calledOutbox{Package: obj.Pkg(), driver: driver}); rewrite.DriverOfTx(out.txType()) == driver {
 			return out, nil
 		}
 		return nil, errors.New("package " + obj.Pkg().Name() + " is for the transactions of another driver")

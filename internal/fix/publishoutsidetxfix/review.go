@@ -12,7 +12,7 @@ import (
 	"github.com/deliverylint/deliverylint/internal/fix"
 	"github.com/deliverylint/deliverylint/internal/fix/edit"
 	"github.com/deliverylint/deliverylint/internal/fix/facts"
-	"github.com/deliverylint/deliverylint/internal/fix/plaintx"
+	"github.com/deliverylint/deliverylint/internal/fix/rewrite"
 	"github.com/deliverylint/deliverylint/internal/front/ssax"
 	"github.com/deliverylint/deliverylint/internal/result/finding"
 )
@@ -91,7 +91,7 @@ func wrappedHandle(call *ast.CallExpr, fn *types.Func) ast.Expr {
 	path := fn.Pkg().Path()
 	named := func(names ...string) bool { return slices.Contains(names, fn.Name()) }
 	if recv := fn.Signature().Recv(); recv != nil {
-		if plaintx.OfPool(recv.Type()) != nil && named("Begin", "Beginx", "BeginTx", "BeginTxx", "WithContext", "Transaction", "RunInTx") {
+		if rewrite.DriverOfPool(recv.Type()) != nil && named("Begin", "Beginx", "BeginTx", "BeginTxx", "WithContext", "Transaction", "RunInTx") {
 			return operandOf(call)
 		}
 		return nil

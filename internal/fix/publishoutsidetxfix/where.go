@@ -9,7 +9,6 @@ import (
 	"github.com/deliverylint/deliverylint/internal/fix"
 	"github.com/deliverylint/deliverylint/internal/fix/edit"
 	"github.com/deliverylint/deliverylint/internal/fix/facts"
-	"github.com/deliverylint/deliverylint/internal/fix/plaintx"
 	"github.com/deliverylint/deliverylint/internal/fix/rewrite"
 	"github.com/deliverylint/deliverylint/internal/query/outboxes"
 	"github.com/deliverylint/deliverylint/internal/result/finding"
@@ -51,7 +50,7 @@ func (r *row) anyContext(at *place, half *edit.Site) string {
 		return at.ctx
 	}
 	for _, s := range append([]*edit.Site{half}, facts.OuterCalls(half.File, half.Body(), facts.Transacts|facts.WritesStore)...) {
-		if ctx := plaintx.ContextOf(r.File, s.Call, at.pos); ctx != "" {
+		if ctx := rewrite.ContextOf(r.File, s.Call, at.pos); ctx != "" {
 			return ctx
 		}
 	}

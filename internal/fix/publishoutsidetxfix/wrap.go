@@ -9,7 +9,6 @@ import (
 	"github.com/deliverylint/deliverylint/internal/fix"
 	"github.com/deliverylint/deliverylint/internal/fix/edit"
 	"github.com/deliverylint/deliverylint/internal/fix/facts"
-	"github.com/deliverylint/deliverylint/internal/fix/plaintx"
 	"github.com/deliverylint/deliverylint/internal/fix/rewrite"
 	"github.com/deliverylint/deliverylint/internal/query/outboxes"
 	"github.com/deliverylint/deliverylint/internal/result/finding"
@@ -32,13 +31,13 @@ func (r *row) together(write *edit.Site) []finding.Fix {
 			}
 		}
 	}
-	tx, err := plaintx.Around(write, list[first:last+1])
+	tx, err := rewrite.WrapInTx(write, list[first:last+1])
 	switch {
-	case errors.Is(err, plaintx.ErrNoPool):
+	case errors.Is(err, rewrite.ErrNoPool):
 		return nil
 	case err != nil:
 		return fix.Decline(err.Error(), "begin a transaction and "+storeByHand)
-	case plaintx.OfTx(r.tx) != tx.Driver && !takes(r.tx, write, tx):
+	case rewrite.DriverOfTx(r.tx) != tx.Driver && !takes(r.tx, write, tx):
 		return nil
 	}
 	at := &place{File: r.File, pos: list[last].End(), tx: tx.Name, db: databaseOf(r.Package, tx.Pool)}
@@ -76,7 +75,7 @@ func (r *row) together(write *edit.Site) []finding.Fix {
 }
 
 // takes reports whether a parameter of type want, such as an interface, accepts the transaction tx.
-func takes(want types.Type, s *edit.Site, tx *plaintx.Tx) bool {
+func takes(want types.Type, s *edit.Site, tx *rewrite.Tx) bool {
 	for _, name := range []string{"BeginTxx", "BeginTx", "Begin"} {
 		if method, _, _ := types.LookupFieldOrMethod(s.Info.TypeOf(tx.Pool), true, s.Types, name); method != nil {
 			return want != nil && types.AssignableTo(edit.FirstType(method.Type().(*types.Signature).Results()), want)

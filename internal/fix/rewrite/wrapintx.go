@@ -1,11 +1,4 @@
-// Package plaintx puts the statements that one function runs on a connection pool into a
-// transaction that the same function begins and commits.
-//
-// Each statement used to commit by itself, and now commits with the last. With no fault, the two
-// differ only if the function leaves in between, since the deferred rollback then undoes the earlier
-// writes. So after the first write, the only exit allowed is the error branch of a write. That is a
-// check of the syntax, and reads no condition other than err != nil.
-package plaintx
+package rewrite
 
 import (
 	"errors"
@@ -18,9 +11,16 @@ import (
 
 	"github.com/deliverylint/deliverylint/internal/fix/edit"
 	"github.com/deliverylint/deliverylint/internal/fix/facts"
-	"github.com/deliverylint/deliverylint/internal/fix/rewrite"
 	"github.com/deliverylint/deliverylint/internal/front/ssax"
 )
+
+// This file puts the statements that one function runs on a connection pool into a
+// transaction that the same function begins and commits.
+//
+// Each statement used to commit by itself, and now commits with the last. With no fault, the two
+// differ only if the function leaves in between, since the deferred rollback then undoes the earlier
+// writes. So after the first write, the only exit allowed is the error branch of a write. That is a
+// check of the syntax, and reads no condition other than err != nil.
 
 // A Tx is a transaction that a fix can add.
 type Tx struct {
@@ -37,12 +37,12 @@ type Tx struct {
 	uses []ast.Expr
 }
 
-// Around returns the transaction for consecutive statements of the function of s, which uses the
+// WrapInTx returns the transaction for consecutive statements of the function of s, which uses the
 // pool. It ignores the statements in skip, which the caller rewrites or has checked.
-func Around(s *edit.Site, stmts []ast.Stmt, skip ...ast.Stmt) (*Tx, error) {
+func WrapInTx(s *edit.Site, stmts []ast.Stmt, skip ...ast.Stmt) (*Tx, error) {
 	t := &Tx{Name: s.FreeName("tx"), Pool: PoolOf(s.Call), site: s, stmts: stmts}
 	if t.Pool != nil {
-		t.Driver = OfPool(s.Info.TypeOf(t.Pool))
+		t.Driver = DriverOfPool(s.Info.TypeOf(t.Pool))
 	}
 	if t.Driver == nil {
 		return nil, ErrNoPool
@@ -203,7 +203,7 @@ func (t *Tx) breaksInside(jump *ast.BranchStmt) bool {
 
 // Begin returns the statements that begin t, to be placed before its first statement. It makes the
 // statements use t. Those in removed are about to be deleted.
-func (t *Tx) Begin(e *edit.Edits, exit *rewrite.Exit, removed ...ast.Stmt) (string, error) {
+func (t *Tx) Begin(e *edit.Edits, exit *Exit, removed ...ast.Stmt) (string, error) {
 	s := t.site
 	for _, pool := range t.uses {
 		e.Replace(pool, t.Name)

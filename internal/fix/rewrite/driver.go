@@ -1,4 +1,4 @@
-package plaintx
+package rewrite
 
 import (
 	"go/ast"
@@ -30,18 +30,18 @@ var drivers = []Driver{
 
 var pgxVersion = strings.NewReplacer("jackc/pgx/v4", "jackc/pgx", "jackc/pgx/v5", "jackc/pgx")
 
-// OfPool returns the driver whose connection pool has type t, or nil.
-func OfPool(t types.Type) *Driver {
+// DriverOfPool returns the driver whose connection pool has type t, or nil.
+func DriverOfPool(t types.Type) *Driver {
 	if _, isPointer := types.Unalias(t).(*types.Pointer); !isPointer {
 		return nil
 	}
-	return find(t, func(d Driver) string { return d.pool })
+	return findDriver(t, func(d Driver) string { return d.pool })
 }
 
-// OfTx returns the driver whose transactions have type t, or nil.
-func OfTx(t types.Type) *Driver { return find(t, func(d Driver) string { return d.tx }) }
+// DriverOfTx returns the driver whose transactions have type t, or nil.
+func DriverOfTx(t types.Type) *Driver { return findDriver(t, func(d Driver) string { return d.tx }) }
 
-func find(t types.Type, name func(Driver) string) *Driver {
+func findDriver(t types.Type, name func(Driver) string) *Driver {
 	for i, d := range drivers {
 		if name(d) == pgxVersion.Replace(edit.TypeName(t)) {
 			return &drivers[i]
