@@ -1,11 +1,13 @@
 package facts
 
 import (
+	"go/ast"
 	"go/token"
 	"go/types"
 	"path/filepath"
 	"slices"
 
+	"github.com/deliverylint/deliverylint/internal/fix/edit"
 	"github.com/deliverylint/deliverylint/internal/ir"
 	"github.com/deliverylint/deliverylint/internal/know/catalog"
 )
@@ -18,12 +20,8 @@ func (q *Program) Call(end token.Position) Call { return q.described.Get(end, q.
 
 func (q *Program) describe(end token.Position) Call {
 	var out Call
-	// A generic function has one node for each instance.
-	for _, c := range q.callsInFile(filepath.ToSlash(end.Filename)) {
+	for _, c := range q.callsEndingAt(end) {
 		n := c.Node
-		if n.Pos.EndLine != end.Line || n.Pos.EndCol != end.Column {
-			continue
-		}
 		entry := n.Entry
 		if entry == nil {
 			entry = q.prog.Calls.Resolve(n).Entry
@@ -89,4 +87,35 @@ func (q *Program) addCallees(out *Call, c ir.Call, seen map[string]bool) {
 			out.Callees = append(out.Callees, pos)
 		}
 	}
+}
+
+// callsEndingAt returns the nodes of one call expression. A generic function has one for each instance.
+func (q *Program) callsEndingAt(end token.Position) (calls []ir.Call) {
+	for _, c := range q.callsInFile(filepath.ToSlash(end.Filename)) {
+		if c.Node.Pos.EndLine == end.Line && c.Node.Pos.EndCol == end.Column {
+			calls = append(calls, c)
+		}
+	}
+	return calls
+}
+
+// operationOf returns the nodes of the call of s. In a chain such as db.QueryRow(q).Scan(&x), they
+// are those of the last call that has an effect.
+func operationOf(s *edit.Site) []ir.Call {
+	if s.Call == nil {
+		return nil
+	}
+	q := Of(s.Package)
+	for call := s.Call; call != nil; {
+		calls := q.callsEndingAt(s.Fset.Position(call.End()))
+		if q.reachable(calls) != 0 {
+			return calls
+		}
+		_, method := s.Method(call)
+		if method == nil {
+			break
+		}
+		call, _ = ast.Unparen(method.X).(*ast.CallExpr)
+	}
+	return q.callsEndingAt(s.Fset.Position(s.Call.End()))
 }

@@ -39,6 +39,8 @@ type step struct {
 	writes  []stepWrite
 	// isOpen reports whether a transaction is open on some path.
 	isOpen bool
+	// sole is the only open transaction if all paths have the same one, and undecided otherwise.
+	sole placement
 }
 
 // A runCall leads from a run to that of a callee.
@@ -103,10 +105,16 @@ func (c runCall) lift(inner placements) (out placements) {
 }
 
 func (r *run) stepAt(s *State, n *ir.Node) *step {
+	var sole placement
+	if len(s.Txs) == 1 {
+		sole = s.placementIn(0)
+	}
 	at := r.steps[n]
 	if at == nil {
-		at = new(step)
+		at = &step{sole: sole}
 		r.steps[n] = at
+	} else if at.sole != sole {
+		at.sole = placement{}
 	}
 	at.isOpen = at.isOpen || len(s.Txs) > 0
 	return at

@@ -148,6 +148,30 @@ func (t *Transactions) MayBeOpen(path []ir.Call) bool {
 	})
 }
 
+// HasOneOpen reports whether exactly one transaction is open whenever c runs.
+func (t *Transactions) HasOneOpen(c ir.Call) bool {
+	return t.inAllSteps(c, func(at *step) bool { return at.sole.place == Inside })
+}
+
+// UsesOpen is like HasOneOpen, but also requires that the statement c, or each write below it, runs
+// in that transaction.
+func (t *Transactions) UsesOpen(c ir.Call) bool {
+	return t.inAllSteps(c, func(at *step) bool { return at.sole.place == Inside && slices.Equal(at.own, placements{at.sole}) })
+}
+
+// inAllSteps reports whether c runs in some context, and holds is true of each such run.
+func (t *Transactions) inAllSteps(c ir.Call, holds func(*step) bool) (runs bool) {
+	for _, r := range t.runs[c.Func] {
+		if at := r.steps[c.Node]; at != nil {
+			if !holds(at) {
+				return false
+			}
+			runs = true
+		}
+	}
+	return runs
+}
+
 // Feasible returns the part of path that some caller lets run. It omits, for example, the fallback
 // to a pool in a function that is always given a transaction.
 func (t *Transactions) Feasible(path []ir.Call) []ir.Call {
