@@ -53,7 +53,7 @@ var exampleFuncs = []struct{ name, args, rule, line string }{
 
 // TestRepairExamples makes a program of each example that plans quote, and analyzes it with the real libraries.
 func TestRepairExamples(t *testing.T) {
-	const examples = "../internal/fix/repair/_examples/"
+	const examples = "../internal/fix/plan/_examples/"
 	dir := t.TempDir()
 	must := func(err error) {
 		t.Helper()

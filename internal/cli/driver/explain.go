@@ -13,7 +13,7 @@ import (
 	"github.com/deliverylint/deliverylint/analyzers"
 	"github.com/deliverylint/deliverylint/internal/base/verdict"
 	"github.com/deliverylint/deliverylint/internal/cli/docgen"
-	"github.com/deliverylint/deliverylint/internal/fix/repair"
+	"github.com/deliverylint/deliverylint/internal/fix/plan"
 	"github.com/deliverylint/deliverylint/internal/result/finding"
 	"github.com/deliverylint/deliverylint/internal/run/settings"
 )
@@ -102,7 +102,7 @@ func explanation(name string, full bool) (string, error) {
 		return "", err
 	}
 	if full {
-		return page.Text() + "\n" + repair.Checklist(ruleName), nil
+		return page.Text() + "\n" + plan.Checklist(ruleName), nil
 	}
 	text := fmt.Sprintf("%s\n\n%s\n", name, page.Brief(category))
 	if category == "" {

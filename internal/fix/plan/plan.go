@@ -1,9 +1,9 @@
-// Package repair writes the plan for a finding that has no fix.
+// Package plan writes the plan for a finding that has no fix.
 //
 // If a dry run has shown that a fix follows a scaffold or a setting, the plan lists those and
 // quotes the fix. Otherwise no fixer understands the code, so the plan prescribes no edit. It
 // names what the module already has for a repair, and shows an example.
-package repair
+package plan
 
 import (
 	"fmt"
@@ -14,9 +14,9 @@ import (
 	"github.com/deliverylint/deliverylint/internal/result/rulename"
 )
 
-// AddPlan sets f.Plan. optional reports whether the category of f is off by default.
+// Add sets f.Plan. optional reports whether the category of f is off by default.
 // A panic, as in the search for relays, leaves f without a plan and is returned as an error.
-func AddPlan(m *edit.Module, f *finding.Finding, optional bool) (err error) {
+func Add(m *edit.Module, f *finding.Finding, optional bool) (err error) {
 	defer func() {
 		if r := recover(); r != nil {
 			err = fmt.Errorf("internal error in the plan for %s: %v", f.Name(), r)
