@@ -66,6 +66,7 @@ const (
 	ScriptNesting
 	TableKeys
 	TableColumns
+	ComputedDrops
 	MarkColumns
 
 	// Call graph.
@@ -202,6 +203,7 @@ var table = [count]struct {
 	ScriptNesting:     {"script-nesting", 8, NarrowsSearch, "nested blocks, routine calls and dynamic SQL in a migration"},
 	TableKeys:         {"table-keys", 256, NarrowsSearch, "unique keys of a table whose definition is complete"},
 	TableColumns:      {"table-columns", 4096, NarrowsSearch, "columns of a table whose definition is complete"},
+	ComputedDrops:     {"computed-drops", 256, NarrowsSearch, "DROP actions on tables with computed names, in migrations whose keys are known"},
 	MarkColumns:       {"mark-columns", 4, NarrowsSearch, "columns of an update that only marks a row"},
 
 	Implementations: {"implementations", 24, SkipsCode, "callees of an interface method or function value"},

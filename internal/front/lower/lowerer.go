@@ -22,6 +22,7 @@ import (
 	"github.com/deliverylint/deliverylint/internal/ir"
 	"github.com/deliverylint/deliverylint/internal/know/catalog"
 	"github.com/deliverylint/deliverylint/internal/know/directive"
+	"github.com/deliverylint/deliverylint/internal/know/sqltext"
 )
 
 // Unit is one type-checked package with its syntax.
@@ -244,7 +245,7 @@ func (p *Lowerer) recordBroken(u *Unit) {
 	}
 }
 
-// recordDDL records l if it creates or alters a table or unique index.
+// recordDDL records l if it creates or alters a table, or something that a table uses.
 func (p *Lowerer) recordDDL(l *ast.BasicLit) {
 	if l.Kind != token.STRING || len(l.Value) < len("create table a") {
 		return
@@ -252,8 +253,7 @@ func (p *Lowerer) recordDDL(l *ast.BasicLit) {
 	if !strings.Contains(l.Value, " ") { // as in most literals
 		return
 	}
-	upper := strings.ToUpper(l.Value)
-	if !strings.Contains(upper, "CREATE TABLE") && !strings.Contains(upper, "UNIQUE INDEX") && !strings.Contains(upper, "ALTER TABLE") {
+	if !sqltext.MayDefineSchema(l.Value) {
 		return
 	}
 	if text, err := strconv.Unquote(l.Value); err == nil && !p.out.Limits.Exceeds(limit.DDLBytes, len(l.Value), "") {

@@ -11,6 +11,7 @@ import (
 	"golang.org/x/tools/go/types/typeutil"
 
 	"github.com/deliverylint/deliverylint/internal/know/catalog"
+	"github.com/deliverylint/deliverylint/internal/know/sqltext"
 )
 
 // recordMigrations records the migrations that u registers as Go functions. Their up steps form one
@@ -38,7 +39,7 @@ func (p *Lowerer) recordMigrations(u *Unit) map[*ast.BasicLit]bool {
 
 func isSchemaChange(text string) bool {
 	text = strings.ToUpper(text)
-	return strings.Contains(text, " TABLE") || strings.Contains(text, " INDEX")
+	return strings.Contains(text, " TABLE") || strings.Contains(text, " INDEX") || sqltext.MayDefineSchema(text)
 }
 
 // migrationSteps returns the strings in the two functions that an init function of f registers.

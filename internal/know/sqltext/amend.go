@@ -1,6 +1,9 @@
 package sqltext
 
-import "strings"
+import (
+	"slices"
+	"strings"
+)
 
 // An Insertion replaces Instead bytes at offset At of a statement by Text.
 type Insertion struct {
@@ -47,7 +50,7 @@ func KeepWhere(s, column, condition string, isTimestamp func(column string) bool
 		if !namesColumn || a.up(i+1) != "=" || i+3 >= len(a.toks) {
 			continue
 		}
-		if next := a.up(i + 3); next != "," && next != "WHERE" || a.toks[i+2].kind != isParam {
+		if next := a.up(i + 3); next != "," && next != "WHERE" || a.toks[i+2].kind != isParam && a.toks[i+2].kind != isString {
 			return Insertion{}, false
 		}
 		from := a.toks[i+2].off
@@ -67,17 +70,22 @@ type amendable struct {
 	table  string
 }
 
-// parseAmendable parses a single UPDATE, or an INSERT that updates on a conflict.
-func parseAmendable(s string) (*amendable, bool) {
+func newAmendable(s string) *amendable {
 	toks := lex(s)
 	if n := len(toks); n > 0 && toks[n-1].up == ";" {
 		toks = toks[:n-1]
 	}
-	a := &amendable{text: nest(toks), s: s, upsert: -1}
+	return &amendable{text: nest(toks), s: s, upsert: -1}
+}
+
+// parseAmendable parses a single UPDATE, or an INSERT that updates on a conflict.
+func parseAmendable(s string) (*amendable, bool) {
+	a := newAmendable(s)
+	toks := a.toks
 	if len(toks) < 4 || a.has(";") || a.has("OR") && toks[0].up == "UPDATE" {
 		return nil, false
 	}
-	if a.has("ORDER", "LIMIT", "JOIN", "UNION", "DUPLICATE") {
+	if a.has("ORDER", "LIMIT", "JOIN", "UNION", "DUPLICATE", "XOR", "CURRENT") {
 		return nil, false
 	}
 	switch toks[0].up {
@@ -144,4 +152,49 @@ func (a *amendable) appendCondition(glue, condition string) (Insertion, bool) {
 		glue = "\n" + line[:len(line)-len(rest)] + strings.TrimLeft(glue, " ")
 	}
 	return Insertion{at, 0, glue + condition}, true
+}
+
+// IgnoreConflict makes an INSERT of values do nothing if a row with the same key exists, in the
+// syntax of PostgreSQL and SQLite. A clause that ignores every conflict is narrowed to the key.
+// It reports false for any other statement, and if a name is quoted, since the key is not.
+func IgnoreConflict(s string, key []string) (Insertion, bool) {
+	a := newAmendable(s)
+	isObstacle := func(t token) bool { return t.kind == isQuoted || t.up == "SELECT" }
+	values := a.first("VALUES")
+	if !a.is(0, "INSERT", "INTO") || !a.is(values, "VALUES", "(") || slices.ContainsFunc(a.toks, isObstacle) {
+		return Insertion{}, false
+	}
+	target := "(" + strings.Join(key, ", ") + ") "
+	switch end := a.next(values + 1); {
+	case end == len(a.toks):
+		return a.appendCondition(" ON CONFLICT ", target+"DO NOTHING")
+	case a.is(end, "ON", "CONFLICT", "DO", "NOTHING"):
+		return Insertion{At: a.toks[end+2].off, Text: target}, true
+	}
+	return Insertion{}, false
+}
+
+// SkipLocked makes a SELECT lock its rows, and pass over those that are locked. It reports false
+// unless s [IsLockable].
+func SkipLocked(s string) (Insertion, bool) {
+	if !IsLockable(s) {
+		return Insertion{}, false
+	}
+	return newAmendable(s).appendCondition(" FOR UPDATE ", "SKIP LOCKED")
+}
+
+// Placeholders returns the sign of the placeholders of s, such as "$" or "?", and how many
+// arguments they take. The sign is "" if there are none, or if they are named or mixed.
+func Placeholders(s string) (sign string, count int) {
+	for _, t := range lex(s) {
+		if t.kind != isParam {
+			continue
+		}
+		isNumberedMark := t.up == "?" && nameLen(s[t.off+1:]) > 0
+		if t.ord == 0 || isNumberedMark || sign != "" && sign != t.up {
+			return "", 0
+		}
+		sign, count = t.up, max(count, t.ord)
+	}
+	return sign, count
 }

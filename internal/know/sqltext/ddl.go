@@ -2,7 +2,6 @@ package sqltext
 
 import (
 	"cmp"
-	"maps"
 	"slices"
 	"strings"
 
@@ -103,7 +102,7 @@ func (r *ddlReader) list() []*ddlReader {
 }
 
 func (r *ddlReader) create() {
-	r.skip("OR", "REPLACE", "ALTER", "GLOBAL", "LOCAL", "TEMP", "TEMPORARY", "UNLOGGED", "FOREIGN")
+	r.skip("OR", "REPLACE", "ALTER", "GLOBAL", "LOCAL", "TEMP", "TEMPORARY", "UNLOGGED", "FOREIGN", "CONSTRAINT")
 	if r.accept("DEFINER") {
 		r.skipTo("FUNCTION", "PROCEDURE", "TRIGGER", "EVENT")
 	}
@@ -113,9 +112,15 @@ func (r *ddlReader) create() {
 	case r.accept("UNIQUE"):
 		r.skip("CLUSTERED", "NONCLUSTERED", "NULL_FILTERED", "INDEX")
 		r.createIndex()
-	case r.accept("FUNCTION", "PROCEDURE", "PROC", "TRIGGER", "EVENT"):
+	case r.accept("TYPE"):
+		r.createType()
+	case r.accept("TRIGGER"):
+		r.createTrigger()
+	case r.accept("RULE"):
+		r.createRule()
+	case r.accept("FUNCTION", "PROCEDURE", "PROC", "EVENT"):
 		name := r.objectName().name
-		r.db.routines[name], r.toks = r.toks, nil
+		r.db.definitions[name], r.db.routines[name], r.toks = r.toks, r.toks, nil
 	}
 }
 
@@ -180,18 +185,18 @@ func (r *ddlReader) createIndex() {
 // WHERE clause if they all must hold.
 func (r *ddlReader) predicate() (where []Column, partial bool) {
 	r.skipTo("WHERE", ";", "CREATE", "ALTER", "DROP")
-	text := "SELECT 1 FROM t"
+	words := []string{"SELECT 1 FROM t"}
 	for partial = r.at("WHERE"); partial && len(r.toks) > 0 && !r.at(";", "CREATE", "ALTER", "DROP"); {
 		switch t := r.next(); {
 		case t.up == "OR":
 			return nil, true
 		case t.kind == isString:
-			text += " '" + strings.ReplaceAll(t.text, "'", "''") + "'"
+			words = append(words, "'"+strings.ReplaceAll(t.text, "'", "''")+"'")
 		default:
-			text += " " + cmp.Or(t.up, t.text)
+			words = append(words, cmp.Or(t.up, t.text))
 		}
 	}
-	if statements := ParseText(text); partial && len(statements) == 1 {
+	if statements := ParseText(strings.Join(words, " ")); partial && len(statements) == 1 {
 		where = statements[0].Compared
 	}
 	return where, partial
@@ -199,6 +204,8 @@ func (r *ddlReader) predicate() (where []Column, partial bool) {
 
 func (r *ddlReader) drop() {
 	switch {
+	case r.accept("TRIGGER", "RULE"):
+		r.dropTrigger()
 	case r.accept("TABLE"):
 		for more := true; more; more = r.accept(",") {
 			if t := r.db.lookup(r.objectName()); t != nil {
@@ -242,6 +249,8 @@ func (r *ddlReader) alter() {
 		if t, name := r.index(); t != nil && r.accept("RENAME") && r.accept("TO") {
 			t.renameKey(rename{name, r.word()})
 		}
+	case r.accept("TYPE"):
+		r.alterType()
 	case r.accept("PUBLICATION", "EXTENSION", "FUNCTION", "ROLE", "USER", "DATABASE"):
 		r.toks = nil // their DROP TABLE and SET search_path clauses are not statements
 	}
@@ -250,16 +259,17 @@ func (r *ddlReader) alter() {
 // dropFromAny accounts for a DROP action on a table with a computed name. The keys of a table become
 // unknown if it may have that name, and would lose one of them.
 func (r *ddlReader) dropFromAny(computed string) {
+	if r.db.computedDrops++; r.db.computedDrops > limit.ComputedDrops.Max() {
+		return // no table of this history has known keys
+	}
 	parts := strings.FieldsFunc(computed, func(c rune) bool { return strings.ContainsRune(gaps, c) })
-	for name, defs := range r.db.tables {
-		if slices.ContainsFunc(parts, func(part string) bool { return !strings.Contains(name, part) }) {
+	for _, t := range r.db.all {
+		if slices.ContainsFunc(parts, func(part string) bool { return !strings.Contains(t.name, part) }) {
 			continue
 		}
-		for _, t := range defs {
-			trial, action := tableDef{keys: slices.Clone(t.keys)}, ddlReader{new(database), r.toks}
-			action.alterTable(&trial)
-			t.open = t.open || trial.open || len(trial.keys) < len(t.keys)
-		}
+		trial, action := tableDef{keys: slices.Clone(t.keys)}, ddlReader{new(database), r.toks}
+		action.alterTable(&trial)
+		t.open = t.open || trial.open || len(trial.keys) < len(t.keys)
 	}
 }
 
@@ -292,7 +302,11 @@ func (r *ddlReader) alterTable(t *tableDef) {
 			name := r.objectName().name
 			r.db.dropped = append(r.db.dropped, name)
 			t.dropKey(name)
-		case !r.at("FOREIGN", "CHECK", "PARTITION"):
+			t.dropConstraint(name)
+		case r.accept("FOREIGN", "CHECK"):
+			r.accept("KEY")
+			t.dropConstraint(r.objectName().name)
+		case !r.at("PARTITION"):
 			t.dropColumn(r.word())
 		}
 	case "RENAME":
@@ -300,14 +314,14 @@ func (r *ddlReader) alterTable(t *tableDef) {
 	case "ALTER":
 		if r.at("PRIMARY") { // CockroachDB keeps the old key as a unique index
 			t.addKey(primaryKey, "", r.keyColumns())
-		} else if name := r.word(); r.accept("SET", "DROP") && r.accept("DEFAULT") {
-			r.setDefault(t, name)
-		} else if r.accept("DATA"); r.accept("TYPE") {
-			t.types[name] = strings.ToLower(r.peek(0).text)
+		} else {
+			r.alterColumn(t.column(r.word()))
 		}
 	case "SET":
 		if r.accept("SCHEMA") {
+			r.db.remove(t)
 			t.schema = schemaName(r.word())
+			r.db.move(t, t.objectName)
 		}
 	}
 }
@@ -377,7 +391,13 @@ func (r *ddlReader) definition(t *tableDef) {
 		r.like(t)
 	case r.at("EXCLUDE"):
 		t.open = true
-	case r.at("CHECK", "FOREIGN", "FULLTEXT", "SPATIAL", "DEFAULT"), r.at("PERIOD") && r.peek(1).up == "FOR":
+	case r.accept("CHECK"):
+		r.check(t, name)
+	case r.accept("FOREIGN"):
+		if columns := r.keyColumns(); r.accept("REFERENCES") {
+			r.references(t, name, columns)
+		}
+	case r.at("FULLTEXT", "SPATIAL", "DEFAULT"), r.at("PERIOD") && r.peek(1).up == "FOR":
 	case r.at("KEY", "INDEX") && (r.peek(1).up == "(" || r.peek(2).up == "(" && r.peek(3).kind != isNumber):
 		// An index of MySQL, unlike the column "key varchar(64)".
 	default:
@@ -394,8 +414,12 @@ func (r *ddlReader) like(t *tableDef) {
 		t.open = true
 		return
 	}
-	t.columns = addNames(t.columns, other.columns...)
-	maps.Copy(t.types, other.types)
+	for _, from := range other.columns {
+		if from.declared && !from.dropped {
+			c := t.column(from.name)
+			c.ColumnDef, c.typ, c.typeName, c.declared = from.ColumnDef, from.typ, from.typeName, true
+		}
+	}
 }
 
 func (r *ddlReader) constraint(t *tableDef, kind keyKind, name string) {
@@ -432,56 +456,4 @@ func (r *ddlReader) keyColumns() []string {
 		return nil
 	}
 	return columns
-}
-
-// column applies a column definition with its constraints.
-func (r *ddlReader) column(t *tableDef) {
-	name := r.word()
-	if name == "" || len(r.toks) == 0 {
-		return
-	}
-	if len(t.columns) >= limit.TableColumns.Max() {
-		t.open = true
-		return
-	}
-	t.columns = addNames(t.columns, name)
-	t.types[name] = strings.ToLower(r.peek(0).text)
-	constraint := ""
-	for len(r.toks) > 0 {
-		isGenerated := r.at("AS", "AUTO_INCREMENT", "SERIAL", "BIGSERIAL", "SMALLSERIAL")
-		if isGenerated || r.at("PRIMARY") || r.at("NOT") && r.peek(1).up == "NULL" {
-			t.filled = addNames(t.filled, name)
-		}
-		switch r.next().up {
-		case "(":
-			r.list()
-		case "CONSTRAINT":
-			constraint = r.word()
-			continue
-		case "PRIMARY":
-			t.addKey(primaryKey, constraint, []string{name})
-		case "UNIQUE":
-			t.addKey(uniqueConstraint, constraint, []string{name})
-		case "DEFAULT":
-			r.setDefault(t, name)
-		case "AUTO_INCREMENT":
-			t.mysql = true
-		case "AS":
-			if !r.at("IDENTITY") {
-				t.computed = addNames(t.computed, name)
-			}
-		}
-		constraint = ""
-	}
-}
-
-// setDefault records whether there is a default at the reader's position, and whether it is a constant.
-func (r *ddlReader) setDefault(t *tableDef, column string) {
-	t.fixed, t.filled = removeName(t.fixed, column), removeName(t.filled, column)
-	if len(r.toks) > 0 && !r.at("NULL") {
-		t.filled = append(t.filled, column)
-	}
-	if k := r.peek(0).kind; k == isString || k == isQuoted || k == isNumber || r.at("TRUE", "FALSE") {
-		t.fixed = append(t.fixed, column)
-	}
 }

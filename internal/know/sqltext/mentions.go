@@ -16,3 +16,9 @@ func WrittenTables(text string) (tables []string) {
 	}
 	return tables
 }
+
+// MayDefineSchema reports whether text seems to create or alter a table, unique index, trigger or enum.
+func MayDefineSchema(text string) bool {
+	return containsAny(strings.ToUpper(text), "CREATE TABLE", "ALTER TABLE", "UNIQUE INDEX",
+		"CREATE TRIGGER", "REPLACE TRIGGER", "CONSTRAINT TRIGGER", "RETURNS TRIGGER", "AS ENUM", "ALTER TYPE")
+}

@@ -16,6 +16,7 @@ type text struct {
 	// level counts the queries around a token.
 	level []int
 
+	overview
 	refs    []ref
 	places  []int // where a nested query or a function stands for a table
 	ctes    []cte

@@ -31,11 +31,12 @@ var rowVerbs = []Verb{VerbSelect, VerbInsert, VerbUpdate, VerbDelete, VerbMerge,
 func parse(toks []token) []Statement {
 	t := nest(toks)
 	t.tables()
+	t.survey()
 	out := []Statement{t.statement(-1)}
 	for i := range toks {
 		if t.data[i] == i && t.depth(i) <= limit.SQLNesting.Max() {
 			inner := t.statement(i)
-			inner.Feeds = slices.ContainsFunc(t.refs, func(r ref) bool { return r.cte >= 0 && t.ctes[r.cte].open == i })
+			inner.Feeds = t.feeding[i]
 			out[0].Writes = out[0].Writes || inner.Writes && out[0].Verb == VerbSelect
 			out = append(out, inner)
 		}
@@ -80,8 +81,9 @@ func (t *text) statement(g int) Statement {
 	if end, ok := r.callsRoutine(i); ok {
 		r.st.Routine, r.st.RoutineName, r.st.Arguments = true, r.at(end-1).text, r.arguments(end)
 	}
-	r.st.Generates = (r.st.Verb == VerbInsert || r.st.Verb == VerbSelect) && t.generates()
-	r.st.Limited = (r.st.Verb == VerbDelete || r.st.Verb == VerbUpdate) && t.limitsRows(r.st.Verb)
+	r.st.Generates = (r.st.Verb == VerbInsert || r.st.Verb == VerbSelect) && t.isGenerating
+	r.st.Star = t.hasStar
+	r.st.Limited = r.st.Verb == VerbDelete && t.limitsDelete || r.st.Verb == VerbUpdate && t.limitsUpdate
 	r.st.Rereads = r.st.Writes && r.rereads()
 	if r.st.Verb != VerbDDL && r.st.Verb != VerbOther && r.st.Verb != VerbUnknown {
 		r.where()
@@ -101,7 +103,43 @@ func (t *text) limitsRows(verb Verb) bool {
 
 // rereads computes Statement.Rereads.
 func (r *reader) rereads() bool {
-	return slices.ContainsFunc(r.refs, func(x ref) bool { return x.name == r.target.name && x.at != r.target.at })
+	return slices.ContainsFunc(r.namedAt[r.target.name], func(at int) bool { return at != r.target.at })
+}
+
+// An overview holds what each of the statements in a text asks about the whole text.
+type overview struct {
+	feeding                    map[int]bool     // the parentheses of the CTEs that are read
+	namedAt                    map[string][]int // where each table is named
+	isGenerating, hasStar      bool
+	limitsUpdate, limitsDelete bool
+}
+
+// survey computes the overview, once for all the statements in t.
+func (t *text) survey() {
+	t.overview = overview{
+		feeding: map[int]bool{}, namedAt: map[string][]int{},
+		isGenerating: t.generates(), hasStar: t.returnsStar(),
+		limitsUpdate: t.limitsRows(VerbUpdate), limitsDelete: t.limitsRows(VerbDelete),
+	}
+	for _, r := range t.refs {
+		t.namedAt[r.name] = append(t.namedAt[r.name], r.at)
+		if r.cte >= 0 {
+			t.feeding[t.ctes[r.cte].open] = true
+		}
+	}
+}
+
+// returnsStar computes Statement.Star.
+func (t *text) returnsStar() bool {
+	for i, tok := range t.toks {
+		if tok.up != "*" || t.is(i-3, "EXISTS", "(", "SELECT") {
+			continue
+		}
+		if oneOf(t.at(i-1).up, "SELECT", "DISTINCT", "RETURNING", ",", ".") || t.at(i+1).up == "FROM" {
+			return true
+		}
+	}
+	return false
 }
 
 // verbAt returns the index of the verb. It skips WITH, parentheses and the IF NOT EXISTS

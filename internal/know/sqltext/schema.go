@@ -1,7 +1,6 @@
 package sqltext
 
 import (
-	"maps"
 	"slices"
 	"strings"
 
@@ -36,55 +35,69 @@ type Table struct {
 	Filled []string
 	// Types holds the first word of each column's type, in lower case.
 	Types map[string]string
+	// Defs holds the rest of the definition of each column in Types.
+	Defs map[string]ColumnDef
+	// ForeignKeys and Triggers are those that any history leaves the table with.
+	ForeignKeys []ForeignKey
+	Triggers    []Trigger
 }
 
 // Schema applies each history, a sequence of SQL scripts, to an empty database
 // and returns the resulting tables by name. Tables of the same name are merged.
 func Schema(histories ...[]string) map[string]*Table {
-	merged := map[string]*Table{}
-	renames, computed := map[*Table][]rename{}, map[*Table][]string{}
-	owners, dropped := map[string]*Table{}, []string(nil) // by the names of keys
+	var all []*database
+	namesakes := map[string][]*tableDef{}
 	for _, scripts := range histories {
-		db := database{tables: map[string][]*tableDef{}, routines: map[string][]token{}}
+		db := newDatabase()
 		for _, script := range scripts {
 			db.schema = ""
 			db.runScript(clean(script), 0)
 		}
-		for name, defs := range db.tables {
-			for _, def := range defs {
-				if merged[name] == nil {
-					merged[name] = &Table{Name: name, Types: map[string]string{}}
-				}
-				t := merged[name]
-				t.merge(def)
-				renames[t] = append(renames[t], def.renames...)
-				computed[t] = append(computed[t], def.computed...)
-				for _, k := range def.keys {
-					owners[k.names[0]], db.dropped = t, removeName(db.dropped, k.names[0])
-				}
+		db.all = slices.DeleteFunc(db.all, func(t *tableDef) bool { return t.dropped })
+		for _, def := range db.all {
+			def.open = def.open || db.computedDrops > limit.ComputedDrops.Max()
+			namesakes[def.name] = append(namesakes[def.name], def)
+		}
+		all = append(all, db)
+	}
+	merged, enums := map[string]*Table{}, enumValues(all)
+	for name, defs := range namesakes {
+		t := &Table{Name: name, Types: map[string]string{}, Defs: map[string]ColumnDef{}}
+		for _, def := range defs {
+			t.merge(def)
+		}
+		t.mergeColumns(defs, enums)
+		merged[name] = t
+	}
+	markDisputed(merged, all)
+	attachTriggers(merged, all)
+	return merged
+}
+
+// markDisputed computes Table.Disputed.
+func markDisputed(tables map[string]*Table, all []*database) {
+	owners := map[string]*Table{} // by the names of keys
+	var dropped []string
+	for _, db := range all {
+		kept := map[string]bool{}
+		for _, def := range db.all {
+			for _, k := range def.keys {
+				owners[k.names[0]], kept[k.names[0]] = tables[def.name], true
 			}
 		}
-		dropped = append(dropped, db.dropped...)
+		dropped = append(dropped, slices.DeleteFunc(db.dropped, func(name string) bool { return kept[name] })...)
 	}
 	for _, name := range dropped {
 		if t := owners[name]; t != nil {
-			t.Disputed = addNames(t.Disputed, name)
+			t.Disputed = append(t.Disputed, name)
+			delete(owners, name)
 		}
 	}
-	for t, list := range renames {
-		t.addRenamed(list)
-		// A key on a generated column constrains the columns that it is computed from.
-		t.Open = t.Open || slices.ContainsFunc(slices.Concat(t.Keys...), func(column string) bool { return slices.Contains(computed[t], column) })
-	}
-	return merged
 }
 
 func (t *Table) merge(def *tableDef) {
 	t.Created, t.Open = t.Created || def.created, t.Open || def.open
 	t.Partitioned = t.Partitioned || def.partitioned
-	t.Columns, t.Fixed = addNames(t.Columns, def.columns...), addNames(t.Fixed, def.fixed...)
-	t.Filled = addNames(t.Filled, def.filled...)
-	maps.Copy(t.Types, def.types)
 	for _, k := range def.keys {
 		name := strings.Join(k.columns, ",")
 		isNew := !slices.ContainsFunc(t.Keys, func(other []string) bool { return slices.Equal(other, k.columns) })
@@ -112,25 +125,55 @@ func (t *Table) addKey(columns []string) {
 
 // addRenamed accounts for columns that one history defines and another renames:
 // their keys count under both names.
-func (t *Table) addRenamed(renames []rename) {
+func (t *Table) addRenamed(renames []rename, all *tableDef) {
 	for _, r := range renames {
 		for _, k := range t.Keys {
 			if slices.Contains(k, r.from) {
 				t.addKey(r.apply(k))
 			}
 		}
-		if slices.Contains(t.Fixed, r.from) {
-			t.Fixed = addNames(t.Fixed, r.to)
+		if all.column(r.from).fixed {
+			all.column(r.to).fixed = true
 		}
 	}
 }
 
-// A database is the state that one history builds.
+// A database is the state that one history builds. Its maps let each statement find what it
+// names without a search, since a script may have a table or a schema for each of many tenants.
 type database struct {
-	tables   map[string][]*tableDef // by unqualified name
-	routines map[string][]token     // bodies of the routines that were not yet called
-	schema   string                 // set by USE or SET search_path
-	dropped  []string               // the names in DROP INDEX and DROP CONSTRAINT
+	all       []*tableDef                // in the order of their first mention, including the dropped ones
+	tables    map[objectName][]*tableDef // several only if one was renamed to a name in use
+	namesakes map[string]tableSet        // by unqualified name
+	// owners holds the tables that have or had a key, by its name with and without the schema.
+	owners        map[objectName]tableSet
+	indexed       []*tableDef // those that got a unique index since the last dropAnyIndex
+	computedDrops int         // the calls of dropFromAny
+
+	definitions    map[string][]token // of the routines
+	routines       map[string][]token // those that were not yet called
+	enums          map[string]enum
+	triggers       []*triggerDef
+	triggersByName map[triggerKey]*triggerDef
+
+	schema  string   // set by USE or SET search_path
+	dropped []string // the names in DROP INDEX and DROP CONSTRAINT
+}
+
+func newDatabase() *database {
+	return &database{
+		tables: map[objectName][]*tableDef{}, namesakes: map[string]tableSet{}, owners: map[objectName]tableSet{},
+		definitions: map[string][]token{}, routines: map[string][]token{},
+		enums: map[string]enum{}, triggersByName: map[triggerKey]*triggerDef{},
+	}
+}
+
+type tableSet map[*tableDef]bool
+
+func addTable[K comparable](sets map[K]tableSet, key K, t *tableDef) {
+	if sets[key] == nil {
+		sets[key] = tableSet{}
+	}
+	sets[key][t] = true
 }
 
 // An objectName is a lower-case name. An empty schema is the default or an unknown one.
@@ -139,15 +182,23 @@ type objectName struct{ schema, name string }
 // A tableDef is the current definition of a table.
 type tableDef struct {
 	objectName
-	created, open  bool
-	mysql          bool
-	partitioned    bool
-	columns, fixed []string
-	filled         []string
-	computed       []string // the columns that are generated from others
-	types          map[string]string
-	keys           []uniqueKey
-	renames        []rename // of columns that this history did not define
+	db            *database
+	created, open bool
+	dropped       bool
+	mysql         bool
+	partitioned   bool
+	columns       []*column // including the dropped ones
+	byName        map[string]*column
+	keys          []uniqueKey
+	renames       []rename // of columns that this history did not define
+
+	constraints        []*valueConstraint
+	constraintsByName  map[string]*valueConstraint
+	unnamedForeignKeys int
+}
+
+func newTableDef(db *database) *tableDef {
+	return &tableDef{db: db, byName: map[string]*column{}, constraintsByName: map[string]*valueConstraint{}}
 }
 
 type uniqueKey struct {
@@ -176,15 +227,6 @@ func (r rename) apply(names []string) []string {
 	return names
 }
 
-func addNames(list []string, names ...string) []string {
-	for _, name := range names {
-		if !slices.Contains(list, name) {
-			list = append(list, name)
-		}
-	}
-	return list
-}
-
 func removeName(list []string, name string) []string {
 	return slices.DeleteFunc(list, func(s string) bool { return s == name })
 }
@@ -192,9 +234,11 @@ func removeName(list []string, name string) []string {
 // lookup returns the table that n refers to, or nil. An unqualified name also
 // matches the only table of that name, since the search path is unknown.
 func (db *database) lookup(n objectName) *tableDef {
-	defs := db.tables[n.name]
-	for _, t := range defs {
-		if t.schema == n.schema || n.schema == "" && len(defs) == 1 {
+	if defs := db.tables[n]; len(defs) > 0 {
+		return defs[0]
+	}
+	if defs := db.namesakes[n.name]; n.schema == "" && len(defs) == 1 {
+		for t := range defs {
 			return t
 		}
 	}
@@ -205,14 +249,19 @@ func (db *database) lookup(n objectName) *tableDef {
 func (db *database) table(n objectName) *tableDef {
 	t := db.lookup(n)
 	if t == nil {
-		t = &tableDef{types: map[string]string{}}
+		t = newTableDef(db)
+		db.all = append(db.all, t)
 		db.move(t, n)
 	}
 	return t
 }
 
 func (db *database) remove(t *tableDef) {
-	db.tables[t.name] = slices.DeleteFunc(db.tables[t.name], func(other *tableDef) bool { return other == t })
+	if defs := db.tables[t.objectName]; len(defs) > 0 && defs[0] == t { // lookup returns no other
+		db.tables[t.objectName] = defs[1:]
+	}
+	delete(db.namesakes[t.name], t)
+	t.dropped = true
 }
 
 // move registers t under a new name.
@@ -221,23 +270,36 @@ func (db *database) move(t *tableDef, to objectName) {
 	if to.schema == "" {
 		to.schema = t.schema
 	}
-	t.objectName = to
-	if to.name != "" {
-		db.tables[to.name] = append(db.tables[to.name], t)
+	t.objectName, t.dropped = to, to.name == ""
+	if t.dropped {
+		return
+	}
+	db.tables[to] = append(db.tables[to], t)
+	addTable(db.namesakes, to.name, t)
+	for _, k := range t.keys {
+		t.own(k.names...)
+	}
+}
+
+// own records that t has keys with these names.
+func (t *tableDef) own(names ...string) {
+	for _, name := range names {
+		addTable(t.db.owners, objectName{t.schema, name}, t)
+		addTable(t.db.owners, objectName{name: name}, t)
 	}
 }
 
 // indexOwner returns the table that has the named index, or nil unless there is exactly one.
 func (db *database) indexOwner(index objectName) *tableDef {
 	var owner *tableDef
-	for _, defs := range db.tables {
-		for _, t := range defs {
-			if (index.schema == "" || index.schema == t.schema) && t.keyIndex(index.name) >= 0 {
-				if owner != nil {
-					return nil
-				}
-				owner = t
-			}
+	for t := range db.owners[index] {
+		switch hasMoved := index.schema != "" && index.schema != t.schema; {
+		case t.dropped, hasMoved, t.keyIndex(index.name) < 0:
+			delete(db.owners[index], t)
+		case owner != nil:
+			return nil
+		default:
+			owner = t
 		}
 	}
 	return owner
@@ -272,6 +334,10 @@ func (t *tableDef) addKey(kind keyKind, name string, columns []string) {
 	}
 	if i := t.keyIndex(k.names[0]); i < 0 || !slices.Equal(t.keys[i].columns, columns) {
 		t.keys = append(t.keys, k)
+		t.own(k.names...)
+	}
+	if kind == uniqueIndex {
+		t.db.indexed = append(t.db.indexed, t)
 	}
 }
 
@@ -284,11 +350,10 @@ func isComputedName(name string) bool { return name == "" || hasGap(name) }
 
 // dropAnyIndex accounts for a DROP INDEX that may refer to any unique index.
 func (db *database) dropAnyIndex() {
-	for _, defs := range db.tables {
-		for _, t := range defs {
-			t.open = t.open || slices.ContainsFunc(t.keys, func(k uniqueKey) bool { return k.kind == uniqueIndex })
-		}
+	for _, t := range db.indexed {
+		t.open = t.open || slices.ContainsFunc(t.keys, func(k uniqueKey) bool { return k.kind == uniqueIndex })
 	}
+	db.indexed = nil
 }
 
 func (t *tableDef) dropKey(name string) {
@@ -301,6 +366,11 @@ func (t *tableDef) dropKey(name string) {
 func (t *tableDef) renameKey(r rename) {
 	if i := t.keyIndex(r.from); i >= 0 {
 		t.keys[i].names = r.apply(t.keys[i].names)
+		t.own(r.to)
+	}
+	if c := t.constraintsByName[r.from]; c != nil {
+		delete(t.constraintsByName, r.from)
+		t.constraintsByName[r.to] = c
 	}
 }
 
@@ -308,9 +378,10 @@ func (t *tableDef) renameKey(r rename) {
 // databases drop them.
 func (t *tableDef) dropColumn(name string) {
 	t.open = t.open || isComputedName(name) && len(t.keys) > 0
-	t.columns, t.fixed = removeName(t.columns, name), removeName(t.fixed, name)
-	t.filled = removeName(t.filled, name)
-	delete(t.types, name)
+	if c := t.byName[name]; c != nil {
+		c.dropped = true
+		delete(t.byName, name)
+	}
 	if t.mysql {
 		for i, k := range t.keys {
 			t.keys[i].columns = removeName(k.columns, name)
@@ -324,14 +395,13 @@ func (t *tableDef) renameColumn(r rename) {
 		t.open = true
 		return
 	}
-	if !slices.Contains(t.columns, r.from) {
+	c := t.byName[r.from]
+	if c == nil || !c.declared {
 		t.renames = append(t.renames, r)
 	}
-	t.columns, t.fixed, t.computed = r.apply(t.columns), r.apply(t.fixed), r.apply(t.computed)
-	t.filled = r.apply(t.filled)
-	if typ, ok := t.types[r.from]; ok {
-		delete(t.types, r.from)
-		t.types[r.to] = typ
+	if c != nil {
+		delete(t.byName, r.from)
+		c.name, t.byName[r.to] = r.to, c
 	}
 	for i, k := range t.keys {
 		t.keys[i].columns = r.apply(k.columns)

@@ -56,8 +56,9 @@ func TestSchema(t *testing.T) {
 			tables := Schema([]string{c.text})
 			var got []Table
 			for _, name := range slices.Sorted(maps.Keys(tables)) {
-				tables[name].Types = nil      // see TestColumnTypes
-				tables[name].Predicates = nil // see TestPredicates
+				tables[name].Defs, tables[name].ForeignKeys = nil, nil // see TestColumnDefs and TestForeignKeys
+				tables[name].Types = nil                               // see TestColumnTypes
+				tables[name].Predicates = nil                          // see TestPredicates
 				got = append(got, *tables[name])
 			}
 			if !reflect.DeepEqual(got, c.want) {

@@ -17,6 +17,7 @@ var (
 )
 
 func (db *database) runScript(script string, depth int) {
+	script = strings.ReplaceAll(script, "/*!50003 TRIGGER", "CREATE TRIGGER") // mysqldump wraps triggers in comments
 	for _, batch := range batches(script) {
 		for _, statement := range splitStatements(lexScript(batch)) {
 			db.run(statement, depth)

@@ -145,6 +145,8 @@ type Statement struct {
 	// Origins is like Selected, but names the stored column behind an alias, a cast or COALESCE.
 	// It also describes a RETURNING clause.
 	Origins []string
+	// Star reports whether the text reads all the columns of a table, as SELECT * and RETURNING * do.
+	Star bool
 	// Counts reports whether it returns nothing but a number of rows.
 	Counts bool
 	// Sums reports whether one of them is computed with SUM.

@@ -1,0 +1,187 @@
+package sqltext
+
+// This file reads triggers, and PostgreSQL's rules.
+
+import (
+	"cmp"
+	"slices"
+	"strings"
+)
+
+// A Trigger is code that the database runs when a statement changes a table.
+type Trigger struct {
+	Name string
+	// Verbs are the statements that fire it.
+	Verbs []Verb
+	// Sets lists the columns that it may assign.
+	Sets []string
+	// Writes reports whether it may change other rows, or notify.
+	Writes bool
+	// Rejects reports whether it may raise an error.
+	Rejects bool
+	// Unread reports whether it runs code that is not known, and so may set any column.
+	// Writes and Rejects are then true.
+	Unread bool
+}
+
+// MaySet reports whether the trigger may assign a column.
+func (t Trigger) MaySet(column string) bool { return t.Unread || slices.Contains(t.Sets, column) }
+
+// include adds the effects of other code.
+func (t *Trigger) include(other Trigger) {
+	t.Sets, t.Unread = append(t.Sets, other.Sets...), t.Unread || other.Unread
+	t.Writes = t.Writes || other.Writes || t.Unread
+	t.Rejects = t.Rejects || other.Rejects || t.Unread
+}
+
+// A triggerDef is a trigger of one history. It has either a function or a body.
+type triggerDef struct {
+	Trigger
+	table    *tableDef
+	function string
+	body     []token
+	dropped  bool
+}
+
+// A triggerKey is how DROP TRIGGER refers to a trigger. Only PostgreSQL names the table.
+type triggerKey struct {
+	name  string
+	table *tableDef
+}
+
+// createTrigger applies what follows CREATE TRIGGER.
+func (r *ddlReader) createTrigger() {
+	def := &triggerDef{Trigger: Trigger{Name: r.objectName().name}}
+	for len(r.toks) > 0 && !r.accept("ON") {
+		if up := r.next().up; isWriteVerb(up) {
+			def.Verbs = append(def.Verbs, Verb(strings.ToLower(up)))
+		}
+	}
+	r.db.addTrigger(def, r.objectName())
+	def.body = r.toks
+	if r.skipTo("EXECUTE"); r.accept("EXECUTE") && r.accept("FUNCTION", "PROCEDURE") {
+		def.function, def.body = r.objectName().name, nil
+	}
+	if def.function == "moddatetime" && r.accept("(") { // an extension that ships with PostgreSQL
+		def.function, def.Sets = "", []string{r.word()}
+	}
+	r.toks = nil
+}
+
+// createRule applies what follows CREATE RULE. A rule can replace the statement.
+func (r *ddlReader) createRule() {
+	def := &triggerDef{Trigger: Trigger{Name: r.word(), Unread: true}}
+	if r.skipTo("TO"); r.accept("TO") {
+		r.db.addTrigger(def, r.objectName())
+	}
+}
+
+func (db *database) addTrigger(def *triggerDef, on objectName) {
+	if def.Verbs == nil { // they follow the table in T-SQL
+		def.Verbs = []Verb{VerbInsert, VerbUpdate, VerbDelete}
+	}
+	def.table = cmp.Or(db.lookup(on), &tableDef{objectName: on}) // another history may create it
+	db.dropTrigger(triggerKey{def.Name, def.table})
+	db.triggers = append(db.triggers, def)
+	db.triggersByName[triggerKey{def.Name, def.table}], db.triggersByName[triggerKey{name: def.Name}] = def, def
+}
+
+// dropTrigger applies what follows DROP TRIGGER or DROP RULE.
+func (r *ddlReader) dropTrigger() {
+	key := triggerKey{name: r.objectName().name}
+	if r.accept("ON") {
+		if key.table = r.db.lookup(r.objectName()); key.table == nil {
+			return
+		}
+	}
+	r.db.dropTrigger(key)
+}
+
+func (db *database) dropTrigger(key triggerKey) {
+	if def := db.triggersByName[key]; def != nil && !isComputedName(key.name) {
+		def.dropped = true
+	}
+}
+
+// attachTriggers gives the tables their triggers. The function of a trigger may be in any history.
+func attachTriggers(tables map[string]*Table, all []*database) {
+	code := triggerCode{definitions: map[string][][]token{}, effects: map[string]Trigger{}}
+	for _, db := range all {
+		for name, definition := range db.definitions {
+			code.definitions[name] = append(code.definitions[name], definition)
+		}
+	}
+	var anywhere Trigger // stands for those that a loop creates on tables with computed names
+	for _, db := range all {
+		for _, def := range db.triggers {
+			if def.dropped || def.table.dropped {
+				continue
+			}
+			def.include(code.ofBody(def.body))
+			if def.function != "" {
+				def.include(code.ofFunction(def.function))
+			}
+			if isComputedName(def.table.name) {
+				anywhere.include(def.Trigger)
+				anywhere.Verbs = append(anywhere.Verbs, def.Verbs...)
+			} else if t := tables[def.table.name]; t != nil {
+				t.Triggers = append(t.Triggers, def.Trigger)
+			}
+		}
+	}
+	if anywhere.Verbs != nil {
+		for _, t := range tables {
+			t.Triggers = append(t.Triggers, anywhere)
+		}
+	}
+}
+
+// triggerCode finds the effects of the code that triggers run.
+type triggerCode struct {
+	definitions map[string][][]token // of each routine, in all histories
+	effects     map[string]Trigger   // of the functions that were read
+}
+
+func (c triggerCode) ofFunction(name string) Trigger {
+	effects, ok := c.effects[name]
+	if ok {
+		return effects
+	}
+	effects.Unread = c.definitions[name] == nil
+	for _, definition := range c.definitions[name] {
+		body := bodyOf(definition)
+		effects.include(c.ofBody(body))
+		effects.Unread = effects.Unread || body == nil
+	}
+	effects.Sets = sortedSet(effects.Sets)
+	c.effects[name] = effects
+	return effects
+}
+
+func (c triggerCode) ofBody(body []token) (effects Trigger) {
+	t := &text{toks: body}
+	for i, tok := range body {
+		before, after := t.at(i-1).up, t.at(i+1).up
+		isAssigned := oneOf(after, "=", ":=")
+		switch {
+		case t.is(i, "NEW", "."):
+			isCondition := oneOf(before, "IF", "ELSIF", "ELSEIF", "WHEN", "AND", "OR", "NOT", "WHERE", "(")
+			if before == "INTO" || !isCondition && oneOf(t.at(i+3).up, "=", ":=") {
+				effects.Sets = append(effects.Sets, t.ident(i+2))
+			}
+		case tok.up == "NEW" && (isAssigned || before == "INTO"): // the whole row is replaced
+			effects.Unread = true
+		case isAssigned && oneOf(before, "SET", ","): // SQLite changes the row with an UPDATE
+			effects.Sets = append(effects.Sets, t.ident(i))
+		case isWriteVerb(tok.up) && after != "(", oneOf(tok.up, "NOTIFY", "PG_NOTIFY", "TRUNCATE"):
+			effects.Writes = true
+		case oneOf(tok.up, "RAISE", "SIGNAL", "ASSERT", "THROW", "RAISERROR"):
+			effects.Rejects = effects.Rejects || !oneOf(after, "NOTICE", "WARNING", "INFO", "LOG", "DEBUG")
+		case oneOf(tok.up, "CALL", "EXEC", "EXECUTE", "PERFORM"):
+			effects.Unread = effects.Unread || after != "PG_NOTIFY"
+		case after == "(" && c.definitions[t.ident(i)] != nil:
+			effects.Unread = true
+		}
+	}
+	return effects
+}
