@@ -17,13 +17,14 @@ type text struct {
 	level []int
 
 	overview
-	refs    []ref
-	places  []int // where a nested query or a function stands for a table
-	ctes    []cte
-	from    map[int]int       // the first FROM of each group
-	reads   map[int]ref       // see read
-	sources map[string]source // see derive
-	aliases map[string]string // of CTEs among the sources
+	refs       []ref
+	places     []int // where a nested query or a function stands for a table
+	ctes       []cte
+	from       map[int]int       // the first FROM of each group
+	reads      map[int]ref       // see read
+	foreigners map[string]bool   // see names
+	sources    map[string]source // see derive
+	aliases    map[string]string // of CTEs among the sources
 }
 
 // span is a range of tokens.

@@ -66,8 +66,7 @@ type reader struct {
 	// conflict and skipped are the WHERE of an upsert: the one that guards the
 	// update, and the one that only picks the index.
 	conflict, skipped int
-	foreigners        map[string]bool // see names
-	others            *bool           // see otherTables
+	others            *bool // see otherTables
 }
 
 // statement reads the statement in the group at g, -1 for all of the text.

@@ -177,8 +177,8 @@ func (t *text) selected(i, width int) []span {
 	case t.is(at, "(", "VALUES"):
 		return t.row(at + 2)
 	}
-	for _, r := range t.refs {
-		if r.at == at && r.cte >= 0 {
+	for _, r := range t.in(span{at, at + 1}) {
+		if r.cte >= 0 {
 			if open := t.ctes[r.cte].open; t.at(open+1).up == "VALUES" {
 				return t.row(open + 2)
 			}

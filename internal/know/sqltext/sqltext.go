@@ -222,3 +222,11 @@ func (s *Statement) AccessesRows() bool {
 	}
 	return false
 }
+
+// Updates returns the assignments that s makes to an existing row.
+func (s *Statement) Updates() []Column {
+	if s.Verb == VerbInsert {
+		return s.ConflictSet
+	}
+	return s.Set
+}

@@ -1,0 +1,312 @@
+package rewrite
+
+import (
+	"errors"
+	"go/ast"
+	"go/token"
+	"go/types"
+	"slices"
+	"strconv"
+	"strings"
+
+	"golang.org/x/tools/go/types/typeutil"
+
+	"github.com/deliverylint/deliverylint/internal/fix/edit"
+	"github.com/deliverylint/deliverylint/internal/front/ssax"
+	"github.com/deliverylint/deliverylint/internal/know/heuristic"
+	"github.com/deliverylint/deliverylint/internal/know/sqltext"
+)
+
+// An SQL is a statement in a string literal, with its arguments. Its methods collect changes, and
+// [SQL.Apply] turns them into edits. After an error it must not be applied.
+type SQL struct {
+	// Literal holds the statement. It is in the file of the call, but may be outside the call.
+	Literal *ast.BasicLit
+
+	site *edit.Site
+	text string
+	// query is the argument for the statement. It is nil, and args is empty, unless one variadic
+	// argument follows it for each placeholder.
+	query ast.Expr
+	args  []argument
+}
+
+// An argument is a value of a statement. Its expr is nil if a change adds it.
+type argument struct {
+	expr ast.Expr
+	text string
+}
+
+var (
+	errNoLiteral  = errors.New("the statement is not in a string literal that only this call uses")
+	errNoArgument = errors.New("the call does not list one argument for each placeholder, so none can be added")
+	errNoWhere    = errors.New("the statement is not a plain UPDATE with a WHERE clause, or an ON CONFLICT upsert, that a condition can be added to")
+)
+
+// AmendSQL returns the statement of the call at s, or of an earlier call in its chain, as in
+// QueryRow(query).Scan(&id). It fails unless a change to the literal changes that statement alone.
+func AmendSQL(s *edit.Site) (*SQL, error) {
+	for call := s.Call; call != nil; call = receiverCall(call) {
+		for i, arg := range call.Args {
+			q := &SQL{site: s, Literal: literalOf(s, arg)}
+			if q.Literal == nil {
+				continue
+			}
+			q.text, _ = strconv.Unquote(q.Literal.Value)
+			switch all := sqltext.ParseText(q.text); {
+			case !all[0].Writes && !all[0].AccessesRows():
+				continue
+			case len(all) > 1:
+				return nil, errors.New("the text holds several statements")
+			case all[0].Partial:
+				return nil, errors.New("a part of the statement is computed")
+			}
+			q.readArguments(call, i)
+			return q, nil
+		}
+	}
+	return nil, errNoLiteral
+}
+
+func receiverCall(call *ast.CallExpr) (inner *ast.CallExpr) {
+	if method, ok := call.Fun.(*ast.SelectorExpr); ok {
+		inner, _ = method.X.(*ast.CallExpr)
+	}
+	return inner
+}
+
+// literalOf returns the string literal that x stands for, if nothing else uses it, or nil.
+func literalOf(s *edit.Site, x ast.Expr) *ast.BasicLit {
+	switch x := ast.Unparen(x).(type) {
+	case *ast.BasicLit:
+		if x.Kind == token.STRING {
+			return x
+		}
+	case *ast.CallExpr: // another function might append a clause
+		fn, ok := typeutil.Callee(s.Info, x).(*types.Func)
+		if ok && len(x.Args) > 0 && (fn.FullName() == "fmt.Sprintf" || fn.Name() == "Rebind") {
+			return literalOf(s, x.Args[0])
+		}
+	case *ast.Ident:
+		if obj := s.Info.Uses[x]; obj != nil && ssax.IsString(obj.Type()) && isOnlyUse(s, x, obj) {
+			return literalOf(s, initialValue(s, obj))
+		}
+	}
+	return nil
+}
+
+func isOnlyUse(s *edit.Site, use *ast.Ident, obj types.Object) bool {
+	for id, used := range s.Info.Uses {
+		if used == obj && id != use {
+			return false
+		}
+	}
+	return !obj.Exported()
+}
+
+// initialValue returns the expression that initializes obj in the file of s, or nil.
+func initialValue(s *edit.Site, obj types.Object) ast.Expr {
+	for spec := range edit.All[*ast.ValueSpec](s.Syntax) {
+		i := slices.IndexFunc(spec.Names, func(id *ast.Ident) bool { return s.Info.Defs[id] == obj })
+		if i >= 0 && len(spec.Values) == len(spec.Names) {
+			return spec.Values[i]
+		}
+	}
+	for assign := range edit.All[*ast.AssignStmt](s.Syntax) {
+		if len(assign.Lhs) == 1 && assign.Pos() == obj.Pos() {
+			return assign.Rhs[0]
+		}
+	}
+	return nil
+}
+
+// readArguments records the values that follow the statement, which is argument i of call.
+func (q *SQL) readArguments(call *ast.CallExpr, i int) {
+	sig, ok := q.site.Info.TypeOf(call.Fun).(*types.Signature)
+	if !ok || !sig.Variadic() || call.Ellipsis.IsValid() {
+		return
+	}
+	if _, count := sqltext.Placeholders(q.text); i != sig.Params().Len()-2 || count != len(call.Args)-i-1 {
+		return
+	}
+	q.query = call.Args[i]
+	for _, arg := range call.Args[i+1:] {
+		q.args = append(q.args, argument{arg, q.site.Source(arg)})
+	}
+}
+
+// Statement describes the statement with the changes so far.
+func (q *SQL) Statement() *sqltext.Statement { return &sqltext.ParseText(q.text)[0] }
+
+// Target returns the table of an UPDATE or upsert as it is spelled, or "".
+func (q *SQL) Target() string { return sqltext.Target(q.text) }
+
+// IsNumbered reports whether the placeholders have the form $1.
+func (q *SQL) IsNumbered() bool {
+	sign, _ := sqltext.Placeholders(q.text)
+	return sign == "$"
+}
+
+// Argument returns the expression that a column of [SQL.Statement] is set to or compared with, or nil.
+func (q *SQL) Argument(c sqltext.Column) ast.Expr {
+	if c.From != sqltext.FromParam || c.Param < 1 || c.Param > len(q.args) {
+		return nil
+	}
+	return q.args[c.Param-1].expr
+}
+
+// Bind adds a Go expression as the last argument, and returns its placeholder. A "?" must be used
+// once, in the next call of [SQL.AndWhere].
+func (q *SQL) Bind(value string) (placeholder string, err error) {
+	sign, _ := sqltext.Placeholders(q.text)
+	if q.query == nil || sign != "$" && sign != "?" {
+		return "", errNoArgument
+	}
+	if q.args = append(q.args, argument{text: value}); sign == "?" {
+		return sign, nil
+	}
+	return sign + strconv.Itoa(len(q.args)), nil
+}
+
+// NewValue returns an SQL expression for what the statement stores in a column of an existing row.
+// A "?" is like that of [SQL.Bind].
+func (q *SQL) NewValue(column string) (string, error) {
+	placeholder := sqltext.Placeholder(q.text, column)
+	for _, c := range q.Statement().Updates() {
+		switch {
+		case c.Name != column:
+		case c.From == sqltext.FromExcluded && c.Ref == column:
+			return "EXCLUDED." + column, nil
+		case placeholder != "" && placeholder[0] != '?':
+			return placeholder, nil
+		case placeholder == "?" && 0 < c.Param && c.Param <= len(q.args):
+			if arg := q.args[c.Param-1]; q.isRepeatable(arg) {
+				return q.Bind(arg.text)
+			}
+		}
+	}
+	return "", errors.New(column + " is not set from a placeholder that a condition could use again")
+}
+
+// isRepeatable reports whether arg can be evaluated twice. A change only adds values that can.
+func (q *SQL) isRepeatable(arg argument) bool {
+	return arg.expr == nil || edit.Plain(arg.expr) || arg.text != q.site.Source(arg.expr)
+}
+
+// AndWhere adds a condition on a column to an UPDATE, or to the update of an upsert. The argument
+// of condition refers to the stored value.
+func (q *SQL) AndWhere(column string, condition func(stored string) string) error {
+	if q.Statement().Returning {
+		return errors.New("the statement returns the row, so a skipped update would look like a missing row")
+	}
+	// A quoted name may be case-sensitive, or a keyword.
+	if text := strings.ReplaceAll(strings.ToLower(q.text), "`", `"`); strings.Contains(text, `"`+strings.ToLower(column)+`"`) {
+		return errors.New("the statement quotes the name of " + column)
+	}
+	in, ok := sqltext.AndWhere(q.text, func(table string) string { return condition(strings.TrimPrefix(table+"."+column, ".")) })
+	return q.insert(in, ok, errNoWhere)
+}
+
+// KeepWhere makes an UPDATE keep the value of a column where a condition holds. The row still matches.
+func (q *SQL) KeepWhere(column, condition string) error {
+	in, ok := sqltext.KeepWhere(q.text, column, condition, heuristic.ModificationTime.Matches)
+	return q.insert(in, ok, errors.New("the statement is not an UPDATE that sets only "+column))
+}
+
+// IgnoreConflict adds ON CONFLICT (key) DO NOTHING to an INSERT. The database must be PostgreSQL or
+// SQLite. The clause names the key, so that without one the statement fails rather than admits duplicates.
+func (q *SQL) IgnoreConflict(key ...string) error {
+	if s := q.Statement(); s.Conflict == sqltext.ConflictNothing && slices.Equal(slices.Sorted(slices.Values(s.ConflictColumns)), slices.Sorted(slices.Values(key))) {
+		return nil
+	}
+	in, ok := sqltext.IgnoreConflict(q.text, key)
+	return q.insert(in, ok, errors.New("the statement is not a plain INSERT of one row that a conflict clause can be added to"))
+}
+
+// SkipLocked adds FOR UPDATE SKIP LOCKED to a SELECT.
+func (q *SQL) SkipLocked() error {
+	in, ok := sqltext.SkipLocked(q.text)
+	return q.insert(in, ok, errors.New("the query is not a plain SELECT from one table"))
+}
+
+func (q *SQL) insert(in sqltext.Insertion, ok bool, obstacle error) error {
+	if !ok {
+		return obstacle
+	}
+	q.text = in.Apply(q.text)
+	return nil
+}
+
+// Assign makes an UPDATE or upsert store a Go expression in one more column.
+func (q *SQL) Assign(column, value string) error {
+	placeholder, err := q.Bind(value)
+	if err != nil {
+		return err
+	}
+	text, before, ok := sqltext.Assign(q.text, column, placeholder)
+	if !ok {
+		return errNoWhere
+	}
+	if q.text = text; placeholder == "?" { // its position decides
+		last := len(q.args) - 1
+		q.args = slices.Insert(q.args[:last], before, q.args[last])
+	}
+	return nil
+}
+
+// ReplaceClock puts a Go expression in place of the current time, wherever the statement stores
+// that in a column or compares it with the column.
+func (q *SQL) ReplaceClock(column, value string) error {
+	obstacle := errors.New(column + " is not set from a time.Now() or now() of its own in this call")
+	if q.IsNumbered() && sqltext.ReplaceClock(q.text, column, "") != q.text {
+		placeholder, err := q.Bind(value)
+		if err != nil {
+			return err
+		}
+		q.text = sqltext.ReplaceClock(q.text, column, placeholder)
+	}
+	s := q.Statement()
+	all := slices.Concat(s.Set, s.ConflictSet, s.Compared)
+	for _, c := range all {
+		sharesArgument := func(other sqltext.Column) bool { return other.Name != column && other.Param == c.Param }
+		switch arg := q.Argument(c); {
+		case c.Name != column, c.From == sqltext.FromExcluded, c.From == sqltext.FromNull:
+		case c.From != sqltext.FromParam, q.query == nil, slices.ContainsFunc(all, sharesArgument):
+			return obstacle
+		case arg != nil:
+			now := clockCall(q.site, arg)
+			if now == nil {
+				return obstacle
+			}
+			q.args[c.Param-1].text = q.site.Rewritten(arg, func(e *edit.Edits) { e.Replace(now, value) })
+		}
+	}
+	return nil
+}
+
+// clockCall returns the call of time.Now in x, or nil.
+func clockCall(s *edit.Site, x ast.Expr) *ast.CallExpr {
+	for call := range edit.All[*ast.CallExpr](x) {
+		if fn, ok := typeutil.Callee(s.Info, call).(*types.Func); ok && fn.FullName() == "time.Now" {
+			return call
+		}
+	}
+	return nil
+}
+
+// Apply adds the changes to e, which edits the file of the call.
+func (q *SQL) Apply(e *edit.Edits) {
+	if q.Literal.Value[0] == '`' && !strings.Contains(q.text, "`") {
+		e.Replace(q.Literal, "`"+q.text+"`")
+	} else {
+		e.Replace(q.Literal, strconv.Quote(q.text))
+	}
+	previous := q.query
+	for _, arg := range q.args {
+		if arg.expr == nil {
+			e.Behind(previous, ", "+arg.text)
+		} else if previous = arg.expr; arg.text != q.site.Source(arg.expr) {
+			e.Replace(arg.expr, arg.text)
+		}
+	}
+}
