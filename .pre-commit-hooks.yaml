@@ -1,6 +1,6 @@
 - id: deliverylint
   name: deliverylint
-  description: Finds where a message can be lost, applied twice, or overwrite newer state, in the packages that a commit changes and those that import them.
+  description: Finds where a message can be lost, applied twice, or overwrite newer state, in the packages that a commit changes, their imports and their importers.
   entry: deliverylint -changed
   language: golang
   files: '(\.go|\.(?i:sql|pgsql|psql)|go\.mod|go\.sum|go\.work|\.deliverylint(-answers)?\.ya?ml)$'

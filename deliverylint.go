@@ -27,7 +27,7 @@ type Config struct {
 	// modules is read too.
 	Patterns []string
 	// Changed treats Patterns as changed files, and reports on the packages that
-	// contain them and on their importers.
+	// contain them, and on their imports and importers.
 	Changed bool
 	// Tags are build tags.
 	Tags []string

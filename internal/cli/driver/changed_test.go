@@ -5,11 +5,20 @@ import (
 	"path/filepath"
 	"strings"
 	"testing"
+
+	"golang.org/x/mod/modfile"
 )
 
 // TestChanged: of the files that are named, what they concern is reported.
 func TestChanged(t *testing.T) {
 	dir := shop(t, 2)
+	mod, err := os.ReadFile(filepath.Join(dir, "go.mod"))
+	if err == nil {
+		err = os.WriteFile(filepath.Join(dir, "wire.go"), []byte(`package wire; import _ "`+modfile.ModulePath(mod)+`/p1"`), 0o644)
+	}
+	if err != nil {
+		t.Fatal(err)
+	}
 	for _, test := range []struct {
 		files string
 		code  int
@@ -18,6 +27,7 @@ func TestChanged(t *testing.T) {
 	}{
 		{"p0/p.go", exitFindings, []string{"p0/p.go"}, []string{"p1/p.go"}},
 		{"p0/gone.go", exitFindings, []string{"p0/p.go"}, []string{"p1/p.go"}},
+		{"wire.go", exitFindings, []string{"p1/p.go"}, []string{"p0/p.go"}},
 		{"bus/bus.go", exitFindings, []string{"p0/p.go", "p1/p.go"}, nil},
 		{".deliverylint.yml", exitFindings, []string{"p0/p.go", "p1/p.go"}, nil},
 		{"p1/p.go p0/p.go", exitFindings, []string{"p0/p.go", "p1/p.go"}, nil},

@@ -62,7 +62,7 @@ Fixes:
 Packages:
   -C dir            change to dir first; printed paths are relative to it
   -changed          treat the arguments as changed files, and report on their
-                    packages and all packages that import them
+                    packages, and on the imports and importers of those
   -tags list        comma-separated build tags
   -test             also read test files, without linting them
   -all              also analyze functions that reach no supported library

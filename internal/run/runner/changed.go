@@ -2,11 +2,14 @@ package runner
 
 import (
 	"errors"
+	"go/token"
 	"path/filepath"
 	"slices"
 	"strings"
 
+	"github.com/deliverylint/deliverylint/internal/base/verdict"
 	"github.com/deliverylint/deliverylint/internal/front/load"
+	"github.com/deliverylint/deliverylint/internal/ir/cfg"
 	"github.com/deliverylint/deliverylint/internal/know/migration"
 	"github.com/deliverylint/deliverylint/internal/result/finding"
 )
@@ -55,32 +58,52 @@ func isModuleWide(name string) bool {
 	return migration.IsFileName(base) || strings.HasPrefix(base, ".deliverylint")
 }
 
-// affected returns the packages that contain a changed file and their transitive
-// importers. A migration, and any file but Go code at the module root, affects every package.
+// affected returns the packages in which the changed files may cause a finding: their own, those
+// that import them, and those that they import, since main sets up the handlers and relays of others.
+// A migration, and any file but Go code at the module root, affects every package.
 // The result is nil if j has no changed files.
 func (j job) affected(res *load.Result) map[string]bool {
 	if j.changed == nil {
 		return nil
 	}
-	out := map[string]bool{}
-	for _, name := range j.changed {
-		dir := filepath.Dir(name)
-		affectsAll := isModuleWide(name) || !isGoFile(name) && dir == j.dir
-		for _, p := range res.Packages {
-			if p.Main && (p.Dir == dir || affectsAll) {
-				out[p.Path] = true
-			}
+	var changed []string
+	isOwn, imports, importers := map[string]bool{}, map[string][]string{}, map[string][]string{}
+	for _, p := range res.Packages {
+		if !p.Main {
+			continue
+		}
+		affects := func(name string) bool {
+			dir := filepath.Dir(name)
+			return dir == p.Dir || isModuleWide(name) || !isGoFile(name) && dir == j.dir
+		}
+		if slices.ContainsFunc(j.changed, affects) {
+			changed = append(changed, p.Path)
+		}
+		isOwn[p.Path], imports[p.Path] = true, append(imports[p.Path], p.Imports...)
+		for _, path := range p.Imports {
+			importers[path] = append(importers[path], p.Path)
 		}
 	}
-	for grown := true; grown; {
-		grown = false
-		for _, p := range res.Packages {
-			if p.Main && !out[p.Path] && slices.ContainsFunc(p.Imports, func(path string) bool { return out[path] }) {
-				out[p.Path], grown = true, true
+	out := map[string]bool{}
+	for _, edges := range []map[string][]string{imports, importers} {
+		for path := range cfg.Reachable(func(path string) []string { return edges[path] }, changed...) {
+			if isOwn[path] {
+				out[path] = true
 			}
 		}
 	}
 	return out
+}
+
+// addRunThrough adds to affected the packages of the sites that are reached through a changed file.
+// A consumer that is given its handlers need not import them.
+func (j job) addRunThrough(affected map[string]bool, sites []verdict.Result) {
+	isChanged := func(call token.Position) bool { return slices.Contains(j.changed, call.Filename) }
+	for _, s := range sites {
+		if s.Verdict == verdict.Unsafe && slices.ContainsFunc(s.Calls, isChanged) {
+			affected[s.Package] = true
+		}
+	}
 }
 
 // onlyIn leaves out the findings of other packages.
