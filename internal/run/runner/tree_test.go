@@ -26,15 +26,20 @@ type tree struct {
 }
 
 func newTree(t *testing.T) *tree {
-	archive, err := txtar.ParseFile("testdata/module.txtar")
+	tr := &tree{t.TempDir(), t.TempDir(), map[string]string{}}
+	tr.add(t, "testdata/module.txtar")
+	return tr
+}
+
+// add adds the files of an archive to the original.
+func (tr *tree) add(t *testing.T, name string) {
+	archive, err := txtar.ParseFile(name)
 	if err != nil {
 		t.Fatal(err)
 	}
-	tr := &tree{t.TempDir(), t.TempDir(), map[string]string{}}
 	for _, f := range archive.Files {
 		tr.files[f.Name] = string(f.Data)
 	}
-	return tr
 }
 
 // write replaces the module by the original with the given edits.
