@@ -77,3 +77,24 @@ func newGone(g runner.Gone) GoneFinding {
 	}
 	return out
 }
+
+// A RemainingFinding is a finding of the revision Config.Compare that the present code has too.
+type RemainingFinding struct {
+	// Fingerprint is that of the [Finding] in that revision. The other fields describe the present one.
+	Fingerprint       string
+	Rule, Category    string
+	Pos               token.Position
+	Function, Message string
+	// Obligation is what the code has yet to show.
+	Obligation string
+}
+
+// Name returns rule/category.
+func (r RemainingFinding) Name() string { return r.Rule + "/" + r.Category }
+
+func newRemaining(r runner.Remaining) RemainingFinding {
+	return RemainingFinding{
+		Fingerprint: r.Fingerprint, Rule: r.Rule, Category: r.Category, Pos: r.Pos, Function: r.Function, Message: r.Message,
+		Obligation: obligation.Unmet(r.Rule, r.Category),
+	}
+}

@@ -25,6 +25,7 @@ func newReport(r *runner.Result) Report {
 		Warnings: r.Warnings,
 		Packages: r.Packages, Publishes: r.Publishes, Handlers: r.Handlers,
 		Baselined: r.Baselined, Unchanged: r.Unchanged,
+		Remaining: convert(r.Remaining, newRemaining), Unrepaired: r.Unrepaired,
 		Comparison: newComparison(r.Account), Stats: newStats(r.Stats),
 	}
 }

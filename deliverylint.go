@@ -52,6 +52,9 @@ type Config struct {
 	// have moved, and fills [Report.Comparison] and [Report.Gone].
 	// Modules without a relevant change are not analyzed.
 	Compare string
+	// RequireRepaired names findings of that revision for [Report.Unrepaired], each by FILE:LINE
+	// or by at least 8 characters of its fingerprint. Run fails if a name matches none.
+	RequireRepaired []string
 	// ErrorsOnly omits findings of tier [TierWarning].
 	ErrorsOnly bool
 
@@ -159,7 +162,7 @@ func (cfg Config) runnerConfig() (runner.Config, error) {
 		Dir: runner.RepoDir(dir), Patterns: cfg.Patterns, Changed: cfg.Changed,
 		Tags: strings.Join(cfg.Tags, ","), Tests: cfg.Tests, Env: append(os.Environ(), cfg.Env...), All: cfg.AllFunctions,
 		SettingsFile: cfg.SettingsFile, Enable: cfg.Enable, Disable: cfg.Disable,
-		Baseline: cfg.Baseline, NewFrom: cfg.NewFrom, Compare: cfg.Compare, ErrorsOnly: cfg.ErrorsOnly,
+		Baseline: cfg.Baseline, NewFrom: cfg.NewFrom, Compare: cfg.Compare, RequireRepaired: cfg.RequireRepaired, ErrorsOnly: cfg.ErrorsOnly,
 		KeepSources: cfg.Fix != FixNone, Progress: cfg.Progress, CacheDir: cfg.CacheDir, Repairs: repairs,
 	}, err
 }

@@ -24,6 +24,12 @@ type Report struct {
 	Notes []Finding
 	// Gone says what became of the findings that only Config.Compare has.
 	Gone []GoneFinding
+	// Remaining lists the findings of Config.Compare that survive an edit of their code, or
+	// that Config.RequireRepaired names. Unchanged includes them.
+	Remaining []RemainingFinding
+	// Unrepaired holds the fingerprints of the findings that Config.RequireRepaired names,
+	// except those with the status [GoneRepaired].
+	Unrepaired []string
 	// Sites holds the verdict of each rule on each site, sorted by position.
 	Sites []Site
 	// Gaps say what could not be read, once for each cause.

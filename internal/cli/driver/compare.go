@@ -39,6 +39,8 @@ func stepAfterComparison(opts options, out *deliverylint.Report) string {
 		return "correct the problems above, which may hide findings"
 	case unproven >= 0:
 		return "check what is not proven by hand; `deliverylint explain -full " + out.Gone[unproven].Rule + "` lists what must hold"
+	case len(out.Unrepaired) > 0 && len(out.Remaining) > 0:
+		return "complete the repair; `deliverylint -plan` shows how"
 	case len(out.Gaps) > 0 && !opts.unknown:
 		return "add -unknown to see the new code that was not read"
 	}

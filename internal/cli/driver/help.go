@@ -49,6 +49,9 @@ Lint reports the findings in the packages, which default to the pattern "./...".
 New findings only:
   -compare rev      also analyze a git revision, and report what changed since;
                     the word merge-base means the commit where the branch began
+  -require-repaired list
+                    with -compare: exit with 1 unless these findings of the
+                    revision are repaired; give fingerprints or FILE:LINE
   -new-from rev     report only findings on lines changed since a revision
   -baseline file    hide the findings listed in file
 

@@ -82,7 +82,7 @@ func (o *options) lintConfig() deliverylint.Config {
 		Dir: o.Dir, Patterns: o.Patterns, Changed: o.Changed, Tags: split(o.Tags), Tests: o.Tests, Env: o.Env, AllFunctions: o.All,
 		SettingsFile: o.SettingsFile, Enable: o.Enable, Disable: o.Disable,
 		Baseline: o.Baseline, NewFrom: o.NewFrom, Compare: o.Compare, ErrorsOnly: o.tier == string(deliverylint.TierError), Progress: o.Progress,
-		CacheDir: o.CacheDir, Timeout: o.timeout, SkipPlans: !o.showsPlans(),
+		RequireRepaired: o.RequireRepaired, CacheDir: o.CacheDir, Timeout: o.timeout, SkipPlans: !o.showsPlans(),
 	}
 	switch {
 	case o.fix && o.unsafeFixes:
@@ -118,7 +118,7 @@ func exitCode(opts options, out *deliverylint.Report) int {
 	switch {
 	case len(out.Errors) > 0:
 		return exitFailed
-	case len(out.Findings) > 0, opts.strict && (unresolved(out.Sites) > 0 || isInconclusive(out)):
+	case len(out.Findings) > 0, len(out.Unrepaired) > 0, opts.strict && (unresolved(out.Sites) > 0 || isInconclusive(out)):
 		return exitFindings
 	}
 	return exitClean

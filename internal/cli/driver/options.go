@@ -122,6 +122,10 @@ func (o *options) register(set *flag.FlagSet) {
 	set.StringVar(&o.tier, "tier", string(finding.Warning), "")
 	set.StringVar(&o.NewFrom, "new-from", "", "")
 	set.StringVar(&o.Compare, "compare", "", "")
+	set.Func("require-repaired", "", func(list string) error {
+		o.RequireRepaired = append(o.RequireRepaired, strings.Split(list, ",")...) // an empty name is an error
+		return nil
+	})
 	set.StringVar(&o.Baseline, "baseline", "", "")
 	set.IntVar(&o.context, "c", 0, "")
 	set.BoolVar(&o.quiet, "q", false, "")

@@ -35,6 +35,9 @@ func ComparisonSummary(r *deliverylint.Report) string {
 	default:
 		text = "nothing analyzed: no module changed since " + base
 	}
+	if n := len(r.Unrepaired); n > 0 {
+		text = plural(n, "named finding") + " not repaired; " + text
+	}
 	if len(r.Errors) > 0 { // it must not begin like a pass
 		text = "incomplete: " + text
 	}

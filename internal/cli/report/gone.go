@@ -4,12 +4,13 @@ import (
 	"fmt"
 	"go/token"
 	"io"
+	"slices"
 	"strings"
 
 	"github.com/deliverylint/deliverylint"
 )
 
-// This file writes the parts of a comparison that do not fail it: notes, and the findings that are gone.
+// This file writes the parts of a comparison that do not fail it: notes, and what became of the old findings.
 
 // A remark is such a part in words.
 type remark struct {
@@ -25,6 +26,12 @@ func remarks(r *deliverylint.Report) []remark {
 	var list []remark
 	for _, f := range r.Notes {
 		list = append(list, remark{pos: f.Pos, label: "note", message: f.Message, rule: f.Name(), steps: f.Flow, urgent: true})
+	}
+	for _, f := range r.Remaining {
+		list = append(list, remark{
+			pos: f.Pos, label: "still reported", message: f.Message + " (unmet: " + f.Obligation + ")", rule: f.Name(),
+			urgent: slices.Contains(r.Unrepaired, f.Fingerprint),
+		})
 	}
 	for _, g := range r.Gone {
 		m := remark{pos: g.Site, label: StatusText(g.Status), message: g.Reason, rule: g.Name(), urgent: g.Status == deliverylint.GoneNotProven}
@@ -72,4 +79,17 @@ func (j jsonWriter) gone(g deliverylint.GoneFinding) jsonGone {
 		Rule: g.Name(), jsonLine: j.line(g.Pos), Function: g.Function, Message: g.Message, Fingerprint: g.Fingerprint,
 		Status: g.Status, Reason: g.Reason, Site: j.line(g.Site), Obligation: g.Obligation,
 	}
+}
+
+type jsonRemaining struct {
+	Rule string `json:"rule"`
+	jsonLine
+	Function    string `json:"function"`
+	Message     string `json:"message"`
+	Fingerprint string `json:"fingerprint"`
+	Obligation  string `json:"obligation"`
+}
+
+func (j jsonWriter) remaining(f deliverylint.RemainingFinding) jsonRemaining {
+	return jsonRemaining{f.Name(), j.line(f.Pos), f.Function, f.Message, f.Fingerprint, f.Obligation}
 }

@@ -20,10 +20,12 @@ type jsonDocument struct {
 	Groups   []jsonGroup   `json:"groups"`
 	Gaps     []jsonGap     `json:"gaps"`
 	Errors   []jsonMessage `json:"errors"`
-	// These three are present in a comparison.
+	// These are present in a comparison.
 	Comparison *jsonComparison `json:"comparison,omitempty"`
 	Notes      []jsonFinding   `json:"notes,omitzero"`
 	Gone       []jsonGone      `json:"gone,omitzero"`
+	Remaining  []jsonRemaining `json:"remaining,omitzero"`
+	Unrepaired []string        `json:"unrepaired,omitzero"`
 	jsonVerdicts
 }
 
@@ -109,6 +111,7 @@ func (j jsonWriter) Write(w io.Writer, r *deliverylint.Report) error {
 	}
 	if j.opts.Compared {
 		doc.Notes, doc.Gone = slicex.Map(r.Notes, j.finding), slicex.Map(r.Gone, j.gone)
+		doc.Remaining, doc.Unrepaired = slicex.Map(r.Remaining, j.remaining), append([]string{}, r.Unrepaired...)
 	}
 	return WriteJSON(w, doc)
 }

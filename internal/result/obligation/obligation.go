@@ -1,24 +1,38 @@
 // Package obligation says in words what a repair has to show, for plans and for -compare.
 package obligation
 
-import "github.com/deliverylint/deliverylint/internal/result/rulename"
+import (
+	"strings"
+
+	"github.com/deliverylint/deliverylint/internal/result/category"
+	"github.com/deliverylint/deliverylint/internal/result/rulename"
+)
+
+const (
+	stableKey        = "the key of the claim is the same in each delivery of a message, and differs between messages"
+	admitsOne        = "a unique key, condition or lock admits one delivery"
+	sharedTx         = "the claim and the effect share one transaction or statement"
+	storedWithChange = "the event is stored in the transaction of the change"
+	ackFollowsWork   = "the ack follows the work, or the commit of a row from which a running job does it"
+	failureIsRetried = "a failure leads to a redelivery or a dead letter"
+)
 
 var claim = []string{
-	"the key of the claim is the same in each delivery of a message, and differs between messages",
-	"a unique key, condition or lock admits one delivery",
+	stableKey,
+	admitsOne,
 	"the outcome is tested, and a duplicate skips the effect",
-	"the claim and the effect share one transaction or statement",
+	sharedTx,
 }
 
 var byRule = map[string][]string{
 	rulename.PublishOutsideTx: {
-		"the event is stored in the transaction of the change",
+		storedWithChange,
 		"that transaction commits, unless storing the event fails",
 		"a running relay sends it, and marks it only after the broker has confirmed it",
 	},
 	rulename.EarlyAck: {
-		"the ack follows the work, or the commit of a row from which a running job does it",
-		"a failure leads to a redelivery or a dead letter",
+		ackFollowsWork,
+		failureIsRetried,
 	},
 	rulename.MissingInbox: claim,
 	rulename.CheckThenAct: claim,
@@ -36,3 +50,24 @@ var byRule = map[string][]string{
 
 // Of returns the obligations of a rule, as lower-case clauses.
 func Of(rule string) []string { return byRule[rule] }
+
+// Unmet returns the obligation that a finding of the given category fails.
+func Unmet(rule, name string) string {
+	switch name {
+	case category.AfterCommit, category.DualWrite, category.InsideTx, category.BeforeWrite, category.OutboxOutsideTx:
+		return storedWithChange + ", or a running job sends it again from the changed row"
+	case category.OutboxUncommitted, category.OutboxErrorIgnored:
+		return "the transaction commits, unless storing the event fails"
+	case category.BeforeEffect, category.AutoAck, category.OutOfOrder:
+		return ackFollowsWork
+	case category.OnFailure, category.GivenUp:
+		return failureIsRetried
+	case category.UnstableKey:
+		return stableKey
+	case category.CheckOutsideTx, category.ClaimIgnored, category.NoDedupe:
+		return admitsOne + ", and a duplicate skips the effect"
+	case category.RecordOutsideTx, category.MarkBeforeEffect, category.VolatileStore:
+		return sharedTx
+	}
+	return strings.Join(Of(rule), "; ")
+}

@@ -44,6 +44,8 @@ type Config struct {
 	// Compare is a git revision. Only the modules that changed since then are analyzed,
 	// and Filter removes the findings that the revision has too.
 	Compare string
+	// RequireRepaired names findings of that revision, by fingerprint or by file and line.
+	RequireRepaired []string
 
 	// CacheDir is the cache directory, or "" for none.
 	CacheDir string

@@ -1,6 +1,7 @@
 package runner
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -18,7 +19,7 @@ import (
 // prepare reads the baseline and resolves the revision, so that mistakes in them are
 // reported before the analysis starts.
 func (out *Result) prepare(ctx context.Context, cfg Config) error {
-	if err := CheckDir(cfg.Dir); err != nil {
+	if err := cmp.Or(CheckDir(cfg.Dir), cfg.checkRequired()); err != nil {
 		return err
 	}
 	if cfg.Baseline != "" {

@@ -25,7 +25,8 @@ func affectedJobs(ctx context.Context, cfg Config, changed []string) ([]job, []l
 		}
 	}
 	changed = slices.DeleteFunc(changed, func(file string) bool { return kinds[file] == notInput })
-	if len(changed) == 0 {
+	wantsAll := len(cfg.RequireRepaired) > 0 // the findings may be in a module that nobody has touched
+	if len(changed) == 0 && !wantsAll {
 		return nil, nil, nil
 	}
 	cfg, nested := withNestedModules(cfg)
@@ -40,7 +41,7 @@ func affectedJobs(ctx context.Context, cfg Config, changed []string) ([]job, []l
 	}
 	return slices.DeleteFunc(list, func(j job) bool {
 		modules := j.localModules(cfg)
-		return !slices.ContainsFunc(changed, func(file string) bool { return j.reads(modules, file, kinds[file]) })
+		return !wantsAll && !slices.ContainsFunc(changed, func(file string) bool { return j.reads(modules, file, kinds[file]) })
 	}), unread, nil
 }
 

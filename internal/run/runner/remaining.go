@@ -1,0 +1,137 @@
+package runner
+
+import (
+	"errors"
+	"fmt"
+	"go/token"
+	"path/filepath"
+	"regexp"
+	"slices"
+	"strconv"
+	"strings"
+
+	"github.com/deliverylint/deliverylint/internal/base/verdict"
+	"github.com/deliverylint/deliverylint/internal/compare/changes"
+	"github.com/deliverylint/deliverylint/internal/compare/match"
+	"github.com/deliverylint/deliverylint/internal/know/migration"
+	"github.com/deliverylint/deliverylint/internal/result/finding"
+	"github.com/deliverylint/deliverylint/internal/result/rulename"
+)
+
+// This file tells the user what became of a repair that has not removed its finding, and
+// implements Config.RequireRepaired.
+
+// A Remaining is a finding of the compared revision that is still reported.
+type Remaining struct {
+	// Fingerprint is that of the compared revision. The other fields describe the present finding.
+	Fingerprint                       string
+	Rule, Category, Function, Message string
+	Pos                               token.Position
+}
+
+// addRemaining lists the findings of the base that survive although their code was edited, or their repair is required.
+func (out *Result) addRemaining(cfg Config, c *comparison, pairs match.Pairing) {
+	diff := newDiffReader(c.base.Revision)
+	oldSites, sites := c.base.comparableSites(), out.comparableSites()
+	for i, f := range out.Findings {
+		origin := pairs.Origin(i)
+		if origin < 0 || f.Rule == finding.DirectiveRule {
+			continue
+		}
+		was, is, fingerprint := &oldSites[origin], &sites[i], c.base.Findings[origin].Fingerprint
+		switch {
+		case slices.Contains(c.required, fingerprint):
+		case cfg.ErrorsOnly && f.Tier != finding.Error:
+			continue
+		case was.Category != is.Category, !slices.Equal(was.Footprint.Effects, is.Footprint.Effects): // as by the edit of a constant
+		case out.editsPathOf(c.base, &f, is):
+		case match.SameHarm(f.Rule, rulename.MissingInbox) && diff.migrates(is.Footprint.Work): // it may be meant to add a key
+		default:
+			continue
+		}
+		out.Remaining = append(out.Remaining, Remaining{fingerprint, f.Rule, f.Category, f.Function, f.Message, f.Pos})
+		if f.Fingerprint != fingerprint && slices.Contains(c.required, f.Fingerprint) && !slices.Contains(c.required, fingerprint) {
+			// Like findings are numbered, so the second takes the fingerprint of a repaired first one.
+			out.warn(fmt.Sprintf("-require-repaired names another finding than the one at %s:%d, which was %.8s in %s",
+				cfg.show(f.Pos.Filename), f.Pos.Line, fingerprint, c.base.title()))
+		}
+	}
+}
+
+// editsPathOf reports whether the change since base edits a function that has a step of f, or a call of its site.
+func (out *Result) editsPathOf(base *revision, f *finding.Finding, site *verdict.Result) bool {
+	places := append([]token.Position{f.Pos}, site.Calls...)
+	for _, step := range f.Flow {
+		places = append(places, step.Pos)
+	}
+	return slices.ContainsFunc(places, func(pos token.Position) bool {
+		return slices.ContainsFunc(out.facts.Bodies[pos.Filename], func(body changes.Place) bool {
+			inner := changes.Place{From: body.From + 1, To: body.To - 1} // Removed includes the neighboring lines
+			isAround := body.From <= pos.Line && pos.Line <= body.To
+			return isAround && (base.Lines.Added(pos.Filename, body) || base.Lines.Removed(pos.Filename, inner))
+		})
+	})
+}
+
+// migrates reports whether a changed statement of a migration names one of the written tables.
+func (d *diffReader) migrates(work []verdict.Operation) bool {
+	for file := range d.Files {
+		if !migration.IsFileName(filepath.Base(file)) {
+			continue
+		}
+		for _, line := range d.changedLines(file) {
+			isNamed := func(w verdict.Operation) bool {
+				return w.Object != "" && statementMentions(d.read(file)[:line], strings.ToLower(w.Object))
+			}
+			if slices.ContainsFunc(work, isNamed) {
+				return true
+			}
+		}
+	}
+	return false
+}
+
+// The two ways to name a finding.
+var (
+	fingerprintPrefix = regexp.MustCompile(`^[0-9a-f]{8,}$`)
+	fileAndLine       = regexp.MustCompile(`^(.+?):(\d+)(:\d+)?$`)
+)
+
+// checkRequired validates Config.RequireRepaired before the analysis starts.
+func (cfg Config) checkRequired() error {
+	for _, name := range cfg.RequireRepaired {
+		switch {
+		case cfg.Compare == "":
+			return errors.New("-require-repaired needs -compare, with a revision that has the finding")
+		case cfg.KeepSources:
+			return errors.New("-require-repaired checks the work tree: run it after -fix")
+		case !fingerprintPrefix.MatchString(name) && !fileAndLine.MatchString(name):
+			return fmt.Errorf("-require-repaired %q: want FILE:LINE, or at least 8 characters of a fingerprint", name)
+		}
+	}
+	return nil
+}
+
+// requiredFindings returns the fingerprints of the findings of r that Config.RequireRepaired names.
+func (r *revision) requiredFindings(cfg Config) (fingerprints []string, _ error) {
+	for _, name := range cfg.RequireRepaired {
+		known, place := len(fingerprints), fileAndLine.FindStringSubmatch(name)
+		for _, f := range r.Findings {
+			isThere := place != nil && f.Pos.Filename == cfg.Abs(place[1]) && strconv.Itoa(f.Pos.Line) == place[2]
+			if f.Rule != finding.DirectiveRule && (isThere || strings.HasPrefix(f.Fingerprint, name)) {
+				fingerprints = append(fingerprints, f.Fingerprint)
+			}
+		}
+		if len(fingerprints) == known {
+			return nil, fmt.Errorf("-require-repaired %s: %s has no such finding; compare with a commit that has it", name, r.title())
+		}
+	}
+	return slices.Compact(slices.Sorted(slices.Values(fingerprints))), nil
+}
+
+// unrepaired returns those of the fingerprints whose findings are not shown to be repaired.
+func (out *Result) unrepaired(fingerprints []string) []string {
+	return slices.DeleteFunc(slices.Clone(fingerprints), func(fingerprint string) bool {
+		return slices.ContainsFunc(out.Gone, func(g Gone) bool { return g.Finding.Fingerprint == fingerprint && g.Status == match.Repaired })
+	})
+}
