@@ -8,6 +8,7 @@ package fix
 
 import (
 	"cmp"
+	"errors"
 	"fmt"
 	"strings"
 
@@ -26,6 +27,14 @@ type Fixer = func(p *Package, f *finding.Finding) []finding.Fix
 // step that the user should take next. The result is not empty; see [Offered].
 func Decline(reason, next string) []finding.Fix {
 	return []finding.Fix{{Declined: &finding.NoFix{Reason: reason, Next: next}}}
+}
+
+// Declined is like [Decline] for the error of a fact or a rewrite.
+func Declined(err error) []finding.Fix {
+	if o, ok := errors.AsType[*edit.Obstacle](err); ok {
+		return Decline(o.Reason, o.Next)
+	}
+	return Decline(err.Error(), "")
 }
 
 // Require is like [Decline] if the next step is to provide a prerequisite. A fixer may

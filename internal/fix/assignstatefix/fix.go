@@ -117,9 +117,9 @@ func fixField(set *edit.Site, f *finding.Finding, table catalog.Table) []finding
 		return declined
 	}
 	rest := slices.Concat(list[first:i+1], set.Behind())
-	ret, declined := rewrite.ReturnEarly(set, rest, edit.Root(entity))
-	if declined != nil {
-		return declined
+	ret, err := rewrite.ReturnEarly(set, rest, edit.Root(entity))
+	if err != nil {
+		return fix.Declined(err)
 	}
 	if len(ret.Skipped) > 1 || len(ret.Skipped) == 1 && facts.EffectsOf(set.Package, ret.Skipped[0]).Any(facts.Publishes|facts.CallsOut) || slices.ContainsFunc(rest, accumulates) {
 		return fix.Decline("an early return would skip other effects of the message too", "put only the assignments behind a check of the version or state")

@@ -297,8 +297,8 @@ func (w *lateWrite) returnEarly() []finding.Fix {
 		return nil
 	}
 	rest := slices.Concat(list[first:i+1], w.Behind())
-	ret, declined := rewrite.ReturnEarly(w.Site, rest, row)
-	if declined != nil || slices.ContainsFunc(rest, accumulates) || !w.maySkip(ret, order) {
+	ret, err := rewrite.ReturnEarly(w.Site, rest, row)
+	if err != nil || slices.ContainsFunc(rest, accumulates) || !w.maySkip(ret, order) {
 		return nil
 	}
 	e.InsertBefore(list[first], guard+strings.TrimPrefix(edit.Braced(ret.Text), "{"))

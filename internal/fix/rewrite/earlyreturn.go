@@ -14,6 +14,7 @@ import (
 	"github.com/deliverylint/deliverylint/internal/fix/edit"
 	"github.com/deliverylint/deliverylint/internal/fix/facts"
 	"github.com/deliverylint/deliverylint/internal/front/ssax"
+	"github.com/deliverylint/deliverylint/internal/know/catalog"
 	"github.com/deliverylint/deliverylint/internal/know/heuristic"
 	"github.com/deliverylint/deliverylint/internal/result/finding"
 )
@@ -35,16 +36,16 @@ type EarlyReturn struct {
 }
 
 // ReturnEarly plans a return before rest, the statements that run until the end of
-// the site's function. The results may mention entity, which can be nil. If the
-// return would break the function, ReturnEarly returns the result of [Decline].
-func ReturnEarly(s *edit.Site, rest []ast.Stmt, entity *ast.Ident) (*EarlyReturn, []finding.Fix) {
+// the site's function. The results may mention entity, which can be nil. It fails if the
+// return would break the function.
+func ReturnEarly(s *edit.Site, rest []ast.Stmt, entity *ast.Ident) (*EarlyReturn, error) {
 	const extract = "move the handling of one message into a function that returns an error"
 	if loop := s.Innermost(); loop != s.Function() && (len(rest) == 0 || loop.Pos() < rest[0].Pos()) {
-		return nil, fix.Decline("the write is in a loop, and an early return would skip the remaining iterations", extract)
+		return nil, edit.Decline("the write is in a loop, and an early return would skip the remaining iterations", extract)
 	}
 	text, ok := SuccessReturn(s, entity)
 	if !ok || len(rest) == 0 {
-		return nil, fix.Decline("the function's results for a skipped message are unknown", extract)
+		return nil, edit.Decline("the function's results for a skipped message are unknown", extract)
 	}
 	w := &skipWalker{Site: s, first: rest[0], out: EarlyReturn{Text: text}}
 	for _, stmt := range rest {
@@ -53,10 +54,10 @@ func ReturnEarly(s *edit.Site, rest []ast.Stmt, entity *ast.Ident) (*EarlyReturn
 		}
 	}
 	switch {
-	case w.declined != nil:
-		return nil, w.declined
+	case w.err != nil:
+		return nil, w.err
 	case w.out.Nacks && !w.out.Acks:
-		return nil, fix.Decline("an early return would leave the delivery unsettled", "ack the message in the caller, or once at the end of this function")
+		return nil, edit.Decline("an early return would leave the delivery unsettled", "ack the message in the caller, or once at the end of this function")
 	}
 	lines := slicex.Map(w.answers, w.repeated)
 	if w.answers == nil || edit.FinalReturn(w.answers) == nil {
@@ -75,7 +76,7 @@ type skipWalker struct {
 	answers  []ast.Stmt
 	returned bool
 	out      EarlyReturn
-	declined []finding.Fix
+	err      error
 }
 
 // ack reports whether stmt is an unconditional ack, and if so repeats it in the return.
@@ -180,26 +181,26 @@ func (w *skipWalker) sendsSuccess(call *ast.CallExpr) bool {
 }
 
 func (w *skipWalker) visit(n ast.Node) bool {
-	if w.declined != nil {
+	if w.err != nil {
 		return false
 	}
 	switch n := n.(type) {
 	case *ast.GoStmt, *ast.SendStmt:
-		w.declined = fix.Decline("an early return would skip a goroutine or a channel send", "move the transaction into its own function")
+		w.err = edit.Decline("an early return would skip a goroutine or a channel send", "move the transaction into its own function")
 	case *ast.DeferStmt:
 		if facts.EffectsOf(w.Package, n).Any(facts.WritesStore | facts.Publishes | facts.CallsOut | facts.Settles) {
-			w.declined = fix.Decline("an early return would skip a deferred write, publish or ack", "move the transaction into its own function")
+			w.err = edit.Decline("an early return would skip a deferred write, publish or ack", "move the transaction into its own function")
 		}
 		return false
 	case *ast.AssignStmt:
 		for _, lhs := range n.Lhs {
 			if id := edit.Root(lhs); id != nil && w.isCaptured(id) && !edit.IsError(w.Info.TypeOf(id)) {
-				w.declined = fix.Decline("an early return would leave "+w.Source(lhs)+" unset for the code that runs afterwards", "")
+				w.err = edit.Decline("an early return would leave "+w.Source(lhs)+" unset for the code that runs afterwards", "")
 			}
 		}
 	case *ast.ExprStmt:
 		if edit.IsCleanup(n) && w.isAcquiredEarlier(n) {
-			w.declined = fix.Decline("an early return would skip "+w.Source(n), "defer that call")
+			w.err = edit.Decline("an early return would skip "+w.Source(n), "defer that call")
 		}
 		return !w.Tells(n)
 	case *ast.CallExpr:
@@ -226,7 +227,7 @@ func (w *skipWalker) call(call *ast.CallExpr) bool {
 	switch effects := facts.EffectsOf(w.Package, call); {
 	case effects.Any(facts.WritesStore | facts.Publishes | facts.CallsOut):
 		if w.committed || effects.Any(facts.Transacts) && effects.Any(facts.Publishes|facts.CallsOut) {
-			w.declined = fix.Decline(name+" runs after the commit and relies on redelivery when it fails, but the redelivery would return early",
+			w.err = edit.Decline(name+" runs after the commit and relies on redelivery when it fails, but the redelivery would return early",
 				"move it into the transaction; store a publish in an outbox")
 		}
 		w.out.Nacks = w.out.Nacks || effects.Any(facts.Settles)
@@ -249,8 +250,8 @@ func (w *skipWalker) call(call *ast.CallExpr) bool {
 // The call is a skipped commit or rollback of that transaction.
 func (w *skipWalker) checkRollback(end *ast.CallExpr) {
 	deferred := slices.ContainsFunc(w.Body().List, func(stmt ast.Stmt) bool {
-		_, ok := stmt.(*ast.DeferStmt)
-		return ok && stmt.Pos() < w.first.Pos() && facts.EffectsOf(w.Package, stmt).Any(facts.Transacts)
+		later, ok := stmt.(*ast.DeferStmt)
+		return ok && stmt.Pos() < w.first.Pos() && w.alwaysRollsBack(later.Call)
 	})
 	// The site itself may precede the return: it is then a claim that wrote no row.
 	before := edit.Span{w.Body().Pos(), min(w.first.Pos(), w.Around[0].Pos())}
@@ -261,10 +262,27 @@ func (w *skipWalker) checkRollback(end *ast.CallExpr) {
 	}
 	switch {
 	case !deferred && w.out.Rollback == "":
-		w.declined = fix.Decline("an early return would leave the transaction open", "defer its Rollback")
+		w.err = edit.Decline("an early return would leave the transaction open", "defer its Rollback")
 	case facts.EffectsOf(w.Package, before).Any(facts.WritesStore):
-		w.declined = fix.Decline("the function writes before the point of the check, and an early return would repeat or roll back that write", "")
+		w.err = edit.Decline("the function writes before the point of the check, and an early return would repeat or roll back that write", "")
 	}
+}
+
+// alwaysRollsBack reports whether a deferred call ends the transaction even if there is no error.
+// A helper, or a later statement of a closure, may depend on one.
+func (w *skipWalker) alwaysRollsBack(call *ast.CallExpr) bool {
+	lit, isClosure := call.Fun.(*ast.FuncLit)
+	if !isClosure {
+		return facts.Describe(w.Package, call).Kind == catalog.Rollback
+	}
+	if len(lit.Body.List) == 0 {
+		return false
+	}
+	first := lit.Body.List[0]
+	if check, ok := first.(*ast.IfStmt); ok && check.Init != nil {
+		first = check.Init
+	}
+	return edit.IsSimpleStmt(first) && edit.Contains(first, w.alwaysRollsBack)
 }
 
 // isStandard reports whether a call is a conversion or calls a built-in or the
@@ -288,9 +306,9 @@ func SkipDuplicate(s *edit.Site, rest []ast.Stmt, message types.Type) (*EarlyRet
 	if declined := facts.RunsOnce(s, message); declined != nil {
 		return nil, declined
 	}
-	ret, declined := ReturnEarly(s, rest, nil)
-	if declined != nil {
-		return nil, declined
+	ret, err := ReturnEarly(s, rest, nil)
+	if err != nil {
+		return nil, fix.Declined(err)
 	}
 	for _, call := range ret.Skipped {
 		if facts.EffectsOf(s.Package, call).Any(facts.Publishes | facts.CallsOut) {
