@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"github.com/deliverylint/deliverylint/internal/fix/edit"
+	"github.com/deliverylint/deliverylint/internal/ir"
 	"github.com/deliverylint/deliverylint/internal/know/heuristic"
 )
 
@@ -78,4 +79,40 @@ func isDecoded(s *edit.Site, v *types.Var) bool {
 	return edit.Contains(s.Around[len(s.Around)-2], func(call *ast.CallExpr) bool {
 		return slices.ContainsFunc(call.Args, func(arg ast.Expr) bool { return s.Var(arg) == v }) && namesDecoder(call.Fun) && decodes(call)
 	})
+}
+
+// Messages returns the variables in scope at s that hold a struct of the user, as the handler has
+// received or decoded it.
+func Messages(s *edit.Site) []*types.Var {
+	return slices.DeleteFunc(s.Vars(s.Around[0].Pos()), func(v *types.Var) bool {
+		return !mayBeMessage(s, v) || isLoaded(s, v) || !receives(s, edit.TypeName(v.Type()), map[ast.Node]bool{})
+	})
+}
+
+// isLoaded reports whether v may hold a stored row.
+func isLoaded(s *edit.Site, v *types.Var) bool { return sourcesOf(s, v).Has(ir.FromStored) }
+
+// sourcesOf returns where the analysis finds that v comes from, wherever a call is given it or a part of it.
+func sourcesOf(s *edit.Site, v *types.Var) (from ir.Sources) {
+	q := Of(s.Package)
+	for call := range edit.All[*ast.CallExpr](s.Around[len(s.Around)-2]) {
+		for i, arg := range call.Args {
+			isOther := func(w *types.Var) bool { return w != v && !w.IsField() }
+			if !s.UsedBehind(arg, v, arg.Pos()) || s.UsesVar(arg, isOther) {
+				continue
+			}
+			for _, c := range q.callsEndingAt(s.Fset.Position(call.End())) {
+				param := ir.LineageRef{Index: i + ir.Btoi(c.Node.Recv)}
+				if sig, ok := s.Info.TypeOf(call.Fun).(*types.Signature); ok && sig.Variadic() && i >= sig.Params().Len()-1 {
+					element := i - (sig.Params().Len() - 1)
+					if element >= len(c.Node.SQLArgs()) { // the other arguments would count too
+						continue
+					}
+					param.Index, param.Field = param.Index-element, ir.ElementField(element)
+				}
+				from |= q.from.Of(c.Func, c.Node.ArgumentLineage(param))
+			}
+		}
+	}
+	return from
 }
