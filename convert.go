@@ -5,7 +5,6 @@ import (
 
 	"github.com/deliverylint/deliverylint/internal/base/limit"
 	"github.com/deliverylint/deliverylint/internal/base/verdict"
-	"github.com/deliverylint/deliverylint/internal/check/impact"
 	"github.com/deliverylint/deliverylint/internal/fix/edit"
 	"github.com/deliverylint/deliverylint/internal/result/finding"
 	"github.com/deliverylint/deliverylint/internal/run/runner"
@@ -39,7 +38,7 @@ func newFinding(f finding.Finding) Finding {
 		Publisher: f.Publisher, Topic: f.Topic, Plan: newPlan(f.Plan),
 		Group:     Group{ID: f.Group.ID(), Kind: GroupKind(f.Group.Kind), Subject: f.Group.Subject},
 		Rank:      Rank{Priority: Priority(f.Rank.Priority()), Score: f.Rank.Score, Reasons: f.Rank.Reasons},
-		Consumers: newConsumers(&f), Redelivery: f.Redelivery, Advice: impact.Advice(&f),
+		Consumers: newConsumers(&f), Redelivery: f.Redelivery, Advice: f.Advice(),
 	}
 }
 

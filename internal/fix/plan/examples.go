@@ -6,7 +6,6 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/deliverylint/deliverylint/internal/check/impact"
 	"github.com/deliverylint/deliverylint/internal/result/category"
 	"github.com/deliverylint/deliverylint/internal/result/finding"
 	"github.com/deliverylint/deliverylint/internal/result/rulename"
@@ -57,7 +56,7 @@ func (p *planner) showExample() {
 	switch rule := p.f.Rule; {
 	case rule == rulename.PublishOutsideTx:
 		p.showOutbox()
-	case impact.ClaimsByStatus(p.f) && !p.store().isNoSQL:
+	case p.f.ClaimsByStatus() && !p.store().isNoSQL:
 		p.showForStore("Its first statement replaces the handler's other changes of the status, including one to a state such as processing.", "settle")
 	case p.needsClaim():
 		p.showClaim()

@@ -4,7 +4,6 @@ import (
 	"go/types"
 	"slices"
 
-	"github.com/deliverylint/deliverylint/internal/check/impact"
 	"github.com/deliverylint/deliverylint/internal/fix/facts"
 	"github.com/deliverylint/deliverylint/internal/front/ssax"
 	"github.com/deliverylint/deliverylint/internal/query/paths"
@@ -31,7 +30,7 @@ func (p *planner) pointToExisting() {
 			p.step(lib.advice, "")
 		}
 	}
-	if impact.ClaimsByStatus(p.f) { // it needs no inbox
+	if p.f.ClaimsByStatus() { // it needs no inbox
 		return
 	}
 	if pkg := p.module.PackageOf(p.f.Pos.Filename); p.needsClaim() && pkg != nil && len(pkg.Inbox) > 0 {

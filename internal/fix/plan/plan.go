@@ -8,7 +8,6 @@ package plan
 import (
 	"fmt"
 
-	"github.com/deliverylint/deliverylint/internal/check/impact"
 	"github.com/deliverylint/deliverylint/internal/fix/edit"
 	"github.com/deliverylint/deliverylint/internal/result/finding"
 	"github.com/deliverylint/deliverylint/internal/result/rulename"
@@ -59,7 +58,7 @@ type planner struct {
 // advise adds the steps for a repair by hand.
 func (p *planner) advise() {
 	p.pointToExisting()
-	text := "The usual repair is to " + impact.Advice(p.f) + "."
+	text := "The usual repair is to " + p.f.Advice() + "."
 	switch {
 	case p.needsClaim(), p.needsOutbox():
 		text += " If a repository hides the transaction, give it one method that makes all of these writes."

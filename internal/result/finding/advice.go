@@ -1,10 +1,9 @@
-package impact
+package finding
 
 import (
 	"cmp"
 
 	"github.com/deliverylint/deliverylint/internal/result/category"
-	"github.com/deliverylint/deliverylint/internal/result/finding"
 )
 
 const (
@@ -79,16 +78,16 @@ var repairs = map[string]string{
 	category.UnguardedWrite: "compare the column in the condition of the write, or test it under the row's lock",
 	category.NotIdempotent:  claimInTx + ", or declare the handler with `//deliverylint:idempotent REASON`",
 
-	finding.DirectiveCategory: "correct or remove the comment",
-	finding.BaselineCategory:  "run `deliverylint baseline -prune`",
+	DirectiveCategory: "correct or remove the comment",
+	BaselineCategory:  "run `deliverylint baseline -prune`",
 }
 
 // Advice says in a few words how to repair f.
-func Advice(f *finding.Finding) string {
+func (f *Finding) Advice() string {
 	if f.Category == category.MarkBeforeEffect && f.Check != nil && f.Check.IsOutsideDatabase() { // no transaction can cover the work
 		return cmp.Or(f.Remedy, "mark the message only after the work has succeeded, and make that work safe to repeat")
 	}
-	if ClaimsByStatus(f) {
+	if f.ClaimsByStatus() {
 		return cmp.Or(f.Remedy, claimByStatus)
 	}
 	return cmp.Or(f.Remedy, repairs[f.Category])
@@ -96,6 +95,6 @@ func Advice(f *finding.Finding) string {
 
 // ClaimsByStatus reports whether f is about a duplicate check that tests a status. An inbox would
 // leave that test as it is, so the change of the status must become the claim.
-func ClaimsByStatus(f *finding.Finding) bool {
-	return f.Check != nil && f.Check.StoredEffect && (f.Check.Record == finding.Status || f.Check.Record == finding.Outcome)
+func (f *Finding) ClaimsByStatus() bool {
+	return f.Check != nil && f.Check.StoredEffect && (f.Check.Record == Status || f.Check.Record == Outcome)
 }
