@@ -38,7 +38,7 @@ func newFinding(f finding.Finding) Finding {
 		Publisher: f.Publisher, Topic: f.Topic, Plan: newPlan(f.Plan),
 		Group:     Group{ID: f.Group.ID(), Kind: GroupKind(f.Group.Kind), Subject: f.Group.Subject},
 		Rank:      Rank{Priority: Priority(f.Rank.Priority()), Score: f.Rank.Score, Reasons: f.Rank.Reasons},
-		Consumers: newConsumers(&f), Redelivery: f.Redelivery, Advice: f.Advice(),
+		Consumers: newConsumers(&f), Redelivery: f.Redelivery, Advice: f.Advice(), Suggestion: f.Suggest(),
 	}
 }
 
@@ -69,6 +69,7 @@ func newPlan(p *finding.Plan) *Plan {
 
 func newFix(f finding.Fix) Fix {
 	out := Fix{Message: f.Message, Applicability: Applicability(f.Applicability.String()), Assumptions: f.Assumptions}
+	out.Preview = Preview(f.Preview)
 	for _, p := range f.Packages {
 		out.Creates = append(out.Creates, p.Dir)
 	}

@@ -97,6 +97,9 @@ type Finding struct {
 	Redelivery string
 	// Advice says in a few words how to repair the finding.
 	Advice string
+	// Suggestion is a sentence that describes the fix, or else gives the advice, with the command
+	// that applies or plans it. It is empty for a finding about a comment or the baseline.
+	Suggestion string
 	// Fingerprint identifies the finding across unrelated edits.
 	Fingerprint string
 }
@@ -148,6 +151,17 @@ type Fix struct {
 	// Creates names the new files and package directories that the edits need. Only a
 	// [Patch] has their contents.
 	Creates []string
+	Preview Preview
+}
+
+// A Preview shows a reader what a fix changes.
+type Preview struct {
+	// Diff is a unified diff of the existing files, by their base names.
+	Diff string
+	// Added and Removed count lines, and Files the files, including those of generated Go code.
+	Added, Removed, Files int
+	// NeedsMigration reports whether the fix also changes the schema.
+	NeedsMigration bool
 }
 
 // Applicability says whether a fix may be applied without review.

@@ -147,7 +147,7 @@ func findingsDigest(m *shares.Module, p runner.Source) digest {
 	var text strings.Builder
 	for _, file := range p.Files {
 		for _, f := range m.Findings[file] {
-			fmt.Fprintf(&text, "%q %d %d %s %q\n", filepath.Base(file), f.Pos.Line, f.Pos.Column, f.Name(), f.Message)
+			fmt.Fprintf(&text, "%q %d %d %s %q %q\n", filepath.Base(file), f.Pos.Line, f.Pos.Column, f.Name(), f.Message, f.Suggestion)
 			for _, fix := range f.Fixes {
 				fmt.Fprintf(&text, "%q\n", fix.Message)
 				for _, e := range fix.Edits {

@@ -38,6 +38,32 @@ func TestDemo(t *testing.T) {
 	}
 }
 
+// TestDemoAdvice checks that every format says how to repair a finding.
+func TestDemoAdvice(t *testing.T) {
+	t.Setenv("DELIVERYLINT_CACHE", t.TempDir())
+	report := func(format string) string {
+		cmd := exec.Command("deliverylint", "-f", format)
+		cmd.Dir = example
+		out, _ := cmd.Output() // it exits with 1
+		return string(out)
+	}
+	for _, format := range []string{"checkstyle", "github", "gitlab", "junit", "markdown", "rdjson", "sarif"} {
+		out := report(format)
+		for _, command := range []string{"-fix ./...", "-fix -unsafe-fixes ./...", "-plan "} {
+			if !regexp.MustCompile(`\. To fix it, .*deliverylint ` + command).MatchString(out) {
+				t.Errorf("%s suggests no %s:\n%s", format, command, out)
+			}
+		}
+	}
+	text := report("text")
+	if !strings.Contains(text, "+ return outbox.Add(ctx, tx, e)") {
+		t.Errorf("a small edit is not shown:\n%s", text)
+	}
+	if !strings.Contains(text, "which dispatches to") || strings.Contains(text, "to (*Stock).OnOrderCancelled") {
+		t.Errorf("an event goes to a handler of another type:\n%s", text)
+	}
+}
+
 type found struct {
 	File, Rule, Message string
 	Line                int

@@ -190,7 +190,10 @@ func (r *runner) check(t *testing.T) int {
 		own[fmt.Sprintf("%s:%d %s (%s)", f.File, f.Line, f.Message, f.Rule)] = len(f.Fixes)
 	}
 	for _, i := range r.found {
-		fixes, ok := own[i.place()+" "+i.Text]
+		if !suggestion.MatchString(i.Text) {
+			t.Errorf("%s %s suggests no repair", i.place(), i.Text)
+		}
+		fixes, ok := own[i.place()+" "+withoutSuggestions(i.Text)]
 		if !ok {
 			t.Errorf("%s %s is not found by deliverylint itself", i.place(), i.Text)
 		}

@@ -65,6 +65,11 @@ func (r *runner) command(t *testing.T, name string, args ...string) (stdout, std
 	return out.String(), errs.String()
 }
 
+// suggestion matches the sentence that a driver adds to a message, and the name after it.
+var suggestion = regexp.MustCompile(`(?m)\. To fix it, .*deliverylint -(?:fix|plan) .*( \(\S+\))$`)
+
+func withoutSuggestions(text string) string { return suggestion.ReplaceAllString(text, "$1") }
+
 func sortedLines(text string) string { return strings.Join(slices.Sorted(strings.Lines(text)), "") }
 
 // lintLines returns golangci-lint's issues in the command's format, and how many packages it analyzed.
@@ -123,7 +128,7 @@ func (r *runner) edits(t *testing.T) {
 			results["cold go vet"] = r.withEmptyCaches(t).vetLines(t, fmt.Sprint("-tags=cold", i))
 		}
 		for driver, got := range results {
-			if got != want {
+			if withoutSuggestions(got) != want || got != cached {
 				t.Errorf("%s: %s reports\n%swant\n%s", step.name, driver, got, want)
 			}
 		}
@@ -140,7 +145,7 @@ func (r *runner) answers(t *testing.T) {
 		t.Helper()
 		lint, _ := r.lintLines(t)
 		for driver, got := range map[string]string{"golangci-lint": lint, "go vet": r.vetLines(t)} {
-			if !strings.Contains(got, want) || strings.Contains(got, unwanted) {
+			if !strings.Contains(withoutSuggestions(got), want) || strings.Contains(got, unwanted) {
 				t.Errorf("%s, %s reports\n%s", when, driver, got)
 			}
 		}

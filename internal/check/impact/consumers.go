@@ -22,10 +22,12 @@ import (
 // This file describes the handlers of a program as the receivers of its messages.
 
 // Consumers returns the handlers of the main modules that take messages from a broker. A
-// dispatcher is represented by the handlers that it calls.
+// dispatcher is represented by the handlers that it calls, unless it chooses among them by
+// something other than the topic, such as the type of an event.
 func Consumers(p *engine.Result) []finding.Consumer {
 	var out []finding.Consumer
 	listed := map[token.Position]bool{}
+	chosen := map[token.Position]bool{} // the handlers of such a dispatcher
 	registered := sync.OnceValue(func() map[string][]string { return constantsBesideFuncs(p) })
 	for _, seq := range []iter.Seq2[string, handlers.Handler]{p.Handlers.AllRoots(), p.Handlers.AllDispatched(), p.Handlers.AllViewers()} {
 		for symbol, h := range seq {
@@ -36,8 +38,10 @@ func Consumers(p *engine.Result) []finding.Consumer {
 			if p.Handlers.IsDeadCode(f) { // no program starts it
 				continue
 			}
-			effects, tables, dispatches := effectsOf(p, f)
-			if dispatches || listed[f.Pos.Start()] {
+			effects, tables, targets := effectsOf(p, f)
+			topics := texts(p.Handlers.Topics(symbol))
+			chooses := len(targets) > 1 && len(topics) == 1 && topics[0] != "{?}"
+			if len(targets) > 0 && !chooses || listed[f.Pos.Start()] {
 				continue
 			}
 			listed[f.Pos.Start()] = true
@@ -45,12 +49,22 @@ func Consumers(p *engine.Result) []finding.Consumer {
 			if c.Stores = len(tables) > 0; c.Stores {
 				c.Effects = slices.Insert(effects, 0, "writes "+tableList(tables))
 			}
-			c.Broker, c.Topics = h.Broker, texts(p.Handlers.Topics(symbol))
+			if chooses {
+				c.Effects = []string{fmt.Sprintf("dispatches to %d handlers", len(targets))}
+			}
+			for _, target := range targets {
+				chosen[target.Pos.Start()] = true
+				c.Stores = c.Stores || p.Summary.Reach(target.Symbol).Has(ir.Writes)
+			}
+			c.Broker, c.Topics = h.Broker, topics
 			if _, dispatched := p.Handlers.Dispatched(symbol); dispatched && len(c.Topics) > 1 {
 				narrow(&c, registered()[symbol])
 			}
 			out = append(out, c)
 		}
+	}
+	for i, c := range out {
+		out[i].Possible = c.Possible || chosen[c.Pos]
 	}
 	return out
 }
@@ -85,8 +99,8 @@ func constantsBesideFuncs(p *engine.Result) map[string][]string {
 }
 
 // effectsOf returns phrases for what the handler f does besides writing, the tables that it
-// writes, and whether it passes its messages to other handlers.
-func effectsOf(p *engine.Result, f *ir.Func) (phrases, tables []string, dispatches bool) {
+// writes, and the handlers to which it passes its messages.
+func effectsOf(p *engine.Result, f *ir.Func) (phrases, tables []string, targets []*ir.Func) {
 	callees := func(g *ir.Func) (list []*ir.Func) {
 		add := func(symbol string) {
 			if callee := p.IR.Funcs[symbol]; callee != nil && p.Summary.Reach(symbol)&(work|ir.CallsParam) != 0 {
@@ -95,9 +109,11 @@ func effectsOf(p *engine.Result, f *ir.Func) (phrases, tables []string, dispatch
 		}
 		for n := range g.Calls() {
 			for _, symbol := range p.Calls.PossibleCallees(g, n) {
-				switch _, isHandler := p.Handlers.Dispatched(symbol); {
-				case isHandler && n.Static == "" && symbol != f.Symbol:
-					dispatches = true
+				switch target := dispatchedAs(p, symbol); {
+				case target != nil && n.Static == "" && target != f:
+					if !slices.Contains(targets, target) {
+						targets = append(targets, target)
+					}
 				case n.CallsParameter() && g != f: // a shared helper runs only the function that this handler passes
 				default:
 					add(symbol)
@@ -123,7 +139,17 @@ func effectsOf(p *engine.Result, f *ir.Func) (phrases, tables []string, dispatch
 		}
 	}
 	slices.Sort(phrases)
-	return phrases, tables, dispatches
+	return phrases, tables, targets
+}
+
+// dispatchedAs returns the handler that a dispatcher runs by calling symbol, which may be a method value, or nil.
+func dispatchedAs(p *engine.Result, symbol string) *ir.Func {
+	for _, name := range append(p.Handlers.UnwrapMethodValue(symbol), symbol) {
+		if _, ok := p.Handlers.Dispatched(name); ok {
+			return p.IR.Funcs[name]
+		}
+	}
+	return nil
 }
 
 // describe returns a phrase for an effect other than a write, or "" if it does not outlast the handler.

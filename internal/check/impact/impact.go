@@ -1,5 +1,5 @@
 // Package impact tells what a finding means for its service: which findings share its
-// cause, how likely it is to do harm, what is lost, and what to do.
+// cause, how likely it is to do harm, and what is lost.
 //
 // It reads the IR of a finding's call paths and changes no verdict. Code alone cannot tell
 // which findings are harmless, so the rank orders a report and hides nothing.

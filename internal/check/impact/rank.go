@@ -97,7 +97,7 @@ func (s subject) weighCategory(r *finding.Rank) {
 		r.Add(markedEarlyScore, "the duplicate check itself is at fault")
 	case category.ArrivalTime, category.BeforeEffect, category.GivenUp, category.OutOfOrder,
 		category.RecordOutsideTx, category.VolatileStore, category.UnstableKey:
-		r.Add(weakKindScore, "teams often accept this kind of risk")
+		r.Add(weakKindScore, "this category is less often worth acting on")
 	}
 	if s.Rule != rulename.AssignState {
 		return

@@ -17,13 +17,13 @@ import (
 	"github.com/deliverylint/deliverylint/internal/cli/report"
 )
 
-// printFixNotes prints the assumptions of the findings that have only unsafe fixes, and
-// the reasons of those that have none. It does not repeat a list of assumptions, so that a new one stands out.
+// printFixNotes prints the fix of each finding with its assumptions, or
+// the reason why it has none. It does not repeat a list of assumptions, so that a new one stands out.
 func printFixNotes(w io.Writer, paths relpath.Paths, list []deliverylint.Finding) {
 	var previous []string
 	for _, f := range list {
-		if len(f.FixesOf(deliverylint.ApplicabilitySafe)) > 0 {
-			continue
+		if safe := f.FixesOf(deliverylint.ApplicabilitySafe); len(safe) > 0 {
+			f.Fixes = safe[:1] // the others are not applied
 		}
 		notes := report.FixNotes(&f)
 		isRepeated := len(f.Fixes) == 1 && len(f.Fixes[0].Assumptions) > 1 && slices.Equal(notes, previous)
@@ -67,6 +67,9 @@ func runFix(ctx context.Context, env Env, opts options, out *deliverylint.Report
 	printFixNotes(env.Stderr, paths, patch.Fixed)
 	printUnproven(env.Stderr, paths, patch)
 	printFixTotals(env.Stderr, patch)
+	if len(patch.New) == 0 && len(out.Findings) > 0 {
+		defer fmt.Fprintln(env.Stderr, "-fix changed nothing:", whyUnchanged(out))
+	}
 	defer printRemainingSteps(env.Stderr, patch) // after the report, where the user looks last
 	if patch.After != nil {
 		return printResult(env, opts, patch.After)
@@ -77,6 +80,17 @@ func runFix(ctx context.Context, env Env, opts options, out *deliverylint.Report
 		return exitFailed, err
 	}
 	return printResult(env, opts, &after)
+}
+
+// whyUnchanged says why none of the findings was fixed.
+func whyUnchanged(out *deliverylint.Report) string {
+	switch {
+	case len(out.Patch.Dropped) > 0:
+		return "the fixes were left out"
+	case slices.ContainsFunc(out.Findings, func(f deliverylint.Finding) bool { return len(f.Fixes) > 0 }):
+		return "the fixes for these findings need -unsafe-fixes"
+	}
+	return "no finding has an automatic fix"
 }
 
 // printRemainingSteps lists what the user has to do after the fixes.

@@ -108,7 +108,7 @@ func (t textWriter) entry(src *source, group []deliverylint.Finding) string {
 	s.layOut(f.Pos.Filename, steps(f))
 	s.print(&b, paint)
 	notes := t.stakes(f)
-	if t.opts.Full && len(f.Rank.Reasons) > 0 {
+	if t.opts.Full && !t.opts.omitsRank && len(f.Rank.Reasons) > 0 {
 		notes = append(notes, fmt.Sprintf("%s priority: %s", f.Rank.Priority, strings.Join(f.Rank.Reasons, "; ")))
 	}
 	if !t.opts.Plans {
@@ -118,6 +118,9 @@ func (t textWriter) entry(src *source, group []deliverylint.Finding) string {
 	for _, note := range notes {
 		lines = append(lines, Wrap(Printable(note), "    ", "      ", t.opts.width())...)
 	}
+	if !t.opts.Plans {
+		lines = append(lines, t.preview(f)...)
+	}
 	for _, line := range append(lines, t.otherPlaces(group)...) {
 		fmt.Fprintln(&b, line)
 	}
@@ -126,6 +129,9 @@ func (t textWriter) entry(src *source, group []deliverylint.Finding) string {
 	}
 	if t.opts.Plans {
 		writeNotes(&b, append(notesAbovePlan(f), t.planLines(f)...))
+		for _, line := range t.preview(f) {
+			fmt.Fprintln(&b, line)
+		}
 	}
 	return b.String()
 }

@@ -1,6 +1,76 @@
 package report
 
-import "github.com/deliverylint/deliverylint"
+import (
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/deliverylint/deliverylint"
+	"github.com/deliverylint/deliverylint/internal/result/finding"
+)
+
+// withSuggestion returns the message of f for a format that has no other place for its repair.
+func withSuggestion(f *deliverylint.Finding) string {
+	return finding.WithSuggestion(f.Message, f.Suggestion)
+}
+
+// maxPreview is the number of changed lines up to which the text report shows a fix.
+const maxPreview = 14
+
+// preview returns the lines that show the fix of f if it is small, and otherwise its size.
+func (t textWriter) preview(f *deliverylint.Finding) []string {
+	const indent = "      "
+	fixes := append(f.FixesOf(deliverylint.ApplicabilitySafe), f.Fixes...)
+	if len(fixes) == 0 || fixes[0].Preview.Files == 0 {
+		return nil
+	}
+	p := fixes[0].Preview
+	if p.Added+p.Removed > maxPreview || len(fixes[0].Creates) > 0 {
+		size := fmt.Sprintf("it adds %s and removes %d in %s", plural(p.Added, "line"), p.Removed, plural(p.Files, "file"))
+		if p.NeedsMigration {
+			size += ", and adds a migration"
+		}
+		return []string{indent + size}
+	}
+	var lines []string
+	for _, line := range changedLines(p.Diff) {
+		lines = append(lines, indent+t.paint().change(strings.TrimRight(Printable(line), " ")))
+	}
+	if p.NeedsMigration {
+		lines = append(lines, indent+"it also adds a migration")
+	}
+	return lines
+}
+
+// changedLines condenses a unified diff. Each hunk becomes its place, and its lines from the first
+// change to the last, without the indentation that they share.
+func changedLines(diff string) (lines []string) {
+	isChange := func(line string) bool { return strings.HasPrefix(line, "+") || strings.HasPrefix(line, "-") }
+	for file := range strings.SplitSeq("\n"+diff, "\n--- ") {
+		name, _, _ := strings.Cut(file, "\n")
+		for _, hunk := range strings.Split(file, "\n@@ -")[1:] {
+			body, start := strings.Split(hunk, "\n")[1:], 0
+			first := slices.IndexFunc(body, isChange)
+			if _, err := fmt.Sscanf(hunk, "%d", &start); err != nil || first < 0 {
+				continue
+			}
+			for body = body[first:]; !isChange(body[len(body)-1]); {
+				body = body[:len(body)-1]
+			}
+			shared := len(hunk)
+			for _, line := range body {
+				if code := strings.TrimLeft(line[1:], "\t"); code != "" {
+					shared = min(shared, len(line[1:])-len(code))
+				}
+			}
+			lines = append(lines, fmt.Sprintf("at %s:%d", name, start+first))
+			for _, line := range body {
+				lines = append(lines, line[:1]+" "+line[min(1+shared, len(line)):])
+			}
+		}
+	}
+	return lines
+}
 
 // FixNotes returns printable lines that describe the fixes of a finding with their
 // assumptions, or why it has no fix and what to do next.

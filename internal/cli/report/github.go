@@ -47,6 +47,7 @@ func (g githubWriter) Write(w io.Writer, r *deliverylint.Report) error {
 func (g githubWriter) log(w io.Writer, r *deliverylint.Report) {
 	t := textWriter(g)
 	t.opts.Paths, t.opts.Color, t.opts.Full = g.opts.Repo, false, true
+	t.opts.omitsRank = true
 	for _, list := range byFile(r.Findings) {
 		file, text := t.opts.Paths.Show(list[0].Pos.Filename), t.render(&deliverylint.Report{Findings: list})
 		fmt.Fprintf(w, "::group::%s (%d)\n%s::endgroup::\n", escapeData(file), len(list), harmless(text))
@@ -138,7 +139,7 @@ func (g githubWriter) annotate(f *deliverylint.Finding) annotation {
 	return annotation{
 		level: f.Tier, file: g.opts.Repo.Show(f.Pos.Filename),
 		line: f.Pos.Line, column: f.Pos.Column, endLine: f.End.Line, endColumn: f.End.Column,
-		title: f.Name(), message: strings.Join(slices.Concat([]string{f.Message}, slicex.Map(f.Flow, g.step), stakes), "\n"),
+		title: f.Name(), message: strings.Join(slices.Concat([]string{withSuggestion(f)}, slicex.Map(f.Flow, g.step), stakes), "\n"),
 	}
 }
 

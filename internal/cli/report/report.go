@@ -45,6 +45,9 @@ type Options struct {
 	Width int
 	// ReadFile reads a source file.
 	ReadFile func(name string) ([]byte, error)
+
+	// omitsRank leaves out the reasons for a priority, for a report that is not in that order.
+	omitsRank bool
 }
 
 // Rule is what a report says of a category of findings.

@@ -91,7 +91,7 @@ func (s sarifWriter) result(f deliverylint.Finding) sarifResult {
 		site.Logical = []sarifLogical{{f.Package + "." + f.Function, "function"}}
 	}
 	out := sarifResult{
-		RuleID: f.Name(), Level: string(f.Tier), Message: sarifMessage{Text: f.Message},
+		RuleID: f.Name(), Level: string(f.Tier), Message: sarifMessage{Text: withSuggestion(&f)},
 		Locations: []sarifLocation{site},
 		Props:     sarifProps{Evidence: string(f.Evidence), Group: f.Group.ID, Priority: string(f.Rank.Priority)},
 	}

@@ -97,6 +97,17 @@ func (p painter) step(r row, text string) string {
 	return p.wrap("36", text)
 }
 
+// change paints a line of a diff.
+func (p painter) change(line string) string {
+	switch {
+	case strings.HasPrefix(line, "+"):
+		return p.wrap("32", line)
+	case strings.HasPrefix(line, "-"):
+		return p.wrap("31", line)
+	}
+	return p.dim(line)
+}
+
 // tier paints text in the color of a tier.
 func (p painter) tier(tier deliverylint.Tier, text string) string {
 	if tier == deliverylint.TierError {

@@ -54,7 +54,8 @@ func Analyze(ctx context.Context, cfg runner.Config) (*Module, error) {
 	for _, f := range res.Findings {
 		file := filepath.FromSlash(f.Pos.Filename)
 		m.Findings[file] = append(m.Findings[file], finding.Finding{
-			Rule: f.Rule, Category: f.Category, Message: f.Message, Pos: f.Pos, End: f.End, Flow: f.Flow, Fixes: localFix(&f),
+			Rule: f.Rule, Category: f.Category, Message: f.Message, Pos: f.Pos, End: f.End, Flow: f.Flow,
+			Fixes: localFix(&f), Suggestion: f.Suggest(),
 		})
 	}
 	for list := range maps.Values(m.Findings) {

@@ -1,6 +1,7 @@
 package edit
 
 import (
+	"bytes"
 	"maps"
 	"path/filepath"
 	"slices"
@@ -11,11 +12,13 @@ import (
 	"github.com/deliverylint/deliverylint/internal/result/finding"
 )
 
-// Diff returns a fix for p as a unified diff for a reader, or "" if it has no edits.
+// Diff returns the edits of a fix to existing files as a unified diff for a reader, or "" if it has none.
 func (p *Package) Diff(fix finding.Fix) string {
 	byFile := map[string][]finding.Edit{}
 	for _, e := range fix.Edits {
-		byFile[e.File] = append(byFile[e.File], e)
+		if !creates(fix, e.File) {
+			byFile[e.File] = append(byFile[e.File], e)
+		}
 	}
 	var out strings.Builder
 	for _, name := range slices.Sorted(maps.Keys(byFile)) {
@@ -35,4 +38,42 @@ func (p *Package) Diff(fix finding.Fix) string {
 		out.WriteString(hunks)
 	}
 	return strings.TrimSuffix(out.String(), "\n")
+}
+
+func creates(fix finding.Fix, name string) bool {
+	return slices.ContainsFunc(fix.Files, func(f finding.NewFile) bool { return f.Name == name })
+}
+
+// Preview returns the diff and the size of a fix for p.
+func (p *Package) Preview(fix finding.Fix) finding.Preview {
+	out := finding.Preview{Diff: p.Diff(fix), Files: len(fix.Files)}
+	out.NeedsMigration = fix.Column != nil || fix.Key != nil || len(fix.Packages) > 0
+	for line := range strings.Lines(out.Diff) {
+		switch {
+		case strings.HasPrefix(line, "--- "): // the first line of a file's header
+		case strings.HasPrefix(line, "+++ "):
+			out.Files++
+		case line[0] == '+':
+			out.Added++
+		case line[0] == '-':
+			out.Removed++
+		}
+	}
+	for _, file := range fix.Files {
+		out.Added += strings.Count(file.Text, "\n")
+	}
+	for _, e := range fix.Edits {
+		if creates(fix, e.File) {
+			out.Added += strings.Count(e.NewText, "\n")
+		}
+	}
+	for _, want := range fix.Packages {
+		if generated, err := p.Generate(want); err == nil { // the fixer has rendered it already
+			for _, source := range generated.Sources {
+				out.Files += len(source.Files)
+				out.Added += bytes.Count(slices.Concat(source.Files...), []byte("\n"))
+			}
+		}
+	}
+	return out
 }

@@ -13,9 +13,9 @@ import (
 	"github.com/deliverylint/deliverylint/internal/result/rulename"
 )
 
-// Add sets f.Plan. optional reports whether the category of f is off by default.
+// Add sets f.Plan.
 // A panic, as in the search for relays, leaves f without a plan and is returned as an error.
-func Add(m *edit.Module, f *finding.Finding, optional bool) (err error) {
+func Add(m *edit.Module, f *finding.Finding) (err error) {
 	defer func() {
 		if r := recover(); r != nil {
 			err = fmt.Errorf("internal error in the plan for %s: %v", f.Name(), r)
@@ -36,7 +36,7 @@ func Add(m *edit.Module, f *finding.Finding, optional bool) (err error) {
 		p.advise()
 	}
 	enable, compare := f.Rule, "deliverylint -compare HEAD"
-	if optional || f.OnRequest {
+	if f.Optional || f.OnRequest {
 		enable = f.Name()
 		compare += " -enable " + enable
 	}

@@ -26,7 +26,7 @@ func TestOutboxAdvice(t *testing.T) {
 		pkg := withRelays(func() []facts.Relay { return nil })
 		pkg.Types.SetImports([]*types.Package{types.NewPackage(test.imports, "q")})
 		f := &finding.Finding{Rule: rulename.PublishOutsideTx, Category: category.DualWrite, Store: test.store}
-		if err := Add(pkg.Module, f, false); err != nil {
+		if err := Add(pkg.Module, f); err != nil {
 			t.Fatal(err)
 		}
 		if steps := f.Plan.Steps; !strings.Contains(steps[1].Text, test.first) || !strings.Contains(fmt.Sprint(steps), test.example) {
@@ -38,7 +38,7 @@ func TestOutboxAdvice(t *testing.T) {
 func TestCrashLeavesNoPlan(t *testing.T) {
 	pkg := withRelays(func() []facts.Relay { panic("broken") })
 	f := &finding.Finding{Rule: rulename.PublishOutsideTx, Category: category.DualWrite}
-	if err := Add(pkg.Module, f, false); !strings.Contains(fmt.Sprint(err), "broken") || f.Plan != nil {
+	if err := Add(pkg.Module, f); !strings.Contains(fmt.Sprint(err), "broken") || f.Plan != nil {
 		t.Errorf("got %v and the plan %v", err, f.Plan)
 	}
 }
@@ -46,7 +46,7 @@ func TestCrashLeavesNoPlan(t *testing.T) {
 func TestOnlyStoredEffectSharesTransaction(t *testing.T) {
 	for _, stored := range []bool{false, true} {
 		f := &finding.Finding{Rule: rulename.CheckThenAct, Category: category.MarkBeforeEffect, Check: &finding.DuplicateCheck{StoredEffect: stored}}
-		if err := Add(new(edit.Module), f, false); err != nil {
+		if err := Add(new(edit.Module), f); err != nil {
 			t.Fatal(err)
 		}
 		if text := fmt.Sprint(f.Plan.Steps); strings.Contains(text, "The usual repair") != stored || strings.Contains(text, "No transaction can") == stored {
@@ -59,7 +59,7 @@ func TestStatusIsItsOwnClaim(t *testing.T) {
 	for record, needsTable := range map[finding.RecordKind]bool{finding.Row: true, finding.Status: false, finding.Outcome: false} {
 		check := &finding.DuplicateCheck{StoredEffect: true, Record: record}
 		f := &finding.Finding{Rule: rulename.CheckThenAct, Category: category.MarkBeforeEffect, Check: check}
-		if err := Add(new(edit.Module), f, false); err != nil {
+		if err := Add(new(edit.Module), f); err != nil {
 			t.Fatal(err)
 		}
 		if text := fmt.Sprint(f.Plan.Steps); strings.Contains(text, "CREATE TABLE") != needsTable || strings.Contains(text, "AND status =") == needsTable {

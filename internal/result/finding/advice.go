@@ -8,7 +8,7 @@ import (
 
 const (
 	useOutbox     = "store the event in an outbox table in the same transaction as the write, and publish it from there"
-	claimInTx     = "store the message's ID under a unique key in the same transaction as the work, and skip duplicates"
+	claimInTx     = "store the message's ID in an inbox table in the same transaction as the work, and skip duplicates"
 	claimByStatus = "change the status with a conditional update in the transaction of the work, and skip the work if no row changed"
 	checkResult   = "wait for the broker's result, and fail or retry if it is an error"
 	keyByEntity   = "give all messages of one entity the same key, and partition by it"
@@ -26,10 +26,10 @@ var repairs = map[string]string{
 	category.OutboxUncommitted:  "commit the transaction",
 	category.OutboxErrorIgnored: "return the error, so that the transaction is rolled back",
 
-	category.BeforeEffect: "acknowledge the message only after its work has succeeded",
-	category.AutoAck:      "turn automatic acknowledgement off, and acknowledge after the work has succeeded",
-	category.OnFailure:    "make sure that a failed message is delivered again, or move it to a dead-letter queue",
-	category.GivenUp:      "requeue the failed message, or give its queue a dead-letter exchange",
+	category.BeforeEffect: "make the work safe to repeat, and acknowledge the message only after it",
+	category.AutoAck:      "make the work safe to repeat, turn automatic acknowledgement off, and acknowledge after the work",
+	category.OnFailure:    "make the work safe to repeat, retry a failed message a limited number of times, and keep one that still fails",
+	category.GivenUp:      "keep the failed message in a dead-letter queue",
 	category.OutOfOrder:   "commit an offset only when all earlier messages are done",
 
 	category.NoDedupe:         claimInTx,
@@ -38,7 +38,7 @@ var repairs = map[string]string{
 	category.RecordOutsideTx:  claimInTx,
 	category.MarkBeforeEffect: claimInTx,
 	category.VolatileStore:    claimInTx,
-	category.ClaimIgnored:     "insert the message's ID under a unique key, and skip the work if no row was inserted",
+	category.ClaimIgnored:     "insert the row under a unique key that a duplicate repeats, and skip the work if no row was inserted",
 
 	category.Unguarded:   "add a condition to the write: the message is newer than the row, or the row is in an expected state",
 	category.ArrivalTime: "store the time that the message carries",
@@ -60,7 +60,7 @@ var repairs = map[string]string{
 	category.NoIdempotencyKey: stableKey,
 	category.KeyPerAttempt:    stableKey,
 	category.BeforeRecord:     stableKey,
-	category.BeforeCommit:     "make the call after the commit, through an outbox",
+	category.BeforeCommit:     "store the call in an outbox, and make it from there",
 
 	category.NotLocked:         "lock the rows with FOR UPDATE SKIP LOCKED until they are marked",
 	category.MarkBeforeConfirm: "mark a row only after the broker has confirmed its message",
@@ -84,13 +84,47 @@ var repairs = map[string]string{
 
 // Advice says in a few words how to repair f.
 func (f *Finding) Advice() string {
-	if f.Category == category.MarkBeforeEffect && f.Check != nil && f.Check.IsOutsideDatabase() { // no transaction can cover the work
+	if f.Check != nil && f.Check.IsOutsideDatabase() { // no transaction can cover the work
 		return cmp.Or(f.Remedy, "mark the message only after the work has succeeded, and make that work safe to repeat")
 	}
 	if f.ClaimsByStatus() {
 		return cmp.Or(f.Remedy, claimByStatus)
 	}
 	return cmp.Or(f.Remedy, repairs[f.Category])
+}
+
+// Suggest returns one sentence that says how to repair f, with the command that applies or plans
+// the repair. It is "" for a finding about a comment or a baseline, whose message says it all.
+func (f *Finding) Suggest() string {
+	command := func(flags string) string { return "`" + f.Command(flags) + "`" }
+	switch safe := f.FixesOf(Safe); {
+	case len(safe) > 0:
+		return "To fix it, " + safe[0].Message + ": run " + command("-fix")
+	case len(f.Fixes) > 0:
+		return "To fix it, " + f.Fixes[0].Message + ": run " + command("-fix -unsafe-fixes") + " and review the edit"
+	case f.Rule == DirectiveRule, f.Advice() == "":
+		return ""
+	case f.Category == RemovedCategory: // the earlier revision is its plan
+		return "To fix it, " + f.Advice()
+	}
+	return "To fix it, " + f.Advice() + ": " + command("-plan") + " lists the steps"
+}
+
+// Command returns a command line with the given flags that reports f.
+func (f *Finding) Command(flags string) string {
+	if f.Optional || f.OnRequest {
+		flags += " -enable " + f.Name()
+	}
+	return "deliverylint " + flags + " ./..."
+}
+
+// WithSuggestion appends the result of [Finding.Suggest] to a message. Users exclude findings by
+// the start of their message, which therefore stays as it is.
+func WithSuggestion(message, suggestion string) string {
+	if suggestion == "" {
+		return message
+	}
+	return message + ". " + suggestion
 }
 
 // ClaimsByStatus reports whether f is about a duplicate check that tests a status. An inbox would

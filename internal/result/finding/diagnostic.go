@@ -8,7 +8,7 @@ import (
 )
 
 // Diagnostic is the finding as package-by-package drivers take it. Its message
-// ends with the name that a comment silences it by, as in our own report. It
+// has f.Suggestion, and ends with the name that a comment silences it by. It
 // carries no related places: golangci-lint would make an issue of each, so the
 // message stands alone. pos and end are the site, and fixes are the edits that
 // hold in the driver's own file set.
@@ -17,7 +17,7 @@ func (f *Finding) Diagnostic(pos, end token.Pos, fixes []analysis.SuggestedFix) 
 		Pos:            pos,
 		End:            end,
 		Category:       f.Name(),
-		Message:        f.Message + " (" + f.Name() + ")",
+		Message:        WithSuggestion(f.Message, f.Suggestion) + " (" + f.Name() + ")",
 		SuggestedFixes: fixes,
 	}
 }

@@ -157,6 +157,10 @@ type Finding struct {
 	// OnRequest reports whether the finding is shown only if the user has turned on its category
 	// or rule by name.
 	OnRequest bool
+	// Optional reports whether its whole category is off by default.
+	Optional bool
+	// Suggestion keeps the result of Suggest for a driver, which is not given all fixes.
+	Suggestion string
 	// InHelper locates the same violation in the goroutine that the called helper
 	// starts, or is nil. A comment or baseline entry for it covers every caller.
 	InHelper *Finding

@@ -59,11 +59,23 @@ type Fix struct {
 	NewContexts []MethodCall
 	// Repairs lists the code in which the fix also repairs the findings of another rule.
 	Repairs []Scope
+	// Preview is set for the fixes of a finding that a run reports.
+	Preview Preview
 	// Declined is set, and nothing else, in the result of a generator that offers
 	// no fix. It is nil in the fixes of a Finding.
 	Declined *NoFix
 	// Requires accompanies Declined if its next step is a scaffold or a setting.
 	Requires *Prerequisite
+}
+
+// A Preview shows a reader what a fix changes.
+type Preview struct {
+	// Diff is a unified diff of the existing files, by their base names.
+	Diff string
+	// Added and Removed count lines, and Files the files, including those of generated Go code.
+	Added, Removed, Files int
+	// NeedsMigration reports whether the fix also changes the schema.
+	NeedsMigration bool
 }
 
 // A Prerequisite is something outside the code of a finding that its fix needs.

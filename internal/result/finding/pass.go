@@ -20,6 +20,7 @@ func Report(pass *analysis.Pass, list []Finding) {
 func ReportAll(pass *analysis.Pass, list []Finding) {
 	for _, f := range Dedup(list) {
 		if pos, end := locate(pass.Fset, pass.Files, &f); pos.IsValid() {
+			f.Suggestion = f.Suggest()
 			pass.Report(f.Diagnostic(pos, end, f.SuggestedFixes(pass.Fset)))
 		}
 	}

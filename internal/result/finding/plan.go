@@ -5,7 +5,8 @@ import "go/token"
 // A Plan tells a developer how to repair a finding that has no fix.
 type Plan struct {
 	Steps []PlanStep
-	// Command checks the result, and Expect describes its output after a correct repair.
+	// Command checks the result, and Expect describes its output after a correct repair. They are
+	// set once the finding has its fingerprint.
 	Command, Expect string
 }
 
@@ -14,7 +15,7 @@ type Plan struct {
 type PlanStep struct {
 	Pos  token.Position
 	Text string
-	// Code is a shell command, an entry of the settings, a diff, an example or a list, or "".
+	// Code is a shell command, an entry of the settings, a diff, a statement or a list, or "".
 	Code string
 }
 
