@@ -12,6 +12,7 @@ import (
 	"github.com/deliverylint/deliverylint/internal/fix/edit"
 	"github.com/deliverylint/deliverylint/internal/front/ssax"
 	"github.com/deliverylint/deliverylint/internal/know/catalog"
+	"github.com/deliverylint/deliverylint/internal/know/heuristic"
 )
 
 // A Call is what the analysis knows about one call expression.
@@ -169,4 +170,26 @@ func calledIn(p *edit.Package, root ast.Node, withCallbacks bool) (callees []*ed
 		}
 	}
 	return slices.DeleteFunc(callees, func(callee *edit.Func) bool { return callee == nil })
+}
+
+// StaticCallee returns the function of the module that call names, or nil.
+func StaticCallee(p *edit.Package, call *ast.CallExpr) *edit.Func {
+	if fn := typeutil.StaticCallee(p.Info, call); fn != nil && p.Module != nil {
+		return p.Module.FuncAt(p.Fset.Position(fn.Pos()))
+	}
+	return nil
+}
+
+// NeverReturns reports whether call, which may be nil, panics or ends the program.
+func NeverReturns(p *edit.Package, call *ast.CallExpr) bool {
+	if call == nil {
+		return false
+	}
+	switch callee := typeutil.Callee(p.Info, call).(type) {
+	case *types.Builtin:
+		return callee.Name() == "panic"
+	case *types.Func:
+		return ssax.NoReturn(callee) || callee.Signature().Results().Len() == 0 && heuristic.FatalFunc.Matches(callee.Name())
+	}
+	return false
 }

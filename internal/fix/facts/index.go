@@ -25,7 +25,6 @@ type index struct {
 // caches holds what this package has computed from the syntax of one module.
 type caches struct {
 	index     *index
-	indirect  map[ast.Node][]Origin // see indirectCalls
 	origins   map[*types.Var]Origin
 	called    memo.Map[ast.Node, []*edit.Func]              // see Below
 	fieldUses memo.Map[ast.Node, map[*types.Var][]fieldUse] // see fieldUsesBelow

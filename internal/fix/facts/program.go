@@ -18,6 +18,7 @@ import (
 	"github.com/deliverylint/deliverylint/internal/know/heuristic"
 	"github.com/deliverylint/deliverylint/internal/know/sqltext"
 	"github.com/deliverylint/deliverylint/internal/program/handlers"
+	"github.com/deliverylint/deliverylint/internal/program/outcome"
 	"github.com/deliverylint/deliverylint/internal/program/store"
 	"github.com/deliverylint/deliverylint/internal/program/valueflow"
 	"github.com/deliverylint/deliverylint/internal/query/guard"
@@ -33,11 +34,12 @@ type Program struct {
 	// Relays returns a relay of each outbox table.
 	Relays func() []Relay
 
-	catalog *catalog.Catalog
-	classes *ssax.Classifier
-	wiring  func() recovery.Wiring
-	prog    *engine.Result
-	from    *valueflow.Tracer
+	catalog  *catalog.Catalog
+	classes  *ssax.Classifier
+	wiring   func() recovery.Wiring
+	prog     *engine.Result
+	from     *valueflow.Tracer
+	outcomes *outcome.Evaluator
 	// byFile indexes the calls, and writes the statements by table. Both are built on first use.
 	byFile map[string][]ir.Call
 	writes map[string][]Write
@@ -47,12 +49,17 @@ type Program struct {
 	effects  memo.Map[[2]token.Position, Effects]
 	// described caches Call. The fixes of many findings walk the same callees.
 	described memo.Map[token.Position, Call]
+	// These cache reactionsTo and statementsBelow, for the same reason.
+	reactions  memo.Map[[2]ir.Call, *Failure]
+	statements memo.Map[ir.Call, [][]ir.Call]
+	// returns indexes the return statements by their start. It is built on first use.
+	returns map[token.Position][]ir.Call
 }
 
 // Attach makes p the analysis that answers the questions about m, and about the modules that extend it.
 func Attach(m *edit.Module, p *engine.Result) {
 	q := edit.Shared[Program](m)
-	q.prog, q.from = p, valueflow.NewTracer(p.Values)
+	q.prog, q.from, q.outcomes = p, valueflow.NewTracer(p.Values), p.Outcomes.WithOutput()
 	q.catalog, q.classes = p.IR.Catalog, ssax.NewClassifier(p.IR.Catalog)
 	q.wiring = sync.OnceValue(func() recovery.Wiring { return recovery.FindWiring(p.IR, p.Calls) })
 	q.Outbox, q.Relays = sync.OnceValue(p.Recovery.Outbox), sync.OnceValue(q.relays)

@@ -6,7 +6,6 @@ import (
 	"go/ast"
 	"go/token"
 	"go/types"
-	"path/filepath"
 	"slices"
 
 	"github.com/deliverylint/deliverylint/internal/fix/edit"
@@ -153,14 +152,12 @@ func (t *Tx) addStatement(c *edit.Site, pool ast.Expr) error {
 	// A later write may be expected to fail. Its failure must not undo what the code means to keep.
 	readsRow := edit.Mentions(c.Call, "Scan") && effects.Any(facts.Changes)
 	followsWrite := len(t.Writes) > 0 || c.Innermost() != c.Function()
-	isForgiven := facts.Forgives(c.File, h.OnError, c.Source(h.Err)) || facts.DeferredForgiver(c) != nil
-	if followsWrite && (readsRow || isForgiven || !facts.ReportsFailure(c, h)) {
+	if followsWrite && (readsRow || !facts.AfterFailure(c).IsReported()) {
 		return errors.New("the code may accept a failure of " + name + ", which would roll back the earlier writes")
 	}
 	if followsWrite {
-		if caller := facts.ForgivingCaller(c); caller != nil {
-			pos := caller.Fset.Position(caller.Call.Pos())
-			return fmt.Errorf("the caller at %s:%d may take a failure of %s for a success, which would hide the rollback of the earlier writes", filepath.Base(pos.Filename), pos.Line, name)
+		if at, ok := facts.ForgivenAt(c); ok {
+			return fmt.Errorf("the caller of %s may take a failure of %s for a success, which would hide the rollback of the earlier writes", at, name)
 		}
 	}
 	t.Writes = append(t.Writes, h)

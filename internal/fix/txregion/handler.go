@@ -89,7 +89,7 @@ func (c *closure) plainCheck(s ast.Stmt) *ast.IfStmt {
 func (c *closure) handlerOf(check *ast.IfStmt) *handler {
 	h, body := &handler{check: check}, check.Body.List
 	switch last := edit.Final(body); {
-	case c.leaves(last), c.endsProcess(edit.CallOf(last)), c.panics(edit.CallOf(last)):
+	case c.leaves(last), facts.NeverReturns(c.Package, edit.CallOf(last)):
 		for other := range edit.Own[*ast.IfStmt](c.block()) {
 			if c.plainCheck(other) != nil && c.Unindented(other.Body.List...) == c.Unindented(body...) && !h.moves(other) {
 				h.moved = append(h.moved, other)
@@ -133,27 +133,6 @@ func (c *closure) skipsRest(s ast.Stmt) bool {
 		return jump.Tok == token.CONTINUE && jump.Label == nil && c.site.InLoop()
 	}
 	return c.site.Results().Len() == 0 && c.endsFunction()
-}
-
-// alwaysTellsCaller reports whether each path through an error branch, which is block with the
-// statements list, reports the failure.
-func (c *closure) alwaysTellsCaller(block ast.Node, list []ast.Stmt) bool {
-	for ret := range edit.Own[*ast.ReturnStmt](block) {
-		if path, _ := c.Enclosing(ret).Block(); !c.tellsCaller(path) {
-			return false
-		}
-	}
-	return c.tellsCaller(list) && !facts.AnswersSuccess(c.site.File, block)
-}
-
-// tellsCaller reports whether an error branch returns an error or answers a request.
-func (c *closure) tellsCaller(list []ast.Stmt) bool {
-	if ret := edit.FinalReturn(list); ret != nil && facts.ReturnsFailure(c.File, ret) {
-		return true
-	}
-	block := &ast.BlockStmt{List: list}
-	return edit.Contains(block, func(call *ast.CallExpr) bool { return facts.Describe(c.Package, call).Responds }) ||
-		c.UsesVar(block, func(v *types.Var) bool { return v.Type().String() == "net/http.ResponseWriter" })
 }
 
 // followsFailedChange reports whether list leaves the region because a write or publish has

@@ -63,6 +63,6 @@ func (w *walker) walkJoined(r Region) *frame {
 		f.walk(n)
 	}
 	f.checkForgiven(r.Write, w.region, map[ast.Node]bool{})
-	f.checkCallers(r.Nodes[0])
+	f.checkCallers()
 	return f
 }

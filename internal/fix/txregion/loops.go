@@ -28,7 +28,7 @@ func (f *frame) loop(loop ast.Stmt, parts ...ast.Node) {
 
 // visitsEachElement reports whether loop runs once for each element of a collection, unless it fails.
 func (f *frame) visitsEachElement(loop ast.Stmt) bool {
-	if body := edit.LoopBody(loop); breaks(body) || f.mayReturnNil(body) {
+	if body := edit.LoopBody(loop); breaks(body) || f.maySucceed(body) {
 		return false
 	}
 	switch loop := loop.(type) {

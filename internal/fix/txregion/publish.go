@@ -53,7 +53,7 @@ func Enclose(c *edit.Change, file *edit.File, stmts []ast.Stmt, outbox *types.Pa
 	f.region = f.extent
 	f.checkSurroundings()
 	f.closure.walkRegion()
-	f.checkCallers(stmts[0])
+	f.checkCallers()
 	if err := f.result(); err != nil {
 		return Unit{}, err
 	}
@@ -71,7 +71,7 @@ func EncloseCall(c *edit.Change, call *edit.Site, outbox *types.Package) (Unit, 
 	f.extent, f.region = call.Call, call.Call
 	f.checkSurroundings()
 	f.walk(call.Call)
-	f.checkCallers(call.Call)
+	f.checkCallers()
 	if err := f.result(); err != nil {
 		return Unit{}, err
 	}
@@ -191,6 +191,9 @@ func (f *frame) checkHiddenRollback(site *edit.Site) {
 	if !edit.EndsInError(results) {
 		return
 	}
+	mayBeCleared := func(call *edit.Site) bool {
+		return edit.Encloses(f.extent, call.Call) && !facts.AfterError(call).ReturnsError()
+	}
 	isResult := func(v *types.Var) bool { return v == results.At(results.Len()-1) }
 	for s := range edit.Own[*ast.DeferStmt](site.Body()) {
 		if s.Pos() >= f.extent.Pos() {
@@ -201,7 +204,7 @@ func (f *frame) checkHiddenRollback(site *edit.Site) {
 		switch {
 		case f.deferredMentions(s, "recover") && !reports:
 			f.fail(s, "recovers from a panic without returning an error, which would hide the rollback of the change")
-		case expectsContext && s == facts.DeferredForgiver(site):
+		case expectsContext && slices.ContainsFunc(facts.OuterCalls(f.File, site.Body(), unitEffects), mayBeCleared):
 			f.fail(s, "clears the error of a context, which would hide the rollback of the change")
 		}
 	}

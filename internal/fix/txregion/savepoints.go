@@ -11,7 +11,6 @@ const (
 	useSavepoints = "UseSavepoints"
 	rollsBack     = "may be rolled back without a failed statement, which would undo the whole transaction"
 	goesOn        = "may fail without ending the transaction, which cannot go on after a failed statement"
-	forgiven      = "may fail with an error that a deferred call clears, which would hide the rollback of the other statements"
 )
 
 // A tolerance records the failures that a region survives, and what rules out savepoints.

@@ -101,6 +101,8 @@ type walker struct {
 	tables                          []string
 	// laterWrite labels the first write whose failure would undo one that the original code keeps, or is "".
 	laterWrite string
+	// laterCalls holds the calls of the region that make this write or one after it.
+	laterCalls []*ast.CallExpr
 	// adapting is set in a method that mirrors a driver's, and releasing in a statement that
 	// satisfies release, which may be nil.
 	adapting, releasing bool
@@ -386,7 +388,7 @@ func (f *frame) call(call *ast.CallExpr) {
 	case ssax.RunsUnit(fn):
 		f.fail(call, "has a transaction of its own")
 		return
-	case f.hasWriteToKeep() && f.goal&joinStatements != 0 && f.endsProcess(call):
+	case f.hasWriteToKeep() && f.goal&joinStatements != 0 && facts.NeverReturns(f.Package, call) && !f.panics(call):
 		f.fail(call, early)
 	case f.hasWriteToKeep() && f.isRegion && f.ownsUnit && f.panics(call):
 		f.fail(call, "would undo a write that the code has kept")
@@ -611,15 +613,6 @@ func (f *frame) mayHaveEffects(call *ast.CallExpr, fn *types.Func) bool {
 		return true
 	}
 	return f.contextArg(call) != nil || f.isClientMethod(call, fn)
-}
-
-// endsProcess reports whether call, which may be nil, ends the program without running deferred calls.
-func (f *frame) endsProcess(call *ast.CallExpr) bool {
-	if call == nil {
-		return false
-	}
-	fn, _ := typeutil.Callee(f.Info, call).(*types.Func)
-	return fn != nil && (fn.FullName() == "os.Exit" || strings.HasPrefix(fn.Name(), "Fatal") && fn.Signature().Results().Len() == 0)
 }
 
 // panics reports whether call, which may be nil, calls panic.

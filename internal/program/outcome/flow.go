@@ -81,6 +81,9 @@ func onlyStruck(states []*state) []*state {
 
 func (a *activation) runBlock(index int, states []*state) {
 	b := &a.blocks[index]
+	if a.isOnPath && index == a.home && a.run.Path[a.level].Node.Kind == ir.NodeReturn {
+		a.startAtReturn(states)
+	}
 	for at := b.start; at < b.end && len(states) > 0; at++ {
 		in := &a.instrs[at]
 		if in.Op == code.Phi || in.Op == code.Nothing {

@@ -33,7 +33,32 @@ const (
 	NotFound
 	// Rejected means that an asynchronous publish is queued, and the broker then refuses it.
 	Rejected
+
+	// These are the replies of a subject that fails with an [ErrorKind].
+	failsAnyhow
+	isRefused
 )
+
+// An ErrorKind says with which errors a subject fails.
+type ErrorKind uint8
+
+// The kinds of error.
+const (
+	// UsualError is an outage for a library, and any error for another function.
+	UsualError ErrorKind = iota
+	// AnyError may also be a conflict, a missing row or one of the program's own errors.
+	AnyError
+	// Refusal is that of a server that does not execute a statement, perhaps because of a conflict.
+	Refusal
+)
+
+// replyTo returns the reply of a subject that has the outcome o.
+func (r *run) replyTo(o Outcome) *value {
+	if o == Fails {
+		o = [...]Outcome{UsualError: Fails, AnyError: failsAnyhow, Refusal: isRefused}[r.Error]
+	}
+	return replyOf(o)
+}
 
 func replyOf(o Outcome) *value { return newValue(value{kind: reply, tags: told, lo: int64(o)}) }
 
@@ -67,12 +92,13 @@ func (c *call) callSubject() []*state {
 	if !c.run.struck {
 		c.run.struckAt, c.run.firstOperands = c.run.steps, operands
 	}
+	c.run.repeated = c.run.repeated || s.struck
 	s.struck, c.run.struck = true, true
 	s.isShutDown = s.isShutDown || c.run.when == atShutdown && !c.run.isBaseline()
 	s.aborted = s.aborted || c.run.Aborts && outcome != c.run.success
-	s.result = c.replyWith(replyOf(outcome))
+	s.result = c.replyWith(c.run.replyTo(outcome))
 	if holder := s.fact(resultHolder); holder != nil {
-		s.learn(holder.id, replyOf(outcome))
+		s.learn(holder.id, c.run.replyTo(outcome))
 	}
 	if outcome == Fails && catalog.Pipelines.Has(c.node.Iface) {
 		s.learn(queuedFailure, one)
@@ -87,7 +113,7 @@ func (c *call) callSubject() []*state {
 		s.result = cmp.Or(c.contextFunc(), s.result)
 	case (outcome == Fails || outcome == Conflicts) && isLibrary && strings.HasPrefix(c.method(), "Must"):
 		s.startPanic(c.at)
-	case c.run.when == inOutage: // that is the error of the reply
+	case c.run.when == inOutage, c.run.Error != UsualError: // that is the error of the reply
 	case outcome == Fails && (!isLibrary || c.run.when == forAnyCause):
 		s.result = c.withError(s.result, faultOf(anyCause))
 	}
@@ -193,6 +219,10 @@ func (r *value) answer(name string, class code.Class) *value {
 		switch outcome {
 		case Fails, Rejected:
 			return faultOf(outage)
+		case failsAnyhow:
+			return faultOf(anyCause)
+		case isRefused:
+			return faultOf(refusal)
 		case Conflicts:
 			return faultOf(conflict)
 		case NotFound:

@@ -1,0 +1,123 @@
+package facts_test
+
+import (
+	"go/ast"
+	"slices"
+	"testing"
+
+	"github.com/deliverylint/deliverylint/internal/fix/edit"
+	"github.com/deliverylint/deliverylint/internal/fix/facts"
+	"github.com/deliverylint/deliverylint/internal/fix/fixtest"
+)
+
+const failurePrelude = `
+type text string
+func (t text) Error() string { return string(t) }
+type wrapped struct{ err error }
+func (w *wrapped) Error() string { return "" }
+const errExists, errMissing, errNoID = text("exists"), text("missing"), text("no ID")
+var id string
+var ids []string
+func isDuplicate(err error) bool { return err != nil && err.Error() == "23505" }
+func ignoreDuplicate(err error) error { if isDuplicate(err) { return nil }; return err }
+func wrap(err error) error { if err == nil { return nil }; return &wrapped{err} }
+func clear(err *error) { *err = ignoreDuplicate(*err) }
+func logError(err error) { slog.Info("failed", err) }
+func other() error { _, err := db.Exec("UPDATE b SET n = 1"); return err }
+func quietly(fn func() error) error { return ignoreDuplicate(fn()) }
+func loudly(fn func() error) error { return wrap(fn()) }
+func save() error {
+	if id == "" { return errNoID }
+	var n int
+	err := db.QueryRow("INSERT INTO a SELECT id FROM b RETURNING id").Scan(&n)
+	if err == sql.ErrNoRows { return errMissing }
+	if isDuplicate(err) { return errExists }
+	return err
+}
+`
+
+func TestAfterFailure(t *testing.T) {
+	for _, test := range []struct {
+		name, body            string
+		returnsError, worksOn bool
+	}{
+		{"returned", "return save()", true, false},
+		{"wrapped", "if err := save(); err != nil { return wrap(err) }; return other()", true, false},
+		{"flag", "err = save(); failed := err != nil; if failed { return }; return other()", true, false},
+		{"missing row", "if err := save(); err != nil && err != errMissing { return err }; return other()", true, false},
+		{"validation", "switch err := save(); err { case nil, errNoID: return other(); default: return err }", true, false},
+		{"mapped duplicate", "if err := save(); err != nil && err != errExists { return err }; return other()", false, true},
+		{"deferred", "defer func() { if err == errExists { err = nil } }(); return save()", false, false},
+		{"overwritten", "err = save(); err = other(); return", false, true},
+		{"logged", "if err := save(); err != nil { logError(err) }; return nil", false, false},
+		{"recorded", "if err := save(); err != nil { other(); return err }; return nil", true, true},
+		{"retried", "if err = save(); err != nil { err = save() }; return", true, true},
+		{"batch", "for range ids { if e := save(); e != nil { err = e } }; return", true, true},
+	} {
+		t.Run(test.name, func(t *testing.T) {
+			f := fixtest.Build(t, "func F() (err error) { "+test.body+" }"+failurePrelude)
+			after := facts.AfterFailure(fixtest.Call(t, f, "save("))
+			worksOn := after.Repeats || slices.ContainsFunc(after.Steps, func(s facts.Step) bool { return s.Effects.Any(facts.WritesStore) })
+			if after.ReturnsError() != test.returnsError || worksOn != test.worksOn {
+				t.Errorf("got %+v", after)
+			}
+		})
+	}
+}
+
+func TestForgivenAt(t *testing.T) {
+	for _, test := range []struct {
+		name, callers string
+		want          bool
+	}{
+		{"returned", "func F() error { return wrap(place()) }", false},
+		{"dropped", "func F() { _ = place() }", false},
+		{"all logged", `func F() { if err := place(); err == errExists { slog.Info("again") } else if err != nil { logError(err) } }`, false},
+		{"validation", "func F() error { if err := place(); err != errNoID { return err }; return nil }", false},
+		{"all refused", "func F(w http.ResponseWriter) { if err := place(); err == errExists { w.WriteHeader(409) } else if err != nil { w.WriteHeader(500) } }", false},
+		{"callback returned", "func F() error { return loudly(func() error { return place() }) }", false},
+		{"sentinel", "func F() error { if err := place(); err != errExists { return err }; return nil }", true},
+		{"filter", "func F() error { return ignoreDuplicate(place()) }", true},
+		{"pointer", "func F() (err error) { defer clear(&err); return place() }", true},
+		{"further up", "func g() error { return place() }; func F() error { return ignoreDuplicate(g()) }", true},
+		{"callback filtered", "func F() error { return quietly(func() error { return place() }) }", true},
+		{"function filtered", "func F() error { return quietly(place) }", true},
+		{"some logged", "func F() { if err := place(); err != nil && err != errExists { logError(err) } }", true},
+		{"some refused", "func F(w http.ResponseWriter) { if err := place(); err != nil && err != errExists { w.WriteHeader(500) } }", true},
+		{"skipped item", "func F() error { for range ids { if err := place(); err == errExists { continue } else if err != nil { return err } }; return nil }", true},
+		{"endless loop", "func F() error { for { if err := place(); err != nil && err != errExists { return err } } }", true},
+		{"verdict", "func F() bool { err := place(); return err == nil || err == errExists }", true},
+		{"acknowledged", "func F(in <-chan amqp.Delivery) { for d := range in { if err := place(); err != nil && err != errExists { d.Nack(false, true); continue }; d.Ack(false) } }", true},
+	} {
+		t.Run(test.name, func(t *testing.T) {
+			f := fixtest.Build(t, "func place() error { return save() }; "+test.callers+failurePrelude)
+			if at, got := facts.ForgivenAt(fixtest.Call(t, f, "save(")); got != test.want {
+				t.Errorf("got %v at %v", got, at)
+			}
+		})
+	}
+}
+
+func TestReturnsFailure(t *testing.T) {
+	for body, want := range map[string]bool{
+		"return errNoID":                                              true,
+		"if err = save(); err != nil { return }":                      true,
+		"if err = save(); err != nil { return wrap(err) }":            true,
+		"if err = save(); err != nil { err = wrap(err); return err }": true,
+		"if err = save(); err == sql.ErrNoRows { return err }":        true,
+		"return other()":                                                                false,
+		"err = save(); return wrap(err)":                                                false,
+		"if err = save(); err != nil || id == `` { return err }":                        false,
+		"if err = save(); err != nil { return ignoreDuplicate(err) }":                   false,
+		"if err = save(); err != nil { err = other(); return err }":                     false,
+		"err = errNoID; for range ids { err = save() }; return err":                     false,
+		"err = errNoID; for _, s := range ids { if s == `` { return err }; err = nil }": false,
+		"defer clear(&err); if err = save(); err != nil { return err }":                 false,
+	} {
+		f := fixtest.Build(t, "func F() (err error) { "+body+"; panic(0) }"+failurePrelude)
+		first := slices.Collect(edit.All[*ast.ReturnStmt](f.Syntax))[0]
+		if got := facts.ReturnsFailure(f, first); got != want {
+			t.Errorf("%s: got %v", body, got)
+		}
+	}
+}
