@@ -226,6 +226,14 @@ func TestUpgradeFromV7(t *testing.T) {
 	expectValue(t, db, "SELECT count(published_at) FROM outbox", "4")
 	wantAll(t, run(t, called, nil, "redis-cli", "-s", socket, "XRANGE", "booked", "-", "+"),
 		"b1 2027-03-15T09:00:00+01:00 [4 5]", "b2 2027-03-15T09:00:00+01:00 [4 5]")
+
+	// The changelog has the user switch to the relay that keeps the order.
+	replaceIn(t, filepath.Join(called, "orders", "relay.go"), "relay.Run(", "relay.RunInOrder(")
+	run(t, called, nil, build(t), "scaffold", "outbox", "-force")
+	_, err = db.Exec("UPDATE outbox SET published_at = NULL")
+	must(t, err)
+	run(t, called, env, "go", "run", ".")
+	expectValue(t, db, "SELECT count(published_at) FROM outbox", "2")
 }
 
 // TestUpgradedServicesShareTable regenerates two services with the same routes. Neither may send a new

@@ -122,7 +122,7 @@ func (p *Package) Generate(want finding.NewPackage) (*Generated, error) {
 func scaffoldOptions(p finding.NewPackage) scaffold.Options {
 	o := scaffold.Options{Spec: scaffold.Spec{Kind: string(p.Kind), Driver: p.Driver}, Dir: p.Dir, Guess: true}
 	if p.Kind == finding.Outbox {
-		o.Broker = "custom"
+		o.Broker, o.Core = "custom", true
 	}
 	return o
 }
@@ -142,7 +142,7 @@ func Render(o scaffold.Options) ([]Source, error) {
 	if err != nil {
 		return nil, cannot
 	}
-	if carrier, err := plan.Carrier(); err == nil && o.Kind == "outbox" && len(o.Clients) == 0 {
+	if carrier, err := plan.Addition(scaffold.Carrier); err == nil && o.Kind == "outbox" && len(o.Clients) == 0 {
 		plan.Files = append(plan.Files, carrier)
 	}
 	files := map[string][][]byte{}

@@ -145,3 +145,11 @@ func (f *File) CalleeName(call *ast.CallExpr) string {
 	}
 	return types.ExprString(call.Fun)
 }
+
+// VarOf returns the variable or field that x ends in, or nil.
+func (p *Package) VarOf(x ast.Expr) *types.Var {
+	if sel, ok := x.(*ast.SelectorExpr); ok {
+		x = sel.Sel
+	}
+	return p.Var(x)
+}

@@ -70,6 +70,8 @@ func Fix(p *edit.Package, f *finding.Finding) []finding.Fix {
 		return byEvidence(f, results)
 	case len(rows) > 0 || f.Category == category.OutboxOutsideTx:
 		return fix.Decline("no transaction that can store the event is available here", passTx)
+	case len(generated) > 0 && generated[0].Declined.Reason == onlyMail: // wiring would add even more
+		return generated
 	}
 	results = declineUnstored(p, job)
 	if len(generated) > 0 { // its obstacle is nearer to the code

@@ -5,7 +5,6 @@ import (
 	"errors"
 	"go/ast"
 	"go/types"
-	"path/filepath"
 	"slices"
 	"strings"
 
@@ -28,6 +27,8 @@ import (
 // stored.go decides how the arguments are stored, route.go writes the two functions, and start.go
 // starts the relay.
 
+const onlyMail = "the message is a mail, which is too little reason for a new outbox"
+
 // fixGenerated returns nil if no transaction is in reach, or the module has an outbox of another kind.
 func fixGenerated(job, half *edit.Site, f *finding.Finding) []finding.Fix {
 	if half == nil || f.Category == category.BeforeWrite || twinRow(job) != nil {
@@ -40,6 +41,9 @@ func fixGenerated(job, half *edit.Site, f *finding.Finding) []finding.Fix {
 	out, err := outboxFor(job, driver)
 	if out == nil && err == nil {
 		return nil
+	}
+	if out != nil && out.generated != nil && facts.SendsMail(job) {
+		return fix.Decline(onlyMail, "record in the row whether its mail was sent, and send the pending ones again")
 	}
 	var r *row
 	if err == nil {
@@ -122,15 +126,21 @@ type calledOutbox struct {
 // outboxFor returns the outbox for the transactions of a driver. It returns neither an outbox nor an
 // error if the service has one of its own, beside which none is generated.
 func outboxFor(job *edit.Site, driver *rewrite.Driver) (*calledOutbox, error) {
-	for _, obj := range job.Module.Lookup("PublisherFunc") {
+	for _, obj := range job.Module.Lookup("NewRelay") {
 		relay, enqueue := obj.Pkg().Scope().Lookup("Relay"), obj.Pkg().Scope().Lookup("Enqueue")
 		if relay == nil || enqueue == nil || !ssax.HasMember(relay.Type(), "TypePrefix") {
 			continue
 		}
-		if out := (&calledOutbox{Package: obj.Pkg(), driver: driver}); rewrite.DriverOfTx(out.txType()) == driver {
-			return out, nil
+		out := &calledOutbox{Package: obj.Pkg(), driver: driver}
+		switch {
+		case !out.runsInOrder() && out.Scope().Lookup("PublisherFunc") == nil: // its relay has a publisher of its own
+			continue
+		case rewrite.DriverOfTx(out.txType()) != driver:
+			return nil, errors.New("package " + out.Name() + " is for the transactions of another driver")
+		case !out.runsInOrder() && out.Scope().Lookup("callPrefix") == nil:
+			return nil, errors.New("package " + out.Name() + " is from an earlier release, and must be regenerated with `deliverylint scaffold outbox -force`")
 		}
-		return nil, errors.New("package " + obj.Pkg().Name() + " is for the transactions of another driver")
+		return out, nil
 	}
 	isRelayed := func(w outboxes.Writer) bool { return len(w.Relays) > 0 || w.Declared }
 	root, dir := job.GeneratedDir(finding.Outbox)
@@ -162,7 +172,10 @@ func (o *calledOutbox) poolType() types.Type {
 
 // generatedRow returns the row that stores the publish job in out.
 func generatedRow(job *edit.Site, out *calledOutbox, carriers []*edit.Site) (*row, error) {
-	if err := checkReplayable(job); err != nil {
+	if job.Call.Ellipsis.IsValid() || spreadsTuple(job) {
+		return nil, errors.New("the arguments of " + job.CalleeName(job.Call) + " are not listed one by one")
+	}
+	if err := facts.MayReplay(job, clientOf(job) != otherClient); err != nil {
 		return nil, err
 	}
 	rt, err := routeOf(job, out)
@@ -203,97 +216,53 @@ func generatedRow(job *edit.Site, out *calledOutbox, carriers []*edit.Site) (*ro
 			in.Behind(s.Call, ", "+s.Source(s.Call.Args[2])+")")
 			at.db = databaseOf(s.Package, s.Call.Args[2])
 		}
-		if err := errors.Join(rt.add(change, name, stored, r.way), addCarrier(change, job, out, carriers)); err != nil {
+		err := rt.add(change, name, stored, r.way)
+		if carriers != nil && out.Scope().Lookup("EnqueueContext") == nil {
+			err = cmp.Or(err, out.extend(change, job, scaffold.Carrier))
+		}
+		if !out.runsInOrder() {
+			err = cmp.Or(err, out.extend(change, job, scaffold.Ordered))
+			change.Leaves("Deploy this only after any relay from before deliverylint 0.6 has stopped. It would send the stored arguments as a message.")
+		}
+		if err != nil {
 			return fix.Decline(err.Error(), storeByHand)
 		}
 		started, err := rt.start(change, at.db)
 		if err != nil {
 			return fix.Decline(err.Error(), "generate an outbox with `deliverylint scaffold outbox`, start its relay, and "+storeByHand)
 		}
-		callee := job.CalleeName(job.Call)
 		assumptions := []string{
 			"the message may arrive later or twice, and a failure to store it should fail the change",
-			callee + " is safe for concurrent use, needs no value from its context, and returns nil only once the broker has the message",
+			"one message at a time is fast enough, and those that are sent another way may overtake it",
+			"all processes of the program configure the publisher alike",
 		}
-		if usesChannel(job) {
-			assumptions = append(assumptions, "the program reopens a closed AMQP channel or restarts; until then the messages wait, and callers see no error")
-		}
-		if stored.key == "" {
-			assumptions = append(assumptions, "these messages may overtake each other, since no key was found to order them by")
+		if rt.client == otherClient {
+			assumptions = append(assumptions, job.CalleeName(job.Call)+" is safe for concurrent use, needs no value from its context, and returns nil only once the broker has the message")
 		}
 		return change.Unsafe("store the event in an outbox, in the transaction of the change", slices.Concat(assumptions, started, v.assumptions)...)
 	}
 	return r, nil
 }
 
-// usesChannel reports whether job publishes on an AMQP channel, which does not reconnect by itself.
-func usesChannel(job *edit.Site) bool {
-	return slices.ContainsFunc(facts.Below(job.File, job.Call), func(fn *edit.Func) bool {
-		return edit.Contains(fn.Node, func(call *ast.CallExpr) bool { return facts.Describe(fn.Package, call).Broker == "amqp" })
-	})
-}
-
-// addCarrier lets an existing outbox take its transaction from a context, if there are carriers.
-func addCarrier(change *edit.Change, job *edit.Site, out *calledOutbox, carriers []*edit.Site) error {
-	if carriers == nil || out.Scope().Lookup("EnqueueContext") != nil {
-		return nil
-	}
-	home := job.Module.PackageOf(job.Fset.Position(out.Scope().Lookup("Enqueue").Pos()).Filename)
+// extend adds a file to the existing package o.
+func (o *calledOutbox) extend(change *edit.Change, job *edit.Site, a scaffold.Addition) error {
+	home := job.Module.PackageOf(job.Fset.Position(o.Scope().Lookup("Enqueue").Pos()).Filename)
 	plan, err := scaffold.NewPlan(scaffold.Options{Spec: scaffold.Spec{Kind: "outbox", Broker: "custom"}, Dir: home.Dir(), Migrations: "none"})
 	if err != nil {
 		return err
 	}
-	carrier, err := plan.Carrier()
+	source, err := plan.Addition(a)
 	if err != nil {
 		return err
 	}
-	file := home.Create(filepath.Base(carrier.Name), string(carrier.Data))
+	file := home.Create(string(a), string(source.Data))
 	if file == nil {
-		return errors.New("package " + out.Name() + " cannot take a transaction from a context")
+		return errors.New("package " + o.Name() + " already has a file " + string(a))
 	}
 	change.In(file)
 	return nil
 }
 
-// checkReplayable fails unless the publish would do the same later, in the relay, and tell it of a failure.
-func checkReplayable(job *edit.Site) error {
-	name := job.CalleeName(job.Call)
-	switch {
-	case !edit.EndsInError(job.ResultsOf(job.Call)):
-		return errors.New(name + " returns no error, so a relay would not learn of a failure")
-	case job.Call.Ellipsis.IsValid() || spreadsTuple(job):
-		return errors.New("the arguments of " + name + " are not listed one by one")
-	case facts.UsesDatabase(job.File, job.Call, facts.ReadsStore|facts.WritesStore|facts.Transacts), facts.EffectsOf(job.Package, job.Call).Any(facts.CallsOut | facts.Settles):
-		return errors.New(name + " does more than publish, which a relay would do later")
-	case job.Module.Imports("github.com/aws/aws-lambda-go/lambda"):
-		return errors.New("the module has a Lambda function, whose relay would be frozen between invocations")
-	case mayRejectDuplicates(job):
-		return errors.New("the code relies on asynq to reject a duplicate task, which a relay would learn only after the commit")
-	}
-	for _, callee := range facts.Callees(job.Package, job.Call) {
-		for _, fn := range facts.Below(callee.File, callee.Node) {
-			publishes := func(spawn *ast.GoStmt) bool { return facts.EffectsOf(fn.Package, spawn).Any(facts.Publishes) }
-			if edit.Contains(fn.Node, publishes) {
-				return errors.New(name + " publishes in a goroutine, so a relay would not learn of a failure")
-			}
-			readsValue := func(call *ast.CallExpr) bool { return fn.Is(call, "context", "Context", "Value") }
-			if edit.Contains(fn.Node, readsValue) && !logs(fn.Types.Path()) && fn.Types.Name() != "log" {
-				return errors.New(name + " reads a value of its context, which a relay would not have")
-			}
-		}
-	}
-	return nil
-}
-
-// mayRejectDuplicates reports whether job uses asynq in a module that makes some tasks unique. The
-// option may be part of a task that is built anywhere.
-func mayRejectDuplicates(job *edit.Site) bool {
-	const asynq = "github.com/hibiken/asynq"
-	enqueues := slices.ContainsFunc(facts.Below(job.File, job.Call), func(fn *edit.Func) bool {
-		return edit.Contains(fn.Node, func(call *ast.CallExpr) bool { return fn.Is(call, asynq, "Client", "Enqueue", "EnqueueContext") })
-	})
-	return enqueues && slices.ContainsFunc([]string{"TaskID", "Unique"}, func(name string) bool {
-		option, _ := job.Lookup(asynq, name).(*types.Func)
-		return option != nil && facts.Uses(job.Module, option) > 0
-	})
+func (o *calledOutbox) runsInOrder() bool {
+	return ssax.HasMember(o.Scope().Lookup("Relay").Type(), "RunInOrder")
 }

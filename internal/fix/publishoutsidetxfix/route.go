@@ -1,7 +1,9 @@
 package publishoutsidetxfix
 
 import (
+	"bytes"
 	"cmp"
+	_ "embed"
 	"errors"
 	"fmt"
 	"go/ast"
@@ -11,11 +13,15 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+	"sync"
+	"text/template"
 
 	"golang.org/x/tools/go/types/typeutil"
 
+	"github.com/deliverylint/deliverylint/internal/base/memo"
 	"github.com/deliverylint/deliverylint/internal/base/slicex"
 	"github.com/deliverylint/deliverylint/internal/fix/edit"
+	"github.com/deliverylint/deliverylint/internal/fix/facts"
 	"github.com/deliverylint/deliverylint/internal/front/ssax"
 	"github.com/deliverylint/deliverylint/internal/know/heuristic"
 	"github.com/deliverylint/deliverylint/internal/query/outboxes"
@@ -30,6 +36,9 @@ type route struct {
 	// relay can name it, and otherwise takes it as a parameter.
 	publisher ast.Expr
 	isGlobal  bool
+	client    client
+	// program names the variable that tells apart the programs which contain the route, or is "".
+	program string
 	// prefix starts the Type of its messages. number tells its names from those of the package's other routes.
 	prefix, number string
 	// file holds its functions. exists reports whether an earlier fix has written and started them.
@@ -38,16 +47,16 @@ type route struct {
 }
 
 func routeOf(job *edit.Site, out *calledOutbox) (*route, error) {
-	rt := &route{Site: job, outbox: out}
+	rt := &route{Site: job, outbox: out, client: clientOf(job)}
 	fn, sel := job.Method(job.Call)
 	var owner string
 	switch static := typeutil.StaticCallee(job.Info, job.Call); {
 	case fn == nil && static != nil:
 		rt.isGlobal, owner = true, static.Pkg().Name()
-	case fn == nil || !edit.Plain(sel.X) || variableOf(job.Package, sel.X) == nil:
+	case fn == nil || !edit.Plain(sel.X) || job.VarOf(sel.X) == nil:
 		return nil, errors.New("the publisher is not a variable or a field, so a relay could not be given it")
 	default:
-		rt.publisher, owner = sel.X, variableOf(job.Package, sel.X).Name()
+		rt.publisher, owner = sel.X, job.VarOf(sel.X).Name()
 		root := job.Info.Uses[edit.Root(sel.X)]
 		_, isImported := root.(*types.PkgName)
 		rt.isGlobal = isImported || root.Parent() == job.Types.Scope()
@@ -57,24 +66,57 @@ func routeOf(job *edit.Site, out *calledOutbox) (*route, error) {
 			owner = decl.Name.Name + "." + owner
 		}
 	}
-	rt.prefix = "outbox-call:" + job.Types.Path() + "." + owner + "/"
+	rt.prefix = "outbox-call://" + job.Types.Path() + "." + rt.firstOwner(owner) + "/"
 	for _, name := range job.Types.Scope().Names() {
 		c, ok := job.Types.Scope().Lookup(name).(*types.Const)
 		if number, isRoute := strings.CutPrefix(name, "outboxRoute"); ok && isRoute && c.Val().ExactString() == strconv.Quote(rt.prefix) {
 			rt.number, rt.file, rt.exists = number, job.Package.File(job.Fset.Position(c.Pos()).Filename), true
-			return rt, nil
 		}
 	}
-	rt.number = strings.TrimPrefix(job.NameFor("outboxRoute", rt.prefix), "outboxRoute")
-	return rt, nil
+	if !rt.exists {
+		rt.number = strings.TrimPrefix(job.NameFor("outboxRoute", rt.prefix), "outboxRoute")
+	}
+	if name := "OutboxProgram" + rt.number; !rt.exists && len(rt.programs()) > 1 || job.Types.Scope().Lookup(name) != nil {
+		rt.program = name
+	}
+	return rt, cmp.Or(rt.checkChannel(), rt.checkState())
 }
 
-// variableOf returns the variable or field that x ends in, or nil.
-func variableOf(p *edit.Package, x ast.Expr) *types.Var {
-	if sel, ok := x.(*ast.SelectorExpr); ok {
-		x = sel.Sel
+// A publisherID identifies a publisher within a package.
+type publisherID struct {
+	pkg, typ string
+	origin   facts.Origin
+	isGlobal bool
+}
+
+// firstOwner returns the owner under which the package's fixes first met the publisher. They share
+// one route, which keeps their messages in order.
+func (rt *route) firstOwner(owner string) string {
+	origin := facts.OriginOf(rt.Module, rt.Package, rt.publisher)
+	if origin == (facts.Origin{}) {
+		return owner
 	}
-	return p.Var(x)
+	id := publisherID{rt.Types.Path(), rt.Info.TypeOf(rt.publisher).String(), origin, rt.isGlobal}
+	return edit.Shared[memo.Map[publisherID, string]](rt.Module).Get(id, func(publisherID) string { return owner })
+}
+
+// checkState fails if the function of the publish changes the publisher, as by choosing its topic.
+func (rt *route) checkState() error {
+	if rt.publisher == nil {
+		return nil
+	}
+	for _, stmt := range rt.Body().List {
+		if facts.EffectsOf(rt.Package, stmt).Any(facts.Publishes) {
+			continue
+		}
+		_, writes := facts.MemoryOf(rt.File, stmt, nil)
+		for _, field := range edit.FieldsOf(rt.Info.TypeOf(rt.publisher)) {
+			if _, isBasic := field.Type().Underlying().(*types.Basic); isBasic && writes.Vars[field] {
+				return errors.New("the function changes the field " + field.Name() + " of its publisher, which a relay would read later")
+			}
+		}
+	}
+	return nil
 }
 
 // funcName returns the name of the route's function with a verb, such as RunOutbox.
@@ -121,95 +163,71 @@ func (rt *route) add(change *edit.Change, name string, c *storedCall, way outbox
 	return errors.New(rt.funcName("Run") + " no longer switches on the type of a message")
 }
 
-// params returns the parameters of the relay function after its context. qualify names the packages.
-func (rt *route) params(qualify types.Qualifier) string {
-	text := "db " + types.TypeString(rt.outbox.poolType(), qualify)
-	if !rt.isGlobal {
-		text += ", publisher " + types.TypeString(rt.Info.TypeOf(rt.publisher), qualify)
+// paramName returns the parameter through which the relay function gets its publisher, or "".
+func (rt *route) paramName() string {
+	switch {
+	case rt.client == amqpChannel:
+		return "dial"
+	case rt.isGlobal && rt.client == otherClient:
+		return ""
 	}
-	return text
+	return "publisher"
 }
+
+// param returns the declaration of that parameter. qualify names the packages.
+func (rt *route) param(qualify types.Qualifier) string {
+	switch {
+	case rt.paramName() == "":
+		return ""
+	case rt.client == amqpChannel:
+		return "dial func() (*" + qualify(edit.NameOf(rt.Info.TypeOf(rt.publisher)).Pkg()) + ".Connection, error)"
+	}
+	return "publisher " + types.TypeString(rt.Info.TypeOf(rt.publisher), qualify)
+}
+
+//go:embed route.go.tmpl
+var routeSource string
+
+var routeTemplate = sync.OnceValue(func() *template.Template { return template.Must(template.New("route").Parse(routeSource)) })
 
 // skeleton returns the file of a new route, with a relay function that has no case yet.
 func (rt *route) skeleton() string {
-	imports := map[string]*types.Package{rt.outbox.Path(): rt.outbox.Package}
-	params := rt.params(func(p *types.Package) string {
-		if p == rt.Types {
-			return ""
-		}
-		imports[p.Path()] = p
-		return p.Name()
-	})
 	std, others := []string{`"context"`, `"fmt"`}, []string(nil)
-	for path, p := range imports {
-		spec := strings.TrimSpace(rt.Alias(p.Path()) + " " + strconv.Quote(path))
-		if path != "database/sql" {
-			others = append(others, spec)
-		} else {
+	qualify := func(p *types.Package) string {
+		switch spec := rt.Alias(p.Path()) + " " + strconv.Quote(p.Path()); {
+		case p == rt.Types:
+			return ""
+		case p.Path() == "database/sql":
 			std = append(std, spec)
+		default:
+			others = append(others, spec)
 		}
+		return cmp.Or(rt.Alias(p.Path()), p.Name())
 	}
-	const check = "if err != nil {\nreturn err\n}\n"
-	prologue, pool := "", "db"
-	switch rt.outbox.driver.Name {
-	case "gorm":
-		prologue, pool = "pool, err := db.DB()\n"+check, "pool"
-	case "sqlx", "bun":
-		pool = "db.DB"
+	data := struct {
+		Package, Imports, N, Prefix, Program, Run, Outbox, Driver, PoolType, Param, Library string
+		Client                                                                              client
+		MayFail                                                                             bool
+	}{
+		Package: rt.Types.Name(), N: rt.number, Prefix: rt.prefix, Program: rt.program, Run: rt.funcName("Run"),
+		Outbox: qualify(rt.outbox.Package), Driver: rt.outbox.driver.Name, PoolType: types.TypeString(rt.outbox.poolType(), qualify),
+		Param: rt.param(qualify), Client: rt.client, MayFail: rt.outbox.signature("NewRelay").Results().Len() == 2,
 	}
-	if rt.confirms() {
-		prologue += "if err := publisher.Confirm(false); err != nil {\nreturn err\n}\n"
+	if rt.client != otherClient {
+		data.Library = qualify(edit.NameOf(rt.Info.TypeOf(rt.publisher)).Pkg())
 	}
-	relay, relayCheck := "relay", ""
-	if rt.outbox.signature("NewRelay").Results().Len() == 2 {
-		relay, relayCheck = "relay, err", check
+	data.Imports = strings.Join(std, "\n") + "\n\n" + strings.Join(slices.Compact(slices.Sorted(slices.Values(others))), "\n")
+	var text bytes.Buffer
+	if err := routeTemplate().Execute(&text, data); err != nil {
+		panic(err) // the template does not fit data
 	}
-	_, field, _ := strings.Cut(params, ", ")
-	publisher, _, _ := strings.Cut(field, " ")
-	text := fmt.Sprintf(routeSource, rt.Types.Name(), strings.Join(std, "\n"), strings.Join(others, "\n"), rt.number, rt.prefix,
-		rt.funcName("Run"), params, prologue, rt.outbox.Name(), relay, pool, relayCheck, publisher, field)
-	formatted, _ := format.Source([]byte(text)) // on failure, Create rejects the empty text
+	formatted, _ := format.Source(text.Bytes()) // on failure, Create rejects the empty text
 	return string(formatted)
-}
-
-const routeSource = `package %[1]s
-
-import (
-%[2]s
-
-%[3]s
-)
-
-// outboxRoute%[4]s starts the type of the messages that %[6]s sends. Stored messages have it too, so keep it.
-const outboxRoute%[4]s = %[5]q
-
-// %[6]s sends the stored messages until ctx is done.
-func %[6]s(ctx context.Context, %[7]s) error {
-%[8]s%[10]s := %[9]s.NewRelay(%[11]s, outboxSender%[4]s{%[13]s})
-%[12]srelay.TypePrefix = outboxRoute%[4]s
-return relay.Run(ctx)
-}
-
-type outboxSender%[4]s struct{%[14]s}
-
-// Publish makes the call that m has stored.
-func (sender outboxSender%[4]s) Publish(ctx context.Context, m %[9]s.Message) error {
-switch m.Type {
-}
-return fmt.Errorf("unknown type of message: %%s", m.Type)
-}
-`
-
-// confirms reports whether the publisher is an AMQP channel, whose plain publish does not wait for the
-// broker. The relay then calls the method that does.
-func (rt *route) confirms() bool {
-	return !rt.isGlobal && rt.Is(rt.Call, "github.com/rabbitmq/amqp091-go", "Channel", "Publish", "PublishWithContext") &&
-		ssax.HasMember(rt.Info.TypeOf(rt.publisher), "PublishWithDeferredConfirmWithContext")
 }
 
 // receiver returns the publisher in the relay function, whose file has the edits e.
 func (rt *route) receiver(e *edit.Edits) string {
-	if !rt.isGlobal {
+	if rt.paramName() != "" {
 		return "sender.publisher"
 	}
 	return (&storedCall{Site: rt.Site}).qualified(rt.publisher, nil)(e)
@@ -217,7 +235,11 @@ func (rt *route) receiver(e *edit.Edits) string {
 
 // messageType returns the expression for the Type of the messages that the function name stores.
 func (rt *route) messageType(name string) string {
-	return "outboxRoute" + rt.number + " + " + strconv.Quote(strings.TrimPrefix(name, "enqueue"))
+	prefix, name := "outboxRoute"+rt.number+" + ", strings.TrimPrefix(name, "enqueue")
+	if rt.program != "" {
+		return prefix + rt.program + " + " + strconv.Quote(":"+name)
+	}
+	return prefix + strconv.Quote(name)
 }
 
 // storeFunc returns the declaration of the function that stores c.
@@ -233,9 +255,6 @@ func (rt *route) storeFunc(e *edit.Edits, name string, c *storedCall, way outbox
 		if v.field != "" {
 			fields = append(fields, v.field+": "+convert(e, v.name, v.typ, fieldType(v.field)))
 		}
-	}
-	if c.key != "" && !slices.ContainsFunc(c.values, func(v *value) bool { return v.field == "Key" }) {
-		fields = append(fields, "Key: []byte("+e.Import("fmt")+".Sprint("+c.key+"))")
 	}
 	var encode string
 	if encoded := c.encoded(); len(encoded) > 0 {
@@ -274,7 +293,7 @@ func (rt *route) sendCase(e *edit.Edits, name string, c *storedCall) string {
 	} else if len(encoded) == 1 && !encoded[0].isRaw {
 		decode(encoded[0].name, e.Type(encoded[0].typ))
 	}
-	args := strings.Join(slicex.Map(c.frame, func(p part) string { return p(e) }), ", ")
+	args := strings.Join(slicex.Map(c.frame, func(p part) string { return p(e) }), ", ") + rt.idOption(e)
 	var callee string
 	if rt.publisher == nil {
 		callee = c.qualified(rt.Call.Fun, nil)(e)
@@ -282,10 +301,10 @@ func (rt *route) sendCase(e *edit.Edits, name string, c *storedCall) string {
 		callee = rt.receiver(e) + "." + rt.Call.Fun.(*ast.SelectorExpr).Sel.Name
 	}
 	switch others := rt.ResultsOf(rt.Call).Len() - 1; {
-	case rt.confirms():
-		lines = append(lines, "confirm, err := sender.publisher.PublishWithDeferredConfirmWithContext(ctx, "+strings.TrimPrefix(args, "ctx, ")+")",
-			"if err != nil "+edit.Braced("return err"),
-			"if acked, err := confirm.WaitContext(ctx); !acked "+edit.Braced(`return fmt.Errorf("the broker did not confirm the message (%v)", err)`), "return nil")
+	case rt.client == amqpChannel:
+		lines = append(lines, "return sender.send(ctx, m.ID, "+strings.TrimPrefix(args, "ctx, ")+")")
+	case rt.client == natsConn:
+		lines = append(lines, "if err := "+callee+"("+args+"); err != nil "+edit.Braced("return err"), "return sender.publisher.FlushWithContext(ctx)")
 	case others > 0:
 		result := strings.Repeat("_, ", others) + "err := "
 		lines = append(lines, result+callee+"("+args+")", "return err")

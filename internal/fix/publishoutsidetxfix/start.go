@@ -1,9 +1,11 @@
 package publishoutsidetxfix
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"go/ast"
+	"go/token"
 	"go/types"
 	"maps"
 	"path/filepath"
@@ -53,23 +55,65 @@ func (rt *route) start(change *edit.Change, db facts.Origin) (assumptions []stri
 		meetings = rt.trace(rt.Enclosing(rt.publisher), db, map[ast.Node]bool{})
 	}
 	if len(meetings) == 0 {
-		return nil, errors.New("no place was found at the program's startup that has both the pool and the publisher, for starting a relay")
+		return nil, errors.New("a relay needs a place to start and stop: main, or a function that defers closing the pool, with the pool and the publisher at hand")
 	}
-	started := map[*types.Package]meeting{}
-	for _, m := range meetings {
-		first, isSecond := started[m.Types]
-		switch {
-		case isSecond && first.Source(first.publisher) != m.Source(m.publisher):
+	slices.SortStableFunc(meetings, func(a, b meeting) int { return cmp.Compare(a.stmt.Pos(), b.stmt.Pos()) })
+	for _, p := range programs {
+		own := slices.DeleteFunc(slices.Clone(meetings), func(m meeting) bool { return !links(p.Types, m.Types, map[*types.Package]bool{}) })
+		if len(own) == 0 {
+			continue // it does not publish
+		}
+		m := own[0]
+		if slices.ContainsFunc(own[1:], func(other meeting) bool { return !m.covers(other) }) {
 			return nil, errors.New("the publisher differs between calls, so a relay would not know which one to use")
-		case isSecond:
-			continue
-		case !m.isSamePool:
+		}
+		if !m.isSamePool {
 			assumptions = append(assumptions, m.pool+" in "+filepath.Base(m.Name)+" is the database of the transaction")
 		}
-		started[m.Types] = m
-		rt.startAt(change, m)
+		if err := cmp.Or(rt.nameProgram(change, p), rt.startAt(change, m)); err != nil {
+			return nil, err
+		}
 	}
 	return assumptions, nil
+}
+
+// covers reports whether a relay that starts at m runs at the later meeting, and has its publisher.
+func (m meeting) covers(later meeting) bool {
+	return edit.Encloses(edit.SpanOf(m.rest()), later.stmt) && later.Sees(later.publisher, m.stmt.Pos()) &&
+		m.Source(m.publisher) == later.Source(later.publisher)
+}
+
+// rest returns the statements of m's block from m on.
+func (m meeting) rest() []ast.Stmt {
+	list, i := m.Enclosing(m.stmt).Block()
+	return list[i:]
+}
+
+// mainOf returns the main function of a program, or nil if it is empty or cannot be edited.
+func (rt *route) mainOf(p *edit.Package) *edit.Func {
+	main := rt.Module.FuncAt(p.Fset.Position(p.Types.Scope().Lookup("main").Pos()))
+	if main.ReadOnly != nil || rt.Anywhere(p.Fset.Position(main.Node.Pos())) == nil || len(main.Node.(*ast.FuncDecl).Body.List) == 0 {
+		return nil
+	}
+	return main
+}
+
+// nameProgram gives the messages of the program p their own type, if others contain the route too.
+func (rt *route) nameProgram(change *edit.Change, p *edit.Package) error {
+	if rt.program == "" {
+		return nil
+	}
+	main := rt.mainOf(p)
+	if main == nil {
+		return errors.New("several programs share the publisher, and " + p.Types.Path() + " cannot be edited to tell its messages apart")
+	}
+	name := p.Types.Path()
+	if n := shared(name, rt.Types.Path()); n <= strings.Count(name, "/") {
+		name = strings.SplitN(name, "/", n+1)[n] // the route has the rest, and the type is limited to 255 characters
+	}
+	e := change.In(main.File)
+	e.Insert(main.Node.(*ast.FuncDecl).Body.Lbrace+1, 1, fmt.Sprintf("\n\t%s.%s = %q", e.Import(rt.Types.Path()), rt.program, name))
+	return nil
 }
 
 // programs returns the main packages that contain the package of rt.
@@ -94,11 +138,10 @@ func (rt *route) trace(s *edit.Site, db facts.Origin, seen map[ast.Node]bool) []
 		return nil
 	}
 	seen[x] = true
-	v := variableOf(s.Package, x)
+	v := s.VarOf(x)
 	isParam := v != nil && v.Kind() == types.ParamVar
-	if !isParam && x != rt.publisher && isStartup(s, map[ast.Node]bool{}) {
-		if m, ok := rt.meetingAt(s, db); ok {
-			m.publisher = x
+	if !isParam && x != rt.publisher {
+		if m, ok := rt.meetingAround(s, x, db); ok {
 			return []meeting{m}
 		}
 	}
@@ -129,6 +172,56 @@ func (rt *route) trace(s *edit.Site, db facts.Origin, seen map[ast.Node]bool) []
 	return all
 }
 
+// meetingAround returns the meeting for the publisher x at s. If that is a variable, the relay starts
+// outside the branches, loops and closures that use it.
+func (rt *route) meetingAround(s *edit.Site, x ast.Expr, db facts.Origin) (meeting, bool) {
+	list, i := s.Block()
+	for up, n := range slices.Backward(s.Around[:len(s.Around)-1]) {
+		stmt, _ := n.(ast.Stmt)
+		at := &edit.Site{File: s.File, Around: s.Around[up:]}
+		switch {
+		case list == nil, !slices.Contains(edit.Statements(s.Around[up+1]), stmt):
+		case stmt != list[i] && !s.Sees(x, stmt.Pos()):
+		case !isStartup(at, map[ast.Node]bool{}):
+		case edit.Plain(x) && isAssignedAfter(at, s.VarOf(x), stmt.Pos()): // the relay would keep the old value
+		default:
+			if m, ok := rt.meetingAt(at, db); ok && m.outlastsService() {
+				m.publisher = x
+				return m, true
+			}
+		}
+	}
+	return meeting{}, false
+}
+
+// isAssignedAfter reports whether v may get another value once the function of s has passed pos.
+func isAssignedAfter(s *edit.Site, v *types.Var, pos token.Pos) bool {
+	if v == nil {
+		return false
+	}
+	values := facts.Assignments(s.Module, v)
+	return slices.ContainsFunc(values, func(o facts.Origin) bool {
+		if o.Expr == nil {
+			return false
+		}
+		if !edit.Encloses(s.Body(), o.Expr) || s.Enclosing(o.Expr).Function() != s.Function() {
+			return len(values) > 1 // other code may run at any time
+		}
+		return o.Expr.Pos() > pos
+	})
+}
+
+// outlastsService reports whether the function of m returns only when the service is no longer used.
+func (m meeting) outlastsService() bool {
+	if decl, ok := m.Function().(*ast.FuncDecl); ok && m.Info.Defs[decl.Name] == m.Types.Scope().Lookup("main") {
+		return true
+	}
+	pool, _, _ := strings.Cut(m.pool, ".")
+	return slices.ContainsFunc(slices.Collect(edit.Own[*ast.DeferStmt](m.Body())), func(d *ast.DeferStmt) bool {
+		return edit.Mentions(d, pool) && edit.Mentions(d, "Close")
+	})
+}
+
 // isStartup reports whether the code at s runs once, when the program starts. That is taken to hold
 // unless it, or a static caller, is in a loop or serves a request or a message.
 func isStartup(s *edit.Site, seen map[ast.Node]bool) bool {
@@ -142,6 +235,13 @@ func isStartup(s *edit.Site, seen map[ast.Node]bool) bool {
 	}
 	seen[decl] = true
 	calls := facts.CallsOf(s.Module, s.Info.Defs[decl.Name].(*types.Func))
+	callers := map[*edit.Package]bool{}
+	for _, call := range calls {
+		if callers[call.Pkg] {
+			return false // each call may build another publisher
+		}
+		callers[call.Pkg] = true
+	}
 	isMain := decl.Name.Name == "main" || s.Types.Name() == "main"
 	return (isMain || len(calls) > 0) && !slices.ContainsFunc(calls, func(call facts.Origin) bool {
 		caller := s.Module.Site(call.Pkg.Fset.Position(call.Expr.Pos()))
@@ -190,7 +290,8 @@ func (rt *route) meetingAt(s *edit.Site, db facts.Origin) (meeting, bool) {
 	} else if len(names) == 1 && !pools[names[0]].Distinct(db) {
 		m.pool = names[0]
 	}
-	return m, m.pool != ""
+	pool, _ := s.Object(m.pool, m.stmt.Pos()).(*types.Var)
+	return m, m.pool != "" && !isAssignedAfter(s, pool, m.stmt.Pos())
 }
 
 // afterSetup returns a meeting in each main function, after the last statement that sets a global
@@ -208,8 +309,8 @@ func (rt *route) afterSetup(programs []*edit.Package, db facts.Origin) (meetings
 		}
 	}
 	for _, p := range programs {
-		main := rt.Module.FuncAt(p.Fset.Position(p.Types.Scope().Lookup("main").Pos()))
-		if main.ReadOnly != nil || rt.Anywhere(p.Fset.Position(main.Node.Pos())) == nil {
+		main := rt.mainOf(p)
+		if main == nil {
 			return nil
 		}
 		list, ready := main.Node.(*ast.FuncDecl).Body.List, 0
@@ -217,6 +318,9 @@ func (rt *route) afterSetup(programs []*edit.Package, db facts.Origin) (meetings
 			isCheck := i == ready && edit.Is[*ast.IfStmt](stmt) && main.MentionsError(stmt.(*ast.IfStmt).Cond)
 			isDefer := edit.Is[*ast.DeferStmt](stmt)
 			isCleanup := i == ready && isDefer
+			if setsAny(main, stmt, used) && facts.EffectsOf(main.Package, stmt).Any(facts.Publishes) {
+				return nil // the relay would start only after the work
+			}
 			if isCheck || isCleanup || !isDefer && setsAny(main, stmt, used) {
 				ready = i + 1
 			}
@@ -242,62 +346,7 @@ func (rt *route) afterSetup(programs []*edit.Package, db facts.Origin) (meetings
 func setsAny(in *edit.Func, stmt ast.Stmt, vars map[*types.Var]bool) bool {
 	return slices.ContainsFunc(facts.Below(in.File, stmt), func(fn *edit.Func) bool {
 		return edit.Contains(fn.Node, func(assign *ast.AssignStmt) bool {
-			return slices.ContainsFunc(assign.Lhs, func(x ast.Expr) bool { return vars[variableOf(fn.Package, x)] })
+			return slices.ContainsFunc(assign.Lhs, func(x ast.Expr) bool { return vars[fn.VarOf(x)] })
 		})
 	})
 }
-
-// startAt starts the relay at a meeting. In main it also stops it, so that a command sends what it
-// has stored before it exits.
-func (rt *route) startAt(change *edit.Change, m meeting) {
-	e, args := change.In(m.File), m.pool
-	if m.global != nil {
-		args = e.Qualified(m.global)
-	}
-	var lines []string
-	switch {
-	case m.publisher == nil:
-	case edit.Plain(m.publisher):
-		args += ", " + m.Source(m.publisher)
-	default: // the relay and the service share one value
-		name := m.FreeName(m.NameFor("publisher", fmt.Sprint(m.publisher.Pos())))
-		lines, args = append(lines, name+" := "+m.Source(m.publisher)), args+", "+name
-		e.Replace(m.publisher, name)
-	}
-	qualifier := strings.TrimPrefix(e.Import(rt.Types.Path())+".", ".")
-	if decl, ok := m.Function().(*ast.FuncDecl); ok && decl.Name.Name == "main" && decl.Recv == nil {
-		lines = append(lines, "defer "+qualifier+rt.funcName("Start")+"("+args+")()")
-		rt.addStart(change)
-	} else {
-		lines = append(lines, "go "+qualifier+rt.funcName("Run")+"("+e.Import("context")+".Background(), "+args+")")
-	}
-	e.InsertAbove(m.stmt, strings.Join(lines, "\n"))
-}
-
-// addStart adds the function that runs the relay in the background.
-func (rt *route) addStart(change *edit.Change) {
-	e, args := change.In(rt.file), "db"
-	if !rt.isGlobal {
-		args += ", publisher"
-	}
-	params := rt.params(func(p *types.Package) string { return e.Import(p.Path()) })
-	e.Insert(rt.file.Syntax.FileEnd, 1, fmt.Sprintf(startSource, rt.funcName("Start"), rt.funcName("Run"), params, args, e.Import("log")))
-}
-
-const startSource = `
-// %[1]s calls %[2]s in the background. stop sends what is waiting, and ends it.
-func %[1]s(%[3]s) (stop func()) {
-	ctx, cancel := context.WithCancel(context.Background())
-	done := make(chan struct{})
-	go func() {
-		defer close(done)
-		if err := %[2]s(ctx, %[4]s); err != nil {
-			%[5]s.Print("outbox relay: ", err)
-		}
-	}()
-	return func() {
-		cancel()
-		<-done
-	}
-}
-`

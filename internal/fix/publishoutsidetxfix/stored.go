@@ -6,7 +6,6 @@ import (
 	"go/ast"
 	"go/token"
 	"go/types"
-	"reflect"
 	"slices"
 	"strconv"
 	"strings"
@@ -16,7 +15,6 @@ import (
 	"github.com/deliverylint/deliverylint/internal/fix/edit"
 	"github.com/deliverylint/deliverylint/internal/fix/facts"
 	"github.com/deliverylint/deliverylint/internal/front/ssax"
-	"github.com/deliverylint/deliverylint/internal/know/heuristic"
 )
 
 // This file splits the arguments of a publish into values that the outbox stores and a frame that
@@ -31,8 +29,6 @@ type storedCall struct {
 	frame []part
 	// absorbed is the statement above the publish whose only purpose is to build an argument, or nil.
 	absorbed ast.Stmt
-	// key is the ordering key in terms of the values' names, or "".
-	key string
 }
 
 // A part is an expression of the frame.
@@ -100,11 +96,11 @@ func (c *storedCall) split(x ast.Expr, name string, want types.Type) (part, erro
 	switch init := c.initializerOf(x); {
 	case init != nil && c.operandsOf(init) != nil:
 		return c.split(init, name, want)
-	case isData(v.typ, nil), c.isTextMap(x):
-	case types.IsInterface(want) && want.Underlying().(*types.Interface).Empty() && c.onlyMarshals():
+	case facts.SurvivesJSON(c.Module, v.typ), c.isTextMap(x):
+	case types.IsInterface(want) && want.Underlying().(*types.Interface).Empty() && facts.OnlyMarshals(c.Site):
 		v.typ, v.isRaw = want, true
 	default:
-		return nil, fmt.Errorf("%s cannot be stored and restored: its type has an interface, a function or a field that JSON leaves out", types.ExprString(x))
+		return nil, fmt.Errorf("%s cannot be stored and restored: its type has an interface, a function, its own encoding or a field that JSON leaves out", types.ExprString(x))
 	}
 	c.absorbed = c.absorbedBy(v)
 	c.values = append(c.values, v)
@@ -144,8 +140,8 @@ func (c *storedCall) operandsOf(x ast.Expr) []value {
 		fn := typeutil.StaticCallee(c.Info, x)
 		isConversion := c.Info.Types[x.Fun].IsType() && edit.NameOf(c.Info.TypeOf(x)) != nil && ofLibrary(edit.NameOf(c.Info.TypeOf(x)))
 		_, isPointer := c.Info.TypeOf(x).(*types.Pointer)
-		isLibraryFunc := fn != nil && ofLibrary(fn) && fn.Signature().Recv() == nil
-		isWrapper := isLibraryFunc && (isPointer || !isData(c.Info.TypeOf(x), nil))
+		isLibraryFunc := fn != nil && ofLibrary(fn) && fn.Signature().Recv() == nil && len(x.Args) > 0 && !ssax.IsNondeterministic(fn)
+		isWrapper := isLibraryFunc && (isPointer || !facts.SurvivesJSON(c.Module, c.Info.TypeOf(x)))
 		if !isConversion && !isWrapper || x.Ellipsis.IsValid() || facts.EffectsOf(c.Package, x) != 0 {
 			return nil
 		}
@@ -207,37 +203,6 @@ func (c *storedCall) qualified(x ast.Expr, parts map[ast.Expr]part) part {
 	}
 }
 
-// isData reports whether encoding/json restores the values of t. outer holds the types that contain t.
-func isData(t types.Type, outer []types.Type) bool {
-	has := func(name string) bool { return ssax.HasMember(t, name) }
-	switch {
-	case has("MarshalJSON"):
-		return has("UnmarshalJSON") && !types.IsInterface(t)
-	case has("MarshalText"):
-		return has("UnmarshalText") && !types.IsInterface(t)
-	case slices.ContainsFunc(outer, func(o types.Type) bool { return types.Identical(o, t) }):
-		return false // it may hold a cycle
-	}
-	outer = append(slices.Clip(outer), t)
-	switch t := t.Underlying().(type) {
-	case *types.Basic:
-		return t.Info()&(types.IsBoolean|types.IsInteger|types.IsFloat|types.IsString) != 0
-	case *types.Map:
-		return ssax.IsString(t.Key()) && isData(t.Elem(), outer)
-	case interface{ Elem() types.Type }:
-		_, isChannel := t.(*types.Chan)
-		return !isChannel && isData(t.Elem(), outer)
-	case *types.Struct:
-		for i := range t.NumFields() {
-			if !t.Field(i).Exported() || reflect.StructTag(t.Tag(i)).Get("json") == "-" || !isData(t.Field(i).Type(), outer) {
-				return false
-			}
-		}
-		return true
-	}
-	return false
-}
-
 // isTextMap reports whether x is a map literal whose values JSON restores although their static type
 // is an interface. That holds for plain strings and bools, but not for numbers.
 func (c *storedCall) isTextMap(x ast.Expr) bool {
@@ -248,22 +213,9 @@ func (c *storedCall) isTextMap(x ast.Expr) bool {
 	})
 }
 
-// onlyMarshals reports whether the publisher turns what it is given into JSON, and never asks for its type.
-func (c *storedCall) onlyMarshals() (marshals bool) {
-	for _, callee := range facts.Callees(c.Package, c.Call) {
-		for _, fn := range facts.Below(callee.File, callee.Node) {
-			if edit.Contains(fn.Node, func(*ast.TypeAssertExpr) bool { return true }) && !logs(fn.Types.Path()) || edit.Mentions(fn.Node, "reflect") {
-				return false
-			}
-			marshals = marshals || edit.Contains(fn.Node, func(call *ast.CallExpr) bool { return fn.CalleeName(call) == "json.Marshal" })
-		}
-	}
-	return marshals
-}
-
 // assignFields names the values, and chooses those that the message holds as they are.
 func (c *storedCall) assignFields() {
-	taken := map[string]bool{"ctx": true, "tx": true, "m": true, "err": true, "encoded": true, "db": true, "publisher": true, "sender": true, "confirm": true, "args": true}
+	taken := map[string]bool{"ctx": true, "tx": true, "m": true, "err": true, "encoded": true, "db": true, "publisher": true, "sender": true, "args": true}
 	for _, v := range c.values {
 		isText := ssax.IsString(v.typ) || isBytes(v.typ)
 		switch {
@@ -275,16 +227,10 @@ func (c *storedCall) assignFields() {
 		taken[v.field] = true
 		v.name = c.paramName(v.name, taken)
 		taken[v.name] = true
-		if v.field == "Key" {
-			c.key = v.name
-		}
 	}
 	rest := c.encoded()
 	if len(rest) == 1 && (ssax.IsString(rest[0].typ) || isBytes(rest[0].typ)) {
 		rest[0].field = "Payload"
-	}
-	for _, v := range rest {
-		c.key = cmp.Or(c.key, entityKey(v))
 	}
 }
 
@@ -313,30 +259,6 @@ func (c *storedCall) paramName(name string, taken map[string]bool) string {
 // encoded returns the values that no field of the message holds, and that go into its payload as JSON.
 func (c *storedCall) encoded() []*value {
 	return slices.DeleteFunc(slices.Clone(c.values), func(v *value) bool { return v.field != "" })
-}
-
-// entityKey returns the expression for the ID of the entity that v is about, or "". The messages
-// with one such ID keep their order.
-func entityKey(v *value) string {
-	isEntityID := func(name string) bool {
-		return heuristic.ReferenceColumn.Matches(name) && !heuristic.UniqueMessageField.Matches(name)
-	}
-	isComparable := func(t types.Type) bool {
-		_, isPointer := t.Underlying().(*types.Pointer)
-		return !isPointer && types.Comparable(t) && !types.IsInterface(t)
-	}
-	if isEntityID(v.name) && isComparable(v.typ) {
-		return v.name
-	}
-	if _, isPointer := v.typ.Underlying().(*types.Pointer); isPointer && !edit.Is[*ast.UnaryExpr](v.expr) {
-		return "" // it may be nil
-	}
-	for _, field := range edit.FieldsOf(v.typ) {
-		if isEntityID(field.Name()) && isComparable(field.Type()) {
-			return v.name + "." + field.Name()
-		}
-	}
-	return ""
 }
 
 func isBytes(t types.Type) bool {

@@ -166,6 +166,9 @@ func (p *Plan) detectBroker() error {
 			delete(clients, broker)
 		}
 	}
+	if p.replacesCore() { // it sends through the module's own publishers
+		p.spec.Broker = cmp.Or(p.spec.Broker, "custom")
+	}
 	if len(generated) > 0 {
 		clients = generated
 	} else if b := p.spec.Broker; b != "" && b != "custom" && len(clients) > 0 && clients[b] == "" {

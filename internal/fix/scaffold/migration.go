@@ -156,6 +156,14 @@ func (h history) files(title, up, down string, now time.Time) []File {
 	return []File{{base + ".up.sql", []byte(up)}, {base + ".down.sql", []byte(down)}}
 }
 
+// checksumStep continues the step for a new migration of h, if its tool rejects files that it has not recorded.
+func (h history) checksumStep() string {
+	if readText(filepath.Join(h.dir, "atlas.sum")) == "" {
+		return ""
+	}
+	return "\n      First run atlas migrate hash, and add the change to your schema if Atlas derives migrations from one."
+}
+
 // defines reports whether a CREATE or ALTER statement for the table matches pattern.
 func (h history) defines(table, pattern string) bool {
 	return definition(table, pattern).MatchString(h.sql)
@@ -262,6 +270,7 @@ func (p *Plan) renderMigration(h history, verb, up, down string, now time.Time) 
 	}
 	files := h.files(verb+"_"+kind, h.restrict(string(sql[0].Data)), string(sql[1].Data), now)
 	p.Files, p.migration = append(p.Files, files...), fmt.Sprintf("%s (%s)", files[0].Name, h.tool)
+	p.checksum = h.checksumStep()
 	p.listers = slices.DeleteFunc(slices.Clone(p.module.scripts), func(script string) bool {
 		text := readText(script)
 		return !slices.ContainsFunc(h.names, func(name string) bool { return strings.Contains(text, name) })

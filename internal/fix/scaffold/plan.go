@@ -62,6 +62,8 @@ type Plan struct {
 	uses []string
 	// listers holds the scripts that name the existing migrations one by one.
 	listers []string
+	// checksum is the result of checksumStep for a new migration.
+	checksum string
 	// migration names the SQL to apply. It is empty if only the package contains it.
 	migration string
 }
@@ -106,6 +108,9 @@ func NewPlan(o Options) (*Plan, error) {
 	if err := p.addDo(); err != nil {
 		return nil, err
 	}
+	if err := p.addOrdered(); err != nil {
+		return nil, err
+	}
 	if err := p.addMigration(o); err != nil {
 		return nil, err
 	}
@@ -125,7 +130,7 @@ func NewPlan(o Options) (*Plan, error) {
 	p.noteUpgrade()
 	p.constrainVersion()
 	p.markRuntime()
-	return p, nil
+	return p, p.growCore()
 }
 
 // isUnneeded reports whether the module has no use for f.
@@ -145,6 +150,8 @@ func (p *Plan) isUnneeded(f File) bool {
 	return false
 }
 
+const versionConstraint = "//go:build " + minGo + "\n\n"
+
 // constrainVersion lets the files use a newer language version than the module's go line.
 func (p *Plan) constrainVersion() {
 	if version.Compare("go"+p.module.file.Go.Version, minGo) >= 0 {
@@ -153,7 +160,7 @@ func (p *Plan) constrainVersion() {
 	p.note("The go line is unchanged, but the generated files need a " + minGo + " toolchain or later. Check the version in your Dockerfile and CI.")
 	for i, f := range p.Files {
 		if filepath.Ext(f.Name) == ".go" {
-			p.Files[i].Data = append([]byte("//go:build "+minGo+"\n\n"), f.Data...)
+			p.Files[i].Data = append([]byte(versionConstraint), f.Data...)
 		}
 	}
 }
@@ -192,6 +199,8 @@ func (p *Plan) NextSteps() string {
 func (p *Plan) migrationStep() string {
 	const deadline = " before you deploy, or the repaired writes will fail."
 	switch {
+	case p.checksum != "":
+		return "Apply " + p.migration + deadline + p.checksum
 	case len(p.listers) > 0:
 		return "Apply " + p.migration + deadline + "\n      Nothing runs it yet. Add it where your migrations are listed by name: " + strings.Join(p.listers, ", ")
 	case p.migration != "":

@@ -63,7 +63,7 @@ func (b *batch) addPackage(o Options, sources []string) error {
 		return err
 	}
 	if o.Kind == "outbox" && calls("EnqueueContext") {
-		carrier, err := p.Carrier()
+		carrier, err := p.Addition(Carrier)
 		if err != nil {
 			return err
 		}
@@ -75,7 +75,6 @@ func (b *batch) addPackage(o Options, sources []string) error {
 		case dir != o.Dir && filepath.Ext(name) == ".sql":
 			migration = append(migration, f)
 		case filepath.Ext(name) == ".sql" && p.migration != "": // the migration has the same text
-		case name == "parked.go": // it serves an operator, who can generate it with scaffold
 		case (name == "do.go" || dir != o.Dir) && !calls("Do"): // only Do needs package dbtx
 		default:
 			b.files = append(b.files, f)
@@ -92,6 +91,9 @@ func (b *batch) addPackage(o Options, sources []string) error {
 	}
 	if p.guessedDB {
 		b.steps = append(b.steps, "Check that the database is "+p.spec.DB+". If not, run deliverylint scaffold "+o.Kind+" -force with -db and -dir.")
+	}
+	if o.Kind == "outbox" {
+		b.steps = append(b.steps, "Alert on the Age and Parked of the outbox's Relay.Stats, because callers no longer see the broker's errors.")
 	}
 	if o.Kind == "inbox" {
 		b.steps = append(b.steps, "Run inbox.PruneEvery with a window longer than the broker's retention, or the table grows.")
@@ -155,7 +157,7 @@ func (b *batch) addAlterations(list []Alteration) error {
 		h := readHistory(dir)
 		h.tool = cmp.Or(h.tool, plainFiles)
 		name := b.addMigration(h.files(s.title, s.up, s.down, b.now))
-		b.steps = append(b.steps, "Apply "+name+" before you deploy, or the repaired writes will fail.")
+		b.steps = append(b.steps, "Apply "+name+" before you deploy, or the repaired writes will fail."+h.checksumStep())
 	}
 	return nil
 }
@@ -176,13 +178,4 @@ func (a Alteration) home() (dir string, isRoot bool, err error) {
 		return dirs[0], false, nil
 	}
 	return root, true, nil
-}
-
-// Carrier returns the file that lets a called outbox take its transaction from a context.
-func (p *Plan) Carrier() (File, error) {
-	files, err := render(p.spec, "carried.go")
-	if err != nil {
-		return File{}, err
-	}
-	return File{filepath.Join(p.target.Dir, files[0].Name), files[0].Data}, nil
 }

@@ -60,3 +60,14 @@ func TestProvideFollowsStyle(t *testing.T) {
 		}
 	}
 }
+
+func TestProvideNamesChecksum(t *testing.T) {
+	module := tree{"a.go": importing("github.com/jackc/pgx/v5/pgxpool"), "db/1_init.sql": "CREATE TABLE a (id bigint);", "db/atlas.sum": "h1:x="}
+	o := module.options(t, Options{Spec: Spec{Broker: "custom"}})
+	column := Alteration{Dir: o.Dir, Table: "a", Up: "ALTER TABLE a ADD b int", Down: "ALTER TABLE a DROP b"}
+	for _, needs := range []Needs{{Packages: []Options{o}}, {Alterations: []Alteration{column}}} {
+		if _, steps, err := Provide(needs, o.Now); err != nil || !strings.Contains(steps[0], "atlas migrate hash") {
+			t.Errorf("got %q, %v", steps, err)
+		}
+	}
+}

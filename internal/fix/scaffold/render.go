@@ -30,6 +30,9 @@ func Render(s Spec) ([]File, error) {
 	if err := s.Check(); err != nil {
 		return nil, err
 	}
+	if s.Core {
+		return renderCore(s)
+	}
 	return render(s, slices.Sorted(slices.Values(fileNames(s)))...)
 }
 
@@ -145,6 +148,18 @@ func (v view) MillisSince(time string) string {
 		return "TIMESTAMPDIFF(MICROSECOND, " + time + ", UTC_TIMESTAMP(6)) DIV 1000"
 	}
 	return "` + nowMillis + ` - " + time
+}
+
+// Now is the SQL for the current time, within a raw Go string.
+func (v view) Now() string {
+	return map[string]string{"postgres": "now()", "mysql": "UTC_TIMESTAMP(6)", "sqlite": "` + nowMillis + `"}[v.DB]
+}
+
+// Millis is the SQL for the duration whose milliseconds are the nth parameter.
+func (v view) Millis(n int) string {
+	return map[string]string{
+		"postgres": v.Param(n) + "::bigint * interval '1 millisecond'", "mysql": "INTERVAL (? * 1000) MICROSECOND", "sqlite": "?",
+	}[v.DB]
 }
 
 // NotParked is the SQL condition that a row is not parked. The template of selectPage explains its form.

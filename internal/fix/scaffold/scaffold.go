@@ -20,6 +20,8 @@ type Spec struct {
 	// DBTX is the import path of package dbtx, if the code uses it.
 	DBTX string
 	Parts
+	// Core limits an outbox to what a fix needs.
+	Core bool
 
 	// testDriver is the driver of the generated tests, or zero for the default.
 	testDriver sqlDriver

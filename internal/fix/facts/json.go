@@ -1,0 +1,66 @@
+package facts
+
+import (
+	"cmp"
+	"go/types"
+	"reflect"
+	"slices"
+	"strings"
+
+	"github.com/deliverylint/deliverylint/internal/fix/edit"
+	"github.com/deliverylint/deliverylint/internal/front/ssax"
+)
+
+// SurvivesJSON reports whether encoding/json restores the values of t.
+func SurvivesJSON(m *edit.Module, t types.Type) bool { return survivesJSON(m, t, nil) }
+
+// survivesJSON also takes the types that contain t.
+func survivesJSON(m *edit.Module, t types.Type, outer []types.Type) bool {
+	for _, form := range []string{"JSON", "Text"} {
+		if !ssax.HasMember(t, "Marshal"+form) && !ssax.HasMember(t, "Unmarshal"+form) {
+			continue
+		}
+		switch marshal := types.NewMethodSet(t).Lookup(nil, "Marshal"+form); {
+		case marshal == nil, !ssax.HasMember(t, "Unmarshal"+form), types.IsInterface(t): // the two directions differ
+			return false
+		case len(marshal.Index()) > 1: // the method of an embedded field drops the others
+			return false
+		default: // the module's own method may hide or round something
+			return !m.Declares(marshal.Obj())
+		}
+	}
+	if slices.ContainsFunc(outer, func(o types.Type) bool { return types.Identical(o, t) }) {
+		return false // it may hold a cycle
+	}
+	outer = append(slices.Clip(outer), t)
+	switch u := t.Underlying().(type) {
+	case *types.Basic:
+		return u.Info()&(types.IsBoolean|types.IsInteger|types.IsFloat|types.IsString) != 0
+	case *types.Map:
+		return ssax.IsString(u.Key()) && survivesJSON(m, u.Key(), outer) && survivesJSON(m, u.Elem(), outer)
+	case *types.Chan:
+	case interface{ Elem() types.Type }:
+		return survivesJSON(m, u.Elem(), outer)
+	case *types.Struct:
+		isLost := func(field *types.Var) bool { return !survivesJSON(m, field.Type(), outer) }
+		return !slices.ContainsFunc(edit.FieldsOf(t), isLost) && hasDistinctKeys(u, map[string]bool{})
+	}
+	return false
+}
+
+// hasDistinctKeys reports whether each field of s, and of the structs that it embeds, has a key of its own.
+func hasDistinctKeys(s *types.Struct, keys map[string]bool) bool {
+	for i := range s.NumFields() {
+		field := s.Field(i)
+		tag, _, _ := strings.Cut(reflect.StructTag(s.Tag(i)).Get("json"), ",")
+		key := cmp.Or(tag, field.Name())
+		if !field.Exported() || tag == "-" || keys[key] {
+			return false
+		}
+		keys[key] = true
+		if inner := ssax.StructOf(field.Type()); field.Embedded() && tag == "" && inner != nil && !hasDistinctKeys(inner, keys) {
+			return false
+		}
+	}
+	return true
+}

@@ -1,0 +1,218 @@
+package facts
+
+import (
+	"go/ast"
+	"go/token"
+	"go/types"
+	"maps"
+	"slices"
+	"strings"
+
+	"golang.org/x/tools/go/types/typeutil"
+
+	"github.com/deliverylint/deliverylint/internal/fix/edit"
+	"github.com/deliverylint/deliverylint/internal/front/ssax"
+	"github.com/deliverylint/deliverylint/internal/know/catalog"
+	"github.com/deliverylint/deliverylint/internal/know/heuristic"
+)
+
+// This file describes what code does besides its [Effects], which decides whether it can move.
+
+// IsQuiet reports whether root does nothing that others could see, except log, and waits for
+// nothing. It ignores the call except, which may be nil, but not its operands.
+func IsQuiet(f *edit.File, root ast.Node, except *ast.CallExpr) bool {
+	return !edit.Contains(root, func(n ast.Node) bool {
+		switch n := n.(type) {
+		case *ast.FuncLit, *ast.DeferStmt, *ast.SendStmt, *ast.SelectStmt:
+			return true
+		case *ast.GoStmt:
+			return n.Call != except
+		case *ast.UnaryExpr:
+			return n.Op == token.ARROW
+		case *ast.CallExpr:
+			return n != except && !isQuietCall(f, n)
+		}
+		return false
+	})
+}
+
+func isQuietCall(f *edit.File, call *ast.CallExpr) bool {
+	fn, _ := typeutil.Callee(f.Info, call).(*types.Func)
+	switch tv := f.Info.Types[call.Fun]; {
+	case tv.IsType(), tv.IsBuiltin():
+		return true
+	case fn == nil, EffectsOf(f.Package, call) != 0:
+		return false
+	case fn.Pkg() == nil, onlyFormats(f, call, fn), Of(f.Package).Quiet(fn):
+		return true
+	case len(call.Args) == 0 && edit.IsContext(f.Info.TypeOf(call)): // as in r.Context()
+		return true
+	case f.Module.Declares(fn):
+		return false
+	case !strings.Contains(fn.Pkg().Path(), "."):
+		return catalog.IsInertStdlib(fn.Pkg().Path())
+	}
+	// A library needs a client or a context to reach anything.
+	return fn.Signature().Recv() == nil && ssax.Param(fn.Signature(), edit.IsContext) == catalog.NoArg
+}
+
+// onlyFormats reports whether a call of fn logs, or returns its receiver as text.
+func onlyFormats(f *edit.File, call *ast.CallExpr, fn *types.Func) bool {
+	isText := len(call.Args) == 0 && slices.Contains([]string{"String", "Bytes", "Hex"}, fn.Name())
+	return isText || f.Tells(&ast.ExprStmt{X: call}) || !f.Module.Declares(fn) && heuristic.OutputCall.Matches(fn.FullName())
+}
+
+// Memory is a set of places in memory. It does not tell the instances of a field or a type apart,
+// which makes it hold for aliases. Errors and contexts are left out.
+type Memory struct {
+	// Vars holds variables and fields.
+	Vars map[*types.Var]bool
+	// targets holds the pointer, slice and map types whose elements are in the set.
+	targets map[string]bool
+}
+
+func newMemory() Memory { return Memory{map[*types.Var]bool{}, map[string]bool{}} }
+
+// IsEmpty reports whether m has no place.
+func (m Memory) IsEmpty() bool { return len(m.Vars)+len(m.targets) == 0 }
+
+// Overlaps reports whether m and other may share a place.
+func (m Memory) Overlaps(other Memory) bool {
+	return sharesKey(m.Vars, other.Vars) || sharesKey(m.targets, other.targets)
+}
+
+func sharesKey[K comparable](a, b map[K]bool) bool {
+	return slices.ContainsFunc(slices.Collect(maps.Keys(a)), func(key K) bool { return b[key] })
+}
+
+func (m Memory) addVar(v *types.Var) {
+	if v != nil && !edit.IsError(v.Type()) && !edit.IsContext(v.Type()) {
+		m.Vars[v.Origin()] = true
+	}
+}
+
+// addContents adds what a value of type t holds or refers to.
+func (m Memory) addContents(t types.Type) {
+	switch u := t.Underlying().(type) {
+	case interface{ Elem() types.Type }:
+		if key := t.Underlying().String(); !m.targets[key] {
+			m.targets[key] = true
+			m.addContents(u.Elem())
+		}
+	case *types.Struct:
+		for field := range u.Fields() {
+			m.addVar(field)
+			m.addContents(field.Type())
+		}
+	}
+}
+
+// MemoryOf returns what root and its callees may read and modify. It ignores the callee and the
+// receiver of except, which may be nil.
+func MemoryOf(f *edit.File, root ast.Node, except *ast.CallExpr) (reads, writes Memory) {
+	reads, writes = newMemory(), newMemory()
+	code := []*edit.Func{{File: f, Node: root}}
+	for call := range edit.All[*ast.CallExpr](root) {
+		if call != except && !f.Tells(&ast.ExprStmt{X: call}) {
+			code = append(code, Below(f, call)[1:]...)
+		}
+	}
+	for _, fn := range code {
+		ast.PreorderStack(fn.Node, []ast.Node{nil}, func(n ast.Node, stack []ast.Node) bool {
+			if except != nil && n == except.Fun {
+				return false
+			}
+			if x, ok := n.(ast.Expr); ok && fn.VarOf(x) != nil {
+				reads.addVar(fn.VarOf(x))
+				if outer, ok := stack[len(stack)-1].(*ast.SelectorExpr); !ok || fn.VarOf(outer) == nil { // it is used as a whole
+					reads.addContents(fn.VarOf(x).Type())
+				}
+			}
+			if n != ast.Node(except) {
+				writes.addWrites(fn, n)
+			}
+			return true
+		})
+	}
+	return reads, writes
+}
+
+// addWrites adds what the node n of fn itself modifies.
+func (m Memory) addWrites(fn *edit.Func, n ast.Node) {
+	through := func(x ast.Expr) {
+		switch t := fn.Info.TypeOf(x).Underlying().(type) {
+		case *types.Pointer:
+			m.addContents(t)
+		case *types.Map, *types.Slice, *types.Array:
+			m.targets[t.String()] = true
+		}
+	}
+	assign := func(places ...ast.Expr) {
+		for _, x := range places {
+			switch x := ast.Unparen(x).(type) {
+			case *ast.IndexExpr:
+				through(x.X)
+			case *ast.StarExpr:
+				through(x.X)
+			default:
+				// A callee's own variables do not outlive it.
+				if v := fn.VarOf(x); v != nil && !edit.Declares(fn.Node, v) {
+					m.addVar(v)
+				}
+			}
+		}
+	}
+	switch n := n.(type) {
+	case *ast.AssignStmt:
+		assign(n.Lhs...)
+	case *ast.IncDecStmt:
+		assign(n.X)
+	case *ast.RangeStmt:
+		assign(n.Key, n.Value)
+	case *ast.CallExpr:
+		for _, x := range modifiableOperands(fn.File, n) {
+			if address, ok := x.(*ast.UnaryExpr); ok && address.Op == token.AND {
+				assign(address.X)
+			} else if fn.VarOf(x) != nil {
+				through(x)
+			}
+		}
+	}
+}
+
+// modifiableOperands returns the operands through which a call may write, unless its body shows that.
+func modifiableOperands(f *edit.File, call *ast.CallExpr) []ast.Expr {
+	switch callee := typeutil.Callee(f.Info, call).(type) {
+	case *types.Builtin:
+		if slices.Contains([]string{"clear", "copy", "delete"}, callee.Name()) {
+			return call.Args[:1]
+		}
+		return nil
+	case *types.Func:
+		if onlyFormats(f, call, callee) || encodes(callee) && !edit.IsError(f.Info.TypeOf(call)) || edit.IsContext(f.Info.TypeOf(call)) {
+			return nil
+		}
+		if static := typeutil.StaticCallee(f.Info, call); static != nil && f.Module.Declares(static) {
+			return slices.DeleteFunc(slices.Clone(call.Args), func(x ast.Expr) bool {
+				return !edit.Is[*ast.UnaryExpr](x) && ssax.Param(static.Signature(), isAny) == catalog.NoArg
+			})
+		}
+		if _, sel := f.Method(call); sel != nil && hasPointerReceiver(callee) {
+			return append([]ast.Expr{&ast.UnaryExpr{Op: token.AND, X: sel.X}}, call.Args...)
+		}
+	}
+	if f.Info.Types[call.Fun].IsType() {
+		return nil
+	}
+	return call.Args
+}
+
+// isAny reports whether t is the empty interface, which hides the type of what is written through it.
+func isAny(t types.Type) bool {
+	return types.Identical(t.Underlying(), types.NewInterfaceType(nil, nil))
+}
+
+func hasPointerReceiver(method *types.Func) bool {
+	_, ok := method.Signature().Recv().Type().(*types.Pointer)
+	return ok
+}

@@ -1,0 +1,252 @@
+package facts
+
+import (
+	"cmp"
+	"errors"
+	"fmt"
+	"go/ast"
+	"go/constant"
+	"go/token"
+	"go/types"
+	"slices"
+	"strings"
+	"time"
+
+	"golang.org/x/tools/go/types/typeutil"
+
+	"github.com/deliverylint/deliverylint/internal/fix/edit"
+	"github.com/deliverylint/deliverylint/internal/front/ssax"
+	"github.com/deliverylint/deliverylint/internal/know/heuristic"
+	"github.com/deliverylint/deliverylint/internal/program/producer"
+)
+
+// This file decides whether a relay can make a publish in the place of its caller: later, one
+// message at a time, and perhaps twice.
+
+// MayReplay returns the reason why a relay cannot make the call of s, or nil. isAdapted reports
+// whether that is the call of a client which the relay itself makes wait for the broker.
+func MayReplay(s *edit.Site, isAdapted bool) error {
+	name := s.CalleeName(s.Call)
+	switch {
+	case !edit.EndsInError(s.ResultsOf(s.Call)):
+		return errors.New(name + " returns no error, so a relay would not learn of a failure")
+	case UsesDatabase(s.File, s.Call, ReadsStore|WritesStore|Transacts), EffectsOf(s.Package, s.Call).Any(CallsOut | Settles):
+		return errors.New(name + " does more than publish, which a relay would do later")
+	case s.Module.Imports("github.com/aws/aws-lambda-go/lambda"):
+		return errors.New("the module has a Lambda function, whose relay would be frozen between invocations")
+	case isAdapted:
+		return nil
+	}
+	code := publisherCode(s)
+	obstacle := clientObstacle(s, code)
+	for _, fn := range code {
+		for call := range edit.All[*ast.CallExpr](fn.Node) {
+			at := fn.Enclosing(call)
+			obstacle = cmp.Or(obstacle, callObstacle(at), clientObstacle(at, code))
+		}
+		if rejectsMessages(fn) {
+			obstacle = cmp.Or(obstacle, validates)
+		}
+	}
+	if obstacle != "" {
+		return errors.New(name + " " + obstacle)
+	}
+	return nil
+}
+
+const validates = "can reject a message, which its caller would no longer learn"
+
+// publisherCode returns the functions of the module that the call of s runs, without its
+// arguments and without loggers.
+func publisherCode(s *edit.Site) (code []*edit.Func) {
+	for _, callee := range Callees(s.Package, s.Call) {
+		code = append(code, Below(callee.File, callee.Node)...)
+	}
+	return slices.DeleteFunc(code, func(fn *edit.Func) bool {
+		return heuristic.OutputCall.Matches(fn.Types.Name()) && EffectsOf(fn.Package, fn.Node) == 0
+	})
+}
+
+// callObstacle says why a call within a publisher would act differently in a relay, or returns "".
+func callObstacle(s *edit.Site) string {
+	fn, _ := typeutil.Callee(s.Info, s.Call).(*types.Func)
+	switch {
+	case edit.Is[*ast.GoStmt](s.Around[1]) && EffectsOf(s.Package, s.Call).Any(Publishes):
+		return "publishes in a goroutine, so a relay would not learn of a failure"
+	case s.Is(s.Call, "context", "Context", "Value"):
+		return "reads a value of its context, which a relay would not have"
+	case ssax.IsNondeterministic(fn) && !measuresTime(s, fn):
+		return "calls " + s.CalleeName(s.Call) + ", so consumers could not recognize a message that a relay sends twice"
+	}
+	return ""
+}
+
+// measuresTime reports whether the call of fn at s reads the clock only for time.Since.
+func measuresTime(s *edit.Site, fn *types.Func) bool {
+	assign, ok := s.Around[1].(*ast.AssignStmt)
+	if !ok || len(assign.Lhs) > 1 || assign.Tok != token.DEFINE || fn.FullName() != "time.Now" {
+		return fn.FullName() == "time.Since"
+	}
+	for id, v := range s.VarsIn(s.Body()) {
+		if edit.Declares(assign, v) {
+			if call, ok := s.Enclosing(id).Around[1].(*ast.CallExpr); !ok || s.CalleeName(call) != "time.Since" {
+				return false
+			}
+		}
+	}
+	return true
+}
+
+// clientObstacle says why a relay cannot rely on the call of s, if that is a library's publish.
+// code is the publisher that it belongs to.
+func clientObstacle(s *edit.Site, code []*edit.Func) string {
+	const asynq, kafkaGo = "github.com/hibiken/asynq", "github.com/segmentio/kafka-go"
+	p := publishAt(s)
+	if p == nil {
+		return ""
+	}
+	isUsed := func(option string) bool {
+		return s.Lookup(asynq, option) != nil && Uses(s.Module, s.Lookup(asynq, option)) > 0
+	}
+	opensChannel := func(fn *edit.Func) bool {
+		return edit.Contains(fn.Node, func(call *ast.CallExpr) bool {
+			method, _ := fn.Method(call)
+			return method != nil && strings.HasSuffix(method.FullName(), ".Connection).Channel")
+		})
+	}
+	switch c := p.Confirmation(); {
+	case c != producer.Confirmed && c != producer.Unresolved, c == producer.Unresolved && p.IsAnsweredLater():
+		return fmt.Sprintf("can return nil for a message that is lost (%s), and a relay would mark it as sent", c)
+	case p.Spec != nil && len(p.Spec.Enable) > 0 && !slices.ContainsFunc(code, opensChannel):
+		return "shares an AMQP channel, which one bad message would close again at each retry"
+	case s.Is(s.Call, asynq, "Client", "Enqueue", "EnqueueContext") && (isUsed("TaskID") || isUsed("Unique")):
+		// The option may be part of a task that is built anywhere.
+		return "relies on asynq to reject a duplicate task, which a relay would learn only after the commit"
+	case p.Spec != nil && slices.Contains(p.Spec.Publishes, "Writer.WriteMessages") && waitsForBatch(s.Module, s.Lookup(kafkaGo, "Writer")):
+		return "waits up to a second for its kafka.Writer to fill a batch, which a relay would do for each message unless BatchSize is 1"
+	}
+	return ""
+}
+
+func publishAt(s *edit.Site) *producer.Publish {
+	q, end := Of(s.Package), s.Fset.Position(s.Call.End())
+	for _, c := range q.callsIn(s.Fset.Position(s.Call.Pos()), end) {
+		if c.Node.Pos.EndLine == end.Line && c.Node.Pos.EndCol == end.Column {
+			return producer.Find(q.prog.Program).At(c.Node)
+		}
+	}
+	return nil
+}
+
+// waitsForBatch reports whether a writer of kafka-go may delay a single message by more than 10 ms.
+func waitsForBatch(m *edit.Module, writer types.Object) bool {
+	limits := map[string]int64{"BatchSize": 1, "BatchTimeout": int64(10 * time.Millisecond)}
+	found := false
+	for _, p := range m.Packages {
+		isPrompt := func(option *ast.KeyValueExpr) bool {
+			field, value := p.Var(option.Key), p.Info.Types[option.Value].Value
+			if field == nil || value == nil {
+				return false
+			}
+			n, _ := constant.Int64Val(constant.ToInt(value))
+			return 0 < n && n <= limits[field.Name()]
+		}
+		if writer == nil || !slices.Contains(p.Types.Imports(), writer.Pkg()) {
+			continue
+		}
+		for x, tv := range p.Info.Types {
+			if edit.Is[*ast.CompositeLit](x) && strings.TrimSuffix(edit.TypeName(tv.Type), "Config") == edit.TypeName(writer.Type()) {
+				if found = true; !edit.Contains(x, isPrompt) {
+					return true
+				}
+			}
+		}
+	}
+	return !found
+}
+
+// rejectsMessages reports whether fn may fail because of what it is given, before it publishes
+// and other than by encoding it. Its callees are examined separately.
+func rejectsMessages(fn *edit.Func) bool {
+	// Any variable may hold a part of the message, except the receiver of the publish.
+	publishes := OuterCalls(fn.File, fn.Node, Publishes)
+	usesMessage := func(x ast.Node) bool {
+		return x != nil && fn.UsesVar(x, func(v *types.Var) bool {
+			isPublisher := v.Kind() == types.RecvVar && len(publishes) > 0
+			return edit.Declares(fn.Node, v) && !isPublisher && !edit.IsError(v.Type()) && !edit.IsContext(v.Type())
+		})
+	}
+	return edit.Contains(fn.Node, func(n ast.Node) bool {
+		if edit.Is[*ast.SwitchStmt](n) || edit.Is[*ast.TypeSwitchStmt](n) { // a case may fail where the others publish
+			return usesMessage(n) && returnsOwnError(fn, n) && (len(publishes) == 0 || n.Pos() < publishes[0].Call.Pos())
+		}
+		if len(publishes) > 0 && n.Pos() >= publishes[len(publishes)-1].Call.Pos() {
+			return false
+		}
+		switch n := n.(type) {
+		case *ast.IfStmt:
+			return usesMessage(n.Cond) && returnsOwnError(fn, fn.Node)
+		case *ast.CallExpr: // a library may validate
+			callee := typeutil.StaticCallee(fn.Info, n)
+			isRead := callee != nil && (fn.Module.Declares(callee) || encodes(callee))
+			mayFail := edit.EndsInError(fn.ResultsOf(n)) && EffectsOf(fn.Package, n) == 0
+			return mayFail && !isRead && slices.ContainsFunc(n.Args, func(x ast.Expr) bool { return usesMessage(x) })
+		}
+		return false
+	})
+}
+
+// returnsOwnError reports whether root, a part of fn, makes an error rather than passing one on.
+func returnsOwnError(fn *edit.Func, root ast.Node) bool {
+	isCause := func(v *types.Var) bool { return edit.IsError(v.Type()) && edit.Declares(fn.Node, v) }
+	failure := types.Universe.Lookup("error").Type()
+	return edit.Contains(root, func(x ast.Expr) bool {
+		tv := fn.Info.Types[x]
+		isError := tv.IsValue() && !tv.IsNil() && types.AssignableTo(tv.Type, failure)
+		return isError && !fn.UsesVar(x, isCause) && EffectsOf(fn.Package, x) == 0
+	})
+}
+
+// encodes reports whether a function of a library only turns its operands into bytes or text.
+func encodes(fn *types.Func) bool {
+	isFormatter := fn.Pkg() != nil && (fn.Pkg().Path() == "fmt" || fn.Pkg().Name() == "errors")
+	return isFormatter || strings.HasPrefix(fn.Name(), "Marshal") || strings.HasPrefix(fn.Name(), "Encode")
+}
+
+// OnlyMarshals reports whether the publisher of s turns what it is given into JSON, and does not otherwise look at it.
+func OnlyMarshals(s *edit.Site) (marshals bool) {
+	for _, fn := range publisherCode(s) {
+		printsType := edit.Contains(fn.Node, func(lit *ast.BasicLit) bool { return strings.Contains(lit.Value, "%T") })
+		if printsType || edit.Contains(fn.Node, func(*ast.TypeAssertExpr) bool { return true }) || edit.Mentions(fn.Node, "reflect") {
+			return false
+		}
+		marshals = marshals || edit.Contains(fn.Node, func(call *ast.CallExpr) bool { return fn.CalleeName(call) == "json.Marshal" })
+	}
+	return marshals
+}
+
+// SendsMail reports whether the callee of s, its topic or the type of its message is named for a mail.
+func SendsMail(s *edit.Site) bool {
+	names := []string{types.ExprString(s.Call.Fun)}
+	calls := []*edit.Site{s}
+	for _, fn := range publisherCode(s) {
+		calls = append(calls, OuterCalls(fn.File, fn.Node, Publishes)...)
+	}
+	for _, at := range calls {
+		if p := publishAt(at); p != nil {
+			for _, part := range slices.Concat(p.Node.Topics()...) {
+				names = append(names, part.Value)
+			}
+		}
+	}
+	for _, arg := range s.Call.Args {
+		if tv := s.Info.Types[arg]; tv.Value != nil {
+			names = append(names, tv.Value.String())
+		} else if name := edit.NameOf(tv.Type); name != nil {
+			names = append(names, name.Name())
+		}
+	}
+	return slices.ContainsFunc(names, func(name string) bool {
+		return heuristic.MailName.Matches(name) && !heuristic.EntityChange.Matches(name)
+	})
+}

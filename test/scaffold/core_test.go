@@ -1,0 +1,141 @@
+package scaffold_test
+
+import (
+	"net"
+	"os"
+	"path/filepath"
+	"strings"
+	"testing"
+
+	"github.com/twmb/franz-go/pkg/kfake"
+
+	generator "github.com/deliverylint/deliverylint/internal/fix/scaffold"
+	"github.com/deliverylint/deliverylint/test/servers"
+)
+
+// generateCore writes the package that a fix would write, and the helpers of the generated tests.
+func generateCore(t *testing.T, pkg, db, driver string) {
+	spec := generator.Spec{Kind: "outbox", Package: "outbox", DB: db, Driver: driver, Broker: "custom"}
+	for _, spec.Core = range []bool{true, false} {
+		files, err := generator.Render(spec)
+		must(t, err)
+		for _, f := range files {
+			if spec.Core || f.Name == "db_test.go" {
+				write(t, filepath.Join(pkg, f.Name), string(f.Data))
+			}
+		}
+	}
+	write(t, filepath.Join(pkg, "outbox_test.go"), `package outbox
+import ("crypto/rand"; "strings")
+func randomName() (string, error) { return strings.ToLower(rand.Text()), nil }`)
+}
+
+// TestCoreRelay runs the relay of a fix, and again after scaffold has added the rest of the package.
+func TestCoreRelay(t *testing.T) {
+	t.Parallel()
+	env := []string{"TEST_DATABASE_URL=" + servers.Postgres(t), "TEST_MYSQL_DSN=" + servers.MariaDB(t)}
+	for _, name := range []string{"postgres-pgx", "postgres-bun", "mysql-gorm", "sqlite-sql"} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			db, driver, _ := strings.Cut(name, "-")
+			dir, longAgo := module(t), "'2001-01-01'"
+			if db == "sqlite" {
+				longAgo = "1"
+			}
+			pkg := filepath.Join(dir, "outbox")
+			generateCore(t, pkg, db, driver)
+			install(t, pkg, "core/order_test.go", "LONG_AGO", longAgo)
+			run(t, pkg, env, "go", "test", "-vet=off")
+			run(t, dir, nil, build(t), "./...")
+			if driver != "bun" {
+				run(t, dir, nil, build(t), "scaffold", "outbox", "-force")
+				run(t, pkg, env, "go", "test", "-vet=off", "-run", "Core")
+			}
+		})
+	}
+}
+
+func TestThroughputOfCore(t *testing.T) {
+	if !*measure {
+		t.Skip("make relay measures")
+	}
+	pkg := filepath.Join(module(t), "outbox")
+	generateCore(t, pkg, "postgres", "pgx")
+	install(t, pkg, "core/rate_test.go")
+	env := []string{"TEST_DATABASE_URL=" + servers.Postgres(t, "fsync=on"), "NATS_URL=" + newEventStream(t).url}
+	out := run(t, pkg, env, "go", "test", "-vet=off", "-bench", "Core", "-benchtime", "20000x")
+	m := rate.FindStringSubmatch(out)
+	if m == nil {
+		t.Fatalf("no figure in\n%s", out)
+	}
+	t.Logf("relay of a fix, PostgreSQL by pgx to JetStream: %s rows/s", m[1])
+}
+
+// TestFixedCommands fixes two commands that build one service with different subjects.
+func TestFixedCommands(t *testing.T) {
+	t.Parallel()
+	tool, dir, s := build(t), module(t), newEventStream(t)
+	install(t, filepath.Join(dir, "orders"), "core/orders.go")
+	install(t, filepath.Join(dir, "live"), "core/command.go")
+	install(t, filepath.Join(dir, "backfill"), "core/command.go", "events.live", "events.backfill", "\treturn nil", "\tos.Exit(0)\n\treturn nil")
+	before := countLines(t, dir)
+	run(t, dir, nil, tool, "-fix", "-unsafe-fixes", "./...")
+	if added := countLines(t, dir) - before; added > 350 {
+		t.Errorf("the fix has added %d lines", added)
+	}
+	run(t, dir, nil, tool, "-strict", "./...")
+	run(t, dir, nil, "go", "build", "-o", "bin/", "./...")
+	db, dsn := shopDatabase(t, "postgres", servers.Postgres(t))
+	_, err := db.Exec(read(t, filepath.Join(dir, "outbox", "outbox.up.sql")))
+	must(t, err)
+	env := []string{"DSN=" + dsn, "NATS_URL=" + s.url}
+
+	run(t, dir, env, "bin/live", "1", "huge", "2", "3")
+	const first = "events.live=1 events.live=2 events.live=3"
+	s.expect(t, first)
+	expectValue(t, db, "SELECT count(parked_at) FROM outbox", "1")
+
+	const resend = "UPDATE outbox SET published_at = NULL WHERE position = 1 RETURNING position"
+	expectValue(t, db, resend, "1")
+	run(t, dir, env, "bin/backfill", "4")
+	s.expect(t, first+" events.backfill=4")
+
+	// The concurrent relay of the whole package sends the rows of the core.
+	run(t, dir, nil, tool, "scaffold", "outbox")
+	run(t, dir, nil, tool, "./...")
+	replaceIn(t, filepath.Join(dir, "orders", "relay.go"), "relay.RunInOrder(", "relay.Run(")
+	run(t, dir, env, "go", "run", "./live")
+	s.expect(t, first+" events.backfill=4 events.live=1")
+}
+
+// TestFixedClients covers the clients whose publish a relay cannot simply repeat.
+func TestFixedClients(t *testing.T) {
+	t.Parallel()
+	dir := module(t)
+	must(t, os.Remove(filepath.Join(dir, ".deliverylint.yml")))
+	install(t, dir, "core/clients.go")
+	run(t, dir, nil, build(t), "-fix", "-unsafe-fixes", "./...")
+	run(t, dir, nil, "go", "build", "-o", "service", ".")
+	db, dsn := shopDatabase(t, "postgres", servers.Postgres(t))
+	_, err := db.Exec(read(t, filepath.Join(dir, "outbox", "outbox.up.sql")))
+	must(t, err)
+	expect := func(sentAndParked string, args ...string) {
+		t.Helper()
+		t.Log(run(t, dir, []string{"DSN=" + dsn}, "./service", args...))
+		expectValue(t, db, "SELECT count(published_at) || ' ' || count(parked_at) FROM outbox", sentAndParked)
+	}
+
+	silent, err := net.Listen("tcp", "127.0.0.1:0")
+	must(t, err)
+	defer silent.Close()
+	expect("0 0", "nats", silent.Addr().String(), "a=1")
+	expect("1 0", "nats", jetStream(t))
+
+	cluster, err := kfake.NewCluster(kfake.NumBrokers(1), kfake.SeedTopics(1, "a"))
+	must(t, err)
+	defer cluster.Close()
+	expect("3 1", "kafka", cluster.ListenAddrs()[0], "a=2", "a=oversized", "a=3")
+
+	expect("5 1", "amqp", servers.RabbitMQ(t), "deleted=4", "amq.direct=5", "amq.direct=6")
+	expectValue(t, db, "SELECT count(*) FROM outbox WHERE last_error LIKE '%NOT_FOUND%'", "1")
+}
