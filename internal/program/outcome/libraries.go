@@ -157,6 +157,7 @@ func (s *state) errorIn(results *value, f *ir.Func) *value {
 func (c *call) skip() []*state {
 	s := c.state
 	operands := c.operands()
+	c.run.lost = c.run.lost || c.run.returned != nil && c.hidesErrors()
 	if ctx := c.argument(code.Context); ctx != nil && s.cancellation(ctx) != zero && c.entry() != nil {
 		s.doubt(c.in) // most libraries refuse the call
 	}
