@@ -5,11 +5,16 @@ import (
 
 	"golang.org/x/tools/go/analysis"
 
+	"github.com/deliverylint/deliverylint/analyzers/assignstate"
+	"github.com/deliverylint/deliverylint/analyzers/checkthenact"
+	"github.com/deliverylint/deliverylint/analyzers/effectunkeyed"
 	"github.com/deliverylint/deliverylint/analyzers/internal/perpackage"
+	"github.com/deliverylint/deliverylint/analyzers/missinginbox"
 	"github.com/deliverylint/deliverylint/internal/check"
 	"github.com/deliverylint/deliverylint/internal/check/engine"
 	"github.com/deliverylint/deliverylint/internal/fix"
 	"github.com/deliverylint/deliverylint/internal/fix/earlyackfix"
+	"github.com/deliverylint/deliverylint/internal/fix/facts"
 	"github.com/deliverylint/deliverylint/internal/query/paths"
 	"github.com/deliverylint/deliverylint/internal/result/finding"
 )
@@ -40,4 +45,8 @@ func Check(p *engine.Result, limited func(symbol string)) []finding.Finding {
 func Trace(p *engine.Result, t *paths.Trace) { check.Trace(Name, Run, p, t) }
 
 // Fix suggests fixes for a finding of the rule.
-func Fix(p *fix.Package, f *finding.Finding) []finding.Fix { return earlyackfix.Fix(p, f) }
+func Fix(p *fix.Package, f *finding.Finding) []finding.Fix {
+	return earlyackfix.Fix(p, f, facts.Rules{
+		MissingInbox: missinginbox.Run, CheckThenAct: checkthenact.Run, AssignState: assignstate.Run, EffectUnkeyed: effectunkeyed.Run,
+	})
+}

@@ -116,36 +116,23 @@
 //
 // # Fixes
 //
-// The fixes need -fix -unsafe-fixes, because work that ran at most once can then run again.
+// Only on-failure has a fix, which needs -fix -unsafe-fixes. It passes a dropped error up to the
+// handler, if the retries have a limit and a place for what still fails:
 //
-// The fix moves an early acknowledgement below the work. It turns off AMQP's autoAck, and
-// replaces kafka-go's ReadMessage by FetchMessage and CommitMessages, also in a wrapper. If a
-// failure is dropped, it passes the error up to the handler, and skips the acknowledgement
-// there, also if that is deferred or in a helper. A message that cannot be decoded is still
-// dropped. The failure is then retried in the way that suits the library:
+//   - A webhook answers with status 500.
+//   - An asynq or River job returns the error.
+//   - A JetStream handler calls NakWithDelay with five seconds, if the code creates its consumer
+//     with MaxDeliver. The message stays in the stream after the last delivery.
+//   - An AMQP handler calls Reject, if the code declares its queue with x-dead-letter-exchange.
+//     The delivery is requeued only if there is an x-delivery-limit too.
 //
-//   - Job queues that back off (asynq, River, NSQ and others): the handler returns the
-//     error.
-//   - Webhooks: the handler answers with status 500.
-//   - JetStream: the handler calls NakWithDelay with one second, and gives up with Term at
-//     the 60th delivery.
-//   - Pub/Sub, Pulsar and SQS: the handler calls Nack, or leaves the SQS message undeleted.
-//     The fix assumes that a dead-letter policy limits the redeliveries.
-//   - AMQP: the delivery is requeued after one second.
-//   - Kafka: the handler repeats the call every second, until it succeeds or the context
-//     ends. The partition waits meanwhile. Each attempt gets its own deadline.
+// A call that has failed may still take effect, and a retry may come after a newer message. So
+// missinginbox, assignstate and effectunkeyed must call the handler's work safe; "deliverylint
+// -sites" shows their verdicts. Repair those sites first. There is no fix if the handler publishes,
+// or goes on to other work after the failure.
 //
-// A lookup that finds no row is not retried. If no error stands for that case, or if retries
-// have no limit and the work can also fail for an invalid message, the fix adds a function
-// isTemporary, and retries only the errors of a database or a network. It does the same if the
-// code has its own reaction to a failure: it rejects an AMQP delivery, skips one item of a
-// message, or has a comment on retries. A callee that hides such an error is changed to pass it on.
-//
-// There is no fix if an earlier record would make the redelivery count as a duplicate, or if
-// another attempt would repeat an increment, an insert or a call to another service that is
-// not known to be idempotent. Nor is an acknowledgement moved below such work if it has no
-// duplicate check, or below a handler whose code is not found. A function gets no new error if
-// its caller would lose it.
+// Expected errors, such as a missing row or a duplicate key, are not retried. There is no fix
+// unless errors.Is can tell each of them from an outage.
 //
 // # Settings
 //

@@ -24,8 +24,7 @@ func declaredFunc(function string) string {
 }
 
 // Unhelpful returns the fingerprints of the fixed findings that leave or cause a finding.
-// It blames the fixes in or of the function of that finding, or else those in a package from
-// which the finding may have moved, or else those of its rule, or else all.
+// For each such finding, it blames the nearest fixes that there are.
 func Unhelpful(fixed, before, after []finding.Finding) map[string]bool {
 	expected := map[findingKey]int{}
 	for i := range before {
@@ -53,11 +52,22 @@ func Unhelpful(fixed, before, after []finding.Finding) map[string]bool {
 		return found
 	}
 	for s, n := range expected {
-		if n < 0 && !blame(func(f *finding.Finding) bool { return f.Package == s.pkg && declaredFunc(f.Function) == s.function }) &&
-			!blame(func(f *finding.Finding) bool { return addsVariant(f, s.function) }) &&
-			!blame(func(f *finding.Finding) bool { return vanished[findingKey{rule: s.rule, pkg: f.Package}] }) &&
-			!blame(func(f *finding.Finding) bool { return f.Rule == s.rule }) {
-			blame(func(*finding.Finding) bool { return true })
+		if n >= 0 {
+			continue
+		}
+		suspects := []func(*finding.Finding) bool{
+			func(f *finding.Finding) bool { return f.Package == s.pkg && declaredFunc(f.Function) == s.function },
+			func(f *finding.Finding) bool { return addsVariant(f, s.function) },
+			func(f *finding.Finding) bool { return f.Package == s.pkg },
+			// The finding may have moved here from the package of the fix.
+			func(f *finding.Finding) bool { return vanished[findingKey{rule: s.rule, pkg: f.Package}] },
+			func(f *finding.Finding) bool { return f.Rule == s.rule },
+			func(*finding.Finding) bool { return true },
+		}
+		for _, match := range suspects {
+			if blame(match) {
+				break
+			}
 		}
 	}
 	return bad

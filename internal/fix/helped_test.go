@@ -20,6 +20,17 @@ func TestUnhelpfulBlamesThePackageOfAMovedFinding(t *testing.T) {
 	}
 }
 
+func TestUnhelpfulSparesOtherPackages(t *testing.T) {
+	fixed := []finding.Finding{
+		{Rule: "missinginbox", Package: "credits", Function: "apply", Fingerprint: "near"},
+		{Rule: "earlyack", Package: "orders", Function: "Run", Fingerprint: "far"},
+	}
+	bad := Unhelpful(fixed, fixed, []finding.Finding{{Rule: "earlyack", Package: "credits", Function: "Run"}})
+	if len(bad) != 1 || !bad["near"] {
+		t.Errorf("blamed %v, want only near", bad)
+	}
+}
+
 func TestHidden(t *testing.T) {
 	const inbox, ack = "missinginbox", "earlyack"
 	at := func(rule, function, callee string) finding.Finding {

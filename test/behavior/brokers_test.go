@@ -13,8 +13,6 @@ import (
 	"sync/atomic"
 	"testing"
 
-	"cloud.google.com/go/pubsub/v2/apiv1/pubsubpb"
-	"cloud.google.com/go/pubsub/v2/pstest"
 	"github.com/nats-io/nats.go/jetstream"
 	amqp "github.com/rabbitmq/amqp091-go"
 	"github.com/riverqueue/river/riverdriver/riverdatabasesql"
@@ -38,8 +36,11 @@ type queue struct {
 	settled func() bool
 }
 
-func rabbitMQBroker(t *testing.T) broker {
-	url := servers.RabbitMQ(t)
+func rabbitMQBroker(t *testing.T) broker { return amqpBroker(servers.RabbitMQ(t), amqp.Table{}) }
+
+// amqpBroker declares its queues with the given arguments and an expiry.
+func amqpBroker(url string, args amqp.Table) broker {
+	args["x-expires"] = 5 * patience.Milliseconds()
 	return func(t *testing.T, name string, _ *sql.DB) queue {
 		if url == "" {
 			t.Skip("RabbitMQ is not installed")
@@ -49,7 +50,7 @@ func rabbitMQBroker(t *testing.T) broker {
 		t.Cleanup(func() { _ = conn.Close() })
 		ch, err := conn.Channel()
 		check(t, err)
-		_, err = ch.QueueDeclare(name, true, false, false, false, amqp.Table{"x-expires": 5 * patience.Milliseconds()})
+		_, err = ch.QueueDeclare(name, true, false, false, false, args)
 		check(t, err)
 		return queue{address: url, send: func(bodies []string) {
 			for _, body := range bodies {
@@ -144,32 +145,6 @@ func kafkaBroker(t *testing.T, name string, _ *sql.DB) queue {
 		}
 		check(t, client.ProduceSync(t.Context(), records...).FirstErr())
 	}}
-}
-
-func pubSubBroker(t *testing.T, name string, _ *sql.DB) queue {
-	server := pstest.NewServer()
-	t.Cleanup(func() { _ = server.Close() })
-	topic := "projects/test/topics/" + name
-	_, err := server.GServer.CreateTopic(context.Background(), &pubsubpb.Topic{Name: topic})
-	check(t, err)
-	_, err = server.GServer.CreateSubscription(context.Background(), &pubsubpb.Subscription{Name: "projects/test/subscriptions/" + name, Topic: topic, AckDeadlineSeconds: 10})
-	check(t, err)
-	return queue{
-		address: server.Addr,
-		send: func(bodies []string) {
-			for _, body := range bodies {
-				server.Publish(topic, []byte(body), nil)
-			}
-		},
-		settled: func() bool {
-			for _, m := range server.Messages() {
-				if m.Acks == 0 {
-					return false
-				}
-			}
-			return true
-		},
-	}
 }
 
 func riverBroker(t *testing.T, _ string, db *sql.DB) queue {

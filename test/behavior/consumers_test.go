@@ -60,18 +60,8 @@ func TestConsumerFixes(t *testing.T) {
 	a, b := document("a"), document("b")
 	healthy := unchanged("no fault", documents, "a b", a, a, b)
 	transient := expect("transient", documents, "a b", "a b flaky", document("flaky"), a, b)
-	busy := expect("busy", documents, "a b", "a b busy", document("busy"), a, b)
 	poison := unchanged("poison", documents, "a", `{"Text": 1}`, document("poison"), a)
-	slowPoison := poison
-	slowPoison.pending = true
 	acks := []scenario{healthy, transient, poison}
-	var lookups []scenario
-	for _, way := range []string{"break", "and", "masked", "or", "blank", "text"} {
-		by := func(author string) string { return fmt.Sprintf(`{"ID": %q, "Text": %q}`, way, author) }
-		lookups = append(lookups,
-			unchanged(way+", missing row", documents, "a", by("nobody"), by("a")),
-			expect(way+", busy", documents, "a", "a busy", by("busy"), by("a")))
-	}
 
 	a1, a2, b3 := credit("1", "a"), credit("2", "a"), credit("3", "b")
 	long := credit(strings.Repeat("1", 300), "a")
@@ -118,19 +108,6 @@ func TestConsumerFixes(t *testing.T) {
 		fix       applicability
 		scenarios []scenario
 	}{
-		{"amqpauto", rabbitMQ, unsafe, acks},
-		{"amqpfailure", rabbitMQ, unsafe, acks},
-		{"amqpfirst", rabbitMQ, unsafe, acks},
-		{"amqpdeadline", rabbitMQ, unsafe, acks},
-		{"kafkaread", kafkaBroker, unsafe, []scenario{busy, poison}},
-		{"kafkaskip", kafkaBroker, unsafe, []scenario{busy, poison}},
-		{"saramanewest", kafkaBroker, unsafe, []scenario{busy, poison}},
-		{"natsfailure", jetStream, unsafe, []scenario{healthy, transient, slowPoison}},
-		{"natsdeferred", jetStream, unsafe, []scenario{healthy, transient, slowPoison}},
-		{"natsfirst", jetStream, unsafe, []scenario{healthy, transient, slowPoison}},
-		{"natstwice", jetStream, unsafe, []scenario{healthy, transient, slowPoison}},
-		{"pubsubfailure", pubSubBroker, unsafe, []scenario{healthy, transient, slowPoison}},
-		{"hooklookup", webhookSender, unsafe, lookups},
 		{"jobfailure", riverBroker, unsafe, acks},
 
 		{"inboxtwo", jetStream, unsafe, []scenario{bothConsumers, expect("duplicate", accounts, "a=2/2", "a=1/1", a1, a1)}},
@@ -206,44 +183,6 @@ func TestConsumerFixes(t *testing.T) {
 		})
 	}
 	wg.Wait()
-}
-
-// TestOutageFixes covers consumers whose reaction to a failure is wrong only in an outage. They
-// have a module of their own, since its queue is known to lack a dead-letter exchange.
-func TestOutageFixes(t *testing.T) {
-	postgres := servers.Postgres(t, "fsync=off")
-	if postgres == "" {
-		t.Skip("PostgreSQL is not installed")
-	}
-	s := buildSuite(t, "outages")
-	ddl := readFile(t, filepath.Join("testdata", "consumers", "schema.sql")) + `
-		CREATE TABLE audit_log (text text);
-		CREATE TABLE known (name text);
-		INSERT INTO known VALUES ('a'), ('b'), ('busy');`
-	rabbitMQ := rabbitMQBroker(t)
-	a, b := document("a"), document("b")
-	scenarios := []scenario{
-		unchanged("no fault", documents, "a b", a, a, b),
-		expect("busy", documents, "a b", "a b busy", document("busy"), a, b),
-		unchanged("poison", documents, "a", `{"Text": 1}`, document("poison"), a),
-	}
-	for _, c := range []struct {
-		service string
-		broker  broker
-	}{
-		{"amqpreject", rabbitMQ}, {"amqpselect", rabbitMQ},
-		{"kafkadeadline", kafkaBroker}, {"kafkawrapped", kafkaBroker},
-		{"hookitems", webhookSender}, {"hookmissing", webhookSender},
-	} {
-		t.Run(c.service, func(t *testing.T) {
-			s.checkFix(t, c.service, unsafe)
-			for _, sc := range scenarios {
-				run := consumerRun{postgres, ddl, c.service, c.broker, sc}
-				t.Run(sc.name+"/before", func(t *testing.T) { run.check(t, s.before, sc.before) })
-				t.Run(sc.name+"/after", func(t *testing.T) { run.check(t, s.after, sc.after) })
-			}
-		})
-	}
 }
 
 // TestClaimWithOutbox covers a handler that publishes the result of its write.

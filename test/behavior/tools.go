@@ -4,8 +4,6 @@ package behavior
 
 // These imports keep the dependencies of the suites in go.mod.
 import (
-	_ "cloud.google.com/go/pubsub/v2"
-	_ "github.com/IBM/sarama"
 	_ "github.com/ThreeDotsLabs/watermill/message"
 	_ "github.com/jmoiron/sqlx"
 	_ "github.com/riverqueue/river"

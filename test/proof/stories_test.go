@@ -17,8 +17,6 @@ type story struct {
 	jobs bool
 	// takes is how the service is told what to do.
 	takes source
-	// replaysRejected gives the AMQP queue a dead-letter exchange that leads back to it.
-	replaysRejected bool
 	// message is what the i-th message says; nil for an order's ID.
 	message func(i int) string
 	// applied counts how often each message was applied: a query of id and count.
@@ -64,10 +62,10 @@ func stories() []story {
 		{name: "transitions", rule: "assignstate/unguarded", takes: jetStream, message: status, newest: "SELECT substr(status, 2) FROM tickets", fix: "-fix: the declared transitions"},
 		{name: "arrivaltime", rule: "assignstate/arrival-time", takes: jetStream, message: reading, newest: "SELECT reading FROM meters", fix: "-fix: the time of the event"},
 
-		{name: "ackbefore", rule: "earlyack/before-effect", takes: jetStream, message: parcel, applied: kept, fix: "-fix: acknowledge after the work"},
-		{name: "autoack", rule: "earlyack/auto-ack", takes: rabbitMQ, message: parcel, applied: kept, replaysRejected: true, fix: "-fix: manual acks"},
+		{name: "ackbefore", rule: "earlyack/before-effect", takes: jetStream, message: parcel, applied: kept},
+		{name: "autoack", rule: "earlyack/auto-ack", takes: rabbitMQ, message: parcel, applied: kept},
 		{name: "onfailure", rule: "earlyack/on-failure", takes: jetStream, message: parcel, applied: kept, fix: "-fix: a delayed nack"},
-		{name: "givenup", rule: "earlyack/given-up", takes: rabbitMQ, message: parcel, applied: kept, fix: "-fix: a requeue of temporary errors"},
+		{name: "givenup", rule: "earlyack/given-up", takes: rabbitMQ, message: parcel, applied: kept},
 		{name: "outoforder", rule: "earlyack/out-of-order", takes: kafka, message: parcel, applied: kept},
 	}
 }

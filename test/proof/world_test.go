@@ -66,7 +66,7 @@ func (l *lab) world(t *testing.T, name string, st *story) *world {
 	}
 	switch st.takes {
 	case rabbitMQ:
-		w.startAMQP(t, l.amqp, st.replaysRejected)
+		w.startAMQP(t, l.amqp)
 	case kafka:
 		t.Cleanup(w.stopKafka)
 	}
@@ -159,7 +159,7 @@ func (w *world) startNATS(t *testing.T) {
 	w.nats = s
 }
 
-func (w *world) startAMQP(t *testing.T, server string, replaysRejected bool) {
+func (w *world) startAMQP(t *testing.T, server string) {
 	t.Helper()
 	conn, err := amqp091.Dial(server)
 	if err != nil {
@@ -172,11 +172,7 @@ func (w *world) startAMQP(t *testing.T, server string, replaysRejected bool) {
 	if w.amqp, err = conn.Channel(); err != nil {
 		t.Fatal(err)
 	}
-	var args amqp091.Table
-	if replaysRejected {
-		args = amqp091.Table{"x-dead-letter-exchange": ""}
-	}
-	if _, err := w.amqp.QueueDeclare(w.name, false, false, false, false, args); err != nil {
+	if _, err := w.amqp.QueueDeclare(w.name, false, false, false, false, nil); err != nil {
 		t.Fatal(err)
 	}
 }

@@ -1,128 +1,162 @@
 // Package earlyackfix repairs the findings of earlyack.
+//
+// It makes a dropped failure lead to another attempt. A function that acks the message hands it back
+// instead, and one that answers a webhook answers 500. Any other returns the error, for which it may
+// first get an error result. The same then applies to its callers, up to code or a library that retries.
 package earlyackfix
 
 import (
+	"cmp"
 	"go/ast"
 	"slices"
+	"strings"
 
 	"github.com/deliverylint/deliverylint/internal/fix"
 	"github.com/deliverylint/deliverylint/internal/fix/edit"
 	"github.com/deliverylint/deliverylint/internal/fix/facts"
+	"github.com/deliverylint/deliverylint/internal/fix/rewrite"
+	"github.com/deliverylint/deliverylint/internal/know/heuristic"
 	"github.com/deliverylint/deliverylint/internal/result/category"
 	"github.com/deliverylint/deliverylint/internal/result/finding"
 )
 
-// Fix acks a message only after it is handled, and has it redelivered if that fails.
-func Fix(p *edit.Package, f *finding.Finding) []finding.Fix {
+// Fix has a message handled again if its work fails.
+func Fix(p *edit.Package, f *finding.Finding, rules facts.Rules) []finding.Fix {
 	switch {
 	case f.Remedy != "":
 		return fix.Decline("the repair changes how messages are received or passed on", f.Remedy)
 	case f.Category == category.OutOfOrder:
 		return fix.Decline("committing in order needs a different concurrency design", "handle each partition sequentially, or wait for all goroutines before committing")
-	case f.Category == category.OnFailure:
-		return fixFailure(p.CallAt(f.Pos))
 	case f.Category == category.GivenUp:
-		return fixGivenUp(p.CallAt(f.Pos))
-	case len(f.Flow) != 2:
+		return fix.Decline("the queue needs a dead-letter exchange, and the broker refuses to declare an existing queue with other arguments", "")
+	case f.Category != category.OnFailure:
+		return fix.Decline("with a later ack, a message that stops the consumer would do so after each restart", "")
+	}
+	s := p.CallAt(f.Pos)
+	if s == nil || s.Call == nil {
 		return nil
-	case f.Category == category.BeforeEffect:
-		if fixes := fixTwice(p.Site(f.Pos)); fixes != nil {
-			return fixes
-		}
 	}
-	ack, effect := p.CallAt(f.Flow[0].Pos), p.CallAt(f.Flow[1].Pos)
+	how, err := facts.RetriesOf(s)
+	if err != nil {
+		return fix.Declined(err)
+	}
+	r := &repair{change: p.Change(), rules: rules, how: how, reported: map[*ast.CallExpr]bool{}}
+	if !canFail(s) {
+		return fix.Decline(s.CalleeName(s.Call)+" returns no error", "return the error of its work, and handle it here")
+	}
+	if err := cmp.Or(facts.MayRepeat(s, rules), r.report(s)); err != nil {
+		return fix.Declined(err)
+	}
+	if r.change.IsEmpty() {
+		return fix.Declined(unreported(s))
+	}
+	return r.change.Unsafe("have the message handled again if "+s.CalleeName(s.Call)+" fails", assumptions[how])
+}
+
+var assumptions = map[facts.Retries]string{
+	facts.BySender:       "the sender repeats a request that is answered with an error, for a limited time",
+	facts.ByJobQueue:     "the job is enqueued with retries, and someone looks at the jobs that use them up",
+	facts.ByBroker:       "someone replays the messages that reach the delivery limit",
+	facts.OnlyDeadLetter: "a queue is bound to the dead-letter exchange, and someone replays its messages",
+}
+
+// A repair collects the edits of one fix.
+type repair struct {
+	change *edit.Change
+	rules  facts.Rules
+	how    facts.Retries
+	// reported holds the calls whose failure it already passes on.
+	reported map[*ast.CallExpr]bool
+}
+
+// report makes a failure of the call at s lead to another attempt.
+func (r *repair) report(s *edit.Site) error {
+	if r.reported[s.Call] {
+		return nil
+	}
+	r.reported[s.Call] = true
+	drops, ack := rewrite.DropsError(s), ackAfter(s)
 	switch {
-	case ack == nil || effect == nil:
-		return declineHandedOver()
-	case f.Category == category.BeforeEffect:
-		return fixBefore(ack, effect)
-	case isConsume(ack):
-		return fixConsume(ack)
-	case isRead(ack), wrappedRead(ack) != nil:
-		return fixRead(ack)
+	case drops && ack != nil:
+		return r.skipAck(s, ack)
+	case !drops && facts.HandsBack(s, r.how):
+		return nil
+	case s.Innermost() != s.Function():
+		return edit.Decline(s.CalleeName(s.Call)+" is in a loop, whose other iterations a failure would skip", "")
+	case drops && rewrite.Responder(s) != nil && isHandler(s):
+		return r.answerFailure(s)
+	case drops:
+		return r.returnError(s)
+	case facts.PassesOn(s):
+		return r.reportToCallers(s)
 	}
-	return fix.Decline("automatic acks are part of the consumer's configuration", "")
+	return unreported(s)
 }
 
-func declineHandedOver() []finding.Fix {
-	return fix.Decline("the message is handed to other code that runs after the ack", "ack it where its handling finishes")
+func unreported(s *edit.Site) error {
+	return edit.Decline("the code has its own reaction to an error of "+s.CalleeName(s.Call)+", which is not shown to lead to a limited retry", "")
 }
 
-// fixBefore moves an ack to the end of the block that it shares with the effect.
-func fixBefore(ack, effect *edit.Site) []finding.Fix {
-	const next = "ack the message after it is handled, and settle it on each error path"
-	fn, sel := ack.Method(ack.Call)
-	list, i := ack.Block()
-	if ack.Name != effect.Name {
-		return declineHandedOver()
+// reportToCallers is like report for an error that the function of s returns.
+func (r *repair) reportToCallers(s *edit.Site) error {
+	unheard := edit.Decline("an error returned after "+s.CalleeName(s.Call)+" would not have the message delivered again", "")
+	callers, _ := facts.HandlerCalls(s)
+	if len(callers) == 0 && r.how != facts.ByJobQueue && r.how != facts.BySender {
+		return unheard
 	}
-	if fn == nil || !slices.Contains(ackMethods(), fn.Name()) {
-		return fix.Decline("moving "+ack.CalleeName(ack.Call)+" is not supported", next)
-	}
-	if list == nil || !isBareAck(ack, list[i]) {
-		return fix.Decline("the ack is not a separate statement that can be moved", next)
-	}
-	if !movable(ack, sel, list[i:]) {
-		return fix.Decline("the operands of the ack may change before the end of the block", next)
-	}
-	last := len(list)
-	if ret, ok := list[last-1].(*ast.ReturnStmt); ok && returnsNil(ack, ret) {
-		last--
-	}
-	between := list[i+1 : last]
-	if edit.IndexOf(between, effect.Call) < 0 || effect.Function() != ack.Function() {
-		return fix.Decline("the message is handled outside the block that receives or acks it", "")
-	}
-	r := newRewrite(ack)
-	if declined := r.settleFailures(ack.File, between, deliveryOf(ack)); declined != nil {
-		return declined
-	}
-	r.Move(list[i], between[len(between)-1])
-	return r.offer("ack the message when it is handled")
-}
-
-// isBareAck reports whether s consists of the ack and at most a check of its error.
-func isBareAck(ack *edit.Site, s ast.Stmt) bool {
-	switch s := s.(type) {
-	case *ast.ExprStmt:
-		return s.X == ast.Expr(ack.Call)
-	case *ast.AssignStmt:
-		return len(s.Lhs) == 1 && edit.AllBlank(s.Lhs...) && s.Rhs[0] == ast.Expr(ack.Call)
-	case *ast.IfStmt:
-		check := facts.PlainCheck(ack)
-		return check != nil && check.Returns()
-	}
-	return false
-}
-
-// movable reports whether the names in an ack mean the same at the end of the block.
-func movable(ack *edit.Site, sel *ast.SelectorExpr, below []ast.Stmt) bool {
-	if !edit.Plain(sel.X) || !ack.Keeps(below[1:], edit.Root(sel.X)) {
-		return false
-	}
-	for _, arg := range ack.Call.Args {
-		_, literal := arg.(*ast.BasicLit)
-		if !literal && (!edit.Plain(arg) || !ack.Keeps(below[1:], edit.Root(arg))) {
-			return false
+	for _, caller := range callers {
+		if caller.Call == nil || edit.Encloses(caller.Call, s.Call) && !canFail(caller) {
+			return unheard
+		}
+		if err := r.report(caller); err != nil {
+			return err
 		}
 	}
-	return true
+	return nil
 }
 
-func returnsNil(s *edit.Site, ret *ast.ReturnStmt) bool {
-	return !slices.ContainsFunc(ret.Results, func(x ast.Expr) bool { return !s.Info.Types[x].IsNil() })
+// failWith makes each failure of s that is worth a retry take an exit; see [rewrite.FailWith].
+func (r *repair) failWith(s *edit.Site, exit func(err string) string) (replaced ast.Stmt, err error) {
+	if isIntended(s) {
+		return nil, edit.Decline("a comment says that the error is ignored on purpose", "if so, add `//deliverylint:ignore earlyack <reason>`")
+	}
+	failure := rewrite.Failure{Exit: exit}
+	if canFail(s) { // otherwise this fix gives the callee its error, and checks the calls that cause it
+		if err := facts.MayRepeat(s, r.rules); err != nil {
+			return nil, err
+		}
+		if failure.Except, err = facts.ExpectedErrors(s); err != nil {
+			return nil, err
+		}
+	}
+	return rewrite.FailWith(r.change.In(s.File), s, failure)
 }
 
-// fixGivenUp requeues a message that the code rejects. The error of a lost connection does not say
-// whether a write has committed, and the author has chosen not to repeat it, so the work must bear that.
-func fixGivenUp(s *edit.Site) []finding.Fix {
-	fixes := fixFailure(s)
-	if len(fix.Offered(fixes)) == 0 {
-		return fixes
-	}
-	block := s.Around[slices.IndexFunc(s.Around, edit.Is[*ast.BlockStmt])].(*ast.BlockStmt)
-	if declined := checkRedelivery(s.File, block); declined != nil {
-		return declined
-	}
-	return fixes
+// isIntended reports whether a comment at the call, or at a later 2xx answer, speaks against a retry.
+func isIntended(s *edit.Site) bool {
+	own := edit.SpanOf(facts.WideHandling(s).Stmts())
+	first, last := s.Fset.Position(own.Pos()).Line, s.Fset.Position(own.End()).Line
+	return slices.ContainsFunc(s.Syntax.Comments, func(group *ast.CommentGroup) bool {
+		switch text, line := group.Text(), s.Fset.Position(group.End()).Line; {
+		case strings.HasPrefix(text, "TODO"), strings.HasPrefix(text, "FIXME"):
+			return false
+		case line < first-1, !edit.Encloses(s.Body(), group):
+			return false
+		case line <= last:
+			return heuristic.IgnoredErrorComment.Matches(text) || heuristic.RetryComment.Matches(text)
+		default:
+			return heuristic.RetryComment.Matches(text) && strings.Contains(text, "20")
+		}
+	})
+}
+
+// isHandler reports whether a library calls the function of s with the message.
+func isHandler(s *edit.Site) bool {
+	callers, exclusive := facts.HandlerCalls(s)
+	return exclusive && len(callers) == 0
+}
+
+// canFail reports whether the call at s has an error.
+func canFail(s *edit.Site) bool {
+	return edit.EndsInError(s.ResultsOf(s.Call)) || facts.IsGormResult(s)
 }

@@ -131,32 +131,6 @@ func (f *File) UsedBehind(n ast.Node, obj types.Object, at token.Pos) bool {
 	return Contains(n, func(id *ast.Ident) bool { return id.Pos() >= at && f.Info.Uses[id] == obj })
 }
 
-// EndsIteration reports whether the next iteration of a loop starts when the statement list of
-// the call ends. The list may be in a select or switch at the end of the loop body.
-func (s *Site) EndsIteration() bool {
-	for up := 1; up+1 < len(s.Around); up++ {
-		switch outer := s.Around[up+1]; {
-		case Statements(s.Around[up]) == nil:
-		case LoopBody(outer) != nil:
-			return true
-		case outer == s.Function(), !s.isLastInParent(up):
-			return false
-		}
-	}
-	return false
-}
-
-// isLastInParent reports whether the statement that holds the list s.Around[up] is the last of
-// its own list.
-func (s *Site) isLastInParent(up int) bool {
-	for above := up + 1; above < len(s.Around); above++ {
-		if outer := Statements(s.Around[above]); outer != nil && !isClause(s.Around[above-1]) {
-			return Final(outer) == s.Around[above-1]
-		}
-	}
-	return false
-}
-
 // isClause reports whether n is a case of a switch or select, after which the others do not run.
 func isClause(n ast.Node) bool { return Is[*ast.CaseClause](n) || Is[*ast.CommClause](n) }
 

@@ -9,7 +9,7 @@ import (
 	"slices"
 )
 
-// withStubs returns a standard package with the declarations that fixes use. partial is what the
+// withStubs returns a library with the declarations that fixes use. partial is what the
 // program has loaded of it: nil, or the declarations that other packages refer to. It returns
 // partial for other packages, and for those newer than the module's Go version.
 func (p *Package) withStubs(importPath string, partial *types.Package) *types.Package {
@@ -27,8 +27,11 @@ func (p *Package) withStubs(importPath string, partial *types.Package) *types.Pa
 		text = "package time\ntype Duration int64\nconst Second Duration = 1e9\nfunc Sleep(Duration)\nfunc After(Duration) <-chan int\n"
 	case importPath == "log":
 		text = "package log\nfunc Print(...any)\n"
-	case importPath == "net":
-		text = "package net\ntype OpError struct{ Op string }\n"
+	case importPath == "database/sql", importPath == "github.com/jackc/pgx/v4", importPath == "github.com/jackc/pgx/v5":
+		if partial == nil { // the module does not use it
+			return nil
+		}
+		text = "package " + partial.Name() + "\nvar ErrNoRows error\n"
 	case importPath == "slices" && version.Compare(p.Types.GoVersion(), "go1.21") >= 0:
 		text = "package slices\nfunc Contains[S ~[]E, E comparable](s S, v E) bool { return false }\n"
 	default:

@@ -4,7 +4,6 @@ import (
 	"go/token"
 	"slices"
 
-	"github.com/deliverylint/deliverylint/internal/base/verdict"
 	"github.com/deliverylint/deliverylint/internal/ir"
 	"github.com/deliverylint/deliverylint/internal/know/catalog"
 	"github.com/deliverylint/deliverylint/internal/know/sqltext"
@@ -22,18 +21,6 @@ func (q *Program) ProducerWithoutID(t catalog.MessageType) (token.Position, bool
 		}
 	}
 	return token.Position{}, false
-}
-
-// LacksDeadLetters reports whether the module declares the queue of the messages that reach
-// the first call in a source range, and gives it no place for those that fail.
-func (q *Program) LacksDeadLetters(from, to token.Position) bool {
-	inside := q.callsIn(from, to)
-	if len(inside) == 0 {
-		return false
-	}
-	policy := q.prog.Recovery.RetryPolicy(inside[0].Func)
-	// A publish to a dead-letter topic elsewhere in the handler does not get a rejected message.
-	return policy.Declared && (!policy.DeadLetter.IsValid() || policy.DeadLetter.Code == verdict.DeadLetterName)
 }
 
 // RunsInHandler reports whether a handler reaches the function in a source range.

@@ -35,8 +35,6 @@ const (
 	Changes
 	// Claims is a write that succeeds only the first time, such as an insert that ignores duplicates.
 	Claims
-	// Commands is a request to another service that is not known to be idempotent, as a GET is.
-	Commands
 )
 
 // Any reports whether e and other intersect.
@@ -57,8 +55,6 @@ type Callers struct {
 type Handler struct {
 	Name       string
 	Redelivery Redelivery
-	// Cumulative reports whether the ack of a later message also covers a failed one, as in Kafka.
-	Cumulative bool
 	// AtMostOnce reports whether the broker is known never to redeliver to the handler.
 	AtMostOnce bool
 }

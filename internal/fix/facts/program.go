@@ -19,7 +19,6 @@ import (
 	"github.com/deliverylint/deliverylint/internal/know/sqltext"
 	"github.com/deliverylint/deliverylint/internal/program/handlers"
 	"github.com/deliverylint/deliverylint/internal/program/outcome"
-	"github.com/deliverylint/deliverylint/internal/program/store"
 	"github.com/deliverylint/deliverylint/internal/program/valueflow"
 	"github.com/deliverylint/deliverylint/internal/query/guard"
 	"github.com/deliverylint/deliverylint/internal/query/outboxes"
@@ -177,9 +176,6 @@ func (q *Program) directEffects(calls []ir.Call) directEffects {
 			if kind.Any(WritesStore | Publishes | CallsOut) {
 				out.operations++
 			}
-			if kind.Any(CallsOut) && !isRepeatable(n, entry) {
-				out.effects |= Commands
-			}
 			if kind.Any(WritesStore) {
 				write := kindOfWrite(e)
 				out.effects |= write
@@ -224,12 +220,6 @@ func (q *Program) isParameter(f *ir.Func, v *ir.Value) bool {
 		return q.isParameter(parent, e.Func.Of[v.Index].Unwrap())
 	}
 	return parent != nil && parent.Any(func(n *ir.Node) bool { return n.HasEffect(passesWithParameter) })
-}
-
-// isRepeatable reports whether a second request to another service has no further effect.
-func isRepeatable(n *ir.Node, resolved *catalog.Entry) bool {
-	entry := cmp.Or(n.Entry, resolved)
-	return n.HTTPMethod() == "GET" || entry != nil && entry.Action == catalog.ActionIdempotent
 }
 
 // kindOfWrite returns what a second run of a write would do.
@@ -331,7 +321,6 @@ func (q *Program) Callers(from, to token.Position) Callers {
 			name, _, _ := strings.Cut(c.Func.Name, "$")
 			out.Handlers = append(out.Handlers, Handler{
 				Name: name, Redelivery: q.redelivery(c.Func, &h), AtMostOnce: h.Ack != "" && !paths.Redelivered(&h),
-				Cumulative: h.Cumulative,
 			})
 			return
 		}
@@ -350,15 +339,6 @@ func (q *Program) Callers(from, to token.Position) Callers {
 		visit(calls[0])
 	}
 	return out
-}
-
-// LooksUpFreshKey reports whether a call in a source range itself looks for a value that differs in each run.
-func (q *Program) LooksUpFreshKey(from, to token.Position) bool {
-	return slices.ContainsFunc(q.callsIn(from, to), func(c ir.Call) bool {
-		return c.Node.HasEffect(func(e *ir.Effect) bool {
-			return e.Kind == catalog.Read && store.FilterOf(e).FreshKey(q.from, []ir.Call{c}) != ""
-		})
-	})
 }
 
 // MayBeGivenTx reports whether a caller or middleware may pass a transaction of its own to the

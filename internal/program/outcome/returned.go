@@ -35,7 +35,7 @@ func (e *Evaluator) returnedErrors(q Question) (errs []Error, known bool) {
 	}
 	r := e.newRun(q, Succeeds, nil)
 	r.returned = &errs
-	r.execute(new(scope))
+	r.execute(new(site))
 	return errs, r.struck && !r.lost
 }
 

@@ -84,6 +84,8 @@ func (o brokerOption) appliesTo(s subscription) ir.Outcome {
 	case q == nil:
 	case slices.ContainsFunc(s.calls, func(c ir.Call) bool { return c.Node.Pos == q.Pos }), len(s.queues) == 1 && s.queues[0] == q.Const:
 		return ir.Yes
+	case len(s.calls) == 1 && o.isConsumedBy(s.calls[0]):
+		return ir.Yes
 	case q.Const != "" && s.queues != nil && !slices.Contains(s.queues, q.Const):
 		// One table of arguments may serve several declarations.
 		if !slices.ContainsFunc(o.f.RetryOptions, func(d ir.RetryOption) bool {
@@ -95,6 +97,22 @@ func (o brokerOption) appliesTo(s subscription) ir.Outcome {
 		return ir.No // s has a declaration of its own
 	}
 	return ir.Unknown
+}
+
+// isConsumedBy reports whether the subscription c uses the result of the declaration of o, and of no other:
+//
+//	q, err := ch.QueueDeclare(name, ...); ch.Consume(q.Name, ...)
+func (o brokerOption) isConsumedBy(c ir.Call) bool {
+	var used []ir.Position
+	for _, d := range c.Func.RetryOptions {
+		isUsed := func(n *ir.Node) bool {
+			return n.Pos == d.Pos && (c.Node.IsCalledOnResult(n.ID) || c.Node.UsesResultOf(n))
+		}
+		if d.Purpose == catalog.DeclaresQueue && c.Func.Any(isUsed) {
+			used = append(used, d.Pos)
+		}
+	}
+	return len(used) == 1 && used[0] == o.queue.Pos
 }
 
 // RetryPolicy returns the policy for the messages that reach f, which is a handler or is

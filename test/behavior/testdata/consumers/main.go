@@ -9,10 +9,6 @@ import (
 
 	_ "github.com/jackc/pgx/v5/stdlib"
 
-	"example.com/services/amqpauto"
-	"example.com/services/amqpdeadline"
-	"example.com/services/amqpfailure"
-	"example.com/services/amqpfirst"
 	"example.com/services/checkrecord"
 	"example.com/services/claimack"
 	"example.com/services/claimfirst"
@@ -27,7 +23,6 @@ import (
 	"example.com/services/gormversion"
 	"example.com/services/hookbody"
 	"example.com/services/hookjson"
-	"example.com/services/hooklookup"
 	"example.com/services/inboxack"
 	"example.com/services/inboxdispatch"
 	"example.com/services/inboxentity"
@@ -46,17 +41,9 @@ import (
 	"example.com/services/inboxtwo"
 	"example.com/services/inboxundo"
 	"example.com/services/jobfailure"
-	"example.com/services/kafkaread"
-	"example.com/services/kafkaskip"
 	"example.com/services/markrow"
 	"example.com/services/markstatus"
 	"example.com/services/markswap"
-	"example.com/services/natsdeferred"
-	"example.com/services/natsfailure"
-	"example.com/services/natsfirst"
-	"example.com/services/natstwice"
-	"example.com/services/pubsubfailure"
-	"example.com/services/saramanewest"
 	"example.com/services/statecopied"
 	"example.com/services/stateenum"
 	"example.com/services/statefinal"
@@ -72,10 +59,6 @@ import (
 
 func main() {
 	services := map[string]func(context.Context, *sql.DB) error{
-		"amqpauto":         amqpauto.Run,
-		"amqpdeadline":     amqpdeadline.Run,
-		"amqpfailure":      amqpfailure.Run,
-		"amqpfirst":        amqpfirst.Run,
 		"claimack":         claimack.Run,
 		"claimfirst":       claimfirst.Run,
 		"claimrequeue":     claimrequeue.Run,
@@ -87,8 +70,6 @@ func main() {
 		"hookbody":         hookbody.Run,
 		"hookjson":         hookjson.Run,
 		"statecopied":      statecopied.Run,
-		"hooklookup":       hooklookup.Run,
-		"natsdeferred":     natsdeferred.Run,
 		"gormaddversion":   gormaddversion.Run,
 		"inboxack":         inboxack.Run,
 		"inboxentity":      inboxentity.Run,
@@ -105,16 +86,9 @@ func main() {
 		"inboxshared":      inboxshared.Run,
 		"inboxtwo":         inboxtwo.Run,
 		"jobfailure":       jobfailure.Run,
-		"kafkaread":        kafkaread.Run,
-		"kafkaskip":        kafkaskip.Run,
 		"markstatus":       markstatus.Run,
 		"markswap":         markswap.Run,
 		"markrow":          markrow.Run,
-		"natsfailure":      natsfailure.Run,
-		"natsfirst":        natsfirst.Run,
-		"natstwice":        natstwice.Run,
-		"pubsubfailure":    pubsubfailure.Run,
-		"saramanewest":     saramanewest.Run,
 		"statefinal":       statefinal.Run,
 		"statefirmware":    statefirmware.Run,
 		"statelatest":      statelatest.Run,

@@ -18,7 +18,12 @@ type Parcels struct{ db *sql.DB }
 func New(db *sql.DB) *Parcels { return &Parcels{db} }
 
 // Run consumes until ctx is done.
-func (p *Parcels) Run(ctx context.Context, consumer jetstream.Consumer) error {
+func (p *Parcels) Run(ctx context.Context, js jetstream.JetStream, config jetstream.ConsumerConfig) error {
+	config.MaxDeliver = 100
+	consumer, err := js.CreateOrUpdateConsumer(ctx, "EVENTS", config)
+	if err != nil {
+		return err
+	}
 	for {
 		msg, err := consumer.Next(jetstream.FetchContext(ctx))
 		if errors.Is(err, nats.ErrTimeout) {

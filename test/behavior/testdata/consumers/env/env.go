@@ -4,7 +4,6 @@ package env
 import (
 	"context"
 	"database/sql"
-	"encoding/json"
 	"log"
 	"os"
 	"time"
@@ -71,12 +70,3 @@ func InTx(ctx context.Context, db *sql.DB, f func(*sql.Tx) error) error {
 	return tx.Commit()
 }
 
-// Store decodes a message and stores its text.
-func Store(ctx context.Context, db *sql.DB, body []byte) error {
-	var e Payload
-	if err := json.Unmarshal(body, &e); err != nil {
-		return err
-	}
-	_, err := db.ExecContext(ctx, "INSERT INTO documents (body) VALUES ($1) ON CONFLICT DO NOTHING", e.Text)
-	return err
-}

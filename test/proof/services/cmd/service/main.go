@@ -84,6 +84,9 @@ func run(ctx context.Context, name string) error {
 	if err != nil {
 		return err
 	}
+	if name == "onfailure" {
+		return onfailure.New(db).Run(ctx, js, consumer.CachedInfo().Config)
+	}
 	if s := told(name, db); s != nil {
 		return s.Run(ctx, consumer)
 	}
@@ -139,8 +142,6 @@ func told(name string, db *sql.DB) consumer {
 		return arrivaltime.New(db)
 	case "ackbefore":
 		return ackbefore.New(db)
-	case "onfailure":
-		return onfailure.New(db)
 	}
 	return nil
 }

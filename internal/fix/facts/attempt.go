@@ -1,0 +1,172 @@
+package facts
+
+import (
+	"slices"
+
+	"github.com/deliverylint/deliverylint/internal/base/limit"
+	"github.com/deliverylint/deliverylint/internal/fix/edit"
+	"github.com/deliverylint/deliverylint/internal/ir"
+	"github.com/deliverylint/deliverylint/internal/ir/cfg"
+	"github.com/deliverylint/deliverylint/internal/query/paths"
+)
+
+// This file lists what a handler does for one message, before, in and after one of its calls.
+
+// An attempt is a chain from a handler to a call that may fail.
+type attempt struct {
+	paths.Chain
+	steps []step
+}
+
+// A step is an operation of an attempt, with the calls that lead to it from the handler.
+type step struct {
+	ir.Call
+	path  []ir.Call
+	phase phase
+}
+
+// A phase says when a step runs, relative to the call of its attempt.
+type phase uint8
+
+const (
+	beforeCall phase = iota
+	inCall
+	afterCall
+)
+
+// precedes reports whether x may run before y.
+func (x step) precedes(y step) bool {
+	for i := range min(len(x.path), len(y.path)) {
+		if a, b := x.path[i], y.path[i]; a != b {
+			return a.Func == b.Func && cfg.GraphOf(a.Func).Precedes(a.Node, b.Node)
+		}
+	}
+	return false
+}
+
+// instancesOf returns the call at s. A generic function has one for each instance.
+func (q *Program) instancesOf(s *edit.Site) []ir.Call {
+	end := s.Fset.Position(s.Call.End())
+	return slices.DeleteFunc(slices.Clone(q.callsInFile(end.Filename)), func(c ir.Call) bool {
+		return c.Node.Pos.EndLine != end.Line || c.Node.Pos.EndCol != end.Column
+	})
+}
+
+// chainsTo returns the chains to the call at s. Unlike those of the rules, they begin above any
+// dispatcher, since a redelivery runs that too.
+func (q *Program) chainsTo(s *edit.Site) (list []paths.Chain, err error) {
+	chains := paths.NewChains(q.prog.Program)
+	var work []paths.Chain
+	for _, c := range q.instancesOf(s) {
+		work = append(work, chains.To(c.Func, c.Node)...)
+	}
+	for i := 0; i < len(work); i++ {
+		if i == limit.CallChains.Max() {
+			return nil, edit.Decline("too many call chains lead to "+s.CalleeName(s.Call), "")
+		}
+		chain, known := work[i], len(work)
+		for _, caller := range chains.HandlerCallers(chain.Path[0].Func) {
+			if chain.Handler.Loop != nil || paths.OnPath(chain.Path, caller.Func) {
+				continue // a loop receives its own messages
+			}
+			for _, outer := range chains.To(caller.Func, caller.Node) {
+				outer.Path = slices.Concat(outer.Path, chain.Path)
+				work = append(work, outer)
+			}
+		}
+		if len(work) == known {
+			list = append(list, chain)
+		}
+	}
+	if list == nil {
+		return nil, edit.Decline("no call chain from a handler to "+s.CalleeName(s.Call)+" was found", "")
+	}
+	return list, nil
+}
+
+// attemptsAt returns an attempt for each chain to the call at s.
+func (q *Program) attemptsAt(s *edit.Site) (list []attempt, err error) {
+	chains, err := q.chainsTo(s)
+	for _, chain := range chains {
+		w := stepWalker{Program: q, inert: map[*ir.Func]bool{}}
+		for level, at := range chain.Path {
+			g := cfg.GraphOf(at.Func)
+			for n := range at.Func.All() {
+				path := append(slices.Clone(chain.Path[:level]), ir.Call{Func: at.Func, Node: n})
+				switch receive := chain.Handler.Loop; {
+				case n == at.Node && level == len(chain.Path)-1:
+					w.visit(path, inCall)
+				case n == at.Node: // the next level covers it
+				case level == 0 && receive != nil && (!g.Precedes(receive, n) || receive.InLoop && !n.InLoop):
+					// It starts or stops the consumer.
+				case g.Precedes(n, at.Node):
+					w.visit(path, beforeCall)
+				case g.Precedes(at.Node, n):
+					w.visit(path, afterCall)
+				}
+			}
+		}
+		if w.entered > limit.FixCallees.Max() {
+			return nil, edit.Decline("the handler is too large to show that it may run again", "")
+		}
+		list = append(list, attempt{chain, w.steps})
+	}
+	return list, err
+}
+
+// A stepWalker enters a function with effects once for each path to it, since verdicts depend on the path.
+type stepWalker struct {
+	*Program
+	steps   []step
+	entered int
+	// inert holds the functions without effects that were entered outside the call of the attempt.
+	inert map[*ir.Func]bool
+}
+
+func (w *stepWalker) visit(path []ir.Call, when phase) {
+	at := path[len(path)-1]
+	w.steps = append(w.steps, step{at, path, when})
+	for _, f := range w.calleesAt(path) {
+		isInert := w.prog.Summary.Reach(f.Symbol) == 0
+		switch {
+		case paths.OnPath(path, f), w.entered > limit.FixCallees.Max():
+			continue
+		case isInert && (!w.prog.IR.Own[f.Package] || when == afterCall):
+			continue
+		case isInert && when == beforeCall && w.inert[f]:
+			continue
+		}
+		w.inert[f] = isInert
+		w.entered++
+		for n := range f.All() {
+			w.visit(append(slices.Clip(path), ir.Call{Func: f, Node: n}), when)
+		}
+	}
+}
+
+// calleesAt returns the functions that the last call of path runs or passes on.
+func (q *Program) calleesAt(path []ir.Call) []*ir.Func {
+	at := path[len(path)-1]
+	if !at.Node.IsCall() {
+		return nil
+	}
+	var symbols []string
+	if len(at.Node.Effects) == 0 { // otherwise they describe the callee
+		symbols = slices.Clone(q.from.CalleesAt(path))
+	}
+	for _, arg := range at.Node.Args {
+		symbols = append(symbols, q.prog.Calls.DirectFuncs(arg, at.Func.Symbol)...)
+	}
+	return q.prog.IR.Lookup(symbols...)
+}
+
+// ownEffects returns what a call does itself, without its callees.
+func (q *Program) ownEffects(c ir.Call) (effects Effects) {
+	if !c.Node.IsCall() {
+		return 0
+	}
+	for _, e := range q.prog.Recovery.EffectsOf(c) {
+		effects |= q.classify(c.Node, &e)
+	}
+	return effects
+}

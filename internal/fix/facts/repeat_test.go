@@ -1,0 +1,95 @@
+package facts_test
+
+import (
+	"cmp"
+	"fmt"
+	"strings"
+	"testing"
+
+	"github.com/deliverylint/deliverylint/analyzers/assignstate"
+	"github.com/deliverylint/deliverylint/analyzers/checkthenact"
+	"github.com/deliverylint/deliverylint/analyzers/effectunkeyed"
+	"github.com/deliverylint/deliverylint/analyzers/missinginbox"
+	"github.com/deliverylint/deliverylint/internal/fix/facts"
+	"github.com/deliverylint/deliverylint/internal/fix/fixtest"
+)
+
+// retriedJob takes the statements of a handler and of the function work that it calls.
+const retriedJob = `
+const schema = "CREATE TABLE seats (id text PRIMARY KEY); CREATE TABLE fees (id text); CREATE TABLE processed_events (id text PRIMARY KEY)"
+type Event struct{ ID, Note string; Cents int }
+var (seen map[string]bool; mails chan string; hook func(Event) error; _ = fmt.Errorf)
+var ErrA, ErrB, ErrC = errors.New("a"), errors.New("b"), errors.New("c")
+func load(e Event) (n int, err error) { err = db.QueryRow("SELECT cents FROM accounts WHERE id = $1", e.ID).Scan(&n); return n, err }
+func store(e Event, n int) error { _, err := db.Exec("UPDATE accounts SET cents = $2 WHERE id = $1", e.ID, n); return err }
+func add(e Event) error { _, err := db.Exec("UPDATE accounts SET cents = cents + $2 WHERE id = $1", e.ID, e.Cents); return err }
+func free(e Event) error { _, err := db.Exec("DELETE FROM holds WHERE id = $1", e.ID); return err }
+func insert(e Event) error { _, err := db.Exec("INSERT INTO seats (id) VALUES ($1)", e.ID); return err }
+func migrate() { db.Exec(schema) }
+
+//deliverylint:handler broker=river ack=return on-error=redeliver message=0
+func Handle(e Event) error { %s; return nil }
+func work(e Event) error { %s }`
+
+func TestMayRepeat(t *testing.T) {
+	rules := facts.Rules{MissingInbox: missinginbox.Run, CheckThenAct: checkthenact.Run, AssignState: assignstate.Run, EffectUnkeyed: effectunkeyed.Run}
+	for _, c := range []struct{ name, handler, work, obstacle string }{
+		{"delete", "", "", ""},
+		{"transition", "", `_, err := db.Exec("UPDATE orders SET status = 'paid' WHERE id = $1 AND status = 'open'", e.ID); return err`, ""},
+		{"increment in another branch", `if e.Note == "" { return add(e) }; work(e)`, "", ""},
+		{"increment after a success", `if work(e) != nil { return nil }; add(e)`, "", ""},
+
+		{"increment", "", `return add(e)`, "twice"},
+		{"earlier increment", `add(e); work(e)`, "", "twice"},
+		{"deferred increment", `defer add(e); work(e)`, "", "twice"},
+		{"increment in a goroutine", `go func() { add(e) }(); work(e)`, "", "twice"},
+		{"sum", "", `n, _ := load(e); return store(e, e.Cents+n)`, "twice"},
+		{"sum in a variable", "", `n, _ := load(e); n += e.Cents; return store(e, n)`, "twice"},
+		{"insert without a key", "", `_, err := db.Exec("INSERT INTO fees (id) VALUES ($1)", e.ID); return err`, "twice"},
+		{"unknown statement", "", `_, err := db.Exec(e.Note); return err`, "twice"},
+		{"publish", `ch.Publish("", "", false, false, amqp.Publishing{}); work(e)`, "", "twice"},
+		{"channel", `mails <- e.ID; work(e)`, "", "channel"},
+		{"map", `if seen[e.ID] { return nil }; seen[e.ID] = true; work(e)`, "", "map"},
+		{"unknown callee", `hook(e); work(e)`, "", "not known"},
+		{"overwrite", "", `return store(e, e.Cents)`, "newer"},
+		{"later overwrite", `if work(e) != nil { return nil }; store(e, e.Cents)`, "", "newer"},
+		{"work after the failure", `work(e); add(e)`, "", "would skip"},
+		{"input is deleted", `if _, err := load(e); err != nil { return nil }; db.Exec("DELETE FROM accounts WHERE id = $1", e.ID); work(e)`, "", "may skip"},
+	} {
+		t.Run(c.name, func(t *testing.T) {
+			f := fixtest.Build(t, fmt.Sprintf(retriedJob, cmp.Or(c.handler, "work(e)"), cmp.Or(c.work, "return free(e)")))
+			err := facts.MayRepeat(fixtest.Call(t, f, "work("), rules)
+			if !strings.Contains(fmt.Sprint(err), cmp.Or(c.obstacle, "<nil>")) {
+				t.Errorf("got %v, want %q", err, c.obstacle)
+			}
+		})
+	}
+}
+
+func TestExpectedErrors(t *testing.T) {
+	const declines = ""
+	for _, c := range []struct{ name, work, want string }{
+		{"none", `return free(e)`, "[]"},
+		{"outage as text", `if err := free(e); err != nil { return fmt.Errorf("free: %v", err) }; return nil`, "[]"},
+		{"outage as a variable", `if free(e) != nil { return ErrA }; return nil`, "[]"},
+		{"lookup and write", `if _, err := load(e); err != nil { return err }; return free(e)`, "[database/sql.ErrNoRows]"},
+		{"wrapped", `if _, err := load(e); err != nil { return fmt.Errorf("load: %w", err) }; return nil`, "[database/sql.ErrNoRows]"},
+		{"replaced", `_, err := load(e); if errors.Is(err, sql.ErrNoRows) { return ErrA }; return err`, "[p.ErrA]"},
+		{"forgiven", `_, err := load(e); if err == sql.ErrNoRows { return nil }; return err`, "[]"},
+		{"row count", `r, err := db.Exec("DELETE FROM holds"); if err != nil { return err }; if n, _ := r.RowsAffected(); n == 0 { return ErrA }; return nil`, "[p.ErrA]"},
+		{"three", `if e.ID == "" { return ErrA }; if e.Note == "" { return ErrB }; if e.Cents < 0 { return ErrC }; return free(e)`, "[p.ErrA p.ErrB p.ErrC]"},
+
+		{"missing row as text", `if _, err := load(e); err != nil { return fmt.Errorf("load: %v", err) }; return nil`, declines},
+		{"one variable for both", `if _, err := load(e); err != nil { return ErrA }; return nil`, declines},
+		{"validation", `if e.ID == "" { return errors.New("no ID") }; return free(e)`, declines},
+		{"duplicate key", `return insert(e)`, declines},
+	} {
+		t.Run(c.name, func(t *testing.T) {
+			f := fixtest.Build(t, fmt.Sprintf(retriedJob, "work(e)", c.work))
+			got, err := facts.ExpectedErrors(fixtest.Call(t, f, "work("))
+			if (err != nil) != (c.want == declines) || err == nil && fmt.Sprint(got) != c.want {
+				t.Errorf("got %v, %v; want %q", got, err, c.want)
+			}
+		})
+	}
+}

@@ -1,0 +1,172 @@
+package facts
+
+import (
+	"go/ast"
+	"slices"
+
+	"github.com/deliverylint/deliverylint/internal/fix/edit"
+	"github.com/deliverylint/deliverylint/internal/ir"
+	"github.com/deliverylint/deliverylint/internal/know/catalog"
+	"github.com/deliverylint/deliverylint/internal/program/outcome"
+	"github.com/deliverylint/deliverylint/internal/query/paths"
+)
+
+// Retries says what becomes of a message whose handler reports a failure.
+type Retries uint8
+
+// The kinds of retries. Each ends, and leaves a message that still fails where it can be found.
+const (
+	// BySender means that the sender of a webhook repeats a request that gets an error status.
+	BySender Retries = iota + 1
+	// ByJobQueue means that a library backs off after a returned error, and keeps the job at last.
+	ByJobQueue
+	// ByBroker means that a broker redelivers after a nack, up to a limit, and then keeps the message.
+	ByBroker
+	// OnlyDeadLetter means that a queue keeps a rejected message, but would requeue one without limit.
+	OnlyDeadLetter
+)
+
+// RetriesOf returns the retries of the messages that reach s. It fails unless the library or the
+// code shows a limit, and a place for what still fails.
+func RetriesOf(s *edit.Site) (how Retries, err error) {
+	q := Of(s.Package)
+	chains, err := q.chainsTo(s)
+	for _, chain := range chains {
+		its, err := q.retriesOf(&chain)
+		if err != nil {
+			return 0, err
+		}
+		if how != 0 && how != its {
+			return 0, edit.Decline("consumers that retry in different ways share this code", "")
+		}
+		how = its
+	}
+	return how, err
+}
+
+func (q *Program) retriesOf(chain *paths.Chain) (Retries, error) {
+	h, policy := &chain.Handler, q.prog.Recovery.RetryPolicy(chain.Path[0].Func)
+	broker := catalog.RedeliveryOf(h.Broker)
+	isLimited, isKept := policy.Limit.IsSafe(), policy.DeadLetter.IsSafe()
+	switch {
+	case h.Cumulative, catalog.OffsetBrokers.Has(h.Broker):
+		return 0, edit.Decline("a retry would hold up the partition, and a message that always fails needs a dead-letter topic", "")
+	case broker.OnRequest:
+		return 0, edit.Decline("the sender does not repeat a request that fails", "store the request, and handle it in a job")
+	case h.AcksEarly, h.MayAckEarly, h.Detached:
+		return 0, edit.Decline("the message may be acknowledged before the handler ends", "")
+	case h.Ack == ir.AckResponse && broker.AfterNack == "": // a broker that pushes needs a limit like any other
+		return BySender, nil
+	case h.Ack == ir.AckReturn && broker.AfterError == catalog.Backoff:
+		// The job libraries on Redis archive a job after its last attempt.
+		if isLimited && isKept || h.Broker == catalog.RedisBroker && h.RunsJobs() {
+			return ByJobQueue, nil
+		}
+	case isLimited && isKept:
+		return ByBroker, nil
+	case isLimited && policy.Broker == "nats": // the message stays in its stream, and an advisory names it
+		return ByBroker, nil
+	case isKept && policy.Broker == "amqp":
+		return OnlyDeadLetter, nil
+	case policy.Broker == "nats":
+		return 0, edit.Decline("the code shows no limit for the deliveries of a message that always fails", "set MaxDeliver where the consumer is created, and run -fix again")
+	case policy.Broker == "amqp":
+		return 0, edit.Decline("the code shows no place for a message that always fails", "declare the queue with x-dead-letter-exchange, and run -fix again")
+	}
+	return 0, edit.Decline("the code does not show both a limit for retries and a place for a message that always fails", "")
+}
+
+// HandsBack reports whether the function of s reacts to a failure of that call by starting the
+// given retries, and by nothing else that lasts.
+func HandsBack(s *edit.Site, how Retries) bool {
+	const (
+		handedBack outcome.Marks = 1 << iota
+		mishandled
+	)
+	q := Of(s.Package)
+	watch := func(e outcome.Event, marks outcome.Marks) (outcome.Marks, bool) {
+		switch effects := q.ownEffects(e.Call); {
+		case e.ForOtherItem:
+			return marks, true
+		case effects.Any(Durable):
+			marks |= mishandled
+		case startsRetries(e.Node, how):
+			marks |= handedBack
+		case effects.Any(Requeues):
+			marks |= mishandled
+		}
+		return marks, false
+	}
+	doesHarm := func(end outcome.Ending) bool {
+		stopsConsumer := how != BySender && end.Err == ir.Yes && !end.HasMovedOn
+		return end.How == outcome.Exits || end.Marks&mishandled != 0 || stopsConsumer
+	}
+	calls := q.instancesOf(s)
+	for _, c := range calls {
+		after := q.prog.Outcomes.Ask(outcome.Question{Path: []ir.Call{c}, Outcome: outcome.Fails, Watch: watch})
+		switch {
+		case !after.IsComplete(), slices.ContainsFunc(after.Endings(), doesHarm), c.Node.InLoop && !after.MovesOn(c):
+			return false
+		case !slices.ContainsFunc(after.Endings(), func(end outcome.Ending) bool { return end.Marks == handedBack }):
+			return false
+		}
+	}
+	return len(calls) > 0
+}
+
+// startsRetries reports whether n hands a message over to the given retries.
+func startsRetries(n *ir.Node, how Retries) bool {
+	if how == BySender {
+		return n.Response == ir.ResponseError
+	}
+	return n.Entry != nil && n.HasEffect(func(e *ir.Effect) bool {
+		counted := catalog.RedeliveryOf(e.Broker).Counted
+		switch {
+		case e.Kind != catalog.Nack && e.Kind != catalog.Requeue:
+			return false
+		case e.Drops:
+			return e.Broker == "amqp" // it goes to the dead-letter exchange
+		}
+		return how == ByBroker && (counted == nil || slices.Contains(counted, n.Entry.Symbol.Name))
+	})
+}
+
+// PassesOn reports whether the function of s answers an outage at that call with an error that
+// permits a retry, and does nothing else that lasts.
+func PassesOn(s *edit.Site) bool {
+	q := Of(s.Package)
+	calls, evaluator := q.instancesOf(s), q.prog.Outcomes
+	for _, c := range calls {
+		reacts := func(n *ir.Node) bool {
+			return n.IsCall() && q.reachable([]ir.Call{{Func: c.Func, Node: n}}).Any(Durable|Settles)
+		}
+		if !evaluator.PropagatesOutage(c.Func, c.Node) || evaluator.StopsRedelivery(c.Func, c.Node) {
+			return false
+		}
+		if after := evaluator.FailureOf(c.Func, c.Node); after.MayLeadTo(reacts) || !after.LeadsTo(isReturn) {
+			return false
+		}
+	}
+	return len(calls) > 0
+}
+
+func isReturn(n *ir.Node) bool { return n.Kind == ir.NodeReturn }
+
+// LibraryAck returns the library call through which the call at s acks a message. It returns nil
+// if there is none, or if the call may do anything else to a message or a store.
+func LibraryAck(s *edit.Site) (ack *edit.Site) {
+	if EffectsOf(s.Package, s.Call) != Settles {
+		return nil
+	}
+	for _, fn := range Below(s.File, s.Call) {
+		for call := range edit.All[*ast.CallExpr](fn.Node) {
+			switch info := Describe(fn.Package, call); {
+			case info.Kind == catalog.Ack:
+				ack = fn.Enclosing(call)
+			case info.Effects.Any(Settles):
+				return nil
+			}
+		}
+	}
+	return ack
+}
