@@ -1,6 +1,9 @@
 package facts
 
 import (
+	"go/ast"
+	"go/token"
+	"go/types"
 	"slices"
 
 	"github.com/deliverylint/deliverylint/internal/base/limit"
@@ -42,6 +45,48 @@ func (x step) precedes(y step) bool {
 		}
 	}
 	return false
+}
+
+// changedVariable returns a variable that outlives the message, and that the attempt may assign before it
+// fails, or "". The IR has no node for such an assignment.
+func (a attempt) changedVariable(m *edit.Module) string {
+	seen := map[*ir.Func]bool{}
+	for _, x := range a.steps {
+		fn := m.FuncAt(x.Func.Pos.Start())
+		if x.phase == afterCall || seen[x.Func] || fn == nil {
+			continue
+		}
+		seen[x.Func] = true
+		level := slices.IndexFunc(a.Path, func(c ir.Call) bool { return c.Func == x.Func })
+		for stmt := range edit.Own[ast.Stmt](fn.Enclosing(fn.Node).Body()) {
+			if level >= 0 && fn.Fset.Position(stmt.Pos()).Line > a.Path[level].Node.Pos.Line {
+				break
+			}
+			var targets []ast.Expr
+			adds := true
+			switch stmt := stmt.(type) {
+			case *ast.AssignStmt:
+				targets, adds = stmt.Lhs, stmt.Tok != token.ASSIGN && stmt.Tok != token.DEFINE
+			case *ast.IncDecStmt:
+				targets = []ast.Expr{stmt.X}
+			}
+			outlives := func(v *types.Var) bool {
+				switch v.Kind() {
+				case types.PackageVar:
+					return true
+				case types.RecvVar: // off the chain, it may be the message or a row
+					return level >= 0 || adds
+				case types.FieldVar:
+					return false
+				}
+				return level == 0 && !edit.Declares(fn.Node, v) // the handler has captured it
+			}
+			if i := slices.IndexFunc(targets, func(x ast.Expr) bool { return fn.UsesVar(x, outlives) }); i >= 0 {
+				return types.ExprString(targets[i])
+			}
+		}
+	}
+	return ""
 }
 
 // instancesOf returns the call at s. A generic function has one for each instance.
@@ -88,7 +133,7 @@ func (q *Program) chainsTo(s *edit.Site) (list []paths.Chain, err error) {
 func (q *Program) attemptsAt(s *edit.Site) (list []attempt, err error) {
 	chains, err := q.chainsTo(s)
 	for _, chain := range chains {
-		w := stepWalker{Program: q, inert: map[*ir.Func]bool{}}
+		w := stepWalker{Program: q, inert: map[phasedFunc]bool{}}
 		for level, at := range chain.Path {
 			g := cfg.GraphOf(at.Func)
 			for n := range at.Func.All() {
@@ -119,8 +164,13 @@ type stepWalker struct {
 	*Program
 	steps   []step
 	entered int
-	// inert holds the functions without effects that were entered outside the call of the attempt.
-	inert map[*ir.Func]bool
+	// inert holds the functions without effects that it has entered.
+	inert map[phasedFunc]bool
+}
+
+type phasedFunc struct {
+	f    *ir.Func
+	when phase
 }
 
 func (w *stepWalker) visit(path []ir.Call, when phase) {
@@ -131,12 +181,12 @@ func (w *stepWalker) visit(path []ir.Call, when phase) {
 		switch {
 		case paths.OnPath(path, f), w.entered > limit.FixCallees.Max():
 			continue
-		case isInert && (!w.prog.IR.Own[f.Package] || when == afterCall):
+		case isInert && !w.prog.IR.Own[f.Package]:
 			continue
-		case isInert && when == beforeCall && w.inert[f]:
+		case isInert && when != inCall && w.inert[phasedFunc{f, when}]:
 			continue
 		}
-		w.inert[f] = isInert
+		w.inert[phasedFunc{f, when}] = isInert
 		w.entered++
 		for n := range f.All() {
 			w.visit(append(slices.Clip(path), ir.Call{Func: f, Node: n}), when)

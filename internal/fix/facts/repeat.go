@@ -3,6 +3,7 @@ package facts
 import (
 	"cmp"
 	"slices"
+	"strings"
 
 	"github.com/deliverylint/deliverylint/internal/base/verdict"
 	"github.com/deliverylint/deliverylint/internal/check"
@@ -49,6 +50,9 @@ func MayRepeat(s *edit.Site, rules Rules) error {
 				}
 			}
 		}
+		if name := a.changedVariable(s.Module); name != "" {
+			return edit.Decline("a retry would find "+name+" changed by the first attempt, and may be skipped or counted twice", "")
+		}
 	}
 	return nil
 }
@@ -85,7 +89,9 @@ func (q *Program) observe(rule func(*check.Pass)) observations {
 // on returns the reasons that concern x.
 func (all observations) on(x step) (reasons []verdict.Reason) {
 	for _, o := range all[x.Node] {
-		if paths.OnPath(x.path, o.Calls[0].Func) && slices.Contains(x.path, o.Site.At) {
+		// A site off its own chain is an assignment to a field, which any path may make.
+		isElsewhere := slices.Contains(o.Calls, o.Site.At) && !slices.Contains(x.path, o.Site.At)
+		if paths.OnPath(x.path, o.Calls[0].Func) && !isElsewhere {
 			reasons = append(reasons, o.Reason)
 		}
 	}
@@ -131,6 +137,8 @@ func (r retry) checkTwice(x step) error {
 		}
 	case effects.Any(Publishes):
 		return edit.Decline("a retry may send the message of "+x.describe()+" twice", "")
+	case x.usesSystem():
+		return edit.Decline("a retry may repeat the effect of "+x.describe(), "")
 	case x.Node.Kind == ir.NodeSend, x.Node.Kind == ir.NodeBuffer:
 		return edit.Decline("a retry would repeat what "+x.Func.Name+" adds to a channel or a list", "")
 	case access != nil && access.Op != ir.KeyGet && access.Op != ir.KeyDelete:
@@ -145,37 +153,9 @@ func (r retry) firesWrites(x step) bool {
 	return table != nil && slices.ContainsFunc(table.Triggers, func(t sqltext.Trigger) bool { return t.Writes })
 }
 
-// checkLate requires that a step does not undo the work of a newer message.
-func (r retry) checkLate(x step) error {
-	switch {
-	case r.ownEffects(x.Call).Any(Publishes):
-		return edit.Decline("a retry may send the message of "+x.describe()+" after a newer one", "")
-	case !r.writes(x):
-		return nil
-	}
-	// The order of a topic does not hold for a message that is handed back. On other topics, the
-	// code DeclaredOrder stands for a final state.
-	if !r.order.show(x, verdict.OrderedDelivery, r.guards.DeliveryOrder(&r.Chain).Code) || r.isDeletedByOthers(x.table()) {
-		return edit.Decline("a retry may come after a newer message, which "+x.describe()+" may then undo",
-			"guard that write by a version or a state, or declare its state final; see `deliverylint explain assignstate`")
-	}
-	return nil
-}
-
-// isDeletedByOthers reports whether one message fills a table and another deletes from it. A late insert
-// then brings back a deleted row.
-func (r retry) isDeletedByOthers(table string) bool {
-	for _, list := range r.order {
-		if slices.ContainsFunc(list, func(o observation) bool { return o.Code == verdict.RecreatedRow && o.Detail == table }) {
-			return true
-		}
-	}
-	return false
-}
-
 // checkSkipped requires that no work follows the failure. If that lasts, such work would no longer be done.
 func (r retry) checkSkipped(x step) error {
-	isWork := r.writes(x) || r.ownEffects(x.Call).Any(Durable) || x.Node.Kind == ir.NodeSend
+	isWork := r.writes(x) || r.ownEffects(x.Call).Any(Durable) || x.usesSystem() || x.Node.Kind == ir.NodeSend
 	if x.phase == afterCall && isWork && r.prog.Outcomes.After(r.Path, outcome.Fails).Runs(x.path) != outcome.Never {
 		return edit.Decline(x.describe()+" may run although "+r.name+" has failed, and the fix would skip it", "")
 	}
@@ -234,6 +214,12 @@ func (r retry) checkRead(x step) error {
 		return edit.Decline("it is not known whether "+x.describe()+" may run again or later", "")
 	}
 	return nil
+}
+
+// usesSystem reports whether x may change a file or start a process, on which no rule has a verdict.
+func (x step) usesSystem() bool {
+	pkg, name, _ := strings.Cut(strings.TrimLeft(x.Node.Static, "(*"), ".")
+	return x.Node.ErrResult && (pkg == "os/exec" || pkg == "os" && !strings.HasPrefix(name, "Read"))
 }
 
 // table returns the table that x reads or writes, or "".

@@ -18,7 +18,7 @@ import (
 const retriedJob = `
 const schema = "CREATE TABLE seats (id text PRIMARY KEY); CREATE TABLE fees (id text); CREATE TABLE processed_events (id text PRIMARY KEY)"
 type Event struct{ ID, Note string; Cents int }
-var (seen map[string]bool; mails chan string; hook func(Event) error; _ = fmt.Errorf)
+var (seen map[string]bool; last string; total int; mails chan string; hook func(Event) error; _ = fmt.Errorf)
 var ErrA, ErrB, ErrC = errors.New("a"), errors.New("b"), errors.New("c")
 func load(e Event) (n int, err error) { err = db.QueryRow("SELECT cents FROM accounts WHERE id = $1", e.ID).Scan(&n); return n, err }
 func store(e Event, n int) error { _, err := db.Exec("UPDATE accounts SET cents = $2 WHERE id = $1", e.ID, n); return err }
@@ -33,9 +33,12 @@ func work(e Event) error { %s }`
 
 func TestMayRepeat(t *testing.T) {
 	rules := facts.Rules{MissingInbox: missinginbox.Run, CheckThenAct: checkthenact.Run, AssignState: assignstate.Run, EffectUnkeyed: effectunkeyed.Run}
+	move := func(from, to string) string {
+		return fmt.Sprintf(`_, err := db.Exec("UPDATE orders SET status = '%s' WHERE id = $1 AND status = '%s'", e.ID); return err`, to, from)
+	}
 	for _, c := range []struct{ name, handler, work, obstacle string }{
 		{"delete", "", "", ""},
-		{"transition", "", `_, err := db.Exec("UPDATE orders SET status = 'paid' WHERE id = $1 AND status = 'open'", e.ID); return err`, ""},
+		{"chain of states", `if e.Note == "" { ` + move("new", "open") + ` }; work(e)`, move("open", "paid"), ""},
 		{"increment in another branch", `if e.Note == "" { return add(e) }; work(e)`, "", ""},
 		{"increment after a success", `if work(e) != nil { return nil }; add(e)`, "", ""},
 
@@ -50,6 +53,10 @@ func TestMayRepeat(t *testing.T) {
 		{"publish", `ch.Publish("", "", false, false, amqp.Publishing{}); work(e)`, "", "twice"},
 		{"channel", `mails <- e.ID; work(e)`, "", "channel"},
 		{"map", `if seen[e.ID] { return nil }; seen[e.ID] = true; work(e)`, "", "map"},
+		{"variable", `if last == e.ID { return nil }; last = e.ID; work(e)`, "", "last"},
+		{"total in memory", "", `total += e.Cents; return free(e)`, "total"},
+		{"only a final state is protected", "", `_, err := db.Exec("UPDATE orders SET status = $2 WHERE id = $1 AND status <> 'cancelled'", e.ID, e.Note); return err`, "newer"},
+		{"cycle of states", `if e.Note == "" { ` + move("paid", "open") + ` }; work(e)`, move("open", "paid"), "newer"},
 		{"unknown callee", `hook(e); work(e)`, "", "not known"},
 		{"overwrite", "", `return store(e, e.Cents)`, "newer"},
 		{"later overwrite", `if work(e) != nil { return nil }; store(e, e.Cents)`, "", "newer"},

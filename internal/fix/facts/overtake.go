@@ -1,0 +1,125 @@
+package facts
+
+import (
+	"slices"
+
+	"github.com/deliverylint/deliverylint/internal/base/verdict"
+	"github.com/deliverylint/deliverylint/internal/fix/edit"
+	"github.com/deliverylint/deliverylint/internal/ir"
+	"github.com/deliverylint/deliverylint/internal/ir/cfg"
+	"github.com/deliverylint/deliverylint/internal/know/sqltext"
+	"github.com/deliverylint/deliverylint/internal/program/store"
+	"github.com/deliverylint/deliverylint/internal/program/valueflow"
+	"github.com/deliverylint/deliverylint/internal/query/paths"
+)
+
+// This file answers whether a retry may come after a newer message.
+
+// checkLate requires that a step does not undo the work of a newer message.
+func (r retry) checkLate(x step) error {
+	if r.ownEffects(x.Call).Any(Publishes) {
+		return edit.Decline("a retry may send the message of "+x.describe()+" after a newer one", "")
+	}
+	reasons := r.order.on(x)
+	mayUndo := func(why verdict.Reason) bool { return !r.holdsForRetry(x, why) }
+	if r.writes(x) && (reasons == nil || slices.ContainsFunc(reasons, mayUndo) || r.isDeletedByOthers(x.table())) {
+		return edit.Decline("a retry may come after a newer message, which "+x.describe()+" may then undo",
+			"make that write conditional on a version or a state, or declare its state final; see `deliverylint explain assignstate`")
+	}
+	return nil
+}
+
+// holdsForRetry reports whether a verdict of assignstate on x is safe for a message that was handed back.
+func (r retry) holdsForRetry(x step, why verdict.Reason) bool {
+	switch why.Code {
+	case verdict.OrderedDelivery: // such a message loses its place
+		return false
+	case verdict.DeclaredOrder: // unless the topic is ordered, the stored state is final
+		return !r.guards.DeliveryOrder(&r.Chain).IsValid()
+	case verdict.StoredStateCheck: // it is not known which states the branch admits
+		return false
+	case verdict.ConditionalWrite:
+		return !x.Node.HasEffect(func(e *ir.Effect) bool { return paths.IsWrite(e) && !r.excludesNewer(x, e) })
+	}
+	return why.IsSafe()
+}
+
+// excludesNewer reports whether the condition of e fails on whatever newer messages leave behind.
+// The rule accepts any condition on a state, also one that only protects a final state.
+func (r retry) excludesNewer(x step, e *ir.Effect) bool {
+	chain, filter := r.guards.FromFrames(x.path), store.FilterOf(e)
+	o := store.AnyOverwrite(e, chain)
+	if o == nil {
+		return false
+	}
+	for _, c := range filter.Comparisons {
+		i := slices.IndexFunc(o.Sets, func(set valueflow.Assignment) bool { return store.SameColumn(set.Name, c.Name) })
+		switch {
+		case i < 0: // it selects the row
+		case (c.Op == "<" || c.Op == "<=") && o.Sets[i].From.Has(ir.FromMessage): // a version or a time
+			return true
+		case len(o.Sets[i].Consts) == 1:
+			// A second message for the same state changes nothing, unless it brings other data.
+			state, bringsData := o.Sets[i].Consts[0], slices.ContainsFunc(o.Sets, isFromMessage)
+			passes := func(later string) bool { return (later != state || bringsData) && admits(e, c.Name, later) }
+			return !cfg.Reaches(passes, r.nextStates(x, e.Table, &o.Sets[i]), state)
+		}
+	}
+	return false
+}
+
+func isFromMessage(set valueflow.Assignment) bool { return set.From.Has(ir.FromMessage) }
+
+// anyState stands for a state that is not constant.
+const anyState = "\x00"
+
+// nextStates returns a function that lists the states which the program may put in the place of one.
+func (r retry) nextStates(x step, table string, column *valueflow.Assignment) func(string) []string {
+	writes := r.guards.CompetingWrites(x.Func.Package, table, column)
+	return func(state string) (next []string) {
+		for _, w := range writes {
+			switch {
+			case !w.Statement().Node.HasEffect(func(e *ir.Effect) bool { return admits(e, column.Name, state) }):
+			case len(w.Set.Consts) == 0:
+				next = append(next, anyState)
+			default:
+				next = append(next, w.Set.Consts...)
+			}
+		}
+		return next
+	}
+}
+
+// admits reports whether the condition of e may hold for a row whose column has the given state.
+func admits(e *ir.Effect, column, state string) bool {
+	var listed []string
+	for _, c := range store.FilterOf(e).Comparisons {
+		values := []string{anyState}
+		if c.From == sqltext.FromLiteral {
+			values = []string{c.Literal}
+		} else if c.Value != nil && c.Value.IsConstant() {
+			values = c.Value.Constants()
+		}
+		switch {
+		case state == anyState, !store.SameColumn(c.Name, column), c.Bypass != sqltext.NoBypass:
+		case c.Op == "=", c.Op == "in":
+			listed = append(listed, values...)
+		case c.Op == "<>", c.Op == "not in":
+			if slices.Contains(values, state) {
+				return false
+			}
+		}
+	}
+	return listed == nil || slices.Contains(listed, state) || slices.Contains(listed, anyState)
+}
+
+// isDeletedByOthers reports whether one message fills a table and another deletes from it. A late insert
+// then brings back a deleted row.
+func (r retry) isDeletedByOthers(table string) bool {
+	for _, list := range r.order {
+		if slices.ContainsFunc(list, func(o observation) bool { return o.Code == verdict.RecreatedRow && o.Detail == table }) {
+			return true
+		}
+	}
+	return false
+}
