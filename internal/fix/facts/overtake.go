@@ -7,6 +7,9 @@ import (
 	"github.com/deliverylint/deliverylint/internal/fix/edit"
 	"github.com/deliverylint/deliverylint/internal/ir"
 	"github.com/deliverylint/deliverylint/internal/ir/cfg"
+	"github.com/deliverylint/deliverylint/internal/ir/classify"
+	"github.com/deliverylint/deliverylint/internal/know/catalog"
+	"github.com/deliverylint/deliverylint/internal/know/heuristic"
 	"github.com/deliverylint/deliverylint/internal/know/sqltext"
 	"github.com/deliverylint/deliverylint/internal/program/store"
 	"github.com/deliverylint/deliverylint/internal/program/valueflow"
@@ -24,7 +27,7 @@ func (r retry) checkLate(x step) error {
 	mayUndo := func(why verdict.Reason) bool { return !r.holdsForRetry(x, why) }
 	if r.writes(x) && (reasons == nil || slices.ContainsFunc(reasons, mayUndo) || r.isDeletedByOthers(x.table())) {
 		return edit.Decline("a retry may come after a newer message, which "+x.describe()+" may then undo",
-			"make that write conditional on a version or a state, or declare its state final; see `deliverylint explain assignstate`")
+			"make that write conditional on a lower version or on the previous state, or declare its state final; see `deliverylint explain assignstate`")
 	}
 	return nil
 }
@@ -40,8 +43,39 @@ func (r retry) holdsForRetry(x step, why verdict.Reason) bool {
 		return false
 	case verdict.ConditionalWrite:
 		return !x.Node.HasEffect(func(e *ir.Effect) bool { return paths.IsWrite(e) && !r.excludesNewer(x, e) })
+	case verdict.NoOverwrite, verdict.OnlyValue:
+		return !x.Node.HasEffect(func(e *ir.Effect) bool { return r.hasRival(e, why.Code == verdict.OnlyValue) })
 	}
 	return why.IsSafe()
+}
+
+// hasRival reports whether the result of e depends on its order with another update of the program. The rule
+// disregards a value from the clock, which another update may clear, and a total that another resets.
+// isOnlyValue reports whether all updates that assign a constant agree.
+func (r retry) hasRival(e *ir.Effect, isOnlyValue bool) bool {
+	updated := func(e *ir.Effect) []string {
+		if !paths.IsWrite(e) || e.Op == catalog.Insert && !e.Data.OnConflict || classify.IgnoresDuplicates(e) {
+			return nil
+		}
+		columns, _ := e.Columns()
+		return columns
+	}
+	for _, column := range updated(e) {
+		adds := slices.Contains(store.IncrementedColumns(e), column)
+		isRival := func(other *ir.Effect) bool {
+			switch {
+			case other == e, other.Table != e.Table, !slices.Contains(updated(other), column):
+				return false
+			case adds != slices.Contains(store.IncrementedColumns(other), column):
+				return true
+			}
+			return !adds && !isOnlyValue && !heuristic.ModificationTime.Matches(column)
+		}
+		if r.prog.IR.Select(func(n *ir.Node) bool { return n.HasEffect(isRival) }) != nil {
+			return true
+		}
+	}
+	return false
 }
 
 // excludesNewer reports whether the condition of e fails on whatever newer messages leave behind.
@@ -56,8 +90,11 @@ func (r retry) excludesNewer(x step, e *ir.Effect) bool {
 		i := slices.IndexFunc(o.Sets, func(set valueflow.Assignment) bool { return store.SameColumn(set.Name, c.Name) })
 		switch {
 		case i < 0: // it selects the row
-		case (c.Op == "<" || c.Op == "<=") && o.Sets[i].From.Has(ir.FromMessage): // a version or a time
+		case c.Op == "<" && isFromMessage(o.Sets[i]):
 			return true
+		case c.Op == "<=" && isFromMessage(o.Sets[i]): // two changes can have one time, but not one version
+			isTime := heuristic.DomainTimeColumn.Matches(c.Name) || heuristic.StateTimeColumn.Matches(c.Name) || heuristic.EventTimeField.Matches(c.Name)
+			return heuristic.RowVersionColumn.Matches(c.Name) && !isTime
 		case len(o.Sets[i].Consts) == 1:
 			// A second message for the same state changes nothing, unless it brings other data.
 			state, bringsData := o.Sets[i].Consts[0], slices.ContainsFunc(o.Sets, isFromMessage)

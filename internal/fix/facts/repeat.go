@@ -11,6 +11,7 @@ import (
 	"github.com/deliverylint/deliverylint/internal/ir"
 	"github.com/deliverylint/deliverylint/internal/ir/classify"
 	"github.com/deliverylint/deliverylint/internal/know/catalog"
+	"github.com/deliverylint/deliverylint/internal/know/heuristic"
 	"github.com/deliverylint/deliverylint/internal/know/sqltext"
 	"github.com/deliverylint/deliverylint/internal/program/outcome"
 	"github.com/deliverylint/deliverylint/internal/query/guard"
@@ -127,7 +128,11 @@ func (r retry) checkTwice(x step) error {
 	case r.writes(x) && r.firesWrites(x):
 		return edit.Decline("a retry may fire a trigger of "+x.table()+" twice", "")
 	case r.writes(x):
-		if !r.duplicates.show(x, verdict.NotRedelivered) {
+		// A subquery on the same table may select another row the second time.
+		rereads := x.Node.HasEffect(func(e *ir.Effect) bool {
+			return e.Statement != nil && e.Statement.Rereads && e.Statement.Verb != sqltext.VerbInsert
+		})
+		if rereads || !r.duplicates.show(x, verdict.NotRedelivered) {
 			return edit.Decline("a retry may apply "+x.describe()+" twice", "make it idempotent first; see `deliverylint explain missinginbox`")
 		}
 	case effects.Any(CallsOut):
@@ -218,8 +223,20 @@ func (r retry) checkRead(x step) error {
 
 // usesSystem reports whether x may change a file or start a process, on which no rule has a verdict.
 func (x step) usesSystem() bool {
-	pkg, name, _ := strings.Cut(strings.TrimLeft(x.Node.Static, "(*"), ".")
-	return x.Node.ErrResult && (pkg == "os/exec" || pkg == "os" && !strings.HasPrefix(name, "Read"))
+	n, symbol := x.Node, strings.TrimLeft(calleeSymbol(x.Node), "(*")
+	switch name := heuristic.Unqualified(symbol); {
+	case !n.ErrResult, n.WritesBody():
+		return false
+	case strings.HasPrefix(symbol, "os."), strings.HasPrefix(symbol, "os/exec."):
+		return !strings.HasPrefix(name, "Read")
+	case strings.HasPrefix(name, "Write"), strings.HasPrefix(name, "Fprint"), name == "Encode":
+		// Unlike a buffer or a hash, such a writer outlives the message.
+		isKept := func(v *ir.Value) bool {
+			return v.Kind == ir.ValueField || v.Kind == ir.ValueGlobal || v.Kind == ir.ValueFree
+		}
+		return len(n.Args) > 0 && n.Args[0].Contains(isKept)
+	}
+	return false
 }
 
 // table returns the table that x reads or writes, or "".

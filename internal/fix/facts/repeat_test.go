@@ -18,7 +18,7 @@ import (
 const retriedJob = `
 const schema = "CREATE TABLE seats (id text PRIMARY KEY); CREATE TABLE fees (id text); CREATE TABLE processed_events (id text PRIMARY KEY)"
 type Event struct{ ID, Note string; Cents int }
-var (seen map[string]bool; last string; total int; mails chan string; hook func(Event) error; _ = fmt.Errorf)
+var (seen map[string]bool; ledger interface{ Write([]byte) (int, error) }; last string; total int; mails chan string; hook func(Event) error; _ = fmt.Errorf)
 var ErrA, ErrB, ErrC = errors.New("a"), errors.New("b"), errors.New("c")
 func load(e Event) (n int, err error) { err = db.QueryRow("SELECT cents FROM accounts WHERE id = $1", e.ID).Scan(&n); return n, err }
 func store(e Event, n int) error { _, err := db.Exec("UPDATE accounts SET cents = $2 WHERE id = $1", e.ID, n); return err }
@@ -40,7 +40,7 @@ func TestMayRepeat(t *testing.T) {
 		{"delete", "", "", ""},
 		{"chain of states", `if e.Note == "" { ` + move("new", "open") + ` }; work(e)`, move("open", "paid"), ""},
 		{"increment in another branch", `if e.Note == "" { return add(e) }; work(e)`, "", ""},
-		{"increment after a success", `if work(e) != nil { return nil }; add(e)`, "", ""},
+		{"insert after a success", `if work(e) != nil { return nil }; db.Exec("INSERT INTO fees (id) VALUES ($1)", e.ID)`, "", ""},
 
 		{"increment", "", `return add(e)`, "twice"},
 		{"earlier increment", `add(e); work(e)`, "", "twice"},
@@ -57,10 +57,16 @@ func TestMayRepeat(t *testing.T) {
 		{"total in memory", "", `total += e.Cents; return free(e)`, "total"},
 		{"only a final state is protected", "", `_, err := db.Exec("UPDATE orders SET status = $2 WHERE id = $1 AND status <> 'cancelled'", e.ID, e.Note); return err`, "newer"},
 		{"cycle of states", `if e.Note == "" { ` + move("paid", "open") + ` }; work(e)`, move("open", "paid"), "newer"},
+		{"reset of a total", `if e.Note == "" { return add(e) }; work(e)`, `_, err := db.Exec("UPDATE accounts SET cents = 0 WHERE id = $1", e.ID); return err`, "newer"},
+		{"time that another message clears", `if e.Note == "" { db.Exec("UPDATE users SET banned = NULL WHERE id = $1", e.ID); return nil }; work(e)`,
+			`_, err := db.Exec("UPDATE users SET banned = now() WHERE id = $1", e.ID); return err`, "newer"},
+		{"equal times", "", `_, err := db.Exec("UPDATE orders SET note = $2, occurred_at = $3 WHERE id = $1 AND occurred_at <= $3", e.ID, e.Note, e.Cents); return err`, "newer"},
+		{"oldest row", "", `_, err := db.Exec("DELETE FROM holds WHERE id = (SELECT min(id) FROM holds WHERE owner = $1)", e.ID); return err`, "twice"},
+		{"writer", `ledger.Write(nil); work(e)`, "", "ledger"},
 		{"unknown callee", `hook(e); work(e)`, "", "not known"},
 		{"overwrite", "", `return store(e, e.Cents)`, "newer"},
 		{"later overwrite", `if work(e) != nil { return nil }; store(e, e.Cents)`, "", "newer"},
-		{"work after the failure", `work(e); add(e)`, "", "would skip"},
+		{"work after the failure", `work(e); db.Exec("INSERT INTO fees (id) VALUES ($1)", e.ID)`, "", "would skip"},
 		{"input is deleted", `if _, err := load(e); err != nil { return nil }; db.Exec("DELETE FROM accounts WHERE id = $1", e.ID); work(e)`, "", "may skip"},
 	} {
 		t.Run(c.name, func(t *testing.T) {

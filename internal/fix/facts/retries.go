@@ -7,7 +7,6 @@ import (
 	"github.com/deliverylint/deliverylint/internal/fix/edit"
 	"github.com/deliverylint/deliverylint/internal/ir"
 	"github.com/deliverylint/deliverylint/internal/know/catalog"
-	"github.com/deliverylint/deliverylint/internal/program/outcome"
 	"github.com/deliverylint/deliverylint/internal/query/paths"
 )
 
@@ -79,46 +78,21 @@ func (q *Program) retriesOf(chain *paths.Chain) (Retries, error) {
 // HandsBack reports whether the function of s reacts to a failure of that call by starting the
 // given retries, and by nothing else that lasts.
 func HandsBack(s *edit.Site, how Retries) bool {
-	const (
-		handedBack outcome.Marks = 1 << iota
-		mishandled
-	)
-	q := Of(s.Package)
-	watch := func(e outcome.Event, marks outcome.Marks) (outcome.Marks, bool) {
-		switch effects := q.ownEffects(e.Call); {
-		case e.ForOtherItem:
-			return marks, true
-		case effects.Any(Durable):
-			marks |= mishandled
-		case startsRetries(e.Node, how):
-			marks |= handedBack
-		case effects.Any(Requeues):
-			marks |= mishandled
+	q, after := Of(s.Package), AfterFailure(s)
+	mishandles := func(step Step) bool {
+		if !step.Effects.Any(Settles) {
+			return step.Effects.Any(Durable)
 		}
-		return marks, false
+		calls := q.callsIn(s.Fset.Position(step.Pos), s.Fset.Position(step.Pos+1))
+		return !slices.ContainsFunc(calls, func(c ir.Call) bool { return startsRetries(c.Node, how) })
 	}
-	doesHarm := func(end outcome.Ending) bool {
-		stopsConsumer := how != BySender && end.Err == ir.Yes && !end.HasMovedOn
-		return end.How == outcome.Exits || end.Marks&mishandled != 0 || stopsConsumer
-	}
-	calls := q.instancesOf(s)
-	for _, c := range calls {
-		after := q.prog.Outcomes.Ask(outcome.Question{Path: []ir.Call{c}, Outcome: outcome.Fails, Watch: watch})
-		switch {
-		case !after.IsComplete(), slices.ContainsFunc(after.Endings(), doesHarm), c.Node.InLoop && !after.MovesOn(c):
-			return false
-		case !slices.ContainsFunc(after.Endings(), func(end outcome.Ending) bool { return end.Marks == handedBack }):
-			return false
-		}
-	}
-	return len(calls) > 0
+	// Leaving a loop stops the consumer, or skips the other items of the message.
+	leavesLoop := s.Innermost() != s.Function() && !after.Repeats
+	return after.endsIn(answers) && !leavesLoop && !slices.ContainsFunc(after.Steps, mishandles)
 }
 
 // startsRetries reports whether n hands a message over to the given retries.
 func startsRetries(n *ir.Node, how Retries) bool {
-	if how == BySender {
-		return n.Response == ir.ResponseError
-	}
 	return n.Entry != nil && n.HasEffect(func(e *ir.Effect) bool {
 		counted := catalog.RedeliveryOf(e.Broker).Counted
 		switch {
@@ -134,23 +108,11 @@ func startsRetries(n *ir.Node, how Retries) bool {
 // PassesOn reports whether the function of s answers an outage at that call with an error that
 // permits a retry, and does nothing else that lasts.
 func PassesOn(s *edit.Site) bool {
-	q := Of(s.Package)
-	calls, evaluator := q.instancesOf(s), q.prog.Outcomes
-	for _, c := range calls {
-		reacts := func(n *ir.Node) bool {
-			return n.IsCall() && q.reachable([]ir.Call{{Func: c.Func, Node: n}}).Any(Durable|Settles)
-		}
-		if !evaluator.PropagatesOutage(c.Func, c.Node) || evaluator.StopsRedelivery(c.Func, c.Node) {
-			return false
-		}
-		if after := evaluator.FailureOf(c.Func, c.Node); after.MayLeadTo(reacts) || !after.LeadsTo(isReturn) {
-			return false
-		}
-	}
-	return len(calls) > 0
+	q, after := Of(s.Package), AfterFailure(s)
+	reacts := func(step Step) bool { return step.Effects.Any(Durable | Settles) }
+	endsRetries := func(c ir.Call) bool { return q.prog.Outcomes.StopsRedelivery(c.Func, c.Node) }
+	return after.ReturnsError() && !slices.ContainsFunc(after.Steps, reacts) && !slices.ContainsFunc(q.instancesOf(s), endsRetries)
 }
-
-func isReturn(n *ir.Node) bool { return n.Kind == ir.NodeReturn }
 
 // LibraryAck returns the library call through which the call at s acks a message. It returns nil
 // if there is none, or if the call may do anything else to a message or a store.
