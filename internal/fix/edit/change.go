@@ -2,12 +2,15 @@ package edit
 
 import (
 	"bytes"
+	"cmp"
 	"fmt"
 	"go/ast"
 	"slices"
 	"strconv"
 	"strings"
 
+	"github.com/deliverylint/deliverylint/internal/base/atomicfile"
+	"github.com/deliverylint/deliverylint/internal/base/slicex"
 	"github.com/deliverylint/deliverylint/internal/result/finding"
 )
 
@@ -63,6 +66,22 @@ func (c *Change) Unsafe(message string, assumptions ...string) []finding.Fix {
 		}
 	}
 	return Assuming([]finding.Fix{fix}, assumptions...)
+}
+
+// Files returns the edited files by name, without checking their types.
+func (c *Change) Files() (files []atomicfile.File, err error) {
+	for _, e := range c.files {
+		list := slicex.Map(e.list, e.file.encoding.diskEdit)
+		// An insertion comes before a replacement that starts at the same place.
+		slices.SortStableFunc(list, func(a, b finding.Edit) int { return cmp.Or(a.Start-b.Start, a.End-b.End) })
+		text, ok := Apply(e.file.disk, list)
+		if !ok {
+			return nil, fmt.Errorf("%s: two edits overlap", e.file.Name)
+		}
+		files = append(files, atomicfile.File{Name: e.file.Name, Old: e.file.disk, Data: e.file.reformat(text)})
+	}
+	slices.SortFunc(files, func(a, b atomicfile.File) int { return cmp.Compare(a.Name, b.Name) })
+	return files, nil
 }
 
 func (c *Change) validate() ([]finding.Edit, error) {

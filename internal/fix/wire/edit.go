@@ -5,86 +5,56 @@ import (
 	"cmp"
 	"fmt"
 	"go/ast"
-	"go/format"
 	"go/token"
 	"go/types"
-	"os"
 	"path"
 	"slices"
 	"strconv"
 	"strings"
 
-	"github.com/deliverylint/deliverylint/internal/base/atomicfile"
 	"github.com/deliverylint/deliverylint/internal/fix/edit"
+	"github.com/deliverylint/deliverylint/internal/fix/facts"
 )
 
-// An editor collects edits of the module's files. Unlike those of a fix, they import a
+// An editor places the statements of wiring. Unlike those of a fix, they import a
 // package that may not exist yet, so the caller must type-check the result.
 type editor struct {
-	m     *module
-	files map[*ast.File]*editedFile
+	m      *module
+	change edit.Change
+	// imports holds the names of the added imports by path, and locals those of the added variables.
+	imports map[inFile]string
+	locals  map[inFile]bool
 	// followed holds the statement after which follow has added one, for each expression.
 	followed map[ast.Expr]ast.Stmt
 	// rewritten holds the new text of the calls whose arguments have changed.
 	rewritten map[ast.Expr]string
 }
 
-type editedFile struct {
-	syntax *ast.File
-	tokens *token.File
-	old    []byte
-	edits  []replacement
-	// imports holds the names of the added imports by path.
-	imports map[string]string
-	// locals holds the names of the added variables.
-	locals map[string]bool
-}
-
-type replacement struct {
-	start, end int
-	text       string
+// An inFile is a name or an import path in one file.
+type inFile struct {
+	file *edit.File
+	name string
 }
 
 func newEditor(m *module) *editor {
-	return &editor{m: m, files: map[*ast.File]*editedFile{}, followed: map[ast.Expr]ast.Stmt{}, rewritten: map[ast.Expr]string{}}
-}
-
-func (e *editor) edited(n ast.Node) *editedFile {
-	file := e.m.file(n)
-	if e.files[file.Syntax] == nil {
-		old, _ := file.Read(file.Name) // cached since the file was opened
-		e.files[file.Syntax] = &editedFile{syntax: file.Syntax, tokens: e.m.fset.File(n.Pos()), old: old, imports: map[string]string{}, locals: map[string]bool{}}
-	}
-	return e.files[file.Syntax]
-}
-
-// cachedReader returns a function that reads each file once.
-func cachedReader() func(string) ([]byte, error) {
-	cache := map[string][]byte{}
-	return func(name string) (data []byte, err error) {
-		if cache[name] == nil {
-			cache[name], err = os.ReadFile(name)
-		}
-		return cache[name], err
+	return &editor{
+		m: m, imports: map[inFile]string{}, locals: map[inFile]bool{},
+		followed: map[ast.Expr]ast.Stmt{}, rewritten: map[ast.Expr]string{},
 	}
 }
 
 // insert adds text at pos, in the file of n.
 func (e *editor) insert(n ast.Node, pos token.Pos, text string) {
-	f := e.edited(n)
-	f.edits = append(f.edits, replacement{f.tokens.Offset(pos), f.tokens.Offset(pos), text})
+	e.change.In(e.m.file(n)).Between(pos, pos, text)
 }
 
-func (e *editor) replace(n ast.Node, text string) {
-	f := e.edited(n)
-	f.edits = append(f.edits, replacement{f.tokens.Offset(n.Pos()), f.tokens.Offset(n.End()), text})
-}
+func (e *editor) replace(n ast.Node, text string) { e.change.In(e.m.file(n)).Replace(n, text) }
 
 // restOfLine returns the text from pos to the line ending, in the file of n.
 func (e *editor) restOfLine(n ast.Node, pos token.Pos) string {
-	f := e.edited(n)
-	rest, _, _ := bytes.Cut(f.old[f.tokens.Offset(pos):], []byte("\n"))
-	return strings.TrimSuffix(string(rest), "\r")
+	f := e.m.file(n)
+	rest, _, _ := bytes.Cut(f.Text[f.Offset(pos):], []byte("\n"))
+	return string(rest)
 }
 
 // separator returns a line break if there is text between pos and the end of its line.
@@ -115,24 +85,24 @@ func (e *editor) outboxName(n ast.Node) string { return e.importName(n, e.m.outb
 
 // importName returns the name of a package in the file of n, and imports it if necessary.
 func (e *editor) importName(n ast.Node, importPath string) string {
-	f, pkg := e.edited(n), e.m.pkg(n)
-	for _, spec := range f.syntax.Imports {
+	f, pkg := e.m.file(n), e.m.pkg(n)
+	for _, spec := range f.Syntax.Imports {
 		if name := pkg.Info.PkgNameOf(spec); name != nil && name.Imported().Path() == importPath && e.m.file(n).Object(name.Name(), n.Pos()) == name {
 			return name.Name()
 		}
 	}
-	if f.imports[importPath] == "" {
+	if e.imports[inFile{f, importPath}] == "" {
 		name := unusedName(path.Base(importPath), func(name string) bool {
-			return edit.Mentions(f.syntax, name) || pkg.Types.Scope().Lookup(name) != nil
+			return edit.Mentions(f.Syntax, name) || pkg.Types.Scope().Lookup(name) != nil
 		})
-		f.imports[importPath] = name
+		e.imports[inFile{f, importPath}] = name
 		spec := strconv.Quote(importPath)
 		if name != path.Base(importPath) {
 			spec = name + " " + spec
 		}
-		e.addImport(f.syntax, spec, importPath != e.m.outbox.ImportPath)
+		e.addImport(f.Syntax, spec, importPath != e.m.outbox.ImportPath)
 	}
-	return f.imports[importPath]
+	return e.imports[inFile{f, importPath}]
 }
 
 // addImport adds spec to the first group of imports if it is standard, and else to the last.
@@ -224,7 +194,7 @@ func (e *editor) follow(x ast.Expr, base string, statement func(variable string)
 	text, last := statement(variable), m.cursor(host)
 	if len(assign.Lhs) == 2 {
 		err := m.file(x).Source(assign.Lhs[1])
-		if next, ok := last.NextSibling(); ok && leavesOnError(next.Node(), err) {
+		if next, ok := last.NextSibling(); ok && m.leavesOnError(next.Node(), err) {
 			last = next
 		} else {
 			text = ifNil(err, text)
@@ -279,11 +249,11 @@ func (e *editor) shareArgs(call *ast.CallExpr, bases ...string) []string {
 
 // newLocal returns an unused name for a variable in the function around x.
 func (e *editor) newLocal(x ast.Node, base string) string {
-	f, function := e.edited(x), enclosing[ast.Decl](e.m.cursor(x))
+	f, function := e.m.file(x), enclosing[ast.Decl](e.m.cursor(x))
 	variable := unusedName(base, func(name string) bool {
-		return f.locals[name] || edit.Mentions(function, name) || edit.Mentions(function, name+"Err")
+		return e.locals[inFile{f, name}] || edit.Mentions(function, name) || edit.Mentions(function, name+"Err")
 	})
-	f.locals[variable] = true
+	e.locals[inFile{f, variable}] = true
 	return variable
 }
 
@@ -302,10 +272,8 @@ func ifNil(err, statement string) string {
 	return fmt.Sprintf("if %s == nil {\n\t%s\n}", err, statement)
 }
 
-var fatalCall = names(`(?is)(.*\.)?(panic|fatal|exit)\w*\(.*`)
-
 // leavesOnError reports whether n is "if err != nil" with a body that does not fall through.
-func leavesOnError(n ast.Node, err string) bool {
+func (m *module) leavesOnError(n ast.Node, err string) bool {
 	branch, ok := n.(*ast.IfStmt)
 	isBareIf := ok && branch.Init == nil && branch.Else == nil
 	if !isBareIf || len(branch.Body.List) == 0 || types.ExprString(branch.Cond) != err+" != nil" {
@@ -315,39 +283,7 @@ func leavesOnError(n ast.Node, err string) bool {
 	case *ast.ReturnStmt, *ast.BranchStmt:
 		return true
 	case *ast.ExprStmt:
-		return fatalCall.MatchString(types.ExprString(last.X))
+		return facts.NeverReturns(m.pkg(n), edit.CallOf(last))
 	}
 	return false
-}
-
-// changedFiles returns the edited files by name.
-func (e *editor) changedFiles() []atomicfile.File {
-	var files []atomicfile.File
-	for _, f := range e.files {
-		files = append(files, atomicfile.File{Name: f.tokens.Name(), Old: f.old, Data: f.apply()})
-	}
-	slices.SortFunc(files, func(a, b atomicfile.File) int { return cmp.Compare(a.Name, b.Name) })
-	return files
-}
-
-// apply returns the new content. It keeps the line endings, and formats only a file that
-// was formatted.
-func (f *editedFile) apply() []byte {
-	slices.SortStableFunc(f.edits, func(a, b replacement) int { return cmp.Or(a.start-b.start, a.end-b.end) })
-	var data []byte
-	done := 0
-	for _, e := range f.edits {
-		if bytes.Contains(f.old, []byte("\r\n")) {
-			e.text = strings.ReplaceAll(e.text, "\n", "\r\n")
-		}
-		data = append(append(data, f.old[done:max(done, e.start)]...), e.text...)
-		done = max(done, e.end)
-	}
-	data = append(data, f.old[done:]...)
-	if clean, _ := format.Source(f.old); bytes.Equal(clean, f.old) {
-		if formatted, err := format.Source(data); err == nil {
-			return formatted
-		}
-	}
-	return data
 }

@@ -7,6 +7,7 @@ import (
 	"go/token"
 	"go/types"
 	"iter"
+	"os"
 	"path/filepath"
 	"slices"
 
@@ -69,7 +70,7 @@ func packagesOf(res *load.Result, match func(*load.Package) bool) []*edit.Packag
 	var packages []*edit.Package
 	for _, p := range res.Packages {
 		if p.Info != nil && match(p) {
-			packages = append(packages, &edit.Package{Fset: res.Fset, Files: p.Files, Types: p.Types, Info: p.Info, Read: cachedReader()})
+			packages = append(packages, &edit.Package{Fset: res.Fset, Files: p.Files, Types: p.Types, Info: p.Info, Read: os.ReadFile})
 		}
 	}
 	return packages

@@ -165,7 +165,11 @@ func Survey(in Input) (*Plan, error) {
 		Programs: m.usesOutbox("SetProgram") || len(p.named) > 0,
 	}
 	p.warnOfStrandedRows()
-	p.plan.Files = p.changedFiles()
+	files, err := p.change.Files()
+	if err != nil {
+		return nil, err
+	}
+	p.plan.Files = files
 	return &p.plan, nil
 }
 
