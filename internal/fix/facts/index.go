@@ -20,6 +20,11 @@ type index struct {
 	params    map[*types.Var]parameter
 	calls     map[types.Object][]Origin // the calls of each function or func variable
 	uses      map[types.Object]int
+	// flows holds what else a variable may get: the results that are returned, the elements that are
+	// stored in it, and the collections that it ranges over. See Sources.
+	flows map[*types.Var][]Origin
+	// allCalls holds the elements of calls in source order.
+	allCalls []Origin
 }
 
 // caches holds what this package has computed from the syntax of one module.
@@ -58,6 +63,7 @@ func newIndex(packages []*edit.Package) *index {
 	ix := &index{
 		assigned: map[*types.Var][]Origin{}, inLiteral: map[*types.Var]bool{}, omittedIn: map[*types.Var][]ast.Node{},
 		params: map[*types.Var]parameter{}, calls: map[types.Object][]Origin{}, uses: map[types.Object]int{},
+		flows: map[*types.Var][]Origin{},
 	}
 	for _, p := range packages {
 		for _, obj := range p.Info.Uses {
@@ -92,6 +98,9 @@ func (ix *index) add(p *edit.Package, n ast.Node, stack []ast.Node) {
 	case *ast.RangeStmt:
 		ix.assign(p, n.Key, Origin{})
 		ix.assign(p, n.Value, Origin{})
+		ix.flow(VariableOf(p, n.Value), Origin{Pkg: p, Expr: n.X})
+	case *ast.ReturnStmt:
+		ix.addResults(p, n, stack)
 	case *ast.UnaryExpr:
 		if n.Op == token.AND {
 			call, i := enclosingCall(p, n, stack)
@@ -103,6 +112,7 @@ func (ix *index) add(p *edit.Package, n ast.Node, stack []ast.Node) {
 		ix.addOmissions(p, n, stack[1]) // below the file
 	case *ast.CallExpr:
 		callee := typeutil.Callee(p.Info, n)
+		ix.allCalls = append(ix.allCalls, Origin{Pkg: p, Expr: n})
 		ix.calls[callee] = append(ix.calls[callee], Origin{Pkg: p, Expr: n})
 	case *ast.FuncDecl:
 		if fn, ok := p.Info.Defs[n.Name].(*types.Func); ok && n.Recv == nil {
@@ -116,6 +126,32 @@ func (ix *index) add(p *edit.Package, n ast.Node, stack []ast.Node) {
 			call, i := enclosingCall(p, n, stack)
 			ix.addParams(sig, parameter{passedTo: call, arg: i})
 		}
+	}
+}
+
+func (ix *index) flow(to *types.Var, value Origin) {
+	if to != nil {
+		ix.flows[to] = append(ix.flows[to], value)
+	}
+}
+
+func (ix *index) addResults(p *edit.Package, ret *ast.ReturnStmt, stack []ast.Node) {
+	for _, n := range slices.Backward(stack) {
+		var t types.Type
+		switch n := n.(type) {
+		case *ast.FuncLit:
+			t = p.Info.TypeOf(n)
+		case *ast.FuncDecl:
+			t = p.Info.TypeOf(n.Name)
+		default:
+			continue
+		}
+		if sig, ok := t.(*types.Signature); ok {
+			for i := range sig.Results().Len() {
+				ix.flow(sig.Results().At(i), assignedValue(p, ret.Results, i))
+			}
+		}
+		return
 	}
 }
 
@@ -145,7 +181,7 @@ func (ix *index) addFields(p *edit.Package, lit *ast.CompositeLit) {
 	for i, elt := range lit.Elts {
 		if kv, ok := elt.(*ast.KeyValueExpr); ok {
 			ix.assign(p, kv.Key, Origin{Pkg: p, Expr: kv.Value})
-		} else {
+		} else if i < s.NumFields() { // wiring also reads code with errors
 			field := s.Field(i).Origin()
 			ix.assigned[field] = append(ix.assigned[field], Origin{Pkg: p, Expr: elt})
 		}
@@ -158,6 +194,7 @@ func (ix *index) assign(p *edit.Package, lhs ast.Expr, value Origin) {
 		ix.assign(p, lhs.Sel, value)
 	case *ast.IndexExpr:
 		ix.assign(p, lhs.X, Origin{})
+		ix.flow(VariableOf(p, lhs), value)
 	case *ast.Ident:
 		if v, ok := p.Info.ObjectOf(lhs).(*types.Var); ok {
 			ix.assigned[v.Origin()] = append(ix.assigned[v.Origin()], value)
@@ -169,6 +206,9 @@ func (ix *index) assign(p *edit.Package, lhs ast.Expr, value Origin) {
 func assignedValue(p *edit.Package, rhs []ast.Expr, i int) Origin {
 	if len(rhs) == 1 {
 		return Origin{Pkg: p, Expr: ast.Unparen(rhs[0]), Index: i}
+	}
+	if i >= len(rhs) { // a bare return, or code with an error
+		return Origin{}
 	}
 	return Origin{Pkg: p, Expr: rhs[i]}
 }

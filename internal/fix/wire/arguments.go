@@ -144,8 +144,8 @@ func (p *planner) fieldAssignment(call *ast.CallExpr, t types.Type) ast.Expr {
 	}
 	for _, field := range fields {
 		for _, v := range p.assigned[field.Origin()] {
-			if _, isAssignment := p.parent(v.expr).(*ast.AssignStmt); isAssignment && slices.Contains(funcs, p.funcOf(v.expr)) {
-				return v.expr
+			if _, isAssignment := p.parent(v.Expr).(*ast.AssignStmt); isAssignment && slices.Contains(funcs, p.funcOf(v.Expr)) {
+				return v.Expr
 			}
 		}
 	}

@@ -112,9 +112,9 @@ func (m *module) copiesOf(t types.Type) []ast.Expr {
 	}
 	for _, values := range m.assigned {
 		for _, v := range values {
-			from := m.variable(v.expr)
-			if from != nil && sameName(from.Type(), t) && !m.isPartOfConstructor(v.expr, t) {
-				add(v.expr)
+			from := m.variable(v.Expr)
+			if from != nil && sameName(from.Type(), t) && !m.isPartOfConstructor(v.Expr, t) {
+				add(v.Expr)
 			}
 		}
 	}
@@ -180,9 +180,9 @@ func (p *planner) laterSetting(r *route) ast.Expr {
 // reassignments returns the settings that an = gives to v, and that satisfy match.
 func (m *module) reassignments(v *types.Var, match func(ast.Expr) bool) (list []ast.Expr) {
 	for _, from := range m.assigned[v] {
-		assign, ok := m.parent(from.expr).(*ast.AssignStmt)
-		if ok && assign.Tok == token.ASSIGN && m.isSetting(v.Type()) && match(from.expr) {
-			list = append(list, from.expr)
+		assign, ok := m.parent(from.Expr).(*ast.AssignStmt)
+		if ok && assign.Tok == token.ASSIGN && m.isSetting(v.Type()) && match(from.Expr) {
+			list = append(list, from.Expr)
 		}
 	}
 	return list

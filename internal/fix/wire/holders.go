@@ -23,7 +23,7 @@ type accessor struct {
 func (p *planner) startHeld(t *trace, programs callgraph.BinarySet) bool {
 	uses := map[types.Object]int{}
 	for v := range t.seen {
-		if sel, ok := v.expr.(*ast.SelectorExpr); ok {
+		if sel, ok := v.Expr.(*ast.SelectorExpr); ok {
 			uses[p.object(sel)]++
 		}
 	}

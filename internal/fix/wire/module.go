@@ -16,6 +16,7 @@ import (
 
 	"github.com/deliverylint/deliverylint/internal/base/memo"
 	"github.com/deliverylint/deliverylint/internal/fix/edit"
+	"github.com/deliverylint/deliverylint/internal/fix/facts"
 	"github.com/deliverylint/deliverylint/internal/fix/scaffold"
 	"github.com/deliverylint/deliverylint/internal/front/load"
 	"github.com/deliverylint/deliverylint/internal/ir"
@@ -49,7 +50,7 @@ type module struct {
 	// byEnd holds each call under the position of its end.
 	byEnd map[token.Pos]*ast.CallExpr
 	// assigned holds the values of each variable, field, parameter and result.
-	assigned map[*types.Var][]value
+	assigned map[*types.Var][]facts.Origin
 	// providers are the functions that are used as values, as by dependency injection.
 	providers []*types.Func
 	// idents is the index of identsNamed.
@@ -79,7 +80,7 @@ func packagesOf(res *load.Result, match func(*load.Package) bool) []*edit.Packag
 func newModule(packages []*edit.Package, outbox scaffold.Target) *module {
 	m := &module{
 		outbox: outbox, packages: map[*token.File]*edit.Package{}, funcs: map[string][]*types.Func{},
-		callers: map[*types.Func][]*ast.CallExpr{}, byEnd: map[token.Pos]*ast.CallExpr{}, assigned: map[*types.Var][]value{},
+		callers: map[*types.Func][]*ast.CallExpr{}, byEnd: map[token.Pos]*ast.CallExpr{},
 		byPackage: map[string][]*ast.CallExpr{}, trees: map[*token.File]*ast.File{}, byName: map[string]*token.File{},
 	}
 	size := 0
@@ -110,7 +111,8 @@ func newModule(packages []*edit.Package, outbox scaffold.Target) *module {
 			m.byPackage[fn.Pkg().Path()] = append(m.byPackage[fn.Pkg().Path()], call)
 		}
 	}
-	m.indexAssignments()
+	m.indexCalls()
+	m.assigned = facts.Sources(&edit.Module{Packages: packages}, m.callees)
 	m.written = m.findWrittenCalls()
 	return m
 }

@@ -245,7 +245,7 @@ func (p *planner) outermost(x ast.Expr, t *trace, programs callgraph.BinarySet, 
 	}
 	var sites []ast.Expr
 	for _, call := range p.callers[fn] {
-		if !p.programs(call).Intersects(programs) || t.seen[value{expr: x}] && !t.seen[value{expr: call}] {
+		if !p.programs(call).Intersects(programs) || t.hasSeen(x) && !t.hasSeen(call) {
 			continue
 		}
 		if p.driverOf(call) != p.driverOf(x) || !p.canFollow(call) {

@@ -39,11 +39,11 @@ func (m *module) checkEntry(entry ast.Expr) error {
 		member, _, _ := types.LookupFieldOrMethod(m.typeOf(entry), true, nil, name)
 		field, _ := member.(*types.Var)
 		for _, v := range m.assigned[field] {
-			lit := enclosing[*ast.CompositeLit](m.cursor(v.expr))
+			lit := enclosing[*ast.CompositeLit](m.cursor(v.Expr))
 			isOtherEntry := lit != nil && t.isComplete() && !t.constructors[lit]
-			isDefault := m.pkg(v.expr).Info.Types[v.expr].Value != nil && slices.Contains([]string{"", "*", "false"}, m.constant(v.expr))
+			isDefault := m.pkg(v.Expr).Info.Types[v.Expr].Value != nil && slices.Contains([]string{"", "*", "false"}, m.constant(v.Expr))
 			if !isOtherEntry && !isDefault {
-				return fmt.Errorf("the entry sets %s (%s), so Redis may refuse it when it is sent late or again", name, place(m.position(v.expr)))
+				return fmt.Errorf("the entry sets %s (%s), so Redis may refuse it when it is sent late or again", name, place(m.position(v.Expr)))
 			}
 		}
 	}
@@ -183,9 +183,9 @@ func (m *module) mayHoldHeaders(v *types.Var, target ast.Expr, seen map[*types.V
 	var values []ast.Expr
 	for _, from := range m.assigned[v] {
 		// A string holds one header, unless it goes through all of them.
-		_, isElement := m.parent(from.expr).(*ast.RangeStmt)
+		_, isElement := m.parent(from.Expr).(*ast.RangeStmt)
 		if _, isBasic := v.Type().Underlying().(*types.Basic); isElement || !isBasic {
-			values = append(values, from.expr)
+			values = append(values, from.Expr)
 		}
 	}
 	for _, id := range m.usesOf(v) {

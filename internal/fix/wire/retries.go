@@ -6,6 +6,7 @@ import (
 	"go/types"
 	"slices"
 
+	"github.com/deliverylint/deliverylint/internal/base/slicex"
 	"github.com/deliverylint/deliverylint/internal/fix/edit"
 	"github.com/deliverylint/deliverylint/internal/fix/scaffold"
 )
@@ -104,8 +105,8 @@ func (m *module) mayChange(scope ast.Node, v *types.Var) bool {
 	if len(values) != 1 {
 		return true
 	}
-	_, isDefinition := m.parent(values[0].expr).(*ast.AssignStmt)
-	return !isDefinition || !m.isFixed(scope, values[0].expr)
+	_, isDefinition := m.parent(values[0].Expr).(*ast.AssignStmt)
+	return !isDefinition || !m.isFixed(scope, values[0].Expr)
 }
 
 // variesIn reports whether n may get other operands in each round of a loop.
@@ -179,7 +180,7 @@ func (a attempt) track(stmt ast.Stmt) {
 		return
 	}
 	isResult := edit.Encloses(assign, a.build) || a.usesVariable(assign.Rhs[0], func(v *types.Var) bool { return a.results[v] })
-	for _, v := range variables(a.module, assign.Lhs) {
+	for _, v := range slicex.Map(assign.Lhs, a.variable) {
 		a.results[v] = isResult
 	}
 }
