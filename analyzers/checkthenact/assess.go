@@ -96,7 +96,17 @@ func (a *assessment) isClaimed(s *paths.Candidate) bool {
 	if s.Category == recordOutside && guard.AtomicClaim(effect.Path).IsValid() {
 		return true
 	}
-	return !a.store.External && !a.store.Memory && a.guards.AlwaysClaimed(ir.Call{Func: a.check.Func, Node: a.check.Node})
+	if !a.store.External && !a.store.Memory {
+		return a.guards.AlwaysClaimed(ir.Call{Func: a.check.Func, Node: a.check.Node})
+	}
+	// A cache that is set after the work only saves the way to a claim in the database.
+	isUnclaimed := func(chain paths.Chain) bool {
+		found := a.guards.StrongestGuard(&chain)
+		return found.Strength != guard.Proven || found.Code != verdict.Claimed
+	}
+	write := effect.Path[len(effect.Path)-1]
+	chains := a.guards.To(write.Func, write.Node)
+	return s.Category == recordOutside && len(chains) > 0 && !slices.ContainsFunc(chains, isUnclaimed)
 }
 
 // category returns the category under which s is reported.

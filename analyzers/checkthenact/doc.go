@@ -125,12 +125,15 @@
 //
 // # Fixes
 //
-// The fixes need -fix -unsafe-fixes. If the handler records messages in a table of its own,
-// the fix makes that INSERT the first statement of the transaction of the work, and returns
-// if it adds no row. It begins a transaction if there is none, and adds a migration if no
-// unique key is known.
+// The fixes need -fix -unsafe-fixes. They keep the check, and put the handler's own record into
+// one transaction with the work: the open one, a new one, or that of the module's helper. If two
+// deliveries pass the check at once, the second violates the record's unique key and rolls back.
+// The fix adds a migration if no such key is known, and tests the row count of an INSERT that
+// ignores conflicts. A claim that precedes the work gets no fix if its table has a foreign key.
 //
-//	res, err := tx.ExecContext(ctx, `INSERT INTO processed (id) VALUES ($1) ON CONFLICT DO NOTHING`, e.ID)
+// If the handler tests a status and then updates it, the test becomes the update's condition:
+//
+//	res, err := tx.ExecContext(ctx, `UPDATE orders SET status = 'paid' WHERE id = $1 AND status = 'pending'`, id)
 //	if err != nil {
 //		return err
 //	}
@@ -138,13 +141,9 @@
 //		return err
 //	}
 //
-// If the record or the work only uses the pool where a transaction is open, the fix passes
-// that transaction. If the module has a helper that carries a transaction in the context,
-// the check, the work and the record move into its callback.
-//
-// In other handlers, the fix generates an inbox and claims the message there, as the page of
-// missinginbox describes. The existing check stays, because the new inbox does not know the
-// messages that were handled before the fix. Work outside the database has no fix.
+// A handler that keeps its records in a cache gets an inbox, as the page of missinginbox
+// describes. One whose repositories take no transaction moves into inbox.Do if the module has
+// that already. Work outside the database has no fix.
 //
 // # Settings
 //

@@ -77,14 +77,12 @@
 //
 // # Fixes
 //
-// The fixes need -fix -unsafe-fixes. If the write is a PostgreSQL INSERT that stores the ID
-// of the message, the fix adds ON CONFLICT DO NOTHING and a migration with the unique key.
-// If it appends an ID to a list of a loaded entity, the fix skips an ID that is there.
+// The fix needs -fix -unsafe-fixes. It records the message at the start of the handler's
+// transaction, which it begins if necessary, and returns for a duplicate. It uses the service's
+// own inbox function or table, and otherwise generates inbox.Once with its pruning and table.
 //
-// Otherwise the fix records the message in an inbox, which it generates if the module has
-// none. If the handler has a transaction, the fix calls inbox.Once at its start and returns
-// for a duplicate. If not, the writes move into inbox.Do, which begins a transaction and
-// passes it to your repository methods in the context:
+// If repositories run the statements, first run deliverylint scaffold inbox. The writes then move
+// into inbox.Do, which passes its transaction in the context:
 //
 //	return inbox.Do(ctx, "example.com/ledger.Handler.Deposit/Add", e.EventID, func(ctx context.Context) error {
 //		return h.accounts.Add(ctx, e.Account, e.Amount)
@@ -100,19 +98,16 @@
 // its calls to accept any. Add the inbox table to tests that use a database, and the new
 // statements to tests that expect exact SQL.
 //
-// The fix assumes a field to be the ID only if it is the one candidate and does not select
-// the written row. If the payload has no candidate, it uses the header outbox-id of a
-// generated relay, or else the broker's ID, which detects a redelivery but not an event that
-// was published twice. To choose, declare a field, a getter or a list of fields:
+// With a wrong ID, an inbox drops different messages as duplicates. The fix therefore takes only
+// one that is declared, that the module's producers generate for each message, or the event's own
+// ID if no write stores it or selects by it. The plan proposes any other field. If the payload seems
+// to have no ID, the fix uses the header outbox-id of a generated relay, or else the broker's ID,
+// which misses an event that was published twice. Declare a field, a getter or a list of fields:
 //
 //	messages:
 //	  example.com/ledger/events.Deposited: {id: EventID}
 //
-// The fix calls your own inbox function instead of Once, if it has this signature:
-//
-//	func Once(ctx context.Context, tx pgx.Tx, consumer, messageID string) (first bool, err error)
-//
-// If the module has several, name one:
+// If the module has several functions with the signature of Once, name one:
 //
 //	inbox:
 //	  functions: [example.com/ledger/inbox.Once]

@@ -25,7 +25,6 @@ const (
 	documents = "SELECT string_agg(body, ' ' ORDER BY body) FROM documents"
 	accounts  = "SELECT string_agg(format('%s=%s/%s', id, balance, points), ' ' ORDER BY id) FROM accounts WHERE balance + points > 0"
 	heldSeats = "SELECT status || ' ' || (SELECT count(*) FROM seat_holds) FROM card_payments"
-	tickets   = "SELECT data->>'Tickets' FROM lists"
 	payment   = "SELECT status FROM card_payments"
 	status    = "SELECT coalesce(status, to_char(last_paid_at, 'SS')) FROM entities"
 )
@@ -113,7 +112,6 @@ func TestConsumerFixes(t *testing.T) {
 		{"inboxtwo", jetStream, unsafe, []scenario{bothConsumers, expect("duplicate", accounts, "a=2/2", "a=1/1", a1, a1)}},
 		{"inboxack", rabbitMQ, unsafe, duplicates},
 		{"inboxoffset", kafkaBroker, unsafe, []scenario{distinct}},
-		{"inboxlist", jetStream, unsafe, []scenario{unchanged("no fault", tickets, `["a", "b"]`, a1, b3), expect("duplicate", tickets, `["a", "a"]`, `["a"]`, a1, a1)}},
 		{"inboxshared", jetStream, unsafe, []scenario{unchanged("second consumer", accounts, "a=2/0", a1), expect("duplicate", accounts, "a=4/0", "a=2/0", a1, a1)}},
 		{"inboxentity", jetStream, unsafe, []scenario{distinct}},
 		{"inboxsequence", jetStream, unsafe, []scenario{expect("redelivery and equal payload", accounts, "a=3/0", "a=2/0", a1, a1)}},

@@ -2,6 +2,7 @@ package checkthenactfix
 
 import (
 	"cmp"
+	"errors"
 	"go/ast"
 	"go/token"
 	"slices"
@@ -11,85 +12,83 @@ import (
 	"github.com/deliverylint/deliverylint/internal/fix/edit"
 	"github.com/deliverylint/deliverylint/internal/fix/facts"
 	"github.com/deliverylint/deliverylint/internal/know/sqltext"
+	"github.com/deliverylint/deliverylint/internal/result/category"
 	"github.com/deliverylint/deliverylint/internal/result/finding"
 )
 
-// fixWithInbox runs the check, the effect and the record in one transaction that first
-// claims the message in the inbox. The existing check stays, because only it knows the
-// messages that were handled before the fix. A cache stays outside the transaction.
-// If the module's own record and transaction helper suffice, it adds no claim.
-func fixWithInbox(p *edit.Package, f *finding.Finding) []finding.Fix {
+// acrossLayers repairs a handler whose statements are in other functions. The check, the work and the
+// record move into the module's transaction helper, or else into Do of an inbox that it has already.
+// Only a handler that keeps its records in a cache gets a new inbox.
+func acrossLayers(p *edit.Package, f *finding.Finding) ([]finding.Fix, error) {
 	d := f.Check
 	switch {
-	case d.UnseenEffect:
-		return fix.Decline("the work is in a handler that the analysis did not follow", "record the message in the transaction of that work")
-	case !d.StoredEffect:
-		return fix.Decline("the effect is outside the database, so no transaction can cover it", "give the effect an idempotency key that comes from the message")
+	case d == nil:
+		return nil, errNoForm
+	case d.Record == finding.BrokenClaim:
+		return nil, edit.Decline("the handler has a claim of its own, which needs the repair", f.Remedy)
 	case d.Record == finding.Status && !d.MarksFirst: // the finding shows only the test and the work
-		return fix.Decline("the code does not show which write makes the test fail for a duplicate", "replace the test by a conditional UPDATE, or an INSERT under a unique key, in the transaction of the work")
+		return nil, edit.Decline("the code does not show which write makes the test fail for a duplicate", "replace the test by a conditional UPDATE, or an INSERT under a unique key, in the transaction of the work")
 	case d.Record == finding.Status:
-		return fix.Decline("the record is a status that other code may read or change", "change the status with a conditional UPDATE, and let an intermediate status expire")
+		return nil, edit.Decline("the record is a status that other code may read or change", "change the status with a conditional UPDATE, and let an intermediate status expire")
 	case d.Record == finding.CacheEntry && d.MarksFirst:
-		return fix.Decline("the mark is outside the database, so a rollback would not remove it", "set it after the effect, and run -fix again")
+		return nil, edit.Decline("the mark is outside the database, so a rollback would not remove it", "record the message in a table instead, in the transaction of the work")
 	}
 	write, steps := callsBesideCheck(p, f)
 	r := claim.Request{Write: write}
 	switch {
 	case write == nil:
-		return fix.Decline("the function of the check does not reach the effect and the record through one call each", "")
-	case d.Record == finding.Outcome && facts.EffectsOf(write.Package, edit.Span{From: steps[0].Pos(), To: write.Call.End()}).Any(facts.CallsOut):
-		return fix.Decline("the status also keeps a call to another service from repeating, which a rollback would allow", "give that call an idempotency key, and let the status expire")
+		return nil, errors.New("the function of the check does not reach the effect and the record through one call each")
+	case d.Record == finding.Outcome && facts.EffectsOf(p, edit.Span{From: steps[0].Pos(), To: write.Call.End()}).Any(facts.CallsOut):
+		return nil, edit.Decline("the status also keeps a call to another service from repeating, which a rollback would allow", "give that call an idempotency key, and let the status expire")
 	case d.Record == finding.CacheEntry:
 		r.Exclude = steps
-		return claim.Fix(r)
+		return claim.Fix(r), nil
 	}
 	r.Include, r.Key = steps, permanentKey(r.Write, d, steps)
 	var assumptions []string
-	if r.Key == nil {
-		assumptions = append(assumptions, "two different messages never pass the check for the same row at once")
-	}
 	if d.MarksFirst {
 		for _, w := range facts.Of(p).Writes(d.Table) {
 			if w.Verb == sqltext.VerbDelete {
 				r.Releases = append(r.Releases, w.Pos)
 			}
 		}
-		more, declined := checkRetries(r.Write)
-		if declined != nil {
-			return declined
-		}
-		assumptions = append(assumptions, more...)
-	}
-	if r.Key != nil && !d.MarksFirst && rejectsDuplicates(p, d.Table, len(r.Key)) {
-		if fixes := claim.InOwnTransaction(r); fixes != nil {
-			return fixes
+		var err error
+		assumptions, err = checkRetries(write)
+		if err = cmp.Or(err, checkReferences(write.Enclosing(edit.Final(steps)))); err != nil {
+			return nil, err
 		}
 	}
-	return edit.Assuming(claim.Fix(r), assumptions...)
+	if fixes := inOwnHelper(p, f, r); fixes != nil {
+		return edit.Assuming(fixes, assumptions...), nil
+	}
+	switch {
+	case r.Key == nil && f.Category == category.CheckOutsideTx:
+		return nil, edit.Decline("two different messages can pass the check at once, which no inbox prevents", statusByHand)
+	case !claim.HasDo(p):
+		return nil, edit.Decline("no transaction can be passed to both "+write.CalleeName(write.Call)+" and the statement that records the message", joinByHand)
+	case r.Key == nil:
+		assumptions = append(assumptions, "two different messages never pass the check for the same row at once")
+	}
+	return edit.Assuming(claim.Fix(r), assumptions...), nil
 }
 
-// rejectsDuplicates reports whether each insert into a table fails if its n arguments were stored
-// before. Of two concurrent deliveries that pass the check, the second then rolls back.
-func rejectsDuplicates(p *edit.Package, name string, n int) bool {
-	table, inserts := facts.Of(p).Table(name), facts.Of(p).Writes(name)
-	if table == nil || len(table.Predicates) > 0 {
-		return false
+// inOwnHelper returns the fix that uses the module's transaction helper, or nil.
+func inOwnHelper(p *edit.Package, f *finding.Finding, r claim.Request) []finding.Fix {
+	m, err := newMarker(p, f)
+	if f.Check.MarksFirst && len(r.Include) == 1 { // the check is a claim, which admits one delivery already
+		m, err = &marker{change: p.Change()}, nil
 	}
-	for _, insert := range inserts {
-		var columns []string
-		for _, c := range insert.Set {
-			if c.From == sqltext.FromParam {
-				columns = append(columns, c.Name)
-			}
-		}
-		slices.Sort(columns)
-		isKey := func(key []string) bool { return slices.Equal(slices.Sorted(slices.Values(key)), columns) }
-		isPlain := insert.Conflict == sqltext.ConflictNone && len(insert.Compared) == 0
-		if !isPlain || len(columns) != n || !slices.ContainsFunc(table.Keys, isKey) {
-			return false
-		}
+	if err == nil && m.counts {
+		err = m.countRows()
 	}
-	return len(inserts) > 0
+	if err != nil {
+		return nil
+	}
+	assumptions, err := claim.InOwnTransaction(m.change, r)
+	if err != nil {
+		return nil
+	}
+	return fix.Offered(edit.Assuming(m.fixes(), assumptions...))
 }
 
 // callsBesideCheck returns the call in the check's function that leads to the effect, or
@@ -157,7 +156,7 @@ func permanentKey(s *edit.Site, d *finding.DuplicateCheck, steps []ast.Node) []a
 		for _, arg := range call.Args {
 			address, _ := arg.(*ast.UnaryExpr)
 			isScanTarget := address != nil && address.Op == token.AND && s.CalleeName(call) == "Scan"
-			if tv := s.Info.Types[arg]; tv.Value == nil && !edit.IsContext(tv.Type) && !isScanTarget {
+			if tv := s.Info.Types[arg]; tv.Value == nil && !edit.IsContext(tv.Type) && !facts.IsHandle(s.Package, tv.Type) && !isScanTarget {
 				key = append(key, arg)
 			}
 		}

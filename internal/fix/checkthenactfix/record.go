@@ -1,344 +1,357 @@
 package checkthenactfix
 
 import (
+	"cmp"
 	"errors"
 	"go/ast"
-	"go/constant"
-	"go/token"
 	"go/types"
-	"reflect"
-	"regexp"
 	"slices"
-	"strconv"
 	"strings"
 
 	"github.com/deliverylint/deliverylint/internal/base/slicex"
+	"github.com/deliverylint/deliverylint/internal/fix"
 	"github.com/deliverylint/deliverylint/internal/fix/edit"
 	"github.com/deliverylint/deliverylint/internal/fix/facts"
 	"github.com/deliverylint/deliverylint/internal/fix/rewrite"
-	"github.com/deliverylint/deliverylint/internal/front/ssax"
 	"github.com/deliverylint/deliverylint/internal/know/heuristic"
 	"github.com/deliverylint/deliverylint/internal/know/sqltext"
+	"github.com/deliverylint/deliverylint/internal/result/category"
 	"github.com/deliverylint/deliverylint/internal/result/finding"
 )
 
-// This file reads the statements with which a handler checks and records a message in its own table.
+// This file repairs a handler that checks, works, and then marks the message. The mark keeps its
+// place, so the work locks and sees the same rows as before, but now the two commit together:
+//
+//	tx.Exec("UPDATE accounts SET ...")
+//	tx.Exec("INSERT INTO processed (id) VALUES ($1)", id)
+//	tx.Commit()
+//
+// Two deliveries can still pass the check at once. The mark of the second then violates a unique key
+// or changes no row, which rolls its work back.
 
-// A record is the insert that marks a message as handled.
-type record struct {
-	*edit.Site
-	use   *facts.Handling
-	table string
-	// insert is its statement and literal holds the text. Both are nil if gorm builds it.
-	insert  *sqltext.Statement
-	literal *ast.BasicLit
-	// values holds the source of what it stores, by normalized column name.
-	values map[string]string
+const joinByHand = "write the record in one transaction with the work, under a unique key"
+
+// A marker collects the edits for a mark.
+type marker struct {
+	*facts.Mark
+	change      *edit.Change
+	assumptions []string
+	// key is a unique key to add, or nil.
+	key *finding.NewKey
+	// counts reports whether the second delivery shows in the row count, rather than as an error.
+	counts bool
 }
 
-// A check is the query that looks for the record.
-type check struct {
-	*edit.Site
-	// key lists the columns that it compares.
-	key []string
-	// stmts run the query, and end with duplicate, which skips a message that has a record.
-	stmts     []ast.Stmt
-	duplicate *ast.IfStmt
+// newMarker makes the mark of a finding admit only one of the deliveries that pass the check.
+func newMarker(p *fix.Package, f *finding.Finding) (*marker, error) {
+	m := &marker{Mark: facts.MarkOf(p, f), change: p.Change()}
+	switch {
+	case m.Mark == nil, f.Check == nil:
+		return nil, errNoForm
+	case m.Call.Innermost() != m.Call.Function() && m.Call.Innermost() != m.Check.Innermost():
+		return nil, errors.New("the message is checked once, but marked in a loop")
+	}
+	if m.counts = !m.Inserts || m.IgnoresDuplicates(); m.counts && m.Statement == nil {
+		return nil, edit.Decline("the statement behind "+m.Call.CalleeName(m.Call.Call)+" also serves other calls, or is generated",
+			"give this handler a statement that changes a row only for the first delivery, and test its row count in the transaction of the work")
+	}
+	if m.Inserts {
+		return m, m.requireKey()
+	}
+	return m, m.requireStatus()
 }
 
-// findRecord returns the record of a finding and the query for it, if the handler runs both
-// itself. The query is nil if there is none.
-func findRecord(p *edit.Package, f *finding.Finding) (r *record, query *edit.Site) {
-	first := p.CallAt(f.Flow[0].Pos)
-	if first == nil || first.Call == nil || first.Body() == nil || tableOf(first) == "" {
-		return nil, nil
+func (m *marker) fixes() []finding.Fix {
+	message := "record the message in the transaction of its work"
+	if m.Mark != nil && !m.Inserts {
+		message = "repeat the test in the update, in the transaction of the work"
 	}
-	table := tableOf(first)
-	var writes, reads []*edit.Site
-	for _, s := range facts.OuterCalls(first.File, first.Body(), facts.ReadsStore|facts.WritesStore) {
-		switch {
-		case tableOf(s) != table:
-		case facts.EffectsOf(s.Package, s.Call).Any(facts.WritesStore):
-			writes = append(writes, s)
-		default:
-			reads = append(reads, s)
-		}
+	fixes := m.change.Unsafe(message, append(m.assumptions, "a message that fails is delivered again")...)
+	if fixes[0].Declined == nil {
+		fixes[0].Key = m.key
 	}
-	if len(writes) != 1 || len(reads) > 1 || facts.HandlingOf(writes[0]) == nil {
-		return nil, nil
-	}
-	r = &record{Site: writes[0], use: facts.HandlingOf(writes[0]), table: table, values: map[string]string{}}
-	if !r.readSQL() && !r.readGorm() {
-		return nil, nil
-	}
-	if len(reads) == 0 {
-		return r, nil
-	}
-	return r, reads[0]
+	return fixes
 }
 
-// tableOf returns the table of the only statement that a chain of calls runs itself, or "".
-func tableOf(s *edit.Site) string {
-	var statements []facts.Statement
-	for call := range edit.All[*ast.CallExpr](s.Call) {
-		statements = append(statements, facts.Describe(s.Package, call).Statements...)
+// requireKey fails unless the record conflicts exactly if the check would find it, perhaps with a new key.
+func (m *marker) requireKey() error {
+	name, keys := cmp.Or(m.Written.Table, "the table"), m.UniqueKeys()
+	lacksPart := func(key []string) bool {
+		return slices.ContainsFunc(m.Key, func(c string) bool {
+			return !slices.Contains(slicex.Map(key, heuristic.Normalize), heuristic.Normalize(c))
+		})
 	}
-	if len(statements) != 1 {
-		return ""
-	}
-	return statements[0].Table
-}
-
-// statementOf returns the statement in a literal that a chain of calls runs, and its arguments.
-func statementOf(s *edit.Site) (*ast.BasicLit, *sqltext.Statement, []ast.Expr) {
-	for call := range edit.All[*ast.CallExpr](s.Call) {
-		i := slices.IndexFunc(call.Args, edit.IsStringLiteral)
-		if i < 0 || call.Ellipsis.IsValid() {
-			continue
-		}
-		if all := sqltext.ParseText(constant.StringVal(s.Info.Types[call.Args[i]].Value)); len(all) == 1 && all[0].Table != "" {
-			return call.Args[i].(*ast.BasicLit), &all[0], call.Args[i+1:]
-		}
-	}
-	return nil, nil, nil
-}
-
-// valueOf returns the source of the value that a statement gives a column or compares it with, or "".
-func valueOf(s *edit.Site, c sqltext.Column, args []ast.Expr) string {
-	if c.From == sqltext.FromParam && 0 < c.Param && c.Param <= len(args) {
-		return s.Source(args[c.Param-1])
-	}
-	if c.Literal != "" {
-		return strconv.Quote(c.Literal)
-	}
-	return ""
-}
-
-func (r *record) readSQL() bool {
-	literal, insert, args := statementOf(r.Site)
-	if insert == nil || insert.Verb != sqltext.VerbInsert || insert.Returning || len(insert.ConflictSet)+len(insert.Compared)+len(insert.OtherRows) > 0 {
-		return false
-	}
-	r.literal, r.insert = literal, insert
-	for _, c := range insert.Set {
-		r.values[heuristic.Normalize(c.Name)] = valueOf(r.Site, c, args)
-	}
-	return !facts.IsGormResult(r.Site)
-}
-
-// readGorm reads a call such as db.Create(&Processed{ID: id}).
-func (r *record) readGorm() bool {
-	if !r.Is(r.Call, "gorm.io/gorm", "DB", "Create") {
-		return false
-	}
-	address, _ := r.Call.Args[0].(*ast.UnaryExpr)
-	if address == nil || !edit.Is[*ast.CompositeLit](address.X) {
-		return false
-	}
-	for _, element := range address.X.(*ast.CompositeLit).Elts {
-		if pair, ok := element.(*ast.KeyValueExpr); ok {
-			r.values[heuristic.Normalize(r.Source(pair.Key))] = r.Source(pair.Value)
-		}
-	}
-	return true
-}
-
-// ignoresDuplicates reports whether the record has a conflict clause already.
-func (r *record) ignoresDuplicates() bool {
-	return facts.EffectsOf(r.Package, r.Call).Any(facts.Claims)
-}
-
-// testsExistence matches a query whose result says only whether there is a row.
-var testsExistence = regexp.MustCompile(`(?i)^.\s*select\s+(exists|count|1\b)`)
-
-// readCheck returns the check that a query makes, or nil unless it skips exactly the messages for
-// which r has stored a row.
-func (r *record) readCheck(query *edit.Site, f *finding.Finding) *check {
-	literal, statement, args := statementOf(query)
-	isExistence := f.Check != nil && f.Check.Table != "" || edit.Mentions(query.Call, "Count")
-	if statement != nil {
-		isExistence = isExistence || testsExistence.MatchString(literal.Value)
-	} else {
-		statement, args = gormCondition(query)
-	}
-	if statement == nil || !isExistence || len(statement.Compared) == 0 || len(statement.Alternatives) > 0 {
+	mayRefuse := m.Table != nil && len(m.Table.ForeignKeys)+len(m.Table.Triggers) > 0
+	switch {
+	case !m.Skips:
+		return errors.New("the handler may go on although it has found its record, which could then not be inserted")
+	case slices.ContainsFunc(keys, lacksPart):
+		return errors.New(name + " has a unique key on other columns than the check compares, so the record of a new message could fail")
+	case mayRefuse && (m.counts || !facts.AfterFailure(m.Call).IsReported()):
+		return errors.New("a foreign key or trigger of " + name + " may refuse a record unnoticed, which would now undo the work")
+	case m.Table != nil && len(m.Table.Predicates) > 0:
+		return errors.New(name + " has a partial index, which may admit a duplicate")
+	case slices.ContainsFunc(keys, func(key []string) bool { return len(key) == len(m.Key) }):
 		return nil
 	}
-	c := &check{Site: query}
-	for _, column := range statement.Compared {
-		value := valueOf(query, column, args)
-		if column.Op != "=" || value == "" || r.values[heuristic.Normalize(column.Name)] != value {
-			return nil
-		}
-		c.key = append(c.key, column.Name)
-	}
-	if !c.findBranch() {
-		return nil
-	}
-	return c
-}
-
-// gormCondition returns the only Where of a gorm query as a statement, and its arguments.
-func gormCondition(s *edit.Site) (statement *sqltext.Statement, args []ast.Expr) {
-	for call := range edit.All[*ast.CallExpr](s.Call) {
-		switch {
-		case s.Is(call, "gorm.io/gorm", "DB", "Where") && statement == nil && edit.IsStringLiteral(call.Args[0]):
-			statement, args = &sqltext.ParseText("SELECT 1 FROM t WHERE " + constant.StringVal(s.Info.Types[call.Args[0]].Value))[0], call.Args[1:]
-		case s.Is(call, "gorm.io/gorm", "DB", "Where", "Or", "Not", "Joins", "Scopes"):
-			return nil, nil
-		}
-	}
-	return statement, args
-}
-
-// findBranch finds the statements of the check: the declaration of its result, the query, the test
-// of its error and the branch for a duplicate. It reports whether they follow each other.
-func (c *check) findBranch() bool {
-	list, i := c.Block()
-	if list == nil {
-		return false
-	}
-	first := i
-	if i > 0 && edit.Is[*ast.DeclStmt](list[i-1]) && c.UsesVar(c.Call, func(v *types.Var) bool { return edit.Declares(list[i-1], v) }) {
-		first--
-	}
-	for last := i; last < min(i+3, len(list)); last++ {
-		test, ok := list[last].(*ast.IfStmt)
-		switch {
-		case !ok && last == i:
-		case !ok, test.Else != nil, edit.FinalReturn(test.Body.List) == nil:
+	// Without the key the code works as it did, so a migration that fails on old duplicates does no harm.
+	insert := m.Written.Statement
+	isOtherInsert := func(w facts.Write) bool {
+		if w.Verb != sqltext.VerbInsert || w.Statement == insert {
 			return false
-		case c.meansFound(test.Cond):
-			c.stmts, c.duplicate = list[first:last+1], test
-			return !facts.EffectsOf(c.Package, test.Body).Any(facts.ReadsStore | facts.WritesStore | facts.Publishes | facts.CallsOut)
 		}
+		// The key would make it fail or drop a row, unless it too records a message and allows for a conflict.
+		other := m.Call.CallAt(w.Pos)
+		return other == nil || !facts.RecordsMessage(other) || w.Conflict == sqltext.ConflictNone && facts.AfterFailure(other).IsReported()
 	}
-	return false
-}
-
-// meansFound reports whether cond is true if the query has found a row.
-func (c *check) meansFound(cond ast.Expr) bool {
-	isResult := func(x ast.Expr) bool {
-		v := c.Var(x)
-		return v != nil && edit.Contains(c.Call, func(address *ast.UnaryExpr) bool { return address.Op == token.AND && c.Var(address.X) == v })
-	}
-	x, ok := cond.(*ast.BinaryExpr)
+	hasOtherWriter := m.Statement == nil || slices.ContainsFunc(facts.Of(m.Call.Package).Writes(name), isOtherInsert)
 	switch {
-	case !ok:
-		return isResult(cond)
-	case x.Op == token.LOR: // err != nil || seen
-		return c.MentionsError(x.X) && c.meansFound(x.Y)
-	case x.Op == token.GTR, x.Op == token.NEQ:
-		return isResult(x.X) && c.Source(x.Y) == "0"
+	case m.Table == nil && (insert == nil || hasOtherWriter):
+		m.assumptions = append(m.assumptions, name+" has a unique key on "+strings.Join(m.Key, ", "))
+	case insert == nil, hasOtherWriter, m.Table != nil && m.Table.Partitioned:
+		return edit.Decline(name+" has no unique key on "+strings.Join(m.Key, ", ")+", and a new one could make other code fail", joinByHand)
+	default:
+		m.key = &finding.NewKey{Table: strings.TrimPrefix(insert.Schema+"."+name, "."), Columns: m.Key, MySQL: m.Call.Module.Imports("github.com/go-sql-driver/mysql")}
+		m.assumptions = append(m.assumptions, "the table gets this key, which needs it to be free of duplicates: "+m.key.Add())
 	}
-	// A query for the row itself fails if there is none.
-	isCount := edit.Mentions(c.Call, "Count") || edit.Contains(c.Call, func(lit *ast.BasicLit) bool { return countsRows.MatchString(lit.Value) })
-	return x.Op == token.EQL && edit.IsError(c.Info.TypeOf(x.X)) && c.Info.Types[x.Y].IsNil() && !isCount
+	return nil
 }
 
-var countsRows = regexp.MustCompile(`(?i)select\s+(exists|count)`)
-
-// uniqueKey returns the key that the record's table lacks, or nil if it has one on the columns. It
-// fails if adding the key could change what other code does.
-func (r *record) uniqueKey(columns []string) (*finding.NewKey, error) {
-	sorted := slices.Sorted(slices.Values(columns))
-	isKey := func(key []string) bool { return slices.Equal(slices.Sorted(slices.Values(key)), sorted) }
-	table := facts.Of(r.Package).Table(r.table)
+// joinMark repairs a mark that is in the transaction of the work, or in the function that can put it there.
+func joinMark(p *fix.Package, f *finding.Finding) ([]finding.Fix, error) {
+	m, err := newMarker(p, f)
+	if err != nil {
+		return nil, err
+	}
 	switch {
-	case r.insert == nil && r.hasTaggedKey(columns):
-		return nil, nil
-	case r.insert == nil:
-		return nil, errors.New("the model of " + r.table + " has no unique key on " + strings.Join(columns, ", "))
-	case len(r.insert.ConflictColumns) > 0 && !isKey(r.insert.ConflictColumns):
-		return nil, errors.New("the record conflicts on other columns than the check compares")
-	case len(r.insert.ConflictColumns) > 0: // the statement fails without that key
-		return nil, nil
-	case table != nil && (table.Partitioned || len(table.Predicates) > 0):
-		return nil, errors.New(r.table + " is partitioned or has a partial index")
-	case table != nil && slices.ContainsFunc(table.Keys, isKey):
-		return nil, nil
+	case f.Category == category.CheckOutsideTx && m.counts && facts.RunsInOpenTx(m.Statement):
+		err = m.countRows()
+	case facts.RunsInOpenTx(m.Call), m.pool() == nil:
+		err = errNoForm
+	case f.Check.MarksFirst:
+		err = m.beforeWork()
+	default:
+		err = m.afterWork()
 	}
-	for _, w := range facts.Of(r.Package).Writes(r.table) {
-		other := r.Anywhere(w.Pos)
-		switch {
-		case w.Verb != sqltext.VerbInsert, other != nil && other.Call != nil && edit.Encloses(r.Call, other.Call):
-		case isKey(w.ConflictColumns): // that statement fails without the key
-			return nil, nil
-		case w.Conflict == sqltext.ConflictNothing && len(w.ConflictColumns) == 0:
-		case other != nil && other.Call != nil && expectsFailure(other):
-		default:
-			return nil, errors.New("other statements insert into " + r.table + ", and a new unique key could make them fail")
-		}
+	if err != nil {
+		return nil, err
 	}
-	return &finding.NewKey{Table: strings.TrimPrefix(r.insert.Schema+"."+r.table, "."), Columns: columns, MySQL: r.isMySQL()}, nil
+	return m.fixes(), nil
 }
 
-// hasTaggedKey reports whether gorm's model makes a single column unique.
-func (r *record) hasTaggedKey(columns []string) bool {
-	model := ssax.StructOf(r.Info.TypeOf(r.Call.Args[0]))
-	var keys []string
-	for i := range model.NumFields() {
-		tag := strings.ToLower(reflect.StructTag(model.Tag(i)).Get("gorm"))
-		if strings.Contains(tag, "primary") || strings.Contains(tag, "unique") {
-			keys = append(keys, heuristic.Normalize(model.Field(i).Name()))
-		}
+// pool returns the expression through which the handler writes the mark, or nil if a callee chooses it.
+func (m *marker) pool() ast.Expr {
+	if m.Statement != nil && m.Statement.Call == m.Call.Call {
+		return rewrite.PoolOf(m.Call.Call)
 	}
-	// A generated ID is a key too, but never conflicts.
-	keys = slices.DeleteFunc(keys, func(key string) bool { return r.values[key] == "" })
-	if len(keys) == 0 && r.values["id"] != "" {
-		keys = []string{"id"}
-	}
-	return slices.Equal(slices.Sorted(slices.Values(keys)), slices.Sorted(slices.Values(slicex.Map(columns, heuristic.Normalize))))
+	return m.Handle
 }
 
-func (r *record) isMySQL() bool {
-	return !strings.Contains(r.literal.Value, "$1") && r.Module.Imports("github.com/go-sql-driver/mysql")
+// countRows makes a mark that runs in the transaction of the work abandon that if it changes no row.
+func (m *marker) countRows() (err error) {
+	s, rollback := m.Statement, ""
+	tx := facts.OpenTx(s)
+	if tx != nil {
+		if rollback, err = rewrite.RollbackOf(tx); err != nil {
+			return err
+		}
+	}
+	// A callback can skip its work by returning nil, but it cannot undo any.
+	isFirst := facts.TxRunner(s) != nil && !facts.EffectsOf(s.Package, edit.Span{From: s.Body().Pos(), To: s.Call.Pos()}).Any(work)
+	_, cannotSkip := rewrite.ReturnEarly(s, s.Behind(), nil)
+	return m.rewrite(s, rollback, tx != nil && tx.Begin != nil || isFirst && cannotSkip == nil, func(*rewrite.Exit) string { return "" })
 }
 
-// claim returns the call that makes the record in tx, and inserts no row for a duplicate.
-func (r *record) claim(e *edit.Edits, tx string, key []string) (string, error) {
-	literal, err := "", error(nil)
-	if r.literal != nil {
-		literal, err = r.ignoringLiteral(key)
+// rewrite makes the function of s leave unless the mark there succeeds, and then run more statements.
+// mayReturn says whether a return without an error abandons the work.
+func (m *marker) rewrite(s *edit.Site, rollback string, mayReturn bool, then func(*rewrite.Exit) string, models ...*facts.Handling) error {
+	h, err := rewrite.Replaceable(s)
+	if err != nil {
+		return err
 	}
-	text := r.Rewritten(r.Call, func(in *edit.Edits) {
-		in.Replace(rewrite.PoolOf(r.Call), tx)
-		if r.literal != nil {
-			in.Replace(r.literal, literal)
-		} else if !r.ignoresDuplicates() {
-			in.Before(r.Call.Fun.(*ast.SelectorExpr).Sel, "Clauses("+e.Import("gorm.io/gorm/clause")+".OnConflict{DoNothing: true}).")
-		}
+	exit, err := rewrite.ExitLike(s, h.Stmt.Pos(), rollback, append([]*facts.Handling{h}, models...)...)
+	if err != nil {
+		return err
+	}
+	e := m.change.In(s.File)
+	o := m.outcome(e, exit, mayReturn && s.ReturnsError() && !facts.EffectsOf(s.Package, s.Body()).Any(facts.Settles))
+	if o.Then = then(exit); exit.Copies(h) {
+		o.OnError = exit.Text(e, "err", "")
+	}
+	return o.Replace(e, s, h)
+}
+
+func (m *marker) outcome(e *edit.Edits, exit *rewrite.Exit, mayReturn bool) rewrite.Outcome {
+	o := rewrite.Outcome{OnError: exit.Text(e, "err", "record message")}
+	switch {
+	case !m.counts:
+	case mayReturn:
+		o.OnNoRow = strings.TrimSpace(exit.Rollback + "\nreturn nil")
+	default: // the check stops its redelivery
+		o.OnNoRow = exit.Fail(e, "another delivery has handled the message", "record message")
+	}
+	return o
+}
+
+// afterWork extends the transaction of the work to the mark, or begins one.
+func (m *marker) afterWork() error {
+	s := m.Call
+	list, at := s.Block()
+	first := slices.IndexFunc(list, func(stmt ast.Stmt) bool {
+		return stmt.End() > m.Check.Call.Pos() && facts.EffectsOf(s.Package, stmt).Any(work)
 	})
-	return text, err
-}
-
-var (
-	insertVerb      = regexp.MustCompile(`(?i)\binsert\s+into\b`)
-	conflictKeyword = regexp.MustCompile(`(?i)\bon\s+conflict\s+do\b`)
-)
-
-// ignoringLiteral returns the record's SQL with a conflict clause for the key. The clause names the
-// key, so that the statement fails rather than admits duplicates if the key is missing.
-func (r *record) ignoringLiteral(key []string) (string, error) {
-	text, target := r.literal.Value, "ON CONFLICT ("+strings.Join(key, ", ")+") DO"
-	end := len(strings.TrimRight(text[:len(text)-1], " \t\r\n;"))
-	switch {
-	case r.ignoresDuplicates():
-		return conflictKeyword.ReplaceAllLiteralString(text, target), nil
-	case text[end-1] != ')' || strings.Contains(text[1:end], `"`) || strings.Contains(text, "--"):
-		return "", errors.New("the record is not a plain INSERT that a conflict clause can be added to")
-	case r.isMySQL():
-		return insertVerb.ReplaceAllLiteralString(text, "INSERT IGNORE INTO"), nil
-	case !strings.Contains(text, "$1") && !r.Module.Imports("modernc.org/sqlite") && !r.Module.Imports("github.com/mattn/go-sqlite3"):
-		return "", errors.New("the database is not known, so neither is its conflict clause")
+	if first < 0 || first >= at || facts.EffectsOf(s.Package, edit.Span{From: m.Check.Call.End(), To: list[first].Pos()}).Any(work) {
+		return edit.Decline("the message is recorded only on some of the paths that do the work", joinByHand)
 	}
-	return text[:end] + " " + target + " NOTHING" + text[end:], nil
+	if write, tx := callbackIn(s.File, list[first]); tx != nil {
+		return m.intoCallback(write, tx, list[first+1:at])
+	}
+	for _, write := range facts.OuterCalls(s.File, list[first], facts.WritesStore) {
+		if tx := facts.OpenTx(write); tx != nil && tx.Begin != nil {
+			return m.beforeCommit(tx, list[first:at])
+		}
+		if facts.MayBeInTx(write) {
+			return errNoForm
+		}
+		return m.inNewTx(write, list[first:at])
+	}
+	return errNoForm
 }
 
-// expectsFailure reports whether the error branch of an insert looks for a unique violation.
-func expectsFailure(insert *edit.Site) bool {
-	h := facts.HandlingOf(insert)
-	return h != nil && h.OnError != nil && uniqueViolation.MatchString(insert.Source(h.OnError))
+// inNewTx begins a transaction before the statements of the work, and commits it after the mark.
+func (m *marker) inNewTx(write *edit.Site, stmts []ast.Stmt) error {
+	s, e := m.Call, m.change.In(m.Call.File)
+	tx, err := rewrite.WrapInTx(write, stmts)
+	if err != nil {
+		return err
+	}
+	if s.Source(tx.Pool) != s.Source(m.pool()) {
+		return errNoForm
+	}
+	h, err := rewrite.Replaceable(s)
+	if err != nil {
+		return err
+	}
+	exit, err := rewrite.ExitLike(s, stmts[0].Pos(), "", append(tx.Writes, h, facts.HandlingOf(m.Check))...)
+	if err != nil {
+		return err
+	}
+	begin, err := tx.Begin(e, exit, h.Stmts()...)
+	if err != nil {
+		return err
+	}
+	e.InsertBefore(stmts[0], begin)
+	e.Replace(m.pool(), tx.Name)
+	return m.rewrite(s, "", true, func(exit *rewrite.Exit) string {
+		if h.Return != nil {
+			return "return " + tx.Commit()
+		}
+		return tx.CheckedCommit(e, exit)
+	}, tx.Writes...)
 }
 
-var uniqueViolation = regexp.MustCompile(`(?i)duplicate|unique|23505|1062`)
+// beforeCommit runs the mark in tx. If the commit is among the statements before the mark, it moves below it.
+func (m *marker) beforeCommit(tx *facts.Tx, before []ast.Stmt) error {
+	s, e := m.Call, m.change.In(m.Call.File)
+	rollback, err := rewrite.RollbackOf(tx)
+	if err = cmp.Or(err, checkPool(tx.Begin, m.pool()), checkInside(s, before)); err != nil {
+		return err
+	}
+	commit, moved := facts.HandlingOf(tx.Commits[0]), ""
+	switch {
+	case len(tx.Commits) > 1 || commit == nil:
+		return edit.Decline("the transaction is committed in several places", joinByHand)
+	case commit.Stmt.Pos() > s.Call.Pos():
+	case !commit.Returns() || edit.Final(commit.Stmts()) != edit.Final(slices.DeleteFunc(slices.Clone(before), s.Tells)):
+		return edit.Decline("other code runs between the commit and the record", joinByHand)
+	default:
+		stmts := before[slices.Index(before, commit.Stmt):]
+		for _, stmt := range stmts {
+			above, beside := e.Remove(stmt)
+			moved += "\n" + above + s.Unindented(stmt) + beside
+		}
+	}
+	e.Replace(m.pool(), tx.Var.Name())
+	return m.rewrite(s, rollback, true, func(*rewrite.Exit) string { return strings.TrimSpace(moved) }, commit)
+}
+
+// intoCallback moves the mark to the end of the callback that holds write. The statements between
+// follow the call that runs the callback.
+func (m *marker) intoCallback(write *edit.Site, tx *facts.Tx, between []ast.Stmt) error {
+	s, e, runner, body := m.Call, m.change.In(m.Call.File), facts.TxRunner(write), write.Body().List
+	h, err := rewrite.Replaceable(s)
+	if err = cmp.Or(err, checkPool(runner, m.pool()), checkInside(s, body)); err != nil {
+		return err
+	}
+	list, i := runner.Block()
+	isSibling, failure := slices.Contains(list, h.Stmt), facts.AfterError(runner)
+	others := slices.Concat(body[:len(body)-1], list[i:i+1], between)
+	switch {
+	case !m.Inserts: // its new condition would have to move with it
+		return errNoForm
+	case !isSibling, slices.ContainsFunc(others, m.maySucceedEarly), slices.ContainsFunc(failure.Steps, func(step facts.Step) bool { return step.Pos == s.Call.Pos() }), !failure.IsKnown:
+		return edit.Decline("the message is not recorded exactly if its transaction gets to the end", joinByHand)
+	case facts.EffectsOf(s.Package, edit.Span{From: runner.Call.End(), To: h.Stmt.Pos()}).Any(work):
+		return edit.Decline("more work follows the transaction, and a redelivery would skip it", joinByHand)
+	}
+	for id, v := range s.VarsIn(s.Call) {
+		isSame := s.Object(id.Name, edit.Final(body).Pos()) == v && s.Keeps(between, id)
+		if !isSame && !v.IsField() && !edit.IsContext(v.Type()) && !edit.Encloses(m.pool(), id) {
+			return edit.Decline("the record stores "+id.Name+", which has another value inside the transaction", joinByHand)
+		}
+	}
+	exit, err := rewrite.ExitLike(write, edit.Final(body).Pos(), "")
+	if err != nil {
+		return err
+	}
+	o := m.outcome(e, exit, false)
+	o.Then = "return nil"
+	before, after, err := o.Around(s, s.ResultsOf(s.Call))
+	if err != nil {
+		return err
+	}
+	if edit.IsError(s.Info.TypeOf(s.Call)) {
+		before, after = "return ", ""
+	}
+	call := s.Rewritten(s.Call, func(in *edit.Edits) { in.Replace(m.pool(), tx.Var.Name()) })
+	if h.Return != nil {
+		e.Replace(edit.SpanOf(h.Stmts()), "return nil")
+	} else {
+		for _, stmt := range h.Stmts() {
+			e.Remove(stmt)
+		}
+	}
+	return rewrite.ContinueWith(e, s.File, edit.FinalReturn(body), before+call+after)
+}
+
+// maySucceedEarly reports whether stmt may leave for another reason than an error or the answer of the check.
+func (m *marker) maySucceedEarly(stmt ast.Stmt) bool {
+	s := m.Call
+	list, i := m.Check.Block()
+	isOtherData := func(v *types.Var) bool {
+		isAnswer := slices.ContainsFunc(facts.Assignments(s.Module, v), func(o facts.Origin) bool { return o.Expr == m.Check.Call })
+		return !isAnswer && !edit.IsError(v.Type())
+	}
+	test, isTest := stmt.(*ast.IfStmt)
+	if isTest && test.Else == nil && stmt.Pos() >= list[i].Pos() && !s.UsesVar(test.Cond, isOtherData) {
+		if facts.TxRunner(s.Enclosing(stmt)) == nil || s.UsesVar(test.Cond, func(v *types.Var) bool { return !edit.IsError(v.Type()) }) {
+			return false
+		}
+	}
+	return facts.SuccessfulReturns(s, stmt) > 0 || edit.Contains(stmt, func(*ast.BranchStmt) bool { return true })
+}
+
+// beforeWork begins a transaction at the mark, for the work that follows it.
+func (m *marker) beforeWork() error {
+	s, e := m.Call, m.change.In(m.Call.File)
+	h, err := rewrite.Replaceable(s)
+	if err != nil {
+		return err
+	}
+	more, err := wrapClaim(e, s, h.Stmts(), h.Stmts())
+	if err != nil {
+		return err
+	}
+	m.assumptions = append(m.assumptions, more...)
+	return m.rewrite(s, "", true, func(*rewrite.Exit) string { return "" })
+}

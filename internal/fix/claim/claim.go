@@ -6,16 +6,17 @@
 // write and moves up to its callers until both hold. A function that several handlers
 // share thus gets one claim in each of them, under different consumer names.
 //
-// If the function has a transaction, the claim is a call of the inbox's Once at its
-// start. Otherwise the writes move into a callback of the inbox's Do, and package
-// txregion makes their statements join its transaction.
+// The claim is the first statement of the function's transaction, which the fix begins if the function
+// runs its statements itself. If other functions do, the writes move into a callback of the inbox's
+// Do, and package txregion makes them join its transaction. Do needs several hundred lines, so only
+// the scaffold command generates it.
 package claim
 
 import (
 	"cmp"
+	"errors"
 	"go/ast"
 	"go/token"
-	"go/types"
 	"slices"
 	"strings"
 
@@ -24,6 +25,8 @@ import (
 	"github.com/deliverylint/deliverylint/internal/fix"
 	"github.com/deliverylint/deliverylint/internal/fix/edit"
 	"github.com/deliverylint/deliverylint/internal/fix/facts"
+	"github.com/deliverylint/deliverylint/internal/fix/rewrite"
+	"github.com/deliverylint/deliverylint/internal/know/catalog"
 	"github.com/deliverylint/deliverylint/internal/result/finding"
 )
 
@@ -41,27 +44,28 @@ type Request struct {
 	storesMessages bool
 }
 
+func (r Request) excludes(stmt ast.Stmt) bool {
+	return slices.ContainsFunc(r.Exclude, func(n ast.Node) bool { return edit.Encloses(stmt, n) })
+}
+
+// HasDo reports whether the module has an inbox that can add a transaction across functions.
+func HasDo(p *edit.Package) bool { return len(p.Inbox) == 1 && inbox{once: p.Inbox[0]}.hasDo() }
+
 // Fix returns the fix for a request, or the result of [fix.Decline].
 func Fix(r Request) []finding.Fix {
-	inboxes := r.Write.Inbox
-	switch {
-	case !facts.EffectsOf(r.Write.Package, r.Write.Call).Any(facts.WritesStore | facts.Transacts):
+	if !facts.EffectsOf(r.Write.Package, r.Write.Call).Any(facts.WritesStore | facts.Transacts) {
 		return fix.Decline("the effect is not a write to a database", "give it an idempotency key that comes from the message")
-	case len(inboxes) == 0:
-		const reason = "the module has no inbox function that keeps a record for each consumer"
-		return fix.Require(reason, "run `deliverylint scaffold inbox`", finding.Prerequisite{Scaffold: finding.Inbox})
-	case len(inboxes) > 1:
-		return fix.Decline("the module has several inboxes", "choose one in .deliverylint.yml: `inbox: {functions: ["+inboxes[0].FullName()+"]}`")
 	}
-	p := &planner{once: inboxes[0], visited: map[*ast.CallExpr]bool{}}
+	in, err := chooseInbox(r)
+	if err != nil {
+		return fix.Declined(err)
+	}
+	p := &planner{inbox: in, visited: map[*ast.CallExpr]bool{}}
 	if !p.place(r) {
-		if p.declined == nil {
-			return facts.RequireField(r.Write, "no message with a known ID is in scope", cmp.Or(p.payload, p.candidate), facts.MessageID)
-		}
-		return p.declined
+		return p.decline()
 	}
 	change := r.Write.Change()
-	assumptions := []string{"the inbox table exists in this transaction's database", "only one subscription runs this function for a message"}
+	var assumptions []string
 	var mocked []finding.MethodCall
 	var repairs []finding.Scope
 	for _, c := range p.claims {
@@ -71,12 +75,13 @@ func Fix(r Request) []finding.Fix {
 				repairs = append(repairs, finding.Scope{Rule: "publishoutsidetx", From: s.Fset.Position(do.Pos()), To: s.Fset.Position(do.End())})
 			}
 		}
-		more, declined := c.edit(change)
-		if declined != nil {
-			return declined
+		more, err := c.edit(change)
+		if err != nil {
+			return fix.Declined(err)
 		}
 		assumptions = append(assumptions, more...)
 	}
+	assumptions = append(assumptions, "the inbox table exists in this transaction's database", "only one subscription runs this function for a message")
 	fixes := change.Unsafe("claim the message in the inbox, in the transaction of its writes", assumptions...)
 	if fixes[0].Declined == nil {
 		fixes[0].NewContexts, fixes[0].Repairs = mocked, repairs
@@ -88,23 +93,50 @@ func Fix(r Request) []finding.Fix {
 type placement interface {
 	// Node is the code that the claim guards.
 	ast.Node
-	edit(*edit.Change) (assumptions []string, declined []finding.Fix)
+	edit(*edit.Change) (assumptions []string, err error)
 }
 
 type planner struct {
-	once   *types.Func
+	inbox  inbox
 	claims []placement
 	// visited holds the calls examined so far, and whether claims cover them.
 	visited map[*ast.CallExpr]bool
-	// declined is the obstacle in the outermost function that has an ID.
-	declined []finding.Fix
-	// candidate is the outermost type that may be a message.
-	candidate string
-	// payload is the outermost such type that seems to have an ID, which is not declared.
-	payload string
-	// payloadSite is where a value of that type is in scope.
-	payloadSite *edit.Site
+	// obstacle is the one in the outermost function that has an ID, and noID says why others have none.
+	obstacle, noID error
+	// needsDo reports whether only the transaction is missing in one of those functions.
+	needsDo bool
+	// candidates are the fields that could be declared as the ID.
+	candidates []facts.ID
+	// hasPayloadID reports whether one of them is named like an ID, or one is declared.
+	hasPayloadID bool
 }
+
+// decline says why no claim could be placed, and what would allow one.
+func (p *planner) decline() []finding.Fix {
+	// The broker's ID is known only at the top. One from the payload may be known where the transaction is.
+	var proposals []finding.Fix
+	if p.needsDo && !p.hasPayloadID && len(p.candidates) > 0 {
+		proposals = facts.ProposeID(p.obstacle.Error(), p.candidates)
+	}
+	switch {
+	case p.obstacle == nil && p.noID != nil && !p.hasPayloadID:
+		return fix.Declined(p.noID)
+	case p.obstacle == nil:
+		return facts.ProposeID(cmp.Or(p.noID, errNoID).Error(), p.candidates)
+	case !p.needsDo:
+		return fix.Declined(p.obstacle)
+	case p.inbox != inbox{} && len(proposals) > 0:
+		return proposals
+	case p.inbox.own != nil:
+		return fix.Decline(p.obstacle.Error(), byHand(p.inbox.own))
+	case p.inbox.once != nil:
+		return fix.Decline(p.obstacle.Error(), "run the writes in one transaction that starts with "+p.inbox.once.Pkg().Name()+"."+p.inbox.once.Name()+
+			"; if that is generated, `deliverylint scaffold inbox -force` adds Do, which can begin one")
+	}
+	return append(fix.Require(p.obstacle.Error(), "run `deliverylint scaffold inbox`", finding.Prerequisite{Scaffold: finding.Inbox}), proposals...)
+}
+
+var errNoID = errors.New("no message with a known ID is in scope")
 
 // place plans a claim in the function of r.Write or in each of its callers, and reports
 // whether it could.
@@ -118,19 +150,17 @@ func (p *planner) place(r Request) (covered bool) {
 	if slices.ContainsFunc(p.claims, func(c placement) bool { return edit.Encloses(c, s.Call) }) {
 		return true
 	}
-	if do := p.once.Pkg().Scope().Lookup("Do"); do != nil && typeutil.Callee(s.Info, s.Call) == do {
-		p.declined = fix.Decline("the write is inside "+s.CalleeName(s.Call)+", but not in its transaction", "wrap the write's pool with package dbtx, and pass it the callback's context")
+	if p.inbox.hasDo() && typeutil.Callee(s.Info, s.Call) == p.inbox.once.Pkg().Scope().Lookup("Do") {
+		p.obstacle = edit.Decline("the write is inside "+s.CalleeName(s.Call)+", but not in its transaction", "wrap the write's pool with package dbtx, and pass it the callback's context")
 		return false
 	}
-	c, declined := p.placeHere(r)
-	switch {
-	case c != nil:
+	if id, err := p.chooseID(r); id == nil {
+		p.noID = cmp.Or(err, p.noID)
+	} else if c, err := p.placeHere(r, id); err == nil {
 		p.claims = append(p.claims, c)
 		return true
-	case declined != nil:
-		p.declined = declined
-	default:
-		p.candidate = cmp.Or(decodedType(s), facts.MessageCandidate(s, facts.MessageID), p.candidate)
+	} else if p.obstacle == nil || !errors.Is(err, errOutOfReach) {
+		p.obstacle = err
 	}
 	callers, exclusive := facts.HandlerCalls(s)
 	callers = slices.DeleteFunc(callers, func(c *edit.Site) bool { return facts.CallersOf(c).AtMostOnce() })
@@ -146,74 +176,71 @@ func (p *planner) place(r Request) (covered bool) {
 	})
 }
 
-// placeHere returns neither a claim nor a reason if no ID is in scope.
-func (p *planner) placeHere(r Request) (placement, []finding.Fix) {
+var errOutOfReach = errors.New("no transaction is in reach where the message is known")
+
+// placeHere plans a claim in the function of r.Write.
+func (p *planner) placeHere(r Request, id *messageID) (placement, error) {
 	s := r.Write
-	id, declined := p.chooseID(r)
-	if id == nil {
-		return nil, declined
+	if err := checkUnshared(s, id); err != nil {
+		return nil, err
 	}
-	if declined := checkUnshared(s, id); declined != nil {
-		return nil, declined
-	}
-	var inTx []finding.Fix
-	if tx := txOf(s, p.once.Signature().Params().At(1).Type()); tx != nil && len(r.Include)+len(r.Exclude) == 0 {
-		c, declined := planOnce(s, p.once, tx, id)
-		if declined == nil {
+	var obstacle error
+	if tx := facts.OpenTx(s); tx != nil && len(r.Include) == 0 && facts.RunsInOpenTx(s) {
+		c, err := inOpenTx(r, p.inbox, tx, id)
+		if err == nil {
+			_, err = c.edit(s.Change())
+		}
+		if obstacle = err; err == nil {
 			return c, nil
 		}
-		inTx = declined
 	}
-	c, declined := planDo(r, p.once.Pkg(), id)
-	switch {
-	case declined == nil:
+	if p.inbox.hasDo() {
+		c, err := planDo(r, p.inbox.once.Pkg(), id)
+		if err != nil {
+			return nil, cmp.Or(obstacle, err)
+		}
 		return c, nil
-	case inTx != nil:
-		return nil, inTx
 	}
-	return nil, declined
+	c, err := inNewTx(r, p.inbox, id)
+	if errors.Is(err, rewrite.ErrNoPool) {
+		err = errOutOfReach
+	}
+	p.needsDo = p.needsDo || err != nil && obstacle == nil
+	return c, cmp.Or(obstacle, err)
 }
 
-// chooseID is like findID, but does not settle for the broker's ID if the producer seems to send one.
-func (p *planner) chooseID(r Request) (*messageID, []finding.Fix) {
+// chooseID returns the ID in scope, or nil. It does not settle for the broker's if the producer seems to send one.
+func (p *planner) chooseID(r Request) (*messageID, error) {
 	s := r.Write
-	for _, name := range []string{facts.MessageCandidate(s, facts.MessageID), decodedType(s)} {
-		if facts.SeemsToHaveID(s, name) {
-			p.payload, p.payloadSite = name, s
+	if id := keyID(s, r.Key); id != nil {
+		return id, nil
+	}
+	p.candidates = append(p.candidates, facts.IDCandidates(s)...)
+	p.hasPayloadID = p.hasPayloadID || slices.ContainsFunc(p.candidates, func(c facts.ID) bool { return c.Evidence >= facts.ByNameOnly })
+	found, err := facts.MessageID(s)
+	const tooWeak = " an ID, and that of the broker would not stop an event that is published twice"
+	switch {
+	case found == nil:
+		return nil, err
+	case found.Evidence > facts.ByProvider:
+		p.hasPayloadID = true
+	case facts.Of(s.Package).Class(found.Message.Type()) != catalog.Message: // a sender such as Stripe gives each event one
+	case len(r.Include) > 0: // the code's own check stops the second event
+	case p.hasPayloadID:
+		return nil, errors.New("the payload seems to have" + tooWeak)
+	default:
+		if header := likelyIDHeader(s.Package, found.Message.Type()); header != "" {
+			return nil, edit.Decline("the header "+header+" seems to hold"+tooWeak,
+				"copy that header to a field of the decoded message, and declare the field as its id under `messages`")
 		}
 	}
-	const tooWeak = " an ID, and that of the broker would not stop an event that is published twice"
-	id, declined := findID(s, r.Key)
-	switch {
-	case declined != nil && p.payload != "":
-		return nil, facts.RequireField(p.payloadSite, declined[0].Declined.Reason, p.payload, facts.MessageID)
-	case id == nil, !id.isFromBroker:
-		return id, declined
-	case len(r.Include) > 0: // the code's own check stops the second event
-		return id, nil
-	case p.payload != "":
-		return nil, facts.RequireField(p.payloadSite, "the payload seems to have"+tooWeak, p.payload, facts.MessageID)
-	}
-	if header := likelyIDHeader(s.Package, id.message.Type()); header != "" {
-		return nil, fix.Decline("the header "+header+" seems to hold"+tooWeak,
-			"copy that header to a field of the decoded message, and declare the field as its id under `messages`")
-	}
-	return id, nil
+	return spell(s, found)
 }
 
 // contextFor returns a context that is available before at, or "". It prefers the one
 // that the site's call takes.
 func contextFor(s *edit.Site, at ast.Node) string {
-	arg := ""
-	if args := s.Call.Args; len(args) > 0 && edit.IsContext(s.Info.TypeOf(args[0])) {
-		x := args[0]
-		if getter, ok := x.(*ast.CallExpr); ok && len(getter.Args) == 0 {
-			x = getter.Fun
-		}
-		if s.Sees(x, at.Pos()) {
-			arg = s.Source(args[0])
-		}
-	}
+	arg := rewrite.ContextOf(s.File, s.Call, at.Pos())
 	for _, v := range s.Vars(at.Pos()) {
 		if arg == "" && edit.IsContext(v.Type()) {
 			return v.Name()

@@ -1,31 +1,36 @@
 package claim
 
 import (
+	"cmp"
 	"go/ast"
 	"go/types"
 	"slices"
 
-	"github.com/deliverylint/deliverylint/internal/fix"
 	"github.com/deliverylint/deliverylint/internal/fix/edit"
 	"github.com/deliverylint/deliverylint/internal/fix/facts"
-	"github.com/deliverylint/deliverylint/internal/result/finding"
 )
 
 // checkUnshared declines if a claim at s would run more than once for a message, or for
 // several consumers, which would then skip each other's work.
-func checkUnshared(s *edit.Site, id *messageID) []finding.Fix {
+func checkUnshared(s *edit.Site, id *messageID) error {
 	const next = "claim the message in each handler, with a consumer name for each"
 	if dispatches(s, id) {
-		return fix.Decline(s.CalleeName(s.Call)+" passes the message to several handlers, which cannot share a claim", next)
+		return edit.Decline(s.CalleeName(s.Call)+" passes the message to several handlers, which cannot share a claim", next)
 	}
 	if fn := sharedSubscriber(s); fn != nil {
-		return fix.Decline(fn.Name()+" runs this code for several subscriptions, which cannot share a claim", next)
+		return edit.Decline(fn.Name()+" runs this code for several subscriptions, which cannot share a claim", next)
 	}
-	declined := facts.RunsOnce(s, id.message.Type())
-	if declined != nil && id.source == settings && isRegisteredOnce(s) {
+	if owner := cmp.Or(facts.TxRunner(s), s); !edit.Declares(owner.Function(), id.message) {
+		return edit.Decline("the write is in a callback that may run more than once for a message", nextExtract)
+	}
+	if callers, _ := facts.HandlerCalls(s); slices.ContainsFunc(callers, isCompensated) {
+		return edit.Decline("a caller writes after a later error, and if that undoes the work, the claim would keep a redelivery from repeating it", "do all work for the message in one transaction")
+	}
+	err := facts.RunsOnce(s, id.message.Type())
+	if err != nil && id.evidence != facts.ByProvider && id.evidence != facts.ByOwnCheck && isRegisteredOnce(s) {
 		return nil
 	}
-	return declined
+	return err
 }
 
 // dispatches reports whether the call passes the message to one of several functions that write.
@@ -40,7 +45,7 @@ func dispatches(s *edit.Site, id *messageID) bool {
 		}
 	}
 	isMessage := func(arg ast.Expr) bool { return edit.NameOf(s.Info.TypeOf(arg)) == edit.NameOf(id.message.Type()) }
-	return len(writers) > 1 && (id.source == library || slices.ContainsFunc(s.Call.Args, isMessage))
+	return len(writers) > 1 && (id.evidence == facts.ByProvider || slices.ContainsFunc(s.Call.Args, isMessage))
 }
 
 // sharedSubscriber returns the function that receives the messages of s if it is called with

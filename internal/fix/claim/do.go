@@ -10,7 +10,6 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/deliverylint/deliverylint/internal/fix"
 	"github.com/deliverylint/deliverylint/internal/fix/edit"
 	"github.com/deliverylint/deliverylint/internal/fix/facts"
 	"github.com/deliverylint/deliverylint/internal/fix/txregion"
@@ -20,60 +19,32 @@ import (
 // A doClaim moves a region into a callback of Do.
 type doClaim struct {
 	*region
-	site  *edit.Site
-	inbox *types.Package
-	id    *messageID
-	// releases are those of the request.
-	releases []token.Position
+	site    *edit.Site
+	inbox   *types.Package
+	id      *messageID
+	request Request
 }
 
-func planDo(r Request, inbox *types.Package, id *messageID) (*doClaim, []finding.Fix) {
+func planDo(r Request, inbox *types.Package, id *messageID) (*doClaim, error) {
 	s := r.Write
-	if _, ok := inbox.Scope().Lookup("Do").(*types.Func); !ok {
-		return nil, fix.Decline("the writes need a transaction, and package "+inbox.Name()+" has no Do to begin one", "begin a transaction, and call "+inbox.Name()+".Once at its start")
+	if callers, _ := facts.HandlerCalls(s); facts.TxRunner(s) != nil || slices.ContainsFunc(callers, facts.MayBeInTx) {
+		return nil, edit.Decline("a caller's transaction is already open here", "decode the message before that transaction, and call "+inbox.Name()+".Once at its start")
 	}
-	if !edit.Declares(s.Function(), id.message) {
-		return nil, fix.Decline("the write is in a callback that may run more than once for a message", nextExtract)
-	}
-	if inCallerTransaction(s, map[ast.Node]bool{}) {
-		return nil, fix.Decline("a caller's transaction is already open here", "decode the message before that transaction, and call "+inbox.Name()+".Once at its start")
-	}
-	region, declined := chooseRegion(r, id)
-	if declined == nil {
-		return &doClaim{region, s, inbox, id, r.Releases}, nil
+	region, err := chooseRegion(r, id)
+	if err == nil {
+		return &doClaim{region, s, inbox, id, r}, nil
 	}
 	r.storesMessages = true
 	if region, obstacle := chooseRegion(r, id); obstacle == nil {
-		c := &doClaim{region, s, inbox, id, r.Releases}
+		c := &doClaim{region, s, inbox, id, r}
 		if _, obstacle := c.edit(s.Change()); obstacle == nil {
 			return c, nil
 		}
 	}
-	return nil, declined
+	return nil, err
 }
 
-// inCallerTransaction reports whether a transaction may be open when the function of s
-// is called.
-func inCallerTransaction(s *edit.Site, seen map[ast.Node]bool) bool {
-	if seen[s.Function()] {
-		return false
-	}
-	seen[s.Function()] = true
-	callers, _ := facts.HandlerCalls(s)
-	return slices.ContainsFunc(callers, func(c *edit.Site) bool {
-		return edit.Encloses(c.Call, s.Call) && facts.EffectsOf(c.Package, c.Call).Any(facts.Transacts) || inOwnTransaction(c, c.Call) || inCallerTransaction(c, seen)
-	})
-}
-
-// inOwnTransaction reports whether the function of s begins a transaction before n.
-// A call that also writes has ended its transaction when it returns.
-func inOwnTransaction(s *edit.Site, n ast.Node) bool {
-	return edit.Contains(s.Body(), func(assign *ast.AssignStmt) bool {
-		return assign.End() <= n.Pos() && facts.EffectsOf(s.Package, assign) == facts.Transacts
-	})
-}
-
-func (c *doClaim) edit(change *edit.Change) ([]string, []finding.Fix) {
+func (c *doClaim) edit(change *edit.Change) ([]string, error) {
 	s, e := c.site, change.In(c.site.File)
 	outer := contextFor(s, c)
 	inner := outer
@@ -87,43 +58,43 @@ func (c *doClaim) edit(change *edit.Change) ([]string, []finding.Fix) {
 	}
 	list, i := s.Enclosing(c.nodes[0]).Block()
 	if list == nil {
-		return nil, fix.Decline("the write is in the header of a case", nextExtract)
+		return nil, edit.Decline("the write is in the header of a case", nextExtract)
 	}
 	// The walk runs twice, because its edits must follow the opening of Do, which names its pool.
-	region := txregion.Region{Write: s, Nodes: c.nodes, Context: inner, IsRelease: (&errorCheck{releases: c.releases}).isRelease}
+	region := txregion.Region{Write: s, Nodes: c.nodes, Context: inner, IsRelease: c.request.isRelease}
 	joined, err := txregion.Join(s.Change(), region)
 	if err != nil {
-		return nil, fix.Decline(err.Error(), "run the writes in one transaction that starts with "+c.inbox.Name()+".Once")
+		return nil, edit.Decline(err.Error(), "run the writes in one transaction that starts with "+c.inbox.Name()+".Once")
 	}
 	scope, id := c.inbox.Scope(), c.id.load(e, s, list[i])
 	assumptions := append(joined.Assumptions,
 		"no write in "+c.inbox.Name()+".Do has to stay when that code returns an error",
 		"the message is retried if the commit fails, whose error is that of the driver")
 	assumptions = append(assumptions, "a duplicate may repeat the code outside "+c.inbox.Name()+".Do")
-	outer, declined := c.onPool(change, outer, joined)
-	if declined != nil {
-		return nil, declined
+	outer, err = c.onPool(change, outer, joined)
+	if err != nil {
+		return nil, err
 	}
-	do, consumer := e.Qualified(scope.Lookup("Do")), consumerName(s, c.label())
+	do, consumer := e.Qualified(scope.Lookup("Do")), consumerName(s, s.Types.Path(), c.label(), maxConsumerName)
 	c.open(e, s, fmt.Sprintf("%s(%s, %q, %s, ", do, outer, consumer, id.expr(e, scope.Lookup("ID"))), inner)
 	_, _ = txregion.Join(change, region)
 	c.close(e, s)
 	if facts.EffectsOf(s.Package, c).Any(facts.CallsOut) {
 		assumptions = append(assumptions, "its calls to other services may repeat, and do not need its writes to be committed")
 	}
-	return append(assumptions, c.id.assumptions()...), nil
+	return append(c.id.assumptions(), assumptions...), nil
 }
 
 // onPool returns the context ctx with the pool of the writes, so that Do can claim the message
 // before it runs them. If the handler cannot name that pool, the program's startup code does.
-func (c *doClaim) onPool(change *edit.Change, ctx string, joined txregion.Joined) (string, []finding.Fix) {
+func (c *doClaim) onPool(change *edit.Change, ctx string, joined txregion.Joined) (string, error) {
 	e, scope := change.In(c.site.File), c.inbox.Scope()
 	on, onDefault, setDefault := scope.Lookup("On"), scope.Lookup("OnDefault"), scope.Lookup("SetDefault")
 	switch {
 	case joined.Pool == "" && len(joined.Handovers) == 0:
-		return "", fix.Decline("the message must be claimed before the writes run, but their pool is not known here or where the program starts", "")
+		return "", edit.Decline("the message must be claimed before the writes run, but their pool is not known here or where the program starts", "")
 	case on == nil || joined.Pool == "" && (onDefault == nil || setDefault == nil):
-		return "", fix.Decline("package "+c.inbox.Name()+" is too old to claim a message before the writes run", "regenerate it with `deliverylint scaffold inbox -force`")
+		return "", edit.Decline("package "+c.inbox.Name()+" is too old to claim a message before the writes run", "regenerate it with `deliverylint scaffold inbox -force`")
 	case joined.Pool != "":
 		return e.Qualified(on) + "(" + ctx + ", " + joined.Pool + ")", nil
 	}

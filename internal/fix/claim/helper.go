@@ -1,48 +1,53 @@
 package claim
 
 import (
+	"errors"
 	"go/ast"
 	"go/token"
 	"go/types"
+	"iter"
 
 	"golang.org/x/tools/go/types/typeutil"
 
-	"github.com/deliverylint/deliverylint/internal/fix"
 	"github.com/deliverylint/deliverylint/internal/fix/edit"
 	"github.com/deliverylint/deliverylint/internal/fix/facts"
 	"github.com/deliverylint/deliverylint/internal/fix/txregion"
-	"github.com/deliverylint/deliverylint/internal/result/finding"
 )
 
-// InOwnTransaction returns the fix that runs the code's own check, writes and record in the module's
-// transaction helper, or nil. It needs no generated code, but the record must fail for a duplicate.
-func InOwnTransaction(r Request) []finding.Fix {
-	s, id := r.Write, keyID(r.Write, r.Key)
-	if id == nil || inCallerTransaction(s, map[ast.Node]bool{}) {
-		return nil
+// InOwnTransaction moves the code's own check, writes and record into the module's transaction helper.
+func InOwnTransaction(change *edit.Change, r Request) (assumptions []string, err error) {
+	s, helpers := r.Write, helpersAt(r.Write)
+	if len(helpers) != 1 || facts.MayBeInTx(s) {
+		return nil, errors.New("no single helper can begin a transaction here")
 	}
-	region, declined := chooseRegion(r, id)
-	helpers := helpersAt(s)
-	if declined != nil || len(helpers) != 1 || facts.EffectsOf(s.Package, region).Any(facts.CallsOut) {
-		return nil
+	var message *types.Var // the last one that the check needs
+	for _, v := range s.VarsIn(r.Include[0]) {
+		if edit.Declares(s.Function(), v) && (message == nil || v.Pos() > message.Pos()) {
+			message = v
+		}
+	}
+	if message == nil {
+		return nil, errors.New("the check does not depend on the message")
+	}
+	region, err := chooseRegion(r, &messageID{message: message})
+	if err != nil {
+		return nil, err
 	}
 	helper, ctx := helpers[0], contextFor(s, region)
-	if !token.IsIdentifier(ctx) {
-		return nil
+	if !token.IsIdentifier(ctx) || facts.EffectsOf(s.Package, region).Any(facts.CallsOut) {
+		return nil, errors.New("the work has no context, or calls another service")
 	}
-	callback := txregion.Region{Write: s, Nodes: region.nodes, Context: ctx}
-	assumptions, err := txregion.CheckHelper(callback, helper.body, helper.field)
+	assumptions, err = txregion.CheckHelper(txregion.Region{Write: s, Nodes: region.nodes, Context: ctx}, helper.body, helper.field)
 	if err != nil {
-		return nil
+		return nil, err
 	}
-	change := s.Change()
 	e := change.In(s.File)
 	region.open(e, s, helper.name+"("+ctx+", ", ctx)
 	region.close(e, s)
-	return fix.Offered(change.Unsafe("record the message in the transaction of its writes", append(assumptions,
+	return append(assumptions,
 		helper.name+" uses the database of these statements, and rolls back if they return an error",
 		"no write has to stay when that code returns an error",
-		"the mocks in tests run the callback of "+helper.name)...))
+		"the mocks in tests run the callback of "+helper.name), nil
 }
 
 // A helper is a method of the module that runs a callback in a transaction.
@@ -59,7 +64,7 @@ func helpersAt(s *edit.Site) (list []helper) {
 	if root == nil {
 		return nil
 	}
-	add := func(recv facts.Operand, field *types.Var) {
+	for recv, field := range withFields(s, root) {
 		for _, selection := range typeutil.IntuitiveMethodSet(recv.Type, nil) {
 			method := selection.Obj().(*types.Func)
 			if body := helperBody(s.Module, method); body != nil {
@@ -67,13 +72,19 @@ func helpersAt(s *edit.Site) (list []helper) {
 			}
 		}
 	}
-	add(facts.Operand{Text: root.Name(), Type: root.Type()}, nil)
-	for _, field := range edit.FieldsOf(root.Type()) {
-		if x, ok := facts.Select(s.Package, root, field.Name()); ok && !field.Embedded() && !facts.IsNeverSet(s.Module, field) {
-			add(x, field)
+	return list
+}
+
+// withFields yields v, and then each of its fields that has a value, with that field.
+func withFields(s *edit.Site, v *types.Var) iter.Seq2[facts.Operand, *types.Var] {
+	return func(yield func(facts.Operand, *types.Var) bool) {
+		more := yield(facts.Operand{Text: v.Name(), Type: v.Type()}, nil)
+		for _, field := range edit.FieldsOf(v.Type()) {
+			if x, ok := facts.Select(s.Package, v, field.Name()); more && ok && !field.Embedded() && !facts.IsNeverSet(s.Module, field) {
+				more = yield(x, field)
+			}
 		}
 	}
-	return list
 }
 
 // helperBody returns the only implementation of a method that the module calls to run a callback

@@ -7,10 +7,8 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/deliverylint/deliverylint/internal/fix"
 	"github.com/deliverylint/deliverylint/internal/fix/edit"
 	"github.com/deliverylint/deliverylint/internal/fix/facts"
-	"github.com/deliverylint/deliverylint/internal/result/finding"
 )
 
 // A region is an expression or consecutive statements that become a callback:
@@ -42,11 +40,11 @@ const nextExtract = "move the writes for one message into a function that return
 
 // chooseRegion returns the smallest region with all writes that the function makes for
 // the message. If those cannot be moved, the requested call alone will do.
-func chooseRegion(r Request, id *messageID) (*region, []finding.Fix) {
+func chooseRegion(r Request, id *messageID) (*region, error) {
 	s := r.Write
 	list, first, last := writingStatements(r, id)
 	if list == nil {
-		return nil, fix.Decline(id.message.Name()+" is declared in the statement of the write", nextExtract)
+		return nil, edit.Decline(id.message.Name()+" is declared in the statement of the write", nextExtract)
 	}
 	call := callRegion(s)
 	if loop := s.Innermost(); loop != s.Function() && !edit.Declares(loop, id.message) || isCompensated(s) {
@@ -61,16 +59,16 @@ func chooseRegion(r Request, id *messageID) (*region, []finding.Fix) {
 	if call != nil && first == last {
 		return call, nil
 	}
-	all, declined := statementRegion(s, list[first:], last-first+1, id)
-	if declined == nil {
-		declined = all.check(r, id)
+	all, err := statementRegion(s, list[first:], last-first+1, id)
+	if err == nil {
+		err = all.check(r, id)
 	} else if obstacle != nil {
-		declined = obstacle
+		err = obstacle
 	}
-	if declined != nil && call != nil {
+	if err != nil && call != nil {
 		return call, nil
 	}
-	return all, declined
+	return all, err
 }
 
 // writingStatements returns the innermost block in the scope of the ID that holds the
@@ -102,11 +100,11 @@ func writingStatements(r Request, id *messageID) (block []ast.Stmt, first, last 
 	return block, first, last
 }
 
-// isCompensated reports whether a later error branch writes. If it undoes the write of s,
+// isCompensated reports whether the failure of a later call causes a write. If that undoes the write of s,
 // a claim that stays would keep the redelivery from repeating that write.
 func isCompensated(s *edit.Site) bool {
-	return slices.ContainsFunc(errorBranches(s.File, s.Body()), func(body *ast.BlockStmt) bool {
-		return body.Pos() > s.Call.End() && facts.EffectsOf(s.Package, body).Any(facts.WritesStore)
+	return edit.Contains(&ast.BlockStmt{List: s.Behind()}, func(call *ast.CallExpr) bool {
+		return edit.EndsInError(s.ResultsOf(call)) && facts.AfterError(s.Enclosing(call)).Causes(facts.WritesStore)
 	})
 }
 
@@ -179,9 +177,9 @@ func needsLater(s *edit.Site, v types.Object, pos token.Pos) bool {
 
 // statementRegion returns a region with at least the first n statements of list. It
 // grows until the rest of the function does not depend on it.
-func statementRegion(s *edit.Site, list []ast.Stmt, n int, id *messageID) (*region, []finding.Fix) {
+func statementRegion(s *edit.Site, list []ast.Stmt, n int, id *messageID) (*region, error) {
 	if results := s.Results(); results.Len() != 1 || !edit.IsError(results.At(0).Type()) {
-		return nil, fix.Decline("the function's results for a duplicate are unknown", nextExtract)
+		return nil, edit.Decline("the function's results for a duplicate are unknown", nextExtract)
 	}
 	for n < len(list) && !isSeparable(s, list[:n]) {
 		n++
@@ -193,7 +191,7 @@ func statementRegion(s *edit.Site, list []ast.Stmt, n int, id *messageID) (*regi
 	r := &region{Span: edit.SpanOf(list), before: "return "}
 	if edit.FinalReturn(list) == nil {
 		if !isSeparable(s, list) {
-			return nil, fix.Decline("the rest of the function depends on the outcome of the writes", nextExtract)
+			return nil, edit.Decline("the rest of the function depends on the outcome of the writes", nextExtract)
 		}
 		r.before, r.last, r.after = "if err := ", "\n\treturn nil", "; err != nil {\n\treturn err\n}"
 		if err := s.Object("err", r.To); err != nil && s.UsedBehind(s.Body(), err, r.To) {
@@ -208,10 +206,10 @@ func statementRegion(s *edit.Site, list []ast.Stmt, n int, id *messageID) (*regi
 		for x := range ast.Preorder(stmt) {
 			switch x.(type) {
 			case *ast.GoStmt, *ast.SendStmt:
-				return nil, fix.Decline("a goroutine or a channel send would run before the commit", nextExtract)
+				return nil, edit.Decline("a goroutine or a channel send would run before the commit", nextExtract)
 			case *ast.DeferStmt:
 				if !s.ReturnsError() || facts.EffectsOf(s.Package, x) != facts.Transacts {
-					return nil, fix.Decline("a deferred call would run before the commit", nextExtract)
+					return nil, edit.Decline("a deferred call would run before the commit", nextExtract)
 				}
 			}
 		}
@@ -237,24 +235,23 @@ func isSeparable(s *edit.Site, list []ast.Stmt) bool {
 }
 
 // check declines unless the region satisfies the request and can run in a transaction.
-func (g *region) check(r Request, id *messageID) []finding.Fix {
+func (g *region) check(r Request, id *messageID) error {
 	inside := func(n ast.Node) bool { return edit.Encloses(g, n) }
 	switch s := r.Write; {
 	case slices.ContainsFunc(r.Exclude, inside), slices.ContainsFunc(r.Include, func(n ast.Node) bool { return !inside(n) }):
-		return fix.Decline("the writes cannot be separated from the code around them", nextExtract)
-	case inOwnTransaction(s, g):
-		return fix.Decline("the function's transaction begins before the message is known", "decode the message before the transaction")
+		return edit.Decline("the writes cannot be separated from the code around them", nextExtract)
+	case facts.MayBeInTx(s) && !facts.EffectsOf(s.Package, edit.Span{From: g.From, To: s.Call.Pos()}).Any(facts.Transacts):
+		return edit.Decline("the function's transaction begins before the message is known", "decode the message before the transaction")
 	}
-	if declined := r.checkEffects(g); declined != nil {
-		return declined
+	if err := r.checkEffects(g); err != nil {
+		return err
 	}
-	errors := errorCheck{releases: r.Releases, seen: map[ast.Node]bool{}}
 	for _, n := range g.nodes {
 		if v := sharedValue(r.Write, n, g.To, id); v != nil {
-			return fix.Decline(v.Name()+" is passed on after the write, and for a duplicate it would not match the stored row", "use only values of the message after the write")
+			return edit.Decline(v.Name()+" is passed on after the write, and for a duplicate it would not match the stored row", "use only values of the message after the write")
 		}
-		if declined := errors.check(r.Write.File, n); declined != nil {
-			return declined
+		if err := r.checkErrors(n); err != nil {
+			return err
 		}
 	}
 	return nil
@@ -270,9 +267,9 @@ func sharedValue(s *edit.Site, n ast.Node, end token.Pos, id *messageID) *types.
 		return nil
 	}
 	for _, v := range s.Vars(n.Pos()) {
-		value := initializer(s, v)
+		values := facts.Assignments(s.Module, v)
 		switch {
-		case value == nil, edit.Plain(value): // the function does not compute it
+		case len(values) == 0, values[0].Out, values[0].Expr == nil, edit.Plain(values[0].Expr): // the function does not compute it
 		case v == id.message, edit.IsContext(v.Type()): // neither holds a generated key
 		case s.UsedBehind(n, v, n.Pos()) && needsLater(s, v, end):
 			return v
@@ -281,12 +278,12 @@ func sharedValue(s *edit.Site, n ast.Node, end token.Pos, id *messageID) *types.
 	return nil
 }
 
-func (r Request) checkEffects(n ast.Node) []finding.Fix {
+func (r Request) checkEffects(n ast.Node) error {
 	switch effects := facts.EffectsOf(r.Write.Package, n); {
 	case effects.Any(facts.Settles):
-		return fix.Decline("the message would be settled before the commit", nextExtract)
+		return edit.Decline("the message would be settled before the commit", nextExtract)
 	case effects.Any(facts.Publishes) && !r.storesMessages:
-		return fix.Decline("a publish depends on the writes, and would run before the commit", "store the event in an outbox, in one transaction with the inbox")
+		return edit.Decline("a publish depends on the writes, and would run before the commit", "store the event in an outbox, in one transaction with the inbox")
 	}
 	return nil
 }

@@ -67,7 +67,7 @@ func (s *search) assume(results []finding.Fix, met []finding.Prerequisite) []fin
 		if need == nil || isMet(met, *need) {
 			continue
 		}
-		if needsDecision := need.Scaffold != finding.Inbox && need.Assumption == ""; needsDecision {
+		if need.Assumption == "" {
 			continue
 		}
 		more := append(slices.Clip(met), *need)
@@ -81,11 +81,7 @@ func (s *search) assume(results []finding.Fix, met []finding.Prerequisite) []fin
 		}
 		for i := range fixes {
 			fixes[i].Applicability = finding.Unsafe
-			if need.Scaffold == finding.Inbox {
-				fixes[i].Packages = append(fixes[i].Packages, s.suppose(finding.Inbox).generated)
-			} else {
-				fixes[i].Assumptions = slices.Insert(fixes[i].Assumptions, 0, need.Assumption)
-			}
+			fixes[i].Assumptions = slices.Insert(fixes[i].Assumptions, 0, need.Assumption)
 		}
 		if fixes != nil {
 			return fixes
@@ -138,14 +134,6 @@ func (s *search) follow(pkg *edit.Package, results []finding.Fix, met []finding.
 			continue
 		}
 		need, next := *r.Requires, r.Declined.Next
-		if need.Scaffold == finding.Inbox {
-			rest, route := s.try(append(slices.Clip(met), need))
-			if route != nil {
-				return rest, route
-			}
-			deadEnd = cmp.Or(deadEnd, rest)
-			continue
-		}
 		if need.Scaffold != "" {
 			need.Command = s.command(need.Scaffold)
 			next = scaffoldCommand.ReplaceAllLiteralString(next, need.Command)
@@ -155,15 +143,12 @@ func (s *search) follow(pkg *edit.Package, results []finding.Fix, met []finding.
 		}
 		rest, route := s.try(append(slices.Clip(met), need))
 		if route != nil {
-			return finding.NoFix{Reason: join(r.Declined.Reason, "; ", rest.Reason), Next: join(next, ", and ", rest.Next)}, route
+			return finding.NoFix{Reason: join(r.Declined.Reason, "; ", rest.Reason), Next: join(next, "; then ", rest.Next)}, route
 		}
 		if need.Scaffold != "" {
 			rest.Next = "" // it presumes the scaffold, which the plan may not need
 		}
 		deadEnd = cmp.Or(deadEnd, rest)
-	}
-	if results[0].Requires.Scaffold == finding.Inbox && deadEnd.Reason != "" {
-		return deadEnd, nil // -fix would generate the inbox, so its absence is no obstacle
 	}
 	return finding.NoFix{Reason: join(results[0].Declined.Reason, "; ", deadEnd.Reason), Next: deadEnd.Next}, nil
 }
@@ -174,8 +159,7 @@ func isMet(met []finding.Prerequisite, need finding.Prerequisite) bool {
 
 // newRoute returns the route to a fix. It quotes the fix unless that rests on a made-up setting.
 func newRoute(pkg *edit.Package, offered finding.Fix, needs []finding.Prerequisite) *finding.FixRoute {
-	isGenerated := func(need finding.Prerequisite) bool { return need.Scaffold == finding.Inbox }
-	route := &finding.FixRoute{Needs: slices.DeleteFunc(slices.Clone(needs), isGenerated)}
+	route := &finding.FixRoute{Needs: needs}
 	if !slices.ContainsFunc(needs, func(need finding.Prerequisite) bool { return need.Fact != nil && !need.Likely }) {
 		route.Diff = pkg.Diff(offered)
 	}

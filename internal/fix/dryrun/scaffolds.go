@@ -19,8 +19,6 @@ import (
 type supposition struct {
 	module *edit.Module
 	err    error
-	// generated is set for an inbox, which -fix writes itself.
-	generated finding.NewPackage
 	// needsLines is set if the command leaves lines for the user to add.
 	needsLines bool
 }
@@ -48,10 +46,9 @@ func (s *search) suppose(kind finding.Scaffold) supposition {
 	case root == "":
 		known.err = errors.New("it is in no module")
 	case kind == finding.Inbox:
-		known.generated = finding.NewPackage{Kind: kind, Dir: dir}
-		var inbox *edit.Generated
-		if inbox, known.err = s.pkg.Generate(known.generated); known.err == nil {
-			known.module = s.pkg.Extended(inbox.Sources)
+		var sources []edit.Source
+		if sources, known.err = edit.Render(scaffold.Options{Spec: scaffold.Spec{Kind: string(kind)}, Dir: dir}); known.err == nil {
+			known.module = s.pkg.Extended(sources)
 		}
 	default:
 		known = s.withOutbox(dir)

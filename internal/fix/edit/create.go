@@ -196,9 +196,3 @@ func (p *Plan) AddGenerated(now time.Time) error {
 	p.Steps = append(steps, p.Steps...)
 	return err
 }
-
-// IsSupposed reports whether pkg is part of m only in a dry run.
-func (m *Module) IsSupposed(pkg *types.Package) bool {
-	p := m.byPath(pkg.Path())
-	return p != nil && len(p.Files) == 0
-}

@@ -4,7 +4,6 @@ package effectunkeyedfix
 import (
 	"fmt"
 	"go/ast"
-	"go/token"
 	"go/types"
 	"strconv"
 	"strings"
@@ -33,10 +32,15 @@ func Fix(p *edit.Package, f *finding.Finding) []finding.Fix {
 	if s.InLoop() || len(f.Flow) > 1 {
 		return fix.Decline("the call may run more than once for one message", byHand)
 	}
-	id := messageID(s, list[i].Pos())
-	if id == "" {
-		return facts.RequireField(s, "no single message with a string ID is in scope", facts.MessageCandidate(s, facts.MessageID), facts.MessageID)
+	found, _ := facts.MessageID(s)
+	if found == nil || len(found.ID) != 1 {
+		return facts.ProposeID("no single message with a string ID is in scope", facts.IDCandidates(s))
 	}
+	value, ok := facts.Select(p, found.Message, found.ID[0])
+	if !ok || !types.Identical(value.Type, types.Typ[types.String]) {
+		return fix.Decline("the ID of the message is not a string", byHand)
+	}
+	id := value.Text
 	// The prefix separates the requests that one message causes.
 	prefix := strings.NewReplacer("(", "", ")", "", "*", "").Replace(s.Types.Name()+"."+f.Function) + "/" + strconv.Itoa(ordinal(s)) + "/"
 	edits := s.Edits()
@@ -68,25 +72,6 @@ func keySetter(s *edit.Site) string {
 		}
 	}
 	return ""
-}
-
-// messageID returns the ID field of the only message parameter, or "".
-func messageID(s *edit.Site, at token.Pos) string {
-	var ids []string
-	for _, v := range s.Vars(at) {
-		entry, ok := facts.MessageType(s.Package, v.Type())
-		if !ok || len(entry.ID) != 1 || v.Kind() != types.ParamVar && entry.Library != "" {
-			continue
-		}
-		id := v.Name() + "." + entry.ID[0]
-		if value, err := types.Eval(s.Fset, s.Types, at, id); err == nil && types.Identical(value.Type, types.Typ[types.String]) {
-			ids = append(ids, id)
-		}
-	}
-	if len(ids) != 1 {
-		return ""
-	}
-	return ids[0]
 }
 
 // ordinal returns the number of calls in the function up to and including the site.

@@ -5,12 +5,9 @@ import (
 	"go/token"
 	"go/types"
 	"slices"
-	"strings"
 
-	"github.com/deliverylint/deliverylint/internal/fix"
 	"github.com/deliverylint/deliverylint/internal/fix/edit"
 	"github.com/deliverylint/deliverylint/internal/know/catalog"
-	"github.com/deliverylint/deliverylint/internal/result/finding"
 )
 
 // HandlerCalls is like [ConsumerQueries.HandlerCalls] for the site's function. The calls
@@ -27,17 +24,9 @@ func HandlerCalls(s *edit.Site) (calls []*edit.Site, exclusive bool) {
 
 // SuccessfulReturns counts the returns in stmt whose error may be nil.
 func SuccessfulReturns(s *edit.Site, stmt ast.Stmt) int {
-	count, failures := 0, map[ast.Stmt]bool{}
-	for check := range edit.Own[*ast.IfStmt](stmt) {
-		if name, ok := strings.CutSuffix(s.Source(check.Cond), " != nil"); ok {
-			for _, inner := range check.Body.List {
-				failures[inner] = s.Source(inner) == "return "+name
-			}
-		}
-	}
+	count := 0
 	for ret := range edit.Own[*ast.ReturnStmt](stmt) {
-		text := s.Source(ret)
-		if !failures[ret] && !strings.HasPrefix(text, "return fmt.Errorf(") && !strings.HasPrefix(text, "return errors.New(") {
+		if !ReturnsFailure(s.File, ret) {
 			count++
 		}
 	}
@@ -46,14 +35,14 @@ func SuccessfulReturns(s *edit.Site, stmt ast.Stmt) int {
 
 // RunsOnce declines unless the site's function runs once for each message of the given
 // type. To a duplicate check in that function, a second run looks like a duplicate.
-func RunsOnce(s *edit.Site, message types.Type) (declined []finding.Fix) {
+func RunsOnce(s *edit.Site, message types.Type) error {
 	callers := CallersOf(s)
 	switch {
 	case len(callers.Handlers) > 1:
-		return fix.Decline("the function is reached on several paths, which would share one duplicate check and skip each other's work",
+		return edit.Decline("the function is reached on several paths, which would share one duplicate check and skip each other's work",
 			"begin the transaction in each handler and check there, with a consumer name for each")
 	case callers.Others && len(callers.Handlers) > 0:
-		return fix.Decline("code that handles no message calls the function too", "begin the transaction in the handler and check for duplicates there")
+		return edit.Decline("code that handles no message calls the function too", "begin the transaction in the handler and check for duplicates there")
 	}
 	for _, pos := range callers.InLoops {
 		call := s.Anywhere(pos)
@@ -63,7 +52,7 @@ func RunsOnce(s *edit.Site, message types.Type) (declined []finding.Fix) {
 			}
 		}
 		if call == nil || call.Function() != s.Function() && !loopsOverMessages(call, message) && !loopsOverHandlers(call) {
-			return fix.Decline("the write runs in a loop for one message, so a duplicate check would skip every iteration but the first",
+			return edit.Decline("the write runs in a loop for one message, so a duplicate check would skip every iteration but the first",
 				"use one transaction around the loop and check for duplicates at its start")
 		}
 	}

@@ -69,6 +69,11 @@ func (f *Failure) IsHandled() bool { return f.endsIn(isHandled) }
 // MayExit reports whether some evaluated path panics or ends the program.
 func (f *Failure) MayExit() bool { return slices.Contains(f.ends, exits) }
 
+// Causes reports whether the failure is reported, and has one of the effects on the way.
+func (f *Failure) Causes(effects Effects) bool {
+	return f.IsReported() && slices.ContainsFunc(f.Steps, func(step Step) bool { return step.Effects.Any(effects) })
+}
+
 func (f *Failure) endsIn(allowed ...reaction) bool {
 	isOther := func(r reaction) bool { return !slices.Contains(allowed, r) }
 	return f.IsKnown && len(f.ends) > 0 && !slices.ContainsFunc(f.ends, isOther)

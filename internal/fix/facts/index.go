@@ -29,10 +29,9 @@ type index struct {
 
 // caches holds what this package has computed from the syntax of one module.
 type caches struct {
-	index     *index
-	origins   map[*types.Var]Origin
-	called    memo.Map[ast.Node, []*edit.Func]              // see Below
-	fieldUses memo.Map[ast.Node, map[*types.Var][]fieldUse] // see fieldUsesBelow
+	index   *index
+	origins map[*types.Var]Origin
+	called  memo.Map[ast.Node, []*edit.Func] // see Below
 }
 
 func cachesOf(m *edit.Module) *caches { return edit.Shared[caches](m) }

@@ -102,15 +102,6 @@ type MessageField struct {
 
 // The fields.
 var (
-	MessageID = MessageField{
-		key: "id", meaning: "is unique to each message",
-		caveat: "The ID of an entity will do only if the entity has one such message. If no field is unique, have the producer add one.",
-		fits:   func(t types.Type) bool { return isBasic(t, types.IsString|types.IsInteger) || isArray(t) },
-		names:  []*heuristic.Rule{heuristic.UniqueMessageField, heuristic.IdempotencyKeyName},
-		// With a field such as Subscription, an inbox would silently drop most messages.
-		required: heuristic.ReferenceColumn,
-		only:     onlyID,
-	}
 	MessageVersion = MessageField{
 		key: "version", meaning: "orders the changes of a row",
 		caveat: "The producer must set it, and it must grow with each change. If no field does, have the producer add one.",
@@ -168,11 +159,6 @@ func isBasic(t types.Type, kinds types.BasicInfo) bool {
 	return ok && b.Info()&kinds != 0
 }
 
-func isArray(t types.Type) bool {
-	_, ok := t.Underlying().(*types.Array)
-	return ok
-}
-
 // maxCandidates is the number of fields that advice lists.
 const maxCandidates = 6
 
@@ -210,18 +196,6 @@ func RequireField(s *edit.Site, reason, typeName string, field MessageField) []f
 		results = append(results, fix.Require(reason, fact.Next(), need)...)
 	}
 	return results
-}
-
-// SeemsToHaveID reports whether the type with a qualified name, which may be "", has no declared ID,
-// but a field that seems to be one.
-func SeemsToHaveID(s *edit.Site, typeName string) bool {
-	candidates := MessageID.candidates(fieldsOf(s.Package, typeName))
-	if len(candidates) == 0 || !MessageID.IsLikely(candidates[0].Var) && onlyID(s, MessageID, typeName, candidates) == nil {
-		return false
-	}
-	dot := strings.LastIndexByte(typeName, '.')
-	entry, _ := Of(s.Package).Catalog().MessageType(typeName[:dot], typeName[dot+1:])
-	return len(entry.ID) == 0
 }
 
 // fieldsOf returns the fields of the struct type with a qualified name.

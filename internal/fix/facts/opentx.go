@@ -8,7 +8,9 @@ import (
 	"github.com/deliverylint/deliverylint/internal/fix/edit"
 	"github.com/deliverylint/deliverylint/internal/front/ssax"
 	"github.com/deliverylint/deliverylint/internal/ir"
+	"github.com/deliverylint/deliverylint/internal/ir/cfg"
 	"github.com/deliverylint/deliverylint/internal/know/catalog"
+	"github.com/deliverylint/deliverylint/internal/program/outcome"
 	"github.com/deliverylint/deliverylint/internal/query/paths"
 )
 
@@ -110,4 +112,45 @@ func (tx *Tx) findEnds(s *edit.Site) {
 			break
 		}
 	}
+}
+
+// MayLeaveOpen reports whether the function that begins tx may return before it has ended it.
+func MayLeaveOpen(tx *Tx) bool {
+	returnsAfter := func(c ir.Call, o outcome.Outcome) bool {
+		_, isLeftOpen := Of(tx.Begin.Package).prog.Outcomes.Commits([]ir.Call{c}, o, false)
+		return isLeftOpen
+	}
+	return !holdsForAll(operationOf(tx.Begin), func(begin ir.Call) bool {
+		// The evaluator lets one call fail at a time.
+		g := cfg.GraphOf(begin.Func)
+		leaks := func(c ir.Call) bool {
+			precedes := func(commit ir.Call) bool { return commit.Func == c.Func && g.Precedes(c.Node, commit.Node) }
+			isInside := g.Precedes(begin.Node, c.Node) && slices.ContainsFunc(operationOf(tx.Commits[len(tx.Commits)-1]), precedes)
+			return isInside && (c.Node.ErrResult || c.Node.ErrField) && returnsAfter(c, outcome.Fails)
+		}
+		return len(tx.Commits) > 0 && !returnsAfter(begin, outcome.Succeeds) && !slices.ContainsFunc(begin.Func.CallSites(), leaks)
+	})
+}
+
+// BeginsOn reports whether a call, which begins a transaction itself or in a helper, is known to do so on pool.
+func BeginsOn(begin *edit.Site, pool ast.Expr) bool {
+	m, isMentioned := begin.Module, false
+	_, method := begin.Method(begin.Call)
+	isOwnMethod := method != nil && begin.Var(method.X) != nil && begin.Var(method.X) == begin.Var(edit.Root(pool)) // as in s.inTx and s.db
+	for _, fn := range append([]*edit.Func{{File: begin.File, Node: begin.Call}}, Callees(begin.Package, begin.Call)...) {
+		for x := range edit.Own[ast.Expr](fn.Node) {
+			if tv := fn.Info.Types[x]; !tv.IsValue() || !edit.Plain(x) || !types.Identical(tv.Type, begin.Info.TypeOf(pool)) {
+				continue
+			}
+			isSpelledAlike := (fn.Node == begin.Call || isOwnMethod) && fn.Source(x) == begin.Source(pool)
+			if !isSpelledAlike && !OriginOf(m, fn.Package, x).Same(OriginOf(m, begin.Package, pool)) {
+				return false
+			}
+			isMentioned = true
+		}
+		if isMentioned {
+			break
+		}
+	}
+	return isMentioned
 }

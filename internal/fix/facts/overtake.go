@@ -38,7 +38,7 @@ func (r retry) holdsForRetry(x step, why verdict.Reason) bool {
 	case verdict.OrderedDelivery: // such a message loses its place
 		return false
 	case verdict.DeclaredOrder: // unless the topic is ordered, the stored state is final
-		return !r.guards.DeliveryOrder(&r.Chain).IsValid()
+		return !r.guards().DeliveryOrder(&r.Chain).IsValid()
 	case verdict.StoredStateCheck: // it is not known which states the branch admits
 		return false
 	case verdict.ConditionalWrite:
@@ -81,7 +81,7 @@ func (r retry) hasRival(e *ir.Effect, isOnlyValue bool) bool {
 // excludesNewer reports whether the condition of e fails on whatever newer messages leave behind.
 // The rule accepts any condition on a state, also one that only protects a final state.
 func (r retry) excludesNewer(x step, e *ir.Effect) bool {
-	chain, filter := r.guards.FromFrames(x.path), store.FilterOf(e)
+	chain, filter := r.guards().FromFrames(x.path), store.FilterOf(e)
 	o := store.AnyOverwrite(e, chain)
 	if o == nil {
 		return false
@@ -112,7 +112,7 @@ const anyState = "\x00"
 
 // nextStates returns a function that lists the states which the program may put in the place of one.
 func (r retry) nextStates(x step, table string, column *valueflow.Assignment) func(string) []string {
-	writes := r.guards.CompetingWrites(x.Func.Package, table, column)
+	writes := r.guards().CompetingWrites(x.Func.Package, table, column)
 	return func(state string) (next []string) {
 		for _, w := range writes {
 			switch {

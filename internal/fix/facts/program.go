@@ -39,6 +39,9 @@ type Program struct {
 	prog     *engine.Result
 	from     *valueflow.Tracer
 	outcomes *outcome.Evaluator
+	guards   func() *guard.Finder
+	// inboxInserts caches [guard.Finder.InboxInserts].
+	inboxInserts func() []ir.Call
 	// byFile indexes the calls, and writes the statements by table. Both are built on first use.
 	byFile map[string][]ir.Call
 	writes map[string][]Write
@@ -61,6 +64,8 @@ func Attach(m *edit.Module, p *engine.Result) {
 	q.prog, q.from, q.outcomes = p, valueflow.NewTracer(p.Values), p.Outcomes.WithOutput()
 	q.catalog, q.classes = p.IR.Catalog, ssax.NewClassifier(p.IR.Catalog)
 	q.wiring = sync.OnceValue(func() recovery.Wiring { return recovery.FindWiring(p.IR, p.Calls) })
+	q.guards = sync.OnceValue(func() *guard.Finder { return guard.NewFinder(p.Program) })
+	q.inboxInserts = sync.OnceValue(func() []ir.Call { return q.guards().InboxInserts() })
 	q.Outbox, q.Relays = sync.OnceValue(p.Recovery.Outbox), sync.OnceValue(q.relays)
 }
 

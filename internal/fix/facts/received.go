@@ -102,17 +102,26 @@ func sourcesOf(s *edit.Site, v *types.Var) (from ir.Sources) {
 				continue
 			}
 			for _, c := range q.callsEndingAt(s.Fset.Position(call.End())) {
-				param := ir.LineageRef{Index: i + ir.Btoi(c.Node.Recv)}
-				if sig, ok := s.Info.TypeOf(call.Fun).(*types.Signature); ok && sig.Variadic() && i >= sig.Params().Len()-1 {
-					element := i - (sig.Params().Len() - 1)
-					if element >= len(c.Node.SQLArgs()) { // the other arguments would count too
-						continue
-					}
-					param.Index, param.Field = param.Index-element, ir.ElementField(element)
-				}
-				from |= q.from.Of(c.Func, c.Node.ArgumentLineage(param))
+				from |= q.from.Of(c.Func, argumentOf(c.Node, s.Info.TypeOf(call.Fun), i))
 			}
 		}
 	}
 	return from
+}
+
+// argumentOf returns the lineage of argument i in the source of the call n, or nil.
+func argumentOf(n *ir.Node, callee types.Type, i int) *ir.Lineage {
+	sig, ok := callee.Underlying().(*types.Signature)
+	if !ok || !sig.Variadic() || i < sig.Params().Len()-1 {
+		return n.ArgumentLineage(ir.LineageRef{Index: i + ir.Btoi(n.Recv)})
+	}
+	// Only those of a statement are kept apart.
+	values := n.SQLArgs()
+	if len(n.Effects) == 1 {
+		values = n.Effects[0].Data.Params
+	}
+	if i -= sig.Params().Len() - 1; i < len(values) {
+		return values[i]
+	}
+	return nil
 }

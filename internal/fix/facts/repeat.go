@@ -14,7 +14,6 @@ import (
 	"github.com/deliverylint/deliverylint/internal/know/heuristic"
 	"github.com/deliverylint/deliverylint/internal/know/sqltext"
 	"github.com/deliverylint/deliverylint/internal/program/outcome"
-	"github.com/deliverylint/deliverylint/internal/query/guard"
 	"github.com/deliverylint/deliverylint/internal/query/paths"
 )
 
@@ -37,7 +36,7 @@ func MayRepeat(s *edit.Site, rules Rules) error {
 	v := edit.Shared[ruleVerdicts](s.Module.Original())
 	if v.pass == nil {
 		*v = ruleVerdicts{
-			pass: check.NewPass("", q.prog), guards: guard.NewFinder(q.prog.Program),
+			pass:       check.NewPass("", q.prog),
 			duplicates: q.observe(rules.MissingInbox), claims: q.observe(rules.CheckThenAct),
 			order: q.observe(rules.AssignState), requests: q.observe(rules.EffectUnkeyed),
 		}
@@ -61,7 +60,6 @@ func MayRepeat(s *edit.Site, rules Rules) error {
 // ruleVerdicts holds what the rules say, whether or not the settings turn them on or hide their findings.
 type ruleVerdicts struct {
 	pass                                *check.Pass
-	guards                              *guard.Finder
 	duplicates, claims, order, requests observations
 }
 
@@ -202,7 +200,7 @@ func (r retry) checkRecorded(x step) error {
 		if r.ownEffects(y.Call).Any(ReadsStore) {
 			return y.precedes(x) && (y.table() == x.table() || y.table() == "")
 		}
-		return r.writes(y) && x.precedes(y) && r.guards.DuplicateGuard(r.guards.FromFrames(y.path)).IsValid()
+		return r.writes(y) && x.precedes(y) && r.guards().DuplicateGuard(r.guards().FromFrames(y.path)).IsValid()
 	}
 	if slices.ContainsFunc(r.steps, mayFailApart) && slices.ContainsFunc(r.steps, mayNotice) {
 		return edit.Decline(x.describe()+" stays if "+r.name+" fails, so a retry may skip the rest or do it differently", next)

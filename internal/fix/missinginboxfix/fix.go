@@ -4,14 +4,11 @@ package missinginboxfix
 import (
 	"github.com/deliverylint/deliverylint/internal/fix"
 	"github.com/deliverylint/deliverylint/internal/fix/claim"
-	"github.com/deliverylint/deliverylint/internal/fix/edit"
 	"github.com/deliverylint/deliverylint/internal/result/finding"
 )
 
-// Fix claims the message in the module's inbox, in one transaction with the write. If
-// the write only appends an ID to a list, Fix skips an ID that is already there. In a module
-// without an inbox, an insert that stores the message's ID gets a unique key.
-func Fix(p *edit.Package, f *finding.Finding) []finding.Fix {
+// Fix claims the message in an inbox, in one transaction with the write.
+func Fix(p *fix.Package, f *finding.Finding) []finding.Fix {
 	write := p.CallAt(f.Pos)
 	switch {
 	case f.Retried:
@@ -21,17 +18,10 @@ func Fix(p *edit.Package, f *finding.Finding) []finding.Fix {
 	case write == nil:
 		return nil
 	}
-	if fixes := fixAppend(write); fixes != nil {
-		return fixes
-	}
+	// The finding may be at the call of a function that itself decodes or handles the message. Only Do
+	// can cover that function from outside.
 	statement := p.CallAt(f.Flow[len(f.Flow)-1].Pos)
-	if statement != nil && (len(p.Inbox) == 0 || p.Module.IsSupposed(p.Inbox[0].Pkg())) {
-		if fixes := fixInsert(statement); fixes != nil {
-			return fixes
-		}
-	}
-	// The finding may be at the call of a function that itself decodes or handles the message.
-	if statement != nil && claim.HasDeclaredID(statement) && !claim.HasDeclaredID(write) {
+	if statement != nil && claim.HasPayload(statement) && !(claim.HasPayload(write) && claim.HasDo(p)) {
 		write = statement
 	}
 	return claim.Fix(claim.Request{Write: write})

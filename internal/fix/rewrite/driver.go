@@ -4,9 +4,11 @@ import (
 	"go/ast"
 	"go/token"
 	"go/types"
+	"strconv"
 	"strings"
 
 	"github.com/deliverylint/deliverylint/internal/fix/edit"
+	"github.com/deliverylint/deliverylint/internal/fix/facts"
 )
 
 // A Driver says how a library begins and ends a transaction.
@@ -52,6 +54,31 @@ func findDriver(t types.Type, name func(Driver) string) *Driver {
 
 // IsGorm reports whether an error is a field of a call's result, and a transaction has the type of the pool.
 func (d *Driver) IsGorm() bool { return d.Name == "gorm" }
+
+// Placeholder returns the placeholder for argument n of a statement for PostgreSQL or SQLite, counted from 1.
+func (d *Driver) Placeholder(n int) string {
+	if d.IsGorm() || d.Name == "bun" {
+		return "?"
+	}
+	return "$" + strconv.Itoa(n)
+}
+
+// Exec returns the call that runs a statement with its arguments in tx, and the results of that call.
+func (d *Driver) Exec(tx facts.Operand, ctx, args string) (string, *types.Tuple) {
+	method := "ExecContext"
+	if d.IsGorm() || d.Name == "pgx" {
+		method = "Exec"
+	}
+	if !d.IsGorm() {
+		args = ctx + ", " + args
+	}
+	return tx.Text + "." + method + "(" + args + ")", resultsOf(tx.Type, method)
+}
+
+func resultsOf(t types.Type, method string) *types.Tuple {
+	fn, _, _ := types.LookupFieldOrMethod(t, true, nil, method)
+	return fn.Type().(*types.Signature).Results()
+}
 
 // PoolOf returns the variable or field at the root of a chain of method calls, or nil.
 func PoolOf(call *ast.CallExpr) ast.Expr {

@@ -10,13 +10,11 @@ import (
 	"golang.org/x/tools/go/types/typeutil"
 
 	"github.com/deliverylint/deliverylint/internal/base/slicex"
-	"github.com/deliverylint/deliverylint/internal/fix"
 	"github.com/deliverylint/deliverylint/internal/fix/edit"
 	"github.com/deliverylint/deliverylint/internal/fix/facts"
 	"github.com/deliverylint/deliverylint/internal/front/ssax"
 	"github.com/deliverylint/deliverylint/internal/know/catalog"
 	"github.com/deliverylint/deliverylint/internal/know/heuristic"
-	"github.com/deliverylint/deliverylint/internal/result/finding"
 )
 
 // An EarlyReturn is a successful return that a fix inserts into a handler to skip a
@@ -251,7 +249,7 @@ func (w *skipWalker) call(call *ast.CallExpr) bool {
 func (w *skipWalker) checkRollback(end *ast.CallExpr) {
 	deferred := slices.ContainsFunc(w.Body().List, func(stmt ast.Stmt) bool {
 		later, ok := stmt.(*ast.DeferStmt)
-		return ok && stmt.Pos() < w.first.Pos() && w.alwaysRollsBack(later.Call)
+		return ok && stmt.Pos() < w.first.Pos() && alwaysRollsBack(w.Package, later.Call)
 	})
 	// The site itself may precede the return: it is then a claim that wrote no row.
 	before := edit.Span{w.Body().Pos(), min(w.first.Pos(), w.Around[0].Pos())}
@@ -270,10 +268,10 @@ func (w *skipWalker) checkRollback(end *ast.CallExpr) {
 
 // alwaysRollsBack reports whether a deferred call ends the transaction even if there is no error.
 // A helper, or a later statement of a closure, may depend on one.
-func (w *skipWalker) alwaysRollsBack(call *ast.CallExpr) bool {
+func alwaysRollsBack(p *edit.Package, call *ast.CallExpr) bool {
 	lit, isClosure := call.Fun.(*ast.FuncLit)
 	if !isClosure {
-		return facts.Describe(w.Package, call).Kind == catalog.Rollback
+		return facts.Describe(p, call).Kind == catalog.Rollback
 	}
 	if len(lit.Body.List) == 0 {
 		return false
@@ -282,7 +280,7 @@ func (w *skipWalker) alwaysRollsBack(call *ast.CallExpr) bool {
 	if check, ok := first.(*ast.IfStmt); ok && check.Init != nil {
 		first = check.Init
 	}
-	return edit.IsSimpleStmt(first) && edit.Contains(first, w.alwaysRollsBack)
+	return edit.IsSimpleStmt(first) && edit.Contains(first, func(inner *ast.CallExpr) bool { return alwaysRollsBack(p, inner) })
 }
 
 // isStandard reports whether a call is a conversion or calls a built-in or the
@@ -298,22 +296,4 @@ func (w *skipWalker) isStandard(call *ast.CallExpr) bool {
 	root, _, _ := strings.Cut(fn.Pkg().Path(), "/")
 	own, _, _ := strings.Cut(w.Types.Path(), "/")
 	return root != own && !strings.Contains(root, ".")
-}
-
-// SkipDuplicate is like [Site.ReturnEarly] for a duplicate check whose key is taken
-// from a value of type message, which may be nil.
-func SkipDuplicate(s *edit.Site, rest []ast.Stmt, message types.Type) (*EarlyReturn, []finding.Fix) {
-	if declined := facts.RunsOnce(s, message); declined != nil {
-		return nil, declined
-	}
-	ret, err := ReturnEarly(s, rest, nil)
-	if err != nil {
-		return nil, fix.Declined(err)
-	}
-	for _, call := range ret.Skipped {
-		if facts.EffectsOf(s.Package, call).Any(facts.Publishes | facts.CallsOut) {
-			ret.Assumptions = append(ret.Assumptions, s.CalleeName(call)+" need not be repeated once the transaction has committed")
-		}
-	}
-	return ret, nil
 }

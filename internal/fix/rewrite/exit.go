@@ -1,6 +1,7 @@
 package rewrite
 
 import (
+	"cmp"
 	"go/ast"
 	"go/token"
 	"go/types"
@@ -41,6 +42,27 @@ func ExitAt(s *edit.Site, at token.Pos, models ...*facts.Handling) *Exit {
 	return nil
 }
 
+// ExitLike is like [ExitAt] for a handler, which may have to settle its message. rollback may be "".
+func ExitLike(s *edit.Site, at token.Pos, rollback string, models ...*facts.Handling) (*Exit, error) {
+	x := ExitAt(s, at, models...)
+	if x == nil || x.model == nil && facts.EffectsOf(s.Package, s.Body()).Any(facts.Settles) {
+		return nil, edit.Decline("the function does not show how it reports a failure", "move the work for one message into a function that returns an error")
+	}
+	x.Rollback = rollback
+	return x, nil
+}
+
+// Copies reports whether h is the model of x.
+func (x *Exit) Copies(h *facts.Handling) bool { return x.model == h }
+
+// Fail is like [Exit.Text] for a new error with a message.
+func (x *Exit) Fail(e *edit.Edits, message, what string) string {
+	if x.model != nil && !edit.Mentions(x.model.OnError, edit.Root(x.model.Err).Name) {
+		return x.Text(e, "err", what)
+	}
+	return x.Text(e, e.Import("errors")+".New("+strconv.Quote(message)+")", what)
+}
+
 // isModel reports whether the error branch of h can be copied to at.
 func isModel(s *edit.Site, h *facts.Handling, at token.Pos) bool {
 	if h.Narrowed || h.If == nil || s.Enclosing(h.If).Function() != s.Function() || !facts.ReportsFailure(s, h) {
@@ -53,7 +75,8 @@ func isModel(s *edit.Site, h *facts.Handling, at token.Pos) bool {
 	return !s.UsesVar(h.OnError, isHidden)
 }
 
-// Text returns the statements that report the error err. what names the step, as in "store event".
+// Text returns the statements that report the error err. what names the step, as in "store event";
+// if it is "", the model keeps its wording.
 func (x *Exit) Text(e *edit.Edits, err, what string) string {
 	s := x.site
 	var lines []string
@@ -79,12 +102,12 @@ func (x *Exit) reworded(stmt ast.Stmt, err, what string) string {
 		ast.Inspect(stmt, func(n ast.Node) bool {
 			switch n := n.(type) {
 			case *ast.CallExpr:
-				if s.CalleeName(n) == "fmt.Errorf" && s.Source(edit.Final(n.Args)) == old {
+				if what != "" && s.CalleeName(n) == "fmt.Errorf" && s.Source(edit.Final(n.Args)) == old {
 					e.Replace(n, "fmt.Errorf("+strconv.Quote(leadIn.FindString(s.Source(n.Args[0])[1:])+what+": %w")+", "+err+")")
 					return false
 				}
 			case *ast.BasicLit:
-				e.Replace(n, rewordMessage(n.Value, what))
+				e.Replace(n, rewordMessage(n.Value, cmp.Or(what, "$0")))
 			case *ast.Ident, *ast.SelectorExpr:
 				if s.Source(n) == old {
 					e.Replace(n, err)

@@ -7,6 +7,7 @@ import (
 	"go/token"
 	"go/types"
 	"slices"
+	"strings"
 
 	"github.com/deliverylint/deliverylint/internal/fix/edit"
 	"github.com/deliverylint/deliverylint/internal/fix/facts"
@@ -34,12 +35,20 @@ type Tx struct {
 	stmts []ast.Stmt
 	// uses are the mentions of the pool that become the transaction.
 	uses []ast.Expr
+	// claim holds the first statements if they are a claim and its tests.
+	claim []ast.Stmt
+	// tail is the last statement if it returns the error of the last write.
+	tail *ast.ReturnStmt
 }
 
 // WrapInTx returns the transaction for consecutive statements of the function of s, which uses the
-// pool. It ignores the statements in skip, which the caller rewrites or has checked.
-func WrapInTx(s *edit.Site, stmts []ast.Stmt, skip ...ast.Stmt) (*Tx, error) {
-	t := &Tx{Name: s.FreeName("tx"), Pool: PoolOf(s.Call), site: s, stmts: stmts}
+// pool.
+func WrapInTx(s *edit.Site, stmts []ast.Stmt) (*Tx, error) { return WrapClaimInTx(s, stmts, nil) }
+
+// WrapClaimInTx is like [WrapInTx] if the statements start with those of a claim, which is the call
+// of s. They may leave if it has changed no row, and any error may roll it back.
+func WrapClaimInTx(s *edit.Site, stmts, claim []ast.Stmt) (*Tx, error) {
+	t := &Tx{Name: s.FreeName("tx"), Pool: PoolOf(s.Call), site: s, stmts: stmts, claim: claim}
 	if t.Pool != nil {
 		t.Driver = DriverOfPool(s.Info.TypeOf(t.Pool))
 	}
@@ -56,10 +65,10 @@ func WrapInTx(s *edit.Site, stmts []ast.Stmt, skip ...ast.Stmt) (*Tx, error) {
 	case t.IsGorm() && t.mayBeTransaction():
 		return nil, errors.New(s.Source(t.Pool) + " may be a transaction already")
 	}
-	for _, stmt := range stmts {
-		if slices.Contains(skip, stmt) {
-			continue
-		}
+	if claim != nil {
+		t.uses = append(t.uses, t.Pool)
+	}
+	for _, stmt := range stmts[len(claim):] {
 		if err := t.addCalls(stmt); err != nil {
 			return nil, err
 		}
@@ -146,12 +155,13 @@ func (t *Tx) addStatement(c *edit.Site, pool ast.Expr) error {
 		return nil
 	}
 	h := facts.HandlingOf(c)
-	if h == nil || h.Narrowed || !edit.Is[*ast.ReturnStmt](h.End()) {
+	isTail := h != nil && h.Return != nil && h.Return == edit.Final(t.stmts) && !h.Distant
+	if !isTail && (h == nil || h.Narrowed || !h.Returns()) {
 		return errors.New("the code may go on after " + name + " has failed, which aborts the transaction")
 	}
 	// A later write may be expected to fail. Its failure must not undo what the code means to keep.
 	readsRow := edit.Mentions(c.Call, "Scan") && effects.Any(facts.Changes)
-	followsWrite := len(t.Writes) > 0 || c.Innermost() != c.Function()
+	followsWrite := len(t.Writes)+len(t.claim) > 0 || c.Innermost() != c.Function()
 	if followsWrite && (readsRow || !facts.AfterFailure(c).IsReported()) {
 		return errors.New("the code may accept a failure of " + name + ", which would roll back the earlier writes")
 	}
@@ -160,7 +170,11 @@ func (t *Tx) addStatement(c *edit.Site, pool ast.Expr) error {
 			return fmt.Errorf("the caller of %s may take a failure of %s for a success, which would hide the rollback of the earlier writes", at, name)
 		}
 	}
-	t.Writes = append(t.Writes, h)
+	if isTail {
+		t.tail = h.Return
+	} else {
+		t.Writes = append(t.Writes, h)
+	}
 	return nil
 }
 
@@ -182,7 +196,8 @@ func (t *Tx) checkControl(stmt ast.Stmt) error {
 			mayPrecede := func(h *facts.Handling) bool {
 				return h.Stmt.Pos() < n.Pos() || at.Innermost() != at.Function() && edit.Encloses(stmt, h.Stmt)
 			}
-			if !slices.ContainsFunc(t.Writes, isFailure) && slices.ContainsFunc(t.Writes, mayPrecede) {
+			keepsWrite := slices.ContainsFunc(t.Writes, mayPrecede) || t.claim != nil && !facts.ReturnsFailure(s.File, n)
+			if keepsWrite && n != t.tail && !slices.ContainsFunc(t.Writes, isFailure) {
 				return fmt.Errorf("the return on line %d would roll back a write that it keeps today", s.Fset.Position(n.Pos()).Line)
 			}
 		}
@@ -217,6 +232,45 @@ func (t *Tx) Begin(e *edit.Edits, exit *Exit, removed ...ast.Stmt) (string, erro
 		}
 	}
 	return text + edit.Braced(exit.Text(e, "err", "begin transaction")) + "\ndefer " + t.Name + ".Rollback(" + t.endArgument() + ")", nil
+}
+
+// Surround begins t, with the statements first if those are not "", and commits it after its last statement.
+func (t *Tx) Surround(e *edit.Edits, exit *Exit, first string, removed ...ast.Stmt) error {
+	begin, err := t.Begin(e, exit, removed...)
+	if err != nil {
+		return err
+	}
+	e.InsertBefore(t.stmts[0], strings.TrimSpace(begin+"\n"+first))
+	s, end := t.site, t.tail
+	if list, i := s.Enclosing(edit.Final(t.stmts)).Block(); i+1 < len(list) && s.ReturnsError() && s.Source(list[i+1]) == "return nil" {
+		end = list[i+1].(*ast.ReturnStmt)
+	}
+	if end != nil {
+		return ContinueWith(e, s.File, end, "return "+t.Commit())
+	}
+	e.InsertAfter(edit.Final(t.stmts), t.CheckedCommit(e, exit))
+	return nil
+}
+
+// ThroughHandling returns list[first:last+1], and the statement that tests or returns the error of its last write.
+func ThroughHandling(f *edit.File, list []ast.Stmt, first, last int) []ast.Stmt {
+	for _, write := range facts.OuterCalls(f, list[last], facts.WritesStore) {
+		if h := facts.HandlingOf(write); h != nil {
+			last = max(last, edit.IndexOf(list, edit.Final(h.Stmts())))
+		}
+	}
+	return list[first : last+1]
+}
+
+// Operand returns the variable of t.
+func (t *Tx) Operand() facts.Operand {
+	method, _, _ := strings.Cut(t.begin, "(")
+	return facts.Operand{Text: t.Name, Type: resultsOf(t.site.Info.TypeOf(t.Pool), method).At(0).Type()}
+}
+
+// CheckedCommit returns the statement that commits t, and leaves if that fails.
+func (t *Tx) CheckedCommit(e *edit.Edits, exit *Exit) string {
+	return "if err := " + t.Commit() + "; err != nil " + edit.Braced(exit.Text(e, "err", "commit transaction"))
 }
 
 // Commit returns the expression that commits t and yields the error.

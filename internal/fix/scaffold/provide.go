@@ -2,6 +2,7 @@ package scaffold
 
 import (
 	"cmp"
+	"errors"
 	"maps"
 	"path/filepath"
 	"regexp"
@@ -35,7 +36,14 @@ func Provide(needs Needs, now time.Time) (files []File, steps []string, err erro
 			return nil, nil, err
 		}
 	}
-	if err := b.addAlterations(needs.Alterations); err != nil {
+	// A key fails on old duplicates, so it comes last, where it holds up nothing else.
+	columns := slices.DeleteFunc(slices.Clone(needs.Alterations), func(a Alteration) bool { return a.AddsKey })
+	keys := slices.DeleteFunc(slices.Clone(needs.Alterations), func(a Alteration) bool { return !a.AddsKey })
+	err = errors.Join(
+		b.addAlterations(columns, "add_version_columns", " before you deploy, or the repaired writes will fail."),
+		b.addAlterations(keys, "guard_message_writes", ", or two deliveries at once can still both apply. Delete duplicate rows first. "+
+			"PostgreSQL blocks writes while it builds a key, so for a large table add CONCURRENTLY and run it outside a transaction."))
+	if err != nil {
 		return nil, nil, err
 	}
 	return b.files, b.steps, nil
@@ -121,14 +129,14 @@ func (b *batch) addMigration(files []File) string {
 
 // A script holds the alterations for one directory.
 type script struct {
-	title, up, down string
+	up, down string
 	// isLoose is set if the directory is the root of a module, rather than one of migrations.
 	isLoose bool
 }
 
 // addAlterations adds one migration to each directory that defines an altered table. The changes
-// to other tables go into a file at the root of the module.
-func (b *batch) addAlterations(list []Alteration) error {
+// to other tables go into a file at the root of the module. why ends the step that asks for it.
+func (b *batch) addAlterations(list []Alteration, title, why string) error {
 	scripts := map[string]*script{}
 	for _, a := range list {
 		dir, isLoose, err := a.home()
@@ -136,12 +144,9 @@ func (b *batch) addAlterations(list []Alteration) error {
 			return err
 		}
 		if scripts[dir] == nil {
-			scripts[dir] = &script{title: "add_version_columns", isLoose: isLoose}
+			scripts[dir] = &script{isLoose: isLoose}
 		}
 		s := scripts[dir]
-		if a.AddsKey {
-			s.title = "guard_message_writes"
-		}
 		if !strings.Contains(s.down, a.Down+";") {
 			s.up, s.down = s.up+a.Up+";\n", s.down+a.Down+";\n"
 		}
@@ -149,15 +154,15 @@ func (b *batch) addAlterations(list []Alteration) error {
 	for _, dir := range slices.Sorted(maps.Keys(scripts)) {
 		s := scripts[dir]
 		if s.isLoose {
-			name := filepath.Join(dir, s.title+".sql")
+			name := filepath.Join(dir, title+".sql")
 			b.files = append(b.files, File{name, []byte(readText(name) + s.up)})
-			b.steps = append(b.steps, "Add "+name+" to your migrations before you deploy, or the repaired writes will fail.")
+			b.steps = append(b.steps, "Add "+name+" to your migrations"+why)
 			continue
 		}
 		h := readHistory(dir)
 		h.tool = cmp.Or(h.tool, plainFiles)
-		name := b.addMigration(h.files(s.title, s.up, s.down, b.now))
-		b.steps = append(b.steps, "Apply "+name+" before you deploy, or the repaired writes will fail."+h.checksumStep())
+		name := b.addMigration(h.files(title, s.up, s.down, b.now))
+		b.steps = append(b.steps, "Apply "+name+why+h.checksumStep())
 	}
 	return nil
 }

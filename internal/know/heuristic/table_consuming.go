@@ -141,30 +141,16 @@ var MilestoneEvent = define("milestone-event", Rule{
 	examples: "OrderShipped", counterexamples: "Updated",
 })
 
-// OnceVerb recognizes a word for what happens to a thing at most once.
-var OnceVerb = define("once-verb", Rule{
-	match: patterns{exact(`create created place placed paid submitted complete completed confirmed succeeded delivered shipped
-		cancel canceled cancelled deleted`)},
-	examples: "placed", counterexamples: "added opened viewed failed",
-})
-
-// EnrollmentVerb recognizes a word for what happens to a thing once, or once for each thing that it joins.
-var EnrollmentVerb = define("enrollment-verb", Rule{
-	match:    patterns{exact("register registered signup")},
-	examples: "registered", counterexamples: "login",
-})
-
 // PastTenseWord recognizes the verb in the name of an event.
 var PastTenseWord = define("past-tense-word", Rule{
 	match:    patterns{suffix("ed"), exact("paid sold sent read seen won lost")},
 	examples: "viewed sold", counterexamples: "order",
 })
 
-// OccurrenceNoun recognizes a word for something that happens, as opposed to a thing that it happens to.
-var OccurrenceNoun = define("occurrence-noun", Rule{
-	match: patterns{exact(`payment payout charge refund deposit withdrawal transfer transaction purchase sale donation grant
-		redemption notice notification`)},
-	examples: "payment", counterexamples: "product user",
+// EventWord recognizes a word for a message as such, whose ID is not that of an entity.
+var EventWord = define("event-word", Rule{
+	match:    patterns{exact("event evt message msg envelope")},
+	examples: "envelope", counterexamples: "payload job",
 })
 
 // EnvelopeWord recognizes a word in the name of a message or its handler that does not say what happened.
@@ -172,13 +158,6 @@ var EnvelopeWord = define("envelope-word", Rule{
 	match: patterns{exact(`event evt message msg payload envelope data body dto args params command cmd task job webhook
 		integration domain v handle handler on process consume`)},
 	examples: "payload", counterexamples: "order",
-})
-
-// StageField recognizes a field that tells the messages about one thing apart.
-var StageField = define("stage-field", Rule{
-	fold:     NormalizeColumn,
-	match:    patterns{suffix("status state type kind action operation"), exact("op event step stage")},
-	examples: "Status event_type", counterexamples: "Amount",
 })
 
 // DeletionEvent recognizes an event after which its subject no longer exists.

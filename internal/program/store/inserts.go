@@ -442,6 +442,17 @@ func (p *Model) entityInsertRepeat(e *ir.Effect, a Resolver) (*Repeat, verdict.R
 	return &Repeat{Kind: RepeatInsert}, verdict.Reason{}
 }
 
+// TableOf returns the table of the migrations that e uses, or nil if that is not fully known.
+func (p *Model) TableOf(e *ir.Effect) *sqltext.Table {
+	t, _ := p.Schema().Of(e.Table)
+	if e.Statement != nil {
+		t = p.Schema().Table(e.Table)
+	} else if e.Entity != nil {
+		t, _ = p.tableOf(e)
+	}
+	return t
+}
+
 // tableOf is like [migration.Schema.Of] for the entity of e, which may declare its table.
 func (p *Model) tableOf(e *ir.Effect) (t *sqltext.Table, found bool) {
 	if e.Entity.Table != "" {

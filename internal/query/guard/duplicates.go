@@ -617,15 +617,12 @@ func (c *guardedCall) bypasses(guard *ir.Node) bool {
 	return c.graph.Before(guard, c.Node) && !c.graph.Dominates(c.graph.BlockOf(guard), c.block) && !c.claimsIfIDIsSet(guard)
 }
 
-// claimsIfIDIsSet reports whether n calls Once of an inbox, and only a message without an ID skips it:
+// claimsIfIDIsSet reports whether n records the message in an inbox, and only a message without an ID skips it:
 //
 //	if e.ID != "" { first, err := inbox.Once(ctx, tx, consumer, e.ID) ... }
 //
 // No guard can tell whether such a message is a duplicate, and Do lets it through too.
 func (c *guardedCall) claimsIfIDIsSet(n *ir.Node) bool {
-	if !strings.HasSuffix(n.Static, "/inbox.Once") {
-		return false
-	}
 	own := slices.DeleteFunc(c.graph.Decisions(n), func(d cfg.Decision) bool { return c.graph.RequiredSide(d.Index, c.block) >= 0 })
 	if len(own) != 1 || !c.graph.Dominates(own[0].Index, c.block) {
 		return false
@@ -634,8 +631,17 @@ func (c *guardedCall) claimsIfIDIsSet(n *ir.Node) bool {
 	if test == nil || test.From == nil {
 		return false
 	}
-	testsIfSet := test.Is(ir.TestsPresence, ir.TestsState) && len(test.Consts) == 0
-	return testsIfSet && test.From.Sources.Has(ir.FromMessage)
+	isSetOnTrue := test.Kind == ir.TestsPresence && test.OnTrue || test.Op == "!="
+	if !test.Is(ir.TestsPresence, ir.TestsState) || len(test.Consts) > 0 || isSetOnTrue != (own[0].Side == 0) {
+		return false
+	}
+	id := operand{c.upper.Path, test.From}
+	isID := func(column rowColumn) bool { return c.fd.carries(column.operand, id) }
+	recordsID := func(claim *Claim) bool {
+		// An ID that is put together from several parts of the message has no name to compare.
+		return claim.IsInbox && (slices.ContainsFunc(step(claim.Chain.Path).row(), isID) || !c.fd.carries(id, id) && strings.HasSuffix(n.Static, "/inbox.Once"))
+	}
+	return slices.ContainsFunc(c.fd.claimIndex().byCall[n], recordsID) && c.fd.sourcesOf(id).Has(ir.FromMessage)
 }
 
 // mayBeGuardedBy reports whether the call n of the same function is worth examining.

@@ -29,7 +29,6 @@ import (
 	"example.com/services/inboxfatal"
 	"example.com/services/inboxidle"
 	"example.com/services/inboxlines"
-	"example.com/services/inboxlist"
 	"example.com/services/inboxoffset"
 	"example.com/services/inboxpublish"
 	"example.com/services/inboxrepository"
@@ -74,7 +73,6 @@ func main() {
 		"inboxack":         inboxack.Run,
 		"inboxentity":      inboxentity.Run,
 		"inboxlines":       inboxlines.Run,
-		"inboxlist":        inboxlist.Run,
 		"inboxoffset":      inboxoffset.Run,
 		"claimpools":       claimpools.Run,
 		"inboxpublish":     inboxpublish.Run,

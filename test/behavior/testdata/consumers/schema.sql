@@ -17,8 +17,6 @@ CREATE TABLE processed_events (event_id text PRIMARY KEY CHECK (accepts(event_id
 INSERT INTO processed_events VALUES ('earlier');
 CREATE TABLE authors (name text PRIMARY KEY);
 INSERT INTO authors VALUES ('a'), ('busy');
-CREATE TABLE lists (id text PRIMARY KEY, data jsonb);
-INSERT INTO lists VALUES ('a', '{}');
 
 CREATE TABLE accounts (id text PRIMARY KEY, balance int DEFAULT 0, points int DEFAULT 0);
 INSERT INTO accounts (id) VALUES ('a'), ('b'), ('flaky'), ('poison');

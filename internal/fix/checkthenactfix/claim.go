@@ -1,0 +1,236 @@
+package checkthenactfix
+
+import (
+	"cmp"
+	"errors"
+	"go/ast"
+	"go/constant"
+	"go/types"
+	"slices"
+	"strings"
+
+	"github.com/deliverylint/deliverylint/internal/fix"
+	"github.com/deliverylint/deliverylint/internal/fix/edit"
+	"github.com/deliverylint/deliverylint/internal/fix/facts"
+	"github.com/deliverylint/deliverylint/internal/fix/rewrite"
+	"github.com/deliverylint/deliverylint/internal/know/heuristic"
+	"github.com/deliverylint/deliverylint/internal/know/sqltext"
+	"github.com/deliverylint/deliverylint/internal/result/category"
+	"github.com/deliverylint/deliverylint/internal/result/finding"
+)
+
+// This file repairs a handler that starts with a claim: a write that succeeds only for the first delivery.
+
+// heedClaim returns early if a claim, whose row count the code ignores, inserts no row.
+func heedClaim(p *fix.Package, f *finding.Finding) ([]finding.Fix, error) {
+	claim := p.Site(f.Pos)
+	switch {
+	case f.Category != category.ClaimIgnored, f.Check != nil, claim == nil:
+		return nil, errNoForm
+	case f.Flow[0].Pos != f.Pos:
+		return nil, edit.Decline("only a unique key keeps two messages from inserting the same row",
+			"remove the existing duplicates, add the key, and insert with ON CONFLICT DO NOTHING; RETURNING yields no row after a conflict, so read the existing row if the code needs it")
+	}
+	insert, keys := insertOf(claim)
+	tx := facts.OpenTx(claim)
+	switch {
+	case insert == nil:
+		return nil, errors.New("the claim is not a constant SQL INSERT in this function")
+	case insert.Conflict != sqltext.ConflictNothing:
+		return nil, errors.New("the claim has no ON CONFLICT DO NOTHING, and a unique violation would abort the transaction")
+	case tx == nil, !facts.RunsInOpenTx(claim), facts.EffectsOf(p, edit.Span{From: tx.Var.Pos(), To: claim.Call.Pos()}).Any(work):
+		return nil, errors.New("the claim is not the first write of a transaction")
+	case !facts.RecordsMessage(claim):
+		return nil, edit.Decline("the row in "+insert.Table+" may be one that different messages share, so their work would be dropped",
+			"test the row count if its key is unique to the message; otherwise record the message in a table of its own")
+	case sharesKey(claim, insert, keys):
+		return nil, edit.Decline("another function claims the same key in "+insert.Table+", so one of the two would skip the message", "add a consumer name to the table's key")
+	}
+	h, err := rewrite.Replaceable(claim)
+	rollback, noRollback := rewrite.RollbackOf(tx)
+	message, hasID := messageOf(claim, keys)
+	if err = cmp.Or(err, noRollback, checkReferences(claim), facts.RunsOnce(claim, message)); err != nil {
+		return nil, err
+	}
+	skip, err := rewrite.ReturnEarly(claim, claim.Enclosing(edit.Final(h.Stmts())).Behind(), nil)
+	exit, noExit := rewrite.ExitLike(claim, h.Stmt.Pos(), rollback, h)
+	if err = cmp.Or(err, noExit); err != nil {
+		return nil, err
+	}
+	e := claim.Edits()
+	o := rewrite.Outcome{OnError: exit.Text(e, "err", ""), OnNoRow: skip.Text, Provided: hasID}
+	if skip.Rollback == "" {
+		o.OnNoRow = strings.TrimSpace(rollback + "\n" + skip.Text)
+	}
+	if err := o.Replace(e, claim, h); err != nil {
+		return nil, err
+	}
+	return e.Unsafe("return where the message was handled before", "the key of "+insert.Table+" is unique to one message and one consumer", skip.Assumptions...), nil
+}
+
+// messageOf returns the type from which a claim takes its keys, or nil, and the condition that the
+// message has an ID, or "". Messages without one are not duplicates of each other.
+func messageOf(claim *edit.Site, keys []ast.Expr) (message types.Type, hasID string) {
+	var conditions []string
+	for _, key := range keys {
+		if field, ok := key.(*ast.SelectorExpr); ok && edit.Plain(field) && claim.Info.Types[key].Value == nil {
+			if message = claim.Info.TypeOf(edit.Root(field)); facts.ZeroID(claim.Info.TypeOf(key)) == `""` && heuristic.ReferenceColumn.Matches(field.Sel.Name) {
+				conditions = append(conditions, claim.Source(key)+` != ""`)
+			}
+		}
+	}
+	return message, strings.Join(conditions, " && ")
+}
+
+// checkReferences fails if the table of an insert has a foreign key. Before the work and in its
+// transaction, the insert takes a shared lock that the work may have to raise, which deadlocks.
+// INSERT IGNORE also reports a missing parent like a duplicate.
+func checkReferences(claim *edit.Site) error {
+	for _, table := range facts.InsertedTables(claim) {
+		if len(table.ForeignKeys) > 0 {
+			return edit.Decline(table.Name+" has a foreign key, so an insert before the work could deadlock with it", "lock the referenced row first, or drop the foreign key")
+		}
+	}
+	return nil
+}
+
+// joinClaim puts a claim that commits by itself into the transaction of the work.
+func joinClaim(p *fix.Package, f *finding.Finding) ([]finding.Fix, error) {
+	claim := p.CallAt(f.Pos)
+	if f.Category != category.MarkBeforeEffect || claim == nil || f.Flow[0].Pos != f.Pos || rewrite.PoolOf(claim.Call) == nil {
+		return nil, errNoForm
+	}
+	h, pool := facts.HandlingOf(claim), rewrite.PoolOf(claim.Call)
+	if h == nil || !h.Returns() || rewrite.DriverOfPool(claim.Info.TypeOf(pool)) == nil {
+		return nil, errNoForm
+	}
+	// The branch for a duplicate has nothing to keep, since the claim has changed no row.
+	list, i := claim.Block()
+	end := i + len(h.Stmts())
+	for end < len(list) && testsOutcome(claim, list[i:end], list[end]) {
+		end++
+	}
+	stmts, rest := list[i:end], list[end:]
+	if len(rest) == 0 {
+		return nil, errNoForm
+	}
+	const message = "claim the message in the transaction of its work"
+	e, open := claim.Edits(), facts.OpenTx(claim)
+	write, given := callbackIn(claim.File, rest[0])
+	assumptions, err := checkRetries(claim)
+	switch {
+	case open != nil && open.Begin != nil:
+		err = cmp.Or(err, checkPool(open.Begin, pool), checkInside(claim, rest), checkReferences(claim))
+		e.Replace(pool, open.Var.Name())
+		assumptions = append(assumptions, "a message for which the transaction is not committed may be handled again")
+	case given != nil && edit.Is[*ast.ReturnStmt](rest[0]) && facts.EffectsOf(p, edit.SpanOf(stmts)) == facts.WritesStore|facts.Claims:
+		body := write.Body().List
+		err = cmp.Or(err, checkPool(facts.TxRunner(write), pool), checkInside(claim, body), checkReferences(claim), rewrite.DeclareErr(e, write, body[0], nil))
+		e.Replace(edit.Span{From: stmts[0].Pos(), To: rest[0].Pos()}, "")
+		moved := claim.Rewritten(edit.SpanOf(stmts), func(in *edit.Edits) { in.Replace(pool, given.Var.Name()) })
+		e.Before(body[0], moved+"\n")
+		if !onlyUses(write, given.Var) {
+			assumptions = append(assumptions, "a rollback undoes everything that the callback does")
+		}
+	default:
+		assumptions, err = wrapClaim(e, claim, stmts, nil)
+	}
+	if err != nil {
+		return nil, err
+	}
+	return edit.Assuming(e.Safe(message), assumptions...), nil
+}
+
+// testsOutcome reports whether stmt has no effect on a store, and depends only on what the earlier statements declare.
+func testsOutcome(s *edit.Site, earlier []ast.Stmt, stmt ast.Stmt) bool {
+	header := edit.Span{From: earlier[0].Pos(), To: stmt.End()}
+	if test, ok := stmt.(*ast.IfStmt); ok && test.Else == nil {
+		header.To = test.Body.Pos()
+	} else if !edit.Is[*ast.AssignStmt](stmt) {
+		return false
+	}
+	for id, v := range s.VarsIn(stmt) {
+		if edit.Encloses(header, id) && !v.IsField() && !edit.IsError(v.Type()) && !edit.Declares(header, v) {
+			return false
+		}
+	}
+	return !facts.EffectsOf(s.Package, stmt).Any(work | facts.ReadsStore | facts.Transacts)
+}
+
+// wrapClaim begins a transaction at the statements of a claim, and commits it after the last write of
+// their block. The caller replaces those in rewritten.
+func wrapClaim(e *edit.Edits, claim *edit.Site, stmts, rewritten []ast.Stmt) (assumptions []string, err error) {
+	list, first := claim.Block()
+	last := first
+	for i := first; i < len(list); i++ {
+		if facts.EffectsOf(claim.Package, list[i]).Any(work) {
+			last = i
+		}
+	}
+	all := rewrite.ThroughHandling(claim.File, list, first, last)
+	if len(all) <= len(stmts) || facts.MayBeInTx(claim) {
+		return nil, errNoForm
+	}
+	tx, err := rewrite.WrapClaimInTx(claim, all, stmts)
+	if err != nil {
+		return nil, err
+	}
+	assumptions, err = checkRetries(claim)
+	exit, noExit := rewrite.ExitLike(claim, all[0].Pos(), "", append(tx.Writes, facts.HandlingOf(claim))...)
+	if err = cmp.Or(err, noExit, checkReferences(claim)); err != nil {
+		return nil, err
+	}
+	return append(assumptions, "no other code has to see the mark while the work runs"), tx.Surround(e, exit, "", rewritten...)
+}
+
+// onlyUses reports whether the callback of s only logs, builds errors, and calls methods of its transaction.
+func onlyUses(s *edit.Site, tx *types.Var) bool {
+	only := true
+	ast.Inspect(s.Body(), func(n ast.Node) bool {
+		switch n := n.(type) {
+		case *ast.ExprStmt:
+			return !s.Tells(n)
+		case *ast.SendStmt:
+			only = false
+		case *ast.CallExpr:
+			only = only && (s.Var(rewrite.PoolOf(n)) == tx || s.Info.Types[n.Fun].IsType() || s.CalleeName(n) == "fmt.Errorf")
+		}
+		return only
+	})
+	return only
+}
+
+// insertOf returns the INSERT that a call runs, or nil, and its arguments.
+func insertOf(s *edit.Site) (*sqltext.Statement, []ast.Expr) {
+	for i, arg := range s.Call.Args {
+		if v := s.Info.Types[arg].Value; v != nil && v.Kind() == constant.String {
+			if all := sqltext.ParseText(constant.StringVal(v)); len(all) == 1 && all[0].Verb == sqltext.VerbInsert {
+				return &all[0], s.Call.Args[i+1:]
+			}
+		}
+	}
+	return nil, nil
+}
+
+// sharesKey reports whether another statement claims the same constants and message
+// fields in the same table. Only one of the two would then handle a message.
+func sharesKey(claim *edit.Site, insert *sqltext.Statement, keys []ast.Expr) bool {
+	return slices.ContainsFunc(facts.Of(claim.Package).Writes(insert.Table), func(w facts.Write) bool {
+		if !slices.Equal(w.Set, insert.Set) {
+			return false
+		}
+		other := claim.Anywhere(w.Pos)
+		if other == nil || other.Call == nil || other.Call == claim.Call {
+			return false
+		}
+		_, otherKeys := insertOf(other)
+		return slices.EqualFunc(keys, otherKeys, func(a, b ast.Expr) bool {
+			if x, y := claim.Info.Types[a].Value, other.Info.Types[b].Value; x != nil && y != nil {
+				return x.ExactString() == y.ExactString()
+			}
+			x, ok := a.(*ast.SelectorExpr)
+			y, both := b.(*ast.SelectorExpr)
+			return ok && both && claim.Info.Uses[x.Sel] == other.Info.Uses[y.Sel]
+		})
+	})
+}

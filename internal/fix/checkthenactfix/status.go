@@ -1,0 +1,133 @@
+package checkthenactfix
+
+import (
+	"go/ast"
+	"go/constant"
+	"go/token"
+	"regexp"
+	"slices"
+	"strconv"
+	"strings"
+
+	"github.com/deliverylint/deliverylint/internal/fix/edit"
+	"github.com/deliverylint/deliverylint/internal/fix/rewrite"
+	"github.com/deliverylint/deliverylint/internal/know/catalog"
+)
+
+// This file turns the test of a status into the condition of its update:
+//
+//	if order.Status != "pending" { return nil }
+//	UPDATE orders SET status = 'paid' WHERE id = $1 AND status = 'pending'
+
+const statusByHand = "repeat the test in the WHERE clause of the update, and test its row count in the transaction of the work"
+
+// A test is a comparison with a constant that holds wherever the mark runs.
+type test struct {
+	operand ast.Expr
+	value   constant.Value
+	isEqual bool
+}
+
+// requireStatus adds the condition under which the handler gets to its update.
+func (m *marker) requireStatus() error {
+	isKey := func(key []string) bool {
+		return !slices.ContainsFunc(key, func(column string) bool { return !slices.Contains(m.Key, column) })
+	}
+	switch {
+	case m.Written.Op != catalog.Update:
+		return errNoForm
+	case m.Table == nil:
+		return edit.Decline("the migrations do not describe the table of the status", statusByHand)
+	case !slices.ContainsFunc(m.Table.Keys, isKey):
+		return edit.Decline("the update of "+m.Table.Name+" may change more rows than the handler has tested", statusByHand)
+	}
+	for _, t := range testsBefore(m.Call) {
+		column, isVerbatim := m.ColumnOf(t.operand)
+		next, isSet := m.Constants[column]
+		// The new status must fail the test, or the code means to repeat the update.
+		if !isSet || strings.EqualFold(next, textOf(t.value)) == t.isEqual {
+			continue
+		}
+		// Unless the test is about the stored value itself, the update only excludes what it stores.
+		op, value := " <> ", next
+		isNotNull := m.Table.Defs[column].NotNull
+		if t.isEqual && isVerbatim && isNotNull {
+			op, value = " = ", textOf(t.value)
+		}
+		if t.value.Kind() == constant.String {
+			value = "'" + value + "'"
+		}
+		if !plainValue.MatchString(value) || !isVerbatim && t.value.Kind() != constant.String {
+			continue
+		}
+		condition := column + op + value
+		if !isNotNull {
+			condition = "(" + column + " IS NULL OR " + condition + ")"
+		}
+		return m.addCondition(column, condition)
+	}
+	return edit.Decline("the code does not compare the status with a constant that the update replaces", statusByHand)
+}
+
+// plainValue matches a constant that needs no escapes in any dialect.
+var plainValue = regexp.MustCompile(`^'?[\w .-]+'?$`)
+
+func textOf(v constant.Value) string {
+	if v.Kind() == constant.String {
+		return constant.StringVal(v)
+	}
+	return v.ExactString()
+}
+
+func (m *marker) addCondition(column, condition string) error {
+	s := m.Statement
+	if s.Is(s.Call, "gorm.io/gorm", "DB", "Update", "Updates", "UpdateColumn", "UpdateColumns") {
+		m.change.In(s.File).Before(s.Call.Fun.(*ast.SelectorExpr).Sel, "Where("+strconv.Quote(condition)+").")
+		return nil
+	}
+	update, err := rewrite.AmendSQL(s)
+	if err == nil {
+		err = update.AndWhere(column, func(string) string { return condition })
+	}
+	if err != nil {
+		return edit.Decline(err.Error(), statusByHand)
+	}
+	update.Apply(m.change.In(s.File))
+	return nil
+}
+
+// testsBefore returns the tests of the if statements around s, and of earlier ones that leave.
+func testsBefore(s *edit.Site) (tests []test) {
+	for i, n := range s.Around[1:] {
+		inner := s.Around[i]
+		if branch, ok := n.(*ast.IfStmt); ok && inner == branch.Body {
+			tests = append(tests, testsIn(s, branch.Cond, true)...)
+		}
+		for _, stmt := range edit.Statements(n) {
+			if guard, ok := stmt.(*ast.IfStmt); ok && guard.End() <= inner.Pos() && edit.IsExit(edit.Final(guard.Body.List)) {
+				tests = append(tests, testsIn(s, guard.Cond, false)...)
+			}
+		}
+	}
+	return tests
+}
+
+// testsIn returns what is known if cond has the given value.
+func testsIn(s *edit.Site, cond ast.Expr, holds bool) []test {
+	switch x := ast.Unparen(cond).(type) {
+	case *ast.UnaryExpr:
+		if x.Op == token.NOT {
+			return testsIn(s, x.X, !holds)
+		}
+	case *ast.BinaryExpr:
+		switch value := s.Info.Types[x.Y].Value; {
+		case x.Op == token.LAND && holds, x.Op == token.LOR && !holds:
+			return append(testsIn(s, x.X, holds), testsIn(s, x.Y, holds)...)
+		case value != nil && (x.Op == token.EQL || x.Op == token.NEQ):
+			return []test{{x.X, value, holds == (x.Op == token.EQL)}}
+		}
+	case *ast.Ident, *ast.SelectorExpr:
+		return []test{{x, constant.MakeBool(holds), true}}
+	}
+	return nil
+}

@@ -1,0 +1,227 @@
+package claim
+
+import (
+	"errors"
+	"fmt"
+	"go/types"
+	"math"
+	"slices"
+	"strconv"
+	"strings"
+
+	"golang.org/x/tools/go/types/typeutil"
+
+	"github.com/deliverylint/deliverylint/internal/fix/edit"
+	"github.com/deliverylint/deliverylint/internal/fix/facts"
+	"github.com/deliverylint/deliverylint/internal/fix/rewrite"
+	"github.com/deliverylint/deliverylint/internal/know/sqltext"
+	"github.com/deliverylint/deliverylint/internal/result/finding"
+)
+
+// An inbox is where claims go. If it has neither a function nor a table, the fix generates one.
+type inbox struct {
+	// once is declared in the settings, or has the name and the signature of a generated one.
+	once *types.Func
+	own  *facts.Inbox
+}
+
+// chooseInbox returns the inbox of the service. It never settles for a second one.
+func chooseInbox(r Request) (inbox, error) {
+	switch declared := r.Write.Inbox; {
+	case len(declared) == 1:
+		return inbox{once: declared[0]}, nil
+	case len(declared) > 1:
+		return inbox{}, edit.Decline("the module has several inboxes", "choose one in .deliverylint.yml: `inbox: {functions: ["+declared[0].FullName()+"]}`")
+	}
+	// The record that one handler keeps for itself counts only if it has room for others.
+	own := slices.DeleteFunc(facts.OwnInboxes(r.Write.Package), func(in *facts.Inbox) bool {
+		return in.IsPrivate && checkRoom(r.Write, in) != nil
+	})
+	switch len(own) {
+	case 0:
+		return inbox{}, nil
+	case 1:
+		return inbox{own: own[0]}, checkRoom(r.Write, own[0])
+	}
+	return inbox{}, edit.Decline("the service records its messages in both "+own[0].Table+" and "+own[1].Table, "record this one in either, in the transaction of its writes")
+}
+
+// minConsumerName is the width that a hashed name needs.
+const minConsumerName = 16
+
+func byHand(in *facts.Inbox) string {
+	return "record the message in " + in.Table + ", in the transaction of its writes"
+}
+
+// checkRoom fails unless one more consumer can record its messages in a table.
+func checkRoom(s *edit.Site, in *facts.Inbox) error {
+	table := facts.Of(s.Package).Table(in.Table)
+	key := slices.DeleteFunc([]string{in.Consumer, in.ID}, func(column string) bool { return column == "" })
+	isKey := func(other []string) bool {
+		return slices.Equal(slices.Sorted(slices.Values(other)), slices.Sorted(slices.Values(key)))
+	}
+	hasOtherKey := func(other []string) bool { return slices.Contains(other, in.ID) && !isKey(other) }
+	var obstacle string
+	switch {
+	case in.ID == "":
+		obstacle = "needs more than the ID of a message"
+	case table == nil && in.Claim != nil && in.Consumer != "": // the function takes any name and ID
+		return nil
+	case table == nil:
+		obstacle = "is not in the migrations, so its key is not known"
+	case len(table.ForeignKeys) > 0, len(table.Triggers) > 0:
+		obstacle = "has a foreign key or a trigger, which would act before the work"
+	case !slices.ContainsFunc(table.Keys, isKey), slices.ContainsFunc(table.Keys, hasOtherKey), len(table.Predicates) > 0:
+		obstacle = "is not keyed by exactly " + strings.Join(key, " and ")
+	case widthOf(table, in.ID) < maxConsumerName && in.Consumer == "", widthOf(table, key[0]) < minConsumerName:
+		obstacle = "has no room for the name of a consumer, without which two handlers of a message skip each other's work"
+	default:
+		return nil
+	}
+	return edit.Decline("the service's inbox, "+in.Table+", "+obstacle, byHand(in))
+}
+
+// widthOf returns the length of the longest text that a column takes, or 0 if it takes no free text.
+func widthOf(table *sqltext.Table, column string) int {
+	switch def := table.Defs[column]; {
+	case def.Values != nil, !slices.Contains([]string{"text", "varchar", "varbinary", "character"}, table.Types[column]):
+		return 0
+	case def.Precision != sqltext.NoPrecision:
+		return def.Precision
+	}
+	return math.MaxInt
+}
+
+// hasDo reports whether the inbox can begin a transaction that a context carries.
+func (in inbox) hasDo() bool { return in.once != nil && in.once.Pkg().Scope().Lookup("Do") != nil }
+
+// A call holds the operands of a claim, and what follows it.
+type call struct {
+	site    *edit.Site
+	tx      facts.Operand
+	ctx, id string
+	rewrite.Outcome
+}
+
+// claim returns the statements that record a message, and leave if it is not new.
+func (in inbox) claim(change *edit.Change, c call) (string, error) {
+	s, e := c.site, change.In(c.site.File)
+	if in.own != nil {
+		return c.inOwn(e, in.own)
+	}
+	if in.once == nil {
+		driver := rewrite.DriverOfTx(c.tx.Type)
+		if driver == nil {
+			return "", errors.New("no inbox can be generated for the type of " + c.tx.Text)
+		}
+		_, dir := s.GeneratedDir(finding.Inbox)
+		generated, err := s.Generate(finding.NewPackage{Kind: finding.Inbox, Dir: dir, Driver: driver.Name})
+		if err != nil {
+			return "", err
+		}
+		change.Needs(generated)
+		in.once = generated.Types.Scope().Lookup("Once").(*types.Func)
+	}
+	if !types.AssignableTo(c.tx.Type, in.once.Signature().Params().At(1).Type()) {
+		return "", errors.New("package " + in.once.Pkg().Name() + " is for the transactions of another driver")
+	}
+	return c.ifFirst(e.Qualified(in.once), c.ctx, c.tx.Text, strconv.Quote(consumerName(s, s.Types.Path(), "", maxConsumerName)), c.id), nil
+}
+
+func (c call) ifFirst(function string, args ...string) string {
+	return fmt.Sprintf("if first, err := %s(%s); err != nil %s else if !first %s", function, strings.Join(args, ", "), edit.Braced(c.OnError), edit.Braced(c.OnNoRow))
+}
+
+// inOwn claims the message through the service's own function if that is in reach, and else in its table.
+func (c call) inOwn(e *edit.Edits, in *facts.Inbox) (string, error) {
+	s, width := c.site, maxConsumerName/2
+	if table := facts.Of(s.Package).Table(in.Table); table != nil && in.Consumer != "" {
+		width = min(width, widthOf(table, in.Consumer))
+	}
+	consumer := consumerName(s, shortName(s.Package), "", width)
+	if in.Consumer == "" {
+		c.id = strconv.Quote(consumer+"/") + "+" + c.id
+	}
+	consumer = strconv.Quote(consumer)
+	if args := c.argumentsFor(in, consumer); args != nil {
+		if in.Claim.Signature().Recv() == nil {
+			return c.ifFirst(e.Qualified(in.Claim), args...), nil
+		}
+		if recv := receiverFor(s, in.Claim); recv != "" {
+			return c.ifFirst(recv+"."+in.Claim.Name(), args...), nil
+		}
+	}
+	return c.insert(in, consumer)
+}
+
+// argumentsFor returns the arguments for the function of in, or nil if c cannot call it.
+func (c call) argumentsFor(in *facts.Inbox, consumer string) (args []string) {
+	if in.Claim == nil {
+		return nil
+	}
+	home, sig := in.Claim.Pkg(), in.Claim.Signature()
+	isHidden := !in.Claim.Exported() || sig.Recv() == nil && slices.Contains(typeutil.Dependencies(home), c.site.Types)
+	if home != c.site.Types && isHidden {
+		return nil
+	}
+	for param := range sig.Params().Variables() {
+		switch isText := types.Identical(param.Type(), types.Typ[types.String]); {
+		case edit.IsContext(param.Type()):
+			args = append(args, c.ctx)
+		case len(args) == in.TxParam && types.AssignableTo(c.tx.Type, param.Type()):
+			args = append(args, c.tx.Text)
+		case len(args) == in.IDParam && isText:
+			args = append(args, c.id)
+		case len(args) == in.ConsumerParam && isText:
+			args = append(args, consumer)
+		default:
+			return nil
+		}
+	}
+	return args
+}
+
+// receiverFor returns a variable at s, or a field of one, that has a method. It returns "" if there is none.
+func receiverFor(s *edit.Site, method *types.Func) string {
+	for _, v := range s.Vars(s.Body().Lbrace) {
+		for x := range withFields(s, v) {
+			found, _, _ := types.LookupFieldOrMethod(x.Type, true, s.Types, method.Name())
+			iface, isInterface := x.Type.Underlying().(*types.Interface)
+			if found == method || found != nil && isInterface && slices.Equal(s.Module.Implementations(iface), []*types.TypeName{edit.NameOf(method.Signature().Recv().Type())}) {
+				return x.Text
+			}
+		}
+	}
+	return ""
+}
+
+// insert returns a claim that is a statement of its own.
+func (c call) insert(in *facts.Inbox, consumer string) (string, error) {
+	s, driver := c.site, rewrite.DriverOfTx(c.tx.Type)
+	if driver == nil || facts.Of(s.Package).Table(in.Table) == nil || s.Module.Imports("github.com/go-sql-driver/mysql") || s.Module.Imports("gorm.io/driver/mysql") {
+		return "", edit.Decline("the service's inbox, "+in.Table+", has no function that takes "+c.tx.Text+" and reports whether a message is new", byHand(in))
+	}
+	var columns, values, args []string
+	for _, column := range in.Insert.Set {
+		value := "CURRENT_TIMESTAMP"
+		if arg, ok := map[string]string{in.ID: c.id, in.Consumer: consumer}[column.Name]; ok {
+			args = append(args, arg)
+			value = driver.Placeholder(len(args))
+		}
+		columns, values = append(columns, column.Name), append(values, value)
+	}
+	query := fmt.Sprintf("`INSERT INTO %s (%s) VALUES (%s) ON CONFLICT DO NOTHING`",
+		strings.TrimPrefix(in.Insert.Schema+"."+in.Table, "."), strings.Join(columns, ", "), strings.Join(values, ", "))
+	exec, results := driver.Exec(c.tx, c.ctx, query+", "+strings.Join(args, ", "))
+	before, after, err := c.Around(s, results)
+	return before + exec + after, err
+}
+
+// shortName returns the name of p, or its path if another package of the module has that name too.
+func shortName(p *edit.Package) string {
+	isNamesake := func(other *edit.Package) bool { return other.Types != p.Types && other.Types.Name() == p.Types.Name() }
+	if slices.ContainsFunc(p.Module.Packages, isNamesake) {
+		return p.Types.Path()
+	}
+	return p.Types.Name()
+}

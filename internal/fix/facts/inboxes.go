@@ -1,0 +1,168 @@
+package facts
+
+import (
+	"cmp"
+	"go/ast"
+	"go/token"
+	"go/types"
+	"slices"
+
+	"golang.org/x/tools/go/types/typeutil"
+
+	"github.com/deliverylint/deliverylint/internal/fix/edit"
+	"github.com/deliverylint/deliverylint/internal/ir"
+	"github.com/deliverylint/deliverylint/internal/ir/classify"
+	"github.com/deliverylint/deliverylint/internal/know/catalog"
+	"github.com/deliverylint/deliverylint/internal/know/heuristic"
+	"github.com/deliverylint/deliverylint/internal/know/sqltext"
+	"github.com/deliverylint/deliverylint/internal/program/outcome"
+	"github.com/deliverylint/deliverylint/internal/query/guard"
+	"github.com/deliverylint/deliverylint/internal/query/paths"
+)
+
+// An Inbox is a table in which a service records the messages that it has handled.
+type Inbox struct {
+	Table string
+	// Pos is that of an insert. Insert is its statement, or nil if an ORM builds it.
+	Pos    token.Position
+	Insert *sqltext.Statement
+	// ID is the column for the message. It is "" unless a row needs nothing but that, the time and
+	// the column Consumer, which may be "".
+	ID, Consumer string
+	// Claim is a function that makes the insert and reports whether the message is new, or nil.
+	Claim *types.Func
+	// TxParam, IDParam and ConsumerParam are parameters of Claim. The last may be negative.
+	TxParam, IDParam, ConsumerParam int
+	// IsPrivate reports whether the table has no consumer, and a single handler inserts into it by itself.
+	IsPrivate bool
+}
+
+// OwnInboxes returns the inboxes of the service that p belongs to. If p or one of its imports
+// inserts into some of them, it returns only those.
+func OwnInboxes(p *edit.Package) []*Inbox {
+	var near, far []*Inbox
+	for _, insert := range Of(p).inboxInserts() {
+		home := insert.Func.Package
+		switch {
+		case home == p.Types.Path(), slices.ContainsFunc(p.Types.Imports(), func(i *types.Package) bool { return i.Path() == home }):
+			near = addInbox(near, describeInbox(p, insert))
+		case paths.SameService(home, p.Types.Path()) && mayShareProgram(p, home):
+			far = addInbox(far, describeInbox(p, insert))
+		}
+	}
+	if near != nil {
+		return near
+	}
+	return slices.DeleteFunc(far, func(in *Inbox) bool { return in.IsPrivate })
+}
+
+// mayShareProgram reports whether a command that contains p also contains the package with a path,
+// or none contains p.
+func mayShareProgram(p *edit.Package, path string) bool {
+	isLibrary := true
+	for _, main := range p.Module.Packages {
+		if main.Types.Name() != "main" {
+			continue
+		}
+		if all := typeutil.Dependencies(main.Types); slices.Contains(all, p.Types) {
+			if isLibrary = false; slices.ContainsFunc(all, func(d *types.Package) bool { return d.Path() == path }) {
+				return true
+			}
+		}
+	}
+	return isLibrary
+}
+
+// addInbox adds one insert to a list that has an element for each table.
+func addInbox(list []*Inbox, in *Inbox) []*Inbox {
+	i := slices.IndexFunc(list, func(other *Inbox) bool { return other.Table == in.Table })
+	if i < 0 {
+		return append(list, in)
+	}
+	if list[i].Claim == nil && in.ID != "" {
+		list[i] = in
+	}
+	list[i].IsPrivate = false
+	return list
+}
+
+func describeInbox(p *edit.Package, insert ir.Call) *Inbox {
+	q, e := Of(p), &insert.Node.Effects[0]
+	in := &Inbox{Table: cmp.Or(e.Table, classify.EntityName(e.Hints)), Pos: insert.Node.Pos.Start(), Insert: e.Statement, ConsumerParam: -1}
+	isPlain := in.Insert != nil && in.readColumns(e)
+	if !isPlain {
+		in.ID = ""
+	}
+	// A function that also does the work is not meant for other handlers.
+	others := slices.DeleteFunc(insert.Func.CallSites(), func(c ir.Call) bool { return c == insert })
+	in.IsPrivate = in.Consumer == "" && q.reachable(others).Any(WritesStore) && len(q.guards().To(insert.Func, insert.Node)) <= 1
+
+	in.TxParam = q.handleParam(insert)
+	takesKey := in.IDParam >= 0 && (in.Consumer == "" || in.ConsumerParam >= 0)
+	if fn := p.Module.FuncAt(in.Pos); fn != nil && isPlain && takesKey && in.TxParam >= 0 && q.reportsFirst(insert) {
+		if decl, ok := fn.Node.(*ast.FuncDecl); ok {
+			in.Claim, _ = fn.Info.Defs[decl.Name].(*types.Func)
+			receivers := decl.Recv.NumFields()
+			in.TxParam, in.IDParam, in.ConsumerParam = in.TxParam-receivers, in.IDParam-receivers, in.ConsumerParam-receivers
+		}
+	}
+	return in
+}
+
+// readColumns finds the ID and the consumer, and reports whether the insert e has no other data.
+func (in *Inbox) readColumns(e *ir.Effect) bool {
+	isPlain := !in.Insert.Partial && len(in.Insert.Compared) == 0
+	for _, c := range in.Insert.Set {
+		switch {
+		case c.From == sqltext.FromNow:
+		case heuristic.ConsumerColumn.Matches(c.Name) && in.Consumer == "":
+			in.Consumer, in.ConsumerParam = c.Name, paramOf(e.LineageOf(c))
+		case c.From == sqltext.FromParam && in.ID == "":
+			in.ID, in.IDParam = c.Name, paramOf(e.LineageOf(c))
+		default:
+			isPlain = false
+		}
+	}
+	return isPlain && in.ID != ""
+}
+
+// paramOf returns the parameter that is the only source of a value, counting a receiver, or -1.
+func paramOf(value *ir.Lineage) int {
+	if value != nil && len(value.Refs) == 1 && value.Refs[0].Kind == ir.RefParam && value.Refs[0].Field == "" {
+		return value.Refs[0].Index
+	}
+	return -1
+}
+
+// reportsFirst reports whether the function of an insert returns true for a new row, false for a
+// duplicate, and an error if the insert fails.
+func (q *Program) reportsFirst(insert ir.Call) bool {
+	answers := func(o outcome.Outcome, want ir.Outcome) bool {
+		after := q.prog.Outcomes.After([]ir.Call{insert}, o)
+		otherwise, _ := after.Ends(func(e outcome.Ending) bool { return e.Err != ir.Yes && e.Answer != want })
+		return otherwise == outcome.Never && after.Succeeds() != outcome.Never
+	}
+	duplicate := outcome.Conflicts
+	if guard.IsClaimingInsert(&insert.Node.Effects[0]) {
+		duplicate = outcome.NoRow
+	}
+	return answers(outcome.OneRow, ir.Yes) && answers(duplicate, ir.No) && q.prog.Outcomes.PropagatesOutage(insert.Func, insert.Node)
+}
+
+// RecordsMessage reports whether the call of s is an insert into an inbox.
+func RecordsMessage(s *edit.Site) bool {
+	return holdsForAll(operationOf(s), func(c ir.Call) bool { return slices.Contains(Of(s.Package).inboxInserts(), c) })
+}
+
+// InsertedTables returns the tables of the migrations to which the call of s may add a row.
+func InsertedTables(s *edit.Site) (tables []*sqltext.Table) {
+	q := Of(s.Package)
+	for _, c := range operationOf(s) {
+		for _, x := range q.guards().Changes(c) {
+			if e := x.Effect; e != nil && (e.Op == catalog.Insert || guard.IsClaimingInsert(e)) && q.prog.Store.TableOf(e) != nil {
+				tables = append(tables, q.prog.Store.TableOf(e))
+			}
+		}
+	}
+	return tables
+}

@@ -1,0 +1,190 @@
+package guard
+
+import (
+	"slices"
+	"strings"
+
+	"github.com/deliverylint/deliverylint/internal/ir"
+	"github.com/deliverylint/deliverylint/internal/know/catalog"
+	"github.com/deliverylint/deliverylint/internal/know/heuristic"
+	"github.com/deliverylint/deliverylint/internal/know/sqltext"
+	"github.com/deliverylint/deliverylint/internal/program/outcome"
+	"github.com/deliverylint/deliverylint/internal/program/store"
+	"github.com/deliverylint/deliverylint/internal/program/valueflow"
+)
+
+// This file describes the records and keys of a handler, for the fixes that make it apply a message once.
+
+// databaseSteps returns the statements that f and its callees run on a database.
+func (fd *code) databaseSteps(f *ir.Func) (steps []step) {
+	inDatabase := fd.accessing(func(x Access) bool { return x.Effect != nil && !x.External })
+	for _, at := range f.CallSites() {
+		steps = append(steps, fd.stepsBelow([]ir.Call{at}, inDatabase)...)
+	}
+	return steps
+}
+
+// A FieldUse lists the fields of a message, by name, that reach the business data.
+type FieldUse struct {
+	// Selecting holds those by which a statement finds rows, and Stored all that a write is given.
+	Selecting, Stored []string
+	// StoresOthers reports whether a write is given the whole message, or a part without a known name.
+	StoresOthers bool
+}
+
+// FieldUseIn returns what f and its callees do with the fields of their message.
+func (fd *claimFinder) FieldUseIn(f *ir.Func) (use FieldUse) {
+	steps := fd.databaseSteps(f)
+	records := slices.DeleteFunc(slices.Clone(steps), func(s step) bool { return !fd.isInboxRow(s.effect()) })
+	for _, s := range steps {
+		if slices.ContainsFunc(records, s.hasTableOf) {
+			continue
+		}
+		e := s.effect()
+		for _, c := range store.FilterOf(e).Comparisons {
+			use.Selecting = append(use.Selecting, fd.messageFieldsOf(operand{s, c.Value})...)
+		}
+		for _, c := range s.assignments() {
+			if e.Statement.Conflict == sqltext.ConflictUpdate && slices.Contains(e.Statement.ConflictColumns, c.Name) {
+				use.Selecting = append(use.Selecting, fd.messageFieldsOf(c.operand)...)
+			}
+		}
+		for _, value := range e.Data.All() {
+			names := fd.messageFieldsOf(operand{s, value})
+			if e.Kind == catalog.Read {
+				use.Selecting = append(use.Selecting, names...)
+				continue
+			}
+			use.Stored = append(use.Stored, names...)
+			use.StoresOthers = use.StoresOthers || names == nil && fd.sourcesOf(operand{s, value}).IsOnlyMessage()
+		}
+	}
+	return use
+}
+
+func (s step) hasTableOf(other step) bool {
+	return sameEntity(tableOf(s.effect()), tableOf(other.effect()))
+}
+
+// messageFieldsOf is like fieldsOf, but returns the names in all functions, and none unless x depends on the message.
+func (fd *code) messageFieldsOf(x operand) (names []string) {
+	if x.value == nil || !fd.sourcesOf(x).Has(ir.FromMessage) {
+		return nil
+	}
+	add := func(path string) {
+		names = append(names, strings.FieldsFunc(path, func(r rune) bool { return r == '.' })...)
+	}
+	for level := range x.path {
+		for _, local := range []*ir.Lineage{fd.inputsOf(x, level), fd.localsOf(x, level)} {
+			add(local.MessageField)
+			for _, r := range local.Refs {
+				add(r.Field)
+			}
+		}
+	}
+	return names
+}
+
+// A Mark is the write that changes the answer of a duplicate check.
+type Mark struct {
+	// Lookup and Write lead to the two statements, whose effects are Read and Written.
+	Lookup, Write []ir.Call
+	Read, Written *ir.Effect
+	// Key lists the columns by which the write finds the row of the lookup, or by which the lookup
+	// finds the inserted row.
+	Key []string
+	// Inserts reports whether the write can only add a row, and Skips whether it then never runs
+	// once the lookup has found one.
+	Inserts, Skips bool
+	// Constants holds the columns that an update sets to a constant.
+	Constants map[string]string
+}
+
+// MarksIn returns the marks among the statements of f and its callees. A lookup has one if a single
+// statement writes to its table, and to the same row.
+func (fd *code) MarksIn(f *ir.Func) (marks []*Mark) {
+	steps := fd.databaseSteps(f)
+	for _, lookup := range steps {
+		writes := slices.DeleteFunc(slices.Clone(steps), func(s step) bool { return s.effect().Kind == catalog.Read || !s.hasTableOf(lookup) })
+		if lookup.effect().Kind != catalog.Read || len(writes) != 1 || !writes[0].mayFollow(lookup) {
+			continue
+		}
+		if m := fd.newMark(lookup, writes[0]); m.Key != nil {
+			marks = append(marks, m)
+		}
+	}
+	return marks
+}
+
+func (fd *code) newMark(lookup, write step) *Mark {
+	m := &Mark{Lookup: lookup, Write: write, Read: lookup.effect(), Written: write.effect(), Constants: map[string]string{}}
+	if m.Inserts = isPlainInsert(m.Written) || IsClaimingInsert(m.Written); m.Inserts {
+		m.Key = fd.sharedKey(lookup, write.insertedRow())
+		m.Skips = fd.prog.Outcomes.After(lookup, outcome.OneRow).Runs(write) == outcome.Never
+	} else {
+		m.Key = fd.sharedKey(write, lookup.row())
+		for _, set := range setsOf(m.Written, fd.FromFrames(write)) {
+			if set.From == ir.FromConst && len(set.Consts) == 1 {
+				m.Constants[set.Name] = set.Consts[0]
+			}
+		}
+	}
+	return m
+}
+
+// insertedRow is like row, but also has the fields of an entity.
+func (s step) insertedRow() []rowColumn {
+	row, entity := s.assignments(), s.effect().Data.Whole
+	for _, name := range entity.FieldNames() {
+		row = append(row, rowColumn{sqltext.Column{Name: name}, operand{s, entity.Field(name)}})
+	}
+	return row
+}
+
+// sharedKey returns the columns of the condition of s. It returns nil unless each must equal its
+// value in row, or the value that was loaded from the same column.
+func (fd *code) sharedKey(s step, row []rowColumn) (key []string) {
+	e, filter := s.effect(), store.FilterOf(s.effect())
+	if statement := store.StatementOf(e); statement != nil && (statement.Partial || len(statement.Tables) > 1) {
+		return nil
+	}
+	if filter.Unread > 0 || len(s.row()) != len(filter.Comparisons) {
+		return nil
+	}
+	for _, c := range s.row() {
+		isSame := func(other rowColumn) bool {
+			return heuristic.Normalize(c.Name) == heuristic.Normalize(other.Name) && fd.areEqual(c, other)
+		}
+		isOther := func(r valueflow.Read) bool {
+			return !sameField(r.Field, c.Name) || !sameEntity(tableOf(e), r.Table) && !sameEntity(tableOf(e), r.Entity)
+		}
+		reads := fd.tracer.ReadsAt(c.path, c.value)
+		isLoaded := len(reads) == 1 && !isOther(reads[0])
+		if !isLoaded && !slices.ContainsFunc(row, isSame) {
+			return nil
+		}
+		key = append(key, c.Name)
+	}
+	return key
+}
+
+// areEqual reports whether x and y are the same constant, or have the same inputs.
+func (fd *code) areEqual(x, y rowColumn) bool {
+	if consts := fd.constsOf(x); len(consts) == 1 {
+		return slices.Equal(consts, fd.constsOf(y))
+	}
+	return x.value != nil && y.value != nil && fd.carries(x.operand, y.operand) && fd.carries(y.operand, x.operand)
+}
+
+// InboxInserts returns the statements of the program that only record a message.
+func (fd *claimFinder) InboxInserts() (inserts []ir.Call) {
+	for f, n := range fd.prog.IR.Calls() {
+		if len(n.Effects) != 1 {
+			continue
+		}
+		if e := &n.Effects[0]; e.Kind == catalog.Write && (isPlainInsert(e) || IsClaimingInsert(e)) && fd.isInboxRow(e) {
+			inserts = append(inserts, ir.Call{Func: f, Node: n})
+		}
+	}
+	return inserts
+}

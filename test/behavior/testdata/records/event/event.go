@@ -1,0 +1,7 @@
+package event
+
+// Credited has no declared ID.
+type Credited struct {
+	EventID, ID string
+	Amount      int
+}
