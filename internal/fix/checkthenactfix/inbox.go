@@ -11,6 +11,7 @@ import (
 	"github.com/deliverylint/deliverylint/internal/fix/claim"
 	"github.com/deliverylint/deliverylint/internal/fix/edit"
 	"github.com/deliverylint/deliverylint/internal/fix/facts"
+	"github.com/deliverylint/deliverylint/internal/fix/txregion"
 	"github.com/deliverylint/deliverylint/internal/know/sqltext"
 	"github.com/deliverylint/deliverylint/internal/result/category"
 	"github.com/deliverylint/deliverylint/internal/result/finding"
@@ -34,7 +35,7 @@ func acrossLayers(p *edit.Package, f *finding.Finding) ([]finding.Fix, error) {
 		return nil, edit.Decline("the mark is outside the database, so a rollback would not remove it", "record the message in a table instead, in the transaction of the work")
 	}
 	write, steps := callsBesideCheck(p, f)
-	r := claim.Request{Write: write}
+	r := claim.Request{Work: txregion.Work{Write: write}}
 	switch {
 	case write == nil:
 		return nil, errors.New("the function of the check does not reach the effect and the record through one call each")

@@ -16,7 +16,6 @@ import (
 	"cmp"
 	"errors"
 	"go/ast"
-	"go/token"
 	"slices"
 	"strings"
 
@@ -26,22 +25,16 @@ import (
 	"github.com/deliverylint/deliverylint/internal/fix/edit"
 	"github.com/deliverylint/deliverylint/internal/fix/facts"
 	"github.com/deliverylint/deliverylint/internal/fix/rewrite"
+	"github.com/deliverylint/deliverylint/internal/fix/txregion"
 	"github.com/deliverylint/deliverylint/internal/know/catalog"
 	"github.com/deliverylint/deliverylint/internal/result/finding"
 )
 
 // A Request describes the code that must take effect once.
 type Request struct {
-	Write *edit.Site
-	// Include holds the duplicate check and the record in the function of Write, if they
-	// belong in the transaction. Exclude holds them if they must stay outside it.
-	Include, Exclude []ast.Node
+	txregion.Work
 	// Key is the key of a duplicate check that is known to identify the message, or nil.
 	Key []ast.Expr
-	// Releases are the statements that delete the record. A rollback may replace them.
-	Releases []token.Position
-	// storesMessages allows publishes in the transaction, if a wired outbox stores them.
-	storesMessages bool
 }
 
 func (r Request) excludes(stmt ast.Stmt) bool {
@@ -168,7 +161,7 @@ func (p *planner) place(r Request) (covered bool) {
 		return false
 	}
 	return !slices.ContainsFunc(callers, func(caller *edit.Site) bool {
-		up := Request{Write: caller, Releases: r.Releases}
+		up := Request{Work: txregion.Work{Write: caller, Releases: r.Releases}}
 		if len(r.Include) > 0 {
 			up.Include = []ast.Node{caller.Call}
 		}

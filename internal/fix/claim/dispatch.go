@@ -8,6 +8,7 @@ import (
 
 	"github.com/deliverylint/deliverylint/internal/fix/edit"
 	"github.com/deliverylint/deliverylint/internal/fix/facts"
+	"github.com/deliverylint/deliverylint/internal/fix/txregion"
 )
 
 // checkUnshared declines if a claim at s would run more than once for a message, or for
@@ -21,9 +22,9 @@ func checkUnshared(s *edit.Site, id *messageID) error {
 		return edit.Decline(fn.Name()+" runs this code for several subscriptions, which cannot share a claim", next)
 	}
 	if owner := cmp.Or(facts.TxRunner(s), s); !edit.Declares(owner.Function(), id.message) {
-		return edit.Decline("the write is in a callback that may run more than once for a message", nextExtract)
+		return edit.Decline("the write is in a callback that may run more than once for a message", txregion.NextExtract)
 	}
-	if callers, _ := facts.HandlerCalls(s); slices.ContainsFunc(callers, isCompensated) {
+	if callers, _ := facts.HandlerCalls(s); slices.ContainsFunc(callers, txregion.IsCompensated) {
 		return edit.Decline("a caller writes after a later error, and if that undoes the work, the claim would keep a redelivery from repeating it", "do all work for the message in one transaction")
 	}
 	err := facts.RunsOnce(s, id.message.Type())

@@ -18,7 +18,7 @@ import (
 
 // A doClaim moves a region into a callback of Do.
 type doClaim struct {
-	*region
+	*txregion.Callback
 	site    *edit.Site
 	inbox   *types.Package
 	id      *messageID
@@ -30,12 +30,12 @@ func planDo(r Request, inbox *types.Package, id *messageID) (*doClaim, error) {
 	if callers, _ := facts.HandlerCalls(s); facts.TxRunner(s) != nil || slices.ContainsFunc(callers, facts.MayBeInTx) {
 		return nil, edit.Decline("a caller's transaction is already open here", "decode the message before that transaction, and call "+inbox.Name()+".Once at its start")
 	}
-	region, err := chooseRegion(r, id)
+	region, err := r.Callback(id.message)
 	if err == nil {
 		return &doClaim{region, s, inbox, id, r}, nil
 	}
-	r.storesMessages = true
-	if region, obstacle := chooseRegion(r, id); obstacle == nil {
+	r.StoresMessages = true
+	if region, obstacle := r.Callback(id.message); obstacle == nil {
 		c := &doClaim{region, s, inbox, id, r}
 		if _, obstacle := c.edit(s.Change()); obstacle == nil {
 			return c, nil
@@ -56,12 +56,12 @@ func (c *doClaim) edit(change *edit.Change) ([]string, error) {
 	if outer == "" {
 		outer = e.Import("context") + ".Background()"
 	}
-	list, i := s.Enclosing(c.nodes[0]).Block()
+	list, i := s.Enclosing(c.Nodes[0]).Block()
 	if list == nil {
-		return nil, edit.Decline("the write is in the header of a case", nextExtract)
+		return nil, edit.Decline("the write is in the header of a case", txregion.NextExtract)
 	}
 	// The walk runs twice, because its edits must follow the opening of Do, which names its pool.
-	region := txregion.Region{Write: s, Nodes: c.nodes, Context: inner, IsRelease: c.request.isRelease}
+	region := txregion.Region{Write: s, Nodes: c.Nodes, Context: inner, IsRelease: c.request.IsRelease}
 	joined, err := txregion.Join(s.Change(), region)
 	if err != nil {
 		return nil, edit.Decline(err.Error(), "run the writes in one transaction that starts with "+c.inbox.Name()+".Once")
@@ -76,9 +76,9 @@ func (c *doClaim) edit(change *edit.Change) ([]string, error) {
 		return nil, err
 	}
 	do, consumer := e.Qualified(scope.Lookup("Do")), consumerName(s, s.Types.Path(), c.label(), maxConsumerName)
-	c.open(e, s, fmt.Sprintf("%s(%s, %q, %s, ", do, outer, consumer, id.expr(e, scope.Lookup("ID"))), inner)
+	c.Open(e, s, fmt.Sprintf("%s(%s, %q, %s, ", do, outer, consumer, id.expr(e, scope.Lookup("ID"))), inner)
 	_, _ = txregion.Join(change, region)
-	c.close(e, s)
+	c.Close(e, s)
 	if facts.EffectsOf(s.Package, c).Any(facts.CallsOut) {
 		assumptions = append(assumptions, "its calls to other services may repeat, and do not need its writes to be committed")
 	}
@@ -115,7 +115,7 @@ func (c *doClaim) onPool(change *edit.Change, ctx string, joined txregion.Joined
 // in the region and in the functions of its package that it calls.
 func (c *doClaim) interfaceCalls() []finding.MethodCall {
 	var calls []finding.MethodCall
-	s, work := c.site, slices.Clone(c.nodes)
+	s, work := c.site, slices.Clone(c.Nodes)
 	for i := 0; i < len(work); i++ {
 		for call := range edit.All[*ast.CallExpr](work[i]) {
 			if len(call.Args) == 0 || !edit.IsContext(s.Info.TypeOf(call.Args[0])) {

@@ -29,7 +29,7 @@ func InOwnTransaction(change *edit.Change, r Request) (assumptions []string, err
 	if message == nil {
 		return nil, errors.New("the check does not depend on the message")
 	}
-	region, err := chooseRegion(r, &messageID{message: message})
+	region, err := r.Callback(message)
 	if err != nil {
 		return nil, err
 	}
@@ -37,13 +37,13 @@ func InOwnTransaction(change *edit.Change, r Request) (assumptions []string, err
 	if !token.IsIdentifier(ctx) || facts.EffectsOf(s.Package, region).Any(facts.CallsOut) {
 		return nil, errors.New("the work has no context, or calls another service")
 	}
-	assumptions, err = txregion.CheckHelper(txregion.Region{Write: s, Nodes: region.nodes, Context: ctx}, helper.body, helper.field)
+	assumptions, err = txregion.CheckHelper(txregion.Region{Write: s, Nodes: region.Nodes, Context: ctx}, helper.body, helper.field)
 	if err != nil {
 		return nil, err
 	}
 	e := change.In(s.File)
-	region.open(e, s, helper.name+"("+ctx+", ", ctx)
-	region.close(e, s)
+	region.Open(e, s, helper.name+"("+ctx+", ", ctx)
+	region.Close(e, s)
 	return append(assumptions,
 		helper.name+" uses the database of these statements, and rolls back if they return an error",
 		"no write has to stay when that code returns an error",

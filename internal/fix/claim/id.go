@@ -105,17 +105,6 @@ func keyID(s *edit.Site, key []ast.Expr) *messageID {
 	return id
 }
 
-// checkReady declines if the statements declare, assign or decode the message.
-func (id *messageID) checkReady(s *edit.Site, list []ast.Stmt) error {
-	for _, stmt := range list {
-		decodes := (edit.Mentions(stmt, "Unmarshal") || edit.Mentions(stmt, "Decode")) && id.message.Kind() != types.ParamVar && s.UsedBehind(stmt, id.message, stmt.Pos())
-		if decodes || slices.Contains(outputs(s, stmt), types.Object(id.message)) {
-			return edit.Decline(id.message.Name()+" is assigned after the transaction is first used", "decode the message before the transaction")
-		}
-	}
-	return nil
-}
-
 func (id *messageID) String() string {
 	var texts []string
 	for _, part := range id.parts {

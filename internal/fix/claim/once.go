@@ -8,6 +8,7 @@ import (
 	"github.com/deliverylint/deliverylint/internal/fix/edit"
 	"github.com/deliverylint/deliverylint/internal/fix/facts"
 	"github.com/deliverylint/deliverylint/internal/fix/rewrite"
+	"github.com/deliverylint/deliverylint/internal/fix/txregion"
 )
 
 // A onceClaim is the first statement of a transaction that a variable holds.
@@ -45,7 +46,7 @@ func inOpenTx(r Request, in inbox, tx *facts.Tx, id *messageID) (*onceClaim, err
 // inNewTx plans a transaction for the claim and the statements of the function.
 func inNewTx(r Request, in inbox, id *messageID) (*onceClaim, error) {
 	s := r.Write
-	list, first, last := writingStatements(r, id)
+	list, first, last := r.Statements(id.message)
 	if list == nil || facts.MayBeInTx(s) {
 		return nil, rewrite.ErrNoPool
 	}
@@ -57,7 +58,7 @@ func inNewTx(r Request, in inbox, id *messageID) (*onceClaim, error) {
 	later := s.Enclosing(edit.Final(work)).Behind()
 	for _, stmt := range later {
 		if effects := facts.EffectsOf(s.Package, stmt); !r.excludes(stmt) && effects.Any(facts.WritesStore|facts.Publishes|facts.CallsOut) {
-			return nil, edit.Decline("more work follows the writes, and a redelivery would skip it", nextExtract)
+			return nil, edit.Decline("more work follows the writes, and a redelivery would skip it", txregion.NextExtract)
 		}
 	}
 	c := &onceClaim{Span: edit.SpanOf(work), call: call{site: s, tx: tx.Operand()}, inbox: in, message: id, added: tx}
@@ -67,7 +68,7 @@ func inNewTx(r Request, in inbox, id *messageID) (*onceClaim, error) {
 // planExits decides how a duplicate and a failed claim leave the function before the statements rest.
 func (c *onceClaim) planExits(r Request, rest []ast.Stmt, rollback string) error {
 	s := c.site
-	if err := c.message.checkReady(s, rest); err != nil {
+	if err := txregion.CheckDecoded(s, c.message.message, rest); err != nil {
 		return err
 	}
 	c.at = rest[0]

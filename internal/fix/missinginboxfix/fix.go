@@ -4,6 +4,7 @@ package missinginboxfix
 import (
 	"github.com/deliverylint/deliverylint/internal/fix"
 	"github.com/deliverylint/deliverylint/internal/fix/claim"
+	"github.com/deliverylint/deliverylint/internal/fix/txregion"
 	"github.com/deliverylint/deliverylint/internal/result/finding"
 )
 
@@ -24,5 +25,5 @@ func Fix(p *fix.Package, f *finding.Finding) []finding.Fix {
 	if statement != nil && claim.HasPayload(statement) && !(claim.HasPayload(write) && claim.HasDo(p)) {
 		write = statement
 	}
-	return claim.Fix(claim.Request{Write: write})
+	return claim.Fix(claim.Request{Work: txregion.Work{Write: write}})
 }

@@ -1,4 +1,4 @@
-package claim
+package txregion
 
 import (
 	"go/ast"
@@ -11,57 +11,72 @@ import (
 	"github.com/deliverylint/deliverylint/internal/fix/facts"
 )
 
-// A region is an expression or consecutive statements that become a callback:
+// This file chooses the code of a handler that becomes the callback of a transaction, which an error rolls back.
+
+// Work describes what a handler writes for one message.
+type Work struct {
+	Write *edit.Site
+	// Include holds the duplicate check and the record in the function of Write, if they
+	// belong in the transaction. Exclude holds them if they must stay outside it.
+	Include, Exclude []ast.Node
+	// Releases are the statements that delete the record. A rollback may replace them.
+	Releases []token.Position
+	// StoresMessages allows publishes in the transaction, if a wired outbox stores them.
+	StoresMessages bool
+}
+
+// A Callback is an expression or consecutive statements that become a callback:
 //
 //	<before>Do(..., func(ctx) error { <first><nodes><last> })<after>
-type region struct {
+type Callback struct {
 	edit.Span
-	nodes                      []ast.Node
+	Nodes                      []ast.Node
 	before, first, last, after string
 	// blanks are the blank identifiers that the assignment around the region loses, or nil.
 	blanks ast.Node
 }
 
-// open inserts the start of the call, which ends before its last argument, and of the callback,
+// Open inserts the start of the call, which ends before its last argument, and of the callback,
 // whose parameter is named ctx.
-func (g *region) open(e *edit.Edits, s *edit.Site, call, ctx string) {
+func (g *Callback) Open(e *edit.Edits, s *edit.Site, call, ctx string) {
 	if g.blanks != nil {
 		e.Replace(g.blanks, "")
 	}
 	e.Before(g, s.Indented(g, g.before+call+"func("+ctx+" "+e.Import("context")+".Context) error {\n\t"+g.first))
 }
 
-// close inserts the end of the callback and of the call.
-func (g *region) close(e *edit.Edits, s *edit.Site) {
+// Close inserts the end of the callback and of the call.
+func (g *Callback) Close(e *edit.Edits, s *edit.Site) {
 	e.Behind(g, s.Indented(g, g.last+"\n})"+g.after))
 }
 
-const nextExtract = "move the writes for one message into a function that returns only an error"
+// NextExtract is the step that removes most obstacles.
+const NextExtract = "move the writes for one message into a function that returns only an error"
 
-// chooseRegion returns the smallest region with all writes that the function makes for
-// the message. If those cannot be moved, the requested call alone will do.
-func chooseRegion(r Request, id *messageID) (*region, error) {
+// Callback returns the smallest region with all writes that the function makes for
+// the message. If those cannot be moved, the call r.Write alone will do.
+func (r Work) Callback(message *types.Var) (*Callback, error) {
 	s := r.Write
-	list, first, last := writingStatements(r, id)
+	list, first, last := r.Statements(message)
 	if list == nil {
-		return nil, edit.Decline(id.message.Name()+" is declared in the statement of the write", nextExtract)
+		return nil, edit.Decline(message.Name()+" is declared in the statement of the write", NextExtract)
 	}
 	call := callRegion(s)
-	if loop := s.Innermost(); loop != s.Function() && !edit.Declares(loop, id.message) || isCompensated(s) {
+	if loop := s.Innermost(); loop != s.Function() && !edit.Declares(loop, message) || IsCompensated(s) {
 		call = nil
 	}
 	obstacle := r.checkEffects(s.Call)
 	if call != nil {
-		if obstacle = call.check(r, id); obstacle != nil {
+		if obstacle = call.check(r, message); obstacle != nil {
 			call = nil
 		}
 	}
 	if call != nil && first == last {
 		return call, nil
 	}
-	all, err := statementRegion(s, list[first:], last-first+1, id)
+	all, err := statementRegion(s, list[first:], last-first+1, message)
 	if err == nil {
-		err = all.check(r, id)
+		err = all.check(r, message)
 	} else if obstacle != nil {
 		err = obstacle
 	}
@@ -71,17 +86,17 @@ func chooseRegion(r Request, id *messageID) (*region, error) {
 	return all, err
 }
 
-// writingStatements returns the innermost block in the scope of the ID that holds the
-// request's nodes and the writes beside them, and the range of those statements.
-func writingStatements(r Request, id *messageID) (block []ast.Stmt, first, last int) {
+// Statements returns the innermost block in the scope of the message that holds the
+// included nodes and the writes beside them, and the range of those statements.
+func (r Work) Statements(message *types.Var) (block []ast.Stmt, first, last int) {
 	s := r.Write
 	belongs := func(stmt ast.Stmt) bool {
 		holds := func(n ast.Node) bool { return edit.Encloses(stmt, n) }
 		return holds(s.Call) || slices.ContainsFunc(r.Include, holds) ||
-			stmt.Pos() > id.message.Pos() && !slices.ContainsFunc(r.Exclude, holds) && facts.EffectsOf(s.Package, stmt).Any(facts.WritesStore|facts.Transacts)
+			stmt.Pos() > message.Pos() && !slices.ContainsFunc(r.Exclude, holds) && facts.EffectsOf(s.Package, stmt).Any(facts.WritesStore|facts.Transacts)
 	}
 	inLoop := false
-	for i := 1; s.Around[i] != s.Function() && !edit.Declares(s.Around[i-1], id.message); i++ {
+	for i := 1; s.Around[i] != s.Function() && !edit.Declares(s.Around[i-1], message); i++ {
 		switch s.Around[i-1].(type) {
 		case *ast.CaseClause, *ast.CommClause:
 			continue // the other clauses do not run
@@ -100,17 +115,17 @@ func writingStatements(r Request, id *messageID) (block []ast.Stmt, first, last 
 	return block, first, last
 }
 
-// isCompensated reports whether the failure of a later call causes a write. If that undoes the write of s,
+// IsCompensated reports whether the failure of a later call causes a write. If that undoes the write of s,
 // a claim that stays would keep the redelivery from repeating that write.
-func isCompensated(s *edit.Site) bool {
+func IsCompensated(s *edit.Site) bool {
 	return edit.Contains(&ast.BlockStmt{List: s.Behind()}, func(call *ast.CallExpr) bool {
 		return edit.EndsInError(s.ResultsOf(call)) && facts.AfterError(s.Enclosing(call)).Causes(facts.WritesStore)
 	})
 }
 
 // callRegion returns the call as a region, or nil unless exactly its error is used.
-func callRegion(s *edit.Site) *region {
-	r := &region{Span: edit.Span{From: s.Call.Pos(), To: s.Call.End()}, nodes: []ast.Node{s.Call}, first: "return "}
+func callRegion(s *edit.Site) *Callback {
+	r := &Callback{Span: edit.Span{From: s.Call.Pos(), To: s.Call.End()}, Nodes: []ast.Node{s.Call}, first: "return "}
 	result := s.Info.TypeOf(s.Call)
 	switch parent := s.Around[1].(type) {
 	case *ast.GoStmt, *ast.DeferStmt, *ast.ExprStmt: // a failed commit would go unnoticed
@@ -177,9 +192,9 @@ func needsLater(s *edit.Site, v types.Object, pos token.Pos) bool {
 
 // statementRegion returns a region with at least the first n statements of list. It
 // grows until the rest of the function does not depend on it.
-func statementRegion(s *edit.Site, list []ast.Stmt, n int, id *messageID) (*region, error) {
+func statementRegion(s *edit.Site, list []ast.Stmt, n int, message *types.Var) (*Callback, error) {
 	if results := s.Results(); results.Len() != 1 || !edit.IsError(results.At(0).Type()) {
-		return nil, edit.Decline("the function's results for a duplicate are unknown", nextExtract)
+		return nil, edit.Decline("the function's results for a duplicate are unknown", NextExtract)
 	}
 	for n < len(list) && !isSeparable(s, list[:n]) {
 		n++
@@ -188,10 +203,10 @@ func statementRegion(s *edit.Site, list []ast.Stmt, n int, id *messageID) (*regi
 		n++
 	}
 	list = list[:n]
-	r := &region{Span: edit.SpanOf(list), before: "return "}
+	r := &Callback{Span: edit.SpanOf(list), before: "return "}
 	if edit.FinalReturn(list) == nil {
 		if !isSeparable(s, list) {
-			return nil, edit.Decline("the rest of the function depends on the outcome of the writes", nextExtract)
+			return nil, edit.Decline("the rest of the function depends on the outcome of the writes", NextExtract)
 		}
 		r.before, r.last, r.after = "if err := ", "\n\treturn nil", "; err != nil {\n\treturn err\n}"
 		if err := s.Object("err", r.To); err != nil && s.UsedBehind(s.Body(), err, r.To) {
@@ -202,19 +217,19 @@ func statementRegion(s *edit.Site, list []ast.Stmt, n int, id *messageID) (*regi
 		}
 	}
 	for _, stmt := range list {
-		r.nodes = append(r.nodes, stmt)
+		r.Nodes = append(r.Nodes, stmt)
 		for x := range ast.Preorder(stmt) {
 			switch x.(type) {
 			case *ast.GoStmt, *ast.SendStmt:
-				return nil, edit.Decline("a goroutine or a channel send would run before the commit", nextExtract)
+				return nil, edit.Decline("a goroutine or a channel send would run before the commit", NextExtract)
 			case *ast.DeferStmt:
 				if !s.ReturnsError() || facts.EffectsOf(s.Package, x) != facts.Transacts {
-					return nil, edit.Decline("a deferred call would run before the commit", nextExtract)
+					return nil, edit.Decline("a deferred call would run before the commit", NextExtract)
 				}
 			}
 		}
 	}
-	return r, id.checkReady(s, list)
+	return r, CheckDecoded(s, message, list)
 }
 
 // isSeparable reports whether the statements end the function, or else return only
@@ -234,20 +249,20 @@ func isSeparable(s *edit.Site, list []ast.Stmt) bool {
 	})
 }
 
-// check declines unless the region satisfies the request and can run in a transaction.
-func (g *region) check(r Request, id *messageID) error {
+// check declines unless the region holds the right nodes and can run in a transaction.
+func (g *Callback) check(r Work, message *types.Var) error {
 	inside := func(n ast.Node) bool { return edit.Encloses(g, n) }
 	switch s := r.Write; {
 	case slices.ContainsFunc(r.Exclude, inside), slices.ContainsFunc(r.Include, func(n ast.Node) bool { return !inside(n) }):
-		return edit.Decline("the writes cannot be separated from the code around them", nextExtract)
+		return edit.Decline("the writes cannot be separated from the code around them", NextExtract)
 	case facts.MayBeInTx(s) && !facts.EffectsOf(s.Package, edit.Span{From: g.From, To: s.Call.Pos()}).Any(facts.Transacts):
 		return edit.Decline("the function's transaction begins before the message is known", "decode the message before the transaction")
 	}
 	if err := r.checkEffects(g); err != nil {
 		return err
 	}
-	for _, n := range g.nodes {
-		if v := sharedValue(r.Write, n, g.To, id); v != nil {
+	for _, n := range g.Nodes {
+		if v := sharedValue(r.Write, n, g.To, message); v != nil {
 			return edit.Decline(v.Name()+" is passed on after the write, and for a duplicate it would not match the stored row", "use only values of the message after the write")
 		}
 		if err := r.checkErrors(n); err != nil {
@@ -259,7 +274,7 @@ func (g *region) check(r Request, id *messageID) error {
 
 // sharedValue returns a variable that the function computes, n uses, and later effects may
 // use too, or nil. It may hold a generated key, or get one from the write.
-func sharedValue(s *edit.Site, n ast.Node, end token.Pos, id *messageID) *types.Var {
+func sharedValue(s *edit.Site, n ast.Node, end token.Pos, message *types.Var) *types.Var {
 	rest := slices.DeleteFunc(s.Behind(), func(stmt ast.Stmt) bool { return stmt.Pos() < end })
 	if s.Results().Len() < 2 && !slices.ContainsFunc(rest, func(stmt ast.Stmt) bool {
 		return facts.EffectsOf(s.Package, stmt).Any(facts.WritesStore | facts.Publishes | facts.CallsOut)
@@ -270,7 +285,7 @@ func sharedValue(s *edit.Site, n ast.Node, end token.Pos, id *messageID) *types.
 		values := facts.Assignments(s.Module, v)
 		switch {
 		case len(values) == 0, values[0].Out, values[0].Expr == nil, edit.Plain(values[0].Expr): // the function does not compute it
-		case v == id.message, edit.IsContext(v.Type()): // neither holds a generated key
+		case v == message, edit.IsContext(v.Type()): // neither holds a generated key
 		case s.UsedBehind(n, v, n.Pos()) && needsLater(s, v, end):
 			return v
 		}
@@ -278,12 +293,23 @@ func sharedValue(s *edit.Site, n ast.Node, end token.Pos, id *messageID) *types.
 	return nil
 }
 
-func (r Request) checkEffects(n ast.Node) error {
+func (r Work) checkEffects(n ast.Node) error {
 	switch effects := facts.EffectsOf(r.Write.Package, n); {
 	case effects.Any(facts.Settles):
-		return edit.Decline("the message would be settled before the commit", nextExtract)
-	case effects.Any(facts.Publishes) && !r.storesMessages:
+		return edit.Decline("the message would be settled before the commit", NextExtract)
+	case effects.Any(facts.Publishes) && !r.StoresMessages:
 		return edit.Decline("a publish depends on the writes, and would run before the commit", "store the event in an outbox, in one transaction with the inbox")
+	}
+	return nil
+}
+
+// CheckDecoded declines if the statements declare, assign or decode the message.
+func CheckDecoded(s *edit.Site, message *types.Var, list []ast.Stmt) error {
+	for _, stmt := range list {
+		decodes := (edit.Mentions(stmt, "Unmarshal") || edit.Mentions(stmt, "Decode")) && message.Kind() != types.ParamVar && s.UsedBehind(stmt, message, stmt.Pos())
+		if decodes || slices.Contains(outputs(s, stmt), types.Object(message)) {
+			return edit.Decline(message.Name()+" is assigned after the transaction is first used", "decode the message before the transaction")
+		}
 	}
 	return nil
 }

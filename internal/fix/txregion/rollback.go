@@ -1,4 +1,4 @@
-package claim
+package txregion
 
 import (
 	"go/ast"
@@ -11,13 +11,13 @@ import (
 
 // checkErrors examines code that becomes a callback, and its callees. Two things change for them:
 // a returned error rolls all writes back, and the statements of a duplicate may fail.
-func (r Request) checkErrors(n ast.Node) error {
+func (r Work) checkErrors(n ast.Node) error {
 	for _, fn := range facts.Below(r.Write.File, n) {
 		for ret := range edit.All[*ast.ReturnStmt](fn.Node) {
 			at := fn.Enclosing(ret)
 			list, i := at.Block()
 			isKept := func(stmt ast.Stmt) bool {
-				return facts.EffectsOf(fn.Package, stmt).Any(facts.WritesStore) && !r.isRelease(fn.File, stmt)
+				return facts.EffectsOf(fn.Package, stmt).Any(facts.WritesStore) && !r.IsRelease(fn.File, stmt)
 			}
 			if slices.ContainsFunc(list[:i], isKept) && facts.ReturnsFailure(fn.File, ret) {
 				return edit.Decline("an error path writes, and that write would be rolled back", "make that write in the caller, or remove it if a rollback replaces it")
@@ -48,8 +48,8 @@ func checkReaction(s *edit.Site) error {
 	return nil
 }
 
-// isRelease reports whether stmt or a function that it calls deletes the code's own claim.
-func (r Request) isRelease(f *edit.File, stmt ast.Stmt) bool {
+// IsRelease reports whether stmt or a function that it calls deletes the code's own claim.
+func (r Work) IsRelease(f *edit.File, stmt ast.Stmt) bool {
 	return slices.ContainsFunc(r.Releases, func(pos token.Position) bool {
 		release := f.CallAt(pos)
 		holdsRelease := func(fn *edit.Func) bool { return fn.Node == release.Function() }
