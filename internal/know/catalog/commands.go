@@ -34,6 +34,8 @@ type Command struct {
 	Opaque bool
 	// HasOptions reports whether an operand may be an option, such as NX, rather than data.
 	HasOptions bool
+	// Uncertain reports whether a publish may store nothing, or a failed message never come again.
+	Uncertain bool
 	// SetRead says how it reads a sorted set, or is "".
 	SetRead SetRead
 }
@@ -70,6 +72,8 @@ var commands = sync.OnceValue(func() map[string]Command {
 				c.Contents = true
 			case group.key == "opaque":
 				c.Opaque = true
+			case group.key == "uncertain":
+				c.Uncertain = true
 			case group.key == "options":
 				c.HasOptions = true
 			case slices.Contains([]Layout{OneValue, FieldPairs, SetMembers, KeyPairs}, Layout(group.key)):

@@ -45,6 +45,8 @@ const (
 	QueueNamers     List = "queue-namers"      // let the broker name a queue that is declared without a name
 	RouteDeclarers  List = "route-declarers"   // are the calls, as written, that declare an exchange or binding
 	TaskSchedulers  List = "task-schedulers"   // make a job library publish periodically
+	PeriodicJobs    List = "periodic-jobs"     // do the same for the job that their function argument returns
+	SchedulerStarts List = "scheduler-starts"  // are the methods before which a scheduler runs nothing
 	GroupHandlers   List = "group-handlers"    // register one of several handlers that share a subscription
 	BatchResponses  List = "batch-responses"   // are the results in which a Lambda handler lists the failures of a batch
 )

@@ -34,6 +34,8 @@ produced-topics: [DefaultProduceTopic]
 queue-namers: [QueueDeclare]
 route-declarers: ["....QueueBind", "....ExchangeDeclare"]
 task-schedulers: ["(*github.com/hibiken/asynq.Scheduler).Register"]
+periodic-jobs: [github.com/riverqueue/river.NewPeriodicJob]
+scheduler-starts: [Start, Run]
 group-handlers: ["...cqrs.NewGroupEventHandler"]
 batch-responses: [SQSEventResponse, KinesisEventResponse, DynamoDBEventResponse]
 

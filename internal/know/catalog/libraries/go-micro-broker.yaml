@@ -20,7 +20,12 @@ types:
 functions:
   Broker.Publish: {kind: publish, confirm: sync, topic: 0, payload: 1}
   Publish: {kind: publish, confirm: sync, topic: 0, payload: 1}
-  # What an error of the handler does is the broker plugin's choice.
   Broker.Subscribe: {kind: handler, func: 1, topic: 0, ack: return, on-error: redeliver}
   Subscribe: {kind: handler, func: 1, topic: 0, ack: return, on-error: redeliver}
   Event.Ack: {kind: ack}
+modes:
+  # The default broker sends in a goroutine, and ignores the error of a handler. Plugins differ.
+  Publish:
+    - {confirm: unknown}
+  Subscribe:
+    - {doubt: unresolved}

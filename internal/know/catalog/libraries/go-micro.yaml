@@ -17,3 +17,9 @@ types:
 functions:
   Event.Publish: {kind: publish, confirm: sync, payload: 1}
   RegisterSubscriber: {kind: handler, func: 2, methods: true, topic: 0, ack: return, on-error: redeliver}
+modes:
+  # Both depend on the broker; see go-micro-broker.yaml.
+  Publish:
+    - {confirm: unknown}
+  RegisterSubscriber:
+    - {doubt: unresolved}

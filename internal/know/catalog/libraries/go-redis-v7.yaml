@@ -182,6 +182,12 @@ functions:
   cmdable.XInfoGroups: {kind: ignore, only: [github.com/go-redis/redis/v7]}
   Cmdable.XInfoGroups: {kind: ignore, only: [github.com/go-redis/redis/v7]}
 modes:
+  # These succeed without storing the message if the list is empty.
+  LPushX RPushX:
+    - {confirm: unknown}
+  # Only the user's own code can move a failed message back.
+  BRPopLPush RPopLPush:
+    - {doubt: unresolved}
   # A pop removes the message.
   BLPop BRPop LPop RPop:
     - {early: true}

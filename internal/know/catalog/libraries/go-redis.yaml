@@ -320,6 +320,12 @@ functions:
   Cmdable.XInfoGroups: {kind: ignore}
   StreamCmdable.XInfoGroups: {kind: ignore, only: [github.com/redis/go-redis/v9]}
 modes:
+  # These succeed without storing the message if the list is empty.
+  LPushX RPushX:
+    - {confirm: unknown}
+  # Only the user's own code can move a failed message back.
+  BLMove LMove BRPopLPush RPopLPush:
+    - {doubt: unresolved}
   # A pop removes the message.
   BLPop BRPop LPop RPop LPopCount RPopCount BLMPop LMPop:
     - {early: true}
