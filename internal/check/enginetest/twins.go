@@ -17,6 +17,7 @@ import (
 // The comment of the archive is a program. Each file adds declarations, which replace its one-line
 // functions of the same names. <<a~b>> is a in the correct program and b in the wrong one, and NAME
 // keeps their tables apart. The correct program may be unknown if the file's name ends in "(unproven)".
+// The wrong one may be unknown unless the name starts with "reported:".
 func Twins(t *testing.T, file, rule string, run func(*check.Pass)) {
 	archive, err := txtar.ParseFile(file)
 	if err != nil {
@@ -59,6 +60,8 @@ func Twins(t *testing.T, file, rule string, run func(*check.Pass)) {
 		}
 		if wrong(verdict.Unsafe) == nil && wrong(verdict.Unknown) == nil {
 			t.Errorf("%s: the wrong program is safe: %q", f.Name, wrong(verdict.Safe))
+		} else if wrong(verdict.Unsafe) == nil && strings.HasPrefix(f.Name, "reported:") {
+			t.Errorf("%s: the wrong program is unknown: %q", f.Name, wrong(verdict.Unknown))
 		}
 	}
 }
