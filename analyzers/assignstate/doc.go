@@ -137,7 +137,7 @@
 //   - The order does not matter, as for an insert or an increment, or names suggest a log,
 //     a cache or an event that occurs only once.
 //   - Only one subscription sets the column, and its topic is declared as ordered or
-//     published to Kafka with keys.
+//     published to Kafka with hashed keys.
 //   - The handler stores an outcome such as "succeeded" that no other code contradicts.
 //   - The write is likely to be the last change of its row: it stores a state such as "refunded",
 //     or its event is a deletion and the row is selected by the ID of what was deleted.

@@ -148,6 +148,9 @@ func steps(s *candidate) []finding.Step {
 		add(s.set.At.Pos.Start(), target(s)+" is set in memory")
 	} else {
 		at := s.call()
+		if i := len(s.chain.Path) - 2; at == last && i > 0 && !s.chain.Path[i].Func.Synthetic {
+			at = s.chain.Path[i] // it shows which use of a shared statement is meant
+		}
 		add(at.Node.Pos.Start(), check.CallName(at.Node)+" leads to the write below")
 	}
 	stores := last.Node.Text + " overwrites " + target(s)

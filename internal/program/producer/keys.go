@@ -40,6 +40,20 @@ func (p *Publish) Keys() []Key {
 	return out
 }
 
+// KeepsTogether returns whether the messages that p sends with key about one entity reach one partition.
+func (p *Publish) KeepsTogether(key Key) ir.Outcome {
+	ignoring, isComplete := p.Settings(catalog.IgnoresKey)
+	switch {
+	case len(ignoring) > 0, key.Kind == ir.OrderingMissing, key.Kind == ir.OrderingPerMessage:
+		return ir.No
+	case key.Kind == ir.OrderingConstant: // it names the kind of event, and another kind has another partition
+		return ir.No
+	case key.Kind == ir.OrderingVariable && isComplete:
+		return ir.Yes
+	}
+	return ir.Unknown
+}
+
 // pathVia returns the call path to p through via, or nil if the call graph has none.
 func (p *Publish) pathVia(via []ir.CallSite) []ir.Call {
 	prog, path := p.index.prog, []ir.Call{p.Call}

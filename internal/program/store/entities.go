@@ -12,6 +12,22 @@ import (
 	"github.com/deliverylint/deliverylint/internal/program/valueflow"
 )
 
+// derivedFields returns the fields of $set that are computed from stored data, unless known has them.
+// In a struct, such a field counts as loaded rather than assigned.
+func derivedFields(e *ir.Effect, known []valueflow.Assignment, a FieldResolver) (sets []valueflow.Assignment) {
+	for _, f := range e.Data.Whole.Fields {
+		name, isSet := strings.CutPrefix(f.Name, "$set.")
+		if !isSet || slices.ContainsFunc(known, func(x valueflow.Assignment) bool { return x.Name == name }) {
+			continue
+		}
+		column := sqltext.Column{Name: name, From: sqltext.FromParam}
+		if set := columnAssignment(column, func(sqltext.Column) *ir.Lineage { return f.Of }, a); set != nil {
+			sets = append(sets, *set)
+		}
+	}
+	return sets
+}
+
 // documentOverwrite returns the overwrite performed by a $set update document, or
 // nil.
 func documentOverwrite(e *ir.Effect, a FieldResolver) *Overwrite {
@@ -32,6 +48,7 @@ func documentOverwrite(e *ir.Effect, a FieldResolver) *Overwrite {
 		}
 	}
 	if len(out.Sets) > 0 {
+		out.Sets = append(out.Sets, derivedFields(e, out.Sets, a)...)
 		return out
 	}
 	if slices.ContainsFunc(e.Data.Operators, func(name string) bool { return strings.HasPrefix(name, "$") && name != "$set" }) {

@@ -11,6 +11,7 @@ import (
 	"github.com/deliverylint/deliverylint/internal/know/heuristic"
 	"github.com/deliverylint/deliverylint/internal/program/handlers"
 	"github.com/deliverylint/deliverylint/internal/program/model"
+	"github.com/deliverylint/deliverylint/internal/program/producer"
 	"github.com/deliverylint/deliverylint/internal/query/paths"
 )
 
@@ -58,13 +59,9 @@ func (fd *partitionFinder) usesPartitionedLog(chain *paths.Chain) bool {
 	return found
 }
 
-func isKafkaPublish(n *ir.Node) bool {
-	return n.Entry != nil && n.Entry.Kind == catalog.Publish && n.Entry.Broker == "kafka"
-}
-
-// findBrokerCalls returns the calls that publish to Kafka or create a Watermill subscriber.
+// findBrokerCalls returns the calls that create a Watermill subscriber.
 func (fd *partitionFinder) findBrokerCalls() []ir.Call {
-	return fd.prog.IR.Select(func(n *ir.Node) bool { return isKafkaPublish(n) || catalog.WatermillTransport(n.Static) != "" })
+	return fd.prog.IR.Select(func(n *ir.Node) bool { return catalog.WatermillTransport(n.Static) != "" })
 }
 
 func (fd *partitionFinder) sameProgram(f, g *ir.Func) bool {
@@ -167,7 +164,7 @@ func (fd *partitionFinder) createsConsumer(f *ir.Func) bool {
 // a key that identifies an entity. The publishers of its topics decide. If there
 // are none, those of its program with an unresolved topic can only refute the order.
 func (fd *partitionFinder) publicationOrder(handler *ir.Func) verdict.Reason {
-	var certain, possible []bool // whether each publisher sets a key
+	var certain, possible []ir.Outcome // whether each publisher has an effective key
 	consumed := fd.prog.Handlers.Topics(handler.Symbol)
 	unresolved := func(t ir.Text) bool { _, ok := t.Const(); return !ok }
 	shown := map[string]bool{}
@@ -180,14 +177,17 @@ func (fd *partitionFinder) publicationOrder(handler *ir.Func) verdict.Reason {
 		switch {
 		case p.resolved && slices.Contains(names, p.topic):
 			certain, shown[p.topic] = append(certain, p.keyed), true
-		case (!p.resolved || anyTopic) && fd.sameProgram(p.fn, handler):
+		case p.resolved && !anyTopic, !fd.sameProgram(p.fn, handler):
+		case p.hasKey: // the client that ignores it may serve other topics
+			possible = append(possible, ir.Unknown)
+		default:
 			possible = append(possible, p.keyed)
 		}
 	}
 	switch {
-	case slices.Contains(certain, false), len(certain) == 0 && len(possible) > 0 && !slices.Contains(possible, true):
+	case slices.Contains(certain, ir.No), len(certain) == 0 && slices.Equal(slices.Compact(possible), []ir.Outcome{ir.No}):
 		return verdict.Reason{}
-	case len(shown) == len(consumed):
+	case len(shown) == len(consumed) && !slices.Contains(certain, ir.Unknown):
 		return verdict.OrderedDelivery.Reason()
 	}
 	why := verdict.OrderAssumed.Reason()
@@ -197,27 +197,37 @@ func (fd *partitionFinder) publicationOrder(handler *ir.Func) verdict.Reason {
 
 // A kafkaPublish is one possible topic of a Kafka publish in fn.
 type kafkaPublish struct {
-	fn              *ir.Func
-	topic           string
-	resolved, keyed bool
+	fn       *ir.Func
+	topic    string
+	resolved bool
+	// hasKey reports whether it names an entity, and keyed whether that selects the partition.
+	hasKey bool
+	keyed  ir.Outcome
 }
 
 func (fd *partitionFinder) findKafkaPublishes() (out []kafkaPublish) {
-	for _, c := range fd.brokerCalls() {
-		if !isKafkaPublish(c.Node) {
+	for _, p := range producer.Find(fd.prog).Publishes {
+		if p.Effect.Broker != "kafka" {
 			continue
 		}
-		for _, t := range model.Topics(fd.tracer, []ir.Call{c}) {
-			_, resolved := t.Const()
-			out = append(out, kafkaPublish{c.Func, t.String(), resolved, fd.setsKey(c)})
+		add := func(topics []ir.Text, hasKey bool, keyed ir.Outcome) {
+			if len(topics) == 0 {
+				topics = model.Topics(fd.tracer, []ir.Call{p.Call})
+			}
+			for _, t := range topics {
+				_, resolved := t.Const()
+				out = append(out, kafkaPublish{p.Func, t.String(), resolved, hasKey, keyed})
+			}
+		}
+		keys := p.Keys()
+		if len(keys) == 0 { // the catalog does not describe its client
+			add(nil, false, ir.Unknown)
+		}
+		for _, key := range keys {
+			if !fd.prog.Handlers.IsDeadCode(key.Path[0].Func) {
+				add(fd.tracer.TextsAt(key.Path, key.Topics), key.Kind == ir.OrderingVariable, p.KeepsTogether(key))
+			}
 		}
 	}
 	return out
-}
-
-// setsKey reports whether the publish c has a key that is neither fixed nor random.
-func (fd *partitionFinder) setsKey(c ir.Call) bool {
-	return slices.ContainsFunc(c.Node.ArgLineage[min(ir.Btoi(c.Node.Recv), len(c.Node.ArgLineage)):], func(o *ir.Lineage) bool {
-		return fd.tracer.Of(c.Func, o.Field("Key"))&^(ir.FromConst|ir.FromNondeterministic) != 0
-	})
 }
