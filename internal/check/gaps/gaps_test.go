@@ -7,6 +7,7 @@ import (
 	"testing"
 
 	"github.com/deliverylint/deliverylint/analyzers"
+	"github.com/deliverylint/deliverylint/analyzers/publishoutsidetx"
 	"github.com/deliverylint/deliverylint/internal/base/verdict"
 	"github.com/deliverylint/deliverylint/internal/check"
 	"github.com/deliverylint/deliverylint/internal/check/enginetest"
@@ -238,5 +239,19 @@ func TestMissingHandlersNameTheirScope(t *testing.T) {
 	p := enginetest.Build(t, `func PaymentCallback(id string) { db.Exec("UPDATE accounts SET n = n + 1") }`)
 	if list := gaps.Find(p.Result, nil, true); len(list) != 1 || !strings.Contains(list[0].Message, "in this module") {
 		t.Errorf("got %+v, want a gap about this module", list)
+	}
+}
+
+func TestListenerOfUnfollowedBus(t *testing.T) {
+	p := enginetest.BuildWith(t, "", `package main;
+type bus struct{ byName map[string][]func(string) error }
+func (b *bus) listen(name string, l ...func(string) error) { b.byName[name] = append(b.byName[name], l...) }
+func (b *bus) raise(name, id string) { for _, l := range b.byName[name] { go func(run func(string) error) { run(id) }(l) } }
+func forward() func(string) error { return func(id string) error { return ch.Publish("", "paid", false, false, amqp.Publishing{MessageId: id}) } }
+func main() { b := new(bus); b.listen("paid", forward()); db.Exec("UPDATE crates SET paid = true"); b.raise("paid", "1") }`)
+	pass := check.NewPass(publishoutsidetx.Name, p.Result)
+	publishoutsidetx.Run(pass)
+	if list := gaps.Find(p.Result, pass.Results(), false); len(list) != 1 || list[0].Kind != gaps.Callee {
+		t.Errorf("got the gaps %+v for %+v, want one for the listener", list, pass.Results())
 	}
 }

@@ -124,6 +124,8 @@ func (f *finder) addSite(s *verdict.Result, why verdict.Reason) {
 		c = f.unknownMode(s, why)
 	case verdict.CalleeUnresolved, verdict.EffectByName:
 		c = f.unknownCallee(s, why)
+	case verdict.CallerUnresolved:
+		c = f.unknownCaller(s)
 	case verdict.SQLUnresolved:
 		c = f.unreadStatement(s, why)
 	case verdict.SchemaUnresolved:
@@ -346,6 +348,22 @@ func (f *finder) unknownCallee(s *verdict.Result, why verdict.Reason) *cause {
 	})
 	c.cite(call.Node.Method)
 	c.suggest(changeSetting(calleeOf(call.Node), recordArgument(call.Node)), g.Pos)
+	return c
+}
+
+// unknownCaller describes a function that publishes, and that is called through a value which was not
+// followed, as the listener of a bus is.
+func (f *finder) unknownCaller(s *verdict.Result) *cause {
+	calls := f.calls[s.Site]
+	if len(calls) == 0 || f.prog.Handlers.IsDeadCode(calls[0].Func) {
+		return nil
+	}
+	g := Gap{Kind: Callee, Subject: "caller", Pos: s.Site, Advice: "put `//deliverylint:publish` above the method or field through which it is called"}
+	c := f.cause(g, func(names, sites string) string {
+		return "the callers of " + names + " were not found, so the writes before its publish are unknown at " + sites
+	})
+	c.cite(explain.Title(f.prog, calls[0].Func))
+	c.hidesPublish = true
 	return c
 }
 
