@@ -69,16 +69,28 @@ func (a *assessment) violations(outcome *verdict.Result) []violation {
 	if a.store.External && a.unclassified.IsValid() { // no transaction covers the record and that write
 		outcome.Add(a.unclassified)
 	}
+	if a.recordsInParam && a.worksElsewhere {
+		outcome.Add(verdict.CallerTransaction.With(a.check.Node.Text))
+	}
 	if len(out) > 1 { // the transaction that closes the crash window also ends the race
 		out = slices.DeleteFunc(out, func(v violation) bool { return v.category == checkOutside })
 	}
 	// A site has one finding. A record between two writes repeats the first and may lose the second.
 	late := slices.IndexFunc(out, func(v violation) bool { return v.category == recordOutside })
 	early := slices.IndexFunc(out, func(v violation) bool { return v.category == markBefore })
+	if early >= 0 && late >= 0 && a.stopsRepeat(out[early], out[late]) {
+		return slices.Delete(out, late, late+1)
+	}
 	if early >= 0 && early < late && a.isWorseAtSameSite(out[late], out[early]) {
 		out[early], out[late] = out[late], out[early]
 	}
 	return out
+}
+
+// stopsRepeat reports whether the state that early always sets keeps a redelivery from the effect of late.
+func (a *assessment) stopsRepeat(early, late violation) bool {
+	return a.check.Form == ir.TestsState && slices.Equal(early.Second.Path, late.First.Path) &&
+		cfg.GraphOf(early.Func).AlwaysPrecedes(early.First.Node(), early.Second.Node())
 }
 
 // isWorseAtSameSite reports whether v and other are reported at one call, and the effect of v does more harm.

@@ -64,6 +64,9 @@ type rule struct {
 	// hiddenTx is set if the store was used through a handle that may be a
 	// transaction which the walk does not see.
 	hiddenTx bool
+	// recordsInParam is set if the store was written through a parameter that may be a pool or a
+	// transaction, and worksElsewhere if an effect has another handle.
+	recordsInParam, worksElsewhere bool
 	// unclassified explains why a write behind the check may not be idempotent.
 	unclassified verdict.Reason
 }
@@ -125,6 +128,7 @@ func (r *rule) onEffect(p *paths.Path, ev paths.Event) {
 			if repeats && e.Kind == catalog.Write && r.alwaysRepeats(ev) {
 				accumulate(p, ev.Tx)
 			}
+			r.worksElsewhere = r.worksElsewhere || ev.Tx != paths.InParam
 			act(p, ev.Tx, repeats)
 		}
 	case e.Kind == catalog.SideEffect:
@@ -157,6 +161,7 @@ func (r *rule) mayHideTx(p *paths.Path, ev paths.Event) bool {
 func (r *rule) onAccess(p *paths.Path, ev paths.Event, a *guard.Access) {
 	switch {
 	case ev.Tx == paths.InParam:
+		r.recordsInParam = r.recordsInParam || a.Op != ir.KeyGet
 	case a.Op == ir.KeyGet && ev.Tx >= 0:
 		p.SetTx(ev.Tx, lookedUp)
 		if !p.Has(checking) || a.IsIsolated() { // a second lookup is a check of its own

@@ -21,6 +21,10 @@ type Predicate struct {
 	// Key is the subject if that is an error or bool, and Handle if it is a handle.
 	Key    Key
 	Handle *Value
+	// Wired is the state of the subject if that is a field to which the analyzed code gives one
+	// bool, only nil or never nil. Field is then its name.
+	Wired Outcome
+	Field string
 	// Calls lists the calls whose results the subject is computed from.
 	Calls []CallTest
 	// From is the data that the subject depends on, or nil. Pos is set along with it.

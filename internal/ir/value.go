@@ -38,7 +38,7 @@ type Value struct {
 	// Index identifies the parameter, captured variable, call node or cell. Result
 	// selects a result of the call.
 	Index, Result int
-	// Name is a field, global, function or constant.
+	// Name is a field, global, function or constant, or the key of a value in a context if that is known.
 	Name string
 	// Owner is the qualified name of the struct type of a ValueField or ValueStruct.
 	Owner string

@@ -23,7 +23,7 @@ import (
 func (p *Graph) IsUnreachable(f *ir.Func, found bool) bool { return p.isBelow(implementing, f, found) }
 
 // IsNeverCalled is like [Graph.IsUnreachable], but it is not enough for a method to implement an
-// interface. Its type must be converted to one, or reachable code must call such a method through one.
+// interface. Reachable code must call such a method through one, or a library must be able to.
 func (p *Graph) IsNeverCalled(f *ir.Func) bool { return p.isBelow(called, f, false) }
 
 // A usage says how a function or type is reached from the entry points.
@@ -93,6 +93,13 @@ type liveness struct {
 	isConverted func(*types.Named) bool
 	dormant     map[ssax.MethodKey][]*types.Func
 	dispatched  map[ssax.MethodKey]bool
+	// own holds the packages of the module. mentioned holds the interface methods that any code refers
+	// to, and mentionedKeys their names and signatures.
+	own           map[*types.Package]bool
+	mentioned     map[*types.Func]bool
+	mentionedKeys map[ssax.MethodKey]bool
+	// dropped holds the names that occur in code which could not be read.
+	dropped map[string]bool
 }
 
 // declaration is the syntax of a function or type with its type information.
@@ -115,15 +122,19 @@ func (p *Linker) findLive(all map[string]*types.Package) map[string]usage {
 		isConverted: p.isConverted,
 		dormant:     map[ssax.MethodKey][]*types.Func{},
 		dispatched:  map[ssax.MethodKey]bool{},
+
+		own:           map[*types.Package]bool{},
+		mentioned:     map[*types.Func]bool{},
+		mentionedKeys: map[ssax.MethodKey]bool{},
+		dropped:       map[string]bool{},
 	}
 	l.addNamedInterfaces(all)
-	dropped := map[string]bool{} // by what could not be read
 	for _, u := range p.lowerer.Units {
-		maps.Copy(dropped, u.Dropped)
+		l.addMentions(u)
 	}
 	for _, u := range p.lowerer.Units {
 		every := !u.Own && !u.Target || p.out.isLibraryPackage(u.Path) || hasIdleMain(u)
-		isEntry := func(name string) bool { return every || dropped[name] }
+		isEntry := func(name string) bool { return every || l.dropped[name] }
 		for _, f := range u.Files {
 			l.addInterfaceLiterals(u, f)
 			for _, d := range f.Decls {
@@ -146,6 +157,21 @@ func (p *Linker) findLive(all map[string]*types.Package) map[string]usage {
 	}
 	l.propagate()
 	return l.live
+}
+
+// addMentions records the interface methods and the unread names that u refers to.
+func (l *liveness) addMentions(u *lower.Unit) {
+	l.own[u.Types] = u.Own
+	maps.Copy(l.dropped, u.Dropped)
+	for _, o := range u.Info.Uses {
+		if m, ok := o.(*types.Func); ok && isAbstract(m) && !l.mentioned[m] {
+			l.mentioned[m], l.mentionedKeys[methodKey(m)] = true, true
+		}
+	}
+}
+
+func isAbstract(m *types.Func) bool {
+	return m.Signature().Recv() != nil && types.IsInterface(m.Signature().Recv().Type())
 }
 
 // hasIdleMain reports whether u has a main function that only serves to make it compile: it at most prints.
@@ -224,7 +250,7 @@ func (l *liveness) propagate() {
 // methods that may be called dynamically.
 func (l *liveness) visit(o types.Object) {
 	l.markUses(l.decls[o])
-	if m, ok := o.(*types.Func); ok && m.Signature().Recv() != nil && types.IsInterface(m.Signature().Recv().Type()) {
+	if m, ok := o.(*types.Func); ok && isAbstract(m) {
 		l.dispatched[methodKey(m)] = true
 		for _, method := range l.dormant[methodKey(m)] {
 			l.markLive(method)
@@ -242,8 +268,8 @@ func (l *liveness) visitMethods(t *types.Named) {
 		switch {
 		case l.reflects && m.Exported():
 			l.markLive(m)
-		case !required[m.Id()]:
-		case l.usage == implementing, l.dispatched[methodKey(m)], l.isConverted(t):
+		case required[m.Id()] == 0:
+		case l.usage == implementing, l.dispatched[methodKey(m)], required[m.Id()] == called && l.isConverted(t):
 			l.markLive(m)
 		default:
 			l.dormant[methodKey(m)] = append(l.dormant[methodKey(m)], m)
@@ -310,14 +336,31 @@ func (l *liveness) add(o types.Object, symbol string) {
 
 func methodKey(m *types.Func) ssax.MethodKey { return ssax.KeyOfMethod(m.Name(), m.Signature()) }
 
-// requiredMethods returns the IDs of the methods by which t implements an interface. If
+// usageThrough returns the usage that m, a method of i, gives to its implementations even if no
+// reachable code calls it.
+func (l *liveness) usageThrough(i *types.Interface, m *types.Func) usage {
+	switch {
+	case !l.own[m.Pkg()]: // a library may call it
+		return called
+	case l.mentionedKeys[methodKey(m)]:
+		return implementing
+	}
+	for other := range i.Methods() {
+		if l.mentioned[other] && l.own[other.Pkg()] {
+			return 0
+		}
+	}
+	return implementing // nothing calls through i, so a framework may find its methods by reflection
+}
+
+// requiredMethods returns the usage, by ID, of the methods by which t implements an interface. If
 // either is generic, the name is enough.
-func (l *liveness) requiredMethods(t *types.Named, methods []*types.Func) map[string]bool {
-	required := map[string]bool{}
+func (l *liveness) requiredMethods(t *types.Named, methods []*types.Func) map[string]usage {
+	required := map[string]usage{}
 	for _, m := range methods {
 		generic, declared := l.isGeneric[m.Name()]
 		if generic || declared && t.TypeParams() != nil {
-			required[m.Id()] = true
+			required[m.Id()] = called
 		}
 		if !declared || t.TypeParams() != nil {
 			continue
@@ -325,7 +368,7 @@ func (l *liveness) requiredMethods(t *types.Named, methods []*types.Func) map[st
 		for _, i := range l.interfaces[methodKey(m)] {
 			if types.Implements(types.NewPointer(t), i) {
 				for listed := range i.Methods() {
-					required[listed.Id()] = true
+					required[listed.Id()] = max(required[listed.Id()], l.usageThrough(i, listed))
 				}
 			}
 		}

@@ -12,7 +12,7 @@ import (
 	"github.com/deliverylint/deliverylint/internal/ir/cfg"
 )
 
-// This file decides nil tests of dependencies by the way that the module's programs are put
+// This file decides tests of dependencies and flags by the way that the module's programs are put
 // together. A field that they never set stays nil, and one that they always set is not nil.
 
 // UnwiredEdges returns the edges of f that no program of the module takes.
@@ -27,6 +27,8 @@ func (p *Graph) findUnwiredEdges(f *ir.Func) (edges []cfg.Edge) {
 			continue
 		}
 		switch field := b.If.Handle.FieldKey(); {
+		case b.If.Wired != ir.Unknown && p.prog.Whole && p.IsLinked(f.Package):
+			edges = append(edges, cfg.Edge{Block: i, Side: ir.Btoi(b.If.OnTrue == (b.If.Wired == ir.Yes))})
 		case p.alwaysSet[field]:
 			edges = append(edges, cfg.Edge{Block: i, Side: b.If.SideWith(ir.No)})
 		case p.staysNil(field):
@@ -36,12 +38,12 @@ func (p *Graph) findUnwiredEdges(f *ir.Func) (edges []cfg.Edge) {
 	return slices.DeleteFunc(edges, func(e cfg.Edge) bool { return e.Side < 0 })
 }
 
-// UnwiredBy returns the field whose nil test keeps n from running in f, and whether that field
-// is set. The field is nil if n may run.
-func (p *Graph) UnwiredBy(f *ir.Func, n *ir.Node) (field *ir.Value, isSet bool) {
+// UnwiredBy returns the field whose test keeps n from running in f, and whether that field
+// is set. The field is "" if n may run.
+func (p *Graph) UnwiredBy(f *ir.Func, n *ir.Node) (field string, isSet bool) {
 	edges := p.UnwiredEdges(f)
 	if len(edges) == 0 {
-		return nil, false
+		return "", false
 	}
 	home := f.BlockOf(n)
 	reachesFrom := func(start int, without []cfg.Edge) bool {
@@ -55,14 +57,17 @@ func (p *Graph) UnwiredBy(f *ir.Func, n *ir.Node) (field *ir.Value, isSet bool) 
 		}, start)
 	}
 	if reachesFrom(0, edges) {
-		return nil, false
+		return "", false
 	}
 	for _, e := range edges {
 		if b := &f.Blocks[e.Block]; reachesFrom(b.Succs[e.Side], nil) {
-			return b.If.Handle, p.alwaysSet[b.If.Handle.FieldKey()]
+			if b.If.Wired != ir.Unknown {
+				return b.If.Field, b.If.Wired == ir.Yes
+			}
+			return b.If.Handle.Name, p.alwaysSet[b.If.Handle.FieldKey()]
 		}
 	}
-	return nil, false
+	return "", false
 }
 
 // A fieldScan records how the unexported interface fields of structs are initialized.

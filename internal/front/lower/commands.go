@@ -159,6 +159,9 @@ func (r *entryResolver) commandEntry(c *ssa.CallCommon) *catalog.Entry {
 	default:
 		e.Key = last
 	}
+	if catalog.CommandNamed(sent.name).Uncertain {
+		e.Modes = []catalog.Mode{{Confirm: catalog.Undetermined, Doubt: catalog.DoubtUnresolved}}
+	}
 	return &e
 }
 

@@ -5,8 +5,8 @@ import (
 
 	"golang.org/x/tools/go/ssa"
 
+	"github.com/deliverylint/deliverylint/internal/front/defs"
 	"github.com/deliverylint/deliverylint/internal/front/ssax"
-	"github.com/deliverylint/deliverylint/internal/ir"
 )
 
 // mayIsolate reports whether the options in c may select an isolation level above
@@ -19,18 +19,31 @@ func (q *queryReader) mayIsolate(c *ssa.CallCommon) bool {
 		if _, zero := arg.(*ssa.Const); zero || ssax.TypeName(arg.Type()) != "TxOptions" {
 			return false
 		}
-		options := q.deps.lineage(arg)
-		if options == nil {
-			return allocOf(arg) == nil // an empty literal selects the default
-		}
-		return !isReadCommitted(options.Field("Isolation")) || !isReadCommitted(options.Field("IsoLevel"))
+		options := q.tracer.Contents(defs.InAnyCall(arg))
+		return options.Incomplete || slices.ContainsFunc(options.Defs, hasUnseenFields) || slices.ContainsFunc(options.Members, q.mayRaiseIsolation)
 	})
 }
 
-// isReadCommitted reports whether level is unset or a constant of database/sql or
-// pgx up to read committed.
-func isReadCommitted(level *ir.Lineage) bool {
-	return level == nil || level.Sources&^ir.FromConst == 0 && len(level.Refs) == 0 && !slices.ContainsFunc(level.Consts, func(c string) bool {
-		return !slices.Contains([]string{"", "0", "1", "2", "read committed", "read uncommitted"}, c)
+// hasUnseenFields reports whether def, the definition of a struct, is made outside the analyzed code.
+func hasUnseenFields(def defs.Value) bool {
+	switch def.SSA.(type) {
+	case *ssa.Alloc, *ssa.Const, *ssa.Global:
+		return false
+	}
+	return true
+}
+
+// mayRaiseIsolation reports whether an option of database/sql or pgx may be a level above read committed.
+func (q *queryReader) mayRaiseIsolation(option defs.Member) bool {
+	if option.Field != "Isolation" && option.Field != "IsoLevel" {
+		return false
+	}
+	levels := q.tracer.Trace(option.Value)
+	return levels.Incomplete || slices.ContainsFunc(levels.Defs, func(def defs.Value) bool {
+		level, ok := def.SSA.(*ssa.Const)
+		if !ok || level.Value == nil {
+			return !ok
+		}
+		return !slices.Contains([]string{"0", "1", "2", `""`, `"read committed"`, `"read uncommitted"`}, level.Value.ExactString())
 	})
 }

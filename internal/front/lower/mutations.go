@@ -301,7 +301,7 @@ func (d *lineageBuilder) addVariadicMutations(s *ssa.Store, out *ir.Lineage) {
 	}
 	for slice := range ssax.Uses[*ssa.Slice](x.X) {
 		for c := range ssax.Uses[ssa.CallInstruction](slice) {
-			if !d.addScannedColumn(c, x, out) && !d.addInterfaceScan(c, s.Val, out) {
+			if !d.addScannedColumn(c, x, out) && !d.addNamedScan(c, s.Val, out) {
 				d.addCallMutations(c, slice, out)
 			}
 		}
@@ -445,15 +445,15 @@ func (d *lineageBuilder) addScannedColumn(i ssa.CallInstruction, at *ssa.IndexAd
 	return true
 }
 
-// addInterfaceScan handles Scan(...any) error called through an interface, and
-// reports whether i is such a call. The column is assumed to be named like its
-// destination.
-func (d *lineageBuilder) addInterfaceScan(i ssa.CallInstruction, into ssa.Value, out *ir.Lineage) bool {
+// addNamedScan handles Scan(...any) error called through an interface or on a row that a caller
+// supplies, and reports whether i is such a call. The column is assumed to be named like its destination.
+func (d *lineageBuilder) addNamedScan(i ssa.CallInstruction, into ssa.Value, out *ir.Lineage) bool {
 	c := i.Common()
-	if !c.IsInvoke() || c.Method.Name() != "Scan" {
+	row, _ := ssax.ReceiverAndArgs(c)
+	if _, isSupplied := row.(*ssa.Parameter); ssax.CalleeName(c) != "Scan" || !c.IsInvoke() && !isSupplied {
 		return false
 	}
-	sig := c.Method.Signature()
+	sig := c.Signature()
 	if !sig.Variadic() || sig.Params().Len() != 1 || !returnsOnlyError(sig) {
 		return false
 	}
@@ -462,7 +462,11 @@ func (d *lineageBuilder) addInterfaceScan(i ssa.CallInstruction, into ssa.Value,
 		name = variable.Comment
 	}
 	out.Sources |= ir.FromStored
-	for _, r := range d.of(c.Value).Flatten().Refs {
+	from := d.of(row)
+	if param, ok := row.(*ssa.Parameter); ok && from == nil { // it is being computed
+		from = d.paramLineage(param)
+	}
+	for _, r := range from.Flatten().Refs {
 		if r.Field == "" {
 			r.Field = name
 		}

@@ -11,6 +11,7 @@ import (
 	"github.com/deliverylint/deliverylint/internal/front/defs"
 	"github.com/deliverylint/deliverylint/internal/front/ssax"
 	"github.com/deliverylint/deliverylint/internal/ir"
+	"github.com/deliverylint/deliverylint/internal/know/catalog"
 	"github.com/deliverylint/deliverylint/internal/know/heuristic"
 )
 
@@ -201,6 +202,7 @@ func (b *outcomeBuilder) setSubject(out *ir.Predicate, p predicate) {
 		out.Key = b.key(p.x)
 	case p.kind == ir.TestsBool:
 		b.setBoolSubject(out, p.x)
+		b.setWired(out, p.x)
 	case !p.isEquality() || p.k == nil:
 	case p.k.Value != nil: // status.Code(err) == codes.NotFound
 		if out.Key = b.kindKey(p.x); out.Key.IsTracked() {
@@ -208,6 +210,40 @@ func (b *outcomeBuilder) setSubject(out *ir.Predicate, p predicate) {
 		}
 	case b.types.MayHoldHandle(p.x.Type()):
 		out.Handle = b.values.of(p.x)
+		if _, isPointer := p.x.Type().Underlying().(*types.Pointer); isPointer { // the call graph knows the interfaces
+			b.setWired(out, p.x)
+		}
+	}
+}
+
+// setWired sets out.Wired for the bool or pointer v. Exported fields are left out, since reflection
+// can set them.
+func (b *outcomeBuilder) setWired(out *ir.Predicate, v ssa.Value) {
+	field, _ := ssax.LoadedField(v)
+	if field == "" || token.IsExported(field) {
+		return
+	}
+	traced := b.defs.NewTracer(func() {}).Trace(defs.InAnyCall(v))
+	var states []ir.Outcome
+	for _, def := range traced.Defs {
+		state := ir.Unknown
+		switch x := def.SSA.(type) {
+		case *ssa.Const:
+			state = b.source(x).Const
+		case *ssa.Alloc:
+			if defs.IsStruct(x) {
+				state = ir.Yes
+			}
+		case *ssa.Extract: // a driver opens it, or returns an error
+			call, _ := ssax.CallOf(x)
+			if class := b.types.Of(v.Type()); call != nil && (class == catalog.Pool || class == catalog.Either) {
+				state = ir.Yes
+			}
+		}
+		states = append(states, state)
+	}
+	if !traced.Incomplete && !traced.Zero && len(slices.Compact(states)) == 1 {
+		out.Wired, out.Field = states[0], field
 	}
 }
 

@@ -3,6 +3,7 @@ package lower
 import (
 	"cmp"
 	"go/token"
+	"go/types"
 	"slices"
 	"strings"
 
@@ -263,11 +264,33 @@ func (b *valueBuilder) callValue(v *ssa.Call) *ir.Value {
 	c := &v.Call
 	switch {
 	case c.IsInvoke() && c.Method.Name() == "Value" && ssax.IsContext(c.Value.Type()):
-		return &ir.Value{Kind: ir.ValueCtxValue, Class: b.types.lookupClass(v), Of: []*ir.Value{b.of(c.Value)}}
+		return &ir.Value{Kind: ir.ValueCtxValue, Name: b.contextKey(c.Args[0]), Class: b.types.lookupClass(v), Of: []*ir.Value{b.of(c.Value)}}
 	case contextFunc(v) == "WithValue":
-		return &ir.Value{Kind: ir.ValueWithValue, Of: []*ir.Value{b.of(c.Args[0]), b.of(c.Args[2])}}
+		return &ir.Value{Kind: ir.ValueWithValue, Name: b.contextKey(c.Args[1]), Of: []*ir.Value{b.of(c.Args[0]), b.of(c.Args[2])}}
 	}
 	return cmp.Or(b.unitValue(c), b.outboxContext(c), &ir.Value{Kind: ir.ValueCall, Index: b.nodeID(v)})
+}
+
+// contextKey returns a text that equal keys of a context share, or "" if the key is not known.
+func (b *valueBuilder) contextKey(key ssa.Value) string {
+	key = ssax.Unbox(key)
+	t := types.Unalias(key.Type())
+	if named, ok := t.(*types.Named); ok && named.TypeArgs().Len() > 0 {
+		return "" // an instance has another name than its origin
+	}
+	switch u := t.Underlying().(type) {
+	case *types.Struct:
+		if u.NumFields() == 0 {
+			return t.String()
+		}
+	case *types.Basic:
+		if traced := b.tracer.Trace(defs.Local(key)); len(traced.Defs) == 1 && !traced.Incomplete {
+			if k, ok := traced.Defs[0].SSA.(*ssa.Const); ok && k.Value != nil {
+				return t.String() + "(" + k.Value.ExactString() + ")"
+			}
+		}
+	}
+	return ""
 }
 
 // contextFunc returns the name of the function of package context that v calls, or "".

@@ -352,3 +352,9 @@ func (p *Set) IsDeadCode(f *ir.Func) bool {
 	_, handler := p.roots[f.Symbol]
 	return p.calls.IsUnreachable(f, handler || f.ORMHook)
 }
+
+// IsStarted reports whether a program may run f. Unlike for [Set.IsDeadCode], merely implementing an
+// interface is not enough.
+func (p *Set) IsStarted(f *ir.Func) bool {
+	return !p.IsDeadCode(f) && (p.Reaches(f.Symbol) || !p.calls.IsNeverCalled(f))
+}

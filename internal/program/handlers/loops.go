@@ -194,6 +194,9 @@ func (p *Set) findReceive(f *ir.Func) (from *ir.Node, in *ir.Func, at *ir.Node) 
 	if n := singlePoll(f); n != nil {
 		return n, f, nil
 	}
+	if n := p.singleDispatch(f); n != nil {
+		return n, f, nil
+	}
 	m, call := p.fetchIn(f, (*ir.Node).IsCall)
 	switch {
 	case call == nil, p.returnsDelivery(f):
@@ -237,6 +240,20 @@ func singlePoll(f *ir.Func) *ir.Node {
 			return n
 		case !uses:
 		case isLibraryReceive(n) && !n.ReturnsChan, n.Delivery && ownAcks(f).found:
+			return n
+		}
+	}
+	return nil
+}
+
+// singleDispatch returns the receive with which f takes one delivery from a channel for a callback, if
+// the loop is that of a caller. Otherwise it returns nil.
+//
+//	func (c *consumer) Next(handle func(Message) error) error { return handle(<-c.waiting) }
+func (p *Set) singleDispatch(f *ir.Func) *ir.Node {
+	dispatches := func(n *ir.Node) bool { return n.IsCall() && n.CallsFuncValue() && HasMessageArg(n) }
+	for n := range f.All() {
+		if n.Delivery && f.Any(dispatches) && p.isCalledInLoop(f.Symbol) {
 			return n
 		}
 	}

@@ -7,6 +7,8 @@ import (
 	"github.com/deliverylint/deliverylint/internal/ir"
 	"github.com/deliverylint/deliverylint/internal/ir/cfg"
 	"github.com/deliverylint/deliverylint/internal/know/catalog"
+	"github.com/deliverylint/deliverylint/internal/know/sqltext"
+	"github.com/deliverylint/deliverylint/internal/program/store"
 	"github.com/deliverylint/deliverylint/internal/program/valueflow"
 )
 
@@ -107,4 +109,75 @@ func (p *Set) routedKinds(library string) (kinds []string) {
 		}
 	}
 	return kinds
+}
+
+// UnsentKind returns the kind of job that path requires, if it starts at the handler of a job table and
+// no program stores that kind. Otherwise it returns "".
+//
+//	switch job.Kind { case "fine": ... }
+func (p *Set) UnsentKind(path []ir.Call) string {
+	if len(path) == 0 || !p.prog.Whole || p.roots[path[0].Func.Symbol].Queue == "" {
+		return ""
+	}
+	f := path[0].Func
+	h := p.roots[f.Symbol]
+	for _, d := range cfg.GraphOf(f).Decisions(path[0].Node) {
+		test := d.Block.DataTest()
+		requiresConstant := test != nil && d.Dominates && len(test.Consts) == 1 && test.Op == [2]string{"==", "!="}[d.Side]
+		if !requiresConstant || test.From == nil || len(test.From.Refs) != 1 {
+			continue
+		}
+		if field := test.From.Refs[0]; field.Kind == ir.RefParam && slices.Contains(h.Messages, field.Index) {
+			if kinds := p.storedConstants(h.Queue, field.Field); len(kinds) > 0 && !slices.Contains(kinds, test.Consts[0]) {
+				return test.Consts[0]
+			}
+		}
+	}
+	return ""
+}
+
+// storedConstants returns the values that live code stores in a field of a queue's rows, or nil
+// unless all of them are constants.
+func (p *Set) storedConstants(queue, field string) (values []string) {
+	for _, s := range p.workers.Statements() {
+		if tableOf(s.Effect) != queue || s.Effect.Kind == catalog.Read {
+			continue
+		}
+		sql := s.Effect.Statement
+		if sql == nil || sql.Partial {
+			return nil
+		}
+		switch i := slices.IndexFunc(sql.Set, func(c sqltext.Column) bool { return store.SameColumn(field, c.Name) }); {
+		case i < 0 && s.Inserts(): // it gets the default
+			return nil
+		case i < 0:
+		case sql.Set[i].From == sqltext.FromLiteral:
+			values = append(values, sql.Set[i].Literal)
+		default:
+			more, complete := p.liveConstants(s.Path, s.Effect.LineageOf(sql.Set[i]))
+			if !complete {
+				return nil
+			}
+			values = append(values, more...)
+		}
+	}
+	return values
+}
+
+// liveConstants returns the constants that the live callers of path give to an operand of its last call,
+// and whether it can have no other value.
+func (p *Set) liveConstants(path []ir.Call, operand *ir.Lineage) (values []string, complete bool) {
+	tracer := valueflow.NewTracer(p.values)
+	for _, caller := range p.calls.Edges().Callers[path[0].Func] {
+		if p.IsDeadCode(caller.Func) {
+			continue
+		}
+		from := append([]ir.Call{caller}, path...)
+		more := tracer.ConstsAt(from, operand)
+		if tracer.At(from, operand) != ir.FromConst || len(more) != 1 { // several may be the parts of one
+			return nil, false
+		}
+		values = append(values, more...)
+	}
+	return values, len(values) > 0
 }

@@ -3,6 +3,7 @@ package worker
 import (
 	"iter"
 	"slices"
+	"strings"
 
 	"github.com/deliverylint/deliverylint/internal/base/limit"
 	"github.com/deliverylint/deliverylint/internal/ir"
@@ -25,6 +26,9 @@ func (q Query) Leaf() ir.Call { return q.Path[len(q.Path)-1] }
 func (q Query) Tables() []string {
 	if table := SQLTable(q.Effect); table != "" {
 		return []string{table}
+	}
+	if model := q.Effect.Entity; model != nil && model.Table != "" {
+		return append(q.Effect.TableNames(), strings.ToLower(model.Table))
 	}
 	return q.Effect.TableNames()
 }

@@ -649,6 +649,9 @@ func (c *guardedCall) mayBeGuardedBy(n *ir.Node) bool {
 	if n == c.Node || !c.graph.OnSamePath(n, c.Node) && !c.followsInTx(n) && !c.clearsInLoop(n) {
 		return false
 	}
+	if field, _ := c.fd.prog.Calls.UnwiredBy(c.Func, n); field != "" {
+		return false
+	}
 	// A redelivery gets past both of these.
 	return !c.fd.createsMissingRow(c.graph, n, c.Node) && !c.fd.isReleasedLock(c.Func, n)
 }

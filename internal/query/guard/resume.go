@@ -25,6 +25,9 @@ func (fd *stateFinder) TestedColumns(g *Check) []string {
 				columns = append(columns, lastElement(r.Field))
 			}
 		}
+		if len(columns) == 0 && g.Form == ir.TestsState && len(g.Claims) == 0 {
+			return nil // it may test any column
+		}
 	}
 	for _, a := range slices.Concat(g.Lookups, g.Claims) {
 		if a.Effect == nil {
@@ -138,12 +141,12 @@ func (s rowState) successor(f *ir.Func, b *ir.Block) int {
 	return -1
 }
 
-// IsStateScanned reports whether some statement selects all rows of table whose
+// IsStateScanned reports whether a program selects all rows of table whose
 // column has the given value, and so may resume unfinished work.
 func (fd *stateFinder) IsStateScanned(table, column, value string) bool {
 	return slices.ContainsFunc(fd.prog.Handlers.TableWorkers().Statements(), func(s worker.Statement) bool {
 		mayBeTable := table == "" || s.Effect.Table == "" || normalizeTable(s.Effect.Table) == normalizeTable(table)
-		return mayBeTable && !s.Effect.OnlyCounts() && fd.scansState(s, column, value)
+		return mayBeTable && !s.Effect.OnlyCounts() && fd.scansState(s, column, value) && fd.prog.Handlers.IsStarted(s.Path[0].Func)
 	})
 }
 

@@ -303,7 +303,7 @@ func (w *Chains) search(to ir.Call) (set chainSet) {
 // isWired reports whether the wiring of the module's programs lets the call run.
 func (w *Chains) isWired(at ir.Call) bool {
 	field, _ := w.Prog.Calls.UnwiredBy(at.Func, at.Node)
-	return field == nil
+	return field == ""
 }
 
 // acceptsArguments reports whether the constants and concrete types that the first call

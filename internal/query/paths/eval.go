@@ -162,7 +162,7 @@ func (w *Walker) evalKind(act *activation, s *State, v *ir.Value) value {
 		return w.eval(act, s, v.Of[0])
 	case ir.ValueCtxValue:
 		if c := w.eval(act, s, v.Of[0]); c.isContext() {
-			return c.elems()[0]
+			return c.lookup(v.Name)
 		} else if !c.isInformative() && v.Class == catalog.Tx && len(s.Txs) > 0 {
 			return s.innermost()
 		}

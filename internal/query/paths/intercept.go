@@ -8,7 +8,7 @@ import (
 )
 
 // outboxContext returns a context in which lookups find handle and intercepted client
-// calls find tx. Context keys are not tracked, but the outbox's must be told apart: it
+// calls find tx. The two are kept apart, because the outbox
 // does not see a transaction that the program stores under a key of its own.
 func outboxContext(handle, tx value) value {
 	return newValue(outboxCtx, "", nil, []value{handle, tx})
@@ -24,6 +24,8 @@ func (w *Walker) evalWithValue(act *activation, s *State, v *ir.Value) value {
 		h = value{kind: txHandle, tx: s.Txs[len(s.Txs)-1].id}
 	}
 	switch {
+	case h.kind != txHandle && parent.kind == ctxOf && !isData(v.Of[1]): // x may hold the transaction unseen
+		return newValue(ctxOf, "", nil, parent.elems())
 	case h.kind != txHandle:
 		if parent.from == older { // x need not be
 			parent.from = traced
@@ -33,8 +35,18 @@ func (w *Walker) evalWithValue(act *activation, s *State, v *ir.Value) value {
 		return outboxContext(x, h)
 	case parent.isOutboxContext():
 		return outboxContext(x, parent.elems()[1])
+	case parent.kind == ctxOf && parent.name() != v.Name: // several keys have a transaction
+		return newValue(ctxOf, "", nil, []value{x})
 	}
-	return newValue(ctxOf, "", nil, []value{x})
+	return newValue(ctxOf, v.Name, nil, []value{x})
+}
+
+// lookup returns what the context a holds under key, which is "" if unknown.
+func (a value) lookup(key string) value {
+	if key != "" && a.name() != "" && key != a.name() {
+		return value{from: older}
+	}
+	return a.elems()[0]
 }
 
 // derivedContext returns the transaction that the call result v inherits from a context, if any.

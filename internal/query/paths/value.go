@@ -44,7 +44,8 @@ type value struct {
 
 // valueParts holds the contents of a named or composite value. It is immutable.
 type valueParts struct {
-	// name is the function of a closure, the type of a record or the text of a sqlText.
+	// name is the function of a closure, the type of a record, the text of a sqlText,
+	// or the key under which a ctxOf has its only transaction.
 	name  string
 	names []string
 	elems []value

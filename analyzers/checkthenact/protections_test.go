@@ -1,0 +1,11 @@
+package checkthenact
+
+import (
+	"testing"
+
+	"github.com/deliverylint/deliverylint/internal/check/enginetest"
+)
+
+func TestSlowProtections(t *testing.T) {
+	enginetest.Twins(t, "testdata/protections.txtar", Name, Run)
+}
