@@ -1,6 +1,7 @@
 package outboxrelay
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"sync"
@@ -31,6 +32,9 @@ func Run(pass *check.Pass) {
 	}
 	for _, r := range c.index.Relays() {
 		c.checkRelay(r)
+	}
+	for _, job := range c.index.JobClaims() {
+		c.checkJobClaim(job)
 	}
 	for _, m := range c.index.Mailboxes() {
 		if m.Table.IsOutbox {
@@ -64,6 +68,19 @@ func (c *checker) tableSite(s recovery.Statement) check.Site {
 		}
 	}
 	return siteOf(verdict.Mailbox, s.Query)
+}
+
+// checkJobClaim checks that a job is run again if its worker crashes.
+func (c *checker) checkJobClaim(job recovery.JobClaim) {
+	site, work := siteOf(verdict.RelayStep, job.Claim.Query), job.Work.Node
+	switch {
+	case job.Fault == recovery.MarksFirst:
+		c.pass.Warn(site, category.MarkBeforeConfirm,
+			fmt.Sprintf("%s takes the job for good before %s (%s) runs it: a crash in between loses the job", site.At.Node.Text, work.Text, check.Place(site.At.Func, work.Pos)),
+			check.Step(job.Claim.Leaf().Node, "hides the row from the workers, and no code releases it after a crash"), check.Step(work, "runs the job"))
+	case job.Fault == recovery.NoFault:
+		c.pass.Add(site, cmp.Or(job.Reason, verdict.RelayLocked.With("the job is taken again after a crash")))
+	}
 }
 
 func (c *checker) checkOutbox(m recovery.Mailbox) {

@@ -36,7 +36,7 @@
 //	db.ExecContext(ctx, `UPDATE outbox SET status = 'sending' WHERE id = $1`, id) // never reset
 //	err := writer.WriteMessages(ctx, msg)
 //
-// The mark may come first only if a failed publish rolls it back. A row is also lost if it is
+// The mark may come first only if a failed publish rolls it back. A row or job is also lost if
 // reserved with no expiry.
 //
 // cursor-gap: a reader resumes after the last ID or time that it saw, and so can skip rows.

@@ -29,6 +29,7 @@ func Run(pass *check.Pass) {
 	c.reportSkippedCommits()
 	c.addObservedSites()
 	c.addUnanalyzedSites()
+	c.addRelayedRows()
 }
 
 // exemption returns the reason why s is not reported, if there is one.
@@ -85,6 +86,8 @@ type checker struct {
 	// Searches that confirm a safe verdict.
 	reads, writes, inserts, callerTxs, unconfirmedOutboxes *check.Search
 	commits                                                *check.Probe
+	// rows finds the outbox writes, and otherEffects what else a function does.
+	rows, otherEffects *check.Probe
 }
 
 // newChecker walks the program and assesses the candidates.
@@ -99,6 +102,7 @@ func newChecker(pass *check.Pass) *checker {
 	c.callerTxs = pass.NewSearch(c.callerTransaction, nil)
 	c.unconfirmedOutboxes = pass.NewSearch(nil, c.unconfirmedOutbox)
 	c.commits = pass.NewProbe(check.HasEffect(catalog.Commit))
+	c.rows, c.otherEffects = pass.NewProbe(check.HasEffect(catalog.OutboxWrite)), pass.NewProbe(hasOtherEffect)
 	c.txEnds = pass.NewCommits()
 	c.forwarders = c.prog.Recovery.Forwarders()
 	c.skippedCommits, c.inboxInserts = map[*ir.Func]verdict.Reason{}, sync.OnceValue(c.findInboxInserts)

@@ -1,6 +1,7 @@
 package publishoutsidetx
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 
@@ -210,5 +211,9 @@ func skippedCommit(o observation) verdict.Reason {
 	if o.Reason.Code != verdict.OutboxInTx {
 		return verdict.Reason{}
 	}
-	return o.skippedCommits[o.prog.IR.Outermost(o.Path[0].Func)]
+	var why verdict.Reason
+	for _, at := range o.Path {
+		why = cmp.Or(why, o.skippedCommits[o.prog.IR.Outermost(at.Func)])
+	}
+	return why
 }

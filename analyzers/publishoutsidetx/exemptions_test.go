@@ -159,7 +159,8 @@ func TestExemptions(t *testing.T) {
 		{own + "declaredPoller", "", "\n//deliverylint:polled table=<<orders~parcels>> a cron job resends them" + pay},
 		{"recovery.selectsWrittenState", "", pay + poller("state = '<<paid~late>>'", sendMark)},
 		{"recovery.selectsUnmarkedRow", "", do(exec("INSERT INTO orders (id, sent_at) VALUES ($1, <<NULL~now()>>)"), "send(id)") + poller("sent_at IS NULL", sendMark)},
-		{"recovery.resendsWaitingRow", "", do(exec("UPDATE orders SET state = '<<pending~paid>>' WHERE id = $1"), "send(id)") + poller("state = '<<pending~paid>>'", "send(id)")},
+		{"recovery.resendsWaitingRow", "", do(exec("UPDATE orders SET state = '<<pending~paid>>' WHERE id = $1"), "send(id)") + poller("state = '<<pending~paid>>'", `ch.Publish(id, id, false, false, amqp.Publishing{})`)},
+		{"recovery.resendsSelectedRow", "", pay + poller("state = '<<paid~late>>'", "send(id)")},
 		{"recovery.publishesOtherTopics", "", pay + poller("state = '<<paid~late>>'", `if ch.Publish("", "other", false, false, amqp.Publishing{}) == nil { db.Exec("DELETE FROM orders WHERE id = $1", id) }`)},
 		{"recovery.unresolvedFilter", "", pay + poller("<<state~id>> = $1", sendMark)},
 		{own + "sweptRow", "", `type Order struct{ ID string }

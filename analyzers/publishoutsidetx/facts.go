@@ -22,14 +22,14 @@ import (
 //
 // That is a failure only if
 //
-//  2. the message describes a write of that path (passesOnFailure, describesNoWrite), and
+//  2. the message describes a write of that path (passesOnFailure, describesNoWrite, sendsWaitingRows), and
 //  3. in a job or on a timer, something keeps the next run from sending it (nextRunPublishes).
 //
 // Values and rows are traced imperfectly, so a fact counts as shown unless the code speaks against it.
 
 // missingFact returns a reason if s lacks one of the facts. The site is then a question, and never safe.
 func missingFact(s candidate) verdict.Reason {
-	return verdict.FirstCase(s, passesOnFailure, describesNoWrite, nextRunPublishes)
+	return verdict.FirstCase(s, passesOnFailure, describesNoWrite, sendsWaitingRows, nextRunPublishes)
 }
 
 // passesOnFailure applies if the message is the delivery itself, on its way to another attempt:
@@ -60,6 +60,28 @@ func describesNoWrite(s candidate) verdict.Reason {
 		return verdict.Reason{}
 	}
 	return s.unlessRequired(verdict.UnrelatedWrite.With(write.Text).At(write.Pos.Start()))
+}
+
+// sendsWaitingRows applies if a callee that is told nothing of the write publishes the rows of a query of
+// its own, and changes each one only after its publish:
+//
+//	save(kiosk); retire(cutoff) // for _, k := range staleKiosks(cutoff) { if publish(k) == nil { remove(k) } }
+//
+// The message stands for that row, which a failure leaves to the next call.
+func sendsWaitingRows(s candidate) verdict.Reason {
+	write, call := s.Other().Node(), s.Site().Node()
+	if !mayLoseMessage(s.Candidate) || call.SharesOrigin(write) || call.UsesResultOf(write) || len(write.Origins) == 0 {
+		return verdict.Reason{}
+	}
+	for at, mark := range s.siblingWrites(calleesOf(s.Site())) {
+		switch {
+		case !at.Node.InLoop, !s.tracer.OfArgs(at.Func, at.Node).Has(ir.FromStored):
+		case !at.Node.SharesOrigin(mark), !cfg.GraphOf(at.Func).AlwaysPrecedes(at.Node, mark):
+		case s.prog.Outcomes.After([]ir.Call{at}, outcome.Fails).Runs([]ir.Call{{Func: at.Func, Node: mark}}) == outcome.Never:
+			return s.unlessRequired(verdict.UnrelatedWrite.With(write.Text).At(write.Pos.Start()))
+		}
+	}
+	return verdict.Reason{}
 }
 
 // describedWrite returns the last write before the publish of s that the message may describe,

@@ -147,7 +147,7 @@ func (c *checker) droppingCall(row paths.Witness) int {
 //
 //	save(tx, o); if body, err := encode(o); err == nil { outbox.Add(tx, body) }; tx.Commit()
 func partialCommit(o observation) verdict.Reason {
-	if o.Reason.Code != verdict.OutboxInTx {
+	if o.Reason.Code != verdict.OutboxInTx || !o.InTx && hasOtherChange(o.Leaf(), o.Effect) {
 		return verdict.Reason{}
 	}
 	doubt := func(n *ir.Node) verdict.Reason {
@@ -177,6 +177,9 @@ func partialCommit(o observation) verdict.Reason {
 // commitsDespite returns whether the transaction commits if the last call of path fails. A function
 // that returns no error is taken to have its caller commit.
 func (c *checker) commitsDespite(path []ir.Call) outcome.Answer {
+	if last := path[len(path)-1]; check.HasEffect(catalog.RunInTx)(last) && !last.Node.Savepoint() {
+		return outcome.Never // the library has rolled back
+	}
 	f := path[0].Func
 	takesTx := slices.ContainsFunc(f.Params, func(p ir.Param) bool { return p.Class == catalog.Tx })
 	ownsTx := !takesTx && c.txEnds.Begins.Within(f)

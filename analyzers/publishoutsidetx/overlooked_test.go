@@ -99,11 +99,12 @@ func TestReconciler(t *testing.T) {
 	)
 	lease := func(value string) string { return "UPDATE orders SET lease_ends = " + value + " WHERE id = $1" }
 	for _, s := range []scan{
-		{filter: stuck, body: resend, want: verdict.PollerUnresolved},
+		{filter: stuck, body: resend, want: verdict.Polled},
+		{filter: stuck, body: `if o.Kind != "" { ` + resend + " }", want: verdict.PollerUnresolved},
 		{filter: stuck, body: "to(config.Late, o)", want: verdict.Finding},
 		{filter: "state = 'late'", body: resend, want: verdict.Finding},
 		{filter: "kind = 'trial'", body: resend, want: verdict.Finding},
-		{write: lease("now() + interval '1 minute'"), filter: expired, body: resend, want: verdict.PollerUnresolved},
+		{write: lease("now() + interval '1 minute'"), filter: expired, body: resend, want: verdict.Polled},
 		{write: lease("NULL, state = 'paid'"), filter: "state = 'paid' AND " + expired, body: resend, want: verdict.Finding},
 		{write: lease("NULL"), filter: expired, body: resend, want: verdict.Finding},
 		{write: lease("CASE WHEN done THEN NULL ELSE lease_ends END"), filter: expired, body: resend, want: verdict.Finding},

@@ -4,6 +4,8 @@ import (
 	"slices"
 
 	"github.com/deliverylint/deliverylint/internal/base/verdict"
+	"github.com/deliverylint/deliverylint/internal/ir"
+	"github.com/deliverylint/deliverylint/internal/know/catalog"
 	"github.com/deliverylint/deliverylint/internal/program/store"
 	"github.com/deliverylint/deliverylint/internal/query/paths"
 )
@@ -152,7 +154,7 @@ func recordCommit(p *paths.Path, tx *paths.Tx) {
 // observeOutboxWrite gives the reason that holds unless a candidate covers the insert.
 func observeOutboxWrite(p *paths.Path, ev paths.Event) {
 	switch {
-	case ev.Place == paths.Inside:
+	case ev.Place == paths.Inside, hasOtherChange(ev.Node, ev.Effect):
 		p.Observe(verdict.OutboxInTx.Reason())
 	case ev.Place == paths.Undecided && slices.ContainsFunc(p.Txs, func(tx paths.Tx) bool { return !tx.Outer }):
 		p.Observe(verdict.HandleUnresolved.With(ev.Node.Text))
@@ -161,6 +163,16 @@ func observeOutboxWrite(p *paths.Path, ev paths.Event) {
 	default:
 		p.Observe(verdict.CallerTransaction.Reason())
 	}
+}
+
+// hasOtherChange reports whether the statement n, which has the effect e, also changes another table.
+// One statement is atomic:
+//
+//	WITH paid AS (UPDATE invoices ... RETURNING id) INSERT INTO outbox SELECT ... FROM paid
+func hasOtherChange(n *ir.Node, e *ir.Effect) bool {
+	return n.HasEffect(func(other *ir.Effect) bool {
+		return other.Kind == catalog.Write && other.Statement != nil && other.Table != e.Table && !other.IsAuxiliary()
+	})
 }
 
 // pairOutboxWrite pairs the insert of an event, or of a library's job, with a change

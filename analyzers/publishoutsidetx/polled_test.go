@@ -241,7 +241,7 @@ func main() { plan("1", time.Now()); for range time.Tick(1) { scan() } }`
 	for name := range programs {
 		want := verdict.Unsafe
 		if name == "intact" {
-			want = verdict.Unknown
+			want = verdict.Safe
 		}
 		if !slices.ContainsFunc(pass.Results(), func(r verdict.Result) bool {
 			return r.Function == "plan" && strings.HasSuffix(r.Package, name) && r.Verdict == want

@@ -82,7 +82,7 @@ func foundByPoller(s candidate) verdict.Reason {
 	if s.Other().Effect.Op == catalog.Delete {
 		return verdict.Reason{}
 	}
-	return s.prog.Recovery.Polling(s.Other(), s.prog.Recovery.Destinations(s.Site().Path)...)
+	return s.prog.Recovery.Polling(s.Other(), s.Site().Path)
 }
 
 // laterRowPolled applies if a poller sends the same message for a row that is written after the
@@ -90,7 +90,6 @@ func foundByPoller(s candidate) verdict.Reason {
 //
 //	charge(owner); insertFax(id, "queued"); publish("fax.requested", id)
 func laterRowPolled(s candidate) (why verdict.Reason) {
-	topics := s.prog.Recovery.Destinations(s.Site().Path)
 	graph, commits := cfg.GraphOf(s.Func), s.Other().Effect.Kind != catalog.Write
 	for q := range s.prog.Recovery.EffectsBefore(s.Candidate) {
 		switch call := q.Path[0].Node; {
@@ -98,7 +97,7 @@ func laterRowPolled(s candidate) (why verdict.Reason) {
 		case !commits && !graph.Before(s.Other().Node(), call):
 		case graph.Dominates(graph.BlockOf(call), graph.BlockOf(s.Site().Node())):
 			write := paths.Witness{Path: q.Path, Effect: q.Effect}
-			if why = cmp.Or(s.prog.Recovery.Resending(write, topics...), why); why.IsSafe() {
+			if why = cmp.Or(s.prog.Recovery.Resending(write, s.Site().Path), why); why.IsSafe() {
 				return why
 			}
 		}
@@ -149,6 +148,9 @@ func redelivered(s candidate) verdict.Reason {
 		return verdict.ErrorUnfollowed.With("a redelivery may get another result from " + write.Text).At(write.Pos.Start())
 	}
 	for at := range cfg.Reachable(s.callersInHandler, s.Site().Path[0]) {
+		if h, _ := s.prog.Handlers.Root(at.Func.Symbol); h.Doubt == catalog.DoubtUnresolved {
+			return verdict.ErrorUnfollowed.With("the consumer may not redeliver a failed message").At(at.Func.Pos.Start())
+		}
 		if s.givesUpDelivery(at) {
 			return verdict.ErrorUnfollowed.With("no redelivery may follow " + at.Node.Text).At(at.Node.Pos.Start())
 		}

@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"github.com/deliverylint/deliverylint/internal/base/verdict"
+	"github.com/deliverylint/deliverylint/internal/check"
 	"github.com/deliverylint/deliverylint/internal/ir"
 	"github.com/deliverylint/deliverylint/internal/ir/classify"
 	"github.com/deliverylint/deliverylint/internal/know/heuristic"
@@ -128,4 +129,29 @@ func (c *checker) idleRelay(o paths.Observation) string {
 		return ""
 	}
 	return c.prog.Recovery.IdleRelay(o.Path)
+}
+
+// addRelayedRows records the writes whose row a relay publishes, and that no publish of their own follows:
+//
+//	INSERT INTO loans (id) ...; SELECT ... FROM loans WHERE published_at IS NULL
+//
+// The row is both the change and its event.
+func (c *checker) addRelayedRows() {
+	if len(c.prog.Recovery.Relays()) == 0 {
+		return
+	}
+	isPaired := map[*ir.Node]bool{}
+	for _, s := range c.candidates {
+		for _, write := range (candidate{&s, c}).earlierWrites() {
+			for _, at := range write.Path {
+				isPaired[at.Node] = true
+			}
+		}
+	}
+	for _, row := range c.prog.Recovery.RelayedRows() {
+		at := row.Path[0]
+		if !isPaired[at.Node] && !c.pass.Covers(at.Node) && !slices.ContainsFunc(row.Path, c.txEnds.Missing) {
+			c.pass.Add(check.Site{Kind: verdict.Publish, At: at, Calls: row.Path}, row.Reason)
+		}
+	}
 }

@@ -1,8 +1,12 @@
 package publishoutsidetx
 
 import (
+	"slices"
+
+	"github.com/deliverylint/deliverylint/internal/ir"
 	"github.com/deliverylint/deliverylint/internal/ir/classify"
 	"github.com/deliverylint/deliverylint/internal/know/catalog"
+	"github.com/deliverylint/deliverylint/internal/know/heuristic"
 	"github.com/deliverylint/deliverylint/internal/program/summary"
 	"github.com/deliverylint/deliverylint/internal/query/paths"
 )
@@ -83,7 +87,7 @@ func roleOfEffect(p *paths.Path, ev paths.Event) role {
 
 func roleOfWrite(p *paths.Path, ev paths.Event) role {
 	switch e := ev.Effect; {
-	case e.IsAuxiliary():
+	case e.IsAuxiliary() && !opensWithState(p, ev):
 		return auxiliaryWrite
 	case e.Op == classify.OutboxMark:
 		return outboxMark
@@ -97,6 +101,21 @@ func roleOfWrite(p *paths.Path, ev paths.Event) role {
 		return lockedRowMark
 	}
 	return possibleMark
+}
+
+// opensWithState reports whether a transaction is begun to store a status, in a table that is only named
+// like a log. There is no earlier change of which that row could be a mere record.
+func opensWithState(p *paths.Path, ev paths.Event) bool {
+	if ev.Tx < 0 || p.Txs[ev.Tx].Outer || p.Txs[ev.Tx].Has(txWrote|txAttempted|txLocked) || p.Has(wrote|committed|relaying|published) {
+		return false
+	}
+	columns, _ := ev.Effect.Columns()
+	return isNamedLikeLog(ev.Effect) && ev.Effect.Op == catalog.Insert && slices.ContainsFunc(columns, heuristic.StateColumn.Matches)
+}
+
+// isNamedLikeLog reports whether only a name makes the write e auxiliary, and not that of an inbox.
+func isNamedLikeLog(e *ir.Effect) bool {
+	return e.Kind == catalog.Write && e.Auxiliary.Kind == ir.LabelByName && !slices.ContainsFunc(e.TableNames(), heuristic.InboxTable.Matches)
 }
 
 func roleOfPublish(p *paths.Path) role {

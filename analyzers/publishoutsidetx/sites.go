@@ -27,6 +27,25 @@ func (c *checker) isSite(at ir.Call) bool {
 	return !at.Node.CallsParameter() && !c.isWrapper(at.Func)
 }
 
+// isObservedSite is like isSite, but also looks through a helper that only stores an outbox row, in a
+// transaction that it joins or begins. Whether that holds the change is up to each caller.
+func (c *checker) isObservedSite(at ir.Call) bool {
+	f := at.Func
+	isGivenWork := func(caller ir.Call) bool { return f.Parent == "" && runsClosure(caller.Node) }
+	switch {
+	case !c.isSite(at):
+		return false
+	case !c.rows.Within(f), c.otherEffects.Within(f), c.prog.IsEntry(f):
+		return true
+	}
+	return slices.ContainsFunc(c.prog.Calls.Edges().Callers[f], isGivenWork)
+}
+
+// hasOtherEffect reports whether a call reads, changes or publishes something.
+func hasOtherEffect(at ir.Call) bool {
+	return at.Node.HasEffect(func(e *ir.Effect) bool { return ir.KindOf(e)&(ir.Writes|ir.Reads|ir.Publishes) != 0 })
+}
+
 func (c *checker) isWrapper(f *ir.Func) bool {
 	if f.Synthetic || !c.prog.IR.Own[f.Package] || c.prog.IR.Generated[f.Pos.File] {
 		return true // the user cannot edit it
@@ -69,7 +88,7 @@ func (c *checker) confirm(o paths.Observation) verdict.Reason {
 	}
 	doubt := verdict.FirstCase(observation{o, c},
 		outboxOnlyByName, commitUnseen, skippedCommit, changeAfterCommit, brokenRelay, partialCommit,
-		wakeUpWithoutOutbox, secondMessage, earlyEvent, relayThatWrites, missedWrite, writeAfterPublish)
+		wakeUpWithoutOutbox, secondMessage, earlyEvent, relayThatWrites, missedWrite, writeAfterPublish, logAfterPublish)
 	if doubt.IsValid() {
 		return cmp.Or(c.pass.LimitBefore(o.Path), doubt)
 	}
@@ -90,7 +109,7 @@ func outboxOnlyByName(o observation) verdict.Reason {
 
 // commitUnseen applies to an outbox row whose function begins the transaction, and does not end it.
 func commitUnseen(o observation) verdict.Reason {
-	if o.Reason.Code != verdict.OutboxInTx || !o.txEnds.Missing(o.Path[0]) {
+	if o.Reason.Code != verdict.OutboxInTx || !slices.ContainsFunc(o.Path, o.txEnds.Missing) {
 		return verdict.Reason{}
 	}
 	return verdict.HandleUnresolved.With("no commit was found")
@@ -235,6 +254,27 @@ func writeAfterPublish(o observation) verdict.Reason {
 		if g.Before(at.Node, n) && summary.CallReaches(o.prog.Summary, n, ir.Writes) {
 			if why := o.writes.At(ir.Call{Func: at.Func, Node: n}); why.IsValid() {
 				return why
+			}
+		}
+	}
+	return verdict.Reason{}
+}
+
+// logAfterPublish applies if the function goes on to store the same data, and only a name suggests that
+// the table holds no state:
+//
+//	publish(lot); db.Exec("INSERT INTO lot_logs ...", lot)
+func logAfterPublish(o observation) verdict.Reason {
+	if o.Reason.Code != verdict.NoPriorWrite {
+		return verdict.Reason{}
+	}
+	for at, n := range o.siblingWrites(o.Path[:1]) {
+		if !cfg.GraphOf(at.Func).Before(at.Node, n) || !at.Node.SharesOrigin(n) {
+			continue
+		}
+		for q := range o.prog.Recovery.EffectsUnder(at.Func, n) {
+			if isNamedLikeLog(q.Effect) {
+				return store.AuxiliaryReason(q.Effect).At(n.Pos.Start())
 			}
 		}
 	}

@@ -92,7 +92,7 @@ func Loop() {
 	expect(t, "", src, "outbox-outside-tx")
 	expect(t, "", strings.Replace(src, `db.Exec("INSERT`, `tx.Exec("INSERT`, 1), "outbox-in-tx")
 	expect(t, "", strings.Replace(src, `"q", body`, `"q", nil`, 1), "")
-	expect(t, "", src+`func Edit(s string) { db.Exec("UPDATE notes SET body = $1", s) }`, "")
+	expect(t, "", src+`func Edit(s string) { db.Exec("UPDATE notes SET body = $1", s) }`, "polled")
 }
 
 func TestDuplicateBranch(t *testing.T) {

@@ -187,7 +187,7 @@ func (c *checker) storedCopy(at ir.Call) verdict.Reason {
 // known, there is no evidence for that.
 func (c *checker) isPolled(at ir.Call, write *ir.Effect) bool {
 	path := []ir.Call{at}
-	return c.prog.Recovery.Polling(paths.Witness{Path: path, Effect: write}).IsValid() &&
+	return c.prog.Recovery.Polling(paths.Witness{Path: path, Effect: write}, nil).IsValid() &&
 		(write.Statement != nil || len(store.AssignedColumns(write, &paths.Chain{Path: path, Tracer: c.tracer})) > 0)
 }
 

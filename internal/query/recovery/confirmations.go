@@ -1,7 +1,10 @@
 package recovery
 
 import (
+	"slices"
+
 	"github.com/deliverylint/deliverylint/internal/ir"
+	"github.com/deliverylint/deliverylint/internal/ir/cfg"
 	"github.com/deliverylint/deliverylint/internal/know/catalog"
 	"github.com/deliverylint/deliverylint/internal/program/outcome"
 	"github.com/deliverylint/deliverylint/internal/program/producer"
@@ -42,4 +45,16 @@ func discardsAnswer(p *producer.Publish) bool {
 		return isFuture && p.Node.Client != nil && p.Node.Client.Result == ir.ResultUnused
 	}
 	return false
+}
+
+// mayOnlyBuffer reports whether send is a publish of core NATS that no flush follows. It succeeds while
+// the client is disconnected, and the message then waits in memory.
+func mayOnlyBuffer(send Query) bool {
+	isFlushed := func(at ir.Call) bool {
+		return at.Func.Any(func(n *ir.Node) bool {
+			isFlush := n.Entry != nil && n.Entry.Kind == catalog.Flush
+			return isFlush && !n.ErrIgnored && cfg.GraphOf(at.Func).Precedes(at.Node, n)
+		})
+	}
+	return IsNonPersistent(send.Effect) && !send.Effect.Transient && !slices.ContainsFunc(send.Path, isFlushed)
 }

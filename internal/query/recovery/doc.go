@@ -7,7 +7,7 @@
 //   - A relay delivers the waiting rows of an outbox and marks or deletes them.
 //   - A forwarder scans a table, sends the rows and marks them. A table that other
 //     code only appends to is then an outbox, whatever its name.
-//   - A poller reads many rows of a table, publishes each and then marks it.
+//   - A poller reads rows of a table and publishes each, until it or other code moves the row on.
 //   - A sweeper runs on a timer and passes rows to code that a handler also runs.
 //
 // A rule then asks whether one of them would find the row that a given write leaves:
@@ -18,7 +18,7 @@
 // The package also recognizes non-persistent messages
 // whose subscribers only display them, which need no recovery.
 //
-// Each must be started ([Index.IsStarted]), and mark a row only after a successful publish
+// Each must be started ([Index.IsStarted]), run again and again, and mark a row only after a successful publish
 // ([Steps.Marking]). That check asks package outcome whether the mark, or the commit of an earlier
 // mark, follows a failure. If it never does, the work is retried: see [Index.Repeating].
 //

@@ -2,6 +2,7 @@ package recovery
 
 import (
 	"slices"
+	"strconv"
 	"strings"
 
 	"github.com/deliverylint/deliverylint/internal/ir"
@@ -15,10 +16,44 @@ import (
 
 // This file decides whether a query returns the row that a write leaves.
 
+// rowAfter returns what write assigns, and the states and times that the schema gives to the columns which
+// an insert omits. Flags are left out, since each has several spellings.
+func (p *Index) rowAfter(write Query) []valueflow.Assignment {
+	e := write.Effect
+	sets := store.AssignedColumns(e, p.chain(write.Path))
+	written, isComplete := e.Columns()
+	table := p.prog.Store.Schema().Table(e.Table)
+	if table == nil || e.Statement == nil || !appends(e) || !isComplete || len(table.Triggers) > 0 {
+		return sets
+	}
+	for _, name := range table.Columns {
+		def := table.Defs[name]
+		_, notFlag := strconv.ParseBool(def.Literal)
+		switch {
+		case hasFold(written, name):
+		case def.Default == sqltext.FromNow:
+			sets = append(sets, valueflow.Assignment{Name: name, From: ir.FromNondeterministic})
+		case def.Default == sqltext.FromLiteral && notFlag != nil:
+			sets = append(sets, valueflow.Assignment{Name: name, From: ir.FromConst, Consts: []string{def.Literal}})
+		}
+	}
+	return sets
+}
+
+// startsSet reports whether the schema gives a column of the table of e a default other than NULL, false or 0.
+func (p *Index) startsSet(e *ir.Effect, column string) bool {
+	table := p.prog.Store.Schema().Table(e.Table)
+	if table == nil {
+		return false
+	}
+	def := table.Defs[column]
+	return def.Default == sqltext.FromNow || def.Default == sqltext.FromLiteral && !isUnset(strings.ToLower(def.Literal))
+}
+
 // returnsRow reports whether the row that write leaves is shown to meet every condition of r,
 // at least after some time. sets holds the assignments of write.
 func (p *Index) returnsRow(r Query, write *ir.Effect, sets []valueflow.Assignment) bool {
-	columns, operand := store.Conditions(r.Effect)
+	columns, operand := filterOf(r.Effect)
 	switch sql := r.Effect.Statement; {
 	case sql != nil && (sql.Partial || len(sql.Consulted) > 0):
 		return false
@@ -27,11 +62,14 @@ func (p *Index) returnsRow(r Query, write *ir.Effect, sets []valueflow.Assignmen
 	}
 	_, states := p.matchRow(r, sets)
 	written, isComplete := write.Columns()
-	isNew := write.Op == catalog.Insert && isComplete
+	isModel := write.Statement == nil && len(sets) > 0 // its other fields are zero
+	isNew := appends(write) && (isComplete || isModel)
 	holds := func(c sqltext.Column) bool {
 		asked := p.constants(r, c, operand)
 		i := slices.IndexFunc(sets, func(a valueflow.Assignment) bool { return store.SameColumn(a.Name, c.Name) })
 		switch {
+		case isNew && isModel && IsUpperBound(c) && heuristic.WriteTimeColumn.Matches(c.Name): // the ORM fills it in
+			return true
 		case i >= 0 && !sets[i].Unchanged:
 			return satisfies(sets[i], c.Op, asked)
 		case isNew && c.Op != "is" && p.mayLeaveNull(write, c):
@@ -43,7 +81,7 @@ func (p *Index) returnsRow(r Query, write *ir.Effect, sets []valueflow.Assignmen
 		case !isEquality(c.Op):
 			return false
 		case slices.ContainsFunc(asked, isUnset): // a row that has just entered the state has no mark yet
-			return isNew || len(states) > 0
+			return (isNew || len(states) > 0) && !p.startsSet(write, c.Name)
 		}
 		return isNew && slices.ContainsFunc(asked, heuristic.WaitingState.Matches) // the default of the column
 	}
@@ -53,6 +91,28 @@ func (p *Index) returnsRow(r Query, write *ir.Effect, sets []valueflow.Assignmen
 		}
 		return len(all) > 0 && !slices.ContainsFunc(all, fails)
 	})
+}
+
+// filterOf is like [store.Conditions], but includes the tests of a filter that is a document or map.
+func filterOf(e *ir.Effect) ([]sqltext.Column, func(sqltext.Column) *ir.Lineage) {
+	columns, operand := store.Conditions(e)
+	if len(columns) > 0 {
+		return columns, operand
+	}
+	var operands []*ir.Lineage
+	for _, clause := range e.Data.Clauses {
+		isUnread := func(key string) bool { return strings.HasPrefix(key, "$") && catalog.ComparisonOperators[key] == "" }
+		if slices.ContainsFunc(clause.Keys, isUnread) {
+			return nil, operand
+		}
+		for _, test := range clause.Tests {
+			c := test.Column()
+			operands = append(operands, test.Operand)
+			c.Param = len(operands)
+			columns = append(columns, c)
+		}
+	}
+	return columns, func(c sqltext.Column) *ir.Lineage { return operands[c.Param-1] }
 }
 
 // mayLeaveNull reports whether the SQL of insert omits the column of c, which may have no default.
@@ -75,7 +135,7 @@ func alternativesOf(e *ir.Effect) [][]sqltext.Column {
 	if sql := e.Statement; sql != nil && len(sql.Alternatives) > 0 {
 		return sql.Alternatives
 	}
-	columns, _ := store.Conditions(e)
+	columns, _ := filterOf(e)
 	return [][]sqltext.Column{columns}
 }
 
@@ -90,8 +150,8 @@ func standsFor(a, b sqltext.Column) bool {
 // satisfies reports whether the value of set is shown to pass a comparison with the constants asked.
 func satisfies(set valueflow.Assignment, op string, asked []string) bool {
 	switch isConst := set.From == ir.FromConst; {
-	case isEquality(op) && isConst && len(set.Consts) == 0: // nil
-		return hasFold(asked, null)
+	case isEquality(op) && isConst && len(set.Consts) == 0: // nil, or a field that is left out
+		return slices.ContainsFunc(asked, isUnset)
 	case isEquality(op):
 		return isConst && len(set.Consts) == 1 && hasFold(asked, set.Consts[0])
 	case op == "<", op == "<=", op == "is not" && hasFold(asked, null): // a due time, or a limit on attempts
@@ -114,6 +174,11 @@ func (p *Index) skipsSomeRows(c ir.Call) bool {
 		if test == nil || test.TestsError() || d.Index == head || !cfg.InLoop(f, d.Index, head) {
 			return false
 		}
+		asksPresence := func(t ir.CallTest) bool { return t.Kind == ir.TestsPresence }
+		isField := func(r ir.LineageRef) bool { return r.Field != "" }
+		if test.From != nil && slices.ContainsFunc(test.Calls, asksPresence) && !slices.ContainsFunc(test.From.Refs, isField) {
+			return false // the row was loaded again, and may be gone
+		}
 		return slices.ContainsFunc(p.tracer.ReadsOf(f, test.From), isColumn)
 	})
 }
@@ -126,7 +191,7 @@ func (p *Index) mayReturnRow(r Query, sets []valueflow.Assignment) bool {
 // matchRow reports whether r may return a row with the given assignments, and which
 // of the assigned constants it selects.
 func (p *Index) matchRow(r Query, sets []valueflow.Assignment) (found bool, in []string) {
-	columns, of := store.Conditions(r.Effect)
+	columns, of := filterOf(r.Effect)
 	isRequired := func(c sqltext.Column) bool {
 		mayAdmit := func(other sqltext.Column) bool { return other.Name == c.Name && other.Op != c.Op }
 		return c.Bypass == sqltext.NoBypass && len(alternativesOf(r.Effect)) == 1 && !slices.ContainsFunc(columns, mayAdmit)

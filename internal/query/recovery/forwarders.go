@@ -9,6 +9,7 @@ import (
 	"github.com/deliverylint/deliverylint/internal/know/catalog"
 	"github.com/deliverylint/deliverylint/internal/program/store"
 	"github.com/deliverylint/deliverylint/internal/program/valueflow"
+	"github.com/deliverylint/deliverylint/internal/program/worker"
 	"github.com/deliverylint/deliverylint/internal/query/paths"
 )
 
@@ -20,13 +21,13 @@ import (
 type Forwarders struct {
 	// marksAfter maps each call that sends to the calls of its function that then mark.
 	marksAfter map[*ir.Node][]*ir.Node
-	// outboxes maps each outbox table to whether its rows go to a broker.
+	// outboxes maps the stem of each outbox table to whether its rows go to a broker.
 	outboxes map[string]bool
 	members  map[*Relay]bool
 }
 
 func (fw *Forwarders) isOutbox(q Query) bool {
-	return slices.ContainsFunc(q.Tables(), func(table string) bool { _, ok := fw.outboxes[table]; return ok })
+	return slices.ContainsFunc(q.Tables(), func(table string) bool { _, ok := fw.outboxes[worker.Stem(table)]; return ok })
 }
 
 // externalQueue is the broker of an outbox whose rows are sent to another service.
@@ -50,7 +51,7 @@ func (fw *Forwarders) AsOutboxWrite(e *ir.Effect) *ir.Effect {
 		return e
 	}
 	for _, table := range (Query{Effect: e}).Tables() {
-		if toBroker, ok := fw.outboxes[table]; ok {
+		if toBroker, ok := fw.outboxes[worker.Stem(table)]; ok {
 			row := *e
 			row.Kind = catalog.OutboxWrite
 			if !toBroker {
@@ -142,13 +143,23 @@ func (ff *forwarderFilter) follow(r *Relay, scan Query) {
 			ff.marksAfter[send.Path[i].Node] = append(ff.marksAfter[send.Path[i].Node], mark.Path[i].Node)
 			ff.members[r], ff.own[scan.Leaf()] = true, true
 			for _, table := range commonTables(scan, mark.Query) {
-				ff.outboxes[table] = ff.outboxes[table] || send.Effect.Kind != catalog.SideEffect
+				ff.outboxes[worker.Stem(table)] = ff.outboxes[worker.Stem(table)] || send.Effect.Kind != catalog.SideEffect
 			}
 		}
 	}
 	for _, mark := range r.Marks() {
 		ff.own[mark.Leaf()] = ff.own[mark.Leaf()] || ff.members[r] && !isEarlier(mark.Path[0].Node)
 	}
+}
+
+// stemsOf returns the names that may identify a table of q, in the form that SQL text and a model share.
+func stemsOf(q Query) []string {
+	names := slices.Concat(q.Effect.TableNames(), q.Tables())
+	for i, name := range names {
+		names[i] = worker.Stem(name)
+	}
+	slices.Sort(names)
+	return slices.Compact(names)
 }
 
 func commonTables(a, b Query) []string {
@@ -182,7 +193,7 @@ func (ff *forwarderFilter) storesData(mark Query) bool {
 func (ff *forwarderFilter) dropSharedTables() {
 	for _, s := range ff.Statements() {
 		if !ff.own[s.Leaf()] && s.Effect.Kind != catalog.OutboxWrite && !appends(s.Effect) && !s.Deletes() {
-			for _, table := range s.Effect.TableNames() {
+			for _, table := range stemsOf(s.Query) {
 				delete(ff.outboxes, table)
 			}
 		}

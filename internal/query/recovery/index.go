@@ -32,6 +32,7 @@ type Index struct {
 	tracer *valueflow.Tracer
 
 	faulty       memo.Map[*Relay, bool] // see losesRows
+	abandonments memo.Map[*Relay, string]
 	droppedSends memo.Map[*Relay, *ir.Node]
 	steps        memo.Map[*Relay, *Steps]           // see StepsOf
 	drainerLists memo.Map[string, []*Relay]         // see drainers
@@ -43,9 +44,11 @@ type Index struct {
 	brokenBoxes  memo.Map[*Mailbox, verdict.Reason] // see brokenMailbox
 	idleRelays   memo.Map[*Mailbox, string]         // see idleRelayOf
 
-	periodic     func() map[string]bool // see IsPeriodic
-	scheduled    func() map[string]bool // see IsScheduled
-	valueCallers func() map[*ir.Func][]ir.Call
+	periodic       func() map[string]bool // see IsPeriodic
+	scheduled      func() map[string]bool // see IsScheduled
+	recurringJobs  func() map[string]bool
+	idleSchedulers memo.Map[string, bool] // see isIdleScheduler
+	valueCallers   func() map[*ir.Func][]ir.Call
 	// relays, forwarders, pollers and rounds are selected from the workers.
 	relays      func() []*Relay
 	forwarders  func() *Forwarders
@@ -69,6 +72,7 @@ func Find(prog *model.Program) *Index {
 	p := &Index{Set: prog.Handlers.TableWorkers(), prog: prog, tracer: valueflow.NewTracer(prog.Values)}
 	p.periodic = sync.OnceValue(p.findPeriodic)
 	p.scheduled = sync.OnceValue(p.findScheduled)
+	p.recurringJobs = sync.OnceValue(p.findRecurringJobs)
 	p.valueCallers = sync.OnceValue(p.findValueCallers)
 	p.relays = sync.OnceValue(p.selectRelays)
 	p.forwarders = sync.OnceValue(p.selectForwarders)

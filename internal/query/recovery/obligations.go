@@ -80,9 +80,9 @@ func (s *Steps) Marking(send Query) Marking {
 	case slices.ContainsFunc(s.completions(send), s.mayMarkOthers), s.mayMarkOtherItem(send):
 		return unresolvedMarking("the mark may cover other rows")
 	case slices.ContainsFunc(s.Marks(), s.mayNotExpire):
-		return unresolvedMarking("the query may never select a row whose lease has expired")
+		return unresolvedMarking(staysLeased)
 	case s.givesUp(send):
-		return unresolvedMarking("a row is set aside after its first failure")
+		return unresolvedMarking(setAside)
 	case len(s.Sends()) == 0:
 		return unresolvedMarking("no publish was found")
 	case c.IsFault(), c == producer.Deferred, c == producer.Unsupported:
@@ -90,7 +90,7 @@ func (s *Steps) Marking(send Query) Marking {
 	case s.mayMarkUnsent(send):
 		return unresolvedMarking("a row may be marked without a publish")
 	case s.mayAgeOut():
-		return unresolvedMarking("an old row may be deleted or overlooked before it is sent")
+		return unresolvedMarking(agesOut)
 	}
 	return Marking{Reason: verdict.MarkAfterPublish.Reason()}
 }
@@ -263,7 +263,10 @@ func (p *Index) brokenMailbox(m *Mailbox) verdict.Reason {
 			return verdict.RelayUnresolved.With("no relay that is started selects the row").At(r.Func.Pos.Start())
 		}
 	}
-	return verdict.Reason{}
+	if declaredRole(mailbox{p, *m}).IsSafe() {
+		return verdict.Reason{}
+	}
+	return relaysOnce(mailbox{p, *m})
 }
 
 func (p *Index) lossyRelay(r *Relay) verdict.Reason {
@@ -275,11 +278,43 @@ func (p *Index) lossyRelay(r *Relay) verdict.Reason {
 	case p.StepsOf(r).hasUnfollowedFailure():
 		return verdict.RelayUnresolved.With("a failed send may not prevent the mark").At(r.Func.Pos.Start())
 	case len(r.Deliveries()) == 0, slices.ContainsFunc(r.Deliveries(), isUnproven):
+		if why := p.abandonments.Get(r, p.findAbandonment); why != "" {
+			return verdict.RelayUnresolved.With(why).At(r.Func.Pos.Start())
+		}
 		if n := p.droppedSends.Get(r, p.findDroppedSend); n != nil {
 			return verdict.RelayUnresolved.With("the relay's publisher discards the error of " + n.Text).At(n.Pos.Start())
 		}
 	}
 	return verdict.Reason{}
+}
+
+// The ways in which a relay appears to give up a row that the broker does not have.
+const (
+	staysLeased  = "the query may never select a row whose lease has expired"
+	setAside     = "a row is set aside after its first failure"
+	agesOut      = "an old row may be deleted or overlooked before it is sent"
+	onlyBuffered = "the relay's publish succeeds while the client is disconnected"
+)
+
+// findAbandonment returns one of those ways, or "". Unlike other doubts about a relay, they are seen in its code.
+func (p *Index) findAbandonment(r *Relay) string {
+	s, sends := p.StepsOf(r), r.Deliveries()
+	switch {
+	case len(sends) == 0:
+		for _, publisher := range p.publishersOf(r) {
+			sends = append(sends, p.Graph().PathsFrom(publisher, p.Graph().Publishes)...)
+		}
+	case slices.ContainsFunc(s.Marks(), s.mayNotExpire):
+		return staysLeased
+	case slices.ContainsFunc(sends, s.givesUp):
+		return setAside
+	case s.mayAgeOut():
+		return agesOut
+	}
+	if slices.ContainsFunc(sends, mayOnlyBuffer) {
+		return onlyBuffered
+	}
+	return ""
 }
 
 // findDroppedSend returns a call below r whose failure the publisher of r reports as a success, or nil.

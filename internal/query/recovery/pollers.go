@@ -7,17 +7,15 @@ import (
 	"sync"
 
 	"github.com/deliverylint/deliverylint/internal/base/verdict"
-	"github.com/deliverylint/deliverylint/internal/front/callgraph"
 	"github.com/deliverylint/deliverylint/internal/ir"
 	"github.com/deliverylint/deliverylint/internal/ir/cfg"
 	"github.com/deliverylint/deliverylint/internal/ir/classify"
 	"github.com/deliverylint/deliverylint/internal/know/catalog"
-	"github.com/deliverylint/deliverylint/internal/know/directive"
 	"github.com/deliverylint/deliverylint/internal/know/heuristic"
 	"github.com/deliverylint/deliverylint/internal/know/sqltext"
 	"github.com/deliverylint/deliverylint/internal/program/model"
+	"github.com/deliverylint/deliverylint/internal/program/outcome"
 	"github.com/deliverylint/deliverylint/internal/program/store"
-	"github.com/deliverylint/deliverylint/internal/program/summary"
 	"github.com/deliverylint/deliverylint/internal/program/valueflow"
 	"github.com/deliverylint/deliverylint/internal/program/worker"
 	"github.com/deliverylint/deliverylint/internal/query/paths"
@@ -33,7 +31,7 @@ type Poller struct {
 	marksRows bool
 }
 
-// selectPollers returns the pollers under each name that may identify a table of their query.
+// selectPollers returns the pollers under the stem of each name that may identify a table of their query.
 func (p *Index) selectPollers() map[string][]Poller {
 	pollers := map[string][]Poller{}
 	for _, w := range p.Workers() {
@@ -47,13 +45,23 @@ func (p *Index) selectPollers() map[string][]Poller {
 				if !p.Reaches(ir.Publishes)(n) || !p.RunsPerRow(read, c) {
 					continue
 				}
-				for _, table := range slices.Compact(slices.Sorted(slices.Values(read.Effect.TableNames()))) {
+				for _, table := range stemsOf(read.Query) {
 					x := Poller{Worker: p.workerOf(w.Func, read), publish: c}
 					x.marksRows = slices.ContainsFunc(marks(), func(m Statement) bool {
-						return slices.Contains(m.Effect.TableNames(), table) && p.marksPublished(x, m)
+						return slices.Contains(stemsOf(m.Query), table) && p.marksPublished(x, m)
 					})
 					pollers[table] = append(pollers[table], x)
 				}
+			}
+		}
+	}
+	// A relay is a poller too, also if it takes one row in each call or leaves the publish to a callback.
+	for _, r := range p.Relays() {
+		sends := slices.DeleteFunc(r.Deliveries(), func(q Query) bool { return q.Effect.Kind != catalog.Publish })
+		hasQuery := func(x Poller) bool { return x.Reads[0].Is(r.Reads[0]) }
+		for _, table := range stemsOf(r.Reads[0].Query) {
+			if len(sends) > 0 && p.IsStarted(r.Func) && !slices.ContainsFunc(pollers[table], hasQuery) {
+				pollers[table] = append(pollers[table], Poller{r, sends[0].Path[0], true})
 			}
 		}
 	}
@@ -78,7 +86,7 @@ func (p *Index) marksPublished(x Poller, m Statement) bool {
 
 // Pollers returns the loops that read, publish and mark the rows of table.
 func (p *Index) Pollers(table string) []Poller {
-	return slices.DeleteFunc(slices.Clone(p.pollers()[table]), func(x Poller) bool { return !x.marksRows })
+	return slices.DeleteFunc(slices.Clone(p.pollers()[worker.Stem(table)]), func(x Poller) bool { return !x.marksRows })
 }
 
 // marksRows reports whether e updates or deletes existing rows.
@@ -94,19 +102,22 @@ func marksRows(e *ir.Effect) bool {
 type poll struct {
 	*Index
 	Poller
-	write  *ir.Effect
-	writer *ir.Func
+	write *ir.Effect
+	// written leads to the write.
+	written []ir.Call
 	// sets returns what the write assigns.
 	sets func() []valueflow.Assignment
-	// topics are those of the lost message, if they are known.
+	// lost leads to the publish of the lost message, and topics are its destinations. Both may be empty.
+	lost   []ir.Call
 	topics []ir.Text
 }
 
 // Polling returns a reason if a poller may find the row that write leaves. The reason is
-// safe only if the poller is known to select the row, and may publish to one of the topics.
-func (p *Index) Polling(write paths.Witness, topics ...ir.Text) verdict.Reason {
+// safe only if the poller is known to select the row, and may send the same message as the
+// publish that ends lost, which may be nil.
+func (p *Index) Polling(write paths.Witness, lost []ir.Call) verdict.Reason {
 	var selected, unresolved verdict.Reason
-	for _, x := range p.pollsFor(write, topics) {
+	for _, x := range p.pollsFor(write, lost) {
 		if selected = cmp.Or(x.selection(), selected); selected.IsSafe() {
 			break
 		}
@@ -119,11 +130,11 @@ func (p *Index) Polling(write paths.Witness, topics ...ir.Text) verdict.Reason {
 
 // Resending is like [Index.Polling] for a write that only accompanies the change. It needs more evidence:
 // the poller must ask for something that the write assigns, and must not send another message.
-func (p *Index) Resending(write paths.Witness, topics ...ir.Text) (why verdict.Reason) {
-	for _, x := range p.pollsFor(write, topics) {
-		switch same := p.publishesTo(x.Func, topics); {
+func (p *Index) Resending(write paths.Witness, lost []ir.Call) (why verdict.Reason) {
+	for _, x := range p.pollsFor(write, lost) {
+		switch same := p.publishesTo(x.Func, x.topics); {
 		case why.IsSafe(), same == ir.No:
-		case !slices.ContainsFunc(topics, isVariable):
+		case !slices.ContainsFunc(x.topics, isVariable), x.sendsSameMessage():
 			why = cmp.Or(x.selection(), why)
 		case same == ir.Yes && x.selection().IsValid(): // one field may hold several topics
 			why = cmp.Or(unresolvedFilter(x), why)
@@ -133,12 +144,16 @@ func (p *Index) Resending(write paths.Witness, topics ...ir.Text) (why verdict.R
 }
 
 // pollsFor returns a poll for each poller that may recover messages from the table of write.
-func (p *Index) pollsFor(write paths.Witness, topics []ir.Text) (polls []poll) {
+func (p *Index) pollsFor(write paths.Witness, lost []ir.Call) (polls []poll) {
+	var topics []ir.Text
+	if len(lost) > 0 {
+		topics = p.Destinations(lost)
+	}
 	e := write.Effect
-	sets := sync.OnceValue(func() []valueflow.Assignment { return store.AssignedColumns(e, p.chain(write.Path)) })
-	for _, t := range e.TableNames() {
+	sets := sync.OnceValue(func() []valueflow.Assignment { return p.rowAfter(Query{Path: write.Path, Effect: e}) })
+	for _, t := range stemsOf(Query{Effect: e}) {
 		for _, poller := range p.pollers()[t] {
-			x := poll{p, poller, e, write.Path[0].Func, sets, topics}
+			x := poll{p, poller, e, write.Path, sets, lost, topics}
 			if !x.readsOtherTable() && (!x.marksRows || p.recoversMessages(poller)) {
 				polls = append(polls, x)
 			}
@@ -152,7 +167,7 @@ func (x poll) selection() verdict.Reason {
 	if x.marksRows {
 		return verdict.FirstCase(x, selectsWrittenState, selectsUnmarkedRow)
 	}
-	return verdict.FirstCase(x, resendsWaitingRow, resendsDueRow)
+	return verdict.FirstCase(x, resendsSelectedRow, resendsWaitingRow, resendsDueRow)
 }
 
 // readsOtherTable reports whether the SQL of the poller and of the write names different tables.
@@ -182,12 +197,63 @@ func selectsUnmarkedRow(x poll) verdict.Reason {
 	return x.recoversIf(x.returnsRow(x.Reads[0].Query, x.write, x.sets()))
 }
 
+// resendsSelectedRow applies to a poller that marks nothing, if it sends the same message again and again
+// for a row like the written one:
+//
+//	INSERT INTO loans (state) VALUES ('in_review'); SELECT ... FROM loans WHERE state = 'in_review'
+//
+// It is sound until other code moves the row on.
+func resendsSelectedRow(x poll) verdict.Reason {
+	read := x.Reads[0]
+	return x.recoversIf(x.sendsSameMessage() && x.returnsRow(read.Query, x.write, x.sets()) && x.recurs(read.Path[0], x.written[0].Func))
+}
+
+// sendsSameMessage reports whether the poller gives the publisher of the lost message the same kind of event.
+func (x poll) sendsSameMessage() bool {
+	sameTopic := x.publishesTo(x.Func, x.topics)
+	return sameTopic != ir.No && slices.ContainsFunc(x.Deliveries(), func(send Query) bool {
+		// Find the calls with which the two paths enter the functions that they share.
+		i, j := len(x.lost)-1, len(send.Path)-1
+		if i < 0 || send.Path[0] != x.publish {
+			return false
+		}
+		for i > 0 && j > 0 && x.lost[i] == send.Path[j] {
+			i, j = i-1, j-1
+		}
+		isAlike := func(a, b ir.Text) bool { return a.String() == b.String() }
+		isShared := x.lost[len(x.lost)-1] == send.Leaf() && slices.EqualFunc(x.topics, x.Destinations(send.Path), isAlike)
+		return (isShared || sameTopic == ir.Yes) && passAlike(x.lost[i].Node, send.Path[j].Node)
+	})
+}
+
+// passAlike reports whether two calls agree in the types of their arguments, and in their constant strings.
+func passAlike(a, b *ir.Node) bool {
+	for i := range min(len(a.ArgTexts()), len(b.ArgTexts())) {
+		x, y := a.ArgTexts()[i], b.ArgTexts()[i]
+		if isFixedText(x) && isFixedText(y) && !slices.Equal(x[0], y[0]) {
+			return false
+		}
+	}
+	return slices.EqualFunc(a.ArgTypes(), b.ArgTypes(), func(x, y string) bool {
+		return strings.TrimPrefix(x, "*") == strings.TrimPrefix(y, "*")
+	})
+}
+
+// isFixedText reports whether a string has one possible value. A variable that is scanned into starts empty.
+func isFixedText(values []ir.Text) bool {
+	return len(values) == 1 && !isVariable(values[0]) && values[0].String() != ""
+}
+
 // resendsWaitingRow applies to a poller that marks nothing, if it selects the state that the
-// write assigns, and that state is named like "pending". It is sound while the row stays in
-// that state; the name shows that only the consumer changes it.
+// write assigns, and that state is named like "pending". The name shows that the poller is meant
+// to resend, so what keeps it from doing so is only a doubt.
 func resendsWaitingRow(x poll) verdict.Reason {
 	_, selected := x.matchRow(x.Reads[0].Query, x.sets())
-	return x.recoversIf(slices.ContainsFunc(selected, heuristic.WaitingState.Matches))
+	why := x.recoversIf(slices.ContainsFunc(selected, heuristic.WaitingState.Matches))
+	if why.IsSafe() {
+		return verdict.PollerUnresolved.With("it may send another message").At(x.publish.Node.Pos.Start())
+	}
+	return why
 }
 
 // resendsDueRow applies to a periodic poller that marks nothing, if it sends the same message for the
@@ -234,7 +300,7 @@ func (x poll) recoversIf(selects bool) verdict.Reason {
 	if !selects {
 		return verdict.Reason{}
 	}
-	doubt := verdict.FirstCase(x, publishesOtherTopics, marksUnsentRow, overlooksRow, keepsOldMark, pollsOnce)
+	doubt := verdict.FirstCase(x, publishesOtherTopics, marksUnsentRow, overlooksRow, keepsOldMark, writerMovesOn, pollsOnce)
 	return cmp.Or(doubt, verdict.Polled.With(x.write.Table))
 }
 
@@ -284,27 +350,33 @@ func keepsOldMark(x poll) verdict.Reason {
 	return verdict.Reason{}
 }
 
-// pollsOnce applies if a lost message has to wait for the next start of the program.
-func pollsOnce(x poll) verdict.Reason {
-	if !x.runsOnlyAtStart(x.Reads[0].Path[0], x.writer) {
-		return verdict.Reason{}
+// writerMovesOn applies if the function of the write goes on to take the row out of the query, whether
+// or not its message was sent:
+//
+//	save(o); if err := publish(o); err != nil { log.Print(err) }; markSent(o)
+func writerMovesOn(x poll) verdict.Reason {
+	read, write, publish := x.Reads[0], Query{Path: x.written}, Query{Path: x.lost}
+	for _, q := range x.finishingWrites(x.written[0].Func, read) {
+		isOfPoller := slices.ContainsFunc(q.Path, func(at ir.Call) bool { return at.Func == x.Func })
+		switch {
+		case isOfPoller, !leadsTo(write, q):
+		case x.StepsOf(x.Worker).Transition(read, Statement{Query: q, Table: x.Table}) != Removed:
+		case Precedes(publish, q) && x.prog.Outcomes.After(x.lost, outcome.Fails).Runs(q.Path) == outcome.Never:
+		case !Precedes(publish, q) && cfg.OnErrorPath(q.Path): // it takes the change back, which then has no message
+		default:
+			n := q.Path[0].Node
+			return verdict.PollerUnresolved.With(n.Text + " may hide a row whose message was not sent").At(n.Pos.Start())
+		}
 	}
-	return verdict.PollerUnresolved.With("the poller runs only at start-up").At(x.Func.Pos.Start())
+	return verdict.Reason{}
 }
 
-// runsOnlyAtStart reports whether nothing repeats the call c in the programs that contain writer.
-func (p *Index) runsOnlyAtStart(c ir.Call, writer *ir.Func) bool {
-	return !slices.ContainsFunc(append(p.Callers(c.Func), c), func(c ir.Call) bool {
-		f, callers := c.Func, p.Graph().Callers[c.Func]
-		switch {
-		case c.Node.InLoop, summary.Annotation(f, directive.Periodic) != nil, p.prog.Handlers.Reaches(f.Symbol):
-			return true
-		case isMain(f): // a separate command is taken to be a cron job
-			return p.prog.Calls.BinariesOf(f.Package).And(p.prog.Calls.BinariesOf(writer.Package)) == callgraph.BinarySet{}
-		}
-		isCallback := func(caller ir.Call) bool { return caller.Node.Static != f.Symbol && caller.Node.Iface == "" }
-		return len(callers) == 0 && !f.Synthetic || len(p.valueCallers()[f]) > 0 || slices.ContainsFunc(callers, isCallback)
-	})
+// pollsOnce applies if a lost message has to wait for a request, or the next start of the program.
+func pollsOnce(x poll) verdict.Reason {
+	if x.recurs(x.Reads[0].Path[0], x.written[0].Func) {
+		return verdict.Reason{}
+	}
+	return verdict.PollerUnresolved.With("nothing was found that runs the poller again and again").At(x.Func.Pos.Start())
 }
 
 // publishesOtherTopics applies if the poller finds the row but sends a different message.
@@ -319,7 +391,9 @@ func publishesOtherTopics(x poll) verdict.Reason {
 // marksUnsentRow applies if the poller can itself lose the message.
 func marksUnsentRow(x poll) verdict.Reason {
 	steps := x.StepsOf(x.Worker)
-	mayLose := func(send Query) bool { return send.Path[0] == x.publish && steps.mayDropRow(send) }
+	mayLose := func(send Query) bool {
+		return send.Path[0] == x.publish && (steps.mayDropRow(send) || x.marksRows && mayOnlyBuffer(send))
+	}
 	if !x.losesRows(x.Worker) && !slices.ContainsFunc(x.Deliveries(), mayLose) {
 		return verdict.Reason{}
 	}
@@ -389,7 +463,7 @@ func (p *Index) publishesTo(f *ir.Func, topics []ir.Text) ir.Outcome {
 
 // topicsSentBy returns the distinct destinations of the publishes in and below f.
 func (p *Index) topicsSentBy(f *ir.Func) (topics []ir.Text) {
-	for _, q := range p.Graph().PathsFrom(f, p.Graph().Publishes) {
+	for _, q := range append(p.Graph().PathsFrom(f, p.Graph().Publishes), p.callbackSends(f)...) {
 		for _, sent := range p.Destinations(q.Path) {
 			if !slices.ContainsFunc(topics, func(t ir.Text) bool { return slices.Equal(t, sent) }) {
 				topics = append(topics, sent)

@@ -63,9 +63,7 @@ func (p *Index) IsLinked(f *ir.Func) bool {
 }
 
 // IsStarted reports whether a program may run f.
-func (p *Index) IsStarted(f *ir.Func) bool {
-	return !p.prog.Handlers.IsDeadCode(f) && (p.prog.Handlers.Reaches(f.Symbol) || !p.prog.Calls.IsNeverCalled(f))
-}
+func (p *Index) IsStarted(f *ir.Func) bool { return p.prog.Handlers.IsStarted(f) }
 
 func (p *Index) start(f *ir.Func) outboxes.Start {
 	switch {

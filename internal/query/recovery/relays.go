@@ -83,7 +83,10 @@ func (p *Index) selectRelays() []*Relay {
 		r := *candidate
 		r.Table.IsOutbox = r.Table.IsOutbox || forwarders.isOutbox(r.Reads[0].Query)
 		drainsQueue := r.Reads[0].Effect.SkipLocked && (r.HasPublish || heuristic.EventLogTable.Matches(r.Table.Name))
-		if !r.Table.IsOutbox && !forwarders.members[candidate] && !drainsQueue {
+		drainsToCallback := func() bool {
+			return r.Reads[0].IsPoll() && p.IsPeriodic(r.Func.Symbol) && len(p.callbackSends(r.Func)) > 0
+		}
+		if !r.Table.IsOutbox && !forwarders.members[candidate] && !drainsQueue && !drainsToCallback() {
 			continue
 		}
 		r.Reads = slices.DeleteFunc(slices.Clone(r.Reads), func(s Statement) bool { return !selectsRows(s) || startsService(s.Path) })

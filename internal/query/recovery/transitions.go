@@ -150,7 +150,7 @@ func (s *Steps) completes(mark Statement) bool {
 // skips reports whether the relay cannot select the row that insert adds, because it asks for
 // another state.
 func (s *Steps) skips(insert Statement) bool {
-	sets := store.AssignedColumns(insert.Effect, s.index.chain(insert.Path))
+	sets := s.index.rowAfter(insert.Query)
 	sets = slices.DeleteFunc(slices.Clone(sets), func(a valueflow.Assignment) bool {
 		return slices.Contains(a.Consts, "") || slices.Contains(a.Consts, "0") // an ORM may replace it by a default
 	})

@@ -107,14 +107,14 @@ func (p *Index) StartedRelays(m Mailbox) []*Relay {
 	})
 }
 
-// relaysOnce applies if a row has to wait for the next start of the program.
+// relaysOnce applies if a row has to wait for a request, or the next start of the program.
 func relaysOnce(m mailbox) verdict.Reason {
-	repeats := func(r *Relay) bool { return !m.runsOnlyAtStart(r.Reads[0].Path[0], m.box.Inserts[0].Leaf().Func) }
+	repeats := func(r *Relay) bool { return m.recurs(r.Reads[0].Path[0], m.box.Inserts[0].Leaf().Func) }
 	started := m.StartedRelays(m.box)
 	if len(m.box.Inserts) == 0 || slices.ContainsFunc(started, repeats) || !liveRelay(m).IsSafe() {
 		return verdict.Reason{}
 	}
-	return verdict.RelayUnresolved.With("the relay runs only at start-up").At(started[0].Func.Pos.Start())
+	return verdict.RelayUnresolved.With("nothing was found that runs the relay again and again").At(started[0].Func.Pos.Start())
 }
 
 // liveRelay applies if a relay is started, and may select the rows.

@@ -1,0 +1,52 @@
+package recovery
+
+import (
+	"slices"
+
+	"github.com/deliverylint/deliverylint/internal/ir"
+	"github.com/deliverylint/deliverylint/internal/know/catalog"
+	"github.com/deliverylint/deliverylint/internal/know/heuristic"
+)
+
+// This file checks that a job in one of the module's tables survives a crash of its worker.
+
+// A JobClaim is the update with which a worker takes a job before it runs it.
+type JobClaim struct {
+	Claim Statement
+	// Work is the call of the job's handler.
+	Work ir.Call
+	// Marking has the fault [MarksFirst] if nothing gives the job to another worker after a crash.
+	Marking
+}
+
+// JobClaims returns the claims of the started workers that share a table of jobs, other than relays.
+func (p *Index) JobClaims() (claims []JobClaim) {
+	for _, w := range p.Workers() {
+		read := w.Reads[0]
+		isRelayed := func(r *Relay) bool { return r.Table.Is(w.Table) }
+		if !read.Effect.SkipLocked || !p.IsStarted(w.Func) || !p.SuppliesRows(read.Path[1:]) || slices.ContainsFunc(p.Relays(), isRelayed) {
+			continue
+		}
+		for _, c := range w.Func.CallSites() {
+			work := Query{Path: []ir.Call{c}, Effect: &ir.Effect{Kind: catalog.SideEffect}, Library: c.Node}
+			if !p.runsJobOf(c, w.Table) || !Precedes(read.Query, work) {
+				continue
+			}
+			runner := p.workerOf(w.Func, read)
+			runner.Sends = func() []Query { return []Query{work} }
+			steps := p.StepsOf(runner)
+			for _, claim := range steps.Claims {
+				claims = append(claims, JobClaim{claim, c, steps.checkClaim(work, claim)})
+			}
+		}
+	}
+	return claims
+}
+
+// runsJobOf reports whether c leads to a handler of the jobs in t.
+func (p *Index) runsJobOf(c ir.Call, t Table) bool {
+	return slices.ContainsFunc(p.Graph().Below(p.Graph().Callees[c.Node]...), func(below ir.Call) bool {
+		h, _ := p.prog.Handlers.Root(below.Func.Symbol)
+		return h.Queue != "" && h.Queue == heuristic.TableStem(t.Name)
+	})
+}
