@@ -84,6 +84,9 @@ func (d delivery) acks(e outcome.Ending) ir.Outcome {
 	case e.How != outcome.Returns, e.Marks&refused != 0, e.Err == ir.Yes:
 		return ir.No
 	case d.returnAcks(f), acksOnReceipt(d.handler):
+	case d.callerReadsOn() && e.Marks&listed != 0: // the message may be kept for later
+		return ir.Unknown
+	case d.callerReadsOn():
 	case d.handler.PartialBatch && e.Answer == ir.Yes:
 		return ir.No
 	case d.handler.PartialBatch && e.Answer == ir.No: // it lists no failure
@@ -96,6 +99,21 @@ func (d delivery) acks(e outcome.Ending) ir.Outcome {
 		return ir.Unknown
 	}
 	return ir.Yes
+}
+
+// callerReadsOn reports whether the handler is given one message after another, and commits their offsets
+// itself. If it returns no error, the commit of the next message covers this one.
+func (d delivery) callerReadsOn() bool {
+	f, h := d.root, d.handler
+	receives := func(at ir.Call) bool { return at.Func.Any(receivesMessage) }
+	_, isDispatched := d.p.Handlers.Dispatched(f.Symbol)
+	switch {
+	case h.Ack != ir.AckOffset, h.Loop != nil, slices.ContainsFunc(d.path, receives):
+		return false
+	case len(f.Results) > ir.Btoi(f.ErrResult >= 0): // another result may stop the consumer
+		return false
+	}
+	return isDispatched || h.Discovery == handlers.ByDirective
 }
 
 func (d delivery) watch(e outcome.Event, marks outcome.Marks) (_ outcome.Marks, stop bool) {

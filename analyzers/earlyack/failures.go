@@ -120,9 +120,20 @@ func acceptedRequest(s candidate) verdict.Reason {
 		return verdict.Reason{}
 	}
 	if e != nil && e.Kind == catalog.Publish && !e.ByName {
-		return verdict.Reason{} // the request was to become this message
+		return s.resending() // the request was to become this message
 	}
 	return verdict.OptionalStep.With("the request is not a message")
+}
+
+// resending returns a reason if a poller repeats the failed publish for a row that is always written before it.
+func (s candidate) resending() (why verdict.Reason) {
+	for q := range s.p.Recovery.EffectsBefore(s.Candidate) {
+		leavesRow := q.Effect.Kind == catalog.Write && q.Effect.Op != catalog.Delete
+		if !why.IsSafe() && leavesRow && cfg.GraphOf(s.Func).AlwaysPrecedes(q.Path[0].Node, s.First.Node()) {
+			why = cmp.Or(s.p.Recovery.Resending(paths.Witness{Path: q.Path, Effect: q.Effect}, s.First.Path), why)
+		}
+	}
+	return why
 }
 
 // failedLog applies if the call that failed is named like a log or telemetry:

@@ -229,6 +229,9 @@ func (c *checker) settle(path []ir.Call, aborts bool) (s settlement) {
 	}
 	readsOn := loss.How == outcome.Stops && receivesMessage(loss.At.Node)
 	stalls := readsOn && result.AssignsOutside() && c.stopsCommitting(path) // no later commit covers the message
+	if d.callerReadsOn() && c.p.Summary.Reach(d.root.Symbol).Has(ir.Receives) && loss.How == outcome.Returns {
+		stalls = result.AssignsOutside() // the next call may see that
+	}
 	isCertain := s.lost == outcome.Always && loss.IsUnconditional()
 	s.kept = stalls || slices.ContainsFunc(result.Endings(), func(e outcome.Ending) bool { return d.keepsMessage(result, e, isCertain) })
 	return s

@@ -65,15 +65,23 @@ func (c *subjectSearch) visitCall(at ir.Call, callers []ir.Call) {
 		return
 	}
 	callees := c.pass.Callees(n)
-	if n.CallsParameter() && slices.ContainsFunc(callers, passesClosure) {
+	isDecorated := c.callsDecorated(at)
+	if n.CallsParameter() && !isDecorated && slices.ContainsFunc(callers, passesClosure) {
 		return // the callback is visited from the call that passes it
 	}
-	if len(callees) == 0 && c.doesWork(at) && c.isWorkCallback(at.Func, n) { // a handler that was not found
+	if len(callees) == 0 && (isDecorated || c.doesWork(at) && c.isWorkCallback(at.Func, n)) { // a handler that was not found
 		c.found = append(c.found, paths.Witness{Path: path})
+		for _, g := range c.p.IR.Lookup(c.p.Calls.PossibleCallees(at.Func, n)...) {
+			if c.isMiddleware(g) {
+				c.visit(g, path)
+			}
+		}
 	}
 	for _, g := range callees {
 		_, isRoot := c.p.Handlers.Root(g.Symbol)
 		switch {
+		case !isRoot && n.Static == "" && c.isMiddleware(g):
+			c.visit(g, path)
 		case c.p.Summary.Reach(g.Symbol)&(durableKinds|ir.Reads|ir.Transacts|ir.CallsParam|ir.AccessesDurableKeys) == 0:
 		case isRoot && g.Any(receivesMessage): // it has messages of its own
 		case isRoot && n.Static == "" && n.ErrResult: // it is assessed on its own, up to its result
@@ -84,6 +92,44 @@ func (c *subjectSearch) visitCall(at ir.Call, callers []ir.Call) {
 			c.visit(g, path)
 		}
 	}
+}
+
+// isMiddleware reports whether f passes a message on to a function that it wraps, and is not assessed
+// as a handler. It may still drop the error of that function.
+func (c *checker) isMiddleware(f *ir.Func) bool {
+	decorates := func(v *ir.Value) bool { // observe(func() error { return next(m) })
+		return v.IsFunc() && slices.ContainsFunc(c.p.IR.Funcs[v.Name].CallSites(), c.callsDecorated)
+	}
+	wraps := func(at ir.Call) bool {
+		return guard.CallsWrappedHandler(at.Node) && c.doesWork(at) || slices.ContainsFunc(at.Node.Args, decorates)
+	}
+	return slices.ContainsFunc(c.p.IR.Lookup(c.p.Handlers.UnwrapMethodValue(f.Symbol)...), func(g *ir.Func) bool {
+		return !c.p.IsHandler(g) && c.p.IR.Own[g.Package] && slices.ContainsFunc(g.CallSites(), wraps)
+	})
+}
+
+// callsDecorated reports whether a call runs the handler for which an enclosing function returns a replacement:
+//
+//	func logged(next Handler) Handler { return func(m Message) error { return next(m) } }
+func (r rule) callsDecorated(at ir.Call) bool {
+	n, callee := at.Node, at.Node.Dynamic
+	if n.Iface != "" && n.Recv {
+		callee = n.Args[0]
+	}
+	for callee != nil && callee.Kind == ir.ValueCell {
+		callee = callee.Of[0]
+	}
+	if !n.ErrResult || n.DataResult || callee == nil || callee.Kind != ir.ValueFree {
+		return false
+	}
+	for f := r.p.IR.Funcs[at.Func.Parent]; f != nil; f = r.p.IR.Funcs[f.Parent] {
+		for _, param := range f.Params {
+			if param.Name == at.Func.Free[callee.Index].Name {
+				return slices.Contains(f.Results, param.Type)
+			}
+		}
+	}
+	return false
 }
 
 // testsShutdown reports whether a call asks if a context has ended, while a message is being handled.

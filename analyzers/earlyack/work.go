@@ -65,6 +65,9 @@ func (r rule) hasCheckedWork(at ir.Call, related func(g *cfg.Graph, other, at *i
 
 // doesWork reports whether a call may do what a message requests.
 func (r rule) doesWork(at ir.Call) bool {
+	if at.Node.Iface != "" && r.callsDecorated(at) {
+		return true
+	}
 	return r.work.At(at) || at.Node.ErrResult && paths.IsHandlerCallback(r.p.Program, at.Func, at.Node)
 }
 

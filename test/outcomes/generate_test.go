@@ -63,6 +63,11 @@ var roles = []role{
 		proceed: "return nil", jump: returnError, wrongJump: "return nil",
 	},
 	{
+		name: "middleware", parts: []string{"middleware", "save"}, analyzers: []string{"earlyack"},
+		params: "inner handler, id string", args: "inner, id", work: "inner(id)",
+		proceed: "return nil", jump: returnError, wrongJump: "return nil",
+	},
+	{
 		name: "relay", parts: []string{"relay", "outbox"}, analyzers: []string{"outboxrelay"}, updates: true,
 		params: "e event", args: "e", work: "s.send(e)",
 		proceed: "s.mark(e)", reject: `log.Print("not sent")`, jump: "return",
