@@ -52,7 +52,7 @@ func (p *Pass) doubtShapes(s Site, safe verdict.Reason) verdict.Reason {
 		why = cmp.Or(why, p.shaped.Within(frames[0].Func))
 	}
 	if f := p.presumedHandler(s); f != nil && p.Prog.Handlers.PresumedFor(s.At.Func.Symbol) != nil {
-		why = cmp.Or(why, verdict.HandlerByName.With(f.Name))
+		why = cmp.Or(why, verdict.Reason{Code: verdict.HandlerByName, Detail: f.Name, IfHandler: safe.Code})
 	}
 	return cmp.Or(why, safe)
 }

@@ -19,6 +19,8 @@ type Footprint struct {
 	Entries []string
 	// Callers are the functions that call the site's function.
 	Callers []string
+	// Words are the names and literals in the source of the call. They only tell like sites apart.
+	Words []string
 }
 
 // An Operation is a verb of the answers file with its table or topic, which is "" if unknown.

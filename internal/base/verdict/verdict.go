@@ -69,6 +69,8 @@ func (k Kind) String() string {
 // A Reason is one piece of evidence about a site. The zero value is no reason.
 type Reason struct {
 	Code Code
+	// IfHandler is set if Code is HandlerByName. It is the safe code that holds if the function is a handler.
+	IfHandler Code
 	// Limit is set if Code is LimitReached.
 	Limit limit.Limit
 	// Pos is the position of the evidence, if it is not at the site.

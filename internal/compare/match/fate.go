@@ -1,12 +1,15 @@
 package match
 
 import (
+	"cmp"
 	"go/token"
+	"path"
 	"slices"
 	"strings"
 
 	"github.com/deliverylint/deliverylint/internal/base/slicex"
 	"github.com/deliverylint/deliverylint/internal/base/verdict"
+	"github.com/deliverylint/deliverylint/internal/ir"
 	"github.com/deliverylint/deliverylint/internal/result/category"
 	"github.com/deliverylint/deliverylint/internal/result/rulename"
 )
@@ -33,6 +36,9 @@ type Fate struct {
 	Pos      token.Position
 	// Code is that of the reason which Evidence quotes, if it quotes one.
 	Code verdict.Code
+	// Function is the one that has the code now, if that is known, and Places are all the sites that decide.
+	Function string
+	Places   []token.Position
 }
 
 // SwitchedOff is the fate of a finding in code that has become dead.
@@ -48,7 +54,7 @@ func (p Pairing) Fate(i int) (Fate, bool) {
 	var fates []Fate
 	successors := p.successors(old, remains)
 	for _, now := range successors {
-		fate := fateAt(now, remains)
+		fate := fateAt(now, remains || p.inv.writerOf(old) != "")
 		switch ack := p.ackAfterFailure(old, now); {
 		case fate.Status != Repaired:
 		case ack != nil:
@@ -65,7 +71,9 @@ func (p Pairing) Fate(i int) (Fate, bool) {
 	if len(fates) == 0 {
 		return p.fateWithoutSuccessor(old, remains), true
 	}
-	return slices.MinFunc(fates, func(a, b Fate) int { return int(a.Status) - int(b.Status) }), true
+	fate := slices.MinFunc(fates, func(a, b Fate) int { return int(a.Status) - int(b.Status) })
+	fate.Places = slicex.Map(successors, func(s *site) token.Position { return s.Site })
+	return fate, true
 }
 
 // ackAfterFailure returns a new site at which the message may be acknowledged although the code of now
@@ -93,14 +101,24 @@ func (p Pairing) ackAfterFailure(old, now *site) *site {
 // fateWithoutSuccessor returns the fate of a finding that no new site decides. That alone does
 // not show that its code is gone.
 func (p Pairing) fateWithoutSuccessor(old *site, remains bool) Fate {
+	writer, newWriter := p.inv.writerOf(old), p.inv.newWriterOf(old)
+	moved := slices.IndexFunc(p.now, func(now *site) bool {
+		return now.Kind == verdict.Write && sharesObject(old, now) && old.mayLiveOnIn(now) && (now.other == nil || absorbs(old, now))
+	})
 	switch {
 	case remains && old.other == nil && !p.hasSibling(old):
-		return Fate{Status: NotProven, Evidence: "the work remains, but is no longer checked"}
+		return Fate{Status: NotProven, Evidence: "the work remains, but is no longer checked", Function: newWriter}
 	case old.Rule == rulename.CheckThenAct && p.keepsWrite(old): // a repair often deletes the check or its mark
 		return Fate{Status: NotProven, Evidence: "the check has changed and a write remains, but nothing shows that this repairs it"}
 	case remains && old.isUntouched(): // a sibling does the same work, but this call is there too
 		return Fate{Status: NotProven, Evidence: old.Callee + " remains, but is no longer checked"}
-	case old.Kind == verdict.Publish, len(old.Footprint.Operations) == 0: // the write before a publish may remain
+	case old.Kind == verdict.Publish && writer != "":
+		return Fate{Status: NotProven, Evidence: old.Callee + " is gone and the write remains, but nothing shows that its event is sent", Function: cmp.Or(newWriter, writer)}
+	case old.Kind == verdict.Write && moved >= 0:
+		return p.now[moved].fate(NotProven, "the write may have moved here, but nothing shows that this repairs it")
+	case newWriter != "":
+		return Fate{Status: NotProven, Evidence: "the write may have moved to " + path.Base(ir.DeclaredName(newWriter)), Function: newWriter}
+	case old.Kind == verdict.Publish, len(old.Footprint.Operations) == 0:
 		return Fate{Status: Removed, Evidence: old.Callee + " is gone"}
 	}
 	gone := slices.DeleteFunc(slices.Clone(old.Footprint.Operations), func(o verdict.Operation) bool {
@@ -138,7 +156,19 @@ func (p Pairing) near(old *site, rule string, keep test) []*site {
 }
 
 // isChanged reports whether the change has added now to the flow of old, or altered its verdict.
-func isChanged(old, now *site) bool { return !now.persists() || !sameFlow(old, now.other) }
+func isChanged(old, now *site) bool {
+	return !now.persists() || !sameFlow(old, now.other) || absorbs(old, now)
+}
+
+// absorbs reports whether now, which has a counterpart, has gained an effect or a caller that may stand for
+// the write at old. That happens if two writes move into one method, or one is replaced by an existing method.
+func absorbs(old, now *site) bool {
+	if now.Kind != verdict.Write || !sharesObject(old, now) {
+		return false
+	}
+	gainsCaller := !old.isUntouched() && len(now.Calls) > len(now.other.Calls)
+	return gainsCaller || len(now.Footprint.Effects) > len(now.other.Footprint.Effects) || !sharesObject(old, now.other)
+}
 
 // successors returns the sites that now decide what the finding at old was about.
 // remains reports whether its work is still done.
@@ -147,7 +177,7 @@ func (p Pairing) successors(old *site, remains bool) []*site {
 		return writes
 	}
 	if now := old.other; now != nil && p.continues(old, now) && !p.belongsToOther(old, now) {
-		return []*site{old.other}
+		return append(p.partsOf(old), now)
 	}
 	if publishes := p.publishesThrough(old); len(publishes) > 0 {
 		return publishes
@@ -160,6 +190,17 @@ func (p Pairing) successors(old *site, remains bool) []*site {
 		return replacements
 	}
 	return p.near(old, old.Rule, func(old, now *site) bool { return takesOver(old, now) && p.continuesCode(old, now) })
+}
+
+// partsOf returns the new sites that may share the work of old with its counterpart: the other
+// branch of a write that was split, or the replacement of a function that was left unused.
+func (p Pairing) partsOf(old *site) []*site {
+	isUnused := len(old.other.Reasons) > 0 && old.other.Reasons[0].Code == verdict.Unreachable
+	return p.near(old, old.Rule, func(old, now *site) bool {
+		isBranch := old.Rule == rulename.AssignState && sharesObject(old, now) && sharesColumn(old, now)
+		isReplacement := isUnused && mayIntersect(old.topics(), now.topics())
+		return now.other == nil && (isBranch && now.Verdict == verdict.Unknown || isReplacement)
+	})
 }
 
 // publishesThrough returns the publishes that a producer's faulty setting had affected. A correct
@@ -202,12 +243,19 @@ func (p Pairing) writesInsteadOfCheck(old *site) []*site {
 		return nil
 	case old.other == nil:
 		return append(p.near(old, old.Rule, isChanged), writes...)
-	case old.Category == category.MarkBeforeEffect: // it loses work, however well that can be repeated
+	case old.Category == category.MarkBeforeEffect && !commitsWithMark(old, writes): // it loses work, however well that can be repeated
 		return nil
 	case old.other.Verdict == verdict.Unknown && !slices.ContainsFunc(writes, needsCheck):
 		return writes
 	}
 	return nil
+}
+
+// commitsWithMark reports whether the mark of the check at old has become a claim in the transaction of all its work.
+func commitsWithMark(old *site, writes []*site) bool {
+	isMark := func(why verdict.Reason) bool { return why.Code == verdict.Claimed && old.hasObject(why.Detail) }
+	isClaimed := func(w *site) bool { return slices.ContainsFunc(w.Reasons, isMark) }
+	return OnlyWrites(old.Result) && slices.ContainsFunc(writes, isClaimed)
 }
 
 // leavesWritesInDoubt reports whether the faulty check at old is gone, and one of its writes is not
@@ -234,7 +282,10 @@ func (s *site) mayLiveOnIn(write *site) bool {
 	if is := write.Footprint.Operations; len(is) == 1 && is[0].Verb == "delete" {
 		return slices.Contains(s.Footprint.Operations, is[0])
 	}
-	return mayShareObject(s, write) && mayIntersect(s.Footprint.Columns, write.Footprint.Columns)
+	isInsert := func(o verdict.Operation) bool { return o.Verb == "insert" && s.hasObject(o.Object) } // it lists no columns
+	hasUnknown := len(s.Footprint.Columns) == 0 || len(write.Footprint.Columns) == 0
+	keepsInsert := slices.ContainsFunc(s.Footprint.Operations, isInsert) && slices.ContainsFunc(write.Footprint.Operations, isInsert)
+	return mayShareObject(s, write) && (hasUnknown || keepsInsert || sharesColumn(s, write))
 }
 
 // continuesCode reports whether the function of now may have taken over from that of old.
@@ -307,9 +358,9 @@ func takesOver(old, now *site) bool {
 	return old.Kind == verdict.Ack // its failure no longer leads to an ack
 }
 
-// needsCheck reports whether a write may be repeated unless a duplicate check prevents it.
+// needsCheck reports whether a write may be repeated unless a test of stored data prevents it.
 func needsCheck(write *site) bool {
-	selfContained := []verdict.Code{verdict.Idempotent, verdict.UniqueKey, verdict.ConditionalWrite}
+	selfContained := []verdict.Code{verdict.Idempotent, verdict.UniqueKey, verdict.ConditionalWrite, verdict.Claimed}
 	return slices.ContainsFunc(write.Reasons, func(why verdict.Reason) bool { return !slices.Contains(selfContained, why.Code) })
 }
 
@@ -331,12 +382,15 @@ func fateAt(now *site, remains bool) Fate {
 		return now.fate(NotProven, "the code is now reported as "+now.Rule+"/"+now.Category)
 	case now.Reasons[0].Code == verdict.Unreachable:
 		return SwitchedOff
-	case now.Verdict == verdict.Unknown:
-		return now.fateFor(NotProven, now.Reasons[0])
 	}
 	var fate Fate
 	for _, why := range now.Reasons {
+		if why.IfHandler != 0 { // if the function is no handler, there was nothing to repair
+			why = why.IfHandler.With("if " + why.Detail + " is a handler")
+		}
 		switch {
+		case !why.IsSafe():
+			return now.fateFor(NotProven, why)
 		case why.Code.Basis() == verdict.Annotation:
 			return now.fateFor(Suppressed, why)
 		case fate.Status == Repaired: // the first evidence is enough
@@ -360,10 +414,10 @@ func isVacuous(why verdict.Reason) bool {
 
 // fate returns a fate whose evidence is at s.
 func (s *site) fate(status Status, evidence string) Fate {
-	return Fate{Status: status, Evidence: evidence, Pos: s.Site}
+	return Fate{Status: status, Evidence: evidence, Pos: s.Site, Function: s.function}
 }
 
 // fateFor returns a fate whose evidence is one of the reasons of s.
 func (s *site) fateFor(status Status, why verdict.Reason) Fate {
-	return Fate{Status: status, Evidence: why.String() + " [" + why.ID() + "]", Pos: s.Site, Code: why.Code}
+	return Fate{Status: status, Evidence: why.String() + " [" + why.ID() + "]", Pos: s.Site, Code: why.Code, Function: s.function}
 }

@@ -2,8 +2,10 @@ package match
 
 import (
 	"go/token"
+	"maps"
 	"slices"
 
+	"github.com/deliverylint/deliverylint/internal/base/slicex"
 	"github.com/deliverylint/deliverylint/internal/base/verdict"
 	"github.com/deliverylint/deliverylint/internal/ir"
 	"github.com/deliverylint/deliverylint/internal/know/catalog"
@@ -40,7 +42,7 @@ func sameTable(a, b string) bool {
 	if token.IsExported(b) {
 		a, b = b, a
 	}
-	if !token.IsExported(a) {
+	if !token.IsExported(a) || token.IsExported(b) {
 		return a != "" && a == b
 	}
 	rows := catalog.RowTypes{}
@@ -78,6 +80,44 @@ func (inv Inventories) keepWork(s *site) bool {
 		}
 	}
 	return false
+}
+
+// writerOf returns a function that has, or may have taken over, a write of the old site s. It returns ""
+// if there is none.
+func (inv Inventories) writerOf(s *site) string {
+	for _, function := range append([]string{s.function}, s.Footprint.Entries...) {
+		if inv.Old.writesLike(function, s) && inv.Now.Has(function) {
+			if inv.Now.writesLike(function, s) {
+				return function
+			}
+			break // its callers may have other writes to the table
+		}
+	}
+	return inv.newWriterOf(s)
+}
+
+// newWriterOf returns a function that has begun to write a table of the old site s, or "".
+func (inv Inventories) newWriterOf(s *site) string {
+	for _, function := range slices.Sorted(maps.Keys(inv.Now)) {
+		if inv.Now.writesLike(function, s) && !inv.Old.writesLike(function, s) {
+			return function
+		}
+	}
+	return ""
+}
+
+// writesLike reports whether a function writes one of the tables of s. Unknown tables count as one.
+func (inv Inventory) writesLike(function string, s *site) bool {
+	return slices.ContainsFunc(s.Footprint.Work, func(w verdict.Operation) bool {
+		return isWrite(w) && (slices.Contains(inv[function], w) || inv.writes(function, w.Object))
+	})
+}
+
+func isWrite(work verdict.Operation) bool { return work.Verb == "write" }
+
+// OnlyWrites reports whether all the work of a site is in a database.
+func OnlyWrites(s *verdict.Result) bool {
+	return slicex.Count(s.Footprint.Work, isWrite) == len(s.Footprint.Work)
 }
 
 // loseWrites reports whether the flow that has become that of now writes none of the tables of old any more.

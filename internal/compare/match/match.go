@@ -7,8 +7,10 @@ import (
 	"go/token"
 	"slices"
 
+	"github.com/deliverylint/deliverylint/internal/base/slicex"
 	"github.com/deliverylint/deliverylint/internal/base/verdict"
 	"github.com/deliverylint/deliverylint/internal/ir"
+	"github.com/deliverylint/deliverylint/internal/know/catalog"
 	"github.com/deliverylint/deliverylint/internal/result/category"
 	"github.com/deliverylint/deliverylint/internal/result/finding"
 	"github.com/deliverylint/deliverylint/internal/result/rulename"
@@ -74,6 +76,9 @@ func anywhere(s *site) group   { return group{rule: s.Rule} }
 // rounds go from the strongest evidence to the weakest. Each site is paired once, so the
 // second copy of a finding remains without a counterpart.
 var rounds = []round{
+	// The call is untouched. Of two like calls that span several lines, a diff may keep the first line of either.
+	{inFunction, []test{sameVerdict, sameWords, sameLine, sameOperations}},
+	{inFunction, []test{sameVerdict, sameWords, sameEffects}},
 	// The line is untouched.
 	{inFunction, []test{sameVerdict, sameCall, sameLine, sameOperations}},
 	// The function was edited, or a variable or callee renamed.
@@ -167,13 +172,30 @@ func sameEffects(old, now *site) bool {
 	return slices.Equal(old.Footprint.Effects, now.Footprint.Effects)
 }
 
+func sameWords(old, now *site) bool {
+	return len(old.Footprint.Words) > 0 && slices.Equal(old.Footprint.Words, now.Footprint.Words)
+}
+
+// distance counts the words that only one of the calls has.
+func distance(old, now *site) int {
+	was, is := old.Footprint.Words, now.Footprint.Words
+	return len(was) + len(is) - 2*slicex.Count(was, func(word string) bool { return slices.Contains(is, word) })
+}
+
 func sameCall(old, now *site) bool { return old.Callee == now.Callee }
 func sameName(old, now *site) bool { return old.Function == now.Function }
 func sameKind(old, now *site) bool { return old.Kind == now.Kind }
 func sameOperations(old, now *site) bool {
 	return slices.Equal(old.Footprint.Operations, now.Footprint.Operations)
 }
-func sharesObject(old, now *site) bool { return intersect(old.objects, now.objects) }
+func sharesObject(old, now *site) bool {
+	return slices.ContainsFunc(old.objects, now.hasObject)
+}
+
+func (s *site) hasObject(name string) bool {
+	return slices.ContainsFunc(s.objects, func(own string) bool { return own == name || s.Kind != verdict.Publish && sameTable(own, name) })
+}
+
 func bothUnnamed(old, now *site) bool  { return old.unnamed && now.unnamed }
 func bothVacated(old, now *site) bool  { return old.vacated && now.vacated }
 func bothOrphaned(old, now *site) bool { return old.orphaned && now.orphaned }
@@ -182,9 +204,13 @@ func hasObjects(old, _ *site) bool     { return len(old.objects) > 0 }
 
 func isRepair(old, now *site) bool { return old.isFinding() && now.Verdict == verdict.Safe }
 func sharesColumn(old, now *site) bool {
-	return intersect(old.Footprint.Columns, now.Footprint.Columns)
+	return slices.ContainsFunc(old.Footprint.Columns, func(was string) bool { // one may be the field of a row type
+		return slices.ContainsFunc(now.Footprint.Columns, func(is string) bool { return catalog.SameName(was, is) })
+	})
 }
-func mayShareObject(old, now *site) bool { return mayIntersect(old.objects, now.objects) }
+func mayShareObject(old, now *site) bool {
+	return len(old.objects) == 0 || len(now.objects) == 0 || sharesObject(old, now)
+}
 
 // sameFlow reports whether the sites run for the same message or request.
 func sameFlow(old, now *site) bool {
@@ -202,6 +228,7 @@ func intersect[T comparable](a, b []T) bool {
 	return slices.ContainsFunc(a, func(x T) bool { return slices.Contains(b, x) })
 }
 
+// pair pairs the sites that pass the tests of r, the most similar calls first.
 func (r round) pair(old, now []*site) {
 	free := map[group][]*site{}
 	for _, n := range now {
@@ -209,14 +236,25 @@ func (r round) pair(old, now []*site) {
 			free[r.groupOf(n)] = append(free[r.groupOf(n)], n)
 		}
 	}
+	type candidate struct {
+		old, now *site
+		distance int
+	}
+	var candidates []candidate
 	for _, o := range old {
+		if o.other != nil {
+			continue
+		}
 		for _, n := range free[r.groupOf(o)] {
-			if o.other != nil {
-				break
+			if !slices.ContainsFunc(r.tests, func(passes test) bool { return !passes(o, n) }) {
+				candidates = append(candidates, candidate{o, n, distance(o, n)})
 			}
-			if n.other == nil && !slices.ContainsFunc(r.tests, func(passes test) bool { return !passes(o, n) }) {
-				o.other, n.other = n, o
-			}
+		}
+	}
+	slices.SortStableFunc(candidates, func(a, b candidate) int { return a.distance - b.distance })
+	for _, c := range candidates {
+		if c.old.other == nil && c.now.other == nil {
+			c.old.other, c.now.other = c.now, c.old
 		}
 	}
 }

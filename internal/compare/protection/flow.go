@@ -110,6 +110,8 @@ type Outcomes struct {
 	Remedies []int
 	// Rejections are the requests for a redelivery that may follow its failure, and perhaps its success too.
 	Rejections []int
+	// IsRetried reports whether its failure always leads to a response that asks for another delivery.
+	IsRetried bool
 	// NoRowFails reports whether changing no row leads to an error, and CountDropped whether
 	// the row count is discarded.
 	NoRowFails, CountDropped bool

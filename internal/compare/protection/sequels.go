@@ -1,6 +1,7 @@
 package protection
 
 import (
+	"net/http"
 	"slices"
 	"strings"
 
@@ -41,6 +42,10 @@ type Sequel struct {
 }
 
 func (q Sequel) is(r Sequel) bool { return q.Name == r.Name && q.Detail == r.Detail }
+
+func (q Sequel) isAbout(s *Step) bool {
+	return q.Name == s.String() && q.Detail == strings.Join(s.Sets, ",")
+}
 
 // fateOf returns whether next runs after o has the given outcome.
 func (x *extractor) fateOf(o *occurrence, given outcome.Outcome, next *occurrence) fate {
@@ -180,6 +185,8 @@ func (b *builder) setRemedies(o *occurrence) {
 	for i, next := range b.steps {
 		if next.Role == reject && b.fateOf(o, outcome.Fails, next) >= mayRun {
 			o.Rejections = append(o.Rejections, i)
+			isServerError := last(next.path).Node.Response >= http.StatusInternalServerError
+			o.IsRetried = o.IsRetried || isServerError && b.fateOf(o, outcome.Fails, next) == runs
 		}
 		if next != o && next.Role != read && b.isRemedy(o, next) {
 			o.Remedies = append(o.Remedies, i)

@@ -36,6 +36,10 @@ func Unproven(was, is *verdict.Result) (Loss, bool) {
 	switch is.Reasons[0].Code {
 	case verdict.Unreachable, verdict.UnlockedGuard: // the feature is gone, or checkthenact judges the new guard
 		return Loss{}, false
+	case verdict.AuxiliaryName:
+		if is.Kind == verdict.Ack { // the handler has gained a log or an inbox; compareSequels covers the steps that it had
+			return Loss{}, false
+		}
 	}
 	at := func(pos token.Position) Call {
 		return Call{is.Package, ir.DeclaredName(is.Function), ir.Position{File: pos.Filename, Line: pos.Line, Col: pos.Column}, pos.IsValid()}

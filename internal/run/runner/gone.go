@@ -1,15 +1,16 @@
 package runner
 
 import (
+	"cmp"
 	"go/token"
-	"path/filepath"
 	"slices"
 
 	"github.com/deliverylint/deliverylint/internal/base/verdict"
 	"github.com/deliverylint/deliverylint/internal/compare/match"
 	"github.com/deliverylint/deliverylint/internal/compare/protection"
-	"github.com/deliverylint/deliverylint/internal/know/migration"
+	"github.com/deliverylint/deliverylint/internal/result/category"
 	"github.com/deliverylint/deliverylint/internal/result/finding"
+	"github.com/deliverylint/deliverylint/internal/result/rulename"
 )
 
 // This file accounts for the findings that only the compared revision has.
@@ -25,7 +26,7 @@ func (out *Result) addGone(old *revision, pairs match.Pairing) {
 	sites := old.comparableSites()
 	for i, f := range old.Findings {
 		fate, gone := pairs.Fate(i)
-		function, remains := out.facts.Functions[match.Function(f.Package, f.Function)]
+		function, remains := out.facts.Functions[cmp.Or(fate.Function, match.Function(f.Package, f.Function))]
 		switch {
 		case !gone, f.Rule == finding.DirectiveRule:
 			continue
@@ -33,20 +34,43 @@ func (out *Result) addGone(old *revision, pairs match.Pairing) {
 			fate = match.Fate{Status: match.Suppressed, Evidence: "the settings turn off the rule or exclude the file"}
 		case fate.Status == match.Removed && out.omits(old.Lines.Rename(f.Pos.Filename)):
 			fate = match.Fate{Status: match.NotProven, Evidence: "its file is no longer analyzed"}
-		case fate.Status == match.Repaired && sites[i].Kind == verdict.Publish:
-			if why := out.whyOtherEvent(old, &sites[i], fate.Pos); why != "" {
+		case fate.Status == match.Repaired:
+			if why := out.doubtRepair(old, &sites[i], fate); why != "" {
 				fate.Status, fate.Evidence = match.NotProven, why
 			}
 		case fate.Status != match.NotProven:
 		case remains && !function.IsLive:
 			fate = match.SwitchedOff
-		case !old.mayRepair(&f): // the analysis has lost sight of a bug that nobody has touched
-			out.Unchanged++
-			continue
+		case f.Category == category.OnFailure && isAboutOtherStep(fate) && protection.RetriesFailure(old.facts.Flows, out.facts.Flows, f.Pos):
+			fate.Status, fate.Evidence = match.Repaired, "a failure of the work is now answered with a server error"
 		}
 		out.Gone = append(out.Gone, Gone{f, fate})
 	}
 	slices.SortStableFunc(out.Gone, func(a, b Gone) int { return int(a.Status) - int(b.Status) })
+}
+
+// isAboutOtherStep reports whether the fate of a dropped error may be open only because the site of an
+// acknowledgement stands for all the steps of its handler.
+func isAboutOtherStep(fate match.Fate) bool {
+	return !fate.Pos.IsValid() || slices.Contains([]verdict.Code{verdict.OptionalStep, verdict.ErrorIgnored, verdict.AuxiliaryName}, fate.Code)
+}
+
+// doubtRepair returns the reason for which the safe sites of fate may not repair the finding at old, or "".
+func (out *Result) doubtRepair(base *revision, old *verdict.Result, fate match.Fate) string {
+	switch {
+	case old.Kind == verdict.Publish:
+		return out.whyOtherEvent(base, old, fate.Pos)
+	case old.Rule == rulename.AssignState && fate.Code != verdict.StoredStateCheck:
+	case old.Category == category.CheckOutsideTx && !match.OnlyWrites(old): // the writes behind a check have sites of their own
+	default:
+		return ""
+	}
+	for _, pos := range fate.Places {
+		if why := protection.UnheededCondition(out.facts.Flows, pos, old.Rule == rulename.CheckThenAct); why != "" {
+			return why
+		}
+	}
+	return ""
 }
 
 // omits reports whether a file that should be linted was not loaded.
@@ -66,21 +90,4 @@ func (out *Result) whyOtherEvent(base *revision, old *verdict.Result, pos token.
 		return "the event is stored in a transaction that lacks the write"
 	}
 	return protection.EventDifference(base.facts.Flows, out.facts.Flows, old.Site, pos)
-}
-
-// mayRepair reports whether the change since r edits a migration, or a file on the path of r's finding f.
-func (r *revision) mayRepair(f *finding.Finding) bool {
-	files := []string{f.Pos.Filename}
-	for _, step := range f.Flow {
-		files = append(files, step.Pos.Filename)
-	}
-	for _, call := range slices.Concat(f.Chains...) {
-		files = append(files, call.Pos.Filename)
-	}
-	for name := range r.Files {
-		if slices.Contains(files, name) || migration.IsFileName(filepath.Base(name)) {
-			return true
-		}
-	}
-	return false
 }

@@ -4,8 +4,12 @@ import (
 	"fmt"
 	"iter"
 	"slices"
+	"strings"
+	"unicode"
 
 	"github.com/deliverylint/deliverylint/internal/base/limit"
+	"github.com/deliverylint/deliverylint/internal/base/memo"
+	"github.com/deliverylint/deliverylint/internal/base/textfile"
 	"github.com/deliverylint/deliverylint/internal/base/verdict"
 	"github.com/deliverylint/deliverylint/internal/check/engine"
 	"github.com/deliverylint/deliverylint/internal/compare/changes"
@@ -54,6 +58,28 @@ func (o *outcome) addVerdicts(p *engine.Result, sites []verdict.Result, wanted f
 	o.UsesBroker = slices.ContainsFunc(p.IR.Order, func(symbol string) bool {
 		return p.IR.Own[p.IR.Funcs[symbol].Package] && (p.Summary.Reach(symbol)&messaging != 0 || p.Handlers.Reaches(symbol))
 	})
+}
+
+// setWords completes the footprints of the sites from their source.
+func setWords(sites []verdict.Result, files textfile.Overlay) {
+	var sources memo.Map[string, []string]
+	read := func(name string) []string {
+		data, _ := files.Read(name, 16*textfile.MiB) // without words, sites are matched in order
+		return strings.Split(string(data), "\n")
+	}
+	isSeparator := func(c rune) bool { return !unicode.IsLetter(c) && !unicode.IsDigit(c) }
+	for i, s := range sites {
+		lines := sources.Get(s.Site.Filename, read)
+		if s.Site.Line == 0 || s.End.Line < s.Site.Line || s.End.Line > len(lines) {
+			continue
+		}
+		lines = slices.Clone(lines[s.Site.Line-1 : s.End.Line])
+		offset := func(line string, column int) int { return min(max(column-1, 0), len(line)) }
+		last := &lines[len(lines)-1]
+		*last = (*last)[:offset(*last, s.End.Column)]
+		lines[0] = lines[0][offset(lines[0], s.Site.Column):]
+		sites[i].Footprint.Words = slices.Compact(slices.Sorted(strings.FieldsFuncSeq(strings.Join(lines, " "), isSeparator)))
+	}
 }
 
 // messaging holds the kinds of effect that involve a message.

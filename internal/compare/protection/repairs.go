@@ -1,0 +1,94 @@
+package protection
+
+import (
+	"fmt"
+	"go/token"
+	"slices"
+
+	"github.com/deliverylint/deliverylint/internal/know/heuristic"
+)
+
+// This file checks the obligations of a repair that no single site shows.
+
+// stepsAt returns the steps whose paths have a call on the line of pos.
+func stepsAt(flows []Flow, pos token.Position) []located {
+	all := find(flows, func(s *Step) bool { return !s.Dead })
+	return slices.DeleteFunc(all, func(l located) bool { return !l.isAt(pos) })
+}
+
+func (l located) isAt(pos token.Position) bool {
+	return slices.ContainsFunc(l.step.Path, func(i int) bool { return l.flow.Calls[i].IsOnLine(pos) })
+}
+
+// UnheededCondition describes work that a message may still cause although the conditional
+// write at pos has rejected it, as it does if nothing tests the row count. It returns "" if there
+// is none. If onlyExternal is set, writes do not count.
+func UnheededCondition(flows []Flow, pos token.Position, onlyExternal bool) string {
+	for _, l := range stepsAt(flows, pos) {
+		if !l.step.Handled || l.step.Role != change || !slices.ContainsFunc(l.step.Conditions, l.step.rejectsBy) {
+			continue
+		}
+		for _, q := range l.step.Sequels {
+			isWork := func(s Step) bool { return q.isAbout(&s) && s.needsGuard() && !(onlyExternal && s.Role.writes()) }
+			if q.OnDuplicate >= mayRun && slices.ContainsFunc(l.flow.Steps, isWork) && !l.followsHeededGuard(q) {
+				return fmt.Sprintf("%s may still run when %s changes no row", q.Name, l.step)
+			}
+		}
+	}
+	return ""
+}
+
+// rejectsBy reports whether k, a condition of s, tests a column that s replaces.
+func (s *Step) rejectsBy(k Condition) bool {
+	return !k.Partial && (s.sets(k.Column) || len(s.Sets) == 0)
+}
+
+// needsGuard reports whether s applies a message, and has no condition of its own.
+func (s *Step) needsGuard() bool {
+	recordsDelivery := s.Role == inbox || s.Role == mark || s.Role == change && heuristic.DeliveryTable.Matches(s.Target)
+	return s.Role.isEffect() && !recordsDelivery && !slices.ContainsFunc(s.Conditions, s.rejectsBy)
+}
+
+// followsHeededGuard reports whether the row count of another conditional write decides on both l and its sequel q.
+func (l located) followsHeededGuard(q Sequel) bool {
+	return slices.ContainsFunc(l.flow.Steps, func(s Step) bool {
+		skips := func(match func(Sequel) bool) bool {
+			return slices.ContainsFunc(s.Sequels, func(r Sequel) bool { return match(r) && r.OnDuplicate == skipped })
+		}
+		isGuard := s.Role == change && len(s.Conditions) > 0 && !heuristic.DeliveryTable.Matches(s.Target)
+		return isGuard && skips(q.is) && skips(func(r Sequel) bool { return r.isAbout(l.step) })
+	})
+}
+
+// RetriesFailure reports whether the steps of the old call at pos all remain, and their failure, which
+// could be acknowledged, now leads to a rejection instead.
+func RetriesFailure(old, now []Flow, pos token.Position) (found bool) {
+	for i, j := range matchFlows(old, now).forward {
+		steps := slices.DeleteFunc(stepsAt(old[i:i+1], pos), func(l located) bool {
+			return !l.step.Handled || l.step.Auxiliary || l.step.ackOnFailure() < mayRun
+		})
+		if len(steps) == 0 {
+			continue
+		}
+		if j < 0 {
+			return false
+		}
+		for was, is := range matchSteps(&old[i], &now[j]).forward {
+			switch {
+			case !slices.Contains(steps, located{&old[i], &old[i].Steps[was]}):
+			case is < 0, now[j].Steps[is].ackOnFailure() != skipped, !now[j].Steps[is].IsRetried:
+				return false
+			}
+		}
+		found = true
+	}
+	return found
+}
+
+// ackOnFailure returns whether the message is acknowledged if s fails.
+func (s *Step) ackOnFailure() fate {
+	if i := slices.IndexFunc(s.Sequels, func(q Sequel) bool { return q.Role == ack }); i >= 0 {
+		return s.Sequels[i].OnFailure
+	}
+	return unrelated
+}
