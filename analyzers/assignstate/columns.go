@@ -81,6 +81,9 @@ func (r *rule) pickColumn(s *candidate, o *store.Overwrite) (*valueflow.Assignme
 	if skippedStates.Verdict == verdict.Unknown && len(skippedStates.Reasons) > 0 {
 		why = skippedStates.Reasons[0] // a doubt about a state matters most
 	}
+	if i := slices.IndexFunc(o.Set, func(c sqltext.Column) bool { return c.Ref == "case" }); i >= 0 && why.IsSafe() {
+		return nil, verdict.PossibleGuard.With("the CASE for " + o.Set[i].Name) // o.Sets lacks that column
+	}
 	writesOthersBack := o.Loaded && len(o.Set) > len(o.Sets)
 	if writesOthersBack && (why.Code == verdict.NoOverwrite || why.Code == verdict.OnlyValue) {
 		return nil, verdict.ReadModifyWrite.With(s.table)
@@ -93,6 +96,7 @@ func (r *rule) columnExemption(c *column) verdict.Reason {
 	return verdict.FirstCase(c,
 		r.declaredFinalState,
 		generatedValue,
+		r.reloadedValue,
 		writtenBack,
 		remoteValue,
 		requiredOldValue,
@@ -123,6 +127,15 @@ func generatedValue(c *column) verdict.Reason {
 		return verdict.Reason{}
 	}
 	return verdict.NoOverwrite.Reason()
+}
+
+// reloadedValue recognizes a copy that takes the current value of its source instead of the one in the message.
+// It is sound because the source stays locked until the copy commits.
+func (r *rule) reloadedValue(c *column) verdict.Reason {
+	if !r.guards.CopiesLockedRow(&c.chain, c.o, c.table, c.set) {
+		return verdict.Reason{}
+	}
+	return verdict.NoOverwrite.With("it copies a locked row")
 }
 
 // writtenBack recognizes a column that is stored as it was loaded. The message does not

@@ -71,7 +71,7 @@ func (p Pairing) Fate(i int) (Fate, bool) {
 	if len(fates) == 0 {
 		return p.fateWithoutSuccessor(old, remains), true
 	}
-	fate := slices.MinFunc(fates, func(a, b Fate) int { return int(a.Status) - int(b.Status) })
+	fate := slices.MinFunc(fates, func(a, b Fate) int { return cmp.Or(cmp.Compare(a.Status, b.Status), weakness(a.Code)-weakness(b.Code)) })
 	fate.Places = slicex.Map(successors, func(s *site) token.Position { return s.Site })
 	return fate, true
 }
@@ -386,14 +386,14 @@ func fateAt(now *site, remains bool) Fate {
 	var fate Fate
 	for _, why := range now.Reasons {
 		if why.IfHandler != 0 { // if the function is no handler, there was nothing to repair
-			why = why.IfHandler.With("if " + why.Detail + " is a handler")
+			why = why.IfHandler.Reason()
 		}
 		switch {
 		case !why.IsSafe():
 			return now.fateFor(NotProven, why)
 		case why.Code.Basis() == verdict.Annotation:
 			return now.fateFor(Suppressed, why)
-		case fate.Status == Repaired: // the first evidence is enough
+		case fate.Status == Repaired && weakness(fate.Code) <= weakness(why.Code): // it has its evidence
 		case why.Code == verdict.NotRedelivered:
 			fate = now.fate(NotProven, "the consumer no longer redelivers, so a failure loses the message instead")
 		case !isVacuous(why):
@@ -405,6 +405,15 @@ func fateAt(now *site, remains bool) Fate {
 		}
 	}
 	return fate
+}
+
+// weakness orders the evidence for a repair. A protection says more than a harmless write beside it.
+func weakness(code verdict.Code) int {
+	protections := []verdict.Code{verdict.AtomicCheck, verdict.Claimed, verdict.UniqueKey, verdict.ConditionalWrite}
+	if i := slices.Index(protections, code); i >= 0 {
+		return i
+	}
+	return len(protections)
 }
 
 // isVacuous reports whether a site is safe only because there is nothing to protect.

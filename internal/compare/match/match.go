@@ -396,16 +396,18 @@ func (s *site) isUntouched() bool {
 // other revision, where each caller has the code itself.
 func joinShared(helpers, callers []*site) {
 	for _, h := range helpers {
-		if !h.isFinding() || !h.persists() || h.function == h.other.function {
+		if !h.isFinding() || !h.persists() {
 			continue
 		}
 		covered := []string{h.other.function}
 		for _, c := range callers {
 			isCaller := slices.Contains(h.Footprint.Callers, c.function) && !slices.Contains(covered, c.function)
-			if !isCaller || c.persists() {
+			keepsCall := h.function == h.other.function && slices.Contains(h.other.Footprint.Callers, c.function)
+			if !isCaller || keepsCall || c.persists() {
 				continue
 			}
-			if c.Rule == h.Rule && sameVerdict(h, c) && mayShareObject(h, c) {
+			isSameEvent := h.isOld && h.Kind == verdict.Publish && sameBug(h, c) && mayIntersect(h.topics(), c.topics())
+			if c.Rule == h.Rule && (sameVerdict(h, c) || isSameEvent) && mayShareObject(h, c) {
 				c.other, covered = h, append(covered, c.function)
 			}
 		}

@@ -1,7 +1,6 @@
 package protection
 
 import (
-	"net/http"
 	"slices"
 	"strings"
 
@@ -185,8 +184,8 @@ func (b *builder) setRemedies(o *occurrence) {
 	for i, next := range b.steps {
 		if next.Role == reject && b.fateOf(o, outcome.Fails, next) >= mayRun {
 			o.Rejections = append(o.Rejections, i)
-			isServerError := last(next.path).Node.Response >= http.StatusInternalServerError
-			o.IsRetried = o.IsRetried || isServerError && b.fateOf(o, outcome.Fails, next) == runs
+			sendsError := last(next.path).Node.Response == ir.ResponseError
+			o.IsRetried = o.IsRetried || sendsError && b.fateOf(o, outcome.Fails, next) == runs
 		}
 		if next != o && next.Role != read && b.isRemedy(o, next) {
 			o.Remedies = append(o.Remedies, i)

@@ -112,6 +112,20 @@ func (s *Schema) Table(name string) *sqltext.Table {
 	return t
 }
 
+// Altered returns the table of the given name or entity if the scripts change it but do not create
+// it, and nil otherwise. It has the listed keys, and may have more.
+func (s *Schema) Altered(name string) *sqltext.Table {
+	s.load()
+	names := s.byStem[heuristic.TableStem(name)]
+	if len(names) != 1 || len(s.skipped) > 0 {
+		return nil
+	}
+	if t := s.tables[names[0]]; !t.Created && !t.Open {
+		return t
+	}
+	return nil
+}
+
 // DisputedKeys returns the sorted names of the keys that one history drops and another keeps.
 func (s *Schema) DisputedKeys() (names []string) {
 	s.load()

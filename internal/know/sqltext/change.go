@@ -48,6 +48,9 @@ func (r *reader) assignments(s span) []Column {
 			v.From = FromDelta
 		}
 		v.Name = c.name
+		if choice, ok := r.choice(right, c.name, out); ok {
+			r.st.Choices = append(r.st.Choices, choice)
+		}
 		out = append(out, v)
 	}
 	return out

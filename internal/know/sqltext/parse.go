@@ -11,7 +11,8 @@ import (
 // Placeholders are numbered across the whole text, as drivers do.
 func Parse(parts ...Part) []Statement {
 	var out []Statement
-	for _, toks := range stripControlFlow(splitStatements(lex(join(parts)))) {
+	statements := stripControlFlow(splitStatements(lex(join(parts))))
+	for _, toks := range statements {
 		out = append(out, parse(toks)...)
 	}
 	if len(out) == 0 {
@@ -20,6 +21,7 @@ func Parse(parts ...Part) []Statement {
 	stateful := slices.ContainsFunc(out, func(s Statement) bool { return s.Stateful || !slices.Contains(rowVerbs, s.Verb) })
 	for i := range out {
 		out[i].Stateful = stateful
+		out[i].Gates = out[i].Gates && len(statements) == 1 && !out[0].Partial
 	}
 	return out
 }
@@ -37,6 +39,7 @@ func parse(toks []token) []Statement {
 		if t.data[i] == i && t.depth(i) <= limit.SQLNesting.Max() {
 			inner := t.statement(i)
 			inner.Feeds = t.feeding[i]
+			inner.Gates = inner.Feeds && t.gates(i, out[0].Verb != VerbSelect)
 			out[0].Writes = out[0].Writes || inner.Writes && out[0].Verb == VerbSelect
 			out = append(out, inner)
 		}

@@ -157,6 +157,8 @@ type Statement struct {
 	Operands []string
 
 	Set []Column // what INSERT and UPDATE store
+	// Choices describes those of the assignments to an existing row that depend on a test of it.
+	Choices []Choice
 	// OtherRows is like Set for each row of VALUES after the first.
 	OtherRows [][]Column
 	// Compared is what WHERE compares, ConflictCompared included; of the queries
@@ -190,6 +192,8 @@ type Statement struct {
 	Writes         bool // it changes rows, itself or in a CTE
 	// Feeds reports whether the statement is a CTE whose rows another part of the text reads.
 	Feeds bool
+	// Gates reports whether, moreover, no other part changes a row unless this one returns a row.
+	Gates bool
 	// Limited reports whether an UPDATE has a LIMIT, or a DELETE has one of 1 or a variable.
 	Limited bool
 	// Rereads reports whether the text of a write names its table again, as in a subquery.

@@ -1,6 +1,7 @@
 package store
 
 import (
+	"cmp"
 	"slices"
 
 	"github.com/deliverylint/deliverylint/internal/base/verdict"
@@ -27,12 +28,34 @@ const (
 // KeyOf returns the state of the unique key of the insert e.
 func (p *Model) KeyOf(e *ir.Effect, a Resolver) KeyState {
 	switch {
+	case p.addedKeyConflict(e, a).IsValid():
+		return KeyStable
 	case e.Statement != nil && !e.Statement.Partial:
 		return p.statementKey(e, e.Statement, a)
 	case e.Statement == nil && e.Entity != nil && e.Data.Whole != nil:
 		return p.entityKey(e, a)
 	}
 	return KeyUntraced
+}
+
+// addedKeyConflict returns a safe reason if a second run of the insert e conflicts on a key that a migration
+// adds to a table which is created elsewhere, as by an ORM. The keys that are unknown cannot prevent that.
+func (p *Model) addedKeyConflict(e *ir.Effect, a Resolver) verdict.Reason {
+	var why verdict.Reason
+	switch s := e.Statement; {
+	case s != nil && s.Verb == sqltext.VerbInsert && !s.Partial && len(s.OtherRows) == 0:
+		if t := p.Schema().Altered(s.Table); t != nil && t.Name == s.Table {
+			why = keyConflict(e, s, t, nil, a)
+		}
+	case s == nil && e.Entity != nil && !e.Entity.Document && e.Data.Whole != nil:
+		if t := p.Schema().Altered(cmp.Or(e.Entity.Table, e.Table)); t != nil {
+			why = entityKeyConflict(e, t, nil, a)
+		}
+	}
+	if !why.IsSafe() {
+		return verdict.Reason{}
+	}
+	return why
 }
 
 func (p *Model) statementKey(e *ir.Effect, s *sqltext.Statement, a Resolver) KeyState {

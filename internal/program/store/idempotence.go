@@ -109,6 +109,9 @@ func (p *Model) RepeatOf(e *ir.Effect, a Resolver) (*Repeat, verdict.Reason) {
 	}
 	out, why := p.classifyRepeat(e, a)
 	if out == nil {
+		if why.Code == verdict.SchemaUnresolved && cannotOverwrite(e, a) && len(IncrementedColumns(e)) == 0 {
+			why = cmp.Or(p.addedKeyConflict(e, a), why)
+		}
 		if field := newAssociation(e, a); field != "" && why.Code == verdict.Idempotent {
 			why = verdict.ValueUnresolved.With("the keys of " + field)
 		}
@@ -426,6 +429,7 @@ func assignmentRepeat(e *ir.Effect, s *sqltext.Statement, a Resolver) (*Repeat, 
 			}
 		case c.Settles && sumRepeat(e, c, a) != nil: // one of several placeholders
 			why = verdict.ReadModifyWrite.With(c.Name)
+		case choosesInput(e, s, c, a):
 		case isComputed(c), copiesChangedData(s, c):
 			why = verdict.ValueUnresolved.With(c.Name)
 		}

@@ -236,7 +236,7 @@ func builderUpsert(e *ir.Effect, a FieldResolver) *Overwrite {
 
 // statementOverwrite returns the overwrite performed by SQL statement s, or nil.
 func statementOverwrite(e *ir.Effect, s *sqltext.Statement, lineage func(sqltext.Column) *ir.Lineage, a FieldResolver) *Overwrite {
-	out := &Overwrite{Compared: s.Compared, Set: s.Set, Keys: ConditionKeys(e), OrdersBySubquery: s.OrdersBySubquery, lineage: lineage}
+	out := &Overwrite{Compared: s.Compared, Set: s.Set, Keys: ConditionKeys(e), OrdersBySubquery: s.OrdersBySubquery, lineage: lineage, effect: e}
 	switch {
 	case s.Verb == sqltext.VerbUpdate:
 	case s.Conflict == sqltext.ConflictUpdate: // an insert or MERGE
@@ -257,7 +257,7 @@ func statementOverwrite(e *ir.Effect, s *sqltext.Statement, lineage func(sqltext
 		}
 		out.Sets = append(out.Sets, *set)
 	}
-	return out
+	return cmp.Or(out.withChoicesAsCondition(s, a), out)
 }
 
 // upsertColumns returns the columns that an upsert sets on conflict, with

@@ -1,6 +1,7 @@
 package store
 
 import (
+	"reflect"
 	"slices"
 	"strings"
 
@@ -24,6 +25,9 @@ import (
 // so that only the first of several attempts takes effect. Such an update serves as a claim.
 func IsStateTransition(e *ir.Effect) bool {
 	s := StatementOf(e)
+	if _, ok := excludedNewState(e); ok {
+		return true
+	}
 	if s == nil {
 		return e.Op == catalog.Update && replacesStateField(e)
 	}
@@ -58,9 +62,48 @@ func replacesStateField(e *ir.Effect) bool {
 	})
 }
 
+// excludedNewState returns the condition by which the update e excludes the state that it stores,
+// as in Where("status <> ?", paid).Update("status", paid).
+func excludedNewState(e *ir.Effect) (Comparison, bool) {
+	s, lineage := filterStatement(e)
+	if s == nil || e.Op != catalog.Update {
+		return Comparison{}, false
+	}
+	valueOf := func(c sqltext.Column) *ir.Lineage {
+		switch c.From {
+		case sqltext.FromLiteral:
+			return &ir.Lineage{Sources: ir.FromConst, Consts: []string{c.Literal}}
+		case sqltext.FromParam:
+			return lineage(c).Flatten()
+		}
+		return nil
+	}
+	for _, c := range s.Compared {
+		if c.Op != "<>" && c.Op != "not in" || !heuristic.StateColumn.Matches(c.Name) {
+			continue
+		}
+		var stored *ir.Lineage
+		if i := slices.IndexFunc(s.Set, func(set sqltext.Column) bool { return set.Name == c.Name }); i >= 0 {
+			stored = valueOf(s.Set[i])
+		} else if e.Statement == nil {
+			stored = fieldFor(e, c.Name).Flatten()
+		}
+		switch excluded := valueOf(c); {
+		case stored.IsEmpty(), excluded.IsEmpty():
+		case stored.IsConstant() && len(stored.Consts) == 1 && slices.Contains(excluded.Consts, stored.Consts[0]),
+			len(stored.Refs) > 0 && reflect.DeepEqual(stored, excluded):
+			return Comparison{Column: c, Value: stored}, true
+		}
+	}
+	return Comparison{}, false
+}
+
 // MayMatchAgain reports whether the state transition e may also select the row that it has changed,
 // by an OR or because the new state is among those that it admits.
 func MayMatchAgain(e *ir.Effect, a Resolver) bool {
+	if c, ok := excludedNewState(e); ok && (c.Bypass != sqltext.NoBypass || len(c.constants(a)) != 1) {
+		return true // a message with another state may come in between
+	}
 	compared, lineage := Conditions(e)
 	values := func(c sqltext.Column) []string {
 		if c.From == sqltext.FromLiteral {
@@ -69,7 +112,14 @@ func MayMatchAgain(e *ir.Effect, a Resolver) bool {
 		return a.Consts(lineage(c))
 	}
 	s := StatementOf(e)
-	return s != nil && slices.ContainsFunc(compared, func(c sqltext.Column) bool {
+	if s == nil { // the assignments are a map or struct
+		return slices.ContainsFunc(compared, func(c sqltext.Column) bool {
+			target := Comparison{Value: fieldFor(e, c.Name)}.constants(a)
+			admitsTarget := (c.Op == "=" || c.Op == "in") && len(target) == 1 && slices.Contains(values(c), target[0])
+			return heuristic.StateColumn.Matches(c.Name) && (admitsTarget || c.Bypass != sqltext.NoBypass)
+		})
+	}
+	return slices.ContainsFunc(compared, func(c sqltext.Column) bool {
 		i := slices.IndexFunc(s.Set, func(set sqltext.Column) bool { return leavesState(c, set) })
 		if i < 0 {
 			return false

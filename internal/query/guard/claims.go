@@ -395,7 +395,7 @@ func (c claimEffect) countedWrite() Evidence {
 	if inserts {
 		mayApplyAgain = c.neverConflicts() || c.mayMissConflict()
 	} else {
-		mayApplyAgain = c.requiresLoadedValue() || store.MayMatchAgain(c.e, anyCaller(c.fd.tracer, c.f)) || store.TakesNextRow(c.e)
+		mayApplyAgain = mayTransitionAgain(c.e, anyCaller(c.fd.tracer, c.f))
 	}
 	if mayApplyAgain {
 		return suspected(verdict.PossibleGuard.With(c.e.Table)).signalling(by)
@@ -422,14 +422,14 @@ func (c claimEffect) mayMissConflict() bool {
 	return why.Code == verdict.ValueUnresolved
 }
 
-// requiresLoadedValue reports whether the update compares a column that it assigns with stored
-// data. A redelivery loads the new value.
-func (c claimEffect) requiresLoadedValue() bool {
-	assigned, _ := c.e.Columns()
-	compared, operand := store.Conditions(c.e)
-	return slices.ContainsFunc(compared, func(test sqltext.Column) bool {
-		return slices.Contains(assigned, test.Name) && c.fd.tracer.Of(c.f, operand(test)).Has(ir.FromStored)
+// mayTransitionAgain reports whether a redelivery may find a row for e, a conditional update or a delete.
+func mayTransitionAgain(e *ir.Effect, values store.Resolver) bool {
+	assigned, _ := e.Columns()
+	compared, operand := store.Conditions(e)
+	requiresLoadedValue := slices.ContainsFunc(compared, func(test sqltext.Column) bool { // a redelivery loads the new one
+		return slices.Contains(assigned, test.Name) && values.Sources(operand(test)).Has(ir.FromStored)
 	})
+	return requiresLoadedValue || store.MayMatchAgain(e, values) || store.TakesNextRow(e)
 }
 
 // deleteOfOwnRows recognizes a delete from the table of the guarded write:

@@ -241,7 +241,7 @@ func (q *duplicateQuery) conditionChangedElsewhere() Evidence {
 //
 //	WITH c AS (INSERT ... ON CONFLICT DO NOTHING RETURNING id) UPDATE ...
 //
-// It is only likely, because the part that reads that row need not depend on it.
+// It is sound if the other parts need that row, and the claim meets its own obligations.
 func (q *duplicateQuery) claimInStatement() Evidence {
 	returnsClaim := func(e ir.Effect) bool {
 		if e.Statement == nil || !e.Statement.Feeds {
@@ -252,7 +252,24 @@ func (q *duplicateQuery) claimInStatement() Evidence {
 	if !slices.ContainsFunc(q.statements, returnsClaim) {
 		return Evidence{}
 	}
+	for _, e := range q.statements {
+		if returnsClaim(e) && e.Statement.Gates && q.admitsOneDelivery(&e) {
+			return proven(verdict.Claimed.With(e.Table))
+		}
+	}
 	return suspected(verdict.PossibleGuard.With("a claim in the same statement"))
+}
+
+// admitsOneDelivery reports whether e, a part of the write, is known to change no row for a duplicate.
+func (q *duplicateQuery) admitsOneDelivery(e *ir.Effect) bool {
+	claim := q.fd.newClaim(q.chain, e)
+	switch {
+	case claim == nil, claim.KeyDefect() != NoDefect:
+		return false
+	case IsClaimingInsert(e):
+		return claim.key() == store.KeyStable && !q.fd.HasUntracedKey(claim)
+	}
+	return !mayTransitionAgain(e, q.chain)
 }
 
 // A guardedCall is a call that leads to the write, in a function that may guard it.

@@ -1,9 +1,11 @@
 package guard
 
 import (
+	"cmp"
 	"slices"
 	"strings"
 
+	"github.com/deliverylint/deliverylint/internal/base/slicex"
 	"github.com/deliverylint/deliverylint/internal/base/verdict"
 	"github.com/deliverylint/deliverylint/internal/ir"
 	"github.com/deliverylint/deliverylint/internal/know/catalog"
@@ -220,7 +222,11 @@ func (q *orderingQuery) checkStates(set *valueflow.Assignment, tests stateTests)
 		if q.admitsOwnResult(set, tests) {
 			return unreadComparison(set.Name)
 		}
-		return checkUndeclaredStates(set, tests)
+		found := checkUndeclaredStates(set, tests)
+		if found.IsSafe() {
+			found.Reason = cmp.Or(q.doubtStates(set, tests), found.Reason)
+		}
+		return found
 	}
 	protected := declared.Final
 	if len(set.Consts) == 1 {
@@ -266,16 +272,63 @@ func (q *orderingQuery) storesOnly(column, value string) bool {
 // names suggest that it is the wrong way round.
 func checkUndeclaredStates(set *valueflow.Assignment, tests stateTests) Ordering {
 	isOpen := func(state string) bool { return state == "false" || !heuristic.FinalState.Matches(state) }
-	excludesOutcome := heuristic.FinalState.Find(tests.excluded...).OK() || heuristic.SuccessState.Find(tests.excluded...).OK()
 	switch {
 	case len(tests.admitted) > 0 && !slices.ContainsFunc(tests.admitted, isOpen) && !heuristic.ReversedState.Find(set.Consts...).OK():
 		return Ordering{Reason: verdict.PossibleGuard.With("it admits only " + strings.Join(tests.admitted, ", "))}
-	case len(tests.admitted) > 0, len(tests.excluded) == 0, excludesOutcome:
+	case len(tests.admitted) > 0, len(tests.excluded) == 0, slices.ContainsFunc(tests.excluded, isOutcome):
 		return provenComparison(set.Name)
 	case heuristic.WaitingState.Find(tests.excluded...).OK() && !tests.unread: // status <> 'pending' admits every later state
 		return Ordering{}
 	}
 	return Ordering{Reason: verdict.PossibleGuard.With("it excludes only " + strings.Join(tests.excluded, ", "))}
+}
+
+func isOutcome(state string) bool {
+	return heuristic.FinalState.Matches(state) || heuristic.SuccessState.Matches(state) || heuristic.OutcomeState.Matches(state)
+}
+
+// doubtStates returns a reason if the usual order of states suggests that a guard is reversed or incomplete.
+func (q *orderingQuery) doubtStates(set *valueflow.Assignment, tests stateTests) verdict.Reason {
+	passing := tests.admitted
+	if len(passing) == 0 && len(tests.excluded) > 0 && !tests.unread {
+		for _, w := range q.finder.CompetingWrites(q.chain.Path[len(q.chain.Path)-1].Func.Package, q.tableName, set) {
+			if w.Chain != nil {
+				passing = append(passing, w.Set.Consts...)
+			}
+		}
+	}
+	for _, state := range passing {
+		isOlder := func(value string) bool { return usuallyFollows(state, value) }
+		// Of several new values, each may have its own list of states.
+		replacesByOlder := len(set.Consts) > 0 && slicex.Count(set.Consts, isOlder) == len(set.Consts)
+		if len(tests.admitted) == 0 {
+			replacesByOlder = slices.ContainsFunc(set.Consts, isOlder)
+		}
+		if replacesByOlder && !slices.Contains(tests.excluded, state) {
+			return verdict.PossibleGuard.With("it admits " + state)
+		}
+	}
+	needsOutcome := len(tests.admitted) > 0 && slicex.Count(tests.admitted, isOutcome) == len(tests.admitted) && !slices.Contains(tests.admitted, "false")
+	staysInState := len(set.Consts) == 1 && slices.Contains(tests.admitted, set.Consts[0])
+	switch waiting := heuristic.WaitingState.Find(tests.excluded...); {
+	case len(set.Consts) == 1 && heuristic.ReversedState.Matches(set.Consts[0]) && !slices.Equal(tests.admitted, set.Consts): // it undoes an outcome
+	case waiting.OK() && !slices.Equal(set.Consts, []string{waiting.Name}):
+		return verdict.PossibleGuard.With("it rejects " + waiting.Name)
+	case needsOutcome && (len(set.Consts) != 1 || staysInState || heuristic.FailureState.Matches(set.Consts[0])):
+		return verdict.PossibleGuard.With("it admits only " + strings.Join(tests.admitted, ", "))
+	}
+	return verdict.Reason{}
+}
+
+// usuallyFollows reports whether the names of two states suggest that a row does not go back from later to earlier.
+func usuallyFollows(later, earlier string) bool {
+	switch {
+	case heuristic.ReversedState.Matches(later):
+		return !heuristic.ReversedState.Matches(earlier)
+	case heuristic.SuccessState.Matches(later) && !heuristic.WaitingState.Matches(later):
+		return heuristic.WaitingState.Matches(earlier) || heuristic.FailureState.Matches(earlier) && !heuristic.CancelledState.Matches(earlier)
+	}
+	return false
 }
 
 func provenComparison(column string) Ordering {

@@ -63,20 +63,14 @@ func faulty(kind OrderFaultKind, column string) Ordering {
 // at each function from the handler down, at the code that computes the values, and at the
 // middleware above the handler. A guard in one implementation of an interface counts.
 func (fd *Finder) OrderingGuard(chain *paths.Chain, o *store.Overwrite, table string) Ordering {
-	columns := table
-	for _, set := range o.Sets {
-		columns += " " + set.Name
-	}
-	q := &orderingQuery{
-		finder: fd, chain: chain, o: o, conditions: o.Conditions(),
-		tableName: table, table: normalizeTable(table), declared: fd.prog.IR.Catalog.Table(table),
-		rejecting: fd.orderings.Get(columns, func(string) *funcSearch { return new(funcSearch) }),
-	}
+	q := fd.newOrderingQuery(chain, o, table)
 	if why := verdict.FirstCase(q, (*orderingQuery).ownRow, (*orderingQuery).declaredOrdering); why.IsValid() {
 		return Ordering{Reason: why}
 	}
 	var checked []Ordering
-	for _, check := range []func(*orderingQuery) []Ordering{(*orderingQuery).checkConditions, (*orderingQuery).checkBranches, (*orderingQuery).checkAssignments} {
+	for _, check := range []func(*orderingQuery) []Ordering{
+		(*orderingQuery).checkConditions, (*orderingQuery).checkBranches, (*orderingQuery).checkAssignments, (*orderingQuery).checkClaims,
+	} {
 		for _, found := range check(q) {
 			if found.IsValid() {
 				found.Case = verdict.CaseName(check)
@@ -126,6 +120,18 @@ type orderingQuery struct {
 	declared         catalog.Table
 	// rejecting is shared by the writes of the same columns of a table.
 	rejecting *funcSearch
+}
+
+func (fd *Finder) newOrderingQuery(chain *paths.Chain, o *store.Overwrite, table string) *orderingQuery {
+	columns := table
+	for _, set := range o.Sets {
+		columns += " " + set.Name
+	}
+	return &orderingQuery{
+		finder: fd, chain: chain, o: o, conditions: o.Conditions(),
+		tableName: table, table: normalizeTable(table), declared: fd.prog.IR.Catalog.Table(table),
+		rejecting: fd.orderings.Get(columns, func(string) *funcSearch { return new(funcSearch) }),
+	}
 }
 
 type funcSearch = memo.Search[*ir.Func, bool]

@@ -90,10 +90,11 @@ func (q *orderingQuery) otherField(column string, path []ir.Call, operand *ir.Li
 
 // storesOperand reports whether the write stores in the column of c the value that c compares it with.
 func (q *orderingQuery) storesOperand(c store.Condition) bool {
-	if c.From == sqltext.FromExcluded {
-		return sameField(c.Ref, c.Name)
-	}
 	switch own := columnIndex(q.o.Set, c.Name); {
+	case own >= 0 && q.o.Set[own].Commutes() && q.o.Set[own].Ref != "greatest": // it keeps the least or the first version
+		return false
+	case c.From == sqltext.FromExcluded:
+		return sameField(c.Ref, c.Name)
 	case own < 0:
 	case q.o.Set[own].AddsParams: // SET version = $2 - 10
 		return false

@@ -42,7 +42,7 @@ func (out *Result) addGone(old *revision, pairs match.Pairing) {
 		case remains && !function.IsLive:
 			fate = match.SwitchedOff
 		case f.Category == category.OnFailure && isAboutOtherStep(fate) && protection.RetriesFailure(old.facts.Flows, out.facts.Flows, f.Pos):
-			fate.Status, fate.Evidence = match.Repaired, "a failure of the work is now answered with a server error"
+			fate.Status, fate.Evidence = match.Repaired, "a failure of the work is now answered with an error status"
 		}
 		out.Gone = append(out.Gone, Gone{f, fate})
 	}

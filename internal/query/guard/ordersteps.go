@@ -1,0 +1,97 @@
+package guard
+
+import (
+	"cmp"
+	"slices"
+
+	"github.com/deliverylint/deliverylint/internal/base/verdict"
+	"github.com/deliverylint/deliverylint/internal/ir"
+	"github.com/deliverylint/deliverylint/internal/program/store"
+	"github.com/deliverylint/deliverylint/internal/program/valueflow"
+	"github.com/deliverylint/deliverylint/internal/query/paths"
+)
+
+// This file recognizes the writes that another statement of their transaction orders.
+
+// checkClaims finds an earlier transition of the same entity whose row count decides on the write:
+//
+//	UPDATE payments SET status = 'paid' WHERE order_id = $1 AND status = 'pending'
+//	if n == 0 { return nil }
+//	UPDATE orders SET status = 'confirmed' WHERE id = $1
+//
+// The transition locks its row until both commit, so its guard covers the write. That of a row
+// with another key does not: each of a customer's payments passes its own, in any order.
+func (q *orderingQuery) checkClaims() (out []Ordering) {
+	fd, write := q.finder, step(q.chain.Path)
+	for p := range fd.Protections(q.chain) {
+		claim := step(p.Chain.Path)
+		if !p.Precedes || p.Sharing != paths.Together || !store.IsStateTransition(p.Effect) || claim.mayMiss(write) {
+			continue
+		}
+		o := store.AnyOverwrite(p.Effect, p.Chain)
+		if o == nil || !fd.sharesKey(claim, q.chain, q.o) && !q.looksUpByKey(claim) {
+			continue
+		}
+		if decisive(fd.newOrderingQuery(p.Chain, o, p.Effect.Table).checkConditions()).IsSafe() && p.Stops() {
+			why := verdict.ConditionalWrite.With("that of " + tableOf(p.Effect))
+			out = append(out, Ordering{Reason: why.At(claim.node().Pos.Start())})
+		}
+	}
+	return out
+}
+
+// looksUpByKey reports whether claim selects a row that the delivery has found by the key of the write:
+//
+//	payment := paymentOf(e.Order)
+//	settle(payment.ID); confirm(e.Order)
+func (q *orderingQuery) looksUpByKey(claim step) (found bool) {
+	fd := q.finder
+	hasOtherKey := func(query step) bool { return claim.mayFollow(query) && !fd.sharesKey(query, q.chain, q.o) }
+	for _, c := range claim.row() {
+		if fd.sourcesOf(c.operand)&^(ir.FromConst|ir.FromStored) != 0 {
+			return false
+		}
+		for _, r := range fd.tracer.ReadsAt(c.path, c.value) {
+			queries := fd.queriesOf(q.chain, r)
+			if found = len(queries) > 0 && !slices.ContainsFunc(queries, hasOtherKey); !found {
+				return false
+			}
+		}
+	}
+	return found
+}
+
+// sharesKey reports whether s selects its row by nothing but constants and the values that
+// select the row of o, the write that ends chain.
+func (fd *code) sharesKey(s step, chain *paths.Chain, o *store.Overwrite) bool {
+	key := slices.DeleteFunc(s.row(), func(c rowColumn) bool { return fd.sourcesOf(c.operand) == ir.FromConst })
+	isOther := func(c rowColumn) bool {
+		return !slices.ContainsFunc(o.Key(), func(value *ir.Lineage) bool {
+			own := operand{chain.Path, value}
+			return fd.carries(own, c.operand) && fd.carries(c.operand, own)
+		})
+	}
+	return len(key) > 0 && !slices.ContainsFunc(key, isOther)
+}
+
+// CopiesLockedRow reports whether the write o, which ends chain, takes a column from the row with the same
+// key in another table, and holds the lock of that row. However late the message is, the copy is current.
+func (fd *Finder) CopiesLockedRow(chain *paths.Chain, o *store.Overwrite, table string, set *valueflow.Assignment) bool {
+	if set.From&^ir.FromConst != ir.FromStored || len(chain.Consts(o.ValueOf(set.Name))) > 0 {
+		return false
+	}
+	mayBeStale := func(query step) bool {
+		isOwnLock := func(lock step) bool { return slices.Equal(lock, query) && !lock.effect().SkipLocked }
+		return !fd.sharesKey(query, chain, o) || !slices.ContainsFunc(fd.locksOver(query, chain), isOwnLock)
+	}
+	reads := chain.Reads(o.ValueOf(set.Name))
+	for _, r := range reads {
+		if maySameTable(cmp.Or(r.Table, r.Entity), table) {
+			return false
+		}
+		if queries := fd.queriesOf(chain, r); len(queries) == 0 || slices.ContainsFunc(queries, mayBeStale) {
+			return false
+		}
+	}
+	return len(reads) > 0
+}
