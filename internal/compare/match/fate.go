@@ -39,6 +39,8 @@ type Fate struct {
 	// Function is the one that has the code now, if that is known, and Places are all the sites that decide.
 	Function string
 	Places   []token.Position
+	// KeepsCheck reports whether a duplicate check remains undecided, so that only its writes decide.
+	KeepsCheck bool
 }
 
 // SwitchedOff is the fate of a finding in code that has become dead.
@@ -73,6 +75,7 @@ func (p Pairing) Fate(i int) (Fate, bool) {
 	}
 	fate := slices.MinFunc(fates, func(a, b Fate) int { return cmp.Or(cmp.Compare(a.Status, b.Status), weakness(a.Code)-weakness(b.Code)) })
 	fate.Places = slicex.Map(successors, func(s *site) token.Position { return s.Site })
+	fate.KeepsCheck = old.Rule == rulename.CheckThenAct && old.other != nil && old.other.Verdict == verdict.Unknown
 	return fate, true
 }
 
@@ -167,7 +170,7 @@ func absorbs(old, now *site) bool {
 		return false
 	}
 	gainsCaller := !old.isUntouched() && len(now.Calls) > len(now.other.Calls)
-	return gainsCaller || len(now.Footprint.Effects) > len(now.other.Footprint.Effects) || !sharesObject(old, now.other)
+	return gainsCaller || !sameEffects(now.other, now)
 }
 
 // successors returns the sites that now decide what the finding at old was about.
@@ -197,9 +200,12 @@ func (p Pairing) successors(old *site, remains bool) []*site {
 func (p Pairing) partsOf(old *site) []*site {
 	isUnused := len(old.other.Reasons) > 0 && old.other.Reasons[0].Code == verdict.Unreachable
 	return p.near(old, old.Rule, func(old, now *site) bool {
-		isBranch := old.Rule == rulename.AssignState && sharesObject(old, now) && sharesColumn(old, now)
-		isReplacement := isUnused && mayIntersect(old.topics(), now.topics())
-		return now.other == nil && (isBranch && now.Verdict == verdict.Unknown || isReplacement)
+		if isUnused {
+			return now.other == nil && mayIntersect(old.topics(), now.topics())
+		}
+		isRewritten := now.other == nil || !sameCall(old, old.other) && !sameCall(now.other, now)
+		isBranch := old.Rule == rulename.AssignState && sharesObject(old, now) && old.mayLiveOnIn(now)
+		return isRewritten && isBranch && now.Verdict == verdict.Unknown
 	})
 }
 
@@ -243,19 +249,12 @@ func (p Pairing) writesInsteadOfCheck(old *site) []*site {
 		return nil
 	case old.other == nil:
 		return append(p.near(old, old.Rule, isChanged), writes...)
-	case old.Category == category.MarkBeforeEffect && !commitsWithMark(old, writes): // it loses work, however well that can be repeated
+	case old.Category == category.MarkBeforeEffect && (!OnlyWrites(old.Result) || len(withObjects(old.Footprint.Work)) < 2): // no transaction shows its repair
 		return nil
 	case old.other.Verdict == verdict.Unknown && !slices.ContainsFunc(writes, needsCheck):
 		return writes
 	}
 	return nil
-}
-
-// commitsWithMark reports whether the mark of the check at old has become a claim in the transaction of all its work.
-func commitsWithMark(old *site, writes []*site) bool {
-	isMark := func(why verdict.Reason) bool { return why.Code == verdict.Claimed && old.hasObject(why.Detail) }
-	isClaimed := func(w *site) bool { return slices.ContainsFunc(w.Reasons, isMark) }
-	return OnlyWrites(old.Result) && slices.ContainsFunc(writes, isClaimed)
 }
 
 // leavesWritesInDoubt reports whether the faulty check at old is gone, and one of its writes is not

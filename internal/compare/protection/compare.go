@@ -62,7 +62,7 @@ type comparison struct {
 // Compare returns the protections of old that now lacks. A loss in shared code is listed for each flow.
 // It stops early if ctx is done.
 func Compare(ctx context.Context, old, now []Flow) []Loss {
-	losses := slices.Concat(stoppedRelays(old, now), stoppedSweepers(old, now))
+	losses := stoppedRelays(old, now)
 	for i, j := range matchFlows(old, now).forward {
 		if ctx.Err() != nil {
 			return nil

@@ -85,6 +85,9 @@ type Step struct {
 	Partners []int
 
 	Statement
+	// For a handler's write, Columns lists those of its table, if they are known. RejectsNull lists the
+	// columns without a default in which a null fails its condition.
+	Columns, RejectsNull []string
 	// Guards are the tests of stored data that decide whether the step runs. Branches counts
 	// those and the other such tests that may be about stored data.
 	Guards   []Guard

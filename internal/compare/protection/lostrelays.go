@@ -51,26 +51,3 @@ func stoppedRelays(old, now []Flow) []Loss {
 	}
 	return []Loss{l}
 }
-
-// stoppedSweepers returns a note for each write that no program runs any more, and that has
-// taken rows out of a state in which a handler still leaves them.
-func stoppedSweepers(old, now []Flow) (losses []Loss) {
-	for _, idle := range find(now, func(s *Step) bool { return s.Dead && s.Role == change && !s.Handled }) {
-		sweep := idle.step
-		isRunning := func(s *Step) bool {
-			return !s.Dead && !s.Handled && s.String() == sweep.String() && slices.Equal(s.Sets, sweep.Sets)
-		}
-		leavesRows := func(s *Step) bool {
-			stores := func(k Condition) bool { return s.sets(k.Column) && sweep.sets(k.Column) }
-			return s.Handled && !s.Dead && s.Target == sweep.Target && slices.ContainsFunc(sweep.Conditions, stores)
-		}
-		if len(find(old, isRunning)) > 0 && len(find(now, isRunning)) == 0 && len(find(now, leavesRows)) > 0 {
-			losses = append(losses, Loss{
-				Rule:   rulename.CheckThenAct,
-				Before: sweep.String() + " released the rows that a handler had left", After: "nothing starts it",
-				Harm: "unfinished work may be lost", Subject: sweep.String(), Path: idle.calls(), IsNote: true,
-			})
-		}
-	}
-	return losses
-}

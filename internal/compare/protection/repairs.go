@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"github.com/deliverylint/deliverylint/internal/know/heuristic"
+	"github.com/deliverylint/deliverylint/internal/know/sqltext"
 )
 
 // This file checks the obligations of a repair that no single site shows.
@@ -22,14 +23,17 @@ func (l located) isAt(pos token.Position) bool {
 
 // UnheededCondition describes work that a message may still cause although the conditional
 // write at pos has rejected it, as it does if nothing tests the row count. It returns "" if there
-// is none. If onlyExternal is set, writes do not count.
-func UnheededCondition(flows []Flow, pos token.Position, onlyExternal bool) string {
+// is none. matters selects the work by its calls, and by whether it is a write.
+func UnheededCondition(flows []Flow, pos token.Position, matters func(path []Call, isWrite bool) bool) string {
 	for _, l := range stepsAt(flows, pos) {
-		if !l.step.Handled || l.step.Role != change || !slices.ContainsFunc(l.step.Conditions, l.step.rejectsBy) {
+		isConditional := l.step.Conflict == sqltext.ConflictNothing || slices.ContainsFunc(l.step.Conditions, l.step.rejectsBy)
+		if !l.step.Handled || l.step.Role != change || !isConditional {
 			continue
 		}
 		for _, q := range l.step.Sequels {
-			isWork := func(s Step) bool { return q.isAbout(&s) && s.needsGuard() && !(onlyExternal && s.Role.writes()) }
+			isWork := func(s Step) bool {
+				return q.isAbout(&s) && l.flow.needsGuard(&s) && matters(l.flow.callsOf(&s), s.Role.writes())
+			}
 			if q.OnDuplicate >= mayRun && slices.ContainsFunc(l.flow.Steps, isWork) && !l.followsHeededGuard(q) {
 				return fmt.Sprintf("%s may still run when %s changes no row", q.Name, l.step)
 			}
@@ -44,9 +48,17 @@ func (s *Step) rejectsBy(k Condition) bool {
 }
 
 // needsGuard reports whether s applies a message, and has no condition of its own.
-func (s *Step) needsGuard() bool {
-	recordsDelivery := s.Role == inbox || s.Role == mark || s.Role == change && heuristic.DeliveryTable.Matches(s.Target)
-	return s.Role.isEffect() && !recordsDelivery && !slices.ContainsFunc(s.Conditions, s.rejectsBy)
+func (f *Flow) needsGuard(s *Step) bool {
+	claimsRow := func(other Step) bool { return other.Target == s.Target && other.isClaim() }
+	switch {
+	case s.Role == inbox, s.Role == mark:
+		return false
+	case s.Role == change && heuristic.DeliveryTable.Matches(s.Target):
+		return false
+	case s.Role == change && s.Verb != verbInsert && slices.ContainsFunc(f.Steps, claimsRow): // it completes the record of the message
+		return false
+	}
+	return s.Role.isEffect() && !slices.ContainsFunc(s.Conditions, s.rejectsBy)
 }
 
 // followsHeededGuard reports whether the row count of another conditional write decides on both l and its sequel q.
@@ -57,6 +69,35 @@ func (l located) followsHeededGuard(q Sequel) bool {
 		}
 		isGuard := s.Role == change && len(s.Conditions) > 0 && !heuristic.DeliveryTable.Matches(s.Target)
 		return isGuard && skips(q.is) && skips(func(r Sequel) bool { return r.isAbout(l.step) })
+	})
+}
+
+// RejectsExistingRows returns a column that the write at is compares, and that is null in the existing rows because the
+// change has added it to the table of the old write at was. It returns "" if there is none.
+func RejectsExistingRows(old, now []Flow, was, is token.Position) string {
+	for _, after := range stepsAt(now, is) {
+		for _, column := range after.step.RejectsNull {
+			lacksColumn := func(before located) bool {
+				return before.step.Table == after.step.Table && len(before.step.Columns) > 0 && !slices.Contains(before.step.Columns, column)
+			}
+			if slices.ContainsFunc(stepsAt(old, was), lacksColumn) {
+				return column
+			}
+		}
+	}
+	return ""
+}
+
+// WritesTogether reports whether the call at pos makes a write in a transaction that writes all the tables.
+func WritesTogether(flows []Flow, pos token.Position, tables []string) bool {
+	return slices.ContainsFunc(stepsAt(flows, pos), func(l located) bool {
+		isLeftOut := func(table string) bool {
+			return !slices.ContainsFunc(l.flow.Steps, func(s Step) bool {
+				isJoined := s.Tx > 0 && s.Tx == l.step.Tx || slices.Equal(s.Path, l.step.Path)
+				return s.Role.writes() && isJoined && sameTable(s.Table, table)
+			})
+		}
+		return !slices.ContainsFunc(tables, isLeftOut)
 	})
 }
 

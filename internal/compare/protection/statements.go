@@ -278,3 +278,23 @@ func (x *extractor) addKeys(s *Statement, o *occurrence) {
 		}
 	}
 }
+
+// setColumns sets o.Columns and o.RejectsNull.
+func (x *extractor) setColumns(o *occurrence) {
+	table, _ := x.Store.Schema().Of(o.Table)
+	if table == nil || !o.Handled || o.Role != change {
+		return
+	}
+	o.Columns = table.Columns
+	tests := store.FilterOf(o.effect).Comparisons
+	for _, c := range tests {
+		admitsNull := func(other store.Comparison) bool {
+			return other.Name == c.Name && (other.InCall || other.From == sqltext.FromNull)
+		}
+		def, isKnown := table.Defs[c.Name]
+		startsNull := isKnown && !def.NotNull && def.Default == ""
+		if startsNull && directionOf(c.Op).orders() && !slices.ContainsFunc(tests, admitsNull) {
+			o.RejectsNull = append(o.RejectsNull, c.Name)
+		}
+	}
+}

@@ -151,14 +151,35 @@ func isNamedVariable(a *ssa.Alloc) bool {
 }
 
 // globalLineage returns the lineage of g. A global that is initialized to a
-// constant is treated as that constant.
+// constant, or a list of them, is treated as that.
 func (d *lineageBuilder) globalLineage(g *ssa.Global) *ir.Lineage {
 	if vs := d.inits[g]; len(vs) == 1 {
 		if c, ok := vs[0].(*ssa.Const); ok && len(constLineage(c).Consts) > 0 {
 			return constLineage(c)
 		}
+		if list := constantList(vs[0]); list != nil {
+			return list
+		}
 	}
 	return &ir.Lineage{Sources: ir.FromUnknown}
+}
+
+// constantList returns the lineage of a slice literal that has only constants, and nil for any other value.
+func constantList(v ssa.Value) *ir.Lineage {
+	slice, ok := v.(*ssa.Slice)
+	if !ok || allocOf(slice.X) == nil {
+		return nil
+	}
+	out, elements := new(ir.Lineage), ssax.ArrayElements(allocOf(slice.X))
+	for _, element := range elements {
+		if c, ok := element.(*ssa.Const); ok {
+			out.Add(constLineage(c))
+		}
+	}
+	if len(elements) == 0 || len(out.Consts) != len(elements) {
+		return nil
+	}
+	return out
 }
 
 // overwritingStore returns the assignment whose value a load of a scalar field yields,

@@ -348,6 +348,9 @@ func stabilityOfColumn(e *ir.Effect, c sqltext.Column, a Resolver) keyStability 
 		if e.Statement != nil && e.Statement.Returning && from.Has(ir.FromNondeterministic) {
 			from &^= ir.FromStored // the insert reads the value back into the same variable
 		}
+		if from&^ir.FromConst == 0 && isLocalCounter(e.LineageOf(c), a) {
+			return keySame
+		}
 		if from == 0 || from == ir.FromConst && len(a.Consts(e.LineageOf(c))) == 0 {
 			return keyUnknown // a zero value may be null, which conflicts with nothing
 		}
@@ -360,6 +363,16 @@ func stabilityOfColumn(e *ir.Effect, c sqltext.Column, a Resolver) keyStability 
 		return stabilityOfSources(from)
 	}
 	return keyUnknown
+}
+
+// isLocalCounter reports whether a value is counted up from nothing but itself and constants, as an
+// entry of a map that its function has made. Each delivery then counts alike.
+func isLocalCounter(value *ir.Lineage, a Resolver) bool {
+	hasInput := func(sum *ir.Delta) bool {
+		return sum.Base != nil || sum.All != nil && slices.ContainsFunc(sum.All.Refs, func(r ir.LineageRef) bool { return r.Kind != ir.RefDelta })
+	}
+	sums := a.Sums(value)
+	return len(sums) > 0 && !slices.ContainsFunc(sums, hasInput)
 }
 
 // followsLastRow reports whether the value of c is computed from the rows that the table already has, as
@@ -589,13 +602,25 @@ func stabilityOfEntityKey(e *ir.Effect, key []string, a Resolver) keyStability {
 			return keyMissing
 		case s == 0 && slices.Contains(e.Entity.Nullable, field) && len(a.Consts(e.Data.Whole.Field(field))) == 0:
 			return keyMissing // null conflicts with nothing
-		case s == 0 || stabilityOfSources(s) == keyUnknown, slices.Contains(e.Entity.Unreliable, field):
+		case slices.Contains(e.Entity.Unreliable, field):
+			out = keyUnknown
+		case s == 0 && isStored && isFixedPart(e, key, field, a):
+		case s == 0, stabilityOfSources(s) == keyUnknown:
 			out = keyUnknown
 		case s.Has(ir.FromStored) && a.IsSum(e.Data.Whole.Field(field)): // such as the next free number
 			out = keyUnknown
 		}
 	}
 	return out
+}
+
+// isFixedPart reports whether a field holds a known constant or an ordinal, in a key whose other fields name the message.
+func isFixedPart(e *ir.Effect, key []string, field string, a Resolver) bool {
+	namesMessage := func(other string) bool {
+		return a.Sources(e.Data.Whole.Field(other))&(ir.FromMessage|ir.FromStored) != 0
+	}
+	value := e.Data.Whole.Field(field)
+	return (len(a.Consts(value)) > 0 || isLocalCounter(value, a)) && slices.ContainsFunc(key, namesMessage)
 }
 
 // isBuiltWithout reports whether the program builds the entity of e as a literal, and never assigns the field.

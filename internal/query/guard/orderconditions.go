@@ -186,6 +186,9 @@ func (q *orderingQuery) checkStateCondition(c store.Condition) Ordering {
 			states.add(other.Consts, excludes(other))
 		}
 	}
+	if namesNone := len(states.admitted)+len(states.excluded) == 0; namesNone && excludes(c) {
+		return unreadComparison(c.Name) // the list may be that of the previous states
+	}
 	return q.checkStates(set, states)
 }
 

@@ -6,6 +6,7 @@ import (
 
 	"github.com/deliverylint/deliverylint/internal/base/verdict"
 	"github.com/deliverylint/deliverylint/internal/ir"
+	"github.com/deliverylint/deliverylint/internal/know/catalog"
 	"github.com/deliverylint/deliverylint/internal/program/store"
 	"github.com/deliverylint/deliverylint/internal/program/valueflow"
 	"github.com/deliverylint/deliverylint/internal/query/paths"
@@ -13,27 +14,34 @@ import (
 
 // This file recognizes the writes that another statement of their transaction orders.
 
-// checkClaims finds an earlier transition of the same entity whose row count decides on the write:
+// checkClaims finds an earlier guarded update of the same entity whose row count decides on the write:
 //
 //	UPDATE payments SET status = 'paid' WHERE order_id = $1 AND status = 'pending'
 //	if n == 0 { return nil }
 //	UPDATE orders SET status = 'confirmed' WHERE id = $1
 //
-// The transition locks its row until both commit, so its guard covers the write. That of a row
+// That update locks its row until both commit, so its guard covers the write. That of a row
 // with another key does not: each of a customer's payments passes its own, in any order.
 func (q *orderingQuery) checkClaims() (out []Ordering) {
 	fd, write := q.finder, step(q.chain.Path)
-	for p := range fd.Protections(q.chain) {
-		claim := step(p.Chain.Path)
-		if !p.Precedes || p.Sharing != paths.Together || !store.IsStateTransition(p.Effect) || claim.mayMiss(write) {
+	isCounted := func(x Access) bool {
+		return x.Effect != nil && x.Effect.Op == catalog.Update && !x.Node.ResultsIgnored && len(store.ConditionColumns(x.Effect)) > 1
+	}
+	if !fd.inTransaction(q.chain) {
+		return nil
+	}
+	for _, claim := range fd.stepsWith(q.chain, fd.accessing(isCounted)) {
+		fork, e := ir.Fork(claim, write), claim.effect()
+		if fork < 0 || claim.mayMiss(write) || !fd.sharesKey(claim, q.chain, q.o) && !q.looksUpByKey(claim) {
 			continue
 		}
-		o := store.AnyOverwrite(p.Effect, p.Chain)
-		if o == nil || !fd.sharesKey(claim, q.chain, q.o) && !q.looksUpByKey(claim) {
-			continue
-		}
-		if decisive(fd.newOrderingQuery(p.Chain, o, p.Effect.Table).checkConditions()).IsSafe() && p.Stops() {
-			why := verdict.ConditionalWrite.With("that of " + tableOf(p.Effect))
+		chain := &paths.Chain{Handler: q.chain.Handler, Path: claim, Tracer: q.chain.Tracer}
+		o, signal := store.AnyOverwrite(e, chain), fd.checks.signalOf(claim[len(claim)-1].Func, claim.node(), e)
+		switch {
+		case o == nil, !decisive(fd.newOrderingQuery(chain, o, e.Table).checkConditions()).IsSafe():
+		case paths.TransactionsOf(fd.prog).Share(claim, write) != paths.Together:
+		case fd.checks.lostClaim(claim[fork].Func, claim[fork].Node, signal, claim[fork+1:]...).reactionTo(write[fork:]...) == stops:
+			why := verdict.ConditionalWrite.With("that of " + tableOf(e))
 			out = append(out, Ordering{Reason: why.At(claim.node().Pos.Start())})
 		}
 	}

@@ -57,20 +57,47 @@ func isAboutOtherStep(fate match.Fate) bool {
 
 // doubtRepair returns the reason for which the safe sites of fate may not repair the finding at old, or "".
 func (out *Result) doubtRepair(base *revision, old *verdict.Result, fate match.Fate) string {
+	flows := out.facts.Flows
+	joinsWork := func(pos token.Position) bool { return protection.WritesTogether(flows, pos, writtenTables(old)) }
 	switch {
 	case old.Kind == verdict.Publish:
 		return out.whyOtherEvent(base, old, fate.Pos)
-	case old.Rule == rulename.AssignState && fate.Code != verdict.StoredStateCheck:
-	case old.Category == category.CheckOutsideTx && !match.OnlyWrites(old): // the writes behind a check have sites of their own
-	default:
-		return ""
+	case old.Category == category.MarkBeforeEffect && fate.KeepsCheck && !slices.ContainsFunc(fate.Places, joinsWork):
+		return "nothing shows that the mark and the work share one transaction"
+	}
+	// A late message must cause no work at all. For a duplicate, each write has a verdict of its own.
+	matters := func(path []protection.Call, isWrite bool) bool {
+		switch {
+		case old.Rule == rulename.AssignState:
+			return fate.Code == verdict.ConditionalWrite
+		case !isWrite:
+			return old.Category == category.CheckOutsideTx && !match.OnlyWrites(old)
+		}
+		return match.SameHarm(old.Rule, rulename.MissingInbox) && slices.ContainsFunc(path, out.repeatsAt)
 	}
 	for _, pos := range fate.Places {
-		if why := protection.UnheededCondition(out.facts.Flows, pos, old.Rule == rulename.CheckThenAct); why != "" {
+		if why := protection.UnheededCondition(flows, pos, matters); why != "" {
 			return why
+		}
+		if column := protection.RejectsExistingRows(base.facts.Flows, flows, old.Site, pos); column != "" {
+			return "the new column " + column + " has no default, and the condition rejects each row in which it is null"
 		}
 	}
 	return ""
+}
+
+// repeatsAt reports whether a call is reported because a redelivery repeats it.
+func (out *Result) repeatsAt(c protection.Call) bool {
+	return slices.ContainsFunc(out.Findings, func(f finding.Finding) bool { return f.Rule == rulename.MissingInbox && c.IsOnLine(f.Pos) })
+}
+
+func writtenTables(s *verdict.Result) (tables []string) {
+	for _, work := range s.Footprint.Work {
+		if work.Object != "" {
+			tables = append(tables, work.Object)
+		}
+	}
+	return tables
 }
 
 // omits reports whether a file that should be linted was not loaded.
@@ -80,12 +107,7 @@ func (out *Result) omits(file string) bool {
 
 // whyOtherEvent returns the reason for which the outbox write at pos may not replace the old publish, or "".
 func (out *Result) whyOtherEvent(base *revision, old *verdict.Result, pos token.Position) string {
-	var tables []string
-	for _, work := range old.Footprint.Work {
-		if work.Object != "" {
-			tables = append(tables, work.Object)
-		}
-	}
+	tables := writtenTables(old)
 	if len(tables) > 0 && protection.StoresEventWithout(out.facts.Flows, pos, tables) {
 		return "the event is stored in a transaction that lacks the write"
 	}
