@@ -387,6 +387,22 @@ func (p Pairing) AddsCheck(i int) bool {
 	return intersect(existing, check.objects)
 }
 
+// IsRevealed reports whether the new finding i is an untouched write that had no guard before either, and
+// is reported because the repair of another write to its table shows that the order matters.
+func (p Pairing) IsRevealed(i int) bool {
+	now, old := p.now[i], p.now[i].other
+	if now.Rule != rulename.AssignState || old == nil || old.Verdict != verdict.Unknown {
+		return false
+	}
+	mayBeGuard := func(why verdict.Reason) bool {
+		return !slices.Contains([]verdict.Code{verdict.OwnProgress, verdict.StableValueName, verdict.ContestedValue}, why.Code)
+	}
+	isRepaired := func(o *site) bool {
+		return o.Rule == now.Rule && o.isFinding() && !o.persists() && sharesObject(o, now)
+	}
+	return old.isUntouched() && sameEffects(old, now) && !slices.ContainsFunc(old.Reasons, mayBeGuard) && slices.ContainsFunc(p.old, isRepaired)
+}
+
 // isUntouched reports whether the lines of an old site and of its calls are all still there.
 func (s *site) isUntouched() bool {
 	return s.Site.Line > 0 && !slices.ContainsFunc(s.Calls, func(pos token.Position) bool { return pos.Line == 0 })

@@ -38,8 +38,28 @@ func UnheededCondition(flows []Flow, pos token.Position, matters func(path []Cal
 				return fmt.Sprintf("%s may still run when %s changes no row", q.Name, l.step)
 			}
 		}
+		if s := l.earlierWork(); s != nil && matters(l.flow.callsOf(s), true) {
+			return fmt.Sprintf("%s is still committed when %s changes no row", s, l.step)
+		}
 	}
 	return ""
+}
+
+// earlierWork returns an unguarded write before l that their transaction commits even if l takes no effect, or nil.
+func (l located) earlierWork() *Step {
+	if !slices.ContainsFunc(l.step.Sequels, func(q Sequel) bool { return q.Role == commit && q.OnDuplicate == runs }) {
+		return nil
+	}
+	for i := 0; &l.flow.Steps[i] != l.step; i++ {
+		switch s := &l.flow.Steps[i]; {
+		case !slices.Contains(l.step.Partners, i), s.Auxiliary, s.isClaim():
+		case s.stopsDuplicate(): // an earlier condition decides on both
+			return nil
+		case l.flow.needsGuard(s):
+			return s
+		}
+	}
+	return nil
 }
 
 // rejectsBy reports whether k, a condition of s, tests a column that s replaces.

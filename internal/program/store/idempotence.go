@@ -21,6 +21,7 @@ type Resolver interface {
 	Reads(o *ir.Lineage) []valueflow.Read
 	Sums(o *ir.Lineage) []*ir.Delta
 	IsSum(o *ir.Lineage) bool
+	IsLocalCounter(o *ir.Lineage) bool
 	Consts(o *ir.Lineage) []string
 	Parts(o *ir.Lineage) ([]valueflow.Assignment, ir.Sources)
 }

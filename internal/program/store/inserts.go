@@ -348,7 +348,7 @@ func stabilityOfColumn(e *ir.Effect, c sqltext.Column, a Resolver) keyStability 
 		if e.Statement != nil && e.Statement.Returning && from.Has(ir.FromNondeterministic) {
 			from &^= ir.FromStored // the insert reads the value back into the same variable
 		}
-		if from&^ir.FromConst == 0 && isLocalCounter(e.LineageOf(c), a) {
+		if from&^ir.FromConst == 0 && a.IsLocalCounter(e.LineageOf(c)) {
 			return keySame
 		}
 		if from == 0 || from == ir.FromConst && len(a.Consts(e.LineageOf(c))) == 0 {
@@ -363,16 +363,6 @@ func stabilityOfColumn(e *ir.Effect, c sqltext.Column, a Resolver) keyStability 
 		return stabilityOfSources(from)
 	}
 	return keyUnknown
-}
-
-// isLocalCounter reports whether a value is counted up from nothing but itself and constants, as an
-// entry of a map that its function has made. Each delivery then counts alike.
-func isLocalCounter(value *ir.Lineage, a Resolver) bool {
-	hasInput := func(sum *ir.Delta) bool {
-		return sum.Base != nil || sum.All != nil && slices.ContainsFunc(sum.All.Refs, func(r ir.LineageRef) bool { return r.Kind != ir.RefDelta })
-	}
-	sums := a.Sums(value)
-	return len(sums) > 0 && !slices.ContainsFunc(sums, hasInput)
 }
 
 // followsLastRow reports whether the value of c is computed from the rows that the table already has, as
@@ -620,7 +610,7 @@ func isFixedPart(e *ir.Effect, key []string, field string, a Resolver) bool {
 		return a.Sources(e.Data.Whole.Field(other))&(ir.FromMessage|ir.FromStored) != 0
 	}
 	value := e.Data.Whole.Field(field)
-	return (len(a.Consts(value)) > 0 || isLocalCounter(value, a)) && slices.ContainsFunc(key, namesMessage)
+	return (len(a.Consts(value)) > 0 || a.IsLocalCounter(value)) && slices.ContainsFunc(key, namesMessage)
 }
 
 // isBuiltWithout reports whether the program builds the entity of e as a literal, and never assigns the field.

@@ -197,6 +197,9 @@ func (fd *claimFinder) findClaimIn(q claimQuery) Evidence {
 			if found.IsSafe() && found.Code != verdict.DeclaredGuard && fd.isOptional(q.f, n) {
 				found.Strength, found.Code = Suspected, verdict.PossibleGuard
 			}
+			if found.Code == verdict.UniqueKey && fd.mayFindInstead(q.f, n) {
+				found.Strength, found.Code = Suspected, verdict.PossibleGuard
+			}
 			if found.Strength < q.least {
 				continue
 			}
@@ -221,6 +224,16 @@ func (fd *claimFinder) isOptional(f *ir.Func, n *ir.Node) bool {
 		return from.Has(ir.FromStored) || from.Has(ir.FromMessage) && selectsKind(test)
 	}
 	return !cfg.MustCall(f, n) && slices.ContainsFunc(g.Decisions(n), selects) && !fd.createsMissingRow(g, n, nil)
+}
+
+// mayFindInstead reports whether f may look up the row of its insert n, and succeed with that. Without
+// a bool result, its callers are not known to tell that from a new row.
+func (fd *claimFinder) mayFindInstead(f *ir.Func, n *ir.Node) bool {
+	insert := fd.checks.callAccesses(f, n)
+	if len(insert) != 1 || f.BoolResult >= 0 || cfg.MustCall(f, n) {
+		return false
+	}
+	return fd.checks.funcAccesses(f.Symbol).has(func(x Access) bool { return isLookup(x) && x.SameStore(insert[0]) })
 }
 
 // signalToCallers returns what f tells its callers when its claim n gives a signal.

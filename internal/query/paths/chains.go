@@ -37,6 +37,17 @@ func (w *Chain) HasSum(o *ir.Lineage) bool { return w.Tracer.HasDeltaAt(w.Path, 
 // IsSum reports whether o depends on any sum, even if no operand is known to be a stored field.
 func (w *Chain) IsSum(o *ir.Lineage) bool { return len(w.Tracer.SumsAt(w.Path, o)) > 0 }
 
+// IsLocalCounter reports whether o is a sum that refers to no parameter, field or call, such as an
+// entry of a map that its function has made and counts up. Each delivery then counts alike.
+func (w *Chain) IsLocalCounter(o *ir.Lineage) bool {
+	isInput := func(r ir.LineageRef) bool { return r.Kind != ir.RefDelta }
+	hasInput := func(sum *ir.Delta) bool {
+		return sum.Base != nil || sum.All != nil && slices.ContainsFunc(sum.All.Refs, isInput)
+	}
+	sums := w.Tracer.SumsAt(w.Path, o)
+	return len(sums) > 0 && !slices.ContainsFunc(sums, hasInput)
+}
+
 // UpTo returns the prefix of the chain that ends in f, or a chain of f alone if f
 // is not on it.
 func (w *Chain) UpTo(f *ir.Func) *Chain {
