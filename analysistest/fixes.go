@@ -96,7 +96,7 @@ func (c *Cases) offer(t *testing.T, list []finding.Finding) []*edit.Package {
 	dry := dryrun.New(c.program, list)
 	for i := range list {
 		if p := byPath[list[i].Package]; p != nil && c.rule.Fix != nil {
-			if err := fix.Suggest(p, dry.Explain(dry.Assume(c.rule.Fix)), &list[i]); err != nil {
+			if err := fix.Suggest(p, dry.Explain(c.rule.Fix), &list[i]); err != nil {
 				t.Errorf("%s:%d: %v", c.rel(list[i].Pos.Filename), list[i].Pos.Line, err)
 			}
 		}

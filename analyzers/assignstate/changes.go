@@ -33,7 +33,11 @@ func (r *rule) settings(s *candidate, set *valueflow.Assignment) catalog.Table {
 // setsOnlyFinalState reports whether set stores the one state that is declared to
 // supersede all others. A final flag does not qualify, since several outcomes set it.
 func (r *rule) setsOnlyFinalState(s *candidate, set *valueflow.Assignment) bool {
-	final := r.settings(s, set).Column(set.Name).Final
+	column := r.settings(s, set).Column(set.Name)
+	final := column.Final
+	if len(final) == 0 { // transitions imply it if they all end in one state
+		final = slices.DeleteFunc(column.States(), func(state string) bool { return len(column.Transitions[state])+len(column.Protected(state)) > 0 })
+	}
 	return len(final) == 1 && final[0] != "true" && set.From == ir.FromConst && slices.Equal(set.Consts, final)
 }
 

@@ -67,7 +67,7 @@
 //
 // The fix compares the version or event time of the message with that of the row:
 //
-//	UPDATE products SET name = $2, revision = $3 WHERE id = $1 AND (revision IS NULL OR revision <= $3)
+//	UPDATE products SET name = $2, revision = $3 WHERE id = $1 AND revision <= $3
 //
 // Of two messages with the same version or time, the later delivery wins.
 // If the table lacks the column, the fix adds a migration. If the handler loads an entity,
@@ -77,14 +77,11 @@
 //		return nil
 //	}
 //
-// With -unsafe-fixes, the fix assumes the only field and column that look like a version or
-// an event time. If the message has neither, and the row is a payment, an order or a job, it
-// assumes the usual order of states such as "failed", "paid" and "refunded", and prints it:
+// Only messages may set the column, and it must keep a time without loss. There is no fix if the
+// handler has other effects that a late message would still apply.
 //
-//	UPDATE payments SET status = 'failed' WHERE id = $1 AND (status IS NULL OR status NOT IN ('paid', 'refunded'))
-//
-// If the handler has loaded the row, the test may be in Go code instead. Otherwise, declare which
-// of two changes is the newer. If a declaration would lead to a fix, -plan prints the entry to fill in.
+// An unsafe fix may use the only ordering field of a message about that one row. Any other version,
+// and any order of states, is only proposed: the edit follows once you declare it.
 //
 //	tables:
 //	  products: {version: revision}
@@ -107,7 +104,7 @@
 //   - "final" lists the stored values that no message may replace.
 //   - "increasing" keeps the greater of the two values.
 //
-// Fixes that rely on the entry "*", which applies to all other tables, need -unsafe-fixes.
+// A fix is unsafe without the table's schema, or if it relies on the entry "*" for all other tables.
 //
 // # Settings
 //

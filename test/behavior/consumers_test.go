@@ -137,13 +137,13 @@ func TestConsumerFixes(t *testing.T) {
 		{"markrow", jetStream, unsafe, []scenario{distinct, stuckAfterMark}},
 		{"checkrecord", jetStream, unsafe, []scenario{distinct, deduplicated, handledEarlier, expect("failed record", accounts, "a=2/0", "a=1/0", credit("flaky", "a"))}},
 
-		{"statetime", jetStream, safe, versions},
+		{"statetime", jetStream, unsafe, versions},
 		{"stateupsert", jetStream, unsafe, versions},
-		{"stateenum", jetStream, unsafe, []scenario{
+		{"stateenum", jetStream, safe, []scenario{
 			unchanged("no fault", "SELECT status FROM tickets", "used", change("paid", 1), change("used", 2)),
 			expect("late", "SELECT status FROM tickets", "paid", "used", change("used", 2), change("paid", 1)),
 		}},
-		{"statefinal", jetStream, safe, finals},
+		{"statefinal", jetStream, unsafe, finals},
 		{"statenamed", jetStream, unsafe, []scenario{
 			unchanged("NULL state", status, "failed", change("failed", 1)),
 			unchanged("no fault", status, "paid", change("failed", 1), change("paid", 2)),
@@ -158,13 +158,20 @@ func TestConsumerFixes(t *testing.T) {
 		{"statecopied", jetStream, unsafe, copied},
 		{"hookbody", senderAwaiting(answer{200, "text/plain; charset=utf-8", "success"}), unsafe, copied},
 		{"hookjson", senderAwaiting(answer{202, "application/json", `{"received":true}`}), unsafe, copied},
-		{"statelatest", jetStream, safe, []scenario{unchanged("no fault", status, "02", inOrder.messages...), expect("late", status, "01", "02", change("", 2), change("", 1))}},
+		{"statelatest", jetStream, unsafe, []scenario{unchanged("no fault", status, "02", inOrder.messages...), expect("late", status, "01", "02", change("", 2), change("", 1))}},
 		{"gormversion", jetStream, unsafe, versions},
 		{"gormaddversion", jetStream, unsafe, versions},
 		{"gormfinal", jetStream, unsafe, finals},
 		{"statestep", jetStream, declined, []scenario{unchanged("no fault", status, "shipped", change("payment_completed", 1), change("shipped", 2))}},
 		{"stateread", jetStream, declined, []scenario{unchanged("no fault", status, "read", change("delivered", 1), change("read", 2))}},
 		{"statefirmware", jetStream, unsafe, []scenario{inOrder, expect("late", status, "old", "new", change("new", 2), change("old", 1))}},
+		{"statetrigger", jetStream, declined, []scenario{unchanged("no fault", "SELECT status FROM stamped_parcels", "new", inOrder.messages...)}},
+		{"statestar", jetStream, declined, []scenario{unchanged("no fault", "SELECT status FROM bare_parcels", "new", inOrder.messages...)}},
+		{"statedebit", jetStream, declined, []scenario{unchanged("returned", status, "failed", change("paid", 1), change("failed", 2))}},
+		{"stateamount", jetStream, declined, []scenario{unchanged("late", "SELECT amount FROM sales", "7", change("shipped", 2), change("paid", 1))}},
+		{"statelines", jetStream, declined, []scenario{
+			unchanged("late", "SELECT status FROM labelled_parcels NATURAL JOIN parcel_labels", "old", change("new", 2), change("old", 1)),
+		}},
 		{"gormclock", jetStream, declined, []scenario{inOrder}},
 	} {
 		slots <- struct{}{}

@@ -2,114 +2,200 @@ package assignstatefix
 
 import (
 	"cmp"
-	"go/ast"
-	"go/constant"
-	"go/token"
-	"go/types"
+	"errors"
+	"fmt"
+	"regexp"
 	"slices"
+	"strconv"
 	"strings"
 
+	"github.com/deliverylint/deliverylint/internal/base/slicex"
+	"github.com/deliverylint/deliverylint/internal/fix"
 	"github.com/deliverylint/deliverylint/internal/fix/edit"
+	"github.com/deliverylint/deliverylint/internal/fix/rewrite"
+	"github.com/deliverylint/deliverylint/internal/front/ssax"
 	"github.com/deliverylint/deliverylint/internal/know/heuristic"
 	"github.com/deliverylint/deliverylint/internal/result/finding"
 )
 
-// A state is a value of a column.
-type state struct {
+// This file guards a write by the declared final states and transitions:
+//
+//	UPDATE payments SET status = 'failed' WHERE id = $1 AND status NOT IN ('paid', 'refunded')
+//
+// A guard lists the states to keep rather than those to replace, so that a state which the
+// settings omit blocks nothing.
+
+const stateMessage = "leave a row alone that is in a later state"
+
+// A rule lists the stored states that a new one must not replace. The value "" stands for any other new state.
+type rule struct {
 	value string
-	// constant is the Go constant with that value, or nil.
-	constant *types.Const
+	kept  []string
 }
 
-// finalStates returns the declared final states that a write must not replace, with
-// their constants if all are among listed. A write of a single constant may repeat it.
-func finalStates(o *finding.Overwrite, final []string, listed []*types.Const) []state {
-	var known, out []state
-	if includesAll(listed, final) {
-		known = statesOf(listed)
-	}
-	for _, value := range final {
-		if !o.Open && slices.Equal(o.Values, []string{value}) {
-			continue
-		}
-		s := state{value: value}
-		if i := slices.IndexFunc(known, func(k state) bool { return k.value == value }); i >= 0 {
-			s = known[i]
-		}
-		out = append(out, s)
-	}
-	return out
-}
+// isConstant reports whether all messages make w store the same state.
+func (w *write) isConstant() bool { return !w.Open && len(w.Values) == 1 }
 
-// statesOf returns the distinct states that the constants denote.
-func statesOf(listed []*types.Const) []state {
-	var out []state
-	for _, c := range listed {
-		s := state{value: c.Val().ExactString(), constant: c}
-		if c.Val().Kind() == constant.String {
-			s.value = constant.StringVal(c.Val())
-		}
-		if !slices.ContainsFunc(out, func(x state) bool { return x.value == s.value }) {
-			out = append(out, s)
-		}
-	}
-	return out
-}
+// plainState matches values that need no escaping in SQL, Go or a format string.
+var plainState = regexp.MustCompile(`^[\pL\pN_ ./-]+$`)
 
-// enumConstants returns the constants of a named string or integer type in source order. A
-// type with fewer than three is not taken to be an enumeration.
-func enumConstants(fset *token.FileSet, t types.Type) []*types.Const {
-	named, ok := types.Unalias(t).(*types.Named)
-	if !ok || named.Obj().Pkg() == nil {
-		return nil
-	}
-	if b, ok := named.Underlying().(*types.Basic); !ok || b.Info()&(types.IsString|types.IsInteger) == 0 {
-		return nil
-	}
-	var out []*types.Const
-	scope := named.Obj().Pkg().Scope()
-	for _, name := range scope.Names() {
-		if c, ok := scope.Lookup(name).(*types.Const); ok && types.Identical(c.Type(), named) {
-			out = append(out, c)
-		}
-	}
-	if len(out) < 3 {
-		return nil
-	}
-	slices.SortFunc(out, func(a, b *types.Const) int {
-		x, y := fset.Position(a.Pos()), fset.Position(b.Pos())
-		return cmp.Or(cmp.Compare(x.Filename, y.Filename), cmp.Compare(x.Offset, y.Offset))
-	})
-	return out
-}
-
-// constantsNear returns the constants of the module that go with the first one in n which names a
-// state of o. They have its type and the start of its name, as StatusPaid has for StatusFailed.
-func constantsNear(s *edit.Site, n ast.Node, o *finding.Overwrite) (list []*types.Const) {
-	for id := range edit.All[*ast.Ident](n) {
-		c, ok := s.Info.Uses[id].(*types.Const)
-		if !ok || !s.Module.Declares(c) || !slices.Contains(o.Known, stringOf(c.Val())) {
-			continue
-		}
-		prefix, ok := strings.CutSuffix(heuristic.Normalize(c.Name()), heuristic.Normalize(stringOf(c.Val())))
-		for _, name := range c.Pkg().Scope().Names() {
-			other, isConst := c.Pkg().Scope().Lookup(name).(*types.Const)
-			if !ok || !isConst || !types.Identical(other.Type(), c.Type()) {
-				continue
-			}
-			if heuristic.Normalize(name) == prefix+heuristic.Normalize(stringOf(other.Val())) && other.Exported() == c.Exported() {
-				list = append(list, other)
+// rules returns what the declared states demand of w. A rule for any state comes last.
+func (w *write) rules() (rules []rule, err error) {
+	if w.isConstant() {
+		rules = []rule{{kept: w.column.Protected(w.Values[0])}}
+	} else {
+		for _, value := range w.column.States() {
+			if w.Open || slices.Contains(w.Values, value) {
+				rules = append(rules, rule{value, w.column.Protected(value)})
 			}
 		}
-		return list
+		rules = append(rules, rule{kept: w.column.Final})
+	}
+	if rules = slices.DeleteFunc(rules, func(r rule) bool { return len(r.kept) == 0 }); len(rules) == 0 {
+		return nil, edit.Decline("the declared states of "+w.Column+" allow this write in every state", "declare a version column, or more final states or transitions")
+	}
+	for _, state := range slices.Concat(w.column.States(), w.column.Final) {
+		if !plainState.MatchString(state) {
+			return nil, fmt.Errorf("the declared state %q would need escaping", state)
+		}
+		if !w.ColumnOf(w.Column).Accepts(state) {
+			return nil, edit.Decline(fmt.Sprintf("the schema does not allow the declared state %q in %s", state, w.Column), "declare the values as they are stored")
+		}
+	}
+	if other := w.OtherColumn(); other != "" && !w.isObsoleteFailure(rules) {
+		return nil, edit.Decline("the write also sets "+other+", which a late message may still have to store", "set the state in a write of its own")
+	}
+	// Other callers are no obstacle if the guard never stops them from changing the state.
+	states, ok := w.StatesOfOtherCallers()
+	if !ok || slices.ContainsFunc(states, func(state string) bool { return len(w.column.Protected(state)) > 0 }) {
+		return nil, errShared
+	}
+	return rules, w.CheckOnlyCodeSets(w.Column)
+}
+
+// isObsoleteFailure reports whether w stores a failure, and is skipped only after a success. What
+// goes with a failure, such as its reason or the release of a seat, is wrong then. What goes with
+// any other state, such as the amount of a payment, is still due when it comes late.
+func (w *write) isObsoleteFailure(rules []rule) bool {
+	isNoSuccess := func(state string) bool { return steps[heuristic.StageOf(state)] <= attempt }
+	return w.isConstant() && heuristic.StageOf(w.Values[0]) == heuristic.StageFailed && !slices.ContainsFunc(rules[0].kept, isNoSuccess)
+}
+
+// guardStates prefers a condition in the statement, which is atomic, to a test in Go code.
+func (w *write) guardStates() []finding.Fix {
+	if w.isField() {
+		return w.returnIfLater()
+	}
+	fixes := w.addStateCondition()
+	if fix.Offered(fixes) != nil || w.call == nil {
+		return fixes
+	}
+	caller := *w
+	if caller.RowWrite = w.Through(w.call); caller.RowWrite == nil {
+		return fixes
+	}
+	return firstOffered(fixes, caller.returnIfLater())
+}
+
+func (w *write) addStateCondition() []finding.Fix {
+	rules, err := w.rules()
+	if err != nil {
+		return fix.Declined(err)
+	}
+	isUniform := rules[0].value == "" // the kept states do not depend on the new one
+	if rewrite.IsMongoUpdate(w.Site) && isUniform {
+		return w.guardDocument(rules[0].kept)
+	}
+	u, err := w.update()
+	query, isSQL := u.(*rewrite.SQL)
+	switch {
+	case err != nil:
+	case w.CountsRows():
+		// PostgreSQL counts a row whose value stays, but MySQL does not.
+		canKeep := isUniform && isSQL && query.IsNumbered()
+		if !canKeep || query.KeepWhere(w.Column, w.Column+sqlTest(" = ", " IN ", rules[0].kept)) != nil {
+			err = errCounted
+		}
+	case isUniform:
+		err = u.AndWhere(w.Column, func(stored string) string { return w.condition(w.Column, stored, isNoneOf(stored, rules[0].kept)) })
+	default:
+		err = w.addCases(u, rules)
+	}
+	if err != nil {
+		return fix.Declined(err)
+	}
+	return w.offerUpdate(u, stateMessage, w.stateAssumptions()...)
+}
+
+func (w *write) stateAssumptions() []string {
+	if other := w.OtherColumn(); other != "" {
+		return []string{"a failure that arrives after a success need not store " + other}
 	}
 	return nil
 }
 
-// stringOf returns a constant, which may be nil, if it is a string. Otherwise it returns "".
-func stringOf(value constant.Value) string {
-	if value == nil || value.Kind() != constant.String {
-		return ""
+// addCases adds a condition with a line for each new state:
+//
+//	CASE $2
+//		WHEN 'open' THEN status NOT IN ('paid', 'used')
+//		WHEN 'paid' THEN status <> 'used'
+//		ELSE TRUE END
+func (w *write) addCases(u update, rules []rule) error {
+	value, err := u.NewValue(w.Column)
+	if t := u.Stored(w.Column).Type; err == nil && (t == nil || !ssax.IsString(t)) && !strings.HasPrefix(value, "$") {
+		err = errors.New("the new value of " + w.Column + " is not a string")
 	}
-	return constant.StringVal(value)
+	return cmp.Or(err, u.AndWhere(w.Column, func(stored string) string {
+		cases, otherwise := "CASE "+value, "TRUE"
+		for _, r := range rules {
+			if r.value == "" {
+				otherwise = isNoneOf(stored, r.kept)
+			} else {
+				cases += "\nWHEN " + sqlValue(r.value) + " THEN " + isNoneOf(stored, r.kept)
+			}
+		}
+		cases += "\nELSE " + otherwise + " END"
+		if value == "?" || w.ColumnOf(w.Column).Type == "text" {
+			return w.condition(w.Column, stored, cases)
+		}
+		return w.condition(w.Column, stored, stored+" = "+value, cases) // gives the parameter the column's type in PostgreSQL
+	}))
+}
+
+func isNoneOf(stored string, states []string) string {
+	return stored + sqlTest(" <> ", " NOT IN ", states)
+}
+
+// sqlTest returns a comparison with one state or with several, without its left side.
+func sqlTest(one, several string, states []string) string {
+	if len(states) == 1 {
+		return one + sqlValue(states[0])
+	}
+	return several + "(" + strings.Join(slicex.Map(states, sqlValue), ", ") + ")"
+}
+
+// sqlValue quotes a number too, since databases convert it to the type of the column.
+func sqlValue(state string) string {
+	if state == "true" || state == "false" {
+		return state
+	}
+	return "'" + state + "'"
+}
+
+// guardDocument adds the condition to the filter of a MongoDB update.
+func (w *write) guardDocument(kept []string) []finding.Fix {
+	if w.CountsRows() {
+		return fix.Declined(errCounted)
+	}
+	values := slicex.Map(kept, func(state string) string {
+		if _, err := strconv.Atoi(state); err == nil || sqlValue(state) == state {
+			return state
+		}
+		return strconv.Quote(state)
+	})
+	e := w.Site.Edits()
+	if err := cmp.Or(w.CheckAlone(nil), rewrite.ExcludeFromFilter(e, w.Site, w.Column, values)); err != nil {
+		return fix.Declined(err)
+	}
+	return w.offer(e, stateMessage, w.stateAssumptions()...)
 }

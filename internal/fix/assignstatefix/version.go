@@ -1,220 +1,293 @@
 package assignstatefix
 
 import (
-	"go/ast"
-	"go/types"
+	"cmp"
+	"errors"
 	"slices"
-
-	"golang.org/x/tools/go/types/typeutil"
+	"strings"
 
 	"github.com/deliverylint/deliverylint/internal/fix"
 	"github.com/deliverylint/deliverylint/internal/fix/edit"
 	"github.com/deliverylint/deliverylint/internal/fix/facts"
+	"github.com/deliverylint/deliverylint/internal/fix/rewrite"
 	"github.com/deliverylint/deliverylint/internal/know/catalog"
+	"github.com/deliverylint/deliverylint/internal/know/heuristic"
 	"github.com/deliverylint/deliverylint/internal/know/sqltext"
 	"github.com/deliverylint/deliverylint/internal/result/finding"
 )
 
-const versionMessage = "skip the write if the message is older than the row"
+// This file guards a write by a version or an event time:
+//
+//	UPDATE products SET price = $2, version = $3 WHERE id = $1 AND version <= $3
+//
+// An equal value is written, because two events may have the same time.
 
-// guardVersion makes a statement skip rows with a newer version. If the statement does
-// not store the version yet, it is taken from the message.
-func guardVersion(site *edit.Site, o *finding.Overwrite, declared string, counted bool) []finding.Fix {
-	if sql := literalSetting(site, o.Column); sql != nil && !counted &&
-		!slices.ContainsFunc(sql.assignments(), func(c sqltext.Column) bool { return catalog.SameName(c.Name, declared) }) {
-		return addVersion(sql, o, declared)
+const (
+	versionMessage = "skip the write if the message is older than the row"
+	storeEventTime = "store the event's own time from the message"
+)
+
+// guardVersion compares the column that the settings declare.
+func (w *write) guardVersion() []finding.Fix {
+	column := w.table.Version
+	if copied := w.copied(column); copied != "" {
+		return w.compareVersion(copied, nil)
 	}
-	if update := gormUpdateOf(site); update != nil && !counted && !slices.ContainsFunc(update.columns, func(c string) bool { return catalog.SameName(c, declared) }) {
-		return update.addVersion(o, declared)
+	versions := w.Versions()
+	if i := slices.IndexFunc(versions, func(v facts.Version) bool { return catalog.SameName(v.Path, column) }); i >= 0 {
+		versions = versions[i:]
+		versions[0].Doubt = "" // the declared column is named after it
 	}
-	version, declined := checkVersion(site.Package, o, declared)
-	if declined != nil {
-		return declined
+	if len(versions) == 0 {
+		return fix.Decline("the write does not store "+column+" from the message, which has no field that is known to be a version or an event time",
+			"have the producer add one, or declare it under messages")
 	}
-	sql, update := literalSetting(site, version), gormUpdateOf(site)
+	v := versions[0]
+	if v.Doubt != "" {
+		return proposeField(versions)
+	}
+	if _, foreign := w.WritersOf(column, v.Message); !isAboutRow(v) && (foreign > 0 || w.table.Name == catalog.AnyTable) {
+		return fix.Decline(v.Name()+" may count the changes of something other than this row", "store the row's own version in "+column)
+	}
+	return w.compareVersion(column, &v)
+}
+
+// isAboutRow reports whether v, if it orders its messages, orders the changes of the row. A declared
+// time is comparable across entities, and a counter is not.
+func isAboutRow(v facts.Version) bool {
+	isTime := edit.IsTime(v.Type) || v.IsDeclaredTime
+	return v.IsOfRow || v.Declared && isTime
+}
+
+// guardUndeclared guards a table without settings if the message shows its version, and otherwise proposes settings.
+func (w *write) guardUndeclared() []finding.Fix {
+	versions := w.Versions()
+	if len(versions) == 0 {
+		return w.proposeOrder()
+	}
+	v := versions[0]
+	column, added, isProven := w.columnFor(v)
+	fixes := w.compareVersion(column, added)
+	if rival := w.Rivals().Unordered; rival != "" && added != nil && fix.Offered(fixes) != nil {
+		return w.proposeColumn("the write at "+rival+" also sets "+w.Column+", and both would need the same version", column, v.Name())
+	}
 	switch {
-	case sql == nil && update == nil:
-		return declineStatement()
-	case counted:
-		return declineCounted()
-	case sql == nil:
-		return edit.Assuming(update.skipNewer(version), supersedes(o))
-	}
-	own := sql.parsed()
-	if declined := sql.skipNewer(version); declined != nil {
-		return declined
-	}
-	fixes := sql.offer(versionMessage)
-	for _, w := range facts.Of(site.Package).Writes(o.Table) {
-		if other := updatedColumns(w.Statement); slices.Contains(other, version) && !slices.Equal(other, updatedColumns(own)) {
-			fixes = edit.Assuming(fixes, supersedes(o))
-		}
-	}
-	if !isOrderedArgument(site, own, version) {
-		fixes = edit.Assuming(fixes, "the message's "+version+" is never NULL and is compared as a number or a time")
+	case fix.Offered(fixes) == nil:
+		return w.orProposeStates(fixes)
+	case v.Doubt != "" && added != nil:
+		return proposeField(versions)
+	case v.Doubt != "":
+		return w.proposeColumn(v.Name()+" may not order the changes: "+v.Doubt, column, v.Name())
+	case !isAboutRow(v):
+		return w.proposeColumn(v.Name()+" may belong to something other than this one row", column, v.Name())
+	case !isProven:
+		return w.proposeColumn(column+" may hold other values than "+v.Name(), column, v.Name())
+	case added == nil:
+		return edit.Assuming(fixes, grows(v))
 	}
 	return fixes
 }
 
-func supersedes(o *finding.Overwrite) string {
-	return "a newer message makes this one obsolete even if it sets other columns of " + o.Table
+func grows(v facts.Version) string {
+	return "every message has " + v.Name() + ", which grows with each change of its row"
 }
 
-// skipNewer adds the comparison of a column that the statement sets. An equal value is
-// written, because two events may have the same time.
-func (s *sqlLiteral) skipNewer(version string) (declined []finding.Fix) {
-	if slices.ContainsFunc(s.assignments(), func(c sqltext.Column) bool { return c.From == sqltext.FromDelta }) {
-		return fix.Decline("the statement also makes a relative update, which a late message must still apply", "split it into two statements")
-	}
-	return s.compare(version, func(stored, value string) string { return orNull(stored, " <= "+value) })
-}
-
-// addVersion stores and compares the message's version, and adds the column to the
-// schema if it is missing.
-func addVersion(sql *sqlLiteral, o *finding.Overwrite, name string) []finding.Fix {
-	site := sql.site
-	value, declined := messageVersion(site)
-	if declined == nil {
-		declined = checkWriters(site.Package, o, name)
-	}
-	if declined != nil {
-		return declined
-	}
-	table, exists := facts.Of(site.Package).Table(o.Table), false
-	if table != nil {
-		i := slices.IndexFunc(table.Columns, func(c string) bool { return catalog.SameName(c, name) })
-		if exists = i >= 0; exists {
-			name = table.Columns[i]
+// columnFor chooses the column for a version. added is nil if the write stores it there already.
+// isProven reports whether the column is known to hold nothing else.
+func (w *write) columnFor(v facts.Version) (column string, added *facts.Version, isProven bool) {
+	column, added = strings.Join(heuristic.Words(heuristic.Unqualified(v.Path)), "_"), &v
+	for _, name := range w.Copied {
+		// A function that gets the version as a parameter shows only the column's name.
+		if w.stored(name).Text == v.Text || !v.InScope && catalog.SameName(name, column) {
+			column, added = w.copied(name), nil
 		}
 	}
-	placeholder := sql.nextPlaceholder()
-	text, before, ok := sqltext.Assign(sql.text, name, placeholder)
-	target := sqltext.Target(sql.text)
-	if !ok || placeholder == "" || target == "" {
-		return declineStatement()
+	same, foreign := w.WritersOf(column, v.Message)
+	isProven = foreign == 0 && (added == nil || same > 0) && !catalog.SameName(column, w.Column)
+	if edit.IsTime(v.Type) && (w.Schema() == nil || heuristic.ModificationTime.Matches(column)) {
+		isProven = false // scripts and the triggers of other tables often set such a column
 	}
-	if placeholder != "?" {
-		before = len(sql.args)
+	canAddColumn := v.InScope && !w.isField() && !rewrite.IsGormUpdate(w.Site)
+	if !canAddColumn || isProven && w.CheckVersionColumn(column, v.Type, false) == nil {
+		return column, added, isProven
 	}
-	sql.text, sql.args = text, slices.Insert(sql.args, min(before, len(sql.args)), argument{text: value.Text})
-	if declined := sql.skipNewer(name); declined != nil {
-		return declined
+	column = "event_version"
+	if edit.IsTime(v.Type) || v.IsDeclaredTime {
+		column = "event_time"
 	}
-	fixes := edit.Assuming(sql.offer(versionMessage), supersedes(o))
-	if exists {
-		return edit.Assuming(fixes, name+" holds only values of "+value.Text)
+	if w.Rivals().SetOtherColumns { // a newer price must not make a rename look late
+		column = w.Column + "_" + column
 	}
-	return addingColumn(fixes, finding.NewColumn{Table: target, Name: name, MayExist: table == nil && placeholder != "?"}, value, placeholder != "?")
+	_, foreign = w.WritersOf(column, v.Message)
+	return column, &v, foreign == 0 && w.ColumnOf(column).Name == ""
 }
 
-// addingColumn makes fixes add the column that stores a version.
-func addingColumn(fixes []finding.Fix, column finding.NewColumn, value facts.Operand, isPostgres bool) []finding.Fix {
-	switch {
-	case !edit.IsTime(value.Type):
-		column.Type = "bigint"
-	case isPostgres:
-		column.Type = "timestamptz"
+// copied returns the write's name for a column if it takes that from the message, or "".
+func (w *write) copied(column string) string {
+	if i := slices.IndexFunc(w.Copied, func(name string) bool { return catalog.SameName(name, column) }); i >= 0 {
+		return heuristic.Unqualified(w.Copied[i])
+	}
+	return ""
+}
+
+// stored returns the Go value that w stores in a column. Its type is nil if it is not known.
+func (w *write) stored(column string) facts.Operand {
+	if w.isField() {
+		if row, err := w.loadedRow(); err == nil {
+			return row.assigned(column)
+		}
+	} else if u, _ := w.update(); u != nil {
+		return u.Stored(column)
+	}
+	return facts.Operand{}
+}
+
+// compareVersion guards w by a column. If added is not nil, w must first be made to store that there.
+func (w *write) compareVersion(column string, added *facts.Version) []finding.Fix {
+	if states, ok := w.StatesOfOtherCallers(); !ok || states != nil {
+		return fix.Declined(errShared)
+	}
+	if w.isField() {
+		return w.returnIfOlder(column, added)
+	}
+	column = cmp.Or(w.ColumnOf(column).Name, column)
+	u, err := w.update()
+	if err != nil {
+		return fix.Declined(err)
+	}
+	value, assumptions, err := w.versionValue(column, added)
+	if w.CountsRows() {
+		err = both(err, errCounted)
+	}
+	if err != nil {
+		return fix.Declined(err)
+	}
+	migration, err := w.provideColumn(u, column, added)
+	if err = cmp.Or(err, w.skipNewer(u, column)); err != nil {
+		return fix.Declined(err)
+	}
+	if migration != nil {
+		assumptions = append(assumptions, "the column exists before this code runs: "+migration.Add())
+	} else if added != nil {
+		assumptions = append(assumptions, column+" holds only values of "+value.Text)
+	}
+	fixes := w.offerUpdate(u, versionMessage, assumptions...)
+	if fix.Offered(fixes) != nil {
+		fixes[0].Column = migration
+	}
+	return fixes
+}
+
+// both returns an error with two obstacles, of which the first may be nil.
+func both(first, second error) error {
+	if first == nil {
+		return second
+	}
+	return errors.New(first.Error() + "; " + second.Error())
+}
+
+// versionValue returns the value that a guard compares with a column, if the column can order it.
+func (w *write) versionValue(column string, added *facts.Version) (value facts.Operand, assumptions []string, err error) {
+	switch value = w.stored(column); {
+	case added == nil && value.Type == nil:
+		return value, nil, errors.New(column + " is not set from a plain Go value that a guard could compare")
+	case added == nil:
+	case !added.InScope:
+		return value, nil, edit.Decline(added.Name()+" is not passed to the function that makes the write", "pass it, and store it in the same write")
+	case value.Type != nil, w.Changes(column):
+		return value, nil, edit.Decline("the write sets "+column+" to a value that is not from the message", "store "+added.Text+" in a column of its own")
 	default:
-		column.Type = "datetime(6)"
+		value, assumptions = added.Operand, []string{grows(*added)}
 	}
-	if len(fix.Offered(fixes)) > 0 {
-		fixes[0].Column = &column
-	}
-	return edit.Assuming(fixes, "the column exists before this code runs, and no SELECT * fails on it: "+column.Add())
+	return value, assumptions, w.CheckVersionColumn(column, value.Type, added != nil && w.table.Version != "")
 }
 
-// messageVersion returns the declared version, or else the event time, of the message
-// that is in scope.
-func messageVersion(s *edit.Site) (facts.Operand, []finding.Fix) {
-	value, ok := messageField(s, func(m catalog.MessageType) string { return m.Version })
-	if !ok {
-		value, ok = messageField(s, func(m catalog.MessageType) string { return m.Time })
+// provideColumn makes u store an added version, and returns the migration that this needs, if any.
+func (w *write) provideColumn(u update, column string, added *facts.Version) (*finding.NewColumn, error) {
+	if orm, ok := u.(*rewrite.Gorm); ok && orm.Model != nil {
+		if _, err := w.VersionField(orm.Model, column); err != nil {
+			return nil, err
+		}
+	} else if ok && added != nil && w.ColumnOf(column).Name == "" {
+		return nil, edit.Decline("the table is not known to have a column "+column, "add one, and store the message's version in it")
 	}
-	if !ok || !isInteger(value.Type) && !edit.IsTime(value.Type) {
-		return value, facts.RequireField(s, "the write stores no version, and no single message with a declared integer version or time is in scope",
-			facts.MessageCandidate(s, facts.MessageVersion), facts.MessageVersion)
+	if added == nil {
+		return nil, nil
 	}
-	return value, nil
-}
-
-// messageField returns the field that path selects if exactly one variable has it.
-func messageField(s *edit.Site, path func(catalog.MessageType) string) (field facts.Operand, ok bool) {
-	count := 0
-	for _, v := range s.Vars(s.Around[0].Pos()) {
-		entry, _ := facts.MessageType(s.Package, v.Type())
-		if x, ok := facts.Select(s.Package, v, path(entry)); ok {
-			field, count = x, count+1
+	query, isSQL := u.(*rewrite.SQL)
+	same, foreign := w.WritersOf(column, added.Message)
+	if exists := w.ColumnOf(column).Name != "" || same+foreign > 0; exists || !isSQL {
+		return nil, u.Assign(column, added.Text)
+	}
+	migration := &finding.NewColumn{Table: query.Target(), Name: column, Type: "bigint", MayExist: w.Schema() == nil && query.IsNumbered()}
+	if edit.IsTime(added.Type) {
+		if migration.Type = "timestamptz"; !query.IsNumbered() {
+			migration.Type = "datetime(6)"
 		}
 	}
-	return field, count == 1
-}
-
-// fixArrival stores the declared time of the event instead of the current time, and
-// compares it with the stored one unless the statement does so already.
-func fixArrival(site *edit.Site, o *finding.Overwrite) []finding.Fix {
-	const next = "store the event's own time from the message"
-	at, ok := messageField(site, func(m catalog.MessageType) string { return m.Time })
-	if !ok || !edit.IsTime(at.Type) {
-		return facts.RequireField(site, "no single message with a declared time.Time of its event is in scope", facts.MessageCandidate(site, facts.MessageTime), facts.MessageTime)
+	if err := cmp.Or(u.Assign(column, added.Text), w.CheckNewColumn()); err != nil {
+		return nil, err
 	}
-	sql := literalSetting(site, o.Column)
 	switch {
-	case o.Shared:
-		return declineShared()
-	case sql == nil:
-		return declineStatement()
-	case usesRowCount(site.Package, o.Calls) || usesResult(site):
-		return declineCounted()
-	case !sql.replaceClock(o.Column, at.Text):
-		return fix.Decline(o.Column+" is not set from a time.Now() or now() of its own in this call", next)
+	case migration.Table == "":
+		return nil, errors.New("the table's name is computed, so no migration can add a column to it")
+	case migration.Type == "datetime(6)" && slices.Contains(facts.Databases(w.Site.Module), "postgres"): // sqlx and gorm take ? there too
+		return nil, errors.New("the database is not known, so neither is its type for a time")
 	}
-	if !slices.ContainsFunc(sql.parsed().Compared, func(c sqltext.Column) bool { return c.Name == o.Column }) {
-		if declined := sql.skipNewer(o.Column); declined != nil {
-			return declined
-		}
-	}
-	return edit.Assuming(sql.offer("store the time of the event"),
-		at.Text+" is always set, and the arrival times already in "+o.Column+" are older than any event still to be handled")
+	return migration, nil
 }
 
-// replaceClock replaces the current time by value where the statement stores it in the
-// column or compares it with the column.
-func (s *sqlLiteral) replaceClock(column, value string) bool {
-	var own, others []int
-	for _, c := range slices.Concat(s.assignments(), s.parsed().Compared) {
-		switch {
-		case c.Name != column:
-			others = append(others, c.Param)
-		case c.From == sqltext.FromParam:
-			own = append(own, c.Param)
-		}
-	}
-	for _, n := range own {
-		if n < 1 || n > len(s.args) || slices.Contains(others, n) {
-			return false
-		}
-		arg := &s.args[n-1]
-		now := clockCall(s.site, arg.expr)
-		if now == nil {
-			return false
-		}
-		arg.text = s.site.Rewritten(arg.expr, func(e *edit.Edits) { e.Replace(now, value) })
-	}
-	placeholder := s.nextPlaceholder()
-	if text := sqltext.ReplaceClock(s.text, column, placeholder); placeholder != "" && placeholder != "?" && text != s.text {
-		s.text, s.args = text, append(s.args, argument{text: value})
-	} else if len(own) == 0 {
-		return false
-	}
-	return !slices.ContainsFunc(s.assignments(), func(c sqltext.Column) bool { return c.Name == column && c.From == sqltext.FromNow })
+func (w *write) skipNewer(u update, column string) error {
+	value, err := u.NewValue(column)
+	return cmp.Or(err, u.AndWhere(column, func(stored string) string { return w.condition(column, stored, stored+" <= "+value) }))
 }
 
-// clockCall returns the call of time.Now in x, or nil.
-func clockCall(s *edit.Site, x ast.Expr) *ast.CallExpr {
-	for call := range edit.All[*ast.CallExpr](x) {
-		if fn, ok := typeutil.Callee(s.Info, call).(*types.Func); ok && fn.FullName() == "time.Now" {
-			return call
-		}
+// replaceArrivalTime stores the declared time of the event instead of the current time, and
+// compares it with the stored one unless the statement does so already.
+func (w *write) replaceArrivalTime() []finding.Fix {
+	times := slices.DeleteFunc(w.Versions(), func(v facts.Version) bool { return !edit.IsTime(v.Type) })
+	u, err := w.update()
+	query, isSQL := u.(*rewrite.SQL)
+	switch {
+	case len(times) == 0:
+		return fix.Decline("the message has no time.Time that is known to be that of its event", storeEventTime)
+	case !times[0].InScope:
+		return fix.Decline(times[0].Name()+" is not passed to the function that makes the write", storeEventTime)
+	case err != nil:
+		return fix.Declined(err)
+	case !isSQL:
+		return fix.Decline("the time is not stored by a SQL statement", storeEventTime)
+	case w.Shared:
+		return fix.Declined(errShared)
+	case w.CountsRows():
+		return fix.Declined(errCounted)
+	case !times[0].Declared:
+		return proposeEventTime(times, w.Column)
 	}
-	return nil
+	err = cmp.Or(query.ReplaceClock(w.Column, times[0].Text), w.CheckVersionColumn(w.Column, times[0].Type, false))
+	if !slices.ContainsFunc(query.Statement().Compared, func(c sqltext.Column) bool { return c.Name == w.Column }) {
+		err = cmp.Or(err, w.skipNewer(query, w.Column))
+	}
+	if err != nil {
+		return fix.Declined(err)
+	}
+	return w.offerUpdate(query, "store the time of the event", grows(times[0]),
+		"the consumer has caught up when this is deployed, so that the arrival times in "+w.Column+" are older than any event still to be handled")
+}
+
+// keepGreater makes a statement keep a stored value that is greater than the new one.
+func (w *write) keepGreater() []finding.Fix {
+	query, err := rewrite.AmendSQL(w.Site)
+	if err != nil {
+		return fix.Declined(err)
+	}
+	stored := query.Stored(w.Column)
+	value, err := query.NewValue(w.Column)
+	if err != nil || value == "?" || stored.Type == nil {
+		return fix.Decline(w.Column+" is not set from a numbered or named placeholder", "store the greater of the two values")
+	}
+	if err := cmp.Or(w.CheckKeepsOrder(w.Column, stored.Type), w.CheckAlone(nil), query.KeepWhere(w.Column, w.Column+" > "+value)); err != nil {
+		return fix.Declined(err)
+	}
+	return w.offerUpdate(query, "keep the greater value")
 }

@@ -4,10 +4,8 @@
 // package runs the fixer again as if that were met, until it offers a fix or meets an
 // obstacle in the code.
 //
-// [Runner.Assume] offers the resulting fix if it needs no decision: -fix generates an inbox, and a
-// setting with only one candidate becomes an assumption. [Runner.Explain] turns the other
-// prerequisites into advice. The user thus learns all obstacles at once, and is asked for a
-// scaffold or a setting only if a fix follows.
+// [Runner.Explain] turns the prerequisites into advice. The user thus learns all obstacles at once,
+// and is asked for a scaffold or a setting only if a fix follows.
 package dryrun
 
 import (
@@ -43,51 +41,6 @@ func New(program *engine.Result, findings []finding.Finding) *Runner {
 		}
 	}
 	return r
-}
-
-// Assume returns a fixer like by that meets the prerequisites which need no decision of the user.
-func (r *Runner) Assume(by fix.Fixer) fix.Fixer {
-	return func(p *edit.Package, f *finding.Finding) []finding.Fix {
-		results := by(p, f)
-		if len(fix.Offered(results)) > 0 {
-			return results
-		}
-		if fixes := (&search{r, by, p, f}).assume(results, nil); fixes != nil {
-			return fixes
-		}
-		return results
-	}
-}
-
-// assume returns the first fix that follows from the alternatives in results, or nil. The fixer
-// has given those results with the prerequisites in met.
-func (s *search) assume(results []finding.Fix, met []finding.Prerequisite) []finding.Fix {
-	for _, r := range results {
-		need := r.Requires
-		if need == nil || isMet(met, *need) {
-			continue
-		}
-		if need.Assumption == "" {
-			continue
-		}
-		more := append(slices.Clip(met), *need)
-		_, next, err := s.run(more)
-		if err != nil {
-			continue
-		}
-		fixes := fix.Offered(next)
-		if fixes == nil {
-			fixes = s.assume(next, more)
-		}
-		for i := range fixes {
-			fixes[i].Applicability = finding.Unsafe
-			fixes[i].Assumptions = slices.Insert(fixes[i].Assumptions, 0, need.Assumption)
-		}
-		if fixes != nil {
-			return fixes
-		}
-	}
-	return nil
 }
 
 // Explain returns a fixer like by whose reasons for declining are complete. It records in the

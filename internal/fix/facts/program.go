@@ -43,9 +43,11 @@ type Program struct {
 	// inboxInserts caches [guard.Finder.InboxInserts].
 	inboxInserts func() []ir.Call
 	// byFile indexes the calls, and writes the statements by table. Both are built on first use.
-	byFile map[string][]ir.Call
-	writes map[string][]Write
-	bodies memo.Map[*ir.Func, directEffects]
+	byFile      map[string][]ir.Call
+	writes      map[string][]Write
+	tableWrites memo.Map[string, []tableWrite]
+	wholeRows   func() map[string]string
+	bodies      memo.Map[*ir.Func, directEffects]
 	// closures holds the result of withCallees for single functions.
 	closures memo.Map[*ir.Func, directEffects]
 	effects  memo.Map[[2]token.Position, Effects]
@@ -63,6 +65,7 @@ func Attach(m *edit.Module, p *engine.Result) {
 	q := edit.Shared[Program](m)
 	q.prog, q.from, q.outcomes = p, valueflow.NewTracer(p.Values), p.Outcomes.WithOutput()
 	q.catalog, q.classes = p.IR.Catalog, ssax.NewClassifier(p.IR.Catalog)
+	q.wholeRows = sync.OnceValue(q.findWholeRows)
 	q.wiring = sync.OnceValue(func() recovery.Wiring { return recovery.FindWiring(p.IR, p.Calls) })
 	q.guards = sync.OnceValue(func() *guard.Finder { return guard.NewFinder(p.Program) })
 	q.inboxInserts = sync.OnceValue(func() []ir.Call { return q.guards().InboxInserts() })
@@ -257,9 +260,8 @@ func isRelative(e *ir.Effect) bool {
 	return e.Op == catalog.Increment || slices.Contains(e.Data.Operators, "$inc") || slices.ContainsFunc(columns, isDelta)
 }
 
-// Tables returns the tables that those calls may read and write. A key-value store counts as one table.
-func (q *Program) Tables(from, to token.Position) (read, written []string) {
-	calls := q.callsIn(from, to)
+// withCallsBelow appends the calls in all the functions that the given ones may run.
+func (q *Program) withCallsBelow(calls []ir.Call) []ir.Call {
 	seen := map[*ir.Func]bool{nil: true}
 	for work := q.directEffects(calls).callees; len(work) > 0; work = work[1:] {
 		if f := work[0]; !seen[f] {
@@ -267,7 +269,12 @@ func (q *Program) Tables(from, to token.Position) (read, written []string) {
 			work = append(work, q.bodies.Get(f, func(f *ir.Func) directEffects { return q.directEffects(f.CallSites()) }).callees...)
 		}
 	}
-	for _, c := range calls {
+	return calls
+}
+
+// Tables returns the tables that those calls may read and write. A key-value store counts as one table.
+func (q *Program) Tables(from, to token.Position) (read, written []string) {
+	for _, c := range q.withCallsBelow(q.callsIn(from, to)) {
 		if access := c.Node.KeyAccess; access != nil && access.Op == ir.KeyGet {
 			read = append(read, access.Store)
 		} else if access != nil {

@@ -2,15 +2,9 @@
 package outboxrelayfix
 
 import (
-	"go/ast"
-	"go/constant"
-	"go/token"
-	"slices"
-	"strings"
-
 	"github.com/deliverylint/deliverylint/internal/fix"
 	"github.com/deliverylint/deliverylint/internal/fix/edit"
-	"github.com/deliverylint/deliverylint/internal/know/sqltext"
+	"github.com/deliverylint/deliverylint/internal/fix/rewrite"
 	"github.com/deliverylint/deliverylint/internal/result/category"
 	"github.com/deliverylint/deliverylint/internal/result/finding"
 )
@@ -24,29 +18,19 @@ func Fix(p *edit.Package, f *finding.Finding) []finding.Fix {
 	if len(f.Flow) == 0 || !f.UnlockedInTx {
 		return fix.Decline("the rows are not selected, published and marked in one transaction", "do all three in one transaction")
 	}
-	const clause = " FOR UPDATE SKIP LOCKED"
-	if s := p.Site(f.Flow[0].Pos); s != nil {
-		for _, arg := range chainArgs(s.Call) {
-			literal, ok := arg.(*ast.BasicLit)
-			if !ok || literal.Kind != token.STRING || !sqltext.IsLockable(constant.StringVal(s.Info.Types[literal].Value)) {
-				continue
-			}
-			text := s.Source(literal)
-			end := len(strings.TrimRight(text[:len(text)-1], " \t\n"))
-			edits := s.Edits()
-			edits.Replace(literal, text[:end]+clause+text[end:])
-			return edits.Unsafe("lock the selected rows", "the database supports SKIP LOCKED", "two instances may publish different rows at the same time")
-		}
+	const next = "add FOR UPDATE SKIP LOCKED to the query"
+	s := p.Site(f.Flow[0].Pos)
+	if s == nil {
+		return fix.Decline("the query is not in this package", next)
 	}
-	return fix.Decline("the query is not a literal SELECT from one table in this package", "add"+clause+" to it")
-}
-
-// chainArgs returns the arguments of a chain of calls such as QueryRow(query).Scan(&id).
-func chainArgs(call *ast.CallExpr) []ast.Expr {
-	if method, ok := call.Fun.(*ast.SelectorExpr); ok {
-		if inner, ok := method.X.(*ast.CallExpr); ok {
-			return slices.Concat(chainArgs(inner), call.Args)
-		}
+	query, err := rewrite.AmendSQL(s)
+	if err == nil {
+		err = query.SkipLocked()
 	}
-	return call.Args
+	if err != nil {
+		return fix.Decline(err.Error(), next)
+	}
+	e := s.Edits()
+	query.Apply(e)
+	return e.Unsafe("lock the selected rows", "the database supports SKIP LOCKED", "two instances may publish different rows at the same time")
 }

@@ -12,7 +12,9 @@ import (
 	"golang.org/x/tools/go/types/typeutil"
 
 	"github.com/deliverylint/deliverylint/internal/fix/edit"
+	"github.com/deliverylint/deliverylint/internal/fix/facts"
 	"github.com/deliverylint/deliverylint/internal/front/ssax"
+	"github.com/deliverylint/deliverylint/internal/know/catalog"
 	"github.com/deliverylint/deliverylint/internal/know/heuristic"
 	"github.com/deliverylint/deliverylint/internal/know/sqltext"
 )
@@ -38,7 +40,7 @@ type argument struct {
 }
 
 var (
-	errNoLiteral  = errors.New("the statement is not in a string literal that only this call uses")
+	errNoLiteral  = errors.New("the statement is built by a library, or is not in a string literal that only this call uses")
 	errNoArgument = errors.New("the call does not list one argument for each placeholder, so none can be added")
 	errNoWhere    = errors.New("the statement is not a plain UPDATE with a WHERE clause, or an ON CONFLICT upsert, that a condition can be added to")
 )
@@ -58,7 +60,7 @@ func AmendSQL(s *edit.Site) (*SQL, error) {
 				continue
 			case len(all) > 1:
 				return nil, errors.New("the text holds several statements")
-			case all[0].Partial:
+			case all[0].Partial, sqltext.HasComputedAssignment(q.text):
 				return nil, errors.New("a part of the statement is computed")
 			}
 			q.readArguments(call, i)
@@ -155,6 +157,29 @@ func (q *SQL) Argument(c sqltext.Column) ast.Expr {
 	return q.args[c.Param-1].expr
 }
 
+// Stored returns the Go value for a column. Its type is nil if it is not known.
+func (q *SQL) Stored(column string) facts.Operand {
+	s := q.Statement()
+	for _, c := range slices.Concat(s.Updates(), s.Set) { // EXCLUDED refers to the latter
+		if c.Name != column || len(q.site.Call.Args) == 0 {
+			continue
+		}
+		if arg := q.Argument(c); arg != nil {
+			return facts.Operand{Text: q.site.Source(arg), Type: q.site.Info.TypeOf(arg)}
+		}
+		owner := edit.Final(q.site.Call.Args) // of the values for named placeholders
+		for _, field := range edit.FieldsOf(q.site.Info.TypeOf(owner)) {
+			if c.ParamName != "" && catalog.SameName(field.Name(), c.ParamName) {
+				return facts.Operand{Text: q.site.Source(owner) + "." + field.Name(), Type: field.Type()}
+			}
+		}
+	}
+	return facts.Operand{}
+}
+
+// RelativeColumn returns a column whose new value is computed from its stored one, or "".
+func (q *SQL) RelativeColumn() string { return sqltext.RelativeColumn(q.text) }
+
 // Bind adds a Go expression as the last argument, and returns its placeholder. A "?" must be used
 // once, in the next call of [SQL.AndWhere].
 func (q *SQL) Bind(value string) (placeholder string, err error) {
@@ -203,7 +228,9 @@ func (q *SQL) AndWhere(column string, condition func(stored string) string) erro
 	if text := strings.ReplaceAll(strings.ToLower(q.text), "`", `"`); strings.Contains(text, `"`+strings.ToLower(column)+`"`) {
 		return errors.New("the statement quotes the name of " + column)
 	}
-	in, ok := sqltext.AndWhere(q.text, func(table string) string { return condition(strings.TrimPrefix(table+"."+column, ".")) })
+	in, ok := sqltext.AndWhere(q.text, func(table string) string {
+		return indentSQL(q.site, q.Literal.End(), condition(strings.TrimPrefix(table+"."+column, ".")))
+	})
 	return q.insert(in, ok, errNoWhere)
 }
 
@@ -211,16 +238,6 @@ func (q *SQL) AndWhere(column string, condition func(stored string) string) erro
 func (q *SQL) KeepWhere(column, condition string) error {
 	in, ok := sqltext.KeepWhere(q.text, column, condition, heuristic.ModificationTime.Matches)
 	return q.insert(in, ok, errors.New("the statement is not an UPDATE that sets only "+column))
-}
-
-// IgnoreConflict adds ON CONFLICT (key) DO NOTHING to an INSERT. The database must be PostgreSQL or
-// SQLite. The clause names the key, so that without one the statement fails rather than admits duplicates.
-func (q *SQL) IgnoreConflict(key ...string) error {
-	if s := q.Statement(); s.Conflict == sqltext.ConflictNothing && slices.Equal(slices.Sorted(slices.Values(s.ConflictColumns)), slices.Sorted(slices.Values(key))) {
-		return nil
-	}
-	in, ok := sqltext.IgnoreConflict(q.text, key)
-	return q.insert(in, ok, errors.New("the statement is not a plain INSERT of one row that a conflict clause can be added to"))
 }
 
 // SkipLocked adds FOR UPDATE SKIP LOCKED to a SELECT.
@@ -274,7 +291,7 @@ func (q *SQL) ReplaceClock(column, value string) error {
 		case c.From != sqltext.FromParam, q.query == nil, slices.ContainsFunc(all, sharesArgument):
 			return obstacle
 		case arg != nil:
-			now := clockCall(q.site, arg)
+			now := facts.ClockCall(q.site.Package, arg)
 			if now == nil {
 				return obstacle
 			}
@@ -284,22 +301,13 @@ func (q *SQL) ReplaceClock(column, value string) error {
 	return nil
 }
 
-// clockCall returns the call of time.Now in x, or nil.
-func clockCall(s *edit.Site, x ast.Expr) *ast.CallExpr {
-	for call := range edit.All[*ast.CallExpr](x) {
-		if fn, ok := typeutil.Callee(s.Info, call).(*types.Func); ok && fn.FullName() == "time.Now" {
-			return call
-		}
-	}
-	return nil
-}
-
 // Apply adds the changes to e, which edits the file of the call.
 func (q *SQL) Apply(e *edit.Edits) {
-	if q.Literal.Value[0] == '`' && !strings.Contains(q.text, "`") {
-		e.Replace(q.Literal, "`"+q.text+"`")
-	} else {
+	isEscaped := strings.Contains(q.Literal.Value, `\n`)
+	if isRaw := q.Literal.Value[0] == '`'; isEscaped && !isRaw {
 		e.Replace(q.Literal, strconv.Quote(q.text))
+	} else {
+		e.Replace(q.Literal, sqlLiteral(q.text, isRaw))
 	}
 	previous := q.query
 	for _, arg := range q.args {
@@ -309,4 +317,17 @@ func (q *SQL) Apply(e *edit.Edits) {
 			e.Replace(arg.expr, arg.text)
 		}
 	}
+}
+
+// sqlLiteral returns text as a Go literal. It prefers a raw one if isRaw is set or there are several lines.
+func sqlLiteral(text string, isRaw bool) string {
+	if (isRaw || strings.Contains(text, "\n")) && !strings.ContainsAny(text, "`\r") {
+		return "`" + text + "`"
+	}
+	return strconv.Quote(text)
+}
+
+// indentSQL indents the later lines of a condition below the line of pos.
+func indentSQL(s *edit.Site, pos token.Pos, condition string) string {
+	return strings.ReplaceAll(condition, "\n", "\n"+s.Indentation(pos)+"\t")
 }

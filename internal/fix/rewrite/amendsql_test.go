@@ -15,7 +15,6 @@ func TestAmendSQL(t *testing.T) {
 		return cmp.Or(err, q.AndWhere("v", func(stored string) string { return stored + " <= " + value }))
 	}
 	add := func(q *rewrite.SQL) error { return cmp.Or(q.Assign("v", "n"), guard(q)) }
-	ignore := func(q *rewrite.SQL) error { return q.IgnoreConflict("id") }
 	lock := (*rewrite.SQL).SkipLocked
 	const update = `"UPDATE t SET v = $2 WHERE id = $1`
 	for _, c := range []struct {
@@ -26,10 +25,9 @@ func TestAmendSQL(t *testing.T) {
 		{guard, update + `;", id, n`, `id = $1 AND v <= $2;", id, n)`},
 		{guard, `"UPDATE t\nSET v = ? WHERE id = ?", n, id`, `t\nSET v = ? WHERE id = ? AND v <= ?", n, id, n)`},
 		{add, `"UPDATE t SET a = ?, b = '?' WHERE id = ?", 1, id`, `, v = ? WHERE id = ? AND v <= ?", 1, n, id, n)`},
-		{ignore, `"INSERT INTO t (id) VALUES ($1);", id`, `($1) ON CONFLICT (id) DO NOTHING;"`},
-		{ignore, `"INSERT INTO t (id) VALUES ($1) on conflict do nothing", id`, `on conflict (id) do nothing`},
 		{lock, `"SELECT id FROM t LIMIT 9"`, `LIMIT 9 FOR UPDATE SKIP LOCKED"`},
 
+		{guard, `"UPDATE t SET %s = $3, v = $2 WHERE id = $1", id, n, n`, "is computed"},
 		{guard, `shared, id, n`, "only this call"},
 		{guard, `scoped(` + update + `"), id, n`, "only this call"},
 		{guard, update + `" + id, id, n`, "only this call"},
@@ -42,10 +40,6 @@ func TestAmendSQL(t *testing.T) {
 		{guard, `"UPDATE t SET v = coalesce($2, v) WHERE id = $1", id, n`, "use again"},
 		{add, `"UPDATE t SET a = $2 WHERE id = $1", rest...`, "none can be added"},
 		{add, `"UPDATE t SET a = @a WHERE id = @id", n, id`, "none can be added"},
-		{ignore, `"INSERT INTO t (id) SELECT id FROM u"`, "not a plain INSERT"},
-		{ignore, `"INSERT INTO t (id) VALUES ($1) RETURNING id", id`, "not a plain INSERT"},
-		{ignore, `"INSERT INTO t (id) VALUES ($1), ($2)", id, n`, "not a plain INSERT"},
-		{ignore, `"INSERT INTO t (id) VALUES ($1) ON CONFLICT (a) DO NOTHING", id`, "not a plain INSERT"},
 		{lock, `"SELECT DISTINCT id FROM t"`, "not a plain SELECT"},
 	} {
 		s := fixtest.Call(t, fixtest.Build(t, `

@@ -244,3 +244,9 @@ func (m *module) sqlDriver(s Spec) sqlDriver {
 	}
 	return required
 }
+
+// Databases returns, in sorted order, those for which a module imports a package with a driver's prefix.
+func Databases(imports func(prefix string) bool) []string {
+	isImported := func(pattern string) bool { return imports(strings.TrimSuffix(pattern, "/...")) }
+	return slices.DeleteFunc(slices.Sorted(maps.Keys(dbSignature)), func(db string) bool { return !slices.ContainsFunc(dbSignature[db], isImported) })
+}

@@ -122,6 +122,26 @@ var VersionColumn = define("version-column", Rule{
 	examples: "row_version OccurredAt block_height slot", counterexamples: "created_at status TDMASlot screen_height",
 })
 
+// CreationTimeField recognizes a field that may hold the time of a message, or else the age of its entity.
+var CreationTimeField = define("creation-time-field", Rule{
+	fold:     NormalizeColumn,
+	match:    patterns{exact("created createdat createtime sentat publishedat")},
+	examples: "Created created_at", counterexamples: "CreatedBy",
+})
+
+// SenderField recognizes the field that tells the senders of a message apart. Each may count
+// for itself, as the sources of CloudEvents do.
+var SenderField = define("sender-field", Rule{
+	match:    patterns{lastWord("source origin producer sender shard partition")},
+	examples: "Source EventOrigin", counterexamples: "SourceVersion",
+})
+
+// PositionColumn recognizes a name that is used both for a counter of changes and for a place in a list.
+var PositionColumn = define("position-column", Rule{
+	match:    patterns{firstWord("seq sequence")},
+	examples: "seq sequence_number", counterexamples: "event_seq",
+})
+
 // EventTimeField recognizes the field of a message that says when its change happened, as opposed
 // to a deadline or another date of the entity.
 var EventTimeField = define("event-time-field", Rule{

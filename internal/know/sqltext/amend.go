@@ -154,24 +154,26 @@ func (a *amendable) appendCondition(glue, condition string) (Insertion, bool) {
 	return Insertion{at, 0, glue + condition}, true
 }
 
-// IgnoreConflict makes an INSERT of values do nothing if a row with the same key exists, in the
-// syntax of PostgreSQL and SQLite. A clause that ignores every conflict is narrowed to the key.
-// It reports false for any other statement, and if a name is quoted, since the key is not.
-func IgnoreConflict(s string, key []string) (Insertion, bool) {
+// HasComputedAssignment reports whether a format verb stands for a part of the SET clause of s.
+func HasComputedAssignment(s string) bool {
+	a := newAmendable(join([]Part{Text(s)}))
+	set := a.clause(span{a.first("SET") + 1, len(a.toks)})
+	return set.lo > 0 && slices.ContainsFunc(a.toks[set.lo:set.hi], func(t token) bool { return t.name() && hasGap(t.text) })
+}
+
+// RelativeColumn returns a column that an UPDATE or upsert computes from its stored value, as
+// name = COALESCE($2, name) does, or "".
+func RelativeColumn(s string) string {
 	a := newAmendable(s)
-	isObstacle := func(t token) bool { return t.kind == isQuoted || t.up == "SELECT" }
-	values := a.first("VALUES")
-	if !a.is(0, "INSERT", "INTO") || !a.is(values, "VALUES", "(") || slices.ContainsFunc(a.toks, isObstacle) {
-		return Insertion{}, false
+	for _, item := range a.commas(a.clause(span{a.first("SET") + 1, len(a.toks)})) {
+		equals := a.find(item, "=")
+		for i, column := equals+1, a.ident(equals-1); i < item.hi; i++ {
+			if a.toks[i].name() && a.ident(i) == column && !a.is(i-2, "EXCLUDED", ".") && a.up(i-1) != "::" {
+				return column
+			}
+		}
 	}
-	target := "(" + strings.Join(key, ", ") + ") "
-	switch end := a.next(values + 1); {
-	case end == len(a.toks):
-		return a.appendCondition(" ON CONFLICT ", target+"DO NOTHING")
-	case a.is(end, "ON", "CONFLICT", "DO", "NOTHING"):
-		return Insertion{At: a.toks[end+2].off, Text: target}, true
-	}
-	return Insertion{}, false
+	return ""
 }
 
 // SkipLocked makes a SELECT lock its rows, and pass over those that are locked. It reports false

@@ -88,8 +88,6 @@ type Prerequisite struct {
 	Settings string
 	// Likely reports whether the code suggests the values of that example.
 	Likely bool
-	// Assumption is set if the example is the only candidate. An unsafe fix may then rest on it.
-	Assumption string
 }
 
 // A NewPackage is an outbox or an inbox to generate.

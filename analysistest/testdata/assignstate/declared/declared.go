@@ -80,7 +80,7 @@ func (s *Store) wrongGoClock(ctx context.Context, t *asynq.Task) error {
 	if err := json.Unmarshal(t.Payload(), &e); err != nil {
 		return err
 	}
-	_, err := s.db.ExecContext(ctx, "UPDATE gauges SET measured_at = ? WHERE id = ?", time.Now().UTC(), e.ID) // want arrival-time
+	_, err := s.db.ExecContext(ctx, "UPDATE dials SET measured_at = ? WHERE id = ?", time.Now().UTC(), e.ID) // want arrival-time
 	return err
 }
 
@@ -103,6 +103,10 @@ func (s *Store) wrongLoaded(ctx context.Context, t *asynq.Task) error {
 		return err
 	}
 	return tx.Commit()
+}
+
+func (s *Store) RecentDials(since time.Time) (*sql.Rows, error) {
+	return s.db.Query("SELECT id FROM dials WHERE measured_at > $1", since)
 }
 
 func (s *Store) Recent(since time.Time) (*sql.Rows, error) {

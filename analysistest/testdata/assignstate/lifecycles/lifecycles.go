@@ -1,4 +1,4 @@
-// Package lifecycles stores states whose order only their names show.
+// Package lifecycles stores states whose order the settings declare, or only their names suggest.
 package lifecycles
 
 import (
@@ -36,7 +36,7 @@ func (s *Store) book(ctx context.Context, id string) error {
 	return err
 }
 
-// Paid has a duplicate check, which the fix widens.
+// Paid has a duplicate check, which a late message passes.
 //
 //deliverylint:handler
 func (s *Store) Paid(ctx context.Context, n Notice) error {
@@ -116,42 +116,6 @@ func (s *Store) Receipt(w http.ResponseWriter, r *http.Request) {
 //deliverylint:handler
 func (s *Store) Unread(ctx context.Context, n Notice) error {
 	return s.cards.SetStatus(ctx, n.ID, payments.StatusFailed) // want unguarded
-}
-
-// RefundReversed takes the payment back from refunded on purpose.
-//
-//deliverylint:handler
-func (s *Store) RefundReversed(ctx context.Context, n Notice) error {
-	p, err := s.cards.Find(ctx, n.ID)
-	if err != nil {
-		return err
-	}
-	return s.cards.SetStatus(ctx, p.ID, payments.StatusPaid) // want unguarded
-}
-
-// Lapsed may end a period that was paid.
-//
-//deliverylint:handler
-func (s *Store) Lapsed(ctx context.Context, n Notice) error {
-	p, err := s.cards.Find(ctx, n.ID)
-	if err != nil {
-		return err
-	}
-	return s.cards.SetStatus(ctx, p.ID, payments.StatusExpired) // want unguarded
-}
-
-// Voided stores "failed" for a cancellation too, which can follow the payment.
-//
-//deliverylint:handler
-func (s *Store) Voided(ctx context.Context, n Notice) error {
-	p, err := s.cards.Find(ctx, n.ID)
-	if err != nil {
-		return err
-	}
-	if n.Reason == "deny" || n.Reason == "cancel" {
-		return s.cards.SetStatus(ctx, p.ID, payments.StatusFailed) // want unguarded
-	}
-	return nil
 }
 
 // Assigned passes the new state in the field that had the stored one.

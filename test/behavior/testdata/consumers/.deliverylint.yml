@@ -9,6 +9,13 @@ tables:
   Tour: {version: occurred_at}
   Trip: {version: occurred_at}
   entities: {version: occurred_at}
+  stamped_parcels: {version: occurred_at}
+  labelled_parcels: {version: occurred_at}
+  sales: {columns: {status: {transitions: {paid: [shipped]}}}}
+  bank_payments: {columns: {status: {transitions: {failed: [paid]}}}}
+  card_payments: {columns: {status: {transitions: {pending: [failed], failed: [pending, paid], paid: [refunded]}}}}
+  cash_payments: {columns: {status: {transitions: {pending: [failed], failed: [pending, paid], paid: [refunded]}}}}
+  wallet_payments: {columns: {status: {transitions: {pending: [failed], failed: [pending, paid], paid: [refunded]}}}}
   tickets: {columns: {status: {transitions: {open: [paid], paid: [used]}}}}
 rules:
   publishunconfirmed/*: warning

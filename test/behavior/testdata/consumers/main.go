@@ -43,16 +43,21 @@ import (
 	"example.com/services/markrow"
 	"example.com/services/markstatus"
 	"example.com/services/markswap"
+	"example.com/services/stateamount"
 	"example.com/services/statecopied"
+	"example.com/services/statedebit"
 	"example.com/services/stateenum"
 	"example.com/services/statefinal"
 	"example.com/services/statefirmware"
 	"example.com/services/statelatest"
+	"example.com/services/statelines"
 	"example.com/services/stateloaded"
 	"example.com/services/statenamed"
 	"example.com/services/stateread"
+	"example.com/services/statestar"
 	"example.com/services/statestep"
 	"example.com/services/statetime"
+	"example.com/services/statetrigger"
 	"example.com/services/stateupsert"
 )
 
@@ -94,6 +99,11 @@ func main() {
 		"statenamed":       statenamed.Run,
 		"stateread":        stateread.Run,
 		"statestep":        statestep.Run,
+		"statetrigger":     statetrigger.Run,
+		"statelines":       statelines.Run,
+		"statestar":        statestar.Run,
+		"stateamount":      stateamount.Run,
+		"statedebit":       statedebit.Run,
 		"statetime":        statetime.Run,
 		"checkrecord":      checkrecord.Run,
 		"inboxrepository":  inboxrepository.Run,

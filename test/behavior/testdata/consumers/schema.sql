@@ -36,6 +36,7 @@ INSERT INTO entities (id) VALUES ('a');
 CREATE VIEW bank_payments AS SELECT * FROM entities;
 CREATE VIEW bookings AS SELECT * FROM entities;
 CREATE VIEW chats AS SELECT * FROM entities;
+CREATE VIEW debit_payments AS SELECT * FROM entities;
 CREATE VIEW devices AS SELECT * FROM entities;
 CREATE VIEW members AS SELECT * FROM entities;
 CREATE VIEW orders AS SELECT * FROM entities;
@@ -44,6 +45,19 @@ CREATE VIEW rides AS SELECT * FROM entities;
 CREATE VIEW shipments AS SELECT * FROM entities;
 CREATE VIEW tours AS SELECT * FROM entities;
 CREATE VIEW trips AS SELECT * FROM entities;
+
+CREATE TABLE stamped_parcels (id text PRIMARY KEY, status text, occurred_at timestamptz);
+CREATE FUNCTION stamp() RETURNS trigger LANGUAGE plpgsql AS $$ BEGIN NEW.occurred_at = now(); RETURN NEW; END $$;
+CREATE TRIGGER stamp BEFORE UPDATE ON stamped_parcels FOR EACH ROW EXECUTE FUNCTION stamp();
+CREATE TABLE labelled_parcels (id text, status text, occurred_at timestamptz);
+CREATE TABLE parcel_labels (id text, status text);
+CREATE TABLE bare_parcels (id text, status text);
+CREATE TABLE sales (id text, status text, amount int);
+INSERT INTO stamped_parcels VALUES ('a');
+INSERT INTO labelled_parcels VALUES ('a');
+INSERT INTO parcel_labels VALUES ('a');
+INSERT INTO bare_parcels VALUES ('a');
+INSERT INTO sales VALUES ('a');
 
 CREATE TYPE ticket_status AS ENUM ('open', 'paid', 'used');
 CREATE TABLE tickets (id text PRIMARY KEY, status ticket_status);

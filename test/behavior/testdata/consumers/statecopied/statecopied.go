@@ -1,4 +1,4 @@
-// Package statecopied stores the state that a message names. Only the names show the order of the states.
+// Package statecopied stores the state that a message names.
 package statecopied
 
 import (

@@ -1,4 +1,4 @@
-// Package statenamed stores states whose order only their names show.
+// Package statenamed stores states whose order the settings declare.
 package statenamed
 
 import (

@@ -1,0 +1,169 @@
+package assignstatefix
+
+import (
+	"cmp"
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+
+	"github.com/deliverylint/deliverylint/internal/base/slicex"
+	"github.com/deliverylint/deliverylint/internal/fix"
+	"github.com/deliverylint/deliverylint/internal/fix/edit"
+	"github.com/deliverylint/deliverylint/internal/fix/facts"
+	"github.com/deliverylint/deliverylint/internal/know/catalog"
+	"github.com/deliverylint/deliverylint/internal/know/heuristic"
+	"github.com/deliverylint/deliverylint/internal/result/finding"
+)
+
+// This file proposes settings. No edit rests on one until the user has declared it.
+
+const droppedChanges = "if it does not grow with each change of the row, newer messages are skipped without an error"
+
+// proposeColumn proposes to keep the version, which comes from source, in a column.
+func (w *write) proposeColumn(reason, column, source string) []finding.Fix {
+	value := "{version: " + column + "}"
+	return fix.Propose(reason, fix.Proposal{Value: value, Likely: true, Fact: finding.Fact{
+		What:    "the column for " + source + " as the row's version",
+		Section: "tables", Key: cmp.Or(w.Table, catalog.AnyTable), Value: value, Cost: droppedChanges,
+	}})
+}
+
+// proposeField proposes the first of the fields as the version or time of its message.
+func proposeField(versions []facts.Version) []finding.Fix {
+	v := versions[0]
+	return fix.Propose(v.Name()+" may not order the changes: "+v.Doubt, fieldProposal(versions, droppedChanges))
+}
+
+func proposeEventTime(times []facts.Version, column string) []finding.Fix {
+	cost := "an event that is older than the arrival time in " + column + " is then skipped, so let the consumer catch up before you deploy"
+	return fix.Propose("the time of the event is not declared", fieldProposal(times, cost))
+}
+
+func fieldProposal(versions []facts.Version, cost string) fix.Proposal {
+	v := versions[0]
+	fact := finding.Fact{What: "the field that orders the changes of a row", Section: "messages", Key: v.Message, Value: "{version: " + v.Path + "}", Cost: cost}
+	if edit.IsTime(v.Type) {
+		fact.What, fact.Value = "the field that holds the time of the event", "{time: "+v.Path+"}"
+	}
+	for _, other := range versions {
+		if other.Message == v.Message && len(versions) > 1 {
+			fact.Candidates = append(fact.Candidates, other.Path)
+		}
+	}
+	return fix.Proposal{Fact: fact, Value: fact.Value, Likely: true}
+}
+
+// proposeOrder returns the settings that might order the messages for w, which show no version.
+func (w *write) proposeOrder() (results []finding.Fix) {
+	const reason = "the message has no field that is known to be a version or an event time"
+	for _, name := range w.Copied {
+		if name = heuristic.Unqualified(name); heuristic.RowVersionColumn.Matches(name) && !catalog.SameName(name, w.Column) {
+			results = append(results, w.proposeColumn(reason, name, "the message's "+name)...)
+		}
+	}
+	if results = append(results, w.proposeStates(reason+", and no order of states is declared")...); results == nil {
+		return fix.Decline(reason, "have the producer add one, or declare it under messages")
+	}
+	return results
+}
+
+// orProposeStates offers an order of states as a way around the obstacle to a version, if their names suggest one.
+func (w *write) orProposeStates(declined []finding.Fix) []finding.Fix {
+	guess := *w
+	guess.column.Transitions = usualTransitions(w.knownStates())
+	if len(declined) == 0 || !w.HoldsStates() || fix.Offered(guess.guardStates()) == nil {
+		return declined
+	}
+	return w.proposeStates(declined[0].Declined.Reason)
+}
+
+// proposeStates returns the usual order of the column's states, and then forms to fill in.
+func (w *write) proposeStates(reason string) (results []finding.Fix) {
+	known := w.knownStates()
+	alternates := func(state string) bool { return heuristic.StageOf(state) == heuristic.StageAlternating }
+	if !w.HoldsStates() {
+		return nil
+	}
+	propose := func(what, shown, tried string) {
+		entry := func(setting string) string {
+			return "{columns: {" + heuristic.Unqualified(w.Column) + ": {" + setting + "}}}"
+		}
+		fact := finding.Fact{
+			What: what, Section: "tables", Key: cmp.Or(w.Table, catalog.AnyTable), Value: entry(shown),
+			Caveat: "Spell the states as they are stored. States that alternate need a version instead.",
+			Cost:   "a real change that this rules out, such as a retry or a reversal, is skipped without an error",
+		}
+		if shown != tried {
+			fact.Candidates = known
+		}
+		results = append(results, fix.Propose(reason, fix.Proposal{Fact: fact, Value: entry(tried), Likely: shown == tried})...)
+	}
+	const following = "the states that may follow each state"
+	if usual := usualTransitions(known); len(usual) > 0 {
+		pairs := slicex.Map(slices.Sorted(maps.Keys(usual)), func(from string) string { return from + ": [" + strings.Join(usual[from], ", ") + "]" })
+		guess := "transitions: {" + strings.Join(pairs, ", ") + "}"
+		propose(following, guess, guess)
+	}
+	if slicex.Count(known, alternates) > 1 {
+		return nil
+	}
+	// The dry run needs two states. Numbers fill in, because both text and integer columns can hold them.
+	examples := slices.Concat(w.Values, known, []string{"1", "2"})
+	later := examples[slices.IndexFunc(examples, func(s string) bool { return s != examples[0] })]
+	propose(following, "transitions: {<state>: [<next state>]}", fmt.Sprintf("transitions: {%q: [%q]}", examples[0], later))
+	if others, _ := w.StatesOfOtherCallers(); others != nil {
+		later = others[0]
+	}
+	propose("the final states", "final: [<state>]", fmt.Sprintf("final: [%q]", later))
+	return results
+}
+
+// knownStates returns the values that the schema lists for the column, or else those that the code names.
+func (w *write) knownStates() []string {
+	if listed := w.ColumnOf(w.Column).Values; listed != nil {
+		return listed
+	}
+	states := slices.Concat(w.Known, slices.Collect(maps.Keys(constantsOf(w.stored(w.Column).Type))))
+	return slices.Compact(slices.Sorted(slices.Values(states)))
+}
+
+// attempt is the step of the states between which a row moves freely, since a failure may be tried again.
+const attempt = 1
+
+// steps numbers the stages in their usual order. A cancellation has no place in it: it can both
+// precede and follow a payment.
+var steps = map[heuristic.Stage]int{
+	heuristic.StageWaiting: attempt, heuristic.StageRunning: attempt, heuristic.StageFailed: attempt, heuristic.StageExpired: attempt,
+	heuristic.StageConfirmed: 2, heuristic.StagePaid: 2, heuristic.StageSucceeded: 2,
+	heuristic.StageShipped: 3, heuristic.StageDelivered: 4, heuristic.StageCompleted: 5, heuristic.StageRefunded: 6,
+}
+
+// usualTransitions returns the order that the names of states suggest: each leads to the others of
+// its step and to those of the next. It is empty unless there are two steps.
+func usualTransitions(states []string) map[string][]string {
+	has := func(stage heuristic.Stage) bool {
+		return slices.ContainsFunc(states, func(s string) bool { return heuristic.StageOf(s) == stage })
+	}
+	byStep := map[int][]string{}
+	for _, state := range states {
+		stage := heuristic.StageOf(state)
+		isAmbiguous := stage == heuristic.StageRunning && has(heuristic.StageShipped) // an order is processed after its payment
+		if steps[stage] > 0 && !isAmbiguous && plainState.MatchString(state) {
+			byStep[steps[stage]] = append(byStep[steps[stage]], state)
+		}
+	}
+	if len(byStep) < 2 || has(heuristic.StageAlternating) {
+		return nil
+	}
+	transitions, next := map[string][]string{}, []string(nil)
+	for _, step := range slices.Backward(slices.Sorted(maps.Keys(byStep))) {
+		for i, state := range byStep[step] {
+			if to := slices.Concat(byStep[step][:i], byStep[step][i+1:], next); len(to) > 0 {
+				transitions[state] = to
+			}
+		}
+		next = byStep[step]
+	}
+	return transitions
+}

@@ -1,0 +1,302 @@
+package facts
+
+import (
+	"cmp"
+	"errors"
+	"fmt"
+	"go/ast"
+	"go/types"
+	"regexp"
+	"slices"
+	"strconv"
+	"strings"
+
+	"golang.org/x/tools/go/types/typeutil"
+
+	"github.com/deliverylint/deliverylint/internal/fix/edit"
+	"github.com/deliverylint/deliverylint/internal/fix/scaffold"
+	"github.com/deliverylint/deliverylint/internal/front/ssax"
+	"github.com/deliverylint/deliverylint/internal/ir"
+	"github.com/deliverylint/deliverylint/internal/ir/classify"
+	"github.com/deliverylint/deliverylint/internal/know/catalog"
+	"github.com/deliverylint/deliverylint/internal/know/sqltext"
+	"github.com/deliverylint/deliverylint/internal/program/store"
+	"github.com/deliverylint/deliverylint/internal/program/valueflow"
+)
+
+// This file decides, from the schema and the table's writers, whether a guard can rely on a column.
+
+const ownColumn = "keep the message's version in a column of its own, and declare that one"
+
+// Schema returns the definition of the written table, or nil if it is not fully known.
+func (w *RowWrite) Schema() *sqltext.Table {
+	t, _ := w.schema()
+	return t
+}
+
+func (w *RowWrite) schema() (t *sqltext.Table, isMentioned bool) {
+	name := cmp.Or(tableName(w.own[0].effect), w.Table)
+	if t := w.q.Table(name); t != nil {
+		return t, true
+	}
+	return w.q.prog.Store.Schema().Of(name)
+}
+
+// A Column is a column of the schema. The zero value stands for one that is not known.
+type Column struct {
+	Name, Type string
+	sqltext.ColumnDef
+}
+
+// ColumnOf returns the column of the written table for the name of a column or a field.
+func (w *RowWrite) ColumnOf(name string) Column {
+	if t := w.Schema(); t != nil {
+		for _, c := range t.Columns {
+			if sameColumn(c, name) {
+				return Column{c, t.Types[c], t.Defs[c]}
+			}
+		}
+	}
+	return Column{}
+}
+
+func (c Column) isNumber() bool {
+	return slices.Contains([]string{"int", "integer", "bigint", "mediumint", "smallint", "tinyint", "int2", "int4", "int8", "numeric", "decimal"}, c.Type)
+}
+
+// Accepts reports whether the column may hold a state. Comparing an enum with another value is an error.
+func (c Column) Accepts(state string) bool {
+	_, err := strconv.Atoi(state)
+	if isBool := state == "true" || state == "false"; c.isNumber() && err != nil && !isBool {
+		return false
+	}
+	return c.Values == nil || slices.Contains(c.Values, state)
+}
+
+// checkTriggers returns an error if skipping the update would skip the work of a trigger.
+func (w *RowWrite) checkTriggers() error {
+	if t := w.Schema(); t != nil {
+		for _, trigger := range t.Triggers {
+			if trigger.Writes && slices.Contains(trigger.Verbs, sqltext.VerbUpdate) {
+				return errors.New("a trigger on " + t.Name + " may write other rows, and would not run for a skipped message")
+			}
+		}
+	}
+	return nil
+}
+
+// CheckOnlyCodeSets returns an error if the database may change a column by itself.
+func (w *RowWrite) CheckOnlyCodeSets(name string) error {
+	c := w.ColumnOf(name)
+	switch t, isMentioned := w.schema(); {
+	case t == nil && isMentioned:
+		return errors.New("the definition of " + w.Table + " is only partly known")
+	case c.Name == "":
+	case c.OnUpdate, c.Generated:
+		return errors.New("the database sets " + c.Name + " by itself")
+	case slices.ContainsFunc(t.Triggers, func(trigger sqltext.Trigger) bool { return trigger.MaySet(c.Name) }):
+		return errors.New("a trigger may set " + c.Name)
+	}
+	return nil
+}
+
+// CheckKeepsOrder returns an error if the schema shows that comparing a column with values of a type
+// may reject the newer one.
+func (w *RowWrite) CheckKeepsOrder(name string, value types.Type) error {
+	if err := w.CheckOnlyCodeSets(name); err != nil {
+		return edit.Decline(err.Error()+", so new messages could look outdated", ownColumn)
+	}
+	const microseconds = 6
+	c, isTime, flaw := w.ColumnOf(name), edit.IsTime(value), ""
+	switch {
+	case !IsOrdered(value):
+		return edit.Decline("the value for "+name+" is not a plain integer or time.Time, so it may be missing or sort wrongly", "")
+	case isTime && slices.Equal(Databases(w.Site.Module), []string{"sqlite"}):
+		flaw = "is compared as text in SQLite"
+	case c.Name == "":
+	case c.Default != "" && !isEarliest(c.Literal, isTime):
+		flaw = "has a default that may be ahead of the messages"
+	case !isTime && c.isNumber():
+	case !isTime, !slices.Contains([]string{"timestamp", "timestamptz", "datetime"}, c.Type):
+		flaw = "has the type " + c.Type + ", which may not keep the order of its values"
+	case !c.Zoned && c.Type != "datetime": // MySQL's driver converts each time to one zone
+		flaw = "drops the time zone"
+	case c.Precision < microseconds && !(c.Zoned && c.Precision == sqltext.NoPrecision):
+		flaw = "rounds the time"
+	}
+	if flaw != "" {
+		return edit.Decline(name+" "+flaw+", so new messages could look outdated", ownColumn)
+	}
+	return nil
+}
+
+// Databases returns those of "mysql", "postgres" and "sqlite" whose drivers the module imports.
+func Databases(m *edit.Module) []string { return scaffold.Databases(m.Imports) }
+
+// isEarliest reports whether no version or time of a message is less than a constant.
+func isEarliest(literal string, isTime bool) bool {
+	if isTime {
+		return literal == "epoch" || literal != "" && literal < "1971" // or -infinity
+	}
+	return literal == "0" || literal == "1"
+}
+
+// CheckVersionColumn returns an error unless a column, which may be new, can order the messages for w.
+// Only messages may set it, and all that do must change the same columns. If adds is set, each
+// handler's update of the table is expected to get the column, as w does.
+func (w *RowWrite) CheckVersionColumn(name string, value types.Type, adds bool) error {
+	if err := w.CheckKeepsOrder(name, value); err != nil {
+		return err
+	}
+	columns := w.own[0].columnsBeside(name)
+	for i, x := range slices.Concat(w.own, w.others) {
+		isShared := x.set(name) != nil || adds && x.inHandler && len(x.sets) > 0
+		switch {
+		case i >= len(w.own) && x.setsLocally(name):
+			return edit.Decline(fmt.Sprintf("the write at %s sets %s to a value that is not from a message, so new messages could look outdated", x.place(), name), ownColumn)
+		case isShared && !slices.EqualFunc(x.columnsBeside(name), columns, sameColumn):
+			return edit.Decline(fmt.Sprintf("the write at %s would share %s but changes other columns, so a late change would be lost", x.place(), name),
+				"keep a version for each group of columns")
+		}
+	}
+	return nil
+}
+
+// setsLocally reports whether x may store a clock, a counter or a user's input in a column.
+func (x tableWrite) setsLocally(column string) bool {
+	isLocal := func(from ir.Sources) bool {
+		return from != ir.FromConst && (!x.inHandler || from&^ir.FromConst != ir.FromMessage)
+	}
+	s := x.effect.Statement
+	if s == nil {
+		isStamped := sameColumn(column, "updated_at") && !x.effect.ByName // by gorm, pop and sqlboiler
+		return isStamped || x.set(column) != nil && isLocal(x.set(column).From)
+	}
+	return slices.ContainsFunc(slices.Concat(s.Set, s.ConflictSet), func(c sqltext.Column) bool {
+		switch {
+		case c.Name == "": // an INSERT without a list of columns
+			return c.From == sqltext.FromNow
+		case !sameColumn(c.Name, column):
+			return false
+		case c.From != sqltext.FromParam:
+			return !slices.Contains([]sqltext.Source{sqltext.FromLiteral, sqltext.FromNull, sqltext.FromExcluded}, c.From)
+		case s.Verb == sqltext.VerbUpdate: // it may write back what it has loaded
+			return x.set(column) != nil && isLocal(x.set(column).From)
+		}
+		return isLocal(x.data.Sources(x.effect.LineageOf(c)))
+	})
+}
+
+// VersionField returns the field of a row type for a column, unless the ORM or the code generates its values.
+func (w *RowWrite) VersionField(row types.Type, column string) (*types.Var, error) {
+	fields := edit.FieldsOf(row)
+	i := slices.IndexFunc(fields, func(v *types.Var) bool { return sameColumn(v.Name(), column) && IsOrdered(v.Type()) })
+	if i < 0 {
+		return nil, edit.Decline("the row's type has no integer or time field for "+column, "add one, and store the message's version in it")
+	}
+	field, tag := fields[i], strings.ToLower(ssax.StructOf(row).Tag(i))
+	isStamped := w.own[0].effect.Statement == nil && (field.Name() == "UpdatedAt" || field.Name() == "CreatedAt")
+	isComputed := func(value Origin) bool {
+		return value.Expr == nil || edit.Is[*ast.BinaryExpr](value.Expr) || !value.Out && ClockCall(value.Pkg, value.Expr) != nil
+	}
+	if generatingTag.MatchString(tag) || isStamped && !strings.Contains(tag, "time:false") || slices.ContainsFunc(Assignments(w.Site.Module, field), isComputed) {
+		return nil, edit.Decline("the ORM or other code sets "+field.Name()+" from the local clock or a counter, so new messages could look outdated", ownColumn)
+	}
+	return field, nil
+}
+
+// generatingTag matches the lower-case struct tags with which gorm, bun and xorm fill a field.
+var generatingTag = regexp.MustCompile(`auto(update|create)time([^:]|:[^f])|default:(now|current_)|xorm:"([^"]* )?(updated|created|version)[ "]`)
+
+// ClockCall returns the call of time.Now in x, or nil.
+func ClockCall(p *edit.Package, x ast.Expr) *ast.CallExpr {
+	for call := range edit.All[*ast.CallExpr](x) {
+		if fn, ok := typeutil.Callee(p.Info, call).(*types.Func); ok && fn.FullName() == "time.Now" {
+			return call
+		}
+	}
+	return nil
+}
+
+// CheckNewColumn returns an error if a statement depends on the number of the table's columns.
+func (w *RowWrite) CheckNewColumn() error {
+	if t := w.Schema(); t != nil && slices.ContainsFunc(t.Triggers, func(trigger sqltext.Trigger) bool { return trigger.Writes }) {
+		return errors.New("a new column for the version could break a trigger that copies the rows of " + t.Name)
+	}
+	for _, table := range []string{catalog.BareName(w.Table), ""} {
+		if at := w.q.wholeRows()[table]; at != "" {
+			return edit.Decline("a new column for the version could break the statement at "+at+", which does not list its columns", "list them")
+		}
+	}
+	return nil
+}
+
+// findWholeRows returns, for each table, the place of a SELECT * or of an INSERT without a list
+// of columns. The key "" stands for an unknown table.
+func (q *Program) findWholeRows() map[string]string {
+	places := map[string]string{}
+	for f, n := range q.prog.IR.Calls() {
+		effects := slices.Clip(n.Effects)
+		for _, arg := range n.Args {
+			if arg != nil && arg.Kind == ir.ValueSQL && len(n.Effects) == 0 { // a helper runs it
+				effects = append(effects, classify.EffectsOfSQL(n, new(ir.Effect), arg.Name)...)
+			}
+		}
+		for i := range effects {
+			s := store.StatementOf(&effects[i])
+			if s == nil {
+				continue
+			}
+			if isPositional := s.Table != "" && len(s.Set) > 0 && s.Set[0].Name == ""; !s.Star && !isPositional {
+				continue
+			}
+			for _, table := range append([]string{s.Table}, s.Tables...) {
+				name := catalog.BareName(table)
+				places[name] = cmp.Or(places[name], placeOfCall(ir.Call{Func: f, Node: n}))
+			}
+		}
+	}
+	return places
+}
+
+// Rivals describes the other updates that handlers make to the table of a write.
+type Rivals struct {
+	// Unordered is the place of one that overwrites the same column and keeps no version, or "".
+	Unordered string
+	// SetOtherColumns reports whether one leaves that column alone.
+	SetOtherColumns bool
+}
+
+// Rivals returns the rivals of w.
+func (w *RowWrite) Rivals() (r Rivals) {
+	isVersion := func(set valueflow.Assignment) bool { return isOrderingName(set.Name) && set.From.Has(ir.FromMessage) }
+	for _, x := range w.others {
+		switch {
+		case !x.inHandler, len(x.sets) == 0:
+		case x.set(w.Column) == nil:
+			r.SetOtherColumns = true
+		case !slices.ContainsFunc(x.sets, isVersion):
+			r.Unordered = cmp.Or(r.Unordered, x.place())
+		}
+	}
+	return r
+}
+
+// WritersOf counts the other updates of a column: those in functions that have a message of the given
+// type, and the rest. Two types of message need not count their versions together.
+func (w *RowWrite) WritersOf(column, message string) (same, other int) {
+	hasMessage := func(c ir.Call) bool {
+		s := w.Site.CallAt(c.Node.Pos.Start())
+		return s != nil && slices.ContainsFunc(s.Vars(s.Call.Pos()), func(v *types.Var) bool { return edit.TypeName(v.Type()) == message })
+	}
+	for _, x := range w.others {
+		switch {
+		case x.set(column) == nil:
+		case slices.ContainsFunc(x.chain.Path, hasMessage):
+			same++
+		default:
+			other++
+		}
+	}
+	return same, other
+}

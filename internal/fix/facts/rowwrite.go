@@ -1,0 +1,364 @@
+package facts
+
+import (
+	"cmp"
+	"errors"
+	"fmt"
+	"go/ast"
+	"go/token"
+	"go/types"
+	"path/filepath"
+	"slices"
+	"strings"
+
+	"github.com/deliverylint/deliverylint/internal/base/slicex"
+	"github.com/deliverylint/deliverylint/internal/fix/edit"
+	"github.com/deliverylint/deliverylint/internal/ir"
+	"github.com/deliverylint/deliverylint/internal/ir/cfg"
+	"github.com/deliverylint/deliverylint/internal/ir/classify"
+	"github.com/deliverylint/deliverylint/internal/know/catalog"
+	"github.com/deliverylint/deliverylint/internal/know/heuristic"
+	"github.com/deliverylint/deliverylint/internal/know/sqltext"
+	"github.com/deliverylint/deliverylint/internal/program/outcome"
+	"github.com/deliverylint/deliverylint/internal/program/store"
+	"github.com/deliverylint/deliverylint/internal/program/valueflow"
+	"github.com/deliverylint/deliverylint/internal/query/paths"
+	"github.com/deliverylint/deliverylint/internal/result/finding"
+)
+
+// This file relates a write that a guard would skip to the other writes of its table and its handlers.
+
+// A RowWrite overwrites a column of a row while a message is handled.
+type RowWrite struct {
+	*finding.Overwrite
+	// Site is the call that is given the statement, or else the assignment to a field of the row.
+	Site *edit.Site
+
+	q *Program
+	// own holds the write for each handler, shared for each other caller, and others the table's other writes.
+	own, shared, others []tableWrite
+}
+
+// A tableWrite is a write on one call chain.
+type tableWrite struct {
+	effect *ir.Effect
+	// data is the part of chain on which the operands are traced.
+	chain, data *paths.Chain
+	inHandler   bool
+	// sets holds what it changes in an existing row.
+	sets []valueflow.Assignment
+}
+
+// RowWriteOf returns the write of a finding that has an Overwrite.
+func RowWriteOf(p *edit.Package, f *finding.Finding) (*RowWrite, error) {
+	w := &RowWrite{Overwrite: new(*f.Overwrite), q: Of(p)}
+	if len(w.Calls) > 0 {
+		w.Site = p.CallAt(w.Calls[0])
+	} else if field := p.At(f.Pos); field != nil {
+		if list, i := field.Block(); list != nil {
+			w.Site = field.Enclosing(list[i])
+		}
+	}
+	if w.Site == nil || w.Site.Body() == nil {
+		return nil, errors.New("the write is in generated code or outside the analyzed packages")
+	}
+	if body := w.Site.Body(); len(w.Calls) == 0 {
+		w.Shared = w.q.Callers(p.Fset.Position(body.Pos()), p.Fset.Position(body.End())).Others
+	}
+	for _, x := range w.q.tableWrites.Get(w.Table, w.q.findTableWrites) {
+		switch isOwn := w.isAt(x, f.Pos); {
+		case isOwn && x.inHandler:
+			w.own = append(w.own, x)
+		case isOwn:
+			w.shared = append(w.shared, x)
+		case x.effect.Table != "" && paths.SameService(x.chain.Path[0].Func.Package, p.Types.Path()):
+			w.others = append(w.others, x)
+		}
+	}
+	if len(w.own) == 0 {
+		return nil, errors.New("the calls from the handler to the write could not be followed")
+	}
+	return w, nil
+}
+
+// isAt reports whether x runs the statement of w, or saves the field that is assigned at pos.
+func (w *RowWrite) isAt(x tableWrite, pos token.Position) bool {
+	if len(w.Calls) > 0 {
+		return slices.ContainsFunc(x.chain.Path, func(c ir.Call) bool { return c.Node.Pos.Start() == w.Calls[0] })
+	}
+	return slices.ContainsFunc(x.sets, func(set valueflow.Assignment) bool {
+		return set.At != nil && set.At.Pos.File == pos.Filename && set.At.Pos.Line == pos.Line
+	})
+}
+
+// findTableWrites returns the writes to a table or entity, and those whose table is not known.
+func (q *Program) findTableWrites(table string) (all []tableWrite) {
+	chains, entity := paths.NewChains(q.prog.Program), heuristic.EntityName(table)
+	mayWrite := func(e *ir.Effect) bool {
+		return e.Table == "" || heuristic.EntityName(e.Table) == entity || heuristic.EntityName(tableName(e)) == entity
+	}
+	add := func(chain paths.Chain, e *ir.Effect, inHandler bool) {
+		effects, _, data := chain.Statements(e)
+		for i := range effects {
+			x := tableWrite{effect: &effects[i], chain: &chain, data: data, inHandler: inHandler}
+			if !paths.IsWrite(x.effect) || !mayWrite(x.effect) {
+				continue
+			}
+			if o := store.AnyOverwrite(x.effect, data); o != nil {
+				x.sets = slices.DeleteFunc(slices.Clone(o.Sets), func(set valueflow.Assignment) bool { return set.Unchanged })
+			}
+			all = append(all, x)
+		}
+	}
+	chains.VisitWrites(true, func(f *ir.Func, n *ir.Node, e *ir.Effect) {
+		if !mayWrite(e) {
+			return
+		}
+		for _, chain := range chains.To(f, n) {
+			add(chain, e, true)
+			for other := range chains.NonHandlerChains(&chain, len(chain.Path)-1) {
+				add(other, e, false)
+			}
+		}
+	})
+	chains.VisitWrites(false, func(f *ir.Func, n *ir.Node, e *ir.Effect) {
+		if mayWrite(e) {
+			add(paths.Chain{Path: []ir.Call{{Func: f, Node: n}}, Tracer: q.from}, e, false)
+		}
+	})
+	return all
+}
+
+// tableName prefers the table that an entity declares to the entity's name.
+func tableName(e *ir.Effect) string {
+	if e.Entity == nil {
+		return e.Table
+	}
+	return cmp.Or(e.Entity.Table, e.Table)
+}
+
+func sameColumn(a, b string) bool {
+	return heuristic.NormalizeColumn(a) == heuristic.NormalizeColumn(b)
+}
+
+// set returns the assignment of x to a column, or nil.
+func (x tableWrite) set(column string) *valueflow.Assignment {
+	if i := slices.IndexFunc(x.sets, func(set valueflow.Assignment) bool { return sameColumn(set.Name, column) }); i >= 0 {
+		return &x.sets[i]
+	}
+	return nil
+}
+
+// columnsBeside returns the sorted columns that x changes, other than the given one and the time of the last change.
+func (x tableWrite) columnsBeside(column string) []string {
+	names := slicex.Map(x.sets, func(set valueflow.Assignment) string { return set.Name })
+	if s := x.effect.Statement; s != nil {
+		for _, c := range s.Updates() {
+			if c.From == sqltext.FromNow || c.From == sqltext.FromDelta || c.From == sqltext.FromNull {
+				names = append(names, c.Name)
+			}
+		}
+	}
+	names = slices.DeleteFunc(names, func(name string) bool {
+		return sameColumn(name, column) || heuristic.ModificationTime.Matches(strings.ToLower(name))
+	})
+	slices.SortFunc(names, func(a, b string) int { return cmp.Compare(heuristic.NormalizeColumn(a), heuristic.NormalizeColumn(b)) })
+	return slices.CompactFunc(names, sameColumn)
+}
+
+// place returns the position of x for a message.
+func (x tableWrite) place() string { return placeOfCall(x.data.Path[len(x.data.Path)-1]) }
+
+func placeOfCall(c ir.Call) string {
+	return fmt.Sprintf("%s:%d", filepath.Base(c.Node.Pos.File), c.Node.Pos.Line)
+}
+
+// Changes reports whether w stores a new value in a column.
+func (w *RowWrite) Changes(column string) bool {
+	isColumn := func(c sqltext.Column) bool { return sameColumn(c.Name, column) }
+	return slices.ContainsFunc(w.own, func(x tableWrite) bool {
+		s := x.effect.Statement
+		return x.set(column) != nil || len(w.Calls) > 0 && s != nil && slices.ContainsFunc(slices.Concat(s.Set, s.ConflictSet), isColumn)
+	})
+}
+
+// OtherColumn returns a column that w changes besides its own and the time of the last change, or "".
+func (w *RowWrite) OtherColumn() string {
+	for _, x := range w.own {
+		if others := slices.DeleteFunc(x.columnsBeside(w.Column), w.isOptimisticLock); len(others) > 0 {
+			return others[0]
+		}
+	}
+	return ""
+}
+
+// isOptimisticLock reports whether a column only counts the writes of the row.
+func (w *RowWrite) isOptimisticLock(column string) bool {
+	return w.Optimistic && heuristic.RowVersionColumn.Matches(column)
+}
+
+// RelativeColumn returns a column whose new value may depend on what is stored, or "". A newer
+// message does not make up for such a change.
+func (w *RowWrite) RelativeColumn() string {
+	for _, x := range w.own {
+		for _, set := range x.sets {
+			if set.MayKeep || set.From.Has(ir.FromStored) && set.From.Has(ir.FromMessage) {
+				return set.Name
+			}
+		}
+		if s := x.effect.Statement; s != nil {
+			for _, c := range slices.Concat(s.Set, s.ConflictSet) {
+				value := x.effect.LineageOf(c)
+				if isSum := x.data.HasSum(value) || x.data.IsSum(value) && x.data.Sources(value).Has(ir.FromStored); isSum && !w.isOptimisticLock(c.Name) {
+					return c.Name
+				}
+			}
+		} else if whole := x.effect.Data.Whole; whole != nil && !w.Optimistic && x.data.HasSum(whole) {
+			return "a column"
+		}
+	}
+	return ""
+}
+
+// StatesOfOtherCallers returns what code that handles no message stores through the same write. It
+// reports false unless those are constants.
+func (w *RowWrite) StatesOfOtherCallers() (states []string, ok bool) {
+	for _, x := range w.shared {
+		set := x.set(w.Column)
+		if set == nil || set.From != ir.FromConst || len(set.Consts) == 0 {
+			return nil, false
+		}
+		states = append(states, set.Consts...)
+	}
+	return states, states != nil || !w.Shared
+}
+
+// CountsRows reports whether the code keeps a result of the statement other than its error.
+func (w *RowWrite) CountsRows() bool {
+	s := w.Site.CallAt(w.Calls[len(w.Calls)-1])
+	if s == nil {
+		return true
+	}
+	switch parent := s.Around[1].(type) {
+	case *ast.ExprStmt:
+		return false
+	case *ast.SelectorExpr:
+		return !edit.IsError(s.Info.TypeOf(parent))
+	case *ast.AssignStmt:
+		if edit.AllBlank(parent.Lhs[0]) {
+			return false
+		}
+	}
+	return !edit.IsError(s.Info.TypeOf(s.Call))
+}
+
+// CheckAlone returns an error if a message that leads to w has another lasting effect, before or
+// after it. A guard on w would then apply a part of a late message. The calls in skipped, which
+// may be empty, do not count.
+func (w *RowWrite) CheckAlone(skipped []ast.Stmt) error {
+	var exempt []ir.Call
+	for _, stmt := range skipped {
+		exempt = append(exempt, w.q.callsIn(w.Site.Fset.Position(stmt.Pos()), w.Site.Fset.Position(stmt.End()))...)
+	}
+	for _, x := range w.own {
+		for _, frame := range x.chain.Path {
+			for _, c := range w.companions(frame) {
+				if !slices.Contains(exempt, c) {
+					return edit.Decline(fmt.Sprintf("a guard would skip this write for a late message, but not %s (%s)", c.Node.Text, placeOfCall(c)),
+						"guard the write, and skip what depends on it when no row has changed")
+				}
+			}
+		}
+	}
+	return w.checkTriggers()
+}
+
+// companions returns the other calls with lasting effects that a function makes together with frame.
+func (w *RowWrite) companions(frame ir.Call) (calls []ir.Call) {
+	g := cfg.GraphOf(frame.Func)
+	follows := func(o outcome.Outcome, c ir.Call) bool {
+		return w.q.prog.Outcomes.After([]ir.Call{frame}, o).Runs([]ir.Call{c}) != outcome.Never
+	}
+	for _, n := range frame.Func.Nodes {
+		switch c := (ir.Call{Func: frame.Func, Node: n}); {
+		case n == frame.Node, n.Pos.Line == 0, !c.Node.IsCall() && !handsOn(c.Node):
+		case !g.Precedes(c.Node, frame.Node) && !g.Precedes(frame.Node, c.Node): // it is for another kind of message
+		case !handsOn(n) && !w.lasts(c):
+		case g.Precedes(frame.Node, n) && follows(outcome.Fails, c) && !follows(outcome.Succeeds, c): // a dead letter
+		default:
+			calls = append(calls, c)
+		}
+	}
+	return calls
+}
+
+// handsOn reports whether n leaves data for code that runs later, and may store it.
+func handsOn(n *ir.Node) bool { return n.Kind == ir.NodeSend || n.Kind == ir.NodeBuffer }
+
+// lasts reports whether a call has an effect that may have to agree with the row of w.
+func (w *RowWrite) lasts(c ir.Call) bool {
+	if w.q.reachable([]ir.Call{c}).Any(Publishes) {
+		return true
+	}
+	below := w.q.withCallsBelow([]ir.Call{c})
+	return slices.ContainsFunc(below, w.changesState) ||
+		slices.ContainsFunc(w.q.directEffects(below).callees, func(f *ir.Func) bool { return f != nil && f.Any(handsOn) })
+}
+
+// changesState reports whether c itself stores something that may have to agree with the row of w.
+func (w *RowWrite) changesState(c ir.Call) bool {
+	if access := c.Node.KeyAccess; access != nil { // a lookup, a claim or an invalidation stores no state
+		return !access.Memory && (access.Op == ir.KeySet || access.Op == ir.KeyScript)
+	}
+	return c.Node.HasEffect(func(e *ir.Effect) bool {
+		switch {
+		case e.Kind == catalog.SideEffect:
+			return c.Node.HTTPMethod() != "GET"
+		case w.q.classify(c.Node, e) != WritesStore:
+			return false
+		case e.Kind == catalog.OutboxWrite, heuristic.OutboxTable.Matches(e.Table):
+			return true
+		case classify.IgnoresDuplicates(e) && heuristic.EntityName(e.Table) == heuristic.EntityName(w.Table):
+			return false // it creates the row if that is missing
+		}
+		// An inbox or a log records that the message arrived, which is also true of a late one.
+		onlyInserts := kindOfWrite(e)&Changes == 0 && (e.Statement == nil || len(e.Statement.ConflictSet) == 0)
+		return !heuristic.InboxTable.Matches(e.Table) && !(onlyInserts && (e.IsAuxiliary() || heuristic.DeliveryTable.Matches(e.Table)))
+	})
+}
+
+// HoldsRow reports whether v, which may be nil, gets each of its values from a call that reads the table of w.
+func (w *RowWrite) HoldsRow(v *types.Var) bool {
+	if v == nil || edit.NameOf(v.Type()) == nil || heuristic.EntityName(edit.NameOf(v.Type()).Name()) != heuristic.EntityName(w.Table) {
+		return false
+	}
+	isOther := func(value Origin) bool {
+		call, _ := value.Call()
+		return call == nil || EffectsOf(value.Pkg, call)&(ReadsStore|WritesStore) != ReadsStore
+	}
+	values := Assignments(w.Site.Module, v)
+	return len(values) > 0 && !slices.ContainsFunc(values, isOther)
+}
+
+// Through returns the part of w that runs below the call at s, or nil if there is none.
+func (w *RowWrite) Through(s *edit.Site) *RowWrite {
+	calls := operationOf(s)
+	bypasses := func(x tableWrite) bool {
+		return !slices.ContainsFunc(x.chain.Path, func(c ir.Call) bool { return slices.Contains(calls, c) })
+	}
+	part := &RowWrite{Overwrite: new(*w.Overwrite), Site: s, q: w.q, others: w.others}
+	part.own, part.shared = slices.DeleteFunc(slices.Clone(w.own), bypasses), slices.DeleteFunc(slices.Clone(w.shared), bypasses)
+	part.Values, part.Open, part.Shared = nil, false, CallersOf(s).Others
+	for _, x := range part.own {
+		if set := x.set(w.Column); set != nil && set.From == ir.FromConst && len(set.Consts) > 0 {
+			part.Values = append(part.Values, set.Consts...)
+		} else {
+			part.Open = true
+		}
+	}
+	if len(part.own) == 0 {
+		return nil
+	}
+	part.Values = slices.Compact(slices.Sorted(slices.Values(part.Values)))
+	return part
+}

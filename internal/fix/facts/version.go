@@ -1,0 +1,243 @@
+package facts
+
+import (
+	"go/ast"
+	"go/types"
+	"iter"
+	"slices"
+	"strings"
+
+	"github.com/deliverylint/deliverylint/internal/base/slicex"
+	"github.com/deliverylint/deliverylint/internal/fix/edit"
+	"github.com/deliverylint/deliverylint/internal/front/ssax"
+	"github.com/deliverylint/deliverylint/internal/ir"
+	"github.com/deliverylint/deliverylint/internal/know/heuristic"
+	"github.com/deliverylint/deliverylint/internal/know/sqltext"
+)
+
+// This file finds the field that orders the messages for a row, and the evidence for it.
+
+// A Version is a field of a message that may order the changes of a row.
+type Version struct {
+	// Operand is the field as the function that has the message spells it.
+	Operand
+	// Message is the qualified name of the message's type, and Path that of the field in it.
+	Message, Path string
+	// InScope reports whether that function is the one that makes the write.
+	InScope bool
+	// Declared reports whether the settings or the catalog name the field, and IsDeclaredTime whether
+	// as the time of the event, which may be a number of seconds.
+	Declared, IsDeclaredTime bool
+	// Doubt says why a field that is not declared may not order the messages. It is "" for the only
+	// ordering field of a message.
+	Doubt string
+	// IsOfRow reports whether the message is about the one row that is written. The version of an
+	// order says nothing about the row of its customer.
+	IsOfRow bool
+}
+
+// Name returns a name such as OrderUpdated.Version.
+func (v Version) Name() string { return heuristic.Unqualified(v.Message) + "." + v.Path }
+
+// IsOrdered reports whether t is an integer or a time.Time.
+func IsOrdered(t types.Type) bool { return isBasic(t, types.IsInteger) || edit.IsTime(t) }
+
+func isOrderingName(name string) bool {
+	return heuristic.VersionColumn.Matches(name) || heuristic.EventTimeField.Matches(name)
+}
+
+// Versions returns the declared version and time of the message that leads to w, or else the fields
+// that may be one, best first. It looks at the nearest function that has any.
+func (w *RowWrite) Versions() []Version {
+	if versions := w.versionsNamed(isOrderingName); versions != nil {
+		return versions
+	}
+	// One that the write stores is the age of the row.
+	return w.versionsNamed(func(name string) bool { return heuristic.CreationTimeField.Matches(name) && !w.Changes(name) })
+}
+
+func (w *RowWrite) versionsNamed(isCandidate func(name string) bool) []Version {
+	versions := w.versionsAt(w.Site, isCandidate)
+	for _, c := range slices.Backward(w.own[0].chain.Path) {
+		if len(versions) > 0 {
+			break
+		}
+		if s := w.Site.CallAt(c.Node.Pos.Start()); s != nil && s.Body() != nil {
+			versions = w.versionsAt(s, isCandidate)
+			// Another caller may pass the version of something else.
+			isOnlyCaller := !slices.ContainsFunc(w.own, func(x tableWrite) bool { return !slices.Contains(x.chain.Path, c) })
+			for i := range versions {
+				versions[i].IsOfRow = versions[i].IsOfRow && isOnlyCaller
+			}
+		}
+	}
+	return versions
+}
+
+func (w *RowWrite) versionsAt(s *edit.Site, isCandidate func(name string) bool) (versions []Version) {
+	add := func(v *types.Var, version Version) {
+		if x, ok := Select(s.Package, v, version.Path); ok && IsOrdered(x.Type) {
+			version.Operand, version.Message = x, edit.TypeName(v.Type())
+			version.InScope, version.IsOfRow = s == w.Site, w.isSubjectOf(s, v)
+			versions = append(versions, version)
+		}
+	}
+	messages := Messages(s)
+	for _, v := range s.Vars(s.Around[0].Pos()) {
+		if entry, _ := MessageType(s.Package, v.Type()); entry.Library != "" || mayBeMessage(s, v) {
+			add(v, Version{Path: entry.Version, Declared: true})
+			add(v, Version{Path: entry.Time, Declared: true, IsDeclaredTime: true})
+		}
+	}
+	if len(versions) > 0 {
+		return versions
+	}
+	count := 0
+	for _, v := range messages {
+		for path, field := range nestedFields(v.Type()) {
+			if !isCandidate(field.Name()) {
+				continue
+			}
+			if count++; IsOrdered(field.Type()) && !isConstantField(s, field) {
+				add(v, Version{Path: path, Doubt: w.doubtAbout(v.Type(), field)})
+			}
+		}
+	}
+	for i := range versions {
+		if count > 1 {
+			versions[i].Doubt = "the message has several fields that could order it"
+		}
+	}
+	// A counter is exact, while clocks differ.
+	slices.SortStableFunc(versions, func(a, b Version) int { return ir.Btoi(edit.IsTime(a.Type)) - ir.Btoi(edit.IsTime(b.Type)) })
+	return versions
+}
+
+// nestedFields yields the fields of a message and of the structs in it, with their paths.
+func nestedFields(message types.Type) iter.Seq2[string, *types.Var] {
+	return func(yield func(string, *types.Var) bool) {
+		for _, outer := range edit.FieldsOf(message) {
+			prefix, fields := "", []*types.Var{outer}
+			if inner, ok := outer.Type().Underlying().(*types.Struct); ok && !isOrderingName(outer.Name()) && !edit.IsTime(outer.Type()) {
+				prefix, fields = outer.Name()+".", slices.Collect(inner.Fields())
+			}
+			for _, field := range fields {
+				if !yield(prefix+field.Name(), field) {
+					return
+				}
+			}
+		}
+	}
+}
+
+// isConstantField reports whether a field is empty in every message, or names the message's format:
+// the module sets it only to constants, or tests it for one other than zero.
+func isConstantField(s *edit.Site, field *types.Var) bool {
+	values := Assignments(s.Module, field)
+	varies := func(o Origin) bool { return o.Expr == nil || o.Pkg.Info.Types[o.Expr].Value == nil }
+	if IsNeverSet(s.Module, field) || isLeftOut(s, field) || len(values) > 0 && !slices.ContainsFunc(values, varies) {
+		return true
+	}
+	isField := func(x ast.Expr) bool {
+		sel, ok := x.(*ast.SelectorExpr)
+		return ok && s.Info.Uses[sel.Sel] == field
+	}
+	testsFormat := func(n ast.Node) bool {
+		switch n := n.(type) {
+		case *ast.SwitchStmt:
+			return isField(n.Tag)
+		case *ast.IndexExpr:
+			return isField(n.Index)
+		case *ast.CallExpr: // such as isSupported(e.Version)
+			isTest := types.Identical(s.Info.TypeOf(n), types.Typ[types.Bool])
+			return isTest && !edit.IsTime(field.Type()) && slices.ContainsFunc(n.Args, isField)
+		case *ast.BinaryExpr:
+			value := s.Info.Types[n.Y].Value
+			return isField(n.X) && value != nil && value.String() != "0"
+		}
+		return false
+	}
+	return slices.ContainsFunc(s.Files, func(f *ast.File) bool { return edit.Contains(f, testsFormat) })
+}
+
+// doubtAbout computes Version.Doubt for the only ordering field of a message.
+func (w *RowWrite) doubtAbout(message types.Type, field *types.Var) string {
+	name, fields := field.Name(), edit.FieldsOf(message)
+	words, i := len(heuristic.Words(name)), slices.Index(fields, field)
+	isEventTime := heuristic.EventTimeField.Matches(name) && words > 1 // Time and At also name the date of an appointment
+	isSender := func(v *types.Var) bool { return heuristic.SenderField.Matches(v.Name()) }
+	switch {
+	case heuristic.CreationTimeField.Matches(name):
+		return "it may be the age of the entity, and not the time of the event"
+	case !isEventTime && !heuristic.RowVersionColumn.Matches(name): // AppVersion
+		return "its name may mean something else"
+	case i < 0, words > 2: // Supplier.Version, SupplierUpdatedAt
+		return "it may describe only a part of the message"
+	case heuristic.PositionColumn.Matches(name) && w.Changes(name):
+		return "it may be the place of the row in a list"
+	case !edit.IsTime(field.Type()) && slices.ContainsFunc(fields, isSender):
+		return "each sender may count for itself"
+	case types.SizesFor("gc", "amd64").Sizeof(field.Type()) < 4:
+		return "so small a counter may wrap around"
+	case len(indexOf(w.Site.Module).omittedIn[field]) > 0, strings.Contains(ssax.StructOf(message).Tag(i), ",omit"):
+		return "some messages may lack it"
+	}
+	return ""
+}
+
+// isSubjectOf reports whether a message is about the one row that w changes: its name mentions no
+// other entity, and each of its identifiers goes into the write. Unless the name is that of the
+// table, those must also be no more than the row's key needs.
+func (w *RowWrite) isSubjectOf(s *edit.Site, message *types.Var) bool {
+	stems := func(name string) []string { return slicex.Map(heuristic.Words(name), heuristic.EntityName) }
+	name, table := stems(heuristic.Unqualified(edit.TypeName(message.Type()))), stems(w.Table)
+	if len(name) == 0 || len(table) == 0 {
+		return false
+	}
+	known := slices.Concat(table, stems(strings.Join(w.Sets, "_")))
+	for _, word := range name[:len(name)-1] { // the last is a verb, or a word such as Event
+		if !slices.Contains(known, word) && !strings.HasSuffix(word, "ed") {
+			return false
+		}
+	}
+	operands := s.Around[0]
+	if s.Call == nil { // the key goes into the call that loads the row
+		operands = s.Body()
+	}
+	namesTable, identifiers := slices.Contains(name, table[len(table)-1]), 0
+	for _, field := range nestedFields(message.Type()) {
+		isUsed := s.UsedBehind(operands, field, operands.Pos())
+		switch {
+		case !heuristic.IdentifierColumn.Matches(strings.ToLower(field.Name())), isOrderingName(field.Name()):
+		case isUsed:
+			identifiers++
+		case heuristic.UniqueMessageField.Matches(field.Name()):
+		case namesTable && heuristic.PrimaryKeyColumn.Matches(field.Name()): // it is that of the message or of the row
+		default:
+			return false
+		}
+	}
+	width := w.keyWidth()
+	return width > 0 && (namesTable || identifiers <= width)
+}
+
+// keyWidth returns the number of columns by which w selects its row, or 0 if it may change several rows.
+func (w *RowWrite) keyWidth() int {
+	s := w.own[0].effect.Statement
+	if s == nil {
+		return 1
+	}
+	columns := slices.Clone(s.ConflictColumns)
+	for _, c := range s.Compared {
+		if c.Op == "=" && c.From == sqltext.FromParam && c.Bypass == sqltext.NoBypass {
+			columns = append(columns, c.Name)
+		}
+	}
+	isCovered := func(key []string) bool {
+		return !slices.ContainsFunc(key, func(column string) bool { return !slices.Contains(columns, column) })
+	}
+	if t := w.Schema(); t != nil && !slices.ContainsFunc(t.Keys, isCovered) {
+		return 0
+	}
+	return len(columns)
+}
