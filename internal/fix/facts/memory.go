@@ -116,6 +116,10 @@ func MemoryOf(f *edit.File, root ast.Node, except *ast.CallExpr) (reads, writes 
 		if call != except && !f.Tells(&ast.ExprStmt{X: call}) {
 			code = append(code, Below(f, call)[1:]...)
 		}
+		// The analysis skips a closure that reaches no store or broker.
+		if lit, ok := OriginOf(f.Module, f.Package, call.Fun).Expr.(*ast.FuncLit); ok && edit.Encloses(f.Syntax, lit) {
+			code = append(code, Below(f, lit)...)
+		}
 	}
 	for _, fn := range code {
 		ast.PreorderStack(fn.Node, []ast.Node{nil}, func(n ast.Node, stack []ast.Node) bool {

@@ -37,7 +37,7 @@ func helperRows(job *edit.Site) (rows []*row) {
 
 // helperRow is the call of a helper that stores the inner row.
 func helperRow(job *edit.Site, decl *ast.FuncDecl, inner *row, first bool) *row {
-	if inner.way == outboxes.ByReceiver || !inner.quiet(decl.Body, inner.Call) {
+	if inner.way == outboxes.ByReceiver || !facts.IsQuiet(inner.File, decl.Body, inner.Call) {
 		return nil
 	}
 	form := formOf(inner.Site)

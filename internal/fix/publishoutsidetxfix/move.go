@@ -1,81 +1,58 @@
 package publishoutsidetxfix
 
 import (
+	"errors"
 	"go/ast"
 	"go/token"
 	"go/types"
-	"maps"
 	"slices"
 	"strings"
 
 	"github.com/deliverylint/deliverylint/internal/fix/edit"
 	"github.com/deliverylint/deliverylint/internal/fix/facts"
+	"github.com/deliverylint/deliverylint/internal/fix/rewrite"
 )
 
-// move is what goes with a publish to where the transaction is open: the statements
-// that make what it publishes, and the one that it is in.
+// A move takes a publish, and the statements that build its message, to where the transaction is open.
 type move struct {
-	r     *row
-	list  []ast.Stmt
-	stmts []ast.Stmt
-	stays []ast.Stmt
-	form  *form
-	// top is the statement of the list that holds the publish, end the last of it.
+	*rewrite.Moved
+	r    *row
+	list []ast.Stmt
+	form *form
+	// top is the statement of the list that holds the publish, and end the one that handles its error.
 	top, end int
-	// rest is what is returned where the publish's error was.
+	// rest is returned in the place of the publish's error.
 	rest string
 	// declaresErr is set if err is declared where the statements go, by the fix or by the code.
 	declaresErr bool
 }
 
-// moveOf finds what has to move, from a list of statements behind one of them; nil if
-// something there depends on the order, or keeps the publish from being reached.
-func moveOf(r *row, list []ast.Stmt, behind int) *move {
-	if r.spawn != nil { // the statements of the goroutine take its place
-		i := slices.Index(list, ast.Stmt(r.spawn))
-		if i < 0 {
-			return nil
-		}
+// moveOf plans to move the publish to a place, past the statements that follow list[behind].
+func moveOf(r *row, list []ast.Stmt, behind int, at *place) (*move, error) {
+	if i := slices.Index(list, ast.Stmt(r.spawn)); i >= 0 { // the statements of the goroutine take its place
 		list = slices.Concat(list[:i], spawned(r.Site), list[i+1:])
 	}
-	m := &move{r: r, list: list, form: formOf(r.Site), rest: "nil"}
-	m.top = edit.IndexOf(list, r.Call)
-	if m.top <= behind {
-		return nil
+	top := edit.IndexOf(list, r.Call)
+	m := &move{r: r, list: list, form: formOf(r.Site), rest: "nil", top: top, end: top}
+	switch {
+	case top <= behind:
+		return nil, errors.New("the publish is outside the block of the change")
+	case m.direct():
+		m.end += m.form.last - m.form.first
+	case m.form.returned != nil, r.absorbed != nil, r.spawn != nil, m.hasOtherExit():
+		return nil, errors.New("the publish is in a branch or loop that cannot move into the transaction")
 	}
-	m.end = m.top
-	if m.direct() {
-		m.end += m.form.last - m.form.first // the form counts within a goroutine
-	} else if m.form.returned != nil || !m.alone() {
-		return nil
+	if r.absorbed != nil && top > behind+1 {
+		top--
 	}
-	between := list[behind+1 : m.top]
-	need := m.names(list[m.top : m.end+1])
-	if r.absorbed != nil {
-		if edit.Final(between) != r.absorbed {
-			return nil
-		}
-		between = between[:len(between)-1]
-		maps.Copy(need, m.names([]ast.Stmt{r.absorbed}))
+	var err error
+	if m.Moved, err = rewrite.Move(r.Site, list[top:m.end+1], list[behind+1:top], at.pos); err != nil {
+		return nil, err
 	}
-	for i, s := range slices.Backward(between) {
-		c := facts.CheckAt(r.File, between, i)
-		switch {
-		case c != nil && c.If.Init == nil && i > 0 && m.makes(between[i-1], need):
-			m.stmts = append(m.stmts, s)
-		case m.makes(s, need):
-			m.stmts = append(m.stmts, s)
-			maps.Copy(need, m.names([]ast.Stmt{s}))
-		default:
-			m.stays = append(m.stays, s)
-		}
+	if r.spawn != nil && slices.ContainsFunc(m.Stays, func(s ast.Stmt) bool { return edit.Encloses(r.spawn, s) }) {
+		return nil, errors.New("the goroutine does more than publish")
 	}
-	slices.Reverse(m.stmts)
-	isSpawned := func(s ast.Stmt) bool { return r.spawn != nil && edit.Encloses(r.spawn, s) }
-	if !m.apart(need) || slices.ContainsFunc(m.stays, isSpawned) {
-		return nil
-	}
-	return m
+	return m, nil
 }
 
 // direct: the publish is in a statement of the list itself.
@@ -83,124 +60,16 @@ func (m *move) direct() bool { return m.form.list[m.form.first] == m.list[m.top]
 
 // moved returns the statements that leave their place.
 func (m *move) moved() []ast.Stmt {
-	list := slices.Concat(m.stmts, m.list[m.top:m.end+1])
+	list := slices.Concat(m.Needs, m.list[m.top:m.end+1])
 	if m.r.absorbed != nil {
 		list = append(list, m.r.absorbed)
 	}
 	return list
 }
 
-// names are the variables of functions that statements mention.
-func (m *move) names(list []ast.Stmt) map[types.Object]bool {
-	out := map[types.Object]bool{}
-	for _, v := range m.r.VarsIn(&ast.BlockStmt{List: list}) {
-		if !v.IsField() && v.Parent() != v.Pkg().Scope() {
-			out[v] = true
-		}
-	}
-	return out
-}
-
-// makes reports whether a statement gives a needed variable its value: errors aside,
-// which every call gives.
-func (m *move) makes(s ast.Stmt, need map[types.Object]bool) bool {
-	isNeeded := func(x ast.Expr) bool {
-		obj := m.r.Info.ObjectOf(edit.Root(x))
-		return need[obj] && !edit.IsError(obj.Type())
-	}
-	return edit.Contains(s, func(assign *ast.AssignStmt) bool { return slices.ContainsFunc(assign.Lhs, isNeeded) }) ||
-		edit.Contains(s, func(spec *ast.ValueSpec) bool {
-			return slices.ContainsFunc(spec.Names, func(id *ast.Ident) bool { return need[m.r.Info.Defs[id]] })
-		})
-}
-
-// apart reports whether the statements that move are independent of those that stay.
-func (m *move) apart(need map[types.Object]bool) bool {
-	for i := range m.stmts {
-		if !m.mayMove(i) {
-			return false
-		}
-	}
-	for _, s := range m.stays {
-		if !m.mayStay(s, need) {
-			return false
-		}
-	}
-	if check := m.form.check; check != nil && check.If == m.list[m.top] && check.If.Init != nil && check.If.Else == nil {
-		// The branch may answer a request, since the fix makes it end the function before the commit.
-		return m.r.quiet(check.If.Init, m.r.Call) && facts.EffectsOf(m.r.Package, check.If.Body) == 0
-	}
-	return m.r.quiet(m.list[m.top], m.r.Call)
-}
-
-// mayMove reports whether m.stmts[i] can run in the transaction.
-func (m *move) mayMove(i int) bool {
-	s := m.stmts[i]
-	if !m.r.quiet(s, nil) {
-		return false // others would see its effect before the commit
-	}
-	if _, isIf := s.(*ast.IfStmt); !isIf {
-		return !leaves(s) // only the exit of an error check is rewritten
-	}
-	switch check := facts.CheckAt(m.r.File, m.stmts, i); {
-	case check == nil, i == 0:
-		return false // it does not test the error of a call that moves with it
-	case check.End() == nil:
-		return true
-	default:
-		return check.Returns() // a break or continue would skip the commit
-	}
-}
-
-// mayStay reports whether the publish can move above s. That needs an s that always
-// reaches the publish, and changes none of the variables that it needs.
-func (m *move) mayStay(s ast.Stmt, need map[types.Object]bool) bool {
-	isNeeded := func(obj types.Object) bool { return need[obj] && !edit.IsError(obj.Type()) }
-	return !leaves(s) && !slices.ContainsFunc(m.r.modified(s), isNeeded)
-}
-
-// alone reports whether the statement around the publish has no way out but that of
-// its failure.
-func (m *move) alone() bool {
-	return !edit.Contains(m.list[m.top], func(n ast.Node) bool {
-		switch n.(type) {
-		case *ast.FuncLit, *ast.GoStmt, *ast.DeferStmt, *ast.SelectStmt, *ast.SendStmt:
-			return true
-		case *ast.ReturnStmt, *ast.BranchStmt:
-			return m.form.check == nil || m.form.check.End() != n
-		}
-		return false
-	})
-}
-
-// leaves reports whether a statement may end the function, or a loop around it.
-func leaves(s ast.Stmt) bool {
-	return slices.ContainsFunc(slices.Collect(edit.Own[ast.Stmt](s)), edit.IsExit)
-}
-
-// known reports whether every variable that what moves uses has its name at a place
-// too, those aside that it makes itself.
-func (m *move) known(at *place) bool {
-	moved := m.moved()
-	ok := true
-	for obj := range m.names(moved) {
-		own := slices.ContainsFunc(moved, func(s ast.Stmt) bool { return edit.Declares(s, obj) })
-		if own || edit.IsError(obj.Type()) {
-			continue
-		}
-		ok = ok && (obj == m.instead(at) || at.Object(obj.Name(), at.pos) == obj)
-	}
-	return ok
-}
-
-// instead is the variable of the publish's context where another is used.
-func (m *move) instead(at *place) types.Object {
-	for _, a := range m.r.Call.Args {
-		if v := m.r.Var(a); v != nil && edit.IsContext(v.Type()) && (at.ctx != "" || m.r.finish != nil) {
-			return v
-		}
-	}
-	return nil
+// hasOtherExit reports whether the statement around the publish has an exit besides that for its failure.
+func (m *move) hasOtherExit() bool {
+	return edit.Contains(m.list[m.top], func(s ast.Stmt) bool { return edit.IsExit(s) && (m.form.check == nil || m.form.check.End() != s) })
 }
 
 // lines is the text of what moves, as it stands under an indentation, and takes it
@@ -222,9 +91,9 @@ func (m *move) lines(at *place, e *edit.Edits, space string, fails exits) (strin
 		e.Remove(m.r.absorbed)
 	}
 	var parts []string
-	for i, s := range m.stmts {
+	for i, s := range m.Needs {
 		part := m.r.Rewritten(s, func(in *edit.Edits) {
-			if c := facts.CheckAt(m.r.File, m.stmts, i); c != nil && c.Returns() {
+			if c := facts.CheckAt(m.r.File, m.Needs, i); c != nil && c.Returns() {
 				m.r.leave(in, c, m.r.Source(c.Err), fails)
 			}
 		})

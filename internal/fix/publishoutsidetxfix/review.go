@@ -124,7 +124,7 @@ func (v *review) joinsTx(s *edit.Site) {
 		if n == s.Body() {
 			break
 		}
-		if last := edit.Final(edit.Statements(n)); last != nil && leaves(last) && last.Pos() > s.Call.End() {
+		if last := edit.Final(edit.Statements(n)); last != nil && rewrite.MayLeave(s.File, last) && last.Pos() > s.Call.End() {
 			v.assume("the transaction is committed on the branch that contains this call")
 		}
 	}
@@ -141,9 +141,9 @@ func (v *review) errorBranch(r *row, c *facts.Handling) {
 		return
 	}
 	switch effects := facts.EffectsOf(r.Package, c.If.Body); {
-	case r.finish != nil && effects.Any(facts.WritesStore|facts.Publishes|facts.CallsOut):
+	case effects.Any(facts.WritesStore | facts.Publishes | facts.CallsOut):
 		v.decline("a failure of "+types.ExprString(c.Call.Fun)+" triggers a fallback, which a stored event would skip", storeByHand)
-	case r.finish == nil && !r.quiet(c.If.Body, nil):
+	case r.finish == nil && !facts.IsQuiet(r.File, c.If.Body, nil):
 		v.assume("the error handling of " + types.ExprString(c.Call.Fun) + " is still right when the change is rolled back")
 	}
 	if ret, ok := c.End().(*ast.ReturnStmt); ok && len(ret.Results) > 0 {
@@ -201,7 +201,7 @@ func (v *review) earlyReturns(r *row, lit *ast.FuncLit, last *ast.ReturnStmt) {
 		}
 		switch {
 		case len(ret.Results) == 1 && isFailure(r.File, ret.Results[0], guard):
-		case len(ret.Results) == 1 && !edit.Plain(ret.Results[0]) && r.quiet(ret, nil):
+		case len(ret.Results) == 1 && !edit.Plain(ret.Results[0]) && facts.IsQuiet(r.File, ret, nil):
 			v.assume(types.ExprString(ret.Results[0]) + " is never nil")
 		default:
 			v.decline("the transaction can succeed at an early return, which would skip the event", "store the event before each successful return")
@@ -213,13 +213,13 @@ func (v *review) earlyReturns(r *row, lit *ast.FuncLit, last *ast.ReturnStmt) {
 // reorders checks that the statements of a move can run before the commit and before the
 // statements that stay.
 func (v *review) reorders(m *move) {
-	for _, s := range m.stays {
-		if !m.r.onlyLogs(s) {
+	for _, s := range m.Stays {
+		if !m.r.Tells(s) || !facts.IsQuiet(m.r.File, s, nil) {
 			v.assume("the statements between the change and the publish do not affect the event and need not finish before it is sent")
 		}
 	}
-	for i := range m.stmts {
-		c := facts.CheckAt(m.r.File, m.stmts, i)
+	for i := range m.Needs {
+		c := facts.CheckAt(m.r.File, m.Needs, i)
 		v.errorBranch(m.r, c)
 		if c != nil && c.Returns() {
 			if results := c.End().(*ast.ReturnStmt).Results; len(results) == 0 || isNilLit(results[len(results)-1]) {
@@ -227,7 +227,7 @@ func (v *review) reorders(m *move) {
 			}
 		}
 	}
-	if slices.ContainsFunc(slices.Concat(m.stmts, m.list[m.top:m.end+1]), m.r.mayMutate) {
+	if m.Modifies {
 		v.assume("building the event has no side effect that must wait for the commit")
 	}
 }

@@ -65,8 +65,8 @@ func declineUnchecked() []finding.Fix {
 	return fix.Decline("the change is not followed by a plain error check that returns", storeByHand)
 }
 
-func declineMove() []finding.Fix {
-	return fix.Decline("the publish depends on code that runs after the change", "build the event before the commit and store it in the transaction")
+func declineMove(err error) []finding.Fix {
+	return fix.Decline(err.Error(), "build the event before the commit and store it in the transaction")
 }
 
 // aboveCommit stores the row above the commit, where a failure rolls back.
@@ -84,8 +84,8 @@ func (r *row) aboveCommit(commit *edit.Site) []finding.Fix {
 		return declineUnchecked()
 	}
 	list, _ := commit.Block()
-	m := moveOf(r, list, slices.Index(list, edit.Final(h.Stmts())))
 	at := &place{File: r.File, pos: h.Stmt.Pos(), tx: tx.Name}
+	m, err := moveOf(r, list, slices.Index(list, edit.Final(h.Stmts())), at)
 	at.ctx = at.context(r)
 	at.ctx = r.anyContext(at, commit)
 	models := []*facts.Handling{h}
@@ -96,8 +96,8 @@ func (r *row) aboveCommit(commit *edit.Site) []finding.Fix {
 	switch {
 	case exit == nil:
 		return declineNoError()
-	case m == nil || !m.known(at):
-		return declineMove()
+	case err != nil:
+		return declineMove(err)
 	case h.End() == nil:
 		at.review.assume("the event is not wanted if the commit fails")
 	}
@@ -122,13 +122,13 @@ func (r *row) inLiteral(run *edit.Site, lit *ast.FuncLit) []finding.Fix {
 		return declineUnchecked()
 	}
 	list, i := run.Enclosing(check.If.Cond).Block()
-	m := moveOf(r, list, i)
 	at := &place{File: r.File, pos: last.Pos()}
+	m, err := moveOf(r, list, i, at)
 	switch {
 	case !at.given(r, lit):
 		return nil
-	case m == nil || !m.known(at):
-		return declineMove()
+	case err != nil:
+		return declineMove(err)
 	}
 	at.ctx = r.anyContext(at, run)
 	at.review.earlyReturns(r, lit, last)

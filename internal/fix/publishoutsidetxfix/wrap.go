@@ -3,6 +3,7 @@ package publishoutsidetxfix
 import (
 	"cmp"
 	"errors"
+	"go/ast"
 	"go/types"
 	"slices"
 
@@ -45,14 +46,14 @@ func (r *row) together(write *edit.Site) []finding.Fix {
 	if tx.IsGorm() {
 		at.review.assume(r.Source(tx.Pool) + " is not already a transaction")
 	}
-	m := moveOf(r, list, last)
+	m, err := moveOf(r, list, last, at)
 	exit := rewrite.ExitAt(write, list[first].Pos(), tx.Writes...)
 	switch {
 	case exit == nil:
 		return declineNoError()
-	case m == nil || !m.known(at):
-		return declineMove()
-	case slices.ContainsFunc(m.stmts, leaves):
+	case err != nil:
+		return declineMove(err)
+	case slices.ContainsFunc(m.Needs, func(s ast.Stmt) bool { return rewrite.MayLeave(r.File, s) }):
 		at.review.assume("the change is not wanted if its event cannot be built")
 	}
 	e := r.Edits()
@@ -61,7 +62,7 @@ func (r *row) together(write *edit.Site) []finding.Fix {
 		return fix.Decline(err.Error(), "begin a transaction and "+storeByHand)
 	}
 	commit := "\nif err := " + tx.Commit() + "; err != nil " + edit.Braced(exit.Text(e, "err", "commit transaction"))
-	if m.form.returned != nil && r.Results().Len() == 1 && len(m.stays) == 0 && r.spawn == nil {
+	if m.form.returned != nil && r.Results().Len() == 1 && len(m.Stays) == 0 && r.spawn == nil {
 		m.rest, commit = tx.Commit(), ""
 	}
 	m.declaresErr = !tx.IsGorm()
