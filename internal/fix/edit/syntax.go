@@ -153,3 +153,11 @@ func (p *Package) VarOf(x ast.Expr) *types.Var {
 	}
 	return p.Var(x)
 }
+
+// ReceiverOf returns x for a call x.f(), or nil.
+func ReceiverOf(call *ast.CallExpr) ast.Expr {
+	if sel, ok := ast.Unparen(call.Fun).(*ast.SelectorExpr); ok {
+		return sel.X
+	}
+	return nil
+}

@@ -220,3 +220,41 @@ func hasPointerReceiver(method *types.Func) bool {
 	_, ok := method.Signature().Recv().Type().(*types.Pointer)
 	return ok
 }
+
+// MayBeNil reports whether tx is the only result of a function of the module that may return nil.
+func MayBeNil(s *edit.Site, tx *types.Var) bool {
+	origin := OriginOfVar(s.Module, tx)
+	call, _ := origin.Call()
+	if call == nil {
+		return false
+	}
+	for _, callee := range Callees(origin.Pkg, call) {
+		for ret := range edit.All[*ast.ReturnStmt](callee.Node) {
+			if len(ret.Results) == 1 && callee.Info.Types[ret.Results[0]].IsNil() && callee.Enclosing(ret).Function() == callee.Node {
+				return true
+			}
+		}
+	}
+	return false
+}
+
+// SetsAny reports whether stmt, or code that it runs, assigns to one of the variables.
+func SetsAny(in *edit.Func, stmt ast.Stmt, vars map[*types.Var]bool) bool {
+	return slices.ContainsFunc(Below(in.File, stmt), func(fn *edit.Func) bool {
+		return edit.Contains(fn.Node, func(assign *ast.AssignStmt) bool {
+			return slices.ContainsFunc(assign.Lhs, func(x ast.Expr) bool { return vars[fn.VarOf(x)] })
+		})
+	})
+}
+
+// GlobalsOf returns the package-level variables of the module that root and its callees mention.
+func GlobalsOf(f *edit.File, root ast.Node) (globals []*types.Var) {
+	for _, fn := range Below(f, root) {
+		for _, v := range fn.VarsIn(fn.Node) {
+			if f.Module.Declares(v) && v.Kind() == types.PackageVar {
+				globals = append(globals, v)
+			}
+		}
+	}
+	return globals
+}

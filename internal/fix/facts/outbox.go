@@ -9,6 +9,25 @@ import (
 	"github.com/deliverylint/deliverylint/internal/query/outboxes"
 )
 
+// The parts of [Program.Outbox].
+type (
+	OutboxWriter = outboxes.Writer
+	TxSource     = outboxes.Way
+	OutboxRelay  = outboxes.Relay
+	Publisher    = outboxes.Publisher
+	PublishCall  = outboxes.PublishCall
+)
+
+// How a writer gets its transaction, and whether a relay runs.
+const (
+	ByParam      = outboxes.ByParam
+	ByContext    = outboxes.ByContext
+	ByReceiver   = outboxes.ByReceiver
+	Started      = outboxes.Started
+	NotLinked    = outboxes.NotLinked
+	NeverStarted = outboxes.NeverStarted
+)
+
 // WriterFunc returns the function or method of an outbox writer, or nil if p cannot see it.
 func WriterFunc(p *edit.Package, w outboxes.Writer) *types.Func {
 	if p.IsHidden(w.Package) {

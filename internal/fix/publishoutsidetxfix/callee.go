@@ -6,12 +6,12 @@ import (
 
 	"github.com/deliverylint/deliverylint/internal/base/limit"
 	"github.com/deliverylint/deliverylint/internal/fix/edit"
-	"github.com/deliverylint/deliverylint/internal/query/outboxes"
+	"github.com/deliverylint/deliverylint/internal/fix/facts"
 )
 
 // callee is how a writer is called at a place: a function by its name, a method on a
 // value that is at hand there.
-func (r *row) callee(e *edit.Edits, at *place, w outboxes.Writer, fn *types.Func) (string, bool) {
+func (r *row) callee(e *edit.Edits, at *place, w facts.OutboxWriter, fn *types.Func) (string, bool) {
 	if fn.Signature().Recv() == nil {
 		if fn.Pkg() != r.Types && !fn.Exported() {
 			return "", false
@@ -19,7 +19,7 @@ func (r *row) callee(e *edit.Edits, at *place, w outboxes.Writer, fn *types.Func
 		return e.Qualified(fn), true
 	}
 	vars := at.params
-	if w.Way != outboxes.ByReceiver {
+	if w.Way != facts.ByReceiver {
 		vars = append(vars, at.Vars(at.pos)...)
 	}
 	h := holders{fn: fn, from: r.Types}

@@ -62,7 +62,7 @@ func (rt *route) dialer(e *edit.Edits, m meeting) (string, error) {
 	if open == nil {
 		return "", unknown
 	}
-	dial, fn := facts.OriginOf(rt.Module, channel.Pkg, operandOf(open)).Call()
+	dial, fn := facts.OriginOf(rt.Module, channel.Pkg, edit.ReceiverOf(open)).Call()
 	if fn == nil || fn.Pkg().Path() != amqpPath || !strings.HasPrefix(fn.Name(), "Dial") || !edit.Encloses(m.Syntax, dial) {
 		return "", unknown
 	}

@@ -11,7 +11,6 @@ import (
 	"github.com/deliverylint/deliverylint/internal/fix/facts"
 	"github.com/deliverylint/deliverylint/internal/fix/rewrite"
 	"github.com/deliverylint/deliverylint/internal/fix/txregion"
-	"github.com/deliverylint/deliverylint/internal/query/outboxes"
 	"github.com/deliverylint/deliverylint/internal/result/category"
 	"github.com/deliverylint/deliverylint/internal/result/finding"
 )
@@ -90,7 +89,7 @@ func declineUnstored(p *edit.Package, publish *edit.Site) []finding.Fix {
 	)
 	writers, wired := facts.Of(p).Outbox().Writers, finding.Prerequisite{Scaffold: finding.Outbox}
 	switch {
-	case slices.ContainsFunc(writers, func(w outboxes.Writer) bool { return len(w.Relays) > 0 }):
+	case slices.ContainsFunc(writers, func(w facts.OutboxWriter) bool { return len(w.Relays) > 0 }):
 		return fix.Decline(noMatch, storeByHand) // wiring would add a second outbox
 	case publish == nil:
 		return fix.Decline("the publish is in code that cannot be edited", "")
@@ -163,14 +162,14 @@ func (r *row) offer(kind string, half *edit.Site) []finding.Fix {
 // commitBetween is the commit, of the transaction that the function ends, that stands
 // between a change and what follows it: the change itself may be one.
 func commitBetween(half, job *edit.Site) *edit.Site {
-	var found *edit.Site
-	for call := range edit.All[*ast.CallExpr](job.Body()) {
-		isBetween := half.Call.Pos() <= call.Pos() && call.Pos() <= job.Call.Pos()
-		if sel, ok := call.Fun.(*ast.SelectorExpr); ok && isBetween && sel.Sel.Name == "Commit" {
-			found = job.Package.Site(job.Fset.Position(call.Pos()))
+	if tx := facts.OpenTx(half); tx != nil {
+		for _, commit := range slices.Backward(tx.Commits) {
+			if half.Call.Pos() <= commit.Call.Pos() && commit.Call.Pos() <= job.Call.Pos() {
+				return commit
+			}
 		}
 	}
-	return found
+	return nil
 }
 
 func samePlace(a, b token.Position) bool {

@@ -33,68 +33,24 @@ func formOf(s *edit.Site) *form {
 		return nil
 	}
 	f := &form{list: list, first: i, last: i}
-	switch st := list[i].(type) {
-	case *ast.IfStmt:
-		if f.check = facts.CheckOrTell(s); f.check == nil {
-			return nil
-		}
-		f.lhs = f.check.Made.Lhs
-	case *ast.AssignStmt:
-		if len(st.Rhs) != 1 || st.Rhs[0] != ast.Expr(s.Call) {
-			return nil
-		}
-		if edit.AllBlank(st.Lhs[len(st.Lhs)-1]) {
-			if !edit.AllBlank(st.Lhs...) {
-				return nil
-			}
-			return f
-		}
-		if i+1 >= len(list) {
-			return nil
-		}
-		if ret := returnsIt(s, st, list[i+1]); ret != nil {
-			f.lhs, f.last, f.returned = st.Lhs, i+1, ret
-			break
-		}
-		if f.check = facts.CheckOrTell(s); f.check == nil {
-			return nil
-		}
-		f.lhs, f.last = st.Lhs, i+1
-	case *ast.ExprStmt:
-		if st.X != ast.Expr(s.Call) {
-			return nil
-		}
-	case *ast.GoStmt:
-		if st.Call != s.Call {
-			return nil
-		}
-	case *ast.ReturnStmt:
-		if len(st.Results) == 0 || edit.Final(st.Results) != ast.Expr(s.Call) || !edit.IsError(s.Info.TypeOf(s.Call)) {
-			return nil
-		}
-		f.returned = st
-	default:
+	if spawn, ok := list[i].(*ast.GoStmt); ok && spawn.Call == s.Call {
+		return f
+	}
+	h := facts.HandlingOf(s)
+	if h == nil || h.Distant || edit.Is[*ast.SelectorExpr](s.Around[1]) {
 		return nil
 	}
-	if !edit.AllBlank(f.lhs[:max(len(f.lhs)-1, 0)]...) {
+	f.last, f.check, f.returned = i+len(h.Stmts())-1, facts.CheckOrTell(s), h.Return
+	if h.Made != nil {
+		f.lhs = h.Made.Lhs
+	}
+	switch {
+	case h.If != nil && f.check == nil: // the test is too involved to move
+		return nil
+	case h.Stmt == h.Return && !edit.IsError(s.Info.TypeOf(s.Call)), !edit.AllBlank(f.lhs[:max(len(f.lhs)-1, 0)]...): // it uses other results
 		return nil
 	}
 	return f
-}
-
-// returnsIt is the return of the error that an assignment has taken, nil if the
-// statement is another.
-func returnsIt(s *edit.Site, from *ast.AssignStmt, next ast.Stmt) *ast.ReturnStmt {
-	ret, ok := next.(*ast.ReturnStmt)
-	if !ok || len(ret.Results) == 0 {
-		return nil
-	}
-	err, ok := from.Lhs[len(from.Lhs)-1].(*ast.Ident)
-	out, same := edit.Final(ret.Results).(*ast.Ident)
-	if !ok || !same || s.Info.ObjectOf(err) != s.Info.ObjectOf(out) || !edit.IsError(s.Info.TypeOf(out)) {
-		return nil
-	}
-	return ret
 }
 
 // adapt makes the statement store the row; a failure leaves the function by fails, of

@@ -14,7 +14,6 @@ import (
 	"github.com/deliverylint/deliverylint/internal/fix/rewrite"
 	"github.com/deliverylint/deliverylint/internal/fix/scaffold"
 	"github.com/deliverylint/deliverylint/internal/front/ssax"
-	"github.com/deliverylint/deliverylint/internal/query/outboxes"
 	"github.com/deliverylint/deliverylint/internal/result/category"
 	"github.com/deliverylint/deliverylint/internal/result/finding"
 )
@@ -68,8 +67,8 @@ func driverOf(job, half *edit.Site) (*rewrite.Driver, []*edit.Site) {
 			handles = append(handles, v.Type())
 		}
 	} else {
-		for _, id := range commitReceivers(half) {
-			handles = append(handles, job.Info.TypeOf(id))
+		if tx := facts.OpenTx(half); tx != nil {
+			handles = append(handles, tx.Var.Type())
 		}
 		for x := range edit.All[ast.Expr](half.Call) {
 			if edit.Plain(x) && job.Info.Types[x].IsValue() {
@@ -142,7 +141,7 @@ func outboxFor(job *edit.Site, driver *rewrite.Driver) (*calledOutbox, error) {
 		}
 		return out, nil
 	}
-	isRelayed := func(w outboxes.Writer) bool { return len(w.Relays) > 0 || w.Declared }
+	isRelayed := func(w facts.OutboxWriter) bool { return len(w.Relays) > 0 || w.Declared }
 	root, dir := job.GeneratedDir(finding.Outbox)
 	if root == "" || len(facts.Of(job.Package).Relays()) > 0 || slices.ContainsFunc(facts.Of(job.Package).Outbox().Writers, isRelayed) {
 		return nil, nil
@@ -188,7 +187,7 @@ func generatedRow(job *edit.Site, out *calledOutbox, carriers []*edit.Site) (*ro
 	}
 	r := &row{Site: job, tx: out.txType(), absorbed: stored.absorbed, review: func(facts.Origin) review { return review{} }}
 	if carriers != nil {
-		r.way, r.tx = outboxes.ByContext, nil
+		r.way, r.tx = facts.ByContext, nil
 	}
 	name := rt.nameFor(stored, r.way)
 	r.call = func(e *edit.Edits, at *place) (string, bool) {
@@ -196,7 +195,7 @@ func generatedRow(job *edit.Site, out *calledOutbox, carriers []*edit.Site) (*ro
 		if at.ctx == "" {
 			args[0] = e.Import("context") + ".Background()"
 		}
-		if r.way == outboxes.ByContext {
+		if r.way == facts.ByContext {
 			args = args[:1]
 		}
 		for _, v := range stored.values {

@@ -8,7 +8,6 @@ import (
 	"github.com/deliverylint/deliverylint/internal/fix/edit"
 	"github.com/deliverylint/deliverylint/internal/fix/facts"
 	"github.com/deliverylint/deliverylint/internal/fix/rewrite"
-	"github.com/deliverylint/deliverylint/internal/query/outboxes"
 )
 
 // helperRows are calls of a function of the file that does nothing but publish what it
@@ -37,17 +36,17 @@ func helperRows(job *edit.Site) (rows []*row) {
 
 // helperRow is the call of a helper that stores the inner row.
 func helperRow(job *edit.Site, decl *ast.FuncDecl, inner *row, first bool) *row {
-	if inner.way == outboxes.ByReceiver || !facts.IsQuiet(inner.File, decl.Body, inner.Call) {
+	if inner.way == facts.ByReceiver || !facts.IsQuiet(inner.File, decl.Body, inner.Call) {
 		return nil
 	}
 	form := formOf(inner.Site)
 	at := &place{File: job.File, pos: inner.Call.Pos(), tx: "tx"}
 	at.ctx = at.context(inner)
-	if form == nil || inner.way == outboxes.ByParam && edit.Mentions(decl, "tx") {
+	if form == nil || inner.way == facts.ByParam && edit.Mentions(decl, "tx") {
 		return nil
 	}
 	// A context of the helper's own holds no transaction.
-	if inner.way == outboxes.ByContext && !edit.Declares(decl.Type.Params, at.Object(at.ctx, at.pos)) {
+	if inner.way == facts.ByContext && !edit.Declares(decl.Type.Params, at.Object(at.ctx, at.pos)) {
 		return nil
 	}
 	r := &row{Site: job, message: inner.message, tx: inner.tx, way: inner.way}
@@ -64,7 +63,7 @@ func helperRow(job *edit.Site, decl *ast.FuncDecl, inner *row, first bool) *row 
 			return
 		}
 		inner.adapt(e, form, text, exits{Exit: rewrite.ExitAt(inner.Site, inner.Call.Pos()), edits: e})
-		if inner.way == outboxes.ByParam {
+		if inner.way == facts.ByParam {
 			addParam(e, decl.Type.Params, first, "tx "+typeText(e, inner.tx))
 		}
 	}
@@ -73,7 +72,7 @@ func helperRow(job *edit.Site, decl *ast.FuncDecl, inner *row, first bool) *row 
 			if first && at.ctx != "" {
 				e.Replace(job.Call.Args[0], at.ctx)
 			}
-			if r.way == outboxes.ByParam {
+			if r.way == facts.ByParam {
 				addArg(e, job.Call, first, at.tx)
 			}
 		})

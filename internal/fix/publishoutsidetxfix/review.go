@@ -2,12 +2,9 @@ package publishoutsidetxfix
 
 import (
 	"go/ast"
-	"go/token"
 	"go/types"
 	"slices"
 	"strings"
-
-	"golang.org/x/tools/go/types/typeutil"
 
 	"github.com/deliverylint/deliverylint/internal/fix"
 	"github.com/deliverylint/deliverylint/internal/fix/edit"
@@ -92,7 +89,7 @@ func wrappedHandle(call *ast.CallExpr, fn *types.Func) ast.Expr {
 	named := func(names ...string) bool { return slices.Contains(names, fn.Name()) }
 	if recv := fn.Signature().Recv(); recv != nil {
 		if rewrite.DriverOfPool(recv.Type()) != nil && named("Begin", "Beginx", "BeginTx", "BeginTxx", "WithContext", "Transaction", "RunInTx") {
-			return operandOf(call)
+			return edit.ReceiverOf(call)
 		}
 		return nil
 	}
@@ -105,19 +102,11 @@ func wrappedHandle(call *ast.CallExpr, fn *types.Func) ast.Expr {
 	return nil
 }
 
-// operandOf returns x for a call x.f(), or nil.
-func operandOf(call *ast.CallExpr) ast.Expr {
-	if sel, ok := ast.Unparen(call.Fun).(*ast.SelectorExpr); ok {
-		return sel.X
-	}
-	return nil
-}
-
 // joinsTx checks that a call can run in the open transaction where it stands.
 func (v *review) joinsTx(s *edit.Site) {
 	for _, n := range s.Around {
 		if loop, ok := n.(*ast.ForStmt); ok {
-			if call, ok := loop.Cond.(*ast.CallExpr); ok && operandOf(call) != nil && ssax.HasMember(s.Info.TypeOf(operandOf(call)), "Scan") {
+			if call, ok := loop.Cond.(*ast.CallExpr); ok && edit.ReceiverOf(call) != nil && ssax.HasMember(s.Info.TypeOf(edit.ReceiverOf(call)), "Scan") {
 				v.decline("the call runs while query results are being read, which keeps the connection busy", "read all rows into a slice first")
 			}
 		}
@@ -129,7 +118,7 @@ func (v *review) joinsTx(s *edit.Site) {
 		}
 	}
 	for _, rows := range s.Vars(s.Call.Pos()) {
-		if ssax.HasMember(rows.Type(), "Close") && (ssax.HasMember(rows.Type(), "Scan") || ssax.HasMember(rows.Type(), "QueryRow") && !isPool(rows.Type())) {
+		if ssax.HasMember(rows.Type(), "Close") && (ssax.HasMember(rows.Type(), "Scan") || ssax.HasMember(rows.Type(), "QueryRow") && !isPool(s, rows.Type())) {
 			v.assume(rows.Name() + " no longer keeps the transaction's connection busy")
 		}
 	}
@@ -147,67 +136,24 @@ func (v *review) errorBranch(r *row, c *facts.Handling) {
 		v.assume("the error handling of " + types.ExprString(c.Call.Fun) + " is still right when the change is rolled back")
 	}
 	if ret, ok := c.End().(*ast.ReturnStmt); ok && len(ret.Results) > 0 {
-		if err := edit.Final(ret.Results); !isNilLit(err) && !isFailure(r.File, err, c.If) {
+		if err := edit.Final(ret.Results); !isNilLit(err) && !facts.ReturnsFailure(r.File, ret) {
 			v.assume(types.ExprString(err) + " is never nil")
 		}
 	}
 }
 
-// isFailure reports whether an error returned directly in the body of guard, which may be
-// nil, is known to be non-nil.
-func isFailure(f *edit.File, err ast.Expr, guard *ast.IfStmt) bool {
-	switch err := ast.Unparen(err).(type) {
-	case *ast.UnaryExpr:
-		return err.Op == token.AND
-	case *ast.CompositeLit:
-		return true
-	case *ast.CallExpr:
-		fn := typeutil.StaticCallee(f.Info, err)
-		if fn != nil && strings.HasPrefix(fn.FullName(), "github.com/pkg/errors.W") { // Wrap, WithStack, ...
-			return isFailure(f, err.Args[0], guard)
-		}
-		return fn != nil && slices.Contains([]string{"fmt.Errorf", "errors.New"}, fn.FullName())
-	case *ast.SelectorExpr:
-		if isFailure(f, err.Sel, nil) {
-			return true
-		}
-	case *ast.Ident:
-		if v, ok := f.Info.Uses[err].(*types.Var); ok && v.Parent() == v.Pkg().Scope() {
-			return true // a sentinel
-		}
-	}
-	if guard == nil || !f.Keeps(guard.Body.List, edit.Root(err)) {
-		return false
-	}
-	cond, ok := guard.Cond.(*ast.BinaryExpr)
-	for ok && cond.Op == token.LAND {
-		cond, ok = cond.X.(*ast.BinaryExpr)
-	}
-	return ok && types.ExprString(cond) == types.ExprString(err)+" != nil"
-}
-
 // earlyReturns checks that a transaction's function literal succeeds only at its last
 // statement, where the event is stored.
 func (v *review) earlyReturns(r *row, lit *ast.FuncLit, last *ast.ReturnStmt) {
-	ast.PreorderStack(lit.Body, []ast.Node{lit}, func(n ast.Node, stack []ast.Node) bool {
-		ret, ok := n.(*ast.ReturnStmt)
-		if !ok || ret == last {
-			_, nested := n.(*ast.FuncLit)
-			return !nested
-		}
-		guard, _ := stack[len(stack)-2].(*ast.IfStmt)
-		if guard != nil && guard.Body != stack[len(stack)-1] {
-			guard = nil
-		}
+	for ret := range edit.Own[*ast.ReturnStmt](lit.Body) {
 		switch {
-		case len(ret.Results) == 1 && isFailure(r.File, ret.Results[0], guard):
+		case ret == last, facts.ReturnsFailure(r.File, ret):
 		case len(ret.Results) == 1 && !edit.Plain(ret.Results[0]) && facts.IsQuiet(r.File, ret, nil):
 			v.assume(types.ExprString(ret.Results[0]) + " is never nil")
 		default:
 			v.decline("the transaction can succeed at an early return, which would skip the event", "store the event before each successful return")
 		}
-		return false
-	})
+	}
 }
 
 // reorders checks that the statements of a move can run before the commit and before the

@@ -7,18 +7,19 @@ import (
 	"strings"
 
 	"github.com/deliverylint/deliverylint/internal/fix/edit"
+	"github.com/deliverylint/deliverylint/internal/fix/facts"
 )
 
 // rollsBack reports whether the function rolls the transaction back however it ends: in
 // what it defers, if not under a condition on an error that a return may not set.
-func rollsBack(s *edit.Site, tx *ast.Ident) bool {
+func rollsBack(s *edit.Site, tx *types.Var) bool {
 	deferred := slices.Collect(edit.Own[*ast.DeferStmt](s.Body()))
 	return slices.ContainsFunc(deferred, func(d *ast.DeferStmt) bool { return undoes(s, d, tx) })
 }
 
 // undoes reports whether a deferred call rolls a transaction back, itself or by a
 // function that is named for it.
-func undoes(s *edit.Site, d *ast.DeferStmt, tx *ast.Ident) bool {
+func undoes(s *edit.Site, d *ast.DeferStmt, tx *types.Var) bool {
 	calls, mentions, sure := false, false, true
 	for _, arg := range d.Call.Args {
 		sure = sure && onlyResults(s, arg)
@@ -29,7 +30,7 @@ func undoes(s *edit.Site, d *ast.DeferStmt, tx *ast.Ident) bool {
 		case *ast.CallExpr:
 			calls = calls || isNamedRollback(n.Fun)
 		case *ast.Ident:
-			mentions = mentions || s.Info.Uses[n] == s.Info.Uses[tx]
+			mentions = mentions || s.Info.Uses[n] == tx
 		case *ast.IfStmt:
 			sure = sure && onlyResults(s, n.Cond)
 			onPanic[n.Body] = edit.Mentions(d, "recover") && !s.MentionsError(n.Cond)
@@ -68,15 +69,11 @@ func declaredIn(s *edit.Site, v *types.Var) bool {
 
 // rollbackFor returns the statement with which a new exit must end tx, which may be nil. It returns
 // "" if the function of s defers that.
-func rollbackFor(s *edit.Site, tx *ast.Ident) string {
-	if tx == nil || rollsBack(s, tx) {
+func rollbackFor(s *edit.Site, tx *facts.Tx) string {
+	if tx == nil || len(tx.Commits) == 0 || rollsBack(s, tx.Var) {
 		return ""
 	}
-	commit := s.Enclosing(tx).Around[2]
-	call, ok := commit.(*ast.CallExpr)
-	if !ok {
-		return tx.Name + ".Rollback()"
-	}
+	call := tx.Commits[0].Call
 	text := strings.Replace(s.Discarded(call), ".Commit(", ".Rollback(", 1)
 	if !edit.IsError(s.Info.TypeOf(call)) { // gorm
 		return strings.TrimPrefix(text, "_ = ")

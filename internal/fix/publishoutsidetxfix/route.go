@@ -24,7 +24,6 @@ import (
 	"github.com/deliverylint/deliverylint/internal/fix/facts"
 	"github.com/deliverylint/deliverylint/internal/front/ssax"
 	"github.com/deliverylint/deliverylint/internal/know/heuristic"
-	"github.com/deliverylint/deliverylint/internal/query/outboxes"
 )
 
 // A route is the relay function of one publisher in one package, with the functions that store its
@@ -131,7 +130,7 @@ func (rt *route) funcName(verb string) string {
 var publishWords = regexp.MustCompile(`^(?i:publish|enqueue|send|write|emit|produce)(Messages?|Msg)?([A-Z].*?)??(?:WithContext|Context)?$`)
 
 // nameFor returns the name of the function that stores a call. Calls of one form share it.
-func (rt *route) nameFor(c *storedCall, way outboxes.Way) string {
+func (rt *route) nameFor(c *storedCall, way facts.TxSource) string {
 	subject := cmp.Or(publishWords.ReplaceAllString(heuristic.Unqualified(rt.CalleeName(rt.Call)), "$2"), "Message")
 	if encoded := c.encoded(); len(encoded) == 1 && edit.NameOf(encoded[0].typ) != nil && ssax.StructOf(encoded[0].typ) != nil {
 		subject = edit.NameOf(encoded[0].typ).Name()
@@ -142,7 +141,7 @@ func (rt *route) nameFor(c *storedCall, way outboxes.Way) string {
 }
 
 // add adds to the route the function name, which stores c, and the case that sends it.
-func (rt *route) add(change *edit.Change, name string, c *storedCall, way outboxes.Way) error {
+func (rt *route) add(change *edit.Change, name string, c *storedCall, way facts.TxSource) error {
 	for _, base := range []string{"relay", "outbox_relay"} {
 		if rt.file == nil && !rt.exists {
 			rt.file = rt.Create(base+rt.number+".go", rt.skeleton())
@@ -243,10 +242,10 @@ func (rt *route) messageType(name string) string {
 }
 
 // storeFunc returns the declaration of the function that stores c.
-func (rt *route) storeFunc(e *edit.Edits, name string, c *storedCall, way outboxes.Way) string {
+func (rt *route) storeFunc(e *edit.Edits, name string, c *storedCall, way facts.TxSource) string {
 	outbox := e.Import(rt.outbox.Path())
 	params, enqueue := []string{"ctx context.Context"}, outbox+".EnqueueContext(ctx, "
-	if way == outboxes.ByParam {
+	if way == facts.ByParam {
 		params, enqueue = append(params, "tx "+e.Type(rt.outbox.txType())), outbox+".Enqueue(ctx, tx, "
 	}
 	fields := []string{"Type: " + rt.messageType(name)}

@@ -11,7 +11,6 @@ import (
 
 	"github.com/deliverylint/deliverylint/internal/fix/edit"
 	"github.com/deliverylint/deliverylint/internal/fix/facts"
-	"github.com/deliverylint/deliverylint/internal/query/outboxes"
 	"github.com/deliverylint/deliverylint/internal/result/finding"
 )
 
@@ -23,7 +22,7 @@ type row struct {
 	// tx is the type of the transaction that it takes, nil where that comes with the
 	// context or the receiver.
 	tx  types.Type
-	way outboxes.Way
+	way facts.TxSource
 	// blanks counts its results before the error, -1 where they are those of the
 	// publish.
 	blanks int
@@ -51,7 +50,7 @@ func (r *row) offered(e *edit.Edits, at *place) []finding.Fix {
 		at.db = poolBehind(r.Module, facts.OriginOfVar(r.Module, at.Object(at.tx, at.pos)))
 	}
 	v := r.review(at.db)
-	if r.way != outboxes.ByParam && r.finish == nil {
+	if r.way != facts.ByParam && r.finish == nil {
 		v.assume("the outbox function finds this transaction in its context or receiver")
 	}
 	v.errorBranch(r, formOf(r.Site).check)
@@ -126,7 +125,7 @@ func shared(a, b string) int {
 
 // writerRow is a call of a writer with what a publish is given: the same values in
 // the same order, of the same names where their types tell nothing.
-func writerRow(job *edit.Site, w outboxes.Writer, fn *types.Func) *row {
+func writerRow(job *edit.Site, w facts.OutboxWriter, fn *types.Func) *row {
 	sig := fn.Signature()
 	from, ok := job.Info.TypeOf(job.Call.Fun).(*types.Signature)
 	isGeneric := sig.TypeParams().Len() > 0 || sig.RecvTypeParams().Len() > 0
@@ -135,13 +134,13 @@ func writerRow(job *edit.Site, w outboxes.Writer, fn *types.Func) *row {
 	}
 	r := &row{Site: job, message: "store the event with " + fn.Name() + " in the transaction of the change", way: w.Way}
 	skip := -1
-	if w.Way == outboxes.ByParam {
+	if w.Way == facts.ByParam {
 		skip, r.tx = w.Tx, sig.Params().At(w.Tx).Type()
 	}
 	want, have := besides(sig, skip), besides(from, -1)
 	args := func(param int) []ast.Expr { return r.given(have[slices.Index(want, param)]) }
 	params := map[int]int{}
-	r.review = replacement{job, w, fn, params}.review
+	r.review = replacement{facts.Replacement{Publish: job, Writer: w, Func: fn, Params: params}}.review
 	if alike(sig, from, want, have) {
 		for i := range have {
 			params[have[i]] = want[i]
@@ -179,7 +178,7 @@ func selfRows(job *edit.Site) []*row {
 			continue
 		}
 		r := &row{Site: job, message: "store the event in the transaction of the change", way: w.Way}
-		if w.Way != outboxes.ByParam {
+		if w.Way != facts.ByParam {
 			if r = writerRow(job, w, fn); r != nil {
 				r.review = storedThrough(job, "the outbox", nil)
 				rows = append(rows, r)

@@ -299,13 +299,12 @@ func (rt *route) meetingAt(s *edit.Site, db facts.Origin) (meeting, bool) {
 func (rt *route) afterSetup(programs []*edit.Package, db facts.Origin) (meetings []meeting) {
 	var pool *types.Var
 	used := map[*types.Var]bool{}
-	for _, fn := range append(facts.Below(rt.File, rt.Call), &edit.Func{File: rt.File, Node: rt.Body()}) {
-		for _, v := range fn.VarsIn(fn.Node) {
-			isGlobal := rt.Module.Declares(v) && v.Parent() == v.Pkg().Scope()
-			if isGlobal && types.Identical(v.Type(), rt.outbox.poolType()) {
-				pool = v
-			}
-			used[v] = used[v] || isGlobal && (fn.Node != rt.Body() || v == pool)
+	for _, v := range facts.GlobalsOf(rt.File, rt.Call) {
+		used[v] = true
+	}
+	for _, v := range rt.VarsIn(rt.Body()) {
+		if v.Kind() == types.PackageVar && types.Identical(v.Type(), rt.outbox.poolType()) {
+			pool, used[v] = v, true
 		}
 	}
 	for _, p := range programs {
@@ -318,10 +317,10 @@ func (rt *route) afterSetup(programs []*edit.Package, db facts.Origin) (meetings
 			isCheck := i == ready && edit.Is[*ast.IfStmt](stmt) && main.MentionsError(stmt.(*ast.IfStmt).Cond)
 			isDefer := edit.Is[*ast.DeferStmt](stmt)
 			isCleanup := i == ready && isDefer
-			if setsAny(main, stmt, used) && facts.EffectsOf(main.Package, stmt).Any(facts.Publishes) {
+			if facts.SetsAny(main, stmt, used) && facts.EffectsOf(main.Package, stmt).Any(facts.Publishes) {
 				return nil // the relay would start only after the work
 			}
-			if isCheck || isCleanup || !isDefer && setsAny(main, stmt, used) {
+			if isCheck || isCleanup || !isDefer && facts.SetsAny(main, stmt, used) {
 				ready = i + 1
 			}
 		}
@@ -340,13 +339,4 @@ func (rt *route) afterSetup(programs []*edit.Package, db facts.Origin) (meetings
 		meetings = append(meetings, m)
 	}
 	return meetings
-}
-
-// setsAny reports whether stmt, or code that it runs, assigns to one of the variables.
-func setsAny(in *edit.Func, stmt ast.Stmt, vars map[*types.Var]bool) bool {
-	return slices.ContainsFunc(facts.Below(in.File, stmt), func(fn *edit.Func) bool {
-		return edit.Contains(fn.Node, func(assign *ast.AssignStmt) bool {
-			return slices.ContainsFunc(assign.Lhs, func(x ast.Expr) bool { return vars[fn.VarOf(x)] })
-		})
-	})
 }

@@ -10,7 +10,7 @@ import (
 	"github.com/deliverylint/deliverylint/internal/fix/edit"
 	"github.com/deliverylint/deliverylint/internal/fix/facts"
 	"github.com/deliverylint/deliverylint/internal/fix/rewrite"
-	"github.com/deliverylint/deliverylint/internal/query/outboxes"
+	"github.com/deliverylint/deliverylint/internal/know/catalog"
 	"github.com/deliverylint/deliverylint/internal/result/finding"
 )
 
@@ -19,7 +19,7 @@ import (
 func (r *row) inPlace(half *edit.Site) []finding.Fix {
 	f := formOf(r.Site)
 	at := &place{File: r.File, pos: r.Call.Pos()}
-	if !at.open(r, r.Around, half) {
+	if !at.open(r, half) {
 		return nil
 	}
 	at.ctx = r.anyContext(at, half)
@@ -33,7 +33,7 @@ func (r *row) inPlace(half *edit.Site) []finding.Fix {
 		return declineNoError()
 	}
 	if r.tx != nil {
-		exit.Rollback = rollbackFor(r.Site, ended(r.Site, r.tx))
+		exit.Rollback = rollbackFor(r.Site, facts.OpenTx(r.Site))
 	}
 	at.review.joinsTx(r.Site)
 	r.adapt(e, f, text, exits{Exit: exit, edits: e})
@@ -71,20 +71,18 @@ func declineMove(err error) []finding.Fix {
 
 // aboveCommit stores the row above the commit, where a failure rolls back.
 func (r *row) aboveCommit(commit *edit.Site) []finding.Fix {
-	fn, sel := commit.Method(commit.Call)
-	h := facts.HandlingOf(commit)
-	if fn == nil || fn.Name() != "Commit" || h == nil || r.way != outboxes.ByParam {
+	h, tx := facts.HandlingOf(commit), facts.OpenTx(commit)
+	if h == nil || tx == nil || r.way != facts.ByParam {
 		return nil
 	}
-	tx, ok := sel.X.(*ast.Ident)
-	if !ok || commit.Var(tx) == nil || !types.AssignableTo(commit.Var(tx).Type(), r.tx) || !seen(r.File, commit.Body(), tx, h.Stmt.Pos()) {
+	if facts.Describe(r.Package, commit.Call).Kind != catalog.Commit || !types.AssignableTo(tx.Var.Type(), r.tx) {
 		return nil
 	}
 	if h.Distant || h.Return != nil || h.OnSuccess != nil {
 		return declineUnchecked()
 	}
 	list, _ := commit.Block()
-	at := &place{File: r.File, pos: h.Stmt.Pos(), tx: tx.Name}
+	at := &place{File: r.File, pos: h.Stmt.Pos(), tx: tx.Var.Name()}
 	m, err := moveOf(r, list, slices.Index(list, edit.Final(h.Stmts())), at)
 	at.ctx = at.context(r)
 	at.ctx = r.anyContext(at, commit)

@@ -13,7 +13,6 @@ import (
 	"github.com/deliverylint/deliverylint/internal/fix/edit"
 	"github.com/deliverylint/deliverylint/internal/fix/facts"
 	"github.com/deliverylint/deliverylint/internal/fix/txregion"
-	"github.com/deliverylint/deliverylint/internal/know/catalog"
 	"github.com/deliverylint/deliverylint/internal/result/category"
 	"github.com/deliverylint/deliverylint/internal/result/finding"
 )
@@ -62,8 +61,11 @@ func fixWired(publish *edit.Site, f *finding.Finding, withTx *types.Func) []find
 	case write == nil || write.Body() != publish.Body():
 		return declineAfter("the change and the event are in different functions", "move the publish into the function that writes")
 	case f.Category == category.InsideTx:
-		if tx := txInScope(publish, withTx.Signature().Params().At(1).Type()); tx != nil {
-			return storeInOpenTx(publish, withTx, tx)
+		switch tx := facts.OpenTx(publish); {
+		case tx != nil && types.AssignableTo(tx.Var.Type(), withTx.Signature().Params().At(1).Type()):
+			return storeInOpenTx(publish, withTx, tx.Var)
+		case tx == nil && transactionAround(publish) == nil && facts.OpenTx(write) != nil:
+			return fix.Decline(mayHaveEnded, fix.FollowPlan)
 		}
 	}
 	candidates, given := regions(write, publish), []string(nil)
@@ -197,40 +199,13 @@ func spawningCall(publish, write *edit.Site) *edit.Site {
 	return publish
 }
 
-// txInScope returns the only transaction that the function of a publish uses and that is in
-// scope there, or nil.
-func txInScope(publish *edit.Site, txType types.Type) *types.Var {
-	var found *types.Var
-	for _, v := range publish.VarsIn(publish.Body()) {
-		if v == found || !types.AssignableTo(v.Type(), txType) || publish.Object(v.Name(), publish.Call.Pos()) != v || !isAlwaysTx(publish.Package, v) {
-			continue
-		}
-		if found != nil {
-			return nil
-		}
-		found = v
-	}
-	return found
-}
-
-// isAlwaysTx reports whether v holds a transaction, by its type or else by its origin.
-func isAlwaysTx(p *edit.Package, v *types.Var) bool {
-	if facts.Of(p).Class(v.Type()) == catalog.Tx {
-		return true
-	}
-	origin := facts.OriginOfVar(p.Module, v)
-	if origin.Param != nil {
-		origin = facts.PassedTo(p.Module, origin)
-	}
-	call, _ := origin.Call()
-	return call != nil && facts.EffectsOf(origin.Pkg, call).Any(facts.Transacts)
-}
+const mayHaveEnded = "the transaction may have ended before the publish"
 
 func storeInOpenTx(publish *edit.Site, withTx *types.Func, tx *types.Var) []finding.Fix {
-	if mayHaveEnded(publish, tx) {
-		return fix.Decline("the transaction may have ended before the publish", fix.FollowPlan)
+	if slices.ContainsFunc(publish.Around, edit.Is[*ast.DeferStmt]) {
+		return fix.Decline(mayHaveEnded, fix.FollowPlan)
 	}
-	if mayBeNil(publish, tx) {
+	if facts.MayBeNil(publish, tx) {
 		return fix.Decline(tx.Name()+" is nil if the transaction could not begin, and the code goes on without one", "")
 	}
 	change := publish.Change()
@@ -239,30 +214,16 @@ func storeInOpenTx(publish *edit.Site, withTx *types.Func, tx *types.Var) []find
 		return declineRegion(err)
 	}
 	for _, other := range alternatives(publish) {
+		if open := facts.OpenTx(other); open == nil || open.Var != tx {
+			continue
+		}
 		// A failed attempt leaves edits behind, so try it on a scratch change first.
-		if _, err := txregion.StoreIn(other.Change(), other, withTx, tx.Name()); err == nil && other.Object(tx.Name(), other.Call.Pos()) == tx && !mayHaveEnded(other, tx) {
+		if _, err := txregion.StoreIn(other.Change(), other, withTx, tx.Name()); err == nil {
 			more, _ := txregion.StoreIn(change, other, withTx, tx.Name())
 			assumptions = append(assumptions, more...)
 		}
 	}
 	return change.Unsafe("store the message in the outbox, in "+tx.Name(), append(assumptions, unwantedOnRollback)...)
-}
-
-// mayBeNil reports whether tx is the only result of a function of the module that may return nil.
-func mayBeNil(publish *edit.Site, tx *types.Var) bool {
-	origin := facts.OriginOfVar(publish.Module, tx)
-	call, _ := origin.Call()
-	if call == nil {
-		return false
-	}
-	for _, callee := range facts.Callees(origin.Pkg, call) {
-		for ret := range edit.All[*ast.ReturnStmt](callee.Node) {
-			if len(ret.Results) == 1 && isNilLit(ret.Results[0]) && callee.Enclosing(ret).Function() == callee.Node {
-				return true
-			}
-		}
-	}
-	return false
 }
 
 // alternatives returns the publishes in the other cases of the switch around publish. If the
@@ -299,28 +260,6 @@ func alternatives(publish *edit.Site) (others []*edit.Site) {
 	}
 	ast.Inspect(publish.Around[i+1], visit)
 	return others
-}
-
-// mayHaveEnded reports whether a commit or rollback can run between the declaration of tx
-// and the publish.
-func mayHaveEnded(publish *edit.Site, tx *types.Var) bool {
-	ended := false
-	ast.Inspect(publish.Body(), func(n ast.Node) bool {
-		switch n := n.(type) {
-		case *ast.DeferStmt:
-			ended = ended || edit.Encloses(n, publish.Call)
-			return false
-		case *ast.BlockStmt:
-			return edit.Encloses(n, publish.Call) || !slices.ContainsFunc(n.List, func(s ast.Stmt) bool { _, ok := s.(*ast.ReturnStmt); return ok })
-		case *ast.CallExpr:
-			if tx.Pos() < n.Pos() && n.End() < publish.Call.Pos() {
-				kind := facts.Describe(publish.Package, n).Kind
-				ended = ended || kind == catalog.Commit || kind == catalog.Rollback
-			}
-		}
-		return true
-	})
-	return ended
 }
 
 // regions returns the runs of statements that can share a transaction, longest first.

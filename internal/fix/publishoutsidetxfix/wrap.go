@@ -11,14 +11,13 @@ import (
 	"github.com/deliverylint/deliverylint/internal/fix/edit"
 	"github.com/deliverylint/deliverylint/internal/fix/facts"
 	"github.com/deliverylint/deliverylint/internal/fix/rewrite"
-	"github.com/deliverylint/deliverylint/internal/query/outboxes"
 	"github.com/deliverylint/deliverylint/internal/result/finding"
 )
 
 // together begins a transaction for writes that have none, and stores the row in it.
 func (r *row) together(write *edit.Site) []finding.Fix {
 	list, first, top := commonBlock(write, write.Call.Pos(), r.Call.Pos())
-	if list == nil || first >= top || r.way != outboxes.ByParam {
+	if list == nil || first >= top || r.way != facts.ByParam {
 		return nil
 	}
 	// The transaction ends with the last statement that uses the database before the publish.

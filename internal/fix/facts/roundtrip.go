@@ -1,0 +1,113 @@
+package facts
+
+import (
+	"go/ast"
+	"go/constant"
+	"go/types"
+	"regexp"
+	"slices"
+
+	"github.com/deliverylint/deliverylint/internal/fix/edit"
+	"github.com/deliverylint/deliverylint/internal/know/sqltext"
+	"github.com/deliverylint/deliverylint/internal/query/outboxes"
+)
+
+// A Replacement is a publish that a fix replaces with a call of an outbox writer.
+type Replacement struct {
+	Publish *edit.Site
+	Writer  outboxes.Writer
+	Func    *types.Func
+	// Params maps the index of each argument of the publish to the parameter of Func that
+	// receives it unchanged.
+	Params map[int]int
+}
+
+// RoundTrips reports whether each argument of the publish reaches the relay's call
+// unchanged: the writer inserts it into a column, and the relay scans that column into
+// the argument at the same position.
+func (r Replacement) RoundTrips(send *edit.Site) bool {
+	table, columns := r.StoredColumns()
+	if len(send.Call.Args) != len(r.Publish.Call.Args) {
+		return false
+	}
+	for i, arg := range send.Call.Args {
+		if edit.IsContext(send.Info.TypeOf(arg)) {
+			continue
+		}
+		j, ok := r.Params[i]
+		query, column := scannedColumn(send.Module, OriginOf(send.Module, send.Package, arg))
+		if !ok || column == "" || query.Table != table {
+			return false
+		}
+		param := r.Func.Signature().Params().At(j)
+		filtered := slices.ContainsFunc(query.Compared, func(c sqltext.Column) bool { return c.Name == column })
+		if columns[column] != param || filtered || types.IsInterface(param.Type()) {
+			return false
+		}
+	}
+	return true
+}
+
+// StoredColumns returns the table of the writer's INSERT and the variables that it stores
+// unchanged, by column. The INSERT must run unconditionally, as the first statement.
+func (r Replacement) StoredColumns() (table string, columns map[string]*types.Var) {
+	insert := r.Publish.Module.Site(r.Writer.Insert)
+	if insert == nil {
+		return "", nil
+	}
+	stmt, args := plainStatement(insert.Package, insert.Call)
+	if list, i := insert.Block(); list == nil || list[i] != insert.Body().List[0] || stmt.Conflict != "" {
+		return "", nil
+	}
+	columns = map[string]*types.Var{}
+	for _, c := range stmt.Set {
+		if c.From != sqltext.FromParam || c.Param < 1 || c.Param > len(args) {
+			continue
+		}
+		if v := insert.Var(args[c.Param-1]); v != nil {
+			columns[c.Name] = v
+		}
+	}
+	return stmt.Table, columns
+}
+
+// scannedColumn returns the query and the column that a value is scanned from, or "".
+func scannedColumn(m *edit.Module, value Origin) (sqltext.Statement, string) {
+	scan, fn := value.Call()
+	if fn == nil || !value.Out || fn.Name() != "Scan" {
+		return sqltext.Statement{}, ""
+	}
+	rows := OriginOf(m, value.Pkg, edit.ReceiverOf(scan))
+	query, _ := rows.Call()
+	if query == nil {
+		return sqltext.Statement{}, ""
+	}
+	stmt, _ := plainStatement(rows.Pkg, query)
+	if len(stmt.Selected) != len(scan.Args) {
+		return sqltext.Statement{}, ""
+	}
+	return stmt, stmt.Selected[value.Index]
+}
+
+// computes matches SQL that may convert or rename a value, which sqltext looks through.
+var computes = regexp.MustCompile(`(?i)\bas\b|::|\|\||(?s:\bvalues\s*\(.*\(\s*[$?])`)
+
+// plainStatement returns the constant SQL statement that a call runs and the arguments after
+// it. The statement is empty if there is none or if it may convert values.
+func plainStatement(p *edit.Package, call *ast.CallExpr) (sqltext.Statement, []ast.Expr) {
+	text, args := firstText(p, call)
+	if list := sqltext.ParseText(text); len(list) == 1 && !computes.MatchString(text) && !call.Ellipsis.IsValid() {
+		return list[0], args
+	}
+	return sqltext.Statement{}, nil
+}
+
+// firstText returns the first constant string argument of a call and those after it.
+func firstText(p *edit.Package, call *ast.CallExpr) (string, []ast.Expr) {
+	for i, arg := range call.Args {
+		if v := p.Info.Types[arg].Value; v != nil && v.Kind() == constant.String {
+			return constant.StringVal(v), call.Args[i+1:]
+		}
+	}
+	return "", nil
+}
