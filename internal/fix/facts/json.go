@@ -11,11 +11,11 @@ import (
 	"github.com/deliverylint/deliverylint/internal/front/ssax"
 )
 
-// SurvivesJSON reports whether encoding/json restores the values of t.
-func SurvivesJSON(m *edit.Module, t types.Type) bool { return survivesJSON(m, t, nil) }
+// SurvivesJSON reports whether encoding/json restores the values of t, as far as a publisher can tell.
+func SurvivesJSON(publish *edit.Site, t types.Type) bool { return survivesJSON(publish, t, nil) }
 
 // survivesJSON also takes the types that contain t.
-func survivesJSON(m *edit.Module, t types.Type, outer []types.Type) bool {
+func survivesJSON(publish *edit.Site, t types.Type, outer []types.Type) bool {
 	for _, form := range []string{"JSON", "Text"} {
 		if !ssax.HasMember(t, "Marshal"+form) && !ssax.HasMember(t, "Unmarshal"+form) {
 			continue
@@ -26,7 +26,7 @@ func survivesJSON(m *edit.Module, t types.Type, outer []types.Type) bool {
 		case len(marshal.Index()) > 1: // the method of an embedded field drops the others
 			return false
 		default: // the module's own method may hide or round something
-			return !m.Declares(marshal.Obj())
+			return !publish.Module.Declares(marshal.Obj())
 		}
 	}
 	if slices.ContainsFunc(outer, func(o types.Type) bool { return types.Identical(o, t) }) {
@@ -37,13 +37,17 @@ func survivesJSON(m *edit.Module, t types.Type, outer []types.Type) bool {
 	case *types.Basic:
 		return u.Info()&(types.IsBoolean|types.IsInteger|types.IsFloat|types.IsString) != 0
 	case *types.Map:
-		return ssax.IsString(u.Key()) && survivesJSON(m, u.Key(), outer) && survivesJSON(m, u.Elem(), outer)
+		return ssax.IsString(u.Key()) && survivesJSON(publish, u.Key(), outer) && survivesJSON(publish, u.Elem(), outer)
 	case *types.Chan:
 	case interface{ Elem() types.Type }:
-		return survivesJSON(m, u.Elem(), outer)
+		return survivesJSON(publish, u.Elem(), outer)
 	case *types.Struct:
-		isLost := func(field *types.Var) bool { return !survivesJSON(m, field.Type(), outer) }
-		return !slices.ContainsFunc(edit.FieldsOf(t), isLost) && hasDistinctKeys(u, map[string]bool{})
+		for i := range u.NumFields() {
+			if !survivesJSON(publish, u.Field(i).Type(), outer) || strings.Contains(u.Tag(i), ",omitempty") && seesEmpty(publish, u.Field(i)) {
+				return false
+			}
+		}
+		return hasDistinctKeys(u, map[string]bool{})
 	}
 	return false
 }
@@ -63,4 +67,12 @@ func hasDistinctKeys(s *types.Struct, keys map[string]bool) bool {
 		}
 	}
 	return true
+}
+
+// seesEmpty reports whether a publisher may tell an empty slice or map in field from a nil one.
+func seesEmpty(publish *edit.Site, field *types.Var) bool {
+	_, isSlice := field.Type().Underlying().(*types.Slice)
+	return (isSlice || ssax.IsMap(field.Type())) && slices.ContainsFunc(publisherCode(publish), func(fn *edit.Func) bool {
+		return fn.UsesVar(fn.Node, func(v *types.Var) bool { return v == field })
+	})
 }

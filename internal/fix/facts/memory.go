@@ -238,10 +238,11 @@ func MayBeNil(s *edit.Site, tx *types.Var) bool {
 	return false
 }
 
-// SetsAny reports whether stmt, or code that it runs, assigns to one of the variables.
-func SetsAny(in *edit.Func, stmt ast.Stmt, vars map[*types.Var]bool) bool {
-	return slices.ContainsFunc(Below(in.File, stmt), func(fn *edit.Func) bool {
-		return edit.Contains(fn.Node, func(assign *ast.AssignStmt) bool {
+// SetsAny reports whether root, or code that it runs, assigns to one of the variables.
+func SetsAny(f *edit.File, root ast.Node, vars map[*types.Var]bool) bool {
+	return slices.ContainsFunc(Below(f, root), func(fn *edit.Func) bool {
+		counts := edit.Contains(fn.Node, func(stmt *ast.IncDecStmt) bool { return vars[fn.VarOf(stmt.X)] })
+		return counts || edit.Contains(fn.Node, func(assign *ast.AssignStmt) bool {
 			return slices.ContainsFunc(assign.Lhs, func(x ast.Expr) bool { return vars[fn.VarOf(x)] })
 		})
 	})

@@ -37,24 +37,37 @@ func MayReplay(s *edit.Site, isAdapted bool) error {
 	case isAdapted:
 		return nil
 	}
-	code := publisherCode(s)
+	code, shared := publisherCode(s), map[*types.Var]bool{}
+	for _, arg := range s.Call.Args {
+		if pointer, ok := s.Info.TypeOf(arg).(*types.Pointer); ok {
+			for _, field := range edit.FieldsOf(pointer) {
+				shared[field] = true
+			}
+		}
+	}
+	if slices.ContainsFunc(Callees(s.Package, s.Call), func(fn *edit.Func) bool { return SetsAny(fn.File, fn.Node, shared) }) {
+		return errors.New(name + " modifies its argument, which its caller would no longer see")
+	}
 	obstacle := clientObstacle(s, code)
 	for _, fn := range code {
 		for call := range edit.All[*ast.CallExpr](fn.Node) {
 			at := fn.Enclosing(call)
 			obstacle = cmp.Or(obstacle, callObstacle(at), clientObstacle(at, code))
 		}
-		if rejectsMessages(fn) {
-			obstacle = cmp.Or(obstacle, validates)
-		}
 	}
 	if obstacle != "" {
 		return errors.New(name + " " + obstacle)
 	}
-	return nil
+	return AcceptsAnyMessage(s)
 }
 
-const validates = "can reject a message, which its caller would no longer learn"
+// AcceptsAnyMessage fails if the publisher of s validates what it is given.
+func AcceptsAnyMessage(s *edit.Site) error {
+	if slices.ContainsFunc(publisherCode(s), rejectsMessages) {
+		return errors.New(s.CalleeName(s.Call) + " can reject a message, which its caller would no longer learn")
+	}
+	return nil
+}
 
 // publisherCode returns the functions of the module that the call of s runs, without its
 // arguments and without loggers.
@@ -227,7 +240,19 @@ func OnlyMarshals(s *edit.Site) (marshals bool) {
 
 // SendsMail reports whether the callee of s, its topic or the type of its message is named for a mail.
 func SendsMail(s *edit.Site) bool {
-	names := []string{types.ExprString(s.Call.Fun)}
+	names := append(TopicsOf(s), types.ExprString(s.Call.Fun))
+	for _, arg := range s.Call.Args {
+		if name := edit.NameOf(s.Info.TypeOf(arg)); name != nil {
+			names = append(names, name.Name())
+		}
+	}
+	return slices.ContainsFunc(names, func(name string) bool {
+		return heuristic.MailName.Matches(name) && !heuristic.EntityChange.Matches(name)
+	})
+}
+
+// TopicsOf returns the constants that may choose the destination of the publish of s.
+func TopicsOf(s *edit.Site) (topics []string) {
 	calls := []*edit.Site{s}
 	for _, fn := range publisherCode(s) {
 		calls = append(calls, OuterCalls(fn.File, fn.Node, Publishes)...)
@@ -235,18 +260,39 @@ func SendsMail(s *edit.Site) bool {
 	for _, at := range calls {
 		if p := publishAt(at); p != nil {
 			for _, part := range slices.Concat(p.Node.Topics()...) {
-				names = append(names, part.Value)
+				if !part.Unknown {
+					topics = append(topics, part.Value)
+				}
 			}
 		}
 	}
-	for _, arg := range s.Call.Args {
-		if tv := s.Info.Types[arg]; tv.Value != nil {
-			names = append(names, tv.Value.String())
-		} else if name := edit.NameOf(tv.Type); name != nil {
-			names = append(names, name.Name())
+	if len(topics) > 0 {
+		return topics
+	}
+	for _, at := range calls { // a caller passes it down
+		for _, arg := range at.Call.Args {
+			if value := at.Info.Types[arg].Value; value != nil && value.Kind() == constant.String {
+				topics = append(topics, constant.StringVal(value))
+			}
 		}
 	}
-	return slices.ContainsFunc(names, func(name string) bool {
-		return heuristic.MailName.Matches(name) && !heuristic.EntityChange.Matches(name)
-	})
+	return topics
+}
+
+// StateOfPublisher returns the strings and numbers that the publisher of s takes from its receiver or from globals.
+func StateOfPublisher(s *edit.Site) map[*types.Var]bool {
+	state := map[*types.Var]bool{}
+	for _, fn := range publisherCode(s) {
+		publishes := EffectsOf(fn.Package, fn.Node).Any(Publishes) // otherwise its receiver may be the message
+		for x := range edit.All[ast.Expr](fn.Node) {
+			v, root := fn.VarOf(x), fn.Var(edit.Root(x))
+			if v == nil || root == nil || root.Kind() != types.PackageVar && (root.Kind() != types.RecvVar || !publishes) {
+				continue
+			}
+			if basic, ok := v.Type().Underlying().(*types.Basic); ok && basic.Kind() != types.Bool {
+				state[v] = true
+			}
+		}
+	}
+	return state
 }

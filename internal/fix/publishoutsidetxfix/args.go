@@ -11,7 +11,7 @@ import (
 
 // args spells the arguments of a writer: the transaction for the parameter tx, the context, and
 // for each other parameter what given takes from the publish.
-func (r *row) args(at *place, sig *types.Signature, tx int, given func(param int) []ast.Expr) (string, bool) {
+func (r *row) args(e *edit.Edits, at *place, sig *types.Signature, tx int, given func(param int) []ast.Expr) (string, bool) {
 	var args []string
 	for i := range sig.Params().Len() {
 		switch {
@@ -22,6 +22,8 @@ func (r *row) args(at *place, sig *types.Signature, tx int, given func(param int
 				return "", false
 			}
 			args = append(args, at.ctx)
+		case r.wrap != nil:
+			args = append(args, r.wrap(e))
 		default:
 			for _, a := range given(i) {
 				args = append(args, r.Source(a))
@@ -123,6 +125,27 @@ func (r *row) byRole(sig, from *types.Signature, want, have []int) (map[int]ast.
 		used[name] = true
 	}
 	return given, len(used) == len(have) && used["topic"] && used["payload"]
+}
+
+// asStruct is like byRole for a writer that takes one struct. The publish must fill all of its
+// fields, since an ID that stays empty could collide.
+func (r *row) asStruct(sig, from *types.Signature, want, have []int) func(*edit.Edits) string {
+	if len(want) != 1 || sig.Variadic() {
+		return nil
+	}
+	message := sig.Params().At(want[0]).Type()
+	fields := types.NewSignatureType(nil, nil, nil, types.NewTuple(edit.FieldsOf(message)...), nil, false)
+	given, ok := r.byRole(fields, from, besides(fields, -1), have)
+	if !ok {
+		return nil
+	}
+	var elements []string
+	for _, i := range besides(fields, -1) {
+		elements = append(elements, fields.Params().At(i).Name()+": "+r.Source(given[i]))
+	}
+	return func(e *edit.Edits) string {
+		return strings.Replace(e.Type(message), "*", "&", 1) + "{" + strings.Join(elements, ", ") + "}"
+	}
 }
 
 // fitting is what a parameter of a type may be given of an argument: itself, or what it is the

@@ -11,7 +11,7 @@ import (
 
 // callee is how a writer is called at a place: a function by its name, a method on a
 // value that is at hand there.
-func (r *row) callee(e *edit.Edits, at *place, w facts.OutboxWriter, fn *types.Func) (string, bool) {
+func (r *row) callee(e *edit.Edits, at *place, way facts.TxSource, fn *types.Func) (string, bool) {
 	if fn.Signature().Recv() == nil {
 		if fn.Pkg() != r.Types && !fn.Exported() {
 			return "", false
@@ -19,7 +19,7 @@ func (r *row) callee(e *edit.Edits, at *place, w facts.OutboxWriter, fn *types.F
 		return e.Qualified(fn), true
 	}
 	vars := at.params
-	if w.Way != facts.ByReceiver {
+	if way != facts.ByReceiver {
 		vars = append(vars, at.Vars(at.pos)...)
 	}
 	h := holders{fn: fn, from: r.Types}

@@ -93,7 +93,7 @@ func declineUnstored(p *edit.Package, publish *edit.Site) []finding.Fix {
 		return fix.Decline(noMatch, storeByHand) // wiring would add a second outbox
 	case publish == nil:
 		return fix.Decline("the publish is in code that cannot be edited", "")
-	case len(writers) > 0:
+	case len(writers) > 0, len(facts.Of(p).Relays()) > 0:
 		return fix.Require(noMatch, "run "+wire, wired)
 	}
 	return fix.Require(noTx, "run "+wire, wired)
@@ -147,12 +147,17 @@ func (r *row) offer(kind string, half *edit.Site) []finding.Fix {
 		if commit := commitBetween(half, r.Site); commit != nil {
 			return r.aboveCommit(commit)
 		}
+		if r.way == facts.ByContext && helperFor(half) != nil {
+			return r.inHelper(half)
+		}
 		if rewrite.PoolOf(half.Call) != nil {
 			return append(r.inPlace(half), r.together(half)...)
 		}
 		return r.inPlace(half)
 	case kind == category.InsideTx:
 		return r.inPlace(half)
+	case kind == category.DualWrite && r.way == facts.ByContext:
+		return r.inHelper(half)
 	case kind == category.DualWrite:
 		return r.together(half)
 	}

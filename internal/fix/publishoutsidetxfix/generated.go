@@ -33,6 +33,17 @@ func fixGenerated(job, half *edit.Site, f *finding.Finding) []finding.Fix {
 	if half == nil || f.Category == category.BeforeWrite || twinRow(job) != nil {
 		return nil
 	}
+	results := storeGenerated(job, half, f.Category)
+	if len(fix.Offered(results)) > 0 {
+		if err := checkOrder(job); err != nil {
+			return fix.Decline(err.Error(), storeByHand)
+		}
+	}
+	return results
+}
+
+// storeGenerated is like fixGenerated, without regard to other publishes. kind is the finding's category.
+func storeGenerated(job, half *edit.Site, kind string) []finding.Fix {
 	driver, carriers := driverOf(job, half)
 	if driver == nil {
 		return nil
@@ -51,7 +62,7 @@ func fixGenerated(job, half *edit.Site, f *finding.Finding) []finding.Fix {
 	if err != nil {
 		return fix.Decline(err.Error(), storeByHand)
 	}
-	return r.offer(f.Category, half)
+	return r.offer(kind, half)
 }
 
 // driverOf returns the driver of the transaction or pool that the change half uses, or nil. If a
@@ -81,37 +92,13 @@ func driverOf(job, half *edit.Site) (*rewrite.Driver, []*edit.Site) {
 			return d, nil
 		}
 	}
+	if helperFor(half) != nil {
+		return carriersIn(half)
+	}
 	if literalOf(run.Call) == nil || !slices.ContainsFunc(handles, edit.IsContext) {
 		return nil, nil
 	}
 	return carriersOf(run)
-}
-
-// carriersOf returns the calls of context.WithValue with which the module puts a transaction into a
-// context, if the helper that run calls is among their functions.
-func carriersOf(run *edit.Site) (driver *rewrite.Driver, carriers []*edit.Site) {
-	withValue, _ := run.Lookup("context", "WithValue").(*types.Func)
-	if withValue == nil {
-		return nil, nil
-	}
-	below, isUsed := facts.Below(run.File, run.Call), false
-	for _, origin := range facts.CallsOf(run.Module, withValue) {
-		call, _ := origin.Call()
-		d := rewrite.DriverOfTx(origin.Pkg.Info.TypeOf(call.Args[2]))
-		if d == nil {
-			continue
-		}
-		s := run.Anywhere(origin.Pkg.Fset.Position(call.Pos()))
-		if s == nil || !edit.Plain(call.Args[2]) || driver != nil && d != driver {
-			return nil, nil
-		}
-		driver, carriers = d, append(carriers, s.Enclosing(call))
-		isUsed = isUsed || slices.ContainsFunc(below, func(fn *edit.Func) bool { return edit.Encloses(fn.Node, call) })
-	}
-	if !isUsed {
-		return nil, nil
-	}
-	return driver, carriers
 }
 
 // A calledOutbox is a generated outbox that is called with a transaction.
@@ -234,6 +221,9 @@ func generatedRow(job *edit.Site, out *calledOutbox, carriers []*edit.Site) (*ro
 			"the message may arrive later or twice, and a failure to store it should fail the change",
 			"one message at a time is fast enough, and those that are sent another way may overtake it",
 			"all processes of the program configure the publisher alike",
+		}
+		if len(stored.encoded()) > 0 {
+			assumptions = append(assumptions, "the strings of the message are valid UTF-8, since it is stored as JSON")
 		}
 		if rt.client == otherClient {
 			assumptions = append(assumptions, job.CalleeName(job.Call)+" is safe for concurrent use, needs no value from its context, and returns nil only once the broker has the message")

@@ -64,7 +64,7 @@ func helperRow(job *edit.Site, decl *ast.FuncDecl, inner *row, first bool) *row 
 		}
 		inner.adapt(e, form, text, exits{Exit: rewrite.ExitAt(inner.Site, inner.Call.Pos()), edits: e})
 		if inner.way == facts.ByParam {
-			addParam(e, decl.Type.Params, first, "tx "+typeText(e, inner.tx))
+			addParam(e, decl.Type.Params, first, "tx "+e.Type(inner.tx))
 		}
 	}
 	r.call = func(_ *edit.Edits, at *place) (string, bool) {
@@ -123,18 +123,4 @@ func addArg(e *edit.Edits, call *ast.CallExpr, behind bool, text string) {
 	default:
 		e.Between(call.Lparen+1, call.Lparen+token.Pos(1), text)
 	}
-}
-
-// typeText is a type as the file writes it.
-func typeText(e *edit.Edits, t types.Type) string {
-	switch t := types.Unalias(t).(type) {
-	case *types.Pointer:
-		return "*" + typeText(e, t.Elem())
-	case *types.Named:
-		if t.TypeArgs().Len() == 0 {
-			return e.Qualified(t.Obj())
-		}
-	}
-	e.Spoil()
-	return ""
 }

@@ -38,7 +38,7 @@ func (rt *route) startAt(change *edit.Change, m meeting) error {
 		e.Replace(m.publisher, name)
 	}
 	start := strings.TrimPrefix(e.Import(rt.Types.Path())+".", ".") + rt.funcName("Start") + "(" + args + ")"
-	ends, err := m.earlyEnds()
+	ends, err := m.earlyEnds(rt.needs(m))
 	if len(ends) == 0 {
 		lines = append(lines, "defer "+start+"()")
 	} else {
@@ -58,58 +58,78 @@ func (rt *route) startAt(change *edit.Change, m meeting) error {
 }
 
 // earlyEnds returns the statements below m that end the process, the pool or the publisher before a
-// call that is deferred at m would run.
-func (m meeting) earlyEnds() (ends []ast.Stmt, err error) {
-	// The relay needs the pool, what m's statement uses or builds, and what those are made from.
-	pool, _, _ := strings.Cut(m.pool, ".")
-	needed := map[types.Object]bool{m.Object(pool, m.stmt.Pos()): true}
-	var need func(ast.Node)
-	need = func(root ast.Node) {
-		for _, v := range m.VarsIn(root) {
-			if v.Kind() == types.LocalVar && !needed[v] && !edit.IsError(v.Type()) {
-				needed[v] = true
-				for _, value := range facts.Assignments(m.Module, v) {
-					if value.Expr != nil {
-						need(value.Expr)
-					}
-				}
-			}
-		}
-	}
-	need(m.stmt)
-	closes := func(call *ast.CallExpr) bool {
-		fn, sel := m.Method(call)
-		return fn != nil && (fn.Name() == "Close" || fn.Name() == "Drain") && m.UsesVar(sel.X, func(v *types.Var) bool {
-			return needed[v] || v.Kind() == types.PackageVar || edit.Is[*ast.AssignStmt](m.stmt) && edit.Declares(m.stmt, v)
-		})
-	}
+// call that is deferred at m would run. It fails unless the relay can be stopped before each.
+func (m meeting) earlyEnds(needed []types.Type) (ends []ast.Stmt, err error) {
 	for call := range edit.Own[*ast.CallExpr](m.Body()) {
-		if call.Pos() < m.stmt.Pos() {
-			continue
-		}
-		exits := m.CalleeName(call) == "os.Exit"
-		if exits && edit.Contains(call.Args[0], func(*ast.CallExpr) bool { return true }) {
-			return nil, errors.New("the program works within the argument of os.Exit, so a relay could not send its last messages")
-		}
 		at := m.Enclosing(call)
-		closesLater := edit.Is[*ast.DeferStmt](at.Around[1]) && edit.Contains(call, closes)
 		list, i := at.Block()
-		if list == nil {
+		canStop := edit.Encloses(edit.SpanOf(m.rest()), call)
+		switch {
+		case call.Pos() < m.stmt.Pos(), list == nil, edit.Is[*ast.GoStmt](at.Around[1]):
+			continue
+		case m.CalleeName(call) == "os.Exit": // its argument may do the work
+			canStop = canStop && !edit.Contains(call.Args[0], func(*ast.CallExpr) bool { return true })
+		case facts.MayExitNormally(m.File, call):
+			canStop = false
+		case edit.Is[*ast.DeferStmt](at.Around[1]):
+			isCleanup := m.Var(call.Fun) != nil && edit.TypeName(m.Info.TypeOf(call.Fun)) != "context.CancelFunc"
+			if !isCleanup && !facts.MayClose(m.File, call, needed) {
+				continue
+			}
+			canStop = canStop && !facts.EffectsOf(m.Package, call).Any(facts.Publishes)
+		case facts.MayClose(m.File, call, needed): // a helper, or the code below, may still need the relay
+			canStop = canStop && facts.Closes(m.File, call) && m.onlyShutsDown(list, i)
+		default:
 			continue
 		}
-		// A connection that only the setup used is closed before the work, which needs the relay.
-		after := edit.Span{From: call.End(), To: m.Body().End()}
-		isLast := !edit.Contains(m.Body(), func(next *ast.CallExpr) bool {
-			return edit.Encloses(after, next) && !closes(next) && !m.Tells(&ast.ExprStmt{X: next}) && m.CalleeName(next) != "os.Exit"
-		})
-		if exits || closesLater || closes(call) && isLast {
-			if !edit.Encloses(edit.SpanOf(m.rest()), call) {
-				return nil, errors.New("a relay would start in a branch, and could not be stopped before " + m.CalleeName(call))
-			}
-			ends = append(ends, list[i])
+		if !canStop {
+			return nil, errors.New("a relay could not send its last messages before " + m.CalleeName(call) + " ends the program or a connection")
 		}
+		ends = append(ends, list[i])
 	}
 	return ends, nil
+}
+
+// onlyShutsDown reports whether the function of m only closes and logs after list[i].
+func (m meeting) onlyShutsDown(list []ast.Stmt, i int) bool {
+	for _, stmt := range list[i+1:] {
+		call := edit.CallOf(stmt)
+		switch {
+		case edit.Is[*ast.ReturnStmt](stmt), facts.NeverReturns(m.Package, call):
+			return facts.IsQuiet(m.File, stmt, call)
+		case call == nil, !facts.Closes(m.File, call) && !m.Tells(stmt):
+			return false
+		}
+	}
+	return edit.Final(list) == edit.Final(m.Body().List)
+}
+
+// needs returns the types of the pool, of the publisher, and of what that is made from.
+func (rt *route) needs(m meeting) []types.Type {
+	needed, seen := []types.Type{rt.outbox.poolType()}, map[*types.Var]bool{}
+	var add func(*edit.Package, ast.Expr)
+	addVar := func(v *types.Var) {
+		if !seen[v] && !edit.IsError(v.Type()) {
+			needed, seen[v] = append(needed, v.Type()), true
+			for _, value := range facts.Assignments(m.Module, v) {
+				add(value.Pkg, value.Expr)
+			}
+		}
+	}
+	add = func(p *edit.Package, x ast.Expr) {
+		if x != nil {
+			for _, v := range p.VarsIn(x) {
+				addVar(v)
+			}
+		}
+	}
+	if rt.client != amqpChannel { // which has its own connection
+		add(m.Package, m.publisher)
+		for _, v := range facts.GlobalsOf(rt.File, rt.Call) {
+			addVar(v)
+		}
+	}
+	return needed
 }
 
 // addStart adds the function that runs the relay in the background.

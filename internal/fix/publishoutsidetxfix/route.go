@@ -78,7 +78,7 @@ func routeOf(job *edit.Site, out *calledOutbox) (*route, error) {
 	if name := "OutboxProgram" + rt.number; !rt.exists && len(rt.programs()) > 1 || job.Types.Scope().Lookup(name) != nil {
 		rt.program = name
 	}
-	return rt, cmp.Or(rt.checkChannel(), rt.checkState())
+	return rt, cmp.Or(rt.checkChannel(), rt.checkState(job.File, job.Body().List))
 }
 
 // A publisherID identifies a publisher within a package.
@@ -99,21 +99,11 @@ func (rt *route) firstOwner(owner string) string {
 	return edit.Shared[memo.Map[publisherID, string]](rt.Module).Get(id, func(publisherID) string { return owner })
 }
 
-// checkState fails if the function of the publish changes the publisher, as by choosing its topic.
-func (rt *route) checkState() error {
-	if rt.publisher == nil {
-		return nil
-	}
-	for _, stmt := range rt.Body().List {
-		if facts.EffectsOf(rt.Package, stmt).Any(facts.Publishes) {
-			continue
-		}
-		_, writes := facts.MemoryOf(rt.File, stmt, nil)
-		for _, field := range edit.FieldsOf(rt.Info.TypeOf(rt.publisher)) {
-			if _, isBasic := field.Type().Underlying().(*types.Basic); isBasic && writes.Vars[field] {
-				return errors.New("the function changes the field " + field.Name() + " of its publisher, which a relay would read later")
-			}
-		}
+// checkState fails if the statements change something that the publisher reads, such as its topic.
+func (rt *route) checkState(f *edit.File, stmts []ast.Stmt) error {
+	state := facts.StateOfPublisher(rt.Site)
+	if len(state) > 0 && slices.ContainsFunc(stmts, func(stmt ast.Stmt) bool { return facts.SetsAny(f, stmt, state) }) {
+		return errors.New("the program changes what " + rt.CalleeName(rt.Call) + " reads, and a relay would see another value")
 	}
 	return nil
 }

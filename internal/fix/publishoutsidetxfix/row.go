@@ -1,6 +1,7 @@
 package publishoutsidetxfix
 
 import (
+	"cmp"
 	"go/ast"
 	"go/token"
 	"go/types"
@@ -28,6 +29,8 @@ type row struct {
 	blanks int
 	// call is its text at a place; false if something that it needs is not at hand.
 	call func(e *edit.Edits, at *place) (string, bool)
+	// wrap returns the struct in which the writer takes the message. It is nil if that has parameters for it.
+	wrap func(e *edit.Edits) string
 	// also is what else changes, nil for nothing.
 	also func(e *edit.Edits)
 	// review checks that the row is delivered if it is stored in the database db.
@@ -132,7 +135,7 @@ func writerRow(job *edit.Site, w facts.OutboxWriter, fn *types.Func) *row {
 	if !ok || isGeneric || !onlyError(sig.Results()) || spreadsTuple(job) {
 		return nil
 	}
-	r := &row{Site: job, message: "store the event with " + fn.Name() + " in the transaction of the change", way: w.Way}
+	r := &row{Site: job, message: "store the event with " + cmp.Or(strings.TrimPrefix(w.Type, "*"), fn.Pkg().Name()) + "." + fn.Name() + " in the transaction of the change", way: w.Way}
 	skip := -1
 	if w.Way == facts.ByParam {
 		skip, r.tx = w.Tx, sig.Params().At(w.Tx).Type()
@@ -145,6 +148,8 @@ func writerRow(job *edit.Site, w facts.OutboxWriter, fn *types.Func) *row {
 		for i := range have {
 			params[have[i]] = want[i]
 		}
+	} else if literal := r.asStruct(sig, from, want, have); literal != nil {
+		r.wrap = literal
 	} else {
 		given, ok := r.byRole(sig, from, want, have)
 		if !ok {
@@ -158,11 +163,11 @@ func writerRow(job *edit.Site, w facts.OutboxWriter, fn *types.Func) *row {
 		args = func(param int) []ast.Expr { return []ast.Expr{given[param]} }
 	}
 	r.call = func(e *edit.Edits, at *place) (string, bool) {
-		callee, ok := r.callee(e, at, w, fn)
+		callee, ok := r.callee(e, at, w.Way, fn)
 		if !ok {
 			return "", false
 		}
-		text, ok := r.args(at, sig, skip, args)
+		text, ok := r.args(e, at, sig, skip, args)
 		return callee + "(" + text + ")", ok
 	}
 	return r

@@ -70,7 +70,11 @@ func (rt *route) start(change *edit.Change, db facts.Origin) (assumptions []stri
 		if !m.isSamePool {
 			assumptions = append(assumptions, m.pool+" in "+filepath.Base(m.Name)+" is the database of the transaction")
 		}
-		if err := cmp.Or(rt.nameProgram(change, p), rt.startAt(change, m)); err != nil {
+		running := m.rest()
+		if m.publisher != nil && !edit.Plain(m.publisher) { // the first statement builds it
+			running = running[1:]
+		}
+		if err := cmp.Or(rt.checkState(m.File, running), rt.nameProgram(change, p), rt.startAt(change, m)); err != nil {
 			return nil, err
 		}
 	}
@@ -317,10 +321,10 @@ func (rt *route) afterSetup(programs []*edit.Package, db facts.Origin) (meetings
 			isCheck := i == ready && edit.Is[*ast.IfStmt](stmt) && main.MentionsError(stmt.(*ast.IfStmt).Cond)
 			isDefer := edit.Is[*ast.DeferStmt](stmt)
 			isCleanup := i == ready && isDefer
-			if facts.SetsAny(main, stmt, used) && facts.EffectsOf(main.Package, stmt).Any(facts.Publishes) {
+			if facts.SetsAny(main.File, stmt, used) && facts.EffectsOf(main.Package, stmt).Any(facts.Publishes) {
 				return nil // the relay would start only after the work
 			}
-			if isCheck || isCleanup || !isDefer && facts.SetsAny(main, stmt, used) {
+			if isCheck || isCleanup || !isDefer && facts.SetsAny(main.File, stmt, used) {
 				ready = i + 1
 			}
 		}

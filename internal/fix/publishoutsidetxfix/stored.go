@@ -2,6 +2,7 @@ package publishoutsidetxfix
 
 import (
 	"cmp"
+	"errors"
 	"fmt"
 	"go/ast"
 	"go/token"
@@ -67,6 +68,12 @@ func storeCall(job *edit.Site) (*storedCall, error) {
 		c.frame = append(c.frame, p)
 	}
 	c.assignFields()
+	fromBytes := func(call *ast.CallExpr) bool {
+		return c.Info.Types[call.Fun].IsType() && ssax.IsString(c.Info.TypeOf(call)) && isBytes(c.Info.TypeOf(call.Args[0]))
+	}
+	if len(c.encoded()) > 0 && edit.Contains(c.Body(), fromBytes) {
+		return nil, errors.New("the message may hold binary data in a string, which JSON cannot store")
+	}
 	return c, nil
 }
 
@@ -96,7 +103,7 @@ func (c *storedCall) split(x ast.Expr, name string, want types.Type) (part, erro
 	switch init := c.initializerOf(x); {
 	case init != nil && c.operandsOf(init) != nil:
 		return c.split(init, name, want)
-	case facts.SurvivesJSON(c.Module, v.typ), c.isTextMap(x):
+	case facts.SurvivesJSON(c.Site, v.typ), c.isTextMap(x):
 	case types.IsInterface(want) && want.Underlying().(*types.Interface).Empty() && facts.OnlyMarshals(c.Site):
 		v.typ, v.isRaw = want, true
 	default:
@@ -141,7 +148,7 @@ func (c *storedCall) operandsOf(x ast.Expr) []value {
 		isConversion := c.Info.Types[x.Fun].IsType() && edit.NameOf(c.Info.TypeOf(x)) != nil && ofLibrary(edit.NameOf(c.Info.TypeOf(x)))
 		_, isPointer := c.Info.TypeOf(x).(*types.Pointer)
 		isLibraryFunc := fn != nil && ofLibrary(fn) && fn.Signature().Recv() == nil && len(x.Args) > 0 && !ssax.IsNondeterministic(fn)
-		isWrapper := isLibraryFunc && (isPointer || !facts.SurvivesJSON(c.Module, c.Info.TypeOf(x)))
+		isWrapper := isLibraryFunc && (isPointer || !facts.SurvivesJSON(c.Site, c.Info.TypeOf(x)))
 		if !isConversion && !isWrapper || x.Ellipsis.IsValid() || facts.EffectsOf(c.Package, x) != 0 {
 			return nil
 		}

@@ -135,7 +135,7 @@ func (r *row) inLiteral(run *edit.Site, lit *ast.FuncLit) []finding.Fix {
 	if !ok || !onlyError(sig.Results()) {
 		return nil
 	}
-	fails := exits{Exit: rewrite.ExitAt(r.Enclosing(last), last.Pos()), edits: e, other: true}
+	fails := exits{Exit: new(rewrite.Exit), edits: e, other: true}
 	space := r.Line(last.Pos())
 	text, ok := m.lines(at, e, space, fails)
 	if !ok {
@@ -148,18 +148,20 @@ func (r *row) inLiteral(run *edit.Site, lit *ast.FuncLit) []finding.Fix {
 // putBefore puts lines before the return of a literal, whose result they follow.
 func (m *move) putBefore(e *edit.Edits, at *place, last *ast.ReturnStmt, text string, fails exits) {
 	space := m.r.Line(last.Pos())
-	tail := "return nil"
-	if m.form.check == nil && m.direct() && m.r.blanks == 0 {
-		head := strings.LastIndex(text, "if err := ")
-		call, _ := m.r.call(e, at)
-		text, tail = text[:head], "return "+call
-	} else {
-		text += "\n" + space
-	}
+	text = m.ending(e, at, text, space)
 	if id, ok := last.Results[0].(*ast.Ident); ok && id.Name != "nil" {
 		text = "if " + id.Name + " != nil {\n" + space + "\t" + fails.with(id.Name) + "\n" + space + "}\n" + space + text
 	} else if !isNilLit(last.Results[0]) {
 		text = "if err := " + m.r.Source(last.Results[0]) + "; err != nil {\n" + space + "\t" + fails.with("err") + "\n" + space + "}\n" + space + text
 	}
-	e.Replace(last, text+tail)
+	e.Replace(last, text)
+}
+
+// ending makes the moved lines the last of a function literal.
+func (m *move) ending(e *edit.Edits, at *place, text, space string) string {
+	if m.form.check != nil || !m.direct() || m.r.blanks != 0 {
+		return text + "\n" + space + "return nil"
+	}
+	call, _ := m.r.call(e, at)
+	return text[:strings.LastIndex(text, "if err := ")] + "return " + call
 }

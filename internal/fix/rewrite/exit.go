@@ -16,9 +16,11 @@ import (
 )
 
 // An Exit leaves a function after a call that a fix adds has failed. It does so in the way that
-// the function handles the failure of a call of its own.
+// the function handles the failure of a call of its own. The zero Exit returns only the error.
 type Exit struct {
 	site *edit.Site
+	// others holds the results of the function before its error, if there is no model.
+	others []*types.Var
 	// model is the handling to copy, or nil if the error is simply returned.
 	model *facts.Handling
 	// Rollback is a statement that must run first, or "".
@@ -37,7 +39,7 @@ func ExitAt(s *edit.Site, at token.Pos, models ...*facts.Handling) *Exit {
 		}
 	}
 	if edit.EndsInError(s.Results()) {
-		return &Exit{site: s}
+		return &Exit{others: slices.Collect(s.Results().Variables())[:s.Results().Len()-1]}
 	}
 	return nil
 }
@@ -81,8 +83,7 @@ func (x *Exit) Text(e *edit.Edits, err, what string) string {
 	s := x.site
 	var lines []string
 	if x.model == nil {
-		results := slices.Collect(s.Results().Variables())
-		values := slicex.Map(results[:len(results)-1], func(v *types.Var) string { return e.Zero(v.Type()) })
+		values := slicex.Map(x.others, func(v *types.Var) string { return e.Zero(v.Type()) })
 		lines = []string{"return " + strings.Join(append(values, err), ", ")}
 	} else {
 		for _, stmt := range x.model.OnError.List {

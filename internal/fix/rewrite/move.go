@@ -44,6 +44,9 @@ func Move(s *edit.Site, stmts, over []ast.Stmt, to token.Pos) (*Moved, error) {
 			if MayLeave(s.File, stmt) {
 				return nil, fmt.Errorf("%s does not run if line %d leaves the block first", name, line(stmt))
 			}
+			if facts.EffectsOf(s.Package, stmt).Any(facts.Publishes) {
+				return nil, fmt.Errorf("%s could overtake the message of line %d", name, line(stmt))
+			}
 			// What moves from below would now run before stmt.
 			reads, writes := facts.MemoryOf(s.File, stmt, nil)
 			for _, later := range moving.List {

@@ -1,5 +1,5 @@
 // Command generated places the orders in $ORDERS through a service that has no outbox. If $OUTAGE is
-// set, the service has lost its channel.
+// set, the service has lost its connection, which a relay does not share.
 package main
 
 import (

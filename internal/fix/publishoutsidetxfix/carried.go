@@ -1,0 +1,107 @@
+package publishoutsidetxfix
+
+import (
+	"fmt"
+	"go/ast"
+	"go/types"
+	"slices"
+
+	"github.com/deliverylint/deliverylint/internal/fix/edit"
+	"github.com/deliverylint/deliverylint/internal/fix/facts"
+	"github.com/deliverylint/deliverylint/internal/fix/rewrite"
+	"github.com/deliverylint/deliverylint/internal/result/finding"
+)
+
+// This file serves modules whose own helper puts a transaction into a context.
+
+// carriersIn returns the calls of context.WithValue that do so, if they have one driver.
+func carriersIn(s *edit.Site) (driver *rewrite.Driver, carriers []*edit.Site) {
+	withValue, _ := s.Lookup("context", "WithValue").(*types.Func)
+	if withValue == nil {
+		return nil, nil
+	}
+	for _, origin := range facts.CallsOf(s.Module, withValue) {
+		call, _ := origin.Call()
+		d := rewrite.DriverOfTx(origin.Pkg.Info.TypeOf(call.Args[2]))
+		if d == nil {
+			continue
+		}
+		at := s.Anywhere(origin.Pkg.Fset.Position(call.Pos()))
+		if at == nil || !edit.Plain(call.Args[2]) || driver != nil && d != driver {
+			return nil, nil
+		}
+		driver, carriers = d, append(carriers, at.Enclosing(call))
+	}
+	return driver, carriers
+}
+
+// carriersOf is like carriersIn, if the helper that run calls is among their functions.
+func carriersOf(run *edit.Site) (*rewrite.Driver, []*edit.Site) {
+	driver, carriers := carriersIn(run)
+	for _, fn := range facts.Below(run.File, run.Call) {
+		if slices.ContainsFunc(carriers, func(s *edit.Site) bool { return edit.Encloses(fn.Node, s.Call) }) {
+			return driver, carriers
+		}
+	}
+	return nil, nil
+}
+
+// helperFor returns the module's only transaction helper, if write would join its transaction and has none yet.
+// It takes a context and a func(context.Context) error.
+func helperFor(write *edit.Site) *types.Func {
+	_, carriers := carriersIn(write)
+	if len(carriers) != 1 {
+		return nil
+	}
+	s := carriers[0]
+	decl, ok := s.Around[len(s.Around)-2].(*ast.FuncDecl)
+	if !ok || !facts.EffectsOf(s.Package, decl).Any(facts.Transacts) || facts.MayBeInTx(write) || !facts.JoinsCarriedTx(write) {
+		return nil
+	}
+	helper := s.Info.Defs[decl.Name].(*types.Func)
+	if sig := helper.Signature(); sig.Params().Len() != 2 || !contextFirst(sig) || !onlyError(sig.Results()) {
+		return nil
+	}
+	return helper
+}
+
+// inHelper has that helper run a write together with the row:
+//
+//	err := s.tx.Do(ctx, func(ctx context.Context) error {
+//		if err := s.orders.Save(ctx, o); err != nil { // was the whole call
+//			return err
+//		}
+//		return s.outbox.Add(ctx, e)
+//	})
+func (r *row) inHelper(write *edit.Site) []finding.Fix {
+	helper, check := helperFor(write), facts.PlainCheck(write)
+	if helper == nil || len(write.Call.Args) == 0 || !edit.IsError(r.Info.TypeOf(write.Call)) {
+		return nil
+	}
+	ctx := r.Var(write.Call.Args[0])
+	if ctx == nil || !edit.IsContext(ctx.Type()) {
+		return nil
+	}
+	if check == nil || !check.Returns() {
+		return declineUnchecked()
+	}
+	e, at := r.Edits(), &place{File: r.File, pos: write.Call.Pos(), ctx: ctx.Name()}
+	callee, ok := r.callee(e, at, facts.ByContext, helper)
+	if !ok {
+		return nil
+	}
+	list, i := write.Enclosing(check.If).Block()
+	m, err := moveOf(r, list, i, at)
+	if err != nil {
+		return declineMove(err)
+	}
+	space := r.Indentation(write.Call.Pos())
+	text, ok := m.lines(at, e, space+"\t", exits{Exit: new(rewrite.Exit), edits: e, other: true})
+	if !ok {
+		return nil
+	}
+	head := fmt.Sprintf("%s(%s, func(%[2]s %s.Context) error {\n\tif err := ", callee, at.ctx, e.Import("context"))
+	e.Replace(write.Call, r.Indented(write.Call, head)+r.Source(write.Call)+
+		r.Indented(write.Call, "; err != nil {\n\t\treturn err\n\t}\n\t")+m.ending(e, at, text, space+"\t")+"\n"+space+"})")
+	return r.offered(e, at)
+}

@@ -1,0 +1,80 @@
+package publishoutsidetxfix
+
+import (
+	"fmt"
+	"go/ast"
+	"go/types"
+	"path/filepath"
+	"slices"
+	"strings"
+
+	"golang.org/x/tools/go/types/typeutil"
+
+	"github.com/deliverylint/deliverylint/internal/base/memo"
+	"github.com/deliverylint/deliverylint/internal/base/slicex"
+	"github.com/deliverylint/deliverylint/internal/fix"
+	"github.com/deliverylint/deliverylint/internal/fix/edit"
+	"github.com/deliverylint/deliverylint/internal/fix/facts"
+	"github.com/deliverylint/deliverylint/internal/know/catalog"
+	"github.com/deliverylint/deliverylint/internal/result/category"
+)
+
+// checkOrder fails if another call of the publisher of job, which may have the same topic, cannot go
+// through its route. That message would overtake the stored ones although nothing fails.
+func checkOrder(job *edit.Site) error {
+	topics := facts.TopicsOf(job)
+	for _, other := range otherPublishes(job) {
+		theirs := facts.TopicsOf(other)
+		if len(topics) > 0 && len(theirs) > 0 && !slices.Equal(topics, theirs) {
+			continue
+		}
+		isStorable := edit.Shared[memo.Map[storableCall, bool]](job.Module)
+		if other.Types != job.Types || !isStorable.Get(storableCall{other.Call}, func(storableCall) bool { return canStore(other) }) {
+			return fmt.Errorf("%s (%s:%d) cannot use the same relay, and would overtake the stored messages",
+				other.CalleeName(other.Call), filepath.Base(other.Name), other.Fset.Position(other.Call.Pos()).Line)
+		}
+	}
+	return nil
+}
+
+type storableCall struct{ *ast.CallExpr }
+
+// otherPublishes returns the other calls that publish through the receiver or function of job.
+func otherPublishes(job *edit.Site) (others []*edit.Site) {
+	callees := []*types.Func{typeutil.StaticCallee(job.Info, job.Call)}
+	_, sel := job.Method(job.Call)
+	if sel != nil {
+		methods := typeutil.IntuitiveMethodSet(job.Info.TypeOf(sel.X), nil)
+		callees = slicex.Map(methods, func(m *types.Selection) *types.Func { return m.Obj().(*types.Func) })
+	}
+	for _, callee := range callees {
+		for _, call := range facts.CallsOf(job.Module, callee) {
+			switch s := job.Module.Site(call.Pkg.Fset.Position(call.Expr.Pos())); {
+			case s == nil, s.Call == job.Call, s.Function() == nil, !facts.EffectsOf(s.Package, s.Call).Any(facts.Publishes):
+			case strings.HasPrefix(s.Source(s.Function()), "func (sender outboxSender"): // a relay makes it
+			case sameReceiver(job, s), sel != nil && job.VarOf(sel.X) == s.VarOf(edit.ReceiverOf(s.Call)):
+				others = append(others, s)
+			}
+		}
+	}
+	return others
+}
+
+// canStore reports whether a publish can be stored with the change that precedes it.
+func canStore(job *edit.Site) bool {
+	if facts.MayBeInTx(job) {
+		writes := facts.OuterCalls(job.File, job.Body(), facts.WritesStore)
+		return len(writes) > 0 && len(fix.Offered(storeGenerated(job, writes[0], category.InsideTx))) > 0
+	}
+	decl := job.Around[len(job.Around)-2]
+	for _, half := range slices.Backward(facts.OuterCalls(job.File, decl, facts.WritesStore|facts.Transacts)) {
+		switch {
+		case half.Call.End() > job.Call.Pos(), facts.Describe(job.Package, half.Call).Kind == catalog.Rollback:
+		case facts.EffectsOf(job.Package, half.Call).Any(facts.Transacts):
+			return len(fix.Offered(storeGenerated(job, half, category.AfterCommit))) > 0
+		default:
+			return len(fix.Offered(storeGenerated(job, half, category.DualWrite))) > 0
+		}
+	}
+	return false
+}
