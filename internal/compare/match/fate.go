@@ -44,7 +44,7 @@ type Fate struct {
 }
 
 // SwitchedOff is the fate of a finding in code that has become dead.
-var SwitchedOff = Fate{Status: Removed, Evidence: "no program runs the code any more"}
+var SwitchedOff = Fate{Status: Removed, Evidence: "no program runs the code any more", Code: verdict.Unreachable}
 
 // Fate returns what became of the finding at the old site i, or false if it is still reported.
 func (p Pairing) Fate(i int) (Fate, bool) {

@@ -328,7 +328,7 @@ func usuallyFollows(later, earlier string) bool {
 	switch {
 	case heuristic.ReversedState.Matches(later):
 		return !heuristic.ReversedState.Matches(earlier)
-	case heuristic.SuccessState.Matches(later) && !heuristic.WaitingState.Matches(later):
+	case heuristic.SuccessState.Matches(later) && !heuristic.WaitingState.Find(heuristic.Words(later)...).OK(): // not waiting_confirmation
 		return heuristic.WaitingState.Matches(earlier) || heuristic.FailureState.Matches(earlier) && !heuristic.CancelledState.Matches(earlier)
 	}
 	return false

@@ -26,7 +26,9 @@ func (out *Result) addGone(old *revision, pairs match.Pairing) {
 	sites := old.comparableSites()
 	for i, f := range old.Findings {
 		fate, gone := pairs.Fate(i)
-		function, remains := out.facts.Functions[cmp.Or(fate.Function, match.Function(f.Package, f.Function))]
+		home := match.Function(f.Package, f.Function)
+		function, remains := out.facts.Functions[cmp.Or(fate.Function, home)]
+		isLive := out.facts.Functions[home].IsLive
 		switch {
 		case !gone, f.Rule == finding.DirectiveRule:
 			continue
@@ -34,12 +36,14 @@ func (out *Result) addGone(old *revision, pairs match.Pairing) {
 			fate = match.Fate{Status: match.Suppressed, Evidence: "the settings turn off the rule or exclude the file"}
 		case fate.Status == match.Removed && out.omits(old.Lines.Rename(f.Pos.Filename)):
 			fate = match.Fate{Status: match.NotProven, Evidence: "its file is no longer analyzed"}
+		case fate.Code == verdict.Unreachable && isLive && sites[i].Kind == verdict.Publish:
+			fate = match.Fate{Status: match.NotProven, Evidence: "the write remains, but no program sends its event"}
 		case fate.Status == match.Repaired:
 			if why := out.doubtRepair(old, &sites[i], fate); why != "" {
 				fate.Status, fate.Evidence = match.NotProven, why
 			}
 		case fate.Status != match.NotProven:
-		case remains && !function.IsLive:
+		case remains && !function.IsLive && !isLive:
 			fate = match.SwitchedOff
 		case f.Category == category.OnFailure && isAboutOtherStep(fate) && protection.RetriesFailure(old.facts.Flows, out.facts.Flows, f.Pos):
 			fate.Status, fate.Evidence = match.Repaired, "a failure of the work is now answered with an error status"
