@@ -6,6 +6,7 @@ import (
 	"github.com/deliverylint/deliverylint/internal/base/limit"
 	"github.com/deliverylint/deliverylint/internal/base/verdict"
 	"github.com/deliverylint/deliverylint/internal/fix/edit"
+	"github.com/deliverylint/deliverylint/internal/fix/plan"
 	"github.com/deliverylint/deliverylint/internal/result/finding"
 	"github.com/deliverylint/deliverylint/internal/run/runner"
 )
@@ -35,7 +36,7 @@ func newFinding(f finding.Finding) Finding {
 		Pos: f.Pos, End: f.End, Package: f.Package, Function: f.Function, Message: f.Message,
 		Flow:  convert(f.Flow, func(s finding.Step) Step { return Step{Pos: s.Pos, Message: s.Message, Crash: s.Crash} }),
 		Fixes: convert(f.Fixes, newFix), NoFix: newNoFix(f.NoFix), Fingerprint: f.Fingerprint,
-		Publisher: f.Publisher, Topic: f.Topic, Plan: newPlan(f.Plan),
+		Publisher: f.Publisher, Topic: f.Topic, Plan: newPlan(plan.Completed(&f)),
 		Group:     Group{ID: f.Group.ID(), Kind: GroupKind(f.Group.Kind), Subject: f.Group.Subject},
 		Rank:      Rank{Priority: Priority(f.Rank.Priority()), Score: f.Rank.Score, Reasons: f.Rank.Reasons},
 		Consumers: newConsumers(&f), Redelivery: f.Redelivery, Advice: f.Advice(), Suggestion: f.Suggest(),

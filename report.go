@@ -187,7 +187,7 @@ type NoFix struct {
 // A Plan says how to repair a finding without a fix.
 type Plan struct {
 	Steps []PlanStep
-	// Command checks the result when run in the module's directory, and Expect describes
+	// Command, which a step also has, checks the result when run in the module's directory, and Expect describes
 	// its output after a correct repair.
 	Command, Expect string
 }

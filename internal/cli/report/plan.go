@@ -47,7 +47,6 @@ func (t textWriter) planLines(f *deliverylint.Finding) []string {
 		}
 		add(i+1, text, step.Code)
 	}
-	add(len(f.Plan.Steps)+1, "Confirm the repair. "+f.Plan.Expect, f.Plan.Command)
 	return lines
 }
 

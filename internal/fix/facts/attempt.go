@@ -99,15 +99,26 @@ func (q *Program) instancesOf(s *edit.Site) []ir.Call {
 
 // chainsTo returns the chains to the call at s. Unlike those of the rules, they begin above any
 // dispatcher, since a redelivery runs that too.
-func (q *Program) chainsTo(s *edit.Site) (list []paths.Chain, err error) {
+func (q *Program) chainsTo(s *edit.Site) ([]paths.Chain, error) {
+	switch list, isComplete := q.chainsToCalls(q.instancesOf(s)); {
+	case !isComplete:
+		return nil, edit.Decline("too many call chains lead to "+s.CalleeName(s.Call), "")
+	case list == nil:
+		return nil, edit.Decline("no call chain from a handler to "+s.CalleeName(s.Call)+" was found", "")
+	default:
+		return list, nil
+	}
+}
+
+func (q *Program) chainsToCalls(calls []ir.Call) (list []paths.Chain, isComplete bool) {
 	chains := paths.NewChains(q.prog.Program)
 	var work []paths.Chain
-	for _, c := range q.instancesOf(s) {
+	for _, c := range calls {
 		work = append(work, chains.To(c.Func, c.Node)...)
 	}
 	for i := 0; i < len(work); i++ {
 		if i == limit.CallChains.Max() {
-			return nil, edit.Decline("too many call chains lead to "+s.CalleeName(s.Call), "")
+			return list, false
 		}
 		chain, known := work[i], len(work)
 		for _, caller := range chains.HandlerCallers(chain.Path[0].Func) {
@@ -123,10 +134,7 @@ func (q *Program) chainsTo(s *edit.Site) (list []paths.Chain, err error) {
 			list = append(list, chain)
 		}
 	}
-	if list == nil {
-		return nil, edit.Decline("no call chain from a handler to "+s.CalleeName(s.Call)+" was found", "")
-	}
-	return list, nil
+	return list, true
 }
 
 // attemptsAt returns an attempt for each chain to the call at s.
@@ -134,23 +142,7 @@ func (q *Program) attemptsAt(s *edit.Site) (list []attempt, err error) {
 	chains, err := q.chainsTo(s)
 	for _, chain := range chains {
 		w := stepWalker{Program: q, inert: map[phasedFunc]bool{}}
-		for level, at := range chain.Path {
-			g := cfg.GraphOf(at.Func)
-			for n := range at.Func.All() {
-				path := append(slices.Clone(chain.Path[:level]), ir.Call{Func: at.Func, Node: n})
-				switch receive := chain.Handler.Loop; {
-				case n == at.Node && level == len(chain.Path)-1:
-					w.visit(path, inCall)
-				case n == at.Node: // the next level covers it
-				case level == 0 && receive != nil && (!g.Precedes(receive, n) || receive.InLoop && !n.InLoop):
-					// It starts or stops the consumer.
-				case g.Precedes(n, at.Node):
-					w.visit(path, beforeCall)
-				case g.Precedes(at.Node, n):
-					w.visit(path, afterCall)
-				}
-			}
-		}
+		w.visitAround(chain)
 		if w.entered > limit.FixCallees.Max() {
 			return nil, edit.Decline("the handler is too large to show that it may run again", "")
 		}
@@ -166,11 +158,34 @@ type stepWalker struct {
 	entered int
 	// inert holds the functions without effects that it has entered.
 	inert map[phasedFunc]bool
+	// onlyEffects keeps the walk out of all such functions.
+	onlyEffects bool
 }
 
 type phasedFunc struct {
 	f    *ir.Func
 	when phase
+}
+
+// visitAround visits the last call of a chain, and what may run before or after it.
+func (w *stepWalker) visitAround(chain paths.Chain) {
+	for level, at := range chain.Path {
+		g := cfg.GraphOf(at.Func)
+		for n := range at.Func.All() {
+			path := append(slices.Clone(chain.Path[:level]), ir.Call{Func: at.Func, Node: n})
+			switch receive := chain.Handler.Loop; {
+			case n == at.Node && level == len(chain.Path)-1:
+				w.visit(path, inCall)
+			case n == at.Node: // the next level covers it
+			case level == 0 && receive != nil && (!g.Precedes(receive, n) || receive.InLoop && !n.InLoop):
+				// It starts or stops the consumer.
+			case g.Precedes(n, at.Node):
+				w.visit(path, beforeCall)
+			case g.Precedes(at.Node, n):
+				w.visit(path, afterCall)
+			}
+		}
+	}
 }
 
 func (w *stepWalker) visit(path []ir.Call, when phase) {
@@ -179,6 +194,8 @@ func (w *stepWalker) visit(path []ir.Call, when phase) {
 	for _, f := range w.calleesAt(path) {
 		isInert := w.prog.Summary.Reach(f.Symbol) == 0
 		switch {
+		case isInert && w.onlyEffects:
+			continue
 		case paths.OnPath(path, f), w.entered > limit.FixCallees.Max():
 			continue
 		case isInert && !w.prog.IR.Own[f.Package]:

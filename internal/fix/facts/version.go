@@ -78,7 +78,7 @@ func (w *RowWrite) versionsAt(s *edit.Site, isCandidate func(name string) bool) 
 	add := func(v *types.Var, version Version) {
 		if x, ok := Select(s.Package, v, version.Path); ok && IsOrdered(x.Type) {
 			version.Operand, version.Message = x, edit.TypeName(v.Type())
-			version.InScope, version.IsOfRow = s == w.Site, w.isSubjectOf(s, v)
+			version.InScope, version.IsOfRow = s == w.Site, w.own != nil && w.isSubjectOf(s, v)
 			versions = append(versions, version)
 		}
 	}

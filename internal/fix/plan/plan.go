@@ -1,82 +1,100 @@
-// Package plan writes the plan for a finding that has no fix.
+// Package plan writes the steps that repair a finding by hand.
 //
-// If a dry run has shown that a fix follows a scaffold or a setting, the plan lists those and
-// quotes the fix. Otherwise no fixer understands the code, so the plan prescribes no edit. It
-// names what the module already has for a repair, and shows an example.
+// A plan is made of the finding's own code, as package facts describes it: the statement with its
+// guard or claim added, the writes that must commit together, and the errors that are swallowed.
+// What only the user knows, such as the order of two states, is a blank in angle brackets.
+//
+// No plan retries without a limit, takes a field of a stored row for the ID of a message, or
+// sends a message after the commit of the change that it describes.
 package plan
 
 import (
 	"fmt"
+	"go/token"
+	"slices"
 
 	"github.com/deliverylint/deliverylint/internal/fix/edit"
+	"github.com/deliverylint/deliverylint/internal/fix/facts"
 	"github.com/deliverylint/deliverylint/internal/result/finding"
 	"github.com/deliverylint/deliverylint/internal/result/rulename"
 )
 
-// Add sets f.Plan.
-// A panic, as in the search for relays, leaves f without a plan and is returned as an error.
-func Add(m *edit.Module, f *finding.Finding) (err error) {
+// Add sets the steps of f.Plan. pkg is the package of f, or nil if it cannot be read.
+// A panic leaves f without a plan and is returned as an error.
+func Add(pkg *edit.Package, f *finding.Finding) (err error) {
 	defer func() {
 		if r := recover(); r != nil {
 			err = fmt.Errorf("internal error in the plan for %s: %v", f.Name(), r)
 		}
 	}()
-	p, g := &planner{module: m, f: f}, guideFor(f.Rule)
-	p.stepAtFinding("If "+g.harmless+", put this comment above the line and skip the other steps.", "//deliverylint:ignore "+f.Rule+" <your reason>")
+	p := &planner{pkg: pkg, f: f}
 	switch {
 	case len(f.Fixes) > 0:
 		p.applyFix()
-	case f.FixRoute != nil:
-		p.followRoute()
 	case f.NoFix != nil && f.NoFix.LacksStartup:
 		p.step("Add the lines that scaffold printed to the program's startup. It must call outbox.Start with its pool, defer outbox.Stop, "+
 			"and pass its client to the outbox's Use function, such as UseAMQP, with the route that the wrapped call names.", "")
 		p.applyFix()
 	default:
-		p.advise()
+		p.repairByHand()
+		p.offerRoute()
 	}
-	enable, compare := f.Rule, "deliverylint -compare HEAD"
-	if f.Optional || f.OnRequest {
-		enable = f.Name()
-		compare += " -enable " + enable
-	}
-	p.step("Before you commit, this command should list the finding as repaired, and report no new one.", compare+" ./...")
-	f.Plan = &finding.Plan{
-		Steps:   p.steps,
-		Command: "go build ./... && deliverylint -sites -enable " + enable + " ./...",
-		Expect:  g.test + " If the repair is not proven, this command gives the reason for each site.",
-	}
+	f.Plan = &finding.Plan{Steps: p.steps}
 	return nil
 }
 
-type planner struct {
-	module *edit.Module
-	f      *finding.Finding
-	steps  []finding.PlanStep
-}
+// idLength is the number of characters by which -require-repaired knows a fingerprint.
+const idLength = 8
 
-// advise adds the steps for a repair by hand.
-func (p *planner) advise() {
-	p.pointToExisting()
-	text := "The usual repair is to " + p.f.Advice() + "."
-	switch {
-	case p.needsClaim(), p.needsOutbox():
-		text += " If a repository hides the transaction, give it one method that makes all of these writes."
-	case p.f.Rule == rulename.CheckThenAct:
-		text = "No transaction can cover an effect outside the database. Send it with an idempotency key from the message, and mark the message as handled only after that has succeeded. " +
-			"If the receiver takes no such key, store the effect as a job in the transaction of the mark."
-	case p.f.Rule == rulename.AssignState:
-		text += " A late message then changes no row: treat that as success, and skip what follows from the change." +
-			" If code that handles no message shares the write, guard a copy that only the handlers use."
+// Completed returns the plan of f, which may be nil, with its last two steps. They need the
+// fingerprint, which is known only when all findings are.
+func Completed(f *finding.Finding) *finding.Plan {
+	if f.Plan == nil {
+		return nil
 	}
-	p.stepAtFinding(text+" `deliverylint explain -full "+p.f.Rule+"` lists what a repair must achieve and preserve.", "")
-	p.showExample()
+	g, check := guideFor(f.Rule), f.Command(fmt.Sprintf("-compare HEAD -require-repaired %.*s", idLength, f.Fingerprint))
+	steps := append(slices.Clip(f.Plan.Steps),
+		finding.PlanStep{Text: g.test + " Before you commit, have the repair checked:", Code: check},
+		finding.PlanStep{Pos: f.Pos, Text: "No repair is needed if " + g.harmless + ". Then add above this line:", Code: "//deliverylint:ignore " + f.Rule + " <reason>"})
+	return &finding.Plan{Steps: steps, Command: check, Expect: "It lists the finding as repaired, and exits with 0."}
 }
 
-func (p *planner) step(text, code string) {
-	p.steps = append(p.steps, finding.PlanStep{Text: text, Code: code})
+type planner struct {
+	pkg   *edit.Package
+	f     *finding.Finding
+	flow  *facts.Flow
+	ops   facts.Operations // of flow
+	steps []finding.PlanStep
 }
 
-func (p *planner) stepAtFinding(text, code string) {
-	p.steps = append(p.steps, finding.PlanStep{Pos: p.f.Pos, Text: text, Code: code})
+// planners holds the plan of each default rule. One that does not find its operations adds no step.
+var planners = map[string]func(*planner){
+	rulename.AssignState:      (*planner).guardWrite,
+	rulename.CheckThenAct:     (*planner).mendCheck,
+	rulename.EarlyAck:         (*planner).ackAfterWork,
+	rulename.MissingInbox:     (*planner).addClaim,
+	rulename.OutboxRelay:      (*planner).mendRelay,
+	rulename.PublishOutsideTx: (*planner).storeMessage,
+}
+
+func (p *planner) repairByHand() {
+	if plan := planners[p.f.Rule]; plan != nil && p.pkg != nil {
+		if p.flow = facts.FlowOf(p.pkg, p.f); p.flow != nil {
+			p.ops = p.flow.Operations
+			plan(p)
+		}
+	}
+	switch o := p.f.Option; {
+	case len(p.steps) > 0:
+	case o != nil:
+		p.stepAt(p.f.Pos, sentence(p.f.Advice())+" Set this option, in which pkg is "+o.Package+":", o.Name+" = "+o.Value)
+	default:
+		p.stepAt(p.f.Pos, sentence(p.f.Advice())+when(p.f.Rule == rulename.EarlyAck, retryCaution)+" The rule's page has examples:", "deliverylint explain -full "+p.f.Rule)
+	}
+}
+
+func (p *planner) step(text, code string) { p.stepAt(token.Position{}, text, code) }
+
+func (p *planner) stepAt(pos token.Position, text, code string) {
+	p.steps = append(p.steps, finding.PlanStep{Pos: pos, Text: text, Code: code})
 }

@@ -1,0 +1,326 @@
+package facts
+
+import (
+	"go/ast"
+	"go/token"
+	"go/types"
+	"slices"
+
+	"github.com/deliverylint/deliverylint/internal/base/slicex"
+	"github.com/deliverylint/deliverylint/internal/check"
+	"github.com/deliverylint/deliverylint/internal/fix/edit"
+	"github.com/deliverylint/deliverylint/internal/ir"
+	"github.com/deliverylint/deliverylint/internal/ir/cfg"
+	"github.com/deliverylint/deliverylint/internal/know/catalog"
+	"github.com/deliverylint/deliverylint/internal/program/handlers"
+	"github.com/deliverylint/deliverylint/internal/query/paths"
+	"github.com/deliverylint/deliverylint/internal/result/finding"
+)
+
+// This file lists the operations around a finding, for its plan. A plan is read before anything
+// changes, so these answers are the likeliest ones, and may be incomplete. No edit may rest on them.
+
+// A Flow is what one message or request makes the program do, on the way through a finding.
+type Flow struct {
+	// Frames lead to the call of the finding, from its handler if it has one.
+	Frames []Frame
+	// Operations are in source order.
+	Operations Operations
+
+	pkg     *edit.Package
+	handler handlers.Handler
+	path    []ir.Call // of Frames
+}
+
+// FlowOf returns the flow of a finding in p, or nil if the finding is at no call.
+func FlowOf(p *edit.Package, f *finding.Finding) *Flow {
+	q, cited := Of(p), citations{f.Pos: true}
+	for _, c := range slices.Concat(f.Chains...) {
+		cited[c.Pos] = true
+	}
+	at, ok := q.callOf(f)
+	if !ok {
+		return nil
+	}
+	chain := q.chainThrough(at, cited)
+	fl := &Flow{pkg: p, handler: chain.Handler, path: chain.Path}
+	fl.Frames = fl.frames(chain.Path)
+
+	w := stepWalker{Program: q, inert: map[phasedFunc]bool{}, onlyEffects: true}
+	w.visitAround(chain)
+	for _, x := range w.steps {
+		fork := min(sharedCalls(x.path, chain.Path), len(x.path)-1)
+		if op := fl.operation(x); op != nil && !q.reentersCallback(x.path, fork) {
+			op.IsCited = cited.cover(x.path[fork:])
+			fl.Operations = append(fl.Operations, op)
+		}
+	}
+	fl.nameOperations()
+	slices.SortStableFunc(fl.Operations, func(x, y *Operation) int {
+		return slices.CompareFunc(x.path, y.path, func(a, b ir.Call) int { return a.Node.Pos.Line - b.Node.Pos.Line })
+	})
+	return fl
+}
+
+// reentersCallback reports whether path, from an index on, enters a function that an earlier call
+// passes. The walk has entered it from that call too.
+func (q *Program) reentersCallback(path []ir.Call, from int) bool {
+	for i := from; i+2 < len(path); i++ {
+		for _, arg := range path[i].Node.Args {
+			for _, f := range q.prog.IR.Lookup(q.prog.Calls.DirectFuncs(arg, path[i].Func.Symbol)...) {
+				if paths.OnPath(path[i+2:], f) {
+					return true
+				}
+			}
+		}
+	}
+	return false
+}
+
+// nameOperations sets the field At of each operation to the outermost named call that leads to no
+// other work, and is not above the finding.
+func (fl *Flow) nameOperations() {
+	work := fl.Operations.Of(Work)
+	for _, op := range fl.Operations {
+		top := min(sharedCalls(op.path, fl.path), len(fl.path)-1)
+		for _, other := range work {
+			if other != op {
+				top = max(top, sharedCalls(op.path, other.path))
+			}
+		}
+		op.At = op.Statement
+		for i := slices.Index(op.path, op.Statement.call) - 1; i >= top && op.path[i].Node.Dynamic == nil; i-- {
+			if c := op.path[i]; c.Node.Pos.Line > 0 && op.path[i+1].Func.Parent == "" {
+				op.At = frameAt(fl.pkg, c)
+			}
+		}
+	}
+}
+
+// citations holds the positions of the calls that a finding is about.
+type citations map[token.Position]bool
+
+func (c citations) has(at ir.Call) bool { return c[at.Node.Pos.Start()] }
+
+func (c citations) cover(path []ir.Call) bool {
+	return holdsForAll(path, func(at ir.Call) bool { return at.Node.Pos.Line == 0 || c.has(at) })
+}
+
+// sharedCalls returns the number of calls with which both paths begin.
+func sharedCalls(a, b []ir.Call) (n int) {
+	for n < min(len(a), len(b)) && a[n] == b[n] {
+		n++
+	}
+	return n
+}
+
+// callOf returns the call of a finding. For one at an assignment, it is the last call that the finding cites,
+// in its own file if possible.
+func (q *Program) callOf(f *finding.Finding) (ir.Call, bool) {
+	if calls := q.callsEndingAt(f.End); len(calls) > 0 && calls[0].Node.Pos.Start() == f.Pos {
+		return calls[0], true
+	}
+	all := slices.Concat(f.Chains...)
+	inFile := slices.DeleteFunc(slices.Clone(all), func(c finding.Call) bool { return c.Pos.Filename != f.Pos.Filename })
+	for _, cited := range slices.Backward(append(all, inFile...)) {
+		for _, c := range slices.Backward(q.callsInFile(cited.Pos.Filename)) {
+			if c.Node.Pos.Start() == cited.Pos {
+				return c, true
+			}
+		}
+	}
+	return ir.Call{}, false
+}
+
+// chainThrough returns a chain that ends in a call. It follows the cited callers, and goes on to a handler if there is one.
+func (q *Program) chainThrough(at ir.Call, cited citations) paths.Chain {
+	path := []ir.Call{at}
+	for {
+		f := path[0].Func
+		if _, isHandler := q.prog.Handlers.Root(f.Symbol); isHandler {
+			break
+		}
+		callers := slices.DeleteFunc(slices.Clone(q.prog.Calls.Edges().Callers[f]), func(c ir.Call) bool { return !cited.has(c) })
+		if parent := q.prog.IR.Funcs[f.Parent]; parent != nil {
+			skips := func(c ir.Call) bool { return !slices.Contains(q.calleesAt([]ir.Call{c}), f) }
+			callers = append(slices.DeleteFunc(parent.CallSites(), skips), callers...)
+		}
+		if len(callers) == 0 || paths.OnPath(path, callers[0].Func) {
+			break
+		}
+		path = slices.Insert(path, 0, callers[0])
+	}
+	chains, _ := q.chainsToCalls(path[:1])
+	if len(chains) == 0 {
+		return *q.guards().FromFrames(path)
+	}
+	best := slices.MaxFunc(chains, func(a, b paths.Chain) int { return slicex.Count(a.Path, cited.has) - slicex.Count(b.Path, cited.has) })
+	best.Path = slices.Concat(best.Path, path[1:])
+	return best
+}
+
+// A Settling is the way in which a handler ends the delivery of a message.
+type Settling uint8
+
+// The ways.
+const (
+	ByCall     Settling = iota // it acks or rejects each message, or has turned that off
+	ByResponse                 // it answers a request
+	ByResult                   // it returns an error or nil
+	ByOffset                   // it commits a position in a log
+)
+
+// Receiver returns the broker of the flow's handler, which is "" if it is not known, and how that settles a message.
+func (fl *Flow) Receiver() (broker string, how Settling) {
+	switch h := fl.handler; {
+	case h.Ack == ir.AckResponse, h.Discovery == handlers.ByWebhook, Of(fl.pkg).prog.Handlers.ServesRequest(fl.Frames[0].call.Func):
+		how = ByResponse
+	case h.Cumulative, catalog.OffsetBrokers.Has(h.Broker):
+		how = ByOffset
+	case h.Ack == ir.AckReturn:
+		how = ByResult
+	}
+	return fl.handler.Broker, how
+}
+
+// A Frame is a call in the user's code.
+type Frame struct {
+	Pos token.Position
+	// Callee is the call's function as it is spelled, and Func the declared function that makes the call.
+	Callee, Func string
+
+	call ir.Call
+	pkg  *edit.Package
+}
+
+func frameAt(p *edit.Package, c ir.Call) Frame {
+	return Frame{c.Node.Pos.Start(), check.CallName(c.Node), ir.DeclaredName(c.Func.Name), c, p}
+}
+
+// frames omits the calls of path that are in synthetic wrappers.
+func (fl *Flow) frames(path []ir.Call) (list []Frame) {
+	for _, c := range path {
+		if c.Node.Pos.Line > 0 {
+			list = append(list, frameAt(fl.pkg, c))
+		}
+	}
+	return list
+}
+
+// Site returns the syntax of the call, which may be in a generated file, or nil.
+func (f Frame) Site() *edit.Site {
+	fn, end := f.pkg.Module.FuncAt(f.Pos), f.call.Node.Pos.End()
+	if fn == nil || fn.Text == nil {
+		return nil
+	}
+	for call := range edit.All[*ast.CallExpr](fn.Syntax) {
+		if at := fn.Fset.Position(call.End()); at.Line == end.Line && at.Column == end.Column {
+			return fn.Enclosing(call)
+		}
+	}
+	return nil
+}
+
+// IsGenerated reports whether a tool has written the call.
+func (f Frame) IsGenerated() bool { return Of(f.pkg).prog.IR.Generated[f.Pos.Filename] }
+
+// IsGo reports whether the call starts a goroutine.
+func (f Frame) IsGo() bool { return f.call.Node.Kind == ir.NodeGo }
+
+// HandlesError reports whether the call runs only after an error in its function.
+func (f Frame) HandlesError() bool { return cfg.OnErrorPath([]ir.Call{f.call}) }
+
+// HasError reports whether the call yields an error.
+func (f Frame) HasError() bool { return f.call.Node.ErrResult || f.call.Node.ErrField }
+
+// Settles reports whether the function of the call answers a request or acks a message itself.
+func (f Frame) Settles() bool {
+	return f.call.Func.Any(func(n *ir.Node) bool {
+		return n.Response != ir.NoResponse || Of(f.pkg).ownEffects(ir.Call{Func: f.call.Func, Node: n}).Any(Settles)
+	})
+}
+
+// SwallowsError reports whether the function may neither return an outage at the call, nor answer
+// it with an error status or a nack.
+func (f Frame) SwallowsError() bool {
+	evaluator := Of(f.pkg).prog.Outcomes
+	if !f.HasError() || evaluator.PropagatesOutage(f.call.Func, f.call.Node) {
+		return false
+	}
+	after := evaluator.FailureOf(f.call.Func, f.call.Node)
+	accepts := func(n *ir.Node) bool { return n.Response == ir.ResponseOK || n.Response == ir.ResponseAccepted }
+	refuses := func(n *ir.Node) bool { return n.Response == ir.ResponseError || n.Response == ir.ResponseUnknown }
+	switch {
+	case after.LeadsTo(accepts):
+		return true
+	case after.LeadsTo(refuses), after.Causes(func(e *ir.Effect) bool { return e.Kind == catalog.Nack || e.Kind == catalog.Requeue }):
+		return false
+	}
+	return after.Succeeds()
+}
+
+// TxHelpers returns the functions of the flow's service that do nothing but run a callback in a transaction.
+func (fl *Flow) TxHelpers() (list []Frame) {
+	q := Of(fl.pkg)
+	for f := range q.prog.IR.All() {
+		isDeclared := f.Parent == "" && !f.Synthetic && q.prog.IR.Own[f.Package]
+		if !isDeclared || !q.prog.Summary.Reach(f.Symbol).Has(ir.Transacts) || !fl.isInProgram(f.Package) {
+			continue
+		}
+		calls := f.CallSites()
+		begin := slices.IndexFunc(calls, func(c ir.Call) bool { return q.ownEffects(c).Any(Transacts) })
+		if begin < 0 || q.reachable(calls) != Transacts {
+			continue
+		}
+		if at := frameAt(fl.pkg, calls[begin]); takesCallback(at.Site()) {
+			list = append(list, at)
+		}
+	}
+	return list
+}
+
+// isInProgram reports whether a package is in the service, and in a program, of the finding.
+func (fl *Flow) isInProgram(path string) bool {
+	calls, home := Of(fl.pkg).prog.Calls, fl.pkg.Types.Path()
+	return paths.SameService(home, path) && calls.BinariesOf(home).Intersects(calls.BinariesOf(path))
+}
+
+func takesCallback(s *edit.Site) bool {
+	return s != nil && slices.ContainsFunc(slices.Collect(s.Signature().Params().Variables()), func(v *types.Var) bool {
+		_, ok := v.Type().Underlying().(*types.Signature)
+		return ok
+	})
+}
+
+// OwnOutbox returns a relay of the flow's service, if it has one, and the functions that store its rows.
+func (fl *Flow) OwnOutbox() (relay Relay, writers []*types.Func, ok bool) {
+	q := Of(fl.pkg)
+	for _, w := range q.Outbox().Writers {
+		if fn := WriterFunc(fl.pkg, w); fn != nil && len(w.Relays) > 0 && fl.isInProgram(w.Package) {
+			writers = append(writers, fn)
+		}
+	}
+	i := slices.IndexFunc(q.Relays(), func(r Relay) bool { return fl.isInProgram(r.Package) })
+	if i < 0 { // the relay may be a program of its own
+		hasWriter := slices.ContainsFunc(writers, func(fn *types.Func) bool { return fl.uses(fn.Pkg()) })
+		isNear := func(w Write) bool {
+			p := fl.pkg.Module.PackageOf(w.Pos.Filename)
+			return p != nil && fl.uses(p.Types)
+		}
+		i = slices.IndexFunc(q.Relays(), func(r Relay) bool { return hasWriter || slices.ContainsFunc(q.Writes(r.Table), isNear) })
+	}
+	if i < 0 {
+		return Relay{}, nil, false
+	}
+	return q.Relays()[i], writers, true
+}
+
+// uses reports whether pkg, or a package that imports it, has the finding or one of the flow's writes.
+func (fl *Flow) uses(pkg *types.Package) bool {
+	sees := func(p *edit.Package) bool {
+		return p != nil && (p.Types == pkg || slices.Contains(p.Types.Imports(), pkg))
+	}
+	return sees(fl.pkg) || slices.ContainsFunc(fl.Operations.Of(TableWrite), func(op *Operation) bool {
+		return sees(fl.pkg.Module.PackageOf(op.Statement.Pos.Filename))
+	})
+}

@@ -1,0 +1,344 @@
+package facts
+
+import (
+	"cmp"
+	"go/constant"
+	"go/token"
+	"slices"
+
+	"github.com/deliverylint/deliverylint/internal/ir"
+	"github.com/deliverylint/deliverylint/internal/ir/cfg"
+	"github.com/deliverylint/deliverylint/internal/ir/classify"
+	"github.com/deliverylint/deliverylint/internal/know/catalog"
+	"github.com/deliverylint/deliverylint/internal/know/heuristic"
+	"github.com/deliverylint/deliverylint/internal/know/sqltext"
+	"github.com/deliverylint/deliverylint/internal/program/outcome"
+	"github.com/deliverylint/deliverylint/internal/program/store"
+	"github.com/deliverylint/deliverylint/internal/program/valueflow"
+	"github.com/deliverylint/deliverylint/internal/query/paths"
+	"github.com/deliverylint/deliverylint/internal/result/finding"
+)
+
+// An Operation is a library call of a [Flow] that has an effect.
+type Operation struct {
+	step
+	Kind OperationKind
+	// At is the call by which a reader knows the operation, such as that of a repository's method.
+	// Statement is the call that has its SQL text, or else the library call.
+	At, Statement Frame
+	// Table is a table, a collection or the type of their rows. Library is a name of the catalog. Each may be "".
+	Table, Library string
+	// IsCited reports whether the finding is about this operation.
+	IsCited bool
+
+	flow   *Flow
+	effect *ir.Effect
+	data   *paths.Chain // on which the operands of effect are traced
+}
+
+// An OperationKind says what an operation does. A union of kinds selects operations.
+type OperationKind uint16
+
+// The kinds of operation.
+const (
+	TableRead OperationKind = 1 << iota
+	TableWrite
+	KeyWrite // to a cache or a map
+	OutboxWrite
+	Publish
+	Request // to another service
+	Receive
+	Ack
+
+	// Outside are the effects that no transaction covers, and Work all that outlast a handler.
+	Outside = KeyWrite | Publish | Request
+	Work    = TableWrite | OutboxWrite | Outside
+)
+
+var operationKinds = map[catalog.Kind]OperationKind{
+	catalog.Read: TableRead, catalog.Write: TableWrite, catalog.SQL: TableWrite, catalog.OutboxWrite: OutboxWrite,
+	catalog.Publish: Publish, catalog.PublishChannel: Publish, catalog.SideEffect: Request, catalog.Receive: Receive, catalog.Ack: Ack,
+}
+
+// operation returns nil if x is none.
+func (fl *Flow) operation(x step) *Operation {
+	q, level := Of(fl.pkg), len(x.path)-1
+	chain := &paths.Chain{Handler: fl.handler, Path: x.path, Tracer: q.from}
+	op := &Operation{step: x, flow: fl, effect: new(ir.Effect), data: chain}
+	if effects := q.prog.Recovery.EffectsOf(x.Call); len(effects) > 0 {
+		op.effect = &effects[0]
+		if resolved, _, data := chain.Statements(op.effect); len(resolved) > 0 {
+			op.effect, level, op.data = &resolved[0], chain.TextLevel(op.effect), data
+		}
+	}
+	op.Kind = operationKinds[op.effect.Kind]
+	switch access := x.Node.KeyAccess; {
+	case access != nil && access.Op == ir.KeyGet, op.Kind == Request && x.Node.HTTPMethod() == "GET":
+		return nil
+	case access != nil, op.Kind == TableWrite && op.effect.Auxiliary.Kind == ir.LabelTransient:
+		op.Kind = KeyWrite
+	case op.Kind == 0:
+		return nil
+	}
+	op.Statement = frameAt(fl.pkg, x.path[level])
+	op.Table = cmp.Or(op.effect.Table, classify.EntityName(op.effect.Hints))
+	if entry := cmp.Or(x.Node.Entry, q.prog.Calls.Resolve(x.Node).Entry); entry != nil {
+		op.Library = entry.Library
+	}
+	return op
+}
+
+// Operations is a list in source order.
+type Operations []*Operation
+
+// Where returns the operations that satisfy keep.
+func (list Operations) Where(keep func(*Operation) bool) Operations {
+	return slices.DeleteFunc(slices.Clone(list), func(op *Operation) bool { return !keep(op) })
+}
+
+// Of returns the operations of the given kinds.
+func (list Operations) Of(kinds OperationKind) Operations {
+	return list.Where(func(op *Operation) bool { return op.Kind&kinds != 0 })
+}
+
+// Cited returns the operations that the finding is about.
+func (list Operations) Cited() Operations {
+	return list.Where(func(op *Operation) bool { return op.IsCited })
+}
+
+// First returns the first operation, or nil.
+func (list Operations) First() *Operation {
+	if len(list) == 0 {
+		return nil
+	}
+	return list[0]
+}
+
+// Last returns the last operation, or nil.
+func (list Operations) Last() *Operation { return list[max(len(list)-1, 0):].First() }
+
+// Owner returns the call towards the first operation in the innermost function that leads to all of them.
+func (list Operations) Owner() Frame {
+	path := list[0].path
+	level := slices.Index(path, list[0].At.call)
+	if len(list) > 1 {
+		level = len(path) - 1
+	}
+	for _, op := range list[1:] {
+		level = min(level, sharedCalls(path, op.path))
+	}
+	return frameAt(list[0].flow.pkg, path[level])
+}
+
+func (op *Operation) program() *Program { return Of(op.flow.pkg) }
+
+// Frames returns the calls that lead to op.
+func (op *Operation) Frames() []Frame { return op.flow.frames(op.path) }
+
+// FramesFrom returns those from the function of f downwards, or nil if op is not below that function.
+func (op *Operation) FramesFrom(f Frame) []Frame {
+	if i := slices.IndexFunc(op.path, func(c ir.Call) bool { return c.Func == f.call.Func }); i >= 0 {
+		return op.flow.frames(op.path[i:])
+	}
+	return nil
+}
+
+// IsBelow reports whether the call at pos leads to op.
+func (op *Operation) IsBelow(pos token.Position) bool {
+	return slices.ContainsFunc(op.path, func(c ir.Call) bool { return c.Node.Pos.Start() == pos })
+}
+
+// FollowsFinding reports whether op runs after the call of the finding has returned.
+func (op *Operation) FollowsFinding() bool { return op.phase == afterCall }
+
+// RunsDespiteFailure reports whether op may follow a failure of the finding's call, other than to handle it.
+func (op *Operation) RunsDespiteFailure() bool {
+	path := op.flow.path
+	if !op.FollowsFinding() || cfg.OnErrorPath(op.path[sharedCalls(op.path, path):]) {
+		return false
+	}
+	return op.program().prog.Outcomes.After(path, outcome.Fails).Runs(op.path) != outcome.Never
+}
+
+// Stops reports whether later appears to be skipped once op, a lookup or a claim, has found that its row exists.
+func (op *Operation) Stops(later *Operation) bool {
+	if op.Claims() {
+		return !op.Node.ResultsIgnored
+	}
+	return op.program().prog.Outcomes.After(op.path, outcome.OneRow).Runs(later.path) == outcome.Never
+}
+
+// Precedes reports whether op may run before other.
+func (op *Operation) Precedes(other *Operation) bool { return op.precedes(other.step) }
+
+// Accompanies reports whether op is other, or may run together with it while no further call fails.
+func (op *Operation) Accompanies(other *Operation) bool {
+	return op == other || (op.Precedes(other) || other.Precedes(op)) && !op.HandlesError(other)
+}
+
+// HandlesError reports whether op runs only after an error that other does not need.
+func (op *Operation) HandlesError(other *Operation) bool {
+	fork := min(sharedCalls(op.path, other.path), len(other.path)-1)
+	return cfg.OnErrorPath(op.path[fork:]) && !cfg.OnErrorPath(other.path[fork:fork+1])
+}
+
+// InTx reports whether op is known to run in a transaction.
+func (op *Operation) InTx() bool {
+	return paths.TransactionsOf(op.program().prog.Program).Place(op.path) == paths.Inside
+}
+
+// CommitsWith reports whether op and other are known to share a transaction.
+func (op *Operation) CommitsWith(other *Operation) bool {
+	return paths.TransactionsOf(op.program().prog.Program).Share(op.path, other.path) == paths.Together
+}
+
+// InLoop reports whether op may run several times for one message.
+func (op *Operation) InLoop() bool {
+	return op.effect.Data.Many || slices.ContainsFunc(op.path, func(c ir.Call) bool {
+		return op.program().loopDepth(c.Func, c.Node) > op.program().loopDepth(c.Func, op.flow.handler.Loop)
+	})
+}
+
+// HasTableOf reports whether both operations are known to use one table.
+func (op *Operation) HasTableOf(other *Operation) bool {
+	return op.Table != "" && heuristic.EntityName(op.Table) == heuristic.EntityName(other.Table)
+}
+
+// Inserts reports whether op adds a row and changes none.
+func (op *Operation) Inserts() bool {
+	return op.effect.Op == catalog.Insert || op.Claims() && op.Kind == TableWrite
+}
+
+// Claims reports whether op stores a row or a key only if it is absent.
+func (op *Operation) Claims() bool {
+	return classify.IgnoresDuplicates(op.effect) || op.Node.KeyAccess != nil && op.Node.KeyAccess.Op == ir.KeySetIfAbsent
+}
+
+// IsIndex reports whether op writes to a search index.
+func (op *Operation) IsIndex() bool { return op.effect.Op == catalog.Index }
+
+// IsAuxiliary reports whether op appears to write a log, a cache or a map in memory.
+func (op *Operation) IsAuxiliary() bool {
+	return op.effect.IsAuxiliary() || op.Node.KeyAccess != nil && op.Node.KeyAccess.Memory
+}
+
+// Accumulates reports whether a second run of the write op changes the data again, and no claim is known to stop it.
+func (op *Operation) Accumulates() bool {
+	repeat, _ := op.program().prog.Store.RepeatOf(op.effect, op.data)
+	return repeat != nil && !op.program().guards().ProvenGuard(op.data).IsValid()
+}
+
+// StoresSum reports whether op stores a total that the program has computed from an earlier read.
+func (op *Operation) StoresSum() bool {
+	return !op.Inserts() && op.Accumulates() && slices.ContainsFunc(op.effect.Data.Values(), op.data.HasSum)
+}
+
+// IsUnordered reports whether op overwrites a row, and nothing keeps a late message from doing so.
+func (op *Operation) IsUnordered() bool {
+	guards := op.program().guards()
+	o, _ := guards.Overwrite(op.effect, op.data)
+	return o != nil && !guards.OrderingGuard(op.data, o, op.effect.Table).IsSafe()
+}
+
+// SQL returns the text of the statement, or "".
+func (op *Operation) SQL() string {
+	for _, arg := range op.Statement.call.Node.Args {
+		if arg != nil && arg.Kind == ir.ValueSQL {
+			return arg.Name
+		}
+	}
+	// The IR keeps only the texts that are passed to helpers.
+	s := op.Statement.Site()
+	if s == nil || op.effect.Statement == nil {
+		return ""
+	}
+	for _, arg := range s.Call.Args {
+		value := s.Info.Types[arg].Value
+		if v := s.Var(arg); v != nil {
+			if all := Assignments(s.Module, v); len(all) == 1 && all[0].Expr != nil {
+				value = all[0].Pkg.Info.Types[all[0].Expr].Value
+			}
+		}
+		if value != nil && value.Kind() == constant.String && sqltext.ParseText(constant.StringVal(value))[0].Verb == op.effect.Statement.Verb {
+			return constant.StringVal(value)
+		}
+	}
+	return ""
+}
+
+// Filter returns the columns by which op selects rows.
+func (op *Operation) Filter() []string { return store.FilterOf(op.effect).Names }
+
+// A SetColumn is a column or field that an operation sets.
+type SetColumn struct {
+	Name string
+	// Values holds the constants that it may get.
+	Values []string
+	// IsFromMessage reports whether the value comes from the message alone, and not from a stored row.
+	IsFromMessage bool
+
+	set valueflow.Assignment
+}
+
+// Columns returns the columns that op sets, without those that it writes back as they were loaded.
+func (op *Operation) Columns() (list []SetColumn) {
+	for _, set := range store.AssignedColumns(op.effect, op.data) {
+		switch i := slices.IndexFunc(list, func(c SetColumn) bool { return c.Name == set.Name }); {
+		case set.Unchanged:
+		case i >= 0: // a field that several branches assign
+			list[i].Values = slices.Concat(list[i].Values, set.Consts)
+		default:
+			list = append(list, SetColumn{set.Name, set.Consts, set.From.IsOnlyMessage(), set})
+		}
+	}
+	return list
+}
+
+// A Writer is a place that stores in a column. It has no Values if it computes them.
+type Writer struct {
+	Frame
+	Values []string
+}
+
+// OtherWriters returns the other places in the service that change a column of op.
+func (op *Operation) OtherWriters(c SetColumn) (list []Writer) {
+	for _, x := range op.program().guards().CompetingWrites(op.Statement.call.Func.Package, op.effect.Table, &c.set) {
+		switch i := slices.IndexFunc(list, func(w Writer) bool { return w.call == x.Site() }); {
+		case slices.Contains(op.path, x.Site()), x.Set.Unchanged, x.Site().Node.Pos.Line == 0:
+		case i >= 0:
+			list[i].Values = slices.Concat(list[i].Values, x.Set.Consts)
+		default:
+			list = append(list, Writer{frameAt(op.flow.pkg, x.Site()), x.Set.Consts})
+		}
+	}
+	return list
+}
+
+// OtherCallers returns the other calls of the helpers through which op.At runs its statement.
+func (op *Operation) OtherCallers() (list []Frame) {
+	from, to := slices.Index(op.path, op.At.call), slices.Index(op.path, op.Statement.call)
+	for level := from + 1; level <= to; level++ {
+		f := op.path[level].Func
+		for _, c := range op.program().prog.Calls.Edges().Callers[f] {
+			if f.Parent == "" && c != op.path[level-1] && c.Node.Pos.Line > 0 {
+				list = append(list, frameAt(op.flow.pkg, c))
+			}
+		}
+	}
+	return list
+}
+
+// Version returns the best version of the message that leads to op, and a call that has it in scope.
+// Its Text is "" if there is none. Unlike [RowWrite.Versions], it also serves a write that cannot be edited.
+func (op *Operation) Version() (best Version, at Frame) {
+	w := &RowWrite{Overwrite: &finding.Overwrite{Table: op.Table}, q: op.program()}
+	for _, frame := range op.Frames() {
+		if w.Site = frame.Site(); w.Site == nil || best.Declared {
+			continue
+		}
+		if found := w.versionsAt(w.Site, isOrderingName); len(found) > 0 {
+			best, at = found[0], frame
+		}
+	}
+	return best, at
+}

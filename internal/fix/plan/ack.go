@@ -1,0 +1,257 @@
+package plan
+
+import (
+	"cmp"
+	"fmt"
+	"go/ast"
+	"go/types"
+	"slices"
+	"strings"
+
+	"github.com/deliverylint/deliverylint/internal/base/slicex"
+	"github.com/deliverylint/deliverylint/internal/fix/edit"
+	"github.com/deliverylint/deliverylint/internal/fix/facts"
+	"github.com/deliverylint/deliverylint/internal/know/catalog"
+	"github.com/deliverylint/deliverylint/internal/know/heuristic"
+	"github.com/deliverylint/deliverylint/internal/result/category"
+	"github.com/deliverylint/deliverylint/internal/result/finding"
+)
+
+// This file plans the repair of a message that is acknowledged although its work is not done. Each
+// such repair causes redeliveries, so the plan starts with the work that cannot bear them yet.
+
+const retryCaution = " Before that, make the work safe to repeat. Limit the attempts, and keep a message that still fails."
+
+func (p *planner) ackAfterWork() {
+	switch {
+	case p.f.Category == category.OutOfOrder:
+		p.stepAt(p.f.Pos, "A commit covers all earlier offsets of its partition. Give each partition to one worker, such as workers[partition % n], which handles and commits one message at a time. Work that was in progress at a crash then runs again, and must be safe to repeat:", quote(p.call()))
+		return
+	case p.f.Category == category.OnFailure && p.f.Remedy == "" && p.retryAlone():
+		return
+	}
+	p.prepareForRetries()
+	broker, how := p.flow.Receiver()
+	work := p.flow.Frames
+	if p.f.Category != category.OnFailure { // the finding is at the ack or the receive
+		if op := cmp.Or(p.regularWork().Cited().First(), p.regularWork().First()); op != nil {
+			work = op.Frames()
+			work = work[:slices.Index(work, op.At)+1]
+		}
+	}
+	// The innermost function that settles the message decides about a failure.
+	top := 0
+	for i, f := range work {
+		if f.Settles() || i > 0 && work[i-1].IsGo() && how != facts.ByResponse {
+			top = i
+		}
+	}
+	switch {
+	case p.f.Remedy != "":
+		p.stepAt(p.f.Pos, sentence(p.f.Remedy)+retryCaution, quote(p.call()))
+		return
+	case p.f.Category == category.AutoAck:
+		p.turnOffAutoAck(broker, work[top])
+	case p.f.Category == category.BeforeEffect && how == facts.ByResponse:
+		p.stepAt(p.f.Pos, "Finish "+p.cite(work[top])+" before the response, without a goroutine. If it can outlast the sender's timeout, store the request in a table before you answer, "+
+			"and let a worker handle the rows, with a limited number of attempts.", "")
+	case p.f.Category == category.BeforeEffect:
+		p.stepAt(p.f.Pos, "Acknowledge the message only after "+p.cite(work[top])+" has finished, in the same goroutine."+
+			cmp.Or(when(how == facts.ByOffset, " Handle the messages of a partition one at a time, since a commit covers all earlier ones."), " The broker's deadline must be longer than that work."), "")
+	}
+	lost := p.lostErrors(work[top:])
+	if p.f.Category != category.OnFailure {
+		for _, op := range p.ops.Of(facts.TableWrite) {
+			if op.IsBelow(work[top].Pos) && !op.IsAuxiliary() {
+				lost = append(lost, p.lostErrors(op.FramesFrom(work[top]))...)
+			}
+		}
+	}
+	p.stepOver("Let a failure reach "+work[top].Func+":", lost)
+	p.settleFailure(work[top], broker, how)
+	if p.f.Category == category.OnFailure {
+		p.stepOver("If this later work runs in spite of the failure today, and must still do so, keep the error and report it afterwards. That work is then repeated too:",
+			p.describeAll(p.ops.Of(facts.Work).Where(func(op *facts.Operation) bool { return !op.IsAuxiliary() && op.RunsDespiteFailure() })))
+	}
+}
+
+// regularWork returns the work that is done while nothing fails.
+func (p *planner) regularWork() facts.Operations {
+	return p.ops.Of(facts.Work).Where(func(op *facts.Operation) bool { return !followsError(op) })
+}
+
+func followsError(op *facts.Operation) bool {
+	return slices.ContainsFunc(op.Frames(), facts.Frame.HandlesError)
+}
+
+// retryAlone plans a job for a failed call to another service, if a redelivery would repeat or skip the
+// handler's earlier work. It reports whether that is so.
+func (p *planner) retryAlone() bool {
+	failed := p.atFinding()
+	if len(failed) == 0 || len(failed.Of(facts.Publish|facts.Request)) < len(failed) || p.call().HandlesError() {
+		return false
+	}
+	done := p.ops.Of(facts.Work).Where(func(op *facts.Operation) bool {
+		return op.Precedes(failed[0]) && !slices.Contains(failed, op) && (isRepeated(op) || p.mayHideRetry(op))
+	})
+	if len(done) == 0 {
+		return false
+	}
+	p.stepOver("Do not fail the whole message. A redelivery would repeat this work, or stop because it is done:", p.describeAll(done))
+	p.stepAt(p.f.Pos, "Store this call as a job or an outbox row instead, in the transaction of the work if there is one. Let a worker make it, with a limited number of attempts "+
+		"and an idempotency key unless a repeat is harmless, and keep a job that still fails:", quote(p.call()))
+	return true
+}
+
+// prepareForRetries lists the work that a redelivery would repeat, skip or apply late.
+func (p *planner) prepareForRetries() {
+	_, how := p.flow.Receiver()
+	var marks, writes, calls, late []string
+	for _, op := range p.ops.Of(facts.Work) {
+		if op.Kind == facts.Publish && followsError(op) { // a dead letter
+			continue
+		}
+		hasRun := p.f.Category != category.OnFailure || !op.FollowsFinding()
+		switch line := p.describe(op); {
+		case hasRun && p.mayHideRetry(op):
+			marks = append(marks, line)
+		case hasRun && op.Kind&(facts.Publish|facts.Request) != 0:
+			calls = append(calls, line)
+		case hasRun && isRepeated(op):
+			writes = append(writes, line)
+		case how != facts.ByOffset && op.Kind == facts.TableWrite && op.IsUnordered(): // a log is retried in place
+			late = append(late, line)
+		}
+	}
+	p.stepOver("Before you allow redeliveries, keep them from repeating these writes. Give each a unique key from the message, or record the message's ID in their transaction:", writes)
+	p.stepOver("A redelivery repeats these calls. Unless that is harmless, first give each an idempotency key, or an ID that its consumers deduplicate:", calls)
+	p.stepOver("These marks stay after a failure, so a redelivery may be skipped as a duplicate. Write them in the transaction of the work, or undo them if it fails:", marks)
+	p.stepOver("A redelivery may come after a newer message. If that can store another value, first make these writes compare the stored state or the event's time:", late)
+}
+
+// mayHideRetry reports whether op leaves a mark that the handler looks for, and later work can fail without undoing it.
+func (p *planner) mayHideRetry(op *facts.Operation) bool {
+	lookup := p.ops.Of(facts.TableRead).Where(func(read *facts.Operation) bool { return read.HasTableOf(op) && read.Precedes(op) }).Last()
+	later := p.ops.Of(facts.Work | facts.TableRead).Where(func(later *facts.Operation) bool {
+		return op.Precedes(later) && (p.f.Category != category.OnFailure || later.IsBelow(p.f.Pos))
+	}).Last()
+	if later == nil || op.CommitsWith(later) {
+		return false
+	}
+	return op.Claims() && op.Stops(later) || lookup != nil && (isTestedState(op) || op.Inserts() && lookup.Stops(later))
+}
+
+func (p *planner) turnOffAutoAck(broker string, work facts.Frame) {
+	text, code := "Turn automatic acknowledgement off, and acknowledge each message after "+p.cite(work)+". Also settle the messages that the code skips, such as undecodable ones.", quote(p.call())
+	at := p.call()
+	if receive := p.ops.Of(facts.Receive).First(); receive != nil {
+		at = receive.Statement
+	}
+	const autoAck = 2 // the index of that parameter
+	switch s := at.Site(); {
+	case s == nil:
+	case s.Is(s.Call, "github.com/segmentio/kafka-go", "Reader", "ReadMessage"):
+		_, method := s.Method(s.Call)
+		text += when(at.Func != work.Func, " "+at.Func+" must return the kafka.Message for that.")
+		code = fmt.Sprintf("msg, err := %s.FetchMessage(%s) // ReadMessage commits\n...\nerr = %[1]s.CommitMessages(%[2]s, msg) // after the work", s.Source(method.X), s.Source(s.Call.Args[0]))
+	case broker == "amqp" && heuristic.Unqualified(at.Callee) == "Consume" && len(s.Call.Args) > autoAck && s.Source(s.Call.Args[autoAck]) == "true":
+		text += " Bound the unacknowledged ones with Qos."
+		code = rewritten(s, func(e *edit.Edits) { e.Replace(s.Call.Args[autoAck], "false") })
+	}
+	p.stepAt(at.Pos, text, code)
+}
+
+// lostErrors lists what keeps the error of the last of the calls from reaching the first.
+func (p *planner) lostErrors(calls []facts.Frame) (lines []string) {
+	for i := len(calls) - 1; i > 0; i-- {
+		switch f, lacksResult := calls[i], !calls[i-1].HasError(); {
+		case f.IsGo():
+			lines = append(lines, p.place(f.Pos)+": wait for this goroutine and return its error, or store its work as a job")
+		case lacksResult, f.SwallowsError(), !f.HasError() && i < len(calls)-1:
+			lines = append(lines, p.place(f.Pos)+": return the error of "+f.Callee+when(lacksResult, ", in a new result of its function"))
+		}
+	}
+	return lines
+}
+
+// settleFailure shows the error branch of the call that does the work.
+func (p *planner) settleFailure(work facts.Frame, broker string, how facts.Settling) {
+	const hopeless = " An error that no retry can cure, such as an invalid message or a row that will never exist, "
+	attempt, message := assignError(work), "<message>"
+	if ack := p.ops.Of(facts.Ack).First(); ack != nil {
+		if s, method := methodCall(ack); method != nil {
+			message = s.Source(method.X)
+		}
+	}
+	onError := func(body string) string {
+		return attempt + "\nif err != nil {\n\t" + strings.ReplaceAll(body, "\n", "\n\t") + "\n}"
+	}
+	leave := "return"
+	if s := work.Site(); s != nil && edit.LoopBody(s.Innermost()) != nil {
+		leave = "continue"
+	}
+	var text, code string
+	switch {
+	case how == facts.ByResponse && catalog.RedeliveryOf(broker).OnRequest:
+		text, code = "This sender does not retry. Store the request before you answer, and let a worker make this call, with a limited number of attempts:", attempt
+	case how == facts.ByResponse:
+		text = "Answer a failure with status 500, before anything else is written, and keep its log line. Check that the sender retries on that, and for a limited time." + hopeless + "keeps today's answer."
+		code = strings.Replace(onError(refusal(work)), "if err != nil {", "if err != nil && !<no retry can cure err> {", 1)
+	case how == facts.ByOffset && p.f.Category == category.OnFailure && p.call().HandlesError():
+		text = p.call().Callee + " is the last chance to keep a failed message, and any later commit would cover its offset. If it fails, stop without a commit, and restart the consumer after a pause. After <limit> restarts, stay stopped and alert."
+		code = onError("<return from the receive loop>")
+	case how == facts.ByOffset:
+		text = "A commit covers all earlier offsets, so never go on past a message that is neither handled nor kept. Retry in place a few times, if the work is safe to repeat and has no retries yet, and then keep the message in a dead-letter topic or table." + hopeless + "goes there at once."
+		code = fmt.Sprintf("%s\nfor attempt := 1; err != nil && attempt < <limit>; attempt++ {\n\t<wait; return without a commit on shutdown>\n\t%[1]s\n}\n"+
+			"if err != nil {\n\t<store the dead letter; if that fails, return without a commit and restart the consumer>\n}\n<commit the offset>", attempt)
+	case how == facts.ByResult:
+		text, code = "Return the error to the library. Make sure that it retries with a delay and a limit, and keeps a message that still fails."+hopeless+"should skip the retries.", onError("return err")
+	case broker == "amqp":
+		text = "Give the queue a dead-letter exchange, by a policy, since RabbitMQ refuses to declare a queue again with other arguments. Then reject a failed message. Requeue it only on a quorum queue with a delivery limit."
+		code = onError(message+".Nack(false, false)\n"+leave) + "\n" + message + ".Ack(false)"
+	case broker == "nats":
+		text = "Give the JetStream consumer explicit acks and a MaxDeliver, and watch its MAX_DELIVERIES advisories. Then hand a failed message back." + hopeless + "gets Term."
+		code = onError(message+".NakWithDelay(<delay>)\n"+leave) + "\n" + message + ".Ack()"
+	case broker == catalog.RedisBroker:
+		text = "Leave a failed entry pending. Redis does not deliver it again by itself: run XAutoClaim periodically, and move an entry to a dead-letter stream once XPendingExt counts <limit> deliveries."
+		code = onError(leave + " // without XAck")
+	default:
+		text = "Give the subscription a limit for deliveries and a dead-letter queue. Then hand a failed message back." + hopeless + "goes to that queue at once."
+		code = onError("<reject the message, or leave it unacknowledged>\n" + leave)
+	}
+	p.stepAt(work.Pos, text, code)
+}
+
+// assignError returns a statement that makes a call and keeps its error.
+func assignError(f facts.Frame) string {
+	s := f.Site()
+	if s == nil {
+		return "err = " + quote(f)
+	}
+	var results []string
+	if assign, ok := s.Around[1].(*ast.AssignStmt); ok && f.HasError() {
+		results = slicex.Map(assign.Lhs[:len(assign.Lhs)-1], types.ExprString)
+	} else if n := s.ResultsOf(s.Call).Len(); n > 1 {
+		results = slices.Repeat([]string{"_"}, n-1)
+	}
+	return strings.Join(append(results, "err"), ", ") + " = " + quote(f) + when(facts.IsGormResult(s), ".Error")
+}
+
+// refusals holds the statements that answer with status 500, by the type of the handler's parameter.
+var refusals = map[string]string{
+	"http.ResponseWriter": "%s.WriteHeader(http.StatusInternalServerError)\nreturn",
+	"gin.Context":         "%s.AbortWithStatus(http.StatusInternalServerError)\nreturn",
+	"echo.Context":        "return %s.NoContent(http.StatusInternalServerError)",
+	"fiber.Ctx":           "return %s.SendStatus(fiber.StatusInternalServerError)",
+}
+
+func refusal(f facts.Frame) string {
+	if s := f.Site(); s != nil {
+		for _, v := range s.Vars(s.Call.Pos()) {
+			if format, ok := refusals[finding.ShortSymbol(edit.TypeName(v.Type()))]; ok {
+				return fmt.Sprintf(format, v.Name())
+			}
+		}
+	}
+	return "<answer with status 500, and return>"
+}

@@ -1,0 +1,346 @@
+package plan
+
+import (
+	"cmp"
+	"fmt"
+	"go/ast"
+	"go/token"
+	"go/types"
+	"slices"
+	"strings"
+
+	"github.com/deliverylint/deliverylint/internal/base/slicex"
+	"github.com/deliverylint/deliverylint/internal/fix/edit"
+	"github.com/deliverylint/deliverylint/internal/fix/facts"
+	"github.com/deliverylint/deliverylint/internal/know/heuristic"
+	"github.com/deliverylint/deliverylint/internal/result/category"
+	"github.com/deliverylint/deliverylint/internal/result/finding"
+)
+
+// This file plans the claim that lets only one delivery of a message do the work. It prefers
+// what the work has already: a key of the inserted row, or a status. An inbox comes last.
+
+// addClaim plans the repair of a write that has no duplicate check.
+func (p *planner) addClaim() {
+	switch write := p.ops.Cited().Of(facts.TableWrite | facts.KeyWrite).Last(); {
+	case write == nil, p.f.Remedy != "":
+	case p.f.Retried:
+		p.stepAt(write.Statement.Pos, "Generate "+p.f.Repeats+" once, before the loop that retries at "+p.place(p.f.Flow[0].Pos)+", and pass it to every attempt. If "+
+			p.onDuplicate(write)+", an earlier attempt has succeeded.", p.withConflictClause(write, columnName(heuristic.Unqualified(p.f.Repeats))))
+	default:
+		p.applyOnce(write)
+	}
+}
+
+func (p *planner) applyOnce(write *facts.Operation) {
+	if write.Kind == facts.KeyWrite {
+		p.stepAt(write.Statement.Pos, "Make this write in a script that first sets a key for the message with NX, and stops if the key exists. Let the key outlive all redeliveries. "+p.messageID(write).advice, quote(write.Statement))
+		return
+	}
+	writes := p.writesWith(write)
+	repeated := writes.Where(func(w *facts.Operation) bool { return w != write && w.Accumulates() })
+	callsOut := len(p.ops.Of(facts.Request)) > 0 // so that one transaction cannot hold all the work
+	switch mark := cmp.Or(writes.Where(isTestedState).First(), p.beside(write).Where(finishesRow).First()); {
+	case write.Inserts() && (len(repeated) == 0 || callsOut || p.f.Category == category.UnstableKey):
+		p.claimByKey(write, nil)
+	case mark != nil && !mark.HasTableOf(write):
+		p.claimByStatus(mark, write)
+	default:
+		p.claimByInbox(write, writes)
+	}
+}
+
+// setsState reports whether op changes the state of an existing row.
+func setsState(op *facts.Operation) bool {
+	_, ok := stateOf(op)
+	return ok && op.Kind == facts.TableWrite && !op.Inserts()
+}
+
+// isTestedState reports whether op sets a constant state that the handler has tested before.
+func isTestedState(op *facts.Operation) bool {
+	state, _ := stateOf(op)
+	test, _ := statusTest(op, state)
+	return setsState(op) && len(state.Values) > 0 && test != ""
+}
+
+// finishesRow reports whether op appears to give a row a state that it enters only once, such as paid.
+func finishesRow(op *facts.Operation) bool {
+	state, _ := stateOf(op)
+	switch {
+	case !setsState(op), op.InLoop():
+		return false
+	case len(state.Values) == 0: // the sender names the state
+		return heuristic.PaymentName.Matches(op.Table)
+	}
+	once := []heuristic.Stage{heuristic.StageConfirmed, heuristic.StagePaid, heuristic.StageSucceeded, heuristic.StageCompleted}
+	return slices.ContainsFunc(state.Values, func(s string) bool { return slices.Contains(once, heuristic.StageOf(s)) })
+}
+
+// mendCheck plans the repair of a duplicate check that is not atomic with its work.
+func (p *planner) mendCheck() {
+	cited := p.ops.Cited().Of(facts.Work)
+	lookup := p.ops.Of(facts.TableRead).Where(func(op *facts.Operation) bool {
+		return len(p.f.Chains) > 0 && len(p.f.Chains[0]) > 0 && op.IsBelow(p.f.Chains[0][0].Pos)
+	}).First()
+	check := p.f.Check
+	if check == nil { // an insert lacks a key, or its outcome is not tested
+		if insert := cited.Where((*facts.Operation).Inserts).First(); insert != nil && p.f.Category == category.ClaimIgnored {
+			if len(cited) > 1 {
+				p.claimByRecord(insert, cited.Last(), nil)
+			} else {
+				p.claimByKey(insert, lookup)
+			}
+		}
+		return
+	}
+	isEffect := func(op *facts.Operation) bool { return op.IsBelow(check.Effect) }
+	effect := cmp.Or(cited.Where(isEffect).Last(), p.ops.Of(facts.Work).Where(isEffect).First(), cited.Last())
+	if effect == nil { // the finding cites a commit
+		effect = p.ops.Of(facts.TableWrite).Where((*facts.Operation).Accumulates).First()
+	}
+	if effect == nil {
+		return
+	}
+	mark := p.markOf(lookup, effect)
+	switch {
+	case check.UnseenEffect && !isEffect(effect):
+		p.stepAt(check.Effect, "The work is in the handlers behind this call, so only they can record the message atomically. Pass them the key of today's check. "+
+			"Each inserts it under a unique key in the transaction of its writes, and skips them for a duplicate. Keep today's check as a shortcut, but set its mark only after a success.", "")
+	case effect.Kind&facts.Outside != 0:
+		p.leaseOutsideWork(mark, effect)
+	case check.Record == finding.CacheEntry:
+		p.claimByInbox(effect, p.writesWith(effect))
+		p.stepAt(p.f.Pos, "Keep the cache only as a shortcut, which also knows the earlier messages: read it before the work, and set it after the commit, never before.", "")
+	case mark == effect && mark.Inserts():
+		p.claimByKey(mark, lookup)
+	case mark != nil && mark.Inserts():
+		p.claimByRecord(mark, effect, lookup)
+	case mark != nil && setsState(mark):
+		p.claimByStatus(mark, effect)
+	case mark != nil && lookup != nil && usesSQL(lookup) && lookup.HasTableOf(mark):
+		p.claimByLock(lookup, mark, effect)
+	default:
+		p.applyOnce(effect)
+	}
+}
+
+// markOf returns the write that changes the answer of the check before an effect, or nil. lookup may be nil.
+func (p *planner) markOf(lookup, effect *facts.Operation) *facts.Operation {
+	writes := p.beside(effect).Of(facts.TableWrite | facts.KeyWrite)
+	cited := writes.Cited().Where(func(op *facts.Operation) bool { return op != effect })
+	atFinding := cited.Where(func(op *facts.Operation) bool { return op.IsBelow(p.f.Pos) })
+	checked := writes.Where(func(op *facts.Operation) bool { return lookup != nil && lookup.HasTableOf(op) })
+	return cmp.Or(atFinding.First(), checked.Cited().First(), checked.First(), cited.First(), writes.Where(finishesRow).First())
+}
+
+// claimByKey makes the inserted row its own record. lookup is today's test for that row, or nil.
+func (p *planner) claimByKey(insert, lookup *facts.Operation) {
+	key := p.addKey(insert, lookup)
+	p.stepAt(insert.Statement.Pos, "Let the key decide. If "+p.onDuplicate(insert)+", the row exists, which is no error: load it by that key, and go on with its ID and values, or stop if it shows that the work is finished."+
+		p.whereToEdit(insert), p.withConflictClause(insert, key))
+	p.stepOver("The key does not stop a duplicate from repeating this work. Where that matters, do it only for a new row: a write in the transaction of the insert, and a call from an outbox row in it.",
+		p.describeAll(p.beside(insert).Where(func(op *facts.Operation) bool { return op != insert && isRepeated(op) })))
+}
+
+// isRepeated reports whether a second delivery has the effect of op again.
+func isRepeated(op *facts.Operation) bool {
+	return op.Kind&(facts.Publish|facts.Request) != 0 || op.Kind&facts.Work != 0 && !op.IsAuxiliary() && op.Accumulates()
+}
+
+// addKey adds the step that creates a unique key for an insert, unless the table has it, and returns its columns.
+func (p *planner) addKey(insert, lookup *facts.Operation) (key string) {
+	var text, partial string
+	if lookup != nil && lookup.HasTableOf(insert) && len(lookup.Filter()) > 0 {
+		columns := distinct(slicex.Map(lookup.Filter(), columnName))
+		if i := slices.IndexFunc(columns, heuristic.StateColumn.Matches); i >= 0 && len(columns) > 1 { // finished rows may share a key
+			partial = " WHERE <the lookup's test of " + columns[i] + ">"
+			columns = slices.Delete(columns, i, i+1)
+		}
+		key = strings.Join(columns, ", ")
+		if t := facts.Of(p.pkg).Table(insert.Table); t != nil && slices.ContainsFunc(t.Keys, func(k []string) bool { return slices.Equal(k, columns) }) {
+			return key
+		}
+		text = "Make the columns by which " + p.cite(lookup.At) + " finds the row a unique key. If that looks only at some rows, such as open or undeleted ones, the index and its ON CONFLICT need the same condition."
+	} else {
+		var ids []string
+		for _, c := range insert.Columns() {
+			if c.IsFromMessage && heuristic.ReferenceColumn.Matches(c.Name) {
+				ids = append(ids, columnName(c.Name))
+			}
+		}
+		key = "<key>"
+		text = "Choose a unique key for the row that " + p.cite(insert.At) + " inserts. It must be the same in each delivery, and differ between rows that may rightly coexist, such as a failed attempt and a later one, or those are dropped. " +
+			when(len(ids) > 0, "The message supplies "+strings.Join(ids, ", ")+". ") + "If no columns are like that, add a nullable one: for the payment or other thing that the row stands for, since several messages may announce it, or else for the message's ID. " + p.messageID(insert).advice +
+			when(insert.InLoop(), " One message inserts several rows here, so the key also needs the item and its position.")
+	}
+	index := when(usesSQL(insert), "CREATE UNIQUE INDEX <name> ON "+tableName(insert)+" ("+key+")"+partial+";")
+	if insert.Library == mongo {
+		index = "mongo.IndexModel{Keys: bson.D{<" + strings.Trim(key, "<>") + ">}, Options: options.Index().SetUnique(true).SetSparse(true)}"
+	}
+	p.step(text+" Existing rows and other writers must satisfy the key.", index)
+	return key
+}
+
+// claimByRecord turns the handler's own record of a message into the claim.
+func (p *planner) claimByRecord(mark, effect, lookup *facts.Operation) {
+	key := ""
+	if !mark.Claims() {
+		key = p.addKey(mark, lookup)
+	}
+	writes := p.writesWith(mark, effect)
+	p.join(writes, "")
+	p.stepAt(mark.Statement.Pos, "Make "+p.cite(mark.At)+" the claim: run it before the other writes. If "+p.onDuplicate(mark)+
+		", another delivery has done the work: roll back, and answer as for a duplicate today."+p.whereToEdit(mark), p.withConflictClause(mark, key))
+	p.stepOver("The same record covers these writes of other branches, so they need that transaction too:", p.describeAll(p.beside(mark).Of(facts.TableWrite).Where(func(w *facts.Operation) bool {
+		return w.FramesFrom(writes.Owner()) != nil && !w.Accompanies(effect)
+	})))
+	p.finishClaim(writes)
+}
+
+// claimByStatus turns the change of a status into the claim.
+func (p *planner) claimByStatus(mark, effect *facts.Operation) {
+	state, _ := stateOf(mark)
+	states, _ := p.statesOf(mark, state)
+	writes := p.writesWith(mark, effect)
+	p.join(writes, "")
+
+	text := "Make the change of " + qualified(mark, state) + " the claim, before the other writes."
+	if test, pos := statusTest(mark, state); test != "" {
+		text += " List the states that today's test lets through (`" + test + "`, " + p.place(pos) + "), but not the one that is being set."
+	} else {
+		text += " This is right only if the work is due once for each such row; for a renewal or a part payment, insert the message's ID under a unique key instead. Do not list the state that is being set, or a later one."
+	}
+	text += when(len(distinct(state.Values)) != 1, " If it can set several states, do so only where the new state leads to "+effect.At.Callee+"; other changes must still pass, but not reopen a finished row.")
+	text += when(len(states) > 1, " The code has "+literals(states)+".") + p.whereToEdit(mark)
+	const blank = "<states in which the work is still to do>"
+	p.stepAt(mark.Statement.Pos, text, p.withCondition(mark, condition{column: columnName(state.Name), sql: "%[1]s IN (" + blank + ")", document: `bson.M{"$in": bson.A{` + blank + "}}"}))
+	p.stepAt(mark.At.Pos, "If "+onNoRow(mark)+", another delivery has done the work: roll back, skip the other writes, and acknowledge the message.", "")
+	p.finishClaim(writes)
+}
+
+// statusTest returns the condition of the nearest if statement before op that leaves its function
+// because of a state, or "".
+func statusTest(op *facts.Operation, state facts.SetColumn) (source string, pos token.Position) {
+	for _, frame := range slices.Backward(op.Frames()) {
+		s := frame.Site()
+		if s == nil {
+			continue
+		}
+		readsState := func(x *ast.SelectorExpr) bool {
+			row := s.Info.TypeOf(x.X)
+			return row != nil && columnName(x.Sel.Name) == columnName(state.Name) &&
+				heuristic.EntityName(heuristic.Unqualified(edit.TypeName(row))) == heuristic.EntityName(op.Table)
+		}
+		for _, stmt := range s.Ahead() {
+			if test, ok := stmt.(*ast.IfStmt); ok && edit.FinalReturn(test.Body.List) != nil && edit.Contains(test.Cond, readsState) {
+				return types.ExprString(test.Cond), s.Fset.Position(test.Pos())
+			}
+		}
+	}
+	return "", pos
+}
+
+// claimByLock keeps today's test, whatever it compares, and makes it hold until the commit.
+func (p *planner) claimByLock(lookup, mark, effect *facts.Operation) {
+	writes := p.writesWith(mark, effect)
+	p.join(writes, "the check")
+	code := quote(lookup.Statement)
+	if body, _ := splitSQL(lookup); body != "" {
+		code = body + "\nFOR UPDATE"
+	} else if s, method := methodCall(lookup); method != nil && lookup.Library == gorm {
+		code = rewritten(s, func(e *edit.Edits) { e.Before(method.Sel, `Clauses(clause.Locking{Strength: "UPDATE"}).`) })
+	}
+	p.stepAt(lookup.Statement.Pos, "Read the row under a lock at the start of that transaction, and then make today's test. A second delivery waits, and sees what "+p.cite(mark.At)+
+		" has stored. A row that may not exist yet needs a unique key instead."+p.whereToEdit(lookup), code)
+	p.finishClaim(writes)
+}
+
+// claimByInbox records the message in a table of its own.
+func (p *planner) claimByInbox(write *facts.Operation, writes facts.Operations) {
+	id := p.messageID(write)
+	if p.f.Check != nil && p.f.Check.Record == finding.CacheEntry {
+		id = messageID{"<the key of today's check>", "Use the key of today's check as the ID."}
+	}
+	p.join(writes, "a record of the message")
+	text, code := p.recordMessage(write, id.blank)
+	p.step(text+" "+id.advice+when(write.InLoop(), " This write runs in a loop: put the whole loop into the transaction, or add the item to the ID."), code)
+	p.finishClaim(writes)
+}
+
+// recordMessage returns the step that inserts an ID into the service's inbox, or into a new one.
+func (p *planner) recordMessage(write *facts.Operation, id string) (text, code string) {
+	const skip = "skip the writes, and answer as for the first delivery."
+	consumer := heuristic.Unqualified(p.writesWith(write).Owner().Func)
+	if own := facts.OwnInboxes(p.pkg); len(own) > 0 {
+		in := own[0]
+		text = "Record the message first, in the service's inbox " + in.Table + " (" + p.place(in.Pos) + "), under a key that no other handler of this message uses. If it is there already, " + skip
+		if in.Claim != nil {
+			return text, signature(in.Claim)
+		}
+		return text + " The insert must decide that, not a lookup before it.", ""
+	}
+	switch {
+	case len(p.pkg.Inbox) > 0:
+		return "Record the message first, in the service's inbox. If it is there already, " + skip, signature(p.pkg.Inbox[0])
+	case write.Library == mongo:
+		return "Record the message first. If mongo.IsDuplicateKeyError(err), " + skip, fmt.Sprintf(`db.Collection("inbox").InsertOne(sessionCtx, bson.M{"_id": "%s/" + %s})`, consumer, id)
+	case !usesSQL(write):
+		return "Record the message first, in an item that may not exist yet. If it does, " + skip, ""
+	}
+	code = "CREATE TABLE inbox_messages (\n\tconsumer VARCHAR(100), message_id VARCHAR(255), received_at TIMESTAMP DEFAULT CURRENT_TIMESTAMP,\n\tPRIMARY KEY (consumer, message_id)\n);\n" +
+		"INSERT INTO inbox_messages (consumer, message_id) VALUES ('" + consumer + "', " + id + ")"
+	if p.isMySQL(write) {
+		return "No inbox table was recognized. Unless the service has one, add this, and record the message first. If that fails with MySQL's error 1062, " + skip, strings.Replace(code, "VARCHAR(255)", "VARBINARY(255)", 1)
+	}
+	return "No inbox table was recognized. Unless the service has one, add this, and record the message first. If that inserts no row, " + skip, code + " ON CONFLICT DO NOTHING"
+}
+
+// finishClaim adds what must hold around the transaction of a claim.
+func (p *planner) finishClaim(writes facts.Operations) {
+	p.stepOver("These totals are computed from an earlier read. Add in the statement instead, or lock the row for that read, since different messages race too:",
+		p.describeAll(writes.Where((*facts.Operation).StoresSum)))
+	earlier := p.ops.Of(facts.Publish | facts.Request).Where(func(op *facts.Operation) bool {
+		return op.Precedes(writes.Last()) && !writes[0].Precedes(op) && !followsError(op)
+	})
+	p.stepOver("These calls come before the claim, so a duplicate or a retry after a rollback repeats them. Keep them out of the transaction. Unless a repeat is harmless, give them an idempotency key before you make any of these changes:", p.describeAll(earlier))
+	p.failTogether(writes)
+	later := p.beside(writes.Last()).Where(func(op *facts.Operation) bool { return writes.Last().Precedes(op) && isRepeated(op) })
+	p.stepOver("This work follows the transaction. If duplicates skip it, a crash can lose it. What must happen belongs in the transaction, a call as an outbox row:", p.describeAll(later))
+}
+
+// leaseOutsideWork plans the check around an effect that no transaction covers. mark may be nil.
+func (p *planner) leaseOutsideWork(mark, effect *facts.Operation) {
+	p.stepAt(effect.At.Pos, "No transaction covers "+effect.At.Callee+", so first make it safe to repeat: send the key of today's check with it, as an idempotency key or a message ID that its receiver deduplicates. "+
+		"If the receiver cannot, and a repeat is worse than a loss, stop here.", quote(effect.At))
+	if mark == nil {
+		return
+	}
+	if mark.Kind == facts.TableWrite {
+		p.stepAt(mark.At.Pos, "Store the call as an outbox row, in one transaction with "+mark.At.Callee+", and only if that write finds the message new. "+
+			"Let a worker make the call, with a limited number of attempts. If the handler needs the answer, make the call first, and write this only after its success:", cmp.Or(unindent(mark.SQL()), quote(mark.Statement)))
+		return
+	}
+	p.stepAt(mark.Statement.Pos, "Give this key two values. Before the work, set it to \"running\" if it is absent, to expire after <the longest time that the work takes>. After "+p.cite(effect.At)+
+		" has succeeded, set it to \"done\" with today's lifetime; after a failure, delete it. Only \"done\", or a value from before this change, marks a duplicate. "+
+		"A delivery that finds \"running\" fails, and is retried a limited number of times.", quote(mark.Statement))
+}
+
+// A messageID is the blank for the ID of a message, and a sentence about what fills it.
+type messageID struct{ blank, advice string }
+
+// messageID returns the ID with the strongest evidence in the functions that lead to op.
+func (p *planner) messageID(op *facts.Operation) messageID {
+	best := messageID{"<message ID>", "No ID of the message was found. Take one that its sender repeats in each delivery, never that of a user or another row that gets many messages."}
+	var evidence facts.IDEvidence
+	for _, frame := range op.Frames() {
+		s := frame.Site()
+		if s == nil {
+			continue
+		}
+		if id, _ := facts.MessageID(s); id != nil && id.Evidence > evidence {
+			evidence = id.Evidence
+			best = messageID{"<" + id.String() + ">", "The message is identified by " + id.String() + " in " + frame.Func + " (" + p.place(frame.Pos) + "); never record an empty ID."}
+		}
+	}
+	return best
+}

@@ -1,0 +1,100 @@
+package plan
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+
+	"github.com/deliverylint/deliverylint/internal/base/slicex"
+	"github.com/deliverylint/deliverylint/internal/fix/facts"
+)
+
+// This file plans the transaction that a claim or a stored message shares with the work.
+
+// writesWith returns the writes that run together with all of ops, below the function that leads to those.
+func (p *planner) writesWith(ops ...*facts.Operation) facts.Operations {
+	owner := facts.Operations(ops).Owner()
+	// A transaction should not grow across a call to another service.
+	calls := p.beside(ops[0]).Of(facts.Publish | facts.Request)
+	before := calls.Where(func(c *facts.Operation) bool { return slicex.Count(ops, c.Precedes) == len(ops) })
+	after := calls.Where(func(c *facts.Operation) bool { return !slices.ContainsFunc(ops, c.Precedes) })
+	return p.ops.Of(facts.TableWrite | facts.OutboxWrite).Where(func(w *facts.Operation) bool {
+		switch frames := w.FramesFrom(owner); {
+		case slices.Contains(ops, w):
+			return true
+		case frames == nil, w.IsAuxiliary(), w.IsIndex(), slices.ContainsFunc(frames, facts.Frame.IsGo):
+			return false
+		case slices.ContainsFunc(ops, w.CommitsWith):
+		case slices.ContainsFunc(before, w.Precedes), slices.ContainsFunc(after, func(c *facts.Operation) bool { return c.Precedes(w) }):
+			return false
+		case ops[0].Kind == facts.TableWrite && usesSQL(w) != usesSQL(ops[0]): // another database
+			return false
+		}
+		return !slices.ContainsFunc(ops, func(op *facts.Operation) bool { return !w.Accompanies(op) })
+	})
+}
+
+// join adds the steps that put writes, which is not empty, into one transaction. with names a new
+// statement that belongs there too, or is "".
+func (p *planner) join(writes facts.Operations, with string) {
+	first, owner := writes[0], writes.Owner()
+	apart := writes[1:].Where(func(w *facts.Operation) bool { return !w.CommitsWith(first) })
+	if first.InTx() && len(apart) == 0 {
+		p.stepAt(first.Statement.Pos, first.Statement.Func+" writes to "+cmp.Or(first.Table, "the database")+" in a transaction already. Put "+cmp.Or(with, "the claim")+" on the same handle, before the commit."+
+			when(with != "" && first.Statement.Func != p.call().Func, " Pass that function what it needs for this, so that any other callers stay as they are."), "")
+		return
+	}
+	var lines []string
+	for _, w := range writes {
+		line := p.describe(w)
+		if w.Statement.Pos != w.At.Pos {
+			line += " at " + p.place(w.Statement.Pos)
+		}
+		lines = append(lines, line+when(w.InTx(), ", in a transaction today"))
+	}
+	text := "In " + owner.Func + ", run " + when(with != "", with+" and ") + cmp.Or(when(len(writes) == 1, "this write"), "these writes") + " in one transaction."
+	if helpers := p.flow.TxHelpers(); len(helpers) > 0 {
+		text += " The service has " + helpers[0].Func + " (" + p.place(helpers[0].Pos) + ") for that."
+	} else if begin := libraries[first.Library].begin; begin != "" {
+		text += " Start it with " + begin + "."
+	}
+	text += " Pass it down to each statement, and to the reads between them" + when(first.Statement.IsGenerated() && sqlcHeader.MatchString(first.SQL()), " (with sqlc's WithTx)") +
+		"; none may stay on the pool or commit by itself:"
+	p.stepAt(owner.Pos, text, listing(lines))
+
+	between := p.beside(first).Of(facts.Outside).Where(func(op *facts.Operation) bool {
+		return first.Precedes(op) && op.Precedes(writes.Last()) && (op.Kind != facts.KeyWrite || !op.IsCited)
+	})
+	p.stepOver("These calls are between those writes, and a rollback does not undo them:", slicex.Map(between, func(op *facts.Operation) string {
+		return p.describe(op) + ": " + outsideTx[op.Kind]
+	}))
+}
+
+var outsideTx = map[facts.OperationKind]string{
+	facts.KeyWrite: "update it after the commit",
+	facts.Publish:  "store it in an outbox in the transaction",
+	facts.Request:  "store it as a job; if its answer is needed, it must first get an idempotency key, since a retry repeats it",
+}
+
+// swallowed returns a line for each of the calls whose error is lost.
+func (p *planner) swallowed(frames []facts.Frame) (lines []string) {
+	for _, f := range frames {
+		if f.SwallowsError() {
+			lines = append(lines, fmt.Sprintf("%s: %s does not pass on the error of %s", p.place(f.Pos), f.Func, f.Callee))
+		}
+	}
+	return lines
+}
+
+// failTogether adds the step that makes a failure of one of the writes reach the sender of the message.
+func (p *planner) failTogether(writes facts.Operations) {
+	var lines []string
+	for _, w := range writes {
+		lines = append(lines, p.swallowed(w.Frames())...)
+	}
+	outcome := "lead to a limited number of retries, and then to a dead letter"
+	if _, how := p.flow.Receiver(); how == facts.ByResponse {
+		outcome = "be answered with status 500"
+	}
+	p.stepOver("A failed write must roll the transaction back, and "+outcome+". One that may fail without harm goes after the commit. Today:", lines)
+}

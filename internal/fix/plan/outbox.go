@@ -1,0 +1,222 @@
+package plan
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strconv"
+	"strings"
+
+	"github.com/deliverylint/deliverylint/internal/base/slicex"
+	"github.com/deliverylint/deliverylint/internal/fix/facts"
+	"github.com/deliverylint/deliverylint/internal/front/ssax"
+	"github.com/deliverylint/deliverylint/internal/know/heuristic"
+	"github.com/deliverylint/deliverylint/internal/result/category"
+	"github.com/deliverylint/deliverylint/internal/result/finding"
+)
+
+// This file plans how a message is stored with its change, and sent from there.
+
+func (p *planner) storeMessage() {
+	cited := p.ops.Cited()
+	send := cmp.Or(cited.Of(facts.Publish|facts.OutboxWrite|facts.Request).Last(), p.atFinding().Last())
+	if send == nil {
+		return
+	}
+	// If the finding cites a commit, the change is in the transaction that ends nearest to the publish.
+	changes := p.ops.Of(facts.TableWrite).Where(func(w *facts.Operation) bool { return w != send && !w.IsAuxiliary() })
+	inTx := changes.Where(func(w *facts.Operation) bool { return w.Accompanies(send) && w.InTx() })
+	earlier := func(w *facts.Operation) bool { return w.Precedes(send) }
+	change := cmp.Or(changes.Cited().First(), inTx.Where(earlier).Last(), inTx.First(), changes.Where(earlier).Last())
+	if change == nil {
+		return
+	}
+	switch p.f.Category {
+	case category.OutboxUncommitted, category.OutboxErrorIgnored:
+		p.stepAt(p.f.Pos, sentence(p.f.Advice())+" Both of these must be stored, or neither:", listing(p.describeAll(facts.Operations{change, send})))
+	case category.OutboxOutsideTx:
+		writes := p.writesWith(change, send)
+		p.join(writes, "")
+		p.stepOver("If the event cannot be stored, roll the change back. Today:", p.swallowed(send.FramesFrom(writes.Owner())))
+	default:
+		p.replacePublish(change, send)
+	}
+}
+
+// atFinding returns the work that the call of the finding does.
+func (p *planner) atFinding() facts.Operations {
+	return p.ops.Of(facts.Work).Where(func(op *facts.Operation) bool { return op.IsBelow(p.f.Pos) })
+}
+
+// call returns the call of the finding.
+func (p *planner) call() facts.Frame { return p.flow.Frames[len(p.flow.Frames)-1] }
+
+func (p *planner) replacePublish(change, send *facts.Operation) {
+	before := p.beside(send).Where(func(op *facts.Operation) bool { return op.Precedes(send) && !op.IsAuxiliary() })
+	owner := facts.Operations{change, send}.Owner()
+	requests := before.Of(facts.Request).Where(func(r *facts.Operation) bool { // those whose failure prevents the publish
+		frames := r.FramesFrom(owner)
+		return frames != nil && frames[0].HasError() && !frames[0].IsGo() && !frames[0].SwallowsError()
+	})
+	// The message must not be stored before a later state that it may announce.
+	if last := before.Where(setsState).Last(); last != nil && change.Precedes(last) && (change.InTx() || slices.ContainsFunc(requests, change.Precedes)) {
+		change = last
+	}
+	writes := p.writesWith(change, send).Where(func(w *facts.Operation) bool {
+		if w == change || change.InTx() {
+			return w == change || w.CommitsWith(change)
+		}
+		isBetween := func(r *facts.Operation) bool { return change.Precedes(r) && r.Precedes(w) }
+		return change.Precedes(w) && w.Precedes(send) && !slices.ContainsFunc(before.Of(facts.Publish|facts.Request), isBetween)
+	})
+	if wired := p.wiredOutbox(); wired != "" {
+		p.join(writes, "the publish")
+		p.stepAt(send.At.Pos, "The module has a wired outbox. A client call that it wraps stores its message if it gets the context "+wired+
+			".WithTx(ctx, tx). A call that it does not wrap is still sent at once, and needs a table and a relay of its own.", quote(send.At))
+		return
+	}
+	own := p.ownOutbox(change)
+	if own == nil && !slices.ContainsFunc(requests, change.Precedes) && p.resendFromRow(writes, send) {
+		p.tolerateRepeats()
+		return
+	}
+	if needed := requests.Where(writes.Last().Precedes); len(needed) > 0 && p.f.Category != category.InsideTx {
+		p.stepOver("The message is sent only if these calls succeed, so it must not be stored before them, and a transaction should not wait for them:", p.describeAll(needed))
+		p.stepAt(change.Statement.Pos, "Mark the row as unfinished in this write. After those calls, record their answer, clear the mark and insert the message, in one transaction. "+
+			"Let a periodic job report the rows that stay unfinished. It may complete them, a limited number of times, only if those calls have an idempotency key.", "")
+	} else {
+		p.join(writes, "the insert of the message")
+	}
+	if own != nil {
+		p.steps = append(p.steps, *own)
+	} else {
+		p.newOutbox(change, send)
+	}
+	text := "Replace this publish by that insert, under the same conditions and as often as today. If the insert fails, roll back." +
+		when(slices.ContainsFunc(send.FramesFrom(owner), facts.Frame.IsGo), " It runs in a goroutine today, but the insert must not.") +
+		when(p.f.Category == category.InsideTx || p.f.Category == category.BeforeWrite, " Moving the call below the commit is no repair: a crash would then lose the message.")
+	p.stepAt(p.f.Pos, text+when(len(p.atFinding()) > 1, " Treat any other message of this call alike, and keep the rest of its work."), quote(p.call()))
+	p.stepOver("The relay may send the message as soon as it is committed, and its result is not known here. Check that this later work needs neither that result nor to come first:",
+		p.describeAll(p.ops.Of(facts.TableWrite).Where(func(w *facts.Operation) bool {
+			isNear := w.FramesFrom(p.call()) != nil && (send.Precedes(w) || w.Precedes(send))
+			return isNear && !slices.Contains(writes, w) && writes.Last().Precedes(w) && !w.IsAuxiliary()
+		})))
+	p.tolerateRepeats()
+}
+
+func (p *planner) tolerateRepeats() {
+	p.step("The message can now come late or twice, so its consumers must skip a duplicate. A message about the same entity that is still published directly may overtake it.", "")
+}
+
+// waitingState returns the state in which op leaves its row, if that is one such as pending.
+func (p *planner) waitingState(op *facts.Operation) (facts.SetColumn, bool) {
+	state, ok := stateOf(op)
+	if t := facts.Of(p.pkg).Table(op.Table); !ok && t != nil && op.Inserts() {
+		if i := slices.IndexFunc(t.Columns, heuristic.StateColumn.Matches); i >= 0 {
+			state = facts.SetColumn{Name: t.Columns[i], Values: []string{t.Defs[t.Columns[i]].Literal}}
+		}
+	}
+	values := distinct(state.Values)
+	isWaiting := func(s string) bool { return slices.ContainsFunc(heuristic.Words(s), heuristic.WaitingState.Matches) }
+	return state, len(values) == 1 && isWaiting(values[0])
+}
+
+// resendFromRow plans a job that sends the message again from a row that waits for its consumer. It
+// reports whether the writes leave such a row before the publish.
+func (p *planner) resendFromRow(writes facts.Operations, send *facts.Operation) bool {
+	if p.f.Category != category.AfterCommit && p.f.Category != category.DualWrite {
+		return false
+	}
+	for _, w := range slices.Backward(writes) {
+		state, ok := p.waitingState(w)
+		movesOn := func(later *facts.Operation) bool { return w.Precedes(later) && later.HasTableOf(w) && setsState(later) }
+		if !ok || slices.ContainsFunc(p.beside(send), movesOn) {
+			continue
+		}
+		// The state alone would also select the rows that wait for a person, or for a slow consumer.
+		value, table, column := literals(state.Values), tableName(w), columnName(state.Name)
+		timestamp := cmp.Or(when(p.isMySQL(w), "DATETIME"), "TIMESTAMPTZ")
+		p.stepAt(w.At.Pos, w.At.Callee+" leaves "+qualified(w, state)+" at "+value+", so that row can serve as the outbox. Add two fields. In the same statement ("+p.place(w.Statement.Pos)+
+			"), set resend_at to <now plus a minute> whenever this message is to follow. Old rows and those of other writers have none, and are not sent.",
+			when(usesSQL(w), "ALTER TABLE "+table+" ADD COLUMN resend_at "+timestamp+";\nALTER TABLE "+table+" ADD COLUMN send_attempts INT NOT NULL DEFAULT 0;"))
+		p.stepAt(p.f.Pos, "Keep this call, and clear resend_at once the broker has confirmed it. Its failure then need not fail the caller, who might repeat the write.", quote(p.call()))
+		p.stepOver("A failed publish must not count as sent. Today:", p.swallowed(send.FramesFrom(send.At)[1:]))
+		query := fmt.Sprintf("SELECT * FROM %s WHERE %s = %s AND resend_at < CURRENT_TIMESTAMP AND send_attempts < <limit> ORDER BY resend_at LIMIT 100", table, column, value)
+		if w.Library == mongo {
+			query = fmt.Sprintf(`bson.M{%q: %q, "resend_at": bson.M{"$lt": time.Now()}, "send_attempts": bson.M{"$lt": <limit>}}`, column, state.Values[0])
+		}
+		p.step("Start a periodic job in main. For each of these rows, it builds the same message, calls "+p.call().Callee+
+			", and clears resend_at on success. After a failure it counts the attempt and postpones resend_at. Store in the row whatever else the message needs, and alert on rows at the limit. Omit the test of "+column+" if the message is due even after the row has moved on.", query)
+		return true
+	}
+	return false
+}
+
+// outboxLibraries can store a message in an SQL transaction.
+var outboxLibraries = []struct{ path, advice string }{
+	{"github.com/riverqueue/river", "The module uses River, which is an outbox for its own database: insert a job with InsertTx, and let its worker send the message. Jobs run in any order."},
+	{"github.com/ThreeDotsLabs/watermill", "The module uses Watermill, which has an outbox for SQL databases: publish through watermill-sql on the transaction, and run its forwarder."},
+}
+
+// wiredOutbox returns the name of the package that scaffold outbox -wire has generated, or "".
+func (p *planner) wiredOutbox() string {
+	for _, withTx := range p.pkg.Module.Lookup("WithTx") {
+		if ssax.IsWiredOutbox(withTx.Pkg()) {
+			return withTx.Pkg().Name()
+		}
+	}
+	return ""
+}
+
+// ownOutbox returns the step that names an outbox which the service has for a change, or nil.
+func (p *planner) ownOutbox(change *facts.Operation) *finding.PlanStep {
+	if relay, writers, ok := p.flow.OwnOutbox(); ok {
+		step := &finding.PlanStep{Pos: relay.Pos, Text: "This relay sends the rows of " + relay.Table + ". Store the message there, provided that the table is in the database of " +
+			cmp.Or(change.Table, "the write") + ", and make sure that the relay sends it to the same place in the same form."}
+		if len(writers) > 0 {
+			step.Text += when(writers[0].Pkg().Scope().Lookup("RunInOrder") != nil, " If -fix has generated it, run `deliverylint scaffold outbox` first.") + " To store it, call:"
+			step.Code = listing(slicex.Map(writers, signature))
+		}
+		return step
+	}
+	for _, lib := range outboxLibraries {
+		if usesSQL(change) && p.pkg.Module.Imports(lib.path) {
+			return &finding.PlanStep{Text: lib.advice}
+		}
+	}
+	return nil
+}
+
+func (p *planner) newOutbox(change, send *facts.Operation) {
+	lib := libraries[change.Library]
+	sender := "passes each stored message to " + p.cite(send.Statement) + " with today's headers, options and delay, waits for the broker, and returns its error."
+	if !usesSQL(change) {
+		p.step("The service has no outbox. Keep one in the store of "+cmp.Or(change.Table, "the write")+when(lib.recipe != "", "; docs/recipes.md of deliverylint has one for "+lib.recipe)+
+			". Start its relay in main, with a function that "+sender, "")
+		return
+	}
+	topic := "<topic>"
+	if p.f.Topic != "" && !strings.Contains(p.f.Topic, "{") {
+		topic = strconv.Quote(p.f.Topic)
+	}
+	p.step("The service has no outbox. Generate one, apply its migration, and start its relay in main, with a function that "+sender,
+		"deliverylint scaffold outbox -broker custom -driver "+cmp.Or(lib.driver, "sql"))
+	p.step("Build the message before the commit, after the writes whose IDs it needs, and store it. Leave out passwords and other secrets, since the row stays for a while:",
+		"err = outbox.Enqueue(ctx, tx, outbox.Message{Topic: "+topic+", Key: <today's key>, Payload: <what "+p.call().Callee+" sends>})")
+}
+
+// mendRelay plans the repair of a relay that marks a row before it is sent.
+func (p *planner) mendRelay() {
+	send, mark := p.ops.Of(facts.Publish|facts.Request).First(), p.ops.Of(facts.TableWrite|facts.OutboxWrite).First()
+	if p.f.Category != category.MarkBeforeConfirm || send == nil || mark == nil {
+		return
+	}
+	text := "Run this only for a row that the broker has confirmed in " + p.cite(send.At) + "."
+	if mark.Precedes(send) {
+		text = "This takes a row before " + p.cite(send.At) + " has sent it. Make it a lease: store when it ends, and let the relay's query also select the rows whose lease has ended. " +
+			"Mark a row as sent only after the broker has confirmed it."
+	}
+	p.stepAt(mark.Statement.Pos, text+" Count the attempts of a row, and set it aside after <limit>.", cmp.Or(unindent(mark.SQL()), quote(mark.Statement)))
+	p.stepOver("A failed publish must not count as sent. Today:", p.swallowed(send.Frames()[1:]))
+	p.tolerateRepeats()
+}

@@ -1,0 +1,199 @@
+package plan
+
+import (
+	"cmp"
+	"fmt"
+	"go/ast"
+	"go/token"
+	"regexp"
+	"strconv"
+	"strings"
+
+	"github.com/deliverylint/deliverylint/internal/base/slicex"
+	"github.com/deliverylint/deliverylint/internal/fix/edit"
+	"github.com/deliverylint/deliverylint/internal/fix/facts"
+	"github.com/deliverylint/deliverylint/internal/know/heuristic"
+	"github.com/deliverylint/deliverylint/internal/know/sqltext"
+)
+
+// This file shows the user's own statement with a clause added, in its dialect and library.
+
+// A library says how to spell the parts of a repair. The zero value stands for one that is not listed.
+type library struct {
+	// driver is the value for scaffold's -driver flag.
+	driver string
+	// begin starts a transaction, and noRow tests that a write has matched nothing.
+	begin, noRow string
+	// recipe is set for a store without SQL, and names its outbox among the recipes.
+	recipe string
+}
+
+// The names in the catalog of the libraries whose calls a plan rewrites.
+const (
+	gorm  = "gorm"
+	bun   = "bun"
+	mongo = "mongo-driver"
+)
+
+var dynamo = library{begin: "TransactWriteItems", noRow: "the error is a ConditionalCheckFailedException", recipe: "DynamoDB"}
+
+var libraries = map[string]library{
+	"database/sql": {driver: "sql", begin: "BeginTx", noRow: "RowsAffected() is 0"},
+	"sqlx":         {driver: "sqlx", begin: "BeginTxx", noRow: "RowsAffected() is 0"},
+	"pgx":          {driver: "pgx", begin: "Begin on the pool", noRow: "RowsAffected() is 0"},
+	gorm:           {driver: "gorm", begin: "db.Transaction", noRow: "RowsAffected is 0"},
+	"gorm-gen":     {driver: "gorm", begin: "Transaction", noRow: "RowsAffected is 0"},
+	bun:            {driver: "bun", begin: "RunInTx", noRow: "RowsAffected() is 0"},
+	mongo:          {begin: "a session's WithTransaction, which needs a replica set", noRow: "MatchedCount is 0", recipe: "MongoDB"},
+	"dynamodb":     dynamo, "guregu-dynamo": dynamo, "ddb": dynamo,
+}
+
+// usesSQL reports whether op writes to a relational database.
+func usesSQL(op *facts.Operation) bool {
+	return op.Kind != facts.KeyWrite && !op.IsIndex() && (libraries[op.Library].driver != "" || op.SQL() != "")
+}
+
+func (p *planner) isMySQL(op *facts.Operation) bool {
+	if sign, _ := sqltext.Placeholders(op.SQL()); sign == "$" || op.Library == "pgx" || !usesSQL(op) {
+		return false
+	}
+	return p.pkg.Module.Imports("github.com/go-sql-driver/mysql") || p.pkg.Module.Imports("gorm.io/driver/mysql")
+}
+
+// tableName returns the table of op for a statement. An ORM's operation may only know the type of its rows.
+func tableName(op *facts.Operation) string {
+	if op.Table == "" || token.IsExported(op.Table) {
+		return "<table of " + cmp.Or(op.Table, op.At.Callee) + ">"
+	}
+	return op.Table
+}
+
+// columnName returns the column for a name that may be that of a field, by the convention of ORMs.
+func columnName(name string) string {
+	if token.IsExported(name) {
+		return strings.Join(heuristic.Words(name), "_")
+	}
+	return name
+}
+
+var (
+	returning  = regexp.MustCompile(`(?is)\s+RETURNING\s.*`)
+	sqlcHeader = regexp.MustCompile(`^\s*-- name: (\w+) (:\w+)\n`)
+)
+
+// splitSQL returns the statement of op without its RETURNING clause, and that clause.
+func splitSQL(op *facts.Operation) (body, tail string) {
+	text := strings.TrimSuffix(unindent(sqlcHeader.ReplaceAllString(op.SQL(), "")), ";")
+	tail = returning.FindString(text)
+	return strings.TrimSuffix(text, tail), tail
+}
+
+// A condition is a test of a stored column.
+type condition struct {
+	column string
+	// sql has %[1]s for the column, and document is the operand of the column in a MongoDB filter.
+	sql, document string
+	// value is what the write must also store in the column, or "".
+	value string
+}
+
+// withCondition returns the update op with a condition added.
+func (p *planner) withCondition(op *facts.Operation, c condition) string {
+	test := func(table string) string { return fmt.Sprintf(c.sql, strings.TrimPrefix(table+"."+c.column, ".")) }
+	body, tail := splitSQL(op)
+	alsoSet := when(c.value != "", "\n// and also set "+c.column+" to "+c.value)
+	const marker = "new_value_" // a blank is no SQL, so it is filled in last
+	if assigned, _, ok := sqltext.Assign(body, c.column, marker); ok && c.value != "" {
+		body, alsoSet = assigned, ""
+	}
+	if in, ok := sqltext.AndWhere(body, test); ok {
+		return strings.ReplaceAll(in.Apply(body), marker, c.value) + tail + alsoSet
+	}
+
+	where := "Where(" + strconv.Quote(test("")) + ")."
+	switch s, method := methodCall(op); {
+	case body != "", method == nil:
+	case op.Library == gorm && method.Sel.Name == "Save" && len(s.Call.Args) == 1:
+		row := s.Source(s.Call.Args[0])
+		return fmt.Sprintf("// Save would overwrite the row even if the condition fails.\n%s.Model(%s).%sSelect(\"*\").Updates(%[2]s)", s.Source(method.X), row, where) + alsoSet
+	case op.Library == gorm && strings.HasPrefix(method.Sel.Name, "Update"), op.Library == bun:
+		return rewritten(s, func(e *edit.Edits) { e.Before(method.Sel, where) }) + alsoSet
+	case op.Library == mongo && len(s.Call.Args) > 2:
+		filter := s.Source(s.Call.Args[1])
+		return rewritten(s, func(e *edit.Edits) {
+			if method.Sel.Name == "UpdateByID" {
+				e.Replace(method.Sel, "UpdateOne")
+				filter = `bson.M{"_id": ` + filter + "}"
+			}
+			e.Replace(s.Call.Args[1], fmt.Sprintf(`bson.M{"$and": bson.A{%s, bson.M{%q: %s}}}`, filter, c.column, c.document))
+		}) + alsoSet + when(len(s.Call.Args) > 3, "\n// An upsert needs a unique index on its key. A duplicate key error then means that nothing matched.")
+	}
+	return cmp.Or(body+tail, quote(op.Statement)) + "\n// on condition that, in the stored row, " + test("") + alsoSet
+}
+
+// withConflictClause returns the insert op such that it adds no row if one with the key exists.
+func (p *planner) withConflictClause(op *facts.Operation, key string) string {
+	body, tail := splitSQL(op)
+	switch s, method := methodCall(op); {
+	case !p.ignoresConflict(op), op.Claims():
+	case body != "":
+		return body + "\nON CONFLICT (" + key + ") DO NOTHING" + tail
+	default:
+		return rewritten(s, func(e *edit.Edits) { e.Before(method.Sel, "Clauses(clause.OnConflict{DoNothing: true}).") })
+	}
+	return cmp.Or(body+tail, quote(op.Statement))
+}
+
+// ignoresConflict reports whether the result of withConflictClause succeeds for a duplicate. In MySQL
+// it fails, since IGNORE would hide other errors too.
+func (p *planner) ignoresConflict(op *facts.Operation) bool {
+	_, method := methodCall(op)
+	return op.Claims() || op.SQL() != "" && !p.isMySQL(op) || op.SQL() == "" && op.Library == gorm && method != nil
+}
+
+// onDuplicate completes "If", for a duplicate in the result of withConflictClause.
+func (p *planner) onDuplicate(op *facts.Operation) string {
+	switch {
+	case op.Library == mongo:
+		return "mongo.IsDuplicateKeyError(err)"
+	case p.ignoresConflict(op):
+		return onNoRow(op)
+	case p.isMySQL(op):
+		return "it fails with MySQL's error 1062"
+	}
+	return "it fails on that key"
+}
+
+// onNoRow completes "If", for a write that has matched nothing.
+func onNoRow(op *facts.Operation) string {
+	if returning.MatchString(op.SQL()) {
+		return "it returns no row (ErrNoRows)"
+	}
+	if _, method := methodCall(op); method != nil && op.Library == mongo && strings.HasPrefix(method.Sel.Name, "FindOne") {
+		return "it returns mongo.ErrNoDocuments"
+	}
+	return cmp.Or(libraries[op.Library].noRow, "it changes no row")
+}
+
+// methodCall returns the library call of op. Its selector is nil if it is not a method's.
+func methodCall(op *facts.Operation) (s *edit.Site, method *ast.SelectorExpr) {
+	if s = op.Statement.Site(); s != nil {
+		_, method = s.Method(s.Call)
+	}
+	return s, method
+}
+
+// whereToEdit returns the sentences that say where the changed statement of op goes, or "".
+func (p *planner) whereToEdit(op *facts.Operation) (text string) {
+	if header := sqlcHeader.FindStringSubmatch(op.SQL()); header != nil {
+		text = " Edit the query " + header[1] + " in sqlc's source" + when(header[2] == ":exec", ", make it :execrows") + ", and run `sqlc generate`."
+	} else if op.Statement.IsGenerated() {
+		text = " This file is generated, so edit its source."
+	}
+	if others := distinct(slicex.Map(op.OtherCallers(), func(f facts.Frame) string { return p.place(f.Pos) })); len(others) > 0 {
+		const shown = 3
+		text += fmt.Sprintf(" It also runs for %s%s, so change a copy, and call that at %s.",
+			strings.Join(others[:min(len(others), shown)], ", "), when(len(others) > shown, " and others"), p.place(op.At.Pos))
+	}
+	return text
+}
