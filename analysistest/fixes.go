@@ -15,9 +15,9 @@ import (
 	"testing"
 
 	"github.com/deliverylint/deliverylint/internal/fix"
-	"github.com/deliverylint/deliverylint/internal/fix/dryrun"
 	"github.com/deliverylint/deliverylint/internal/fix/edit"
 	"github.com/deliverylint/deliverylint/internal/fix/facts"
+	"github.com/deliverylint/deliverylint/internal/fix/plan"
 	"github.com/deliverylint/deliverylint/internal/front/load"
 	"github.com/deliverylint/deliverylint/internal/result/finding"
 )
@@ -93,7 +93,7 @@ func (c *Cases) offer(t *testing.T, list []finding.Finding) []*edit.Package {
 	for _, p := range pkgs {
 		p.Beside, p.Module = beside, module
 	}
-	dry := dryrun.New(c.program, list)
+	dry := plan.NewDryRunner(c.program, list)
 	for i := range list {
 		if p := byPath[list[i].Package]; p != nil && c.rule.Fix != nil {
 			if err := fix.Suggest(p, dry.Explain(c.rule.Fix), &list[i]); err != nil {

@@ -38,7 +38,7 @@ func Declined(err error) []finding.Fix {
 }
 
 // Require is like [Decline] if the next step is to provide a prerequisite. A fixer may
-// concatenate several results as alternatives; package dryrun selects one that works.
+// concatenate several results as alternatives; package plan selects one that works.
 func Require(reason, next string, need finding.Prerequisite) []finding.Fix {
 	results := Decline(reason, next)
 	results[0].Requires = &need

@@ -1,4 +1,4 @@
-// Package plan writes the steps that repair a finding by hand.
+// Package plan writes the steps that repair a finding by hand, and finds by dry runs what a fix still needs.
 //
 // A plan is made of the finding's own code, as package facts describes it: the statement with its
 // guard or claim added, the writes that must commit together, and the errors that are swallowed.

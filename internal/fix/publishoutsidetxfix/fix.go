@@ -79,7 +79,7 @@ func Fix(p *edit.Package, f *finding.Finding) []finding.Fix {
 	return results
 }
 
-// declineUnstored declines a publish that no outbox function can replace. Package dryrun keeps
+// declineUnstored declines a publish that no outbox function can replace. Package plan keeps
 // the advice to wire only if a fix follows.
 func declineUnstored(p *edit.Package, publish *edit.Site) []finding.Fix {
 	const (

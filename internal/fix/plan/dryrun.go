@@ -1,12 +1,4 @@
-// Package dryrun runs a fixer as if the module had what the fixer lacks.
-//
-// A fixer that lacks an inbox, an outbox or a setting declines with a [finding.Prerequisite]. This
-// package runs the fixer again as if that were met, until it offers a fix or meets an
-// obstacle in the code.
-//
-// [Runner.Explain] turns the prerequisites into advice. The user thus learns all obstacles at once,
-// and is asked for a scaffold or a setting only if a fix follows.
-package dryrun
+package plan
 
 import (
 	"cmp"
@@ -23,8 +15,17 @@ import (
 	"github.com/deliverylint/deliverylint/internal/result/finding"
 )
 
-// A Runner makes the dry runs for one program.
-type Runner struct {
+// This file runs a fixer as if the module had what the fixer lacks.
+//
+// A fixer that lacks an inbox, an outbox or a setting declines with a [finding.Prerequisite]. The
+// fixer then runs again as if that were met, until it offers a fix or meets an
+// obstacle in the code.
+//
+// [DryRunner.Explain] turns the prerequisites into advice. The user thus learns all obstacles at once,
+// and is asked for a scaffold or a setting only if a fix follows.
+
+// A DryRunner makes the dry runs for one program.
+type DryRunner struct {
 	program *engine.Result
 	// publishes are the positions of the findings that wiring starts from.
 	publishes []token.Position
@@ -32,9 +33,9 @@ type Runner struct {
 	supposed map[string]supposition
 }
 
-// New returns a runner for the findings of a program.
-func New(program *engine.Result, findings []finding.Finding) *Runner {
-	r := &Runner{program: program, supposed: map[string]supposition{}}
+// NewDryRunner returns a runner for the findings of a program.
+func NewDryRunner(program *engine.Result, findings []finding.Finding) *DryRunner {
+	r := &DryRunner{program: program, supposed: map[string]supposition{}}
 	for _, f := range findings {
 		if wire.StartsFrom(f) {
 			r.publishes = append(r.publishes, f.Pos)
@@ -45,7 +46,7 @@ func New(program *engine.Result, findings []finding.Finding) *Runner {
 
 // Explain returns a fixer like by whose reasons for declining are complete. It records in the
 // finding what a plan needs to know of the dry runs.
-func (r *Runner) Explain(by fix.Fixer) fix.Fixer {
+func (r *DryRunner) Explain(by fix.Fixer) fix.Fixer {
 	return func(p *edit.Package, f *finding.Finding) []finding.Fix {
 		results := by(p, f)
 		if len(fix.Offered(results)) > 0 {
@@ -63,7 +64,7 @@ func (r *Runner) Explain(by fix.Fixer) fix.Fixer {
 }
 
 type search struct {
-	*Runner
+	*DryRunner
 	fixer   fix.Fixer
 	pkg     *edit.Package
 	finding *finding.Finding
