@@ -65,6 +65,8 @@ func acrossLayers(p *edit.Package, f *finding.Finding) ([]finding.Fix, error) {
 	switch {
 	case r.Key == nil && f.Category == category.CheckOutsideTx:
 		return nil, edit.Decline("two different messages can pass the check at once, which no inbox prevents", statusByHand)
+	case !claim.HasDo(p) && !d.MarksFirst && facts.MarkOf(p, f) == nil:
+		return nil, edit.Decline("no single statement is known to store exactly what the check looks for", joinByHand)
 	case !claim.HasDo(p):
 		return nil, edit.Decline("no transaction can be passed to both "+write.CalleeName(write.Call)+" and the statement that records the message", joinByHand)
 	case r.Key == nil:

@@ -81,14 +81,19 @@ func (m *marker) requireKey() error {
 			return !slices.Contains(slicex.Map(key, heuristic.Normalize), heuristic.Normalize(c))
 		})
 	}
-	mayRefuse := m.Table != nil && len(m.Table.ForeignKeys)+len(m.Table.Triggers) > 0
+	hasRules := m.Table != nil && len(m.Table.ForeignKeys)+len(m.Table.Triggers) > 0
+	isOptional := !facts.AfterFailure(m.Call).IsReported()
 	switch {
 	case !m.Skips:
 		return errors.New("the handler may go on although it has found its record, which could then not be inserted")
 	case slices.ContainsFunc(keys, lacksPart):
 		return errors.New(name + " has a unique key on other columns than the check compares, so the record of a new message could fail")
-	case mayRefuse && (m.counts || !facts.AfterFailure(m.Call).IsReported()):
+	case !m.recordsCheckedValues():
+		return errors.New("the record may store another key than the check looks for, so that of a new message could conflict")
+	case hasRules && (m.counts || isOptional):
 		return errors.New("a foreign key or trigger of " + name + " may refuse a record unnoticed, which would now undo the work")
+	case isOptional && m.StoresData:
+		return edit.Decline("the handler succeeds if "+name+" refuses the data of its record, which would now undo the work", "return that error, and "+joinByHand)
 	case m.Table != nil && len(m.Table.Predicates) > 0:
 		return errors.New(name + " has a partial index, which may admit a duplicate")
 	case slices.ContainsFunc(keys, func(key []string) bool { return len(key) == len(m.Key) }):
@@ -115,6 +120,45 @@ func (m *marker) requireKey() error {
 		m.assumptions = append(m.assumptions, "the table gets this key, which needs it to be free of duplicates: "+m.key.Add())
 	}
 	return nil
+}
+
+// recordsCheckedValues reports whether the handler passes the operands of its check to the record, and no
+// helper computes with them. The analysis only shows that both have the same inputs.
+func (m *marker) recordsCheckedValues() bool {
+	recorded := operandsOf(m.Call)
+	isMissing := func(x ast.Expr) bool {
+		isSame := func(y ast.Expr) bool { return types.ExprString(x) == types.ExprString(y) }
+		isChanged := func(v *types.Var) bool { return !v.IsField() && len(facts.Assignments(m.Call.Module, v)) > 1 }
+		return !slices.ContainsFunc(recorded, isSame) || m.Check.UsesVar(x, isChanged)
+	}
+	isComputed := func(x ast.Expr) bool { return !edit.Plain(x) }
+	inHelper := m.Statement != nil && m.Statement.Call != m.Call.Call
+	return !slices.ContainsFunc(operandsOf(m.Check), isMissing) && !(inHelper && slices.ContainsFunc(operandsOf(m.Statement), isComputed))
+}
+
+// operandsOf returns the outermost expressions in a call that could be variable parts of a key.
+func operandsOf(s *edit.Site) (operands []ast.Expr) {
+	ast.Inspect(s.Call, func(n ast.Node) bool {
+		x, _ := n.(ast.Expr)
+		tv := s.Info.Types[x]
+		if address, ok := x.(*ast.UnaryExpr); ok && edit.Plain(address.X) { // it receives the answer
+			return false
+		}
+		if x == s.Call || !tv.IsValue() || facts.ZeroID(tv.Type) == "" {
+			return true
+		}
+		if tv.Value == nil && !isQuery(s, x) {
+			operands = append(operands, x)
+		}
+		return false
+	})
+	return operands
+}
+
+// isQuery reports whether x is a variable that holds a constant text.
+func isQuery(s *edit.Site, x ast.Expr) bool {
+	o := facts.OriginOf(s.Module, s.Package, x)
+	return o.Expr != nil && o.Pkg.Info.Types[o.Expr].Value != nil
 }
 
 // joinMark repairs a mark that is in the transaction of the work, or in the function that can put it there.
@@ -284,18 +328,21 @@ func (m *marker) intoCallback(write *edit.Site, tx *facts.Tx, between []ast.Stmt
 		return err
 	}
 	list, i := runner.Block()
-	isSibling, failure := slices.Contains(list, h.Stmt), facts.AfterError(runner)
-	others := slices.Concat(body[:len(body)-1], list[i:i+1], between)
+	header, inHeader := list[i].(*ast.IfStmt)
+	isSibling := slices.Contains(list, h.Stmt) && (!inHeader || m.isOutcome(header))
+	failure := facts.AfterError(runner)
+	isMark := func(step facts.Step) bool { return step.Pos == s.Call.Pos() }
+	followsFailure := !failure.IsKnown || slices.ContainsFunc(failure.Steps, isMark)
 	switch {
 	case !m.Inserts: // its new condition would have to move with it
 		return errNoForm
-	case !isSibling, slices.ContainsFunc(others, m.maySucceedEarly), slices.ContainsFunc(failure.Steps, func(step facts.Step) bool { return step.Pos == s.Call.Pos() }), !failure.IsKnown:
+	case !isSibling, slices.ContainsFunc(body[:len(body)-1], m.maySucceedEarly), followsFailure:
 		return edit.Decline("the message is not recorded exactly if its transaction gets to the end", joinByHand)
-	case facts.EffectsOf(s.Package, edit.Span{From: runner.Call.End(), To: h.Stmt.Pos()}).Any(work):
+	case slices.ContainsFunc(between, func(stmt ast.Stmt) bool { return !s.Tells(stmt) && !m.testsOutcome(stmt) }):
 		return edit.Decline("more work follows the transaction, and a redelivery would skip it", joinByHand)
 	}
 	for id, v := range s.VarsIn(s.Call) {
-		isSame := s.Object(id.Name, edit.Final(body).Pos()) == v && s.Keeps(between, id)
+		isSame := s.Object(id.Name, edit.Final(body).Pos()) == v
 		if !isSame && !v.IsField() && !edit.IsContext(v.Type()) && !edit.Encloses(m.pool(), id) {
 			return edit.Decline("the record stores "+id.Name+", which has another value inside the transaction", joinByHand)
 		}
@@ -324,21 +371,29 @@ func (m *marker) intoCallback(write *edit.Site, tx *facts.Tx, between []ast.Stmt
 	return rewrite.ContinueWith(e, s.File, edit.FinalReturn(body), before+call+after)
 }
 
-// maySucceedEarly reports whether stmt may leave for another reason than an error or the answer of the check.
+// isAnswer reports whether the check assigns v, other than its error.
+func (m *marker) isAnswer(v *types.Var) bool {
+	isCheck := func(o facts.Origin) bool { return o.Expr == m.Check.Call }
+	return !edit.IsError(v.Type()) && slices.ContainsFunc(facts.Assignments(m.Call.Module, v), isCheck)
+}
+
+// isOutcome reports whether a test only leaves because of an error or the answer of the check.
+func (m *marker) isOutcome(test *ast.IfStmt) bool {
+	isOther := func(v *types.Var) bool { return !m.isAnswer(v) && !edit.IsError(v.Type()) }
+	return test.Else == nil && edit.IsExit(edit.Final(test.Body.List)) && !m.Call.UsesVar(test.Cond, isOther)
+}
+
+// testsOutcome reports whether stmt is such a test and nothing more.
+func (m *marker) testsOutcome(stmt ast.Stmt) bool {
+	test, ok := stmt.(*ast.IfStmt)
+	return ok && test.Init == nil && m.isOutcome(test)
+}
+
+// maySucceedEarly reports whether a statement of a callback may return no error, other than for a duplicate.
 func (m *marker) maySucceedEarly(stmt ast.Stmt) bool {
-	s := m.Call
-	list, i := m.Check.Block()
-	isOtherData := func(v *types.Var) bool {
-		isAnswer := slices.ContainsFunc(facts.Assignments(s.Module, v), func(o facts.Origin) bool { return o.Expr == m.Check.Call })
-		return !isAnswer && !edit.IsError(v.Type())
-	}
-	test, isTest := stmt.(*ast.IfStmt)
-	if isTest && test.Else == nil && stmt.Pos() >= list[i].Pos() && !s.UsesVar(test.Cond, isOtherData) {
-		if facts.TxRunner(s.Enclosing(stmt)) == nil || s.UsesVar(test.Cond, func(v *types.Var) bool { return !edit.IsError(v.Type()) }) {
-			return false
-		}
-	}
-	return facts.SuccessfulReturns(s, stmt) > 0 || edit.Contains(stmt, func(*ast.BranchStmt) bool { return true })
+	test, ok := stmt.(*ast.IfStmt)
+	skipsDuplicate := ok && m.isOutcome(test) && m.Call.UsesVar(test.Cond, m.isAnswer)
+	return !skipsDuplicate && facts.SuccessfulReturns(m.Call, stmt) > 0
 }
 
 // beforeWork begins a transaction at the mark, for the work that follows it.

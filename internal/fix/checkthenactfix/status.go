@@ -40,6 +40,8 @@ func (m *marker) requireStatus() error {
 		return edit.Decline("the migrations do not describe the table of the status", statusByHand)
 	case !slices.ContainsFunc(m.Table.Keys, isKey):
 		return edit.Decline("the update of "+m.Table.Name+" may change more rows than the handler has tested", statusByHand)
+	case !m.recordsCheckedValues() && !m.updatesLoadedRow():
+		return edit.Decline("the update of "+m.Table.Name+" may be about another row than the handler has tested", statusByHand)
 	}
 	for _, t := range testsBefore(m.Call) {
 		column, isVerbatim := m.ColumnOf(t.operand)
@@ -47,6 +49,11 @@ func (m *marker) requireStatus() error {
 		// The new status must fail the test, or the code means to repeat the update.
 		if !isSet || strings.EqualFold(next, textOf(t.value)) == t.isEqual {
 			continue
+		}
+		// Without a row, the update changes none for a new message either.
+		isZero := slices.Contains([]string{"", "0", "false"}, textOf(t.value))
+		if showsRow := t.isEqual && isVerbatim && !isZero; !showsRow && !m.NeedsRow {
+			return edit.Decline("the handler may also do its work if it finds no row in "+m.Table.Name, statusByHand)
 		}
 		// Unless the test is about the stored value itself, the update only excludes what it stores.
 		op, value := " <> ", next
@@ -67,6 +74,12 @@ func (m *marker) requireStatus() error {
 		return m.addCondition(column, condition)
 	}
 	return edit.Decline("the code does not compare the status with a constant that the update replaces", statusByHand)
+}
+
+// updatesLoadedRow reports whether the update is given what the check has loaded, and computes nothing from it.
+func (m *marker) updatesLoadedRow() bool {
+	isComputed := func(x ast.Expr) bool { return !edit.Plain(x) }
+	return m.Call.UsesVar(m.Call.Call, m.isAnswer) && !slices.ContainsFunc(operandsOf(m.Statement), isComputed)
 }
 
 // plainValue matches a constant that needs no escapes in any dialect.

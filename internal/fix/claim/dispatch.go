@@ -18,14 +18,25 @@ func checkUnshared(s *edit.Site, id *messageID) error {
 	if dispatches(s, id) {
 		return edit.Decline(s.CalleeName(s.Call)+" passes the message to several handlers, which cannot share a claim", next)
 	}
-	if fn := sharedSubscriber(s); fn != nil {
+	chain := chainTo(s)
+	if fn := sharedSubscriber(chain[len(chain)-1]); fn != nil {
 		return edit.Decline(fn.Name()+" runs this code for several subscriptions, which cannot share a claim", next)
 	}
-	if owner := cmp.Or(facts.TxRunner(s), s); !edit.Declares(owner.Function(), id.message) {
-		return edit.Decline("the write is in a callback that may run more than once for a message", txregion.NextExtract)
-	}
-	if callers, _ := facts.HandlerCalls(s); slices.ContainsFunc(callers, txregion.IsCompensated) {
-		return edit.Decline("a caller writes after a later error, and if that undoes the work, the claim would keep a redelivery from repeating it", "do all work for the message in one transaction")
+	for _, at := range chain {
+		// A transaction runs its callback once, but another helper may do so for each item.
+		owner := cmp.Or(facts.TxRunner(at), at)
+		isCaptured := func(v *types.Var) bool {
+			isMessage := v == id.message || !v.IsField() && edit.NameOf(v.Type()) != nil && edit.NameOf(v.Type()) == edit.NameOf(id.message.Type())
+			return isMessage && !edit.Declares(owner.Function(), v)
+		}
+		switch field := varyingField(at); {
+		case at == s && isCaptured(id.message), at.UsesVar(at.Call, isCaptured):
+			return edit.Decline("the write is in a callback that may run more than once for a message", txregion.NextExtract)
+		case field != nil:
+			return edit.Decline("handlers that differ in their "+field.Name()+" run this code, and cannot share a claim", next)
+		case at != s && txregion.IsCompensated(at):
+			return edit.Decline("a caller writes after a later error, and if that undoes the work, the claim would keep a redelivery from repeating it", "do all work for the message in one transaction")
+		}
 	}
 	err := facts.RunsOnce(s, id.message.Type())
 	if err != nil && id.evidence != facts.ByProvider && id.evidence != facts.ByOwnCheck && isRegisteredOnce(s) {
@@ -49,18 +60,39 @@ func dispatches(s *edit.Site, id *messageID) bool {
 	return len(writers) > 1 && (id.evidence == facts.ByProvider || slices.ContainsFunc(s.Call.Args, isMessage))
 }
 
-// sharedSubscriber returns the function that receives the messages of s if it is called with
-// different arguments and always leads to s. Otherwise it returns nil.
+// chainTo returns s and the calls that lead to it, innermost first, as far as there is only one.
+func chainTo(s *edit.Site) []*edit.Site {
+	chain := []*edit.Site{s}
+	for {
+		callers, exclusive := facts.HandlerCalls(chain[len(chain)-1])
+		if !exclusive || len(callers) != 1 || slices.ContainsFunc(chain, func(at *edit.Site) bool { return at.Call == callers[0].Call }) {
+			return chain
+		}
+		chain = append(chain, callers[0])
+	}
+}
+
+// varyingField returns a field of the receiver, or a captured variable, that the function of s uses and
+// to which the module gives several values. It returns nil if there is none.
+func varyingField(s *edit.Site) *types.Var {
+	var fields []*types.Var
+	if decl, ok := s.Around[len(s.Around)-2].(*ast.FuncDecl); ok && decl.Recv != nil {
+		fields = edit.FieldsOf(s.Info.TypeOf(decl.Recv.List[0].Type))
+	}
+	for _, v := range s.VarsIn(s.Body()) {
+		isCaptured := !v.IsField() && !edit.Declares(cmp.Or(facts.TxRunner(s), s).Function(), v)
+		if (isCaptured || slices.Contains(fields, v)) && !edit.IsContext(v.Type()) && !facts.IsHandle(s.Package, v.Type()) && facts.Varies(s.Module, v) {
+			return v
+		}
+	}
+	return nil
+}
+
+// sharedSubscriber returns the function around s if it receives the messages, and is called with
+// different arguments. Otherwise it returns nil.
 func sharedSubscriber(s *edit.Site) *types.Func {
-	for seen := map[ast.Node]bool{}; ; {
-		callers, exclusive := facts.HandlerCalls(s)
-		if !exclusive || len(callers) > 1 || seen[s.Function()] {
-			return nil
-		}
-		if len(callers) == 0 {
-			break
-		}
-		seen[s.Function()], s = true, callers[0]
+	if callers, exclusive := facts.HandlerCalls(s); !exclusive || len(callers) > 0 {
+		return nil
 	}
 	decl, ok := s.Around[len(s.Around)-2].(*ast.FuncDecl)
 	if !ok {

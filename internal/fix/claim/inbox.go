@@ -3,6 +3,7 @@ package claim
 import (
 	"errors"
 	"fmt"
+	"go/ast"
 	"go/types"
 	"math"
 	"slices"
@@ -14,6 +15,7 @@ import (
 	"github.com/deliverylint/deliverylint/internal/fix/edit"
 	"github.com/deliverylint/deliverylint/internal/fix/facts"
 	"github.com/deliverylint/deliverylint/internal/fix/rewrite"
+	"github.com/deliverylint/deliverylint/internal/know/heuristic"
 	"github.com/deliverylint/deliverylint/internal/know/sqltext"
 	"github.com/deliverylint/deliverylint/internal/result/finding"
 )
@@ -65,7 +67,9 @@ func checkRoom(s *edit.Site, in *facts.Inbox) error {
 	switch {
 	case in.ID == "":
 		obstacle = "needs more than the ID of a message"
-	case table == nil && in.Claim != nil && in.Consumer != "": // the function takes any name and ID
+	case !heuristic.MessageIDColumn.Matches(in.ID) && !heuristic.PrimaryKeyColumn.Matches(in.ID) && in.Consumer == "":
+		obstacle = "is keyed by " + in.ID + ", which may mean more than the ID of a message"
+	case table == nil && in.Claim != nil && in.Consumer != "": // the function takes any name
 		return nil
 	case table == nil:
 		obstacle = "is not in the migrations, so its key is not known"
@@ -79,6 +83,21 @@ func checkRoom(s *edit.Site, in *facts.Inbox) error {
 		return nil
 	}
 	return edit.Decline("the service's inbox, "+in.Table+", "+obstacle, byHand(in))
+}
+
+// fits reports whether an inbox can store an ID: its column takes long texts, or gets the same field elsewhere.
+func fits(s *edit.Site, id *messageID, in *facts.Inbox) bool {
+	if table := facts.Of(s.Package).Table(in.Table); table != nil && widthOf(table, in.ID) >= maxConsumerName {
+		return true
+	}
+	isSameField := func(o facts.Origin) bool {
+		return edit.Contains(o.Expr, func(x *ast.SelectorExpr) bool {
+			root := edit.Root(x)
+			return root != nil && edit.NameOf(o.Pkg.Info.TypeOf(root)) == edit.NameOf(id.message.Type()) &&
+				id.message.Name()+strings.TrimPrefix(types.ExprString(x), root.Name) == id.String()
+		})
+	}
+	return in.Claim != nil && slices.ContainsFunc(facts.CallsOf(s.Module, in.Claim), isSameField)
 }
 
 // widthOf returns the length of the longest text that a column takes, or 0 if it takes no free text.

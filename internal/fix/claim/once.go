@@ -1,6 +1,8 @@
 package claim
 
 import (
+	"cmp"
+	"fmt"
 	"go/ast"
 	"slices"
 	"strings"
@@ -9,6 +11,7 @@ import (
 	"github.com/deliverylint/deliverylint/internal/fix/facts"
 	"github.com/deliverylint/deliverylint/internal/fix/rewrite"
 	"github.com/deliverylint/deliverylint/internal/fix/txregion"
+	"github.com/deliverylint/deliverylint/internal/know/catalog"
 )
 
 // A onceClaim is the first statement of a transaction that a variable holds.
@@ -39,6 +42,14 @@ func inOpenTx(r Request, in inbox, tx *facts.Tx, id *messageID) (*onceClaim, err
 	if rollback != "" && facts.MayLeaveOpen(tx) {
 		return nil, edit.Decline("a return leaves the transaction open, and each redelivery would wait for its claim", "defer its Rollback")
 	}
+	for _, commit := range tx.Commits {
+		if h := facts.HandlingOf(commit); h != nil && h.Return == nil {
+			err = cmp.Or(err, r.checkLater(s.Enclosing(edit.Final(h.Stmts())).Behind()))
+		}
+	}
+	if err != nil {
+		return nil, err
+	}
 	c := &onceClaim{Span: edit.SpanOf(rest), call: call{site: s, tx: facts.Operand{Text: tx.Var.Name(), Type: tx.Var.Type()}}, inbox: in, message: id}
 	return c, c.planExits(r, rest, rollback)
 }
@@ -56,13 +67,37 @@ func inNewTx(r Request, in inbox, id *messageID) (*onceClaim, error) {
 		return nil, err
 	}
 	later := s.Enclosing(edit.Final(work)).Behind()
-	for _, stmt := range later {
-		if effects := facts.EffectsOf(s.Package, stmt); !r.excludes(stmt) && effects.Any(facts.WritesStore|facts.Publishes|facts.CallsOut) {
-			return nil, edit.Decline("more work follows the writes, and a redelivery would skip it", txregion.NextExtract)
-		}
+	if err := r.checkLater(later); err != nil {
+		return nil, err
 	}
 	c := &onceClaim{Span: edit.SpanOf(work), call: call{site: s, tx: tx.Operand()}, inbox: in, message: id, added: tx}
 	return c, c.planExits(r, slices.Concat(work, later), "")
+}
+
+// checkLater fails if the statements after the commit may rely on a redelivery, which now returns before them.
+func (r Request) checkLater(later []ast.Stmt) error {
+	s := r.Write
+	mayFail := func(call *ast.CallExpr) bool {
+		return edit.EndsInError(s.ResultsOf(call)) && facts.AfterError(s.Enclosing(call)).IsReported()
+	}
+	fails := func(ret *ast.ReturnStmt) bool { return facts.ReturnsFailure(s.File, ret) }
+	answers := func(call *ast.CallExpr) bool {
+		info := facts.Describe(s.Package, call)
+		return info.Kind == catalog.Ack || info.Responds && !info.Refuses
+	}
+	for _, stmt := range later {
+		works := facts.EffectsOf(s.Package, stmt).Any(facts.WritesStore | facts.Publishes | facts.CallsOut)
+		switch {
+		case r.excludes(stmt): // it only fills the cache
+		case works, !edit.Contains(stmt, answers) && (edit.Contains(stmt, mayFail) || edit.Contains(stmt, fails)):
+			return edit.Decline(fmt.Sprintf("line %d runs after the commit and can fail, but a redelivery would skip it", s.Fset.Position(stmt.Pos()).Line),
+				"move it into the transaction or into the caller; store a publish in an outbox")
+		}
+		if edit.Is[*ast.ReturnStmt](stmt) {
+			break
+		}
+	}
+	return nil
 }
 
 // planExits decides how a duplicate and a failed claim leave the function before the statements rest.
@@ -70,6 +105,13 @@ func (c *onceClaim) planExits(r Request, rest []ast.Stmt, rollback string) error
 	s := c.site
 	if err := txregion.CheckDecoded(s, c.message.message, rest); err != nil {
 		return err
+	}
+	switch own := c.inbox.own; {
+	case own == nil:
+	case facts.UsesTable(s, own.Table):
+		return edit.Decline("the work uses "+own.Table+", and would see the claim there", byHand(own))
+	case !fits(s, c.message, own):
+		return edit.Decline("the column "+own.ID+" of the service's inbox, "+own.Table+", is not known to hold "+c.message.String(), byHand(own))
 	}
 	c.at = rest[0]
 	skip, err := rewrite.ReturnEarly(s, slices.DeleteFunc(slices.Clone(rest), r.excludes), nil)

@@ -166,3 +166,9 @@ func InsertedTables(s *edit.Site) (tables []*sqltext.Table) {
 	}
 	return tables
 }
+
+// UsesTable reports whether the function of s, or one that it calls, may read or write a table.
+func UsesTable(s *edit.Site, table string) bool {
+	f := funcOf(s)
+	return f == nil || Of(s.Package).guards().UsesTable(f, table)
+}

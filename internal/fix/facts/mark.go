@@ -157,6 +157,6 @@ func (m *Mark) ColumnOf(x ast.Expr) (column string, isVerbatim bool) {
 			column = query.Origins[values[0].Index]
 		}
 	}
-	isSelected := m.Read.Statement == nil || slices.Contains(m.Read.Statement.Origins, column)
+	isSelected := m.Read.Statement == nil || slices.Contains(m.Read.Statement.Origins, column) && len(m.Read.Statement.Operands) == 0
 	return column, isSelected && !slices.ContainsFunc(values, func(o Origin) bool { return !o.Out }) && !ssax.HasMember(s.Info.TypeOf(x), "Scan")
 }

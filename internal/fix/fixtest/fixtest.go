@@ -7,8 +7,10 @@ import (
 	"testing"
 
 	"github.com/deliverylint/deliverylint/internal/check/enginetest"
+	"github.com/deliverylint/deliverylint/internal/fix"
 	"github.com/deliverylint/deliverylint/internal/fix/edit"
 	"github.com/deliverylint/deliverylint/internal/fix/facts"
+	"github.com/deliverylint/deliverylint/internal/result/finding"
 )
 
 // Build analyzes src as [enginetest.Build] does, and returns its file.
@@ -40,4 +42,28 @@ func Call(t testing.TB, f *edit.File, prefix string) *edit.Site {
 	}
 	t.Fatalf("no call starts with %q", prefix)
 	return nil
+}
+
+// Expect runs a fixer on the first of the findings in f. want is a part of the new code, or else
+// "no: " and a part of the reason for declining.
+func Expect(t testing.TB, f *edit.File, findings []finding.Finding, by fix.Fixer, want string) {
+	t.Helper()
+	if len(findings) == 0 {
+		t.Fatal("there is no finding")
+	}
+	first := &findings[0]
+	if err := fix.Suggest(f.Package, by, first); err != nil {
+		t.Fatal(err)
+	}
+	var got string
+	if first.NoFix != nil {
+		got = first.NoFix.Reason
+	} else {
+		for _, e := range first.Fixes[0].Edits {
+			got += e.NewText
+		}
+	}
+	if part, declines := strings.CutPrefix(want, "no: "); declines != (first.NoFix != nil) || !strings.Contains(got, part) {
+		t.Errorf("got %q, want %q", got, want)
+	}
 }

@@ -185,6 +185,10 @@ func (w *skipWalker) visit(n ast.Node) bool {
 	switch n := n.(type) {
 	case *ast.GoStmt, *ast.SendStmt:
 		w.err = edit.Decline("an early return would skip a goroutine or a channel send", "move the transaction into its own function")
+	case *ast.UnaryExpr:
+		if n.Op == token.ARROW { // it may release a semaphore
+			w.err = edit.Decline("an early return would skip "+w.Source(n), "move the transaction into its own function")
+		}
 	case *ast.DeferStmt:
 		if facts.EffectsOf(w.Package, n).Any(facts.WritesStore | facts.Publishes | facts.CallsOut | facts.Settles) {
 			w.err = edit.Decline("an early return would skip a deferred write, publish or ack", "move the transaction into its own function")

@@ -151,10 +151,10 @@ func (t *Tx) addStatement(c *edit.Site, pool ast.Expr) error {
 		return errors.New(name + " runs after a write has failed, which aborts the transaction")
 	}
 	t.uses = append(t.uses, pool)
-	if !effects.Any(facts.WritesStore) {
+	h := facts.HandlingOf(c)
+	if leaves := h != nil && h.Returns(); !effects.Any(facts.WritesStore) && (leaves || facts.AfterFailure(c).IsReported()) {
 		return nil
 	}
-	h := facts.HandlingOf(c)
 	isTail := h != nil && h.Return != nil && h.Return == edit.Final(t.stmts) && !h.Distant
 	if !isTail && (h == nil || h.Narrowed || !h.Returns()) {
 		return errors.New("the code may go on after " + name + " has failed, which aborts the transaction")

@@ -26,6 +26,7 @@ func TestWrapInTx(t *testing.T) {
 		{"returned in a branch", write + "if flag { " + exec + "; return err };", "may go on"},
 		{"discarded error", write + `db.Exec("UPDATE b SET n = 1");`, "may go on"},
 		{"logged error", write + "if " + exec + "; err != nil { println(err) };", "may go on"},
+		{"optional read", write + `db.QueryRow("SELECT n FROM a").Scan(&flag);`, "may go on"},
 		{"accepted error", write + "if " + exec + "; err != nil { return nil };", "may accept"},
 		{"filtered error", write + "if " + exec + "; err != nil { return forgive(err) };", "may accept"},
 		{"write after a failure", "if " + exec + "; err != nil { " + write + "return err };", "after a write has failed"},

@@ -62,7 +62,8 @@ func (r Work) Callback(message *types.Var) (*Callback, error) {
 		return nil, edit.Decline(message.Name()+" is declared in the statement of the write", NextExtract)
 	}
 	call := callRegion(s)
-	if loop := s.Innermost(); loop != s.Function() && !edit.Declares(loop, message) || IsCompensated(s) {
+	isUndone := IsCompensated(s) || facts.AfterError(s).Causes(facts.WritesStore)
+	if loop := s.Innermost(); loop != s.Function() && !edit.Declares(loop, message) || isUndone {
 		call = nil
 	}
 	obstacle := r.checkEffects(s.Call)

@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"github.com/deliverylint/deliverylint/internal/ir"
+	"github.com/deliverylint/deliverylint/internal/ir/cfg"
 	"github.com/deliverylint/deliverylint/internal/know/catalog"
 	"github.com/deliverylint/deliverylint/internal/know/heuristic"
 	"github.com/deliverylint/deliverylint/internal/know/sqltext"
@@ -96,6 +97,10 @@ type Mark struct {
 	// Inserts reports whether the write can only add a row, and Skips whether it then never runs
 	// once the lookup has found one.
 	Inserts, Skips bool
+	// StoresData reports whether an insert stores a variable besides its key and the time.
+	StoresData bool
+	// NeedsRow reports whether an update never runs after the lookup has found no row.
+	NeedsRow bool
 	// Constants holds the columns that an update sets to a constant.
 	Constants map[string]string
 }
@@ -106,23 +111,56 @@ func (fd *code) MarksIn(f *ir.Func) (marks []*Mark) {
 	steps := fd.databaseSteps(f)
 	for _, lookup := range steps {
 		writes := slices.DeleteFunc(slices.Clone(steps), func(s step) bool { return s.effect().Kind == catalog.Read || !s.hasTableOf(lookup) })
-		if lookup.effect().Kind != catalog.Read || len(writes) != 1 || !writes[0].mayFollow(lookup) {
+		if lookup.effect().Kind != catalog.Read || len(writes) != 1 || !lookup.alwaysPrecedes(writes[0]) {
 			continue
 		}
-		if m := fd.newMark(lookup, writes[0]); m.Key != nil {
+		mayMarkFirst := func(s step) bool { return writes[0].mayFollow(s) && fd.mayWriteElsewhere(s) }
+		if m := fd.newMark(lookup, writes[0]); m.Key != nil && !slices.ContainsFunc(steps, mayMarkFirst) {
 			marks = append(marks, m)
 		}
 	}
 	return marks
 }
 
+// alwaysPrecedes reports whether only an error lets a delivery get to next without having run s.
+func (s step) alwaysPrecedes(next step) bool {
+	isOptional := func(at ir.Call) bool {
+		return slices.ContainsFunc(cfg.GraphOf(at.Func).Decisions(at.Node), func(d cfg.Decision) bool { return !d.If.TestsError() })
+	}
+	i := ir.Fork(s, next)
+	return i >= 0 && cfg.GraphOf(s[i].Func).AlwaysPrecedes(s[i].Node, next[i].Node) && !slices.ContainsFunc(s[i+1:], isOptional)
+}
+
+// UsesTable reports whether a statement of f or its callees names a table, if only in a subquery.
+func (fd *code) UsesTable(f *ir.Func, table string) bool {
+	return slices.ContainsFunc(fd.databaseSteps(f), func(s step) bool {
+		e := s.effect()
+		return sameEntity(table, tableOf(e)) || e.Statement != nil && slices.Contains(e.Statement.Tables, table)
+	})
+}
+
+// mayWriteElsewhere reports whether s may change more than its table, through a trigger, a routine or a WITH query.
+func (fd *code) mayWriteElsewhere(s step) bool {
+	e := s.effect()
+	if len(EffectsOf(s.node())) > 1 || e.Statement != nil && (e.Statement.Routine || e.Statement.Verb == sqltext.VerbUnknown) {
+		return true
+	}
+	table := fd.prog.Store.TableOf(e)
+	return e.Kind != catalog.Read && table != nil && slices.ContainsFunc(table.Triggers, func(t sqltext.Trigger) bool { return t.Writes })
+}
+
 func (fd *code) newMark(lookup, write step) *Mark {
 	m := &Mark{Lookup: lookup, Write: write, Read: lookup.effect(), Written: write.effect(), Constants: map[string]string{}}
 	if m.Inserts = isPlainInsert(m.Written) || IsClaimingInsert(m.Written); m.Inserts {
 		m.Key = fd.sharedKey(lookup, write.insertedRow())
+		m.StoresData = slices.ContainsFunc(write.insertedRow(), func(c rowColumn) bool {
+			isKey := slices.ContainsFunc(m.Key, func(name string) bool { return sameField(name, c.Name) })
+			return !isKey && c.value != nil && fd.sourcesOf(c.operand)&^(ir.FromConst|ir.FromNondeterministic) != 0
+		})
 		m.Skips = fd.prog.Outcomes.After(lookup, outcome.OneRow).Runs(write) == outcome.Never
 	} else {
 		m.Key = fd.sharedKey(write, lookup.row())
+		m.NeedsRow = fd.prog.Outcomes.After(lookup, outcome.NoRow).Runs(write) == outcome.Never
 		for _, set := range setsOf(m.Written, fd.FromFrames(write)) {
 			if set.From == ir.FromConst && len(set.Consts) == 1 {
 				m.Constants[set.Name] = set.Consts[0]

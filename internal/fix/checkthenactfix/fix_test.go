@@ -1,0 +1,80 @@
+package checkthenactfix_test
+
+import (
+	"strings"
+	"testing"
+
+	"github.com/deliverylint/deliverylint/analyzers/checkthenact"
+	"github.com/deliverylint/deliverylint/internal/check/enginetest"
+	"github.com/deliverylint/deliverylint/internal/fix/fixtest"
+)
+
+func exec(handle, query, args string) string {
+	return "if _, err := " + handle + `.Exec("` + query + `", ` + args + "); err != nil {\nreturn err\n}\n"
+}
+
+func TestFix(t *testing.T) {
+	const (
+		prelude = `
+const (
+	a = "CREATE TABLE processed (event_id text PRIMARY KEY, kind text, revoked bool)"
+	b = "CREATE TABLE orders (id text PRIMARY KEY, status text NOT NULL)"
+	c = "CREATE TABLE processed_orders (event_id text PRIMARY KEY REFERENCES orders (id))"
+)
+type Event struct{ EventID, Order, Kind string }
+func export() error
+func inTx(db *sql.DB, f func(*sql.Tx) error) error {
+	tx, err := db.Begin()
+	if err != nil { return err }
+	defer tx.Rollback()
+	if err := f(tx); err != nil { return err }
+	return tx.Commit()
+}
+var other *sql.DB
+//deliverylint:handler ack=return on-error=redeliver message=0
+func Handle(e Event) error {
+`
+		check  = "var seen bool\nif err := db.QueryRow(\"SELECT EXISTS (SELECT 1 FROM processed WHERE event_id = $1)\", e.EventID).Scan(&seen); err != nil || seen {\nreturn err\n}\n"
+		load   = "var status string\nif err := db.QueryRow(\"SELECT status FROM orders WHERE id = $1\", e.Order).Scan(&status); err != nil {\nreturn err\n}\n"
+		unless = "if status != \"open\" {\nreturn nil\n}\n"
+		begin  = "tx, err := db.Begin()\nif err != nil {\nreturn err\n}\ndefer tx.Rollback()\n"
+		commit = "if err := tx.Commit(); err != nil {\nreturn err\n}\n"
+		skip   = "if e.Kind == \"x\" {\nreturn nil\n}\n"
+		insert = "INSERT INTO processed (event_id) VALUES ($1) ON CONFLICT DO NOTHING"
+		add    = "UPDATE accounts SET n = n + 1 WHERE id = $1"
+		claim  = "res, err := db.Exec(\"" + insert + "\", e.EventID)\nif err != nil {\nreturn err\n}\nif n, _ := res.RowsAffected(); n == 0 {\nreturn nil\n}\n"
+	)
+	work, txWork, record := exec("db", add, "e.Order"), exec("tx", add, "e.Order"), exec("db", insert, "e.EventID")
+	pay := exec("tx", "UPDATE orders SET status = 'paid' WHERE id = $1", "e.Order")
+	callback := func(body string) string {
+		return "if err := inTx(db, func(tx *sql.Tx) error {\n" + body + "return nil\n}); err != nil {\nreturn err\n}\n"
+	}
+	with := strings.ReplaceAll
+	// want is a part of the edits, or after "no: " of the reason.
+	for _, test := range []struct{ name, body, want string }{
+		{"no transaction", check + work + record, "db.Begin()"},
+		{"after the commit", check + begin + txWork + commit + record, "RowsAffected"},
+		{"after a callback", check + callback(txWork) + record + `_ = errors.New("")` + "\n", "another delivery"},
+		{"claim", claim + work, "db.Begin()"},
+		{"status", load + unless + begin + pay + txWork + commit, "AND status = 'open'"},
+		{"computed status", with(load, "SELECT status", "SELECT lower(status) AS status") + unless + begin + pay + txWork + commit, "AND status <> 'paid'"},
+
+		{"optional check", "if e.EventID != \"\" {\n" + check + "}\n" + work + record, "no: exactly what the check looks for"},
+		{"narrower check", with(check, "$1", "$1 AND NOT revoked") + work + record, "no: exactly what the check looks for"},
+		{"other key", check + work + exec("db", insert, "e.EventID[:8]"), "no: another key"},
+		{"optional record with data", check + work + `db.Exec("INSERT INTO processed (event_id, kind) VALUES ($1, $2)", e.EventID, e.Kind)` + "\n", "no: refuses the data"},
+		{"other pool", check + with(begin, "db.", "other.") + txWork + commit + record, "no: not known to use db"},
+		{"exit after the commit", check + begin + txWork + commit + skip + record, "no: between the commit and the record"},
+		{"exit in a callback", check + callback(skip+txWork) + record, "no: gets to the end"},
+		{"step after a callback", check + callback(txWork) + "if err := export(); err != nil {\nreturn err\n}\n" + record, "no: a redelivery would skip it"},
+		{"claim with a foreign key", with(claim, "processed", "processed_orders") + work, "no: foreign key"},
+		{"claim that stays", claim + skip + work, "no: would roll back"},
+		{"other row", load + unless + begin + with(pay, "e.Order", "e.Order[1:]") + txWork + commit, "no: another row"},
+		{"missing row", with(load, "nil {", "nil && err != sql.ErrNoRows {") + with(unless, `!= "open"`, `== "paid"`) + begin + pay + txWork + commit, "no: finds no row"},
+	} {
+		t.Run(test.name, func(t *testing.T) {
+			src := prelude + test.body + "return nil\n}\n"
+			fixtest.Expect(t, fixtest.Build(t, src), checkthenact.Check(enginetest.Build(t, src).Result, nil), checkthenact.Fix, test.want)
+		})
+	}
+}

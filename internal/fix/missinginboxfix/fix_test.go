@@ -1,0 +1,51 @@
+package missinginboxfix_test
+
+import (
+	"strings"
+	"testing"
+
+	"github.com/deliverylint/deliverylint/analyzers/missinginbox"
+	"github.com/deliverylint/deliverylint/internal/check/enginetest"
+	"github.com/deliverylint/deliverylint/internal/fix/fixtest"
+)
+
+func TestFix(t *testing.T) {
+	const (
+		prelude = `
+type Event struct{ EventID, Account string }
+type Book struct{ name string; seen *Log }
+type Log struct{}
+func (*Log) First(tx *sql.Tx, id, name string) (bool, error) {
+	res, err := tx.Exec("INSERT INTO inbox (consumer, message_id) VALUES ($1, $2) ON CONFLICT DO NOTHING", name, id)
+	if err != nil { return false, err }
+	n, err := res.RowsAffected()
+	return n > 0, err
+}
+func export() error
+var slots chan int
+//deliverylint:handler ack=return on-error=redeliver message=0
+func (b *Book) Handle(e Event) error {
+`
+		table = "consumer text, message_id text, PRIMARY KEY (consumer, message_id)"
+		work  = "if _, err := db.Exec(\"UPDATE accounts SET n = n + 1 WHERE id = $1 AND book = $2\", e.Account, b.name); err != nil {\nreturn err\n}\n"
+		each  = "func each(f func(int) error) error { f(1); return f(2) }\nfunc (b *Book) add(e Event) error {\n" + work + "return nil\n}"
+	)
+	with := strings.ReplaceAll
+	for _, test := range []struct{ name, table, body, more, want string }{
+		{"own function", table, work, "", `b.seen.First(tx, e.EventID, "p.Book.Handle")`},
+
+		{"UUID column", with(table, "message_id text", "message_id uuid"), work, "", "no: not known to hold"},
+		{"key without the consumer", "consumer text, message_id text PRIMARY KEY", work, "", "no: not keyed by exactly"},
+		{"foreign key", with(table, "consumer text", "consumer text REFERENCES consumers (id)"), work, "", "no: foreign key"},
+		{"work reads the inbox", table, with(work, "n + 1", "n + (SELECT count(*) FROM inbox)"), "", "no: would see the claim"},
+		{"later step", table, work + "if err := export(); err != nil {\nreturn err\n}\n", "", "no: a redelivery would skip it"},
+		{"semaphore", table, work + "<-slots\n", "", "no: would skip <-slots"},
+		{"two instances", table, work, `var books = []*Book{{name: "a"}, {name: "b"}}`, "no: differ in their name"},
+		{"callback for each item", table, "each(func(int) error { return b.add(e) })\n", each, "no: more than once"},
+	} {
+		t.Run(test.name, func(t *testing.T) {
+			src := prelude + test.body + "return nil\n}\n" + test.more + "\nconst schema = \"CREATE TABLE inbox (" + test.table + ")\"\n"
+			fixtest.Expect(t, fixtest.Build(t, src), missinginbox.Check(enginetest.Build(t, src).Result, nil), missinginbox.Fix, test.want)
+		})
+	}
+}
