@@ -6,3 +6,7 @@ rules:
   effectunkeyed/*: warning
   poisonretry/*: warning
   publishoutsidetx/before-write: warning
+
+# No message of a carrier changes an order that was handed over at the counter.
+tables:
+  orders: {columns: {shipping: {final: [handed over]}}}

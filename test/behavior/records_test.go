@@ -122,7 +122,7 @@ func TestShop(t *testing.T) {
 	for _, line := range []string{"init", "add .", "-c user.name=test -c user.email=test@example.com commit -m shop"} {
 		command(t, dir, 0, "git", strings.Fields(line)...)
 	}
-	provoke("events=0 stock=7 shipments=3 shipping=sent")
+	provoke("events=0 stock=7 shipments=3 shipping=packed,sent")
 
 	command(t, dir, 1, tool, "-fix", "-unsafe-fixes", "./...")
 	report, notes := outputs(t, dir, 0, tool, "-compare", "HEAD", "./...")
@@ -131,5 +131,5 @@ func TestShop(t *testing.T) {
 			t.Errorf("%s is not repaired:\n%s%s", rule, report, notes)
 		}
 	}
-	provoke("events=1 stock=8 shipments=2 shipping=delivered")
+	provoke("events=1 stock=8 shipments=2 shipping=packed,handed over")
 }

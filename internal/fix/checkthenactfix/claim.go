@@ -115,7 +115,8 @@ func joinClaim(p *fix.Package, f *finding.Finding) ([]finding.Fix, error) {
 		return nil, errNoForm
 	}
 	const message = "claim the message in the transaction of its work"
-	e, open := claim.Edits(), facts.OpenTx(claim)
+	change := p.Change()
+	e, open := change.In(claim.File), facts.OpenTx(claim)
 	write, given := callbackIn(claim.File, rest[0])
 	assumptions, err := checkRetries(claim)
 	switch {
@@ -138,7 +139,10 @@ func joinClaim(p *fix.Package, f *finding.Finding) ([]finding.Fix, error) {
 	if err != nil {
 		return nil, err
 	}
-	return edit.Assuming(e.Safe(message), assumptions...), nil
+	if len(assumptions) == 0 {
+		return e.Safe(message), nil
+	}
+	return change.Unsafe(message, assumptions...), nil
 }
 
 // testsOutcome reports whether stmt has no effect on a store, and depends only on what the earlier statements declare.

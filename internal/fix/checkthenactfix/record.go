@@ -107,7 +107,8 @@ func (m *marker) requireKey() error {
 		}
 		// The key would make it fail or drop a row, unless it too records a message and allows for a conflict.
 		other := m.Call.CallAt(w.Pos)
-		return other == nil || !facts.RecordsMessage(other) || w.Conflict == sqltext.ConflictNone && facts.AfterFailure(other).IsReported()
+		isRecord := other != nil && (len(w.Set) == len(m.Key) || facts.RecordsMessage(other))
+		return !isRecord || w.Conflict == sqltext.ConflictNone && facts.AfterFailure(other).IsReported()
 	}
 	hasOtherWriter := m.Statement == nil || slices.ContainsFunc(facts.Of(m.Call.Package).Writes(name), isOtherInsert)
 	switch {

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"fmt"
 	"go/ast"
+	"go/token"
 	"slices"
 	"strings"
 
@@ -81,6 +82,7 @@ func (r Request) checkLater(later []ast.Stmt) error {
 		return edit.EndsInError(s.ResultsOf(call)) && facts.AfterError(s.Enclosing(call)).IsReported()
 	}
 	fails := func(ret *ast.ReturnStmt) bool { return facts.ReturnsFailure(s.File, ret) }
+	jumpsToWork := func(jump *ast.BranchStmt) bool { return jump.Tok == token.FALLTHROUGH || jump.Tok == token.GOTO }
 	answers := func(call *ast.CallExpr) bool {
 		info := facts.Describe(s.Package, call)
 		return info.Kind == catalog.Ack || info.Responds && !info.Refuses
@@ -89,6 +91,8 @@ func (r Request) checkLater(later []ast.Stmt) error {
 		works := facts.EffectsOf(s.Package, stmt).Any(facts.WritesStore | facts.Publishes | facts.CallsOut)
 		switch {
 		case r.excludes(stmt): // it only fills the cache
+		case edit.Contains(stmt, jumpsToWork):
+			return edit.Decline("the code jumps to more work after the commit, which a redelivery would skip", txregion.NextExtract)
 		case works, !edit.Contains(stmt, answers) && (edit.Contains(stmt, mayFail) || edit.Contains(stmt, fails)):
 			return edit.Decline(fmt.Sprintf("line %d runs after the commit and can fail, but a redelivery would skip it", s.Fset.Position(stmt.Pos()).Line),
 				"move it into the transaction or into the caller; store a publish in an outbox")

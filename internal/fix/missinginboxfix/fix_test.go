@@ -39,6 +39,7 @@ func (b *Book) Handle(e Event) error {
 		{"foreign key", with(table, "consumer text", "consumer text REFERENCES consumers (id)"), work, "", "no: foreign key"},
 		{"work reads the inbox", table, with(work, "n + 1", "n + (SELECT count(*) FROM inbox)"), "", "no: would see the claim"},
 		{"later step", table, work + "if err := export(); err != nil {\nreturn err\n}\n", "", "no: a redelivery would skip it"},
+		{"fallthrough", table, "switch {\ncase b != nil:\n" + work + "fallthrough\ndefault:\n" + work + "}\n", "", "no: jumps to more work"},
 		{"semaphore", table, work + "<-slots\n", "", "no: would skip <-slots"},
 		{"two instances", table, work, `var books = []*Book{{name: "a"}, {name: "b"}}`, "no: differ in their name"},
 		{"callback for each item", table, "each(func(int) error { return b.add(e) })\n", each, "no: more than once"},

@@ -12,6 +12,7 @@ import (
 	"github.com/deliverylint/deliverylint/internal/program/outcome"
 	"github.com/deliverylint/deliverylint/internal/program/store"
 	"github.com/deliverylint/deliverylint/internal/program/valueflow"
+	"github.com/deliverylint/deliverylint/internal/query/paths"
 )
 
 // This file describes the records and keys of a handler, for the fixes that make it apply a message once.
@@ -220,9 +221,22 @@ func (fd *claimFinder) InboxInserts() (inserts []ir.Call) {
 		if len(n.Effects) != 1 {
 			continue
 		}
-		if e := &n.Effects[0]; e.Kind == catalog.Write && (isPlainInsert(e) || IsClaimingInsert(e)) && fd.isInboxRow(e) {
-			inserts = append(inserts, ir.Call{Func: f, Node: n})
+		e, insert := &n.Effects[0], ir.Call{Func: f, Node: n}
+		isInsert := e.Kind == catalog.Write && (isPlainInsert(e) || IsClaimingInsert(e))
+		if isInsert && (fd.isInboxRow(e) || InsertsOnlyKeys(e) && fd.marksForMiddleware(insert)) {
+			inserts = append(inserts, insert)
 		}
 	}
 	return inserts
+}
+
+// marksForMiddleware reports whether the function of an insert, or a direct caller, looks for that row
+// before it calls the next handler. The table is then an inbox, whatever its name.
+func (fd *code) marksForMiddleware(insert ir.Call) bool {
+	callers := slices.Concat([]ir.Call{insert}, fd.tracer.Callers(insert.Func), fd.tracer.NonHandlerCallers(insert.Func))
+	return slices.ContainsFunc(callers, func(c ir.Call) bool {
+		callsNext := func(n *ir.Node) bool { return n.Dynamic != nil && paths.IsHandlerCallback(fd.prog, c.Func, n) }
+		isOfInsert := func(m *Mark) bool { return m.Skips && step(m.Write).node() == insert.Node }
+		return c.Func.Any(callsNext) && slices.ContainsFunc(fd.MarksIn(c.Func), isOfInsert)
+	})
 }

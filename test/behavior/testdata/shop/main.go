@@ -69,11 +69,13 @@ func main() {
 		must(0, parcels.OnOrderPaid(ctx, e))
 	}
 
-	// The second of three changes arrives last.
-	for _, version := range []int64{1, 3, 2} {
-		state := []string{1: "packed", "sent", "delivered"}[version]
-		must(0, service.OnShipmentChanged(ctx, must(events.New("shipment.changed", "o", version, map[string]string{"order": "o", "state": state}))))
+	// The carrier reports before and after the order is handed over at the counter.
+	report := func(state string) string {
+		must(0, service.OnShipmentChanged(ctx, must(events.New("shipment.changed", "o", 1, map[string]string{"order": "o", "state": state}))))
+		return value("SELECT shipping FROM orders")
 	}
-	fmt.Printf("events=%d stock=%s shipments=%s shipping=%s\n",
-		len(sent), value("SELECT stock FROM products"), value("SELECT count(*) FROM shipments"), value("SELECT shipping FROM orders"))
+	early := report("packed")
+	must(0, orders.NewPostgres(db).SetShipping(ctx, "o", "handed over"))
+	fmt.Printf("events=%d stock=%s shipments=%s shipping=%s,%s\n",
+		len(sent), value("SELECT stock FROM products"), value("SELECT count(*) FROM shipments"), early, report("sent"))
 }
