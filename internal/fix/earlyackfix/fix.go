@@ -50,7 +50,8 @@ func Fix(p *edit.Package, f *finding.Finding, rules facts.Rules) []finding.Fix {
 	if r.change.IsEmpty() {
 		return fix.Declined(unreported(s))
 	}
-	return r.change.Unsafe("have the message handled again if "+s.CalleeName(s.Call)+" fails", assumptions[how])
+	return r.change.Unsafe("have the message handled again if "+s.CalleeName(s.Call)+" fails",
+		"the handler changes nothing that `deliverylint effects` does not list", assumptions[how])
 }
 
 var assumptions = map[facts.Retries]string{

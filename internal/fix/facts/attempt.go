@@ -91,10 +91,7 @@ func (a attempt) changedVariable(m *edit.Module) string {
 
 // instancesOf returns the call at s. A generic function has one for each instance.
 func (q *Program) instancesOf(s *edit.Site) []ir.Call {
-	end := s.Fset.Position(s.Call.End())
-	return slices.DeleteFunc(slices.Clone(q.callsInFile(end.Filename)), func(c ir.Call) bool {
-		return c.Node.Pos.EndLine != end.Line || c.Node.Pos.EndCol != end.Column
-	})
+	return q.callsEndingAt(s.Fset.Position(s.Call.End()))
 }
 
 // chainsTo returns the chains to the call at s. Unlike those of the rules, they begin above any

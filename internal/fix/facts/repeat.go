@@ -228,11 +228,9 @@ func (x step) usesSystem() bool {
 	case strings.HasPrefix(symbol, "os."), strings.HasPrefix(symbol, "os/exec."):
 		return !strings.HasPrefix(name, "Read")
 	case strings.HasPrefix(name, "Write"), strings.HasPrefix(name, "Fprint"), name == "Encode":
-		// Unlike a buffer or a hash, such a writer outlives the message.
-		isKept := func(v *ir.Value) bool {
-			return v.Kind == ir.ValueField || v.Kind == ir.ValueGlobal || v.Kind == ir.ValueFree
-		}
-		return len(n.Args) > 0 && n.Args[0].Contains(isKept)
+		// A buffer or a hash that the function has made ends with the message.
+		isOwn := len(n.Args) > 0 && n.Args[0] != nil && n.Args[0].Unwrap().Kind == ir.ValueCall
+		return !isOwn && !strings.HasPrefix(symbol, "bytes.") && !strings.HasPrefix(symbol, "strings.")
 	}
 	return false
 }

@@ -2,6 +2,7 @@ package facts
 
 import (
 	"go/ast"
+	"go/token"
 	"slices"
 
 	"github.com/deliverylint/deliverylint/internal/fix/edit"
@@ -87,7 +88,11 @@ func HandsBack(s *edit.Site, how Retries) bool {
 		return !slices.ContainsFunc(calls, func(c ir.Call) bool { return startsRetries(c.Node, how) })
 	}
 	// Leaving a loop stops the consumer, or skips the other items of the message.
-	leavesLoop := s.Innermost() != s.Function() && !after.Repeats
+	leavesLoop := s.Innermost() != s.Function()
+	if h := HandlingOf(s); h != nil && h.OnError != nil {
+		jump, _ := h.End().(*ast.BranchStmt)
+		leavesLoop = leavesLoop && h.End() != nil && (jump == nil || jump.Tok != token.CONTINUE)
+	}
 	return after.endsIn(answers) && !leavesLoop && !slices.ContainsFunc(after.Steps, mishandles)
 }
 
