@@ -123,7 +123,7 @@
 //   - An asynq or River job returns the error.
 //   - A JetStream handler calls NakWithDelay with five seconds, if the code creates its consumer
 //     with MaxDeliver. The message stays in the stream after the last delivery.
-//   - An AMQP handler calls Reject, if the code declares its queue with x-dead-letter-exchange.
+//   - An AMQP handler calls Reject, if the code declares its queue with a named x-dead-letter-exchange.
 //     The delivery is requeued only if there is an x-delivery-limit too.
 //
 // A call that has failed may still take effect, and a retry may come after a newer message. So

@@ -34,7 +34,7 @@ func TestRetryFixes(t *testing.T) {
 	for _, way := range []string{"break", "and", "masked", "or", "blank", "text"} {
 		by := func(author string) string { return fmt.Sprintf(`{"ID": %q, "Text": %q}`, way, author) }
 		lookups = append(lookups, unchanged(way+", missing row", documents, "a", by("nobody"), by("a")))
-		if way != "text" { // its missing row cannot be told from an outage
+		if way != "blank" && way != "text" { // these lookups get no fix
 			lookups = append(lookups, expect(way+", transient", documents, "a", "a flaky", by("flaky"), by("a")))
 		}
 	}

@@ -58,7 +58,7 @@ var assumptions = map[facts.Retries]string{
 	facts.BySender:       "the sender repeats a request that is answered with an error, for a limited time",
 	facts.ByJobQueue:     "the job is enqueued with retries, and someone looks at the jobs that use them up",
 	facts.ByBroker:       "someone replays the messages that reach the delivery limit",
-	facts.OnlyDeadLetter: "a queue is bound to the dead-letter exchange, and someone replays its messages",
+	facts.OnlyDeadLetter: "the dead-letter exchange leads to another queue, whose messages someone replays",
 }
 
 // A repair collects the edits of one fix.
@@ -80,8 +80,12 @@ func (r *repair) report(s *edit.Site) error {
 	switch {
 	case drops && ack != nil:
 		return r.skipAck(s, ack)
+	case !drops && endsAbruptly(s):
+		return edit.Decline("after an error of "+s.CalleeName(s.Call)+", the code may end the program or skip a cleanup", "")
 	case !drops && facts.HandsBack(s, r.how):
 		return nil
+	case !drops && ack != nil:
+		return unreported(s)
 	case s.Innermost() != s.Function():
 		return edit.Decline(s.CalleeName(s.Call)+" is in a loop, whose other iterations a failure would skip", "")
 	case drops && rewrite.Responder(s) != nil && isHandler(s):
@@ -92,6 +96,21 @@ func (r *repair) report(s *edit.Site) error {
 		return r.reportToCallers(s)
 	}
 	return unreported(s)
+}
+
+// endsAbruptly reports whether the error branch of s exits, or keeps a lock or a transaction. The branch
+// may never have run, since the callee has dropped its errors so far.
+func endsAbruptly(s *edit.Site) bool {
+	h := facts.WideHandling(s)
+	if h == nil || h.OnError == nil {
+		return false
+	}
+	exits := func(call *ast.CallExpr) bool { return facts.NeverReturns(s.Package, call) }
+	skipsCleanup := slices.ContainsFunc(s.Behind(), edit.IsCleanup) && !slices.ContainsFunc(h.OnError.List, edit.IsCleanup)
+	endsTx := func(step facts.Step) bool { return step.Effects.Any(facts.Transacts) }
+	tx := facts.OpenTx(s)
+	keepsTx := tx != nil && tx.Begin != nil && !slices.ContainsFunc(facts.AfterFailure(s).Steps, endsTx)
+	return edit.Contains(h.OnError, exits) || skipsCleanup || keepsTx
 }
 
 func unreported(s *edit.Site) error {

@@ -106,3 +106,23 @@ func TestExpectedErrors(t *testing.T) {
 		})
 	}
 }
+
+func TestRetriesOf(t *testing.T) {
+	const consumer = `func Run(name string) {
+	q, _ := ch.QueueDeclare(name, true, false, false, false, amqp.Table{%s})
+	in, _ := ch.Consume(q.Name, "", false, false, false, false, nil)
+	for d := range in { db.Exec("DELETE FROM holds WHERE id = $1", d.Body); d.Ack(false) }
+}`
+	for args, want := range map[string]facts.Retries{
+		`"x-dead-letter-exchange": "failed", "x-delivery-limit": 5`: facts.ByBroker,
+		`"x-dead-letter-exchange": "failed"`:                        facts.OnlyDeadLetter,
+		`"x-dead-letter-exchange": ""`:                              0,
+		`"x-delivery-limit": 5`:                                     0,
+		``:                                                          0,
+	} {
+		got, err := facts.RetriesOf(fixtest.Call(t, fixtest.Build(t, fmt.Sprintf(consumer, args)), "db.Exec"))
+		if got != want || (err != nil) != (want == 0) {
+			t.Errorf("%s: got %v, %v; want %v", args, got, err, want)
+		}
+	}
+}

@@ -49,8 +49,10 @@ func (q *Program) retriesOf(chain *paths.Chain) (Retries, error) {
 	broker := catalog.RedeliveryOf(h.Broker)
 	isLimited, isKept := policy.Limit.IsSafe(), policy.DeadLetter.IsSafe()
 	switch {
-	case h.Cumulative, catalog.OffsetBrokers.Has(h.Broker):
+	case catalog.OffsetBrokers.Has(h.Broker):
 		return 0, edit.Decline("a retry would hold up the partition, and a message that always fails needs a dead-letter topic", "")
+	case h.Cumulative:
+		return 0, edit.Decline("the ack of a later message would also cover the failed one", "")
 	case broker.OnRequest:
 		return 0, edit.Decline("the sender does not repeat a request that fails", "store the request, and handle it in a job")
 	case h.AcksEarly, h.MayAckEarly, h.Detached:
@@ -62,6 +64,10 @@ func (q *Program) retriesOf(chain *paths.Chain) (Retries, error) {
 		if isLimited && isKept || h.Broker == catalog.RedisBroker && h.RunsJobs() {
 			return ByJobQueue, nil
 		}
+	case policy.DeadLetter.Detail == "x-dead-letter-exchange": // in place of its name, which is empty or not constant
+		return 0, edit.Decline("the dead-letter exchange may route a failed message straight back to its queue", "")
+	case policy.Broker == "nats" && policy.MaxDeliveries == 1:
+		return 0, edit.Decline("MaxDeliver permits no second delivery", "raise it, and run -fix again")
 	case isLimited && isKept:
 		return ByBroker, nil
 	case isLimited && policy.Broker == "nats": // the message stays in its stream, and an advisory names it

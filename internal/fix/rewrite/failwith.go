@@ -41,7 +41,10 @@ func FailWith(e *edit.Edits, s *edit.Site, f Failure) (replaced ast.Stmt, err er
 		return nil, err
 	}
 
-	name := errorName(s, h)
+	name := "err"
+	if h.Err != nil {
+		name = s.Source(h.Err)
+	}
 	var tests []string
 	if h.Discards() || h.Widened {
 		tests = append(tests, name+" != nil")
@@ -62,9 +65,6 @@ func FailWith(e *edit.Edits, s *edit.Site, f Failure) (replaced ast.Stmt, err er
 	}
 
 	switch {
-	case keepsResult(h):
-		e.Replace(edit.Final(h.Made.Lhs), name)
-		e.InsertAfter(h.Stmt, exit)
 	case h.Discards():
 		e.Replace(h.Stmt, "if "+errorAssignment(s)+";"+s.Indented(h.Stmt, strings.TrimPrefix(exit, "if")))
 	case h.OnError == nil && tests == nil:
@@ -196,35 +196,16 @@ func checkUnsettled(s *edit.Site) error {
 	return nil
 }
 
-// keepsResult reports whether h has the form row, _ := find().
-func keepsResult(h *facts.Handling) bool {
-	return h.Discards() && h.Made != nil && !edit.AllBlank(h.Made.Lhs...)
-}
-
 // checkResults fails if the other results of the call may matter after a failure.
 func checkResults(s *edit.Site, h *facts.Handling) error {
 	isBool := func(x ast.Expr) bool { return !edit.AllBlank(x) && ssax.IsBool(s.Info.TypeOf(x)) }
 	switch {
 	case h.Made != nil && slices.ContainsFunc(h.Made.Lhs, isBool):
 		return edit.Decline(s.CalleeName(s.Call)+" also returns a bool, which may say whether to retry", "")
-	case keepsResult(h) && (h.Made.Tok != token.DEFINE || !returnsIfNil(s, h.Made.Lhs[0])):
+	case h.Discards() && h.Made != nil && !edit.AllBlank(h.Made.Lhs...): // row, _ := find()
 		return edit.Decline("the code goes on with the result of "+s.CalleeName(s.Call)+" whether or not it fails", "")
 	}
 	return nil
-}
-
-// returnsIfNil reports whether the statement after s is `if result == nil { return }`, with any logs.
-func returnsIfNil(s *edit.Site, result ast.Expr) bool {
-	rest := s.Behind()
-	if len(rest) == 0 {
-		return false
-	}
-	test, ok := rest[0].(*ast.IfStmt)
-	if !ok || edit.FinalReturn(test.Body.List) == nil || !s.LogsOrExits(test.Body.List) {
-		return false
-	}
-	cond, ok := test.Cond.(*ast.BinaryExpr)
-	return ok && cond.Op == token.EQL && s.Source(cond.X) == s.Source(result) && s.Info.Types[cond.Y].IsNil()
 }
 
 // checkNameable fails unless the package of s can refer to the variables.
@@ -235,19 +216,6 @@ func checkNameable(s *edit.Site, list []facts.Sentinel) error {
 		}
 	}
 	return nil
-}
-
-// errorName returns the name of the error. A new one hides and changes no other variable.
-func errorName(s *edit.Site, h *facts.Handling) string {
-	switch {
-	case h.Err != nil:
-		return s.Source(h.Err)
-	case !keepsResult(h): // its scope is the new if statement
-		return "err"
-	case s.Object("err", h.Stmt.Pos()) == nil && s.Types.Scope().Innermost(h.Stmt.Pos()).Lookup("err") == nil:
-		return "err"
-	}
-	return s.FreeName("lookupErr")
 }
 
 // errorAssignment returns a statement that makes the call and declares err.
@@ -264,7 +232,7 @@ func skippedCleanup(s *edit.Site, h *facts.Handling) (text string, err error) {
 	from := s
 	if choice := switchLeftBy(s, h.End()); choice != nil {
 		from = choice
-	} else if h.End() != nil || keepsResult(h) { // a failure leaves already
+	} else if h.End() != nil { // a failure leaves already
 		return "", nil
 	}
 	for _, stmt := range from.Behind() {

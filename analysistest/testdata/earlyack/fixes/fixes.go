@@ -1,5 +1,4 @@
-// Package fixes has code that -fix changes, and code beside it that it leaves
-// alone.
+// Package fixes has consumers that -fix leaves alone, since their retries would have no limit.
 package fixes
 
 import (

@@ -7,7 +7,7 @@ import (
 	"github.com/cenkalti/backoff/v5"
 )
 
-// UnderBackoff already retries through a library, so it gets no second loop.
+// UnderBackoff retries through a library.
 func (s *Store) UnderBackoff(ctx context.Context) error {
 	r := reader()
 	for {

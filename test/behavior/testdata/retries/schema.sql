@@ -1,7 +1,7 @@
 -- Using the value 'poison' always fails, and using 'flaky' fails once.
 CREATE SEQUENCE poison;
 CREATE SEQUENCE flaky;
-CREATE FUNCTION accepts(value text) RETURNS boolean LANGUAGE plpgsql AS $$
+CREATE FUNCTION accepts(value text) RETURNS boolean STRICT LANGUAGE plpgsql AS $$
 BEGIN
     IF value = 'poison' AND nextval('poison') > 0 THEN RAISE 'over the limit'; END IF;
     IF value = 'flaky' AND nextval('flaky') = 1 THEN RAISE serialization_failure; END IF;
