@@ -91,8 +91,8 @@ func TestConsumers(t *testing.T) {
 		{name: "only a log", rule: "earlyack", want: "on-failure", body: audit},
 		{name: "log after the work", rule: "earlyack", body: `if err := take(id, n); err != nil { return err }; ` + audit},
 		{name: "reference", rule: "assignstate", want: "unguarded", body: `_, err = db.Exec("UPDATE trips SET driver_id = $1 WHERE id = $2", n, id)`},
-		{name: "creation of the row", rule: "assignstate", body: `err = onOrderCreated(id, n)`, decls: "func onOrderCreated" + status},
-		{name: "creation of another entity", rule: "assignstate", want: "unguarded", body: `err = onParcelCreated(id, n)`, decls: "func onParcelCreated" + status},
+		{name: "creation of the row", rule: "assignstate", body: `if id == "order.created" { err = onOrderCreated(id, n) }`, decls: "func onOrderCreated" + status},
+		{name: "creation of another entity", rule: "assignstate", want: "unguarded", body: `if id == "parcel.created" { err = onParcelCreated(id, n) }`, decls: "func onParcelCreated" + status},
 		{name: "assignment after a scan", rule: "assignstate", want: "unguarded",
 			body: `var row struct{ Price int }
 				db.QueryRow("SELECT price FROM stock WHERE id = $1", id).Scan(&row.Price)

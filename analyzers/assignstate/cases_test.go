@@ -68,7 +68,7 @@ func TestCases(t *testing.T) {
 		"requiredOldValue":      `db.Exec("UPDATE t SET c = $2 WHERE id = $1 AND <<c~d>> = ''", id, x)`,
 		"untracedValue":         `var s string; db.QueryRow("SELECT d FROM u").Scan(&s); x = <<s~v>>;` + set("c = $2"),
 		"plainConstant":         set("c = 'a'") + "---" + set("c = '<<a~b>>'"),
-		"oneTimeEvent":          `<<orderShipped~orderUpdated>>(id, x) === func <<orderShipped~orderUpdated>>(id, x string) { ` + set("c = $2") + ` }`,
+		"oneTimeEvent":          `switch v { case "order.shipped"<<~, "order.held">>: ` + set("c = $2") + ` }`,
 		"creatingUpsert":        `db.Exec("INSERT INTO t (id, <<c~status>>) VALUES ($1, $2) ON CONFLICT (id) DO UPDATE SET <<c~status>> = $2", id, x)`,
 		"uncontestedState":      set("status = '<<cancelled~held>>'") + "---" + set("status = 'open'"),
 		"conditionalAssignment": `t := get(id); if <<t.c~v>> == "" { t.c = x }; save(t)` + entity,
@@ -77,11 +77,11 @@ func TestCases(t *testing.T) {
 	} {
 		enginetest.NearMiss(t, "assignstate."+name, src, answered)
 	}
-	enginetest.NearMiss(t, "assignstate.oneTimeEvent", `=== func <<OnUserRegistered~RegisterConsumers>>() {
-		msgs, _ := ch.Consume("q", "", true, false, false, false, nil)
+	enginetest.NearMiss(t, "assignstate.oneTimeEvent", `=== func Register() {
+		msgs, _ := ch.Consume("<<user.registered~users>>", "", true, false, false, false, nil)
 		go func() { for m := range msgs { id, x := m.MessageId, string(m.Body); `+set("c = $2")+` } }() }`, answered)
 	// An event that arrives once can still be late for a message that updates the column.
-	enginetest.NearMiss(t, "assignstate.oneTimeEvent", `orderShipped(id, x) --- orderUpdated(id, x) ===
+	enginetest.NearMiss(t, "assignstate.oneTimeEvent", `if v == "shipped" { orderShipped(id, x) } --- orderUpdated(id, x) ===
 		func orderShipped(id, x string) { `+set("c = $2")+` }
 		func orderUpdated(id, x string) { `+set("<<d~c>> = $2")+` }`, answered)
 	enginetest.NearMiss(t, "assignstate.noStateOverwritten", set("c = <<c~d>> || $2"), answered)

@@ -11,6 +11,7 @@ import (
 	"github.com/deliverylint/deliverylint/internal/know/sqltext"
 	"github.com/deliverylint/deliverylint/internal/program/store"
 	"github.com/deliverylint/deliverylint/internal/program/valueflow"
+	"github.com/deliverylint/deliverylint/internal/query/guard"
 )
 
 // This file decides which column of a write a late message could regress.
@@ -95,7 +96,7 @@ func (r *rule) pickColumn(s *candidate, o *store.Overwrite) (*valueflow.Assignme
 func (r *rule) columnExemption(c *column) verdict.Reason {
 	return verdict.FirstCase(c,
 		r.declaredFinalState,
-		generatedValue,
+		r.generatedValue,
 		r.reloadedValue,
 		writtenBack,
 		remoteValue,
@@ -122,9 +123,14 @@ func (r *rule) declaredFinalState(c *column) verdict.Reason {
 
 // generatedValue recognizes a clock or random value, as in touched = now(). It is sound
 // because a late message stores no older value; arrivals checks the clocks.
-func generatedValue(c *column) verdict.Reason {
+func (r *rule) generatedValue(c *column) verdict.Reason {
 	if c.state || c.set.From&^ir.FromConst != ir.FromNondeterministic {
 		return verdict.Reason{}
+	}
+	// A time that another message clears is a flag, as banned_at is.
+	clears := func(w guard.ColumnWrite) bool { return w.Chain != nil && w.Set.From == ir.FromConst }
+	if !heuristic.WriteTimeColumn.Matches(c.set.Name) && slices.ContainsFunc(r.rivals(c), clears) {
+		return verdict.ContestedValue.With("another message clears " + c.set.Name)
 	}
 	return verdict.NoOverwrite.Reason()
 }

@@ -20,6 +20,9 @@ import (
 // so too, to record its own progress.
 func (r *rule) plainConstantExemption(s *candidate, set *valueflow.Assignment) verdict.Reason {
 	why := verdict.StableValueName.With(fmt.Sprintf("%q is not named like a state", set.Name))
+	if len(set.Consts) > 1 && r.guards.ComparesMessage(&s.chain, set) { // two messages set it differently
+		return r.constantExemption(s, set)
+	}
 	if len(set.Consts) != 1 {
 		return why
 	}
@@ -99,6 +102,8 @@ func (r *rule) constantExemption(s *candidate, set *valueflow.Assignment) verdic
 		return verdict.Reason{}
 	case variable, owner == "": // no other write can be matched with an unknown table
 		return verdict.ValueUnresolved.With("other writes of " + set.Name)
+	case isNumber(value) && r.guards.IsIncremented(s.home(), s.table, set.Name):
+		return verdict.ContestedValue.With("other code adds to " + set.Name)
 	}
 	return verdict.OnlyValue.With(set.Name)
 }

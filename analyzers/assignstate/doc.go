@@ -27,7 +27,7 @@
 //
 // The write is reported if the message selects the row and decides the value, and several
 // messages can address the row. If one of these facts is not shown, "deliverylint review"
-// asks about it. Upserts count, and so does saving a loaded entity.
+// asks. A version in the message shows the last. Upserts and saved entities count.
 //
 // A guard that does not work is reported too, and the finding says why. For example, the
 // comparison is reversed, or Go code compares a row that it has not locked.
@@ -131,8 +131,8 @@
 //
 // Nor is there a finding in these cases:
 //
-//   - The order does not matter, as for an insert or an increment, or names suggest a log,
-//     a cache or an event that occurs only once.
+//   - The order does not matter, as for an insert or an increment, or the table or event
+//     is named like a log, a cache or a one-time event.
 //   - Only one subscription sets the column, and its topic is declared as ordered or
 //     published to Kafka with hashed keys.
 //   - The handler stores an outcome such as "succeeded" that no other code contradicts.

@@ -53,25 +53,18 @@ func (r *rule) followsDeletion(c *column) bool {
 	})
 }
 
-// deletedSubject returns what each message that leads to s reports as deleted, or "". Like eventOf, it
-// prefers the types that branches select to the names of functions.
+// deletedSubject returns what each message that leads to s reports as deleted, or "".
 func (r *rule) deletedSubject(s *candidate) string {
-	for level := range slices.Backward(s.chain.Path) {
+	for _, alternatives := range r.eventNames(&s.chain) {
 		var subjects []string
-		for _, name := range r.guards.EventTypes(&s.chain, level) {
+		for _, name := range alternatives {
 			subjects = append(subjects, heuristic.DeletedSubject(name))
 		}
-		switch subjects = slices.Compact(subjects); len(subjects) {
-		case 0:
-		case 1:
-			return subjects[0]
-		default: // the branch also handles other events
+		switch subjects = slices.Compact(subjects); {
+		case len(subjects) > 1: // other events lead here too
 			return ""
-		}
-	}
-	for _, at := range s.chain.Path {
-		if subject := heuristic.DeletedSubject(nameInDelivery(at.Func, &s.chain)); subject != "" {
-			return subject
+		case len(subjects) == 1 && subjects[0] != "":
+			return subjects[0]
 		}
 	}
 	return ""

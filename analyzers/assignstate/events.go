@@ -6,10 +6,11 @@ import (
 
 	"github.com/deliverylint/deliverylint/internal/ir"
 	"github.com/deliverylint/deliverylint/internal/know/heuristic"
+	"github.com/deliverylint/deliverylint/internal/query/guard"
 	"github.com/deliverylint/deliverylint/internal/query/paths"
 )
 
-// This file infers from names how often a message occurs for one entity.
+// This file infers how often a message occurs for one entity, from the names of its kind, payload and topic.
 
 // A frequency is how often an event occurs in the life of an entity.
 type frequency uint8
@@ -27,47 +28,54 @@ type event struct {
 	name      heuristic.Match
 }
 
-// eventOf classifies the messages of s by the event types that branches on the chain
-// select, or else by the names of its functions, innermost first. A store method such
-// as Update describes the row rather than the event, so its callers take precedence.
+// eventOf classifies the messages of s by the most specific names that tell.
 func (r *rule) eventOf(s *candidate) event {
-	var best event
-	for i := range slices.Backward(s.chain.Path) {
-		for _, name := range r.guards.EventTypes(&s.chain, i) {
-			if ev := eventNamed(name); ev.frequency > best.frequency {
-				best = ev
-			}
-		}
-		if best.frequency != unknownFrequency {
-			return best
-		}
-	}
-	for _, at := range slices.Backward(s.chain.Path) {
-		switch ev := eventNamed(nameInDelivery(at.Func, &s.chain)); {
-		case ev.frequency == recurring && at.Func.IsStoreMethod():
-			best = ev
-		case ev.frequency == creation && at.Func.IsStoreMethod() && s.replaces: // it inserts what was just deleted
-		case ev.frequency != unknownFrequency:
+	for _, alternatives := range r.eventNames(&s.chain) {
+		if ev, tells := commonEvent(alternatives); tells {
 			return ev
 		}
 	}
-	for _, param := range s.chain.Path[0].Func.Params { // Handle(e PriceChanged)
-		if ev := eventNamed(param.Type); s.chain.Handler.Presumed && param.Event && ev.frequency == recurring {
-			return ev
+	// The name of a function excuses nothing, but it may show that its author expects several messages.
+	for _, at := range s.chain.Path {
+		if name := heuristic.RecurringEvent.Find(at.Func.Name); name.OK() {
+			return event{recurring, name}
 		}
 	}
-	return best
+	return event{}
 }
 
-// nameInDelivery returns the part of the name of f that may describe a message. A function
-// literal is named after the function around it, whose verb may only say that it sets up the
-// handler, as in RegisterConsumers.
-func nameInDelivery(f *ir.Func, chain *paths.Chain) string {
-	if f.Parent == "" || chain.Path[0].Func.Parent == "" {
-		return f.Name
+// eventNames returns what the messages on chain are called, most specific first: the kinds that
+// branches select, the types of the payloads, and the topics. Each list holds alternatives.
+func (r *rule) eventNames(chain *paths.Chain) (names [][]string) {
+	for level := range slices.Backward(chain.Path) {
+		names = append(names, r.guards.EventTypes(chain, level))
 	}
-	name := heuristic.Unqualified(f.Name)
-	return strings.TrimPrefix(name, heuristic.SetupFunc.Find(name).Word)
+	for _, p := range r.guards.Payloads(chain) {
+		names = append(names, []string{p.Type})
+	}
+	var topics []string
+	for _, topic := range r.p.Handlers.Topics(chain.Path[0].Func.Symbol) {
+		topics = append(topics, strings.Join(guard.TopicNames([]ir.Text{topic}), " "))
+	}
+	return append(names, topics)
+}
+
+// commonEvent classifies a write that each of the named events leads to. tells is false if no name
+// suggests a frequency.
+func commonEvent(names []string) (common event, tells bool) {
+	hasOther := false
+	for _, name := range names {
+		ev := eventNamed(name)
+		hasOther = hasOther || ev.frequency == unknownFrequency
+		if ev.frequency > common.frequency {
+			common = ev
+		}
+	}
+	tells = common.frequency != unknownFrequency
+	if hasOther && common.frequency != recurring { // one event does not speak for the others
+		return event{}, tells
+	}
+	return common, tells
 }
 
 func eventNamed(name string) event {

@@ -22,7 +22,7 @@ type evidence struct {
 	kind evidenceKind
 	// set is the assignment that a late message regresses.
 	set *valueflow.Assignment
-	// version is the column of a storedVersion, and other the write behind the other kinds.
+	// version is the column or field that holds a version, and other the write behind the other kinds.
 	version string
 	other   ir.Call
 }
@@ -31,6 +31,7 @@ type evidenceKind uint8
 
 const (
 	storedVersion    evidenceKind = iota // the write stores the message's version or time
+	carriedVersion                       // the message has a version that the write ignores
 	guardedElsewhere                     // another write of the column has a guard
 	rivalWebhook                         // another webhook event stores another value
 	rivalMessage                         // the same for any other handler
@@ -39,7 +40,7 @@ const (
 // isConclusive reports whether e warrants a finding rather than a question.
 func (e *evidence) isConclusive() bool {
 	switch e.kind {
-	case storedVersion: // the last version of a row, such as its deletion, is never late
+	case storedVersion, carriedVersion: // the last version of a row, such as its deletion, is never late
 		return !isFinal(e.set)
 	case rivalMessage: // the sender may wait for one message before it sends the other
 		return false
@@ -71,7 +72,7 @@ func (r *rule) findEvidence(s *candidate, o *store.Overwrite) *evidence {
 	}
 	// A state describes the write better than its other columns.
 	slices.SortStableFunc(columns, func(a, b *column) int { return ir.Btoi(b.state) - ir.Btoi(a.state) })
-	for _, find := range []func(*column) *evidence{r.uncomparedVersion, r.guardOfOtherWrite, r.rivalValue} {
+	for _, find := range []func(*column) *evidence{r.uncomparedVersion, r.guardOfOtherWrite, r.ignoredVersion, r.rivalValue} {
 		for _, c := range columns {
 			if found := find(c); found != nil {
 				return found
@@ -142,6 +143,22 @@ func (r *rule) uncomparedVersion(c *column) *evidence {
 		if !occursOnce || slices.ContainsFunc(r.rivals(c), isElsewhere) {
 			return &evidence{kind: storedVersion, set: c.set, version: set.Name}
 		}
+	}
+	return nil
+}
+
+// ignoredVersion finds a version or sequence number beside the data that c copies from the message:
+//
+//	type Renamed struct { ID, Name string; Version int }
+//
+// As with uncomparedVersion, the sender numbers the states of the row.
+func (r *rule) ignoredVersion(c *column) *evidence {
+	if !c.copied || c.event.frequency == creation || c.event.frequency == milestone {
+		return nil
+	}
+	// Only the innermost payload counts: the version of an envelope is usually that of its format.
+	if payloads := r.guards.Payloads(&c.chain); len(payloads) > 0 && payloads[0].Version != "" {
+		return &evidence{kind: carriedVersion, set: c.set, version: payloads[0].Version}
 	}
 	return nil
 }

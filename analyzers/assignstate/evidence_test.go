@@ -36,7 +36,7 @@ var ingresses = map[string][2]string{
 
 const evidenceProgram = `package p; import ("context"; "crypto/tls"; "database/sql"; "encoding/json"; %q); %s
 %s
-type Event struct{ ID, Kind, Value string; Version int }
+type Event struct{ ID, Kind, Value string; N int }
 func decode(body []byte) (e Event) { json.Unmarshal(body, &e); return e }
 var (db *sql.DB; _ context.Context; _ tls.Conn)`
 

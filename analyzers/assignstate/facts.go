@@ -98,6 +98,8 @@ func (r *rule) competesWithJob(w guard.ColumnWrite, c *column) bool {
 		return !isFinal(c.set) && !heuristic.OutcomeState.Find(c.set.Consts...).OK()
 	case w.Chain == nil: // the code that queues or resets the row
 		return false
+	case !c.state && slices.ContainsFunc(c.set.Consts, isNumber): // a count is the result of the job's own work
+		return false
 	case r.stepOfOneDelivery(c).IsValid(): // the job walks the row through its own states
 		return false
 	case w.Chain.Handler.Symbol == c.chain.Handler.Symbol, !isQueued(w.Chain):
@@ -122,11 +124,15 @@ func (r *rule) isOneOfSeveral(c *column) bool {
 		return true
 	case c.write.e.Op == catalog.Index, r.settings(c.candidate, c.set).Name != "", r.uncomparedVersion(c) != nil:
 		return true // the row is a copy of something that changes
-	case heuristic.RecurringEvent.Matches(nameInDelivery(c.chain.Path[0].Func, &c.chain)):
+	case r.ignoredVersion(c) != nil, slices.ContainsFunc(r.guards.Payloads(&c.chain), isDated):
+		return true // the sender tells its messages apart by their age
+	case heuristic.RecurringEvent.Find(append(slices.Concat(r.eventNames(&c.chain)...), c.chain.Path[0].Func.Name)...).OK():
 		return true
 	}
 	return slices.ContainsFunc(r.rivals(c), func(w guard.ColumnWrite) bool { return r.competesWithJob(w, c) })
 }
+
+func isDated(p *ir.Payload) bool { return p.Time != "" }
 
 func isMessageTime(set valueflow.Assignment) bool {
 	return set.From.IsOnlyMessage() && heuristic.DomainTimeColumn.Matches(heuristic.NormalizeColumn(set.Name))

@@ -44,6 +44,8 @@ func (e *evidence) describe() string {
 	switch e.kind {
 	case storedVersion:
 		return "the message's " + e.version + " is stored with it"
+	case carriedVersion:
+		return "the message has a " + e.version
 	case guardedElsewhere:
 		return "the write at " + e.place() + " has one"
 	}
@@ -146,6 +148,11 @@ func steps(s *candidate) []finding.Step {
 	}
 	if s.atField() {
 		add(s.set.At.Pos.Start(), target(s)+" is set in memory")
+		for _, at := range s.chain.Path[1:] {
+			if at.Func == s.set.Func { // otherwise nothing shows how the entity gets to the write
+				add(at.Node.Pos.Start(), check.CallName(at.Node)+" saves it")
+			}
+		}
 	} else {
 		at := s.call()
 		if i := len(s.chain.Path) - 2; at == last && i > 0 && !s.chain.Path[i].Func.Synthetic {

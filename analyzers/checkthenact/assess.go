@@ -174,20 +174,7 @@ func (a *assessment) isKeyedByMessage() bool {
 	if e == nil || a.check.Tentative || a.check.Form == ir.TestsState {
 		return false
 	}
-	keys := [][]string{store.ConditionColumns(e)}
-	if e.Statement != nil {
-		keys = append(keys, e.Statement.ConflictColumns)
-	}
-	if table := a.p.Store.Schema().Table(e.Table); table != nil && a.store.Inserts() {
-		keys = append(keys, table.Keys...)
-	}
-	// With a further ID, the row links an event of the domain to something else.
-	isOtherID := func(column string) bool {
-		return heuristic.ReferenceColumn.Matches(column) && !heuristic.MessageIDColumn.Matches(column)
-	}
-	return slices.ContainsFunc(keys, func(key []string) bool {
-		return slices.ContainsFunc(key, heuristic.MessageIDColumn.Matches) && !slices.ContainsFunc(key, isOtherID)
-	})
+	return a.checks.IsKeyedByMessage(e)
 }
 
 // awaitsResult reports whether the effect of s is an external call and the record is
@@ -209,7 +196,8 @@ func (a *assessment) mayResume() bool {
 		return false
 	}
 	isUpdated := func(column string) bool {
-		if column == "" || heuristic.MessageIDColumn.Matches(column) { // no update changes the key
+		isScope := heuristic.ScopeColumn.Matches(column) && heuristic.ReferenceColumn.Matches(column)
+		if column == "" || heuristic.MessageIDColumn.Matches(column) || isScope { // no update changes the key
 			return false
 		}
 		return slices.ContainsFunc(updates, func(e *ir.Effect) bool { return mayAssign(e, []string{column}) })

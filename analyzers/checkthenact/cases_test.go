@@ -42,13 +42,13 @@ func answered(t *testing.T, src string) (names []string) {
 func TestCases(t *testing.T) {
 	const (
 		memory   = `--- var seen = map[string]bool{}`
-		external = `--- func call(id string) error { return nil }; func sendEmail(id string) error { return call(id) }`
+		external = `--- func call(id string) error { return nil }; type Email struct{ To string }; func sendEmail(id string) error { return post(Email{id}) }; func post(m Email) error { return call(m.To) }`
 		keys     = external + `; func get(key string) bool; func set(key, value string) error`
 	)
 	for name, src := range map[string]string{
 		"untracedKey":        `if isProcessed(<<"k"~id>>) { return nil }; $add $put --- func isProcessed(id string) bool { return store.has(id) }`,
 		"severalStores":      `if isProcessed(id) { return nil }; $add --- func isProcessed(id string) bool { return store.has(id) <<|| load(id).c3 == "k"~>> }`,
-		"rateLimiter":        `if <<cooldown~known>>(id) { return nil }; $put $add --- func <<cooldown~known>>(id string) bool { return store.has(id) }`,
+		"rateLimiter":        `if <<cooldown~known>>[id] { return nil }; <<cooldown~known>>[id] = true; $add --- var <<cooldown~known>> = map[string]bool{}`,
 		"disregardedWrite":   `$begin $claim c.Exec("UPDATE <<audit_log~t2>> SET c2 = $1", id); $commit`,
 		"recordOfOtherKey":   `if seen[id] { return nil }; $add seen[<<"k"~id>>] = true` + memory,
 		"inFlightMap":        `if seen[id] { return nil }; seen[id] = true; <<defer delete(seen, id)~>>; $add` + memory,

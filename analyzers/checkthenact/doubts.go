@@ -33,10 +33,18 @@ func severalStores(g *guard.Check) verdict.Reason {
 	return purposeIf(!isSingleStore(slices.Concat(g.Lookups, g.Claims)), "it reads several stores")
 }
 
-// rateLimiter recognizes a check with a name such as cooldown or nonce. Those are meant to
-// be set before the work, and to stay set if it fails.
+// rateLimiter recognizes a check of a store or key with a name such as cooldown or nonce. Those are
+// meant to be set before the work, and to stay set if it fails.
 func rateLimiter(g *guard.Check) verdict.Reason {
-	return heuristic.RateLimitName.Find(namesOf(g)...).Reason(verdict.RateLimitName)
+	var names []string
+	for _, x := range slices.Concat(g.Lookups, g.Claims) {
+		path := slices.Compact([]ir.Call{{Func: g.Func, Node: g.Node}, {Func: x.Func, Node: x.Node}})
+		names = append(names, guard.SubjectNames(path)...)
+		if k := x.Node.KeyAccess; k != nil {
+			names = append(names, heuristic.Unqualified(k.Store), k.Text)
+		}
+	}
+	return heuristic.RateLimitName.Find(names...).Reason(verdict.RateLimitName)
 }
 
 // claimOfUnseenWork recognizes a handler's claim, such as SETNX, behind which the walk has found no effect.
@@ -322,7 +330,7 @@ func (c *checker) intendedAtMostOnce(s *paths.Candidate) verdict.Reason {
 	return purposeIf(!isDatabaseEffect(s.Second.Effect) || optional, "at-most-once processing may be intended")
 }
 
-// auditLog recognizes an effect below a function such as writeAuditLog, whose loss is
+// auditLog recognizes an effect on data such as an AuditEntry, whose loss is
 // likely to be tolerated.
 func auditLog(s *paths.Candidate) verdict.Reason {
 	return guard.AuditLogName(s.Second.Path).Reason(verdict.AuxiliaryName)

@@ -7,6 +7,8 @@ import (
 	"github.com/deliverylint/deliverylint/internal/base/verdict"
 	"github.com/deliverylint/deliverylint/internal/ir"
 	"github.com/deliverylint/deliverylint/internal/ir/cfg"
+	"github.com/deliverylint/deliverylint/internal/know/catalog"
+	"github.com/deliverylint/deliverylint/internal/know/sqltext"
 	"github.com/deliverylint/deliverylint/internal/program/store"
 	"github.com/deliverylint/deliverylint/internal/program/summary"
 	"github.com/deliverylint/deliverylint/internal/program/valueflow"
@@ -25,7 +27,8 @@ import (
 //  2. its key comes from the message (untracedKey, keyOfOtherOrigin, keyOfAttempt),
 //  3. a record writes what it reads (recordOfOtherKey, unwrittenColumn),
 //  4. in a job, its store has no other use (storeWithOtherUse),
-//  5. if the record comes too late, a redelivery repeats the effect (stoppedByMark, checkedEffect, guardedEffect), and
+//  5. if the record comes too late, a redelivery repeats the effect (stoppedByMark, checkedEffect, guardedEffect,
+//     uniqueBehindCache), and
 //  6. if it comes too early, it is durable by then (uncommittedMark).
 //
 // A claim that fails an obligation needs no such facts, since its author has stated its purpose.
@@ -37,7 +40,7 @@ func (a *assessment) missingFact(s *paths.Candidate) verdict.Reason {
 	why := verdict.FirstCase(g, a.keyOfAttempt)
 	switch s.Category {
 	case recordOutside:
-		why = cmp.Or(why, verdict.FirstCase(s, a.stoppedByMark, a.checkedEffect, a.guardedEffect))
+		why = cmp.Or(why, verdict.FirstCase(s, a.stoppedByMark, a.checkedEffect, a.guardedEffect, a.uniqueBehindCache))
 	case markBefore, stateBefore, soleGuard:
 		why = cmp.Or(why, verdict.FirstCase(s, a.uncommittedMark))
 	}
@@ -216,6 +219,34 @@ func (a *assessment) guardedEffect(s *paths.Candidate) verdict.Reason {
 	}
 	if own := a.guards.OwnGuard(s.First, isOfCheck); own != nil {
 		return verdict.PossibleGuard.With(own.Text).At(own.Pos.Start())
+	}
+	return verdict.Reason{}
+}
+
+// uniqueBehindCache recognizes a cache in front of an insert that a unique key rejects the second time:
+//
+//	if cached(key) { return }; INSERT INTO users (id, email) VALUES (newID(), in.Email)
+//
+// The cache is then likely only to replay the answer.
+func (a *assessment) uniqueBehindCache(s *paths.Candidate) verdict.Reason {
+	e := s.First.Effect
+	if !a.store.External || e == nil || e.Op != catalog.Insert || e.Statement == nil || e.Statement.Conflict != sqltext.ConflictNone {
+		return verdict.Reason{}
+	}
+	table, chain := a.p.Store.Schema().Table(e.Table), a.guards.FromFrames(s.First.Path)
+	if table == nil || !a.isRequired(s.First) {
+		return verdict.Reason{}
+	}
+	mayDiffer := func(name string) bool {
+		return !slices.ContainsFunc(e.Statement.Set, func(c sqltext.Column) bool {
+			const changing = ir.FromNondeterministic | ir.FromStored | ir.FromRemote
+			return c.Name == name && c.From == sqltext.FromParam && chain.Sources(e.LineageOf(c))&changing == 0
+		})
+	}
+	for _, key := range table.Keys {
+		if !slices.ContainsFunc(key, mayDiffer) {
+			return verdict.PossibleGuard.With("the unique key of " + e.Table)
+		}
 	}
 	return verdict.Reason{}
 }

@@ -149,6 +149,8 @@ func (r *rule) mayHideTx(p *paths.Path, ev paths.Event) bool {
 	switch {
 	case r.p.Handlers.PresumedFor(g.Func.Symbol) != nil: // a broker calls it
 		return ev.Node.Iface != "" && len(p.Txs) > 0
+	case isMiddleware && r.p.IR.Whole && r.p.Handlers.Reaches(g.Func.Symbol): // all that runs around it is in sight
+		return len(p.Txs) > 0 || r.guards.MayRunInTransaction(g.Func)
 	case isMiddleware && ev.Effect.Class == catalog.Either: // other middleware may begin a transaction
 		return true
 	case ev.Effect.Statement == nil || ev.Node.Iface == "": // the handle is not an interface for SQL
@@ -347,7 +349,7 @@ func (r *rule) afterCall(p *paths.Path, n *ir.Node) {
 		if p.Has(recorded) && (guard.CallsNext(n) || r.checks.HasEffectfulCallee(f, n) || n.HasEffect(paths.IsWrite)) {
 			p.Set(attempted)
 		}
-		if r.callsUnseenHandler(f, n) {
+		if r.callsUnseenHandler(f, n) || len(p.Txs) == 0 && !p.Has(applied) && r.wrapsRepeatedWrite(f, n) {
 			act(p, paths.InPool, true)
 		}
 		return
@@ -365,6 +367,31 @@ func (r *rule) afterCall(p *paths.Path, n *ir.Node) {
 // callsUnseenHandler reports whether n calls the next handler, whose effects the walk does not see.
 func (c *checker) callsUnseenHandler(f *ir.Func, n *ir.Node) bool {
 	return guard.CallsNext(n) && !c.checks.HasEffectfulCallee(f, n) && !c.checks.IsEffectFreeCall(f, n)
+}
+
+// wrapsRepeatedWrite reports whether n calls a handler that the middleware f has captured, and that has no
+// check of its own for a write that is not idempotent. The walk does not enter such a handler.
+func (c *checker) wrapsRepeatedWrite(f *ir.Func, n *ir.Node) bool {
+	if f.Parent == "" || !n.CallsParameter() || !n.ErrResult {
+		return false
+	}
+	return slices.ContainsFunc(c.guards.Callees(f, n), func(handler *ir.Func) bool {
+		return c.repeating.Within(handler) && !c.deduplicating.Within(handler)
+	})
+}
+
+// isRepeatedWrite reports whether a call is known to change state again for a redelivery.
+func (c *checker) isRepeatedWrite(at ir.Call) bool {
+	return at.Node.HasEffect(func(e *ir.Effect) bool {
+		return e.Kind == catalog.Write && !e.IsAuxiliary() && c.alwaysRepeats(paths.Event{Func: at.Func, Node: at.Node, Effect: e})
+	})
+}
+
+// mayStopDuplicate reports whether a call is a claim, or is in a function with a duplicate check.
+func (c *checker) mayStopDuplicate(at ir.Call) bool {
+	return len(c.checks.WithTentative(at.Func)) > 0 || at.Node.HasEffect(func(e *ir.Effect) bool {
+		return e.Kind == catalog.Write && c.guards.StopsDuplicate(at.Func, at.Node, e)
+	})
 }
 
 // repeats reports whether a redelivery may apply the write of ev again.

@@ -91,7 +91,7 @@ func TestExemptions(t *testing.T) {
 			}`,
 		"compensatedFailure": consume(`if save(id) != nil && n < 3 { <<if ship(id) != nil { continue }~println()>> }` + ack),
 		"discardedError":     consume(`<<if id == "" { if save(id)` + requeue + ` }~>>; _ = ship(id)` + ack),
-		"failedLog":          consume(`if id == "" { ship(id); continue }; if <<LogEvent~Announce>>(id) != nil { println() }`+ack) + `func <<LogEvent~Announce>>(id string) error { return save(id) }`,
+		"failedLog":          consume(`if id == "" { ship(id); continue }; if note(id) != nil { println() }`+ack) + `func note(id string) error { _, err := db.Exec("UPDATE <<log_entries~orders>> SET n = 1 WHERE id = $1", id); return err }`,
 		"acceptedRequest": `type ResponseWriter interface{ WriteHeader(status int) }
 			func Upload(w ResponseWriter, id string) {
 				if <<save(id)~ch.Publish("", "q", false, false, amqp.Publishing{Body: []byte(id)})>> != nil { println() }

@@ -68,8 +68,8 @@ func TestFacts(t *testing.T) {
 			func Setup(b *bus) { b.all = append(b.all, ledger{}); Subscribe(func(id string) error { b.Emit(event{"<<paid~left>>", id}); return nil }) }`,
 
 		"audit table": onFailure + `func keep(id string) error { _, err := db.Exec("INSERT INTO <<audit_log~parked>> (id, note) VALUES ($1, 'failed')", id); return err }`,
-		"audit function": strings.Replace(onFailure, "keep", "<<RecordAudit~Park>>", 1) +
-			`func <<RecordAudit~Park>>(id string) error { _, err := db.Exec("INSERT INTO entries (id, note) VALUES ($1, 'failed')", id); return err }`,
+		"audit entry": strings.Replace(onFailure, "keep", "Park", 1) +
+			`func Park(id string) error { _, err := db.Exec("INSERT INTO <<audit_entries~entries>> (id, note) VALUES ($1, 'failed')", id); return err }`,
 	} {
 		enginetest.Fact(t, name, factSettings, factDeclarations+src, Name, Run)
 	}

@@ -10,6 +10,7 @@ import (
 	"github.com/deliverylint/deliverylint/internal/ir/cfg"
 	"github.com/deliverylint/deliverylint/internal/ir/classify"
 	"github.com/deliverylint/deliverylint/internal/know/catalog"
+	"github.com/deliverylint/deliverylint/internal/know/heuristic"
 	"github.com/deliverylint/deliverylint/internal/program/outcome"
 	"github.com/deliverylint/deliverylint/internal/query/guard"
 	"github.com/deliverylint/deliverylint/internal/query/paths"
@@ -308,7 +309,10 @@ func rejected(nack paths.Witness) verdict.Reason {
 	return verdict.Rejected.With(nack.Node().Text).At(nack.Node().Pos.Start())
 }
 
-func isDeadLetter(w paths.Witness) bool { return guard.DeadLetterName(w).OK() }
+// isDeadLetter reports whether w may send a dead letter. One of several possible topics is enough.
+func isDeadLetter(w paths.Witness) bool {
+	return guard.DeadLetterName(w).OK() || len(w.Path) > 0 && heuristic.DeadLetterName.Find(guard.TopicNames(w.Leaf().Topics())...).OK()
+}
 
 // isFailureLoss reports whether s is a failure that is not followed by a
 // redelivery.

@@ -8,9 +8,7 @@ import (
 	"github.com/deliverylint/deliverylint/internal/ir/cfg"
 	"github.com/deliverylint/deliverylint/internal/ir/classify"
 	"github.com/deliverylint/deliverylint/internal/know/catalog"
-	"github.com/deliverylint/deliverylint/internal/know/heuristic"
 	"github.com/deliverylint/deliverylint/internal/program/outcome"
-	"github.com/deliverylint/deliverylint/internal/program/store"
 	"github.com/deliverylint/deliverylint/internal/query/guard"
 	"github.com/deliverylint/deliverylint/internal/query/paths"
 )
@@ -24,12 +22,10 @@ import (
 //
 // A redelivery would repeat the other work, so only the user can say whether the loss is intended.
 func sideStep(s step) verdict.Reason {
-	// A handler may be named like a log, but an amount that it adds is still its work.
-	addsAmount := heuristic.LogName.Matches(s.handler().Name) && len(store.IncrementedColumns(s.write.Effect)) > 0
 	switch log := s.loggingName(paths.Witness{Path: s.site().Calls}); {
 	case s.mustDeliver(s.handler()):
 		return verdict.Reason{}
-	case log.OK() && !addsAmount:
+	case log.OK():
 		return log.Reason(verdict.TelemetryName)
 	case s.isMainWork():
 		return verdict.Reason{}

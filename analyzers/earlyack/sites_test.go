@@ -39,7 +39,6 @@ func TestSiteCases(t *testing.T) {
 		"doubt": subscribe(`jobs <- id; return <-results`) + `var jobs, results = make(chan string), make(chan error)
 			func Work() { for id := range jobs { <<results <- save(id)~println(id); results <- nil>> } }`,
 
-		"telemetryFunc": subscribe(`if err := save(id); err != nil { return err }; <<PublishMetrics~announce>>(id); return nil`) + `func <<PublishMetrics~announce>>(id string) { ship(id) }`,
 		"skippedEffect": consume(saveAndAck + `; if _, err := db.Exec("INSERT INTO <<audit_log~parcels>> (id) VALUES ($1)", id); err != nil { return }`),
 		"unknownWrite":  subscribe(`if err := save(id); err != nil { return err }; if <<forward~load>>(id) != nil { println() }; return nil`) + `var forward func(string) error`,
 		"unfollowedCall": subscribe(`return bus.Dispatch(id)`) + `type Bus struct{ routes map[int]func(string) error }

@@ -86,7 +86,7 @@ func (c *subjectSearch) visitCall(at ir.Call, callers []ir.Call) {
 		case isRoot && g.Any(receivesMessage): // it has messages of its own
 		case isRoot && n.Static == "" && n.ErrResult: // it is assessed on its own, up to its result
 			c.found = append(c.found, paths.Witness{Path: path})
-		case guard.IsTelemetryFunc(g), !paths.SameService(at.Func.Package, g.Package):
+		case !paths.SameService(at.Func.Package, g.Package):
 		case guard.IsInboxDo(g): // it discards only the errors of a duplicate
 		default:
 			c.visit(g, path)

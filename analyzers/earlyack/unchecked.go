@@ -8,7 +8,6 @@ import (
 	"github.com/deliverylint/deliverylint/internal/ir"
 	"github.com/deliverylint/deliverylint/internal/ir/cfg"
 	"github.com/deliverylint/deliverylint/internal/know/catalog"
-	"github.com/deliverylint/deliverylint/internal/know/heuristic"
 	"github.com/deliverylint/deliverylint/internal/program/outcome"
 	"github.com/deliverylint/deliverylint/internal/query/guard"
 	"github.com/deliverylint/deliverylint/internal/query/paths"
@@ -103,18 +102,7 @@ func (c call) gatesAck() bool {
 
 // hiddenEffect returns a reason if a call may have an effect that the walk disregards.
 func (c *checker) hiddenEffect(at ir.Call) verdict.Reason {
-	return verdict.FirstCase(call{c, at}, telemetryFunc, skippedEffect, unknownWrite, unfollowedCall)
-}
-
-// telemetryFunc applies if a callee has a durable effect, but the walk did not enter it
-// because of its name, such as PublishMetrics.
-func telemetryFunc(c call) verdict.Reason {
-	for _, f := range c.pass.Callees(c.Node) {
-		if m := heuristic.TelemetryName.Find(f.Name); guard.IsTelemetryFunc(f) && c.p.Summary.Reach(f.Symbol)&durableKinds != 0 {
-			return m.Reason(verdict.TelemetryName)
-		}
-	}
-	return verdict.Reason{}
+	return verdict.FirstCase(call{c, at}, skippedEffect, unknownWrite, unfollowedCall)
 }
 
 // skippedEffect applies if the walk saw the call but disregarded it, such as an insert into

@@ -134,7 +134,11 @@ func (x *call) classifyRequest(entry *catalog.Entry) verdict.Reason {
 	for _, l := range x.Path[x.level:] {
 		names = append(names, l.Node.Text)
 	}
-	if m := heuristic.RepeatableRequest.Find(names...); m.OK() {
+	var subjects []string
+	for _, name := range guard.SubjectNames(x.Path[x.level:]) {
+		subjects = append(subjects, path.Base(name)) // the end of a URL
+	}
+	if m := heuristic.RepeatableRequest.Find(subjects...); m.OK() {
 		return m.Reason(verdict.RepeatableName)
 	}
 	if !heuristic.ActionFunc.Find(names...).OK() && x.usesResponse() {

@@ -34,7 +34,7 @@ func TestCases(t *testing.T) {
 		"noRepeatedChange":    apply(`db.Exec("UPDATE u SET n = <<~n + >>$2 WHERE id = $1", id, n)`),
 		"outboxEvent":         apply(`db.Exec("INSERT INTO <<outbox~orders>> (payload) VALUES ($1)", id)`),
 		"readModifyWrite":     apply(`db.QueryRow("SELECT n FROM <<u~v>> WHERE id = $1", id).Scan(&n); db.Exec("UPDATE u SET n = $2 WHERE id = $1", id, n^len(id))`),
-		"auditLog":            apply(`<<writeAuditLog~write>>(id)`) + `func <<writeAuditLog~write>>(id string) { db.Exec("INSERT INTO notes (body) VALUES ($1)", id) }; const schema = "CREATE TABLE notes (body text)"`,
+		"auditLog":            apply(`db.Exec("INSERT INTO <<log_entries~notes>> (body) VALUES ($1)", id)`) + `const schema = "CREATE TABLE <<log_entries~notes>> (body text)"`,
 		"unlockedLookup": apply(`if has(id) { return nil }; db.Exec("INSERT INTO u (ref, n) VALUES ($1, 1)", id)`) + `
 			const schema = "CREATE TABLE u (ref text, n int, active bool DEFAULT true)"
 			func has(id string) (ok bool) { db.QueryRow("SELECT active FROM <<u~v>> WHERE ref = $1", id).Scan(&ok); return }`,

@@ -135,7 +135,7 @@ func partlyGuarded(g *group) verdict.Reason {
 	return verdict.PossibleGuard.With("only some call chains are guarded")
 }
 
-// auditLog recognizes a row or entry that is added below a function such as writeAuditLog,
+// auditLog recognizes a row or entry with a name such as LogEntry,
 // which is likely meant to record every attempt. A total stays wrong whoever adds to it,
 // and a key that defeats a unique index is a mistake anywhere.
 func auditLog(s *candidate) verdict.Reason {

@@ -78,6 +78,7 @@ type checker struct {
 	inboxInserts   func() map[*ir.Node]bool
 	// keepsWrites holds whether a function is a dispatcher or fills a cache.
 	keepsWrites memo.Map[*ir.Func, bool]
+	getters     memo.Map[*ir.Func, bool] // see createsDefault
 	// inputs holds the results of dataOf.
 	inputs memo.Map[*ir.Node, callData]
 	// callersCommit holds whether the callers of a function commit after it has failed.

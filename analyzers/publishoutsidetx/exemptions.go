@@ -30,15 +30,6 @@ func mayLoseMessage(s *paths.Candidate) bool {
 	return s.Category == dualWrite || s.Category == afterCommit
 }
 
-// callNames returns the names of the calls and functions on the path of w.
-func callNames(w paths.Witness) []string {
-	var names []string
-	for _, at := range w.Path {
-		names = append(names, at.Node.Text, at.Func.Name)
-	}
-	return names
-}
-
 // declaredLoss applies if the settings accept the loss of every message that the call may
 // publish:
 //
@@ -102,9 +93,9 @@ func undrainedTable(s candidate) verdict.Reason {
 	return why
 }
 
-// logWrite applies if the write is made by a function that is named like a log:
+// logWrite applies if the write is to an entity, or through unread code, that is named like a log:
 //
-//	LogAccess(user); publish(event)
+//	db.Create(&LogEntry{User: user}); publish(event)
 //
 // A name makes it only likely that no state changes. A declared role of the table overrides it.
 func logWrite(s candidate) verdict.Reason {
@@ -117,12 +108,15 @@ func logWrite(s candidate) verdict.Reason {
 
 // nonEvent applies if the message is named like a log, telemetry or a dead letter:
 //
-//	save(order); PublishMetrics(order)
+//	save(order); publish("order.metrics", order)
 //
 // A name makes it only likely that the message describes no change.
 func nonEvent(s candidate) verdict.Reason {
 	site := s.Site()
 	m := cmp.Or(guard.AuditLogName(site.Path), guard.TelemetryName(site), guard.DeadLetterName(site))
+	if topics := s.topics(site.Path); len(topics) == 1 {
+		m = cmp.Or(m, heuristic.DeadLetterName.Find(guard.TopicNames(topics)...))
+	}
 	return s.unlessRequired(m.Reason(verdict.TelemetryName))
 }
 

@@ -84,7 +84,7 @@ func TestExemptions(t *testing.T) {
 	)
 	pay := do("save(id)", "send(id)")
 	named := func(name string) string {
-		return do("save(id)", name+"(id)") + "func " + name + "(id string) error { return send(id) }\n"
+		return do("save(id)", "post("+name+"{id})") + "type " + name + " struct{ ID string }; func post(m " + name + ") error { return send(m.ID) }\n"
 	}
 	for _, test := range []struct{ name, settings, src string }{
 		{own + "declaredLoss", "topics: {<<paid~other>>: {delivery: best-effort, reason: r}}", pay},
@@ -96,8 +96,8 @@ func TestExemptions(t *testing.T) {
 			tx.Commit()
 		} }`},
 		{own + "capturedChange", "tables: {<<orders~parcels>>: {role: cdc, reason: r}}", pay},
-		{own + "logWrite", "<<~tables: {orders: {role: state, reason: r}}>>", do("LogAccess(id)", "send(id)") + "func LogAccess(id string) error { return save(id) }"},
-		{own + "nonEvent", "<<~topics: {paid: {delivery: required, reason: r}}>>", named("PublishMetrics")},
+		{own + "logWrite", "<<~tables: {log_entries: {role: state, reason: r}}>>", do(exec("INSERT INTO log_entries (id) VALUES ($1)"), "send(id)")},
+		{own + "nonEvent", "<<~topics: {paid: {delivery: required, reason: r}}>>", named("Metrics")},
 		{own + "calleeTransaction", "", `type unit struct{ tx *sql.Tx }
 			var current = new(unit)
 			var finish func(*unit)
@@ -150,11 +150,11 @@ func TestExemptions(t *testing.T) {
 		{own + "fireAndForget", "", `func tell(id string) error { return Live("scores", id) }
 			func detached(id string) { tell(id) }
 			func Do(id string) <<~error>> { save(id); go detached(id); return <<~nil>> }`},
-		{own + "uncheckedNotification", "", `func SendSlackNotification(id string) error { return send(id) }
-			func Do(id string) error { save(id); <<_ = SendSlackNotification(id); return nil~return SendSlackNotification(id)>> }`},
-		{own + "uncheckedNotification", "", `func SendNotification(id string) error { send(id); return nil }
-			func Do(id string) error { save(id); if send("a") != nil { println() }; <<SendNotification(id); return nil~return SendNotification(id)>> }`},
-		{own + "requestedMail", "", named("<<SendResetLink~SendReceipt>>")},
+		{own + "uncheckedNotification", "", `type Notification struct{ To string }; func post(n Notification) error { return send(n.To) }
+			func Do(id string) error { save(id); <<_ = post(Notification{id}); return nil~return post(Notification{id})>> }`},
+		{own + "uncheckedNotification", "", `type Notification struct{ To string }; func SendNotification(n Notification) error { send(n.To); return nil }
+			func Do(id string) error { save(id); if send("a") != nil { println() }; <<SendNotification(Notification{id}); return nil~return SendNotification(Notification{id})>> }`},
+		{own + "requestedMail", "", named("<<ResetLink~Receipt>>")},
 
 		{own + "declaredPoller", "", "\n//deliverylint:polled table=<<orders~parcels>> a cron job resends them" + pay},
 		{"recovery.selectsWrittenState", "", pay + poller("state = '<<paid~late>>'", sendMark)},

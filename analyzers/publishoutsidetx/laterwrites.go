@@ -4,6 +4,7 @@ import (
 	"github.com/deliverylint/deliverylint/internal/base/verdict"
 	"github.com/deliverylint/deliverylint/internal/know/catalog"
 	"github.com/deliverylint/deliverylint/internal/know/heuristic"
+	"github.com/deliverylint/deliverylint/internal/query/guard"
 	"github.com/deliverylint/deliverylint/internal/query/paths"
 )
 
@@ -52,8 +53,15 @@ func cleanup(s candidate) verdict.Reason {
 	return s.unrelatedIf(removesRows(s.Second) && !heuristic.RemovalName.Find(callNames(s.First)...).OK())
 }
 
-func removesRows(write paths.Witness) bool {
-	return write.Effect.Op == catalog.Delete || heuristic.RemovalName.Find(callNames(write)...).OK()
+func removesRows(write paths.Witness) bool { return write.Effect.Op == catalog.Delete }
+
+// callNames returns the names of the calls and functions on the path of w. They may only add a finding.
+func callNames(w paths.Witness) []string {
+	names := guard.SubjectNames(w.Path)
+	for _, at := range w.Path {
+		names = append(names, at.Node.Text, at.Func.Name)
+	}
+	return names
 }
 
 // noSharedData applies if the arguments of the two calls have no common origin:

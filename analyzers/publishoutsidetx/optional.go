@@ -4,6 +4,7 @@ import (
 	"github.com/deliverylint/deliverylint/internal/base/verdict"
 	"github.com/deliverylint/deliverylint/internal/ir"
 	"github.com/deliverylint/deliverylint/internal/ir/classify"
+	"github.com/deliverylint/deliverylint/internal/know/catalog"
 	"github.com/deliverylint/deliverylint/internal/know/heuristic"
 	"github.com/deliverylint/deliverylint/internal/query/guard"
 	"github.com/deliverylint/deliverylint/internal/query/paths"
@@ -61,7 +62,7 @@ func withholdsFailure(site paths.Witness) bool {
 // uncheckedNotification applies if the message is named like a notification to a person,
 // and the function succeeds without it:
 //
-//	save(o); _ = SendSlackNotification(o)
+//	save(o); _ = publish(SlackNotification{o})
 func uncheckedNotification(s candidate) verdict.Reason {
 	site := s.Site()
 	m := guard.NotificationName(site)
@@ -88,12 +89,16 @@ func (c *checker) returnsNotificationError(site paths.Witness) bool {
 	return true
 }
 
-// requestedMail applies if the message is named like a link or code that the recipient has
-// asked for, and can ask for again:
+// requestedMail applies if the message, or the table of the write, is named like a link or code that
+// the recipient has asked for, and can ask for again:
 //
-//	save(user); SendResetLink(user)
+//	save(user); publish("mail.reset_link", user)
 func requestedMail(s candidate) verdict.Reason {
-	return heuristic.RequestedMail.Find(s.publishNames()...).Reason(verdict.NotificationName)
+	names := guard.SubjectNames(s.Site().Path)
+	for q := range s.prog.Recovery.EffectsBefore(s.Candidate) {
+		if e := q.Effect; e.Op == catalog.Insert || e.Op == catalog.Upsert { // other writes use the link up
+			names = append(names, e.Table)
+		}
+	}
+	return heuristic.RequestedMail.Find(names...).Reason(verdict.NotificationName)
 }
-
-func (s candidate) publishNames() []string { return append(callNames(s.Site()), s.Func.Name) }

@@ -3,9 +3,9 @@ package publishoutsidetx
 import (
 	"slices"
 
+	"github.com/deliverylint/deliverylint/internal/base/slicex"
 	"github.com/deliverylint/deliverylint/internal/ir"
 	"github.com/deliverylint/deliverylint/internal/ir/cfg"
-	"github.com/deliverylint/deliverylint/internal/know/heuristic"
 	"github.com/deliverylint/deliverylint/internal/program/summary"
 	"github.com/deliverylint/deliverylint/internal/query/guard"
 	"github.com/deliverylint/deliverylint/internal/query/paths"
@@ -22,7 +22,7 @@ func (r rule) privateBits(f *ir.Func, local paths.Bits, always bool) paths.Bits 
 	switch {
 	case local&announced != 0 && local&(wrote|committed) != 0: // f has published its own event
 		return changes
-	case !always && queryName(f).OK(): // a getter that sometimes creates a default row
+	case !always && r.getters.Get(f, r.createsDefault):
 		return changes
 	case r.keepsWrites.Get(f, func(f *ir.Func) bool { return isDispatcher(f) || r.fillsCache(f) }):
 		return changes
@@ -30,12 +30,22 @@ func (r rule) privateBits(f *ir.Func, local paths.Bits, always bool) paths.Bits 
 	return 0
 }
 
-// queryName finds a name that suggests that f is a query, whose writes are incidental.
-func queryName(f *ir.Func) heuristic.Match {
-	if f.Parent != "" {
-		return heuristic.Match{}
+// createsDefault reports whether f is a getter that writes only if it finds no row:
+//
+//	if s, err := load(user); err == nil { return s }; return insertDefaults(user)
+func (c *checker) createsDefault(f *ir.Func) bool {
+	const widestKey = 2 // as in tenant and ID
+	isData := func(p ir.Param) bool { return p.Type != "Context" && p.Class == "" }
+	isEntity := func(p ir.Param) bool { return f.PayloadNamed(p.Type) != nil }
+	switch params := f.Params[min(ir.Btoi(f.Method), len(f.Params)):]; {
+	case f.Parent != "", len(f.Results) == 0, f.ErrResult == 0: // it is no getter
+		return false
+	case f.BoolResult >= 0: // its caller learns whether the row is new
+		return false
+	case slicex.Count(params, isData) > widestKey, slices.ContainsFunc(params, isEntity): // it stores more than a default
+		return false
 	}
-	return heuristic.QueryFunc.Find(f.Name)
+	return c.prog.Summary.Reach(f.Symbol).Has(ir.Reads|ir.Writes) && guard.WritesOnlyOnMiss(c.prog.Program, f)
 }
 
 // isDispatcher reports whether f passes a parameter to each element of a list of

@@ -7,6 +7,7 @@ import (
 	"github.com/deliverylint/deliverylint/internal/check"
 	"github.com/deliverylint/deliverylint/internal/ir"
 	"github.com/deliverylint/deliverylint/internal/ir/classify"
+	"github.com/deliverylint/deliverylint/internal/know/catalog"
 	"github.com/deliverylint/deliverylint/internal/know/heuristic"
 	"github.com/deliverylint/deliverylint/internal/know/sqltext"
 	"github.com/deliverylint/deliverylint/internal/query/paths"
@@ -87,20 +88,22 @@ func marksWithoutPublish(p *paths.Path, tx *paths.Tx) bool {
 }
 
 // marksPublished reports whether a write records that a message was published: it
-// sets constants after a read, or its function is named for it.
+// sets constants after a read, or only columns that are named for it.
 func marksPublished(p *paths.Path, ev paths.Event) bool {
-	return (ev.Effect.SetsConstants && p.Has(read)) || (heuristic.MarkPublishedFunc.Matches(ev.Func.Name) && !setsData(ev.Effect))
+	return (ev.Effect.SetsConstants && p.Has(read)) || setsOnlyDelivery(ev.Effect)
 }
 
-// setsData reports whether an update assigns a parameter to a column other than a
-// delivery status.
-func setsData(e *ir.Effect) bool {
-	if e.Statement == nil {
+// setsOnlyDelivery reports whether an update sets a column such as sent_at, and assigns parameters to
+// nothing but the status of the delivery.
+func setsOnlyDelivery(e *ir.Effect) bool {
+	if e.Statement == nil || e.Op != catalog.Update {
 		return false
 	}
-	return slices.ContainsFunc(e.Statement.Set, func(c sqltext.Column) bool {
+	isMark := func(c sqltext.Column) bool { return heuristic.PublishedMark.Find(c.Name, c.Literal).OK() }
+	isData := func(c sqltext.Column) bool {
 		return c.From == sqltext.FromParam && !heuristic.MarkPublishedColumn.Matches(c.Name)
-	})
+	}
+	return slices.ContainsFunc(e.Statement.Set, isMark) && !slices.ContainsFunc(e.Statement.Set, isData)
 }
 
 // brokenRelay applies to an outbox row, its wake-up and its publish if the relay fails an

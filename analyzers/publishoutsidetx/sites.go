@@ -313,13 +313,6 @@ func (c *checker) possibleWrite(at ir.Call) verdict.Reason {
 			return cmp.Or(store.AuxiliaryReason(e), verdict.UnrelatedWrite.With(n.Text))
 		}
 	}
-	for _, f := range c.pass.Callees(n) {
-		if c.prog.Summary.Reach(f.Symbol).Has(ir.Writes) {
-			if m := queryName(f); m.OK() && c.writes.Within(f).Code == verdict.UnrelatedWrite {
-				return m.Reason(verdict.QueryName)
-			}
-		}
-	}
 	if check.SetsDurableKey(n) {
 		return verdict.UnrelatedWrite.With(n.Text)
 	}

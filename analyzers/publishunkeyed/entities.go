@@ -85,7 +85,7 @@ func (r route) independent() verdict.Reason {
 		return verdict.Reason{}
 	}
 	w := paths.Witness{Path: r.path}
-	name := cmp.Or(guard.NotificationName(w), guard.DeadLetterName(w), heuristic.DeadLetterName.Find(r.topicNames()...))
+	name := cmp.Or(guard.NotificationName(w), guard.DeadLetterName(w), heuristic.DeadLetterName.Find(guard.TopicNames(r.topics)...))
 	if why := cmp.Or(check.NonEvent(r.path, r.topics), name.Reason(verdict.TelemetryName)); why.IsValid() {
 		return verdict.OrderNotNeeded.With(why.Detail)
 	}

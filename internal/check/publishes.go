@@ -64,17 +64,15 @@ func (p *Pass) wrapsPublish(at ir.Call) bool {
 	return p.Prog.Summary.Reach(f.Symbol)&(ir.Writes|ir.Reads|ir.Receives) == 0 && !isWorker && !p.Prog.IsEntry(f)
 }
 
-// NonEvent returns a reason if the names on a call path, or those of all its topics,
+// NonEvent returns a reason if the subject of a publish, or the names of all its topics,
 // suggest that the message is a log entry or telemetry.
 func NonEvent(path []ir.Call, topics []ir.Text) verdict.Reason {
 	var m heuristic.Match
 	for _, t := range topics {
-		if m = cmp.Or(heuristic.TelemetryName.Find(t.String()), heuristic.LogName.Find(t.String())); !m.OK() {
+		names := guard.TopicNames([]ir.Text{t})
+		if m = cmp.Or(heuristic.TelemetryName.Find(names...), heuristic.LogName.Find(names...)); !m.OK() {
 			break
 		}
-	}
-	for _, at := range path[1:] {
-		m = cmp.Or(m, heuristic.TelemetryName.Find(at.Func.Name))
 	}
 	return cmp.Or(m, guard.AuditLogName(path), guard.TelemetryName(paths.Witness{Path: path})).Reason(verdict.TelemetryName)
 }

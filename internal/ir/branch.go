@@ -44,6 +44,8 @@ type Predicate struct {
 
 	// Found is the side taken when the data that was looked up exists.
 	Found Side
+	// OfEntity reports whether a pointer to a whole entity is compared with nil.
+	OfEntity bool
 	// Selects lists the constants between which a test of an error chooses for a variable.
 	Selects []string
 

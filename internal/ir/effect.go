@@ -165,6 +165,8 @@ type KeyAccess struct {
 	Memory bool
 	// Key is the lineage of the key.
 	Key *Lineage
+	// Text holds the constant parts of the key.
+	Text string
 	// Field names the value that is read, as a column would, or is "".
 	Field string
 	// TTL is the lineage of the expiry of a claim, or nil if unknown.

@@ -66,6 +66,8 @@ type Func struct {
 	// the lineage of the data stored through each parameter and captured variable.
 	// Trailing nil elements are omitted.
 	ResultLineage, ParamWrites, FreeWrites []*Lineage
+	// Payloads lists the structs of plain data that the function takes, passes on or gets from a call.
+	Payloads []*Payload
 	// Closures lists the closures that the function creates.
 	Closures []Closure
 	// Deltas lists the values computed from the previous value of a field.

@@ -314,6 +314,9 @@ func (f *finder) unknownCallee(s *verdict.Result, why verdict.Reason) *cause {
 	if f.prog.IR.Broken[why.Symbol] {
 		return nil // the report has its errors, and no setting would help
 	}
+	if why.Code == verdict.EffectByName && f.isPlaceholder(why) {
+		return nil
+	}
 	isUnresolved := func(n *ir.Node) bool {
 		return n.Static == "" && (n.Text == why.Detail || n.HasEffect(func(e *ir.Effect) bool { return e.ByName }))
 	}
@@ -365,6 +368,17 @@ func (f *finder) unknownCaller(s *verdict.Result) *cause {
 	c.cite(explain.Title(f.prog, calls[0].Func))
 	c.hidesPublish = true
 	return c
+}
+
+// isPlaceholder reports whether why is about a call that leaves nothing to describe: that of a stub, whose
+// body was read, or an acknowledgement, which has no statement.
+func (f *finder) isPlaceholder(why verdict.Reason) bool {
+	settles := func(e *ir.Effect) bool {
+		return e.Kind == catalog.Ack || e.Kind == catalog.Nack || e.Kind == catalog.Requeue
+	}
+	return why.Pos.IsValid() && slices.ContainsFunc(f.calls[why.Pos], func(c ir.Call) bool {
+		return c.Node.Text == why.Detail && (c.Node.Static != "" || c.Node.HasEffect(settles))
+	})
 }
 
 // unreadStatement groups the sites by the package that runs the statements, which usually

@@ -11,6 +11,7 @@ import (
 	"github.com/deliverylint/deliverylint/internal/base/relpath"
 	"github.com/deliverylint/deliverylint/internal/base/slicex"
 	"github.com/deliverylint/deliverylint/internal/base/verdict"
+	"github.com/deliverylint/deliverylint/internal/check/gaps"
 	"github.com/deliverylint/deliverylint/internal/cli/report"
 	"github.com/deliverylint/deliverylint/internal/result/finding"
 )
@@ -42,11 +43,24 @@ func coverage(opts options, out *deliverylint.Report) string {
 	if undecided > 0 {
 		text += "; " + count(undecided, "place") + " undecided"
 	}
-	if len(out.Gaps) > 0 {
-		text += "; some code not read"
-	}
+	text += describeGaps(out)
 	if text != "" && !opts.unknown {
 		text += " (see -unknown)"
+	}
+	return text
+}
+
+// describeGaps returns what the gaps add to the count of undecided places.
+func describeGaps(out *deliverylint.Report) (text string) {
+	for _, g := range out.Gaps {
+		switch kind := gaps.Kind(g.Kind); {
+		case kind == gaps.Schema, kind == gaps.AckMode, kind == gaps.Value: // the code was read, but does not tell
+		case kind == gaps.Callee && out.Packages == 1 && g.Subject != "caller": // there is no other code to read
+		case kind == gaps.Memory, kind == gaps.NoHandlers, kind == gaps.DeadHandlers:
+			text = "; some code not checked"
+		default:
+			return "; some code not read"
+		}
 	}
 	return text
 }

@@ -43,7 +43,11 @@ func (b *branchBuilder) branch(p predicate) *ir.Predicate {
 	case list != nil, lenOperand(p.y) != nil:
 		return nil
 	case p.testsZero() && p.isEquality() && (!named || ssax.IsNil(p.y)): // the zero of an enumeration is a state
-		return b.newBranch(side(p.onTrue), false, p.x)
+		out := b.newBranch(side(p.onTrue), false, p.x)
+		if field, _ := ssax.LoadedField(p.x); out != nil && field == "" {
+			out.OfEntity = ssax.StructOf(p.x.Type()) != nil && b.types.isRecord(p.x.Type())
+		}
+		return out
 	}
 	out := b.newBranch(ir.SideEither, false, p.x, p.y)
 	if out != nil {

@@ -290,10 +290,23 @@ func (d *lineageBuilder) callDelta(v *ssa.Call) *ir.Lineage {
 	if !isBinaryMethod || len(fn.Blocks) > 0 && !combinesValues(fn.Signature) {
 		return nil
 	}
-	if name := fn.Name(); name != "Add" && name != "Sub" && name != "Subtract" || isTime(c.Args[0]) {
+	if !isSumMethod(fn) || isTime(c.Args[0]) {
 		return nil
 	}
 	return d.delta(v, v.Pos(), c.Args[0], c.Args[1])
+}
+
+// isSumMethod reports whether fn is named like a sum or difference, or computes one from its receiver and argument.
+func isSumMethod(fn *ssa.Function) bool {
+	for instr := range ssax.AllInstrs(fn) {
+		if op, ok := instr.(*ssa.BinOp); ok && (op.Op == token.ADD || op.Op == token.SUB) {
+			x, _ := ssax.LoadedField(op.X)
+			if y, _ := ssax.LoadedField(op.Y); x != "" && x == y { // m.Cents + other.Cents
+				return true
+			}
+		}
+	}
+	return fn.Name() == "Add" || fn.Name() == "Sub" || fn.Name() == "Subtract"
 }
 
 func isTime(v ssa.Value) bool { return ssax.TypeName(v.Type()) == "Time" }

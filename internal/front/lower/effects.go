@@ -33,7 +33,7 @@ func (b *funcBuilder) effects(n *ir.Node, c *ssa.CallCommon) []ir.Effect {
 		base.Drops = requeue != nil && requeue.Kind == ir.ValueConst && requeue.Name == "false" || e.OnError == ir.Skip
 	}
 	if e.Library == catalog.EntBuilders {
-		base.Auxiliary = b.auxiliaryLabel(e, nil)
+		base.Auxiliary = auxiliaryLabel(e, nil)
 		return []ir.Effect{b.queries.entEffect(base, c)}
 	}
 	links := b.chain(c)
@@ -43,7 +43,7 @@ func (b *funcBuilder) effects(n *ir.Node, c *ssa.CallCommon) []ir.Effect {
 	}
 	base.Data = b.queries.operands(links)
 	base.Hints = b.queries.hints(links)
-	base.Auxiliary = b.auxiliaryLabel(e, base.Hints)
+	base.Auxiliary = auxiliaryLabel(e, base.Hints)
 	base.Lock = e.Kind == catalog.Read && slices.ContainsFunc(inCatalog(links), locksRows)
 	base.SkipLocked = base.Lock && slices.ContainsFunc(inCatalog(links), b.queries.skipsLocked)
 	base.Atomic = strings.Contains(e.Symbol.Name, "TransactWrite")
@@ -190,6 +190,10 @@ func (q *queryReader) sqlEffects(base ir.Effect, n *ir.Node, c *ssa.CallCommon) 
 		if e := &out[i]; e.Kind == catalog.Write && e.Table == "" && heuristic.OutboxTable.Find(q.recvName(), path.Base(ssax.PackageOf(q.fn))).OK() {
 			classify.OutboxWrite(e, q.declaredName())
 		}
+		// The name stands in for a script that was not read. A statement with parameters is none.
+		if e := &out[i]; e.Table == "" && len(c.Args) > 0 && ssax.IsNil(c.Args[len(c.Args)-1]) {
+			classify.LabelByName(e, heuristic.MigrationFunc.Find(q.declaredName()))
+		}
 	}
 	return out
 }
@@ -207,19 +211,13 @@ func sqlArg(c *ssa.CallCommon, i int) ssa.Value {
 	return cmp.Or(argAt(c, ssax.Param(c.Signature(), ssax.IsString)), v)
 }
 
-// auxiliaryLabel returns the label that a call gets from the names around it or
+// auxiliaryLabel returns the label that a call gets from the names of its table or
 // from its catalog entry. The statement, if known, may add one later.
-func (b *funcBuilder) auxiliaryLabel(e *catalog.Entry, hints []string) ir.Label {
+func auxiliaryLabel(e *catalog.Entry, hints []string) ir.Label {
 	if e.Op == catalog.Index {
 		return ir.Label{Kind: ir.LabelSearchIndex}
 	}
-	recv := b.recvName()
-	return ir.NameLabel(cmp.Or(
-		heuristic.CacheType.Find(recv),
-		heuristic.MigrationFunc.Find(b.declaredName()),
-		heuristic.AuxiliaryTable.Find(hints...),
-		heuristic.AuxiliaryTable.Find(strings.TrimSuffix(strings.TrimSuffix(recv, "Store"), "Repository")),
-	))
+	return ir.NameLabel(heuristic.AuxiliaryTable.Find(hints...))
 }
 
 // constantUpdate reports whether c sets a column to a constant, as in

@@ -67,6 +67,7 @@ func (b *funcBuilder) build(parent *ir.Func) {
 	b.recordRetryOptions()
 	b.deps.resolveDeltas()
 	b.recordStores()
+	b.recordPayloads()
 	b.out.Code = b.compiler.Compile(b.fn, b.ids)
 }
 

@@ -36,6 +36,9 @@ func (r *keyReader) keyAccess(n *ir.Node, c *ssa.CallCommon) *ir.KeyAccess {
 			return nil
 		}
 		access.Key, access.TTL = r.deps.lineage(argAt(c, n.Entry.Key)), r.expiry(c)
+		if key := argAt(c, n.Entry.Key); key != nil && ssax.IsString(key.Type()) {
+			access.Text = r.knownText(defs.Local(key))
+		}
 		if r.entries.callsRedis(c) {
 			r.describeCommand(r.entries.commandOf(c), access)
 		}

@@ -65,7 +65,7 @@ func table() { db.Exec("DELETE FROM delivery_logs WHERE id = 1") }
 func column() { db.Exec("UPDATE users SET last_seen = now(), updated_at = now()") }
 func state() { db.Exec("UPDATE users SET last_seen = now(), plan = 'free'") }`)
 	for symbol, want := range map[string]string{
-		"(p.userCache).put": `"userCache" matches "cache"`,
+		"(p.userCache).put": "",
 		"p.table":           `"delivery_logs" matches "log"`,
 		"p.column":          `"last_seen" matches "lastseen"`,
 		"p.state":           "",

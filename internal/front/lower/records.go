@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"go/types"
 	"maps"
-	"path"
 	"regexp"
 	"slices"
 	"strconv"
@@ -51,8 +50,7 @@ func (b *funcBuilder) recordWrites(n *ir.Node, call ssa.CallInstruction) []ir.Ef
 	if strings.HasSuffix(b.fn.Name(), "$bound") && b.entries.commandOf(call.Common()).op() == catalog.Increment {
 		return unreadCommand("the key of a method value") // all of its calls share this wrapper
 	}
-	if !b.p.out.Own[b.out.Package] ||
-		heuristic.TransientData.Find(b.recvName(), b.declaredName(), path.Base(b.out.Package)).OK() {
+	if !b.p.out.Own[b.out.Package] {
 		return nil
 	}
 	c, isOnlyStore := call.Common(), !b.p.hasOtherStore(b.out.Package)

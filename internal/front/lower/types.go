@@ -8,6 +8,7 @@ import (
 	"github.com/deliverylint/deliverylint/internal/base/memo"
 	"github.com/deliverylint/deliverylint/internal/front/generated"
 	"github.com/deliverylint/deliverylint/internal/front/ssax"
+	"github.com/deliverylint/deliverylint/internal/ir"
 	"github.com/deliverylint/deliverylint/internal/know/catalog"
 )
 
@@ -20,6 +21,7 @@ type typeInfo struct {
 	envelopes map[*types.Named]string // the broker of each
 	// These cache isData, hasNoLineage and isRequest.
 	data, noLineage, requests typeTest
+	payloads                  memo.Map[*types.Named, *ir.Payload] // caches findPayload
 	// isUnknownMessage is [Lowerer.isUnknownMessage].
 	isUnknownMessage func(types.Type) bool
 }

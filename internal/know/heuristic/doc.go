@@ -18,5 +18,6 @@
 // about user identifiers match whole words; substring patterns are for import
 // paths and other names that have no word boundaries. A client that
 // suppresses a finding because of a match should report the site as unknown, not
-// safe, and pass the match on as the reason.
+// safe, and pass the match on as the reason. Only the name of data or of unread code may
+// suppress one; TestSlowRenaming in package analyzers checks that.
 package heuristic

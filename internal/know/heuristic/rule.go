@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"fmt"
 	"slices"
+	"strings"
 
 	"github.com/deliverylint/deliverylint/internal/base/memo"
 	"github.com/deliverylint/deliverylint/internal/base/witness"
@@ -55,6 +56,9 @@ func (m Match) OK() bool { return m.Rule != "" }
 func (m Match) String() string {
 	if !m.OK() {
 		return ""
+	}
+	if strings.EqualFold(m.Name, m.Word) {
+		return fmt.Sprintf("%q", m.Name)
 	}
 	return fmt.Sprintf("%q matches %q", m.Name, m.Word)
 }

@@ -223,15 +223,15 @@ var ConsumerColumn = define("consumer-column", Rule{
 	examples: "consumer_name topic", counterexamples: "event_id",
 })
 
+// ScopeColumn recognizes the part of a key that says among which messages an ID is unique.
+var ScopeColumn = define("scope-column", Rule{
+	match:    patterns{anyWord("tenant org organization workspace merchant shop provider gateway source integration consumer handler")},
+	examples: "tenant_id ProviderID", counterexamples: "user_id ticket_id",
+})
+
 // ReversedState recognizes a state that undoes any other.
 var ReversedState = define("reversed-state", Rule{
 	match:    patterns{anyWord("refunded refund reversed chargeback returned archived deleted compensated")},
 	except:   patterns{anyWord("not un non requested request partial partially in to out for ready"), participle},
 	examples: "refunded", counterexamples: "refund_pending partially_refunded",
-})
-
-// SetupFunc recognizes a function that constructs or registers handlers.
-var SetupFunc = define("setup-func", Rule{
-	match:    patterns{camelPrefix("Register register New new Init init")},
-	examples: "RegisterConsumers newHandler", counterexamples: "UserRegistered Newsletter",
 })

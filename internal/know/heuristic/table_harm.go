@@ -14,7 +14,7 @@ var ValuableName = define("valuable-name", Rule{
 var OptionalWorkName = define("optional-work-name", Rule{
 	match: patterns{word(`notify notification notif notice email mail sms alert reminder digest log audit history progress metric
 		stat statistic analytic telemetry trace span cache cached invalidate refresh reindex index search presence heartbeat
-		online ping websocket ws broadcast activity unread snapshot summary thumbnail`)},
+		online ping websocket ws broadcast activity unread snapshot summary thumbnail seed seeder fixture`)},
 	examples: "s.notifyOwner audit_logs", counterexamples: "Login status",
 })
 

@@ -128,7 +128,7 @@ var TelemetryName = define("telemetry-name", Rule{
 
 // LogName recognizes a log or audit trail.
 var LogName = define("log-name", Rule{
-	match:    patterns{logWord, auditRecord, lastWord("audit"), lastWord("audit auditor auditservice auditsvc auditrepo* auditstore").on(receiver)},
+	match:    patterns{logWord, prefix("log_"), auditRecord, lastWord("audit"), lastWord("audit auditor auditservice auditsvc auditrepo* auditstore").on(receiver)},
 	examples: "s.LogEvent SendLogs auditTrail (*AuditService).Record audit.Save", counterexamples: "Login Catalog BookAuditorium AuditEngagement.Save",
 })
 

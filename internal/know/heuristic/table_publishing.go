@@ -30,19 +30,10 @@ func owner(symbol string) string {
 
 var brokerOwner = substring("publisher producer bus broker pubsub queue topic mq kafka subscri").on(owner)
 
-// QueryFunc recognizes a query.
-var QueryFunc = define("query-func", Rule{
-	match:    patterns{firstWord("get find fetch load list lookup query search select count").on(Unqualified).unless(mutatingWord)},
-	examples: "(*Repo).GetUser GetOrLoad", counterexamples: "FindOrCreate Save",
-})
-
-// MarkPublishedFunc recognizes a record that a message was published.
-var MarkPublishedFunc = define("mark-published-func", Rule{
-	fold: strings.ToLower,
-	match: patterns{word(`publish* sent dispatch* deliver* processed notified done relay* emitted enqueued handled
-		dead deadletter* failed`).
-		and(prefix("mark set update")).on(Unqualified)},
-	examples: "repo.MarkSent", counterexamples: "repo.MarkPaid Publish UpdateConsent SetDeadline MarkAbandoned",
+// PublishedMark recognizes a column or value that says that a message was published.
+var PublishedMark = define("published-mark", Rule{
+	match:    patterns{word("published sent dispatched processed notified relayed emitted enqueued")},
+	examples: "sent_at PUBLISHED", counterexamples: "status consent",
 })
 
 // MarkPublishedColumn recognizes the delivery status of a row.
@@ -65,12 +56,6 @@ var RequestedMail = define("requested-mail", Rule{
 		otpmail otpemail otpcode otpsms`),
 		word("reset").and(word("mail* email* link token request* sms"))},
 	examples: "ForgotPassword SendResetLink", counterexamples: "ResetCounter StoreSender PresetRequest",
-})
-
-// SeedPackage recognizes seed data or fixtures.
-var SeedPackage = define("seed-package", Rule{
-	match:    patterns{exact("seed seeds seeder fixture fixtures")},
-	examples: "seeder", counterexamples: "seedbank",
 })
 
 // LibraryPublish recognizes a library call that publishes.

@@ -12,7 +12,7 @@ var auditRecord = word("auditlog* audittrail auditevent auditentr* auditrecord a
 var AuxiliaryTable = define("auxiliary-table", Rule{
 	match: patterns{
 		lastWord("log audit inbox counter ratelimit resourcelimit metrics stats statistics cache accesstoken refreshtoken"),
-		word("processedmessage idempotenc* otel"),
+		word("processedmessage idempotenc* otel schemamigration"),
 		auditRecord,
 	},
 	examples: "delivery_logs AuditEntry otel_spans", counterexamples: "orders product_catalog hotels motel_bookings patient_encounters audit_engagements quotas",
@@ -203,7 +203,7 @@ var OutboxMarkMethod = define("outbox-mark-method", Rule{
 // MigrationFunc recognizes a schema migration.
 var MigrationFunc = define("migration-func", Rule{
 	match:    patterns{word("migrat*")},
-	examples: "RunMigrations", counterexamples: "CreateOrder OpenImmigrationCase",
+	examples: "runMigrations", counterexamples: "emigrate",
 })
 
 // TxHelperFunc recognizes a helper that runs a callback in a transaction.
@@ -251,6 +251,13 @@ var LockFunc = define("lock-func", Rule{
 	fold:     Unqualified,
 	match:    patterns{substring("Lock Mutex"), prefix("lock")},
 	examples: "mu.TryLock lockOrder", counterexamples: "Unlock Locker.Close",
+})
+
+// UnlockFunc recognizes the end of mutual exclusion.
+var UnlockFunc = define("unlock-func", Rule{
+	fold:     Unqualified,
+	match:    patterns{substring("Unlock")},
+	examples: "mu.Unlock RUnlock", counterexamples: "mu.Lock",
 })
 
 // QueryHelperType recognizes a handle or option rather than an entity.

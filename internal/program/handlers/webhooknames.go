@@ -21,7 +21,7 @@ func (p *Set) namedWebhooks() []*ir.Func {
 	for f := range p.prog.All() {
 		switch {
 		case f.Synthetic, !p.isEndpoint(f) && !p.isServedMethod(f):
-		case heuristic.ManagementEndpoint.Matches(baseName(f)):
+		case heuristic.ManagementEndpoint.Matches(baseName(f)) && !p.isRoutedAsWebhook(f):
 			manages[ownerName(f)] = true
 		case !isBrowserEndpoint(f) && !isMiddleware(f):
 			endpoints = append(endpoints, f)
@@ -30,6 +30,13 @@ func (p *Set) namedWebhooks() []*ir.Func {
 	return slices.DeleteFunc(endpoints, func(f *ir.Func) bool {
 		return !p.isNamedWebhook(f, manages[ownerName(f)]) || takesRequest(f) && !slices.Contains(p.enclosingEndpoints(f), f)
 	})
+}
+
+// isRoutedAsWebhook reports whether the route and the answer of f are those of a webhook, whatever f is called.
+func (p *Set) isRoutedAsWebhook(f *ir.Func) bool {
+	routes := p.routes.names(f.Symbol)
+	manages := func(route string) bool { return heuristic.ManagementEndpoint.Matches(path.Base(route)) } // /webhooks/test
+	return heuristic.WebhookName.Find(routes...).OK() && !slices.ContainsFunc(routes, manages) && !mayAnswerWithData(f) && !p.writesOnlyWebhooks(f)
 }
 
 func ownerName(f *ir.Func) string { return path.Base(f.Package) + "." + f.Receiver() }
@@ -130,6 +137,11 @@ func (p *Set) managesWebhooks(f *ir.Func) bool {
 	if slices.ContainsFunc(f.Blocks, servesChanges) || slices.ContainsFunc(p.routes.posts(f.Symbol), p.routes.isCollection) {
 		return true
 	}
+	return mayAnswerWithData(f) && p.writesOnlyWebhooks(f)
+}
+
+// writesOnlyWebhooks reports whether the work of f is to change a table of webhooks.
+func (p *Set) writesOnlyWebhooks(f *ir.Func) bool {
 	var writesWebhook, writesOther bool
 	for e := range p.effectsBelow(f) {
 		if e.Kind == catalog.Write && heuristic.WebhookTable.Find(append([]string{e.Table}, e.Hints...)...).OK() {
@@ -138,7 +150,7 @@ func (p *Set) managesWebhooks(f *ir.Func) bool {
 			writesOther = true
 		}
 	}
-	return writesWebhook && !writesOther && mayAnswerWithData(f)
+	return writesWebhook && !writesOther
 }
 
 // effectsBelow yields the effects of f and of the functions that it runs.

@@ -181,7 +181,7 @@ func (p *Set) isWebhook(g *ir.Func, check senderCheck) bool {
 		return false // such as the handshake that verifies a subscription
 	case heuristic.CallbackName.Find(g.Name, path.Base(g.Package), f.Name, calleeName(check.call)).OK(), heuristic.WebhookName.Find(p.routes.names(g.Symbol)...).OK():
 		return true
-	case isSignedAPI(g):
+	case p.isSignedAPI(g):
 		return false
 	}
 	direct := slices.Contains(p.calls.Callers(f.Symbol), g.Symbol)
@@ -194,8 +194,9 @@ func (p *Set) isWebhook(g *ir.Func, check senderCheck) bool {
 
 // isSignedAPI reports whether an endpoint that authenticates its sender serves a client
 // that waits for the result. The sender of a webhook reads only the status.
-func isSignedAPI(f *ir.Func) bool {
-	return heuristic.ResourceOperation.Matches(baseName(f)) || answersWithData(f)
+func (p *Set) isSignedAPI(f *ir.Func) bool {
+	namesOperation := func(route string) bool { return heuristic.ResourceOperation.Matches(path.Base(route)) }
+	return slices.ContainsFunc(p.routes.posts(f.Symbol), namesOperation) || answersWithData(f)
 }
 
 func answersWithData(f *ir.Func) bool {

@@ -42,8 +42,10 @@ func documentOverwrite(e *ir.Effect, a FieldResolver) *Overwrite {
 		value = value.Field("$set")
 	}
 	parts, _ := a.Parts(value)
+	// The program's own types may have a Value too, but only a pair also has a Key.
+	hasPairs := slices.ContainsFunc(parts, func(x valueflow.Assignment) bool { return x.Name == "Key" })
 	for _, x := range parts {
-		if !catalog.DocumentPairFields.Has(x.Name) && !strings.HasPrefix(x.Name, "$") {
+		if !(hasPairs && catalog.DocumentPairFields.Has(x.Name)) && !strings.HasPrefix(x.Name, "$") {
 			out.Sets = append(out.Sets, x)
 		}
 	}

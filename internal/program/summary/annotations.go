@@ -12,7 +12,6 @@ import (
 	"github.com/deliverylint/deliverylint/internal/ir/classify"
 	"github.com/deliverylint/deliverylint/internal/know/catalog"
 	"github.com/deliverylint/deliverylint/internal/know/directive"
-	"github.com/deliverylint/deliverylint/internal/know/heuristic"
 )
 
 // This file gives calls their declared effects. An annotation on an interface method or field may
@@ -64,8 +63,8 @@ func (p *Table) preferBody(n *ir.Node) {
 	callees := p.calls.Resolve(&plain).Symbols
 	var isRedundant bool
 	switch kind {
-	case catalog.Write: // it is still needed to correct a name that suggests a query
-		isRedundant = !slices.ContainsFunc(callees, p.isNamedLikeQuery) && p.showWrites(callees)
+	case catalog.Write:
+		isRedundant = p.showWrites(callees)
 	case catalog.RunInTx:
 		isRedundant = slices.ContainsFunc(callees, p.passesTransaction)
 	}
@@ -73,11 +72,6 @@ func (p *Table) preferBody(n *ir.Node) {
 		n.Entry, n.Effects = nil, nil
 		n.Edit().Annotations, n.Edit().Variants = nil, nil
 	}
-}
-
-func (p *Table) isNamedLikeQuery(symbol string) bool {
-	f := p.prog.Funcs[symbol]
-	return f != nil && heuristic.QueryFunc.Matches(f.Name)
 }
 
 // outlinedKind returns the kind that is declared for the callee of n, if the declaration adds

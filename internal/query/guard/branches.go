@@ -16,6 +16,7 @@ import (
 type branchFinder struct {
 	*code
 	payloadUsers memo.Map[*ir.Func, bool]
+	decoded      memo.Map[ir.Call, []*ir.Payload] // see decodedBefore
 }
 
 // EventTypes returns the constants that the message must equal for the call at
@@ -226,7 +227,7 @@ func (fd *branchFinder) BranchesOnTotal(chain *paths.Chain, f *ir.Func) bool {
 func (fd *branchFinder) BranchesOn(chain *paths.Chain, f *ir.Func, of ir.Sources) bool {
 	at := chain.UpTo(f)
 	return slices.ContainsFunc(f.Blocks, func(b ir.Block) bool {
-		if b.DataTest() == nil {
+		if b.DataTest() == nil || testsLookupError(b.If) {
 			return false
 		}
 		from := at.Sources(b.If.From)

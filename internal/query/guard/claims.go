@@ -97,18 +97,10 @@ func declaredSignal(n *ir.Node) signal {
 	return byState
 }
 
-// callNamedDedupe recognizes a call such as markProcessed(id), or one in a function such as
-// processOnce, if what it does cannot be read. It is only likely to be a claim.
+// callNamedDedupe recognizes a call such as markProcessed(id) whose code cannot be read. It is only
+// likely to be a claim.
 func (c claimCall) callNamedDedupe() Evidence {
-	// The name of the caller's own package is that of all its helpers, so it says nothing about one.
-	callee := strings.TrimPrefix(strings.TrimLeft(c.n.Static, "(*"), c.f.Package+".")
-	names := append(make([]string, 0, 3), c.n.Text, callee) // on the stack
-	if c.n.Entry == nil && !takesError(c.n) && heuristic.DedupeName.Matches(c.f.Name) {
-		if !c.fd.checks.funcAccesses(c.f.Symbol).has(isInboxAccess) { // otherwise the call only scans, logs or traces
-			names = append(names, c.f.Name)
-		}
-	}
-	why := heuristic.DedupeName.Find(names...).Reason(verdict.DedupeName)
+	why := heuristic.DedupeName.Find(c.fd.unreadName(c.f, c.n)).Reason(verdict.DedupeName)
 	if !why.IsValid() || classifiesError(c.n) || !c.mayHideClaim() {
 		return Evidence{}
 	}

@@ -1,6 +1,7 @@
 package guard
 
 import (
+	"cmp"
 	"iter"
 	"slices"
 	"strings"
@@ -9,6 +10,7 @@ import (
 	"github.com/deliverylint/deliverylint/internal/base/verdict"
 	"github.com/deliverylint/deliverylint/internal/ir"
 	"github.com/deliverylint/deliverylint/internal/ir/cfg"
+	"github.com/deliverylint/deliverylint/internal/know/catalog"
 	"github.com/deliverylint/deliverylint/internal/know/heuristic"
 	"github.com/deliverylint/deliverylint/internal/program/model"
 	"github.com/deliverylint/deliverylint/internal/program/valueflow"
@@ -90,4 +92,21 @@ func (fd *code) CheckBefore(l ir.Call, match func(*Check) bool) *Check {
 		}
 	}
 	return nil
+}
+
+// unreadName returns the name of the callee of n if that is all that is known of it, and otherwise "".
+func (fd *code) unreadName(f *ir.Func, n *ir.Node) string {
+	switch {
+	case n.Entry != nil && n.Entry.ByName:
+		return n.Text
+	case len(fd.prog.Calls.PossibleCallees(f, n)) > 0:
+		return ""
+	case n.Static != "":
+		return withoutDirectory(n.Static)
+	case !strings.Contains(n.Text, "."): // a variable
+		return n.Text
+	}
+	// The text may begin with the receiver of f, which says nothing about the callee.
+	field := cmp.Or(n.Dynamic, n.Arg(catalog.ReceiverArg)).FieldKey()
+	return ir.JoinNonEmpty(heuristic.Unqualified(field), n.Method, ".")
 }

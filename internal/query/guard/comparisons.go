@@ -287,6 +287,9 @@ func callsParameter(n *ir.Node) bool {
 
 // testsStateIn reports whether branch f of g tests stored state for any caller.
 func (q *orderingQuery) testsStateIn(g *ir.Func, f *ir.Predicate) bool {
+	if f.OfEntity { // the row exists, whatever its age
+		return false
+	}
 	from := q.finder.conditions.Of(g, f.From)
 	if !from.Has(ir.FromStored) {
 		// Times that all come from the message or the clock only validate it.

@@ -524,6 +524,9 @@ func (c *guardedCall) locksMissingRow(n *ir.Node) bool {
 func (c *guardedCall) checkForOwnRow() Evidence {
 	check := c.checkBefore(func(check *Check) bool {
 		testsValue := check.Form == ir.TestsState || check.Form == ir.TestsBool // see branchOnOwnChange
+		if test := c.Func.Blocks[check.Block].If; check.Form == ir.TestsBool && len(check.Claims) == 0 && len(c.upper.Reads(test.From)) == 0 {
+			testsValue = false // a helper only says whether its query has found a row, as by err == nil
+		}
 		records := func(t *footprint) bool {
 			return slices.ContainsFunc(check.Lookups, t.writes) || slices.ContainsFunc(check.Claims, t.writes)
 		}

@@ -36,8 +36,8 @@ func (fd *lockFinder) InstanceLock(path, callers []ir.Call) verdict.Reason {
 			switch {
 			case locks && i == 0 && (n.BoolResult || n.Entry != nil) && !n.HasEffect(returnsConnection):
 				return atCall(verdict.RelayLocked, n)
-			case locks && c.Func.Symbol != c.Func.Package+".main", heuristic.LeaderName.Matches(n.Text),
-				heuristic.LockFunc.Matches(n.Text) && !catalog.ProcessLocks.Has(n.Static):
+			case locks && c.Func.Symbol != c.Func.Package+".main", heuristic.LeaderName.Matches(fd.unreadName(c.Func, n)),
+				heuristic.LockFunc.Matches(fd.unreadName(c.Func, n)) && !catalog.ProcessLocks.Has(n.Static):
 				possible = cmp.Or(possible, atCall(verdict.PossibleLock, n))
 			}
 		}

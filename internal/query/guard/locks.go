@@ -19,8 +19,9 @@ import (
 // A lockFinder answers which locks and transactions surround a call.
 type lockFinder struct {
 	*code
-	locking  memo.Search[*ir.Func, bool]
-	ownLocks nodeMemo[bool] // see locksByItself
+	locking    memo.Search[*ir.Func, bool]
+	namedLocks memo.Search[*ir.Func, bool]
+	ownLocks   nodeMemo[bool] // see locksByItself
 	// lastLocks holds the locks around lastPath. A search asks for them once for each query that it finds.
 	lastPath  []ir.Call
 	lastLocks []step
@@ -56,24 +57,25 @@ func (fd *lockFinder) mayLock(chain *paths.Chain, n *ir.Node) bool {
 	return fd.isNamedLock(chain.Path[len(chain.Path)-1].Func, n) || fd.keepsLock(chain, n)
 }
 
-// isNamedLock reports whether only its name can show that n locks. The text of a query shows it better.
+// isNamedLock reports whether n or its callees call unread code that is named like a lock.
 func (fd *lockFinder) isNamedLock(f *ir.Func, n *ir.Node) bool {
-	if !heuristic.LockFunc.Matches(n.Text) {
-		return false
-	}
-	mayHideLock := func(x Access) bool {
-		if x.External || !isLookup(x) || x.Effect.Statement == nil {
-			return true
+	return heuristic.LockFunc.Matches(fd.unreadName(f, n)) || slices.ContainsFunc(fd.Callees(f, n), fd.holdsNamedLock)
+}
+
+// holdsNamedLock reports whether g takes such a lock for its caller or its callback. A helper that
+// releases the lock again, as a logger does, protects only its own data.
+func (fd *lockFinder) holdsNamedLock(g *ir.Func) bool {
+	return fd.namedLocks.Visit(g, func() bool {
+		locks, releases := 0, 0
+		for n := range g.Calls() {
+			if heuristic.UnlockFunc.Matches(fd.unreadName(g, n)) {
+				releases++
+			} else if !n.CallsParameter() && fd.isNamedLock(g, n) {
+				locks++
+			}
 		}
-		return x.Effect.Statement.Partial || x.Effect.Table == ""
-	}
-	callsLock := func(g *ir.Func) bool {
-		return g.Any(func(m *ir.Node) bool {
-			return heuristic.LockFunc.Matches(m.Text) && len(fd.checks.callAccesses(g, m)) == 0
-		})
-	}
-	accesses := fd.checks.callAccesses(f, n)
-	return len(accesses) == 0 || accesses.has(mayHideLock) || slices.ContainsFunc(fd.Callees(f, n), callsLock)
+		return locks > releases || locks > 0 && g.Any((*ir.Node).CallsParameter)
+	})
 }
 
 // takesLock reports whether n or its callees take a lock that excludes other

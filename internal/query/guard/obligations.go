@@ -234,7 +234,9 @@ func (fd *claimFinder) newClaim(chain *paths.Chain, e *ir.Effect) *Claim {
 		return nil
 	case isPlainInsert(e), IsClaimingInsert(e), alwaysCountsRow(e) && fd.expectsNoRow(chain, e):
 		key := sync.OnceValue(func() store.KeyState { return fd.prog.Store.KeyOf(e, attemptResolver{data, fd.code}) })
-		return &Claim{Chain: chain, Effect: e, IsInbox: fd.isInboxRow(e), key: key}
+		// Code that asks whether a message is new keeps an inbox, whatever else the row holds.
+		asksIfNew := IsClaimingInsert(e) && !chain.Path[len(chain.Path)-1].Node.ResultsIgnored && fd.checks.IsKeyedByMessage(e)
+		return &Claim{Chain: chain, Effect: e, IsInbox: asksIfNew || fd.isInboxRow(e), key: key}
 	case store.IsStateTransition(e):
 		return &Claim{Chain: chain, Effect: e, key: func() store.KeyState { return store.KeyStable }}
 	}

@@ -9,7 +9,6 @@ import (
 	"github.com/deliverylint/deliverylint/internal/base/verdict"
 	"github.com/deliverylint/deliverylint/internal/ir"
 	"github.com/deliverylint/deliverylint/internal/ir/cfg"
-	"github.com/deliverylint/deliverylint/internal/know/heuristic"
 	"github.com/deliverylint/deliverylint/internal/know/sqltext"
 	"github.com/deliverylint/deliverylint/internal/program/handlers"
 	"github.com/deliverylint/deliverylint/internal/program/valueflow"
@@ -342,7 +341,7 @@ func (c *orderedCall) isRacy(r valueflow.Read) bool {
 	fd := c.finder
 	mayHoldLock := func(at *orderedCall) bool {
 		locks := func(_ *ir.Func, n *ir.Node) bool { return fd.mayLock(at.upper, n) }
-		return heuristic.LockFunc.Matches(at.Node.Text) || fd.follows(at.Call, locks)
+		return fd.isNamedLock(at.Func, at.Node) || fd.follows(at.Call, locks)
 	}
 	mayCompareAgain := func(x sqltext.Column) bool { return c.isVersion(x.Name) || c.isState(x.Name) }
 	switch {

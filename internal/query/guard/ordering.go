@@ -79,6 +79,11 @@ func (fd *Finder) OrderingGuard(chain *paths.Chain, o *store.Overwrite, table st
 		}
 	}
 	if found := decisive(checked); found != (Ordering{}) {
+		if found.Fault != nil && found.Fault.Kind == ComparesArrival { // the clock only adds a useless test
+			if why := verdict.FirstCase(q, (*orderingQuery).transitionTable); why.IsValid() {
+				return Ordering{Reason: why}
+			}
+		}
 		return found
 	}
 	// What remains are guards whose comparison is unread.
@@ -174,6 +179,25 @@ func (q *orderingQuery) documentFilter() verdict.Reason {
 			return m.Reason(verdict.GuardName)
 		case catalog.ExcludingOperators.Has(key):
 			return verdict.PossibleGuard.With(key)
+		}
+	}
+	return verdict.Reason{}
+}
+
+// transitionTable recognizes a lookup of the moves that the stored state allows:
+//
+//	if !moves[order.Status][e.Status] { return errIllegal }
+//
+// It is only likely, because the entries are not examined.
+func (q *orderingQuery) transitionTable() verdict.Reason {
+	isWrittenState := func(r valueflow.Read) bool { return q.isState(r.Field) && q.assigns(r.Field) && q.mayReadTable(r) }
+	for _, c := range q.orderedCalls() {
+		for _, d := range c.graph.Decisions(c.Node) {
+			for _, t := range q.finder.TestsOf(c.Func, d) {
+				if t.LookupKey != nil && slices.ContainsFunc(q.chain.Tracer.ReadsAt(t.PathFrom(c.upper.Path), t.LookupKey), isWrittenState) {
+					return verdict.PossibleGuard.With("in " + t.Func.Name).At(t.Pos.Start())
+				}
+			}
 		}
 	}
 	return verdict.Reason{}

@@ -6,11 +6,13 @@ import (
 	"strings"
 
 	"github.com/deliverylint/deliverylint/internal/ir"
+	"github.com/deliverylint/deliverylint/internal/ir/cfg"
 	"github.com/deliverylint/deliverylint/internal/ir/classify"
 	"github.com/deliverylint/deliverylint/internal/know/catalog"
 	"github.com/deliverylint/deliverylint/internal/know/heuristic"
 	"github.com/deliverylint/deliverylint/internal/program/handlers"
 	"github.com/deliverylint/deliverylint/internal/program/model"
+	"github.com/deliverylint/deliverylint/internal/program/summary"
 )
 
 // IsEffectFreeCall reports whether n is resolved and its callees only read, decode
@@ -87,21 +89,6 @@ func (cs *Checks) MayDoWork(f *ir.Func, n *ir.Node) bool {
 	return !cs.isReadOnly(f, n) || unread && n.ErrResult && handlers.HasMessageArg(n)
 }
 
-// UpdatesCache reports whether the first resolved call in a callee of n has a
-// cache-like name. Losing such an update is harmless.
-func UpdatesCache(p *model.Program, f *ir.Func, n *ir.Node) bool {
-	return slices.ContainsFunc(p.Calls.PossibleCallees(f, n), func(s string) bool {
-		for m := range p.IR.Funcs[s].All() {
-			if m.Kind == ir.NodeCall && len(p.Calls.PossibleCallees(p.IR.Funcs[s], m)) > 0 {
-				return slices.ContainsFunc(p.Calls.PossibleCallees(p.IR.Funcs[s], m), func(t string) bool {
-					return heuristic.CacheType.Matches(p.IR.Funcs[t].Name)
-				})
-			}
-		}
-		return false
-	})
-}
-
 // isReadOnly reports whether n has no durable effect. It may still read, log,
 // acknowledge or respond.
 func (cs *Checks) isReadOnly(f *ir.Func, n *ir.Node) bool {
@@ -166,4 +153,21 @@ func CallsWrappedHandler(n *ir.Node) bool {
 // isEffectfulClosure reports whether v is a closure that writes or publishes.
 func (cs *Checks) isEffectfulClosure(v *ir.Value) bool {
 	return v != nil && v.Kind == ir.ValueClosure && cs.prog.Summary.Reach(v.Name)&(ir.Writes|ir.Publishes|ir.WritesOutbox) != 0
+}
+
+// WritesOnlyOnMiss reports whether each write of f runs only if a lookup has found nothing.
+func WritesOnlyOnMiss(p *model.Program, f *ir.Func) bool {
+	for write := range f.Calls() {
+		if !summary.CallReaches(p.Summary, write, ir.Writes) {
+			continue
+		}
+		decisions := cfg.GraphOf(f).Decisions(write)
+		isMissed := func(n *ir.Node) bool {
+			return n.IsCall() && requiresMiss(decisions, n) && summary.CallReaches(p.Summary, n, ir.Reads)
+		}
+		if !f.Any(isMissed) {
+			return false
+		}
+	}
+	return true
 }

@@ -71,3 +71,22 @@ func (cs *Checks) isInboxInsert(f *ir.Func, n *ir.Node, e *ir.Effect) bool {
 	}
 	return true
 }
+
+// IsKeyedByMessage reports whether e finds or inserts its row by the ID of a message. The row is then
+// a record of that message, whatever else it holds.
+func (cs *Checks) IsKeyedByMessage(e *ir.Effect) bool {
+	keys := [][]string{store.ConditionColumns(e)}
+	if e.Statement != nil {
+		keys = append(keys, e.Statement.ConflictColumns)
+	}
+	if table := cs.prog.Store.Schema().Table(e.Table); table != nil && (e.Op == catalog.Insert || IsClaimingInsert(e)) {
+		keys = append(keys, table.Keys...)
+	}
+	// With a further ID, the row links an event of the domain to something else.
+	isOtherID := func(column string) bool {
+		return heuristic.ReferenceColumn.Matches(column) && !heuristic.MessageIDColumn.Matches(column) && !heuristic.ScopeColumn.Matches(column)
+	}
+	return slices.ContainsFunc(keys, func(key []string) bool {
+		return slices.ContainsFunc(key, heuristic.MessageIDColumn.Matches) && !slices.ContainsFunc(key, isOtherID)
+	})
+}

@@ -231,6 +231,13 @@ func (fd *writeFinder) CompetingWrites(home, table string, set *valueflow.Assign
 	})
 }
 
+// IsIncremented reports whether a write in the store of package home adds to a column. CompetingWrites omits those.
+func (fd *writeFinder) IsIncremented(home, table, column string) bool {
+	return slices.ContainsFunc(fd.writes().to(home, []string{heuristic.EntityName(table)}), func(w *indexedWrite) bool {
+		return sameEntity(w.effect.Table, table) && slices.Contains(store.IncrementedColumns(w.effect), column) && fd.SharesStore(home, w.pkg)
+	})
+}
+
 // OrderedByBroker explains why no older message can overwrite set: messages arrive
 // in order and no other code writes the column. It returns no reason otherwise.
 func (fd *writeFinder) OrderedByBroker(chain *paths.Chain, home, table string, set *valueflow.Assignment) verdict.Reason {

@@ -15,6 +15,7 @@ import (
 	"github.com/deliverylint/deliverylint/internal/program/model"
 	"github.com/deliverylint/deliverylint/internal/program/store"
 	"github.com/deliverylint/deliverylint/internal/program/valueflow"
+	"github.com/deliverylint/deliverylint/internal/query/guard"
 )
 
 // A RetryPolicy describes what happens to a message whose handler keeps failing.
@@ -247,17 +248,7 @@ func (p *Index) deadLetterPublish(f *ir.Func) verdict.Reason {
 	return verdict.Reason{}
 }
 
-// DestinationNames returns the topics of the publish at the end of path, and the calls
-// that lead to it.
+// DestinationNames returns the names of the topics and the subject of the publish at the end of path.
 func DestinationNames(tracer *valueflow.Tracer, path []ir.Call) []string {
-	var names []string
-	for _, topic := range model.Topics(tracer, path) {
-		for _, part := range topic {
-			names = append(names, part.Value, part.Location[strings.LastIndexByte(part.Location, '.')+1:])
-		}
-	}
-	for _, c := range path {
-		names = append(names, c.Node.Text)
-	}
-	return names
+	return append(guard.TopicNames(model.Topics(tracer, path)), guard.SubjectNames(path)...)
 }

@@ -21,9 +21,7 @@ var unread = []verdict.Code{
 // in model-labelled services.
 var assumed = []verdict.Code{
 	// The code does not run in production.
-	verdict.Unreachable, verdict.SeedName,
-	// Names suggest that the data is a by-product.
-	verdict.AuxiliaryName, verdict.TelemetryName, verdict.QueryName, verdict.RateLimitName, verdict.StableValueName,
+	verdict.Unreachable,
 	// The shape of the code suggests that the failure does not apply.
 	verdict.ErrorPath, verdict.TriggerOnly, verdict.CheckPurpose, verdict.DuplicateEvent,
 	verdict.RecreatedRow, verdict.OwnProgress, verdict.EffectInferred, verdict.HandlerByName,
@@ -42,6 +40,8 @@ func (r *Run) triage(s *verdict.Result) verdict.Triage {
 		case slices.Contains(unread, why.Code):
 			result = verdict.Unread
 		case slices.Contains(assumed, why.Code):
+		case why.Code == verdict.AuxiliaryName && (heuristic.InboxTable.Matches(why.Detail) || heuristic.OutboxTable.Matches(why.Detail)):
+			// The write is part of a protection, whose obligations have sites of their own.
 		case !isCoreRule(s.Rule):
 			// Even the violations of such a rule are optional, so its doubts are not worth a question.
 		default:

@@ -271,6 +271,6 @@ func AnnouncedLog(_ context.Context, t *asynq.Task) error {
 
 func PlainLog(_ context.Context, t *asynq.Task) error {
 	u := decode(t)
-	_, err := db.Exec(`UPDATE sync_logs SET status = $2 WHERE id = $1`, u.ID, u.Status)
+	_, err := db.Exec(`UPDATE sync_logs SET status = $2 WHERE id = $1`, u.ID, u.Status) // want unguarded "has a Version"
 	return err
 }

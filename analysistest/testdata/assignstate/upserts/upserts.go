@@ -142,9 +142,11 @@ func (h *Handlers) countRight(m *message.Message) error {
 	return h.products.Count(m.Context(), e)
 }
 
-// createdRight: by its name it happens once, so that there is no newer message.
+// createdRight: by the name of the event it happens once, so that there is no newer message.
 func (h *Handlers) createdRight(m *message.Message) error {
-	e, err := parse(m)
+	type MakerCreated struct{ ID, Name string }
+	var e MakerCreated
+	err := json.Unmarshal(m.Payload, &e)
 	if err != nil {
 		return err
 	}

@@ -115,7 +115,7 @@ func (b *Books) wrongTelemetry(m *message.Message) error {
 
 func (b *Books) told(m *message.Message, t *PayloadTracker) {
 	_ = t.track(m.Context(), m.UUID, "received")
-	err := b.keep(m.Context(), m.UUID) // want on-failure "b.keep may fail, and the handler returns no error"
+	err := b.keep(m.Context(), m.UUID) // want on-failure "b.keep may fail"
 	_ = t.track(m.Context(), m.UUID, "processed")
 	if err != nil {
 		slog.Error("keep", "err", err)

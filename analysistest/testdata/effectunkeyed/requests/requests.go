@@ -113,7 +113,10 @@ func (h *Handler) rightKeyFromCaller(m *message.Message) error {
 
 func (h *Handler) RightNotAHandler(body []byte) error { return h.call(http.MethodPost, body) }
 
-func (h *Handler) searchOrders(query []byte) error { return h.call(http.MethodPost, query) }
+func (h *Handler) searchOrders(query []byte) error {
+	_, err := http.Post("https://example.com/orders/search", "application/json", bytes.NewReader(query))
+	return err
+}
 
 func (h *Handler) call(method string, body []byte) error {
 	req, err := http.NewRequest(method, h.url, bytes.NewReader(body))

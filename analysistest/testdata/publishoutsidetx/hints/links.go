@@ -23,7 +23,7 @@ func (d *Doors) mail(kind, who string) error {
 	return err
 }
 
-func (d *Doors) sendConfirmationMail(who string) error { return d.mail("confirm", who) }
+func (d *Doors) sendConfirmationMail(who string) error { return d.mail("resend_confirmation", who) }
 
 func (d *Doors) sendWelcomeMail(who string) error { return d.mail("welcome", who) }
 
@@ -32,7 +32,7 @@ func (d *Doors) ForgotPassword(ctx context.Context, who, key string) error {
 	if err := d.store(ctx, who, key); err != nil {
 		return err
 	}
-	return d.mail("reset", who)
+	return d.mail("reset_link", who)
 }
 
 // ResendConfirmation can be called again by a user who has lost the link.

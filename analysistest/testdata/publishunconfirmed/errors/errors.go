@@ -90,7 +90,7 @@ func rightWakeUp(b Bus, db *sql.DB) {
 }
 
 func rightRecorded(dlq Bus, db *sql.DB, id string) {
-	dlq.Send("failed") // verdict stored-copy
+	dlq.Send("jobs.dlq") // verdict stored-copy
 	db.Exec("UPDATE jobs SET state = 'dead' WHERE id = $1", id)
 }
 

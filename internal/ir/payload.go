@@ -1,0 +1,20 @@
+package ir
+
+// A Payload is a struct of plain data. Its name is that of an event or entity, unlike that of a
+// service or repository.
+type Payload struct {
+	Type string
+	// Version is the field that appears to number the states of an entity, and Time the one that
+	// appears to say when it changed. Either may be "".
+	Version, Time string
+}
+
+// PayloadNamed returns the payload of f with the given short type name, or nil.
+func (f *Func) PayloadNamed(name string) *Payload {
+	for _, p := range f.Payloads {
+		if p.Type == name {
+			return p
+		}
+	}
+	return nil
+}
