@@ -149,7 +149,7 @@ func TestConsumerFixes(t *testing.T) {
 			unchanged("no fault", status, "paid", change("failed", 1), change("paid", 2)),
 			expect("late", status, "failed", "paid", change("paid", 2), change("failed", 1)),
 		}},
-		{"stateloaded", jetStream, unsafe, []scenario{
+		{"stateloaded", jetStream, safe, []scenario{
 			unchanged("failure", heldSeats, "failed 0", change("failed", 1)),
 			unchanged("refund", heldSeats, "refunded 1", change("paid", 1), change("refunded", 2)),
 			expect("late failure", heldSeats, "failed 0", "paid 1", change("paid", 2), change("failed", 1)),

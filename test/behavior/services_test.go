@@ -41,6 +41,7 @@ var unfixed = map[string][]bugKind{
 	"hotel":     {lateMessage}, // gorm's Update sets a single column
 	"library":   {duplicate},   // the only ID is one that the module's own producer does not set
 	"metering":  {lateMessage}, // sqlc generates the statement
+	"parking":   {lateMessage}, // the column for the time has the default now()
 	"payroll":   {lateMessage}, // as in metering
 	"warehouse": {duplicate},   // as in library
 }
@@ -101,7 +102,7 @@ func TestServices(t *testing.T) {
 		name := filepath.Join(dir, "internal", "garage", "operator.go")
 		check(t, os.WriteFile(name, []byte(strings.Replace(readFile(t, name), inHelper, work, 1)), 0o666))
 		command(t, dir, 1, tool, "-fix", "-unsafe-fixes", "./...")
-		deploy(t, dir, sc, postgres, rabbitMQ).provoke(t, map[bugKind]bool{checkThenAct: true, duplicate: true, lateMessage: true})
+		deploy(t, dir, sc, postgres, rabbitMQ).provoke(t, map[bugKind]bool{checkThenAct: true, duplicate: true})
 	})
 }
 
@@ -167,14 +168,14 @@ func (sc script) bugOf(f finding) bugKind {
 }
 
 // request matches the advice to declare an ID or a version, up to its first candidate.
-var request = regexp.MustCompile("`" + `(\w+): \{(\S+): \{(\w+): <\w+>\}\}` + "`" + ` \(candidates: ([\w.]+)`)
+var request = regexp.MustCompile("`" + `(\w+): \{(\S+): \{(\w+): (?:([\w.]+)\}\}|<\w+>\}\}` + "`" + ` \(candidates: ([\w.]+))`)
 
-// settingsFor returns the settings of a user who always takes the first candidate.
+// settingsFor returns the settings of a user who always takes the proposal or the first candidate.
 func settingsFor(findings []finding) string {
 	sections := map[string]string{}
 	for _, f := range findings {
 		for _, m := range request.FindAllStringSubmatch(f.NoFix.Next, -1) {
-			if entry := fmt.Sprintf("  %s: {%s: %s}\n", m[2], m[3], m[4]); !strings.Contains(sections[m[1]], entry) {
+			if entry := fmt.Sprintf("  %s: {%s: %s}\n", m[2], m[3], m[4]+m[5]); !strings.Contains(sections[m[1]], entry) {
 				sections[m[1]] += entry
 			}
 		}

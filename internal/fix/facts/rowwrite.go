@@ -261,7 +261,7 @@ func (w *RowWrite) CheckAlone(skipped []ast.Stmt) error {
 		exempt = append(exempt, w.q.callsIn(w.Site.Fset.Position(stmt.Pos()), w.Site.Fset.Position(stmt.End()))...)
 	}
 	for _, x := range w.own {
-		for _, frame := range x.chain.Path {
+		for _, frame := range slices.Backward(x.chain.Path) { // the nearest one explains most
 			for _, c := range w.companions(frame) {
 				if !slices.Contains(exempt, c) {
 					return edit.Decline(fmt.Sprintf("a guard would skip this write for a late message, but not %s (%s)", c.Node.Text, placeOfCall(c)),

@@ -49,14 +49,18 @@ func isOrderingName(name string) bool {
 // Versions returns the declared version and time of the message that leads to w, or else the fields
 // that may be one, best first. It looks at the nearest function that has any.
 func (w *RowWrite) Versions() []Version {
-	if versions := w.versionsNamed(isOrderingName); versions != nil {
+	if versions := w.versionsNamed(func(_ types.Type, name string) bool { return isOrderingName(name) }); versions != nil {
 		return versions
 	}
-	// One that the write stores is the age of the row.
-	return w.versionsNamed(func(name string) bool { return heuristic.CreationTimeField.Matches(name) && !w.Changes(name) })
+	return w.versionsNamed(func(message types.Type, name string) bool {
+		if verb, ok := strings.CutSuffix(name, "At"); ok && strings.HasSuffix(edit.TypeName(message), verb) {
+			return true // RoomInspected.InspectedAt
+		}
+		return heuristic.CreationTimeField.Matches(name) && !w.Changes(name) // a stored one is the age of the row
+	})
 }
 
-func (w *RowWrite) versionsNamed(isCandidate func(name string) bool) []Version {
+func (w *RowWrite) versionsNamed(isCandidate func(message types.Type, name string) bool) []Version {
 	versions := w.versionsAt(w.Site, isCandidate)
 	for _, c := range slices.Backward(w.own[0].chain.Path) {
 		if len(versions) > 0 {
@@ -74,7 +78,7 @@ func (w *RowWrite) versionsNamed(isCandidate func(name string) bool) []Version {
 	return versions
 }
 
-func (w *RowWrite) versionsAt(s *edit.Site, isCandidate func(name string) bool) (versions []Version) {
+func (w *RowWrite) versionsAt(s *edit.Site, isCandidate func(message types.Type, name string) bool) (versions []Version) {
 	add := func(v *types.Var, version Version) {
 		if x, ok := Select(s.Package, v, version.Path); ok && IsOrdered(x.Type) {
 			version.Operand, version.Message = x, edit.TypeName(v.Type())
@@ -95,7 +99,7 @@ func (w *RowWrite) versionsAt(s *edit.Site, isCandidate func(name string) bool) 
 	count := 0
 	for _, v := range messages {
 		for path, field := range nestedFields(v.Type()) {
-			if !isCandidate(field.Name()) {
+			if !isCandidate(v.Type(), field.Name()) {
 				continue
 			}
 			if count++; IsOrdered(field.Type()) && !isConstantField(s, field) {

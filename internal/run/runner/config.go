@@ -73,7 +73,7 @@ const (
 	FixesAndPlans Repairs = iota // with the next step, if there is no fix
 	OnlyFixes
 	NoRepairs
-	// onlyRoutes is for review, which asks for the settings that a fix would otherwise assume.
+	// onlyRoutes is for review, which asks for the settings that a fix needs.
 	onlyRoutes
 )
 
