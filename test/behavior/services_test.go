@@ -168,14 +168,14 @@ func (sc script) bugOf(f finding) bugKind {
 }
 
 // request matches the advice to declare an ID or a version, up to its first candidate.
-var request = regexp.MustCompile("`" + `(\w+): \{(\S+): \{(\w+): (?:([\w.]+)\}\}|<\w+>\}\}` + "`" + ` \(candidates: ([\w.]+))`)
+var request = regexp.MustCompile("`" + `(\w+): \{(\S+): \{(\w+): <\w+>\}\}` + "`" + ` \(candidates: ([\w.]+)`)
 
-// settingsFor returns the settings of a user who always takes the proposal or the first candidate.
+// settingsFor returns the settings of a user who always takes the first candidate.
 func settingsFor(findings []finding) string {
 	sections := map[string]string{}
 	for _, f := range findings {
 		for _, m := range request.FindAllStringSubmatch(f.NoFix.Next, -1) {
-			if entry := fmt.Sprintf("  %s: {%s: %s}\n", m[2], m[3], m[4]+m[5]); !strings.Contains(sections[m[1]], entry) {
+			if entry := fmt.Sprintf("  %s: {%s: %s}\n", m[2], m[3], m[4]); !strings.Contains(sections[m[1]], entry) {
 				sections[m[1]] += entry
 			}
 		}

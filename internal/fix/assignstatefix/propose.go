@@ -25,7 +25,8 @@ func (w *write) proposeColumn(reason, column, source string) []finding.Fix {
 	value := "{version: " + column + "}"
 	return fix.Propose(reason, fix.Proposal{Value: value, Likely: true, Fact: finding.Fact{
 		What:    "the column for " + source + " as the row's version",
-		Section: "tables", Key: cmp.Or(w.Table, catalog.AnyTable), Value: value, Cost: droppedChanges,
+		Section: "tables", Key: cmp.Or(w.Table, catalog.AnyTable), Value: "{version: <column>}",
+		Candidates: []string{column}, Cost: droppedChanges,
 	}})
 }
 
@@ -42,16 +43,16 @@ func proposeEventTime(times []facts.Version, column string) []finding.Fix {
 
 func fieldProposal(versions []facts.Version, cost string) fix.Proposal {
 	v := versions[0]
-	fact := finding.Fact{What: "the field that orders the changes of a row", Section: "messages", Key: v.Message, Value: "{version: " + v.Path + "}", Cost: cost}
+	fact := finding.Fact{What: "the field that orders the changes of a row", Section: "messages", Key: v.Message, Value: "{version: <field>}", Cost: cost}
 	if edit.IsTime(v.Type) {
-		fact.What, fact.Value = "the field that holds the time of the event", "{time: "+v.Path+"}"
+		fact.What, fact.Value = "the field that holds the time of the event", "{time: <field>}"
 	}
 	for _, other := range versions {
-		if other.Message == v.Message && len(versions) > 1 {
+		if other.Message == v.Message {
 			fact.Candidates = append(fact.Candidates, other.Path)
 		}
 	}
-	return fix.Proposal{Fact: fact, Value: fact.Value, Likely: true}
+	return fix.Proposal{Fact: fact, Value: strings.Replace(fact.Value, "<field>", v.Path, 1), Likely: true}
 }
 
 // proposeOrder returns the settings that might order the messages for w, which show no version.

@@ -336,7 +336,7 @@ func (op *Operation) Version() (best Version, at Frame) {
 		if w.Site = frame.Site(); w.Site == nil || best.Declared {
 			continue
 		}
-		if found := w.versionsAt(w.Site, isOrderingName); len(found) > 0 {
+		if found := w.versionsAt(w.Site, isOrderingField); len(found) > 0 {
 			best, at = found[0], frame
 		}
 	}

@@ -46,10 +46,12 @@ func isOrderingName(name string) bool {
 	return heuristic.VersionColumn.Matches(name) || heuristic.EventTimeField.Matches(name)
 }
 
+func isOrderingField(_ types.Type, name string) bool { return isOrderingName(name) }
+
 // Versions returns the declared version and time of the message that leads to w, or else the fields
 // that may be one, best first. It looks at the nearest function that has any.
 func (w *RowWrite) Versions() []Version {
-	if versions := w.versionsNamed(func(_ types.Type, name string) bool { return isOrderingName(name) }); versions != nil {
+	if versions := w.versionsNamed(isOrderingField); versions != nil {
 		return versions
 	}
 	return w.versionsNamed(func(message types.Type, name string) bool {
