@@ -142,17 +142,6 @@ func (e *Edits) Remove(s ast.Stmt) (above, beside string) {
 	return above, strings.TrimRight(string(e.file.Text[e.file.Offset(s.End()):end]), "\r\n")
 }
 
-// Move moves a statement and its comments below another statement of the same block.
-func (e *Edits) Move(s, below ast.Stmt) {
-	start, end, ok := e.lines(s)
-	if !ok {
-		e.invalid = true
-		return
-	}
-	e.add(start, end, "")
-	e.insertBelow(below, string(e.file.Text[start:end-1]))
-}
-
 // InsertBefore inserts text on new lines above a statement and its comment, at the same
 // indentation.
 func (e *Edits) InsertBefore(s ast.Stmt, text string) {
