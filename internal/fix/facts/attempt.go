@@ -155,8 +155,8 @@ type stepWalker struct {
 	entered int
 	// inert holds the functions without effects that it has entered.
 	inert map[phasedFunc]bool
-	// onlyEffects keeps the walk out of all such functions.
-	onlyEffects bool
+	// cited is set for a plan. The walk then enters no such function, and follows these calls beyond its limit.
+	cited citations
 }
 
 type phasedFunc struct {
@@ -191,9 +191,9 @@ func (w *stepWalker) visit(path []ir.Call, when phase) {
 	for _, f := range w.calleesAt(path) {
 		isInert := w.prog.Summary.Reach(f.Symbol) == 0
 		switch {
-		case isInert && w.onlyEffects:
+		case isInert && w.cited != nil:
 			continue
-		case paths.OnPath(path, f), w.entered > limit.FixCallees.Max():
+		case paths.OnPath(path, f), w.entered > limit.FixCallees.Max() && !w.cited.cover(path[len(path)-1:]):
 			continue
 		case isInert && !w.prog.IR.Own[f.Package]:
 			continue

@@ -6,6 +6,7 @@ import (
 	"go/types"
 	"slices"
 
+	"github.com/deliverylint/deliverylint/internal/base/limit"
 	"github.com/deliverylint/deliverylint/internal/base/slicex"
 	"github.com/deliverylint/deliverylint/internal/check"
 	"github.com/deliverylint/deliverylint/internal/fix/edit"
@@ -26,6 +27,8 @@ type Flow struct {
 	Frames []Frame
 	// Operations are in source order.
 	Operations Operations
+	// IsPartial reports whether the flow is too large to list them all.
+	IsPartial bool
 
 	pkg     *edit.Package
 	handler handlers.Handler
@@ -46,8 +49,9 @@ func FlowOf(p *edit.Package, f *finding.Finding) *Flow {
 	fl := &Flow{pkg: p, handler: chain.Handler, path: chain.Path}
 	fl.Frames = fl.frames(chain.Path)
 
-	w := stepWalker{Program: q, inert: map[phasedFunc]bool{}, onlyEffects: true}
+	w := stepWalker{Program: q, inert: map[phasedFunc]bool{}, cited: cited}
 	w.visitAround(chain)
+	fl.IsPartial = w.entered > limit.FixCallees.Max()
 	for _, x := range w.steps {
 		fork := min(sharedCalls(x.path, chain.Path), len(x.path)-1)
 		if op := fl.operation(x); op != nil && !q.reentersCallback(x.path, fork) {

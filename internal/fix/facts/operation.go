@@ -222,10 +222,11 @@ func (op *Operation) IsAuxiliary() bool {
 	return op.effect.IsAuxiliary() || op.Node.KeyAccess != nil && op.Node.KeyAccess.Memory
 }
 
-// Accumulates reports whether a second run of the write op changes the data again, and no claim is known to stop it.
+// Accumulates reports whether a second run of the write op may change the data again, and no claim is known to stop it.
 func (op *Operation) Accumulates() bool {
-	repeat, _ := op.program().prog.Store.RepeatOf(op.effect, op.data)
-	return repeat != nil && !op.program().guards().ProvenGuard(op.data).IsValid()
+	repeat, why := op.program().prog.Store.RepeatOf(op.effect, op.data)
+	mayAddRow := op.Inserts() && !op.Claims() && !why.IsSafe() // its keys are not known
+	return (repeat != nil || mayAddRow) && !op.program().guards().ProvenGuard(op.data).IsValid()
 }
 
 // StoresSum reports whether op stores a total that the program has computed from an earlier read.

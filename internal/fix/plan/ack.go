@@ -92,12 +92,12 @@ func (p *planner) retryAlone() bool {
 		return false
 	}
 	done := p.ops.Of(facts.Work).Where(func(op *facts.Operation) bool {
-		return op.Precedes(failed[0]) && !slices.Contains(failed, op) && (isRepeated(op) || p.mayHideRetry(op))
+		return op.Precedes(failed[0]) && !slices.Contains(failed, op) && (op.Inserts() || isRepeated(op) || p.mayHideRetry(op))
 	})
 	if len(done) == 0 {
 		return false
 	}
-	p.stepOver("Do not fail the whole message. A redelivery would repeat this work, or stop because it is done:", p.describeAll(done))
+	p.stepOver("Do not fail the whole message. A redelivery may repeat this work, or stop because it is done:", p.describeAll(done))
 	p.stepAt(p.f.Pos, "Store this call as a job or an outbox row instead, in the transaction of the work if there is one. Let a worker make it, with a limited number of attempts "+
 		"and an idempotency key unless a repeat is harmless, and keep a job that still fails:", quote(p.call()))
 	return true

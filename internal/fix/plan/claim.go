@@ -281,7 +281,8 @@ func (p *planner) recordMessage(write *facts.Operation, id string) (text, code s
 	}
 	switch {
 	case len(p.pkg.Inbox) > 0:
-		return "Record the message first, in the service's inbox. If it is there already, " + skip, signature(p.pkg.Inbox[0])
+		inUnit := when(p.wiredOutbox() != "", " If the write is in a unit of the wired outbox, call inbox.Do around its Begin instead, and pass on the callback's context.")
+		return "Record the message first, in the service's inbox. If it is there already, " + skip + inUnit, signature(p.pkg.Inbox[0])
 	case write.Library == mongo:
 		return "Record the message first. If mongo.IsDuplicateKeyError(err), " + skip, fmt.Sprintf(`db.Collection("inbox").InsertOne(sessionCtx, bson.M{"_id": "%s/" + %s})`, consumer, id)
 	case !usesSQL(write):

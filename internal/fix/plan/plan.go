@@ -81,7 +81,9 @@ func (p *planner) repairByHand() {
 	if plan := planners[p.f.Rule]; plan != nil && p.pkg != nil {
 		if p.flow = facts.FlowOf(p.pkg, p.f); p.flow != nil {
 			p.ops = p.flow.Operations
-			plan(p)
+			if plan(p); p.flow.IsPartial && len(p.steps) > 0 {
+				p.step("This flow is too large to list in full. Before you change it, look for further writes and calls that the steps above concern.", "")
+			}
 		}
 	}
 	switch o := p.f.Option; {

@@ -22,8 +22,8 @@ func (p *planner) offerRoute() {
 		lead = "Also "
 	}
 	text := "Then run `" + p.f.Command("-fix -unsafe-fixes") + "`, and check what it assumes."
-	if route.Diff != "" && len(supposed) > 0 {
-		p.step(text+" With "+strings.Join(supposed, " and ")+", which is only an example, it makes this change:", route.Diff)
+	if route.Diff != "" {
+		p.step(text+" It makes this change"+when(len(supposed) > 0, " with "+strings.Join(supposed, " and ")+", which is only an example")+":", route.Diff)
 	} else {
 		p.step(text, "")
 	}
