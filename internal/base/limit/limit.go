@@ -94,7 +94,6 @@ const (
 	SignatureNesting
 	PrintedValueNesting
 	FixFieldDepth
-	FixDeliveryDepth
 	SettingPath
 	PayloadDepth
 	ReviewCallees
@@ -225,7 +224,6 @@ var table = [count]struct {
 	SignatureNesting:    {"signature-nesting", 8, NarrowsSearch, "nested types in the hash of a method signature"},
 	PrintedValueNesting: {"printed-value-nesting", 6, NarrowsSearch, "nested values in the output of effects"},
 	FixFieldDepth:       {"fix-field-depth", 2, NarrowsSearch, "nested fields searched for the operand of a fix"},
-	FixDeliveryDepth:    {"fix-delivery-depth", 4, NarrowsSearch, "calls through which a fix follows a delivery or its channel"},
 	SettingPath:         {"setting-path", 4, NarrowsSearch, "nested fields in a setting that the map looks up"},
 	PayloadDepth:        {"payload-depth", 3, NarrowsSearch, "nested fields that the map searches for the type of an event"},
 	ReviewCallees:       {"review-callees", 40, NarrowsSearch, "functions that review searches for the effects of one site"},

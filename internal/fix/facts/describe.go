@@ -37,7 +37,6 @@ func (q *Program) describe(end token.Position) Call {
 				out.Kind = kind // through the module's own transaction interface
 			}
 			out.Effects |= q.classify(n, &n.Effects[i])
-			out.Drops = out.Drops || n.Effects[i].Drops
 			if n.Effects[i].SQLParam != nil {
 				out.Effects |= WritesStore // a query may be an INSERT with a RETURNING clause
 			}

@@ -101,8 +101,3 @@ func EffectsOf(p *edit.Package, n ast.Node) Effects {
 func CallersOf(s *edit.Site) Callers {
 	return Of(s.Package).Callers(s.Fset.Position(s.Call.Pos()), s.Fset.Position(s.Call.End()))
 }
-
-// TablesOf returns the tables that the calls in a node may read and write.
-func TablesOf(p *edit.Package, n ast.Node) (read, written []string) {
-	return Of(p).Tables(p.Fset.Position(n.Pos()), p.Fset.Position(n.End()))
-}

@@ -15,7 +15,6 @@ import (
 	"github.com/deliverylint/deliverylint/internal/ir"
 	"github.com/deliverylint/deliverylint/internal/ir/classify"
 	"github.com/deliverylint/deliverylint/internal/know/catalog"
-	"github.com/deliverylint/deliverylint/internal/know/heuristic"
 	"github.com/deliverylint/deliverylint/internal/know/sqltext"
 	"github.com/deliverylint/deliverylint/internal/program/handlers"
 	"github.com/deliverylint/deliverylint/internal/program/outcome"
@@ -270,26 +269,6 @@ func (q *Program) withCallsBelow(calls []ir.Call) []ir.Call {
 		}
 	}
 	return calls
-}
-
-// Tables returns the tables that those calls may read and write. A key-value store counts as one table.
-func (q *Program) Tables(from, to token.Position) (read, written []string) {
-	for _, c := range q.withCallsBelow(q.callsIn(from, to)) {
-		if access := c.Node.KeyAccess; access != nil && access.Op == ir.KeyGet {
-			read = append(read, access.Store)
-		} else if access != nil {
-			written = append(written, access.Store)
-		}
-		for _, e := range c.Node.Effects {
-			switch e.Kind {
-			case catalog.Read:
-				read = append(read, heuristic.EntityName(e.Table))
-			case catalog.Write:
-				written = append(written, heuristic.EntityName(e.Table))
-			}
-		}
-	}
-	return read, written
 }
 
 func (*Program) classify(n *ir.Node, e *ir.Effect) Effects {
