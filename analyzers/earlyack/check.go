@@ -114,6 +114,7 @@ type checker struct {
 	judged             map[*ir.Node]bool
 	unchecked, hidden  *check.Search
 	keyWrites, scripts *check.Probe
+	givenHandlers      *check.Probe
 	commits            *check.Commits
 	subjects           memo.Map[*ir.Func, []paths.Witness]
 	settlements        memo.Map[string, settlement] // by path
@@ -135,6 +136,7 @@ func newChecker(pass *check.Pass) (*checker, []paths.Candidate) {
 	c.hidden = pass.NewSearch(nil, c.hiddenEffect)
 	c.keyWrites = pass.NewProbe(writesKey)
 	c.scripts = pass.NewProbe(runsScript)
+	c.givenHandlers = pass.NewProbe(r.callsGivenHandler)
 	c.commits = pass.NewCommits()
 	return c, candidates
 }

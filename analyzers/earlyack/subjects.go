@@ -65,11 +65,11 @@ func (c *subjectSearch) visitCall(at ir.Call, callers []ir.Call) {
 		return
 	}
 	callees := c.pass.Callees(n)
-	isDecorated := c.callsDecorated(at)
-	if n.CallsParameter() && !isDecorated && slices.ContainsFunc(callers, passesClosure) {
+	runsHandler := c.callsGivenHandler(at)
+	if n.CallsParameter() && !runsHandler && slices.ContainsFunc(callers, passesClosure) {
 		return // the callback is visited from the call that passes it
 	}
-	if len(callees) == 0 && (isDecorated || c.doesWork(at) && c.isWorkCallback(at.Func, n)) { // a handler that was not found
+	if len(callees) == 0 && (runsHandler || c.doesWork(at) && c.isWorkCallback(at.Func, n)) { // a handler that was not found
 		c.found = append(c.found, paths.Witness{Path: path})
 		for _, g := range c.p.IR.Lookup(c.p.Calls.PossibleCallees(at.Func, n)...) {
 			if c.isMiddleware(g) {
@@ -82,7 +82,7 @@ func (c *subjectSearch) visitCall(at ir.Call, callers []ir.Call) {
 		switch {
 		case !isRoot && n.Static == "" && c.isMiddleware(g):
 			c.visit(g, path)
-		case c.p.Summary.Reach(g.Symbol)&(durableKinds|ir.Reads|ir.Transacts|ir.CallsParam|ir.AccessesDurableKeys) == 0:
+		case c.p.Summary.Reach(g.Symbol)&(durableKinds|ir.Reads|ir.Transacts|ir.CallsParam|ir.AccessesDurableKeys) == 0 && !c.givenHandlers.Within(g):
 		case isRoot && g.Any(receivesMessage): // it has messages of its own
 		case isRoot && n.Static == "" && n.ErrResult: // it is assessed on its own, up to its result
 			c.found = append(c.found, paths.Witness{Path: path})
@@ -97,15 +97,22 @@ func (c *subjectSearch) visitCall(at ir.Call, callers []ir.Call) {
 // isMiddleware reports whether f passes a message on to a function that it wraps, and is not assessed
 // as a handler. It may still drop the error of that function.
 func (c *checker) isMiddleware(f *ir.Func) bool {
-	decorates := func(v *ir.Value) bool { // observe(func() error { return next(m) })
-		return v.IsFunc() && slices.ContainsFunc(c.p.IR.Funcs[v.Name].CallSites(), c.callsDecorated)
-	}
 	wraps := func(at ir.Call) bool {
-		return guard.CallsWrappedHandler(at.Node) && c.doesWork(at) || slices.ContainsFunc(at.Node.Args, decorates)
+		return guard.CallsWrappedHandler(at.Node) && c.doesWork(at) || c.givenHandlers.At(at)
 	}
 	return slices.ContainsFunc(c.p.IR.Lookup(c.p.Handlers.UnwrapMethodValue(f.Symbol)...), func(g *ir.Func) bool {
 		return !c.p.IsHandler(g) && c.p.IR.Own[g.Package] && slices.ContainsFunc(g.CallSites(), wraps)
 	})
+}
+
+// callsGivenHandler reports whether a call runs a handler that its function was given, and which may fail.
+func (r rule) callsGivenHandler(at ir.Call) bool {
+	n := at.Node
+	isHandler := func(symbol string) bool {
+		return slices.ContainsFunc(r.p.IR.Lookup(r.p.Handlers.UnwrapMethodValue(symbol)...), r.p.IsHandler)
+	}
+	takesInput := n.ErrResult && n.CallsParameter() && len(n.Args) > 0
+	return r.callsDecorated(at) || takesInput && slices.ContainsFunc(r.p.Calls.PossibleCallees(at.Func, n), isHandler)
 }
 
 // callsDecorated reports whether a call runs the handler for which an enclosing function returns a replacement:
