@@ -300,7 +300,7 @@ func (x poll) recoversIf(selects bool) verdict.Reason {
 	if !selects {
 		return verdict.Reason{}
 	}
-	doubt := verdict.FirstCase(x, publishesOtherTopics, marksUnsentRow, overlooksRow, keepsOldMark, writerMovesOn, pollsOnce)
+	doubt := verdict.FirstCase(x, publishesOtherTopics, marksUnsentRow, overlooksRow, keepsOldMark, flagsAfterChange, writerMovesOn, pollsOnce)
 	return cmp.Or(doubt, verdict.Polled.With(x.write.Table))
 }
 
@@ -346,6 +346,39 @@ func keepsOldMark(x poll) verdict.Reason {
 	case len(states) == 1 && (store.IsStateTransition(x.write) || len(x.StatementsOn(x.Table, leavesState)) == 0):
 	default:
 		return verdict.PollerUnresolved.With("the row may still be marked").At(read.Leaf().Node.Pos.Start())
+	}
+	return verdict.Reason{}
+}
+
+// flagsAfterChange applies if the write only flags the row for the poller, and may not commit with the change itself:
+//
+//	UPDATE orders SET state = 'paid'; UPDATE orders SET unsent = true
+func flagsAfterChange(x poll) verdict.Reason {
+	steps := x.StepsOf(x.Worker)
+	isFlag := func(a valueflow.Assignment) bool {
+		return !heuristic.WriteTimeColumn.Matches(a.Name) &&
+			slices.ContainsFunc(steps.FinalMarks(), func(m Statement) bool { return assigns(steps.assignments(m), a.Name) })
+	}
+	isData := func(a valueflow.Assignment) bool {
+		return !a.Unchanged && !isFlag(a) && !heuristic.WriteTimeColumn.Matches(a.Name)
+	}
+	var handle catalog.Class
+	if n := x.written[len(x.written)-1].Node; n.Recv && n.Args[0] != nil {
+		handle = n.Args[0].Class
+	}
+	if !x.marksRows || appends(x.write) || handle == catalog.Tx || slices.ContainsFunc(x.sets(), isData) {
+		return verdict.Reason{}
+	}
+	for _, at := range slices.Concat(x.written, x.Graph().Callers[x.written[0].Func]) {
+		if handle != catalog.Pool && (MayBeginTransaction(at) || at.Func.Parent != "") {
+			continue // both may run in a transaction, or in the callback of one
+		}
+		for q := range x.EffectsUnder(at.Func, at.Func.Nodes...) {
+			isEarlierWrite := q.Effect.Kind == catalog.Write && cfg.GraphOf(at.Func).Before(q.Path[0].Node, at.Node)
+			if isEarlierWrite && len(commonTables(x.Reads[0].Query, q)) > 0 && !slices.ContainsFunc(x.rowAfter(q), isFlag) {
+				return verdict.PollerUnresolved.With("the row is flagged after its change is stored").At(at.Node.Pos.Start())
+			}
+		}
 	}
 	return verdict.Reason{}
 }
