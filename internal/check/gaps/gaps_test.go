@@ -247,7 +247,7 @@ func TestListenerOfUnfollowedBus(t *testing.T) {
 type bus struct{ byName map[string][]func(string) error }
 func (b *bus) listen(name string, l ...func(string) error) { b.byName[name] = append(b.byName[name], l...) }
 func (b *bus) raise(name, id string) { for _, l := range b.byName[name] { go func(run func(string) error) { run(id) }(l) } }
-func forward() func(string) error { return func(id string) error { return ch.Publish("", "paid", false, false, amqp.Publishing{MessageId: id}) } }
+func forward() func(string) error { return func(id string) error { return ch.Publish("", "paid", false, false, amqp.Publishing{Body: []byte(id)}) } }
 func main() { b := new(bus); b.listen("paid", forward()); db.Exec("UPDATE crates SET paid = true"); b.raise("paid", "1") }`)
 	pass := check.NewPass(publishoutsidetx.Name, p.Result)
 	publishoutsidetx.Run(pass)
