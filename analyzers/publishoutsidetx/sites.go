@@ -359,7 +359,7 @@ func (c *checker) unconfirmedOutbox(at ir.Call) verdict.Reason {
 		}
 		if m := heuristic.OutboxTable.Find(append(e.TableNames(), at.Func.Symbol)...); m.OK() && !c.prog.Recovery.HasRelay(e) {
 			why := m.Reason(verdict.OutboxName)
-			why.Symbol = cmp.Or(e.Table, "TABLE")
+			why.Detail, why.Symbol = m.Name, cmp.Or(e.Table, "TABLE")
 			return why
 		}
 	}
