@@ -11,6 +11,7 @@ import (
 	"github.com/deliverylint/deliverylint/internal/ir/cfg"
 	"github.com/deliverylint/deliverylint/internal/know/sqltext"
 	"github.com/deliverylint/deliverylint/internal/program/handlers"
+	"github.com/deliverylint/deliverylint/internal/program/store"
 	"github.com/deliverylint/deliverylint/internal/program/valueflow"
 	"github.com/deliverylint/deliverylint/internal/query/paths"
 )
@@ -331,6 +332,12 @@ func (c *orderedCall) staysCurrent(r valueflow.Read) bool {
 // needsNoLock reports whether the write has an optimistic lock, or its messages are handled in turn.
 func (c *orderedCall) needsNoLock() bool {
 	isOptimistic := func(x sqltext.Column) bool {
+		requiresNewValue := func(k store.Condition) bool {
+			return k.Column == x && len(k.Consts) == 1 && c.storesOnly(x.Name, k.Consts[0])
+		}
+		if slices.ContainsFunc(c.conditions, requiresNewValue) { // instead of the one that was read
+			return false
+		}
 		return x.Op == "=" && c.assigns(x.Name) && (c.isVersion(x.Name) || c.isState(x.Name))
 	}
 	return slices.ContainsFunc(c.o.Compared, isOptimistic) || c.finder.DeliveryOrder(c.chain).IsSafe()
