@@ -156,7 +156,6 @@ const (
 	// Fixes.
 	RegionCallees
 	FixCallees
-	ErrorHelperDepth
 
 	count
 )
@@ -279,9 +278,8 @@ var table = [count]struct {
 	CheckRoots:          {"check-roots", 12, SkipsCode, "handlers from which a duplicate check is analyzed"},
 	LeaseSeconds:        {"lease-seconds", 15 * 60, NarrowsSearch, "seconds until a claim expires that counts as a lock on work in progress"},
 
-	RegionCallees:    {"region-callees", 500, NarrowsSearch, "visits of functions below one call that a fix moves into a transaction"},
-	FixCallees:       {"fix-callees", 200, NarrowsSearch, "functions below one call that a fix reads"},
-	ErrorHelperDepth: {"error-helper-depth", 3, NarrowsSearch, "nested helpers read to show that an error is not nil"},
+	RegionCallees: {"region-callees", 500, NarrowsSearch, "visits of functions below one call that a fix moves into a transaction"},
+	FixCallees:    {"fix-callees", 200, NarrowsSearch, "functions below one call that a fix reads"},
 }
 
 // All returns every limit, in the order of declaration.

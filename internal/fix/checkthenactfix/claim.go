@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"errors"
 	"go/ast"
-	"go/constant"
 	"go/types"
 	"slices"
 	"strings"
@@ -206,12 +205,9 @@ func onlyUses(s *edit.Site, tx *types.Var) bool {
 
 // insertOf returns the INSERT that a call runs, or nil, and its arguments.
 func insertOf(s *edit.Site) (*sqltext.Statement, []ast.Expr) {
-	for i, arg := range s.Call.Args {
-		if v := s.Info.Types[arg].Value; v != nil && v.Kind() == constant.String {
-			if all := sqltext.ParseText(constant.StringVal(v)); len(all) == 1 && all[0].Verb == sqltext.VerbInsert {
-				return &all[0], s.Call.Args[i+1:]
-			}
-		}
+	text, args := facts.FirstText(s.Package, s.Call)
+	if all := sqltext.ParseText(text); len(all) == 1 && all[0].Verb == sqltext.VerbInsert {
+		return &all[0], args
 	}
 	return nil, nil
 }

@@ -2,7 +2,6 @@ package edit
 
 import (
 	"go/ast"
-	"go/token"
 	"go/types"
 	"iter"
 	"slices"
@@ -106,12 +105,6 @@ func CallOf(s ast.Node) (call *ast.CallExpr) {
 // AllBlank reports whether each expression is the blank identifier.
 func AllBlank(list ...ast.Expr) bool {
 	return !slices.ContainsFunc(list, func(x ast.Expr) bool { return types.ExprString(x) != "_" })
-}
-
-// IsStringLiteral reports whether x is a string literal.
-func IsStringLiteral(x ast.Expr) bool {
-	lit, ok := x.(*ast.BasicLit)
-	return ok && lit.Kind == token.STRING
 }
 
 // ResultsOf returns the results of a call. A nil tuple is empty.

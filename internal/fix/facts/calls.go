@@ -30,8 +30,6 @@ type Call struct {
 	Refuses bool
 	// WritesBody reports whether the call writes to an http.ResponseWriter, directly or through an encoder.
 	WritesBody bool
-	// Broker is that of the catalog entry.
-	Broker string
 	// Outbox is the import path of the outbox that intercepts the call, or "". If it is set,
 	// Relayed reports whether the programs that contain a package relay what the call stores.
 	Outbox  string

@@ -2,12 +2,13 @@ package facts
 
 import (
 	"go/ast"
-	"go/token"
 	"go/types"
 	"slices"
 
 	"github.com/deliverylint/deliverylint/internal/fix/edit"
+	"github.com/deliverylint/deliverylint/internal/ir"
 	"github.com/deliverylint/deliverylint/internal/know/catalog"
+	"github.com/deliverylint/deliverylint/internal/program/outcome"
 )
 
 // HandlerCalls is like [ConsumerQueries.HandlerCalls] for the site's function. The calls
@@ -63,40 +64,18 @@ func RunsOnce(s *edit.Site, message types.Type) error {
 // and ends as soon as it succeeds.
 func isRetried(s *edit.Site) bool {
 	loop := s.Innermost()
-	assign, ok := s.Around[1].(*ast.AssignStmt)
-	list, i := s.Block()
-	if !ok || list == nil || s.Call == nil {
-		return false
-	}
-	isInLoopBody := loop != s.Function() && s.Enclosing(list[i]).Around[2] == loop
-	if !isInLoopBody {
+	if loop == s.Function() || s.Call == nil {
 		return false
 	}
 	for id, v := range s.VarsIn(s.Call) {
-		if !v.IsField() && !edit.IsContext(v.Type()) &&
-			(s.Object(id.Name, loop.Pos()) != v || !s.Keeps([]ast.Stmt{loop.(ast.Stmt)}, id)) {
+		mayChange := s.Object(id.Name, loop.Pos()) != v || !s.Keeps([]ast.Stmt{loop.(ast.Stmt)}, id)
+		if mayChange && !v.IsField() && !edit.IsContext(v.Type()) {
 			return false
 		}
 	}
-	if list[i] == assign && i+1 < len(list) {
-		i++
-	}
-	leaves := func(list []ast.Stmt) bool {
-		ends := edit.FinalReturn(list) != nil || len(list) > 0 && s.Source(edit.Final(list)) == "break"
-		return ends && !slices.ContainsFunc(list, hasContinue)
-	}
-	err := assign.Lhs[len(assign.Lhs)-1]
-	check, ok := list[i].(*ast.IfStmt)
-	mayTestCall := ok && (check.Init == nil || check.Init == assign)
-	if !mayTestCall || check.Else != nil || !edit.IsError(s.Info.TypeOf(err)) {
-		return false
-	}
-	cond := s.Source(check.Cond)
-	return cond == s.Source(err)+" == nil" && leaves(check.Body.List) || cond == s.Source(err)+" != nil" && leaves(list[i+1:])
-}
-
-func hasContinue(stmt ast.Stmt) bool {
-	return edit.Contains(stmt, func(branch *ast.BranchStmt) bool { return branch.Tok == token.CONTINUE })
+	return holdsForAll(operationOf(s), func(c ir.Call) bool {
+		return !Of(s.Package).prog.Outcomes.After([]ir.Call{c}, outcome.Succeeds).MovesOn(c)
+	})
 }
 
 // loopsOverMessages reports whether each iteration of the innermost loop has its own
@@ -121,10 +100,6 @@ func loopsOverHandlers(s *edit.Site) bool {
 	loop, ok := s.Innermost().(*ast.RangeStmt)
 	return ok && loop.Value != nil && s.Call != nil && s.Source(s.Call.Fun) == s.Source(loop.Value)
 }
-
-// InMessageLoop reports whether the innermost loop around the call has a library's message for
-// each iteration.
-func InMessageLoop(s *edit.Site) bool { return loopsOverMessages(s, nil) }
 
 // Varies reports whether one package sets up several instances with different values of the field or
 // captured variable v, as in New("debit") and New("credit"), or in a loop.

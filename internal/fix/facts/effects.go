@@ -24,9 +24,6 @@ const (
 	Settles
 	// Requeues is a nack after which the broker redelivers without delay.
 	Requeues
-	// PartialDelta is a relative update outside a transaction together with another
-	// operation that can fail. Repeating such code may apply the update again.
-	PartialDelta
 	// Adds is a relative update, and Inserts adds a row without a conflict clause to a table that is
 	// no log. Both are known to do harm when they are repeated.
 	Adds

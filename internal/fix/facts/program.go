@@ -15,9 +15,9 @@ import (
 	"github.com/deliverylint/deliverylint/internal/ir"
 	"github.com/deliverylint/deliverylint/internal/ir/classify"
 	"github.com/deliverylint/deliverylint/internal/know/catalog"
-	"github.com/deliverylint/deliverylint/internal/know/sqltext"
 	"github.com/deliverylint/deliverylint/internal/program/handlers"
 	"github.com/deliverylint/deliverylint/internal/program/outcome"
+	"github.com/deliverylint/deliverylint/internal/program/store"
 	"github.com/deliverylint/deliverylint/internal/program/valueflow"
 	"github.com/deliverylint/deliverylint/internal/query/guard"
 	"github.com/deliverylint/deliverylint/internal/query/outboxes"
@@ -48,7 +48,7 @@ type Program struct {
 	wholeRows   func() map[string]string
 	bodies      memo.Map[*ir.Func, directEffects]
 	// closures holds the result of withCallees for single functions.
-	closures memo.Map[*ir.Func, directEffects]
+	closures memo.Map[*ir.Func, Effects]
 	effects  memo.Map[[2]token.Position, Effects]
 	// described caches Call. The fixes of many findings walk the same callees.
 	described memo.Map[token.Position, Call]
@@ -129,43 +129,32 @@ func (q *Program) Effects(from, to token.Position) Effects {
 func (q *Program) reachable(calls []ir.Call) Effects {
 	own := q.directEffects(calls)
 	for _, f := range own.callees {
-		q.closures.Get(f, func(f *ir.Func) directEffects { return q.withCallees(directEffects{callees: []*ir.Func{f}}) })
+		own.effects |= q.closures.Get(f, q.withCallees)
 	}
-	all := q.withCallees(own)
-	if all.delta && all.operations > 1 {
-		all.effects |= PartialDelta
-	}
-	return all.effects
+	return own.effects
 }
 
-// withCallees adds the effects of the transitive callees of all. The number of operations
-// is exact only up to two, which lets it reuse the result for a large call tree.
-func (q *Program) withCallees(all directEffects) directEffects {
+// withCallees returns the effects of root, which may be nil, and of its transitive callees.
+func (q *Program) withCallees(root *ir.Func) (all Effects) {
 	seen := map[*ir.Func]bool{nil: true}
-	for work := slices.Clip(all.callees); len(work) > 0; work = work[1:] {
-		f := work[0]
-		if seen[f] {
-			continue
+	for work := []*ir.Func{root}; len(work) > 0; work = work[1:] {
+		if known, ok := q.closures.Lookup(work[0]); ok {
+			all |= known
+		} else if f := work[0]; !seen[f] {
+			seen[f], all, work = true, all|q.bodyOf(f).effects, append(work, q.bodyOf(f).callees...)
 		}
-		seen[f] = true
-		body, known := q.closures.Lookup(f)
-		if !known || body.operations < 2 {
-			body = q.bodies.Get(f, func(f *ir.Func) directEffects { return q.directEffects(f.CallSites()) })
-		}
-		all.effects, all.operations = all.effects|body.effects, min(all.operations+body.operations, 2)
-		all.delta = all.delta || body.delta
-		work = append(work, body.callees...)
 	}
-	all.callees = nil
 	return all
+}
+
+func (q *Program) bodyOf(f *ir.Func) directEffects {
+	return q.bodies.Get(f, func(f *ir.Func) directEffects { return q.directEffects(f.CallSites()) })
 }
 
 // directEffects describes what some calls do themselves, without their callees.
 type directEffects struct {
-	effects    Effects
-	delta      bool // a statement outside a transaction adds to a column
-	operations int  // writes, publishes and external calls
-	callees    []*ir.Func
+	effects Effects
+	callees []*ir.Func
 }
 
 func (q *Program) directEffects(calls []ir.Call) directEffects {
@@ -180,13 +169,8 @@ func (q *Program) directEffects(calls []ir.Call) directEffects {
 			e := &effects[i]
 			kind := q.classify(n, e)
 			out.effects |= kind
-			if kind.Any(WritesStore | Publishes | CallsOut) {
-				out.operations++
-			}
 			if kind.Any(WritesStore) {
-				write := kindOfWrite(e)
-				out.effects |= write
-				out.delta = out.delta || e.Class == catalog.Pool && write.Any(Adds)
+				out.effects |= kindOfWrite(e)
 			}
 		}
 		if n.KeyAccess != nil && !n.KeyAccess.Memory {
@@ -231,8 +215,9 @@ func (q *Program) isParameter(f *ir.Func, v *ir.Value) bool {
 
 // kindOfWrite returns what a second run of a write would do.
 func kindOfWrite(e *ir.Effect) Effects {
+	isRelative := e.Op == catalog.Increment || slices.Contains(e.Data.Operators, "$inc") || len(store.IncrementedColumns(e)) > 0
 	switch {
-	case isRelative(e) && e.Auxiliary.Kind == 0:
+	case isRelative && e.Auxiliary.Kind == 0:
 		return Adds | Changes
 	case classify.IgnoresDuplicates(e):
 		return Claims
@@ -244,28 +229,13 @@ func kindOfWrite(e *ir.Effect) Effects {
 	return 0
 }
 
-// isRelative reports whether a write computes a value from the stored one.
-func isRelative(e *ir.Effect) bool {
-	var columns []sqltext.Column
-	if s := e.Statement; s != nil {
-		columns = slices.Concat(s.Set, s.ConflictSet)
-	}
-	for _, clause := range e.Data.Clauses {
-		if clause.Kind == "set" {
-			columns = append(columns, clause.Assignments()...)
-		}
-	}
-	isDelta := func(c sqltext.Column) bool { return c.From == sqltext.FromDelta }
-	return e.Op == catalog.Increment || slices.Contains(e.Data.Operators, "$inc") || slices.ContainsFunc(columns, isDelta)
-}
-
 // withCallsBelow appends the calls in all the functions that the given ones may run.
 func (q *Program) withCallsBelow(calls []ir.Call) []ir.Call {
 	seen := map[*ir.Func]bool{nil: true}
 	for work := q.directEffects(calls).callees; len(work) > 0; work = work[1:] {
 		if f := work[0]; !seen[f] {
 			seen[f], calls = true, append(calls, f.CallSites()...)
-			work = append(work, q.bodies.Get(f, func(f *ir.Func) directEffects { return q.directEffects(f.CallSites()) }).callees...)
+			work = append(work, q.bodyOf(f).callees...)
 		}
 	}
 	return calls

@@ -142,11 +142,9 @@ func clientObstacle(s *edit.Site, code []*edit.Func) string {
 }
 
 func publishAt(s *edit.Site) *producer.Publish {
-	q, end := Of(s.Package), s.Fset.Position(s.Call.End())
-	for _, c := range q.callsIn(s.Fset.Position(s.Call.Pos()), end) {
-		if c.Node.Pos.EndLine == end.Line && c.Node.Pos.EndCol == end.Column {
-			return producer.Find(q.prog.Program).At(c.Node)
-		}
+	q := Of(s.Package)
+	if calls := q.instancesOf(s); len(calls) > 0 {
+		return producer.Find(q.prog.Program).At(calls[0].Node)
 	}
 	return nil
 }

@@ -95,15 +95,15 @@ var computes = regexp.MustCompile(`(?i)\bas\b|::|\|\||(?s:\bvalues\s*\(.*\(\s*[$
 // plainStatement returns the constant SQL statement that a call runs and the arguments after
 // it. The statement is empty if there is none or if it may convert values.
 func plainStatement(p *edit.Package, call *ast.CallExpr) (sqltext.Statement, []ast.Expr) {
-	text, args := firstText(p, call)
+	text, args := FirstText(p, call)
 	if list := sqltext.ParseText(text); len(list) == 1 && !computes.MatchString(text) && !call.Ellipsis.IsValid() {
 		return list[0], args
 	}
 	return sqltext.Statement{}, nil
 }
 
-// firstText returns the first constant string argument of a call and those after it.
-func firstText(p *edit.Package, call *ast.CallExpr) (string, []ast.Expr) {
+// FirstText returns the first constant string argument of a call and those after it.
+func FirstText(p *edit.Package, call *ast.CallExpr) (string, []ast.Expr) {
 	for i, arg := range call.Args {
 		if v := p.Info.Types[arg].Value; v != nil && v.Kind() == constant.String {
 			return constant.StringVal(v), call.Args[i+1:]

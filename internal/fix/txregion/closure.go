@@ -141,7 +141,7 @@ func (c *closure) walkRegion() {
 
 // checkDefer fails unless the deferred call may run when the callback returns.
 func (c *closure) checkDefer(s *ast.DeferStmt) {
-	handle := c.Var(receiver(s.Call))
+	handle := c.Var(edit.ReceiverOf(s.Call))
 	cleansUp := facts.EffectsOf(c.Package, s) == facts.Transacts || handle != nil && c.isHandleOfRegion(handle)
 	isLeftOutside := func(v *types.Var) bool { return v.Kind() == types.ResultVar && !c.covers(v) && v != c.adoptedResult() }
 	switch {

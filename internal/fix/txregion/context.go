@@ -142,7 +142,7 @@ func (f *frame) thread(call *ast.CallExpr, fn *types.Func, callees []*edit.Func)
 	if recv := fn.Signature().Recv(); recv != nil && types.IsInterface(recv.Type()) {
 		f.addPromoted(call, fn, callees)
 		e.Before(call, f.addDispatcher(e, call, fn)+"("+f.context(call)+", ")
-		e.Between(receiver(call).End(), call.Lparen+1, separator)
+		e.Between(edit.ReceiverOf(call).End(), call.Lparen+1, separator)
 	} else {
 		e.Between(call.Lparen, call.Lparen+1, variant+"("+f.context(call)+separator)
 	}
@@ -309,7 +309,7 @@ func (f *frame) addPromoted(call *ast.CallExpr, method *types.Func, callees []*e
 				body = "return " + body
 			}
 			recv := t.Name()
-			if !types.AssignableTo(t.Type(), f.Info.TypeOf(receiver(call))) {
+			if !types.AssignableTo(t.Type(), f.Info.TypeOf(edit.ReceiverOf(call))) {
 				recv = "*" + recv
 			}
 			e.Between(file.Syntax.FileEnd, file.Syntax.FileEnd, fmt.Sprintf("\n// %[1]s passes ctx on to the embedded implementation.\nfunc (impl %[2]s) %[1]s(ctx %[3]s.Context%[4]s)%[5]s {\n\t%[6]s\n}\n",

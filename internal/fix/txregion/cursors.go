@@ -38,14 +38,14 @@ func (f *frame) sharesConnection(v *types.Var, n ast.Node) bool {
 	return len(values) == 0 || slices.ContainsFunc(values, func(o facts.Origin) bool {
 		call, _ := o.Call()
 		switch {
-		case call == nil || receiver(call) == nil:
+		case call == nil || edit.ReceiverOf(call) == nil:
 			return true
 		case call.End() > n.Pos(): // it is assigned here or later
 			return false
 		case f.goal&joinStatements != 0:
 			return edit.Encloses(f.extent, call)
 		}
-		return facts.Of(f.Package).Class(f.Info.TypeOf(receiver(call))) != catalog.Pool
+		return facts.Of(f.Package).Class(f.Info.TypeOf(edit.ReceiverOf(call))) != catalog.Pool
 	})
 }
 
@@ -66,13 +66,13 @@ func (f *frame) isFinished(v *types.Var, at ast.Node) (finished bool) {
 				finished = false
 			}
 		case *ast.ForStmt:
-			if next, ok := n.Cond.(*ast.CallExpr); ok && isV(receiver(next)) && !breaks(n.Body) && dominates(n) {
+			if next, ok := n.Cond.(*ast.CallExpr); ok && isV(edit.ReceiverOf(next)) && !breaks(n.Body) && dominates(n) {
 				finished = true
 			}
 		case *ast.CallExpr:
 			method, _ := f.Method(n)
 			isSingle := edit.NameOf(v.Type()).Name() == "Row"
-			isOnCursor := method != nil && isV(receiver(n))
+			isOnCursor := method != nil && isV(edit.ReceiverOf(n))
 			closes := isOnCursor && (method.Name() == "Close" || isSingle && method.Name() != "Err")
 			// A function that is given the cursor, such as pgx.CollectRows, reads it.
 			if (closes || slices.ContainsFunc(n.Args, isV)) && dominates(n) {
@@ -86,14 +86,14 @@ func (f *frame) isFinished(v *types.Var, at ast.Node) (finished bool) {
 
 // checkCursor fails if call, which uses the transaction, may find its connection busy.
 func (f *frame) checkCursor(call *ast.CallExpr) {
-	if !isCursor(f.Info.TypeOf(receiver(call))) && f.hasOpenCursor(call) {
+	if !isCursor(f.Info.TypeOf(edit.ReceiverOf(call))) && f.hasOpenCursor(call) {
 		f.fail(call, whileReading)
 	}
 }
 
 // readsRow reports whether call scans the single row that a variable of the frame holds.
 func (f *frame) readsRow(call *ast.CallExpr) bool {
-	v := f.Var(receiver(call))
+	v := f.Var(edit.ReceiverOf(call))
 	if v == nil || !f.covers(v) {
 		return false
 	}

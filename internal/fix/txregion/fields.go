@@ -17,7 +17,7 @@ import (
 // params.AfterCreate(user). It adds a parameter to the field's type and to each function
 // literal in it, so it needs to see every use of the field.
 func (f *frame) threadField(call *ast.CallExpr, needy []*edit.Func) {
-	field := objectOf(f.Package, call.Fun)
+	field := f.VarOf(call.Fun)
 	if field == nil || !field.IsField() || !f.module.Declares(field) {
 		f.fail(call, "is a function value without a context parameter")
 		return
@@ -98,7 +98,7 @@ func (f *frame) literalsIn(field *types.Var) (list []*edit.Func) {
 // nilTests counts the comparisons of field in the frame's file. A function can be compared only with nil.
 func (f *frame) nilTests(field *types.Var) (count int) {
 	for test := range edit.All[*ast.BinaryExpr](f.Syntax) {
-		if objectOf(f.Package, test.X) == field {
+		if f.VarOf(test.X) == field {
 			count++
 		}
 	}

@@ -39,7 +39,7 @@ func (f *frame) visitsEachElement(loop ast.Stmt) bool {
 		}
 	case *ast.ForStmt:
 		if next, ok := loop.Cond.(*ast.CallExpr); ok {
-			return isCursor(f.Info.TypeOf(receiver(next)))
+			return isCursor(f.Info.TypeOf(edit.ReceiverOf(next)))
 		}
 		return loop.Cond != nil && loop.Post != nil && edit.Mentions(loop.Cond, "len")
 	}

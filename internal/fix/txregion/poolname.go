@@ -24,7 +24,7 @@ func (f *frame) poolName(nodes []ast.Node) string {
 	for _, root := range nodes {
 		for x := range edit.All[ast.Expr](root) {
 			if edit.Plain(x) && f.Info.Types[x].IsValue() && f.isSetBefore(x, nodes) {
-				level = append(level, candidate{facts.Operand{Text: types.ExprString(x), Type: f.Info.TypeOf(x)}, objectOf(f.Package, x)})
+				level = append(level, candidate{facts.Operand{Text: types.ExprString(x), Type: f.Info.TypeOf(x)}, f.VarOf(x)})
 			}
 		}
 	}
@@ -51,14 +51,6 @@ func (f *frame) poolName(nodes []ast.Node) string {
 	return ""
 }
 
-// objectOf returns the variable or field that x names, or nil.
-func objectOf(p *edit.Package, x ast.Expr) *types.Var {
-	if sel, ok := ast.Unparen(x).(*ast.SelectorExpr); ok {
-		return p.Var(sel.Sel)
-	}
-	return p.Var(ast.Unparen(x))
-}
-
 // isSetBefore reports whether the operand x has its value before nodes run.
 func (f *frame) isSetBefore(x ast.Expr, nodes []ast.Node) bool {
 	root := f.Var(edit.Root(x))
@@ -68,7 +60,7 @@ func (f *frame) isSetBefore(x ast.Expr, nodes []ast.Node) bool {
 // isJoined reports whether v holds a pool that the walk has joined.
 func (f *frame) isJoined(v types.Object) bool {
 	return slices.ContainsFunc(f.pools, func(use poolUse) bool {
-		return v == use.field || v == objectOf(use.pkg, use.expr) || use.origin.Same(facts.OriginOfVar(f.module, v))
+		return v == use.field || v == use.pkg.VarOf(use.expr) || use.origin.Same(facts.OriginOfVar(f.module, v))
 	})
 }
 
@@ -102,7 +94,7 @@ func (f *frame) handovers() (list []Handover) {
 
 // handoversOf returns the outermost places at which the value of an expression is passed on.
 func (f *frame) handoversOf(value facts.Origin, seen map[*types.Var]bool) (list []Handover) {
-	v := objectOf(value.Pkg, value.Expr)
+	v := value.Pkg.VarOf(value.Expr)
 	if v == nil || seen[v] {
 		return nil
 	}
@@ -134,7 +126,7 @@ func (f *frame) afterAssignment(call facts.Origin, v *types.Var) []Handover {
 		return nil
 	}
 	assign, ok := file.Enclosing(call.Expr).Around[1].(*ast.AssignStmt)
-	if !ok || objectOf(call.Pkg, assign.Lhs[0]) != v {
+	if !ok || call.Pkg.VarOf(assign.Lhs[0]) != v {
 		return nil
 	}
 	h, ok := f.handoverAt(call, assign.Lhs[0])
@@ -166,7 +158,7 @@ func (f *frame) handoverAt(at facts.Origin, pool ast.Expr) (Handover, bool) {
 	if wrapper == nil || wrapper.Name() == "Join" || list == nil || !isVisible(file, pool, list[i].Pos(), "") {
 		return Handover{}, false
 	}
-	for _, source := range facts.Assignments(f.module, objectOf(at.Pkg, pool)) {
+	for _, source := range facts.Assignments(f.module, at.Pkg.VarOf(pool)) {
 		if source.Expr != nil && facts.EffectsOf(source.Pkg, source.Expr) == facts.Transacts {
 			return Handover{}, false
 		}

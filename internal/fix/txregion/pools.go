@@ -413,7 +413,7 @@ func (f *frame) notePool(x ast.Expr) {
 	if sel, ok := source.(*ast.SelectorExpr); ok && f.Info.Selections[sel] != nil {
 		use.field, use.owner = f.Info.Uses[sel.Sel], f.Info.TypeOf(sel.X)
 	}
-	varies := f.holdsDistinctPools(objectOf(f.Package, source))
+	varies := f.holdsDistinctPools(f.VarOf(source))
 	if varies {
 		f.assume(onePool)
 	}
@@ -486,9 +486,9 @@ func (f *frame) generatedQuery(call *ast.CallExpr, fn *types.Func) bool {
 		return true
 	}
 	f.checkGenerated(call, fn, sig.Params().At(0).Type())
-	if !f.inTx || !f.isMadeFromTx(receiver(call), recv.Type()) {
+	if !f.inTx || !f.isMadeFromTx(edit.ReceiverOf(call), recv.Type()) {
 		if f.inTx {
-			f.checkBesideTx(receiver(call))
+			f.checkBesideTx(edit.ReceiverOf(call))
 		}
 		f.pass(ctx)
 		f.route(call, constructor)

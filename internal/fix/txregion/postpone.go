@@ -99,7 +99,7 @@ func (f *frame) sharesObject(s ast.Stmt) bool {
 		if edit.Encloses(s, call) {
 			continue
 		}
-		v := f.Var(receiver(call))
+		v := f.Var(edit.ReceiverOf(call))
 		if v == nil || v.Kind() != types.LocalVar || edit.IsError(v.Type()) || !f.UsedBehind(s, v, s.Pos()) {
 			continue
 		}

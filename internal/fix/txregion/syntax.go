@@ -9,14 +9,6 @@ import (
 	"github.com/deliverylint/deliverylint/internal/fix/facts"
 )
 
-// receiver returns the operand from which call selects its function, or nil.
-func receiver(call *ast.CallExpr) ast.Expr {
-	if sel, ok := call.Fun.(*ast.SelectorExpr); ok {
-		return sel.X
-	}
-	return nil
-}
-
 func signatureAndBody(fn ast.Node) (*ast.FuncType, *ast.BlockStmt) {
 	if decl, ok := fn.(*ast.FuncDecl); ok {
 		return decl.Type, decl.Body

@@ -477,7 +477,7 @@ func (f *frame) publish(call *ast.CallExpr, info facts.Call) {
 	if f.goal&storeMessages == 0 {
 		return
 	}
-	wrapper, wrapped := receiver(call).(*ast.CallExpr)
+	wrapper, wrapped := edit.ReceiverOf(call).(*ast.CallExpr)
 	switch {
 	case info.Outbox == "" || !wrapped:
 		f.fail(call, "does not go through the outbox")
@@ -522,7 +522,7 @@ func (f *frame) checkInProcess(call *ast.CallExpr) {
 // checkPublisherSet fails if call publishes through an interface in a field that the module
 // leaves nil. The call panics, and in a unit that would roll back the write before it.
 func (f *frame) checkPublisherSet(call *ast.CallExpr) {
-	holder, ok := receiver(call).(*ast.SelectorExpr)
+	holder, ok := edit.ReceiverOf(call).(*ast.SelectorExpr)
 	if !ok || f.goal&storeMessages == 0 || !f.pending || !facts.EffectsOf(f.Package, call).Any(facts.Publishes) {
 		return
 	}
@@ -649,7 +649,7 @@ func (f *frame) delays(call *ast.CallExpr, fn *types.Func) bool {
 // isClientMethod reports whether fn is a method of an unknown library's object that a field
 // refers to, as is usual for the client of a service.
 func (f *frame) isClientMethod(call *ast.CallExpr, fn *types.Func) bool {
-	holder, ok := receiver(call).(*ast.SelectorExpr)
+	holder, ok := edit.ReceiverOf(call).(*ast.SelectorExpr)
 	if !ok || f.Info.Selections[holder] == nil || catalog.IsInertStdlib(fn.Pkg().Path()) || facts.Of(f.Package).Catalog().HasPackage(fn.Pkg().Path()) {
 		return false
 	}
@@ -743,7 +743,7 @@ func (f *frame) enter(call *ast.CallExpr, fn *types.Func, callees []token.Positi
 	if f.isCallback(call.Fun) {
 		return
 	}
-	if field, ok := receiver(call).(*ast.SelectorExpr); ok {
+	if field, ok := edit.ReceiverOf(call).(*ast.SelectorExpr); ok {
 		defer func(outer *types.Var) { f.holder = outer }(f.holder)
 		f.holder = f.Var(field.Sel)
 	}
