@@ -7,6 +7,7 @@ import (
 	"os"
 	"path"
 	"path/filepath"
+	"regexp"
 	"slices"
 	"strconv"
 	"strings"
@@ -53,6 +54,60 @@ func TestIRIsTheBoundary(t *testing.T) {
 	for pkg, imports := range packages(t) {
 		if !within(pkg, "internal/front") && !slices.Contains(needsSSA, pkg) && slices.Contains(imports, "internal/front/lower") {
 			t.Errorf("%s imports lowering; helpers on the IR belong below internal/ir", pkg)
+		}
+	}
+}
+
+// fixLayers lists the packages below internal/fix in order. Each may import only earlier ones, and
+// the fixers of the rules come after all of them. "." is package fix itself.
+var fixLayers = []string{"scaffold", "edit", ".", "facts", "fixtest", "rewrite", "wire", "txregion", "claim", "plan"}
+
+func TestLayersOfFixes(t *testing.T) {
+	layerOf := func(pkg string) int {
+		return slices.IndexFunc(fixLayers, func(name string) bool { return pkg == path.Join("internal/fix", name) })
+	}
+	// wire and plan pass the analyzed program on to the survey of a module's clients.
+	seesAnalysis := []string{"facts", "fixtest", "wire", "plan"}
+	for pkg, imports := range packages(t) {
+		if !within(pkg, "internal/fix") {
+			continue
+		}
+		if layerOf(pkg) < 0 && !isFixer(pkg) {
+			t.Errorf("package %s is in no layer", pkg)
+		}
+		for _, imp := range imports {
+			isAnalysis := within(imp, "internal/program") || within(imp, "internal/query") || within(imp, "internal/check")
+			switch {
+			case isAnalysis && !slices.Contains(seesAnalysis, path.Base(pkg)):
+				t.Errorf("%s imports %s; ask package facts instead", pkg, imp)
+			case isFixer(imp), !isFixer(pkg) && layerOf(imp) > layerOf(pkg):
+				t.Errorf("%s imports %s, which belongs to a later layer", pkg, imp)
+			}
+		}
+	}
+}
+
+func isFixer(pkg string) bool {
+	return path.Dir(pkg) == "internal/fix" && strings.HasSuffix(pkg, "fix")
+}
+
+// TestFixersReadNoCallees checks that fixers do not work out for themselves what a call does.
+func TestFixersReadNoCallees(t *testing.T) {
+	readsCallee := regexp.MustCompile(`facts\.(Below|Callees|StaticCallee)\(|\.Decl\(`)
+	names, _ := filepath.Glob("internal/fix/*/*.go")
+	if len(names) == 0 {
+		t.Fatal("no fixers were found")
+	}
+	for _, name := range names {
+		if pkg := filepath.ToSlash(filepath.Dir(name)); !isFixer(pkg) && pkg != "internal/fix/claim" {
+			continue
+		}
+		text, err := os.ReadFile(name)
+		if err != nil {
+			t.Fatal(err)
+		}
+		if call := readsCallee.Find(text); call != nil {
+			t.Errorf("%s calls %s); add the question to package facts", name, call)
 		}
 	}
 }

@@ -63,7 +63,7 @@ func Fix(r Request) []finding.Fix {
 	var repairs []finding.Scope
 	for _, c := range p.claims {
 		if do, ok := c.(*doClaim); ok {
-			mocked = append(mocked, do.interfaceCalls()...)
+			mocked = append(mocked, rewrite.InterfaceCalls(do.site, do.Nodes)...)
 			if s := do.site; facts.EffectsOf(s.Package, do).Any(facts.Publishes) {
 				repairs = append(repairs, finding.Scope{Rule: "publishoutsidetx", From: s.Fset.Position(do.Pos()), To: s.Fset.Position(do.End())})
 			}

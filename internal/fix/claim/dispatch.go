@@ -39,7 +39,7 @@ func checkUnshared(s *edit.Site, id *messageID) error {
 		}
 	}
 	err := facts.RunsOnce(s, id.message.Type())
-	if err != nil && id.evidence != facts.ByProvider && id.evidence != facts.ByOwnCheck && isRegisteredOnce(s) {
+	if err != nil && id.evidence != facts.ByProvider && id.evidence != facts.ByOwnCheck && facts.IsRegisteredOnce(s) {
 		return nil
 	}
 	return err
@@ -50,14 +50,8 @@ func dispatches(s *edit.Site, id *messageID) bool {
 	if !s.UsedBehind(s.Call, id.message, s.Call.Lparen) {
 		return false
 	}
-	writers := map[ast.Node]bool{}
-	for _, callee := range facts.Callees(s.Package, s.Call) {
-		if facts.EffectsOf(callee.Package, callee.Node).Any(facts.WritesStore) {
-			writers[callee.Node] = true
-		}
-	}
 	isMessage := func(arg ast.Expr) bool { return edit.NameOf(s.Info.TypeOf(arg)) == edit.NameOf(id.message.Type()) }
-	return len(writers) > 1 && (id.evidence == facts.ByProvider || slices.ContainsFunc(s.Call.Args, isMessage))
+	return facts.WritingCallees(s) > 1 && (id.evidence == facts.ByProvider || slices.ContainsFunc(s.Call.Args, isMessage))
 }
 
 // chainTo returns s and the calls that lead to it, innermost first, as far as there is only one.
@@ -102,113 +96,6 @@ func sharedSubscriber(s *edit.Site) *types.Func {
 	calls := facts.CallsOf(s.Module, fn)
 	if len(calls) > 1 && slices.ContainsFunc(calls, calls[0].Distinct) {
 		return fn
-	}
-	return nil
-}
-
-// isRegisteredOnce reports whether s runs once in each call of a handler method that a
-// dispatcher calls, and the module passes the only value of its type to one place.
-//
-// The call graph connects such a method to every subscription that uses the dispatcher.
-// But the method gets nothing except the message, so a second call with the same ID can
-// only repeat the first.
-func isRegisteredOnce(s *edit.Site) bool {
-	handler := receiverType(s)
-	if handler == nil || !s.Module.Complete {
-		return false
-	}
-	for seen := map[ast.Node]bool{}; !seen[s.Function()]; {
-		seen[s.Function()] = true
-		callers, exclusive := facts.HandlerCalls(s)
-		switch {
-		case receiverType(s) != handler || !takesOneValue(s.Signature()):
-			return false
-		case !exclusive:
-			return !slices.ContainsFunc(callers, func(c *edit.Site) bool { return receiverType(c) == handler }) &&
-				isUsedOnce(onlyValue(s.Module, handler), map[ast.Node]bool{})
-		case len(callers) != 1 || callers[0].Innermost() != callers[0].Function():
-			return false
-		}
-		s = callers[0]
-	}
-	return false
-}
-
-// receiverType returns the type whose method contains s, or nil.
-func receiverType(s *edit.Site) *types.TypeName {
-	if sig := s.Signature(); sig != nil && sig.Recv() != nil {
-		return edit.NameOf(sig.Recv().Type())
-	}
-	return nil
-}
-
-// takesOneValue reports whether sig has one parameter apart from a context.
-func takesOneValue(sig *types.Signature) bool {
-	params := sig.Params()
-	return params.Len() == 1 || params.Len() == 2 && edit.IsContext(params.At(0).Type())
-}
-
-// onlyValue returns the module's only composite literal or new of type t, or nil.
-func onlyValue(m *edit.Module, t *types.TypeName) *edit.Site {
-	var found []*edit.Site
-	for _, p := range m.Packages {
-		for x, tv := range p.Info.Types {
-			_, isLiteral := x.(*ast.CompositeLit)
-			call, _ := x.(*ast.CallExpr)
-			if (isLiteral || call != nil && p.Info.Types[call.Fun].IsBuiltin()) && edit.NameOf(tv.Type) == t {
-				found = append(found, siteOf(p, x))
-			}
-		}
-	}
-	if len(found) != 1 {
-		return nil
-	}
-	return found[0]
-}
-
-// siteOf returns the site of n, or nil if its file cannot be edited.
-func siteOf(p *edit.Package, n ast.Node) *edit.Site {
-	if file := p.File(p.Fset.Position(n.Pos()).Filename); file != nil {
-		return file.Enclosing(n)
-	}
-	return nil
-}
-
-// isUsedOnce follows the value at s, and any value that wraps it, through results and local
-// variables. It reports whether that leads to a single call, which presumably registers it.
-func isUsedOnce(s *edit.Site, seen map[ast.Node]bool) bool {
-	if s == nil || seen[s.Around[0]] || s.Innermost() != s.Function() {
-		return false
-	}
-	seen[s.Around[0]] = true
-	decl, ok := s.Function().(*ast.FuncDecl)
-	if !ok || facts.Uses(s.Module, s.Info.Defs[decl.Name]) > 1 {
-		return false
-	}
-	for _, n := range s.Around {
-		switch n := n.(type) {
-		case *ast.ExprStmt:
-			return true
-		case *ast.ReturnStmt:
-			calls := facts.CallsOf(s.Module, s.Info.Defs[decl.Name].(*types.Func))
-			return s.ReturnsError() || len(calls) == 1 && isUsedOnce(siteOf(calls[0].Pkg, calls[0].Expr), seen)
-		case *ast.AssignStmt:
-			name, _ := n.Lhs[0].(*ast.Ident)
-			v, _ := s.Info.ObjectOf(name).(*types.Var)
-			return len(n.Rhs) == 1 && v != nil && (edit.IsError(v.Type()) || isUsedOnce(onlyUse(s, v), seen))
-		case ast.Stmt:
-			return false
-		}
-	}
-	return false
-}
-
-// onlyUse returns the only use of v, or nil unless that is in the function of s.
-func onlyUse(s *edit.Site, v *types.Var) *edit.Site {
-	for id := range edit.All[*ast.Ident](s.Body()) {
-		if s.Info.Uses[id] == v && facts.Uses(s.Module, v) == 1 {
-			return s.Enclosing(id)
-		}
 	}
 	return nil
 }

@@ -5,7 +5,6 @@ import (
 	"go/ast"
 	"go/token"
 	"go/types"
-	"path/filepath"
 	"slices"
 	"strconv"
 	"strings"
@@ -13,7 +12,6 @@ import (
 	"github.com/deliverylint/deliverylint/internal/fix/edit"
 	"github.com/deliverylint/deliverylint/internal/fix/facts"
 	"github.com/deliverylint/deliverylint/internal/fix/txregion"
-	"github.com/deliverylint/deliverylint/internal/result/finding"
 )
 
 // A doClaim moves a region into a callback of Do.
@@ -109,26 +107,6 @@ func (c *doClaim) onPool(change *edit.Change, ctx string, joined txregion.Joined
 		}
 	}
 	return e.Qualified(onDefault) + "(" + ctx + ")", nil
-}
-
-// interfaceCalls returns the calls of interface methods that get the callback's context,
-// in the region and in the functions of its package that it calls.
-func (c *doClaim) interfaceCalls() []finding.MethodCall {
-	var calls []finding.MethodCall
-	s, work := c.site, slices.Clone(c.Nodes)
-	for i := 0; i < len(work); i++ {
-		for call := range edit.All[*ast.CallExpr](work[i]) {
-			if len(call.Args) == 0 || !edit.IsContext(s.Info.TypeOf(call.Args[0])) {
-				continue
-			}
-			if method, sel := s.Method(call); method != nil && types.IsInterface(s.Info.TypeOf(sel.X)) {
-				calls = append(calls, finding.MethodCall{Dir: filepath.Dir(s.Name), Method: method.Name()})
-			} else if decl := s.Decl(call); decl != nil && !slices.Contains(work, ast.Node(decl)) {
-				work = append(work, decl)
-			}
-		}
-	}
-	return calls
 }
 
 // label tells the claim from others in its function. It names the first call of the

@@ -9,6 +9,7 @@ import (
 	"golang.org/x/tools/go/types/typeutil"
 
 	"github.com/deliverylint/deliverylint/internal/base/limit"
+	"github.com/deliverylint/deliverylint/internal/base/slicex"
 	"github.com/deliverylint/deliverylint/internal/fix/edit"
 	"github.com/deliverylint/deliverylint/internal/front/ssax"
 	"github.com/deliverylint/deliverylint/internal/know/catalog"
@@ -30,6 +31,8 @@ type Call struct {
 	Refuses bool
 	// WritesBody reports whether the call writes to an http.ResponseWriter, directly or through an encoder.
 	WritesBody bool
+	// Broker is that of the catalog entry.
+	Broker string
 	// Outbox is the import path of the outbox that intercepts the call, or "". If it is set,
 	// Relayed reports whether the programs that contain a package relay what the call stores.
 	Outbox  string
@@ -189,4 +192,24 @@ func NeverReturns(p *edit.Package, call *ast.CallExpr) bool {
 		return ssax.NoReturn(callee) || callee.Signature().Results().Len() == 0 && heuristic.FatalFunc.Matches(callee.Name())
 	}
 	return false
+}
+
+// WritingCallees returns how many of the functions that the call of s may run write to a store.
+func WritingCallees(s *edit.Site) int {
+	return slicex.Count(Callees(s.Package, s.Call), func(fn *edit.Func) bool { return EffectsOf(fn.Package, fn.Node).Any(WritesStore) })
+}
+
+// LeadsTo reports whether the call of s may run the call of inner.
+func LeadsTo(s, inner *edit.Site) bool {
+	return callsBelow(s.File, s.Call, func(at *edit.Site) bool { return at.Call == inner.Call })
+}
+
+// PrivateHelper returns the declaration of the callee of s, if that is in the same file and has no other
+// use. A fix may then change its signature.
+func PrivateHelper(s *edit.Site) (*ast.FuncDecl, *types.Signature) {
+	decl := s.Decl(s.Call)
+	if decl == nil || decl.Name.IsExported() || !edit.Encloses(s.Syntax, decl) || Uses(s.Module, s.Info.Defs[decl.Name]) != 1 {
+		return nil, nil
+	}
+	return decl, s.Info.Defs[decl.Name].Type().(*types.Signature)
 }

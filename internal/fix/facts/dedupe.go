@@ -11,7 +11,7 @@ import (
 	"github.com/deliverylint/deliverylint/internal/program/outcome"
 )
 
-// HandlerCalls is like [ConsumerQueries.HandlerCalls] for the site's function. The calls
+// HandlerCalls is like [Program.HandlerCalls] for the site's function. The calls
 // are not exclusive if one of them cannot be edited.
 func HandlerCalls(s *edit.Site) (calls []*edit.Site, exclusive bool) {
 	positions, exclusive := Of(s.Package).HandlerCalls(s.Fset.Position(s.Call.Pos()), s.Fset.Position(s.Call.End()))

@@ -27,7 +27,7 @@ func (q *Program) describe(end token.Position) Call {
 			entry = q.prog.Calls.Resolve(n).Entry
 		}
 		if entry != nil {
-			out.Kind = entry.Kind
+			out.Kind, out.Broker = entry.Kind, entry.Broker
 			if len(n.Effects) == 0 {
 				out.Effects |= q.classify(n, &ir.Effect{Kind: entry.Kind})
 			}

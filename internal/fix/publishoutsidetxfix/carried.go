@@ -38,10 +38,8 @@ func carriersIn(s *edit.Site) (driver *rewrite.Driver, carriers []*edit.Site) {
 // carriersOf is like carriersIn, if the helper that run calls is among their functions.
 func carriersOf(run *edit.Site) (*rewrite.Driver, []*edit.Site) {
 	driver, carriers := carriersIn(run)
-	for _, fn := range facts.Below(run.File, run.Call) {
-		if slices.ContainsFunc(carriers, func(s *edit.Site) bool { return edit.Encloses(fn.Node, s.Call) }) {
-			return driver, carriers
-		}
+	if slices.ContainsFunc(carriers, func(s *edit.Site) bool { return facts.LeadsTo(run, s) }) {
+		return driver, carriers
 	}
 	return nil, nil
 }

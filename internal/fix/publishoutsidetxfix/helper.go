@@ -13,17 +13,8 @@ import (
 // helperRows are calls of a function of the file that does nothing but publish what it
 // makes, and that nobody else calls: it gets the transaction, and stores the row.
 func helperRows(job *edit.Site) (rows []*row) {
-	decl := job.Decl(job.Call)
-	if decl == nil || ast.IsExported(decl.Name.Name) || job.Fset.File(decl.Pos()) != job.Fset.File(job.Call.Pos()) {
-		return nil
-	}
-	fn, ok := job.Info.Defs[decl.Name].(*types.Func)
-	if !ok {
-		return nil
-	}
-	sig := fn.Signature()
-	hasSimpleSignature := sig.TypeParams().Len() == 0 && !sig.Variadic() && onlyError(sig.Results())
-	if !hasSimpleSignature || facts.Uses(job.Module, fn) != 1 {
+	decl, sig := facts.PrivateHelper(job)
+	if decl == nil || sig.TypeParams().Len() > 0 || sig.Variadic() || !onlyError(sig.Results()) {
 		return nil
 	}
 	for _, inner := range publishesIn(job, decl) {

@@ -122,3 +122,23 @@ func isPlainContext(x ast.Expr) bool {
 	}
 	return false
 }
+
+// InterfaceCalls returns the calls of interface methods that get a context,
+// in a region and in the functions of its package that it calls.
+func InterfaceCalls(s *edit.Site, region []ast.Node) []finding.MethodCall {
+	var calls []finding.MethodCall
+	work := slices.Clone(region)
+	for i := 0; i < len(work); i++ {
+		for call := range edit.All[*ast.CallExpr](work[i]) {
+			if len(call.Args) == 0 || !edit.IsContext(s.Info.TypeOf(call.Args[0])) {
+				continue
+			}
+			if method, sel := s.Method(call); method != nil && types.IsInterface(s.Info.TypeOf(sel.X)) {
+				calls = append(calls, finding.MethodCall{Dir: filepath.Dir(s.Name), Method: method.Name()})
+			} else if decl := s.Decl(call); decl != nil && !slices.Contains(work, ast.Node(decl)) {
+				work = append(work, decl)
+			}
+		}
+	}
+	return calls
+}

@@ -452,7 +452,7 @@ func (f *frame) call(call *ast.CallExpr) {
 	}
 }
 
-// endOf returns the key of call in [fix.Module.Wiring].
+// endOf returns the key of call in [edit.Module.Wiring].
 func (f *frame) endOf(call *ast.CallExpr) token.Position {
 	if f.module.Wiring == nil {
 		return token.Position{}

@@ -131,7 +131,7 @@ func every[N ast.Node](m *module) iter.Seq[N] {
 	}
 }
 
-// all yields the nodes of the concrete type N below c. Unlike [fix.All], it skips most of the tree.
+// all yields the nodes of the concrete type N below c. Unlike [edit.All], it skips most of the tree.
 func all[N ast.Node](c inspector.Cursor) iter.Seq[N] {
 	return func(yield func(N) bool) {
 		for at := range c.Preorder(*new(N)) {
