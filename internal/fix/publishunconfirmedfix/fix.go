@@ -26,9 +26,9 @@ func Fix(p *edit.Package, f *finding.Finding) []finding.Fix {
 		return fix.Decline("the code does not show how a failed publish is to be handled", nextSteps[f.Category])
 	}
 	const message = "wait for all in-sync replicas"
-	switch edits := rewrite.SetOption(p, f, rewrite.Last); {
-	case edits == nil:
-		return fix.Decline("the producer is not configured by a literal or a single assignment", "require acknowledgements from all in-sync replicas")
+	switch edits, err := rewrite.SetOption(p, f, rewrite.Last); {
+	case err != nil:
+		return fix.Decline(err.Error(), "require acknowledgements from all in-sync replicas")
 	case f.Option.Default:
 		return edits.Safe(message)
 	default:

@@ -14,9 +14,9 @@ func Fix(p *edit.Package, f *finding.Finding) []finding.Fix {
 	if f.Category != category.KeyIgnored {
 		return fix.Decline("the code does not show which value identifies the entity", "use the entity's ID, and nothing else, as the key")
 	}
-	edits := rewrite.SetOption(p, f, rewrite.First)
-	if edits == nil {
-		return fix.Decline("the producer is not configured by a literal or a single assignment", "give it a balancer that hashes the key")
+	edits, err := rewrite.SetOption(p, f, rewrite.First)
+	if err != nil {
+		return fix.Decline(err.Error(), "give it a balancer that hashes the key")
 	}
 	return edits.Unsafe("partition by the hash of the key", "no key has more traffic than one partition can take", "other producers of the topic use the same hash function")
 }

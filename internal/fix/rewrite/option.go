@@ -2,6 +2,7 @@ package rewrite
 
 import (
 	"bytes"
+	"errors"
 	"go/ast"
 	"go/format"
 	"go/token"
@@ -22,12 +23,12 @@ const (
 	Last
 )
 
-// SetOption returns the edits that give f.Option its value at the position of f, or nil
+// SetOption returns the edits that give f.Option its value at the position of f. It fails
 // if the code there is not a literal, element, assignment or option call.
-func SetOption(p *edit.Package, f *finding.Finding, where Placement) *edit.Edits {
+func SetOption(p *edit.Package, f *finding.Finding, where Placement) (*edit.Edits, error) {
 	site := p.At(f.Pos)
 	if site == nil || f.Option == nil {
-		return nil
+		return nil, errNoOption
 	}
 	edits, value := site.Edits(), f.Option.Value
 	if strings.Contains(value, "pkg.") {
@@ -50,14 +51,16 @@ func SetOption(p *edit.Package, f *finding.Finding, where Placement) *edit.Edits
 	}
 	switch literal, _ := old.(*ast.CompositeLit); {
 	case old == nil, f.Option.Default && literal == nil:
-		return nil
+		return nil, errNoOption
 	case !f.Option.Default:
 		replaceAligned(site.File, edits, old.Pos(), old.End(), value)
 	default:
 		addField(site.File, edits, literal, f.Option.Name+": "+value, where)
 	}
-	return edits
+	return edits, nil
 }
+
+var errNoOption = errors.New("the producer is not configured by a literal or a single assignment")
 
 // addField adds a field to a literal. On a line of its own, it is set off by a blank line,
 // so that the other fields keep their alignment and other fixes can change them.
