@@ -79,7 +79,7 @@ func TestTypedEventsDeclined(t *testing.T) {
 	t.Parallel()
 	tool, dir := build(t), ownModule(t, "")
 	install(t, dir, "own/typed.go", "// A hazard goes here.", "o.At = time.Now()", "json.Marshal(event)", "json.Marshal(fmt.Sprint(event))")
-	wantAll(t, run(t, dir, nil, tool, "scaffold", "outbox", "-wire", "-dry-run"), "can fix 1 of", "events.Placed changes o", "does more with it than json.Marshal")
+	wantAll(t, run(t, dir, nil, tool, "scaffold", "outbox", "-wire", "-dry-run"), "can fix 1 of", "events.Placed changes o", "is not known to use it only for json.Marshal")
 	install(t, dir, "own/typed.go", "Absent []int", "Absent []int\nhidden int")
 	wantAll(t, run(t, dir, nil, tool, "scaffold", "outbox", "-wire", "-dry-run"), "no interface, function or unexported field")
 }
