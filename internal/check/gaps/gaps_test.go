@@ -248,7 +248,11 @@ type bus struct{ byName map[string][]func(string) error }
 func (b *bus) listen(name string, l ...func(string) error) { b.byName[name] = append(b.byName[name], l...) }
 func (b *bus) raise(name, id string) { for _, l := range b.byName[name] { go func(run func(string) error) { run(id) }(l) } }
 func forward() func(string) error { return func(id string) error { return ch.Publish("", "paid", false, false, amqp.Publishing{Body: []byte(id)}) } }
-func main() { b := new(bus); b.listen("paid", forward()); db.Exec("UPDATE crates SET paid = true"); b.raise("paid", "1") }`)
+type Bus interface{ listen(string, ...func(string) error); raise(name, id string) }
+func newBus() Bus { return &bus{byName: map[string][]func(string) error{}} }
+type crates struct{ raise func(name, id string) }
+func (c *crates) pay() { db.Exec("UPDATE crates SET paid = true"); c.raise("paid", "1") }
+func main() { b := newBus(); b.listen("paid", forward()); (&crates{b.raise}).pay() }`)
 	pass := check.NewPass(publishoutsidetx.Name, p.Result)
 	publishoutsidetx.Run(pass)
 	if list := gaps.Find(p.Result, pass.Results(), false); len(list) != 1 || list[0].Kind != gaps.Callee {
