@@ -88,6 +88,8 @@ func (c *checker) assessCandidates(candidates []paths.Candidate) {
 			continue
 		case !why.IsSafe() && c.p.Handlers.Reaches(s.Func.Symbol):
 			c.pass.Add(check.CandidateSite(verdict.Ack, &s), why)
+		case why.Code == verdict.Polled, why.Code == verdict.PollerUnresolved, why.Code == verdict.RelayUnresolved:
+			c.pass.Add(check.CandidateSite(verdict.Ack, &s), why) // an endpoint has no other site
 		default:
 			continue // the acknowledgement is assessed on its own
 		}
