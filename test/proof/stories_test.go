@@ -46,9 +46,9 @@ func stories() []story {
 		{name: "beforewrite", rule: "publishoutsidetx/before-write"},
 		{name: "outboxoutside", rule: "publishoutsidetx/outbox-outside-tx", also: []string{"outboxrelay/no-relay"}, needsRelay: true, fix: rebound},
 
-		{name: "checkoutside", rule: "checkthenact/check-outside-tx", takes: jetStream, message: credit, applied: credited, fix: claimed},
+		{name: "checkoutside", rule: "checkthenact/check-outside-tx", takes: jetStream, message: credit, applied: credited, fix: "-fix: repeat the test in the update"},
 		{name: "recordoutside", rule: "checkthenact/record-outside-tx", takes: jetStream, message: credit, applied: credited, fix: claimed},
-		{name: "markbefore", rule: "checkthenact/mark-before-effect", takes: jetStream, message: credit, applied: credited, fix: claimed},
+		{name: "markbefore", rule: "checkthenact/mark-before-effect", takes: jetStream, message: credit, applied: credited, fix: "-fix: claim in the transaction of the work"},
 		{name: "volatilestore", rule: "checkthenact/volatile-store", also: []string{"missinginbox/no-dedupe"},
 			takes: jetStream, message: credit, applied: credited, fix: claimed},
 		{name: "claimignored", rule: "checkthenact/claim-ignored", takes: jetStream, message: credit, applied: credited, fix: "-fix: return if the claim inserts no row"},
