@@ -90,9 +90,8 @@
 //
 // The string names the consumer, and is stored with each ID. Keep it when you rename the
 // function, or messages that were already handled count as new. The code after Do, such as
-// a publish or the acknowledgement, still runs for a duplicate. Unless the fixed code passes
-// inbox.On(ctx, pool), a duplicate makes the callback's first SQL statement fail, which your
-// code may log, and Do returns nil. A message with an empty ID is not deduplicated.
+// a publish or the acknowledgement, still runs for a duplicate.
+// A message with an empty ID is not deduplicated.
 //
 // Since the callback gets a new context, -fix changes the gomock and testify expectations of
 // its calls to accept any. Add the inbox table to tests that use a database, and the new

@@ -26,11 +26,6 @@ const (
 
 var bugKinds = []bugKind{dualWrite, duplicate, checkThenAct, lateMessage}
 
-// unproven lists the rules whose fixes work, although -fix cannot prove it, by service.
-var unproven = map[string][]string{
-	"clinic": {"missinginbox"}, // the write is not traced to the transaction of the claim
-}
-
 // unfixed lists the bugs that get no fix, by service.
 var unfixed = map[string][]bugKind{
 	"airmiles":  {duplicate},   // the ID is in a header
@@ -81,8 +76,8 @@ func TestServices(t *testing.T) {
 			t.Run("before", func(t *testing.T) { deploy(t, dir, sc, postgres, rabbitMQ).provoke(t, nil) })
 			fixed, doubts := repair(t, tool, dir, sc)
 			t.Run("after", func(t *testing.T) { deploy(t, dir, sc, postgres, rabbitMQ).provoke(t, fixed) })
-			if !slices.Equal(doubts, unproven[name]) {
-				t.Errorf("the fixes for %v are not proven, want %v", doubts, unproven[name])
+			if len(doubts) > 0 {
+				t.Errorf("the fixes for %v are not proven", doubts)
 			}
 			for _, kind := range bugKinds {
 				if want := !slices.Contains(unfixed[name], kind); fixed[kind] != want {
@@ -92,7 +87,7 @@ func TestServices(t *testing.T) {
 		})
 	}
 
-	// One command repairs the handlers of parking without settings. If its work begins no
+	// One command repairs the producer and the check of parking without settings. If its work begins no
 	// transaction, the check moves into the helper of the service.
 	t.Run("one command", func(t *testing.T) {
 		t.Parallel()
@@ -102,7 +97,7 @@ func TestServices(t *testing.T) {
 		name := filepath.Join(dir, "internal", "garage", "operator.go")
 		check(t, os.WriteFile(name, []byte(strings.Replace(readFile(t, name), inHelper, work, 1)), 0o666))
 		command(t, dir, 1, tool, "-fix", "-unsafe-fixes", "./...")
-		deploy(t, dir, sc, postgres, rabbitMQ).provoke(t, map[bugKind]bool{checkThenAct: true, duplicate: true})
+		deploy(t, dir, sc, postgres, rabbitMQ).provoke(t, map[bugKind]bool{dualWrite: true, checkThenAct: true})
 	})
 }
 

@@ -8,6 +8,8 @@ import (
 	"slices"
 	"strings"
 
+	"golang.org/x/tools/go/types/typeutil"
+
 	"github.com/deliverylint/deliverylint/internal/fix"
 	"github.com/deliverylint/deliverylint/internal/fix/edit"
 	"github.com/deliverylint/deliverylint/internal/fix/facts"
@@ -196,7 +198,8 @@ func onlyUses(s *edit.Site, tx *types.Var) bool {
 		case *ast.SendStmt:
 			only = false
 		case *ast.CallExpr:
-			only = only && (s.Var(rewrite.PoolOf(n)) == tx || s.Info.Types[n.Fun].IsType() || s.CalleeName(n) == "fmt.Errorf")
+			fn := typeutil.StaticCallee(s.Info, n)
+			only = only && (s.Var(rewrite.PoolOf(n)) == tx || s.Info.Types[n.Fun].IsType() || fn != nil && fn.FullName() == "fmt.Errorf")
 		}
 		return only
 	})

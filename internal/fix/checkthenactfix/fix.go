@@ -54,6 +54,10 @@ func checkRetries(claim *edit.Site) (assumptions []string, err error) {
 				"delay and limit redeliveries, then move the claim into the transaction")
 		}
 	}
+	if !callers.BackOff() && facts.RetriesWithoutEnd(claim) {
+		return nil, edit.Decline("the consumer has no limit for redeliveries, so a message that always fails would never end once its claim is rolled back",
+			"add a limit and a dead-letter queue, then move the claim into the transaction")
+	}
 	if !callers.BackOff() {
 		assumptions = append(assumptions, "the consumer limits the redeliveries of a message that always fails")
 	}

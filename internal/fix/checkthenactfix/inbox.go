@@ -2,7 +2,6 @@ package checkthenactfix
 
 import (
 	"cmp"
-	"errors"
 	"go/ast"
 	"go/token"
 	"slices"
@@ -38,7 +37,7 @@ func acrossLayers(p *edit.Package, f *finding.Finding) ([]finding.Fix, error) {
 	r := claim.Request{Work: txregion.Work{Write: write}}
 	switch {
 	case write == nil:
-		return nil, errors.New("the function of the check does not reach the effect and the record through one call each")
+		return nil, edit.Decline("the check, the work and the record are not called from one function", joinByHand)
 	case d.Record == finding.Outcome && facts.EffectsOf(p, edit.Span{From: steps[0].Pos(), To: write.Call.End()}).Any(facts.CallsOut):
 		return nil, edit.Decline("the status also keeps a call to another service from repeating, which a rollback would allow", "give that call an idempotency key, and let the status expire")
 	case d.Record == finding.CacheEntry:

@@ -342,11 +342,8 @@ func (m *marker) intoCallback(write *edit.Site, tx *facts.Tx, between []ast.Stmt
 	case slices.ContainsFunc(between, func(stmt ast.Stmt) bool { return !s.Tells(stmt) && !m.testsOutcome(stmt) }):
 		return edit.Decline("more work follows the transaction, and a redelivery would skip it", joinByHand)
 	}
-	for id, v := range s.VarsIn(s.Call) {
-		isSame := s.Object(id.Name, edit.Final(body).Pos()) == v
-		if !isSame && !v.IsField() && !edit.IsContext(v.Type()) && !edit.Encloses(m.pool(), id) {
-			return edit.Decline("the record stores "+id.Name+", which has another value inside the transaction", joinByHand)
-		}
+	if _, err := rewrite.Move(s, []ast.Stmt{&ast.ExprStmt{X: s.Call}}, nil, edit.Final(body).Pos()); err != nil {
+		return edit.Decline(err.Error(), joinByHand)
 	}
 	exit, err := rewrite.ExitLike(write, edit.Final(body).Pos(), "")
 	if err != nil {

@@ -65,10 +65,14 @@ func (c *doClaim) edit(change *edit.Change) ([]string, error) {
 		return nil, edit.Decline(err.Error(), "run the writes in one transaction that starts with "+c.inbox.Name()+".Once")
 	}
 	scope, id := c.inbox.Scope(), c.id.load(e, s, list[i])
-	assumptions := append(joined.Assumptions,
-		"no write in "+c.inbox.Name()+".Do has to stay when that code returns an error",
-		"the message is retried if the commit fails, whose error is that of the driver")
-	assumptions = append(assumptions, "a duplicate may repeat the code outside "+c.inbox.Name()+".Do")
+	assumptions := joined.Assumptions
+	if _, written := facts.TablesOf(s.Package, c); len(written) > 1 {
+		assumptions = append(assumptions, "an error may roll back all writes in "+c.inbox.Name()+".Do")
+	}
+	outside := facts.EffectsOf(s.Package, edit.Span{From: s.Body().Pos(), To: c.Pos()}) | facts.EffectsOf(s.Package, edit.Span{From: c.End(), To: s.Body().End()})
+	if outside.Any(facts.WritesStore | facts.Publishes | facts.CallsOut) {
+		assumptions = append(assumptions, "a duplicate may repeat the code outside "+c.inbox.Name()+".Do")
+	}
 	outer, err = c.onPool(change, outer, joined)
 	if err != nil {
 		return nil, err

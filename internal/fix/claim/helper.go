@@ -45,7 +45,7 @@ func InOwnTransaction(change *edit.Change, r Request) (assumptions []string, err
 	region.Close(e, s)
 	return append(assumptions,
 		helper.name+" uses the database of these statements, and rolls back if they return an error",
-		"no write has to stay when that code returns an error",
+		"an error may roll back all of these writes",
 		"the mocks in tests run the callback of "+helper.name), nil
 }
 

@@ -141,7 +141,7 @@ func fieldUseOf(s *edit.Site, v *types.Var, seen map[ast.Node]bool) guard.FieldU
 		return guard.FieldUse{StoresOthers: f == nil}
 	}
 	seen[s.Function()] = true
-	use := Of(s.Package).guards().FieldUseIn(f)
+	use := Of(s.Package).guards().FieldUseIn(f, s.Fset.Position(v.Parent().Pos()).Line, s.Fset.Position(v.Parent().End()).Line)
 	if s.Call == nil {
 		return use
 	}

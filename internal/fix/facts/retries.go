@@ -44,6 +44,18 @@ func RetriesOf(s *edit.Site) (how Retries, err error) {
 	return how, err
 }
 
+// RetriesWithoutEnd reports whether the code shows how the messages that reach s are retried, and
+// neither a limit nor a place for one that always fails.
+func RetriesWithoutEnd(s *edit.Site) bool {
+	q := Of(s.Package)
+	chains, _ := q.chainsTo(s)
+	return slices.ContainsFunc(chains, func(chain paths.Chain) bool {
+		policy := q.prog.Recovery.RetryPolicy(chain.Path[0].Func)
+		isShown := policy.Declared || catalog.OffsetBrokers.Has(chain.Handler.Broker) // such a broker has no policy of its own
+		return isShown && !policy.Limit.IsValid() && !policy.DeadLetter.IsValid()
+	})
+}
+
 func (q *Program) retriesOf(chain *paths.Chain) (Retries, error) {
 	h, policy := &chain.Handler, q.prog.Recovery.RetryPolicy(chain.Path[0].Func)
 	broker := catalog.RedeliveryOf(h.Broker)

@@ -34,12 +34,14 @@ type FieldUse struct {
 	StoresOthers bool
 }
 
-// FieldUseIn returns what f and its callees do with the fields of their message.
-func (fd *claimFinder) FieldUseIn(f *ir.Func) (use FieldUse) {
-	steps := fd.databaseSteps(f)
+// FieldUseIn returns what the calls of f between two lines, and their callees, do with the fields of the message.
+func (fd *claimFinder) FieldUseIn(f *ir.Func, from, to int) (use FieldUse) {
+	steps := slices.DeleteFunc(fd.databaseSteps(f), func(s step) bool { return s[0].Node.Pos.Line < from || s[0].Node.Pos.Line > to })
 	records := slices.DeleteFunc(slices.Clone(steps), func(s step) bool { return !fd.isInboxRow(s.effect()) })
 	for _, s := range steps {
-		if slices.ContainsFunc(records, s.hasTableOf) {
+		// A row of nothing but keys may be a record under another name. Its insert still counts.
+		insertsKeys := func(other step) bool { return s.hasTableOf(other) && InsertsOnlyKeys(other.effect()) }
+		if slices.ContainsFunc(records, s.hasTableOf) || s.effect().Kind == catalog.Read && slices.ContainsFunc(steps, insertsKeys) {
 			continue
 		}
 		e := s.effect()
