@@ -101,8 +101,11 @@ func joinClaim(p *fix.Package, f *finding.Finding) ([]finding.Fix, error) {
 	if f.Category != category.MarkBeforeEffect || claim == nil || f.Flow[0].Pos != f.Pos || rewrite.PoolOf(claim.Call) == nil {
 		return nil, errNoForm
 	}
-	h, pool := facts.HandlingOf(claim), rewrite.PoolOf(claim.Call)
+	h, pool := facts.WideHandling(claim), rewrite.PoolOf(claim.Call)
 	if h == nil || !h.Returns() || rewrite.DriverOfPool(claim.Info.TypeOf(pool)) == nil {
+		return nil, errNoForm
+	}
+	if h.Between != nil || h.Widened && (h.If == h.Stmt || !testsOutcome(claim, []ast.Stmt{h.Stmt}, h.If)) {
 		return nil, errNoForm
 	}
 	// The branch for a duplicate has nothing to keep, since the claim has changed no row.

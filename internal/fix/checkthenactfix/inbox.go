@@ -63,7 +63,7 @@ func acrossLayers(p *edit.Package, f *finding.Finding) ([]finding.Fix, error) {
 	}
 	switch {
 	case r.Key == nil && f.Category == category.CheckOutsideTx:
-		return nil, edit.Decline("two different messages can pass the check at once, which no inbox prevents", statusByHand)
+		return nil, edit.Decline("no single statement is known to change the tested row, and an inbox would not stop two different messages that pass the test at once", statusByHand)
 	case !claim.HasDo(p) && !d.MarksFirst && facts.MarkOf(p, f) == nil:
 		return nil, edit.Decline("no single statement is known to store exactly what the check looks for", joinByHand)
 	case !claim.HasDo(p):

@@ -51,8 +51,8 @@ func RetriesWithoutEnd(s *edit.Site) bool {
 	chains, _ := q.chainsTo(s)
 	return slices.ContainsFunc(chains, func(chain paths.Chain) bool {
 		policy := q.prog.Recovery.RetryPolicy(chain.Path[0].Func)
-		isShown := policy.Declared || catalog.OffsetBrokers.Has(chain.Handler.Broker) // such a broker has no policy of its own
-		return isShown && !policy.Limit.IsValid() && !policy.DeadLetter.IsValid()
+		isUnlimited := policy.Declared && !policy.Limit.IsValid() || catalog.OffsetBrokers.Has(policy.Broker) // which counts no deliveries
+		return isUnlimited && !policy.Counter.IsValid() && !policy.DeadLetter.IsValid()
 	})
 }
 

@@ -14,7 +14,11 @@ import (
 )
 
 func Run(ctx context.Context, db *sql.DB) error {
-	_, err := env.Consumer(ctx, "service").Consume(func(m jetstream.Msg) {
+	c, err := env.JetStream().CreateConsumer(ctx, env.Queue, jetstream.ConsumerConfig{Durable: "service", AckWait: time.Hour, MaxDeliver: 5})
+	if err != nil {
+		return err
+	}
+	_, err = c.Consume(func(m jetstream.Msg) {
 		var e env.Payload
 		if err := json.Unmarshal(m.Data(), &e); err != nil {
 			_ = m.Term()
