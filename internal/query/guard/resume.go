@@ -69,6 +69,10 @@ func (fd *stateFinder) testedCallee(f *ir.Func, b *ir.Block) *ir.Func {
 // BranchesOnColumn reports whether a branch of f depends on a stored column that satisfies match.
 func (fd *stateFinder) BranchesOnColumn(f *ir.Func, match func(string) bool) bool {
 	return slices.ContainsFunc(f.Blocks, func(b ir.Block) bool {
+		// Whether a row was found says nothing about its columns, although it has them all.
+		if test := b.DataTest(); test != nil && (test.OfEntity || testsLookupError(test) && fd.testedCallee(f, &b) == nil) {
+			return false
+		}
 		return slices.ContainsFunc(fd.decidingReads(f, &b), func(r valueflow.Read) bool { return match(r.Field) })
 	})
 }
