@@ -28,17 +28,24 @@ func (c *checker) isSite(at ir.Call) bool {
 }
 
 // isObservedSite is like isSite, but also looks through a helper that only stores an outbox row, in a
-// transaction that it joins or begins. Whether that holds the change is up to each caller.
+// transaction that it may join. Whether that holds the change is up to each caller.
 func (c *checker) isObservedSite(at ir.Call) bool {
 	f := at.Func
 	isGivenWork := func(caller ir.Call) bool { return f.Parent == "" && runsClosure(caller.Node) }
 	switch {
 	case !c.isSite(at):
 		return false
-	case !c.rows.Within(f), c.otherEffects.Within(f), c.prog.IsEntry(f):
+	case !c.rows.Within(f), c.otherEffects.Within(f), c.prog.IsEntry(f), alwaysBegins(at):
 		return true
 	}
 	return slices.ContainsFunc(c.prog.Calls.Edges().Callers[f], isGivenWork)
+}
+
+// alwaysBegins reports whether the function of a call begins a transaction on every path to it.
+func alwaysBegins(at ir.Call) bool {
+	return slices.ContainsFunc(at.Func.CallSites(), func(begin ir.Call) bool {
+		return check.HasEffect(catalog.Begin)(begin) && cfg.GraphOf(at.Func).AlwaysPrecedes(begin.Node, at.Node)
+	})
 }
 
 // hasOtherEffect reports whether a call reads, changes or publishes something.
