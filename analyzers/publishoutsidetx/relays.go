@@ -1,11 +1,13 @@
 package publishoutsidetx
 
 import (
+	"cmp"
 	"slices"
 
 	"github.com/deliverylint/deliverylint/internal/base/verdict"
 	"github.com/deliverylint/deliverylint/internal/check"
 	"github.com/deliverylint/deliverylint/internal/ir"
+	"github.com/deliverylint/deliverylint/internal/ir/cfg"
 	"github.com/deliverylint/deliverylint/internal/ir/classify"
 	"github.com/deliverylint/deliverylint/internal/know/catalog"
 	"github.com/deliverylint/deliverylint/internal/know/heuristic"
@@ -154,7 +156,52 @@ func (c *checker) addRelayedRows() {
 	for _, row := range c.prog.Recovery.RelayedRows() {
 		at := row.Path[0]
 		if !isPaired[at.Node] && !c.pass.Covers(at.Node) && !slices.ContainsFunc(row.Path, c.txEnds.Missing) {
-			c.pass.Add(check.Site{Kind: verdict.Publish, At: at, Calls: row.Path}, row.Reason)
+			c.pass.Add(check.Site{Kind: verdict.Publish, At: at, Calls: row.Path}, cmp.Or(c.separateChange(row.Path), row.Reason))
 		}
 	}
+}
+
+// separateChange returns a reason if a relayed row may be the event of a change that commits without it:
+//
+//	tx.Exec("UPDATE seats ..."); db.Exec("INSERT INTO notes ..."); tx.Commit()
+//
+// It searches the callers too, up to those in which the row commits with a change.
+func (c *checker) separateChange(row []ir.Call) verdict.Reason {
+	txs, seen := paths.TransactionsOf(c.prog.Program), map[ir.Call]bool{}
+	for queue := [][]ir.Call{row}; len(queue) > 0; queue = queue[1:] {
+		path, f := queue[0], queue[0][0].Func
+		changes := c.changesAround(path)
+		isTogether := func(change paths.Witness) bool { return txs.Share(path, change.Path) == paths.Together }
+		switch {
+		case slices.ContainsFunc(changes, isTogether):
+		case len(changes) > 0:
+			n := changes[0].Node()
+			return verdict.UnrelatedWrite.With(n.Text + " may commit without the relayed row").At(n.Pos.Start())
+		case !c.prog.IsEntry(f):
+			for _, caller := range c.prog.Calls.Edges().Callers[f] {
+				if !seen[caller] {
+					seen[caller], queue = true, append(queue, append([]ir.Call{caller}, path...))
+				}
+			}
+		}
+	}
+	return verdict.Reason{}
+}
+
+// changesAround returns the writes to other tables that the first function of row makes, and that the row may describe.
+func (c *checker) changesAround(row []ir.Call) (changes []paths.Witness) {
+	for at, n := range c.siblingWrites(row[:1]) {
+		g := cfg.GraphOf(at.Func)
+		for q := range c.prog.Recovery.EffectsUnder(at.Func, n) {
+			change := paths.Witness{Path: q.Path, Effect: q.Effect}
+			isSameTable := func(e *ir.Effect) bool { return e.Table == q.Effect.Table }
+			switch {
+			case q.Effect.Kind != catalog.Write, q.Effect.IsAuxiliary(), row[len(row)-1].Node.HasEffect(isSameTable):
+			case n.Kind != ir.NodeCall, g.OnErrorPath(n):
+			case g.Precedes(n, at.Node), g.Precedes(at.Node, n) && announces(paths.Witness{Path: row}, change):
+				changes = append(changes, change)
+			}
+		}
+	}
+	return changes
 }

@@ -92,7 +92,18 @@ func Loop() {
 	expect(t, "", src, "outbox-outside-tx")
 	expect(t, "", strings.Replace(src, `db.Exec("INSERT`, `tx.Exec("INSERT`, 1), "outbox-in-tx")
 	expect(t, "", strings.Replace(src, `"q", body`, `"q", nil`, 1), "")
-	expect(t, "", src+`func Edit(s string) { db.Exec("UPDATE notes SET body = $1", s) }`, "polled")
+
+	// A table that other code edits may be no outbox, but its relay covers no change that commits apart.
+	const (
+		edited = src + `func Edit(s string) { db.Exec("UPDATE notes SET body = $1", s) }`
+		change = `Exec("UPDATE seats SET taken = true WHERE id = $1", id)`
+	)
+	alone := strings.Replace(edited, "tx."+change, "", 1)
+	expect(t, "", edited, "unrelated-write")
+	expect(t, "", strings.Replace(edited, `db.Exec("INSERT`, `tx.Exec("INSERT`, 1), "polled")
+	expect(t, "", alone, "polled")
+	expect(t, "", alone+"\nfunc Take(id string) { db."+change+"; Do(id) }", "unrelated-write")
+	expect(t, "", alone+"\nfunc Take(id string) { Do(id); db."+change+" }", "unrelated-write")
 }
 
 func TestDuplicateBranch(t *testing.T) {
