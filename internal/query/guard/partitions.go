@@ -224,7 +224,7 @@ func (fd *partitionFinder) findKafkaPublishes() (out []kafkaPublish) {
 		}
 		keys := p.Keys()
 		if len(keys) == 0 { // the catalog does not describe its client
-			add(nil, false, ir.Unknown)
+			add(nil, false, fd.setsKey(p.Call))
 		}
 		for _, key := range keys {
 			if !fd.prog.Handlers.IsDeadCode(key.Path[0].Func) {
@@ -233,4 +233,19 @@ func (fd *partitionFinder) findKafkaPublishes() (out []kafkaPublish) {
 		}
 	}
 	return out
+}
+
+// setsKey returns whether an argument of the publish c has a field Key that is neither fixed nor random.
+func (fd *partitionFinder) setsKey(c ir.Call) ir.Outcome {
+	sets := ir.No
+	for _, arg := range c.Node.ArgLineage[min(ir.Btoi(c.Node.Recv), len(c.Node.ArgLineage)):] {
+		switch {
+		case fd.tracer.Of(c.Func, arg.Field("Key"))&^(ir.FromConst|ir.FromNondeterministic) == 0:
+		case slices.ContainsFunc(arg.Fields, func(f ir.FieldLineage) bool { return f.Name == "Key" }):
+			return ir.Yes
+		default: // the value is not traced by field, so it may be only the payload that varies
+			sets = ir.Unknown
+		}
+	}
+	return sets
 }
