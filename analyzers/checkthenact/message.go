@@ -28,6 +28,9 @@ func (c *checker) report(g *guard.Check, v violation) {
 		f.Evidence = finding.ByName // only a name suggests that g filters messages
 	}
 	f.Check = c.describeCheck(g, v)
+	if v.category == markBefore && at.Node == g.Node {
+		f.Cause = c.faultyHelper(at)
+	}
 	if v.Category == racyUpdate || v.Category == soleGuard || g.Continues {
 		// The row may be business data, whose key does not identify a message.
 		f.Check.Table = ""
@@ -53,6 +56,24 @@ func (c *checker) report(g *guard.Check, v violation) {
 		return ok
 	}
 	c.add(g.Func, r)
+}
+
+// faultyHelper returns the callee of a claim, if it commits before any caller can do the work:
+//
+//	if dup(id) { return nil }; return apply(m)
+//
+// If it could join a transaction, the mistake is the caller's.
+func (c *checker) faultyHelper(claim ir.Call) finding.Helper {
+	callees := c.pass.Callees(claim.Node)
+	if len(callees) != 1 {
+		return finding.Helper{}
+	}
+	helper := callees[0]
+	admitsTx := func(p ir.Param) bool { return p.Class == catalog.Tx || p.Class == catalog.Either }
+	if helper.Synthetic || !c.p.IR.Own[helper.Package] || slices.ContainsFunc(helper.Params, admitsTx) {
+		return finding.Helper{}
+	}
+	return finding.Helper{Package: helper.Package, Function: helper.Name}
 }
 
 // endsInCommit reports whether v is a race whose effect is the commit of a transaction.

@@ -8,6 +8,7 @@ import (
 	"github.com/deliverylint/deliverylint/internal/ir/cfg"
 	"github.com/deliverylint/deliverylint/internal/ir/classify"
 	"github.com/deliverylint/deliverylint/internal/know/catalog"
+	"github.com/deliverylint/deliverylint/internal/program/outcome"
 	"github.com/deliverylint/deliverylint/internal/query/paths"
 	"github.com/deliverylint/deliverylint/internal/result/finding"
 )
@@ -17,7 +18,25 @@ func (r rule) newFinding(s *paths.Candidate) finding.Finding {
 	if e := s.First.Effect; e != nil && e.ByName {
 		f.Evidence = finding.ByName
 	}
+	if s.Category == onFailure || s.Category == givenUp {
+		f.Cause = r.faultyHelper(s.ReportedFrame(), s.Second.Path)
+	}
 	return f
+}
+
+// faultyHelper returns the function on the path to an ack that is given the error of a failed call:
+//
+//	err := save(d); settle(d, err)
+//
+// A helper that is not told of the failure is not at fault.
+func (r rule) faultyHelper(failed ir.Call, ack []ir.Call) finding.Helper {
+	for i := 1; i < len(ack); i++ {
+		call, helper := ack[i-1], ack[i].Func
+		if call.Func == failed.Func && r.p.IR.Own[helper.Package] && outcome.PassesError(failed, call.Node) {
+			return finding.Helper{Package: helper.Package, Function: helper.Name}
+		}
+	}
+	return finding.Helper{}
 }
 
 // message describes s in one sentence.

@@ -107,6 +107,9 @@ type Option struct {
 	Default bool
 }
 
+// A Helper names a function that several handlers may call.
+type Helper struct{ Package, Function string }
+
 // Finding is one reported place.
 type Finding struct {
 	// Rule is the analyzer's name, Category its story (after-commit).
@@ -166,6 +169,9 @@ type Finding struct {
 	InHelper *Finding
 	// Alike holds the other places that the finding stands for. A comment at any of them accepts it.
 	Alike []Finding
+	// Cause is the helper in which the fault lies, if there is one. The command reports the
+	// findings of one category and cause as one.
+	Cause Helper
 	// Repeats is the table.column that a second delivery changes again, or "".
 	Repeats string
 	// AddsAmount reports whether that delivery certainly adds an amount again, rather than a count or a row.

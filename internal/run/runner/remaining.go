@@ -116,10 +116,12 @@ func (cfg Config) checkRequired() error {
 func (r *revision) requiredFindings(cfg Config) (fingerprints []string, _ error) {
 	for _, name := range cfg.RequireRepaired {
 		known, place := len(fingerprints), fileAndLine.FindStringSubmatch(name)
-		for _, f := range r.Findings {
+		for i, f := range r.Findings {
 			isThere := place != nil && f.Pos.Filename == cfg.Abs(place[1]) && strconv.Itoa(f.Pos.Line) == place[2]
 			if f.Rule != finding.DirectiveRule && (isThere || strings.HasPrefix(f.Fingerprint, name)) {
-				fingerprints = append(fingerprints, f.Fingerprint)
+				for _, j := range sameCause(r.Findings, i) { // the report showed them as one
+					fingerprints = append(fingerprints, r.Findings[j].Fingerprint)
+				}
 			}
 		}
 		if len(fingerprints) == known {
