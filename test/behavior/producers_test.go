@@ -47,6 +47,7 @@ func TestProducerFixes(t *testing.T) {
 		{"insidetx", safe, published, duplicate},
 		{"literal", safe, published, outage},
 		{"ambient", unsafe, published, outage},
+		{"joined", unsafe, published, outage},
 		{"dualwrite", safe, published, outage},
 		{"helper", unsafe, published, outage},
 		{"rowafter", safe, published, refused},

@@ -5,11 +5,13 @@ import (
 	"go/token"
 	"go/types"
 	"slices"
+	"strings"
 
 	"github.com/deliverylint/deliverylint/internal/base/limit"
 	"github.com/deliverylint/deliverylint/internal/fix/edit"
 	"github.com/deliverylint/deliverylint/internal/ir"
 	"github.com/deliverylint/deliverylint/internal/ir/cfg"
+	"github.com/deliverylint/deliverylint/internal/program/outcome"
 	"github.com/deliverylint/deliverylint/internal/query/paths"
 )
 
@@ -48,18 +50,26 @@ func (x step) precedes(y step) bool {
 }
 
 // changedVariable returns a variable that outlives the message, and that the attempt may assign before it
-// fails, or "". The IR has no node for such an assignment.
-func (a attempt) changedVariable(m *edit.Module) string {
-	seen := map[*ir.Func]bool{}
+// fails, or in a caller that the failure would stop. Otherwise it returns "". The IR has no node for such an assignment.
+func (r retry) changedVariable(m *edit.Module) string {
+	a, seen := r.attempt, map[*ir.Func]bool{}
 	for _, x := range a.steps {
 		fn := m.FuncAt(x.Func.Pos.Start())
-		if x.phase == afterCall || seen[x.Func] || fn == nil {
+		last := len(a.Path) - 1
+		follows := x.phase == afterCall && paths.OnPath(x.path, a.Path[last].Func)
+		if fn == nil || follows && r.prog.Outcomes.After(a.Path, outcome.Fails).Runs(x.path[:last+1]) == outcome.Never {
+			continue
+		}
+		if symbol := calleeSymbol(x.Node); strings.Contains(symbol, "sync/atomic.") && !strings.Contains(symbol, ".Load") {
+			return "the operand of " + x.Node.Text
+		}
+		if seen[x.Func] {
 			continue
 		}
 		seen[x.Func] = true
 		level := slices.IndexFunc(a.Path, func(c ir.Call) bool { return c.Func == x.Func })
 		for stmt := range edit.Own[ast.Stmt](fn.Enclosing(fn.Node).Body()) {
-			if level >= 0 && fn.Fset.Position(stmt.Pos()).Line > a.Path[level].Node.Pos.Line {
+			if level == last && fn.Fset.Position(stmt.Pos()).Line > a.Path[level].Node.Pos.Line {
 				break
 			}
 			var targets []ast.Expr
@@ -70,16 +80,23 @@ func (a attempt) changedVariable(m *edit.Module) string {
 			case *ast.IncDecStmt:
 				targets = []ast.Expr{stmt.X}
 			}
+			if isReceiveLoop := level == 0 && a.Handler.Loop != nil; edit.IsSimpleStmt(stmt) && !isReceiveLoop {
+				targets = slices.Concat(targets, changedContainers(fn.File, stmt))
+			}
 			outlives := func(v *types.Var) bool {
+				_, isPointer := v.Type().Underlying().(*types.Pointer)
 				switch v.Kind() {
 				case types.PackageVar:
 					return true
-				case types.RecvVar: // off the chain, it may be the message or a row
-					return level >= 0 || adds
+				case types.RecvVar:
+					return level >= 0 || adds || isPointer
 				case types.FieldVar:
 					return false
 				}
-				return level == 0 && !edit.Declares(fn.Node, v) // the handler has captured it
+				mayBeShared := isPointer && (adds || v.Kind() == types.ParamVar)
+				// A literal may assign the variables of the attempt's other functions.
+				isCaptured := !edit.Declares(fn.Node, v) && !a.declares(m, v)
+				return mayBeShared || isCaptured
 			}
 			if i := slices.IndexFunc(targets, func(x ast.Expr) bool { return fn.UsesVar(x, outlives) }); i >= 0 {
 				return types.ExprString(targets[i])
@@ -87,6 +104,34 @@ func (a attempt) changedVariable(m *edit.Module) string {
 		}
 	}
 	return ""
+}
+
+// changedContainers returns the channels that stmt receives from, and the maps, buffers and lists that its calls may change.
+func changedContainers(f *edit.File, stmt ast.Stmt) (list []ast.Expr) {
+	for x := range edit.All[ast.Expr](stmt) {
+		switch x := x.(type) {
+		case *ast.UnaryExpr:
+			if x.Op == token.ARROW {
+				list = append(list, x.X)
+			}
+		case *ast.CallExpr:
+			switch fn, sel := f.Method(x); {
+			case f.Info.Types[x.Fun].IsBuiltin():
+				list = append(list, modifiableOperands(f, x)...)
+			case fn != nil && fn.Pkg() != nil && slices.Contains([]string{"bytes", "strings", "container/list"}, fn.Pkg().Path()):
+				list = append(list, sel.X)
+			}
+		}
+	}
+	return list
+}
+
+// declares reports whether v belongs to a function that the attempt runs.
+func (a attempt) declares(m *edit.Module, v *types.Var) bool {
+	return slices.ContainsFunc(a.steps, func(x step) bool {
+		fn := m.FuncAt(x.Func.Pos.Start())
+		return fn != nil && edit.Declares(fn.Node, v)
+	})
 }
 
 // instancesOf returns the call at s. A generic function has one for each instance.

@@ -8,15 +8,17 @@ import (
 
 	"github.com/deliverylint/deliverylint/internal/fix/edit"
 	"github.com/deliverylint/deliverylint/internal/ir"
+	"github.com/deliverylint/deliverylint/internal/know/catalog"
 	"github.com/deliverylint/deliverylint/internal/query/recovery"
 )
 
-// JoinsCarriedTx reports whether the call of s only runs ordinary statements, each through the transaction
-// that its context carries, and fails if one of them does.
+// JoinsCarriedTx reports whether the call of s runs one ordinary statement, through the transaction
+// that its context carries, and then returns its error. Later code could fail, which would now undo the
+// write, or expect it to be committed.
 func JoinsCarriedTx(s *edit.Site) bool {
 	const statements = ReadsStore | WritesStore
 	code := Below(s.File, s.Call)[1:]
-	if len(code) == 0 || EffectsOf(s.Package, s.Call).Any(Transacts|Publishes|CallsOut|Settles) {
+	if len(code) == 0 || !IsQuiet(s.File, s.Call, s.Call) || EffectsOf(s.Package, s.Call).Any(Transacts|Publishes|CallsOut|Settles) {
 		return false
 	}
 	for _, fn := range code {
@@ -24,7 +26,10 @@ func JoinsCarriedTx(s *edit.Site) bool {
 			v := fn.Var(x)
 			return v != nil && edit.IsContext(v.Type()) && v.Kind() == types.ParamVar && len(Assignments(fn.Module, v)) == 0
 		}
-		for _, at := range OuterCalls(fn.File, fn.Node, statements) {
+		for i, at := range OuterCalls(fn.File, fn.Node, statements) {
+			if i > 0 || !isLastStep(at) {
+				return false
+			}
 			if at.Function() != fn.Node || !edit.Contains(at.Call, isParam) || !AfterError(at).ReturnsError() {
 				return false
 			}
@@ -36,6 +41,40 @@ func JoinsCarriedTx(s *edit.Site) bool {
 		}
 	}
 	return true
+}
+
+// isLastStep reports whether the function of s does nothing after that call but return its error.
+func isLastStep(s *edit.Site) bool {
+	h := HandlingOf(s)
+	runsLater := func(stmt ast.Stmt) bool { return edit.Is[*ast.GoStmt](stmt) || edit.Is[*ast.DeferStmt](stmt) }
+	if h == nil || h.OnSuccess != nil || s.Innermost() != s.Function() || edit.Contains(s.Body(), runsLater) {
+		return false
+	}
+	return !slices.ContainsFunc(s.Behind(), func(stmt ast.Stmt) bool {
+		return !slices.Contains(h.Stmts(), stmt) && !s.Tells(stmt) && s.Source(stmt) != "return nil"
+	})
+}
+
+// IsPlainTxHelper reports whether a statement means the same in the callback of a helper as by itself. The helper
+// must use default options, run no statement of its own, and return the errors of the callback and the commit.
+func IsPlainTxHelper(f *edit.File, helper *ast.FuncDecl) bool {
+	isOption := func(x ast.Expr) bool {
+		lit, isLiteral := x.(*ast.CompositeLit)
+		return strings.HasSuffix(f.Info.TypeOf(x).String(), ".TxOptions") && !f.Info.Types[x].IsNil() && !(isLiteral && len(lit.Elts) == 0)
+	}
+	return !edit.Contains(helper.Body, func(call *ast.CallExpr) bool {
+		s, info := f.Enclosing(call), Describe(f.Package, call)
+		isCallback := f.Var(call.Fun) != nil && f.Var(call.Fun).Kind() == types.ParamVar
+		switch {
+		case info.Kind == catalog.Rollback, f.Tells(&ast.ExprStmt{X: call}):
+			return false
+		case f.ResultsOf(call).Len() == 2 && edit.TypeName(f.ResultsOf(call).At(1).Type()) == "context.CancelFunc": // a deadline
+			return true
+		case isCallback, info.Kind == catalog.Begin, info.Kind == catalog.Commit, info.Kind == catalog.RunInTx:
+			return slices.ContainsFunc(call.Args, isOption) || s.Innermost() != s.Function() || !AfterError(s).ReturnsError()
+		}
+		return len(info.Statements) > 0 || !edit.Is[*ast.FuncLit](call.Fun) && EffectsOf(f.Package, call) != 0
+	})
 }
 
 // usesCarriedTx is like JoinsCarriedTx for the call of a library.

@@ -56,6 +56,25 @@ func isQuietCall(f *edit.File, call *ast.CallExpr) bool {
 	return fn.Signature().Recv() == nil && ssax.Param(fn.Signature(), edit.IsContext) == catalog.NoArg
 }
 
+// MayAct reports whether root may do more than compute values, log, answer a request and clean up.
+// Unlike for [IsQuiet], a call counts if it is made for its effect on memory, as on a buffer behind a writer.
+func MayAct(f *edit.File, root ast.Node) bool {
+	return edit.Contains(root, func(n ast.Node) bool {
+		call, ok := n.(*ast.CallExpr)
+		if !ok {
+			return edit.Is[*ast.SendStmt](n)
+		}
+		stmt, mayFail := &ast.ExprStmt{X: call}, edit.EndsInError(f.ResultsOf(call))
+		switch {
+		case EffectsOf(f.Package, call).Any(Durable):
+			return true
+		case f.Tells(stmt), Describe(f.Package, call).Responds, edit.IsCleanup(stmt) && !mayFail:
+			return false
+		}
+		return mayFail || f.Info.Types[call].IsVoid() || !isQuietCall(f, call)
+	})
+}
+
 // onlyFormats reports whether a call of fn logs, or returns its receiver as text.
 func onlyFormats(f *edit.File, call *ast.CallExpr, fn *types.Func) bool {
 	isText := len(call.Args) == 0 && slices.Contains([]string{"String", "Bytes", "Hex"}, fn.Name())
@@ -70,6 +89,9 @@ type Memory struct {
 	// targets holds the pointer, slice and map types whose elements are in the set.
 	targets map[string]bool
 }
+
+// behindInterface is the target that stands for any field or element, which an interface may refer to.
+const behindInterface = "interface"
 
 func newMemory() Memory { return Memory{map[*types.Var]bool{}, map[string]bool{}} }
 
@@ -113,7 +135,9 @@ func MemoryOf(f *edit.File, root ast.Node, except *ast.CallExpr) (reads, writes 
 	reads, writes = newMemory(), newMemory()
 	code := []*edit.Func{{File: f, Node: root}}
 	for call := range edit.All[*ast.CallExpr](root) {
-		if call != except && !f.Tells(&ast.ExprStmt{X: call}) {
+		// A method such as SetStatus is named like that of a metric, but may belong to an entity.
+		isLog := f.Tells(&ast.ExprStmt{X: call}) && heuristic.OutputCall.Matches(f.CalleeName(call))
+		if call != except && !isLog {
 			code = append(code, Below(f, call)[1:]...)
 		}
 		// The analysis skips a closure that reaches no store or broker.
@@ -129,7 +153,11 @@ func MemoryOf(f *edit.File, root ast.Node, except *ast.CallExpr) (reads, writes 
 			if x, ok := n.(ast.Expr); ok && fn.VarOf(x) != nil {
 				reads.addVar(fn.VarOf(x))
 				if outer, ok := stack[len(stack)-1].(*ast.SelectorExpr); !ok || fn.VarOf(outer) == nil { // it is used as a whole
-					reads.addContents(fn.VarOf(x).Type())
+					t := fn.VarOf(x).Type()
+					reads.addContents(t)
+					if fn.Node == root && types.IsInterface(t) && !edit.IsError(t) && !edit.IsContext(t) {
+						reads.targets[behindInterface] = true
+					}
 				}
 			}
 			if n != ast.Node(except) {
@@ -137,6 +165,9 @@ func MemoryOf(f *edit.File, root ast.Node, except *ast.CallExpr) (reads, writes 
 			}
 			return true
 		})
+	}
+	if len(writes.targets) > 0 || slices.ContainsFunc(slices.Collect(maps.Keys(writes.Vars)), (*types.Var).IsField) {
+		writes.targets[behindInterface] = true
 	}
 	return reads, writes
 }
@@ -193,7 +224,7 @@ func modifiableOperands(f *edit.File, call *ast.CallExpr) []ast.Expr {
 		}
 		return nil
 	case *types.Func:
-		if onlyFormats(f, call, callee) || encodes(callee) && !edit.IsError(f.Info.TypeOf(call)) || edit.IsContext(f.Info.TypeOf(call)) {
+		if onlyFormats(f, call, callee) || Encodes(callee) && !edit.IsError(f.Info.TypeOf(call)) || edit.IsContext(f.Info.TypeOf(call)) {
 			return nil
 		}
 		if static := typeutil.StaticCallee(f.Info, call); static != nil && f.Module.Declares(static) {

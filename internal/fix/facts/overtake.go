@@ -29,7 +29,31 @@ func (r retry) checkLate(x step) error {
 		return edit.Decline("a retry may come after a newer message, which "+x.describe()+" may then undo",
 			"make that write conditional on a lower version or on the previous state, or declare its state final; see `deliverylint explain assignstate`")
 	}
+	if x.Node.HasEffect(r.mayHitNewRows) {
+		return edit.Decline("on a retry, "+x.describe()+" may also change rows that are newer than the message", "select the rows by a unique key")
+	}
 	return nil
+}
+
+// mayHitNewRows reports whether e updates or deletes by less than a key, in a table to which the program adds rows.
+func (r retry) mayHitNewRows(e *ir.Effect) bool {
+	comparisons := store.FilterOf(e).Comparisons
+	isByEntity := e.Statement == nil && len(comparisons) == 0
+	if !paths.IsWrite(e) || e.Op != catalog.Update && e.Op != catalog.Delete || isByEntity {
+		return false
+	}
+	keys := [][]string{{"id"}}
+	if table := r.Table(e.Table); table != nil && len(table.Keys) > 0 {
+		keys = table.Keys
+	}
+	isOpen := func(column string) bool {
+		return !slices.ContainsFunc(comparisons, func(c store.Comparison) bool { return c.Op == "=" && store.SameColumn(c.Name, column) })
+	}
+	adds := func(other *ir.Effect) bool {
+		return other.Table == e.Table && (other.Op == catalog.Insert || other.Op == catalog.Upsert)
+	}
+	isByKey := slices.ContainsFunc(keys, func(key []string) bool { return !slices.ContainsFunc(key, isOpen) })
+	return !isByKey && r.prog.IR.Select(func(n *ir.Node) bool { return n.HasEffect(adds) }) != nil
 }
 
 // holdsForRetry reports whether a verdict of assignstate on x is safe for a message that was handed back.

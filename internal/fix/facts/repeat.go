@@ -50,7 +50,7 @@ func MayRepeat(s *edit.Site, rules Rules) error {
 				}
 			}
 		}
-		if name := a.changedVariable(s.Module); name != "" {
+		if name := r.changedVariable(s.Module); name != "" {
 			return edit.Decline("a retry would find "+name+" changed by the first attempt, and may be skipped or counted twice", "")
 		}
 	}

@@ -199,7 +199,7 @@ func rejectsMessages(fn *edit.Func) bool {
 			return usesMessage(n.Cond) && returnsOwnError(fn, fn.Node)
 		case *ast.CallExpr: // a library may validate
 			callee := typeutil.StaticCallee(fn.Info, n)
-			isRead := callee != nil && (fn.Module.Declares(callee) || encodes(callee))
+			isRead := callee != nil && (fn.Module.Declares(callee) || Encodes(callee))
 			mayFail := edit.EndsInError(fn.ResultsOf(n)) && EffectsOf(fn.Package, n) == 0
 			return mayFail && !isRead && slices.ContainsFunc(n.Args, func(x ast.Expr) bool { return usesMessage(x) })
 		}
@@ -218,8 +218,8 @@ func returnsOwnError(fn *edit.Func, root ast.Node) bool {
 	})
 }
 
-// encodes reports whether a function of a library only turns its operands into bytes or text.
-func encodes(fn *types.Func) bool {
+// Encodes reports whether a function of a library only turns its operands into bytes or text.
+func Encodes(fn *types.Func) bool {
 	isFormatter := fn.Pkg() != nil && (fn.Pkg().Path() == "fmt" || fn.Pkg().Name() == "errors")
 	return isFormatter || strings.HasPrefix(fn.Name(), "Marshal") || strings.HasPrefix(fn.Name(), "Encode")
 }

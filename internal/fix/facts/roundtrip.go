@@ -48,6 +48,50 @@ func (r Replacement) RoundTrips(send *edit.Site) bool {
 	return true
 }
 
+// IsAlteredBy reports whether the relay's call has another constant than the publish, or joins or encodes values.
+func (r Replacement) IsAlteredBy(send *edit.Site) bool {
+	for i, arg := range send.Call.Args[:min(len(send.Call.Args), len(r.Publish.Call.Args))] {
+		theirs, ours := send.Info.Types[arg].Value, r.Publish.Info.Types[r.Publish.Call.Args[i]].Value
+		isOtherConstant := theirs != nil && (ours == nil || theirs.ExactString() != ours.ExactString())
+		_, maker := OriginOf(send.Module, send.Package, arg).Call()
+		if isOtherConstant || maker != nil && Encodes(maker) || edit.Is[*ast.BinaryExpr](arg) {
+			return true
+		}
+	}
+	return false
+}
+
+// MayMerge reports whether the writer's INSERT drops or replaces a row on a conflict.
+func (r Replacement) MayMerge() bool {
+	insert := r.Publish.Module.Site(r.Writer.Insert)
+	if insert == nil {
+		return false
+	}
+	text, _ := FirstText(insert.Package, insert.Call)
+	return slices.ContainsFunc(sqltext.ParseText(text), func(s sqltext.Statement) bool { return s.Conflict != "" })
+}
+
+// IsFilteredBy reports whether a relay's query has a condition on a part of the message.
+func (r Replacement) IsFilteredBy(read *edit.Site) bool {
+	_, columns := r.StoredColumns()
+	isStored := func(c sqltext.Column) bool { return columns[c.Name] != nil }
+	return edit.Contains(read.Call, func(call *ast.CallExpr) bool {
+		text, _ := FirstText(read.Package, call)
+		return slices.ContainsFunc(sqltext.ParseText(text), func(s sqltext.Statement) bool { return slices.ContainsFunc(s.Compared, isStored) })
+	})
+}
+
+// MayBeOtherThanJSON reports whether the publish gives a parameter of the writer a value that no JSON encoder has made.
+func (r Replacement) MayBeOtherThanJSON(param *types.Var) bool {
+	for i, j := range r.Params {
+		if r.Func.Signature().Params().At(j) == param && i < len(r.Publish.Call.Args) {
+			_, fn := OriginOf(r.Publish.Module, r.Publish.Package, r.Publish.Call.Args[i]).Call()
+			return fn == nil || fn.Pkg() == nil || fn.Pkg().Name() != "json"
+		}
+	}
+	return false
+}
+
 // StoredColumns returns the table of the writer's INSERT and the variables that it stores
 // unchanged, by column. The INSERT must run unconditionally, as the first statement.
 func (r Replacement) StoredColumns() (table string, columns map[string]*types.Var) {

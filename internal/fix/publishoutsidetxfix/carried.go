@@ -56,11 +56,24 @@ func helperFor(write *edit.Site) *types.Func {
 	if !ok || !facts.EffectsOf(s.Package, decl).Any(facts.Transacts) || facts.MayBeInTx(write) || !facts.JoinsCarriedTx(write) {
 		return nil
 	}
+	if !facts.IsPlainTxHelper(s.File, decl) || usesOtherPool(write, databaseOf(s.Package, s.Call.Args[2])) {
+		return nil
+	}
 	helper := s.Info.Defs[decl.Name].(*types.Func)
 	if sig := helper.Signature(); sig.Params().Len() != 2 || !contextFirst(sig) || !onlyError(sig.Results()) {
 		return nil
 	}
 	return helper
+}
+
+// usesOtherPool reports whether write, without a transaction, is known to use another pool than db.
+func usesOtherPool(write *edit.Site, db facts.Origin) bool {
+	return slices.ContainsFunc(facts.Below(write.File, write.Call), func(fn *edit.Func) bool {
+		return edit.Contains(fn.Node, func(x ast.Expr) bool {
+			tv := fn.Info.Types[x]
+			return tv.IsValue() && edit.Plain(x) && rewrite.DriverOfPool(tv.Type) != nil && databaseOf(fn.Package, x).Distinct(db)
+		})
+	})
 }
 
 // inHelper has that helper run a write together with the row:

@@ -62,6 +62,11 @@ func Fix(p *edit.Package, f *finding.Finding) []finding.Fix {
 	if len(fix.Offered(results)) == 0 && f.Category == category.OutboxOutsideTx && len(f.Flow) == 2 {
 		results = slices.Concat(results, throughTx(job), throughTx(half))
 	}
+	if len(fix.Offered(results)) > 0 && f.Category != category.OutboxOutsideTx && twinRow(job) == nil {
+		if err := checkOrder(job, true); err != nil {
+			return fix.Decline(err.Error(), storeByHand)
+		}
+	}
 	switch {
 	case len(fix.Offered(results)) > 1:
 		return fix.Decline("several rewrites fit, and the code does not show which is intended", storeByHand)

@@ -120,13 +120,10 @@ func (r *row) leave(e *edit.Edits, c *facts.Handling, err string, fails exits) {
 // reportsFailure reports whether the error branch c, which ends in ret, tells the caller or the
 // client of the failure.
 func (r *row) reportsFailure(c *facts.Handling, ret *ast.ReturnStmt) bool {
-	switch {
-	case facts.AnswersSuccess(r.File, c.If.Body):
-		return false
-	case r.Results().Len() == 0: // a statement other than a log is the answer to a request
-		return r.spawn == nil && slices.ContainsFunc(c.If.Body.List, func(stmt ast.Stmt) bool { return stmt != ret && !r.Tells(stmt) })
-	}
-	return edit.EndsInError(r.Results()) && len(ret.Results) > 0 && !isNilLit(edit.Final(ret.Results))
+	// In a function without results, a statement other than a log is the answer to a request.
+	mayAnswer := func(stmt ast.Stmt) bool { return stmt != ret && !r.Tells(stmt) }
+	answers := r.Results().Len() == 0 && r.spawn == nil && slices.ContainsFunc(c.If.Body.List, mayAnswer)
+	return facts.ReportsFailure(r.Site, c) && (answers || edit.EndsInError(r.Results()))
 }
 
 // unwrap puts what an else tells below the check, which now ends with a return.

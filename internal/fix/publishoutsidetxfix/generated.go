@@ -35,7 +35,7 @@ func fixGenerated(job, half *edit.Site, f *finding.Finding) []finding.Fix {
 	}
 	results := storeGenerated(job, half, f.Category)
 	if len(fix.Offered(results)) > 0 {
-		if err := checkOrder(job); err != nil {
+		if err := checkOrder(job, false); err != nil {
 			return fix.Decline(err.Error(), storeByHand)
 		}
 	}

@@ -3,6 +3,7 @@ package publishoutsidetxfix
 import (
 	"fmt"
 	"go/ast"
+	"go/constant"
 	"go/types"
 	"path/filepath"
 	"slices"
@@ -17,19 +18,35 @@ import (
 	"github.com/deliverylint/deliverylint/internal/fix/facts"
 	"github.com/deliverylint/deliverylint/internal/know/catalog"
 	"github.com/deliverylint/deliverylint/internal/result/category"
+	"github.com/deliverylint/deliverylint/internal/result/finding"
 )
 
 // checkOrder fails if another call of the publisher of job, which may have the same topic, cannot go
 // through its route. That message would overtake the stored ones although nothing fails.
-func checkOrder(job *edit.Site) error {
+//
+// A service with its own outbox sends in both ways already. There, only the calls in the package count that
+// follow job or name its topic.
+func checkOrder(job *edit.Site, isOwnOutbox bool) error {
+	store := storeGenerated
+	if isOwnOutbox {
+		store = storeOwn
+	}
 	topics := facts.TopicsOf(job)
 	for _, other := range otherPublishes(job) {
 		theirs := facts.TopicsOf(other)
 		if len(topics) > 0 && len(theirs) > 0 && !slices.Equal(topics, theirs) {
 			continue
 		}
+		follows := edit.IndexOf(job.Behind(), other.Call) >= 0
+		sharesTopic := other.Types == job.Types && slices.ContainsFunc(other.Call.Args, func(x ast.Expr) bool {
+			value := other.Info.Types[x].Value
+			return value != nil && value.Kind() == constant.String && slices.Contains(topics, constant.StringVal(value))
+		})
+		if isOwnOutbox && !follows && !sharesTopic {
+			continue
+		}
 		isStorable := edit.Shared[memo.Map[storableCall, bool]](job.Module)
-		if other.Types != job.Types || !isStorable.Get(storableCall{other.Call}, func(storableCall) bool { return canStore(other) }) {
+		if other.Types != job.Types || !isStorable.Get(storableCall{other.Call, isOwnOutbox}, func(storableCall) bool { return canStore(other, store) }) {
 			return fmt.Errorf("%s (%s:%d) cannot use the same relay, and would overtake the stored messages",
 				other.CalleeName(other.Call), filepath.Base(other.Name), other.Fset.Position(other.Call.Pos()).Line)
 		}
@@ -37,7 +54,18 @@ func checkOrder(job *edit.Site) error {
 	return nil
 }
 
-type storableCall struct{ *ast.CallExpr }
+type storableCall struct {
+	*ast.CallExpr
+	isOwnOutbox bool
+}
+
+// storeOwn is like storeGenerated for the module's own outbox.
+func storeOwn(job, half *edit.Site, kind string) (results []finding.Fix) {
+	for _, r := range rowsOf(job) {
+		results = append(results, r.offer(kind, half)...)
+	}
+	return results
+}
 
 // otherPublishes returns the other calls that publish through the receiver or function of job.
 func otherPublishes(job *edit.Site) (others []*edit.Site) {
@@ -61,19 +89,19 @@ func otherPublishes(job *edit.Site) (others []*edit.Site) {
 }
 
 // canStore reports whether a publish can be stored with the change that precedes it.
-func canStore(job *edit.Site) bool {
+func canStore(job *edit.Site, store func(job, half *edit.Site, kind string) []finding.Fix) bool {
 	if facts.MayBeInTx(job) {
 		writes := facts.OuterCalls(job.File, job.Body(), facts.WritesStore)
-		return len(writes) > 0 && len(fix.Offered(storeGenerated(job, writes[0], category.InsideTx))) > 0
+		return len(writes) > 0 && len(fix.Offered(store(job, writes[0], category.InsideTx))) > 0
 	}
 	decl := job.Around[len(job.Around)-2]
 	for _, half := range slices.Backward(facts.OuterCalls(job.File, decl, facts.WritesStore|facts.Transacts)) {
 		switch {
 		case half.Call.End() > job.Call.Pos(), facts.Describe(job.Package, half.Call).Kind == catalog.Rollback:
 		case facts.EffectsOf(job.Package, half.Call).Any(facts.Transacts):
-			return len(fix.Offered(storeGenerated(job, half, category.AfterCommit))) > 0
+			return len(fix.Offered(store(job, half, category.AfterCommit))) > 0
 		default:
-			return len(fix.Offered(storeGenerated(job, half, category.DualWrite))) > 0
+			return len(fix.Offered(store(job, half, category.DualWrite))) > 0
 		}
 	}
 	return false

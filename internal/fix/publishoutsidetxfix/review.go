@@ -1,10 +1,13 @@
 package publishoutsidetxfix
 
 import (
+	"fmt"
 	"go/ast"
 	"go/types"
 	"slices"
 	"strings"
+
+	"golang.org/x/tools/go/types/typeutil"
 
 	"github.com/deliverylint/deliverylint/internal/fix"
 	"github.com/deliverylint/deliverylint/internal/fix/edit"
@@ -160,20 +163,34 @@ func (v *review) earlyReturns(r *row, lit *ast.FuncLit, last *ast.ReturnStmt) {
 // statements that stay.
 func (v *review) reorders(m *move) {
 	for _, s := range m.Stays {
-		if !m.r.Tells(s) || !facts.IsQuiet(m.r.File, s, nil) {
+		if facts.MayAct(m.r.File, s) {
+			v.decline(fmt.Sprintf("the event could be built or sent before line %d has done its work", m.r.Fset.Position(s.Pos()).Line), storeByHand)
+		} else if !m.r.Tells(s) || !facts.IsQuiet(m.r.File, s, nil) {
 			v.assume("the statements between the change and the publish do not affect the event and need not finish before it is sent")
 		}
 	}
 	for i := range m.Needs {
 		c := facts.CheckAt(m.r.File, m.Needs, i)
 		v.errorBranch(m.r, c)
-		if c != nil && c.Returns() {
-			if results := c.End().(*ast.ReturnStmt).Results; len(results) == 0 || isNilLit(results[len(results)-1]) {
-				v.assume("an error of " + types.ExprString(c.Call.Fun) + ", ignored so far, should roll back the change")
-			}
+		if c == nil || !c.Returns() || facts.AfterError(m.r.Enclosing(c.Call)).IsReported() {
+			continue
 		}
+		if fn := typeutil.StaticCallee(m.r.Info, c.Call); fn == nil || m.r.Module.Declares(fn) || !facts.Encodes(fn) {
+			v.decline("the code keeps the change if "+types.ExprString(c.Call.Fun)+" fails, and the fix would roll it back", storeByHand)
+		}
+		v.assume("an error of " + types.ExprString(c.Call.Fun) + ", ignored so far, should roll back the change")
 	}
 	if m.Modifies {
 		v.assume("building the event has no side effect that must wait for the commit")
+	}
+}
+
+// deferredCalls checks that a move to the end of lit needs nothing that lit defers.
+func (v *review) deferredCalls(m *move, lit *ast.FuncLit) {
+	reads, _ := facts.MemoryOf(m.r.File, &ast.BlockStmt{List: m.moved()}, m.r.Call)
+	for stmt := range edit.Own[*ast.DeferStmt](lit.Body) {
+		if _, writes := facts.MemoryOf(m.r.File, stmt, nil); writes.Overlaps(reads) {
+			v.decline("the event depends on a call that the transaction's function defers", storeByHand)
+		}
 	}
 }

@@ -249,7 +249,8 @@ func (rt *route) storeFunc(e *edit.Edits, name string, c *storedCall, way facts.
 	if encoded := c.encoded(); len(encoded) > 0 {
 		operand := encoded[0].name
 		if len(encoded) > 1 {
-			operand = argsType(e, encoded, false) + "{" + strings.Join(slicex.Map(encoded, func(v *value) string { return v.name }), ", ") + "}"
+			pairs := slicex.Map(encoded, func(v *value) string { return strconv.Quote(exported(v.name)) + ": " + v.name })
+			operand = "map[string]interface{}{" + strings.Join(pairs, ", ") + "}"
 		}
 		encode = "encoded, err := " + e.Import("encoding/json") + ".Marshal(" + operand + ")\nif err != nil " + edit.Braced("return err")
 		fields = append(fields, "Payload: encoded")
@@ -278,7 +279,7 @@ func (rt *route) sendCase(e *edit.Edits, name string, c *storedCall) string {
 		lines = append(lines, "var "+variable+" "+typ, "if err := "+e.Import("encoding/json")+".Unmarshal(m.Payload, &"+variable+"); err != nil "+edit.Braced("return err"))
 	}
 	if len(encoded) > 1 {
-		decode("args", argsType(e, encoded, true))
+		decode("args", argsType(e, encoded))
 	} else if len(encoded) == 1 && !encoded[0].isRaw {
 		decode(encoded[0].name, e.Type(encoded[0].typ))
 	}
@@ -304,9 +305,9 @@ func (rt *route) sendCase(e *edit.Edits, name string, c *storedCall) string {
 }
 
 // argsType returns the struct type that holds several values, as they are stored or restored.
-func argsType(e *edit.Edits, values []*value, restored bool) string {
+func argsType(e *edit.Edits, values []*value) string {
 	return "struct " + edit.Braced(slicex.Map(values, func(v *value) string {
-		if v.isRaw && restored {
+		if v.isRaw {
 			return exported(v.name) + " " + e.Import("encoding/json") + ".RawMessage"
 		}
 		return exported(v.name) + " " + e.Type(v.typ)

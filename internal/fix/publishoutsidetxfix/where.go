@@ -32,8 +32,11 @@ func (r *row) inPlace(half *edit.Site) []finding.Fix {
 	case exit == nil:
 		return declineNoError()
 	}
-	if r.tx != nil {
-		exit.Rollback = rollbackFor(r.Site, facts.OpenTx(r.Site))
+	if tx := facts.OpenTx(r.Site); r.tx != nil && tx != nil {
+		var err error
+		if exit.Rollback, err = rewrite.RollbackOf(tx); err != nil {
+			return fix.Declined(err)
+		}
 	}
 	at.review.joinsTx(r.Site)
 	r.adapt(e, f, text, exits{Exit: exit, edits: e})
@@ -100,7 +103,9 @@ func (r *row) aboveCommit(commit *edit.Site) []finding.Fix {
 		at.review.assume("the event is not wanted if the commit fails")
 	}
 	e := r.Edits()
-	exit.Rollback = rollbackFor(commit, tx)
+	if exit.Rollback, err = rewrite.RollbackOf(tx); err != nil {
+		return fix.Declined(err)
+	}
 	text, ok := m.lines(at, e, r.Line(at.pos), exits{Exit: exit, edits: e, other: r.spawn != nil})
 	if !ok {
 		return nil
@@ -130,6 +135,7 @@ func (r *row) inLiteral(run *edit.Site, lit *ast.FuncLit) []finding.Fix {
 	}
 	at.ctx = r.anyContext(at, run)
 	at.review.earlyReturns(r, lit, last)
+	at.review.deferredCalls(m, lit)
 	e := r.Edits()
 	sig, ok := r.Info.TypeOf(lit).(*types.Signature)
 	if !ok || !onlyError(sig.Results()) {

@@ -96,13 +96,32 @@ func onlyCalls(s *edit.Site, stmts []ast.Stmt) bool {
 	})
 }
 
-// checkNames fails unless the names in moving mean the same at the position to.
+// checkNames fails unless the names in moving mean the same at the position to, and hide none of those
+// that they pass.
 func checkNames(s *edit.Site, moving *ast.BlockStmt, to token.Pos) error {
+	isMentioned := map[types.Object]bool{}
 	for id := range edit.All[*ast.Ident](moving) {
-		obj := s.Info.Uses[id]
+		obj := s.Info.ObjectOf(id)
+		isFirst := !isMentioned[obj]
+		isMentioned[obj] = true
+		isHidden := func(other *ast.Ident) bool {
+			return to <= other.Pos() && other.Pos() < id.Pos() && s.Info.Uses[other] != nil && s.Info.Uses[other] == s.Object(id.Name, to)
+		}
+		isContextArg := func(x ast.Expr) bool { return edit.Encloses(x, id) && edit.IsContext(s.Info.TypeOf(x)) }
+		startsTx := func(call *ast.CallExpr) bool {
+			return call.Pos() <= to && to < call.End() && len(call.Args) > 0 && s.Var(call.Args[0]) == obj
+		}
 		switch {
-		case obj == nil, s.Object(id.Name, id.Pos()) != obj: // a declaration, or a selected name
-		case edit.IsContext(obj.Type()), edit.IsError(obj.Type()): // the transaction has its own
+		case obj == nil:
+		case edit.IsError(obj.Type()):
+			isInherited := isFirst && s.Info.Uses[id] != nil && edit.Declares(s.Function(), obj)
+			if isInherited && !s.IsOverwritten(obj, id.Pos()) {
+				return fmt.Errorf("%s depends on %s, which may have another value before the commit", s.CalleeName(s.Call), id.Name)
+			}
+		case s.Info.Defs[id] != nil && !edit.IsContext(obj.Type()) && edit.Contains(s.Body(), isHidden):
+			return fmt.Errorf("the variable %s would hide another of that name", id.Name)
+		case s.Object(id.Name, id.Pos()) != obj: // a declaration, or a selected name
+		case edit.IsContext(obj.Type()) && (edit.Contains(s.Body(), startsTx) || slices.ContainsFunc(s.Call.Args, isContextArg)): // the transaction has its own
 		case slices.ContainsFunc(moving.List, func(stmt ast.Stmt) bool { return edit.Declares(stmt, obj) }):
 		case s.Object(id.Name, to) != obj:
 			return fmt.Errorf("%s depends on %s, which is not in scope in the transaction", s.CalleeName(s.Call), id.Name)

@@ -23,6 +23,7 @@ import (
 	"example.com/services/helper"
 	"example.com/services/insidetx"
 	"example.com/services/job"
+	"example.com/services/joined"
 	"example.com/services/literal"
 	"example.com/services/otherbus"
 	"example.com/services/remotejob"
@@ -45,6 +46,7 @@ func main() {
 	js, err := jetstream.New(conn, jetstream.WithDefaultTimeout(time.Minute))
 	check(err)
 	bus := events.NewBus(js, "shop.")
+	store := &events.Store{DB: db}
 
 	for _, id := range strings.Fields(os.Getenv("ORDERS")) {
 		switch os.Args[1] {
@@ -55,7 +57,9 @@ func main() {
 		case "literal":
 			err = literal.Place(ctx, db, bus, id)
 		case "ambient":
-			err = ambient.Place(ctx, db, bus, id)
+			err = ambient.Place(ctx, store, bus, id)
+		case "joined":
+			err = joined.Place(ctx, store, bus, id)
 		case "dualwrite":
 			err = dualwrite.Place(ctx, db, bus, id)
 		case "helper":

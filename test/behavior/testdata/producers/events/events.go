@@ -71,8 +71,18 @@ type txKey struct{}
 
 func Tx(ctx context.Context) *sql.Tx { return ctx.Value(txKey{}).(*sql.Tx) }
 
-func InContext(ctx context.Context, db *sql.DB, fn func(context.Context) error) error {
-	tx, err := db.BeginTx(ctx, nil)
+type Store struct{ DB *sql.DB }
+
+// On returns the transaction of ctx, or else the pool.
+func (s *Store) On(ctx context.Context) Execer {
+	if tx, ok := ctx.Value(txKey{}).(*sql.Tx); ok {
+		return tx
+	}
+	return s.DB
+}
+
+func (s *Store) InContext(ctx context.Context, fn func(context.Context) error) error {
+	tx, err := s.DB.BeginTx(ctx, nil)
 	if err != nil {
 		return err
 	}

@@ -1,0 +1,90 @@
+package publishoutsidetxfix_test
+
+import (
+	"strings"
+	"testing"
+
+	"github.com/deliverylint/deliverylint/analyzers/publishoutsidetx"
+	"github.com/deliverylint/deliverylint/internal/check/enginetest"
+	"github.com/deliverylint/deliverylint/internal/fix/fixtest"
+)
+
+// service has a transaction helper and an outbox. The comments mark places for more code.
+const service = `
+const schema = "CREATE TABLE outbox (id serial, topic text, data bytea)"
+type key struct{}
+type Order struct{ state string }
+func (o *Order) SetStatus(s string) { o.state = s }
+func text(any) string { return "" }
+func render(id string) (string, error) { if id == "" { return "", errors.New("") }; return id, nil }
+func flush()
+var wake chan string
+type execer interface{ Exec(string, ...any) (sql.Result, error) }
+func on(ctx context.Context) execer {
+	if tx, ok := ctx.Value(key{}).(*sql.Tx); ok { return tx }
+	return db
+}
+func inTx(ctx context.Context, work func(context.Context) error) error {
+	tx, err := db.BeginTx(ctx, nil)
+	if err != nil { return err }
+	defer tx.Rollback()
+	if err := work(context.WithValue(ctx, key{}, tx)); err != nil { return err }
+	return tx.Commit()
+}
+func publish(topic string, data []byte) error { return ch.Publish("", topic, false, false, amqp.Publishing{Body: data}) }
+func AddToOutbox(ctx context.Context, topic string, data []byte) error {
+	_, err := on(ctx).Exec("INSERT INTO outbox (topic, data) VALUES ($1, $2)", topic, data)
+	return err
+}
+func Relay() error {
+	var (id int; topic string; data []byte)
+	if err := db.QueryRow("SELECT id, topic, data FROM outbox ORDER BY id").Scan(&id, &topic, &data); err != nil { return err }
+	if err := publish(topic, data); err != nil { return err }
+	_, err := db.Exec("DELETE FROM outbox WHERE id = $1", id)
+	return err
+}
+func save(ctx context.Context, id string) error {
+	if _, err := on(ctx).Exec("INSERT INTO orders (id) VALUES ($1)", id); err != nil { return err }
+	// saved
+	return nil
+}
+func Place(ctx context.Context, id string, o *Order, v any, cause error) error {
+	if err := save(ctx, id); err != nil {
+		return err
+	}
+	// between
+	return publish("placed", []byte(id))
+}
+`
+
+func TestFix(t *testing.T) {
+	const noTx, body = "no: no transaction", "[]byte(id)"
+	// want is a part of the edits, or after "no: " of the reason. edits holds pairs of old and new text.
+	run := func(name, want string, edits ...string) {
+		t.Run(name, func(t *testing.T) {
+			src := strings.NewReplacer(edits...).Replace(service)
+			fixtest.Expect(t, fixtest.Build(t, src), publishoutsidetx.Check(enginetest.Build(t, src).Result, nil), publishoutsidetx.Fix, want)
+		})
+	}
+	run("plain", "inTx(ctx")
+
+	run("error after the write", noTx, "// saved", `if id == "" { return errors.New("") }`)
+	run("signal after the write", noTx, "// saved", "wake <- id")
+	run("unchecked commit", noTx, "return tx.Commit()", "tx.Commit(); return nil")
+	run("isolation level", noTx, "(ctx, nil)", "(ctx, &sql.TxOptions{Isolation: sql.LevelSerializable})")
+
+	run("work in between", "no: has done its work", "// between", "flush()")
+	run("setter", "no: depends on line", "// between", `o.SetStatus("paid")`, body, "[]byte(o.state)")
+	run("alias in an interface", "no: depends on line", "// between", `o.state = "paid"`, body, "[]byte(text(v))")
+	run("error in the event", "no: another value", "// between", "cause = nil", body, "[]byte(text(cause))")
+	run("hidden variable", "no: would hide", "// between", "_ = wake\n\twake := id", body, "[]byte(wake)")
+	run("optional event", "no: keeps the change", "// between", "s, err := render(id)\n\tif err != nil {\n\t\treturn nil\n\t}", body, "[]byte(s)")
+	run("deferred change", "no: defers", "save(ctx, id);", "inTx(ctx, func(ctx context.Context) error {\n\t\tdefer o.SetStatus(id)\n\t\treturn save(ctx, id)\n\t});", body, "[]byte(o.state)")
+	run("second publish", "no: overtake", "// between", `publish("placed", nil)`)
+
+	run("relay of another topic", "no: only some messages", "ORDER BY", "WHERE topic = 'paid' ORDER BY")
+	run("relay with a prefix", "no: other arguments", "publish(topic, data)", `publish("v2."+topic, data)`)
+	run("JSON column", "no: only JSON", "bytea", "jsonb")
+	run("unique column", "no: unique key", "bytea", "bytea UNIQUE")
+	run("merged rows", "no: only one of two", "$2)", "$2) ON CONFLICT DO NOTHING")
+}
