@@ -72,38 +72,46 @@ func (r retry) changedVariable(m *edit.Module) string {
 			if level == last && fn.Fset.Position(stmt.Pos()).Line > a.Path[level].Node.Pos.Line {
 				break
 			}
-			var targets []ast.Expr
-			adds := true
+			var assigned, containers []ast.Expr
 			switch stmt := stmt.(type) {
 			case *ast.AssignStmt:
-				targets, adds = stmt.Lhs, stmt.Tok != token.ASSIGN && stmt.Tok != token.DEFINE
+				assigned = stmt.Lhs
 			case *ast.IncDecStmt:
-				targets = []ast.Expr{stmt.X}
+				assigned = []ast.Expr{stmt.X}
 			}
 			if isReceiveLoop := level == 0 && a.Handler.Loop != nil; edit.IsSimpleStmt(stmt) && !isReceiveLoop {
-				targets = slices.Concat(targets, changedContainers(fn.File, stmt))
+				containers = changedContainers(fn.File, stmt)
 			}
-			outlives := func(v *types.Var) bool {
-				_, isPointer := v.Type().Underlying().(*types.Pointer)
-				switch v.Kind() {
-				case types.PackageVar:
-					return true
-				case types.RecvVar:
-					return level >= 0 || adds || isPointer
-				case types.FieldVar:
-					return false
+			for i, target := range slices.Concat(assigned, containers) {
+				isIndirect := i >= len(assigned) || !edit.Is[*ast.Ident](target)
+				outlives := func(v *types.Var) bool {
+					isOuter := !v.IsField() && !edit.Declares(fn.Node, v) && !a.declares(m, v)
+					return isOuter || isIndirect && mayReferOutside(fn, v)
 				}
-				mayBeShared := isPointer && (adds || v.Kind() == types.ParamVar)
-				// A literal may assign the variables of the attempt's other functions.
-				isCaptured := !edit.Declares(fn.Node, v) && !a.declares(m, v)
-				return mayBeShared || isCaptured
-			}
-			if i := slices.IndexFunc(targets, func(x ast.Expr) bool { return fn.UsesVar(x, outlives) }); i >= 0 {
-				return types.ExprString(targets[i])
+				isGetter := func(*ast.CallExpr) bool { return true }
+				if fn.UsesVar(target, outlives) || edit.Contains(target, isGetter) {
+					return types.ExprString(target)
+				}
 			}
 		}
 	}
 	return ""
+}
+
+// mayReferOutside reports whether v may refer to memory that fn has not allocated.
+func mayReferOutside(fn *edit.Func, v *types.Var) bool {
+	if _, isReference := v.Type().Underlying().(interface{ Elem() types.Type }); !isReference {
+		return false
+	}
+	isOld := func(value Origin) bool {
+		x := value.Expr
+		if address, ok := x.(*ast.UnaryExpr); ok {
+			x = address.X
+		}
+		call, isCall := x.(*ast.CallExpr)
+		return !edit.Is[*ast.CompositeLit](x) && !(isCall && fn.Info.Types[call.Fun].IsBuiltin())
+	}
+	return v.Kind() != types.LocalVar || slices.ContainsFunc(Assignments(fn.Module, v), isOld)
 }
 
 // changedContainers returns the channels that stmt receives from, and the maps, buffers and lists that its calls may change.

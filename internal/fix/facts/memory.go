@@ -90,9 +90,6 @@ type Memory struct {
 	targets map[string]bool
 }
 
-// behindInterface is the target that stands for any field or element, which an interface may refer to.
-const behindInterface = "interface"
-
 func newMemory() Memory { return Memory{map[*types.Var]bool{}, map[string]bool{}} }
 
 // IsEmpty reports whether m has no place.
@@ -153,11 +150,7 @@ func MemoryOf(f *edit.File, root ast.Node, except *ast.CallExpr) (reads, writes 
 			if x, ok := n.(ast.Expr); ok && fn.VarOf(x) != nil {
 				reads.addVar(fn.VarOf(x))
 				if outer, ok := stack[len(stack)-1].(*ast.SelectorExpr); !ok || fn.VarOf(outer) == nil { // it is used as a whole
-					t := fn.VarOf(x).Type()
-					reads.addContents(t)
-					if fn.Node == root && types.IsInterface(t) && !edit.IsError(t) && !edit.IsContext(t) {
-						reads.targets[behindInterface] = true
-					}
+					reads.addContents(fn.VarOf(x).Type())
 				}
 			}
 			if n != ast.Node(except) {
@@ -166,10 +159,24 @@ func MemoryOf(f *edit.File, root ast.Node, except *ast.CallExpr) (reads, writes 
 			return true
 		})
 	}
-	if len(writes.targets) > 0 || slices.ContainsFunc(slices.Collect(maps.Keys(writes.Vars)), (*types.Var).IsField) {
-		writes.targets[behindInterface] = true
-	}
 	return reads, writes
+}
+
+// MayWriteAliased reports whether stmt, in the function of s, may change memory to which a value of
+// any type could refer, as through an interface. Logs, answers and cleanups do not count.
+func MayWriteAliased(s *edit.Site, stmt ast.Stmt) bool {
+	if deferred, ok := stmt.(*ast.DeferStmt); ok {
+		stmt = &ast.ExprStmt{X: deferred.Call}
+	}
+	if call := edit.CallOf(stmt); edit.IsCleanup(stmt) || call != nil && Describe(s.Package, call).Responds {
+		return false
+	}
+	_, writes := MemoryOf(s.File, stmt, nil)
+	isAliased := func(v *types.Var) bool {
+		takesAddress := func(x *ast.UnaryExpr) bool { return x.Op == token.AND && s.Var(x.X) == v }
+		return v.IsField() || v.Kind() == types.PackageVar || edit.Contains(s.Syntax, takesAddress)
+	}
+	return len(writes.targets) > 0 || slices.ContainsFunc(slices.Collect(maps.Keys(writes.Vars)), isAliased)
 }
 
 // addWrites adds what the node n of fn itself modifies.

@@ -56,6 +56,8 @@ func TestMayRepeat(t *testing.T) {
 		{"variable", `if last == e.ID { return nil }; last = e.ID; work(e)`, "", "last"},
 		{"total in memory", "", `total += e.Cents; return free(e)`, "total"},
 		{"total behind a pointer", `func(n *int) { *n += e.Cents }(&total); work(e)`, "", "*n"},
+		{"getter", `get := func() *int { return &total }; *get() += e.Cents; work(e)`, "", "get()"},
+		{"alias", `p := &last; *p = e.ID; work(e)`, "", "*p"},
 		{"total of the failures", `if work(e) != nil { func() { total++ }() }`, "", "total"},
 		{"value from a channel", `e.Note = <-mails; work(e)`, "", "mails"},
 		{"all rows of an owner", `if e.Note == "" { return insert(e) }; work(e)`,

@@ -10,7 +10,7 @@ import (
 )
 
 // service has a transaction helper and an outbox. The comments mark places for more code.
-const service = `
+const service = `package main;
 const schema = "CREATE TABLE outbox (id serial, topic text, data bytea)"
 type key struct{}
 type Order struct{ state string }
@@ -48,7 +48,8 @@ func save(ctx context.Context, id string) error {
 	// saved
 	return nil
 }
-func Place(ctx context.Context, id string, o *Order, v any, cause error) error {
+func main() { go Relay(); place(context.Background(), text(nil), new(Order), nil, errors.New("")) }
+func place(ctx context.Context, id string, o *Order, v any, cause error) error {
 	if err := save(ctx, id); err != nil {
 		return err
 	}
@@ -75,9 +76,10 @@ func TestFix(t *testing.T) {
 
 	run("work in between", "no: has done its work", "// between", "flush()")
 	run("setter", "no: depends on line", "// between", `o.SetStatus("paid")`, body, "[]byte(o.state)")
-	run("alias in an interface", "no: depends on line", "// between", `o.state = "paid"`, body, "[]byte(text(v))")
+	run("alias in an interface", "no: has done its work", "// between", `o.state = "paid"`, body, "[]byte(text(v))")
 	run("error in the event", "no: another value", "// between", "cause = nil", body, "[]byte(text(cause))")
 	run("hidden variable", "no: would hide", "// between", "_ = wake\n\twake := id", body, "[]byte(wake)")
+	run("redeclared variable", "no: a second id", "// between", `id, s := "a", "b"`, body, "[]byte(id + s)")
 	run("optional event", "no: keeps the change", "// between", "s, err := render(id)\n\tif err != nil {\n\t\treturn nil\n\t}", body, "[]byte(s)")
 	run("deferred change", "no: defers", "save(ctx, id);", "inTx(ctx, func(ctx context.Context) error {\n\t\tdefer o.SetStatus(id)\n\t\treturn save(ctx, id)\n\t});", body, "[]byte(o.state)")
 	run("second publish", "no: overtake", "// between", `publish("placed", nil)`)

@@ -163,7 +163,8 @@ func (v *review) earlyReturns(r *row, lit *ast.FuncLit, last *ast.ReturnStmt) {
 // statements that stay.
 func (v *review) reorders(m *move) {
 	for _, s := range m.Stays {
-		if facts.MayAct(m.r.File, s) {
+		// The exit for a failure to store the event could skip a cleanup.
+		if edit.IsCleanup(s) || facts.MayAct(m.r.File, s) || facts.MayWriteAliased(m.r.Site, s) {
 			v.decline(fmt.Sprintf("the event could be built or sent before line %d has done its work", m.r.Fset.Position(s.Pos()).Line), storeByHand)
 		} else if !m.r.Tells(s) || !facts.IsQuiet(m.r.File, s, nil) {
 			v.assume("the statements between the change and the publish do not affect the event and need not finish before it is sent")
@@ -189,7 +190,7 @@ func (v *review) reorders(m *move) {
 func (v *review) deferredCalls(m *move, lit *ast.FuncLit) {
 	reads, _ := facts.MemoryOf(m.r.File, &ast.BlockStmt{List: m.moved()}, m.r.Call)
 	for stmt := range edit.Own[*ast.DeferStmt](lit.Body) {
-		if _, writes := facts.MemoryOf(m.r.File, stmt, nil); writes.Overlaps(reads) {
+		if _, writes := facts.MemoryOf(m.r.File, stmt, nil); writes.Overlaps(reads) || facts.MayWriteAliased(m.r.Site, stmt) {
 			v.decline("the event depends on a call that the transaction's function defers", storeByHand)
 		}
 	}

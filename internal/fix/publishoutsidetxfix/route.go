@@ -304,7 +304,7 @@ func (rt *route) sendCase(e *edit.Edits, name string, c *storedCall) string {
 	return strings.Join(lines, "\n")
 }
 
-// argsType returns the struct type that holds several values, as they are stored or restored.
+// argsType returns the struct type into which several values are restored.
 func argsType(e *edit.Edits, values []*value) string {
 	return "struct " + edit.Braced(slicex.Map(values, func(v *value) string {
 		if v.isRaw {

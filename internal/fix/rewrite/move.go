@@ -120,6 +120,8 @@ func checkNames(s *edit.Site, moving *ast.BlockStmt, to token.Pos) error {
 			}
 		case s.Info.Defs[id] != nil && !edit.IsContext(obj.Type()) && edit.Contains(s.Body(), isHidden):
 			return fmt.Errorf("the variable %s would hide another of that name", id.Name)
+		case isRedeclared(s, id) && obj.Pos() < to:
+			return fmt.Errorf("in the transaction, := could declare a second %s", id.Name)
 		case s.Object(id.Name, id.Pos()) != obj: // a declaration, or a selected name
 		case edit.IsContext(obj.Type()) && (edit.Contains(s.Body(), startsTx) || slices.ContainsFunc(s.Call.Args, isContextArg)): // the transaction has its own
 		case slices.ContainsFunc(moving.List, func(stmt ast.Stmt) bool { return edit.Declares(stmt, obj) }):
@@ -128,6 +130,12 @@ func checkNames(s *edit.Site, moving *ast.BlockStmt, to token.Pos) error {
 		}
 	}
 	return nil
+}
+
+// isRedeclared reports whether := assigns to id without declaring it.
+func isRedeclared(s *edit.Site, id *ast.Ident) bool {
+	assign, ok := s.Enclosing(id).Around[1].(*ast.AssignStmt)
+	return ok && assign.Tok == token.DEFINE && s.Info.Uses[id] != nil && slices.Contains(assign.Lhs, ast.Expr(id))
 }
 
 // MayLeave reports whether some path through stmt does not reach the next statement.
