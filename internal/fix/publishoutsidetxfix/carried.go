@@ -96,6 +96,9 @@ func (r *row) inHelper(write *edit.Site) []finding.Fix {
 	if check == nil || !check.Returns() {
 		return declineUnchecked()
 	}
+	if !facts.AfterError(write).IsReported() {
+		return declineNoError()
+	}
 	e, at := r.Edits(), &place{File: r.File, pos: write.Call.Pos(), ctx: ctx.Name()}
 	callee, ok := r.callee(e, at, facts.ByContext, helper)
 	if !ok {

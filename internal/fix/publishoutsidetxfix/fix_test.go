@@ -71,6 +71,7 @@ func TestFix(t *testing.T) {
 
 	run("error after the write", noTx, "// saved", `if id == "" { return errors.New("") }`)
 	run("signal after the write", noTx, "// saved", "wake <- id")
+	run("forgiven write", "no: report a failure", "\t\treturn err\n", "\t\treturn nil\n")
 	run("unchecked commit", noTx, "return tx.Commit()", "tx.Commit(); return nil")
 	run("isolation level", noTx, "(ctx, nil)", "(ctx, &sql.TxOptions{Isolation: sql.LevelSerializable})")
 
