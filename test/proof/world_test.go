@@ -177,7 +177,7 @@ func (w *world) startAMQP(t *testing.T, server string) {
 	}
 }
 
-const tables = "orders, accounts, credits, processed, payments, shipments, bookings, tickets, meters, parcels, outbox, inbox"
+const tables = "orders, accounts, credits, processed, processed_messages, payments, shipments, bookings, tickets, meters, parcels, outbox, inbox"
 
 // reset empties the world and puts there what the messages are about.
 func (w *world) reset(entities int, wait time.Duration) error {

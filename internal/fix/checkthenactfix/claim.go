@@ -11,6 +11,7 @@ import (
 	"golang.org/x/tools/go/types/typeutil"
 
 	"github.com/deliverylint/deliverylint/internal/fix"
+	"github.com/deliverylint/deliverylint/internal/fix/claim"
 	"github.com/deliverylint/deliverylint/internal/fix/edit"
 	"github.com/deliverylint/deliverylint/internal/fix/facts"
 	"github.com/deliverylint/deliverylint/internal/fix/rewrite"
@@ -24,70 +25,92 @@ import (
 
 // heedClaim returns early if a claim, whose row count the code ignores, inserts no row.
 func heedClaim(p *fix.Package, f *finding.Finding) ([]finding.Fix, error) {
-	claim := p.Site(f.Pos)
+	s := p.Site(f.Pos)
 	switch {
-	case f.Category != category.ClaimIgnored, f.Check != nil, claim == nil:
+	case f.Category != category.ClaimIgnored, f.Check != nil, s == nil:
 		return nil, errNoForm
 	case f.Flow[0].Pos != f.Pos:
 		return nil, edit.Decline("only a unique key keeps two messages from inserting the same row",
 			"remove the existing duplicates, add the key, and insert with ON CONFLICT DO NOTHING; RETURNING yields no row after a conflict, so read the existing row if the code needs it")
 	}
-	insert, keys := insertOf(claim)
-	tx := facts.OpenTx(claim)
+	insert, keys := insertOf(s)
+	tx := facts.OpenTx(s)
 	switch {
 	case insert == nil:
 		return nil, errors.New("the claim is not a constant SQL INSERT in this function")
 	case insert.Conflict != sqltext.ConflictNothing:
 		return nil, errors.New("the claim has no ON CONFLICT DO NOTHING, and a unique violation would abort the transaction")
-	case tx == nil, !facts.RunsInOpenTx(claim), facts.EffectsOf(p, edit.Span{From: tx.Var.Pos(), To: claim.Call.Pos()}).Any(work):
+	case hasQuery(insert):
+		return nil, errQuery
+	case tx == nil, !facts.RunsInOpenTx(s), facts.EffectsOf(p, edit.Span{From: tx.Var.Pos(), To: s.Call.Pos()}).Any(work):
 		return nil, errors.New("the claim is not the first write of a transaction")
-	case !facts.RecordsMessage(claim):
+	case !facts.RecordsMessage(s):
 		return nil, edit.Decline("the row in "+insert.Table+" may be one that different messages share, so their work would be dropped",
 			"test the row count if its key is unique to the message; otherwise record the message in a table of its own")
-	case sharesKey(claim, insert, keys):
-		return nil, edit.Decline("another function claims the same key in "+insert.Table+", so one of the two would skip the message", "add a consumer name to the table's key")
+	case sharesKey(s, insert):
+		return nil, edit.Decline("another statement may claim the same key in "+insert.Table+", so one of the two would skip the message", "add a consumer name to the table's key")
 	}
-	h, err := rewrite.Replaceable(claim)
+	h, err := rewrite.Replaceable(s)
 	rollback, noRollback := rewrite.RollbackOf(tx)
-	message, hasID := messageOf(claim, keys)
-	if err = cmp.Or(err, noRollback, checkReferences(claim), facts.RunsOnce(claim, message)); err != nil {
+	message, hasID := messageOf(s, keys)
+	if message == nil {
+		return nil, errors.New("the key of the claim is computed, so messages without an ID would look like duplicates")
+	}
+	if err = cmp.Or(err, noRollback, checkReferences(s), claim.CheckOwn(s, tx, message)); err != nil {
 		return nil, err
 	}
-	skip, err := rewrite.ReturnEarly(claim, claim.Enclosing(edit.Final(h.Stmts())).Behind(), nil)
-	exit, noExit := rewrite.ExitLike(claim, h.Stmt.Pos(), rollback, h)
+	skip, err := rewrite.ReturnEarly(s, s.Enclosing(edit.Final(h.Stmts())).Behind(), nil)
+	exit, noExit := rewrite.ExitLike(s, h.Stmt.Pos(), rollback, h)
 	if err = cmp.Or(err, noExit); err != nil {
 		return nil, err
 	}
-	e := claim.Edits()
+	e := s.Edits()
 	o := rewrite.Outcome{OnError: exit.Text(e, "err", ""), OnNoRow: skip.Text, Provided: hasID}
 	if skip.Rollback == "" {
 		o.OnNoRow = strings.TrimSpace(rollback + "\n" + skip.Text)
 	}
-	if err := o.Replace(e, claim, h); err != nil {
+	if err := o.Replace(e, s, h); err != nil {
 		return nil, err
 	}
 	return e.Unsafe("return where the message was handled before", "the key of "+insert.Table+" is unique to one message and one consumer", skip.Assumptions...), nil
 }
 
-// messageOf returns the type from which a claim takes its keys, or nil, and the condition that the
+var errQuery = errors.New("the insert has a query, which may yield no row for a new message")
+
+func hasQuery(insert *sqltext.Statement) bool {
+	return insert != nil && (insert.Filtered || len(insert.Tables) > 1)
+}
+
+// messageOf returns the variable from which a claim takes its keys, or nil, and the condition that the
 // message has an ID, or "". Messages without one are not duplicates of each other.
-func messageOf(claim *edit.Site, keys []ast.Expr) (message types.Type, hasID string) {
+func messageOf(claim *edit.Site, keys []ast.Expr) (message *types.Var, hasID string) {
 	var conditions []string
 	for _, key := range keys {
-		if field, ok := key.(*ast.SelectorExpr); ok && edit.Plain(field) && claim.Info.Types[key].Value == nil {
-			if message = claim.Info.TypeOf(edit.Root(field)); facts.ZeroID(claim.Info.TypeOf(key)) == `""` && heuristic.ReferenceColumn.Matches(field.Sel.Name) {
-				conditions = append(conditions, claim.Source(key)+` != ""`)
-			}
+		v, zero := claim.Var(edit.Root(key)), facts.ZeroID(claim.Info.TypeOf(key))
+		if x := facts.OriginOf(claim.Module, claim.Package, key).Expr; x != nil && (edit.Is[*ast.BinaryExpr](x) || edit.Mentions(x, "Sprintf")) {
+			return nil, ""
+		}
+		if v == nil || !edit.Plain(key) {
+			continue
+		}
+		if message == nil || v.Pos() > message.Pos() {
+			message = v
+		}
+		if zero != "" && heuristic.ReferenceColumn.Matches(heuristic.Unqualified(claim.Source(key))) {
+			conditions = append(conditions, claim.Source(key)+" != "+zero)
 		}
 	}
 	return message, strings.Join(conditions, " && ")
 }
 
-// checkReferences fails if the table of an insert has a foreign key. Before the work and in its
+// checkReferences fails if the table of an insert has a trigger or a foreign key. Before the work and in its
 // transaction, the insert takes a shared lock that the work may have to raise, which deadlocks.
 // INSERT IGNORE also reports a missing parent like a duplicate.
 func checkReferences(claim *edit.Site) error {
 	for _, table := range facts.InsertedTables(claim) {
+		if len(table.Triggers) > 0 {
+			return errors.New("a trigger of " + table.Name + " may divert the insert, which would look like a duplicate")
+		}
 		if len(table.ForeignKeys) > 0 {
 			return edit.Decline(table.Name+" has a foreign key, so an insert before the work could deadlock with it", "lock the referenced row first, or drop the foreign key")
 		}
@@ -218,25 +241,38 @@ func insertOf(s *edit.Site) (*sqltext.Statement, []ast.Expr) {
 	return nil, nil
 }
 
-// sharesKey reports whether another statement claims the same constants and message
-// fields in the same table. Only one of the two would then handle a message.
-func sharesKey(claim *edit.Site, insert *sqltext.Statement, keys []ast.Expr) bool {
+// sharesKey reports whether another statement inserts into the table of a claim, without a constant in the
+// key that tells the two apart. Only one of them would then handle a message.
+func sharesKey(claim *edit.Site, insert *sqltext.Statement) bool {
+	table := facts.Of(claim.Package).Table(insert.Table)
 	return slices.ContainsFunc(facts.Of(claim.Package).Writes(insert.Table), func(w facts.Write) bool {
-		if !slices.Equal(w.Set, insert.Set) {
+		other := claim.CallAt(w.Pos)
+		if w.Verb != sqltext.VerbInsert || other != nil && other.Call == claim.Call {
 			return false
 		}
-		other := claim.Anywhere(w.Pos)
-		if other == nil || other.Call == nil || other.Call == claim.Call {
-			return false
-		}
-		_, otherKeys := insertOf(other)
-		return slices.EqualFunc(keys, otherKeys, func(a, b ast.Expr) bool {
-			if x, y := claim.Info.Types[a].Value, other.Info.Types[b].Value; x != nil && y != nil {
-				return x.ExactString() == y.ExactString()
+		for column, value := range constantsOf(claim) {
+			isKey := table == nil || slices.Contains(slices.Concat(table.Keys...), column)
+			if isKey && other != nil && cmp.Or(constantsOf(other)[column], value) != value {
+				return false
 			}
-			x, ok := a.(*ast.SelectorExpr)
-			y, both := b.(*ast.SelectorExpr)
-			return ok && both && claim.Info.Uses[x.Sel] == other.Info.Uses[y.Sel]
-		})
+		}
+		return true
 	})
+}
+
+// constantsOf returns the constants that the INSERT at s stores, by their column.
+func constantsOf(s *edit.Site) map[string]string {
+	insert, args := insertOf(s)
+	if insert == nil {
+		return nil
+	}
+	values := map[string]string{}
+	for _, c := range insert.Set {
+		if c.From == sqltext.FromLiteral {
+			values[c.Name] = c.Literal
+		} else if 0 < c.Param && c.Param <= len(args) && s.Info.Types[args[c.Param-1]].Value != nil {
+			values[c.Name] = textOf(s.Info.Types[args[c.Param-1]].Value)
+		}
+	}
+	return values
 }

@@ -61,7 +61,7 @@ func checkRetries(claim *edit.Site) (assumptions []string, err error) {
 	if !callers.BackOff() {
 		assumptions = append(assumptions, "the consumer limits the redeliveries of a message that always fails")
 	}
-	return assumptions, nil
+	return assumptions, facts.MayRollBack(claim)
 }
 
 // work is the effects that a message must have only once.

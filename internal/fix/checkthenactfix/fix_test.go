@@ -31,6 +31,7 @@ func inTx(db *sql.DB, f func(*sql.Tx) error) error {
 	return tx.Commit()
 }
 var other *sql.DB
+var total int
 //deliverylint:handler ack=return on-error=redeliver message=0
 func Handle(e Event) error {
 `
@@ -45,6 +46,7 @@ func Handle(e Event) error {
 		claim  = "res, err := db.Exec(\"" + insert + "\", e.EventID)\nif err != nil {\nreturn err\n}\nif n, _ := res.RowsAffected(); n == 0 {\nreturn nil\n}\n"
 	)
 	work, txWork, record := exec("db", add, "e.Order"), exec("tx", add, "e.Order"), exec("db", insert, "e.EventID")
+	ignored := exec("tx", insert, "e.EventID")
 	pay := exec("tx", "UPDATE orders SET status = 'paid' WHERE id = $1", "e.Order")
 	callback := func(body string) string {
 		return "if err := inTx(db, func(tx *sql.Tx) error {\n" + body + "return nil\n}); err != nil {\nreturn err\n}\n"
@@ -69,6 +71,14 @@ func Handle(e Event) error {
 		{"step after a callback", check + callback(txWork) + "if err := export(); err != nil {\nreturn err\n}\n" + record, "no: a redelivery would skip it"},
 		{"claim with a foreign key", with(claim, "processed", "processed_orders") + work, "no: foreign key"},
 		{"claim that stays", claim + skip + work, "no: would roll back"},
+		{"claim and memory", claim + "total++\n" + work, "no: change to total"},
+		{"optional record after earlier work", work + check + work + `db.Exec("` + insert + `", e.EventID)` + "\n", "no: would not undo"},
+		{"ignored claim with a condition", begin + with(ignored, "VALUES ($1)", "SELECT $1 WHERE $1 <> 'x'") + txWork + commit, "no: has a query"},
+		{"ignored claim before a step", begin + ignored + txWork + commit + "if err := export(); err != nil {\nreturn err\n}\n", "no: a redelivery would skip it"},
+		{"ignored claim in a shared table", begin + ignored + txWork + commit + "return nil\n}\nfunc Other(id string) error {\n" + exec("db", insert, "id"), "no: the same key"},
+		{"ignored claim with a prefix", "id := \"a\" + e.EventID\n" + begin + exec("tx", insert, "id") + txWork + commit, "no: is computed"},
+		{"record with a condition", check + work + with(record, "VALUES ($1)", "SELECT $1 WHERE length($1) > 1"), "no: has a query"},
+		{"dropped error", "if err := apply(e); err != nil {\nprintln(err)\n}\nreturn nil\n}\nfunc apply(e Event) error {\n" + check + work + record, "no: drops the error"},
 		{"other row", load + unless + begin + with(pay, "e.Order", "e.Order[1:]") + txWork + commit, "no: another row"},
 		{"missing row", with(load, "nil {", "nil && err != sql.ErrNoRows {") + with(unless, `!= "open"`, `== "paid"`) + begin + pay + txWork + commit, "no: finds no row"},
 	} {

@@ -56,9 +56,21 @@ func newMarker(p *fix.Package, f *finding.Finding) (*marker, error) {
 			"give this handler a statement that changes a row only for the first delivery, and test its row count in the transaction of the work")
 	}
 	if m.Inserts {
-		return m, m.requireKey()
+		return m, cmp.Or(m.requireKey(), m.checkFailure())
 	}
-	return m, m.requireStatus()
+	return m, cmp.Or(m.requireStatus(), m.checkFailure())
+}
+
+// checkFailure fails unless a failed mark may undo the work, and fail the message.
+func (m *marker) checkFailure() error {
+	switch {
+	case facts.RunsInOpenTx(m.Call): // it does so already
+	case facts.IsFailureDropped(m.Call):
+		return edit.Decline("a caller drops the error, so the work would be lost if a failed record undid it", "have a failed message delivered again, then "+joinByHand)
+	case !facts.AfterFailure(m.Call).IsReported():
+		return facts.MayRollBack(m.Check)
+	}
+	return nil
 }
 
 func (m *marker) fixes() []finding.Fix {
@@ -84,6 +96,8 @@ func (m *marker) requireKey() error {
 	hasRules := m.Table != nil && len(m.Table.ForeignKeys)+len(m.Table.Triggers) > 0
 	isOptional := !facts.AfterFailure(m.Call).IsReported()
 	switch {
+	case hasQuery(m.Written.Statement):
+		return errQuery
 	case !m.Skips:
 		return errors.New("the handler may go on although it has found its record, which could then not be inserted")
 	case slices.ContainsFunc(keys, lacksPart):

@@ -192,7 +192,7 @@ func (p *planner) placeHere(r Request, id *messageID) (placement, error) {
 		if err != nil {
 			return nil, cmp.Or(obstacle, err)
 		}
-		return c, nil
+		return c, facts.MaySkip(s, c)
 	}
 	c, err := inNewTx(r, p.inbox, id)
 	if errors.Is(err, rewrite.ErrNoPool) {

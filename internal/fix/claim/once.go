@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"go/ast"
 	"go/token"
+	"go/types"
 	"slices"
 	"strings"
 
@@ -43,12 +44,7 @@ func inOpenTx(r Request, in inbox, tx *facts.Tx, id *messageID) (*onceClaim, err
 	if rollback != "" && facts.MayLeaveOpen(tx) {
 		return nil, edit.Decline("a return leaves the transaction open, and each redelivery would wait for its claim", "defer its Rollback")
 	}
-	for _, commit := range tx.Commits {
-		if h := facts.HandlingOf(commit); h != nil && h.Return == nil {
-			err = cmp.Or(err, r.checkLater(s.Enclosing(edit.Final(h.Stmts())).Behind()))
-		}
-	}
-	if err != nil {
+	if err := r.checkAfterCommits(tx); err != nil {
 		return nil, err
 	}
 	c := &onceClaim{Span: edit.SpanOf(rest), call: call{site: s, tx: facts.Operand{Text: tx.Var.Name(), Type: tx.Var.Type()}}, inbox: in, message: id}
@@ -75,13 +71,35 @@ func inNewTx(r Request, in inbox, id *messageID) (*onceClaim, error) {
 	return c, c.planExits(r, slices.Concat(work, later), "")
 }
 
+// CheckOwn returns an error unless the handler's own claim at s, in tx, can skip the rest of its function.
+func CheckOwn(s *edit.Site, tx *facts.Tx, message *types.Var) error {
+	return cmp.Or(checkUnshared(s, &messageID{message: message, evidence: facts.ByOwnCheck}),
+		Request{Work: txregion.Work{Write: s}}.checkAfterCommits(tx), facts.MaySkip(s, edit.Span{From: s.Call.Pos(), To: s.Body().End()}))
+}
+
+func (r Request) checkAfterCommits(tx *facts.Tx) (err error) {
+	for _, commit := range tx.Commits {
+		isOtherError := func(x ast.Expr) bool { return x != commit.Call && edit.IsError(commit.Info.TypeOf(x)) }
+		if joined, ok := commit.Around[1].(*ast.CallExpr); ok && slices.ContainsFunc(joined.Args, isOtherError) {
+			return edit.Decline("the function may commit and still fail, but a redelivery would skip it", "roll back if the message has to come again")
+		}
+		if h := facts.HandlingOf(commit); h != nil && h.Return == nil {
+			err = cmp.Or(err, r.checkLater(r.Write.Enclosing(edit.Final(h.Stmts())).Behind()))
+		}
+	}
+	return err
+}
+
 // checkLater fails if the statements after the commit may rely on a redelivery, which now returns before them.
 func (r Request) checkLater(later []ast.Stmt) error {
 	s := r.Write
 	mayFail := func(call *ast.CallExpr) bool {
 		return edit.EndsInError(s.ResultsOf(call)) && facts.AfterError(s.Enclosing(call)).IsReported()
 	}
-	fails := func(ret *ast.ReturnStmt) bool { return facts.ReturnsFailure(s.File, ret) }
+	fails := func(ret *ast.ReturnStmt) bool {
+		x := edit.Final(ret.Results)
+		return facts.ReturnsFailure(s.File, ret) || x != nil && edit.IsError(s.Info.TypeOf(x)) && s.Source(x) != "err"
+	}
 	jumpsToWork := func(jump *ast.BranchStmt) bool { return jump.Tok == token.FALLTHROUGH || jump.Tok == token.GOTO }
 	answers := func(call *ast.CallExpr) bool {
 		info := facts.Describe(s.Package, call)
@@ -117,6 +135,10 @@ func (c *onceClaim) planExits(r Request, rest []ast.Stmt, rollback string) error
 	case !fits(s, c.message, own):
 		return edit.Decline("the column "+own.ID+" of the service's inbox, "+own.Table+", is not known to hold "+c.message.String(), byHand(own))
 	}
+	setsPath := func(fn *edit.Func) bool { return strings.Contains(fn.Source(fn.Node), "search_path") }
+	if slices.ContainsFunc(facts.Below(s.File, cmp.Or(facts.TxRunner(s), s).Body()), setsPath) {
+		return edit.Decline("the transaction sets its search_path, where the inbox may not be found", "claim the message before that")
+	}
 	c.at = rest[0]
 	skip, err := rewrite.ReturnEarly(s, slices.DeleteFunc(slices.Clone(rest), r.excludes), nil)
 	if err != nil {
@@ -132,7 +154,7 @@ func (c *onceClaim) planExits(r Request, rest []ast.Stmt, rollback string) error
 		}
 	}
 	c.exit, err = rewrite.ExitLike(s, c.at.Pos(), rollback, facts.HandlingOf(s))
-	return err
+	return cmp.Or(err, facts.MaySkip(s, edit.SpanOf(rest)))
 }
 
 func (c *onceClaim) edit(change *edit.Change) ([]string, error) {

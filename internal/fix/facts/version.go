@@ -105,7 +105,7 @@ func (w *RowWrite) versionsAt(s *edit.Site, isCandidate func(message types.Type,
 				continue
 			}
 			if count++; IsOrdered(field.Type()) && !isConstantField(s, field) {
-				add(v, Version{Path: path, Doubt: w.doubtAbout(v.Type(), field)})
+				add(v, Version{Path: path, Doubt: w.doubtAbout(s, v.Type(), field)})
 			}
 		}
 	}
@@ -167,10 +167,13 @@ func isConstantField(s *edit.Site, field *types.Var) bool {
 }
 
 // doubtAbout computes Version.Doubt for the only ordering field of a message.
-func (w *RowWrite) doubtAbout(message types.Type, field *types.Var) string {
+func (w *RowWrite) doubtAbout(s *edit.Site, message types.Type, field *types.Var) string {
 	name, fields := field.Name(), edit.FieldsOf(message)
 	words, i := len(heuristic.Words(name)), slices.Index(fields, field)
 	isEventTime := heuristic.EventTimeField.Matches(name) && words > 1 // Time and At also name the date of an appointment
+	isOtherVerb := func(word string) bool {
+		return heuristic.PastTenseWord.Matches(word) && !heuristic.EntityChange.Matches(word)
+	}
 	isSender := func(v *types.Var) bool { return heuristic.SenderField.Matches(v.Name()) }
 	switch {
 	case heuristic.CreationTimeField.Matches(name):
@@ -181,23 +184,60 @@ func (w *RowWrite) doubtAbout(message types.Type, field *types.Var) string {
 		return "it may describe only a part of the message"
 	case heuristic.PositionColumn.Matches(name) && w.Changes(name):
 		return "it may be the place of the row in a list"
+	case !edit.IsTime(field.Type()) && w.Changes(name) && slices.ContainsFunc(heuristic.Words(heuristic.Unqualified(edit.TypeName(message))), isOtherVerb):
+		return "it may name a release or a revision that is put in use, even an earlier one"
 	case !edit.IsTime(field.Type()) && slices.ContainsFunc(fields, isSender):
 		return "each sender may count for itself"
 	case types.SizesFor("gc", "amd64").Sizeof(field.Type()) < 4:
 		return "so small a counter may wrap around"
-	case len(indexOf(w.Site.Module).omittedIn[field]) > 0, strings.Contains(ssax.StructOf(message).Tag(i), ",omit"):
+	case len(indexOf(w.Site.Module).omittedIn[field]) > 0, strings.Contains(ssax.StructOf(message).Tag(i), ",omit"), isOptional(s, field):
 		return "some messages may lack it"
+	case slices.ContainsFunc(Assignments(s.Module, field), isOfProcess):
+		return "a process may set it from its own counter or clock"
 	}
 	return ""
 }
 
+// isOptional reports whether the package of s may have a default for a field, or tests it and goes on either way.
+func isOptional(s *edit.Site, field *types.Var) bool {
+	isCopy := func(o Origin) bool { return o.Expr != nil && VariableOf(o.Pkg, o.Expr) == field }
+	holds := func(v *types.Var) bool {
+		return v == field || !v.IsField() && slices.ContainsFunc(Assignments(s.Module, v), isCopy)
+	}
+	goesOn := func(test *ast.IfStmt) bool {
+		return !edit.IsExit(edit.Final(test.Body.List)) && s.UsesVar(test.Cond, holds)
+	}
+	branches := func(c *ast.CaseClause) bool {
+		return len(c.List) > 0 && !edit.IsExit(edit.Final(c.Body)) && s.UsesVar(c.List[0], holds)
+	}
+	defaults := func(call *ast.CallExpr) bool { // as cmp.Or does
+		isField := func(x ast.Expr) bool { return VariableOf(s.Package, x) == field }
+		return types.Identical(s.Info.TypeOf(call), field.Type()) && slices.ContainsFunc(call.Args, isField)
+	}
+	return slices.ContainsFunc(s.Files, func(f *ast.File) bool {
+		return edit.Contains(f, goesOn) || edit.Contains(f, branches) || edit.Contains(f, defaults)
+	})
+}
+
+// isOfProcess reports whether a version may be a counter in memory, which a restart resets, or a handler's default.
+func isOfProcess(o Origin) bool {
+	if o.Expr == nil || o.Out {
+		return false
+	}
+	if edit.IsTime(o.Pkg.Info.TypeOf(o.Expr)) {
+		return ClockCall(o.Pkg, o.Expr) != nil && Of(o.Pkg).RunsInHandler(o.Pkg.Fset.Position(o.Expr.Pos()), o.Pkg.Fset.Position(o.Expr.End()))
+	}
+	return !edit.Plain(o.Expr) || o.Pkg.UsesVar(o.Expr, func(v *types.Var) bool { return v.Kind() == types.PackageVar || v.Kind() == types.RecvVar })
+}
+
 // isSubjectOf reports whether a message is about the one row that w changes: its name mentions no
-// other entity, and each of its identifiers goes into the write. Unless the name is that of the
-// table, those must also be no more than the row's key needs.
+// other entity, and each of its identifiers goes into the write. Those must also be no more
+// than the row's key needs, or the row may be that of a parent.
 func (w *RowWrite) isSubjectOf(s *edit.Site, message *types.Var) bool {
 	stems := func(name string) []string { return slicex.Map(heuristic.Words(name), heuristic.EntityName) }
 	name, table := stems(heuristic.Unqualified(edit.TypeName(message.Type()))), stems(w.Table)
-	if len(name) == 0 || len(table) == 0 {
+	isOneOfMany := s.Innermost() != s.Function() && !edit.Declares(s.Innermost(), message)
+	if len(name) == 0 || len(table) == 0 || isOneOfMany {
 		return false
 	}
 	known := slices.Concat(table, stems(strings.Join(w.Sets, "_")))
@@ -210,21 +250,34 @@ func (w *RowWrite) isSubjectOf(s *edit.Site, message *types.Var) bool {
 	if s.Call == nil { // the key goes into the call that loads the row
 		operands = s.Body()
 	}
-	namesTable, identifiers := slices.Contains(name, table[len(table)-1]), 0
+	isRowID := func(v *types.Var) bool {
+		return heuristic.EntityName(subjectOf(v)) == table[len(table)-1] && subjectOf(v) != heuristic.Normalize(v.Name())
+	}
+	isRewritten := func(o Origin) bool {
+		return o.Expr != nil && !o.Out && o.Pkg.UsesVar(o.Expr, func(v *types.Var) bool { return edit.NameOf(v.Type()) == edit.NameOf(message.Type()) })
+	}
+	hasRowID, identifiers := slices.ContainsFunc(edit.FieldsOf(message.Type()), isRowID), 0
 	for _, field := range nestedFields(message.Type()) {
 		isUsed := s.UsedBehind(operands, field, operands.Pos())
+		derivesKey := func(x ast.Expr) bool { // as from the ID of a variant that of its product
+			call, isCall := x.(*ast.CallExpr)
+			isComputed := isCall && len(call.Args) > 0 && !s.Info.Types[call.Fun].IsType() || edit.Is[*ast.IndexExpr](x) || edit.Is[*ast.SliceExpr](x)
+			return isComputed && types.Identical(s.Info.TypeOf(x), field.Type()) && s.UsedBehind(x, field, x.Pos())
+		}
 		switch {
 		case !heuristic.IdentifierColumn.Matches(strings.ToLower(field.Name())), isOrderingName(field.Name()):
+		case edit.Contains(operands, derivesKey), slices.ContainsFunc(Assignments(s.Module, field), isRewritten):
+			return false
 		case isUsed:
 			identifiers++
 		case heuristic.UniqueMessageField.Matches(field.Name()):
-		case namesTable && heuristic.PrimaryKeyColumn.Matches(field.Name()): // it is that of the message or of the row
+		case hasRowID && heuristic.PrimaryKeyColumn.Matches(field.Name()): // it is that of the message
 		default:
 			return false
 		}
 	}
 	width := w.keyWidth()
-	return width > 0 && (namesTable || identifiers <= width)
+	return width > 0 && identifiers <= width
 }
 
 // keyWidth returns the number of columns by which w selects its row, or 0 if it may change several rows.

@@ -28,6 +28,8 @@ func (b *Book) Handle(e Event) error {
 `
 		table = "consumer text, message_id text, PRIMARY KEY (consumer, message_id)"
 		work  = "if _, err := db.Exec(\"UPDATE accounts SET n = n + 1 WHERE id = $1 AND book = $2\", e.Account, b.name); err != nil {\nreturn err\n}\n"
+		add   = "if err := b.add(e); err != nil {\nreturn err\n}\n"
+		line  = "if _, err := db.Exec(\"INSERT INTO lines (id) VALUES ($1)\", e.Account); err != nil {\nreturn err\n}\n"
 		each  = "func each(f func(int) error) error { f(1); return f(2) }\nfunc (b *Book) add(e Event) error {\n" + work + "return nil\n}"
 	)
 	with := strings.ReplaceAll
@@ -41,6 +43,13 @@ func (b *Book) Handle(e Event) error {
 		{"later step", table, work + "if err := export(); err != nil {\nreturn err\n}\n", "", "no: a redelivery would skip it"},
 		{"fallthrough", table, "switch {\ncase b != nil:\n" + work + "fallthrough\ndefault:\n" + work + "}\n", "", "no: jumps to more work"},
 		{"semaphore", table, work + "<-slots\n", "", "no: would skip <-slots"},
+		{"reset by the caller", table, with(work, "n = n + 1", "state = 'busy'") + add, each, "no: a duplicate would repeat"},
+		{"read by the caller", table, add + `db.QueryRow("SELECT n FROM accounts").Scan(new(int))` + "\n", each, "no: reads accounts afterwards"},
+		{"failure stored by the caller", table, with(add, "return err", `db.Exec("UPDATE accounts SET state = 'failed'"); return err`), each, "no: a duplicate would repeat"},
+		{"result in the receiver", table, work + "b.seen = nil\n", "", "no: b.seen unset"},
+		{"routine in the caller", table, `db.Exec("SELECT reset_accounts()");` + add, each, "no: a duplicate would repeat"},
+		{"kept error", table, work + "if e.Account == \"\" {\nreturn later[0]\n}\n", "var later []error", "no: a redelivery would skip it"},
+		{"rows with a time", table, work + line + line, `const lines = "CREATE TABLE lines (id text, at timestamptz DEFAULT now())"`, "no: now() is constant"},
 		{"two instances", table, work, `var books = []*Book{{name: "a"}, {name: "b"}}`, "no: differ in their name"},
 		{"callback for each item", table, "each(func(int) error { return b.add(e) })\n", each, "no: more than once"},
 	} {

@@ -5,6 +5,7 @@ import (
 	"go/ast"
 	"go/token"
 	"go/types"
+	"regexp"
 	"slices"
 	"strconv"
 	"strings"
@@ -45,6 +46,9 @@ var (
 	errNoWhere    = errors.New("the statement is not a plain UPDATE with a WHERE clause, or an ON CONFLICT upsert, that a condition can be added to")
 )
 
+// compoundTarget matches days[$2] = and (a, b) =, which may keep a part of what is stored.
+var compoundTarget = regexp.MustCompile(`(?i)(\bSET|,)\s*([\w"]+\[[^=]*\]|\([\w\s,"]+\))\s*=`)
+
 // AmendSQL returns the statement of the call at s, or of an earlier call in its chain, as in
 // QueryRow(query).Scan(&id). It fails unless a change to the literal changes that statement alone.
 func AmendSQL(s *edit.Site) (*SQL, error) {
@@ -60,6 +64,8 @@ func AmendSQL(s *edit.Site) (*SQL, error) {
 				continue
 			case len(all) > 1:
 				return nil, errors.New("the text holds several statements")
+			case compoundTarget.MatchString(q.text):
+				return nil, errors.New("the statement assigns to an element or to a list of columns")
 			case all[0].Partial, sqltext.HasComputedAssignment(q.text):
 				return nil, errors.New("a part of the statement is computed")
 			}

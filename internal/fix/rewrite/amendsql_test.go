@@ -28,6 +28,8 @@ func TestAmendSQL(t *testing.T) {
 		{lock, `"SELECT id FROM t LIMIT 9"`, `LIMIT 9 FOR UPDATE SKIP LOCKED"`},
 
 		{guard, `"UPDATE t SET %s = $3, v = $2 WHERE id = $1", id, n, n`, "is computed"},
+		{guard, `"UPDATE t SET v = $2, a[$3] = 1 WHERE id = $1", id, n, n`, "an element"},
+		{guard, `"UPDATE t SET (v, a) = ($2, a + 1) WHERE id = $1", id, n`, "a list of columns"},
 		{guard, `shared, id, n`, "only this call"},
 		{guard, `scoped(` + update + `"), id, n`, "only this call"},
 		{guard, update + `" + id, id, n`, "only this call"},

@@ -45,7 +45,7 @@ func ReturnEarly(s *edit.Site, rest []ast.Stmt, entity *ast.Ident) (*EarlyReturn
 	if !ok || len(rest) == 0 {
 		return nil, edit.Decline("the function's results for a skipped message are unknown", extract)
 	}
-	w := &skipWalker{Site: s, first: rest[0], out: EarlyReturn{Text: text}}
+	w := &skipWalker{Site: s, first: rest[0], entity: s.Var(entity), out: EarlyReturn{Text: text}}
 	for _, stmt := range rest {
 		if !w.ack(stmt) && !w.answer(stmt) {
 			ast.Inspect(stmt, w.visit)
@@ -69,6 +69,7 @@ func ReturnEarly(s *edit.Site, rest []ast.Stmt, entity *ast.Ident) (*EarlyReturn
 type skipWalker struct {
 	*edit.Site
 	first     ast.Stmt
+	entity    *types.Var
 	committed bool
 	// answers are the statements that send the response. returned is set once the code has returned.
 	answers  []ast.Stmt
@@ -196,13 +197,16 @@ func (w *skipWalker) visit(n ast.Node) bool {
 		return false
 	case *ast.AssignStmt:
 		for _, lhs := range n.Lhs {
-			if id := edit.Root(lhs); id != nil && w.isCaptured(id) && !edit.IsError(w.Info.TypeOf(id)) {
-				w.err = edit.Decline("an early return would leave "+w.Source(lhs)+" unset for the code that runs afterwards", "")
-			}
+			w.checkLocal(lhs)
 		}
+	case *ast.IncDecStmt:
+		w.checkLocal(n.X)
 	case *ast.ExprStmt:
 		if edit.IsCleanup(n) && w.isAcquiredEarlier(n) {
 			w.err = edit.Decline("an early return would skip "+w.Source(n), "defer that call")
+		}
+		if call := edit.CallOf(n); call != nil && !w.Tells(n) && facts.EffectsOf(w.Package, call) == 0 {
+			w.checkOperands(call)
 		}
 		return !w.Tells(n)
 	case *ast.CallExpr:
@@ -211,9 +215,36 @@ func (w *skipWalker) visit(n ast.Node) bool {
 	return true
 }
 
-func (w *skipWalker) isCaptured(id *ast.Ident) bool {
-	obj := w.Info.Uses[id]
-	return obj != nil && !edit.Encloses(w.Function(), edit.Span{obj.Pos(), obj.Pos()})
+// checkOperands applies checkLocal to the pointers and the closure through which a call may store its results.
+func (w *skipWalker) checkOperands(call *ast.CallExpr) {
+	for _, x := range append([]ast.Expr{call.Fun, edit.ReceiverOf(call)}, call.Args...) {
+		if v := w.Var(x); v != nil && v.Kind() != types.RecvVar && !ssax.IsResponder(v.Type()) {
+			if _, isPointer := v.Type().(*types.Pointer); isPointer || x == call.Fun {
+				w.checkLocal(x)
+			}
+		}
+	}
+}
+
+// checkLocal declines if code outside the function can see that x is not set.
+func (w *skipWalker) checkLocal(x ast.Expr) {
+	switch part := ast.Unparen(x).(type) {
+	case *ast.StarExpr:
+		x = part.X
+	case *ast.IndexExpr:
+		x = part.X
+	}
+	v := w.Var(edit.Root(x))
+	if v == nil || v.Name() == "err" {
+		return
+	}
+	isOutput := (v.Kind() == types.ParamVar || v.Kind() == types.RecvVar) && v != w.entity && !types.IsInterface(v.Type()) && types.AssignableTo(types.Typ[types.UntypedNil], v.Type())
+	reportsIt := func(later *ast.DeferStmt) bool { // one that ends the transaction is left to checkRollback
+		return later.Pos() < w.first.Pos() && w.UsedBehind(later, v, later.Pos()) && !facts.EffectsOf(w.Package, later).Any(facts.Transacts)
+	}
+	if isOutput || !edit.Declares(w.Function(), v) || edit.Contains(w.Body(), reportsIt) {
+		w.err = edit.Decline("an early return would leave "+w.Source(x)+" unset for the code that runs afterwards", "")
+	}
 }
 
 // isAcquiredEarlier reports whether a call such as mu.Unlock() releases a value that
@@ -226,6 +257,14 @@ func (w *skipWalker) isAcquiredEarlier(release *ast.ExprStmt) bool {
 // call records a skipped call and reports whether to inspect its operands.
 func (w *skipWalker) call(call *ast.CallExpr) bool {
 	name := w.CalleeName(call)
+	for address := range edit.All[*ast.UnaryExpr](call) {
+		if address.Op == token.AND {
+			w.checkLocal(address.X)
+		}
+	}
+	if heuristic.Unqualified(name) == "Scan" {
+		w.checkOperands(call)
+	}
 	switch effects := facts.EffectsOf(w.Package, call); {
 	case effects.Any(facts.WritesStore | facts.Publishes | facts.CallsOut):
 		if w.committed || effects.Any(facts.Transacts) && effects.Any(facts.Publishes|facts.CallsOut) {

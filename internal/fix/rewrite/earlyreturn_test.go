@@ -29,14 +29,20 @@ func TestReturnEarly(t *testing.T) {
 		{body: write + "defer " + other + commit, obstacle: "deferred write"},
 		{body: write + "last = 1;" + commit, obstacle: "leave last unset"},
 		{body: write + "tx.Commit();" + other + "return nil", obstacle: "after the commit"},
+		{body: write + `tx.QueryRow("SELECT a FROM t").Scan(&last);` + commit, obstacle: "leave last unset"},
+		{body: write + `tx.QueryRow("SELECT a FROM t").Scan(out);` + commit, obstacle: "leave out unset"},
+		{body: write + "*out = 1;" + commit, obstacle: "out unset"},
+		{body: write + "set(1);" + commit, obstacle: "leave set unset"},
+		{body: "n := 0; defer func() { last = n }();" + write + "n = 1;" + commit, obstacle: "leave n unset"},
 		{body: other + write + commit, obstacle: "writes before"},
 		{body: write + "return finish(tx)", obstacle: "leave the transaction open"},
 	} {
 		s := fixtest.Call(t, fixtest.Build(t, `
 var last int
+var set = func(n int) { last = n }
 func undo(tx *sql.Tx, err *error) { if *err != nil { tx.Rollback() } }
 func finish(tx *sql.Tx) error { return tx.Commit() }
-func F(done chan int) error { tx, err := db.Begin(); _ = err; `+c.body+` }`), "tx.Exec")
+func F(done chan int, out *int) error { tx, err := db.Begin(); _ = err; `+c.body+` }`), "tx.Exec")
 		list, i := s.Block()
 		ret, err := rewrite.ReturnEarly(s, list[i:], nil)
 		if err == nil && ret.Text != c.text || err != nil && (c.obstacle == "" || !strings.Contains(err.Error(), c.obstacle)) {

@@ -34,6 +34,7 @@ func TestWrapInTx(t *testing.T) {
 		{"publish", write + `ch.Publish("", "q", false, false, amqp.Publishing{});`, "without being part"},
 		{"pool passed on", write + "println(db);", "passed to other code"},
 		{"open rows", write + `rows, _ := db.Query("SELECT n FROM a"); _ = rows;`, "busy"},
+		{"recovered panic", "defer func() { recover() }();" + write + write, "recovers"},
 		{"goroutine", write + "go println();", "goroutine"},
 	} {
 		t.Run(test.name, func(t *testing.T) {

@@ -17,6 +17,10 @@ CREATE TABLE processed (
     message_id text PRIMARY KEY
 );
 
+CREATE TABLE processed_messages (
+    message_id text PRIMARY KEY
+);
+
 CREATE TABLE payments (
     id      text PRIMARY KEY,
     account text NOT NULL,

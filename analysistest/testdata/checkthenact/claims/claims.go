@@ -26,7 +26,7 @@ func (s *store) WrongMail(ctx context.Context, id string) error {
 
 func (s *store) WrongCredit(ctx context.Context, id, account string, cents int64) error {
 	return pgx.BeginFunc(ctx, s.pool, func(tx pgx.Tx) error {
-		if _, err := tx.Exec(ctx, `INSERT INTO inbox (message_id, received_at) VALUES ($1, now()) ON CONFLICT DO NOTHING`, id); err != nil { // want claim-ignored "its row count is not checked"
+		if _, err := tx.Exec(ctx, `INSERT INTO credit_inbox (message_id, received_at) VALUES ($1, now()) ON CONFLICT DO NOTHING`, id); err != nil { // want claim-ignored "its row count is not checked"
 			return err
 		}
 		_, err := tx.Exec(ctx, `UPDATE accounts SET cents = cents + $2 WHERE id = $1`, account, cents)
@@ -116,7 +116,7 @@ func (s *store) WrongCounted(ctx context.Context, id, account string, cents int6
 		return err
 	}
 	defer tx.Rollback()
-	_, err = tx.ExecContext(ctx, `INSERT INTO inbox (message_id) VALUES ($1) ON CONFLICT DO NOTHING`, id) // want claim-ignored "its row count is not checked"
+	_, err = tx.ExecContext(ctx, `INSERT INTO counted_inbox (message_id) VALUES ($1) ON CONFLICT DO NOTHING`, id) // want claim-ignored "its row count is not checked"
 	if err != nil {
 		return err
 	}
@@ -133,7 +133,7 @@ func (s *store) WrongCountedHere(ctx context.Context, id, account string, cents 
 		return err
 	}
 	defer tx.Rollback()
-	if _, err := tx.ExecContext(ctx, `INSERT INTO inbox (message_id) VALUES ($1) ON CONFLICT DO NOTHING`, id); err != nil { // want claim-ignored "its row count is not checked"
+	if _, err := tx.ExecContext(ctx, `INSERT INTO local_inbox (message_id) VALUES ($1) ON CONFLICT DO NOTHING`, id); err != nil { // want claim-ignored "its row count is not checked"
 		return err
 	}
 	if _, err := tx.ExecContext(ctx, `UPDATE accounts SET cents = cents + $2 WHERE id = $1`, account, cents); err != nil {

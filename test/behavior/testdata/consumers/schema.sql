@@ -15,6 +15,7 @@ $$;
 CREATE TABLE documents (body text PRIMARY KEY CHECK (accepts(body)));
 CREATE TABLE processed_events (event_id text PRIMARY KEY CHECK (accepts(event_id)));
 INSERT INTO processed_events VALUES ('earlier');
+CREATE TABLE processed_messages (event_id text PRIMARY KEY);
 CREATE TABLE authors (name text PRIMARY KEY);
 INSERT INTO authors VALUES ('a'), ('busy');
 

@@ -38,7 +38,7 @@ func handle(ctx context.Context, db *sql.DB, d amqp.Delivery) error {
 		return err
 	}
 	defer tx.Rollback()
-	if _, err := tx.ExecContext(ctx, "INSERT INTO processed_events (event_id) VALUES ($1) ON CONFLICT DO NOTHING", d.MessageId); err != nil {
+	if _, err := tx.ExecContext(ctx, "INSERT INTO processed_messages (event_id) VALUES ($1) ON CONFLICT DO NOTHING", d.MessageId); err != nil {
 		return err
 	}
 	if _, err := tx.ExecContext(ctx, "UPDATE accounts SET balance = balance + $2 WHERE id = $1", e.ID, e.Amount); err != nil {

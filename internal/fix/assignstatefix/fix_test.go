@@ -1,0 +1,34 @@
+package assignstatefix_test
+
+import (
+	"testing"
+
+	"github.com/deliverylint/deliverylint/analyzers/assignstate"
+	"github.com/deliverylint/deliverylint/internal/check/enginetest"
+	"github.com/deliverylint/deliverylint/internal/fix/fixtest"
+)
+
+func TestUndeclaredVersion(t *testing.T) {
+	for _, test := range []struct{ name, message, key, before, more, want string }{
+		{"plain", "PlanUpdated", "PlanID", "", "", "version <= $3"},
+		{"validated", "PlanUpdated", "PlanID", "if e.Version == 0 { return nil }", "", "version <= $3"},
+
+		{"row of a parent", "PlanUpdated", "ParentID", "", "", "no: other than this one row"},
+		{"shortened key", "PlanUpdated", "PlanID", "e.PlanID = e.PlanID[:4]", "", "no: other than this one row"},
+		{"earlier revision", "PlanRestored", "PlanID", "", "", "no: even an earlier one"},
+		{"optional", "PlanUpdated", "PlanID", "if e.Version == 0 { println() }", "", "no: may lack it"},
+		{"default", "PlanUpdated", "PlanID", "println(max(e.Version, 1))", "", "no: may lack it"},
+		{"counter in memory", "PlanUpdated", "PlanID", "", "var n int64\nfunc New(s string) PlanUpdated { n++; return PlanUpdated{s, s, s, n} }", "no: its own counter"},
+	} {
+		t.Run(test.name, func(t *testing.T) {
+			src := "type " + test.message + ` struct{ ID, ` + test.key + `, Status string; Version int64 }
+//deliverylint:handler ack=return on-error=redeliver message=0
+func Handle(e ` + test.message + ") error {\n" + test.before + `
+	_, err := db.Exec("UPDATE plans SET status = $2, version = $3 WHERE id = $1", e.` + test.key + `, e.Status, e.Version)
+	return err
+}
+` + test.more
+			fixtest.Expect(t, fixtest.Build(t, src), assignstate.Check(enginetest.Build(t, src).Result, nil), assignstate.Fix, test.want)
+		})
+	}
+}
