@@ -43,6 +43,7 @@ func TestGuardVerdicts(t *testing.T) {
 		"claim in an unknown table":             {begin + strings.Replace(claim, "CONFLICT (id)", "CONFLICT", 1), add, verdict.SchemaUnresolved},
 		"claim before the transaction":          {claim + begin, add, verdict.UnlockedGuard},
 		"state that is never set":               {begin + locked + `if s == "z" { return nil };` + set, add, verdict.Finding},
+		"state of another branch":               {begin + locked + `if s == "z" { return nil }; if n == 0 { db.Exec("UPDATE t SET c = 'z' WHERE id = $1", id); return nil };` + set, add, verdict.PossibleGuard},
 		"row exists":                            {`var ok bool; db.QueryRow("SELECT EXISTS (SELECT 1 FROM u WHERE id = $1)", id).Scan(&ok); if !ok { return nil }`, add, verdict.Finding},
 		"condition that stays true":             {"", add + " AND status = 'open'", verdict.Finding},
 		"condition that is changed":             {`defer db.Exec("UPDATE u SET c = 'b' WHERE id = $1", id)`, add + " AND c = 'a'", verdict.PossibleGuard},
@@ -64,6 +65,7 @@ func TestGuardVerdicts(t *testing.T) {
 		"list of applied messages":              {"", "UPDATE u SET n = n + $2, l = array_append(l, $1) WHERE NOT ($1 = ANY(l))", verdict.PossibleGuard},
 		"operand that is reset":                 {"", "UPDATE u SET n = n + held, held = 0 WHERE id = $1", verdict.PossibleGuard},
 
+		"oldest row":    {"", "DELETE FROM u WHERE id = (SELECT min(id) FROM u WHERE o = $1 AND n = $2)", verdict.ValueUnresolved},
 		"default value": {"", "UPDATE u SET n = COALESCE($2, n) WHERE id = $1", verdict.Idempotent},
 		"sum in a case": {"", "UPDATE u SET n = CASE WHEN $2 > 0 THEN n + 1 ELSE n END WHERE id = $1", verdict.ValueUnresolved},
 	} {

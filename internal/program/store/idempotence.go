@@ -119,7 +119,9 @@ func (p *Model) RepeatOf(e *ir.Effect, a Resolver) (*Repeat, verdict.Reason) {
 		if (why.Code == verdict.Idempotent || why.Code == verdict.UniqueKey) && addsToUntracedRead(e, a) {
 			why = verdict.ReadModifyWrite.With(e.Table)
 		}
-		if why.IsSafe() && TakesNextRow(e) {
+		// As in DELETE FROM t WHERE id = (SELECT min(id) FROM t).
+		deletesByOwnRows := e.Statement != nil && e.Statement.Verb == sqltext.VerbDelete && e.Statement.Rereads
+		if why.IsSafe() && (TakesNextRow(e) || deletesByOwnRows) {
 			why = verdict.ValueUnresolved.With("the row that a second run selects")
 		}
 		return nil, doubtInferred(e, why)

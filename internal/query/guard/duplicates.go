@@ -344,11 +344,42 @@ func (c *guardedCall) mayPassAgain(branch *ir.Predicate) bool {
 		return !order.Strict || hasMessage(order.Less) && !hasMessage(order.Greater)
 	case branch.Kind != ir.TestsState:
 		return false
+	case len(branch.Consts) == 1 && !isBound(branch):
+		return c.leavesPassingState(branch)
 	case len(branch.Consts) > 0: // a limit may not be reached yet
 		return isBound(branch) && !slices.ContainsFunc(c.upper.Reads(branch.From), c.changes.setsConstant)
 	}
 	// A row that remembers only its last message forgets it when another comes in between.
 	return !isBound(branch) && c.graph.SkipsIfEqual(branch, c.block) && hasMessage(branch.From)
+}
+
+// leavesPassingState reports whether branch lets each state pass that the function stores together with
+// the call. A state that it stores instead of making the call does not stop a duplicate:
+//
+//	if status == "failed" { return nil }
+//	if soldOut { return setStatus("failed") }
+//	reserve(); setStatus("done")
+func (c *guardedCall) leavesPassingState(branch *ir.Predicate) bool {
+	reads := c.upper.Reads(branch.From)
+	if len(reads) != 1 || reads[0].Field == "" {
+		return false
+	}
+	accompanies := func(at ir.Call) bool {
+		if at.Func != c.Func || cfg.OnErrorPath([]ir.Call{at}) {
+			return false
+		}
+		return at.Node == c.Node || c.graph.Precedes(at.Node, c.Node) || c.graph.Precedes(c.Node, at.Node)
+	}
+	states := c.changes.collectValues(reads[0], func(w statement) (sets []valueflow.Assignment) {
+		for _, chain := range c.changes.chainsTo(w.Call) {
+			if slices.ContainsFunc(chain.Path, accompanies) {
+				sets = append(sets, setsOf(w.effect, &chain)...)
+			}
+		}
+		return sets
+	})
+	skips := func(value string) bool { return (value == branch.Consts[0]) == c.graph.SkipsIfEqual(branch, c.block) }
+	return noneSkips(states, skips)
 }
 
 // requiredOrder returns the inequality that holds if branch leads to the call.

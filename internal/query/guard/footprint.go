@@ -171,7 +171,11 @@ func (t *footprint) stillPasses(g *cfg.Graph, at int, branch *ir.Predicate, read
 	default:
 		return false
 	}
-	values := t.ownValues(reads[0])
+	return noneSkips(t.ownValues(reads[0]), skips)
+}
+
+// noneSkips reports whether there are values, and each new one is a constant that does not satisfy skips.
+func noneSkips(values []valueflow.Assignment, skips func(value string) bool) bool {
 	return len(values) > 0 && !slices.ContainsFunc(values, func(set valueflow.Assignment) bool {
 		return !set.Unchanged && (set.From != ir.FromConst || len(set.Consts) == 0 ||
 			slices.ContainsFunc(set.Consts, skips))
