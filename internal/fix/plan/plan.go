@@ -56,7 +56,13 @@ func Completed(f *finding.Finding) *finding.Plan {
 	steps := append(slices.Clip(f.Plan.Steps),
 		finding.PlanStep{Text: g.test + " Before you commit, have the repair checked:", Code: check},
 		finding.PlanStep{Pos: f.Pos, Text: "No repair is needed if " + g.harmless + ". Then add above this line:", Code: "//deliverylint:ignore " + f.Rule + " <reason>"})
-	return &finding.Plan{Steps: steps, Command: check, Expect: "It lists the finding as repaired, and exits with 0."}
+	enable := f.Rule
+	if f.Optional || f.OnRequest {
+		enable = f.Name()
+	}
+	// Unlike the check, this command needs no git revision. Scripts rely on that.
+	sites := "go build ./... && deliverylint -sites -enable " + enable + " ./..."
+	return &finding.Plan{Steps: steps, Command: sites, Expect: "If the repair is not proven, this command gives the reason for each site."}
 }
 
 type planner struct {
