@@ -135,8 +135,7 @@ func (c *onceClaim) planExits(r Request, rest []ast.Stmt, rollback string) error
 	case !fits(s, c.message, own):
 		return edit.Decline("the column "+own.ID+" of the service's inbox, "+own.Table+", is not known to hold "+c.message.String(), byHand(own))
 	}
-	setsPath := func(fn *edit.Func) bool { return strings.Contains(fn.Source(fn.Node), "search_path") }
-	if slices.ContainsFunc(facts.Below(s.File, cmp.Or(facts.TxRunner(s), s).Body()), setsPath) {
+	if facts.MaySetSearchPath(cmp.Or(facts.TxRunner(s), s)) {
 		return edit.Decline("the transaction sets its search_path, where the inbox may not be found", "claim the message before that")
 	}
 	c.at = rest[0]

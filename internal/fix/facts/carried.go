@@ -90,3 +90,15 @@ func usesCarriedTx(s *edit.Site) bool {
 		})
 	})
 }
+
+// HandlesBelow returns the variables and fields with a library's handle that the call of s and its callees mention.
+func HandlesBelow(s *edit.Site) (handles []Origin) {
+	for _, fn := range Below(s.File, s.Call) {
+		for x := range edit.All[ast.Expr](fn.Node) {
+			if tv := fn.Info.Types[x]; tv.IsValue() && edit.Plain(x) && Of(fn.Package).Class(tv.Type) != "" {
+				handles = append(handles, Origin{Pkg: fn.Package, Expr: x})
+			}
+		}
+	}
+	return handles
+}

@@ -68,11 +68,8 @@ func helperFor(write *edit.Site) *types.Func {
 
 // usesOtherPool reports whether write, without a transaction, is known to use another pool than db.
 func usesOtherPool(write *edit.Site, db facts.Origin) bool {
-	return slices.ContainsFunc(facts.Below(write.File, write.Call), func(fn *edit.Func) bool {
-		return edit.Contains(fn.Node, func(x ast.Expr) bool {
-			tv := fn.Info.Types[x]
-			return tv.IsValue() && edit.Plain(x) && rewrite.DriverOfPool(tv.Type) != nil && databaseOf(fn.Package, x).Distinct(db)
-		})
+	return slices.ContainsFunc(facts.HandlesBelow(write), func(o facts.Origin) bool {
+		return rewrite.DriverOfPool(o.Pkg.Info.TypeOf(o.Expr)) != nil && databaseOf(o.Pkg, o.Expr).Distinct(db)
 	})
 }
 
