@@ -1,6 +1,7 @@
 package precommit
 
 import (
+	"regexp"
 	"strings"
 	"testing"
 )
@@ -43,7 +44,7 @@ func newFindings(t *testing.T, r *repo) {
 		}, false, "unknown key colour"},
 	} {
 		step.edit()
-		if out := r.commit(step.passes, "-m", step.name); !strings.Contains(out, step.output) || strings.Contains(out, "other.go:") {
+		if out := r.commit(step.passes, "-m", step.name); !strings.Contains(out, step.output) || oldFinding.MatchString(out) {
 			t.Errorf("%s: want %q and no old finding in\n%s", step.name, step.output, out)
 		}
 		r.git("reset", "-q", "--hard")
@@ -58,3 +59,6 @@ func (s *Service) OnPaid(id string) error {
 	return err
 }
 `
+
+// oldFinding matches the heading of the finding that exists from the start. A note about it has no column.
+var oldFinding = regexp.MustCompile(`other\.go:\d+:\d+`)

@@ -14,7 +14,7 @@ func TestMeasureRule(t *testing.T) {
 	p := enginetest.Build(t, `
 func save(id string) error { _, err := db.Exec("UPDATE orders SET state = 'paid' WHERE id = $1", id); return err }
 func send(id string) error { return ch.Publish("", "paid", false, false, amqp.Publishing{Body: []byte(id)}) }
-func PublishMetrics(id string) error { return send(id) }
+func PublishMetrics(id string) error { return ch.Publish("", "metrics", false, false, amqp.Publishing{Body: []byte(id)}) }
 func Count(id string) error { save(id); return PublishMetrics(id) }
 func Pay(id string) error { save(id); return send(id) }`)
 	rules := analyzers.All()

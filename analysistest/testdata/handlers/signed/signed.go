@@ -39,7 +39,7 @@ func Pay(w http.ResponseWriter, r *http.Request) {
 	}
 }
 
-func Upload(_ http.ResponseWriter, r *http.Request) {
+func Upload(_ http.ResponseWriter, r *http.Request) { // handler http response redeliver
 	if body, _ := io.ReadAll(r.Body); authentic(r.Header) {
 		credit(string(body))
 	}
