@@ -207,7 +207,7 @@ func (p *planner) settleFailure(work facts.Frame, broker string, how facts.Settl
 	case how == facts.ByResult:
 		text, code = "Return the error to the library. Make sure that it retries with a delay and a limit, and keeps a message that still fails."+hopeless+"should skip the retries.", onError("return err")
 	case broker == "amqp":
-		text = "Give the queue a dead-letter exchange, by a policy, since RabbitMQ refuses to declare a queue again with other arguments. Then reject a failed message. Requeue it only on a quorum queue with a delivery limit."
+		text = "Give the queue a dead-letter exchange, by a policy, since RabbitMQ refuses to declare a queue again with other arguments. Do so for every queue that this code consumes, or their failed messages are dropped. Then reject a failed message. Requeue it only on a quorum queue with a delivery limit."
 		code = onError(message+".Nack(false, false)\n"+leave) + "\n" + message + ".Ack(false)"
 	case broker == "nats":
 		text = "Give the JetStream consumer explicit acks and a MaxDeliver, and watch its MAX_DELIVERIES advisories. Then hand a failed message back." + hopeless + "gets Term."

@@ -339,6 +339,9 @@ func (p *planner) messageID(op *facts.Operation) messageID {
 			continue
 		}
 		if id, _ := facts.MessageID(s); id != nil && id.Evidence > evidence {
+			if _, isUnset := facts.Of(s.Package).ProducerWithoutID(id.MessageType); isUnset && id.Name != "" {
+				continue
+			}
 			evidence = id.Evidence
 			best = messageID{"<" + id.String() + ">", "The message is identified by " + id.String() + " in " + frame.Func + " (" + p.place(frame.Pos) + "); never record an empty ID."}
 		}

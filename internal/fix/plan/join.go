@@ -58,6 +58,9 @@ func (p *planner) join(writes facts.Operations, with string) {
 	} else if begin := libraries[first.Library].begin; begin != "" {
 		text += " Start it with " + begin + "."
 	}
+	if len(writes) > 1 { // the flow lacks the calls of clients that the catalog does not describe
+		text += " First look for a payment or another request between them. A rollback would erase its record and a retry repeat it, so that must be where the transaction ends."
+	}
 	text += " Pass it down to each statement, and to the reads between them" + when(first.Statement.IsGenerated() && sqlcHeader.MatchString(first.SQL()), " (with sqlc's WithTx)") +
 		"; none may stay on the pool or commit by itself:"
 	p.stepAt(owner.Pos, text, listing(lines))
