@@ -295,7 +295,7 @@ func (w *skipWalker) checkRollback(end *ast.CallExpr) {
 		return ok && stmt.Pos() < w.first.Pos() && alwaysRollsBack(w.Package, later.Call)
 	})
 	// The site itself may precede the return: it is then a claim that wrote no row.
-	before := edit.Span{w.Body().Pos(), min(w.first.Pos(), w.Around[0].Pos())}
+	before := edit.Span{From: w.Body().Pos(), To: min(w.first.Pos(), w.Around[0].Pos())}
 	_, sel := w.Method(end)
 	endsTx := sel != nil && (sel.Sel.Name == "Commit" || sel.Sel.Name == "Rollback")
 	if !deferred && endsTx && w.Sees(sel.X, w.first.Pos()) {
