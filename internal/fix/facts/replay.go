@@ -16,6 +16,7 @@ import (
 
 	"github.com/deliverylint/deliverylint/internal/fix/edit"
 	"github.com/deliverylint/deliverylint/internal/front/ssax"
+	"github.com/deliverylint/deliverylint/internal/know/catalog"
 	"github.com/deliverylint/deliverylint/internal/know/heuristic"
 	"github.com/deliverylint/deliverylint/internal/program/producer"
 )
@@ -88,10 +89,26 @@ func callObstacle(s *edit.Site) string {
 		return "publishes in a goroutine, so a relay would not learn of a failure"
 	case s.Is(s.Call, "context", "Context", "Value"):
 		return "reads a value of its context, which a relay would not have"
+	case mayReadContext(s, fn):
+		return "may read a value of its context in " + s.CalleeName(s.Call) + ", which a relay would not have"
 	case ssax.IsNondeterministic(fn) && !measuresTime(s, fn):
 		return "calls " + s.CalleeName(s.Call) + ", so consumers could not recognize a message that a relay sends twice"
 	}
 	return ""
+}
+
+// mayReadContext reports whether the call of fn at s makes data of a context, in code that is not read:
+//
+//	tenant := platform.Tenant(ctx)
+func mayReadContext(s *edit.Site, fn *types.Func) bool {
+	switch results := s.ResultsOf(s.Call); {
+	case fn == nil, s.Module.Declares(fn), ssax.Param(fn.Signature(), edit.IsContext) == catalog.NoArg:
+	case results.Len() == 0, edit.IsError(results.At(0).Type()), edit.IsContext(results.At(0).Type()):
+	case EffectsOf(s.Package, s.Call) != 0, Of(s.Package).Catalog().HasPackage(fn.Pkg().Path()): // a client
+	default:
+		return !heuristic.OutputCall.Matches(fn.FullName())
+	}
+	return false
 }
 
 // measuresTime reports whether the call of fn at s reads the clock only for time.Since.

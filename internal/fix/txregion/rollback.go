@@ -42,6 +42,7 @@ func checkReaction(s *edit.Site) error {
 		return edit.Decline("the program ends if "+name+" fails, which it may for a duplicate", next)
 	case failure.Causes(facts.CallsOut | facts.Publishes):
 		return edit.Decline("another service is told if "+name+" fails, which it may for a duplicate", next)
+	case !edit.EndsInError(s.ResultsOf(s.Call)) && !facts.IsGormResult(s): // another call reports its error, as for a batch
 	case failure.Repeats && s.Innermost() != s.Function() && facts.EffectsOf(s.Package, s.Innermost()).Any(facts.WritesStore):
 		return edit.Decline("a loop goes on after an item fails, and that error would roll back the other items", "claim each item in its own transaction, with an ID that includes the item")
 	}
