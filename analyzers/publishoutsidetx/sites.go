@@ -35,6 +35,8 @@ func (c *checker) isObservedSite(at ir.Call) bool {
 	switch {
 	case !c.isSite(at):
 		return false
+	case c.prog.IsWiredOutbox(f.Package): // the calls of its wrappers are sites of their own
+		return true
 	case !c.rows.Within(f), c.otherEffects.Within(f), c.prog.IsEntry(f), alwaysBegins(at):
 		return true
 	}
