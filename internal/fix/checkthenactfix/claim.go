@@ -23,7 +23,7 @@ import (
 
 // This file repairs a handler that starts with a claim: a write that succeeds only for the first delivery.
 
-// heedClaim returns early if a claim, whose row count the code ignores, inserts no row.
+// heedClaim repairs a handler that ignores the row count of its claim. It adds a return for a count of zero.
 func heedClaim(p *fix.Package, f *finding.Finding) ([]finding.Fix, error) {
 	s := p.Site(f.Pos)
 	switch {

@@ -146,9 +146,13 @@ func (m *marker) recordsCheckedValues() bool {
 		isChanged := func(v *types.Var) bool { return !v.IsField() && len(facts.Assignments(m.Call.Module, v)) > 1 }
 		return !slices.ContainsFunc(recorded, isSame) || m.Check.UsesVar(x, isChanged)
 	}
-	isComputed := func(x ast.Expr) bool { return !edit.Plain(x) }
 	inHelper := m.Statement != nil && m.Statement.Call != m.Call.Call
-	return !slices.ContainsFunc(operandsOf(m.Check), isMissing) && !(inHelper && slices.ContainsFunc(operandsOf(m.Statement), isComputed))
+	return !slices.ContainsFunc(operandsOf(m.Check), isMissing) && !(inHelper && m.hasComputedOperand())
+}
+
+// hasComputedOperand reports whether the statement of the mark computes one of its operands.
+func (m *marker) hasComputedOperand() bool {
+	return slices.ContainsFunc(operandsOf(m.Statement), func(x ast.Expr) bool { return !edit.Plain(x) })
 }
 
 // operandsOf returns the outermost expressions in a call that could be variable parts of a key.
@@ -218,7 +222,8 @@ func (m *marker) countRows() (err error) {
 	// A callback can skip its work by returning nil, but it cannot undo any.
 	isFirst := facts.TxRunner(s) != nil && !facts.EffectsOf(s.Package, edit.Span{From: s.Body().Pos(), To: s.Call.Pos()}).Any(work)
 	_, cannotSkip := rewrite.ReturnEarly(s, s.Behind(), nil)
-	return m.rewrite(s, rollback, tx != nil && tx.Begin != nil || isFirst && cannotSkip == nil, func(*rewrite.Exit) string { return "" })
+	beginsTx, callbackCanSkip := tx != nil && tx.Begin != nil, isFirst && cannotSkip == nil
+	return m.rewrite(s, rollback, beginsTx || callbackCanSkip, func(*rewrite.Exit) string { return "" })
 }
 
 // rewrite makes the function of s leave unless the mark there succeeds, and then run more statements.
@@ -265,16 +270,17 @@ func (m *marker) afterWork() error {
 	if write, tx := callbackIn(s.File, list[first]); tx != nil {
 		return m.intoCallback(write, tx, list[first+1:at])
 	}
-	for _, write := range facts.OuterCalls(s.File, list[first], facts.WritesStore) {
-		if tx := facts.OpenTx(write); tx != nil && tx.Begin != nil {
-			return m.beforeCommit(tx, list[first:at])
-		}
-		if facts.MayBeInTx(write) {
-			return errNoForm
-		}
-		return m.inNewTx(write, list[first:at])
+	writes := facts.OuterCalls(s.File, list[first], facts.WritesStore)
+	if len(writes) == 0 {
+		return errNoForm
 	}
-	return errNoForm
+	if tx := facts.OpenTx(writes[0]); tx != nil && tx.Begin != nil {
+		return m.beforeCommit(tx, list[first:at])
+	}
+	if facts.MayBeInTx(writes[0]) {
+		return errNoForm
+	}
+	return m.inNewTx(writes[0], list[first:at])
 }
 
 // inNewTx begins a transaction before the statements of the work, and commits it after the mark.
@@ -395,7 +401,7 @@ func (m *marker) isOutcome(test *ast.IfStmt) bool {
 	return test.Else == nil && edit.IsExit(edit.Final(test.Body.List)) && !m.Call.UsesVar(test.Cond, isOther)
 }
 
-// testsOutcome reports whether stmt is such a test and nothing more.
+// testsOutcome reports whether stmt is an if statement that satisfies isOutcome and has no init statement.
 func (m *marker) testsOutcome(stmt ast.Stmt) bool {
 	test, ok := stmt.(*ast.IfStmt)
 	return ok && test.Init == nil && m.isOutcome(test)

@@ -78,8 +78,7 @@ func (m *marker) requireStatus() error {
 
 // updatesLoadedRow reports whether the update is given what the check has loaded, and computes nothing from it.
 func (m *marker) updatesLoadedRow() bool {
-	isComputed := func(x ast.Expr) bool { return !edit.Plain(x) }
-	return m.Call.UsesVar(m.Call.Call, m.isAnswer) && !slices.ContainsFunc(operandsOf(m.Statement), isComputed)
+	return m.Call.UsesVar(m.Call.Call, m.isAnswer) && !m.hasComputedOperand()
 }
 
 // plainValue matches a constant that needs no escapes in any dialect.
