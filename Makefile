@@ -34,7 +34,7 @@ demo: build
 	@bin/deliverylint -C examples/shop ./... || [ $$? -eq 1 ]
 
 # Measurements that run only on request, with a flag or an environment variable.
-MANUAL := ^TestTree$$|^TestRepositories$$|^TestThroughput$$|^TestLabelledFlows$$
+MANUAL := ^TestTree$$|^TestRepositories$$|^TestThroughput$$|^TestThroughputOfCore$$|^TestLabelledFlows$$
 
 # The packages of the quick suite: the Go API, the rules, whose tests run every stage of the
 # analysis on real client libraries, and the internal packages whose tests load no program.
