@@ -66,7 +66,7 @@ func (f *Failure) IsReported() bool { return f.endsIn(returnsError, isHandled, a
 // IsHandled reports whether each path gets to handled code.
 func (f *Failure) IsHandled() bool { return f.endsIn(isHandled) }
 
-// MayExit reports whether some evaluated path panics or ends the program.
+// MayExit reports whether some evaluated path panics, ends the program, or never ends.
 func (f *Failure) MayExit() bool { return slices.Contains(f.ends, exits) }
 
 // Causes reports whether the failure is reported, and has one of the effects on the way.

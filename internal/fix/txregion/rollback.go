@@ -38,6 +38,8 @@ func (r Work) checkErrors(n ast.Node) error {
 func checkReaction(s *edit.Site) error {
 	const next = "return the error, and handle it in the caller"
 	switch failure, name := facts.AfterError(s), s.CalleeName(s.Call); {
+	case failure.MayExit() && failure.Repeats:
+		return edit.Decline("the code may retry or poll if "+name+" fails, but in one transaction a statement would keep its error", next)
 	case failure.MayExit():
 		return edit.Decline("the program ends if "+name+" fails, which it may for a duplicate", next)
 	case failure.Causes(facts.CallsOut | facts.Publishes):
