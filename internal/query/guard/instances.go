@@ -39,6 +39,8 @@ func (fd *lockFinder) InstanceLock(path, callers []ir.Call) verdict.Reason {
 			case locks && c.Func.Symbol != c.Func.Package+".main", heuristic.LeaderName.Matches(fd.unreadName(c.Func, n)),
 				heuristic.LockFunc.Matches(fd.unreadName(c.Func, n)) && !catalog.ProcessLocks.Has(n.Static):
 				possible = cmp.Or(possible, atCall(verdict.PossibleLock, n))
+			case n != c.Node && fd.upsertsLease(c.Func, n):
+				possible = cmp.Or(possible, atCall(verdict.PossibleLock, n))
 			}
 		}
 	}
@@ -51,17 +53,36 @@ func (fd *lockFinder) renewsLease(f *ir.Func, n *ir.Node) bool {
 	if !slices.ContainsFunc(f.Blocks, func(b ir.Block) bool { return TestsResult(&b, n) }) {
 		return false
 	}
+	return fd.usesResultOf(f, n, func(s *sqltext.Statement) bool { return movesExpiry(s.Compared, s.Set) })
+}
+
+// upsertsLease reports whether n or its callee takes an expired lease with an upsert that returns the
+// row, and f branches on the outcome. While the lease is held there is no row, which Scan reports as an error.
+func (fd *lockFinder) upsertsLease(f *ir.Func, n *ir.Node) bool {
+	testsCall := func(b ir.Block) bool {
+		return slices.ContainsFunc(b.CallTests(), func(t ir.CallTest) bool { return t.Node == n.ID })
+	}
+	return slices.ContainsFunc(f.Blocks, testsCall) && fd.usesResultOf(f, n, func(s *sqltext.Statement) bool {
+		return s.Returning && movesExpiry(s.ConflictCompared, s.ConflictSet)
+	})
+}
+
+// usesResultOf reports whether n or its callee runs a matching statement and uses its result.
+func (fd *lockFinder) usesResultOf(f *ir.Func, n *ir.Node, matches func(*sqltext.Statement) bool) bool {
 	nodes := []*ir.Node{n}
 	for _, g := range fd.Callees(f, n) {
 		nodes = append(nodes, g.Nodes...)
 	}
 	return slices.ContainsFunc(nodes, func(n *ir.Node) bool {
-		return n != nil && !n.ResultsIgnored && n.HasEffect(func(e *ir.Effect) bool {
-			return e.Statement != nil && slices.ContainsFunc(e.Statement.Compared, func(c sqltext.Column) bool {
-				return strings.HasPrefix(c.Op, "<") && c.Op != "<>" &&
-					slices.ContainsFunc(e.Statement.Set, func(set sqltext.Column) bool { return set.Name == c.Name && set.From != sqltext.FromNull })
-			})
-		})
+		return n != nil && !n.ResultsIgnored && n.HasEffect(func(e *ir.Effect) bool { return e.Statement != nil && matches(e.Statement) })
+	})
+}
+
+// movesExpiry reports whether a column that must be below some bound gets a new value other than NULL.
+func movesExpiry(compared, assigned []sqltext.Column) bool {
+	return slices.ContainsFunc(compared, func(c sqltext.Column) bool {
+		return strings.HasPrefix(c.Op, "<") && c.Op != "<>" &&
+			slices.ContainsFunc(assigned, func(set sqltext.Column) bool { return set.Name == c.Name && set.From != sqltext.FromNull })
 	})
 }
 
