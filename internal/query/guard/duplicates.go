@@ -370,8 +370,15 @@ func (c *guardedCall) leavesPassingState(branch *ir.Predicate) bool {
 		}
 		return at.Node == c.Node || c.graph.Precedes(at.Node, c.Node) || c.graph.Precedes(c.Node, at.Node)
 	}
+	mayRunToo := func(chain paths.Chain) bool {
+		return !paths.OnPath(chain.Path, c.Func) || slices.ContainsFunc(chain.Path, accompanies)
+	}
 	states := c.changes.collectValues(reads[0], func(w statement) (sets []valueflow.Assignment) {
-		for _, chain := range c.changes.chainsTo(w.Call) {
+		chains := c.changes.chainsTo(w.Call)
+		if !slices.ContainsFunc(chains, mayRunToo) { // an empty result would stand for an unknown value
+			return []valueflow.Assignment{{Unchanged: true}}
+		}
+		for _, chain := range chains {
 			if slices.ContainsFunc(chain.Path, accompanies) {
 				sets = append(sets, setsOf(w.effect, &chain)...)
 			}
