@@ -75,7 +75,11 @@ func MessageID(s *edit.Site) (*ID, error) {
 	return &ids[0], nil
 }
 
-func (id ID) String() string { return id.Message.Name() + "." + id.ID[0] }
+// String names all parts of the ID. One alone, such as the topic of a Kafka message, is not unique.
+func (id ID) String() string {
+	prefix := id.Message.Name() + "."
+	return prefix + strings.Join(id.ID, " + "+prefix)
+}
 
 func sortIDs(ids []ID) {
 	slices.SortStableFunc(ids, func(a, b ID) int { return cmp.Compare(b.Evidence, a.Evidence) })

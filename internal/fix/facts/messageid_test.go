@@ -1,6 +1,7 @@
 package facts_test
 
 import (
+	"go/types"
 	"strings"
 	"testing"
 
@@ -84,6 +85,14 @@ func extend(p Plan) { db.Exec("UPDATE plans SET days = days + 30 WHERE id = $1",
 				t.Errorf("with the settings %q, %s has the ID %q", settings, call, got)
 			}
 		}
+	}
+}
+
+func TestIDNamesAllParts(t *testing.T) {
+	id := facts.ID{Message: types.NewVar(0, nil, "msg", nil)}
+	id.ID = []string{"Topic", "Partition", "Offset"}
+	if got, want := id.String(), "msg.Topic + msg.Partition + msg.Offset"; got != want {
+		t.Errorf("got %q, want %q", got, want)
 	}
 }
 

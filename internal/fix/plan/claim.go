@@ -344,6 +344,7 @@ func (p *planner) messageID(op *facts.Operation) messageID {
 			}
 			evidence = id.Evidence
 			best = messageID{"<" + id.String() + ">", "The message is identified by " + id.String() + " in " + frame.Func + " (" + p.place(frame.Pos) + "); never record an empty ID."}
+			best.advice += when(len(id.ID) > 1, " Join its parts as text, with a separator.")
 		}
 	}
 	return best
