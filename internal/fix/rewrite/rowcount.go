@@ -132,5 +132,9 @@ func RollbackOf(tx *facts.Tx) (string, error) {
 	if len(tx.Commits) == 0 {
 		return "", edit.Decline("an early return would leave the transaction open", "defer its Rollback")
 	}
-	return strings.Replace(s.Discarded(tx.Commits[0].Call), ".Commit(", ".Rollback(", 1), nil
+	before, after, ok := strings.Cut(s.Discarded(tx.Commits[0].Call), ".Commit(")
+	if !ok {
+		return "", edit.Decline("the rollback that matches "+s.CalleeName(tx.Commits[0].Call)+" is not known", "defer the rollback of the transaction")
+	}
+	return before + ".Rollback(" + after, nil
 }
