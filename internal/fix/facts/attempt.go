@@ -187,11 +187,12 @@ func (q *Program) chainsToCalls(calls []ir.Call) (list []paths.Chain, isComplete
 	return list, true
 }
 
-// attemptsAt returns an attempt for each chain to the call at s.
-func (q *Program) attemptsAt(s *edit.Site) (list []attempt, err error) {
+// attemptsAt returns an attempt for each chain to the call at s. Below the skipped calls, it leaves
+// out the functions without effects.
+func (q *Program) attemptsAt(s *edit.Site, skipped ...ir.Call) (list []attempt, err error) {
 	chains, err := q.chainsTo(s)
 	for _, chain := range chains {
-		w := stepWalker{Program: q, inert: map[phasedFunc]bool{}}
+		w := stepWalker{Program: q, inert: map[phasedFunc]bool{}, skipped: skipped}
 		w.visitAround(chain)
 		if w.entered > limit.FixCallees.Max() {
 			return nil, edit.Decline("the handler is too large to show that it may run again", "")
@@ -210,6 +211,8 @@ type stepWalker struct {
 	inert map[phasedFunc]bool
 	// cited is set for a plan. The walk then enters no such function, and follows these calls beyond its limit.
 	cited citations
+	// skipped holds the calls that a duplicate does not make. Only their effects matter.
+	skipped []ir.Call
 }
 
 type phasedFunc struct {
@@ -246,6 +249,8 @@ func (w *stepWalker) visit(path []ir.Call, when phase) {
 		switch {
 		case isInert && w.cited != nil:
 			continue
+		case isInert && passesThrough(path, w.skipped):
+			continue
 		case paths.OnPath(path, f), w.entered > limit.FixCallees.Max() && !w.cited.cover(path[len(path)-1:]):
 			continue
 		case isInert && !w.prog.IR.Own[f.Package]:
@@ -259,6 +264,11 @@ func (w *stepWalker) visit(path []ir.Call, when phase) {
 			w.visit(append(slices.Clip(path), ir.Call{Func: f, Node: n}), when)
 		}
 	}
+}
+
+// passesThrough reports whether path includes one of the calls.
+func passesThrough(path, calls []ir.Call) bool {
+	return slices.ContainsFunc(path, func(c ir.Call) bool { return slices.Contains(calls, c) })
 }
 
 // calleesAt returns the functions that the last call of path runs or passes on.

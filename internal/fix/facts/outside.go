@@ -16,9 +16,7 @@ import (
 func MaySkip(s *edit.Site, code ast.Node) error {
 	q := Of(s.Package)
 	calls := q.callsIn(s.Fset.Position(code.Pos()), s.Fset.Position(code.End()))
-	isSkipped := func(x step) bool {
-		return slices.ContainsFunc(x.path, func(c ir.Call) bool { return slices.Contains(calls, c) })
-	}
+	isSkipped := func(x step) bool { return passesThrough(x.path, calls) }
 	isImplicit := func(c ir.Call) bool { return c.Node.Pos.Line == 0 && !c.Func.Synthetic }
 	isRoutine := func(e *ir.Effect) bool {
 		return e.Statement != nil && e.Table == "" && len(e.Statement.Tables) == 0 && formOf(e) != AdvisoryLock
@@ -26,7 +24,7 @@ func MaySkip(s *edit.Site, code ast.Node) error {
 	repeats := func(x step) error {
 		return edit.Decline("a duplicate would repeat "+x.describe()+" without the writes that go with it", oneTransaction)
 	}
-	attempts, err := q.visibleAttempts(s)
+	attempts, err := q.visibleAttempts(s, calls...)
 	for _, a := range attempts {
 		for _, x := range a.steps {
 			isWrittenBy := func(y step) bool {
@@ -54,11 +52,11 @@ func MaySkip(s *edit.Site, code ast.Node) error {
 }
 
 // visibleAttempts is like attemptsAt, but accepts a function whose handler is not in sight.
-func (q *Program) visibleAttempts(s *edit.Site) ([]attempt, error) {
+func (q *Program) visibleAttempts(s *edit.Site, skipped ...ir.Call) ([]attempt, error) {
 	if chains, isComplete := q.chainsToCalls(q.instancesOf(s)); chains == nil && isComplete {
 		return nil, nil
 	}
-	return q.attemptsAt(s)
+	return q.attemptsAt(s, skipped...)
 }
 
 const oneTransaction = "do all work for the message in one transaction"
