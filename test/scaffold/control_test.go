@@ -110,6 +110,7 @@ func controlModule(t *testing.T, d dialect, flows []flow) string {
 	write(t, filepath.Join(dir, ".deliverylint.yml"), "messages: {example.com/written.Event: {id: ID}}\n")
 	install(t, dir, "differential/control.go")
 	install(t, filepath.Join(dir, "bus"), "callsites/bus.go")
+	install(t, filepath.Join(dir, "bus"), "differential/subjects.go")
 	const service = "\n\ntype Service struct {\ndb POOL\nevents *bus.Bus\nmu sync.Mutex\n}\n"
 	header := "import \"sync\"\nimport \"example.com/written/bus\"\n" + d.header
 	files := map[string]string{"service.go": d.spellAll(flowFile(header, service+controlHelpers))}

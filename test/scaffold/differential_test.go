@@ -145,7 +145,7 @@ func runFlows(t *testing.T, program string, db *sql.DB, dsn string, flows, dupli
 	defer conn.Close()
 	js, err := jetstream.New(conn)
 	must(t, err)
-	stream, err := js.CreateStream(ctx, jetstream.StreamConfig{Name: "orders"})
+	stream, err := js.CreateStream(ctx, jetstream.StreamConfig{Name: "orders", Subjects: []string{"orders", "orders.*"}})
 	must(t, err)
 
 	cmd := exec.CommandContext(ctx, program)

@@ -49,6 +49,8 @@ var families = []family{
 			"write":  slices.Concat(controlFlow["write"][2:], controlFlow["write"][3:5]),
 			"steps":  {"", "", "<step>\n"},
 			"finish": {"<publish>", controlFlow["publish"][0], controlFlow["publish"][2]},
+			// On a shared subject, one declined function would rule out the fix of all others, whose messages it could overtake.
+			"send": {`s.events.PublishTo(ctx, "orders.NAME", fmt.Sprint(id, "/", n))`},
 		},
 		fixed: `enqueue\w+\(`,
 	},
@@ -60,7 +62,7 @@ var families = []family{
 			"steps":  {"", "", "<step>\n"},
 			"finish": {"if EXEC(<insert>); err != nil {\n<fail:err>\n}"},
 		},
-		fixed: `ON CONFLICT`, handles: true,
+		fixed: `tx\.ExecContext\(ctx, "INSERT INTO orders \(id\) VALUES \(\$1\)", id\)`, handles: true,
 	},
 }
 
@@ -241,7 +243,7 @@ func (f family) generate(r *rand.Rand, d dialect, n int) (flows []flow) {
 		name, sig := fmt.Sprint("f", i), choices[i%len(choices)]
 		code := doc + "func (s *Service) NAME(ctx context.Context, e Event) " + sig.results + " {\nid := e.ID\n<prologue><body>\n}\n\n" +
 			"func init() {\nflows[\"NAME\"] = func(s *Service, ctx context.Context, e Event) string {\nreturn " + sig.call + "\n}\n}\n"
-		code = expand(r, strings.ReplaceAll(code, "NAME", name), f.rules, sig.rules, controlFlow)
+		code = strings.ReplaceAll(expand(r, code, f.rules, sig.rules, controlFlow), "NAME", name)
 		flows = append(flows, flow{name: name, code: d.spellAll(code)})
 	}
 	return flows

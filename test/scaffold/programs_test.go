@@ -89,10 +89,7 @@ const returnErr = "if err != nil {\nreturn err\n}\n"
 var ordinarySteps = []string{
 	record,
 	recordLines,
-	`if err := ROW("SELECT n FROM accounts WHERE id = ?", e.Flow).Scan(new(int)); err != nil {
-		return fmt.Errorf("reading: %w", err)
-	}
-	`,
+	readAccount,
 	`switch err := ROW("SELECT n FROM accounts WHERE id = ?", e.ID).Scan(new(int)); {
 	case errors.Is(err, NOROWS):
 		` + checked(`"INSERT INTO entries (id) VALUES (?)", e.ID + "missing"`) + `case err != nil:
@@ -110,6 +107,11 @@ var ordinarySteps = []string{
 		}
 		` + checked(`"INSERT INTO entries (id) VALUES (?)", id + e.ID`) + "}\n",
 }
+
+const readAccount = `if err := ROW("SELECT n FROM accounts WHERE id = ?", e.Flow).Scan(new(int)); err != nil {
+		return fmt.Errorf("reading: %w", err)
+	}
+	`
 
 // A hazard is a step that behaves differently in a new or longer transaction.
 type hazard struct {
@@ -223,11 +225,14 @@ func generateFlows(r *rand.Rand, d dialect) (flows []flow) {
 			handle, reason := "s.db", h.reason
 			steps += h.code
 			switch {
+			case s.inTx && strings.Contains(h.code, "search_path"): // it could hide the inbox as well as the outbox
+				handle = "tx"
 			case s.inTx && kind == "h": // the claim is added to the transaction as it is
 				handle, reason = "tx", ""
 			case s.inTx:
 				handle = "tx"
-			case reason != "": // a claim must cover the hazard
+			case reason != "", // a claim must cover the hazard
+				kind == "h" && slices.Contains(inlineShapes, s) && strings.HasSuffix(steps, readAccount): // and a read of the changed row
 				steps += checked(`"INSERT INTO entries (id) VALUES (?)", e.ID + "last"`)
 			}
 			if h.savepoints && kind == "p" {
