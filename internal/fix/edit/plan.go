@@ -20,7 +20,7 @@ type Plan struct {
 	// Fixed are the findings whose fix is included, and Dropped the others.
 	Fixed   []finding.Finding
 	Dropped []Dropped
-	// Hidden is the result of [Hidden], once the edited code has been analyzed.
+	// Hidden is the result of fix.Hidden, once the edited code has been analyzed.
 	Hidden []finding.Finding
 	// Unproven is the part of Fixed that the same analysis does not show to be safe.
 	Unproven []Unproven

@@ -58,7 +58,7 @@ func (r *Runtime) Provide(c *Change, names []string) error {
 	if r.source == nil {
 		return nil
 	}
-	dir := filepath.Dir(r.pkg.Fset.File(r.pkg.Files[0].FileStart).Name())
+	dir := r.pkg.Dir()
 	for _, d := range r.source.Missing(names, r.Declares) {
 		file := r.pkg.File(filepath.Join(dir, d.File))
 		if file == nil {

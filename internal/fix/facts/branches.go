@@ -12,16 +12,8 @@ import (
 // This file reads which error the branches around a statement test.
 
 // KnownError returns an error that the branches around n prove to be non-nil there, or nil. It
-// considers only the branches within outer.
+// considers only the branches within outer, innermost first.
 func KnownError(f *edit.File, n, outer ast.Node) ast.Expr {
-	if known := knownErrors(f, n, outer); len(known) > 0 {
-		return known[0]
-	}
-	return nil
-}
-
-// knownErrors returns all such errors, starting with those of the innermost branch.
-func knownErrors(f *edit.File, n, outer ast.Node) (known []ast.Expr) {
 	around := f.Enclosing(n).Around
 	for i := 1; i < len(around) && edit.Encloses(outer, around[i]) && !edit.Is[*ast.FuncLit](around[i]); i++ {
 		var proved []ast.Expr
@@ -36,9 +28,13 @@ func knownErrors(f *edit.File, n, outer ast.Node) (known []ast.Expr) {
 				proved, branch = impliedErrors(f, cond, true), parent
 			}
 		}
-		known = append(known, slices.DeleteFunc(proved, func(err ast.Expr) bool { return !f.Keeps([]ast.Stmt{branch.(ast.Stmt)}, edit.Root(err)) })...)
+		for _, err := range proved {
+			if f.Keeps([]ast.Stmt{branch.(ast.Stmt)}, edit.Root(err)) {
+				return err
+			}
+		}
 	}
-	return known
+	return nil
 }
 
 // impliedErrors returns the errors that are non-nil if cond has the given value.
@@ -69,10 +65,7 @@ func impliedErrors(f *edit.File, cond ast.Expr, value bool) []ast.Expr {
 }
 
 func isSentinel(f *edit.File, x ast.Expr) bool {
-	if sel, ok := x.(*ast.SelectorExpr); ok {
-		x = sel.Sel
-	}
-	v := f.Var(x)
+	v := f.VarOf(x)
 	return v != nil && v.Kind() == types.PackageVar
 }
 

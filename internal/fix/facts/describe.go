@@ -116,5 +116,5 @@ func operationOf(s *edit.Site) []ir.Call {
 		}
 		call, _ = ast.Unparen(method.X).(*ast.CallExpr)
 	}
-	return q.callsEndingAt(s.Fset.Position(s.Call.End()))
+	return q.instancesOf(s)
 }

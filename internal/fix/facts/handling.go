@@ -109,7 +109,7 @@ func HandlingOf(s *edit.Site) *Handling {
 	return nil
 }
 
-// WideHandling is like Handling, for a fix that allows for [Handling.Widened] and [Handling.Between].
+// WideHandling is like [HandlingOf], for a fix that allows for [Handling.Widened] and [Handling.Between].
 func WideHandling(s *edit.Site) *Handling {
 	list, i := s.Block()
 	if list == nil {

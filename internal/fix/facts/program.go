@@ -328,12 +328,12 @@ func (*Program) loopDepth(f *ir.Func, n *ir.Node) int {
 }
 
 func (q *Program) redelivery(f *ir.Func, h *handlers.Handler) Redelivery {
-	delay := catalog.RedeliveryOf(h.Broker).AfterError
+	broker := catalog.RedeliveryOf(h.Broker)
 	switch {
-	case h.Broker == "github": // it does not send a failed delivery again
-	case h.Ack == ir.AckResponse, h.Ack == ir.AckReturn && delay == catalog.Backoff:
+	case broker.OnRequest: // it does not send a failed delivery again
+	case h.Ack == ir.AckResponse, h.Ack == ir.AckReturn && broker.AfterError == catalog.Backoff:
 		return Backoff
-	case h.Ack == ir.AckReturn && delay == catalog.NoDelay, q.reachable(f.CallSites()).Any(Requeues):
+	case h.Ack == ir.AckReturn && broker.AfterError == catalog.NoDelay, q.reachable(f.CallSites()).Any(Requeues):
 		return Immediate
 	}
 	return UnknownRedelivery

@@ -11,7 +11,7 @@ import (
 // ReportsFailure reports whether the error branch of h does nothing but report the failure and return.
 func ReportsFailure(s *edit.Site, h *Handling) bool {
 	ret, _ := h.End().(*ast.ReturnStmt)
-	if ret == nil || EffectsOf(s.Package, h.OnError).Any(WritesStore|Publishes|CallsOut) || AnswersSuccess(s.File, h.OnError) {
+	if ret == nil || EffectsOf(s.Package, h.OnError).Any(Durable) || AnswersSuccess(s.File, h.OnError) {
 		return false
 	}
 	if edit.EndsInError(s.Results()) && (len(ret.Results) == 0 || s.Info.Types[edit.Final(ret.Results)].IsNil()) {

@@ -191,7 +191,7 @@ func (w *skipWalker) visit(n ast.Node) bool {
 			w.err = edit.Decline("an early return would skip "+w.Source(n), "move the transaction into its own function")
 		}
 	case *ast.DeferStmt:
-		if facts.EffectsOf(w.Package, n).Any(facts.WritesStore | facts.Publishes | facts.CallsOut | facts.Settles) {
+		if facts.EffectsOf(w.Package, n).Any(facts.Durable | facts.Settles) {
 			w.err = edit.Decline("an early return would skip a deferred write, publish or ack", "move the transaction into its own function")
 		}
 		return false
@@ -266,7 +266,7 @@ func (w *skipWalker) call(call *ast.CallExpr) bool {
 		w.checkOperands(call)
 	}
 	switch effects := facts.EffectsOf(w.Package, call); {
-	case effects.Any(facts.WritesStore | facts.Publishes | facts.CallsOut):
+	case effects.Any(facts.Durable):
 		if w.committed || effects.Any(facts.Transacts) && effects.Any(facts.Publishes|facts.CallsOut) {
 			w.err = edit.Decline(name+" runs after the commit and relies on redelivery when it fails, but the redelivery would return early",
 				"move it into the transaction; store a publish in an outbox")

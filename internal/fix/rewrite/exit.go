@@ -1,7 +1,6 @@
 package rewrite
 
 import (
-	"cmp"
 	"go/ast"
 	"go/token"
 	"go/types"
@@ -108,7 +107,9 @@ func (x *Exit) reworded(stmt ast.Stmt, err, what string) string {
 					return false
 				}
 			case *ast.BasicLit:
-				e.Replace(n, rewordMessage(n.Value, cmp.Or(what, "$0")))
+				if what != "" {
+					e.Replace(n, commitPhrase.ReplaceAllString(n.Value, what))
+				}
 			case *ast.Ident, *ast.SelectorExpr:
 				if s.Source(n) == old {
 					e.Replace(n, err)
@@ -125,6 +126,3 @@ var (
 	leadIn       = regexp.MustCompile(`(?i)^(failed to|could not|cannot|unable to) `)
 	commitPhrase = regexp.MustCompile(`(?i)\bcommit(ting)?( the| db)?( transaction| tx)?\b`)
 )
-
-// rewordMessage returns a literal that speaks of the step what instead of a commit.
-func rewordMessage(literal, what string) string { return commitPhrase.ReplaceAllString(literal, what) }

@@ -64,7 +64,7 @@ func Replaceable(s *edit.Site) (*facts.Handling, error) {
 		return nil, errors.New("the code does more with the error of " + name + " than test or return it")
 	case h.Made != nil && !edit.AllBlank(h.Made.Lhs[:len(h.Made.Lhs)-1]...):
 		return nil, errors.New("the code uses the result of " + name)
-	case h.OnError != nil && facts.EffectsOf(s.Package, h.OnError).Any(facts.WritesStore|facts.Publishes|facts.CallsOut):
+	case h.OnError != nil && facts.EffectsOf(s.Package, h.OnError).Any(facts.Durable):
 		return nil, errors.New("the code makes up for a failure of " + name)
 	case h.Return != nil && s.Results().Len() != 1:
 		return nil, errors.New("the function returns other results with the error of " + name)
