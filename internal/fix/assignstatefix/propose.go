@@ -71,9 +71,12 @@ func (w *write) proposeOrder() (results []finding.Fix) {
 
 // orProposeStates offers an order of states as a way around the obstacle to a version, if their names suggest one.
 func (w *write) orProposeStates(declined []finding.Fix) []finding.Fix {
+	if len(declined) == 0 || !w.HoldsStates() {
+		return declined
+	}
 	guess := *w
 	guess.column.Transitions = usualTransitions(w.knownStates())
-	if len(declined) == 0 || !w.HoldsStates() || fix.Offered(guess.guardStates()) == nil {
+	if fix.Offered(guess.guardStates()) == nil {
 		return declined
 	}
 	return w.proposeStates(declined[0].Declined.Reason)
@@ -81,9 +84,12 @@ func (w *write) orProposeStates(declined []finding.Fix) []finding.Fix {
 
 // proposeStates returns the usual order of the column's states, and then forms to fill in.
 func (w *write) proposeStates(reason string) (results []finding.Fix) {
+	if !w.HoldsStates() {
+		return nil
+	}
 	known := w.knownStates()
 	alternates := func(state string) bool { return heuristic.StageOf(state) == heuristic.StageAlternating }
-	if !w.HoldsStates() {
+	if slicex.Count(known, alternates) > 1 {
 		return nil
 	}
 	propose := func(what, shown, tried string) {
@@ -105,9 +111,6 @@ func (w *write) proposeStates(reason string) (results []finding.Fix) {
 		pairs := slicex.Map(slices.Sorted(maps.Keys(usual)), func(from string) string { return from + ": [" + strings.Join(usual[from], ", ") + "]" })
 		guess := "transitions: {" + strings.Join(pairs, ", ") + "}"
 		propose(following, guess, guess)
-	}
-	if slicex.Count(known, alternates) > 1 {
-		return nil
 	}
 	// The dry run needs two states. Numbers fill in, because both text and integer columns can hold them.
 	examples := slices.Concat(w.Values, known, []string{"1", "2"})

@@ -183,9 +183,10 @@ func (p *planner) placeHere(r Request, id *messageID) (placement, error) {
 		if err == nil {
 			_, err = c.edit(s.Change())
 		}
-		if obstacle = err; err == nil {
+		if err == nil {
 			return c, nil
 		}
+		obstacle = err
 	}
 	if p.inbox.hasDo() {
 		c, err := planDo(r, p.inbox.once.Pkg(), id)

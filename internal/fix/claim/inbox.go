@@ -217,7 +217,7 @@ func receiverFor(s *edit.Site, method *types.Func) string {
 // insert returns a claim that is a statement of its own.
 func (c call) insert(in *facts.Inbox, consumer string) (string, error) {
 	s, driver := c.site, rewrite.DriverOfTx(c.tx.Type)
-	if driver == nil || facts.Of(s.Package).Table(in.Table) == nil || s.Module.Imports("github.com/go-sql-driver/mysql") || s.Module.Imports("gorm.io/driver/mysql") {
+	if driver == nil || facts.Of(s.Package).Table(in.Table) == nil || slices.Contains(facts.Databases(s.Module), "mysql") {
 		return "", edit.Decline("the service's inbox, "+in.Table+", has no function that takes "+c.tx.Text+" and reports whether a message is new", byHand(in))
 	}
 	var columns, values, args []string

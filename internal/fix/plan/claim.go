@@ -59,8 +59,11 @@ func setsState(op *facts.Operation) bool {
 // isTestedState reports whether op sets a constant state that the handler has tested before.
 func isTestedState(op *facts.Operation) bool {
 	state, _ := stateOf(op)
+	if !setsState(op) || len(state.Values) == 0 {
+		return false
+	}
 	test, _ := statusTest(op, state)
-	return setsState(op) && len(state.Values) > 0 && test != ""
+	return test != ""
 }
 
 // finishesRow reports whether op appears to give a row a state that it enters only once, such as paid.

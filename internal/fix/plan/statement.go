@@ -6,6 +6,7 @@ import (
 	"go/ast"
 	"go/token"
 	"regexp"
+	"slices"
 	"strconv"
 	"strings"
 
@@ -57,7 +58,7 @@ func (p *planner) isMySQL(op *facts.Operation) bool {
 	if sign, _ := sqltext.Placeholders(op.SQL()); sign == "$" || op.Library == "pgx" || !usesSQL(op) {
 		return false
 	}
-	return p.pkg.Module.Imports("github.com/go-sql-driver/mysql") || p.pkg.Module.Imports("gorm.io/driver/mysql")
+	return slices.Contains(facts.Databases(p.pkg.Module), "mysql")
 }
 
 // tableName returns the table of op for a statement. An ORM's operation may only know the type of its rows.

@@ -245,7 +245,8 @@ func (m *module) sqlDriver(s Spec) sqlDriver {
 	return required
 }
 
-// Databases returns, in sorted order, those for which a module imports a package with a driver's prefix.
+// Databases returns the sorted names of the databases whose drivers a module imports.
+// imports reports whether the module imports a package whose path starts with prefix.
 func Databases(imports func(prefix string) bool) []string {
 	isImported := func(pattern string) bool { return imports(strings.TrimSuffix(pattern, "/...")) }
 	return slices.DeleteFunc(slices.Sorted(maps.Keys(dbSignature)), func(db string) bool { return !slices.ContainsFunc(dbSignature[db], isImported) })
