@@ -30,11 +30,7 @@ func advancedColumn(s *sqltext.Statement) string {
 	if s == nil || !s.Returning {
 		return ""
 	}
-	set := s.Set
-	if s.Verb == sqltext.VerbInsert {
-		set = s.ConflictSet
-	}
-	set = slices.DeleteFunc(slices.Clone(set), func(c sqltext.Column) bool { return c.From == sqltext.FromNow })
+	set := slices.DeleteFunc(slices.Clone(s.Updates()), func(c sqltext.Column) bool { return c.From == sqltext.FromNow })
 	if len(set) != 1 || !set[0].Successor {
 		return ""
 	}

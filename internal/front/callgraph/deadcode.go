@@ -98,8 +98,6 @@ type liveness struct {
 	own           map[*types.Package]bool
 	mentioned     map[*types.Func]bool
 	mentionedKeys map[ssax.MethodKey]bool
-	// dropped holds the names that occur in code which could not be read.
-	dropped map[string]bool
 }
 
 // declaration is the syntax of a function or type with its type information.
@@ -126,15 +124,17 @@ func (p *Linker) findLive(all map[string]*types.Package) map[string]usage {
 		own:           map[*types.Package]bool{},
 		mentioned:     map[*types.Func]bool{},
 		mentionedKeys: map[ssax.MethodKey]bool{},
-		dropped:       map[string]bool{},
 	}
 	l.addNamedInterfaces(all)
+	dropped := map[string]bool{} // the names in code that could not be read
 	for _, u := range p.lowerer.Units {
+		maps.Copy(dropped, u.Dropped)
+		l.own[u.Types] = u.Own
 		l.addMentions(u)
 	}
 	for _, u := range p.lowerer.Units {
 		every := !u.Own && !u.Target || p.out.isLibraryPackage(u.Path) || hasIdleMain(u)
-		isEntry := func(name string) bool { return every || l.dropped[name] }
+		isEntry := func(name string) bool { return every || dropped[name] }
 		for _, f := range u.Files {
 			l.addInterfaceLiterals(u, f)
 			for _, d := range f.Decls {
@@ -159,10 +159,8 @@ func (p *Linker) findLive(all map[string]*types.Package) map[string]usage {
 	return l.live
 }
 
-// addMentions records the interface methods and the unread names that u refers to.
+// addMentions records the interface methods that u refers to.
 func (l *liveness) addMentions(u *lower.Unit) {
-	l.own[u.Types] = u.Own
-	maps.Copy(l.dropped, u.Dropped)
 	for _, o := range u.Info.Uses {
 		if m, ok := o.(*types.Func); ok && isAbstract(m) && !l.mentioned[m] {
 			l.mentioned[m], l.mentionedKeys[methodKey(m)] = true, true

@@ -42,7 +42,7 @@ func NewFinder(p *model.Program) *Finder {
 
 	partitions := &partitionFinder{code: c}
 	partitions.kafkaPublishes = sync.OnceValue(partitions.findKafkaPublishes)
-	partitions.brokerCalls = sync.OnceValue(partitions.findBrokerCalls)
+	partitions.watermillCalls = sync.OnceValue(partitions.findWatermillCalls)
 
 	writes := &writeFinder{code: c, partitions: partitions}
 	writes.writes = sync.OnceValue(writes.indexWrites)

@@ -75,8 +75,7 @@ func (fd *code) sharesKey(s step, chain *paths.Chain, o *store.Overwrite) bool {
 	key := slices.DeleteFunc(s.row(), func(c rowColumn) bool { return fd.sourcesOf(c.operand) == ir.FromConst })
 	isOther := func(c rowColumn) bool {
 		return !slices.ContainsFunc(o.Key(), func(value *ir.Lineage) bool {
-			own := operand{chain.Path, value}
-			return fd.carries(own, c.operand) && fd.carries(c.operand, own)
+			return fd.haveSameInputs(operand{chain.Path, value}, c.operand)
 		})
 	}
 	return len(key) > 0 && !slices.ContainsFunc(key, isOther)

@@ -21,7 +21,7 @@ type partitionFinder struct {
 	consuming memo.Search[*ir.Func, bool]
 	orders    memo.Map[*ir.Func, verdict.Reason] // see publicationOrder
 	// Indexes of the whole module, built on first use.
-	brokerCalls    func() []ir.Call
+	watermillCalls func() []ir.Call
 	kafkaPublishes func() []kafkaPublish
 }
 
@@ -49,7 +49,7 @@ func (fd *partitionFinder) usesPartitionedLog(chain *paths.Chain) bool {
 		return catalog.PartitionedLogs.Has(chain.Handler.Broker)
 	}
 	found := false
-	for _, c := range fd.brokerCalls() {
+	for _, c := range fd.watermillCalls() {
 		if transport := catalog.WatermillTransport(c.Node.Static); transport != "" && fd.sameProgram(c.Func, chain.Path[0].Func) {
 			if found = transport == "kafka"; !found {
 				break
@@ -59,8 +59,8 @@ func (fd *partitionFinder) usesPartitionedLog(chain *paths.Chain) bool {
 	return found
 }
 
-// findBrokerCalls returns the calls that create a Watermill subscriber.
-func (fd *partitionFinder) findBrokerCalls() []ir.Call {
+// findWatermillCalls returns the calls that create a Watermill subscriber.
+func (fd *partitionFinder) findWatermillCalls() []ir.Call {
 	return fd.prog.IR.Select(func(n *ir.Node) bool { return catalog.WatermillTransport(n.Static) != "" })
 }
 

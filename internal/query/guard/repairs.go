@@ -196,11 +196,11 @@ func (fd *code) sharedKey(s step, row []rowColumn) (key []string) {
 		isSame := func(other rowColumn) bool {
 			return heuristic.Normalize(c.Name) == heuristic.Normalize(other.Name) && fd.areEqual(c, other)
 		}
-		isOther := func(r valueflow.Read) bool {
-			return !sameField(r.Field, c.Name) || !sameEntity(tableOf(e), r.Table) && !sameEntity(tableOf(e), r.Entity)
+		readsColumn := func(r valueflow.Read) bool {
+			return sameField(r.Field, c.Name) && (sameEntity(tableOf(e), r.Table) || sameEntity(tableOf(e), r.Entity))
 		}
 		reads := fd.tracer.ReadsAt(c.path, c.value)
-		isLoaded := len(reads) == 1 && !isOther(reads[0])
+		isLoaded := len(reads) == 1 && readsColumn(reads[0])
 		if !isLoaded && !slices.ContainsFunc(row, isSame) {
 			return nil
 		}
@@ -214,7 +214,7 @@ func (fd *code) areEqual(x, y rowColumn) bool {
 	if consts := fd.constsOf(x); len(consts) == 1 {
 		return slices.Equal(consts, fd.constsOf(y))
 	}
-	return x.value != nil && y.value != nil && fd.carries(x.operand, y.operand) && fd.carries(y.operand, x.operand)
+	return x.value != nil && y.value != nil && fd.haveSameInputs(x.operand, y.operand)
 }
 
 // InboxInserts returns the statements of the program that only record a message.

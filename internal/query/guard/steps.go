@@ -201,6 +201,9 @@ func (fd *code) carries(whole, part operand) bool {
 	return false
 }
 
+// haveSameInputs reports whether x and y carry each other.
+func (fd *code) haveSameInputs(x, y operand) bool { return fd.carries(x, y) && fd.carries(y, x) }
+
 // includes reports whether part names its inputs, and whole has them all.
 func includes(whole, part *ir.Lineage) bool {
 	switch {
@@ -257,7 +260,7 @@ func (s step) assignments() (columns []rowColumn) {
 func (fd *code) hasOtherRow(a, b step) bool {
 	rowA, rowB := a.row(), b.row()
 	if len(rowA) == 1 && len(rowB) == 1 && rowA[0].Name != rowB[0].Name { // one value cannot be both keys
-		return fd.carries(rowA[0].operand, rowB[0].operand) && fd.carries(rowB[0].operand, rowA[0].operand)
+		return fd.haveSameInputs(rowA[0].operand, rowB[0].operand)
 	}
 	return anyColumn(rowA, rowB, func(x, y rowColumn) bool { return fd.differ(x.operand, y.operand) })
 }

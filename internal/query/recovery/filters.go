@@ -28,12 +28,13 @@ func (p *Index) rowAfter(write Query) []valueflow.Assignment {
 	}
 	for _, name := range table.Columns {
 		def := table.Defs[name]
-		_, notFlag := strconv.ParseBool(def.Literal)
+		_, err := strconv.ParseBool(def.Literal)
+		isFlag := err == nil
 		switch {
 		case hasFold(written, name):
 		case def.Default == sqltext.FromNow:
 			sets = append(sets, valueflow.Assignment{Name: name, From: ir.FromNondeterministic})
-		case def.Default == sqltext.FromLiteral && notFlag != nil:
+		case def.Default == sqltext.FromLiteral && !isFlag:
 			sets = append(sets, valueflow.Assignment{Name: name, From: ir.FromConst, Consts: []string{def.Literal}})
 		}
 	}
