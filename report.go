@@ -187,8 +187,8 @@ type NoFix struct {
 // A Plan says how to repair a finding without a fix.
 type Plan struct {
 	Steps []PlanStep
-	// Command, which a step also has, checks the result when run in the module's directory, and Expect describes
-	// its output after a correct repair.
+	// Command checks the result when run in the module's directory, and Expect describes
+	// its output after a correct repair. One of the steps has the command too.
 	Command, Expect string
 }
 

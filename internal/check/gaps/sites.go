@@ -354,6 +354,9 @@ func (f *finder) unknownCallee(s *verdict.Result, why verdict.Reason) *cause {
 	return c
 }
 
+// CallerSubject is the subject of the [Callee] gap about functions whose callers were not found.
+const CallerSubject = "caller"
+
 // unknownCaller describes a function that publishes, and that is called through a value which was not
 // followed, as the listener of a bus is.
 func (f *finder) unknownCaller(s *verdict.Result) *cause {
@@ -361,7 +364,7 @@ func (f *finder) unknownCaller(s *verdict.Result) *cause {
 	if len(calls) == 0 || f.prog.Handlers.IsDeadCode(calls[0].Func) {
 		return nil
 	}
-	g := Gap{Kind: Callee, Subject: "caller", Pos: s.Site, Advice: "put `//deliverylint:publish` above the method or field through which it is called"}
+	g := Gap{Kind: Callee, Subject: CallerSubject, Pos: s.Site, Advice: "put `//deliverylint:publish` above the method or field through which it is called"}
 	c := f.cause(g, func(names, sites string) string {
 		return "the callers of " + names + " were not found, so the writes before its publish are unknown at " + sites
 	})

@@ -55,7 +55,7 @@ func describeGaps(out *deliverylint.Report) (text string) {
 	for _, g := range out.Gaps {
 		switch kind := gaps.Kind(g.Kind); {
 		case kind == gaps.Schema, kind == gaps.AckMode, kind == gaps.Value: // the code was read, but does not tell
-		case kind == gaps.Callee && out.Packages == 1 && g.Subject != "caller": // there is no other code to read
+		case kind == gaps.Callee && out.Packages == 1 && g.Subject != gaps.CallerSubject: // there is no other code to read
 		case kind == gaps.Memory, kind == gaps.NoHandlers, kind == gaps.DeadHandlers:
 			text = "; some code not checked"
 		default:

@@ -87,7 +87,7 @@ func (f *Finding) Advice() string {
 	if f.Check != nil && f.Check.IsOutsideDatabase() { // no transaction can cover the work
 		return cmp.Or(f.Remedy, "mark the message only after the work has succeeded, and make that work safe to repeat")
 	}
-	if f.ClaimsByStatus() {
+	if f.claimsByStatus() {
 		return cmp.Or(f.Remedy, claimByStatus)
 	}
 	return cmp.Or(f.Remedy, repairs[f.Category])
@@ -127,8 +127,8 @@ func WithSuggestion(message, suggestion string) string {
 	return message + ". " + suggestion
 }
 
-// ClaimsByStatus reports whether f is about a duplicate check that tests a status. An inbox would
+// claimsByStatus reports whether f is about a duplicate check that tests a status. An inbox would
 // leave that test as it is, so the change of the status must become the claim.
-func (f *Finding) ClaimsByStatus() bool {
+func (f *Finding) claimsByStatus() bool {
 	return f.Check != nil && f.Check.StoredEffect && (f.Check.Record == Status || f.Check.Record == Outcome)
 }
