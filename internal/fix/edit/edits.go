@@ -162,6 +162,13 @@ func (e *Edits) InsertAfter(s ast.Stmt, text string) {
 	e.insertBelow(s, indent(text, e.file.Line(s.Pos())))
 }
 
+// InsertBelow is like [Edits.InsertAfter], but other fixes may insert there too.
+func (e *Edits) InsertBelow(s ast.Stmt, text string) {
+	if e.InsertAfter(s, text); !e.invalid {
+		e.list[len(e.list)-1].Order = 1
+	}
+}
+
 func (e *Edits) insertBelow(s ast.Stmt, lines string) {
 	end := e.file.Offset(s.End())
 	rest, ok := e.beside(end)

@@ -109,12 +109,16 @@ type calledOutbox struct {
 	generated *edit.Generated
 }
 
+func isCalledOutbox(pkg *types.Package) bool {
+	relay := pkg.Scope().Lookup("Relay")
+	return relay != nil && ssax.HasMember(relay.Type(), "TypePrefix") && pkg.Scope().Lookup("Enqueue") != nil
+}
+
 // outboxFor returns the outbox for the transactions of a driver. It returns neither an outbox nor an
 // error if the service has one of its own, beside which none is generated.
 func outboxFor(job *edit.Site, driver *rewrite.Driver) (*calledOutbox, error) {
 	for _, obj := range job.Module.Lookup("NewRelay") {
-		relay, enqueue := obj.Pkg().Scope().Lookup("Relay"), obj.Pkg().Scope().Lookup("Enqueue")
-		if relay == nil || enqueue == nil || !ssax.HasMember(relay.Type(), "TypePrefix") {
+		if !isCalledOutbox(obj.Pkg()) {
 			continue
 		}
 		out := &calledOutbox{Package: obj.Pkg(), driver: driver}
@@ -128,9 +132,9 @@ func outboxFor(job *edit.Site, driver *rewrite.Driver) (*calledOutbox, error) {
 		}
 		return out, nil
 	}
-	isRelayed := func(w facts.OutboxWriter) bool { return len(w.Relays) > 0 || w.Declared }
+	isDrained := func(w facts.OutboxWriter) bool { return len(w.Relays) > 0 || w.Declared }
 	root, dir := job.GeneratedDir(finding.Outbox)
-	if root == "" || len(facts.Of(job.Package).Relays()) > 0 || slices.ContainsFunc(facts.Of(job.Package).Outbox().Writers, isRelayed) {
+	if root == "" || len(facts.Of(job.Package).Relays()) > 0 || slices.ContainsFunc(facts.Of(job.Package).Outbox().Writers, isDrained) {
 		return nil, nil
 	}
 	g, err := job.Generate(finding.NewPackage{Kind: finding.Outbox, Dir: dir, Driver: driver.Name})

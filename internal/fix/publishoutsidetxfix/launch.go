@@ -45,10 +45,10 @@ func (rt *route) startAt(change *edit.Change, m meeting) error {
 		stop := m.FreeName(m.NameFor("stopOutbox", fmt.Sprint(rt.prefix, m.stmt.Pos())))
 		lines = append(lines, stop+" := "+start, "defer "+stop+"()")
 		for _, end := range ends {
-			if list, i := m.Enclosing(end).Block(); !edit.Is[*ast.DeferStmt](end) {
+			if edit.Is[*ast.DeferStmt](end) {
+				e.InsertBelow(end, "defer "+stop+"() // before the call above")
+			} else {
 				e.InsertAbove(end, stop+"()")
-			} else if i+1 < len(list) {
-				e.InsertAbove(list[i+1], "defer "+stop+"() // before the call above")
 			}
 		}
 	}

@@ -7,7 +7,6 @@ import (
 	"go/types"
 	"path/filepath"
 	"slices"
-	"strings"
 
 	"golang.org/x/tools/go/types/typeutil"
 
@@ -79,13 +78,21 @@ func otherPublishes(job *edit.Site) (others []*edit.Site) {
 		for _, call := range facts.CallsOf(job.Module, callee) {
 			switch s := job.Module.Site(call.Pkg.Fset.Position(call.Expr.Pos())); {
 			case s == nil, s.Call == job.Call, s.Function() == nil, !facts.EffectsOf(s.Package, s.Call).Any(facts.Publishes):
-			case strings.HasPrefix(s.Source(s.Function()), "func (sender outboxSender"): // a relay makes it
+			case isRelayed(s):
 			case sameReceiver(job, s), sel != nil && job.VarOf(sel.X) == s.VarOf(edit.ReceiverOf(s.Call)):
 				others = append(others, s)
 			}
 		}
 	}
 	return others
+}
+
+// isRelayed reports whether s is in a method of a publisher that a generated relay takes.
+func isRelayed(s *edit.Site) bool {
+	recv := s.Signature().Recv()
+	return recv != nil && slices.ContainsFunc(s.Module.Lookup("Publisher"), func(obj types.Object) bool {
+		return isCalledOutbox(obj.Pkg()) && types.AssignableTo(recv.Type(), obj.Type())
+	})
 }
 
 // canStore reports whether a publish can be stored with the change that precedes it.
