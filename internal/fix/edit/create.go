@@ -142,9 +142,6 @@ func Render(o scaffold.Options) ([]Source, error) {
 	if err != nil {
 		return nil, cannot
 	}
-	if carrier, err := plan.Addition(scaffold.Carrier); err == nil && o.Kind == "outbox" && len(o.Clients) == 0 {
-		plan.Files = append(plan.Files, carrier)
-	}
 	files := map[string][][]byte{}
 	for _, file := range plan.Files {
 		if strings.HasSuffix(file.Name, ".go") && !strings.HasSuffix(file.Name, "_test.go") {

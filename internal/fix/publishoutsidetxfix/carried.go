@@ -23,7 +23,7 @@ func carriersIn(s *edit.Site) (driver *rewrite.Driver, carriers []*edit.Site) {
 	for _, origin := range facts.CallsOf(s.Module, withValue) {
 		call, _ := origin.Call()
 		d := rewrite.DriverOfTx(origin.Pkg.Info.TypeOf(call.Args[2]))
-		if d == nil {
+		if d == nil || usesOutboxKey(origin.Pkg, call) {
 			continue
 		}
 		at := s.Anywhere(origin.Pkg.Fset.Position(call.Pos()))
@@ -33,6 +33,14 @@ func carriersIn(s *edit.Site) (driver *rewrite.Driver, carriers []*edit.Site) {
 		driver, carriers = d, append(carriers, at.Enclosing(call))
 	}
 	return driver, carriers
+}
+
+// usesOutboxKey reports whether call is given a context key of a generated outbox, as after an earlier fix.
+func usesOutboxKey(p *edit.Package, call *ast.CallExpr) bool {
+	return slices.ContainsFunc(call.Args, func(x ast.Expr) bool {
+		name := edit.NameOf(p.Info.TypeOf(x))
+		return name != nil && p.Module.Declares(name) && isCalledOutbox(name.Pkg())
+	})
 }
 
 // carriersOf is like carriersIn, if the helper that run calls is among their functions.

@@ -75,15 +75,17 @@ func (rt *route) dialer(e *edit.Edits, m meeting) (string, error) {
 	return "func() (*" + e.Import(amqpPath) + ".Connection, error) { return " + m.Source(dial) + " }", nil
 }
 
-// idOption returns the argument with which JetStream drops a second copy of a row, or "".
-func (rt *route) idOption(e *edit.Edits) string {
+// withID adds the ID of the row to the arguments of the relay's call, so that a second copy can be recognized.
+func (rt *route) withID(e *edit.Edits, args string) string {
 	fn, _ := rt.Method(rt.Call)
 	switch {
+	case rt.client == amqpChannel && !strings.Contains(args, "MessageId:"):
+		return strings.Replace(args, ".Publishing{", ".Publishing{MessageId: m.ID, ", 1)
 	case fn == nil, fn.Name() != "Publish", len(rt.Call.Args) >= fn.Signature().Params().Len(): // it may set an ID itself
 	case fn.Pkg().Path() == natsPath+"/jetstream":
-		return ", " + e.Import(fn.Pkg().Path()) + ".WithMsgID(m.ID)"
+		return args + ", " + e.Import(fn.Pkg().Path()) + ".WithMsgID(m.ID)"
 	case fn.Pkg().Path() == natsPath:
-		return ", " + e.Import(natsPath) + ".MsgId(m.ID)"
+		return args + ", " + e.Import(natsPath) + ".MsgId(m.ID)"
 	}
-	return ""
+	return args
 }

@@ -201,17 +201,16 @@ func generatedRow(job *edit.Site, out *calledOutbox, carriers []*edit.Site) (*ro
 			change.Needs(out.generated)
 		}
 		for _, s := range carriers {
-			in := change.In(s.File)
-			in.Before(s.Call, in.Import(out.Path())+".NewContext(")
-			in.Behind(s.Call, ", "+s.Source(s.Call.Args[2])+")")
+			if outer, ok := s.Around[1].(*ast.CallExpr); !ok || !usesOutboxKey(s.Package, outer) {
+				in := change.In(s.File)
+				in.Before(s.Call, s.Source(s.Call.Fun)+"(")
+				in.Behind(s.Call, ", "+in.Import(out.Path())+".TxKey{}, "+s.Source(s.Call.Args[2])+")")
+			}
 			at.db = databaseOf(s.Package, s.Call.Args[2])
 		}
 		err := rt.add(change, name, stored, r.way)
-		if carriers != nil && out.Scope().Lookup("EnqueueContext") == nil {
-			err = cmp.Or(err, out.extend(change, job, scaffold.Carrier))
-		}
 		if !out.runsInOrder() {
-			err = cmp.Or(err, out.extend(change, job, scaffold.Ordered))
+			err = cmp.Or(err, out.addOrdered(change, job))
 			change.Leaves("Deploy this only after any relay from before deliverylint 0.6 has stopped. It would send the stored arguments as a message.")
 		}
 		if err != nil {
@@ -237,20 +236,16 @@ func generatedRow(job *edit.Site, out *calledOutbox, carriers []*edit.Site) (*ro
 	return r, nil
 }
 
-// extend adds a file to the existing package o.
-func (o *calledOutbox) extend(change *edit.Change, job *edit.Site, a scaffold.Addition) error {
+// addOrdered adds RunInOrder to the existing package o.
+func (o *calledOutbox) addOrdered(change *edit.Change, job *edit.Site) error {
 	home := job.Module.PackageOf(job.Fset.Position(o.Scope().Lookup("Enqueue").Pos()).Filename)
-	plan, err := scaffold.NewPlan(scaffold.Options{Spec: scaffold.Spec{Kind: "outbox", Broker: "custom"}, Dir: home.Dir(), Migrations: "none"})
+	source, err := scaffold.Ordered(home.Dir())
 	if err != nil {
 		return err
 	}
-	source, err := plan.Addition(a)
-	if err != nil {
-		return err
-	}
-	file := home.Create(string(a), string(source.Data))
+	file := home.Create(source.Name, string(source.Data))
 	if file == nil {
-		return errors.New("package " + o.Name() + " already has a file " + string(a))
+		return errors.New("package " + o.Name() + " already has a file " + source.Name)
 	}
 	change.In(file)
 	return nil

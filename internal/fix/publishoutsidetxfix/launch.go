@@ -37,7 +37,7 @@ func (rt *route) startAt(change *edit.Change, m meeting) error {
 		lines, args = append(lines, name+" := "+m.Source(m.publisher)), args+", "+name
 		e.Replace(m.publisher, name)
 	}
-	start := strings.TrimPrefix(e.Import(rt.Types.Path())+".", ".") + rt.funcName("Start") + "(" + args + ")"
+	start := strings.TrimPrefix(e.Import(rt.Types.Path())+".", ".") + rt.startFunc() + "(" + args + ")"
 	ends, err := m.earlyEnds(rt.needs(m))
 	if len(ends) == 0 {
 		lines = append(lines, "defer "+start+"()")
@@ -53,7 +53,6 @@ func (rt *route) startAt(change *edit.Change, m meeting) error {
 		}
 	}
 	e.InsertAbove(m.stmt, strings.Join(lines, "\n"))
-	rt.addStart(change)
 	return err
 }
 
@@ -131,26 +130,3 @@ func (rt *route) needs(m meeting) []types.Type {
 	}
 	return needed
 }
-
-// addStart adds the function that runs the relay in the background.
-func (rt *route) addStart(change *edit.Change) {
-	e := change.In(rt.file)
-	params := strings.TrimSuffix("db "+e.Type(rt.outbox.poolType())+", "+rt.param(func(p *types.Package) string { return e.Import(p.Path()) }), ", ")
-	args := strings.TrimSuffix("db, "+rt.paramName(), ", ")
-	e.Insert(rt.file.Syntax.FileEnd, 1, fmt.Sprintf(startSource, rt.funcName("Start"), rt.funcName("Run"), params, args, e.Import("log")))
-}
-
-const startSource = `
-// %[1]s calls %[2]s in the background. stop sends what is waiting, and ends it.
-func %[1]s(%[3]s) (stop func()) {
-	ctx, cancel := context.WithCancel(context.Background())
-	done := make(chan struct{})
-	go func() {
-		defer close(done)
-		if err := %[2]s(ctx, %[4]s); err != nil {
-			%[5]s.Print("outbox relay: ", err)
-		}
-	}()
-	return func() { cancel(); <-done }
-}
-`

@@ -108,12 +108,12 @@ func (rt *route) checkState(f *edit.File, stmts []ast.Stmt) error {
 	return nil
 }
 
-// funcName returns the name of the route's function with a verb, such as RunOutbox.
-func (rt *route) funcName(verb string) string {
+// startFunc returns the name of the function that starts the route's relay.
+func (rt *route) startFunc() string {
 	if rt.Types.Name() == "main" {
-		verb = strings.ToLower(verb)
+		return "startOutbox" + rt.number
 	}
-	return verb + "Outbox" + rt.number
+	return "StartOutbox" + rt.number
 }
 
 // publishWords matches the parts of a method's name that do not describe its message.
@@ -149,7 +149,7 @@ func (rt *route) add(change *edit.Change, name string, c *storedCall, way facts.
 			return nil
 		}
 	}
-	return errors.New(rt.funcName("Run") + " no longer switches on the type of a message")
+	return errors.New("outboxSender" + rt.number + " no longer switches on the type of a message")
 }
 
 // paramName returns the parameter through which the relay function gets its publisher, or "".
@@ -194,13 +194,13 @@ func (rt *route) skeleton() string {
 		return cmp.Or(rt.Alias(p.Path()), p.Name())
 	}
 	data := struct {
-		Package, Imports, N, Prefix, Program, Run, Outbox, Driver, PoolType, Param, Library string
-		Client                                                                              client
-		MayFail                                                                             bool
+		Package, Imports, N, Prefix, Program, Start, Outbox, Driver, PoolType, Param, Library string
+		Client                                                                                client
+		HasError                                                                              bool
 	}{
-		Package: rt.Types.Name(), N: rt.number, Prefix: rt.prefix, Program: rt.program, Run: rt.funcName("Run"),
+		Package: rt.Types.Name(), N: rt.number, Prefix: rt.prefix, Program: rt.program, Start: rt.startFunc(),
 		Outbox: qualify(rt.outbox.Package), Driver: rt.outbox.driver.Name, PoolType: types.TypeString(rt.outbox.poolType(), qualify),
-		Param: rt.param(qualify), Client: rt.client, MayFail: rt.outbox.signature("NewRelay").Results().Len() == 2,
+		Param: rt.param(qualify), Client: rt.client, HasError: rt.outbox.signature("NewRelay").Results().Len() == 2,
 	}
 	if rt.client != otherClient {
 		data.Library = qualify(edit.NameOf(rt.Info.TypeOf(rt.publisher)).Pkg())
@@ -234,9 +234,13 @@ func (rt *route) messageType(name string) string {
 // storeFunc returns the declaration of the function that stores c.
 func (rt *route) storeFunc(e *edit.Edits, name string, c *storedCall, way facts.TxSource) string {
 	outbox := e.Import(rt.outbox.Path())
-	params, enqueue := []string{"ctx context.Context"}, outbox+".EnqueueContext(ctx, "
+	params, txType := []string{"ctx context.Context"}, e.Type(rt.outbox.txType())
+	var findTx string
 	if way == facts.ByParam {
-		params, enqueue = append(params, "tx "+e.Type(rt.outbox.txType())), outbox+".Enqueue(ctx, tx, "
+		params = append(params, "tx "+txType)
+	} else {
+		findTx = "tx, ok := ctx.Value(" + outbox + ".TxKey{}).(" + txType + ")\nif !ok " +
+			edit.Braced(`return fmt.Errorf("the context carries no %T", tx)`)
 	}
 	fields := []string{"Type: " + rt.messageType(name)}
 	for _, v := range c.values {
@@ -255,9 +259,9 @@ func (rt *route) storeFunc(e *edit.Edits, name string, c *storedCall, way facts.
 		encode = "encoded, err := " + e.Import("encoding/json") + ".Marshal(" + operand + ")\nif err != nil " + edit.Braced("return err")
 		fields = append(fields, "Payload: encoded")
 	}
-	return fmt.Sprintf("// %s stores a call of %s in the transaction. %s makes it after the commit.\nfunc %[1]s(%[4]s) error %s",
-		name, heuristic.Unqualified(rt.CalleeName(rt.Call)), rt.funcName("Run"), strings.Join(params, ", "),
-		edit.Braced(encode, "return "+enqueue+outbox+".Message{"+strings.Join(fields, ", ")+"})"))
+	return fmt.Sprintf("// %s stores a call of %s in the transaction. The relay makes it after the commit.\nfunc %[1]s(%[3]s) error %s",
+		name, heuristic.Unqualified(rt.CalleeName(rt.Call)), strings.Join(params, ", "),
+		edit.Braced(findTx, encode, "return "+outbox+".Enqueue(ctx, tx, "+outbox+".Message{"+strings.Join(fields, ", ")+"})"))
 }
 
 // sendCase returns the case of the relay function that makes the call c.
@@ -283,7 +287,7 @@ func (rt *route) sendCase(e *edit.Edits, name string, c *storedCall) string {
 	} else if len(encoded) == 1 && !encoded[0].isRaw {
 		decode(encoded[0].name, e.Type(encoded[0].typ))
 	}
-	args := strings.Join(slicex.Map(c.frame, func(p part) string { return p(e) }), ", ") + rt.idOption(e)
+	args := rt.withID(e, strings.Join(slicex.Map(c.frame, func(p part) string { return p(e) }), ", "))
 	var callee string
 	if rt.publisher == nil {
 		callee = c.qualified(rt.Call.Fun, nil)(e)
@@ -292,7 +296,7 @@ func (rt *route) sendCase(e *edit.Edits, name string, c *storedCall) string {
 	}
 	switch others := rt.ResultsOf(rt.Call).Len() - 1; {
 	case rt.client == amqpChannel:
-		lines = append(lines, "return sender.send(ctx, m.ID, "+strings.TrimPrefix(args, "ctx, ")+")")
+		lines = append(lines, "return sender.send(ctx, "+strings.TrimPrefix(args, "ctx, ")+")")
 	case rt.client == natsConn:
 		lines = append(lines, "if err := "+callee+"("+args+"); err != nil "+edit.Braced("return err"), "return sender.publisher.FlushWithContext(ctx)")
 	case others > 0:
@@ -306,12 +310,19 @@ func (rt *route) sendCase(e *edit.Edits, name string, c *storedCall) string {
 
 // argsType returns the struct type into which several values are restored.
 func argsType(e *edit.Edits, values []*value) string {
-	return "struct " + edit.Braced(slicex.Map(values, func(v *value) string {
+	var order []string
+	names := map[string][]string{} // by type
+	for _, v := range values {
+		typ := e.Type(v.typ)
 		if v.isRaw {
-			return exported(v.name) + " " + e.Import("encoding/json") + ".RawMessage"
+			typ = e.Import("encoding/json") + ".RawMessage"
 		}
-		return exported(v.name) + " " + e.Type(v.typ)
-	})...)
+		if names[typ] == nil {
+			order = append(order, typ)
+		}
+		names[typ] = append(names[typ], exported(v.name))
+	}
+	return "struct " + edit.Braced(slicex.Map(order, func(typ string) string { return strings.Join(names[typ], ", ") + " " + typ })...)
 }
 
 func exported(name string) string { return strings.ToUpper(name[:1]) + name[1:] }

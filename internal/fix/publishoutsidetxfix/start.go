@@ -45,8 +45,8 @@ func (rt *route) start(change *edit.Change, db facts.Origin) (assumptions []stri
 	case rt.exists:
 		return nil, nil
 	case len(programs) == 0:
-		change.Leaves("Run " + rt.Types.Name() + "." + rt.funcName("Run") + " in each program that uses the package. Nothing is sent until it runs.")
-		return []string{"you start " + rt.funcName("Run") + ", since the module has no program that could"}, nil
+		change.Leaves("Call " + rt.Types.Name() + "." + rt.startFunc() + " in each program that uses the package. Nothing is sent until it runs.")
+		return []string{"you call " + rt.startFunc() + ", since the module has no program that could"}, nil
 	}
 	var meetings []meeting
 	if rt.isGlobal {

@@ -222,7 +222,7 @@ func (c *storedCall) isTextMap(x ast.Expr) bool {
 
 // assignFields names the values, and chooses those that the message holds as they are.
 func (c *storedCall) assignFields() {
-	taken := map[string]bool{"ctx": true, "tx": true, "m": true, "err": true, "encoded": true, "db": true, "publisher": true, "sender": true, "args": true}
+	taken := map[string]bool{"ctx": true, "tx": true, "ok": true, "m": true, "err": true, "encoded": true, "db": true, "publisher": true, "sender": true, "args": true}
 	for _, v := range c.values {
 		isText := ssax.IsString(v.typ) || isBytes(v.typ)
 		switch {

@@ -10,23 +10,20 @@ import (
 
 // This file relates the core of an outbox, which is what a fix generates, to the whole package.
 
-// An Addition is a file that a called outbox has only if the module uses it.
-type Addition string
+// orderedFile holds the relay of the core in a whole package, which has it only if the module uses it.
+const orderedFile = "ordered.go"
 
-const (
-	// Carrier takes the transaction from a context.
-	Carrier Addition = "carried.go"
-	// Ordered is the relay of the core, for a whole package.
-	Ordered Addition = "ordered.go"
-)
-
-// Addition renders a for the package of p.
-func (p *Plan) Addition(a Addition) (File, error) {
-	files, err := render(p.spec, string(a))
+// Ordered renders that relay for the whole package in dir.
+func Ordered(dir string) (File, error) {
+	p, err := NewPlan(Options{Spec: Spec{Kind: "outbox", Broker: "custom"}, Dir: dir, Migrations: noTool})
 	if err != nil {
 		return File{}, err
 	}
-	return File{filepath.Join(p.target.Dir, files[0].Name), files[0].Data}, nil
+	files, err := render(p.spec, orderedFile)
+	if err != nil {
+		return File{}, err
+	}
+	return files[0], nil
 }
 
 func renderCore(s Spec) ([]File, error) {
@@ -40,16 +37,9 @@ func renderCore(s Spec) ([]File, error) {
 // replacesCore reports whether the existing package is a core.
 func (p *Plan) replacesCore() bool { return strings.Contains(p.previous, ") RunInOrder(") }
 
-// addOrdered keeps RunInOrder in a whole package, or adds it if the module calls it.
-func (p *Plan) addOrdered() error {
-	if p.spec.Kind != "outbox" || p.spec.Core || p.wired {
-		return nil
-	}
-	f, err := p.Addition(Ordered)
-	if p.replacesCore() || readText(f.Name) != "" || slices.Contains(p.uses, "RunInOrder") {
-		p.Files = append(p.Files, f)
-	}
-	return err
+// needsOrdered reports whether the package has RunInOrder, or the module calls it.
+func (p *Plan) needsOrdered() bool {
+	return p.replacesCore() || readText(filepath.Join(p.target.Dir, orderedFile)) != "" || slices.Contains(p.uses, "RunInOrder")
 }
 
 // growCore lets p replace the files of a core without -force, unless the user has edited them.

@@ -91,10 +91,12 @@ func NewPlan(o Options) (*Plan, error) {
 		return nil, err
 	}
 	p.chooseTable()
+	p.uses = slices.Concat(o.Uses, p.module.selected)
 	if p.wired {
 		p.spec.oldDBTx = p.keepsOldDBTx()
 		p.Files, err = renderWired(p.spec, o.Clients)
 	} else {
+		p.spec.isOrdered = p.needsOrdered()
 		p.Files, err = Render(p.spec)
 	}
 	if err != nil {
@@ -104,11 +106,7 @@ func NewPlan(o Options) (*Plan, error) {
 		p.Files[i].Name = filepath.Join(o.Dir, f.Name)
 	}
 	p.tests = o.Tests || readText(filepath.Join(o.Dir, "db_test.go")) != ""
-	p.uses = slices.Concat(o.Uses, p.module.selected)
 	if err := p.addDo(); err != nil {
-		return nil, err
-	}
-	if err := p.addOrdered(); err != nil {
 		return nil, err
 	}
 	if err := p.addMigration(o); err != nil {

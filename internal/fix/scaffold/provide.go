@@ -59,9 +59,7 @@ type batch struct {
 }
 
 func (b *batch) addPackage(o Options, sources []string) error {
-	calls := func(name string) bool {
-		return slices.ContainsFunc(sources, func(source string) bool { return strings.Contains(source, o.Kind+"."+name+"(") })
-	}
+	callsDo := slices.ContainsFunc(sources, func(source string) bool { return strings.Contains(source, o.Kind+".Do(") })
 	o.Now = b.now
 	for _, source := range sources {
 		o.Uses = append(o.Uses, selections(source)...)
@@ -70,20 +68,13 @@ func (b *batch) addPackage(o Options, sources []string) error {
 	if err != nil {
 		return err
 	}
-	if o.Kind == "outbox" && calls("EnqueueContext") {
-		carrier, err := p.Addition(Carrier)
-		if err != nil {
-			return err
-		}
-		p.Files = append(p.Files, carrier)
-	}
 	var migration []File
 	for _, f := range p.Files {
 		switch dir, name := filepath.Dir(f.Name), filepath.Base(f.Name); {
 		case dir != o.Dir && filepath.Ext(name) == ".sql":
 			migration = append(migration, f)
 		case filepath.Ext(name) == ".sql" && p.migration != "": // the migration has the same text
-		case (name == "do.go" || dir != o.Dir) && !calls("Do"): // only Do needs package dbtx
+		case (name == "do.go" || dir != o.Dir) && !callsDo: // only Do needs package dbtx
 		default:
 			b.files = append(b.files, f)
 		}

@@ -66,6 +66,9 @@ func fileNames(s Spec) []string {
 	if s.Kind == "outbox" {
 		names = append(names, "relay.go", "sweep.go", "lanes.go", "policy.go", "store.go", "parked.go",
 			"relay_test.go", "failure_test.go", "publisher_"+s.Broker+".go", "publisher_"+s.Broker+"_test.go")
+		if s.isOrdered {
+			names = append(names, orderedFile)
+		}
 	}
 	if s.hasUpgrade() {
 		names = append(names, s.Kind+".upgrade.sql")

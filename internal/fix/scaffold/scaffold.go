@@ -29,6 +29,8 @@ type Spec struct {
 	table string
 	// oldDBTx is set if the module keeps a package dbtx that lacks what Do of a wired outbox needs.
 	oldDBTx bool
+	// isOrdered adds the relay of the core to a whole outbox.
+	isOrdered bool
 	// pgx4 selects version 4 of the driver pgx.
 	pgx4 bool
 	// oldGorm is set if the driver is a version of gorm without ErrDuplicatedKey.

@@ -162,7 +162,7 @@ func (p *Plan) usesOfDBTx() []string {
 // findObsolete lists the generated files of the package being replaced that a wired one does
 // not have and could not be compiled with.
 func (p *Plan) findObsolete() {
-	names := []string{"relay.go", "lanes.go", "store.go", "parked.go", string(Ordered), "outbox_test.go", "relay_test.go", "failure_test.go", "client_nats.go"}
+	names := []string{"relay.go", "lanes.go", "store.go", "parked.go", orderedFile, "outbox_test.go", "relay_test.go", "failure_test.go", "client_nats.go"}
 	for _, broker := range Brokers() {
 		names = append(names, "publisher_"+broker+".go", "publisher_"+broker+"_test.go")
 	}
