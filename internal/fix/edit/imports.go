@@ -116,9 +116,11 @@ func (p *Package) known(importPath string) *types.Package {
 // mayImport reports whether p may import pkg without breaking the rule for internal packages
 // or creating a cycle.
 func (p *Package) mayImport(pkg *types.Package) bool {
-	if p.IsHidden(pkg.Path()) {
-		return false
-	}
+	return !p.IsHidden(pkg.Path()) && !p.IsPartOf(pkg)
+}
+
+// IsPartOf reports whether pkg is p, or imports it directly or indirectly.
+func (p *Package) IsPartOf(pkg *types.Package) bool {
 	seen := map[*types.Package]bool{}
 	var needs func(from *types.Package) bool
 	needs = func(from *types.Package) bool {
@@ -128,7 +130,7 @@ func (p *Package) mayImport(pkg *types.Package) bool {
 		seen[from] = true
 		return from.Path() == p.Types.Path() || slices.ContainsFunc(from.Imports(), needs)
 	}
-	return !needs(pkg)
+	return needs(pkg)
 }
 
 // IsHidden reports whether importPath is internal to a tree that does not contain p.

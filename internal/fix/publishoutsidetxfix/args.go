@@ -3,48 +3,84 @@ package publishoutsidetxfix
 import (
 	"go/ast"
 	"go/types"
+	"maps"
 	"slices"
 	"strings"
 
+	"golang.org/x/tools/go/types/typeutil"
+
+	"github.com/deliverylint/deliverylint/internal/base/slicex"
 	"github.com/deliverylint/deliverylint/internal/fix/edit"
+	"github.com/deliverylint/deliverylint/internal/fix/facts"
+	"github.com/deliverylint/deliverylint/internal/front/ssax"
 )
 
-// args spells the arguments of a writer: the transaction for the parameter tx, the context, and
-// for each other parameter what given takes from the publish.
-func (r *row) args(e *edit.Edits, at *place, sig *types.Signature, tx int, given func(param int) []ast.Expr) (string, bool) {
+// This file spells the call of one of the module's outbox writers.
+
+// callee returns the expression for fn at a place, or "". A method needs exactly one receiver to be at hand.
+func (r *row) callee(e *edit.Edits, at *place, way facts.TxSource, fn *types.Func) string {
+	if fn.Signature().Recv() == nil {
+		return e.Qualified(fn)
+	}
+	vars := at.Vars(at.pos)
+	if way == facts.ByReceiver {
+		vars = slices.Clone(at.params)
+	}
+	isPublisher := func(v *types.Var) bool {
+		return !calls(r.Site, fn) && types.Identical(v.Type(), r.Info.TypeOf(edit.ReceiverOf(r.Call)))
+	}
+	isReceiver := func(v *types.Var) bool { return hasMethod(v.Type(), fn) && !isPublisher(v) }
+	found := slices.Collect(maps.Keys(facts.Nearest(r.Package, slices.DeleteFunc(vars, isPublisher), isReceiver)))
+	if len(found) != 1 {
+		return ""
+	}
+	return found[0] + "." + fn.Name()
+}
+
+// hasMethod reports whether t declares the method fn, or is an interface through which that can be called.
+func hasMethod(t types.Type, fn *types.Func) bool {
+	owner := edit.NameOf(fn.Signature().Recv().Type())
+	if iface, ok := t.Underlying().(*types.Interface); ok && !types.IsInterface(owner.Type()) {
+		method, _, _ := types.LookupFieldOrMethod(t, false, fn.Pkg(), fn.Name())
+		return method != nil && types.Implements(types.NewPointer(owner.Type()), iface)
+	}
+	return edit.NameOf(t) == owner
+}
+
+// calls reports whether job calls fn, directly or through an interface.
+func calls(job *edit.Site, fn *types.Func) bool {
+	if method, _ := job.Method(job.Call); method != nil && fn.Signature().Recv() != nil {
+		return method.Name() == fn.Name() && hasMethod(method.Signature().Recv().Type(), fn)
+	}
+	return typeutil.Callee(job.Info, job.Call) == fn
+}
+
+// args returns the arguments for a writer: the transaction for the parameter tx, the context, and what
+// given returns for each other parameter.
+func (at *place) args(e *edit.Edits, sig *types.Signature, tx int, given func(e *edit.Edits, param int) string) string {
 	var args []string
 	for i := range sig.Params().Len() {
 		switch {
 		case i == tx:
 			args = append(args, at.tx)
 		case edit.IsContext(sig.Params().At(i).Type()):
-			if at.ctx == "" {
-				return "", false
-			}
-			args = append(args, at.ctx)
-		case r.wrap != nil:
-			args = append(args, r.wrap(e))
+			args = append(args, at.anyContext(e))
 		default:
-			for _, a := range given(i) {
-				args = append(args, r.Source(a))
-			}
+			args = append(args, given(e, i))
 		}
 	}
-	text := strings.Join(args, ", ")
-	if r.Call.Ellipsis.IsValid() {
-		text += "..."
-	}
-	return text, true
+	return strings.TrimSuffix(strings.Join(args, ", "), ", ")
 }
 
-// given are the arguments of the publish for a parameter of it: of the last that
-// takes many, all.
-func (r *row) given(i int) []ast.Expr {
-	sig, ok := r.Info.TypeOf(r.Call.Fun).(*types.Signature)
-	if ok && sig.Variadic() && i == sig.Params().Len()-1 {
-		return r.Call.Args[i:]
+// given returns the text of the arguments for parameter i of the publish, whose type is sig.
+func (r *row) given(sig *types.Signature, i int) string {
+	switch {
+	case i < sig.Params().Len()-1:
+		return r.Source(r.Call.Args[i])
+	case r.Call.Ellipsis.IsValid():
+		return r.Source(r.Call.Args[i]) + "..."
 	}
-	return r.Call.Args[i : i+1]
+	return strings.Join(slicex.Map(r.Call.Args[i:], func(x ast.Expr) string { return r.Source(x) }), ", ")
 }
 
 // besides are the indices of the parameters that are neither a context nor skipped.
@@ -76,15 +112,8 @@ func alike(a, b *types.Signature, of, as []int) bool {
 
 // telling reports whether a type says what a value is for: a named one of a program.
 func telling(t types.Type) bool {
-	switch t := types.Unalias(t).(type) {
-	case *types.Pointer:
-		return telling(t.Elem())
-	case *types.Slice:
-		return telling(t.Elem())
-	case *types.Named:
-		return t.Obj().Pkg() != nil && strings.Contains(t.Obj().Pkg().Path(), ".") && t.String() != "encoding/json.RawMessage"
-	}
-	return false
+	name := edit.NameOf(ssax.ItemType(t))
+	return name != nil && name.Pkg() != nil && strings.Contains(name.Pkg().Path(), ".")
 }
 
 // role is what a parameter is for, by its name.
@@ -129,7 +158,7 @@ func (r *row) byRole(sig, from *types.Signature, want, have []int) (map[int]ast.
 
 // asStruct is like byRole for a writer that takes one struct. The publish must fill all of its
 // fields, since an ID that stays empty could collide.
-func (r *row) asStruct(sig, from *types.Signature, want, have []int) func(*edit.Edits) string {
+func (r *row) asStruct(sig, from *types.Signature, want, have []int) func(*edit.Edits, int) string {
 	if len(want) != 1 || sig.Variadic() {
 		return nil
 	}
@@ -143,7 +172,7 @@ func (r *row) asStruct(sig, from *types.Signature, want, have []int) func(*edit.
 	for _, i := range besides(fields, -1) {
 		elements = append(elements, fields.Params().At(i).Name()+": "+r.Source(given[i]))
 	}
-	return func(e *edit.Edits) string {
+	return func(e *edit.Edits, _ int) string {
 		return strings.Replace(e.Type(message), "*", "&", 1) + "{" + strings.Join(elements, ", ") + "}"
 	}
 }

@@ -5,6 +5,7 @@ import (
 	"go/ast"
 	"go/types"
 	"slices"
+	"strings"
 
 	"github.com/deliverylint/deliverylint/internal/fix/edit"
 	"github.com/deliverylint/deliverylint/internal/fix/facts"
@@ -105,8 +106,8 @@ func (r *row) inHelper(write *edit.Site) []finding.Fix {
 		return declineNoError()
 	}
 	e, at := r.Edits(), &place{File: r.File, pos: write.Call.Pos(), ctx: ctx.Name()}
-	callee, ok := r.callee(e, at, facts.ByContext, helper)
-	if !ok {
+	callee := r.callee(e, at, facts.ByContext, helper)
+	if callee == "" {
 		return nil
 	}
 	list, i := write.Enclosing(check.If).Block()
@@ -114,13 +115,12 @@ func (r *row) inHelper(write *edit.Site) []finding.Fix {
 	if err != nil {
 		return declineMove(err)
 	}
-	space := r.Indentation(write.Call.Pos())
-	text, ok := m.lines(at, e, space+"\t", exits{Exit: new(rewrite.Exit), edits: e, other: true})
+	text, ok := m.lines(at, e, exits{Exit: new(rewrite.Exit), edits: e, other: true})
 	if !ok {
 		return nil
 	}
 	head := fmt.Sprintf("%s(%s, func(%[2]s %s.Context) error {\n\tif err := ", callee, at.ctx, e.Import("context"))
-	e.Replace(write.Call, r.Indented(write.Call, head)+r.Source(write.Call)+
-		r.Indented(write.Call, "; err != nil {\n\t\treturn err\n\t}\n\t")+m.ending(e, at, text, space+"\t")+"\n"+space+"})")
+	tail := "; err != nil " + edit.Braced("return err") + "\n" + m.ending(e, at, text)
+	e.Replace(write.Call, r.Indented(write.Call, head)+r.Source(write.Call)+r.Indented(write.Call, strings.ReplaceAll(tail, "\n", "\n\t")+"\n})"))
 	return r.offered(e, at)
 }

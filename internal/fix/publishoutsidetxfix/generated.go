@@ -68,10 +68,7 @@ func storeGenerated(job, half *edit.Site, kind string) []finding.Fix {
 // driverOf returns the driver of the transaction or pool that the change half uses, or nil. If a
 // context carries the transaction, it also returns the calls that put it there.
 func driverOf(job, half *edit.Site) (*rewrite.Driver, []*edit.Site) {
-	run := half
-	if helper := transactionAround(half); helper != nil {
-		run = helper
-	}
+	run := cmp.Or(facts.TxRunner(half), half)
 	var handles []types.Type
 	if lit := literalOf(run.Call); lit != nil {
 		for v := range job.Info.TypeOf(lit).(*types.Signature).Params().Variables() {
@@ -181,18 +178,15 @@ func generatedRow(job *edit.Site, out *calledOutbox, carriers []*edit.Site) (*ro
 		r.way, r.tx = facts.ByContext, nil
 	}
 	name := rt.nameFor(stored, r.way)
-	r.call = func(e *edit.Edits, at *place) (string, bool) {
-		args := []string{at.ctx, at.tx}
-		if at.ctx == "" {
-			args[0] = e.Import("context") + ".Background()"
-		}
-		if r.way == facts.ByContext {
-			args = args[:1]
+	r.call = func(e *edit.Edits, at *place) string {
+		args := []string{at.anyContext(e)}
+		if r.way == facts.ByParam {
+			args = append(args, at.tx)
 		}
 		for _, v := range stored.values {
 			args = append(args, job.Source(v.expr))
 		}
-		return name + "(" + strings.Join(args, ", ") + ")", true
+		return name + "(" + strings.Join(args, ", ") + ")"
 	}
 	r.finish = func(e *edit.Edits, at *place, v review) []finding.Fix {
 		change := job.Change()

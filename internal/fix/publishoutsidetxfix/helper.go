@@ -43,7 +43,7 @@ func helperRow(job *edit.Site, decl *ast.FuncDecl, inner *row, first bool) *row 
 	r := &row{Site: job, message: inner.message, tx: inner.tx, way: inner.way}
 	r.review = func(db facts.Origin) review {
 		v := inner.review(db)
-		v.errorBranch(inner, form.check)
+		v.errorBranch(inner, form)
 		if facts.AcceptsAnyMessage(job) != nil && !facts.AfterError(job).IsReported() {
 			v.decline("the code keeps the change if "+decl.Name.Name+" rejects the event, and the fix would roll it back", storeByHand)
 		}
@@ -51,27 +51,21 @@ func helperRow(job *edit.Site, decl *ast.FuncDecl, inner *row, first bool) *row 
 		return v
 	}
 	r.also = func(e *edit.Edits) {
-		text, ok := inner.call(e, at)
-		if !ok {
+		text := inner.call(e, at)
+		if text == "" {
 			e.Spoil()
 			return
 		}
-		inner.adapt(e, form, text, exits{Exit: rewrite.ExitAt(inner.Site, inner.Call.Pos()), edits: e})
+		inner.adapt(e, decl, text, exits{Exit: rewrite.ExitAt(inner.Site, inner.Call.Pos()), edits: e})
 		if inner.way == facts.ByParam {
-			addParam(e, decl.Type.Params, first, "tx "+e.Type(inner.tx))
+			addElement(e, decl.Type.Params.Opening, decl.Type.Params.List, first, "tx "+e.Type(inner.tx))
 		}
 	}
-	r.call = func(_ *edit.Edits, at *place) (string, bool) {
-		text := job.Rewritten(job.Call, func(e *edit.Edits) {
-			if first && at.ctx != "" {
-				e.Replace(job.Call.Args[0], at.ctx)
-			}
-			if r.way == facts.ByParam {
-				addArg(e, job.Call, first, at.tx)
-			}
-		})
-		return text, text != ""
-	}
+	r.call = sameCallWith(job, func(e *edit.Edits, tx string) {
+		if r.way == facts.ByParam {
+			addElement(e, job.Call.Lparen, job.Call.Args, first, tx)
+		}
+	})
 	return r
 }
 
@@ -94,27 +88,14 @@ func contextFirst(sig *types.Signature) bool {
 	return sig.Params().Len() > 0 && edit.IsContext(sig.Params().At(0).Type())
 }
 
-// addParam puts a parameter behind the context, or first.
-func addParam(e *edit.Edits, list *ast.FieldList, behind bool, text string) {
+// addElement adds text to the parameters or arguments that follow lparen: after the context, or else first.
+func addElement[N ast.Node](e *edit.Edits, lparen token.Pos, list []N, hasContext bool, text string) {
 	switch {
-	case behind && len(list.List[0].Names) == 1:
-		e.Behind(list.List[0], ", "+text)
-	case behind:
-		e.Spoil()
-	case len(list.List) > 0:
-		e.Before(list.List[0], text+", ")
+	case hasContext:
+		e.Behind(list[0], ", "+text)
+	case len(list) > 0:
+		e.Before(list[0], text+", ")
 	default:
-		e.Between(list.Opening+1, list.Opening+1, text)
-	}
-}
-
-func addArg(e *edit.Edits, call *ast.CallExpr, behind bool, text string) {
-	switch {
-	case behind:
-		e.Behind(call.Args[0], ", "+text)
-	case len(call.Args) > 0:
-		e.Before(call.Args[0], text+", ")
-	default:
-		e.Between(call.Lparen+1, call.Lparen+token.Pos(1), text)
+		e.Between(lparen+1, lparen+1, text)
 	}
 }

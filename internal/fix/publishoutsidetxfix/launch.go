@@ -7,6 +7,7 @@ import (
 	"go/types"
 	"strings"
 
+	"github.com/deliverylint/deliverylint/internal/base/slicex"
 	"github.com/deliverylint/deliverylint/internal/fix/edit"
 	"github.com/deliverylint/deliverylint/internal/fix/facts"
 )
@@ -105,28 +106,9 @@ func (m meeting) onlyShutsDown(list []ast.Stmt, i int) bool {
 
 // needs returns the types of the pool, of the publisher, and of what that is made from.
 func (rt *route) needs(m meeting) []types.Type {
-	needed, seen := []types.Type{rt.outbox.poolType()}, map[*types.Var]bool{}
-	var add func(*edit.Package, ast.Expr)
-	addVar := func(v *types.Var) {
-		if !seen[v] && !edit.IsError(v.Type()) {
-			needed, seen[v] = append(needed, v.Type()), true
-			for _, value := range facts.Assignments(m.Module, v) {
-				add(value.Pkg, value.Expr)
-			}
-		}
-	}
-	add = func(p *edit.Package, x ast.Expr) {
-		if x != nil {
-			for _, v := range p.VarsIn(x) {
-				addVar(v)
-			}
-		}
-	}
+	var parts []*types.Var
 	if rt.client != amqpChannel { // which has its own connection
-		add(m.Package, m.publisher)
-		for _, v := range facts.GlobalsOf(rt.File, rt.Call) {
-			addVar(v)
-		}
+		parts = facts.Ingredients(m.Package, m.publisher, facts.GlobalsOf(rt.File, rt.Call)...)
 	}
-	return needed
+	return append(slicex.Map(parts, (*types.Var).Type), rt.outbox.poolType())
 }

@@ -18,7 +18,7 @@ type move struct {
 	*rewrite.Moved
 	r    *row
 	list []ast.Stmt
-	form *form
+	form *facts.Handling
 	// top is the statement of the list that holds the publish, and end the one that handles its error.
 	top, end int
 	// rest is returned in the place of the publish's error.
@@ -38,8 +38,8 @@ func moveOf(r *row, list []ast.Stmt, behind int, at *place) (*move, error) {
 	case top <= behind:
 		return nil, errors.New("the publish is outside the block of the change")
 	case m.direct():
-		m.end += m.form.last - m.form.first
-	case m.form.returned != nil, r.absorbed != nil, r.spawn != nil, m.hasOtherExit():
+		m.end += len(m.form.Stmts()) - 1
+	case m.form.Return != nil, r.absorbed != nil, r.spawn != nil, m.hasOtherExit():
 		return nil, errors.New("the publish is in a branch or loop that cannot move into the transaction")
 	}
 	if r.absorbed != nil && top > behind+1 {
@@ -56,7 +56,7 @@ func moveOf(r *row, list []ast.Stmt, behind int, at *place) (*move, error) {
 }
 
 // direct: the publish is in a statement of the list itself.
-func (m *move) direct() bool { return m.form.list[m.form.first] == m.list[m.top] }
+func (m *move) direct() bool { return m.form.Stmt == m.list[m.top] }
 
 // moved returns the statements that leave their place.
 func (m *move) moved() []ast.Stmt {
@@ -69,14 +69,13 @@ func (m *move) moved() []ast.Stmt {
 
 // hasOtherExit reports whether the statement around the publish has an exit besides that for its failure.
 func (m *move) hasOtherExit() bool {
-	return edit.Contains(m.list[m.top], func(s ast.Stmt) bool { return edit.IsExit(s) && (m.form.check == nil || m.form.check.End() != s) })
+	return edit.Contains(m.list[m.top], func(s ast.Stmt) bool { return edit.IsExit(s) && m.form.End() != s })
 }
 
-// lines is the text of what moves, as it stands under an indentation, and takes it
-// out where it is. Raw strings of several lines can't be moved.
-func (m *move) lines(at *place, e *edit.Edits, space string, fails exits) (string, bool) {
-	text, ok := m.r.call(e, at)
-	if !ok {
+// lines removes what moves, and returns its unindented text. Raw strings of several lines cannot move.
+func (m *move) lines(at *place, e *edit.Edits, fails exits) (string, bool) {
+	text := m.r.call(e, at)
+	if text == "" {
 		return "", false
 	}
 	at.review.reorders(m)
@@ -90,77 +89,48 @@ func (m *move) lines(at *place, e *edit.Edits, space string, fails exits) (strin
 	case m.r.absorbed != nil:
 		e.Remove(m.r.absorbed)
 	}
-	var parts []string
-	for i, s := range m.Needs {
-		part := m.r.Rewritten(s, func(in *edit.Edits) {
-			if c := facts.CheckAt(m.r.File, m.Needs, i); c != nil && c.Returns() {
-				m.r.leave(in, c, m.r.Source(c.Err), fails)
-			}
-		})
-		parts = append(parts, taken(part, e, s))
+	stmts := m.list[m.top : m.end+1]
+	if ret := m.form.Return; ret != nil { // it stays, without the error of the publish
+		stmts = stmts[:1]
+		e.Replace(edit.Final(ret.Results), m.rest)
 	}
-	parts = append(parts, m.publish(e, text, fails)...)
-	old := m.r.Line(m.list[m.top].Pos())
-	for i, p := range parts {
-		if p == "" || strings.Contains(p, "`") && strings.Contains(p, "\n") {
+	var parts []string
+	for _, stmt := range slices.Concat(m.Needs, stmts) {
+		part := m.take(e, stmt, text, fails)
+		if part == "" || strings.Contains(part, "`") && strings.Contains(part, "\n") {
 			return "", false
 		}
-		parts[i] = strings.ReplaceAll(p, "\n"+old, "\n"+space)
+		parts = append(parts, strings.ReplaceAll(part, "\n"+m.r.Line(stmt.Pos()), "\n"))
 	}
-	return strings.Join(parts, "\n"+space), true
+	return strings.Join(parts, "\n"), true
 }
 
-// publish is the text of the statements that publish, made to store the row. A result
-// that was the publish's is none then.
-func (m *move) publish(e *edit.Edits, text string, fails exits) []string {
-	top := m.list[m.top]
-	if ret := m.form.returned; ret != nil {
-		part := m.r.checked(top, text, fails)
-		e.Replace(edit.Final(ret.Results), m.rest)
-		if m.end > m.top {
-			part = taken(part, e, top)
-		}
-		return []string{part}
-	}
-	part := m.r.Rewritten(top, func(in *edit.Edits) {
-		m.r.adapt(in, m.inside(), text, fails)
-		if assign, ok := top.(*ast.AssignStmt); ok && m.declaresErr && assign.Tok == token.DEFINE && m.r.Source(edit.Final(assign.Lhs)) == "err" {
-			in.Between(assign.TokPos, assign.TokPos+2, "=")
+// take removes stmt, and returns it with its comments as it must read in the transaction. call stores the row.
+func (m *move) take(e *edit.Edits, stmt ast.Stmt, call string, fails exits) string {
+	text := m.r.Rewritten(stmt, func(in *edit.Edits) {
+		assign, _ := stmt.(*ast.AssignStmt)
+		switch i := slices.Index(m.Needs, stmt); {
+		case i >= 0:
+			if c := facts.CheckAt(m.r.File, m.Needs, i); c != nil && c.Returns() {
+				m.r.leave(in, c, fails)
+			}
+		case m.form.Return != nil:
+			in.Replace(stmt, m.r.checked(stmt, call, fails))
+		default:
+			m.r.adapt(in, stmt, call, fails)
+			if assign != nil && m.declaresErr && assign.Tok == token.DEFINE && m.r.Source(edit.Final(assign.Lhs)) == "err" {
+				in.Between(assign.TokPos, assign.TokPos+2, "=")
+			}
 		}
 	})
-	parts := []string{taken(part, e, top)}
-	if m.end > m.top {
-		err := m.r.Source(m.form.lhs[len(m.form.lhs)-1])
-		part := m.r.Rewritten(m.list[m.end], func(in *edit.Edits) { m.r.leave(in, m.form.check, err, fails) })
-		parts = append(parts, taken(part, e, m.list[m.end]))
+	if text == "" || stmt == m.form.Return {
+		return text
 	}
-	return parts
-}
-
-// taken takes a statement out and puts its comments to the text that stands for it.
-func taken(text string, e *edit.Edits, s ast.Stmt) string {
-	above, comment := e.Remove(s)
-	if text == "" {
-		e.Spoil()
+	above, comment := e.Remove(stmt)
+	if first, rest, _ := strings.Cut(text, "\n"); strings.HasSuffix(first, "{") {
+		return above + first + comment + "\n" + rest
 	}
-	return above + beside(text, comment)
-}
-
-// beside puts a comment beside the first line of a statement's text if that is no end
-// of an expression, else behind it.
-func beside(text, comment string) string {
-	first, rest, several := strings.Cut(text, "\n")
-	if several && strings.HasSuffix(first, "{") {
-		return first + comment + "\n" + rest
-	}
-	return text + comment
-}
-
-// inside is the form without what stands in another statement.
-func (m *move) inside() *form {
-	f := *m.form
-	f.apart = m.direct() && f.last > f.first
-	return &f
+	return above + text + comment
 }
 
 // spawnOf returns the go statement whose literal does nothing but build and publish the event of
@@ -176,7 +146,7 @@ func spawnOf(job, half *edit.Site) *ast.GoStmt {
 	if !ok || spawn.Call.Fun != lit || job.Enclosing(spawn).Body() != half.Body() {
 		return nil
 	}
-	endsWithPublish := form != nil && form.list[form.last] == edit.Final(stmts)
+	endsWithPublish := form != nil && edit.Final(form.Stmts()) == edit.Final(stmts)
 	if !endsWithPublish {
 		return nil
 	}

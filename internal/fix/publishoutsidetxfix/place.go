@@ -74,3 +74,11 @@ func (at *place) context(r *row) string {
 	}
 	return ""
 }
+
+// anyContext returns the context of the place, or an empty one.
+func (at *place) anyContext(e *edit.Edits) string {
+	if at.ctx == "" {
+		return e.Import("context") + ".Background()"
+	}
+	return at.ctx
+}

@@ -28,40 +28,38 @@ func throughTx(s *edit.Site) []finding.Fix {
 	if open == nil || !edit.Declares(s.Function(), open.Var) || !sameCall(s, open.Var.Type(), sel) {
 		return nil
 	}
-	tx := open.Var.Name()
 	e := s.Edits()
-	e.Replace(sel.X, tx)
+	e.Replace(sel.X, open.Var.Name())
 	var v review
 	v.sameDatabase("the table", databaseOf(s.Package, sel.X), poolBehind(s.Module, facts.OriginOfVar(s.Module, open.Var)))
 	v.joinsTx(s)
-	if f := formOf(s); f == nil || f.returned == nil && (f.check == nil || !f.check.Returns()) {
+	if !facts.AfterError(s).IsReported() {
 		v.assume("a failure of this statement may abort the transaction")
 	}
 	if !strings.Contains(sel.Sel.Name, "Exec") {
 		v.assume("the statement's results are read before the transaction is used again")
 	}
-	v.untilCommit(s, tx)
+	v.untilCommit(s, open)
 	return v.offer(e, "use the transaction that is open here")
 }
 
 // untilCommit checks the code after a write that used to be visible and durable at once
 // and now waits for the commit of tx.
-func (v *review) untilCommit(s *edit.Site, tx string) {
-	commits := edit.Mentions(s.Body(), "Commit")
+func (v *review) untilCommit(s *edit.Site, tx *facts.Tx) {
 	for n := range ast.Preorder(s.Body()) {
 		if n.Pos() < s.Call.End() {
 			continue
 		}
 		switch n := n.(type) {
 		case *ast.ReturnStmt:
-			if commits && (len(n.Results) == 0 || isNilLit(edit.Final(n.Results))) {
+			if len(tx.Commits) > 0 && (len(n.Results) == 0 || s.Info.Types[edit.Final(n.Results)].IsNil()) {
 				v.assume("the write may be rolled back when the function returns without committing")
 			}
 		case *ast.CallExpr:
-			if types.ExprString(n.Fun) == tx+".Commit" {
+			if facts.Describe(s.Package, n).Kind == catalog.Commit {
 				return
 			}
-			if !edit.Mentions(n, tx) && facts.EffectsOf(s.Package, n).Any(facts.ReadsStore|facts.WritesStore|facts.CallsOut) {
+			if !edit.Mentions(n, tx.Var.Name()) && facts.EffectsOf(s.Package, n).Any(facts.ReadsStore|facts.WritesStore|facts.CallsOut) {
 				v.assume("later calls outside the transaction do not read or lock the uncommitted row")
 			}
 		}

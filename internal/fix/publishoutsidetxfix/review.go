@@ -129,7 +129,7 @@ func (v *review) joinsTx(s *edit.Site) {
 
 // errorBranch checks a branch that will run inside the transaction and must abort it.
 func (v *review) errorBranch(r *row, c *facts.Handling) {
-	if c == nil {
+	if c == nil || c.If == nil {
 		return
 	}
 	switch effects := facts.EffectsOf(r.Package, c.If.Body); {
@@ -137,11 +137,6 @@ func (v *review) errorBranch(r *row, c *facts.Handling) {
 		v.decline("a failure of "+types.ExprString(c.Call.Fun)+" triggers a fallback, which a stored event would skip", storeByHand)
 	case r.finish == nil && !facts.IsQuiet(r.File, c.If.Body, nil):
 		v.assume("the error handling of " + types.ExprString(c.Call.Fun) + " is still right when the change is rolled back")
-	}
-	if ret, ok := c.End().(*ast.ReturnStmt); ok && len(ret.Results) > 0 {
-		if err := edit.Final(ret.Results); !isNilLit(err) && !facts.ReturnsFailure(r.File, ret) {
-			v.assume(types.ExprString(err) + " is never nil")
-		}
 	}
 }
 

@@ -8,10 +8,9 @@ import (
 	"slices"
 	"strings"
 
-	"golang.org/x/tools/go/types/typeutil"
-
 	"github.com/deliverylint/deliverylint/internal/fix/edit"
 	"github.com/deliverylint/deliverylint/internal/fix/facts"
+	"github.com/deliverylint/deliverylint/internal/front/ssax"
 	"github.com/deliverylint/deliverylint/internal/result/finding"
 )
 
@@ -24,13 +23,10 @@ type row struct {
 	// context or the receiver.
 	tx  types.Type
 	way facts.TxSource
-	// blanks counts its results before the error, -1 where they are those of the
-	// publish.
-	blanks int
-	// call is its text at a place; false if something that it needs is not at hand.
-	call func(e *edit.Edits, at *place) (string, bool)
-	// wrap returns the struct in which the writer takes the message. It is nil if that has parameters for it.
-	wrap func(e *edit.Edits) string
+	// results counts its results before the error.
+	results int
+	// call returns its text at a place, or "" if something that it needs is not at hand.
+	call func(e *edit.Edits, at *place) string
 	// also is what else changes, nil for nothing.
 	also func(e *edit.Edits)
 	// review checks that the row is delivered if it is stored in the database db.
@@ -56,7 +52,7 @@ func (r *row) offered(e *edit.Edits, at *place) []finding.Fix {
 	if r.way != facts.ByParam && r.finish == nil {
 		v.assume("the outbox function finds this transaction in its context or receiver")
 	}
-	v.errorBranch(r, formOf(r.Site).check)
+	v.errorBranch(r, formOf(r.Site))
 	v.add(at.review)
 	if r.finish != nil && len(v.declined) == 0 {
 		return r.finish(e, at, v)
@@ -141,72 +137,63 @@ func writerRow(job *edit.Site, w facts.OutboxWriter, fn *types.Func) *row {
 		skip, r.tx = w.Tx, sig.Params().At(w.Tx).Type()
 	}
 	want, have := besides(sig, skip), besides(from, -1)
-	args := func(param int) []ast.Expr { return r.given(have[slices.Index(want, param)]) }
+	args := func(_ *edit.Edits, param int) string { return r.given(from, have[slices.Index(want, param)]) }
 	params := map[int]int{}
 	r.review = replacement{facts.Replacement{Publish: job, Writer: w, Func: fn, Params: params}}.review
 	if alike(sig, from, want, have) {
 		for i := range have {
 			params[have[i]] = want[i]
 		}
-	} else if literal := r.asStruct(sig, from, want, have); literal != nil {
-		r.wrap = literal
-	} else {
-		given, ok := r.byRole(sig, from, want, have)
-		if !ok {
-			return nil
-		}
+	} else if given, ok := r.byRole(sig, from, want, have); ok {
 		for _, param := range want {
 			if i := slices.Index(job.Call.Args, given[param]); i >= 0 {
 				params[i] = param
 			}
 		}
-		args = func(param int) []ast.Expr { return []ast.Expr{given[param]} }
+		args = func(_ *edit.Edits, param int) string { return r.Source(given[param]) }
+	} else if args = r.asStruct(sig, from, want, have); args == nil {
+		return nil
 	}
-	r.call = func(e *edit.Edits, at *place) (string, bool) {
-		callee, ok := r.callee(e, at, w.Way, fn)
-		if !ok {
-			return "", false
+	r.call = func(e *edit.Edits, at *place) string {
+		if callee := r.callee(e, at, w.Way, fn); callee != "" {
+			return callee + "(" + at.args(e, sig, skip, args) + ")"
 		}
-		text, ok := r.args(e, at, sig, skip, args)
-		return callee + "(" + text + ")", ok
+		return ""
 	}
 	return r
 }
 
-// selfRows are the calls of the writer that stores a row already, with the transaction
-// for what it is given now.
-func selfRows(job *edit.Site) []*row {
-	var rows []*row
+// selfRows returns the ways to give the transaction to job, which stores a row already.
+func selfRows(job *edit.Site) (rows []*row) {
 	for _, w := range facts.Of(job.Package).Outbox().Writers {
-		fn := facts.WriterFunc(job.Package, w)
-		if fn == nil || w.Tx >= len(job.Call.Args) || !calls(job, fn) || spreadsTuple(job) {
-			continue
-		}
-		r := &row{Site: job, message: "store the event in the transaction of the change", way: w.Way}
-		if w.Way != facts.ByParam {
-			if r = writerRow(job, w, fn); r != nil {
+		switch fn := facts.WriterFunc(job.Package, w); {
+		case fn == nil, w.Tx >= len(job.Call.Args), !calls(job, fn), spreadsTuple(job):
+		case w.Way == facts.ByParam:
+			rows = append(rows, &row{
+				Site: job, message: "store the event in the transaction of the change", tx: fn.Signature().Params().At(w.Tx).Type(),
+				review: storedThrough(job, "the outbox", job.Call.Args[w.Tx]),
+				call:   sameCallWith(job, func(e *edit.Edits, tx string) { e.Replace(job.Call.Args[w.Tx], tx) }),
+			})
+		default:
+			if r := writerRow(job, w, fn); r != nil {
 				r.review = storedThrough(job, "the outbox", nil)
 				rows = append(rows, r)
 			}
-			continue
 		}
-		r.tx = fn.Signature().Params().At(w.Tx).Type()
-		r.review = storedThrough(job, "the outbox", job.Call.Args[w.Tx])
-		r.call = func(_ *edit.Edits, at *place) (string, bool) {
-			text := job.Rewritten(job.Call, func(e *edit.Edits) {
-				for i, a := range job.Call.Args {
-					if i == w.Tx {
-						e.Replace(a, at.tx)
-					} else if edit.IsContext(job.Info.TypeOf(a)) && at.ctx != "" {
-						e.Replace(a, at.ctx)
-					}
-				}
-			})
-			return text, text != ""
-		}
-		rows = append(rows, r)
 	}
 	return rows
+}
+
+// sameCallWith returns the call of a row that is job itself, with the context of its place and the edits of passTx.
+func sameCallWith(job *edit.Site, passTx func(e *edit.Edits, tx string)) func(*edit.Edits, *place) string {
+	return func(_ *edit.Edits, at *place) string {
+		return job.Rewritten(job.Call, func(e *edit.Edits) {
+			if i := ssax.Param(job.Info.TypeOf(job.Call.Fun).(*types.Signature), edit.IsContext); i >= 0 && at.ctx != "" {
+				e.Replace(job.Call.Args[i], at.ctx)
+			}
+			passTx(e, at.tx)
+		})
+	}
 }
 
 // storedThrough returns the review of a row that job already writes to a store, through
@@ -224,24 +211,6 @@ func spreadsTuple(s *edit.Site) bool {
 		_, ok := s.Info.TypeOf(arg).(*types.Tuple)
 		return ok
 	})
-}
-
-// calls reports whether a call is one of a function, or of the method of an interface
-// that it implements.
-func calls(job *edit.Site, fn *types.Func) bool {
-	callee, ok := typeutil.Callee(job.Info, job.Call).(*types.Func)
-	if !ok {
-		return false
-	}
-	if callee.Origin() == fn {
-		return true
-	}
-	recv := callee.Signature().Recv()
-	if recv == nil || fn.Signature().Recv() == nil || callee.Name() != fn.Name() {
-		return false
-	}
-	i, ok := recv.Type().Underlying().(*types.Interface)
-	return ok && types.Implements(fn.Signature().Recv().Type(), i)
 }
 
 func onlyError(t *types.Tuple) bool { return t.Len() == 1 && edit.IsError(t.At(0).Type()) }

@@ -12,7 +12,6 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/deliverylint/deliverylint/internal/base/limit"
 	"github.com/deliverylint/deliverylint/internal/fix/edit"
 	"github.com/deliverylint/deliverylint/internal/fix/facts"
 	"github.com/deliverylint/deliverylint/internal/front/ssax"
@@ -59,7 +58,7 @@ func (rt *route) start(change *edit.Change, db facts.Origin) (assumptions []stri
 	}
 	slices.SortStableFunc(meetings, func(a, b meeting) int { return cmp.Compare(a.stmt.Pos(), b.stmt.Pos()) })
 	for _, p := range programs {
-		own := slices.DeleteFunc(slices.Clone(meetings), func(m meeting) bool { return !links(p.Types, m.Types, map[*types.Package]bool{}) })
+		own := slices.DeleteFunc(slices.Clone(meetings), func(m meeting) bool { return !m.IsPartOf(p.Types) })
 		if len(own) == 0 {
 			continue // it does not publish
 		}
@@ -123,16 +122,8 @@ func (rt *route) nameProgram(change *edit.Change, p *edit.Package) error {
 // programs returns the main packages that contain the package of rt.
 func (rt *route) programs() []*edit.Package {
 	return slices.DeleteFunc(slices.Clone(rt.Module.Packages), func(p *edit.Package) bool {
-		return p.Types.Name() != "main" || p.Types.Scope().Lookup("main") == nil || !links(p.Types, rt.Types, map[*types.Package]bool{})
+		return p.Types.Name() != "main" || p.Types.Scope().Lookup("main") == nil || !rt.IsPartOf(p.Types)
 	})
-}
-
-func links(from, to *types.Package, seen map[*types.Package]bool) bool {
-	if from == to || seen[from] {
-		return from == to
-	}
-	seen[from] = true
-	return slices.ContainsFunc(from.Imports(), func(p *types.Package) bool { return links(p, to, seen) })
 }
 
 // trace returns the meetings for the publisher at s, or nil unless each way to it has one.
@@ -261,23 +252,9 @@ func (rt *route) meetingAt(s *edit.Site, db facts.Origin) (meeting, bool) {
 	}
 	m := meeting{Site: s, stmt: list[i]}
 	want, pools := rt.outbox.poolType(), map[string]facts.Origin{}
-	var look func(text string, v *types.Var, depth int)
-	look = func(text string, v *types.Var, depth int) {
-		if types.Identical(v.Type(), want) {
-			pools[text] = poolBehind(s.Module, facts.OriginOfVar(s.Module, v))
-			return
-		}
-		for _, field := range edit.FieldsOf(v.Type()) {
-			if depth > 0 && s.Module.Declares(field) && (field.Exported() || field.Pkg() == s.Types) {
-				look(text+"."+field.Name(), field, depth-1)
-			}
-		}
-	}
-	// A variable is preferred to a field, which may not be set yet.
-	for depth := 0; depth <= limit.FixFieldDepth.Max() && len(pools) == 0; depth++ {
-		for _, v := range s.Vars(m.stmt.Pos()) {
-			look(v.Name(), v, depth)
-		}
+	isPool := func(v *types.Var) bool { return s.Module.Declares(v) && types.Identical(v.Type(), want) }
+	for text, v := range facts.Nearest(s.Package, s.Vars(m.stmt.Pos()), isPool) {
+		pools[text] = poolBehind(s.Module, facts.OriginOfVar(s.Module, v))
 	}
 	// The function may also name a global pool, or get one from a method.
 	for x := range edit.Own[ast.Expr](s.Body()) {

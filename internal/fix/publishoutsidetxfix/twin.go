@@ -62,18 +62,14 @@ func twinRow(job *edit.Site) *row {
 		return nil
 	}
 	wrap, txType := adapted(job.File, to.Signature().Params().At(t.at).Type())
-	r := &row{Site: job, message: "enqueue the job with " + t.name + " in the transaction of the change", tx: txType, blanks: -1, review: storedThrough(job, "the job queue", sel.X)}
-	r.call = func(_ *edit.Edits, at *place) (string, bool) {
-		text := job.Rewritten(job.Call, func(e *edit.Edits) {
+	return &row{
+		Site: job, message: "enqueue the job with " + t.name + " in the transaction of the change",
+		tx: txType, results: from.Results().Len() - 1, review: storedThrough(job, "the job queue", sel.X),
+		call: sameCallWith(job, func(e *edit.Edits, tx string) {
 			e.Replace(sel.Sel, t.name)
-			if at.ctx != "" {
-				e.Replace(job.Call.Args[0], at.ctx)
-			}
-			e.Behind(job.Call.Args[t.at-1], ", "+fmt.Sprintf(wrap, at.tx))
-		})
-		return text, text != ""
+			e.Behind(job.Call.Args[t.at-1], ", "+fmt.Sprintf(wrap, tx))
+		}),
 	}
-	return r
 }
 
 // adapted is how a transaction becomes one of gue's, by the one adapter that the file

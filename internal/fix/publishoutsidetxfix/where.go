@@ -17,7 +17,6 @@ import (
 // inPlace stores the row where the publish stands, with the transaction that is open
 // there.
 func (r *row) inPlace(half *edit.Site) []finding.Fix {
-	f := formOf(r.Site)
 	at := &place{File: r.File, pos: r.Call.Pos()}
 	if !at.open(r, half) {
 		return nil
@@ -25,9 +24,9 @@ func (r *row) inPlace(half *edit.Site) []finding.Fix {
 	at.ctx = r.anyContext(at, half)
 	e := r.Edits()
 	exit := rewrite.ExitAt(r.Site, at.pos, facts.HandlingOf(half))
-	text, ok := r.call(e, at)
+	text := r.call(e, at)
 	switch {
-	case !ok:
+	case text == "":
 		return nil
 	case exit == nil:
 		return declineNoError()
@@ -39,7 +38,7 @@ func (r *row) inPlace(half *edit.Site) []finding.Fix {
 		}
 	}
 	at.review.joinsTx(r.Site)
-	r.adapt(e, f, text, exits{Exit: exit, edits: e})
+	r.adapt(e, r.Body(), text, exits{Exit: exit, edits: e})
 	if r.absorbed != nil {
 		e.Remove(r.absorbed)
 	}
@@ -106,11 +105,11 @@ func (r *row) aboveCommit(commit *edit.Site) []finding.Fix {
 	if exit.Rollback, err = rewrite.RollbackOf(tx); err != nil {
 		return fix.Declined(err)
 	}
-	text, ok := m.lines(at, e, r.Line(at.pos), exits{Exit: exit, edits: e, other: r.spawn != nil})
+	text, ok := m.lines(at, e, exits{Exit: exit, edits: e, other: r.spawn != nil})
 	if !ok {
 		return nil
 	}
-	e.Above(h.Stmt, text)
+	e.InsertBefore(h.Stmt, text)
 	return r.offered(e, at)
 }
 
@@ -119,7 +118,7 @@ func (r *row) inLiteral(run *edit.Site, lit *ast.FuncLit) []finding.Fix {
 	check := facts.PlainCheck(run)
 	last := edit.FinalReturn(lit.Body.List)
 	switch {
-	case last == nil || len(last.Results) != 1:
+	case last == nil || len(last.Results) != 1 || !onlyError(r.Enclosing(last).Results()):
 		return fix.Decline("the transaction's function does not end by returning one error", storeByHand)
 	case check == nil || !check.Returns():
 		return declineUnchecked()
@@ -137,37 +136,20 @@ func (r *row) inLiteral(run *edit.Site, lit *ast.FuncLit) []finding.Fix {
 	at.review.earlyReturns(r, lit, last)
 	at.review.deferredCalls(m, lit)
 	e := r.Edits()
-	sig, ok := r.Info.TypeOf(lit).(*types.Signature)
-	if !ok || !onlyError(sig.Results()) {
-		return nil
-	}
-	fails := exits{Exit: new(rewrite.Exit), edits: e, other: true}
-	space := r.Line(last.Pos())
-	text, ok := m.lines(at, e, space, fails)
+	text, ok := m.lines(at, e, exits{Exit: new(rewrite.Exit), edits: e, other: true})
 	if !ok {
 		return nil
 	}
-	m.putBefore(e, at, last, text, fails)
+	if err := rewrite.ContinueWith(e, r.File, last, m.ending(e, at, text)); err != nil {
+		return fix.Declined(err)
+	}
 	return r.offered(e, at)
 }
 
-// putBefore puts lines before the return of a literal, whose result they follow.
-func (m *move) putBefore(e *edit.Edits, at *place, last *ast.ReturnStmt, text string, fails exits) {
-	space := m.r.Line(last.Pos())
-	text = m.ending(e, at, text, space)
-	if id, ok := last.Results[0].(*ast.Ident); ok && id.Name != "nil" {
-		text = "if " + id.Name + " != nil {\n" + space + "\t" + fails.with(id.Name) + "\n" + space + "}\n" + space + text
-	} else if !isNilLit(last.Results[0]) {
-		text = "if err := " + m.r.Source(last.Results[0]) + "; err != nil {\n" + space + "\t" + fails.with("err") + "\n" + space + "}\n" + space + text
-	}
-	e.Replace(last, text)
-}
-
 // ending makes the moved lines the last of a function literal.
-func (m *move) ending(e *edit.Edits, at *place, text, space string) string {
-	if m.form.check != nil || !m.direct() || m.r.blanks != 0 {
-		return text + "\n" + space + "return nil"
+func (m *move) ending(e *edit.Edits, at *place, text string) string {
+	if m.form.If != nil || !m.direct() || m.r.results != 0 {
+		return text + "\nreturn nil"
 	}
-	call, _ := m.r.call(e, at)
-	return text[:strings.LastIndex(text, "if err := ")] + "return " + call
+	return text[:strings.LastIndex(text, "if err := ")] + "return " + m.r.call(e, at)
 }

@@ -64,12 +64,12 @@ func fixWired(publish *edit.Site, f *finding.Finding, withTx *types.Func) []find
 		switch tx := facts.OpenTx(publish); {
 		case tx != nil && types.AssignableTo(tx.Var.Type(), withTx.Signature().Params().At(1).Type()):
 			return storeInOpenTx(publish, withTx, tx.Var)
-		case tx == nil && transactionAround(publish) == nil && facts.OpenTx(write) != nil:
+		case tx == nil && facts.TxRunner(publish) == nil && facts.OpenTx(write) != nil:
 			return fix.Decline(mayHaveEnded, fix.FollowPlan)
 		}
 	}
 	candidates, given := regions(write, publish), []string(nil)
-	if helper := transactionAround(publish); helper != nil && f.Category == category.InsideTx {
+	if helper := facts.TxRunner(publish); helper != nil && f.Category == category.InsideTx {
 		// A unit that began in the callback would run no statement, so it goes around the helper.
 		if isPlainCall(helper) {
 			return aroundHelper(helper, withTx.Pkg())
@@ -125,19 +125,6 @@ func aroundHelper(helper *edit.Site, outbox *types.Package) []finding.Fix {
 		return declineRegion(err)
 	}
 	return change.Unsafe(commitTogether, append(unit.Assumptions, unwantedOnRollback)...)
-}
-
-// transactionAround returns the call that runs the function literal of s in a transaction, or nil.
-func transactionAround(s *edit.Site) *edit.Site {
-	lit, ok := s.Function().(*ast.FuncLit)
-	if !ok {
-		return nil
-	}
-	call, ok := s.Enclosing(lit).Around[1].(*ast.CallExpr)
-	if !ok || literalOf(call) != lit || !facts.RunsTransaction(s.Package, call) {
-		return nil
-	}
-	return s.Enclosing(call)
 }
 
 // checkedStatement returns, as the only region, the statement of s and the one that tests its error.

@@ -37,7 +37,7 @@ func (r *row) together(write *edit.Site) []finding.Fix {
 		return nil
 	case err != nil:
 		return fix.Decline(err.Error(), "begin a transaction and "+storeByHand)
-	case rewrite.DriverOfTx(r.tx) != tx.Driver && !takes(r.tx, write, tx):
+	case rewrite.DriverOfTx(r.tx) != tx.Driver && !types.AssignableTo(tx.Operand().Type, r.tx):
 		return nil
 	}
 	at := &place{File: r.File, pos: list[last].End(), tx: tx.Name, db: databaseOf(r.Package, tx.Pool)}
@@ -60,26 +60,16 @@ func (r *row) together(write *edit.Site) []finding.Fix {
 	if err != nil {
 		return fix.Decline(err.Error(), "begin a transaction and "+storeByHand)
 	}
-	commit := "\nif err := " + tx.Commit() + "; err != nil " + edit.Braced(exit.Text(e, "err", "commit transaction"))
-	if m.form.returned != nil && r.Results().Len() == 1 && len(m.Stays) == 0 && r.spawn == nil {
+	commit := "\n" + tx.CheckedCommit(e, exit)
+	if m.form.Return != nil && r.Results().Len() == 1 && len(m.Stays) == 0 && r.spawn == nil {
 		m.rest, commit = tx.Commit(), ""
 	}
 	m.declaresErr = !tx.IsGorm()
-	text, ok := m.lines(at, e, "", exits{Exit: exit, edits: e, other: r.spawn != nil})
+	text, ok := m.lines(at, e, exits{Exit: exit, edits: e, other: r.spawn != nil})
 	if !ok {
 		return nil
 	}
 	e.InsertBefore(list[first], begin+"\n")
 	e.InsertAfter(list[last], r.Apart(list[last], list[last+1])+text+commit)
 	return r.offered(e, at)
-}
-
-// takes reports whether a parameter of type want, such as an interface, accepts the transaction tx.
-func takes(want types.Type, s *edit.Site, tx *rewrite.Tx) bool {
-	for _, name := range []string{"BeginTxx", "BeginTx", "Begin"} {
-		if method, _, _ := types.LookupFieldOrMethod(s.Info.TypeOf(tx.Pool), true, s.Types, name); method != nil {
-			return want != nil && types.AssignableTo(edit.FirstType(method.Type().(*types.Signature).Results()), want)
-		}
-	}
-	return false
 }

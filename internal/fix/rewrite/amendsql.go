@@ -96,20 +96,11 @@ func literalOf(s *edit.Site, x ast.Expr) *ast.BasicLit {
 			return literalOf(s, x.Args[0])
 		}
 	case *ast.Ident:
-		if obj := s.Info.Uses[x]; obj != nil && ssax.IsString(obj.Type()) && isOnlyUse(s, x, obj) {
+		if obj := s.Info.Uses[x]; obj != nil && ssax.IsString(obj.Type()) && !obj.Exported() && facts.Uses(s.Module, obj) == 1 {
 			return literalOf(s, initialValue(s, obj))
 		}
 	}
 	return nil
-}
-
-func isOnlyUse(s *edit.Site, use *ast.Ident, obj types.Object) bool {
-	for id, used := range s.Info.Uses {
-		if used == obj && id != use {
-			return false
-		}
-	}
-	return !obj.Exported()
 }
 
 // initialValue returns the expression that initializes obj in the file of s, or nil.
