@@ -225,8 +225,6 @@ func generateFlows(r *rand.Rand, d dialect) (flows []flow) {
 			handle, reason := "s.db", h.reason
 			steps += h.code
 			switch {
-			case s.inTx && strings.Contains(h.code, "search_path"): // it could hide the inbox as well as the outbox
-				handle = "tx"
 			case s.inTx && kind == "h": // the claim is added to the transaction as it is
 				handle, reason = "tx", ""
 			case s.inTx:

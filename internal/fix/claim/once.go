@@ -135,7 +135,7 @@ func (c *onceClaim) planExits(r Request, rest []ast.Stmt, rollback string) error
 	case !fits(s, c.message, own):
 		return edit.Decline("the column "+own.ID+" of the service's inbox, "+own.Table+", is not known to hold "+c.message.String(), byHand(own))
 	}
-	if facts.MaySetSearchPath(cmp.Or(facts.TxRunner(s), s)) {
+	if facts.MaySetSearchPath(s, rest[0].Pos()) {
 		return edit.Decline("the transaction sets its search_path, where the inbox may not be found", "claim the message before that")
 	}
 	c.at = rest[0]

@@ -71,7 +71,7 @@ func IsPlainTxHelper(f *edit.File, helper *ast.FuncDecl) bool {
 		case f.ResultsOf(call).Len() == 2 && edit.TypeName(f.ResultsOf(call).At(1).Type()) == "context.CancelFunc": // a deadline
 			return true
 		case isCallback, info.Kind == catalog.Begin, info.Kind == catalog.Commit, info.Kind == catalog.RunInTx:
-			return slices.ContainsFunc(call.Args, isOption) || s.Innermost() != s.Function() || !AfterError(s).ReturnsError()
+			return isCallback && skipsTx(s) || slices.ContainsFunc(call.Args, isOption) || s.Innermost() != s.Function() || !AfterError(s).ReturnsError()
 		}
 		return len(info.Statements) > 0 || !edit.Is[*ast.FuncLit](call.Fun) && EffectsOf(f.Package, call) != 0
 	})
@@ -101,4 +101,62 @@ func HandlesBelow(s *edit.Site) (handles []Origin) {
 		}
 	}
 	return handles
+}
+
+// helperCode returns the functions of the module that the call of a transaction helper runs, without its callback.
+func helperCode(run *edit.Site) []*edit.Func {
+	bare := *run.Call
+	bare.Args = nil
+	return slices.DeleteFunc(Below(run.File, &bare), func(fn *edit.Func) bool { return edit.Encloses(run.Call, fn.Node) })
+}
+
+// inHelper reports whether a call in the helper of run satisfies match. isCallback is set for one of a parameter.
+func inHelper(run *edit.Site, match func(s *edit.Site, isCallback bool) bool) bool {
+	return slices.ContainsFunc(helperCode(run), func(fn *edit.Func) bool {
+		return edit.Contains(fn.Node, func(call *ast.CallExpr) bool {
+			v := fn.Var(call.Fun)
+			return match(fn.Enclosing(call), v != nil && v.Kind() == types.ParamVar)
+		})
+	})
+}
+
+// MayRunAgain reports whether the call of a transaction helper may run its callback more than once.
+func MayRunAgain(run *edit.Site) bool {
+	repeats := func(s *edit.Site, isCallback bool) bool {
+		if method, _ := s.Method(s.Call); method == nil && Describe(s.Package, s.Call).Kind == catalog.RunInTx {
+			return true // unlike a pool's method, a function such as crdb.ExecuteTx may retry
+		}
+		isPassedOn := edit.Is[*ast.FuncLit](s.Function()) && TxRunner(s) == nil && !slices.ContainsFunc(s.Around, edit.Is[*ast.DeferStmt])
+		return (isCallback || EffectsOf(s.Package, s.Call).Any(Transacts)) && (edit.LoopBody(s.Innermost()) != nil || isPassedOn)
+	}
+	return inHelper(run, repeats) || Describe(run.Package, run.Call).Kind == catalog.RunInTx && repeats(run, false)
+}
+
+// MayForgive reports whether the call of a transaction helper may succeed although its callback has failed.
+func MayForgive(run *edit.Site) bool {
+	isSuccess := func(r reaction) bool { return r == ignores || r == logsAndGoesOn || r == logsAndLeaves }
+	return inHelper(run, func(s *edit.Site, isCallback bool) bool {
+		if !isCallback && !RunsTransaction(s.Package, s.Call) || !edit.IsError(s.Info.TypeOf(s.Call)) || !edit.EndsInError(s.Results()) {
+			return false
+		}
+		after := AfterError(s)
+		return !after.Repeats && slices.ContainsFunc(after.ends, isSuccess)
+	})
+}
+
+// MaySkipTx reports whether the call of a transaction helper may run its callback without one.
+func MaySkipTx(run *edit.Site) bool {
+	return inHelper(run, func(s *edit.Site, isCallback bool) bool { return isCallback && skipsTx(s) })
+}
+
+// skipsTx reports whether s passes on its context unchanged, in a branch that does not depend on what that holds.
+func skipsTx(s *edit.Site) bool {
+	branch := slices.IndexFunc(s.Around, edit.Is[*ast.BlockStmt])
+	if len(s.Call.Args) != 1 || s.Var(s.Call.Args[0]) == nil {
+		return false
+	}
+	ctx := s.Var(s.Call.Args[0])
+	isReplaced := func(o Origin) bool { return o.Expr != nil && o.Expr.Pos() < s.Call.Pos() }
+	test, _ := s.Around[branch+1].(*ast.IfStmt)
+	return test != nil && !slices.ContainsFunc(Assignments(s.Module, ctx), isReplaced) && !slices.Contains(Ingredients(s.Package, test.Cond), ctx)
 }

@@ -53,3 +53,14 @@ func Ingredients(p *edit.Package, x ast.Expr, vars ...*types.Var) []*types.Var {
 	}
 	return vars
 }
+
+// MayBeElement reports whether o is an element of a map or a slice, or comes from code that looks up one of type t.
+func MayBeElement(o Origin, t types.Type) bool {
+	if o.Expr == nil {
+		return false
+	}
+	home := o.Pkg.Module.FuncAt(o.Pkg.Fset.Position(o.Expr.Pos()))
+	return edit.Is[*ast.IndexExpr](o.Expr) || home != nil && slices.ContainsFunc(Below(home.File, o.Expr), func(fn *edit.Func) bool {
+		return edit.Contains(fn.Node, func(x *ast.IndexExpr) bool { return types.Identical(edit.FirstType(fn.Info.TypeOf(x)), t) })
+	})
+}

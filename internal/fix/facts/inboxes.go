@@ -6,7 +6,6 @@ import (
 	"go/token"
 	"go/types"
 	"slices"
-	"strings"
 
 	"golang.org/x/tools/go/types/typeutil"
 
@@ -172,9 +171,4 @@ func InsertedTables(s *edit.Site) (tables []*sqltext.Table) {
 func UsesTable(s *edit.Site, table string) bool {
 	f := funcOf(s)
 	return f == nil || Of(s.Package).guards().UsesTable(f, table)
-}
-
-// MaySetSearchPath reports whether the function of s, or one that it calls, may change where PostgreSQL looks for tables.
-func MaySetSearchPath(s *edit.Site) bool {
-	return slices.ContainsFunc(Below(s.File, s.Body()), func(fn *edit.Func) bool { return strings.Contains(fn.Source(fn.Node), "search_path") })
 }

@@ -2,6 +2,7 @@ package facts
 
 import (
 	"cmp"
+	"go/ast"
 	"go/types"
 	"reflect"
 	"slices"
@@ -35,7 +36,10 @@ func survivesJSON(publish *edit.Site, t types.Type, outer []types.Type) bool {
 	outer = append(slices.Clip(outer), t)
 	switch u := t.Underlying().(type) {
 	case *types.Basic:
-		return u.Info()&(types.IsBoolean|types.IsInteger|types.IsFloat|types.IsString) != 0
+		if u.Info()&types.IsFloat != 0 { // JSON refuses NaN and infinity, which another encoding may send
+			return sendsJSON(publish) || len(publisherCode(publish)) == 0
+		}
+		return u.Info()&(types.IsBoolean|types.IsInteger|types.IsString) != 0
 	case *types.Map:
 		return ssax.IsString(u.Key()) && survivesJSON(publish, u.Key(), outer) && survivesJSON(publish, u.Elem(), outer)
 	case *types.Chan:
@@ -74,5 +78,33 @@ func seesEmpty(publish *edit.Site, field *types.Var) bool {
 	_, isSlice := field.Type().Underlying().(*types.Slice)
 	return (isSlice || ssax.IsMap(field.Type())) && slices.ContainsFunc(publisherCode(publish), func(fn *edit.Func) bool {
 		return fn.UsesVar(fn.Node, func(v *types.Var) bool { return v == field })
+	})
+}
+
+// DecodesOffline reports whether the call of s, and the methods with which its operands decode themselves, reach
+// nothing outside the process. Its failure is then the same at each attempt.
+func DecodesOffline(s *edit.Site) bool {
+	code, operands := Below(s.File, s.Call), newMemory()
+	for _, fn := range code {
+		for _, v := range fn.VarsIn(fn.Node) {
+			operands.addVar(v)
+			operands.addContents(v.Type())
+		}
+	}
+	for v := range operands.Vars {
+		for method := range types.NewMethodSet(types.NewPointer(ssax.ElementType(v.Type()))).Methods() {
+			if !strings.HasPrefix(method.Obj().Name(), "Unmarshal") {
+				continue
+			}
+			if fn := s.Module.FuncAt(s.Fset.Position(method.Obj().Pos())); fn != nil {
+				code = append(code, Below(fn.File, fn.Node)...)
+			}
+		}
+	}
+	return !slices.ContainsFunc(code, func(fn *edit.Func) bool {
+		return edit.Contains(fn.Node, func(call *ast.CallExpr) bool {
+			isRead := StaticCallee(fn.Package, call) != nil
+			return edit.EndsInError(fn.ResultsOf(call)) && !isRead && !isQuietCall(fn.File, call)
+		})
 	})
 }

@@ -279,9 +279,12 @@ func MayBeNil(s *edit.Site, tx *types.Var) bool {
 // SetsAny reports whether root, or code that it runs, assigns to one of the variables.
 func SetsAny(f *edit.File, root ast.Node, vars map[*types.Var]bool) bool {
 	return slices.ContainsFunc(Below(f, root), func(fn *edit.Func) bool {
-		counts := edit.Contains(fn.Node, func(stmt *ast.IncDecStmt) bool { return vars[fn.VarOf(stmt.X)] })
+		isTarget := func(x ast.Expr) bool {
+			return vars[fn.VarOf(x)] || edit.Is[*ast.IndexExpr](x) && vars[VariableOf(fn.Package, x)]
+		}
+		counts := edit.Contains(fn.Node, func(stmt *ast.IncDecStmt) bool { return isTarget(stmt.X) })
 		return counts || edit.Contains(fn.Node, func(assign *ast.AssignStmt) bool {
-			return slices.ContainsFunc(assign.Lhs, func(x ast.Expr) bool { return vars[fn.VarOf(x)] })
+			return slices.ContainsFunc(assign.Lhs, isTarget)
 		})
 	})
 }

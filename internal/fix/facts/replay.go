@@ -53,7 +53,7 @@ func MayReplay(s *edit.Site, isAdapted bool) error {
 	for _, fn := range code {
 		for call := range edit.All[*ast.CallExpr](fn.Node) {
 			at := fn.Enclosing(call)
-			obstacle = cmp.Or(obstacle, callObstacle(at), clientObstacle(at, code))
+			obstacle = cmp.Or(obstacle, callObstacle(at), clientObstacle(at, code), fanOutObstacle(at, s))
 		}
 	}
 	if obstacle != "" {
@@ -95,6 +95,38 @@ func callObstacle(s *edit.Site) string {
 		return "calls " + s.CalleeName(s.Call) + ", so consumers could not recognize a message that a relay sends twice"
 	}
 	return ""
+}
+
+// fanOutObstacle is like callObstacle for a call that sends one of several messages for the same publish.
+func fanOutObstacle(s, publish *edit.Site) string {
+	const obstacle = "sends several messages, and a relay would repeat the first for as long as a later one fails"
+	if !EffectsOf(s.Package, s.Call).Any(Publishes) {
+		return ""
+	}
+	if loop, ok := s.Innermost().(*ast.RangeStmt); ok && !isCount(s.Info.TypeOf(loop.X)) { // which is one of attempts
+		sig := s.Signature()
+		hasOneItem := sig.Variadic() && s.Var(loop.X) == sig.Params().At(sig.Params().Len()-1) && len(publish.Call.Args) == sig.Params().Len()
+		if !hasOneItem {
+			return obstacle
+		}
+	}
+	if h := HandlingOf(s); h != nil && (h.Return != nil || h.OnSuccess != nil && edit.FinalReturn(h.OnSuccess.List) != nil) {
+		return ""
+	}
+	for _, later := range s.Behind() {
+		if EffectsOf(s.Package, later).Any(Publishes) {
+			return obstacle
+		}
+		if edit.IsExit(later) {
+			break
+		}
+	}
+	return ""
+}
+
+func isCount(t types.Type) bool {
+	_, ok := t.Underlying().(*types.Basic)
+	return ok
 }
 
 // mayReadContext reports whether the call of fn at s makes data of a context, in code that is not read:
@@ -242,16 +274,35 @@ func Encodes(fn *types.Func) bool {
 }
 
 // OnlyMarshals reports whether the publisher of s turns what it is given into JSON, and does not otherwise look at it.
-func OnlyMarshals(s *edit.Site) (marshals bool) {
+func OnlyMarshals(s *edit.Site) bool {
 	for _, fn := range publisherCode(s) {
-		printsType := edit.Contains(fn.Node, func(lit *ast.BasicLit) bool { return strings.Contains(lit.Value, "%T") })
-		if printsType || edit.Contains(fn.Node, func(*ast.TypeAssertExpr) bool { return true }) || edit.Mentions(fn.Node, "reflect") {
+		isRaw := func(x ast.Expr) bool { return fn.Var(x) != nil && isAny(fn.Var(x).Type()) }
+		inspects := func(call *ast.CallExpr) bool {
+			callee, _ := typeutil.Callee(fn.Info, call).(*types.Func)
+			switch {
+			case !slices.ContainsFunc(call.Args, isRaw), encodesJSON(callee), callee != nil && fn.Module.Declares(callee):
+				return false
+			case callee != nil && Encodes(callee) && edit.IsError(fn.Info.TypeOf(call)) && callee.Signature().Recv() == nil: // it makes an error
+				return false
+			}
+			list, i := fn.Enclosing(call).Block()
+			return list == nil || !fn.Tells(list[i])
+		}
+		if edit.Contains(fn.Node, inspects) || edit.Contains(fn.Node, func(*ast.TypeAssertExpr) bool { return true }) {
 			return false
 		}
-		marshals = marshals || edit.Contains(fn.Node, func(call *ast.CallExpr) bool { return fn.CalleeName(call) == "json.Marshal" })
 	}
-	return marshals
+	return sendsJSON(s)
 }
+
+// sendsJSON reports whether the publisher of s calls an encoder of JSON.
+func sendsJSON(s *edit.Site) bool {
+	return slices.ContainsFunc(publisherCode(s), func(fn *edit.Func) bool {
+		return edit.Contains(fn.Node, func(call *ast.CallExpr) bool { return encodesJSON(typeutil.StaticCallee(fn.Info, call)) })
+	})
+}
+
+func encodesJSON(fn *types.Func) bool { return fn != nil && Encodes(fn) && fn.Pkg().Name() == "json" }
 
 // SendsMail reports whether the callee of s, its topic or the type of its message is named for a mail.
 func SendsMail(s *edit.Site) bool {
@@ -294,7 +345,7 @@ func TopicsOf(s *edit.Site) (topics []string) {
 	return topics
 }
 
-// StateOfPublisher returns the strings and numbers that the publisher of s takes from its receiver or from globals.
+// StateOfPublisher returns the settings that the publisher of s takes from its receiver or from globals.
 func StateOfPublisher(s *edit.Site) map[*types.Var]bool {
 	state := map[*types.Var]bool{}
 	for _, fn := range publisherCode(s) {
@@ -304,7 +355,12 @@ func StateOfPublisher(s *edit.Site) map[*types.Var]bool {
 			if v == nil || root == nil || root.Kind() != types.PackageVar && (root.Kind() != types.RecvVar || !publishes) {
 				continue
 			}
-			if basic, ok := v.Type().Underlying().(*types.Basic); ok && basic.Kind() != types.Bool {
+			// A flag that only makes it fail or reconnect, such as closed, does not change what it sends.
+			guards := func(test *ast.IfStmt) bool {
+				return edit.Encloses(test.Cond, x) && (returnsOwnError(fn, test.Body) || SetsAny(fn.File, test.Body, map[*types.Var]bool{v: true}))
+			}
+			_, isData := ssax.ElementType(v.Type()).Underlying().(*types.Basic)
+			if isData && !(ssax.IsBool(v.Type()) && edit.Contains(fn.Node, guards)) {
 				state[v] = true
 			}
 		}

@@ -23,7 +23,7 @@ func Fix(p *edit.Package, f *finding.Finding) []finding.Fix {
 	}
 	const byHand = "set a delivery limit and a dead-letter queue"
 	s := p.Site(f.Pos)
-	if s == nil || !f.Undecodable {
+	if s == nil || !f.Undecodable || !isPermanent(p.CallAt(f.Flow[0].Pos)) {
 		return fix.Decline("the failure may be temporary, so the number of attempts is your choice", byHand)
 	}
 	method, selector := s.Method(s.Call)
@@ -43,6 +43,9 @@ func Fix(p *edit.Package, f *finding.Finding) []finding.Fix {
 	}
 	return edits.Unsafe("reject the message that cannot be decoded", "the message may be discarded, unless the broker keeps it as a dead letter")
 }
+
+// isPermanent reports whether a call that decodes a message, which may be nil, fails only because of the message.
+func isPermanent(decode *edit.Site) bool { return decode != nil && facts.DecodesOffline(decode) }
 
 // entryOf returns the catalog entry of a method, or the zero Entry.
 func entryOf(s *edit.Site, method *types.Func, receiver types.Type) catalog.Entry {

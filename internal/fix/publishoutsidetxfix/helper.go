@@ -32,7 +32,9 @@ func helperRow(job *edit.Site, decl *ast.FuncDecl, inner *row, first bool) *row 
 	}
 	form := formOf(inner.Site)
 	at := &place{File: job.File, pos: inner.Call.Pos(), tx: "tx"}
-	at.ctx = at.context(inner)
+	if params := inner.Signature().Params(); first && params.At(0).Name() != "_" {
+		at.ctx = params.At(0).Name()
+	}
 	if form == nil || inner.way == facts.ByParam && edit.Mentions(decl, "tx") {
 		return nil
 	}

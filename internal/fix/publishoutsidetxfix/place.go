@@ -9,13 +9,14 @@ import (
 
 	"github.com/deliverylint/deliverylint/internal/fix/edit"
 	"github.com/deliverylint/deliverylint/internal/fix/facts"
+	"github.com/deliverylint/deliverylint/internal/fix/rewrite"
 )
 
 // open finds the transaction that is open at the publish, and its context.
 func (at *place) open(r *row, half *edit.Site) bool {
-	at.ctx = at.context(r)
+	at.ctx = at.context(r, half)
 	lit, isCallback := r.Function().(*ast.FuncLit)
-	isGiven := isCallback && at.given(r, lit)
+	isGiven := isCallback && at.given(r, half, lit)
 	if r.way != facts.ByParam {
 		return isGiven && at.through(half)
 	}
@@ -34,7 +35,7 @@ func (at *place) through(half *edit.Site) bool {
 }
 
 // given takes the transaction and the context from the parameters of a literal.
-func (at *place) given(r *row, lit *ast.FuncLit) bool {
+func (at *place) given(r *row, half *edit.Site, lit *ast.FuncLit) bool {
 	at.params = visibleParams(at.File, lit, at.pos)
 	inner := ""
 	for _, v := range at.params {
@@ -45,7 +46,7 @@ func (at *place) given(r *row, lit *ast.FuncLit) bool {
 			at.tx = v.Name()
 		}
 	}
-	at.ctx = cmp.Or(inner, at.context(r))
+	at.ctx = cmp.Or(inner, at.context(r, half))
 	switch r.way {
 	case facts.ByParam:
 		return at.tx != ""
@@ -61,18 +62,21 @@ func visibleParams(f *edit.File, lit *ast.FuncLit, pos token.Pos) []*types.Var {
 	return slices.DeleteFunc(params, func(v *types.Var) bool { return f.Object(v.Name(), pos) != v })
 }
 
-// context is the context to use at a place: the one that the publish is given if it has
-// a name, or the one that is called ctx.
-func (at *place) context(r *row) string {
-	for _, a := range r.Call.Args {
-		if v := r.Var(a); v != nil && edit.IsContext(v.Type()) && at.Object(v.Name(), at.pos) == v {
-			return v.Name()
-		}
+// context returns the context for storing r with the change half, or "". It prefers that of the
+// transaction, since another may have ended, and would then fail the change.
+func (at *place) context(r *row, half *edit.Site) string {
+	var ofTx string
+	calls := facts.OuterCalls(half.File, cmp.Or(facts.TxRunner(half), half).Body(), facts.Transacts)
+	for _, s := range append(calls, r.Site) {
+		ofTx = cmp.Or(ofTx, rewrite.ContextOf(r.File, s.Call, at.pos))
 	}
-	if obj := at.Object("ctx", at.pos); obj != nil && edit.IsContext(obj.Type()) {
-		return "ctx"
+	// One that is derived from it may have values for the outbox.
+	own := rewrite.ContextOf(r.File, r.Call, at.pos)
+	derives, _ := facts.OriginOfVar(r.Module, at.Object(own, at.pos)).Call()
+	if derives != nil && edit.IsContext(r.Info.TypeOf(derives)) && edit.Mentions(derives, ofTx) {
+		return own
 	}
-	return ""
+	return cmp.Or(ofTx, rewrite.ContextOf(r.File, half.Call, at.pos))
 }
 
 // anyContext returns the context of the place, or an empty one.

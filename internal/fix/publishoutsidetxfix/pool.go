@@ -18,7 +18,7 @@ func throughTx(s *edit.Site) []finding.Fix {
 		return nil
 	}
 	fn, sel := s.Method(s.Call)
-	if fn == nil || !edit.Plain(sel.X) || !isPool(s, s.Info.TypeOf(sel.X)) {
+	if fn == nil || !edit.Plain(sel.X) || facts.Of(s.Package).Class(s.Info.TypeOf(sel.X)) != catalog.Pool {
 		return nil
 	}
 	if edit.Is[*ast.GoStmt](s.Around[1]) || edit.Is[*ast.DeferStmt](s.Around[1]) {
@@ -32,7 +32,8 @@ func throughTx(s *edit.Site) []finding.Fix {
 	e.Replace(sel.X, open.Var.Name())
 	var v review
 	v.sameDatabase("the table", databaseOf(s.Package, sel.X), poolBehind(s.Module, facts.OriginOfVar(s.Module, open.Var)))
-	v.joinsTx(s)
+	v.staysInTx(s)
+	v.takesStatement(s.File, s.Call.Pos())
 	if !facts.AfterError(s).IsReported() {
 		v.assume("a failure of this statement may abort the transaction")
 	}
@@ -72,5 +73,3 @@ func sameCall(s *edit.Site, t types.Type, sel *ast.SelectorExpr) bool {
 	fn, ok := obj.(*types.Func)
 	return ok && types.Identical(fn.Type(), s.Info.TypeOf(sel)) // it ignores receivers
 }
-
-func isPool(s *edit.Site, t types.Type) bool { return facts.Of(s.Package).Class(t) == catalog.Pool }

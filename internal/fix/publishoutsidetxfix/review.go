@@ -3,6 +3,7 @@ package publishoutsidetxfix
 import (
 	"fmt"
 	"go/ast"
+	"go/token"
 	"go/types"
 	"slices"
 	"strings"
@@ -13,7 +14,6 @@ import (
 	"github.com/deliverylint/deliverylint/internal/fix/edit"
 	"github.com/deliverylint/deliverylint/internal/fix/facts"
 	"github.com/deliverylint/deliverylint/internal/fix/rewrite"
-	"github.com/deliverylint/deliverylint/internal/front/ssax"
 	"github.com/deliverylint/deliverylint/internal/result/finding"
 )
 
@@ -105,25 +105,28 @@ func wrappedHandle(call *ast.CallExpr, fn *types.Func) ast.Expr {
 	return nil
 }
 
-// joinsTx checks that a call can run in the open transaction where it stands.
-func (v *review) joinsTx(s *edit.Site) {
-	for _, n := range s.Around {
-		if loop, ok := n.(*ast.ForStmt); ok {
-			if call, ok := loop.Cond.(*ast.CallExpr); ok && edit.ReceiverOf(call) != nil && ssax.HasMember(s.Info.TypeOf(edit.ReceiverOf(call)), "Scan") {
-				v.decline("the call runs while query results are being read, which keeps the connection busy", "read all rows into a slice first")
-			}
-		}
-		if n == s.Body() {
-			break
-		}
-		if last := edit.Final(edit.Statements(n)); last != nil && rewrite.MayLeave(s.File, last) && last.Pos() > s.Call.End() {
+// staysInTx checks that the transaction is committed after a call that joins it where it stands.
+func (v *review) staysInTx(s *edit.Site) {
+	for _, n := range s.Around[:slices.Index(s.Around, ast.Node(s.Body()))] {
+		last := edit.Final(edit.Statements(n))
+		switch ret, _ := last.(*ast.ReturnStmt); {
+		case last == nil, last.Pos() < s.Call.End():
+		case ret != nil && facts.ReturnsFailure(s.File, ret):
+			v.decline("the branch ends with an error, whose rollback would take the event with it", storeByHand)
+		case rewrite.MayLeave(s.File, last):
 			v.assume("the transaction is committed on the branch that contains this call")
 		}
 	}
-	for _, rows := range s.Vars(s.Call.Pos()) {
-		if ssax.HasMember(rows.Type(), "Close") && (ssax.HasMember(rows.Type(), "Scan") || ssax.HasMember(rows.Type(), "QueryRow") && !isPool(s, rows.Type())) {
-			v.assume(rows.Name() + " no longer keeps the transaction's connection busy")
-		}
+}
+
+// takesStatement checks that the transaction can run one more statement at pos.
+func (v *review) takesStatement(f *edit.File, pos token.Pos) {
+	s := &edit.Site{File: f, Around: f.PathTo(pos)}
+	if query := facts.UnreadQuery(s, pos); query != nil {
+		v.decline("the results of "+s.CalleeName(query)+" may still be open, which keeps the connection busy", "read and close them first")
+	}
+	if facts.MaySetSearchPath(s, pos) {
+		v.decline("the transaction sets its search_path, where the outbox may not be found", storeByHand)
 	}
 }
 

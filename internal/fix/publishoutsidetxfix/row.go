@@ -53,6 +53,7 @@ func (r *row) offered(e *edit.Edits, at *place) []finding.Fix {
 		v.assume("the outbox function finds this transaction in its context or receiver")
 	}
 	v.errorBranch(r, formOf(r.Site))
+	v.takesStatement(r.File, at.pos)
 	v.add(at.review)
 	if r.finish != nil && len(v.declined) == 0 {
 		return r.finish(e, at, v)

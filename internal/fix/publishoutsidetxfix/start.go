@@ -41,6 +41,8 @@ type meeting struct {
 func (rt *route) start(change *edit.Change, db facts.Origin) (assumptions []string, err error) {
 	programs := rt.programs()
 	switch {
+	case facts.MayBeElement(db, rt.outbox.poolType()):
+		return nil, errors.New("the code chooses among several databases, each of which would need an outbox and a relay")
 	case rt.exists:
 		return nil, nil
 	case len(programs) == 0:

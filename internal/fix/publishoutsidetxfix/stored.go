@@ -107,7 +107,7 @@ func (c *storedCall) split(x ast.Expr, name string, want types.Type) (part, erro
 	case types.IsInterface(want) && want.Underlying().(*types.Interface).Empty() && facts.OnlyMarshals(c.Site):
 		v.typ, v.isRaw = want, true
 	default:
-		return nil, fmt.Errorf("%s cannot be stored and restored: its type has an interface, a function, its own encoding or a field that JSON leaves out", types.ExprString(x))
+		return nil, fmt.Errorf("%s cannot be stored and restored: its type has a float, an interface, a function, its own encoding or a field that JSON leaves out", types.ExprString(x))
 	}
 	c.absorbed = c.absorbedBy(v)
 	c.values = append(c.values, v)

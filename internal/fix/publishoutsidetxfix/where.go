@@ -21,7 +21,6 @@ func (r *row) inPlace(half *edit.Site) []finding.Fix {
 	if !at.open(r, half) {
 		return nil
 	}
-	at.ctx = r.anyContext(at, half)
 	e := r.Edits()
 	exit := rewrite.ExitAt(r.Site, at.pos, facts.HandlingOf(half))
 	text := r.call(e, at)
@@ -37,26 +36,12 @@ func (r *row) inPlace(half *edit.Site) []finding.Fix {
 			return fix.Declined(err)
 		}
 	}
-	at.review.joinsTx(r.Site)
+	at.review.staysInTx(r.Site)
 	r.adapt(e, r.Body(), text, exits{Exit: exit, edits: e})
 	if r.absorbed != nil {
 		e.Remove(r.absorbed)
 	}
 	return r.offered(e, at)
-}
-
-// anyContext returns the context for a row at a place. A generated outbox needs one even if the
-// code has no variable for it, and then gets that of the change, if there is one.
-func (r *row) anyContext(at *place, half *edit.Site) string {
-	if at.ctx != "" || r.finish == nil {
-		return at.ctx
-	}
-	for _, s := range append([]*edit.Site{half}, facts.OuterCalls(half.File, half.Body(), facts.Transacts|facts.WritesStore)...) {
-		if ctx := rewrite.ContextOf(r.File, s.Call, at.pos); ctx != "" {
-			return ctx
-		}
-	}
-	return ""
 }
 
 func declineNoError() []finding.Fix {
@@ -86,8 +71,7 @@ func (r *row) aboveCommit(commit *edit.Site) []finding.Fix {
 	list, _ := commit.Block()
 	at := &place{File: r.File, pos: h.Stmt.Pos(), tx: tx.Var.Name()}
 	m, err := moveOf(r, list, slices.Index(list, edit.Final(h.Stmts())), at)
-	at.ctx = at.context(r)
-	at.ctx = r.anyContext(at, commit)
+	at.ctx = at.context(r, commit)
 	models := []*facts.Handling{h}
 	for _, write := range slices.Backward(facts.OuterCalls(commit.File, commit.Body(), facts.WritesStore)) {
 		models = append(models, facts.HandlingOf(write))
@@ -127,12 +111,15 @@ func (r *row) inLiteral(run *edit.Site, lit *ast.FuncLit) []finding.Fix {
 	at := &place{File: r.File, pos: last.Pos()}
 	m, err := moveOf(r, list, i, at)
 	switch {
-	case !at.given(r, lit):
+	case !at.given(r, run, lit):
 		return nil
 	case err != nil:
 		return declineMove(err)
+	case facts.MayForgive(run):
+		return fix.Decline(r.CalleeName(run.Call)+" can succeed although its function has failed, which would skip the event", storeByHand)
+	case m.Modifies && facts.MayRunAgain(run):
+		return fix.Decline("building the event changes a value, and "+r.CalleeName(run.Call)+" may run its function twice", storeByHand)
 	}
-	at.ctx = r.anyContext(at, run)
 	at.review.earlyReturns(r, lit, last)
 	at.review.deferredCalls(m, lit)
 	e := r.Edits()

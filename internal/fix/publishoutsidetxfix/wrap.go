@@ -41,7 +41,7 @@ func (r *row) together(write *edit.Site) []finding.Fix {
 		return nil
 	}
 	at := &place{File: r.File, pos: list[last].End(), tx: tx.Name, db: databaseOf(r.Package, tx.Pool)}
-	at.ctx = cmp.Or(tx.Context, at.context(r))
+	at.ctx = cmp.Or(tx.Context, at.context(r, write))
 	if tx.IsGorm() {
 		at.review.assume(r.Source(tx.Pool) + " is not already a transaction")
 	}
