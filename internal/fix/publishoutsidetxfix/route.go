@@ -181,7 +181,7 @@ var routeTemplate = sync.OnceValue(func() *template.Template { return template.M
 
 // skeleton returns the file of a new route, with a relay function that has no case yet.
 func (rt *route) skeleton() string {
-	std, others := []string{`"context"`, `"fmt"`, `"sync"`}, []string(nil)
+	std, others := []string{`"context"`, `"fmt"`}, []string(nil)
 	qualify := func(p *types.Package) string {
 		switch spec := rt.Alias(p.Path()) + " " + strconv.Quote(p.Path()); {
 		case p == rt.Types:
