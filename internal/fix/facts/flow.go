@@ -172,6 +172,7 @@ const (
 	ByResponse                 // it answers a request
 	ByResult                   // it returns an error or nil
 	ByOffset                   // it commits a position in a log
+	ByReturn                   // it returns, and the library acks even a failure
 )
 
 // Receiver returns the broker of the flow's handler, which is "" if it is not known, and how that settles a message.
@@ -181,6 +182,8 @@ func (fl *Flow) Receiver() (broker string, how Settling) {
 		how = ByResponse
 	case h.Cumulative, catalog.OffsetBrokers.Has(h.Broker):
 		how = ByOffset
+	case h.Ack == ir.AckReturn && (h.OnError == ir.Skip || h.OnError == ir.Drop):
+		how = ByReturn
 	case h.Ack == ir.AckReturn:
 		how = ByResult
 	}
@@ -257,10 +260,28 @@ func (f Frame) SwallowsError() bool {
 	switch {
 	case after.LeadsTo(accepts):
 		return true
-	case after.LeadsTo(refuses), after.Causes(func(e *ir.Effect) bool { return e.Kind == catalog.Nack || e.Kind == catalog.Requeue }):
+	case after.LeadsTo(refuses), after.Causes(isNack):
 		return false
 	}
 	return after.Succeeds()
+}
+
+func isNack(e *ir.Effect) bool { return e.Kind == catalog.Nack || e.Kind == catalog.Requeue }
+
+// NacksError reports whether the function hands its message back if the call fails, and never acks it then.
+func (f Frame) NacksError() bool {
+	after := Of(f.pkg).prog.Outcomes.FailureOf(f.call.Func, f.call.Node)
+	return f.HasError() && after.Causes(isNack) && !after.Causes(func(e *ir.Effect) bool { return e.Kind == catalog.Ack })
+}
+
+// OtherCallers returns the calls of the declared function of f, except for one.
+func (f Frame) OtherCallers(except Frame) (list []Frame) {
+	for _, c := range Of(f.pkg).prog.Calls.Edges().Callers[f.call.Func] {
+		if f.call.Func.Parent == "" && c != except.call && c.Node.Pos.Line > 0 {
+			list = append(list, frameAt(f.pkg, c))
+		}
+	}
+	return list
 }
 
 // TxHelpers returns the functions of the flow's service that do nothing but run a callback in a transaction.

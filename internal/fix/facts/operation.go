@@ -2,10 +2,12 @@ package facts
 
 import (
 	"cmp"
+	"go/ast"
 	"go/constant"
 	"go/token"
 	"slices"
 
+	"github.com/deliverylint/deliverylint/internal/fix/edit"
 	"github.com/deliverylint/deliverylint/internal/ir"
 	"github.com/deliverylint/deliverylint/internal/ir/cfg"
 	"github.com/deliverylint/deliverylint/internal/ir/classify"
@@ -13,6 +15,7 @@ import (
 	"github.com/deliverylint/deliverylint/internal/know/heuristic"
 	"github.com/deliverylint/deliverylint/internal/know/sqltext"
 	"github.com/deliverylint/deliverylint/internal/program/outcome"
+	"github.com/deliverylint/deliverylint/internal/program/producer"
 	"github.com/deliverylint/deliverylint/internal/program/store"
 	"github.com/deliverylint/deliverylint/internal/program/valueflow"
 	"github.com/deliverylint/deliverylint/internal/query/paths"
@@ -171,13 +174,19 @@ func (op *Operation) Stops(later *Operation) bool {
 // Precedes reports whether op may run before other.
 func (op *Operation) Precedes(other *Operation) bool { return op.precedes(other.step) }
 
-// Accompanies reports whether op is other, or may run together with it while no further call fails.
-func (op *Operation) Accompanies(other *Operation) bool {
-	return op == other || (op.Precedes(other) || other.Precedes(op)) && !op.HandlesError(other)
+// AlwaysPrecedes reports whether the function that leads to both makes the call towards op on each path to other.
+func (op *Operation) AlwaysPrecedes(other *Operation) bool {
+	fork := sharedCalls(op.path, other.path)
+	return op.Precedes(other) && cfg.GraphOf(op.path[fork].Func).AlwaysPrecedes(op.path[fork].Node, other.path[fork].Node)
 }
 
-// HandlesError reports whether op runs only after an error that other does not need.
-func (op *Operation) HandlesError(other *Operation) bool {
+// Accompanies reports whether op is other, or may run together with it while no further call fails.
+func (op *Operation) Accompanies(other *Operation) bool {
+	return op == other || (op.Precedes(other) || other.Precedes(op)) && !op.handlesError(other)
+}
+
+// handlesError reports whether op runs only after an error that other does not need.
+func (op *Operation) handlesError(other *Operation) bool {
 	fork := min(sharedCalls(op.path, other.path), len(other.path)-1)
 	return cfg.OnErrorPath(op.path[fork:]) && !cfg.OnErrorPath(other.path[fork:fork+1])
 }
@@ -213,6 +222,9 @@ func (op *Operation) Inserts() bool {
 func (op *Operation) Claims() bool {
 	return classify.IgnoresDuplicates(op.effect) || op.Node.KeyAccess != nil && op.Node.KeyAccess.Op == ir.KeySetIfAbsent
 }
+
+// Locks reports whether the read op locks its rows.
+func (op *Operation) Locks() bool { return op.effect.Lock }
 
 // IsIndex reports whether op writes to a search index.
 func (op *Operation) IsIndex() bool { return op.effect.Op == catalog.Index }
@@ -253,16 +265,37 @@ func (op *Operation) SQL() string {
 	if s == nil || op.effect.Statement == nil {
 		return ""
 	}
-	for _, arg := range s.Call.Args {
-		value := s.Info.Types[arg].Value
-		if v := s.Var(arg); v != nil {
-			if all := Assignments(s.Module, v); len(all) == 1 && all[0].Expr != nil {
-				value = all[0].Pkg.Info.Types[all[0].Expr].Value
+	// The text may be in an earlier call, as with Raw(text).Scan(&row) or a prepared statement.
+	for call := s.Call; call != nil; {
+		for _, arg := range call.Args {
+			o := throughVariable(s, arg)
+			if v := o.Pkg.Info.Types[o.Expr].Value; v != nil && v.Kind() == constant.String && sqltext.ParseText(constant.StringVal(v))[0].Verb == op.effect.Statement.Verb {
+				return constant.StringVal(v)
 			}
 		}
-		if value != nil && value.Kind() == constant.String && sqltext.ParseText(constant.StringVal(value))[0].Verb == op.effect.Statement.Verb {
-			return constant.StringVal(value)
+		_, method := s.Method(call)
+		if method == nil || throughVariable(s, method.X).Expr.End() >= call.End() {
+			break
 		}
+		call, _ = throughVariable(s, method.X).Expr.(*ast.CallExpr)
+	}
+	return ""
+}
+
+// throughVariable returns the value of x if that is a variable with one assignment, and otherwise x.
+func throughVariable(s *edit.Site, x ast.Expr) Origin {
+	if v := s.Var(x); v != nil {
+		if all := Assignments(s.Module, v); len(all) == 1 && all[0].Expr != nil {
+			return all[0]
+		}
+	}
+	return Origin{Pkg: s.Package, Expr: x}
+}
+
+// Unconfirmed says why the publish op may succeed although the broker has not stored its message, or returns "".
+func (op *Operation) Unconfirmed() string {
+	if p := producer.Find(op.program().prog.Program).At(op.Node); p != nil && p.Confirmation() != producer.Confirmed && p.Confirmation() != producer.Unresolved {
+		return p.Confirmation().String()
 	}
 	return ""
 }
@@ -275,8 +308,6 @@ type SetColumn struct {
 	Name string
 	// Values holds the constants that it may get.
 	Values []string
-	// IsFromMessage reports whether the value comes from the message alone, and not from a stored row.
-	IsFromMessage bool
 
 	set valueflow.Assignment
 }
@@ -289,7 +320,7 @@ func (op *Operation) Columns() (list []SetColumn) {
 		case i >= 0: // a field that several branches assign
 			list[i].Values = slices.Concat(list[i].Values, set.Consts)
 		default:
-			list = append(list, SetColumn{set.Name, set.Consts, set.From.IsOnlyMessage(), set})
+			list = append(list, SetColumn{set.Name, set.Consts, set})
 		}
 	}
 	return list
@@ -310,20 +341,6 @@ func (op *Operation) OtherWriters(c SetColumn) (list []Writer) {
 			list[i].Values = slices.Concat(list[i].Values, x.Set.Consts)
 		default:
 			list = append(list, Writer{frameAt(op.flow.pkg, x.Site()), x.Set.Consts})
-		}
-	}
-	return list
-}
-
-// OtherCallers returns the other calls of the helpers through which op.At runs its statement.
-func (op *Operation) OtherCallers() (list []Frame) {
-	from, to := slices.Index(op.path, op.At.call), slices.Index(op.path, op.Statement.call)
-	for level := from + 1; level <= to; level++ {
-		f := op.path[level].Func
-		for _, c := range op.program().prog.Calls.Edges().Callers[f] {
-			if f.Parent == "" && c != op.path[level-1] && c.Node.Pos.Line > 0 {
-				list = append(list, frameAt(op.flow.pkg, c))
-			}
 		}
 	}
 	return list

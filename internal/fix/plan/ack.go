@@ -22,21 +22,28 @@ import (
 
 const retryCaution = " Before that, make the work safe to repeat. Limit the attempts, and keep a message that still fails."
 
+const deadLetters = "First give every queue that this code consumes a dead-letter exchange, with a queue bound to it. Use a policy, since RabbitMQ refuses to declare a queue again with other arguments."
+
 func (p *planner) ackAfterWork() {
+	broker, how := p.flow.Receiver()
 	switch {
+	case p.f.Category == category.GivenUp && p.f.Remedy == "":
+		p.stepAt(p.f.Pos, "Keep the message that is given up when this call fails. "+cmp.Or(when(broker == "amqp", deadLetters+" The code can then stay, if it rejects the message."),
+			"Store it in a dead-letter queue or table first, and leave it unsettled if that fails.")+" Replay it only once its work is safe to repeat.", quote(p.call()))
+		return
+	case p.f.Category == category.BeforeEffect && p.call().Pos != p.f.Pos: // at a buffer or a channel, whose reader is not in the flow
+		return
 	case p.f.Category == category.OutOfOrder:
 		p.stepAt(p.f.Pos, "A commit covers all earlier offsets of its partition. Give each partition to one worker, such as workers[partition % n], which handles and commits one message at a time. Work that was in progress at a crash then runs again, and must be safe to repeat:", quote(p.call()))
 		return
 	case p.f.Category == category.OnFailure && p.f.Remedy == "" && p.retryAlone():
 		return
 	}
-	p.prepareForRetries()
-	broker, how := p.flow.Receiver()
+	p.prepareForRetries(how)
 	work := p.flow.Frames
 	if p.f.Category != category.OnFailure { // the finding is at the ack or the receive
 		if op := cmp.Or(p.regularWork().Cited().First(), p.regularWork().First()); op != nil {
-			work = op.Frames()
-			work = work[:slices.Index(work, op.At)+1]
+			work = upTo(op.Frames(), op.At)
 		}
 	}
 	// The innermost function that settles the message decides about a failure.
@@ -56,21 +63,22 @@ func (p *planner) ackAfterWork() {
 		p.stepAt(p.f.Pos, "Finish "+p.cite(work[top])+" before the response, without a goroutine. If it can outlast the sender's timeout, store the request in a table before you answer, "+
 			"and let a worker handle the rows, with a limited number of attempts.", "")
 	case p.f.Category == category.BeforeEffect:
-		p.stepAt(p.f.Pos, "Acknowledge the message only after "+p.cite(work[top])+" has finished, in the same goroutine."+
+		p.stepAt(p.f.Pos, "Acknowledge the message only after "+p.cite(work[top])+" and the rest of its work, in the same goroutine."+
 			cmp.Or(when(how == facts.ByOffset, " Handle the messages of a partition one at a time, since a commit covers all earlier ones."), " The broker's deadline must be longer than that work."), "")
 	}
 	lost := p.lostErrors(work[top:])
 	if p.f.Category != category.OnFailure {
-		for _, op := range p.ops.Of(facts.TableWrite) {
-			if op.IsBelow(work[top].Pos) && !op.IsAuxiliary() {
-				lost = append(lost, p.lostErrors(op.FramesFrom(work[top]))...)
+		for _, op := range p.ops.Of(facts.TableRead | facts.Work&^facts.KeyWrite) {
+			if frames := op.FramesFrom(work[top]); frames != nil && !op.IsAuxiliary() && !followsError(op) {
+				lost = append(lost, p.lostErrors(frames)...)
+				lost = append(lost, when(frames[0] != work[top], p.place(frames[0].Pos)+": treat a failure of "+frames[0].Callee+" as in the next step"))
 			}
 		}
 	}
-	p.stepOver("Let a failure reach "+work[top].Func+":", lost)
+	p.stepOver("Let a failure reach "+work[top].Func+when(p.f.Category != category.OnFailure, ", unless that work is optional or has a fallback")+":", distinct(lost))
 	p.settleFailure(work[top], broker, how)
 	if p.f.Category == category.OnFailure {
-		p.stepOver("If this later work runs in spite of the failure today, and must still do so, keep the error and report it afterwards. That work is then repeated too:",
+		p.stepOver("If this later work runs in spite of the failure today, and must still do so, make it safe to repeat too, and report the error after it:",
 			p.describeAll(p.ops.Of(facts.Work).Where(func(op *facts.Operation) bool { return !op.IsAuxiliary() && op.RunsDespiteFailure() })))
 	}
 }
@@ -104,8 +112,7 @@ func (p *planner) retryAlone() bool {
 }
 
 // prepareForRetries lists the work that a redelivery would repeat, skip or apply late.
-func (p *planner) prepareForRetries() {
-	_, how := p.flow.Receiver()
+func (p *planner) prepareForRetries(how facts.Settling) {
 	var marks, writes, calls, late []string
 	for _, op := range p.ops.Of(facts.Work) {
 		if op.Kind == facts.Publish && followsError(op) { // a dead letter
@@ -119,30 +126,34 @@ func (p *planner) prepareForRetries() {
 			calls = append(calls, line)
 		case hasRun && isRepeated(op):
 			writes = append(writes, line)
-		case how != facts.ByOffset && op.Kind == facts.TableWrite && op.IsUnordered(): // a log is retried in place
+		case how != facts.ByOffset && how != facts.ByReturn && op.Kind == facts.TableWrite && op.IsUnordered(): // those are retried in place
 			late = append(late, line)
 		}
 	}
-	p.stepOver("Before you allow redeliveries, keep them from repeating these writes. Give each a unique key from the message, or record the message's ID in their transaction:", writes)
+	p.stepOver("Before you allow redeliveries, keep them from repeating these writes. Give each a unique key from the message, or record the message's ID in its transaction, and skip only that for a duplicate. Each call and each item of a loop needs a key of its own:", writes)
 	p.stepOver("A redelivery repeats these calls. Unless that is harmless, first give each an idempotency key, or an ID that its consumers deduplicate:", calls)
-	p.stepOver("These marks stay after a failure, so a redelivery may be skipped as a duplicate. Write them in the transaction of the work, or undo them if it fails:", marks)
+	p.stepOver("These marks stay after a failure, so a redelivery may be skipped as a duplicate. Write them in the transaction of the work, or let the check skip only a message whose work has succeeded:", marks)
 	p.stepOver("A redelivery may come after a newer message. If that can store another value, first make these writes compare the stored state or the event's time:", late)
 }
 
 // mayHideRetry reports whether op leaves a mark that the handler looks for, and later work can fail without undoing it.
 func (p *planner) mayHideRetry(op *facts.Operation) bool {
-	lookup := p.ops.Of(facts.TableRead).Where(func(read *facts.Operation) bool { return read.HasTableOf(op) && read.Precedes(op) }).Last()
+	reads := p.ops.Of(facts.TableRead).Where(op.HasTableOf)
+	lookup := reads.Where(func(read *facts.Operation) bool { return read.Precedes(op) }).Last()
 	later := p.ops.Of(facts.Work | facts.TableRead).Where(func(later *facts.Operation) bool {
 		return op.Precedes(later) && (p.f.Category != category.OnFailure || later.IsBelow(p.f.Pos))
 	}).Last()
-	if later == nil || op.CommitsWith(later) {
+	switch {
+	case later == nil, op.CommitsWith(later):
 		return false
+	case op.Inserts() && slices.ContainsFunc(reads.Where(op.Precedes), followsError): // it asks whether the insert has met a duplicate
+		return true
 	}
 	return op.Claims() && op.Stops(later) || lookup != nil && (isTestedState(op) || op.Inserts() && lookup.Stops(later))
 }
 
 func (p *planner) turnOffAutoAck(broker string, work facts.Frame) {
-	text, code := "Turn automatic acknowledgement off, and acknowledge each message after "+p.cite(work)+". Also settle the messages that the code skips, such as undecodable ones.", quote(p.call())
+	text, code := "Turn automatic acknowledgement off, and acknowledge each message after "+p.cite(work)+" and the rest of its work. Also settle the messages that the code skips, such as undecodable ones.", quote(p.call())
 	at := p.call()
 	if receive := p.ops.Of(facts.Receive).First(); receive != nil {
 		at = receive.Statement
@@ -168,7 +179,8 @@ func (p *planner) lostErrors(calls []facts.Frame) (lines []string) {
 		case f.IsGo():
 			lines = append(lines, p.place(f.Pos)+": wait for this goroutine and return its error, or store its work as a job")
 		case lacksResult, f.SwallowsError(), !f.HasError() && i < len(calls)-1:
-			lines = append(lines, p.place(f.Pos)+": return the error of "+f.Callee+when(lacksResult, ", in a new result of its function"))
+			others := p.otherCallers(calls[i-1 : i+1])
+			lines = append(lines, p.place(f.Pos)+": return the error of "+f.Callee+when(lacksResult, ", in a new result of its function"+when(others != "", "; where they handle a message, these callers need the same steps: "+others)))
 		}
 	}
 	return lines
@@ -186,35 +198,36 @@ func (p *planner) settleFailure(work facts.Frame, broker string, how facts.Settl
 	onError := func(body string) string {
 		return attempt + "\nif err != nil {\n\t" + strings.ReplaceAll(body, "\n", "\n\t") + "\n}"
 	}
-	leave := "return"
-	if s := work.Site(); s != nil && edit.LoopBody(s.Innermost()) != nil {
-		leave = "continue"
-	}
+	const leave = "<go on to the next message, without an ack>"
 	var text, code string
 	switch {
 	case how == facts.ByResponse && catalog.RedeliveryOf(broker).OnRequest:
 		text, code = "This sender does not retry. Store the request before you answer, and let a worker make this call, with a limited number of attempts:", attempt
 	case how == facts.ByResponse:
-		text = "Answer a failure with status 500, before anything else is written, and keep its log line. Check that the sender retries on that, and for a limited time." + hopeless + "keeps today's answer."
+		text = when(work.IsGo(), "Wait for this call. ") + "Answer a failure with status 500, before any other response, but after what is logged or recorded for it today. Check that the sender retries on that, and for a limited time." + hopeless + "keeps today's answer."
 		code = strings.Replace(onError(refusal(work)), "if err != nil {", "if err != nil && !<no retry can cure err> {", 1)
 	case how == facts.ByOffset && p.f.Category == category.OnFailure && p.call().HandlesError():
 		text = p.call().Callee + " is the last chance to keep a failed message, and any later commit would cover its offset. If it fails, stop without a commit, and restart the consumer after a pause. After <limit> restarts, stay stopped and alert."
 		code = onError("<return from the receive loop>")
-	case how == facts.ByOffset:
-		text = "A commit covers all earlier offsets, so never go on past a message that is neither handled nor kept. Retry in place a few times, if the work is safe to repeat and has no retries yet, and then keep the message in a dead-letter topic or table." + hopeless + "goes there at once."
-		code = fmt.Sprintf("%s\nfor attempt := 1; err != nil && attempt < <limit>; attempt++ {\n\t<wait; return without a commit on shutdown>\n\t%[1]s\n}\n"+
-			"if err != nil {\n\t<store the dead letter; if that fails, return without a commit and restart the consumer>\n}\n<commit the offset>", attempt)
+	case how == facts.ByOffset, how == facts.ByReturn:
+		text = cmp.Or(when(how == facts.ByOffset, "A commit covers all earlier offsets"), "The library acknowledges even after a failure") +
+			", so never go on past a message that is neither handled nor kept. Retry in place a few times, if the work is safe to repeat and has no retries yet, and then keep the message in a dead-letter topic or table." + hopeless + "goes there at once."
+		code = fmt.Sprintf("%s\nfor attempt := 1; err != nil && attempt < <limit>; attempt++ {\n\t<wait; on shutdown, stop without an ack or commit>\n\t%[1]s\n}\n"+
+			"if err != nil {\n\t<store the dead letter, and skip the rest of its work; if that fails, stop the consumer without an ack or commit>\n}", attempt)
+	case p.f.Category == category.OnFailure && work != p.call() && work.NacksError(): // other handlers may rely on that branch
+		text = work.Func + " hands a failed message back already, so keep that branch." + hopeless + "must not be returned to it. Make sure that retries have a limit, and that a message which still fails is kept." +
+			when(broker == "amqp", " "+deadLetters+" Only a quorum queue limits the deliveries, and it counts Reject(true), but not always Nack.")
 	case how == facts.ByResult:
 		text, code = "Return the error to the library. Make sure that it retries with a delay and a limit, and keeps a message that still fails."+hopeless+"should skip the retries.", onError("return err")
 	case broker == "amqp":
-		text = "Give the queue a dead-letter exchange, by a policy, since RabbitMQ refuses to declare a queue again with other arguments. Do so for every queue that this code consumes, or their failed messages are dropped. Then reject a failed message. Requeue it only on a quorum queue with a delivery limit."
-		code = onError(message+".Nack(false, false)\n"+leave) + "\n" + message + ".Ack(false)"
+		text = deadLetters + " Then reject a failed message, and replay it from there. On a quorum queue with a delivery limit, Reject(true) retries it first. Keep the branches that retry today."
+		code = onError(message + ".Reject(false)\n" + leave)
 	case broker == "nats":
-		text = "Give the JetStream consumer explicit acks and a MaxDeliver, and watch its MAX_DELIVERIES advisories. Then hand a failed message back." + hopeless + "gets Term."
-		code = onError(message+".NakWithDelay(<delay>)\n"+leave) + "\n" + message + ".Ack()"
+		text = "Use a durable JetStream consumer with explicit acks and a MaxDeliver, and watch its MAX_DELIVERIES advisories. Then hand a failed message back." + hopeless + "gets Term."
+		code = onError(message + ".NakWithDelay(<delay>)\n" + leave)
 	case broker == catalog.RedisBroker:
 		text = "Leave a failed entry pending. Redis does not deliver it again by itself: run XAutoClaim periodically, and move an entry to a dead-letter stream once XPendingExt counts <limit> deliveries."
-		code = onError(leave + " // without XAck")
+		code = onError(leave)
 	default:
 		text = "Give the subscription a limit for deliveries and a dead-letter queue. Then hand a failed message back." + hopeless + "goes to that queue at once."
 		code = onError("<reject the message, or leave it unacknowledged>\n" + leave)

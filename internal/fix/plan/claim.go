@@ -75,7 +75,7 @@ func finishesRow(op *facts.Operation) bool {
 	case len(state.Values) == 0: // the sender names the state
 		return heuristic.PaymentName.Matches(op.Table)
 	}
-	once := []heuristic.Stage{heuristic.StageConfirmed, heuristic.StagePaid, heuristic.StageSucceeded, heuristic.StageCompleted}
+	once := []heuristic.Stage{heuristic.StageConfirmed, heuristic.StagePaid, heuristic.StageSucceeded, heuristic.StageDelivered, heuristic.StageCompleted}
 	return slices.ContainsFunc(state.Values, func(s string) bool { return slices.Contains(once, heuristic.StageOf(s)) })
 }
 
@@ -97,10 +97,9 @@ func (p *planner) mendCheck() {
 		return
 	}
 	isEffect := func(op *facts.Operation) bool { return op.IsBelow(check.Effect) }
-	effect := cmp.Or(cited.Where(isEffect).Last(), p.ops.Of(facts.Work).Where(isEffect).First(), cited.Last())
-	if effect == nil { // the finding cites a commit
-		effect = p.ops.Of(facts.TableWrite).Where((*facts.Operation).Accumulates).First()
-	}
+	added := p.ops.Of(facts.TableWrite).Where((*facts.Operation).Accumulates)
+	committed := added.Where(func(w *facts.Operation) bool { return check.StoredEffect && w.InTx() }) // the finding may cite their commit
+	effect := cmp.Or(cited.Where(isEffect).Last(), p.ops.Of(facts.Work).Where(isEffect).First(), committed.First(), cited.Last(), added.First())
 	if effect == nil {
 		return
 	}
@@ -120,7 +119,7 @@ func (p *planner) mendCheck() {
 		p.claimByRecord(mark, effect, lookup)
 	case mark != nil && setsState(mark):
 		p.claimByStatus(mark, effect)
-	case mark != nil && lookup != nil && usesSQL(lookup) && lookup.HasTableOf(mark):
+	case mark != nil && lookup != nil && usesSQL(lookup) && lookup.HasTableOf(mark) && !lookup.Locks():
 		p.claimByLock(lookup, mark, effect)
 	default:
 		p.applyOnce(effect)
@@ -167,14 +166,14 @@ func (p *planner) addKey(insert, lookup *facts.Operation) (key string) {
 	} else {
 		var ids []string
 		for _, c := range insert.Columns() {
-			if c.IsFromMessage && heuristic.ReferenceColumn.Matches(c.Name) {
+			if columnName(c.Name) != "id" && heuristic.ReferenceColumn.Matches(c.Name) {
 				ids = append(ids, columnName(c.Name))
 			}
 		}
-		key = "<key>"
+		key = keyBlank
 		text = "Choose a unique key for the row that " + p.cite(insert.At) + " inserts. It must be the same in each delivery, and differ between rows that may rightly coexist, such as a failed attempt and a later one, or those are dropped. " +
-			when(len(ids) > 0, "The message supplies "+strings.Join(ids, ", ")+". ") + "If no columns are like that, add a nullable one: for the payment or other thing that the row stands for, since several messages may announce it, or else for the message's ID. " + p.messageID(insert).advice +
-			when(insert.InLoop(), " One message inserts several rows here, so the key also needs the item and its position.")
+			when(len(ids) > 0, "The row has "+strings.Join(ids, ", ")+"; a key may need several, and the kind of row. ") + "If no columns are like that, add a nullable one: for the payment or other thing that the row stands for, since several messages may announce it, or else for the message's ID. " + p.messageID(insert).advice +
+			when(insert.InLoop(), " One message inserts several rows here, so the key must tell them apart, by the item or its position.")
 	}
 	index := when(usesSQL(insert), "CREATE UNIQUE INDEX <name> ON "+tableName(insert)+" ("+key+")"+partial+";")
 	if insert.Library == mongo {
@@ -203,7 +202,7 @@ func (p *planner) claimByRecord(mark, effect, lookup *facts.Operation) {
 // claimByStatus turns the change of a status into the claim.
 func (p *planner) claimByStatus(mark, effect *facts.Operation) {
 	state, _ := stateOf(mark)
-	states, _ := p.statesOf(mark, state)
+	states, writers := p.statesOf(mark, state)
 	writes := p.writesWith(mark, effect)
 	p.join(writes, "")
 
@@ -217,7 +216,8 @@ func (p *planner) claimByStatus(mark, effect *facts.Operation) {
 	text += when(len(states) > 1, " The code has "+literals(states)+".") + p.whereToEdit(mark)
 	const blank = "<states in which the work is still to do>"
 	p.stepAt(mark.Statement.Pos, text, p.withCondition(mark, condition{column: columnName(state.Name), sql: "%[1]s IN (" + blank + ")", document: `bson.M{"$in": bson.A{` + blank + "}}"}))
-	p.stepAt(mark.At.Pos, "If "+onNoRow(mark)+", another delivery has done the work: roll back, skip the other writes, and acknowledge the message.", "")
+	p.stepAt(mark.At.Pos, "If "+onNoRow(mark)+", another delivery has done the work: roll back, skip the other writes, and acknowledge the message. Treat a missing row as today.", "")
+	p.stepOver("None of these other writers may reopen a finished row. If one finishes it while the work is still due, claim with a new column instead:", writers)
 	p.finishClaim(writes)
 }
 
@@ -309,24 +309,30 @@ func (p *planner) finishClaim(writes facts.Operations) {
 	p.stepOver("These calls come before the claim, so a duplicate or a retry after a rollback repeats them. Keep them out of the transaction. Unless a repeat is harmless, give them an idempotency key before you make any of these changes:", p.describeAll(earlier))
 	p.failTogether(writes)
 	later := p.beside(writes.Last()).Where(func(op *facts.Operation) bool { return writes.Last().Precedes(op) && isRepeated(op) })
-	p.stepOver("This work follows the transaction. If duplicates skip it, a crash can lose it. What must happen belongs in the transaction, a call as an outbox row:", p.describeAll(later))
+	p.stepOver("A retry would now skip this later work, even if it has failed. Keep it out of the transaction, but store a job or an outbox row for it there, unless it may be lost:", p.describeAll(later))
 }
 
 // leaseOutsideWork plans the check around an effect that no transaction covers. mark may be nil.
 func (p *planner) leaseOutsideWork(mark, effect *facts.Operation) {
 	p.stepAt(effect.At.Pos, "No transaction covers "+effect.At.Callee+", so first make it safe to repeat: send the key of today's check with it, as an idempotency key or a message ID that its receiver deduplicates. "+
 		"If the receiver cannot, and a repeat is worse than a loss, stop here.", quote(effect.At))
-	if mark == nil {
+	if mark != nil && mark.Kind == facts.TableWrite {
+		text := "Store the call as an outbox row, in one transaction with " + mark.At.Callee + ", and only if that write finds the message new. " +
+			"Let a worker make the call, with a limited number of attempts. If the handler needs the answer, leave the row unfinished until it has one, and let a redelivery resume such a row after <the longest time that the work takes>:"
+		if state, _ := stateOf(mark); len(state.Values) == 1 && heuristic.StageOf(state.Values[0]) == heuristic.StageRunning {
+			text = "Make " + literals(state.Values) + " a lease: store when it ends, after <the longest time that the work takes>, and count the attempt. In place of today's check, let this statement take only a row that waits or whose lease has ended. " +
+				"Start a periodic job that sends the message again for an ended lease, and fails the row after <limit> attempts." + p.whereToEdit(mark)
+		}
+		p.stepAt(mark.Statement.Pos, text, statement(mark))
 		return
 	}
-	if mark.Kind == facts.TableWrite {
-		p.stepAt(mark.At.Pos, "Store the call as an outbox row, in one transaction with "+mark.At.Callee+", and only if that write finds the message new. "+
-			"Let a worker make the call, with a limited number of attempts. If the handler needs the answer, make the call first, and write this only after its success:", cmp.Or(unindent(mark.SQL()), quote(mark.Statement)))
-		return
+	at := p.call()
+	if mark != nil {
+		at = mark.Statement
 	}
-	p.stepAt(mark.Statement.Pos, "Give this key two values. Before the work, set it to \"running\" if it is absent, to expire after <the longest time that the work takes>. After "+p.cite(effect.At)+
+	p.stepAt(at.Pos, "Give this mark two states, beside what it holds today. Before the work, set it to \"running\" if it is absent, to expire after <the longest time that the work takes>. After "+p.cite(effect.At)+
 		" has succeeded, set it to \"done\" with today's lifetime; after a failure, delete it. Only \"done\", or a value from before this change, marks a duplicate. "+
-		"A delivery that finds \"running\" fails, and is retried a limited number of times.", quote(mark.Statement))
+		"A delivery that finds \"running\" fails, and is retried a limited number of times.", quote(at))
 }
 
 // A messageID is the blank for the ID of a message, and a sentence about what fills it.
@@ -334,21 +340,38 @@ type messageID struct{ blank, advice string }
 
 // messageID returns the ID with the strongest evidence in the functions that lead to op.
 func (p *planner) messageID(op *facts.Operation) messageID {
-	best := messageID{"<message ID>", "No ID of the message was found. Take one that its sender repeats in each delivery, never that of a user or another row that gets many messages."}
-	var evidence facts.IDEvidence
-	for _, frame := range op.Frames() {
+	var best facts.ID
+	var place string
+	var fields []string
+	frames := upTo(op.Frames(), op.At)
+	for _, frame := range frames {
 		s := frame.Site()
 		if s == nil {
 			continue
 		}
-		if id, _ := facts.MessageID(s); id != nil && id.Evidence > evidence {
-			if _, isUnset := facts.Of(s.Package).ProducerWithoutID(id.MessageType); isUnset && id.Name != "" {
-				continue
+		if id, _ := facts.MessageID(s); id != nil && id.Evidence > best.Evidence {
+			if _, isUnset := facts.Of(s.Package).ProducerWithoutID(id.MessageType); !isUnset || id.Name == "" {
+				best, place = *id, frame.Func+" ("+p.place(frame.Pos)+")"
 			}
-			evidence = id.Evidence
-			best = messageID{"<" + id.String() + ">", "The message is identified by " + id.String() + " in " + frame.Func + " (" + p.place(frame.Pos) + "); never record an empty ID."}
-			best.advice += when(len(id.ID) > 1, " Join its parts as text, with a separator.")
+		}
+		fields = append(fields, slicex.Map(facts.IDCandidates(s), facts.ID.String)...)
+		for _, v := range s.Vars(s.Call.Pos()) { // the handler may pass on a header in a struct
+			for _, field := range edit.FieldsOf(v.Type()) {
+				fields = append(fields, when(v.Kind() == types.ParamVar && s.Module.Declares(field) && heuristic.UniqueMessageField.Matches(field.Name()), v.Name()+"."+field.Name()))
+			}
 		}
 	}
-	return best
+	id := messageID{"<message ID>", "As the ID, take a value that each delivery repeats and no other message has, such as that of a payment for which this work is due once. Never take that of a user or another row that gets many messages."}
+	if place != "" {
+		id = messageID{"<" + best.String() + ">", "The message is identified by " + best.String() + " in " + place + ", if its sender sets that." + when(len(best.ID) > 1, " Join its parts as text, with a separator.")}
+	}
+	// A broker's ID does not cover an event that is published twice.
+	if fields = distinct(fields); len(fields) > 0 && best.Evidence <= facts.ByProvider {
+		id.advice += " Of " + strings.Join(fields, ", ") + ", prefer one for which this work is due exactly once, if there is one."
+	}
+	if others := p.otherCallers(frames); others != "" {
+		id.advice += " The calls at " + others + " lead here too: give each its own prefix, or no ID if it handles no message."
+	}
+	id.advice += " Apply a message whose ID is empty as today."
+	return id
 }

@@ -49,10 +49,7 @@ func NewDryRunner(program *engine.Result, findings []finding.Finding) *DryRunner
 func (r *DryRunner) Explain(by fix.Fixer) fix.Fixer {
 	return func(p *edit.Package, f *finding.Finding) []finding.Fix {
 		results := by(p, f)
-		if len(fix.Offered(results)) > 0 {
-			return results
-		}
-		if len(results) == 0 || results[0].Requires == nil {
+		if len(results) == 0 || len(fix.Offered(results)) > 0 || results[0].Requires == nil {
 			return results
 		}
 		s := &search{r, by, p, f}
@@ -121,10 +118,7 @@ func newRoute(pkg *edit.Package, offered finding.Fix, needs []finding.Prerequisi
 }
 
 func join(a, separator, b string) string {
-	if b == "" || b == a {
-		return a
-	}
-	return a + separator + b
+	return strings.Join(distinct(strings.Split(a+separator+b, separator)), separator)
 }
 
 // try runs the fixer as if the prerequisites were met, and follows its results.

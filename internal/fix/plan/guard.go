@@ -30,13 +30,13 @@ func (p *planner) guardWrite() {
 	}
 	column := p.overwritten(write)
 	states, writers := p.statesOf(write, column)
-	if other, ok := stateOf(write); ok && len(other.Values) > 0 && !showsOrder(column, states) && version.Text == "" {
-		column = other // it may guard the whole write
+	// A message may bring states that the code does not name, so its version is the better evidence.
+	prefersVersion := version.Text != "" && (!showsOrder(column, states) || len(column.Values) == 0 && version.Doubt == "")
+	if other, ok := stateOf(write); ok && len(other.Values) > 0 && !showsOrder(column, states) {
+		column = other // it may guard the whole write, and its writers share a version
 		states, writers = p.statesOf(write, column)
 	}
 	p.stepOver(qualified(write, column)+" is also set here:", writers)
-	// A message may bring states that the code does not name, so its version is the better evidence.
-	prefersVersion := len(column.Values) == 0 && version.Text != "" && version.Doubt == ""
 	if showsOrder(column, states) && !prefersVersion && p.f.Category == category.Unguarded {
 		p.guardByState(write, column, states)
 	} else {
@@ -44,6 +44,7 @@ func (p *planner) guardWrite() {
 	}
 
 	text := "If " + onNoRow(write) + " although the row exists, the message is late: log and acknowledge it. Treat a missing row as today." +
+		when(finishesRow(write), " If it reports a payment for a row that was given up, record it for a refund.") +
 		when(p.isMySQL(write), " MySQL also counts 0 for a row that has these values already, so read the row to tell.")
 	others := p.beside(write).Of(facts.Work).Where(func(op *facts.Operation) bool { return op != write && !op.IsAuxiliary() && !op.Claims() })
 	if len(others) > 0 {
@@ -151,7 +152,7 @@ func (p *planner) guardByVersion(write *facts.Operation, c facts.SetColumn, hasO
 	v, at := write.Version()
 	text := "The value of " + qualified(write, c) + " does not show which message is newer, so store that in the row. "
 	if v.Text != "" {
-		text += "Pass " + v.Text + " from " + at.Func + " (" + p.place(at.Pos) + ") to the write, provided that it grows with each change of this row" + when(v.Doubt != "", "; "+v.Doubt) + ". Apply a message without one as today."
+		text += "Pass " + v.Text + " from " + at.Func + " (" + p.place(at.Pos) + ") to the write, provided that it grows with each change of this row" + when(v.Doubt != "", "; "+v.Doubt) + ". Apply a message without one as today. If two changes can have the same value, fetch the current state from the sender on a tie."
 	} else {
 		text += "No version or time was found in the message: decode one, have the producer add one, or fetch the current state from the sender instead. The time of arrival will not do."
 	}

@@ -27,11 +27,21 @@ func (p *planner) writesWith(ops ...*facts.Operation) facts.Operations {
 		case slices.ContainsFunc(ops, w.CommitsWith):
 		case slices.ContainsFunc(before, w.Precedes), slices.ContainsFunc(after, func(c *facts.Operation) bool { return c.Precedes(w) }):
 			return false
+		case isSideTask(frames, calls) && !slices.ContainsFunc(ops, func(op *facts.Operation) bool { return op.IsBelow(frames[0].Pos) }):
+			return false
 		case ops[0].Kind == facts.TableWrite && usesSQL(w) != usesSQL(ops[0]): // another database
 			return false
 		}
 		return !slices.ContainsFunc(ops, func(op *facts.Operation) bool { return !w.Accompanies(op) })
 	})
+}
+
+// isSideTask reports whether the first of the frames starts work with steps of its own, which a rollback
+// must not erase: it makes one of the requests, or has several layers and reports no failure.
+func isSideTask(frames []facts.Frame, calls facts.Operations) bool {
+	const layers = 3 // more than a repository's method and its statement
+	return len(frames) >= layers && !frames[0].HasError() ||
+		slices.ContainsFunc(calls.Of(facts.Request), func(c *facts.Operation) bool { return c.IsBelow(frames[0].Pos) })
 }
 
 // join adds the steps that put writes, which is not empty, into one transaction. with names a new
@@ -53,20 +63,19 @@ func (p *planner) join(writes facts.Operations, with string) {
 		lines = append(lines, line+when(w.InTx(), ", in a transaction today"))
 	}
 	text := "In " + owner.Func + ", run " + when(with != "", with+" and ") + cmp.Or(when(len(writes) == 1, "this write"), "these writes") + " in one transaction."
-	if helpers := p.flow.TxHelpers(); len(helpers) > 0 {
+	if slices.ContainsFunc(writes, (*facts.Operation).InTx) {
+		text += " Widen the one that exists."
+	} else if helpers := p.flow.TxHelpers(); len(helpers) > 0 {
 		text += " The service has " + helpers[0].Func + " (" + p.place(helpers[0].Pos) + ") for that."
 	} else if begin := libraries[first.Library].begin; begin != "" {
 		text += " Start it with " + begin + "."
-	}
-	if len(writes) > 1 { // the flow lacks the calls of clients that the catalog does not describe
-		text += " First look for a payment or another request between them. A rollback would erase its record and a retry repeat it, so that must be where the transaction ends."
 	}
 	text += " Pass it down to each statement, and to the reads between them" + when(first.Statement.IsGenerated() && sqlcHeader.MatchString(first.SQL()), " (with sqlc's WithTx)") +
 		"; none may stay on the pool or commit by itself:"
 	p.stepAt(owner.Pos, text, listing(lines))
 
 	between := p.beside(first).Of(facts.Outside).Where(func(op *facts.Operation) bool {
-		return first.Precedes(op) && op.Precedes(writes.Last()) && (op.Kind != facts.KeyWrite || !op.IsCited)
+		return first.Precedes(op) && op.Precedes(writes.Last()) && (op.Kind != facts.KeyWrite || !op.IsCited && op.Library != "")
 	})
 	p.stepOver("These calls are between those writes, and a rollback does not undo them:", slicex.Map(between, func(op *facts.Operation) string {
 		return p.describe(op) + ": " + outsideTx[op.Kind]
@@ -76,7 +85,7 @@ func (p *planner) join(writes facts.Operations, with string) {
 var outsideTx = map[facts.OperationKind]string{
 	facts.KeyWrite: "update it after the commit",
 	facts.Publish:  "store it in an outbox in the transaction",
-	facts.Request:  "store it as a job; if its answer is needed, it must first get an idempotency key, since a retry repeats it",
+	facts.Request:  "store it as a job in the transaction; if its answer is needed, first give it an idempotency key, and do not join the writes without one",
 }
 
 // swallowed returns a line for each of the calls whose error is lost.

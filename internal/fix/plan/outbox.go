@@ -21,6 +21,7 @@ func (p *planner) storeMessage() {
 	cited := p.ops.Cited()
 	send := cmp.Or(cited.Of(facts.Publish|facts.OutboxWrite|facts.Request).Last(), p.atFinding().Last())
 	if send == nil {
+		p.resumeJob()
 		return
 	}
 	// If the finding cites a commit, the change is in the transaction that ends nearest to the publish.
@@ -28,6 +29,12 @@ func (p *planner) storeMessage() {
 	inTx := changes.Where(func(w *facts.Operation) bool { return w.Accompanies(send) && w.InTx() })
 	earlier := func(w *facts.Operation) bool { return w.Precedes(send) }
 	change := cmp.Or(changes.Cited().First(), inTx.Where(earlier).Last(), inTx.First(), changes.Where(earlier).Last())
+	if key := cited.Of(facts.KeyWrite).First(); key != nil && len(changes.Cited()) == 0 {
+		p.stepAt(key.Statement.Pos, "Append the message to a stream in the same store, atomically with this write, and return a failure. In Redis, that is XADD in one MULTI or script:", statement(key))
+		p.stepAt(p.f.Pos, "Move this call to a relay that reads the stream in order, and removes an entry only after the broker has confirmed it. After <limit> attempts, it sets the entry aside:", quote(p.call()))
+		p.sendReliably(send)
+		return
+	}
 	if change == nil {
 		return
 	}
@@ -40,6 +47,15 @@ func (p *planner) storeMessage() {
 		p.stepOver("If the event cannot be stored, roll the change back. Today:", p.swallowed(send.FramesFrom(writes.Owner())))
 	default:
 		p.replacePublish(change, send)
+	}
+}
+
+// resumeJob plans the repair of a job that is handed to a goroutine, and not to a broker.
+func (p *planner) resumeJob() {
+	if w := p.regularWork().Of(facts.TableWrite).Where(func(w *facts.Operation) bool { return !w.FollowsFinding() && !w.IsAuxiliary() }).Last(); w != nil {
+		p.stepAt(w.Statement.Pos, "In one transaction with this write, insert the job into a new table, with all that it needs, a count of attempts, and the time at which to try again.", statement(w))
+		p.stepAt(p.f.Pos, "Keep this call, and let a periodic job repeat it for overdue jobs, up to <limit> times. The worker first deletes the job's row in the transaction of its work, and rolls back if it is gone. "+
+			"Also delete it where the job is given up today. A call to another service needs an idempotency key.", quote(p.call()))
 	}
 }
 
@@ -58,17 +74,11 @@ func (p *planner) replacePublish(change, send *facts.Operation) {
 		frames := r.FramesFrom(owner)
 		return frames != nil && frames[0].HasError() && !frames[0].IsGo() && !frames[0].SwallowsError()
 	})
-	// The message must not be stored before a later state that it may announce.
-	if last := before.Where(setsState).Last(); last != nil && change.Precedes(last) && (change.InTx() || slices.ContainsFunc(requests, change.Precedes)) {
+	// The message must not be stored before the outcome of a request, which it may announce.
+	if last := before.Where(setsState).Last(); last != nil && slices.ContainsFunc(requests.Where(change.Precedes), func(r *facts.Operation) bool { return r.Precedes(last) }) {
 		change = last
 	}
-	writes := p.writesWith(change, send).Where(func(w *facts.Operation) bool {
-		if w == change || change.InTx() {
-			return w == change || w.CommitsWith(change)
-		}
-		isBetween := func(r *facts.Operation) bool { return change.Precedes(r) && r.Precedes(w) }
-		return change.Precedes(w) && w.Precedes(send) && !slices.ContainsFunc(before.Of(facts.Publish|facts.Request), isBetween)
-	})
+	writes := p.announcedWrites(change, send)
 	if wired := p.wiredOutbox(); wired != "" {
 		p.join(writes, "the publish")
 		p.stepAt(send.At.Pos, "The module has a wired outbox. A client call that it wraps stores its message if it gets the context "+wired+
@@ -77,7 +87,7 @@ func (p *planner) replacePublish(change, send *facts.Operation) {
 	}
 	own := p.ownOutbox(change)
 	if own == nil && !slices.ContainsFunc(requests, change.Precedes) && p.resendFromRow(writes, send) {
-		p.tolerateRepeats()
+		p.sendReliably(send)
 		return
 	}
 	if needed := requests.Where(writes.Last().Precedes); len(needed) > 0 && p.f.Category != category.InsideTx {
@@ -93,6 +103,7 @@ func (p *planner) replacePublish(change, send *facts.Operation) {
 		p.newOutbox(change, send)
 	}
 	text := "Replace this publish by that insert, under the same conditions and as often as today. If the insert fails, roll back." +
+		when(writes[0].Precedes(send) && !writes[0].AlwaysPrecedes(send), " A path that publishes without "+writes[0].At.Callee+" must store the message too.") +
 		when(slices.ContainsFunc(send.FramesFrom(owner), facts.Frame.IsGo), " It runs in a goroutine today, but the insert must not.") +
 		when(p.f.Category == category.InsideTx || p.f.Category == category.BeforeWrite, " Moving the call below the commit is no repair: a crash would then lose the message.")
 	p.stepAt(p.f.Pos, text+when(len(p.atFinding()) > 1, " Treat any other message of this call alike, and keep the rest of its work."), quote(p.call()))
@@ -101,10 +112,37 @@ func (p *planner) replacePublish(change, send *facts.Operation) {
 			isNear := w.FramesFrom(p.call()) != nil && (send.Precedes(w) || w.Precedes(send))
 			return isNear && !slices.Contains(writes, w) && writes.Last().Precedes(w) && !w.IsAuxiliary()
 		})))
-	p.tolerateRepeats()
+	p.sendReliably(send)
 }
 
-func (p *planner) tolerateRepeats() {
+// announcedWrites returns change and the writes that must commit with it and with the message.
+func (p *planner) announcedWrites(change, send *facts.Operation) facts.Operations {
+	all, owner := p.writesWith(change, send), facts.Operations{change, send}.Owner()
+	calls := p.beside(send).Of(facts.Publish | facts.Request).Where(change.Precedes)
+	return all.Where(func(w *facts.Operation) bool {
+		if w == change || w.CommitsWith(change) {
+			return true
+		}
+		top := w.FramesFrom(owner)[0]
+		switch isAround := func(c *facts.Operation) bool { return c != send && (c.Precedes(w) || c.IsBelow(top.Pos)) }; {
+		case !w.Precedes(send), top.SwallowsError(): // the message does not depend on it
+			return false
+		case w.Precedes(change): // the message is also about the row that the change completes
+			return w.Inserts() && w.HasTableOf(change)
+		default:
+			return !slices.ContainsFunc(calls, isAround)
+		}
+	})
+}
+
+// sendReliably adds what a relay needs of today's publisher and consumers.
+func (p *planner) sendReliably(send *facts.Operation) {
+	frames := send.FramesFrom(p.call())
+	lines := p.swallowed(frames[min(1, len(frames)):])
+	if why := send.Unconfirmed(); why != "" {
+		lines = append(lines, p.place(send.Statement.Pos)+": "+why)
+	}
+	p.stepOver("A lost message must not count as sent, so send through a call that waits for the broker's confirmation and returns its error. Today:", lines)
 	p.step("The message can now come late or twice, so its consumers must skip a duplicate. A message about the same entity that is still published directly may overtake it.", "")
 }
 
@@ -130,7 +168,8 @@ func (p *planner) resendFromRow(writes facts.Operations, send *facts.Operation) 
 	for _, w := range slices.Backward(writes) {
 		state, ok := p.waitingState(w)
 		movesOn := func(later *facts.Operation) bool { return w.Precedes(later) && later.HasTableOf(w) && setsState(later) }
-		if !ok || slices.ContainsFunc(p.beside(send), movesOn) {
+		isOnePerMessage := w.InLoop() == send.InLoop() && (w.InLoop() || w.AlwaysPrecedes(send))
+		if !ok || !isOnePerMessage || slices.ContainsFunc(p.beside(send), movesOn) {
 			continue
 		}
 		// The state alone would also select the rows that wait for a person, or for a slow consumer.
@@ -140,7 +179,6 @@ func (p *planner) resendFromRow(writes facts.Operations, send *facts.Operation) 
 			"), set resend_at to <now plus a minute> whenever this message is to follow. Old rows and those of other writers have none, and are not sent.",
 			when(usesSQL(w), "ALTER TABLE "+table+" ADD COLUMN resend_at "+timestamp+";\nALTER TABLE "+table+" ADD COLUMN send_attempts INT NOT NULL DEFAULT 0;"))
 		p.stepAt(p.f.Pos, "Keep this call, and clear resend_at once the broker has confirmed it. Its failure then need not fail the caller, who might repeat the write.", quote(p.call()))
-		p.stepOver("A failed publish must not count as sent. Today:", p.swallowed(send.FramesFrom(send.At)[1:]))
 		query := fmt.Sprintf("SELECT * FROM %s WHERE %s = %s AND resend_at < CURRENT_TIMESTAMP AND send_attempts < <limit> ORDER BY resend_at LIMIT 100", table, column, value)
 		if w.Library == mongo {
 			query = fmt.Sprintf(`bson.M{%q: %q, "resend_at": bson.M{"$lt": time.Now()}, "send_attempts": bson.M{"$lt": <limit>}}`, column, state.Values[0])
@@ -189,14 +227,14 @@ func (p *planner) ownOutbox(change *facts.Operation) *finding.PlanStep {
 
 func (p *planner) newOutbox(change, send *facts.Operation) {
 	lib := libraries[change.Library]
-	sender := "passes each stored message to " + p.cite(send.Statement) + " with today's headers, options and delay, waits for the broker, and returns its error."
+	sender := "passes each stored message to " + p.cite(send.Statement) + " with today's destination, headers, options and delay, and returns its error."
 	if !usesSQL(change) {
 		p.step("The service has no outbox. Keep one in the store of "+cmp.Or(change.Table, "the write")+when(lib.recipe != "", "; docs/recipes.md of deliverylint has one for "+lib.recipe)+
 			". Start its relay in main, with a function that "+sender, "")
 		return
 	}
 	topic := "<topic>"
-	if p.f.Topic != "" && !strings.Contains(p.f.Topic, "{") {
+	if p.f.Topic != "" && !strings.ContainsAny(p.f.Topic, "{/") && len(p.atFinding()) == 1 { // one constant, without an exchange
 		topic = strconv.Quote(p.f.Topic)
 	}
 	p.step("The service has no outbox. Generate one, apply its migration, and start its relay in main, with a function that "+sender,
@@ -216,7 +254,6 @@ func (p *planner) mendRelay() {
 		text = "This takes a row before " + p.cite(send.At) + " has sent it. Make it a lease: store when it ends, and let the relay's query also select the rows whose lease has ended. " +
 			"Mark a row as sent only after the broker has confirmed it."
 	}
-	p.stepAt(mark.Statement.Pos, text+" Count the attempts of a row, and set it aside after <limit>.", cmp.Or(unindent(mark.SQL()), quote(mark.Statement)))
-	p.stepOver("A failed publish must not count as sent. Today:", p.swallowed(send.Frames()[1:]))
-	p.tolerateRepeats()
+	p.stepAt(mark.Statement.Pos, text+" Count the attempts of a row, and set it aside after <limit>.", statement(mark))
+	p.sendReliably(send)
 }

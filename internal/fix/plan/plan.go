@@ -15,6 +15,7 @@ import (
 
 	"github.com/deliverylint/deliverylint/internal/fix/edit"
 	"github.com/deliverylint/deliverylint/internal/fix/facts"
+	"github.com/deliverylint/deliverylint/internal/result/category"
 	"github.com/deliverylint/deliverylint/internal/result/finding"
 	"github.com/deliverylint/deliverylint/internal/result/rulename"
 )
@@ -94,6 +95,9 @@ func (p *planner) repairByHand() {
 	}
 	switch o := p.f.Option; {
 	case len(p.steps) > 0:
+	case p.f.Category == category.BeforeEffect:
+		p.stepAt(p.f.Pos, "The message is only in memory from here on. Pass a channel for the result along with it, let the code that takes it send the error of its work there, "+
+			"and wait for that before the acknowledgement. A batch must answer each of its messages, and be flushed by a timer."+retryCaution, "done := make(chan error, 1)\n<pass done along with the message>\nerr = <-done // acknowledge only if it is nil")
 	case o != nil:
 		p.stepAt(p.f.Pos, sentence(p.f.Advice())+" Set this option, in which pkg is "+o.Package+":", o.Name+" = "+o.Value)
 	default:

@@ -10,7 +10,6 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/deliverylint/deliverylint/internal/base/slicex"
 	"github.com/deliverylint/deliverylint/internal/fix/edit"
 	"github.com/deliverylint/deliverylint/internal/fix/facts"
 	"github.com/deliverylint/deliverylint/internal/know/heuristic"
@@ -77,9 +76,12 @@ func columnName(name string) string {
 	return name
 }
 
+const keyBlank = "<key>"
+
 var (
-	returning  = regexp.MustCompile(`(?is)\s+RETURNING\s.*`)
-	sqlcHeader = regexp.MustCompile(`^\s*-- name: (\w+) (:\w+)\n`)
+	conflictTarget = regexp.MustCompile(`(?i)ON CONFLICT\s*\([^()]*\)`)
+	returning      = regexp.MustCompile(`(?is)\s+RETURNING\s.*`)
+	sqlcHeader     = regexp.MustCompile(`^\s*-- name: (\w+) (:\w+)\n`)
 )
 
 // splitSQL returns the statement of op without its RETURNING clause, and that clause.
@@ -87,6 +89,16 @@ func splitSQL(op *facts.Operation) (body, tail string) {
 	text := strings.TrimSuffix(unindent(sqlcHeader.ReplaceAllString(op.SQL(), "")), ";")
 	tail = returning.FindString(text)
 	return strings.TrimSuffix(text, tail), tail
+}
+
+// statement returns the SQL text of op, or else its call.
+func statement(op *facts.Operation) string {
+	body, tail := splitSQL(op)
+	return cmp.Or(body+tail, quote(op.Statement))
+}
+
+func upTo(frames []facts.Frame, last facts.Frame) []facts.Frame {
+	return frames[:slices.Index(frames, last)+1]
 }
 
 // A condition is a test of a stored column.
@@ -129,27 +141,30 @@ func (p *planner) withCondition(op *facts.Operation, c condition) string {
 			e.Replace(s.Call.Args[1], fmt.Sprintf(`bson.M{"$and": bson.A{%s, bson.M{%q: %s}}}`, filter, c.column, c.document))
 		}) + alsoSet + when(len(s.Call.Args) > 3, "\n// An upsert needs a unique index on its key. A duplicate key error then means that nothing matched.")
 	}
-	return cmp.Or(body+tail, quote(op.Statement)) + "\n// on condition that, in the stored row, " + test("") + alsoSet
+	return statement(op) + "\n// on condition that, in the stored row, " + test("") + alsoSet
 }
 
 // withConflictClause returns the insert op such that it adds no row if one with the key exists.
 func (p *planner) withConflictClause(op *facts.Operation, key string) string {
 	body, tail := splitSQL(op)
 	switch s, method := methodCall(op); {
+	case op.Claims() && key == keyBlank: // today's clause may name another key
+		return conflictTarget.ReplaceAllString(statement(op), "ON CONFLICT")
 	case !p.ignoresConflict(op), op.Claims():
 	case body != "":
 		return body + "\nON CONFLICT (" + key + ") DO NOTHING" + tail
 	default:
-		return rewritten(s, func(e *edit.Edits) { e.Before(method.Sel, "Clauses(clause.OnConflict{DoNothing: true}).") })
+		return rewritten(s, func(e *edit.Edits) { e.Before(method.Sel, "Clauses(clause.OnConflict{DoNothing: true}).") }) +
+			"\n// If the row has associations, Omit them here, and create them only for a new row, in the same transaction."
 	}
-	return cmp.Or(body+tail, quote(op.Statement))
+	return statement(op)
 }
 
 // ignoresConflict reports whether the result of withConflictClause succeeds for a duplicate. In MySQL
 // it fails, since IGNORE would hide other errors too.
 func (p *planner) ignoresConflict(op *facts.Operation) bool {
 	_, method := methodCall(op)
-	return op.Claims() || op.SQL() != "" && !p.isMySQL(op) || op.SQL() == "" && op.Library == gorm && method != nil
+	return op.Claims() || op.SQL() != "" && !p.isMySQL(op) || op.SQL() == "" && op.Library == gorm && method != nil && strings.HasPrefix(method.Sel.Name, "Create")
 }
 
 // onDuplicate completes "If", for a duplicate in the result of withConflictClause.
@@ -167,7 +182,7 @@ func (p *planner) onDuplicate(op *facts.Operation) string {
 
 // onNoRow completes "If", for a write that has matched nothing.
 func onNoRow(op *facts.Operation) string {
-	if returning.MatchString(op.SQL()) {
+	if returning.MatchString(op.SQL()) && op.Library != gorm {
 		return "it returns no row (ErrNoRows)"
 	}
 	if _, method := methodCall(op); method != nil && op.Library == mongo && strings.HasPrefix(method.Sel.Name, "FindOne") {
@@ -191,10 +206,8 @@ func (p *planner) whereToEdit(op *facts.Operation) (text string) {
 	} else if op.Statement.IsGenerated() {
 		text = " This file is generated, so edit its source."
 	}
-	if others := distinct(slicex.Map(op.OtherCallers(), func(f facts.Frame) string { return p.place(f.Pos) })); len(others) > 0 {
-		const shown = 3
-		text += fmt.Sprintf(" It also runs for %s%s, so change a copy, and call that at %s.",
-			strings.Join(others[:min(len(others), shown)], ", "), when(len(others) > shown, " and others"), p.place(op.At.Pos))
+	if others := p.otherCallers(upTo(op.FramesFrom(op.At), op.Statement)); others != "" {
+		text += " It also runs for " + others + ", so change a copy, and call that at " + p.place(op.At.Pos) + "."
 	}
 	return text
 }
