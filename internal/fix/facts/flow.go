@@ -14,6 +14,7 @@ import (
 	"github.com/deliverylint/deliverylint/internal/ir/cfg"
 	"github.com/deliverylint/deliverylint/internal/know/catalog"
 	"github.com/deliverylint/deliverylint/internal/program/handlers"
+	"github.com/deliverylint/deliverylint/internal/program/outcome"
 	"github.com/deliverylint/deliverylint/internal/query/paths"
 	"github.com/deliverylint/deliverylint/internal/result/finding"
 )
@@ -111,10 +112,8 @@ func (c citations) cover(path []ir.Call) bool {
 }
 
 // sharedCalls returns the number of calls with which both paths begin.
-func sharedCalls(a, b []ir.Call) (n int) {
-	for n < min(len(a), len(b)) && a[n] == b[n] {
-		n++
-	}
+func sharedCalls(a, b []ir.Call) int {
+	n, _ := ir.CommonPrefix(a, b)
 	return n
 }
 
@@ -145,7 +144,8 @@ func (q *Program) chainThrough(at ir.Call, cited citations) paths.Chain {
 			break
 		}
 		callers := slices.DeleteFunc(slices.Clone(q.prog.Calls.Edges().Callers[f]), func(c ir.Call) bool { return !cited.has(c) })
-		if parent := q.prog.IR.Funcs[f.Parent]; parent != nil {
+		// A callback runs for the function that passes it, unless that only subscribes it.
+		if parent := q.prog.IR.Funcs[f.Parent]; parent != nil && (q.prog.Handlers.Reaches(f.Parent) || !q.prog.Handlers.Reaches(f.Symbol)) {
 			skips := func(c ir.Call) bool { return !slices.Contains(q.calleesAt([]ir.Call{c}), f) }
 			callers = append(slices.DeleteFunc(parent.CallSites(), skips), callers...)
 		}
@@ -250,28 +250,19 @@ func (f Frame) Settles() bool {
 // SwallowsError reports whether the function may neither return an outage at the call, nor answer
 // it with an error status or a nack.
 func (f Frame) SwallowsError() bool {
-	evaluator := Of(f.pkg).prog.Outcomes
-	if !f.HasError() || evaluator.PropagatesOutage(f.call.Func, f.call.Node) {
-		return false
-	}
-	after := evaluator.FailureOf(f.call.Func, f.call.Node)
-	accepts := func(n *ir.Node) bool { return n.Response == ir.ResponseOK || n.Response == ir.ResponseAccepted }
-	refuses := func(n *ir.Node) bool { return n.Response == ir.ResponseError || n.Response == ir.ResponseUnknown }
-	switch {
-	case after.LeadsTo(accepts):
-		return true
-	case after.LeadsTo(refuses), after.Causes(isNack):
-		return false
-	}
-	return after.Succeeds()
+	q := Of(f.pkg)
+	return f.HasError() && !q.prog.Outcomes.PropagatesOutage(f.call.Func, f.call.Node) && !q.outages.Get(f.call, q.afterOutage).endsIn(returnsError, answers, exits)
 }
 
-func isNack(e *ir.Effect) bool { return e.Kind == catalog.Nack || e.Kind == catalog.Requeue }
+// RefusesOnError reports whether the function answers each outage at the call with an error status or a nack.
+func (f Frame) RefusesOnError() bool {
+	return f.HasError() && Of(f.pkg).outages.Get(f.call, Of(f.pkg).afterOutage).endsIn(answers)
+}
 
-// NacksError reports whether the function hands its message back if the call fails, and never acks it then.
-func (f Frame) NacksError() bool {
-	after := Of(f.pkg).prog.Outcomes.FailureOf(f.call.Func, f.call.Node)
-	return f.HasError() && after.Causes(isNack) && !after.Causes(func(e *ir.Effect) bool { return e.Kind == catalog.Ack })
+func (q *Program) afterOutage(c ir.Call) *Failure {
+	f := &Failure{IsKnown: true}
+	q.follow(f, []ir.Call{c}, outcome.UsualError, view{})
+	return f
 }
 
 // OtherCallers returns the calls of the declared function of f, except for one.
@@ -284,8 +275,8 @@ func (f Frame) OtherCallers(except Frame) (list []Frame) {
 	return list
 }
 
-// TxHelpers returns the functions of the flow's service that do nothing but run a callback in a transaction.
-func (fl *Flow) TxHelpers() (list []Frame) {
+// TxHelper returns a function of the flow's service that does nothing but run a callback in a transaction.
+func (fl *Flow) TxHelper() (Frame, bool) {
 	q := Of(fl.pkg)
 	for f := range q.prog.IR.All() {
 		isDeclared := f.Parent == "" && !f.Synthetic && q.prog.IR.Own[f.Package]
@@ -298,10 +289,10 @@ func (fl *Flow) TxHelpers() (list []Frame) {
 			continue
 		}
 		if at := frameAt(fl.pkg, calls[begin]); takesCallback(at.Site()) {
-			list = append(list, at)
+			return at, true
 		}
 	}
-	return list
+	return Frame{}, false
 }
 
 // isInProgram reports whether a package is in the service, and in a program, of the finding.

@@ -7,7 +7,6 @@ import (
 	"go/token"
 	"slices"
 
-	"github.com/deliverylint/deliverylint/internal/fix/edit"
 	"github.com/deliverylint/deliverylint/internal/ir"
 	"github.com/deliverylint/deliverylint/internal/ir/cfg"
 	"github.com/deliverylint/deliverylint/internal/ir/classify"
@@ -182,13 +181,9 @@ func (op *Operation) AlwaysPrecedes(other *Operation) bool {
 
 // Accompanies reports whether op is other, or may run together with it while no further call fails.
 func (op *Operation) Accompanies(other *Operation) bool {
-	return op == other || (op.Precedes(other) || other.Precedes(op)) && !op.handlesError(other)
-}
-
-// handlesError reports whether op runs only after an error that other does not need.
-func (op *Operation) handlesError(other *Operation) bool {
 	fork := min(sharedCalls(op.path, other.path), len(other.path)-1)
-	return cfg.OnErrorPath(op.path[fork:]) && !cfg.OnErrorPath(other.path[fork:fork+1])
+	needsError := cfg.OnErrorPath(op.path[fork:]) && !cfg.OnErrorPath(other.path[fork:fork+1])
+	return op == other || (op.Precedes(other) || other.Precedes(op)) && !needsError
 }
 
 // InTx reports whether op is known to run in a transaction.
@@ -266,30 +261,24 @@ func (op *Operation) SQL() string {
 		return ""
 	}
 	// The text may be in an earlier call, as with Raw(text).Scan(&row) or a prepared statement.
-	for call := s.Call; call != nil; {
+	calls := []*ast.CallExpr{s.Call}
+	if _, method := s.Method(s.Call); method != nil {
+		if call, _ := OriginOf(s.Module, s.Package, method.X).Call(); call != nil {
+			calls = append(calls, call)
+		}
+	}
+	for _, call := range calls {
 		for _, arg := range call.Args {
-			o := throughVariable(s, arg)
-			if v := o.Pkg.Info.Types[o.Expr].Value; v != nil && v.Kind() == constant.String && sqltext.ParseText(constant.StringVal(v))[0].Verb == op.effect.Statement.Verb {
-				return constant.StringVal(v)
+			value := s.Info.Types[arg].Value
+			if o := OriginOf(s.Module, s.Package, arg); value == nil && o.Expr != nil {
+				value = o.Pkg.Info.Types[o.Expr].Value
+			}
+			if value != nil && value.Kind() == constant.String && sqltext.ParseText(constant.StringVal(value))[0].Verb == op.effect.Statement.Verb {
+				return constant.StringVal(value)
 			}
 		}
-		_, method := s.Method(call)
-		if method == nil || throughVariable(s, method.X).Expr.End() >= call.End() {
-			break
-		}
-		call, _ = throughVariable(s, method.X).Expr.(*ast.CallExpr)
 	}
 	return ""
-}
-
-// throughVariable returns the value of x if that is a variable with one assignment, and otherwise x.
-func throughVariable(s *edit.Site, x ast.Expr) Origin {
-	if v := s.Var(x); v != nil {
-		if all := Assignments(s.Module, v); len(all) == 1 && all[0].Expr != nil {
-			return all[0]
-		}
-	}
-	return Origin{Pkg: s.Package, Expr: x}
 }
 
 // Unconfirmed says why the publish op may succeed although the broker has not stored its message, or returns "".

@@ -52,8 +52,9 @@ type Program struct {
 	effects  memo.Map[[2]token.Position, Effects]
 	// described caches Call. The fixes of many findings walk the same callees.
 	described memo.Map[token.Position, Call]
-	// These cache reactionsTo and statementsBelow, for the same reason.
+	// These cache reactionsTo, afterOutage and statementsBelow, for the same reason.
 	reactions  memo.Map[[2]ir.Call, *Failure]
+	outages    memo.Map[ir.Call, *Failure]
 	statements memo.Map[ir.Call, [][]ir.Call]
 	// returns indexes the return statements by their start. It is built on first use.
 	returns map[token.Position][]ir.Call

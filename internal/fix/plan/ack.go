@@ -214,7 +214,7 @@ func (p *planner) settleFailure(work facts.Frame, broker string, how facts.Settl
 			", so never go on past a message that is neither handled nor kept. Retry in place a few times, if the work is safe to repeat and has no retries yet, and then keep the message in a dead-letter topic or table." + hopeless + "goes there at once."
 		code = fmt.Sprintf("%s\nfor attempt := 1; err != nil && attempt < <limit>; attempt++ {\n\t<wait; on shutdown, stop without an ack or commit>\n\t%[1]s\n}\n"+
 			"if err != nil {\n\t<store the dead letter, and skip the rest of its work; if that fails, stop the consumer without an ack or commit>\n}", attempt)
-	case p.f.Category == category.OnFailure && work != p.call() && work.NacksError(): // other handlers may rely on that branch
+	case p.f.Category == category.OnFailure && work != p.call() && work.RefusesOnError(): // other handlers may rely on that branch
 		text = work.Func + " hands a failed message back already, so keep that branch." + hopeless + "must not be returned to it. Make sure that retries have a limit, and that a message which still fails is kept." +
 			when(broker == "amqp", " "+deadLetters+" Only a quorum queue limits the deliveries, and it counts Reject(true), but not always Nack.")
 	case how == facts.ByResult:

@@ -13,6 +13,7 @@ import (
 	"github.com/deliverylint/deliverylint/internal/fix/edit"
 	"github.com/deliverylint/deliverylint/internal/fix/facts"
 	"github.com/deliverylint/deliverylint/internal/know/heuristic"
+	"github.com/deliverylint/deliverylint/internal/know/sqltext"
 	"github.com/deliverylint/deliverylint/internal/result/category"
 	"github.com/deliverylint/deliverylint/internal/result/finding"
 )
@@ -164,12 +165,11 @@ func (p *planner) addKey(insert, lookup *facts.Operation) (key string) {
 		}
 		text = "Make the columns by which " + p.cite(lookup.At) + " finds the row a unique key. If that looks only at some rows, such as open or undeleted ones, the index and its ON CONFLICT need the same condition."
 	} else {
-		var ids []string
-		for _, c := range insert.Columns() {
-			if columnName(c.Name) != "id" && heuristic.ReferenceColumn.Matches(c.Name) {
-				ids = append(ids, columnName(c.Name))
-			}
+		ids := slicex.Map(insert.Columns(), func(c facts.SetColumn) string { return columnName(c.Name) })
+		if insert.SQL() != "" { // it also has the columns that are copied from another row
+			ids = slicex.Map(sqltext.ParseText(insert.SQL())[0].Set, func(c sqltext.Column) string { return c.Name })
 		}
+		ids = slices.DeleteFunc(ids, func(name string) bool { return name == "id" || !heuristic.ReferenceColumn.Matches(name) })
 		key = keyBlank
 		text = "Choose a unique key for the row that " + p.cite(insert.At) + " inserts. It must be the same in each delivery, and differ between rows that may rightly coexist, such as a failed attempt and a later one, or those are dropped. " +
 			when(len(ids) > 0, "The row has "+strings.Join(ids, ", ")+"; a key may need several, and the kind of row. ") + "If no columns are like that, add a nullable one: for the payment or other thing that the row stands for, since several messages may announce it, or else for the message's ID. " + p.messageID(insert).advice +
@@ -326,13 +326,9 @@ func (p *planner) leaseOutsideWork(mark, effect *facts.Operation) {
 		p.stepAt(mark.Statement.Pos, text, statement(mark))
 		return
 	}
-	at := p.call()
-	if mark != nil {
-		at = mark.Statement
-	}
-	p.stepAt(at.Pos, "Give this mark two states, beside what it holds today. Before the work, set it to \"running\" if it is absent, to expire after <the longest time that the work takes>. After "+p.cite(effect.At)+
+	p.stepAt(p.f.Pos, "Give the mark of this check two states, beside what it holds today. Before the work, set it to \"running\" if it is absent, to expire after <the longest time that the work takes>. After "+p.cite(effect.At)+
 		" has succeeded, set it to \"done\" with today's lifetime; after a failure, delete it. Only \"done\", or a value from before this change, marks a duplicate. "+
-		"A delivery that finds \"running\" fails, and is retried a limited number of times.", quote(at))
+		"A delivery that finds \"running\" fails, and is retried a limited number of times.", quote(p.call()))
 }
 
 // A messageID is the blank for the ID of a message, and a sentence about what fills it.
@@ -367,7 +363,7 @@ func (p *planner) messageID(op *facts.Operation) messageID {
 	}
 	// A broker's ID does not cover an event that is published twice.
 	if fields = distinct(fields); len(fields) > 0 && best.Evidence <= facts.ByProvider {
-		id.advice += " Of " + strings.Join(fields, ", ") + ", prefer one for which this work is due exactly once, if there is one."
+		id.advice += " The message has " + strings.Join(fields, ", ") + "; prefer such a field, but only if this work is due once for each of its values."
 	}
 	if others := p.otherCallers(frames); others != "" {
 		id.advice += " The calls at " + others + " lead here too: give each its own prefix, or no ID if it handles no message."

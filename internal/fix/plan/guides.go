@@ -85,10 +85,7 @@ func guideFor(rule string) guide {
 // Checklist returns the advice for any repair of a rule's findings by hand.
 func Checklist(rule string) string {
 	list := func(title string, clauses []string) string {
-		if len(clauses) == 0 {
-			return ""
-		}
-		return title + "\n  - " + strings.Join(clauses, "\n  - ") + "\n\n"
+		return when(len(clauses) > 0, title+"\n  - "+strings.Join(clauses, "\n  - ")+"\n\n")
 	}
 	return list("After a repair, all of this must hold:", obligation.Of(rule)) + list("Keep what works today:", guideFor(rule).keep)
 }

@@ -54,19 +54,14 @@ func (p *planner) join(writes facts.Operations, with string) {
 			when(with != "" && first.Statement.Func != p.call().Func, " Pass that function what it needs for this, so that any other callers stay as they are."), "")
 		return
 	}
-	var lines []string
-	for _, w := range writes {
-		line := p.describe(w)
-		if w.Statement.Pos != w.At.Pos {
-			line += " at " + p.place(w.Statement.Pos)
-		}
-		lines = append(lines, line+when(w.InTx(), ", in a transaction today"))
-	}
+	lines := slicex.Map(writes, func(w *facts.Operation) string {
+		return p.describe(w) + when(w.Statement.Pos != w.At.Pos, " at "+p.place(w.Statement.Pos)) + when(w.InTx(), ", in a transaction today")
+	})
 	text := "In " + owner.Func + ", run " + when(with != "", with+" and ") + cmp.Or(when(len(writes) == 1, "this write"), "these writes") + " in one transaction."
 	if slices.ContainsFunc(writes, (*facts.Operation).InTx) {
 		text += " Widen the one that exists."
-	} else if helpers := p.flow.TxHelpers(); len(helpers) > 0 {
-		text += " The service has " + helpers[0].Func + " (" + p.place(helpers[0].Pos) + ") for that."
+	} else if helper, ok := p.flow.TxHelper(); ok {
+		text += " The service has " + helper.Func + " (" + p.place(helper.Pos) + ") for that."
 	} else if begin := libraries[first.Library].begin; begin != "" {
 		text += " Start it with " + begin + "."
 	}

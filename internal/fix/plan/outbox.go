@@ -29,19 +29,15 @@ func (p *planner) storeMessage() {
 	inTx := changes.Where(func(w *facts.Operation) bool { return w.Accompanies(send) && w.InTx() })
 	earlier := func(w *facts.Operation) bool { return w.Precedes(send) }
 	change := cmp.Or(changes.Cited().First(), inTx.Where(earlier).Last(), inTx.First(), changes.Where(earlier).Last())
-	if key := cited.Of(facts.KeyWrite).First(); key != nil && len(changes.Cited()) == 0 {
+	switch key := cited.Of(facts.KeyWrite).First(); {
+	case key != nil && len(changes.Cited()) == 0:
 		p.stepAt(key.Statement.Pos, "Append the message to a stream in the same store, atomically with this write, and return a failure. In Redis, that is XADD in one MULTI or script:", statement(key))
 		p.stepAt(p.f.Pos, "Move this call to a relay that reads the stream in order, and removes an entry only after the broker has confirmed it. After <limit> attempts, it sets the entry aside:", quote(p.call()))
 		p.sendReliably(send)
-		return
-	}
-	if change == nil {
-		return
-	}
-	switch p.f.Category {
-	case category.OutboxUncommitted, category.OutboxErrorIgnored:
+	case change == nil:
+	case p.f.Category == category.OutboxUncommitted, p.f.Category == category.OutboxErrorIgnored:
 		p.stepAt(p.f.Pos, sentence(p.f.Advice())+" Both of these must be stored, or neither:", listing(p.describeAll(facts.Operations{change, send})))
-	case category.OutboxOutsideTx:
+	case p.f.Category == category.OutboxOutsideTx:
 		writes := p.writesWith(change, send)
 		p.join(writes, "")
 		p.stepOver("If the event cannot be stored, roll the change back. Today:", p.swallowed(send.FramesFrom(writes.Owner())))

@@ -1,8 +1,6 @@
 package plan
 
-import (
-	"strings"
-)
+import "strings"
 
 // offerRoute adds the alternative for a finding whose fix lacks only scaffolds and settings.
 func (p *planner) offerRoute() {
@@ -21,12 +19,8 @@ func (p *planner) offerRoute() {
 		}
 		lead = "Also "
 	}
-	text := "Then run `" + p.f.Command("-fix -unsafe-fixes") + "`, and check what it assumes."
-	if route.Diff != "" {
-		p.step(text+" It makes this change"+when(len(supposed) > 0, " with "+strings.Join(supposed, " and ")+", which is only an example")+":", route.Diff)
-	} else {
-		p.step(text, "")
-	}
+	example := when(len(supposed) > 0, " with "+strings.Join(supposed, " and ")+", which is only an example")
+	p.step("Then run `"+p.f.Command("-fix -unsafe-fixes")+"`, and check what it assumes."+when(route.Diff != "", " It makes this change"+example+":"), route.Diff)
 }
 
 func (p *planner) applyFix() {

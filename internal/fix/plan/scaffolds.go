@@ -25,10 +25,7 @@ type supposition struct {
 
 // command returns the scaffold command that the dry run supposes.
 func (s *search) command(kind finding.Scaffold) string {
-	command := "deliverylint scaffold " + string(kind)
-	if kind == finding.Outbox {
-		command += " -wire"
-	}
+	command := "deliverylint scaffold " + string(kind) + when(kind == finding.Outbox, " -wire")
 	if root, dir := s.pkg.GeneratedDir(kind); filepath.Dir(dir) != root {
 		command += " -dir internal/" + string(kind)
 	}
