@@ -90,7 +90,7 @@ func (q *Program) addCallees(out *Call, c ir.Call, seen map[string]bool) {
 
 // callsEndingAt returns the nodes of one call expression. A generic function has one for each instance.
 func (q *Program) callsEndingAt(end token.Position) (calls []ir.Call) {
-	for _, c := range q.callsInFile(filepath.ToSlash(end.Filename)) {
+	for _, c := range q.callsInFile(end.Filename) {
 		if c.Node.Pos.EndLine == end.Line && c.Node.Pos.EndCol == end.Column {
 			calls = append(calls, c)
 		}

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"go/token"
 	"go/types"
+	"path/filepath"
 	"slices"
 	"strings"
 	"sync"
@@ -118,7 +119,7 @@ func (q *Program) callsInFile(name string) []ir.Call {
 			}
 		}
 	}
-	return q.byFile[name]
+	return q.byFile[filepath.ToSlash(name)]
 }
 
 // Effects returns what the calls in a source range may do, directly or through callees.
