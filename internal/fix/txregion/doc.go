@@ -27,8 +27,7 @@
 // durable at that point, and declines any operation that could tell the difference: a
 // goroutine, a released mutex, a cache update, a request to another service, or an unresolved
 // call. A goroutine that only publishes runs in the unit instead, and a statement whose outcome
-// the code ignores runs after the commit (postpone.go). The error of a walk is [Obstacles],
-// which lists all that it found.
+// the code ignores runs after the commit (postpone.go). The error of a walk is [Obstacles].
 //
 // The same walk, without edits, checks a region for the module's own transaction helper (helpers.go).
 //

@@ -17,6 +17,7 @@ import (
 func (f *frame) checkFailure(call *ast.CallExpr, entry state, writes int) {
 	switch {
 	case f.releasing:
+	case f.obstacles.isLasting(): // there will be no edit, and the evaluation is costly
 	case !f.endsRegion(f.Enclosing(call), entry):
 		f.tolerate(call, goesOn, writes == 0 && !f.isCallback(call.Fun))
 	case f.isRegion && writes > 0 && f.laterWrite != "":
@@ -99,6 +100,9 @@ func (f *frame) usesUnit(after *facts.Failure) bool {
 // checkCallers fails if the failure of a write would undo an earlier one, and the code that gets the
 // error of the region may take it for a success.
 func (f *frame) checkCallers() {
+	if f.obstacles.isLasting() {
+		return
+	}
 	for _, call := range f.laterCalls {
 		if at, ok := facts.ForgivenAt(f.Enclosing(call)); ok {
 			f.obstacles = f.obstacles.with(f.laterWrite, "may fail with an error that the caller of "+at.String()+" takes for a success, which would hide the rollback of the earlier writes")

@@ -28,6 +28,18 @@ type Obstacles []Obstacle
 
 const lacksRelay = "has no relay: no program starts the outbox and registers this client"
 
+// shownObstacles is the length at which a hopeless list ends. Nobody would remove more to get an edit.
+const shownObstacles = 4
+
+func (list Obstacles) isHopeless() bool {
+	return len(list) >= shownObstacles && list[:shownObstacles].isLasting()
+}
+
+// isLasting reports whether neither a relay nor moving some code would clear list.
+func (list Obstacles) isLasting() bool {
+	return slices.ContainsFunc(list, func(o Obstacle) bool { return !o.NeedsCommit && o.Problem != lacksRelay })
+}
+
 // OnlyLackRelay reports whether the region could be rewritten if its messages had a relay.
 func (list Obstacles) OnlyLackRelay() bool {
 	return !slices.ContainsFunc(list, func(o Obstacle) bool { return o.Problem != lacksRelay })

@@ -128,6 +128,8 @@ func (w *walker) result() error {
 		}
 	}
 	switch {
+	case w.obstacles.isHopeless():
+		return w.obstacles[:shownObstacles] // the walk has ended there
 	case len(w.obstacles) > 0:
 		return w.obstacles
 	case w.goal&joinStatements != 0 && w.writes == 0:
@@ -209,6 +211,9 @@ func (f *frame) walk(root ast.Node) {
 }
 
 func (f *frame) visit(n ast.Node) (descend bool) {
+	if f.obstacles.isHopeless() {
+		return false
+	}
 	if f.spawner != nil {
 		f.checkBlocking(n)
 	}
