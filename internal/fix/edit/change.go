@@ -1,13 +1,9 @@
 package edit
 
 import (
-	"bytes"
 	"cmp"
 	"fmt"
-	"go/ast"
 	"slices"
-	"strconv"
-	"strings"
 
 	"github.com/deliverylint/deliverylint/internal/base/atomicfile"
 	"github.com/deliverylint/deliverylint/internal/base/slicex"
@@ -71,7 +67,7 @@ func (c *Change) Unsafe(message string, assumptions ...string) []finding.Fix {
 // Files returns the edited files by name, without checking their types.
 func (c *Change) Files() (files []atomicfile.File, err error) {
 	for _, e := range c.files {
-		list := slicex.Map(e.list, e.file.encoding.diskEdit)
+		list := slicex.Map(slices.Concat(e.importLines(), e.list), e.file.encoding.diskEdit)
 		// An insertion comes before a replacement that starts at the same place.
 		slices.SortStableFunc(list, func(a, b finding.Edit) int { return cmp.Or(a.Start-b.Start, a.End-b.End) })
 		text, ok := Apply(e.file.disk, list)
@@ -90,7 +86,7 @@ func (c *Change) validate() ([]finding.Edit, error) {
 	texts := map[string][]byte{}
 	for _, e := range c.files {
 		var list []finding.Edit
-		for _, edit := range slices.Concat(e.file.importLines(e.imports), e.file.trimBlankLines(e.list)) {
+		for _, edit := range slices.Concat(e.importLines(), e.file.trimBlankLines(e.list)) {
 			if edit = e.file.encoding.diskEdit(edit); !slices.Contains(list, edit) {
 				list = append(list, edit)
 			}
@@ -105,38 +101,4 @@ func (c *Change) validate() ([]finding.Edit, error) {
 		all = append(all, list...)
 	}
 	return all, checkTogether(pkgs, texts)
-}
-
-// importLines returns insertions that import paths. Unlike those of importEdits, they
-// always combine with the imports of other changes.
-func (f *File) importLines(paths []string) []finding.Edit {
-	var edits []finding.Edit
-	insert := func(at int, text string) {
-		edits = append(edits, finding.Edit{File: f.Name, Start: at, End: at, NewText: text})
-	}
-	lineEnd := func(n ast.Node) int {
-		at := f.Offset(n.End())
-		return at + max(bytes.IndexByte(f.Text[at:], '\n'), 0)
-	}
-	for _, path := range slices.Sorted(slices.Values(paths)) {
-		spec := strings.TrimSpace(f.Alias(path) + " " + strconv.Quote(path))
-		decls := f.importDecls()
-		if len(decls) == 0 {
-			insert(lineEnd(f.Syntax.Name), "\n\nimport "+spec)
-			continue
-		}
-		decl := decls[0].(*ast.GenDecl)
-		if !decl.Lparen.IsValid() {
-			insert(f.Offset(decl.Specs[0].Pos()), "(\n\t")
-			insert(lineEnd(decl), "\n\t"+spec)
-			insert(lineEnd(decl)+1, ")\n")
-		} else if edit, ok := f.withImports([]string{path}); ok && edit.Start == edit.End {
-			edits = append(edits, edit)
-		} else if n := len(decl.Specs); n > 0 && strings.Contains(path, "/") {
-			insert(lineEnd(decl.Specs[n-1]), "\n\t"+spec)
-		} else {
-			insert(f.Offset(decl.Lparen)+1, "\n\t"+spec)
-		}
-	}
-	return edits
 }

@@ -15,13 +15,13 @@ import (
 type Edits struct {
 	file *File
 	list []finding.Edit
-	// imports are the paths of packages that the file has to import.
-	imports []string
+	// imports holds the alias, or "", of each path that the file has to import.
+	imports map[string]string
 	invalid bool
 }
 
 // Edits begins a fix of the file.
-func (f *File) Edits() *Edits { return &Edits{file: f} }
+func (f *File) Edits() *Edits { return &Edits{file: f, imports: map[string]string{}} }
 
 // trimBlankLines merges adjacent deletions, and extends them so that they leave no blank line
 // after another or before a closing brace.
@@ -104,17 +104,10 @@ func (e *Edits) Insert(at token.Pos, order int, text string) {
 func (f *File) Rewritten(n ast.Node, edit func(*Edits)) string {
 	e := f.Edits()
 	edit(e)
-	start, end := f.Offset(n.Pos()), f.Offset(n.End())
-	SortEdits(e.list)
-	for i := range e.list {
-		e.list[i].Start -= start
-		e.list[i].End -= start
-	}
-	text, ok := Apply(f.Text[start:end], e.list)
-	if !ok || e.invalid {
+	if e.Surround(n, "", ""); e.invalid || len(e.list) > 1 {
 		return ""
 	}
-	return string(text)
+	return e.list[0].NewText
 }
 
 // Above inserts lines above a statement and its comment. All lines but the first must be
@@ -159,7 +152,13 @@ func (e *Edits) InsertAbove(s ast.Stmt, text string) {
 // InsertAfter inserts text on new lines below a statement and its trailing comment, at the
 // same indentation.
 func (e *Edits) InsertAfter(s ast.Stmt, text string) {
-	e.insertBelow(s, indent(text, e.file.Line(s.Pos())))
+	end := e.file.Offset(s.End())
+	rest, ok := e.beside(end)
+	if !ok || strings.TrimSpace(e.file.Line(s.Pos())) != "" {
+		e.invalid = true
+		return
+	}
+	e.add(end+rest, end+rest, "\n"+indent(text, e.file.Line(s.Pos())))
 }
 
 // InsertBelow is like [Edits.InsertAfter], but other fixes may insert there too.
@@ -167,16 +166,6 @@ func (e *Edits) InsertBelow(s ast.Stmt, text string) {
 	if e.InsertAfter(s, text); !e.invalid {
 		e.list[len(e.list)-1].Order = 1
 	}
-}
-
-func (e *Edits) insertBelow(s ast.Stmt, lines string) {
-	end := e.file.Offset(s.End())
-	rest, ok := e.beside(end)
-	if !ok || strings.TrimSpace(e.file.Line(s.Pos())) != "" {
-		e.invalid = true
-		return
-	}
-	e.add(end+rest, end+rest, "\n"+lines)
 }
 
 // beside returns the number of bytes from an offset to the end of the line, and reports
@@ -187,9 +176,9 @@ func (e *Edits) beside(at int) (int, bool) {
 	return len(rest), found && (text == "" || strings.HasPrefix(text, "//"))
 }
 
-// lines returns the offsets of the lines of a statement, with the comment above it and the
+// lines returns the offsets of the lines of a node, with the comment above it and the
 // final newline. It reports false if other code shares those lines.
-func (e *Edits) lines(s ast.Stmt) (start, end int, ok bool) {
+func (e *Edits) lines(s ast.Node) (start, end int, ok bool) {
 	space := e.file.Line(s.Pos())
 	start = e.file.Offset(s.Pos()) - len(space)
 	end = e.file.Offset(s.End())

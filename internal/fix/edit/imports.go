@@ -1,19 +1,14 @@
 package edit
 
 import (
-	"bytes"
 	"go/ast"
-	"go/format"
-	"go/parser"
-	"go/token"
 	"go/types"
+	"maps"
 	"path"
 	"regexp"
 	"slices"
 	"strconv"
 	"strings"
-
-	"golang.org/x/tools/go/ast/astutil"
 
 	"github.com/deliverylint/deliverylint/internal/result/finding"
 )
@@ -35,9 +30,8 @@ func (e *Edits) Import(importPath string) (name string) {
 		e.invalid = true
 		return ""
 	}
-	inTemplate := e.file.isNew() && e.file.imports(importPath)
-	if !inTemplate && !slices.Contains(e.imports, importPath) {
-		e.imports = append(e.imports, importPath)
+	if inTemplate := e.file.isNew() && e.file.imports(importPath); !inTemplate {
+		e.ImportAs(e.file.Alias(importPath), importPath)
 	}
 	return e.file.importName(pkg)
 }
@@ -147,53 +141,6 @@ func (p *Package) IsHidden(importPath string) bool {
 
 var majorVersion = regexp.MustCompile(`^v[0-9]+$`)
 
-// importEdits returns the edits that import paths. It prefers inserted lines, which
-// can be merged with those of other fixes, to one edit that spans existing imports.
-func (f *File) importEdits(paths []string) ([]finding.Edit, bool) {
-	var edits []finding.Edit
-	for _, importPath := range slices.Sorted(slices.Values(paths)) {
-		edit, ok := f.withImports([]string{importPath})
-		if !ok {
-			return nil, false
-		}
-		if n := len(edits); n > 0 && edits[n-1].Start == edit.Start {
-			edits[n-1].NewText += edit.NewText
-		} else {
-			edits = append(edits, edit)
-		}
-	}
-	SortEdits(edits)
-	whole, ok := f.withImports(paths)
-	want, _ := Apply(f.Text, []finding.Edit{whole})
-	if got, _ := Apply(f.Text, edits); !bytes.Equal(got, want) {
-		return []finding.Edit{whole}, ok
-	}
-	return edits, ok
-}
-
-// withImports returns the edit that adds imports as gofmt would place them. The file must be
-// formatted down to its imports.
-func (f *File) withImports(paths []string) (finding.Edit, bool) {
-	clean, err := format.Source(f.header())
-	if err != nil {
-		return finding.Edit{}, false
-	}
-	fset := token.NewFileSet()
-	syntax, err := parser.ParseFile(fset, f.Name, clean, parser.ParseComments|parser.SkipObjectResolution)
-	if err != nil {
-		return finding.Edit{}, false
-	}
-	for _, importPath := range paths {
-		astutil.AddNamedImport(fset, syntax, f.Alias(importPath), importPath)
-	}
-	var out bytes.Buffer
-	if err := format.Node(&out, fset, syntax); err != nil {
-		return finding.Edit{}, false
-	}
-	edit := f.difference(clean, out.Bytes())
-	return edit, bytes.HasPrefix(f.Text, clean[:edit.End])
-}
-
 // Alias returns the explicit name that an import needs if its path does not end in its package
 // name, or "".
 func (f *File) Alias(importPath string) string {
@@ -212,58 +159,68 @@ func (f *File) Alias(importPath string) string {
 	return name
 }
 
-// difference returns a single edit of whole lines that turns from into to.
-func (f *File) difference(from, to []byte) finding.Edit {
-	old, now := bytes.SplitAfter(from, []byte("\n")), bytes.SplitAfter(to, []byte("\n"))
-	start, end := 0, len(from)
-	for len(old) > 0 && len(now) > 0 && bytes.Equal(old[0], now[0]) {
-		start += len(old[0])
-		old, now = old[1:], now[1:]
-	}
-	for len(old) > 0 && len(now) > 0 && bytes.Equal(old[len(old)-1], now[len(now)-1]) {
-		end -= len(old[len(old)-1])
-		old, now = old[:len(old)-1], now[:len(now)-1]
-	}
-	return finding.Edit{File: f.Name, Start: start, End: end, NewText: string(bytes.Join(now, nil))}
-}
+// ImportAs adds an import without checking it. alias may be "".
+func (e *Edits) ImportAs(alias, importPath string) { e.imports[importPath] = alias }
 
-// addsImports reports whether an edit only adds lines among the imports of a file.
-func (f *File) addsImports(e finding.Edit) bool {
-	if e.Start != e.End {
-		return false
-	}
-	for _, line := range strings.Split(strings.TrimSuffix(e.NewText, "\n"), "\n") {
-		spec := strings.TrimSpace(line)
-		if _, quoted, named := strings.Cut(spec, " "); named {
-			spec = quoted
-		}
-		if _, err := strconv.Unquote(spec); err != nil {
-			return false
+// importLines returns the insertions for the added imports. Each line is an edit of its own, so
+// that those of several fixes combine, and equal ones are made once.
+func (e *Edits) importLines() (edits []finding.Edit) {
+	f := e.file
+	insert := func(at int, text string) {
+		if edit := (finding.Edit{File: f.Name, Start: at, End: at, NewText: text}); !slices.Contains(edits, edit) {
+			edits = append(edits, edit)
 		}
 	}
-	for _, d := range f.importDecls() {
-		if f.tokens.Offset(d.Pos()) <= e.Start && e.End <= f.tokens.Offset(d.End()) {
-			return true
-		}
+	lineEnd := func(n ast.Node) int {
+		rest, _ := e.beside(f.Offset(n.End()))
+		return f.Offset(n.End()) + rest
 	}
-	return false
-}
-
-// mergeImports adds the sorted edits of another fix. It adds each import once, and sorts
-// imports that are inserted at the same offset.
-func (f *File) mergeImports(edits, more []finding.Edit) []finding.Edit {
-	for _, e := range more {
-		i := -1
-		if f.addsImports(e) {
-			i = slices.IndexFunc(edits, func(have finding.Edit) bool { return have.Start == e.Start && f.addsImports(have) })
-		}
-		if i < 0 {
-			edits = append(edits, e)
+	for _, importPath := range slices.Sorted(maps.Keys(e.imports)) {
+		spec := strings.TrimSpace(e.imports[importPath] + " " + strconv.Quote(importPath))
+		if len(f.Syntax.Imports) == 0 {
+			insert(lineEnd(f.Syntax.Name), "\n\nimport "+spec)
 			continue
 		}
-		lines := append(strings.SplitAfter(edits[i].NewText, "\n"), strings.SplitAfter(e.NewText, "\n")...)
-		slices.Sort(lines)
-		edits[i].NewText = strings.Join(slices.Compact(lines), "")
+		neighbor, isAbove := f.neighborOf(importPath)
+		decl, start := f.Enclosing(neighbor).Around[1].(*ast.GenDecl), f.Offset(neighbor.Pos())
+		if !decl.Lparen.IsValid() {
+			insert(start, "(\n\t")
+			insert(lineEnd(decl)+1, ")\n")
+		}
+		switch above, below, isAlone := e.lines(neighbor); {
+		case isAlone && isAbove:
+			insert(above, "\t"+spec+"\n")
+		case isAlone:
+			insert(below, "\t"+spec+"\n")
+		case isAbove, decl.Lparen.IsValid():
+			insert(start, spec+"\n\t")
+		default:
+			insert(lineEnd(decl), "\n\t"+spec)
+		}
 	}
 	return edits
+}
+
+// neighborOf returns the import beside which a new one is in order, within the group of the
+// most similar one, and whether the new one goes above it.
+func (f *File) neighborOf(importPath string) (neighbor *ast.ImportSpec, isAbove bool) {
+	list, quoted := f.Syntax.Imports, strconv.Quote(importPath)
+	likeness := func(spec *ast.ImportSpec) (n int) {
+		if strings.Contains(spec.Path.Value, ".") != strings.Contains(quoted, ".") { // only one is standard
+			return -1
+		}
+		for n < len(quoted) && strings.HasPrefix(spec.Path.Value, quoted[:n+1]) {
+			n++
+		}
+		return strings.Count(quoted[:n], "/")
+	}
+	i := slices.Index(list, slices.MaxFunc(list, func(a, b *ast.ImportSpec) int { return likeness(a) - likeness(b) }))
+	adjoinsNext := func(i int) bool { return f.tokens.Line(list[i].Pos())+1 == f.tokens.Line(list[i+1].Pos()) }
+	for i > 0 && adjoinsNext(i-1) {
+		i--
+	}
+	for i+1 < len(list) && adjoinsNext(i) && list[i].Path.Value < quoted {
+		i++
+	}
+	return list[i], quoted < list[i].Path.Value
 }

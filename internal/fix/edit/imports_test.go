@@ -36,15 +36,19 @@ func using(t *testing.T, p *Package, file, number, path string) finding.Finding 
 
 func TestImport(t *testing.T) {
 	const grouped = "package p\n\nimport (\n\t\"b/b\"\n\n\t\"m/n\"\n)\n\nfunc one() int { return 1 + b.V + n.V }\n\nfunc two() int { return 2 }\n"
+	const single = "package p\n\nimport \"b/b\" // why\n\nfunc two() int { return 2 + b.V }\n"
 	for _, test := range []struct{ name, text, path, want string }{
 		{"none yet", source, "a/b", "package p\n\nimport \"a/b\"\n\nfunc one"},
 		{"among others", grouped, "a/a", "import (\n\t\"a/a\"\n\t\"b/b\"\n"},
+		{"last of its group", grouped, "b/c", "import (\n\t\"b/b\"\n\t\"b/c\"\n\n\t\"m/n\"\n)"},
+		{"above a single one", single, "a/a", "import (\n\t\"a/a\"\n\t\"b/b\" // why\n)"},
+		{"below a single one", single, "m/n", "import (\n\t\"b/b\" // why\n\t\"m/n\"\n)"},
 		{"there already", grouped, "b/b", "import (\n\t\"b/b\"\n\n\t\"m/n\"\n)"},
 		{"another name", source, "a/go-x", "import x \"a/go-x\"\n"},
 		{"not known", source, "z/z", ""},
 		{"internal to others", source, "q/internal/b", ""},
 	} {
-		p, dir := loadWith(t, map[string]string{"a.go": test.text}, others("a/b", "b/b", "m/n", "a/a", "a/go-x", "q/internal/b"))
+		p, dir := loadWith(t, map[string]string{"a.go": test.text}, others("a/b", "b/b", "b/c", "m/n", "a/a", "a/go-x", "q/internal/b"))
 		file := filepath.Join(dir, "a.go")
 		f := using(t, p, file, "2", test.path)
 		if len(f.Fixes) == 0 {

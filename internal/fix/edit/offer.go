@@ -12,14 +12,7 @@ func (e *Edits) Safe(message string) []finding.Fix {
 	if e.invalid {
 		return nil
 	}
-	list := e.file.trimBlankLines(e.list)
-	if len(e.imports) > 0 {
-		edits, ok := e.file.importEdits(e.imports)
-		if !ok {
-			return nil
-		}
-		list = append(list, edits...)
-	}
+	list := slices.Concat(e.importLines(), e.file.trimBlankLines(e.list))
 	if fixes := e.file.validated(message, list); fixes != nil {
 		return fixes
 	}

@@ -236,3 +236,18 @@ func Apply(text []byte, edits []finding.Edit) ([]byte, bool) {
 	}
 	return append(out, text[at:]...), true
 }
+
+// difference returns a single edit of whole lines that turns from into to.
+func (f *File) difference(from, to []byte) finding.Edit {
+	old, now := bytes.SplitAfter(from, []byte("\n")), bytes.SplitAfter(to, []byte("\n"))
+	start, end := 0, len(from)
+	for len(old) > 0 && len(now) > 0 && bytes.Equal(old[0], now[0]) {
+		start += len(old[0])
+		old, now = old[1:], now[1:]
+	}
+	for len(old) > 0 && len(now) > 0 && bytes.Equal(old[len(old)-1], now[len(now)-1]) {
+		end -= len(old[len(old)-1])
+		old, now = old[:len(old)-1], now[:len(now)-1]
+	}
+	return finding.Edit{File: f.Name, Start: start, End: end, NewText: string(bytes.Join(now, nil))}
+}

@@ -189,12 +189,11 @@ func (p *Plan) merge(edits map[*File][]finding.Edit, fix finding.Fix) error {
 		if edits[file] == nil {
 			edits[file] = slices.Clone(p.edits[name])
 		}
-		n := len(edits[file])
 		fresh := slices.DeleteFunc(byFile[name], func(e finding.Edit) bool { return slices.Contains(edits[file], e) })
-		edits[file] = file.mergeImports(edits[file], fresh)
-		if anyConflict(file.exclusive(edits[file][:n]), file.exclusive(edits[file][n:])) {
+		if anyConflict(file.exclusive(edits[file]), file.exclusive(fresh)) {
 			return errOverlap
 		}
+		edits[file] = append(edits[file], fresh...)
 	}
 	return nil
 }

@@ -67,8 +67,8 @@ func (r *Runtime) Provide(c *Change, names []string) error {
 		e := c.In(file)
 		e.Between(file.Syntax.FileEnd, file.Syntax.FileEnd, "\n"+strings.TrimLeft(d.Text, "\n")+"\n")
 		for _, path := range d.Imports {
-			if !file.imports(path) && !slices.Contains(e.imports, path) {
-				e.imports = append(e.imports, path)
+			if !file.imports(path) {
+				e.ImportAs(file.Alias(path), path)
 			}
 		}
 	}

@@ -21,26 +21,22 @@ import (
 type editor struct {
 	m      *module
 	change edit.Change
-	// imports holds the names of the added imports by path, and locals those of the added variables.
-	imports map[inFile]string
-	locals  map[inFile]bool
+	// locals holds the names of the added variables.
+	locals map[inFile]bool
 	// followed holds the statement after which follow has added one, for each expression.
 	followed map[ast.Expr]ast.Stmt
 	// rewritten holds the new text of the calls whose arguments have changed.
 	rewritten map[ast.Expr]string
 }
 
-// An inFile is a name or an import path in one file.
+// An inFile is a name in one file.
 type inFile struct {
 	file *edit.File
 	name string
 }
 
 func newEditor(m *module) *editor {
-	return &editor{
-		m: m, imports: map[inFile]string{}, locals: map[inFile]bool{},
-		followed: map[ast.Expr]ast.Stmt{}, rewritten: map[ast.Expr]string{},
-	}
+	return &editor{m: m, locals: map[inFile]bool{}, followed: map[ast.Expr]ast.Stmt{}, rewritten: map[ast.Expr]string{}}
 }
 
 // insert adds text at pos, in the file of n.
@@ -74,10 +70,6 @@ func (e *editor) insertAfter(n ast.Node, lines string) {
 	if rest := e.restOfLine(n, pos); strings.HasPrefix(strings.TrimSpace(rest), "//") {
 		pos += token.Pos(len(rest))
 	}
-	if rest, blank := strings.CutPrefix(lines, "\n"); blank {
-		e.insert(n, pos, "\n")
-		lines = rest
-	}
 	e.insert(n, pos, strings.ReplaceAll("\n"+lines, "\n", e.newline(n)))
 }
 
@@ -91,59 +83,15 @@ func (e *editor) importName(n ast.Node, importPath string) string {
 			return name.Name()
 		}
 	}
-	if e.imports[inFile{f, importPath}] == "" {
-		name := unusedName(path.Base(importPath), func(name string) bool {
-			return edit.Mentions(f.Syntax, name) || pkg.Types.Scope().Lookup(name) != nil
-		})
-		e.imports[inFile{f, importPath}] = name
-		spec := strconv.Quote(importPath)
-		if name != path.Base(importPath) {
-			spec = name + " " + spec
-		}
-		e.addImport(f.Syntax, spec, importPath != e.m.outbox.ImportPath)
+	name := unusedName(path.Base(importPath), func(name string) bool {
+		return edit.Mentions(f.Syntax, name) || pkg.Types.Scope().Lookup(name) != nil
+	})
+	alias := name
+	if name == path.Base(importPath) {
+		alias = ""
 	}
-	return e.imports[inFile{f, importPath}]
-}
-
-// addImport adds spec to the first group of imports if it is standard, and else to the last.
-func (e *editor) addImport(file *ast.File, spec string, standard bool) {
-	decl, ok := file.Decls[0].(*ast.GenDecl)
-	switch {
-	case !ok || decl.Tok != token.IMPORT:
-		e.insertAfter(file.Name, "\nimport "+spec)
-	case !decl.Lparen.IsValid() || len(decl.Specs) == 0:
-		e.insertAfter(decl, "import "+spec)
-	case standard && spec < decl.Specs[0].(*ast.ImportSpec).Path.Value:
-		e.insert(file, decl.Specs[0].Pos(), spec+e.newline(decl.Specs[0]))
-	case standard:
-		e.insertAfter(decl.Specs[0], spec)
-	default:
-		last := decl.Specs[len(decl.Specs)-1].(*ast.ImportSpec)
-		if next := e.nextOwnImport(file, decl, spec); next != nil {
-			e.insert(file, next.Pos(), spec+e.newline(next))
-			return
-		}
-		if name := e.m.pkg(file).Info.PkgNameOf(last); name == nil || !e.m.owns(name.Imported()) {
-			spec = "\n" + spec
-		}
-		e.insertAfter(last, spec)
-	}
-}
-
-// nextOwnImport returns the first import of a package of the module that sorts after spec, or nil.
-func (e *editor) nextOwnImport(file *ast.File, decl *ast.GenDecl, spec string) *ast.ImportSpec {
-	for _, other := range decl.Specs {
-		other := other.(*ast.ImportSpec)
-		if name := e.m.pkg(file).Info.PkgNameOf(other); name != nil && e.m.owns(name.Imported()) && other.Doc == nil && other.Path.Value > spec[strings.IndexByte(spec, '"'):] {
-			return other
-		}
-	}
-	return nil
-}
-
-func (m *module) owns(pkg *types.Package) bool {
-	names := pkg.Scope().Names()
-	return len(names) > 0 && m.declares(pkg.Scope().Lookup(names[0]))
+	e.change.In(f).ImportAs(alias, importPath)
+	return name
 }
 
 func unusedName(base string, used func(string) bool) string {
