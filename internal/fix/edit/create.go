@@ -10,7 +10,6 @@ import (
 	"path"
 	"path/filepath"
 	"slices"
-	"strconv"
 	"strings"
 	"time"
 
@@ -62,15 +61,12 @@ func (p *Package) NameFor(name, purpose string) string {
 		m.names[key] = append(m.names[key], purpose)
 	}
 	skip := slices.Index(m.names[key], purpose)
-	for candidate, n := name, 2; ; candidate, n = name+strconv.Itoa(n), n+1 {
-		if p.Types.Scope().Lookup(candidate) != nil {
-			continue
+	return UnusedName(name, func(candidate string) bool {
+		if p.Types.Scope().Lookup(candidate) == nil {
+			skip-- // each earlier purpose has one of the free names
 		}
-		if skip == 0 {
-			return candidate
-		}
-		skip--
-	}
+		return skip >= 0
+	})
 }
 
 // A Generated is a package that is written if a fix that calls it is applied.

@@ -24,16 +24,10 @@ func IsCleanup(s ast.Stmt) bool {
 	return false
 }
 
-// LogsOrExits reports whether each statement writes to a log or a metric, or is a return or
-// branch.
-func (f *File) LogsOrExits(list []ast.Stmt) bool {
-	return !slices.ContainsFunc(list, func(s ast.Stmt) bool { return !IsExit(s) && !f.Tells(s) })
-}
-
 // OnlyTells reports whether s is a block that only writes to logs and metrics.
 func (f *File) OnlyTells(s ast.Stmt) bool {
 	block, ok := s.(*ast.BlockStmt)
-	return ok && f.LogsOrExits(block.List) && !slices.ContainsFunc(block.List, IsExit)
+	return ok && !slices.ContainsFunc(block.List, func(s ast.Stmt) bool { return !f.Tells(s) })
 }
 
 // Tells reports whether s only writes to a log or a metric, so that it may be repeated or

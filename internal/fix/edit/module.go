@@ -36,11 +36,9 @@ func (m *Module) findFunc(pos token.Position) *Func {
 		if err != nil {
 			file = m.readOnly.Get(syntax, p.forReading)
 		}
-		for _, n := range file.around(tokens.LineStart(pos.Line) + token.Pos(pos.Column-1)) {
-			switch n.(type) {
-			case *ast.FuncDecl, *ast.FuncLit:
-				return &Func{file, err, n}
-			}
+		at := Site{File: file, Around: file.PathTo(tokens.LineStart(pos.Line) + token.Pos(pos.Column-1))}
+		if n := at.Function(); n != nil {
+			return &Func{file, err, n}
 		}
 	}
 	return nil

@@ -8,13 +8,7 @@ import (
 )
 
 // IsExit reports whether s is a return, break, continue or goto.
-func IsExit(s ast.Stmt) bool {
-	switch s.(type) {
-	case *ast.ReturnStmt, *ast.BranchStmt:
-		return true
-	}
-	return false
-}
+func IsExit(s ast.Stmt) bool { return Is[*ast.ReturnStmt](s) || Is[*ast.BranchStmt](s) }
 
 // IsSimpleStmt reports whether s is an expression, assignment or declaration, which has no
 // control flow.
@@ -26,19 +20,14 @@ func IsSimpleStmt(s ast.Stmt) bool {
 	return false
 }
 
-// mayFail reports whether x is a call that returns an error. Calls of package fmt do not
-// count.
-func (f *File) mayFail(x ast.Expr) bool {
-	call, ok := ast.Unparen(x).(*ast.CallExpr)
-	if !ok {
-		return false
-	}
+// mayFail reports whether call returns an error. Calls of package fmt do not count.
+func (f *File) mayFail(call *ast.CallExpr) bool {
 	if sel, ok := call.Fun.(*ast.SelectorExpr); ok {
 		if fn, ok := f.Info.Uses[sel.Sel].(*types.Func); ok && fn.Pkg() != nil && fn.Pkg().Path() == "fmt" {
 			return false
 		}
 	}
-	return IsError(LastType(f.Info.TypeOf(call)))
+	return EndsInError(f.ResultsOf(call))
 }
 
 // MentionsError reports whether x contains an expression of type error.
@@ -82,13 +71,11 @@ func Mentions(n ast.Node, name string) bool {
 func (f *File) Keeps(list []ast.Stmt, id *ast.Ident) bool {
 	return id != nil && !Contains(&ast.BlockStmt{List: list}, func(n ast.Node) bool {
 		switch n := n.(type) {
-		case *ast.AssignStmt:
-			return slices.ContainsFunc(n.Lhs, func(x ast.Expr) bool { return Root(x) != nil && Root(x).Name == id.Name })
 		case *ast.UnaryExpr:
 			return n.Op == token.AND && Root(n.X) != nil && f.Info.ObjectOf(Root(n.X)) == f.Info.ObjectOf(id)
 		case *ast.ValueSpec:
 			return slices.ContainsFunc(n.Names, func(name *ast.Ident) bool { return name.Name == id.Name })
 		}
-		return false
+		return slices.ContainsFunc(Targets(n), func(x ast.Expr) bool { return Root(x) != nil && Root(x).Name == id.Name })
 	})
 }

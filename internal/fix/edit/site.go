@@ -10,7 +10,6 @@ import (
 	"strconv"
 	"strings"
 
-	"golang.org/x/tools/go/ast/astutil"
 	"golang.org/x/tools/go/types/typeutil"
 )
 
@@ -65,17 +64,6 @@ func (p *Package) Anywhere(pos token.Position) *Site {
 		return home.At(pos)
 	}
 	return nil
-}
-
-// PathTo returns the nodes that enclose a position, innermost first.
-func (f *File) PathTo(pos token.Pos) []ast.Node {
-	// PathEnclosingInterval sorts all declarations of the file, so pass it only one.
-	one, decls := *f.Syntax, f.Syntax.Decls
-	i := sort.Search(len(decls), func(i int) bool { return decls[i].End() > pos })
-	one.Decls = decls[i:min(i+1, len(decls))]
-	path, _ := astutil.PathEnclosingInterval(&one, pos, pos)
-	path[len(path)-1] = f.Syntax
-	return path
 }
 
 // Block returns the innermost statement list around the call, and the index of the statement
@@ -198,7 +186,7 @@ func (f *File) Indentation(pos token.Pos) string {
 
 // Enclosing returns the site of a node of the file.
 func (f *File) Enclosing(n ast.Node) *Site {
-	path := f.around(n.Pos())
+	path := f.PathTo(n.Pos())
 	for len(path) > 1 && path[0] != n {
 		path = path[1:]
 	}
@@ -206,9 +194,8 @@ func (f *File) Enclosing(n ast.Node) *Site {
 	return &Site{f, call, path}
 }
 
-// around returns the nodes whose range includes pos, from the innermost to the file. Unlike
-// [File.PathTo], it attributes no white space to a node, which makes it much faster.
-func (f *File) around(pos token.Pos) []ast.Node {
+// PathTo returns the nodes whose range includes pos, from the innermost to the file.
+func (f *File) PathTo(pos token.Pos) []ast.Node {
 	const usualDepth = 16
 	path, decls := append(make([]ast.Node, 0, usualDepth), f.Syntax), f.Syntax.Decls
 	if i := sort.Search(len(decls), func(i int) bool { return decls[i].End() > pos }); i < len(decls) {
@@ -248,12 +235,20 @@ func (p *Package) CallAt(pos token.Position) *Site {
 
 // FreeName returns name, or name with a number, such that the function of s does not mention it.
 func (s *Site) FreeName(name string) string {
-	free := name
-	for n := 2; Mentions(s.Function(), free); n++ {
-		free = name + strconv.Itoa(n)
-	}
-	return free
+	return UnusedName(name, func(name string) bool { return Mentions(s.Function(), name) })
 }
+
+// UnusedName returns base, or base with the first number that makes it unused.
+func UnusedName(base string, isUsed func(string) bool) string {
+	name := base
+	for n := 2; isUsed(name); n++ {
+		name = base + strconv.Itoa(n)
+	}
+	return name
+}
+
+// TopLevel returns the declaration of the file that contains s.
+func (s *Site) TopLevel() ast.Node { return s.Around[len(s.Around)-2] }
 
 // Vars returns the local variables and parameters in scope at a position, innermost scope
 // first, and in declaration order within a scope.

@@ -1,6 +1,7 @@
 package edit
 
 import (
+	"cmp"
 	"go/ast"
 	"go/types"
 	"iter"
@@ -109,7 +110,7 @@ func AllBlank(list ...ast.Expr) bool {
 
 // ResultsOf returns the results of a call. A nil tuple is empty.
 func (p *Package) ResultsOf(call *ast.CallExpr) *types.Tuple {
-	if sig, ok := p.Info.TypeOf(call.Fun).Underlying().(*types.Signature); ok {
+	if sig, ok := cmp.Or[types.Type](p.Info.TypeOf(call.Fun), types.Typ[types.Invalid]).Underlying().(*types.Signature); ok {
 		return sig.Results()
 	}
 	return nil
@@ -132,11 +133,14 @@ func LoopBody(n ast.Node) *ast.BlockStmt {
 }
 
 // CalleeName returns a one-line name of the called function for use in messages.
-func (f *File) CalleeName(call *ast.CallExpr) string {
-	if sel, ok := call.Fun.(*ast.SelectorExpr); ok && !Plain(sel) {
+func (*File) CalleeName(call *ast.CallExpr) string { return ShortName(call.Fun) }
+
+// ShortName spells x, or only its last name if it is selected from a call or an element.
+func ShortName(x ast.Expr) string {
+	if sel, ok := x.(*ast.SelectorExpr); ok && !Plain(sel) {
 		return sel.Sel.Name
 	}
-	return types.ExprString(call.Fun)
+	return types.ExprString(x)
 }
 
 // VarOf returns the variable or field that x ends in, or nil.
@@ -153,4 +157,22 @@ func ReceiverOf(call *ast.CallExpr) ast.Expr {
 		return sel.X
 	}
 	return nil
+}
+
+// Targets returns what the statement n itself assigns to.
+func Targets(n ast.Node) []ast.Expr {
+	switch n := n.(type) {
+	case *ast.AssignStmt:
+		return n.Lhs
+	case *ast.IncDecStmt:
+		return []ast.Expr{n.X}
+	case *ast.RangeStmt:
+		return slices.DeleteFunc([]ast.Expr{n.Key, n.Value}, func(x ast.Expr) bool { return x == nil })
+	}
+	return nil
+}
+
+// Assigns reports whether a statement in root assigns to an expression that satisfies match.
+func Assigns(root ast.Node, match func(ast.Expr) bool) bool {
+	return Contains(root, func(s ast.Stmt) bool { return slices.ContainsFunc(Targets(s), match) })
 }

@@ -65,14 +65,6 @@ func FirstType(t types.Type) types.Type {
 	return t
 }
 
-// LastType returns t, or its last element if it is a tuple.
-func LastType(t types.Type) types.Type {
-	if tuple, ok := t.(*types.Tuple); ok && tuple.Len() > 0 {
-		return tuple.At(tuple.Len() - 1).Type()
-	}
-	return t
-}
-
 // Type spells t in the file of e.
 func (e *Edits) Type(t types.Type) string {
 	return types.TypeString(t, func(p *types.Package) string { return e.Import(p.Path()) })

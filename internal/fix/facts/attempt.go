@@ -72,13 +72,8 @@ func (r retry) changedVariable(m *edit.Module) string {
 			if level == last && fn.Fset.Position(stmt.Pos()).Line > a.Path[level].Node.Pos.Line {
 				break
 			}
-			var assigned, containers []ast.Expr
-			switch stmt := stmt.(type) {
-			case *ast.AssignStmt:
-				assigned = stmt.Lhs
-			case *ast.IncDecStmt:
-				assigned = []ast.Expr{stmt.X}
-			}
+			assigned := edit.Targets(stmt)
+			var containers []ast.Expr
 			if isReceiveLoop := level == 0 && a.Handler.Loop != nil; edit.IsSimpleStmt(stmt) && !isReceiveLoop {
 				containers = changedContainers(fn.File, stmt)
 			}

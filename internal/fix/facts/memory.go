@@ -204,15 +204,9 @@ func (m Memory) addWrites(fn *edit.Func, n ast.Node) {
 			}
 		}
 	}
-	switch n := n.(type) {
-	case *ast.AssignStmt:
-		assign(n.Lhs...)
-	case *ast.IncDecStmt:
-		assign(n.X)
-	case *ast.RangeStmt:
-		assign(n.Key, n.Value)
-	case *ast.CallExpr:
-		for _, x := range modifiableOperands(fn.File, n) {
+	assign(edit.Targets(n)...)
+	if call, ok := n.(*ast.CallExpr); ok {
+		for _, x := range modifiableOperands(fn.File, call) {
 			if address, ok := x.(*ast.UnaryExpr); ok && address.Op == token.AND {
 				assign(address.X)
 			} else if fn.VarOf(x) != nil {
@@ -279,12 +273,8 @@ func MayBeNil(s *edit.Site, tx *types.Var) bool {
 // SetsAny reports whether root, or code that it runs, assigns to one of the variables.
 func SetsAny(f *edit.File, root ast.Node, vars map[*types.Var]bool) bool {
 	return slices.ContainsFunc(Below(f, root), func(fn *edit.Func) bool {
-		isTarget := func(x ast.Expr) bool {
+		return edit.Assigns(fn.Node, func(x ast.Expr) bool {
 			return vars[fn.VarOf(x)] || edit.Is[*ast.IndexExpr](x) && vars[VariableOf(fn.Package, x)]
-		}
-		counts := edit.Contains(fn.Node, func(stmt *ast.IncDecStmt) bool { return isTarget(stmt.X) })
-		return counts || edit.Contains(fn.Node, func(assign *ast.AssignStmt) bool {
-			return slices.ContainsFunc(assign.Lhs, isTarget)
 		})
 	})
 }

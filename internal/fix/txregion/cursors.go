@@ -51,13 +51,12 @@ func (f *frame) sharesConnection(v *types.Var, n ast.Node) bool {
 
 // isFinished reports whether the code between the last query of v and at reads or closes v.
 func (f *frame) isFinished(v *types.Var, at ast.Node) (finished bool) {
-	around := f.Enclosing(at).Around
 	dominates := func(n ast.Node) bool {
 		block := slices.IndexFunc(f.Enclosing(n).Around[1:], func(outer ast.Node) bool { return edit.Statements(outer) != nil })
 		return n.End() <= at.Pos() && edit.Encloses(f.Enclosing(n).Around[block+1], at)
 	}
 	isV := func(x ast.Expr) bool { return f.Var(x) == v }
-	ast.Inspect(around[len(around)-2], func(n ast.Node) bool {
+	ast.Inspect(f.Enclosing(at).TopLevel(), func(n ast.Node) bool {
 		switch n := n.(type) {
 		case *ast.DeferStmt:
 			return false

@@ -1,13 +1,9 @@
 package txregion
 
 import (
-	"bytes"
 	"go/ast"
 	"go/types"
-	"os"
-	"path/filepath"
 	"slices"
-	"strings"
 
 	"github.com/deliverylint/deliverylint/internal/fix/edit"
 	"github.com/deliverylint/deliverylint/internal/fix/facts"
@@ -24,6 +20,9 @@ func (f *frame) threadField(call *ast.CallExpr, needy []*edit.Func) {
 	}
 	file, declared := f.fieldType(field)
 	literals := f.literalsIn(field)
+	isInTests := func(p *edit.Package) bool {
+		return p.Dir() != "" && isInUnloadedFile(f.module, p.Dir(), false, field.Name())
+	}
 	switch {
 	case declared == nil:
 		f.fail(call, "is a callback without a context parameter, whose type other code may share")
@@ -31,7 +30,7 @@ func (f *frame) threadField(call *ast.CallExpr, needy []*edit.Func) {
 	case literals == nil || !f.module.Complete || facts.Uses(f.module, field) != len(literals)+1+f.nilTests(field):
 		f.fail(call, "is a callback without a context parameter, and its field is not only given function literals and called here")
 		return
-	case f.testsMention(field.Name()):
+	case slices.ContainsFunc(f.module.Packages, isInTests):
 		f.fail(call, "is a callback without a context parameter, and adding one would break the tests that use it")
 		return
 	}
@@ -103,24 +102,4 @@ func (f *frame) nilTests(field *types.Var) (count int) {
 		}
 	}
 	return count
-}
-
-// testsMention reports whether a test file beside a package of the module contains a name.
-func (f *frame) testsMention(name string) bool {
-	for _, p := range f.module.Packages {
-		if len(p.Files) == 0 {
-			continue
-		}
-		dir := filepath.Dir(f.Fset.File(p.Files[0].FileStart).Name())
-		entries, _ := os.ReadDir(dir)
-		for _, entry := range entries {
-			if !strings.HasSuffix(entry.Name(), "_test.go") {
-				continue
-			}
-			if text, err := os.ReadFile(filepath.Join(dir, entry.Name())); err != nil || bytes.Contains(text, []byte(name)) {
-				return true
-			}
-		}
-	}
-	return false
 }

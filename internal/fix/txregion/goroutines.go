@@ -5,7 +5,6 @@ import (
 	"go/token"
 	"go/types"
 	"go/version"
-	"slices"
 
 	"github.com/deliverylint/deliverylint/internal/fix/edit"
 	"github.com/deliverylint/deliverylint/internal/fix/facts"
@@ -113,13 +112,13 @@ func (f *frame) checkOperands(s *ast.GoStmt) {
 // isStable reports whether the function assigns none of the variables that root takes from
 // its surroundings once root has started.
 func (f *frame) isStable(root ast.Node) bool {
-	around := f.Enclosing(root).Around
+	site := f.Enclosing(root)
 	for _, v := range f.VarsIn(root) {
 		if v.IsField() || edit.Declares(root, v) {
 			continue
 		}
 		from := root.Pos()
-		for _, outer := range around {
+		for _, outer := range site.Around {
 			body := edit.LoopBody(outer)
 			switch {
 			case body == nil || v.Pos() > body.Pos():
@@ -129,7 +128,7 @@ func (f *frame) isStable(root ast.Node) bool {
 				return false
 			}
 		}
-		if f.assigns(around[len(around)-2], from, v) {
+		if f.assigns(site.TopLevel(), from, v) {
 			return false
 		}
 	}
@@ -138,19 +137,7 @@ func (f *frame) isStable(root ast.Node) bool {
 
 // assigns reports whether root changes v or a part of it at or after from.
 func (f *frame) assigns(root ast.Node, from token.Pos, v *types.Var) bool {
-	for n := range ast.Preorder(root) {
-		var targets []ast.Expr
-		switch n := n.(type) {
-		case *ast.AssignStmt:
-			targets = n.Lhs
-		case *ast.IncDecStmt:
-			targets = append(targets, n.X)
-		}
-		if slices.ContainsFunc(targets, func(x ast.Expr) bool { return f.UsedBehind(x, v, from) }) {
-			return true
-		}
-	}
-	return false
+	return edit.Assigns(root, func(x ast.Expr) bool { return f.UsedBehind(x, v, from) })
 }
 
 // workAfterPublish returns the first statement below the last publish of a goroutine that does

@@ -1,10 +1,7 @@
 package txregion
 
 import (
-	"fmt"
 	"go/ast"
-	"go/types"
-	"path/filepath"
 	"slices"
 	"strings"
 
@@ -77,26 +74,16 @@ func (f *frame) label(n ast.Node) string {
 	subject := "the statement"
 	switch n := n.(type) {
 	case *ast.CallExpr:
-		subject = shortName(n.Fun)
+		subject = edit.ShortName(n.Fun)
 	case *ast.ForStmt, *ast.RangeStmt:
 		subject = "the loop"
 	case *ast.DeferStmt:
 		subject = "the defer statement"
 	case ast.Expr:
-		subject = shortName(n)
+		subject = edit.ShortName(n)
 	}
 	return subject + " (" + f.place(n) + ")"
 }
 
 // place returns the file name and line of n.
-func (f *frame) place(n ast.Node) string {
-	pos := f.Fset.Position(n.Pos())
-	return fmt.Sprintf("%s:%d", filepath.Base(pos.Filename), pos.Line)
-}
-
-func shortName(x ast.Expr) string {
-	if sel, ok := x.(*ast.SelectorExpr); ok && !edit.Plain(x) {
-		return sel.Sel.Name
-	}
-	return types.ExprString(x)
-}
+func (f *frame) place(n ast.Node) string { return edit.Place(f.Fset.Position(n.Pos())) }

@@ -167,9 +167,9 @@ func (f *frame) baseContext(stmts []ast.Stmt) string {
 
 // checkSurroundings fails if the rest of the function conflicts with a unit in the region.
 func (f *frame) checkSurroundings() {
-	path := f.PathTo(f.extent.Pos())
-	f.checkHiddenRollback(&edit.Site{File: f.File, Around: path})
-	for n := range ast.Preorder(path[len(path)-2]) {
+	site := &edit.Site{File: f.File, Around: f.PathTo(f.extent.Pos())}
+	f.checkHiddenRollback(site)
+	for n := range ast.Preorder(site.TopLevel()) {
 		switch n := n.(type) {
 		case *ast.CallExpr:
 			fn, _ := typeutil.Callee(f.Info, n).(*types.Func)

@@ -94,7 +94,7 @@ func callsParameter(file *edit.File, call *ast.CallExpr) bool {
 // transaction, such as the role or the search path, which the outbox's insert would inherit.
 func (f *frame) checkSettings(publish *edit.Site) {
 	before := publish.Call.Pos()
-	statementsIn(f.File, publish.Around[len(publish.Around)-2], map[token.Position]bool{}, func(file *edit.File, call *ast.CallExpr, s facts.Statement) {
+	statementsIn(f.File, publish.TopLevel(), map[token.Position]bool{}, func(file *edit.File, call *ast.CallExpr, s facts.Statement) {
 		if s.Form == facts.StatefulStatement && (file != f.File || call.Pos() < before || !edit.Encloses(publish.Body(), call)) {
 			f.regionFrame(file, call, "").fail(call, notOrdinary)
 		}

@@ -90,15 +90,18 @@ func hasHiddenUse(fn *edit.Func, names ...string) bool {
 	default:
 		dir = filepath.Join(dir, strings.Repeat("../", strings.Count(fn.Types.Path()[internal:], "/")))
 	}
-	// Tests and the files for other platforms have not been loaded.
-	found := false
+	return isInUnloadedFile(fn.Module, dir, decl.Name.IsExported(), names...)
+}
+
+// isInUnloadedFile reports whether a test in dir, or a file for another platform, may have one of the identifiers.
+func isInUnloadedFile(m *edit.Module, dir string, withSubdirs bool, names ...string) (found bool) {
 	err := filepath.WalkDir(dir, func(file string, entry fs.DirEntry, err error) error {
 		switch {
 		case err != nil:
 			return err
-		case entry.IsDir() && file != dir && !decl.Name.IsExported():
+		case entry.IsDir() && file != dir && !withSubdirs:
 			return fs.SkipDir
-		case found, filepath.Ext(file) != ".go", fn.Module.PackageOf(file) != nil:
+		case found, filepath.Ext(file) != ".go", m.PackageOf(file) != nil:
 			return nil
 		}
 		text, err := os.ReadFile(file)

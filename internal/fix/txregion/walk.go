@@ -586,7 +586,7 @@ func (f *frame) external(call *ast.CallExpr, fn *types.Func, info facts.Call) {
 			f.fail(call, early)
 		}
 	case f.inTx && info.Effects&^(facts.ReadsStore|facts.WritesStore) == 0 && slices.ContainsFunc(call.Args, func(x ast.Expr) bool { return facts.Of(f.Package).Class(f.Info.TypeOf(x)) == catalog.Tx }):
-		f.assume(shortName(call.Fun) + " uses only the transaction that it is given")
+		f.assume(f.CalleeName(call) + " uses only the transaction that it is given")
 		f.apply(call, info)
 	case info.Effects.Any(storeEffects) && !info.KeyValue:
 		if f.pending || info.Effects.Any(facts.WritesStore|facts.Transacts) {

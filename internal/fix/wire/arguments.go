@@ -76,7 +76,7 @@ func (p *planner) checkArguments(c *client, call *ast.CallExpr) error {
 			return fmt.Errorf("%s takes a value of any type, and is not known to use it only for json.Marshal", name)
 		case param == scaffold.Typed:
 			if change := p.fieldAssignment(call, p.typeOf(arg)); change != nil {
-				return fmt.Errorf("%s changes %s (%s), which its caller would no longer see", name, types.ExprString(arg), place(p.position(change)))
+				return fmt.Errorf("%s changes %s (%s), which its caller would no longer see", name, types.ExprString(arg), p.place(change))
 			}
 		}
 	}
@@ -101,8 +101,8 @@ func (m *module) usesOnlyMarshal(v *types.Var, seen map[*types.Var]bool) bool {
 		return true
 	}
 	seen[v] = true
-	for id := range all[*ast.Ident](m.fileCursor(v.Pos())) {
-		if m.pkg(id).Info.Uses[id] == v && !m.isLogged(id) && !m.reachesOnlyMarshal(id, seen) {
+	for _, id := range m.usesOf(v) {
+		if !m.isLogged(id) && !m.reachesOnlyMarshal(id, seen) {
 			return false
 		}
 	}

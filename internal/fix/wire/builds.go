@@ -58,14 +58,14 @@ func (p *planner) buildsOf(c *client, constructors []ast.Expr) ([]build, error) 
 func (s *buildSearch) fail(b build, format string, args ...any) {
 	if s.err == nil {
 		s.err = fmt.Errorf("the client at %s may be built more than once (%s), so the relay could send through the wrong one",
-			place(s.position(b.path[0])), fmt.Sprintf(format, args...))
+			s.place(b.path[0]), fmt.Sprintf(format, args...))
 	}
 }
 
 // evaluate follows the ways in which n comes to be evaluated.
 func (s *buildSearch) evaluate(n ast.Node, b build) {
 	if slices.Contains(b.path, n) {
-		s.fail(b, "by the recursion at %s", place(s.position(n)))
+		s.fail(b, "by the recursion at %s", s.place(n))
 	}
 	if s.err != nil || s.barren[n] || s.programs(n).IsEmpty() {
 		return
@@ -81,7 +81,7 @@ func (s *buildSearch) evaluate(n ast.Node, b build) {
 		switch outer := at.Node().(type) {
 		case *ast.ForStmt, *ast.RangeStmt:
 			if !s.isRetry(outer, n) && !s.dialsOneAddress(outer, n) {
-				s.fail(b, "in the loop at %s", place(s.position(outer)))
+				s.fail(b, "in the loop at %s", s.place(outer))
 			}
 		case *ast.FuncLit:
 			s.followFunc(outer, b)
@@ -124,7 +124,7 @@ func (s *buildSearch) add(b build) {
 			for i < min(len(b.path), len(other.path))-1 && b.path[i] == other.path[i] {
 				i++
 			}
-			s.fail(b, "at %s and %s", place(s.position(other.path[i])), place(s.position(b.path[i])))
+			s.fail(b, "at %s and %s", s.place(other.path[i]), s.place(b.path[i]))
 		}
 	}
 	s.builds = append(s.builds, b)
@@ -178,7 +178,7 @@ func (s *buildSearch) followFunc(x ast.Expr, b build) {
 		b.path = append(slices.Clip(b.path), x)
 		s.followUses(holder, b)
 	default:
-		s.fail(b, "the calls of the function at %s are not known", place(s.position(x)))
+		s.fail(b, "the calls of the function at %s are not known", s.place(x))
 	}
 }
 

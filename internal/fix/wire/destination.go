@@ -42,14 +42,14 @@ func (p *planner) checkOneClient(r *route) error {
 	isEarly := func(b build) bool { return b.beforeMain }
 	isReadOnly := func(main *ast.FuncDecl) bool { return p.file(main) == nil }
 	if len(r.mains) > 1 && (slices.ContainsFunc(builds, isEarly) || slices.ContainsFunc(r.mains, isReadOnly)) {
-		return fmt.Errorf("several programs build the client at %s before main can name them, so one could relay the messages of another", place(p.position(origins[0])))
+		return fmt.Errorf("several programs build the client at %s before main can name them, so one could relay the messages of another", p.place(origins[0]))
 	}
 	if copied := p.changedCopy(r); copied != nil {
 		return fmt.Errorf("the publisher is copied (%s) and the copy may differ, "+
-			"so the relay could send through the wrong one", place(p.position(copied)))
+			"so the relay could send through the wrong one", p.place(copied))
 	}
 	if change := p.laterSetting(r); change != nil {
-		return fmt.Errorf("a setting of the client changes after it is built (%s), so the relay could send with the wrong one", place(p.position(change)))
+		return fmt.Errorf("a setting of the client changes after it is built (%s), so the relay could send with the wrong one", p.place(change))
 	}
 	return nil
 }

@@ -9,7 +9,6 @@ import (
 	"go/types"
 	"path"
 	"slices"
-	"strconv"
 	"strings"
 
 	"github.com/deliverylint/deliverylint/internal/fix/edit"
@@ -83,7 +82,7 @@ func (e *editor) importName(n ast.Node, importPath string) string {
 			return name.Name()
 		}
 	}
-	name := unusedName(path.Base(importPath), func(name string) bool {
+	name := edit.UnusedName(path.Base(importPath), func(name string) bool {
 		return edit.Mentions(f.Syntax, name) || pkg.Types.Scope().Lookup(name) != nil
 	})
 	alias := name
@@ -91,14 +90,6 @@ func (e *editor) importName(n ast.Node, importPath string) string {
 		alias = ""
 	}
 	e.change.In(f).ImportAs(alias, importPath)
-	return name
-}
-
-func unusedName(base string, used func(string) bool) string {
-	name := base
-	for i := 2; used(name); i++ {
-		name = base + strconv.Itoa(i)
-	}
 	return name
 }
 
@@ -150,7 +141,7 @@ func (e *editor) follow(x ast.Expr, base string, statement func(variable string)
 	} else {
 		// The fields of a kafka.Writer may be set after its literal.
 		for next, ok := last.NextSibling(); ok; next, ok = next.NextSibling() {
-			for later := range all[*ast.AssignStmt](next) {
+			for later := range edit.All[*ast.AssignStmt](next.Node()) {
 				if strings.HasPrefix(types.ExprString(later.Lhs[0]), variable+".") {
 					last = next
 				}
@@ -198,7 +189,7 @@ func (e *editor) shareArgs(call *ast.CallExpr, bases ...string) []string {
 // newLocal returns an unused name for a variable in the function around x.
 func (e *editor) newLocal(x ast.Node, base string) string {
 	f, function := e.m.file(x), enclosing[ast.Decl](e.m.cursor(x))
-	variable := unusedName(base, func(name string) bool {
+	variable := edit.UnusedName(base, func(name string) bool {
 		return e.locals[inFile{f, name}] || edit.Mentions(function, name) || edit.Mentions(function, name+"Err")
 	})
 	e.locals[inFile{f, variable}] = true

@@ -131,17 +131,6 @@ func every[N ast.Node](m *module) iter.Seq[N] {
 	}
 }
 
-// all yields the nodes of the concrete type N below c. Unlike [edit.All], it skips most of the tree.
-func all[N ast.Node](c inspector.Cursor) iter.Seq[N] {
-	return func(yield func(N) bool) {
-		for at := range c.Preorder(*new(N)) {
-			if !yield(at.Node().(N)) {
-				return
-			}
-		}
-	}
-}
-
 // enclosing returns the innermost node of type N around c, or nil.
 func enclosing[N ast.Node](c inspector.Cursor) (none N) {
 	for at := range c.Enclosing() {
@@ -174,6 +163,7 @@ func (m *module) cursor(n ast.Node) (c inspector.Cursor) {
 
 func (m *module) parent(n ast.Node) ast.Node         { return m.cursor(n).Parent().Node() }
 func (m *module) position(n ast.Node) token.Position { return m.fset.Position(n.Pos()) }
+func (m *module) place(n ast.Node) string            { return edit.Place(m.position(n)) }
 func (m *module) pkg(n ast.Node) *edit.Package       { return m.packages[m.fset.File(n.Pos())] }
 func (m *module) declares(obj types.Object) bool     { return m.packages[m.fset.File(obj.Pos())] != nil }
 
@@ -199,27 +189,6 @@ func (m *module) funcOf(n ast.Node) *types.Func {
 	}
 	fn, _ := m.pkg(n).Info.Defs[decl.Name].(*types.Func)
 	return fn
-}
-
-// signatures yields the signatures of the functions around c, innermost first.
-func (m *module) signatures(c inspector.Cursor) iter.Seq[*types.Signature] {
-	return func(yield func(*types.Signature) bool) {
-		for at := range c.Enclosing((*ast.FuncDecl)(nil), (*ast.FuncLit)(nil)) {
-			if sig := m.signatureOf(at.Node()); sig == nil || !yield(sig) {
-				return
-			}
-		}
-	}
-}
-
-// signatureOf returns the signature of a function declaration or literal, or nil if it has errors.
-func (m *module) signatureOf(function ast.Node) *types.Signature {
-	x, ok := function.(ast.Expr)
-	if !ok {
-		x = function.(*ast.FuncDecl).Name
-	}
-	sig, _ := m.typeOf(x).(*types.Signature)
-	return sig
 }
 
 // typeOf returns the type of x, or of its first result. It is never nil.

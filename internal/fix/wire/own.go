@@ -151,13 +151,13 @@ func (p *planner) checkOnlySends(call *ast.CallExpr) error {
 		inner := p.syntaxOf(c.Node)
 		switch at := c.Node.Pos.Start(); {
 		case c.Node.Kind == ir.NodeGo:
-			return fmt.Errorf("%s starts a goroutine (%s), so the relay would not learn of a failure", name, place(at))
+			return fmt.Errorf("%s starts a goroutine (%s), so the relay would not learn of a failure", name, edit.Place(at))
 		case inner == nil || inner == call:
 		case c.Node.Entry != nil && c.Node.Entry.Kind == catalog.Flush: // it waits for the confirmation
 		case !p.isPublish(c) && (len(c.Node.Effects) > 0 || c.Node.KeyAccess != nil) && !p.isLogged(inner):
-			return fmt.Errorf("%s does more than publish (%s), which the relay would do later", name, place(at))
+			return fmt.Errorf("%s does more than publish (%s), which the relay would do later", name, edit.Place(at))
 		case p.readsContext(inner, map[*types.Func]bool{}):
-			return fmt.Errorf("%s may read a value of its context (%s), which the relay would not have", name, place(at))
+			return fmt.Errorf("%s may read a value of its context (%s), which the relay would not have", name, edit.Place(at))
 		}
 	}
 	return nil

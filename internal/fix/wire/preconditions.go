@@ -113,7 +113,7 @@ func (m *module) checkRecordUse(c *client, call *ast.CallExpr, function ast.Node
 }
 
 func unknownResult(use token.Position) error {
-	return fmt.Errorf("its result is not known until the relay sends the message, but is used at %s", place(use))
+	return fmt.Errorf("its result is not known until the relay sends the message, but is used at %s", edit.Place(use))
 }
 
 func (m *module) isLogged(x ast.Expr) bool {
@@ -128,7 +128,7 @@ func (p *planner) checkNotLambda(calls []*ast.CallExpr) error {
 			continue
 		}
 		if slices.ContainsFunc(calls, func(call *ast.CallExpr) bool { return p.programs(call).Intersects(p.programs(start)) }) {
-			return fmt.Errorf("it runs in the Lambda function at %s, whose relay would be frozen between invocations", place(p.position(start)))
+			return fmt.Errorf("it runs in the Lambda function at %s, whose relay would be frozen between invocations", p.place(start))
 		}
 	}
 	return nil
@@ -268,7 +268,7 @@ func (m *module) checkConfirms(c *client, constructor ast.Expr) error {
 				value = m.constant(enclosing[ast.Expr](next))
 			}
 			if value != "all" && value != "-1" && (key != "go.delivery.reports" || value != "true") {
-				return fmt.Errorf("the relay needs delivery reports from all in-sync replicas: remove the setting at %s", place(m.position(lit)))
+				return fmt.Errorf("the relay needs delivery reports from all in-sync replicas: remove the setting at %s", m.place(lit))
 			}
 		}
 	case scaffold.Watermill:

@@ -176,7 +176,7 @@ func (p *planner) newRoutes(publish ir.Call, call *ast.CallExpr) ([]*route, erro
 	if err == nil {
 		r := p.newRoute(c, path, call)
 		if wrapper := p.wrapperOf(publish); wrapper != nil && r.manual != nil {
-			return nil, fmt.Errorf("it may run %s (%s), which the relay would bypass", wrapper.Name, place(wrapper.Pos.Start()))
+			return nil, fmt.Errorf("it may run %s (%s), which the relay would bypass", wrapper.Name, edit.Place(wrapper.Pos.Start()))
 		}
 		return []*route{r}, nil
 	}
@@ -235,7 +235,7 @@ func (p *planner) newRoute(c *client, path string, call *ast.CallExpr) *route {
 	t := p.traceClient(c, call.Fun.(*ast.SelectorExpr))
 	maps.DeleteFunc(t.constructors, func(x ast.Expr, _ bool) bool { return p.programs(x).IsEmpty() })
 	if i := slices.IndexFunc(t.unknown, func(x ast.Expr) bool { return !p.programs(x).IsEmpty() }); i >= 0 {
-		r.manual = fmt.Errorf("the client comes from %s, which is not a known constructor", place(p.position(t.unknown[i])))
+		r.manual = fmt.Errorf("the client comes from %s, which is not a known constructor", p.place(t.unknown[i]))
 		r.otherOrigins = append(p.sorted(t.constructors), t.unknown...)
 	} else if r.constructors = t.constructors; len(r.constructors) == 0 {
 		r.manual = errors.New("no program of the module is seen to build the client")
@@ -329,7 +329,7 @@ func (p *planner) routeName(r *route, taken map[string]bool) string {
 	if role := p.roleOf(at[0]); taken[base] && role != "" {
 		base += "." + role
 	}
-	name := unusedName(base, func(name string) bool { return taken[name] })
+	name := edit.UnusedName(base, func(name string) bool { return taken[name] })
 	taken[name] = true
 	if len(r.mains) > 1 {
 		name += perProgram
@@ -413,7 +413,11 @@ func addressOf(t types.Type) string {
 
 // context returns the context parameter that is in scope at call, or a placeholder.
 func (p *planner) context(call *ast.CallExpr) string {
-	for sig := range p.signatures(p.cursor(call)) {
+	for at := range p.cursor(call).Enclosing((*ast.FuncDecl)(nil), (*ast.FuncLit)(nil)) {
+		sig := p.file(call).Enclosing(at.Node()).Signature()
+		if sig == nil { // it has errors
+			break
+		}
 		for param := range sig.Params().Variables() {
 			if visible := p.file(call).Object(param.Name(), call.Pos()); visible != nil && edit.IsContext(visible.Type()) {
 				return param.Name()

@@ -92,7 +92,7 @@ func (m *module) natsOptions(connect *ast.CallExpr, name string) (options []*ast
 	if connect.Ellipsis.IsValid() {
 		scope = m.cursor(enclosing[ast.Decl](scope))
 	}
-	for option := range all[*ast.CallExpr](scope) {
+	for option := range edit.All[*ast.CallExpr](scope.Node()) {
 		if m.isNATSCall(option, name) {
 			options = append(options, option)
 		}

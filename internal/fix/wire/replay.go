@@ -26,7 +26,7 @@ func (m *module) checkReplay(c *client, call *ast.CallExpr) error {
 	}
 	for _, to := range m.copies.Get("Nats-Msg-Id", m.headerCopies) {
 		if edit.TypeName(m.typeOf(to)) == natsPath+".Msg" {
-			return fmt.Errorf("the headers of a received message are passed on at %s, and a stream would drop all but one message with the relay's ID; delete Nats-Msg-Id there", place(m.position(to)))
+			return fmt.Errorf("the headers of a received message are passed on at %s, and a stream would drop all but one message with the relay's ID; delete Nats-Msg-Id there", m.place(to))
 		}
 	}
 	return nil
@@ -43,7 +43,7 @@ func (m *module) checkEntry(entry ast.Expr) error {
 			isOtherEntry := lit != nil && t.isComplete() && !t.constructors[lit]
 			isDefault := m.pkg(v.Expr).Info.Types[v.Expr].Value != nil && slices.Contains([]string{"", "*", "false"}, m.constant(v.Expr))
 			if !isOtherEntry && !isDefault {
-				return fmt.Errorf("the entry sets %s (%s), so Redis may refuse it when it is sent late or again", name, place(m.position(v.Expr)))
+				return fmt.Errorf("the entry sets %s (%s), so Redis may refuse it when it is sent late or again", name, m.place(v.Expr))
 			}
 		}
 	}

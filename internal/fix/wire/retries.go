@@ -79,19 +79,10 @@ func (m *module) mayChange(scope ast.Node, v *types.Var) bool {
 		if sel, ok := m.parent(id).(*ast.SelectorExpr); ok && sel.Sel == id {
 			use = sel
 		}
-		var isWrite bool
-		switch parent := m.parent(use).(type) {
-		case *ast.AssignStmt:
-			isWrite = slices.Contains(parent.Lhs, use)
-		case *ast.RangeStmt:
-			isWrite = parent.X != use
-		case *ast.IncDecStmt:
-			isWrite = true
-		case *ast.UnaryExpr:
-			if parent.Op == token.AND {
-				return true
-			}
+		if address, ok := m.parent(use).(*ast.UnaryExpr); ok && address.Op == token.AND {
+			return true
 		}
+		isWrite := slices.Contains(edit.Targets(m.parent(use)), use)
 		// Only the code of the same function is known not to run meanwhile.
 		isElsewhere := m.funcOf(id) != m.funcOf(scope) || enclosing[*ast.FuncLit](m.cursor(id)) != nil
 		if isWrite && (isElsewhere || edit.Encloses(scope, id)) {

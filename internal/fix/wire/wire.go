@@ -240,11 +240,6 @@ func (p *planner) refuse(at token.Position, name string, reason error, calls ...
 	}
 }
 
-// place describes a position within a sentence.
-func place(pos token.Position) string {
-	return fmt.Sprintf("%s:%d", filepath.Base(pos.Filename), pos.Line)
-}
-
 func (p *planner) note(at token.Position, text string) {
 	if text = at.String() + ": " + text; !slices.Contains(p.plan.Notes, text) {
 		p.plan.Notes = append(p.plan.Notes, text)
