@@ -6,22 +6,17 @@ import (
 	"go/types"
 	"slices"
 	"strings"
+
+	"golang.org/x/tools/go/types/typeutil"
+
+	"github.com/deliverylint/deliverylint/internal/know/heuristic"
 )
 
 // IsCleanup reports whether s is a call without arguments that releases something, such as
 // cancel() or span.End(). It judges by name.
 func IsCleanup(s ast.Stmt) bool {
 	call := CallOf(s)
-	if call == nil || len(call.Args) > 0 {
-		return false
-	}
-	switch fun := call.Fun.(type) {
-	case *ast.Ident:
-		return fun.Name == "cancel"
-	case *ast.SelectorExpr:
-		return Plain(fun.X) && slices.Contains([]string{"End", "Finish", "Close", "Stop", "Done", "Unlock", "RUnlock"}, fun.Sel.Name)
-	}
-	return false
+	return call != nil && len(call.Args) == 0 && Plain(call.Fun) && heuristic.CleanupFunc.Matches(heuristic.Unqualified(ShortName(call.Fun)))
 }
 
 // OnlyTells reports whether s is a block that only writes to logs and metrics.
@@ -30,75 +25,23 @@ func (f *File) OnlyTells(s ast.Stmt) bool {
 	return ok && !slices.ContainsFunc(block.List, func(s ast.Stmt) bool { return !f.Tells(s) })
 }
 
-// Tells reports whether s only writes to a log or a metric, so that it may be repeated or
-// skipped. It judges by name. Incrementing a variable does not count, since the code may
-// branch on it.
+// Tells reports whether s only writes to a log or a metric, so that it may be repeated or skipped.
+// A name must say so, and the analysis must find no effect. Incrementing a variable does not
+// count, since the code may branch on it.
 func (f *File) Tells(s ast.Stmt) bool {
-	x, ok := s.(*ast.ExprStmt)
-	if !ok {
+	call := CallOf(s)
+	if call == nil || f.mayFail(call) {
 		return false
 	}
-	call, ok := ast.Unparen(x.X).(*ast.CallExpr)
-	if !ok || f.mayFail(call) {
-		return false
-	}
-	for {
-		name, on := f.CalleeWords(call)
-		if name == "" {
-			return false
+	// In a chain such as zerolog's, an earlier call identifies the logger.
+	for link := call; link != nil; link, _ = ReceiverOf(link).(*ast.CallExpr) {
+		name := ShortName(link.Fun)
+		if fn, ok := typeutil.Callee(f.Info, link).(*types.Func); ok {
+			name = strings.TrimSuffix(fn.FullName(), fn.Name()) + name
 		}
-		if isLogCall(name, on) || isMetricCall(name) {
-			return true
+		if heuristic.ReportingCall.Matches(name) {
+			return f.Module == nil || !f.Module.Original().HasEffects(f.Package, call)
 		}
-		// In a zerolog chain, the first call identifies the logger.
-		sel, ok := call.Fun.(*ast.SelectorExpr)
-		if !ok {
-			return false
-		}
-		if call, ok = ast.Unparen(sel.X).(*ast.CallExpr); !ok {
-			return false
-		}
-	}
-}
-
-// CalleeWords returns the name of the called function and that of its receiver or package.
-func (f *File) CalleeWords(call *ast.CallExpr) (name, on string) {
-	switch fun := ast.Unparen(call.Fun).(type) {
-	case *ast.Ident:
-		return fun.Name, ""
-	case *ast.SelectorExpr:
-		switch x := ast.Unparen(fun.X).(type) {
-		case *ast.Ident:
-			on = x.Name
-			if pkg, ok := f.Info.Uses[x].(*types.PkgName); ok {
-				on = pkg.Imported().Path()
-			}
-		case *ast.SelectorExpr:
-			on = x.Sel.Name
-		case *ast.CallExpr:
-			on, _ = f.CalleeWords(x)
-		}
-		return fun.Sel.Name, on
-	}
-	return "", ""
-}
-
-func isLogCall(name, on string) bool {
-	name, on = strings.ToLower(name), strings.ToLower(on)
-	if strings.Contains(on, "log") || on == "l" || on == "fmt" {
-		for _, verb := range []string{"print", "error", "warn", "info", "debug", "log", "trace", "notice", "err", "with"} {
-			if strings.HasPrefix(name, verb) {
-				return true
-			}
-		}
-	}
-	return strings.HasPrefix(name, "log") || strings.HasSuffix(name, "recorderror") || strings.HasSuffix(name, "spanerror") || name == "captureexception"
-}
-
-func isMetricCall(name string) bool {
-	switch name {
-	case "Inc", "Observe", "Incr", "Increment", "SetStatus", "AddEvent":
-		return true
 	}
 	return false
 }

@@ -132,9 +132,7 @@ func MemoryOf(f *edit.File, root ast.Node, except *ast.CallExpr) (reads, writes 
 	reads, writes = newMemory(), newMemory()
 	code := []*edit.Func{{File: f, Node: root}}
 	for call := range edit.All[*ast.CallExpr](root) {
-		// A method such as SetStatus is named like that of a metric, but may belong to an entity.
-		isLog := f.Tells(&ast.ExprStmt{X: call}) && heuristic.OutputCall.Matches(f.CalleeName(call))
-		if call != except && !isLog {
+		if call != except && !f.Tells(&ast.ExprStmt{X: call}) {
 			code = append(code, Below(f, call)[1:]...)
 		}
 		// The analysis skips a closure that reaches no store or broker.

@@ -2,6 +2,7 @@ package facts
 
 import (
 	"cmp"
+	"go/ast"
 	"go/token"
 	"go/types"
 	"path/filepath"
@@ -66,6 +67,7 @@ func Attach(m *edit.Module, p *engine.Result) {
 	q := edit.Shared[Program](m)
 	q.prog, q.from, q.outcomes = p, valueflow.NewTracer(p.Values), p.Outcomes.WithOutput()
 	q.catalog, q.classes = p.IR.Catalog, ssax.NewClassifier(p.IR.Catalog)
+	m.HasEffects = func(p *edit.Package, n ast.Node) bool { return EffectsOf(p, n) != 0 }
 	q.wholeRows = sync.OnceValue(q.findWholeRows)
 	q.wiring = sync.OnceValue(func() recovery.Wiring { return recovery.FindWiring(p.IR, p.Calls) })
 	q.guards = sync.OnceValue(func() *guard.Finder { return guard.NewFinder(p.Program) })

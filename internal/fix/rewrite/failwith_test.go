@@ -16,6 +16,8 @@ func TestFailWith(t *testing.T) {
 	const program = `
 type lock struct{}
 func (lock) Unlock() {}
+func (lock) Increment() { busy++ }
+func login() { busy++ }
 var (mu lock; slots chan int; busy int; release func(); _ = slog.Info)
 func save() error { _, err := db.Exec("DELETE FROM holds"); return err }
 func find() (*int, error) { return nil, save() }
@@ -42,6 +44,8 @@ return nil
 		{"semaphore", `_ = save(); <-slots`, "", ""},
 		{"send", `_ = save(); slots <- 1`, "", ""},
 		{"counter", `_ = save(); busy--`, "", ""},
+		{"counter named like a metric", `_ = save(); mu.Increment()`, "", ""},
+		{"call named like a log", `_ = save(); login()`, "", ""},
 		{"release", `_ = save(); release()`, "", ""},
 		{"conditional unlock", `_ = save(); if busy > 0 { mu.Unlock() }`, "", ""},
 		{"commit", `_ = save(); if err := tx.Commit(); err != nil { return err }`, "", ""},
