@@ -116,9 +116,8 @@ func (r retry) excludesNewer(x step, e *ir.Effect) bool {
 		case i < 0: // it selects the row
 		case c.Op == "<" && isFromMessage(o.Sets[i]):
 			return true
-		case c.Op == "<=" && isFromMessage(o.Sets[i]): // two changes can have one time, but not one version
-			isTime := heuristic.DomainTimeColumn.Matches(c.Name) || heuristic.StateTimeColumn.Matches(c.Name) || heuristic.EventTimeField.Matches(c.Name)
-			return heuristic.RowVersionColumn.Matches(c.Name) && !isTime
+		case c.Op == "<=": // it admits another change with the same version
+			return false
 		case len(o.Sets[i].Consts) == 1:
 			// A second message for the same state changes nothing, unless it brings other data.
 			state, bringsData := o.Sets[i].Consts[0], slices.ContainsFunc(o.Sets, isFromMessage)

@@ -68,6 +68,7 @@ func TestMayRepeat(t *testing.T) {
 		{"time that another message clears", `if e.Note == "" { db.Exec("UPDATE users SET banned = NULL WHERE id = $1", e.ID); return nil }; work(e)`,
 			`_, err := db.Exec("UPDATE users SET banned = now() WHERE id = $1", e.ID); return err`, "newer"},
 		{"equal times", "", `_, err := db.Exec("UPDATE orders SET note = $2, occurred_at = $3 WHERE id = $1 AND occurred_at <= $3", e.ID, e.Note, e.Cents); return err`, "newer"},
+		{"equal versions", "", `_, err := db.Exec("UPDATE orders SET note = $2, version = $3 WHERE id = $1 AND version <= $3", e.ID, e.Note, e.Cents); return err`, "newer"},
 		{"oldest row", "", `_, err := db.Exec("DELETE FROM holds WHERE id = (SELECT min(id) FROM holds WHERE owner = $1)", e.ID); return err`, "twice"},
 		{"writer", `ledger.Write(nil); work(e)`, "", "ledger"},
 		{"unknown callee", `hook(e); work(e)`, "", "not known"},
