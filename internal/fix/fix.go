@@ -93,7 +93,11 @@ func Suggest(p *Package, by Fixer, f *finding.Finding) (err error) {
 	if f.Presumed != "" {
 		results = edit.Assuming(results, strings.Replace(f.Presumed, " looks like ", " is ", 1))
 	}
-	if f.Fixes = Offered(results); len(f.Fixes) > 0 {
+	offered := Offered(results)
+	for i := range offered {
+		offered[i].Preview = p.Preview(offered[i])
+	}
+	if f.Fixes = offered; len(f.Fixes) > 0 {
 		return nil
 	}
 	f.NoFix = &finding.NoFix{Reason: NoForm}

@@ -8,6 +8,7 @@ package earlyackfix
 import (
 	"cmp"
 	"go/ast"
+	"regexp"
 	"slices"
 	"strings"
 
@@ -152,6 +153,8 @@ func (r *repair) failWith(s *edit.Site, exit func(err string) string) (replaced 
 	return rewrite.FailWith(r.change.In(s.File), s, failure)
 }
 
+var successStatus = regexp.MustCompile(`\b2(0\d|xx)\b`)
+
 // isIntended reports whether a comment at the call, or at a later 2xx answer, speaks against a retry.
 func isIntended(s *edit.Site) bool {
 	own := edit.SpanOf(facts.WideHandling(s).Stmts())
@@ -165,7 +168,7 @@ func isIntended(s *edit.Site) bool {
 		case line <= last:
 			return heuristic.IgnoredErrorComment.Matches(text) || heuristic.RetryComment.Matches(text)
 		default:
-			return heuristic.RetryComment.Matches(text) && strings.Contains(text, "20")
+			return heuristic.RetryComment.Matches(text) && successStatus.MatchString(text)
 		}
 	})
 }

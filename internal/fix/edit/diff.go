@@ -50,9 +50,9 @@ func (p *Package) Preview(fix finding.Fix) finding.Preview {
 	out.NeedsMigration = fix.Column != nil || fix.Key != nil || len(fix.Packages) > 0
 	for line := range strings.Lines(out.Diff) {
 		switch {
-		case strings.HasPrefix(line, "--- "): // the first line of a file's header
-		case strings.HasPrefix(line, "+++ "):
+		case strings.HasPrefix(line, "+++ "): // the second line of a file's header; the first is no removal
 			out.Files++
+			out.Removed--
 		case line[0] == '+':
 			out.Added++
 		case line[0] == '-':
