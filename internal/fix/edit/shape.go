@@ -79,3 +79,8 @@ func (f *File) Keeps(list []ast.Stmt, id *ast.Ident) bool {
 		return slices.ContainsFunc(Targets(n), func(x ast.Expr) bool { return Root(x) != nil && Root(x).Name == id.Name })
 	})
 }
+
+// Breaks reports whether root has a break or goto statement.
+func Breaks(root ast.Node) bool {
+	return Contains(root, func(jump *ast.BranchStmt) bool { return jump.Tok == token.BREAK || jump.Tok == token.GOTO })
+}

@@ -45,44 +45,62 @@ func MaySetSearchPath(s *edit.Site, pos token.Pos) bool {
 // UnreadQuery returns a query whose results may still occupy the transaction's connection at pos, or nil.
 // A commit discards them, but another statement fails.
 func UnreadQuery(s *edit.Site, pos token.Pos) *ast.CallExpr {
+	isRead := func(v *types.Var) bool {
+		isLocal := v != nil && edit.Declares(s.Function(), v) && v.Parent() != nil
+		return isLocal && IsCursor(v.Type()) && IsFinished(s.File, v, min(pos, v.Parent().End()))
+	}
 	for call := range edit.Own[*ast.CallExpr](s.Body()) {
 		at, results := s.Enclosing(call), edit.FirstType(s.Info.TypeOf(call))
 		assign, _ := at.Around[1].(*ast.AssignStmt)
 		switch receiver := edit.ReceiverOf(call); {
-		case call.End() > pos, !EffectsOf(s.Package, call).Any(ReadsStore | WritesStore), !holdsConnection(s.Package, results):
+		case call.End() > pos, !EffectsOf(s.Package, call).Any(ReadsStore | WritesStore), !IsCursor(results):
 		case receiver != nil && Of(s.Package).Class(s.Info.TypeOf(receiver)) == catalog.Pool:
-		case edit.Is[*ast.ExprStmt](at.Around[1]), assign != nil && !isConsumed(s, VariableOf(s.Package, assign.Lhs[0]), pos):
+		case edit.Is[*ast.ExprStmt](at.Around[1]), assign != nil && !isRead(VariableOf(s.Package, assign.Lhs[0])):
 			return call
 		}
 	}
 	return nil
 }
 
-// holdsConnection reports whether t is a driver's row, rows or batch of results.
-func holdsConnection(p *edit.Package, t types.Type) bool {
+// IsCursor reports whether t is a result that is read from the connection on demand.
+func IsCursor(t types.Type) bool {
 	name := edit.NameOf(t)
-	return name != nil && !p.Module.Declares(name) && slices.Contains([]string{"Row", "Rows", "BatchResults"}, name.Name())
+	if name == nil || !slices.Contains([]string{"Rows", "Row", "BatchResults"}, name.Name()) {
+		return false
+	}
+	return ssax.HasMember(t, "Scan") || ssax.HasMember(t, "Close")
 }
 
-// isConsumed reports whether the results of a query are closed or read to their end before pos.
-func isConsumed(s *edit.Site, results *types.Var, pos token.Pos) bool {
-	isResults := func(x ast.Expr) bool { return results != nil && s.Var(x) == results }
-	isBreak := func(jump *ast.BranchStmt) bool { return jump.Tok == token.BREAK }
-	return slices.ContainsFunc(slices.Collect(edit.Own[*ast.CallExpr](s.Body())), func(call *ast.CallExpr) bool {
-		at := s.Enclosing(call)
-		loop, _ := at.Around[1].(*ast.ForStmt)
-		list, _ := at.Block()
-		switch {
-		case call.End() > pos, edit.Is[*ast.DeferStmt](at.Around[1]):
+// IsFinished reports whether the code between the last query of v and at reads or closes v.
+func IsFinished(f *edit.File, v *types.Var, at token.Pos) (finished bool) {
+	dominates := func(n ast.Node) bool {
+		block := slices.IndexFunc(f.Enclosing(n).Around[1:], func(outer ast.Node) bool { return edit.Statements(outer) != nil })
+		return n.End() <= at && edit.Encloses(f.Enclosing(n).Around[block+1], edit.Span{From: at, To: at})
+	}
+	isV := func(x ast.Expr) bool { return f.Var(x) == v }
+	ast.Inspect((&edit.Site{Around: f.PathTo(v.Pos())}).TopLevel(), func(n ast.Node) bool {
+		switch n := n.(type) {
+		case *ast.DeferStmt:
 			return false
-		case edit.FinalReturn(list) != nil && edit.Final(list).End() < pos: // that branch leaves
-			return false
-		case !isResults(edit.ReceiverOf(call)): // a function that is given them collects them
-			return slices.ContainsFunc(call.Args, isResults) && at.Innermost() == at.Function()
-		case loop != nil:
-			return loop.End() <= pos && !edit.Contains(loop, isBreak)
+		case *ast.AssignStmt:
+			if n.End() <= at && slices.ContainsFunc(n.Lhs, isV) {
+				finished = false
+			}
+		case *ast.ForStmt:
+			if next, ok := n.Cond.(*ast.CallExpr); ok && isV(edit.ReceiverOf(next)) && !edit.Breaks(n.Body) && dominates(n) {
+				finished = true
+			}
+		case *ast.CallExpr:
+			method, _ := f.Method(n)
+			isSingle := edit.NameOf(v.Type()).Name() == "Row"
+			isOnCursor := method != nil && isV(edit.ReceiverOf(n))
+			closes := isOnCursor && (method.Name() == "Close" || isSingle && method.Name() != "Err")
+			// A function that is given the cursor, such as pgx.CollectRows, reads it.
+			if (closes || slices.ContainsFunc(n.Args, isV)) && dominates(n) {
+				finished = true
+			}
 		}
-		method, _ := s.Method(call)
-		return Closes(s.File, call) || !ssax.HasMember(results.Type(), "Close") && strings.HasSuffix(method.Name(), "Scan")
+		return true
 	})
+	return finished
 }

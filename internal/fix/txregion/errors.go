@@ -32,7 +32,7 @@ func (f *frame) endsRegion(s *edit.Site, entry state) bool {
 	case f.isRegion && edit.Encloses(whole.Around[0], f.extent):
 		return true // the region is the call, and the fix returns its error
 	case edit.Is[*ast.ReturnStmt](whole.Around[1]) && !edit.EndsInError(s.Results()):
-		return isCursor(edit.FirstType(s.Results())) || facts.IsGormResult(s) // the caller finds the error in the result
+		return facts.IsCursor(edit.FirstType(s.Results())) || facts.IsGormResult(s) // the caller finds the error in the result
 	}
 	ask := facts.AfterFailure
 	if !entry.inTx && facts.RunsTransaction(f.Package, s.Call) {

@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"github.com/deliverylint/deliverylint/internal/fix/edit"
+	"github.com/deliverylint/deliverylint/internal/fix/facts"
 )
 
 // loop walks the parts of a loop twice, since they also follow their own writes.
@@ -28,7 +29,7 @@ func (f *frame) loop(loop ast.Stmt, parts ...ast.Node) {
 
 // visitsEachElement reports whether loop runs once for each element of a collection, unless it fails.
 func (f *frame) visitsEachElement(loop ast.Stmt) bool {
-	if body := edit.LoopBody(loop); breaks(body) || f.maySucceed(body) {
+	if body := edit.LoopBody(loop); edit.Breaks(body) || f.maySucceed(body) {
 		return false
 	}
 	switch loop := loop.(type) {
@@ -39,7 +40,7 @@ func (f *frame) visitsEachElement(loop ast.Stmt) bool {
 		}
 	case *ast.ForStmt:
 		if next, ok := loop.Cond.(*ast.CallExpr); ok {
-			return isCursor(f.Info.TypeOf(edit.ReceiverOf(next)))
+			return facts.IsCursor(f.Info.TypeOf(edit.ReceiverOf(next)))
 		}
 		return loop.Cond != nil && loop.Post != nil && edit.Mentions(loop.Cond, "len")
 	}

@@ -184,7 +184,7 @@ func (f *frame) apply(call *ast.CallExpr, info facts.Call) {
 	f.checkStatements(call, info.Statements)
 	if info.Effects.Any(facts.ReadsStore | facts.WritesStore) {
 		f.statementsRun++
-		f.tolerance.reads = f.tolerance.reads || !info.Effects.Any(facts.WritesStore) || isCursor(edit.FirstType(f.Info.TypeOf(call)))
+		f.tolerance.reads = f.tolerance.reads || !info.Effects.Any(facts.WritesStore) || facts.IsCursor(edit.FirstType(f.Info.TypeOf(call)))
 		f.tolerance.hasDeadline = f.tolerance.hasDeadline || f.ownsContext
 	}
 	if info.Effects.Any(facts.WritesStore) && f.failing && !f.releasing && !f.ownsUnit {
