@@ -41,12 +41,8 @@ const (
 
 // precedes reports whether x may run before y.
 func (x step) precedes(y step) bool {
-	for i := range min(len(x.path), len(y.path)) {
-		if a, b := x.path[i], y.path[i]; a != b {
-			return a.Func == b.Func && cfg.GraphOf(a.Func).Precedes(a.Node, b.Node)
-		}
-	}
-	return false
+	i, forks := ir.CommonPrefix(x.path, y.path)
+	return forks && cfg.GraphOf(x.path[i].Func).Precedes(x.path[i].Node, y.path[i].Node)
 }
 
 // changedVariable returns a variable that outlives the message, and that the attempt may assign before it

@@ -175,8 +175,8 @@ func (op *Operation) Precedes(other *Operation) bool { return op.precedes(other.
 
 // AlwaysPrecedes reports whether the function that leads to both makes the call towards op on each path to other.
 func (op *Operation) AlwaysPrecedes(other *Operation) bool {
-	fork := sharedCalls(op.path, other.path)
-	return op.Precedes(other) && cfg.GraphOf(op.path[fork].Func).AlwaysPrecedes(op.path[fork].Node, other.path[fork].Node)
+	fork, forks := ir.CommonPrefix(op.path, other.path)
+	return forks && cfg.GraphOf(op.path[fork].Func).AlwaysPrecedes(op.path[fork].Node, other.path[fork].Node)
 }
 
 // Accompanies reports whether op is other, or may run together with it while no further call fails.

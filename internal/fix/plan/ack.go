@@ -22,7 +22,8 @@ import (
 
 const retryCaution = " Before that, make the work safe to repeat. Limit the attempts, and keep a message that still fails."
 
-const deadLetters = "First give every queue that this code consumes a dead-letter exchange, with a queue bound to it. Use a policy, since RabbitMQ refuses to declare a queue again with other arguments."
+const deadLetters = "First give every queue that this code consumes a dead-letter exchange, with a queue bound to it. Declare a new queue with x-dead-letter-exchange. " +
+	"An existing one refuses other arguments and needs a policy, which the check cannot see: name it in an ignore comment."
 
 func (p *planner) ackAfterWork() {
 	broker, how := p.flow.Receiver()

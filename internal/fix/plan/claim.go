@@ -57,6 +57,12 @@ func setsState(op *facts.Operation) bool {
 	return ok && op.Kind == facts.TableWrite && !op.Inserts()
 }
 
+// setsLastingState is like setsState, but false for a state such as active, which a renewal sets again.
+func setsLastingState(op *facts.Operation) bool {
+	state, _ := stateOf(op)
+	return setsState(op) && showsOrder(state, state.Values)
+}
+
 // isTestedState reports whether op sets a constant state that the handler has tested before.
 func isTestedState(op *facts.Operation) bool {
 	state, _ := stateOf(op)
@@ -118,7 +124,7 @@ func (p *planner) mendCheck() {
 		p.claimByKey(mark, lookup)
 	case mark != nil && mark.Inserts():
 		p.claimByRecord(mark, effect, lookup)
-	case mark != nil && setsState(mark):
+	case mark != nil && setsLastingState(mark):
 		p.claimByStatus(mark, effect)
 	case mark != nil && lookup != nil && usesSQL(lookup) && lookup.HasTableOf(mark) && !lookup.Locks():
 		p.claimByLock(lookup, mark, effect)
@@ -139,10 +145,14 @@ func (p *planner) markOf(lookup, effect *facts.Operation) *facts.Operation {
 // claimByKey makes the inserted row its own record. lookup is today's test for that row, or nil.
 func (p *planner) claimByKey(insert, lookup *facts.Operation) {
 	key := p.addKey(insert, lookup)
-	p.stepAt(insert.Statement.Pos, "Let the key decide. If "+p.onDuplicate(insert)+", the row exists, which is no error: load it by that key, and go on with its ID and values, or stop if it shows that the work is finished."+
-		p.whereToEdit(insert), p.withConflictClause(insert, key))
-	p.stepOver("The key does not stop a duplicate from repeating this work. Where that matters, do it only for a new row: a write in the transaction of the insert, and a call from an outbox row in it.",
-		p.describeAll(p.beside(insert).Where(func(op *facts.Operation) bool { return op != insert && isRepeated(op) })))
+	// Many messages may find one row, such as their customer, and each must still do its work.
+	isForNewRow := func(op *facts.Operation) bool {
+		return op != insert && isRepeated(op) && (lookup == nil || lookup.Stops(op))
+	}
+	p.stepAt(insert.Statement.Pos, "Let the key decide. If "+p.onDuplicate(insert)+", the row exists, which is no error: load it by that key, and "+
+		cmp.Or(when(lookup != nil, "do as today for a row that is found."), "go on with its ID and values, or stop if it shows that the work is finished.")+p.whereToEdit(insert), p.withConflictClause(insert, key))
+	p.stepOver("The key does not stop a duplicate from repeating this work. If it is due once for the row, do it only for a new row: a write in the transaction of the insert, and a call from an outbox row in it.",
+		p.describeAll(p.beside(insert).Where(isForNewRow)))
 }
 
 // isRepeated reports whether a second delivery has the effect of op again.
@@ -365,9 +375,7 @@ func (p *planner) messageID(op *facts.Operation) messageID {
 	if fields = distinct(fields); len(fields) > 0 && best.Evidence <= facts.ByProvider {
 		id.advice += " The message has " + strings.Join(fields, ", ") + "; prefer such a field, but only if this work is due once for each of its values."
 	}
-	if others := p.otherCallers(frames); others != "" {
-		id.advice += " The calls at " + others + " lead here too: give each its own prefix, or no ID if it handles no message."
-	}
-	id.advice += " Apply a message whose ID is empty as today."
+	others := p.otherCallers(frames)
+	id.advice += when(others != "", " The calls at "+others+" lead here too: give each its own prefix, or no ID if it handles no message.") + " Apply a message whose ID is empty as today."
 	return id
 }

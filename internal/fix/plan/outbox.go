@@ -186,12 +186,6 @@ func (p *planner) resendFromRow(writes facts.Operations, send *facts.Operation) 
 	return false
 }
 
-// outboxLibraries can store a message in an SQL transaction.
-var outboxLibraries = []struct{ path, advice string }{
-	{"github.com/riverqueue/river", "The module uses River, which is an outbox for its own database: insert a job with InsertTx, and let its worker send the message. Jobs run in any order."},
-	{"github.com/ThreeDotsLabs/watermill", "The module uses Watermill, which has an outbox for SQL databases: publish through watermill-sql on the transaction, and run its forwarder."},
-}
-
 // wiredOutbox returns the name of the package that scaffold outbox -wire has generated, or "".
 func (p *planner) wiredOutbox() string {
 	for _, withTx := range p.pkg.Module.Lookup("WithTx") {
@@ -213,10 +207,12 @@ func (p *planner) ownOutbox(change *facts.Operation) *finding.PlanStep {
 		}
 		return step
 	}
-	for _, lib := range outboxLibraries {
-		if usesSQL(change) && p.pkg.Module.Imports(lib.path) {
-			return &finding.PlanStep{Text: lib.advice}
-		}
+	switch { // These libraries can store a message in an SQL transaction.
+	case !usesSQL(change):
+	case p.pkg.Module.Imports("github.com/riverqueue/river"):
+		return &finding.PlanStep{Text: "The module uses River, which is an outbox for its own database: insert a job with InsertTx, and let its worker send the message. Jobs run in any order."}
+	case p.pkg.Module.Imports("github.com/ThreeDotsLabs/watermill"):
+		return &finding.PlanStep{Text: "The module uses Watermill, which has an outbox for SQL databases: publish through watermill-sql on the transaction, and run its forwarder."}
 	}
 	return nil
 }
