@@ -32,8 +32,8 @@ type write struct {
 
 // Fix guards a write against late messages.
 func Fix(p *edit.Package, f *finding.Finding) []finding.Fix {
-	if f.Category == category.ArrivalTime && (f.Overwrite == nil || len(f.Overwrite.Calls) == 0) {
-		return fix.Decline("the time is not stored by a SQL statement", storeEventTime)
+	if f.Category == category.ArrivalTime {
+		return fix.Decline("the column holds times of arrival, beside which the events that are still waiting would look outdated", "store the event's own time from the message in a new column")
 	}
 	if f.Overwrite == nil {
 		return nil
@@ -45,8 +45,6 @@ func Fix(p *edit.Package, f *finding.Finding) []finding.Fix {
 	w := &write{RowWrite: row, table: facts.Of(p).Catalog().Table(row.Table), call: p.CallAt(f.Pos)}
 	w.column = w.table.Column(w.Column)
 	switch {
-	case f.Category == category.ArrivalTime:
-		return w.replaceArrivalTime()
 	case w.column.Increasing:
 		return w.keepGreater()
 	case w.column.HasStates() && w.table.Version != "":
@@ -66,26 +64,12 @@ func firstOffered(results ...[]finding.Fix) []finding.Fix {
 	return results[max(0, slices.IndexFunc(results, func(r []finding.Fix) bool { return fix.Offered(r) != nil }))]
 }
 
-// An update is a statement that can take a condition.
-type update interface {
-	Stored(column string) facts.Operand
-	RelativeColumn() string
-	Assign(column, value string) error
-	NewValue(column string) (string, error)
-	AndWhere(column string, condition func(stored string) string) error
-	Apply(*edit.Edits)
-}
-
 // isField reports whether w assigns to a field of a loaded row, rather than running a statement.
 func (w *write) isField() bool { return len(w.Calls) == 0 }
 
 // update returns the statement of w, unless skipping it would lose or split the work of a message.
-func (w *write) update() (u update, err error) {
-	if rewrite.IsGormUpdate(w.Site) {
-		u, err = rewrite.AmendGorm(w.Site)
-	} else {
-		u, err = rewrite.AmendSQL(w.Site)
-	}
+func (w *write) update() (rewrite.Update, error) {
+	u, err := rewrite.Amend(w.Site)
 	if err != nil {
 		return nil, err
 	}
@@ -118,7 +102,7 @@ func (w *write) condition(column, stored string, tests ...string) string {
 }
 
 // offerUpdate returns the changes to a statement as a fix.
-func (w *write) offerUpdate(u update, message string, assumptions ...string) []finding.Fix {
+func (w *write) offerUpdate(u rewrite.Update, message string, assumptions ...string) []finding.Fix {
 	e := w.Site.Edits()
 	u.Apply(e)
 	if rewrite.IsGormUpdate(w.Site) {

@@ -299,7 +299,7 @@ func (w *write) returnIf(e *edit.Edits, row *loadedRow, test string, isFailure b
 	} else {
 		assumptions = append(assumptions, "two messages for one row are never handled at once, or the transaction is serializable, since the row is read without a lock")
 	}
-	e.InsertBefore(row.block[0], "if "+test+" "+edit.Braced(ret.Text))
+	e.InsertBefore(row.block[0], "if "+test+" "+edit.Braced(ret.Text("")))
 	return w.offer(e, message, append(assumptions, ret.Assumptions...)...)
 }
 

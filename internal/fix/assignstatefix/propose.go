@@ -33,17 +33,7 @@ func (w *write) proposeColumn(reason, column, source string) []finding.Fix {
 // proposeField proposes the first of the fields as the version or time of its message.
 func proposeField(versions []facts.Version) []finding.Fix {
 	v := versions[0]
-	return fix.Propose(v.Name()+" may not order the changes: "+v.Doubt, fieldProposal(versions, droppedChanges))
-}
-
-func proposeEventTime(times []facts.Version, column string) []finding.Fix {
-	cost := "an event that is older than the arrival time in " + column + " is then skipped, so let the consumer catch up before you deploy"
-	return fix.Propose("the time of the event is not declared", fieldProposal(times, cost))
-}
-
-func fieldProposal(versions []facts.Version, cost string) fix.Proposal {
-	v := versions[0]
-	fact := finding.Fact{What: "the field that orders the changes of a row", Section: "messages", Key: v.Message, Value: "{version: <field>}", Cost: cost}
+	fact := finding.Fact{What: "the field that orders the changes of a row", Section: "messages", Key: v.Message, Value: "{version: <field>}", Cost: droppedChanges}
 	if edit.IsTime(v.Type) {
 		fact.What, fact.Value = "the field that holds the time of the event", "{time: <field>}"
 	}
@@ -52,7 +42,8 @@ func fieldProposal(versions []facts.Version, cost string) fix.Proposal {
 			fact.Candidates = append(fact.Candidates, other.Path)
 		}
 	}
-	return fix.Proposal{Fact: fact, Value: strings.Replace(fact.Value, "<field>", v.Path, 1), Likely: true}
+	proposal := fix.Proposal{Fact: fact, Value: strings.Replace(fact.Value, "<field>", v.Path, 1), Likely: true}
+	return fix.Propose(v.Name()+" may not order the changes: "+v.Doubt, proposal)
 }
 
 // proposeOrder returns the settings that might order the messages for w, which show no version.

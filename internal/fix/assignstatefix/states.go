@@ -140,7 +140,7 @@ func (w *write) stateAssumptions() []string {
 //		WHEN 'open' THEN status NOT IN ('paid', 'used')
 //		WHEN 'paid' THEN status <> 'used'
 //		ELSE TRUE END
-func (w *write) addCases(u update, rules []rule) error {
+func (w *write) addCases(u rewrite.Update, rules []rule) error {
 	value, err := u.NewValue(w.Column)
 	if t := u.Stored(w.Column).Type; err == nil && (t == nil || !ssax.IsString(t)) && !strings.HasPrefix(value, "$") {
 		err = errors.New("the new value of " + w.Column + " is not a string")

@@ -12,7 +12,6 @@ import (
 	"github.com/deliverylint/deliverylint/internal/fix/rewrite"
 	"github.com/deliverylint/deliverylint/internal/know/catalog"
 	"github.com/deliverylint/deliverylint/internal/know/heuristic"
-	"github.com/deliverylint/deliverylint/internal/know/sqltext"
 	"github.com/deliverylint/deliverylint/internal/result/finding"
 )
 
@@ -22,10 +21,7 @@ import (
 //
 // An equal value is written, because two events may have the same time.
 
-const (
-	versionMessage = "skip the write if the message is older than the row"
-	storeEventTime = "store the event's own time from the message"
-)
+const versionMessage = "skip the write if the message is older than the row"
 
 // guardVersion compares the column that the settings declare.
 func (w *write) guardVersion() []finding.Fix {
@@ -203,7 +199,7 @@ func (w *write) versionValue(column string, added *facts.Version) (value facts.O
 }
 
 // provideColumn makes u store an added version, and returns the migration that this needs, if any.
-func (w *write) provideColumn(u update, column string, added *facts.Version) (*finding.NewColumn, error) {
+func (w *write) provideColumn(u rewrite.Update, column string, added *facts.Version) (*finding.NewColumn, error) {
 	if orm, ok := u.(*rewrite.Gorm); ok && orm.Model != nil {
 		if _, err := w.VersionField(orm.Model, column); err != nil {
 			return nil, err
@@ -237,42 +233,9 @@ func (w *write) provideColumn(u update, column string, added *facts.Version) (*f
 	return migration, nil
 }
 
-func (w *write) skipNewer(u update, column string) error {
+func (w *write) skipNewer(u rewrite.Update, column string) error {
 	value, err := u.NewValue(column)
 	return cmp.Or(err, u.AndWhere(column, func(stored string) string { return w.condition(column, stored, stored+" <= "+value) }))
-}
-
-// replaceArrivalTime stores the declared time of the event instead of the current time, and
-// compares it with the stored one unless the statement does so already.
-func (w *write) replaceArrivalTime() []finding.Fix {
-	times := slices.DeleteFunc(w.Versions(), func(v facts.Version) bool { return !edit.IsTime(v.Type) })
-	u, err := w.update()
-	query, isSQL := u.(*rewrite.SQL)
-	switch {
-	case len(times) == 0:
-		return fix.Decline("the message has no time.Time that is known to be that of its event", storeEventTime)
-	case !times[0].InScope:
-		return fix.Decline(times[0].Name()+" is not passed to the function that makes the write", storeEventTime)
-	case err != nil:
-		return fix.Declined(err)
-	case !isSQL:
-		return fix.Decline("the time is not stored by a SQL statement", storeEventTime)
-	case w.Shared:
-		return fix.Declined(errShared)
-	case w.CountsRows():
-		return fix.Declined(errCounted)
-	case !times[0].Declared:
-		return proposeEventTime(times, w.Column)
-	}
-	err = cmp.Or(query.ReplaceClock(w.Column, times[0].Text), w.CheckVersionColumn(w.Column, times[0].Type, false))
-	if !slices.ContainsFunc(query.Statement().Compared, func(c sqltext.Column) bool { return c.Name == w.Column }) {
-		err = cmp.Or(err, w.skipNewer(query, w.Column))
-	}
-	if err != nil {
-		return fix.Declined(err)
-	}
-	return w.offerUpdate(query, "store the time of the event", grows(times[0]),
-		"the consumer has caught up when this is deployed, so that the arrival times in "+w.Column+" are older than any event still to be handled")
 }
 
 // keepGreater makes a statement keep a stored value that is greater than the new one.

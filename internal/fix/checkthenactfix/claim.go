@@ -8,8 +8,6 @@ import (
 	"slices"
 	"strings"
 
-	"golang.org/x/tools/go/types/typeutil"
-
 	"github.com/deliverylint/deliverylint/internal/fix"
 	"github.com/deliverylint/deliverylint/internal/fix/claim"
 	"github.com/deliverylint/deliverylint/internal/fix/edit"
@@ -47,6 +45,8 @@ func heedClaim(p *fix.Package, f *finding.Finding) ([]finding.Fix, error) {
 	case !facts.RecordsMessage(s):
 		return nil, edit.Decline("the row in "+insert.Table+" may be one that different messages share, so their work would be dropped",
 			"test the row count if its key is unique to the message; otherwise record the message in a table of its own")
+	case mayMergeKeys(s, insert):
+		return nil, edit.Decline("MySQL may cut the key of "+insert.Table+" or ignore its case, and a new message would then look like a duplicate", "give it a binary type that holds any ID")
 	case sharesKey(s, insert):
 		return nil, edit.Decline("another statement may claim the same key in "+insert.Table+", so one of the two would skip the message", "add a consumer name to the table's key")
 	}
@@ -65,14 +65,19 @@ func heedClaim(p *fix.Package, f *finding.Finding) ([]finding.Fix, error) {
 		return nil, err
 	}
 	e := s.Edits()
-	o := rewrite.Outcome{OnError: exit.Text(e, "err", ""), OnNoRow: skip.Text, Provided: hasID}
-	if skip.Rollback == "" {
-		o.OnNoRow = strings.TrimSpace(rollback + "\n" + skip.Text)
-	}
+	o := rewrite.Outcome{OnError: exit.Text(e, "err", ""), OnNoRow: skip.Text(rollback), Provided: hasID}
 	if err := o.Replace(e, s, h); err != nil {
 		return nil, err
 	}
 	return e.Unsafe("return where the message was handled before", "the key of "+insert.Table+" is unique to one message and one consumer", skip.Assumptions...), nil
+}
+
+// mayMergeKeys reports whether a claim is an INSERT IGNORE into a table whose key is a text.
+func mayMergeKeys(s *edit.Site, insert *sqltext.Statement) bool {
+	text, _ := facts.FirstText(s.Package, s.Call)
+	table := facts.Of(s.Package).Table(insert.Table)
+	isText := func(column string) bool { return strings.HasSuffix(table.Types[column], "char") }
+	return table != nil && strings.EqualFold(strings.Fields(text)[1], "ignore") && slices.ContainsFunc(slices.Concat(table.Keys...), isText)
 }
 
 var errQuery = errors.New("the insert has a query, which may yield no row for a new message")
@@ -157,9 +162,6 @@ func joinClaim(p *fix.Package, f *finding.Finding) ([]finding.Fix, error) {
 		e.Replace(edit.Span{From: stmts[0].Pos(), To: rest[0].Pos()}, "")
 		moved := claim.Rewritten(edit.SpanOf(stmts), func(in *edit.Edits) { in.Replace(pool, given.Var.Name()) })
 		e.Before(body[0], moved+"\n")
-		if !onlyUses(write, given.Var) {
-			assumptions = append(assumptions, "a rollback undoes everything that the callback does")
-		}
 	default:
 		assumptions, err = wrapClaim(e, claim, stmts, nil)
 	}
@@ -212,24 +214,6 @@ func wrapClaim(e *edit.Edits, claim *edit.Site, stmts, rewritten []ast.Stmt) (as
 		return nil, err
 	}
 	return append(assumptions, "no other code has to see the mark while the work runs"), tx.Surround(e, exit, "", rewritten...)
-}
-
-// onlyUses reports whether the callback of s only logs, builds errors, and calls methods of its transaction.
-func onlyUses(s *edit.Site, tx *types.Var) bool {
-	only := true
-	ast.Inspect(s.Body(), func(n ast.Node) bool {
-		switch n := n.(type) {
-		case *ast.ExprStmt:
-			return !s.Tells(n)
-		case *ast.SendStmt:
-			only = false
-		case *ast.CallExpr:
-			fn := typeutil.StaticCallee(s.Info, n)
-			only = only && (s.Var(rewrite.PoolOf(n)) == tx || s.Info.Types[n.Fun].IsType() || fn != nil && fn.FullName() == "fmt.Errorf")
-		}
-		return only
-	})
-	return only
 }
 
 // insertOf returns the INSERT that a call runs, or nil, and its arguments.

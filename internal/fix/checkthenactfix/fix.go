@@ -47,18 +47,11 @@ func Fix(p *fix.Package, f *finding.Finding) []finding.Fix {
 // checkRetries examines the consumer of an early claim. That claim ends the retries of a
 // failed message; once it is rolled back, only the consumer's own policy does.
 func checkRetries(claim *edit.Site) (assumptions []string, err error) {
-	callers := facts.CallersOf(claim)
-	for _, h := range callers.Handlers {
-		if h.Redelivery == facts.Immediate {
-			return nil, edit.Decline("the handler in "+h.Name+" requeues failures without delay, so a message that always fails would loop once its claim is rolled back",
-				"delay and limit redeliveries, then move the claim into the transaction")
+	if how, unknown := facts.RetriesOf(claim); unknown != nil || how == facts.OnlyDeadLetter {
+		if facts.RetriesWithoutEnd(claim) {
+			return nil, edit.Decline("the consumer has no limit for redeliveries, so a message that always fails would never end once its claim is rolled back",
+				"add a limit and a dead-letter queue, then move the claim into the transaction")
 		}
-	}
-	if !callers.BackOff() && facts.RetriesWithoutEnd(claim) {
-		return nil, edit.Decline("the consumer has no limit for redeliveries, so a message that always fails would never end once its claim is rolled back",
-			"add a limit and a dead-letter queue, then move the claim into the transaction")
-	}
-	if !callers.BackOff() {
 		assumptions = append(assumptions, "the consumer limits the redeliveries of a message that always fails")
 	}
 	return assumptions, facts.MayRollBack(claim)

@@ -20,7 +20,10 @@ const (
 	a = "CREATE TABLE processed (event_id text PRIMARY KEY, kind text, revoked bool)"
 	b = "CREATE TABLE orders (id text PRIMARY KEY, status text NOT NULL)"
 	c = "CREATE TABLE processed_orders (event_id text PRIMARY KEY REFERENCES orders (id))"
+	d = "CREATE TABLE processed_short (event_id varchar(8) PRIMARY KEY)"
+	e = "CREATE TABLE processed_topics (event_id text PRIMARY KEY, topic text NOT NULL)"
 )
+var hook func() error
 type Event struct{ EventID, Order, Kind string }
 func export() error
 func inTx(db *sql.DB, f func(*sql.Tx) error) error {
@@ -65,6 +68,12 @@ func Handle(e Event) error {
 		{"narrower check", with(check, "$1", "$1 AND NOT revoked") + work + record, "no: exactly what the check looks for"},
 		{"other key", check + work + exec("db", insert, "e.EventID[:8]"), "no: another key"},
 		{"optional record with data", check + work + `db.Exec("INSERT INTO processed (event_id, kind) VALUES ($1, $2)", e.EventID, e.Kind)` + "\n", "no: refuses the data"},
+		{"optional record with a short key", with(check+work+`db.Exec("`+insert+`", e.EventID)`+"\n", "processed", "processed_short"), "no: refuses the data"},
+		{"claim and an unknown call", claim + "_ = hook()\n" + work, "no: would not undo hook"},
+		{"optional record that lacks a column", with(check+work+`db.Exec("`+insert+`", e.EventID)`+"\n", "processed", "processed_topics"), "no: refuses the data"},
+		{"ignored claim with INSERT IGNORE", begin + exec("tx", "INSERT IGNORE INTO processed_short (event_id) VALUES (?)", "e.EventID") + txWork + commit, "no: ignore its case"},
+		{"optional status", load + unless + work + with(with(pay, "tx.", "db."), "return err", "println(err)"), "no: update of the status fails"},
+		{"dropped panic", "defer func() { _ = recover() }()\n" + check + begin + txWork + commit + record, "no: recovers from a panic"},
 		{"other pool", check + with(begin, "db.", "other.") + txWork + commit + record, "no: not known to use db"},
 		{"exit after the commit", check + begin + txWork + commit + skip + record, "no: between the commit and the record"},
 		{"exit in a callback", check + callback(skip+txWork) + record, "no: gets to the end"},

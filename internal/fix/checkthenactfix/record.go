@@ -67,7 +67,12 @@ func (m *marker) checkFailure() error {
 	case facts.RunsInOpenTx(m.Call): // it does so already
 	case facts.IsFailureDropped(m.Call):
 		return edit.Decline("a caller drops the error, so the work would be lost if a failed record undid it", "have a failed message delivered again, then "+joinByHand)
-	case !facts.AfterFailure(m.Call).IsReported():
+	case facts.IsPanicDropped(m.Call):
+		return edit.Decline("the code recovers from a panic, which would hide the rollback of the work", "return the panic as an error")
+	case facts.AfterFailure(m.Call).IsReported():
+	case !m.Inserts: // a constraint on the row may refuse it each time
+		return edit.Decline("the handler succeeds if the update of the status fails, which would now undo the work", "return that error, and "+statusByHand)
+	default:
 		return facts.MayRollBack(m.Check)
 	}
 	return nil
@@ -106,8 +111,10 @@ func (m *marker) requireKey() error {
 		return errors.New("the record may store another key than the check looks for, so that of a new message could conflict")
 	case hasRules && (m.counts || isOptional):
 		return errors.New("a foreign key or trigger of " + name + " may refuse a record unnoticed, which would now undo the work")
-	case isOptional && m.StoresData:
+	case isOptional && m.MayBeRefused():
 		return edit.Decline("the handler succeeds if "+name+" refuses the data of its record, which would now undo the work", "return that error, and "+joinByHand)
+	case m.counts && m.KeyWidth() < roomyKey && slices.Contains(facts.Databases(m.Call.Module), "mysql"):
+		return edit.Decline("MySQL may cut a long key to fit "+name+", and a new message would then look like a duplicate", "use a plain INSERT")
 	case m.Table != nil && len(m.Table.Predicates) > 0:
 		return errors.New(name + " has a partial index, which may admit a duplicate")
 	case slices.ContainsFunc(keys, func(key []string) bool { return len(key) == len(m.Key) }):
@@ -136,6 +143,9 @@ func (m *marker) requireKey() error {
 	}
 	return nil
 }
+
+// roomyKey is a length within which two IDs differ, even those with a prefix and a UUID.
+const roomyKey = 64
 
 // recordsCheckedValues reports whether the handler passes the operands of its check to the record, and no
 // helper computes with them. The analysis only shows that both have the same inputs.

@@ -6,7 +6,6 @@ import (
 	"go/token"
 	"regexp"
 	"slices"
-	"strconv"
 	"strings"
 
 	"github.com/deliverylint/deliverylint/internal/fix/edit"
@@ -93,11 +92,7 @@ func textOf(v constant.Value) string {
 
 func (m *marker) addCondition(column, condition string) error {
 	s := m.Statement
-	if s.Is(s.Call, "gorm.io/gorm", "DB", "Update", "Updates", "UpdateColumn", "UpdateColumns") {
-		m.change.In(s.File).Before(s.Call.Fun.(*ast.SelectorExpr).Sel, "Where("+strconv.Quote(condition)+").")
-		return nil
-	}
-	update, err := rewrite.AmendSQL(s)
+	update, err := rewrite.Amend(s)
 	if err == nil {
 		err = update.AndWhere(column, func(string) string { return condition })
 	}

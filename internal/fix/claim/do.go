@@ -81,9 +81,6 @@ func (c *doClaim) edit(change *edit.Change) ([]string, error) {
 	c.Open(e, s, fmt.Sprintf("%s(%s, %q, %s, ", do, outer, consumer, id.expr(e, scope.Lookup("ID"))), inner)
 	_, _ = txregion.Join(change, region)
 	c.Close(e, s)
-	if facts.EffectsOf(s.Package, c).Any(facts.CallsOut) {
-		assumptions = append(assumptions, "its calls to other services may repeat, and do not need its writes to be committed")
-	}
 	return append(c.id.assumptions(), assumptions...), nil
 }
 

@@ -35,10 +35,10 @@ func chooseInbox(r Request) (inbox, error) {
 	case len(declared) > 1:
 		return inbox{}, edit.Decline("the module has several inboxes", "choose one in .deliverylint.yml: `inbox: {functions: ["+declared[0].FullName()+"]}`")
 	}
-	// The record that one handler keeps for itself counts only if it has room for others.
-	own := slices.DeleteFunc(facts.OwnInboxes(r.Write.Package), func(in *facts.Inbox) bool {
-		return in.IsPrivate && checkRoom(r.Write, in) != nil
-	})
+	own := facts.OwnInboxes(r.Write.Package)
+	if roomy := slices.DeleteFunc(slices.Clone(own), func(in *facts.Inbox) bool { return checkRoom(r.Write, in) != nil }); len(roomy) > 0 {
+		own = roomy
+	}
 	switch len(own) {
 	case 0:
 		return inbox{}, nil
@@ -69,7 +69,11 @@ func checkRoom(s *edit.Site, in *facts.Inbox) error {
 		obstacle = "needs more than the ID of a message"
 	case !heuristic.MessageIDColumn.Matches(in.ID) && !heuristic.PrimaryKeyColumn.Matches(in.ID) && in.Consumer == "":
 		obstacle = "is keyed by " + in.ID + ", which may mean more than the ID of a message"
+	case in.Consumer == "" && in.IsScanned(s.Package):
+		obstacle = "is read by a query that would also see the records of this handler"
 	case table == nil && in.Claim != nil && in.Consumer != "": // the function takes any name
+		return nil
+	case table == nil && in.TakesText: // a digest fits any column for a text or a UUID
 		return nil
 	case table == nil:
 		obstacle = "is not in the migrations, so its key is not known"
@@ -77,7 +81,7 @@ func checkRoom(s *edit.Site, in *facts.Inbox) error {
 		obstacle = "has a foreign key or a trigger, which would act before the work"
 	case !slices.ContainsFunc(table.Keys, isKey), slices.ContainsFunc(table.Keys, hasOtherKey), len(table.Predicates) > 0:
 		obstacle = "is not keyed by exactly " + strings.Join(key, " and ")
-	case widthOf(table, in.ID) < maxConsumerName && in.Consumer == "", widthOf(table, key[0]) < minConsumerName:
+	case in.Consumer == "" && !takesDigest(table, in), in.Consumer != "" && widthOf(table, in.Consumer) < minConsumerName:
 		obstacle = "has no room for the name of a consumer, without which two handlers of a message skip each other's work"
 	default:
 		return nil
@@ -85,11 +89,34 @@ func checkRoom(s *edit.Site, in *facts.Inbox) error {
 	return edit.Decline("the service's inbox, "+in.Table+", "+obstacle, byHand(in))
 }
 
-// fits reports whether an inbox can store an ID: its column takes long texts, or gets the same field elsewhere.
-func fits(s *edit.Site, id *messageID, in *facts.Inbox) bool {
-	if table := facts.Of(s.Package).Table(in.Table); table != nil && widthOf(table, in.ID) >= maxConsumerName {
-		return true
+// takesDigest reports whether an inbox, whose table may be nil, can store 32 hexadecimal digits as an ID.
+func takesDigest(table *sqltext.Table, in *facts.Inbox) bool {
+	if table == nil {
+		return in.TakesText
 	}
+	return widthOf(table, in.ID) >= 32 || table.Types[in.ID] == "uuid"
+}
+
+// fitTo decides how the service's own inbox stores an ID, and fails if it cannot.
+func (c *onceClaim) fitTo(in *facts.Inbox) error {
+	s, id, table := c.site, c.message, facts.Of(c.site.Package).Table(in.Table)
+	if table == nil {
+		c.assumptions = append(c.assumptions, in.Table+", whose schema was not found, has a unique key for its records, and no foreign key")
+	}
+	switch {
+	case facts.UsesTable(s, in.Table):
+		return edit.Decline("the work uses "+in.Table+", and would see the claim there", byHand(in))
+	case table != nil && widthOf(table, in.ID) == math.MaxInt, in.Consumer != "" && getsSameField(s, id, in):
+	case takesDigest(table, in): // a longer ID would fail the message, and MySQL may also ignore its case
+		c.hashes = true
+	default:
+		return edit.Decline("the column "+in.ID+" of the service's inbox, "+in.Table+", is not known to hold "+id.String(), byHand(in))
+	}
+	return nil
+}
+
+// getsSameField reports whether other code records the same ID in an inbox.
+func getsSameField(s *edit.Site, id *messageID, in *facts.Inbox) bool {
 	isSameField := func(o facts.Origin) bool {
 		return edit.Contains(o.Expr, func(x *ast.SelectorExpr) bool {
 			root := edit.Root(x)
@@ -103,7 +130,7 @@ func fits(s *edit.Site, id *messageID, in *facts.Inbox) bool {
 // widthOf returns the length of the longest text that a column takes, or 0 if it takes no free text.
 func widthOf(table *sqltext.Table, column string) int {
 	switch def := table.Defs[column]; {
-	case def.Values != nil, !slices.Contains([]string{"text", "varchar", "varbinary", "character"}, table.Types[column]):
+	case def.Values != nil, !slices.Contains([]string{"text", "varchar", "varbinary", "character", "char"}, table.Types[column]):
 		return 0
 	case def.Precision != sqltext.NoPrecision:
 		return def.Precision
@@ -119,6 +146,8 @@ type call struct {
 	site    *edit.Site
 	tx      facts.Operand
 	ctx, id string
+	// hashes reports whether the inbox gets a digest of the ID.
+	hashes bool
 	rewrite.Outcome
 }
 
@@ -158,8 +187,11 @@ func (c call) inOwn(e *edit.Edits, in *facts.Inbox) (string, error) {
 		width = min(width, widthOf(table, in.Consumer))
 	}
 	consumer := consumerName(s, shortName(s.Package), "", width)
-	if in.Consumer == "" {
+	if in.Consumer == "" || c.hashes {
 		c.id = strconv.Quote(consumer+"/") + "+" + c.id
+	}
+	if c.hashes {
+		c.id = e.Import("fmt") + `.Sprintf("%.16x", ` + e.Import("crypto/sha256") + ".Sum256([]byte(" + c.id + ")))"
 	}
 	consumer = strconv.Quote(consumer)
 	if args := c.argumentsFor(in, consumer); args != nil {
@@ -170,7 +202,7 @@ func (c call) inOwn(e *edit.Edits, in *facts.Inbox) (string, error) {
 			return c.ifFirst(recv+"."+in.Claim.Name(), args...), nil
 		}
 	}
-	return c.insert(in, consumer)
+	return c.insert(e, in, consumer)
 }
 
 // argumentsFor returns the arguments for the function of in, or nil if c cannot call it.
@@ -215,23 +247,34 @@ func receiverFor(s *edit.Site, method *types.Func) string {
 }
 
 // insert returns a claim that is a statement of its own.
-func (c call) insert(in *facts.Inbox, consumer string) (string, error) {
+func (c call) insert(e *edit.Edits, in *facts.Inbox, consumer string) (string, error) {
 	s, driver := c.site, rewrite.DriverOfTx(c.tx.Type)
-	if driver == nil || facts.Of(s.Package).Table(in.Table) == nil || slices.Contains(facts.Databases(s.Module), "mysql") {
+	databases := facts.Databases(s.Module)
+	isMySQL := slices.Contains(databases, "mysql")
+	if driver == nil || isMySQL && (len(databases) > 1 || driver.IsGorm()) { // gorm may translate the error for a duplicate
 		return "", edit.Decline("the service's inbox, "+in.Table+", has no function that takes "+c.tx.Text+" and reports whether a message is new", byHand(in))
+	}
+	placeholder, conflict := driver.Placeholder, " ON CONFLICT DO NOTHING"
+	if isMySQL { // INSERT IGNORE would also take other errors for a duplicate
+		placeholder, conflict = func(int) string { return "?" }, ""
 	}
 	var columns, values, args []string
 	for _, column := range in.Insert.Set {
 		value := "CURRENT_TIMESTAMP"
 		if arg, ok := map[string]string{in.ID: c.id, in.Consumer: consumer}[column.Name]; ok {
 			args = append(args, arg)
-			value = driver.Placeholder(len(args))
+			value = placeholder(len(args))
 		}
 		columns, values = append(columns, column.Name), append(values, value)
 	}
-	query := fmt.Sprintf("`INSERT INTO %s (%s) VALUES (%s) ON CONFLICT DO NOTHING`",
-		strings.TrimPrefix(in.Insert.Schema+"."+in.Table, "."), strings.Join(columns, ", "), strings.Join(values, ", "))
+	query := fmt.Sprintf("`INSERT INTO %s (%s) VALUES (%s)%s`",
+		strings.TrimPrefix(in.Insert.Schema+"."+in.Table, "."), strings.Join(columns, ", "), strings.Join(values, ", "), conflict)
 	exec, results := driver.Exec(c.tx, c.ctx, query+", "+strings.Join(args, ", "))
+	if isMySQL {
+		v := s.FreeName("refusal")
+		c.OnError, c.OnNoRow = fmt.Sprintf("var %[1]s *%[2]s.MySQLError\nif %[3]s.As(err, &%[1]s) && %[1]s.Number == 1062 %[4]s\n%[5]s",
+			v, e.Import("github.com/go-sql-driver/mysql"), e.Import("errors"), edit.Braced(c.OnNoRow), c.OnError), ""
+	}
 	before, after, err := c.Around(s, results)
 	return before + exec + after, err
 }

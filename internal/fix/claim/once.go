@@ -7,7 +7,6 @@ import (
 	"go/token"
 	"go/types"
 	"slices"
-	"strings"
 
 	"github.com/deliverylint/deliverylint/internal/fix/edit"
 	"github.com/deliverylint/deliverylint/internal/fix/facts"
@@ -106,12 +105,11 @@ func (r Request) checkLater(later []ast.Stmt) error {
 		return info.Kind == catalog.Ack || info.Responds && !info.Refuses
 	}
 	for _, stmt := range later {
-		works := facts.EffectsOf(s.Package, stmt).Any(facts.WritesStore | facts.Publishes | facts.CallsOut)
 		switch {
 		case r.excludes(stmt): // it only fills the cache
 		case edit.Contains(stmt, jumpsToWork):
 			return edit.Decline("the code jumps to more work after the commit, which a redelivery would skip", txregion.NextExtract)
-		case works, !edit.Contains(stmt, answers) && (edit.Contains(stmt, mayFail) || edit.Contains(stmt, fails)):
+		case !facts.OnlyReads(s, stmt), !edit.Contains(stmt, answers) && (edit.Contains(stmt, mayFail) || edit.Contains(stmt, fails)):
 			return edit.Decline(fmt.Sprintf("line %d runs after the commit and can fail, but a redelivery would skip it", s.Fset.Position(stmt.Pos()).Line),
 				"move it into the transaction or into the caller; store a publish in an outbox")
 		}
@@ -128,12 +126,10 @@ func (c *onceClaim) planExits(r Request, rest []ast.Stmt, rollback string) error
 	if err := txregion.CheckDecoded(s, c.message.message, rest); err != nil {
 		return err
 	}
-	switch own := c.inbox.own; {
-	case own == nil:
-	case facts.UsesTable(s, own.Table):
-		return edit.Decline("the work uses "+own.Table+", and would see the claim there", byHand(own))
-	case !fits(s, c.message, own):
-		return edit.Decline("the column "+own.ID+" of the service's inbox, "+own.Table+", is not known to hold "+c.message.String(), byHand(own))
+	if own := c.inbox.own; own != nil {
+		if err := c.fitTo(own); err != nil {
+			return err
+		}
 	}
 	if facts.MaySetSearchPath(s, rest[0].Pos()) {
 		return edit.Decline("the transaction sets its search_path, where the inbox may not be found", "claim the message before that")
@@ -143,10 +139,7 @@ func (c *onceClaim) planExits(r Request, rest []ast.Stmt, rollback string) error
 	if err != nil {
 		return err
 	}
-	c.OnNoRow, c.assumptions = skip.Text, skip.Assumptions
-	if skip.Rollback == "" {
-		c.OnNoRow = strings.TrimSpace(rollback + "\n" + skip.Text)
-	}
+	c.OnNoRow, c.assumptions = skip.Text(rollback), append(c.assumptions, skip.Assumptions...)
 	for _, call := range skip.Skipped {
 		if facts.EffectsOf(s.Package, call).Any(facts.Publishes | facts.CallsOut) {
 			c.assumptions = append(c.assumptions, s.CalleeName(call)+" need not be repeated once the transaction has committed")

@@ -25,6 +25,10 @@ func (p *Package) withStubs(importPath string, partial *types.Package) *types.Pa
 		text = "package json\ntype RawMessage []byte\nfunc Marshal(any) ([]byte, error)\nfunc Unmarshal([]byte, any) error\n"
 	case importPath == "time":
 		text = "package time\ntype Duration int64\nconst Second Duration = 1e9\nfunc Sleep(Duration)\nfunc After(Duration) <-chan int\n"
+	case importPath == "crypto/sha256":
+		text = "package sha256\nfunc Sum256([]byte) [32]byte\n"
+	case importPath == "github.com/go-sql-driver/mysql":
+		text = "package mysql\ntype MySQLError struct{ Number uint16 }\n"
 	case importPath == "log":
 		text = "package log\nfunc Print(...any)\n"
 	case importPath == "database/sql", importPath == "github.com/jackc/pgx/v4", importPath == "github.com/jackc/pgx/v5":

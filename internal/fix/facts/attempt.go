@@ -178,12 +178,11 @@ func (q *Program) chainsToCalls(calls []ir.Call) (list []paths.Chain, isComplete
 	return list, true
 }
 
-// attemptsAt returns an attempt for each chain to the call at s. Below the skipped calls, it leaves
-// out the functions without effects.
-func (q *Program) attemptsAt(s *edit.Site, skipped ...ir.Call) (list []attempt, err error) {
+// attemptsAt returns an attempt for each chain to the call at s.
+func (q *Program) attemptsAt(s *edit.Site) (list []attempt, err error) {
 	chains, err := q.chainsTo(s)
 	for _, chain := range chains {
-		w := stepWalker{Program: q, inert: map[phasedFunc]bool{}, skipped: skipped}
+		w := q.newStepWalker()
 		w.visitAround(chain)
 		if w.entered > limit.FixCallees.Max() {
 			return nil, edit.Decline("the handler is too large to show that it may run again", "")
@@ -202,8 +201,6 @@ type stepWalker struct {
 	inert map[phasedFunc]bool
 	// cited is set for a plan. The walk then enters no such function, and follows these calls beyond its limit.
 	cited citations
-	// skipped holds the calls that a duplicate does not make. Only their effects matter.
-	skipped []ir.Call
 }
 
 type phasedFunc struct {
@@ -239,8 +236,6 @@ func (w *stepWalker) visit(path []ir.Call, when phase) {
 		isInert := w.prog.Summary.Reach(f.Symbol) == 0
 		switch {
 		case isInert && w.cited != nil:
-			continue
-		case isInert && passesThrough(path, w.skipped):
 			continue
 		case paths.OnPath(path, f), w.entered > limit.FixCallees.Max() && !w.cited.cover(path[len(path)-1:]):
 			continue

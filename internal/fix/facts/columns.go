@@ -167,6 +167,10 @@ func (x tableWrite) setsLocally(column string) bool {
 	isLocal := func(from ir.Sources) bool {
 		return from != ir.FromConst && (!x.inHandler || from&^ir.FromConst != ir.FromMessage)
 	}
+	isAhead := func(constant string) bool {
+		_, notNumber := strconv.Atoi(constant)
+		return !isEarliest(constant, notNumber != nil)
+	}
 	s := x.effect.Statement
 	if s == nil {
 		isStamped := sameColumn(column, "updated_at") && !x.effect.ByName // by gorm, pop and sqlboiler
@@ -178,8 +182,12 @@ func (x tableWrite) setsLocally(column string) bool {
 			return c.From == sqltext.FromNow
 		case !sameColumn(c.Name, column):
 			return false
+		case c.From == sqltext.FromLiteral:
+			return isAhead(c.Literal)
 		case c.From != sqltext.FromParam:
-			return !slices.Contains([]sqltext.Source{sqltext.FromLiteral, sqltext.FromNull, sqltext.FromExcluded}, c.From)
+			return c.From != sqltext.FromNull && c.From != sqltext.FromExcluded
+		case x.effect.LineageOf(c) != nil && x.effect.LineageOf(c).IsConstant():
+			return slices.ContainsFunc(x.effect.LineageOf(c).Constants(), isAhead)
 		case s.Verb == sqltext.VerbUpdate: // it may write back what it has loaded
 			return x.set(column) != nil && isLocal(x.set(column).From)
 		}
@@ -220,7 +228,7 @@ func ClockCall(p *edit.Package, x ast.Expr) *ast.CallExpr {
 
 // CheckNewColumn returns an error if a statement depends on the number of the table's columns.
 func (w *RowWrite) CheckNewColumn() error {
-	if t := w.Schema(); t != nil && slices.ContainsFunc(t.Triggers, func(trigger sqltext.Trigger) bool { return trigger.Writes }) {
+	if t := w.Schema(); firesWrites(t) {
 		return errors.New("a new column for the version could break a trigger that copies the rows of " + t.Name)
 	}
 	for _, table := range []string{catalog.BareName(w.Table), ""} {

@@ -3,7 +3,6 @@ package facts
 import (
 	"go/ast"
 	"go/token"
-	"slices"
 
 	"github.com/deliverylint/deliverylint/internal/fix/edit"
 	"github.com/deliverylint/deliverylint/internal/know/sqltext"
@@ -39,8 +38,8 @@ func (e Effects) Any(other Effects) bool { return e&other != 0 }
 
 // Callers describes the call chains that lead from handlers to a call.
 type Callers struct {
-	// Handlers has one element for each call chain.
-	Handlers []Handler
+	// Chains counts them, and redelivered those whose broker may deliver a message again.
+	Chains, redelivered int
 	// InLoops lists the calls on those chains that are in a loop other than the
 	// handler's receive loop.
 	InLoops []token.Position
@@ -48,40 +47,8 @@ type Callers struct {
 	Others bool
 }
 
-// A Handler is a function that receives messages.
-type Handler struct {
-	Name       string
-	Redelivery Redelivery
-	// AtMostOnce reports whether the broker is known never to redeliver to the handler.
-	AtMostOnce bool
-}
-
-// Redelivery is what happens to a message whose handler returns an error.
-type Redelivery int
-
-// The kinds of redelivery.
-const (
-	UnknownRedelivery Redelivery = iota
-	// Immediate redelivery has no delay, so a poison message causes a hot loop.
-	Immediate
-	// Backoff redelivery is delayed, and other messages are handled meanwhile.
-	Backoff
-)
-
-// BackOff reports whether there are handlers and all of them redeliver with backoff.
-func (c Callers) BackOff() bool {
-	for _, h := range c.Handlers {
-		if h.Redelivery != Backoff {
-			return false
-		}
-	}
-	return len(c.Handlers) > 0
-}
-
 // AtMostOnce reports whether there are handlers and none of them gets redeliveries.
-func (c Callers) AtMostOnce() bool {
-	return len(c.Handlers) > 0 && !slices.ContainsFunc(c.Handlers, func(h Handler) bool { return !h.AtMostOnce })
-}
+func (c Callers) AtMostOnce() bool { return c.Chains > 0 && c.redelivered == 0 }
 
 // A Write is a SQL statement and the position of the call that runs it.
 type Write struct {

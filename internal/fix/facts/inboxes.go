@@ -10,6 +10,7 @@ import (
 	"golang.org/x/tools/go/types/typeutil"
 
 	"github.com/deliverylint/deliverylint/internal/fix/edit"
+	"github.com/deliverylint/deliverylint/internal/front/ssax"
 	"github.com/deliverylint/deliverylint/internal/ir"
 	"github.com/deliverylint/deliverylint/internal/ir/classify"
 	"github.com/deliverylint/deliverylint/internal/know/catalog"
@@ -29,19 +30,19 @@ type Inbox struct {
 	// ID is the column for the message. It is "" unless a row needs nothing but that, the time and
 	// the column Consumer, which may be "".
 	ID, Consumer string
+	// TakesText reports whether the insert is given its ID as a string.
+	TakesText bool
 	// Claim is a function that makes the insert and reports whether the message is new, or nil.
 	Claim *types.Func
 	// TxParam, IDParam and ConsumerParam are parameters of Claim. The last may be negative.
 	TxParam, IDParam, ConsumerParam int
-	// IsPrivate reports whether the table has no consumer, and a single handler inserts into it by itself.
-	IsPrivate bool
 }
 
 // OwnInboxes returns the inboxes of the service that p belongs to. If p or one of its imports
 // inserts into some of them, it returns only those.
 func OwnInboxes(p *edit.Package) []*Inbox {
 	var near, far []*Inbox
-	for _, insert := range Of(p).inboxInserts() {
+	for _, insert := range slices.Concat(Of(p).inboxInserts(), bareRecords(p)) {
 		home := insert.Func.Package
 		switch {
 		case home == p.Types.Path(), slices.ContainsFunc(p.Types.Imports(), func(i *types.Package) bool { return i.Path() == home }):
@@ -53,7 +54,54 @@ func OwnInboxes(p *edit.Package) []*Inbox {
 	if near != nil {
 		return near
 	}
-	return slices.DeleteFunc(far, func(in *Inbox) bool { return in.IsPrivate })
+	return far
+}
+
+// bareRecords returns the inserts in p that store nothing but the ID of their message, in a table
+// that has no other use. Such a table is an inbox whatever its name.
+func bareRecords(p *edit.Package) (list []ir.Call) {
+	q := Of(p)
+	for f, n := range q.prog.IR.Calls() {
+		if f.Package != p.Types.Path() || insertEffect(n) == nil {
+			continue
+		}
+		in := describeInbox(p, ir.Call{Func: f, Node: n})
+		s, stored := idArgument(p, in)
+		if stored == nil {
+			continue
+		}
+		usesTable := func(e *ir.Effect) bool { return e.Statement != nil && slices.Contains(e.Statement.Tables, in.Table) }
+		hasOtherUse := q.prog.IR.Select(func(other *ir.Node) bool { return other != n && other.HasEffect(usesTable) }) != nil
+		if id, _ := MessageID(s); heuristic.InboxTable.Matches(in.Table) || id != nil && id.String() == s.Source(stored) && !hasOtherUse {
+			list = append(list, ir.Call{Func: f, Node: n})
+		}
+	}
+	return list
+}
+
+// insertEffect returns the first insert of n, which may be in a WITH query, or nil.
+func insertEffect(n *ir.Node) *ir.Effect {
+	for i := range n.Effects {
+		if e := &n.Effects[i]; e.Op == catalog.Insert || guard.IsClaimingInsert(e) {
+			return e
+		}
+	}
+	return nil
+}
+
+// idArgument returns the call that inserts into an inbox, and its argument for the ID, which may be nil.
+func idArgument(p *edit.Package, in *Inbox) (*edit.Site, ast.Expr) {
+	s := p.CallAt(in.Pos)
+	if s == nil || in.ID == "" {
+		return nil, nil
+	}
+	_, args := FirstText(s.Package, s.Call)
+	for _, c := range in.Insert.Set {
+		if c.Name == in.ID && 0 < c.Param && c.Param <= len(args) {
+			return s, args[c.Param-1]
+		}
+	}
+	return s, nil
 }
 
 // mayShareProgram reports whether a command that contains p also contains the package with a path,
@@ -82,21 +130,19 @@ func addInbox(list []*Inbox, in *Inbox) []*Inbox {
 	if list[i].Claim == nil && in.ID != "" {
 		list[i] = in
 	}
-	list[i].IsPrivate = false
 	return list
 }
 
 func describeInbox(p *edit.Package, insert ir.Call) *Inbox {
-	q, e := Of(p), &insert.Node.Effects[0]
+	q, e := Of(p), cmp.Or(insertEffect(insert.Node), &insert.Node.Effects[0])
 	in := &Inbox{Table: cmp.Or(e.Table, classify.EntityName(e.Hints)), Pos: insert.Node.Pos.Start(), Insert: e.Statement, ConsumerParam: -1}
 	isPlain := in.Insert != nil && in.readColumns(e)
 	if !isPlain {
 		in.ID = ""
 	}
-	// A function that also does the work is not meant for other handlers.
-	others := slices.DeleteFunc(insert.Func.CallSites(), func(c ir.Call) bool { return c == insert })
-	in.IsPrivate = in.Consumer == "" && q.reachable(others).Any(WritesStore) && len(q.guards().To(insert.Func, insert.Node)) <= 1
-
+	if s, id := idArgument(p, in); id != nil {
+		in.TakesText = ssax.IsString(s.Info.TypeOf(id))
+	}
 	in.TxParam = q.handleParam(insert)
 	takesKey := in.IDParam >= 0 && (in.Consumer == "" || in.ConsumerParam >= 0)
 	if fn := p.Module.FuncAt(in.Pos); fn != nil && isPlain && takesKey && in.TxParam >= 0 && q.reportsFirst(insert) {
@@ -147,6 +193,19 @@ func (q *Program) reportsFirst(insert ir.Call) bool {
 		duplicate = outcome.NoRow
 	}
 	return answers(outcome.OneRow, ir.Yes) && answers(duplicate, ir.No) && q.prog.Outcomes.PropagatesOutage(insert.Func, insert.Node)
+}
+
+// IsScanned reports whether a query reads the inbox other than by an ID, and so would see the records of a new consumer.
+func (in *Inbox) IsScanned(p *edit.Package) bool {
+	isByID := func(c sqltext.Column) bool { return c.Name == in.ID && c.Op == "=" }
+	scans := func(e *ir.Effect) bool {
+		s := e.Statement
+		if s == nil || !slices.Contains(s.Tables, in.Table) {
+			return false
+		}
+		return e.Kind == catalog.Read && !slices.ContainsFunc(s.Compared, isByID)
+	}
+	return Of(p).prog.IR.Select(func(n *ir.Node) bool { return n.HasEffect(scans) }) != nil
 }
 
 // RecordsMessage reports whether the call of s is an insert into an inbox.

@@ -1,7 +1,9 @@
 package facts
 
 import (
+	"cmp"
 	"go/ast"
+	"math"
 	"slices"
 
 	"github.com/deliverylint/deliverylint/internal/base/slicex"
@@ -43,7 +45,7 @@ func MarkOf(p *edit.Package, f *finding.Finding) *Mark {
 	}
 	isCited := func(c ir.Call) bool { return c.Node.Pos.Start() == f.Pos || c.Node.Pos.Start() == f.Flow[0].Pos }
 	for _, found := range Of(p).guards().MarksIn(fn) {
-		m := &Mark{Mark: found, Table: Of(p).prog.Store.TableOf(found.Written)}
+		m := &Mark{Mark: found, Table: cmp.Or(Of(p).prog.Store.TableOf(found.Written), Of(p).Table(tableName(found.Written)))}
 		var below []ir.Call
 		m.Check, _ = lastCallIn(at, m.Lookup)
 		m.Call, below = lastCallIn(at, m.Write)
@@ -117,6 +119,28 @@ func (q *Program) handleParam(statement ir.Call) int {
 
 // IgnoresDuplicates reports whether m is an insert that succeeds although its row exists.
 func (m *Mark) IgnoresDuplicates() bool { return guard.IsClaimingInsert(m.Written) }
+
+// KeyWidth returns the length of the longest text that each part of the key is known or presumed to take.
+func (m *Mark) KeyWidth() int {
+	width := math.MaxInt
+	for _, column := range m.Key {
+		if m.Table != nil && m.Table.Defs[column].Precision > 0 {
+			width = min(width, m.Table.Defs[column].Precision)
+		}
+	}
+	return width
+}
+
+// MayBeRefused reports whether the insert m may fail for a message however often it is tried.
+func (m *Mark) MayBeRefused() bool {
+	isMissing := func(column string) bool {
+		def := m.Table.Defs[column]
+		isSet := slices.ContainsFunc(m.Written.Statement.Set, func(c sqltext.Column) bool { return c.Name == column })
+		return def.NotNull && def.Default == "" && !def.Generated && !isSet
+	}
+	lacksColumn := m.Table != nil && m.Written.Statement != nil && slices.ContainsFunc(m.Table.Columns, isMissing)
+	return m.StoresData || m.KeyWidth() < math.MaxInt || lacksColumn
+}
 
 // UniqueKeys returns the known keys on which the insert m may conflict, without those that it generates.
 func (m *Mark) UniqueKeys() (keys [][]string) {

@@ -17,7 +17,6 @@ import (
 	"github.com/deliverylint/deliverylint/internal/ir"
 	"github.com/deliverylint/deliverylint/internal/ir/classify"
 	"github.com/deliverylint/deliverylint/internal/know/catalog"
-	"github.com/deliverylint/deliverylint/internal/program/handlers"
 	"github.com/deliverylint/deliverylint/internal/program/outcome"
 	"github.com/deliverylint/deliverylint/internal/program/store"
 	"github.com/deliverylint/deliverylint/internal/program/valueflow"
@@ -283,10 +282,8 @@ func (q *Program) Callers(from, to token.Position) Callers {
 			out.InLoops = append(out.InLoops, c.Node.Pos.Start())
 		}
 		if isHandler {
-			name, _, _ := strings.Cut(c.Func.Name, "$")
-			out.Handlers = append(out.Handlers, Handler{
-				Name: name, Redelivery: q.redelivery(c.Func, &h), AtMostOnce: h.Ack != "" && !paths.Redelivered(&h),
-			})
+			out.Chains++
+			out.redelivered += ir.Btoi(h.Ack == "" || paths.Redelivered(&h))
 			return
 		}
 		callers := q.passing(c.Func)
@@ -329,18 +326,6 @@ func (*Program) loopDepth(f *ir.Func, n *ir.Node) int {
 		return len(f.Blocks[b].Loops)
 	}
 	return 0
-}
-
-func (q *Program) redelivery(f *ir.Func, h *handlers.Handler) Redelivery {
-	broker := catalog.RedeliveryOf(h.Broker)
-	switch {
-	case broker.OnRequest: // it does not send a failed delivery again
-	case h.Ack == ir.AckResponse, h.Ack == ir.AckReturn && broker.AfterError == catalog.Backoff:
-		return Backoff
-	case h.Ack == ir.AckReturn && broker.AfterError == catalog.NoDelay, q.reachable(f.CallSites()).Any(Requeues):
-		return Immediate
-	}
-	return UnknownRedelivery
 }
 
 // Writes returns the SQL statements that change a table.

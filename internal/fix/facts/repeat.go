@@ -123,7 +123,7 @@ func (r retry) checkTwice(x step) error {
 	effects, access := r.ownEffects(x.Call), x.Node.KeyAccess
 	switch {
 	case x.phase == afterCall:
-	case r.writes(x) && r.firesWrites(x):
+	case r.writes(x) && firesWrites(r.Table(x.table())):
 		return edit.Decline("a retry may fire a trigger of "+x.table()+" twice", "")
 	case r.writes(x):
 		// A subquery on the same table may select another row the second time.
@@ -148,12 +148,6 @@ func (r retry) checkTwice(x step) error {
 		return edit.Decline("a retry would find what "+x.Func.Name+" has put in a map or a cache, and may be skipped or counted twice", "")
 	}
 	return nil
-}
-
-// firesWrites reports whether the table of x has a trigger that changes other rows. The rules do not see those.
-func (r retry) firesWrites(x step) bool {
-	table := r.Table(x.table())
-	return table != nil && slices.ContainsFunc(table.Triggers, func(t sqltext.Trigger) bool { return t.Writes })
 }
 
 // checkSkipped requires that no work follows the failure. If that lasts, such work would no longer be done.

@@ -52,6 +52,11 @@ func RetriesWithoutEnd(s *edit.Site) bool {
 	return slices.ContainsFunc(chains, func(chain paths.Chain) bool {
 		policy := q.prog.Recovery.RetryPolicy(chain.Path[0].Func)
 		isUnlimited := policy.Declared && !policy.Limit.IsValid() || catalog.OffsetBrokers.Has(policy.Broker) // which counts no deliveries
+		h := chain.Handler
+		loops := h.Ack == ir.AckReturn && catalog.RedeliveryOf(h.Broker).AfterError == catalog.NoDelay || q.reachable(chain.Path[0].Func.CallSites()).Any(Requeues)
+		if loops && !policy.Limit.IsSafe() { // a dead-letter queue never gets a message that is requeued
+			return true
+		}
 		return isUnlimited && !policy.Counter.IsValid() && !policy.DeadLetter.IsValid()
 	})
 }

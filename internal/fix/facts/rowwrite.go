@@ -14,12 +14,8 @@ import (
 	"github.com/deliverylint/deliverylint/internal/base/slicex"
 	"github.com/deliverylint/deliverylint/internal/fix/edit"
 	"github.com/deliverylint/deliverylint/internal/ir"
-	"github.com/deliverylint/deliverylint/internal/ir/cfg"
-	"github.com/deliverylint/deliverylint/internal/ir/classify"
-	"github.com/deliverylint/deliverylint/internal/know/catalog"
 	"github.com/deliverylint/deliverylint/internal/know/heuristic"
 	"github.com/deliverylint/deliverylint/internal/know/sqltext"
-	"github.com/deliverylint/deliverylint/internal/program/outcome"
 	"github.com/deliverylint/deliverylint/internal/program/store"
 	"github.com/deliverylint/deliverylint/internal/program/valueflow"
 	"github.com/deliverylint/deliverylint/internal/query/paths"
@@ -250,81 +246,6 @@ func (w *RowWrite) CountsRows() bool {
 		}
 	}
 	return !edit.IsError(s.Info.TypeOf(s.Call))
-}
-
-// CheckAlone returns an error if a message that leads to w has another lasting effect, before or
-// after it. A guard on w would then apply a part of a late message. The calls in skipped, which
-// may be empty, do not count.
-func (w *RowWrite) CheckAlone(skipped []ast.Stmt) error {
-	var exempt []ir.Call
-	for _, stmt := range skipped {
-		exempt = append(exempt, w.q.callsIn(w.Site.Fset.Position(stmt.Pos()), w.Site.Fset.Position(stmt.End()))...)
-	}
-	for _, x := range w.own {
-		for _, frame := range slices.Backward(x.chain.Path) { // the nearest one explains most
-			for _, c := range w.companions(frame) {
-				if !slices.Contains(exempt, c) {
-					return edit.Decline(fmt.Sprintf("a guard would skip this write for a late message, but not %s (%s)", c.Node.Text, placeOfCall(c)),
-						"guard the write, and skip what depends on it when no row has changed")
-				}
-			}
-		}
-	}
-	return w.checkTriggers()
-}
-
-// companions returns the other calls with lasting effects that a function makes together with frame.
-func (w *RowWrite) companions(frame ir.Call) (calls []ir.Call) {
-	g := cfg.GraphOf(frame.Func)
-	follows := func(o outcome.Outcome, c ir.Call) bool {
-		return w.q.prog.Outcomes.After([]ir.Call{frame}, o).Runs([]ir.Call{c}) != outcome.Never
-	}
-	for _, n := range frame.Func.Nodes {
-		switch c := (ir.Call{Func: frame.Func, Node: n}); {
-		case n == frame.Node, n.Pos.Line == 0, !c.Node.IsCall() && !handsOn(c.Node):
-		case !g.Precedes(c.Node, frame.Node) && !g.Precedes(frame.Node, c.Node): // it is for another kind of message
-		case !handsOn(n) && !w.lasts(c):
-		case g.Precedes(frame.Node, n) && follows(outcome.Fails, c) && !follows(outcome.Succeeds, c): // a dead letter
-		default:
-			calls = append(calls, c)
-		}
-	}
-	return calls
-}
-
-// handsOn reports whether n leaves data for code that runs later, and may store it.
-func handsOn(n *ir.Node) bool { return n.Kind == ir.NodeSend || n.Kind == ir.NodeBuffer }
-
-// lasts reports whether a call has an effect that may have to agree with the row of w.
-func (w *RowWrite) lasts(c ir.Call) bool {
-	if w.q.reachable([]ir.Call{c}).Any(Publishes) {
-		return true
-	}
-	below := w.q.withCallsBelow([]ir.Call{c})
-	return slices.ContainsFunc(below, w.changesState) ||
-		slices.ContainsFunc(w.q.directEffects(below).callees, func(f *ir.Func) bool { return f != nil && f.Any(handsOn) })
-}
-
-// changesState reports whether c itself stores something that may have to agree with the row of w.
-func (w *RowWrite) changesState(c ir.Call) bool {
-	if access := c.Node.KeyAccess; access != nil { // a lookup, a claim or an invalidation stores no state
-		return !access.Memory && (access.Op == ir.KeySet || access.Op == ir.KeyScript)
-	}
-	return c.Node.HasEffect(func(e *ir.Effect) bool {
-		switch {
-		case e.Kind == catalog.SideEffect:
-			return c.Node.HTTPMethod() != "GET"
-		case w.q.classify(c.Node, e) != WritesStore:
-			return false
-		case e.Kind == catalog.OutboxWrite, heuristic.OutboxTable.Matches(e.Table):
-			return true
-		case classify.IgnoresDuplicates(e) && heuristic.EntityName(e.Table) == heuristic.EntityName(w.Table):
-			return false // it creates the row if that is missing
-		}
-		// An inbox or a log records that the message arrived, which is also true of a late one.
-		onlyInserts := kindOfWrite(e)&Changes == 0 && (e.Statement == nil || len(e.Statement.ConflictSet) == 0)
-		return !heuristic.InboxTable.Matches(e.Table) && !(onlyInserts && (e.IsAuxiliary() || heuristic.DeliveryTable.Matches(e.Table)))
-	})
 }
 
 // HoldsRow reports whether v, which may be nil, gets each of its values from a call that reads the table of w.

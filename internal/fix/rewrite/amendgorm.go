@@ -36,18 +36,19 @@ func IsGormUpdate(s *edit.Site) bool {
 
 // AmendGorm is like [AmendSQL] for a call that satisfies [IsGormUpdate].
 func AmendGorm(s *edit.Site) (*Gorm, error) {
-	u, hasWhere := &Gorm{site: s, values: map[string]facts.Operand{}}, false
+	u, hasKey := &Gorm{site: s, values: map[string]facts.Operand{}}, false
 	for call := s.Call; call != nil; call = receiverCall(call) {
 		switch is := func(names ...string) bool { return s.Is(call, "gorm.io/gorm", "DB", names...) }; {
 		case is("Or", "Clauses", "Scopes", "Select", "Omit"):
 			return nil, errors.New(s.CalleeName(call) + " could change what an added condition or column means")
 		case is("Model"):
 			u.Model = s.Info.TypeOf(call.Args[0])
+			hasKey = hasKey || isFound(s, call.Args[0])
 		case is("Where"):
-			hasWhere = true
+			hasKey = true
 		}
 	}
-	if !hasWhere {
+	if !hasKey {
 		return nil, errors.New("the update has no Where, so with a guard gorm would no longer refuse to change all rows for an empty key")
 	}
 	pairs := []ast.Expr{&ast.KeyValueExpr{Key: s.Call.Args[0], Value: edit.Final(s.Call.Args)}}
@@ -66,6 +67,22 @@ func AmendGorm(s *edit.Site) (*Gorm, error) {
 		u.values[constant.StringVal(s.Info.Types[pair.Key].Value)] = value
 	}
 	return u, nil
+}
+
+// isFound reports whether a model has its key: a query has filled it, and the function ends if that finds no row.
+func isFound(s *edit.Site, model ast.Expr) bool {
+	address, ok := model.(*ast.UnaryExpr)
+	if !ok || s.Var(address.X) == nil {
+		return false
+	}
+	return slices.ContainsFunc(facts.Assignments(s.Module, s.Var(address.X)), func(value facts.Origin) bool {
+		call, _ := value.Call()
+		if call == nil || !s.Is(call, "gorm.io/gorm", "DB", "First", "Take", "Last") || edit.Mentions(call, "Select") {
+			return false
+		}
+		h := facts.HandlingOf(s.Enclosing(call))
+		return h != nil && !h.Narrowed && h.Returns() && slices.Contains(s.Ahead(), h.Stmt)
+	})
 }
 
 // Stored returns the Go value for a column. Its type is nil if the update has none.

@@ -20,6 +20,24 @@ import (
 	"github.com/deliverylint/deliverylint/internal/know/sqltext"
 )
 
+// An Update is a statement that can take a condition: an [SQL] or a [Gorm].
+type Update interface {
+	Stored(column string) facts.Operand
+	RelativeColumn() string
+	Assign(column, value string) error
+	NewValue(column string) (string, error)
+	AndWhere(column string, condition func(stored string) string) error
+	Apply(*edit.Edits)
+}
+
+// Amend returns the update that the call at s runs.
+func Amend(s *edit.Site) (Update, error) {
+	if IsGormUpdate(s) {
+		return AmendGorm(s)
+	}
+	return AmendSQL(s)
+}
+
 // An SQL is a statement in a string literal, with its arguments. Its methods collect changes, and
 // [SQL.Apply] turns them into edits. After an error it must not be applied.
 type SQL struct {
@@ -202,17 +220,12 @@ func (q *SQL) NewValue(column string) (string, error) {
 		case placeholder != "" && placeholder[0] != '?':
 			return placeholder, nil
 		case placeholder == "?" && 0 < c.Param && c.Param <= len(q.args):
-			if arg := q.args[c.Param-1]; q.isRepeatable(arg) {
+			if arg := q.args[c.Param-1]; arg.expr == nil || edit.Plain(arg.expr) { // it can be evaluated twice
 				return q.Bind(arg.text)
 			}
 		}
 	}
 	return "", errors.New(column + " is not set from a placeholder that a condition could use again")
-}
-
-// isRepeatable reports whether arg can be evaluated twice. A change only adds values that can.
-func (q *SQL) isRepeatable(arg argument) bool {
-	return arg.expr == nil || edit.Plain(arg.expr) || arg.text != q.site.Source(arg.expr)
 }
 
 // AndWhere adds a condition on a column to an UPDATE, or to the update of an upsert. The argument
@@ -268,36 +281,6 @@ func (q *SQL) Assign(column, value string) error {
 	return nil
 }
 
-// ReplaceClock puts a Go expression in place of the current time, wherever the statement stores
-// that in a column or compares it with the column.
-func (q *SQL) ReplaceClock(column, value string) error {
-	obstacle := errors.New(column + " is not set from a time.Now() or now() of its own in this call")
-	if q.IsNumbered() && sqltext.ReplaceClock(q.text, column, "") != q.text {
-		placeholder, err := q.Bind(value)
-		if err != nil {
-			return err
-		}
-		q.text = sqltext.ReplaceClock(q.text, column, placeholder)
-	}
-	s := q.Statement()
-	all := slices.Concat(s.Set, s.ConflictSet, s.Compared)
-	for _, c := range all {
-		sharesArgument := func(other sqltext.Column) bool { return other.Name != column && other.Param == c.Param }
-		switch arg := q.Argument(c); {
-		case c.Name != column, c.From == sqltext.FromExcluded, c.From == sqltext.FromNull:
-		case c.From != sqltext.FromParam, q.query == nil, slices.ContainsFunc(all, sharesArgument):
-			return obstacle
-		case arg != nil:
-			now := facts.ClockCall(q.site.Package, arg)
-			if now == nil {
-				return obstacle
-			}
-			q.args[c.Param-1].text = q.site.Rewritten(arg, func(e *edit.Edits) { e.Replace(now, value) })
-		}
-	}
-	return nil
-}
-
 // Apply adds the changes to e, which edits the file of the call.
 func (q *SQL) Apply(e *edit.Edits) {
 	isEscaped := strings.Contains(q.Literal.Value, `\n`)
@@ -310,8 +293,8 @@ func (q *SQL) Apply(e *edit.Edits) {
 	for _, arg := range q.args {
 		if arg.expr == nil {
 			e.Behind(previous, ", "+arg.text)
-		} else if previous = arg.expr; arg.text != q.site.Source(arg.expr) {
-			e.Replace(arg.expr, arg.text)
+		} else {
+			previous = arg.expr
 		}
 	}
 }

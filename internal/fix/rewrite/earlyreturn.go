@@ -1,13 +1,12 @@
 package rewrite
 
 import (
+	"cmp"
 	"go/ast"
 	"go/token"
 	"go/types"
 	"slices"
 	"strings"
-
-	"golang.org/x/tools/go/types/typeutil"
 
 	"github.com/deliverylint/deliverylint/internal/base/slicex"
 	"github.com/deliverylint/deliverylint/internal/fix/edit"
@@ -20,17 +19,18 @@ import (
 // An EarlyReturn is a successful return that a fix inserts into a handler to skip a
 // duplicate or outdated message.
 type EarlyReturn struct {
-	// Text is the code to insert. It acks the message, or answers the request, if the skipped code does.
-	Text string
-	// Rollback is the statement with which Text ends the transaction, or "" if the
-	// function defers that.
-	Rollback string
 	// Skipped lists the skipped calls that write, publish or call another service.
-	Skipped []*ast.CallExpr
-	// Acks reports whether the skipped code acks the message, and Nacks whether it
-	// also settles the message on its error paths.
-	Acks, Nacks bool
+	Skipped     []*ast.CallExpr
 	Assumptions []string
+
+	// rollback ends the transaction that the skipped code commits, unless a deferred call does so.
+	text, rollback string
+}
+
+// Text returns the code to insert. It acks the message, or answers the request, if the skipped code does.
+// rollback is the result of [RollbackOf] if the caller knows the transaction, or "".
+func (r *EarlyReturn) Text(rollback string) string {
+	return strings.TrimSpace(cmp.Or(r.rollback, rollback) + "\n" + r.text)
 }
 
 // ReturnEarly plans a return before rest, the statements that run until the end of
@@ -45,7 +45,7 @@ func ReturnEarly(s *edit.Site, rest []ast.Stmt, entity *ast.Ident) (*EarlyReturn
 	if !ok || len(rest) == 0 {
 		return nil, edit.Decline("the function's results for a skipped message are unknown", extract)
 	}
-	w := &skipWalker{Site: s, first: rest[0], entity: s.Var(entity), out: EarlyReturn{Text: text}}
+	w := &skipWalker{Site: s, first: rest[0], entity: s.Var(entity), out: EarlyReturn{text: text}}
 	for _, stmt := range rest {
 		if !w.ack(stmt) && !w.answer(stmt) {
 			ast.Inspect(stmt, w.visit)
@@ -54,15 +54,15 @@ func ReturnEarly(s *edit.Site, rest []ast.Stmt, entity *ast.Ident) (*EarlyReturn
 	switch {
 	case w.err != nil:
 		return nil, w.err
-	case w.out.Nacks && !w.out.Acks:
+	case w.nacks && !w.acks:
 		return nil, edit.Decline("an early return would leave the delivery unsettled", "ack the message in the caller, or once at the end of this function")
 	}
 	lines := slicex.Map(w.answers, w.repeated)
 	if w.answers == nil || edit.FinalReturn(w.answers) == nil {
-		lines = append(lines, w.out.Text)
+		lines = append(lines, w.out.text)
 	}
-	w.out.Text = strings.TrimSpace(w.out.Rollback + "\n" + strings.Join(lines, "\n"))
-	return &w.out, nil
+	w.out.text = strings.Join(lines, "\n")
+	return &w.out, facts.CheckNothingHeld(s, rest[0].Pos())
 }
 
 // A skipWalker inspects the code that an early return skips, in source order.
@@ -71,6 +71,8 @@ type skipWalker struct {
 	first     ast.Stmt
 	entity    *types.Var
 	committed bool
+	// acks reports whether the code acks the message, and nacks whether it settles it on some other path.
+	acks, nacks bool
 	// answers are the statements that send the response. returned is set once the code has returned.
 	answers  []ast.Stmt
 	returned bool
@@ -97,14 +99,14 @@ func (w *skipWalker) ack(stmt ast.Stmt) bool {
 		}
 	}
 	call, ok := x.(*ast.CallExpr)
-	if !ok || w.out.Acks || facts.EffectsOf(w.Package, call) != facts.Settles {
+	if !ok || w.acks || facts.EffectsOf(w.Package, call) != facts.Settles {
 		return false
 	}
-	w.out.Acks = true
+	w.acks = true
 	if w.ReturnsError() && edit.IsError(w.Info.TypeOf(call)) {
-		w.out.Text = "return " + w.Source(call)
+		w.out.text = "return " + w.Source(call)
 	} else {
-		w.out.Text = w.Discarded(call) + "\n" + w.out.Text
+		w.out.text = w.Discarded(call) + "\n" + w.out.text
 	}
 	return true
 }
@@ -202,9 +204,6 @@ func (w *skipWalker) visit(n ast.Node) bool {
 	case *ast.IncDecStmt:
 		w.checkLocal(n.X)
 	case *ast.ExprStmt:
-		if edit.IsCleanup(n) && w.isAcquiredEarlier(n) {
-			w.err = edit.Decline("an early return would skip "+w.Source(n), "defer that call")
-		}
 		if call := edit.CallOf(n); call != nil && !w.Tells(n) && facts.EffectsOf(w.Package, call) == 0 {
 			w.checkOperands(call)
 		}
@@ -218,7 +217,10 @@ func (w *skipWalker) visit(n ast.Node) bool {
 // checkOperands applies checkLocal to the pointers and the closure through which a call may store its results.
 func (w *skipWalker) checkOperands(call *ast.CallExpr) {
 	for _, x := range append([]ast.Expr{call.Fun, edit.ReceiverOf(call)}, call.Args...) {
-		if v := w.Var(x); v != nil && v.Kind() != types.RecvVar && !ssax.IsResponder(v.Type()) {
+		switch v := w.Var(x); {
+		case v == nil, v.Kind() == types.RecvVar, ssax.IsResponder(v.Type()):
+		case v.Kind() == types.PackageVar && x != call.Fun: // package facts shows who else uses its state
+		default:
 			if _, isPointer := v.Type().(*types.Pointer); isPointer || x == call.Fun {
 				w.checkLocal(x)
 			}
@@ -247,13 +249,6 @@ func (w *skipWalker) checkLocal(x ast.Expr) {
 	}
 }
 
-// isAcquiredEarlier reports whether a call such as mu.Unlock() releases a value that
-// already exists at the return.
-func (w *skipWalker) isAcquiredEarlier(release *ast.ExprStmt) bool {
-	call, ok := release.X.(*ast.CallExpr)
-	return ok && w.Sees(call.Fun, w.first.Pos())
-}
-
 // call records a skipped call and reports whether to inspect its operands.
 func (w *skipWalker) call(call *ast.CallExpr) bool {
 	name := w.CalleeName(call)
@@ -271,17 +266,14 @@ func (w *skipWalker) call(call *ast.CallExpr) bool {
 			w.err = edit.Decline(name+" runs after the commit and relies on redelivery when it fails, but the redelivery would return early",
 				"move it into the transaction; store a publish in an outbox")
 		}
-		w.out.Nacks = w.out.Nacks || effects.Any(facts.Settles)
+		w.nacks = w.nacks || effects.Any(facts.Settles)
 		w.out.Skipped = append(w.out.Skipped, call)
 	case effects.Any(facts.Settles):
-		w.out.Nacks = true
+		w.nacks = true
 	case effects.Any(facts.Transacts):
 		w.committed = w.committed || !strings.HasSuffix(name, "Rollback")
 		w.checkRollback(call)
 	case effects == 0:
-		if !w.isStandard(call) {
-			w.out.Assumptions = append(w.out.Assumptions, name+" need not run for a skipped message")
-		}
 		return true
 	}
 	return false
@@ -299,10 +291,10 @@ func (w *skipWalker) checkRollback(end *ast.CallExpr) {
 	_, sel := w.Method(end)
 	endsTx := sel != nil && (sel.Sel.Name == "Commit" || sel.Sel.Name == "Rollback")
 	if !deferred && endsTx && w.Sees(sel.X, w.first.Pos()) {
-		w.out.Rollback = strings.Replace(w.Discarded(end), ".Commit(", ".Rollback(", 1)
+		w.out.rollback = strings.Replace(w.Discarded(end), ".Commit(", ".Rollback(", 1)
 	}
 	switch {
-	case !deferred && w.out.Rollback == "":
+	case !deferred && w.out.rollback == "":
 		w.err = edit.Decline("an early return would leave the transaction open", "defer its Rollback")
 	case facts.EffectsOf(w.Package, before).Any(facts.WritesStore):
 		w.err = edit.Decline("the function writes before the point of the check, and an early return would repeat or roll back that write", "")
@@ -324,19 +316,4 @@ func alwaysRollsBack(p *edit.Package, call *ast.CallExpr) bool {
 		first = check.Init
 	}
 	return edit.IsSimpleStmt(first) && edit.Contains(first, func(inner *ast.CallExpr) bool { return alwaysRollsBack(p, inner) })
-}
-
-// isStandard reports whether a call is a conversion or calls a built-in or the
-// standard library.
-func (w *skipWalker) isStandard(call *ast.CallExpr) bool {
-	if tv := w.Info.Types[call.Fun]; tv.IsType() || tv.IsBuiltin() {
-		return true
-	}
-	fn, ok := typeutil.Callee(w.Info, call).(*types.Func)
-	if !ok || fn.Pkg() == nil {
-		return ok
-	}
-	root, _, _ := strings.Cut(fn.Pkg().Path(), "/")
-	own, _, _ := strings.Cut(w.Types.Path(), "/")
-	return root != own && !strings.Contains(root, ".")
 }

@@ -45,7 +45,7 @@ func finish(tx *sql.Tx) error { return tx.Commit() }
 func F(done chan int, out *int) error { tx, err := db.Begin(); _ = err; `+c.body+` }`), "tx.Exec")
 		list, i := s.Block()
 		ret, err := rewrite.ReturnEarly(s, list[i:], nil)
-		if err == nil && ret.Text != c.text || err != nil && (c.obstacle == "" || !strings.Contains(err.Error(), c.obstacle)) {
+		if err == nil && ret.Text("") != c.text || err != nil && (c.obstacle == "" || !strings.Contains(err.Error(), c.obstacle)) {
 			t.Errorf("%s\n got %+v, %v\nwant %s", c.body, ret, err, c.text+c.obstacle)
 		}
 	}

@@ -50,7 +50,7 @@ func ExitLike(s *edit.Site, at token.Pos, rollback string, models ...*facts.Hand
 		return nil, edit.Decline("the function does not show how it reports a failure", "move the work for one message into a function that returns an error")
 	}
 	x.Rollback = rollback
-	return x, nil
+	return x, facts.CheckNothingHeld(s, at)
 }
 
 // Copies reports whether h is the model of x.

@@ -35,8 +35,6 @@ type Tx struct {
 	stmts []ast.Stmt
 	// uses are the mentions of the pool that become the transaction.
 	uses []ast.Expr
-	// inserted names the tables that get a row.
-	inserted []string
 	// claim holds the first statements if they are a claim and its tests.
 	claim []ast.Stmt
 	// tail is the last statement if it returns the error of the last write.
@@ -64,8 +62,6 @@ func WrapClaimInTx(s *edit.Site, stmts, claim []ast.Stmt) (*Tx, error) {
 		return nil, errors.New("the pool or its context is not available where the transaction would begin")
 	case first.Innermost() != first.Function():
 		return nil, errors.New("the statements are in a loop, where a deferred rollback would come too late")
-	case len(stmts) > 1 && (edit.Mentions(s.Body(), "recover") || facts.IsPanicDropped(s)):
-		return nil, errors.New("the code recovers from a panic, which would hide the rollback of the earlier writes")
 	case t.IsGorm() && t.mayBeTransaction():
 		return nil, errors.New(s.Source(t.Pool) + " may be a transaction already")
 	}
@@ -80,7 +76,7 @@ func WrapClaimInTx(s *edit.Site, stmts, claim []ast.Stmt) (*Tx, error) {
 			return nil, err
 		}
 	}
-	return t, nil
+	return t, facts.MayJoin(s, edit.SpanOf(stmts))
 }
 
 // ErrNoPool is the error for a write that does not name its pool.
@@ -153,19 +149,6 @@ func (t *Tx) addStatement(c *edit.Site, pool ast.Expr) error {
 		return errors.New("the results of " + name + " may keep the transaction's connection busy")
 	case slices.ContainsFunc(t.Writes, func(h *facts.Handling) bool { return edit.Encloses(h.OnError, c.Call) }):
 		return errors.New(name + " runs after a write has failed, which aborts the transaction")
-	}
-	for _, table := range facts.InsertedTables(c) {
-		isTime := func(column string) bool { return strings.HasPrefix(table.Types[column], "timestamp") }
-		var columns []string
-		if slices.Contains(t.inserted, table.Name) { // a time may order the rows of two statements
-			columns = table.Columns
-		} else if c.Innermost() != c.Function() {
-			columns = slices.Concat(table.Keys...)
-		}
-		if slices.ContainsFunc(columns, isTime) {
-			return errors.New("rows of " + table.Name + " may have to differ in their time, but now() is constant in a transaction")
-		}
-		t.inserted = append(t.inserted, table.Name)
 	}
 	t.uses = append(t.uses, pool)
 	h := facts.HandlingOf(c)

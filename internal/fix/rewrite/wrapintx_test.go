@@ -34,7 +34,8 @@ func TestWrapInTx(t *testing.T) {
 		{"publish", write + `ch.Publish("", "q", false, false, amqp.Publishing{});`, "without being part"},
 		{"pool passed on", write + "println(db);", "passed to other code"},
 		{"open rows", write + `rows, _ := db.Query("SELECT n FROM a"); _ = rows;`, "busy"},
-		{"recovered panic", "defer func() { recover() }();" + write + write, "recovers"},
+		{"rows in any order", "for _, id := range items { " + strings.Replace(write, `+ 1"`, `+ 1 WHERE id = $1", id`, 1) + "};", "could deadlock"},
+		{"later time", write + strings.Replace(write, "+ 1", "+ 1 WHERE due < now()", 1), "now() is constant"},
 		{"goroutine", write + "go println();", "goroutine"},
 	} {
 		t.Run(test.name, func(t *testing.T) {

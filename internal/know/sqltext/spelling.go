@@ -49,25 +49,6 @@ func Placeholder(s, column string) string {
 	return ""
 }
 
-// ReplaceClock returns s with value in place of the database's current time, wherever that
-// alone is assigned to the column or is its upper bound.
-func ReplaceClock(s, column, value string) string {
-	a := &amendable{text: nest(lex(s)), s: s}
-	for _, from := range slices.Backward(a.operands(column, "=", "<", "<=")) {
-		to := from + 1
-		if a.up(from) == "NOW" && a.up(to) == "(" && a.up(to+1) == ")" {
-			to += 2
-		} else if a.up(from) != "CURRENT_TIMESTAMP" {
-			continue
-		}
-		if to == len(a.toks) || slices.Contains([]string{",", ";", ")", "WHERE", "AND"}, a.up(to)) {
-			last := a.toks[to-1]
-			s = s[:a.toks[from].off] + value + s[last.off+len(last.up):]
-		}
-	}
-	return s
-}
-
 // operands returns the index of each token that follows the column and one of the operators.
 func (a *amendable) operands(column string, operators ...string) []int {
 	var out []int

@@ -33,15 +33,3 @@ func TestPlaceholder(t *testing.T) {
 		}
 	}
 }
-
-func TestReplaceClock(t *testing.T) {
-	for set, want := range map[string]string{
-		"a = now(), b = now() WHERE a <= CURRENT_TIMESTAMP": "a = $9, b = now() WHERE a <= $9",
-		"b = 'a = now(),', a = NOW( ) WHERE id = $1":        "b = 'a = now(),', a = $9 WHERE id = $1",
-		"a = now() + interval '1 day'":                      "a = now() + interval '1 day'",
-	} {
-		if got := ReplaceClock("UPDATE t SET "+set, "a", "$9"); got != "UPDATE t SET "+want {
-			t.Errorf("SET %s: got %q", set, got)
-		}
-	}
-}

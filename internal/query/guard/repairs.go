@@ -163,6 +163,9 @@ func (fd *code) newMark(lookup, write step) *Mark {
 		m.Skips = fd.prog.Outcomes.After(lookup, outcome.OneRow).Runs(write) == outcome.Never
 	} else {
 		m.Key = fd.sharedKey(write, lookup.row())
+		if filter := store.FilterOf(m.Written); m.Written.Statement == nil && len(filter.Comparisons)+filter.Unread == 0 {
+			m.Key = []string{"id"} // an ORM takes it from the entity, which the caller must show to be that of the lookup
+		}
 		m.NeedsRow = fd.prog.Outcomes.After(lookup, outcome.NoRow).Runs(write) == outcome.Never
 		for _, set := range setsOf(m.Written, fd.FromFrames(write)) {
 			if set.From == ir.FromConst && len(set.Consts) == 1 {

@@ -1,0 +1,386 @@
+package facts
+
+import (
+	"errors"
+	"go/ast"
+	"go/types"
+	"reflect"
+	"slices"
+	"strings"
+
+	"github.com/deliverylint/deliverylint/internal/fix/edit"
+	"github.com/deliverylint/deliverylint/internal/ir"
+	"github.com/deliverylint/deliverylint/internal/know/catalog"
+	"github.com/deliverylint/deliverylint/internal/know/sqltext"
+	"github.com/deliverylint/deliverylint/internal/program/outcome"
+	"github.com/deliverylint/deliverylint/internal/program/store"
+	"github.com/deliverylint/deliverylint/internal/query/paths"
+)
+
+// The fix of a consumer skips code for a duplicate or a late message, rolls back a record that used
+// to stay, or joins statements in a transaction. For each of these, this file lists the actions of
+// a handler that are harmless. Any other action is an obstacle.
+
+const oneTransaction = "do all work for the message in one transaction"
+
+// A split divides the actions of a handler into those that an edit skips and those that still run.
+type split struct {
+	*Program
+	chain         paths.Chain
+	skipped, kept []action
+}
+
+// splitAt returns the split for an edit that skips the last call of a chain, and some other calls.
+func (q *Program) splitAt(chain paths.Chain, calls []ir.Call) (split, error) {
+	s, w := split{Program: q, chain: chain}, q.newStepWalker()
+	w.visitAround(chain)
+	actions, err := w.actions()
+	for _, a := range actions {
+		if a.phase == inCall || passesThrough(a.path, calls) {
+			s.skipped = append(s.skipped, a)
+		} else {
+			s.kept = append(s.kept, a)
+		}
+	}
+	return s, err
+}
+
+// checkSplits checks the split of each handler that leads to s. There may be none in sight.
+func checkSplits(s *edit.Site, skipped ast.Node, check func(split) error) error {
+	q := Of(s.Package)
+	chains, isComplete := q.chainsToCalls(q.instancesOf(s))
+	if !isComplete {
+		return errors.New("too many call chains lead to " + s.CalleeName(s.Call))
+	}
+	for _, chain := range chains {
+		parts, err := q.splitAt(chain, callsOfNode(s, skipped))
+		if err == nil {
+			err = check(parts)
+		}
+		if err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+func callsOfNode(s *edit.Site, n ast.Node) []ir.Call {
+	return Of(s.Package).callsIn(s.Fset.Position(n.Pos()), s.Fset.Position(n.End()))
+}
+
+// meetsSkipped reports whether the statement a may use a table that the skipped code writes.
+func (s split) meetsSkipped(a action) bool {
+	return slices.ContainsFunc(s.skipped, func(b action) bool { return b.kind == writesRows && s.mayUseTableOf(a, b) })
+}
+
+// handlesFailure reports whether a runs only if the skipped code has failed, as a dead letter does.
+func (s split) handlesFailure(a action) bool {
+	fork := sharedCalls(a.path, s.chain.Path)
+	follows := func(o outcome.Outcome) bool {
+		return s.prog.Outcomes.After(s.chain.Path[fork:fork+1], o).Runs(a.path[fork:fork+1]) != outcome.Never
+	}
+	return a.phase == afterCall && follows(outcome.Fails) && !follows(outcome.Succeeds)
+}
+
+// takes reports whether an operand of a may come from a source.
+func (s split) takes(a action, source ir.Sources) bool {
+	operands := slices.Concat(a.Node.ArgLineage, a.effect.Data.Values())
+	return slices.ContainsFunc(operands, func(x *ir.Lineage) bool { return x != nil && s.from.At(a.path, x).Has(source) })
+}
+
+// hasSameOperands reports whether a duplicate gives a what it got from the delivery that did the work.
+func (s split) hasSameOperands(a action) bool {
+	seesWork := func(b action) bool { return b.kind == readsRows && s.meetsSkipped(b) }
+	storesFreshValue := func(b action) bool { return s.takes(b, ir.FromNondeterministic) }
+	switch {
+	case s.takes(a, ir.FromStored) && slices.ContainsFunc(slices.Concat(s.kept, s.skipped), seesWork):
+		return false
+	case s.takes(a, ir.FromNondeterministic) && slices.ContainsFunc(s.skipped, storesFreshValue): // as the key of a new row
+		return false
+	}
+	return true
+}
+
+// suitsDuplicate reports whether a may run again without the skipped code.
+func (s split) suitsDuplicate(a action) bool {
+	switch {
+	case slices.ContainsFunc(a.path, func(c ir.Call) bool { return c.Node.Pos.Line == 0 && !c.Func.Synthetic }):
+		return true // a loop over handlers runs it
+	case a.kind == readsRows: // after the work, it may find that unfinished and ask for a redelivery
+		return a.runsFirst() || !s.meetsSkipped(a)
+	case s.handlesFailure(a):
+		return a.kind != writesRows || !s.meetsSkipped(a)
+	case a.kind == unknownAction:
+		return false
+	case a.recordsArrival() && !s.meetsSkipped(a):
+		return true
+	case !s.hasSameOperands(a):
+		return false
+	case a.kind != writesRows: // before the work, it may start what that ends, as a lock does
+		return !a.runsFirst() || !slices.ContainsFunc(s.skipped, func(b action) bool { return b.kind == a.kind })
+	case kindOfWrite(a.effect) == Claims: // the row is there already, unless the work consumes it
+		return !slices.ContainsFunc(s.skipped, func(b action) bool { return b.effect.Op == catalog.Delete && s.mayUseTableOf(a, b) })
+	}
+	// What is left must store the same values again, in a table of its own.
+	isAbsolute := !kindOfWrite(a.effect).Any(Adds|Inserts) && a.effect.Op != catalog.Delete
+	return isAbsolute && a.runsFirst() && !s.meetsSkipped(a) && !firesWrites(s.Table(a.effect.Table))
+}
+
+// MaySkip returns an error unless a duplicate can skip the code around s, and run the rest of its handler.
+func MaySkip(s *edit.Site, code ast.Node) error {
+	return checkSplits(s, code, func(parts split) error {
+		if i := slices.IndexFunc(parts.skipped, func(a action) bool { return a.Node.Kind == ir.NodeSend }); i >= 0 {
+			return errors.New("a duplicate would skip the channel send at " + placeOfCall(parts.skipped[i].Call))
+		}
+		for _, a := range parts.kept {
+			switch {
+			case parts.suitsDuplicate(a):
+			case a.kind == readsRows:
+				return edit.Decline("the handler reads "+a.effect.Table+" afterwards, and may ask for a redelivery to finish the work", oneTransaction)
+			default:
+				return edit.Decline("a duplicate would repeat "+a.describe()+" without the writes that go with it", oneTransaction)
+			}
+		}
+		return checkSharedState(s, code, parts.chain.Path)
+	})
+}
+
+// suitsLateMessage reports whether a may run although a guard has left the row as it is.
+func (s split) suitsLateMessage(a action) bool {
+	switch access := a.Node.KeyAccess; {
+	case s.handlesFailure(a):
+		return true
+	case a.kind == readsRows: // afterwards, it would not find the values of its message
+		return a.runsFirst() || !s.meetsSkipped(a)
+	case access != nil: // a claim or an invalidation stores no state
+		return access.Op == ir.KeySetIfAbsent || access.Op == ir.KeyDelete
+	case a.kind != writesRows:
+		return false
+	case s.meetsSkipped(a): // it may only create the row if that is missing
+		return kindOfWrite(a.effect) == Claims && (a.effect.Statement == nil || len(a.effect.Statement.Tables) == 1)
+	}
+	return a.recordsArrival()
+}
+
+// CheckAlone returns an error unless a late message can skip w, with the statements of an early
+// return if there is one, and run the rest of its handler. The caller judges the writes, publishes
+// and requests that those statements make beside w.
+func (w *RowWrite) CheckAlone(skipped []ast.Stmt) error {
+	const next = "guard the write, and skip what depends on it when no row has changed"
+	var calls []ir.Call
+	for call := range edit.All[*ast.CallExpr](&ast.BlockStmt{List: skipped}) {
+		if w.Through(w.Site.Enclosing(call)) != nil {
+			continue // all that it does beside the write must suit a late message
+		}
+		if changed := stateChangedBy(w.Site.File, call); len(changed) > 0 && EffectsOf(w.Site.Package, call) == 0 {
+			return edit.Decline("an early return would also skip the change to "+changed[0].Name()+" in "+w.Site.CalleeName(call), next)
+		}
+		calls = append(calls, w.q.instancesOf(w.Site.Enclosing(call))...)
+	}
+	for _, x := range w.own {
+		parts, err := w.q.splitAt(*x.chain, calls)
+		if err != nil {
+			return err
+		}
+		for _, a := range slices.Backward(parts.kept) { // the nearest one explains most
+			if !parts.suitsLateMessage(a) {
+				a.Call = a.path[sharedCalls(a.path, x.chain.Path)]
+				return edit.Decline("a guard would skip this write for a late message, but not "+a.place(), next)
+			}
+			if a.kind != readsRows && !parts.handlesFailure(a) && skipped != nil && passesThrough(a.path, callsOfNode(w.Site, edit.SpanOf(skipped))) {
+				return edit.Decline("an early return would also skip "+a.place(), next)
+			}
+		}
+		for _, a := range parts.skipped {
+			if a.phase != inCall && (a.kind == unknownAction || a.kind == writesKey) {
+				return edit.Decline("an early return would also skip "+a.place(), next)
+			}
+		}
+		if v := rememberedBeside(w.Site, x.chain.Path); v != nil {
+			return edit.Decline("a guard would skip this write for a late message, but not the change to "+v.Name(), next)
+		}
+	}
+	return w.checkTriggers()
+}
+
+// MayRollBack returns an error if a new rollback, and the redelivery after it, would repeat what no
+// transaction undoes. The call of s is the handler's duplicate check or claim.
+func MayRollBack(s *edit.Site) error {
+	q := Of(s.Package)
+	for _, write := range OuterCalls(s.File, s.Body(), WritesStore) {
+		attempts, _ := q.attemptsAt(write)
+		for _, a := range attempts {
+			if name := (retry{Program: q, attempt: a}).changedVariable(s.Module); name != "" {
+				return edit.Decline("a rollback would not undo the change to "+name+", so a redelivery would repeat it", "change it after the writes")
+			}
+		}
+	}
+	return checkSplits(s, s.Call, func(parts split) error {
+		all := slices.Concat(parts.kept, parts.skipped)
+		for _, a := range all {
+			precedesWrite := slices.ContainsFunc(all, func(b action) bool { return b.kind == writesRows && a.precedes(b.step) })
+			switch {
+			case a.kind == readsRows, a.recordsArrival(), slices.Contains(q.inboxInserts(), a.Call):
+			case a.phase != beforeCall && (a.kind == writesRows || a.kind == publishes): // the caller puts it into the transaction, or after it
+			case a.kind == writesRows && !kindOfWrite(a.effect).Any(Adds|Inserts): // it stores the same values again
+			case a.kind != unknownAction && !precedesWrite: // a rollback comes before it
+			default:
+				return edit.Decline("a rollback would not undo "+a.describe()+", so a redelivery would repeat it", oneTransaction)
+			}
+		}
+		return nil
+	})
+}
+
+// actionsIn returns the actions of some code in the function of s, with paths that start there.
+func actionsIn(s *edit.Site, code ast.Node) ([]action, error) {
+	w, f := Of(s.Package).newStepWalker(), funcOf(s)
+	for _, c := range callsOfNode(s, code) {
+		if c.Func == f {
+			w.visit([]ir.Call{c}, afterCall)
+		}
+	}
+	return w.actions()
+}
+
+// OnlyReads reports whether some code in the function of s is known to have no lasting effect.
+func OnlyReads(s *edit.Site, code ast.Node) bool {
+	actions, err := actionsIn(s, code)
+	return err == nil && !slices.ContainsFunc(actions, func(a action) bool { return a.kind != readsRows })
+}
+
+// MayJoin returns an error unless the actions of some code around s have the same results in one
+// new transaction. The caller makes the statements use it, and follows their errors within the code.
+func MayJoin(s *edit.Site, code ast.Node) error {
+	q := Of(s.Package)
+	if IsPanicDropped(s) {
+		return edit.Decline("the code recovers from a panic, which would hide the rollback of the earlier writes", "return the panic as an error")
+	}
+	actions, err := actionsIn(s, code)
+	for _, write := range actions {
+		if write.kind != writesRows || slices.Contains(q.inboxInserts(), write.Call) {
+			continue
+		}
+		// A loop around the code begins a transaction for each iteration.
+		isRepeated := slices.ContainsFunc(write.path[1:], func(c ir.Call) bool { return c.Node.InLoop })
+		if at := s.CallAt(write.path[0].Node.Pos.Start()); at != nil && edit.Encloses(code, at.Innermost()) {
+			isRepeated = true
+		}
+		for _, later := range actions {
+			if write.precedes(later.step) || isRepeated && later.Call == write.Call {
+				if err := q.checkUncommitted(s, write, later); err != nil {
+					return err
+				}
+			}
+		}
+	}
+	return err
+}
+
+// checkUncommitted fails unless an action may run while an earlier write, which used to be committed by then, is not.
+func (q *Program) checkUncommitted(s *edit.Site, write, later action) error {
+	name := write.effect.Table
+	switch txs := paths.TransactionsOf(q.prog.Program); {
+	case txs.Place(write.path) == paths.Inside && txs.Share(write.path, later.path) == paths.Together: // nothing changes
+	case later.kind == unknownAction, later.kind == requests:
+		return errors.New(later.place() + " would run before the writes are committed")
+	case IsFailureDropped(s):
+		return edit.Decline("a caller drops the error, which would hide the rollback of the earlier writes", "have a failed message delivered again")
+	case q.raisesLock(s, write, later):
+		return edit.Decline("the foreign key of "+name+" takes a shared lock that the next statement must raise, so two transactions could deadlock", "write "+later.effect.Table+" first")
+	case later.kind == writesRows && firesWrites(q.Table(name)) && firesWrites(q.Table(later.effect.Table)):
+		return errors.New("the rows that a trigger of " + name + " writes may have to differ in their time, but now() is constant in a transaction")
+	case name == "" || later.effect.Table != name:
+	case q.needsLaterTime(write, later):
+		return errors.New("rows of " + name + " may have to differ in their time, but now() is constant in a transaction")
+	case later.kind == writesRows && !write.onlyInserts() && !later.onlyInserts() && !locksSameRows(write, later):
+		return edit.Decline("one transaction would lock several rows of "+name+", so two of them could deadlock", "begin a transaction that locks the rows in a fixed order")
+	}
+	return nil
+}
+
+// raisesLock reports whether a statement needs an exclusive lock on a row that an earlier write refers to.
+// In PostgreSQL, such a reference does not block a plain update.
+func (q *Program) raisesLock(s *edit.Site, write, later action) bool {
+	table, e := q.Table(write.effect.Table), later.effect
+	updates := later.kind == writesRows && !later.onlyInserts()
+	isBlocked := e.Lock || e.Op == catalog.Delete || updates && slices.Contains(Databases(s.Module), "mysql")
+	return isBlocked && table != nil && write.onlyInserts() &&
+		slices.ContainsFunc(table.ForeignKeys, func(key sqltext.ForeignKey) bool { return key.Table == e.Table })
+}
+
+// needsLaterTime reports whether a statement may rely on a later now() than an earlier write to its table.
+func (q *Program) needsLaterTime(write, later action) bool {
+	table, s := q.Table(write.effect.Table), later.effect.Statement
+	isNow := func(c sqltext.Column) bool { return c.From == sqltext.FromNow }
+	isTime := func(column string) bool { return strings.HasPrefix(table.Types[column], "timestamp") }
+	switch {
+	case s != nil && slices.ContainsFunc(s.Compared, isNow):
+		return true
+	case later.kind != writesRows, !write.onlyInserts(), !later.onlyInserts():
+		return false
+	case table == nil:
+		return s != nil && slices.ContainsFunc(s.Set, isNow)
+	}
+	return slices.ContainsFunc(table.Columns, isTime) // it may order the two rows
+}
+
+// locksSameRows reports whether two writes to a table select their rows by the same values.
+func locksSameRows(a, b action) bool {
+	first, second := store.FilterOf(a.effect).Comparisons, store.FilterOf(b.effect).Comparisons
+	if a.Call == b.Call { // a loop or a helper is given different rows
+		return len(first) == 0 && a.effect.Op == catalog.Update
+	}
+	isSame := func(x, y store.Comparison) bool {
+		return x.Name == y.Name && x.Literal == y.Literal && reflect.DeepEqual(x.Value, y.Value)
+	}
+	return slices.EqualFunc(first, second, isSame)
+}
+
+// firesWrites reports whether a table, which may be nil, has a trigger that changes other rows. The rules do not see those.
+func firesWrites(table *sqltext.Table) bool {
+	return table != nil && slices.ContainsFunc(table.Triggers, func(t sqltext.Trigger) bool { return t.Writes })
+}
+
+// IsFailureDropped reports whether a caller of the function of s lets a message succeed although that function fails.
+func IsFailureDropped(s *edit.Site) bool {
+	chains, _ := Of(s.Package).chainsTo(s)
+	for _, chain := range chains {
+		if slices.ContainsFunc(chain.Path[:len(chain.Path)-1], func(c ir.Call) bool { return Frame{pkg: s.Package, call: c}.SwallowsError() }) {
+			return true
+		}
+	}
+	return false
+}
+
+// IsPanicDropped reports whether the function of s, or one between it and a handler, recovers from a
+// panic and is not seen to report it.
+func IsPanicDropped(s *edit.Site) bool {
+	sites := []*edit.Site{s}
+	chains, _ := Of(s.Package).chainsTo(s)
+	for _, chain := range chains {
+		for _, c := range chain.Path {
+			sites = append(sites, s.CallAt(c.Node.Pos.Start()))
+		}
+	}
+	return slices.ContainsFunc(sites, func(at *edit.Site) bool {
+		return at != nil && at.Body() != nil && edit.Contains(at.Body(), func(later *ast.DeferStmt) bool {
+			code := Below(at.File, later)
+			recovers := slices.ContainsFunc(code, func(fn *edit.Func) bool { return edit.Mentions(fn.Node, "recover") })
+			return recovers && !slices.ContainsFunc(code, reportsPanic)
+		})
+	})
+}
+
+// reportsPanic reports whether deferred code sets an error result, panics again, or refuses the message.
+func reportsPanic(fn *edit.Func) bool {
+	setsError := func(assign *ast.AssignStmt) bool {
+		x, v := assign.Lhs[0], fn.Var(assign.Lhs[0])
+		isResult := edit.Is[*ast.StarExpr](x) || v != nil && v.Kind() == types.ResultVar
+		return isResult && edit.IsError(fn.Info.TypeOf(x)) && !fn.Info.Types[assign.Rhs[0]].IsNil()
+	}
+	return edit.Contains(fn.Node, setsError) || edit.Contains(fn.Node, func(call *ast.CallExpr) bool {
+		info := Describe(fn.Package, call)
+		return NeverReturns(fn.Package, call) || info.Refuses || info.Kind == catalog.Nack || info.Kind == catalog.Requeue
+	})
+}

@@ -1,0 +1,123 @@
+package facts
+
+import (
+	"errors"
+	"go/ast"
+	"go/token"
+	"go/types"
+	"maps"
+	"slices"
+	"strings"
+
+	"github.com/deliverylint/deliverylint/internal/fix/edit"
+	"github.com/deliverylint/deliverylint/internal/ir"
+	"github.com/deliverylint/deliverylint/internal/know/catalog"
+)
+
+// This file finds the memory and the locks through which the parts of a handler depend on each other.
+
+// checkSharedState fails if skipped code changes memory that the handler has changed before, or reads
+// afterwards. The path leads from the handler to s.
+func checkSharedState(s *edit.Site, code ast.Node, path []ir.Call) error {
+	var changed []*types.Var
+	for call := range edit.All[*ast.CallExpr](s.Body()) {
+		if edit.Encloses(code, call) {
+			changed = append(changed, stateChangedBy(s.File, call)...)
+		}
+	}
+	for _, c := range path {
+		caller := s.CallAt(c.Node.Pos.Start())
+		if caller == nil || changed == nil {
+			continue
+		}
+		for _, stmt := range slices.Concat(caller.Ahead(), caller.Behind()) {
+			if edit.Encloses(code, stmt) || caller.Tells(stmt) {
+				continue
+			}
+			used, written := MemoryOf(caller.File, stmt, nil)
+			if stmt.Pos() < caller.Call.Pos() && !edit.Is[*ast.DeferStmt](stmt) {
+				used = written
+			}
+			if i := slices.IndexFunc(changed, func(v *types.Var) bool { return used.Vars[v] }); i >= 0 {
+				return errors.New("a duplicate would skip a change to " + changed[i].Name() + ", which the rest of the handler uses")
+			}
+		}
+	}
+	return nil
+}
+
+// rememberedBeside returns a global, or a field of the handler's receiver, in which the code beside a
+// path may keep data of its message. It returns nil if there is none.
+func rememberedBeside(s *edit.Site, path []ir.Call) *types.Var {
+	var fields []*types.Var
+	for _, c := range path {
+		caller := s.CallAt(c.Node.Pos.Start())
+		if caller == nil || caller.Body() == nil {
+			continue
+		}
+		if recv := caller.Signature().Recv(); recv != nil && fields == nil {
+			fields = edit.FieldsOf(recv.Type())
+		}
+		for _, stmt := range slices.Concat(caller.Ahead(), caller.Behind()) {
+			// A counter or a lock is given no data.
+			if !caller.UsesVar(stmt, func(v *types.Var) bool { return v.Kind() == types.LocalVar || v.Kind() == types.ParamVar }) {
+				continue
+			}
+			for _, v := range stateChangedBy(caller.File, stmt) {
+				if (!v.IsField() || slices.Contains(fields, v)) && !strings.HasPrefix(edit.TypeName(v.Type()), "sync") {
+					return v
+				}
+			}
+		}
+	}
+	return nil
+}
+
+// stateChangedBy returns the fields and globals of the module that some code may change. Those that hold
+// a pool, a metric or the client of a library change with each use, and do not count.
+func stateChangedBy(f *edit.File, code ast.Node) []*types.Var {
+	_, writes := MemoryOf(f, code, nil)
+	for _, fn := range Below(f, code) { // Memory knows an element only by its type
+		for element := range edit.All[*ast.IndexExpr](fn.Node) {
+			if v := fn.VarOf(element.X); v != nil && writes.targets[v.Type().Underlying().String()] {
+				writes.addVar(v)
+			}
+		}
+	}
+	all := slices.SortedFunc(maps.Keys(writes.Vars), func(a, b *types.Var) int { return strings.Compare(a.Name(), b.Name()) })
+	return slices.DeleteFunc(all, func(v *types.Var) bool {
+		switch t := edit.NameOf(v.Type()); {
+		case !v.IsField() && v.Kind() != types.PackageVar, !f.Module.Declares(v), Of(f.Package).Class(v.Type()) != "":
+			return true
+		case t == nil, t.Pkg() == nil, f.Module.Declares(t):
+			return false
+		default:
+			return !catalog.HasStdlibForm(t.Pkg().Path()) || t.Pkg().Path() == "expvar"
+		}
+	})
+}
+
+// CheckNothingHeld fails if the function of s goes on, after a position, to release something that it
+// holds there. A new return would skip that, and a new commit could come after it.
+func CheckNothingHeld(s *edit.Site, at token.Pos) error {
+	for call := range edit.Own[*ast.CallExpr](s.Body()) {
+		if call.Pos() < at || !s.Sees(call.Fun, at) || s.Tells(&ast.ExprStmt{X: call}) {
+			continue
+		}
+		isClosure := s.Var(call.Fun) != nil && len(call.Args) == 0 && s.Info.Types[call].IsVoid() // as in cancel() and unlock()
+		if isClosure || edit.IsCleanup(&ast.ExprStmt{X: call}) || onlyUnlocks(s.File, call) {
+			return edit.Decline("an early return would skip "+s.Source(call), "defer that call")
+		}
+	}
+	return nil
+}
+
+// onlyUnlocks reports whether a call releases a mutex that it does not acquire.
+func onlyUnlocks(f *edit.File, call *ast.CallExpr) bool {
+	calls := func(names ...string) bool {
+		return callsBelow(f, call, func(at *edit.Site) bool {
+			return at.Is(at.Call, "sync", "Mutex", names...) || at.Is(at.Call, "sync", "RWMutex", names...)
+		})
+	}
+	return calls("Unlock", "RUnlock") && !calls("Lock", "RLock")
+}
