@@ -79,7 +79,8 @@
 //
 // The fix needs -fix -unsafe-fixes. It records the message at the start of the handler's
 // transaction, which it begins if necessary, and returns for a duplicate. It uses the service's
-// own inbox function or table, and otherwise generates inbox.Once with its pruning and table.
+// own inbox function or table, with a digest of the ID if the column may not hold that, and
+// otherwise generates inbox.Once with its pruning and table.
 //
 // If repositories run the statements, first run deliverylint scaffold inbox. The writes then move
 // into inbox.Do, which passes its transaction in the context:

@@ -64,6 +64,7 @@ func TestConsumerFixes(t *testing.T) {
 
 	a1, a2, b3 := credit("1", "a"), credit("2", "a"), credit("3", "b")
 	long := credit(strings.Repeat("1", 300), "a")
+	longID := expect("long ID", accounts, "a=2/0", "a=1/0", long, long)
 	distinct := unchanged("no fault", accounts, "a=2/0 b=1/0", a1, a2, b3)
 	deduplicated := unchanged("duplicate", accounts, "a=1/0 b=1/0", a1, a1, b3)
 	poisonCredit := unchanged("poison", accounts, "b=1/0", credit("1", "poison"), b3)
@@ -110,7 +111,7 @@ func TestConsumerFixes(t *testing.T) {
 		{"jobfailure", riverBroker, unsafe, acks},
 
 		{"inboxtwo", jetStream, unsafe, []scenario{bothConsumers, expect("duplicate", accounts, "a=2/2", "a=1/1", a1, a1)}},
-		{"inboxack", rabbitMQ, unsafe, duplicates},
+		{"inboxack", rabbitMQ, unsafe, append(duplicates, longID)},
 		{"inboxoffset", kafkaBroker, unsafe, []scenario{distinct}},
 		{"inboxshared", jetStream, unsafe, []scenario{unchanged("second consumer", accounts, "a=2/0", a1), expect("duplicate", accounts, "a=4/0", "a=2/0", a1, a1)}},
 		{"inboxentity", jetStream, unsafe, []scenario{distinct}},
@@ -120,7 +121,7 @@ func TestConsumerFixes(t *testing.T) {
 		{"inboxdispatch", jetStream, unsafe, []scenario{bothConsumers, expect("duplicate", accounts, "a=2/2", "a=1/1", a1, a1)}},
 		{"inboxresubscribe", jetStream, unsafe, []scenario{unchanged("second consumer", accounts, "a=2/0", a1)}},
 		{"inboxlines", jetStream, declined, []scenario{unchanged("no fault", accounts, "a=1/0 b=1/0", a1)}},
-		{"inboxrepository", jetStream, unsafe, append(duplicates, expect("long ID", accounts, "a=2/0", "a=1/0", long, long))},
+		{"inboxrepository", jetStream, unsafe, append(duplicates, longID)},
 		{"inboxrollback", jetStream, unsafe, duplicates},
 		{"inboxundo", jetStream, declined, []scenario{unchanged("transient", accounts, "a=0/1 flaky=1/0", credit("1", "flaky"))}},
 		{"inboxfatal", jetStream, declined, []scenario{unchanged("duplicate", accounts, "a=2/0", a1, a1)}},

@@ -133,16 +133,13 @@ func joinClaim(p *fix.Package, f *finding.Finding) ([]finding.Fix, error) {
 	if h == nil || !h.Returns() || rewrite.DriverOfPool(claim.Info.TypeOf(pool)) == nil {
 		return nil, errNoForm
 	}
-	if h.Between != nil || h.Widened && (h.If == h.Stmt || !testsOutcome(claim, []ast.Stmt{h.Stmt}, h.If)) {
-		return nil, errNoForm
-	}
 	// The branch for a duplicate has nothing to keep, since the claim has changed no row.
 	list, i := claim.Block()
-	end := i + len(h.Stmts())
-	for end < len(list) && testsOutcome(claim, list[i:end], list[end]) {
-		end++
+	if h.Between != nil || h.Widened && (h.If == h.Stmt || len(rewrite.ThroughOutcome(claim, list[i:], 1)) == 1) {
+		return nil, errNoForm
 	}
-	stmts, rest := list[i:end], list[end:]
+	stmts := rewrite.ThroughOutcome(claim, list[i:], len(h.Stmts()))
+	rest := list[i+len(stmts):]
 	if len(rest) == 0 {
 		return nil, errNoForm
 	}
@@ -172,22 +169,6 @@ func joinClaim(p *fix.Package, f *finding.Finding) ([]finding.Fix, error) {
 		return e.Safe(message), nil
 	}
 	return change.Unsafe(message, assumptions...), nil
-}
-
-// testsOutcome reports whether stmt has no effect on a store, and depends only on what the earlier statements declare.
-func testsOutcome(s *edit.Site, earlier []ast.Stmt, stmt ast.Stmt) bool {
-	header := edit.Span{From: earlier[0].Pos(), To: stmt.End()}
-	if test, ok := stmt.(*ast.IfStmt); ok && test.Else == nil {
-		header.To = test.Body.Pos()
-	} else if !edit.Is[*ast.AssignStmt](stmt) {
-		return false
-	}
-	for id, v := range s.VarsIn(stmt) {
-		if edit.Encloses(header, id) && !v.IsField() && !edit.IsError(v.Type()) && !edit.Declares(header, v) {
-			return false
-		}
-	}
-	return !facts.EffectsOf(s.Package, stmt).Any(work | facts.ReadsStore | facts.Transacts)
 }
 
 // wrapClaim begins a transaction at the statements of a claim, and commits it after the last write of

@@ -59,6 +59,11 @@ func inNewTx(r Request, in inbox, id *messageID) (*onceClaim, error) {
 	}
 	work := rewrite.ThroughHandling(s.File, list, first, last)
 	tx, err := rewrite.WrapInTx(s, work)
+	// If the only write finds no row and the message comes again, the claim must be gone by then.
+	if tested := rewrite.ThroughOutcome(s, list[first:], len(work)); err == nil && len(tx.Writes) == 1 && failsByRowCount(s, tested[len(work):]) {
+		work = tested
+		tx.Extend(work)
+	}
 	if err != nil {
 		return nil, err
 	}
@@ -68,6 +73,12 @@ func inNewTx(r Request, in inbox, id *messageID) (*onceClaim, error) {
 	}
 	c := &onceClaim{Span: edit.SpanOf(work), call: call{site: s, tx: tx.Operand()}, inbox: in, message: id, added: tx}
 	return c, c.planExits(r, slices.Concat(work, later), "")
+}
+
+// failsByRowCount reports whether statements test a row count, and return nothing but errors.
+func failsByRowCount(s *edit.Site, tests []ast.Stmt) bool {
+	block := &ast.BlockStmt{List: tests}
+	return edit.Mentions(block, "RowsAffected") && facts.SuccessfulReturns(s, block) == 0 && facts.OnlyReads(s, edit.SpanOf(tests))
 }
 
 // CheckOwn returns an error unless the handler's own claim at s, in tx, can skip the rest of its function.
@@ -97,7 +108,10 @@ func (r Request) checkLater(later []ast.Stmt) error {
 	}
 	fails := func(ret *ast.ReturnStmt) bool {
 		x := edit.Final(ret.Results)
-		return facts.ReturnsFailure(s.File, ret) || x != nil && edit.IsError(s.Info.TypeOf(x)) && s.Source(x) != "err"
+		if x == nil {
+			return edit.EndsInError(s.Results())
+		}
+		return facts.ReturnsFailure(s.File, ret) || edit.IsError(s.Info.TypeOf(x)) && !holdsOnlyStoreErrors(s, s.Var(x))
 	}
 	jumpsToWork := func(jump *ast.BranchStmt) bool { return jump.Tok == token.FALLTHROUGH || jump.Tok == token.GOTO }
 	answers := func(call *ast.CallExpr) bool {
@@ -118,6 +132,13 @@ func (r Request) checkLater(later []ast.Stmt) error {
 		}
 	}
 	return nil
+}
+
+// holdsOnlyStoreErrors reports whether v, which may be nil, gets each of its values from a statement or a transaction.
+func holdsOnlyStoreErrors(s *edit.Site, v *types.Var) bool {
+	return v != nil && v.Kind() != types.PackageVar && !slices.ContainsFunc(facts.Assignments(s.Module, v), func(value facts.Origin) bool {
+		return value.Expr == nil || facts.EffectsOf(value.Pkg, value.Expr) == 0
+	})
 }
 
 // planExits decides how a duplicate and a failed claim leave the function before the statements rest.

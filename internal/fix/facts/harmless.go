@@ -10,6 +10,7 @@ import (
 
 	"github.com/deliverylint/deliverylint/internal/fix/edit"
 	"github.com/deliverylint/deliverylint/internal/ir"
+	"github.com/deliverylint/deliverylint/internal/ir/cfg"
 	"github.com/deliverylint/deliverylint/internal/know/catalog"
 	"github.com/deliverylint/deliverylint/internal/know/sqltext"
 	"github.com/deliverylint/deliverylint/internal/program/outcome"
@@ -28,6 +29,8 @@ type split struct {
 	*Program
 	chain         paths.Chain
 	skipped, kept []action
+	// refusals are the steps after the skipped code that fail the message although no call has failed.
+	refusals []step
 }
 
 // splitAt returns the split for an edit that skips the last call of a chain, and some other calls.
@@ -40,6 +43,13 @@ func (q *Program) splitAt(chain paths.Chain, calls []ir.Call) (split, error) {
 			s.skipped = append(s.skipped, a)
 		} else {
 			s.kept = append(s.kept, a)
+		}
+	}
+	for _, x := range w.steps {
+		refuses := x.Node.CreatesError() || x.Node.Response == ir.ResponseError || x.Node.HasEffect(func(e *ir.Effect) bool { return e.Kind == catalog.Nack })
+		fork := sharedCalls(x.path, chain.Path)
+		if refuses && x.phase == afterCall && !cfg.OnErrorPath(x.path[fork:]) && !passesThrough(x.path, calls) {
+			s.refusals = append(s.refusals, x)
 		}
 	}
 	return s, err
@@ -129,6 +139,14 @@ func (s split) suitsDuplicate(a action) bool {
 // MaySkip returns an error unless a duplicate can skip the code around s, and run the rest of its handler.
 func MaySkip(s *edit.Site, code ast.Node) error {
 	return checkSplits(s, code, func(parts split) error {
+		// If a refusal depends on what is stored, the redelivery is meant to find something else.
+		reads := slices.ContainsFunc(parts.kept, func(a action) bool { return a.kind == readsRows })
+		for _, x := range parts.refusals {
+			at := s.At(x.Node.Pos.Start())
+			if isSkipped := at != nil && edit.Encloses(code, at.Around[0]); reads && !isSkipped {
+				return edit.Decline("the handler may ask for a redelivery after the commit ("+placeOfCall(x.Call)+"), which would skip the work", oneTransaction)
+			}
+		}
 		if i := slices.IndexFunc(parts.skipped, func(a action) bool { return a.Node.Kind == ir.NodeSend }); i >= 0 {
 			return errors.New("a duplicate would skip the channel send at " + placeOfCall(parts.skipped[i].Call))
 		}
@@ -290,9 +308,10 @@ func (q *Program) checkUncommitted(s *edit.Site, write, later action) error {
 		return edit.Decline("the foreign key of "+name+" takes a shared lock that the next statement must raise, so two transactions could deadlock", "write "+later.effect.Table+" first")
 	case later.kind == writesRows && firesWrites(q.Table(name)) && firesWrites(q.Table(later.effect.Table)):
 		return errors.New("the rows that a trigger of " + name + " writes may have to differ in their time, but now() is constant in a transaction")
-	case name == "" || later.effect.Table != name:
+	case name == "":
 	case q.needsLaterTime(write, later):
 		return errors.New("rows of " + name + " may have to differ in their time, but now() is constant in a transaction")
+	case later.effect.Table != name:
 	case later.kind == writesRows && !write.onlyInserts() && !later.onlyInserts() && !locksSameRows(write, later):
 		return edit.Decline("one transaction would lock several rows of "+name+", so two of them could deadlock", "begin a transaction that locks the rows in a fixed order")
 	}
@@ -315,6 +334,8 @@ func (q *Program) needsLaterTime(write, later action) bool {
 	isNow := func(c sqltext.Column) bool { return c.From == sqltext.FromNow }
 	isTime := func(column string) bool { return strings.HasPrefix(table.Types[column], "timestamp") }
 	switch {
+	case later.effect.Table != write.effect.Table: // the conditions of a subquery are not known
+		return s != nil && table != nil && slices.Contains(s.Tables, table.Name) && slices.ContainsFunc(table.Columns, isTime)
 	case s != nil && slices.ContainsFunc(s.Compared, isNow):
 		return true
 	case later.kind != writesRows, !write.onlyInserts(), !later.onlyInserts():

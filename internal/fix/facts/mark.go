@@ -1,7 +1,6 @@
 package facts
 
 import (
-	"cmp"
 	"go/ast"
 	"math"
 	"slices"
@@ -45,7 +44,7 @@ func MarkOf(p *edit.Package, f *finding.Finding) *Mark {
 	}
 	isCited := func(c ir.Call) bool { return c.Node.Pos.Start() == f.Pos || c.Node.Pos.Start() == f.Flow[0].Pos }
 	for _, found := range Of(p).guards().MarksIn(fn) {
-		m := &Mark{Mark: found, Table: cmp.Or(Of(p).prog.Store.TableOf(found.Written), Of(p).Table(tableName(found.Written)))}
+		m := &Mark{Mark: found, Table: Of(p).prog.Store.TableOf(found.Written)}
 		var below []ir.Call
 		m.Check, _ = lastCallIn(at, m.Lookup)
 		m.Call, below = lastCallIn(at, m.Write)

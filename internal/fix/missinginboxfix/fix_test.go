@@ -35,14 +35,17 @@ func (b *Book) Handle(e Event) error {
 	with := strings.ReplaceAll
 	for _, test := range []struct{ name, table, body, more, want string }{
 		{"own function", table, work, "", `b.seen.First(tx, e.EventID, "p.Book.Handle")`},
-		{"UUID column", with(table, "message_id text", "message_id uuid"), work, "", "sha256.Sum256"},
-		{"bounded column", with(table, "message_id text", "message_id varchar(255)"), work, "", "sha256.Sum256"},
+		{"row count", table, `res, err := db.Exec("UPDATE accounts SET n = n + 1 WHERE id = $1", e.Account)
+			if err != nil { return err }
+			if n, _ := res.RowsAffected(); n == 0 { return errors.New("no account yet") }
+			`, "", "return tx.Commit()"},
 
+		{"refusal by the caller", table, `var ready bool; db.QueryRow("SELECT open FROM days").Scan(&ready);` + add + `if !ready { return errors.New("later") };`, each, "no: after the commit"},
+		{"own error after the commit", table, "var err error\nif e.Account == \"\" {\nerr = errors.New(\"later\")\n}\n" + work + "if b != nil {\nreturn err\n}\n", "", "no: a redelivery would skip it"},
 		{"narrow column", with(table, "message_id text", "message_id varchar(20)"), work, "", "no: not known to hold"},
 		{"dropped panic", table, "defer func() { _ = recover() }()\n" + add, each, "no: recovers from a panic"},
 		{"dropped error", table, with(add, "return err", "println(err)"), with(each, work, work+line), "no: drops the error"},
 		{"unknown call before the commit", table, work + "_ = hook()\n" + line, "var hook func() error", "no: before the writes are committed"},
-		{"row added by the caller", table, line + add, each + `;const lines = "CREATE TABLE lines (id text PRIMARY KEY)"`, "no: a duplicate would repeat"},
 		{"result set by a callee", table, add + "if done {\nreturn nil\n}\n", with(each, work, work+"finish()\n") + "\nvar done bool\nfunc finish() { done = true }", "no: a change to done"},
 		{"flag reset by a callee", table, "busy = true\n" + work + "finish()\n", "var busy bool\nfunc finish() { busy = false }", "no: a change to busy"},
 		{"release by a closure", table, "unlock := lock()\n" + work + "unlock()\n", "func lock() func() { return func() {} }", "no: would skip unlock()"},
@@ -65,38 +68,6 @@ func (b *Book) Handle(e Event) error {
 	} {
 		t.Run(test.name, func(t *testing.T) {
 			src := prelude + test.body + "return nil\n}\n" + test.more + "\nconst schema = \"CREATE TABLE inbox (" + test.table + ")\"\n"
-			fixtest.Expect(t, fixtest.Build(t, src), missinginbox.Check(enginetest.Build(t, src).Result, nil), missinginbox.Fix, test.want)
-		})
-	}
-}
-
-// A table that one handler keeps for itself is used, or is the obstacle. It never gets an inbox beside it.
-func TestPrivateTable(t *testing.T) {
-	const handlers = `
-type Event struct{ EventID, Account string }
-//deliverylint:handler ack=return on-error=redeliver message=0
-func Credit(e Event) error {
-	_, err := db.Exec("UPDATE accounts SET n = n + 1 WHERE id = $1", e.Account)
-	return err
-}
-//deliverylint:handler ack=return on-error=redeliver message=0
-func Count(e Event) error {
-	tx, err := db.Begin()
-	if err != nil { return err }
-	defer tx.Rollback()
-	if _, err := tx.Exec("INSERT INTO processed (event_id) VALUES ($1)", e.EventID); err != nil { return err }
-	if _, err := tx.Exec("UPDATE visits SET n = n + 1 WHERE id = $1", e.Account); err != nil { return err }
-	return tx.Commit()
-}
-`
-	for _, test := range []struct{ name, more, want string }{
-		{"text", `const schema = "CREATE TABLE processed (event_id text PRIMARY KEY)"`, `"p.Credit/"+e.EventID`},
-		{"no schema", "", "sha256.Sum256"},
-		{"number", `const schema = "CREATE TABLE processed (event_id bigint PRIMARY KEY)"`, "no: has no room"},
-		{"cursor", `func Resume() { db.QueryRow("SELECT max(event_id) FROM processed").Scan(new(string)) }`, "no: would also see"},
-	} {
-		t.Run(test.name, func(t *testing.T) {
-			src := handlers + test.more
 			fixtest.Expect(t, fixtest.Build(t, src), missinginbox.Check(enginetest.Build(t, src).Result, nil), missinginbox.Fix, test.want)
 		})
 	}

@@ -13,7 +13,7 @@ import (
 func SuccessReturn(s *edit.Site, entity *ast.Ident) (string, bool) {
 	r, last := s.Results(), edit.FinalReturn(s.Body().List)
 	switch {
-	case s.ReturnsError():
+	case r.Len() == 1 && edit.EndsInError(r):
 		return "return nil", true
 	case r == nil || r.Len() == 0:
 		return "return", true

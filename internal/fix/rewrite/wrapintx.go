@@ -262,6 +262,33 @@ func ThroughHandling(f *edit.File, list []ast.Stmt, first, last int) []ast.Stmt 
 	return list[first : last+1]
 }
 
+// ThroughOutcome returns the first n statements of list, and those after them that only test their results.
+func ThroughOutcome(s *edit.Site, list []ast.Stmt, n int) []ast.Stmt {
+	for n < len(list) && testsOutcome(s, list[:n], list[n]) {
+		n++
+	}
+	return list[:n]
+}
+
+// testsOutcome reports whether stmt has no effect on a store, and depends only on what the earlier statements declare.
+func testsOutcome(s *edit.Site, earlier []ast.Stmt, stmt ast.Stmt) bool {
+	header := edit.Span{From: earlier[0].Pos(), To: stmt.End()}
+	if test, ok := stmt.(*ast.IfStmt); ok && test.Else == nil {
+		header.To = test.Body.Pos()
+	} else if !edit.Is[*ast.AssignStmt](stmt) {
+		return false
+	}
+	for id, v := range s.VarsIn(stmt) {
+		if edit.Encloses(header, id) && !v.IsField() && !edit.IsError(v.Type()) && !edit.Declares(header, v) {
+			return false
+		}
+	}
+	return !facts.EffectsOf(s.Package, stmt).Any(facts.Durable | facts.ReadsStore | facts.Transacts)
+}
+
+// Extend moves the commit below the result of [ThroughOutcome], whose returns then roll back.
+func (t *Tx) Extend(stmts []ast.Stmt) { t.stmts = stmts }
+
 // Operand returns the variable of t.
 func (t *Tx) Operand() facts.Operand {
 	method, _, _ := strings.Cut(t.begin, "(")

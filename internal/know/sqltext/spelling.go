@@ -1,7 +1,6 @@
 package sqltext
 
 import (
-	"slices"
 	"strings"
 )
 
@@ -36,7 +35,7 @@ func Target(s string) string {
 // a column unchanged, or "".
 func Placeholder(s, column string) string {
 	a := &amendable{text: nest(lex(s)), s: s}
-	for _, from := range a.operands(column, "=") {
+	for _, from := range a.operands(column) {
 		to := from + 1
 		if a.up(to) == "::" {
 			to += 2
@@ -49,11 +48,11 @@ func Placeholder(s, column string) string {
 	return ""
 }
 
-// operands returns the index of each token that follows the column and one of the operators.
-func (a *amendable) operands(column string, operators ...string) []int {
+// operands returns the index of each token that follows the column and an equals sign.
+func (a *amendable) operands(column string) []int {
 	var out []int
 	for i := 2; i < len(a.toks); i++ {
-		if name := a.toks[i-2]; name.kind == isWord && strings.EqualFold(name.text, column) && slices.Contains(operators, a.up(i-1)) {
+		if name := a.toks[i-2]; name.kind == isWord && strings.EqualFold(name.text, column) && a.up(i-1) == "=" {
 			out = append(out, i)
 		}
 	}
