@@ -9,18 +9,26 @@ import (
 	"strings"
 	"testing"
 
-	"golang.org/x/tools/txtar"
-
 	"github.com/deliverylint/deliverylint"
+	"golang.org/x/tools/txtar"
 )
 
 var (
 	alternatives = regexp.MustCompile(`(?s)<<(.*?)>>`)
+	inlineEdits  = regexp.MustCompile(`(?s)\[\[(.*?)=>(.*?)\]\]`)
 	shorthands   = []struct {
 		pattern *regexp.Regexp
 		code    string
 	}{
 		{regexp.MustCompile(`HANDLE`), handler + "func OnChanged(e Event) error"},
+		{regexp.MustCompile(`WEBHOOK`), `func Route() { http.HandleFunc("POST /webhook", webhook) }
+func webhook(w http.ResponseWriter, r *http.Request) {
+	var e Event
+	if json.NewDecoder(r.Body).Decode(&e) != nil { w.WriteHeader(400); return }
+	if handle(e) != nil { w.WriteHeader(500); return }
+	w.WriteHeader(200)
+}
+func handle(e Event) error`},
 		{regexp.MustCompile(`BEGIN`), "tx, err := db.Begin()\nif err != nil { return err }\ndefer tx.Rollback()"},
 		{regexp.MustCompile(`RUN (.*)`), "if _, err := $1; err != nil { return err }"},
 		{regexp.MustCompile(`TRY (.*)`), "if err := $1; err != nil { return err }"},
@@ -40,6 +48,9 @@ func TestRepairs(t *testing.T) {
 		for _, s := range shorthands {
 			code = s.pattern.ReplaceAllString(code, s.code)
 		}
+		if strings.Contains(code, "func main()") {
+			code = strings.Replace(code, "package @", "package main", 1)
+		}
 		for file, text := range map[string]string{"p.go": code, "001.sql": schema} {
 			text = strings.NewReplacer("@@", strings.ToUpper(name[:1])+name[1:], "@", name).Replace(text)
 			err := os.MkdirAll(filepath.Join(dir, name), 0o777)
@@ -55,9 +66,12 @@ func TestRepairs(t *testing.T) {
 	var attempts []attempt
 	for _, f := range archive.Files[1:] {
 		name, rule, _ := strings.Cut(f.Name, " ")
-		old, now, _ := strings.Cut(string(f.Data), "AFTER\n")
+		old, now, isSplit := strings.Cut(string(f.Data), "AFTER\n")
+		if !isSplit {
+			old, now = withoutMistakes(inlineEdits.ReplaceAllString(old, "$1")), inlineEdits.ReplaceAllString(old, "$2")
+		}
 		add := func(code, mistake string) {
-			code = alternatives.ReplaceAllStringFunc(code, func(all string) string { return strings.Split(all[2:len(all)-2], "~")[0] })
+			code = withoutMistakes(code)
 			n := len(attempts)
 			a := attempt{fmt.Sprintf("%s%c%c", name, 'a'+n/26, 'a'+n%26), rule, code, mistake}
 			attempts = append(attempts, a)
@@ -110,4 +124,8 @@ func TestRepairs(t *testing.T) {
 			t.Errorf("%s: the mistake %s gives %q", a.name, a.mistake, all)
 		}
 	}
+}
+
+func withoutMistakes(code string) string {
+	return alternatives.ReplaceAllStringFunc(code, func(all string) string { return strings.Split(all[2:len(all)-2], "~")[0] })
 }

@@ -29,6 +29,7 @@ type Report struct {
 	Remaining []RemainingFinding
 	// Unrepaired holds the fingerprints of the findings that Config.RequireRepaired names,
 	// except those with the status [GoneRepaired].
+	// After a timeout it may hold the names as they were given.
 	Unrepaired []string
 	// Sites holds the verdict of each rule on each site, sorted by position.
 	Sites []Site

@@ -44,6 +44,8 @@ type Operands struct {
 	Operators, Assigned []string
 	// OnConflict reports whether the query specifies how to handle an existing row.
 	OnConflict bool
+	// ConflictColumns is the key that the conflict clause of an ORM names, if that is known.
+	ConflictColumns []string
 	// FromArgs reports whether Whole is the union of the call's arguments rather than
 	// an entity.
 	FromArgs bool

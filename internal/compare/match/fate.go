@@ -57,10 +57,12 @@ func (p Pairing) Fate(i int) (Fate, bool) {
 	successors := p.successors(old, remains)
 	for _, now := range successors {
 		fate := fateAt(now, remains || p.inv.writerOf(old) != "")
-		switch ack := p.ackAfterFailure(old, now); {
+		switch ack, added := p.ackAfterFailure(old, now), p.tradedFor(old, now); {
 		case fate.Status != Repaired:
 		case ack != nil:
 			fate = ack.fate(NotProven, "the mark no longer outlasts a failure, but the message may still be acknowledged when "+ack.Callee+" fails")
+		case added != nil:
+			fate = added.fate(NotProven, "the change adds a finding of "+added.Rule+"/"+added.Category+" to the same work")
 		case now.IdleRelay != "":
 			fate = now.fate(NotProven, "the event is stored in the outbox, but nothing in the module starts its relay")
 		case p.inv.loseWrites(old, now):
@@ -101,6 +103,27 @@ func (p Pairing) ackAfterFailure(old, now *site) *site {
 	return nil
 }
 
+// tradedFor returns a new finding that defeats the repair of old at now, or nil.
+func (p Pairing) tradedFor(old, now *site) *site {
+	if old.Kind == verdict.Publish {
+		return nil
+	}
+	lostMessages := func(s *site) bool { return s.Rule == rulename.EarlyAck && s.isFinding() && sameFlow(s, old) }
+	for _, added := range p.now {
+		switch {
+		case !added.isFinding(), added.persists(), !sameFlow(now, added):
+		case added.Category == category.MarkBeforeEffect && old.Rule == rulename.EarlyAck: // the redelivery is skipped
+			return added
+		case !sameCode(now, added) && !intersect(now.Footprint.Work, added.Footprint.Work):
+		case added.Rule == rulename.CheckThenAct && SameHarm(old.Rule, added.Rule): // the new check has a fault of its own
+			return added
+		case added.Rule == rulename.EarlyAck && !slices.ContainsFunc(p.old, lostMessages): // as by a missing commit
+			return added
+		}
+	}
+	return nil
+}
+
 // fateWithoutSuccessor returns the fate of a finding that no new site decides. That alone does
 // not show that its code is gone.
 func (p Pairing) fateWithoutSuccessor(old *site, remains bool) Fate {
@@ -115,8 +138,6 @@ func (p Pairing) fateWithoutSuccessor(old *site, remains bool) Fate {
 		return Fate{Status: NotProven, Evidence: "the check has changed and a write remains, but nothing shows that this repairs it"}
 	case remains && old.isUntouched(): // a sibling does the same work, but this call is there too
 		return Fate{Status: NotProven, Evidence: old.Callee + " remains, but is no longer checked"}
-	case old.Kind == verdict.Publish && writer != "" && !p.inv.gainWork(): // nothing is meant to replace it
-		return Fate{Status: Removed, Evidence: old.Callee + " is gone, so the write has no event any more"}
 	case old.Kind == verdict.Publish && writer != "":
 		return Fate{Status: NotProven, Evidence: old.Callee + " is gone and the write remains, but nothing shows that its event is sent", Function: cmp.Or(newWriter, writer)}
 	case old.Kind == verdict.Write && moved >= 0:

@@ -85,6 +85,10 @@ func (inv Inventories) keepWork(s *site) bool {
 // writerOf returns a function that has, or may have taken over, a write of the old site s. It returns ""
 // if there is none.
 func (inv Inventories) writerOf(s *site) string {
+	isKept := func(w verdict.Operation) bool { return isWrite(w) && slices.Contains(inv.Now[s.function], w) }
+	if s.Kind == verdict.Publish && !slices.ContainsFunc(s.Footprint.Work, isWrite) && slices.ContainsFunc(inv.Old[s.function], isKept) {
+		return s.function // the other half of the finding is a commit, which names no table
+	}
 	for _, function := range append([]string{s.function}, s.Footprint.Entries...) {
 		if inv.Old.writesLike(function, s) && inv.Now.Has(function) {
 			if inv.Now.writesLike(function, s) {
@@ -104,16 +108,6 @@ func (inv Inventories) newWriterOf(s *site) string {
 		}
 	}
 	return ""
-}
-
-// gainWork reports whether any function has begun to publish, to call a service or to write a table.
-func (inv Inventories) gainWork() bool {
-	for function, work := range inv.Now {
-		if !inv.Old.does(function, work) {
-			return true
-		}
-	}
-	return false
 }
 
 // writesLike reports whether a function writes one of the tables of s. Unknown tables count as one.

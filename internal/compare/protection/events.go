@@ -33,6 +33,8 @@ func EventDifference(old, now []Flow, was, is token.Position) string {
 		case s.Role != outbox:
 		case slices.ContainsFunc(s.Filters, func(filter string) bool { return !slices.Contains(filters, filter) }):
 			return "the event is stored only under a new condition"
+		case hasTopic && hasFixedTopic(now, s.Target):
+			return "the relay sends the event to another topic"
 		case hasTopic && len(s.Names) > 0 && !slices.ContainsFunc(s.Names, isOldName):
 			return "the stored event has another name than the published one had"
 		}
@@ -59,6 +61,13 @@ func isRelayedTo(flows []Flow, topic string) bool {
 			return s.Role == publish && s.Target == topic && isMarked
 		})
 	})
+}
+
+// hasFixedTopic reports whether the relays of a table send all its rows to constant topics.
+func hasFixedTopic(flows []Flow, table string) bool {
+	marksTable := func(q Sequel) bool { return q.Role == mark && strings.HasSuffix(q.Name, " "+table) }
+	sends := find(flows, func(s *Step) bool { return s.Role == publish && slices.ContainsFunc(s.Sequels, marksTable) })
+	return len(sends) > 0 && !slices.ContainsFunc(sends, func(l located) bool { return l.step.Target == "" })
 }
 
 // namesOf returns the constants that may name the event of o, in lower case and without punctuation.

@@ -102,6 +102,7 @@ type Step struct {
 	Names, Filters []string
 
 	Outcomes
+	Flaws
 
 	index *guardIndex `cache:"-"` // built on first use
 }
@@ -113,7 +114,8 @@ type Outcomes struct {
 	Remedies []int
 	// Rejections are the requests for a redelivery that may follow its failure, and perhaps its success too.
 	Rejections []int
-	// IsRetried reports whether its failure always leads to a response that asks for another delivery.
+	// IsRetried reports whether its failure always leads to a response or nack that asks for another
+	// delivery, or moves the message to a dead-letter queue.
 	IsRetried bool
 	// NoRowFails reports whether changing no row leads to an error, and CountDropped whether
 	// the row count is discarded.

@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"go/token"
 	"slices"
+	"strings"
 
 	"github.com/deliverylint/deliverylint/internal/know/heuristic"
 	"github.com/deliverylint/deliverylint/internal/know/sqltext"
@@ -123,10 +124,14 @@ func WritesTogether(flows []Flow, pos token.Position, tables []string) bool {
 
 // RetriesFailure reports whether the steps of the old call at pos all remain, and their failure, which
 // could be acknowledged, now leads to a rejection instead.
-func RetriesFailure(old, now []Flow, pos token.Position) (found bool) {
+// A step whose error is dropped again further down, at one of others, is left to that finding.
+func RetriesFailure(old, now []Flow, pos token.Position, others []token.Position) (found bool) {
 	for i, j := range matchFlows(old, now).forward {
-		steps := slices.DeleteFunc(stepsAt(old[i:i+1], pos), func(l located) bool {
-			return !l.step.Handled || l.step.Auxiliary || l.step.ackOnFailure() < mayRun
+		steps := stepsAt(old[i:i+1], pos)
+		onlyReads := !slices.ContainsFunc(steps, func(l located) bool { return l.step.Role != read })
+		steps = slices.DeleteFunc(steps, func(l located) bool {
+			mayBeAcked := l.step.ackOnFailure() >= mayRun || onlyReads && !l.step.IsRetried
+			return !l.step.Handled || l.step.Auxiliary || !mayBeAcked || l.passesBelow(pos, others)
 		})
 		if len(steps) == 0 {
 			continue
@@ -137,7 +142,7 @@ func RetriesFailure(old, now []Flow, pos token.Position) (found bool) {
 		for was, is := range matchSteps(&old[i], &now[j]).forward {
 			switch {
 			case !slices.Contains(steps, located{&old[i], &old[i].Steps[was]}):
-			case is < 0, now[j].Steps[is].ackOnFailure() != skipped, !now[j].Steps[is].IsRetried:
+			case is < 0, !now[j].Steps[is].IsRetried, !onlyReads && now[j].Steps[is].ackOnFailure() != skipped:
 				return false
 			}
 		}
@@ -146,10 +151,67 @@ func RetriesFailure(old, now []Flow, pos token.Position) (found bool) {
 	return found
 }
 
+// passesBelow reports whether the path of l goes on from the line of pos to one of others.
+func (l located) passesBelow(pos token.Position, others []token.Position) bool {
+	for _, c := range slices.Backward(l.flow.callsOf(l.step)) {
+		if c.IsOnLine(pos) {
+			break
+		}
+		if slices.ContainsFunc(others, c.IsOnLine) {
+			return true
+		}
+	}
+	return false
+}
+
 // ackOnFailure returns whether the message is acknowledged if s fails.
 func (s *Step) ackOnFailure() fate {
 	if i := slices.IndexFunc(s.Sequels, func(q Sequel) bool { return q.Role == ack }); i >= 0 {
 		return s.Sequels[i].OnFailure
 	}
 	return unrelated
+}
+
+// RetriesAllWork reports whether, in the flows through a function, each failure of an effect
+// leads to a rejection. Logs and caches do not count.
+func RetriesAllWork(flows []Flow, function string) (found bool) {
+	for _, f := range flows {
+		if !slices.ContainsFunc(f.Calls, func(c Call) bool { return c.Package+"."+c.Function == function }) {
+			continue
+		}
+		for _, s := range f.Steps {
+			if !s.Handled || s.Auxiliary || !s.Role.isEffect() {
+				continue
+			}
+			isAckedFirst := slices.ContainsFunc(s.Sequels, func(q Sequel) bool { return q.Role == ack && q.Earlier })
+			if found = s.IsRetried && s.ackOnFailure() == skipped && !isAckedFirst; !found {
+				return false
+			}
+		}
+	}
+	return found
+}
+
+// UnversionedEnd describes a write of the same handler that stores a final state, but not the version that the
+// write at pos compares. A late message then passes the guard and undoes it. It returns "" if there is none.
+func UnversionedEnd(flows []Flow, pos token.Position) string {
+	for _, l := range stepsAt(flows, pos) {
+		isState := func(k Condition) bool { return !directionOf(k.Op).orders() && k.Literal != "null" }
+		i := slices.IndexFunc(l.step.Conditions, func(k Condition) bool { return directionOf(k.Op).orders() && l.step.sets(k.Column) })
+		if i < 0 || slices.ContainsFunc(l.step.Conditions, isState) {
+			continue
+		}
+		version := l.step.Conditions[i].Column
+		isShared := func(set string) bool {
+			column, _, _ := strings.Cut(set, "=")
+			return heuristic.StateColumn.Matches(column) && l.step.sets(column)
+		}
+		for _, s := range l.flow.Steps {
+			isRival := s.Handled && s.Target == l.step.Target && slices.ContainsFunc(s.Sets, isShared)
+			if isRival && !s.sets(version) && heuristic.FinalState.Find(s.Stored...).OK() {
+				return fmt.Sprintf("another update of %s does not advance %s, so a late message still undoes it", s.Target, version)
+			}
+		}
+	}
+	return ""
 }

@@ -138,6 +138,9 @@ func (x *extractor) fateOfDuplicate(o, next *occurrence) fate {
 
 // setSequels records what depends on the outcome of o.
 func (b *builder) setSequels(o *occurrence) {
+	if o.Role == read && o.Handled {
+		o.IsRetried = b.alwaysRejects(o, outcome.Fails)
+	}
 	if !o.Role.isEffect() {
 		return
 	}
@@ -184,13 +187,35 @@ func (b *builder) setRemedies(o *occurrence) {
 	for i, next := range b.steps {
 		if next.Role == reject && b.fateOf(o, outcome.Fails, next) >= mayRun {
 			o.Rejections = append(o.Rejections, i)
-			sendsError := last(next.path).Node.Response == ir.ResponseError
-			o.IsRetried = o.IsRetried || sendsError && b.fateOf(o, outcome.Fails, next) == runs
+			keepsMessage := next.asksAgain() || b.Recovery.KeepsRejected(last(next.path).Func).IsSafe()
+			o.IsRetried = o.IsRetried || keepsMessage && b.fateOf(o, outcome.Fails, next) == runs
 		}
 		if next != o && next.Role != read && b.isRemedy(o, next) {
 			o.Remedies = append(o.Remedies, i)
 		}
 	}
+}
+
+// asksAgain reports whether o is a rejection that is known to ask for another delivery.
+func (o *occurrence) asksAgain() bool {
+	switch n := last(o.path).Node; {
+	case o.Role != reject:
+		return false
+	case n.Entry != nil && n.Entry.Kind == catalog.Nack && n.Entry.Requeue >= 0:
+		requeue := n.Arg(n.Entry.Requeue)
+		return requeue != nil && requeue.Kind == ir.ValueConst && requeue.Name == "true"
+	default:
+		return n.Response == ir.ResponseError
+	}
+}
+
+// alwaysRejects reports whether an outcome of o leads to a request for another delivery, and never to an acknowledgement.
+func (b *builder) alwaysRejects(o *occurrence, given outcome.Outcome) bool {
+	rejects := func(next *occurrence) bool { return next.asksAgain() && b.fateOf(o, given, next) == runs }
+	acks := func(end *occurrence) bool {
+		return end.Role == ack && len(end.path) > 0 && b.fateOf(o, given, end) >= mayRun
+	}
+	return slices.ContainsFunc(b.steps, rejects) && !slices.ContainsFunc(b.ends, acks)
 }
 
 // isRemedy reports whether next runs only if o fails.

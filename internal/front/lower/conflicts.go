@@ -61,6 +61,8 @@ func (q *queryReader) conflictClause(clause defs.Value, v *ir.Operands) {
 	updates, conditional := false, false
 	for _, m := range q.members(clause) {
 		switch m.Field {
+		case "Columns":
+			v.ConflictColumns = q.conflictTarget(m.Value)
 		case "UpdateAll":
 			updates = true
 		case "Modifier":
@@ -77,6 +79,18 @@ func (q *queryReader) conflictClause(clause defs.Value, v *ir.Operands) {
 		}
 	}
 	v.OnConflict, v.Overwrites = true, updates && !conditional
+}
+
+// conflictTarget returns the names in a list of columns, or nil unless all are known.
+func (q *queryReader) conflictTarget(list defs.Value) (names []string) {
+	for _, column := range q.elementsOf(list) {
+		members := q.members(column)
+		if len(members) != 1 || q.knownText(members[0].Value) == "" {
+			return nil
+		}
+		names = append(names, q.knownText(members[0].Value))
+	}
+	return names
 }
 
 // conflictAssignments records in v what the assignments set do to an existing row.

@@ -123,6 +123,9 @@ const (
 	ErrorConstructors  List = "error-constructors"  // return a new error
 	ErrorJoiners       List = "error-joiners"       // return an error if any argument is one
 	CronFuncs          List = "cron-funcs"          // run the function that they are given periodically
+	Servers            List = "servers"             // serve requests until the program ends
+	TimerStarts        List = "timer-starts"        // start a wait for the time
+	MembershipTests    List = "membership-tests"    // report whether a value is one of the given ones
 	LogFuncs           List = "log-funcs"           // only write a log
 	LogEntries         List = "log-entries"         // are the entries of chaining loggers, as in log.Fatal().Msg(text)
 	FatalLevels        List = "fatal-levels"        // start an entry that ends the goroutine

@@ -188,6 +188,16 @@ cron-funcs:
   - (*github.com/robfig/cron.Cron).AddFunc
   - (*github.com/robfig/cron/v3.Cron).AddFunc
   - k8s.io/apimachinery/pkg/util/wait.Until...
+servers:
+  - net/http.ListenAndServe...
+  - (*net/http.Server).ListenAndServe...
+  - (*github.com/gin-gonic/gin.Engine).Run
+  - (*github.com/labstack/echo/v4.Echo).Start
+  - (*github.com/gofiber/fiber/v2.App).Listen
+  - (*github.com/gofiber/fiber/v3.App).Listen
+  - (*google.golang.org/grpc.Server).Serve
+timer-starts: [time.NewTimer, time.NewTicker, time.Tick, time.After, time.Sleep, (*time.Timer).Reset]
+membership-tests: [slices.Contains, "slices.Contains[...", strings.EqualFold]
 log-funcs: [log.Print..., (*log.Logger).Print..., "...log/slog...", "...go.uber.org/zap...", "...github.com/rs/zerolog...", "...github.com/sirupsen/logrus..."]
 log-entries: [github.com/rs/zerolog.Event, github.com/phuslu/log.Entry]
 fatal-levels: [Fatal, Panic]

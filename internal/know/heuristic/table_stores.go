@@ -122,6 +122,32 @@ var VersionColumn = define("version-column", Rule{
 	examples: "row_version OccurredAt block_height slot", counterexamples: "created_at status TDMASlot screen_height",
 })
 
+// EnvelopePart recognizes a field that holds a whole message or its metadata, rather than an object in it.
+var EnvelopePart = define("envelope-part", Rule{
+	match:    patterns{anyWord("request body value payload data args event meta metadata header envelope base")},
+	examples: "Body Metadata", counterexamples: "Order Raw Object",
+})
+
+// PeriodBound recognizes the start or end of a period.
+var PeriodBound = define("period-bound", Rule{
+	match:    patterns{anyWord("start end ends expires expiry expiration due deadline until anchor renews")},
+	examples: "CurrentPeriodEnd ExpiresAt", counterexamples: "EndedAt",
+})
+
+// FulfilledState recognizes a state that an order reaches after its payment.
+var FulfilledState = define("fulfilled-state", Rule{
+	match:    patterns{anyWord("shipped delivered fulfilled")},
+	except:   patterns{anyWord("not to")},
+	examples: "SHIPPED", counterexamples: "paid not_delivered",
+})
+
+// PartyField recognizes a reference to someone whom many messages are about.
+var PartyField = define("party-field", Rule{
+	fold:     NormalizeColumn,
+	match:    patterns{suffix("user userid customer customerid accountid memberid walletid tenantid email")},
+	examples: "user_id StripeCustomerID", counterexamples: "payment_id",
+})
+
 // CreationTimeField recognizes a field that may hold the time of a message, or else the age of its entity.
 var CreationTimeField = define("creation-time-field", Rule{
 	fold:     NormalizeColumn,

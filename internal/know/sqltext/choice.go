@@ -42,9 +42,19 @@ func (r *reader) choice(s span, own string, earlier []Column) (Choice, bool) {
 	c.Name = own
 
 	// MySQL assigns from left to right, so its test would see the new value of an earlier column.
-	isPostgreSQL := slices.ContainsFunc(r.toks, func(t token) bool { return t.kind == isParam && t.up == "$" })
 	isAssigned := func(x Column) bool {
 		return slices.ContainsFunc(earlier, func(set Column) bool { return set.Name == x.Name })
 	}
-	return c, len(c.When) > 0 && (isPostgreSQL || !slices.ContainsFunc(c.When, isAssigned))
+	return c, len(c.When) > 0 && (!slices.ContainsFunc(c.When, isAssigned) || !r.mayBeMySQL())
+}
+
+// mayBeMySQL reports whether the text has none of $1, a cast with :: and ON CONFLICT. A question mark
+// shows nothing, since libraries rewrite it for any database.
+func (r *reader) mayBeMySQL() bool {
+	for i, t := range r.toks {
+		if t.kind == isParam && t.up == "$" || t.up == "::" || r.is(i, "ON", "CONFLICT") {
+			return false
+		}
+	}
+	return true
 }

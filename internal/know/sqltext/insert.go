@@ -167,7 +167,7 @@ func (r *reader) conflictClause(i int) {
 	}
 	do := r.find(span{i, r.s.hi}, "DO")
 	if r.at(i).up == "WHERE" && do < r.s.hi {
-		r.skipped = i
+		r.skipped, r.st.ConflictFiltered = i, true
 	}
 	switch {
 	case r.is(do, "DO", "NOTHING"):

@@ -178,6 +178,7 @@ type Statement struct {
 
 	Conflict         Conflict
 	ConflictColumns  []string // the key, where it is named
+	ConflictFiltered bool     // the key has a WHERE, as that of a partial index must
 	ConflictSet      []Column // what the row that is already there becomes
 	ConflictCompared []Column // when it does
 

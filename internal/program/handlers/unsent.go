@@ -147,18 +147,22 @@ func (p *Set) storedConstants(queue, field string) (values []string) {
 		if sql == nil || sql.Partial {
 			return nil
 		}
-		switch i := slices.IndexFunc(sql.Set, func(c sqltext.Column) bool { return store.SameColumn(field, c.Name) }); {
-		case i < 0 && s.Inserts(): // it gets the default
+		isField := func(c sqltext.Column) bool { return store.SameColumn(field, c.Name) }
+		if s.Inserts() && !slices.ContainsFunc(sql.Set, isField) { // it gets the default
 			return nil
-		case i < 0:
-		case sql.Set[i].From == sqltext.FromLiteral:
-			values = append(values, sql.Set[i].Literal)
-		default:
-			more, complete := p.liveConstants(s.Path, s.Effect.LineageOf(sql.Set[i]))
-			if !complete {
-				return nil
+		}
+		for _, c := range slices.Concat(sql.Set, slices.Concat(sql.OtherRows...), sql.ConflictSet) {
+			switch {
+			case !isField(c), c.From == sqltext.FromExcluded && c.Ref == c.Name:
+			case c.From == sqltext.FromLiteral:
+				values = append(values, c.Literal)
+			default:
+				more, complete := p.liveConstants(s.Path, s.Effect.LineageOf(c))
+				if !complete {
+					return nil
+				}
+				values = append(values, more...)
 			}
-			values = append(values, more...)
 		}
 	}
 	return values

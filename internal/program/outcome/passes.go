@@ -10,7 +10,12 @@ import (
 
 // PassesError reports whether the error of a call is, on some path, an argument of the call to in
 // the same function. It does not follow an error that is wrapped or stored.
-func PassesError(from ir.Call, to *ir.Node) bool {
+func PassesError(from ir.Call, to *ir.Node) bool { return passes(from, to, code.Error) }
+
+// PassesContext is like [PassesError] for the context that a call returns.
+func PassesContext(from ir.Call, to *ir.Node) bool { return passes(from, to, code.Context) }
+
+func passes(from ir.Call, to *ir.Node, class code.Class) bool {
 	if from.Func.Code.Packed == "" {
 		return false
 	}
@@ -24,8 +29,8 @@ func PassesError(from ir.Call, to *ir.Node) bool {
 			return nil
 		}
 	}
-	isError := func(arg int) bool { return instrs[arg].Class() == code.Error && cfg.Reaches(isSource, copied, arg) }
+	isPassed := func(arg int) bool { return instrs[arg].Class() == class && cfg.Reaches(isSource, copied, arg) }
 	return slices.ContainsFunc(instrs, func(in code.Instr) bool {
-		return in.Op == code.Call && in.Node == to.ID && slices.ContainsFunc(in.Args, isError)
+		return (in.Op == code.Call || in.Op == code.Go) && in.Node == to.ID && slices.ContainsFunc(in.Args, isPassed)
 	})
 }

@@ -18,7 +18,7 @@ func coverage(e *ir.Effect, t *sqltext.Table, key []string, a Resolver) keyStabi
 	}
 	out := keyMissing
 	for _, where := range predicates {
-		out = min(out, satisfies(e, t, where, a))
+		out = min(out, satisfies(e, t, key, where, a))
 	}
 	return out
 }
@@ -36,7 +36,7 @@ func entityCoverage(e *ir.Effect, t *sqltext.Table, fields []string, a Resolver)
 }
 
 // satisfies is like coverage for the comparisons of one partial index.
-func satisfies(e *ir.Effect, t *sqltext.Table, where []sqltext.Column, a Resolver) keyStability {
+func satisfies(e *ir.Effect, t *sqltext.Table, key []string, where []sqltext.Column, a Resolver) keyStability {
 	out := keySame
 	if len(where) == 0 {
 		out = keyUnknown
@@ -48,6 +48,8 @@ func satisfies(e *ir.Effect, t *sqltext.Table, where []sqltext.Column, a Resolve
 		})
 		wanted := c.Op == "=" || c.Op == "in"
 		switch {
+		case c.From == sqltext.FromNull && c.Op == "is" && slices.Contains(key, c.Name): // null conflicts with nothing
+			return keyMissing
 		case c.From == sqltext.FromNull, c.From == sqltext.FromLiteral && c.Op == "<>" && c.Literal == "":
 			// The index leaves out deleted rows, or those without a key.
 		case wanted && leavesNull(e, t, c.Name):

@@ -321,7 +321,7 @@ func (c *guardedCall) branchOnOwnChange() Evidence {
 	if branch := c.graph.SkippingBranch(c.block, detects); branch != nil {
 		repeatsUnderLock := func(b *ir.Predicate) bool {
 			n := c.testedCall(b)
-			return b != branch && n != c.Node && detects(b) && c.fd.EnclosingLock(endingIn(c.upper, n)).IsValid()
+			return b != branch && n != c.Node && detects(b) && (c.fd.keepsLock(c.upper, n) || c.fd.EnclosingLock(endingIn(c.upper, n)).IsValid())
 		}
 		hasRecord := func(b *ir.Predicate) bool {
 			return detects(b) && slices.ContainsFunc(c.upper.Reads(b.From), c.changes.writesOwnTable)
@@ -513,6 +513,10 @@ func (c *guardedCall) readsUnderLock(branch *ir.Predicate) bool {
 		if n := c.Func.Nodes[test.Node]; len(c.fd.checks.callAccesses(c.Func, n)) > 0 && (read == nil || n.ID > read.ID) {
 			read = n
 		}
+	}
+	isOwn := func(r ir.LineageRef) bool { return r.Kind != ir.RefFree && r.Kind != ir.RefParam }
+	if read == nil && len(branch.Calls) == 0 && branch.From != nil && !slices.ContainsFunc(branch.From.Refs, isOwn) {
+		return c.locked() && c.fd.isLockedAbove(c.upper, len(c.upper.Path)-1) // a caller has read the value
 	}
 	if read == nil {
 		return c.isLockedAt(c.graph.BlockOfBranch(branch))

@@ -5,8 +5,10 @@ import (
 	"iter"
 	"regexp"
 	"slices"
+	"strings"
 	"sync"
 
+	"github.com/deliverylint/deliverylint/internal/base/slicex"
 	"github.com/deliverylint/deliverylint/internal/ir"
 	"github.com/deliverylint/deliverylint/internal/ir/cfg"
 	"github.com/deliverylint/deliverylint/internal/know/catalog"
@@ -451,4 +453,38 @@ func (c *guardedCall) intactClaim(n *ir.Node) (best Protection, ok bool) {
 		}
 	}
 	return best, ok
+}
+
+// CoarseKey returns a unique key of the insert e, at the end of path, that different messages appear to share, or "".
+// One row for each user is plausible only if the row tells nothing else apart, such as a payment.
+func (fd *claimFinder) CoarseKey(path []ir.Call, e *ir.Effect) string {
+	isOwnID := func(set valueflow.Assignment) bool {
+		isID := heuristic.IdentifierColumn.Matches(strings.ToLower(set.Name)) && !heuristic.PartyField.Matches(set.Name)
+		return isID && set.From&(ir.FromMessage|ir.FromStored) != 0
+	}
+	for _, key := range fd.prog.Store.KeyValues(e) {
+		if !fd.isCoarse(path, key) {
+			continue
+		}
+		if fd.isInboxRow(e) || slices.ContainsFunc(store.AssignedColumns(e, &paths.Chain{Path: path, Tracer: fd.tracer}), isOwnID) {
+			return strings.Join(slicex.Map(key, func(part ir.FieldLineage) string { return part.Name }), ", ")
+		}
+	}
+	return ""
+}
+
+// isCoarse reports whether the variable parts of a key only name a party, a kind of event or the like.
+func (fd *claimFinder) isCoarse(path []ir.Call, key []ir.FieldLineage) bool {
+	isShared := func(name string) bool {
+		return heuristic.SharedMessageField.Matches(name) || heuristic.CreationTimeField.Matches(name) || heuristic.PartyField.Matches(name)
+	}
+	parts := slices.DeleteFunc(slices.Clone(key), func(part ir.FieldLineage) bool { return fd.sourcesOf(operand{path, part.Of})&^ir.FromConst == 0 })
+	if len(parts) == 1 { // its column may be named for another value
+		fields := fd.fieldsOf(operand{path, parts[0].Of})
+		return isShared(parts[0].Name) || len(fields) == 1 && isShared(fields[0])
+	}
+	identifies := func(part ir.FieldLineage) bool {
+		return heuristic.VersionColumn.Matches(part.Name) || !isShared(part.Name)
+	}
+	return len(parts) > 0 && !slices.ContainsFunc(parts, identifies)
 }

@@ -70,6 +70,9 @@ func (c *orderedCall) checkRequired(d cfg.Decision, x inequality) Ordering {
 	if found.IsSafe() && slices.ContainsFunc(c.graph.DecisionsAt(d.Index), leadsPast) {
 		return unreadComparison(x.stored.Field)
 	}
+	if m, set := c.rankedMoves(d), c.assignmentTo(x.stored.Field); found.IsSafe() && len(m) > 0 && set != nil {
+		return c.checkMoves(set, m)
+	}
 	return found
 }
 
@@ -181,11 +184,13 @@ func (c *orderedCall) checkTest(d cfg.Decision, r valueflow.Read) Ordering {
 		return unreadComparison(r.Field)
 	case c.isVersion(r.Field) && !c.finder.requiresPredecessor(c.upper.Path, d.If, c.newValue(r.Field)):
 		return unreadComparison(r.Field)
+	case c.assignsBefore(d, set): // it may test the new value
+		return unreadComparison(r.Field)
 	case c.startsFromNewState(d):
 		return unreadComparison(r.Field)
 	}
-	if named := checkUndeclaredStates(set, stateTests{admitted: c.requiredByPredicate(d)}); !named.IsSafe() {
-		return named
+	if found, ok := c.checkDelegated(d, r, set); ok {
+		return found
 	}
 	// Of s == "a" || s == "b", only the last test is a decision, so all branches before the call count.
 	var states stateTests
@@ -196,12 +201,32 @@ func (c *orderedCall) checkTest(d cfg.Decision, r valueflow.Read) Ordering {
 			continue
 		}
 		equalSide := ir.Btoi(test.Op == "!=")
+		if comparesAgain(test, &c.Func.Blocks[c.Func.Blocks[i].Succs[equalSide]]) {
+			return unreadComparison(r.Field) // s == "a" && s == "b" never holds
+		}
 		ifEqual, ifOther := c.graph.LeadsTo(i, equalSide, block), c.graph.LeadsTo(i, 1-equalSide, block)
 		if ifEqual != ifOther || ifEqual && !c.graph.SkipsIfEqual(d.If, block) {
 			states.add(test.Consts, !ifEqual)
 		}
 	}
 	return c.checkStates(set, states)
+}
+
+// assignsBefore reports whether the function has already assigned the field of set when it makes the decision d.
+func (c *orderedCall) assignsBefore(d cfg.Decision, set *valueflow.Assignment) bool {
+	return set.At != nil && slices.ContainsFunc(c.Func.Assigns, func(a ir.Assign) bool {
+		isSameField := a.Owner == set.At.Owner && a.Field == set.At.Field
+		return isSameField && !a.Initializes && c.graph.Dominates(a.Block, d.Index)
+	})
+}
+
+// comparesAgain reports whether the block that only an equality leads to compares the same value with another constant.
+func comparesAgain(equality *ir.Predicate, next *ir.Block) bool {
+	test := next.DataTest()
+	if test == nil || len(next.Preds) > 1 || len(test.Consts) != 1 || len(equality.Consts) != 1 {
+		return false
+	}
+	return test.Op == equality.Op && slices.Equal(test.From.Refs, equality.From.Refs)
 }
 
 // startsFromNewState reports whether d consults a table of transitions, as a map or as a helper's
@@ -228,25 +253,6 @@ func (c *orderedCall) startsFromNewState(d cfg.Decision) bool {
 		}
 	}
 	return false
-}
-
-// requiredByPredicate returns the constants for which a helper such as isFinal(state) may be true,
-// if d lets the write run only then.
-func (c *orderedCall) requiredByPredicate(d cfg.Decision) (states []string) {
-	tests := c.finder.TestsOf(c.Func, d)
-	if !c.finder.Delegates(tests[0]) || d.Outcome() != ir.Yes {
-		return nil
-	}
-	for _, t := range tests[1:] {
-		switch {
-		case len(t.Consts) == 0:
-		case t.Op != "==", t.Side == 1: // it excludes a state
-			return nil
-		default:
-			states = append(states, t.Consts...)
-		}
-	}
-	return states
 }
 
 // checkRead adds the obligations of the read r to compared, the result for the comparison that d makes.

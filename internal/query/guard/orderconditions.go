@@ -32,6 +32,8 @@ func (q *orderingQuery) checkConditions() (out []Ordering) {
 			found = unreadComparison(c.Name)
 		case found.IsSafe() && c.Optional:
 			found = unreadComparison(c.Name)
+		case found.IsSafe() && c.Bypass == sqltext.NoBypass && !q.o.Upsert && BypassesKey(q.o.Compared):
+			found = unreadComparison(c.Name)
 		case !found.IsSafe(), c.Bypass == sqltext.NoBypass:
 		case c.Bypass == sqltext.AnyChange && c.From != sqltext.FromNull && !slices.ContainsFunc(q.conditions, q.mayStartOver):
 			found = faulty(Bypassed, c.Name)
@@ -41,6 +43,17 @@ func (q *orderingQuery) checkConditions() (out []Ordering) {
 		out = append(out, found)
 	}
 	return out
+}
+
+// BypassesKey reports whether an OR makes the only test of an ID optional, as it does if parentheses are missing:
+//
+//	WHERE id = $1 AND version IS NULL OR version < $2
+func BypassesKey(compared []sqltext.Column) bool {
+	isKey := func(c sqltext.Column) bool {
+		return c.Op == "=" && c.From == sqltext.FromParam && !heuristic.StateColumn.Matches(c.Name)
+	}
+	i := slices.IndexFunc(compared, isKey)
+	return slicex.Count(compared, isKey) == 1 && heuristic.IdentifierColumn.Matches(compared[i].Name) && compared[i].Bypass != sqltext.NoBypass
 }
 
 // checkCaseGuard evaluates g for each pair of declared states.
@@ -91,6 +104,8 @@ func (q *orderingQuery) checkCondition(c store.Condition) Ordering {
 		return Ordering{}
 	case isUnset && q.storesOnly(c.Name, "null"): // the next message passes too
 		return Ordering{}
+	case isUnset && q.isVersion(c.Name): // it rejects the newer messages too
+		return unreadComparison(c.Name)
 	case isUnset && columnIndex(q.o.Set, c.Name) >= 0: // only the first message sets it
 		return provenComparison(c.Name)
 	case c.From == sqltext.FromDelta, c.From == sqltext.FromExpr && c.Param == 0: // the operand is not understood
@@ -98,7 +113,7 @@ func (q *orderingQuery) checkCondition(c store.Condition) Ordering {
 			return unreadComparison(c.Name)
 		}
 		return Ordering{}
-	case q.comparesDerivedVersion(c):
+	case q.comparesDerivedVersion(c), c.Op != "=" && q.isVersion(c.Name) && q.hasCondition(c.Name, "is not"):
 		return unreadComparison(c.Name)
 	case c.Op == "<", c.Op == "<=":
 		stored := valueflow.Read{Field: c.Name}
@@ -148,7 +163,11 @@ func (q *orderingQuery) checkInequality(x inequality) Ordering {
 	case (operand | q.o.Proposed(column)).Has(ir.FromNondeterministic), set != nil && isClock(set.From):
 		return Ordering{Reason: verdict.PossibleGuard.With(column + " may be the time of arrival")}
 	}
-	return q.checkOperand(x)
+	found := q.checkOperand(x)
+	if found.IsSafe() {
+		found.Reason = cmp.Or(q.doubtEventTime(column), found.Reason)
+	}
+	return found
 }
 
 // checkExpectedVersion checks a test of the version for equality.
@@ -180,12 +199,12 @@ func (q *orderingQuery) checkStateCondition(c store.Condition) Ordering {
 	case c.Op == "=" && c.Operand != ir.FromConst && !q.isState(c.Name) && len(q.o.Compared) == 0: // the key of a document
 		return Ordering{}
 	}
-	var states stateTests
-	for _, other := range q.conditions {
-		if other.Name == c.Name && other.From != sqltext.FromNull {
-			states.add(other.Consts, excludes(other))
+	if m := q.listedMoves(c); len(m) > 0 {
+		if found := q.checkMoves(set, m); !found.IsSafe() {
+			return found
 		}
 	}
+	states := statesOf(q.conditions, c.Name)
 	if namesNone := len(states.admitted)+len(states.excluded) == 0; namesNone && excludes(c) {
 		return unreadComparison(c.Name) // the list may be that of the previous states
 	}
@@ -218,6 +237,22 @@ func (s *stateTests) add(values []string, excluded bool) {
 	}
 }
 
+// statesOf returns the values that conditions name for a column.
+func statesOf(conditions []store.Condition, column string) (states stateTests) {
+	for _, c := range conditions {
+		if c.Name == column && c.From != sqltext.FromNull {
+			states.add(c.Consts, excludes(c))
+		}
+	}
+	return states
+}
+
+// admits reports whether there is a guard, and it is known to let state pass.
+func (s *stateTests) admits(state string) bool {
+	isLeftIn := len(s.admitted) == 0 && len(s.excluded) > 0 && !s.unread
+	return (isLeftIn || slices.Contains(s.admitted, state)) && !slices.Contains(s.excluded, state)
+}
+
 // checkStates checks the previous states that a guard lets set replace.
 func (q *orderingQuery) checkStates(set *valueflow.Assignment, tests stateTests) Ordering {
 	declared := q.declared.Column(set.Name)
@@ -227,7 +262,7 @@ func (q *orderingQuery) checkStates(set *valueflow.Assignment, tests stateTests)
 		}
 		found := checkUndeclaredStates(set, tests)
 		if found.IsSafe() {
-			found.Reason = cmp.Or(q.doubtStates(set, tests), found.Reason)
+			found.Reason = cmp.Or(q.doubtStates(set, tests), q.doubtCycle(set, tests), found.Reason)
 		}
 		return found
 	}
@@ -294,14 +329,15 @@ func isOutcome(state string) bool {
 func (q *orderingQuery) doubtStates(set *valueflow.Assignment, tests stateTests) verdict.Reason {
 	passing := tests.admitted
 	if len(passing) == 0 && len(tests.excluded) > 0 && !tests.unread {
-		for _, w := range q.finder.CompetingWrites(q.chain.Path[len(q.chain.Path)-1].Func.Package, q.tableName, set) {
-			if w.Chain != nil {
-				passing = append(passing, w.Set.Consts...)
-			}
+		if len(set.Consts) == 0 && slicex.Count(tests.excluded, heuristic.FailureState.Matches) == len(tests.excluded) {
+			return verdict.PossibleGuard.With("it excludes only " + strings.Join(tests.excluded, ", "))
+		}
+		for _, w := range q.rivals(set) {
+			passing = append(passing, w.Set.Consts...)
 		}
 	}
 	for _, state := range passing {
-		isOlder := func(value string) bool { return usuallyFollows(state, value) }
+		isOlder := func(value string) bool { return usuallyFollows(state, value) || q.areAlternatives(set, state, value) }
 		// Of several new values, each may have its own list of states.
 		replacesByOlder := len(set.Consts) > 0 && slicex.Count(set.Consts, isOlder) == len(set.Consts)
 		if len(tests.admitted) == 0 {
@@ -323,15 +359,35 @@ func (q *orderingQuery) doubtStates(set *valueflow.Assignment, tests stateTests)
 	return verdict.Reason{}
 }
 
+// areAlternatives reports whether the handler stores a success for some messages, and a failure for others.
+// Its "cancelled" then means that the attempt has failed, and not that a success is taken back.
+func (q *orderingQuery) areAlternatives(set *valueflow.Assignment, success, failure string) bool {
+	storesSuccess := func(w ColumnWrite) bool {
+		return w.Chain != nil && w.Chain.Handler.Symbol == q.chain.Handler.Symbol && slices.Contains(w.Set.Consts, success)
+	}
+	return isSuccess(success) && heuristic.FailureState.Matches(failure) && slices.ContainsFunc(q.rivals(set), storesSuccess)
+}
+
+func isSuccess(state string) bool {
+	return heuristic.SuccessState.Matches(state) && !heuristic.WaitingState.Find(heuristic.Words(state)...).OK() // not waiting_confirmation
+}
+
 // usuallyFollows reports whether the names of two states suggest that a row does not go back from later to earlier.
 func usuallyFollows(later, earlier string) bool {
 	switch {
 	case heuristic.ReversedState.Matches(later):
 		return !heuristic.ReversedState.Matches(earlier)
-	case heuristic.SuccessState.Matches(later) && !heuristic.WaitingState.Find(heuristic.Words(later)...).OK(): // not waiting_confirmation
-		return heuristic.WaitingState.Matches(earlier) || heuristic.FailureState.Matches(earlier) && !heuristic.CancelledState.Matches(earlier)
+	case heuristic.FulfilledState.Matches(later):
+		isUnderway := !heuristic.FinalState.Matches(earlier) && (isSuccess(earlier) || heuristic.FulfilledState.Matches(earlier) && heuristic.FinalState.Matches(later))
+		return isUnderway || precedesSuccess(earlier)
+	case isSuccess(later):
+		return precedesSuccess(earlier)
 	}
 	return false
+}
+
+func precedesSuccess(state string) bool {
+	return heuristic.WaitingState.Matches(state) || heuristic.FailureState.Matches(state) && !heuristic.CancelledState.Matches(state)
 }
 
 func provenComparison(column string) Ordering {

@@ -70,6 +70,7 @@ func (fd *Finder) OrderingGuard(chain *paths.Chain, o *store.Overwrite, table st
 	var checked []Ordering
 	for _, check := range []func(*orderingQuery) []Ordering{
 		(*orderingQuery).checkConditions, (*orderingQuery).checkBranches, (*orderingQuery).checkAssignments, (*orderingQuery).checkClaims,
+		(*orderingQuery).checkOwner,
 	} {
 		for _, found := range check(q) {
 			if found.IsValid() {

@@ -2,10 +2,14 @@ package guard
 
 import (
 	"slices"
+	"strings"
 
+	"github.com/deliverylint/deliverylint/internal/base/slicex"
+	"github.com/deliverylint/deliverylint/internal/base/verdict"
 	"github.com/deliverylint/deliverylint/internal/ir"
 	"github.com/deliverylint/deliverylint/internal/know/heuristic"
 	"github.com/deliverylint/deliverylint/internal/know/sqltext"
+	"github.com/deliverylint/deliverylint/internal/program/handlers"
 	"github.com/deliverylint/deliverylint/internal/program/store"
 	"github.com/deliverylint/deliverylint/internal/program/valueflow"
 	"github.com/deliverylint/deliverylint/internal/query/paths"
@@ -52,6 +56,31 @@ func (q *orderingQuery) checkOperand(x inequality) Ordering {
 		return unreadComparison(column)
 	}
 	return faulty(ComparesOtherValue, column)
+}
+
+// doubtEventTime returns a reason if the time that the write stores in column appears to be a property of the
+// object in the message. Several events then have the same one:
+//
+//	apply(sub.Status, sub.Created) // instead of event.Created
+func (q *orderingQuery) doubtEventTime(column string) verdict.Reason {
+	for _, path := range q.finder.fieldPathsOf(q.newValue(column)) {
+		field := lastElement(path)
+		datesObject := heuristic.CreationTimeField.Matches(field) && q.isInObject(path)
+		if datesObject || heuristic.PeriodBound.Matches(field) && !heuristic.PeriodBound.Matches(column) {
+			return verdict.PossibleGuard.With(field + " may describe the object, and not be the time of the event")
+		}
+	}
+	return verdict.Reason{}
+}
+
+// isInObject reports whether a path into the message leaves its envelope, as Body.Order.CreatedAt does.
+func (q *orderingQuery) isInObject(path string) bool {
+	parents := strings.Split(path, ".")
+	parents = parents[:len(parents)-1]
+	// Data is the body of a broker's message, but in an event it is the object.
+	data := slices.Index(parents, "Data")
+	isEventData := data > 0 || data == 0 && q.chain.Handler.Discovery == handlers.ByWebhook
+	return isEventData || slicex.Count(parents, heuristic.EnvelopePart.Matches) < len(parents)
 }
 
 // otherOperand returns the column or field that c compares with, if the write stores another value in

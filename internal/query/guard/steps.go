@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"slices"
 
+	"github.com/deliverylint/deliverylint/internal/base/slicex"
 	"github.com/deliverylint/deliverylint/internal/ir"
 	"github.com/deliverylint/deliverylint/internal/ir/cfg"
 	"github.com/deliverylint/deliverylint/internal/know/heuristic"
@@ -168,15 +169,18 @@ func (fd *code) localsOf(x operand, level int) *ir.Lineage {
 }
 
 // fieldsOf returns the names of the fields that x is made of, in the outermost function that selects them all.
-func (fd *code) fieldsOf(x operand) []string {
+func (fd *code) fieldsOf(x operand) []string { return slicex.Map(fd.fieldPathsOf(x), lastElement) }
+
+// fieldPathsOf is like fieldsOf, but includes the fields that lead to each.
+func (fd *code) fieldPathsOf(x operand) []string {
 	for level := range x.path {
 		for _, local := range []*ir.Lineage{fd.inputsOf(x, level), fd.localsOf(x, level)} {
 			var names []string
 			if local.Sources.Has(ir.FromMessage) {
-				names = append(names, lastElement(local.MessageField))
+				names = append(names, local.MessageField)
 			}
 			for _, r := range local.Refs {
-				names = append(names, lastElement(r.Field))
+				names = append(names, r.Field)
 			}
 			if len(names) > 0 && !slices.Contains(names, "") {
 				return names

@@ -101,6 +101,8 @@ type indexedWrite struct {
 	pkg            string
 	// overwrites caches the traced assignments, by column for a wide statement.
 	overwrites memo.Map[string, []valueflow.Assignment]
+	// states caches what its condition requires of each column.
+	states memo.Map[string, stateTests]
 }
 
 // A columnKey identifies a column of a table or type in the store of a package.

@@ -293,6 +293,7 @@ const (
 	staysLeased  = "the query may never select a row whose lease has expired"
 	setAside     = "a row is set aside after its first failure"
 	agesOut      = "an old row may be deleted or overlooked before it is sent"
+	neverMarked  = "no update takes a sent row out of the query, so later rows may wait forever"
 	onlyBuffered = "the relay's publish succeeds while the client is disconnected"
 )
 
@@ -310,6 +311,8 @@ func (p *Index) findAbandonment(r *Relay) string {
 		return setAside
 	case s.mayAgeOut():
 		return agesOut
+	case len(s.Marks()) > 0 && !slices.ContainsFunc(s.Marks(), func(m Statement) bool { return s.Transition(s.Reads[0], m) != StillSelected }):
+		return neverMarked
 	}
 	if slices.ContainsFunc(sends, mayOnlyBuffer) {
 		return onlyBuffered

@@ -406,7 +406,7 @@ func writerMovesOn(x poll) verdict.Reason {
 
 // pollsOnce applies if a lost message has to wait for a request, or the next start of the program.
 func pollsOnce(x poll) verdict.Reason {
-	if x.recurs(x.Reads[0].Path[0], x.written[0].Func) {
+	if x.recurs(x.Reads[0].Path[0], x.written[0].Func) && !x.stopsAtFailure(x.Worker) {
 		return verdict.Reason{}
 	}
 	return verdict.PollerUnresolved.With("nothing was found that runs the poller again and again").At(x.Func.Pos.Start())

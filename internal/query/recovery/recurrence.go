@@ -23,10 +23,10 @@ func (p *Index) recurs(c ir.Call, writer *ir.Func) bool {
 			return nil
 		}
 		return slices.DeleteFunc(slices.Clone(p.Graph().Callers[c.Func]), func(caller ir.Call) bool {
-			return !caller.Func.Synthetic && !p.IsStarted(caller.Func) || p.isIdleScheduler(caller.Node)
+			return !caller.Func.Synthetic && !p.IsStarted(caller.Func) || p.isIdleScheduler(caller.Node) || p.startsInVain(caller)
 		})
 	}
-	return cfg.Reaches(func(c ir.Call) bool { return p.isRepeated(c, writer) }, callers, c)
+	return cfg.Reaches(func(c ir.Call) bool { return p.isRepeated(c, writer) && !p.isCutShort(c) }, callers, c)
 }
 
 // awaitsTrigger reports whether c runs only when a request or message arrives.
@@ -46,7 +46,7 @@ func (p *Index) isRepeated(c ir.Call, writer *ir.Func) bool {
 		return p.recurringJobs()[heuristic.Unqualified(f.JobKind)] || slices.ContainsFunc(p.prog.Handlers.Topics(f.Symbol), func(topic ir.Text) bool {
 			return p.recurringJobs()[topic.String()]
 		})
-	case c.Node.InLoop && !p.endsLoopQuietly(c):
+	case c.Node.InLoop && !p.endsLoopQuietly(c) && !firesOnce(f):
 		return true
 	case isMain(f): // a separate command is taken to be a cron job
 		return !p.prog.Calls.BinariesOf(f.Package).Intersects(p.prog.Calls.BinariesOf(writer.Package))
@@ -65,7 +65,7 @@ func (p *Index) isRepeated(c ir.Call, writer *ir.Func) bool {
 //	for range ticker.C { if err := sweep(); err != nil { log.Print(err); return } }
 func (p *Index) endsLoopQuietly(c ir.Call) bool {
 	f := c.Func
-	if !c.Node.ErrResult || len(f.Results) > 0 || isMain(f) || len(f.Blocks[f.BlockOf(c.Node)].Loops) != 1 {
+	if !c.Node.ErrResult && len(c.Node.Effects) == 0 || len(f.Results) > 0 || isMain(f) || len(f.Blocks[f.BlockOf(c.Node)].Loops) != 1 {
 		return false
 	}
 	after := p.prog.Outcomes.After([]ir.Call{c}, outcome.Fails)

@@ -109,7 +109,9 @@ func (p *Index) StartedRelays(m Mailbox) []*Relay {
 
 // relaysOnce applies if a row has to wait for a request, or the next start of the program.
 func relaysOnce(m mailbox) verdict.Reason {
-	repeats := func(r *Relay) bool { return m.recurs(r.Reads[0].Path[0], m.box.Inserts[0].Leaf().Func) }
+	repeats := func(r *Relay) bool {
+		return m.recurs(r.Reads[0].Path[0], m.box.Inserts[0].Leaf().Func) && !m.stopsAtFailure(r)
+	}
 	started := m.StartedRelays(m.box)
 	if len(m.box.Inserts) == 0 || slices.ContainsFunc(started, repeats) || !liveRelay(m).IsSafe() {
 		return verdict.Reason{}

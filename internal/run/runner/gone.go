@@ -45,25 +45,50 @@ func (out *Result) addGone(old *revision, pairs match.Pairing) {
 		case fate.Status != match.NotProven:
 		case remains && !function.IsLive && !isLive:
 			fate = match.SwitchedOff
-		case f.Category == category.OnFailure && isAboutOtherStep(fate) && protection.RetriesFailure(old.facts.Flows, out.facts.Flows, f.Pos):
-			fate.Status, fate.Evidence = match.Repaired, "a failure of the work is now answered with an error status"
+		case f.Rule == rulename.EarlyAck && out.retriesNow(old, &f, fate):
+			fate.Status, fate.Evidence = match.Repaired, "a failure of the work now leaves the message with its sender"
 		}
 		out.Gone = append(out.Gone, Gone{f, fate})
 	}
 	slices.SortStableFunc(out.Gone, func(a, b Gone) int { return int(a.Status) - int(b.Status) })
 }
 
+// retriesNow reports whether the work that f could lose is now retried, although no safe site shows that.
+func (out *Result) retriesNow(base *revision, f *finding.Finding, fate match.Fate) bool {
+	switch {
+	case !isAboutOtherStep(fate):
+		return false
+	case f.Category == category.OnFailure:
+		return protection.RetriesFailure(base.facts.Flows, out.facts.Flows, f.Pos, base.droppedErrors())
+	}
+	return fate.Code == verdict.AuxiliaryName && protection.RetriesAllWork(out.facts.Flows, fate.Function)
+}
+
+// droppedErrors returns the calls that are reported because their failure is acknowledged.
+func (r *revision) droppedErrors() (calls []token.Position) {
+	for _, f := range r.Findings {
+		if f.Category == category.OnFailure {
+			calls = append(calls, f.Pos)
+		}
+	}
+	return calls
+}
+
 // isAboutOtherStep reports whether the fate of a dropped error may be open only because the site of an
 // acknowledgement stands for all the steps of its handler.
 func isAboutOtherStep(fate match.Fate) bool {
-	return !fate.Pos.IsValid() || slices.Contains([]verdict.Code{verdict.OptionalStep, verdict.ErrorIgnored, verdict.AuxiliaryName}, fate.Code)
+	return !fate.Pos.IsValid() || slices.Contains([]verdict.Code{verdict.OptionalStep, verdict.ErrorIgnored, verdict.AuxiliaryName, verdict.CalleeUnresolved}, fate.Code)
 }
 
 // doubtRepair returns the reason for which the safe sites of fate may not repair the finding at old, or "".
 func (out *Result) doubtRepair(base *revision, old *verdict.Result, fate match.Fate) string {
 	flows := out.facts.Flows
 	joinsWork := func(pos token.Position) bool { return protection.WritesTogether(flows, pos, writtenTables(old)) }
-	switch {
+	switch misspelled := protection.MisspelledState(base.facts.Flows, flows, fate.Pos); {
+	case old.Rule == rulename.EarlyAck:
+		return protection.SettlementFlaw(flows, fate.Places)
+	case misspelled != "":
+		return misspelled
 	case old.Kind == verdict.Publish:
 		return out.whyOtherEvent(base, old, fate.Pos)
 	case old.Category == category.MarkBeforeEffect && fate.KeepsCheck && !slices.ContainsFunc(fate.Places, joinsWork):
@@ -75,12 +100,18 @@ func (out *Result) doubtRepair(base *revision, old *verdict.Result, fate match.F
 		case old.Rule == rulename.AssignState:
 			return fate.Code == verdict.ConditionalWrite
 		case !isWrite:
-			return old.Category == category.CheckOutsideTx && !match.OnlyWrites(old)
+			return old.Rule == rulename.MissingInbox || old.Category == category.CheckOutsideTx && !match.OnlyWrites(old)
 		}
 		return match.SameHarm(old.Rule, rulename.MissingInbox) && slices.ContainsFunc(path, out.repeatsAt)
 	}
 	for _, pos := range fate.Places {
 		if why := protection.UnheededCondition(flows, pos, matters); why != "" {
+			return why
+		}
+		if why := protection.KeyFlaw(flows, pos); why != "" && match.SameHarm(old.Rule, rulename.MissingInbox) && fate.Code != verdict.StoredStateCheck {
+			return why
+		}
+		if why := protection.UnversionedEnd(flows, pos); why != "" && old.Rule == rulename.AssignState {
 			return why
 		}
 		if column := protection.RejectsExistingRows(base.facts.Flows, flows, old.Site, pos); column != "" {

@@ -131,6 +131,15 @@ func (r *revision) requiredFindings(cfg Config) (fingerprints []string, _ error)
 	return slices.Compact(slices.Sorted(slices.Values(fingerprints))), nil
 }
 
+// requiredSoFar is like requiredFindings for an analysis that was cut short. A name stands for
+// itself if its finding is missing.
+func (r *revision) requiredSoFar(cfg Config) []string {
+	if fingerprints, err := r.requiredFindings(cfg); err == nil {
+		return fingerprints
+	}
+	return cfg.RequireRepaired
+}
+
 // unrepaired returns those of the fingerprints whose findings are not shown to be repaired.
 func (out *Result) unrepaired(fingerprints []string) []string {
 	return slices.DeleteFunc(slices.Clone(fingerprints), func(fingerprint string) bool {

@@ -1,0 +1,223 @@
+package protection
+
+import (
+	"fmt"
+	"go/token"
+	"slices"
+	"strings"
+
+	"github.com/deliverylint/deliverylint/internal/base/slicex"
+	"github.com/deliverylint/deliverylint/internal/ir"
+	"github.com/deliverylint/deliverylint/internal/know/heuristic"
+	"github.com/deliverylint/deliverylint/internal/know/sqltext"
+	"github.com/deliverylint/deliverylint/internal/program/outcome"
+	"github.com/deliverylint/deliverylint/internal/program/store"
+	"github.com/deliverylint/deliverylint/internal/query/guard"
+	"github.com/deliverylint/deliverylint/internal/query/paths"
+)
+
+// Flaws are the mistakes that leave a site safe by its rule, but make the change no repair. A key that
+// rejects every second payment does stop duplicates.
+type Flaws struct {
+	// InKey describes a mistake in the key of a write, and InSettlement one in what the broker
+	// is told if the step fails. Either may be "".
+	InKey, InSettlement string
+	// Stored and Required are the states that the step stores, and compares rows with.
+	Stored, Required []string
+}
+
+func (b *builder) setFlaws(o *occurrence) {
+	if o.Handled && !o.Auxiliary && o.Role.isEffect() {
+		o.InSettlement = b.flawInSettlement(o)
+	}
+	if o.effect == nil {
+		return
+	}
+	if o.Handled && o.Verb == verbInsert && o.Role != outbox {
+		o.InKey = b.flawInKey(o)
+	}
+	if compared, _ := store.Conditions(o.effect); o.Verb != verbInsert && guard.BypassesKey(compared) {
+		o.InKey = fmt.Sprintf("an OR lets %s change other rows than that of the message", o)
+	}
+	for _, c := range store.FilterOf(o.effect).Comparisons {
+		if heuristic.StateColumn.Matches(c.Name) {
+			o.Required = append(append(o.Required, c.Literal), b.values.ConstsAt(o.data, c.Value)...)
+		}
+	}
+	if o.Role.writes() {
+		o.Stored = b.storedStates(o)
+	}
+}
+
+// storedStates returns the constants that o, or the schema on its behalf, may store as a state.
+func (b *builder) storedStates(o *occurrence) (states []string) {
+	if table, _ := b.Store.Schema().Of(o.Table); table != nil && o.Verb == verbInsert {
+		for _, column := range table.Columns {
+			if heuristic.StateColumn.Matches(column) && !o.sets(column) {
+				states = append(states, table.Defs[column].Literal)
+			}
+		}
+	}
+	if columns, _ := o.effect.Columns(); o.effect.Statement != nil && !heuristic.StateColumn.Find(columns...).OK() {
+		return states
+	}
+	for _, set := range store.AssignedColumns(o.effect, &paths.Chain{Path: o.data, Tracer: b.values}) {
+		if heuristic.StateColumn.Matches(set.Name) {
+			states = append(states, set.Consts...)
+		}
+	}
+	return states
+}
+
+func (b *builder) flawInKey(o *occurrence) string {
+	if key := b.guards.CoarseKey(o.data, o.effect); key != "" {
+		return fmt.Sprintf("different messages may have the same key (%s), and %s stores only the first", key, o)
+	}
+	if b.missesKey(o) {
+		return fmt.Sprintf("the conflict clause of %s does not match the key that a duplicate violates, so the statement fails", o)
+	}
+	if b.failsForDuplicate(o) {
+		return fmt.Sprintf("a duplicate makes the handler fail at %s, so it is delivered again and again", o)
+	}
+	return ""
+}
+
+// missesKey reports whether the insert o names a conflict target that matches no key on which it may conflict.
+func (b *builder) missesKey(o *occurrence) bool {
+	if named := o.effect.Data.ConflictColumns; len(named) > 0 {
+		isNamed := func(key []string) bool {
+			return slices.Equal(sorted(slicex.Map(key, normalize)), sorted(slicex.Map(named, normalize)))
+		}
+		return len(o.Keys) > 0 && !slices.ContainsFunc(o.Keys, isNamed)
+	}
+	text, table := o.effect.Statement, b.Store.Schema().Table(o.Table)
+	if text == nil || table == nil || len(text.ConflictColumns) == 0 {
+		return false
+	}
+	isPartial := table.Predicates[strings.Join(text.ConflictColumns, ",")] != nil
+	return len(o.Keys) == 0 || isPartial && !text.ConflictFiltered
+}
+
+// failsForDuplicate reports whether each delivery that finds the row of the insert o is rejected.
+func (b *builder) failsForDuplicate(o *occurrence) bool {
+	mayStopFirst := func(s *occurrence) bool {
+		return (s.Role == read && sameTable(s.Target, o.Target) || s.appliesOnce()) && precedes(s, o)
+	}
+	given, certain := duplicateOutcome(o)
+	if !certain || len(o.Keys) == 0 || o.Conflict == sqltext.ConflictUpdate || slices.ContainsFunc(b.steps, mayStopFirst) {
+		return false
+	}
+	return b.alwaysRejects(o, given)
+}
+
+// flawInSettlement checks that a failure of o settles an AMQP delivery exactly once. The broker
+// closes the channel after a second answer, and redelivers nothing while it waits for the first.
+func (b *builder) flawInSettlement(o *occurrence) string {
+	isAMQP := func(e *ir.Effect) bool { return e.Broker == "amqp" }
+	i := slices.IndexFunc(b.ends, func(end *occurrence) bool {
+		return end.Role == ack && len(end.path) > 0 && last(end.path).Node.HasEffect(isAMQP) && b.followsSuccess(o, end)
+	})
+	if i < 0 {
+		return ""
+	}
+	isDeferredAck := func(end *occurrence) bool {
+		return end.Role == ack && len(end.path) > 0 && last(end.path).Node.Kind == ir.NodeDefer && isDeferredPast(end, o)
+	}
+	mayDrop := func(step int) bool {
+		n := last(b.steps[step].path).Node
+		return n.Entry != nil && n.Entry.Requeue >= 0 && !b.steps[step].asksAgain()
+	}
+	level, _ := ir.CommonPrefix(o.path, b.ends[i].path)
+	switch acked := o.ackOnFailure(); {
+	case o.IsRetried && (acked == runs || slices.ContainsFunc(b.ends, isDeferredAck)):
+		return fmt.Sprintf("the delivery is both rejected and acknowledged when %s fails", o)
+	case acked != skipped:
+	case slices.ContainsFunc(o.Rejections, mayDrop) && !o.IsRetried:
+		return fmt.Sprintf("the delivery may be rejected for good when %s fails", o)
+	case len(o.Rejections) == 0 && b.goesOnAfterFailure(o.path[level:]):
+		return fmt.Sprintf("the delivery is neither rejected nor acknowledged when %s fails", o)
+	}
+	return ""
+}
+
+// goesOnAfterFailure reports whether the first function of path turns to the next delivery if its last call fails.
+func (b *builder) goesOnAfterFailure(path []ir.Call) bool {
+	after, c := b.Outcomes.After(path, outcome.Fails), path[0]
+	if c.Node.InLoop {
+		return len(c.Func.Blocks[c.Func.BlockOf(c.Node)].Loops) == 1 && after.MovesOn(c)
+	}
+	return len(c.Func.Results) == 0 && after.Succeeds() == outcome.Always
+}
+
+// KeyFlaw describes a mistake in the key that protects the write at pos, or returns "".
+func KeyFlaw(flows []Flow, pos token.Position) string {
+	for _, l := range stepsAt(flows, pos) {
+		for i := range l.flow.Steps {
+			s := &l.flow.Steps[i]
+			isKey := s == l.step && !l.followsClaim() || s.skips(l.step)
+			if isKey && s.InKey != "" {
+				return s.InKey
+			}
+		}
+	}
+	return ""
+}
+
+// followsClaim reports whether another step keeps a duplicate from l.
+func (l located) followsClaim() bool {
+	return slices.ContainsFunc(l.flow.Steps, func(s Step) bool { return s.skips(l.step) })
+}
+
+// skips reports whether next does not run if s takes no effect.
+func (s *Step) skips(next *Step) bool {
+	return slices.ContainsFunc(s.Sequels, func(q Sequel) bool { return q.isAbout(next) && q.OnDuplicate == skipped })
+}
+
+// SettlementFlaw describes a mistake in the handling of a failure that one of the calls acknowledges, or returns "".
+func SettlementFlaw(flows []Flow, calls []token.Position) string {
+	for _, l := range stepsAckedAt(flows, calls) {
+		if l.step.InSettlement != "" {
+			return l.step.InSettlement
+		}
+	}
+	return ""
+}
+
+// stepsAckedAt returns the steps that one of the calls leads to or acknowledges.
+func stepsAckedAt(flows []Flow, calls []token.Position) []located {
+	return slices.DeleteFunc(find(flows, func(s *Step) bool { return s.Handled && !s.Dead }), func(l located) bool {
+		isAck := func(q Sequel) bool { return q.Role == ack && slices.ContainsFunc(calls, q.At.IsOnLine) }
+		return !slices.ContainsFunc(calls, l.isAt) && !slices.ContainsFunc(l.step.Sequels, isAck)
+	})
+}
+
+// MisspelledState describes a state that a statement has begun to require of a table in the flow of pos,
+// although the program stores it only in another case. It returns "" if there is none.
+func MisspelledState(old, now []Flow, pos token.Position) string {
+	var tables []string
+	for _, l := range stepsAt(now, pos) {
+		for _, s := range l.flow.Steps {
+			if s.Role.writes() && s.Target != "" {
+				tables = append(tables, s.Target)
+			}
+		}
+	}
+	for _, table := range sorted(tables) {
+		stored, required := statesOf(now, table)
+		_, before := statesOf(old, table)
+		for _, state := range required {
+			i := slices.IndexFunc(stored, func(s string) bool { return strings.EqualFold(s, state) })
+			if i >= 0 && !slices.Contains(stored, state) && !slices.Contains(before, state) {
+				return fmt.Sprintf("a condition on %s names the state %q, but the program stores %q", table, state, stored[i])
+			}
+		}
+	}
+	return ""
+}
+
+func statesOf(flows []Flow, table string) (stored, required []string) {
+	for _, l := range find(flows, func(s *Step) bool { return len(s.Stored)+len(s.Required) > 0 && sameTable(s.Target, table) }) {
+		stored, required = append(stored, l.step.Stored...), append(required, l.step.Required...)
+	}
+	return stored, required
+}
