@@ -126,6 +126,13 @@ func MayRunAgain(run *edit.Site) bool {
 		if method, _ := s.Method(s.Call); method == nil && Describe(s.Package, s.Call).Kind == catalog.RunInTx {
 			return true // unlike a pool's method, a function such as crdb.ExecuteTx may retry
 		}
+		isReused := func(v *types.Var) bool {
+			_, isFunc := v.Type().Underlying().(*types.Signature)
+			return isFunc && v.Kind() == types.ParamVar && Uses(s.Module, v) > 1
+		}
+		if s.UsesVar(s.Call, isReused) && !isCallback {
+			return true
+		}
 		isPassedOn := edit.Is[*ast.FuncLit](s.Function()) && TxRunner(s) == nil && !slices.ContainsFunc(s.Around, edit.Is[*ast.DeferStmt])
 		return (isCallback || EffectsOf(s.Package, s.Call).Any(Transacts)) && (edit.LoopBody(s.Innermost()) != nil || isPassedOn)
 	}
@@ -159,4 +166,15 @@ func skipsTx(s *edit.Site) bool {
 	isReplaced := func(o Origin) bool { return o.Expr != nil && o.Expr.Pos() < s.Call.Pos() }
 	test, _ := s.Around[branch+1].(*ast.IfStmt)
 	return test != nil && !slices.ContainsFunc(Assignments(s.Module, ctx), isReplaced) && !slices.Contains(Ingredients(s.Package, test.Cond), ctx)
+}
+
+// HelperWrites reports whether the transaction helper that run calls may itself modify some of the memory.
+func HelperWrites(run *edit.Site, memory Memory) bool {
+	writes := newMemory()
+	for _, fn := range helperCode(run) {
+		for n := range ast.Preorder(fn.Node) {
+			writes.addWrites(fn, n)
+		}
+	}
+	return sharesKey(writes.Vars, memory.Vars)
 }

@@ -54,13 +54,13 @@ func Ingredients(p *edit.Package, x ast.Expr, vars ...*types.Var) []*types.Var {
 	return vars
 }
 
-// MayBeElement reports whether o is an element of a map or a slice, or comes from code that looks up one of type t.
-func MayBeElement(o Origin, t types.Type) bool {
-	if o.Expr == nil {
-		return false
-	}
-	home := o.Pkg.Module.FuncAt(o.Pkg.Fset.Position(o.Expr.Pos()))
-	return edit.Is[*ast.IndexExpr](o.Expr) || home != nil && slices.ContainsFunc(Below(home.File, o.Expr), func(fn *edit.Func) bool {
-		return edit.Contains(fn.Node, func(x *ast.IndexExpr) bool { return types.Identical(edit.FirstType(fn.Info.TypeOf(x)), t) })
+// Opens returns the calls of library functions that make a value of type t, such as a pool.
+func Opens(m *edit.Module, t types.Type) []Origin {
+	return slices.DeleteFunc(slices.Clone(ownOrigins(m, indexOf(m).allCalls...)), func(o Origin) bool {
+		if !types.Identical(edit.FirstType(o.Pkg.Info.TypeOf(o.Expr)), t) {
+			return true
+		}
+		_, fn := o.Call()
+		return fn == nil || m.Declares(fn) || fn.Signature().Recv() != nil
 	})
 }

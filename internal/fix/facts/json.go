@@ -8,6 +8,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/deliverylint/deliverylint/internal/base/slicex"
 	"github.com/deliverylint/deliverylint/internal/fix/edit"
 	"github.com/deliverylint/deliverylint/internal/front/ssax"
 )
@@ -26,6 +27,8 @@ func survivesJSON(publish *edit.Site, t types.Type, outer []types.Type) bool {
 			return false
 		case len(marshal.Index()) > 1: // the method of an embedded field drops the others
 			return false
+		case edit.IsTime(ssax.ElementType(t)):
+			return !seesZone(publish)
 		default: // the module's own method may hide or round something
 			return !publish.Module.Declares(marshal.Obj())
 		}
@@ -73,6 +76,16 @@ func hasDistinctKeys(s *types.Struct, keys map[string]bool) bool {
 	return true
 }
 
+// seesZone reports whether a publisher may use the zone of a time, of which JSON keeps only the offset.
+func seesZone(publish *edit.Site) bool {
+	return slices.ContainsFunc(publisherCode(publish), func(fn *edit.Func) bool {
+		return edit.Contains(fn.Node, func(call *ast.CallExpr) bool {
+			layout, _ := FirstText(fn.Package, call)
+			return fn.Is(call, "time", "Time", "Location", "Zone", "String", "AddDate") || strings.Contains(layout, "MST")
+		})
+	})
+}
+
 // seesEmpty reports whether a publisher may tell an empty slice or map in field from a nil one.
 func seesEmpty(publish *edit.Site, field *types.Var) bool {
 	_, isSlice := field.Type().Underlying().(*types.Slice)
@@ -81,9 +94,14 @@ func seesEmpty(publish *edit.Site, field *types.Var) bool {
 	})
 }
 
-// DecodesOffline reports whether the call of s, and the methods with which its operands decode themselves, reach
-// nothing outside the process. Its failure is then the same at each attempt.
+// DecodesOffline reports whether the call of s, and the methods with which its operands decode themselves, depend
+// on nothing but their input. Its failure is then the same at each attempt.
 func DecodesOffline(s *edit.Site) bool {
+	isInput := func(x ast.Expr) bool { return !edit.Is[*ast.UnaryExpr](x) && s.Info.Types[x].Value == nil }
+	fillsOperand := StaticCallee(s.Package, s.Call) == nil && edit.IsError(s.Info.TypeOf(s.Call)) // as proto.Unmarshal does
+	if !fillsOperand && slicex.Count(s.Call.Args, isInput) > 1 {
+		return false // the other may be a key or a schema
+	}
 	code, operands := Below(s.File, s.Call), newMemory()
 	for _, fn := range code {
 		for _, v := range fn.VarsIn(fn.Node) {
@@ -102,7 +120,12 @@ func DecodesOffline(s *edit.Site) bool {
 		}
 	}
 	return !slices.ContainsFunc(code, func(fn *edit.Func) bool {
-		return edit.Contains(fn.Node, func(call *ast.CallExpr) bool {
+		// A registry of schemas or keys may be filled later.
+		isState := func(v *types.Var) bool {
+			isDecoder := v.Kind() == types.RecvVar && fn.Node != s.Call && !ssax.HasMember(v.Type(), "Unmarshal", "UnmarshalJSON", "UnmarshalText")
+			return isDecoder || v.Kind() == types.PackageVar && fn.Module.Declares(v) && !edit.IsError(v.Type())
+		}
+		return fn.UsesVar(fn.Node, isState) || edit.Contains(fn.Node, func(call *ast.CallExpr) bool {
 			isRead := StaticCallee(fn.Package, call) != nil
 			return edit.EndsInError(fn.ResultsOf(call)) && !isRead && !isQuietCall(fn.File, call)
 		})

@@ -271,10 +271,29 @@ func MayBeNil(s *edit.Site, tx *types.Var) bool {
 // SetsAny reports whether root, or code that it runs, assigns to one of the variables.
 func SetsAny(f *edit.File, root ast.Node, vars map[*types.Var]bool) bool {
 	return slices.ContainsFunc(Below(f, root), func(fn *edit.Func) bool {
-		return edit.Assigns(fn.Node, func(x ast.Expr) bool {
+		isTarget := func(x ast.Expr) bool {
 			return vars[fn.VarOf(x)] || edit.Is[*ast.IndexExpr](x) && vars[VariableOf(fn.Package, x)]
+		}
+		counts := edit.Contains(fn.Node, func(stmt *ast.IncDecStmt) bool { return isTarget(stmt.X) })
+		stores := edit.Contains(fn.Node, func(call *ast.CallExpr) bool {
+			return isTarget(atomicOperand(fn.File, call)) && !strings.HasPrefix(heuristic.Unqualified(fn.CalleeName(call)), "Load")
+		})
+		return counts || stores || edit.Contains(fn.Node, func(assign *ast.AssignStmt) bool {
+			return slices.ContainsFunc(assign.Lhs, isTarget)
 		})
 	})
+}
+
+// atomicOperand returns the atomic variable or sync.Map on which call operates, or nil.
+func atomicOperand(f *edit.File, call *ast.CallExpr) ast.Expr {
+	switch fn := typeutil.StaticCallee(f.Info, call); {
+	case f.Is(call, "sync", "Map", "Load", "Store", "Delete"):
+	case fn == nil, fn.Pkg().Name() != "atomic":
+		return nil
+	case fn.Signature().Recv() == nil && len(call.Args) > 0 && edit.Is[*ast.UnaryExpr](call.Args[0]):
+		return call.Args[0].(*ast.UnaryExpr).X
+	}
+	return edit.ReceiverOf(call)
 }
 
 // GlobalsOf returns the package-level variables of the module that root and its callees mention.

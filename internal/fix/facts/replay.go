@@ -16,8 +16,10 @@ import (
 
 	"github.com/deliverylint/deliverylint/internal/fix/edit"
 	"github.com/deliverylint/deliverylint/internal/front/ssax"
+	"github.com/deliverylint/deliverylint/internal/ir"
 	"github.com/deliverylint/deliverylint/internal/know/catalog"
 	"github.com/deliverylint/deliverylint/internal/know/heuristic"
+	"github.com/deliverylint/deliverylint/internal/program/outcome"
 	"github.com/deliverylint/deliverylint/internal/program/producer"
 )
 
@@ -50,7 +52,11 @@ func MayReplay(s *edit.Site, isAdapted bool) error {
 		return errors.New(name + " modifies its argument, which its caller would no longer see")
 	}
 	obstacle := clientObstacle(s, code)
+	isParam := func(v *types.Var) bool { return v.Kind() == types.ParamVar }
 	for _, fn := range code {
+		if edit.Contains(fn.Node, func(send *ast.SendStmt) bool { return fn.UsesVar(send.Value, isParam) }) {
+			obstacle = cmp.Or(obstacle, "also sends on a channel, which a relay would do later and at each attempt")
+		}
 		for call := range edit.All[*ast.CallExpr](fn.Node) {
 			at := fn.Enclosing(call)
 			obstacle = cmp.Or(obstacle, callObstacle(at), clientObstacle(at, code), fanOutObstacle(at, s))
@@ -91,42 +97,44 @@ func callObstacle(s *edit.Site) string {
 		return "reads a value of its context, which a relay would not have"
 	case mayReadContext(s, fn):
 		return "may read a value of its context in " + s.CalleeName(s.Call) + ", which a relay would not have"
+	case actsBesides(s, fn):
+		return "also calls " + s.CalleeName(s.Call) + ", which a relay would do later and at each attempt"
 	case ssax.IsNondeterministic(fn) && !measuresTime(s, fn):
 		return "calls " + s.CalleeName(s.Call) + ", so consumers could not recognize a message that a relay sends twice"
 	}
 	return ""
 }
 
+// actsBesides reports whether the call of fn at s, in a publisher, may run a listener or use the system.
+func actsBesides(s *edit.Site, fn *types.Func) bool {
+	stmt := &ast.ExprStmt{X: s.Call}
+	switch {
+	case len(s.Call.Args) == 0, s.Tells(stmt), EffectsOf(s.Package, s.Call).Any(Publishes), isQuietCall(s.File, s.Call):
+		return false
+	case fn == nil, s.Module.Declares(fn): // a value or an interface that yields nothing is called for its effect
+		return typeutil.StaticCallee(s.Info, s.Call) == nil && s.ResultsOf(s.Call).Len() == 0 && !heuristic.OutputCall.Matches(s.CalleeName(s.Call))
+	}
+	return !strings.Contains(fn.Pkg().Path(), ".") && edit.EndsInError(s.ResultsOf(s.Call))
+}
+
 // fanOutObstacle is like callObstacle for a call that sends one of several messages for the same publish.
 func fanOutObstacle(s, publish *edit.Site) string {
-	const obstacle = "sends several messages, and a relay would repeat the first for as long as a later one fails"
-	if !EffectsOf(s.Package, s.Call).Any(Publishes) {
-		return ""
-	}
-	if loop, ok := s.Innermost().(*ast.RangeStmt); ok && !isCount(s.Info.TypeOf(loop.X)) { // which is one of attempts
-		sig := s.Signature()
-		hasOneItem := sig.Variadic() && s.Var(loop.X) == sig.Params().At(sig.Params().Len()-1) && len(publish.Call.Args) == sig.Params().Len()
-		if !hasOneItem {
-			return obstacle
+	q, sig := Of(s.Package), s.Signature()
+	publishes := func(c ir.Call) bool { return q.reachable([]ir.Call{c}).Any(Publishes) }
+	loop, _ := s.Innermost().(*ast.RangeStmt)
+	isOverArguments := loop != nil && sig.Variadic() && s.Var(loop.X) == sig.Params().At(sig.Params().Len()-1)
+	hasOneItem := isOverArguments && len(publish.Call.Args) == sig.Params().Len()
+	for _, first := range q.instancesOf(s) {
+		if !publishes(first) {
+			continue
 		}
-	}
-	if h := HandlingOf(s); h != nil && (h.Return != nil || h.OnSuccess != nil && edit.FinalReturn(h.OnSuccess.List) != nil) {
-		return ""
-	}
-	for _, later := range s.Behind() {
-		if EffectsOf(s.Package, later).Any(Publishes) {
-			return obstacle
-		}
-		if edit.IsExit(later) {
-			break
+		after := q.prog.Outcomes.After([]ir.Call{first}, outcome.Succeeds)
+		follows := func(c ir.Call) bool { return c != first && publishes(c) && after.Runs([]ir.Call{c}) != outcome.Never }
+		if after.Repeats() && !hasOneItem || slices.ContainsFunc(first.Func.CallSites(), follows) {
+			return "sends several messages, and a relay would repeat the first for as long as a later one fails"
 		}
 	}
 	return ""
-}
-
-func isCount(t types.Type) bool {
-	_, ok := t.Underlying().(*types.Basic)
-	return ok
 }
 
 // mayReadContext reports whether the call of fn at s makes data of a context, in code that is not read:
@@ -345,25 +353,67 @@ func TopicsOf(s *edit.Site) (topics []string) {
 	return topics
 }
 
-// StateOfPublisher returns the settings that the publisher of s takes from its receiver or from globals.
+// StateOfPublisher returns the fields and globals through which the publisher of s reads its settings.
 func StateOfPublisher(s *edit.Site) map[*types.Var]bool {
 	state := map[*types.Var]bool{}
 	for _, fn := range publisherCode(s) {
-		publishes := EffectsOf(fn.Package, fn.Node).Any(Publishes) // otherwise its receiver may be the message
 		for x := range edit.All[ast.Expr](fn.Node) {
-			v, root := fn.VarOf(x), fn.Var(edit.Root(x))
-			if v == nil || root == nil || root.Kind() != types.PackageVar && (root.Kind() != types.RecvVar || !publishes) {
+			if !isSetting(s, fn, x) {
 				continue
 			}
-			// A flag that only makes it fail or reconnect, such as closed, does not change what it sends.
-			guards := func(test *ast.IfStmt) bool {
-				return edit.Encloses(test.Cond, x) && (returnsOwnError(fn, test.Body) || SetsAny(fn.File, test.Body, map[*types.Var]bool{v: true}))
+			for _, v := range fn.VarsIn(x) {
+				state[v] = v.IsField() || v.Kind() == types.PackageVar
 			}
-			_, isData := ssax.ElementType(v.Type()).Underlying().(*types.Basic)
-			if isData && !(ssax.IsBool(v.Type()) && edit.Contains(fn.Node, guards)) {
-				state[v] = true
+			if !edit.Is[*ast.SelectorExpr](fn.Enclosing(x).Around[1]) { // it is passed on as a whole
+				Memory{state, map[string]bool{}}.addContents(fn.Info.TypeOf(x))
 			}
 		}
 	}
 	return state
+}
+
+// isSetting reports whether x, in the function fn of the publisher of s, reads data that is not part of the message.
+func isSetting(s *edit.Site, fn *edit.Func, x ast.Expr) bool {
+	place := x
+	if call, ok := x.(*ast.CallExpr); ok && !edit.Is[*ast.ExprStmt](fn.Enclosing(call).Around[1]) {
+		place = atomicOperand(fn.File, call)
+	}
+	isOperand := func(call *ast.CallExpr) bool {
+		return call != x && atomicOperand(fn.File, call) != nil && edit.Encloses(call, x)
+	}
+	v, root := fn.VarOf(place), fn.Var(edit.Root(place))
+	switch {
+	case v == nil, v.Kind() == types.RecvVar, edit.IsError(v.Type()), edit.Contains(fn.Node, isOperand):
+		return false
+	case v.Kind() == types.PackageVar, root != nil && root.Kind() == types.PackageVar:
+	case root == nil && edit.Root(place) != nil: // it starts with a package
+	case root == nil, root.Kind() != types.RecvVar, isPartOfMessage(s, root.Type()):
+		return false
+	}
+	// A flag that only makes it fail or reconnect, such as closed, does not change what it sends.
+	guards := func(test *ast.IfStmt) bool {
+		return edit.Encloses(test.Cond, x) && (returnsOwnError(fn, test.Body) || SetsAny(fn.File, test.Body, map[*types.Var]bool{v: true}))
+	}
+	return !isConnection(fn, x) && !(ssax.IsBool(fn.Info.TypeOf(x)) && edit.Contains(fn.Node, guards))
+}
+
+// isConnection reports whether x is something that a publisher replaces when it reconnects: a library's
+// client, a channel of notifications, or whatever it publishes through.
+func isConnection(fn *edit.Func, x ast.Expr) bool {
+	t := edit.FirstType(fn.Info.TypeOf(x))
+	_, isChannel := t.Underlying().(*types.Chan)
+	name := edit.NameOf(ssax.ElementType(t))
+	isClient := name != nil && name.Pkg() != nil && Of(fn.Package).Catalog().HasPackage(name.Pkg().Path()) && !fn.Module.Declares(name)
+	return isChannel || isClient && !ssax.IsMap(name.Type()) || edit.Contains(fn.Node, func(call *ast.CallExpr) bool {
+		return edit.Encloses(call.Fun, x) && edit.Plain(call.Fun) && EffectsOf(fn.Package, call).Any(Publishes)
+	})
+}
+
+// isPartOfMessage reports whether the arguments of s may hold a value of type t.
+func isPartOfMessage(s *edit.Site, t types.Type) bool {
+	message := newMemory()
+	for _, arg := range s.Call.Args {
+		message.addContents(s.Info.TypeOf(arg))
+	}
+	return slices.ContainsFunc(edit.FieldsOf(t), func(field *types.Var) bool { return message.Vars[field.Origin()] })
 }

@@ -81,15 +81,34 @@ func (r Replacement) IsFilteredBy(read *edit.Site) bool {
 	})
 }
 
-// MayBeOtherThanJSON reports whether the publish gives a parameter of the writer a value that no JSON encoder has made.
-func (r Replacement) MayBeOtherThanJSON(param *types.Var) bool {
+// argument returns what the publish gives to a parameter of the writer, or nil.
+func (r Replacement) argument(param *types.Var) ast.Expr {
 	for i, j := range r.Params {
 		if r.Func.Signature().Params().At(j) == param && i < len(r.Publish.Call.Args) {
-			_, fn := OriginOf(r.Publish.Module, r.Publish.Package, r.Publish.Call.Args[i]).Call()
-			return fn == nil || fn.Pkg() == nil || fn.Pkg().Name() != "json"
+			return r.Publish.Call.Args[i]
 		}
 	}
-	return false
+	return nil
+}
+
+// MayBeOtherThanJSON reports whether the publish gives a parameter of the writer a value that no JSON encoder has made.
+func (r Replacement) MayBeOtherThanJSON(param *types.Var) bool {
+	_, fn := OriginOf(r.Publish.Module, r.Publish.Package, r.argument(param)).Call()
+	return r.argument(param) != nil && !encodesJSON(fn)
+}
+
+// Violates reports whether the publish gives a parameter of the writer a nil or a constant that its column refuses.
+func (r Replacement) Violates(param *types.Var, column sqltext.ColumnDef) bool {
+	s, arg := r.Publish, r.argument(param)
+	if value := s.Info.Types[arg].Value; value != nil && value.Kind() == constant.String {
+		text := constant.StringVal(value)
+		return column.Precision > 0 && len(text) > column.Precision || column.Values != nil && !slices.Contains(column.Values, text)
+	}
+	_, isSlice := param.Type().Underlying().(*types.Slice)
+	startsNil := func(spec *ast.ValueSpec) bool {
+		return spec.Values == nil && edit.Declares(spec, ObjectOf(s.Package, arg))
+	}
+	return column.NotNull && isSlice && (s.Info.Types[arg].IsNil() || edit.Contains(s.Body(), startsNil))
 }
 
 // StoredColumns returns the table of the writer's INSERT and the variables that it stores

@@ -184,9 +184,16 @@ func (v *review) reorders(m *move) {
 	}
 }
 
-// deferredCalls checks that a move to the end of lit needs nothing that lit defers.
-func (v *review) deferredCalls(m *move, lit *ast.FuncLit) {
+// deferredCalls checks that a move to the end of lit needs nothing that lit defers, or leaves to the helper run.
+func (v *review) deferredCalls(m *move, run *edit.Site, lit *ast.FuncLit) {
 	reads, _ := facts.MemoryOf(m.r.File, &ast.BlockStmt{List: m.moved()}, m.r.Call)
+	isHook := func(other *ast.FuncLit) bool {
+		_, writes := facts.MemoryOf(m.r.File, other, nil)
+		return other != lit && other.Pos() < lit.End() && writes.Overlaps(reads)
+	}
+	if edit.Contains(run.Body(), isHook) || facts.HelperWrites(run, reads) {
+		v.decline("the event depends on code that "+run.CalleeName(run.Call)+" defers until its function has returned", storeByHand)
+	}
 	for stmt := range edit.Own[*ast.DeferStmt](lit.Body) {
 		if _, writes := facts.MemoryOf(m.r.File, stmt, nil); writes.Overlaps(reads) || facts.MayWriteAliased(m.r.Site, stmt) {
 			v.decline("the event depends on a call that the transaction's function defers", storeByHand)

@@ -41,8 +41,6 @@ type meeting struct {
 func (rt *route) start(change *edit.Change, db facts.Origin) (assumptions []string, err error) {
 	programs := rt.programs()
 	switch {
-	case facts.MayBeElement(db, rt.outbox.poolType()):
-		return nil, errors.New("the code chooses among several databases, each of which would need an outbox and a relay")
 	case rt.exists:
 		return nil, nil
 	case len(programs) == 0:
@@ -69,6 +67,9 @@ func (rt *route) start(change *edit.Change, db facts.Origin) (assumptions []stri
 			return nil, errors.New("the publisher differs between calls, so a relay would not know which one to use")
 		}
 		if !m.isSamePool {
+			if !rt.hasOnePool(p) {
+				return nil, errors.New("the program opens several pools, and the one whose outbox a relay must read is not known")
+			}
 			assumptions = append(assumptions, m.pool+" in "+filepath.Base(m.Name)+" is the database of the transaction")
 		}
 		running := m.rest()
@@ -80,6 +81,17 @@ func (rt *route) start(change *edit.Change, db facts.Origin) (assumptions []stri
 		}
 	}
 	return assumptions, nil
+}
+
+// hasOnePool reports whether a program opens at most one pool, and does so once.
+func (rt *route) hasOnePool(program *edit.Package) bool {
+	opens := slices.DeleteFunc(facts.Opens(rt.Module, rt.outbox.poolType()), func(o facts.Origin) bool { return !o.Pkg.IsPartOf(program.Types) })
+	if len(opens) != 1 {
+		return len(opens) == 0
+	}
+	// A loop around the call itself waits for the database.
+	fn := rt.Module.FuncAt(rt.Fset.Position(opens[0].Expr.Pos()))
+	return fn == nil || isStartup(fn.Enclosing(fn.Enclosing(fn.Node).Body()), map[ast.Node]bool{})
 }
 
 // covers reports whether a relay that starts at m runs at the later meeting, and has its publisher.

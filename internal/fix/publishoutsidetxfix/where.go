@@ -121,7 +121,7 @@ func (r *row) inLiteral(run *edit.Site, lit *ast.FuncLit) []finding.Fix {
 		return fix.Decline("building the event changes a value, and "+r.CalleeName(run.Call)+" may run its function twice", storeByHand)
 	}
 	at.review.earlyReturns(r, lit, last)
-	at.review.deferredCalls(m, lit)
+	at.review.deferredCalls(m, run, lit)
 	e := r.Edits()
 	text, ok := m.lines(at, e, exits{Exit: new(rewrite.Exit), edits: e, other: true})
 	if !ok {
