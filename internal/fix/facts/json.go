@@ -8,6 +8,8 @@ import (
 	"slices"
 	"strings"
 
+	"golang.org/x/tools/go/types/typeutil"
+
 	"github.com/deliverylint/deliverylint/internal/base/slicex"
 	"github.com/deliverylint/deliverylint/internal/fix/edit"
 	"github.com/deliverylint/deliverylint/internal/front/ssax"
@@ -120,14 +122,20 @@ func DecodesOffline(s *edit.Site) bool {
 		}
 	}
 	return !slices.ContainsFunc(code, func(fn *edit.Func) bool {
+		isOperand := func(call *ast.CallExpr) bool { return call != s.Call && fn.Node == s.Call && len(call.Args) == 0 } // as in msg.Data()
 		// A registry of schemas or keys may be filled later.
 		isState := func(v *types.Var) bool {
-			isDecoder := v.Kind() == types.RecvVar && fn.Node != s.Call && !ssax.HasMember(v.Type(), "Unmarshal", "UnmarshalJSON", "UnmarshalText")
+			isDecoder := v.Kind() == types.RecvVar && fn.Node != s.Call && !fillsReceiver(fn.Enclosing(fn.Node).Signature())
 			return isDecoder || v.Kind() == types.PackageVar && fn.Module.Declares(v) && !edit.IsError(v.Type())
 		}
 		return fn.UsesVar(fn.Node, isState) || edit.Contains(fn.Node, func(call *ast.CallExpr) bool {
 			isRead := StaticCallee(fn.Package, call) != nil
-			return edit.EndsInError(fn.ResultsOf(call)) && !isRead && !isQuietCall(fn.File, call)
+			return !isRead && (ssax.IsNondeterministic(typeutil.StaticCallee(fn.Info, call)) || !isQuietCall(fn.File, call) && !isOperand(call))
 		})
 	})
+}
+
+// fillsReceiver reports whether a method has the signature of UnmarshalJSON.
+func fillsReceiver(sig *types.Signature) bool {
+	return sig.Params().Len() == 1 && sig.Results().Len() == 1
 }

@@ -272,16 +272,46 @@ func MayBeNil(s *edit.Site, tx *types.Var) bool {
 func SetsAny(f *edit.File, root ast.Node, vars map[*types.Var]bool) bool {
 	return slices.ContainsFunc(Below(f, root), func(fn *edit.Func) bool {
 		isTarget := func(x ast.Expr) bool {
+			if through, ok := x.(*ast.StarExpr); ok {
+				return slices.ContainsFunc(edit.FieldsOf(fn.Info.TypeOf(x)), func(v *types.Var) bool { return vars[v] }) || vars[fn.VarOf(through.X)]
+			}
 			return vars[fn.VarOf(x)] || edit.Is[*ast.IndexExpr](x) && vars[VariableOf(fn.Package, x)]
 		}
-		counts := edit.Contains(fn.Node, func(stmt *ast.IncDecStmt) bool { return isTarget(stmt.X) })
-		stores := edit.Contains(fn.Node, func(call *ast.CallExpr) bool {
-			return isTarget(atomicOperand(fn.File, call)) && !strings.HasPrefix(heuristic.Unqualified(fn.CalleeName(call)), "Load")
-		})
-		return counts || stores || edit.Contains(fn.Node, func(assign *ast.AssignStmt) bool {
-			return slices.ContainsFunc(assign.Lhs, isTarget)
-		})
+		return edit.Contains(fn.Node, func(n ast.Node) bool { return slices.ContainsFunc(placesSetBy(fn.File, n), isTarget) })
 	})
+}
+
+// placesSetBy returns what n itself changes. Unlike for [MemoryOf], a call of a client or a lock changes nothing.
+func placesSetBy(f *edit.File, n ast.Node) (places []ast.Expr) {
+	switch n := n.(type) {
+	case *ast.AssignStmt:
+		return n.Lhs
+	case *ast.IncDecStmt:
+		return []ast.Expr{n.X}
+	case *ast.RangeStmt:
+		return []ast.Expr{n.Key, n.Value}
+	case *ast.CallExpr:
+		name := heuristic.Unqualified(f.CalleeName(n))
+		if x := atomicOperand(f, n); x != nil && strings.HasPrefix(name, "Load") {
+			return nil
+		} else if x != nil {
+			return []ast.Expr{x}
+		}
+		if method, sel := f.Method(n); method != nil && !f.Module.Declares(method) {
+			isMapUpdate := ssax.IsMap(f.Info.TypeOf(sel.X)) && f.ResultsOf(n).Len() == 0 // as of headers
+			if isMapUpdate || ssax.HasMember(f.Info.TypeOf(sel.X), "Grow") && !onlyFormats(f, n, method) {
+				places = append(places, sel.X)
+			}
+		}
+		for _, x := range modifiableOperands(f, n) {
+			if address, ok := x.(*ast.UnaryExpr); ok && slices.Contains(n.Args, x) {
+				places = append(places, address.X)
+			} else if f.Info.Types[n.Fun].IsBuiltin() {
+				places = append(places, x)
+			}
+		}
+	}
+	return places
 }
 
 // atomicOperand returns the atomic variable or sync.Map on which call operates, or nil.

@@ -17,6 +17,7 @@ import (
 	"github.com/deliverylint/deliverylint/internal/fix/edit"
 	"github.com/deliverylint/deliverylint/internal/front/ssax"
 	"github.com/deliverylint/deliverylint/internal/ir"
+	"github.com/deliverylint/deliverylint/internal/ir/cfg"
 	"github.com/deliverylint/deliverylint/internal/know/catalog"
 	"github.com/deliverylint/deliverylint/internal/know/heuristic"
 	"github.com/deliverylint/deliverylint/internal/program/outcome"
@@ -133,6 +134,9 @@ func fanOutObstacle(s, publish *edit.Site) string {
 		if after.Repeats() && !hasOneItem || slices.ContainsFunc(first.Func.CallSites(), follows) {
 			return "sends several messages, and a relay would repeat the first for as long as a later one fails"
 		}
+		if cfg.OnErrorPath([]ir.Call{first}) && first.Func.ErrResult >= 0 && !after.Succeeds() {
+			return "sends another message when it fails, which a relay would do at each attempt"
+		}
 	}
 	return ""
 }
@@ -233,8 +237,8 @@ func waitsForBatch(m *edit.Module, writer types.Object) bool {
 	return !found
 }
 
-// rejectsMessages reports whether fn may fail because of what it is given, before it publishes
-// and other than by encoding it. Its callees are examined separately.
+// rejectsMessages reports whether fn may fail because of what it is given,
+// other than by encoding it. Its callees are examined separately.
 func rejectsMessages(fn *edit.Func) bool {
 	// Any variable may hold a part of the message, except the receiver of the publish.
 	publishes := OuterCalls(fn.File, fn.Node, Publishes)
@@ -249,7 +253,9 @@ func rejectsMessages(fn *edit.Func) bool {
 			return usesMessage(n) && returnsOwnError(fn, n) && (len(publishes) == 0 || n.Pos() < publishes[0].Call.Pos())
 		}
 		if len(publishes) > 0 && n.Pos() >= publishes[len(publishes)-1].Call.Pos() {
-			return false
+			test, ok := n.(*ast.IfStmt) // a later variable holds the broker's answer
+			isGiven := func(v *types.Var) bool { return v.Kind() == types.ParamVar && !edit.IsContext(v.Type()) }
+			return ok && fn.UsesVar(test.Cond, isGiven) && returnsOwnError(fn, test.Body)
 		}
 		switch n := n.(type) {
 		case *ast.IfStmt:

@@ -85,6 +85,14 @@ func TestFix(t *testing.T) {
 	run("deferred change", "no: defers", "save(ctx, id);", "inTx(ctx, func(ctx context.Context) error {\n\t\tdefer o.SetStatus(id)\n\t\treturn save(ctx, id)\n\t});", body, "[]byte(o.state)")
 	run("second publish", "no: overtake", "// between", `publish("placed", nil)`)
 
+	const write, callback = "save(ctx, id);", "inTx(ctx, func(ctx context.Context) error {\n\t\treturn save(ctx, id)\n\t});"
+	run("callback", "AddToOutbox(ctx", write, callback, "// between", `id += "!"`)
+	run("retried callback", "no: twice", write, callback, "// between", `id += "!"`, "return tx.Commit()", "if tx.Commit() != nil { return inTx(ctx, work) }; return nil")
+	run("forgiven callback", "no: can succeed", write, callback, "tx)); err != nil { return err }", "tx)); err != nil { return nil }")
+	run("optional transaction", noTx, "tx, err := db.", "if wake == nil { return work(ctx) }; tx, err := db.")
+
+	run("missing payload", "no: may refuse", "bytea", "bytea NOT NULL", body, "nil")
+	run("long topic", "no: may refuse", "topic text", "topic varchar(3)")
 	run("relay of another topic", "no: only some messages", "ORDER BY", "WHERE topic = 'paid' ORDER BY")
 	run("relay with a prefix", "no: other arguments", "publish(topic, data)", `publish("v2."+topic, data)`)
 	run("JSON column", "no: only JSON", "bytea", "jsonb")
