@@ -3,6 +3,7 @@ package scaffold_test
 import (
 	"net"
 	"os"
+	"os/exec"
 	"path/filepath"
 	"strings"
 	"testing"
@@ -76,7 +77,7 @@ func TestFixedCommands(t *testing.T) {
 	t.Parallel()
 	tool, dir, s := build(t), module(t), newEventStream(t)
 	install(t, filepath.Join(dir, "orders"), "core/orders.go")
-	install(t, filepath.Join(dir, "live"), "core/command.go")
+	install(t, filepath.Join(dir, "live"), "core/command.go", "\treturn nil", "\tif db != nil {\n\t\tdefer db.Close()\n\t}\n\treturn nil")
 	install(t, filepath.Join(dir, "backfill"), "core/command.go", "events.live", "events.backfill", "\treturn nil", "\tos.Exit(0)\n\treturn nil")
 	before := countLines(t, dir)
 	run(t, dir, nil, tool, "-fix", "-unsafe-fixes", "./...")
@@ -106,6 +107,20 @@ func TestFixedCommands(t *testing.T) {
 	replaceIn(t, filepath.Join(dir, "orders", "relay.go"), "relay.RunInOrder(", "relay.Run(")
 	run(t, dir, env, "go", "run", "./live")
 	s.expect(t, first+" events.backfill=4 events.live=1")
+}
+
+// TestLargestFix counts the lines that the longest combination adds: SQLite, gorm, AMQP with stored
+// properties, and a transaction in a context.
+func TestLargestFix(t *testing.T) {
+	t.Parallel()
+	dir := module(t)
+	install(t, dir, "core/largest.go")
+	cmd := exec.Command(build(t), "-fix", "-unsafe-fixes", "-diff", "./...")
+	cmd.Dir = dir
+	out, _ := cmd.CombinedOutput() // a diff has the exit code 1
+	if added := strings.Count(string(out), "\n+") - strings.Count(string(out), "\n+++"); added < 200 || added > 350 {
+		t.Errorf("the fix adds %d lines:\n%s", added, out)
+	}
 }
 
 // TestFixedClients covers the clients whose publish a relay cannot simply repeat.

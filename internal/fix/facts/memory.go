@@ -283,32 +283,24 @@ func SetsAny(f *edit.File, root ast.Node, vars map[*types.Var]bool) bool {
 
 // placesSetBy returns what n itself changes. Unlike for [MemoryOf], a call of a client or a lock changes nothing.
 func placesSetBy(f *edit.File, n ast.Node) (places []ast.Expr) {
-	switch n := n.(type) {
-	case *ast.AssignStmt:
-		return n.Lhs
-	case *ast.IncDecStmt:
-		return []ast.Expr{n.X}
-	case *ast.RangeStmt:
-		return []ast.Expr{n.Key, n.Value}
-	case *ast.CallExpr:
-		name := heuristic.Unqualified(f.CalleeName(n))
-		if x := atomicOperand(f, n); x != nil && strings.HasPrefix(name, "Load") {
-			return nil
-		} else if x != nil {
-			return []ast.Expr{x}
-		}
-		if method, sel := f.Method(n); method != nil && !f.Module.Declares(method) {
-			isMapUpdate := ssax.IsMap(f.Info.TypeOf(sel.X)) && f.ResultsOf(n).Len() == 0 // as of headers
-			if isMapUpdate || ssax.HasMember(f.Info.TypeOf(sel.X), "Grow") && !onlyFormats(f, n, method) {
-				places = append(places, sel.X)
-			}
-		}
-		for _, x := range modifiableOperands(f, n) {
-			if address, ok := x.(*ast.UnaryExpr); ok && slices.Contains(n.Args, x) {
-				places = append(places, address.X)
-			} else if f.Info.Types[n.Fun].IsBuiltin() {
-				places = append(places, x)
-			}
+	call, ok := n.(*ast.CallExpr)
+	if !ok {
+		return edit.Targets(n)
+	}
+	switch method, sel := f.Method(call); {
+	case atomicOperand(f, call) != nil && strings.HasPrefix(heuristic.Unqualified(f.CalleeName(call)), "Load"):
+		return nil
+	case atomicOperand(f, call) != nil:
+		return []ast.Expr{atomicOperand(f, call)}
+	case method == nil, onlyFormats(f, call, method):
+	case ssax.IsMap(f.Info.TypeOf(sel.X)) && f.ResultsOf(call).Len() == 0, ssax.HasMember(f.Info.TypeOf(sel.X), "Grow"): // headers, or a buffer
+		places = append(places, sel.X)
+	}
+	for _, x := range modifiableOperands(f, call) {
+		if address, ok := x.(*ast.UnaryExpr); ok && slices.Contains(call.Args, x) {
+			places = append(places, address.X)
+		} else if f.Info.Types[call.Fun].IsBuiltin() {
+			places = append(places, x)
 		}
 	}
 	return places

@@ -134,7 +134,7 @@ func fanOutObstacle(s, publish *edit.Site) string {
 		if after.Repeats() && !hasOneItem || slices.ContainsFunc(first.Func.CallSites(), follows) {
 			return "sends several messages, and a relay would repeat the first for as long as a later one fails"
 		}
-		if cfg.OnErrorPath([]ir.Call{first}) && first.Func.ErrResult >= 0 && !after.Succeeds() {
+		if cfg.OnErrorPath([]ir.Call{first}) && first.Func.ErrResult >= 0 && after.Succeeds() == outcome.Never {
 			return "sends another message when it fails, which a relay would do at each attempt"
 		}
 	}

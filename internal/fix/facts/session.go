@@ -45,16 +45,50 @@ func MaySetSearchPath(s *edit.Site, pos token.Pos) bool {
 // UnreadQuery returns a query whose results may still occupy the transaction's connection at pos, or nil.
 // A commit discards them, but another statement fails.
 func UnreadQuery(s *edit.Site, pos token.Pos) *ast.CallExpr {
+	if ret, ok := s.Around[0].(*ast.ReturnStmt); ok { // the new statement follows its operands
+		pos = ret.End()
+	}
+	leaks := func(fn *edit.Func) bool { return unreadIn(fn.Enclosing(fn.Node), fn.Node.End()) != nil }
+	for _, earlier := range OuterCalls(s.File, s.Body(), ReadsStore|WritesStore) {
+		if earlier.Call.Pos() <= pos && slices.ContainsFunc(Below(s.File, earlier.Call)[1:], leaks) {
+			return earlier.Call
+		}
+	}
+	return unreadIn(s, pos)
+}
+
+// unreadIn is like UnreadQuery for the function of s alone. If pos is its end, it has returned.
+func unreadIn(s *edit.Site, pos token.Pos) *ast.CallExpr {
+	if !EffectsOf(s.Package, s.Function()).Any(ReadsStore | WritesStore) {
+		return nil
+	}
 	isRead := func(v *types.Var) bool {
-		isLocal := v != nil && edit.Declares(s.Function(), v) && v.Parent() != nil
-		return isLocal && IsCursor(v.Type()) && IsFinished(s.File, v, min(pos, v.Parent().End()))
+		isV := func(x ast.Expr) bool { return s.Var(x) == v }
+		leaves := func(ret *ast.ReturnStmt) bool {
+			isInScope := v.Pos() < ret.Pos() && ret.End() <= v.Parent().End()
+			return isInScope && edit.LoopBody(s.Enclosing(ret).Innermost()) != nil && !ReturnsFailure(s.File, ret) && !IsFinished(s.File, v, ret.End())
+		}
+		switch {
+		case v == nil, !edit.Declares(s.Function(), v), v.Parent() == nil, !IsCursor(v.Type()):
+			return false
+		case pos != s.Function().End():
+		case edit.Contains(s.Body(), func(d *ast.DeferStmt) bool { return edit.Contains(d, isV) }),
+			edit.Contains(s.Body(), func(ret *ast.ReturnStmt) bool { return slices.ContainsFunc(ret.Results, isV) }):
+			return true
+		case edit.Contains(s.Body(), leaves): // it takes only the first row
+			return false
+		}
+		return IsFinished(s.File, v, min(pos, v.Parent().End()))
 	}
 	for call := range edit.Own[*ast.CallExpr](s.Body()) {
 		at, results := s.Enclosing(call), edit.FirstType(s.Info.TypeOf(call))
 		assign, _ := at.Around[1].(*ast.AssignStmt)
+		selected, _ := at.Around[1].(*ast.SelectorExpr)
 		switch receiver := edit.ReceiverOf(call); {
 		case call.End() > pos, !EffectsOf(s.Package, call).Any(ReadsStore | WritesStore), !IsCursor(results):
 		case receiver != nil && Of(s.Package).Class(s.Info.TypeOf(receiver)) == catalog.Pool:
+		case selected != nil && selected.Sel.Name == "Err":
+			return call
 		case edit.Is[*ast.ExprStmt](at.Around[1]), assign != nil && !isRead(VariableOf(s.Package, assign.Lhs[0])):
 			return call
 		}
