@@ -275,7 +275,11 @@ func SetsAny(f *edit.File, root ast.Node, vars map[*types.Var]bool) bool {
 			if through, ok := x.(*ast.StarExpr); ok {
 				return slices.ContainsFunc(edit.FieldsOf(fn.Info.TypeOf(x)), func(v *types.Var) bool { return vars[v] }) || vars[fn.VarOf(through.X)]
 			}
-			return vars[fn.VarOf(x)] || edit.Is[*ast.IndexExpr](x) && vars[VariableOf(fn.Package, x)]
+			if v := VariableOf(fn.Package, x); v != nil && edit.Is[*ast.IndexExpr](x) {
+				isAlias := func(o Origin) bool { return o.Expr != nil && vars[VariableOf(o.Pkg, o.Expr)] }
+				return vars[v] || slices.ContainsFunc(slices.Concat(Assignments(f.Module, v), Arguments(f.Module, v)), isAlias)
+			}
+			return vars[fn.VarOf(x)]
 		}
 		return edit.Contains(fn.Node, func(n ast.Node) bool { return slices.ContainsFunc(placesSetBy(fn.File, n), isTarget) })
 	})
@@ -288,7 +292,7 @@ func placesSetBy(f *edit.File, n ast.Node) (places []ast.Expr) {
 		return edit.Targets(n)
 	}
 	switch method, sel := f.Method(call); {
-	case atomicOperand(f, call) != nil && strings.HasPrefix(heuristic.Unqualified(f.CalleeName(call)), "Load"):
+	case atomicOperand(f, call) != nil && strings.HasPrefix(heuristic.Unqualified(f.CalleeName(call)), "Load") && len(call.Args) < 2:
 		return nil
 	case atomicOperand(f, call) != nil:
 		return []ast.Expr{atomicOperand(f, call)}
@@ -309,7 +313,7 @@ func placesSetBy(f *edit.File, n ast.Node) (places []ast.Expr) {
 // atomicOperand returns the atomic variable or sync.Map on which call operates, or nil.
 func atomicOperand(f *edit.File, call *ast.CallExpr) ast.Expr {
 	switch fn := typeutil.StaticCallee(f.Info, call); {
-	case f.Is(call, "sync", "Map", "Load", "Store", "Delete"):
+	case f.Is(call, "sync", "Map", "Load", "Store", "Delete", "LoadOrStore"):
 	case fn == nil, fn.Pkg().Name() != "atomic":
 		return nil
 	case fn.Signature().Recv() == nil && len(call.Args) > 0 && edit.Is[*ast.UnaryExpr](call.Args[0]):

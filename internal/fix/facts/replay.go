@@ -112,8 +112,10 @@ func actsBesides(s *edit.Site, fn *types.Func) bool {
 	switch {
 	case len(s.Call.Args) == 0, s.Tells(stmt), EffectsOf(s.Package, s.Call).Any(Publishes), isQuietCall(s.File, s.Call):
 		return false
-	case fn == nil, s.Module.Declares(fn): // a value or an interface that yields nothing is called for its effect
-		return typeutil.StaticCallee(s.Info, s.Call) == nil && s.ResultsOf(s.Call).Len() == 0 && !heuristic.OutputCall.Matches(s.CalleeName(s.Call))
+	case fn == nil, s.Module.Declares(fn): // a func value or an interface
+		isAfterSend := EffectsOf(s.Package, edit.Span{From: s.Body().Pos(), To: s.Call.Pos()}).Any(Publishes)
+		isForEffect := s.ResultsOf(s.Call).Len() == 0 || isAfterSend && edit.IsError(s.Info.TypeOf(s.Call))
+		return typeutil.StaticCallee(s.Info, s.Call) == nil && isForEffect && !heuristic.OutputCall.Matches(s.CalleeName(s.Call))
 	}
 	return !strings.Contains(fn.Pkg().Path(), ".") && edit.EndsInError(s.ResultsOf(s.Call))
 }
@@ -124,7 +126,8 @@ func fanOutObstacle(s, publish *edit.Site) string {
 	publishes := func(c ir.Call) bool { return q.reachable([]ir.Call{c}).Any(Publishes) }
 	loop, _ := s.Innermost().(*ast.RangeStmt)
 	isOverArguments := loop != nil && sig.Variadic() && s.Var(loop.X) == sig.Params().At(sig.Params().Len()-1)
-	hasOneItem := isOverArguments && len(publish.Call.Args) == sig.Params().Len()
+	isCallee := slices.ContainsFunc(Callees(publish.Package, publish.Call), func(fn *edit.Func) bool { return fn.Node == s.Function() })
+	hasOneItem := isOverArguments && isCallee && len(publish.Call.Args) == sig.Params().Len()
 	for _, first := range q.instancesOf(s) {
 		if !publishes(first) {
 			continue
