@@ -52,6 +52,7 @@ func (*Tx) Commit() error
 func (*Tx) Rollback() error
 func (*Row) Scan(dest ...any) error
 func (*Rows) Next() bool
+func (*Rows) Close() error
 func (*Rows) Scan(dest ...any) error`,
 
 	"github.com/streadway/amqp": `package amqp
