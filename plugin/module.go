@@ -57,6 +57,7 @@ func moduleAnalyzers(ctx context.Context, dir string, lint lintRun, settings []b
 			moveToChangedLines(run.module, changed)
 		}
 	}
+	run.module.FoldHelpers(dir == run.root && !lint.namesPackages(dir))
 	run.ledger = findLedger(run.root, userCache, lint.args)
 	// golangci-lint puts an analyzer's name before each message, unless it is the linter's own.
 	rules := &analysis.Analyzer{

@@ -28,6 +28,9 @@ func moveToChangedLines(m *shares.Module, changed *changes.Changes) {
 				f.Message = fmt.Sprintf("at %s:%d, %s", filepath.Base(f.Pos.Filename), f.Pos.Line, f.Message)
 				f.Pos, f.End, f.Fixes = f.Flow[i].Pos, token.Position{}, nil // a fix edits the other file
 			}
+			if !isChanged(f.Pos) { // it will be dropped, so it must not stand for others
+				f.Cause = finding.Helper{}
+			}
 			file := filepath.FromSlash(f.Pos.Filename)
 			placed[file] = append(placed[file], f)
 		}

@@ -1,6 +1,7 @@
 package plugin
 
 import (
+	"go/token"
 	"os"
 	"path/filepath"
 	"strings"
@@ -9,6 +10,9 @@ import (
 	"github.com/golangci/plugin-module-register/register"
 	"golang.org/x/tools/go/analysis"
 	"golang.org/x/tools/go/analysis/analysistest"
+
+	"github.com/deliverylint/deliverylint/internal/cli/shares"
+	"github.com/deliverylint/deliverylint/internal/result/finding"
 )
 
 func TestRegistered(t *testing.T) {
@@ -140,6 +144,20 @@ func TestFindings(t *testing.T) {
 	for _, a := range list {
 		if a.Name == "publishoutsidetx" {
 			analysistest.Run(t, analysistest.TestData(), a, "shop/orders")
+		}
+	}
+}
+
+// TestFoldedHelpers checks that a helper's finding in one package stands for that in another only if both are shown.
+func TestFoldedHelpers(t *testing.T) {
+	for args, want := range map[string]int{"run": 1, "run --timeout 1m ./...": 1, "run .": 2, "run ./a/...": 2, "run a.go": 2} {
+		m := &shares.Module{Findings: map[string][]finding.Finding{}}
+		for _, file := range []string{"a/x.go", "a/y.go", "b/x.go"} {
+			m.Findings[file] = []finding.Finding{{Pos: token.Position{Filename: file}, Cause: finding.Helper{Function: "settle"}}}
+		}
+		m.FoldHelpers(!lintRun{args: strings.Fields(args)}.namesPackages(t.TempDir()))
+		if len(m.Findings) != want {
+			t.Errorf("%s: got findings in %d files, want %d", args, len(m.Findings), want)
 		}
 	}
 }

@@ -2,6 +2,7 @@ package plugin
 
 import (
 	"fmt"
+	"os"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -71,6 +72,20 @@ func (r lintRun) newSince() string {
 		return "HEAD"
 	}
 	return ""
+}
+
+// namesPackages reports whether an argument may limit a run in dir to some of its packages.
+func (r lintRun) namesPackages(dir string) bool {
+	return slices.ContainsFunc(r.args, func(arg string) bool {
+		if strings.HasSuffix(arg, ".go") || strings.Contains(arg, "...") {
+			return arg != "./..."
+		}
+		if !filepath.IsAbs(arg) {
+			arg = filepath.Join(dir, arg)
+		}
+		info, err := os.Stat(arg)
+		return err == nil && info.IsDir()
+	})
 }
 
 // timeout returns the limit of the run, or 0.

@@ -21,7 +21,26 @@ func (r rule) newFinding(s *paths.Candidate) finding.Finding {
 	if s.Category == onFailure || s.Category == givenUp {
 		f.Cause = r.faultyHelper(s.ReportedFrame(), s.Second.Path)
 	}
+	if s.Category == beforeEffect {
+		f.Cause = r.hastyHelper(s)
+	}
 	return f
+}
+
+// hastyHelper returns the function that acknowledges a message, if the work needs its result:
+//
+//	e := open(d); save(e)
+//
+// No caller can then do the work first.
+func (r rule) hastyHelper(s *paths.Candidate) finding.Helper {
+	ack, work := s.First.Path, s.Second.Path
+	if len(ack) < 2 || len(work) == 0 || ack[0].Func != work[0].Func {
+		return finding.Helper{}
+	}
+	if helper := ack[1].Func; r.p.IR.Own[helper.Package] && work[0].Node.UsesResultOf(ack[0].Node) {
+		return finding.Helper{Package: helper.Package, Function: helper.Name}
+	}
+	return finding.Helper{}
 }
 
 // faultyHelper returns the function on the path to an ack that is given the error of a failed call:

@@ -59,8 +59,12 @@ func analyzeOncePerVet(ctx context.Context, env Env, cfg runner.Config, configFi
 // analyzeShares analyzes a module and says if that was incomplete.
 func analyzeShares(ctx context.Context, env Env, cfg runner.Config) (*shares.Module, error) {
 	module, err := shares.Analyze(ctx, cfg)
-	if err == nil && module.Notice != "" {
+	if err != nil {
+		return nil, err
+	}
+	if module.Notice != "" {
 		fmt.Fprintln(env.Stderr, "deliverylint:", module.Notice)
 	}
-	return module, err
+	module.FoldHelpers(false) // go vet does not say which packages it was given
+	return module, nil
 }

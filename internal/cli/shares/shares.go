@@ -55,7 +55,7 @@ func Analyze(ctx context.Context, cfg runner.Config) (*Module, error) {
 		file := filepath.FromSlash(f.Pos.Filename)
 		m.Findings[file] = append(m.Findings[file], finding.Finding{
 			Rule: f.Rule, Category: f.Category, Message: f.Message, Pos: f.Pos, End: f.End, Flow: f.Flow,
-			Fixes: localFix(&f), Suggestion: f.Suggest(),
+			Fixes: localFix(&f), Suggestion: f.Suggest(), Tier: f.Tier, Cause: f.Cause,
 		})
 	}
 	for list := range maps.Values(m.Findings) {
@@ -63,6 +63,27 @@ func Analyze(ctx context.Context, cfg runner.Config) (*Module, error) {
 	}
 	m.Problems, m.Notice = res.Problems, notice(cfg, res.Problems)
 	return m, nil
+}
+
+// FoldHelpers reports each faulty helper once, as the command does. Unless the driver is known to show
+// all packages, each package keeps a finding of its own, since it may be the only one that is shown.
+func (m *Module) FoldHelpers(showsAll bool) {
+	groups := map[string][]finding.Finding{}
+	for file, list := range m.Findings {
+		scope := filepath.Dir(file)
+		if showsAll {
+			scope = ""
+		}
+		groups[scope] = append(groups[scope], list...)
+	}
+	clear(m.Findings)
+	for _, list := range groups {
+		finding.Sort(list)
+		for _, f := range runner.FoldHelpers(list) {
+			file := filepath.FromSlash(f.Pos.Filename)
+			m.Findings[file] = append(m.Findings[file], f)
+		}
+	}
 }
 
 // localFix returns the first safe fix of f that a driver can apply in full, if any.

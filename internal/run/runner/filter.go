@@ -98,7 +98,7 @@ func (out *Result) Filter(ctx context.Context, cfg Config) (*Result, error) {
 	}
 	if !cfg.KeepSources { // -fix needs each finding
 		filtered.foldConsequences(cfg) // last, so that no filter drops the one that stands for the others
-		filtered.Findings = foldHelpers(filtered.Findings)
+		filtered.Findings = FoldHelpers(filtered.Findings)
 	}
 	return &filtered, nil
 }

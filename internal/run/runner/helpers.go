@@ -12,9 +12,9 @@ import (
 // Only the report is folded. Comments, baselines and comparisons see the finding of each
 // handler, so none of them depends on which one stands for the others.
 
-// foldHelpers keeps one of the findings that share a cause, and adds the others to its steps.
+// FoldHelpers keeps one of the findings that share a cause, and adds the others to its steps.
 // It keeps the first error, or else the first finding.
-func foldHelpers(list []finding.Finding) []finding.Finding {
+func FoldHelpers(list []finding.Finding) []finding.Finding {
 	var kept []finding.Finding
 	for i, f := range list {
 		group := sameCause(list, i)
