@@ -30,7 +30,7 @@ func (b *funcBuilder) recordRoute(n *ir.Node, call ssa.CallInstruction) {
 		return
 	}
 	route := new(ir.Route)
-	b.readRoute(route, call.Common())
+	b.readRoute(route, call.Common(), map[*ssa.CallCommon]bool{})
 	if !strings.Contains(route.Path, "/") || strings.Contains(route.Path, " ") {
 		return
 	}
@@ -91,10 +91,15 @@ func startsVariadicList(sig *types.Signature, i int) bool {
 }
 
 // readRoute adds to route the parts that c and the calls that create its receiver supply.
-func (b *funcBuilder) readRoute(route *ir.Route, c *ssa.CallCommon) {
+func (b *funcBuilder) readRoute(route *ir.Route, c *ssa.CallCommon, seen map[*ssa.CallCommon]bool) {
+	seen[c] = true
 	recv, _ := ssax.ReceiverAndArgs(c)
-	if group := groupCall(recv); group != nil {
-		b.readRoute(route, group)
+	group := groupCall(recv)
+	if group == nil && heuristic.RouteFunc.Matches(ssax.CalleeName(c)) {
+		group = b.passedGroup(recv)
+	}
+	if group != nil && !seen[group] {
+		b.readRoute(route, group, seen)
 	}
 	addMethod(route, ssax.CalleeName(c))
 	b.readRouteArgs(route, c)
@@ -111,6 +116,17 @@ func groupCall(router ssa.Value) *ssa.CallCommon {
 		if literal := r.Parent(); literal.Parent() != nil {
 			return callPassing(literal)
 		}
+	}
+	return nil
+}
+
+// passedGroup returns the call that creates a router, if that is a parameter to which all callers pass the same.
+func (b *funcBuilder) passedGroup(router ssa.Value) *ssa.CallCommon {
+	if _, ok := router.(*ssa.Parameter); !ok {
+		return nil
+	}
+	if r := b.tracer.Trace(defs.InAnyCall(router)); len(r.Defs) == 1 && !r.Incomplete {
+		return groupCall(ssax.Unbox(r.Defs[0].SSA))
 	}
 	return nil
 }

@@ -7,8 +7,10 @@ import (
 
 	"github.com/deliverylint/deliverylint/internal/ir"
 	"github.com/deliverylint/deliverylint/internal/ir/cfg"
+	"github.com/deliverylint/deliverylint/internal/ir/classify"
 	"github.com/deliverylint/deliverylint/internal/know/catalog"
 	"github.com/deliverylint/deliverylint/internal/know/heuristic"
+	"github.com/deliverylint/deliverylint/internal/program/valueflow"
 )
 
 // This file finds the webhooks that check no signature, and tells them from the API with which
@@ -21,7 +23,7 @@ func (p *Set) namedWebhooks() []*ir.Func {
 	for f := range p.prog.All() {
 		switch {
 		case f.Synthetic, !p.isEndpoint(f) && !p.isServedMethod(f):
-		case heuristic.ManagementEndpoint.Matches(baseName(f)) && !p.isRoutedAsWebhook(f):
+		case heuristic.ManagementEndpoint.Matches(baseName(f)) && !p.isRoutedAsWebhook(f) && !p.takesReports(f) && !p.acceptsMalformedBody(f):
 			manages[ownerName(f)] = true
 		case !isBrowserEndpoint(f) && !isMiddleware(f):
 			endpoints = append(endpoints, f)
@@ -36,7 +38,50 @@ func (p *Set) namedWebhooks() []*ir.Func {
 func (p *Set) isRoutedAsWebhook(f *ir.Func) bool {
 	routes := p.routes.names(f.Symbol)
 	manages := func(route string) bool { return heuristic.ManagementEndpoint.Matches(path.Base(route)) } // /webhooks/test
-	return heuristic.WebhookName.Find(routes...).OK() && !slices.ContainsFunc(routes, manages) && !mayAnswerWithData(f) && !p.writesOnlyWebhooks(f)
+	isPaymentCallback := func(route string) bool {
+		return heuristic.CallbackName.Matches(path.Base(route)) && heuristic.PaymentName.Matches(route)
+	}
+	isNamed := heuristic.WebhookName.Find(routes...).OK() || slices.ContainsFunc(routes, isPaymentCallback)
+	return isNamed && !slices.ContainsFunc(routes, manages) && p.answersWithConstants(f) && !p.writesOnlyWebhooks(f)
+}
+
+// answersWithConstants reports whether f has no data for a client whose request succeeds, even if a
+// helper builds the body.
+func (p *Set) answersWithConstants(f *ir.Func) bool {
+	if !mayAnswerWithData(f) {
+		return true
+	}
+	tracer, succeeds := valueflow.NewTracer(p.values), false
+	for n := range f.Calls() {
+		isSuccess := classify.IsSuccess(n.Response)
+		if len(n.ArgLineage) == 0 || !isSuccess && !catalog.JSONEncoders.Has(n.Static) {
+			continue
+		}
+		for _, body := range n.ArgLineage[1:] {
+			if tracer.Of(f, body)&^ir.FromConst != 0 {
+				return false
+			}
+		}
+		succeeds = succeeds || isSuccess
+	}
+	return succeeds
+}
+
+// acceptsMalformedBody reports whether f stores what is posted to it, and reports success even for a body that it
+// cannot decode. A client would be told of its mistake; that answer only serves to stop a sender's retries.
+func (p *Set) acceptsMalformedBody(f *ir.Func) bool {
+	if len(p.routes.posts(f.Symbol)) == 0 || !p.summary.Reach(f.Symbol).Has(ir.Reads|ir.Writes) {
+		return false
+	}
+	failedToRead := func(d cfg.Decision) bool {
+		return d.RequiresError() && slices.ContainsFunc(cfg.Sources(f, d.If.Key), func(n *ir.Node) bool {
+			return p.prog.Funcs[n.Static] == nil && heuristic.BodyReader.Matches(calleeName(n))
+		})
+	}
+	accepts := func(n *ir.Node) bool {
+		return classify.IsSuccess(n.Response) && slices.ContainsFunc(cfg.GraphOf(f).Decisions(n), failedToRead)
+	}
+	return f.Any(accepts) && p.answersWithConstants(f)
 }
 
 func ownerName(f *ir.Func) string { return path.Base(f.Package) + "." + f.Receiver() }
@@ -65,6 +110,8 @@ func (p *Set) isNamedWebhook(f *ir.Func, ownerManages bool) bool {
 	switch {
 	case p.isPaymentCallback(f, heuristic.GatewayCallback) && p.summary.Reach(f.Symbol).Has(ir.Writes):
 		return true // some gateways send the result in the URL
+	case p.isRoutedAsWebhook(f) && p.passesRequestOn(f):
+		return !p.managesWebhooks(f)
 	case !p.readsBody(f):
 		return false
 	case p.routes.refusesPost(f.Symbol):
@@ -74,7 +121,15 @@ func (p *Set) isNamedWebhook(f *ir.Func, ownerManages bool) bool {
 	case heuristic.CallbackName.Find(names...).OK() && heuristic.PaymentName.Find(append(names, ownerName(f))...).OK():
 		return true
 	}
-	return p.takesReports(f)
+	return p.takesReports(f) || p.acceptsMalformedBody(f)
+}
+
+// passesRequestOn reports whether f leaves it to a callee to read the body, and answers for it.
+func (p *Set) passesRequestOn(f *ir.Func) bool {
+	readsBody := func(g *ir.Func) bool { return takesRequest(g) && g.ErrResult >= 0 && p.readsBody(g) }
+	return f.Any(func(n *ir.Node) bool { return classify.IsSuccess(n.Response) }) && f.Any(func(n *ir.Node) bool {
+		return n.IsCall() && slices.ContainsFunc(p.prog.Lookup(p.calls.PossibleCallees(f, n)...), readsBody)
+	})
 }
 
 // isPaymentCallback reports whether the name or a route of f suggests a payment, and matches callback.

@@ -51,6 +51,25 @@ func start(r *webkit.Router) { r.Post("/event", awaited) }`,
 		"p.answered": `
 func answered(c webkit.Context) error { return credit(c.Body()) }
 func start(r *webkit.Router) { r.Post("/enroll/<<callback~events>>/:token", answered) }`,
+		"p.mounted": `
+func mounted(c webkit.Context) error { return credit(c.Body()) }
+func mount(r *webkit.Router) { r.Post("/bank", mounted) }
+func start(r *webkit.Router) { mount(r.Group("/<<webhooks~users>>")) }`,
+		"p.updatePayment": `
+func updatePayment(w http.ResponseWriter, r *http.Request) { credit(r.FormValue("id")); w.WriteHeader(200) }
+func start() { http.HandleFunc("POST /payments/<<callback~details>>", updatePayment) }`,
+		"p.outer": `
+func inner(r *http.Request) error { return credit(r.FormValue("id")) }
+func outer(w http.ResponseWriter, r *http.Request) { if inner(r) != nil { w.WriteHeader(500); return }; w.WriteHeader(200) }
+func start() { http.HandleFunc("POST /<<webhook~users>>", outer) }`,
+		"p.lenient": `
+func lenient(w http.ResponseWriter, r *http.Request) {
+	var id string
+	if err := codec.Unmarshal(nil, &id); err != nil { w.WriteHeader(<<200~400>>); return }
+	db.QueryRow("SELECT id FROM accounts").Scan(&id)
+	credit(id)
+}
+func start() { http.HandleFunc("POST /bank", lenient) }`,
 		"p.reported": `
 func reported(c webkit.Context) error { return credit(c.Body()) }
 func list(c webkit.Context) error { return nil }
