@@ -117,7 +117,7 @@ func (l *Package) collectMethodSets() {
 			l.live[names[t]] = true
 			l.converted = append(l.converted, names[t])
 		}
-		if !seen[names[t]] && !ssax.IsTestDouble(t) && !l.declaredInTest(t) {
+		if !seen[names[t]] && !l.declaredInTest(t) {
 			seen[names[t]] = true
 			l.ownSets = append(l.ownSets, l.methodSetOf(t, names[t]))
 		}

@@ -50,7 +50,8 @@ func (f *finder) ownFuncs() iter.Seq[*ir.Func] {
 
 // isReported reports whether fn is handwritten code of a target, other than for tests.
 func (f *finder) isReported(fn *ir.Func) bool {
-	isForTests := heuristic.TestDoublePackage.Matches(fn.Package) || heuristic.TestSupportFile.Matches(fn.Pos.File)
+	hasDoubles := heuristic.TestDoublePackage.Matches(fn.Package) && !f.prog.Calls.IsLinked(fn.Package)
+	isForTests := hasDoubles || heuristic.TestSupportFile.Matches(fn.Pos.File)
 	return f.prog.IR.Targets[fn.Package] && !fn.Synthetic && !f.prog.IR.Generated[fn.Pos.File] && !isForTests
 }
 

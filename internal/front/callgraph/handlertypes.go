@@ -23,7 +23,7 @@ func (p *Linker) linkHandlers() {
 		seen := map[string]bool{}
 		for _, t := range c.ByMethod[h.Method] {
 			sel := p.lowerer.SSA.MethodSets.MethodSet(t).Lookup(nil, h.Method)
-			if sel == nil || ssax.IsTestDouble(t) {
+			if sel == nil {
 				continue
 			}
 			obj, ok := sel.Obj().(*types.Func)

@@ -53,7 +53,7 @@ type candidates struct {
 }
 
 // ConcreteTypes returns the types that are converted to an interface or declared in
-// the units.
+// the units, except test doubles.
 func (p *Linker) ConcreteTypes() candidates {
 	if p.concrete.ByMethod == nil {
 		p.concrete = p.indexTypes()
@@ -76,6 +76,7 @@ func (p *Linker) indexTypes() candidates {
 			all = append(all, types.NewPointer(n))
 		}
 	}
+	all = slices.DeleteFunc(all, p.lowerer.IsTestDouble)
 	names := make(map[types.Type]string, len(all))
 	for _, t := range all {
 		names[t] = types.TypeString(t, nil)

@@ -23,7 +23,7 @@ func (p *Linker) linkMediators() {
 	}
 	for _, t := range p.ConcreteTypes().ByMethod["Handle"] {
 		sel := p.lowerer.SSA.MethodSets.MethodSet(t).Lookup(nil, "Handle")
-		if sel == nil || ssax.IsTestDouble(t) {
+		if sel == nil {
 			continue
 		}
 		params := sel.Obj().(*types.Func).Signature().Params()

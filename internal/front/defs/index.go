@@ -15,6 +15,7 @@ import (
 // tracers may run concurrently.
 type Index struct {
 	isLibraryCall func(*ssa.CallCommon) bool
+	isTestDouble  func(types.Type) bool
 	shareBinary   func(a, b *types.Package) bool
 	analyzed      map[*types.Package]bool
 	callers       memo.Map[*ssa.Function, []ssa.CallInstruction]
@@ -60,10 +61,12 @@ func fieldOf(t types.Type, index int) field {
 
 // NewIndex indexes funcs, which belong to the analyzed packages, and the functions
 // that they refer to. Queries do not look into a call for which isLibraryCall holds.
-// An interface call runs only the methods of packages with which it may share a binary.
-func NewIndex(funcs []*ssa.Function, analyzed map[*types.Package]bool, isLibraryCall func(*ssa.CallCommon) bool, shareBinary func(a, b *types.Package) bool) *Index {
+// An interface call runs only the methods of packages with which it may share a binary, and no test double.
+func NewIndex(funcs []*ssa.Function, analyzed map[*types.Package]bool, isLibraryCall func(*ssa.CallCommon) bool,
+	shareBinary func(a, b *types.Package) bool, isTestDouble func(types.Type) bool) *Index {
 	ix := &Index{
 		isLibraryCall: isLibraryCall,
+		isTestDouble:  isTestDouble,
 		shareBinary:   shareBinary,
 		analyzed:      analyzed,
 		fields:        map[field][]*ssa.FieldAddr{},

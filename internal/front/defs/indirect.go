@@ -51,7 +51,7 @@ func (w *walk) callees(v Value, c *ssa.CallCommon) []callee {
 	w.Unbound = w.Unbound || inner.Unbound
 	var found []callee
 	if c.IsInvoke() {
-		found = methodsOf(inner.Result, c.Method)
+		found = w.index.methodsOf(inner.Result, c.Method)
 	} else {
 		found = funcsOf(inner.Result)
 	}
@@ -92,8 +92,8 @@ func funcsOf(r Result) []callee {
 
 // methodsOf returns the implementations of m by the definitions of an interface value, or
 // nil if one of them has no body.
-func methodsOf(r Result, m *types.Func) []callee {
-	r.Defs = slices.DeleteFunc(r.Defs, func(def Value) bool { return ssax.IsTestDouble(ssax.Unbox(def.SSA).Type()) })
+func (ix *Index) methodsOf(r Result, m *types.Func) []callee {
+	r.Defs = slices.DeleteFunc(r.Defs, func(def Value) bool { return ix.isTestDouble(ssax.Unbox(def.SSA).Type()) })
 	return calleesOf(r, func(def Value) (c callee) {
 		if box, ok := def.SSA.(*ssa.MakeInterface); ok {
 			prog := box.Parent().Prog

@@ -27,6 +27,7 @@ type abstractIndex struct {
 	keepers       memo.Map[*types.Named, *keeper]
 	drained       func() map[string]bool
 	importedKinds func() map[catalog.Kind]bool
+	doubles       memo.Map[*types.Named, bool] // cache of isDouble
 	// outlines and shapes hold the shapes of the calls before and after inference.
 	outlines, shapes memo.Map[*ssa.CallCommon, *shape]
 }
@@ -171,13 +172,13 @@ func (ix *abstractIndex) isUnimplemented(t types.Type) bool {
 	return true
 }
 
-// implementing yields the types that may implement the interface t. If either is generic,
-// the names of the methods decide.
+// implementing yields the types that may implement the interface t, except test doubles. If either is
+// generic, the names of the methods decide.
 func (ix *abstractIndex) implementing(t types.Type) iter.Seq[types.Type] {
 	byName := func(index ssax.MethodIndex) iter.Seq[types.Type] {
 		return index.Implementing(t, func(candidate types.Type, iface *types.Interface) bool {
 			lacks := func(m *types.Func) bool { return !slices.Contains(index[m.Name()], candidate) }
-			return !slices.ContainsFunc(slices.Collect(iface.Methods()), lacks)
+			return !slices.ContainsFunc(slices.Collect(iface.Methods()), lacks) && !ix.p.IsTestDouble(candidate)
 		})
 	}
 	s, iface := ix.supply(), t.Underlying().(*types.Interface)
@@ -191,7 +192,7 @@ func (ix *abstractIndex) implementing(t types.Type) iter.Seq[types.Type] {
 	}
 	return func(yield func(types.Type) bool) {
 		for candidate := range candidates.Implementing(t, types.Implements) {
-			if !yield(candidate) {
+			if !ix.p.IsTestDouble(candidate) && !yield(candidate) {
 				return
 			}
 		}

@@ -51,7 +51,7 @@ func (p *Lowerer) mirroredSubscription(c *ssa.CallCommon) (sole *catalog.Entry) 
 	for t := range p.abstract.implementing(c.Value.Type()) {
 		obj, _, _ := types.LookupFieldOrMethod(t, true, c.Method.Pkg(), c.Method.Name())
 		method, ok := obj.(*types.Func)
-		if !ok || ssax.IsTestDouble(t) {
+		if !ok {
 			continue
 		}
 		e := p.entries.lookup(ssax.CatalogSymbols(method, t))

@@ -188,7 +188,7 @@ func (p *Lowerer) Run(o Observer) {
 		p.inits.collect(fn)
 		p.Enqueue(fn)
 	}
-	p.defs = defs.NewIndex(p.queue, p.types.analyzed, func(c *ssa.CallCommon) bool { return p.entries.of(c) != nil || p.entries.mirroredPublish(c) != nil }, o.ShareBinary)
+	p.defs = defs.NewIndex(p.queue, p.types.analyzed, func(c *ssa.CallCommon) bool { return p.entries.of(c) != nil || p.entries.mirroredPublish(c) != nil }, o.ShareBinary, p.IsTestDouble)
 	for _, fn := range p.queue {
 		p.inFunc(fn, p.indexStatements)
 		p.inFunc(fn, p.findFedChannels)

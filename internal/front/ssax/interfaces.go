@@ -6,7 +6,6 @@ import (
 	"strings"
 
 	"github.com/deliverylint/deliverylint/internal/know/catalog"
-	"github.com/deliverylint/deliverylint/internal/know/heuristic"
 )
 
 // IsStdInterface reports whether t is error or a type from a common standard
@@ -21,13 +20,6 @@ func IsStdInterface(t types.Type) bool {
 	}
 	first, _, _ := strings.Cut(n.Obj().Pkg().Path(), "/")
 	return catalog.CommonStdRoots.Has(first)
-}
-
-// IsTestDouble reports whether the name or package of t suggests a mock, fake, stub
-// or spy.
-func IsTestDouble(t types.Type) bool {
-	s := TypeSymbol(t)
-	return s.Package != "" && (heuristic.TestDoubleType.Matches(s.Name) || heuristic.TestDoublePackage.Matches(s.Package))
 }
 
 // An IfaceMethod is a method and the interface type through which it is called.
@@ -46,8 +38,8 @@ func (ix MethodIndex) Add(t types.Type, methods *types.MethodSet) {
 	}
 }
 
-// Implementing yields the types that implement an interface according to fits, except test
-// doubles. It checks only those that have the rarest of its methods.
+// Implementing yields the types that implement an interface according to fits.
+// It checks only those that have the rarest of its methods.
 func (ix MethodIndex) Implementing(named types.Type, fits func(types.Type, *types.Interface) bool) iter.Seq[types.Type] {
 	iface, rarest := named.Underlying().(*types.Interface), ""
 	for m := range iface.Methods() {
@@ -57,7 +49,7 @@ func (ix MethodIndex) Implementing(named types.Type, fits func(types.Type, *type
 	}
 	return func(yield func(types.Type) bool) {
 		for _, t := range ix[rarest] {
-			if fits(t, iface) && !IsTestDouble(t) && !yield(t) {
+			if fits(t, iface) && !yield(t) {
 				return
 			}
 		}

@@ -70,11 +70,11 @@ func (p *Set) mayBeHandler(f *ir.Func) bool {
 		return false
 	case p.IsDelegate(f.Symbol), len(f.Annotations) > 0: // the source or the user has described it
 		return false
-	case p.summary.Reach(f.Symbol)&(ir.Writes|ir.WritesOutbox|ir.CallsExternal) == 0, declared.IsStoreMethod():
+	case p.summary.Reach(f.Symbol)&(ir.Writes|ir.WritesOutbox|ir.CallsExternal) == 0:
+		return false
+	case declared.IsStoreMethod() && !heuristic.IsHandlerFuncName(baseName(declared)): // it may only store the event
 		return false
 	case answers(f) && !p.isUnwired(f):
-		return false
-	case heuristic.TestDoublePackage.Matches(f.Package), heuristic.TestDoubleType.Matches(declared.Receiver()):
 		return false
 	}
 	return true

@@ -29,7 +29,7 @@ var assumed = []verdict.Code{
 
 // triage classifies an unknown site by the reason that most needs attention.
 func (r *Run) triage(s *verdict.Result) verdict.Triage {
-	if r.isTestDoubleOrDead(s) {
+	if f := r.code().functionOf(s); f != nil && r.Program.Handlers.IsDeadCode(f) {
 		return verdict.Assumed
 	}
 	result := verdict.Assumed
@@ -49,16 +49,4 @@ func (r *Run) triage(s *verdict.Result) verdict.Triage {
 		}
 	}
 	return result
-}
-
-func (r *Run) isTestDoubleOrDead(s *verdict.Result) bool {
-	if heuristic.TestDoublePackage.Matches(s.Package) {
-		return true
-	}
-	f := r.code().functionOf(s)
-	if f == nil {
-		return false
-	}
-	receiver := r.Program.IR.Outermost(f).Receiver()
-	return heuristic.TestDoubleType.Matches(receiver) || r.Program.Handlers.IsDeadCode(f)
 }
