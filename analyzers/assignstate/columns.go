@@ -108,7 +108,7 @@ func (r *rule) columnExemption(c *column) verdict.Reason {
 		creatingUpsert,
 		r.uncontestedState,
 		conditionalAssignment,
-		metadataColumn,
+		r.metadataColumn,
 	)
 }
 
@@ -261,8 +261,12 @@ func conditionalAssignment(c *column) verdict.Reason {
 
 // metadataColumn recognizes a column such as last_error or updated_at, in which an older
 // value is likely to do no harm.
-func metadataColumn(c *column) verdict.Reason {
-	return metadataName(c.set).Reason(verdict.AuxiliaryName)
+func (r *rule) metadataColumn(c *column) verdict.Reason {
+	name := metadataName(c.set)
+	if name.OK() && r.isSwitched(c) {
+		return verdict.Reason{}
+	}
+	return name.Reason(verdict.AuxiliaryName)
 }
 
 // orderedByBroker recognizes a column that only the messages of one ordered topic set. It

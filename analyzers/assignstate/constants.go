@@ -43,6 +43,21 @@ func (r *rule) plainConstantExemption(s *candidate, set *valueflow.Assignment) v
 	return verdict.FirstCase(&column{candidate: s, set: set}, r.stepOfOneDelivery)
 }
 
+// isSwitched reports whether two kinds of message store different constants in c, which makes it a state
+// whatever it is called. Clearing a text or resetting a count does not.
+func (r *rule) isSwitched(c *column) bool {
+	isValue := func(set *valueflow.Assignment) bool {
+		if set.From != ir.FromConst || len(set.Consts) != 1 {
+			return false
+		}
+		value := set.Consts[0]
+		return value != "" && !isNumber(value) && !heuristic.IsProse(value)
+	}
+	return isValue(c.set) && slices.ContainsFunc(r.rivals(c), func(w guard.ColumnWrite) bool {
+		return w.Chain != nil && isValue(&w.Set) && w.Differs(c.set)
+	})
+}
+
 // writesOfStatement returns what the statement of s stores in the column of set on each chain from a handler.
 func (r *rule) writesOfStatement(s *candidate, set *valueflow.Assignment) []guard.ColumnWrite {
 	statement := s.chain.Path[len(s.chain.Path)-1]

@@ -27,7 +27,7 @@
 //
 // The write is reported if the message selects the row and decides the value, and several
 // messages can address the row. If one of these facts is not shown, "deliverylint review"
-// asks. A version in the message shows the last. Upserts and saved entities count.
+// asks. A version in the message implies several messages. Upserts and saved entities count.
 //
 // A guard that does not work is reported too, and the finding says why. For example, the
 // comparison is reversed, or Go code compares a row that it has not locked.

@@ -1,6 +1,7 @@
 package assignstate
 
 import (
+	"cmp"
 	"slices"
 	"strings"
 
@@ -32,7 +33,7 @@ type event struct {
 func (r *rule) eventOf(s *candidate) event {
 	for _, alternatives := range r.eventNames(&s.chain) {
 		if ev, tells := commonEvent(alternatives); tells {
-			return ev
+			return cmp.Or(r.recurringTopic(&s.chain), ev)
 		}
 	}
 	// The name of a function excuses nothing, but it may show that its author expects several messages.
@@ -42,6 +43,35 @@ func (r *rule) eventOf(s *candidate) event {
 		}
 	}
 	return event{}
+}
+
+// recurringTopic finds a topic such as "member.updated", all of whose messages take chain. It outweighs
+// the type of the payload, which several events may share. A topic such as "updates" names no event.
+func (r *rule) recurringTopic(chain *paths.Chain) event {
+	for _, topic := range guard.TopicNames(r.p.Handlers.Topics(chain.Path[0].Func.Symbol)) {
+		words := heuristic.Words(topic)
+		if len(words) == 0 {
+			continue
+		}
+		verb := words[len(words)-1]
+		if ev := eventNamed(verb); ev.frequency == recurring && strings.HasSuffix(verb, "ed") && !r.maySelectKind(chain) {
+			return ev
+		}
+	}
+	return event{}
+}
+
+// maySelectKind reports whether some kinds of message that the handler is subscribed to may not take chain.
+func (r *rule) maySelectKind(chain *paths.Chain) bool {
+	if r.p.Handlers.IsDelegate(chain.Path[0].Func.Symbol) {
+		return true
+	}
+	for level, at := range chain.Path {
+		if len(r.guards.EventTypes(chain, level)) > 0 || len(r.p.Calls.PossibleCallees(at.Func, at.Node)) > 1 {
+			return true
+		}
+	}
+	return false
 }
 
 // eventNames returns what the messages on chain are called, most specific first: the kinds that

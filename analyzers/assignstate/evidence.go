@@ -1,6 +1,7 @@
 package assignstate
 
 import (
+	"cmp"
 	"slices"
 
 	"github.com/deliverylint/deliverylint/internal/base/verdict"
@@ -86,7 +87,7 @@ func (r *rule) findEvidence(s *candidate, o *store.Overwrite) *evidence {
 // of its contents, or a constant that its mere arrival selects.
 func (r *rule) isDecidedByMessage(c *column) bool {
 	exempt := verdict.FirstCase(c,
-		metadataColumn, r.declaredFinalState, requiredOldValue, conditionalAssignment, referenceInFetchedRow)
+		r.metadataColumn, r.declaredFinalState, requiredOldValue, conditionalAssignment, referenceInFetchedRow)
 	switch {
 	case exempt.IsValid(), r.orderedByBroker(c).IsSafe():
 		return false
@@ -157,8 +158,16 @@ func (r *rule) ignoredVersion(c *column) *evidence {
 		return nil
 	}
 	// Only the innermost payload counts: the version of an envelope is usually that of its format.
-	if payloads := r.guards.Payloads(&c.chain); len(payloads) > 0 && payloads[0].Version != "" {
-		return &evidence{kind: carriedVersion, set: c.set, version: payloads[0].Version}
+	handler := c.chain.Path[0].Func
+	typedJob := handler.PayloadNamed(heuristic.Unqualified(handler.JobKind))
+	payload := cmp.Or(append(r.guards.Payloads(&c.chain), typedJob)...)
+	if payload == nil {
+		return nil
+	}
+	for _, field := range payload.Versions {
+		if heuristic.IsVersionOf(field, c.table) {
+			return &evidence{kind: carriedVersion, set: c.set, version: field}
+		}
 	}
 	return nil
 }

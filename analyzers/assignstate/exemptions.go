@@ -207,6 +207,7 @@ func (r *rule) weighEvidence(found *overwrites, s *candidate, o *store.Overwrite
 		return why
 	case why.Code == verdict.OrderAssumed && e.kind != storedVersion: // the other writes have the same topic
 		return why
+	case e.kind == rivalMessage && r.isExcusedByName(s, o, e.set, why): // the rival makes it a state
 	case !e.isConclusive():
 		return verdict.ContestedValue.With(e.describe())
 	}
@@ -215,6 +216,16 @@ func (r *rule) weighEvidence(found *overwrites, s *candidate, o *store.Overwrite
 	g := found.sites.of(s)
 	g.unguarded = append(g.unguarded, s)
 	return verdict.Reason{}
+}
+
+// isExcusedByName reports whether only the name of its table or column keeps set from being reported.
+func (r *rule) isExcusedByName(s *candidate, o *store.Overwrite, set *valueflow.Assignment, why verdict.Reason) bool {
+	isName := why.Code == verdict.AuxiliaryName || why.Code == verdict.StableValueName
+	if !isName || s.write.e.Auxiliary.Kind == ir.LabelTransient {
+		return false
+	}
+	asState := &column{s, o, set, r.eventOf(s), true, fromMessage(set)}
+	return !verdict.FirstCase(asState, r.columnExemption, r.orderedByBroker, r.soleOutcome).IsValid()
 }
 
 // excuses reports whether the exemption why holds although the guard has a fault.

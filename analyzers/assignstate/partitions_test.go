@@ -1,11 +1,48 @@
 package assignstate
 
 import (
+	"maps"
+	"path"
+	"strings"
 	"testing"
 
+	"github.com/deliverylint/deliverylint/internal/base/verdict"
+	"github.com/deliverylint/deliverylint/internal/check"
 	"github.com/deliverylint/deliverylint/internal/check/enginetest"
 )
 
 func TestSlowPartitions(t *testing.T) {
 	enginetest.Twins(t, "testdata/partitions.txtar", Name, Run)
+}
+
+// TestSlowBalancerOfOtherProgram checks that the producer's balancer decides, wherever in the module it is.
+func TestSlowBalancerOfOtherProgram(t *testing.T) {
+	const producer = `package main; import ("context"; "os"; "github.com/segmentio/kafka-go")
+		func main() {
+			w := &kafka.Writer{Topic: "NAME", Balancer: &kafka.NAME{}}
+			w.WriteMessages(context.TODO(), kafka.Message{Key: []byte(os.Args[1]), Value: []byte(os.Args[2])})
+		}`
+	const consumer = `package main; import ("context"; "database/sql"; "github.com/segmentio/kafka-go")
+		var db *sql.DB
+		func main() {
+			r := kafka.NewReader(kafka.ReaderConfig{Topic: "NAME", GroupID: "shop"})
+			for {
+				m, _ := r.FetchMessage(context.TODO())
+				db.Exec("UPDATE NAME_products SET price = $2 WHERE sku = $1", m.Key, m.Value)
+			}
+		}`
+	want := map[string]verdict.Verdict{"Hash": verdict.Safe, "LeastBytes": verdict.Unsafe}
+	files := map[string]string{}
+	for name := range want {
+		files[name], files["send"+name] = strings.ReplaceAll(consumer, "NAME", name), strings.ReplaceAll(producer, "NAME", name)
+	}
+	pass := check.NewPass(Name, enginetest.BuildModule(t, "", files))
+	Run(pass)
+	got := map[string]verdict.Verdict{}
+	for _, r := range pass.Results() {
+		got[path.Base(r.Package)] = r.Verdict
+	}
+	if !maps.Equal(got, want) {
+		t.Errorf("got %v, want %v", got, want)
+	}
 }

@@ -67,7 +67,7 @@ func TestVerdicts(t *testing.T) {
 			db.Exec("UPDATE jobs SET status = 'done', output = $2 WHERE id = $1", id, x) // want auxiliary-name`},
 
 		"guarded job":          {bodies: `db.Exec("UPDATE jobs SET status = 'done' WHERE id = $1 AND status = 'running'", id) // want conditional-write`},
-		"constants in upserts": {bodies: `x = "a";` + upsert + " // want contested-value\n---\n" + `x = "b";` + upsert},
+		"constants in upserts": {bodies: `x = "a";` + upsert + " // want finding\n---\n" + `x = "b";` + upsert + " // want finding"},
 		"own insert":           {bodies: "if _, err := " + insert + "; err != nil { return err }\n" + setStatus + " // want own-row"},
 		"failed insert":        {bodies: "if _, err := " + insert + "; err == nil { return nil }\n" + setStatus + " // want finding"},
 		"optional insert":      {bodies: `if v == "a" { if _, err := ` + insert + "; err != nil { return err } }\n" + setStatus + " // want finding"},

@@ -4,9 +4,10 @@ package ir
 // service or repository.
 type Payload struct {
 	Type string
-	// Version is the field that appears to number the states of an entity, and Time the one that
-	// appears to say when it changed. Either may be "".
-	Version, Time string
+	// Versions names the fields that may number the states of an entity.
+	Versions []string
+	// Time is the field that appears to say when it changed, or "".
+	Time string
 }
 
 // PayloadNamed returns the payload of f with the given short type name, or nil.

@@ -2,9 +2,12 @@ package lower
 
 import (
 	"go/types"
+	"reflect"
 	"slices"
+	"strings"
 
 	"golang.org/x/tools/go/ssa"
+	"honnef.co/go/tools/go/types/typeutil"
 
 	"github.com/deliverylint/deliverylint/internal/front/ssax"
 	"github.com/deliverylint/deliverylint/internal/ir"
@@ -22,6 +25,9 @@ func (b *funcBuilder) recordPayloads() {
 	}
 	for _, param := range b.fn.Params {
 		add(param.Type())
+		if jobKindOf(param.Type()) != "" {
+			add(ssax.NamedOf(param.Type()).TypeArgs().At(0))
+		}
 	}
 	for instr := range ssax.AllInstrs(b.fn) {
 		call, ok := instr.(ssa.CallInstruction)
@@ -45,22 +51,40 @@ func (ti *typeInfo) findPayload(t *types.Named) *ir.Payload {
 	if s == nil || ti.Of(t) != "" || !ti.isData(t) {
 		return nil
 	}
-	p, isEncodable := &ir.Payload{Type: t.Obj().Name()}, false
+	p, isEncodable := &ir.Payload{Type: t.Obj().Name(), Versions: versionFields(s)}, false
 	for field := range s.Fields() {
 		if !field.Exported() {
 			continue
 		}
-		basic, isBasic := field.Type().Underlying().(*types.Basic)
+		_, isBasic := field.Type().Underlying().(*types.Basic)
 		isEncodable = isEncodable || isBasic || t.NumMethods() == 0
-		switch name := field.Name(); {
-		case heuristic.EventTimeField.Matches(name):
-			p.Time = name
-		case isBasic && basic.Info()&types.IsInteger != 0 && heuristic.RowVersionColumn.Matches(name): // "1.0" is that of a format
-			p.Version = name
+		if heuristic.EventTimeField.Matches(field.Name()) {
+			p.Time = field.Name()
+		}
+		if header := ssax.StructOf(field.Type()); header != nil {
+			// The plain version of a header is usually that of its format.
+			p.Versions = append(p.Versions, slices.DeleteFunc(versionFields(header), heuristic.FormatVersionField.Matches)...)
 		}
 	}
 	if !isEncodable {
 		return nil
 	}
 	return p
+}
+
+// versionFields returns the integer fields of s that are named like versions, in Go or in JSON.
+// A string such as "1.0" is the version of a format.
+func versionFields(s *types.Struct) (names []string) {
+	for i := range s.NumFields() {
+		field := s.Field(i)
+		basic, isBasic := typeutil.Dereference(field.Type()).Underlying().(*types.Basic)
+		if !field.Exported() || !isBasic || basic.Info()&types.IsInteger == 0 {
+			continue
+		}
+		key, _, _ := strings.Cut(reflect.StructTag(s.Tag(i)).Get("json"), ",")
+		if m := heuristic.VersionColumn.Find(field.Name(), key); m.OK() && !heuristic.EventTimeField.Matches(m.Name) {
+			names = append(names, m.Name)
+		}
+	}
+	return names
 }

@@ -211,6 +211,13 @@ var RowVersionColumn = define("row-version-column", Rule{
 	examples: "version source_updated_at", counterexamples: "app_version etag",
 })
 
+// FormatVersionField recognizes, in the header of a message, what may be the version of its format.
+var FormatVersionField = define("format-version-field", Rule{
+	fold:     NormalizeColumn,
+	match:    patterns{exact("version eventversion")},
+	examples: "Version event_version", counterexamples: "AggregateVersion Sequence",
+})
+
 // IsVersionOf reports whether column appears to order the states of a row of table, as version
 // and profile_version do in profiles.
 func IsVersionOf(column, table string) bool {

@@ -169,7 +169,17 @@ func (c *orderedCall) testedAges(d cfg.Decision) []valueflow.Read {
 	if len(reads) == 0 || c.testsKey(c.Func, f) || c.skipsOnlyEqual(c.upper, d) { // these only filter duplicates
 		return nil
 	}
+	if c.asksHelperForRow(d) {
+		return nil
+	}
 	return reads
+}
+
+// asksHelperForRow reports whether d calls a helper that only compares an entity with nil.
+func (c *orderedCall) asksHelperForRow(d cfg.Decision) bool {
+	tests := c.finder.TestsOf(c.Func, d)
+	mayGuard := func(t Test) bool { return !t.OfEntity || t.Side < 0 || cfg.MayBeFoundSide(t.Predicate, 1-t.Side) }
+	return len(tests) > 1 && c.finder.Delegates(tests[0]) && !slices.ContainsFunc(tests[1:], mayGuard)
 }
 
 // checkTest checks a test of the stored value r other than an inequality that was read.

@@ -176,9 +176,6 @@ func (fd *partitionFinder) publicationOrder(handler *ir.Func) verdict.Reason {
 	for _, p := range fd.kafkaPublishes() {
 		switch {
 		case p.resolved && slices.Contains(names, p.topic):
-			if p.hasKey && p.keyed == ir.No && !fd.sameProgram(p.fn, handler) {
-				p.keyed = ir.Unknown // the client of a separate program may serve another cluster
-			}
 			certain, shown[p.topic] = append(certain, p.keyed), true
 		case p.resolved && !anyTopic, !fd.sameProgram(p.fn, handler):
 		case p.hasKey: // the client that ignores it may serve other topics
