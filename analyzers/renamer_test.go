@@ -14,6 +14,7 @@ import (
 	"testing"
 
 	"github.com/deliverylint/deliverylint/internal/front/load"
+	"github.com/deliverylint/deliverylint/internal/front/ssax"
 )
 
 // A renamer gives new names to the functions, methods, receivers, types and packages of a module,
@@ -28,6 +29,8 @@ type renamer struct {
 	written map[string]bool
 	// freeMethods tells for each name whether all methods that have it can be renamed.
 	freeMethods map[string]bool
+	// owners holds the concrete types that have a method, by its name.
+	owners map[string][]types.Type
 	// numbers keeps the new names apart. It is keyed by the old name or import path.
 	numbers map[string]int
 }
@@ -40,6 +43,7 @@ func newRenamer(res *load.Result) *renamer {
 	for _, p := range res.Packages {
 		r.written[p.Path] = p.Main && !slices.ContainsFunc(p.Files, ast.IsGenerated) && !strings.HasSuffix(p.Path, imitatesGenerated)
 	}
+	r.owners = r.concreteTypes()
 	foreign := r.foreignMethods()
 	var fixed []string
 	for _, p := range res.Packages {
@@ -61,6 +65,36 @@ func newRenamer(res *load.Result) *renamer {
 		delete(r.freeMethods, name)
 	}
 	return r
+}
+
+// concreteTypes returns pointers to the types of the module other than interfaces, by the names of their methods.
+func (r *renamer) concreteTypes() map[string][]types.Type {
+	owners := map[string][]types.Type{}
+	for _, p := range r.res.Packages {
+		for _, o := range p.Info.Defs {
+			if _, isType := o.(*types.TypeName); isType && r.written[p.Path] {
+				t := types.NewPointer(o.Type())
+				for m := range types.NewMethodSet(t).Methods() {
+					owners[m.Obj().Name()] = append(owners[m.Obj().Name()], t)
+				}
+			}
+		}
+	}
+	return owners
+}
+
+// hasBody reports whether m, or a method that may implement it, is read.
+func (r *renamer) hasBody(m *types.Func) bool {
+	isGeneric := func(t types.Type) bool { return ssax.NamedOf(t) != nil && ssax.NamedOf(t).TypeParams().Len() > 0 }
+	owner := m.Origin().Signature().Recv().Type()
+	iface, ok := owner.Underlying().(*types.Interface)
+	return !ok || isGeneric(owner) || slices.ContainsFunc(r.owners[m.Name()], func(t types.Type) bool {
+		if !isGeneric(t) {
+			return types.Implements(t, iface)
+		}
+		lacks := func(m *types.Func) bool { return !slices.Contains(r.owners[m.Name()], t) }
+		return !slices.ContainsFunc(slices.Collect(iface.Methods()), lacks)
+	})
 }
 
 // foreignMethods returns the methods of libraries and generated code, by name.
@@ -104,7 +138,7 @@ func (r *renamer) isFree(o types.Object) bool {
 	switch o := o.(type) {
 	case *types.Func:
 		if o.Signature().Recv() != nil {
-			return r.freeMethods[o.Name()]
+			return r.freeMethods[o.Name()] && r.hasBody(o)
 		}
 		return o.Name() != "main" && o.Name() != "init"
 	case *types.TypeName:
@@ -128,7 +162,7 @@ func (r *renamer) isComponent(t types.Type) bool {
 	}
 	switch u := t.Underlying().(type) {
 	case *types.Interface:
-		return slices.ContainsFunc(slices.Collect(u.Methods()), func(m *types.Func) bool { return r.freeMethods[m.Name()] })
+		return slices.ContainsFunc(slices.Collect(u.Methods()), func(m *types.Func) bool { return r.isFree(m) })
 	case *types.Struct:
 		isData := func(f *types.Var) bool {
 			_, isBasic := f.Type().Underlying().(*types.Basic)

@@ -27,26 +27,32 @@ type naming struct{ pattern, pkg string }
 var namings = []naming{
 	{"Zeta%d", "zeta"},
 	{"RegisterProcessOnceLock%dCreatedRepository", "inbox"},
-	{"GetMetricsMigrateCache%dAuditLog", "cache"},
+	{"GetMockMetricsMigrateCache%dAuditLog", "cache"},
 	{"MarkSentDeadLetterResendMailThrottleLeader%dDeletedNotification", "seed"},
 }
 
 // foundByName lists the functions in which a name is the only evidence for a finding, because it tells
-// what the code does not.
+// what the code does not. Without the name, the site must be unknown.
 var foundByName = []string{
-	"routes.(*API).notify",          // who sends the request
 	"records.(*WalletStore).Repeat", // that Redis is no cache
-	"outbox.WrongMarksFirst",        // which collection it is given
-	"outbox.WrongMarksFailure",
-	"announced.(*Depot).Discard", // that the message announces the delete
+	"announced.(*Depot).Discard",    // that the message announces the delete
 	"items.(*Wills).Delete",
 	"wrong.(*Harbour).Close",
 }
 
+// checkedByName lists the functions that are no site without their name.
+var checkedByName = []string{
+	"routes.(*API).notify",   // it could as well serve a signed link
+	"outbox.WrongMarksFirst", // no caller shows which collection it is given
+	"outbox.WrongMarksFailure",
+}
+
+func functionOf(s verdict.Result) string { return path.Base(s.Package) + "." + s.Function }
+
 // besideUnreadCode lists the test programs in which a new name rightly changes a guess about unread code.
 var besideUnreadCode = []string{
-	"publishoutsidetx/ifacenoimpl/",     // interfaces whose methods have namesakes with a body
 	"publishoutsidetx/right/replies.go", // SQL scripts
+	"publishoutsidetx/standins/",        // whether a store in memory is used in production
 	"assignstate/inprocess/",            // the callers of a function that only looks like a handler
 }
 
@@ -93,13 +99,16 @@ func testRenaming(t *testing.T, dir, pattern string, rules ...analyzers.Rule) {
 	}
 	// A finding with the code FindingByName says itself that a name stands in for unread code.
 	findings := slices.DeleteFunc(sitesOf(res), func(s verdict.Result) bool {
-		return s.Reasons[0].Code != verdict.Finding || slices.Contains(foundByName, path.Base(s.Package)+"."+s.Function)
+		return s.Reasons[0].Code != verdict.Finding || slices.Contains(checkedByName, functionOf(s))
 	})
 	r := newRenamer(res)
 	for i, to := range namings {
 		sites := sitesOf(r.rename(t, to))
 		for _, f := range findings {
-			if isReported, reasons := verdictsAt(f, sites); !isReported {
+			switch got, reasons := verdictAt(f, sites); {
+			case got == verdict.Unsafe:
+			case got == verdict.Unknown && slices.Contains(foundByName, functionOf(f)):
+			default:
 				t.Errorf("%s:%d: %s/%s is lost in package %s: %q", f.Site.Filename, f.Site.Line, f.Rule, f.Category, to.pkg, reasons)
 			}
 		}
@@ -112,9 +121,10 @@ func testRenaming(t *testing.T, dir, pattern string, rules ...analyzers.Rule) {
 	t.Logf("%d findings", len(findings))
 }
 
-// verdictsAt reports whether sites has the finding f, and otherwise what it says instead. A name
+// verdictAt returns the worst verdict of sites for the finding f, and what they say instead. A name
 // may move a finding along its call chain, as out of a repository.
-func verdictsAt(f verdict.Result, sites []verdict.Result) (isReported bool, reasons []string) {
+func verdictAt(f verdict.Result, sites []verdict.Result) (worst verdict.Verdict, reasons []string) {
+	worst = verdict.Safe
 	passes := func(s verdict.Result, at token.Position) bool {
 		isAt := func(pos token.Position) bool { return pos.Line == at.Line && pos.Filename == at.Filename }
 		return isAt(s.Site) || slices.ContainsFunc(s.Calls, isAt)
@@ -123,10 +133,13 @@ func verdictsAt(f verdict.Result, sites []verdict.Result) (isReported bool, reas
 		switch {
 		case s.Rule != f.Rule, !passes(s, f.Site) && !passes(f, s.Site):
 		case s.Verdict == verdict.Unsafe:
-			return true, nil
+			return verdict.Unsafe, nil
 		default:
+			if s.Verdict == verdict.Unknown {
+				worst = s.Verdict
+			}
 			reasons = append(reasons, fmt.Sprint(s.Reasons[0].ID(), " ", s.Reasons[0].Case, " ", s.Reasons[0].Detail))
 		}
 	}
-	return false, reasons
+	return worst, reasons
 }

@@ -130,7 +130,7 @@ func (c *checker) reportCandidates() {
 			why = cmp.Or(c.pass.LimitBefore(s.Site().Path), why)
 		}
 		switch {
-		case why.Code == verdict.UnrelatedWrite && s.Category == beforeWrite:
+		case why.Code == verdict.UnrelatedWrite && s.Category == beforeWrite && !mayAnnounceRemoval(&s):
 		// An unrelated write after a publish is normal. The publish is assessed on its own.
 		case why.IsValid():
 			c.pass.Add(publishSite(&s), why)

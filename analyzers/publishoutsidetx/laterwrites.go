@@ -53,6 +53,12 @@ func cleanup(s candidate) verdict.Reason {
 	return s.unrelatedIf(removesRows(s.Second) && !heuristic.RemovalName.Find(callNames(s.First)...).OK())
 }
 
+// mayAnnounceRemoval reports whether the message is about the rows that are then deleted. Only a name
+// tells that from a cleanup, so the publish is not safe.
+func mayAnnounceRemoval(s *paths.Candidate) bool {
+	return removesRows(s.Second) && s.First.Node().SharesOrigin(s.Second.Node())
+}
+
 func removesRows(write paths.Witness) bool { return write.Effect.Op == catalog.Delete }
 
 // callNames returns the names of the calls and functions on the path of w. They may only add a finding.

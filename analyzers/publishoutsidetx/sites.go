@@ -237,7 +237,7 @@ func missedWrite(o observation) verdict.Reason {
 	if o.Reason.Code != verdict.NoPriorWrite {
 		return verdict.Reason{}
 	}
-	doubt := cmp.Or(o.callerTxs.Before(o.Path), o.writes.Before(o.Path), o.unresolvedCaller(o.Path[0].Func))
+	doubt := cmp.Or(o.callerTxs.Before(o.Path), o.writes.Before(o.Path), o.unresolvedCaller(o.Path[0].Func), o.unfollowedBus(o.Path))
 	// A later write can still be rolled back, also one beside the goroutine that publishes.
 	for f := o.Path[0].Func; o.InTx && f != nil && !doubt.IsValid(); f = o.prog.IR.Funcs[f.Parent] {
 		doubt = o.writes.Within(f)
@@ -353,6 +353,49 @@ func (c *checker) unresolvedCaller(f *ir.Func) verdict.Reason {
 		return verdict.Reason{}
 	}
 	return verdict.CallerUnresolved.With(f.Name)
+}
+
+// unfollowedBus returns a reason if a bus in memory may lead to the publish at the end of path. The
+// code that raises the event, and what that has written, is then not among the callers.
+func (c *checker) unfollowedBus(path []ir.Call) verdict.Reason {
+	calls := c.prog.Calls
+	callers := func(at ir.Call) []ir.Call {
+		if !c.isWrapper(at.Func) {
+			return nil
+		}
+		return calls.Edges().Callers[at.Func]
+	}
+	for at := range cfg.Reachable(callers, path...) {
+		if c.isWrapper(at.Func) && (c.drainsUnknownChannel(at) || c.isUnknownListener(at.Func)) {
+			return verdict.CallerUnresolved.With(at.Func.Name)
+		}
+	}
+	return verdict.Reason{}
+}
+
+// drainsUnknownChannel reports whether a call is in a loop over a channel whose sends are not judged as publishes.
+func (c *checker) drainsUnknownChannel(at ir.Call) bool {
+	isUnknown := func(ch *ir.Value) bool { return !c.prog.Summary.ChannelPublishes(at.Func, ch) }
+	return at.Node.InLoop && at.Func.Any(func(n *ir.Node) bool {
+		return n.InLoop && !n.Delivery && !n.WaitsOnTimer && slices.ContainsFunc(n.Consumed(), isUnknown)
+	})
+}
+
+// isUnknownListener reports whether f takes data, and is only passed to functions of the module that keep it for later.
+func (c *checker) isUnknownListener(f *ir.Func) bool {
+	calls := c.prog.Calls
+	runsIt := func(at ir.Call) bool {
+		if calls.MayCall(at.Func, at.Node, f.Symbol) {
+			return true
+		}
+		keepers := c.prog.IR.Lookup(calls.PossibleCallees(at.Func, at.Node)...)
+		return len(keepers) == 0 || slices.ContainsFunc(keepers, func(g *ir.Func) bool {
+			return c.prog.Summary.Reach(g.Symbol).Has(ir.CallsParam) && !g.Any(func(n *ir.Node) bool { return n.Kind == ir.NodeGo })
+		})
+	}
+	takesData := slices.ContainsFunc(f.Params, func(p ir.Param) bool { return p.Type != "Context" && p.Class == "" })
+	uses := calls.Edges().Callers[f]
+	return takesData && len(uses) > 0 && !slices.ContainsFunc(uses, runsIt)
 }
 
 // unconfirmedOutbox returns a reason if a call writes to a table that is an outbox

@@ -47,6 +47,14 @@ func TestSiteCases(t *testing.T) {
 	} {
 		enginetest.NearMiss(t, "publishoutsidetx."+name, src, answered)
 	}
+	for _, bus := range []string{
+		`var listeners []any
+			func on(f func(string)) { <<listeners = append(listeners, f)~f("")>> }
+			func Start() { on(func(id string) { send(id) }) }`,
+		`func Forward(ids <<chan ~[]>>string) { for <<id~_, id>> := range ids { send(id) } }`,
+	} {
+		enginetest.NearMiss(t, "publishoutsidetx.missedWrite", bus, answered)
+	}
 	enginetest.NearMiss(t, "publishoutsidetx.missedWrite", `func Do(id string) error {
 		tx, _ := db.Begin()
 		go func() { send(id) }()
