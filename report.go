@@ -464,11 +464,12 @@ type GapKind string
 const (
 	GapNoHandlers   = GapKind(gaps.NoHandlers)   // no handler with a write was found
 	GapDeadHandlers = GapKind(gaps.DeadHandlers) // handlers were skipped because no program runs them
+	GapMemory       = GapKind(gaps.Memory)       // handlers keep their state in memory, which no rule checks
 	GapNoPublishes  = GapKind(gaps.NoPublishes)  // a producer is created, but no publish was found
 	GapClient       = GapKind(gaps.Client)       // messages are received, but their handler was not found
 	GapAckMode      = GapKind(gaps.AckMode)      // it is not known whether messages are redelivered
 	GapLibrary      = GapKind(gaps.Library)      // calls of a library were not understood
-	GapCallee       = GapKind(gaps.Callee)       // an interface or function value has no known implementation
+	GapCallee       = GapKind(gaps.Callee)       // an interface or function value has no known implementation, as in a bus in memory
 	GapStatement    = GapKind(gaps.Statement)    // statements could not be determined
 	GapSchema       = GapKind(gaps.Schema)       // the unique keys of tables are not known
 	GapValue        = GapKind(gaps.Value)        // keys or values could not be traced to the message

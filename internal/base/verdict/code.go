@@ -18,7 +18,7 @@ const (
 	LimitReached
 	CategoryOff
 	Unreachable
-	SeedName
+	SeedName // no rule gives it, but stored reports and answers may
 	NotVisited
 	EffectByName
 	HandlerByName
@@ -58,7 +58,7 @@ const (
 	CallerUnresolved
 	OutboxName
 	UnrelatedWrite
-	QueryName
+	QueryName // no rule gives it, but stored reports and answers may
 	NotificationName
 	BestEffort
 
