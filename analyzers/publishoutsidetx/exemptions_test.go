@@ -170,6 +170,9 @@ func TestExemptions(t *testing.T) {
 			func sweep() { for _, o := range paid() { process(o) } }
 			func Loop() { for range time.Tick(1) { sweep() } }
 			func Consume() { in, _ := ch.Consume("paid", "", true, false, false, false, nil); for m := range in { process(Order{m.MessageId}) } }` + do("save(id)", "announce(Order{id})")},
+		{own + "redelivered", "", `func alert(id string) { save(id); if err := send(id); err != nil { <<panic~println>>(err) } }
+			//deliverylint:handler broker=amqp ack=return on-error=redeliver
+			func Handle(id string) error { alert(id); return nil }`},
 		{own + "redelivered", "", consume("save", "<<m.Nack(false, true); continue~println()>>")},
 	} {
 		enginetest.NearMiss(t, test.name, test.settings+"\f"+test.src, func(t *testing.T, both string) []string {

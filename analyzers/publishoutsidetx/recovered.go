@@ -191,12 +191,7 @@ func (c *checker) givesUpDelivery(at ir.Call) bool {
 		return 0, sendsCopy || summary.CallReaches(c.prog.Summary, e.Node, ir.Receives)
 	}
 	after := c.prog.Outcomes.Ask(outcome.Question{Path: []ir.Call{at}, Outcome: outcome.Fails, Watch: watch})
-	answer, _ := after.Ends(func(e outcome.Ending) bool {
-		if e.How == outcome.Stops {
-			return !e.At.ForOtherItem && e.At.Node.HasEffect((*ir.Effect).EndsRedelivery)
-		}
-		return at.Func.ErrResult >= 0 && e.Err == ir.No && !c.prog.Summary.Reach(at.Func.Symbol).Has(ir.Receives)
-	})
+	answer, _ := after.Ends(func(e outcome.Ending) bool { return c.endsDelivery(at.Func, e) })
 	return answer == outcome.Always
 }
 
@@ -297,7 +292,7 @@ func (s candidate) redeliveryRepeats() bool {
 		return false // the broker has already forgotten the message
 	case s.Bits&inserted != 0 && !s.republishesDuplicates(s.Candidate) && !s.passesInserts():
 		return false // the repeated insert fails before the publish
-	case site.Dropped, site.Async(), site.StopsRedelivery(s.prog.Program):
+	case site.Dropped, site.Async(), site.StopsRedelivery(s.prog.Program), s.keepsFailureToItself():
 		return false // the broker does not learn of the failure
 	case s.skipsRepeat(s.Candidate), s.skipsUnchanged():
 		return false // the redelivery finds nothing to change
@@ -308,6 +303,36 @@ func (s candidate) redeliveryRepeats() bool {
 		}
 	}
 	return true
+}
+
+// keepsFailureToItself reports whether the function of s has no result, and each caller goes on to
+// succeed although the publish fails:
+//
+//	func alert(id string) { save(id); if err := publish(id); err != nil { log.Print(err) } }
+func (s candidate) keepsFailureToItself() bool {
+	site := s.Site().Path
+	if len(s.Func.Results) > 0 || s.Func.Parent != "" {
+		return false
+	}
+	watch := func(e outcome.Event, _ outcome.Marks) (outcome.Marks, bool) {
+		triesAgain := s.publishes(e.Node) && !e.ForOtherItem && e.IsReaction()
+		return 0, triesAgain || summary.CallReaches(s.prog.Summary, e.Node, ir.Receives)
+	}
+	mayNotice := func(caller ir.Call) bool {
+		after := s.prog.Outcomes.Ask(outcome.Question{Path: append([]ir.Call{caller}, site...), Outcome: outcome.Fails, Watch: watch})
+		answer, _ := after.Ends(func(e outcome.Ending) bool { return s.endsDelivery(caller.Func, e) })
+		return answer != outcome.Always
+	}
+	callers := s.callersInHandler(site[0])
+	return len(callers) > 0 && !slices.ContainsFunc(callers, mayNotice)
+}
+
+// endsDelivery reports whether no redelivery follows the ending e of f.
+func (c *checker) endsDelivery(f *ir.Func, e outcome.Ending) bool {
+	if e.How == outcome.Stops {
+		return !e.At.ForOtherItem && e.At.Node.HasEffect((*ir.Effect).EndsRedelivery)
+	}
+	return f.ErrResult >= 0 && e.Err == ir.No && !c.prog.Summary.Reach(f.Symbol).Has(ir.Receives)
 }
 
 // enqueuesAfterWrite reports whether s adds a job to a library's queue once the write is durable,
