@@ -19,7 +19,7 @@ func TestSlowPartitions(t *testing.T) {
 func TestSlowBalancerOfOtherProgram(t *testing.T) {
 	const producer = `package main; import ("context"; "os"; "github.com/segmentio/kafka-go")
 		func main() {
-			w := &kafka.Writer{Topic: "NAME", Balancer: &kafka.NAME{}}
+			w := &kafka.Writer{Topic: "NAME", Balancer: &kafka.BALANCER{}}
 			w.WriteMessages(context.TODO(), kafka.Message{Key: []byte(os.Args[1]), Value: []byte(os.Args[2])})
 		}`
 	const consumer = `package main; import ("context"; "database/sql"; "github.com/segmentio/kafka-go")
@@ -31,10 +31,11 @@ func TestSlowBalancerOfOtherProgram(t *testing.T) {
 				db.Exec("UPDATE NAME_products SET price = $2 WHERE sku = $1", m.Key, m.Value)
 			}
 		}`
-	want := map[string]verdict.Verdict{"Hash": verdict.Safe, "LeastBytes": verdict.Unsafe}
+	want := map[string]verdict.Verdict{"rates": verdict.Safe, "prices": verdict.Unsafe, "events": verdict.Unknown}
 	files := map[string]string{}
-	for name := range want {
-		files[name], files["send"+name] = strings.ReplaceAll(consumer, "NAME", name), strings.ReplaceAll(producer, "NAME", name)
+	for name, balancer := range map[string]string{"rates": "Hash", "prices": "LeastBytes", "events": "LeastBytes"} {
+		fill := strings.NewReplacer("NAME", name, "BALANCER", balancer).Replace
+		files[name], files["send"+name] = fill(consumer), fill(producer)
 	}
 	pass := check.NewPass(Name, enginetest.BuildModule(t, "", files))
 	Run(pass)

@@ -176,6 +176,9 @@ func (fd *partitionFinder) publicationOrder(handler *ir.Func) verdict.Reason {
 	for _, p := range fd.kafkaPublishes() {
 		switch {
 		case p.resolved && slices.Contains(names, p.topic):
+			if p.hasKey && p.keyed == ir.No && fd.mayBeNamesake(p, handler) {
+				p.keyed = ir.Unknown
+			}
 			certain, shown[p.topic] = append(certain, p.keyed), true
 		case p.resolved && !anyTopic, !fd.sameProgram(p.fn, handler):
 		case p.hasKey: // the client that ignores it may serve other topics
@@ -193,6 +196,22 @@ func (fd *partitionFinder) publicationOrder(handler *ir.Func) verdict.Reason {
 	why := verdict.OrderAssumed.Reason()
 	why.Symbol = consumed[0].String()
 	return why
+}
+
+// mayBeNamesake reports whether the topic of p may be on another cluster than that of handler: it has a
+// name such as "events", and their programs have no package of the module in common.
+func (fd *partitionFinder) mayBeNamesake(p kafkaPublish, handler *ir.Func) bool {
+	if len(heuristic.Words(p.topic)) > 1 || !heuristic.MessageSource.Matches(p.topic) {
+		return false
+	}
+	calls := fd.prog.Calls
+	sender, receiver := calls.BinariesOf(p.fn.Package), calls.BinariesOf(handler.Package)
+	for pkg, isOwn := range fd.prog.IR.Own {
+		if in := calls.BinariesOf(pkg); isOwn && calls.IsLinked(pkg) && in.Intersects(sender) && in.Intersects(receiver) {
+			return false
+		}
+	}
+	return !sender.Intersects(receiver)
 }
 
 // A kafkaPublish is one possible topic of a Kafka publish in fn.
