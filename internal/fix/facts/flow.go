@@ -190,6 +190,18 @@ func (fl *Flow) Receiver() (broker string, how Settling) {
 	return fl.handler.Broker, how
 }
 
+// Buffer returns the place at which the flow adds to a list in a field or global, on its way to the finding.
+func (fl *Flow) Buffer() (token.Position, bool) {
+	for _, c := range fl.path {
+		for n := range c.Func.All() {
+			if n.Kind == ir.NodeBuffer && cfg.GraphOf(c.Func).Precedes(n, c.Node) {
+				return n.Pos.Start(), true
+			}
+		}
+	}
+	return token.Position{}, false
+}
+
 // A Frame is a call in the user's code.
 type Frame struct {
 	Pos token.Position

@@ -186,6 +186,13 @@ func (op *Operation) Accompanies(other *Operation) bool {
 	return op == other || (op.Precedes(other) || other.Precedes(op)) && !needsError
 }
 
+// IsAlternativeTo reports whether op does the same kind of work as other, in another implementation of an interface's method.
+func (op *Operation) IsAlternativeTo(other *Operation) bool {
+	fork, inOneFunc := ir.CommonPrefix(op.path, other.path)
+	atInterface := !inOneFunc && fork > 0 && fork < min(len(op.path), len(other.path)) && op.path[fork-1].Node.Iface != ""
+	return atInterface && op.Kind == other.Kind && op.path[fork].Func.Parent == "" && other.path[fork].Func.Parent == "" // not a callback
+}
+
 // InTx reports whether op is known to run in a transaction.
 func (op *Operation) InTx() bool {
 	return paths.TransactionsOf(op.program().prog.Program).Place(op.path) == paths.Inside

@@ -22,6 +22,9 @@ import (
 
 const retryCaution = " Before that, make the work safe to repeat. Limit the attempts, and keep a message that still fails."
 
+const keepBatches = "If that is too slow, pass each message's acknowledgement along with it, and settle every message only after its own work or batch, in order where offsets are committed. " +
+	"Flush a batch on a timer too, and retry a failed one message by message."
+
 const deadLetters = "First give every queue that this code consumes a dead-letter exchange, with a queue bound to it. Declare a new queue with x-dead-letter-exchange. " +
 	"An existing one refuses other arguments and needs a policy, which the check cannot see: name it in an ignore comment."
 
@@ -41,6 +44,9 @@ func (p *planner) ackAfterWork() {
 		return
 	}
 	p.prepareForRetries(how)
+	if pos, ok := p.flow.Buffer(); ok && p.f.Category == category.OnFailure {
+		p.stepAt(pos, "If this list collects several messages, an error would hand back only the last of them. So first flush it for each message, before the acknowledgement. "+keepBatches, "")
+	}
 	work := p.flow.Frames
 	if p.f.Category != category.OnFailure { // the finding is at the ack or the receive
 		if op := cmp.Or(p.regularWork().Cited().First(), p.regularWork().First()); op != nil {
@@ -65,7 +71,7 @@ func (p *planner) ackAfterWork() {
 			"and let a worker handle the rows, with a limited number of attempts.", "")
 	case p.f.Category == category.BeforeEffect:
 		p.stepAt(p.f.Pos, "Acknowledge the message only after "+p.cite(work[top])+" and the rest of its work, in the same goroutine."+
-			cmp.Or(when(how == facts.ByOffset, " Handle the messages of a partition one at a time, since a commit covers all earlier ones."), " The broker's deadline must be longer than that work."), "")
+			cmp.Or(when(how == facts.ByOffset, " Handle the messages of a partition one at a time, since a commit covers all earlier ones. Work that waits for a later time would hold up the partition: store it as a job instead, and then commit."), " The broker's deadline must be longer than that work."), "")
 	}
 	lost := p.lostErrors(work[top:])
 	if p.f.Category != category.OnFailure {
@@ -116,11 +122,9 @@ func (p *planner) retryAlone() bool {
 func (p *planner) prepareForRetries(how facts.Settling) {
 	var marks, writes, calls, late []string
 	for _, op := range p.ops.Of(facts.Work) {
-		if op.Kind == facts.Publish && followsError(op) { // a dead letter
-			continue
-		}
 		hasRun := p.f.Category != category.OnFailure || !op.FollowsFinding()
 		switch line := p.describe(op); {
+		case op.Kind == facts.Publish && followsError(op): // a dead letter
 		case hasRun && p.mayHideRetry(op):
 			marks = append(marks, line)
 		case hasRun && op.Kind&(facts.Publish|facts.Request) != 0:

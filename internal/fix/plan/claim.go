@@ -35,7 +35,8 @@ func (p *planner) addClaim() {
 
 func (p *planner) applyOnce(write *facts.Operation) {
 	if write.Kind == facts.KeyWrite {
-		p.stepAt(write.Statement.Pos, "Make this write in a script that first sets a key for the message with NX, and stops if the key exists. Let the key outlive all redeliveries. "+p.messageID(write).advice, quote(write.Statement))
+		_, advice := p.messageID(write)
+		p.stepAt(write.Statement.Pos, "Make this write in a script that first sets a key for the message with NX, and stops if the key exists. Let the key outlive all redeliveries. "+advice, quote(write.Statement))
 		return
 	}
 	writes := p.writesWith(write)
@@ -66,11 +67,8 @@ func setsLastingState(op *facts.Operation) bool {
 // isTestedState reports whether op sets a constant state that the handler has tested before.
 func isTestedState(op *facts.Operation) bool {
 	state, _ := stateOf(op)
-	if !setsState(op) || len(state.Values) == 0 {
-		return false
-	}
 	test, _ := statusTest(op, state)
-	return test != ""
+	return setsState(op) && len(state.Values) > 0 && test != ""
 }
 
 // finishesRow reports whether op appears to give a row a state that it enters only once, such as paid.
@@ -181,8 +179,9 @@ func (p *planner) addKey(insert, lookup *facts.Operation) (key string) {
 		}
 		ids = slices.DeleteFunc(ids, func(name string) bool { return name == "id" || !heuristic.ReferenceColumn.Matches(name) })
 		key = keyBlank
+		_, advice := p.messageID(insert)
 		text = "Choose a unique key for the row that " + p.cite(insert.At) + " inserts. It must be the same in each delivery, and differ between rows that may rightly coexist, such as a failed attempt and a later one, or those are dropped. " +
-			when(len(ids) > 0, "The row has "+strings.Join(ids, ", ")+"; a key may need several, and the kind of row. ") + "If no columns are like that, add a nullable one: for the payment or other thing that the row stands for, since several messages may announce it, or else for the message's ID. " + p.messageID(insert).advice +
+			when(len(ids) > 0, "The row has "+strings.Join(ids, ", ")+"; a key may need several, and the kind of row. ") + "If no columns are like that, add a nullable one: for the payment or other thing that the row stands for, since several messages may announce it, or else for the message's ID. " + advice +
 			when(insert.InLoop(), " One message inserts several rows here, so the key must tell them apart, by the item or its position.")
 	}
 	index := when(usesSQL(insert), "CREATE UNIQUE INDEX <name> ON "+tableName(insert)+" ("+key+")"+partial+";")
@@ -270,13 +269,13 @@ func (p *planner) claimByLock(lookup, mark, effect *facts.Operation) {
 
 // claimByInbox records the message in a table of its own.
 func (p *planner) claimByInbox(write *facts.Operation, writes facts.Operations) {
-	id := p.messageID(write)
+	id, advice := p.messageID(write)
 	if p.f.Check != nil && p.f.Check.Record == finding.CacheEntry {
-		id = messageID{"<the key of today's check>", "Use the key of today's check as the ID."}
+		id, advice = "<the key of today's check>", "Use the key of today's check as the ID."
 	}
 	p.join(writes, "a record of the message")
-	text, code := p.recordMessage(write, id.blank)
-	p.step(text+" "+id.advice+when(write.InLoop(), " This write runs in a loop: put the whole loop into the transaction, or add the item to the ID."), code)
+	text, code := p.recordMessage(write, id)
+	p.step(text+" "+advice+when(write.InLoop(), " This write runs in a loop: put the whole loop into the transaction, or add the item to the ID."), code)
 	p.finishClaim(writes)
 }
 
@@ -303,10 +302,11 @@ func (p *planner) recordMessage(write *facts.Operation, id string) (text, code s
 	}
 	code = "CREATE TABLE inbox_messages (\n\tconsumer VARCHAR(100), message_id VARCHAR(255), received_at TIMESTAMP DEFAULT CURRENT_TIMESTAMP,\n\tPRIMARY KEY (consumer, message_id)\n);\n" +
 		"INSERT INTO inbox_messages (consumer, message_id) VALUES ('" + consumer + "', " + id + ")"
+	text = "No inbox table was recognized. Unless the service has one, add this, and record the message first. If that "
 	if p.isMySQL(write) {
-		return "No inbox table was recognized. Unless the service has one, add this, and record the message first. If that fails with MySQL's error 1062, " + skip, strings.Replace(code, "VARCHAR(255)", "VARBINARY(255)", 1)
+		return text + "fails with MySQL's error 1062, " + skip, strings.Replace(code, "VARCHAR(255)", "VARBINARY(255)", 1)
 	}
-	return "No inbox table was recognized. Unless the service has one, add this, and record the message first. If that inserts no row, " + skip, code + " ON CONFLICT DO NOTHING"
+	return text + "inserts no row, " + skip, code + " ON CONFLICT DO NOTHING"
 }
 
 // finishClaim adds what must hold around the transaction of a claim.
@@ -341,11 +341,8 @@ func (p *planner) leaseOutsideWork(mark, effect *facts.Operation) {
 		"A delivery that finds \"running\" fails, and is retried a limited number of times.", quote(p.call()))
 }
 
-// A messageID is the blank for the ID of a message, and a sentence about what fills it.
-type messageID struct{ blank, advice string }
-
-// messageID returns the ID with the strongest evidence in the functions that lead to op.
-func (p *planner) messageID(op *facts.Operation) messageID {
+// messageID returns a blank for the ID with the strongest evidence in the functions that lead to op, and advice on what fills it.
+func (p *planner) messageID(op *facts.Operation) (blank, advice string) {
 	var best facts.ID
 	var place string
 	var fields []string
@@ -367,15 +364,14 @@ func (p *planner) messageID(op *facts.Operation) messageID {
 			}
 		}
 	}
-	id := messageID{"<message ID>", "As the ID, take a value that each delivery repeats and no other message has, such as that of a payment for which this work is due once. Never take that of a user or another row that gets many messages."}
+	blank, advice = "<message ID>", "As the ID, take a value that each delivery repeats and no other message has, such as that of a payment for which this work is due once. Never take that of a user or another row that gets many messages."
 	if place != "" {
-		id = messageID{"<" + best.String() + ">", "The message is identified by " + best.String() + " in " + place + ", if its sender sets that." + when(len(best.ID) > 1, " Join its parts as text, with a separator.")}
+		blank, advice = "<"+best.String()+">", "The message is identified by "+best.String()+" in "+place+", if its sender sets that."+when(len(best.ID) > 1, " Join its parts as text, with a separator.")
 	}
 	// A broker's ID does not cover an event that is published twice.
 	if fields = distinct(fields); len(fields) > 0 && best.Evidence <= facts.ByProvider {
-		id.advice += " The message has " + strings.Join(fields, ", ") + "; prefer such a field, but only if this work is due once for each of its values."
+		advice += " The message has " + strings.Join(fields, ", ") + "; prefer such a field, but only if this work is due once for each of its values."
 	}
 	others := p.otherCallers(frames)
-	id.advice += when(others != "", " The calls at "+others+" lead here too: give each its own prefix, or no ID if it handles no message.") + " Apply a message whose ID is empty as today."
-	return id
+	return blank, advice + when(others != "", " The calls at "+others+" lead here too: give each its own prefix, or no ID if it handles no message.") + " Apply a message whose ID is empty as today."
 }

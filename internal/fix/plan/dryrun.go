@@ -2,7 +2,6 @@ package plan
 
 import (
 	"cmp"
-	"errors"
 	"go/token"
 	"slices"
 	"strings"
@@ -123,32 +122,26 @@ func join(a, separator, b string) string {
 
 // try runs the fixer as if the prerequisites were met, and follows its results.
 func (s *search) try(met []finding.Prerequisite) (finding.NoFix, *finding.FixRoute) {
-	pkg, results, err := s.run(met)
-	if err != nil {
-		return finding.NoFix{Reason: err.Error()}, nil
-	}
-	return s.follow(pkg, results, met)
-}
-
-// run returns the package as it would be with the prerequisites, and the fixer's results for it.
-func (s *search) run(met []finding.Prerequisite) (*edit.Package, []finding.Fix, error) {
 	pkg, cat := s.pkg, facts.Of(s.pkg).Catalog()
 	for _, need := range met {
 		if need.Scaffold != "" {
 			supposed := s.suppose(need.Scaffold)
 			if supposed.err != nil {
-				return nil, nil, supposed.err
+				return finding.NoFix{Reason: supposed.err.Error()}, nil
 			}
 			pkg = supposed.module.PackageOf(s.finding.Pos.Filename)
 			continue
 		}
 		var err error
 		if cat, _, err = cat.With("settings", []byte(need.Settings)); err != nil {
-			return nil, nil, errors.New("the settings cannot describe this code")
+			return finding.NoFix{Reason: "the settings cannot describe this code"}, nil
 		}
 	}
-	if cat != facts.Of(pkg).Catalog() {
-		defer facts.UseCatalog(pkg.Module, cat)()
-	}
-	return pkg, s.fixer(pkg, s.finding), nil
+	results := func() []finding.Fix {
+		if cat != facts.Of(pkg).Catalog() {
+			defer facts.UseCatalog(pkg.Module, cat)()
+		}
+		return s.fixer(pkg, s.finding)
+	}()
+	return s.follow(pkg, results, met)
 }

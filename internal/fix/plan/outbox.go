@@ -40,6 +40,9 @@ func (p *planner) storeMessage() {
 	case p.f.Category == category.OutboxOutsideTx:
 		writes := p.writesWith(change, send)
 		p.join(writes, "")
+		if helper := writes.Owner(); len(helper.OtherCallers(facts.Frame{})) > 1 {
+			p.step("If a caller makes the change that the event announces, start the transaction there, and include that change:", p.otherCallers([]facts.Frame{{}, helper}))
+		}
 		p.stepOver("If the event cannot be stored, roll the change back. Today:", p.swallowed(send.FramesFrom(writes.Owner())))
 	default:
 		p.replacePublish(change, send)
@@ -68,13 +71,16 @@ func (p *planner) replacePublish(change, send *facts.Operation) {
 	owner := facts.Operations{change, send}.Owner()
 	requests := before.Of(facts.Request).Where(func(r *facts.Operation) bool { // those whose failure prevents the publish
 		frames := r.FramesFrom(owner)
-		return frames != nil && frames[0].HasError() && !frames[0].IsGo() && !frames[0].SwallowsError()
+		return frames != nil && stopsOnError(frames[:1])
 	})
-	// The message must not be stored before the outcome of a request, which it may announce.
-	if last := before.Where(setsState).Last(); last != nil && slices.ContainsFunc(requests.Where(change.Precedes), func(r *facts.Operation) bool { return r.Precedes(last) }) {
-		change = last
+	// The message must not be stored before the outcome of a request, or a write that it needs: it may announce those.
+	first, writes := change, p.announcedWrites(change, send)
+	for _, w := range before.Of(facts.TableWrite).Where(first.Precedes) {
+		storesOutcome := setsState(w) && slices.ContainsFunc(requests.Where(first.Precedes), func(r *facts.Operation) bool { return r.Precedes(w) })
+		if storesOutcome || !slices.Contains(writes, w) && w.AlwaysPrecedes(send) && stopsOnError(w.FramesFrom(owner)) {
+			change, writes = w, p.announcedWrites(w, send)
+		}
 	}
-	writes := p.announcedWrites(change, send)
 	if wired := p.wiredOutbox(); wired != "" {
 		p.join(writes, "the publish")
 		p.stepAt(send.At.Pos, "The module has a wired outbox. A client call that it wraps stores its message if it gets the context "+wired+
@@ -93,6 +99,14 @@ func (p *planner) replacePublish(change, send *facts.Operation) {
 	} else {
 		p.join(writes, "the insert of the message")
 	}
+	if !slices.Contains(writes, first) {
+		p.step("This earlier write still commits by itself. If it must not stand without the message, have it mark its row as unfinished, clear the mark with the insert, and report the rows that keep it:", p.describe(first))
+	}
+	branches := p.ops.Of(facts.TableWrite).Where(func(w *facts.Operation) bool {
+		return w.HasTableOf(change) && w.Precedes(send) && !w.Accompanies(change) && !w.IsAlternativeTo(change)
+	})
+	p.stepOver("Where one of these other branches leads to the publish, it must store its message in the same way:",
+		slicex.Map(branches, func(w *facts.Operation) string { return p.cite(facts.Operations{w, change}.Owner()) }))
 	if own != nil {
 		p.steps = append(p.steps, *own)
 	} else {
@@ -109,6 +123,11 @@ func (p *planner) replacePublish(change, send *facts.Operation) {
 			return isNear && !slices.Contains(writes, w) && writes.Last().Precedes(w) && !w.IsAuxiliary()
 		})))
 	p.sendReliably(send)
+}
+
+// stopsOnError reports whether there are calls, and each passes on its error.
+func stopsOnError(calls []facts.Frame) bool {
+	return calls != nil && !slices.ContainsFunc(calls, func(f facts.Frame) bool { return !f.HasError() || f.IsGo() || f.SwallowsError() })
 }
 
 // announcedWrites returns change and the writes that must commit with it and with the message.
@@ -136,7 +155,7 @@ func (p *planner) sendReliably(send *facts.Operation) {
 	frames := send.FramesFrom(p.call())
 	lines := p.swallowed(frames[min(1, len(frames)):])
 	if why := send.Unconfirmed(); why != "" {
-		lines = append(lines, p.place(send.Statement.Pos)+": "+why)
+		lines = append(lines, p.place(send.Statement.Pos)+": "+why+libraries[send.Library].confirm)
 	}
 	p.stepOver("A lost message must not count as sent, so send through a call that waits for the broker's confirmation and returns its error. Today:", lines)
 	p.step("The message can now come late or twice, so its consumers must skip a duplicate. A message about the same entity that is still published directly may overtake it.", "")
@@ -231,21 +250,34 @@ func (p *planner) newOutbox(change, send *facts.Operation) {
 	}
 	p.step("The service has no outbox. Generate one, apply its migration, and start its relay in main, with a function that "+sender,
 		"deliverylint scaffold outbox -broker custom -driver "+cmp.Or(lib.driver, "sql"))
-	p.step("Build the message before the commit, after the writes whose IDs it needs, and store it. Leave out passwords and other secrets, since the row stays for a while:",
+	p.step("Build the message before the commit, after the writes whose IDs it needs, and store it. If it holds a secret, encrypt that, and let the relay decrypt it:",
 		"err = outbox.Enqueue(ctx, tx, outbox.Message{Topic: "+topic+", Key: <today's key>, Payload: <what "+p.call().Callee+" sends>})")
 }
 
-// mendRelay plans the repair of a relay that marks a row before it is sent.
+// mendRelay plans the repair of a relay that does not run, or marks a row before its work is done.
 func (p *planner) mendRelay() {
-	send, mark := p.ops.Of(facts.Publish|facts.Request).First(), p.ops.Of(facts.TableWrite|facts.OutboxWrite).First()
-	if p.f.Category != category.MarkBeforeConfirm || send == nil || mark == nil {
-		return
+	mark := p.ops.Of(facts.TableWrite | facts.OutboxWrite).Where(func(w *facts.Operation) bool {
+		return slices.ContainsFunc(p.f.Flow, func(s finding.Step) bool { return w.Frames()[len(w.Frames())-1].Pos == s.Pos })
+	}).First()
+	const retry = " Take a failed row again after a growing pause. After <limit> attempts, set it aside and alert."
+	switch {
+	case mark == nil:
+	case p.f.Category == category.NoRelay:
+		p.stepAt(mark.Statement.Pos, "A relay will also send the old rows of "+tableName(mark)+", so first mark those that are obsolete or were sent in another way. Then start the relay in main, and let its query select the rows as this statement stores them. "+
+			"It replaces any direct publish of these events, and marks a row only after the broker has confirmed it."+retry, statement(mark))
+	case p.f.Category != category.MarkBeforeConfirm:
+	case mark.FollowsFinding():
+		p.stepAt(mark.Statement.Pos, "Run this only for the ID of a row that the broker has confirmed in "+p.cite(p.call())+"."+retry, statement(mark))
+	default: // the mark takes an event or a job before its work
+		p.step("A row will be taken again after a crash. First make its work safe to repeat, with the row's ID as an idempotency key or a message ID. A row that recurs needs its due time in that key.", "")
+		p.stepAt(mark.Statement.Pos, "Make this a lease. In the same statement, count the attempt and set lease_until, a new column unless the row has one like it, to <now plus the longest time that a batch takes>. "+
+			"If it deletes the row or moves its due time, do that after the work instead."+p.whereToEdit(mark), statement(mark))
+		query := cmp.Or(p.ops.Of(facts.TableRead).Where(mark.HasTableOf).Where(func(r *facts.Operation) bool { return r.Precedes(mark) }).Last(), mark)
+		p.stepAt(query.Statement.Pos, "Also take the rows of "+tableName(mark)+" whose lease has ended, here and in any condition of that statement. If the column exists, first clear it in finished rows, or they are taken again.",
+			"WHERE (<today's condition> AND lease_until IS NULL) OR (lease_until < CURRENT_TIMESTAMP AND <attempts> < <limit>)")
+		p.step("Finish the row and clear lease_until only after its work has succeeded, or when it is cancelled. After a failure, let the lease run out. Alert on rows at the limit.", "")
 	}
-	text := "Run this only for a row that the broker has confirmed in " + p.cite(send.At) + "."
-	if mark.Precedes(send) {
-		text = "This takes a row before " + p.cite(send.At) + " has sent it. Make it a lease: store when it ends, and let the relay's query also select the rows whose lease has ended. " +
-			"Mark a row as sent only after the broker has confirmed it."
+	if send := p.atFinding().Of(facts.Publish).Last(); send != nil && len(p.steps) > 0 {
+		p.sendReliably(send)
 	}
-	p.stepAt(mark.Statement.Pos, text+" Count the attempts of a row, and set it aside after <limit>.", statement(mark))
-	p.sendReliably(send)
 }

@@ -88,20 +88,30 @@ func (p *planner) repairByHand() {
 	if plan := planners[p.f.Rule]; plan != nil && p.pkg != nil {
 		if p.flow = facts.FlowOf(p.pkg, p.f); p.flow != nil {
 			p.ops = p.flow.Operations
-			if plan(p); p.flow.IsPartial && len(p.steps) > 0 {
-				p.step("This flow is too large to list in full. Before you change it, look for further writes and calls that the steps above concern.", "")
-			}
+			plan(p)
 		}
 	}
 	switch o := p.f.Option; {
 	case len(p.steps) > 0:
+		p.noteGaps()
 	case p.f.Category == category.BeforeEffect:
-		p.stepAt(p.f.Pos, "The message is only in memory from here on. Pass a channel for the result along with it, let the code that takes it send the error of its work there, "+
-			"and wait for that before the acknowledgement. A batch must answer each of its messages, and be flushed by a timer."+retryCaution, "done := make(chan error, 1)\n<pass done along with the message>\nerr = <-done // acknowledge only if it is nil")
+		p.stepAt(p.f.Pos, "The message is only in memory from here on. Do its work here instead, by calling the code that takes it today, and acknowledge it only if that returns no error. "+keepBatches+retryCaution, "")
 	case o != nil:
 		p.stepAt(p.f.Pos, sentence(p.f.Advice())+" Set this option, in which pkg is "+o.Package+":", o.Name+" = "+o.Value)
 	default:
 		p.stepAt(p.f.Pos, sentence(p.f.Advice())+when(p.f.Rule == rulename.EarlyAck, retryCaution)+" The rule's page has examples:", "deliverylint explain -full "+p.f.Rule)
+	}
+}
+
+// noteGaps names the code that the steps so far do not cover.
+func (p *planner) noteGaps() {
+	shown := p.ops.Of(facts.TableWrite | facts.OutboxWrite).Where(func(op *facts.Operation) bool {
+		return slices.ContainsFunc(p.steps, func(s finding.PlanStep) bool { return s.Pos == op.Statement.Pos || s.Pos == op.At.Pos })
+	})
+	others := p.ops.Where(func(op *facts.Operation) bool { return slices.ContainsFunc(shown, op.IsAlternativeTo) })
+	p.stepOver("The store has other implementations. Repair each that is in use in the same way:", p.describeAll(others))
+	if p.flow.IsPartial {
+		p.step("This flow is too large to list in full. Before you change it, look for further writes and calls that the steps above concern.", "")
 	}
 }
 

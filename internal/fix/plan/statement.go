@@ -26,6 +26,8 @@ type library struct {
 	begin, noRow string
 	// recipe is set for a store without SQL, and names its outbox among the recipes.
 	recipe string
+	// confirm is set for a broker, and ends a sentence with the way to wait for it.
+	confirm string
 }
 
 // The names in the catalog of the libraries whose calls a plan rewrites.
@@ -46,6 +48,10 @@ var libraries = map[string]library{
 	bun:            {driver: "bun", begin: "RunInTx", noRow: "RowsAffected() is 0"},
 	mongo:          {begin: "a session's WithTransaction, which needs a replica set", noRow: "MatchedCount is 0", recipe: "MongoDB"},
 	"dynamodb":     dynamo, "guregu-dynamo": dynamo, "ddb": dynamo,
+	"amqp091":  {confirm: "; call Confirm on the channel, publish with PublishWithDeferredConfirm, and test its Wait"},
+	"kafka-go": {confirm: "; give the Writer RequiredAcks: kafka.RequireAll, and no Async"},
+	"sarama":   {confirm: "; use SendMessage of a SyncProducer, with WaitForAll"},
+	"nats.go":  {confirm: "; publish through JetStream, to a stream that holds the subject"},
 }
 
 // usesSQL reports whether op writes to a relational database.

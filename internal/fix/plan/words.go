@@ -88,10 +88,8 @@ func (p *planner) describe(op *facts.Operation) string {
 func (p *planner) describeAll(ops facts.Operations) []string { return slicex.Map(ops, p.describe) }
 
 func sentence(clause string) string {
-	if clause == "" {
-		return ""
-	}
-	return strings.ToUpper(clause[:1]) + clause[1:] + "."
+	first := min(1, len(clause))
+	return strings.ToUpper(clause[:first]) + clause[first:] + when(clause != "", ".")
 }
 
 // when returns text if a condition holds, and otherwise "".
