@@ -92,12 +92,12 @@ func (p *planner) mendCheck() {
 	}).First()
 	check := p.f.Check
 	if check == nil { // an insert lacks a key, or its outcome is not tested
-		if insert := cited.Where((*facts.Operation).Inserts).First(); insert != nil && p.f.Category == category.ClaimIgnored {
-			if len(cited) > 1 {
-				p.claimByRecord(insert, cited.Last(), nil)
-			} else {
-				p.claimByKey(insert, lookup)
-			}
+		switch insert := cited.Where((*facts.Operation).Inserts).First(); {
+		case insert == nil, p.f.Category != category.ClaimIgnored:
+		case len(cited) > 1:
+			p.claimByRecord(insert, cited.Last(), nil)
+		default:
+			p.claimByKey(insert, lookup)
 		}
 		return
 	}

@@ -80,7 +80,10 @@ func (s *search) follow(pkg *edit.Package, results []finding.Fix, met []finding.
 	}
 	var deadEnd finding.NoFix
 	for _, r := range results {
-		if r.Requires == nil || isMet(met, *r.Requires) {
+		isSame := func(m finding.Prerequisite) bool {
+			return m.Scaffold == r.Requires.Scaffold && m.Settings == r.Requires.Settings
+		}
+		if r.Requires == nil || slices.ContainsFunc(met, isSame) {
 			continue
 		}
 		need, next := *r.Requires, r.Declined.Next
@@ -101,10 +104,6 @@ func (s *search) follow(pkg *edit.Package, results []finding.Fix, met []finding.
 		deadEnd = cmp.Or(deadEnd, rest)
 	}
 	return finding.NoFix{Reason: join(results[0].Declined.Reason, "; ", deadEnd.Reason), Next: deadEnd.Next}, nil
-}
-
-func isMet(met []finding.Prerequisite, need finding.Prerequisite) bool {
-	return slices.ContainsFunc(met, func(m finding.Prerequisite) bool { return m.Scaffold == need.Scaffold && m.Settings == need.Settings })
 }
 
 // newRoute returns the route to a fix. It quotes the fix unless that rests on a made-up setting.

@@ -95,10 +95,7 @@ func (p *planner) swallowed(frames []facts.Frame) (lines []string) {
 
 // failTogether adds the step that makes a failure of one of the writes reach the sender of the message.
 func (p *planner) failTogether(writes facts.Operations) {
-	var lines []string
-	for _, w := range writes {
-		lines = append(lines, p.swallowed(w.Frames())...)
-	}
+	lines := p.swallowed(slices.Concat(slicex.Map(writes, (*facts.Operation).Frames)...))
 	outcome := "lead to a limited number of retries, and then to a dead letter"
 	if _, how := p.flow.Receiver(); how == facts.ByResponse {
 		outcome = "be answered with status 500"

@@ -88,7 +88,8 @@ func (p *planner) replacePublish(change, send *facts.Operation) {
 		return
 	}
 	own := p.ownOutbox(change)
-	if own == nil && !slices.ContainsFunc(requests, change.Precedes) && p.resendFromRow(writes, send) {
+	isCommitted := p.f.Category == category.AfterCommit || p.f.Category == category.DualWrite
+	if own == nil && isCommitted && !slices.ContainsFunc(requests, change.Precedes) && p.resendFromRow(writes, send) {
 		p.sendReliably(send)
 		return
 	}
@@ -177,9 +178,6 @@ func (p *planner) waitingState(op *facts.Operation) (facts.SetColumn, bool) {
 // resendFromRow plans a job that sends the message again from a row that waits for its consumer. It
 // reports whether the writes leave such a row before the publish.
 func (p *planner) resendFromRow(writes facts.Operations, send *facts.Operation) bool {
-	if p.f.Category != category.AfterCommit && p.f.Category != category.DualWrite {
-		return false
-	}
 	for _, w := range slices.Backward(writes) {
 		state, ok := p.waitingState(w)
 		movesOn := func(later *facts.Operation) bool { return w.Precedes(later) && later.HasTableOf(w) && setsState(later) }
@@ -271,11 +269,11 @@ func (p *planner) mendRelay() {
 	default: // the mark takes an event or a job before its work
 		p.step("A row will be taken again after a crash. First make its work safe to repeat, with the row's ID as an idempotency key or a message ID. A row that recurs needs its due time in that key.", "")
 		p.stepAt(mark.Statement.Pos, "Make this a lease. In the same statement, count the attempt and set lease_until, a new column unless the row has one like it, to <now plus the longest time that a batch takes>. "+
-			"If it deletes the row or moves its due time, do that after the work instead."+p.whereToEdit(mark), statement(mark))
+			"If it marks the row as sent, deletes it or moves its due time, do that after the work instead."+p.whereToEdit(mark), statement(mark))
 		query := cmp.Or(p.ops.Of(facts.TableRead).Where(mark.HasTableOf).Where(func(r *facts.Operation) bool { return r.Precedes(mark) }).Last(), mark)
 		p.stepAt(query.Statement.Pos, "Also take the rows of "+tableName(mark)+" whose lease has ended, here and in any condition of that statement. If the column exists, first clear it in finished rows, or they are taken again.",
-			"WHERE (<today's condition> AND lease_until IS NULL) OR (lease_until < CURRENT_TIMESTAMP AND <attempts> < <limit>)")
-		p.step("Finish the row and clear lease_until only after its work has succeeded, or when it is cancelled. After a failure, let the lease run out. Alert on rows at the limit.", "")
+			when(usesSQL(mark), "WHERE (<today's condition> AND lease_until IS NULL) OR (lease_until < CURRENT_TIMESTAMP AND <attempts> < <limit>)"))
+		p.step("After the work has succeeded, finish the row, and clear its lease and attempts. Also clear the lease wherever a row is cancelled, rescheduled or rejected for good. After any other failure, let it run out. Alert on rows at the limit.", "")
 	}
 	if send := p.atFinding().Of(facts.Publish).Last(); send != nil && len(p.steps) > 0 {
 		p.sendReliably(send)

@@ -59,9 +59,7 @@ func (p *planner) place(pos token.Position) string {
 func (p *planner) otherCallers(frames []facts.Frame) string {
 	var places []string
 	for i := 1; i < len(frames); i++ {
-		for _, other := range frames[i].OtherCallers(frames[i-1]) {
-			places = append(places, p.place(other.Pos))
-		}
+		places = append(places, slicex.Map(frames[i].OtherCallers(frames[i-1]), func(f facts.Frame) string { return p.place(f.Pos) })...)
 	}
 	return strings.ReplaceAll(listing(places), "\n", ", ")
 }
