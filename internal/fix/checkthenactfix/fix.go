@@ -60,11 +60,17 @@ func checkRetries(claim *edit.Site) (assumptions []string, err error) {
 // work is the effects that a message must have only once.
 const work = facts.WritesStore | facts.Publishes | facts.CallsOut
 
-// checkInside fails unless the open transaction covers all work of the statements, apart from a call.
+// checkInside fails unless the open transaction covers all work of the statements, apart from a call,
+// and the reads that follow that call.
 func checkInside(call *edit.Site, list []ast.Stmt) error {
 	for _, c := range facts.OuterCalls(call.File, &ast.BlockStmt{List: list}, work) {
 		if c.Call != call.Call && (!facts.RunsInOpenTx(c) || facts.EffectsOf(c.Package, c.Call).Any(facts.Publishes|facts.CallsOut)) {
 			return edit.Decline("a rollback would not undo "+c.CalleeName(c.Call)+", so a redelivery would repeat it", "run all writes in the transaction, and store a publish in an outbox")
+		}
+	}
+	for _, c := range facts.OuterCalls(call.File, &ast.BlockStmt{List: list}, facts.ReadsStore) {
+		if c.Call.Pos() > call.Call.Pos() && facts.MayBeInTx(c) && !facts.RunsInOpenTx(c) {
+			return edit.Decline(c.CalleeName(c.Call)+" reads outside the transaction, and would no longer see the mark", "run it in the transaction")
 		}
 	}
 	return nil

@@ -277,6 +277,9 @@ func (m *marker) afterWork() error {
 	if first < 0 || first >= at || facts.EffectsOf(s.Package, edit.Span{From: m.Check.Call.End(), To: list[first].Pos()}).Any(work) {
 		return edit.Decline("the message is recorded only on some of the paths that do the work", joinByHand)
 	}
+	if err := facts.MayJoin(s, edit.SpanOf(list[first:at+1])); err != nil {
+		return err
+	}
 	if write, tx := callbackIn(s.File, list[first]); tx != nil {
 		return m.intoCallback(write, tx, list[first+1:at])
 	}
@@ -337,6 +340,10 @@ func (m *marker) beforeCommit(tx *facts.Tx, before []ast.Stmt) error {
 	case len(tx.Commits) > 1 || commit == nil:
 		return edit.Decline("the transaction is committed in several places", joinByHand)
 	case commit.Stmt.Pos() > s.Call.Pos():
+		followsCommit := func(stmt ast.Stmt) bool { return stmt.Pos() >= commit.Stmt.Pos() }
+		if err := checkInside(s, slices.DeleteFunc(s.Behind(), followsCommit)); err != nil {
+			return err
+		}
 	case !commit.Returns() || edit.Final(commit.Stmts()) != edit.Final(slices.DeleteFunc(slices.Clone(before), s.Tells)):
 		return edit.Decline("other code runs between the commit and the record", joinByHand)
 	default:

@@ -75,9 +75,16 @@ func inNewTx(r Request, in inbox, id *messageID) (*onceClaim, error) {
 	return c, c.planExits(r, slices.Concat(work, later), "")
 }
 
-// failsByRowCount reports whether statements test a row count, and return nothing but errors.
+// failsByRowCount reports whether statements test a row count only for zero, and return nothing but errors.
 func failsByRowCount(s *edit.Site, tests []ast.Stmt) bool {
 	block := &ast.BlockStmt{List: tests}
+	isOtherTest := func(test *ast.IfStmt) bool {
+		cond, ok := test.Cond.(*ast.BinaryExpr)
+		return !ok || !s.Info.Types[cond.Y].IsNil() && (cond.Op != token.EQL || s.Source(cond.Y) != "0")
+	}
+	if edit.Contains(block, isOtherTest) {
+		return false
+	}
 	return edit.Mentions(block, "RowsAffected") && facts.SuccessfulReturns(s, block) == 0 && facts.OnlyReads(s, edit.SpanOf(tests))
 }
 

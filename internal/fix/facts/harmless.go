@@ -4,7 +4,6 @@ import (
 	"errors"
 	"go/ast"
 	"go/types"
-	"reflect"
 	"slices"
 	"strings"
 
@@ -14,7 +13,6 @@ import (
 	"github.com/deliverylint/deliverylint/internal/know/catalog"
 	"github.com/deliverylint/deliverylint/internal/know/sqltext"
 	"github.com/deliverylint/deliverylint/internal/program/outcome"
-	"github.com/deliverylint/deliverylint/internal/program/store"
 	"github.com/deliverylint/deliverylint/internal/query/paths"
 )
 
@@ -139,11 +137,12 @@ func (s split) suitsDuplicate(a action) bool {
 // MaySkip returns an error unless a duplicate can skip the code around s, and run the rest of its handler.
 func MaySkip(s *edit.Site, code ast.Node) error {
 	return checkSplits(s, code, func(parts split) error {
-		// If a refusal depends on what is stored, the redelivery is meant to find something else.
+		// A refusal deep in a later call is about that call, unless it may depend on what is stored.
 		reads := slices.ContainsFunc(parts.kept, func(a action) bool { return a.kind == readsRows })
 		for _, x := range parts.refusals {
 			at := s.At(x.Node.Pos.Start())
-			if isSkipped := at != nil && edit.Encloses(code, at.Around[0]); reads && !isSkipped {
+			isOwn := sharedCalls(x.path, parts.chain.Path) == len(x.path)-1 && !parts.handlesFailure(action{step: x})
+			if isSkipped := at != nil && edit.Encloses(code, at.Around[0]); (isOwn || reads) && !isSkipped {
 				return edit.Decline("the handler may ask for a redelivery after the commit ("+placeOfCall(x.Call)+"), which would skip the work", oneTransaction)
 			}
 		}
@@ -274,10 +273,18 @@ func MayJoin(s *edit.Site, code ast.Node) error {
 	if IsPanicDropped(s) {
 		return edit.Decline("the code recovers from a panic, which would hide the rollback of the earlier writes", "return the panic as an error")
 	}
+	for _, call := range OuterCalls(s.File, s.Body(), WritesStore) {
+		if v := rememberedBelow(call); v != nil && edit.Encloses(code, call.Call) {
+			return errors.New("a failed commit would not undo the change to " + v.Name() + ", so a redelivery would repeat it")
+		}
+	}
 	actions, err := actionsIn(s, code)
 	for _, write := range actions {
 		if write.kind != writesRows || slices.Contains(q.inboxInserts(), write.Call) {
 			continue
+		}
+		if table := q.Table(write.effect.Table); table != nil && table.NoRollback {
+			return errors.New(table.Name + " was created with a storage engine that has no transactions")
 		}
 		// A loop around the code begins a transaction for each iteration.
 		isRepeated := slices.ContainsFunc(write.path[1:], func(c ir.Call) bool { return c.Node.InLoop })
@@ -300,32 +307,33 @@ func (q *Program) checkUncommitted(s *edit.Site, write, later action) error {
 	name := write.effect.Table
 	switch txs := paths.TransactionsOf(q.prog.Program); {
 	case txs.Place(write.path) == paths.Inside && txs.Share(write.path, later.path) == paths.Together: // nothing changes
-	case later.kind == unknownAction, later.kind == requests:
+	case later.kind == unknownAction, later.kind == requests, later.kind == writesKey:
 		return errors.New(later.place() + " would run before the writes are committed")
 	case IsFailureDropped(s):
 		return edit.Decline("a caller drops the error, which would hide the rollback of the earlier writes", "have a failed message delivered again")
-	case q.raisesLock(s, write, later):
-		return edit.Decline("the foreign key of "+name+" takes a shared lock that the next statement must raise, so two transactions could deadlock", "write "+later.effect.Table+" first")
 	case later.kind == writesRows && firesWrites(q.Table(name)) && firesWrites(q.Table(later.effect.Table)):
 		return errors.New("the rows that a trigger of " + name + " writes may have to differ in their time, but now() is constant in a transaction")
 	case name == "":
 	case q.needsLaterTime(write, later):
 		return errors.New("rows of " + name + " may have to differ in their time, but now() is constant in a transaction")
-	case later.effect.Table != name:
-	case later.kind == writesRows && !write.onlyInserts() && !later.onlyInserts() && !locksSameRows(write, later):
-		return edit.Decline("one transaction would lock several rows of "+name+", so two of them could deadlock", "begin a transaction that locks the rows in a fixed order")
+	case readsOtherRows(write, later):
+		return errors.New(later.place() + " reads " + name + ", and would miss the rows that other deliveries have not committed yet")
+	default:
+		return q.checkLocks(s, write, later)
 	}
 	return nil
 }
 
-// raisesLock reports whether a statement needs an exclusive lock on a row that an earlier write refers to.
-// In PostgreSQL, such a reference does not block a plain update.
-func (q *Program) raisesLock(s *edit.Site, write, later action) bool {
-	table, e := q.Table(write.effect.Table), later.effect
-	updates := later.kind == writesRows && !later.onlyInserts()
-	isBlocked := e.Lock || e.Op == catalog.Delete || updates && slices.Contains(Databases(s.Module), "mysql")
-	return isBlocked && table != nil && write.onlyInserts() &&
-		slices.ContainsFunc(table.ForeignKeys, func(key sqltext.ForeignKey) bool { return key.Table == e.Table })
+// readsOtherRows reports whether a statement may read more of a table than an earlier write has locked, as a sum does.
+func readsOtherRows(write, later action) bool {
+	name, s := write.effect.Table, later.effect.Statement
+	switch {
+	case later.effect.Table != name:
+		return s != nil && slices.Contains(s.Tables, name)
+	case later.kind == readsRows:
+		return write.onlyInserts() || !locksSameRows(write, later)
+	}
+	return s != nil && s.Rereads
 }
 
 // needsLaterTime reports whether a statement may rely on a later now() than an earlier write to its table.
@@ -334,8 +342,8 @@ func (q *Program) needsLaterTime(write, later action) bool {
 	isNow := func(c sqltext.Column) bool { return c.From == sqltext.FromNow }
 	isTime := func(column string) bool { return strings.HasPrefix(table.Types[column], "timestamp") }
 	switch {
-	case later.effect.Table != write.effect.Table: // the conditions of a subquery are not known
-		return s != nil && table != nil && slices.Contains(s.Tables, table.Name) && slices.ContainsFunc(table.Columns, isTime)
+	case later.effect.Table != write.effect.Table:
+		return false
 	case s != nil && slices.ContainsFunc(s.Compared, isNow):
 		return true
 	case later.kind != writesRows, !write.onlyInserts(), !later.onlyInserts():
@@ -344,18 +352,6 @@ func (q *Program) needsLaterTime(write, later action) bool {
 		return s != nil && slices.ContainsFunc(s.Set, isNow)
 	}
 	return slices.ContainsFunc(table.Columns, isTime) // it may order the two rows
-}
-
-// locksSameRows reports whether two writes to a table select their rows by the same values.
-func locksSameRows(a, b action) bool {
-	first, second := store.FilterOf(a.effect).Comparisons, store.FilterOf(b.effect).Comparisons
-	if a.Call == b.Call { // a loop or a helper is given different rows
-		return len(first) == 0 && a.effect.Op == catalog.Update
-	}
-	isSame := func(x, y store.Comparison) bool {
-		return x.Name == y.Name && x.Literal == y.Literal && reflect.DeepEqual(x.Value, y.Value)
-	}
-	return slices.EqualFunc(first, second, isSame)
 }
 
 // firesWrites reports whether a table, which may be nil, has a trigger that changes other rows. The rules do not see those.

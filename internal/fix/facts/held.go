@@ -63,11 +63,30 @@ func rememberedBeside(s *edit.Site, path []ir.Call) *types.Var {
 			if !caller.UsesVar(stmt, func(v *types.Var) bool { return v.Kind() == types.LocalVar || v.Kind() == types.ParamVar }) {
 				continue
 			}
-			for _, v := range stateChangedBy(caller.File, stmt) {
-				if (!v.IsField() || slices.Contains(fields, v)) && !strings.HasPrefix(edit.TypeName(v.Type()), "sync") {
-					return v
-				}
+			if v := lastingChange(caller.File, stmt, fields); v != nil {
+				return v
 			}
+		}
+	}
+	return nil
+}
+
+// rememberedBelow is like rememberedBeside for the functions through which the call of s writes.
+func rememberedBelow(s *edit.Site) *types.Var {
+	var fields []*types.Var
+	for _, fn := range Below(s.File, s.Call)[1:] {
+		if decl, ok := fn.Node.(*ast.FuncDecl); ok && decl.Recv != nil && EffectsOf(fn.Package, decl).Any(WritesStore) {
+			fields = append(fields, edit.FieldsOf(fn.Info.TypeOf(decl.Recv.List[0].Type))...)
+		}
+	}
+	return lastingChange(s.File, s.Call, fields)
+}
+
+// lastingChange returns a global or one of the fields that some code changes, other than a lock or an atomic counter, or nil.
+func lastingChange(f *edit.File, code ast.Node, fields []*types.Var) *types.Var {
+	for _, v := range stateChangedBy(f, code) {
+		if (!v.IsField() || slices.Contains(fields, v)) && !strings.HasPrefix(edit.TypeName(v.Type()), "sync") {
+			return v
 		}
 	}
 	return nil

@@ -163,6 +163,8 @@ func (m *Mark) ColumnOf(x ast.Expr) (column string, isVerbatim bool) {
 	}
 	values := Assignments(s.Module, root)
 	if field, ok := x.(*ast.SelectorExpr); ok {
+		// The update may be given the address of the row too.
+		values = slices.DeleteFunc(slices.Clone(values), func(o Origin) bool { return o.Out && edit.Encloses(m.Call.Call, o.Expr) })
 		sets := Assignments(s.Module, s.Var(field.Sel))
 		isLoaded := slices.ContainsFunc(slices.Concat(values, sets), func(o Origin) bool { return o.Expr == s.Call })
 		i := slices.IndexFunc(m.Table.Columns, func(c string) bool { return heuristic.Normalize(c) == heuristic.Normalize(field.Sel.Name) })

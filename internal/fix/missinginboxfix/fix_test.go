@@ -42,6 +42,13 @@ func (b *Book) Handle(e Event) error {
 
 		{"refusal by the caller", table, `var ready bool; db.QueryRow("SELECT open FROM days").Scan(&ready);` + add + `if !ready { return errors.New("later") };`, each, "no: after the commit"},
 		{"own error after the commit", table, "var err error\nif e.Account == \"\" {\nerr = errors.New(\"later\")\n}\n" + work + "if b != nil {\nreturn err\n}\n", "", "no: a redelivery would skip it"},
+		{"opposite lock order", table, work + with(work, "accounts", "totals"), `func Close() { tx, _ := db.Begin(); tx.Exec("UPDATE totals SET n = 0"); tx.Exec("UPDATE accounts SET n = 0"); tx.Commit() }`, "no: locks totals before accounts"},
+		{"other row count", table, `res, err := db.Exec("UPDATE accounts SET n = n + 1 WHERE id = $1", e.Account)
+			if err != nil { return err }
+			if n, _ := res.RowsAffected(); n > 1 { return errors.New("odd") }
+			`, "", "no: runs after the commit"},
+		{"sum of uncommitted rows", table, work + line + with(line, "INSERT INTO lines (id) VALUES ($1)", "UPDATE totals SET n = (SELECT count(*) FROM lines) WHERE id = $1"), "", "no: would miss the rows"},
+		{"engine without transactions", table, work, `const accounts = "CREATE TABLE accounts (id char(9), book char(9), n int) ENGINE=MyISAM"`, "no: has no transactions"},
 		{"narrow column", with(table, "message_id text", "message_id varchar(20)"), work, "", "no: not known to hold"},
 		{"dropped panic", table, "defer func() { _ = recover() }()\n" + add, each, "no: recovers from a panic"},
 		{"dropped error", table, with(add, "return err", "println(err)"), with(each, work, work+line), "no: drops the error"},

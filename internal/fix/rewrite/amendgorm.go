@@ -75,13 +75,21 @@ func isFound(s *edit.Site, model ast.Expr) bool {
 	if !ok || s.Var(address.X) == nil {
 		return false
 	}
+	isPart := func(x ast.Expr) bool { return s.Var(edit.Root(x)) == s.Var(address.X) }
+	if edit.Contains(s.Syntax, func(assign *ast.AssignStmt) bool { return slices.ContainsFunc(assign.Lhs, isPart) }) {
+		return false
+	}
+	ahead := s.Ahead()
+	if runner := facts.TxRunner(s); runner != nil {
+		ahead = append(ahead, runner.Ahead()...)
+	}
 	return slices.ContainsFunc(facts.Assignments(s.Module, s.Var(address.X)), func(value facts.Origin) bool {
 		call, _ := value.Call()
 		if call == nil || !s.Is(call, "gorm.io/gorm", "DB", "First", "Take", "Last") || edit.Mentions(call, "Select") {
 			return false
 		}
 		h := facts.HandlingOf(s.Enclosing(call))
-		return h != nil && !h.Narrowed && h.Returns() && slices.Contains(s.Ahead(), h.Stmt)
+		return h != nil && !h.Narrowed && h.Returns() && slices.Contains(ahead, h.Stmt)
 	})
 }
 

@@ -138,6 +138,7 @@ func (r *ddlReader) createTable() {
 	for _, option := range r.list() {
 		t.open = t.open || option.contains("INHERITS", "SELECT")
 		t.mysql = t.mysql || option.contains("ENGINE")
+		t.noRollback = t.noRollback || option.contains("ENGINE") && option.contains("MYISAM", "ARIA", "MEMORY", "ARCHIVE", "CSV")
 		t.partitioned = t.partitioned || option.contains("PARTITION")
 		if option.at("PRIMARY") { // Spanner
 			option.definition(t)

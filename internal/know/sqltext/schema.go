@@ -27,6 +27,8 @@ type Table struct {
 	Open bool
 	// Partitioned reports whether the table has a partition key, which each unique key must include.
 	Partitioned bool
+	// NoRollback reports whether it was created with a storage engine of MySQL that has no transactions.
+	NoRollback bool
 	// Columns are the known columns.
 	Columns []string
 	// Fixed are the columns with a constant default.
@@ -98,6 +100,7 @@ func markDisputed(tables map[string]*Table, all []*database) {
 func (t *Table) merge(def *tableDef) {
 	t.Created, t.Open = t.Created || def.created, t.Open || def.open
 	t.Partitioned = t.Partitioned || def.partitioned
+	t.NoRollback = t.NoRollback || def.noRollback
 	for _, k := range def.keys {
 		name := strings.Join(k.columns, ",")
 		isNew := !slices.ContainsFunc(t.Keys, func(other []string) bool { return slices.Equal(other, k.columns) })
@@ -187,6 +190,7 @@ type tableDef struct {
 	dropped       bool
 	mysql         bool
 	partitioned   bool
+	noRollback    bool
 	columns       []*column // including the dropped ones
 	byName        map[string]*column
 	keys          []uniqueKey
