@@ -75,6 +75,7 @@ func Handle(e Event) error {
 		{"optional status", load + unless + work + with(with(pay, "tx.", "db."), "return err", "println(err)"), "no: update of the status fails"},
 		{"dropped panic", "defer func() { _ = recover() }()\n" + check + begin + txWork + commit + record, "no: recovers from a panic"},
 		{"claim before a read on the pool", begin + claim + load + txWork + commit, "no: reads outside the transaction"},
+		{"memory before the record", check + work + "total++\n" + record, "no: change to total"},
 		{"other pool", check + with(begin, "db.", "other.") + txWork + commit + record, "no: not known to use db"},
 		{"exit after the commit", check + begin + txWork + commit + skip + record, "no: between the commit and the record"},
 		{"exit in a callback", check + callback(skip+txWork) + record, "no: gets to the end"},

@@ -374,6 +374,8 @@ func (m *marker) intoCallback(write *edit.Site, tx *facts.Tx, between []ast.Stmt
 	switch {
 	case !m.Inserts: // its new condition would have to move with it
 		return errNoForm
+	case facts.IsPanicDropped(write):
+		return edit.Decline(runner.CalleeName(runner.Call)+" recovers from a panic, which would hide the rollback of the work", "return the panic as an error")
 	case !isSibling, slices.ContainsFunc(body[:len(body)-1], m.maySucceedEarly), followsFailure:
 		return edit.Decline("the message is not recorded exactly if its transaction gets to the end", joinByHand)
 	case slices.ContainsFunc(between, func(stmt ast.Stmt) bool { return !s.Tells(stmt) && !m.testsOutcome(stmt) }):

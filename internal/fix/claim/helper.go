@@ -16,7 +16,7 @@ import (
 // InOwnTransaction moves the code's own check, writes and record into the module's transaction helper.
 func InOwnTransaction(change *edit.Change, r Request) (assumptions []string, err error) {
 	s, helpers := r.Write, helpersAt(r.Write)
-	if len(helpers) != 1 || facts.MayBeInTx(s) {
+	if len(helpers) != 1 || facts.DropsPanic(helpers[0].body.File, helpers[0].body.Node) || facts.MayBeInTx(s) {
 		return nil, errors.New("no single helper can begin a transaction here")
 	}
 	var message *types.Var // the last one that the check needs

@@ -1,6 +1,7 @@
 package claim
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"go/ast"
@@ -36,16 +37,15 @@ func chooseInbox(r Request) (inbox, error) {
 		return inbox{}, edit.Decline("the module has several inboxes", "choose one in .deliverylint.yml: `inbox: {functions: ["+declared[0].FullName()+"]}`")
 	}
 	own := facts.OwnInboxes(r.Write.Package)
-	if roomy := slices.DeleteFunc(slices.Clone(own), func(in *facts.Inbox) bool { return checkRoom(r.Write, in) != nil }); len(roomy) > 0 {
-		own = roomy
-	}
-	switch len(own) {
-	case 0:
+	if len(own) == 0 {
 		return inbox{}, nil
-	case 1:
-		return inbox{own: own[0]}, checkRoom(r.Write, own[0])
 	}
-	return inbox{}, edit.Decline("the service records its messages in both "+own[0].Table+" and "+own[1].Table, "record this one in either, in the transaction of its writes")
+	// Any table with room will do, but one with a column for the consumer is meant to be shared.
+	slices.SortFunc(own, func(a, b *facts.Inbox) int {
+		return cmp.Or(cmp.Compare(b.Consumer, a.Consumer), cmp.Compare(a.Table, b.Table))
+	})
+	best := own[max(0, slices.IndexFunc(own, func(in *facts.Inbox) bool { return checkRoom(r.Write, in) == nil }))]
+	return inbox{own: best}, checkRoom(r.Write, best)
 }
 
 // minConsumerName is the width that a hashed name needs.

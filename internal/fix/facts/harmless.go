@@ -273,10 +273,8 @@ func MayJoin(s *edit.Site, code ast.Node) error {
 	if IsPanicDropped(s) {
 		return edit.Decline("the code recovers from a panic, which would hide the rollback of the earlier writes", "return the panic as an error")
 	}
-	for _, call := range OuterCalls(s.File, s.Body(), WritesStore) {
-		if v := rememberedBelow(call); v != nil && edit.Encloses(code, call.Call) {
-			return errors.New("a failed commit would not undo the change to " + v.Name() + ", so a redelivery would repeat it")
-		}
+	if v := rememberedIn(s, code); v != nil {
+		return errors.New("a rollback would not undo the change to " + v.Name() + ", which a redelivery would find")
 	}
 	actions, err := actionsIn(s, code)
 	for _, write := range actions {
@@ -285,6 +283,9 @@ func MayJoin(s *edit.Site, code ast.Node) error {
 		}
 		if table := q.Table(write.effect.Table); table != nil && table.NoRollback {
 			return errors.New(table.Name + " was created with a storage engine that has no transactions")
+		}
+		if st := write.effect.Statement; st != nil && st.Rereads && write.onlyInserts() { // as for the next number
+			return errors.New(write.place() + " reads its own table, and would miss the rows that other deliveries have not committed yet")
 		}
 		// A loop around the code begins a transaction for each iteration.
 		isRepeated := slices.ContainsFunc(write.path[1:], func(c ir.Call) bool { return c.Node.InLoop })
@@ -311,12 +312,14 @@ func (q *Program) checkUncommitted(s *edit.Site, write, later action) error {
 		return errors.New(later.place() + " would run before the writes are committed")
 	case IsFailureDropped(s):
 		return edit.Decline("a caller drops the error, which would hide the rollback of the earlier writes", "have a failed message delivered again")
-	case later.kind == writesRows && firesWrites(q.Table(name)) && firesWrites(q.Table(later.effect.Table)):
-		return errors.New("the rows that a trigger of " + name + " writes may have to differ in their time, but now() is constant in a transaction")
-	case name == "":
+	case name == "", later.kind == publishes:
+	case firesWrites(q.Table(name)) && !later.recordsArrival(), later.kind == writesRows && firesWrites(q.Table(later.effect.Table)):
+		return errors.New("it is not known what a trigger would lock or see with " + later.place() + " and the write to " + name + " in one transaction")
+	case later.effect.Table == name && later.kind == writesRows && !write.onlyInserts() && later.onlyInserts():
+		return errors.New("the code replaces rows of " + name + ", and would miss the rows that other deliveries have not committed yet")
 	case q.needsLaterTime(write, later):
 		return errors.New("rows of " + name + " may have to differ in their time, but now() is constant in a transaction")
-	case readsOtherRows(write, later):
+	case q.readsOtherRows(write, later):
 		return errors.New(later.place() + " reads " + name + ", and would miss the rows that other deliveries have not committed yet")
 	default:
 		return q.checkLocks(s, write, later)
@@ -325,11 +328,15 @@ func (q *Program) checkUncommitted(s *edit.Site, write, later action) error {
 }
 
 // readsOtherRows reports whether a statement may read more of a table than an earlier write has locked, as a sum does.
-func readsOtherRows(write, later action) bool {
+func (q *Program) readsOtherRows(write, later action) bool {
 	name, s := write.effect.Table, later.effect.Statement
+	mayShowTable := func(other string) bool {
+		isTarget, mayBeView := later.kind == writesRows && other == later.effect.Table, q.Table(name) != nil && q.Table(other) == nil
+		return !isTarget && (other == name || mayBeView)
+	}
 	switch {
 	case later.effect.Table != name:
-		return s != nil && slices.Contains(s.Tables, name)
+		return s != nil && slices.ContainsFunc(s.Tables, mayShowTable)
 	case later.kind == readsRows:
 		return write.onlyInserts() || !locksSameRows(write, later)
 	}
@@ -381,11 +388,16 @@ func IsPanicDropped(s *edit.Site) bool {
 		}
 	}
 	return slices.ContainsFunc(sites, func(at *edit.Site) bool {
-		return at != nil && at.Body() != nil && edit.Contains(at.Body(), func(later *ast.DeferStmt) bool {
-			code := Below(at.File, later)
-			recovers := slices.ContainsFunc(code, func(fn *edit.Func) bool { return edit.Mentions(fn.Node, "recover") })
-			return recovers && !slices.ContainsFunc(code, reportsPanic)
-		})
+		return at != nil && at.Body() != nil && DropsPanic(at.File, at.Body())
+	})
+}
+
+// DropsPanic is like [IsPanicDropped] for one function.
+func DropsPanic(f *edit.File, fn ast.Node) bool {
+	return edit.Contains(fn, func(later *ast.DeferStmt) bool {
+		code := Below(f, later)
+		recovers := slices.ContainsFunc(code, func(fn *edit.Func) bool { return edit.Mentions(fn.Node, "recover") })
+		return recovers && !slices.ContainsFunc(code, reportsPanic)
 	})
 }
 

@@ -71,15 +71,23 @@ func rememberedBeside(s *edit.Site, path []ir.Call) *types.Var {
 	return nil
 }
 
-// rememberedBelow is like rememberedBeside for the functions through which the call of s writes.
-func rememberedBelow(s *edit.Site) *types.Var {
+// rememberedIn is like rememberedBeside for some code in the function of s, and the methods through which it writes.
+func rememberedIn(s *edit.Site, code ast.Node) *types.Var {
 	var fields []*types.Var
-	for _, fn := range Below(s.File, s.Call)[1:] {
+	for _, fn := range Below(s.File, s.Around[len(s.Around)-2]) {
 		if decl, ok := fn.Node.(*ast.FuncDecl); ok && decl.Recv != nil && EffectsOf(fn.Package, decl).Any(WritesStore) {
 			fields = append(fields, edit.FieldsOf(fn.Info.TypeOf(decl.Recv.List[0].Type))...)
 		}
 	}
-	return lastingChange(s.File, s.Call, fields)
+	var found *types.Var
+	ast.Inspect(s.Body(), func(n ast.Node) bool {
+		isPart := n != nil && edit.Encloses(code, n)
+		if isPart && found == nil {
+			found = lastingChange(s.File, n, fields)
+		}
+		return !isPart
+	})
+	return found
 }
 
 // lastingChange returns a global or one of the fields that some code changes, other than a lock or an atomic counter, or nil.

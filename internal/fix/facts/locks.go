@@ -33,8 +33,8 @@ func (q *Program) checkLocks(s *edit.Site, write, later action) error {
 			obstacle = "the foreign key of " + first + " takes a shared lock that a later statement must raise"
 		}
 	case later.onlyInserts():
-		if isMySQL && first == second {
-			obstacle = "MySQL locks the gap of a missing row in " + first + ", into which a later statement inserts"
+		if isMySQL && q.mayReferToOtherRow(later, write) {
+			obstacle = "the foreign key of " + second + " may lock a second row of " + first
 		}
 	case first == second:
 		if !locksSameRows(write, later) {
@@ -49,11 +49,23 @@ func (q *Program) checkLocks(s *edit.Site, write, later action) error {
 	return edit.Decline(obstacle+", so two transactions could deadlock", "begin a transaction that locks the rows in a fixed order")
 }
 
+// mayReferToOtherRow reports whether an insert has a foreign key to the table of a write, with a value by which that does not select.
+func (q *Program) mayReferToOtherRow(insert, write action) bool {
+	table, s := q.Table(insert.effect.Table), insert.effect.Statement
+	return table != nil && slices.ContainsFunc(table.ForeignKeys, func(key sqltext.ForeignKey) bool {
+		isOther := func(c sqltext.Column) bool {
+			selects := func(by store.Comparison) bool { return reflect.DeepEqual(by.Value, insert.effect.LineageOf(c)) }
+			return slices.Contains(key.Columns, c.Name) && !slices.ContainsFunc(store.FilterOf(write.effect).Comparisons, selects)
+		}
+		return key.Table == write.effect.Table && (s == nil || slices.ContainsFunc(s.Set, isOther))
+	})
+}
+
 // locksSameRows reports whether two writes to a table select their rows by the same values.
 func locksSameRows(a, b action) bool {
 	first, second := store.FilterOf(a.effect).Comparisons, store.FilterOf(b.effect).Comparisons
-	if a.Call == b.Call { // a loop or a helper is given different rows
-		return len(first) == 0 && a.effect.Op == catalog.Update
+	if a.Call == b.Call || len(first) == 0 { // a loop, a helper or an upsert may be given different rows
+		return len(first)+len(second) == 0 && a.effect.Statement != nil && a.effect.Statement.Verb == sqltext.VerbUpdate
 	}
 	isSame := func(x, y store.Comparison) bool {
 		return x.Name == y.Name && x.Literal == y.Literal && reflect.DeepEqual(x.Value, y.Value)

@@ -49,6 +49,8 @@ func (b *Book) Handle(e Event) error {
 			`, "", "no: runs after the commit"},
 		{"sum of uncommitted rows", table, work + line + with(line, "INSERT INTO lines (id) VALUES ($1)", "UPDATE totals SET n = (SELECT count(*) FROM lines) WHERE id = $1"), "", "no: would miss the rows"},
 		{"engine without transactions", table, work, `const accounts = "CREATE TABLE accounts (id char(9), book char(9), n int) ENGINE=MyISAM"`, "no: has no transactions"},
+		{"replaced rows", table, work + with(line, "INSERT INTO lines (id) VALUES ($1)", "DELETE FROM lines WHERE id = $1") + line, "", "no: replaces rows of lines"},
+		{"trigger", table, work + line, `const lines = "CREATE TABLE lines (id text); CREATE TRIGGER t AFTER INSERT ON lines FOR EACH ROW UPDATE totals SET n = n + 1"`, "no: what a trigger would lock"},
 		{"narrow column", with(table, "message_id text", "message_id varchar(20)"), work, "", "no: not known to hold"},
 		{"dropped panic", table, "defer func() { _ = recover() }()\n" + add, each, "no: recovers from a panic"},
 		{"dropped error", table, with(add, "return err", "println(err)"), with(each, work, work+line), "no: drops the error"},
